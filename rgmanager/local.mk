@@ -8,14 +8,14 @@ RGCORE_SOURCES = rgmanager/core/rg_meta.h rgmanager/core/rg_meta.c rgmanager/cor
 	rgmanager/core/rg_delta.h rgmanager/core/rg_delta.c rgmanager/core/rg_core.h rgmanager/core/rg_priv.h rgmanager/core/rg_core.c \
 	rgmanager/core/rg_svc.c rgmanager/core/rg_eval.c rgmanager/core/rg_view.c rgmanager/core/rg_quorum.c rgmanager/core/rg_apply.c rgmanager/core/rg_request.c \
 	rgmanager/core/rg_conf.c rgmanager/core/rg_local.c rgmanager/core/rg_op.c rgmanager/core/rg_check.c rgmanager/core/rg_msg.c \
-	rgmanager/core/rg_code.c rgmanager/core/rg_dump.c rgmanager/core/rg_leave.c rgmanager/core/rg_left.c rgmanager/core/rg_agent_env.h rgmanager/core/rg_agent_env.c \
-	rgmanager/core/rg_slots.c rgmanager/core/rg_alive.c rgmanager/core/rg_slow.c rgmanager/core/rg_watch.c
+	rgmanager/core/rg_code.c rgmanager/core/rg_dump.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_left.c rgmanager/core/rg_agent_env.h rgmanager/core/rg_agent_env.c \
+	rgmanager/core/rg_slots.c rgmanager/core/rg_alive.c rgmanager/core/rg_slow.c rgmanager/core/rg_watch.c rgmanager/core/rg_wire.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
 
 RG_WORLD = tests/unit/rgmanager/rg_world.h tests/unit/rgmanager/rg_world.c tests/unit/rgmanager/rg_world_feed.c
-check_PROGRAMS += test_rg_core test_rg_ops test_rg_parts test_rg_leave test_rg_left test_rg_quorum test_rg_rules test_rg_slots
-TESTS += test_rg_core test_rg_ops test_rg_parts test_rg_leave test_rg_left test_rg_quorum test_rg_rules test_rg_slots
+check_PROGRAMS += test_rg_core test_rg_ops test_rg_parts test_rg_shutdown test_rg_left test_rg_quorum test_rg_rules test_rg_slots
+TESTS += test_rg_core test_rg_ops test_rg_parts test_rg_shutdown test_rg_left test_rg_quorum test_rg_rules test_rg_slots
 test_rg_rules_SOURCES = tests/unit/rgmanager/test_rg_rules.c $(RG_WORLD)
 test_rg_rules_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_rules_LDADD = librgcore.la $(CMOCKA_LIBS)
@@ -45,9 +45,9 @@ test_rg_slots_LDADD = librgcore.la $(CMOCKA_LIBS)
 test_rg_ops_SOURCES = tests/unit/rgmanager/test_rg_ops.c $(RG_WORLD)
 test_rg_ops_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_ops_LDADD = librgcore.la $(CMOCKA_LIBS)
-test_rg_leave_SOURCES = tests/unit/rgmanager/test_rg_leave.c $(RG_WORLD)
-test_rg_leave_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_rg_leave_LDADD = librgcore.la $(CMOCKA_LIBS)
+test_rg_shutdown_SOURCES = tests/unit/rgmanager/test_rg_shutdown.c $(RG_WORLD)
+test_rg_shutdown_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_shutdown_LDADD = librgcore.la $(CMOCKA_LIBS)
 test_rg_quorum_SOURCES = tests/unit/rgmanager/test_rg_quorum.c $(RG_WORLD)
 test_rg_quorum_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_quorum_LDADD = librgcore.la $(CMOCKA_LIBS)

@@ -85,7 +85,7 @@ static int choose(const struct ccsd_core *c, uint64_t *ret_version, uint64_t *re
 
 static struct ccsd_doc *find_doc(const struct ccsd_core *c, uint64_t version, uint64_t digest)
 {
-	struct ccsd_doc *have[] = { c->rec, c->file, c->g.doc, c->force };
+	struct ccsd_doc *have[] = { c->rec, c->file, c->g.doc, c->in_force };
 
 	for (unsigned i = 0; i < sizeof(have) / sizeof(have[0]); i++)
 		if (ccsd_doc_version(have[i]) == version && ccsd_doc_digest(have[i]) == digest)

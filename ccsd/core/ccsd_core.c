@@ -95,7 +95,7 @@ void ccsd_core_free(void *core)
 	ccsd_doc_unref(c->file);
 	ccsd_doc_unref(c->rec);
 	ccsd_doc_unref(c->aside);
-	ccsd_doc_unref(c->force);
+	ccsd_doc_unref(c->in_force);
 	ccsd_doc_unref(c->store_doc);
 	ccsd_doc_unref(c->req.doc);
 	ccsd_doc_unref(c->checked);
@@ -110,7 +110,7 @@ static void on_start(struct ccsd_core *c, const struct clu_start *s, struct clu_
 	c->nodeid = s->nodeid;
 	snprintf(c->node_name, sizeof(c->node_name), "%s", s->node_name ? s->node_name : "");
 	c->next_tag = s->seed;
-	ccsd_put_in_force(c, c->force ? NULL : c->file, "this node's own file", out);
+	ccsd_put_in_force(c, c->in_force ? NULL : c->file, "this node's own file", out);
 }
 
 static void on_quorum(struct ccsd_core *c, const struct clu_quorum *q, struct clu_out *out)
@@ -282,7 +282,7 @@ static void ccsd_dump(const void *core, struct clu_buf *ret)
 		c->nodeid, c->member, c->quorate, c->g.established, lines[c->g.line], (unsigned long long)c->g.round,
 		(unsigned long long)c->g.ballot_max);
 	clu_buf_printf(ret, "waits %s\n", wait[0] ? wait : "-");
-	dump_doc(ret, "in-force", c->force, 0);
+	dump_doc(ret, "in-force", c->in_force, 0);
 	dump_doc(ret, "file", c->file, 0);
 	dump_doc(ret, "record", c->rec, c->rec_ballot);
 	dump_doc(ret, "agreed", c->g.doc, c->g.doc_ballot);

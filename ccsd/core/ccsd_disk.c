@@ -68,8 +68,8 @@ static void start_aside(struct ccsd_core *c, struct ccsd_doc *doc, struct clu_ou
  */
 static void replace_record(struct ccsd_core *c, uint64_t ballot, struct ccsd_doc *doc, struct clu_out *out)
 {
-	if (!ccsd_doc_same(c->force, c->file) && would_be_lost(c, c->force, doc))
-		start_aside(c, c->force, out);
+	if (!ccsd_doc_same(c->in_force, c->file) && would_be_lost(c, c->in_force, doc))
+		start_aside(c, c->in_force, out);
 	else if (c->rec_found && !ccsd_doc_same(c->rec, c->file) && would_be_lost(c, c->rec, doc))
 		start_aside(c, c->rec, out);
 	else
@@ -167,16 +167,16 @@ void ccsd_put_in_force(struct ccsd_core *c, struct ccsd_doc *doc, const char *wh
 	struct ccsd_verdict v = { .findings = CLU_BUF_INIT };
 	char from[32], to[32];
 
-	if (!doc || ccsd_doc_same(doc, c->force))
+	if (!doc || ccsd_doc_same(doc, c->in_force))
 		return;
 	(void)ccsd_check_doc(c, doc, &v);
 	snprintf(c->cluster, sizeof(c->cluster), "%s", v.cluster);
 	clu_buf_free(&v.findings);
-	snprintf(from, sizeof(from), "%llu", (unsigned long long)ccsd_doc_version(c->force));
+	snprintf(from, sizeof(from), "%llu", (unsigned long long)ccsd_doc_version(c->in_force));
 	snprintf(to, sizeof(to), "%llu", (unsigned long long)doc->version);
 	clu_out_note(out, CLU_NOTICE, "conf.version", "cluster.conf", from, to, why, "digest=%016llx bytes=%zu",
 		(unsigned long long)doc->digest, doc->len);
-	ccsd_doc_set(&c->force, doc);
+	ccsd_doc_set(&c->in_force, doc);
 	clu_out_config(out, doc->data, doc->len);
 	news.version = doc->version;
 	news.document.data = (uint8_t *)doc->data;

@@ -11,7 +11,7 @@ static void answer(struct ccsd_core *c, uint64_t client, int error, const char *
 {
 	Hawser__CcsdAnswer a = HAWSER__CCSD_ANSWER__INIT;
 
-	a.version = ccsd_doc_version(c->force);
+	a.version = ccsd_doc_version(c->in_force);
 	a.quorate = c->quorate;
 	a.why = (char *)why;
 	clu_out_reply_pb(out, client, error, &a.base);
@@ -31,15 +31,15 @@ static void get(struct ccsd_core *c, const struct clu_request *r, const Hawser__
 			"file, or wait for quorum", out);
 		return;
 	}
-	if (!c->force) {
+	if (!c->in_force) {
 		answer(c, r->client, -ENODATA, "this node has no cluster.conf: put one into place and start ccsd again, or "
 			"join the cluster", out);
 		return;
 	}
-	a.version = c->force->version;
-	if (q->known != c->force->version) {
-		a.document.data = (uint8_t *)c->force->data;
-		a.document.len = c->force->len;
+	a.version = c->in_force->version;
+	if (q->known != c->in_force->version) {
+		a.document.data = (uint8_t *)c->in_force->data;
+		a.document.len = c->in_force->len;
 	}
 	a.cluster = c->cluster;
 	a.quorate = c->quorate;
@@ -58,7 +58,7 @@ static void status(struct ccsd_core *c, const struct clu_request *r, struct clu_
 		snprintf(state, sizeof(state), "waiting: %s", wait);
 	else
 		snprintf(state, sizeof(state), "agreed");
-	a.version = ccsd_doc_version(c->force);
+	a.version = ccsd_doc_version(c->in_force);
 	a.cluster = c->cluster;
 	a.quorate = c->quorate;
 	a.state = state;
@@ -80,7 +80,7 @@ void ccsd_req_finish(struct ccsd_core *c, int error, const char *why, char **fin
 
 	if (c->req.state == CCSD_REQ_NONE)
 		return;
-	a.version = error ? ccsd_doc_version(c->force) : ccsd_doc_version(c->req.doc);
+	a.version = error ? ccsd_doc_version(c->in_force) : ccsd_doc_version(c->req.doc);
 	a.old_version = c->req.old_version;
 	a.quorate = c->quorate;
 	a.why = (char *)why;
@@ -128,7 +128,7 @@ void ccsd_req_written(struct ccsd_core *c, struct clu_out *out)
 {
 	char why[2 * CCSD_REASON_MAX];
 
-	if (c->req.state == CCSD_REQ_COMMITTED && ccsd_doc_same(c->force, c->req.doc) && is_written(c, why, sizeof(why)))
+	if (c->req.state == CCSD_REQ_COMMITTED && ccsd_doc_same(c->in_force, c->req.doc) && is_written(c, why, sizeof(why)))
 		ccsd_req_finish(c, 0, why, NULL, 0, out);
 }
 
@@ -208,7 +208,7 @@ static void refuse(struct ccsd_core *c, const struct clu_request *r, int error, 
 	Hawser__CcsdAnswer a = HAWSER__CCSD_ANSWER__INIT;
 	char *one = findings ? (char *)clu_buf_text(findings) : NULL;
 
-	a.version = ccsd_doc_version(c->force);
+	a.version = ccsd_doc_version(c->in_force);
 	a.quorate = c->quorate;
 	a.why = (char *)why;
 	a.findings = &one;
@@ -237,14 +237,14 @@ static void update(struct ccsd_core *c, const struct clu_request *r, const Hawse
 	err = c->check(c->check_ctx, q->document.data, q->document.len, &v);
 	if (err < 0) {
 		refuse(c, r, err, "the document is not valid: mend what is listed and repeat", &v.findings, out);
-	} else if (c->force && strcmp(c->cluster, v.cluster) != 0) {
+	} else if (c->in_force && strcmp(c->cluster, v.cluster) != 0) {
 		snprintf(why, sizeof(why), "the document is for the cluster \"%.64s\", which is not this one: the name of a "
 			"running cluster cannot change", v.cluster);
 		refuse(c, r, -EINVAL, why, NULL, out);
-	} else if (v.version <= ccsd_doc_version(c->force) && !CLU_PLANTED(CCSD_OLDER_ACCEPTED)) {
+	} else if (v.version <= ccsd_doc_version(c->in_force) && !CLU_PLANTED(CCSD_OLDER_ACCEPTED)) {
 		snprintf(why, sizeof(why), "config_version %llu is not newer than %llu, which is in force: raise "
 			"config_version and repeat", (unsigned long long)v.version,
-			(unsigned long long)ccsd_doc_version(c->force));
+			(unsigned long long)ccsd_doc_version(c->in_force));
 		refuse(c, r, -EINVAL, why, NULL, out);
 	} else if (!c->member || (!c->quorate && !CLU_PLANTED(CCSD_NO_QUORUM)) || c->leaving) {
 		ccsd_waits_for(c, wait);
@@ -260,14 +260,14 @@ static void update(struct ccsd_core *c, const struct clu_request *r, const Hawse
 		doc = ccsd_doc_new(q->document.data, q->document.len, v.version, &origin);
 		if (doc)
 			ccsd_found_valid(c, doc, &v);
-		if (doc && c->force && c->change(c->check_ctx, c->force, doc, c->members, c->n_members, &v.findings) < 0) {
+		if (doc && c->in_force && c->change(c->check_ctx, c->in_force, doc, c->members, c->n_members, &v.findings) < 0) {
 			refuse(c, r, -EINVAL, "a running cluster cannot be changed in this way", &v.findings, out);
 			ccsd_doc_unref(doc);
 		} else if (doc) {
 			c->req.state = CCSD_REQ_QUEUED;
 			c->req.client = r->client;
 			c->req.start_ms = c->now_ms;
-			c->req.old_version = ccsd_doc_version(c->force);
+			c->req.old_version = ccsd_doc_version(c->in_force);
 			c->req.doc = doc;
 			snprintf(c->req.who, sizeof(c->req.who), "%.60s on %.60s", origin.who, origin.node);
 			ccsd_req_established(c, out);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The cluster in a glass: whole nodes (the very cores of the daemons) in one
+ * The simulator: whole nodes (the very cores of the daemons) in one
  * process and in virtual time, from a seed.
  *
  * One event at a time: the pending event with the lowest time fires, ties go to

@@ -40,9 +40,8 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 	char why[RG_WHY_MAX];
 
 	/* An operator who disables a failed service has looked at it: errors are only worth a warning then. */
-	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->home == RG_LENIENT) {
+	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->lenient) {
 		rg_svc_set(rg, s, RG_DISABLED, 0, "disabled although the stop failed: %s", m->why);
-		s->home = 0;
 		rg_svc_answer(rg, s, RG_EWARNING, m->why);
 		return;
 	}
@@ -56,7 +55,6 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 
 static void stopped(struct rg *rg, struct rg_svc *s)
 {
-	s->home = s->home == RG_LENIENT ? 0 : s->home;
 	if (!rg_svc_follow(rg, s))
 		rg_svc_next(rg, s);
 }
@@ -72,11 +70,11 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	/* Members of an earlier version take it for "restart". */
 	if (policy == RG_MANUAL)
 		policy = rg->proto >= RG_PROTO_RULES ? RG_DISABLE : RG_RESTART;
-	if (policy == RG_DISABLE || (policy == RG_RESTART_DISABLE && m->yes))
+	if (policy == RG_DISABLE || (policy == RG_RESTART_DISABLE && m->restarts_exceeded))
 		want = RG_W_DISABLED;
-	else if (policy == RG_RELOCATE || m->yes)
+	else if (policy == RG_RELOCATE || m->restarts_exceeded)
 		want = RG_W_RELOCATE;
-	snprintf(why, sizeof(why), "%s%s", m->why, m->yes ? "; restart threshold exceeded" : "");
+	snprintf(why, sizeof(why), "%s%s", m->why, m->restarts_exceeded ? "; restart threshold exceeded" : "");
 	rg_svc_stop(rg, s, RG_RECOVERABLE, want, why);
 	if (want == RG_W_RESTART)
 		s->target = owner;
@@ -184,13 +182,13 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 	}
 }
 
-/* A new service was stopped there once; or it is a guest that runs there already (yes), and stays. */
+/* A new service was stopped there once; or it is a guest that runs there already, and stays. */
 static void inited(struct rg *rg, struct rg_svc *s, const struct rg_node *n, const Hawser__RgMessage *m)
 {
 	rg_ids_del(&s->init_wait, n->nodeid);
 	if (n->nodeid == rg->self)
 		s->local.found = false;
-	if (!m->yes || s->gone || s->state != RG_STOPPED)
+	if (!m->found_running || s->gone || s->state != RG_STOPPED)
 		return;
 	s->armed = false;
 	rg_svc_set(rg, s, RG_STARTED, n->nodeid, "it was running on %s already", rg_node_name(rg, n->nodeid));

@@ -136,6 +136,7 @@ void rg_ids_del(struct rg_ids *s, uint32_t id)
 void rg_send(struct rg *rg, Hawser__RgMessage *m)
 {
 	m->wall_us = rg->wall_us;
+	rg_wire_put_flag(m);
 	clu_out_send_pb(rg->out, &m->base);
 }
 
@@ -273,6 +274,7 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 	} else {
 		/* Records that all members keep take the sender's time of day. */
 		rg->wall_us = m->wall_us;
+		rg_wire_take_flag(m);
 		rg_apply(rg, msg->from, m);
 		rg_evaluate(rg);
 		rg->wall_us = wall_us;
@@ -407,7 +409,7 @@ static uint64_t rg_deadline(const void *core)
 	uint64_t t = sooner(rg_tickets_deadline(rg), rg_local_deadline(rg));
 
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
-	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_leave_deadline(rg))));
+	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
 	return sooner(t, rg->go_since_ms ? rg->go_since_ms + RG_SETTLE_MS : CLU_NEVER);
 }
 

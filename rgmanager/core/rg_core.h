@@ -27,7 +27,7 @@
  *
  * Files: rg_core.c (events), rg_apply.c (messages), rg_view.c (members, loss,
  * fencing), rg_svc.c (the one writer of a service's state), rg_eval.c
- * (placement), rg_request.c (admin), rg_leave.c (an end in order), rg_left.c (the
+ * (placement), rg_request.c (admin), rg_shutdown.c (an end in order), rg_left.c (the
  * note of what is left alone), rg_lack.c (agents that a node does not have), rg_local.c (what this node must do),
  * rg_op.c and rg_check.c (running agents), rg_event.c (programs on events), rg_msg.c (bytes), rg_conf.c
  * (cluster.conf in force), rg_dump.c (people).

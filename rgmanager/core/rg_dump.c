@@ -22,7 +22,7 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 
 	clu_buf_printf(b, "service %s state=%s owner=%u last_owner=%u restarts=%u flags=%u txn=%" PRIu64
 		" want=%d target=%u moving=%u home=%u armed=%d gone=%d verb=%d", s->name, rg_state_name(s->state), s->owner, s->last_owner,
-		s->restarts, s->flags, s->txn, s->want, s->target, s->moving, s->home, s->armed, s->gone, s->req_verb);
+		s->restarts, s->flags, s->txn, s->want, s->target, s->moving, rg_wire_home(s), s->armed, s->gone, s->req_verb);
 	dump_ids(b, "tried", &s->tried);
 	dump_ids(b, "init_wait", &s->init_wait);
 	dump_ids(b, "late", &s->late);

@@ -44,7 +44,7 @@ static void steer(struct rg *rg, struct rg_svc *s)
 	bool asked = stop_is_asked(rg, s);
 
 	if (op->kind == RG_OP_STOP) {
-		if (asked && !op->init)
+		if (asked && !op->first_stop)
 			op->txn = s->txn;
 		return;
 	}
@@ -158,7 +158,7 @@ static void act(struct rg *rg, struct rg_svc *s)
 		rg_look_plan(rg, s);
 	} else if (may_init(rg, s)) {
 		rg_op_begin(rg, s, looks_first(rg, s) ? RG_OP_FIND : RG_OP_STOP, 0);
-		l->op.init = true;
+		l->op.first_stop = true;
 		rg->inits++;
 	} else if (emergency(rg) || s->owner != rg->self) {
 		return;
@@ -198,7 +198,7 @@ void rg_local_ended(struct rg *rg, struct rg_svc *s)
 	if (s->local.inited && rg_ids_has(&s->init_wait, rg->self)) {
 		m.kind = RG_M_INITED;
 		m.svc = s->name;
-		m.yes = s->local.found;
+		m.found_running = s->local.found;
 		rg_send(rg, &m);
 	}
 	act(rg, s);

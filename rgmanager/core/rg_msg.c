@@ -40,7 +40,7 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->txn = s->txn;
 	o->want = s->want;
 	o->target = s->target;
-	o->home = s->home;
+	o->home = rg_wire_home(s);
 	o->moving = s->moving;
 	o->tried = (uint32_t *)s->tried.id;
 	o->n_tried = CLU_PLANTED(RGM_LOST_SNAPSHOT_ENTRY) ? 0 : s->tried.n;
@@ -139,7 +139,7 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->txn = o->txn;
 	s->want = o->want < RG_NWANTS ? (enum rg_want)o->want : RG_W_RECOVER;
 	s->target = o->target;
-	s->home = o->home;
+	rg_wire_take_home(s, o->home);
 	s->moving = o->moving;
 	ids_load(&s->tried, o->tried, o->n_tried);
 	s->req_node = o->req_node;

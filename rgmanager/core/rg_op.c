@@ -181,8 +181,8 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.took_ms = (uint32_t)(rg->now_ms - s->local.op.begun_ms);
 	if (code == RG_O_CHECK_FAILED) {
 		s->local.failed_txn = s->local.op.txn;
-		m.yes = rg_window_exceeded(&s->local.restarts, rg->now_ms);
-		if (m.yes)
+		m.restarts_exceeded = rg_window_exceeded(&s->local.restarts, rg->now_ms);
+		if (m.restarts_exceeded)
 			s->local.restarts.n = 0;
 		else
 			rg_window_add(&s->local.restarts, rg->now_ms);
@@ -202,9 +202,9 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 	while (!op->abort && !op->child && !rg->error) {
 		const struct rg_step *st;
 
-		if (op->kind == RG_OP_DELTA && op->at == op->n_down && !op->failed && !op->init) {
+		if (op->kind == RG_OP_DELTA && op->at == op->n_down && !op->failed && !op->swapped) {
 			swap_trees(l);
-			op->init = true;	/* swapped, once */
+			op->swapped = true;
 		}
 		if (op->at >= op->plan.n || (op->failed && op->kind != RG_OP_STOP))
 			break;
@@ -256,7 +256,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = &s->local;
 
-	if (l->op.init) {
+	if (l->op.first_stop) {
 		rg->inits--;
 		if (l->op.failed)
 			say_leftover(rg, s);
@@ -301,7 +301,7 @@ static void end_delta(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = &s->local;
 
-	if (l->op.init)
+	if (l->op.swapped)
 		l->next = rg_tree_free(l->next);
 	if (l->op.failed && !l->op.abort)
 		send_result(rg, s, RG_O_CHECK_FAILED, l->op.why);
@@ -442,7 +442,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	describe(op, st, e);
-	clu_out_note(rg->out, op->init ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "", "failed", op->why,
+	clu_out_note(rg->out, op->first_stop ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "", "failed", op->why,
 		"service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
 	if (st->kind == RG_STEP_CHECK || st->kind == RG_STEP_RECOVER) {
 		rg_check_failed(rg, s, i);

@@ -20,7 +20,6 @@
  */
 #define RG_PROTO_RULES 2
 #define RG_WHY_MAX 200
-#define RG_LENIENT UINT32_MAX		/* in `home`: errors of this stop are only worth a warning */
 #define RG_OP_BOUND_MS 600000u		/* a request that takes longer is answered "try again" */
 #define RG_WAIT_MS 1000u		/* a `wait` is answered within this time */
 #define RG_SETTLE_MS 5000u		/* at cluster start: how long members that are not ready yet are waited for */
@@ -30,23 +29,23 @@
 enum rg_msg_kind {
 	RG_M_CONF,		/* a committed cluster.conf */
 	RG_M_READY,		/* the sender has stopped everything once and takes part */
-	RG_M_QUORUM,		/* yes/no for the view with this number */
-	RG_M_FENCED,		/* what fenced says about a node; yes: known since the sender's start, tells nothing new */
+	RG_M_QUORUM,		/* quorate or not, for the view with this number */
+	RG_M_FENCED,		/* what fenced says about a node */
 	RG_M_OP,		/* an admin request */
 	RG_M_RESULT,		/* an operation of the owner has ended (code: enum rg_outcome) */
-	RG_M_LEAVING,		/* the sender shuts down; yes: it also stops what it would have left running */
+	RG_M_LEAVING,		/* the sender shuts down */
 	RG_M_GO,		/* do not wait longer for members that are not ready */
 	RG_M_INITED,		/* the sender has stopped a newly configured service once, or could not (failed) */
 	RG_M_LEFT,		/* what the sender's disk says that others have left running (rg_left.c) */
 	RG_M_KEPT,		/* what this node leaves running stands on the sender's disk */
 	RG_M_LACKS,		/* services that the sender cannot run for want of an agent (rg_lack.c) */
-	RG_M_ALIVE,		/* the sender's loop goes round; yes: it still stops everything once (rg_alive.c) */
+	RG_M_ALIVE,		/* the sender's loop goes round (rg_alive.c) */
 	RG_NMSGS
 };
 
 enum rg_outcome {
 	RG_O_STARTED, RG_O_START_FAILED, RG_O_STOPPED, RG_O_STOP_FAILED,
-	RG_O_CHECK_FAILED,	/* yes: restart counter exceeded */
+	RG_O_CHECK_FAILED,
 	RG_O_PARTIAL, RG_O_WHOLE, RG_O_CONF_RESTART, RG_O_MIGRATED, RG_O_MIGRATE_FAILED, RG_O_RUN_REFUSED,
 	RG_NOUTCOMES
 };
@@ -131,7 +130,8 @@ struct rg_op {
 	bool waits;			/* its next program waits for its turn (rg_slots.c) ... */
 	uint64_t again_ms;		/* ... and not before this time */
 	bool abort;			/* ended at the next end of a program */
-	bool init;			/* the stop before taking part */
+	bool first_stop;		/* the stop before taking part */
+	bool swapped;			/* DELTA: the stops are done, and the new tree is the one that runs */
 	bool failed;
 	bool recovering;		/* CHECK: the program that runs is `recover` */
 	unsigned n_down;		/* DELTA, SUBTREE: so many steps are stops */
@@ -188,6 +188,7 @@ struct rg_svc {
 	uint64_t req_ticket;
 	enum rg_verb req_verb;
 	bool armed;			/* stopped, and to be considered for a start */
+	bool lenient;			/* STOPPING: an error of this stop is only worth a warning */
 	bool gone;			/* not in cluster.conf any more */
 	bool noted;			/* known from disks only */
 	struct rg_lack *lacks;		/* nodes that cannot run it */
@@ -422,13 +423,13 @@ void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m);	/* what a member'
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s);	/* away from its drained node; true when that was begun */
 /* Its node is drained, and no other one can run it (why_not). */
 bool rg_drain_holds(struct rg *rg, const struct rg_svc *s, struct clu_buf *why_not);
-/* rg_leave.c */
+/* rg_shutdown.c */
 /* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
 bool rg_is_left_alone(const struct rg_svc *s);
 bool rg_nothing_here(struct rg *rg);		/* all is stopped that has to be before this daemon ends */
 void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 void rg_say_leaving(struct rg *rg);
-uint64_t rg_leave_deadline(const struct rg *rg);
+uint64_t rg_shutdown_deadline(const struct rg *rg);
 /* rg_left.c */
 void rg_left_act(struct rg *rg);		/* says what the disk holds, brings the disk up to date */
 void rg_left_stored(struct rg *rg, const struct clu_stored *st);
@@ -484,6 +485,11 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i);
 /* rg_msg.c */
 int rg_snapshot(const void *core, struct clu_buf *ret);
 int rg_load(struct rg *rg, const void *data, size_t len);
+/* rg_wire.c */
+void rg_wire_put_flag(Hawser__RgMessage *m);	/* before a message is sent */
+void rg_wire_take_flag(Hawser__RgMessage *m);	/* before a message is applied */
+uint32_t rg_wire_home(const struct rg_svc *s);
+void rg_wire_take_home(struct rg_svc *s, uint32_t home);
 /* rg_dump.c */
 void rg_dump(const void *core, struct clu_buf *ret);
 void rg_status(struct rg *rg, uint64_t client);

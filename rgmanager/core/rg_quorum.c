@@ -67,7 +67,7 @@ void rg_say_quorum(struct rg *rg)
 	rg->said_quorate = rg->local_quorate;
 	m.kind = RG_M_QUORUM;
 	m.number = rg->view_no;
-	m.yes = rg->local_quorate;
+	m.quorate = rg->local_quorate;
 	rg_send(rg, &m);
 }
 
@@ -132,13 +132,13 @@ void rg_apply_quorum(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *
 	 * A node that has just come may hear of its new quorum later than of its new
 	 * group; it has nothing to lose, and its "no" says nothing about the others.
 	 */
-	if (m->yes ? m->number != rg->view_no : !n->confirmed) {
+	if (m->quorate ? m->number != rg->view_no : !n->confirmed) {
 		rg->stats.ignored++;
 		return;
 	}
 	n->confirmed = true;
-	n->quorum = m->yes ? 2 : 1;
-	if (!m->yes)
+	n->quorum = m->quorate ? 2 : 1;
+	if (!m->quorate)
 		node_lost_quorum(rg, n);
 	rg_count_quorum(rg);
 }

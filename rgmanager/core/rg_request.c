@@ -137,7 +137,7 @@ static void send_op(struct rg *rg, uint64_t client, enum rg_verb verb, const Haw
 	m.code = verb;
 	m.svc = q->svc;
 	m.nodeid = q->target ? q->target : *q->node && rg->rm ? clu_conf_node_id(rg->rm->conf, q->node) : 0;
-	m.yes = q->by_domain;
+	m.by_domain = q->by_domain;
 	if (*q->node && !m.nodeid) {
 		answer(rg, client, RG_ENODE, rg->rm ? "cluster.conf has no node of this name; clustat lists them" :
 			"this node has not got cluster.conf from the cluster yet");
@@ -274,7 +274,7 @@ static const char *node_fault(const struct rg *rg, const struct rg_svc *s, uint3
 
 static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
-	uint32_t target = m->yes ? 0 : m->nodeid ? m->nodeid : from;
+	uint32_t target = m->by_domain ? 0 : m->nodeid ? m->nodeid : from;
 	struct clu_buf why_not = CLU_BUF_INIT;
 	const char *why = "";
 	enum rg_why_not fit = RG_FITS;
@@ -294,7 +294,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		return;
 	}
 	if (s->state != RG_STOPPED && s->state != RG_DISABLED && s->state != RG_RECOVERING) {
-		done(rg, from, m, s->home ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
+		done(rg, from, m, s->home || s->lenient ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
 	s->tried.n = 0;
@@ -343,13 +343,14 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	} else if (!disable) {
 		done(rg, from, m, RG_ESUCCESS, 0, "");
 	} else {
-		/* Disabled or failed: the stop is run again, where it may still be active. home marks that errors only warn. */
+		/* Disabled or failed: the stop is run again, where it may still be active. */
 		hold(rg, s, from, m);
 		s->want = want;
 		s->target = 0;
 		s->tried.n = 0;
 		rg_svc_set(rg, s, RG_STOPPING, where, "%s", why);
-		s->home = RG_LENIENT;
+		s->home = 0;
+		s->lenient = true;
 	}
 }
 
@@ -418,7 +419,7 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		return;
 	}
 	if (s->state != RG_STARTED) {
-		done(rg, from, m, s->home ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
+		done(rg, from, m, s->home || s->lenient ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
 	hold(rg, s, from, m);

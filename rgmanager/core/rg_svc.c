@@ -106,7 +106,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
-	s->armed = s->gone = s->noted = false;
+	s->armed = s->gone = s->noted = s->lenient = false;
 	s->why[0] = '\0';
 }
 
@@ -199,6 +199,7 @@ void rg_svc_set(struct rg *rg, struct rg_svc *s, enum rg_state state, uint32_t o
 		count(rg, s, -1);
 	s->state = state;
 	s->owner = owner;
+	s->lenient = false;
 	if (rg->counted)
 		count(rg, s, 1);
 	s->txn++;

@@ -254,7 +254,7 @@ static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 }
 
 /*
- * What was fenced before this daemon heard of anything (yes = true) sets the starting point only; what comes after it
+ * What was fenced before this daemon heard of anything (old_fencing) sets the starting point only; what comes after it
  * is news. A fenced that is not in the domain yet still takes over what happened before: that is no news either.
  */
 void rg_say_fenced(struct rg *rg)
@@ -280,7 +280,7 @@ void rg_say_fenced(struct rg *rg)
 		m.number = d->seq;
 		m.how = d->how;
 		/* A node that has been back since was fenced for an earlier loss than one that is dealt with now. */
-		m.yes = !rg->fence_heard || (!d->standing && !CLU_PLANTED(RGM_RETURNED_IS_FENCED));
+		m.old_fencing = !rg->fence_heard || (!d->standing && !CLU_PLANTED(RGM_RETURNED_IS_FENCED));
 		rg_send(rg, &m);
 	}
 	rg->fence_heard = rg->fence_heard || rg->fence->joined;
@@ -303,12 +303,12 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 		off_since_before(rg, n);
 		return;
 	}
-	if (!n || m->number <= n->fence_seq || (m->yes && n->lost)) {
+	if (!n || m->number <= n->fence_seq || (m->old_fencing && n->lost)) {
 		rg->stats.ignored++;
 		return;
 	}
 	n->fence_seq = m->number;
-	if (m->yes)
+	if (m->old_fencing)
 		return;
 	if (n->lost) {
 		/*

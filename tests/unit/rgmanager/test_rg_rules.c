@@ -193,6 +193,29 @@ static void a_guest_outlives_its_vm_element(void **state)
 	w_free(w);
 }
 
+/* Version 1 of the protocol has field 10 for every flag, and a lenient stop as the highest node id. */
+static void version_1_is_understood(void **state)
+{
+	static const uint8_t quorate[] = { 0x08, RG_M_QUORUM, 0x50, 1 };
+	Hawser__RgMessage *old = hawser__rg_message__unpack(NULL, sizeof(quorate), quorate);
+	Hawser__RgMessage ours = HAWSER__RG_MESSAGE__INIT;
+	struct rg_svc s = { .home = 2 };
+	uint8_t bytes[32];
+
+	rg_wire_take_flag(old);
+	assert_true(old->quorate);
+	hawser__rg_message__free_unpacked(old, NULL);
+	ours.kind = RG_M_QUORUM;
+	ours.quorate = true;
+	rg_wire_put_flag(&ours);
+	hawser__rg_message__pack(&ours, bytes);
+	assert_memory_equal(bytes, quorate, sizeof(quorate));
+	rg_wire_take_home(&s, UINT32_MAX);
+	assert_true(s.lenient);
+	assert_int_equal(s.home, 0);
+	assert_int_equal(rg_wire_home(&s), UINT32_MAX);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -200,6 +223,7 @@ int main(void)
 		cmocka_unit_test(without_the_agent_anywhere_it_is_failed_and_starts_when_one_comes),
 		cmocka_unit_test(what_runs_goes_on_when_its_new_parts_cannot_run),
 		cmocka_unit_test(beside_an_older_member_a_start_fails_and_goes_on_elsewhere),
+		cmocka_unit_test(version_1_is_understood),
 		cmocka_unit_test(rm_disabled_runs_nothing),
 		cmocka_unit_test(a_new_restricted_domain_is_obeyed),
 		cmocka_unit_test(why_names_the_rule_for_each_node),

@@ -47,7 +47,7 @@ void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
 		struct rg_svc *s = rg->svcs[i];
 
-		if (s->owner == n->nodeid && rg_is_left_alone(s) && m->yes)
+		if (s->owner == n->nodeid && rg_is_left_alone(s) && m->stops_frozen)
 			rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "it is frozen, but nobody could write down where it runs");
 		if (s->owner != n->nodeid || rg_is_left_alone(s) || s->state == RG_STOPPING || s->state == RG_RECOVERABLE ||
 			!rg_state_active(s->state))
@@ -161,14 +161,14 @@ static bool others_know(struct rg *rg)
 		return true;
 	if (!rg->stop_asked) {
 		m.kind = RG_M_LEAVING;
-		m.yes = true;
+		m.stops_frozen = true;
 		rg_send(rg, &m);
 	}
 	rg->stop_asked = true;
 	return false;
 }
 
-uint64_t rg_leave_deadline(const struct rg *rg)
+uint64_t rg_shutdown_deadline(const struct rg *rg)
 {
 	return rg->keep_by_ms && !rg->exiting && !rg->stop_asked && rg->now_ms < rg->keep_by_ms ? rg->keep_by_ms : CLU_NEVER;
 }

@@ -305,7 +305,7 @@ static enum fence_power_event carry_out(const struct fence_device_ops *ops, void
 
 static int say_end(const struct fence_common *c, enum fence_power_end end, const char *why)
 {
-	const char *because = *why ? why : "the device says nothing more; look at its own log";
+	const char *because = *why ? why : "the device gives no reason; look at its own log";
 
 	switch (end) {
 	case FENCE_END_IS_ON:

@@ -209,7 +209,7 @@ static int run(void *config)
 		return FENCE_EXIT_FAILED;
 	}
 	if (gnbd_self(&a->self, &why) < 0) {
-		fence_agent_error("this node cannot say who it is: %s", clu_buf_text(&why));
+		fence_agent_error("cannot find this node's name and key: %s", clu_buf_text(&why));
 		clu_buf_free(&why);
 		return FENCE_EXIT_FAILED;
 	}

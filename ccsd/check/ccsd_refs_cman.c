@@ -193,7 +193,7 @@ static void check_quorumd(struct ccsd_refs *r)
 			ccsd_found(r->f, CCSD_ERROR, "range", h, NULL, "eleventh <heuristic>: at most ten are run; remove some");
 	}
 	if (!ccsd_text(q, "device")[0] && !ccsd_text(q, "label")[0])
-		ccsd_found(r->f, CCSD_ERROR, "no-disk", q, NULL, "<quorumd> has neither label nor device: it is not said which disk; add "
+		ccsd_found(r->f, CCSD_ERROR, "no-disk", q, NULL, "<quorumd> has neither label nor device: the quorum disk is not named; add "
 			"label=\"...\" as mkqdisk was given it");
 	if (ccsd_number(q, "min_score", 0) > (n ? scores : 1))
 		ccsd_found(r->f, CCSD_ERROR, "range", q, "min_score", "min_score=\"%.20s\" in <quorumd>: all heuristics together give %"

@@ -161,7 +161,7 @@ void ccsd_waits_for(const struct ccsd_core *c, char ret[CCSD_REASON_MAX])
 	}
 	if (at && at < CCSD_REASON_MAX)
 		snprintf(ret + at, CCSD_REASON_MAX - at, " %s; if that lasts, look at ccsd there",
-			c->g.prop.open ? what : "to say what it has on disk");
+			c->g.prop.open ? what : "to report the version on its disk");
 	else
 		snprintf(ret, CCSD_REASON_MAX, "the members are agreeing on the newest version; try again in a moment");
 }

@@ -221,7 +221,7 @@ int qdisk_conf_read(const struct clu_conf *conf, struct qdisk_conf *ret, struct 
 	if (!ret->name)
 		ret->name = ret->label ? ret->label : ret->device;
 	if (!ret->name || !*ret->name || strlen(ret->name) > 254) {
-		say(errs, q, ": neither label nor device: it is not said which disk; write label=\"NAME\" as mkqdisk was given it");
+		say(errs, q, ": neither label nor device: the quorum disk is not named; write label=\"NAME\" as mkqdisk was given it");
 		faults++;
 	}
 	if (ret->label && !qdisk_label_is_good(ret->label)) {

@@ -54,7 +54,7 @@ static void changed(struct qdisk *q, struct qdisk_peer *p, const struct qdisk_st
 	p->misses = 0;
 	p->stale = false;
 	if (st->state == QDISK_NONE && st->writer == st->nodeid)
-		forget(q, p, "it says that it takes no part", out);
+		forget(q, p, "its qdiskd has marked it as not taking part", out);
 	if (st->state == QDISK_EVICTED) {
 		forget(q, p, "the master has evicted it", out);
 		p->evicted = true;

@@ -73,7 +73,7 @@ static void on_end(void *ctx, const struct clu_child_end *e)
 		reason(e->tail, why, sizeof(why));
 		cman_check_add(a->ret, PART, CMAN_FAULT, NULL, "%s could not be fenced from here: %s", name,
 			e->timed_out ? "its devices do not answer" : why);
-		cman_check_remedy(a->ret, "mend what is said, then try it: fence_node -S -v %s", name);
+		cman_check_remedy(a->ret, "correct the fault that the agent names, then try it: fence_node -S -v %s", name);
 	}
 	ask_more(a);
 }

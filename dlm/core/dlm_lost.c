@@ -153,7 +153,7 @@ void dlm_lost_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m)
 	if (!n)
 		return;
 	if (m->kind == HAWSER__DLM_KIND__DLM_CLEAN) {
-		found(d, n, "member", "it is back, and holds no lock of before");
+		found(d, n, "member", "it has restarted, and holds none of its old locks");
 		return;
 	}
 	if (m->seq <= n->fence_seq || (m->old && n->lost)) {
@@ -166,7 +166,7 @@ void dlm_lost_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m)
 		return;
 	/* It may have been back, and be lost again. */
 	if (n->lost && m->epoch == n->incarnation)
-		found(d, n, "fenced", "fenced says so");
+		found(d, n, "fenced", "confirmed by fenced");
 }
 
 static bool is_lowest(const struct dlm *d)

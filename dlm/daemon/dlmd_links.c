@@ -167,7 +167,7 @@ static int on_in(int32_t fd, int32_t revents, void *data)
 			break;
 		clu_buf_append(&i->in, bytes, (size_t)r);
 		if (i->in.error || !take(i)) {
-			clu_log(CLU_WARNING, "node %u says what is no message of a lock manager: its connection is closed",
+			clu_log(CLU_WARNING, "node %u has sent an invalid message: its connection is closed",
 				i->node);
 			r = -EPROTO;
 		}

@@ -89,7 +89,7 @@ static int on_victim(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 	struct fdom_node *n = fdom_get(d, m->nodeid), *asker = fdom_find(d, from);
 
 	if (!n || !asker || asker->v.state != FDOM_V_NONE) {
-		*why = "a node that waits to be fenced itself has no say";
+		*why = "this node waits to be fenced itself; run the command on another node";
 		return -EPERM;
 	}
 	/* Dealt with already: fencing it again would only hit its next start. */

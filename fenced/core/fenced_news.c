@@ -46,7 +46,7 @@ static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret
 		snprintf(ret, size, "%s could not fence it (attempt %u, it tries again for ever): %s",
 			fdom_name(d, v->fencer), v->attempts, v->text);
 	else if (v->history_ms > d->now_ms)
-		snprintf(ret, size, "it is back, and has not said yet whether it was started anew, or what it did meanwhile");
+		snprintf(ret, size, "it is back, and its fenced has not reported yet whether the node was restarted");
 	else if (v->due_ms > d->now_ms)
 		delay_text(d, v, ret, size);
 	else if (fdom_yielding(d, n))

@@ -162,7 +162,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 			fdom_name(d, done->master));
 		break;
 	case FDOM_H_EXTERNAL:
-		snprintf(why, sizeof(why), "it was fenced outside of the domain, says %s",
+		snprintf(why, sizeof(why), "it was fenced outside of the domain, as reported by %s",
 			fdom_name(d, done->master));
 		break;
 	case FDOM_H_NONE:

@@ -391,7 +391,7 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	if (optind < argc) {
-		fprintf(stderr, "fence_node: \"%s\" is one word too many; see fence_node -h\n", argv[optind]);
+		fprintf(stderr, "fence_node: \"%s\" is one argument too many; see fence_node -h\n", argv[optind]);
 		return 1;
 	}
 	openlog("fence_node", LOG_PID, LOG_DAEMON);

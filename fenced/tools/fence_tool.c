@@ -375,7 +375,7 @@ int main(int argc, char **argv)
 		o.wait_s = o.connect_s ? o.connect_s : OLD_TIMEOUT_S;
 	verb = optind < argc ? argv[optind] : "";
 	if (optind + 1 < argc)
-		fprintf(stderr, "fence_tool: \"%s\" is one word too many; see fence_tool -h\n", argv[optind + 1]);
+		fprintf(stderr, "fence_tool: \"%s\" is one argument too many; see fence_tool -h\n", argv[optind + 1]);
 	else if (!strcmp(verb, "ls"))
 		return do_ls(&o);
 	else if (!strcmp(verb, "join"))

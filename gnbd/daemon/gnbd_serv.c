@@ -167,7 +167,7 @@ static const struct clu_daemon_opt opts[] = {
 	{ "no-io-uring", 0, NULL, "use threads for the disks even where io_uring is allowed", set_no_uring },
 	{ "kill", 'k', NULL, "end the gnbd_serv that runs, if it exports nothing", set_nothing },
 	{ "kill-now", 'K', NULL, "end it although there are exports", set_nothing },
-	{ "quiet", 'q', NULL, "say nothing but errors", set_nothing },
+	{ "quiet", 'q', NULL, "print errors only", set_nothing },
 	{ "verbose", 'v', NULL, "say more", set_nothing },
 };
 

@@ -83,7 +83,7 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 	d.block_device = S_ISBLK(st.st_mode);
 	if (d.block_device) {
 		if (ioctl(d.fd, BLKGETSIZE64, &d.size) < 0)
-			return fail(&d, -EIO, why, path, "does not say how large it is");
+			return fail(&d, -EIO, why, path, "its size cannot be read");
 		d.dev = st.st_rdev;
 	} else {
 		d.size = (uint64_t)st.st_size;

@@ -47,8 +47,8 @@ static void usage(void)
 	      "  -O                 with -r, -R: cut off the clients that use the exports\n"
 	      "      --allow ADDR   only clients from ADDRESS or ADDRESS/BITS; may be repeated\n"
 	      "      --json         print the list as JSON\n"
-	      "  -q                 say nothing but errors\n"
-	      "  -v                 say more\n"
+	      "  -q                 print errors only\n"
+	      "  -v                 print more details\n"
 	      "  -h, --help         this text\n"
 	      "  -V, --version      version\n",
 		stdout);

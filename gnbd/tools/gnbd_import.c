@@ -47,8 +47,8 @@ static void usage(void)
 	      "      --timeout SECONDS  with -i: requests fail after so long without the server\n"
 	      "      --json         print lists as JSON\n"
 	      "  -k HOST            without effect\n"
-	      "  -q                 say nothing but errors\n"
-	      "  -v                 say more\n"
+	      "  -q                 print errors only\n"
+	      "  -v                 print more details\n"
 	      "  -h, --help         this text\n"
 	      "  -V, --version      version\n",
 		stdout);

@@ -24,7 +24,7 @@ static void usage(void)
 	      "  MINOR              wait for ever for the server of /dev/nbdMINOR\n"
 	      "  MINOR SECONDS      give it up after so long\n\n"
 	      "      --json         print the list as JSON\n"
-	      "  -q                 say nothing but errors\n"
+	      "  -q                 print errors only\n"
 	      "  -h, --help         this text\n"
 	      "  -V, --version      version\n",
 		stdout);

@@ -152,7 +152,7 @@ static const char *fence_wait(const struct rg *rg)
 	if (!rg_rm_has_fencing(rg->rm, rg->self))
 		return NULL;
 	if (!rg->fence)
-		return "it waits for word from fenced on this node; start fenced if it does not run";
+		return "fenced on this node has not answered yet; start fenced if it does not run";
 	if (!rg->fence->joined)
 		return "it waits for this node to join the fence domain: fence_tool join";
 	/* Also when it still speaks of an earlier ring: whoever was lost with that is no victim yet. */

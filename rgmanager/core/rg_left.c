@@ -359,11 +359,11 @@ static void note(struct rg *rg, struct rg_svc *s, const Hawser__RgLeft *e, const
 
 	s->noted = true;
 	if (e->failed && s->state != RG_FAILED && first)
-		rg_svc_set(rg, s, RG_FAILED, 0, "it could not be stopped on %s and may be active there, says the disk of %s", where,
+		rg_svc_set(rg, s, RG_FAILED, 0, "it could not be stopped on %s and may be active there, according to the state file of %s", where,
 			by);
 	else if (!e->failed && first) {
 		s->flags |= RG_FLAG_FROZEN;
-		rg_svc_set(rg, s, RG_STARTED, e->nodeid, "it is frozen and was left running on %s, says the disk of %s", where, by);
+		rg_svc_set(rg, s, RG_STARTED, e->nodeid, "it is frozen and was left running on %s, according to the state file of %s", where, by);
 	}
 	if (first && e->failed)
 		s->last_owner = e->nodeid;
@@ -445,6 +445,6 @@ void rg_left_over(struct rg *rg, const struct rg_node *n, const Hawser__RgMessag
 		if (!s->left_at.n)
 			over(rg, s);
 		else if (s->owner == n->nodeid)
-			rg_svc_set(rg, s, RG_STARTED, s->left_at.id[0], "another disk says that it was left running there");
+			rg_svc_set(rg, s, RG_STARTED, s->left_at.id[0], "it was left running there, according to another node's state file");
 	}
 }

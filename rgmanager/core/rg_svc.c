@@ -266,7 +266,7 @@ static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_bu
 			continue;
 		/* It is back, and says by itself when nothing runs there any more. */
 		if (n->present && !v) {
-			clu_buf_printf(wait, "%s%s to say that its services are stopped", wait->len ? "; " : "",
+			clu_buf_printf(wait, "%s%s to confirm that its services are stopped", wait->len ? "; " : "",
 				rg_node_name(rg, n->nodeid));
 			continue;
 		}

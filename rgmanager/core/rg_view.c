@@ -30,7 +30,7 @@ static void fenced(struct rg *rg, struct rg_node *n, const char *how)
 {
 	char why[RG_WHY_MAX];
 
-	snprintf(why, sizeof(why), "fenced says so (%s)", how);
+	snprintf(why, sizeof(why), "confirmed by fenced (%s)", how);
 	settled(rg, n, "fenced", why);
 	n->left_behind = false;
 	rg_left_over(rg, n, NULL);
@@ -337,7 +337,7 @@ static void hangs(struct rg *rg, const struct rg_node *n)
 {
 	if (fenced_knows(rg, n->nodeid))
 		return;
-	rg_note_node(rg, CLU_ERR, "rg.hangs", n->nodeid, "member", "hangs", "its rgmanager has not said a word for 30 s");
+	rg_note_node(rg, CLU_ERR, "rg.hangs", n->nodeid, "member", "hangs", "its rgmanager has sent no heartbeat for 30 s");
 	clu_out_fence(rg->out, n->nodeid, "its rgmanager hangs, and nobody looks after its services");
 }
 

@@ -342,7 +342,7 @@ static void node_that_is_back_has_time_while_others_are_fenced(void **state)
 	w_time(w, 100000);
 	assert_int_equal(w->fence_asked, 0);
 	assert_true(rg_svc_waits(w->core[1], w_svc(w, 1, WEB), &wait, &remedy));
-	assert_string_equal(clu_buf_text(&wait), "n2 to say that its services are stopped");
+	assert_string_equal(clu_buf_text(&wait), "n2 to confirm that its services are stopped");
 	assert_string_equal(clu_buf_text(&remedy), "");
 	clu_buf_free(&wait);
 	/* Nor is a stop that takes long, as long as its rgmanager lives. */

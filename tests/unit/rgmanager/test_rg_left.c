@@ -61,7 +61,7 @@ static void it_is_not_started_a_second_time(void **state)
 	assert_int_equal(w_result(w, w_op(w, 2, "enable", WEB, 0)), RG_EFROZEN);
 	assert_true(rg_svc_waits(w->core[2], w_svc(w, 2, WEB), &wait, &remedy));
 	assert_non_null(strstr(clu_buf_text(&wait), "rgmanager to be started on n1"));
-	assert_non_null(strstr(clu_buf_text(&wait), "says the disk of n2"));
+	assert_non_null(strstr(clu_buf_text(&wait), "according to the state file of n2"));
 	assert_string_equal(clu_buf_text(&remedy), "fence_node n1");
 	assert_int_equal(rg_ops.weight(w->core[2]), 2);
 	assert_true(w_noted(w, 2, "\nfrozen 1 service:web\n"));

@@ -2,7 +2,7 @@
 FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h fenced/core/fenced_methods.h \
 	fenced/core/fenced_core.c fenced/core/fenced_view.c fenced/core/fenced_apply.c fenced/core/fenced_victims.c \
 	fenced/core/fenced_run.c fenced/core/fenced_restore.c fenced/core/fenced_yield.c fenced/core/fenced_absent.c \
-	fenced/core/fenced_hold.c fenced/core/fenced_request.c fenced/core/fenced_news.c fenced/core/fenced_methods.c
+	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c fenced/core/fenced_methods.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
 libfdom_la_LIBADD = libclucore.la libproto.la
@@ -34,6 +34,12 @@ TESTS += test_fenced_absent
 test_fenced_absent_SOURCES = tests/unit/fenced/test_fenced_absent.c $(FDOM_WORLD)
 test_fenced_absent_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_absent_LDADD = libfdom.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_fenced_storage
+TESTS += test_fenced_storage
+test_fenced_storage_SOURCES = tests/unit/fenced/test_fenced_storage.c $(FDOM_WORLD)
+test_fenced_storage_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_storage_LDADD = libfdom.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_fenced_random
 TESTS += test_fenced_random

@@ -288,6 +288,9 @@ void fdom_on_message(struct fdom *d, const struct clu_message *msg)
 	case HAWSER__FDOM_KIND__FDOM_ABSENT:
 		fdom_on_absent(d, msg->from, m);
 		break;
+	case HAWSER__FDOM_KIND__FDOM_STORAGE:
+		fdom_on_storage(d, msg->from, m);
+		break;
 	case HAWSER__FDOM_KIND__FDOM_NOTHING:
 	case _HAWSER__FDOM_KIND_IS_INT_SIZE:
 	default:

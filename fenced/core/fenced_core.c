@@ -401,6 +401,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 		break;
 	case CLU_EV_VIEW:
 		fdom_on_view(d, &ev->u.view);
+		fdom_storage_view(d);
 		fdom_runs_again(d);
 		break;
 	case CLU_EV_QUORUM:
@@ -448,6 +449,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	fdom_runs_check(d);
 	d->overtaken = false;
 	fdom_runs_start(d);
+	fdom_storage_progress(d);
 	fdom_join_progress(d);
 	fdom_absent_progress(d);
 	leave_progress(d);

@@ -31,6 +31,7 @@ static const struct fdom_node *ahead(const struct fdom *d)
 static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret, size_t size)
 {
 	const struct fdom_victim *v = &n->v;
+	uint32_t server = fdom_storage_reachable(d, n);
 
 	if (!d->master)
 		snprintf(ret, size, "no node is a member of the fence domain; join one with: fence_tool join");
@@ -39,6 +40,9 @@ static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret
 	else if (!d->quorate && v->state != FDOM_V_FENCING)
 		snprintf(ret, size, "this partition has no quorum, so it may fence nobody%s%s",
 			v->state == FDOM_V_FAILED ? "; last attempt: " : "", v->state == FDOM_V_FAILED ? v->text : "");
+	else if (v->state == FDOM_V_FENCING && server)
+		snprintf(ret, size, "gnbd_serv on %s may still have writes of it; look there with gnbd_export -L, and if the "
+			"server or its disk hangs: fence_node %s", fdom_name(d, server), fdom_name(d, server));
 	else if (v->state == FDOM_V_FENCING)
 		snprintf(ret, size, "%s runs its fence agent%s%s", fdom_name(d, v->fencer),
 			v->attempts ? "; last attempt: " : "", v->attempts ? v->text : "");
@@ -104,6 +108,7 @@ static void news_victim(const struct fdom *d, struct news *w, const struct fdom_
 	v->since_us = n->v.since_us;
 	v->attempts = n->v.attempts;
 	v->fencer = n->v.fencer;
+	v->seq = n->v.seq;
 	if (!w->n.victim_now && (n->v.state == FDOM_V_FENCING || n->v.state == FDOM_V_FAILED))
 		w->n.victim_now = n->nodeid;
 }
@@ -248,6 +253,10 @@ void fdom_dump(const void *core, struct clu_buf *ret)
 			clu_buf_printf(ret, "due %u in_ms=%lld begun=%d\n", d->nodes[i].nodeid,
 				d->nodes[i].v.due_ms == CLU_NEVER ? -1LL :
 				(long long)(d->nodes[i].v.due_ms - d->now_ms), d->nodes[i].v.begun);
+	for (unsigned i = 0; i < d->n_nodes; i++)
+		if (d->nodes[i].serves)
+			clu_buf_printf(ret, "storage %u cut_seq=%llu\n", d->nodes[i].nodeid,
+				(unsigned long long)d->nodes[i].cut_seq);
 	for (unsigned i = 0; i < FDOM_MAX_NODES; i++)
 		if (d->runs[i].used)
 			clu_buf_printf(ret, "run %u child=%llu method=%u step=%u killed=%d held=%d restoring=%d\n",

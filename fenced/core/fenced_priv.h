@@ -31,6 +31,15 @@ enum fdom_reason {
 };
 enum fdom_how { FDOM_H_NONE, FDOM_H_AGENT, FDOM_H_MEMBER, FDOM_H_OVERRIDE, FDOM_H_EXTERNAL, FDOM_NHOWS };
 
+struct fdom_done {
+	enum fdom_how how;
+	uint32_t master;
+	uint64_t seq;
+	uint64_t detected_us, started_us, done_us;
+	uint32_t took_ms;
+	char agent[128];
+};
+
 struct fdom_victim {
 	enum fdom_vstate state;		/* written by fdom_victim_move() only */
 	enum fdom_reason reason;
@@ -47,15 +56,7 @@ struct fdom_victim {
 	bool gone_sent;
 	bool kill_sent;			/* by us: it is to be started anew */
 	bool begun;			/* we sent START, its outcome is not delivered yet */
-};
-
-struct fdom_done {
-	enum fdom_how how;
-	uint32_t master;
-	uint64_t seq;
-	uint64_t detected_us, started_us, done_us;
-	uint32_t took_ms;
-	char agent[128];
+	struct fdom_done success;	/* of our agents, until DONE is sent (fenced_storage.c); how = NONE: there is none */
 };
 
 struct fdom_node {
@@ -71,6 +72,8 @@ struct fdom_node {
 	 * said that it runs none any more, nobody but it is fenced.
 	 */
 	bool yields;
+	bool serves;		/* disks to other nodes, ... */
+	uint64_t cut_seq;	/* ... which no victim up to this number can reach; told again for each newcomer */
 	uint64_t here_ms;	/* not replicated: since when it is present */
 	uint64_t yield_ms;	/* not replicated: when the master's patience with that ends */
 	struct fdom_victim v;
@@ -110,6 +113,13 @@ struct fdom_pending {
 struct fdom_hold {
 	uint64_t client;	/* 0 = free */
 	char who[64];
+};
+
+/* The storage server of this node. */
+struct fdom_storage {
+	uint64_t client;	/* its open request; 0 = there is no server */
+	uint64_t cut_seq, origin;
+	bool due;		/* the group has to be told */
 };
 
 struct fdom {
@@ -165,6 +175,7 @@ struct fdom {
 	bool overtaken;			/* ... for so long that none of ours may go on */
 	struct fdom_pending pending[FDOM_MAX_PENDING];
 	struct fdom_hold holds[FDOM_MAX_HOLDS];
+	struct fdom_storage storage;
 	uint64_t ignored;	/* messages and requests that meant nothing in their state */
 
 	/* Of the present step. */
@@ -249,6 +260,15 @@ bool fdom_restore_ended(struct fdom *d, const struct clu_child_end *c, bool ok);
 void fdom_hold_add(struct fdom *d, uint64_t client, const char *who);
 void fdom_hold_gone(struct fdom *d, uint64_t client);
 const char *fdom_holder(const struct fdom *d);		/* NULL: this node may leave */
+
+/* fenced_storage.c */
+void fdom_storage_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q);
+void fdom_storage_gone(struct fdom *d, uint64_t client);
+void fdom_storage_view(struct fdom *d);
+void fdom_storage_progress(struct fdom *d);
+void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+uint32_t fdom_storage_reachable(const struct fdom *d, const struct fdom_node *victim);	/* such a server; 0 = none */
+void fdom_confirm(struct fdom *d, struct fdom_node *victim);	/* sends DONE for v.success, if no server is waited for */
 
 /* fenced_request.c */
 void fdom_on_request(struct fdom *d, const struct clu_request *r);

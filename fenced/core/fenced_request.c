@@ -32,6 +32,7 @@ void fdom_answer(struct fdom *d, uint64_t token, int error, const char *why)
 void fdom_client_gone(struct fdom *d, uint64_t client)
 {
 	fdom_hold_gone(d, client);
+	fdom_storage_gone(d, client);
 	for (unsigned i = 0; i < FDOM_MAX_PENDING; i++)
 		if (d->pending[i].token && d->pending[i].client == client)
 			d->pending[i].token = 0;
@@ -185,6 +186,8 @@ void fdom_on_request(struct fdom *d, const struct clu_request *r)
 		leave(d, r);
 	else if (!strcmp(q->verb, "hold"))
 		fdom_hold_add(d, r->client, q->why);
+	else if (!strcmp(q->verb, "storage"))
+		fdom_storage_report(d, r->client, q);
 	else if (!strcmp(q->verb, "victim"))
 		about_node(d, r, q, HAWSER__FDOM_KIND__FDOM_VICTIM);
 	else if (!strcmp(q->verb, "external"))

@@ -103,30 +103,34 @@ static bool run_advance(struct fdom *d, struct fdom_run *r)
 	return false;
 }
 
-static void send_end(struct fdom *d, struct fdom_run *r, Hawser__FdomKind kind, const char *text, bool aborted)
+static void run_succeeded(struct fdom *d, const struct fdom_run *r, struct fdom_node *victim)
 {
-	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
-	char agents[sizeof(((struct fdom_done *)0)->agent)] = "";
+	const struct fence_method *method = &r->plan->methods[r->method];
+	struct fdom_done *s = &victim->v.success;
 	size_t len = 0;
 
-	if (kind == HAWSER__FDOM_KIND__FDOM_DONE) {
-		const struct fence_method *method = &r->plan->methods[r->method];
+	*s = (struct fdom_done) { .how = FDOM_H_AGENT, .started_us = r->begun_us,
+		.took_ms = (uint32_t)(d->now_ms - r->begun_ms) };
+	for (unsigned i = 0; i < method->n_steps && len < sizeof(s->agent); i++) {
+		const char *base = strrchr(method->steps[i].agent, '/');
 
-		for (unsigned i = 0; i < method->n_steps && len < sizeof(agents); i++) {
-			const char *base = strrchr(method->steps[i].agent, '/');
-
-			if (method->steps[i].restore)
-				continue;
-			len += (size_t)snprintf(agents + len, sizeof(agents) - len, "%s%s", i ? "+" : "",
-				base ? base + 1 : method->steps[i].agent);
-		}
+		if (method->steps[i].restore)
+			continue;
+		len += (size_t)snprintf(s->agent + len, sizeof(s->agent) - len, "%s%s", i ? "+" : "",
+			base ? base + 1 : method->steps[i].agent);
 	}
-	m.kind = kind;
+	fdom_confirm(d, victim);
+}
+
+static void send_fail(struct fdom *d, struct fdom_run *r, const char *text, bool aborted)
+{
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
+
+	m.kind = HAWSER__FDOM_KIND__FDOM_FAIL;
 	m.nodeid = r->nodeid;
 	m.victim_seq = r->victim_seq;
 	m.why = (char *)text;
 	m.aborted = aborted;
-	m.agent = agents;
 	m.started_us = r->begun_us;
 	m.done_us = d->wall_us;
 	m.took_ms = (uint32_t)(d->now_ms - r->begun_ms);
@@ -137,7 +141,7 @@ static void send_end(struct fdom *d, struct fdom_run *r, Hawser__FdomKind kind, 
 static void run_failed(struct fdom *d, struct fdom_run *r, const char *text, bool aborted)
 {
 	if (run_victim(d, r) && fdom_is_member(d))
-		send_end(d, r, HAWSER__FDOM_KIND__FDOM_FAIL, text, aborted);
+		send_fail(d, r, text, aborted);
 	fdom_run_free(r);
 }
 
@@ -298,7 +302,7 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 	/* All that cuts the node off has succeeded: that is a fact, also when we had asked for the agent's end. */
 	if (r->step == m->n_steps || m->steps[r->step].restore) {
 		if (run_victim(d, r))
-			send_end(d, r, HAWSER__FDOM_KIND__FDOM_DONE, "", false);
+			run_succeeded(d, r, run_victim(d, r));
 		fdom_restore_begin(d, r);
 	} else if (r->killed) {
 		run_failed(d, r, "the fence agent was stopped", true);

@@ -19,6 +19,7 @@ static void orphans(struct fdom *d)
 		fdom_victim_move(d, n, FDOM_V_WAITING, "the member that ran its fence agent is none any more");
 		n->v.due_ms = d->now_ms;
 		n->v.begun = false;
+		n->v.success.how = FDOM_H_NONE;
 	}
 }
 
@@ -82,7 +83,7 @@ void fdom_master_update(struct fdom *d)
 
 static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, bool joiners)
 {
-	n->present = n->yields = false;
+	n->present = n->yields = n->serves = false;
 	n->v.kill_sent = false;
 	d->changed = true;
 	if (how == CLU_LEFT_CLEAN) {
@@ -274,6 +275,7 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->external = n->external;
 	s->standing = n->standing;
 	s->yields = n->yields;
+	s->serves = n->serves;
 	s->victim_state = n->v.state;
 	s->victim_reason = n->v.reason;
 	s->victim_seq = n->v.seq;
@@ -322,7 +324,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 {
 	*n = (struct fdom_node) {
 		.nodeid = s->nodeid, .incarnation = s->incarnation, .present = s->present,
-		.member = s->member, .external = s->external, .standing = s->standing,
+		.member = s->member, .external = s->external, .standing = s->standing, .serves = s->serves,
 		.here_ms = d->now_ms, .yields = s->yields, .yield_ms = d->now_ms + FDOM_YIELD_MS,
 		.v = { .state = s->victim_state < FDOM_NVSTATES ? s->victim_state : FDOM_V_WAITING,
 			.reason = s->victim_reason < FDOM_NREASONS ? s->victim_reason : FDOM_R_REQUEST,

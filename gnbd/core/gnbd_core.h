@@ -45,6 +45,7 @@ enum gnbd_ask {
 	GNBD_ASK_TAKE, /* a struct gnbd_take: SAID_TAKEN when the client's earlier connections are over */
 	GNBD_ASK_PROBE, /* find out which clients are gone */
 	GNBD_ASK_ANSWER, /* bytes for the client that SAID_ASKED */
+	GNBD_ASK_REPORT, /* a FencedRequest for fenced: which victims are cut off */
 };
 
 struct gnbd_close {

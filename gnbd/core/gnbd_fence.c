@@ -60,6 +60,28 @@ int gnbd_fence_load(struct gnbd *g, const char *text)
 
 /* ---- cutting off ---- */
 
+static void report(struct gnbd *g, uint64_t cut_seq, struct clu_out *out)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+	uint8_t bytes[64];
+
+	q.verb = (char *)"storage";
+	q.cut_seq = cut_seq;
+	q.origin = g->origin;
+	(void)gnbd_ask(g, out, GNBD_ASK_REPORT, bytes, hawser__fenced_request__pack(&q, bytes));
+}
+
+/* fenced confirms no fencing before this report. */
+static void report_when_all_are_cut(struct gnbd *g, struct clu_out *out)
+{
+	for (const struct gnbd_fence *f = g->fences; f; f = f->next)
+		if (f->now && !f->cut)
+			return;
+	if (g->report_due)
+		report(g, g->victim_seq, out);
+	g->report_due = false;
+}
+
 static void confirm(struct gnbd *g, struct gnbd_fence *f, struct clu_out *out)
 {
 	struct gnbd_waiter *w;
@@ -121,6 +143,7 @@ void gnbd_fence_cut(struct gnbd *g, const struct clu_device *d, struct clu_out *
 			"none of its requests can reach a disk of this server any more", "connections=%d", d->result);
 		confirm(g, f, out);
 	}
+	report_when_all_are_cut(g, out);
 }
 
 void gnbd_fence_stored(struct gnbd *g, const struct clu_stored *s, struct clu_out *out)
@@ -193,6 +216,40 @@ static bool standing(const Hawser__FencedNews *n, uint32_t nodeid)
 	return false;
 }
 
+/*
+ * Without quorum this side may fence nobody: those it misses may be the ones that go on. A master that runs an agent has
+ * quorum, also where this node has lost the votes of the quorum disk.
+ */
+static bool victims_count(const Hawser__FencedNews *n)
+{
+	for (size_t i = 0; i < n->n_victims; i++)
+		if (!strcmp(n->victims[i]->state, "fencing"))
+			return true;
+	return n->quorate;
+}
+
+static void note_victims(struct gnbd *g, const Hawser__FencedNews *n, struct clu_out *out)
+{
+	uint64_t newest = 0;
+
+	if (!g->admits || g->origin != n->origin) {
+		g->origin = n->origin;
+		g->victim_seq = 0;
+		report(g, 0, out);
+	}
+	for (size_t i = 0; i < n->n_victims; i++) {
+		if (!gnbd_fence_find(g, n->victims[i]->name))
+			return;
+		if (n->victims[i]->seq > newest)
+			newest = n->victims[i]->seq;
+	}
+	if (newest > g->victim_seq) {
+		g->victim_seq = newest;
+		g->report_due = true;
+	}
+	report_when_all_are_cut(g, out);
+}
+
 void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *out)
 {
 	Hawser__FencedNews *n = hawser__fenced_news__unpack(NULL, p->len, p->data);
@@ -206,8 +263,7 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		const Hawser__FencedNode *o = n->nodes[i];
 		struct gnbd_fence *f;
 
-		/* Without quorum this side may fence nobody: those it misses may be the ones that go on. */
-		if ((o->victim && n->quorate) || (!g->admits && standing(n, o->nodeid) && !o->member))
+		if ((o->victim && victims_count(n)) || (!g->admits && standing(n, o->nodeid) && !o->member))
 			(void)gnbd_fence_add(g, o->name, true, out);
 		f = gnbd_fence_find(g, o->name);
 		if (!f)
@@ -219,6 +275,7 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		else if (!o->victim && f->cut && started_anew(g, f))
 			gnbd_fence_remove(g, o->name, "its machine was started anew", out);
 	}
+	note_victims(g, n, out);
 	hawser__fenced_news__free_unpacked(n, NULL);
 	if (!g->admits) {
 		g->admits = true;

@@ -66,6 +66,8 @@ struct gnbd {
 	unsigned n_logins;
 	uint64_t id; /* the last one given */
 	bool admits; /* it is known who is fenced */
+	uint64_t origin, victim_seq; /* by fenced's news: its state, and the newest victim that this server has begun to cut off */
+	bool report_due;
 	bool ending;
 	uint64_t now_ms, now_us;
 	uint64_t retry_ms; /* when declared exports are looked at again, or CLU_NEVER */

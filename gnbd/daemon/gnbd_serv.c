@@ -86,7 +86,12 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 
 static void device_act(void *device, uint32_t what, uint64_t id, const void *data, size_t len)
 {
-	serv_engine_act(((struct device *)device)->engine, what, id, data, len);
+	struct device *d = device;
+
+	if (what == GNBD_ASK_REPORT)
+		clu_shell_report_to_fenced(d->s, data, len);
+	else
+		serv_engine_act(d->engine, what, id, data, len);
 }
 
 static const struct clu_device_ops device_ops = { device_open, device_act, device_close };

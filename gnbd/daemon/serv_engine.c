@@ -472,6 +472,8 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 	case GNBD_ASK_ALLOW:
 		act_allow(e, data);
 		break;
+	case GNBD_ASK_REPORT: /* goes to the shell */
+		break;
 	case GNBD_ASK_ADMIT:
 		e->admits = true;
 		break;

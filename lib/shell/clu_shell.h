@@ -64,6 +64,9 @@ void clu_shell_device_said(struct clu_shell *s, const struct clu_device *d);
 /* From now on somebody relies on this daemon: its sudden end resets the machine. */
 void clu_shell_arm(struct clu_shell *s);
 
+/* With CLU_WANT_FENCED: a packed FencedRequest whose answer does not matter. The newest one is sent on every connection. */
+void clu_shell_report_to_fenced(struct clu_shell *s, const void *data, size_t len);
+
 /* Extra command line options of one daemon, besides the common ones (-f -D -h -V -N). */
 struct clu_daemon_opt {
 	const char *name;	/* long name */

@@ -39,6 +39,8 @@ struct clu_shell_peer {
 	struct fence_wish *wishes;
 	unsigned n_wishes;
 	struct clu_buf held;		/* the last news of fenced that came during a merge of our group */
+	struct clu_buf report;		/* clu_shell_report_to_fenced() */
+	bool report_posted;
 };
 
 static void start(struct clu_shell_peer *p);
@@ -71,7 +73,7 @@ static void lost(struct clu_shell_peer *p, int why)
 		(void)qb_loop_poll_del(p->s->loop, clu_client_fd(p->client));
 		p->client = clu_client_close(p->client);
 	}
-	p->up = false;
+	p->up = p->report_posted = false;
 	for (struct fence_wish *w = p->wishes; w; w = w->next)
 		w->posted = false;
 	if (was_up) {
@@ -178,6 +180,29 @@ static int post_pb(struct clu_shell_peer *p, const ProtobufCMessage *m, uint64_t
 	return r;
 }
 
+static int post_report(struct clu_shell_peer *p)
+{
+	uint64_t tag;
+	int r;
+
+	if (!p->report.len || p->report_posted)
+		return 0;
+	r = clu_client_post(p->client, p->report.data, p->report.len, &tag);
+	p->report_posted = r == 0;
+	return r == -EAGAIN ? 0 : r;
+}
+
+void clu_shell_report_to_fenced(struct clu_shell *s, const void *data, size_t len)
+{
+	struct clu_shell_peer *p = s->fenced;
+
+	clu_buf_free(&p->report);
+	clu_buf_append(&p->report, data, len);
+	p->report_posted = false;
+	if (p->report.error || (p->up && post_report(p) < 0))
+		clu_log(CLU_WARNING, "a report could not be sent to fenced; if a fencing waits for it, restart this daemon");
+}
+
 static int post_wishes(struct clu_shell_peer *p)
 {
 	for (struct fence_wish *w = p->wishes; w; w = w->next) {
@@ -248,12 +273,17 @@ static void tell_fenced_news(struct clu_shell_peer *p, const void *data, size_t 
 
 static int from_fenced(struct clu_shell_peer *p, const struct clu_client_said *m)
 {
+	int r;
+
 	if (!m->notify)
 		wish_answered(p, m->tag, m->error);
 	/* Answers carry the domain's state as news do. */
 	if (m->notify || (m->tag == p->first_tag && (!m->error || m->len)))
 		tell_fenced_news(p, m->data, m->len);
-	return p->client ? post_wishes(p) : 0;
+	if (!p->client)
+		return 0;
+	r = post_report(p);
+	return r < 0 ? r : post_wishes(p);
 }
 
 void clu_shell_fence(struct clu_shell *s, uint32_t nodeid, const char *why)
@@ -395,6 +425,7 @@ static struct clu_shell_peer *peer_free(struct clu_shell_peer *p)
 		(void)qb_loop_poll_del(p->s->loop, clu_client_fd(p->client));
 	clu_client_close(p->client);
 	clu_buf_free(&p->held);
+	clu_buf_free(&p->report);
 	while (p->wishes) {
 		struct fence_wish *w = p->wishes;
 

@@ -2,6 +2,7 @@
 """gnbd_serv in a cluster: a node is known by its key, and cut off when it is fenced; no write of it lands then."""
 import hashlib
 import os
+import re
 import signal
 
 import pytest
@@ -120,3 +121,17 @@ def test_victim_is_cut_off(cluster):
     cluster.wait_members()
     wait_for(lambda: size(n2, "n2").code == 0, lambda: "n2 to be let in: %s" % (size(n2, "n2"),), timeout=20)
     assert n3.run("gnbd_import", "-c", SERVER).out == "\n"
+
+
+def test_power_fencing_waits_for_the_server(cluster):
+    """The victim's last writes wait in the socket of a server that hangs: power alone does not stop those."""
+    n1, n2, n3 = cluster.lab.nodes
+    start_writer(n3)
+    assert n1.kill("gnbd_serv", signal.SIGSTOP) == 1
+    boots = n3.boots()
+    n3.crash()
+    wait_for(lambda: n3.boots() > boots, lambda: "a power cycle of n3\n" + cluster.report(n2), timeout=60)
+    assert "gnbd_serv on n1 may still have writes" in n2.run("fence_tool", "ls").out
+    n1.kill("gnbd_serv", signal.SIGCONT)
+    wait_for(lambda: cluster.fence_ls(n2).get("victim count") == "0", lambda: cluster.report(n2), timeout=30)
+    assert re.search("obj=n3 .*new=certain", n1.log("gnbd_serv.log"))

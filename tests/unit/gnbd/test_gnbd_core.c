@@ -131,6 +131,7 @@ static void news(struct world *w, bool member, bool victim, bool quorate)
 {
 	Hawser__FencedNews n = HAWSER__FENCED_NEWS__INIT;
 	Hawser__FencedNode o = HAWSER__FENCED_NODE__INIT, *nodes[] = { &o };
+	Hawser__FencedVictim v = HAWSER__FENCED_VICTIM__INIT, *victims[] = { &v };
 	struct clu_event ev = { .type = CLU_EV_PEER };
 	uint8_t b[512];
 
@@ -142,6 +143,10 @@ static void news(struct world *w, bool member, bool victim, bool quorate)
 	n.joined = true;
 	n.nodes = nodes;
 	n.n_nodes = 1;
+	v.name = o.name;
+	v.seq = 7;
+	n.victims = victims;
+	n.n_victims = victim;
 	ev.u.peer = (struct clu_peer){ CLU_PEER_FENCED, true, b, hawser__fenced_news__pack(&n, b) };
 	step(w, &ev);
 }
@@ -170,6 +175,38 @@ static void test_victim(void **state)
 	news(&w, true, false, true);
 	assert_string_equal(asked(&w, GNBD_ASK_ALLOW)->u.device.data, "n2");
 	assert_int_equal(act(&w, CLU_ACT_STORE)->u.store.len, 0);
+	end(&w);
+}
+
+static uint64_t reported(struct world *w)
+{
+	const struct clu_action *a = asked(w, GNBD_ASK_REPORT);
+	Hawser__FencedRequest *q;
+	uint64_t seq;
+
+	assert_non_null(a);
+	q = hawser__fenced_request__unpack(NULL, a->u.device.len, a->u.device.data);
+	seq = q->cut_seq;
+	hawser__fenced_request__free_unpacked(q, NULL);
+	return seq;
+}
+
+static void test_fenced_hears_when_the_victim_is_cut_off(void **state)
+{
+	struct world w;
+
+	begin(&w, NULL, false);
+	news(&w, true, false, true);
+	assert_int_equal(reported(&w), 0);
+	news(&w, false, true, false);
+	assert_null(asked(&w, GNBD_ASK_REPORT));
+	news(&w, false, true, true);
+	assert_null(asked(&w, GNBD_ASK_REPORT));
+	said(&w, GNBD_SAID_CUT, asked(&w, GNBD_ASK_CUT)->u.device.id, 1, NULL, 0);
+	assert_int_equal(reported(&w), 7);
+	/* A report makes news, so news must not make the same report. */
+	news(&w, false, true, true);
+	assert_null(asked(&w, GNBD_ASK_REPORT));
 	end(&w);
 }
 
@@ -323,6 +360,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_victim),
+		cmocka_unit_test(test_fenced_hears_when_the_victim_is_cut_off),
 		cmocka_unit_test(test_fence_is_confirmed_when_certain),
 		cmocka_unit_test(test_new_start_of_the_machine),
 		cmocka_unit_test(test_list_outlives_the_daemon),

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A fencing is confirmed when the agent has succeeded and every storage server has cut the victim off. */
+#include <string.h>
+
+#include "fdom_world.h"
+
+#define SERVER 2
+#define VICTIM 5
+
+static struct fw_world w;
+static uint64_t open_request;
+
+static void report(uint64_t cut_seq, uint64_t origin)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+	struct clu_event ev = { .type = CLU_EV_REQUEST };
+	uint8_t bytes[64];
+
+	q.verb = (char *)"storage";
+	q.cut_seq = cut_seq;
+	q.origin = origin;
+	open_request = ++w.next_client;
+	ev.u.request = (struct clu_request){ .client = open_request, .admin = true, .data = bytes };
+	ev.u.request.len = hawser__fenced_request__pack(&q, bytes);
+	fw_feed(&w.n[SERVER], &ev);
+	fw_pump(&w);
+}
+
+static void cut_off(uint32_t victim)
+{
+	report(fw_victim(&w, SERVER, victim)->seq, w.n[SERVER].news->origin);
+}
+
+static int the_victim_crashes(void **state)
+{
+	fw_init(&w, 5, FW_DEFAULTS);
+	fw_all_join(&w);
+	report(0, 0);
+	fw_crash(&w, VICTIM);
+	return 0;
+}
+
+static int end(void **state)
+{
+	fw_done(&w);
+	return 0;
+}
+
+static void power_is_off_and_the_server_is_waited_for(void)
+{
+	fw_child_end(&w, 1, VICTIM, 0, "");
+	assert_non_null(fw_victim(&w, 3, VICTIM));
+	assert_non_null(strstr(fw_victim(&w, 3, VICTIM)->why, "gnbd_serv on n2"));
+}
+
+static void a_slow_server_is_waited_for(void **state)
+{
+	power_is_off_and_the_server_is_waited_for();
+	fw_advance(&w, 120000);
+	assert_int_equal(fw_started(&w, 1, VICTIM), 1);
+	cut_off(VICTIM);
+	assert_null(fw_victim(&w, 3, VICTIM));
+	assert_string_equal(fw_last(&w, 3, VICTIM)->how, "agent");
+}
+
+static void a_report_counts_for_one_failure(void **state)
+{
+	cut_off(VICTIM);
+	assert_non_null(fw_victim(&w, 3, VICTIM));
+	fw_child_end(&w, 1, VICTIM, 0, "");
+	assert_null(fw_victim(&w, 3, VICTIM));
+	fw_start(&w, VICTIM);
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), 0);
+	fw_crash(&w, VICTIM);
+	power_is_off_and_the_server_is_waited_for();
+}
+
+static void numbers_of_another_state_do_not_count(void **state)
+{
+	report(1000, w.n[SERVER].news->origin - 1);
+	power_is_off_and_the_server_is_waited_for();
+}
+
+static void the_server_ends(void **state)
+{
+	struct clu_event ev = { .type = CLU_EV_CLIENT_GONE, .u.client = open_request };
+
+	power_is_off_and_the_server_is_waited_for();
+	fw_feed(&w.n[SERVER], &ev);
+	fw_pump(&w);
+	assert_null(fw_victim(&w, 3, VICTIM));
+}
+
+static void the_servers_machine_fails(void **state)
+{
+	power_is_off_and_the_server_is_waited_for();
+	fw_crash(&w, SERVER);
+	assert_null(fw_victim(&w, 3, VICTIM));
+	assert_non_null(fw_victim(&w, 3, SERVER));
+}
+
+static void the_next_master_waits_too(void **state)
+{
+	power_is_off_and_the_server_is_waited_for();
+	w.agent = FW_OK;
+	fw_crash(&w, 1);
+	assert_non_null(fw_victim(&w, 3, VICTIM));
+	cut_off(1);
+	assert_int_equal(w.n[3].news->n_victims, 0);
+}
+
+static void an_operator_ends_the_wait(void **state)
+{
+	power_is_off_and_the_server_is_waited_for();
+	assert_int_equal(fw_ask(&w, 3, "ack", VICTIM, true), 0);
+	assert_null(fw_victim(&w, 3, VICTIM));
+}
+
+#define CASE(name) cmocka_unit_test_setup_teardown(name, the_victim_crashes, end)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		CASE(a_slow_server_is_waited_for),
+		CASE(a_report_counts_for_one_failure),
+		CASE(numbers_of_another_state_do_not_count),
+		CASE(the_server_ends),
+		CASE(the_servers_machine_fails),
+		CASE(the_next_master_waits_too),
+		CASE(an_operator_ends_the_wait),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -122,7 +122,7 @@ check_gnbd_export()
 	expect 0 "$@" "$gnbd_agent" stop
 	expect 0 "$@" "$gnbd_agent" stop
 	expect 7 "$@" "$gnbd_agent" monitor
-	grep -qx -- '-q -e data -d /dev/vg/data -c -o --allow 10.0.0.0/24 --allow 10.1.0.1' "$scratch/gnbd" &&
+	grep -qx -- '-q -e data -d /dev/vg/data -t 600 -o --allow 10.0.0.0/24 --allow 10.1.0.1' "$scratch/gnbd" &&
 		[ "$(grep -c -- '-O -r data' "$scratch/gnbd")" = 1 ] || bad "gnbd_export was called: $(cat "$scratch/gnbd")"
 	expect 2 OCF_RESKEY_name=data "$gnbd_agent" start
 }

@@ -164,7 +164,7 @@ static int set_nothing(void *ctx, const char *value)
 	return 0;
 }
 
-/* -k and -K are for the daemon that runs: main() has looked for them. */
+/* main() acts on -k, -K, -q and -v before the shell reads the options. */
 static const struct clu_daemon_opt opts[] = {
 	{ "no-cluster", 'n', NULL, "serve without a cluster: clients are told apart by address or TLS user", set_standalone },
 	{ "port", 'p', "PORT", "listen on this port (14567)", set_port },
@@ -172,8 +172,8 @@ static const struct clu_daemon_opt opts[] = {
 	{ "no-io-uring", 0, NULL, "use threads for the disks even where io_uring is allowed", set_no_uring },
 	{ "kill", 'k', NULL, "end the gnbd_serv that runs, if it exports nothing", set_nothing },
 	{ "kill-now", 'K', NULL, "end it although there are exports", set_nothing },
-	{ "quiet", 'q', NULL, "print errors only", set_nothing },
-	{ "verbose", 'v', NULL, "say more", set_nothing },
+	{ "quiet", 'q', NULL, "with -k or -K: print errors only", set_nothing },
+	{ "verbose", 'v', NULL, "the same as --debug", set_nothing },
 };
 
 /* ---- ending the one that runs ---- */
@@ -242,6 +242,10 @@ int main(int argc, char **argv)
 		now |= !strcmp(argv[i], "--kill-now") || (letters && strchr(argv[i], 'K'));
 		quiet |= !strcmp(argv[i], "--quiet") || (letters && strchr(argv[i], 'q'));
 		standalone |= !strcmp(argv[i], "--no-cluster") || (letters && strchr(argv[i], 'n'));
+		if (!strcmp(argv[i], "--verbose"))
+			argv[i] = (char *)"--debug";
+		else if (letters && strchr(argv[i], 'v'))
+			*strchr(argv[i], 'v') = 'D';
 		asks |= only_asks(argv[i]);
 		if (!strcmp(argv[i], "-p") || !strcmp(argv[i], "--port") || !strcmp(argv[i], "--psk-file"))
 			i++;

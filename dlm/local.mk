@@ -60,3 +60,13 @@ test_dlm_tool_SOURCES = tests/unit/dlm/test_dlm_tool.c $(DLM_WORLD) dlm/tools/dl
 test_dlm_tool_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_tool_LDADD = libdlmcore.la libcluclient.la $(CMOCKA_LIBS)
 dist_man_MANS += man/dlmd.8 man/dlm_tool.8 man/libdlm.3
+
+sbin_PROGRAMS += dlm_fence
+dlm_fence_SOURCES = dlm/tools/dlm_fence.c dlm/core/dlm_fence_judge.h dlm/core/dlm_fence_judge.c
+dlm_fence_LDADD = libfencedask.la
+dist_man_MANS += man/dlm_fence.8
+check_PROGRAMS += test_dlm_fence
+TESTS += test_dlm_fence
+test_dlm_fence_SOURCES = tests/unit/dlm/test_dlm_fence.c dlm/core/dlm_fence_judge.c
+test_dlm_fence_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_dlm_fence_LDADD = libclucore.la $(CMOCKA_LIBS)

@@ -61,6 +61,18 @@ def two_light_machines(machine, boot):
     return machine, boot(2)
 
 
+@pytest.fixture(name="sharing")
+def two_light_machines_with_one_disk(boot, tmp_path):
+    """Machines 4 and 5, for one test alone; both have the same /dev/vda."""
+    disk = str(tmp_path / "disk")
+    with open(disk, "wb") as f:
+        f.truncate(400 << 20)
+    machines = [boot(number, disks=[disk]) for number in (4, 5)]
+    yield machines
+    for machine in machines:
+        machine.kill()
+
+
 @pytest.fixture(name="machines", scope="session")
 def machines_with_systemd(network):
     """machines(DEBS): two machines with Debian on their disks, and whoever pulls their plugs when fence_vm asks."""

@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Two light machines as a cluster, from the staged installation."""
+import os
+from typing import Sequence
+
+from . import vm_kernel
+from .vm_machine import Machine
+
+STAGE = os.environ.get("HAWSER_STAGE", vm_kernel.BUILD + "/stage")
+SBIN = STAGE + "/sbin"
+
+# A test pulls a machine's plug before the machine is fenced: the agent has nothing left to do.
+AGENT = "#!/bin/sh\ncat >/dev/null\n[ ! -e /run/switch-is-dead ] && echo off >>/run/fencings\n"
+CONF = """<?xml version="1.0"?>
+<cluster name="shop" config_version="1">
+<cman two_node="1" expected_votes="1"/>
+<totem token="10000"/>
+<fence_daemon post_join_delay="120"/>
+<clusternodes>%s</clusternodes>
+<fencedevices><fencedevice name="plug" agent="/run/fence_plug"/></fencedevices>
+</cluster>
+"""
+NODE = '<clusternode name="%s" nodeid="%d"><fence><method name="1"><device name="plug"/></method></fence></clusternode>'
+JOIN = """
+PATH=%s:$PATH
+mkdir -p /var/log/cluster /var/lib/hawser /etc/cluster/keys
+yes one key for both machines | head -c 256 >/etc/cluster/keys/corosync.key && chmod 600 /etc/cluster/keys/corosync.key
+ccsd && cman_tool join -w -t 200 && fenced && fence_tool join -w -t 200 || exit 1
+until fence_tool ls | grep -q 'member count *2'; do sleep 0.3; done
+""" % SBIN
+# The distribution's dlm_controld, as dlm_fence(8) sets it up. udev would make /dev/misc.
+KERNEL_DLM = """
+mkdir -p /etc/dlm
+echo 'fence_all %s/dlm_fence' >/etc/dlm/dlm.conf
+ln -s . /dev/misc
+modprobe -a configfs dlm && mount -t configfs configfs /sys/kernel/config && dlm_controld || exit 2
+until /usr/sbin/dlm_tool status 2>/dev/null | grep -c '^node . M' | grep -qx 2; do sleep 0.3; done
+""" % SBIN
+
+
+def each(nodes: Sequence[Machine], script: str) -> None:
+    """Run SCRIPT on all at once."""
+    for node, number in [(node, node.begin(script)) for node in nodes]:
+        result = node.result(number, 400)
+        assert result.code == 0, "%s%s" % (result, node.sh("tail -n 20 /var/log/cluster/*.log; dmesg | tail").out)
+
+
+def form(nodes: Sequence[Machine], then: str) -> None:
+    """Start the daemons up to the fence domain; each node runs the script THEN when both are members."""
+    for node in nodes:
+        node.write("/run/fence_plug", AGENT, 0o755)
+        node.write("/etc/cluster/cluster.conf", CONF % "".join(NODE % (n.address, n.number) for n in nodes))
+        node.sh("hostname " + node.address)
+    each(nodes, JOIN + then)

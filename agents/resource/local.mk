@@ -21,6 +21,11 @@ agents_resource_ip_SOURCES = agents/resource/ip_agent.c agents/resource/ip_metad
 agents_resource_ip_CFLAGS = $(AM_CFLAGS)
 agents_resource_ip_LDADD = libhwip.la $(NL_LIBS)
 resourceagent_SCRIPTS += agents/resource/service agents/resource/script
+# With libdlm built in: the distribution has a library of the same name.
+hawserlibexec_PROGRAMS += hawser-guard
+hawser_guard_SOURCES = agents/resource/guard.c $(LIBDLM_SOURCES)
+hawser_guard_CFLAGS = $(AM_CFLAGS)
+hawser_guard_LDADD = -lpthread
 # Found as ocf:hawser:NAME, so that a site's own agent of a type goes first.
 dist_resourcehawser_SCRIPTS = agents/resource/hawser/drbd agents/resource/hawser/nfsexport agents/resource/hawser/oralistener \
 	agents/resource/hawser/samba agents/resource/hawser/smb agents/resource/hawser/systemd

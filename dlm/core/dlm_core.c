@@ -209,6 +209,21 @@ static void on_corosync_gone(struct dlm *d)
 		clu_out_fatal(d->out, 1, "cluster is down (corosync has gone), exiting");
 }
 
+/* A lock space without handles and locks here does not hold up the end, whoever has joined it. */
+static void leave_idle_spaces(struct dlm *d)
+{
+	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
+		const struct dlm_client *c = d->clients;
+
+		while (c && c->sp != sp)
+			c = c->next;
+		if (c || !sp->users || sp->n_locks)
+			continue;
+		sp->users = 0;
+		dlm_space_leave(d, sp);
+	}
+}
+
 static void on_shutdown(struct dlm *d)
 {
 	if (d->shutdown || !d->admitted) {
@@ -340,6 +355,8 @@ static int dlm_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		dlm_spaces_sweep(d);
 	}
 	dlm_recover_progress(d);
+	if (d->shutdown)
+		leave_idle_spaces(d);
 	if (d->used && !any_local(d)) {
 		d->used = false;
 		clu_out_device(out, DLM_ASK_USED, 0, NULL, 0);

@@ -29,10 +29,15 @@ quorum_disk() {
 	step qdiskd env ${preload:+"LD_PRELOAD=$preload"} qdiskd
 }
 
+lock_manager() {
+	[ ! -e /etc/hawser-lab/dlmd ] || step dlmd dlmd
+}
+
 step ccsd ccsd &&
 	step cman_tool cman_tool join -w -t 60 &&
 	quorum_disk &&
 	step fenced fenced &&
 	step fence_tool fence_tool join -w -t 60 &&
+	lock_manager &&
 	step rgmanager rgmanager
 echo "$EPOCHREALTIME boot script ends: $?"

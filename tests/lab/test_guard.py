@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The guard lock goes where its service goes, and keeps a second copy from starting."""
+import signal
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
+
+pytestmark = pytest.mark.needs("rgmanager", "rg_test", "dlmd", "libexec/hawser/hawser-guard")
+
+
+@pytest.fixture(name="cluster", scope="module")
+def three_nodes():
+    service = lab_conf.script_service("w", "/etc/cluster/witness-w").replace("<service ", '<service guard="1" ')
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(rm=service), scripts=["w"], boot_delay=1)
+    with cluster.lab:
+        for node in cluster.lab.nodes:
+            node.write("/etc/hawser-lab/dlmd", "")
+        cluster.start()
+        yield cluster
+
+
+def roles(cluster):
+    owner = cluster.lab.node(cluster.wait_service("service:w").owner)
+    return owner, next(n for n in cluster.lab.nodes if n is not owner)
+
+
+def test_a_start_by_hand_elsewhere_is_refused(cluster):
+    owner, other = roles(cluster)
+    done = other.run("rg_test", "test", lab_conf.CLUSTER_CONF, "start", "service", "w", timeout=120)
+    assert done.code and "the guard lock is not free" in done.out + done.err, done
+    assert lab_witness.current(cluster.lab, "w") == [owner.name]
+
+
+def test_the_lock_follows_a_move_and_a_crash(cluster):
+    owner, other = roles(cluster)
+    owner.run("clusvcadm", "-r", "w", "-m", other.name, timeout=60, check=True)
+    cluster.wait_service("service:w", owner=other.name)
+    other.crash()
+    cluster.wait_service("service:w", away_from=other.name, node=owner)
+    cluster.wait_members()
+    lab_witness.check_never_twice(cluster.lab, "w")
+
+
+def test_a_former_owner_shuts_down(cluster):
+    owner, other = roles(cluster)
+    boots = owner.boots()
+    for daemon in ("rgmanager", "dlmd"):
+        owner.run("sh", "-c", "kill -%d $(cat /run/hawser/%s.pid)" % (signal.SIGTERM, daemon), check=True)
+        wait_for(lambda daemon=daemon: not owner.pids_of(daemon), "the end of " + daemon, timeout=60)
+    cluster.wait_service("service:w", away_from=owner.name, node=other)
+    assert owner.is_up() and owner.boots() == boots

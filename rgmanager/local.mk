@@ -81,6 +81,15 @@ clusvcadm_SOURCES = rgmanager/tools/clusvcadm.c rgmanager/tools/clusvcadm_why.h 
 clusvcadm_LDADD = libcmanbase.la librgcore.la libcluclient.la $(JANSSON_LIBS)
 dist_man_MANS += man/rgmanager.8 man/clustat.8 man/clusvcadm.8
 
+sbin_PROGRAMS += clulog clufindhostname
+clulog_SOURCES = rgmanager/tools/clulog.c
+clulog_LDADD = libclushell.la
+clufindhostname_SOURCES = rgmanager/tools/clufindhostname.c
+clufindhostname_LDADD = libclubase.la
+dist_man_MANS += man/clulog.8 man/clufindhostname.8
+TESTS += tests/cli/test_agent_tools.sh
+EXTRA_DIST += tests/cli/test_agent_tools.sh
+
 check_PROGRAMS += test_rg_tree test_rg_domain test_rg_meta test_clustat_print
 TESTS += test_rg_tree test_rg_domain test_rg_meta test_clustat_print
 test_rg_tree_SOURCES = tests/unit/rgmanager/test_rg_tree.c $(RG_WORLD)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* rgmanager: the core of the services on the shell. */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "clu_path.h"
@@ -31,11 +32,26 @@ static int set_agent_path(void *ctx, const char *value)
 	return 0;
 }
 
+/* COMPAT: two options of the original that old start-up files have. What they ask for always holds. */
+static int note_no_dbus(void *ctx, const char *value)
+{
+	fputs("rgmanager: -q can be left out: rgmanager sends no D-Bus signals\n", stderr);
+	return 0;
+}
+
+static int note_cpg_locks(void *ctx, const char *value)
+{
+	fputs("rgmanager: -C can be left out: rgmanager decides in corosync's order of messages, and needs no cpglockd\n", stderr);
+	return 0;
+}
+
 static const struct clu_daemon_opt opts[] = {
 	{ "no-init-stop", 'N', NULL, "do not check at the start whether what is frozen here still runs",
 		set_no_init_stop },
 	{ "agent-path", 'a', "DIRS", "folders with resource agents that are searched first (separated by colons)",
 		set_agent_path },
+	{ "no-dbus", 'q', NULL, "for old start-up files: no D-Bus signals are sent in any case", note_no_dbus },
+	{ "cpg-locks", 'C', NULL, "for old start-up files, also -C0 and -C1: no lock daemon is needed", note_cpg_locks },
 };
 
 /*
@@ -97,7 +113,7 @@ static void core_free(void *core)
 static void old_letters(int argc, char **argv)
 {
 	static const struct { const char *old, *now; } map[] = {
-		{ "-w", "--no-watchdog" }, { "-d", "--debug" },
+		{ "-w", "--no-watchdog" }, { "-d", "--debug" }, { "-C0", "-C" }, { "-C1", "-C" },
 	};
 
 	for (int i = 1; i < argc; i++)

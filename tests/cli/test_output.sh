@@ -24,7 +24,8 @@ full() {
 }
 
 for tool in ccs_tool ccs_config_validate ccs_config_dump ccs_test cman_tool fence_tool fence_node fence_ack_manual clustat \
-	clusvcadm rg_test lvsd mkqdisk gnbd_export gnbd_import gnbd_monitor agents/fence/fence_ipmilan agents/resource/ip; do
+	clusvcadm rg_test lvsd mkqdisk gnbd_export gnbd_import gnbd_monitor agents/fence/fence_ipmilan agents/resource/ip \
+	clulog clufindhostname dlm_fence; do
 	full "./$tool" --help
 done
 conf=$src/conf/cluster.conf.sample

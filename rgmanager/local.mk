@@ -67,8 +67,9 @@ librgagents_la_LIBADD = librgcore.la libclubase.la
 
 sbin_PROGRAMS += rgmanager/rgmanager
 rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon/rg_pids.h rgmanager/daemon/rg_pids.c \
-	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c
-rgmanager_rgmanager_LDADD = librgagents.la libclushell.la
+	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c
+rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
+rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 
 sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \

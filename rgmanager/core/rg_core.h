@@ -91,9 +91,10 @@ const char *rg_run_service(const struct rg *rg, uint64_t id);
 
 /*
  * What rgmanager's device does (rg_pids.c): watch the process whose number stands in the file that is the data, until it
- * ends. The id is the resource's; a file that names no process is passed over.
+ * ends. The id is the resource's; a file that names no process is passed over. ADDRESS comes unasked (rg_addresses.c):
+ * its data are the 4 or 16 bytes of an address that was removed, or has lost its link.
  */
-enum rg_device { RG_DEVICE_WATCH, RG_DEVICE_DIED };
+enum rg_device { RG_DEVICE_WATCH, RG_DEVICE_DIED, RG_DEVICE_ADDRESS };
 
 extern const struct clu_core_ops rg_ops;
 

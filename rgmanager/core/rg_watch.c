@@ -2,8 +2,9 @@
 /*
  * A process that dies is noticed at once. Where a resource names a file with the number of its process, rgmanager watches
  * that process; its end makes the next check of the resource due. The check decides what has happened: a program may have
- * started itself anew.
+ * started itself anew. An address that is removed, or loses its link, has its resource checked in the same way.
  */
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -57,16 +58,43 @@ static void check_now(struct rg *rg, struct rg_inst *i)
 		i->check_ms[least] = rg->now_ms - (uint64_t)i->actions[i->checks[least]].interval_s * 1000;
 }
 
+/* Agents call their floating address "address" (ip) or "ip" (IPaddr2 and its kin). */
+static bool has_address(const struct rg_inst *i, const void *bytes, size_t len)
+{
+	const char *value = rg_inst_value(i, "address");
+	char text[INET6_ADDRSTRLEN];
+	struct in6_addr own;
+
+	if (!value)
+		value = rg_inst_value(i, "ip");
+	if (!value || (len != sizeof(struct in_addr) && len != sizeof(own)))
+		return false;
+	snprintf(text, sizeof(text), "%.*s", (int)strcspn(value, "/"), value);
+	return inet_pton(len == sizeof(own) ? AF_INET6 : AF_INET, text, &own) == 1 && !memcmp(&own, bytes, len);
+}
+
+static void check_if_meant(struct rg *rg, const struct rg_svc *s, struct rg_inst *i, const struct clu_device *d)
+{
+	if (d->what == RG_DEVICE_DIED && id_of(s, i) == d->id)
+		clu_out_note(rg->out, CLU_INFO, "rg.process", i->key, "", "ended", "its process has ended: it is checked now",
+			"service=%s", s->name);
+	else if (d->what == RG_DEVICE_ADDRESS && has_address(i, d->data, d->len))
+		clu_out_note(rg->out, CLU_INFO, "rg.address", i->key, "", "lost", "its address or link is gone: it is checked now",
+			"service=%s", s->name);
+	else
+		return;
+	check_now(rg, i);
+}
+
 void rg_on_device(struct rg *rg, const struct clu_device *d)
 {
-	if (d->what != RG_DEVICE_DIED)
-		return;
-	for (unsigned k = 0; k < rg->n_svcs; k++)
-		for (struct rg_inst *i = rg->svcs[k]->local.tree; i; i = rg_inst_walk(rg->svcs[k]->local.tree, i))
-			if (i->state == RG_I_STARTED && id_of(rg->svcs[k], i) == d->id && rg->svcs[k]->state == RG_STARTED &&
-				rg->svcs[k]->local.active) {
-				clu_out_note(rg->out, CLU_INFO, "rg.process", i->key, "", "ended", "its process has ended: it is checked now",
-					"service=%s", rg->svcs[k]->name);
-				check_now(rg, i);
-			}
+	for (unsigned k = 0; k < rg->n_svcs; k++) {
+		const struct rg_svc *s = rg->svcs[k];
+
+		if (s->state != RG_STARTED || !s->local.active)
+			continue;
+		for (struct rg_inst *i = s->local.tree; i; i = rg_inst_walk(s->local.tree, i))
+			if (i->state == RG_I_STARTED)
+				check_if_meant(rg, s, i, d);
+	}
 }

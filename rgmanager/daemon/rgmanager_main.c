@@ -7,6 +7,7 @@
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
+#include "rg_addresses.h"
 #include "rg_agents.h"
 #include "rg_core.h"
 #include "rg_events_dir.h"
@@ -16,6 +17,7 @@ static struct rg_options options;
 static const char *agent_path;
 static struct rg_agents *agents;
 static struct rg_events_dir *events;
+static struct rg_addresses *addresses;
 static struct clu_buf left_path, left, fault;
 
 static int set_no_init_stop(void *ctx, const char *value)
@@ -109,6 +111,28 @@ static void core_free(void *core)
 	events = rg_events_dir_free(events);
 }
 
+static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const char **why)
+{
+	void *pids = rg_pids_ops.open(s, loop, opt_ctx, why);
+
+	if (pids)
+		addresses = rg_addresses_new(s, loop);
+	return pids;
+}
+
+static void device_act(void *pids, uint32_t what, uint64_t id, const void *data, size_t len)
+{
+	rg_pids_ops.act(pids, what, id, data, len);
+}
+
+static void device_close(void *pids)
+{
+	rg_addresses_free(addresses);
+	rg_pids_ops.close(pids);
+}
+
+static const struct clu_device_ops device_ops = { device_open, device_act, device_close };
+
 /* COMPAT: letters that meant something else in rgmanager than in the other daemons. */
 static void old_letters(int argc, char **argv)
 {
@@ -134,7 +158,7 @@ int main(int argc, char **argv)
 		.max_request = 1024 * 1024,
 		.core_new = core_new,
 		.core_free = core_free,
-		.device = &rg_pids_ops,
+		.device = &device_ops,
 	};
 
 	int r;

@@ -144,7 +144,7 @@ static void draw_policy(struct sim_dice *d, unsigned i, struct clu_buf *ret)
 		clu_buf_printf(ret, " domain=\"%s%u\"", sim_dice_chance(d, 900) ? "d" : "D", which);
 	}
 	if (sim_dice_chance(d, 100))
-		clu_buf_str(ret, " exclusive=\"1\"");
+		clu_buf_printf(ret, " exclusive=\"%u\"", 3 - i % 3);
 	if (sim_dice_chance(d, 250)) {
 		unsigned most = (unsigned)sim_dice_below(d, 3);
 

@@ -163,7 +163,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
 	if (node)
 		start_on(rg, s, node, clu_buf_text(&why));
-	else if (s->state == RG_RECOVERING || s->tried.n || s->req_verb)
+	else if (!rg_make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));
 	clu_buf_free(&why);
 	clu_buf_free(&why_not);
@@ -419,6 +419,11 @@ void rg_evaluate(struct rg *rg)
 {
 	if (!rg->rm)
 		return;
+	/* An empty node goes to the best rank, or a displaced service would take its node back. */
+	for (unsigned rank = rg_next_rank(rg, 0); rank; rank = rg_next_rank(rg, rank))
+		for (unsigned i = 0; i < rg->n_svcs; i++)
+			if (rg->svcs[i]->policy && rg->svcs[i]->policy->exclusive == rank)
+				evaluate_one(rg, rg->svcs[i]);
 	for (unsigned i = 0; i < rg->n_svcs; i++)
 		evaluate_one(rg, rg->svcs[i]);
 	/* One that stands before the service it depends on was looked at too early. Each stops once, so this ends. */

@@ -367,6 +367,11 @@ bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
 /* Next step of a service whose stop (or failed start) has ended well. */
 void rg_svc_next(struct rg *rg, struct rg_svc *s);
 
+/* rg_rank.c */
+struct rg_svc *rg_outranked(struct rg *rg, const struct rg_svc *s);	/* whose node it may take; NULL: nobody's */
+bool rg_make_room(struct rg *rg, const struct rg_svc *s);		/* true: a node will be empty for it */
+unsigned rg_next_rank(const struct rg *rg, unsigned after);		/* that a service has; 0: none, or ranks play no part */
+
 /* rg_lack.c */
 struct rg_lack_list {
 	Hawser__RgLack *items, **list;

@@ -304,7 +304,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 			node_fault(rg, s, target, fit, text));
 		return;
 	}
-	if ((!target || fit != RG_FITS) && !rg_choose(rg, s, NULL, &why_not)) {
+	if ((!target || fit != RG_FITS) && !rg_choose(rg, s, NULL, &why_not) && !rg_outranked(rg, s)) {
 		done(rg, from, m, fit == RG_NOT_EMPTY || fit == RG_TAKEN ? RG_EEXCL : RG_EDOMAIN, 0, clu_buf_text(&why_not));
 		clu_buf_free(&why_not);
 		return;

@@ -118,6 +118,13 @@ static bool read_autostart(const char *v)
 	return !v || rg_meta_yes(v) || !strcasecmp(v, "true") || !strcasecmp(v, "on");
 }
 
+static unsigned read_rank(const char *v)
+{
+	long rank = v ? strtol(v, NULL, 10) : 0;
+
+	return rank > 1 && rank <= INT32_MAX ? (unsigned)rank : rg_meta_yes(v);
+}
+
 static void copy_attr(char *ret, size_t size, const struct clu_node *n, const char *attr)
 {
 	const char *v = clu_node_attr(n, attr);
@@ -163,7 +170,8 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	v = clu_node_attr(d, "depend_mode");
 	p->depend_soft = v && !strcmp(v, "soft");
 	p->autostart = read_autostart(clu_node_attr(d, "autostart"));
-	p->exclusive = rg_meta_yes(clu_node_attr(d, "exclusive"));
+	p->exclusive = read_rank(clu_node_attr(d, "exclusive"));
+	rm->ranked = rm->ranked || p->exclusive > 1;
 	p->recovery = read_recovery(clu_node_attr(d, "recovery"));
 	p->max_restarts = rg_meta_seconds(clu_node_attr(d, "max_restarts"));
 	p->restart_expire_s = rg_meta_seconds(clu_node_attr(d, "restart_expire_time"));

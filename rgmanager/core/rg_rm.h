@@ -24,7 +24,7 @@ struct rg_policy {
 	char depend[RG_NAME_MAX];	/* full name of the service that must be started, "" = none */
 	bool depend_soft;
 	bool autostart;
-	bool exclusive;
+	unsigned exclusive;		/* its rank, 1 the best; 0: it shares its node */
 	enum rg_recovery recovery;
 	uint32_t max_restarts, restart_expire_s;
 	int priority;
@@ -48,6 +48,7 @@ struct rg_domain {
 struct rg_rm {
 	struct clu_conf *conf;		/* held */
 	struct rg_defs *defs;
+	bool ranked;			/* a service has an exclusive rank above 1 */
 	bool disabled;			/* <rm disabled="1">: no service runs */
 	struct rg_policy *policies;	/* by priority, then in document order */
 	unsigned n_policies;

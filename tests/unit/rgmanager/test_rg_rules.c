@@ -193,6 +193,46 @@ static void a_guest_outlives_its_vm_element(void **state)
 	w_free(w);
 }
 
+#define RANKED(name, rank, more) "<service name=\"" name "\" exclusive=\"" rank "\" " more "/>"
+#define RANKS(more) HEAD("1") RANKED("a", "3", "") RANKED("b", "2", "") RANKED("c", "1", more) TAIL
+
+static void the_best_rank_displaces_the_worst(void **state)
+{
+	struct world *w = w_new(RANKS(""));
+	unsigned a, b, c;
+
+	w_boot_all(w, 3);
+	a = w_svc(w, 1, "service:a")->owner;
+	b = w_svc(w, 1, "service:b")->owner;
+	c = w_svc(w, 1, "service:c")->owner;
+	w_crash(w, c);
+	w_expect(w, "service:a", RG_STARTED, a);
+	w_fenced(w, c, "agent");
+	w_expect(w, "service:c", RG_STARTED, a);
+	w_expect(w, "service:b", RG_STARTED, b);
+	w_expect(w, "service:a", RG_STOPPED, 0);
+	assert_non_null(strstr(w_svc(w, b, "service:a")->why, "service:c needs its node"));
+	assert_int_equal(w_result(w, w_op(w, b, "enable", "service:a", 0)), RG_EEXCL);
+	assert_int_equal(w_result(w, w_op(w, b, "disable", "service:c", 0)), RG_ESUCCESS);
+	w_expect(w, "service:a", RG_STARTED, a);
+	assert_int_equal(w_result(w, w_op(w, b, "freeze", "service:a", 0)), RG_ESUCCESS);
+	assert_int_equal(w_result(w, w_op(w, b, "enable", "service:c", 0)), RG_ESUCCESS);
+	w_expect(w, "service:c", RG_STARTED, b);
+	w_up(w, c);
+	w_expect(w, "service:b", RG_STARTED, c);
+	w_free(w);
+}
+
+static void what_a_service_needs_is_not_displaced(void **state)
+{
+	struct world *w = w_new(HEAD("1") RANKED("a", "3", "") RANKED("b", "1", "") RANKED("c", "1", "depend=\"service:a\"") TAIL);
+
+	w_boot_all(w, 2);
+	assert_int_equal(w_svc(w, 1, "service:a")->state, RG_STARTED);
+	w_expect(w, "service:c", RG_STOPPED, 0);
+	w_free(w);
+}
+
 /* Version 1 of the protocol has field 10 for every flag, and a lenient stop as the highest node id. */
 static void version_1_is_understood(void **state)
 {
@@ -223,6 +263,8 @@ int main(void)
 		cmocka_unit_test(without_the_agent_anywhere_it_is_failed_and_starts_when_one_comes),
 		cmocka_unit_test(what_runs_goes_on_when_its_new_parts_cannot_run),
 		cmocka_unit_test(beside_an_older_member_a_start_fails_and_goes_on_elsewhere),
+		cmocka_unit_test(the_best_rank_displaces_the_worst),
+		cmocka_unit_test(what_a_service_needs_is_not_displaced),
 		cmocka_unit_test(version_1_is_understood),
 		cmocka_unit_test(rm_disabled_runs_nothing),
 		cmocka_unit_test(a_new_restricted_domain_is_obeyed),

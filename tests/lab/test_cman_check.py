@@ -205,7 +205,7 @@ def test_times_and_fencing(n1):
     text = text.replace("<altname name=\"n2-priv\"/>", "<altname name=\"n2-priv\"/>" + method % "broken")
     text = text.replace("</clusternodes>", '</clusternodes><fencedevices><fencedevice name="broken" agent="/root/fence_broken"/>'
                         '<fencedevice name="spare" agent="fence_nobody_has"/></fencedevices>')
-    text = text.replace("</cluster>", '<rm><service name="s"><oracledb name="o" user="u" home="/o" type="base"/></service></rm></cluster>')
+    text = text.replace("</cluster>", '<rm><service name="s"><ocf name="o" type="NobodyHas"/></service></rm></cluster>')
     n1.write(CLUSTER_CONF, text)
     all_said(n1, [
         ("warning", "times", "token is 600 ms", "ccs_tool edit: set token"),
@@ -216,7 +216,7 @@ def test_times_and_fencing(n1):
         ("fault", "fence", "n2 could not be fenced from here: the password is refused", "fence_node -S -v n2"),
         ("warning", "fence", 'node "n1" has no fence method', "ccs_tool edit: add <fence>"),
         ("warning", "agents", 'agent="fence_nobody_has"', "apt install fence-agents"),
-        ("warning", "agents", "<oracledb>: no resource agent", "apt install resource-agents"),
+        ("warning", "agents", "NobodyHas", "apt install resource-agents"),
     ])
 
 

@@ -64,6 +64,20 @@ run_or_reset()
 	exit $code
 }
 
+# watch_pid FILE: rgmanager checks the resource at once when the process in FILE ends. To be said at the end of a start.
+watch_pid()
+{
+	[ ! -s "$1" ] || echo "rgmanager-watch-pid: $1"
+}
+
+# run_watched AGENT ACTION: after a start, the caller's function pid_file names the file for watch_pid.
+run_watched()
+{
+	[ "$2" = start ] || exec "$@"
+	"$@" || exit
+	watch_pid "$(pid_file)"
+}
+
 check_version()
 {
 	case ${OCF_RA_VERSION_MAJOR:-1} in

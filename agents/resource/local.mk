@@ -34,7 +34,7 @@ dist_resourceagent_DATA = agents/resource/agent_shell.sh
 dist_resourcesetup_SCRIPTS = agents/resource/setup/apache agents/resource/setup/lvm agents/resource/setup/mount agents/resource/setup/mysql \
 	agents/resource/setup/named agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/openldap \
 	agents/resource/setup/oracle agents/resource/setup/postgres agents/resource/setup/sybase agents/resource/setup/tomcat \
-	agents/resource/setup/vm
+	agents/resource/setup/nginx agents/resource/setup/vm
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
 	tests/cli/test_agents_with_fakes.sh
 

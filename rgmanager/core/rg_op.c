@@ -457,7 +457,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		i->state = st->kind == RG_STEP_START && e->exit_code == 5 ? RG_I_STOPPED : RG_I_FAILED;
 }
 
-static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
 {
 	struct rg_op *op = &s->local.op;
 
@@ -466,7 +466,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 	else if (st->kind == RG_STEP_STOP)
 		mark_stopped(st->inst);
 	if (st->kind != RG_STEP_STOP)
-		rg_watch(rg, s, st->inst);
+		rg_watch(rg, s, st->inst, e->tail);
 	if (op->kind == RG_OP_FIND)
 		s->local.found = s->local.active = true;
 	if (st->kind == RG_STEP_RECOVER) {
@@ -504,7 +504,7 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 		if (st.kind == RG_STEP_CHECK && !op->abort)
 			st.inst->check_ms[st.check] = rg->now_ms;
 		if (e->exit_code == 0)
-			step_done(rg, s, &st);
+			step_done(rg, s, &st, e);
 		else
 			step_failed(rg, s, &st, e);
 		rg_op_run(rg, s);

@@ -475,7 +475,7 @@ void rg_op_abort(struct rg *rg, struct rg_svc *s);
 void rg_on_child(struct rg *rg, const struct clu_child_end *e);
 void rg_op_turn(struct rg *rg, struct rg_op *op);	/* runs the program that it waited for */
 /* rg_watch.c */
-void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i);	/* it runs: its process is watched */
+void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output);	/* of its agent; it runs */
 void rg_on_device(struct rg *rg, const struct clu_device *d);
 /* rg_slots.c */
 void rg_slots_fill(struct rg *rg);		/* runs what waits for its turn, as far as there is room */

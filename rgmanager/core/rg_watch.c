@@ -10,6 +10,9 @@
 
 #include "rg_priv.h"
 
+/* An agent that finds the file by itself names it in its output. */
+#define WATCH_LINE "rgmanager-watch-pid: "
+
 /* Parameters of agents that name such a file: pid, pidfile, named_pidfile, catalina_pid, pid_file, ... */
 static bool names_a_pid_file(const char *param)
 {
@@ -39,12 +42,13 @@ static uint64_t id_of(const struct rg_svc *s, const struct rg_inst *i)
 	return h;
 }
 
-void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i)
+void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output)
 {
-	const char *path = pid_file(i);
+	const char *line = output ? strstr(output, WATCH_LINE "/") : NULL;
+	const char *path = line ? line + strlen(WATCH_LINE) : pid_file(i);
 
 	if (path)
-		clu_out_device(rg->out, RG_DEVICE_WATCH, id_of(s, i), path, strlen(path));
+		clu_out_device(rg->out, RG_DEVICE_WATCH, id_of(s, i), path, strcspn(path, "\n"));
 }
 
 static void check_now(struct rg *rg, struct rg_inst *i)

@@ -19,6 +19,8 @@ WWW, DB = "service:www", "service:db"
 WWW_IP, DB_IP = address(PUBLIC, 201), address(PUBLIC, 202)
 # Checked every second: the agents propose ten and more.
 CHECK = '<action name="status" depth="*" interval="1"/>'
+# Only the watch on its process gets such a resource checked within a test.
+DAILY = CHECK.replace('"1"', '"86400"')
 SLOW = 180  # Tomcat on a busy machine
 
 # Types of the original with Debian's programs and configurations: element, process.
@@ -118,7 +120,7 @@ def four_nodes(tmp_path_factory):
         disks += [Disk(folder, "www", 8)]
         disks += [Disk(folder, "db", 256)]
         fill(*disks, folder)
-        types = "".join('<service name="%s" autostart="0">%s</service>' % (name, element % CHECK.replace('"1"', '"3"'))
+        types = "".join('<service name="%s" autostart="0">%s</service>' % (name, element % DAILY)
                         for name, (element, _) in TYPES.items())
         rm = """<service name="www" domain="web" recovery="restart">
       <ocf name="files" type="Filesystem" device="%s" directory="/var/lib/www" fstype="ext4">
@@ -131,7 +133,7 @@ def four_nodes(tmp_path_factory):
       <ip address="%s/24" monitor_link="1"/>
       <mysql name="shop" config_file="/etc/my.cnf" shutdown_wait="10">%s</mysql>
     </service>
-    %s""" % (disks[0].device, WWW_IP, CHECK, CHECK, disks[1].device, DB_IP, CHECK, types)
+    %s""" % (disks[0].device, WWW_IP, CHECK, DAILY, disks[1].device, DB_IP, CHECK, types)
         cluster = lab_cluster.make(4, sample_domains(lab_conf.cluster_conf(4, rm=rm)), clients=1, boot_delay=1)
         with cluster.lab:
             for node in cluster.lab.nodes:

@@ -621,6 +621,8 @@ void sim_dlm_act(struct sim_world *w, unsigned node, const struct clu_action *a)
 	}
 	if (a->u.device.what != DLM_ASK_ANSWER && a->u.device.what != DLM_ASK_CALLBACKS)
 		return;
+	if (a->u.device.what == DLM_ASK_CALLBACKS)
+		sim_promise_s4_quorum_first(w, node, a->u.device.data, a->u.device.len);
 	at_us = at_us > p->back_us ? at_us : p->back_us + 1;
 	p->back_us = at_us;
 	e = sim_at(w, at_us - w->now_us, fire_callbacks, node, a->u.device.data, a->u.device.len);

@@ -65,6 +65,7 @@ struct sim_dlm_history *sim_dlm_history_new(void);
 void sim_promise_s4_granted(struct sim_world *w, unsigned node, unsigned program, const struct sim_dlm_lock *l);
 /* An operation has ended well: l is as it was before that. */
 void sim_promise_s4_read(struct sim_world *w, unsigned node, const struct sim_dlm_lock *l, const struct dlm_callback *cb);
+void sim_promise_s4_quorum_first(struct sim_world *w, unsigned node, const void *callbacks, size_t len);
 void sim_promise_s4_writes(struct sim_world *w, const struct sim_dlm_lock *l); /* it has asked for a write */
 void sim_promise_s4_wrote(struct sim_world *w, const struct sim_dlm_lock *l); /* ... and it is done */
 void sim_promise_s4_died(struct sim_world *w, const struct sim_dlm_lock *l); /* its program, or its machine */

@@ -56,6 +56,18 @@ void sim_promise_s4_granted(struct sim_world *w, unsigned node, unsigned program
 	}
 }
 
+/* S4: a dlmd that knows that quorum is lost grants nothing. callbacks: what that dlmd sends to a program just now. */
+void sim_promise_s4_quorum_first(struct sim_world *w, unsigned node, const void *callbacks, size_t len)
+{
+	struct dlm_callback cb;
+
+	for (size_t at = 0; at < len && !w->node[node].d[SIM_DLMD].told_quorate; at += sizeof(cb)) {
+		memcpy(&cb, (const char *)callbacks + at, sizeof(cb));
+		if (cb.kind == DLM_CB_DONE && !cb.status)
+			sim_fail(w, "S4: node %u grants lock %08x in %s without quorum", node, cb.id, dlm_mode_name(cb.mode));
+	}
+}
+
 void sim_promise_s4_writes(struct sim_world *w, const struct sim_dlm_lock *l)
 {
 	struct sim_dlm_history *h = sim_dlm_history(w);

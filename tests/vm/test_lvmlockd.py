@@ -39,7 +39,8 @@ def test_exclusive_volume_moves_when_its_node_is_fenced(sharing):
     two.sh("vgchange --lock-start vg", 400)
     one.sh("lvchange -aey vg/data", 300)
     refused = two.sh("lvchange -aey vg/data", 300, check=False)
-    assert refused.code == 5 and "locked by other host" in refused.err
+    assert refused.code == 5 and "locked by other host" in refused.err, \
+        two.sh("lvmlockctl -d | tail -n 40; tail /var/log/cluster/*.log").out
     one.kill()
     two.sh("until lvchange -aey vg/data 2>/dev/null; do sleep 0.5; done; [ -e /dev/mapper/vg-data ]", 400)
     domain = two.sh(vm_light.SBIN + "/fence_tool ls -n").out

@@ -3,7 +3,7 @@
  * Lock and unlock, as fast as it goes, through libdlm_lt: ours or the distribution's, whichever is linked.
  *
  *   dlm_load SPACE RESOURCE FLIGHT SECONDS [MODE]   FLIGHT pairs at once, each on a resource of its own
- *   dlm_load SPACE hold COUNT                       take COUNT locks, say so, and keep them until stdin ends
+ *   dlm_load SPACE hold COUNT [PREFIX]              take COUNT null locks, say so, and keep them until stdin ends
  *
  * Prints one JSON object. With FLIGHT 1 each call waits for its end, as lvmlockd does.
  */
@@ -102,7 +102,7 @@ static void many(const char *name, int flight, double seconds)
 		dlm_dispatch(p.fd);
 }
 
-static int hold(unsigned long count)
+static int hold(unsigned long count, const char *prefix)
 {
 	struct dlm_lksb *k = calloc(count, sizeof(*k));
 	struct pollfd p = { .fd = dlm_ls_get_fd(space), .events = POLLIN };
@@ -110,8 +110,8 @@ static int hold(unsigned long count)
 	char name[32], c;
 
 	for (unsigned long i = 0; k && i < count; i++) {
-		snprintf(name, sizeof(name), "lock-%lu", i);
-		if (dlm_ls_lock(space, LKM_EXMODE, &k[i], 0, name, (unsigned)strlen(name), 0, on_held, &k[i], NULL, NULL) < 0)
+		snprintf(name, sizeof(name), "%s-%lu", prefix, i);
+		if (dlm_ls_lock(space, LKM_NLMODE, &k[i], 0, name, (unsigned)strlen(name), 0, on_held, &k[i], NULL, NULL) < 0)
 			return 1;
 		if (i % 256 == 255)
 			dlm_dispatch(p.fd);
@@ -139,7 +139,7 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	if (!strcmp(argv[2], "hold"))
-		return hold(strtoul(argv[3], NULL, 10));
+		return hold(strtoul(argv[3], NULL, 10), argc > 4 ? argv[4] : "lock");
 	flight = atoi(argv[3]);
 	seconds = argc > 4 ? atof(argv[4]) : 1;
 	began = now();

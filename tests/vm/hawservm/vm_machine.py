@@ -39,7 +39,7 @@ class Machine:
     kernel_arguments = "apparmor=0 cgroup_disable=memory"
 
     def __init__(self, network: Network, number: int = 1, *, folder: str, memory: int = 384, disks: Sequence[str] = (),
-                 load: Sequence[str] = (), share: Sequence[str] = (), cards: int = 1) -> None:
+                 load: Sequence[str] = (), share: Sequence[str] = (), cards: int = 1, cpus: int = 1) -> None:
         self.name = "n%d" % number
         self.number = number
         self.network = network
@@ -50,6 +50,7 @@ class Machine:
         self.load = list(load)
         self.share = list(share)
         self.cards = cards
+        self.cpus = cpus
         self.process: subprocess.Popen[bytes] | None = None
         self._asked = 0
 
@@ -61,7 +62,7 @@ class Machine:
         self._new_folder()
         argv = ["qemu-system-x86_64", "-nodefaults", "-no-user-config", "-display", "none", "-M", "pc,hpet=off",
                 "-accel", "tcg,thread=multi,tb-size=256", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+rdrand",
-                "-smp", "1", "-m", str(self.memory), "-name", self.name, "-device", "virtio-rng-pci",
+                "-smp", str(self.cpus), "-m", str(self.memory), "-name", self.name, "-device", "virtio-rng-pci",
                 "-chardev", "file,id=console,append=on,path=%s/console" % self.folder, "-serial", "chardev:console",
                 "-chardev", "pipe,id=bell,path=%s/bell" % self.folder, "-serial", "chardev:bell",
                 "-qmp", "unix:%s/qmp,server=on,wait=off" % self.folder,

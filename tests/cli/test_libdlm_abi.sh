@@ -38,7 +38,10 @@ sed '/^struct dlm_lksb {/,/^};/d' "$src/dlm/lib/libdlm.h" >"$tmp/ours.h"
 printf '#include <sys/types.h>\n#include </usr/include/libdlm.h>\n#include "ours.h"\n' >"$tmp/both.c"
 ${CC:-cc} -std=gnu11 -D_REENTRANT -Wall -Wextra -Werror -fsyntax-only "$tmp/both.c" || fail "a declaration differs"
 
-${CC:-cc} -std=gnu11 -D_GNU_SOURCE -o "$tmp/client" "$src/tests/lab/dlm_client.c" -ldlm_lt || fail "a program for the distribution's library"
+# A program that uses a library with a sanitizer in it needs that sanitizer from its start.
+sanitizer=
+readelf -d .libs/libdlm_lt.so | grep -q 'NEEDED.*libasan' && sanitizer=-fsanitize=address
+${CC:-cc} -std=gnu11 -D_GNU_SOURCE $sanitizer -o "$tmp/client" "$src/tests/lab/dlm_client.c" -ldlm_lt || fail "a program for the distribution's library"
 # No dlmd runs there: EUNATCH (49), which the distribution's library does not know.
 answer=$(echo "new s" | HAWSER_RUN_DIR=$tmp/run LD_LIBRARY_PATH=$PWD/.libs "$tmp/client")
 [ "$answer" = "= -1 49" ] || fail "it answers '$answer' on our library"

@@ -10,11 +10,13 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "clu_spin.h"
 #include "serv_requests.h"
 
 #define IN_SIZE (256u * 1024)
 #define PIECE (128u * 1024) /* of a large WRITE: what is received is still in the processor's cache when it is written */
 #define PIPE_SIZE (1024u * 1024)
+#define POLL_NS 50000u /* about what it costs to sleep and be woken */
 
 /* The WRITE whose data is coming. */
 struct incoming {
@@ -30,6 +32,8 @@ struct reader {
 	uint8_t *in;
 	size_t at, end; /* of what was received and not used yet */
 	struct incoming write;
+	bool small; /* the last request */
+	bool prompt; /* the last wait for input was shorter than POLL_NS */
 };
 
 enum went { WENT_ON,
@@ -204,6 +208,7 @@ static enum went next(struct reader *r)
 		return WENT_NEEDS_INPUT;
 	if (!nbd_request_read(r->in + r->at, &q) || q.type == NBD_DISC)
 		return WENT_END;
+	r->small = q.length <= SERV_SMALL;
 	error = nbd_request_check(&r->w.t->session, &q);
 	if (q.type == NBD_WRITE)
 		went = write_begins(r, &q, error);
@@ -258,6 +263,18 @@ static bool receive(struct reader *r, bool wait)
 	return n > 0;
 }
 
+/* A wake-up takes longer than a small request does. A client that is far away, or idle, is never polled for twice. */
+static void await_input(struct reader *r)
+{
+	uint64_t until = clu_spin_now() + POLL_NS;
+
+	while (r->small && r->prompt && clu_spin(until))
+		if (receive(r, false) || r->w.error)
+			return;
+	(void)receive(r, true);
+	r->prompt = clu_spin_now() < until;
+}
+
 static void serve(struct reader *r)
 {
 	enum went went;
@@ -270,7 +287,7 @@ static void serve(struct reader *r)
 			continue;
 		serv_answer_flush(&r->w);
 		if (!r->w.n_waiting)
-			(void)receive(r, true);
+			await_input(r);
 		else if (more && nbd_link_pending(r->w.t->link))
 			(void)receive(r, false);
 		else if (serv_requests_wait(&r->w, more) && more)

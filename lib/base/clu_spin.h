@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * Busy polling, for an answer that usually comes sooner than a sleeping thread is woken. The poller gives its processor to
+ * whoever else can run. Where that costs a whole time slice the machine is busy, and polling pauses for a while.
+ */
+#ifndef CLU_SPIN_H
+#define CLU_SPIN_H
+
+#include <sched.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <time.h>
+
+#define CLU_SPIN_SLICE_NS 1000000u
+#define CLU_SPIN_PAUSE 20u /* times what was lost: polling costs a busy machine's thread 5 % of its time at most */
+
+static inline uint64_t clu_spin_now(void)
+{
+	struct timespec ts;
+
+	clock_gettime(CLOCK_MONOTONIC, &ts);
+	return (uint64_t)ts.tv_sec * 1000000000u + (uint64_t)ts.tv_nsec;
+}
+
+/* Between two looks. true: look again; false: sleep instead. until_ns: by clu_spin_now(). */
+static inline bool clu_spin(uint64_t until_ns)
+{
+	static _Thread_local uint64_t paused_until_ns;
+	uint64_t now = clu_spin_now(), away;
+
+	if (now >= until_ns || now < paused_until_ns)
+		return false;
+	sched_yield();
+	away = clu_spin_now() - now;
+	if (away > CLU_SPIN_SLICE_NS)
+		paused_until_ns = now + away * CLU_SPIN_PAUSE;
+	return true;
+}
+
+#endif

@@ -22,6 +22,7 @@
 
 static dlm_lshandle_t space;
 static unsigned long pairs, failed;
+static double stop_at; /* dlm_dispatch() need not come back while callbacks ask for more */
 static int stop;
 
 struct slot {
@@ -66,6 +67,8 @@ static void on_done(void *arg)
 		pairs++;
 	else
 		failed++;
+	if (!stop && (pairs + failed) % 64 == 0)
+		stop = now() >= stop_at;
 	if (!stop)
 		ask(s);
 }
@@ -89,13 +92,13 @@ static void many(const char *name, int flight, double seconds)
 {
 	static struct slot slots[MAX_FLIGHT];
 	struct pollfd p = { .fd = dlm_ls_get_fd(space), .events = POLLIN };
-	double end = now() + seconds;
 
+	stop_at = now() + seconds;
 	for (int i = 0; i < flight; i++) {
 		snprintf(slots[i].name, sizeof(slots[i].name), "%s-%d", name, i);
 		ask(&slots[i]);
 	}
-	while (now() < end && poll(&p, 1, 1000) >= 0)
+	while (now() < stop_at && poll(&p, 1, 1000) >= 0)
 		dlm_dispatch(p.fd);
 	stop = 1;
 	for (int i = 0; i < 100 && poll(&p, 1, 50) > 0; i++)

@@ -38,6 +38,7 @@ struct out_link {
 	uint32_t node;
 	struct dlmd_tls_conn *conn; /* NULL: none, the timer runs */
 	bool connected, up; /* TCP; TLS, and the core knows */
+	bool only_reads; /* the loop does not watch for room to write */
 	struct clu_buf out;
 	size_t done; /* of it */
 	unsigned tries;
@@ -230,7 +231,7 @@ static void out_close(struct out_link *o)
 		dlmd_tls_end(o->conn);
 	}
 	o->conn = NULL;
-	o->connected = false;
+	o->connected = o->only_reads = false;
 	clu_buf_free(&o->out);
 	o->done = 0;
 }
@@ -258,6 +259,9 @@ static void out_failed(struct out_link *o, int error)
 
 static void watch(struct out_link *o, bool write)
 {
+	if (o->only_reads == !write)
+		return;
+	o->only_reads = !write;
 	(void)qb_loop_poll_mod(o->l->loop, QB_LOOP_MED, dlmd_tls_fd(o->conn), write ? POLLIN | POLLOUT : POLLIN, o, on_out);
 }
 

@@ -14,18 +14,17 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "clu_buf.h"
 #include "clu_log.h"
 #include "clu_path.h"
+#include "clu_spin.h"
 #include "dlm_ring.h"
 
 #define MAX_CLIENTS 4096u
 #define BATCH 64u
-#define LINGER_NS 30000u /* so long a ring is watched for the next request before we sleep */
-#define TURN_NS 1000000u /* then others have their turn */
+#define TURN_NS 1000000u /* of one program; then others have theirs */
 
 struct program {
 	struct program *next;
@@ -37,6 +36,7 @@ struct program {
 	struct dlm_shm *shm; /* NULL before */
 	int wake_us, wake_it; /* event descriptors */
 	struct clu_buf late; /* callbacks that the ring had no room for */
+	uint64_t poll_until_ns; /* its ring is polled for the next request */
 	bool ended;
 };
 
@@ -49,16 +49,7 @@ struct dlmd_local {
 	struct program *last;
 	unsigned n_programs;
 	uint64_t next_id;
-	bool alone; /* one processor: whoever lingers keeps the other side from working */
 };
-
-static uint64_t now_ns(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000000000u + (uint64_t)ts.tv_nsec;
-}
 
 static void wake(int fd)
 {
@@ -182,28 +173,31 @@ void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *dat
 		clu_log(CLU_CRIT, "callbacks for process %u were lost: out of memory; free memory on this node", p->pid);
 }
 
+/* As long as the descriptor is not read the loop comes back here at once, and serves the links and other programs in between. */
 static int on_ring(int32_t fd, int32_t revents, void *data)
 {
 	struct program *p = data;
-	uint64_t count, began = now_ns(), last = began, now = began;
-	bool any, good;
+	uint64_t count, began = clu_spin_now(), now;
+	bool any;
 
-	(void)!read(fd, &count, sizeof(count));
 	do {
-		good = drain(p, &any);
+		if (!drain(p, &any)) {
+			clu_log(CLU_WARNING, "process %u has written nonsense where its requests should be: its handle is closed",
+				p->pid);
+			end(p);
+			return 0;
+		}
 		push_late(p);
-		now = now_ns();
+		now = clu_spin_now();
 		if (any)
-			last = now;
-		/* Whoever asks again and again is answered without a wake-up in between. */
-	} while (good && now - began < TURN_NS && ((!p->l->alone && now - last < LINGER_NS) || dlm_ring_sleep(&p->shm->req)));
-	if (!good) {
-		clu_log(CLU_WARNING, "process %u has written nonsense where its requests should be: its handle is closed",
-			p->pid);
-		end(p);
-	} else if (now - began >= TURN_NS && dlm_ring_sleep(&p->shm->req)) {
+			p->poll_until_ns = now + DLM_POLL_NS;
+	} while (any && now - began < TURN_NS && dlm_ring_soon(&p->shm->req));
+	if (clu_spin(p->poll_until_ns))
+		return 0;
+	(void)!read(fd, &count, sizeof(count));
+	push_late(p); /* that may have been its call for more */
+	if (dlm_ring_sleep(&p->shm->req))
 		wake(p->wake_us);
-	}
 	return 0;
 }
 
@@ -351,7 +345,6 @@ struct dlmd_local *dlmd_local_new(struct clu_shell *s, void *loop, const char **
 		return NULL;
 	l->s = s;
 	l->loop = loop;
-	l->alone = sysconf(_SC_NPROCESSORS_ONLN) < 2;
 	l->socket = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (snprintf(l->path, sizeof(l->path), "%s/" DLM_SOCKET, clu_path(CLU_PATH_RUN)) >= (int)sizeof(l->path)) {
 		*why = "the run directory has too long a name for a socket";

@@ -63,6 +63,7 @@ static SSL_CTX *context(struct dlmd_tls *t, const SSL_METHOD *method)
 		return NULL;
 	}
 	SSL_CTX_set_app_data(c, t);
+	(void)SSL_CTX_set_read_ahead(c, 1); /* one system call for a record, not two */
 	SSL_CTX_set_verify(c, SSL_VERIFY_NONE, NULL);
 	SSL_CTX_set_session_cache_mode(c, SSL_SESS_CACHE_OFF);
 	(void)SSL_CTX_set_num_tickets(c, 0);

@@ -18,6 +18,8 @@
 
 #define DLM_RING_REQUESTS 512u /* powers of two */
 #define DLM_RING_CALLBACKS 1024u
+#define DLM_POLL_NS 150000u /* a reader polls so long before it sleeps: a round trip in a local network */
+#define DLM_QUICK_LOOKS 2000u /* a microsecond or two */
 
 /* One direction. Counters run on and wrap. */
 struct dlm_ring_side {
@@ -45,6 +47,15 @@ enum {
 static inline uint32_t dlm_ring_filled(const struct dlm_ring_side *s)
 {
 	return atomic_load_explicit(&s->tail, memory_order_acquire) - atomic_load_explicit(&s->head, memory_order_acquire);
+}
+
+/* Does an entry come at once? A writer on another processor is faster than a system call. */
+static inline bool dlm_ring_soon(const struct dlm_ring_side *s)
+{
+	for (unsigned i = 0; i < DLM_QUICK_LOOKS; i++)
+		if (dlm_ring_filled(s))
+			return true;
+	return false;
 }
 
 /* What was written can be seen. true: the reader has to be woken. */

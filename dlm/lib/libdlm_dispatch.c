@@ -3,14 +3,12 @@
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "clu_spin.h"
 #include "dlm_handle.h"
 #include "libdlm_api.h"
 #include "libdlm_thread.h"
-
-#define SPIN_NS 20000u /* most answers come sooner than a process is woken */
 
 static struct dlm_handle *handles;
 static pthread_mutex_t handles_lock = PTHREAD_MUTEX_INITIALIZER;
@@ -164,14 +162,6 @@ int dlm_handle_dispatch(struct dlm_handle *h)
 	return gone ? -1 : 0;
 }
 
-static uint64_t now_ns(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000000000u + (uint64_t)ts.tv_nsec;
-}
-
 static bool in_progress(struct dlm_lksb *k)
 {
 	return __atomic_load_n(&k->sb_status, __ATOMIC_ACQUIRE) == EINPROG;
@@ -182,7 +172,7 @@ int dlm_handle_wait(struct dlm_handle *h, struct dlm_lksb *k)
 {
 	struct pollfd p = { .fd = h->fd, .events = POLLIN };
 	struct dlm_callback cb;
-	uint64_t began = now_ns(), one = 1;
+	uint64_t until = clu_spin_now() + DLM_POLL_NS, one = 1;
 
 	enter(h);
 	/* We look ourselves: dlmd need not wake us. */
@@ -190,7 +180,7 @@ int dlm_handle_wait(struct dlm_handle *h, struct dlm_lksb *k)
 	while (in_progress(k) && !h->closing) {
 		if (take(h, &cb))
 			deliver(h, &cb);
-		else if (now_ns() - began > SPIN_NS)
+		else if (!dlm_ring_soon(&h->shm->cb) && !clu_spin(until))
 			break;
 	}
 	if (dlm_ring_sleep(&h->shm->cb))

@@ -407,13 +407,22 @@ static void finish_res(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 	/* Who is in the way may not have heard it. */
 	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk))
 		lk->high = DLM_IV;
-	dlm_grant_pass(d, sp, r, true);
+}
+
+/* Not part of finish_res(): a recovery that began with quorum may end without. */
+static void grant_what_is_free(struct dlm *d, struct dlm_space *sp)
+{
+	for (uint32_t i = 0; i < sp->res_size; i++)
+		for (struct dlm_res *r = sp->res[i]; r; r = r->hnext)
+			if (!r->tossed && r->master == d->self && (r->u.queue[DLM_CONVERT] || r->u.queue[DLM_WAITING]))
+				dlm_grant_pass(d, sp, r, true);
 }
 
 void dlm_recover_resume(struct dlm *d, struct dlm_space *sp)
 {
 	uint32_t *ids, n = 0;
 
+	grant_what_is_free(d, sp);
 	dlm_peer_release(d, sp);
 	for (struct dlm_lock *lk = sp->pending; lk && (!n || lk != sp->pending); lk = lk->pnext)
 		n++;

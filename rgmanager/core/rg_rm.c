@@ -24,6 +24,16 @@ static unsigned elements(const struct clu_node *n, const char *name)
 	return k;
 }
 
+static const char *why_no_id(const struct clu_conf *conf, const char *name)
+{
+	const struct clu_node *list = clu_node_child(clu_conf_root(conf), "clusternodes");
+
+	for (const struct clu_node *c = clu_node_child(list, "clusternode"); c; c = clu_node_next(c, "clusternode"))
+		if (clu_node_attr(c, "name") && !strcmp(clu_node_attr(c, "name"), name))
+			return " has no nodeid in its <clusternode>: \"ccs_tool addnodeids\" gives each node one";
+	return " is no cluster node: add it or correct the name";
+}
+
 /* A priority counts in ordered domains only; out of bounds it counts as none (0). */
 static void read_domain_nodes(const struct clu_conf *conf, const struct clu_node *x, struct rg_domain *d,
 	struct clu_buf *findings)
@@ -39,7 +49,7 @@ static void read_domain_nodes(const struct clu_conf *conf, const struct clu_node
 			continue;
 		n->nodeid = clu_conf_node_id(conf, name);
 		if (!n->nodeid)
-			finding(findings, c, "failover domain node", name, " is no cluster node: add it or correct the name");
+			finding(findings, c, "failover domain node", name, why_no_id(conf, name));
 		for (unsigned i = 0; i < d->n_nodes && n->nodeid; i++)
 			twice = twice || d->nodes[i].nodeid == n->nodeid;
 		if (twice) {

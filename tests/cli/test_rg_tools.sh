@@ -227,4 +227,15 @@ done >"$tmp/out"
 [ ! -s "$tmp/out" ] || { echo "FAILED: missing, though conf/cluster.rng names them:"; cat "$tmp/out"; status=1; }
 conf ocf '<box name="b"><ocf name="x" type="NoSuch"/></box>'
 expect 0 "this node has no resource agent \"ocf:heartbeat:NoSuch\" (package resource-agents)" ./rg_test "$tmp/agents" test "$tmp/ocf"
+# A file from before there were node ids, with the fence agents of that time.
+cat >"$tmp/old" <<'END'
+<cluster name="c" config_version="1"><clusternodes><clusternode name="n1"/></clusternodes>
+<fencedevices><fencedevice name="x" agent="fence_xvm"/><fencedevice name="m" agent="fence_manual"/></fencedevices>
+<rm><failoverdomains><failoverdomain name="d"><failoverdomainnode name="n1"/><failoverdomainnode name="n9"/>
+</failoverdomain></failoverdomains></rm></cluster>
+END
+expect 0 '"n1" has no nodeid in its <clusternode>: "ccs_tool addnodeids"' ./rg_test "$tmp/agents" test "$tmp/old"
+expect 0 '"n9" is no cluster node' ./rg_test "$tmp/agents" test "$tmp/old"
+expect 3 'fence_ack_manual NODE' ./ccs_config_validate "$tmp/old"
+[ -e /usr/sbin/fence_xvm ] || expect 3 'install the package fence-virt' ./ccs_config_validate "$tmp/old"
 exit $status

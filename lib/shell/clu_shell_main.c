@@ -27,7 +27,7 @@
 
 #define EXIT_RUNNING 4
 #define BIG_BLOCK (256 * 1024)	/* blocks from this size go back to the system when they are freed */
-#define COROSYNC_ANSWER_MS 15000	/* above its own limit for a corosync that is starting */
+#define COROSYNC_ANSWER_MS 10500	/* just above the limit for a corosync that is starting */
 #define LAST_WORD_MS 200	/* clients get so long to fetch what was said to them */
 
 /* How the start ended, from the daemon to the process that the user called. */
@@ -330,8 +330,9 @@ static void *guard_main(void *arg)
 	while (r < 0 && errno == EINTR);
 	if (r)
 		return NULL;
-	start_failed(g->e, 1, "corosync runs here but has given no answer for %d s: it is stopped or hangs; look at its process "
-		     "('ps -C corosync -o pid,stat') and its log, then start %s again", COROSYNC_ANSWER_MS / 1000, g->e->name);
+	start_failed(g->e, 1, "corosync runs here but has given no answer for %d s: it is stopped, hangs or forms no ring; "
+		     "look at its process ('ps -C corosync -o pid,stat') and its log, then start %s again",
+		     COROSYNC_ANSWER_MS / 1000, g->e->name);
 	_exit(1);
 }
 

@@ -131,6 +131,8 @@ def test_kill_and_votes(nodes):
     assert (now["total_votes"], now["quorum"]) == (5, 3)
     done = nodes[0].run("cman_tool", "expected", "-e", "20")
     assert done.code == 1 and "Invalid argument" in done.err
+    assert "choose a number from 5 to 9" in done.err
+    assert [nodes[0].run("cman_tool", "expected", "-e", n).code for n in ("10", "9", "5")] == [1, 0, 0]
     done = nodes[0].run("cman_tool", "kill", "-n", "nobody", "-n", "n2")
     assert done.code == 0 and "nobody" in done.err
     wait_nodes(nodes[0], 2)
@@ -177,6 +179,15 @@ def test_join_is_patient_with_a_busy_start(nodes):
         n1.kill("corosync", signal.SIGCONT)
         assert child.wait(60) == 0
     assert status(n1)["quorate"]
+
+
+@pytest.mark.parametrize("nodes", [(1, "")], indirect=True)
+def test_a_daemon_gives_up_on_a_stopped_corosync(nodes):
+    n1 = nodes[0]
+    join(n1)
+    assert n1.kill("corosync", signal.SIGSTOP) == 1
+    done = n1.run("fenced", timeout=120)
+    assert done.code == 1 and "has given no answer for 10 s" in done.err, done
 
 
 def test_reasons_of_a_start_that_fails(nodes):

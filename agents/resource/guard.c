@@ -58,7 +58,7 @@ static int take(const char *name)
 	return error;
 }
 
-/* Adopted as a lock that is not persistent, the lock ends with the handle. An unlock would wait for quorum, and a stop must not. */
+/* Adopted without LKF_PERSISTENT, the lock ends with the handle. An unlock would wait for quorum, and a stop must not. */
 static int drop(const char *name)
 {
 	dlm_lshandle_t space = dlm_open_lockspace(SPACE);

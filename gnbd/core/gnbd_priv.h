@@ -66,7 +66,7 @@ struct gnbd {
 	unsigned n_logins;
 	uint64_t id; /* the last one given */
 	bool admits; /* it is known who is fenced */
-	uint64_t origin, victim_seq; /* by fenced's news: its state, and the newest victim that this server has begun to cut off */
+	uint64_t origin, victim_seq; /* by fenced's news: its state, and the newest victim that is being cut off */
 	bool report_due;
 	bool ending;
 	uint64_t now_ms, now_us;

@@ -64,7 +64,8 @@ void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage
 	rg_apply_slow(rg, from->nodeid, m);
 	rg_apply_answered(rg, from->nodeid, m);
 	/* It came back from somewhere, and still stops what it had: that may take long, and is no fault of its own. */
-	if (m->still_stopping && from->lost && !CLU_PLANTED(RGM_SLOW_STOP_IS_FENCED) && from->ask_ms < rg->now_ms + RG_ASK_FENCE_MS)
+	if (m->still_stopping && from->lost && !CLU_PLANTED(RGM_SLOW_STOP_IS_FENCED) &&
+		from->ask_ms < rg->now_ms + RG_ASK_FENCE_MS)
 		from->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	if (from->nodeid != rg->self)
 		return;

@@ -225,7 +225,8 @@ static void the_best_rank_displaces_the_worst(void **state)
 
 static void what_a_service_needs_is_not_displaced(void **state)
 {
-	struct world *w = w_new(HEAD("1") RANKED("a", "3", "") RANKED("b", "1", "") RANKED("c", "1", "depend=\"service:a\"") TAIL);
+	const char *conf = HEAD("1") RANKED("a", "3", "") RANKED("b", "1", "") RANKED("c", "1", "depend='service:a'") TAIL;
+	struct world *w = w_new(conf);
 
 	w_boot_all(w, 2);
 	assert_int_equal(w_svc(w, 1, "service:a")->state, RG_STARTED);

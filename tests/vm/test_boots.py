@@ -32,7 +32,10 @@ def test_logs_are_rotated(cluster):
         one.wait_for("! ls -l /proc/[0-9]*/fd 2>/dev/null | grep '/%s.log.1$'" % name)
 
 
-def test_crash_of_ccsd_moves_nothing(cluster):
+@ROUNDS
+def test_crash_of_ccsd_moves_nothing(cluster, number):
+    cluster.nobody_fenced(cluster.machines[0].reboot)
+
     def crash():
         before = cluster.each(PIDS)
         cluster.machines[0].sh("old=$(pidof ccsd); kill -9 $old; until [ -n \"$(pidof ccsd)\" ]; do sleep 0.2; done")

@@ -426,6 +426,20 @@ void dlm_owner_timers(struct dlm *d, struct dlm_space *sp)
 
 /* ---- what the master says ---- */
 
+#define MAX_BOUNCES 256
+
+/* The directory and a master disagree while a name changes hands. If that lasts, a recovery rebuilds the directory. */
+static void bounced(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t from)
+{
+	struct dlm_extra *x = dlm_lock_extra(d, lk);
+
+	if (!x || ++x->bounces != MAX_BOUNCES)
+		return;
+	clu_out_note(d->out, CLU_WARNING, "dlm.directory", sp->name, "", "",
+		"the directory names a master that does not have the resource: the directory is rebuilt", "nodeid=%u", from);
+	dlm_peer_again(d, from);
+}
+
 static void on_redirect(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)
 {
 	struct dlm_res *r = dlm_res_find(sp, dlm_hash(m->name, m->len), m->name, m->len);
@@ -438,6 +452,8 @@ static void on_redirect(struct dlm *d, struct dlm_space *sp, uint32_t from, cons
 		r->master = m->node;
 	}
 	if (lk && lk->res == r && lk->op == m->op && lk->pend != DLM_P_NONE) {
+		if (!m->node)
+			bounced(d, sp, lk, from);
 		if (m->node == from) {
 			mirror(lk);
 			if (lk->cancel)

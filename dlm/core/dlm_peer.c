@@ -55,16 +55,22 @@ void dlm_peer_flush(struct dlm *d)
 void dlm_peer_link(struct dlm *d, uint32_t nodeid, bool up)
 {
 	struct dlm_node *n = dlm_node_find(d, nodeid);
-	Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
 
 	if (!n || !n->present || !d->admitted || (n->link == up && n->direct == up))
 		return;
 	n->link = up;
-	if (!up && !n->direct)
-		return;
+	if (up || n->direct)
+		dlm_peer_again(d, nodeid);
+}
+
+void dlm_peer_again(struct dlm *d, uint32_t nodeid)
+{
+	const struct dlm_node *n = dlm_node_find(d, nodeid);
+	Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
+
 	m.kind = HAWSER__DLM_KIND__DLM_AGAIN;
 	m.nodeid = nodeid;
-	m.old = !up;
+	m.old = !n || !n->link;
 	dlm_send(d, &m);
 }
 

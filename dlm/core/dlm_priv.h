@@ -50,6 +50,7 @@ struct dlm_extra {
 	uint64_t xid;
 	uint64_t due_ms; /* of its present operation; CLU_NEVER: none */
 	int32_t mid; /* rebuilt in the middle of PR <-> CW: the mode it had asked for; else IV */
+	uint32_t bounces; /* so often has a supposed master sent it back to the directory */
 };
 
 /*
@@ -357,6 +358,7 @@ void dlm_purge_orphans(struct dlm *d, struct dlm_space *sp, uint32_t pid); /* 0:
 void dlm_peer_send(struct dlm *d, const struct dlm_space *sp, uint32_t to, struct dlm_msg *m);
 void dlm_peer_flush(struct dlm *d);
 void dlm_peer_link(struct dlm *d, uint32_t nodeid, bool up);
+void dlm_peer_again(struct dlm *d, uint32_t nodeid); /* the lock spaces that we share with that node begin a new epoch */
 void dlm_peer_receive(struct dlm *d, uint32_t from, const void *data, size_t len);
 void dlm_peer_release(struct dlm *d, struct dlm_space *sp); /* what came too early and is due now */
 void dlm_peer_drop(struct dlm_space *sp);

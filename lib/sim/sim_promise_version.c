@@ -54,14 +54,15 @@ static bool has_field(const void *data, size_t len)
  * proto: a rolling upgrade never stops a service.
  *
  * When a group's members only come, newly started, or go in order, and so whenever the version that it speaks
- * changes, nothing that runs is stopped. Only a move to a better node may have waited for that moment.
+ * changes, nothing that runs is stopped. Only a move to a better node, or the
+ * displacement of an exclusive service by a better rank, may have waited for that moment.
  */
 void sim_promise_upgrade_stops_nothing(struct sim_world *w, unsigned node, const struct clu_action *note)
 {
 	const struct heard *h = &((const struct rules *)w->rules)->heard[node][SIM_RGM];
 
 	if (h->orderly && strcmp(note->u.note.event, "rg.state") == 0 && strcmp(note->u.note.from, "started") == 0 &&
-		strncmp(note->u.note.why, "relocating to better node", 25) != 0)
+		strncmp(note->u.note.why, "relocating to better node", 25) != 0 && !strstr(note->u.note.why, "exclusive rank"))
 		sim_fail(w, "proto: %s is %s on node %u because members came or went in order, or are of another version (%s)",
 			note->u.note.object, note->u.note.to, node, note->u.note.why);
 }

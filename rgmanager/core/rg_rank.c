@@ -4,6 +4,7 @@
  * service with a higher number. The displaced service waits, stopped, for the next empty node.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "rg_priv.h"
 
@@ -12,12 +13,13 @@ static unsigned rank_of(const struct rg_svc *s)
 	return s->policy ? s->policy->exclusive : 0;
 }
 
-/* Bounded, since dependencies may form a ring. */
-static bool depends_on(struct rg *rg, const struct rg_svc *s, const struct rg_svc *other)
+/* Its stop would stop the dependant, and the node that this frees would let it start again: without end. */
+static bool is_needed(const struct rg *rg, const struct rg_svc *s)
 {
-	for (unsigned i = 0; i < rg->n_svcs && s && s != other; i++)
-		s = s->policy ? rg_svc_find(rg, s->policy->depend) : NULL;
-	return s == other;
+	for (unsigned i = 0; i < rg->rm->n_policies; i++)
+		if (!strcmp(rg->rm->policies[i].depend, s->name))
+			return true;
+	return false;
 }
 
 static bool has_one_tenant(const struct rg_place *places, unsigned n, uint32_t nodeid)
@@ -41,7 +43,7 @@ struct rg_svc *rg_outranked(struct rg *rg, const struct rg_svc *s)
 		struct rg_svc *o = rg->svcs[i];
 
 		if (rank_of(o) <= rank_of(s) || o->flags & RG_FLAG_FROZEN || !has_one_tenant(places, n, o->owner) ||
-			depends_on(rg, s, o))
+			is_needed(rg, o))
 			continue;
 		/* Its node is about to be empty: no second service has to go. */
 		if (o->state == RG_STOPPING)

@@ -234,6 +234,18 @@ static void what_a_service_needs_is_not_displaced(void **state)
 	w_free(w);
 }
 
+/* c displaces b. If b displaced a, c would stop for want of a, and all would begin again. */
+static void displacements_go_in_no_circle(void **state)
+{
+	struct world *w = w_new(RANKS("depend='service:a'"));
+
+	w_boot_all(w, 2);
+	assert_int_equal(w_svc(w, 1, "service:a")->state, RG_STARTED);
+	assert_int_equal(w_svc(w, 1, "service:c")->state, RG_STARTED);
+	w_expect(w, "service:b", RG_STOPPED, 0);
+	w_free(w);
+}
+
 /* Version 1 of the protocol has field 10 for every flag, and a lenient stop as the highest node id. */
 static void version_1_is_understood(void **state)
 {
@@ -266,6 +278,7 @@ int main(void)
 		cmocka_unit_test(beside_an_older_member_a_start_fails_and_goes_on_elsewhere),
 		cmocka_unit_test(the_best_rank_displaces_the_worst),
 		cmocka_unit_test(what_a_service_needs_is_not_displaced),
+		cmocka_unit_test(displacements_go_in_no_circle),
 		cmocka_unit_test(version_1_is_understood),
 		cmocka_unit_test(rm_disabled_runs_nothing),
 		cmocka_unit_test(a_new_restricted_domain_is_obeyed),

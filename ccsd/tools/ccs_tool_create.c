@@ -8,6 +8,8 @@
 
 #include <errno.h>
 #include <getopt.h>
+#include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -150,6 +152,19 @@ static int check_name(const char *name)
 	return r;
 }
 
+/* An installation from source has no /etc/cluster yet. A folder that -c names may be a typing error, and is not made. */
+static int make_conf_folder(const char *file)
+{
+	char path[PATH_MAX];
+	int r;
+
+	if (strcmp(file, clu_path(CLU_PATH_CONF)))
+		return 0;
+	snprintf(path, sizeof(path), "%s", file);
+	r = clu_path_mkdirs(dirname(path), 0);
+	return r < 0 ? ccs_fail("the folder of %s cannot be made: %s; run this as root", file, strerror(-r)) : 0;
+}
+
 int ccs_tool_create(int argc, char **argv)
 {
 	struct create o = { .file = clu_path(CLU_PATH_CONF) };
@@ -165,7 +180,7 @@ int ccs_tool_create(int argc, char **argv)
 	clu_buf_free(&old);
 	if (r != -ENOENT)
 		return ccs_fail("%s exists already: move it away, or name another file with -c", o.file) < 0;
-	if (check_name(o.name) < 0)
+	if (check_name(o.name) < 0 || make_conf_folder(o.file) < 0)
 		return 1;
 	create_tree(&o, &d);
 	d.in = o.file;

@@ -15,6 +15,8 @@ expect 1 "^Try 'ccs_tool help' for help\." $t dance
 expect 1 '^Too few arguments\.' $t update
 expect 1 '^Failed to update config file\.$' $t update "$tmp/nothing"
 
+expect 0 '^$' env HAWSER_CONF="$tmp/etc/cluster/cluster.conf" $t create first
+has "$tmp/etc/cluster/cluster.conf" 'name="first"'
 expect 0 '^$' $t create -2 alpha
 expect 1 'exists already' $t create alpha
 has "$HAWSER_CONF" 'name="alpha" config_version="1"' '<cman two_node="1" expected_votes="1"/>' '<resources/>'

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
+#include "config.h"
+
 #include "clu_conf_explain.h"
 
 #include <ctype.h>
@@ -34,10 +36,28 @@ static bool is_line(const char *p, const char *end, const char *word, const char
 	return (size_t)(end - p) >= strlen(then) && !memcmp(p, then, strlen(then));
 }
 
+/* libxml2 takes a zero byte for the end of the file. Behind the document that does no harm. */
+static bool has_zero_inside(const char *data, size_t len, const char *name, struct clu_buf *errs)
+{
+	static const char last[] = "</cluster>";
+	const char *zero = memchr(data, 0, len), *close = zero ? memmem(data, len, last, strlen(last)) : NULL, *begin = data;
+	unsigned line = 1;
+
+	if (!close || close < zero)
+		return false;
+	for (const char *nl; (nl = strchr(begin, '\n')); line++)
+		begin = nl + 1;
+	clu_buf_printf(errs, "%s:%u:%td: not well-formed XML: a zero byte stands here; remove it, or copy the file from another node\n",
+		name, line, zero - begin + 1);
+	return true;
+}
+
 bool clu_conf_is_other(const void *data, size_t len, const char *name, struct clu_buf *errs)
 {
 	const char *p = data, *end = p + (len < MAX_LOOKED_AT ? len : MAX_LOOKED_AT);
 
+	if (has_zero_inside(data, len, name, errs))
+		return true;
 	if (len >= 3 && !memcmp(p, "\xef\xbb\xbf", 3))
 		p += 3;
 	while (p < end && isspace((unsigned char)*p))

@@ -8,7 +8,7 @@
 
 #include "clu_buf.h"
 
-/* One line when the text is another program's file, or none that begins with an element: then true. */
+/* One line when the text is another program's file, begins with no element, or has a zero byte inside: then true. */
 bool clu_conf_is_other(const void *data, size_t len, const char *name, struct clu_buf *errs);
 
 /*

@@ -114,6 +114,8 @@ printf '<grammar xmlns="http://relaxng.org/ns/structure/1.0"><start><ref name="c
 expect 255 '' 'the schema is damaged' -s "$tmp/x.rng" -f "$good"
 expect 0 'Usage' '' -h
 expect 0 'ccs_config_validate \(hawser\)' '' -V
+printf '<cluster name="a" config_version="1">\n  \000</cluster>' >"$tmp/zero"
+expect 3 'fails to validate' 'zero:2:3: .*a zero byte stands here' -f "$tmp/zero"
 head -c 4194305 /dev/zero >"$tmp/large"
 expect 255 '' 'larger than 4194304 bytes' -f "$tmp/large"
 exit $failed

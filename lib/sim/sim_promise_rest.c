@@ -168,12 +168,12 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 		sim_fail(w, "S7: %s could run and is %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
 
-/* S7: a service that is started is really active on its owner, all of it. */
+/* S7: a service that is started is really active on its owner, all of it; unless its new parts lack an agent there. */
 static void s7_started_is_active(struct sim_world *w, const struct rg_svc *s, const struct rg_policy *p)
 {
 	char missing[128];
 
-	if (s->state == RG_STARTED && !(s->flags & RG_FLAG_PARTIAL) &&
+	if (s->state == RG_STARTED && !(s->flags & RG_FLAG_PARTIAL) && !(w->rm_changed && rg_lack_at(s, s->owner)) &&
 		!all_active(w, s->name, clu_node_parent(p->xml), p->xml, sim_node_index(w, s->owner), missing, sizeof(missing)))
 		sim_fail(w, "S7: %s is called started on node %u, and %s is not active there", s->name,
 			sim_node_index(w, s->owner), missing);

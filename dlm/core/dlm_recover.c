@@ -207,8 +207,10 @@ static void remaster(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 				r->invalidate = true;
 				next = NULL;
 				dlm_owner_done(d, sp, lk, DLM_EUNLOCK);
-				if (r->tossed)
+				if (r->tossed) {
+					r->master = 0; /* no directory node hears of this name */
 					return;
+				}
 				next = r->u.queue[queues[q]]; /* from the start: what was done before is so still */
 				continue;
 			}

@@ -391,6 +391,9 @@ static void settle_lvb(struct dlm *d, struct dlm_res *r)
 static void finish_res(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 {
 	if (r->tossed || r->master != d->self) {
+		/* A resource without locks keeps its value block for a while, and the next lock would read it. */
+		if (r->invalidate && r->lvb)
+			r->lvb->invalid = true;
 		r->rebuilt = r->moved = r->again = r->invalidate = false;
 		return;
 	}

@@ -136,6 +136,22 @@ static void value_block_after_the_masters_death(void **state)
 	}
 }
 
+static void value_block_after_the_only_holders_death(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	uint32_t id = w_get(w, p[1], "r", DLM_EX, DLM_F_VALBLK, 0);
+
+	w_unlock(w, p[1], id, DLM_F_VALBLK, "old");
+	(void)w_get(w, p[2], "r", DLM_EX, DLM_F_VALBLK, 0);
+	dlm_world_crash(w, 2);
+	dlm_world_fenced(w, 2);
+	id = w_lock(w, p[3], "r", DLM_PR, DLM_F_VALBLK);
+	dlm_world_settle(w);
+	assert_int_equal(w_done(w, p[3], id)->sbflags, DLM_S_VALNOTVALID);
+	dlm_world_free(w);
+}
+
 static void without_quorum_nothing_is_granted(void **state)
 {
 	unsigned p[4];
@@ -232,6 +248,7 @@ int main(void)
 		cmocka_unit_test(somebody_dies),
 		cmocka_unit_test(an_operation_under_way),
 		cmocka_unit_test(value_block_after_the_masters_death),
+		cmocka_unit_test(value_block_after_the_only_holders_death),
 		cmocka_unit_test(without_quorum_nothing_is_granted),
 		cmocka_unit_test(a_node_joins_and_leaves),
 		cmocka_unit_test(unused_names_are_forgotten),

@@ -2,6 +2,7 @@
 FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h fenced/core/fenced_methods.h \
 	fenced/core/fenced_core.c fenced/core/fenced_view.c fenced/core/fenced_apply.c fenced/core/fenced_victims.c \
 	fenced/core/fenced_run.c fenced/core/fenced_restore.c fenced/core/fenced_yield.c fenced/core/fenced_absent.c \
+	fenced/core/fenced_prepare.c fenced/core/fenced_silence.h fenced/core/fenced_silence.c \
 	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c fenced/core/fenced_methods.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
@@ -40,6 +41,12 @@ TESTS += test_fenced_storage
 test_fenced_storage_SOURCES = tests/unit/fenced/test_fenced_storage.c $(FDOM_WORLD)
 test_fenced_storage_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_storage_LDADD = libfdom.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_fenced_prepare
+TESTS += test_fenced_prepare
+test_fenced_prepare_SOURCES = tests/unit/fenced/test_fenced_prepare.c $(FDOM_WORLD)
+test_fenced_prepare_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_prepare_LDADD = libfdom.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_fenced_random
 TESTS += test_fenced_random
@@ -85,7 +92,7 @@ test_fence_tool_ls_LDADD = libproto.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_manual.8
 
 sbin_PROGRAMS += fenced/fenced
-fenced_fenced_SOURCES = fenced/daemon/fenced_main.c
+fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c
 fenced_fenced_LDADD = libfdom.la libclushell.la
 
 check_PROGRAMS += test_libfenced

@@ -15,16 +15,19 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_out.h"
 #include "fence_power.h"
 #include "fence_secret.h"
 
 #define SLACK_S 10u		/* of the last deadline, above all others */
+#define GATE_MS 60000		/* a BMC ends a session that is idle for longer */
 #define STDIN_MS 5000u		/* for the caller to write all parameters */
 
 /* A process runs one agent. */
 static struct {
 	const char *name;
 	bool verbose;
+	bool gated;	/* started on a sign: logs in, then waits for fenced's decision */
 	FILE *debug;
 	uint64_t start_ms;
 } self;
@@ -96,7 +99,7 @@ static void arm_last_deadline(const struct fence_common *c)
 	alarm((unsigned)(ms / 1000) + SLACK_S);
 }
 
-/* All of stdin, bounded in size and time. */
+/* All of stdin, bounded in size and time. The parameters of a gated agent end with a zero byte; nothing behind it is read. */
 static int read_stdin(struct clu_buf *ret, struct clu_buf *why)
 {
 	uint64_t deadline = now_ms() + STDIN_MS;
@@ -114,14 +117,14 @@ static int read_stdin(struct clu_buf *ret, struct clu_buf *why)
 		}
 		if (poll(&pfd, 1, (int)(deadline - now)) <= 0)
 			continue;
-		n = read(0, part, sizeof(part));
+		n = read(0, part, self.gated ? 1 : sizeof(part));
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n < 0) {
 			clu_buf_printf(why, "stdin: %s; write the parameters to it", strerror(errno));
 			return -errno;
 		}
-		if (n == 0)
+		if (n == 0 || (self.gated && !*part))
 			return ret->error;
 		if (ret->len + (size_t)n > FENCE_STDIN_MAX) {
 			clu_buf_str(why, "stdin: is longer than 64 KiB; write the parameters only");
@@ -138,7 +141,8 @@ static int read_parameters(
 	struct clu_buf text = CLU_BUF_INIT, warnings = CLU_BUF_INIT;
 	int r;
 
-	if (argc > 1)
+	self.gated = a->can_prepare && argc == 2 && !strcmp(argv[1], "--gated");
+	if (argc > 1 && !self.gated)
 		return fence_opt_argv(a, config, argc, argv, why);
 	r = read_stdin(&text, why);
 	if (r == 0)
@@ -359,15 +363,33 @@ static int say_end(const struct fence_common *c, enum fence_power_end end, const
 	return FENCE_EXIT_FAILED;
 }
 
+static bool gate_opens(const struct fence_common *c)
+{
+	struct pollfd in = { .fd = 0, .events = POLLIN };
+	char word = 0;
+
+	fence_agent_step("ready; waiting for the decision of fenced");
+	alarm(0);
+	if (poll(&in, 1, GATE_MS) == 1 && read(0, &word, 1) != 1)
+		word = 0;
+	arm_last_deadline(c);
+	return word == CLU_GATE_OPEN;
+}
+
 int fence_agent_power(const void *config, const struct fence_device_ops *ops, void *device, bool cycle)
 {
 	const struct fence_common *c = config;
 	struct fence_power p = { .action = c->action, .cycle = cycle, .power_timeout_ms = c->power_timeout_ms,
 		.power_wait_ms = c->power_wait_ms, .retry_on = c->retry_on };
 	struct reasons why = { CLU_BUF_INIT, CLU_BUF_INIT };
-	struct fence_power_next n = fence_power_step(&p, now_ms(), FENCE_EV_START);
+	struct fence_power_next n;
 	int code;
 
+	if (self.gated && !gate_opens(c)) {
+		puts("Dismissed: nothing was switched");
+		return FENCE_EXIT_FAILED;
+	}
+	n = fence_power_step(&p, now_ms(), FENCE_EV_START);
 	while (n.what != FENCE_DO_END) {
 		enum fence_power_event ev = carry_out(ops, device, &n, &why);
 

@@ -219,6 +219,7 @@ static const struct fence_agent agent = {
 	.vendor_url = "https://www.intel.com",
 	.opts = opts,
 	.n_opts = sizeof(opts) / sizeof(opts[0]),
+	.can_prepare = true,
 	.check = check,
 	.run = run,
 };

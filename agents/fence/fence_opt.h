@@ -71,6 +71,7 @@ struct fence_agent {
 	const char *vendor_url;
 	const struct fence_opt *opts;	/* its own rows; the common ones are added */
 	unsigned n_opts;
+	bool can_prepare;	/* run() changes nothing before fence_agent_power(): fenced may start it with --gated */
 
 	/* Rules between options. 0, or -EINVAL with the sentence in why. */
 	int (*check)(const void *config, struct clu_buf *why);

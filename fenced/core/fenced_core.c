@@ -183,6 +183,7 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	struct daemon_conf v = { 0 };
 	struct clu_buf errs = CLU_BUF_INIT;
 
+	fdom_prepared_dismiss(d, true);
 	d->conf = clu_conf_ref((struct clu_conf *)c->conf);
 	clu_conf_unref(old);
 	if (clu_opt_read(clu_node_child(clu_conf_root(d->conf), "fence_daemon"), daemon_opts,
@@ -351,7 +352,7 @@ static void on_peer(struct fdom *d, const struct clu_peer *p)
 static uint64_t fdom_deadline(const void *core)
 {
 	const struct fdom *d = core;
-	uint64_t first = CLU_NEVER;
+	uint64_t first = fdom_prepared_deadline(d);
 	bool pulse = fdom_runs_any(d) || (d->alone && d->admitted), master = fdom_is_master(d) && !d->leaving && d->conf;
 
 	for (unsigned i = 0; i < d->n_nodes && master && fdom_gate(d); i++) {
@@ -394,6 +395,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	d->error = 0;
 	if (d->overtaken)
 		fdom_runs_check(d);	/* before anything that has waited for us */
+	fdom_prepared_dismiss(d, false);
 	switch (ev->type) {
 	case CLU_EV_START:
 		d->self = ev->u.start.nodeid;
@@ -434,8 +436,10 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	case CLU_EV_TIMER:
 		fdom_runs_again(d);
 		break;
-	case CLU_EV_STORED:
 	case CLU_EV_DEVICE:
+		fdom_on_silent(d, &ev->u.device);
+		break;
+	case CLU_EV_STORED:
 	case CLU_NEVENTS:
 		d->ignored++;
 		break;

@@ -15,7 +15,7 @@
  *
  * Files: fenced_core.c (events), fenced_view.c (membership, snapshot),
  * fenced_apply.c (messages), fenced_victims.c, fenced_run.c (agents), fenced_restore.c, fenced_yield.c, fenced_absent.c,
- * fenced_request.c, fenced_news.c, fenced_methods.c (cluster.conf -> what to
+ * fenced_prepare.c, fenced_request.c, fenced_news.c, fenced_methods.c (cluster.conf -> what to
  * run; shared with fence_node).
  */
 #ifndef FENCED_CORE_H
@@ -37,7 +37,12 @@ struct fdom_options {
 	 * a test answers it from a table.
 	 */
 	int (*find_agent)(const char *name, const char *prefer, char *ret, unsigned size);
+	/* Does this program obey --gated (fenced_prepare.c)? NULL: none does. */
+	bool (*can_prepare)(const char *path);
 };
+
+/* The one DEVICE event. Its data are the ids (uint32_t) of all nodes that seem silent now (fenced_silence.h). */
+enum fdom_device { FDOM_DEVICE_SILENT };
 
 struct fdom;
 

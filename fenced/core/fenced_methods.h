@@ -35,6 +35,7 @@ struct fence_step {
 	char *input;		/* may hold secrets: never logged, wiped by fence_plan_free */
 	size_t input_len;
 	uint32_t deadline_ms;
+	bool delayed;		/* the agent is told to wait before it acts */
 	/*
 	 * Switches an outlet on again behind the last "off" of a method with several
 	 * outlets: the victim counts as fenced before it, and its failure is harmless.

@@ -189,6 +189,8 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 		news_node(d, w, next, n, d->conf ? clu_conf_node_name(d->conf, next) : NULL);
 		last = next;
 	}
+	w->n.silent = (uint32_t *)d->silent;
+	w->n.n_silent = d->n_silent;
 	w->n.joined = fdom_is_member(d);
 	w->n.master = d->master;
 	w->n.wait_state = (char *)wait_state(d);

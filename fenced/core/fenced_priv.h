@@ -106,6 +106,13 @@ struct fdom_run {
 	char log[FDOM_TEXT];	/* what failed so far */
 };
 
+/* The first agent of a silent node, started before the decision. */
+struct fdom_prepared {
+	uint32_t nodeid;
+	uint64_t child;
+	uint64_t until_ms;	/* the agent is dismissed then; CLU_NEVER: it was, and has not ended yet */
+};
+
 struct fdom_pending {
 	uint64_t token, client;
 };
@@ -168,6 +175,10 @@ struct fdom {
 	const char *agent_path;	/* in conf */
 	bool clean_start, skip_undefined;
 	struct fdom_run runs[FDOM_MAX_NODES];
+	uint32_t silent[CLU_MAX_NODES];		/* a sign, never a reason to fence */
+	unsigned n_silent;
+	struct fdom_prepared prepared[CLU_MAX_NODES];
+	unsigned n_prepared;
 	uint64_t next_child, next_token;
 	bool disk;		/* conf has a quorum disk */
 	bool alone;		/* conf lets a node be quorate without any other: by the disk's votes, or as one of two */
@@ -251,6 +262,13 @@ struct fdom_run *fdom_run_of(struct fdom *d, uint32_t nodeid);
 uint64_t fdom_run_agent(struct fdom *d, const struct fence_step *s, const char *path);	/* the program's id */
 void fdom_run_free(struct fdom_run *r);
 void fdom_child_text(const struct clu_child_end *c, char *ret, size_t size);	/* how an agent failed */
+
+/* fenced_prepare.c */
+void fdom_on_silent(struct fdom *d, const struct clu_device *sign);
+uint64_t fdom_prepared_open(struct fdom *d, const struct fdom_run *r);	/* the id of the agent that now acts; 0: none waits */
+bool fdom_prepared_ended(struct fdom *d, const struct clu_child_end *c);	/* false: none of ours */
+void fdom_prepared_dismiss(struct fdom *d, bool all);	/* all, or those whose time is over */
+uint64_t fdom_prepared_deadline(const struct fdom *d);
 
 /* fenced_restore.c */
 void fdom_restore_begin(struct fdom *d, struct fdom_run *r);	/* r->step is the first of them, or behind the last */

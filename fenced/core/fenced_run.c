@@ -97,7 +97,9 @@ static bool run_advance(struct fdom *d, struct fdom_run *r)
 			run_log(r, s->agent, "no such fence agent on this node");
 			continue;
 		}
-		r->child = fdom_run_agent(d, s, path);
+		r->child = fdom_prepared_open(d, r);
+		if (!r->child)
+			r->child = fdom_run_agent(d, s, path);
 		return true;
 	}
 	return false;
@@ -279,7 +281,7 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 	char text[FDOM_TEXT];
 
 	if (!r) {
-		if (!fdom_restore_ended(d, c, ok))
+		if (!fdom_restore_ended(d, c, ok) && !fdom_prepared_ended(d, c))
 			d->ignored++;
 		return;
 	}

@@ -7,6 +7,7 @@
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "fenced_core.h"
+#include "fenced_watch.h"
 
 #define MAX_DELAY_S 86400
 
@@ -18,6 +19,14 @@ static struct fdom_options options = {
 static int find_agent(const char *name, const char *prefer, char *ret, unsigned size)
 {
 	return clu_path_agent("fence", name, prefer, ret, size);
+}
+
+/* Only our own program: another agent of the same name might act without waiting. */
+static bool can_prepare(const char *path)
+{
+	const char *own = clu_path(CLU_PATH_LIBEXEC);
+
+	return !strncmp(path, own, strlen(own)) && !strcmp(path + strlen(own), "/fence/fence_ipmilan");
 }
 
 static int set_delay(const char *value, int64_t *ret)
@@ -70,6 +79,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	struct fdom *d;
 
 	options.find_agent = find_agent;
+	options.can_prepare = can_prepare;
 	d = fdom_new(&options);
 	if (!d)
 		*why = "out of memory";
@@ -106,6 +116,7 @@ int main(int argc, char **argv)
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
 		.core_new = core_new,
 		.core_free = core_free,
+		.device = &fenced_watch_ops,
 	};
 
 	old_post_fail_delay(argc, argv);

@@ -31,7 +31,8 @@ struct child {
 	char *input;
 	size_t input_len, input_sent;
 	uint64_t start_ms;
-	uint32_t grace_ms;
+	uint32_t deadline_ms, grace_ms;
+	bool gated, opened;		/* stdin stays open; CLU_GATE_OPEN follows the input */
 	bool ending;			/* TERM was sent */
 	bool timed_out;
 	int start_error;
@@ -157,8 +158,8 @@ static int on_input(int32_t fd, int32_t revents, void *data)
 {
 	struct child *c = data;
 
-	while (c->input_sent < c->input_len) {
-		ssize_t n = write(fd, c->input + c->input_sent, c->input_len - c->input_sent);
+	while (c->input_sent < c->input_len + c->opened) {
+		ssize_t n = write(fd, c->input + c->input_sent, c->input_len + c->opened - c->input_sent);
 
 		if (n < 0 && errno == EINTR)
 			continue;
@@ -168,7 +169,10 @@ static int on_input(int32_t fd, int32_t revents, void *data)
 			break;	/* it has closed its stdin: not our fault, its exit code will tell */
 		c->input_sent += (size_t)n;
 	}
-	close_polled(c, &c->in_fd);
+	if (c->gated && !(revents & (POLLERR | POLLHUP)))
+		(void)qb_loop_poll_mod(c->owner->loop, QB_LOOP_MED, fd, 0, c, on_input);
+	else
+		close_polled(c, &c->in_fd);
 	return 0;
 }
 
@@ -321,10 +325,11 @@ static int start(struct child *c, const struct clu_run *run)
 	if (!run->deadline_ms || !run->argv || !run->argv[0])
 		return -EINVAL;
 	if (run->input_len) {
-		c->input = malloc(run->input_len);
+		c->input = malloc(run->input_len + 1);
 		if (!c->input)
 			return -ENOMEM;
 		memcpy(c->input, run->input, run->input_len);
+		c->input[run->input_len] = CLU_GATE_OPEN;
 		c->input_len = run->input_len;
 	}
 	r = clu_child_spawn(run, &program);
@@ -414,6 +419,8 @@ void clu_children_run(struct clu_children *cs, const struct clu_run *run)
 	c->id = run->id;
 	c->pidfd = c->in_fd = c->out_fd = c->err_fd = -1;
 	c->grace_ms = run->grace_ms ? run->grace_ms : DEFAULT_GRACE_MS;
+	c->deadline_ms = run->deadline_ms;
+	c->gated = run->gated;
 	c->start_ms = now_ms();
 	c->next = cs->list;
 	cs->list = c;
@@ -445,6 +452,27 @@ void clu_children_kill(struct clu_children *cs, uint64_t id)
 		}
 		return;
 	}
+}
+
+void clu_children_gate(struct clu_children *cs, uint64_t id, bool open)
+{
+	struct child *c = cs->list;
+
+	while (c && c->id != id)
+		c = c->next;
+	if (!c || !c->gated || c->ending)
+		return;
+	c->gated = false;
+	c->opened = open;
+	if (c->in_fd < 0)
+		return;
+	drop_timer(c);
+	c->start_ms = now_ms();
+	c->timer_set = qb_loop_timer_add(cs->loop, QB_LOOP_HIGH, c->deadline_ms * NS_PER_MS, c, on_deadline, &c->timer) == 0;
+	if (!c->timer_set || qb_loop_poll_mod(cs->loop, QB_LOOP_MED, c->in_fd, POLLOUT, c, on_input) < 0)
+		begin_end(c);
+	else
+		(void)on_input(c->in_fd, POLLOUT, c);
 }
 
 unsigned clu_children_count(const struct clu_children *cs)

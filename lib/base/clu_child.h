@@ -30,6 +30,8 @@ struct clu_children *clu_children_free(struct clu_children *c);
 void clu_children_run(struct clu_children *c, const struct clu_run *run);
 /* TERM to the group, grace, KILL. Nothing happens for an unknown id. */
 void clu_children_kill(struct clu_children *c, uint64_t id);
+/* For a gated program (clu_out.h). Nothing happens for an unknown id. */
+void clu_children_gate(struct clu_children *c, uint64_t id, bool open);
 /*
  * For programs that leave others running: their standard output and error work for life, also when this process has
  * ended, and what they write reaches the log of this name (clu_output.h). 0, or negative errno: nothing is changed then.

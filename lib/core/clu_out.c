@@ -219,6 +219,16 @@ void clu_out_kill(struct clu_out *out, uint64_t id)
 		a->u.kill_id = id;
 }
 
+void clu_out_gate(struct clu_out *out, uint64_t id, bool open)
+{
+	struct clu_action *a = add(out, CLU_ACT_GATE);
+
+	if (!a)
+		return;
+	a->u.gate.id = id;
+	a->u.gate.open = open;
+}
+
 void clu_out_store(struct clu_out *out, uint64_t id, const char *path, const void *data, size_t len,
 	uint32_t mode)
 {

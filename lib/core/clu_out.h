@@ -25,6 +25,7 @@ enum clu_action_type {
 	CLU_ACT_DEVICE,		/* to what only this daemon has (u.device, see CLU_EV_DEVICE) */
 	CLU_ACT_FATAL,		/* the daemon cannot go on: exit with this code and reason */
 	CLU_ACT_EXIT,		/* orderly end after SHUTDOWN */
+	CLU_ACT_GATE,		/* let a gated program act, or dismiss it (u.gate); its CHILD event comes in both cases */
 	CLU_NACTIONS
 };
 
@@ -46,7 +47,14 @@ struct clu_run {
 	uint32_t deadline_ms;	/* from the start; 0 is not allowed */
 	uint32_t grace_ms;	/* between TERM and KILL; 0 = 5000 */
 	const char *name;	/* what it belongs to, for the log of what it leaves running; NULL: argv[0] */
+	/*
+	 * The program gets ready, and then waits: stdin stays open behind the input until a GATE action. CLU_GATE_OPEN on stdin
+	 * lets the program act, and its deadline begins anew. The end of stdin dismisses the program, so a dead daemon does too.
+	 */
+	bool gated;
 };
+
+#define CLU_GATE_OPEN 'G'
 
 /* A transition, said once, with its reason. */
 struct clu_note {
@@ -65,6 +73,7 @@ struct clu_action {
 		struct { uint64_t client; int32_t error; const void *data; size_t len; } reply;
 		struct clu_run run;
 		uint64_t kill_id;
+		struct { uint64_t id; bool open; } gate;
 		struct { uint64_t id; const char *path; const void *data; size_t len; uint32_t mode; } store;
 		struct { enum clu_level level; const char *event, *object, *from, *to, *why, *fields; } note;
 		struct { uint32_t nodeid; const char *why; } node;		/* FENCE, KILL_NODE */
@@ -86,6 +95,7 @@ void clu_out_reply(struct clu_out *out, uint64_t client, int32_t error, const vo
 void clu_out_notify(struct clu_out *out, const void *data, size_t len);
 void clu_out_run(struct clu_out *out, const struct clu_run *run);
 void clu_out_kill(struct clu_out *out, uint64_t id);
+void clu_out_gate(struct clu_out *out, uint64_t id, bool open);
 void clu_out_store(struct clu_out *out, uint64_t id, const char *path, const void *data, size_t len,
 	uint32_t mode);
 void clu_out_note(struct clu_out *out, enum clu_level level, const char *event, const char *object,

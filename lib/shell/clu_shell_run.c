@@ -143,6 +143,9 @@ static void carry_out(struct clu_shell *s, const struct clu_action *a, uint64_t 
 	case CLU_ACT_KILL:
 		clu_children_kill(s->children, a->u.kill_id);
 		break;
+	case CLU_ACT_GATE:
+		clu_children_gate(s->children, a->u.gate.id, a->u.gate.open);
+		break;
 	case CLU_ACT_STORE:
 		r = clu_shell_store(s, a->u.store.id, a->u.store.path, a->u.store.data, a->u.store.len,
 			a->u.store.mode, true);

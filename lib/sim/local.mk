@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += libsim.la
 libsim_la_SOURCES = lib/sim/sim_world.c lib/sim/sim_world.h lib/sim/sim_dice.c lib/sim/sim_dice.h \
 	lib/sim/sim_ring.c lib/sim/sim_ring_priv.h lib/sim/sim_ring_form.c lib/sim/sim_quorum.c lib/sim/sim_quorum.h lib/sim/sim_node.c \
 	lib/sim/sim_shell.c lib/sim/sim_shell.h \
+	lib/sim/sim_signs.c lib/sim/sim_signs.h \
 	lib/sim/sim_deaf.c lib/sim/sim_deaf.h lib/sim/sim_net.c lib/sim/sim_net.h lib/sim/sim_news.c lib/sim/sim_news.h \
 	lib/sim/sim_hang.c lib/sim/sim_hang.h \
 	lib/sim/sim_proto.c lib/sim/sim_proto.h lib/sim/sim_machines_soft.c lib/sim/sim_machines_soft.h \

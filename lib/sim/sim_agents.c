@@ -58,6 +58,7 @@ static struct sim_res *res_get(struct sim_node *n, const char *name)
 
 void sim_agents_free(struct sim_node *n)
 {
+	n->gated = clu_out_free(n->gated);
 	while (n->res) {
 		struct sim_res *r = n->res;
 

@@ -183,6 +183,7 @@ void sim_check_fence_begin(struct sim_world *w, unsigned by, unsigned victim)
 	struct rules *r = w->rules;
 
 	sim_promise_s3_not_itself(w, by, victim);
+	sim_promise_s3_victims_only(w, by, victim);
 	sim_promise_s3_quorum_first(w, by, victim);
 	sim_promise_s3_one_at_a_time(w, by, victim);
 	r->fencing[victim] |= SIM_BIT(by);

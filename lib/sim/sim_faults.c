@@ -15,6 +15,7 @@
 #include "sim_dlm.h"
 #include "sim_qdisk.h"
 #include "sim_requests.h"
+#include "sim_signs.h"
 #include "sim_types.h"
 
 #define MS 1000u
@@ -244,6 +245,7 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "cman", .args = { SIM_ARG_ON, SIM_ARG_CHOICE, SIM_ARG_FLAG }, .choices = sim_cman_verbs, .flag = "unprivileged",
 		.run = sim_run_cman },
 	{ .name = "router", .args = { SIM_ARG_NODE, SIM_ARG_CHOICE }, .choices = sim_router_states, .run = sim_run_router },
+	{ .name = "sign", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_sign },
 };
 
 const unsigned sim_n_fault_kinds = sizeof(sim_fault_kinds) / sizeof(sim_fault_kinds[0]);

@@ -9,6 +9,7 @@
 #include "sim_deaf.h"
 #include "sim_dlm.h"
 #include "sim_qdisk.h"
+#include "sim_signs.h"
 
 #define MS 1000u
 #define SALT_OF_PLANS 1
@@ -106,6 +107,7 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	sim_cmand_draw(ret, seed, (with & SIM_WITH_CMAND) != 0);
 	sim_deaf_draw(ret, seed);
 	sim_dlm_draw(ret, seed, (with & SIM_WITH_DLM) != 0);
+	sim_signs_draw(ret, seed, (with & SIM_WITH_SIGNS) != 0);
 }
 
 void sim_plan_free(struct sim_plan *p)

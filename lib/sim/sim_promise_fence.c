@@ -2,6 +2,14 @@
 /* S3: who may fence. */
 #include "sim_quorum.h"
 #include "sim_rules.h"
+#include "sim_types.h"
+
+/* S3: only a victim is switched off, never a node that merely seemed silent. */
+void sim_promise_s3_victims_only(struct sim_world *w, unsigned by, unsigned victim)
+{
+	if (!sim_types_is_victim(w, by, victim))
+		sim_fail(w, "S3: node %u fences node %u, which is no victim", by, victim);
+}
 
 /* S3: nobody fences the node he runs on. */
 void sim_promise_s3_not_itself(struct sim_world *w, unsigned by, unsigned victim)

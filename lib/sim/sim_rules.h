@@ -147,6 +147,7 @@ void sim_promise_s1_quorum_first(struct sim_world *w, const struct resource *s, 
 
 /* sim_promise_fence.c */
 void sim_promise_s3_not_itself(struct sim_world *w, unsigned by, unsigned victim);
+void sim_promise_s3_victims_only(struct sim_world *w, unsigned by, unsigned victim);
 void sim_promise_s3_quorum_first(struct sim_world *w, unsigned by, unsigned victim);
 void sim_promise_s3_one_at_a_time(struct sim_world *w, unsigned by, unsigned victim);
 

@@ -18,6 +18,7 @@
 #include "sim_power.h"
 #include "sim_quorum.h"
 #include "sim_requests.h"
+#include "sim_signs.h"
 #include "sim_trace.h"
 #include "sim_types.h"
 
@@ -293,7 +294,13 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 			sim_cmand_run(w, n->id, &a->u.run);
 			break;
 		}
-		sim_run_program(w, n->id, k, &a->u.run);
+		if (a->u.run.gated)
+			sim_gated_run(w, n, &a->u.run);
+		else
+			sim_run_program(w, n->id, k, &a->u.run);
+		break;
+	case CLU_ACT_GATE:
+		sim_gate(w, n, a->u.gate.id, a->u.gate.open);
 		break;
 	case CLU_ACT_KILL:
 		/* A heuristic ends soon by itself. */

@@ -106,12 +106,18 @@ static int find_agent(const char *name, const char *prefer, char *ret, unsigned 
 	return 0;
 }
 
+static bool can_prepare(const char *path)
+{
+	return strcmp(path, "/sim/fence/fence_ipmilan") == 0;
+}
+
 static void *fenced_new(void *world, unsigned node)
 {
 	struct fdom_options opt = {
 		.post_join_delay_s = FDOM_UNSET,
 		.post_fail_delay_s = FDOM_UNSET,
 		.find_agent = find_agent,
+		.can_prepare = can_prepare,
 	};
 
 	(void)world;
@@ -130,6 +136,13 @@ bool sim_types_runs_against(const struct sim_world *w, unsigned node)
 		if (w->node[i].d[SIM_FENCED].up && fdom_run_of(w->node[i].d[SIM_FENCED].core, w->node[node].nodeid))
 			return true;
 	return false;
+}
+
+bool sim_types_is_victim(const struct sim_world *w, unsigned by, unsigned node)
+{
+	const struct fdom_node *n = fdom_find(w->node[by].d[SIM_FENCED].core, w->node[node].nodeid);
+
+	return n && n->v.state != FDOM_V_NONE;
 }
 
 unsigned sim_types_fencer(const struct sim_world *w)

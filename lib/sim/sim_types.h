@@ -20,6 +20,7 @@ uint64_t sim_types_disk_version(const struct sim_world *w, unsigned node);
 unsigned sim_types_fencer(const struct sim_world *w);
 /* Some fenced is at the methods of this node, be it between two agents of them. */
 bool sim_types_runs_against(const struct sim_world *w, unsigned node);
+bool sim_types_is_victim(const struct sim_world *w, unsigned by, unsigned node);	/* for the fenced of `by` */
 /* Frees what all worlds share. */
 void sim_types_done(void);
 /* S7, after calm: nobody waits for anything. */

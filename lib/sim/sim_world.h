@@ -144,6 +144,7 @@ struct sim_node {
 	uint64_t booted_us;	/* the last start */
 	uint64_t hung_until;
 	int side;		/* network side; nodes with equal sides hear each other */
+	struct clu_out *gated;	/* sim_signs.c: the agents that were started gated */
 	/* sim_deaf.c */
 	unsigned deaf;		/* the node that it does not hear, though others hear both; 0: none */
 	uint64_t deaf_until, deaf_no, disturbs_since;

@@ -12,10 +12,10 @@
 
 static void usage(FILE *f)
 {
-	fputs("usage: hasim seed N [--trace] [--script] [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [-o FILE]\n"
+	fputs("usage: hasim seed N [--trace] [--script] [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [--signs] [-o FILE]\n"
 	      "       hasim run FILE [--trace]\n"
-	      "       hasim shrink N|FILE [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [-o FILE]\n"
-	      "       hasim explore --seeds A..B [--nodes N] [--qdisk] [--cmand] [--dlm] [--jobs N] [--json]\n"
+	      "       hasim shrink N|FILE [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [--signs] [-o FILE]\n"
+	      "       hasim explore --seeds A..B [--nodes N] [--qdisk] [--cmand] [--dlm] [--signs] [--jobs N] [--json]\n"
 	      "\n"
 	      "  seed      runs the history of a seed\n"
 	      "  run       runs a script (the lines it may have: lib/sim/sim_script.h)\n"
@@ -24,7 +24,8 @@ static void usage(FILE *f)
 	      "\n"
 	      "  --qdisk   with a quorum disk (else some seeds have one)\n"
 	      "  --cmand   with cmand (else some seeds have it)\n"
-	      "  --dlm     with dlmd and programs that take locks              \n"
+	      "  --dlm     with dlmd and programs that take locks\n"
+	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --trace   prints what happens, a line each\n"
 	      "  --script  does not run the seed, writes its script\n"
 	      "  -o FILE   where a script goes (standard output)\n"
@@ -112,6 +113,7 @@ int main(int argc, char **argv)
 		{ "json", no_argument, NULL, 'J' },
 		{ "qdisk", no_argument, NULL, 'q' },
 		{ "cmand", no_argument, NULL, 'c' },
+		{ "signs", no_argument, NULL, 'g' },
 		{ "dlm", no_argument, NULL, 'l' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 }
@@ -165,6 +167,9 @@ int main(int argc, char **argv)
 			break;
 		case 'c':
 			o.with |= SIM_WITH_CMAND;
+			break;
+		case 'g':
+			o.with |= SIM_WITH_SIGNS;
 			break;
 		case 'l':
 			o.with |= SIM_WITH_DLM;

@@ -21,6 +21,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(FENCED_LOST_SNAPSHOT_ENTRY, "same", "a newcomer is not told that a victim's whole node was lost"),
 	BUG(FENCED_ACTS_AFTER_HANG, "S3", "a master that hung acts on the quorum of before"),
 	BUG(FENCED_AGENT_GOES_ON, "S3", "an agent goes on when its master has lost quorum or mastership"),
+	BUG(FENCED_ACTS_ON_SIGN, "S3", "an agent that was prepared in vain is let go, and not dismissed"),
 	BUG(FENCED_SPINS, "spins", "a delay that has passed is asked for again"),
 	BUG(FENCED_TWO_ANSWERS, "S6", "a request that was answered stays pending"),
 	BUG(FENCED_ABSENT_FORGOTTEN, "case", "who is missing when the quorum disk brings quorum back is what he was before"),

@@ -27,6 +27,7 @@ struct fw_child {
 	char input[512];
 	uint32_t victim;
 	bool alive, killed;
+	bool gated;	/* waits, and is not `alive` before its gate opens */
 };
 
 struct fw_packet {

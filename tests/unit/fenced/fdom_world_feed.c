@@ -56,11 +56,11 @@ static void on_run(struct fw_node *n, const struct clu_run *run)
 	assert_true(n->n_child < FW_CHILDREN);
 
 	assert_true(run->deadline_ms > 0);
-	*c = (struct fw_child){ .id = run->id, .alive = true };
+	*c = (struct fw_child){ .id = run->id, .alive = !run->gated, .gated = run->gated };
 	snprintf(c->agent, sizeof(c->agent), "%s", run->argv[0]);
 	snprintf(c->input, sizeof(c->input), "%.*s", (int)run->input_len, (const char *)run->input);
 	c->victim = victim_in(c->input);
-	assert_null(run->argv[1]);	/* secrets are on stdin only */
+	assert_null(run->argv[1 + run->gated]);	/* secrets are on stdin only */
 }
 
 static void carry_out(struct fw_node *n, const struct clu_action *a)
@@ -90,6 +90,14 @@ static void carry_out(struct fw_node *n, const struct clu_action *a)
 		for (unsigned i = 0; i < n->n_child; i++)
 			if (n->child[i].id == a->u.kill_id)
 				n->child[i].killed = true;
+		break;
+	case CLU_ACT_GATE:
+		for (struct fw_child *c = n->child; c < n->child + n->n_child; c++)
+			if (c->id == a->u.gate.id) {
+				assert_true(c->gated);
+				c->gated = false;
+				c->alive = a->u.gate.open;
+			}
 		break;
 	case CLU_ACT_NOTE:
 		check_note(n, a);

@@ -235,6 +235,7 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 		break;
 	case CLU_ACT_NOTIFY:
 	case CLU_ACT_JOIN:
+	case CLU_ACT_GATE:
 	case CLU_ACT_KILL_NODE:
 	case CLU_ACT_CONFIG:
 	case CLU_NACTIONS:

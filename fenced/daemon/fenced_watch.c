@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * corosync has no event for a late token, so a thread reads one counter four times in a token's time. A call to a corosync
+ * that hangs never returns: the thread shares nothing with the loop but a socket, and nobody waits for its end.
+ */
+#include "config.h"
+
+#include "fenced_watch.h"
+
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <corosync/cmap.h>
+#include <qb/qbloop.h>
+#include <qb/qbutil.h>
+
+#include "fenced_core.h"
+#include "fenced_silence.h"
+
+#define CONNECT_MS 500
+#define SHORTEST_MS 20
+
+struct sign {
+	unsigned n;
+	uint32_t nodeid[CLU_MAX_NODES];
+};
+
+static struct {
+	struct clu_shell *shell;
+	qb_loop_t *loop;
+	int fd;
+} watch;
+
+/* false: corosync counts no link to that node. Only knet counts, so other transports give no sign. */
+static bool read_links(cmap_handle_t stats, struct silence_peer *p)
+{
+	unsigned link;
+
+	for (link = 0;; link++) {
+		uint8_t connected;
+		uint64_t packets;
+		char key[80];
+
+		snprintf(key, sizeof(key), "stats.knet.node%u.link%u.connected", p->nodeid, link);
+		if (cmap_get_uint8(stats, key, &connected) != CS_OK)
+			break;
+		snprintf(key, sizeof(key), "stats.knet.node%u.link%u.rx_total_packets", p->nodeid, link);
+		if (cmap_get_uint64(stats, key, &packets) != CS_OK)
+			break;
+		p->packets += packets;
+		p->connected |= connected != 0;
+	}
+	return link != 0;
+}
+
+static void read_peers(cmap_handle_t map, cmap_handle_t stats, struct silence_peers *ret)
+{
+	ret->n = 0;
+	for (unsigned i = 0; i < CLU_MAX_NODES; i++) {
+		struct silence_peer p = { 0 };
+		char key[40];
+
+		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
+		if (cmap_get_uint32(map, key, &p.nodeid) != CS_OK)
+			break;
+		if (read_links(stats, &p))
+			ret->peer[ret->n++] = p;
+	}
+}
+
+/* false: the daemon ends. */
+static bool pause_for(int fd, uint32_t ms)
+{
+	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, ms < SHORTEST_MS ? SHORTEST_MS : (int)ms) <= 0;
+}
+
+static void follow(int fd, cmap_handle_t map, cmap_handle_t stats, struct sign *told)
+{
+	struct silence silence = { .tokens = UINT64_MAX };
+	uint32_t token_ms;
+	uint64_t tokens;
+
+	while (cmap_get_uint32(map, "runtime.config.totem.token", &token_ms) == CS_OK &&
+		cmap_get_uint64(stats, "stats.srp.orf_token_rx", &tokens) == CS_OK) {
+		uint64_t now_ms = qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
+		struct sign sign = { 0 };
+
+		if (silence_token_is_late(&silence, now_ms, token_ms, tokens)) {
+			struct silence_peers peers;
+
+			read_peers(map, stats, &peers);
+			sign.n = silence_judge(&silence, now_ms, token_ms, &peers, sign.nodeid);
+		}
+		if (memcmp(&sign, told, sizeof(sign)) != 0 && send(fd, &sign, sizeof(sign), MSG_NOSIGNAL) > 0)
+			*told = sign;
+		if (!pause_for(fd, token_ms / 4 + 1))
+			return;
+	}
+}
+
+static void *run(void *arg)
+{
+	int fd = (int)(intptr_t)arg;
+	struct sign told = { 0 };
+
+	/* The pause comes first: the shell has yet to see that corosync is there. */
+	while (pause_for(fd, CONNECT_MS)) {
+		cmap_handle_t map, stats;
+
+		if (cmap_initialize(&map) != CS_OK)
+			continue;
+		if (cmap_initialize_map(&stats, CMAP_MAP_STATS) == CS_OK) {
+			follow(fd, map, stats, &told);
+			(void)cmap_finalize(stats);
+		}
+		(void)cmap_finalize(map);
+	}
+	close(fd);
+	return NULL;
+}
+
+static int on_sign(int32_t fd, int32_t revents, void *data)
+{
+	struct sign sign;
+	struct clu_device said = { .what = FDOM_DEVICE_SILENT, .data = sign.nodeid };
+
+	if (recv(fd, &sign, sizeof(sign), 0) != (ssize_t)sizeof(sign))
+		return 0;
+	said.len = sign.n * sizeof(sign.nodeid[0]);
+	clu_shell_device_said(watch.shell, &said);
+	return 0;
+}
+
+static void watch_close(void *device)
+{
+	(void)qb_loop_poll_del(watch.loop, watch.fd);
+	close(watch.fd);
+}
+
+static bool start_thread(int fd)
+{
+	sigset_t all, old;
+	pthread_t thread;
+	int r;
+
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &old);
+	r = pthread_create(&thread, NULL, run, (void *)(intptr_t)fd);
+	pthread_sigmask(SIG_SETMASK, &old, NULL);
+	if (!r)
+		(void)pthread_detach(thread);
+	return !r;
+}
+
+static void *watch_open(struct clu_shell *s, void *loop, void *opt_ctx, const char **why)
+{
+	int pair[2];
+
+	*why = "the token cannot be watched: this machine is short of descriptors, threads or memory; free some";
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair) < 0)
+		return NULL;
+	watch.shell = s;
+	watch.loop = loop;
+	watch.fd = pair[0];
+	if (qb_loop_poll_add(loop, QB_LOOP_HIGH, watch.fd, POLLIN, NULL, on_sign) == 0 && start_thread(pair[1]))
+		return &watch;
+	watch_close(&watch);
+	close(pair[1]);
+	return NULL;
+}
+
+/* The core asks nothing of this device. */
+const struct clu_device_ops fenced_watch_ops = { .open = watch_open, .close = watch_close };

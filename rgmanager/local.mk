@@ -9,7 +9,8 @@ RGCORE_SOURCES = rgmanager/core/rg_meta.h rgmanager/core/rg_meta.c rgmanager/cor
 	rgmanager/core/rg_svc.c rgmanager/core/rg_eval.c rgmanager/core/rg_view.c rgmanager/core/rg_quorum.c rgmanager/core/rg_apply.c rgmanager/core/rg_request.c \
 	rgmanager/core/rg_conf.c rgmanager/core/rg_local.c rgmanager/core/rg_op.c rgmanager/core/rg_check.c rgmanager/core/rg_msg.c \
 	rgmanager/core/rg_code.c rgmanager/core/rg_dump.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_left.c rgmanager/core/rg_agent_env.h rgmanager/core/rg_agent_env.c \
-	rgmanager/core/rg_slots.c rgmanager/core/rg_alive.c rgmanager/core/rg_slow.c rgmanager/core/rg_watch.c rgmanager/core/rg_wire.c rgmanager/core/rg_rank.c
+	rgmanager/core/rg_slots.c rgmanager/core/rg_alive.c rgmanager/core/rg_slow.c rgmanager/core/rg_watch.c rgmanager/core/rg_wire.c rgmanager/core/rg_rank.c \
+	rgmanager/core/rg_prefetch.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
 
@@ -70,6 +71,10 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
+
+dist_hawserlibexec_SCRIPTS = rgmanager/daemon/hawser-prefetch
+TESTS += tests/cli/test_prefetch.sh
+EXTRA_DIST += tests/cli/test_prefetch.sh
 
 sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \

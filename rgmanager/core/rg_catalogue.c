@@ -28,6 +28,7 @@ const struct clu_node *rg_catalogue_find(const struct clu_conf *schema, const ch
 void rg_catalogue_single(const struct clu_conf *schema, struct rg_meta *m)
 {
 	rg_meta_single(m, clu_node_attr(find(schema, m->type, "unique"), "unique"));
+	m->programs = clu_node_attr(find(schema, m->type, "programs"), "programs");
 }
 
 static int copy(char **ret, const char *s)
@@ -160,6 +161,7 @@ int rg_catalogue_apply(const struct clu_node *entry, struct rg_meta *m)
 
 		*m = *n;
 		m->path = old.path;
+		m->programs = clu_node_attr(entry, "programs");
 		m->actions = old.actions;
 		m->n_actions = old.n_actions;
 		rg_meta_is_ocf(m);

@@ -8,6 +8,7 @@
  *   h:setup     a program of ours that is called with the agent and its arguments, and makes parameters of what the type's
  *               attributes mean beyond a plain translation
  *   h:children  "TYPE:START:STOP ...": the order of what stands below, "TYPE:-" what must not
+ *   h:programs  what the agent starts, as names or patterns with blanks between: read into memory by rg_prefetch.c
  *   h:recover   seconds for the action "recover", which that program then has
  *   h:outlives  changes of cluster.conf do not stop it: a virtual machine, which may also migrate
  *   h:unique, h:once, h:primary   as for any resource
@@ -25,7 +26,7 @@
 /* The <element> of the type, NULL when it is none of the catalogue. */
 const struct clu_node *rg_catalogue_find(const struct clu_conf *schema, const char *type);
 
-/* For a type whose agent speaks for itself: marks what the schema says of its h:unique attributes. */
+/* For a type whose agent speaks for itself: takes over h:unique and h:programs. */
 void rg_catalogue_single(const struct clu_conf *schema, struct rg_meta *m);
 
 /*

@@ -73,6 +73,7 @@ struct rg_options {
 	const char *(*event_program)(void *ctx, unsigned i);
 	void *event_ctx;
 	const char *event_path;		/* "PATH=..." for them; NULL: the usual one. Not copied. */
+	const char *prefetch;		/* the program of rg_prefetch.c; NULL: none is run. Not copied. */
 };
 
 #define RG_LEFT_FILE "rgmanager.left"

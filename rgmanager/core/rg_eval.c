@@ -27,7 +27,7 @@ bool rg_depend_met(struct rg *rg, const struct rg_svc *s)
 	return !p || !*p->depend || !strchr(p->depend, ':') || (d && d->state == RG_STARTED);
 }
 
-static unsigned fill_places(struct rg *rg, const struct rg_svc *s, struct rg_place *places)
+unsigned rg_fill_places(struct rg *rg, const struct rg_svc *s, struct rg_place *places)
 {
 	bool active = rg_state_active(s->state), exclusive = s->policy && s->policy->exclusive;
 
@@ -57,7 +57,7 @@ uint32_t rg_choose(struct rg *rg, const struct rg_svc *s, struct clu_buf *why, s
 {
 	const struct rg_policy *p = s->policy;
 	struct rg_place places[RG_MAX_NODES];
-	unsigned n = fill_places(rg, s, places);
+	unsigned n = rg_fill_places(rg, s, places);
 	uint32_t node = p ? rg_place(rg->rm, p, places, n) : 0;
 
 	if (node && why)
@@ -72,7 +72,7 @@ uint32_t rg_choose(struct rg *rg, const struct rg_svc *s, struct clu_buf *why, s
 unsigned rg_places(struct rg *rg, const struct rg_svc *s, struct rg_place *ret)
 {
 	const struct rg_policy *p = rg_rm_policy(rg->rm, s->name);
-	unsigned n = fill_places(rg, s, ret);
+	unsigned n = rg_fill_places(rg, s, ret);
 
 	if (p)
 		(void)rg_place(rg->rm, p, ret, n);
@@ -83,7 +83,7 @@ enum rg_rating rg_rate(struct rg *rg, const struct rg_svc *s, uint32_t nodeid, e
 {
 	const struct rg_policy *p = s->policy;
 	struct rg_place places[RG_MAX_NODES];
-	unsigned n = fill_places(rg, s, places);
+	unsigned n = rg_fill_places(rg, s, places);
 	uint32_t online[RG_MAX_NODES];
 	unsigned n_online = 0;
 

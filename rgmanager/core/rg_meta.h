@@ -41,6 +41,7 @@ struct rg_meta {
 	char *type;
 	char *path;		/* of the program; set by whoever ran it */
 	char *setup;		/* NULL, or a program that is called in its place, with it and its arguments */
+	const char *programs;	/* h:programs, in the schema; NULL: not known */
 	struct rg_meta_param *params;	/* the primary one first */
 	unsigned n_params;
 	struct rg_meta_action *actions;

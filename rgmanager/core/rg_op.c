@@ -486,7 +486,7 @@ const char *rg_run_service(const struct rg *rg, uint64_t id)
 
 void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 {
-	if (rg_event_ended(rg, e))
+	if (rg_event_ended(rg, e) || rg_prefetch_ended(rg, e))
 		return;
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
 		struct rg_svc *s = rg->svcs[i];

@@ -287,6 +287,7 @@ struct rg {
 	uint64_t keep_by_ms;		/* 0: nobody is waited for yet */
 	bool stop_asked;		/* nobody wrote it down: told all that it is stopped */
 	uint64_t next_child, next_ticket;
+	uint64_t prefetch_child;	/* 0: none runs */
 	unsigned inits;			/* services that are being stopped once */
 	bool waits;			/* an operation waits for its turn */
 	uint64_t alive_ms;		/* when RG_M_ALIVE is due */
@@ -360,6 +361,7 @@ void rg_failback(struct rg *rg, uint32_t nodeid);
 uint32_t rg_choose(struct rg *rg, const struct rg_svc *s, struct clu_buf *why, struct clu_buf *why_not);
 /* All nodes as rg_choose() sees them, with the reasons of those that do not fit; RG_MAX_NODES of them at most. */
 unsigned rg_places(struct rg *rg, const struct rg_svc *s, struct rg_place *ret);
+unsigned rg_fill_places(struct rg *rg, const struct rg_svc *s, struct rg_place *places);	/* as rg_place() takes them */
 enum rg_rating rg_rate(struct rg *rg, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not *why);
 bool rg_depend_met(struct rg *rg, const struct rg_svc *s);
 /* Where a migration may have taken it, it is stopped as well before anything else. true when that was begun. */
@@ -477,6 +479,9 @@ void rg_op_turn(struct rg *rg, struct rg_op *op);	/* runs the program that it wa
 /* rg_watch.c */
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output);	/* of its agent; it runs */
 void rg_on_device(struct rg *rg, const struct clu_device *d);
+/* rg_prefetch.c */
+void rg_prefetch(struct rg *rg, const Hawser__FencedNews *news);	/* before the news become rg->fence */
+bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e);	/* false: it was another program */
 /* rg_slots.c */
 void rg_slots_fill(struct rg *rg);		/* runs what waits for its turn, as far as there is room */
 uint64_t rg_slots_deadline(const struct rg *rg);

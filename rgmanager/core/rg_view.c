@@ -206,6 +206,7 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 		rg->stats.bad_messages++;
 		return;
 	}
+	rg_prefetch(rg, news);
 	/* What kept it from getting ready is over: it gets its time from now on. */
 	for (unsigned i = 0; rg->fence && rg->fence->n_victims && !news->n_victims && i < rg->n_nodes; i++)
 		if (rg->nodes[i].lost && rg->nodes[i].present)

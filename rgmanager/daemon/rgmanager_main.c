@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* rgmanager: the core of the services on the shell. */
 #include <errno.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -87,6 +89,7 @@ static int read_left(const char **why)
 
 static void *core_new(void *opt_ctx, const char **why)
 {
+	static char prefetch[PATH_MAX];
 	struct rg *rg = NULL;
 
 	*why = "out of memory";
@@ -99,6 +102,8 @@ static void *core_new(void *opt_ctx, const char **why)
 		options.event_program = rg_events_dir_program;
 		options.event_ctx = events;
 		options.event_path = "PATH=" HAWSER_SBIN_DIR ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+		snprintf(prefetch, sizeof(prefetch), "%s/hawser-prefetch", clu_path(CLU_PATH_LIBEXEC));
+		options.prefetch = prefetch;
 		rg = rg_new(&options);
 	}
 	return rg;

@@ -224,6 +224,19 @@ static void write_link(struct writer *w, unsigned l)
 	clu_buf_str(w->out, "\t}\n");
 }
 
+/*
+ * corosync repeats a lost token after token / (count + 0.2) ms, and does not start when that is under 30. A token too short
+ * for its usual count gets as many repetitions as fit.
+ */
+static void write_retransmits(struct writer *w, const struct clu_node *totem)
+{
+	unsigned fit = w->p->token_ms > 6 ? (w->p->token_ms - 6) / 30 : 0;
+
+	if (fit >= 2 && fit < 4 && !clu_node_attr(totem, "token_retransmits_before_loss_const") &&
+	    !clu_node_attr(totem, "token_retransmit") && !clu_node_attr(totem, "token_coefficient"))
+		clu_buf_printf(w->out, "\ttoken_retransmits_before_loss_const: %u\n", fit);
+}
+
 static void write_totem(struct writer *w)
 {
 	static const char *const transports[] = { "knet", "udp", "udp", "udpu" };
@@ -239,6 +252,7 @@ static void write_totem(struct writer *w)
 			       word_attr(w, totem, "crypto_cipher", "aes256"),
 			       word_attr(w, totem, "crypto_hash", "sha256"), p->keyfile);
 	write_link_mode(w, totem);
+	write_retransmits(w, totem);
 	if (!clu_node_attr(totem, "token_coefficient"))
 		clu_buf_str(w->out, "\ttoken_coefficient: 0\n");
 	for (unsigned i = 0; totem && clu_node_attr_at(totem, i, &name, &value); i++) {

@@ -13,6 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <linux/errqueue.h>
+
 #include <corosync/quorum.h>
 
 #include "clu_store.h"
@@ -113,6 +115,7 @@ struct asking {
 	unsigned char nonce[CMAN_PEER_NONCE];
 	unsigned wants;		/* enum cman_peer_wants */
 	uint64_t sent_us;
+	bool refused[CMAN_MAX_NODES];	/* the machine itself has said that no cmand listens there */
 };
 
 static void send_questions(struct asking *a)
@@ -130,8 +133,9 @@ static void send_questions(struct asking *a)
 		if (i == a->plan->own || a->peers[i].answered ||
 		    !to_address(a->plan->nodes[i].addr[0], a->plan->links[0].port - 1, &to, &len))
 			continue;
-		/* A node that cannot be reached is one that does not answer. */
-		(void)sendto(a->fd, question, sizeof(question), 0, &to.sa, len);
+		/* A node that cannot be reached is one that does not answer. The first try may report another node's refusal. */
+		if (sendto(a->fd, question, sizeof(question), 0, &to.sa, len) < 0)
+			(void)sendto(a->fd, question, sizeof(question), 0, &to.sa, len);
 	}
 }
 
@@ -152,10 +156,29 @@ static void take_answer(struct asking *a, const unsigned char *data, size_t n, c
 	}
 }
 
+/* At a cold start the other machines answer "port unreachable", which ends the wait for them. */
+static void take_refusal(struct asking *a)
+{
+	union { struct cmsghdr head; char room[256]; } control;
+	union address to;
+	struct msghdr m = { .msg_name = &to, .msg_namelen = sizeof(to), .msg_control = &control, .msg_controllen = sizeof(control) };
+	struct sock_extended_err error;
+
+	if (recvmsg(a->fd, &m, MSG_ERRQUEUE) < 0 || m.msg_controllen < CMSG_LEN(sizeof(error)))
+		return;
+	memcpy(&error, CMSG_DATA(&control.head), sizeof(error));
+	for (unsigned i = 0; i < a->plan->n_nodes && error.ee_errno == ECONNREFUSED; i++) {
+		union address node;
+		socklen_t len;
+
+		a->refused[i] |= to_address(a->plan->nodes[i].addr[0], 0, &node, &len) && is_same_host(&node, &to);
+	}
+}
+
 static bool have_all(const struct asking *a)
 {
 	for (unsigned i = 0; i < a->plan->n_nodes; i++)
-		if (i != a->plan->own && !a->peers[i].answered)
+		if (i != a->plan->own && !a->peers[i].answered && !a->refused[i])
 			return false;
 	return true;
 }
@@ -173,13 +196,15 @@ static void hear(struct asking *a, uint64_t until)
 
 		if (now >= until || poll(&p, 1, (int)(until - now)) <= 0)
 			return;
+		if (p.revents & POLLERR)
+			take_refusal(a);
 		n = recvfrom(a->fd, data, sizeof(data), 0, &from.sa, &len);
 		if (n > 0)
 			take_answer(a, data, (size_t)n, &from);
 	}
 }
 
-static int ask_for(const struct cman_plan *plan, unsigned wants, uint32_t wait_ms, struct cman_peer *ret)
+static int ask_for(const struct cman_plan *plan, unsigned wants, bool heed_refusal, uint32_t wait_ms, struct cman_peer *ret)
 {
 	struct asking a = { .plan = plan, .peers = ret, .key = CLU_BUF_INIT, .wants = wants };
 	uint64_t begin = cman_now_ms();
@@ -188,6 +213,9 @@ static int ask_for(const struct cman_plan *plan, unsigned wants, uint32_t wait_m
 	a.fd = open_socket(plan, 0);
 	if (a.fd < 0)
 		return a.fd;
+	/* One of the two fits the socket's family. */
+	if (heed_refusal && setsockopt(a.fd, IPPROTO_IPV6, IPV6_RECVERR, &(int){ 1 }, sizeof(int)) < 0)
+		(void)setsockopt(a.fd, IPPROTO_IP, IP_RECVERR, &(int){ 1 }, sizeof(int));
 	read_key(plan, &a.key);
 	if (getrandom(a.nonce, sizeof(a.nonce), 0) != (ssize_t)sizeof(a.nonce)) {
 		free_key(&a.key);
@@ -205,12 +233,17 @@ static int ask_for(const struct cman_plan *plan, unsigned wants, uint32_t wait_m
 
 int cman_peer_ask(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret)
 {
-	return ask_for(plan, CMAN_PEER_WANTS_MORE, wait_ms, ret);
+	return ask_for(plan, CMAN_PEER_WANTS_MORE, false, wait_ms, ret);
+}
+
+int cman_peer_ask_at_join(const struct cman_plan *plan, struct cman_peer *ret)
+{
+	return ask_for(plan, CMAN_PEER_WANTS_MORE, true, CMAN_PEER_WAIT_MS, ret);
 }
 
 int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret)
 {
-	return ask_for(plan, CMAN_PEER_WANTS_MORE | CMAN_PEER_WANTS_DELAYS, wait_ms, ret);
+	return ask_for(plan, CMAN_PEER_WANTS_MORE | CMAN_PEER_WANTS_DELAYS, false, wait_ms, ret);
 }
 
 int cman_peer_best(const struct cman_plan *plan, const struct cman_peer *peers)

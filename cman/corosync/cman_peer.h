@@ -53,6 +53,8 @@ struct cman_peer {
  * three times. 0, or negative errno when nobody could be asked.
  */
 int cman_peer_ask(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
+/* The same, but a machine that runs no cmand and says so is not waited for. */
+int cman_peer_ask_at_join(const struct cman_plan *plan, struct cman_peer *ret);
 /* The same; who is asked measures how late he is for some seconds more, and tells it when he is asked again. */
 int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
 

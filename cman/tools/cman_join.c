@@ -176,7 +176,7 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 	char digest[20];
 	int best, r;
 
-	if (plan->transport != CMAN_KNET || plan->n_nodes < 2 || cman_peer_ask(plan, CMAN_PEER_WAIT_MS, peers) < 0)
+	if (plan->transport != CMAN_KNET || plan->n_nodes < 2 || cman_peer_ask_at_join(plan, peers) < 0)
 		return 0;
 	best = cman_peer_best(plan, peers);
 	if (best < 0 || !cman_conf_is_whole(clu_buf_text(text), digest) || !strcmp(digest, peers[best].facts.digest))

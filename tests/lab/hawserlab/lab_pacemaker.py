@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Debian's Pacemaker on the nodes of a lab, for the benchmarks.
+
+Pacemaker gets the same corosync.conf, the same fence agent and the same resource agents as Hawser: only the managers
+differ. Its packages are unpacked into the build folder and seen by the nodes alone, since resource agents behave
+differently on a machine that has them.
+"""
+import glob
+import os
+import re
+import shutil
+import subprocess
+import xml.etree.ElementTree as ElementTree
+
+from .lab_bmc import USER
+from .lab_cluster import STAGE, Cluster
+from .lab_state import run_checked, wait_for
+
+ROOT = os.path.dirname(STAGE) + "/pacemaker"
+BOOT = """#!/bin/sh -e
+mount -t overlay overlay -o lowerdir=%s/usr:/usr /usr
+getent group haclient || groupadd -r haclient
+getent passwd hacluster || useradd -r -g haclient hacluster
+install -d -o hacluster -g haclient /var/log/pacemaker /var/lib/pacemaker
+cman_tool join -w -t 60
+PCMK_logfile=/var/log/pacemaker/log PCMK_ipc_buffer=16777216 exec pacemakerd
+"""
+AGENTS = "usr/lib/ocf/resource.d/hawser"
+
+
+def unpack() -> None:
+    if os.path.isdir(ROOT):
+        return
+    new = ROOT + ".new"
+    shutil.rmtree(new, ignore_errors=True)
+    os.makedirs("%s/%s" % (new, AGENTS))
+    plan = run_checked(["apt-get", "-s", "--reinstall", "--no-install-recommends", "install", "pacemaker",
+                        "pacemaker-cli-utils"])
+    subprocess.run(["apt-get", "-qq", "download", *re.findall(r"^Inst (\S+)", plan, re.M)], cwd=new, check=True,
+                   timeout=600)
+    for package in glob.glob(new + "/*.deb"):
+        run_checked(["dpkg", "-x", package, new])
+    os.symlink(STAGE + "/libexec/hawser/fence/fence_ipmilan", new + "/usr/sbin/fence_ipmilan")
+    for name in ("lvs", "script", "agent_shell.sh"):
+        os.symlink("%s/libexec/hawser/resource/%s" % (STAGE, name), "%s/%s/%s" % (new, AGENTS, name))
+    os.rename(new, ROOT)
+
+
+def pairs(element: str, owner: str, values: dict[str, str]) -> str:
+    inner = "".join('<nvpair id="%s-%s" name="%s" value="%s"/>' % (owner, k, k, v) for k, v in values.items())
+    return '<%s id="%s-values">%s</%s>' % (element, owner, inner, element)
+
+
+def resource(name: str, agent: str, interval_s: int, **values: str) -> str:
+    return ('<primitive id="%s" class="ocf" provider="hawser" type="%s">%s<operations>'
+            '<op id="%s-check" name="monitor" interval="%d"/></operations></primitive>'
+            % (name, agent, pairs("instance_attributes", name, {"name": name, **values}), name, interval_s))
+
+
+class Pacemaker:
+    """Takes the place of fenced and rgmanager on a cluster that has not booted yet."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        unpack()
+        self.cluster = cluster
+        for node in cluster.lab.nodes:
+            node.write("/etc/rc.local", BOOT % ROOT, 0o755)
+
+    def start(self) -> None:
+        self.cluster.lab.boot()
+        self.wait_members()
+        # As Hawser's nofailback. The nodes share one machine, so its load must not throttle each of them.
+        self.configure("<crm_config>%s</crm_config><rsc_defaults>%s</rsc_defaults>" % (
+            pairs("cluster_property_set", "lab", {"load-threshold": "10000%"}),
+            pairs("meta_attributes", "all", {"resource-stickiness": "100"})))
+        self.add("".join(
+            '<primitive id="bmc-%s" class="stonith" type="fence_ipmilan">%s</primitive>' % (n.name, pairs(
+                "instance_attributes", "bmc-" + n.name,
+                {"ip": n.bmc.address, "username": USER, "password_script": "/etc/cluster/bmc-pw-" + n.name,
+                 "lanplus": "1", "power_wait": "0", "pcmk_host_list": n.name})) for n in self.cluster.lab.nodes))
+
+    def configure(self, sections: str) -> None:
+        self.cluster.running()[0].run("cibadmin", "--modify", "--xml-pipe", timeout=120, check=True,
+                                      text="<configuration>%s</configuration>" % sections)
+
+    def add(self, resources: str) -> None:
+        self.configure("<resources>%s</resources>" % resources)
+
+    def status(self) -> ElementTree.Element:
+        text = self.cluster.said(None, "crm_mon", "--output-as=xml")
+        return ElementTree.fromstring(text if text.rstrip().endswith("</pacemaker-result>") else "<none/>")
+
+    def wait_members(self) -> None:
+        def settled() -> bool:
+            status = self.status()
+            leader = status.find("summary/current_dc[@present='true']")
+            online = status.findall("nodes/node[@online='true'][@pending='false'][@unclean='false']")
+            return (leader is not None and len(online) == len(self.cluster.lab.nodes)
+                    and "S_IDLE" in self.cluster.said(None, "crmadmin", "--status", leader.attrib["name"]))
+        wait_for(settled, lambda: "Pacemaker to settle with all nodes:\n" + self.cluster.said(None, "crm_mon", "-1")
+                 + self.cluster.lab.nodes[0].log("boot.log"), timeout=60, every=0.3)
+
+    def owner(self, name: str) -> str:
+        """Waits until the resource runs."""
+        return wait_for(lambda: self.status().findall("resources/resource[@id='%s'][@role='Started']/node" % name),
+                        lambda: "%s to run:\n%s" % (name, self.cluster.said(None, "crm_mon", "-1")), timeout=60,
+                        every=0.3)[0].attrib["name"]

@@ -368,8 +368,9 @@ void dlm_dump(const void *core, struct clu_buf *b)
 		d->stats.requests, d->stats.granted, d->stats.queued, d->stats.remote, d->stats.messages, d->stats.stale,
 		d->stats.ignored, d->stats.recoveries);
 	for (unsigned i = 0; i < d->n_nodes; i++)
-		clu_buf_printf(b, "node %u %s%s fence seq %" PRIu64 "\n", d->nodes[i].nodeid,
-			d->nodes[i].present ? "present" : "away", d->nodes[i].lost ? " lost" : "", d->nodes[i].fence_seq);
+		clu_buf_printf(b, "node %u %s%s fence seq %" PRIu64 "%s\n", d->nodes[i].nodeid,
+			d->nodes[i].present ? "present" : "away", d->nodes[i].lost ? " lost" : "", d->nodes[i].fence_seq,
+			d->nodes[i].direct ? " linked" : "");
 	for (const struct dlm_client *c = d->clients; c; c = c->next)
 		clu_buf_printf(b, "client %" PRIu64 " pid %u space %s slot %u wants %d\n", c->id, c->pid,
 			c->sp ? c->sp->name : "-", c->slot, (int)c->wants);

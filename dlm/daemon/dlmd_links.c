@@ -4,6 +4,7 @@
 
 #include <arpa/inet.h>
 #include <corosync/cfg.h>
+#include <endian.h>
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -19,7 +20,7 @@
 #include "dlm_core.h"
 #include "dlmd_tls.h"
 
-#define MAGIC 0x314d4c44u /* "DLM1" */
+#define MAGIC 0x324d4c44u /* "DLM2" */
 #define FRAME_MAX (1024u * 1024)
 #define MAX_STRANGERS 32 /* who has connected and not said yet who he is */
 #define SHAKE_MS 5000u
@@ -27,34 +28,33 @@
 #define SILENT_MS 5000 /* data that is not confirmed for so long has no way any more */
 #define MAX_ADDRS 8
 
-/* Each message is led by its length; the first one of a connection is this. Little endian. */
+/* Each message is led by its length. The first one in each direction is this. Little endian. */
 struct hello {
 	uint32_t magic, from, to;
 };
 
-/* What we say to one node. */
-struct out_link {
+/* A node to which the core wants a link. */
+struct peer {
 	struct dlmd_links *l;
 	uint32_t node;
-	struct dlmd_tls_conn *conn; /* NULL: none, the timer runs */
-	bool connected, up; /* TCP; TLS, and the core knows */
-	bool only_reads; /* the loop does not watch for room to write */
-	struct clu_buf out;
-	size_t done; /* of it */
+	struct link *link; /* NULL: none at present */
 	unsigned tries;
 	bool told; /* the log knows that it fails */
 	qb_loop_timer_handle timer;
 	bool timed;
 };
 
-/* What one node says to us. */
-struct in_link {
-	struct in_link *next;
+/* One connection. The core may be running inside its handler, so others only hang_up(), and the handler frees it. */
+struct link {
+	struct link *next;
 	struct dlmd_links *l;
 	struct dlmd_tls_conn *conn;
-	uint32_t node; /* 0: not known yet */
-	bool shaken;
-	struct clu_buf in;
+	struct peer *peer; /* NULL: a caller before its hello, or given up */
+	bool connected, shaken, up; /* TCP; TLS; the other side's hello has come */
+	bool only_reads; /* the loop does not watch for room to write */
+	int error; /* why it was hung up */
+	struct clu_buf in, out;
+	size_t done; /* of out */
 	qb_loop_timer_handle timer;
 	bool timed;
 };
@@ -68,275 +68,13 @@ struct dlmd_links {
 	corosync_cfg_handle_t cfg;
 	bool cfg_open;
 	uint32_t self;
-	struct out_link *out[CLU_MAX_NODES];
-	unsigned n_out;
-	struct in_link *in;
-	unsigned n_strangers;
+	struct peer *peers[CLU_MAX_NODES];
+	unsigned n_peers;
+	struct link *links;
 };
 
-static uint32_t le32(uint32_t v)
-{
-	const uint8_t *p = (const uint8_t *)&v;
-
-	return (uint32_t)p[0] | (uint32_t)p[1] << 8 | (uint32_t)p[2] << 16 | (uint32_t)p[3] << 24;
-}
-
-/* ---- in ---- */
-
-static void in_end(struct in_link *i)
-{
-	struct in_link **at = &i->l->in;
-
-	while (*at != i)
-		at = &(*at)->next;
-	*at = i->next;
-	if (!i->node)
-		i->l->n_strangers--;
-	if (i->timed)
-		(void)qb_loop_timer_del(i->l->loop, i->timer);
-	(void)qb_loop_poll_del(i->l->loop, dlmd_tls_fd(i->conn));
-	dlmd_tls_end(i->conn);
-	clu_buf_free(&i->in);
-	free(i);
-}
-
-static void on_stranger_late(void *data)
-{
-	struct in_link *i = data;
-
-	i->timed = false;
-	in_end(i);
-}
-
-static bool greeted(struct in_link *i, const char *data, uint32_t len)
-{
-	struct hello h;
-
-	if (len != sizeof(h))
-		return false;
-	memcpy(&h, data, sizeof(h));
-	if (le32(h.magic) != MAGIC || !h.from || le32(h.from) == i->l->self)
-		return false;
-	i->node = le32(h.from);
-	i->l->n_strangers--;
-	(void)qb_loop_timer_del(i->l->loop, i->timer);
-	i->timed = false;
-	return true;
-}
-
-/* Whole messages out of what has come. false: it is nonsense. */
-static bool take(struct in_link *i)
-{
-	size_t at = 0;
-
-	while (i->in.len - at >= 4) {
-		uint32_t len;
-
-		memcpy(&len, i->in.data + at, 4);
-		len = le32(len);
-		if (len > FRAME_MAX)
-			return false;
-		if (i->in.len - at - 4 < len)
-			break;
-		if (!i->node) {
-			if (!greeted(i, i->in.data + at + 4, len))
-				return false;
-		} else {
-			struct clu_device d = {
-				.what = DLM_SAID_PEER, .id = i->node, .data = i->in.data + at + 4, .len = len
-			};
-
-			clu_shell_device_said(i->l->s, &d);
-		}
-		at += 4 + len;
-	}
-	memmove(i->in.data, i->in.data + at, i->in.len - at);
-	i->in.len -= at;
-	return true;
-}
-
-static int on_in(int32_t fd, int32_t revents, void *data)
-{
-	struct in_link *i = data;
-	char bytes[16384];
-	int r = i->shaken ? 0 : dlmd_tls_shake(i->conn);
-
-	i->shaken = i->shaken || r == 0;
-	while (r >= 0) {
-		r = dlmd_tls_read(i->conn, bytes, sizeof(bytes));
-		if (r <= 0)
-			break;
-		clu_buf_append(&i->in, bytes, (size_t)r);
-		if (i->in.error || !take(i)) {
-			clu_log(CLU_WARNING, "node %u has sent an invalid message: its connection is closed",
-				i->node);
-			r = -EPROTO;
-		}
-	}
-	if (r != -EAGAIN)
-		in_end(i);
-	return 0;
-}
-
-static int on_connection(int32_t fd, int32_t revents, void *data)
-{
-	struct dlmd_links *l = data;
-	int s = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK), one = 1;
-	struct in_link *i;
-
-	if (s < 0)
-		return 0;
-	if (l->n_strangers >= MAX_STRANGERS) {
-		close(s);
-		return 0;
-	}
-	(void)setsockopt(s, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-	(void)setsockopt(s, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
-	i = calloc(1, sizeof(*i));
-	if (!i) {
-		close(s);
-		return 0;
-	}
-	i->l = l;
-	i->conn = dlmd_tls_begin(l->tls, s, true);
-	if (!i->conn || qb_loop_poll_add(l->loop, QB_LOOP_MED, s, POLLIN, i, on_in) < 0) {
-		dlmd_tls_end(i->conn);
-		free(i);
-		return 0;
-	}
-	i->next = l->in;
-	l->in = i;
-	l->n_strangers++;
-	i->timed = qb_loop_timer_add(l->loop, QB_LOOP_MED, SHAKE_MS * 1000000ull, i, on_stranger_late, &i->timer) == 0;
-	return 0;
-}
-
-/* ---- out ---- */
-
-static int on_out(int32_t fd, int32_t revents, void *data);
-static void out_again(struct out_link *o);
-
-static void say_link(struct out_link *o, bool up)
-{
-	struct clu_device d = { .what = DLM_SAID_LINK, .id = o->node, .result = up };
-
-	o->up = up;
-	clu_shell_device_said(o->l->s, &d);
-}
-
-static void out_close(struct out_link *o)
-{
-	if (o->conn) {
-		(void)qb_loop_poll_del(o->l->loop, dlmd_tls_fd(o->conn));
-		dlmd_tls_end(o->conn);
-	}
-	o->conn = NULL;
-	o->connected = o->only_reads = false;
-	clu_buf_free(&o->out);
-	o->done = 0;
-}
-
-static void out_failed(struct out_link *o, int error)
-{
-	bool was_up = o->up;
-
-	out_close(o);
-	if (was_up) {
-		clu_log(CLU_WARNING,
-			"the connection to the dlmd of node %u broke; messages take the way through the group until there "
-			"is a new one",
-			o->node);
-		say_link(o, false);
-	} else if (!o->told && o->tries > 20) {
-		o->told = true;
-		clu_log(CLU_WARNING,
-			"no connection to the dlmd of node %u (%s): its locks take the slower way through the group; open "
-			"TCP port %u between the nodes",
-			o->node, error == -EPROTO ? "it has another key" : strerror(-error), o->l->port);
-	}
-	out_again(o);
-}
-
-static void watch(struct out_link *o, bool write)
-{
-	if (o->only_reads == !write)
-		return;
-	o->only_reads = !write;
-	(void)qb_loop_poll_mod(o->l->loop, QB_LOOP_MED, dlmd_tls_fd(o->conn), write ? POLLIN | POLLOUT : POLLIN, o, on_out);
-}
-
-static int out_push(struct out_link *o)
-{
-	int r = 0;
-
-	while (o->done < o->out.len && r >= 0) {
-		r = dlmd_tls_write(o->conn, o->out.data + o->done, o->out.len - o->done);
-		if (r > 0)
-			o->done += (size_t)r;
-	}
-	if (o->done == o->out.len) {
-		o->out.len = o->done = 0;
-		if (o->out.cap > FRAME_MAX)
-			clu_buf_free(&o->out);
-	}
-	watch(o, o->out.len != 0);
-	return r == -EAGAIN ? 0 : r;
-}
-
-static void frame(struct out_link *o, const void *data, size_t len)
-{
-	uint32_t n = le32((uint32_t)len);
-
-	/* What was sent makes room before more is kept. */
-	if (o->done > FRAME_MAX) {
-		memmove(o->out.data, o->out.data + o->done, o->out.len - o->done);
-		o->out.len -= o->done;
-		o->done = 0;
-	}
-	clu_buf_append(&o->out, &n, sizeof(n));
-	clu_buf_append(&o->out, data, len);
-}
-
-static int on_out(int32_t fd, int32_t revents, void *data)
-{
-	struct out_link *o = data;
-	struct hello h = { le32(MAGIC), le32(o->l->self), le32(o->node) };
-	int r = 0, error = 0;
-	socklen_t len = sizeof(error);
-	char c;
-
-	if (!o->connected) {
-		if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &len) < 0 || error) {
-			out_failed(o, -error);
-			return 0;
-		}
-		o->connected = true;
-	}
-	if (!o->up) {
-		r = dlmd_tls_shake(o->conn);
-		if (r == -EAGAIN) {
-			watch(o, dlmd_tls_wants_write(o->conn));
-			return 0;
-		}
-		if (r == 0) {
-			frame(o, &h, sizeof(h));
-			r = out_push(o);
-		}
-		if (r >= 0) {
-			o->tries = 0;
-			o->told = false;
-			say_link(o, true);
-		}
-	} else {
-		/* The other side says nothing here: only its end can come. */
-		r = dlmd_tls_read(o->conn, &c, 1);
-		r = r == -EAGAIN ? out_push(o) : r < 0 ? r
-						       : -EPROTO;
-	}
-	if (r < 0)
-		out_failed(o, r);
-	return 0;
-}
+static int on_link(int32_t fd, int32_t revents, void *data);
+static void call(void *data);
 
 static bool open_cfg(struct dlmd_links *l)
 {
@@ -373,102 +111,365 @@ static int address(struct dlmd_links *l, uint32_t node, unsigned try, struct soc
 	return 0;
 }
 
-static void out_begin(struct out_link *o)
+static struct peer *peer_of(struct dlmd_links *l, uint32_t node)
 {
-	struct sockaddr_storage a;
-	socklen_t len = 0;
-	int r = address(o->l, o->node, o->tries++, &a, &len), one = 1, silent = SILENT_MS;
-	int s = r < 0 ? -1 : socket(a.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-
-	if (s >= 0) {
-		(void)setsockopt(s, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-		(void)setsockopt(s, IPPROTO_TCP, TCP_USER_TIMEOUT, &silent, sizeof(silent));
-		(void)setsockopt(s, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
-	}
-	if (s >= 0 && connect(s, (struct sockaddr *)&a, len) < 0 && errno != EINPROGRESS) {
-		r = -errno;
-		close(s);
-		s = -1;
-	}
-	o->conn = s < 0 ? NULL : dlmd_tls_begin(o->l->tls, s, false);
-	if (o->conn && qb_loop_poll_add(o->l->loop, QB_LOOP_MED, s, POLLOUT, o, on_out) < 0) {
-		dlmd_tls_end(o->conn);
-		o->conn = NULL;
-	}
-	if (!o->conn)
-		out_failed(o, r < 0 ? r : -ENOMEM);
+	for (unsigned i = 0; i < l->n_peers; i++)
+		if (l->peers[i]->node == node)
+			return l->peers[i];
+	return NULL;
 }
 
-static void on_retry(void *data)
+static void say_link(struct peer *p, bool up)
 {
-	struct out_link *o = data;
+	struct clu_device d = { .what = DLM_SAID_LINK, .id = p->node, .result = up };
 
-	o->timed = false;
-	out_begin(o);
+	clu_shell_device_said(p->l->s, &d);
 }
 
-static void out_again(struct out_link *o)
+/* ---- the end of a connection ---- */
+
+static void hang_up(struct link *k, int error)
 {
-	if (!o->timed)
-		o->timed = qb_loop_timer_add(o->l->loop, QB_LOOP_MED, RETRY_MS * 1000000ull, o, on_retry, &o->timer) == 0;
+	k->error = error;
+	(void)shutdown(dlmd_tls_fd(k->conn), SHUT_RDWR);
 }
 
-static void out_free(struct out_link *o)
+static void give_up(struct peer *p)
 {
-	if (o->timed)
-		(void)qb_loop_timer_del(o->l->loop, o->timer);
-	out_close(o);
-	free(o);
+	if (!p->link)
+		return;
+	hang_up(p->link, -ECANCELED);
+	p->link->peer = NULL;
+	p->link = NULL;
+}
+
+static void link_free(struct link *k)
+{
+	struct link **at = &k->l->links;
+
+	while (*at != k)
+		at = &(*at)->next;
+	*at = k->next;
+	if (k->peer)
+		k->peer->link = NULL;
+	if (k->timed)
+		(void)qb_loop_timer_del(k->l->loop, k->timer);
+	(void)qb_loop_poll_del(k->l->loop, dlmd_tls_fd(k->conn));
+	dlmd_tls_end(k->conn);
+	clu_buf_free(&k->in);
+	clu_buf_free(&k->out);
+	free(k);
+}
+
+static void call_later(struct peer *p, int error)
+{
+	if (!p->told && p->tries > 20) {
+		p->told = true;
+		clu_log(CLU_WARNING,
+			"no connection to the dlmd of node %u (%s): its locks take the slower way through the group; open "
+			"TCP port %u between the nodes",
+			p->node, error == -EPROTO ? "it has another key" : strerror(-error), p->l->port);
+	}
+	if (!p->timed)
+		p->timed = qb_loop_timer_add(p->l->loop, QB_LOOP_MED, RETRY_MS * 1000000ull, p, call, &p->timer) == 0;
+}
+
+static void link_failed(struct link *k, int error)
+{
+	struct peer *p = k->peer;
+	bool was_up = k->up;
+
+	link_free(k);
+	if (!p)
+		return;
+	call_later(p, error);
+	if (!was_up)
+		return;
+	clu_log(CLU_WARNING,
+		"the connection to the dlmd of node %u broke; messages take the way through the group until there is a new one",
+		p->node);
+	say_link(p, false);
+}
+
+/* ---- sending ---- */
+
+static void watch(struct link *k, bool write)
+{
+	if (k->only_reads == !write)
+		return;
+	k->only_reads = !write;
+	(void)qb_loop_poll_mod(k->l->loop, QB_LOOP_HIGH, dlmd_tls_fd(k->conn), write ? POLLIN | POLLOUT : POLLIN, k, on_link);
+}
+
+static void push(struct link *k)
+{
+	int r = k->out.error;
+
+	while (k->done < k->out.len && r >= 0) {
+		r = dlmd_tls_write(k->conn, k->out.data + k->done, k->out.len - k->done);
+		if (r > 0)
+			k->done += (size_t)r;
+	}
+	if (k->done == k->out.len) {
+		k->out.len = k->done = 0;
+		if (k->out.cap > FRAME_MAX)
+			clu_buf_free(&k->out);
+	}
+	watch(k, k->out.len != 0);
+	if (r < 0 && r != -EAGAIN)
+		hang_up(k, r);
+}
+
+static void send_frame(struct link *k, const void *data, size_t len)
+{
+	uint32_t n = htole32((uint32_t)len);
+	bool idle = !k->out.len;
+
+	/* What was sent makes room before more is kept. */
+	if (k->done > FRAME_MAX) {
+		memmove(k->out.data, k->out.data + k->done, k->out.len - k->done);
+		k->out.len -= k->done;
+		k->done = 0;
+	}
+	clu_buf_append(&k->out, &n, sizeof(n));
+	clu_buf_append(&k->out, data, len);
+	if (idle)
+		push(k);
+}
+
+static void send_hello(struct link *k)
+{
+	struct hello h = { htole32(MAGIC), htole32(k->l->self), htole32(k->peer->node) };
+
+	send_frame(k, &h, sizeof(h));
 }
 
 void dlmd_links_send(struct dlmd_links *l, uint32_t node, const void *data, size_t len)
 {
-	for (unsigned i = 0; i < l->n_out; i++) {
-		struct out_link *o = l->out[i];
-		bool idle = !o->out.len;
-		int r;
+	struct peer *p = peer_of(l, node);
 
-		/* Where it is down the core has been told, and will say again what is lost. */
-		if (o->node != node || !o->up)
-			continue;
-		frame(o, data, len);
-		r = o->out.error ? o->out.error : idle ? out_push(o)
-						       : 0;
-		if (r < 0)
-			out_failed(o, r);
+	/* The core hears of a link that is down, and says again what is lost. */
+	if (p && p->link && p->link->up && !p->link->error)
+		send_frame(p->link, data, len);
+}
+
+/* ---- receiving ---- */
+
+/* A caller that the core does not know yet is turned away, and calls again. A new call replaces the node's old link. */
+static bool greeted(struct link *k, const char *data, uint32_t len)
+{
+	struct hello h;
+	struct peer *p;
+
+	if (len != sizeof(h))
+		return false;
+	memcpy(&h, data, sizeof(h));
+	p = peer_of(k->l, le32toh(h.from));
+	if (!p || le32toh(h.magic) != MAGIC || le32toh(h.to) != k->l->self || (k->peer ? k->peer != p : p->node > k->l->self))
+		return false;
+	if (!k->peer) {
+		bool replaces = p->link != NULL;
+
+		give_up(p);
+		k->peer = p;
+		p->link = k;
+		send_hello(k);
+		if (replaces)
+			say_link(p, false);
 	}
+	if (k->error)
+		return false;
+	k->up = true;
+	p->tries = 0;
+	p->told = false;
+	say_link(p, true);
+	return true;
+}
+
+/* Whole messages out of what has come. */
+static void take(struct link *k)
+{
+	size_t at = 0;
+
+	while (!k->error && k->in.len - at >= 4) {
+		struct clu_device d = { .what = DLM_SAID_PEER, .id = k->peer ? k->peer->node : 0, .data = k->in.data + at + 4 };
+		uint32_t len;
+
+		memcpy(&len, k->in.data + at, 4);
+		d.len = len = le32toh(len);
+		if (len > FRAME_MAX) {
+			clu_log(CLU_WARNING, "node %u has sent an invalid message: its connection is closed", (unsigned)d.id);
+			hang_up(k, -EBADMSG);
+		}
+		if (k->error || k->in.len - at - 4 < len)
+			break;
+		if (k->up)
+			clu_shell_device_said(k->l->s, &d);
+		else if (!greeted(k, d.data, len))
+			hang_up(k, -EBADMSG);
+		at += 4 + len;
+	}
+	memmove(k->in.data, k->in.data + at, k->in.len - at);
+	k->in.len -= at;
+}
+
+/* What TLS has read ahead does not wake the loop; what is still in the socket does. */
+static int receive(struct link *k)
+{
+	do {
+		char bytes[16384];
+		int r = dlmd_tls_read(k->conn, bytes, sizeof(bytes));
+
+		if (r < 0)
+			return r;
+		clu_buf_append(&k->in, bytes, (size_t)r);
+		if (k->in.error)
+			return k->in.error;
+		take(k);
+	} while (!k->error && dlmd_tls_pending(k->conn));
+	return k->error;
+}
+
+static int shake(struct link *k)
+{
+	int r, error = 0;
+	socklen_t len = sizeof(error);
+
+	if (!k->connected && (getsockopt(dlmd_tls_fd(k->conn), SOL_SOCKET, SO_ERROR, &error, &len) < 0 || error))
+		return error ? -error : -errno;
+	k->connected = true;
+	r = dlmd_tls_shake(k->conn);
+	watch(k, r == -EAGAIN && dlmd_tls_wants_write(k->conn));
+	k->shaken = r == 0;
+	if (k->shaken && k->peer)
+		send_hello(k);
+	return r;
+}
+
+static int on_link(int32_t fd, int32_t revents, void *data)
+{
+	struct link *k = data;
+	int r = k->error || k->shaken ? k->error : shake(k);
+
+	if (r == 0) {
+		push(k);
+		r = receive(k);
+	}
+	if (r < 0 && r != -EAGAIN)
+		link_failed(k, r);
+	return 0;
+}
+
+/* ---- calling, and being called ---- */
+
+static void on_late(void *data)
+{
+	struct link *k = data;
+
+	k->timed = false;
+	if (!k->up)
+		link_failed(k, -ETIMEDOUT);
+}
+
+/* Takes the socket. p: whom we call; NULL: somebody calls us. */
+static struct link *link_new(struct dlmd_links *l, int s, struct peer *p)
+{
+	struct dlmd_tls_conn *conn = dlmd_tls_begin(l->tls, s, !p);
+	struct link *k = conn ? calloc(1, sizeof(*k)) : NULL;
+	int one = 1, silent = SILENT_MS, idle_s = SILENT_MS / 1000;
+
+	if (!k || qb_loop_poll_add(l->loop, QB_LOOP_HIGH, s, POLLIN | POLLOUT, k, on_link) < 0) {
+		dlmd_tls_end(conn);
+		free(k);
+		return NULL;
+	}
+	(void)setsockopt(s, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
+	(void)setsockopt(s, IPPROTO_TCP, TCP_USER_TIMEOUT, &silent, sizeof(silent));
+	/* A caller with nothing to say must still learn that the other side has given the link up. */
+	(void)setsockopt(s, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s));
+	(void)setsockopt(s, IPPROTO_TCP, TCP_KEEPINTVL, &idle_s, sizeof(idle_s));
+	(void)setsockopt(s, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
+	*k = (struct link){ .next = l->links, .l = l, .conn = conn, .peer = p };
+	l->links = k;
+	k->timed = qb_loop_timer_add(l->loop, QB_LOOP_MED, SHAKE_MS * 1000000ull, k, on_late, &k->timer) == 0;
+	return k;
+}
+
+static int on_connection(int32_t fd, int32_t revents, void *data)
+{
+	struct dlmd_links *l = data;
+	int s = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+	unsigned strangers = 0;
+
+	if (s < 0)
+		return 0;
+	for (const struct link *k = l->links; k; k = k->next)
+		strangers += !k->peer;
+	if (strangers < MAX_STRANGERS)
+		(void)link_new(l, s, NULL);
+	else
+		close(s);
+	return 0;
+}
+
+static void call(void *data)
+{
+	struct peer *p = data;
+	struct sockaddr_storage a;
+	socklen_t len = 0;
+	int r, s = -1;
+
+	p->timed = false;
+	if (open_cfg(p->l) && p->node < p->l->self)
+		return;
+	r = address(p->l, p->node, p->tries++, &a, &len);
+	if (r == 0 && (s = socket(a.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)) < 0)
+		r = -errno;
+	if (r == 0 && connect(s, (struct sockaddr *)&a, len) < 0 && errno != EINPROGRESS) {
+		r = -errno;
+		close(s);
+	}
+	if (r == 0)
+		p->link = link_new(p->l, s, p);
+	if (!p->link)
+		call_later(p, r < 0 ? r : -ENOMEM);
+}
+
+static void peer_free(struct peer *p)
+{
+	if (p->timed)
+		(void)qb_loop_timer_del(p->l->loop, p->timer);
+	give_up(p);
+	free(p);
 }
 
 void dlmd_links_peers(struct dlmd_links *l, const uint32_t *nodes, unsigned n)
 {
-	for (unsigned i = 0; i < l->n_out;) {
+	for (unsigned i = 0; i < l->n_peers;) {
+		struct peer *p = l->peers[i];
 		unsigned k = 0;
 
-		while (k < n && nodes[k] != l->out[i]->node)
+		while (k < n && nodes[k] != p->node)
 			k++;
 		if (k == n) {
-			out_free(l->out[i]);
-			l->out[i] = l->out[--l->n_out];
+			peer_free(p);
+			l->peers[i] = l->peers[--l->n_peers];
 			continue;
 		}
 		/* It may have come back since, and the core counts from its return. */
-		if (l->out[i]->up)
-			say_link(l->out[i], true);
+		if (p->link && p->link->up)
+			say_link(p, true);
 		i++;
 	}
-	for (unsigned k = 0; k < n && l->n_out < CLU_MAX_NODES; k++) {
-		struct out_link *o;
-		unsigned i = 0;
+	for (unsigned k = 0; k < n && l->n_peers < CLU_MAX_NODES; k++) {
+		struct peer *p = peer_of(l, nodes[k]) ? NULL : calloc(1, sizeof(*p));
 
-		while (i < l->n_out && l->out[i]->node != nodes[k])
-			i++;
-		o = i < l->n_out ? NULL : calloc(1, sizeof(*o));
-		if (!o)
+		if (!p)
 			continue;
-		o->l = l;
-		o->node = nodes[k];
-		l->out[l->n_out++] = o;
-		out_begin(o);
+		p->l = l;
+		p->node = nodes[k];
+		l->peers[l->n_peers++] = p;
+		call(p);
 	}
 }
 
@@ -524,10 +525,10 @@ void dlmd_links_free(struct dlmd_links *l)
 {
 	if (!l)
 		return;
-	while (l->n_out)
-		out_free(l->out[--l->n_out]);
-	while (l->in)
-		in_end(l->in);
+	while (l->n_peers)
+		peer_free(l->peers[--l->n_peers]);
+	while (l->links)
+		link_free(l->links);
 	if (l->socket >= 0) {
 		(void)qb_loop_poll_del(l->loop, l->socket);
 		close(l->socket);

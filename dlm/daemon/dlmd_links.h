@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Connections between the dlmds of two nodes: TCP with TLS, whose key comes from the cluster's. Each node makes one to
- * every other for what it says, and takes one from every other for what it hears. All from the loop's thread.
+ * Connections between the dlmds of two nodes: TCP with TLS, whose key comes from the cluster's. The node with the lower id
+ * calls. One connection serves both directions, so an answer carries TCP's acknowledgement of the request.
+ * All from the loop's thread.
  */
 #ifndef DLMD_LINKS_H
 #define DLMD_LINKS_H

@@ -216,7 +216,7 @@ static int make_rings(struct program *p)
 	p->wake_us = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	p->wake_it = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (m == MAP_FAILED || p->wake_us < 0 || p->wake_it < 0 ||
-		qb_loop_poll_add(p->l->loop, QB_LOOP_MED, p->wake_us, POLLIN, p, on_ring) < 0) {
+		qb_loop_poll_add(p->l->loop, QB_LOOP_HIGH, p->wake_us, POLLIN, p, on_ring) < 0) {
 		if (m != MAP_FAILED)
 			munmap(m, sizeof(*p->shm));
 		close(p->wake_us);

@@ -64,7 +64,6 @@ static SSL_CTX *context(struct dlmd_tls *t, const SSL_METHOD *method)
 	}
 	SSL_CTX_set_app_data(c, t);
 	(void)SSL_CTX_set_read_ahead(c, 1); /* one system call for a record, not two */
-	SSL_CTX_set_verify(c, SSL_VERIFY_NONE, NULL);
 	SSL_CTX_set_session_cache_mode(c, SSL_SESS_CACHE_OFF);
 	(void)SSL_CTX_set_num_tickets(c, 0);
 	(void)SSL_CTX_set_mode(c, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
@@ -103,6 +102,8 @@ struct dlmd_tls *dlmd_tls_new(const char **why)
 	t->client = context(t, TLS_client_method());
 	t->server = context(t, TLS_server_method());
 	if (t->client && t->server) {
+		/* No authority is trusted: a server that shows a certificate in place of the key is refused. */
+		SSL_CTX_set_verify(t->client, SSL_VERIFY_PEER, NULL);
 		SSL_CTX_set_psk_client_callback(t->client, on_client);
 		SSL_CTX_set_psk_server_callback(t->server, on_server);
 		return t;
@@ -190,4 +191,9 @@ int dlmd_tls_write(struct dlmd_tls_conn *c, const void *data, size_t len)
 bool dlmd_tls_wants_write(const struct dlmd_tls_conn *c)
 {
 	return SSL_want_write(c->ssl);
+}
+
+bool dlmd_tls_pending(const struct dlmd_tls_conn *c)
+{
+	return SSL_has_pending(c->ssl);
 }

@@ -26,5 +26,6 @@ int dlmd_tls_shake(struct dlmd_tls_conn *c); /* 0: done */
 int dlmd_tls_read(struct dlmd_tls_conn *c, void *to, size_t len);
 int dlmd_tls_write(struct dlmd_tls_conn *c, const void *data, size_t len);
 bool dlmd_tls_wants_write(const struct dlmd_tls_conn *c); /* after -EAGAIN: wait until it can be written to */
+bool dlmd_tls_pending(const struct dlmd_tls_conn *c); /* bytes were read ahead */
 
 #endif

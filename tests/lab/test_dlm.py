@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The lock manager on a real corosync, with real fencing."""
+import re
+import signal
+import sys
+
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_dlm, wait_for
 
@@ -39,6 +43,38 @@ def clients():
     yield make
     for client in made:
         client.close()
+
+
+def linked(node):
+    return re.search(r"^node .* linked$", node.run("dlm_tool", "dump", check=True).out, re.M)
+
+
+# Listens in dlmd's place, with a certificate and without the cluster's key.
+KEYLESS = """import socket, ssl
+tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+tls.load_cert_chain("/run/cert", "/run/key")
+try:
+    print(tls.wrap_socket(socket.create_server(("", 21065)).accept()[0], server_side=True).recv(99))
+except ssl.SSLError as error:
+    print(error.reason)
+"""
+
+
+def test_a_link_needs_the_clusters_key_and_comes_back(cluster):
+    start_dlmd(cluster)
+    n1, n2 = cluster.lab.nodes
+
+    def restart(*options):
+        n2.kill("dlmd", signal.SIGTERM)
+        wait_for(lambda: not n2.pids_of("dlmd") and not linked(n1), "dlmd to end")
+        n2.run("dlmd", *options, timeout=30, check=True)
+
+    wait_for(lambda: linked(n1) and linked(n2), "a link")
+    restart("--no-links")
+    n2.run(*"openssl req -x509 -newkey ed25519 -nodes -subj /CN=n2 -keyout /run/key -out /run/cert".split(), check=True)
+    assert n2.run(sys.executable, "-c", KEYLESS, check=True).out == "TLSV1_ALERT_UNKNOWN_CA\n"
+    restart()
+    wait_for(lambda: linked(n1) and linked(n2), "a new link")
 
 
 def test_a_dead_nodes_lock_is_granted_when_it_is_fenced(cluster, client):

@@ -17,7 +17,7 @@ libgnbd_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbd_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
 libgnbd_la_LIBADD = libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)
 
-GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv_transmit.h gnbd/daemon/serv_transmit.c \
+GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv_transmit.h gnbd/daemon/serv_transmit.c gnbd/daemon/serv_coalesce.h gnbd/daemon/serv_coalesce.c \
 	gnbd/daemon/serv_requests.h gnbd/daemon/serv_requests.c gnbd/daemon/serv_answer.c gnbd/daemon/serv_aio.h \
 	gnbd/daemon/serv_aio_priv.h gnbd/daemon/serv_aio.c gnbd/daemon/serv_aio_uring.c gnbd/daemon/serv_aio_pool.c
 sbin_PROGRAMS += gnbd_serv
@@ -92,3 +92,10 @@ tests_unit_gnbd_test_recv_device_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(
 tests_unit_gnbd_test_recv_device_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_gnbd_test_recv_device_LDADD = libgnbdimport.la libgnbd.la $(CMOCKA_LIBS)
 tests_unit_gnbd_test_recv_device_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnbd_state_link,--wrap=gnbd_state_remove
+
+check_PROGRAMS += test_serv_coalesce
+TESTS += test_serv_coalesce
+test_serv_coalesce_SOURCES = tests/unit/gnbd/test_serv_coalesce.c gnbd/daemon/serv_coalesce.c
+test_serv_coalesce_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_serv_coalesce_LDADD = $(CMOCKA_LIBS)
+test_serv_coalesce_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/daemon

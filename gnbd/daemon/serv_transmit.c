@@ -7,10 +7,12 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
 #include "clu_spin.h"
+#include "serv_coalesce.h"
 #include "serv_requests.h"
 
 #define IN_SIZE (256u * 1024)
@@ -32,6 +34,8 @@ struct reader {
 	uint8_t *in;
 	size_t at, end; /* of what was received and not used yet */
 	struct incoming write;
+	struct serv_coalesce coalesce;
+	unsigned begun; /* requests since the last wait for input */
 	bool small; /* the last request */
 	bool prompt; /* the last wait for input was shorter than POLL_NS */
 };
@@ -214,8 +218,10 @@ static enum went next(struct reader *r)
 		went = write_begins(r, &q, error);
 	else
 		went = start(r, &q, error);
-	if (went == WENT_ON)
+	if (went == WENT_ON) {
 		r->at += NBD_REQUEST_BYTES;
+		r->begun++;
+	}
 	return went;
 }
 
@@ -266,8 +272,12 @@ static bool receive(struct reader *r, bool wait)
 /* A wake-up takes longer than a small request does. A client that is far away, or idle, is never polled for twice. */
 static void await_input(struct reader *r)
 {
-	uint64_t until = clu_spin_now() + POLL_NS;
+	uint64_t now = clu_spin_now(), until = now + POLL_NS;
 
+	serv_coalesce_round(&r->coalesce, now, r->begun);
+	r->begun = 0;
+	if (r->small && r->coalesce.on)
+		(void)nanosleep(&(struct timespec){ .tv_nsec = SERV_COALESCE_NS }, NULL);
 	while (r->small && r->prompt && clu_spin(until))
 		if (receive(r, false) || r->w.error)
 			return;
@@ -283,7 +293,7 @@ static void serve(struct reader *r)
 		bool more = went == WENT_NEEDS_INPUT;
 
 		/* Answers go out together, for as long as requests are there already. */
-		if (more && r->w.n_out && receive(r, false))
+		if (more && r->w.n_out && !r->coalesce.on && receive(r, false))
 			continue;
 		serv_answer_flush(&r->w);
 		if (!r->w.n_waiting)
@@ -299,6 +309,7 @@ void serv_transmit(struct serv_transmit *t)
 {
 	struct reader r = { .w = { .t = t, .pipe = { -1, -1 } } };
 
+	(void)prctl(PR_SET_TIMERSLACK, 1000); /* the usual 50 us would double SERV_COALESCE_NS */
 	r.in = malloc(IN_SIZE);
 	r.w.out = malloc(SERV_OUT_SIZE);
 	if (r.in && r.w.out && serv_requests_init(&r.w) == 0) {

@@ -260,6 +260,8 @@ static void toss(struct dlm *d, struct dlm_space *sp)
 		}
 		dlm_res_used(sp, r);
 		r->removing = true;
+		free(r->lvb);
+		r->lvb = NULL;
 		memcpy(m.name, r->name, r->len);
 		dlm_peer_send(d, sp, dir, &m);
 	}

@@ -94,8 +94,6 @@ static void on_removed(struct dlm *d, struct dlm_space *sp, const struct dlm_msg
 		return;
 	r->removing = false;
 	r->master = 0;
-	free(r->lvb);
-	r->lvb = NULL;
 	if (dlm_res_unused(r))
 		dlm_res_free(sp, r);
 	else

@@ -219,6 +219,24 @@ static void unused_names_are_forgotten(void **state)
 	dlm_world_free(w);
 }
 
+/* Once the directory node has dropped the name, another node may have been master and have written the block. */
+static void a_forgotten_value_block_does_not_return(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	const char *name = w_name(w, 3);
+	uint32_t id = w_get(w, p[1], name, DLM_EX, DLM_F_VALBLK, 0);
+
+	w_unlock(w, p[1], id, DLM_F_VALBLK, "old");
+	assert_non_null(w_done(w, p[1], id));
+	w->now_ms += 60000;
+	dlm_world_feed(w, 1, &(struct clu_event){ .type = CLU_EV_TIMER });
+	id = w_lock(w, p[1], name, DLM_PR, DLM_F_VALBLK);
+	w_break(w, 1, 3, true);
+	assert_string_equal((const char *)w_done(w, p[1], id)->lvb, "");
+	dlm_world_free(w);
+}
+
 /* Messages may be lost with a connection: what has no answer is said again, and done once. */
 static void a_lost_connection(void **state)
 {
@@ -252,6 +270,7 @@ int main(void)
 		cmocka_unit_test(without_quorum_nothing_is_granted),
 		cmocka_unit_test(a_node_joins_and_leaves),
 		cmocka_unit_test(unused_names_are_forgotten),
+		cmocka_unit_test(a_forgotten_value_block_does_not_return),
 		cmocka_unit_test(a_lost_connection),
 	};
 

@@ -338,6 +338,8 @@ void rg_failback(struct rg *rg, uint32_t nodeid)
 	for (unsigned i = 0; i < rg->n_svcs && !rg_is_drained(rg, nodeid); i++) {
 		struct rg_svc *s = rg->svcs[i];
 
+		if (rg_migrates_unasked(s))
+			rg_ids_add(&s->late, nodeid);
 		/* One that is between two nodes, and goes to a certain one, is on its way as well. */
 		if (s->flags & RG_FLAG_FROZEN || s->owner == nodeid || s->req_verb ||
 			(!rg_state_active(s->state) && !s->target))

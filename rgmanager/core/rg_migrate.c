@@ -9,7 +9,7 @@
 #include "rg_priv.h"
 
 /* `home` marks it: with a migration that an operator has asked for there is none. */
-static bool is_ours(const struct rg_svc *s)
+bool rg_migrates_unasked(const struct rg_svc *s)
 {
 	return s->req_verb == RG_V_MIGRATE && s->home;
 }
@@ -33,7 +33,7 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(rg, owner);
 	char why[RG_WHY_MAX];
 
-	if (!is_ours(s))
+	if (!rg_migrates_unasked(s))
 		return false;
 	s->target = s->moving = s->home = 0;
 	rg_svc_answer(rg, s, RG_EFAIL, "");

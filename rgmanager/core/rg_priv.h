@@ -421,6 +421,7 @@ void rg_events_act(struct rg *rg);
 bool rg_event_ended(struct rg *rg, const struct clu_child_end *e);	/* false: it was none of these programs */
 void rg_events_free(struct rg *rg);
 /* rg_migrate.c */
+bool rg_migrates_unasked(const struct rg_svc *s);
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* false: it must be stopped for that */
 bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m);	/* false: an operator had asked for it */
 /* rg_drain.c */

@@ -151,6 +151,23 @@ static void guests_migrate(void **state)
 	w_free(w);
 }
 
+static void a_better_node_comes_during_a_migration(void **state)
+{
+	struct world *w = w_new(HEAD("1") DOMAINS "<vm name=\"g\" domain=\"d\"/>" TAIL);
+
+	w_boot_all(w, 3);
+	assert_int_equal(drain(w, 3, 2), RG_ESUCCESS);
+	assert_int_equal(drain(w, 3, 1), RG_ESUCCESS);
+	w->hold_children = true;
+	assert_int_equal(undrain(w, 3, 2), RG_ESUCCESS);
+	assert_int_equal(undrain(w, 3, 1), RG_ESUCCESS);
+	w_expect(w, "vm:g", RG_STARTED, 3);
+	w->hold_children = false;
+	w_run(w);
+	w_expect(w, "vm:g", RG_STARTED, 1);
+	w_free(w);
+}
+
 static void a_node_that_is_down_can_be_drained(void **state)
 {
 	struct world *w = w_new(ONE("domain=\"d\""));
@@ -175,6 +192,7 @@ int main(void)
 		cmocka_unit_test(beside_an_older_member_it_does_not_count),
 		cmocka_unit_test(a_node_that_is_down_can_be_drained),
 		cmocka_unit_test(guests_migrate),
+		cmocka_unit_test(a_better_node_comes_during_a_migration),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -254,7 +254,8 @@ static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
 		return RG_EFENCE;
 	}
 	if (!rg_may_start(rg) || s->init_wait.n) {
-		*why = "members are just changing";
+		*why = s->init_wait.n ? "the service is new in cluster.conf, and not every node has stopped it once yet" :
+			"members are just changing";
 		return RG_EAGAIN;
 	}
 	if (!rg_depend_met(rg, s)) {

@@ -14,6 +14,7 @@
 #include "clusvcadm_dry.h"
 #include "clusvcadm_run.h"
 #include "clusvcadm_why.h"
+#include "cman_call.h"
 #include "cman_info.h"
 #include "rg_core.h"
 #include "rgmanager.pb-c.h"
@@ -67,6 +68,21 @@ static unsigned common(const char *a, const char *b)
 	while (a[n] && a[n] == b[n])
 		n++;
 	return n;
+}
+
+static bool reach_cluster(const struct cman_info **ret)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	int r = cman_info_get(ret);
+
+	if (r >= 0)
+		return true;
+	printf("Could not connect to cluster service\n");
+	(void)fflush(stdout);
+	cman_call_explain(r, &why);
+	fprintf(stderr, "clusvcadm%s", clu_buf_text(&why) + strcspn(clu_buf_text(&why), ":"));	/* in place of "cman_tool" */
+	clu_buf_free(&why);
+	return false;
 }
 
 /* The member of that name; failing that, the one that begins most like it. NULL after a message. */
@@ -136,10 +152,8 @@ static int operate(const struct verb *v, const char *svc, const char *node)
 		q.node = (char *)(node ? node : "");
 		return clusvcadm_dry(&q, opt.json);
 	}
-	if (cman_info_get(&info) < 0) {
-		printf("Could not connect to cluster service\n");
+	if (!reach_cluster(&info))
 		return 1;
-	}
 	if (node) {
 		target = find_member(info, node);
 		if (!target)

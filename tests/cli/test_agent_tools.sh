@@ -30,6 +30,8 @@ expect 1 'node 2 is not known to be fenced: fenced: not running' ./dlm_fence <<<
 expect 2 'expected node=ID' ./dlm_fence <<<$'node=2\naction=on'
 expect 2 'expected node=ID' ./dlm_fence <<<'node=-1'
 
+expect 1 'corosync does not run on this node' ./clusvcadm -d web
+
 expect 1 'needs dlmd' ./hawser-guard take web
 expect 0 '^$' ./hawser-guard drop web
 exit $failed

@@ -269,9 +269,22 @@ static void version_1_is_understood(void **state)
 	assert_int_equal(rg_wire_home(&s), UINT32_MAX);
 }
 
+static void a_new_service_says_what_it_waits_for(void **state)
+{
+	struct world *w = w_new(HEAD("1") TAIL);
+
+	w_boot_all(w, 2);
+	w->hold_children = true;
+	w_config(w, HEAD("2") "<service name=\"web\" autostart=\"0\">" RES "</service>" TAIL);
+	assert_int_equal(w_result(w, w_op(w, 1, "enable", WEB, 0)), RG_EAGAIN);
+	assert_non_null(strstr(w->reply[w->n_reply - 1].a->why, "new in cluster.conf"));
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_new_service_says_what_it_waits_for),
 		cmocka_unit_test(a_node_without_the_agent_is_no_candidate),
 		cmocka_unit_test(without_the_agent_anywhere_it_is_failed_and_starts_when_one_comes),
 		cmocka_unit_test(what_runs_goes_on_when_its_new_parts_cannot_run),

@@ -42,6 +42,7 @@ fenceagent_PROGRAMS =
 resourceagent_PROGRAMS =
 resourceagent_SCRIPTS =
 hawserlibexec_PROGRAMS =
+dist_hawserlibexec_SCRIPTS =
 dist_hawserdata_DATA =
 dist_man_MANS =
 pkgconfigdir = $(libdir)/pkgconfig

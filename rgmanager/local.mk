@@ -72,7 +72,7 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 
-dist_hawserlibexec_SCRIPTS = rgmanager/daemon/hawser-prefetch
+dist_hawserlibexec_SCRIPTS += rgmanager/daemon/hawser-prefetch
 TESTS += tests/cli/test_prefetch.sh
 EXTRA_DIST += tests/cli/test_prefetch.sh
 

@@ -26,6 +26,7 @@ hawserlibexec_PROGRAMS += hawser-guard
 hawser_guard_SOURCES = agents/resource/guard.c $(LIBDLM_SOURCES)
 hawser_guard_CFLAGS = $(AM_CFLAGS)
 hawser_guard_LDADD = -lpthread
+dist_hawserlibexec_SCRIPTS += agents/resource/clunfslock
 # Found as ocf:hawser:NAME, so that a site's own agent of a type goes first.
 dist_resourcehawser_SCRIPTS = agents/resource/hawser/drbd agents/resource/hawser/nfsexport agents/resource/hawser/oralistener \
 	agents/resource/hawser/samba agents/resource/hawser/smb agents/resource/hawser/systemd

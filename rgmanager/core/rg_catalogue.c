@@ -2,11 +2,13 @@
 #include "rg_catalogue.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define MAX_PARAMS 64
 #define MAX_CHILDREN 32
+#define DEEP_CHECK_S 30
 
 /* The <element> of this name that has the attribute. */
 static const struct clu_node *find(const struct clu_conf *schema, const char *type, const char *attr)
@@ -128,16 +130,33 @@ static int rename_migration(struct rg_meta *m)
 	return 0;
 }
 
+static int add_action(struct rg_meta *m, const char *name, struct rg_meta_action action)
+{
+	struct rg_meta_action *a = realloc(m->actions, (m->n_actions + 1) * sizeof(*a));
+
+	if (!a)
+		return -ENOMEM;
+	m->actions = a;
+	if (copy(&action.name, name) < 0)
+		return -ENOMEM;
+	a[m->n_actions++] = action;
+	return 0;
+}
+
 /* An OCF agent has no way to mend a resource in its place; the type's own program may. */
 static int add_recover(const char *seconds, struct rg_meta *m)
 {
-	struct rg_meta_action *a = seconds ? realloc(m->actions, (m->n_actions + 1) * sizeof(*a)) : NULL;
+	return seconds ? add_action(m, "recover", (struct rg_meta_action){ .timeout_s = rg_meta_seconds(seconds) }) : 0;
+}
 
-	if (!a)
-		return seconds ? -ENOMEM : 0;
-	m->actions = a;
-	a[m->n_actions] = (struct rg_meta_action){ .name = strdup("recover"), .timeout_s = rg_meta_seconds(seconds) };
-	return a[m->n_actions].name ? (m->n_actions++, 0) : -ENOMEM;
+static int add_checks(const char *list, struct rg_meta *m)
+{
+	struct rg_meta_action a = { .timeout_s = DEEP_CHECK_S };
+	int r = 0, used;
+
+	for (; r == 0 && list && sscanf(list, "%u:%u%n", &a.depth, &a.interval_s, &used) == 2; list += used)
+		r = add_action(m, "monitor", a);
+	return r;
 }
 
 int rg_catalogue_apply(const struct clu_node *entry, struct rg_meta *m)
@@ -171,6 +190,7 @@ int rg_catalogue_apply(const struct clu_node *entry, struct rg_meta *m)
 		n->path = NULL;
 		n->actions = NULL;
 		n->n_actions = 0;
+		r = add_checks(clu_node_attr(entry, "checks"), m);
 	}
 	rg_meta_free(n);
 	return r;

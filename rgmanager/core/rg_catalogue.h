@@ -10,6 +10,7 @@
  *   h:children  "TYPE:START:STOP ...": the order of what stands below, "TYPE:-" what must not
  *   h:programs  what the agent starts, as names or patterns with blanks between: read into memory by rg_prefetch.c
  *   h:recover   seconds for the action "recover", which that program then has
+ *   h:checks    "DEPTH:SECONDS ...": deeper checks that this program makes, and their intervals
  *   h:outlives  changes of cluster.conf do not stop it: a virtual machine, which may also migrate
  *   h:unique, h:once, h:primary   as for any resource
  *

@@ -144,7 +144,7 @@ expect 0 "" OCF_RESKEY_name=L OCF_RESKEY_user=oracle OCF_RESKEY_home=/gone "$tmp
 
 # What stands between rgmanager and the distribution's agents.
 mkdir -p "$tmp/resource-setup"
-for f in nfsclient nfsserver tomcat oracle sybase; do
+for f in nfsclient nfsserver tomcat oracle sybase mount vm; do
 	cp "$agents/setup/$f" "$tmp/resource-setup/"
 done
 : >"$tmp/calls"
@@ -204,4 +204,18 @@ db_passwd=s/ecret
 start_timeout="
 echo 'sa/secret' >"$tmp/login"
 expect 6 'must be "normal USER/PASSWORD"' OCF_RESKEY_login_file="$tmp/login" "$run/sybase" "$tmp/telling" monitor
+# Nothing can be written in /proc.
+set -- want="" OCF_RESKEY_directory=/proc "$run/mount" "$tmp/telling" monitor
+expect 0 "" OCF_CHECK_LEVEL=10 "$@"
+expect 1 "cannot be written" OCF_CHECK_LEVEL=20 "$@"
+expect 1 "cannot be written" OCF_CHECK_LEVEL=20 OCF_RESKEY_options=errors=remount-ro "$@"
+expect 0 "" OCF_CHECK_LEVEL=20 OCF_RESKEY_options=noatime,ro "$@"
+expect 0 "" OCF_CHECK_LEVEL=20 OCF_RESKEY_quick_status=1 "$@"
+expect 1 "cannot be read" OCF_CHECK_LEVEL=10 OCF_RESKEY_directory="$tmp/gone" "$run/mount" "$tmp/telling" monitor
+: >"$tmp/calls"
+expect 0 "" want="migration_transport migrate_options" OCF_RESKEY_migrate=pause OCF_RESKEY_migrate_options=--unsafe \
+	"$run/vm" "$tmp/telling" migrate n2
+called "migrate_to
+migration_transport=ssh
+migrate_options=--timeout 1 --timeout-suspend --unsafe"
 exit $status

@@ -82,7 +82,7 @@ wait $client
 # Clients that nobody here wrote.
 expect 0 'created' ./gnbd_export -e file -d "$tmp/file" -c
 expect 0 'export-size: 8388608' nbdinfo $uri:$port/file
-expect 0 '^8388608 512$' nbdsh -u $uri:$port/file -c 'print(h.get_size(), len(h.pread(512, 0)))'
+expect 0 '^8388608 512$' env PATH=/usr/bin:/bin nbdsh -u $uri:$port/file -c 'print(h.get_size(), len(h.pread(512, 0)))'
 expect 0 'data' nbdinfo --map $uri:$port/file
 expect 0 '^$' nbdcopy $uri:$port/file "$tmp/copy"
 cmp "$tmp/file" "$tmp/copy" || failed=1

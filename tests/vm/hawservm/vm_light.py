@@ -18,6 +18,7 @@ CONF = """<?xml version="1.0"?>
 <fence_daemon post_join_delay="120"/>
 <clusternodes>%s</clusternodes>
 <fencedevices><fencedevice name="plug" agent="/run/fence_plug"/></fencedevices>
+<rm></rm>
 </cluster>
 """
 NODE = '<clusternode name="%s" nodeid="%d"><fence><method name="1"><device name="plug"/></method></fence></clusternode>'

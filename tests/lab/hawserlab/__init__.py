@@ -9,6 +9,7 @@ lab_traffic  real web servers and a client (lab_http is the program they run)
 lab_lab      the Lab: all of the above together
 lab_cluster  a Lab with Hawser on it: cluster.conf, waiting for members and services, history
 lab_pacemaker  Pacemaker on the same nodes, for the benchmarks
+lab_disk     shared storage
 lab_rest     whether a process is at rest
 lab_ccsd     a Lab with corosync and ccsd alone
 lab_chance   chance that can be had again

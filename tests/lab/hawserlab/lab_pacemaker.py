@@ -41,8 +41,9 @@ def unpack() -> None:
     for package in glob.glob(new + "/*.deb"):
         run_checked(["dpkg", "-x", package, new])
     os.symlink(STAGE + "/libexec/hawser/fence/fence_ipmilan", new + "/usr/sbin/fence_ipmilan")
-    for name in ("lvs", "script", "agent_shell.sh"):
+    for name in ("lvs", "agent_shell.sh"):
         os.symlink("%s/libexec/hawser/resource/%s" % (STAGE, name), "%s/%s/%s" % (new, AGENTS, name))
+    os.symlink("/etc/cluster/mark", "%s/%s/mark" % (new, AGENTS))  # of bench/recovery
     os.rename(new, ROOT)
 
 
@@ -90,7 +91,7 @@ class Pacemaker:
         text = self.cluster.said(None, "crm_mon", "--output-as=xml")
         return ElementTree.fromstring(text if text.rstrip().endswith("</pacemaker-result>") else "<none/>")
 
-    def wait_members(self) -> None:
+    def wait_members(self, timeout: int = 60) -> None:
         def settled() -> bool:
             status = self.status()
             leader = status.find("summary/current_dc[@present='true']")
@@ -98,7 +99,7 @@ class Pacemaker:
             return (leader is not None and len(online) == len(self.cluster.lab.nodes)
                     and "S_IDLE" in self.cluster.said(None, "crmadmin", "--status", leader.attrib["name"]))
         wait_for(settled, lambda: "Pacemaker to settle with all nodes:\n" + self.cluster.said(None, "crm_mon", "-1")
-                 + self.cluster.lab.nodes[0].log("boot.log"), timeout=60, every=0.3)
+                 + self.cluster.lab.nodes[0].log("boot.log"), timeout=timeout, every=0.3)
 
     def owner(self, name: str) -> str:
         """Waits until the resource runs."""

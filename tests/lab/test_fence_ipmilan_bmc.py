@@ -194,6 +194,13 @@ def test_new_and_old_names(bmc):
     assert not bmc.is_on()
 
 
+@pytest.mark.parametrize("end, acts", [("", False), ("\0", False), ("\0x", False), ("\0G", True)])
+def test_gated_agent_acts_on_the_word_alone(bmc, end, acts):
+    text = "ip=127.0.0.1\nipport=%d\nusername=%s\npassword=%s\naction=off\n" % (bmc.port, USER, PASSWORD)
+    done = subprocess.run([AGENT, "--gated"], input=text + end, text=True, timeout=ENOUGH, check=False)
+    assert (done.returncode, bmc.commands()) == ((0, ["0"]) if acts else (1, []))
+
+
 def test_ipmi_1_5(bmc):
     assert fence(bmc, "lanplus=0", "action=off").returncode == 0
     assert not bmc.is_on()

@@ -139,7 +139,10 @@ static void the_catalogue(void **state)
 	assert_string_equal(rg_meta_param(m, "mountpoint")->as, "directory");
 	assert_true(rg_meta_param(m, "device")->unique);
 	assert_string_equal(rg_meta_param(m, "force_unmount")->def, "0");
-	assert_null(rg_meta_param(m, "quick_status"));
+	assert_null(rg_meta_param(m, "use_findmnt"));
+	assert_non_null(rg_meta_param(m, "quick_status"));
+	assert_int_equal(m->actions[m->n_actions - 1].depth, 20);
+	assert_int_equal(m->actions[m->n_actions - 1].interval_s, 60);
 	assert_int_equal(m->maxinstances, 1);
 	assert_int_equal(rg_meta_child(m, "nfsexport")->start, 3);
 	assert_int_equal(rg_meta_child(m, "nfsexport")->stop, 1);

@@ -178,7 +178,7 @@ static int step_init(struct fence_step *s, struct clu_conf *conf, const struct c
 
 	s->device = clu_node_attr(dev, "name");
 	s->deadline_ms = deadline_of(dev, def, timeout_s);
-	s->delayed = agent_attr(dev, def, "delay") && strcmp(agent_attr(dev, def, "delay"), "0") != 0;
+	s->delayed = wait_of(dev, def, "delay") != 0;
 	if (!def) {
 		s->error = FE_READ_DEVICE;
 		return 0;

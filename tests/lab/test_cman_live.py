@@ -76,6 +76,11 @@ def cmap(node, key):
     return found.group(1) if found else None
 
 
+def has_reloaded(node):
+    """The first reload creates this key. The log is no witness: corosync loses lines while a reload reopens the log."""
+    return cmap(node, "config.reload_in_progress") is not None
+
+
 def pid(node, program):
     return node.pids_of(program)
 
@@ -169,12 +174,11 @@ def test_a_new_key_without_an_outage(nodes):
 
 def test_what_is_not_corosyncs_does_not_bother_it(nodes):
     n1 = nodes[0]
-    reloads = n1.log("corosync.log").count("Config reload requested")
     text = conf(3, 2).replace("</cluster>", "<rm><failoverdomains/></rm></cluster>")
     assert update(n1, text).code == 0
     for node in nodes[:3]:
         wait_status(node, config_state="applied", config_version=2)
-    assert n1.log("corosync.log").count("Config reload requested") == reloads
+    assert not has_reloaded(n1)
     assert n1.run("cman_tool", "version").out == "6.2.0 config 2\n"
     seen = json.loads(n1.run("cman_tool", "nodes", "--json", check=True).out)
     assert [(m["name"], m["config_version"]) for m in seen] == [("n1", 2), ("n2", 2), ("n3", 2)]
@@ -182,12 +186,11 @@ def test_what_is_not_corosyncs_does_not_bother_it(nodes):
 
 def test_corosync_is_not_asked_when_a_node_is_there_that_cmand_does_not_know(nodes):
     n1 = nodes[0]
-    reloads = n1.log("corosync.log").count("Config reload requested")
     done = n1.run(APPLY, "reload", "1,3")
     assert done.code == 1 and done.out.startswith("n2 has come into the cluster"), done
-    assert n1.log("corosync.log").count("Config reload requested") == reloads
+    assert not has_reloaded(n1)
     assert n1.run(APPLY, "reload", "1,2,3,4").code == 0
-    wait_for(lambda: n1.log("corosync.log").count("Config reload requested") == reloads + 1, "corosync to read its file")
+    wait_for(lambda: has_reloaded(n1), "corosync to read its file")
 
 
 def test_a_change_that_needs_a_new_start_is_named(nodes):

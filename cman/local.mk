@@ -14,6 +14,12 @@ libcmanbase_la_SOURCES = cman/corosync/cman_name.h cman/corosync/cman_name.c cma
 libcmanbase_la_CFLAGS = $(AM_CFLAGS) $(CMAP_CFLAGS) $(CFG_CFLAGS) $(CPG_CFLAGS) $(QUORUM_CFLAGS) $(VOTEQUORUM_CFLAGS)
 libcmanbase_la_LIBADD = libcmanplan.la libclubase.la $(CMAP_LIBS) $(CFG_LIBS) $(CPG_LIBS) $(QUORUM_LIBS) $(VOTEQUORUM_LIBS) -lpthread
 
+# fenced links this reader too.
+noinst_LTLIBRARIES += libcmanknet.la
+libcmanknet_la_SOURCES = cman/corosync/cman_knet.h cman/corosync/cman_knet.c
+libcmanknet_la_CFLAGS = $(AM_CFLAGS) $(CMAP_CFLAGS)
+libcmanknet_la_LIBADD = $(CMAP_LIBS)
+
 # What cman_tool and cmand's helper share: from a document to a corosync that runs with it.
 noinst_LTLIBRARIES += libcmantake.la
 libcmantake_la_SOURCES = cman/corosync/cman_start.h cman/corosync/cman_start.c cman/corosync/cman_doc.h cman/corosync/cman_doc.c cman/corosync/cman_take.h cman/corosync/cman_take.c \
@@ -21,7 +27,7 @@ libcmantake_la_SOURCES = cman/corosync/cman_start.h cman/corosync/cman_start.c c
 	cman/corosync/cman_links.h cman/corosync/cman_links.c cman/corosync/cman_delay.h cman/corosync/cman_delay.c \
 	cman/corosync/cman_ring.h cman/corosync/cman_ring.c
 libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS)
-libcmantake_la_LIBADD = libcmanbase.la libcluclient.la libproto.la $(CRYPTO_LIBS)
+libcmantake_la_LIBADD = libcmanbase.la libcmanknet.la libcluclient.la libproto.la $(CRYPTO_LIBS)
 
 sbin_PROGRAMS += cman_tool
 dist_man_MANS += man/cman_tool.8
@@ -70,6 +76,12 @@ TESTS += test_cman_call
 test_cman_call_SOURCES = tests/unit/cman/test_cman_call.c
 test_cman_call_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_call_LDADD = libcmanbase.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_cman_knet
+TESTS += test_cman_knet
+test_cman_knet_SOURCES = tests/unit/cman/test_cman_knet.c
+test_cman_knet_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_cman_knet_LDADD = libcmanknet.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_cman_key
 TESTS += test_cman_key

@@ -93,7 +93,7 @@ dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_ma
 
 sbin_PROGRAMS += fenced/fenced
 fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c
-fenced_fenced_LDADD = libfdom.la libclushell.la
+fenced_fenced_LDADD = libfdom.la libcmanknet.la libclushell.la
 
 check_PROGRAMS += test_libfenced
 TESTS += test_libfenced

@@ -4,16 +4,12 @@
 #include "cman_delay.h"
 
 #include <sched.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include <corosync/cmap.h>
+#include "cman_knet.h"
 
-#include "cman_plan.h"
-
-#define GAP 4 /* places that may be free in a list where a node or link was removed */
 #define PRIORITY 1 /* below corosync's, above all else */
 
 struct cman_delay {
@@ -30,26 +26,6 @@ uint64_t cman_delay_now_us(void)
 	return (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
 }
 
-/* Counters of one release have other widths in the next. */
-static uint64_t number(cmap_handle_t h, const char *key)
-{
-	union {
-		uint8_t u8;
-		uint16_t u16;
-		uint32_t u32;
-		uint64_t u64;
-	} v = { .u64 = 0 };
-	cmap_value_types_t type;
-	size_t len = sizeof(v);
-
-	if (cmap_get(h, key, &v, &len, &type) != CS_OK)
-		return 0;
-	return type == CMAP_VALUETYPE_UINT64 ? v.u64 : type == CMAP_VALUETYPE_UINT32 ? v.u32
-					       : type == CMAP_VALUETYPE_UINT16       ? v.u16
-					       : type == CMAP_VALUETYPE_UINT8        ? v.u8
-										     : 0;
-}
-
 struct cman_delay *cman_delay_open(void)
 {
 	const struct sched_param p = { .sched_priority = PRIORITY };
@@ -61,7 +37,7 @@ struct cman_delay *cman_delay_open(void)
 		cman_delay_close(d);
 		return NULL;
 	}
-	d->self = (uint32_t)number(d->map, "runtime.votequorum.this_node_id");
+	d->self = (uint32_t)cman_knet_number(d->map, "runtime.votequorum.this_node_id");
 	/* Else a hiccup at the start of the cluster would stand there for ever. */
 	(void)cmap_set_uint32(d->stats, "stats.clear.knet", 1);
 	/* Without it (a container) what is measured is too much rather than too little. */
@@ -89,7 +65,7 @@ void cman_delay_tick(struct cman_delay *d, uint64_t slept_us)
 
 	if (slept_us > CMAN_DELAY_TICK_MS * 1000)
 		pause = slept_us - CMAN_DELAY_TICK_MS * 1000;
-	(void)number(d->map, "totem.version");
+	(void)cman_knet_number(d->map, "totem.version");
 	late = cman_delay_now_us() - begin;
 	if (late > d->now.late_us)
 		d->now.late_us = late < UINT32_MAX ? (uint32_t)late : UINT32_MAX;
@@ -97,32 +73,22 @@ void cman_delay_tick(struct cman_delay *d, uint64_t slept_us)
 		d->now.pause_us = pause < UINT32_MAX ? (uint32_t)pause : UINT32_MAX;
 }
 
-static uint32_t of_link(struct cman_delay *d, uint32_t node, unsigned link, const char *what)
-{
-	char key[80];
-
-	snprintf(key, sizeof(key), "stats.knet.node%u.link%u.%s", node, link, what);
-	return (uint32_t)number(d->stats, key);
-}
-
 static void look_at_links(struct cman_delay *d)
 {
-	for (unsigned i = 0, missing = 0; missing < GAP; i++) {
-		uint32_t node;
-		char key[64];
+	uint32_t nodes[CLU_MAX_NODES];
 
-		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
-		node = (uint32_t)number(d->map, key);
-		missing = node ? 0 : missing + 1;
-		for (unsigned link = 0, absent = 0; node && node != d->self && link < CMAN_MAX_LINKS && absent < GAP; link++) {
-			uint32_t us, pings, pongs, lost;
+	for (unsigned i = 0, n_nodes = cman_knet_nodes(d->map, nodes); i < n_nodes; i++) {
+		uint32_t node = nodes[i];
+		unsigned links[CMAN_MAX_LINKS], n_links = node == d->self ? 0 : cman_knet_links(d->stats, node, links);
 
-			absent = of_link(d, node, link, "connected") ? 0 : absent + 1;
-			if (absent)
+		for (unsigned k = 0; k < n_links; k++) {
+			uint32_t link = links[k], us, pings, pongs, lost;
+
+			if (!cman_knet_counter(d->stats, node, link, "connected"))
 				continue;
-			us = of_link(d, node, link, "latency_max");
-			pings = of_link(d, node, link, "tx_ping_packets");
-			pongs = of_link(d, node, link, "rx_pong_packets");
+			us = (uint32_t)cman_knet_counter(d->stats, node, link, "latency_max");
+			pings = (uint32_t)cman_knet_counter(d->stats, node, link, "tx_ping_packets");
+			pongs = (uint32_t)cman_knet_counter(d->stats, node, link, "rx_pong_packets");
 			if (us > d->now.link_us) {
 				d->now.link_us = us;
 				d->now.link_node = node;

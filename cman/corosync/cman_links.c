@@ -11,9 +11,9 @@
 #include <corosync/cmap.h>
 
 #include "cman_call.h"
+#include "cman_knet.h"
 
 #define ASK_MS 600
-#define GAP 4 /* places that may be free in a list where a node or link was removed */
 
 struct cman_links_map {
 	cmap_handle_t map, stats;
@@ -23,31 +23,28 @@ struct cman_links_map {
 
 static bool is_heard(struct cman_links_map *m, uint32_t nodeid)
 {
-	for (unsigned link = 0, missing = 0; link < CMAN_MAX_LINKS && missing < GAP; link++) {
-		uint8_t connected = 0;
-		char key[64];
+	unsigned links[CMAN_MAX_LINKS];
 
-		snprintf(key, sizeof(key), "stats.knet.node%u.link%u.connected", nodeid, link);
-		missing = cmap_get_uint8(m->stats, key, &connected) == CS_OK ? 0 : missing + 1;
-		if (connected)
+	for (unsigned i = 0, n = cman_knet_links(m->stats, nodeid, links); i < n; i++)
+		if (cman_knet_counter(m->stats, nodeid, links[i], "connected"))
 			return true;
-	}
 	return false;
 }
 
 int cman_links_look(struct cman_links_map *m, struct cmand_hears *ret)
 {
+	uint32_t nodes[CLU_MAX_NODES];
+
 	memset(ret, 0, sizeof(*ret));
 	if (cmap_get_uint32(m->map, "runtime.votequorum.this_node_id", &ret->self) != CS_OK)
 		return -ENOTCONN;
-	for (unsigned i = 0, missing = 0; missing < GAP && ret->n < CLU_MAX_NODES; i++) {
+	for (unsigned i = 0, count = cman_knet_nodes(m->map, nodes); i < count; i++) {
 		struct cmand_hears_node *n = &ret->node[ret->n];
 		char key[64], *status = NULL;
 
-		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
-		missing = cmap_get_uint32(m->map, key, &n->nodeid) == CS_OK ? 0 : missing + 1;
-		if (missing || n->nodeid == ret->self)
+		if (nodes[i] == ret->self)
 			continue;
+		n->nodeid = nodes[i];
 		snprintf(key, sizeof(key), "runtime.members.%u.status", n->nodeid);
 		if (cmap_get_string(m->map, key, &status) == CS_OK)
 			n->in_ring = strcmp(status, "joined") == 0;

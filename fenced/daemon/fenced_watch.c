@@ -10,7 +10,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -19,6 +18,7 @@
 #include <qb/qbloop.h>
 #include <qb/qbutil.h>
 
+#include "cman_knet.h"
 #include "fenced_core.h"
 #include "fenced_silence.h"
 
@@ -36,39 +36,21 @@ static struct {
 	int fd;
 } watch;
 
-/* false: corosync counts no link to that node. Only knet counts, so other transports give no sign. */
-static bool read_links(cmap_handle_t stats, struct silence_peer *p)
-{
-	unsigned link;
-
-	for (link = 0;; link++) {
-		uint8_t connected;
-		uint64_t packets;
-		char key[80];
-
-		snprintf(key, sizeof(key), "stats.knet.node%u.link%u.connected", p->nodeid, link);
-		if (cmap_get_uint8(stats, key, &connected) != CS_OK)
-			break;
-		snprintf(key, sizeof(key), "stats.knet.node%u.link%u.rx_total_packets", p->nodeid, link);
-		if (cmap_get_uint64(stats, key, &packets) != CS_OK)
-			break;
-		p->packets += packets;
-		p->connected |= connected != 0;
-	}
-	return link != 0;
-}
-
+/* Only knet counts packets, so other transports give no sign. */
 static void read_peers(cmap_handle_t map, cmap_handle_t stats, struct silence_peers *ret)
 {
-	ret->n = 0;
-	for (unsigned i = 0; i < CLU_MAX_NODES; i++) {
-		struct silence_peer p = { 0 };
-		char key[40];
+	uint32_t nodes[CLU_MAX_NODES];
 
-		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
-		if (cmap_get_uint32(map, key, &p.nodeid) != CS_OK)
-			break;
-		if (read_links(stats, &p))
+	ret->n = 0;
+	for (unsigned i = 0, n_nodes = cman_knet_nodes(map, nodes); i < n_nodes; i++) {
+		struct silence_peer p = { .nodeid = nodes[i] };
+		unsigned links[CMAN_MAX_LINKS], n_links = cman_knet_links(stats, p.nodeid, links);
+
+		for (unsigned k = 0; k < n_links; k++) {
+			p.packets += cman_knet_counter(stats, p.nodeid, links[k], "rx_total_packets");
+			p.connected |= cman_knet_counter(stats, p.nodeid, links[k], "connected") != 0;
+		}
+		if (n_links)
 			ret->peer[ret->n++] = p;
 	}
 }

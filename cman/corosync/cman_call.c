@@ -147,29 +147,35 @@ int cman_call_errno(int cs_error)
 
 void cman_call_explain(int error, struct clu_buf *ret)
 {
+	cman_call_explain_as("cman_tool", error, ret);
+}
+
+void cman_call_explain_as(const char *tool, int error, struct clu_buf *ret)
+{
+	clu_buf_printf(ret, "%s: ", tool);
 	/* COMPAT: scripts look for the first line of the refused connection. */
 	switch (-error) {
 	case ENOTCONN:
-		clu_buf_str(ret, "cman_tool: Cannot open connection to cman, is it running ?\n"
+		clu_buf_str(ret, "Cannot open connection to cman, is it running ?\n"
 			    "corosync does not run on this node; start it with \"cman_tool join\"\n");
 		break;
 	case EACCES:
-		clu_buf_str(ret, "cman_tool: Cannot open connection to cman: Permission denied\n"
+		clu_buf_str(ret, "Cannot open connection to cman: Permission denied\n"
 			    "corosync talks to root and the users of <uidgid> only; run this as root\n");
 		break;
 	case ETIMEDOUT:
-		clu_buf_str(ret, "cman_tool: corosync does not answer: it is there, but stopped or overloaded; look "
+		clu_buf_str(ret, "corosync does not answer: it is there, but stopped or overloaded; look "
 				 "at its state (\"ps -C corosync\") and its log, or end it so that the other nodes "
 				 "take over\n");
 		break;
 	case EAGAIN:
 		clu_buf_str(
 			ret,
-			"cman_tool: corosync is not ready: it has not formed its first ring yet; wait for it with "
+			"corosync is not ready: it has not formed its first ring yet; wait for it with "
 			"\"cman_tool wait\"\n");
 		break;
 	default:
-		clu_buf_printf(ret, "cman_tool: corosync refused a request: %s; look at its log\n", strerror(-error));
+		clu_buf_printf(ret, "corosync refused a request: %s; look at its log\n", strerror(-error));
 		break;
 	}
 }

@@ -34,5 +34,6 @@ int cman_call_errno(int cs_error);
 
 /* What failed, why, what to do: one or two lines for a failed connection to corosync, "cman_tool: " in front. */
 void cman_call_explain(int error, struct clu_buf *ret);
+void cman_call_explain_as(const char *tool, int error, struct clu_buf *ret); /* with another tool's name in front */
 
 #endif

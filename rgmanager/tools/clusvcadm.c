@@ -79,8 +79,8 @@ static bool reach_cluster(const struct cman_info **ret)
 		return true;
 	printf("Could not connect to cluster service\n");
 	(void)fflush(stdout);
-	cman_call_explain(r, &why);
-	fprintf(stderr, "clusvcadm%s", clu_buf_text(&why) + strcspn(clu_buf_text(&why), ":"));	/* in place of "cman_tool" */
+	cman_call_explain_as("clusvcadm", r, &why);
+	fputs(clu_buf_text(&why), stderr);
 	clu_buf_free(&why);
 	return false;
 }

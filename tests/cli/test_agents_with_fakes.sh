@@ -111,6 +111,7 @@ drbdadm secondary r0
 drbdadm role r0"
 
 fake bin/exportfs </dev/null
+ln -s /bin/true "$tmp/bin/pidof"
 set -- HAWSER_SYSTEMD_RUN="$tmp/run" HAWSER_NFSD_THREADS="$tmp/threads" OCF_RESKEY_name=e "$tmp/resource/hawser/nfsexport"
 expect 7 "does not run" "$@" status
 expect 0 "" "$@" start
@@ -120,6 +121,9 @@ expect 0 "" "$@" stop
 echo 0 >"$tmp/threads"
 expect 7 "does not run" "$@" status
 expect 0 "" "$@" recover
+ln -sf /bin/false "$tmp/bin/pidof"
+expect 7 "rpc.mountd" "$@" status
+rm "$tmp/bin/pidof"
 called "systemctl start nfs-server
 systemctl start nfs-server"
 

@@ -54,7 +54,7 @@ TYPES = {
         LD_LIBRARY_PATH=%s/lib/hawser unshare -m sh -c 'mount --bind /run/hawser/config /sys/kernel/config &&
             lvmlockd -g dlm'
         until lvmlockctl -i; do sleep 0.3; done""" % vm_light.STAGE,
-        first=VOLUME % "--shared", end="vgchange --lock-stop; lvmlockctl -q --force 1", **LV),
+        first=VOLUME % "--shared", end="vgchange --lock-stop; kill $(pidof lvmlockd)", **LV),
     "mdraid": Type(
         '<mdraid name="r" md_dev="/dev/md7" mdadm_conf="/run/mdadm.conf" wait_for_udev="0">%s</mdraid>',
         "modprobe raid1; echo 'ARRAY /dev/md7 UUID=%s' >/run/mdadm.conf" % ("7" * 32),
@@ -86,6 +86,8 @@ TYPES = {
         "grep '/run/data nfs' /proc/mounts", "umount /run/data", STOP_NFS),
     "nfsexport": Type(FS % ('<nfsexport name="e">%s</nfsexport>' % CLIENT), NFS, MKFS, "exportfs | grep /run/data",
                       "exportfs -ua", STOP_NFS),
+    "nfsexport-mountd": Type(FS % '<nfsexport name="e">%s</nfsexport>', NFS, MKFS,
+                             "pidof rpc.mountd && mountpoint /run/data", "kill -9 $(pidof rpc.mountd)", STOP_NFS),
     # Without systemd, Debian starts no server while /etc/exports is empty.
     "nfsserver": Type(FS % '<nfsserver name="s">%s</nfsserver>', NFS + "echo '/run 127.0.0.1(fsid=8)' >/etc/exports",
                       MKFS, "pidof rpc.statd && grep -v '^0' /proc/fs/nfsd/threads", "kill -9 $(pidof rpc.statd)",

@@ -23,7 +23,7 @@ getent group haclient || groupadd -r haclient
 getent passwd hacluster || useradd -r -g haclient hacluster
 install -d -o hacluster -g haclient /var/log/pacemaker /var/lib/pacemaker
 cman_tool join -w -t 60
-PCMK_logfile=/var/log/pacemaker/log PCMK_ipc_buffer=16777216 exec pacemakerd
+PCMK_logfile=/var/log/pacemaker/log exec pacemakerd
 """
 AGENTS = "usr/lib/ocf/resource.d/hawser"
 
@@ -70,10 +70,11 @@ class Pacemaker:
     def start(self) -> None:
         self.cluster.lab.boot()
         self.wait_members()
-        # As Hawser's nofailback. The nodes share one machine, so its load must not throttle each of them.
-        self.configure("<crm_config>%s</crm_config><rsc_defaults>%s</rsc_defaults>" % (
-            pairs("cluster_property_set", "lab", {"load-threshold": "10000%"}),
-            pairs("meta_attributes", "all", {"resource-stickiness": "100"})))
+        # The nodes share one machine, so its load must not throttle each of them. The controller notices a new value
+        # in its own set of properties, and overlooks a new set.
+        self.cluster.running()[0].run("crm_attribute", "-n", "load-threshold", "-v", "10000%", check=True)
+        nofailback = pairs("meta_attributes", "all", {"resource-stickiness": "100"})
+        self.configure("<rsc_defaults>%s</rsc_defaults>" % nofailback)
         self.add("".join(
             '<primitive id="bmc-%s" class="stonith" type="fence_ipmilan">%s</primitive>' % (n.name, pairs(
                 "instance_attributes", "bmc-" + n.name,

@@ -17,7 +17,9 @@
 
 #include "clu_buf.h"
 #include "clu_log.h"
+#include "clu_spin.h"
 #include "dlm_core.h"
+#include "dlm_ring.h"
 #include "dlmd_tls.h"
 
 #define MAGIC 0x324d4c44u /* "DLM2" */
@@ -52,6 +54,9 @@ struct link {
 	struct peer *peer; /* NULL: a caller before its hello, or given up */
 	bool connected, shaken, up; /* TCP; TLS; the other side's hello has come */
 	bool only_reads; /* the loop does not watch for room to write */
+	bool answered; /* a frame went out while the last input was handled */
+	bool polls; /* see serve() */
+	uint64_t poll_until_ns;
 	int error; /* why it was hung up */
 	struct clu_buf in, out;
 	size_t done; /* of out */
@@ -215,7 +220,7 @@ static void push(struct link *k)
 		if (k->out.cap > FRAME_MAX)
 			clu_buf_free(&k->out);
 	}
-	watch(k, k->out.len != 0);
+	watch(k, k->out.len || k->polls);
 	if (r < 0 && r != -EAGAIN)
 		hang_up(k, r);
 }
@@ -233,6 +238,7 @@ static void send_frame(struct link *k, const void *data, size_t len)
 	}
 	clu_buf_append(&k->out, &n, sizeof(n));
 	clu_buf_append(&k->out, data, len);
+	k->answered = true;
 	if (idle)
 		push(k);
 }
@@ -330,6 +336,29 @@ static int receive(struct link *k)
 	return k->error;
 }
 
+/*
+ * A master polls for the next request of a node that asks in quick succession, which saves a wake-up. To poll, the link
+ * watches for room to write: the loop then comes back at once, and serves all else in between.
+ */
+static int serve(struct link *k, int32_t revents)
+{
+	int r = 0;
+
+	if (k->polls && revents == POLLOUT) {
+		k->polls = clu_spin(k->poll_until_ns);
+	} else {
+		bool prompt = clu_spin_now() < k->poll_until_ns;
+
+		k->answered = false;
+		r = receive(k);
+		k->polls = prompt && k->answered;
+		k->poll_until_ns = clu_spin_now() + DLM_POLL_NS;
+	}
+	if (r == 0 || r == -EAGAIN)
+		push(k);
+	return r;
+}
+
 static int shake(struct link *k)
 {
 	int r, error = 0;
@@ -351,10 +380,8 @@ static int on_link(int32_t fd, int32_t revents, void *data)
 	struct link *k = data;
 	int r = k->error || k->shaken ? k->error : shake(k);
 
-	if (r == 0) {
-		push(k);
-		r = receive(k);
-	}
+	if (r == 0)
+		r = serve(k, revents);
 	if (r < 0 && r != -EAGAIN)
 		link_failed(k, r);
 	return 0;

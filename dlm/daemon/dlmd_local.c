@@ -24,6 +24,7 @@
 
 #define MAX_CLIENTS 4096u
 #define BATCH 64u
+#define LOOKS_PER_YIELD 16u
 #define TURN_NS 1000000u /* of one program; then others have theirs */
 
 struct program {
@@ -37,6 +38,9 @@ struct program {
 	int wake_us, wake_it; /* event descriptors */
 	struct clu_buf late; /* callbacks that the ring had no room for */
 	uint64_t poll_until_ns; /* its ring is polled for the next request */
+	unsigned looks;
+	bool called_back; /* since the core got its last requests */
+	bool deferred; /* as in shm */
 	bool ended;
 };
 
@@ -107,6 +111,7 @@ static bool drain(struct program *p, bool *ret_any)
 		return false;
 	while (n) {
 		uint32_t k = n < BATCH ? n : BATCH;
+		bool was_deferred = p->deferred;
 
 		/* Copied first: the program can still write there. */
 		for (uint32_t i = 0; i < k; i++)
@@ -114,7 +119,11 @@ static bool drain(struct program *p, bool *ret_any)
 		head += k;
 		n -= k;
 		atomic_store_explicit(&s->head, head, memory_order_release);
+		p->called_back = false;
 		tell(p, DLM_SAID_REQUESTS, batch, k * sizeof(batch[0]));
+		p->deferred = !p->called_back;
+		if (p->deferred != was_deferred)
+			atomic_store_explicit(&p->shm->deferred, p->deferred, memory_order_relaxed);
 	}
 	return true;
 }
@@ -161,6 +170,7 @@ void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *dat
 	if (!p || !p->shm)
 		return;
 	l->last = p;
+	p->called_back = true;
 	push_late(p);
 	if (!p->late.len)
 		push(p, data, len, &done);
@@ -191,7 +201,10 @@ static int on_ring(int32_t fd, int32_t revents, void *data)
 		now = clu_spin_now();
 		if (any)
 			p->poll_until_ns = now + DLM_POLL_NS;
-	} while (any && now - began < TURN_NS && dlm_ring_soon(&p->shm->req));
+	} while (any && !p->deferred && now - began < TURN_NS && dlm_ring_soon(&p->shm->req));
+	/* A program with deferred requests sleeps, and needs no processor. */
+	if (p->deferred && now < p->poll_until_ns && ++p->looks % LOOKS_PER_YIELD)
+		return 0;
 	if (clu_spin(p->poll_until_ns))
 		return 0;
 	(void)!read(fd, &count, sizeof(count));

@@ -180,7 +180,7 @@ int dlm_handle_wait(struct dlm_handle *h, struct dlm_lksb *k)
 	while (in_progress(k) && !h->closing) {
 		if (take(h, &cb))
 			deliver(h, &cb);
-		else if (!dlm_ring_soon(&h->shm->cb) && !clu_spin(until))
+		else if (atomic_load(&h->shm->deferred) || (!dlm_ring_soon(&h->shm->cb) && !clu_spin(until)))
 			break;
 	}
 	if (dlm_ring_sleep(&h->shm->cb))

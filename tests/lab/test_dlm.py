@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The lock manager on a real corosync, with real fencing."""
+import json
 import re
 import signal
 import sys
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_dlm, wait_for
+from hawserlab.lab_lab import TOP
+from hawserlab.lab_state import read_file
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "dlmd", "dlm_tool", "include/hawser/libdlm.h",
                                "lib/hawser/libdlm_lt.so")
@@ -75,6 +78,19 @@ def test_a_link_needs_the_clusters_key_and_comes_back(cluster):
     assert n2.run(sys.executable, "-c", KEYLESS, check=True).out == "TLSV1_ALERT_UNKNOWN_CA\n"
     restart()
     wait_for(lambda: linked(n1) and linked(n2), "a new link")
+
+
+def test_polling_ends_after_a_burst_of_remote_locks(cluster, client, tmp_path):
+    start_dlmd(cluster)
+    n1, n2 = cluster.lab.nodes
+    wait_for(lambda: linked(n1) and linked(n2), "a link")
+    for node in (n2, n1):  # the first user is the master
+        client(node, "burst").lock(1, "NL", "r")
+    n1.write("/var/lib/load", lab_dlm.build(tmp_path, TOP + "/bench/dlm_load.c"), 0o755)
+    burst = n1.run("env", "LD_LIBRARY_PATH=" + lab_dlm.LIB, "/var/lib/load", "burst", "r", "1", "0.5", check=True)
+    assert json.loads(burst.out)["failed"] == 0
+    for pid in n1.pids_of("dlmd") + n2.pids_of("dlmd"):
+        wait_for(lambda: "(dlmd) S " in read_file("/proc/%d/stat" % pid), "dlmd to sleep", timeout=10)
 
 
 def test_a_dead_nodes_lock_is_granted_when_it_is_fenced(cluster, client):

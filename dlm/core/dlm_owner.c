@@ -84,6 +84,8 @@ void dlm_owner_done(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, in
 		cb.has_lvb = 1;
 		memcpy(cb.lvb, lk->x->lvb, DLM_LVB_LEN);
 	}
+	if (lk->sbflags & DLM_S_DEMOTED)
+		lk->fresh = false; /* others could write while the lock was lowered to NL */
 	if (!status && lk->read)
 		lk->fresh = !(lk->sbflags & DLM_S_VALNOTVALID);
 	else if (!status)

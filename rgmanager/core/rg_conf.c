@@ -124,15 +124,7 @@ static void renew_list(struct rg *rg)
 			i++;
 	}
 	for (unsigned want = 0, k = 0; want < rg->rm->n_policies; want++)
-		for (unsigned i = k; i < rg->n_svcs; i++) {
-			struct rg_svc *s = rg->svcs[i];
-
-			if (strcmp(s->name, rg->rm->policies[want].name) != 0)
-				continue;
-			memmove(&rg->svcs[k + 1], &rg->svcs[k], (i - k) * sizeof(rg->svcs[0]));
-			rg->svcs[k++] = s;
-			break;
-		}
+		k += rg_svc_reorder(rg, rg->rm->policies[want].name, k);
 }
 
 /* Every member that takes part already must stop a new service once, before anyone starts it. */

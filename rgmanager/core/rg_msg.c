@@ -220,6 +220,9 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		svc_load(s, snap->services[i]);
 		rg_moves_load(rg, s, snap->services[i]);
 	}
+	/* Decisions follow the order of the list, and the document does not order removed services. */
+	for (unsigned i = 0, k = 0; i < snap->n_services; i++)
+		k += rg_svc_reorder(rg, snap->services[i]->name, k);
 	for (size_t i = 0; i < snap->n_lacks; i++) {
 		struct rg_svc *s = rg_svc_find(rg, snap->lacks[i]->svc);
 

@@ -321,6 +321,8 @@ void rg_ids_del(struct rg_ids *s, uint32_t id);
 /* rg_svc.c */
 struct rg_svc *rg_svc_find(struct rg *rg, const char *name);
 struct rg_svc *rg_svc_add(struct rg *rg, const char *name);
+/* Moves a service forward to an index of the list. false: the service is not at or behind that index. */
+bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to);
 void rg_svc_drop(struct rg *rg, struct rg_svc *s);
 /* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
 bool rg_svc_is_over(const struct rg_svc *s);

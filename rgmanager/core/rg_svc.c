@@ -135,6 +135,20 @@ struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
 	return s;
 }
 
+bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to)
+{
+	for (unsigned i = to; i < rg->n_svcs; i++) {
+		struct rg_svc *s = rg->svcs[i];
+
+		if (strcmp(s->name, name) != 0)
+			continue;
+		memmove(&rg->svcs[to + 1], &rg->svcs[to], (i - to) * sizeof(rg->svcs[0]));
+		rg->svcs[to] = s;
+		return true;
+	}
+	return false;
+}
+
 void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 {
 	for (unsigned i = 0; i < rg->n_svcs; i++)

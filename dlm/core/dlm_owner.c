@@ -88,6 +88,8 @@ void dlm_owner_done(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, in
 		lk->fresh = false; /* others could write while the lock was lowered to NL */
 	if (!status && lk->read)
 		lk->fresh = !(lk->sbflags & DLM_S_VALNOTVALID);
+	else if (!status && lk->flags & DLM_F_IVVALBLK && lk->had >= DLM_PW)
+		lk->fresh = false;
 	else if (!status)
 		lk->fresh = lk->writes || (lk->fresh && lk->had > DLM_CR && lk->gr > DLM_CR);
 	lk->sbflags = 0;
@@ -177,6 +179,16 @@ static void mirror(struct dlm_lock *lk)
 	dlm_queue_add(lk, q, false);
 }
 
+/*
+ * A node can become master while its requests are still on their way back from the former master. Those requests
+ * stand in the waiting queue (see mirror()) although no lock blocks them, so no unlock would move that queue.
+ */
+static void grant_if_master(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
+{
+	if (r->master == d->self)
+		dlm_grant_pass(d, sp, r, false);
+}
+
 void dlm_owner_send(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 {
 	struct dlm_res *r = lk->res;
@@ -196,6 +208,7 @@ void dlm_owner_send(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 		r->master = dlm_dir_lookup(d, sp, r->hash, r->name, r->len, d->self);
 		if (!r->master)
 			return;
+		grant_if_master(d, sp, r);
 	}
 	if (r->master == d->self) {
 		if (!r->removing)
@@ -465,6 +478,7 @@ static void on_redirect(struct dlm *d, struct dlm_space *sp, uint32_t from, cons
 			dlm_queue_add(lk, DLM_LOOKUP, true);
 		}
 	}
+	grant_if_master(d, sp, r);
 	dlm_owner_push(d, sp, r);
 }
 
@@ -500,9 +514,7 @@ static void on_done(struct dlm *d, struct dlm_space *sp, uint32_t from, struct d
 		d->stats.ignored++;
 	if (learnt)
 		dlm_owner_push(d, sp, r);
-	/* This node has become master since it asked: others may have waited for this lock here. */
-	if (r->master == d->self)
-		dlm_grant_pass(d, sp, r, false);
+	grant_if_master(d, sp, r);
 }
 
 void dlm_owner_message(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)

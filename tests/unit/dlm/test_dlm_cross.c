@@ -151,12 +151,10 @@ static void words_of_an_earlier_recovery(void **state)
 	dlm_world_free(w);
 }
 
-/* The old master has forgotten the name, and its word on one lock comes when this node is master: another one waits here. */
-static void a_master_forgets_while_it_is_asked(void **state)
+/* A name that node 1 has just given up, while node 2 still takes node 1 for its master. */
+static const char *forgotten_name(struct dlm_world *w, const unsigned p[4], unsigned directory)
 {
-	unsigned p[4];
-	struct dlm_world *w = w_three(p);
-	const char *name = w_name(w, 2);
+	const char *name = w_name(w, directory);
 	uint32_t first = w_get(w, p[1], name, DLM_NL, 0, 0), second = w_get(w, p[2], name, DLM_NL, 0, 0);
 
 	w_unlock(w, p[1], first, 0, NULL);
@@ -165,8 +163,38 @@ static void a_master_forgets_while_it_is_asked(void **state)
 	assert_int_equal(w_master(w, 2, name), 1);
 	w->now_ms += 20000;
 	dlm_world_feed(w, 1, &(struct clu_event){ .type = CLU_EV_TIMER });
-	first = w_lock(w, p[2], name, DLM_EX, 0);
-	second = w_lock(w, p[2], name, DLM_EX, 0);
+	return name;
+}
+
+static void redirected_requests_do_not_block_each_other(void **state)
+{
+	for (unsigned directory = 1; directory <= 3; directory++)
+		for (unsigned noqueue = 0; noqueue < 8; noqueue++) {
+			unsigned p[4];
+			struct dlm_world *w = w_three(p);
+			const char *name = forgotten_name(w, p, directory);
+			uint32_t id[3];
+
+			for (unsigned i = 0; i < 3; i++)
+				id[i] = w_lock(w, p[2], name, DLM_PR, noqueue >> i & 1 ? DLM_F_NOQUEUE : 0);
+			dlm_world_settle(w);
+			for (unsigned i = 0; i < 3; i++) {
+				assert_int_equal(w_status(w, p[2], id[i]), 0);
+				assert_null(w_done(w, p[2], id[i]));
+			}
+			(void)w_get(w, p[3], name, DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+			dlm_world_free(w);
+		}
+}
+
+/* The old master has forgotten the name, and its word on one lock comes when this node is master: another one waits here. */
+static void a_master_forgets_while_it_is_asked(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	const char *name = forgotten_name(w, p, 2);
+	uint32_t first = w_lock(w, p[2], name, DLM_EX, 0), second = w_lock(w, p[2], name, DLM_EX, 0);
+
 	w_unlock(w, p[2], first, DLM_F_FORCEUNLOCK, NULL);
 	dlm_world_settle(w);
 	assert_int_equal(w_master(w, 2, name), 2);
@@ -210,6 +238,7 @@ int main(void)
 		cmocka_unit_test(programs_of_a_node_that_was_away),
 		cmocka_unit_test(words_of_an_earlier_recovery),
 		cmocka_unit_test(a_master_forgets_while_it_is_asked),
+		cmocka_unit_test(redirected_requests_do_not_block_each_other),
 		cmocka_unit_test(a_second_master_dies),
 	};
 

@@ -136,6 +136,25 @@ static void value_block_after_the_masters_death(void **state)
 	}
 }
 
+static void invalidated_value_block_stays_invalid_after_the_masters_death(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	const char *name = w_name(w, 3);
+	uint32_t id;
+
+	(void)w_get(w, p[2], name, DLM_NL, 0, 0);
+	id = w_get(w, p[1], name, DLM_EX, DLM_F_VALBLK, 0);
+	w_convert(w, p[1], id, DLM_PR, DLM_F_VALBLK | DLM_F_IVVALBLK, "half done");
+	dlm_world_settle(w);
+	assert_int_equal(w_status(w, p[1], id), 0);
+	w_crash(w, 2, true);
+	id = w_lock(w, p[3], name, DLM_PR, DLM_F_VALBLK);
+	dlm_world_settle(w);
+	assert_int_equal(w_done(w, p[3], id)->sbflags, DLM_S_VALNOTVALID);
+	dlm_world_free(w);
+}
+
 static void value_block_after_the_only_holders_death(void **state)
 {
 	unsigned p[4];
@@ -266,6 +285,7 @@ int main(void)
 		cmocka_unit_test(somebody_dies),
 		cmocka_unit_test(an_operation_under_way),
 		cmocka_unit_test(value_block_after_the_masters_death),
+		cmocka_unit_test(invalidated_value_block_stays_invalid_after_the_masters_death),
 		cmocka_unit_test(value_block_after_the_only_holders_death),
 		cmocka_unit_test(without_quorum_nothing_is_granted),
 		cmocka_unit_test(a_node_joins_and_leaves),

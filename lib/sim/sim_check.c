@@ -232,6 +232,9 @@ void sim_check_merge(struct sim_world *w, uint64_t ring, const sim_nodes *side, 
 			if (d->up && d->in_group)
 				r->side[i].own = w->type[SIM_FENCED]->ops->weight(d->core);
 			most = r->side[i].own > most ? r->side[i].own : most;
+			/* The loser of an earlier merge has given its state up already, even if no snapshot has come. */
+			if (r->side[i].own && !clu_group_is_admitted(d->group))
+				r->side[i].own = 0;
 		}
 		for (unsigned i = 1; i <= w->n_nodes; i++)
 			if (side[s] & SIM_BIT(i))

@@ -81,7 +81,7 @@ check_PROGRAMS += test_cman_knet
 TESTS += test_cman_knet
 test_cman_knet_SOURCES = tests/unit/cman/test_cman_knet.c
 test_cman_knet_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_cman_knet_LDADD = libcmanknet.la $(CMOCKA_LIBS)
+test_cman_knet_LDADD = libcmanknet.la libclubase.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_cman_key
 TESTS += test_cman_key

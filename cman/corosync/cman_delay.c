@@ -11,9 +11,10 @@
 #include "cman_knet.h"
 
 #define PRIORITY 1 /* below corosync's, above all else */
+#define CLEAR_KEY "stats.clear.knet"
 
 struct cman_delay {
-	cmap_handle_t map, stats;
+	struct cman_knet knet;
 	uint32_t self;
 	struct cman_delays now;
 };
@@ -31,15 +32,13 @@ struct cman_delay *cman_delay_open(void)
 	const struct sched_param p = { .sched_priority = PRIORITY };
 	struct cman_delay *d = calloc(1, sizeof(*d));
 
-	if (!d)
-		return NULL;
-	if (cmap_initialize(&d->map) != CS_OK || cmap_initialize_map(&d->stats, CMAP_MAP_STATS) != CS_OK) {
-		cman_delay_close(d);
+	if (!d || !cman_knet_open(&d->knet)) {
+		free(d);
 		return NULL;
 	}
-	d->self = (uint32_t)cman_knet_number(d->map, "runtime.votequorum.this_node_id");
+	d->self = (uint32_t)cman_knet_number(&d->knet, "runtime.votequorum.this_node_id");
 	/* Else a hiccup at the start of the cluster would stand there for ever. */
-	(void)cmap_set_uint32(d->stats, "stats.clear.knet", 1);
+	(void)cmap_set_uint32(cman_knet_map(&d->knet, CLEAR_KEY), CLEAR_KEY, 1);
 	/* Without it (a container) what is measured is too much rather than too little. */
 	(void)sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &p);
 	return d;
@@ -52,10 +51,7 @@ void cman_delay_close(struct cman_delay *d)
 	if (!d)
 		return;
 	(void)sched_setscheduler(0, SCHED_OTHER, &p);
-	if (d->stats)
-		(void)cmap_finalize(d->stats);
-	if (d->map)
-		(void)cmap_finalize(d->map);
+	cman_knet_close(&d->knet);
 	free(d);
 }
 
@@ -65,7 +61,7 @@ void cman_delay_tick(struct cman_delay *d, uint64_t slept_us)
 
 	if (slept_us > CMAN_DELAY_TICK_MS * 1000)
 		pause = slept_us - CMAN_DELAY_TICK_MS * 1000;
-	(void)cman_knet_number(d->map, "totem.version");
+	(void)cman_knet_number(&d->knet, "totem.version");
 	late = cman_delay_now_us() - begin;
 	if (late > d->now.late_us)
 		d->now.late_us = late < UINT32_MAX ? (uint32_t)late : UINT32_MAX;
@@ -77,18 +73,19 @@ static void look_at_links(struct cman_delay *d)
 {
 	uint32_t nodes[CLU_MAX_NODES];
 
-	for (unsigned i = 0, n_nodes = cman_knet_nodes(d->map, nodes); i < n_nodes; i++) {
+	for (unsigned i = 0, n_nodes = cman_knet_nodes(&d->knet, nodes); i < n_nodes; i++) {
 		uint32_t node = nodes[i];
-		unsigned links[CMAN_MAX_LINKS], n_links = node == d->self ? 0 : cman_knet_links(d->stats, node, links);
+		struct cman_knet_link links[CMAN_MAX_LINKS];
+		unsigned n_links = node == d->self ? 0 : cman_knet_links(&d->knet, node, links);
 
 		for (unsigned k = 0; k < n_links; k++) {
-			uint32_t link = links[k], us, pings, pongs, lost;
+			uint32_t link = links[k].number, us, pings, pongs, lost;
 
-			if (!cman_knet_counter(d->stats, node, link, "connected"))
+			if (!links[k].connected)
 				continue;
-			us = (uint32_t)cman_knet_counter(d->stats, node, link, "latency_max");
-			pings = (uint32_t)cman_knet_counter(d->stats, node, link, "tx_ping_packets");
-			pongs = (uint32_t)cman_knet_counter(d->stats, node, link, "rx_pong_packets");
+			us = (uint32_t)cman_knet_counter(&d->knet, node, link, "latency_max");
+			pings = (uint32_t)cman_knet_counter(&d->knet, node, link, "tx_ping_packets");
+			pongs = (uint32_t)cman_knet_counter(&d->knet, node, link, "rx_pong_packets");
 			if (us > d->now.link_us) {
 				d->now.link_us = us;
 				d->now.link_node = node;

@@ -16,17 +16,17 @@
 #define ASK_MS 600
 
 struct cman_links_map {
-	cmap_handle_t map, stats;
+	struct cman_knet knet;
 };
 
 /* ---- one look ---- */
 
 static bool is_heard(struct cman_links_map *m, uint32_t nodeid)
 {
-	unsigned links[CMAN_MAX_LINKS];
+	struct cman_knet_link links[CMAN_MAX_LINKS];
 
-	for (unsigned i = 0, n = cman_knet_links(m->stats, nodeid, links); i < n; i++)
-		if (cman_knet_counter(m->stats, nodeid, links[i], "connected"))
+	for (unsigned i = 0, n = cman_knet_links(&m->knet, nodeid, links); i < n; i++)
+		if (links[i].connected)
 			return true;
 	return false;
 }
@@ -36,9 +36,10 @@ int cman_links_look(struct cman_links_map *m, struct cmand_hears *ret)
 	uint32_t nodes[CLU_MAX_NODES];
 
 	memset(ret, 0, sizeof(*ret));
-	if (cmap_get_uint32(m->map, "runtime.votequorum.this_node_id", &ret->self) != CS_OK)
+	ret->self = (uint32_t)cman_knet_number(&m->knet, "runtime.votequorum.this_node_id");
+	if (!ret->self)
 		return -ENOTCONN;
-	for (unsigned i = 0, count = cman_knet_nodes(m->map, nodes); i < count; i++) {
+	for (unsigned i = 0, count = cman_knet_nodes(&m->knet, nodes); i < count; i++) {
 		struct cmand_hears_node *n = &ret->node[ret->n];
 		char key[64], *status = NULL;
 
@@ -46,7 +47,7 @@ int cman_links_look(struct cman_links_map *m, struct cmand_hears *ret)
 			continue;
 		n->nodeid = nodes[i];
 		snprintf(key, sizeof(key), "runtime.members.%u.status", n->nodeid);
-		if (cmap_get_string(m->map, key, &status) == CS_OK)
+		if (cmap_get_string(cman_knet_map(&m->knet, key), key, &status) == CS_OK)
 			n->in_ring = strcmp(status, "joined") == 0;
 		free(status);
 		n->hears = is_heard(m, n->nodeid);
@@ -59,13 +60,15 @@ struct cman_links_map *cman_links_open(void)
 {
 	struct cman_links_map *m = calloc(1, sizeof(*m));
 	char *transport = NULL;
-	bool ok;
+	const char *key = "totem.transport";
+	bool ok = true;
 
-	if (!m)
+	if (!m || !cman_knet_open(&m->knet)) {
+		free(m);
 		return NULL;
-	ok = cmap_initialize(&m->map) == CS_OK && cmap_initialize_map(&m->stats, CMAP_MAP_STATS) == CS_OK;
+	}
 	/* Without the key it is knet. */
-	if (ok && cmap_get_string(m->map, "totem.transport", &transport) == CS_OK)
+	if (cmap_get_string(cman_knet_map(&m->knet, key), key, &transport) == CS_OK)
 		ok = strcmp(transport, "knet") == 0;
 	free(transport);
 	if (ok)
@@ -78,10 +81,7 @@ void cman_links_close(struct cman_links_map *m)
 {
 	if (!m)
 		return;
-	if (m->stats)
-		(void)cmap_finalize(m->stats);
-	if (m->map)
-		(void)cmap_finalize(m->map);
+	cman_knet_close(&m->knet);
 	free(m);
 }
 

@@ -17,6 +17,7 @@
 
 #include <corosync/quorum.h>
 
+#include "clu_flow.h"
 #include "clu_store.h"
 #include "cman_call.h"
 #include "cman_conf.h"
@@ -331,6 +332,7 @@ struct answering {
 	const struct clu_buf *key, *text;
 	struct cman_peer_facts facts;
 	quorum_handle_t quorum;
+	struct qb_ipcc_connection *flow;
 	struct cman_links_map *links;	/* NULL: nothing is known of them */
 	struct cman_delay *delay;	/* NULL: nobody wants to know */
 	uint64_t delay_until_ms;
@@ -384,6 +386,7 @@ static size_t make_answer(struct answering *a, const unsigned char nonce[CMAN_PE
 	a->facts.tells_more = false;
 	if (cman_peer_wants(ret))
 		tell_more(a, cman_peer_wants(ret));
+	clu_flow_wait(a->flow);
 	a->facts.wall_us = wall_us();
 	a->facts.quorate = quorum_getquorate(a->quorum, &quorate) == CS_OK && quorate;
 	return cman_peer_pack_answer(&a->facts, nonce, clu_buf_text(a->key), a->key->len, ret);
@@ -478,6 +481,7 @@ int cman_peer_answer(const struct clu_conf *conf, struct clu_buf *errs)
 			       plan.nodes[plan.own].addr[0], strerror(-r));
 		goto out;
 	}
+	a.flow = clu_flow_open();
 	a.links = cman_links_open();
 	read_key(&plan, &key);
 	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", own ? own->name : "");
@@ -488,6 +492,7 @@ int cman_peer_answer(const struct clu_conf *conf, struct clu_buf *errs)
 	a.facts.text_len = text.len <= CMAN_PEER_TEXT_MAX ? (uint32_t)text.len : 0;
 	r = answer_all(&a);
 	cman_links_close(a.links);
+	clu_flow_close(a.flow);
 	close(a.fd);
 out:
 	free_key(&key);

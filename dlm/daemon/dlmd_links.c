@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "clu_buf.h"
+#include "clu_flow.h"
 #include "clu_log.h"
 #include "clu_spin.h"
 #include "dlm_core.h"
@@ -71,6 +72,7 @@ struct dlmd_links {
 	unsigned port;
 	int socket;
 	corosync_cfg_handle_t cfg;
+	struct qb_ipcc_connection *flow;
 	bool cfg_open;
 	uint32_t self;
 	struct peer *peers[CLU_MAX_NODES];
@@ -83,6 +85,8 @@ static void call(void *data);
 
 static bool open_cfg(struct dlmd_links *l)
 {
+	if (!l->flow)
+		l->flow = clu_flow_open();
 	if (!l->cfg_open)
 		l->cfg_open = corosync_cfg_initialize(&l->cfg, NULL) == CS_OK;
 	if (l->cfg_open && !l->self)
@@ -101,6 +105,7 @@ static int address(struct dlmd_links *l, uint32_t node, unsigned try, struct soc
 		struct sockaddr_in6 in6;
 	} a;
 
+	clu_flow_wait(l->flow);
 	if (!open_cfg(l) || corosync_cfg_get_node_addrs(l->cfg, node, MAX_ADDRS, &n, addrs) != CS_OK || n <= 0)
 		return -EHOSTUNREACH;
 	if (n > MAX_ADDRS)
@@ -560,6 +565,7 @@ void dlmd_links_free(struct dlmd_links *l)
 		(void)qb_loop_poll_del(l->loop, l->socket);
 		close(l->socket);
 	}
+	clu_flow_close(l->flow);
 	if (l->cfg_open)
 		(void)corosync_cfg_finalize(l->cfg);
 	dlmd_tls_free(l->tls);

@@ -14,7 +14,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <corosync/cmap.h>
 #include <qb/qbloop.h>
 #include <qb/qbutil.h>
 
@@ -37,18 +36,19 @@ static struct {
 } watch;
 
 /* Only knet counts packets, so other transports give no sign. */
-static void read_peers(cmap_handle_t map, cmap_handle_t stats, struct silence_peers *ret)
+static void read_peers(const struct cman_knet *knet, struct silence_peers *ret)
 {
 	uint32_t nodes[CLU_MAX_NODES];
 
 	ret->n = 0;
-	for (unsigned i = 0, n_nodes = cman_knet_nodes(map, nodes); i < n_nodes; i++) {
+	for (unsigned i = 0, n_nodes = cman_knet_nodes(knet, nodes); i < n_nodes; i++) {
 		struct silence_peer p = { .nodeid = nodes[i] };
-		unsigned links[CMAN_MAX_LINKS], n_links = cman_knet_links(stats, p.nodeid, links);
+		struct cman_knet_link links[CMAN_MAX_LINKS];
+		unsigned n_links = cman_knet_links(knet, p.nodeid, links);
 
 		for (unsigned k = 0; k < n_links; k++) {
-			p.packets += cman_knet_counter(stats, p.nodeid, links[k], "rx_total_packets");
-			p.connected |= cman_knet_counter(stats, p.nodeid, links[k], "connected") != 0;
+			p.packets += cman_knet_counter(knet, p.nodeid, links[k].number, "rx_total_packets");
+			p.connected |= links[k].connected;
 		}
 		if (n_links)
 			ret->peer[ret->n++] = p;
@@ -61,21 +61,20 @@ static bool pause_for(int fd, uint32_t ms)
 	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, ms < SHORTEST_MS ? SHORTEST_MS : (int)ms) <= 0;
 }
 
-static void follow(int fd, cmap_handle_t map, cmap_handle_t stats, struct sign *told)
+static void follow(int fd, const struct cman_knet *knet, struct sign *told)
 {
 	struct silence silence = { .tokens = UINT64_MAX };
 	uint32_t token_ms;
-	uint64_t tokens;
 
-	while (cmap_get_uint32(map, "runtime.config.totem.token", &token_ms) == CS_OK &&
-		cmap_get_uint64(stats, "stats.srp.orf_token_rx", &tokens) == CS_OK) {
+	while ((token_ms = (uint32_t)cman_knet_number(knet, "runtime.config.totem.token"))) {
+		uint64_t tokens = cman_knet_number(knet, "stats.srp.orf_token_rx");
 		uint64_t now_ms = qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
 		struct sign sign = { 0 };
 
 		if (silence_token_is_late(&silence, now_ms, token_ms, tokens)) {
 			struct silence_peers peers;
 
-			read_peers(map, stats, &peers);
+			read_peers(knet, &peers);
 			sign.n = silence_judge(&silence, now_ms, token_ms, &peers, sign.nodeid);
 		}
 		if (memcmp(&sign, told, sizeof(sign)) != 0 && send(fd, &sign, sizeof(sign), MSG_NOSIGNAL) > 0)
@@ -92,15 +91,12 @@ static void *run(void *arg)
 
 	/* The pause comes first: the shell has yet to see that corosync is there. */
 	while (pause_for(fd, CONNECT_MS)) {
-		cmap_handle_t map, stats;
+		struct cman_knet knet;
 
-		if (cmap_initialize(&map) != CS_OK)
+		if (!cman_knet_open(&knet))
 			continue;
-		if (cmap_initialize_map(&stats, CMAP_MAP_STATS) == CS_OK) {
-			follow(fd, map, stats, &told);
-			(void)cmap_finalize(stats);
-		}
-		(void)cmap_finalize(map);
+		follow(fd, &knet, &told);
+		cman_knet_close(&knet);
 	}
 	close(fd);
 	return NULL;

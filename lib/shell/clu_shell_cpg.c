@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_flow.h"
 #include "clu_log.h"
 #include "clu_shell_priv.h"
 
@@ -276,6 +277,7 @@ cs_error_t clu_shell_cpg_open(struct clu_shell *s, uint32_t *ret_nodeid)
 		return e;
 	}
 	s->cpg.open = true;
+	s->cpg.flow = clu_flow_open();
 	*ret_nodeid = nodeid;
 	return CS_OK;
 }
@@ -294,6 +296,8 @@ void clu_shell_cpg_close(struct clu_shell *s)
 	s->cpg.held_end = &s->cpg.held;
 	if (s->cpg.open) {
 		(void)qb_loop_poll_del(s->loop, s->cpg.fd);
+		clu_flow_wait(s->cpg.flow);
+		clu_flow_close(s->cpg.flow);
 		(void)cpg_finalize(s->cpg.handle);
 	}
 	s->cpg.open = s->cpg.joined = s->cpg.join_sent = s->cpg.used = false;

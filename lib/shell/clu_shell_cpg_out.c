@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_flow.h"
 #include "clu_log.h"
 #include "clu_shell_priv.h"
 
@@ -121,7 +122,7 @@ void clu_shell_cpg_push(struct clu_shell *s)
 	}
 	group_name(s, &name);
 	if (c->want_join) {
-		e = cpg_join(c->handle, &name);
+		e = clu_flow_is_stopped(c->flow) ? CS_ERR_TRY_AGAIN : cpg_join(c->handle, &name);
 		if (e == CS_OK) {
 			c->want_join = false;
 			c->join_sent = true;
@@ -130,7 +131,7 @@ void clu_shell_cpg_push(struct clu_shell *s)
 	if (!c->want_join)
 		e = push_messages(s);
 	if (e == CS_OK && !c->queue && c->want_leave && !c->leave_sent) {
-		e = cpg_leave(c->handle, &name);
+		e = clu_flow_is_stopped(c->flow) ? CS_ERR_TRY_AGAIN : cpg_leave(c->handle, &name);
 		c->leave_sent = e == CS_OK;
 	}
 	if (e == CS_OK)

@@ -43,6 +43,7 @@ struct clu_shell_timer {
 /* The connection to CPG. */
 struct clu_shell_cpg {
 	cpg_handle_t handle;
+	struct qb_ipcc_connection *flow;
 	int fd;
 	bool open;
 	bool want_join, join_sent, joined;	/* asked for; taken by corosync; our own confchg has come */

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A silent node's fencing and services are prepared while corosync decides. A sign alone switches nothing."""
+import json
 import time
 
 import pytest
@@ -23,6 +24,12 @@ def slow_to_decide():
 def noted(node, daemon, since, **wanted):
     return wait_for(lambda: first(notes_of([node], daemon), since, **wanted), "%s to note %s" % (daemon, wanted),
                     timeout=30)
+
+
+def test_tune_reads_the_links_of_every_node(cluster):
+    seen = json.loads(cluster.lab.nodes[0].run("cman_tool", "tune", "-t", "5", "--json", check=True).out)
+    assert seen["in_force"]["token"] == 900
+    assert [n["name"] for n in seen["nodes"] if n["packets"] and n["link_ms"]] == ["n1", "n2", "n3"], seen
 
 
 def test_false_sign(cluster):

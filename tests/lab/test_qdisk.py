@@ -144,6 +144,36 @@ def test_either_survives_alone(cluster, disk, first):
     lab_witness.check_never_twice(cluster.lab, "w")
 
 
+def unread_requests(node):
+    """The connections on which a request waits for corosync."""
+    rows = [line.split() for line in node.run("ss", "-xHn", check=True).out.splitlines()]
+    return {row[5] for row in rows if row[4].rstrip("@") in ("@cmap", "@cfg", "@quorum") and row[2] != "0"}
+
+
+def requests_held_by_a_synchronisation(cluster, disk):
+    """The ring synchronises for seconds after a crash of the disk's master. None: the test missed that phase."""
+    settle(cluster, disk)
+    lost, kept = disk.master(cluster)
+    start_of_log = len(kept.log("corosync.log"))
+    lost.crash()
+    wait_for(lambda: "waiting for quorum device" in kept.log("corosync.log")[start_of_log:], "a new ring", timeout=30)
+    looks = []
+
+    def synchronised():
+        unread = unread_requests(kept)
+        done = "Completed service synchronization" in kept.log("corosync.log")[start_of_log:]
+        looks.extend([] if done else [unread])
+        return done
+    wait_for(synchronised, "the disk's vote", timeout=30, every=0.2)
+    cluster.wait_service(W, owner=kept.name, node=kept)
+    return looks[-2] & looks[-3] if len(looks) > 4 else None
+
+
+def test_no_request_makes_corosync_spin_while_it_synchronises(cluster, disk):
+    """A request can cross the very start of the phase, so one clean crash of three is enough."""
+    assert set() in (requests_held_by_a_synchronisation(cluster, disk) for _ in range(3))
+
+
 def test_split_goes_to_the_master(cluster, disk):
     settle(cluster, disk)
     master, other = disk.master(cluster)

@@ -12,6 +12,8 @@
 
 #include "cman_knet.h"
 
+static const struct cman_knet knet;
+
 static const struct {
 	const char *key;
 	uint8_t value;
@@ -42,18 +44,19 @@ static void node_behind_a_gap_is_found(void **state)
 {
 	uint32_t nodes[CLU_MAX_NODES];
 
-	assert_int_equal(cman_knet_nodes(0, nodes), 2);
+	assert_int_equal(cman_knet_nodes(&knet, nodes), 2);
 	assert_int_equal(nodes[1], 7);
 }
 
 static void links_behind_a_gap_are_found_up_or_down(void **state)
 {
-	unsigned links[CMAN_MAX_LINKS];
+	struct cman_knet_link links[CMAN_MAX_LINKS];
 
-	assert_int_equal(cman_knet_links(0, 1, links), 0);
-	assert_int_equal(cman_knet_links(0, 7, links), 2);
-	assert_int_equal(cman_knet_counter(0, 7, links[0], "connected"), 0);
-	assert_int_equal(cman_knet_counter(0, 7, links[1], "connected"), 1);
+	assert_int_equal(cman_knet_links(&knet, 1, links), 0);
+	assert_int_equal(cman_knet_links(&knet, 7, links), 2);
+	assert_false(links[0].connected);
+	assert_true(links[1].connected);
+	assert_int_equal(cman_knet_counter(&knet, 7, links[1].number, "connected"), 1);
 }
 
 int main(void)

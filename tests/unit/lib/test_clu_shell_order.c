@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include <qb/qbipcc.h>
 
 #include "clu_shell_priv.h"
 
@@ -64,6 +65,11 @@ static void says_quorum(bool quorate, uint64_t ring, unsigned n_nodes)
 	quorum_says[quorum_n].ring = ring;
 	quorum_says[quorum_n++].n_nodes = n_nodes;
 	assert_true(quorum_n < ROOM);
+}
+
+qb_ipcc_connection_t *qb_ipcc_connect(const char *name, size_t max_msg_size)
+{
+	return NULL;
 }
 
 cs_error_t cpg_model_initialize(cpg_handle_t *handle, cpg_model_t model, cpg_model_data_t *data, void *context)

@@ -23,7 +23,7 @@ getent group haclient || groupadd -r haclient
 getent passwd hacluster || useradd -r -g haclient hacluster
 install -d -o hacluster -g haclient /var/log/pacemaker /var/lib/pacemaker
 cman_tool join -w -t 60
-PCMK_logfile=/var/log/pacemaker/log exec pacemakerd
+PCMK_ipc_buffer=%d PCMK_logfile=/var/log/pacemaker/log exec pacemakerd
 """
 AGENTS = "usr/lib/ocf/resource.d/hawser"
 
@@ -61,11 +61,13 @@ def resource(name: str, agent: str, interval_s: int, **values: str) -> str:
 class Pacemaker:
     """Takes the place of fenced and rgmanager on a cluster that has not booted yet."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, resources: int = 1) -> None:
+        """Pacemaker's IPC buffer and queue must grow with the number of RESOURCES."""
         unpack()
         self.cluster = cluster
+        self.ipc_limit = max(500, 2 * resources * len(cluster.lab.nodes))
         for node in cluster.lab.nodes:
-            node.write("/etc/rc.local", BOOT % ROOT, 0o755)
+            node.write("/etc/rc.local", BOOT % (ROOT, max(128, resources) * 1024), 0o755)
 
     def start(self) -> None:
         self.cluster.lab.boot()
@@ -73,6 +75,7 @@ class Pacemaker:
         # The nodes share one machine, so its load must not throttle each of them. The controller notices a new value
         # in its own set of properties, and overlooks a new set.
         self.cluster.running()[0].run("crm_attribute", "-n", "load-threshold", "-v", "10000%", check=True)
+        self.cluster.running()[0].run("crm_attribute", "-n", "cluster-ipc-limit", "-v", str(self.ipc_limit), check=True)
         nofailback = pairs("meta_attributes", "all", {"resource-stickiness": "100"})
         self.configure("<rsc_defaults>%s</rsc_defaults>" % nofailback)
         self.add("".join(

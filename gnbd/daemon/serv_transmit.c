@@ -181,10 +181,9 @@ static enum went start(struct reader *r, const struct nbd_request *q, uint32_t e
 		serv_answer_status(&r->w, q);
 		return WENT_ON;
 	}
-	if (q->type == NBD_READ) {
+	if (q->type == NBD_READ && q->length && (read_hole(r, q) || read_now(r, q))) {
 		count(&r->w.t->n_read, q->length);
-		if (q->length && (read_hole(r, q) || read_now(r, q)))
-			return WENT_ON;
+		return WENT_ON;
 	}
 	if (!q->length && q->type != NBD_FLUSH) {
 		if (q->type == NBD_READ)
@@ -196,6 +195,8 @@ static enum went start(struct reader *r, const struct nbd_request *q, uint32_t e
 	req = serv_requests_new(&r->w, q, q->type == NBD_READ ? q->length : 0);
 	if (!req)
 		return no_memory(r, q);
+	if (q->type == NBD_READ)
+		count(&r->w.t->n_read, q->length);
 	serv_requests_start(&r->w, req);
 	return WENT_ON;
 }

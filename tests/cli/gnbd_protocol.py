@@ -5,10 +5,12 @@
 
 The server exports `file` (cached), `direct` (uncached), `ro` (read-only) and `sparse`, each 8 MiB: FOLDER/NAME.
 """
+import json
 import os
 import random
 import socket
 import struct
+import subprocess
 import sys
 
 PORT = int(sys.argv[1])
@@ -253,6 +255,16 @@ def test_many_at_once(name: str, structured: bool) -> None:
         assert not error and data == blocks[asked.pop(cookie)]
 
 
+def test_reads_that_wait_for_memory_count_once() -> None:
+    c = Client()
+    c.go("direct")
+    for _ in range(11):
+        c.ask(READ, 0, SIZE)
+    assert not any(c.answer(SIZE)[1] for _ in range(11))
+    seen = json.loads(subprocess.check_output(["./gnbd_export", "--json"], timeout=60))["connections"]
+    assert 11 * SIZE in [one["read_bytes"] for one in seen], seen
+
+
 def test_read_only() -> None:
     c = Client()
     _, flags = c.go("ro")
@@ -322,6 +334,7 @@ def main() -> None:
             test_errors(name, structured)
             test_commands(name, structured)
             test_many_at_once(name, structured)
+    test_reads_that_wait_for_memory_count_once()
     test_read_only()
     test_block_status()
     test_two_connections()

@@ -321,26 +321,42 @@ void dlm_recover_message(struct dlm *d, struct dlm_space *sp, uint32_t from, con
 
 /* ---- running again ---- */
 
+static bool converts_in_the_middle(const struct dlm_lock *lk)
+{
+	return lk->x && lk->x->mid != DLM_IV;
+}
+
 /*
- * Nobody knows whether the old master had carried out a conversion between PR and CW. What others hold tells: both modes
- * exclude each other. If they hold neither it does not matter, and counts as done.
+ * Nobody knows whether the old master has carried out a conversion between PR and CW. The two modes exclude each other, so
+ * one mode holds for the whole resource, and another holder of either mode tells which. A holder that may have been demoted
+ * is weaker evidence. Without evidence the first conversion counts as done.
  */
+static int middle_mode(const struct dlm_res *r)
+{
+	int mode = DLM_IV;
+
+	for (const struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk)) {
+		if (converts_in_the_middle(lk)) {
+			if (mode == DLM_IV)
+				mode = lk->x->mid;
+		} else if (lk->gr == DLM_PR || lk->gr == DLM_CW) {
+			mode = lk->gr;
+			if (!lk->demoted)
+				break;
+		}
+	}
+	return mode;
+}
+
 static void settle_middle(struct dlm_res *r)
 {
-	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk)) {
-		int mode;
+	int mode = middle_mode(r);
 
-		if (!lk->x || lk->x->mid == DLM_IV)
-			continue;
-		mode = lk->x->mid;
-		for (const struct dlm_lock *o = r->u.queue[DLM_GRANTED]; o; o = dlm_next(r, o))
-			if (o != lk && (!o->x || o->x->mid == DLM_IV) && (o->gr == DLM_PR || o->gr == DLM_CW))
-				mode = o->gr;
-		lk->gr = (int8_t)mode;
-	}
 	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk))
-		if (lk->x)
+		if (converts_in_the_middle(lk)) {
+			lk->gr = (int8_t)mode;
 			lk->x->mid = DLM_IV;
+		}
 }
 
 /* The old master may have lowered it, and may have given to others what that made free. */

@@ -82,7 +82,7 @@ void dlm_world_settle(struct dlm_world *w)
 		for (unsigned i = 1; i <= w->n; i++) {
 			struct clu_event ev = { .type = b->to ? CLU_EV_DEVICE : CLU_EV_MESSAGE };
 
-			if (!w->up[i] || (b->to && b->to != i))
+			if (!w->up[i] || (b->to && (b->to != i || i == w->deaf)))
 				continue;
 			if (b->to)
 				ev.u.device = (struct clu_device){

@@ -43,6 +43,7 @@ struct dlm_world {
 	uint64_t now_ms, ring, fence_seq;
 	uint64_t fenced[W_NODES + 1]; /* number of the node's last fencing */
 	uint32_t victim;
+	uint32_t deaf; /* what the links carry to this node is lost; 0: no node */
 	bool quorate;
 	unsigned fatal; /* a core wanted to end so: its node */
 	uint32_t asked_fence;

@@ -203,6 +203,27 @@ static void a_master_forgets_while_it_is_asked(void **state)
 	dlm_world_free(w);
 }
 
+/* The answer to a conversion from PR to CW is lost. A second lock gets CW and asks for PR. Then the master dies. */
+static void opposite_conversions_get_one_mode(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	const char *name = w_name(w, 3);
+	uint32_t first, second;
+
+	(void)w_get(w, p[2], name, DLM_NL, 0, 0);
+	first = w_get(w, p[1], name, DLM_PR, 0, 0);
+	w_convert(w, p[1], first, DLM_CW, 0, NULL);
+	w->deaf = 1;
+	second = w_get(w, p[3], name, DLM_CW, 0, 0);
+	w->deaf = 0;
+	w_convert(w, p[3], second, DLM_PR, 0, NULL);
+	w_crash(w, 2, false);
+	assert_int_equal(w_at_owner(w, p[1], first)->gr, w_at_owner(w, p[3], second)->gr);
+	assert_int_equal((w_status(w, p[1], first) == 0) + (w_status(w, p[3], second) == 0), 1);
+	dlm_world_free(w);
+}
+
 /* Two masters die, one after the other. What was under way when the first one died says nothing of later. */
 static void a_second_master_dies(void **state)
 {
@@ -239,6 +260,7 @@ int main(void)
 		cmocka_unit_test(words_of_an_earlier_recovery),
 		cmocka_unit_test(a_master_forgets_while_it_is_asked),
 		cmocka_unit_test(redirected_requests_do_not_block_each_other),
+		cmocka_unit_test(opposite_conversions_get_one_mode),
 		cmocka_unit_test(a_second_master_dies),
 	};
 

@@ -547,6 +547,9 @@ static void on_callback(struct sim_world *w, unsigned node, struct sim_dlm_progr
 		return;
 	}
 	before = *l;
+	/* A conversion that was called off may never have left this node. */
+	l->master_has_valblk =
+		l->flags & DLM_F_VALBLK && (l->master_has_valblk || (cb->status != DLM_ECANCEL && cb->status != ETIMEDOUT));
 	if (l->writes && (!cb->status || cb->status == DLM_EUNLOCK))
 		sim_promise_s4_wrote(w, l);
 	l->op = 0;

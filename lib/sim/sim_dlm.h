@@ -44,6 +44,7 @@ struct sim_dlm_lock {
 	uint8_t op; /* enum dlm_request_op of what is under way; 0: nothing */
 	bool cancelled, valblk, persistent;
 	bool stubborn; /* given up only when it is in somebody's way */
+	bool master_has_valblk; /* the master knows for certain that the lock uses the value block */
 	bool in_the_way;
 	bool overtaken; /* its unlock was asked for while something else was under way, which may still end before */
 	uint32_t flags; /* of what is under way */

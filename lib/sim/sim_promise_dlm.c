@@ -93,7 +93,7 @@ void sim_promise_s4_died(struct sim_world *w, const struct sim_dlm_lock *l)
 {
 	struct sim_dlm_history *h = sim_dlm_history(w);
 
-	if (l->mode < DLM_PW || !(l->flags & DLM_F_VALBLK))
+	if (l->mode < DLM_PW || !l->master_has_valblk)
 		return;
 	h->name[l->name].died_us = w->now_us;
 	sim_trace(w, "a writer of %c ends: lock %08x in %s", 'a' + l->name, l->id, dlm_mode_name(l->mode));

@@ -65,7 +65,10 @@ class Pacemaker:
         """Pacemaker's IPC buffer and queue must grow with the number of RESOURCES."""
         unpack()
         self.cluster = cluster
-        self.ipc_limit = max(500, 2 * resources * len(cluster.lab.nodes))
+        self.limits = {"cluster-ipc-limit": max(500, 2 * resources * len(cluster.lab.nodes))}
+        if resources > 300:
+            # More actions at once overload the CIB daemons on two shared cores, and pacemakerd kills those daemons.
+            self.limits["batch-limit"] = 4
         for node in cluster.lab.nodes:
             node.write("/etc/rc.local", BOOT % (ROOT, max(128, resources) * 1024), 0o755)
 
@@ -75,7 +78,8 @@ class Pacemaker:
         # The nodes share one machine, so its load must not throttle each of them. The controller notices a new value
         # in its own set of properties, and overlooks a new set.
         self.cluster.running()[0].run("crm_attribute", "-n", "load-threshold", "-v", "10000%", check=True)
-        self.cluster.running()[0].run("crm_attribute", "-n", "cluster-ipc-limit", "-v", str(self.ipc_limit), check=True)
+        for name, limit in self.limits.items():
+            self.cluster.running()[0].run("crm_attribute", "-n", name, "-v", str(limit), check=True)
         nofailback = pairs("meta_attributes", "all", {"resource-stickiness": "100"})
         self.configure("<rsc_defaults>%s</rsc_defaults>" % nofailback)
         self.add("".join(

@@ -23,6 +23,8 @@
 
 #define CONNECT_MS 500
 #define SHORTEST_MS 20
+#define TIMEOUT_KEY "runtime.config.totem.token"
+#define TOKENS_KEY "stats.srp.orf_token_rx"
 
 struct sign {
 	unsigned n;
@@ -65,9 +67,10 @@ static void follow(int fd, const struct cman_knet *knet, struct sign *told)
 {
 	struct silence silence = { .tokens = UINT64_MAX };
 	uint32_t token_ms;
+	uint64_t tokens;
 
-	while ((token_ms = (uint32_t)cman_knet_number(knet, "runtime.config.totem.token"))) {
-		uint64_t tokens = cman_knet_number(knet, "stats.srp.orf_token_rx");
+	while (cmap_get_uint32(cman_knet_map(knet, TIMEOUT_KEY), TIMEOUT_KEY, &token_ms) == CS_OK &&
+		cmap_get_uint64(cman_knet_map(knet, TOKENS_KEY), TOKENS_KEY, &tokens) == CS_OK) {
 		uint64_t now_ms = qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
 		struct sign sign = { 0 };
 

@@ -15,31 +15,27 @@
 
 #define ASK_MS 600
 
-struct cman_links_map {
-	struct cman_knet knet;
-};
-
 /* ---- one look ---- */
 
-static bool is_heard(struct cman_links_map *m, uint32_t nodeid)
+static bool is_heard(struct cman_knet *m, uint32_t nodeid)
 {
 	struct cman_knet_link links[CMAN_MAX_LINKS];
 
-	for (unsigned i = 0, n = cman_knet_links(&m->knet, nodeid, links); i < n; i++)
+	for (unsigned i = 0, n = cman_knet_links(m, nodeid, links); i < n; i++)
 		if (links[i].connected)
 			return true;
 	return false;
 }
 
-int cman_links_look(struct cman_links_map *m, struct cmand_hears *ret)
+int cman_links_look(struct cman_knet *m, struct cmand_hears *ret)
 {
 	uint32_t nodes[CLU_MAX_NODES];
 
 	memset(ret, 0, sizeof(*ret));
-	ret->self = (uint32_t)cman_knet_number(&m->knet, "runtime.votequorum.this_node_id");
+	ret->self = (uint32_t)cman_knet_number(m, "runtime.votequorum.this_node_id");
 	if (!ret->self)
 		return -ENOTCONN;
-	for (unsigned i = 0, count = cman_knet_nodes(&m->knet, nodes); i < count; i++) {
+	for (unsigned i = 0, count = cman_knet_nodes(m, nodes); i < count; i++) {
 		struct cmand_hears_node *n = &ret->node[ret->n];
 		char key[64], *status = NULL;
 
@@ -47,7 +43,7 @@ int cman_links_look(struct cman_links_map *m, struct cmand_hears *ret)
 			continue;
 		n->nodeid = nodes[i];
 		snprintf(key, sizeof(key), "runtime.members.%u.status", n->nodeid);
-		if (cmap_get_string(cman_knet_map(&m->knet, key), key, &status) == CS_OK)
+		if (cmap_get_string(cman_knet_map(m, key), key, &status) == CS_OK)
 			n->in_ring = strcmp(status, "joined") == 0;
 		free(status);
 		n->hears = is_heard(m, n->nodeid);
@@ -56,19 +52,19 @@ int cman_links_look(struct cman_links_map *m, struct cmand_hears *ret)
 	return 0;
 }
 
-struct cman_links_map *cman_links_open(void)
+struct cman_knet *cman_links_open(void)
 {
-	struct cman_links_map *m = calloc(1, sizeof(*m));
+	struct cman_knet *m = calloc(1, sizeof(*m));
 	char *transport = NULL;
 	const char *key = "totem.transport";
 	bool ok = true;
 
-	if (!m || !cman_knet_open(&m->knet)) {
+	if (!m || !cman_knet_open(m)) {
 		free(m);
 		return NULL;
 	}
 	/* Without the key it is knet. */
-	if (cmap_get_string(cman_knet_map(&m->knet, key), key, &transport) == CS_OK)
+	if (cmap_get_string(cman_knet_map(m, key), key, &transport) == CS_OK)
 		ok = strcmp(transport, "knet") == 0;
 	free(transport);
 	if (ok)
@@ -77,11 +73,11 @@ struct cman_links_map *cman_links_open(void)
 	return NULL;
 }
 
-void cman_links_close(struct cman_links_map *m)
+void cman_links_close(struct cman_knet *m)
 {
 	if (!m)
 		return;
-	cman_knet_close(&m->knet);
+	cman_knet_close(m);
 	free(m);
 }
 
@@ -93,7 +89,7 @@ struct look {
 static void look(void *arg)
 {
 	struct look *l = arg;
-	struct cman_links_map *m = cman_links_open();
+	struct cman_knet *m = cman_links_open();
 
 	l->known = m && cman_links_look(m, &l->hears) == 0;
 	cman_links_close(m);

@@ -6,13 +6,13 @@
 #include "cman_peer.h"
 #include "cmand_deaf.h"
 
-struct cman_links_map;
+struct cman_knet;
 
 /* Connects to corosync. NULL: it does not run, or has another transport than knet, which alone knows of links. */
-struct cman_links_map *cman_links_open(void);
-void cman_links_close(struct cman_links_map *m); /* accepts NULL */
+struct cman_knet *cman_links_open(void);
+void cman_links_close(struct cman_knet *m); /* accepts NULL */
 /* Blocks while corosync is stopped. 0, or -ENOTCONN when it has gone. */
-int cman_links_look(struct cman_links_map *m, struct cmand_hears *ret);
+int cman_links_look(struct cman_knet *m, struct cmand_hears *ret);
 
 /* A look of its own, bounded as cman_info_get() is. False: nothing is known. */
 bool cman_links_get(struct cmand_hears *ret);

@@ -333,7 +333,7 @@ struct answering {
 	struct cman_peer_facts facts;
 	quorum_handle_t quorum;
 	struct qb_ipcc_connection *flow;
-	struct cman_links_map *links;	/* NULL: nothing is known of them */
+	struct cman_knet *links;	/* NULL: nothing is known of them */
 	struct cman_delay *delay;	/* NULL: nobody wants to know */
 	uint64_t delay_until_ms;
 	int fd;

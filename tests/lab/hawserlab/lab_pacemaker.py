@@ -66,7 +66,7 @@ class Pacemaker:
         unpack()
         self.cluster = cluster
         self.limits = {"cluster-ipc-limit": max(500, 2 * resources * len(cluster.lab.nodes))}
-        if resources > 300:
+        if resources > 1:
             # More actions at once overload the CIB daemons on two shared cores, and pacemakerd kills those daemons.
             self.limits["batch-limit"] = 4
         for node in cluster.lab.nodes:

@@ -114,14 +114,6 @@ test_clustat_print_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_clustat_print_LDADD = librgcore.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 EXTRA_DIST += tests/golden/rg
 
-sbin_PROGRAMS += rg_test
-rg_test_SOURCES = rgmanager/rg_test/rg_test.c rgmanager/rg_test/rg_test_list.h rgmanager/rg_test/rg_test_list.c rgmanager/rg_test/rg_test_run.h rgmanager/rg_test/rg_test_run.c rgmanager/rg_test/rg_simulate.h \
-	rgmanager/rg_test/rg_simulate.c rgmanager/rg_test/rg_sim.h rgmanager/rg_test/rg_sim_opts.c rgmanager/rg_test/rg_sim_conf.c rgmanager/rg_test/rg_sim_world.c \
-	rgmanager/rg_test/rg_sim_event.c rgmanager/rg_test/rg_sim_agents.c rgmanager/rg_test/rg_sim_watch.c rgmanager/rg_test/rg_sim_state.c \
-	rgmanager/rg_test/rg_sim_print.c
-rg_test_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/lib/sim
-rg_test_LDADD = libsim.la librgagents.la libccsdvalidate.la libclubase.la $(JANSSON_LIBS) $(QB_LIBS)
-dist_man_MANS += man/rg_test.8
 hawsereventsdir = $(hawserdatadir)/events
 dist_hawserevents_SCRIPTS = conf/events/follow-service conf/events/exclusive
 TESTS += tests/cli/test_rg_tools.sh tests/cli/test_rg_simulate.sh tests/cli/test_rg_events.sh tests/cli/test_rg_golden.sh

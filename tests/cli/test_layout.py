@@ -6,9 +6,9 @@ import re
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Bottom to top. A folder that is not named here stands above all of them.
-FLOORS = ("proto", "lib", "ccsd", "cman", "fenced", "dlm", "rgmanager")
+FLOORS = ("proto", "lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd", "agents", "sim")
 # Folders whose files are the project's own text. Golden files and corpora hold text of other places.
-READ = FLOORS + ("gnbd", "agents", "conf", "man", "doc", "bench", "tests", ".ci")
+READ = FLOORS + ("conf", "man", "doc", "bench", "tests", ".ci")
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.M)
 OF_A_TEST = ("lib/resource/ip.sh",)  # below a folder that test_clu_path makes
 # A path below one of the folders that ends in a known ending, as prose and code name it.
@@ -64,10 +64,26 @@ def test_a_core_knows_only_cores():
     assert not wrong, "a core may use lib/core, proto and its own folder:\n" + "\n".join(wrong)
 
 
-def test_a_floor_uses_only_what_lies_below():
-    # The simulator's engine runs the cores of all daemons, so it stands above them, wherever it lies.
+def test_a_core_beside_its_daemon_knows_only_cores():
+    """qdiskd and cmannotifyd keep core and shell in one folder: the name of a file tells which it belongs to."""
+    core = re.compile(r"qdisk_(?!dev\.)|notifyd_core\.")
+    of_cores = [row for row in includes() if core.match(os.path.basename(row[0]))]
+    assert {own for _, own, _, _ in of_cores} == {"cman/qdisk", "cman/notifyd"}
+    wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in of_cores
+             if room not in ("lib/core", "proto") and not (room == own and core.match(name))]
+    assert not wrong, "a core may use lib/core, proto and its own files:\n" + "\n".join(wrong)
+
+
+def test_the_simulator_runs_cores_and_no_shell():
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
-             if own != "lib/sim" and floor(room) > floor(own)]
+             if own.startswith("sim/") and own != "sim/rg_test"
+             and (room in ("lib/shell", "sim/rg_test") or room.endswith(("/daemon", "/tools")))]
+    assert not wrong, "\n".join(wrong)
+
+
+def test_a_floor_uses_only_what_lies_below():
+    wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
+             if floor(room) > floor(own)]
     assert not wrong, "bottom to top: %s\n%s" % (" ".join(FLOORS), "\n".join(wrong))
 
 

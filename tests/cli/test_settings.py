@@ -22,8 +22,7 @@ KEYS = {"totem_keys": "totem", "link_keys": "interface"}
 # An argument of a call, itself a call perhaps.
 ARGUMENT = r'(?:[^(),]|\((?:[^()]|\([^()]*\))*\))+'
 # They read something else with the same functions: agents' metadata, a simulation's own text.
-OTHER_TEXTS = ("rgmanager/core/rg_meta.c", "rgmanager/core/rg_catalogue.c", "rgmanager/daemon/rg_agents.c",
-               "rgmanager/rg_test/rg_sim_agents.c")
+OTHER_TEXTS = ("rgmanager/core/rg_meta.c", "rgmanager/core/rg_catalogue.c", "rgmanager/daemon/rg_agents.c")
 
 
 def schema():
@@ -53,8 +52,6 @@ ELEMENTS, DEFINES = schema()
 def sources():
     for folder in ("lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd"):
         for path in sorted(glob.glob("%s/%s/*/*.[ch]" % (TOP, folder))):
-            if "/lib/sim/" in path:  # it writes configurations, and reads none
-                continue
             with open(path, encoding="utf-8") as f:
                 yield os.path.relpath(path, TOP), f.read()
 

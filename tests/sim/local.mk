@@ -2,7 +2,7 @@
 noinst_PROGRAMS += hasim
 hasim_SOURCES = tests/sim/hasim_main.c tests/sim/hasim_explore.c tests/sim/hasim_explore.h \
 	tests/sim/hasim_script.c tests/sim/hasim_script.h
-hasim_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/lib/sim
+hasim_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS)
 hasim_LDADD = libsim.la
 TESTS += tests/sim/explore.sh tests/sim/workers.sh tests/sim/compilers.sh tests/sim/scripts.sh tests/sim/cases.sh
 EXTRA_DIST += tests/sim/explore.sh tests/sim/workers.sh tests/sim/compilers.sh tests/sim/scripts.sh tests/sim/cases.sh
@@ -21,7 +21,7 @@ hasim_bugs_SOURCES = tests/sim/hasim_bugs_main.c tests/sim/hasim_script.c tests/
 	tests/sim/sim_bugs.h tests/sim/sim_bugs.c \
 	$(GROUP_SOURCES) $(CCSDCORE_SOURCES) $(FDOM_SOURCES) $(RGCORE_SOURCES) $(QDISKCORE_SOURCES) $(CMANDCORE_SOURCES) \
 	$(DLMCORE_SOURCES)
-hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/lib/sim -DCLU_PLANTED_BUGS
+hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -DCLU_PLANTED_BUGS
 hasim_bugs_LDADD = libsim.la
 TESTS += tests/sim/planted.sh
 EXTRA_DIST += tests/sim/planted.sh

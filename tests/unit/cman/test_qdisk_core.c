@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The quorum disk's format, times and core, one node at a time. What several nodes make of one disk is the
- * simulator's (lib/sim).
+ * simulator's (sim/).
  */
 #include "qdisk_world.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Inside of `rg_test simulate`. The engine is lib/sim (libsim): whole nodes, in
+ * Inside of `rg_test simulate`. The engine is sim/ (libsim): whole nodes, in
  * virtual time. Here a person, not chance, says what happens: rg_sim_opts.c reads
  * it, rg_sim_world.c makes the cluster of a cluster.conf, rg_sim_event.c carries
  * events out, rg_sim_agents.c plays fence and resource agents, rg_sim_watch.c turns

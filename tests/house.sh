@@ -3,12 +3,23 @@
 # What ./demo, ./check and bench/failover share: the packages of debian/control, and a build with a staged
 # installation in build/stage. Sourced with TOP set to the root of the tree.
 
-# house_packages [FIELD]: packages named in debian/control, one per line; alternatives stay on one line. Our own packages
-# and debhelper-compat (no real package) are left out. FIELD is Suggests, or nothing for what no test can do without.
+# house_packages SET: packages named in debian/control, one per line; alternatives stay on one line. Our own packages
+# and debhelper-compat (no real package) are left out. SET is one of:
+#   build   what the build needs
+#   demo    that, what the product needs, and what the lab needs (hawser-lab)
+#   tests   that, and what tests outside the VM tier need (hawser-tests)
+#   vm      what the VM tier needs besides (Suggests of hawser-tests)
 house_packages() {
-	awk -v fields="^(${1:-Build-Depends|Depends|Pre-Depends}):" '
-		/^[A-Z][A-Za-z-]*:/ { on = $0 ~ fields }
-		/^Package:/ { own[$2] = 1 }
+	awk -v set="$1" '
+		/^Package:/ { own[package = $2] = 1 }
+		/^#/ { next }
+		/^[A-Z][A-Za-z-]*:/ {
+			if (set == "vm")
+				on = package == "hawser-tests" && /^Suggests:/
+			else
+				on = /^Build-Depends:/ ||
+					set != "build" && /^(Pre-)?Depends:/ && (set == "tests" || package != "hawser-tests")
+		}
 		on { sub(/^[A-Za-z-]+:/, ""); text = text "," $0 }
 		END {
 			n = split(text, item, ",")
@@ -51,7 +62,7 @@ house_apt_meter() {
 	done | house_meter "$1"
 }
 
-house_missing() { # [FIELD]
+house_missing() { # SET
 	local line name found installed
 	installed=$(dpkg-query -W -f ' ${Package}=${db:Status-Status} ')
 	while read -r line; do
@@ -63,38 +74,88 @@ house_missing() { # [FIELD]
 	done < <(house_packages "$@")
 }
 
-# house_install [FIELD]: install what is missing; touches neither network nor packages when nothing is. Services of the
-# new packages (corosync above all) are not started on this machine: the lab starts its own.
-# shellcheck disable=SC2120 # ./check passes a field, others none
+# house_apt LOG ARGUMENT...: apt-get, with its output added to LOG. While another apt holds one of the locks it waits, for
+# HOUSE_APT_WAIT seconds at most. DPkg::Lock::Timeout would cover only one of the three locks.
+house_apt() {
+	local log=$1 end=$((SECONDS + ${HOUSE_APT_WAIT:-900})) rc holder shown=
+	shift
+	while :; do
+		rc=0
+		HAWSER_NO_START=1 DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -q "$@" >"$log.try" 2>&1 || rc=$?
+		holder=$(grep -m1 'Could not get lock' "$log.try")
+		if [ "$rc" = 0 ] || [ -z "$holder" ] || [ "$SECONDS" -ge "$end" ]; then
+			break
+		fi
+		[ -n "$shown" ] || echo "${0##*/}: waiting for another apt: ${holder#E: }" >&2
+		shown=1
+		sleep 1
+	done
+	cat "$log.try" >>"$log"
+	rm -f "$log.try"
+	return "$rc"
+}
+
+# house_disable LOG: the services of the packages that apt's LOG names as new do not start at boot. Their postinst has
+# enabled them. HOUSE_ROOT stands in front of the system's folders, for tests.
+house_disable() {
+	local packages path link rc=0
+	mapfile -t packages < <(sed -n 's/^Selecting previously unselected package \(.*\)\.\r\?$/\1/p' "$1")
+	[ ${#packages[@]} -gt 0 ] || return 0
+	while read -r path; do
+		case $path in
+		/etc/init.d/*)
+			if compgen -G "${HOUSE_ROOT:-}/etc/rc[S2-5].d/S??${path##*/}" >/dev/null; then
+				update-rc.d "${path##*/}" disable >>"$1" 2>&1 || rc=1
+			fi
+			;;
+		*)
+			while read -r link; do
+				rm -f "$link" || rc=1
+			done < <(find "${HOUSE_ROOT:-}/etc/systemd/system" -mindepth 2 -lname "*/systemd/system/${path##*/}")
+			;;
+		esac
+	done < <(dpkg-query -L "${packages[@]}" | grep -E '^(/etc/init\.d|(/usr)?/lib/systemd/system)/[^/]+$')
+	[ ! -d "${HOUSE_ROOT:-}/run/systemd/system" ] || systemctl daemon-reload || rc=1
+	return "$rc"
+}
+
+# house_install SET: install what is missing; touches neither network nor packages when nothing is. Services of the
+# new packages (corosync above all) are neither started nor enabled on this machine: the lab starts its own.
 house_install() {
-	local missing policy=/usr/sbin/policy-rc.d ours=
-	mapfile -t missing < <(house_missing "$@")
+	local missing policy=${HOUSE_ROOT:-}/usr/sbin/policy-rc.d log rc=0 meter pid ours=
+	mapfile -t missing < <(house_missing "$1")
 	[ ${#missing[@]} -eq 0 ] && return 0
 	if [ "$(id -u)" != 0 ]; then
 		echo "${0##*/}: packages are missing (${missing[*]}) and only root can install them: use sudo" >&2
 		return 1
 	fi
 	echo "installing: ${missing[*]}"
+	log=$(mktemp) || return 1
+	# The policy holds for our apt alone: the one that we may have to wait for starts its services as usual.
 	if [ ! -e "$policy" ]; then
-		printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy" && ours=1
+		# shellcheck disable=SC2016
+		printf '#!/bin/sh\n[ -z "$HAWSER_NO_START" ] || exit 101\n' >"$policy" && chmod 755 "$policy" && ours=1
 	fi
-	export DEBIAN_FRONTEND=noninteractive
-	local rc=0 meter
 	# "end", not the end of the pipe: what a package starts may hold on to it.
 	exec {meter}> >(house_apt_meter "${0##*/}: installing ${#missing[@]} packages")
-	local pid=$!
+	pid=$!
 	echo "dlstatus:0:0:the list of packages" >&"$meter"
-	{ apt-get -q update && apt-get -qy -o APT::Status-Fd="$meter" install --no-install-recommends "${missing[@]}"; } \
-		>/tmp/hawser-apt.$$ 2>&1 || rc=$?
+	{ house_apt "$log" update &&
+		house_apt "$log" -y -o APT::Status-Fd="$meter" install --no-install-recommends "${missing[@]}"; } || rc=$?
 	echo end >&"$meter"
 	exec {meter}>&-
 	wait "$pid"
 	[ -n "$ours" ] && rm -f "$policy"
 	if [ "$rc" != 0 ]; then
-		tail -20 /tmp/hawser-apt.$$ >&2
-		echo "${0##*/}: apt-get failed (above): mend it or install by hand: ${missing[*]}" >&2
+		tail -20 "$log" >&2
+		echo "${0##*/}: apt-get failed (above): fix it or install by hand: ${missing[*]}" >&2
 	fi
-	rm -f /tmp/hawser-apt.$$
+	if ! house_disable "$log"; then
+		tail -5 "$log" >&2
+		echo "${0##*/}: a service of the new packages is still enabled (above): see \"systemctl list-unit-files --state=enabled\"" >&2
+		rc=1
+	fi
+	rm -f "$log"
 	return "$rc"
 }
 
@@ -148,9 +209,9 @@ house_build() {
 	mv "$build/.begun" "$build/.staged"
 }
 
-# house_stage: the packages and the staged installation that the lab needs. One that HAWSER_STAGE names is taken as it
+# house_stage SET: the packages and the staged installation that the lab needs. One that HAWSER_STAGE names is taken as it
 # is: others may be using it now.
 house_stage() {
-	house_install || return 1
+	house_install "$1" || return 1
 	[ -n "${HAWSER_STAGE:-}" ] || house_build "$TOP/build" --enable-maintainer-mode
 }

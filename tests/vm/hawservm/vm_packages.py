@@ -124,5 +124,5 @@ def readme() -> str:
 
 def build_depends() -> list[str]:
     """What debian/control asks for before a build."""
-    return vm_kernel.command(["bash", "-c", 'TOP=$1; . "$TOP/tests/house.sh"; house_packages Build-Depends', "sh",
+    return vm_kernel.command(["bash", "-c", 'TOP=$1; . "$TOP/tests/house.sh"; house_packages build', "sh",
                               TOP]).split()

@@ -10,7 +10,7 @@ EXTRA_DIST += tests/sim/explore.sh tests/sim/workers.sh tests/sim/compilers.sh t
 EXTRA_DIST += tests/sim/cases
 
 # Which branches of the cores the simulator takes; builds hasim once more, for gcov.
-EXTRA_DIST += tests/sim/branches.py tests/sim/test_branches.py tests/sim/unreached.txt
+EXTRA_DIST += tests/sim/branches.py
 .PHONY: branches
 branches:
 	$(srcdir)/tests/sim/branches.py --build branches $(BRANCHES_ARGS)

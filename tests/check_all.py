@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """All tests of the tree; every number is counted from a test's own result file.
 
-Stages: build (maintainer mode), rules (forbidden calls, SPDX), headers (each compiles alone), man (mandoc), shell
-(shellcheck), lint (formatter, linters and type checker, on files that are newer than these checks), tarball (`make
-dist` is complete), unit (`make check`), python (pytest outside the lab), lab (its files side by side: their tests wait
-most of the time, which the sanitizers' build uses), vm (virtual machines, alone), asan (`make check`
-again with ASan and UBSan).
+Stages: build (maintainer mode), style (forbidden calls and SPDX, headers alone, mandoc, shellcheck; formatter, linters
+and type checker on files that are newer than these checks), tarball (`make dist` is complete), unit (`make check`),
+python (pytest outside the lab), lab (its files side by side: their tests wait most of the time, which is used to build
+the sanitizers' tree, the packages and the machines' disk), vm (virtual machines, alone), asan (`make check` again with
+ASan and UBSan), bench (with --release).
 """
 import argparse
 import concurrent.futures
@@ -34,11 +34,18 @@ MODULES = ("libqb libcpg libquorum libvotequorum libcmap libcfg libxml-2.0 libpr
 LAB_LONGEST = "test_qdisk test_ccsd test_cman_live test_cman test_libcman test_failover test_ccsd_updates".split()
 LAB_ALONE = "test_ccsd_many test_distribution_agents test_dlm_chaos test_partial_partition test_samples".split()
 
+# Each builds or runs the simulator for a minute or more.
+NOT_QUICK = ["tests/sim/compilers.sh", "tests/sim/planted.sh"]
+# A test of the release tier names this variable in the reason why it is skipped.
+RELEASE_TIER = "HAWSER_VM_ROUNDS"
+BENCH_ARGUMENTS = {"token": ["--tune", "60", "--seconds", "300"]}
+
 
 class Tally:
     """Results so far. A result is real: somebody ran something and saw how it ended."""
 
-    def __init__(self):
+    def __init__(self, strict=False):
+        self.strict = strict
         self.lock = threading.Lock()
         self.passed = 0
         self.failed = []
@@ -53,7 +60,17 @@ class Tally:
                 print("FAILED %s: %s" % (name, error), flush=True)
 
     def skip(self, name, reason):
-        self.skipped.append((name, reason))
+        """In a strict run, a test that lacks a package or a right fails."""
+        if self.strict and (RELEASE_TIER not in reason or RELEASE_TIER in os.environ):
+            self.add(name, "it could not run: " + reason)
+        else:
+            self.skipped.append((name, reason))
+
+    def add_tool(self, tool, findings):
+        """A check of style counts once. FINDINGS: (file, what is wrong with it or None) for each file it read."""
+        findings = list(findings)
+        if findings:
+            self.add(tool, "".join("\n%s: %s" % pair for pair in findings if pair[1]) or None)
 
 
 class Child:
@@ -148,18 +165,20 @@ def strip_c(text):
     return re.sub(r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"', keep_lines, text, flags=re.S)
 
 
+def broken_rule(path):
+    with open(path, encoding="utf-8") as f:
+        text = f.read()
+    if "SPDX-License-Identifier:" not in text[:200]:
+        return "no SPDX line at the top"
+    if short(path).startswith("tests/"):
+        return None
+    bad = ["%d: %s()" % (n, m.group(1)) for n, line in enumerate(strip_c(text).split("\n"), 1)
+           for m in FORBIDDEN.finditer(line)]
+    return "forbidden call in line " + ", ".join(bad) if bad else None
+
+
 def rules(tally, wanted):
-    for path in filter(wanted, tracked(r"\.[ch]$")):
-        with open(path, encoding="utf-8") as f:
-            text = f.read()
-        if "SPDX-License-Identifier:" not in text[:200]:
-            tally.add("rules: " + short(path), "no SPDX line at the top")
-        elif not short(path).startswith("tests/"):
-            bad = ["%d: %s()" % (n, m.group(1)) for n, line in enumerate(strip_c(text).split("\n"), 1)
-                   for m in FORBIDDEN.finditer(line)]
-            tally.add("rules: " + short(path), "forbidden call in line " + ", ".join(bad) if bad else None)
-        else:
-            tally.add("rules: " + short(path))
+    tally.add_tool("rules", ((short(path), broken_rule(path)) for path in filter(wanted, tracked(r"\.[ch]$"))))
 
 
 def build(tally, folder, *options, first=()):
@@ -228,13 +247,21 @@ def asan_build(tally):
                  first=["chrt", "--idle", "0"])
 
 
+def vm_build():
+    """Packages and the machines' disk, beside the lab as well. The VM tier makes what is still missing, and reports why
+    that fails."""
+    run(["chrt", "--idle", "0", "/usr/bin/python3", "-B", "-c", "from hawservm import vm_debian, vm_packages; "
+         "vm_debian.image(vm_packages.depends(vm_packages.packages()))"], BUILD + "/vm-build.log", 3000,
+        TOP + "/tests/vm")
+
+
 def asan_check(tally, only):
     # The simulator is several times slower here: fewer seeds, and no second proof of the planted bugs; what
     # compilers.sh compares it builds by itself.
     make_check(tally, "asan", ASAN, only,
                {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=0",
                 "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1", "SIM_SEEDS": "500"},
-               ["tests/sim/compilers.sh", "tests/sim/planted.sh"])
+               NOT_QUICK)
 
 
 def look_at(tally, stage, paths, argv):
@@ -242,10 +269,11 @@ def look_at(tally, stage, paths, argv):
     processors."""
     paths = list(paths)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for path, done in zip(paths, pool.map(lambda p: subprocess.run(
-                argv + [p], cwd=TOP, capture_output=True, text=True, check=False), paths)):
-            tally.add("%s: %s" % (stage, short(path)), (done.stdout + done.stderr).strip()[:800]
-                      if done.returncode else None)
+        results = pool.map(lambda p: subprocess.run(argv + [p], cwd=TOP, capture_output=True, text=True, check=False),
+                           paths)
+        tally.add_tool(stage, ((short(path), done.returncode and ((done.stdout + done.stderr).strip()[:800]
+                                                                  or "exit %d" % done.returncode))
+                               for path, done in zip(paths, results)))
 
 
 def headers(tally, wanted):
@@ -279,8 +307,9 @@ def new_code(tally, wanted):
         tally.skip("lint", "this is no git clone that holds %s, so new files are not known" % lint.SINCE)
         return
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for path, error in pool.map(lint.look, found):
-            tally.add("lint: " + path, error)
+        said = list(pool.map(lint.look, found))
+    for tool in sorted({tool for one in said for tool in one}):
+        tally.add_tool("lint: " + tool, ((path, one[tool]) for path, one in zip(found, said) if tool in one))
 
 
 def tarball(tally):
@@ -348,13 +377,14 @@ def lab(tally, pattern, lanes):
     names = sorted(os.path.basename(p)[:-3] for p in glob.glob(TOP + "/tests/lab/test_*.py"))
     names.sort(key=lambda n: LAB_LONGEST.index(n) if n in LAB_LONGEST else len(LAB_LONGEST))
     together = [n for n in names if n not in LAB_ALONE]
+    limit = 3600 if RELEASE_TIER in os.environ else 900
     running = {}
     try:
         for waiting, width in ((together, lanes), ([n for n in names if n in LAB_ALONE], 1)):
             while waiting or running:
                 while waiting and len(running) < width:
                     name = waiting.pop(0)
-                    running[name] = pytest_child("lab-" + name, ["%s/tests/lab/%s.py" % (TOP, name)], pattern, 900,
+                    running[name] = pytest_child("lab-" + name, ["%s/tests/lab/%s.py" % (TOP, name)], pattern, limit,
                                                  "%s/lab-%s.log" % (BUILD, name))
                 for name, child in list(running.items()):
                     code = child.wait(0.2)
@@ -372,17 +402,56 @@ def lab(tally, pattern, lanes):
 
 def machines(tally, pattern):
     """The VM tier. An emulated machine needs a processor for itself, so nothing runs beside it."""
-    child = pytest_child("vm", [TOP + "/tests/vm"], pattern, 1500)
+    limit = 14400 if RELEASE_TIER in os.environ else 2400
+    child = pytest_child("vm", [TOP + "/tests/vm"], pattern, limit)
     try:
-        count_report(tally, "vm", "vm", child.wait(1500))
+        count_report(tally, "vm", "vm", child.wait(limit))
     finally:
         child.end()
 
 
+def benchmarks(tally, wanted):
+    """Each benchmark checks what it measures, and ends with 0 if that held. Its figures are printed, not judged."""
+    for path in filter(wanted, tracked(r"^bench/[^./]+$")):
+        name = os.path.basename(path)
+        code = run([path] + BENCH_ARGUMENTS.get(name, []), timeout=5400)
+        tally.add("bench: " + name, None if code == 0 else "exit %s" % code)
+
+
+def slow_stages(tally, args, stage):
+    """The lab, the virtual machines and the sanitizers."""
+    only = args.only
+    with concurrent.futures.ThreadPoolExecutor(1) as beside:
+        try:
+            asan = None
+            if not only or any(re.search(only, p) for p in programs_of(BUILD)):
+                stage("sanitizers' build")
+                asan = beside.submit(asan_build, tally)
+            if not args.no_lab:
+                made = beside.submit((lambda: None) if only else vm_build)
+                stage("lab")
+                lab(tally, only, args.lanes)
+                stage("end of lab")
+                made.result()
+                stage("vm")
+                machines(tally, only)
+            if asan and asan.result():
+                stage("asan")
+                asan_check(tally, only)
+        except BaseException:
+            Child.end_all()
+            raise
+
+
 def main():
-    parser = argparse.ArgumentParser(prog="check", description="Build everything and run all tests.")
-    parser.add_argument("--no-lab", action="store_true", help="leave out the lab and the virtual machines (they need "
-                        "root and most of the time)")
+    parser = argparse.ArgumentParser(prog="check", description="Build everything and run the tests, as CI does. With "
+                                     "CI set, and with --release, a test that lacks a package fails.")
+    tier = parser.add_mutually_exclusive_group()
+    tier.add_argument("--quick", action="store_true", help="unit, golden and command tests, and 300 simulated "
+                      "histories; no checks of style, lab, virtual machines or sanitizers")
+    tier.add_argument("--release", action="store_true", help="also the long tests, and the benchmarks: hours")
+    tier.add_argument("--no-lab", action="store_true", help="leave out the lab and the virtual machines (they need "
+                      "root and most of the time)")
     parser.add_argument("--only", metavar="PATTERN", help="only tests whose name matches; the sanitizer build and "
                         "the lab run only if something in them does")
     parser.add_argument("--lanes", type=int, default=os.cpu_count() + 1, metavar="N", help="so many files of the lab "
@@ -393,7 +462,11 @@ def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     only = args.only
     wanted = lambda path: not only or re.search(only, short(path))  # noqa: E731
-    tally = Tally()
+    if args.release:
+        os.environ.setdefault(RELEASE_TIER, "1")
+    tally = Tally(strict=args.release or bool(os.environ.get("CI")))
+    if args.no_lab:
+        tally.skipped.append(("lab and vm", "--no-lab was given"))
     begun = time.monotonic()
 
     def stage(name):
@@ -402,46 +475,33 @@ def main():
     shutil.rmtree(BUILD + "/lab-logs", ignore_errors=True)
     stage("build")
     built = build(tally, BUILD, "--enable-maintainer-mode")
-    stage("rules, headers, manual pages, scripts")
-    rules(tally, wanted)
-    if built:
-        headers(tally, wanted)
-    man(tally, wanted)
-    shell(tally, wanted)
-    new_code(tally, wanted)
-    if built:
-        if not only or re.search(only, "tarball"):
+    if not args.quick:
+        stage("style")
+        rules(tally, wanted)
+        if built:
+            headers(tally, wanted)
+        man(tally, wanted)
+        shell(tally, wanted)
+        new_code(tally, wanted)
+        if built and (not only or re.search(only, "tarball")):
             stage("tarball")
             tarball(tally)
+    if built:
         stage("unit")
-        make_check(tally, "unit", BUILD, only)
+        if args.quick:
+            make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": "300"}, NOT_QUICK)
+        else:
+            make_check(tally, "unit", BUILD, only)
         others = sorted({os.path.dirname(p) for p in glob.glob(TOP + "/tests/*/test_*.py")
                          if not p.startswith((TOP + "/tests/lab/", TOP + "/tests/vm/"))})
         if others:
             stage("python")
             python(tally, others, only)
-        with concurrent.futures.ThreadPoolExecutor(1) as beside:
-            try:
-                asan = None
-                if not only or any(re.search(only, p) for p in programs_of(BUILD)):
-                    stage("sanitizers' build")
-                    asan = beside.submit(asan_build, tally)
-                if args.no_lab:
-                    tally.skip("lab and vm", "--no-lab was given")
-                else:
-                    stage("lab")
-                    lab(tally, only, args.lanes)
-                    stage("end of lab")
-                asan_built = asan and asan.result()
-                if not args.no_lab:
-                    stage("vm")
-                    machines(tally, only)
-                if asan_built:
-                    stage("asan")
-                    asan_check(tally, only)
-            except BaseException:
-                Child.end_all()
-                raise
+        if not args.quick:
+            slow_stages(tally, args, stage)
+        if args.release:
+            stage("bench")
+            benchmarks(tally, wanted)
     stage("end")
     if tally.failed:
         print("failed:\n" + "\n".join("  " + name for name in tally.failed))

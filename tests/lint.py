@@ -67,14 +67,14 @@ def commands(path: str) -> Iterator[tuple[str, list[str]]]:
             yield "mypy", MYPY + [path]
 
 
-def look(path: str) -> tuple[str, str | None]:
-    """(the file, what is wrong with it or None)"""
-    said = [too_long(path) or ""]
+def look(path: str) -> dict[str, str | None]:
+    """For each check that reads the file: what is wrong with it, or None."""
+    said = {"line length": too_long(path)}
     for name, argv in commands(path):
         done = subprocess.run(argv, cwd=TOP, capture_output=True, text=True, check=False)
-        if done.returncode:
-            said.append("%s: %s" % (name, (done.stdout + done.stderr).strip()[:1200]))
-    return path, "\n".join(text for text in said if text) or None
+        text = (done.stdout + done.stderr).strip()[:1200] or "exit %d" % done.returncode
+        said[name] = text if done.returncode else None
+    return said
 
 
 def checked(wanted: Callable[[str], object]) -> list[str] | None:

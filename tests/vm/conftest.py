@@ -14,8 +14,6 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from hawservm import Machine, Missing, Network, Root, vm_cluster, vm_debian, vm_kernel, vm_packages  # noqa: E402
 # pylint: enable=wrong-import-position
 
-BY_HAND = int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
-
 
 def pytest_sessionstart(session):
     # SIGTERM must run the fixtures' ends, as SIGINT does.
@@ -96,13 +94,10 @@ def machines_with_systemd(network):
 
 
 @pytest.fixture(name="debs", scope="session")
-def packages_of_this_tree(tmp_path_factory):
-    """Paths of our .deb files; without HAWSER_VM_ROUNDS made quickly, of the staged installation."""
+def packages_of_this_tree():
+    """Paths of our .deb files."""
     try:
-        if BY_HAND:
-            return vm_packages.packages()
-        stage = os.environ.get("HAWSER_STAGE", vm_kernel.BUILD + "/stage")
-        return vm_packages.packages_of_stage(stage, str(tmp_path_factory.mktemp("debs")))
+        return vm_packages.packages()
     except Missing as error:
         pytest.skip(str(error))
 
@@ -117,11 +112,10 @@ def a_cluster_from_packages(machines, debs):
 
 @pytest.fixture(name="root")
 def a_root(tmp_path, debs):
-    """Debian without a machine, for what needs no kernel, with our packages in /debs: that of the machines, or else the
-    host's own."""
+    """The machines' Debian without a machine, for what needs no kernel, with our packages in /debs."""
     if os.geteuid() != 0:
         pytest.skip("only root can make a root")
-    lower = vm_debian.image(vm_packages.depends(debs)) if BY_HAND else "/"
+    lower = vm_debian.image(vm_packages.depends(debs))
     root = Root(str(tmp_path), lower, {os.path.dirname(debs[0]): "/debs"})
     # apt would look for what a package recommends, and there is no network.
     root.sh("rm -rf /var/lib/apt/lists/*")

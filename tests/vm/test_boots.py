@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Packages on plain Debian, and how a cluster of two lives through boots, late networks and ends of daemons.
 
-By hand, since it takes long: HAWSER_VM_ROUNDS=1 pytest-3 tests/vm/test_boots.py; 10 repeats what chance may decide.
+Most belong to the release tier: HAWSER_VM_ROUNDS=1 runs them, and 10 repeats what chance may decide.
 """
 import os
 
@@ -9,7 +9,7 @@ import pytest
 
 GIVEN = int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
 ROUNDS = pytest.mark.parametrize("number", range(max(GIVEN, 1)))
-pytestmark = pytest.mark.skipif(not GIVEN, reason="by hand: HAWSER_VM_ROUNDS=1 (builds packages and a disk)")
+BY_HAND = pytest.mark.skipif(not GIVEN, reason="by hand: HAWSER_VM_ROUNDS=1 (a minute or two each)")
 PIDS = "pidof corosync fenced rgmanager"
 JOURNAL = "journalctl -b -u cman.service -o cat --no-pager"
 
@@ -32,6 +32,7 @@ def test_logs_are_rotated(cluster):
         one.wait_for("! ls -l /proc/[0-9]*/fd 2>/dev/null | grep '/%s.log.1$'" % name)
 
 
+@BY_HAND
 @ROUNDS
 def test_crash_of_ccsd_moves_nothing(cluster, number):
     cluster.nobody_fenced(cluster.machines[0].reboot)
@@ -45,6 +46,7 @@ def test_crash_of_ccsd_moves_nothing(cluster, number):
     cluster.nobody_fenced(crash)
 
 
+@BY_HAND
 def test_upgrade_leaves_the_services_alone(cluster):
     def upgrade():
         before = cluster.each(PIDS)
@@ -63,6 +65,7 @@ def test_reboot_of_both(cluster, number):
     cluster.nobody_fenced(boot)
 
 
+@BY_HAND
 @ROUNDS
 def test_link_comes_late(cluster, number):
     one, two = cluster.machines
@@ -77,6 +80,7 @@ def test_link_comes_late(cluster, number):
     cluster.nobody_fenced(boot)
 
 
+@BY_HAND
 @ROUNDS
 def test_address_comes_late(cluster, number):
     two = cluster.machines[1]
@@ -89,6 +93,7 @@ def test_address_comes_late(cluster, number):
     cluster.nobody_fenced(boot)
 
 
+@BY_HAND
 @ROUNDS
 def test_services_stop_slowly(cluster, number):
     """Also the stop before the first start, which finds what may have been left."""
@@ -101,6 +106,7 @@ def test_services_stop_slowly(cluster, number):
         cluster.each("rm -f /etc/cluster/slow")
 
 
+@BY_HAND
 def test_stop_comes_back_when_all_has_stopped(cluster):
     two = cluster.machines[1]
 
@@ -111,6 +117,7 @@ def test_stop_comes_back_when_all_has_stopped(cluster):
     cluster.nobody_fenced(stop)
 
 
+@BY_HAND
 def test_refused_stop_can_be_followed_by_a_start(cluster):
     """fenced does not let corosync go; the unit has its corosync back afterwards."""
     two = cluster.machines[1]

@@ -10,8 +10,9 @@ import pytest
 
 from hawservm import vm_light
 
-pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
-                                reason="by hand: HAWSER_VM_ROUNDS=1 (10 minutes)")
+BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
+                             reason="by hand: HAWSER_VM_ROUNDS=1 (10 minutes)")
+IN_CI = ("fs", "bind-mount", "lvm-tag", "mdraid", "iscsi", "clusterfs", "netfs")
 CHECK = '<action name="status" depth="*" interval="5"/>'
 # An emulated corosync may take longer to answer than a tool waits.
 SHELL = """set -e; PATH=%s:$PATH
@@ -166,7 +167,8 @@ def running(nodes, kind, service):
         on_both(left, kind.end)
 
 
-@pytest.mark.parametrize("kind", TYPES.values(), ids=TYPES)
+@pytest.mark.parametrize("kind", [pytest.param(kind, id=name, marks=() if name in IN_CI else BY_HAND)
+                                  for name, kind in TYPES.items()])
 def test_type_is_recovered_moves_and_leaves_nothing(nodes, kind):
     one, two = nodes
     guest = kind.element.startswith("<vm")
@@ -181,6 +183,7 @@ def test_type_is_recovered_moves_and_leaves_nothing(nodes, kind):
     assert two.sh(kind.runs, check=False).code
 
 
+@BY_HAND
 def test_nfs_lock_outlives_the_crash_of_its_server(nodes, boot):
     one, two = nodes
     client = boot(8)

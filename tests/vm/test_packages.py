@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Debian packages: made, installed beside the distribution's, removed, purged, upgraded while services run.
 
-HAWSER_VM_ROUNDS=1 makes them with dpkg-buildpackage and a disk with Debian to install them on, which takes minutes;
-without it, the staged installation is packed, and installed over the host's own Debian. HAWSER_VM_BEFORE names the
-commit that the upgrade begins with.
+The upgrade belongs to the release tier. HAWSER_VM_BEFORE names the commit that it begins with.
 """
 import os
 import subprocess
@@ -13,19 +11,17 @@ import pytest
 from hawservm import vm_cluster, vm_packages
 
 BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
-                             reason="by hand: HAWSER_VM_ROUNDS=1 (builds packages and a disk)")
+                             reason="by hand: HAWSER_VM_ROUNDS=1 (builds the packages of a released commit)")
 INSTALL = "cd /debs && yes | %s" % vm_cluster.readme_commands()[0]
 CONF = "/etc/cluster/cluster.conf"
 
 
-@BY_HAND
 def test_lintian_finds_nothing(debs):
     done = subprocess.run(["lintian", "--allow-root", "--fail-on", "error,warning", *debs],
                           capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@BY_HAND
 def test_beside_packages_of_the_distribution(root):
     """What has the same name steps aside, and comes back."""
     def owner():
@@ -64,7 +60,7 @@ def test_configuration_outlives_the_package(root):
 @BY_HAND
 def test_upgrade_while_services_run(machines, debs):
     """Then the nodes restart one after the other: for a while, daemons of both versions are in one cluster."""
-    before = vm_packages.packages_of(os.environ.get("HAWSER_VM_BEFORE", "HEAD~1"))
+    before = vm_packages.packages_of(os.environ.get("HAWSER_VM_BEFORE", "cbf176f"))
     with machines(before) as cluster:
         cluster.set_up()
 

@@ -71,28 +71,6 @@ def packages() -> list[str]:
         return _files(home)
 
 
-def packages_of_stage(stage: str, folder: str) -> list[str]:
-    """Packages in FOLDER of a staged installation. Its programs look for their files there and not in /usr: this is for
-    tests of the packaging, which they spare the minutes of a build."""
-    vm_kernel.need("dh", "dpkg-architecture")
-    source, tree = folder + "/source", folder + "/tree"
-    os.mkdir(source)
-    shutil.copytree(TOP + "/debian", source + "/debian")
-    shutil.copytree(stage, tree + "/usr", symlinks=True)
-    libraries = tree + "/usr/lib/" + vm_kernel.command(["dpkg-architecture", "-q", "DEB_HOST_MULTIARCH"]).strip()
-    os.rename(tree + "/usr/lib", tree + "/libraries")
-    os.mkdir(tree + "/usr/lib")
-    os.rename(tree + "/libraries", libraries)
-    os.mkdir(tree + "/lib")
-    os.rename(libraries + "/systemd", tree + "/lib/systemd")
-    # debhelper takes this for the end of the build.
-    with open(source + "/debian/debhelper-build-stamp", "w", encoding="ascii"):
-        pass
-    vm_kernel.command(["env", "DEB_BUILD_OPTIONS=noautodbgsym", "DEB_RULES_REQUIRES_ROOT=no", "debian/rules", "binary",
-                       "INSTALLED=" + tree], source)
-    return _files(folder)
-
-
 def packages_of(revision: str) -> list[str]:
     """The same of an earlier commit."""
     vm_kernel.need("git")

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What the last line of ./check counts."""
+import os
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+
+from check_all import RELEASE_TIER, Tally  # noqa: E402
+
+LONG = "by hand: %s=1" % RELEASE_TIER
+
+
+def counts(tally):
+    return tally.passed, len(tally.failed), len(tally.skipped)
+
+
+def test_a_check_of_style_counts_once(capsys):
+    tally = Tally()
+    tally.add_tool("clean", [("a.c", None), ("b.c", None)])
+    tally.add_tool("unclean", [("a.c", "first"), ("b.c", None), ("c.c", "second")])
+    tally.add_tool("unused", [])
+    assert counts(tally) == (1, 1, 0)
+    assert capsys.readouterr().out == "FAILED unclean: \na.c: first\nc.c: second\n"
+
+
+def test_a_missing_package_fails_only_a_strict_run(monkeypatch):
+    monkeypatch.delenv(RELEASE_TIER, raising=False)
+    for strict, expected in ((False, (0, 0, 2)), (True, (0, 1, 1))):
+        tally = Tally(strict)
+        tally.skip("lvm", "lvm2 is not installed")
+        tally.skip("boots", LONG)
+        assert counts(tally) == expected
+
+
+def test_the_release_tier_skips_nothing(monkeypatch):
+    monkeypatch.setenv(RELEASE_TIER, "1")
+    tally = Tally(strict=True)
+    tally.skip("boots", LONG)
+    assert counts(tally) == (0, 1, 0)

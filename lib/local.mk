@@ -6,6 +6,7 @@ GROUP_SOURCES = lib/core/clu_group.h lib/core/clu_group_priv.h lib/core/clu_grou
 libclucore_la_SOURCES = lib/core/clu_core.h lib/core/clu_core.c lib/core/clu_buf.h lib/core/clu_buf.c lib/core/clu_out.h lib/core/clu_out.c \
 	$(GROUP_SOURCES) lib/core/clu_conf.h lib/core/clu_conf.c lib/core/clu_conf_explain.h lib/core/clu_conf_explain.c lib/core/clu_conf_where.c lib/core/clu_conf_scan.h lib/core/clu_conf_scan.c \
 	lib/core/clu_opt.h lib/core/clu_opt.c lib/core/clu_cell.h lib/core/clu_cell.c lib/core/clu_conf_name.h lib/core/clu_conf_name.c
+libclucore_la_SOURCES += lib/core/clu_secret.h lib/core/clu_secret.c
 libclucore_la_LIBADD = libproto.la $(PROTOBUFC_LIBS) $(XML_LIBS)
 
 # Things of the operating system that daemons and tools share.
@@ -48,6 +49,12 @@ TESTS += test_clu_shell_order
 test_clu_shell_order_SOURCES = tests/unit/lib/test_clu_shell_order.c
 test_clu_shell_order_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_clu_shell_order_LDADD = libclushell.la libclucore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_clu_secret
+TESTS += test_clu_secret
+test_clu_secret_SOURCES = tests/unit/lib/test_clu_secret.c
+test_clu_secret_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_clu_secret_LDADD = libclucore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_clu_conf test_clu_opt test_clu_path test_clu_table
 TESTS += test_clu_conf test_clu_opt test_clu_path test_clu_table

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/* Which attributes of cluster.conf hold secrets. Whatever prints, logs or exports an attribute asks here. */
+#ifndef CLU_SECRET_H
+#define CLU_SECRET_H
+
+#include <stdbool.h>
+
+#define CLU_SECRET_MASK "***"
+
+/*
+ * The name alone decides, in any case and with "-" for "_", so that a site's own agents are covered. The name of a file or
+ * script that yields a secret is no secret. element: the name of the element; NULL for a parameter of a fence agent.
+ */
+bool clu_secret_attr(const char *element, const char *attr);
+
+/* The value, or CLU_SECRET_MASK. */
+const char *clu_secret_shown(const char *element, const char *attr, const char *value);
+
+#endif

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include "clu_secret.h"
+
+static void test_secrets_are_masked(void **state)
+{
+	static const char *const names[] = { "passwd", "password", "PassWord", "snmp_priv_passwd", "snmp-priv-passwd",
+		"community", "hexadecimal_kg", "hexadecimal-kg", "secret_key", "access_key", "apikey", "token",
+		"auth_token", "db_password", NULL };
+
+	for (const char *const *n = names; *n; n++) {
+		assert_string_equal(clu_secret_shown("fencedevice", *n, "x"), "***");
+		assert_true(clu_secret_attr(NULL, *n));
+	}
+}
+
+static void test_others_are_shown(void **state)
+{
+	static const char *const names[] = { "passwd_script", "password_file", "token_file", "key", "keyfile",
+		"login", "port", "auth", "", NULL };
+
+	for (const char *const *n = names; *n; n++)
+		assert_string_equal(clu_secret_shown("device", *n, "x"), "x");
+	assert_false(clu_secret_attr("totem", "token"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_secrets_are_masked),
+		cmocka_unit_test(test_others_are_shown),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

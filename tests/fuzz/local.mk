@@ -35,7 +35,7 @@ fuzz_cman_conf_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 
 FUZZ_TARGETS += fuzz_lvs_conf
 fuzz_lvs_conf_SOURCES = tests/fuzz/fuzz_lvs_conf.c $(FUZZ_MAIN)
-fuzz_lvs_conf_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/agents/lvs
+fuzz_lvs_conf_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
 fuzz_lvs_conf_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 fuzz_lvs_conf_LDADD = liblvscore.la
 fuzz_lvs_conf_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)

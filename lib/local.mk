@@ -7,6 +7,7 @@ libclucore_la_SOURCES = lib/core/clu_core.h lib/core/clu_core.c lib/core/clu_buf
 	$(GROUP_SOURCES) lib/core/clu_conf.h lib/core/clu_conf.c lib/core/clu_conf_explain.h lib/core/clu_conf_explain.c lib/core/clu_conf_where.c lib/core/clu_conf_scan.h lib/core/clu_conf_scan.c \
 	lib/core/clu_opt.h lib/core/clu_opt.c lib/core/clu_cell.h lib/core/clu_cell.c lib/core/clu_conf_name.h lib/core/clu_conf_name.c
 libclucore_la_SOURCES += lib/core/clu_secret.h lib/core/clu_secret.c
+libclucore_la_SOURCES += lib/core/clu_lost.h lib/core/clu_lost.c
 libclucore_la_LIBADD = libproto.la $(PROTOBUFC_LIBS) $(XML_LIBS)
 
 # Things of the operating system that daemons and tools share.
@@ -82,6 +83,12 @@ test_clu_store_crash_LDADD = libclubase.la $(CMOCKA_LIBS)
 test_clu_child_SOURCES = tests/unit/lib/test_clu_child.c
 test_clu_child_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_clu_child_LDADD = libclubase.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_clu_lost
+TESTS += test_clu_lost
+test_clu_lost_SOURCES = tests/unit/lib/test_clu_lost.c
+test_clu_lost_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_clu_lost_LDADD = libclucore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_clu_client
 TESTS += test_clu_client

@@ -12,6 +12,7 @@
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 
+#include "clu_lost.h"
 #include "cman_call.h"
 #include "cman_info.h"
 #include "fenced_ask.h"
@@ -384,7 +385,7 @@ int cman_get_fenceinfo(cman_handle_t handle, int nodeid, uint64_t *fence_time, i
 		const Hawser__FencedDone *d = news->done[i];
 
 		if (d->nodeid != (nodeid == CMAN_NODEID_US ? news->nodeid : (uint32_t)nodeid) ||
-		    !strcmp(d->how, "member"))
+		    !clu_lost_is_fencing(d->how))
 			continue;
 		*fence_time = d->wall_us / 1000000;
 		*fenced = d->standing;

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "clu_client.h"
-#include "fenced.pb-c.h"
+#include "clu_lost.h"
 
 static const char *name_of(const struct cman_info *info, uint32_t nodeid)
 {
@@ -75,7 +75,7 @@ int cman_fenced_last(const struct cman_info *info, struct cman_fence *ret, unsig
 		const Hawser__FencedDone *done = news->done[i];
 		struct cman_fence *f = &ret[*ret_n];
 
-		if (!strcmp(done->how, "member"))
+		if (!clu_lost_is_fencing(done->how))
 			continue;
 		f->nodeid = done->nodeid;
 		f->when = (time_t)(done->wall_us / 1000000);

@@ -5,8 +5,6 @@
  * a machine that lives the others have heard everything: it is lost only if it was in a lock space, and then fenced is
  * asked to cut that machine off, since programs go on there with locks that nobody looks after.
  */
-#include <string.h>
-
 #include "dlm_priv.h"
 
 static bool in_some_space(const struct dlm *d, uint32_t nodeid)
@@ -26,14 +24,6 @@ static void found(struct dlm *d, struct dlm_node *n, const char *to, const char 
 	n->fenced_ms = d->now_ms;
 	n->fenced_wall_us = d->wall_us;
 	clu_out_note(d->out, CLU_NOTICE, "dlm.fenced", dlm_node_name(d, n->nodeid), "lost", to, why, NULL);
-}
-
-static bool is_victim(const struct dlm *d, uint32_t nodeid)
-{
-	for (size_t i = 0; d->fence && i < d->fence->n_victims; i++)
-		if (d->fence->victims[i]->nodeid == nodeid)
-			return true;
-	return false;
 }
 
 static void member_left(struct dlm *d, const struct clu_member_left *l)
@@ -116,39 +106,30 @@ void dlm_on_fenced(struct dlm *d, const struct clu_peer *p)
 	d->fence = news;
 }
 
-/* What was fenced before this daemon heard of anything sets the starting point only. */
-static void say_fenced(struct dlm *d)
+static bool send_fencing(void *core, const struct clu_lost_report *report)
 {
-	/* Our fenced has taken the state of others: what they did before is no news of now. */
-	if (d->fence->origin != d->fence_origin)
-		d->fence_heard = false;
-	d->fence_origin = d->fence->origin;
-	for (size_t i = 0; i < d->fence->n_done; i++) {
-		const Hawser__FencedDone *f = d->fence->done[i];
-		struct dlm_node *n = dlm_node_find(d, f->nodeid);
-		Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
-		bool old = !d->fence_heard || !f->standing;
+	struct dlm *d = core;
+	const struct dlm_node *n = dlm_node_find(d, report->nodeid);
+	Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
 
-		if (!n || f->seq <= n->said_seq || f->seq <= n->fence_seq)
-			continue;
-		/* Fenced sooner than it is lost: it is told then. */
-		if (!old && !n->lost)
-			continue;
-		n->said_seq = f->seq;
-		m.kind = HAWSER__DLM_KIND__DLM_FENCED;
-		m.nodeid = f->nodeid;
-		m.seq = f->seq;
-		m.how = f->how;
-		m.old = old;
-		m.epoch = n->incarnation;
-		dlm_send(d, &m);
-	}
-	d->fence_heard = d->fence_heard || d->fence->joined;
+	/* A node that is fenced before it is lost is reported when it is lost. */
+	if (!n || report->seq <= n->fence_seq || (!report->past && !n->lost))
+		return false;
+	m.kind = HAWSER__DLM_KIND__DLM_FENCED;
+	m.nodeid = report->nodeid;
+	m.seq = report->seq;
+	m.how = (char *)report->how;
+	m.old = report->past;
+	m.epoch = n->incarnation;
+	dlm_send(d, &m);
+	return true;
 }
 
 void dlm_lost_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m)
 {
 	struct dlm_node *n = dlm_node_get(d, m->kind == HAWSER__DLM_KIND__DLM_CLEAN ? from : m->nodeid);
+	struct clu_lost_report report = { m->nodeid, m->seq, m->how, m->old, m->epoch };
+	enum clu_lost_verdict verdict;
 
 	if (!n)
 		return;
@@ -156,16 +137,10 @@ void dlm_lost_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m)
 		found(d, n, "member", "it has restarted, and holds none of its old locks");
 		return;
 	}
-	if (m->seq <= n->fence_seq || (m->old && n->lost)) {
+	verdict = clu_lost_judge(&report, (struct clu_lost_node){ n->present, n->lost, n->incarnation }, &n->fence_seq);
+	if (verdict == CLU_LOST_IGNORED)
 		d->stats.ignored++;
-		return;
-	}
-	n->fence_seq = m->seq;
-	/* A node that returned as a member proves nothing about the programs on it. */
-	if (m->old || !strcmp(m->how, "member"))
-		return;
-	/* It may have been back, and be lost again. */
-	if (n->lost && m->epoch == n->incarnation)
+	else if (verdict == CLU_LOST_FENCED)
 		found(d, n, "fenced", "confirmed by fenced");
 }
 
@@ -184,7 +159,7 @@ void dlm_lost_progress(struct dlm *d)
 	if (!d->admitted)
 		return;
 	if (d->fence)
-		say_fenced(d);
+		clu_lost_feed(&d->tracker, d->fence, send_fencing, d);
 	if (d->clean_due) {
 		d->clean_due = false;
 		m.kind = HAWSER__DLM_KIND__DLM_CLEAN;
@@ -196,7 +171,7 @@ void dlm_lost_progress(struct dlm *d)
 		if (!n->lost || d->now_ms < n->ask_ms || !is_lowest(d) || !dlm_gate(d))
 			continue;
 		n->ask_ms = d->now_ms + DLM_ASK_FENCE_MS;
-		if (!is_victim(d, n->nodeid))
+		if (!clu_lost_victim(d->fence, n->nodeid))
 			clu_out_fence(d->out, n->nodeid,
 				n->how == CLU_LEFT_PROCESS ? "its dlmd died, and programs there hold locks"
 							   : "dlmd lost it, and lock spaces wait");

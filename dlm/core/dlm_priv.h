@@ -4,6 +4,7 @@
 #define DLM_PRIV_H
 
 #include "clu_buf.h"
+#include "clu_lost.h"
 #include "clu_out.h"
 #include "clu_planted.h"
 #include "dlm.pb-c.h"
@@ -223,7 +224,6 @@ struct dlm_node {
 	uint64_t fence_seq; /* of its newest fencing that was delivered here */
 	/* Of this node. */
 	uint64_t ask_ms; /* when to ask fenced about it */
-	uint64_t said_seq; /* of its newest fencing that we have told */
 	uint64_t added_ms, removed_ms, failed_ms, fenced_ms, fenced_wall_us; /* for people */
 	bool link; /* there is a connection to it */
 	bool direct; /* ... and it is used, since what was said before is settled */
@@ -252,8 +252,7 @@ struct dlm {
 	bool quorate;
 	struct clu_ring view_ring, quorum_ring;
 	Hawser__FencedNews *fence; /* newest word of fenced; NULL: not heard, or gone */
-	bool fence_heard;
-	uint64_t fence_origin;
+	struct clu_lost tracker;
 	struct dlm_client *clients;
 	struct dlm_client *outs; /* with callbacks of this step */
 	struct dlm_client *last; /* found last */

@@ -431,8 +431,6 @@ static bool holds_locks(const struct dlm *d)
 
 void dlm_on_state(struct dlm *d, const struct clu_message *m)
 {
-	struct dlm_node before[CLU_MAX_NODES];
-	unsigned n_before = d->n_nodes;
 	Hawser__DlmSnapshot *s = m->len ? hawser__dlm_snapshot__unpack(NULL, m->len, m->data) : NULL;
 	if (m->len && !s) {
 		d->error = -EBADMSG;
@@ -458,19 +456,11 @@ void dlm_on_state(struct dlm *d, const struct clu_message *m)
 	}
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		clu_buf_free(&d->nodes[i].out);
-	memcpy(before, d->nodes, sizeof(before));
 	memset(d->nodes, 0, sizeof(d->nodes));
 	d->n_nodes = 0;
 	d->epoch = 0;
 	if (s) {
 		take_snapshot(d, s);
 		hawser__dlm_snapshot__free_unpacked(s, NULL);
-	}
-	/* What we have told of fencings stays told. */
-	for (unsigned i = 0; i < n_before; i++) {
-		struct dlm_node *n = dlm_node_find(d, before[i].nodeid);
-
-		if (n)
-			n->said_seq = before[i].said_seq;
 	}
 }

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "fenced.pb-c.h"
+#include "clu_lost.h"
 #include "gnbd_priv.h"
 
 struct gnbd_fence *gnbd_fence_find(struct gnbd *g, const char *node)
@@ -208,14 +208,6 @@ void gnbd_fence_login(struct gnbd *g, const char *node, const char *boot, struct
 
 /* ---- what fenced says ---- */
 
-static bool standing(const Hawser__FencedNews *n, uint32_t nodeid)
-{
-	for (size_t i = 0; i < n->n_done; i++)
-		if (n->done[i]->nodeid == nodeid && n->done[i]->standing)
-			return true;
-	return false;
-}
-
 /*
  * Without quorum this side may fence nobody: those it misses may be the ones that go on. A master that runs an agent has
  * quorum, also where this node has lost the votes of the quorum disk.
@@ -263,7 +255,7 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		const Hawser__FencedNode *o = n->nodes[i];
 		struct gnbd_fence *f;
 
-		if ((o->victim && victims_count(n)) || (!g->admits && standing(n, o->nodeid) && !o->member))
+		if ((o->victim && victims_count(n)) || (!g->admits && clu_lost_is_off(n, o->nodeid) && !o->member))
 			(void)gnbd_fence_add(g, o->name, true, out);
 		f = gnbd_fence_find(g, o->name);
 		if (!f)

@@ -295,8 +295,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 	rg->ready_sent = rg->leave_asked = rg->stop_asked = rg->left.said = false;
 	rg->kept.n = 0;
 	rg->quorum_waits.n = 0;
-	rg->fence_heard = false;
-	rg->n_fence_said = 0;
+	rg->tracker = (struct clu_lost) { 0 };
 	rg->lacks_due = true;
 	for (unsigned i = 0; i < rg->n_nodes; i++)
 		if (rg->nodes[i].lost)

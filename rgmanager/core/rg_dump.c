@@ -40,7 +40,7 @@ void rg_dump(const void *core, struct clu_buf *ret)
 
 	clu_buf_printf(ret, "self %u admitted=%d quorate=%d local_quorate=%d view=%" PRIu64 " locked=%d go=%d config=%" PRIu64
 		" ready_sent=%d fenced_heard=%d shutdown=%d\n", rg->self, rg->admitted, rg->quorate, rg->local_quorate,
-		rg->view_no, rg->locked, rg->go, rg->version, rg->ready_sent, rg->fence_heard, rg->shutdown);
+		rg->view_no, rg->locked, rg->go, rg->version, rg->ready_sent, rg->tracker.heard, rg->shutdown);
 	for (unsigned i = 0; i < rg->n_nodes; i++) {
 		const struct rg_node *n = &rg->nodes[i];
 

@@ -3,6 +3,7 @@
 #ifndef RG_PRIV_H
 #define RG_PRIV_H
 
+#include "clu_lost.h"
 #include "clu_out.h"
 #include "fenced.pb-c.h"
 #include "rg_core.h"
@@ -274,11 +275,7 @@ struct rg {
 	struct clu_conf *conf;		/* newest committed one that we know */
 	uint64_t conf_sent, conf_ms;	/* conf_ms: when it came */
 	bool ready_sent, init_done;
-	bool fence_heard;		/* its first word has been passed on */
-	uint64_t fence_origin;		/* of the state that word was about */
-	/* Newest fencing of a node that we have told the others: not in nodes[], where they do not have it yet. */
-	struct { uint32_t nodeid; uint64_t seq; } fence_said[RG_MAX_NODES];
-	unsigned n_fence_said;
+	struct clu_lost tracker;
 	Hawser__FencedNews *fence;	/* newest word */
 	const char *told_wait;		/* why this node does not take part yet, as it was noted */
 	uint64_t go_since_ms;

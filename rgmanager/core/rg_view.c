@@ -44,21 +44,10 @@ void rg_came_back_stopped(struct rg *rg, struct rg_node *n, const Hawser__RgMess
 		settled(rg, n, "ready", "its rgmanager came back and has stopped every service there");
 }
 
-static bool fenced_knows(const struct rg *rg, uint32_t nodeid)
-{
-	for (size_t i = 0; rg->fence && i < rg->fence->n_victims; i++)
-		if (rg->fence->victims[i]->nodeid == nodeid)
-			return true;
-	return false;
-}
-
 /* By itself it deals with the members of its domain only, with any other node when it is asked. */
 static bool fenced_will_deal(const struct rg *rg, uint32_t nodeid)
 {
-	for (size_t i = 0; rg->fence && i < rg->fence->n_members; i++)
-		if (rg->fence->members[i] == nodeid)
-			return true;
-	return !rg->fence || fenced_knows(rg, nodeid);
+	return !rg->fence || clu_lost_in_domain(rg->fence, nodeid) || clu_lost_victim(rg->fence, nodeid);
 }
 
 /*
@@ -216,23 +205,6 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 	rg->fence = news;
 }
 
-/* The number of the newest fencing of a node that we have told; NULL when there is no room for one more. */
-static uint64_t *fence_said(struct rg *rg, uint32_t nodeid)
-{
-	unsigned i = 0;
-
-	while (i < rg->n_fence_said && rg->fence_said[i].nodeid != nodeid)
-		i++;
-	if (i == RG_MAX_NODES)
-		return NULL;
-	if (i == rg->n_fence_said) {
-		rg->fence_said[i].nodeid = nodeid;
-		rg->fence_said[i].seq = 0;
-		rg->n_fence_said++;
-	}
-	return &rg->fence_said[i].seq;
-}
-
 /*
  * A service known from a disk only was left by an rgmanager that had been in the fence domain. If its node has not been
  * there since its last fencing, that fencing came later, be it before this group began.
@@ -242,7 +214,7 @@ static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 	struct rg_node *n = rg_node_find(rg, d->nodeid);
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (!d->standing || !strcmp(d->how, "member") || !n || n->present || n->lost || n->off_said ||
+	if (!clu_lost_is_off(rg->fence, d->nodeid) || !n || n->present || n->lost || n->off_said ||
 		!rg_noted_at(rg, d->nodeid) || !rg_rm_has_fencing(rg->rm, d->nodeid))
 		return;
 	n->off_said = true;
@@ -254,37 +226,30 @@ static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 	rg_send(rg, &m);
 }
 
-/*
- * What was fenced before this daemon heard of anything (old_fencing) sets the starting point only; what comes after it
- * is news. A fenced that is not in the domain yet still takes over what happened before: that is no news either.
- */
+static bool send_fencing(void *core, const struct clu_lost_report *report)
+{
+	struct rg *rg = core;
+	const struct rg_node *n = rg_node_find(rg, report->nodeid);
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	if (n && report->seq <= n->fence_seq)
+		return false;
+	m.kind = RG_M_FENCED;
+	m.nodeid = report->nodeid;
+	m.number = report->seq;
+	m.how = (char *)report->how;
+	m.old_fencing = report->past && !(CLU_PLANTED(RGM_RETURNED_IS_FENCED) && rg->tracker.heard);
+	rg_send(rg, &m);
+	return true;
+}
+
 void rg_say_fenced(struct rg *rg)
 {
 	if (!rg->admitted || !rg->fence)
 		return;
-	/* Our fenced has met others and took their state: what they have done before is no news of now. */
-	if (rg->fence->origin != rg->fence_origin)
-		rg->fence_heard = false;
-	rg->fence_origin = rg->fence->origin;
-	for (size_t i = 0; i < rg->fence->n_done; i++) {
-		const Hawser__FencedDone *d = rg->fence->done[i];
-		const struct rg_node *n = rg_node_find(rg, d->nodeid);
-		uint64_t *said = fence_said(rg, d->nodeid);
-		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-
-		say_off(rg, d);
-		if (!said || d->seq <= *said || (n && d->seq <= n->fence_seq))
-			continue;
-		*said = d->seq;
-		m.kind = RG_M_FENCED;
-		m.nodeid = d->nodeid;
-		m.number = d->seq;
-		m.how = d->how;
-		/* A node that has been back since was fenced for an earlier loss than one that is dealt with now. */
-		m.old_fencing = !rg->fence_heard || (!d->standing && !CLU_PLANTED(RGM_RETURNED_IS_FENCED));
-		rg_send(rg, &m);
-	}
-	rg->fence_heard = rg->fence_heard || rg->fence->joined;
+	for (size_t i = 0; i < rg->fence->n_done; i++)
+		say_off(rg, rg->fence->done[i]);
+	clu_lost_feed(&rg->tracker, rg->fence, send_fencing, rg);
 }
 
 static void off_since_before(struct rg *rg, struct rg_node *n)
@@ -298,32 +263,33 @@ static void off_since_before(struct rg *rg, struct rg_node *n)
 void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 {
 	struct rg_node *n = rg_node_get(rg, m->nodeid);
-	bool returned = !strcmp(m->how, "member");
+	struct clu_lost_report report = { .nodeid = m->nodeid, .seq = m->number, .how = m->how, .past = m->old_fencing };
 
 	if (n && m->standing) {
 		off_since_before(rg, n);
 		return;
 	}
-	if (!n || m->number <= n->fence_seq || (m->old_fencing && n->lost)) {
+	switch (n ? clu_lost_judge(&report, (struct clu_lost_node) { .present = n->present, .lost = n->lost }, &n->fence_seq) :
+		CLU_LOST_IGNORED) {
+	case CLU_LOST_IGNORED:
 		rg->stats.ignored++;
-		return;
-	}
-	n->fence_seq = m->number;
-	if (m->old_fencing)
-		return;
-	if (n->lost) {
-		/*
-		 * That a node returned proves that its cluster software was started anew, not
-		 * that its machine was, nor that anything was stopped there: its rgmanager will
-		 * say so when it is ready.
-		 */
-		if (!returned || CLU_PLANTED(RGM_RETURNED_IS_FENCED))
+		break;
+	case CLU_LOST_PAST:
+		break;
+	case CLU_LOST_RETURNED:
+		if (n->lost && CLU_PLANTED(RGM_RETURNED_IS_FENCED))
 			fenced(rg, n, m->how);
-	} else if (n->present && !returned) {
+		break;
+	case CLU_LOST_FENCED:
+		fenced(rg, n, m->how);
+		break;
+	case CLU_LOST_EXPELLED:
 		n->fenced_here = true;
-	} else if (!returned) {
+		break;
+	case CLU_LOST_ABSENT:
 		n->left_behind = false;
 		rg_left_over(rg, n, NULL);
+		break;
 	}
 }
 
@@ -336,7 +302,7 @@ static void ask_fence(struct rg *rg, const struct rg_node *n)
 /* Nobody looks after its services, and none that is placed there would be started. */
 static void hangs(struct rg *rg, const struct rg_node *n)
 {
-	if (fenced_knows(rg, n->nodeid))
+	if (clu_lost_victim(rg->fence, n->nodeid))
 		return;
 	rg_note_node(rg, CLU_ERR, "rg.hangs", n->nodeid, "member", "hangs", "its rgmanager has sent no heartbeat for 30 s");
 	clu_out_fence(rg->out, n->nodeid, "its rgmanager hangs, and nobody looks after its services");
@@ -364,7 +330,7 @@ void rg_ask_fence_due(struct rg *rg)
 		/* A member that is back does not get ready before everybody who has to be fenced is: that is no fault of its own. */
 		if (n->present && rg->fence && rg->fence->n_victims)
 			continue;
-		if (!fenced_knows(rg, n->nodeid))
+		if (!clu_lost_victim(rg->fence, n->nodeid))
 			ask_fence(rg, n);
 	}
 }

@@ -146,10 +146,12 @@ const char *ccsd_severity_name(enum ccsd_severity s)
 
 void ccsd_findings_text(const struct ccsd_findings *f, const char *file, enum ccsd_severity least, struct clu_buf *ret)
 {
+	unsigned shown[CCSD_NSEVERITIES] = { 0 };
+
 	for (unsigned i = 0; i < f->n; i++) {
 		const struct ccsd_finding *p = &f->list[i];
 
-		if (p->severity <= least)
+		if (p->severity <= least && shown[p->severity]++ < f->max)
 			clu_buf_printf(ret, "%s:%d:%d: %s%s%s\n", file, p->line, p->column,
 				p->severity ? ccsd_severity_name(p->severity) : "", p->severity ? ": " : "", p->text);
 	}

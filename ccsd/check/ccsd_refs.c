@@ -8,6 +8,7 @@
 #include "ccsd_refs_priv.h"
 #include "clu_core.h"
 
+#define MAX_NODES 32		/* the supported limit; the daemons have room for CLU_MAX_NODES */
 #define MAX_LINKS 8		/* of corosync; the node's name is the first */
 #define MAX_NAME_BYTES 255
 
@@ -105,8 +106,11 @@ void ccsd_refs_nodes(struct ccsd_refs *r)
 		check_address(r, n, n);
 		if (++r->n_nodes == CLU_MAX_NODES + 1)
 			ccsd_found(r->f, CCSD_ERROR, "range", n, NULL, "node %u: at most %d nodes are possible; split the cluster",
-				CLU_MAX_NODES + 1, CLU_MAX_NODES);
+				CLU_MAX_NODES + 1, MAX_NODES);
 	}
+	if (r->n_nodes > MAX_NODES && r->n_nodes <= CLU_MAX_NODES)
+		ccsd_found(r->f, r->refuse, "limit", r->nodes, NULL, "<clusternodes> has too many nodes: at most %d nodes are possible; "
+			"split the cluster", MAX_NODES);
 	for (const struct clu_node *n = first; n; n = clu_node_next(n, "clusternode"))
 		check_altnames(r, first, n);
 	if (r->nodes && !first)
@@ -132,7 +136,7 @@ void ccsd_check_refs(const struct ccsd_schema *s, const struct clu_conf *conf, e
 	const struct clu_node *root = clu_conf_root(conf);
 	struct ccsd_refs r = {
 		.schema = s, .grammar = ccsd_schema_root(s, clu_node_name(root)), .root = root, .f = f,
-		.no_effect = how == CCSD_STRICT ? CCSD_ERROR : CCSD_WARNING, .not_done = how == CCSD_IN_PLACE ? CCSD_WARNING : CCSD_ERROR,
+		.no_effect = how == CCSD_STRICT ? CCSD_ERROR : CCSD_WARNING, .refuse = how == CCSD_IN_PLACE ? CCSD_WARNING : CCSD_ERROR,
 		.cman = clu_node_child(root, "cman"), .totem = clu_node_child(root, "totem"),
 		.quorumd = clu_node_child(root, "quorumd"), .nodes = clu_node_child(root, "clusternodes"),
 		.devices = clu_node_child(root, "fencedevices"), .rm = clu_node_child(root, "rm"), .names = ccsd_names_new(),

@@ -38,7 +38,7 @@ static void check_two_node(struct ccsd_refs *r)
 		ccsd_found(r->f, CCSD_ERROR, "two-node", r->cman, "two_node", "two_node=\"%.20s\" in <cman>: it works only together with "
 			"expected_votes=\"1\"; add that", ccsd_text(r->cman, "two_node"));
 	if (ccsd_is_on(r->cman, "auto_tie_breaker"))
-		ccsd_found(r->f, r->not_done, "excludes", r->cman, "auto_tie_breaker", "auto_tie_breaker in <cman>: corosync switches "
+		ccsd_found(r->f, CCSD_WARNING, "excludes", r->cman, "auto_tie_breaker", "auto_tie_breaker in <cman>: corosync switches "
 			"two_node off when it is on, so that the cluster stands still without the node with the lower number; remove one of "
 			"them");
 }
@@ -53,14 +53,15 @@ static void check_tie_breaker(struct ccsd_refs *r)
 	const char *nodes = ccsd_text(r->cman, "auto_tie_breaker_node");
 
 	if (breaks && r->n_votes % 2 && !ccsd_is_on(r->cman, "wait_for_all"))
-		ccsd_found(r->f, r->not_done, "excludes", r->cman, "auto_tie_breaker", "auto_tie_breaker in <cman>: the nodes have %u votes "
+		ccsd_found(r->f, last ? r->refuse : CCSD_WARNING, "excludes", r->cman, "auto_tie_breaker",
+			"auto_tie_breaker in <cman>: the nodes have %u votes "
 			"together, an odd number, and corosync %s without wait_for_all; add wait_for_all=\"1\", or remove auto_tie_breaker",
 			r->n_votes, last ? "does not start with it and last_man_standing" : "switches it off");
 	if (!breaks && *nodes)
-		ccsd_found(r->f, r->no_effect, "no-effect", r->cman, "auto_tie_breaker_node", "auto_tie_breaker_node=\"%.80s\" in <cman>: "
+		ccsd_found(r->f, CCSD_WARNING, "no-effect", r->cman, "auto_tie_breaker_node", "auto_tie_breaker_node=\"%.80s\" in <cman>: "
 			"it has no effect without auto_tie_breaker; add auto_tie_breaker=\"1\", or remove it", nodes);
 	if (!last && clu_node_attr(r->cman, "last_man_standing_window"))
-		ccsd_found(r->f, r->no_effect, "no-effect", r->cman, "last_man_standing_window", "last_man_standing_window=\"%.20s\" in "
+		ccsd_found(r->f, CCSD_WARNING, "no-effect", r->cman, "last_man_standing_window", "last_man_standing_window=\"%.20s\" in "
 			"<cman>: it has no effect without last_man_standing; add last_man_standing=\"1\", or remove it",
 			ccsd_text(r->cman, "last_man_standing_window"));
 	for (const char *p = nodes + strcspn(nodes, "0123456789"); breaks && *p; p += strspn(p, " ")) {
@@ -70,7 +71,7 @@ static void check_tie_breaker(struct ccsd_refs *r)
 		snprintf(id, sizeof(id), "%.*s", len < sizeof(id) ? (int)len : 0, p);
 		snprintf(number, sizeof(number), "%lu", strtoul(id, NULL, 10));
 		if (!ccsd_names_find(r, "nodeid", number))
-			ccsd_found(r->f, r->not_done, "dangling", r->cman, "auto_tie_breaker_node", "auto_tie_breaker_node=\"%.80s\" in <cman>: no "
+			ccsd_found(r->f, CCSD_WARNING, "dangling", r->cman, "auto_tie_breaker_node", "auto_tie_breaker_node=\"%.80s\" in <cman>: no "
 				"node has the number %s, so it can break no tie; write numbers of nodes, or lowest or highest", nodes, id);
 		p += len;
 	}

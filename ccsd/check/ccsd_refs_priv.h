@@ -16,8 +16,9 @@ struct ccsd_refs {
 	const struct ccsd_elem *grammar;	/* of root */
 	const struct clu_node *root, *cman, *totem, *quorumd, *nodes, *devices, *rm;
 	struct ccsd_findings *f;
-	enum ccsd_severity no_effect;		/* of what the original read as well, to no effect */
-	enum ccsd_severity not_done;		/* of what corosync refuses or leaves out */
+	/* A new check uses CCSD_WARNING or `refuse`, never CCSD_ERROR: see ccsd_tolerate.h. */
+	enum ccsd_severity no_effect;		/* a likely typo: ccs_tool refuses it without --lax */
+	enum ccsd_severity refuse;		/* endangers data or cannot run: refuses a new version, but a file in place starts */
 	struct ccsd_names *names;		/* of clusternodes ("clusternode"), fence devices ("fencedevice"), ... */
 	unsigned n_nodes, n_votes;
 	unsigned n_unlisted;			/* parameters of fence agents that the schema does not know */

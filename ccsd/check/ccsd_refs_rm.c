@@ -11,6 +11,7 @@
 
 #define SERVICE_NAME_BYTES 63	/* TYPE:NAME, as rgmanager and clustat hold it */
 #define DOMAIN_NAME_BYTES 63
+#define MAX_NESTING 24		/* levels of resources below a service; rgmanager reads no deeper */
 #define MAX_CHAIN 64		/* of services that depend on each other */
 
 static bool is_service(const struct clu_node *n)
@@ -134,7 +135,7 @@ static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const st
 			continue;
 		first = ccsd_names_add(r, scope, ccsd_text(n, name), n);
 		if (first)
-			ccsd_found(r->f, r->no_effect, "duplicate", n, a->name, "%s=\"%.80s\" in <%s>: the <%s> in "
+			ccsd_found(r->f, CCSD_WARNING, "duplicate", n, a->name, "%s=\"%.80s\" in <%s>: the <%s> in "
 				"line %d has the same, and both at once would be in each other's way: this one is left out; define it once in "
 				"<resources>, and refer to it", name, ccsd_text(n, name), clu_node_name(n), clu_node_name(n),
 				clu_node_line(first));
@@ -313,6 +314,17 @@ static void check_depend(struct ccsd_refs *r, const struct clu_node *n)
 		}
 }
 
+static void check_nesting(struct ccsd_refs *r, const struct clu_node *parent, unsigned level)
+{
+	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL))
+		if (level <= MAX_NESTING)
+			check_nesting(r, n, level + 1);
+		else if (strcmp(clu_node_name(n), "action") != 0)
+			ccsd_found(r->f, r->refuse, "limit", n, NULL, "<%.60s> is nested too deep: rgmanager reads at most %d levels below a "
+				"service, and would not start it; list resources side by side, or split the service",
+				clu_node_name(n), MAX_NESTING);
+}
+
 static void check_service(struct ccsd_refs *r, const struct clu_node *n)
 {
 	const char *name = ccsd_text(n, "name"), *domain = ccsd_text(n, "domain"), *recovery = ccsd_text(n, "recovery");
@@ -333,6 +345,7 @@ static void check_service(struct ccsd_refs *r, const struct clu_node *n)
 			recovery, clu_node_name(n), folded);
 	}
 	check_depend(r, n);
+	check_nesting(r, n, 1);
 }
 
 /* Event scripts of the original, in S-Lang: nothing runs them, and the services would go other ways than somebody thinks. */

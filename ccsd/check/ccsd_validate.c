@@ -10,6 +10,9 @@
 #include <libxml/tree.h>
 
 #include "ccsd_refs.h"
+#include "ccsd_tolerate.h"
+
+#define MAX_COMPARED 2000	/* findings of each severity that are compared between two versions */
 
 struct walk {
 	const struct ccsd_schema *schema;
@@ -220,11 +223,29 @@ int ccsd_check(const struct ccsd_schema *s, const void *data, size_t len, const 
 			ccsd_found(f, CCSD_ERROR, "wrong-root", root, NULL, "the outermost element is <%.80s>: a cluster.conf starts "
 				"with <%s>; is it the right file?", clu_node_name(root), ccsd_schema_root_name(s));
 		}
+		if (how == CCSD_IN_PLACE)
+			ccsd_tolerate_in_place(f);
 		ccsd_findings_place(f, ret->conf);
 		r = f->n_by[CCSD_ERROR] ? -EINVAL : 0;
 	}
 	clu_buf_free(&errs);
 	return f->error ? f->error : r;
+}
+
+int ccsd_check_next(const struct ccsd_schema *s, const void *data, size_t len, const char *file, enum ccsd_leniency how,
+	const void *running, size_t running_len, struct ccsd_report *ret)
+{
+	struct ccsd_report was;
+	int r = ccsd_check(s, data, len, file, how, MAX_COMPARED, ret);
+
+	if (r == -EINVAL && running) {
+		if (ccsd_check(s, running, running_len, file, how, MAX_COMPARED, &was) == -EINVAL)
+			(void)ccsd_tolerate_inherited(&ret->findings, &was.findings);
+		ccsd_report_free(&was);
+		r = ret->findings.error ? ret->findings.error : ret->findings.n_by[CCSD_ERROR] ? -EINVAL : 0;
+	}
+	ret->findings.max = CCSD_MAX_FINDINGS;
+	return r;
 }
 
 void ccsd_report_free(struct ccsd_report *r)

@@ -25,7 +25,7 @@ struct ccsd_report {
 enum ccsd_leniency {
 	CCSD_STRICT,	/* nothing: for who writes a new version */
 	CCSD_LAX,	/* what has no effect: settings that no program reads, names of what is gone */
-	CCSD_IN_PLACE	/* also what corosync will not do: the file is there already, and the cluster must be able to start */
+	CCSD_IN_PLACE	/* all that a released version started with (ccsd_tolerate.h) */
 };
 
 /*
@@ -35,6 +35,9 @@ enum ccsd_leniency {
  */
 int ccsd_check(const struct ccsd_schema *s, const void *data, size_t len, const char *file, enum ccsd_leniency how, unsigned max,
 	struct ccsd_report *ret);
+/* The same for the successor of `running` (NULL: none). Errors that both have are warnings. */
+int ccsd_check_next(const struct ccsd_schema *s, const void *data, size_t len, const char *file, enum ccsd_leniency how,
+	const void *running, size_t running_len, struct ccsd_report *ret);
 void ccsd_report_free(struct ccsd_report *r);
 
 /*

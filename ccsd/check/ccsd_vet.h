@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The two questions of ccsd's core (ccsd_core.h), answered by the validator: for the
+ * The questions of ccsd's core (ccsd_core.h), answered by the validator: for the
  * daemon, and for a simulation of a user's cluster.
  */
 #ifndef CCSD_VET_H
@@ -13,6 +13,9 @@ int ccsd_vet_document(void *ctx, const void *data, size_t len, struct ccsd_verdi
 
 /* The same for the file that is there when ccsd starts: what corosync will not do is let pass. */
 int ccsd_vet_file(void *ctx, const void *data, size_t len, struct ccsd_verdict *ret);
+
+/* A ccsd_recheck_fn. ctx: a struct ccsd_schema. */
+int ccsd_vet_again(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings);
 
 /* A ccsd_change_fn. ctx is not looked at. */
 int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,

@@ -25,6 +25,7 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 	if (!c)
 		return NULL;
 	c->check = cfg->check;
+	c->recheck = cfg->recheck;
 	c->change = cfg->change;
 	c->check_ctx = cfg->check_ctx;
 	c->conf_path = strdup(cfg->conf_path);
@@ -70,6 +71,13 @@ void ccsd_found_valid(struct ccsd_core *c, struct ccsd_doc *d, const struct ccsd
 	snprintf(c->checked_cluster, sizeof(c->checked_cluster), "%s", v->cluster);
 }
 
+int ccsd_check_successor(struct ccsd_core *c, const void *data, size_t len, struct ccsd_verdict *v)
+{
+	int r = c->check(c->check_ctx, data, len, v);
+
+	return r == -EINVAL && c->recheck && c->in_force ? c->recheck(c->check_ctx, c->in_force, data, len, &v->findings) : r;
+}
+
 int ccsd_check_doc(struct ccsd_core *c, struct ccsd_doc *d, struct ccsd_verdict *v)
 {
 	int r;
@@ -79,7 +87,7 @@ int ccsd_check_doc(struct ccsd_core *c, struct ccsd_doc *d, struct ccsd_verdict 
 		snprintf(v->cluster, sizeof(v->cluster), "%s", c->checked_cluster);
 		return 0;
 	}
-	r = c->check(c->check_ctx, d->data, d->len, v);
+	r = ccsd_check_successor(c, d->data, d->len, v);
 	if (r == 0 && v->version == d->version)
 		ccsd_found_valid(c, d, v);
 	return r;

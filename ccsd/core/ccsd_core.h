@@ -76,6 +76,12 @@ typedef int (*ccsd_check_fn)(void *ctx, const void *data, size_t len, struct ccs
 typedef int (*ccsd_change_fn)(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new,
 	const uint32_t *members, unsigned n_members, struct clu_buf *findings);
 
+/*
+ * A second verdict on a new version that ccsd_check_fn found invalid: errors that `running` has too do not count. Replaces
+ * the findings. 0; -EINVAL; -ENOMEM.
+ */
+typedef int (*ccsd_recheck_fn)(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings);
+
 /* The newest entry that was found in the history; all 0: none. */
 struct ccsd_newest {
 	uint64_t seq, version, digest;
@@ -93,6 +99,7 @@ struct ccsd_cfg {
 	size_t record_len;
 	ccsd_check_fn check;		/* of new versions */
 	ccsd_check_fn check_file;	/* of `file`; NULL: the same */
+	ccsd_recheck_fn recheck;	/* NULL: the first verdict stands */
 	ccsd_change_fn change;
 	void *check_ctx;
 	const char *history_path;	/* folder; NULL: no history is kept */

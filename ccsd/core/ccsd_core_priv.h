@@ -72,6 +72,7 @@ enum ccsd_store { CCSD_STORE_NONE, CCSD_STORE_RECORD, CCSD_STORE_ASIDE, CCSD_STO
 struct ccsd_core {
 	char *conf_path, *record_path, *history_path;
 	ccsd_check_fn check;
+	ccsd_recheck_fn recheck;
 	ccsd_change_fn change;
 	void *check_ctx;
 	struct ccsd_doc *checked;	/* the last one that was found valid here */
@@ -127,6 +128,8 @@ struct ccsd_core {
  * three times on each node, and with megabytes that takes its time.
  */
 int ccsd_check_doc(struct ccsd_core *c, struct ccsd_doc *d, struct ccsd_verdict *v);
+/* The verdict on a successor of the version in force. */
+int ccsd_check_successor(struct ccsd_core *c, const void *data, size_t len, struct ccsd_verdict *v);
 void ccsd_found_valid(struct ccsd_core *c, struct ccsd_doc *d, const struct ccsd_verdict *v);
 
 /* ccsd_agree.c: the replicated part */

@@ -234,7 +234,7 @@ static void update(struct ccsd_core *c, const struct clu_request *r, const Hawse
 		refuse(c, r, -EFBIG, "the document is empty or larger than " CCSD_DOC_MAX_TEXT, NULL, out);
 		return;
 	}
-	err = c->check(c->check_ctx, q->document.data, q->document.len, &v);
+	err = ccsd_check_successor(c, q->document.data, q->document.len, &v);
 	if (err < 0) {
 		refuse(c, r, err, "the document is not valid: mend what is listed and repeat", &v.findings, out);
 	} else if (c->in_force && strcmp(c->cluster, v.cluster) != 0) {

@@ -80,7 +80,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	struct clu_buf path = CLU_BUF_INIT, file = CLU_BUF_INIT, record = CLU_BUF_INIT, history = CLU_BUF_INIT;
 	const char *conf_path = clu_path(CLU_PATH_CONF), *reason;
 	struct ccsd_cfg cfg = { .conf_path = conf_path, .check = ccsd_vet_document,
-		.check_file = ccsd_vet_file, .change = ccsd_vet_change };
+		.check_file = ccsd_vet_file, .recheck = ccsd_vet_again, .change = ccsd_vet_change };
 	int r;
 
 	clu_buf_printf(&path, "%s/cluster.rng", clu_path(CLU_PATH_DATA));

@@ -43,7 +43,7 @@ static void usage(FILE *f)
 		"  -r, --running       check the configuration in force, from ccsd\n"
 		"  -C LOADER           xmlconfig: the file of this node; there is no other\n"
 		"  -L, --lax           what has no effect is a warning and no error\n"
-		"  -I, --in-place      also what corosync will not do: as ccsd and cman_tool join judge the file of a node\n"
+		"  -I, --in-place      as ccsd and cman_tool join judge the file that a node has already\n"
 		"  -R VERSION          config_version must be greater than this\n"
 		"  -v, --verbose       with notes: times that follow, settings that nothing reads\n"
 		"  -j, --json          as JSON\n"
@@ -132,8 +132,8 @@ static void say_harmless(const struct ccsd_schema *schema, const struct clu_buf 
 	struct ccsd_report report;
 
 	if (ccsd_check(schema, document->data, document->len, file, CCSD_IN_PLACE, 1, &report) == 0)
-		fprintf(stderr, "ccs_config_validate: ccsd starts with this file and warns of these errors; a new version that has them is "
-			"refused\n");
+		fprintf(stderr, "ccs_config_validate: ccsd starts with this file and warns of these errors; a new version is refused only "
+			"if it adds one\n");
 	ccsd_report_free(&report);
 }
 

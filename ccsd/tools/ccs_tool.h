@@ -26,11 +26,18 @@ int ccs_tool_edit(int argc, char **argv);
 
 /*
  * ccs_tool_check.c. What is wrong with a new version, with the name that its user knows it by: printed. 0 or a negative
- * errno. What no program reads is refused, unless the document in force (NULL: none) has it as well, or with lax.
+ * errno. An error that the document in force (NULL: none) has too is a warning; with lax, so is what no program reads.
  */
 int ccs_tool_check(const void *data, size_t len, const char *file, const struct clu_conf *in_force, bool lax);
-/* May an edit make `after` of `before`? Prints each new error, and warning if asked to. 0, or a negative errno: new errors. */
-int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *after, const char *file, bool warn);
+
+enum ccs_edit_kind {
+	CCS_EDIT_LOCAL,		/* the result stays on this node */
+	CCS_EDIT_STEP,		/* the same, and it may be incomplete: a later edit follows */
+	CCS_EDIT_SPREAD		/* the result goes to the cluster: new warnings are printed too */
+};
+
+/* May an edit make `after` of `before`? Prints each new error. 0, or a negative errno: new errors. */
+int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *after, const char *file, enum ccs_edit_kind kind);
 
 /*
  * ccs_tool_update.c. Proposes a document to all nodes; prints the outcome. 0 or a negative errno; -ECONNREFUSED: no ccsd

@@ -30,54 +30,22 @@ static struct ccsd_schema *load_schema(void)
 	return schema;
 }
 
-static bool has_error(const struct ccsd_findings *f, const char *text)
-{
-	for (unsigned i = 0; i < f->n; i++)
-		if (f->list[i].severity == CCSD_ERROR && !strcmp(f->list[i].text, text))
-			return true;
-	return false;
-}
-
-static bool is_unread(const struct ccsd_finding *f)
-{
-	return !strncmp(f->id, "unknown-", 8) || !strcmp(f->id, "text");
-}
-
-/*
- * An old file may have more than our schema knows; ccsd starts with it. Whoever changes something else in it must not be
- * held up by that. What is new, and read by nobody, is a mistake; so is what names something that is gone.
- */
-static bool is_unread_before(const struct ccsd_schema *schema, const struct ccsd_findings *f, const struct clu_conf *in_force)
-{
-	struct ccsd_report before;
-	size_t len = 0;
-	const void *data = in_force ? clu_conf_bytes(in_force, &len) : NULL;
-	bool all = data != NULL;
-
-	if (!data)
-		return false;
-	(void)ccsd_check(schema, data, len, "cluster.conf", CCSD_STRICT, CCSD_MAX_FINDINGS, &before);
-	for (unsigned i = 0; i < f->n && all; i++)
-		all = f->list[i].severity != CCSD_ERROR || (is_unread(&f->list[i]) &&
-								   has_error(&before.findings, f->list[i].text));
-	ccsd_report_free(&before);
-	return all && f->n_by[CCSD_ERROR] <= f->max;
-}
-
 /* Says here what would be refused there, with the name and lines of the user's own file; and what is only warned of. */
 int ccs_tool_check(const void *data, size_t len, const char *file, const struct clu_conf *in_force, bool lax)
 {
 	struct ccsd_schema *schema = load_schema();
 	struct ccsd_report report, passing;
 	struct clu_buf findings = CLU_BUF_INIT;
+	size_t was_len = 0;
+	const void *was = in_force ? clu_conf_bytes(in_force, &was_len) : NULL;
 	bool may_pass;
 	int r;
 
 	if (!schema)
 		return -ENOENT;
-	r = ccsd_check(schema, data, len, file, CCSD_STRICT, CCSD_MAX_FINDINGS, &report);
-	may_pass = ccsd_check(schema, data, len, file, CCSD_LAX, CCSD_MAX_FINDINGS, &passing) == 0 && r == -EINVAL;
-	if (may_pass && (lax || is_unread_before(schema, &report.findings, in_force)))
+	r = ccsd_check_next(schema, data, len, file, CCSD_STRICT, was, was_len, &report);
+	may_pass = ccsd_check_next(schema, data, len, file, CCSD_LAX, was, was_len, &passing) == 0 && r == -EINVAL;
+	if (may_pass && lax)
 		r = 0;
 	ccsd_findings_text(r == 0 ? &passing.findings : &report.findings, file, CCSD_WARNING, &findings);
 	fputs(clu_buf_text(&findings), stderr);
@@ -109,15 +77,22 @@ static unsigned count_kind(const struct ccsd_findings *f, const struct ccsd_find
 	return n;
 }
 
+/* Errors that a later edit completes: a name that is not defined yet, a node that is still missing. */
+static bool is_incomplete(const struct ccsd_finding *f)
+{
+	return !strcmp(f->id, "dangling") || !strcmp(f->id, "two-node") || !strcmp(f->id, "no-node") || !strcmp(f->id, "votes") ||
+	       !strcmp(f->id, "links");
+}
+
 /*
  * A skeleton without nodes is not valid, nor is many an old file: an edit must be possible there too. So it is refused for
  * what it makes worse, not for what it finds.
  */
-int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *after, const char *file, bool warn)
+int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *after, const char *file, enum ccs_edit_kind kind)
 {
 	struct ccsd_schema *schema = load_schema();
 	struct ccsd_report was, is;
-	unsigned errors = 0;
+	unsigned errors = 0, incomplete = 0;
 
 	if (!schema)
 		return -ENOENT;
@@ -125,18 +100,24 @@ int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *afte
 	(void)ccsd_check(schema, after->data, after->len, file, CCSD_STRICT, MAX_FINDINGS, &is);
 	for (unsigned i = 0; i < is.findings.n; i++) {
 		const struct ccsd_finding *f = &is.findings.list[i];
+		bool error = f->severity == CCSD_ERROR;
 
 		/* What is added first is used by the next edit. */
-		if (f->severity == CCSD_NOTE || (f->severity == CCSD_WARNING && (!warn || !strcmp(f->id, "unused"))))
+		if (f->severity == CCSD_NOTE || (f->severity == CCSD_WARNING && (kind != CCS_EDIT_SPREAD || !strcmp(f->id, "unused"))))
 			continue;
 		if (count_kind(&is.findings, f) <= count_kind(&was.findings, f))
 			continue;
-		errors += f->severity == CCSD_ERROR;
+		incomplete += error && is_incomplete(f);
+		error = error && !(kind == CCS_EDIT_STEP && is_incomplete(f));
+		errors += error;
 		/* Without its place: the document that has it is in no file. */
-		fprintf(stderr, "ccs_tool: %s%s\n", f->severity == CCSD_ERROR ? "" : "warning: ", f->text);
+		fprintf(stderr, "ccs_tool: %s%s\n", error ? "" : "warning: ", f->text);
 	}
 	if (errors)
-		(void)ccs_fail("%s would not be valid any more: nothing was changed", file);
+		(void)ccs_fail("%s would not be valid any more: nothing was changed%s", file,
+			kind == CCS_EDIT_SPREAD && errors == incomplete ? "; if the next edit completes this one, add -C" : "");
+	else if (incomplete)
+		fprintf(stderr, "ccs_tool: warning: the result is incomplete: complete it before \"ccs_tool update\" or a start of ccsd\n");
 	ccsd_report_free(&was);
 	ccsd_report_free(&is);
 	ccsd_schema_free(schema);

@@ -146,7 +146,7 @@ static int check_name(const char *name)
 
 	smallest("any", &any);
 	smallest(name, &named);
-	r = ccs_tool_check_edit(&any, &named, "cluster.conf", false);
+	r = ccs_tool_check_edit(&any, &named, "cluster.conf", CCS_EDIT_LOCAL);
 	clu_buf_free(&any);
 	clu_buf_free(&named);
 	return r;
@@ -315,7 +315,7 @@ int ccs_tool_addnodeids(int argc, char **argv)
 	if (r == 0)
 		r = ccs_doc_text(&d, &text);
 	if (r == 0)
-		r = ccs_tool_check_edit(&d.before, &text, o.in, false);
+		r = ccs_tool_check_edit(&d.before, &text, o.in, CCS_EDIT_LOCAL);
 	if (r == 0)
 		r = ccs_doc_write(&d, o.out);
 	if (text.data)

@@ -90,11 +90,11 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 {
 	struct ccs_edit e = { .d = CCS_DOC_INIT };
 	struct clu_buf text = CLU_BUF_INIT;
-	bool update;
 	int r;
 
 	if (!options(s, &e, argc, argv))
 		return 0;
+	e.update = (!strcmp(e.in, e.out) && !e.no_ccs) || (e.force_ccs && strcmp(e.out, "-") != 0);
 	r = ccs_doc_read(&e.d, e.in);
 	if (r == 0)
 		r = s->what(&e);
@@ -102,10 +102,9 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 		r = ccs_doc_raise_version(&e.d);
 	if (r == 0)
 		r = ccs_doc_text(&e.d, &text);
-	update = (!strcmp(e.in, e.out) && !e.no_ccs) || (e.force_ccs && strcmp(e.out, "-") != 0);
 	if (r == 0)
-		r = ccs_tool_check_edit(&e.d.before, &text, e.in, update);
-	if (r == 0 && update)
+		r = ccs_tool_check_edit(&e.d.before, &text, e.in, e.update ? CCS_EDIT_SPREAD : CCS_EDIT_STEP);
+	if (r == 0 && e.update)
 		r = spread(&e, &text);
 	else if (r == 0)
 		r = ccs_doc_write(&e.d, e.out);
@@ -114,6 +113,16 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 	clu_buf_free(&text);
 	ccs_doc_free(&e.d);
 	return r < 0;
+}
+
+int ccs_edit_in_use(const struct ccs_edit *e, const char *what, const xmlNode *user)
+{
+	const char *kind = strcmp((const char *)user->name, "clusternode") ? (const char *)user->name : "node";
+
+	if (!e->update)
+		return 0;
+	return ccs_fail("%s %s is in use by %s %s: take it out there first; or, to replace it, delete it with -C and add it again",
+		what, e->words[0], kind, ccs_doc_attr(user, "name"));
 }
 
 int ccs_edit_run(const struct ccs_edit_spec *specs, unsigned n_specs, int argc, char **argv)

@@ -7,6 +7,7 @@
  * run. A wrong option or a missing name prints the usage and is no failure.
  *
  * An edit is done as a whole or not at all: what would not be valid, or what the cluster refuses, is written nowhere.
+ * A local edit (-C, -o) may leave the file incomplete, with a warning: scripts replace an entry by deleting and adding it.
  */
 #ifndef CCS_TOOL_EDIT_H
 #define CCS_TOOL_EDIT_H
@@ -18,6 +19,7 @@
 struct ccs_edit {
 	const char *in, *out;
 	bool no_ccs, force_ccs;
+	bool update;		/* the result goes to the cluster */
 	const char *opt[26];	/* by letter: the argument, "" of one without, NULL: not given */
 	char **words;		/* what is no option */
 	int n_words;
@@ -34,6 +36,9 @@ struct ccs_edit_spec {
 	const char *help;		/* their lines in the usage */
 	int (*what)(struct ccs_edit *e);	/* changes the tree. 0, or a negative errno after it has said why */
 };
+
+/* `user` refers to the entry that is to be deleted. 0 for a local edit; else the refusal, printed. */
+int ccs_edit_in_use(const struct ccs_edit *e, const char *what, const xmlNode *user);
 
 /* The command of that name: its options, the change, the file, the update. The exit code. */
 int ccs_edit_run(const struct ccs_edit_spec *specs, unsigned n_specs, int argc, char **argv);

@@ -65,20 +65,52 @@ static struct votes count_votes(const struct ccs_edit *e)
 	return v;
 }
 
+static bool is_two_node(const xmlNode *cman)
+{
+	const char *two = ccs_doc_attr(cman, "two_node");
+
+	return *two && strcmp(two, "0") != 0;
+}
+
+/* The comment in <cman> that stands for two_node while the cluster has another size. */
+#define TWO_NODE_MARK " ccs_tool restores the two-node mode when this cluster has two nodes again "
+
+static xmlNode *two_node_mark(const xmlNode *cman)
+{
+	for (xmlNode *k = cman ? cman->children : NULL; k; k = k->next)
+		if (k->type == XML_COMMENT_NODE && !strcmp((const char *)k->content, TWO_NODE_MARK))
+			return k;
+	return NULL;
+}
+
+/* Whether the administrator has chosen other rules for quorum, which exclude two_node. */
+static bool has_quorum_rules(const xmlNode *cman)
+{
+	return ccs_doc_child(cman->parent, "quorumd") || ccs_doc_child(cman->parent, "quorum") ||
+	       *ccs_doc_attr(cman, "two_node") || *ccs_doc_attr(cman, "expected_votes") || *ccs_doc_attr(cman, "auto_tie_breaker");
+}
+
 /* Settings of cman that were right for the nodes of before are made right for those of now. */
 static void fit_votes(struct ccs_edit *e, struct votes before)
 {
-	xmlNode *cman = ccs_doc_child(xmlDocGetRootElement(e->d.xml), "cman");
+	xmlNode *cman = ccs_doc_child(xmlDocGetRootElement(e->d.xml), "cman"), *mark = two_node_mark(cman);
 	struct votes now = count_votes(e);
-	const char *expected = ccs_doc_attr(cman, "expected_votes"), *two = ccs_doc_attr(cman, "two_node");
+	const char *expected = ccs_doc_attr(cman, "expected_votes");
+	bool is_two = is_two_node(cman);
 	char text[32];
-
-	bool is_two = *two && strcmp(two, "0") != 0;
 
 	if (is_two && before.nodes == 2 && now.nodes != 2) {
 		xmlUnsetProp(cman, (const xmlChar *)"two_node");
 		xmlUnsetProp(cman, (const xmlChar *)"expected_votes");
+		if (!mark)
+			xmlAddChild(cman, xmlNewComment((const xmlChar *)TWO_NODE_MARK));
 		fprintf(stderr, "ccs_tool: two_node and expected_votes are removed from <cman>: they are for exactly two nodes\n");
+	} else if (mark && now.nodes == 2 && now.all == 2 && !has_quorum_rules(cman)) {
+		xmlUnlinkNode(mark);
+		xmlFreeNode(mark);
+		ccs_doc_set(cman, "two_node", "1");
+		ccs_doc_set(cman, "expected_votes", "1");
+		fprintf(stderr, "ccs_tool: two_node and expected_votes are restored in <cman>: the cluster has two nodes again\n");
 	} else if (!is_two && *expected && before.all != now.all && strtoul(expected, NULL, 10) == before.all) {
 		snprintf(text, sizeof(text), "%lu", now.all);
 		ccs_doc_set(cman, "expected_votes", text);
@@ -188,22 +220,24 @@ static int del_node(struct ccs_edit *e)
 
 	if (r < 0)
 		return r;
-	leave_all(ccs_doc_child(ccs_doc_child(root, "rm"), "failoverdomains"), "failoverdomain", "failover domain",
-		"failoverdomainnode", e->words[0]);
-	leave_all(ccs_doc_child(root, "dlm"), "lockspace", "lockspace", "master", e->words[0]);
-	fit_votes(e, before);
+	/* A local edit keeps the references to the node, and two_node: the next edit may add the node again. */
+	if (e->update) {
+		leave_all(ccs_doc_child(ccs_doc_child(root, "rm"), "failoverdomains"), "failoverdomain", "failover domain",
+			"failoverdomainnode", e->words[0]);
+		leave_all(ccs_doc_child(root, "dlm"), "lockspace", "lockspace", "master", e->words[0]);
+	}
+	if (e->update || !is_two_node(ccs_doc_child(root, "cman")))
+		fit_votes(e, before);
 	return 0;
 }
 
-/* COMPAT: the original let a device go that nodes still used; nobody could be fenced with the rest. */
 static int del_fence(struct ccs_edit *e)
 {
 	const xmlNode *nodes = ccs_doc_child(xmlDocGetRootElement(e->d.xml), "clusternodes");
 
 	for (const xmlNode *n = ccs_doc_child(nodes, "clusternode"); n; n = n->next)
-		if (n->type == XML_ELEMENT_NODE && has_device(n, e->words[0]))
-			return ccs_fail("fence type %s is in use by node %s: take it out there first, with \"ccs_tool edit\" for instance",
-				e->words[0], ccs_doc_attr(n, "name"));
+		if (n->type == XML_ELEMENT_NODE && has_device(n, e->words[0]) && ccs_edit_in_use(e, "fence type", n) < 0)
+			return -EINVAL;
 	return delete(e, "fencedevices", "fencedevice", "fence type");
 }
 

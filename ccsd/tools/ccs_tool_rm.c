@@ -92,9 +92,8 @@ static int drop(struct ccs_edit *e, const char *section, const char *elem, const
 	if (!n)
 		return ccs_fail("%s %s does not exist in %s", elem, name, e->in);
 	user = user_of(rm, elem, name);
-	if (!strcmp(section, "resources") && user)
-		return ccs_fail("%s %s is in use by %s %s: take it out there first", elem, name, (const char *)user->name,
-			ccs_doc_attr(user, "name"));
+	if (!strcmp(section, "resources") && user && ccs_edit_in_use(e, elem, user) < 0)
+		return -EINVAL;
 	xmlUnlinkNode(n);
 	xmlFreeNode(n);
 	return 0;
@@ -195,9 +194,9 @@ static int del_domain(struct ccs_edit *e)
 	const xmlNode *rm = ccs_doc_child(xmlDocGetRootElement(e->d.xml), "rm");
 
 	for (const xmlNode *k = rm ? rm->children : NULL; k; k = k->next)
-		if (k->type == XML_ELEMENT_NODE && !strcasecmp(ccs_doc_attr(k, "domain"), e->words[0]))
-			return ccs_fail("failover domain %s is in use by %s %s: take it out there first", e->words[0],
-				(const char *)k->name, ccs_doc_attr(k, "name"));
+		if (k->type == XML_ELEMENT_NODE && !strcasecmp(ccs_doc_attr(k, "domain"), e->words[0]) &&
+		    ccs_edit_in_use(e, "failover domain", k) < 0)
+			return -EINVAL;
 	return drop(e, "failoverdomains", "failoverdomain", "name");
 }
 

@@ -26,7 +26,7 @@ static void *ccsd_new(void *world, unsigned node)
 {
 	struct rgsim *s = of_world(world);
 	struct ccsd_cfg cfg = { .conf_path = CONF_PATH, .record_path = RECORD_PATH, .check = ccsd_vet_document,
-		.check_file = ccsd_vet_file, .change = ccsd_vet_change, .check_ctx = s->schema };
+		.check_file = ccsd_vet_file, .recheck = ccsd_vet_again, .change = ccsd_vet_change, .check_ctx = s->schema };
 	const char *why;
 
 	cfg.file = sim_file_get(world, node, CONF_PATH, &cfg.file_len);

@@ -29,13 +29,15 @@ expect() {
 	done
 }
 
-good=$golden/good-three-nodes.conf
+# With an agent that no package of this machine has.
+good=$tmp/good.conf
+sed s/fence_ipmilan/fence_site/ "$golden/good-three-nodes.conf" >"$good"
 bad=$golden/bad-many-at-once.conf
 valid='^Configuration validates$'
 invalid='^Configuration fails to validate$'
 
 mkdir -p "$tmp/agents/fence" "$tmp/agents/resource"
-for a in fence/fence_ipmilan resource/service resource/ip resource/script; do
+for a in fence/fence_site resource/service resource/ip resource/script; do
 	printf '#!/bin/sh\n' >"$tmp/agents/$a" && chmod 755 "$tmp/agents/$a"
 done
 expect 0 "$valid" '' -f "$good"
@@ -44,8 +46,8 @@ expect 0 '' '' -q -f "$good"
 expect 0 "$valid" ":3:10: note: a node that falls silent is out of the cluster after 2200 ms = token 1000" -v -f "$good"
 expect 3 "$invalid" "^$bad:3:10: attribute token=\"0\" in <totem>: not a valid value; it must be a whole number" -f "$bad"
 expect 3 '' '' -q -f "$bad"
-rm "$tmp/agents/fence/fence_ipmilan"
-expect 0 "$valid" '^[^ ]*:17:31: warning: agent="fence_ipmilan" in <fencedevice>: it is not installed here' -f "$good"
+rm "$tmp/agents/fence/fence_site"
+expect 0 "$valid" '^[^ ]*:17:31: warning: agent="fence_site" in <fencedevice>: it is not installed here' -f "$good"
 
 # The file of this node.
 expect 255 '' 'cluster.conf: cannot be read: No such file' 

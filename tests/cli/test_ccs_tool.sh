@@ -52,8 +52,8 @@ expect 1 'cannot be opened' $t lsnode -c "$tmp/nothing"
 $t lsfence --json | grep -q secret && { echo "FAIL: a password is shown"; failed=1; }
 
 expect 1 'node n9 does not exist' $t delnode -C n9
-expect 0 'two_node and expected_votes are removed' $t delnode -C n2
-expect 1 'fence type apc is in use by node n1' $t delfence -C apc
+expect 0 'two_node and expected_votes are removed' $t delnode n2
+expect 1 'fence type apc is in use by node n1' $t delfence apc
 sed -i '/<fencedevice name="apc"/d' "$HAWSER_CONF"
 expect 3 'there is no fence device of this name' ./ccs_config_validate
 expect 3 '^Configuration fails to validate$' ./ccs_config_validate

@@ -65,6 +65,18 @@ has "$HAWSER_CONF.old" 'config_version="7"'
 expect 0 'cluster.conf alone is changed' $t addnode -n 3 -f apc n3 port=3
 has "$HAWSER_CONF" 'expected_votes="3"' 'name="n3"'
 
+# A local edit may be incomplete: an entry is replaced by deleting and adding it, and what refers to it stays.
+expect 0 'warning: the result is incomplete' $t delfence -C apc
+expect 3 'there is no fence device' ./ccs_config_validate
+expect 0 '^$' $t addfence -C apc fence_apc ipaddr=10.9.0.1 login=a passwd=new
+expect 0 'warning: the result is incomplete' $t delnode -C n1
+expect 0 '' $t addnode -C -n 1 -f apc n1 port=9
+expect 0 'warning: the result is incomplete' $t delfdomain -C Web
+expect 0 '' $t addfdomain -C Web n1
+expect 0 '^Configuration validates$' ./ccs_config_validate
+has "$HAWSER_CONF" 'passwd="new"' 'expected_votes="3"' '<master name="n1"/>' 'domain="web"'
+refused 'did you mean ipaddr' $t addfence -C new fence_apc ipadr=10.9.0.3
+
 # A cluster of two that grows.
 rm "$HAWSER_CONF"
 expect 1 '17|at most|15' $t create a-name-that-is-too-long
@@ -74,6 +86,13 @@ expect 0 '' $t addnode -C -n 1 n1
 expect 0 '' $t addnode -C -n 2 n2
 expect 0 '^Configuration validates$' ./ccs_config_validate
 has "$HAWSER_CONF" 'two_node="1"'
+expect 0 'warning: two_node' $t delnode -C n2
+expect 0 '' $t addnode -C -n 2 n2
+has "$HAWSER_CONF" 'two_node="1" expected_votes="1"'
+expect 0 'two_node and expected_votes are removed' $t delnode n2
+expect 0 '^Configuration validates$' ./ccs_config_validate
+expect 0 'two_node and expected_votes are restored' $t addnode -n 2 n2
+has "$HAWSER_CONF" '<cman two_node="1" expected_votes="1"/>'
 expect 0 'two_node and expected_votes are removed' $t addnode -C -n 3 n3
 expect 0 '^Configuration validates$' ./ccs_config_validate
 

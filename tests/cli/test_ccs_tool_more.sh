@@ -61,9 +61,9 @@ expect 0 '^Name                             Autostart Exclusive Recovery$' $t ls
 expect 0 '^second                                   0         0 relocate$' $t lsservice
 expect 0 '^prefer1          O  n1,n2$' $t lsfdomains
 expect 0 '"priority": "2"' $t lsfdomains --json
-expect 1 'script httpd is in use by service web' $t delscript -C httpd
-expect 1 'ip 10.0.0.100 is in use by service' $t delip -C 10.0.0.100
-expect 1 'failover domain prefer1 is in use by service web' $t delfdomain -C prefer1
+expect 1 'script httpd is in use by service web' $t delscript httpd
+expect 1 'ip 10.0.0.100 is in use by service' $t delip 10.0.0.100
+expect 1 'failover domain prefer1 is in use by service web' $t delfdomain prefer1
 expect 0 '^$' $t delservice -C web
 expect 0 '^$' $t delscript -C httpd
 expect 0 '^$' $t delfs -C data

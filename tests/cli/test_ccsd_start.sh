@@ -55,9 +55,9 @@ flock "$tmp/ccsd.pid" true
 daemon=
 mv "$tmp/ccsd.log" "$tmp/first.log"
 
-# Files that ran for years, with what is gone, and with what corosync refuses: ccsd starts and says so; nobody sends it anew.
+# Files that ran for years, with what is gone, and with what corosync refuses: ccsd starts and warns, and they block no change.
 rm -f "$tmp"/ccsd.record
-conf 4 'votes="1"' '<cman auto_tie_breaker="1"/>
+conf 4 'votes="1"' '<cman auto_tie_breaker="1" last_man_standing="1"/>
   <rm>
     <failoverdomains><failoverdomain name="d"><failoverdomainnode name="gone"/></failoverdomain></failoverdomains>
     <service name="s" domain="nowhere"><ip family="ipv4" address="10.1.0.60"/></service>
@@ -67,10 +67,30 @@ expect 3 'ccsd starts with this file and warns of these errors' ./ccs_config_val
 daemon=$(cat "$tmp/ccsd.pid")
 has "$tmp/ccsd.log" 'warning .*name="gone" in <failoverdomainnode>: there is no cluster node' 'warning .*domain="nowhere"' \
 	'warning .*family="ipv4"' 'warning .*method "m" of node "n2"' 'warning .*auto_tie_breaker in <cman>'
-sed 's/config_version="4"/config_version="5"/' "$HAWSER_CONF" >"$tmp/again.conf"
-expect 1 'again.conf:[0-9]+:[0-9]+: name="gone" in <failoverdomainnode>' ./ccs_tool update "$tmp/again.conf"
-expect 1 'add wait_for_all="1"' ./ccs_tool update --lax "$tmp/again.conf"
-./ccs_tool update --lax "$tmp/again.conf" 2>&1 | grep -q 'update refused' && { echo "FAIL: what corosync refuses came to ccsd"; failed=1; }
+sed 's/config_version="4"/config_version="5"/; s/^  <clusternodes>/\n\n&/' "$HAWSER_CONF" >"$tmp/again.conf"
+expect 1 'again.conf:[0-9]+:[0-9]+: warning: name="gone" in <failoverdomainnode>' ./ccs_tool update "$tmp/again.conf"
+# ccsd accepts the content too: only the missing cluster stops the update.
+expect 1 'update refused: .*(corosync|join)' ./ccs_tool update "$tmp/again.conf"
+# The same mistake in another place is a new one.
+sed 's#</rm>#<service name="t" domain="nowhere"/>&#' "$tmp/again.conf" >"$tmp/twice.conf"
+expect 1 'twice.conf:[0-9]+:[0-9]+: domain="nowhere"' ./ccs_tool update "$tmp/twice.conf"
+
+# The limits refuse a new version by name, and a file in place starts all the same.
+nested() {
+	local i open='' close=''
+	for ((i = 0; i < $1; i++)); do open+="<script name='s$i' file='/x$i'>" close+='</script>'; done
+	sed "s#</rm>#<service name='deep'>$open$close</service>&#" "$tmp/again.conf"
+}
+nodes() {
+	local i more=''
+	for ((i = 4; i <= $1; i++)); do more+="<clusternode name='n$i' nodeid='$i'/>"; done
+	sed "s#</clusternodes>#$more&#; s#<cman [^>]*>##" "$tmp/again.conf"
+}
+nested 24 >"$tmp/24.conf"; nested 25 >"$tmp/25.conf"; nodes 32 >"$tmp/32.conf"; nodes 33 >"$tmp/33.conf"
+for n in 24 32; do expect 1 'update refused: .*(corosync|join)' ./ccs_tool update "$tmp/$n.conf"; done
+expect 1 '25.conf:[0-9:]+ <script> is nested too deep: .*at most 24 levels' ./ccs_tool update --lax "$tmp/25.conf"
+expect 1 '33.conf:[0-9:]+ <clusternodes> has too many nodes: at most 32' ./ccs_tool update --lax "$tmp/33.conf"
+for n in 25 33; do expect 0 'warning: .*at most (24|32)' ./ccs_config_validate --in-place "$tmp/$n.conf"; done
 
 # An edit that the cluster refuses is written nowhere.
 cp "$HAWSER_CONF" "$tmp/before"

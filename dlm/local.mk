@@ -13,8 +13,8 @@ sbin_PROGRAMS += dlmd
 dlmd_SOURCES = dlm/daemon/dlmd_main.c dlm/daemon/dlmd_local.h dlm/daemon/dlmd_local.c dlm/lib/dlm_ring.h \
 	dlm/daemon/dlmd_links.h dlm/daemon/dlmd_links.c dlm/daemon/dlmd_tls.h dlm/daemon/dlmd_tls.c \
 	dlm/daemon/dlmd_config.h dlm/daemon/dlmd_config.c
-dlmd_CFLAGS = $(AM_CFLAGS) $(SSL_CFLAGS) $(CFG_CFLAGS)
-dlmd_LDADD = libdlmcore.la libclushell.la $(SSL_LIBS) $(CRYPTO_LIBS) $(CFG_LIBS)
+dlmd_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS) $(CFG_CFLAGS)
+dlmd_LDADD = libdlmcore.la libclushell.la libclukey.la $(GNUTLS_LIBS) $(CFG_LIBS)
 
 # Two libraries from one source, as programs expect them. They have the distribution's names, so they have a folder of
 # their own, where they overwrite nothing.

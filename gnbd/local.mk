@@ -15,7 +15,7 @@ libgnbd_la_SOURCES = gnbd/lib/nbd_link.h gnbd/lib/nbd_link.c gnbd/lib/nbd_tls.h 
 	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c
 libgnbd_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbd_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
-libgnbd_la_LIBADD = libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)
+libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)
 
 GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv_transmit.h gnbd/daemon/serv_transmit.c gnbd/daemon/serv_coalesce.h gnbd/daemon/serv_coalesce.c \
 	gnbd/daemon/serv_requests.h gnbd/daemon/serv_requests.c gnbd/daemon/serv_answer.c gnbd/daemon/serv_aio.h \

@@ -17,6 +17,17 @@ libclubase_la_SOURCES = lib/base/clu_path.h lib/base/clu_path.c lib/base/clu_tab
 	lib/base/clu_stdout.h lib/base/clu_stdout.c
 libclubase_la_LIBADD = libclucore.la $(QB_LIBS) $(JANSSON_LIBS)
 
+# The cluster's key, for daemons that speak TLS. OpenSSL only plays an earlier release of dlmd in the test.
+noinst_LTLIBRARIES += libclukey.la
+libclukey_la_SOURCES = lib/base/clu_key.h lib/base/clu_key.c
+libclukey_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
+libclukey_la_LIBADD = $(GNUTLS_LIBS)
+check_PROGRAMS += test_dlmd_tls
+TESTS += test_dlmd_tls
+test_dlmd_tls_SOURCES = tests/unit/dlm/test_dlmd_tls.c dlm/daemon/dlmd_tls.c
+test_dlmd_tls_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS) $(SSL_CFLAGS)
+test_dlmd_tls_LDADD = libclukey.la libclubase.la $(SSL_LIBS) $(CRYPTO_LIBS) $(CMOCKA_LIBS)
+
 # The client side of an admin socket: for tools, and for daemons that talk to others.
 noinst_LTLIBRARIES += libcluclient.la libclushell.la
 libcluclient_la_SOURCES = lib/base/clu_client.h lib/base/clu_client_priv.h lib/base/clu_client_connect.c lib/base/clu_client.c \

@@ -117,7 +117,7 @@ int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *afte
 		(void)ccs_fail("%s would not be valid any more: nothing was changed%s", file,
 			kind == CCS_EDIT_SPREAD && errors == incomplete ? "; if the next edit completes this one, add -C" : "");
 	else if (incomplete)
-		fprintf(stderr, "ccs_tool: warning: the result is incomplete: complete it before \"ccs_tool update\" or a start of ccsd\n");
+		fputs("ccs_tool: warning: the result is incomplete: complete it before an update or a start of ccsd\n", stderr);
 	ccsd_report_free(&was);
 	ccsd_report_free(&is);
 	ccsd_schema_free(schema);

@@ -342,13 +342,7 @@ static void plan_transport(struct maker *m)
 			     broadcast ? "udpb" : text);
 		p->crypto = false;
 	}
-	p->keyfile = m->in->over.keyfile;
-	if (!p->keyfile)
-		p->keyfile = clu_node_attr(m->cman, "keyfile");
-	if (!p->keyfile)
-		p->keyfile = clu_node_attr(m->totem, "keyfile");
-	if (!p->keyfile)
-		p->keyfile = m->in->default_keyfile;
+	p->keyfile = m->in->over.keyfile ? m->in->over.keyfile : clu_conf_keyfile(m->in->conf, m->in->default_keyfile);
 	if (!cman_is_plain(p->keyfile) || *p->keyfile != '/')
 		fault(m, m->cman,
 		      "key file \"%.80s\": not an absolute path: corosync looks for it from /; write a full path",

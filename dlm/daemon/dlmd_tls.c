@@ -2,113 +2,105 @@
 #include "dlmd_tls.h"
 
 #include <errno.h>
+#include <gnutls/gnutls.h>
 #include <limits.h>
-#include <openssl/err.h>
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-#include <openssl/ssl.h>
-#include <stdio.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-#include "clu_buf.h"
+#include "clu_key.h"
 #include "clu_path.h"
-#include "clu_store.h"
 
-#define KEY_MIN 128u
-#define KEY_MAX 4096u
 #define IDENTITY "hawser-dlm"
+#define PURPOSE "hawser dlm: messages between nodes, 1"
+/* An external pre-shared key goes with SHA-256. There is neither a certificate nor a session to resume. */
+#define PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.3:-CIPHER-ALL:+AES-128-GCM:+CHACHA20-POLY1305:-KX-ALL:+ECDHE-PSK"
+#define READ_AHEAD (17 * 1024) /* the largest record */
 
 struct dlmd_tls {
-	SSL_CTX *client, *server;
-	unsigned char key[32];
+	gnutls_priority_t priority;
+	gnutls_psk_client_credentials_t client;
+	gnutls_psk_server_credentials_t server;
+	struct stat conf; /* of the cluster.conf that keyfile was read from */
+	char keyfile[PATH_MAX];
+	uint8_t key[CLU_KEY_DERIVED_BYTES];
 };
 
 struct dlmd_tls_conn {
-	SSL *ssl;
+	gnutls_session_t session;
 	int fd;
+	size_t at, end; /* of ahead */
+	char ahead[READ_AHEAD];
 };
 
-static unsigned give_key(const struct dlmd_tls *t, unsigned char *psk, unsigned max)
+/* cluster.conf is parsed only when it has changed. While it cannot be read, the last path holds. */
+static void find_keyfile(struct dlmd_tls *t)
 {
-	if (max < sizeof(t->key))
-		return 0;
-	memcpy(psk, t->key, sizeof(t->key));
-	return sizeof(t->key);
-}
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_conf *conf = NULL;
+	struct stat st;
 
-static unsigned on_client(SSL *ssl, const char *hint, char *identity, unsigned max_identity, unsigned char *psk, unsigned max)
-{
-	(void)hint;
-	snprintf(identity, max_identity, IDENTITY);
-	return give_key(SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl)), psk, max);
-}
-
-static unsigned on_server(SSL *ssl, const char *identity, unsigned char *psk, unsigned max)
-{
-	return strcmp(identity, IDENTITY) ? 0 : give_key(SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl)), psk, max);
-}
-
-static SSL_CTX *context(struct dlmd_tls *t, const SSL_METHOD *method)
-{
-	SSL_CTX *c = SSL_CTX_new(method);
-
-	if (!c)
-		return NULL;
-	/* Keys of this kind go with SHA-256; there is neither a certificate nor a session to come back to. */
-	if (SSL_CTX_set_min_proto_version(c, TLS1_3_VERSION) != 1 ||
-		SSL_CTX_set_ciphersuites(c, "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256") != 1) {
-		SSL_CTX_free(c);
-		return NULL;
+	if (stat(clu_path(CLU_PATH_CONF), &st) == 0 &&
+		(st.st_ino != t->conf.st_ino || st.st_ctim.tv_sec != t->conf.st_ctim.tv_sec ||
+			st.st_ctim.tv_nsec != t->conf.st_ctim.tv_nsec || st.st_size != t->conf.st_size)) {
+		t->conf = st;
+		(void)clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &errs);
 	}
-	SSL_CTX_set_app_data(c, t);
-	(void)SSL_CTX_set_read_ahead(c, 1); /* one system call for a record, not two */
-	SSL_CTX_set_session_cache_mode(c, SSL_SESS_CACHE_OFF);
-	(void)SSL_CTX_set_num_tickets(c, 0);
-	(void)SSL_CTX_set_mode(c, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-	return c;
+	if (conf || !t->keyfile[0])
+		clu_key_path(conf, t->keyfile, sizeof(t->keyfile));
+	clu_conf_unref(conf);
+	clu_buf_free(&errs);
 }
 
-static int read_key(struct dlmd_tls *t, const char **why)
+/* On failure the last key stays in use, as it does in corosync. */
+static int read_key(struct dlmd_tls *t, struct clu_buf *why)
 {
-	static const unsigned char purpose[] = "hawser dlm: messages between nodes, 1";
-	struct clu_buf path = CLU_BUF_INIT, key = CLU_BUF_INIT;
-	unsigned len = sizeof(t->key);
-	int r;
+	find_keyfile(t);
+	return clu_key_derive(t->keyfile, PURPOSE, strlen(PURPOSE), t->key, why);
+}
 
-	clu_buf_printf(&path, "%s/corosync.key", clu_path(CLU_PATH_KEYS));
-	r = clu_store_read(clu_buf_text(&path), KEY_MAX, &key);
-	if (r == 0 && key.len < KEY_MIN)
-		r = -EBADMSG;
-	*why = r == -ENOENT ? "this cluster has no key (corosync.key)" : "the cluster's key (corosync.key) cannot be used";
-	if (r == 0 && !HMAC(EVP_sha256(), key.data, (int)key.len, purpose, sizeof(purpose) - 1, t->key, &len))
-		r = -ENOMEM;
-	if (key.data)
-		OPENSSL_cleanse(key.data, key.len);
-	clu_buf_free(&key);
-	clu_buf_free(&path);
-	return r;
+static int give_key(gnutls_session_t session, gnutls_datum_t *ret)
+{
+	const struct dlmd_tls *t = gnutls_session_get_ptr(session);
+
+	ret->data = gnutls_malloc(sizeof(t->key));
+	if (!ret->data)
+		return -1;
+	memcpy(ret->data, t->key, sizeof(t->key));
+	ret->size = sizeof(t->key);
+	return 0;
+}
+
+static int on_client(gnutls_session_t session, char **identity, gnutls_datum_t *key)
+{
+	*identity = gnutls_strdup(IDENTITY);
+	return *identity ? give_key(session, key) : -1;
+}
+
+static int on_server(gnutls_session_t session, const char *identity, gnutls_datum_t *key)
+{
+	return strcmp(identity, IDENTITY) ? -1 : give_key(session, key);
 }
 
 struct dlmd_tls *dlmd_tls_new(const char **why)
 {
+	static struct clu_buf reason = CLU_BUF_INIT;
 	struct dlmd_tls *t = calloc(1, sizeof(*t));
 
-	if (!t || read_key(t, why) < 0) {
-		free(t);
-		return NULL;
-	}
-	t->client = context(t, TLS_client_method());
-	t->server = context(t, TLS_server_method());
-	if (t->client && t->server) {
-		/* No authority is trusted: a server that shows a certificate in place of the key is refused. */
-		SSL_CTX_set_verify(t->client, SSL_VERIFY_PEER, NULL);
-		SSL_CTX_set_psk_client_callback(t->client, on_client);
-		SSL_CTX_set_psk_server_callback(t->server, on_server);
+	*why = "TLS cannot be set up";
+	clu_buf_free(&reason);
+	if (t && read_key(t, &reason) < 0) {
+		*why = clu_buf_text(&reason);
+	} else if (t && gnutls_priority_init(&t->priority, PRIORITY, NULL) == 0 &&
+		   gnutls_psk_allocate_client_credentials(&t->client) == 0 &&
+		   gnutls_psk_allocate_server_credentials(&t->server) == 0) {
+		gnutls_psk_set_client_credentials_function(t->client, on_client);
+		gnutls_psk_set_server_credentials_function(t->server, on_server);
 		return t;
 	}
-	*why = "TLS cannot be set up";
 	dlmd_tls_free(t);
 	return NULL;
 }
@@ -117,31 +109,67 @@ void dlmd_tls_free(struct dlmd_tls *t)
 {
 	if (!t)
 		return;
-	SSL_CTX_free(t->client);
-	SSL_CTX_free(t->server);
-	OPENSSL_cleanse(t->key, sizeof(t->key));
+	if (t->client)
+		gnutls_psk_free_client_credentials(t->client);
+	if (t->server)
+		gnutls_psk_free_server_credentials(t->server);
+	if (t->priority)
+		gnutls_priority_deinit(t->priority);
+	explicit_bzero(t->key, sizeof(t->key));
 	free(t);
+}
+
+/* GnuTLS asks for the header of a record and then for its body. Reading ahead makes that one system call. */
+static ssize_t pull(gnutls_transport_ptr_t conn, void *to, size_t len)
+{
+	struct dlmd_tls_conn *c = conn;
+
+	if (c->at == c->end) {
+		ssize_t n = recv(c->fd, c->ahead, sizeof(c->ahead), MSG_DONTWAIT);
+
+		if (n <= 0)
+			return n;
+		c->at = 0;
+		c->end = (size_t)n;
+	}
+	if (len > c->end - c->at)
+		len = c->end - c->at;
+	memcpy(to, c->ahead + c->at, len);
+	c->at += len;
+	return (ssize_t)len;
+}
+
+static ssize_t push(gnutls_transport_ptr_t conn, const giovec_t *iov, int n)
+{
+	const struct dlmd_tls_conn *c = conn;
+	const struct msghdr m = { .msg_iov = (struct iovec *)iov, .msg_iovlen = (size_t)n };
+
+	return sendmsg(c->fd, &m, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
 struct dlmd_tls_conn *dlmd_tls_begin(struct dlmd_tls *t, int fd, bool server)
 {
 	struct dlmd_tls_conn *c = calloc(1, sizeof(*c));
+	struct clu_buf why = CLU_BUF_INIT;
 
-	if (c) {
-		c->fd = fd;
-		c->ssl = SSL_new(server ? t->server : t->client);
-	}
-	if (!c || !c->ssl || SSL_set_fd(c->ssl, fd) != 1) {
-		if (c)
-			SSL_free(c->ssl);
+	if (!c || gnutls_init(&c->session, (server ? GNUTLS_SERVER : GNUTLS_CLIENT) | GNUTLS_NONBLOCK | GNUTLS_NO_TICKETS) < 0) {
 		free(c);
 		close(fd);
 		return NULL;
 	}
-	if (server)
-		SSL_set_accept_state(c->ssl);
-	else
-		SSL_set_connect_state(c->ssl);
+	c->fd = fd;
+	if (gnutls_priority_set(c->session, t->priority) < 0 ||
+		gnutls_credentials_set(c->session, GNUTLS_CRD_PSK, server ? (void *)t->server : (void *)t->client) < 0) {
+		dlmd_tls_end(c);
+		return NULL;
+	}
+	(void)read_key(t, &why);
+	clu_buf_free(&why);
+	gnutls_session_set_ptr(c->session, t);
+	gnutls_transport_set_ptr(c->session, c);
+	gnutls_transport_set_pull_function(c->session, pull);
+	gnutls_transport_set_vec_push_function(c->session, push);
+	gnutls_handshake_set_timeout(c->session, 0); /* the caller has the deadline */
 	return c;
 }
 
@@ -149,7 +177,7 @@ void dlmd_tls_end(struct dlmd_tls_conn *c)
 {
 	if (!c)
 		return;
-	SSL_free(c->ssl);
+	gnutls_deinit(c->session);
 	close(c->fd);
 	free(c);
 }
@@ -159,41 +187,63 @@ int dlmd_tls_fd(const struct dlmd_tls_conn *c)
 	return c->fd;
 }
 
-static int result(const struct dlmd_tls_conn *c, int r)
+static int result(ssize_t r)
 {
-	int e = r > 0 ? SSL_ERROR_NONE : SSL_get_error(c->ssl, r);
+	switch (r) {
+	case GNUTLS_E_AGAIN:
+	case GNUTLS_E_INTERRUPTED:
+		return -EAGAIN;
+	case 0:
+	case GNUTLS_E_PREMATURE_TERMINATION:
+	case GNUTLS_E_PULL_ERROR:
+	case GNUTLS_E_PUSH_ERROR:
+		return -EPIPE;
+	default:
+		return r > 0 ? (int)r : -EPROTO;
+	}
+}
 
-	if (e == SSL_ERROR_NONE)
-		return r;
-	ERR_clear_error();
-	return e == SSL_ERROR_WANT_READ || e == SSL_ERROR_WANT_WRITE  ? -EAGAIN
-	       : e == SSL_ERROR_ZERO_RETURN || e == SSL_ERROR_SYSCALL ? -EPIPE
-								      : -EPROTO;
+/* GnuTLS returns after a record without data too, such as a key update. What was read ahead wakes no loop. */
+static bool has_more(const struct dlmd_tls_conn *c, ssize_t r)
+{
+	return r == GNUTLS_E_AGAIN && c->at < c->end && !dlmd_tls_wants_write(c);
 }
 
 int dlmd_tls_shake(struct dlmd_tls_conn *c)
 {
-	int r = result(c, SSL_do_handshake(c->ssl));
+	int r;
 
-	return r > 0 ? 0 : r;
+	do
+		r = gnutls_handshake(c->session);
+	while (has_more(c, r));
+	if (r == 0)
+		return gnutls_auth_get_type(c->session) == GNUTLS_CRD_PSK ? 0 : -EPROTO;
+	if (result(r) == -EPROTO)
+		(void)gnutls_alert_send_appropriate(c->session, r);
+	return result(r);
 }
 
 int dlmd_tls_read(struct dlmd_tls_conn *c, void *to, size_t len)
 {
-	return result(c, SSL_read(c->ssl, to, len > INT_MAX ? INT_MAX : (int)len));
+	ssize_t r;
+
+	do
+		r = gnutls_record_recv(c->session, to, len);
+	while (has_more(c, r));
+	return result(r);
 }
 
 int dlmd_tls_write(struct dlmd_tls_conn *c, const void *data, size_t len)
 {
-	return result(c, SSL_write(c->ssl, data, len > INT_MAX ? INT_MAX : (int)len));
+	return result(gnutls_record_send(c->session, data, len));
 }
 
 bool dlmd_tls_wants_write(const struct dlmd_tls_conn *c)
 {
-	return SSL_want_write(c->ssl);
+	return gnutls_record_get_direction(c->session) == 1;
 }
 
 bool dlmd_tls_pending(const struct dlmd_tls_conn *c)
 {
-	return SSL_has_pending(c->ssl);
+	return c->at < c->end || gnutls_record_check_pending(c->session);
 }

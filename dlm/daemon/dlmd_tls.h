@@ -9,7 +9,7 @@
 struct dlmd_tls;
 struct dlmd_tls_conn;
 
-/* The key is derived from the cluster's, which is not used itself. NULL with *why. */
+/* The key is derived from the cluster's, and read again for each new connection. NULL with *why. */
 struct dlmd_tls *dlmd_tls_new(const char **why);
 void dlmd_tls_free(struct dlmd_tls *t);
 

@@ -2,19 +2,15 @@
 #include "gnbd_key.h"
 
 #include <errno.h>
-#include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
 #include <string.h>
 
+#include "clu_key.h"
 #include "clu_store.h"
 
-#define KEY_MIN 128u /* corosync's limits */
-#define KEY_MAX 4096u
 #define PSK_FILE_MAX (1024u * 1024)
 /* What the derived key is for: another purpose, or another way to derive it, gets another word. */
 #define PURPOSE "hawser gnbd tls-psk 1"
-
-static const char no_key[] = "make it on one node with 'cman_tool join --make-key', and copy it to the others";
 
 static void wipe(struct clu_buf *b)
 {
@@ -25,22 +21,12 @@ static void wipe(struct clu_buf *b)
 
 int gnbd_key_derive(const char *keyfile, const char *node, uint8_t ret[GNBD_KEY_BYTES], struct clu_buf *why)
 {
-	struct clu_buf key = CLU_BUF_INIT, text = CLU_BUF_INIT;
-	int r = clu_store_read(keyfile, KEY_MAX, &key);
+	struct clu_buf text = CLU_BUF_INIT;
+	int r;
 
-	if (r < 0) {
-		clu_buf_printf(why, "the cluster's key %s cannot be read (%s); %s", keyfile, strerror(-r),
-			r == -ENOENT ? no_key : "run this as root");
-	} else if (key.len < KEY_MIN) {
-		clu_buf_printf(why, "the cluster's key %s has less than %u bytes; make a new one", keyfile, KEY_MIN);
-		r = -EINVAL;
-	} else {
-		clu_buf_append(&text, PURPOSE, sizeof(PURPOSE));
-		clu_buf_str(&text, node);
-		if (text.error || gnutls_hmac_fast(GNUTLS_MAC_SHA256, key.data, key.len, text.data, text.len, ret) < 0)
-			r = -ENOMEM;
-	}
-	wipe(&key);
+	clu_buf_append(&text, PURPOSE, sizeof(PURPOSE));
+	clu_buf_str(&text, node);
+	r = text.error ? text.error : clu_key_derive(keyfile, text.data, text.len, ret, why);
 	clu_buf_free(&text);
 	return r;
 }

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_key.h"
 #include "clu_path.h"
 #include "cman_name.h"
 
@@ -32,19 +33,6 @@ static bool name_in_cluster(char *ret, size_t size)
 	return *ret;
 }
 
-static void keyfile_of(const struct clu_conf *conf, char *ret, size_t size)
-{
-	const struct clu_node *root = clu_conf_root(conf);
-	const char *given = clu_node_attr(clu_node_child(root, "cman"), "keyfile");
-
-	if (!given)
-		given = clu_node_attr(clu_node_child(root, "totem"), "keyfile");
-	if (given)
-		snprintf(ret, size, "%s", given);
-	else
-		snprintf(ret, size, "%s/corosync.key", clu_path(CLU_PATH_KEYS));
-}
-
 int gnbd_self(struct gnbd_self *ret, struct clu_buf *why)
 {
 	char keyfile[PATH_MAX];
@@ -61,7 +49,7 @@ int gnbd_self(struct gnbd_self *ret, struct clu_buf *why)
 		r = own ? 0 : -ENOENT;
 		snprintf(ret->name, sizeof(ret->name), "%s", own ? own : "");
 	}
-	keyfile_of(conf, keyfile, sizeof(keyfile));
+	clu_key_path(conf, keyfile, sizeof(keyfile));
 	clu_conf_unref(conf);
 	if (!r)
 		r = gnbd_key_derive(keyfile, ret->name, ret->key, why);
@@ -88,7 +76,7 @@ int gnbd_self_key_of(const char *node, uint8_t ret[GNBD_KEY_BYTES], struct clu_b
 		clu_buf_printf(why, "%s is no node of %s", node, clu_path(CLU_PATH_CONF));
 		r = -ENOENT;
 	}
-	keyfile_of(conf, keyfile, sizeof(keyfile));
+	clu_key_path(conf, keyfile, sizeof(keyfile));
 	clu_conf_unref(conf);
 	return r < 0 ? r : gnbd_key_derive(keyfile, node, ret, why);
 }

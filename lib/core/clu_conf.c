@@ -345,6 +345,15 @@ const char *clu_conf_cluster_name(const struct clu_conf *c)
 	return s ? s : "";
 }
 
+const char *clu_conf_keyfile(const struct clu_conf *c, const char *otherwise)
+{
+	const char *s = clu_node_attr(clu_node_child(clu_conf_root(c), "cman"), "keyfile");
+
+	if (!s)
+		s = clu_node_attr(clu_node_child(clu_conf_root(c), "totem"), "keyfile");
+	return s ? s : otherwise;
+}
+
 const struct clu_node *clu_conf_root(const struct clu_conf *c)
 {
 	return node_of(xmlDocGetRootElement(c->doc));

@@ -34,6 +34,8 @@ struct clu_conf *clu_conf_unref(struct clu_conf *c);	/* accepts NULL, returns NU
 const void *clu_conf_bytes(const struct clu_conf *c, size_t *ret_len);
 uint64_t clu_conf_version(const struct clu_conf *c);	/* config_version, 0 if absent or bad */
 const char *clu_conf_cluster_name(const struct clu_conf *c);
+/* The file of the cluster's key: cman/@keyfile, else totem/@keyfile, else `otherwise`. */
+const char *clu_conf_keyfile(const struct clu_conf *c, const char *otherwise);
 
 /* Walking. Names are element names; NULL name = any element. All return NULL at the end, and for a NULL node. */
 const struct clu_node *clu_conf_root(const struct clu_conf *c);

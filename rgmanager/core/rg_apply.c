@@ -15,6 +15,8 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	rg_svc_set(rg, s, RG_STARTED, s->owner, "%s", why);
 	s->target = s->home = 0;
 	s->tried.n = 0;
+	s->ran_complete = s->ran_complete || m->complete;
+	rg_start_failure_set(rg, s, s->owner, "");
 	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : "");
 	/* What waits for it may start now. */
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
@@ -28,6 +30,7 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 static void start_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
 	rg_ids_add(&s->tried, s->owner);
+	rg_start_failure_set(rg, s, s->owner, m->why);
 	s->want = RG_W_RECOVER;
 	if (s->target == s->owner && s->target != s->home)
 		s->target = 0;
@@ -67,9 +70,10 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	char why[RG_WHY_MAX];
 	enum rg_want want = RG_W_RESTART;
 
-	/* Members of an earlier version take it for "restart". */
+	if (p && !rg_has(rg, RG_F_RECOVERY_NAMES))
+		policy = p->recovery_v1;
 	if (policy == RG_MANUAL)
-		policy = rg->proto >= RG_PROTO_RULES ? RG_DISABLE : RG_RESTART;
+		policy = RG_DISABLE;
 	if (policy == RG_DISABLE || (policy == RG_RESTART_DISABLE && m->restarts_exceeded))
 		want = RG_W_DISABLED;
 	else if (policy == RG_RELOCATE || m->restarts_exceeded)
@@ -92,7 +96,9 @@ static void migrated(struct rg *rg, struct rg_svc *s)
 
 	snprintf(why, sizeof(why), "migrated from %s", rg_node_name(rg, s->owner));
 	rg_svc_set(rg, s, RG_STARTED, to, "%s", why);
-	s->target = s->moving = s->home = 0;
+	s->target = s->moving = 0;
+	if (rg_has(rg, RG_F_AUTO_MIGRATE))
+		s->home = 0;
 	rg_svc_answer(rg, s, RG_ESUCCESS, "");
 	if (n && n->leaving)
 		rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "its node shuts rgmanager down");

@@ -84,10 +84,10 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 	if (*l->lack && !strcmp(l->lack, gaps.agent) && !strcmp(l->fault, gaps.part))
 		clu_buf_free(&findings);
 	snprintf(l->fault, sizeof(l->fault), "%s", gaps.part);
-	rg_lack_found(rg, s, gaps.agent);
+	rg_lack_found(rg, s, &gaps);
 	note_findings(rg, s->name, &findings);
 	l->next = rg_tree_free(l->next);
-	if (l->active && *gaps.agent) {
+	if (l->active && gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) {
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
 		l->fresh_tree = false;
@@ -97,6 +97,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		l->fresh_tree = false;
 	} else {
 		l->next = tree;
+		l->runs_without = gaps.n_agents;
 		l->fresh_tree = tree != NULL;
 	}
 }

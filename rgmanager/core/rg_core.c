@@ -96,7 +96,7 @@ bool rg_any_lost(const struct rg *rg)
 
 bool rg_switched_off(const struct rg *rg)
 {
-	return rg->rm && rg->rm->disabled && rg->proto >= RG_PROTO_RULES;
+	return rg->rm && rg->rm->disabled && rg_has(rg, RG_F_RM_DISABLED);
 }
 
 bool rg_may_start(const struct rg *rg)
@@ -272,11 +272,19 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 	if (!m || m->kind >= RG_NMSGS) {
 		rg->stats.bad_messages++;
 	} else {
+		Hawser__RgMessage known = *m;
+
 		/* Records that all members keep take the sender's time of day. */
 		rg->wall_us = m->wall_us;
-		rg_wire_take_flag(m);
-		rg_apply(rg, msg->from, m);
-		rg_evaluate(rg);
+		rg_wire_take_flag(&known);
+		if (rg_proto_filter(rg, &known)) {
+			rg_apply(rg, msg->from, &known);
+			/* Version 1 drops a heartbeat without an evaluation. */
+			if (known.kind != RG_M_ALIVE || rg_has(rg, RG_F_HEARTBEAT))
+				rg_evaluate(rg);
+		} else {
+			rg->stats.ignored++;
+		}
 		rg->wall_us = wall_us;
 	}
 	if (m)
@@ -334,7 +342,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		on_start(rg, &ev->u.start);
 		break;
 	case CLU_EV_VIEW:
-		rg_lacks_view(rg, ev->u.view.proto);
+		rg_proto_view(rg, ev->u.view.proto);
 		rg_on_view(rg, &ev->u.view);
 		rg_evaluate(rg);
 		break;
@@ -443,8 +451,8 @@ static uint32_t rg_weight(const void *core)
 
 const struct clu_core_ops rg_ops = {
 	.name = "rgmanager",
-	.proto_min = 1,
-	.proto_max = 2,
+	.proto_min = RG_PROTO_MIN,
+	.proto_max = RG_PROTO_MAX,
 	.step = rg_step,
 	.deadline = rg_deadline,
 	.snapshot = rg_snapshot,

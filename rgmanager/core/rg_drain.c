@@ -12,7 +12,7 @@ bool rg_is_drained(const struct rg *rg, uint32_t nodeid)
 {
 	const struct rg_node *n = rg_node_find((struct rg *)rg, nodeid);
 
-	return n && n->drained && rg->proto >= RG_PROTO_RULES;
+	return n && n->drained && rg_has(rg, RG_F_DRAIN);
 }
 
 int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
@@ -20,7 +20,7 @@ int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 	struct rg_node *n;
 
 	*why = "";
-	if (rg->proto < RG_PROTO_RULES) {
+	if (!rg_has(rg, RG_F_DRAIN)) {
 		*why = "a member runs an earlier version of hawser, which would start services there all the same; update it first";
 		return RG_EAGAIN;
 	}
@@ -56,6 +56,26 @@ void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m)
 		if (n)
 			n->drained = true;
 	}
+}
+
+/* A member that got its state from version 1 has another set than the rest: all send theirs, and the newest counts. */
+void rg_drain_resend(struct rg *rg, bool clear)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	uint32_t drained[RG_MAX_NODES];
+
+	m.kind = RG_M_LEFT;
+	m.drains = rg->drains;
+	m.drained = drained;
+	for (unsigned i = 0; i < rg->n_nodes; i++) {
+		if (rg->nodes[i].drained)
+			drained[m.n_drained++] = rg->nodes[i].nodeid;
+		rg->nodes[i].drained = rg->nodes[i].drained && !clear;
+	}
+	if (clear)
+		rg->drains = 0;
+	if (m.drains && rg->left.said)
+		rg_send(rg, &m);
 }
 
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s)

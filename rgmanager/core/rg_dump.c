@@ -143,6 +143,8 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	o->restarts = s->restarts;
 	o->transition_us = s->transition_us;
 	o->flags = s->flags;
+	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && *s->local.fault))
+		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
 	if (fill_frozen(rg, s, o))
 		return;

@@ -39,7 +39,7 @@ unsigned rg_fill_places(struct rg *rg, const struct rg_svc *s, struct rg_place *
 		*q = (struct rg_place){ .nodeid = n->nodeid };
 		q->why = n->lost ? RG_UNFENCED : !n->present ? RG_NOT_MEMBER : n->leaving ? RG_LEAVING :
 			!n->ready ? RG_NOT_MEMBER : rg_is_drained(rg, n->nodeid) && !CLU_PLANTED(RGM_DRAINED_TAKES_SERVICES) ? RG_DRAINED :
-			rg_lack_at(s, n->nodeid) ? RG_NO_AGENT : rg_ids_has(&s->tried, n->nodeid) ? RG_TRIED : RG_FITS;
+			rg_lack_bars(rg, s, n->nodeid) ? RG_NO_AGENT : rg_ids_has(&s->tried, n->nodeid) ? RG_TRIED : RG_FITS;
 		q->active = n->active - (active && s->owner == n->nodeid);
 		q->has_exclusive = n->exclusive > (active && exclusive && s->owner == n->nodeid);
 	}
@@ -115,6 +115,8 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 {
 	char why[RG_WHY_MAX];
 	bool again = !s->tried.n;
+	uint32_t last = again ? 0 : s->tried.id[s->tried.n - 1];
+	const char *failure = rg_start_failure_at(s, last);
 
 	snprintf(why, sizeof(why), "%s: %s", again ? "no node may run it" : "could be started nowhere", why_not);
 	if (s->state != RG_STOPPED)
@@ -123,6 +125,8 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 	s->armed = again;
 	s->target = s->home = 0;
 	s->tried.n = 0;
+	if (failure)
+		snprintf(why, sizeof(why), "could be started nowhere: on %s, %s; %s", rg_node_name(rg, last), failure, why_not);
 	rg_svc_answer(rg, s, RG_EFAIL, why);
 }
 
@@ -137,6 +141,8 @@ static uint32_t by_wish(struct rg *rg, const struct rg_svc *s, struct clu_buf *w
 		clu_buf_str(why, "asked for");
 	else if (s->want == RG_W_RELOCATE && s->home)
 		(void)rg_better_explain(rg->rm, s->policy, s->target, s->home, why);
+	else if (s->target != s->last_owner)
+		clu_buf_str(why, s->why);	/* what it was stopped for: a drain, a new domain */
 	else
 		clu_buf_str(why, "restarted in place");
 	return s->target;
@@ -190,7 +196,7 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 		s->target = s->home = 0;
 		s->tried.n = 0;
 	}
-	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg->proto >= RG_PROTO_RULES)
+	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg_has(rg, RG_F_RECOVERY_NAMES))
 		s->want = RG_W_DISABLED;
 	rg_svc_answer(rg, s, RG_ENODE, why);
 	rg_svc_set(rg, s, RG_RECOVERING, 0, "%s", why);
@@ -273,7 +279,7 @@ static bool forbidden(struct rg *rg, struct rg_svc *s, const struct rg_policy *p
 	char why[RG_WHY_MAX];
 	uint32_t node;
 
-	if (s->state != RG_STARTED || s->req_verb || rg->proto < RG_PROTO_RULES || !rg_domain_forbids(rg->rm, p, s->owner))
+	if (s->state != RG_STARTED || s->req_verb || !rg_has(rg, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(rg->rm, p, s->owner))
 		return false;
 	node = rg_choose(rg, s, NULL, &why_not);
 	clu_buf_free(&why_not);

@@ -3,6 +3,9 @@
  * Resource agents that a node does not have. Only that node can know, so it tells all (RG_M_LACKS), before it takes part
  * and whenever that has changed: a node that cannot run a whole service is no candidate for it. What is missing is
  * looked for again from time to time, so that an installed package is all that a service waits for.
+ *
+ * COMPAT: version 1 runs a service without a resource whose agent is missing. So that an upgrade does not stop such a
+ * service, it still runs where no member has the agent, unless the resource is storage or the service has run complete.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -12,13 +15,104 @@
 #include "rg_priv.h"
 
 #define LOOK_AGAIN_MS 10000u
+#define MAX_SAVED_FAILURES 512u /* bounds the snapshot */
+
+static struct rg_lack *entry_of(struct rg_lack *list, unsigned n, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < n; i++)
+		if (list[i].nodeid == nodeid)
+			return &list[i];
+	return NULL;
+}
+
+/* An empty reason removes the node's entry. Returns the entry, NULL when there is none. */
+static struct rg_lack *entry_set(struct rg *rg, struct rg_lack **list, unsigned *n, uint32_t nodeid, const char *why)
+{
+	struct rg_lack *e = entry_of(*list, *n, nodeid);
+
+	if (!*why) {
+		if (e)
+			memmove(e, e + 1, (size_t)(*list + --*n - e) * sizeof(*e));
+		return NULL;
+	}
+	if (!e) {
+		e = *n < RG_MAX_NODES ? realloc(*list, (*n + 1) * sizeof(*e)) : NULL;
+		if (!e) {
+			rg->error = -ENOMEM;
+			return NULL;
+		}
+		*list = e;
+		e += (*n)++;
+		*e = (struct rg_lack){ .nodeid = nodeid };
+	}
+	snprintf(e->why, sizeof(e->why), "%s", why);
+	return e;
+}
+
+const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_lack *e = entry_of(s->local.start_failures, s->local.n_start_failures, nodeid);
+
+	return e ? e->why : NULL;
+}
+
+void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	(void)entry_set(rg, &s->local.start_failures, &s->local.n_start_failures, nodeid, why);
+}
 
 const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < s->n_lacks; i++)
-		if (s->lacks[i].nodeid == nodeid)
-			return s->lacks[i].why;
-	return NULL;
+	const struct rg_lack *e = entry_of(s->lacks, s->n_lacks, nodeid);
+
+	return e ? e->why : NULL;
+}
+
+void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid)
+{
+	struct rg_lack *e = entry_set(rg, &s->lacks, &s->n_lacks, nodeid, lack->why);
+
+	if (e)
+		e->optional = lack->optional && rg_has(rg, RG_F_RUN_INCOMPLETE);
+}
+
+/* Is there a candidate, other than this node, that may have all agents? */
+static bool other_may_be_complete(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < rg->n_nodes; i++) {
+		uint32_t id = rg->nodes[i].nodeid;
+
+		if (id == nodeid || !rg_takes_part(&rg->nodes[i]) || rg_lack_at(s, id) ||
+			(s->policy && rg_domain_forbids(rg->rm, s->policy, id)))
+			continue;
+		/* Version 1 learns of a missing agent only by a start that fails. */
+		if (rg_has(rg, RG_F_LACKS) || !rg_ids_has(&s->tried, id) || (id == s->home && !rg_start_failure_at(s, id)))
+			return true;
+	}
+	return false;
+}
+
+bool rg_lack_bars(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_lack *e = entry_of(s->lacks, s->n_lacks, nodeid);
+
+	return e && (!e->optional || s->ran_complete || other_may_be_complete(rg, s, nodeid));
+}
+
+bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s)
+{
+	if (rg_has(rg, RG_F_LACKS) && !rg_has(rg, RG_F_RUN_INCOMPLETE))
+		return false;
+	return s->local.lack_optional && !s->ran_complete && !other_may_be_complete(rg, s, rg->self);
+}
+
+const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
+{
+	if (s->state != RG_STARTED)
+		return NULL;
+	if (s->owner == rg->self && *s->local.lack)
+		return s->local.lack;
+	return rg_lack_at(s, s->owner);
 }
 
 bool rg_lacked_everywhere(const struct rg *rg, const struct rg_svc *s)
@@ -30,86 +124,88 @@ bool rg_lacked_everywhere(const struct rg *rg, const struct rg_svc *s)
 	for (unsigned i = 0; i < rg->n_nodes; i++) {
 		if (!rg_takes_part(&rg->nodes[i]))
 			continue;
-		if (!rg_lack_at(s, rg->nodes[i].nodeid))
+		if (!rg_lack_bars(rg, s, rg->nodes[i].nodeid))
 			return false;
 		any = true;
 	}
 	return any;
 }
 
-void rg_lack_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret)
 {
-	struct rg_lack *list;
-	unsigned at = 0;
-
-	while (at < s->n_lacks && s->lacks[at].nodeid != nodeid)
-		at++;
-	if (!*why) {
-		if (at < s->n_lacks) {
-			memmove(&s->lacks[at], &s->lacks[at + 1], (s->n_lacks - at - 1) * sizeof(*s->lacks));
-			s->n_lacks--;
-		}
-		return;
-	}
-	if (at == s->n_lacks) {
-		list = at < RG_MAX_NODES ? realloc(s->lacks, (at + 1) * sizeof(*list)) : NULL;
-		if (!list) {
-			rg->error = -ENOMEM;
-			return;
-		}
-		s->lacks = list;
-		s->lacks[s->n_lacks++].nodeid = nodeid;
-	}
-	snprintf(s->lacks[at].why, sizeof(s->lacks[at].why), "%s", why);
-}
-
-bool rg_lacks_save(const struct rg *rg, struct rg_lack_list *ret)
-{
-	unsigned n = 0;
+	unsigned room = 0;
 
 	for (unsigned i = 0; i < rg->n_svcs; i++)
-		n += rg->svcs[i]->n_lacks;
-	*ret = (struct rg_lack_list){ .items = calloc(n + 1, sizeof(*ret->items)), .list = calloc(n + 1, sizeof(*ret->list)) };
+		room += start_failures ? rg->svcs[i]->local.n_start_failures : rg->svcs[i]->n_lacks;
+	if (start_failures && room > MAX_SAVED_FAILURES)
+		room = MAX_SAVED_FAILURES;
+	*ret = (struct rg_lack_list){ .items = calloc(room + 1, sizeof(*ret->items)) };
+	ret->list = calloc(room + 1, sizeof(*ret->list));
 	if (!ret->items || !ret->list) {
 		free(ret->items);
 		free(ret->list);
 		*ret = (struct rg_lack_list){ 0 };
 		return false;
 	}
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		for (unsigned k = 0; k < rg->svcs[i]->n_lacks && !rg_svc_is_over(rg->svcs[i]); k++) {
+	for (unsigned i = 0; i < rg->n_svcs; i++) {
+		struct rg_svc *s = rg->svcs[i];
+		struct rg_lack *from = start_failures ? s->local.start_failures : s->lacks;
+		unsigned n = start_failures ? s->local.n_start_failures : s->n_lacks;
+
+		for (unsigned k = 0; k < n && ret->n < room && !rg_svc_is_over(s); k++) {
 			Hawser__RgLack *o = ret->list[ret->n] = &ret->items[ret->n];
 
 			hawser__rg_lack__init(o);
-			o->svc = rg->svcs[i]->name;
-			o->nodeid = rg->svcs[i]->lacks[k].nodeid;
-			o->why = rg->svcs[i]->lacks[k].why;
+			o->svc = s->name;
+			o->nodeid = from[k].nodeid;
+			o->why = from[k].why;
+			o->optional = from[k].optional;
 			ret->n++;
 		}
+	}
 	return true;
 }
 
-void rg_lack_found(struct rg *rg, struct rg_svc *s, const char *why)
+void rg_lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps)
 {
-	snprintf(s->local.lack, sizeof(s->local.lack), "%s", why);
-	if (strcmp(s->local.lack, s->local.lack_said) != 0)
+	struct rg_local *l = &s->local;
+	bool optional = gaps->n_agents && !gaps->essential;
+
+	snprintf(l->lack, sizeof(l->lack), "%s", gaps->agent);
+	if (*l->lack && optional != l->lack_optional)
+		l->lack_said[0] = '\0';
+	l->lack_optional = optional;
+	l->n_lacking = gaps->n_agents;
+	if (strcmp(l->lack, l->lack_said) != 0)
 		rg->lacks_due = true;
-	if (*why && !rg->look_again_ms)
+	if (*l->lack && !rg->look_again_ms)
 		rg->look_again_ms = rg->now_ms + LOOK_AGAIN_MS;
 }
 
-/*
- * While a member of an older version takes part, nobody knows of any lack: it would decide otherwise. All hear of its
- * coming and going at the same point of the order.
- */
-void rg_lacks_view(struct rg *rg, uint32_t proto)
+void rg_lacks_trim(struct rg *rg)
 {
-	if (rg->proto == proto)
-		return;
-	rg->proto = proto;
-	for (unsigned i = 0; i < rg->n_svcs && proto < RG_PROTO_RULES; i++) {
-		rg->svcs[i]->n_lacks = 0;
-		rg->svcs[i]->local.lack_said[0] = '\0';
+	for (unsigned i = 0; i < rg->n_svcs && !rg_has(rg, RG_F_RUN_INCOMPLETE); i++) {
+		struct rg_svc *s = rg->svcs[i];
+
+		s->ran_complete = false;
+		for (unsigned k = 0; k < s->n_lacks; k++)
+			s->lacks[k].optional = false;
+		if (!rg_has(rg, RG_F_LACKS)) {
+			s->n_lacks = 0;
+			s->local.lack_said[0] = '\0';
+		}
+	}
+}
+
+void rg_lacks_resend(struct rg *rg, bool were_known)
+{
+	for (unsigned i = 0; i < rg->n_svcs; i++) {
+		struct rg_svc *s = rg->svcs[i];
+
+		if (*s->local.lack)
+			s->local.lack_said[0] = '\0';
+		if (were_known && s->state == RG_STARTED && !rg_lack_at(s, s->owner))
+			s->ran_complete = true;
 	}
 	rg->lacks_due = true;
 }
@@ -126,7 +222,7 @@ void rg_look_again(struct rg *rg)
 
 uint64_t rg_look_deadline(const struct rg *rg)
 {
-	if (rg->lacks_due && rg->admitted && rg->proto >= RG_PROTO_RULES)
+	if (rg->lacks_due && rg->admitted && rg_has(rg, RG_F_LACKS))
 		return rg->now_ms;
 	return rg->look_again_ms ? rg->look_again_ms : CLU_NEVER;
 }
@@ -136,7 +232,7 @@ void rg_say_lacks(struct rg *rg)
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	Hawser__RgLack *items, **list;
 
-	if (!rg->lacks_due || !rg->admitted || rg->proto < RG_PROTO_RULES)
+	if (!rg->lacks_due || !rg->admitted || !rg_has(rg, RG_F_LACKS))
 		return;
 	items = calloc(rg->n_svcs + 1, sizeof(*items));
 	list = calloc(rg->n_svcs + 1, sizeof(*list));
@@ -150,6 +246,7 @@ void rg_say_lacks(struct rg *rg)
 			list[m.n_lacks] = &items[m.n_lacks];
 			hawser__rg_lack__init(list[m.n_lacks]);
 			list[m.n_lacks]->svc = rg->svcs[i]->name;
+			list[m.n_lacks]->optional = l->lack_optional;
 			list[m.n_lacks++]->why = l->lack;
 		}
 		m.kind = RG_M_LACKS;
@@ -175,7 +272,7 @@ void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMess
 		clu_out_note(rg->out, n->nodeid == rg->self ? CLU_WARNING : CLU_DEBUG, "rg.agents", s->name, "",
 			*why ? "missing" : "complete", *why ? why : "all resource agents are there now", "node=%s",
 			rg_node_name(rg, n->nodeid));
-		rg_lack_set(rg, s, n->nodeid, why);
+		rg_lack_set(rg, s, m->lacks[i], n->nodeid);
 		/* As when a node joins: what was tried in vain before may go well now. */
 		if (!*why && s->state == RG_STOPPED && !s->gone)
 			s->armed = true;

@@ -430,7 +430,7 @@ void rg_left_over(struct rg *rg, const struct rg_node *n, const Hawser__RgMessag
 		struct rg_svc *s = rg->svcs[i];
 
 		/* Members of an earlier version go on to call it started. */
-		if (!s->noted && rg->proto >= RG_PROTO_RULES && s->owner == n->nodeid && rg_is_left_alone(s) && !inherits(m, s)) {
+		if (!s->noted && rg_has(rg, RG_F_FROZEN_RECOVERING) && s->owner == n->nodeid && rg_is_left_alone(s) && !inherits(m, s)) {
 			s->want = RG_W_RECOVER;
 			rg_svc_set(rg, s, RG_RECOVERING, 0, "it is frozen, and does not run on %s any more", rg_node_name(rg, n->nodeid));
 		}

@@ -17,7 +17,7 @@ bool rg_migrates_unasked(const struct rg_svc *s)
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 {
 	/* Members of an earlier version stop it. */
-	if (rg->proto < RG_PROTO_RULES || s->state != RG_STARTED || !s->policy ||
+	if (!rg_has(rg, RG_F_AUTO_MIGRATE) || s->state != RG_STARTED || !s->policy ||
 		strcmp(clu_node_name(s->policy->xml), "vm") != 0)
 		return false;
 	rg_svc_set(rg, s, RG_STARTED, s->owner, "%s", why);
@@ -33,7 +33,7 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(rg, owner);
 	char why[RG_WHY_MAX];
 
-	if (!rg_migrates_unasked(s))
+	if (!rg_migrates_unasked(s) || !rg_has(rg, RG_F_AUTO_MIGRATE))
 		return false;
 	s->target = s->moving = s->home = 0;
 	rg_svc_answer(rg, s, RG_EFAIL, "");

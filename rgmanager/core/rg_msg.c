@@ -58,6 +58,7 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->left_at = (uint32_t *)s->left_at.id;
 	o->n_left_at = s->left_at.n;
 	o->noted = s->noted;
+	o->ran_complete = s->ran_complete;
 }
 
 int rg_snapshot(const void *core, struct clu_buf *ret)
@@ -67,7 +68,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	Hawser__RgNodeState nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
 	Hawser__RgServiceState *svcs = calloc(rg->n_svcs + 1, sizeof(*svcs));
 	Hawser__RgServiceState **svc_list = calloc(rg->n_svcs + 1, sizeof(*svc_list));
-	struct rg_lack_list lacks = { 0 };
+	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
 	void *room = NULL;
 
@@ -77,7 +78,8 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	}
 	snap.n_nodes = rg->n_nodes;
 	snap.nodes = node_list;
-	if (svcs && svc_list && rg_lacks_save(rg, &lacks) && rg_moves_save(rg, &moves)) {
+	if (svcs && svc_list && rg_lacks_save(rg, false, &lacks) && rg_lacks_save(rg, true, &failures) &&
+		rg_moves_save(rg, &moves)) {
 		for (unsigned i = 0; i < rg->n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
 			if (rg_svc_is_over(rg->svcs[i]))
@@ -96,14 +98,19 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 		snap.locked = rg->locked;
 		snap.drains = rg->drains;
 		snap.go = rg->go;
+		rg_proto_save(rg, &snap);
 		snap.n_lacks = lacks.n;
 		snap.lacks = lacks.list;
+		snap.n_start_failures = failures.n;
+		snap.start_failures = failures.list;
 		room = clu_buf_grow(ret, hawser__rg_snapshot__get_packed_size(&snap));
 	}
 	if (room)
 		hawser__rg_snapshot__pack(&snap, room);
 	free(lacks.items);
 	free(lacks.list);
+	free(failures.items);
+	free(failures.list);
 	free(moves.items);
 	free(moves.list);
 	free(svcs);
@@ -153,6 +160,7 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	ids_load(&s->late, o->late, o->n_late);
 	ids_load(&s->left_at, o->left_at, o->n_left_at);
 	s->noted = o->noted;
+	s->ran_complete = o->ran_complete;
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
@@ -202,6 +210,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 			hawser__rg_snapshot__free_unpacked(snap, NULL);
 		return -EBADMSG;
 	}
+	rg_proto_load(rg, snap);
 	for (size_t i = 0; i < snap->n_nodes; i++) {
 		struct rg_node *n = rg_node_get(rg, snap->nodes[i]->nodeid);
 
@@ -227,7 +236,13 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		struct rg_svc *s = rg_svc_find(rg, snap->lacks[i]->svc);
 
 		if (s)
-			rg_lack_set(rg, s, snap->lacks[i]->nodeid, snap->lacks[i]->why);
+			rg_lack_set(rg, s, snap->lacks[i], snap->lacks[i]->nodeid);
+	}
+	for (size_t i = 0; i < snap->n_start_failures; i++) {
+		struct rg_svc *s = rg_svc_find(rg, snap->start_failures[i]->svc);
+
+		if (s)
+			rg_start_failure_set(rg, s, snap->start_failures[i]->nodeid, snap->start_failures[i]->why);
 	}
 	rg->counted = false;
 	rg->view_no = snap->view_no;

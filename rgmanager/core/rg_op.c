@@ -12,35 +12,6 @@
 
 #define RG_NOT_RUNNING 7	/* exit code of a check */
 
-/*
- * Does the instance need the resource to stay? One whose stop runs does not any more, so of two that end at once the later
- * one is the last; one whose start runs does already.
- */
-static bool holds(const struct rg_svc *s, const struct rg_inst *i)
-{
-	const struct rg_op *op = &s->local.op;
-
-	if (op->kind && op->child && op->at < op->plan.n && op->plan.steps[op->at].inst == i) {
-		if (op->plan.steps[op->at].kind == RG_STEP_STOP)
-			return false;
-		if (op->plan.steps[op->at].kind == RG_STEP_START)
-			return true;
-	}
-	return i->state == RG_I_STARTED || i->state == RG_I_FAILED;
-}
-
-/* Other instances of the same resource that are up on this node: told from their states, never counted along. */
-static unsigned other_instances(const struct rg *rg, const struct rg_inst *i)
-{
-	unsigned n = 0;
-
-	for (unsigned k = 0; k < rg->n_svcs; k++)
-		for (struct rg_inst *o = rg->svcs[k]->local.tree; o; o = rg_inst_walk(rg->svcs[k]->local.tree, o))
-			if (o->key_hash == i->key_hash && o != i && !strcmp(o->key, i->key) && holds(rg->svcs[k], o))
-				n++;
-	return n;
-}
-
 static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 {
 	const struct rg_inst *i = st->inst;
@@ -49,7 +20,7 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 	struct clu_run run = { .argv = argv, .name = i->key };
 	struct rg_agent_env env;
 
-	if (rg_agent_env_fill(&env, i, a, other_instances(rg, i)) < 0) {
+	if (rg_agent_env_fill(&env, i, a, rg_other_users(rg, i)) < 0) {
 		rg->error = -ENOMEM;
 		return;
 	}
@@ -62,10 +33,35 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 	rg_agent_env_done(&env);
 }
 
-void rg_op_turn(struct rg *rg, struct rg_op *op)
+/*
+ * Another service has something else on the step's mount point. A start would hide it, and a stop of what was never started
+ * would unmount it. true: the step is over.
+ */
+static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
+	const struct rg_svc *other = rg_mountpoint_taken(rg, s, st->inst);
+	struct rg_op *op = &s->local.op;
+
+	if (!other || st->inst->state != RG_I_STOPPED || (st->kind != RG_STEP_START && st->kind != RG_STEP_STOP))
+		return false;
+	if (st->kind == RG_STEP_START) {
+		op->failed = true;
+		snprintf(op->why, sizeof(op->why), "start of %s: %s has another file system on %s here", st->inst->key, other->name,
+			st->inst->mountpoint);
+	}
+	op->at++;
+	return true;
+}
+
+void rg_op_turn(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_op *op = &s->local.op;
+
 	op->waits = false;
-	run_step(rg, op, &op->plan.steps[op->at]);
+	if (spare_mountpoint(rg, s, &op->plan.steps[op->at]))
+		rg_op_run(rg, s);
+	else
+		run_step(rg, op, &op->plan.steps[op->at]);
 }
 
 static void plan_convalesce(struct rg_local *l)
@@ -84,7 +80,8 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = &s->local;
 
-	l->active = l->tree && !*l->lack;
+	l->active = l->tree && (!*l->lack || rg_may_start_incomplete(rg, s));
+	l->runs_without = l->n_lacking;
 	l->stop_failed = false;		/* of its former life, which an operator has looked after */
 	if (!l->active) {
 		l->op.failed = true;
@@ -178,6 +175,7 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.txn = s->local.op.txn;
 	m.code = code;
 	m.why = (char *)why;
+	m.complete = code == RG_O_STARTED && !s->local.runs_without;
 	m.took_ms = (uint32_t)(rg->now_ms - s->local.op.begun_ms);
 	if (code == RG_O_CHECK_FAILED) {
 		s->local.failed_txn = s->local.op.txn;
@@ -395,10 +393,23 @@ static const char *last_words(const char *tail)
 	return reason ? reason : line;
 }
 
+/* The agent "script" ends with "FILE ACTION: returned N". The line before that is the script's own; NULL: there is none. */
+static const char *script_words(const struct rg_inst *i, const char *tail, const char *last)
+{
+	const char *line = last;
+
+	if (strcmp(i->meta->type, "script") != 0 || last == tail || last[-1] != '\n' || !strstr(last, ": returned "))
+		return NULL;
+	for (line--; line > tail && line[-1] != '\n';)
+		line--;
+	return *line == '\n' ? NULL : line;
+}
+
 /* "stop of ip:10.0.0.1 returned 1: last line of its output" */
 static void describe(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
 {
 	const char *line = last_words(e->tail ? e->tail : "");
+	const char *own = e->tail ? script_words(st->inst, e->tail, line) : NULL;
 	struct clu_buf b = CLU_BUF_INIT;
 
 	clu_buf_printf(&b, "%s of %s ", st->inst->actions[st->action].name, st->inst->key);
@@ -410,6 +421,8 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 		clu_buf_printf(&b, "was ended by signal %d", e->term_signal);
 	else
 		clu_buf_printf(&b, "returned %d", e->exit_code);
+	if (own)
+		clu_buf_printf(&b, ": \"%.*s\"", (int)strcspn(own, "\n"), own);
 	if (*line)
 		clu_buf_printf(&b, ": %.*s", (int)strcspn(line, "\n"), line);
 	if (!*op->why)

@@ -9,17 +9,13 @@
 #include "rg_core.h"
 #include "rg_delta.h"
 #include "rg_domain.h"
+#include "rg_proto.h"
 #include "rg_rm.h"
 #include "rg_tree.h"
 #include "rgmanager.pb-c.h"
 
 #define RG_MAX_NODES CLU_MAX_NODES
 #define RG_MAX_TICKETS 256
-/*
- * From this version of the protocol on, members decide by which agents a node has, <rm disabled="1">, and domains that
- * forbid a running service's node. Where an older member takes part nobody does: all must decide alike.
- */
-#define RG_PROTO_RULES 2
 #define RG_WHY_MAX 200
 #define RG_OP_BOUND_MS 600000u		/* a request that takes longer is answered "try again" */
 #define RG_WAIT_MS 1000u		/* a `wait` is answered within this time */
@@ -91,9 +87,10 @@ struct rg_ids {
 	uint32_t id[RG_MAX_NODES];
 };
 
-/* A node that does not have all agents of a service, and which one it is. */
+/* Why a node cannot run a service: the agent that it lacks, or the error of its last start. */
 struct rg_lack {
 	uint32_t nodeid;
+	bool optional;			/* the rest of the service can run without that agent */
 	char why[RG_WHY_MAX];
 };
 
@@ -164,10 +161,15 @@ struct rg_local {
 	struct rg_move *moves;		/* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;
 	struct rg_window restarts;
+	struct rg_lack *start_failures;	/* by node; for people, no decision reads it */
+	unsigned n_start_failures;
 	struct { uint32_t nodeid, ran_ms, limit_ms; uint64_t heard_ms; char what[112]; } slow;	/* as its node said; rg_slow.c */
 	char fault[RG_WHY_MAX];		/* of cluster.conf, for which a part of the tree (or all of it) is left out */
 	char lack[RG_WHY_MAX];		/* an agent that is missing here, "" when none is ... */
 	char lack_said[RG_WHY_MAX];	/* ... as the group knows it */
+	unsigned n_lacking;		/* resources whose agents are missing here */
+	bool lack_optional;		/* the rest can run without them */
+	unsigned runs_without;		/* n_lacking at its start here */
 };
 
 /* What every step looks at comes first, for all services: with thousands of them the processor's cache is what counts. */
@@ -194,6 +196,7 @@ struct rg_svc {
 	bool noted;			/* known from disks only */
 	struct rg_lack *lacks;		/* nodes that cannot run it */
 	unsigned n_lacks;
+	bool ran_complete;		/* it has run with all its resources, and never starts with fewer */
 	struct rg_local local;
 	/* replicated, but for `why` seldom looked at */
 	struct rg_ids tried;
@@ -255,9 +258,9 @@ struct rg {
 	uint64_t drains;		/* so often has the set of drained nodes changed */
 	bool quorate;			/* the last that was said; see rg_may_start */
 	bool locked, go;
+	uint32_t group_version;		/* of the protocol; only rg_proto.c reads it */
 	/* local */
 	uint32_t self;
-	uint32_t proto;			/* the version that all members speak */
 	bool lacks_due;			/* a service's `lack` may not be what the group knows */
 	uint64_t look_again_ms;		/* for agents that are missing here */
 	char self_name[256];
@@ -378,16 +381,28 @@ struct rg_lack_list {
 	Hawser__RgLack *items, **list;
 	unsigned n;
 };
-bool rg_lacks_save(const struct rg *rg, struct rg_lack_list *ret);	/* free both; false when out of memory */
+/* Missing agents, or failed starts. Free both arrays; false when out of memory. */
+bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret);
 const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid);	/* NULL: that node has all its agents */
 bool rg_lacked_everywhere(const struct rg *rg, const struct rg_svc *s);	/* no member can run it for want of agents */
-void rg_lack_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);
-void rg_lack_found(struct rg *rg, struct rg_svc *s, const char *why);	/* here, by reading its tree */
-void rg_lacks_view(struct rg *rg, uint32_t proto);
+bool rg_lack_bars(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);	/* it is no candidate for that reason */
+bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s);	/* here, where an agent is missing */
+const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s);	/* of a started service; NULL: none */
+void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid);
+void rg_lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps);	/* here, by reading its tree */
+void rg_lacks_trim(struct rg *rg);		/* to what the group's protocol version has */
+void rg_lacks_resend(struct rg *rg, bool were_known);
+const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid);	/* NULL: its last start there did not fail */
+void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* "": it did not */
 void rg_look_again(struct rg *rg);
 uint64_t rg_look_deadline(const struct rg *rg);
 void rg_say_lacks(struct rg *rg);
 void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_share.c */
+unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i);	/* other instances of the resource that are up here */
+/* The other service that has something else mounted on the instance's mount point here; NULL: none. */
+const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i);
 
 /* rg_apply.c */
 void rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
@@ -427,6 +442,7 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 bool rg_is_drained(const struct rg *rg, uint32_t nodeid);
 int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why);	/* enum rg_code */
 void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m);	/* what a member's disk says */
+void rg_drain_resend(struct rg *rg, bool clear);		/* the last member that knows no drains has left */
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s);	/* away from its drained node; true when that was begun */
 /* Its node is drained, and no other one can run it (why_not). */
 bool rg_drain_holds(struct rg *rg, const struct rg_svc *s, struct clu_buf *why_not);
@@ -475,7 +491,7 @@ void rg_op_run(struct rg *rg, struct rg_svc *s);
 void rg_op_end(struct rg *rg, struct rg_svc *s);
 void rg_op_abort(struct rg *rg, struct rg_svc *s);
 void rg_on_child(struct rg *rg, const struct clu_child_end *e);
-void rg_op_turn(struct rg *rg, struct rg_op *op);	/* runs the program that it waited for */
+void rg_op_turn(struct rg *rg, struct rg_svc *s);	/* runs the program that it waited for */
 /* rg_watch.c */
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output);	/* of its agent; it runs */
 void rg_on_device(struct rg *rg, const struct clu_device *d);

@@ -36,7 +36,7 @@ struct rg_svc *rg_outranked(struct rg *rg, const struct rg_svc *s)
 	struct rg_svc *worst = NULL;
 	unsigned n;
 
-	if (!rank_of(s) || rg->proto < RG_PROTO_RULES)
+	if (!rank_of(s) || !rg_has(rg, RG_F_RANKS))
 		return NULL;
 	n = rg_places(rg, s, places);
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
@@ -71,7 +71,7 @@ unsigned rg_next_rank(const struct rg *rg, unsigned after)
 {
 	unsigned next = 0;
 
-	if (!rg->rm->ranked || rg->proto < RG_PROTO_RULES)
+	if (!rg->rm->ranked || !rg_has(rg, RG_F_RANKS))
 		return 0;
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
 		unsigned rank = rank_of(rg->svcs[i]);

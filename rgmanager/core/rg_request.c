@@ -465,7 +465,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	}
 	/* A frozen one that does not run any more waits for this. */
 	if (s->state != RG_STOPPED && s->state != RG_STARTED && s->state != RG_DISABLED &&
-		(freeze || s->state != RG_RECOVERING || rg->proto < RG_PROTO_RULES)) {
+		(freeze || s->state != RG_RECOVERING || !rg_has(rg, RG_F_FROZEN_RECOVERING))) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}

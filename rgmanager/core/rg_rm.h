@@ -26,6 +26,7 @@ struct rg_policy {
 	bool autostart;
 	unsigned exclusive;		/* its rank, 1 the best; 0: it shares its node */
 	enum rg_recovery recovery;
+	enum rg_recovery recovery_v1;	/* as version 1 of the protocol reads the attribute */
 	uint32_t max_restarts, restart_expire_s;
 	int priority;
 	unsigned place;		/* in the document */

@@ -62,14 +62,15 @@ void rg_slots_fill(struct rg *rg)
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
 		struct rg_op *op = &rg->svcs[i]->local.op;
 
-		if (!op->kind || !op->waits)
-			continue;
-		if (busy[turn_of(op)] >= room[turn_of(op)] || rg->now_ms < op->again_ms) {
-			rg->waits = true;
-			continue;
+		/* A step may end without a program, and the next one then waits. */
+		while (op->kind && op->waits && !rg->error) {
+			if (busy[turn_of(op)] >= room[turn_of(op)] || rg->now_ms < op->again_ms) {
+				rg->waits = true;
+				break;
+			}
+			rg_op_turn(rg, rg->svcs[i]);
+			busy[turn_of(op)] += op->child != 0;
 		}
-		busy[turn_of(op)]++;
-		rg_op_turn(rg, op);
 	}
 }
 

@@ -106,7 +106,8 @@ void rg_svc_reset(struct rg_svc *s)
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
-	s->armed = s->gone = s->noted = s->lenient = false;
+	s->armed = s->gone = s->noted = s->lenient = s->ran_complete = false;
+	s->local.n_start_failures = 0;
 	s->why[0] = '\0';
 }
 
@@ -163,6 +164,7 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	rg_tree_free(s->local.tree);
 	rg_tree_free(s->local.next);
 	free(s->local.moves);
+	free(s->local.start_failures);
 	free(s->lacks);
 	free(s);
 }
@@ -319,9 +321,9 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
 		return true;
 	}
-	if (s->state == RG_STARTED && s->owner && rg_lack_at(s, s->owner)) {
-		clu_buf_printf(wait, "a resource agent, and runs on as it was configured before: %s %s", rg_node_name(rg, s->owner),
-			rg_lack_at(s, s->owner));
+	if (rg_missing_part(rg, s)) {
+		clu_buf_printf(wait, "a resource agent, and runs without that resource: %s %s", rg_node_name(rg, s->owner),
+			rg_missing_part(rg, s));
 		return true;
 	}
 	if (s->state == RG_STARTED && *s->local.fault) {

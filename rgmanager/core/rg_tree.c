@@ -39,12 +39,30 @@ static void plain(const struct build *b, const char *what, const char *value, co
 		clu_buf_printf(b->gaps->plain, "%s %s (type %s)%s\n", what, value, type, rest);
 }
 
-/* This node does not have the agent: the whole service cannot run here. */
+/* Without storage the other resources would write to the node's own disk. An <ocf> may be storage. */
+static bool is_essential(const char *type)
+{
+	static const char *const types[] = {
+		"fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid", "iscsi", "ip", RG_OCF_ELEMENT,
+	};
+
+	for (unsigned k = 0; k < sizeof(types) / sizeof(types[0]); k++)
+		if (!strcmp(type, types[k]))
+			return true;
+	return false;
+}
+
+/* This node does not have the agent. */
 static void no_agent(struct build *b, const struct clu_node *x, const char *why)
 {
+	bool essential = x == b->service || is_essential(clu_node_name(x));
+
+	b->gaps->n_agents++;
+	b->gaps->essential = b->gaps->essential || essential;
 	if (!*b->gaps->agent)
 		snprintf(b->gaps->agent, sizeof(b->gaps->agent), "%s", why);
-	finding(b, x, "this node ", why, "; the service cannot run on it");
+	finding(b, x, "this node ", why, essential ? "; the service cannot run on it" :
+		"; the service runs on it, without this resource, only where no member has the agent");
 }
 
 static struct rg_inst *inst_free(struct rg_inst *i)
@@ -309,12 +327,17 @@ static bool name_it(struct build *b, struct rg_inst *i)
 	return !b->nomem;
 }
 
+static bool may_be_shared(const struct rg_meta *m, const char *param)
+{
+	return !strcmp(param, "mountpoint") || (!strcmp(m->type, "clusterfs") && !strcmp(param, "device"));
+}
+
 int rg_collision(const struct rg_defs *defs, const struct rg_meta *m, const struct clu_node *def, const struct clu_node **ret)
 {
 	for (unsigned k = 0; k < m->n_params; k++) {
 		const char *name = m->params[k].name, *value = clu_node_attr(def, name);
 
-		if (!m->params[k].single || !value || !*value)
+		if (!m->params[k].single || !value || !*value || may_be_shared(m, name))
 			continue;
 		*ret = m->params[k].primary ? rg_defs_first(defs, m->type, name, value) : rg_defs_same(defs, def, name);
 		if (*ret && *ret != def)
@@ -407,6 +430,7 @@ static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const 
 	if (!fill_values(b, i, def) || !copy_actions(b, i, def) || !name_it(b, i))
 		return inst_free(i);
 	find_checks(i);
+	i->mountpoint = rg_inst_value(i, "mountpoint");
 	if (too_many(b, i)) {
 		left_out(b, x, "max references exceeded for resource \"", i->key, "\"; it is left out here");
 		plain(b, "Warning: Max references exceeded for resource", m->params[0].name, m->type, "");

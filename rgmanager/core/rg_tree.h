@@ -33,6 +33,7 @@ struct rg_inst {
 	const struct rg_meta *meta;
 	struct rg_inst *parent, *child, *next;	/* children in tree order */
 	char *key;		/* TYPE:FIRST-PARAMETER: identity, and what agents and people see */
+	const char *mountpoint;	/* the value of that parameter; NULL: it has none */
 	uint32_t key_hash;	/* most keys differ in it: they are compared for all resources with each program that runs */
 	struct rg_value *values;	/* one per parameter of meta, in its order */
 	struct rg_meta_action *actions;	/* metadata with the overrides of <action> */
@@ -54,7 +55,9 @@ struct rg_inst {
 
 /* What a tree lacks, the first of each kind; "" = nothing. */
 struct rg_gaps {
-	char agent[200];	/* an agent that this node does not have: here the service must not be started */
+	char agent[200];	/* an agent that this node does not have */
+	unsigned n_agents;	/* resources that are left out for want of their agents */
+	bool essential;		/* one of them is the root, storage or an address: the rest must not run without it */
 	char part[200];		/* left out for a fault of the document, on all nodes alike */
 	struct clu_buf *plain;	/* NULL, or where the same is said in one line each, without its place, for rg_test */
 };
@@ -71,8 +74,8 @@ struct rg_inst *rg_tree_free(struct rg_inst *root);	/* accepts NULL, returns NUL
 
 /*
  * One disk or one address is not given to two resources: the later one is left out. A name alone is no such thing, unless the
- * agent goes by it: resources that are called alike run side by side. Returns the parameter that def shares with an earlier
- * definition, *ret, or -1.
+ * agent goes by it: resources that are called alike run side by side. Mount points and cluster file systems may be shared
+ * (rg_share.c). Returns the parameter that def shares with an earlier definition, *ret, or -1.
  */
 int rg_collision(const struct rg_defs *defs, const struct rg_meta *m, const struct clu_node *def, const struct clu_node **ret);
 

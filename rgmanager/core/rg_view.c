@@ -141,7 +141,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		n->present = true;
 		n->ready = n->leaving = n->fenced_here = n->confirmed = n->told = n->kept_said = n->off_said = false;
 		n->quorum = 0;
-		n->speaks = v->proto >= 2;
+		n->speaks = rg_has(rg, RG_F_HEARTBEAT);
 		n->silent = 0;
 		/* It is back: it gets the time to say that it has stopped everything. */
 		if (n->lost)
@@ -164,7 +164,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 
 		if (n) {
 			n->present = true;
-			n->speaks = n->speaks || v->proto >= 2;
+			n->speaks = n->speaks || rg_has(rg, RG_F_HEARTBEAT);
 		}
 	}
 	for (unsigned i = 0; i < rg->n_svcs && CLU_PLANTED(RGM_OTHER_VERSION_STOPS) && v->proto != rg_ops.proto_max; i++)

@@ -42,6 +42,8 @@ static void fill_node(struct rg *rg, const struct rg_svc *s, const struct rg_pla
 		clu_buf_str(&why, rg_why_not_text(RG_NOT_MEMBER));
 	else if (q->why == RG_NO_AGENT)
 		clu_buf_str(&why, rg_lack_at(s, q->nodeid));
+	else if ((q->why == RG_FITS || q->why == RG_TRIED) && rg_start_failure_at(s, q->nodeid))
+		clu_buf_printf(&why, "its last start there failed: %s", rg_start_failure_at(s, q->nodeid));
 	else if (q->why == RG_FITS)
 		say_fits(rg, s, q, &why);
 	else

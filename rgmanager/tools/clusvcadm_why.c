@@ -32,7 +32,8 @@ static void print_text(const Hawser__RgWhy *w)
 	const Hawser__RgServiceInfo *s = w->service;
 	size_t width = 0;
 
-	printf("%s is %s%s%s\n", s->name, rg_state_name(s->state), *s->why ? ": " : "", s->why);
+	printf("%s is %s%s%s%s%s\n", s->name, rg_state_name(s->state), s->flags & RG_FLAG_FROZEN ? " (frozen)" : "",
+		s->flags & RG_FLAG_PARTIAL ? " (partial)" : "", *s->why ? ": " : "", s->why);
 	if (*s->wait)
 		printf("It waits for %s\n", s->wait);
 	if (*s->remedy)
@@ -59,7 +60,8 @@ static int print_json(const Hawser__RgWhy *w)
 		json_array_append_new(moves, json_pack("{s:f, s:s, s:s, s:s, s:s}", "time", (double)w->moves[i]->when_us / 1e6,
 						     "from", w->moves[i]->from, "to", w->moves[i]->to, "node",
 						     w->moves[i]->node, "why", w->moves[i]->why));
-	all = json_pack("{s:s, s:s, s:s, s:s, s:s, s:o, s:o}", "name", s->name, "state", rg_state_name(s->state), "why", s->why,
+	all = json_pack("{s:s, s:s, s:b, s:b, s:s, s:s, s:s, s:o, s:o}", "name", s->name, "state", rg_state_name(s->state),
+		"frozen", (s->flags & RG_FLAG_FROZEN) != 0, "partial", (s->flags & RG_FLAG_PARTIAL) != 0, "why", s->why,
 		"waits_for", s->wait, "remedy", s->remedy, "nodes", nodes, "moves", moves);
 	r = all ? json_dumpf(all, stdout, JSON_INDENT(2)) : -1;
 	printf("\n");

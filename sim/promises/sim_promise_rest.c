@@ -251,7 +251,7 @@ void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const ch
 	const struct rg_svc *s = rg_svc_find(rg, svc);
 	const struct rg_node *owner = s && s->state == RG_STARTING ? rg_node_find(rg, s->owner) : NULL;
 
-	if (owner && owner->drained && rg->proto >= RG_PROTO_RULES)
+	if (owner && owner->drained && rg_has(rg, RG_F_DRAIN))
 		sim_fail(w, "S7: %s starts on node %u, which is drained", svc, sim_node_index(w, s->owner));
 }
 

@@ -29,9 +29,12 @@ static const char *const metadata[] = {
 	"</parameters><actions><action name=\"start\" timeout=\"0\"/><action name=\"stop\" timeout=\"0\"/>"
 	"<action name=\"status\" interval=\"30s\" timeout=\"0\"/></actions></resource-agent>",
 	"<resource-agent name=\"fs\"><parameters><parameter name=\"name\" primary=\"1\"/>"
-	"<parameter name=\"mountpoint\" unique=\"1\" required=\"1\"/></parameters><actions><action name=\"start\" timeout=\"900\"/>"
+	"<parameter name=\"mountpoint\" unique=\"1\" required=\"1\"/><parameter name=\"device\"/></parameters>"
+	"<actions><action name=\"start\" timeout=\"900\"/>"
 	"<action name=\"stop\" timeout=\"30\"/><action name=\"status\" interval=\"1m\" timeout=\"10\"/>"
 	"<action name=\"recover\" timeout=\"5\"/></actions></resource-agent>",
+	"<resource-agent name=\"clusterfs\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"device\"/>"
+	"<parameter name=\"mountpoint\"/></parameters><actions><action name=\"start\"/><action name=\"stop\"/></actions></resource-agent>",
 	"<resource-agent name=\"program\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"pidfile\">"
 	"<content default=\"/run/x.pid\"/></parameter></parameters><actions><action name=\"start\" timeout=\"5\"/>"
 	"<action name=\"stop\" timeout=\"5\"/><action name=\"status\" interval=\"30\" timeout=\"5\"/></actions></resource-agent>",
@@ -53,7 +56,7 @@ static const struct rg_meta *lookup(void *ctx, const char *type, const char **wh
 		if (!cache[i])
 			assert_int_equal(rg_meta_parse(metadata[i], strlen(metadata[i]), "/agents/x", &cache[i], &errs), 0);
 		/* As the schema has it of h:unique. */
-		rg_meta_single(cache[i], "mountpoint address");
+		rg_meta_single(cache[i], "mountpoint device address");
 		clu_buf_free(&errs);
 		if (!strcmp(cache[i]->type, type))
 			return cache[i];
@@ -73,7 +76,7 @@ struct world *w_new(const char *conf_text)
 	assert_non_null(w);
 	w->out = clu_out_new();
 	w->now_ms = 1000;
-	w->proto = 2;
+	w->proto = RG_PROTO_MAX;
 	w->next_client = 1;
 	w->conf_text = conf_text;
 	return w;

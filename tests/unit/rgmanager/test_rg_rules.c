@@ -167,6 +167,37 @@ static void why_names_the_rule_for_each_node(void **state)
 	w_free(w);
 }
 
+static void why_quotes_the_agent_for_each_node_where_the_start_failed(void **state)
+{
+	struct world *w = w_new(PLAIN("1", "autostart='0'"));
+	const Hawser__RgWhy *why;
+
+	w_boot_all(w, 2);
+	w_fail(w, "1 start ip:10.0.0.1");
+	w_fail(w, "2 start ip:10.0.0.1");
+	assert_int_equal(w_result(w, w_op(w, 1, "enable", WEB, 0)), RG_EFAIL);
+	assert_non_null(strstr(w->reply[w->n_reply - 1].a->why, "on n2, start of ip:10.0.0.1 returned 1: told to fail"));
+	w_unfail(w);
+	w_up(w, 3);
+	w_expect(w, WEB, RG_STARTED, 1);
+	why = w_ask(w, 3, "why", WEB)->why_of;
+	assert_string_equal(why->nodes[1]->why, "its last start there failed: start of ip:10.0.0.1 returned 1: told to fail");
+	w_free(w);
+}
+
+static void a_move_from_a_drained_node_is_recorded_as_a_drain(void **state)
+{
+	struct world *w = w_new(PLAIN("1", "domain='d'"));
+	const Hawser__RgWhy *why;
+
+	w_boot_all(w, 2);
+	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 1)), RG_ESUCCESS);
+	why = w_ask(w, 2, "why", WEB)->why_of;
+	assert_string_equal(why->moves[why->n_moves - 2]->to, "starting");
+	assert_string_equal(why->moves[why->n_moves - 2]->why, "n1 is drained");
+	w_free(w);
+}
+
 /* A guest whose <vm> is taken out of cluster.conf runs on; put back, it is found where it runs, and nothing is started. */
 static void a_guest_outlives_its_vm_element(void **state)
 {
@@ -296,6 +327,8 @@ int main(void)
 		cmocka_unit_test(rm_disabled_runs_nothing),
 		cmocka_unit_test(a_new_restricted_domain_is_obeyed),
 		cmocka_unit_test(why_names_the_rule_for_each_node),
+		cmocka_unit_test(why_quotes_the_agent_for_each_node_where_the_start_failed),
+		cmocka_unit_test(a_move_from_a_drained_node_is_recorded_as_a_drain),
 		cmocka_unit_test(a_guest_outlives_its_vm_element),
 	};
 

@@ -250,10 +250,10 @@ static void a_changed_guest_runs_on(void **state)
 static void what_must_be_unique_is_there_once(void **state)
 {
 	static const struct { const char *text, *part; } cases[] = {
-		{ RM("<service name=\"s\"/><service name=\"a\"><fs name=\"f\" mountpoint=\"/f\"/></service><service name=\"b\">"
-			"<fs name=\"g\" mountpoint=\"/f\"/></service>"), "mountpoint" },
-		{ RM("<resources><fs name=\"g\" mountpoint=\"/f\"/></resources><service name=\"a\"><fs ref=\"g\"/></service>"
-			"<service name=\"b\"><fs name=\"f\" mountpoint=\"/f\"/></service>"), "mountpoint" },
+		{ RM("<service name=\"s\"/><service name=\"a\"><fs name=\"f\" device=\"/d\" mountpoint=\"/f\"/></service>"
+			"<service name=\"b\"><fs name=\"g\" device=\"/d\" mountpoint=\"/g\"/></service>"), "device" },
+		{ RM("<resources><fs name=\"g\" device=\"/d\" mountpoint=\"/f\"/></resources><service name=\"a\"><fs ref=\"g\"/></service>"
+			"<service name=\"b\"><fs name=\"f\" device=\"/d\" mountpoint=\"/f\"/></service>"), "device" },
 		{ RM("<service name=\"a\"><ip address=\"1\"/></service><service name=\"b\"><ip address=\"1\"/></service>"), "address" },
 	};
 

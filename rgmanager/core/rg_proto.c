@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "rg_proto.h"
+
+#include <string.h>
+
+#include "rg_priv.h"
+
+/* The first version that has it. What these tables do not list is in no version, so a forgotten row shows at once. */
+static const uint32_t feature_since[RG_NFEATURES] = {
+	[RG_F_HEARTBEAT] = 2,
+	[RG_F_LACKS] = 2,
+	[RG_F_RM_DISABLED] = 2,
+	[RG_F_DOMAIN_EVICTS] = 2,
+	[RG_F_RECOVERY_NAMES] = 2,
+	[RG_F_RANKS] = 2,
+	[RG_F_DRAIN] = 2,
+	[RG_F_AUTO_MIGRATE] = 2,
+	[RG_F_ADOPT_NEW_GUEST] = 2,
+	[RG_F_FROZEN_RECOVERING] = 2,
+	[RG_F_RUN_INCOMPLETE] = 3,
+};
+
+static const uint32_t kind_since[RG_NMSGS] = {
+	[RG_M_CONF] = 1,
+	[RG_M_READY] = 1,
+	[RG_M_QUORUM] = 1,
+	[RG_M_FENCED] = 1,
+	[RG_M_OP] = 1,
+	[RG_M_RESULT] = 1,
+	[RG_M_LEAVING] = 1,
+	[RG_M_GO] = 1,
+	[RG_M_INITED] = 1,
+	[RG_M_LEFT] = 1,
+	[RG_M_KEPT] = 1,
+	[RG_M_LACKS] = 2,
+	[RG_M_ALIVE] = 1, /* version 1 ignores it, and it changes no replicated state */
+};
+
+/* Fields of RgMessage by number. */
+static const struct {
+	uint32_t first, last, since;
+} field_since[] = {
+	{ 1, 17, 1 },
+	{ 18, 18, 2 }, /* lacks */
+	{ 19, 22, 1 }, /* parts of ALIVE; drained nodes, which count only with RG_F_DRAIN */
+	{ 23, 27, 1 }, /* names for v1_flag */
+	{ 28, 28, 2 }, /* found_running */
+	{ 29, 29, 1 }, /* part of ALIVE */
+	{ 30, 30, 3 }, /* complete */
+};
+
+static bool reached(uint32_t version, uint32_t since)
+{
+	return since && version >= since;
+}
+
+bool rg_has(const struct rg *rg, enum rg_feature f)
+{
+	return reached(rg->group_version, feature_since[f]);
+}
+
+static bool has_field(uint32_t version, uint32_t number)
+{
+	for (unsigned i = 0; i < sizeof(field_since) / sizeof(field_since[0]); i++)
+		if (number >= field_since[i].first && number <= field_since[i].last)
+			return reached(version, field_since[i].since);
+	return false;
+}
+
+static void clear_field(Hawser__RgMessage *m, const ProtobufCFieldDescriptor *f)
+{
+	static const Hawser__RgMessage empty = HAWSER__RG_MESSAGE__INIT;
+	size_t at = f->offset, size = sizeof(uint32_t);
+
+	if (f->label == PROTOBUF_C_LABEL_REPEATED) {
+		at = f->quantifier_offset;
+		size = sizeof(size_t);
+	} else if (f->type == PROTOBUF_C_TYPE_STRING || f->type == PROTOBUF_C_TYPE_MESSAGE) {
+		size = sizeof(void *);
+	} else if (f->type == PROTOBUF_C_TYPE_BYTES) {
+		size = sizeof(ProtobufCBinaryData);
+	} else if (f->type == PROTOBUF_C_TYPE_UINT64 || f->type == PROTOBUF_C_TYPE_INT64) {
+		size = sizeof(uint64_t);
+	}
+	memcpy((char *)m + at, (const char *)&empty + at, size);
+}
+
+bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
+{
+	const ProtobufCMessageDescriptor *d = &hawser__rg_message__descriptor;
+	uint32_t version = rg->group_version ? rg->group_version : RG_PROTO_MIN;
+
+	for (unsigned i = 0; i < d->n_fields; i++)
+		if (!has_field(version, d->fields[i].id))
+			clear_field(m, &d->fields[i]);
+	return m->kind < RG_NMSGS && reached(version, kind_since[m->kind]);
+}
+
+void rg_proto_view(struct rg *rg, uint32_t version)
+{
+	uint32_t was = rg->group_version;
+
+	rg->group_version = version;
+	/* With every view: the state may just have come from a snapshot. */
+	rg_lacks_trim(rg);
+	if (!was || version <= was)
+		return;
+	rg_lacks_resend(rg, reached(was, feature_since[RG_F_LACKS]));
+	/* Members of version 2 keep their set in any case, so the others may clear theirs only when none is left. */
+	if (!reached(was, feature_since[RG_F_DRAIN]))
+		rg_drain_resend(rg, version > feature_since[RG_F_DRAIN]);
+}
+
+void rg_proto_save(const struct rg *rg, Hawser__RgSnapshot *snap)
+{
+	snap->protocol = rg->group_version;
+}
+
+void rg_proto_load(struct rg *rg, const Hawser__RgSnapshot *snap)
+{
+	rg->group_version = snap->protocol ? snap->protocol : RG_PROTO_MIN;
+}

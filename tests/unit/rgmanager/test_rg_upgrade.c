@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Mixed protocol versions, and configurations that an earlier release ran. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_world.h"
+
+#define WITH(part) HEAD("1") DOMAINS "<service name='web' domain='d'>" RES part "</service>" TAIL
+#define PROGRAM WITH("<program name='p'/>")
+#define MOUNTS(name, device) "<service name='" name "' domain='d'><clusterfs name='" name "' device='" device \
+			     "' mountpoint='/gfs'><script name='" name "' file='/" name "'/></clusterfs></service>"
+
+static struct world *without_program(uint32_t proto, unsigned nodes)
+{
+	struct world *w = w_new(PROGRAM);
+
+	w->proto = proto;
+	for (unsigned n = 1; n <= nodes; n++)
+		strcpy(w->no_agent[n], "program");
+	return w;
+}
+
+static void the_newest_version_has_every_feature_kind_and_field(void **state)
+{
+	const ProtobufCMessageDescriptor *d = &hawser__rg_message__descriptor;
+	struct world *w = w_new(PROGRAM);
+	Hawser__RgMessage m, before;
+
+	w_boot_all(w, 1);
+	for (unsigned f = 0; f < RG_NFEATURES; f++)
+		assert_true(rg_has(w->core[1], f));
+	for (unsigned kind = 0; kind < RG_NMSGS; kind++) {
+		memset(&m, 1, sizeof(m));
+		m.base.descriptor = d;
+		m.kind = kind;
+		memcpy(&before, &m, sizeof(m));
+		assert_true(rg_proto_filter(w->core[1], &m));
+		assert_memory_equal(&m, &before, sizeof(m));
+	}
+	w_free(w);
+}
+
+/* The sender was alone, and spoke the newest version, when it sent them. */
+static void messages_of_a_later_version_change_nothing(void **state)
+{
+	struct world *w = w_new(HEAD("1") "<service name='web' autostart='0'/>" TAIL);
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgLack lack = HAWSER__RG_LACK__INIT, *list = &lack;
+
+	w->proto = 1;
+	w_boot_all(w, 2);
+	assert_int_equal(w_result(w, w_op(w, 1, "enable", WEB, 0)), RG_ESUCCESS);
+	assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_ESUCCESS);
+	lack.svc = m.svc = (char *)WEB;
+	lack.why = (char *)"has no such agent";
+	m.kind = RG_M_LACKS;
+	m.lacks = &list;
+	m.n_lacks = 1;
+	w_say(w, 1, &m);
+	assert_int_equal(w_svc(w, 2, WEB)->n_lacks, 0);
+	m.kind = RG_M_INITED;
+	m.v1_flag = true;
+	w_say(w, 1, &m);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	w_free(w);
+}
+
+static void version_1_reads_the_recovery_policy_by_letter_case(void **state)
+{
+	for (uint32_t proto = 1; proto <= 2; proto++) {
+		struct world *w = w_new(ONE("domain='d' recovery='Relocate'"));
+
+		w->proto = proto;
+		w_boot_all(w, 2);
+		w_fail(w, "1 status ip:10.0.0.1");
+		w_time(w, 21000);
+		w_expect(w, WEB, RG_STARTED, proto);
+		w_free(w);
+	}
+}
+
+/* n2 got its state from a member of version 1, which knows no drains. */
+static void members_agree_on_drains_when_the_last_old_one_leaves(void **state)
+{
+	struct world *w = w_new(ONE("domain='d'"));
+
+	w_boot_all(w, 2);
+	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 1)), RG_ESUCCESS);
+	w->proto = 1;
+	w_up(w, 3);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1)), RG_ESUCCESS);
+	rg_node_find(w->core[2], 1)->drained = false;
+	w->core[2]->drains = 0;
+	w->proto = RG_PROTO_MAX;
+	w_ends(w, 3);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void a_service_runs_without_an_agent_that_no_member_has(void **state)
+{
+	for (uint32_t proto = 1; proto <= RG_PROTO_MAX; proto += RG_PROTO_MAX - 1) {
+		struct world *w = without_program(proto, 3);
+		unsigned owner;
+
+		w_boot_all(w, 3);
+		owner = w_svc(w, 1, WEB)->owner;
+		assert_true(w_active(w, owner, "script:web"));
+		assert_int_equal(w_told(w, owner, WEB)->flags, RG_FLAG_PARTIAL);
+		assert_non_null(strstr(w_told(w, owner, WEB)->wait, "has no such agent"));
+		w->proto = RG_PROTO_MAX;
+		w_ends(w, owner);
+		owner = w_svc(w, 2, WEB)->owner;
+		assert_true(w_active(w, owner, "script:web"));
+		w_log_reset(w);
+		w->no_agent[owner][0] = '\0';
+		w_time(w, 10000);
+		assert_true(w_active(w, owner, "program:p"));
+		assert_false(w_logged(w, " stop "));
+		assert_int_equal(w_told(w, owner, WEB)->flags, 0);
+		w_free(w);
+	}
+}
+
+static void a_service_that_ran_complete_waits_for_a_node_with_its_agents(void **state)
+{
+	struct world *w = without_program(RG_PROTO_MAX, 2);
+
+	w_boot_all(w, 3);
+	w_expect(w, WEB, RG_STARTED, 3);
+	w_ends(w, 3);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	assert_int_equal(w_told(w, 1, WEB)->state, RG_FAILED);
+	w_free(w);
+}
+
+static void version_2_starts_no_incomplete_service(void **state)
+{
+	struct world *w = without_program(2, 2);
+
+	w_boot_all(w, 2);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	w_free(w);
+}
+
+static void two_services_share_a_cluster_file_system(void **state)
+{
+	struct world *w = w_new(HEAD("1") DOMAINS MOUNTS("a", "/dev/g") MOUNTS("b", "/dev/g") TAIL);
+
+	w_boot_all(w, 2);
+	assert_true(w_active(w, 1, "script:a") && w_active(w, 1, "script:b"));
+	assert_true(w_result(w, w_op(w, 1, "disable", "service:a", 0)) == RG_ESUCCESS);
+	assert_int_equal(rg_other_users(w->core[1], w_svc(w, 1, "service:a")->local.tree->child), 1);
+	w_free(w);
+}
+
+static void a_mount_point_holds_one_file_system_on_each_node(void **state)
+{
+	struct world *w = w_new(HEAD("1") DOMAINS MOUNTS("a", "/dev/a") MOUNTS("b", "/dev/b") TAIL);
+
+	w_boot_all(w, 2);
+	w_expect(w, "service:a", RG_STARTED, 1);
+	w_expect(w, "service:b", RG_STARTED, 2);
+	w_log_reset(w);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", "service:b", 1)), RG_ERELO);
+	assert_false(w_logged(w, "n1 start clusterfs:b") || w_logged(w, "n1 stop clusterfs:b"));
+	assert_non_null(strstr(w_ask(w, 2, "why", "service:b")->why_of->nodes[0]->why, "service:a has another file system on /gfs"));
+	w_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_newest_version_has_every_feature_kind_and_field),
+		cmocka_unit_test(messages_of_a_later_version_change_nothing),
+		cmocka_unit_test(version_1_reads_the_recovery_policy_by_letter_case),
+		cmocka_unit_test(members_agree_on_drains_when_the_last_old_one_leaves),
+		cmocka_unit_test(a_service_runs_without_an_agent_that_no_member_has),
+		cmocka_unit_test(a_service_that_ran_complete_waits_for_a_node_with_its_agents),
+		cmocka_unit_test(version_2_starts_no_incomplete_service),
+		cmocka_unit_test(two_services_share_a_cluster_file_system),
+		cmocka_unit_test(a_mount_point_holds_one_file_system_on_each_node),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

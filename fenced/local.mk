@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h fenced/core/fenced_methods.h \
+FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h \
 	fenced/core/fenced_core.c fenced/core/fenced_view.c fenced/core/fenced_apply.c fenced/core/fenced_victims.c \
 	fenced/core/fenced_run.c fenced/core/fenced_restore.c fenced/core/fenced_yield.c fenced/core/fenced_absent.c \
 	fenced/core/fenced_prepare.c fenced/core/fenced_silence.h fenced/core/fenced_silence.c \
-	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c fenced/core/fenced_methods.c
+	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
 libfdom_la_LIBADD = libclucore.la libproto.la

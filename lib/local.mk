@@ -8,6 +8,9 @@ libclucore_la_SOURCES = lib/core/clu_core.h lib/core/clu_core.c lib/core/clu_buf
 	lib/core/clu_opt.h lib/core/clu_opt.c lib/core/clu_cell.h lib/core/clu_cell.c lib/core/clu_conf_name.h lib/core/clu_conf_name.c
 libclucore_la_SOURCES += lib/core/clu_secret.h lib/core/clu_secret.c
 libclucore_la_SOURCES += lib/core/clu_lost.h lib/core/clu_lost.c
+FENCE_PLAN_SOURCES = lib/core/clu_fence_plan.h lib/core/clu_fence_plan.c lib/core/clu_fence_device.h lib/core/clu_fence_device.c \
+	lib/core/clu_fence_traits.h lib/core/clu_fence_traits.c lib/core/clu_fence_reason.h lib/core/clu_fence_reason.c
+libclucore_la_SOURCES += $(FENCE_PLAN_SOURCES)
 libclucore_la_LIBADD = libproto.la $(PROTOBUFC_LIBS) $(XML_LIBS)
 
 # Things of the operating system that daemons and tools share.

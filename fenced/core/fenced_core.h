@@ -15,8 +15,7 @@
  *
  * Files: fenced_core.c (events), fenced_view.c (membership, snapshot),
  * fenced_apply.c (messages), fenced_victims.c, fenced_run.c (agents), fenced_restore.c, fenced_yield.c, fenced_absent.c,
- * fenced_prepare.c, fenced_request.c, fenced_news.c, fenced_methods.c (cluster.conf -> what to
- * run; shared with fence_node).
+ * fenced_prepare.c, fenced_request.c, fenced_news.c. What to run for a node: clu_fence_plan.h.
  */
 #ifndef FENCED_CORE_H
 #define FENCED_CORE_H

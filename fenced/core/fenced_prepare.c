@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <string.h>
 
+#include "clu_fence_reason.h"
 #include "clu_planted.h"
 #include "fenced_priv.h"
 
@@ -44,7 +45,7 @@ static void start_gated(struct fdom *d, uint32_t nodeid, const struct fence_step
 	struct clu_run run = { .argv = argv, .env = env, .deadline_ms = s->deadline_ms, .gated = true };
 	uint32_t wait_ms = s->deadline_ms / 2 < LONGEST_MS ? s->deadline_ms / 2 : LONGEST_MS;
 
-	if (s->error || s->delayed || d->opt.find_agent(s->agent, d->agent_path, path, sizeof(path)) < 0 ||
+	if (s->error || s->delayed || !s->cuts || d->opt.find_agent(s->agent, d->agent_path, path, sizeof(path)) < 0 ||
 		!d->opt.can_prepare(path))
 		return;
 	run.id = d->next_child++;
@@ -62,7 +63,7 @@ static void prepare(struct fdom *d, uint32_t nodeid)
 
 	/* A plan that cannot be built is reported by the fencing itself. */
 	if (prepared_for(d, nodeid) || d->n_prepared == CLU_MAX_NODES ||
-		fence_plan_build(d->conf, fdom_name(d, nodeid), FENCE_PLAN_RECOVER, d->agent_timeout_s, &plan) < 0)
+		fdom_plan(d, nodeid, FENCE_PLAN_RECOVER, &plan) < 0)
 		return;
 	if (plan->n_methods && !plan->methods[0].error)
 		start_gated(d, nodeid, &plan->methods[0].steps[0]);
@@ -126,7 +127,7 @@ bool fdom_prepared_ended(struct fdom *d, const struct clu_child_end *c)
 
 		if (p->child != c->id)
 			continue;
-		fdom_child_text(c, text, sizeof(text));
+		fence_reason(NULL, c, text, sizeof(text));
 		if (p->until_ms != CLU_NEVER)
 			clu_out_note(d->out, CLU_WARNING, "fdom.prepare", fdom_name(d, p->nodeid), "prepared", "failed",
 				text, NULL);

@@ -4,10 +4,10 @@
 #define FENCED_PRIV_H
 
 #include "clu_conf.h"
+#include "clu_fence_plan.h"
 #include "clu_out.h"
 #include "fenced.pb-c.h"
 #include "fenced_core.h"
-#include "fenced_methods.h"
 
 #define FDOM_MAX_NODES 128	/* nodes ever seen or configured; a fence domain's historical limit */
 #define FDOM_TEXT 512
@@ -82,7 +82,7 @@ struct fdom_node {
 
 /* An outlet that is switched on again. */
 struct fdom_outlet {
-	bool over;
+	const struct fence_step *step;	/* NULL: nothing, or it is over */
 	uint64_t child;		/* id of the running program, 0 = none */
 };
 
@@ -100,7 +100,7 @@ struct fdom_run {
 	uint64_t said_ms;
 	bool heard;		/* ... in the present step */
 	bool early;		/* ... where it does not count: it is said again with the next view, or after a while */
-	bool restoring;		/* the victim is off and reported; outlets are switched on again, from `step` on */
+	bool restoring;		/* the victim is off and reported; outlets are switched on again */
 	struct fdom_outlet outlets[FENCE_MAX_DEVICES];
 	uint64_t begun_ms, begun_us;
 	char log[FDOM_TEXT];	/* what failed so far */
@@ -173,6 +173,7 @@ struct fdom {
 	int64_t post_join_s, post_fail_s;
 	uint32_t agent_timeout_s;
 	const char *agent_path;	/* in conf */
+	struct fence_catalog catalog;
 	bool clean_start, skip_undefined;
 	struct fdom_run runs[FDOM_MAX_NODES];
 	uint32_t silent[CLU_MAX_NODES];		/* a sign, never a reason to fence */
@@ -261,7 +262,9 @@ void fdom_runs_again(struct fdom *d);	/* a view or a timer: what came back too e
 struct fdom_run *fdom_run_of(struct fdom *d, uint32_t nodeid);
 uint64_t fdom_run_agent(struct fdom *d, const struct fence_step *s, const char *path);	/* the program's id */
 void fdom_run_free(struct fdom_run *r);
-void fdom_child_text(const struct clu_child_end *c, char *ret, size_t size);	/* how an agent failed */
+int fdom_plan(const struct fdom *d, uint32_t nodeid, enum fence_plan_kind kind, struct fence_plan **ret);
+bool fdom_device_in_use(const struct fdom *d, const struct fence_step *s);	/* an agent of a run is logged in to it */
+bool fdom_device_awaited(struct fdom *d, const struct fence_step *s);	/* by the first attempt at a victim */
 
 /* fenced_prepare.c */
 void fdom_on_silent(struct fdom *d, const struct clu_device *sign);
@@ -271,7 +274,9 @@ void fdom_prepared_dismiss(struct fdom *d, bool all);	/* all, or those whose tim
 uint64_t fdom_prepared_deadline(const struct fdom *d);
 
 /* fenced_restore.c */
-void fdom_restore_begin(struct fdom *d, struct fdom_run *r);	/* r->step is the first of them, or behind the last */
+void fdom_restore_begin(struct fdom_run *r);	/* r->method has fenced the victim */
+void fdom_restore_progress(struct fdom *d);
+bool fdom_restore_uses(const struct fdom_run *r, const struct fence_step *s);	/* the device of s, at this moment */
 bool fdom_restore_ended(struct fdom *d, const struct clu_child_end *c, bool ok);	/* false: none of ours */
 
 /* fenced_hold.c */

@@ -1,91 +1,102 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Outlets of a node with several power supplies are switched on again when it was off and that was said. All at once,
- * since a switch that hangs must neither keep the node off nor hold up who wants to leave the domain; only those of one
- * device follow each other, for most take a single session.
+ * Outlets are switched on again when the victim was off and that was reported. All at once, since a switch that hangs must
+ * neither keep the node off nor hold up who wants to leave the domain. Only those of one device follow each other, and
+ * they wait for the first attempt at another victim.
  */
-#include <string.h>
-
+#include "clu_fence_reason.h"
 #include "fenced_priv.h"
 
-static const struct fence_step *outlet_step(const struct fdom_run *r, unsigned i)
+static void outlet_failed(struct fdom *d, const struct fdom_run *r, struct fdom_outlet *o, const char *why)
 {
-	return &r->plan->methods[r->method].steps[r->step + i];
+	clu_out_note(d->out, CLU_WARNING, "fdom.restore", fdom_name(d, r->nodeid), "", "", why, "device=%s outlet=\"%s\"",
+		o->step->device ? o->step->device : "none", o->step->label);
+	o->step = NULL;
 }
 
-static unsigned n_outlets(const struct fdom_run *r)
+bool fdom_restore_uses(const struct fdom_run *r, const struct fence_step *s)
 {
-	return r->plan->methods[r->method].n_steps - r->step;
-}
-
-static void outlet_failed(struct fdom *d, struct fdom_run *r, unsigned i, const char *why)
-{
-	r->outlets[i].over = true;
-	clu_out_note(d->out, CLU_WARNING, "fdom.restore", fdom_name(d, r->nodeid), "", "", why, "device=%s",
-		outlet_step(r, i)->device);
-}
-
-static bool device_is_busy(const struct fdom_run *r, unsigned outlet)
-{
-	for (unsigned i = 0; i < n_outlets(r); i++)
-		if (r->outlets[i].child && !strcmp(outlet_step(r, i)->device, outlet_step(r, outlet)->device))
+	for (const struct fdom_outlet *o = r->outlets; o < r->outlets + FENCE_MAX_DEVICES; o++)
+		if (o->child && o->step->channel == s->channel)
 			return true;
 	return false;
 }
 
-static void go_on(struct fdom *d, struct fdom_run *r)
+static void outlet_start(struct fdom *d, const struct fdom_run *r, struct fdom_outlet *o)
 {
-	bool any = false;
 	char path[4096];
 
-	for (unsigned i = 0; i < n_outlets(r); i++) {
-		struct fdom_outlet *o = &r->outlets[i];
-		const struct fence_step *s = outlet_step(r, i);
-
-		if (!o->over && !o->child && !device_is_busy(r, i)) {
-			if (d->opt.find_agent(s->agent, d->agent_path, path, sizeof(path)) == 0)
-				o->child = fdom_run_agent(d, s, path);
-			else
-				outlet_failed(d, r, i, "no such fence agent on this node");
-		}
-		any |= !o->over;
-	}
-	if (!any)
-		fdom_run_free(r);
+	if (o->step->error)
+		outlet_failed(d, r, o, fence_error_text(o->step->error));
+	else if (d->opt.find_agent(o->step->agent, d->agent_path, path, sizeof(path)) < 0)
+		outlet_failed(d, r, o, "no such fence agent on this node");
+	else
+		o->child = fdom_run_agent(d, o->step, path);
 }
 
-void fdom_restore_begin(struct fdom *d, struct fdom_run *r)
+/* A run that is over must not keep its victim's next run from starting. */
+static void free_if_over(struct fdom_run *r)
 {
+	for (unsigned i = 0; i < FENCE_MAX_DEVICES; i++)
+		if (r->outlets[i].step)
+			return;
+	fdom_run_free(r);
+}
+
+static void go_on(struct fdom *d, struct fdom_run *r)
+{
+	for (struct fdom_outlet *o = r->outlets; o < r->outlets + FENCE_MAX_DEVICES; o++)
+		if (o->step && !o->child && !fdom_device_in_use(d, o->step) && !fdom_device_awaited(d, o->step))
+			outlet_start(d, r, o);
+	free_if_over(r);
+}
+
+void fdom_restore_progress(struct fdom *d)
+{
+	for (struct fdom_run *r = d->runs; r < d->runs + FDOM_MAX_NODES; r++)
+		if (r->restoring)
+			go_on(d, r);
+}
+
+void fdom_restore_begin(struct fdom_run *r)
+{
+	const struct fence_step *steps[FENCE_MAX_DEVICES];
+	unsigned n = fence_plan_restores(r->plan, r->method, steps);
+
 	r->restoring = true;
-	memset(r->outlets, 0, sizeof(r->outlets));
-	go_on(d, r);
+	for (unsigned i = 0; i < n; i++)
+		r->outlets[i] = (struct fdom_outlet){ .step = steps[i] };
+	free_if_over(r);
+}
+
+static void outlet_ended(struct fdom *d, struct fdom_run *r, struct fdom_outlet *o, const struct clu_child_end *c, bool ok)
+{
+	uint64_t channel = o->step->channel;
+	char text[FDOM_TEXT];
+
+	d->changed = true;
+	o->child = 0;
+	if (!ok) {
+		fence_reason(o->step, c, text, sizeof(text));
+		outlet_failed(d, r, o, text);
+	}
+	o->step = NULL;
+	/* What does not answer is not asked again for its next outlet. */
+	for (o = r->outlets; c->timed_out && o < r->outlets + FENCE_MAX_DEVICES; o++)
+		if (o->step && !o->child && o->step->channel == channel)
+			outlet_failed(d, r, o, "the device did not answer for the outlet before");
+	free_if_over(r);
 }
 
 bool fdom_restore_ended(struct fdom *d, const struct clu_child_end *c, bool ok)
 {
-	struct fdom_run *r = NULL;
-	unsigned at = 0;
-	char text[FDOM_TEXT];
-
-	for (unsigned k = 0; k < FDOM_MAX_NODES && !r; k++)
-		for (unsigned i = 0; d->runs[k].restoring && i < n_outlets(&d->runs[k]) && !r; i++)
-			if (d->runs[k].outlets[i].child == c->id) {
-				r = &d->runs[k];
-				at = i;
+	for (struct fdom_run *r = d->runs; r < d->runs + FDOM_MAX_NODES; r++) {
+		for (unsigned i = 0; r->restoring && i < FENCE_MAX_DEVICES; i++) {
+			if (r->outlets[i].child == c->id) {
+				outlet_ended(d, r, &r->outlets[i], c, ok);
+				return true;
 			}
-	if (!r)
-		return false;
-	d->changed = true;
-	r->outlets[at].child = 0;
-	r->outlets[at].over = true;
-	if (!ok) {
-		fdom_child_text(c, text, sizeof(text));
-		outlet_failed(d, r, at, text);
+		}
 	}
-	/* What does not answer is not asked again for its next outlet. */
-	for (unsigned i = 0; c->timed_out && i < n_outlets(r); i++)
-		if (!r->outlets[i].over && !strcmp(outlet_step(r, i)->device, outlet_step(r, at)->device))
-			outlet_failed(d, r, i, "the device did not answer for the outlet before");
-	go_on(d, r);
-	return true;
+	return false;
 }

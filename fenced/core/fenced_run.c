@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_fence_reason.h"
 #include "clu_planted.h"
 #include "fenced_priv.h"
 
@@ -48,14 +49,16 @@ static const struct fence_step *run_step(const struct fdom_run *r)
 	return &r->plan->methods[r->method].steps[r->step];
 }
 
-static void run_log(struct fdom_run *r, const char *what, const char *detail)
+static void run_log(struct fdom_run *r, const struct fence_step *s, const char *what, const char *detail)
 {
 	const struct fence_method *m = &r->plan->methods[r->method];
 	size_t len = strlen(r->log);
+	char off[160];
 
-	snprintf(r->log + len, sizeof(r->log) - len, "%smethod %s%s%s: %s%s%s", len ? "; " : "",
-		m->name ? m->name : "?", m->n_steps ? " device " : "",
-		m->n_steps && run_step(r)->device ? run_step(r)->device : "", what, *detail ? ": " : "", detail);
+	fence_method_switched(m, off, sizeof(off));
+	snprintf(r->log + len, sizeof(r->log) - len, "%smethod %s%s%s%s%s%s: %s%s%s", len ? "; " : "",
+		m->name ? m->name : "?", *off ? " (has switched off " : "", off, *off ? ")" : "", s ? " device " : "",
+		s && s->device ? s->device : "", what, *detail ? ": " : "", detail);
 }
 
 uint64_t fdom_run_agent(struct fdom *d, const struct fence_step *s, const char *path)
@@ -75,34 +78,75 @@ uint64_t fdom_run_agent(struct fdom *d, const struct fence_step *s, const char *
 	return run.id;
 }
 
-/* Starts the present step, or moves to the next method that can start one. false: no method is left. */
+/* A method that cannot reach its end switches nothing. Logs why not. */
+static bool method_can_run(struct fdom *d, struct fdom_run *r)
+{
+	const struct fence_method *m = &r->plan->methods[r->method];
+	char path[4096];
+
+	if (m->error) {
+		run_log(r, NULL, fence_error_text(m->error), m->flaw);
+		return false;
+	}
+	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps && !s->restore; s++) {
+		if (s->error) {
+			run_log(r, s, fence_error_text(s->error), "");
+			return false;
+		}
+		if (d->opt.find_agent(s->agent, d->agent_path, path, sizeof(path)) < 0) {
+			run_log(r, s, s->agent, "no such fence agent on this node");
+			return false;
+		}
+	}
+	return true;
+}
+
+/* Stays at the present step, or moves to the next method that can run. false: no method is left. */
+static bool run_seek(struct fdom *d, struct fdom_run *r)
+{
+	while (r->method < r->plan->n_methods && !r->step && !method_can_run(d, r))
+		r->method++;
+	return r->method < r->plan->n_methods;
+}
+
+/* Most power switches take a single session. */
+bool fdom_device_in_use(const struct fdom *d, const struct fence_step *s)
+{
+	for (const struct fdom_run *r = d->runs; s->channel && r < d->runs + FDOM_MAX_NODES; r++)
+		if (r->used && (r->restoring ? fdom_restore_uses(r, s) : r->child && run_step(r)->channel == s->channel))
+			return true;
+	return false;
+}
+
+static bool run_is_blocked(const struct fdom *d, const struct fdom_run *r)
+{
+	return r->method < r->plan->n_methods && fdom_device_in_use(d, run_step(r));
+}
+
+bool fdom_device_awaited(struct fdom *d, const struct fence_step *s)
+{
+	for (const struct fdom_run *r = d->runs; s->channel && r < d->runs + FDOM_MAX_NODES; r++)
+		if (r->used && r->held && r->method < r->plan->n_methods && run_step(r)->channel == s->channel &&
+		    run_victim(d, r) && !run_victim(d, r)->v.attempts)
+			return true;
+	return false;
+}
+
+/* Starts the present step. false: no method is left. */
 static bool run_advance(struct fdom *d, struct fdom_run *r)
 {
 	char path[4096];
 
-	for (; r->method < r->plan->n_methods; r->method++, r->step = 0) {
-		const struct fence_method *m = &r->plan->methods[r->method];
-		const struct fence_step *s;
-
-		if (m->error) {
-			run_log(r, fence_error_text(m->error), "");
-			continue;
-		}
-		s = run_step(r);
-		if (s->error) {
-			run_log(r, fence_error_text(s->error), "");
-			continue;
-		}
-		if (d->opt.find_agent(s->agent, d->agent_path, path, sizeof(path)) < 0) {
-			run_log(r, s->agent, "no such fence agent on this node");
-			continue;
-		}
-		r->child = fdom_prepared_open(d, r);
-		if (!r->child)
-			r->child = fdom_run_agent(d, s, path);
-		return true;
+	if (r->method == r->plan->n_methods)
+		return false;
+	if (d->opt.find_agent(run_step(r)->agent, d->agent_path, path, sizeof(path)) < 0) {
+		run_log(r, run_step(r), run_step(r)->agent, "no such fence agent on this node");
+		return false;
 	}
-	return false;
+	r->child = fdom_prepared_open(d, r);
+	if (!r->child)
+		r->child = fdom_run_agent(d, run_step(r), path);
+	return true;
 }
 
 static void run_succeeded(struct fdom *d, const struct fdom_run *r, struct fdom_node *victim)
@@ -114,13 +158,16 @@ static void run_succeeded(struct fdom *d, const struct fdom_run *r, struct fdom_
 	*s = (struct fdom_done) { .how = FDOM_H_AGENT, .started_us = r->begun_us,
 		.took_ms = (uint32_t)(d->now_ms - r->begun_ms) };
 	for (unsigned i = 0; i < method->n_steps && len < sizeof(s->agent); i++) {
-		const char *base = strrchr(method->steps[i].agent, '/');
+		const char *base;
 
-		if (method->steps[i].restore)
+		if (!method->steps[i].cuts)
 			continue;
-		len += (size_t)snprintf(s->agent + len, sizeof(s->agent) - len, "%s%s", i ? "+" : "",
+		base = strrchr(method->steps[i].agent, '/');
+		len += (size_t)snprintf(s->agent + len, sizeof(s->agent) - len, "%s%s", len ? "+" : "",
 			base ? base + 1 : method->steps[i].agent);
 	}
+	if (*r->log)
+		clu_out_note(d->out, CLU_WARNING, "fdom.method", fdom_name(d, r->nodeid), "", "", r->log, NULL);
 	fdom_confirm(d, victim);
 }
 
@@ -139,34 +186,24 @@ static void send_fail(struct fdom *d, struct fdom_run *r, const char *text, bool
 	fdom_send(d, &m);
 }
 
-/* The run is over without success: said to all, so that every member knows why the victim still waits. */
+/*
+ * The run is over without success: said to all, so that every member knows why the victim still waits. What it has switched
+ * off stays off: an "on" that took effect late could fall between two cuts of the next attempt.
+ */
 static void run_failed(struct fdom *d, struct fdom_run *r, const char *text, bool aborted)
 {
+	char off[FDOM_TEXT];
+
+	for (unsigned i = 0; r->plan && aborted && i < r->plan->n_methods; i++) {
+		fence_method_switched(&r->plan->methods[i], off, sizeof(off));
+		if (*off)
+			clu_out_note(d->out, CLU_WARNING, "fdom.left_off", fdom_name(d, r->nodeid), "", "",
+				"the fencing was stopped half-way; switch these on when the node is no victim any more",
+				"devices=\"%s\"", off);
+	}
 	if (run_victim(d, r) && fdom_is_member(d))
 		send_fail(d, r, text, aborted);
 	fdom_run_free(r);
-}
-
-void fdom_child_text(const struct clu_child_end *c, char *ret, size_t size)
-{
-	const char *last = strrchr(c->tail, '\n');
-	const char *line = last && !last[1] ? NULL : last ? last + 1 : c->tail;
-	int len;
-
-	if (!line) {	/* the text ends with a line break: take what stands before it */
-		for (line = last; line > c->tail && line[-1] != '\n'; line--)
-			;
-	}
-	len = (int)strcspn(line, "\n");
-	if (c->start_error)
-		snprintf(ret, size, "could not be started: %s", strerror(-c->start_error));
-	else if (c->timed_out)
-		snprintf(ret, size, "no answer within %u s, ended%s%.*s", (c->ran_ms + 500) / 1000, len ? ": " : "",
-			len, line);
-	else if (c->term_signal)
-		snprintf(ret, size, "ended by signal %d%s%.*s", c->term_signal, len ? ": " : "", len, line);
-	else
-		snprintf(ret, size, "exit code %d%s%.*s", c->exit_code, len ? ": " : "", len, line);
 }
 
 /*
@@ -246,7 +283,7 @@ static void runs_proceed(struct fdom *d)
 		bool heard = r->heard;
 
 		r->heard = false;
-		if (!r->used || !r->held || !may_begin(d))
+		if (!r->used || !r->held || !may_begin(d) || run_is_blocked(d, r))
 			continue;
 		if (heard && turn_is_over(d, r))
 			run_failed(d, r, "it has to wait again: a node came back from another side of a split", true);
@@ -260,7 +297,7 @@ static void runs_proceed(struct fdom *d)
 /* The next agent of a run that has begun. */
 static void run_next(struct fdom *d, struct fdom_run *r)
 {
-	r->held = r->method < r->plan->n_methods && !CLU_PLANTED(FENCED_AGENT_GOES_ON);
+	r->held = run_seek(d, r) && !CLU_PLANTED(FENCED_AGENT_GOES_ON);
 	if (!r->held)
 		run_begin(d, r);
 }
@@ -276,8 +313,8 @@ static struct fdom_run *run_of_child(struct fdom *d, uint64_t child)
 void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 {
 	struct fdom_run *r = run_of_child(d, c->id);
-	const struct fence_method *m;
-	bool ok = CLU_PLANTED(FENCED_BELIEVES_FAILED_AGENT) ? !c->start_error : c->exit_code == 0 && !c->timed_out && !c->term_signal && !c->start_error;
+	struct fence_method *m;
+	bool ok = CLU_PLANTED(FENCED_BELIEVES_FAILED_AGENT) ? !c->start_error : fence_exited_with(c, 0);
 	char text[FDOM_TEXT];
 
 	if (!r) {
@@ -293,19 +330,19 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 		return;
 	}
 	if (!ok) {
-		fdom_child_text(c, text, sizeof(text));
-		run_log(r, run_step(r)->agent, text);
+		fence_reason(run_step(r), c, text, sizeof(text));
+		run_log(r, run_step(r), run_step(r)->agent, text);
 		r->method++;
 		r->step = 0;
 		run_next(d, r);
 		return;
 	}
-	r->step++;
+	m->n_done = ++r->step;
 	/* All that cuts the node off has succeeded: that is a fact, also when we had asked for the agent's end. */
 	if (r->step == m->n_steps || m->steps[r->step].restore) {
 		if (run_victim(d, r))
 			run_succeeded(d, r, run_victim(d, r));
-		fdom_restore_begin(d, r);
+		fdom_restore_begin(r);
 	} else if (r->killed) {
 		run_failed(d, r, "the fence agent was stopped", true);
 	} else {
@@ -331,27 +368,29 @@ void fdom_runs_check(struct fdom *d)
 	}
 }
 
-/*
- * Victims are fenced side by side, but a power switch that is at work for one
- * (most take a single session) is not asked for another at the same time.
- */
+/* Victims are fenced side by side, but none begins on a device that the present method of another one needs. */
 static bool device_busy(struct fdom *d, const struct fence_plan *p)
 {
-	for (unsigned i = 0; i < FDOM_MAX_NODES; i++) {
-		const struct fdom_run *r = &d->runs[i];
-
-		if (r->used && r->method < r->plan->n_methods && p->n_methods &&
-		    fence_method_shares_device(&r->plan->methods[r->method], &p->methods[0]))
+	for (const struct fdom_run *r = d->runs; p->n_methods && r < d->runs + FDOM_MAX_NODES; r++)
+		if (r->used && !r->restoring && r->method < r->plan->n_methods && !p->methods[0].error &&
+		    fence_method_uses(&r->plan->methods[r->method], &p->methods[0].steps[0]))
 			return true;
-	}
 	return false;
+}
+
+int fdom_plan(const struct fdom *d, uint32_t nodeid, enum fence_plan_kind kind, struct fence_plan **ret)
+{
+	const struct fence_plan_options o = { .kind = kind, .timeout_s = d->agent_timeout_s, .catalog = &d->catalog,
+		.self = clu_conf_node_name(d->conf, d->self) };
+
+	return fence_plan_make(d->conf, fdom_name(d, nodeid), &o, ret);
 }
 
 static void run_start(struct fdom *d, struct fdom_node *n)
 {
 	struct fence_plan *plan = NULL;
 	struct fdom_run *r = NULL;
-	int e = fence_plan_build(d->conf, fdom_name(d, n->nodeid), FENCE_PLAN_RECOVER, d->agent_timeout_s, &plan);
+	int e = fdom_plan(d, n->nodeid, FENCE_PLAN_RECOVER, &plan);
 	const char *nothing = e == -ENOENT ? "the node is not in cluster.conf" :
 		e == -E2BIG ? "too many fence methods or devices in cluster.conf" :
 		!e && !plan->n_methods ? "no fence method is configured for it" : NULL;
@@ -379,7 +418,7 @@ static void run_start(struct fdom *d, struct fdom_node *n)
 	run_say(d, r);
 	if (nothing)
 		run_failed(d, r, nothing, false);
-	else if (CLU_PLANTED(FENCED_ACTS_AFTER_HANG))
+	else if (run_seek(d, r) && CLU_PLANTED(FENCED_ACTS_AFTER_HANG))
 		run_begin(d, r);
 }
 
@@ -393,11 +432,10 @@ static bool may_run(struct fdom *d, struct fdom_node *n)
  * Whoever was tried least comes first: on a device that serves one at a time, victims
  * that cannot be fenced would else take turns for ever, and one that can would never have its own.
  */
-void fdom_runs_start(struct fdom *d)
+static void runs_start_due(struct fdom *d)
 {
 	bool looked_at[FDOM_MAX_NODES] = { false };
 
-	runs_proceed(d);
 	if (!may_begin(d))
 		return;
 	for (;;) {
@@ -412,4 +450,11 @@ void fdom_runs_start(struct fdom *d)
 		looked_at[next] = true;
 		run_start(d, &d->nodes[next]);
 	}
+}
+
+void fdom_runs_start(struct fdom *d)
+{
+	runs_proceed(d);
+	runs_start_due(d);
+	fdom_restore_progress(d);
 }

@@ -17,11 +17,12 @@
 #include "clu_child.h"
 #include "clu_client.h"
 #include "clu_conf.h"
+#include "clu_fence_reason.h"
 #include "clu_opt.h"
 #include "clu_path.h"
+#include "clu_secret.h"
 #include "clu_stdout.h"
 #include "fence_node_tell.h"
-#include "fenced_methods.h"
 
 /* What <fence_daemon> says of all agents; strings point into the document. */
 struct agents {
@@ -47,6 +48,7 @@ struct fence_node {
 	qb_loop_t *loop;
 	struct clu_children *children;
 	struct clu_child_end end;	/* of the last agent; tail is not kept */
+	const struct fence_step *step;
 	char tail[512];
 };
 
@@ -55,8 +57,9 @@ static void on_end(void *ctx, const struct clu_child_end *e)
 	struct fence_node *f = ctx;
 
 	f->end = *e;
-	snprintf(f->tail, sizeof(f->tail), "%s", e->tail);
-	f->tail[strcspn(f->tail, "\n")] = '\0';
+	fence_error_line(f->step, e->tail, f->tail, sizeof(f->tail));
+	if (!*f->tail || e->timed_out || e->term_signal || f->step->if_failed)
+		fence_reason(f->step, e, f->tail, sizeof(f->tail));
 	qb_loop_stop(f->loop);
 }
 
@@ -88,15 +91,14 @@ static int load_conf(struct clu_conf **ret, struct clu_buf *errs)
 static void say_args(const struct fence_step *s)
 {
 	fprintf(stderr, "agent args: ");
-	for (size_t i = 0, bol = 1; i < s->input_len; i++) {
-		/* Secrets stay out of terminals and their logs. */
-		if (bol && (!strncmp(s->input + i, "passwd=", 7) || !strncmp(s->input + i, "password=", 9))) {
-			fprintf(stderr, "%.*s=*** ", (int)strcspn(s->input + i, "="), s->input + i);
-			i += strcspn(s->input + i, "\n");
-			continue;
-		}
-		bol = s->input[i] == '\n';
-		fputc(bol ? ' ' : s->input[i], stderr);
+	for (const char *line = s->input; *line; line += strcspn(line, "\n") + 1) {
+		char name[256];
+
+		snprintf(name, sizeof(name), "%.*s", (int)strcspn(line, "="), line);
+		if (clu_secret_attr(NULL, name))
+			fprintf(stderr, "%s=" CLU_SECRET_MASK " ", name);
+		else
+			fprintf(stderr, "%.*s ", (int)strcspn(line, "\n"), line);
 	}
 	fputc('\n', stderr);
 }
@@ -126,6 +128,7 @@ static enum fence_error run_step(struct fence_node *f, const struct fence_step *
 		.deadline_ms = s->deadline_ms };
 
 	f->tail[0] = '\0';
+	f->step = s;
 	if (s->error)
 		return s->error;
 	if (clu_path_agent("fence", s->agent, *f->agents.path ? f->agents.path : NULL, path, sizeof(path)) < 0) {
@@ -136,6 +139,8 @@ static enum fence_error run_step(struct fence_node *f, const struct fence_step *
 	qb_loop_run(f->loop);
 	if (f->end.start_error)
 		return FE_AGENT_FORK;
+	if (f->kind == FENCE_PLAN_STATUS && !strcmp(s->action, "monitor"))
+		return fence_exited_with(&f->end, 0) ? FE_AGENT_SUCCESS : FE_STATUS_ERROR;
 	if (f->kind == FENCE_PLAN_STATUS)
 		return f->end.exit_code == 0 ? FE_STATUS_ON : f->end.exit_code == 2 ? FE_STATUS_OFF : FE_STATUS_ERROR;
 	return f->end.exit_code == 0 && !f->end.timed_out ? FE_AGENT_SUCCESS : FE_AGENT_ERROR;
@@ -146,12 +151,14 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 {
 	for (unsigned m = 0; m < p->n_methods; m++) {
 		const struct fence_method *method = &p->methods[m];
-		bool ok = method->n_steps > 0;
+		bool ok = !method->error;
 
 		if (f->only_method && f->only_method != m + 1)
 			continue;
 		if (method->error)
 			say(f, m, NULL, method->error);
+		if (*method->flaw)
+			fprintf(stderr, "fence_node: method %u of %s is not run: %s\n", m + 1, f->node, method->flaw);
 		for (unsigned i = 0; i < method->n_steps && ok; i++) {
 			enum fence_error e = run_step(f, &method->steps[i]);
 
@@ -194,7 +201,7 @@ static int do_status(struct fence_node *f, const struct fence_plan *p, bool *ret
 
 			say(f, m, &p->methods[m].steps[i], e);
 			*ret_on |= e == FE_STATUS_ON;
-			if (e != FE_STATUS_ON && e != FE_STATUS_OFF)
+			if (e != FE_STATUS_ON && e != FE_STATUS_OFF && e != FE_AGENT_SUCCESS)
 				result = 1;
 		}
 	}

@@ -291,8 +291,7 @@ unsigned sim_power_agent(struct sim_world *w, unsigned node, const struct clu_ru
 	bool works, answers;
 
 	(void)line_value(run, "nodename", target, sizeof(target));
-	if (!line_value(run, "action", action, sizeof(action)))
-		(void)line_value(run, "option", action, sizeof(action));
+	(void)line_value(run, "action", action, sizeof(action));	/* today's agents ignore option= */
 	if (!line_value(run, "ipaddr", address, sizeof(address)))
 		(void)line_value(run, "ip", address, sizeof(address));
 	(void)line_value(run, "port", port, sizeof(port));

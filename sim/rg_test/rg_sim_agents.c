@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "fenced_methods.h"
+#include "clu_fence_plan.h"
 #include "rg_core.h"
 #include "rg_sim.h"
 
@@ -148,11 +148,6 @@ static uint64_t delay_us(const struct fence_step *st)
 	return input_value(st, "delay", value, sizeof(value)) ? strtoul(value, NULL, 10) * UINT64_C(1000000) : 0;
 }
 
-static bool cuts_off(const struct fence_step *st)
-{
-	return !is_action(st, "on") && !is_action(st, "status") && !is_action(st, "monitor");
-}
-
 /* Which step of the victim's methods this is. */
 static const struct fence_step *find_step(const struct fence_plan *p, const struct clu_run *run, unsigned *ret_method)
 {
@@ -176,12 +171,14 @@ static const struct fence_step *find_victim(struct rgsim *s, unsigned node, cons
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
 	const struct fence_step *st = NULL;
+	const struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = FENCE_AGENT_TIMEOUT_S,
+		.self = rgsim_node_name(s, node) };
 
 	if (n->conf_bytes && clu_conf_parse(n->conf_bytes, n->conf_len, "cluster.conf", &conf, &errs) < 0)
 		conf = NULL;
 	clu_buf_free(&errs);
 	for (unsigned v = 1; !st && v <= s->w->n_nodes; v++) {
-		if (fence_plan_build(conf ? conf : s->conf, rgsim_node_name(s, v), FENCE_PLAN_RECOVER, FENCE_AGENT_TIMEOUT_S, ret) < 0)
+		if (fence_plan_make(conf ? conf : s->conf, rgsim_node_name(s, v), &o, ret) < 0)
 			continue;
 		st = find_step(*ret, run, ret_method);
 		*ret_victim = v;
@@ -215,10 +212,10 @@ static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_r
 	}
 	m = &plan->methods[method];
 	took_us += delay_us(st);
-	end.off = cuts_off(st);
+	end.off = st->cuts != 0;
 	/* The machine stands on its last outlet. */
 	for (const struct fence_step *later = st + 1; later < m->steps + m->n_steps; later++)
-		end.off &= !cuts_off(later);
+		end.off &= !later->cuts;
 	end.on = (is_action(st, "on") && st + 1 == m->steps + m->n_steps) || (end.off && is_action(st, "reboot"));
 	if (took_us > bound_us) {
 		end.timed_out = true;

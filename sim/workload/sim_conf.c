@@ -33,8 +33,26 @@ static const char *const broken[] = {
 	"<method name=\"no agent\"><device name=\"agentless\" port=\"1\"/></method>\n",
 	"<method name=\"not installed\"><device name=\"absent\" port=\"1\"/></method>\n",
 	"<method name=\"two lines\"><device name=\"bmc\" port=\"1&#10;2\"/></method>\n",
+	"<method name=\"asks\"><device name=\"bmc\" action=\"status\"/></method>\n",
 	"<method><device port=\"1\"/></method>\n",
 };
+
+/* In one of the ways in which people write it. */
+static void write_two_supplies(unsigned port, unsigned way, struct clu_buf *ret)
+{
+	static const char *const ways[][5] = {
+		{ "left\"", "right\"" },
+		{ "left\" action=\"reboot\"", "right\" action=\"reboot\"" },
+		{ "left\" option=\"off\"", "right\" option=\"off\"", "left\" option=\"on\"", "right\" option=\"on\"" },
+		{ "left\" action=\"off\"", "left\" action=\"on\"", "right\" action=\"off\"", "right\" action=\"on\"" },
+		{ "left\" action=\"off\"", "right\" action=\"reboot\"", "left\" action=\"on\"" },
+	};
+
+	clu_buf_str(ret, "<method name=\"strips\">");
+	for (const char *const *device = ways[way % (sizeof(ways) / sizeof(ways[0]))]; *device; device++)
+		clu_buf_printf(ret, "<device name=\"%s port=\"%u\"/>", *device, port);
+	clu_buf_str(ret, "</method>\n");
+}
 
 /*
  * Most nodes have a BMC; some hang on a power strip as well, or on two, for two power
@@ -60,8 +78,7 @@ static void draw_methods(struct sim_dice *d, unsigned i, bool own, bool off, boo
 	if (how >= 60 && how < 80)
 		clu_buf_printf(ret, "<method name=\"strip\"><device name=\"left\" port=\"%u\"/></method>\n", i);
 	if (how >= 80)
-		clu_buf_printf(ret, "<method name=\"strips\"><device name=\"left\" port=\"%u\"/>"
-			"<device name=\"right\" port=\"%u\"/></method>\n", i, i);
+		write_two_supplies(i, how, ret);
 }
 
 static void draw_nodes(struct sim_dice *d, unsigned n_nodes, const unsigned *votes, struct clu_buf *ret)

@@ -22,6 +22,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(FENCED_ACTS_AFTER_HANG, "S3", "a master that hung acts on the quorum of before"),
 	BUG(FENCED_AGENT_GOES_ON, "S3", "an agent goes on when its master has lost quorum or mastership"),
 	BUG(FENCED_ACTS_ON_SIGN, "S3", "an agent that was prepared in vain is let go, and not dismissed"),
+	BUG(FENCED_REBOOTS_IN_TURN, "S2 S1", "the outlets of a node with two supplies are rebooted one after the other"),
 	BUG(FENCED_SPINS, "spins", "a delay that has passed is asked for again"),
 	BUG(FENCED_TWO_ANSWERS, "S6", "a request that was answered stays pending"),
 	BUG(FENCED_ABSENT_FORGOTTEN, "case", "who is missing when the quorum disk brings quorum back is what he was before"),

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "fenced_methods.h"
+#include "clu_fence_reason.h"
 
 static struct clu_conf *conf(const char *inner, const char *devices)
 {
@@ -17,7 +17,8 @@ static struct clu_conf *conf(const char *inner, const char *devices)
 	struct clu_conf *c = NULL;
 
 	clu_buf_printf(&xml, "<cluster name='t' config_version='1'><clusternodes><clusternode name='n1' nodeid='1'>%s"
-		"</clusternode></clusternodes><fencedevices>%s</fencedevices></cluster>", inner, devices);
+			     "</clusternode></clusternodes><fencedevices>%s</fencedevices></cluster>",
+		inner, devices);
 	assert_int_equal(clu_conf_parse(xml.data, xml.len, "t", &c, &errs), 0);
 	clu_buf_free(&xml);
 	clu_buf_free(&errs);
@@ -30,7 +31,7 @@ static struct fence_plan *plan(const char *inner, const char *devices, enum fenc
 	struct fence_plan *p = NULL;
 
 	assert_int_equal(fence_plan_build(c, "n1", kind, 60, &p), 0);
-	clu_conf_unref(c);	/* the plan holds it */
+	clu_conf_unref(c); /* the plan holds it */
 	return p;
 }
 
@@ -59,13 +60,15 @@ static void test_order_of_lines(void **state)
 static void test_deadline_attribute(void **state)
 {
 	struct fence_plan *p = plan("<fence><method name='1'><device name='d' agent_timeout='5'/><device name='e'/>"
-		"<device name='f' agent_timeout='soon'/></method></fence>", "<fencedevice name='d' agent='a'/>"
-		"<fencedevice name='e' agent='a' agent_timeout='9'/><fencedevice name='f' agent='a'/>", FENCE_PLAN_FENCE);
+				    "<device name='f' agent_timeout='soon'/></method></fence>",
+		"<fencedevice name='d' agent='a'/>"
+		"<fencedevice name='e' agent='a' agent_timeout='9'/><fencedevice name='f' agent='a'/>",
+		FENCE_PLAN_FENCE);
 
 	assert_int_equal(p->methods[0].steps[0].deadline_ms, 5000);
 	assert_int_equal(p->methods[0].steps[1].deadline_ms, 9000);
 	assert_int_equal(p->methods[0].steps[2].deadline_ms, 60000);
-	assert_null(strstr(input(p, 0, 0), "agent_timeout"));	/* ours, not the agent's */
+	assert_null(strstr(input(p, 0, 0), "agent_timeout")); /* ours, not the agent's */
 	fence_plan_free(p);
 }
 
@@ -78,12 +81,12 @@ static void test_deadline_counts_behind_waits(void **state)
 	} cases[] = {
 		{ "delay='60'", "", 120 },
 		{ "", "delay='90'", 150 },
-		{ "delay='5'", "delay='7.5'", 67 },	/* the fencedevice's line is the last: it wins */
+		{ "delay='5'", "delay='7.5'", 67 }, /* the fencedevice's line is the last: it wins */
 		{ "delay='60' agent_timeout='20'", "", 80 },
 		{ "delay='soon'", "", 60 },
 		{ "delay='-3'", "", 60 },
 		{ "delay='1e9'", "", 60 },
-		{ "power_timeout='10'", "", 60 },	/* 40 s in all */
+		{ "power_timeout='10'", "", 60 }, /* 40 s in all */
 		{ "power_timeout='60'", "power_wait='5'", 205 },
 		{ "power_timeout='60' retry_on='3'", "delay='60'", 370 },
 		{ "login_timeout='90' shell_timeout='10'", "", 110 },
@@ -106,36 +109,232 @@ static void test_off_on_only_for_power(void **state)
 {
 	const char *two = "<fence><method name='1'><device name='a'/><device name='b'/></method></fence>";
 	struct fence_plan *p = plan(two, "<fencedevice name='a' agent='fence_apc'/>"
-		"<fencedevice name='b' agent='/usr/sbin/fence_wti'/>", FENCE_PLAN_FENCE);
+					 "<fencedevice name='b' agent='/usr/sbin/fence_wti'/>",
+		FENCE_PLAN_FENCE);
 
 	assert_int_equal(p->methods[0].n_steps, 4);
 	assert_false(p->methods[0].steps[1].restore);
 	assert_true(p->methods[0].steps[2].restore);
 	assert_non_null(strstr(input(p, 0, 3), "action=on\n"));
 	fence_plan_free(p);
-	/* a storage fabric must never be opened again */
-	p = plan(two, "<fencedevice name='a' agent='fence_apc'/><fencedevice name='b' agent='fence_scsi'/>",
-		FENCE_PLAN_FENCE);
-	assert_int_equal(p->methods[0].n_steps, 2);
-	assert_null(strstr(input(p, 0, 0), "action="));
+}
+
+/* The steps of each method as "DEVICE:ACTION"; "+" marks a restore, "?" a condition, "!" a method with a flaw. */
+static void assert_steps(const struct fence_plan *p, const char *expected)
+{
+	struct clu_buf b = CLU_BUF_INIT;
+
+	for (const struct fence_method *m = p->methods; m < p->methods + p->n_methods; m++) {
+		clu_buf_str(&b, *m->flaw ? "!" : "");
+		for (const struct fence_step *s = m->steps; !*m->flaw && s < m->steps + m->n_steps; s++)
+			clu_buf_printf(&b, "%s%s%s:%s", b.len ? " " : "", s->restore ? "+" : s->cuts ? ""
+												     : "?",
+				s->device,
+				s->action ? s->action : "-");
+	}
+	assert_string_equal(clu_buf_text(&b), expected);
+	clu_buf_free(&b);
+}
+
+#define DEVICES                                                                                                          \
+	"<fencedevice name='a' agent='fence_apc_snmp' ipaddr='a' community='hush-hush'/>"                                \
+	"<fencedevice name='b' agent='fence_wti' ipaddr='b'/><fencedevice name='bmc' agent='fence_redfish' passwd='p'/>" \
+	"<fencedevice name='san' agent='fence_brocade'/><fencedevice name='scsi' agent='fence_scsi'/>"                   \
+	"<fencedevice name='ping' agent='fence_heuristics_ping'/><fencedevice name='dump' agent='fence_kdump'/>"         \
+	"<fencedevice name='site' agent='/opt/own'/><fencedevice name='vm' agent='fence_xvm'/>"
+#define A(more) "<device name='a' port='1' " more "/>"
+#define B(more) "<device name='b' port='1' " more "/>"
+#define D(name, more) "<device name='" name "' " more "/>"
+
+static struct fence_plan *method(const char *devices, enum fence_plan_kind kind)
+{
+	char inner[1024];
+
+	snprintf(inner, sizeof(inner), "<fence><method name='m'>%s</method></fence>", devices);
+	return plan(inner, DEVICES, kind);
+}
+
+static void test_every_way_to_write_a_method(void **state)
+{
+	static const char *const cases[][2] = {
+		{ A("") B(""), "a:off b:off +a:on +b:on" },
+		{ A("action='reboot'") B("action='Reboot'"), "a:off b:off +a:on +b:on" },
+		{ A("option='off'") B("option='off'") A("option='on'") B("option='on'"), "a:off b:off +a:on +b:on" },
+		{ A("action='off'") A("action='on'") B("action='off'") B("action='on'"), "a:off b:off +a:on +b:on" },
+		{ A("action='off'") B("action='reboot'") A("action='on'"), "a:off b:off +b:on +a:on" },
+		{ A("method='cycle'") B(""), "a:off b:off +a:on +b:on" },
+		{ A("option='off'") B(""), "a:off b:off +b:on" },
+		{ D("ping", "") A("") B(""), "?ping:reboot a:off b:off +a:on +b:on" },
+		{ A("") B("") D("ping", ""), "?ping:reboot a:off b:off +a:on +b:on" },
+		{ A("") D("san", "port='1'") B(""), "a:off san:off b:off +a:on +b:on" },
+		{ A("action='on'") A("action='off'") A("action='status'"), "a:off" },
+		{ D("site", "port='1' action='reboot'") D("site", "port='2' action='reboot'"),
+			"site:off site:off +site:on +site:on" },
+		{ D("site", ""), "site:-" },
+		{ D("vm", ""), "vm:reboot" },
+		{ D("dump", ""), "dump:off" },
+		{ D("scsi", ""), "?scsi:monitor scsi:off" },
+		{ D("san", "action='disable'") D("bmc", "") D("san", "action='enable'"),
+			"san:disable bmc:off +bmc:on +san:enable" },
+		{ D("bmc", "action='status'"), "!" },
+		{ D("bmc", "action=' &quot;Monitor&quot;'"), "!" },
+		{ D("site", "option='on'"), "!" },
+		{ D("ping", "action='off'"), "!" },
+		{ D("scsi", "action='reboot'"), "!" },
+		{ D("san", "action='off'") D("san", "action='on'"), "!" },
+		{ A("") B("action='status'"), "!" },
+		{ A("action='off'") B("action='on'"), "!" },
+	};
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct fence_plan *p = method(cases[i][0], FENCE_PLAN_RECOVER);
+
+		assert_steps(p, cases[i][1]);
+		assert_int_equal(p->methods[0].error, *cases[i][1] == '!' ? FE_READ_METHOD : FE_NONE);
+		fence_plan_free(p);
+	}
+}
+
+static void test_old_spellings(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "blade='3' option='off'", "agent='fence_bladecenter' hostname='h'",
+			"port=3\nnodename=n1\nagent=fence_bladecenter\nipaddr=h\naction=off\n" },
+		{ "fm='3' port='4' help='1'", "agent='fence_apc' udpport='9'", "port=4\nnodename=n1\nagent=fence_apc\nipport=9\n" },
+		{ "blade='3' option='off'", "agent='own'", "blade=3\nport=3\noption=off\nnodename=n1\nagent=own\naction=off\n" },
+		{ "option='multipath'", "agent='fence_gnbd'", "option=multipath\nnodename=n1\nagent=fence_gnbd\n" },
+	};
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char dev[200], def[200];
+		struct fence_plan *p;
+
+		snprintf(dev, sizeof(dev), "<fence><method name='1'><device name='d' %s/></method></fence>", cases[i][0]);
+		snprintf(def, sizeof(def), "<fencedevice name='d' %s/>", cases[i][1]);
+		p = plan(dev, def, FENCE_PLAN_FENCE);
+		assert_string_equal(input(p, 0, 0), cases[i][2]);
+		fence_plan_free(p);
+	}
+}
+
+#define AND_N2(device) "</clusternode><clusternode name='n2' nodeid='2'><fence><method name='m'>" device "</method></fence>"
+
+static void test_a_port_for_all_nodes_switches_none(void **state)
+{
+	struct fence_plan *p = plan("<fence><method name='m'>" D("d", "port='1'") "</method></fence>" AND_N2(D("d", "port='2'")),
+		"<fencedevice name='d' agent='fence_apc' plug='2'/>", FENCE_PLAN_FENCE);
+
+	assert_non_null(strstr(p->methods[0].flaw, "port=\"2\" of the <fencedevice>"));
 	fence_plan_free(p);
-	/* the administrator has said what to do */
-	p = plan(two, "<fencedevice name='a' agent='fence_apc' option='off'/><fencedevice name='b' agent='fence_apc'/>",
-		FENCE_PLAN_FENCE);
-	assert_int_equal(p->methods[0].n_steps, 2);
+}
+
+static void test_reservation_is_checked_with_the_own_key(void **state)
+{
+	const struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = 60, .self = "n2" };
+	struct clu_conf *c = conf("<fence><method name='m'>" D("scsi", "key='1'") "</method></fence>" AND_N2(D("scsi", "key='2'")),
+		DEVICES);
+	struct fence_plan *p;
+
+	assert_int_equal(fence_plan_make(c, "n1", &o, &p), 0);
+	assert_string_equal(input(p, 0, 0), "key=2\nnodename=n2\nagent=fence_scsi\naction=status\n");
+	assert_string_equal(input(p, 0, 1), "key=1\nnodename=n1\nagent=fence_scsi\n");
+	fence_plan_free(p);
+	clu_conf_unref(c);
+}
+
+static void test_unfencing(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "", "?scsi:on ?san:on ?san:on" },
+		{ "<unfence>" D("san", "port='1'") "</unfence>", "?san:on ?scsi:on" },
+	};
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char inner[600];
+		struct fence_plan *p;
+
+		snprintf(inner, sizeof(inner), "<fence><method name='1'>%s</method><method name='2'>%s</method></fence>%s",
+			D("scsi", "action='off'") A(""), D("scsi", "") D("san", "port='1'") D("san", "port='2'"), cases[i][0]);
+		p = plan(inner, DEVICES, FENCE_PLAN_UNFENCE);
+		assert_steps(p, cases[i][1]);
+		fence_plan_free(p);
+	}
+}
+
+static void test_deadline_of_kdump(void **state)
+{
+	struct fence_plan *p = method(D("dump", "") D("dump", "timeout='120'"), FENCE_PLAN_RECOVER);
+
+	assert_int_equal(p->methods[0].steps[0].deadline_ms, 70000);
+	assert_int_equal(p->methods[0].steps[1].deadline_ms, 130000);
+	fence_plan_free(p);
+}
+
+static void test_metadata_of_a_site_agent(void **state)
+{
+	static struct fence_catalog catalog;
+	const struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = 60, .catalog = &catalog };
+	struct clu_conf *c = conf("<fence><method name='m'>" D("site", "port='1'") D("site", "port='2'") "</method></fence>",
+		DEVICES);
+	static const char *const cases[][2] = {
+		{ "<actions><action name='on' automatic='0'/><action name='off'/><action name='reboot'/>"
+		  "<action name='status'/></actions>",
+			"site:off site:off +site:on +site:on" },
+		{ "<actions><action name=\"on\" automatic=\"1\"/><action name=\"off\"/></actions>", "site:off site:off" },
+	};
+
+	assert_false(fence_catalog_learn(&catalog, "/opt/own", "usage: own"));
+	for (unsigned i = 0; i < 2; i++) {
+		struct fence_plan *p;
+
+		assert_true(fence_catalog_learn(&catalog, "/opt/own", cases[i][0]));
+		assert_int_equal(fence_plan_make(c, "n1", &o, &p), 0);
+		assert_steps(p, cases[i][1]);
+		fence_plan_free(p);
+	}
+	clu_conf_unref(c);
+}
+
+static void test_the_real_error_line(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "x.py:1: DeprecationWarning: 'pipes'\n  import pipes\n2020-01-01 1:00:00,1 ERROR: Returned 1: Timeout: No Response "
+		  "\n\n"
+		  "2020-01-01 1:00:00,2 ERROR: Please use '-h' for usage\n",
+			"Returned 1: Timeout: No Response" },
+		{ "1 ERROR: certificate verify failed\n1 ERROR: Unable to connect/login to fencing device",
+			"certificate verify failed: Unable to connect/login to fencing device" },
+		{ "1 ERROR: Cannot run command snmpget -c 'hush-hush'\nStatus: OFF", "Cannot run command snmpget -c '***'" },
+		{ "Status: OFF", "Status: OFF" },
+		{ "", "" },
+	};
+	struct fence_plan *p = method(A("") D("bmc", ""), FENCE_PLAN_FENCE);
+	char line[200];
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		fence_error_line(&p->methods[0].steps[0], cases[i][0], line, sizeof(line));
+		assert_string_equal(line, cases[i][1]);
+	}
+	fence_error_line(&p->methods[0].steps[1], "password p refused", line, sizeof(line));
+	assert_string_equal(line, "password *** refused");
 	fence_plan_free(p);
 }
 
 /* Who recovers services waits for "off", not for a machine that boots. */
 static void test_a_bmc_is_asked_twice(void **state)
 {
-	const struct { const char *device, *agent; enum fence_plan_kind kind; unsigned steps; } cases[] = {
+	const struct {
+		const char *device, *agent;
+		enum fence_plan_kind kind;
+		unsigned steps;
+	} cases[] = {
 		{ "", "agent='fence_ipmilan'", FENCE_PLAN_RECOVER, 2 },
 		{ "", "agent='fence_ipmilan' method='onoff'", FENCE_PLAN_RECOVER, 2 },
 		{ "", "agent='fence_ipmilan' method='cycle'", FENCE_PLAN_RECOVER, 1 },
-		{ "", "agent='fence_ipmilan' action='reboot'", FENCE_PLAN_RECOVER, 1 },
-		{ "option='off'", "agent='fence_ipmilan'", FENCE_PLAN_RECOVER, 1 },
-		{ "", "agent='fence_scsi'", FENCE_PLAN_RECOVER, 1 },
+		{ "", "agent='fence_ipmilan' action='reboot'", FENCE_PLAN_RECOVER, 2 },
+		{ "action='off'", "agent='fence_ipmilan'", FENCE_PLAN_RECOVER, 1 },
+		{ "", "agent='fence_redfish'", FENCE_PLAN_RECOVER, 2 },
+		{ "", "agent='fence_brocade'", FENCE_PLAN_RECOVER, 1 },
 		{ "", "agent='fence_ipmilan'", FENCE_PLAN_FENCE, 1 },
 	};
 
@@ -147,21 +346,15 @@ static void test_a_bmc_is_asked_twice(void **state)
 		snprintf(def, sizeof(def), "<fencedevice name='a' %s/>", cases[i].agent);
 		p = plan(fence, def, cases[i].kind);
 		assert_int_equal(p->methods[0].n_steps, cases[i].steps);
-		assert_int_equal(strstr(input(p, 0, 0), "action=off\n") != NULL, cases[i].steps == 2);
+		assert_int_equal(p->methods[0].steps[cases[i].steps - 1].restore, cases[i].steps == 2);
 		fence_plan_free(p);
 	}
-	/* A switch of several machines takes one session at a time. */
-	struct fence_plan *p = plan("<fence><method name='1'><device name='a' port='1'/></method><method name='2'>"
-		"<device name='a' port='2'/></method></fence>", "<fencedevice name='a' agent='fence_apc'/>", FENCE_PLAN_RECOVER);
-
-	assert_int_equal(p->methods[0].n_steps, 1);
-	fence_plan_free(p);
 }
 
 static void test_faults(void **state)
 {
 	struct fence_plan *p = plan("<fence><method name='1'/><method name='2'><device name='gone'/><device name='n'/>"
-		"<device name='l' x='a&#10;action=on'/></method></fence>",
+				    "<device name='l' x='a&#10;action=on'/></method></fence>",
 		"<fencedevice name='n'/><fencedevice name='l' agent='a'/>", FENCE_PLAN_FENCE);
 
 	assert_int_equal(p->methods[0].error, FE_NO_DEVICE);
@@ -202,7 +395,7 @@ static void test_bounds(void **state)
 static void test_unfence_and_status(void **state)
 {
 	const char *inner = "<fence><method name='1'><device name='d' action='off'/></method></fence>"
-		"<unfence><device name='d' action='on'/></unfence>";
+			    "<unfence><device name='d' action='on'/></unfence>";
 	struct fence_plan *p = plan(inner, "<fencedevice name='d' agent='a'/>", FENCE_PLAN_UNFENCE);
 
 	assert_int_equal(p->n_methods, 1);
@@ -233,6 +426,14 @@ int main(void)
 		cmocka_unit_test(test_deadline_counts_behind_waits),
 		cmocka_unit_test(test_off_on_only_for_power),
 		cmocka_unit_test(test_a_bmc_is_asked_twice),
+		cmocka_unit_test(test_every_way_to_write_a_method),
+		cmocka_unit_test(test_old_spellings),
+		cmocka_unit_test(test_a_port_for_all_nodes_switches_none),
+		cmocka_unit_test(test_reservation_is_checked_with_the_own_key),
+		cmocka_unit_test(test_unfencing),
+		cmocka_unit_test(test_deadline_of_kdump),
+		cmocka_unit_test(test_metadata_of_a_site_agent),
+		cmocka_unit_test(test_the_real_error_line),
 		cmocka_unit_test(test_faults),
 		cmocka_unit_test(test_bounds),
 		cmocka_unit_test(test_unfence_and_status),

@@ -243,6 +243,40 @@ static void test_outlets_of_one_device_follow_each_other(void **state)
 	fw_done(&w);
 }
 
+/* The outlet that a failed method has switched off is named, and comes on again when another method has fenced the node. */
+static void test_method_that_fails_half_way(void **state)
+{
+	start("<fence><method name='1'><device name='a' port='1'/><device name='b' port='2'/></method>"
+		"<method name='2'><device name='c' action='off'/></method></fence>",
+		"<fencedevice name='a' agent='fence_apc'/><fencedevice name='b' agent='fence_wti'/>"
+		"<fencedevice name='c' agent='fence_ilo'/>");
+	fw_crash(&w, 3);
+	for (int code = 1; code >= 0; code--) {
+		fw_child_end(&w, 1, 3, 0, "");
+		fw_child_end(&w, 1, 3, 1, "");
+		fw_child_end(&w, 1, 3, code, "");
+		if (!code)
+			break;
+		assert_non_null(strstr(fw_victim(&w, 2, 3)->why, "method 1 (has switched off a port 1) device b"));
+		assert_int_equal(alive(), 0);
+		fw_advance(&w, 1000);
+	}
+	assert_null(fw_victim(&w, 2, 3));
+	assert_int_equal(alive(), 1);
+	assert_non_null(strstr(fw_child(&w, 1, 3)->input, "agent=fence_apc\naction=on\n"));
+	fw_done(&w);
+}
+
+static void test_method_that_cuts_nothing_is_not_run(void **state)
+{
+	start("<fence><method name='1'><device name='a' action='status'/></method></fence>",
+		"<fencedevice name='a' agent='fence_ipmilan'/>");
+	fw_crash(&w, 3);
+	assert_int_equal(fw_started(&w, 1, 3), 0);
+	assert_non_null(strstr(fw_victim(&w, 2, 3)->why, "cuts nothing off"));
+	fw_done(&w);
+}
+
 static void test_what_cannot_be_run_is_said(void **state)
 {
 	start("<fence/>", "");
@@ -299,7 +333,7 @@ static void test_victims_side_by_side(void **state)
 }
 
 /* All nodes hang on one device. */
-static void start_on_one_device(void)
+static void start_on_one_device_behind(const char *first_method)
 {
 	struct clu_buf xml = CLU_BUF_INIT, errs = CLU_BUF_INIT;
 
@@ -307,14 +341,40 @@ static void start_on_one_device(void)
 	clu_conf_unref(w.conf);
 	clu_buf_printf(&xml, "<cluster name='t' config_version='1'><clusternodes>");
 	for (unsigned i = 1; i <= 5; i++)
-		clu_buf_printf(&xml, "<clusternode name='n%u' nodeid='%u'><fence><method name='1'><device name='pdu' "
-			"port='%u'/></method></fence></clusternode>", i, i, i);
-	clu_buf_printf(&xml, "</clusternodes><fencedevices><fencedevice name='pdu' agent='fence_apc'/></fencedevices>"
+		clu_buf_printf(&xml, "<clusternode name='n%u' nodeid='%u'><fence>%s<method name='1'><device name='pdu' "
+			"port='%u'/></method></fence></clusternode>", i, i, first_method, i);
+	clu_buf_printf(&xml, "</clusternodes><fencedevices><fencedevice name='ping' agent='fence_heuristics_ping'/>"
+		"<fencedevice name='bmc' agent='fence_ilo'/><fencedevice name='pdu' agent='fence_apc'/></fencedevices>"
 		"</cluster>");
 	assert_int_equal(clu_conf_parse(xml.data, xml.len, "t", &w.conf, &errs), 0);
 	clu_buf_free(&xml);
 	clu_buf_free(&errs);
 	fw_all_join(&w);
+}
+
+static void start_on_one_device(void)
+{
+	start_on_one_device_behind("");
+}
+
+/* Also in a later method; and the next victim's "off" comes before the first one's "on". */
+static void test_one_device_in_the_second_method(void **state)
+{
+	start_on_one_device_behind("<method name='0'><device name='ping'/><device name='bmc'/></method>");
+	fw_crash(&w, 5);
+	fw_crash(&w, 4);
+	assert_int_equal(alive(), 2);
+	fw_child_end(&w, 1, 5, 1, "");
+	fw_child_end(&w, 1, 4, 1, "");
+	assert_int_equal(alive(), 1);
+	fw_child_end(&w, 1, 5, 0, "");
+	assert_int_equal(alive(), 1);
+	assert_non_null(strstr(fw_child(&w, 1, 4)->input, "action=off"));
+	fw_child_end(&w, 1, 4, 0, "");
+	assert_int_equal(alive(), 1);
+	fw_child_end(&w, 1, 5, 0, "");
+	assert_non_null(strstr(fw_child(&w, 1, 4)->input, "action=on"));
+	fw_done(&w);
 }
 
 static void test_one_device_one_victim_at_a_time(void **state)
@@ -328,6 +388,7 @@ static void test_one_device_one_victim_at_a_time(void **state)
 	fw_child_end(&w, 1, 5, 1, "");
 	assert_non_null(fw_child(&w, 1, 4));
 	fw_child_end(&w, 1, 4, 0, "");
+	fw_child_end(&w, 1, 4, 0, "");	/* on */
 	fw_advance(&w, 1000);
 	assert_non_null(fw_child(&w, 1, 5));
 	fw_done(&w);
@@ -379,6 +440,9 @@ int main(void)
 		cmocka_unit_test(test_outlets_do_not_wait_for_a_device_that_hangs),
 		cmocka_unit_test(test_outlets_of_one_device_follow_each_other),
 		cmocka_unit_test(test_what_cannot_be_run_is_said),
+		cmocka_unit_test(test_method_that_fails_half_way),
+		cmocka_unit_test(test_method_that_cuts_nothing_is_not_run),
+		cmocka_unit_test(test_one_device_in_the_second_method),
 		cmocka_unit_test(test_timeout_and_signal),
 		cmocka_unit_test(test_victims_side_by_side),
 		cmocka_unit_test(test_one_device_one_victim_at_a_time),

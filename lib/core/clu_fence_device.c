@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "clu_fence_device.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define MAX_WAIT_S 86400u
+#define SLACK_MS 10000u /* above all times that an agent was given */
+#define DEFAULT_POLLS 20u
+#define FNV_BASIS UINT64_C(0xcbf29ce484222325)
+#define FNV_PRIME UINT64_C(0x100000001b3)
+
+static const struct spelling {
+	const char *written, *name;
+	bool old; /* today's agents ignore it */
+} spellings[] = {
+	{ "option", "action", true },
+	{ "operation", "action", true },
+	{ "plug", "port", false },
+	{ "blade", "port", true },
+	{ "fm", "port", true },
+	{ "modulename", "port", true },
+	{ "module_name", "port", true },
+	{ "partition", "port", true },
+	{ "ip", "ipaddr", false },
+	{ "hostname", "ipaddr", true },
+	{ "udpport", "ipport", true },
+	{ "username", "login", false },
+	{ "user", "login", true },
+};
+
+/* The parameters that say what is switched. */
+static const char *const selectors[] = { "ipaddr", "ipport", "switch", "port", "outlet", "key", "devices", "nodename",
+	"target", "systems_uri", "managed", "domain", "uuid", "ups", "status_file", "serial_port", NULL };
+
+static enum fence_verb verb_of(const char *word)
+{
+	static const struct {
+		const char *word;
+		enum fence_verb verb;
+	} verbs[] = {
+		{ "off", FENCE_VERB_OFF }, { "disable", FENCE_VERB_OFF }, { "on", FENCE_VERB_ON }, { "enable", FENCE_VERB_ON },
+		{ "reboot", FENCE_VERB_REBOOT }, { "status", FENCE_VERB_QUERY }, { "stat", FENCE_VERB_QUERY },
+		{ "monitor", FENCE_VERB_QUERY }, { "list", FENCE_VERB_QUERY }, { "list-status", FENCE_VERB_QUERY },
+		{ "metadata", FENCE_VERB_QUERY }, { "meta-data", FENCE_VERB_QUERY }, { "manpage", FENCE_VERB_QUERY },
+		{ "validate-all", FENCE_VERB_QUERY }, { "null", FENCE_VERB_QUERY }, { "diag", FENCE_VERB_QUERY }
+	};
+	size_t len;
+
+	if (!word)
+		return FENCE_VERB_DEFAULT;
+	/* Agents strip blanks and quotes. */
+	word += strspn(word, " \t\"");
+	len = strcspn(word, " \t\"");
+	for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++)
+		if (strlen(verbs[i].word) == len && !strncasecmp(word, verbs[i].word, len))
+			return verbs[i].verb;
+	return FENCE_VERB_OTHER;
+}
+
+static struct spelling spelling_of(const char *written, const char *value)
+{
+	/* option="multipath" of fence_gnbd is no action. */
+	bool other_option = !strcmp(written, "option") && verb_of(value) == FENCE_VERB_OTHER;
+
+	for (size_t i = 0; !other_option && i < sizeof(spellings) / sizeof(spellings[0]); i++)
+		if (!strcmp(written, spellings[i].written))
+			return spellings[i];
+	return (struct spelling){ written, written, false };
+}
+
+static const char *value_in(const struct clu_node *n, const char *name, bool old)
+{
+	const char *value = old ? NULL : clu_node_attr(n, name);
+	char dashed[32];
+
+	for (size_t i = 0; !value && i < sizeof(spellings) / sizeof(spellings[0]); i++) {
+		if (spellings[i].old != old || strcmp(spellings[i].name, name))
+			continue;
+		value = clu_node_attr(n, spellings[i].written);
+		if (value && spelling_of(spellings[i].written, value).old != old)
+			value = NULL;
+	}
+	if (value || old || !strchr(name, '_'))
+		return value;
+	/* Agents take "-" for "_". */
+	snprintf(dashed, sizeof(dashed), "%s", name);
+	for (char *c = dashed; (c = strchr(c, '_'));)
+		*c = '-';
+	return clu_node_attr(n, dashed);
+}
+
+static const char *any_value_in(const struct clu_node *n, const char *name)
+{
+	const char *value = value_in(n, name, false);
+
+	return value ? value : value_in(n, name, true);
+}
+
+const char *fence_device_param(const struct fence_device *d, const char *name)
+{
+	const char *value = NULL;
+
+	for (unsigned i = 0; i < 4 && !value; i++)
+		value = value_in(i % 2 ? d->xml : d->def, name, i >= 2);
+	return value;
+}
+
+enum fence_verb fence_device_own_verb(const struct fence_device *d)
+{
+	return verb_of(any_value_in(d->xml, "action"));
+}
+
+const char *fence_device_overridden(const struct fence_device *d)
+{
+	for (const char *const *name = selectors; *name; name++) {
+		const char *own = any_value_in(d->xml, *name);
+
+		if (own && *own && strcmp(own, fence_device_param(d, *name)))
+			return *name;
+	}
+	return NULL;
+}
+
+static uint64_t mix(uint64_t hash, const char *text)
+{
+	for (; text && *text; text++)
+		hash = (hash ^ (unsigned char)*text) * FNV_PRIME;
+	return (hash ^ '\n') * FNV_PRIME;
+}
+
+static const struct clu_node *definition(const struct clu_node *xml, const char *name)
+{
+	const struct clu_node *root = xml;
+
+	while (clu_node_parent(root))
+		root = clu_node_parent(root);
+	for (const struct clu_node *n = clu_node_path(root, "fencedevices/fencedevice"); n; n = clu_node_next(n, "fencedevice"))
+		if (clu_node_attr(n, "name") && !strcmp(clu_node_attr(n, "name"), name))
+			return n;
+	return NULL;
+}
+
+void fence_device_read(struct fence_device *d, const struct clu_node *xml, const struct fence_catalog *catalog)
+{
+	const char *address;
+
+	*d = (struct fence_device){ .xml = xml, .name = clu_node_attr(xml, "name") };
+	d->def = d->name ? definition(xml, d->name) : NULL;
+	d->agent = d->def ? clu_node_attr(d->def, "agent") : NULL;
+	d->traits = fence_traits_of(catalog, d->agent ? d->agent : "");
+	d->action = fence_device_param(d, "action");
+	d->verb = verb_of(d->action);
+	address = fence_device_param(d, "ipaddr");
+	d->channel = address ? mix(mix(FNV_BASIS, address), fence_device_param(d, "ipport")) : mix(FNV_BASIS, d->name);
+	d->target = d->channel;
+	for (const char *const *name = selectors; *name; name++)
+		d->target = mix(d->target, fence_device_param(d, *name));
+	if (d->traits.kind == FENCE_AGENT_HEURISTIC || d->traits.kind == FENCE_AGENT_WATCHDOG)
+		d->channel = 0;
+}
+
+static bool append_attrs(const struct fence_device *d, const struct clu_node *n, const char *action, struct clu_buf *b)
+{
+	const char *written, *value;
+
+	for (unsigned i = 0; clu_node_attr_at(n, i, &written, &value); i++) {
+		struct spelling s = spelling_of(written, value);
+		bool replaced = action && !strcmp(s.name, "action");
+
+		/* With "help" or "version" an agent prints a text and exits with 0. */
+		if (!strcmp(written, "name") || !strcmp(written, "agent_timeout") || !strcmp(written, "help") ||
+			!strcmp(written, "version"))
+			continue;
+		if (strpbrk(value, "\r\n"))
+			return false;
+		if (s.old ? d->traits.flags & FENCE_OLD_NAMES : !replaced)
+			clu_buf_printf(b, "%s=%s\n", written, replaced ? action : value);
+		if (s.old && !replaced && fence_device_param(d, s.name) == value)
+			clu_buf_printf(b, "%s=%s\n", s.name, value);
+	}
+	return true;
+}
+
+/* The order is the historical one, and agents let the last line win. An action that is not passed as written comes last. */
+bool fence_device_input(const struct fence_device *d, const char *node, const char *action, struct clu_buf *ret)
+{
+	if (!action && (value_in(d->xml, "action", true) || value_in(d->def, "action", true)))
+		action = d->action;
+	if (!append_attrs(d, d->xml, action, ret))
+		return false;
+	if (!clu_node_attr(d->xml, "nodename"))
+		clu_buf_printf(ret, "nodename=%s\n", node);
+	if (!append_attrs(d, d->def, action, ret))
+		return false;
+	if (action)
+		clu_buf_printf(ret, "action=%s\n", action);
+	return true;
+}
+
+/* Seconds as ms; 0 when absent, or no number of seconds. */
+static uint64_t ms_of(const char *text)
+{
+	double v;
+	char *end;
+
+	if (!text || strspn(text, "0123456789.") != strlen(text))
+		return 0;
+	v = strtod(text, &end);
+	return end == text || *end || v > MAX_WAIT_S ? 0 : (uint64_t)(v * 1000);
+}
+
+static uint64_t param_ms(const struct fence_device *d, const char *name, uint32_t default_s)
+{
+	uint64_t ms = ms_of(fence_device_param(d, name));
+
+	return ms ? ms : default_s * UINT64_C(1000);
+}
+
+uint32_t fence_device_delay_ms(const struct fence_device *d)
+{
+	return (uint32_t)param_ms(d, "delay", 0);
+}
+
+static uint64_t switching_ms(const struct fence_device *d)
+{
+	uint64_t power_ms = param_ms(d, "power_timeout", d->traits.wait_s), pause_s = param_ms(d, "stonith_status_sleep", 0) / 1000;
+
+	/* To the distribution's agents power_timeout is a number of polls, with this pause between them. */
+	if (pause_s > 1)
+		power_ms = (power_ms ? power_ms : DEFAULT_POLLS * UINT64_C(1000)) * pause_s;
+	/* Off, on, and each further attempt at on. */
+	return (2 + param_ms(d, "retry_on", 1) / 1000) * (power_ms + param_ms(d, "power_wait", 0));
+}
+
+uint32_t fence_device_waits_ms(const struct fence_device *d)
+{
+	static const char *const once[] = { "login_timeout", "shell_timeout", "timeout", "ipmitool_timeout", "ping_timeout",
+		"random_sleep_range", "apitimeout", "connect_timeout", "read_timeout", "operation_timeout", NULL };
+	uint64_t ms;
+
+	if (d->traits.kind == FENCE_AGENT_KDUMP)
+		return (uint32_t)param_ms(d, "timeout", d->traits.wait_s);
+	ms = switching_ms(d) + param_ms(d, "ping_count", 0) / 1000 * param_ms(d, "ping_interval", 1);
+	for (const char *const *name = once; *name; name++)
+		ms += param_ms(d, *name, 0);
+	return ms < MAX_WAIT_S * 1000 - SLACK_MS ? (uint32_t)ms : MAX_WAIT_S * 1000 - SLACK_MS;
+}
+
+uint32_t fence_device_deadline_ms(const struct fence_device *d, uint32_t timeout_s)
+{
+	const char *own = clu_node_attr(d->xml, "agent_timeout");
+	uint32_t limit_ms = (uint32_t)ms_of(own || !d->def ? own : clu_node_attr(d->def, "agent_timeout"));
+	uint32_t waits_ms = fence_device_waits_ms(d) + SLACK_MS;
+
+	if (!limit_ms)
+		limit_ms = waits_ms > timeout_s * 1000 ? waits_ms : timeout_s * 1000;
+	return fence_device_delay_ms(d) + limit_ms;
+}

@@ -145,7 +145,7 @@ void sim_promise_same_state(struct sim_world *w, unsigned node, enum sim_daemon_
 		return;
 	if (w->type[k]->ops->snapshot(d->core, &b) < 0 || b.error)
 		abort();
-	if (b.len > SNAPSHOT_MAX)
+	if (b.len > (size_t)SNAPSHOT_MAX * (1 + w->more_load))
 		sim_fail(w, "bound: the state of %s on node %u is %zu bytes", w->type[k]->ops->name, node, b.len);
 	here.hash = sim_state_hash(k, b.data, b.len);
 	sane(w, node, k, &b, here.hash);
@@ -265,7 +265,7 @@ void sim_promise_bound(struct sim_world *w, unsigned node, enum sim_daemon_kind 
 		r->second[node][k] = second;
 		r->sent[node][k] = 0;
 	}
-	if (++r->sent[node][k] > PER_SECOND_MAX)
+	if (++r->sent[node][k] > PER_SECOND_MAX * (1 + w->more_load))
 		sim_fail(w, "bound: %s of node %u has sent more than %d messages within a second", w->type[k]->ops->name, node,
 			PER_SECOND_MAX);
 }
@@ -280,6 +280,6 @@ void sim_promise_bound_unsent(struct sim_world *w, unsigned node, enum sim_daemo
 /* bound: what is under way to daemons (requests, news, ends of programs, timers) stays little. */
 void sim_promise_bound_world(struct sim_world *w)
 {
-	if (w->n_heap > PENDING_MAX * (w->n_nodes < 8 ? 8 : w->n_nodes))
+	if (w->n_heap > PENDING_MAX * (1 + w->more_load) * (w->n_nodes < 8 ? 8 : w->n_nodes))
 		sim_fail(w, "bound: %u events are under way", w->n_heap);
 }

@@ -140,6 +140,7 @@ void rgsim_world_make(struct rgsim *s)
 	s->hooks = (struct sim_hooks){ s, rgsim_note, rgsim_reply, rgsim_run, rgsim_kill, rgsim_reset };
 	s->w->hooks = &s->hooks;
 	s->w->conf = s->conf;
+	s->w->more_load = s->rm->n_policies / 32;
 	s->w->calm = s->w->steady = true;
 	s->w->detect_us = (uint64_t)(s->plan.token_ms + s->consensus_ms) * 1000;
 	for (unsigned i = 1; i <= s->plan.n_nodes; i++) {

@@ -146,7 +146,16 @@ static void unload(struct rg_loaded *l)
 	for (unsigned i = 0; l->rm && l->roots && i < l->rm->n_policies; i++)
 		rg_tree_free(l->roots[i]);
 	free(l->roots);
+	free(l->in_order);
 	rg_rm_free(l->rm);
+}
+
+static int by_place(const void *a, const void *b, void *rm)
+{
+	const struct rg_policy *all = ((const struct rg_rm *)rm)->policies;
+	unsigned x = all[*(const unsigned *)a].place, y = all[*(const unsigned *)b].place;
+
+	return (x > y) - (x < y);
 }
 
 static int load(const char *path, struct rg_loaded *ret)
@@ -162,8 +171,13 @@ static int load(const char *path, struct rg_loaded *ret)
 		r = rg_rm_read(conf, &ret->rm, &findings);
 	if (r == 0) {
 		ret->roots = calloc(ret->rm->n_policies + 1, sizeof(*ret->roots));
-		r = ret->roots ? 0 : -ENOMEM;
+		ret->in_order = calloc(ret->rm->n_policies + 1, sizeof(*ret->in_order));
+		r = ret->roots && ret->in_order ? 0 : -ENOMEM;
 	}
+	for (unsigned i = 0; r == 0 && i < ret->rm->n_policies; i++)
+		ret->in_order[i] = i;
+	if (r == 0)
+		qsort_r(ret->in_order, ret->rm->n_policies, sizeof(*ret->in_order), by_place, ret->rm);
 	for (unsigned i = 0; r == 0 && i < ret->rm->n_policies; i++)
 		if (rg_tree_build(&ret->rm->policies[i], &reg, &ret->roots[i], &findings, &gaps) == -ENOMEM)
 			r = -ENOMEM;
@@ -181,10 +195,9 @@ static void print_trees(const char *title, const struct rg_loaded *l)
 {
 	struct clu_buf b = CLU_BUF_INIT;
 
-	for (unsigned place = 0; place < l->rm->n_policies; place++)
-		for (unsigned i = 0; i < l->rm->n_policies; i++)
-			if (l->rm->policies[i].place == place && l->roots[i])
-				rg_tree_print(l->roots[i], &b);
+	for (unsigned i = 0; i < l->rm->n_policies; i++)
+		if (l->roots[l->in_order[i]])
+			rg_tree_print(l->roots[l->in_order[i]], &b);
 	if (b.len)
 		printf("=== %s ===\n%s", title, clu_buf_text(&b));
 	clu_buf_free(&b);

@@ -5,6 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <libxml/hash.h>
+
+#include "rg_defs.h"
+
 #define MAX_LISTED (64 * 1024)
 
 /* A definition, in <resources> or in a service. */
@@ -41,7 +45,7 @@ static const char *value_of(const struct resource *r, unsigned k)
 {
 	const struct rg_meta_param *p = &r->meta->params[k];
 	const char *own = clu_node_attr(r->def, p->name);
-	const struct clu_node *defaults = clu_node_child(clu_node_child(top(r->rm), "resource-defaults"), r->meta->type);
+	const struct clu_node *defaults = clu_node_child(rg_defs_defaults(r->rm->defs), r->meta->type);
 	const char *def = p->primary || p->unique ? NULL : clu_node_attr(defaults, p->name);
 
 	return own ? own : def  ? def
@@ -85,34 +89,52 @@ static int by_type(const void *a, const void *b)
 	return r ? r : clu_node_line(x->def) - clu_node_line(y->def);
 }
 
-static struct list collect(const struct rg_rm *rm, const struct rg_registry *reg)
+static struct list collect(const struct rg_loaded *loaded, const struct rg_registry *reg)
 {
+	const struct rg_rm *rm = loaded->rm;
 	struct list l = { 0 };
 
 	for (const struct clu_node *c = clu_node_child(clu_node_child(top(rm), "resources"), NULL); c; c = clu_node_next(c, NULL))
 		add(&l, rm, reg, c, false);
 	if (l.n)
 		qsort(l.all, l.n, sizeof(*l.all), by_type);
-	for (unsigned place = 0; place < rm->n_policies; place++)
-		for (unsigned i = 0; i < rm->n_policies; i++)
-			if (rm->policies[i].place == place)
-				add_below(&l, rm, reg, rm->policies[i].xml, 0);
+	for (unsigned i = 0; i < rm->n_policies; i++)
+		add_below(&l, rm, reg, rm->policies[loaded->in_order[i]].xml, 0);
 	return l;
 }
 
-/* How often it stands in the trees. */
-static unsigned uses(const struct rg_loaded *l, const struct resource *r)
+/* How often each resource stands in the trees, by its key and whether it is inline. Ends the program without memory. */
+static xmlHashTable *count_uses(const struct rg_loaded *l)
+{
+	xmlHashTable *counts = xmlHashCreate(4 * (int)l->rm->n_policies + 64);
+	bool ok = counts != NULL;
+
+	for (unsigned k = 0; ok && k < l->rm->n_policies; k++)
+		for (struct rg_inst *i = l->roots[k]; ok && i; i = rg_inst_walk(l->roots[k], i)) {
+			const xmlChar *key = (const xmlChar *)i->key;
+			const xmlChar *kind = (const xmlChar *)(i->is_inline ? "inline" : "shared");
+			uintptr_t n = (uintptr_t)xmlHashLookup2(counts, key, kind);
+
+			ok = xmlHashUpdateEntry2(counts, key, kind, (void *)(n + 1), NULL) == 0;
+		}
+	if (!ok) {
+		fputs("rg_test: out of memory\n", stderr);
+		exit(1);
+	}
+	return counts;
+}
+
+static unsigned uses(xmlHashTable *counts, const struct resource *r)
 {
 	const char *name = value_of(r, 0);
-	size_t type = strlen(r->meta->type);
-	unsigned n = 0;
+	struct clu_buf key = CLU_BUF_INIT;
+	uintptr_t n;
 
-	for (unsigned k = 0; k < l->rm->n_policies; k++)
-		for (struct rg_inst *i = l->roots[k]; i; i = rg_inst_walk(l->roots[k], i))
-			if (i->is_inline == r->is_inline && !strncmp(i->key, r->meta->type, type) && i->key[type] == ':' &&
-				!strcmp(i->key + type + 1, name ? name : ""))
-				n++;
-	return n;
+	clu_buf_printf(&key, "%s:%s", r->meta->type, name ? name : "");
+	n = (uintptr_t)xmlHashLookup2(counts, (const xmlChar *)clu_buf_text(&key),
+		(const xmlChar *)(r->is_inline ? "inline" : "shared"));
+	clu_buf_free(&key);
+	return (unsigned)n;
 }
 
 static bool same_text(const char *a, const char *b)
@@ -167,14 +189,15 @@ static void print_attributes(const struct resource *r)
 void rg_test_list(const struct rg_loaded *l, const struct rg_loaded *other, bool newer, const struct rg_registry *reg,
 	const char *title)
 {
-	struct list mine = collect(l->rm, reg), theirs = { 0 };
+	struct list mine = collect(l, reg), theirs = { 0 };
+	xmlHashTable *counts = count_uses(l);
 
 	if (other)
-		theirs = collect(other->rm, reg);
+		theirs = collect(other, reg);
 	for (unsigned i = 0; i < mine.n; i++) {
 		const struct resource *r = &mine.all[i];
 		const char *file = strrchr(r->meta->path, '/');
-		unsigned used = uses(l, r);
+		unsigned used = uses(counts, r);
 
 		if (r->is_inline && !used)
 			continue; /* left out: that has been said */
@@ -188,6 +211,7 @@ void rg_test_list(const struct rg_loaded *l, const struct rg_loaded *other, bool
 		printf("Agent: %s\n", file ? file + 1 : r->meta->path);
 		print_attributes(r);
 	}
+	xmlHashFree(counts, NULL);
 	free(mine.all);
 	free(theirs.all);
 }

@@ -9,6 +9,7 @@
 struct rg_loaded {
 	struct rg_rm *rm;
 	struct rg_inst **roots; /* one per policy; NULL when it cannot be built */
+	unsigned *in_order; /* the indices of the policies, in the order of the document */
 };
 
 /*

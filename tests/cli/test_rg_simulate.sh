@@ -80,4 +80,8 @@ many 32 >"$tmp/many.conf"
 many 33 >"$tmp/more.conf"
 expect 0 "service:s32: goes to m1: " "$tmp/many.conf" --crash m32
 expect 1 "more than 32 nodes" "$tmp/more.conf"
+# As many services as a cluster may have.
+for ((i = 3; i < 1024; i++)); do echo "<service name='t$i'><script name='u$i' file='/t$i'/></service>"; done >"$tmp/services"
+many 3 | sed -e "/<rm>/r $tmp/services" >"$tmp/full.conf"
+expect 0 "service:t1023" "$tmp/full.conf" --crash m3 --for 60
 exit $failed

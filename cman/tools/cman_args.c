@@ -13,7 +13,7 @@
 
 #include "cman_debug.h"
 
-enum long_only { OPT_MAKE_KEY = 256, OPT_PRINT_CONF, OPT_APPLY, OPT_WATCH, OPT_MARGIN, OPT_WAIT_LINK };
+enum long_only { OPT_MAKE_KEY = 256, OPT_PRINT_CONF, OPT_APPLY, OPT_WATCH, OPT_MARGIN, OPT_WAIT_LINK, OPT_UPGRADE };
 
 static const struct { const char *name; enum cman_op op; } ops[] = {
 	{ "join", CMAN_OP_JOIN }, { "leave", CMAN_OP_LEAVE }, { "kill", CMAN_OP_KILL }, { "expected", CMAN_OP_EXPECTED },
@@ -75,7 +75,8 @@ static const struct { enum cman_op op; const char *text; } usage[] = {
 	"  -S                      with -r: it is spread already\n" },
 	{ CMAN_OP_DEBUG, "debug       -d[MASK]: debug messages of corosync on this node (4 membership, 8 daemon, 16 all; 0 off)\n" },
 	{ CMAN_OP_RELOAD, "reload      have the running corosync take over the configuration in force, on all nodes\n" },
-	{ CMAN_OP_CHECK, "check       look for what would keep this node from joining; -n, -p, -k, -m as with join\n" },
+	{ CMAN_OP_CHECK, "check       look for what would keep this node from joining; -n, -p, -k, -m as with join\n"
+	"      --upgrade           say what changes when this node restarts with this release\n" },
 	{ CMAN_OP_TUNE,
 	"tune        watch the running cluster, and say how short its token could be\n"
 	"  -t, --timeout SECONDS   how long (60)\n"
@@ -201,6 +202,9 @@ static int set_option(struct cman_args *a, int letter, const char *arg)
 	case OPT_MAKE_KEY:
 		a->join.make_key = true;
 		return 0;
+	case OPT_UPGRADE:
+		a->upgrade = true;
+		return 0;
 	case OPT_WAIT_LINK:
 		a->join.wait_link = true;
 		return 0;
@@ -296,6 +300,8 @@ static int check_args(const struct cman_args *a)
 		return fail("--json is only appropriate with status, nodes, services, version, check and tune");
 	if ((a->tune.apply || a->tune.watch || a->margin) && a->op != CMAN_OP_TUNE)
 		return fail("--apply, --watch and --margin are only appropriate with tune");
+	if (a->upgrade && a->op != CMAN_OP_CHECK)
+		return fail("--upgrade is only appropriate with check");
 	if (a->json && a->tune.watch)
 		return fail("--watch prints lines for people: leave --json out");
 	return 0;
@@ -325,6 +331,7 @@ int cman_args_read(int argc, char **argv, struct cman_args *ret)
 		{ "make-key", no_argument, NULL, OPT_MAKE_KEY }, { "print-conf", no_argument, NULL, OPT_PRINT_CONF },
 		{ "apply", no_argument, NULL, OPT_APPLY }, { "watch", no_argument, NULL, OPT_WATCH },
 		{ "margin", required_argument, NULL, OPT_MARGIN }, { "wait-link", no_argument, NULL, OPT_WAIT_LINK },
+		{ "upgrade", no_argument, NULL, OPT_UPGRADE },
 		{ "json", no_argument, NULL, 'j' }, { "help", no_argument, NULL, 'h' },
 		{ "version", no_argument, NULL, 'V' }, { NULL, 0, NULL, 0 },
 	};

@@ -14,7 +14,7 @@ enum cman_op { CMAN_OP_NONE, CMAN_OP_JOIN, CMAN_OP_LEAVE, CMAN_OP_KILL, CMAN_OP_
 
 struct cman_args {
 	enum cman_op op;
-	bool remove, force, json;
+	bool remove, force, json, upgrade;
 	bool reload, no_sync, no_check;	/* version -r, -S, -D */
 	int64_t reload_version;		/* of -rN; -1: not given */
 	bool wait, quorate;

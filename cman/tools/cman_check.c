@@ -62,8 +62,8 @@ static void add_lines(struct cman_findings *ret, const char *part, enum cman_ver
 	}
 }
 
-static int check_document(const char *name, const struct cman_overrides *over, struct clu_conf **ret_conf,
-			  struct cman_plan *plan, struct cman_findings *ret)
+int cman_check_document(const char *name, const struct cman_overrides *over, struct clu_conf **ret_conf,
+			struct cman_plan *plan, struct cman_findings *ret)
 {
 	static char keyfile[PATH_MAX], logfile[PATH_MAX];
 	struct cman_plan_in in = { .over = *over, .default_keyfile = keyfile, .default_logfile = logfile };
@@ -179,7 +179,7 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 	running = check_running(&found);
 	cman_check_clock(clu_path(CLU_PATH_CONF), &found);
 	cman_check_setup(&found);
-	if (!check_document(name, over, &conf, &plan, &found)) {
+	if (!cman_check_document(name, over, &conf, &plan, &found)) {
 		cman_check_names(&plan, &found);
 		cman_check_ports(&plan, running, &found);
 		cman_check_firewall(&plan, &found);

@@ -33,6 +33,10 @@ void cman_check_add(struct cman_findings *ret, const char *part, enum cman_verdi
 /* Of the last one that was added: what to do, with the command that does it. */
 void cman_check_remedy(struct cman_findings *ret, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
+/* The document in force, and this node's plan for corosync. 0, or a negative errno: no further part can be checked. */
+int cman_check_document(const char *name, const struct cman_overrides *over, struct clu_conf **ret_conf,
+	struct cman_plan *plan, struct cman_findings *ret);
+
 /* cman_check_setup.c: other cluster managers, folders, rights, the host's name; the watchdog that the document names. */
 void cman_check_setup(struct cman_findings *ret);
 void cman_check_watchdog(const struct clu_conf *conf, struct cman_findings *ret);
@@ -67,5 +71,7 @@ int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *
 
 /* All of it; prints, and returns the exit code of cman_tool. name: -n of join, or NULL. */
 int cman_check(const char *name, const struct cman_overrides *over, bool json);
+/* cman_check_upgrade.c: the same for "check --upgrade". */
+int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool json);
 
 #endif

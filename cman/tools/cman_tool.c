@@ -209,7 +209,7 @@ static int run(struct cman_args *a)
 	case CMAN_OP_DEBUG:
 		return cman_debug((long)a->debug_mask);
 	case CMAN_OP_CHECK:
-		return cman_check(a->n_names ? a->names[0] : NULL, &a->join.over, a->json);
+		return (a->upgrade ? cman_check_upgrade : cman_check)(a->n_names ? a->names[0] : NULL, &a->join.over, a->json);
 	case CMAN_OP_TUNE:
 		a->tune.seconds = a->timeout_s > 0 ? (unsigned)a->timeout_s : 0;
 		a->tune.margin = (unsigned)a->margin;

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* cman_tool check --upgrade: what changes when this node restarts with the release that this tool belongs to. */
+#include "config.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "clu_path.h"
+#include "clu_running.h"
+#include "clu_store.h"
+#include "cman_change.h"
+#include "cman_check.h"
+#include "cman_doc.h"
+
+#define MAX_COROSYNC_CONF (1u << 20)
+
+/* Settings that earlier releases treat differently. A row stays while an upgrade from such a release is supported. */
+static const struct {
+	const char *xpath, *change;
+} behaviour[] = {
+	{ "/cluster/cman/@keyfile | /cluster/totem/@keyfile",
+		"dlmd uses the key that keyfile names; until all nodes are upgraded, locks may take the slower way through corosync" },
+};
+
+/* 1: the daemon runs the installed program; 0: another one; negative errno: unknown. */
+static int runs_installed(const char *daemon)
+{
+	struct clu_buf pid = CLU_BUF_INIT;
+	struct stat running, installed;
+	char path[PATH_MAX];
+	int r;
+
+	snprintf(path, sizeof(path), "%s/%s.pid", clu_path(CLU_PATH_RUN), daemon);
+	r = clu_store_read(path, 64, &pid);
+	snprintf(path, sizeof(path), "/proc/%ld/exe", strtol(clu_buf_text(&pid), NULL, 10));
+	clu_buf_free(&pid);
+	if (r < 0 || stat(path, &running) < 0)
+		return r < 0 ? r : -errno;
+	snprintf(path, sizeof(path), HAWSER_SBIN_DIR "/%s", daemon);
+	if (stat(path, &installed) < 0)
+		return -errno;
+	return running.st_dev == installed.st_dev && running.st_ino == installed.st_ino;
+}
+
+/* Returns whether a daemon still runs another program than the installed one. */
+static bool check_daemons(struct cman_findings *ret)
+{
+	static const char *const daemons[] = { "ccsd", "cmand", "qdiskd", "cmannotifyd", "fenced", "dlmd", "rgmanager",
+		"gnbd_serv" };
+	struct clu_buf old = CLU_BUF_INIT;
+	unsigned current = 0;
+	bool any;
+
+	for (unsigned i = 0; i < sizeof(daemons) / sizeof(daemons[0]); i++) {
+		int r;
+
+		if (!clu_running(daemons[i]))
+			continue;
+		r = runs_installed(daemons[i]);
+		if (r < 0)
+			cman_check_add(ret, "daemons", CMAN_UNSURE, "run this as root, from the installed release",
+				"which program %s runs cannot be read: %s", daemons[i], strerror(-r));
+		else if (r == 0)
+			clu_buf_printf(&old, "%s%s", old.len ? ", " : "", daemons[i]);
+		else
+			current++;
+	}
+	any = old.len > 0;
+	if (any) {
+		cman_check_add(ret, "daemons", CMAN_DOUBT, NULL, "a restart replaces these with hawser " PACKAGE_VERSION ": %s",
+			clu_buf_text(&old));
+		cman_check_remedy(ret, "one node at a time: systemctl stop hawser.target; systemctl start hawser.target");
+	} else if (current) {
+		cman_check_add(ret, "daemons", CMAN_FINE, NULL, "%u run the installed programs already", current);
+	}
+	clu_buf_free(&old);
+	return any;
+}
+
+static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdict, struct cman_findings *ret)
+{
+	for (unsigned i = 0; i < sizeof(behaviour) / sizeof(behaviour[0]); i++) {
+		char *found = NULL;
+
+		if (clu_conf_xpath(conf, behaviour[i].xpath, &found) == 0)
+			cman_check_add(ret, "changes", verdict, NULL, "%s", behaviour[i].change);
+		free(found);
+	}
+}
+
+static void add_change(const struct cman_change *c, struct cman_findings *ret)
+{
+	static const char *const effects[] = {
+		[CMAN_LIVE] = "corosync takes it over while it runs",
+		[CMAN_NODE_RESTART] = "each node takes it over at its restart",
+		[CMAN_CLUSTER_RESTART] = "a restarted node could not talk to the others",
+	};
+	bool fault = c->effect == CMAN_CLUSTER_RESTART;
+
+	cman_check_add(ret, "corosync", fault ? CMAN_FAULT : CMAN_DOUBT,
+		fault ? "undo that change of cluster.conf, or stop all nodes before the first one starts again" : NULL,
+		"%s: %s -> %s: %s", c->key, *c->old ? c->old : "(not set)", *c->new ? c->new : "(not set)", effects[c->effect]);
+}
+
+/* The corosync.conf that corosync runs with, against the one that this release makes. */
+static void check_corosync(const struct cman_info *info, const struct clu_conf *conf, struct cman_findings *ret)
+{
+	static struct cman_plan plan;
+	struct clu_buf was = CLU_BUF_INIT, next = CLU_BUF_INIT, warns = CLU_BUF_INIT, errs = CLU_BUF_INIT;
+	struct cman_change *changes = NULL;
+	char path[PATH_MAX];
+	int n;
+
+	snprintf(path, sizeof(path), "%s/" CMAN_DOC_RUNNING, clu_path(CLU_PATH_RUN));
+	n = clu_store_read(path, MAX_COROSYNC_CONF, &was);
+	if (n == 0)
+		n = cman_doc_plan_running(info, conf, &plan, &next, &warns, &errs);
+	if (n == 0)
+		n = cman_change_list(clu_buf_text(&was), clu_buf_text(&next), &changes);
+	if (n < 0)
+		cman_check_add(ret, "corosync", CMAN_UNSURE, NULL, "its settings could not be compared: %s",
+			errs.len ? strtok(errs.data, "\n") : strerror(-n));
+	else if (n == 0)
+		cman_check_add(ret, "corosync", CMAN_FINE, NULL, "its settings stay the same");
+	for (int i = 0; i < n; i++)
+		add_change(&changes[i], ret);
+	free(changes);
+	clu_buf_free(&was);
+	clu_buf_free(&next);
+	clu_buf_free(&warns);
+	clu_buf_free(&errs);
+}
+
+static void check_quorum(const struct cman_info *info, struct cman_findings *ret)
+{
+	uint32_t left = info->total > info->own_votes ? info->total - info->own_votes : 0;
+	unsigned others = 0;
+
+	for (unsigned i = 0; i < info->n_members; i++)
+		others += info->members[i].member && info->members[i].nodeid != info->own_id;
+	if (others && left >= info->quorum)
+		cman_check_add(ret, "quorum", CMAN_FINE, NULL, "holds while this node restarts: %u votes remain, %u are needed", left,
+			info->quorum);
+	else
+		cman_check_add(ret, "quorum", CMAN_DOUBT, "bring the missing nodes back first: cman_tool nodes",
+			"all services stop while this node restarts: %u other members with %u votes remain, %u votes are needed",
+			others, left, info->quorum);
+}
+
+int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool json)
+{
+	static struct cman_findings found;
+	static struct cman_plan plan;
+	struct clu_buf out = CLU_BUF_INIT;
+	const struct cman_info *info;
+	struct clu_conf *conf = NULL;
+	bool pending;
+	int code, r;
+
+	cman_check_versions(&found);
+	pending = check_daemons(&found);
+	r = cman_info_get(&info);
+	if (r < 0)
+		cman_check_add(&found, "corosync", CMAN_UNSURE, NULL, "%s: its settings and the quorum were not checked",
+			r == -ENOTCONN ? "does not run" : strerror(-r));
+	if (!cman_check_document(name, over, &conf, &plan, &found)) {
+		cman_check_names(&plan, &found);
+		cman_check_peers(&plan, &found);
+		cman_check_conf(conf, &found);
+		check_behaviour(conf, pending || r < 0 ? CMAN_DOUBT : CMAN_FINE, &found);
+		if (r == 0) {
+			check_corosync(info, conf, &found);
+			check_quorum(info, &found);
+		}
+	}
+	code = cman_check_report(&found, json, &out);
+	fputs(clu_buf_text(&out), stdout);
+	clu_buf_free(&out);
+	clu_conf_unref(conf);
+	return code;
+}

@@ -2,14 +2,14 @@
 noinst_LTLIBRARIES += libccsdcore.la libccsdvalidate.la libccsquery.la libccstext.la
 CCSDCORE_SOURCES = ccsd/core/ccsd_doc.h ccsd/core/ccsd_doc.c ccsd/core/ccsd_core.h ccsd/core/ccsd_core_priv.h ccsd/core/ccsd_core.c \
 	ccsd/core/ccsd_agree.c ccsd/core/ccsd_say.c ccsd/core/ccsd_state.c ccsd/core/ccsd_disk.c ccsd/core/ccsd_request.c \
-	ccsd/core/ccsd_history.h ccsd/core/ccsd_history.c
+	ccsd/core/ccsd_history.h ccsd/core/ccsd_history.c ccsd/core/ccsd_edit.c
 libccsdcore_la_SOURCES = $(CCSDCORE_SOURCES)
 libccsdcore_la_LIBADD = libclucore.la
 libccsdvalidate_la_SOURCES = ccsd/check/ccsd_schema.h ccsd/check/ccsd_schema_priv.h ccsd/check/ccsd_schema.c ccsd/check/ccsd_schema_value.c \
 	ccsd/check/ccsd_findings.h ccsd/check/ccsd_findings.c ccsd/check/ccsd_validate.h ccsd/check/ccsd_validate.c ccsd/check/ccsd_refs.h \
 	ccsd/check/ccsd_refs_priv.h ccsd/check/ccsd_refs.c ccsd/check/ccsd_refs_names.c ccsd/check/ccsd_refs_fence.c ccsd/check/ccsd_refs_cman.c \
 	ccsd/check/ccsd_refs_times.c ccsd/check/ccsd_refs_rm.c ccsd/check/ccsd_change.c ccsd/check/ccsd_agents.c ccsd/check/ccsd_vet.h ccsd/check/ccsd_vet.c \
-	ccsd/check/ccsd_tolerate.h ccsd/check/ccsd_tolerate.c
+	ccsd/check/ccsd_tolerate.h ccsd/check/ccsd_tolerate.c ccsd/check/ccsd_hide.c
 libccsdvalidate_la_LIBADD = libclucore.la $(XML_LIBS)
 libccsquery_la_SOURCES = ccsd/lib/ccs_query.h ccsd/lib/ccs_query.c ccsd/lib/ccs_address.c
 libccsquery_la_LIBADD = $(XML_LIBS)
@@ -28,7 +28,7 @@ libccs_la_LIBADD = libccsquery.la libcluclient.la
 libccs_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 
 sbin_PROGRAMS += ccsd/ccsd ccs_tool ccs_config_validate ccs_config_dump ccs_test
-ccsd_ccsd_SOURCES = ccsd/daemon/ccsd_main.c ccsd/daemon/ccsd_history_read.c
+ccsd_ccsd_SOURCES = ccsd/daemon/ccsd_main.c ccsd/daemon/ccsd_watch.h ccsd/daemon/ccsd_watch.c ccsd/daemon/ccsd_history_read.c
 ccsd_ccsd_LDADD = libccsdcore.la libccsdvalidate.la libclushell.la
 ccs_tool_SOURCES = ccsd/tools/ccs_tool.h ccsd/tools/ccs_tool.c ccsd/tools/ccs_tool_update.c ccsd/tools/ccs_tool_list.h \
 	ccsd/tools/ccs_tool_list.c ccsd/tools/ccs_tool_rmlist.c ccsd/tools/ccs_tool_doc.h ccsd/tools/ccs_tool_doc.c ccsd/tools/ccs_tool_edit.h \

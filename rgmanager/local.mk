@@ -85,10 +85,12 @@ sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \
 	rgmanager/tools/clustat_history.h rgmanager/tools/clustat_history.c \
 	rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
+clustat_SOURCES += rgmanager/tools/rg_members.h rgmanager/tools/rg_members.c
 clustat_LDADD = libcmanbase.la librgcore.la libcluclient.la $(JANSSON_LIBS)
 clusvcadm_SOURCES = rgmanager/tools/clusvcadm.c rgmanager/tools/clusvcadm_why.h rgmanager/tools/clusvcadm_why.c \
 	rgmanager/tools/clusvcadm_run.h rgmanager/tools/clusvcadm_run.c rgmanager/tools/clusvcadm_drain.h rgmanager/tools/clusvcadm_drain.c \
 	rgmanager/tools/clusvcadm_dry.h rgmanager/tools/clusvcadm_dry.c rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
+clusvcadm_SOURCES += rgmanager/tools/rg_members.h rgmanager/tools/rg_members.c
 clusvcadm_LDADD = libcmanbase.la librgcore.la libcluclient.la $(JANSSON_LIBS)
 dist_man_MANS += man/rgmanager.8 man/clustat.8 man/clusvcadm.8
 

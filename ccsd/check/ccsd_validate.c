@@ -11,6 +11,7 @@
 
 #include "ccsd_refs.h"
 #include "ccsd_tolerate.h"
+#include "clu_secret.h"
 
 #define MAX_COMPARED 2000	/* findings of each severity that are compared between two versions */
 
@@ -124,6 +125,9 @@ static void check_attrs(struct walk *w, const struct clu_node *n, const struct c
 		struct clu_buf must = CLU_BUF_INIT;
 
 		a = ccsd_elem_attr(e, name);
+		if (!strcmp(value, CLU_SECRET_MASK))
+			ccsd_found(w->f, CCSD_ERROR, "hidden-value", n, name, "%.80s=\"" CLU_SECRET_MASK "\" in <%s>: the value is "
+				"hidden, as in the copy that a reader gets; start from root's copy", name, clu_node_name(n));
 		if (!a && !ccsd_elem_loose(e))
 			unknown_attr(w, n, e, name);
 		else if (a && a->old)

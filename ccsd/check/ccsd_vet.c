@@ -32,15 +32,26 @@ int ccsd_vet_file(void *ctx, const void *data, size_t len, struct ccsd_verdict *
 	return vet(ctx, data, len, CCSD_IN_PLACE, ret);
 }
 
-int ccsd_vet_again(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings)
+static int vet_next(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, enum ccsd_leniency how,
+	struct clu_buf *findings)
 {
 	struct ccsd_report report;
-	int r = ccsd_check_next(ctx, data, len, FILE_NAME, CCSD_LAX, running->data, running->len, &report);
+	int r = ccsd_check_next(ctx, data, len, FILE_NAME, how, running->data, running->len, &report);
 
 	clu_buf_free(findings);
 	ccsd_findings_text(&report.findings, FILE_NAME, CCSD_ERROR, findings);
 	ccsd_report_free(&report);
 	return r;
+}
+
+int ccsd_vet_again(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings)
+{
+	return vet_next(ctx, running, data, len, CCSD_LAX, findings);
+}
+
+int ccsd_vet_edit(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings)
+{
+	return vet_next(ctx, running, data, len, CCSD_STRICT, findings);
 }
 
 int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,

@@ -17,6 +17,12 @@ int ccsd_vet_file(void *ctx, const void *data, size_t len, struct ccsd_verdict *
 /* A ccsd_recheck_fn. ctx: a struct ccsd_schema. */
 int ccsd_vet_again(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings);
 
+/* The same for an edited file, as strict as ccs_tool: a typo is refused. */
+int ccsd_vet_edit(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings);
+
+/* ccsd_hide.c: a ccsd_hide_fn. ctx: a struct ccsd_schema. */
+int ccsd_vet_hide(void *ctx, const struct ccsd_doc *doc, struct clu_buf *ret);
+
 /* A ccsd_change_fn. ctx is not looked at. */
 int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,
 	unsigned n_members, struct clu_buf *findings);

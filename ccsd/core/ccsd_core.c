@@ -26,6 +26,8 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 		return NULL;
 	c->check = cfg->check;
 	c->recheck = cfg->recheck;
+	c->check_edit = cfg->check_edit;
+	c->hide = cfg->hide;
 	c->change = cfg->change;
 	c->check_ctx = cfg->check_ctx;
 	c->conf_path = strdup(cfg->conf_path);
@@ -107,6 +109,7 @@ void ccsd_core_free(void *core)
 	ccsd_doc_unref(c->store_doc);
 	ccsd_doc_unref(c->req.doc);
 	ccsd_doc_unref(c->checked);
+	ccsd_doc_unref(c->edited);
 	free(c->conf_path);
 	free(c->record_path);
 	free(c->history_path);
@@ -230,13 +233,16 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 	case CLU_EV_SHUTDOWN:
 		on_shutdown(c, out);
 		break;
+	case CLU_EV_DEVICE:
+		ccsd_on_edit(c, ev->u.device.data, ev->u.device.len, out);
+		break;
 	case CLU_EV_CHILD:	/* runs nothing */
 	case CLU_EV_CONFIG:	/* is where it comes from */
-	case CLU_EV_DEVICE:
 	case CLU_NEVENTS:
 	default:
 		break;
 	}
+	ccsd_edit_progress(c, out);
 	return err ? err : clu_out_error(out);
 }
 

@@ -44,6 +44,8 @@
  * Each member keeps what is agreed in its history (ccsd_history.h), behind the write of cluster.conf, but before its
  * record may hold something else. A history that cannot be written holds up nothing.
  *
+ * A DEVICE event carries the content of cluster.conf after someone wrote it (ccsd_edit.c).
+ *
  * On -ENOMEM of a step the state may be half changed: the daemon ends, and what is on
  * disk is consistent.
  */
@@ -82,6 +84,9 @@ typedef int (*ccsd_change_fn)(void *ctx, const struct ccsd_doc *old, const struc
  */
 typedef int (*ccsd_recheck_fn)(void *ctx, const struct ccsd_doc *running, const void *data, size_t len, struct clu_buf *findings);
 
+/* Appends the document without its secrets: what a reader may get. 0 or a negative errno. */
+typedef int (*ccsd_hide_fn)(void *ctx, const struct ccsd_doc *doc, struct clu_buf *ret);
+
 /* The newest entry that was found in the history; all 0: none. */
 struct ccsd_newest {
 	uint64_t seq, version, digest;
@@ -100,6 +105,8 @@ struct ccsd_cfg {
 	ccsd_check_fn check;		/* of new versions */
 	ccsd_check_fn check_file;	/* of `file`; NULL: the same */
 	ccsd_recheck_fn recheck;	/* NULL: the first verdict stands */
+	ccsd_recheck_fn check_edit;	/* the only verdict on an edited file; NULL: edits are ignored */
+	ccsd_hide_fn hide;		/* NULL: readers get no document */
 	ccsd_change_fn change;
 	void *check_ctx;
 	const char *history_path;	/* folder; NULL: no history is kept */

@@ -72,7 +72,8 @@ enum ccsd_store { CCSD_STORE_NONE, CCSD_STORE_RECORD, CCSD_STORE_ASIDE, CCSD_STO
 struct ccsd_core {
 	char *conf_path, *record_path, *history_path;
 	ccsd_check_fn check;
-	ccsd_recheck_fn recheck;
+	ccsd_recheck_fn recheck, check_edit;
+	ccsd_hide_fn hide;
 	ccsd_change_fn change;
 	void *check_ctx;
 	struct ccsd_doc *checked;	/* the last one that was found valid here */
@@ -121,6 +122,7 @@ struct ccsd_core {
 
 	uint64_t next_tag;
 	struct ccsd_req req;
+	struct ccsd_doc *edited;	/* an edited file that waits to be sent */
 };
 
 /*
@@ -163,7 +165,16 @@ uint64_t ccsd_disk_deadline(const struct ccsd_core *c);
 void ccsd_on_stored(struct ccsd_core *c, const struct clu_stored *s, struct clu_out *out);
 void ccsd_put_in_force(struct ccsd_core *c, struct ccsd_doc *doc, const char *why, struct clu_out *out);
 
+/* ccsd_edit.c: an edited cluster.conf */
+#define CCSD_EDIT_CLIENT UINT64_MAX	/* stands for the client of the update that sends it */
+void ccsd_on_edit(struct ccsd_core *c, const void *data, size_t len, struct clu_out *out);
+void ccsd_edit_progress(struct ccsd_core *c, struct clu_out *out);
+void ccsd_edit_refused(const struct ccsd_core *c, const char *why, const char *findings, struct clu_out *out);
+bool ccsd_edit_is_watched(const struct ccsd_core *c);
+bool ccsd_doc_has_bytes(const struct ccsd_doc *d, const void *data, size_t len);
+
 /* ccsd_request.c: the clients */
+void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Hawser__CcsdRequest *q, struct clu_out *out);
 void ccsd_on_request(struct ccsd_core *c, const struct clu_request *r, struct clu_out *out);
 void ccsd_req_established(struct ccsd_core *c, struct clu_out *out);
 void ccsd_req_back_to_queue(struct ccsd_core *c);

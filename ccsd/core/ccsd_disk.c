@@ -177,6 +177,9 @@ void ccsd_put_in_force(struct ccsd_core *c, struct ccsd_doc *doc, const char *wh
 	clu_out_note(out, CLU_NOTICE, "conf.version", "cluster.conf", from, to, why, "digest=%016llx bytes=%zu",
 		(unsigned long long)doc->digest, doc->len);
 	ccsd_doc_set(&c->in_force, doc);
+	if (c->edited && !ccsd_doc_same(c->edited, doc))
+		ccsd_edit_refused(c, "another version came first and replaced the file; edit it again", "", out);
+	c->edited = ccsd_doc_unref(c->edited);
 	clu_out_config(out, doc->data, doc->len);
 	news.version = doc->version;
 	news.document.data = (uint8_t *)doc->data;

@@ -20,8 +20,10 @@ static void answer(struct ccsd_core *c, uint64_t client, int error, const char *
 static void get(struct ccsd_core *c, const struct clu_request *r, const Hawser__CcsdRequest *q, struct clu_out *out)
 {
 	Hawser__CcsdAnswer a = HAWSER__CCSD_ANSWER__INIT;
+	struct clu_buf hidden = CLU_BUF_INIT;
+	int err = 0;
 
-	if (!r->admin) {
+	if (!r->admin && !c->hide) {
 		answer(c, r->client, -EACCES, "only root and members of the group haclient may read cluster.conf: it holds "
 			"passwords", out);
 		return;
@@ -37,13 +39,16 @@ static void get(struct ccsd_core *c, const struct clu_request *r, const Hawser__
 		return;
 	}
 	a.version = c->in_force->version;
-	if (q->known != c->in_force->version) {
-		a.document.data = (uint8_t *)c->in_force->data;
-		a.document.len = c->in_force->len;
+	if (q->known != c->in_force->version && r->admin) {
+		a.document = (ProtobufCBinaryData){ c->in_force->len, (uint8_t *)c->in_force->data };
+	} else if (q->known != c->in_force->version) {
+		err = c->hide(c->check_ctx, c->in_force, &hidden);
+		a.document = (ProtobufCBinaryData){ err ? 0 : hidden.len, (uint8_t *)hidden.data };
 	}
 	a.cluster = c->cluster;
 	a.quorate = c->quorate;
-	clu_out_reply_pb(out, r->client, 0, &a.base);
+	clu_out_reply_pb(out, r->client, err, &a.base);
+	clu_buf_free(&hidden);
 }
 
 static void status(struct ccsd_core *c, const struct clu_request *r, struct clu_out *out)
@@ -73,6 +78,15 @@ static void forget(struct ccsd_core *c)
 	memset(&c->req, 0, sizeof(c->req));
 }
 
+/* The update of an edited file has no client: its failure is logged. */
+static void reply_update(struct ccsd_core *c, uint64_t client, int error, const Hawser__CcsdAnswer *a, struct clu_out *out)
+{
+	if (client != CCSD_EDIT_CLIENT)
+		clu_out_reply_pb(out, client, error, &a->base);
+	else if (error)
+		ccsd_edit_refused(c, a->why, a->n_findings ? a->findings[0] : "", out);
+}
+
 void ccsd_req_finish(struct ccsd_core *c, int error, const char *why, char **findings, size_t n_findings,
 	struct clu_out *out)
 {
@@ -86,7 +100,7 @@ void ccsd_req_finish(struct ccsd_core *c, int error, const char *why, char **fin
 	a.why = (char *)why;
 	a.findings = findings;
 	a.n_findings = n_findings;
-	clu_out_reply_pb(out, c->req.client, error, &a.base);
+	reply_update(c, c->req.client, error, &a, out);
 	if (!CLU_PLANTED(CCSD_TWO_ANSWERS))
 		forget(c);
 }
@@ -213,11 +227,10 @@ static void refuse(struct ccsd_core *c, const struct clu_request *r, int error, 
 	a.why = (char *)why;
 	a.findings = &one;
 	a.n_findings = one && *one;
-	clu_out_reply_pb(out, r->client, error, &a.base);
+	reply_update(c, r->client, error, &a, out);
 }
 
-static void update(struct ccsd_core *c, const struct clu_request *r, const Hawser__CcsdRequest *q,
-	struct clu_out *out)
+void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Hawser__CcsdRequest *q, struct clu_out *out)
 {
 	struct ccsd_verdict v = { .findings = CLU_BUF_INIT };
 	char wait[CCSD_REASON_MAX], why[CCSD_REASON_MAX];
@@ -232,6 +245,16 @@ static void update(struct ccsd_core *c, const struct clu_request *r, const Hawse
 	}
 	if (!q->document.len || q->document.len > CCSD_DOC_MAX) {
 		refuse(c, r, -EFBIG, "the document is empty or larger than " CCSD_DOC_MAX_TEXT, NULL, out);
+		return;
+	}
+	/* The watch has sent the file before "ccs_tool update" came to it. */
+	if (c->quorate && ccsd_doc_has_bytes(c->in_force, q->document.data, q->document.len) && ccsd_edit_is_watched(c)) {
+		Hawser__CcsdAnswer a = HAWSER__CCSD_ANSWER__INIT;
+
+		a.version = a.old_version = c->in_force->version;
+		a.quorate = true;
+		a.why = (char *)"this version is in force already";
+		reply_update(c, r->client, 0, &a, out);
 		return;
 	}
 	err = ccsd_check_successor(c, q->document.data, q->document.len, &v);
@@ -289,7 +312,7 @@ void ccsd_on_request(struct ccsd_core *c, const struct clu_request *r, struct cl
 	else if (!strcmp(q->verb, "status"))
 		status(c, r, out);
 	else if (!strcmp(q->verb, "update"))
-		update(c, r, q, out);
+		ccsd_req_update(c, r, q, out);
 	else
 		answer(c, r->client, -EINVAL, "unknown request: are tool and daemon of one release?", out);
 	if (q)

@@ -8,6 +8,7 @@
 #include "ccsd_core.h"
 #include "ccsd_validate.h"
 #include "ccsd_vet.h"
+#include "ccsd_watch.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_shell.h"
@@ -80,7 +81,8 @@ static void *core_new(void *opt_ctx, const char **why)
 	struct clu_buf path = CLU_BUF_INIT, file = CLU_BUF_INIT, record = CLU_BUF_INIT, history = CLU_BUF_INIT;
 	const char *conf_path = clu_path(CLU_PATH_CONF), *reason;
 	struct ccsd_cfg cfg = { .conf_path = conf_path, .check = ccsd_vet_document,
-		.check_file = ccsd_vet_file, .recheck = ccsd_vet_again, .change = ccsd_vet_change };
+		.check_file = ccsd_vet_file, .recheck = ccsd_vet_again, .check_edit = ccsd_vet_edit, .hide = ccsd_vet_hide,
+		.change = ccsd_vet_change };
 	int r;
 
 	clu_buf_printf(&path, "%s/cluster.rng", clu_path(CLU_PATH_DATA));
@@ -143,11 +145,12 @@ int main(int argc, char **argv)
 	const struct clu_daemon d = {
 		.ops = &ccsd_core_ops,
 		.summary = "keeps cluster.conf the same on all nodes of a cluster",
-		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_NO_COROSYNC,
+		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_NO_COROSYNC | CLU_WANT_PRIVATE_NEWS,
 		.opt_ctx = &state,
 		.max_request = MAX_MESSAGE,
 		.core_new = core_new,
 		.core_free = ccsd_core_free,
+		.device = &ccsd_watch_ops,
 	};
 	int r = clu_shell_main(&d, argc, argv);
 

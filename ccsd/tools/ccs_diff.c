@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "ccs_diff.h"
+#include "clu_secret.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -104,6 +105,7 @@ static void put_touched(const struct differ *d, const struct place *p, struct cl
 
 static void add(struct differ *d, char kind, const struct place *p, const char *attr, const char *was, const char *is)
 {
+	const char *element;
 	struct clu_buf people = CLU_BUF_INIT, elements = CLU_BUF_INIT, touched = CLU_BUF_INIT;
 	struct ccs_change *list = realloc(d->out->list, (d->out->n + 1) * sizeof(*list)), *c;
 	const char *who;
@@ -124,9 +126,11 @@ static void add(struct differ *d, char kind, const struct place *p, const char *
 	if (c->effect == CCS_SERVICE && !touched.len)
 		c->effect = CCS_NONE;		/* a shared resource that nobody uses */
 	c->path = strdup(clu_buf_text(&people));
+	element = strrchr(clu_buf_text(&elements), '/');
+	element = element ? element + 1 : clu_buf_text(&elements);
 	c->who = strdup(touched.len ? clu_buf_text(&touched) : who ? who : "");
-	c->was = was ? strdup(ccs_shown(attr, was)) : NULL;
-	c->is = is ? strdup(ccs_shown(attr, is)) : NULL;
+	c->was = was ? strdup(clu_secret_shown(element, attr, was)) : NULL;
+	c->is = is ? strdup(clu_secret_shown(element, attr, is)) : NULL;
 	d->out->n++;
 	if (people.error || elements.error || touched.error || !c->path || !c->who || (was && !c->was) || (is && !c->is))
 		d->out->error = -ENOMEM;

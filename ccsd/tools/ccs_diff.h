@@ -45,7 +45,4 @@ enum ccs_effect ccs_diff_rule(const char *elements, const char *attr, bool knet,
 /* The attribute that an element is named by, as it stands, or NULL. */
 const char *ccs_diff_key(const struct clu_node *n);
 
-/* A value for the screen: passwords are nobody's business there. */
-const char *ccs_shown(const char *attr, const char *value);
-
 #endif

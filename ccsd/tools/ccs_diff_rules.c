@@ -45,6 +45,7 @@ static const struct rule {
 	{ "cluster/quorumd", " device label interval tko ", CCS_CLUSTER, disk },
 	{ "cluster/quorumd*", "*", CCS_DAEMON, disk },
 	{ "cluster/dlm*", "*", CCS_DAEMON, locks },
+	{ "cluster/ccsd", "*", CCS_LIVE, members },
 	{ "cluster/logging*", "*", CCS_LIVE, members },
 	{ "cluster/rm", " central_processing disabled ", CCS_DAEMON, services },
 	{ "cluster/rm", "*", CCS_LIVE, services },
@@ -105,11 +106,4 @@ const char *ccs_diff_key(const struct clu_node *n)
 		if (clu_node_attr(n, keys[i]))
 			return clu_node_attr(n, keys[i]);
 	return NULL;
-}
-
-const char *ccs_shown(const char *attr, const char *value)
-{
-	bool secret = strstr(attr, "passw") && !strstr(attr, "script");
-
-	return secret || !strcmp(attr, "secret_key") ? "***" : value;
 }

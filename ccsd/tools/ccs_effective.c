@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "ccs_diff.h"
+#include "clu_secret.h"
 
 struct teller {
 	const struct clu_conf *conf;
@@ -23,7 +24,7 @@ static void tell(struct teller *t, const char *people, const char *attr, const s
 
 	clu_buf_printf(&path, "%s/@%s", people, attr);
 	v.path = clu_buf_text(&path);
-	v.value = ccs_shown(attr, as->value);
+	v.value = clu_secret_shown(strrchr(people, '/') ? strrchr(people, '/') + 1 : people, attr, as->value);
 	if (path.error)
 		t->error = path.error;
 	else

@@ -103,7 +103,7 @@ int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *afte
 		bool error = f->severity == CCSD_ERROR;
 
 		/* What is added first is used by the next edit. */
-		if (f->severity == CCSD_NOTE || (f->severity == CCSD_WARNING && (kind != CCS_EDIT_SPREAD || !strcmp(f->id, "unused"))))
+		if (f->severity == CCSD_NOTE || (!error && (kind != CCS_EDIT_SPREAD || !strcmp(f->id, "unused"))))
 			continue;
 		if (count_kind(&is.findings, f) <= count_kind(&was.findings, f))
 			continue;

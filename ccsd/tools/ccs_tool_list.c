@@ -15,6 +15,7 @@
 #include "clu_cell.h"
 #include "clu_conf.h"
 #include "clu_path.h"
+#include "clu_secret.h"
 #include "clu_table.h"
 
 bool ccs_list_options(int argc, char **argv, struct ccs_list_opts *ret)
@@ -64,7 +65,7 @@ static void print_properties(const struct clu_node *n, const char *const *but)
 
 	for (unsigned i = 0; clu_node_attr_at(n, i, &name, &value); i++)
 		if (!listed(name, but))
-			printf(" %s=%s", name, ccs_shown(name, value));
+			printf(" %s=%s", name, clu_secret_shown(clu_node_name(n), name, value));
 	putchar('\n');
 }
 
@@ -75,7 +76,7 @@ json_t *ccs_list_properties(const struct clu_node *n, const char *const *but)
 
 	for (unsigned i = 0; clu_node_attr_at(n, i, &name, &value); i++)
 		if (!listed(name, but))
-			json_object_set_new(o, name, json_string(ccs_shown(name, value)));
+			json_object_set_new(o, name, json_string(clu_secret_shown(clu_node_name(n), name, value)));
 	return o;
 }
 

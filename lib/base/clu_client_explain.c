@@ -26,7 +26,7 @@ void clu_client_explain(const char *daemon, int error, struct clu_buf *ret)
 		break;
 	case EACCES:
 		clu_buf_printf(ret, "%s: permission denied (you are neither root nor in group haclient); run this as "
-			"root", daemon);
+			"root, or join the group hawser-viewer or hawser-operator: see hawser(7)", daemon);
 		break;
 	case EPERM:
 		clu_buf_printf(ret, "%s: refused (this needs root or the effective group haclient); run this as root, "

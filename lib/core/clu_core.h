@@ -109,6 +109,7 @@ struct clu_request {
 	uint32_t uid, gid;
 	int32_t pid;
 	bool admin;		/* uid 0 or group haclient: may change things; others only read */
+	bool operate;		/* group hawser-operator: may run services too */
 	const void *data;
 	size_t len;
 };

@@ -44,7 +44,8 @@ struct conn {
 	qb_ipcs_connection_t *qb;
 	uint32_t uid, gid;
 	int32_t pid;
-	bool admin, subscribed;
+	enum clu_role role;
+	bool subscribed;
 	bool closed;			/* libqb has told us its end */
 	bool dropping;			/* we have asked libqb to end it */
 	struct open_request open[MAX_OPEN_REQUESTS];
@@ -70,7 +71,7 @@ static void flush(struct conn *c);
 
 /* ---- who may do what ---- */
 
-static struct conn *conn_new(struct clu_ipc_server *s, qb_ipcs_connection_t *qb, uid_t uid, gid_t gid, bool admin)
+static struct conn *conn_new(struct clu_ipc_server *s, qb_ipcs_connection_t *qb, uid_t uid, gid_t gid, enum clu_role role)
 {
 	struct conn *c = calloc(1, sizeof(*c));
 	struct qb_ipcs_connection_stats_2 *st;
@@ -81,7 +82,7 @@ static struct conn *conn_new(struct clu_ipc_server *s, qb_ipcs_connection_t *qb,
 	c->qb = qb;
 	c->uid = uid;
 	c->gid = gid;
-	c->admin = admin;
+	c->role = role;
 	c->queue_end = &c->queue;
 	st = qb_ipcs_connection_stats_get_2(qb, QB_FALSE);
 	if (st)
@@ -97,17 +98,12 @@ static int32_t on_accept(qb_ipcs_connection_t *qb, uid_t uid, gid_t gid)
 {
 	struct clu_ipc_server *s = qb_ipcs_connection_service_context_get(qb);
 	struct conn *c;
-	gid_t ha;
 	/* Who runs the daemon could do all with it anyway. */
-	bool listed = false, admin = !uid || uid == geteuid();
+	enum clu_role role = !uid || uid == geteuid() ? CLU_ROLE_ADMIN : clu_ipc_role("/etc/passwd", "/etc/group", uid, gid);
 
-	if (!admin) {
-		listed = clu_ipc_is_listed(uid, &ha);
-		admin = ha != (gid_t)-1 && gid == ha;
-	}
-	if (!admin && !listed) {
-		clu_log(CLU_NOTICE, "a connection was refused: uid %u is neither root nor in group " CLU_IPC_GROUP
-			"; add the user to that group if this was intended", (unsigned)uid);
+	if (role == CLU_ROLE_NONE) {
+		clu_log(CLU_NOTICE, "a connection was refused: uid %u is neither root nor in group " CLU_GROUP_ADMIN ", "
+			CLU_GROUP_OPERATOR " or " CLU_GROUP_VIEWER "; add the user to one if this was intended", (unsigned)uid);
 		return -EACCES;
 	}
 	if (qb_ipcs_connection_get_buffer_size(qb) > (int32_t)MAX_BUFFER) {
@@ -120,7 +116,7 @@ static int32_t on_accept(qb_ipcs_connection_t *qb, uid_t uid, gid_t gid)
 			s->count);
 		return -EBUSY;
 	}
-	c = conn_new(s, qb, uid, gid, admin);
+	c = conn_new(s, qb, uid, gid, role);
 	if (!c)
 		return -ENOMEM;
 	qb_ipcs_context_set(qb, c);
@@ -279,7 +275,8 @@ static void answer_text(struct conn *c, uint64_t tag, void (*make)(void *ctx, st
 static void core_request(struct conn *c, uint64_t tag, const char *data, size_t len, bool own)
 {
 	struct clu_ipc_server *s = c->s;
-	struct clu_request req = { .uid = c->uid, .gid = c->gid, .pid = c->pid, .admin = c->admin, .len = len };
+	struct clu_request req = { .uid = c->uid, .gid = c->gid, .pid = c->pid, .admin = c->role == CLU_ROLE_ADMIN,
+		.operate = c->role == CLU_ROLE_OPERATOR, .len = len };
 	char *copy = NULL;
 	unsigned i;
 
@@ -353,11 +350,14 @@ static int32_t on_message(qb_ipcs_connection_t *qb, void *data, size_t size)
 		core_piece(c, &head, (const char *)data + sizeof(head), size - sizeof(head));
 		break;
 	case CLU_IPC_SUBSCRIBE:
-		c->subscribed = true;
-		say(c, CLU_IPC_ANSWER, head.tag, 0, NULL, 0);
+		c->subscribed = c->role == CLU_ROLE_ADMIN || !c->s->h.private_news;
+		say(c, CLU_IPC_ANSWER, head.tag, c->subscribed ? 0 : -EACCES, NULL, 0);
 		break;
 	case CLU_IPC_DUMP:
-		answer_text(c, head.tag, c->s->h.dump);
+		if (c->role == CLU_ROLE_ADMIN || !c->s->h.private_dump)
+			answer_text(c, head.tag, c->s->h.dump);
+		else
+			say(c, CLU_IPC_ANSWER, head.tag, -EACCES, NULL, 0);
 		break;
 	case CLU_IPC_HISTORY:
 		answer_text(c, head.tag, c->s->h.history);

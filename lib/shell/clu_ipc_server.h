@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The admin socket of a daemon: libqb IPC service "hawser-NAME" in the default
- * qb_loop. uid 0, the daemon's own user, and processes whose effective group is
- * haclient may do everything; users that the group database lists in haclient may read; all
- * others are refused. Bounds: 128 connections, 16 unanswered requests per
+ * qb_loop. clu_ipc_access.h decides who may connect, and with which role.
+ * Bounds: 128 connections, 16 unanswered requests per
  * connection, and a queue per connection; who goes above gets -EBUSY, or, when he
  * does not read what was sent to him, loses the connection. Nothing here blocks.
  */
@@ -22,6 +21,7 @@ struct clu_ipc_handlers {
 	void (*dump)(void *ctx, struct clu_buf *ret);
 	void (*history)(void *ctx, struct clu_buf *ret);
 	void *ctx;
+	bool private_news, private_dump;	/* these hold secrets: only an administrator gets them */
 };
 
 /*

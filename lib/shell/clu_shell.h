@@ -45,6 +45,10 @@ enum clu_want {
 	CLU_WANT_OUTPUT = 1 << 9,
 	/* With CLU_WANT_WATCHDOG: a sudden end resets the machine only after clu_shell_arm(). */
 	CLU_WANT_ARM_LATER = 1 << 10,
+	/* Its notifications hold secrets: only administrators may subscribe. */
+	CLU_WANT_PRIVATE_NEWS = 1 << 11,
+	/* The same for the dump of its state. */
+	CLU_WANT_PRIVATE_DUMP = 1 << 12,
 };
 
 /*

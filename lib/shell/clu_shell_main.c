@@ -364,7 +364,8 @@ void clu_shell_arm(struct clu_shell *s)
 
 static int run_daemon(struct clu_shell *s, struct start_end *e, int armed_fd)
 {
-	const struct clu_ipc_handlers handlers = { on_request, on_gone, on_dump, on_history, s };
+	const struct clu_ipc_handlers handlers = { on_request, on_gone, on_dump, on_history, s,
+		(s->d->want & CLU_WANT_PRIVATE_NEWS) != 0, (s->d->want & CLU_WANT_PRIVATE_DUMP) != 0 };
 	const char *name = s->d->ops->name, *why = NULL;
 	struct clu_buf words = CLU_BUF_INIT;
 	struct guard guard = { .e = e };

@@ -202,8 +202,8 @@ void rg_on_request(struct rg *rg, const struct clu_request *r)
 		on_wait(rg, r->client, q->ticket);
 	else if ((strcmp(q->verb, "op") != 0 && !dry) || verb == RG_V_NONE)
 		clu_out_reply(rg->out, r->client, -EINVAL, NULL, 0);
-	else if (!r->admin && !dry)
-		answer(rg, r->client, RG_EPERM, "only root and group haclient may change services");
+	else if (!r->admin && !r->operate && !dry)
+		answer(rg, r->client, RG_EPERM, "only root and the groups haclient and hawser-operator may change services");
 	else
 		send_op(rg, r->client, verb, q, dry);
 	hawser__rg_request__free_unpacked(q, NULL);

@@ -157,7 +157,7 @@ int main(int argc, char **argv)
 		.ops = &rg_ops,
 		.summary = "decides where each service runs; starts, watches and moves it",
 		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_FENCED | CLU_WANT_WATCHDOG |
-			CLU_WANT_OUTPUT,
+			CLU_WANT_OUTPUT | CLU_WANT_PRIVATE_DUMP,
 		.opts = opts,
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
 		.max_request = 1024 * 1024,

@@ -17,7 +17,7 @@
 #include "clu_table.h"
 #include "clustat_history.h"
 #include "clustat_print.h"
-#include "cman_info.h"
+#include "rg_members.h"
 #include "rgmanager.pb-c.h"
 
 static struct {
@@ -150,7 +150,7 @@ static int report(void)
 	struct clustat_service *services = NULL;
 	struct clustat_report r = { .only_node = opt.node, .only_service = *opt.service ? opt.service : NULL,
 		.long_form = opt.long_form, .terse = *opt.service && !isatty(STDOUT_FILENO) };
-	int code = cman_info_get(&info);
+	int code = rg_members_get(&info);
 
 	if (code < 0)
 		return no_cluster(code);
@@ -207,7 +207,7 @@ static int usage(FILE *f, int code)
 static int local_id(void)
 {
 	const struct cman_info *info;
-	int r = cman_info_get(&info);
+	int r = rg_members_get(&info);
 
 	if (r < 0)
 		return no_cluster(r);
@@ -218,7 +218,7 @@ static int local_id(void)
 static int quorum(void)
 {
 	const struct cman_info *info;
-	int r = cman_info_get(&info);
+	int r = rg_members_get(&info);
 
 	return r < 0 ? no_cluster(r) : !info->quorate;
 }

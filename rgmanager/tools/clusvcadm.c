@@ -15,7 +15,7 @@
 #include "clusvcadm_run.h"
 #include "clusvcadm_why.h"
 #include "cman_call.h"
-#include "cman_info.h"
+#include "rg_members.h"
 #include "rg_core.h"
 #include "rgmanager.pb-c.h"
 
@@ -73,7 +73,7 @@ static unsigned common(const char *a, const char *b)
 static bool reach_cluster(const struct cman_info **ret)
 {
 	struct clu_buf why = CLU_BUF_INIT;
-	int r = cman_info_get(ret);
+	int r = rg_members_get(ret);
 
 	if (r >= 0)
 		return true;

@@ -229,6 +229,7 @@ struct sim_world {
 	void *rings_made;	/* sim_ring_form.c */
 	struct sim_parsed *parsed;	/* sim_parse.c */
 	struct clu_conf *conf;	/* the cluster.conf all nodes begin with; owned by the caller */
+	unsigned more_load;	/* the bounds on state and messages are made for a few services: they grow by this multiple */
 	sim_nodes fenced_by[SIM_MAX_NODES + 1];	/* per victim: whose agents said that they switched it */
 	struct sim_quorum_rules quorum;
 	struct sim_qdisk *qdisk;	/* NULL: none */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Asks a daemon of clu_echo.c: clu_echo_ctl NAME REQUEST [DEADLINE_MS]. REQUEST "@dump" and
+ * Asks a daemon of clu_echo.c: clu_echo_ctl NAME REQUEST [DEADLINE_MS]. REQUEST "@dump", "@subscribe" and
  * "@history" are the shell's own. Prints the answer; exit code = errno of a failed call, with the reason on stderr.
  */
 #include <stdio.h>
@@ -8,6 +8,17 @@
 #include <string.h>
 
 #include "clu_client.h"
+
+static int subscribe(const char *daemon, uint32_t deadline)
+{
+	struct clu_client *c = NULL;
+	int r = clu_client_connect(daemon, deadline, 0, &c);
+
+	if (r == 0)
+		r = clu_client_subscribe(c, deadline);
+	clu_client_close(c);
+	return r;
+}
 
 int main(int argc, char **argv)
 {
@@ -21,6 +32,8 @@ int main(int argc, char **argv)
 		r = clu_client_dump(argv[1], deadline, &b);
 	else if (!strcmp(argv[2], "@history"))
 		r = clu_client_history(argv[1], deadline, &b);
+	else if (!strcmp(argv[2], "@subscribe"))
+		r = subscribe(argv[1], deadline);
 	else
 		r = clu_client_once(argv[1], argv[2], strlen(argv[2]), deadline, &b);
 	fwrite(clu_buf_text(&b), 1, b.len, stdout);

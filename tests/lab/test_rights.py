@@ -1,0 +1,166 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Roles at the admin sockets, and secrets: what is planted in cluster.conf reaches no log, command line or reader."""
+import errno
+import glob
+import json
+import os
+import re
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, wait_for
+from hawserlab.lab_cluster import STAGE
+from hawserlab.lab_conf import CLUSTER_CONF
+from hawserlab.lab_lab import TOP
+
+CTL = os.environ.get("HAWSER_BUILD", TOP + "/build") + "/clu_echo_ctl"
+
+pytestmark = pytest.mark.needs("ccsd", "fenced", "rgmanager", "clustat", "clusvcadm", "ccs_tool")
+
+SECRET = "planted-"
+SWITCH = ('<fencedevice name="switch" agent="/etc/cluster/fence_site" ipaddr="switch" passwd="planted-passwd" '
+          'community="planted-community" snmp_priv_passwd="planted-priv" hexadecimal_kg="planted-kg"/>')
+# Records every command line of the node while it runs. It fails, and repeats its input as a verbose agent does.
+AGENT = """#!/bin/sh
+cat /proc/[0-9]*/cmdline | tr '\\0' ' ' >>/var/log/cluster/command-lines
+cat >&2
+exit 1
+"""
+RM = lab_conf.script_service("w", "/etc/cluster/witness-w") + """
+    <!-- the old password was planted-comment -->
+    <service name="off" autostart="0">
+      <netfs name="share" host="h" export="/e" mountpoint="/m" fstype="cifs" options="user=u,password=planted-option"/>
+      <script name="s" file="/etc/cluster/witness-w" pin="planted-unknown"/>
+    </service>"""
+READS = (("clustat",), ("clustat", "-x"), ("clustat", "--json"), ("clustat", "--history"), ("clusvcadm", "--why", "w"),
+         ("clusvcadm", "-r", "w", "--dry-run"), ("fence_tool", "ls"), ("fence_tool", "dump"), ("ccs_config_dump", "-r"),
+         ("ccs_tool", "query", "//fencedevice[@name='switch']/@community"))
+ADD_USERS = """groupadd -f -r hawser-viewer; groupadd -f -r hawser-operator; groupadd -f -r haclient
+useradd -M -U -G hawser-viewer viewer; useradd -M -U -G hawser-operator op
+useradd -M -U -G haclient ha; useradd -M -U other"""
+
+
+@pytest.fixture(scope="module", name="cluster")
+def cluster_fixture():
+    conf = lab_conf.cluster_conf(3, rm=RM, token=3000, devices={"switch": SWITCH}, methods={3: ["switch", "bmc-n3"]})
+    cluster = lab_cluster.make(3, conf, scripts=("w",))
+    with cluster.lab:
+        for node in cluster.lab.nodes:
+            node.write("/etc/cluster/fence_site", AGENT, 0o755)
+        cluster.start()
+        cluster.wait_service("service:w")
+        cluster.lab.nodes[0].run("sh", "-ec", ADD_USERS, check=True)
+        yield cluster
+
+
+def run_as(cluster, user, *argv):
+    return cluster.lab.nodes[0].run("setpriv", "--reuid=" + user, "--regid=" + user, "--init-groups", *argv, timeout=60)
+
+
+def leaks(text):
+    return [line for line in text.splitlines() if SECRET in line]
+
+
+def version(node):
+    return int(node.run("ccs_tool", "query", "/cluster/@config_version", check=True).out)
+
+
+def test_each_role_may_do_its_part_and_no_more(cluster):
+    n1 = cluster.lab.nodes[0]
+    assert "permission denied" in run_as(cluster, "other", "clustat").err
+    for user in ("viewer", "ha"):
+        assert "service:w" in run_as(cluster, user, "clustat").out
+        got = run_as(cluster, user, "clusvcadm", "-d", "w")
+        assert got.code and "hawser-operator" in got.out + got.err
+    assert run_as(cluster, "op", "clusvcadm", "-r", "w", "-m", "n2").code == 0
+    cluster.wait_service("service:w", owner="n2")
+    n1.write("/var/lib/next.conf", lab_conf.raise_version(n1.read(CLUSTER_CONF)), 0o644)
+    for user in ("viewer", "op"):
+        got = run_as(cluster, user, "ccs_tool", "update", "--lax", "/var/lib/next.conf")
+        assert "may change cluster.conf" in got.err
+        assert run_as(cluster, user, "fence_tool", "leave").code
+    assert version(n1) == 1
+
+
+@pytest.mark.needs(CTL)
+def test_only_an_administrator_gets_each_new_version_from_ccsd(cluster):
+    n1 = cluster.lab.nodes[0]
+    n1.run("install", "-m", "755", CTL, "/var/lib/ctl", check=True)
+    assert n1.run("/var/lib/ctl", "ccsd", "@subscribe").code == 0
+    for user in ("viewer", "op", "ha"):
+        assert run_as(cluster, user, "/var/lib/ctl", "ccsd", "@subscribe").code == errno.EACCES
+        assert run_as(cluster, user, "/var/lib/ctl", "fenced", "@subscribe").code == 0
+        assert run_as(cluster, user, "/var/lib/ctl", "rgmanager", "@dump").code == errno.EACCES
+        for daemon in ("ccsd", "cmand", "fenced"):
+            got = run_as(cluster, user, "/var/lib/ctl", daemon, "@dump")
+            assert got.out and not leaks(got.out), daemon
+
+
+def test_a_readers_copy_cannot_become_a_version(cluster):
+    n1 = cluster.lab.nodes[0]
+    copy = run_as(cluster, "viewer", "ccs_config_dump", "-r").out
+    assert 'passwd="***"' in copy and 'token="3000"' in copy
+    n1.write("/var/lib/copy.conf", lab_conf.raise_version(copy))
+    assert "the value is hidden" in n1.run("ccs_tool", "update", "--lax", "/var/lib/copy.conf").err
+    assert version(n1) == 1
+
+
+def test_no_secret_reaches_a_log_a_command_line_or_a_reader(cluster):
+    n1, _, n3 = cluster.lab.nodes
+    n1.write("/var/lib/next.conf", lab_conf.raise_version(n1.read(CLUSTER_CONF)).replace("planted-", "planted-new-"))
+    said = n1.run("ccs_tool", "update", "/var/lib/next.conf", timeout=60, check=True)
+    assert not leaks(said.out + said.err)
+    n3.crash()
+    wait_for(lambda: any("fence_site" in node.log("command-lines") for node in cluster.running()),
+             "the site's agent", timeout=60)
+    cluster.wait_members(["n1", "n2"])
+    wait_for(lambda: cluster.fence_ls(n1).get("victim count") == "0", "the end of fencing", timeout=60)
+    for user in ("viewer", "op", "ha"):
+        for argv in READS:
+            got = run_as(cluster, user, *argv)
+            assert got.code == 0 and got.out and not leaks(got.out + got.err), (user, argv, got)
+    with open(n1.path("/etc/cluster/keys/corosync.key"), "rb") as f:
+        key = f.read(16)
+    for node in cluster.running():
+        for path in glob.glob(node.path("/var/log/cluster") + "/*"):
+            with open(path, "rb") as f:
+                text = f.read()
+            assert not leaks(text.decode(errors="replace")) and key not in text and key.hex().encode() not in text, path
+    cluster.recover()
+
+
+def test_an_edited_file_is_sent_when_the_setting_asks_for_it(cluster):
+    n1, n2, _ = cluster.lab.nodes
+    before = version(n1)
+    watched = lab_conf.raise_version(n1.read(CLUSTER_CONF)).replace("<totem", '<ccsd watch="1"/><totem')
+    n1.write(CLUSTER_CONF, watched.replace("post_fail_delay", "post_fial_delay"), 0o640)
+    wait_for(lambda: re.search(r"conf:\d+:\d+: unknown attribute post_fial", n1.log("ccsd.log")), "the refusal")
+    assert version(n1) == before
+    n1.write(CLUSTER_CONF, watched, 0o640)
+    wait_for(lambda: all(version(node) == before + 1 for node in cluster.lab.nodes), "the new version on all nodes")
+    assert n2.read(CLUSTER_CONF) == watched
+    assert n1.run("ccs_tool", "update", CLUSTER_CONF, timeout=60).code == 0
+    n2.write(CLUSTER_CONF, watched + "\n", 0o640)
+    wait_for(lambda: "config_version is not higher" in n2.log("ccsd.log"), "the refusal of the same number")
+    n2.write(CLUSTER_CONF, watched, 0o640)
+
+
+def test_check_upgrade_says_what_a_restart_changes(cluster):
+    n1 = cluster.lab.nodes[0]
+
+    def findings():
+        found = json.loads(n1.run("cman_tool", "check", "--upgrade", "--json", timeout=60).out)["findings"]
+        return {(f["part"], f["verdict"]): f["text"] for f in found}
+    assert {("daemons", "ok"), ("corosync", "ok"), ("quorum", "ok")} <= set(findings())
+    # An earlier release: another program for ccsd, and another default in corosync's file.
+    n1.run("cp", os.path.join(STAGE, "sbin/ccsd"), "/var/lib/ccsd", check=True)
+    n1.kill("ccsd", 15)
+    wait_for(lambda: not n1.pids_of("ccsd"), "ccsd to end")
+    n1.run("/var/lib/ccsd", check=True)
+    running = "/run/hawser/corosync.conf.running"
+    n1.write(running, n1.read(running).replace("token: 3000", "token: 2000"), 0o640)
+    cluster.lab.nodes[2].crash()
+    cluster.wait_members(["n1", "n2"])
+    found = findings()
+    assert found["daemons", "warning"].endswith(": ccsd")
+    assert "totem.token: 2000 -> 3000" in found["corosync", "warning"]
+    assert "all services stop" in found["quorum", "warning"]

@@ -4,7 +4,7 @@ DLMCORE_SOURCES = dlm/core/dlm_core.h dlm/core/dlm_priv.h dlm/core/dlm_modes.h d
 	dlm/core/dlm_wire.h dlm/core/dlm_wire.c dlm/core/dlm_core.c dlm/core/dlm_res.c dlm/core/dlm_grant.c \
 	dlm/core/dlm_master.c dlm/core/dlm_owner.c dlm/core/dlm_client.c dlm/core/dlm_peer.c dlm/core/dlm_dir.c \
 	dlm/core/dlm_space.c dlm/core/dlm_recover.c dlm/core/dlm_lost.c dlm/core/dlm_admin.c dlm/core/dlm_show.c \
-	dlm/core/dlm_deadlock.c
+	dlm/core/dlm_deadlock.c dlm/core/dlm_route.c dlm/core/dlm_tally.c dlm/core/dlm_proto1.c
 noinst_LTLIBRARIES += libdlmcore.la
 libdlmcore_la_SOURCES = $(DLMCORE_SOURCES)
 libdlmcore_la_LIBADD = libclucore.la libproto.la
@@ -35,8 +35,8 @@ libdlm_lt_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 libdlm_lt_la_LIBADD = -lpthread
 
 DLM_WORLD = tests/unit/dlm/dlm_world.h tests/unit/dlm/dlm_world.c
-check_PROGRAMS += test_dlm_grant test_dlm_recover test_dlm_cross
-TESTS += test_dlm_grant test_dlm_recover test_dlm_cross
+check_PROGRAMS += test_dlm_grant test_dlm_recover test_dlm_cross test_dlm_space
+TESTS += test_dlm_grant test_dlm_recover test_dlm_cross test_dlm_space
 test_dlm_grant_SOURCES = tests/unit/dlm/test_dlm_grant.c $(DLM_WORLD)
 test_dlm_grant_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_grant_LDADD = libdlmcore.la $(CMOCKA_LIBS)
@@ -46,6 +46,21 @@ test_dlm_recover_LDADD = libdlmcore.la $(CMOCKA_LIBS)
 test_dlm_cross_SOURCES = tests/unit/dlm/test_dlm_cross.c $(DLM_WORLD)
 test_dlm_cross_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_cross_LDADD = libdlmcore.la $(CMOCKA_LIBS)
+test_dlm_space_SOURCES = tests/unit/dlm/test_dlm_space.c $(DLM_WORLD)
+test_dlm_space_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_dlm_space_LDADD = libdlmcore.la $(CMOCKA_LIBS)
+
+# The explorer compiles the core a second time, with the planted bugs, and gives it memory that can be saved and restored.
+check_PROGRAMS += dlm_explore
+dlm_explore_SOURCES = tests/explore/dlm_explore.c tests/explore/dlm_model.h tests/explore/dlm_model.c \
+	tests/explore/dlm_model_check.c tests/explore/dlm_model_hash.c tests/explore/arena.h tests/explore/arena.c \
+	$(DLMCORE_SOURCES)
+dlm_explore_CPPFLAGS = $(AM_CPPFLAGS) -DCLU_PLANTED_BUGS
+dlm_explore_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free \
+	-Wl,--wrap=protobuf_c_message_unpack,--wrap=protobuf_c_message_free_unpacked
+dlm_explore_LDADD = libclucore.la libproto.la
+TESTS += tests/explore/dlm_explore.sh
+EXTRA_DIST += tests/explore/dlm_explore.sh
 
 TESTS += tests/cli/test_libdlm_abi.sh
 EXTRA_DIST += tests/cli/test_libdlm_abi.sh tests/cli/libdlm_abi.c

@@ -140,10 +140,50 @@ static void answer_open(struct dlm *d, struct dlm_space *sp, struct dlm_client *
 	dlm_client_answer(d, c->id, error, c->slot * DLM_IDS_PER_CLIENT);
 }
 
+/* Once the leave is sent, a new lock would be dropped with the membership. A new handle waits for the next join. */
+static bool takes_handles(const struct dlm_space *sp)
+{
+	return sp->local && sp->phase == DLM_RUNNING && !sp->leave_sent;
+}
+
+/* The client stops waiting for its lock space. One that nobody else uses is left again. */
+static void withdraw(struct dlm *d, struct dlm_client *c)
+{
+	struct dlm_space *sp = c->sp;
+
+	c->sp = NULL;
+	c->wants = DLM_WANTS_NOTHING;
+	if (sp->users && !--sp->users)
+		dlm_space_leave(d, sp);
+}
+
+void dlm_clients_refuse(struct dlm *d)
+{
+	for (struct dlm_client *c = d->clients; c; c = c->next)
+		if (c->wants == DLM_WANTS_OPEN) {
+			dlm_client_answer(d, c->id, ESHUTDOWN, 0);
+			withdraw(d, c);
+		}
+}
+
+struct dlm_lock_count dlm_count_locks(const struct dlm_space *sp)
+{
+	struct dlm_lock_count n = { 0, 0 };
+
+	for (unsigned i = 0; i < sp->n_slots; i++)
+		for (uint32_t k = 0; k < sp->slots[i].size; k++) {
+			const struct dlm_lock *lk = sp->slots[i].lock[k];
+
+			n.owned += lk && lk->u.client;
+			n.orphans += lk && lk->orphan;
+		}
+	return n;
+}
+
 void dlm_clients_ready(struct dlm *d, struct dlm_space *sp)
 {
 	for (struct dlm_client *c = d->clients; c; c = c->next)
-		if (c->sp == sp && c->wants == DLM_WANTS_OPEN)
+		if (c->sp == sp && c->wants == DLM_WANTS_OPEN && takes_handles(sp))
 			answer_open(d, sp, c);
 }
 
@@ -187,7 +227,7 @@ static void call_new(struct dlm *d, struct dlm_client *c, const struct dlm_call 
 	sp->users++;
 	c->sp = sp;
 	c->wants = DLM_WANTS_OPEN;
-	if (sp->local && sp->phase == DLM_RUNNING)
+	if (takes_handles(sp))
 		answer_open(d, sp, c);
 	else
 		dlm_space_join(d, sp);
@@ -207,20 +247,45 @@ static void call_open(struct dlm *d, struct dlm_client *c, const struct dlm_call
 	}
 }
 
+/* Users that have got their handle. Only those can be released. */
+static unsigned settled_users(const struct dlm *d, const struct dlm_space *sp)
+{
+	unsigned n = sp->users;
+
+	for (const struct dlm_client *c = d->clients; c && n; c = c->next)
+		n -= c->sp == sp && c->wants == DLM_WANTS_OPEN;
+	return n;
+}
+
+/* Force gives up orphans. It never takes a lock from a running program, which would go on relying on it. */
+static bool is_busy(const struct dlm_space *sp, bool force)
+{
+	struct dlm_lock_count n = dlm_count_locks(sp);
+
+	return n.owned || (n.orphans && !force);
+}
+
 static void call_release(struct dlm *d, struct dlm_client *c, const struct dlm_call *q, const char *name)
 {
 	struct dlm_space *sp = dlm_space_find(d, name);
 
-	if (!sp || !sp->users) {
+	if (!sp || !settled_users(d, sp)) {
 		dlm_client_answer(d, c->id, ENOENT, 0);
 	} else if (q->uid != 0) {
 		dlm_client_answer(d, c->id, EPERM, 0);
-	} else if (sp->users > 1) {
+	} else if (sp->users > 1 && !(d->shutdown && q->flags && !is_busy(sp, true))) {
+		/* Programs that died are still counted. While dlmd ends, one forced release stands for them all. */
 		sp->users--;
 		dlm_client_answer(d, c->id, 0, 0);
-	} else if (sp->n_locks && !q->flags) {
+	} else if (is_busy(sp, q->flags != 0)) {
 		dlm_client_answer(d, c->id, EBUSY, 0);
 	} else {
+		/* Handles that are still open have no locks, and get none from now on. */
+		for (unsigned i = 0; i < sp->n_slots; i++) {
+			if (sp->slots[i].client)
+				sp->slots[i].client->sp = NULL;
+			sp->slots[i].client = NULL;
+		}
 		sp->users = 0;
 		c->sp = sp;
 		c->wants = DLM_WANTS_LEFT;
@@ -352,7 +417,7 @@ void dlm_client_call(struct dlm *d, uint64_t id, const void *data, size_t len)
 	case DLM_CALL_RELEASE:
 		if (c->sp || !q.len || strlen(name) != q.len || strchr(name, '/'))
 			dlm_client_answer(d, id, EINVAL, 0);
-		else if (d->shutdown && q.op != DLM_CALL_RELEASE)
+		else if (d->shutdown && q.op == DLM_CALL_NEW)
 			dlm_client_answer(d, id, ESHUTDOWN, 0);
 		else if (q.op == DLM_CALL_NEW)
 			call_new(d, c, &q, name);
@@ -405,11 +470,9 @@ void dlm_client_gone(struct dlm *d, uint64_t id)
 
 	if (!c)
 		return;
-	if (sp && c->wants) {
-		/* It never got what it asked for: a lock space that nobody else uses is left again. */
-		if (sp->users && !--sp->users)
-			dlm_space_leave(d, sp);
-	} else if (sp) {
+	if (c->wants == DLM_WANTS_OPEN) {
+		withdraw(d, c);
+	} else if (dlm_client_is_open(c)) {
 		for_locks(d, sp, c->slot, leave_if_of, c->slot);
 		for (unsigned i = 0; i < sp->n_slots && c->adopted; i++)
 			for_locks(d, sp, i, leave_if_of, c->slot);

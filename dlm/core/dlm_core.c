@@ -209,7 +209,7 @@ static void on_corosync_gone(struct dlm *d)
 		clu_out_fatal(d->out, 1, "cluster is down (corosync has gone), exiting");
 }
 
-/* A lock space without handles and locks here does not hold up the end, whoever has joined it. */
+/* A lock space without handles and orphans here does not hold up the end, whoever has joined it. */
 static void leave_idle_spaces(struct dlm *d)
 {
 	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
@@ -217,7 +217,7 @@ static void leave_idle_spaces(struct dlm *d)
 
 		while (c && c->sp != sp)
 			c = c->next;
-		if (c || !sp->users || sp->n_locks)
+		if (c || !sp->users || dlm_count_locks(sp).orphans)
 			continue;
 		sp->users = 0;
 		dlm_space_leave(d, sp);
@@ -226,16 +226,19 @@ static void leave_idle_spaces(struct dlm *d)
 
 static void on_shutdown(struct dlm *d)
 {
-	if (d->shutdown || !d->admitted) {
-		if (!any_local(d))
-			clu_out_exit(d->out);
+	dlm_clients_refuse(d);
+	if ((d->shutdown || !d->admitted) && !any_local(d)) {
+		clu_out_exit(d->out);
 		return;
 	}
 	d->shutdown = true;
-	if (any_local(d))
-		clu_out_note(d->out, CLU_WARNING, "dlm.end_waits", "dlmd", "running", "running",
-			"it was told to end, and does when the last lock space is left: programs of this node use them",
-			NULL);
+	leave_idle_spaces(d);
+	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next)
+		if (sp->users)
+			clu_out_note(d->out, CLU_WARNING, "dlm.end_waits", "dlmd", "running", "running",
+				"it ends when this node has left the lock space: end the programs that use it; "
+				"dlm_tool leave gives up its orphan locks",
+				"space=%s orphans=%u", sp->name, dlm_count_locks(sp).orphans);
 }
 
 static void on_quorum(struct dlm *d, const struct clu_quorum *q)
@@ -254,16 +257,11 @@ static void toss(struct dlm *d, struct dlm_space *sp)
 		struct dlm_msg m = { .type = DLM_MSG_REMOVE, .gr = DLM_IV, .mode = DLM_IV, .len = r->len };
 		uint32_t dir = dlm_dir_node(sp, r->hash);
 
-		if (r->master != d->self || dir == d->self) {
-			dlm_res_free(sp, r);
-			continue;
+		if (r->master == d->self && dir != d->self) {
+			memcpy(m.name, r->name, r->len);
+			dlm_peer_send(d, sp, dir, &m);
 		}
-		dlm_res_used(sp, r);
-		r->removing = true;
-		free(r->lvb);
-		r->lvb = NULL;
-		memcpy(m.name, r->name, r->len);
-		dlm_peer_send(d, sp, dir, &m);
+		dlm_res_free(sp, r);
 	}
 }
 
@@ -307,6 +305,7 @@ static int dlm_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		d->self = ev->u.start.nodeid;
 		break;
 	case CLU_EV_VIEW:
+		d->proto = ev->u.view.proto;
 		dlm_on_view(d, &ev->u.view);
 		break;
 	case CLU_EV_QUORUM:
@@ -394,7 +393,7 @@ static uint32_t dlm_weight(const void *core)
 const struct clu_core_ops dlm_ops = {
 	.name = "dlmd",
 	.proto_min = 1,
-	.proto_max = 1,
+	.proto_max = DLM_PROTO_ACKS,
 	.step = dlm_step,
 	.deadline = dlm_deadline,
 	.snapshot = dlm_snapshot,

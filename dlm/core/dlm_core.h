@@ -12,9 +12,10 @@
  * recovery only has to make sure that each resource has a master with the right locks.
  *
  * Files: dlm_core.c (events), dlm_modes.c (tables), dlm_res.c (resources, memory), dlm_grant.c (the rules of a master),
- * dlm_master.c (operations at the master), dlm_owner.c (requests of this node's programs), dlm_client.c (their handles,
- * orphans), dlm_peer.c, dlm_wire.c (messages between nodes), dlm_dir.c (directory), dlm_space.c (lock spaces),
- * dlm_recover.c, dlm_lost.c (lost nodes and fencing), dlm_admin.c, dlm_show.c (requests of dlm_tool), dlm_deadlock.c.
+ * dlm_tally.c (its counts), dlm_master.c (operations at the master), dlm_owner.c (requests of this node's programs),
+ * dlm_route.c (which node gets them), dlm_client.c (handles, orphans), dlm_peer.c, dlm_wire.c (messages between nodes),
+ * dlm_dir.c (directory), dlm_space.c (lock spaces), dlm_recover.c, dlm_proto1.c (recovery beside older members),
+ * dlm_lost.c (lost nodes and fencing), dlm_admin.c, dlm_show.c (requests of dlm_tool), dlm_deadlock.c.
  */
 #ifndef DLM_CORE_H
 #define DLM_CORE_H

@@ -4,26 +4,44 @@
 
 #include "dlm_priv.h"
 
-/* Some other lock on this queue holds a mode that does not allow what lk asks for. */
-static bool conflicts(const struct dlm_res *r, enum dlm_queue q, const struct dlm_lock *lk)
+#define MANY_HOLDERS 64u /* from so many on, a blocking callback that all have had is not repeated */
+
+/* Does every mode in the mask allow this one beside it? */
+static bool allow(unsigned mask, int mode)
 {
-	for (const struct dlm_lock *o = r->u.queue[q]; o; o = dlm_next(r, o))
-		if (o != lk && !dlm_compatible(o->gr, lk->rq))
-			return true;
-	return false;
+	for (int m = 0; m < DLM_NMODES; m++)
+		if (mask >> m & 1 && !dlm_compatible(m, mode))
+			return false;
+	return true;
+}
+
+static bool is_alone(const struct dlm_lock *lk)
+{
+	const struct dlm_res *r = lk->res;
+
+	return !r->u.queue[DLM_CONVERT] && (!r->u.queue[DLM_GRANTED] || (r->u.queue[DLM_GRANTED] == lk && lk->next == lk));
+}
+
+/* Some other lock holds a mode that does not allow what lk asks for. */
+static bool conflicts(struct dlm *d, const struct dlm_lock *lk)
+{
+	const struct dlm_tally *t;
+
+	if (is_alone(lk))
+		return false;
+	t = dlm_tally_get(d, lk->res);
+	return !t || !allow(dlm_tally_mask(t->holds, lk->share.holds), lk->rq);
 }
 
 /* now: the first look at it, before it is queued. recover: the first pass after a recovery, when the order is lost. */
-bool dlm_can_grant(const struct dlm_res *r, const struct dlm_lock *lk, bool now, bool recover)
+bool dlm_can_grant(struct dlm *d, const struct dlm_lock *lk, bool now, bool recover)
 {
 	bool convert = lk->gr != DLM_IV;
-	const struct dlm_lock *converting = r->u.queue[DLM_CONVERT], *waiting = r->u.queue[DLM_WAITING];
+	const struct dlm_lock *converting = lk->res->u.queue[DLM_CONVERT], *waiting = lk->res->u.queue[DLM_WAITING];
 
 	if (lk->flags & DLM_F_EXPEDITE && !convert)
 		return true;
-	if ((conflicts(r, DLM_GRANTED, lk) ||
-		    (conflicts(r, DLM_CONVERT, lk) && !CLU_PLANTED(DLM_CONVERTING_HOLDS_NOTHING))) &&
-		!CLU_PLANTED(DLM_GRANTS_ALL))
+	if (conflicts(d, lk) && !CLU_PLANTED(DLM_GRANTS_ALL))
 		return false;
 	if (convert && recover)
 		return true;
@@ -36,9 +54,30 @@ bool dlm_can_grant(const struct dlm_res *r, const struct dlm_lock *lk, bool now,
 	return !converting && (now ? !waiting : waiting == lk);
 }
 
-bool dlm_convert_deadlock(const struct dlm_res *r, const struct dlm_lock *lk)
+bool dlm_take_alternative(struct dlm *d, struct dlm_lock *lk, bool now)
 {
-	for (const struct dlm_lock *o = r->u.queue[DLM_CONVERT]; o && o != lk; o = dlm_next(r, o))
+	int8_t asked = lk->rq;
+
+	lk->rq = (int8_t)dlm_alternative(lk->flags, asked);
+	if (lk->rq != DLM_IV && dlm_can_grant(d, lk, now, false)) {
+		lk->sbflags |= DLM_S_ALTMODE;
+		return true;
+	}
+	lk->rq = asked;
+	return false;
+}
+
+/* A conversion ahead of lk waits for the mode that lk holds. */
+bool dlm_convert_deadlock(struct dlm *d, const struct dlm_lock *lk)
+{
+	const struct dlm_res *r = lk->res;
+	const struct dlm_tally *t;
+
+	if (lk->queue != DLM_CONVERT) {
+		t = dlm_tally_get(d, lk->res);
+		return t && !allow(dlm_tally_mask(t->converts, 0), lk->gr);
+	}
+	for (const struct dlm_lock *o = r->u.queue[DLM_CONVERT]; o != lk; o = dlm_next(r, o))
 		if (!dlm_compatible(lk->gr, o->rq))
 			return true;
 	return false;
@@ -101,7 +140,13 @@ void dlm_move_lvb(struct dlm *d, struct dlm_res *r, struct dlm_lock *lk, int fro
 
 void dlm_grant(struct dlm *d, struct dlm_lock *lk)
 {
-	dlm_move_lvb(d, lk->res, lk, lk->gr, lk->rq);
+	/* An alternative mode can be lower than the granted one. The program has then supplied no value to write. */
+	bool lowered = lk->sbflags & DLM_S_ALTMODE && lk->rq < lk->gr;
+
+	if (!lowered)
+		dlm_move_lvb(d, lk->res, lk, lk->gr, lk->rq);
+	if (lk->acks && (lowered || dlm_is_middle(lk->gr, lk->rq)))
+		lk->old = lk->gr;
 	lk->gr = lk->rq;
 	lk->rq = DLM_IV;
 	lk->high = DLM_IV;
@@ -109,87 +154,105 @@ void dlm_grant(struct dlm *d, struct dlm_lock *lk)
 		dlm_queue_del(lk);
 		dlm_queue_add(lk, DLM_GRANTED, false);
 	}
+	if (lk->res->tally)
+		dlm_tally_update(lk);
 	d->stats.granted++;
 }
 
-/* What is still asked for in vain. */
-struct blocked {
-	int high;
-	bool cw;
-};
-
-static void note_blocked(struct blocked *b, const struct dlm_lock *lk)
+static bool grant_queued(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, bool recover)
 {
-	if (lk->rq > b->high)
-		b->high = lk->rq;
-	b->cw = b->cw || lk->rq == DLM_CW;
+	if (!dlm_can_grant(d, lk, false, recover) && !dlm_take_alternative(d, lk, false))
+		return false;
+	dlm_grant(d, lk);
+	dlm_master_done(d, sp, lk, 0);
+	return true;
 }
 
-static void converts(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, bool recover, struct blocked *b)
+static void converts(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, const struct dlm_tally *t, bool recover)
 {
-	struct dlm_lock *lk = r->u.queue[DLM_CONVERT], *next;
+	struct dlm_lock *lk = r->u.queue[DLM_CONVERT];
 
 	while (lk) {
-		next = dlm_next(r, lk);
-		if (dlm_can_grant(r, lk, false, recover)) {
-			dlm_grant(d, lk);
-			dlm_master_done(d, sp, lk, 0);
+		if (grant_queued(d, sp, lk, recover)) {
 			/* What it has given up may let an earlier one through. */
-			*b = (struct blocked){ DLM_IV, false };
 			lk = r->u.queue[DLM_CONVERT];
 			continue;
 		}
-		if (lk->flags & DLM_F_NODLCKWT && lk->high < lk->rq && dlm_convert_deadlock(r, lk)) {
+		if (lk->flags & DLM_F_NODLCKWT && lk->high < lk->rq && dlm_convert_deadlock(d, lk)) {
 			lk->high = lk->rq;
 			dlm_master_bast(d, sp, lk, lk->rq);
 		}
-		note_blocked(b, lk);
-		lk = next;
+		lk = recover || t->irregular ? dlm_next(r, lk) : NULL;
 	}
 }
 
-static void waiters(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, struct blocked *b)
+static bool somebody_overtakes(const struct dlm_tally *t)
 {
-	struct dlm_lock *lk = r->u.queue[DLM_WAITING], *next;
+	for (int m = 0; m < DLM_NMODES; m++)
+		if (t->overtakes[m] && allow(dlm_tally_mask(t->holds, 0), m))
+			return true;
+	return false;
+}
 
-	for (; lk; lk = next) {
+static void waiters(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, const struct dlm_tally *t)
+{
+	for (struct dlm_lock *lk = r->u.queue[DLM_WAITING], *next; lk; lk = next) {
 		next = dlm_next(r, lk);
-		if (dlm_can_grant(r, lk, false, false)) {
-			dlm_grant(d, lk);
-			dlm_master_done(d, sp, lk, 0);
-		} else {
-			note_blocked(b, lk);
-		}
+		if (!grant_queued(d, sp, lk, false) && !somebody_overtakes(t))
+			return;
 	}
 }
 
 void dlm_grant_converts(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 {
-	struct blocked b = { DLM_IV, false };
+	const struct dlm_tally *t = dlm_tally_get(d, r);
 
-	converts(d, sp, r, false, &b);
+	if (t)
+		converts(d, sp, r, t, false);
+}
+
+/* Whether the holders have to be walked for these requested modes. Notes that they are. */
+static bool is_news(struct dlm_tally *t, unsigned asked)
+{
+	bool known = !(asked & ~t->notified);
+	uint32_t holders = 0;
+
+	for (int m = 0; m < DLM_NMODES; m++)
+		holders += t->holds[m];
+	if (holders < MANY_HOLDERS)
+		return true;
+	t->notified |= (uint8_t)asked;
+	return !known;
 }
 
 void dlm_grant_pass(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, bool recover)
 {
-	struct blocked b = { DLM_IV, false };
+	struct dlm_tally *t;
+	unsigned asked;
+	int high = DLM_EX;
 
-	if (r->tossed)
+	if (r->tossed || (!r->u.queue[DLM_CONVERT] && !r->u.queue[DLM_WAITING]))
 		return;
-	converts(d, sp, r, recover, &b);
-	waiters(d, sp, r, &b);
-	if (b.high == DLM_IV || CLU_PLANTED(DLM_HOLDERS_NOT_TOLD))
+	t = dlm_tally_get(d, r);
+	if (!t)
 		return;
+	converts(d, sp, r, t, recover);
+	waiters(d, sp, r, t);
+	asked = dlm_tally_mask(t->converts, 0) | dlm_tally_mask(t->waits, 0);
+	if (!asked || !is_news(t, asked) || CLU_PLANTED(DLM_HOLDERS_NOT_TOLD))
+		return;
+	while (!(asked >> high & 1))
+		high--;
 	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk)) {
 		if (!lk->bast)
 			continue;
-		if (lk->gr == DLM_PR && b.cw && lk->high < DLM_EX)
-			dlm_master_bast(d, sp, lk, b.high == DLM_PR ? DLM_CW : b.high);
-		else if (lk->high < b.high && !dlm_compatible(lk->gr, b.high))
-			dlm_master_bast(d, sp, lk, b.high);
+		if (lk->gr == DLM_PR && asked >> DLM_CW & 1 && lk->high < DLM_EX)
+			dlm_master_bast(d, sp, lk, high == DLM_PR ? DLM_CW : high);
+		else if (lk->high < high && !dlm_compatible(lk->gr, high))
+			dlm_master_bast(d, sp, lk, high);
 		else
 			continue;
-		lk->high = (int8_t)b.high;
+		lk->high = (int8_t)high;
 	}
 }
 
@@ -205,7 +268,7 @@ void dlm_tell_blockers(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, s
 {
 	static const enum dlm_queue queues[] = { DLM_GRANTED, DLM_CONVERT };
 
-	if (CLU_PLANTED(DLM_HOLDERS_NOT_TOLD))
+	if (CLU_PLANTED(DLM_HOLDERS_NOT_TOLD) || (!converting_too && r->tally && !is_news(r->tally, 1u << lk->rq)))
 		return;
 	for (unsigned q = 0; q < (converting_too ? 2u : 1u); q++)
 		for (struct dlm_lock *o = r->u.queue[queues[q]]; o; o = dlm_next(r, o)) {

@@ -7,6 +7,22 @@
 
 /* ---- to the owner ---- */
 
+/*
+ * The owner learns the mode that its lock holds now, and acknowledges it. Until then the former mode blocks others, and the
+ * conversion does not end. So the modes that owners have recorded are compatible at all times, and a recovery copies them.
+ */
+static void send_mode(struct dlm *d, struct dlm_space *sp, const struct dlm_lock *lk)
+{
+	struct dlm_msg m = { .type = DLM_MSG_MODE, .id = lk->id, .op = lk->op, .gr = lk->gr, .mode = DLM_IV };
+
+	m.sbflags = (lk->sbflags | lk->said) & (DLM_S_DEMOTED | DLM_S_ALTMODE);
+	if (m.sbflags & DLM_S_DEMOTED) {
+		m.gr = DLM_NL;
+		m.sbflags = DLM_S_DEMOTED;
+	}
+	dlm_peer_send(d, sp, lk->node, &m);
+}
+
 static void say_done(struct dlm *d, struct dlm_space *sp, const struct dlm_lock *lk, int status)
 {
 	struct dlm_msg m = { .type = DLM_MSG_DONE,
@@ -17,6 +33,10 @@ static void say_done(struct dlm *d, struct dlm_space *sp, const struct dlm_lock 
 		.mode = DLM_IV,
 		.sbflags = lk->said };
 
+	if (lk->old != DLM_IV) {
+		send_mode(d, sp, lk);
+		return;
+	}
 	if (lk->x)
 		m.lvbseq = lk->x->lvbseq;
 	if (!status && lk->read && lk->x) {
@@ -54,32 +74,16 @@ void dlm_master_bast(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, i
 
 /* ---- operations ---- */
 
-/* The mode asked for cannot be had now; perhaps the other one that was named can. */
-static bool alternative(const struct dlm_res *r, struct dlm_lock *lk)
-{
-	int8_t asked = lk->rq;
-
-	if (lk->flags & DLM_F_ALTPR && asked != DLM_PR)
-		lk->rq = DLM_PR;
-	else if (lk->flags & DLM_F_ALTCW && asked != DLM_CW)
-		lk->rq = DLM_CW;
-	else
-		return false;
-	if (dlm_can_grant(r, lk, true, false)) {
-		lk->sbflags |= DLM_S_ALTMODE;
-		return true;
-	}
-	lk->rq = asked;
-	return false;
-}
-
 void dlm_master_request(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 {
 	struct dlm_res *r = lk->res;
 
-	if (dlm_can_grant(r, lk, true, false) || alternative(r, lk)) {
+	if (dlm_can_grant(d, lk, true, false) || dlm_take_alternative(d, lk, true)) {
 		dlm_grant(d, lk);
 		dlm_master_done(d, sp, lk, 0);
+		/* It may block those that it has overtaken. */
+		if (lk->flags & DLM_F_NOORDER)
+			dlm_grant_pass(d, sp, r, false);
 	} else if (lk->flags & DLM_F_NOQUEUE) {
 		if (lk->flags & DLM_F_NOQUEUEBAST)
 			dlm_tell_blockers(d, sp, r, lk, true);
@@ -110,21 +114,31 @@ static void converted(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 	dlm_grant_pass(d, sp, r, false);
 }
 
+static void demote(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
+{
+	if (lk->acks)
+		lk->old = lk->gr;
+	lk->gr = DLM_NL;
+	lk->sbflags |= DLM_S_DEMOTED;
+	dlm_tally_update(lk);
+	if (lk->acks)
+		send_mode(d, sp, lk);
+}
+
 void dlm_master_convert(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 {
 	struct dlm_res *r = lk->res;
 	bool deadlock;
 
-	if (dlm_can_grant(r, lk, true, false)) {
+	if (dlm_can_grant(d, lk, true, false)) {
 		converted(d, sp, lk);
 		return;
 	}
-	deadlock = !(lk->flags & DLM_F_NOQUEUE) && dlm_convert_deadlock(r, lk) && !CLU_PLANTED(DLM_CONVERT_DEADLOCK_UNSEEN);
+	deadlock = !(lk->flags & DLM_F_NOQUEUE) && dlm_convert_deadlock(d, lk) && !CLU_PLANTED(DLM_CONVERT_DEADLOCK_UNSEEN);
 	if (deadlock && lk->flags & DLM_F_CONVDEADLK) {
-		lk->gr = DLM_NL;
-		lk->sbflags |= DLM_S_DEMOTED;
+		demote(d, sp, lk);
 		dlm_grant_converts(d, sp, r);
-		if (dlm_can_grant(r, lk, true, false)) {
+		if (dlm_can_grant(d, lk, true, false)) {
 			converted(d, sp, lk);
 			return;
 		}
@@ -132,7 +146,7 @@ void dlm_master_convert(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk
 		revert(lk);
 		dlm_master_done(d, sp, lk, EDEADLK);
 		return;
-	} else if (!deadlock && alternative(r, lk)) {
+	} else if (!deadlock && dlm_take_alternative(d, lk, true)) {
 		converted(d, sp, lk);
 		return;
 	}
@@ -160,7 +174,7 @@ void dlm_master_unlock(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 	if (lk->gr >= DLM_PW)
 		dlm_move_lvb(d, r, lk, lk->gr, DLM_NL);
 	dlm_queue_del(lk);
-	lk->gr = lk->rq = DLM_IV;
+	lk->gr = lk->rq = lk->old = DLM_IV;
 	dlm_master_done(d, sp, lk, DLM_EUNLOCK);
 	if (!CLU_PLANTED(DLM_UNLOCK_WAKES_NOBODY))
 		dlm_grant_pass(d, sp, r, false);
@@ -188,6 +202,8 @@ static void take(struct dlm *d, struct dlm_lock *lk, const struct dlm_msg *m)
 
 	lk->op = m->op;
 	lk->status = 0;
+	lk->said = 0;
+	lk->acks = m->bits & DLM_M_ACKS;
 	lk->read = false;
 	lk->rq = m->mode;
 	lk->bast = m->bits & DLM_M_BAST;
@@ -221,7 +237,7 @@ static struct dlm_res *mastered(struct dlm *d, struct dlm_space *sp, uint32_t fr
 	uint32_t hash = dlm_hash(m->name, m->len), master = 0;
 	struct dlm_res *r = dlm_res_find(sp, hash, m->name, m->len);
 
-	if (r && r->master == d->self && !r->removing)
+	if (r && r->master == d->self)
 		return r;
 	if (dlm_dir_node(sp, hash) == d->self)
 		master = dlm_dir_lookup(d, sp, hash, m->name, m->len, from);
@@ -234,6 +250,7 @@ static void say_again(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, 
 {
 	say_done(d, sp, lk, status);
 	lk->high = DLM_IV;
+	dlm_tally_update(lk);
 	dlm_grant_pass(d, sp, lk->res, false);
 }
 
@@ -254,7 +271,7 @@ static void on_request(struct dlm *d, struct dlm_space *sp, uint32_t from, const
 		d->stats.ignored++;
 		return;
 	}
-	r = mastered(d, sp, from, m);
+	r = m->mode == DLM_IV ? NULL : mastered(d, sp, from, m);
 	if (!r)
 		return;
 	lk = dlm_lock_new(d, sp, r, from, m->id);
@@ -273,6 +290,8 @@ static void on_convert(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk,
 	if (lk->op == m->op && !CLU_PLANTED(DLM_DONE_TWICE)) {
 		if (lk->queue == DLM_GRANTED)
 			say_again(d, sp, lk, lk->status);
+		else if (lk->old != DLM_IV)
+			send_mode(d, sp, lk);
 		return;
 	}
 	if (lk->queue != DLM_GRANTED || m->mode == DLM_IV) {
@@ -282,6 +301,18 @@ static void on_convert(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk,
 	lk->flags = m->flags;
 	take(d, lk, m);
 	dlm_master_convert(d, sp, lk);
+}
+
+static void on_ack(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
+{
+	if (lk->old == DLM_IV)
+		return;
+	lk->old = DLM_IV;
+	dlm_tally_update(lk);
+	if (lk->queue == DLM_GRANTED)
+		say_again(d, sp, lk, lk->status);
+	else
+		dlm_grant_pass(d, sp, lk->res, false);
 }
 
 static void on_unlock(struct dlm *d, struct dlm_space *sp, uint32_t from, struct dlm_lock *lk, const struct dlm_msg *m)
@@ -314,6 +345,8 @@ void dlm_master_message(struct dlm *d, struct dlm_space *sp, uint32_t from, cons
 		d->stats.ignored++;
 	else if (m->type == DLM_MSG_CONVERT)
 		on_convert(d, sp, lk, m);
+	else if (lk->op == m->op && m->type == DLM_MSG_ACK)
+		on_ack(d, sp, lk);
 	else if (lk->op == m->op)
 		dlm_master_cancel(d, sp, lk, m->status);
 }

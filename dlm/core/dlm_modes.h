@@ -65,6 +65,14 @@ static inline bool dlm_is_down(int from, int to)
 	return to < from && !dlm_is_middle(from, to);
 }
 
+/* The mode that ALTPR or ALTCW accepts in place of `asked`; IV: none. */
+static inline int dlm_alternative(uint32_t flags, int asked)
+{
+	if (flags & DLM_F_ALTPR && asked != DLM_PR)
+		return DLM_PR;
+	return flags & DLM_F_ALTCW && asked != DLM_CW ? DLM_CW : DLM_IV;
+}
+
 /* What becomes of the value block when a lock goes from one mode to another. */
 enum dlm_lvb_move {
 	DLM_LVB_NONE,

@@ -76,28 +76,14 @@ void dlm_peer_again(struct dlm *d, uint32_t nodeid)
 
 /* ---- in ---- */
 
-/* Lost only with the asker's or the master's whole epoch, so it is confirmed, and the name is free for the next. */
 static void on_remove(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)
 {
 	struct dlm_msg a = *m;
 
 	dlm_dir_remove(sp, dlm_hash(m->name, m->len), m->name, m->len, from);
 	a.type = DLM_MSG_REMOVED;
-	dlm_peer_send(d, sp, from, &a);
-}
-
-static void on_removed(struct dlm *d, struct dlm_space *sp, const struct dlm_msg *m)
-{
-	struct dlm_res *r = dlm_res_find(sp, dlm_hash(m->name, m->len), m->name, m->len);
-
-	if (!r || !r->removing)
-		return;
-	r->removing = false;
-	r->master = 0;
-	if (dlm_res_unused(r))
-		dlm_res_free(sp, r);
-	else
-		dlm_owner_push(d, sp, r);
+	if (d->proto < DLM_PROTO_ACKS)
+		dlm_peer_send(d, sp, from, &a);
 }
 
 static void dispatch(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)
@@ -107,18 +93,20 @@ static void dispatch(struct dlm *d, struct dlm_space *sp, uint32_t from, const s
 	case DLM_MSG_CONVERT:
 	case DLM_MSG_UNLOCK:
 	case DLM_MSG_CANCEL:
+	case DLM_MSG_ACK:
 		dlm_master_message(d, sp, from, m);
 		break;
 	case DLM_MSG_DONE:
 	case DLM_MSG_BLOCKS:
 	case DLM_MSG_REDIRECT:
-		dlm_owner_message(d, sp, from, m);
+	case DLM_MSG_MODE:
+		dlm_route_message(d, sp, from, m);
 		break;
 	case DLM_MSG_REMOVE:
 		on_remove(d, sp, from, m);
 		break;
 	case DLM_MSG_REMOVED:
-		on_removed(d, sp, m);
+		/* Not needed: our next request for the name follows the REMOVE on the same connection. */
 		break;
 	case DLM_MSG_NAME:
 	case DLM_MSG_LOCK:

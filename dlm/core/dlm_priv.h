@@ -12,6 +12,7 @@
 #include "dlm_wire.h"
 #include "fenced.pb-c.h"
 
+#define DLM_PROTO_ACKS 2u /* from this protocol version on, owners acknowledge the loss of a mode */
 #define DLM_TOSS_MS 10000u
 #define DLM_CONNECT_MS 1000u /* so long a lock space is not joined for the sake of connections that are missing */
 #define DLM_ASK_FENCE_MS 15000u /* a lost node that fenced does not deal with: ask it to */
@@ -26,7 +27,7 @@ struct dlm_ids {
 
 /* ---- locks and resources ---- */
 
-/* LOOKUP: of this node's programs, where no master has heard of them yet. */
+/* LOOKUP: new requests of this node's programs that no master has, and that are on their way to none. */
 enum dlm_queue {
 	DLM_GRANTED,
 	DLM_CONVERT,
@@ -54,6 +55,21 @@ struct dlm_extra {
 	uint32_t bounces; /* so often has a supposed master sent it back to the directory */
 };
 
+/* What one lock adds to its resource's tally. The masks have a bit for each mode. */
+struct dlm_share {
+	uint8_t holds, converts, waits, overtakes;
+	bool irregular;
+};
+
+/* The locks of a resource, counted by mode. With it, the master decides without walking the queues. */
+struct dlm_tally {
+	uint32_t holds[DLM_NMODES];
+	uint32_t converts[DLM_NMODES], waits[DLM_NMODES]; /* by requested mode */
+	uint32_t overtakes[DLM_NMODES]; /* waiting locks with NOORDER, by each mode that they accept */
+	uint32_t irregular; /* conversions that need a look wherever they stand in the queue */
+	uint8_t notified; /* mask of requested modes for which every holder has had its blocking callback */
+};
+
 /*
  * A lock of one of this node's programs (node == self), or what the master knows of another node's. Where this node is
  * both owner and master there is one lock for both.
@@ -73,6 +89,7 @@ struct dlm_lock {
 	uint32_t pid;
 	int32_t status; /* another node's: how `op` ended; 0 while it waits */
 	int8_t gr, rq;
+	int8_t old; /* another node's: a former mode that still blocks, until its owner acknowledges `gr`; else IV */
 	int8_t had; /* gr before this operation */
 	int8_t high; /* the highest mode that it was told to be in the way of */
 	uint8_t queue; /* enum dlm_queue */
@@ -86,8 +103,12 @@ struct dlm_lock {
 	bool fresh : 1; /* x->lvb is what the value block holds, and nobody can have written since */
 	bool demoted : 1; /* rebuilt: may have been lowered to NL for the sake of others */
 	bool orphan : 1;
+	bool bounced : 1; /* ours: the request came back from a node that is not the master */
+	bool acks : 1; /* another node's: its owner acknowledges the loss of a mode in this conversion */
+	bool unacked : 1; /* ours: this conversion was sent in protocol 1, so its master may free a mode unasked */
 	int32_t cancel; /* a cancel of `op` was asked for: its status; else 0 */
 	uint8_t said; /* another node's: sbflags of `status`, which may have to be said again */
+	struct dlm_share share;
 };
 
 struct dlm_lvb {
@@ -106,12 +127,14 @@ struct dlm_res {
 		} toss;
 	} u;
 	struct dlm_lvb *lvb; /* at the master only */
+	struct dlm_tally *tally; /* at the master only, once two locks have met */
 	uint32_t hash;
-	uint32_t master; /* 0: not known */
+	uint32_t master; /* the one node that gets our operations: see dlm_route.c. 0: none yet */
+	uint32_t successor; /* while draining: the next value of `master` */
 	uint8_t len;
 	bool tossed : 1;
-	bool asked : 1; /* the directory node was asked who is master */
-	bool removing : 1; /* we were master; the directory node has not confirmed yet that it forgot it */
+	bool asked : 1; /* `master` is the directory node, which has not answered yet */
+	bool draining : 1; /* `master` has returned a request: it gets no new ones */
 	bool again : 1; /* recovery: its queues have to be looked at */
 	bool invalidate : 1; /* recovery: its value block may have been lost */
 	bool rebuilt : 1; /* recovery: it is new here, from what the owners have sent */
@@ -241,6 +264,8 @@ struct dlm {
 	uint64_t connect_ms; /* until when connections to new members are waited for */
 	bool clean_due; /* the state of others was taken: they are told that nothing of before is held here */
 	bool open; /* the gate, as it was in the step before */
+	uint32_t proto; /* the group's protocol version */
+	uint32_t last_op; /* numbers the operations of all locks of this node */
 
 	/* Replicated. */
 	uint64_t epoch; /* the last one given to a lock space */
@@ -301,8 +326,16 @@ struct dlm_lock *dlm_next(const struct dlm_res *r, const struct dlm_lock *lk);
 struct dlm_lock *dlm_copy_find(struct dlm_space *sp, uint32_t node, uint32_t id);
 void dlm_space_free_locks(struct dlm *d, struct dlm_space *sp);
 
+/* ---- dlm_tally.c: at the master ---- */
+struct dlm_tally *dlm_tally_get(struct dlm *d, struct dlm_res *r); /* made if needed; NULL: no memory */
+void dlm_tally_update(struct dlm_lock *lk); /* after a change of its queue or of the modes that it holds */
+void dlm_tally_drop(struct dlm_res *r);
+unsigned dlm_tally_mask(const uint32_t counts[DLM_NMODES], unsigned own); /* the modes counted, less one for each in `own` */
+
 /* ---- dlm_grant.c: at the master ---- */
-bool dlm_can_grant(const struct dlm_res *r, const struct dlm_lock *lk, bool now, bool recover);
+bool dlm_can_grant(struct dlm *d, const struct dlm_lock *lk, bool now, bool recover);
+/* Whether the mode that ALTPR or ALTCW names can be granted. If so, it is the requested mode from now on. */
+bool dlm_take_alternative(struct dlm *d, struct dlm_lock *lk, bool now);
 void dlm_grant(struct dlm *d, struct dlm_lock *lk); /* it has what it asked for; the caller tells the owner */
 /* After a change: grants what has become possible, and tells those who are still in the way. */
 void dlm_grant_pass(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, bool recover);
@@ -310,7 +343,7 @@ void dlm_grant_converts(struct dlm *d, struct dlm_space *sp, struct dlm_res *r);
 void dlm_tell_blockers(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, struct dlm_lock *lk, bool converting_too);
 /* The value block when lk goes from one mode to another. */
 void dlm_move_lvb(struct dlm *d, struct dlm_res *r, struct dlm_lock *lk, int from, int to);
-bool dlm_convert_deadlock(const struct dlm_res *r, const struct dlm_lock *lk);
+bool dlm_convert_deadlock(struct dlm *d, const struct dlm_lock *lk);
 
 /* ---- dlm_master.c ---- */
 /* lk->rq and lk->flags say what is wanted. */
@@ -328,17 +361,24 @@ void dlm_owner_requests(struct dlm *d, uint64_t client, const void *data, size_t
 struct dlm_lock *dlm_owner_find(struct dlm_space *sp, uint32_t id);
 void dlm_owner_unlock(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t flags);
 void dlm_owner_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status);
-void dlm_owner_cancel_again(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
-/* Hands lk's operation to the master, or has the directory asked for one; nothing while the lock space does not run. */
-void dlm_owner_send(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
-void dlm_owner_push(struct dlm *d, struct dlm_space *sp, struct dlm_res *r); /* what waits for a master to be known */
 /* As the master says; the lock may be gone behind this. */
 void dlm_owner_done(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status);
 void dlm_owner_bast(struct dlm *d, struct dlm_lock *lk, int mode);
-void dlm_owner_message(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m);
 void dlm_owner_timers(struct dlm *d, struct dlm_space *sp);
 void dlm_pending_add(struct dlm_space *sp, struct dlm_lock *lk);
 void dlm_pending_del(struct dlm_space *sp, struct dlm_lock *lk);
+/* Calls fn for each lock with an open operation, oldest first. fn may end any of them. */
+void dlm_pending_each(struct dlm *d, struct dlm_space *sp, void (*fn)(struct dlm *, struct dlm_space *, struct dlm_lock *));
+
+/* ---- dlm_route.c ---- */
+/* Hands lk's operation to the master. It waits while the lock space does not run, or the resource drains. */
+void dlm_route_send(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
+void dlm_route_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
+void dlm_route_message(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m);
+
+/* ---- dlm_proto1.c ---- */
+void dlm_proto1_doubt(struct dlm *d, struct dlm_lock *lk); /* at the owner: marks what a lost master may have done */
+void dlm_proto1_settle(struct dlm_res *r); /* at the new master: decides the marked modes */
 
 /* ---- dlm_client.c ---- */
 struct dlm_client *dlm_client_find(struct dlm *d, uint64_t id);
@@ -350,6 +390,12 @@ void dlm_client_callback(struct dlm *d, struct dlm_client *c, const struct dlm_c
 void dlm_client_flush(struct dlm *d);
 void dlm_clients_ready(struct dlm *d, struct dlm_space *sp); /* it runs: those who wait for that hear it */
 void dlm_clients_left(struct dlm *d, struct dlm_space *sp);
+void dlm_clients_refuse(struct dlm *d); /* dlmd ends: programs that still wait for a lock space get ESHUTDOWN */
+/* This node's locks. One whose program has ended, and that only waits for its unlock to be confirmed, is neither. */
+struct dlm_lock_count {
+	uint32_t owned, orphans;
+};
+struct dlm_lock_count dlm_count_locks(const struct dlm_space *sp);
 void dlm_client_free(struct dlm *d, struct dlm_client *c);
 void dlm_purge_orphans(struct dlm *d, struct dlm_space *sp, uint32_t pid); /* 0: of all */
 

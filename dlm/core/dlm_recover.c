@@ -132,36 +132,22 @@ static void purge_gone(struct dlm *d, struct dlm_space *sp)
 				continue;
 			lk->res->again = true;
 			/* It may have been about to write. */
-			if (lk->gr >= DLM_PW && lk->flags & DLM_F_VALBLK && !lk->res->rebuilt)
+			if (lk->gr >= DLM_PW && (lk->flags & DLM_F_VALBLK || lk->res->lvb) && !lk->res->rebuilt)
 				lk->res->invalidate = true;
 			dlm_lock_free(d, sp, lk);
 		}
 	}
 }
 
-/*
- * Its master has gone with what it knew. An operation under way may have been carried out there, and others may have
- * got something on the strength of it: what the program has given up it has given up.
- */
+/* A conversion down that was sent may have been carried out, and others may hold what it has freed. */
 static void settle_pending(struct dlm *d, struct dlm_lock *lk)
 {
-	struct dlm_extra *x;
-
 	lk->told = false;
-	lk->demoted = false;
-	if (lk->x)
-		lk->x->mid = DLM_IV; /* of an earlier recovery */
-	if (lk->pend != DLM_P_CONVERT)
-		return;
-	if (dlm_is_down(lk->gr, lk->rq)) {
+	if (lk->pend == DLM_P_CONVERT && lk->sent && dlm_is_down(lk->gr, lk->rq)) {
 		lk->gr = lk->rq;
-		return;
+		lk->fresh = lk->fresh || (lk->writes && !(lk->flags & DLM_F_IVVALBLK));
 	}
-	lk->demoted = lk->flags & DLM_F_CONVDEADLK;
-	lk->fresh = lk->fresh && !lk->demoted; /* others may have written then */
-	x = dlm_is_middle(lk->gr, lk->rq) ? dlm_lock_extra(d, lk) : NULL;
-	if (x)
-		x->mid = lk->rq;
+	dlm_proto1_doubt(d, lk);
 }
 
 static void tell_lock(struct dlm *d, struct dlm_space *sp, const struct dlm_lock *lk, uint32_t to)
@@ -193,42 +179,40 @@ static void tell_lock(struct dlm *d, struct dlm_space *sp, const struct dlm_lock
 	dlm_peer_send(d, sp, to, &m);
 }
 
-/* Each lock of the resource goes back to where it was before its last operation; those never granted look again. */
-static void remaster(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
+/*
+ * The node that had this resource's operations has them no more. Unlocks have ended, new requests wait in the lookup queue,
+ * and every other lock is granted in the mode that its owner has recorded. The resource may be unused afterwards.
+ */
+static void recall(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 {
-	static const enum dlm_queue queues[] = { DLM_WAITING, DLM_CONVERT, DLM_GRANTED };
-	uint32_t to = dlm_dir_node(sp, r->hash);
-	struct dlm_lock *lk, *next;
-
-	for (unsigned q = 0; q < 3; q++)
-		for (lk = r->u.queue[queues[q]]; lk; lk = next) {
+	for (unsigned q = DLM_GRANTED; q < DLM_LOOKUP; q++)
+		for (struct dlm_lock *lk = r->tossed ? NULL : r->u.queue[q], *next; lk; lk = next) {
 			next = dlm_next(r, lk);
-			if (lk->pend == DLM_P_UNLOCK) {
-				r->invalidate = true;
-				next = NULL;
+			if (lk->node != d->self) {
+				dlm_lock_free(d, sp, lk);
+			} else if (lk->pend == DLM_P_UNLOCK) {
 				dlm_owner_done(d, sp, lk, DLM_EUNLOCK);
-				if (r->tossed) {
-					r->master = 0; /* no directory node hears of this name */
-					return;
-				}
-				next = r->u.queue[queues[q]]; /* from the start: what was done before is so still */
-				continue;
-			}
-			settle_pending(d, lk);
-			if (lk->gr == DLM_IV) {
-				lk->sent = false;
-				to_queue(lk, DLM_LOOKUP);
-				next = r->u.queue[queues[q]];
+			} else {
+				settle_pending(d, lk);
+				lk->sent = lk->sent && lk->gr != DLM_IV;
+				to_queue(lk, lk->gr == DLM_IV ? DLM_LOOKUP : DLM_GRANTED);
 			}
 		}
-	/* Now only what is granted is left beside those who look. */
-	while (r->u.queue[DLM_CONVERT])
-		to_queue(r->u.queue[DLM_CONVERT], DLM_GRANTED);
-	r->master = r->u.queue[DLM_GRANTED] ? to : 0;
+	r->master = 0;
+	r->asked = r->draining = r->rebuilt = r->moved = false;
+}
+
+/* The directory node becomes master of what is granted. Without a granted lock the resource has no master. */
+static void remaster(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
+{
+	recall(d, sp, r);
+	if (r->tossed || !r->u.queue[DLM_GRANTED])
+		return;
+	r->master = dlm_dir_node(sp, r->hash);
 	r->rebuilt = r->master == d->self;
-	r->moved = r->master && !r->rebuilt;
-	for (lk = r->u.queue[DLM_GRANTED]; lk && to != d->self; lk = dlm_next(r, lk))
-		tell_lock(d, sp, lk, to);
+	r->moved = !r->rebuilt;
+	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk && r->moved; lk = dlm_next(r, lk))
+		tell_lock(d, sp, lk, r->master);
 }
 
 static void tell_name(struct dlm *d, struct dlm_space *sp, const struct dlm_res *r)
@@ -243,11 +227,8 @@ static void tell_name(struct dlm *d, struct dlm_space *sp, const struct dlm_res 
 
 static void rebuild_res(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 {
-	r->asked = false;
-	if (r->removing) {
-		r->removing = false;
-		r->master = 0;
-	}
+	r->draining = false; /* the successor was named by the former directory */
+	dlm_tally_drop(r);
 	if (dlm_res_unused(r) && (r->master != d->self || r->rebuilt)) {
 		dlm_res_free(sp, r);
 		return;
@@ -283,9 +264,15 @@ void dlm_recover_rebuild(struct dlm *d, struct dlm_space *sp)
 static void on_lock(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)
 {
 	struct dlm_res *r = dlm_res_get(d, sp, m->name, m->len);
-	struct dlm_lock *lk = r && !dlm_copy_find(sp, from, m->id) ? dlm_lock_new(d, sp, r, from, m->id) : NULL;
+	struct dlm_lock *lk;
 	struct dlm_extra *x;
 
+	if (!r || dlm_copy_find(sp, from, m->id))
+		return;
+	/* Our own requests may have gone to a node that was master before the lost one. */
+	if (r->master != d->self)
+		recall(d, sp, r);
+	lk = dlm_lock_new(d, sp, r, from, m->id);
 	if (!lk)
 		return;
 	r->master = d->self;
@@ -320,58 +307,6 @@ void dlm_recover_message(struct dlm *d, struct dlm_space *sp, uint32_t from, con
 }
 
 /* ---- running again ---- */
-
-static bool converts_in_the_middle(const struct dlm_lock *lk)
-{
-	return lk->x && lk->x->mid != DLM_IV;
-}
-
-/*
- * Nobody knows whether the old master has carried out a conversion between PR and CW. The two modes exclude each other, so
- * one mode holds for the whole resource, and another holder of either mode tells which. A holder that may have been demoted
- * is weaker evidence. Without evidence the first conversion counts as done.
- */
-static int middle_mode(const struct dlm_res *r)
-{
-	int mode = DLM_IV;
-
-	for (const struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk)) {
-		if (converts_in_the_middle(lk)) {
-			if (mode == DLM_IV)
-				mode = lk->x->mid;
-		} else if (lk->gr == DLM_PR || lk->gr == DLM_CW) {
-			mode = lk->gr;
-			if (!lk->demoted)
-				break;
-		}
-	}
-	return mode;
-}
-
-static void settle_middle(struct dlm_res *r)
-{
-	int mode = middle_mode(r);
-
-	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk))
-		if (converts_in_the_middle(lk)) {
-			lk->gr = (int8_t)mode;
-			lk->x->mid = DLM_IV;
-		}
-}
-
-/* The old master may have lowered it, and may have given to others what that made free. */
-static void settle_demoted(struct dlm_res *r)
-{
-	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk)) {
-		for (const struct dlm_lock *o = r->u.queue[DLM_GRANTED]; o && lk->demoted; o = dlm_next(r, o))
-			if (o != lk && !dlm_compatible(o->gr, lk->gr)) {
-				lk->gr = DLM_NL;
-				lk->sbflags |= DLM_S_DEMOTED;
-				lk->demoted = false;
-			}
-		lk->demoted = false;
-	}
-}
 
 static bool knows(const struct dlm_lock *lk)
 {
@@ -414,8 +349,7 @@ static void finish_res(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 		return;
 	}
 	if (r->rebuilt) {
-		settle_middle(r);
-		settle_demoted(r);
+		dlm_proto1_settle(r);
 		settle_lvb(d, r);
 	}
 	if (r->invalidate && !r->lvb)
@@ -423,11 +357,10 @@ static void finish_res(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 	if (r->invalidate && r->lvb)
 		r->lvb->invalid = true;
 	r->rebuilt = r->moved = r->again = r->invalidate = false;
-	if (!r->u.queue[DLM_CONVERT] && !r->u.queue[DLM_WAITING])
-		return;
-	/* Who is in the way may not have heard it. */
-	for (struct dlm_lock *lk = r->u.queue[DLM_GRANTED]; lk; lk = dlm_next(r, lk))
-		lk->high = DLM_IV;
+	/* A blocking callback may have been lost, also one for a lock that converts or blocks nobody just now. */
+	for (unsigned q = DLM_GRANTED; q <= DLM_CONVERT; q++)
+		for (struct dlm_lock *lk = r->u.queue[q]; lk; lk = dlm_next(r, lk))
+			lk->high = DLM_IV;
 }
 
 /* Not part of finish_res(): a recovery that began with quorum may end without. */
@@ -439,32 +372,19 @@ static void grant_what_is_free(struct dlm *d, struct dlm_space *sp)
 				dlm_grant_pass(d, sp, r, true);
 }
 
+static void resend(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
+{
+	if (!lk->told)
+		dlm_route_send(d, sp, lk);
+	else if (lk->cancel)
+		dlm_route_cancel(d, sp, lk);
+}
+
 void dlm_recover_resume(struct dlm *d, struct dlm_space *sp)
 {
-	uint32_t *ids, n = 0;
-
 	grant_what_is_free(d, sp);
 	dlm_peer_release(d, sp);
-	for (struct dlm_lock *lk = sp->pending; lk && (!n || lk != sp->pending); lk = lk->pnext)
-		n++;
-	ids = n ? dlm_alloc(d, n * sizeof(*ids)) : NULL;
-	if (!ids)
-		return;
-	n = 0;
-	for (struct dlm_lock *lk = sp->pending; lk && (!n || lk != sp->pending); lk = lk->pnext)
-		ids[n++] = lk->id;
-	/* Each may end others: they are looked for anew. */
-	for (uint32_t i = 0; i < n; i++) {
-		struct dlm_lock *lk = dlm_owner_find(sp, ids[i]);
-
-		if (!lk || lk->pend == DLM_P_NONE)
-			continue;
-		if (!lk->told)
-			dlm_owner_send(d, sp, lk);
-		else if (lk->cancel)
-			dlm_owner_cancel_again(d, sp, lk);
-	}
-	free(ids);
+	dlm_pending_each(d, sp, resend);
 }
 
 void dlm_recover_run(struct dlm *d, struct dlm_space *sp)
@@ -489,19 +409,8 @@ void dlm_recover_forget(struct dlm *d, struct dlm_space *sp)
 
 		for (; r; r = next) {
 			next = r->hnext;
-			for (unsigned q = 0; q < DLM_LOOKUP && !r->tossed; q++)
-				while (!r->tossed && r->u.queue[q]) {
-					struct dlm_lock *lk = r->u.queue[q];
-
-					if (lk->node != d->self)
-						dlm_lock_free(d, sp, lk);
-					else
-						to_queue(lk, DLM_LOOKUP);
-				}
-			for (struct dlm_lock *lk = r->tossed ? NULL : r->u.queue[DLM_LOOKUP]; lk; lk = dlm_next(r, lk))
-				lk->sent = lk->told = false;
-			r->master = 0;
-			r->asked = r->removing = false;
+			dlm_tally_drop(r);
+			recall(d, sp, r);
 			free(r->lvb);
 			r->lvb = NULL;
 			if (dlm_res_unused(r))

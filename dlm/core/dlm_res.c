@@ -123,6 +123,7 @@ void dlm_res_free(struct dlm_space *sp, struct dlm_res *r)
 	*at = r->hnext;
 	sp->n_res--;
 	free(r->lvb);
+	free(r->tally);
 	free(r);
 }
 
@@ -138,6 +139,8 @@ void dlm_queue_add(struct dlm_lock *lk, enum dlm_queue q, bool head)
 	struct dlm_lock **first = &lk->res->u.queue[q];
 
 	lk->queue = (uint8_t)q;
+	if (lk->res->tally)
+		dlm_tally_update(lk);
 	if (!*first) {
 		lk->next = lk->prev = *first = lk;
 		return;
@@ -165,6 +168,8 @@ void dlm_queue_del(struct dlm_lock *lk)
 			*first = lk->next;
 	}
 	lk->queue = DLM_NO_QUEUE;
+	if (lk->res->tally)
+		dlm_tally_update(lk);
 }
 
 /* ---- locks ---- */
@@ -212,7 +217,7 @@ struct dlm_lock *dlm_lock_new(struct dlm *d, struct dlm_space *sp, struct dlm_re
 	lk->res = r;
 	lk->node = node;
 	lk->id = id;
-	lk->gr = lk->rq = lk->high = DLM_IV;
+	lk->gr = lk->rq = lk->old = lk->high = DLM_IV;
 	lk->queue = DLM_NO_QUEUE;
 	dlm_res_used(sp, r);
 	if (node == d->self)
@@ -294,6 +299,7 @@ void dlm_space_free_locks(struct dlm *d, struct dlm_space *sp)
 					free(lk);
 				}
 			free(r->lvb);
+			free(r->tally);
 			free(r);
 		}
 	for (unsigned i = 0; i < sp->n_slots; i++)

@@ -75,7 +75,7 @@ static Hawser__DlmResourceInfo *resource(const struct dlm_space *sp, const struc
 	if (!i)
 		return NULL;
 	hawser__dlm_resource_info__init(i);
-	i->master = r->master;
+	i->master = r->asked ? 0 : r->master;
 	i->directory = dlm_dir_node(sp, r->hash);
 	i->unused = dlm_res_unused(r);
 	i->name.data = copy(r->name, r->len);
@@ -337,7 +337,7 @@ static void dump_space(const struct dlm_space *sp, struct clu_buf *b)
 			clu_buf_str(b, "  resource ");
 			dump_name(b, r->name, r->len);
 			clu_buf_printf(b, " master %u%s%s%s", r->master, r->tossed ? " unused" : "", r->asked ? " asked" : "",
-				r->removing ? " removing" : "");
+				r->draining ? " draining" : "");
 			if (r->lvb)
 				clu_buf_printf(b, " lvb %u%s", r->lvb->seq, r->lvb->invalid ? " invalid" : "");
 			clu_buf_str(b, "\n");

@@ -87,7 +87,7 @@ void dlm_spaces_sweep(struct dlm *d)
 
 	for (; sp; sp = next) {
 		next = sp->next;
-		if (!sp->members.n && !sp->users && !sp->join_sent)
+		if (!sp->members.n && !sp->users && !sp->join_sent && !sp->leave_sent)
 			dlm_space_free(d, sp);
 	}
 }
@@ -314,6 +314,7 @@ void dlm_space_leave(struct dlm *d, struct dlm_space *sp)
 	if (sp->leave_sent)
 		return;
 	if (!sp->local && !sp->join_sent) {
+		dlm_space_free_locks(d, sp);
 		dlm_clients_left(d, sp);
 		return;
 	}
@@ -446,6 +447,8 @@ void dlm_on_state(struct dlm *d, const struct clu_message *m)
 	}
 	dlm_admin_reset(d);
 	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
+		if (sp->leave_sent)
+			left_here(d, sp);
 		sp->members.n = sp->gone.n = sp->said.n = sp->ends.n = 0;
 		sp->epoch = 0;
 		sp->phase = DLM_STOPPED;

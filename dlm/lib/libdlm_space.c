@@ -108,8 +108,8 @@ int dlm_release_lockspace(const char *name, dlm_lshandle_t ls, int force)
 	q.flags = force != 0;
 	if (ls)
 		(void)dlm_close_lockspace(ls);
-	/* Others may still have locks: then this node stays in it, and that is no error of ours. */
-	return dlm_link_once(&q, -1, &a) < 0 && errno != EBUSY ? -1 : 0;
+	/* Others may still have locks: then this node stays in the lock space. That is an error only for who insists. */
+	return dlm_link_once(&q, -1, &a) < 0 && (errno != EBUSY || force) ? -1 : 0;
 }
 
 /* ---- the lock space "default" ---- */

@@ -33,7 +33,7 @@ static void usage(FILE *f)
 	      "  why [SPACE]                 what a lock space waits for, and what ends that\n"
 	      "  holders [SPACE] RESOURCE    which process on which node holds it or waits for it\n"
 	      "  join SPACE                  have this node join a lock space; it stays when this command ends\n"
-	      "  leave SPACE                 have it leave again, whatever locks there are\n"
+	      "  leave SPACE                 have it leave again, and give up its orphan locks\n"
 	      "  joinleave SPACE             both\n"
 	      "  lockdump SPACE              one line for each lock\n"
 	      "  lockdebug SPACE             each resource with its queues\n"
@@ -284,7 +284,8 @@ static int leave(const struct options *o)
 		return 255;
 	}
 	if (dlm_release_lockspace(o->word[1], ls, 1) < 0) {
-		fprintf(stderr, "dlm_release_lockspace %s error %d\n", o->word[1], errno);
+		fprintf(stderr, "dlm_release_lockspace %s error %d%s\n", o->word[1], errno,
+			errno == EBUSY ? ": running programs have locks there; dlm_tool lockdump names them, end them first" : "");
 		return 255;
 	}
 	puts("done");

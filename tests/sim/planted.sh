@@ -10,7 +10,7 @@ else
 	echo "FAIL hasim_bugs does not show the symbol that is looked for below"
 	bad=1
 fi
-found=$(find "$HAWSER_BUILDDIR" -maxdepth 2 -type f \( -perm -u+x -o -name '*.so*' -o -name '*.a' \) ! -name hasim_bugs \
+found=$(find "$HAWSER_BUILDDIR" -maxdepth 2 -type f \( -perm -u+x -o -name '*.so*' -o -name '*.a' \) ! -name hasim_bugs ! -name dlm_explore \
 	-exec sh -c 'strings -a "$1" | grep -q "clu_planted\|CLU_BUG_"' sh {} \; -print)
 if [ -z "$found" ]; then
 	echo "PASS no other program or library holds planted bugs"

@@ -67,6 +67,8 @@ void dlm_world_feed(struct dlm_world *w, unsigned node, struct clu_event *ev)
 			w->reply_error = a->u.reply.error;
 		} else if (a->type == CLU_ACT_FATAL)
 			w->fatal = node;
+		else if (a->type == CLU_ACT_LEAVE || a->type == CLU_ACT_EXIT)
+			w->ends = node;
 		else if (a->type == CLU_ACT_FENCE)
 			w->asked_fence = a->u.node.nodeid;
 	}
@@ -177,7 +179,8 @@ static void view(struct dlm_world *w, unsigned joined, unsigned left)
 		.joined = &j,
 		.n_joined = joined != 0,
 		.left = &l,
-		.n_left = left != 0 };
+		.n_left = left != 0,
+		.proto = w->proto };
 	for (unsigned i = 1; i <= w->n; i++)
 		if (w->up[i])
 			members[ev.u.view.n_members++] = (struct clu_member){ i, 1, true };
@@ -188,6 +191,12 @@ static void view(struct dlm_world *w, unsigned joined, unsigned left)
 		}
 	dlm_world_settle(w);
 	dlm_world_quorum(w, w->quorate);
+}
+
+void dlm_world_proto(struct dlm_world *w, uint32_t proto)
+{
+	w->proto = proto;
+	view(w, 0, 0);
 }
 
 void dlm_world_crash(struct dlm_world *w, unsigned node)
@@ -249,6 +258,7 @@ struct dlm_world *dlm_world_new(unsigned n, const struct dlm_options *opt)
 	w->n = n;
 	w->now_ms = 1000;
 	w->quorate = true;
+	w->proto = dlm_ops.proto_max;
 	for (unsigned i = 1; i <= n; i++)
 		start(w, i, opt ? opt : &direct);
 	view(w, 0, 0);
@@ -280,18 +290,23 @@ static void say(struct dlm_world *w, unsigned program, enum dlm_said what, const
 	dlm_world_feed(w, w->program[program].node, &ev);
 }
 
-int w_call(struct dlm_world *w, unsigned program, struct dlm_call q, const char *name)
+void w_post(struct dlm_world *w, unsigned program, struct dlm_call q, const char *name)
 {
 	q.caller_pid = q.caller_pid ? q.caller_pid : 100 + program;
 	q.len = (uint32_t)strlen(name);
 	memcpy(q.name, name, q.len);
 	w->program[program].answered = false;
 	say(w, program, DLM_SAID_CALL, &q, sizeof(q));
+}
+
+int w_call(struct dlm_world *w, unsigned program, struct dlm_call q, const char *name)
+{
+	w_post(w, program, q, name);
 	dlm_world_settle(w);
 	return w->program[program].answered ? w->program[program].answer.error : W_NOTHING;
 }
 
-unsigned w_open(struct dlm_world *w, unsigned node)
+unsigned w_start(struct dlm_world *w, unsigned node)
 {
 	static uint64_t ids;
 	unsigned p = 0;
@@ -300,6 +315,13 @@ unsigned w_open(struct dlm_world *w, unsigned node)
 		if (++p == W_PROGRAMS)
 			abort();
 	w->program[p] = (struct w_program){ .node = node, .id = ++ids };
+	return p;
+}
+
+unsigned w_open(struct dlm_world *w, unsigned node)
+{
+	unsigned p = w_start(w, node);
+
 	(void)w_call(w, p, (struct dlm_call){ .op = DLM_CALL_NEW }, "s");
 	return p;
 }

@@ -42,10 +42,11 @@ struct dlm_world {
 	unsigned n_heard;
 	uint64_t now_ms, ring, fence_seq;
 	uint64_t fenced[W_NODES + 1]; /* number of the node's last fencing */
-	uint32_t victim;
+	uint32_t victim, proto;
 	uint32_t deaf; /* what the links carry to this node is lost; 0: no node */
 	bool quorate;
 	unsigned fatal; /* a core wanted to end so: its node */
+	unsigned ends; /* a core ends in order: its node */
 	uint32_t asked_fence;
 	struct clu_buf reply; /* to the last request of a tool */
 	int reply_error;
@@ -63,9 +64,12 @@ void dlm_world_crash(struct dlm_world *w, unsigned node);
 void dlm_world_fenced(struct dlm_world *w, unsigned node);
 void dlm_world_boot(struct dlm_world *w, unsigned node); /* a new dlmd joins */
 void dlm_world_quorum(struct dlm_world *w, bool quorate);
+void dlm_world_proto(struct dlm_world *w, uint32_t proto); /* the group speaks this version from now on */
 
 /* A program on a node that has made or opened the lock space "s" (settled); returns its number. */
 unsigned w_open(struct dlm_world *w, unsigned node);
+unsigned w_start(struct dlm_world *w, unsigned node); /* a program that has opened nothing */
+void w_post(struct dlm_world *w, unsigned program, struct dlm_call q, const char *name); /* not settled */
 int w_call(struct dlm_world *w, unsigned program, struct dlm_call q, const char *name); /* settled; the answer's error */
 void w_end(struct dlm_world *w, unsigned program);
 

@@ -248,6 +248,54 @@ static void alternative_modes(void **state)
 	dlm_world_free(t.w);
 }
 
+static void an_alternative_mode_after_a_wait(void **state)
+{
+	struct three t = three(DLM_EX, DLM_NL, DLM_IV);
+	uint32_t id = w_lock(t.w, t.p, "r", DLM_CW, DLM_F_ALTPR);
+	const struct dlm_callback *cb;
+
+	w_convert(t.w, t.p, t.a, DLM_PR, 0, NULL);
+	cb = w_done(t.w, t.p, id);
+	assert_non_null(cb);
+	assert_int_equal(cb->mode, DLM_PR);
+	assert_int_equal(cb->sbflags, DLM_S_ALTMODE);
+	dlm_world_free(t.w);
+}
+
+/* With a walk through the queues for each call, this takes many minutes. */
+static void very_many_locks_on_one_name(void **state)
+{
+	enum { HOLDERS = 100000,
+		WAITERS = 100000 };
+	struct dlm_world *w = dlm_world_new(1, NULL);
+	unsigned readers = w_open(w, 1), writers = w_open(w, 1), notified = 0;
+	uint32_t first = w->program[writers].answer.value + 1;
+
+	for (unsigned i = 0; i < HOLDERS; i++) {
+		struct dlm_request q = { .op = DLM_REQ_LOCK, .mode = DLM_PR, .len = 1, .name = "r", .bast = i % 100 == 0 };
+		struct clu_event ev = { .type = CLU_EV_DEVICE };
+
+		q.id = w->program[readers].answer.value + i + 1;
+		ev.u.device = (struct clu_device){ DLM_SAID_REQUESTS, w->program[readers].id, 0, &q, sizeof(q) };
+		dlm_world_feed(w, 1, &ev);
+		assert_int_equal(w_status(w, readers, q.id), 0);
+	}
+	for (unsigned i = 0; i < WAITERS; i++) {
+		(void)w_lock(w, writers, "r", DLM_EX, i % 2 ? DLM_F_NOORDER : 0);
+		notified += w->n_heard;
+		w->n_heard = 0;
+	}
+	assert_int_equal(notified, HOLDERS / 100);
+	w_end(w, readers);
+	for (uint32_t id = first; id < first + WAITERS; id++) {
+		assert_int_equal(w_status(w, writers, id), 0);
+		assert_int_equal(w_blocks(w, writers, id), id < first + WAITERS - 1 ? DLM_EX : W_NOTHING);
+		w_unlock(w, writers, id, 0, NULL);
+		assert_int_equal(w_status(w, writers, id), DLM_EUNLOCK);
+	}
+	dlm_world_free(w);
+}
+
 /* ---- who is told ---- */
 
 static void holders_hear_once_for_each_level(void **state)
@@ -383,6 +431,8 @@ int main(void)
 		cmocka_unit_test(a_conversion_overtakes_unless_told_otherwise),
 		cmocka_unit_test(conversion_deadlock),
 		cmocka_unit_test(alternative_modes),
+		cmocka_unit_test(an_alternative_mode_after_a_wait),
+		cmocka_unit_test(very_many_locks_on_one_name),
 		cmocka_unit_test(holders_hear_once_for_each_level),
 		cmocka_unit_test(a_refused_request_may_tell_them),
 		cmocka_unit_test(cancel_and_force),

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* How a node leaves a lock space, and how its dlmd ends. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include <errno.h>
+
+#include "dlm_world.h"
+
+static const struct dlm_call create = { .op = DLM_CALL_NEW }, open_space = { .op = DLM_CALL_OPEN },
+			     release = { .op = DLM_CALL_RELEASE }, force = { .op = DLM_CALL_RELEASE, .flags = 1 };
+
+static void terminate(struct dlm_world *w, unsigned node)
+{
+	dlm_world_feed(w, node, &(struct clu_event){ .type = CLU_EV_SHUTDOWN });
+	dlm_world_settle(w);
+}
+
+static void a_new_handle_waits_for_a_leave_that_is_under_way(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned leaver = w_start(w, 1), newcomer = w_start(w, 1);
+
+	w_end(w, p[1]);
+	w_post(w, leaver, release, "s");
+	w_post(w, newcomer, create, "s");
+	assert_false(w->program[newcomer].answered);
+	w_end(w, leaver); /* its death does not take the newcomer's count along */
+	dlm_world_settle(w);
+	assert_true(w->program[newcomer].answered);
+	(void)w_get(w, newcomer, "r", DLM_EX, 0, 0);
+	(void)w_get(w, p[2], "r", DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+	dlm_world_free(w);
+}
+
+static void force_takes_no_lock_from_a_running_program(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned admin = w_start(w, 1);
+	uint32_t id = w_get(w, p[1], "r", DLM_EX, 0, 0);
+
+	assert_int_equal(w_call(w, admin, force, "s"), EBUSY);
+	(void)w_get(w, p[2], "r", DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+	w_unlock(w, p[1], id, 0, NULL);
+	dlm_world_settle(w);
+	assert_int_equal(w_status(w, p[1], id), DLM_EUNLOCK);
+	/* A handle that stays open gets no lock any more, neither during the leave nor after it. */
+	w_post(w, admin, force, "s");
+	(void)w_get(w, p[1], "r", DLM_EX, 0, ENOENT);
+	(void)w_get(w, p[1], "r", DLM_EX, 0, ENOENT);
+	assert_int_equal(w->program[admin].answer.error, 0);
+	dlm_world_free(w);
+}
+
+static void a_release_does_not_count_a_program_that_waits_to_join(void **state)
+{
+	struct dlm_world *w = dlm_world_new(2, NULL);
+	unsigned joiner = w_start(w, 1);
+
+	dlm_world_quorum(w, false);
+	assert_int_equal(w_call(w, joiner, create, "s"), W_NOTHING);
+	assert_int_equal(w_call(w, w_start(w, 1), force, "s"), ENOENT);
+	dlm_world_quorum(w, true);
+	assert_true(w->program[joiner].answered);
+	dlm_world_free(w);
+}
+
+static void a_leave_ends_when_the_node_was_away(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned leaver = w_start(w, 1);
+
+	w_end(w, p[1]);
+	w_post(w, leaver, release, "s");
+	dlm_world_feed(w, 1, &(struct clu_event){ .type = CLU_EV_STATE });
+	assert_true(w->program[leaver].answered);
+	dlm_world_free(w);
+}
+
+static void the_last_node_ends_without_quorum(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned joiner = w_start(w, 1);
+
+	(void)w_get(w, p[1], "r", DLM_EX, 0, 0);
+	dlm_world_quorum(w, false);
+	assert_int_equal(w_call(w, joiner, create, "other"), W_NOTHING);
+	terminate(w, 1);
+	assert_true(w->program[joiner].answered);
+	assert_int_equal(w->program[joiner].answer.error, ESHUTDOWN);
+	assert_int_equal(w->ends, 0);
+	w_end(w, p[1]);
+	dlm_world_settle(w);
+	assert_int_equal(w->ends, 1);
+	dlm_world_free(w);
+}
+
+/* Orphans keep a dlmd that is to end. One dlm_tool leave gives them up, however many programs were counted. */
+static void orphans_are_given_up_while_dlmd_ends(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned admin = w_start(w, 1);
+
+	w_end(w, w_open(w, 1));
+	(void)w_get(w, p[1], "r", DLM_EX, DLM_F_PERSISTENT, 0);
+	w_end(w, p[1]);
+	terminate(w, 1);
+	assert_int_equal(w->ends, 0);
+	(void)w_get(w, p[2], "r", DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+	assert_int_equal(w_call(w, admin, open_space, "s"), 0);
+	w_end(w, admin);
+	assert_int_equal(w_call(w, w_start(w, 1), force, "s"), 0);
+	assert_int_equal(w->ends, 1);
+	(void)w_get(w, p[2], "r", DLM_EX, DLM_F_NOQUEUE, 0);
+	dlm_world_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_new_handle_waits_for_a_leave_that_is_under_way),
+		cmocka_unit_test(force_takes_no_lock_from_a_running_program),
+		cmocka_unit_test(a_release_does_not_count_a_program_that_waits_to_join),
+		cmocka_unit_test(a_leave_ends_when_the_node_was_away),
+		cmocka_unit_test(the_last_node_ends_without_quorum),
+		cmocka_unit_test(orphans_are_given_up_while_dlmd_ends),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -10,7 +10,8 @@ RGCORE_SOURCES = rgmanager/core/rg_meta.h rgmanager/core/rg_meta.c rgmanager/cor
 	rgmanager/core/rg_conf.c rgmanager/core/rg_local.c rgmanager/core/rg_op.c rgmanager/core/rg_check.c rgmanager/core/rg_msg.c \
 	rgmanager/core/rg_code.c rgmanager/core/rg_dump.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_left.c rgmanager/core/rg_agent_env.h rgmanager/core/rg_agent_env.c \
 	rgmanager/core/rg_slots.c rgmanager/core/rg_alive.c rgmanager/core/rg_slow.c rgmanager/core/rg_watch.c rgmanager/core/rg_wire.c rgmanager/core/rg_rank.c \
-	rgmanager/core/rg_prefetch.c rgmanager/core/rg_proto.h rgmanager/core/rg_proto.c rgmanager/core/rg_share.c
+	rgmanager/core/rg_prefetch.c rgmanager/core/rg_proto.h rgmanager/core/rg_proto.c rgmanager/core/rg_share.c \
+	rgmanager/core/rg_contain.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
 
@@ -73,7 +74,8 @@ librgagents_la_LIBADD = librgcore.la libclubase.la
 
 sbin_PROGRAMS += rgmanager/rgmanager
 rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon/rg_pids.h rgmanager/daemon/rg_pids.c \
-	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c
+	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c \
+	rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c rgmanager/daemon/rg_procs.h rgmanager/daemon/rg_procs.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 

@@ -114,8 +114,8 @@ static void check_ip(struct ccsd_refs *r, const struct clu_node *n)
 }
 
 /*
- * Attributes of which two resources of a type cannot have the same value: a mount point, a device. rgmanager does not
- * read the later one, so that a file that has long been in force goes on as it was.
+ * Attributes of which two resources of a type cannot have the same value: a mount point, a device. rgmanager leaves the
+ * later one out, except for mount points and cluster file systems.
  */
 static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const struct ccsd_elem *e)
 {
@@ -134,7 +134,12 @@ static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const st
 		if (!a || !strcmp(name, ccsd_elem_primary(e)) || !ccsd_text(n, name)[0])
 			continue;
 		first = ccsd_names_add(r, scope, ccsd_text(n, name), n);
-		if (first)
+		if (first && (!strcmp(name, "mountpoint") || !strcmp(clu_node_name(n), "clusterfs")))
+			ccsd_found(r->f, CCSD_WARNING, "duplicate", n, a->name, "%s=\"%.80s\" in <%s>: the <%s> in line %d has the "
+				"same; on one node, a mount point holds one file system at a time. To share a mount, define it once in "
+				"<resources>, and refer to it", name, ccsd_text(n, name), clu_node_name(n), clu_node_name(n),
+				clu_node_line(first));
+		else if (first)
 			ccsd_found(r->f, CCSD_WARNING, "duplicate", n, a->name, "%s=\"%.80s\" in <%s>: the <%s> in "
 				"line %d has the same, and both at once would be in each other's way: this one is left out; define it once in "
 				"<resources>, and refer to it", name, ccsd_text(n, name), clu_node_name(n), clu_node_name(n),

@@ -6,12 +6,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/close_range.h>
+#include <linux/sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 extern char **environ;
@@ -106,6 +109,56 @@ static void __attribute__((noreturn)) child_main(const struct clu_run *run, char
 	_exit(127);
 }
 
+static pid_t clone_into(int cgroup)
+{
+	struct clone_args args = { .flags = CLONE_INTO_CGROUP, .exit_signal = SIGCHLD, .cgroup = (uint64_t)cgroup };
+
+	return (pid_t)syscall(SYS_clone3, &args, sizeof(args));
+}
+
+/* Some kernels kill the new process if cgroup.kill was ever used on the parent's cgroup, so it is tried once. */
+static bool can_clone_into(int cgroup)
+{
+	static bool tried, works;
+	int status = -1;
+	pid_t pid;
+
+	if (tried)
+		return works;
+	tried = true;
+	pid = clone_into(cgroup);
+	if (!pid)
+		_exit(0);
+	works = pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
+	return works;
+}
+
+/* fork(2). Moving a process into a cgroup waits for an RCU grace period; creating it there does not. */
+static pid_t fork_into(const char *path)
+{
+	bool fresh;
+	int cgroup, procs;
+	pid_t pid = -1;
+
+	if (!path)
+		return fork();
+	(void)rmdir(path);
+	fresh = mkdir(path, 0755) == 0;
+	cgroup = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (cgroup < 0)
+		return clu_wants_room(-errno) ? -1 : fork();
+	if (fresh && can_clone_into(cgroup))
+		pid = clone_into(cgroup);
+	if (pid < 0) {
+		pid = fork();
+		procs = pid ? -1 : openat(cgroup, "cgroup.procs", O_WRONLY | O_CLOEXEC);
+		if (procs >= 0)
+			(void)!write(procs, "0", 1);
+	}
+	close(cgroup);
+	return pid;
+}
+
 static void close_pair(int p[2])
 {
 	for (unsigned i = 0; i < 2; i++) {
@@ -153,7 +206,7 @@ int clu_child_spawn(const struct clu_run *run, struct clu_spawned *ret)
 	 */
 	sigfillset(&all);
 	(void)sigprocmask(SIG_SETMASK, &all, &before);
-	pid = fork();
+	pid = fork_into(run->cgroup);
 	if (!pid)
 		child_main(run, env, parent, in[0], out[1], err[1]);
 	(void)sigprocmask(SIG_SETMASK, &before, NULL);

@@ -209,6 +209,7 @@ void clu_out_run(struct clu_out *out, const struct clu_run *run)
 	a->u.run.env = copy_vec(out, run->env);
 	a->u.run.input = copy(out, run->input, run->input_len);
 	a->u.run.name = run->name ? copy_str(out, run->name) : NULL;
+	a->u.run.cgroup = run->cgroup ? copy_str(out, run->cgroup) : NULL;
 }
 
 void clu_out_kill(struct clu_out *out, uint64_t id)

@@ -47,6 +47,7 @@ struct clu_run {
 	uint32_t deadline_ms;	/* from the start; 0 is not allowed */
 	uint32_t grace_ms;	/* between TERM and KILL; 0 = 5000 */
 	const char *name;	/* what it belongs to, for the log of what it leaves running; NULL: argv[0] */
+	const char *cgroup;	/* folder of the cgroup (v2) that it runs in, made if need be; NULL, or none possible: the daemon's */
 	/*
 	 * The program gets ready, and then waits: stdin stays open behind the input until a GATE action. CLU_GATE_OPEN on stdin
 	 * lets the program act, and its deadline begins anew. The end of stdin dismisses the program, so a dead daemon does too.

@@ -74,6 +74,7 @@ struct rg_options {
 	void *event_ctx;
 	const char *event_path;		/* "PATH=..." for them; NULL: the usual one. Not copied. */
 	const char *prefetch;		/* the program of rg_prefetch.c; NULL: none is run. Not copied. */
+	const char *cgroup_root;	/* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 };
 
 #define RG_LEFT_FILE "rgmanager.left"
@@ -95,7 +96,30 @@ const char *rg_run_service(const struct rg *rg, uint64_t id);
  * ends. The id is the resource's; a file that names no process is passed over. ADDRESS comes unasked (rg_addresses.c):
  * its data are the 4 or 16 bytes of an address that was removed, or has lost its link.
  */
-enum rg_device { RG_DEVICE_WATCH, RG_DEVICE_DIED, RG_DEVICE_ADDRESS };
+enum rg_device {
+	RG_DEVICE_WATCH, RG_DEVICE_DIED, RG_DEVICE_ADDRESS,
+	RG_DEVICE_CGROUP_WATCH,		/* the resource runs: DIED comes when a main process in its cgroup ends */
+	RG_DEVICE_CGROUP_STOP,		/* its agent's stop has ended */
+	RG_DEVICE_CGROUP_STOPPED,	/* answers a STOP that has a reply_id; the data are a struct rg_cgroup_result */
+};
+
+#define RG_CGROUP_NAME_MAX 200
+
+/* The data of CGROUP_WATCH and CGROUP_STOP. */
+struct rg_cgroup_request {
+	char name[RG_CGROUP_NAME_MAX];	/* below cgroup_root */
+	char pid_file[512];		/* WATCH: names a server that is adopted if the cgroup is empty; "": none */
+	bool server;			/* WATCH: the resource cannot run without a process */
+	bool shared;			/* STOP: another service still uses the resource, and its processes are left alone */
+	uint64_t reply_id;		/* STOP: end what is left, and answer with this id; 0: only warn of it */
+	uint32_t grace_ms;		/* STOP: between SIGTERM and SIGKILL */
+};
+
+struct rg_cgroup_result {
+	bool empty;
+	bool held_server;		/* the server is known to have run in the cgroup */
+	char why[160];			/* it is not empty */
+};
 
 extern const struct clu_core_ops rg_ops;
 

@@ -332,6 +332,8 @@ static int read_special(struct rg_meta *m, const struct clu_node *root)
 	a = clu_node_child(s, "attributes");
 	if (clu_node_attr(a, "maxinstances"))
 		m->maxinstances = (unsigned)strtoul(clu_node_attr(a, "maxinstances"), NULL, 10);
+	if (rg_meta_yes(clu_node_attr(a, "server")))
+		m->processes = RG_PROCESSES_SERVER;
 	if (clu_node_attr(a, "init_on_add"))
 		m->init_on_add = rg_meta_yes(clu_node_attr(a, "init_on_add"));
 	if (clu_node_attr(a, "destroy_on_delete"))

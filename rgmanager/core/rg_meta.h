@@ -37,6 +37,13 @@ struct rg_meta_child {
 	bool forbid;
 };
 
+/* What the processes are that a start leaves running (rg_contain.c). */
+enum rg_processes {
+	RG_PROCESSES_UNKNOWN,	/* they are watched, and warned of after a stop */
+	RG_PROCESSES_SERVER,	/* they are the resource: it is stopped when they are gone */
+	RG_PROCESSES_SHARED,	/* helpers that outlive it on purpose, or none: it gets no cgroup */
+};
+
 struct rg_meta {
 	char *type;
 	char *path;		/* of the program; set by whoever ran it */
@@ -49,6 +56,7 @@ struct rg_meta {
 	struct rg_meta_child *children;
 	unsigned n_children;
 	unsigned maxinstances;	/* 0 = no limit */
+	enum rg_processes processes;
 	bool init_on_add, destroy_on_delete;
 	bool ocf;		/* a plain OCF agent: `monitor` makes the checks */
 };

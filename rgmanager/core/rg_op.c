@@ -18,6 +18,7 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 	const struct rg_meta_action *a = &i->actions[st->action];
 	const char *argv[RG_AGENT_ARGV];
 	struct clu_run run = { .argv = argv, .name = i->key };
+	struct clu_buf cgroup = CLU_BUF_INIT;
 	struct rg_agent_env env;
 
 	if (rg_agent_env_fill(&env, i, a, rg_other_users(rg, i)) < 0) {
@@ -29,7 +30,12 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 	op->ran_ms = rg->now_ms;
 	run.env = rg_agent_env_list(&env);
 	run.deadline_ms = rg_agent_deadline_ms(i, a, st->kind == RG_STEP_CHECK);
+	rg_cgroup_path(rg, st, &cgroup);
+	rg->error = cgroup.error ? cgroup.error : rg->error;
+	run.cgroup = cgroup.data;
+	st->inst->suspected = false;
 	clu_out_run(rg->out, &run);
+	clu_buf_free(&cgroup);
 	rg_agent_env_done(&env);
 }
 
@@ -96,6 +102,8 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	}
 	rg_plan_start(&l->op.plan, l->tree);
 	clu_out_note(rg->out, CLU_INFO, "rg.start", s->name, "", "", "start begins", "resources=%u", l->op.plan.n);
+	if (*l->lack)
+		clu_out_note(rg->out, CLU_WARNING, "rg.agents", s->name, "", "partial", l->lack, "left_out=%u", l->n_lacking);
 }
 
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
@@ -497,6 +505,25 @@ const char *rg_run_service(const struct rg *rg, uint64_t id)
 	return NULL;
 }
 
+void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e)
+{
+	struct rg_op *op = &s->local.op;
+	struct rg_step st = op->plan.steps[op->at];
+
+	op->child = 0;
+	if (st.kind == RG_STEP_CHECK && !op->abort) {
+		st.inst->check_ms[st.check] = rg->now_ms;
+		/* The check may have looked before the loss. */
+		if (st.inst->suspected)
+			rg_check_now(rg, st.inst);
+	}
+	if (e->exit_code == 0)
+		step_done(rg, s, &st, e);
+	else
+		step_failed(rg, s, &st, e);
+	rg_op_run(rg, s);
+}
+
 void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 {
 	if (rg_event_ended(rg, e) || rg_prefetch_ended(rg, e))
@@ -504,23 +531,19 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
 		struct rg_svc *s = rg->svcs[i];
 		struct rg_op *op = &s->local.op;
-		struct rg_step st;
+		const char *words;
 
 		if (!op->kind || (op->child != e->id && !(CLU_PLANTED(RGM_FORMER_CHILD) && op->child)))
 			continue;
-		st = op->plan.steps[op->at];
-		op->child = 0;
 		if (clu_wants_room(e->start_error) && !op->abort && !CLU_PLANTED(RGM_NO_ROOM_IS_FAILURE)) {
-			rg_slots_no_room(rg, s, st.inst, e);
-			return;
+			op->child = 0;
+			rg_slots_no_room(rg, s, op->plan.steps[op->at].inst, e);
+		} else if (rg_cgroup_stop(rg, s, &op->plan.steps[op->at], e)) {
+			words = last_words(e->tail ? e->tail : "");
+			snprintf(op->agent_words, sizeof(op->agent_words), "%.*s", (int)strcspn(words, "\n"), words);
+		} else {
+			rg_step_ended(rg, s, e);
 		}
-		if (st.kind == RG_STEP_CHECK && !op->abort)
-			st.inst->check_ms[st.check] = rg->now_ms;
-		if (e->exit_code == 0)
-			step_done(rg, s, &st, e);
-		else
-			step_failed(rg, s, &st, e);
-		rg_op_run(rg, s);
 		return;
 	}
 	rg->stats.ignored++;

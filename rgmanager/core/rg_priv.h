@@ -134,6 +134,8 @@ struct rg_op {
 	bool recovering;		/* CHECK: the program that runs is `recover` */
 	unsigned n_down;		/* DELTA, SUBTREE: so many steps are stops */
 	char why[RG_WHY_MAX];
+	struct clu_child_end agent_end;	/* of a stop whose cgroup is being emptied; `child` is the id of that request */
+	char agent_words[RG_WHY_MAX];	/* its last line */
 	char target[64];		/* MIGRATE */
 	uint64_t begun_ms;
 };
@@ -491,10 +493,19 @@ void rg_op_run(struct rg *rg, struct rg_svc *s);
 void rg_op_end(struct rg *rg, struct rg_svc *s);
 void rg_op_abort(struct rg *rg, struct rg_svc *s);
 void rg_on_child(struct rg *rg, const struct clu_child_end *e);
+void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e);
 void rg_op_turn(struct rg *rg, struct rg_svc *s);	/* runs the program that it waited for */
 /* rg_watch.c */
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output);	/* of its agent; it runs */
+void rg_check_now(struct rg *rg, struct rg_inst *i);	/* makes its shallowest check due */
+uint64_t rg_watch_id(const struct rg_svc *s, const struct rg_inst *i);
 void rg_on_device(struct rg *rg, const struct clu_device *d);
+/* rg_contain.c */
+void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_buf *ret);	/* nothing: the step runs in none */
+void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file);
+/* An agent has ended. true: the step goes on until its cgroup is empty, and rg_cgroup_stopped() ends it. */
+bool rg_cgroup_stop(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e);
+void rg_cgroup_stopped(struct rg *rg, const struct clu_device *d);
 /* rg_prefetch.c */
 void rg_prefetch(struct rg *rg, const Hawser__FencedNews *news);	/* before the news become rg->fence */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e);	/* false: it was another program */

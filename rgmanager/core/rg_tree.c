@@ -62,7 +62,7 @@ static void no_agent(struct build *b, const struct clu_node *x, const char *why)
 	if (!*b->gaps->agent)
 		snprintf(b->gaps->agent, sizeof(b->gaps->agent), "%s", why);
 	finding(b, x, "this node ", why, essential ? "; the service cannot run on it" :
-		"; the service runs on it, without this resource, only where no member has the agent");
+		"; the service cannot run on it, unless no member has that agent");
 }
 
 static struct rg_inst *inst_free(struct rg_inst *i)
@@ -241,6 +241,8 @@ static void read_place_attrs(struct rg_inst *i, const struct clu_node *x)
 	if (v && i->parent)
 		i->independent = !strcmp(v, "2") || !strcmp(v, "non-critical") ? RG_NON_CRITICAL :
 			rg_meta_yes(v) ? RG_INDEPENDENT : RG_DEPENDENT;
+	v = clu_node_attr(x, "__kill_leftovers");
+	i->kill_leftovers = v ? rg_meta_yes(v) : i->meta->processes == RG_PROCESSES_SERVER;
 	i->enforce_timeouts = rg_meta_yes(clu_node_attr(x, "__enforce_timeouts"));
 	if (clu_node_attr(x, "__max_failures") && clu_node_attr(x, "__failure_expire_time")) {
 		i->failures.max = rg_meta_seconds(clu_node_attr(x, "__max_failures"));

@@ -42,10 +42,12 @@ struct rg_inst {
 	bool is_inline;
 	enum rg_independent independent;
 	bool enforce_timeouts;
+	bool kill_leftovers;	/* its stop has ended only when its cgroup is empty */
 	struct rg_window failures, restarts;
 
 	/* Run state on this node. */
 	enum rg_inst_state state;
+	bool suspected;		/* a process or address of it was lost since its last agent began */
 	uint64_t check_ms[RG_MAX_CHECKS];	/* last end of each check, in the order of `actions`; 0 = never */
 
 	/* Marks of a comparison (rg_delta.h). */

@@ -31,7 +31,7 @@ static const char *pid_file(const struct rg_inst *i)
 }
 
 /* The same for one resource of one service, also when its tree was built anew: FNV-1a. */
-static uint64_t id_of(const struct rg_svc *s, const struct rg_inst *i)
+uint64_t rg_watch_id(const struct rg_svc *s, const struct rg_inst *i)
 {
 	uint64_t h = 0xcbf29ce484222325ull;
 
@@ -48,10 +48,11 @@ void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, co
 	const char *path = line ? line + strlen(WATCH_LINE) : pid_file(i);
 
 	if (path)
-		clu_out_device(rg->out, RG_DEVICE_WATCH, id_of(s, i), path, strcspn(path, "\n"));
+		clu_out_device(rg->out, RG_DEVICE_WATCH, rg_watch_id(s, i), path, strcspn(path, "\n"));
+	rg_cgroup_watch(rg, rg_watch_id(s, i), i, path);
 }
 
-static void check_now(struct rg *rg, struct rg_inst *i)
+void rg_check_now(struct rg *rg, struct rg_inst *i)
 {
 	unsigned least = 0;
 
@@ -79,7 +80,7 @@ static bool has_address(const struct rg_inst *i, const void *bytes, size_t len)
 
 static void check_if_meant(struct rg *rg, const struct rg_svc *s, struct rg_inst *i, const struct clu_device *d)
 {
-	if (d->what == RG_DEVICE_DIED && id_of(s, i) == d->id)
+	if (d->what == RG_DEVICE_DIED && rg_watch_id(s, i) == d->id)
 		clu_out_note(rg->out, CLU_INFO, "rg.process", i->key, "", "ended", "its process has ended: it is checked now",
 			"service=%s", s->name);
 	else if (d->what == RG_DEVICE_ADDRESS && has_address(i, d->data, d->len))
@@ -87,15 +88,21 @@ static void check_if_meant(struct rg *rg, const struct rg_svc *s, struct rg_inst
 			"service=%s", s->name);
 	else
 		return;
-	check_now(rg, i);
+	i->suspected = true;
+	rg_check_now(rg, i);
 }
 
 void rg_on_device(struct rg *rg, const struct clu_device *d)
 {
+	if (d->what == RG_DEVICE_CGROUP_STOPPED) {
+		rg_cgroup_stopped(rg, d);
+		return;
+	}
 	for (unsigned k = 0; k < rg->n_svcs; k++) {
 		const struct rg_svc *s = rg->svcs[k];
 
-		if (s->state != RG_STARTED || !s->local.active)
+		/* A server may die while later resources start: its check is then due when the start has ended. */
+		if ((s->state != RG_STARTED && s->state != RG_STARTING) || !s->local.active)
 			continue;
 		for (struct rg_inst *i = s->local.tree; i; i = rg_inst_walk(s->local.tree, i))
 			if (i->state == RG_I_STARTED)

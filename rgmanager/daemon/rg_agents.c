@@ -24,8 +24,8 @@
 
 #define DEADLINE_MS 5000
 #define MAX_BYTES (1u << 20)
-#define RETRY_LEAST_MS 10000	/* an agent that failed is asked again after this time, and a hanging one ... */
-#define RETRY_TIMES 20		/* ... after so many times what it took: it holds the caller up */
+#define RETRY_LEAST_MS 10000 /* an agent that failed is asked again after this time, and a hanging one ... */
+#define RETRY_TIMES 20 /* ... after so many times what it took: it holds the caller up */
 #define OCF_PREFIX "ocf:"
 #define OCF_ROOT "/usr/lib/ocf"
 
@@ -36,16 +36,16 @@ struct entry {
 	struct entry *next;
 	char *type, *path;
 	struct timespec changed;
-	struct rg_meta *meta;	/* NULL: it could not be read, `why` tells */
-	int64_t retry_ms;	/* and when to try again */
+	struct rg_meta *meta; /* NULL: it could not be read, `why` tells */
+	int64_t retry_ms; /* and when to try again */
 	char why[256];
 };
 
 struct rg_agents {
 	char *prefer;
-	struct clu_conf *schema;	/* with the catalogue; read when it is first asked for */
+	struct clu_conf *schema; /* with the catalogue; read when it is first asked for */
 	bool schema_read;
-	struct entry *entries;	/* newest first */
+	struct entry *entries; /* newest first */
 	char why[256];
 };
 
@@ -194,6 +194,50 @@ static int apply_catalogue(const struct clu_node *type, struct rg_meta *m)
 	return path.error;
 }
 
+/* For the agents that Hawser ships or lists in its catalogue. A site's agent of the same name speaks for itself. */
+static enum rg_processes processes_of(const char *type)
+{
+	static const char *const servers[] = {
+		"apache",
+		"mariadb",
+		"mysql",
+		"named",
+		"nginx",
+		"openldap",
+		"postgres-8",
+		"samba",
+		"smb",
+		"tomcat-5",
+		"tomcat-6",
+	};
+	static const char *const unknown[] = {
+		"script",
+		"lvs",
+		"oracledb",
+		"orainstance",
+		"oralistener",
+		"db2",
+		"ASEHAagent",
+		"SAPDatabase",
+		"SAPInstance",
+	};
+
+	for (unsigned i = 0; i < sizeof(servers) / sizeof(servers[0]); i++)
+		if (!strcmp(type, servers[i]))
+			return RG_PROCESSES_SERVER;
+	for (unsigned i = 0; i < sizeof(unknown) / sizeof(unknown[0]); i++)
+		if (!strcmp(type, unknown[i]))
+			return RG_PROCESSES_UNKNOWN;
+	return RG_PROCESSES_SHARED;
+}
+
+static bool is_shipped(const char *path)
+{
+	const char *libexec = clu_path(CLU_PATH_LIBEXEC);
+
+	return !strncmp(path, libexec, strlen(libexec)) && path[strlen(libexec)] == '/';
+}
+
 /* of: the type's entry in the catalogue, NULL when the agent speaks for itself. */
 static void read_entry(const struct rg_agents *a, struct entry *e, const struct clu_node *of)
 {
@@ -222,6 +266,8 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 		snprintf(e->why, sizeof(e->why), "cannot use its resource agent: out of memory");
 	if (*e->why)
 		e->meta = rg_meta_free(e->meta);
+	if (e->meta && e->meta->processes == RG_PROCESSES_UNKNOWN && !strchr(e->type, ':') && (of || is_shipped(e->path)))
+		e->meta->processes = processes_of(e->type);
 	took = now_ms() - begun;
 	e->retry_ms = now_ms() + (took * RETRY_TIMES > RETRY_LEAST_MS ? took * RETRY_TIMES : RETRY_LEAST_MS);
 	clu_buf_free(&xml);
@@ -246,7 +292,7 @@ static void read_schema(struct rg_agents *a)
 	if (!a->schema_read) {
 		clu_buf_printf(&path, "%s/cluster.rng", clu_path(CLU_PATH_DATA));
 		if (clu_conf_load(clu_buf_text(&path), &a->schema, &errs) < 0)
-			a->schema = NULL;	/* without it, types are served by agents of their own alone */
+			a->schema = NULL; /* without it, types are served by agents of their own alone */
 		a->schema_read = true;
 	}
 	clu_buf_free(&path);
@@ -259,8 +305,7 @@ static void say_missing(struct rg_agents *a, const char *type, const struct clu_
 	size_t n = strlen(OCF_PREFIX RG_OCF_PROVIDER ":");
 
 	snprintf(a->why, sizeof(a->why), "has no resource agent \"%.60s\"%s%.60s%s%s", type, of ? ": that is " : "",
-		of ? agent : "", of ? " here" : "", strncmp(agent, OCF_PREFIX RG_OCF_PROVIDER ":", n) ? "" :
-		" (package resource-agents)");
+		of ? agent : "", of ? " here" : "", strncmp(agent, OCF_PREFIX RG_OCF_PROVIDER ":", n) ? "" : " (package resource-agents)");
 }
 
 static const struct rg_meta *lookup(void *ctx, const char *type, const char **why)

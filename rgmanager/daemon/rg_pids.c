@@ -68,8 +68,8 @@ static int on_end(int32_t fd, int32_t revents, void *data)
 	return 0;
 }
 
-/* 0 when the file names no process. It is what a service has written: a folder, a pipe or a disk that hangs is not waited for. */
-static pid_t read_pid(const char *path)
+/* The file is what a service has written: a folder, a pipe or a disk that hangs is not waited for. */
+pid_t rg_pids_read(const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	char text[32] = "";
@@ -87,7 +87,7 @@ static void pids_act(void *device, uint32_t what, uint64_t id, const void *data,
 {
 	struct pids *p = device;
 	struct watched *w = p->list;
-	pid_t pid = what == RG_DEVICE_WATCH && len ? read_pid(data) : 0;
+	pid_t pid = what == RG_DEVICE_WATCH && len ? rg_pids_read(data) : 0;
 
 	while (w && w->id != id)
 		w = w->next;

@@ -3,24 +3,27 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdio.h>
 #include <string.h>
 
+#include "clu_log.h"
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
 #include "rg_addresses.h"
 #include "rg_agents.h"
+#include "rg_cgroup.h"
 #include "rg_core.h"
 #include "rg_events_dir.h"
 #include "rg_pids.h"
+#include "rg_procs.h"
 
 static struct rg_options options;
 static const char *agent_path;
 static struct rg_agents *agents;
 static struct rg_events_dir *events;
 static struct rg_addresses *addresses;
-static struct clu_buf left_path, left, fault;
+static struct rg_procs *procs;
+static struct clu_buf left_path, left, fault, cgroup_root;
 
 static int set_no_init_stop(void *ctx, const char *value)
 {
@@ -87,6 +90,26 @@ static int read_left(const char **why)
 	return r;
 }
 
+/* NULL: this machine has none. */
+static const char *find_cgroup_root(void)
+{
+	static bool searched;
+	char record[PATH_MAX];
+	int r;
+
+	if (searched)
+		return cgroup_root.data;
+	searched = true;
+	snprintf(record, sizeof(record), "%s/rgmanager.cgroup", clu_path(CLU_PATH_RUN));
+	r = rg_cgroup_root(record, &cgroup_root);
+	if (r < 0) {
+		clu_log(CLU_WARNING, "resources get no cgroups (%s), so a stop is judged by its agent alone; mount cgroup2 writable",
+			r == -ENOENT ? "no cgroup v2 tree is mounted" : strerror(-r));
+		clu_buf_free(&cgroup_root);
+	}
+	return cgroup_root.data;
+}
+
 static void *core_new(void *opt_ctx, const char **why)
 {
 	static char prefetch[PATH_MAX];
@@ -104,6 +127,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		options.event_path = "PATH=" HAWSER_SBIN_DIR ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 		snprintf(prefetch, sizeof(prefetch), "%s/hawser-prefetch", clu_path(CLU_PATH_LIBEXEC));
 		options.prefetch = prefetch;
+		options.cgroup_root = find_cgroup_root();
 		rg = rg_new(&options);
 	}
 	return rg;
@@ -120,6 +144,14 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 {
 	void *pids = rg_pids_ops.open(s, loop, opt_ctx, why);
 
+	if (pids && find_cgroup_root()) {
+		procs = rg_procs_new(s, loop, find_cgroup_root());
+		if (!procs) {
+			rg_pids_ops.close(pids);
+			*why = "out of memory";
+			return NULL;
+		}
+	}
 	if (pids)
 		addresses = rg_addresses_new(s, loop);
 	return pids;
@@ -127,12 +159,16 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 
 static void device_act(void *pids, uint32_t what, uint64_t id, const void *data, size_t len)
 {
-	rg_pids_ops.act(pids, what, id, data, len);
+	if (what == RG_DEVICE_WATCH)
+		rg_pids_ops.act(pids, what, id, data, len);
+	else
+		rg_procs_act(procs, what, id, data, len);
 }
 
 static void device_close(void *pids)
 {
 	rg_addresses_free(addresses);
+	rg_procs_free(procs);
 	rg_pids_ops.close(pids);
 }
 
@@ -173,5 +209,6 @@ int main(int argc, char **argv)
 	clu_buf_free(&left_path);
 	clu_buf_free(&left);
 	clu_buf_free(&fault);
+	clu_buf_free(&cgroup_root);
 	return r;
 }

@@ -58,9 +58,13 @@ done
 mkdir -p /run/lock
 
 # A node that panics itself would take the real machine with it: sysrq and watchdogs have no namespaces.
+mount -n --bind "$CGROUP" "$spare" || fail "cannot keep $CGROUP"
 mount -n -t proc proc /proc || fail "no /proc"
 mount -n -t sysfs sysfs /sys || fail "no /sys"
 mount -n -t tmpfs lab /sys/fs/cgroup || fail "cannot hide the cgroups"
+# The node sees its own cgroup only, without those that its last boot made.
+mkdir /sys/fs/cgroup/node && mount -n --move "$spare" /sys/fs/cgroup/node || fail "cannot show $CGROUP"
+find /sys/fs/cgroup/node -mindepth 1 -depth -type d -delete
 for f in /proc/sysrq-trigger /dev/watchdog*; do
 	[ -e "$f" ] && mount -n --bind /dev/null "$f"
 done

@@ -34,14 +34,14 @@ cut_power() {
 	echo 1 >"$CGROUP/cgroup.kill"
 	for ((i = 0; i < 400; i++)); do
 		line=
-		read -r line <"$CGROUP/cgroup.procs"
-		[ -z "$line" ] && break
+		read -r line <"$CGROUP/cgroup.events"
+		[ "$line" = "populated 0" ] && break
 		sleep 0.005
 	done
 	for r in $RINGS; do printf 'link del dev %sr%s\n' "$NAME" "$r"; done |
 		nsenter --net="$SWITCH_NS" ip -force -batch - 2>/dev/null
 	echo 0 >"$CGROUP/cgroup.freeze"
-	[ -z "$line" ]
+	[ "$line" = "populated 0" ]
 }
 
 new_generation() {

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <syslog.h>
 #include <time.h>
 #include <unistd.h>
@@ -29,10 +30,11 @@ static struct {
 	bool verbose;
 	bool gated;	/* started on a sign: logs in, then waits for fenced's decision */
 	FILE *debug;
+	struct clu_buf input;	/* all of stdin */
 	uint64_t start_ms;
 } self;
 
-static uint64_t now_ms(void)
+uint64_t fence_agent_now_ms(void)
 {
 	struct timespec t;
 
@@ -64,7 +66,7 @@ void fence_agent_error(const char *fmt, ...)
 
 void fence_agent_step(const char *fmt, ...)
 {
-	unsigned ms = (unsigned)(now_ms() - self.start_ms);
+	unsigned ms = (unsigned)(fence_agent_now_ms() - self.start_ms);
 	char text[1000];
 	va_list ap;
 
@@ -102,11 +104,11 @@ static void arm_last_deadline(const struct fence_common *c)
 /* All of stdin, bounded in size and time. The parameters of a gated agent end with a zero byte; nothing behind it is read. */
 static int read_stdin(struct clu_buf *ret, struct clu_buf *why)
 {
-	uint64_t deadline = now_ms() + STDIN_MS;
+	uint64_t deadline = fence_agent_now_ms() + STDIN_MS;
 
 	for (;;) {
 		struct pollfd pfd = { .fd = 0, .events = POLLIN };
-		uint64_t now = now_ms();
+		uint64_t now = fence_agent_now_ms();
 		char part[4096];
 		ssize_t n;
 
@@ -138,19 +140,16 @@ static int read_stdin(struct clu_buf *ret, struct clu_buf *why)
 static int read_parameters(
 	const struct fence_agent *a, void *config, int argc, char **argv, struct clu_buf *why)
 {
-	struct clu_buf text = CLU_BUF_INIT, warnings = CLU_BUF_INIT;
+	struct clu_buf warnings = CLU_BUF_INIT;
 	int r;
 
 	self.gated = a->can_prepare && argc == 2 && !strcmp(argv[1], "--gated");
 	if (argc > 1 && !self.gated)
 		return fence_opt_argv(a, config, argc, argv, why);
-	r = read_stdin(&text, why);
+	r = read_stdin(&self.input, why);
 	if (r == 0)
-		r = fence_opt_stdin(a, config, text.data ? text.data : "", text.len, &warnings, why);
+		r = fence_opt_stdin(a, config, clu_buf_text(&self.input), self.input.len, &warnings, why);
 	fputs(clu_buf_text(&warnings), stderr);
-	if (text.data)
-		explicit_bzero(text.data, text.len);
-	clu_buf_free(&text);
 	clu_buf_free(&warnings);
 	return r;
 }
@@ -200,6 +199,46 @@ static int print(const struct fence_agent *a, void (*make)(const struct fence_ag
 	return ok ? FENCE_EXIT_OK : FENCE_EXIT_FAILED;
 }
 
+static bool gate_opens(const struct fence_common *c)
+{
+	struct pollfd in = { .fd = 0, .events = POLLIN };
+	char word = 0;
+
+	fence_agent_step("ready; waiting for the decision of fenced");
+	alarm(0);
+	if (poll(&in, 1, GATE_MS) == 1 && read(0, &word, 1) != 1)
+		word = 0;
+	arm_last_deadline(c);
+	return word == CLU_GATE_OPEN;
+}
+
+/* Becomes the distribution's agent, with the same input. Returns only when that fails: nothing has been switched then. */
+static int hand_over(const struct fence_agent *a, struct fence_common *c, const char *parameter, struct clu_buf *why)
+{
+	char *const argv[] = { (char *)a->fallback, NULL };
+	int fd;
+
+	if (!self.input.len) {
+		clu_buf_printf(why, "parameter %s: only %s can honour it; run that program", parameter, a->fallback);
+		return FENCE_EXIT_FAILED;
+	}
+	if (fetch_password(c, why) < 0 || (self.gated && !gate_opens(c)))
+		return FENCE_EXIT_FAILED;
+	alarm(0);
+	/* It knows neither option= nor password_file=. */
+	clu_buf_printf(&self.input, "\naction=%s\n", fence_action_name(c->action));
+	if (c->password)
+		clu_buf_printf(&self.input, "password=\"%s\"\n", c->password);
+	fd = memfd_create("parameters", MFD_CLOEXEC);
+	errno = self.input.error ? -self.input.error : errno;
+	if (fd >= 0 && !self.input.error && pwrite(fd, self.input.data, self.input.len, 0) == (ssize_t)self.input.len &&
+		dup2(fd, STDIN_FILENO) == STDIN_FILENO)
+		execv(a->fallback, argv);
+	clu_buf_printf(why, "parameter %s: needs %s, which cannot be run (%s); install the packages fence-agents and ipmitool",
+		parameter, a->fallback, strerror(errno));
+	return FENCE_EXIT_FAILED;
+}
+
 /* Needs all parameters to be good. */
 static int act(const struct fence_agent *a, void *config, struct clu_buf *why)
 {
@@ -242,6 +281,8 @@ static int dispatch(const struct fence_agent *a, void *config, int argc, char **
 		puts("N/A");	/* one device, one machine: there are no plugs to list */
 		return FENCE_EXIT_OK;
 	}
+	if (a->foreign && a->foreign(config))
+		return hand_over(a, c, a->foreign(config), why);
 	return act(a, config, why);
 }
 
@@ -251,7 +292,7 @@ int fence_agent_main(const struct fence_agent *a, void *config, int argc, char *
 	int code;
 
 	self.name = a->name;
-	self.start_ms = now_ms();
+	self.start_ms = fence_agent_now_ms();
 	openlog(a->name, LOG_PID, LOG_DAEMON);
 	signal(SIGPIPE, SIG_IGN);
 	code = dispatch(a, config, argc, argv, &why);
@@ -259,6 +300,9 @@ int fence_agent_main(const struct fence_agent *a, void *config, int argc, char *
 		fence_agent_error("%s", clu_buf_text(&why));
 	clu_buf_free(&why);
 	fence_opt_free(a, config);
+	if (self.input.data)
+		explicit_bzero(self.input.data, self.input.len);
+	clu_buf_free(&self.input);
 	if (self.debug)
 		fclose(self.debug);
 	closelog();
@@ -363,19 +407,6 @@ static int say_end(const struct fence_common *c, enum fence_power_end end, const
 	return FENCE_EXIT_FAILED;
 }
 
-static bool gate_opens(const struct fence_common *c)
-{
-	struct pollfd in = { .fd = 0, .events = POLLIN };
-	char word = 0;
-
-	fence_agent_step("ready; waiting for the decision of fenced");
-	alarm(0);
-	if (poll(&in, 1, GATE_MS) == 1 && read(0, &word, 1) != 1)
-		word = 0;
-	arm_last_deadline(c);
-	return word == CLU_GATE_OPEN;
-}
-
 int fence_agent_power(const void *config, const struct fence_device_ops *ops, void *device, bool cycle)
 {
 	const struct fence_common *c = config;
@@ -389,11 +420,11 @@ int fence_agent_power(const void *config, const struct fence_device_ops *ops, vo
 		puts("Dismissed: nothing was switched");
 		return FENCE_EXIT_FAILED;
 	}
-	n = fence_power_step(&p, now_ms(), FENCE_EV_START);
+	n = fence_power_step(&p, fence_agent_now_ms(), FENCE_EV_START);
 	while (n.what != FENCE_DO_END) {
 		enum fence_power_event ev = carry_out(ops, device, &n, &why);
 
-		n = fence_power_step(&p, now_ms(), ev);
+		n = fence_power_step(&p, fence_agent_now_ms(), ev);
 	}
 	code = say_end(c, n.end, clu_buf_text(why.reading.len ? &why.reading : &why.command));
 	clu_buf_free(&why.reading);

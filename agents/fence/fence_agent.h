@@ -45,6 +45,8 @@ struct fence_device_ops {
  */
 int fence_agent_power(const void *config, const struct fence_device_ops *ops, void *device, bool cycle);
 
+uint64_t fence_agent_now_ms(void);	/* monotonic */
+
 /* One line to stderr and syslog, with the agent's name before it. */
 void fence_agent_error(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* One line with the time to stderr (verbose) and to the debug file. Never pass secrets. */

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "clu_stdout.h"
 #include "fence_agent.h"
@@ -18,9 +19,9 @@ static const char *const method_choices[] = { "onoff", "cycle", NULL };
 
 struct ipmilan {
 	struct fence_common common;
-	char *ip, *user, *kg_hex;
+	char *ip, *user, *kg_hex, *target;
 	uint32_t port, cipher;
-	bool lanplus;
+	bool lanplus, port_as_ip;
 	int auth, privlvl, method;
 	unsigned char kg[20];
 	unsigned kg_len;
@@ -82,6 +83,14 @@ static const struct fence_opt opts[] = {
 		.type = FENCE_SECRET,
 		.off = IPMILAN(kg_hex),
 		.help = "BMC key (KG) of IPMI 2.0, in hexadecimal" },
+	{ .name = "target",
+		.type = FENCE_TEXT,
+		.off = IPMILAN(target),
+		.help = "Bridge to the controller with this address; the distribution's agent does the run" },
+	{ .name = "port_as_ip",
+		.type = FENCE_FLAG,
+		.off = IPMILAN(port_as_ip),
+		.help = "The address is in port; the distribution's agent does the run" },
 	{ .name = "method",
 		.letter = 'm',
 		.type = FENCE_CHOICE,
@@ -101,8 +110,10 @@ static int hex_digit(char c)
 static int parse_kg(struct ipmilan *c, struct clu_buf *why)
 {
 	const char *s = c->kg_hex ? c->kg_hex : "";
-	size_t len = strlen(s);
+	size_t len;
 
+	s += strncasecmp(s, "0x", 2) ? 0 : 2;
+	len = strlen(s);
 	for (size_t i = 0; i < len && len <= 2 * sizeof(c->kg); i += 2) {
 		int high = hex_digit(s[i]), low = hex_digit(s[i + 1]);
 
@@ -119,11 +130,23 @@ static int parse_kg(struct ipmilan *c, struct clu_buf *why)
 	return -EINVAL;
 }
 
+/* Ignoring target would switch the controller in front of the machine. */
+static const char *foreign(const void *config)
+{
+	const struct ipmilan *c = config;
+	int authentication, integrity, confidentiality;
+
+	if (c->target && *c->target)
+		return "target";
+	if (c->lanplus && c->cipher && !fence_ipmi_suite(c->cipher, &authentication, &integrity, &confidentiality))
+		return "cipher";
+	return c->port_as_ip ? "port_as_ip" : NULL;
+}
+
 static int check(const void *config, struct clu_buf *why)
 {
 	const struct ipmilan *c = config;
 	const char *password = fence_agent_password(c);
-	int a, i, f;
 
 	if (c->method == METHOD_CYCLE && (c->common.action == FENCE_ON || c->common.action == FENCE_OFF)) {
 		clu_buf_printf(why, "method=\"cycle\": is for action reboot, not for %s; leave method out",
@@ -133,15 +156,6 @@ static int check(const void *config, struct clu_buf *why)
 	if (c->lanplus && c->cipher == 0) {
 		clu_buf_str(
 			why, "parameter cipher=\"0\": is refused: with it a BMC checks no password; use 3");
-		return -EINVAL;
-	}
-	if (c->lanplus && !fence_ipmi_suite(c->cipher, &a, &i, &f)) {
-		clu_buf_printf(why,
-			"parameter cipher=\"%u\": the IPMI library lacks its algorithms; use 3, or, for a "
-			"BMC that "
-			"accepts only this one, agent=\"/usr/sbin/fence_ipmilan\" of the distribution's "
-			"fence-agents",
-			c->cipher);
 		return -EINVAL;
 	}
 	if (c->user && strlen(c->user) > FENCE_IPMI_USER_MAX) {
@@ -220,6 +234,8 @@ static const struct fence_agent agent = {
 	.opts = opts,
 	.n_opts = sizeof(opts) / sizeof(opts[0]),
 	.can_prepare = true,
+	.foreign = foreign,
+	.fallback = "/usr/sbin/fence_ipmilan",
 	.check = check,
 	.run = run,
 };

@@ -196,6 +196,9 @@ static int set_seconds(const struct fence_opt *row, uint32_t *field, const char 
 
 	errno = 0;
 	v = strtod(value, &end);
+	/* To the distribution's agents a timeout of 0 is no limit. */
+	if (!strcmp(value, "0") && row->min)
+		v = row->max;
 	/* The first character rules out signs, "inf", "nan" and blanks; "0x" is ruled out by strspn. */
 	if (*value < '0' || *value > '9' || strspn(value, "0123456789.") != strlen(value) || errno || *end ||
 		v < row->min || v > row->max) {

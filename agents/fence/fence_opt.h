@@ -73,6 +73,9 @@ struct fence_agent {
 	unsigned n_opts;
 	bool can_prepare;	/* run() changes nothing before fence_agent_power(): fenced may start it with --gated */
 
+	/* Optional: the name of a parameter that only `fallback` can honour, or NULL. That program then gets the whole run. */
+	const char *(*foreign)(const void *config);
+	const char *fallback;
 	/* Rules between options. 0, or -EINVAL with the sentence in why. */
 	int (*check)(const void *config, struct clu_buf *why);
 	/* Carries out on, off, reboot, status or monitor; returns the exit code. */

@@ -32,3 +32,8 @@ agents_fence_fence_gnbd_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 agents_fence_fence_gnbd_LDADD = libfenceagent.la libgnbd.la
 EXTRA_DIST += tests/golden/fence/fence_gnbd.xml
 dist_man_MANS += man/hawser-fence_gnbd.8
+
+fenceagent_PROGRAMS += agents/fence/fence_nut
+agents_fence_fence_nut_LDADD = libfenceagent.la libclubase.la
+EXTRA_DIST += tests/golden/fence/fence_nut.xml
+dist_man_MANS += man/hawser-fence_nut.8

@@ -1,24 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Fencing: can each node be cut off, and does cutting off one not hit another? */
+/* Fence devices and methods: names, agents and parameters. What the methods do is checked in ccsd_refs_plan.c. */
 #include <stdio.h>
 
 #include "ccsd_refs_priv.h"
-#include "clu_buf.h"
+#include "clu_fence_traits.h"
 
 #define MAX_UNLISTED 200	/* parameters of agents of a site that are looked at for misspelt ones */
-
-/* They find their victim by its name or key, so that the same words for two nodes are no mistake. */
-static bool finds_node_itself(const char *agent)
-{
-	static const char *const agents[] = { "fence_scsi", "fence_mpath", "fence_manual", "fence_ack_manual", "fence_gnbd",
-		"fence_kdump", "fence_sanlock", "fence_sbd", "fence_node", "fence_pcmk", "fence_dummy", "fence_compute",
-		"fence_evacuate", "fence_heuristics_ping" };
-
-	for (unsigned i = 0; i < sizeof(agents) / sizeof(agents[0]); i++)
-		if (!strcmp(agent, agents[i]))
-			return true;
-	return false;
-}
 
 static bool is_known(const struct ccsd_refs *r, const char *agent)
 {
@@ -75,7 +62,8 @@ static void check_agent(struct ccsd_refs *r, const struct clu_node *d)
 	struct ccsd_near near = CCSD_NEAR_INIT;
 
 	/* Each agent once, not with each device. */
-	if (!*agent || !ccsd_schema_asks(r->schema) || ccsd_names_add(r, "fence agent", agent, d) ||
+	if (!*agent || fence_traits_of(NULL, agent).kind == FENCE_AGENT_WATCHDOG || !ccsd_schema_asks(r->schema) ||
+	    ccsd_names_add(r, "fence agent", agent, d) ||
 	    ccsd_schema_installed(r->schema, "fence", agent, prefer))
 		return;
 	for (unsigned i = 0; (known = ccsd_schema_fence_agent_at(r->schema, i)); i++)
@@ -106,31 +94,6 @@ static void check_device(struct ccsd_refs *r, const struct clu_node *d)
 	check_parameters(r, d, grammar, ccsd_text(def, "agent"));
 }
 
-/* Two nodes that are cut off by the same words to the same device: a power switch would take the wrong one. */
-static void check_target(struct ccsd_refs *r, const struct clu_node *node, const struct clu_node *d)
-{
-	const struct clu_node *def = ccsd_names_find(r, "fencedevice", ccsd_text(d, "name")), *first, *other;
-	struct clu_buf words = CLU_BUF_INIT;
-	const char *name, *value;
-
-	if (!def || !is_known(r, ccsd_text(def, "agent")) || finds_node_itself(ccsd_text(def, "agent")))
-		return;
-	/* Ordered by the name of the device only: who writes the same twice mostly writes it in the same order. */
-	clu_buf_str(&words, ccsd_text(d, "name"));
-	for (unsigned i = 0; clu_node_attr_at(d, i, &name, &value); i++)
-		if (strcmp(name, "name") != 0 && strcmp(name, "action") != 0 && strcmp(name, "option") != 0)
-			clu_buf_printf(&words, "\n%s=%s", name, value);
-	first = ccsd_names_add(r, "fence target", clu_buf_text(&words), d);
-	other = clu_node_parent(clu_node_parent(clu_node_parent(first)));
-	if (first && other != node)
-		ccsd_found(r->f, CCSD_WARNING, "same-target", d, NULL, "device \"%.80s\" of node \"%.80s\": node \"%.80s\" in line %d has "
-			"the same one with the same parameters, so that fencing one would hit the other; give each its own port or "
-			"device", ccsd_text(d, "name"), ccsd_text(node, "name"), ccsd_text(other, "name"), clu_node_line(first));
-	if (words.error)
-		r->f->error = words.error;
-	clu_buf_free(&words);
-}
-
 static void check_node(struct ccsd_refs *r, const struct clu_node *n)
 {
 	const struct clu_node *fence = clu_node_child(n, "fence");
@@ -147,10 +110,8 @@ static void check_node(struct ccsd_refs *r, const struct clu_node *n)
 		if (!d)
 			ccsd_found(r->f, r->no_effect, "empty-method", m, NULL, "method \"%.80s\" of node \"%.80s\": it has no device, so it "
 				"cannot succeed; add a <device> or remove the method", ccsd_text(m, "name"), ccsd_text(n, "name"));
-		for (; d; d = clu_node_next(d, "device")) {
+		for (; d; d = clu_node_next(d, "device"))
 			check_device(r, d);
-			check_target(r, n, d);
-		}
 	}
 	for (const struct clu_node *d = clu_node_child(clu_node_child(n, "unfence"), "device"); d; d = clu_node_next(d, "device"))
 		check_device(r, d);
@@ -171,6 +132,7 @@ void ccsd_refs_fence(struct ccsd_refs *r)
 	}
 	for (const struct clu_node *n = clu_node_child(r->nodes, "clusternode"); n; n = clu_node_next(n, "clusternode"))
 		check_node(r, n);
+	ccsd_refs_plans(r);
 	for (const struct clu_node *d = clu_node_child(r->devices, "fencedevice"); d; d = clu_node_next(d, "fencedevice"))
 		if (clu_node_attr(d, "name") && !ccsd_names_find(r, "used fence device", ccsd_text(d, "name")))
 			ccsd_found(r->f, CCSD_WARNING, "unused", d, "name", "fence device \"%.80s\": no node uses it; add it to a <method>, or "

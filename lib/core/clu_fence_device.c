@@ -71,6 +71,13 @@ static struct spelling spelling_of(const char *written, const char *value)
 	return (struct spelling){ written, written, false };
 }
 
+const char *fence_old_spelling(const char *written, const char *value)
+{
+	struct spelling s = spelling_of(written, value);
+
+	return s.old ? s.name : NULL;
+}
+
 static const char *value_in(const struct clu_node *n, const char *name, bool old)
 {
 	const char *value = old ? NULL : clu_node_attr(n, name);

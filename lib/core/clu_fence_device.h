@@ -33,6 +33,8 @@ void fence_device_read(struct fence_device *ret, const struct clu_node *xml, con
  * name: "port", "ipaddr", "ipport", "login", "action", or a parameter that has one spelling.
  */
 const char *fence_device_param(const struct fence_device *d, const char *name);
+/* The name under which an attribute that today's agents ignore is passed; NULL for any other attribute. */
+const char *fence_old_spelling(const char *written, const char *value);
 /* What the <device> alone says. */
 enum fence_verb fence_device_own_verb(const struct fence_device *d);
 /* A parameter that selects the target, and whose value in the <device> the <fencedevice> replaces; NULL: none. */

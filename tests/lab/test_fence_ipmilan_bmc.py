@@ -359,7 +359,7 @@ def test_bmc_key(tmp_path):
         bmc.close()
 
 
-@pytest.mark.parametrize("line, reason", [("cipher=0", "checks no password"), ("cipher=17", "/usr/sbin/fence_ipmilan"),
+@pytest.mark.parametrize("line, reason", [("cipher=0", "checks no password"),
                                           ("ipaddr=", "is missing"), ("power_timeout=x", "number of seconds"),
                                           ("action=explode", "Unrecognised action"),
                                           ("passwd=" + 21 * "x", "20 bytes"), ("login=" + 17 * "x", "16 bytes"),
@@ -368,6 +368,16 @@ def test_refused_parameters(bmc, line, reason):
     result = fence(bmc, line)
     assert result.returncode == 1
     assert reason in three_parts(result)
+    assert bmc.commands() == []
+
+
+@pytest.mark.parametrize("line, argument", [("cipher=17", "-C 17"), ("target=0x82", "-t 0x82")])
+def test_the_distributions_agent_gets_what_ours_cannot_honour(bmc, tmp_path, line, argument):
+    ipmitool = tmp_path / "ipmitool"
+    ipmitool.write_text('#!/bin/sh\necho "$*" >>%s/arguments\necho Chassis Power is off\n' % tmp_path)
+    ipmitool.chmod(0o755)
+    assert fence(bmc, line, "option=off", "ipmitool_path=%s" % ipmitool).stdout == "Success: Already OFF\n"
+    assert argument in (tmp_path / "arguments").read_text()
     assert bmc.commands() == []
 
 

@@ -73,6 +73,16 @@
 		<content type="string"/>
 		<shortdesc lang="en">BMC key (KG) of IPMI 2.0, in hexadecimal</shortdesc>
 	</parameter>
+	<parameter name="target" unique="0" required="0">
+		<getopt mixed="--target=[target]"/>
+		<content type="string"/>
+		<shortdesc lang="en">Bridge to the controller with this address; the distribution's agent does the run</shortdesc>
+	</parameter>
+	<parameter name="port_as_ip" unique="0" required="0">
+		<getopt mixed="--port-as-ip"/>
+		<content type="boolean"/>
+		<shortdesc lang="en">The address is in port; the distribution's agent does the run</shortdesc>
+	</parameter>
 	<parameter name="method" unique="0" required="0">
 		<getopt mixed="-m, --method=[method]"/>
 		<content type="select" default="onoff">

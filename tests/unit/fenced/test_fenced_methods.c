@@ -231,8 +231,8 @@ static void test_a_port_for_all_nodes_switches_none(void **state)
 static void test_reservation_is_checked_with_the_own_key(void **state)
 {
 	const struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = 60, .self = "n2" };
-	struct clu_conf *c = conf("<fence><method name='m'>" D("scsi", "key='1'") "</method></fence>" AND_N2(D("scsi", "key='2'")),
-		DEVICES);
+	const char *nodes = "<fence><method name='m'>" D("scsi", "key='1'") "</method></fence>" AND_N2(D("scsi", "key='2'"));
+	struct clu_conf *c = conf(nodes, DEVICES);
 	struct fence_plan *p;
 
 	assert_int_equal(fence_plan_make(c, "n1", &o, &p), 0);

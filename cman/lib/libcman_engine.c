@@ -12,6 +12,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <qb/qbipcc.h>
+
+#include "clu_flow.h"
 #include "cman_call.h"
 #include "libcman_priv.h"
 
@@ -50,6 +53,7 @@ struct lcm_engine {
 	struct lcm_watch *watch;
 	struct lcm_post *post;
 	struct lcm_qdev *qdev;
+	struct qb_ipcc_connection *flow;
 	bool gone;
 };
 
@@ -136,6 +140,20 @@ void lcm_line_open(struct lcm_engine *e, enum lcm_line line, int fd)
 	lcm_unlock(e);
 }
 
+void lcm_hold_back(struct lcm_engine *e)
+{
+	clu_flow_wait(e->flow);
+}
+
+static void open_flow(struct lcm_engine *e)
+{
+	int32_t fd;
+
+	e->flow = clu_flow_open();
+	if (e->flow && qb_ipcc_fd_get(e->flow, &fd) == 0)
+		lcm_line_open(e, LCM_FLOW, fd);
+}
+
 void lcm_lost(struct lcm_engine *e)
 {
 	e->gone = true;
@@ -215,6 +233,8 @@ static void connect_corosync(struct lcm_engine *e)
 
 	set_busy(e, true, cman_now_ms() + LCM_CALL_MS);
 	r = lcm_watch_connect(e->watch);
+	if (r == 0)
+		open_flow(e);
 	set_busy(e, false, 0);
 	if (r == -EAGAIN) {
 		set_state(e, WAITING, 0);
@@ -301,6 +321,8 @@ static void *engine_main(void *data)
 	lcm_post_free(e->post);
 	lcm_qdev_free(e->qdev);
 	lcm_watch_free(e->watch);
+	lcm_line_open(e, LCM_FLOW, -1);
+	clu_flow_close(e->flow);
 	lcm_lock(e);
 	e->ended = true;
 	orphan = e->orphan;

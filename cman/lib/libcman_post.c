@@ -57,6 +57,7 @@ void lcm_post_free(struct lcm_post *p)
 	if (!p)
 		return;
 	if (p->open) {
+		lcm_hold_back(p->e);
 		(void)cpg_finalize(p->cpg);
 		lcm_line_open(p->e, LCM_CPG, -1);
 	}

@@ -97,11 +97,16 @@ void lcm_push(struct lcm_handle *h, const struct lcm_item *item);
 void lcm_signal(struct lcm_handle *h);
 
 /*
- * The connections that stay open: the engine polls them, but for the quorum device's. A part opens its own and says so;
+ * The connections that stay open: the engine polls those before LCM_VOTES. A part opens its own and says so;
  * the descriptor is closed in the child after a fork. From the thread that has the connection.
  */
-enum lcm_line { LCM_QUORUM, LCM_CMAP, LCM_CFG, LCM_CPG, LCM_VOTES, LCM_NLINES };
+enum lcm_line { LCM_QUORUM, LCM_CMAP, LCM_CFG, LCM_CPG, LCM_VOTES, LCM_FLOW, LCM_NLINES };
 void lcm_line_open(struct lcm_engine *e, enum lcm_line line, int fd);	/* fd -1: closed */
+/*
+ * Waits while corosync synchronises (clu_flow.h). The engine's thread calls it before each request on a connection that
+ * stays open. A new connection needs none, nor do cpg_mcast_joined() and votequorum.
+ */
+void lcm_hold_back(struct lcm_engine *e);
 /* corosync has gone; the engine ends after the present step. */
 void lcm_lost(struct lcm_engine *e);
 struct lcm_watch *lcm_watch_of(struct lcm_engine *e);

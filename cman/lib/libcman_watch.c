@@ -210,8 +210,10 @@ static void on_version(cmap_handle_t h, cmap_track_handle_t track, int32_t event
 		       struct cmap_notify_value now, struct cmap_notify_value before, void *data)
 {
 	struct lcm_watch *w = data;
-	uint64_t version = cman_info_version(h);
+	uint64_t version;
 
+	lcm_hold_back(w->e);
+	version = cman_info_version(h);
 	if (!version || version == w->version)
 		return;
 	w->version = version;
@@ -249,6 +251,7 @@ static __thread struct lcm_watch *dispatching;
 static int answer(struct lcm_watch *w, bool yes)
 {
 	w->question = false;
+	lcm_hold_back(w->e);
 	return cman_call_errno(corosync_cfg_replyto_shutdown(
 		w->cfg, yes ? COROSYNC_CFG_SHUTDOWN_FLAG_YES : COROSYNC_CFG_SHUTDOWN_FLAG_NO));
 }

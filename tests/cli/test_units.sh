@@ -72,6 +72,11 @@ if type systemd-analyze >/dev/null 2>&1; then
 	SYSTEMD_LOG_LEVEL=warning systemd-analyze verify --man=no "$tmp"/*.service "$tmp/hawser.target" >"$tmp/said" 2>&1 ||
 		bad "systemd-analyze: exit $?"
 	grep -E 'ccsd|cman|qdiskd|fenced|dlmd|rgmanager|hawser' "$tmp/said" && bad "systemd-analyze has found something"
+	# A daemon that starts neither agents nor an administrator's programs needs few privileges.
+	for u in ccsd cman dlmd gnbd_serv; do
+		systemd-analyze security --offline=true --threshold=49 "conf/systemd/$u.service" >"$tmp/said" 2>&1 ||
+			bad "$u: $(tail -1 "$tmp/said")"
+	done
 else
 	echo "systemd-analyze is not installed: the units' syntax is not looked at"
 fi

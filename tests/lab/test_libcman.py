@@ -434,6 +434,26 @@ def test_quorum_device(nodes, clients):
     assert c.ask("poll 1") == "-1 ENOENT"
 
 
+def test_no_request_waits_in_corosync_while_it_synchronises(nodes, clients):
+    """An unread request makes corosync spin. The ring synchronises for as long as n2's quorum device is stopped."""
+    n1, n2, n3 = nodes
+    start(*nodes, device=600000)
+    device = clients(n2, "plain", "admin")
+    assert device.ask("register disk 1") == device.ask("poll 1") == "0 0"
+    asking, listening, ending = (clients(n1, "plain") for _ in range(3))
+    assert listening.ask("notify plain") == ending.ask("notify plain") == "0 0"
+    assert n2.kill("libcman_client", signal.SIGSTOP)
+    n3.crash()
+    wait_for(lambda: "waiting for quorum device" in n2.log("corosync.log"), "a new ring", timeout=30)
+    n1.run("corosync-cmapctl", "-s", "hawser.config_version", "str", "8", check=True)
+    assert asking.ask("count") == "3 0"
+    assert ending.ask("finish plain") == "0 0"
+    rows = [line.split() for line in n1.run("ss", "-xHn", check=True).out.splitlines()]
+    assert not [row for row in rows if row[4].rstrip("@") in ("@cmap", "@cfg", "@cpg", "@quorum") and row[2] != "0"]
+    n2.kill("libcman_client", signal.SIGCONT)
+    listening.wait(r"event \d+ 8")
+
+
 def test_a_vote_that_is_not_repeated_ends(nodes, clients):
     start(nodes[0], device=1500)
     c = clients(nodes[0], "plain", "admin")

@@ -54,7 +54,7 @@ class Unit:
         """All commands of a key; False at the first that fails."""
         env = dict(self.environment(), **more)
         for command in self.get(key):
-            argv = list(self.words(command, env))
+            argv = list(self.words(command.lstrip("+"), env))
             done = subprocess.run(argv, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True,
                                   timeout=LIMIT, check=False)
             print("%s %s: %s: exit %d %s" % (self.name, key, " ".join(argv), done.returncode,

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Pure: the NBD protocol, and the decisions of gnbd_serv.
+# Pure: the NBD protocol, and the decisions of gnbd_serv and gnbd_recvd.
 GNBD_CPPFLAGS = -I$(srcdir)/gnbd/core -I$(srcdir)/gnbd/lib
 noinst_LTLIBRARIES += libgnbdcore.la
 libgnbdcore_la_SOURCES = gnbd/core/nbd_proto.h gnbd/core/nbd_wire.h gnbd/core/nbd_wire.c gnbd/core/nbd_greet.h \
 	gnbd/core/nbd_greet.c gnbd/core/gnbd_core.h gnbd/core/gnbd_priv.h gnbd/core/gnbd_core.c gnbd/core/gnbd_exports.c \
-	gnbd/core/gnbd_fence.c gnbd/core/gnbd_request.c gnbd/core/gnbd_conf.c
+	gnbd/core/gnbd_fence.c gnbd/core/gnbd_history.c gnbd/core/gnbd_request.c gnbd/core/gnbd_conf.c \
+	gnbd/core/recv_core.h gnbd/core/recv_core.c gnbd/core/recv_resume.h gnbd/core/recv_resume.c
 libgnbdcore_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdcore_la_LIBADD = libclucore.la libproto.la
 
@@ -23,7 +24,9 @@ GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv
 sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemon/serv_engine.c gnbd/daemon/serv_session.c \
 	gnbd/daemon/serv_listen.h gnbd/daemon/serv_listen.c gnbd/daemon/serv_allow.h gnbd/daemon/serv_allow.c \
-	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c $(GNBD_TRANSMIT)
+	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
+	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c \
+	gnbd/daemon/serv_drain.h gnbd/daemon/serv_drain.c $(GNBD_TRANSMIT)
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)
@@ -38,7 +41,7 @@ sbin_PROGRAMS += gnbd_import gnbd_monitor
 gnbd_import_SOURCES = gnbd/tools/gnbd_import.c gnbd/tools/import_server.h gnbd/tools/import_server.c \
 	gnbd/tools/import_device.h gnbd/tools/import_device.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c
 gnbd_import_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-gnbd_import_LDADD = libgnbdimport.la libgnbd.la $(JANSSON_LIBS)
+gnbd_import_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la $(JANSSON_LIBS)
 gnbd_monitor_SOURCES = gnbd/tools/gnbd_monitor.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c
 gnbd_monitor_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_monitor_LDADD = libgnbdimport.la $(JANSSON_LIBS)
@@ -48,11 +51,12 @@ noinst_LTLIBRARIES += libgnbdimport.la
 libgnbdimport_la_SOURCES = gnbd/lib/nbd_kernel.h gnbd/lib/nbd_kernel.c gnbd/lib/gnbd_state.h gnbd/lib/gnbd_state.c
 libgnbdimport_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdimport_la_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
-libgnbdimport_la_LIBADD = libclubase.la $(NL_LIBS)
+libgnbdimport_la_LIBADD = libcluclient.la $(NL_LIBS)
 hawserlibexec_PROGRAMS += gnbd_recvd
-gnbd_recvd_SOURCES = gnbd/daemon/gnbd_recvd.c gnbd/daemon/recv.h gnbd/daemon/recv_device.c gnbd/daemon/recv_pump.c
+gnbd_recvd_SOURCES = gnbd/daemon/gnbd_recvd.c gnbd/daemon/recv.h gnbd/daemon/recv_device.c gnbd/daemon/recv_pump.c \
+	gnbd/daemon/recv_connect.c gnbd/daemon/recv_process.c
 gnbd_recvd_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-gnbd_recvd_LDADD = libgnbdimport.la libgnbd.la
+gnbd_recvd_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la libclushell.la
 
 sbin_SCRIPTS += gnbd/tools/gnbd_get_uid
 CLEANFILES += gnbd/tools/gnbd_get_uid
@@ -80,18 +84,20 @@ tests_unit_gnbd_test_serv_allow_LDADD = $(CMOCKA_LIBS)
 
 dist_man_MANS += man/gnbd_serv.8 man/gnbd_export.8 man/gnbd_import.8 man/gnbd_monitor.8 man/gnbd_get_uid.8
 
-TESTS += tests/cli/test_gnbd.sh
-EXTRA_DIST += tests/cli/test_gnbd.sh tests/cli/gnbd_protocol.py
+TESTS += tests/cli/test_gnbd.sh tests/cli/test_gnbd_data.sh
+EXTRA_DIST += tests/cli/test_gnbd.sh tests/cli/gnbd_protocol.py tests/cli/test_gnbd_data.sh tests/cli/test_gnbd_data.py
 
-# The server and the kernel's driver are played by the test.
-check_PROGRAMS += tests/unit/gnbd/test_recv_device
-TESTS += tests/unit/gnbd/test_recv_device
-tests_unit_gnbd_test_recv_device_SOURCES = tests/unit/gnbd/test_recv_device.c gnbd/daemon/recv.h gnbd/daemon/recv_device.c \
-	gnbd/daemon/recv_pump.c
-tests_unit_gnbd_test_recv_device_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
-tests_unit_gnbd_test_recv_device_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_gnbd_test_recv_device_LDADD = libgnbdimport.la libgnbd.la $(CMOCKA_LIBS)
-tests_unit_gnbd_test_recv_device_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnbd_state_link,--wrap=gnbd_state_remove
+check_PROGRAMS += test_recv_core test_recv_pump
+TESTS += test_recv_core test_recv_pump
+test_recv_core_SOURCES = tests/unit/gnbd/test_recv_core.c
+test_recv_core_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
+test_recv_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_recv_core_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
+test_recv_pump_SOURCES = tests/unit/gnbd/test_recv_pump.c gnbd/daemon/recv.h gnbd/daemon/recv_pump.c
+test_recv_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+test_recv_pump_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
+test_recv_pump_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
+test_recv_pump_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnutls_record_send
 
 check_PROGRAMS += test_serv_coalesce
 TESTS += test_serv_coalesce

@@ -211,11 +211,12 @@ void *gnbd_core_new(const struct gnbd_cfg *cfg)
 	g->retry_ms = CLU_NEVER;
 	g->fence_file = strdup(cfg->fence_file);
 	g->keyfile = strdup(cfg->keyfile ? cfg->keyfile : "");
-	if (!g->fence_file || !g->keyfile || (cfg->fenced && gnbd_fence_load(g, cfg->fenced) < 0)) {
+	if (!g->fence_file || !g->keyfile || (cfg->history && gnbd_history_load(g, cfg->history) < 0) ||
+		(cfg->fenced && gnbd_fence_load(g, cfg->fenced) < 0)) {
 		gnbd_core_free(g);
 		return NULL;
 	}
-	g->cfg.fenced = NULL;
+	g->cfg.fenced = g->cfg.history = NULL;
 	return g;
 }
 
@@ -237,6 +238,7 @@ void gnbd_core_free(void *core)
 		next = ((struct gnbd_waiter *)at)->next;
 		free(at);
 	}
+	gnbd_history_free(g);
 	clu_conf_unref(g->conf);
 	free(g->fence_file);
 	free(g->keyfile);

@@ -6,7 +6,8 @@
  *
  * A node is cut off ("fenced") because fenced calls it a victim, or because another node asked for it (fence_gnbd). Both
  * last until the node is back as a member of the fence domain, newly started, or until someone takes it back by hand.
- * The list is stored before it is acted on, so that it outlives the daemon.
+ * A request to fence is confirmed when the list is stored, so that it outlives the daemon. The time of each node's last fence is
+ * kept for good: an import that is older fails, also when its node is let in again (S8).
  */
 #ifndef GNBD_CORE_H
 #define GNBD_CORE_H
@@ -21,6 +22,10 @@
 #define GNBD_UID_MAX 63u
 #define GNBD_BOOT_MAX 63u
 #define GNBD_IMPORT_MAX 39u
+#define GNBD_ID_MAX 32u
+#define GNBD_LOGIN_VERSION 1u /* see GnbdRequest.version */
+#define GNBD_ANSWER_MAX (4u * 1024 * 1024) /* a list of the most exports and connections */
+#define GNBD_HISTORY_SUFFIX "-history"
 #define GNBD_DEFAULT_TIMEOUT 60u
 #define GNBD_DEFAULT_PORT 14567u
 
@@ -63,15 +68,23 @@ struct gnbd_nodes {
 struct gnbd_take {
 	uint64_t client, generation;
 	char import[GNBD_IMPORT_MAX + 1];
+	char name[GNBD_NAME_MAX + 1]; /* of the export */
+	bool knows_epoch;
+};
+
+/* An export as a login describes it: see GnbdLogin in gnbd.proto. */
+struct gnbd_disk_facts {
+	char uid[GNBD_UID_MAX + 1], disk_id[GNBD_ID_MAX + 1], attachment[GNBD_ID_MAX + 1], boot[GNBD_BOOT_MAX + 1];
+	uint64_t epoch;
 };
 
 /* Each with the id of what was asked. */
 enum gnbd_said {
 	GNBD_SAID_OPENED, /* result; data: the size in bytes (uint64_t), or the reason as text */
-	GNBD_SAID_CLOSED, /* result; data: the reason */
+	GNBD_SAID_CLOSED, /* result; data: the reason. A positive result: closed, but the write-back failed with that errno */
 	GNBD_SAID_CUT, /* result: how many connections there were */
 	GNBD_SAID_LOOKED, /* data: an array of struct gnbd_seen */
-	GNBD_SAID_TAKEN,
+	GNBD_SAID_TAKEN, /* data: a struct gnbd_disk_facts; none when the client can have no such export */
 	GNBD_SAID_ASKED, /* another node's request: data: its name, NUL, a GnbdRequest */
 	GNBD_SAID_CAME, /* a client uses an export: data: a struct gnbd_seen */
 	GNBD_SAID_WENT, /* ... and has ended */
@@ -89,7 +102,11 @@ struct gnbd_cfg {
 	const char *fence_file; /* where the list of fenced nodes is kept */
 	const char *fenced; /* its content at the start, or NULL */
 	const char *keyfile; /* where cluster.conf names none */
+	const char *history; /* the content of fence_file + GNBD_HISTORY_SUFFIX at the start, or NULL */
 };
+
+/* The number of the first damaged line in either of those files; 0: none. The text ends with a NUL behind len. */
+unsigned gnbd_fence_file_check(const char *text, size_t len);
 
 /* cfg is copied. NULL: out of memory. */
 void *gnbd_core_new(const struct gnbd_cfg *cfg);

@@ -17,16 +17,18 @@ struct gnbd_fence *gnbd_fence_find(struct gnbd *g, const char *node)
 	return NULL;
 }
 
-/* ---- the list on disk: a line "NODE victim|asked SINCE BOOT" for each ---- */
+/* ---- the list on disk: a line "NODE victim|asked SINCE BOOT away|member" for each ---- */
 
 static void store(struct gnbd *g, struct clu_out *out)
 {
 	struct clu_buf b = CLU_BUF_INIT;
 
+	gnbd_history_store(g, out);
 	clu_buf_str(&b, "");
 	g->id++;
 	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
-		clu_buf_printf(&b, "%s\t%s\t%" PRIu64 "\t%s\n", f->node, f->victim ? "victim" : "asked", f->since_us, f->boot);
+		clu_buf_printf(&b, "%s\t%s\t%" PRIu64 "\t%s\t%s\n", f->node, f->victim ? "victim" : "asked", f->since_us,
+			f->boot, f->away ? "away" : "member");
 		if (!f->stored)
 			f->store_id = g->id;
 	}
@@ -37,21 +39,15 @@ static void store(struct gnbd *g, struct clu_out *out)
 int gnbd_fence_load(struct gnbd *g, const char *text)
 {
 	while (*text) {
-		size_t len = strcspn(text, "\n");
 		struct gnbd_fence *f = calloc(1, sizeof(*f));
-		char line[GNBD_NAME_MAX + GNBD_BOOT_MAX + 64], kind[16];
+		size_t len = f ? gnbd_fence_line(text, f) : 0;
 
-		if (!f)
-			return -ENOMEM;
-		gnbd_copy(line, len + 1 < sizeof(line) ? len + 1 : sizeof(line), text);
-		text += len + (text[len] == '\n');
-		if (sscanf(line, "%255[^\t]\t%15[^\t]\t%" SCNu64 "\t%63[^\t]", f->node, kind, &f->since_us, f->boot) < 3) {
+		if (!len || gnbd_history_add(g, f->node, f->since_us) < 0) {
 			free(f);
-			continue;
+			return len ? -ENOMEM : -EBADMSG;
 		}
-		f->victim = !strcmp(kind, "victim");
+		text += len;
 		f->stored = true;
-		f->away = true;
 		f->next = g->fences;
 		g->fences = f;
 	}
@@ -104,14 +100,22 @@ struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim,
 	const char *why = victim ? "fenced calls it a victim" : "another node asked for it";
 	struct gnbd_fence *f = gnbd_fence_find(g, node);
 
-	if (f && (f->victim || !victim))
+	if (f && (f->victim || !victim)) {
+		if (!victim && !f->stored && !f->store_id) /* the last attempt has failed */
+			store(g, out);
 		return f;
+	}
 	if (!f) {
 		f = calloc(1, sizeof(*f));
 		if (!f)
 			return NULL;
 		gnbd_copy(f->node, sizeof(f->node), node);
-		f->since_us = g->now_us;
+		/* Imports tell two fences apart by this time, whatever the clock does. */
+		f->since_us = gnbd_history_last(g, node) < g->now_us ? g->now_us : gnbd_history_last(g, node) + 1;
+		if (gnbd_history_add(g, node, f->since_us) < 0) {
+			free(f);
+			return NULL;
+		}
 		for (unsigned i = 0; i < g->n_logins; i++)
 			if (!strcmp(g->logins[i].node, node))
 				gnbd_copy(f->boot, sizeof(f->boot), g->logins[i].boot);
@@ -151,11 +155,20 @@ void gnbd_fence_stored(struct gnbd *g, const struct clu_stored *s, struct clu_ou
 	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
 		if (f->stored || f->store_id != s->id)
 			continue;
-		/* It is cut off all the same; only a restart of this daemon before fenced is back would forget it. */
-		if (s->result < 0)
-			clu_out_note(out, CLU_ERR, "gnbd.fence", f->node, "", "",
-				"the list of fenced nodes cannot be written; make room in its folder",
-				"file=%s error=%d", g->fence_file, -s->result);
+		/* It is cut off all the same, but a restart of this daemon would forget that. */
+		if (s->result < 0) {
+			static const char why[] = "the list of fenced nodes cannot be written; make room in its folder";
+			struct gnbd_waiter *w;
+
+			clu_out_note(out, CLU_ERR, "gnbd.fence", f->node, "", "", why, "file=%s error=%d",
+				g->fence_file, -s->result);
+			while ((w = gnbd_waiter(g, f->cut_id)) != NULL) {
+				gnbd_answer(g, out, w->client, w->remote, s->result, why);
+				free(w);
+			}
+			f->store_id = 0;
+			continue;
+		}
 		f->stored = true;
 		confirm(g, f, out);
 	}
@@ -261,7 +274,11 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		if (!f)
 			continue;
 		f->now = o->victim;
-		f->away |= !o->member;
+		/* A fenced that has just started, or has no quorum, misses members that never left. */
+		if (!f->away && !o->member && ((n->joined && n->quorate) || f->victim)) {
+			f->away = true;
+			store(g, out);
+		}
 		if (f->away && o->member && !o->victim)
 			gnbd_fence_remove(g, o->name, "it is a member of the fence domain again", out);
 		else if (!o->victim && f->cut && started_anew(g, f))

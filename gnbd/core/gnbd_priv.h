@@ -5,6 +5,7 @@
  *   core      events, and what the daemon's device says
  *   exports   what is exported; requests that wait for the device
  *   fence     who is cut off
+ *   history   when each node was last fenced, and which imports that has ended
  *   request   admin requests, and those of other nodes
  *   conf      what cluster.conf says
  */
@@ -46,12 +47,27 @@ struct gnbd_login {
 	char node[GNBD_NAME_MAX + 1], boot[GNBD_BOOT_MAX + 1];
 };
 
+/* The last fence of a node, whether it was lifted or not. */
+struct gnbd_last_fence {
+	struct gnbd_last_fence *next;
+	char node[GNBD_NAME_MAX + 1];
+	uint64_t since_us;
+};
+
+/* COMPAT: an import of an earlier release, which does not find out by itself that it was fenced. */
+struct gnbd_old_import {
+	struct gnbd_old_import *next;
+	char node[GNBD_NAME_MAX + 1], import[GNBD_IMPORT_MAX + 1];
+	bool revoked;
+};
+
 /* Who waits for the device's word. */
 struct gnbd_waiter {
 	struct gnbd_waiter *next;
 	uint64_t id; /* of what the device was asked for */
 	uint64_t client; /* of an admin request, ... */
 	bool remote; /* ... or of another node's */
+	uint64_t fenced_us; /* a login: the last fence of its node */
 };
 
 struct gnbd {
@@ -61,6 +77,8 @@ struct gnbd {
 	struct gnbd_export *exports;
 	unsigned n_exports;
 	struct gnbd_fence *fences;
+	struct gnbd_last_fence *history;
+	struct gnbd_old_import *old_imports; /* the latest login first */
 	struct gnbd_waiter *waiters;
 	struct gnbd_login logins[CLU_MAX_NODES];
 	unsigned n_logins;
@@ -107,6 +125,19 @@ void gnbd_fence_login(struct gnbd *g, const char *node, const char *boot, struct
 void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *out);
 int gnbd_fence_load(struct gnbd *g, const char *text);
 void gnbd_fence_start(struct gnbd *g, struct clu_out *out); /* the device hears of the loaded ones */
+
+/* ---- history ---- */
+
+/* One line of either file. Its length with the newline; 0: it is damaged. */
+size_t gnbd_fence_line(const char *text, struct gnbd_fence *ret);
+int gnbd_history_load(struct gnbd *g, const char *text);
+/* The node was fenced at that time; its imports end. 0 or -ENOMEM. */
+int gnbd_history_add(struct gnbd *g, const char *node, uint64_t since_us);
+uint64_t gnbd_history_last(const struct gnbd *g, const char *node); /* 0: never */
+void gnbd_history_store(struct gnbd *g, struct clu_out *out);
+/* The login of an old import. False: it is older than a fence of its node. */
+bool gnbd_history_admits(struct gnbd *g, const char *node, const char *import);
+void gnbd_history_free(struct gnbd *g);
 
 /* ---- request ---- */
 

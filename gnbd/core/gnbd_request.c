@@ -83,6 +83,21 @@ static bool is_node(const struct gnbd *g, const char *name)
 	return g->conf && clu_conf_node_id(g->conf, name) != 0;
 }
 
+/*
+ * A fenced node changes no fence, with one exception: <unfence> has a node lift its own when it starts. It may when it has left
+ * the cluster, and fenced is done with it.
+ */
+static bool may_fence(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q)
+{
+	const struct gnbd_fence *own = a->node ? gnbd_fence_find(g, a->node) : NULL;
+
+	if (!own)
+		return true;
+	if (strcmp(q->node, a->node))
+		return false;
+	return !strcmp(q->verb, "fence") || (own->away && own->cut && !own->now && g->admits);
+}
+
 static void do_fence(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q, struct clu_out *out)
 {
 	bool fence = !strcmp(q->verb, "fence");
@@ -99,6 +114,12 @@ static void do_fence(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 	if (!*q->node || strlen(q->node) > GNBD_NAME_MAX || (fence && !is_node(g, q->node))) {
 		snprintf(why, sizeof(why), "\"%.*s\" is no node of cluster.conf", (int)GNBD_NAME_MAX, q->node);
 		refuse(g, a, -ENOENT, why, out);
+		return;
+	}
+	if (!may_fence(g, a, q)) {
+		snprintf(why, sizeof(why), "%.*s is fenced itself at this server; ask from a node that is not", (int)GNBD_NAME_MAX,
+			a->node);
+		refuse(g, a, -EACCES, why, out);
 		return;
 	}
 	if (!fence) {
@@ -209,6 +230,13 @@ void gnbd_looked(struct gnbd *g, const struct clu_device *d, struct clu_out *out
 	if (ok)
 		list_all(g, d->data, n_seen, &l, &a);
 	while ((w = gnbd_waiter(g, d->id)) != NULL) {
+		/* Paths, address lists and other clients are for the administrator of this machine. */
+		for (size_t i = 0; w->remote && i < a.n_exports; i++) {
+			a.exports[i]->path = (char *)"";
+			a.exports[i]->n_allow = 0;
+		}
+		if (w->remote)
+			a.n_sessions = 0;
 		gnbd_answer_pb(g, out, w->client, w->remote, ok ? 0 : -ENOMEM, &a);
 		free(w);
 	}
@@ -220,9 +248,19 @@ void gnbd_looked(struct gnbd *g, const struct clu_device *d, struct clu_out *out
 
 /* ---- login ---- */
 
+static void answer_login(struct gnbd *g, uint64_t client, Hawser__GnbdLogin *login, struct clu_out *out)
+{
+	Hawser__GnbdAnswer a = HAWSER__GNBD_ANSWER__INIT;
+
+	login->now_us = g->now_us;
+	a.login = login;
+	gnbd_answer_pb(g, out, client, true, 0, &a);
+}
+
 static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q, struct clu_out *out)
 {
-	struct gnbd_take t = { .client = a->client, .generation = q->generation };
+	struct gnbd_take t = { .client = a->client, .generation = q->generation, .knows_epoch = q->version >= 1 };
+	Hawser__GnbdLogin login = HAWSER__GNBD_LOGIN__INIT;
 
 	if (*a->node)
 		gnbd_fence_login(g, a->node, q->boot, out);
@@ -231,15 +269,37 @@ static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 		return;
 	}
 	gnbd_copy(t.import, sizeof(t.import), q->import);
-	wait_for(g, a, gnbd_ask(g, out, GNBD_ASK_TAKE, &t, sizeof(t)), out);
+	gnbd_copy(t.name, sizeof(t.name), q->name);
+	if (!t.knows_epoch && !g->cfg.standalone && !gnbd_history_admits(g, a->node, t.import)) {
+		refuse(g, a, -EACCES, "the node was fenced, which has ended this import; remove it, and import it again", out);
+		return;
+	}
+	login.fenced = gnbd_fence_find(g, a->node) != NULL;
+	if (login.fenced)
+		answer_login(g, a->client, &login, out);
+	else if (gnbd_wait(g, gnbd_ask(g, out, GNBD_ASK_TAKE, &t, sizeof(t)), a->client, true) < 0)
+		refuse(g, a, -ENOMEM, "out of memory", out);
+	else
+		g->waiters->fenced_us = gnbd_history_last(g, a->node);
 }
 
 void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
+	Hawser__GnbdLogin login = HAWSER__GNBD_LOGIN__INIT;
+	struct gnbd_disk_facts facts = { 0 };
 	struct gnbd_waiter *w;
 
+	login.exported = d->len == sizeof(facts);
+	if (login.exported)
+		memcpy(&facts, d->data, sizeof(facts));
+	login.uid = facts.uid;
+	login.disk_id = facts.disk_id;
+	login.attachment = facts.attachment;
+	login.boot = facts.boot;
+	login.epoch = facts.epoch;
 	while ((w = gnbd_waiter(g, d->id)) != NULL) {
-		gnbd_answer(g, out, w->client, w->remote, d->result, "");
+		login.fenced_us = w->fenced_us;
+		answer_login(g, w->client, &login, out);
 		free(w);
 	}
 }

@@ -14,7 +14,7 @@
 
 #define NBD_GREET_DATA_MAX (64u * 1024) /* of one option that is listened to */
 #define NBD_GREET_SKIP_MAX (1024u * 1024) /* of one that is read and refused; beyond that the connection ends */
-#define NBD_GREET_OPTIONS_MAX 1024u /* in one connection */
+#define NBD_GREET_OPTIONS_MAX 8192u /* in one connection: a client that lists all exports sends several for each */
 
 struct nbd_greet_export {
 	uint64_t size;

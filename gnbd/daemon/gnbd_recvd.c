@@ -1,170 +1,150 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * gnbd_recvd: one for each imported device. Started by gnbd_import with the import's state on standard input, as lines
- * NAME=VALUE (gnbd_state.h). A process that only waits starts it again when it is killed: the device outlives it.
+ * NAME=VALUE (gnbd_state.h). The shell's keeper starts it again when it is killed: the device outlives it.
  */
 #include "config.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <signal.h>
+#include <poll.h>
+#include <qb/qbloop.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/random.h>
-#include <sys/signalfd.h>
-#include <sys/wait.h>
-#include <syslog.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "clu_log.h"
+#include "clu_shell.h"
 #include "recv.h"
 
-#define AGAIN_PAUSE_MS 200
+/* Static: a job's thread may still use it when the process ends. */
+static struct recv_device device;
+static struct clu_buf unprotected;
+static bool *adopt; /* the device is there already; shared with the receivers that the keeper starts later */
+static bool made, running;
 
-/* The user's program waits for one byte, and the reason if it is not 0. */
-static void tell(int *fd, int code, const char *why)
+static void said(void *shell, const struct clu_device *d)
 {
-	unsigned char byte = (unsigned char)code;
-
-	if (*fd < 0)
-		return;
-	(void)!write(*fd, &byte, 1);
-	(void)!write(*fd, why, strlen(why));
-	close(*fd);
-	*fd = -1;
+	clu_shell_device_said(shell, d);
 }
 
-static int await_word(int fd)
+static int on_event(int32_t fd, int32_t revents, void *data)
 {
-	char text[1024];
-	unsigned char code = 1;
-	ssize_t n = read(fd, &code, 1);
-
-	if (n != 1)
-		fprintf(stderr, "it ended unexpectedly\n");
-	while (n == 1 && code && (n = read(fd, text, sizeof(text))) > 0)
-		(void)fwrite(text, 1, (size_t)n, stderr);
-	return code;
-}
-
-static void read_boot(char *ret, size_t size)
-{
-	int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd < 0 ? -1 : read(fd, ret, size - 1);
-
-	ret[n > 0 ? n : 0] = '\0';
-	ret[strcspn(ret, "\n")] = '\0';
-	if (fd >= 0)
-		close(fd);
-}
-
-static int work(struct recv_device *d, int *word)
-{
-	struct clu_buf why = CLU_BUF_INIT;
-	sigset_t stop;
-	int fd, r = 0;
-
-	sigemptyset(&stop);
-	sigaddset(&stop, SIGTERM);
-	sigaddset(&stop, SIGINT);
-	(void)sigprocmask(SIG_BLOCK, &stop, NULL);
-	fd = signalfd(-1, &stop, SFD_CLOEXEC);
-	d->s.pid = (uint32_t)getpid();
-	read_boot(d->boot, sizeof(d->boot));
-	if (d->s.standalone)
-		gnbd_self_standalone(&d->self);
-	else
-		r = gnbd_self(&d->self, &why);
-	if (!r)
-		r = recv_device_start(d, &why);
-	if (r < 0) {
-		tell(word, 1, clu_buf_text(&why));
-		clu_buf_free(&why);
-		return 1;
-	}
-	tell(word, 0, "");
-	recv_device_run(d, fd);
-	recv_device_stop(d);
+	recv_device_poll(data);
 	return 0;
 }
 
-static pid_t keeper_child;
-
-static void pass_on(int sig)
+static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const char **why)
 {
-	if (keeper_child > 0)
-		(void)kill(keeper_child, sig);
+	device.said = said;
+	device.ctx = s;
+	running = qb_loop_poll_add(loop, QB_LOOP_HIGH, device.event, POLLIN, &device, on_event) == 0;
+	return running ? &device : NULL;
 }
 
-/* Only a signal that was not meant to end it has it started again. */
-static int keep(struct recv_device *d, int word)
+static void device_act(void *d, uint32_t what, uint64_t id, const void *data, size_t len)
 {
-	const struct timespec pause = { .tv_nsec = AGAIN_PAUSE_MS * 1000000 };
+	recv_device_act(d, what, data);
+}
 
-	(void)signal(SIGTERM, pass_on);
-	(void)signal(SIGINT, pass_on);
-	for (;;) {
-		int status;
+static void device_close(void *d)
+{
+	recv_pumps_end(&((struct recv_device *)d)->pumps);
+}
 
-		keeper_child = fork();
-		if (keeper_child == 0)
-			return work(d, &word);
-		if (word >= 0)
-			close(word);
-		word = -1;
-		if (keeper_child < 0)
-			return 1;
-		while (waitpid(keeper_child, &status, 0) < 0 && errno == EINTR)
-			;
-		if (!WIFSIGNALED(status))
-			return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
-		syslog(LOG_ERR, "%s: its receiver was ended by signal %d; starting it again", d->s.name, WTERMSIG(status));
-		if (gnbd_state_read(d->s.name, &d->s) < 0)
-			return 1;
-		d->adopt = true;
-		(void)nanosleep(&pause, NULL);
+static void core_free(void *core)
+{
+	if (made && !running) /* the start has failed: gnbd_import reports that nothing was imported */
+		recv_device_act(&device, RECV_ASK_REMOVE, NULL);
+	recv_core_free(core);
+}
+
+static void *core_new(void *opt_ctx, const char **why)
+{
+	static struct clu_buf reason;
+	const bool again = *adopt;
+	struct recv_record record;
+	struct gnbd_state now;
+	void *core;
+
+	(void)prctl(PR_SET_NAME, "gnbd_recvd");
+	recv_process_lock_memory(&unprotected);
+	if (unprotected.len)
+		clu_log(CLU_WARNING, "the receiver of %s lacks protection%s", device.s.name, clu_buf_text(&unprotected));
+	if (again && (gnbd_state_read(device.s.name, &now) < 0 || strcmp(now.import, device.s.import))) {
+		*why = "the import was removed meanwhile";
+		return NULL;
 	}
+	if (again)
+		device.s = now;
+	if (recv_device_start(&device, again, &record, &reason) < 0) {
+		*why = clu_buf_text(&reason);
+		return NULL;
+	}
+	*adopt = true;
+	made = !again;
+	core = recv_core_new(device.s.name, &record, made);
+	if (!core)
+		core_free(NULL);
+	return core;
+}
+
+static int set_adopt(void *ctx, const char *value)
+{
+	*adopt = true;
+	return 0;
 }
 
 static int read_state(struct gnbd_state *s)
 {
 	char text[4096];
 	size_t n = fread(text, 1, sizeof(text) - 1, stdin);
+	uint64_t id[2];
 
 	text[n] = '\0';
-	return gnbd_state_parse(text, s);
+	if (gnbd_state_parse(text, s) < 0)
+		return -EINVAL;
+	if (*s->import)
+		return 0;
+	if (getrandom(id, sizeof(id), 0) != (ssize_t)sizeof(id))
+		return -EIO;
+	snprintf(s->import, sizeof(s->import), "%016llx%016llx", (unsigned long long)id[0], (unsigned long long)id[1]);
+	return 0;
 }
 
 int main(int argc, char **argv)
 {
-	static struct recv_device d;
-	int fds[2], null;
-	uint64_t id[2];
-	pid_t pid;
+	static const struct clu_device_ops device_ops = { device_open, device_act, device_close };
+	static const struct clu_daemon_opt opts[] = { { "adopt", 0, NULL, "take over a device whose receiver has died", set_adopt } };
+	static char name[GNBD_DAEMON_MAX];
+	static struct clu_core_ops ops;
+	static const struct clu_daemon daemon_desc = {
+		.ops = &ops,
+		.summary = "keeps one imported device alive; started by gnbd_import",
+		.want = CLU_WANT_KEEPER,
+		.opts = opts,
+		.n_opts = sizeof(opts) / sizeof(opts[0]),
+		.core_new = core_new,
+		.core_free = core_free,
+		.device = &device_ops,
+	};
 
-	d.adopt = argc > 1 && !strcmp(argv[1], "--adopt");
-	if (argc > 1 + d.adopt || read_state(&d.s) < 0) {
+	if ((argc > 1 && strcmp(argv[1], "--adopt")) || read_state(&device.s) < 0) {
 		fprintf(stderr, "gnbd_recvd is started by gnbd_import\n");
 		return 1;
 	}
-	if (!*d.s.import && getrandom(id, sizeof(id), 0) == (ssize_t)sizeof(id))
-		snprintf(d.s.import, sizeof(d.s.import), "%016llx%016llx", (unsigned long long)id[0], (unsigned long long)id[1]);
-	if (pipe2(fds, O_CLOEXEC) < 0 || (pid = fork()) < 0) {
-		fprintf(stderr, "no process for the device: %s\n", strerror(errno));
+	adopt = mmap(NULL, sizeof(*adopt), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (adopt == MAP_FAILED) {
+		fprintf(stderr, "gnbd_recvd: out of memory; free memory on this node\n");
 		return 1;
 	}
-	if (pid) {
-		close(fds[1]);
-		return await_word(fds[0]);
-	}
-	close(fds[0]);
-	(void)setsid();
-	(void)!chdir("/");
-	null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	for (int i = 0; null >= 0 && i < 3; i++)
-		(void)dup2(null, i);
-	(void)signal(SIGPIPE, SIG_IGN);
-	openlog("gnbd_recvd", LOG_PID, LOG_DAEMON);
-	return keep(&d, fds[1]);
+	/* What the caller has open would stay in use for as long as this import. */
+	closefrom(STDERR_FILENO + 1);
+	gnbd_state_daemon(&device.s, name);
+	ops = recv_ops;
+	ops.name = name;
+	recv_process_detach(&unprotected);
+	return clu_shell_main(&daemon_desc, argc, argv);
 }

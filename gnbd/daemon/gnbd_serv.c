@@ -5,28 +5,38 @@
 #include <corosync/cmap.h>
 #include <errno.h>
 #include <poll.h>
+#include <qb/qbutil.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_log.h"
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
 #include "gnbd_ask.h"
 #include "serv_aio.h"
+#include "serv_drain.h"
 #include "serv_engine.h"
 #include "serv_listen.h"
 
 #define FENCE_FILE_MAX (64u * 1024)
+#define MAX_ADDRESSES 16u
+#define DRAIN_START_MS 2000u /* the kernel needs a moment for an idle ring as well */
+#define DRAIN_RETRY_MS 100u
 
 static struct serv_engine_cfg cfg = { .port = GNBD_DEFAULT_PORT };
 static bool no_uring;
+static const char *addresses[MAX_ADDRESSES];
+static unsigned n_addresses;
 
 struct device {
 	struct clu_shell *s;
 	qb_loop_t *loop;
 	struct serv_engine *engine;
-	struct serv_listen *listen;
+	struct serv_listen *listen[MAX_ADDRESSES];
+	bool draining;
+	qb_loop_timer_handle drain_timer;
 };
 
 /* ---- what the shell calls ---- */
@@ -45,11 +55,33 @@ static int on_words(int32_t fd, int32_t revents, void *data)
 	return 0;
 }
 
+static void on_drain_timer(void *data)
+{
+	struct device *d = data;
+
+	if (serv_drain_try(cfg.drain, d->draining ? 0 : DRAIN_START_MS)) {
+		if (d->draining)
+			clu_log(CLU_NOTICE, "the last write of the gnbd_serv that ran before has ended");
+		d->draining = false;
+		serv_engine_drained(d->engine);
+		return;
+	}
+	if (!d->draining)
+		clu_log(CLU_WARNING, "a write of the gnbd_serv that ran before is still at a disk: until it ends no client is let "
+				     "in and no fencing is confirmed; look for a disk that hangs");
+	d->draining = true;
+	(void)qb_loop_timer_add(d->loop, QB_LOOP_MED, DRAIN_RETRY_MS * QB_TIME_NS_IN_MSEC, d, on_drain_timer, &d->drain_timer);
+}
+
+/* The lock of cfg.drain goes with the process, whose threads may still be at a disk. */
 static void device_close(void *device)
 {
 	struct device *d = device;
 
-	serv_listen_free(d->listen);
+	if (d->draining)
+		(void)qb_loop_timer_del(d->loop, d->drain_timer);
+	for (unsigned i = 0; i < MAX_ADDRESSES; i++)
+		serv_listen_free(d->listen[i]);
 	(void)qb_loop_poll_del(d->loop, d->engine->event);
 	serv_engine_free(d->engine);
 	free(d);
@@ -60,21 +92,30 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 	static char reason[256];
 	struct clu_buf text = CLU_BUF_INIT;
 	struct device *d = calloc(1, sizeof(*d));
+	bool ok;
 
 	if (!d)
 		return NULL;
 	d->s = s;
 	d->loop = loop;
 	cfg.uring = !no_uring && serv_aio_uring_works();
+	cfg.drain = serv_drain_open(&text);
 	d->engine = serv_engine_new(&cfg);
 	if (!d->engine) {
+		clu_buf_free(&text);
 		free(d);
 		return NULL;
 	}
 	(void)qb_loop_poll_add(loop, QB_LOOP_HIGH, d->engine->event, POLLIN, d, on_words);
-	d->listen = serv_listen_new(d->engine, loop, cfg.port, &text);
-	if (d->listen)
+	ok = cfg.drain >= 0;
+	for (unsigned i = 0; ok && (!i || i < n_addresses); i++) {
+		d->listen[i] = serv_listen_new(d->engine, loop, addresses[i], cfg.port, &text);
+		ok = d->listen[i];
+	}
+	if (ok) {
+		on_drain_timer(d);
 		return d;
+	}
 	if (text.len) {
 		snprintf(reason, sizeof(reason), "%s", clu_buf_text(&text));
 		*why = reason;
@@ -96,35 +137,52 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 
 static const struct clu_device_ops device_ops = { device_open, device_act, device_close };
 
-static void *core_new(void *opt_ctx, const char **why)
+/* NULL: the file is sound, or there is none. Else the reason, in static storage. */
+static const char *read_fence_file(const char *path, struct clu_buf *ret)
 {
-	static char fence_file[PATH_MAX], keyfile[PATH_MAX];
-	struct clu_buf fenced = CLU_BUF_INIT;
-	struct gnbd_cfg c = { .standalone = cfg.standalone, .fence_file = fence_file, .keyfile = keyfile };
-	void *core;
+	static char reason[PATH_MAX + 256];
+	unsigned line;
 	int r;
 
-	if ((size_t)snprintf(fence_file, sizeof(fence_file), "%s/gnbd_serv.fenced",
-		    clu_path(CLU_PATH_STATE)) >= sizeof(fence_file) ||
+	(void)clu_store_settle(path);
+	r = clu_store_read(path, FENCE_FILE_MAX, ret);
+	line = r < 0 ? 0 : gnbd_fence_file_check(clu_buf_text(ret), ret->len);
+	if (r == -ENOENT || (r >= 0 && !line))
+		return NULL;
+	snprintf(reason, sizeof(reason), "%s:%u: the list of fenced nodes cannot be read (%s), and a fenced node must not be let "
+					 "in; repair the file, or remove it when every node that was fenced has been rebooted",
+		path, line ? line : 1, line ? "the line is damaged" : strerror(-r));
+	return reason;
+}
+
+static void *core_new(void *opt_ctx, const char **why)
+{
+	static char fence_file[PATH_MAX], history_file[PATH_MAX], keyfile[PATH_MAX];
+	struct clu_buf fenced = CLU_BUF_INIT, history = CLU_BUF_INIT;
+	struct gnbd_cfg c = { .standalone = cfg.standalone, .fence_file = fence_file, .keyfile = keyfile };
+	const char *damaged = NULL;
+	void *core = NULL;
+
+	if ((size_t)snprintf(history_file, sizeof(history_file), "%s/gnbd_serv.fenced" GNBD_HISTORY_SUFFIX,
+		    clu_path(CLU_PATH_STATE)) >= sizeof(history_file) ||
 		(size_t)snprintf(keyfile, sizeof(keyfile), "%s/corosync.key", clu_path(CLU_PATH_KEYS)) >= sizeof(keyfile)) {
 		*why = "the path of its folder is too long";
 		return NULL;
 	}
+	snprintf(fence_file, sizeof(fence_file), "%s/gnbd_serv.fenced", clu_path(CLU_PATH_STATE));
 	if (!cfg.standalone) {
-		(void)clu_store_settle(fence_file);
-		r = clu_store_read(fence_file, FENCE_FILE_MAX, &fenced);
-		if (r < 0 && r != -ENOENT) {
-			*why = "the list of fenced nodes (gnbd_serv.fenced in /var/lib/hawser) cannot be read: who is on "
-			       "it must not be let "
-			       "in; mend the file, or remove it when all nodes are well";
-			return NULL;
-		}
+		damaged = read_fence_file(fence_file, &fenced);
+		if (!damaged)
+			damaged = read_fence_file(history_file, &history);
 		c.fenced = clu_buf_text(&fenced);
+		c.history = clu_buf_text(&history);
 	}
-	core = gnbd_core_new(&c);
+	if (!damaged)
+		core = gnbd_core_new(&c);
 	clu_buf_free(&fenced);
+	clu_buf_free(&history);
 	if (!core)
-		*why = "out of memory; free memory on this node";
+		*why = damaged ? damaged : "out of memory; free memory on this node";
 	return core;
 }
 
@@ -144,6 +202,14 @@ static int set_port(void *ctx, const char *value)
 	if (value[0] < '0' || value[0] > '9' || *end || !n || n > 65535)
 		return -EINVAL;
 	cfg.port = (uint16_t)n;
+	return 0;
+}
+
+static int add_address(void *ctx, const char *value)
+{
+	if (n_addresses == MAX_ADDRESSES)
+		return -E2BIG;
+	addresses[n_addresses++] = value;
 	return 0;
 }
 
@@ -168,7 +234,8 @@ static int set_nothing(void *ctx, const char *value)
 static const struct clu_daemon_opt opts[] = {
 	{ "no-cluster", 'n', NULL, "serve without a cluster: clients are told apart by address or TLS user", set_standalone },
 	{ "port", 'p', "PORT", "listen on this port (14567)", set_port },
-	{ "psk-file", 0, "FILE", "with -n: users and keys for TLS, lines of USER:HEX", set_psk_file },
+	{ "listen", 0, "ADDRESS", "listen on this address only; may be repeated", add_address },
+	{ "psk-file", 0, "FILE", "with -n: let in only these users of TLS, lines of USER:HEX", set_psk_file },
 	{ "no-io-uring", 0, NULL, "use threads for the disks even where io_uring is allowed", set_no_uring },
 	{ "kill", 'k', NULL, "end the gnbd_serv that runs, if it exports nothing", set_nothing },
 	{ "kill-now", 'K', NULL, "end it although there are exports", set_nothing },
@@ -229,6 +296,7 @@ int main(int argc, char **argv)
 		.want = CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_FENCED | CLU_WANT_NO_COROSYNC,
 		.opts = opts,
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
+		.max_request = GNBD_ANSWER_MAX,
 		.core_new = core_new,
 		.core_free = gnbd_core_free,
 		.device = &device_ops,
@@ -247,7 +315,8 @@ int main(int argc, char **argv)
 		else if (letters && strchr(argv[i], 'v'))
 			*strchr(argv[i], 'v') = 'D';
 		asks |= only_asks(argv[i]);
-		if (!strcmp(argv[i], "-p") || !strcmp(argv[i], "--port") || !strcmp(argv[i], "--psk-file"))
+		if (!strcmp(argv[i], "-p") || !strcmp(argv[i], "--port") || !strcmp(argv[i], "--psk-file") ||
+			!strcmp(argv[i], "--listen"))
 			i++;
 	}
 	if (end || now)

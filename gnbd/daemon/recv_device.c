@@ -1,306 +1,389 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The kernel's driver has one socket and no timeout of its own. So it lets a request wait for ever, and sends it again when it
+ * finds the socket replaced. Whether requests wait or fail is then the core's decision.
+ */
 #include "config.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <syslog.h>
-#include <time.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "clu_log.h"
 #include "recv.h"
 
-#define RETRY_FIRST_MS 100u
-#define RETRY_MAX_MS 5000u
 #define DEAD_WAIT_MS 2000u
-#define REQUEST_KIB "1024\n" /* larger requests cost less per byte */
 
-/* ---- connections ---- */
-
-static int log_in(struct recv_device *d, struct gnbd_remote *r, struct clu_buf *why)
+static void say(struct recv_device *d, enum recv_said what, int32_t result, const void *data, size_t len)
 {
-	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
-	bool answered;
-	int e;
-
-	q.verb = (char *)"login";
-	q.boot = d->boot;
-	q.name = d->s.name;
-	q.import = d->s.import;
-	q.generation = d->generation;
-	e = gnbd_remote_ask(r, &q, NULL, &answered, why);
-	if (e == -EOPNOTSUPP && !answered) { /* another kind of server: it has no old connections of ours to end */
-		clu_buf_free(why);
-		e = 0;
-	}
-	return e;
+	d->said(d->ctx, &(struct clu_device){ .what = what, .result = result, .data = data, .len = len });
 }
 
-/* A dead machine does not say goodbye. */
-static void watch_socket(int fd)
+static void wake(void *ctx)
 {
-	static const int on = 1, idle = 10, pause = 5, count = 3, unanswered_ms = 30000;
-
-	(void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof(idle));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause, sizeof(pause));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &unanswered_ms, sizeof(unanswered_ms));
+	(void)eventfd_write(((struct recv_device *)ctx)->event, 1);
 }
 
-static int check_size(const struct recv_device *d, const struct nbd_session *s, struct clu_buf *why)
+static int start_thread(void *(*run)(void *), struct recv_device *d)
 {
-	if (!d->k.size || d->k.size == s->size)
-		return 0;
-	clu_buf_printf(why, "the export has %llu bytes now, and had %llu when it was imported: it is another disk, or was "
-			    "changed; remove "
-			    "the import, and import it again",
-		(unsigned long long)s->size, (unsigned long long)d->k.size);
-	return -ESTALE;
+	sigset_t all, old;
+	pthread_t thread;
+	int r;
+
+	sigfillset(&all);
+	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
+	r = pthread_create(&thread, NULL, run, d);
+	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
+	if (!r)
+		(void)pthread_detach(thread);
+	return -r;
 }
 
-static int connect_one(struct recv_device *d, struct nbd_session *ret, struct clu_buf *why)
-{
-	struct gnbd_remote r;
-	int e = gnbd_remote_open(&r, d->s.server, (uint16_t)d->s.port, &d->self.id, RECV_CONNECT_MS, why);
+/* ---- the record, in the import's state file ---- */
 
-	if (e < 0)
-		return e;
-	r.until_ms = nbd_now_ms() + 6 * RECV_CONNECT_MS; /* the last requests of our old connections are waited for */
-	e = log_in(d, &r, why);
-	if (!e)
-		e = gnbd_remote_go(&r, d->s.name, ret, why);
-	if (!e)
-		e = check_size(d, ret, why);
-	if (!e) {
-		watch_socket(r.link.fd);
-		if (r.link.tls) {
-			e = recv_pump_add(&d->pumps, &r);
-		} else {
-			e = fcntl(r.link.fd, F_DUPFD_CLOEXEC, 3);
-			if (e >= 0) {
-				d->plain[d->k.n_sockets] = r.link.fd;
-				r.link.fd = -1;
-			}
-		}
-	}
-	if (e >= 0)
-		d->k.sockets[d->k.n_sockets++] = e;
-	gnbd_remote_close(&r);
-	return e < 0 ? e : 0;
+static void load(const struct gnbd_state *s, struct recv_record *ret)
+{
+	struct recv_origin *o = &ret->origin;
+
+	*ret = (struct recv_record){ .timeout_s = s->timeout };
+	for (enum recv_state state = 0; state < RECV_NSTATES; state++)
+		if (!strcmp(s->state, recv_state_name(state)))
+			ret->state = state;
+	memcpy(o->server, s->node, sizeof(o->server));
+	memcpy(o->disk.uid, s->uid, sizeof(o->disk.uid));
+	memcpy(o->disk.disk_id, s->disk_id, sizeof(o->disk.disk_id));
+	memcpy(o->disk.attachment, s->attachment, sizeof(o->disk.attachment));
+	memcpy(o->disk.boot, s->server_boot, sizeof(o->disk.boot));
+	o->disk.epoch = s->epoch;
+	o->size = s->bytes ? s->bytes : s->sectors * 512;
+	o->fenced_us = s->fenced_us;
+	o->since_us = s->since_us;
 }
 
-static void drop_connections(struct recv_device *d)
+static void set_queue(const struct recv_device *d, const char *name, uint32_t value)
 {
-	for (unsigned i = 0; i < NBD_KERNEL_SOCKETS; i++) {
-		if (d->plain[i] < 0)
-			continue;
-		(void)shutdown(d->plain[i], SHUT_RDWR);
-		close(d->plain[i]);
-		d->plain[i] = -1;
-	}
-	recv_pumps_end(&d->pumps);
-}
+	char path[64], text[16];
+	int fd, len = snprintf(text, sizeof(text), "%u\n", value);
 
-/* All connections anew. The kernel has its own hold on the sockets that it is given. */
-static int connect_all(struct recv_device *d, struct nbd_session *ret, struct clu_buf *why)
-{
-	unsigned want = d->s.connections ? d->s.connections : 1;
-	struct timespec t;
-	int r = 0;
-
-	drop_connections(d);
-	(void)clock_gettime(CLOCK_BOOTTIME, &t);
-	d->generation = (uint64_t)t.tv_sec * 1000000000 + (uint64_t)t.tv_nsec;
-	d->k.n_sockets = 0;
-	for (unsigned i = 0; i < want && !r; i++) {
-		r = connect_one(d, ret, why);
-		if (!r && !(ret->flags & NBD_CAN_MULTI_CONN))
-			want = 1;
-	}
-	return r < 0 ? r : recv_pumps_start(&d->pumps);
-}
-
-static void close_given(struct recv_device *d)
-{
-	for (unsigned i = 0; i < d->k.n_sockets; i++)
-		close(d->k.sockets[i]);
-	d->k.n_sockets = 0;
-}
-
-/* ---- the device ---- */
-
-static void set_state(struct recv_device *d, const char *state)
-{
-	struct gnbd_state now;
-
-	if (strcmp(d->s.state, state))
-		syslog(LOG_NOTICE, "%s: %s", d->s.name, state);
-	/* gnbd_monitor may have changed it. */
-	if (gnbd_state_read(d->s.name, &now) == 0)
-		d->s.timeout = now.timeout;
-	snprintf(d->s.state, sizeof(d->s.state), "%s", state);
-	(void)gnbd_state_write(&d->s);
-}
-
-static void larger_requests(const struct recv_device *d)
-{
-	char path[64];
-	int fd;
-
-	snprintf(path, sizeof(path), "/sys/block/nbd%u/queue/max_sectors_kb", d->s.index);
+	snprintf(path, sizeof(path), "/sys/block/nbd%u/queue/%s", d->s.index, name);
 	fd = open(path, O_WRONLY | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	(void)!write(fd, REQUEST_KIB, sizeof(REQUEST_KIB) - 1);
-	close(fd);
+	if (fd < 0 || write(fd, text, (size_t)len) < 0)
+		clu_log(CLU_WARNING, "%s cannot be set (%s); the device works, but is slower", path, strerror(errno));
+	if (fd >= 0)
+		close(fd);
 }
 
-int recv_device_start(struct recv_device *d, struct clu_buf *why)
+static int save(struct recv_device *d, const struct recv_record *record)
 {
-	struct nbd_session s = { 0 };
-	unsigned n;
-	int r = nbd_kernel_open(&d->kernel, why);
+	const struct recv_origin *o = &record->origin;
+	struct gnbd_state *s = &d->s;
 
-	for (unsigned i = 0; i < NBD_KERNEL_SOCKETS; i++)
-		d->plain[i] = -1;
-	if (r < 0)
-		return r;
-	if (d->adopt)
-		d->k.size = d->s.sectors * 512;
-	snprintf(d->backend, sizeof(d->backend), "%s:%u/%s", d->s.server, d->s.port, d->s.name);
-	d->k.backend = d->backend;
-	gnbd_state_times(&d->s, &d->k.timeout_s, &d->k.dead_s);
-	d->k.index = d->adopt ? d->s.index : NBD_KERNEL_ANY;
-	if (d->adopt) { /* the loop brings it new connections */
-		d->alive = d->s.connections;
-		d->dead_ms = nbd_now_ms();
-		set_state(d, "reconnecting");
-		return 0;
-	}
-	r = connect_all(d, &s, why);
-	if (!r) {
-		d->k.size = s.size;
-		d->k.flags = s.flags;
-		d->k.block = s.min_block > 512 ? s.min_block : 512;
-		r = nbd_kernel_connect(d->kernel, &d->k);
-		if (r < 0)
-			clu_buf_printf(why, "the kernel does not make a device (%s)", strerror(-r));
-	}
-	n = d->k.n_sockets;
-	close_given(d);
-	if (r < 0) {
-		drop_connections(d);
-		return r;
-	}
-	d->alive = n;
-	d->s.connections = n;
-	d->s.index = d->k.index;
-	d->s.sectors = s.size / 512;
-	d->s.readonly = s.flags & NBD_READ_ONLY;
-	larger_requests(d);
-	if (gnbd_state_link(&d->s) < 0)
-		syslog(LOG_ERR, "/dev/gnbd/%s cannot be made: %m", d->s.name);
-	set_state(d, "normal");
-	return 0;
+	if (s->timeout != record->timeout_s)
+		set_queue(d, "io_timeout", recv_resend_s(record->timeout_s) * 1000);
+	snprintf(s->state, sizeof(s->state), "%s", recv_state_name(record->state));
+	s->timeout = record->timeout_s;
+	if (*o->server)
+		memcpy(s->node, o->server, sizeof(s->node));
+	if (*o->disk.uid)
+		memcpy(s->uid, o->disk.uid, sizeof(s->uid));
+	memcpy(s->disk_id, o->disk.disk_id, sizeof(s->disk_id));
+	memcpy(s->attachment, o->disk.attachment, sizeof(s->attachment));
+	memcpy(s->server_boot, o->disk.boot, sizeof(s->server_boot));
+	s->epoch = o->disk.epoch;
+	s->bytes = o->size;
+	s->sectors = o->size / 512;
+	s->fenced_us = o->fenced_us;
+	s->since_us = o->since_us;
+	return gnbd_state_write(s);
 }
 
-/* The kernel says once of each of its connections that it is dead. True: of one at least. */
-static bool count_dead(struct recv_device *d)
-{
-	bool heard = false;
-	uint32_t index;
+/* ---- the kernel's socket ---- */
 
-	while (nbd_kernel_next(d->kernel, &index) == 0) {
-		if (index != d->s.index)
-			continue;
-		heard = true;
-		d->alive -= d->alive > 0;
+/* A new socket only takes the place of one that the kernel has called dead. We have ended ours, so it will. */
+static void wait_for_death(struct recv_device *d)
+{
+	const uint64_t until = nbd_now_ms() + DEAD_WAIT_MS;
+
+	for (;;) {
+		struct pollfd p = { nbd_kernel_fd(d->kernel), POLLIN, 0 };
+		uint64_t now = nbd_now_ms();
+		uint32_t index;
+
+		while (nbd_kernel_next(d->kernel, &index) == 0)
+			d->kernel_has_socket &= index != d->s.index;
+		if (!d->kernel_has_socket || now >= until)
+			return;
+		(void)poll(&p, 1, (int)(until - now));
 	}
-	return heard;
 }
 
 /*
- * New sockets take the places of dead ones alone: one that the kernel has not noticed yet would keep its place, and the new
- * one would be dropped without a word. We have ended them all, so it will notice.
+ * Pumps for the attempt's connections, or one that refuses; their socket goes to the kernel. Should the kernel drop it, the
+ * pumps end at once.
  */
-static void wait_for_deaths(struct recv_device *d)
+static int attach(struct recv_device *d, bool refuse, bool first)
 {
-	uint64_t until = nbd_now_ms() + DEAD_WAIT_MS, now;
+	struct recv_attempt *a = &d->attempt;
+	char backend[GNBD_BACKEND_MAX];
+	struct nbd_kernel_device k = { .index = d->s.index, .backend = backend, .n_sockets = 1, .dead_s = GNBD_FOREVER_S };
+	int r = 0;
 
-	while (d->alive && (now = nbd_now_ms()) < until) {
-		struct pollfd p = { nbd_kernel_fd(d->kernel), POLLIN, 0 };
+	recv_pumps_end(&d->pumps);
+	if (!refuse) {
+		/* A server without an epoch cannot tell whether its cache has survived, so nothing may be at risk in it. */
+		d->pumps.track = a->offer.origin.disk.epoch;
+		d->pumps.write_through = !d->pumps.track && (a->session.flags & NBD_SEND_FUA);
+	}
+	for (unsigned i = 0; i < (refuse ? 1 : a->n) && r >= 0; i++)
+		r = recv_pump_add(&d->pumps, refuse ? NULL : &a->remotes[i]);
+	if (!d->pumps.n)
+		return r;
+	k.sockets[0] = d->pumps.given;
+	gnbd_state_backend(&d->s, backend);
+	r = r < 0 ? r : recv_pumps_start(&d->pumps);
+	if (!r && first) {
+		k.index = NBD_KERNEL_ANY;
+		k.size = a->session.size;
+		k.flags = a->session.flags;
+		k.block = a->session.min_block > 512 ? a->session.min_block : 512;
+		r = nbd_kernel_connect(d->kernel, &k);
+		d->s.index = k.index;
+	} else if (!r) {
+		wait_for_death(d);
+		r = nbd_kernel_change(d->kernel, &k);
+	}
+	close(k.sockets[0]);
+	d->kernel_has_socket = !r;
+	if (r < 0)
+		recv_pumps_end(&d->pumps);
+	return r;
+}
 
-		if (poll(&p, 1, (int)(until - now)) > 0)
-			(void)count_dead(d);
+/* The kernel ends the device at its last close. If nobody uses it, this is that close. */
+static void *open_and_close(void *data)
+{
+	char path[32];
+	int fd;
+
+	snprintf(path, sizeof(path), "/dev/nbd%u", ((struct recv_device *)data)->s.index);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd >= 0)
+		close(fd);
+	return NULL;
+}
+
+static void end_on_close(struct recv_device *d)
+{
+	char backend[GNBD_BACKEND_MAX];
+	const struct nbd_kernel_device k = { .index = d->s.index, .backend = backend, .end_on_close = true };
+	int r;
+
+	gnbd_state_backend(&d->s, backend);
+	r = nbd_kernel_change(d->kernel, &k);
+	if (!r)
+		r = start_thread(open_and_close, d);
+	if (r < 0)
+		clu_log(CLU_ERR, "%s stays imported (%s); remove it with 'gnbd_import -r'", d->s.name, strerror(-r));
+}
+
+static bool gone(struct recv_device *d)
+{
+	return atomic_load(&d->pumps.disconnected) || (d->named && !gnbd_state_has_device(&d->s));
+}
+
+static void remove_device(struct recv_device *d)
+{
+	const bool ours = !gone(d); /* else its number may be another import's by now */
+
+	/* A request that is being sent holds up the kernel's disconnect. */
+	recv_pumps_end(&d->pumps);
+	if (ours)
+		(void)nbd_kernel_disconnect(d->kernel, d->s.index);
+	gnbd_state_remove(&d->s);
+}
+
+/* ---- jobs that wait for the network ---- */
+
+static void *run_job(void *data)
+{
+	struct recv_device *d = data;
+
+	if (d->job == RECV_ASK_CONNECT)
+		recv_connect(&d->attempt);
+	else
+		recv_probe(&d->attempt);
+	atomic_store(&d->job_done, true);
+	wake(d);
+	return NULL;
+}
+
+static void start_job(struct recv_device *d, enum recv_ask job, const void *deadline_ms)
+{
+	recv_attempt_clear(&d->attempt);
+	d->job = job;
+	d->attempt.s = d->s;
+	memcpy(&d->attempt.deadline_ms, deadline_ms, sizeof(d->attempt.deadline_ms));
+	if (start_thread(run_job, d) < 0)
+		(void)run_job(d);
+}
+
+void recv_device_poll(struct recv_device *d)
+{
+	const struct recv_attempt *a = &d->attempt;
+	eventfd_t n;
+
+	(void)eventfd_read(d->event, &n);
+	if (atomic_load(&d->pumps.over)) {
+		recv_pumps_end(&d->pumps);
+		say(d, gone(d) ? RECV_SAID_GONE : RECV_SAID_DETACHED, 0, NULL, 0);
+	}
+	if (!atomic_exchange(&d->job_done, false))
+		return;
+	if (d->job == RECV_ASK_PROBE)
+		say(d, RECV_SAID_PROBED, a->alive, NULL, 0);
+	else if (a->error)
+		say(d, RECV_SAID_NO_OFFER, a->alive, clu_buf_text(&a->why), a->why.len + 1);
+	else
+		say(d, RECV_SAID_OFFER, recv_pumps_dirty(&d->pumps), &a->offer, sizeof(a->offer));
+}
+
+static void look(struct recv_device *d)
+{
+	const uint64_t before = d->n_received;
+
+	d->n_received = atomic_load(&d->pumps.n_received);
+	if (gone(d))
+		say(d, RECV_SAID_GONE, 0, NULL, 0);
+	else
+		say(d, RECV_SAID_LOOKED, d->n_received == before && recv_pumps_busy(&d->pumps), NULL, 0);
+}
+
+void recv_device_act(struct recv_device *d, enum recv_ask what, const void *data)
+{
+	int r;
+
+	switch (what) {
+	case RECV_ASK_CONNECT:
+	case RECV_ASK_PROBE:
+		start_job(d, what, data);
+		break;
+	case RECV_ASK_ATTACH:
+	case RECV_ASK_REFUSE:
+		r = attach(d, what == RECV_ASK_REFUSE, false);
+		if (r < 0) {
+			clu_log(CLU_ERR, "%s: the kernel does not take a new connection (%s)", d->s.name, strerror(-r));
+			say(d, RECV_SAID_DETACHED, 0, NULL, 0);
+		}
+		break;
+	case RECV_ASK_DECLINE:
+		recv_attempt_clear(&d->attempt);
+		break;
+	case RECV_ASK_DETACH:
+		recv_pumps_end(&d->pumps);
+		break;
+	case RECV_ASK_LOOK:
+		look(d);
+		break;
+	case RECV_ASK_SAVE:
+		r = save(d, data);
+		if (r < 0)
+			clu_log(CLU_ERR, "%s: its state file cannot be written (%s); make room in /run", d->s.name, strerror(-r));
+		break;
+	case RECV_ASK_END_ON_CLOSE:
+		end_on_close(d);
+		break;
+	case RECV_ASK_REMOVE:
+		remove_device(d);
+		break;
 	}
 }
 
-/* True: there are connections again. */
-static bool reconnect(struct recv_device *d)
-{
-	struct clu_buf why = CLU_BUF_INIT;
-	struct nbd_session s = { 0 };
-	struct nbd_kernel_device change;
-	int r = connect_all(d, &s, &why);
+/* ---- start ---- */
 
-	gnbd_state_times(&d->s, &d->k.timeout_s, &d->k.dead_s);
-	change = d->k;
-	change.size = change.block = change.flags = 0;
-	if (!r) {
-		wait_for_deaths(d);
-		r = nbd_kernel_change(d->kernel, &change);
-		if (r < 0)
-			clu_buf_printf(&why, "the kernel does not take the new connections (%s)", strerror(-r));
+static int make_device(struct recv_device *d, struct recv_record *ret, struct clu_buf *why)
+{
+	struct recv_attempt *a = &d->attempt;
+	int r;
+
+	a->s = d->s;
+	a->deadline_ms = 2 * RECV_CONNECT_MS;
+	recv_connect(a);
+	if (a->error || !a->offer.exported) {
+		if (a->error)
+			clu_buf_str(why, clu_buf_text(&a->why));
+		else if (a->offer.fenced)
+			clu_buf_str(why, "this node is fenced at the server: it is let in when it is a member of the fence domain "
+					 "again, or after 'gnbd_import -u' on another node");
+		else
+			clu_buf_str(why, "the server has no such export for this machine");
+		return a->error ? a->error : -EACCES;
+	}
+	*ret = (struct recv_record){ .timeout_s = d->s.timeout, .origin = a->offer.origin };
+	d->s.connections = a->n;
+	d->s.readonly = a->session.flags & NBD_READ_ONLY;
+	r = attach(d, false, true);
+	if (r < 0) {
+		clu_buf_printf(why, "the kernel does not make a device (%s)", strerror(-r));
+		return r;
+	}
+	set_queue(d, "max_sectors_kb", RECV_REQUEST_KIB);
+	r = gnbd_state_link(&d->s);
+	if (!r)
+		r = save(d, ret);
+	if (r < 0) {
+		clu_buf_printf(why, "its name in /dev/gnbd or its state file cannot be made (%s)", strerror(-r));
+		remove_device(d);
+	}
+	return r;
+}
+
+/* COMPAT: a receiver of an earlier release has set a timeout in the kernel. */
+static int adopt_device(struct recv_device *d, struct recv_record *ret, struct clu_buf *why)
+{
+	char backend[GNBD_BACKEND_MAX];
+	const struct nbd_kernel_device k = { .index = d->s.index, .backend = backend, .no_timeout = true };
+	int r;
+
+	load(&d->s, ret);
+	/* What the last receiver knew of unflushed writes has died with it. */
+	d->pumps.n_written = d->s.epoch != 0;
+	gnbd_state_backend(&d->s, backend);
+	r = nbd_kernel_change(d->kernel, &k);
+	if (r < 0)
+		clu_buf_printf(why, "the kernel no longer has the device (%s)", strerror(-r));
+	return r;
+}
+
+int recv_device_start(struct recv_device *d, bool adopt, struct recv_record *ret, struct clu_buf *why)
+{
+	int r = 0;
+
+	d->s.pid = (uint32_t)getpid();
+	d->s.version = GNBD_STATE_VERSION;
+	d->pumps.ended = wake;
+	d->pumps.ctx = d;
+	d->attempt.id = &d->self.id;
+	d->event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (d->event < 0) {
+		r = -errno;
+		clu_buf_printf(why, "it cannot be set up (%s)", strerror(-r));
+	} else if (d->s.standalone) {
+		gnbd_self_standalone(&d->self);
+	} else {
+		r = gnbd_self(&d->self, why);
 	}
 	if (!r)
-		d->alive = d->k.n_sockets;
-	close_given(d);
-	if (r < 0) {
-		drop_connections(d);
-		syslog(LOG_INFO, "%s: %s", d->s.name, clu_buf_text(&why));
-		if (d->s.timeout && nbd_now_ms() - d->dead_ms > d->s.timeout * 1000ull)
-			set_state(d, "timed out");
-	}
-	clu_buf_free(&why);
-	return r == 0;
-}
-
-void recv_device_run(struct recv_device *d, int stop_fd)
-{
-	unsigned pause = RETRY_FIRST_MS;
-
-	for (;;) {
-		struct pollfd fds[2] = { { stop_fd, POLLIN, 0 }, { nbd_kernel_fd(d->kernel), POLLIN, 0 } };
-
-		(void)poll(fds, 2, d->dead_ms ? (int)pause : -1);
-		if (fds[0].revents)
-			return;
-		if (count_dead(d) && !d->dead_ms) {
-			d->dead_ms = nbd_now_ms();
-			pause = RETRY_FIRST_MS;
-			set_state(d, "reconnecting");
-		}
-		if (!d->dead_ms)
-			continue;
-		if (reconnect(d)) {
-			d->dead_ms = 0;
-			set_state(d, "normal");
-		} else {
-			pause = pause * 2 < RETRY_MAX_MS ? pause * 2 : RETRY_MAX_MS;
-		}
-	}
-}
-
-void recv_device_stop(struct recv_device *d)
-{
-	(void)nbd_kernel_disconnect(d->kernel, d->s.index);
-	drop_connections(d);
-	gnbd_state_remove(&d->s);
-	nbd_kernel_close(d->kernel);
+		r = nbd_kernel_open(&d->kernel, why);
+	if (!r)
+		r = adopt ? adopt_device(d, ret, why) : make_device(d, ret, why);
+	if (r < 0)
+		return r;
+	d->named = gnbd_state_has_device(&d->s);
+	set_queue(d, "io_timeout", recv_resend_s(d->s.timeout) * 1000);
+	return 0;
 }

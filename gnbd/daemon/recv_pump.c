@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Each connection has two threads: `up` takes requests from the kernel's socket, `down` brings replies to it. The threads take
+ * turns at that socket, and encrypt and decrypt side by side.
+ */
 #include "config.h"
 
 #include <errno.h>
-#include <poll.h>
-#include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,97 +15,305 @@
 #include "nbd_tls.h"
 #include "recv.h"
 
-#define SIZE (256u * 1024)
+#define SIZE ((RECV_REQUEST_KIB + 64u) * 1024)
+#define SHARE (64u * 1024) /* less data is not worth waking the next connection's thread */
+#define SOCKET_BYTES (2 * 1024 * 1024)
+#define FLUSH_MS 5000u /* for so long an acknowledged write is at risk in the server's cache */
 
-/* Two threads: requests to the server, answers from it. GnuTLS allows one to send while another receives. */
 struct recv_pump {
 	struct recv_pumps *all;
-	int kernel; /* our end of the pair whose other end the kernel has */
-	int server;
-	struct nbd_tls *tls;
+	struct nbd_link server; /* fd -1: none */
 	pthread_t up, down;
 	bool has_up, has_down;
+	uint8_t requests[SIZE + NBD_REQUEST_BYTES], replies[SIZE];
 };
 
 static void end_all(struct recv_pumps *p)
 {
 	atomic_store(&p->over, true);
-	for (unsigned i = 0; i < p->n; i++) {
-		(void)shutdown(p->all[i]->kernel, SHUT_RDWR);
-		(void)shutdown(p->all[i]->server, SHUT_RDWR);
+	for (unsigned i = 0; i < p->n; i++)
+		(void)shutdown(p->all[i]->server.fd, SHUT_RDWR);
+	if (p->n)
+		(void)shutdown(p->kernel, SHUT_RDWR);
+}
+
+static void *thread_ends(struct recv_pumps *p)
+{
+	end_all(p);
+	if (p->ended)
+		p->ended(p->ctx);
+	return NULL;
+}
+
+static bool send_all(struct nbd_link *link, void *data, size_t len)
+{
+	return !len || nbd_link_send(link, &(struct iovec){ data, len }, 1, false) == 0;
+}
+
+/* ---- requests under way ---- */
+
+static bool changes_data(const struct nbd_request *q)
+{
+	return q->type == NBD_WRITE || q->type == NBD_TRIM || q->type == NBD_WRITE_ZEROES;
+}
+
+/* Writes the request as the server is to see it. With the lock held. False: more requests than the kernel can have. */
+static bool enter(struct recv_pump *c, struct nbd_request q, bool own, uint8_t *ret)
+{
+	struct recv_pumps *p = c->all;
+
+	if (p->n_busy == RECV_SLOTS)
+		return false;
+	while (p->slots[p->next_slot].pump)
+		p->next_slot = (p->next_slot + 1) % RECV_SLOTS;
+	if (p->write_through && changes_data(&q))
+		q.flags |= NBD_FUA;
+	p->slots[p->next_slot] = (struct recv_slot){ c, q, p->n_written, own };
+	p->n_busy++;
+	q.cookie = p->next_slot;
+	nbd_request_write(ret, &q);
+	return true;
+}
+
+/* A reply has come; a write counts before the kernel hears of it. False: it is no reply to a request of this connection. */
+static bool leave(struct recv_pump *c, const uint8_t *reply, struct recv_slot *ret)
+{
+	struct recv_pumps *p = c->all;
+	const bool success = !nbd_get32(reply + 4);
+	uint64_t number;
+	bool known;
+
+	memcpy(&number, reply + 8, sizeof(number));
+	(void)pthread_mutex_lock(&p->lock);
+	known = nbd_get32(reply) == NBD_SIMPLE_MAGIC && number < RECV_SLOTS && p->slots[number].pump == c;
+	if (known) {
+		*ret = p->slots[number];
+		p->slots[number].pump = NULL;
+		p->n_busy--;
+		p->flushing &= !ret->own;
+		p->n_written += p->track && success && changes_data(&ret->q) && !(ret->q.flags & NBD_FUA);
+		if (success && ret->q.type == NBD_FLUSH && ret->covers > p->n_flushed) {
+			p->n_flushed = ret->covers;
+			p->flush_ms = 0;
+		}
 	}
+	(void)pthread_mutex_unlock(&p->lock);
+	return known;
+}
+
+/* A FLUSH of our own when writes have waited long enough for one of the kernel's. Its length, or 0. */
+static size_t flush_if_due(struct recv_pump *c, uint8_t *ret)
+{
+	struct recv_pumps *p = c->all;
+	size_t len = 0;
+
+	(void)pthread_mutex_lock(&p->lock);
+	if (p->n_written > p->n_flushed && !p->flushing) {
+		if (!p->flush_ms) {
+			p->flush_ms = nbd_now_ms() + FLUSH_MS;
+		} else if (nbd_now_ms() >= p->flush_ms && enter(c, (struct nbd_request){ .type = NBD_FLUSH }, true, ret)) {
+			p->flushing = true;
+			p->flush_ms = 0;
+			len = NBD_REQUEST_BYTES;
+		}
+	}
+	(void)pthread_mutex_unlock(&p->lock);
+	return len;
+}
+
+/* ---- from the kernel ---- */
+
+/* Where a stream of messages stands in a buffer. */
+struct cursor {
+	size_t end; /* bytes in the buffer */
+	size_t next; /* start of the next header; beyond `end` while a message's data is still coming */
+};
+
+static bool take_request(struct recv_pump *c, uint8_t *bytes, struct nbd_request *ret)
+{
+	struct recv_pumps *p = c->all;
+	uint8_t reply[NBD_SIMPLE_BYTES];
+	bool ok;
+
+	if (!nbd_request_read(bytes, ret))
+		return false;
+	if (ret->type == NBD_DISC) {
+		atomic_store(&p->disconnected, true);
+		return false;
+	}
+	if (c->server.fd < 0)
+		return send_all(&(struct nbd_link){ .fd = p->kernel }, reply, nbd_simple_write(reply, ret->cookie, NBD_EIO));
+	(void)pthread_mutex_lock(&p->lock);
+	ok = enter(c, *ret, false, bytes);
+	(void)pthread_mutex_unlock(&p->lock);
+	return ok;
 }
 
 /*
- * The kernel gives a connection up by closing it, and then resends its requests on the others. All ends are on this machine:
- * who has read such a request finds the closed one here.
+ * Reads up to the end of a request, with the turn at the socket. *ret_len: bytes to send; *ret_data: how much data these
+ * requests move. False: the end of the connection.
  */
-static bool one_is_closed(const struct recv_pumps *p)
+static bool read_requests(struct recv_pump *c, size_t *ret_len, uint64_t *ret_data)
 {
-	struct pollfd fds[NBD_KERNEL_SOCKETS];
+	struct nbd_link kernel = { .fd = c->all->kernel };
+	struct cursor at = { 0, 0 };
+	struct nbd_request q;
 
-	for (unsigned i = 0; i < p->n; i++)
-		fds[i] = (struct pollfd){ p->all[i]->kernel, POLLRDHUP, 0 };
-	return poll(fds, p->n, 0) > 0;
+	do {
+		/* After the first look only what completes the last request: what follows it is another thread's. */
+		size_t want = !at.end && !at.next ? SHARE : at.next > at.end ? at.next - at.end
+									     : at.next + NBD_REQUEST_BYTES - at.end;
+		int64_t n = nbd_link_recv(&kernel, c->requests + at.end, want < SIZE - at.end ? want : SIZE - at.end, true);
+
+		if (n <= 0 && n != -EAGAIN)
+			return false;
+		at.end += n > 0 ? (size_t)n : 0;
+		while (at.next + NBD_REQUEST_BYTES <= at.end) {
+			if (!take_request(c, c->requests + at.next, &q))
+				return false;
+			at.next += NBD_REQUEST_BYTES + (q.type == NBD_WRITE ? (size_t)q.length : 0);
+			*ret_data += q.length;
+		}
+		if (at.end == SIZE && at.next > SIZE) { /* a request that is larger than the buffer */
+			if (c->server.fd >= 0 && !send_all(&c->server, c->requests, SIZE))
+				return false;
+			at = (struct cursor){ 0, at.next - SIZE };
+		}
+	} while (at.next != at.end);
+	*ret_len = c->server.fd < 0 ? 0 : at.end + flush_if_due(c, c->requests + at.end);
+	return true;
 }
 
 static void *up(void *data)
 {
 	struct recv_pump *c = data;
-	uint8_t *buf = malloc(SIZE);
+	struct recv_pumps *p = c->all;
+	bool ok = true;
 
-	while (buf && !atomic_load(&c->all->over)) {
-		ssize_t n = recv(c->kernel, buf, SIZE, 0);
-		struct iovec v = { buf, n > 0 ? (size_t)n : 0 };
+	while (ok) {
+		uint64_t moved;
+		size_t len = 0;
 
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0 || (c->all->n > 1 && one_is_closed(c->all)) || nbd_tls_send(c->tls, &v, 1) < 0)
-			break;
+		(void)pthread_mutex_lock(&p->reading);
+		do {
+			moved = 0;
+			ok = read_requests(c, &len, &moved) && !atomic_load(&p->over);
+		} while (ok && moved < SHARE && (ok = send_all(&c->server, c->requests, len)));
+		if (!ok) /* the next thread must not read from the middle of a request */
+			end_all(p);
+		(void)pthread_mutex_unlock(&p->reading);
+		ok = ok && send_all(&c->server, c->requests, len);
 	}
-	free(buf);
-	end_all(c->all);
-	return NULL;
+	return thread_ends(p);
+}
+
+/* ---- to the kernel ---- */
+
+/* Gives the replies the kernel's cookies. *ret_whole: the end of the last one that has all its data. False: a bad reply. */
+static bool take_replies(struct recv_pump *c, struct cursor *at, size_t *ret_whole)
+{
+	struct recv_slot slot;
+
+	while (at->next + NBD_SIMPLE_BYTES <= at->end) {
+		uint8_t *reply = c->replies + at->next;
+
+		*ret_whole = at->next;
+		if (!leave(c, reply, &slot))
+			return false;
+		if (slot.own) {
+			at->end -= NBD_SIMPLE_BYTES;
+			memmove(reply, reply + NBD_SIMPLE_BYTES, at->end - at->next);
+			continue;
+		}
+		memcpy(reply + 8, &slot.q.cookie, sizeof(slot.q.cookie));
+		at->next += NBD_SIMPLE_BYTES + (slot.q.type == NBD_READ && !nbd_get32(reply + 4) ? (size_t)slot.q.length : 0);
+	}
+	if (at->next <= at->end)
+		*ret_whole = at->next;
+	return true;
 }
 
 static void *down(void *data)
 {
 	struct recv_pump *c = data;
-	uint8_t *buf = malloc(SIZE);
-	int64_t n;
+	struct recv_pumps *p = c->all;
+	struct nbd_link kernel = { .fd = p->kernel };
+	struct cursor at = { 0, 0 };
+	bool turn = false; /* kept while the kernel has a part of a reply */
 
-	while (buf && (n = nbd_tls_recv(c->tls, buf, SIZE, true)) > 0) {
-		for (int64_t at = 0, sent; at < n; at += sent) {
-			sent = send(c->kernel, buf + at, (size_t)(n - at), MSG_NOSIGNAL);
-			if (sent < 0 && errno != EINTR) {
-				n = -errno;
-				break;
-			}
-			sent = sent < 0 ? 0 : sent;
-		}
-		if (n < 0)
+	for (;;) {
+		/* A reply that has begun is completed first, so that little has to be moved in the buffer. */
+		size_t room = SIZE - at.end, want = at.next > at.end ? at.next - at.end + NBD_SIMPLE_BYTES : 2 * SHARE, whole = 0;
+		int64_t n = nbd_link_recv(&c->server, c->replies + at.end, want < room ? want : room, true);
+		bool part;
+
+		if (n <= 0)
 			break;
+		atomic_fetch_add_explicit(&p->n_received, (uint64_t)n, memory_order_relaxed);
+		at.end += (size_t)n;
+		if (!take_replies(c, &at, &whole))
+			break;
+		part = !whole && at.end == SIZE; /* of a reply that is larger than the buffer */
+		if (part)
+			whole = SIZE;
+		if (!whole)
+			continue;
+		if (!turn)
+			(void)pthread_mutex_lock(&p->writing);
+		turn = true;
+		if (!send_all(&kernel, c->replies, whole))
+			break;
+		turn = part;
+		if (!turn)
+			(void)pthread_mutex_unlock(&p->writing);
+		memmove(c->replies, c->replies + whole, at.end - whole);
+		at = (struct cursor){ at.end - whole, at.next - whole };
 	}
-	free(buf);
-	end_all(c->all);
-	return NULL;
+	end_all(p); /* before another thread can add to a part of a reply */
+	if (turn)
+		(void)pthread_mutex_unlock(&p->writing);
+	return thread_ends(p);
+}
+
+/* ---- start and end ---- */
+
+static int open_pair(struct recv_pumps *p)
+{
+	static const struct timeval idle = { .tv_sec = 1 }; /* so often an idle pump looks whether a flush is due */
+	static const int bytes = SOCKET_BYTES;
+	int fds[2];
+
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
+		return -errno;
+	(void)setsockopt(fds[0], SOL_SOCKET, SO_RCVTIMEO, &idle, sizeof(idle));
+	for (unsigned i = 0; i < 2; i++)
+		(void)setsockopt(fds[i], SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes));
+	p->kernel = fds[0];
+	p->given = fds[1];
+	(void)pthread_mutex_init(&p->reading, NULL);
+	(void)pthread_mutex_init(&p->writing, NULL);
+	(void)pthread_mutex_init(&p->lock, NULL);
+	return 0;
 }
 
 int recv_pump_add(struct recv_pumps *p, struct gnbd_remote *r)
 {
 	struct recv_pump *c = p->n < NBD_KERNEL_SOCKETS ? calloc(1, sizeof(*c)) : NULL;
-	int fds[2];
+	int e = !c ? -ENOMEM : p->n ? 0
+				    : open_pair(p);
 
-	if (!c)
-		return -ENOMEM;
-	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0) {
+	if (e < 0) {
 		free(c);
-		return -errno;
+		return e;
 	}
-	*c = (struct recv_pump){ .all = p, .kernel = fds[0], .server = r->link.fd, .tls = r->link.tls };
-	r->link = (struct nbd_link){ .fd = -1 };
+	c->all = p;
+	c->server.fd = -1;
+	if (r) {
+		c->server = r->link;
+		r->link = (struct nbd_link){ .fd = -1 };
+	}
 	p->all[p->n++] = c;
-	return fds[1];
+	return p->given;
 }
 
 int recv_pumps_start(struct recv_pumps *p)
@@ -118,8 +328,9 @@ int recv_pumps_start(struct recv_pumps *p)
 
 		r = pthread_create(&c->up, NULL, up, c);
 		c->has_up = !r;
-		if (!r)
-			r = pthread_create(&c->down, NULL, down, c);
+		if (r || c->server.fd < 0)
+			continue;
+		r = pthread_create(&c->down, NULL, down, c);
 		c->has_down = !r;
 	}
 	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
@@ -128,6 +339,8 @@ int recv_pumps_start(struct recv_pumps *p)
 
 void recv_pumps_end(struct recv_pumps *p)
 {
+	if (!p->n)
+		return;
 	end_all(p);
 	for (unsigned i = 0; i < p->n; i++) {
 		struct recv_pump *c = p->all[i];
@@ -140,11 +353,38 @@ void recv_pumps_end(struct recv_pumps *p)
 	for (unsigned i = 0; i < p->n; i++) {
 		struct recv_pump *c = p->all[i];
 
-		nbd_tls_free(c->tls);
-		close(c->kernel);
-		close(c->server);
+		nbd_tls_free(c->server.tls);
+		if (c->server.fd >= 0)
+			close(c->server.fd);
 		free(c);
 	}
-	p->n = 0;
+	close(p->kernel);
+	memset(p->slots, 0, sizeof(p->slots));
+	p->n = p->n_busy = 0;
+	p->flushing = false;
 	atomic_store(&p->over, false);
+}
+
+bool recv_pumps_dirty(struct recv_pumps *p)
+{
+	bool dirty;
+
+	if (p->n)
+		(void)pthread_mutex_lock(&p->lock);
+	dirty = p->n_written > p->n_flushed;
+	if (p->n)
+		(void)pthread_mutex_unlock(&p->lock);
+	return dirty;
+}
+
+bool recv_pumps_busy(struct recv_pumps *p)
+{
+	bool busy;
+
+	if (!p->n)
+		return false;
+	(void)pthread_mutex_lock(&p->lock);
+	busy = p->n_busy;
+	(void)pthread_mutex_unlock(&p->lock);
+	return busy;
 }

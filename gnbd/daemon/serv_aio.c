@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "serv_aio_priv.h"
 
@@ -12,17 +11,17 @@ struct serv_aio {
 	void *e;
 };
 
-struct serv_aio *serv_aio_new(int sock, bool uring)
+struct serv_aio *serv_aio_new(int sock, bool uring, int drain)
 {
 	struct serv_aio *a = calloc(1, sizeof(*a));
 
 	if (!a)
 		return NULL;
 	a->engine = uring ? &serv_aio_uring : &serv_aio_pool;
-	a->e = a->engine->open(sock);
+	a->e = a->engine->open(sock, drain);
 	if (!a->e && uring) { /* allowed, but not to one more: locked memory, descriptors */
 		a->engine = &serv_aio_pool;
-		a->e = a->engine->open(sock);
+		a->e = a->engine->open(sock, drain);
 	}
 	if (!a->e) {
 		free(a);
@@ -66,12 +65,8 @@ bool serv_op_went(struct serv_op *op, int64_t result)
 	}
 	if (op->kind != SERV_READ && op->kind != SERV_WRITE)
 		return true;
-	if (!result && op->kind == SERV_WRITE) {
+	if (!result) { /* the disk has shrunk */
 		op->error = -EIO;
-		return true;
-	}
-	if (!result) {
-		memset(op->buf + op->done, 0, op->length - op->done);
 		return true;
 	}
 	op->done += (uint64_t)result;

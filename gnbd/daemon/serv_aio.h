@@ -25,7 +25,7 @@ struct serv_op {
 	uint8_t *buf;
 	uint64_t offset;
 	uint64_t length;
-	int error; /* at the end: 0 or negative errno; a READ beyond the end of a file gives zeroes */
+	int error; /* at the end: 0 or negative errno; a READ beyond the end of the disk fails */
 
 	/* The engine's. */
 	uint64_t done;
@@ -34,8 +34,11 @@ struct serv_op {
 
 struct serv_aio;
 
-/* sock: of the client. uring false: with threads. NULL: out of memory, or no thread can be made. */
-struct serv_aio *serv_aio_new(int sock, bool uring);
+/*
+ * sock: of the client. uring false: with threads. drain: a file that stays open until every operation has ended, also when this
+ * process is killed (serv_drain.h). NULL: out of memory, or no thread can be made.
+ */
+struct serv_aio *serv_aio_new(int sock, bool uring, int drain);
 /* Nothing may be under way. */
 void serv_aio_free(struct serv_aio *a);
 

@@ -110,7 +110,8 @@ static bool threads_there(void)
 	return pool.n_threads > 0;
 }
 
-static void *pool_open(int sock)
+/* A thread at the disk keeps all descriptors of its process open, so `drain` needs no care. */
+static void *pool_open(int sock, int drain)
 {
 	struct user *u = calloc(1, sizeof(*u));
 

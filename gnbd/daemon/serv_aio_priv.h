@@ -8,7 +8,7 @@
 #define SERV_AIO_PIECE (1u << 30) /* one call to the kernel moves less than 2 GiB */
 
 struct serv_aio_engine {
-	void *(*open)(int sock);
+	void *(*open)(int sock, int drain);
 	void (*close)(void *e);
 	uint8_t *(*arena)(void *e, size_t *ret_size);
 	void (*start)(void *e, struct serv_op *op);

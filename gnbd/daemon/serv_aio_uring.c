@@ -45,7 +45,7 @@ bool serv_aio_uring_works(void)
 	return true;
 }
 
-static void *uring_open(int sock)
+static void *uring_open(int sock, int drain)
 {
 	struct uring *u = calloc(1, sizeof(*u));
 	struct iovec v = { .iov_len = ARENA };
@@ -55,6 +55,11 @@ static void *uring_open(int sock)
 		return NULL;
 	u->sock = sock;
 	if (ring_init(&u->ring, ENTRIES) < 0) {
+		free(u);
+		return NULL;
+	}
+	if (io_uring_register_files(&u->ring, &drain, 1) < 0) {
+		io_uring_queue_exit(&u->ring);
 		free(u);
 		return NULL;
 	}
@@ -72,6 +77,10 @@ static void uring_close(void *e)
 {
 	struct uring *u = e;
 
+	/* Nothing is under way. The kernel ends a ring later, and would hold these until then. */
+	(void)io_uring_unregister_files(&u->ring);
+	if (u->arena)
+		(void)io_uring_unregister_buffers(&u->ring);
 	io_uring_queue_exit(&u->ring);
 	if (u->arena)
 		(void)munmap(u->arena, ARENA);

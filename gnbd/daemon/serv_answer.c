@@ -121,7 +121,7 @@ bool serv_answer_splice(struct serv_work *w, const struct nbd_request *q)
 	/* A first page that is not whole takes a place of its own. */
 	if ((q->offset & 4095) + q->length > w->pipe_size)
 		return false;
-	if (!fill_pipe(w, q)) {
+	if (!fill_pipe(w, q) || !serv_requests_intact(w, false)) {
 		drop_pipe(w);
 		return false;
 	}

@@ -86,12 +86,11 @@ static bool find_loop(const struct serv_disk *d, char name[256])
 	return found;
 }
 
-int serv_claim(const struct serv_disk *d, const char *path, bool cached, int *ret_claim, struct clu_buf *why)
+int serv_claim(struct serv_disk *d, const char *path, bool cached, struct clu_buf *why)
 {
 	char who[256] = "", type[32] = "";
 	int fd;
 
-	*ret_claim = -1;
 	if (!d->block_device) {
 		if (!find_loop(d, who))
 			return 0;
@@ -100,16 +99,17 @@ int serv_claim(const struct serv_disk *d, const char *path, bool cached, int *re
 			path, who);
 		return -EBUSY;
 	}
-	fd = open(path, O_RDONLY | O_EXCL | O_CLOEXEC);
+	fd = serv_disk_reopen(d, (cached && !d->readonly ? O_RDWR : O_RDONLY) | O_EXCL);
 	if (fd >= 0) {
+		close(cached ? d->fd : fd);
 		if (cached)
-			*ret_claim = fd;
-		else
-			close(fd);
+			d->fd = fd;
 		return 0;
 	}
-	if (errno != EBUSY)
-		return 0; /* that it can be read and written was seen before */
+	if (fd != -EBUSY) {
+		clu_buf_printf(why, "%s: cannot be opened exclusively (%s)", path, strerror(-fd));
+		return fd;
+	}
 	if (find_mount(d->dev, who, type)) {
 		if (!cached && made_for_sharing(type))
 			return 0;

@@ -6,9 +6,10 @@
 #include "serv_disk.h"
 
 /*
- * 0, or -EBUSY and in why who uses the disk. *ret_claim: a descriptor that keeps others from it (cached exports), or -1. An
- * uncached one may be mounted here as well, with a file system made for that.
+ * 0, or -EBUSY and in why who uses the disk. The descriptor of a cached device is replaced by an exclusive one: it keeps others
+ * out, and only through it does the kernel zero or discard what is cached. An uncached device may be mounted here as well, with a
+ * file system made for that.
  */
-int serv_claim(const struct serv_disk *d, const char *path, bool cached, int *ret_claim, struct clu_buf *why);
+int serv_claim(struct serv_disk *d, const char *path, bool cached, struct clu_buf *why);
 
 #endif

@@ -18,22 +18,35 @@
 #define SECTOR 512u
 #define PREFERRED 4096u
 
-static bool is_rotational(dev_t dev)
+static bool read_attribute(dev_t dev, const char *folder, const char *name, char *ret, size_t size)
 {
-	char path[64], c = '0';
+	char path[128];
+	ssize_t n;
 	int fd;
 
-	/* A partition has no queue of its own. */
-	for (int up = 0; up < 2; up++) {
-		snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%squeue/rotational", major(dev), minor(dev), up ? "../" : "");
-		fd = open(path, O_RDONLY | O_CLOEXEC);
-		if (fd < 0)
-			continue;
-		(void)!read(fd, &c, 1);
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s%s", major(dev), minor(dev), folder, name);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	n = fd < 0 ? 0 : read(fd, ret, size - 1);
+	if (fd >= 0)
 		close(fd);
-		break;
-	}
-	return c == '1';
+	ret[n > 0 ? n : 0] = '\0';
+	ret[strcspn(ret, "\n")] = '\0';
+	return *ret;
+}
+
+bool serv_disk_attribute(dev_t dev, const char *name, char *ret, size_t size)
+{
+	char number[16];
+
+	return read_attribute(dev, "", name, ret, size) ||
+	       (read_attribute(dev, "", "partition", number, sizeof(number)) && read_attribute(dev, "../", name, ret, size));
+}
+
+static bool attribute_set(dev_t dev, const char *name)
+{
+	char text[32];
+
+	return serv_disk_attribute(dev, name, text, sizeof(text)) && strcmp(text, "0");
 }
 
 /* What O_DIRECT asks for: the file system's word where the kernel has one, else the smallest step that reads. */
@@ -94,7 +107,15 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 	d.size -= d.size % SECTOR;
 	if (!d.size)
 		return fail(&d, -EINVAL, why, path, "is smaller than 512 bytes");
-	d.rotational = !d.in_memory && is_rotational(d.dev);
+	d.rotational = !d.in_memory && attribute_set(d.dev, "queue/rotational");
+	d.zeroes_fast = !d.block_device || attribute_set(d.dev, "queue/write_zeroes_max_bytes");
+	d.zero_align = 1;
+	if (d.block_device) {
+		/* The kernel drops the cached pages of such a range, so with a cache it must consist of whole ones. */
+		uint32_t page = direct ? SECTOR : (uint32_t)sysconf(_SC_PAGESIZE), sector = direct_align(&d);
+
+		d.zero_align = sector > page ? sector : page;
+	}
 	(void)fcntl(d.fd, F_SETFL, fcntl(d.fd, F_GETFL) & ~O_NONBLOCK);
 	if (direct && !d.in_memory) {
 		if (fcntl(d.fd, F_SETFL, fcntl(d.fd, F_GETFL) | O_DIRECT) < 0)
@@ -119,14 +140,32 @@ void serv_disk_close(struct serv_disk *d)
 	d->fd = -1;
 }
 
-bool serv_disk_shrunk(const struct serv_disk *d)
+int serv_disk_reopen(const struct serv_disk *d, int flags)
+{
+	char path[32];
+	int fd;
+
+	snprintf(path, sizeof(path), "/proc/self/fd/%d", d->fd);
+	fd = open(path, flags | O_CLOEXEC);
+	return fd < 0 ? -errno : fd;
+}
+
+bool serv_disk_gone(const struct serv_disk *d)
 {
 	uint64_t size = 0;
 	struct stat st;
 
 	if (d->block_device)
 		return ioctl(d->fd, BLKGETSIZE64, &size) < 0 || size < d->size;
-	return fstat(d->fd, &st) < 0 || (uint64_t)st.st_size < d->size;
+	return fstat(d->fd, &st) < 0 || (uint64_t)st.st_size < d->size || !st.st_nlink;
+}
+
+int serv_disk_discard(const struct serv_disk *d, uint64_t offset, uint64_t length)
+{
+	const uint64_t mask = d->zero_align - 1, first = (offset + mask) & ~mask, end = (offset + length) & ~mask;
+	uint64_t range[2] = { first, end - first };
+
+	return end <= first || ioctl(d->fd, BLKDISCARD, range) == 0 || errno == EOPNOTSUPP ? 0 : -errno;
 }
 
 bool serv_disk_is_hole(const struct serv_disk *d, uint64_t at, uint64_t end)
@@ -136,7 +175,7 @@ bool serv_disk_is_hole(const struct serv_disk *d, uint64_t at, uint64_t end)
 	if (d->block_device)
 		return false;
 	next = lseek(d->fd, (off_t)at, SEEK_DATA);
-	return next < 0 ? errno == ENXIO : (uint64_t)next >= end;
+	return next < 0 ? errno == ENXIO && !serv_disk_gone(d) : (uint64_t)next >= end;
 }
 
 uint64_t serv_disk_extent(const struct serv_disk *d, uint64_t at, uint64_t end, bool *ret_hole)
@@ -147,7 +186,7 @@ uint64_t serv_disk_extent(const struct serv_disk *d, uint64_t at, uint64_t end, 
 	if (d->block_device)
 		return end;
 	next = lseek(d->fd, (off_t)at, SEEK_DATA);
-	if (next < 0 && errno != ENXIO)
+	if (next < 0 && (errno != ENXIO || serv_disk_gone(d)))
 		return end;
 	if (next < 0 || (uint64_t)next > at) {
 		*ret_hole = true;

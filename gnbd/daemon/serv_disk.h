@@ -18,13 +18,22 @@ struct serv_disk {
 	bool direct; /* past the page cache: buffers, offsets and lengths in steps of `align` */
 	bool in_memory; /* reading and writing never wait for a device */
 	uint32_t align;
+	uint32_t zero_align; /* of a range that the kernel zeroes or discards */
+	bool zeroes_fast; /* without writing them */
 	uint32_t preferred; /* size of a good request */
 };
 
 /* direct: as an uncached export needs it. 0, or negative errno and the sentence in why. */
 int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_disk *ret, struct clu_buf *why);
 void serv_disk_close(struct serv_disk *d);
-bool serv_disk_shrunk(const struct serv_disk *d);
+/* The same disk, whatever has become of its path. A descriptor, or negative errno. */
+int serv_disk_reopen(const struct serv_disk *d, int flags);
+/* It is smaller than it was, or the device was removed, or the file deleted. */
+bool serv_disk_gone(const struct serv_disk *d);
+/* The first line of a block device's file in sysfs; a partition has those of its disk too. False: there is none. */
+bool serv_disk_attribute(dev_t dev, const char *name, char *ret, size_t size);
+/* Frees the blocks of a device that lie wholly in the range; waits for it. 0 or negative errno. */
+int serv_disk_discard(const struct serv_disk *d, uint64_t offset, uint64_t length);
 
 /* Nothing but a hole from `at` to `end`. Cheaper than the extent, which some file systems look for through the whole file. */
 bool serv_disk_is_hole(const struct serv_disk *d, uint64_t at, uint64_t end);

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <netinet/tcp.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +17,7 @@
 #include "gnbd_key.h"
 #include "serv_allow.h"
 #include "serv_claim.h"
+#include "serv_identity.h"
 
 #define END_WAIT_S 5
 
@@ -102,7 +104,12 @@ static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_
 		clu_buf_printf(why, "%s is exported already, as %s; import that one", x->spec.path, other->spec.name);
 		r = -EBUSY;
 	} else {
-		r = serv_claim(&x->disk, x->spec.path, x->spec.cached, &x->claim, why);
+		r = serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
+	}
+	if (!r) {
+		serv_identity(&x->disk, &x->facts);
+		memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
+		r = serv_cache_open(&x->cache, &x->disk, &x->spec, &x->facts, why);
 	}
 	if (r < 0)
 		serv_disk_close(&x->disk);
@@ -117,7 +124,8 @@ static void act_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec 
 
 	if (x) {
 		x->spec = *spec;
-		x->claim = -1;
+		x->e = e;
+		x->serial = ++e->last_serial;
 		r = open_export(e, x, &why);
 	}
 	if (r < 0) {
@@ -135,22 +143,58 @@ static void act_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec 
 	serv_say(e, GNBD_SAID_OPENED, id, 0, &x->disk.size, sizeof(x->disk.size));
 }
 
-static void drop_export(struct serv_engine *e, struct serv_export *x)
+static void *close_export(void *data)
+{
+	struct serv_export *x = data;
+	struct serv_engine *e = x->e;
+	int lost = -serv_cache_close(&x->cache);
+
+	serv_disk_close(&x->disk);
+	(void)pthread_mutex_lock(&e->lock);
+	serv_say(e, GNBD_SAID_CLOSED, x->close_id, lost, NULL, 0);
+	e->n_closing--;
+	(void)pthread_cond_signal(&e->gone);
+	(void)pthread_mutex_unlock(&e->lock);
+	free(x);
+	return NULL;
+}
+
+static void unlist_export(struct serv_engine *e, struct serv_export *x)
 {
 	struct serv_export **at = &e->exports;
 
 	while (*at != x)
 		at = &(*at)->next;
 	*at = x->next;
-	serv_say(e, GNBD_SAID_CLOSED, x->close_id, 0, NULL, 0);
+	e->n_closing++;
+}
+
+/* Writing the cache back may take long, and no fencing must wait for that: it gets a thread. */
+static void drop_export(struct serv_engine *e, struct serv_export *x)
+{
+	sigset_t all, old;
+	pthread_t thread;
+	int r;
+
+	unlist_export(e, x);
+	sigfillset(&all);
+	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
+	r = pthread_create(&thread, NULL, close_export, x);
+	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
+	if (!r) {
+		(void)pthread_detach(thread);
+		return;
+	}
+	/* The epoch's record stays as that of an open export, which is safe. */
+	if (x->cache.witness >= 0)
+		close(x->cache.witness);
 	serv_disk_close(&x->disk);
-	if (x->claim >= 0)
-		close(x->claim);
+	serv_say(e, GNBD_SAID_CLOSED, x->close_id, 0, NULL, 0);
+	e->n_closing--;
 	free(x);
 }
 
-/* The connection's thread notices when it next looks, or is woken from its wait. */
-static void cut_session(struct serv_session *s)
+void serv_cut(struct serv_session *s)
 {
 	atomic_store_explicit(&s->cut, true, memory_order_release);
 	(void)shutdown(s->fd, SHUT_RDWR);
@@ -176,7 +220,7 @@ static void act_close(struct serv_engine *e, uint64_t id, const struct gnbd_clos
 	x->close_id = id;
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		if (s->export == x)
-			cut_session(s);
+			serv_cut(s);
 	if (!x->n_sessions)
 		drop_export(e, x);
 }
@@ -200,6 +244,16 @@ static int sessions_of(const struct serv_engine *e, const char *node)
 	return n;
 }
 
+static void confirm_cuts(struct serv_engine *e)
+{
+	for (struct serv_refused *r = e->refused; r && e->drained; r = r->next) {
+		if (!r->cut_id || sessions_of(e, r->node))
+			continue;
+		serv_say(e, GNBD_SAID_CUT, r->cut_id, r->n_sessions, NULL, 0);
+		r->cut_id = 0;
+	}
+}
+
 static void act_cut(struct serv_engine *e, uint64_t id, const char *node)
 {
 	struct serv_refused *r = refused(e, node);
@@ -218,11 +272,8 @@ static void act_cut(struct serv_engine *e, uint64_t id, const char *node)
 	r->n_sessions = sessions_of(e, node);
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		if (!strcmp(s->client, node))
-			cut_session(s);
-	if (!r->n_sessions) {
-		serv_say(e, GNBD_SAID_CUT, id, 0, NULL, 0);
-		r->cut_id = 0;
-	}
+			serv_cut(s);
+	confirm_cuts(e);
 }
 
 static void act_allow(struct serv_engine *e, const char *node)
@@ -247,6 +298,33 @@ static struct serv_session *earlier(const struct serv_session *s)
 	return NULL;
 }
 
+/* The session may go on with the export that it is told of here, and with no other of that name. */
+static void describe(struct serv_session *s)
+{
+	struct serv_export *x = serv_may_know(s, s->login_name) ? find(s->e, s->login_name) : NULL;
+	struct gnbd_disk_facts facts;
+
+	if (!x) {
+		serv_say(s->e, GNBD_SAID_TAKEN, s->take_id, 0, NULL, 0);
+		return;
+	}
+	s->login_serial = x->serial;
+	s->transmit.losses = serv_cache_losses(&x->cache, false);
+	facts = x->facts;
+	facts.epoch = serv_cache_epoch(&x->cache, s->transmit.losses);
+	serv_say(s->e, GNBD_SAID_TAKEN, s->take_id, 0, &facts, sizeof(facts));
+}
+
+static void tell_takers(struct serv_engine *e)
+{
+	for (struct serv_session *s = e->sessions; s && e->drained; s = s->next) {
+		if (!s->take_id || earlier(s))
+			continue;
+		describe(s);
+		s->take_id = 0;
+	}
+}
+
 static void act_take(struct serv_engine *e, uint64_t id, const struct gnbd_take *t)
 {
 	struct serv_session *s = e->sessions;
@@ -256,39 +334,34 @@ static void act_take(struct serv_engine *e, uint64_t id, const struct gnbd_take 
 	if (!s)
 		return; /* gone meanwhile */
 	memcpy(s->import, t->import, sizeof(s->import));
+	memcpy(s->login_name, t->name, sizeof(s->login_name));
 	s->generation = t->generation;
+	s->knows_epoch = t->knows_epoch;
 	for (struct serv_session *o = e->sessions; o; o = o->next)
 		if (o->export && !strcmp(o->import, s->import) && o->generation < s->generation && !strcmp(o->client, s->client))
-			cut_session(o);
-	if (earlier(s))
-		s->take_id = id;
-	else
-		serv_say(e, GNBD_SAID_TAKEN, id, 0, NULL, 0);
+			serv_cut(o);
+	s->take_id = id;
+	tell_takers(e);
 }
 
-static void tell_takers(struct serv_engine *e)
+void serv_engine_drained(struct serv_engine *e)
 {
-	for (struct serv_session *s = e->sessions; s; s = s->next) {
-		if (!s->take_id || earlier(s))
-			continue;
-		serv_say(e, GNBD_SAID_TAKEN, s->take_id, 0, NULL, 0);
-		s->take_id = 0;
-	}
+	(void)pthread_mutex_lock(&e->lock);
+	e->drained = true;
+	confirm_cuts(e);
+	tell_takers(e);
+	(void)pthread_mutex_unlock(&e->lock);
 }
 
 void serv_leave(struct serv_session *s)
 {
 	struct serv_engine *e = s->e;
 	struct serv_export *x = s->export;
-	struct serv_refused *r = refused(e, s->client);
 
 	s->export = NULL;
 	if (x && !--x->n_sessions && x->closing)
 		drop_export(e, x);
-	if (r && r->cut_id && !sessions_of(e, s->client)) {
-		serv_say(e, GNBD_SAID_CUT, r->cut_id, r->n_sessions, NULL, 0);
-		r->cut_id = 0;
-	}
+	confirm_cuts(e);
 	if (x)
 		tell_takers(e);
 }
@@ -304,6 +377,13 @@ static bool from_allowed(const struct serv_session *s, const struct serv_export 
 	return !x->spec.n_allow && (*s->client || serv_allow_local((const struct sockaddr *)&s->from));
 }
 
+bool serv_may_know(struct serv_session *s, const char *name)
+{
+	const struct serv_export *x = find(s->e, name);
+
+	return x && from_allowed(s, x);
+}
+
 static enum nbd_greet_found may_enter(const struct serv_session *s, const struct serv_export *x, struct clu_buf *why)
 {
 	struct serv_engine *e = s->e;
@@ -312,6 +392,10 @@ static enum nbd_greet_found may_enter(const struct serv_session *s, const struct
 		clu_buf_str(why, e->ending ? "gnbd_serv is ending" : "gnbd_serv does not know yet which nodes are fenced: "
 								     "see that fenced "
 								     "runs on the server");
+		return NBD_FOUND_SHUTDOWN;
+	}
+	if (!e->drained) {
+		clu_buf_str(why, "a write of the gnbd_serv that ran before is still at a disk: clients are let in when it ends");
 		return NBD_FOUND_SHUTDOWN;
 	}
 	if (*s->client && refused(e, s->client)) {
@@ -324,8 +408,6 @@ static enum nbd_greet_found may_enter(const struct serv_session *s, const struct
 		return NBD_FOUND_NOTHING;
 	if (from_allowed(s, x))
 		return NBD_FOUND;
-	if (!*s->client && e->cfg.psk_file)
-		return NBD_FOUND_NEEDS_TLS;
 	clu_buf_printf(why, "%s may not use this export: allow the address with 'gnbd_export --allow'", s->address);
 	return NBD_FOUND_REFUSED;
 }
@@ -344,10 +426,14 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 	if (f != NBD_FOUND)
 		return f;
 	d = &x->disk;
-	if (serv_disk_shrunk(d)) {
-		clu_buf_printf(why, "%s is smaller than it was when it was exported: remove the export, and export it again",
+	if (serv_cache_disk_gone(&x->cache)) {
+		clu_buf_printf(why, "%s is gone, or smaller than it was when it was exported: remove the export, and export it again",
 			x->spec.path);
 		return NBD_FOUND_REFUSED;
+	}
+	if (s->knows_epoch && s->login_serial != x->serial) {
+		clu_buf_str(why, "the export was made during the login; try again");
+		return NBD_FOUND_SHUTDOWN;
 	}
 	*ret = (struct nbd_greet_export){
 		.size = d->size,
@@ -363,6 +449,8 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 			serv_leave(s);
 		s->export = x;
 		x->n_sessions++;
+		if (!s->knows_epoch)
+			s->transmit.losses = serv_cache_losses(&x->cache, false);
 	}
 	return NBD_FOUND;
 }
@@ -523,10 +611,10 @@ static bool all_gone(struct serv_engine *e)
 
 	(void)clock_gettime(CLOCK_REALTIME, &until);
 	until.tv_sec += END_WAIT_S;
-	while (e->sessions)
+	while (e->sessions || e->n_closing)
 		if (pthread_cond_timedwait(&e->gone, &e->lock, &until))
 			break;
-	return !e->sessions;
+	return !e->sessions && !e->n_closing;
 }
 
 void serv_engine_free(struct serv_engine *e)
@@ -537,13 +625,17 @@ void serv_engine_free(struct serv_engine *e)
 	(void)pthread_mutex_lock(&e->lock);
 	e->ending = true;
 	for (struct serv_session *s = e->sessions; s; s = s->next)
-		cut_session(s);
+		serv_cut(s);
 	gone = all_gone(e);
 	(void)pthread_mutex_unlock(&e->lock);
 	if (!gone)
 		return; /* a disk hangs: what its threads use stays for them */
-	while (e->exports)
-		drop_export(e, e->exports);
+	while (e->exports) {
+		struct serv_export *x = e->exports;
+
+		unlist_export(e, x);
+		(void)close_export(x);
+	}
 	while (e->refused)
 		act_allow(e, e->refused->node);
 	while ((w = serv_engine_word(e)) != NULL)

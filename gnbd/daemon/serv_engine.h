@@ -19,14 +19,17 @@
 #include "serv_transmit.h"
 
 #define SERV_MAX_SESSIONS 2048u
-#define SERV_MAX_GREETING 128u /* connections that have not said what they want yet */
-#define SERV_GREET_MS 10000u
+#define SERV_MAX_GREETING 128u /* connections in the handshake that have shown no key */
+#define SERV_GREET_MS 10000u /* for each step of the handshake */
 
 struct serv_export {
 	struct serv_export *next;
 	struct gnbd_spec spec;
 	struct serv_disk disk;
-	int claim; /* keeps others from using the device meanwhile, or -1 */
+	struct serv_cache cache;
+	struct gnbd_disk_facts facts; /* without the epoch */
+	struct serv_engine *e;
+	uint64_t serial; /* no other export of this process has it */
 	unsigned n_sessions;
 	bool closing;
 	uint64_t close_id; /* of who waits for its last session, else 0 */
@@ -46,8 +49,12 @@ struct serv_session {
 	char import[GNBD_IMPORT_MAX + 1]; /* which device of the client it is for; "": not said */
 	uint64_t generation;
 	uint64_t take_id; /* it waits for the end of the device's earlier connections */
+	char login_name[GNBD_NAME_MAX + 1]; /* of the export that its login asked about */
+	uint64_t login_serial; /* of the export that the answer described; 0: none */
+	bool knows_epoch;
 	atomic_bool cut;
-	bool greeting, came, ended; /* under the lock */
+	bool greeting; /* counts in n_greeting; under the lock */
+	bool came; /* under the lock */
 	struct serv_transmit transmit;
 	/* Its request to the core. */
 	pthread_cond_t answered;
@@ -78,27 +85,32 @@ struct serv_engine_cfg {
 	bool standalone;
 	bool uring;
 	uint16_t port;
+	int drain; /* serv_drain.h */
 	const char *psk_file; /* stand-alone: users and keys for TLS, or NULL */
 };
 
 struct serv_engine {
 	struct serv_engine_cfg cfg;
 	pthread_mutex_t lock;
-	pthread_cond_t gone; /* no session is left */
+	pthread_cond_t gone; /* no session and no closing export is left */
 	int event; /* readable while there are words */
 	struct serv_word *words, **words_end;
 	struct serv_export *exports;
 	struct serv_session *sessions;
-	unsigned n_sessions, n_greeting;
+	unsigned n_sessions, n_greeting, n_closing;
 	struct serv_refused *refused;
 	struct gnbd_nodes nodes;
 	bool admits, ending;
-	uint64_t last_asked;
+	bool drained; /* no write of an earlier server can land any more */
+	uint64_t last_asked, last_serial;
 };
 
 struct serv_engine *serv_engine_new(const struct serv_engine_cfg *cfg);
 /* Cuts all off and waits for them, 5 s at most. */
 void serv_engine_free(struct serv_engine *e);
+
+/* Until this call no client is let in, and no fencing is confirmed. */
+void serv_engine_drained(struct serv_engine *e);
 
 /* Carries out one DEVICE action. From the loop's thread. */
 void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const void *data, size_t len);
@@ -118,6 +130,10 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 	struct clu_buf *why);
 /* The i-th export that the session may see. */
 const char *serv_visible(struct serv_session *s, unsigned i);
+/* Whether the export of that name is open to the session's address. */
+bool serv_may_know(struct serv_session *s, const char *name);
+/* The session's thread notices when it next looks, or is woken from its wait. */
+void serv_cut(struct serv_session *s);
 /* Its requests are over: whoever waited for that hears it. */
 void serv_leave(struct serv_session *s);
 void serv_seen(struct serv_session *s, struct gnbd_seen *ret);

@@ -4,8 +4,10 @@
 #include "serv_listen.h"
 
 #include <errno.h>
+#include <netdb.h>
 #include <poll.h>
 #include <qb/qbutil.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -13,7 +15,7 @@
 
 #include "clu_log.h"
 
-#define BACKLOG 256
+#define BACKLOG 4096
 #define PAUSE_MS 100
 
 struct serv_listen {
@@ -51,27 +53,33 @@ static int on_connection(int32_t fd, int32_t revents, void *data)
 		return 0;
 	r = serv_session_start(l->e, client, &from);
 	if (r < 0)
-		clu_log(CLU_WARNING, "a client was sent away (%s): at most %u connections at a time, %u of them in the handshake",
-			strerror(-r), SERV_MAX_SESSIONS, SERV_MAX_GREETING);
+		clu_log(CLU_WARNING, "a client was sent away (%s): at most %u connections at a time", strerror(-r),
+			SERV_MAX_SESSIONS);
 	return 0;
 }
 
-static int open_socket(int family, uint16_t port)
+static int open_socket(const char *address, uint16_t port, bool both_families)
 {
-	static const int on = 1, off = 0;
-	struct sockaddr_in6 six = { .sin6_family = AF_INET6, .sin6_port = htons(port), .sin6_addr = IN6ADDR_ANY_INIT };
-	struct sockaddr_in four = { .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = { htonl(INADDR_ANY) } };
-	int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0), r;
+	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV };
+	const int on = 1, only_six = !both_families;
+	struct addrinfo *a;
+	char service[8];
+	int fd, r;
 
-	if (fd < 0)
-		return -errno;
-	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	if (family == AF_INET6) {
-		(void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
-		r = bind(fd, (struct sockaddr *)&six, sizeof(six));
-	} else {
-		r = bind(fd, (struct sockaddr *)&four, sizeof(four));
+	snprintf(service, sizeof(service), "%u", port);
+	if (getaddrinfo(address, service, &hints, &a))
+		return -EADDRNOTAVAIL;
+	fd = socket(a->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (fd < 0) {
+		r = -errno;
+		freeaddrinfo(a);
+		return r;
 	}
+	(void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+	if (a->ai_family == AF_INET6)
+		(void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only_six, sizeof(only_six));
+	r = bind(fd, a->ai_addr, a->ai_addrlen);
+	freeaddrinfo(a);
 	if (r < 0 || listen(fd, BACKLOG) < 0) {
 		r = -errno;
 		close(fd);
@@ -80,7 +88,8 @@ static int open_socket(int family, uint16_t port)
 	return fd;
 }
 
-struct serv_listen *serv_listen_new(struct serv_engine *e, qb_loop_t *loop, uint16_t port, struct clu_buf *why)
+struct serv_listen *serv_listen_new(struct serv_engine *e, qb_loop_t *loop, const char *address, uint16_t port,
+	struct clu_buf *why)
 {
 	struct serv_listen *l = calloc(1, sizeof(*l));
 
@@ -88,9 +97,14 @@ struct serv_listen *serv_listen_new(struct serv_engine *e, qb_loop_t *loop, uint
 		return NULL;
 	l->e = e;
 	l->loop = loop;
-	l->fd = open_socket(AF_INET6, port);
-	if (l->fd == -EAFNOSUPPORT || l->fd == -EADDRNOTAVAIL)
-		l->fd = open_socket(AF_INET, port);
+	l->fd = open_socket(address ? address : "::", port, !address);
+	if (!address && (l->fd == -EAFNOSUPPORT || l->fd == -EADDRNOTAVAIL))
+		l->fd = open_socket("0.0.0.0", port, false);
+	if (address && l->fd == -EADDRNOTAVAIL) {
+		clu_buf_printf(why, "--listen %s is no address of this machine; give one that 'ip address' shows", address);
+		free(l);
+		return NULL;
+	}
 	if (l->fd < 0) {
 		clu_buf_printf(why, "port %u cannot be used (%s); end what has it ('ss -tlnp'), or choose another one with "
 				    "-p",

@@ -9,8 +9,9 @@
 
 struct serv_listen;
 
-/* On all addresses, IPv6 and IPv4. NULL and the reason in why. */
-struct serv_listen *serv_listen_new(struct serv_engine *e, qb_loop_t *loop, uint16_t port, struct clu_buf *why);
+/* address: numeric; NULL: all addresses, IPv6 and IPv4. NULL and the reason in why. */
+struct serv_listen *serv_listen_new(struct serv_engine *e, qb_loop_t *loop, const char *address, uint16_t port,
+	struct clu_buf *why);
 void serv_listen_free(struct serv_listen *l);
 
 #endif

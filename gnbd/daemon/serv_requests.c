@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "serv_memory.h"
 #include "serv_requests.h"
 
 #define ZEROES (1024u * 1024)
@@ -16,14 +17,16 @@ static uint8_t zeroes[ZEROES] __attribute__((aligned(PAGE)));
 
 /* ---- memory ---- */
 
-int serv_requests_init(struct serv_work *w)
+static int init(struct serv_work *w)
 {
 	size_t size;
 
-	w->aio = serv_aio_new(w->t->link->fd, w->t->uring);
+	w->aio = serv_aio_new(w->t->link->fd, w->t->uring, w->t->drain);
 	w->reqs = calloc(SERV_OPS_MAX, sizeof(*w->reqs));
-	if (!w->aio || !w->reqs)
+	if (!w->aio || !w->reqs) {
+		serv_requests_release(w);
 		return -ENOMEM;
+	}
 	w->arena = serv_aio_arena(w->aio, &size);
 	w->slot = size / SERV_OPS_MAX;
 	for (unsigned i = 0; i < SERV_OPS_MAX; i++) {
@@ -33,20 +36,22 @@ int serv_requests_init(struct serv_work *w)
 	return 0;
 }
 
-void serv_requests_fini(struct serv_work *w)
-{
-	for (unsigned i = 0; w->reqs && i < SERV_OPS_MAX; i++)
-		free(w->reqs[i].memory);
-	free(w->reqs);
-	serv_aio_free(w->aio);
-}
-
 static void forget(struct serv_work *w, struct serv_req *r)
 {
-	free(r->memory);
+	serv_memory_put(r->memory, r->size);
 	w->held -= r->size;
 	r->memory = NULL;
 	r->size = 0;
+}
+
+void serv_requests_release(struct serv_work *w)
+{
+	for (unsigned i = 0; w->reqs && i < SERV_OPS_MAX; i++)
+		forget(w, &w->reqs[i]);
+	free(w->reqs);
+	serv_aio_free(w->aio);
+	w->reqs = w->free = NULL;
+	w->aio = NULL;
 }
 
 /* Memory of its own, within the bound for the whole connection; a request larger than that gets it when it is alone. */
@@ -62,7 +67,14 @@ static bool provide(struct serv_work *w, struct serv_req *r, size_t bytes)
 	if (w->n_waiting && w->held + bytes > SERV_WAIT_BYTES)
 		return false;
 	bytes = (bytes + PAGE - 1) & ~(size_t)(PAGE - 1);
-	if (posix_memalign(&memory, PAGE, bytes))
+	memory = serv_memory_get(bytes, false, w->t->cut);
+	if (!memory && !w->n_waiting) {
+		for (struct serv_req *f = w->free; f; f = f->next_free)
+			forget(w, f);
+		serv_answer_flush(w);
+		memory = serv_memory_get(bytes, true, w->t->cut);
+	}
+	if (!memory)
 		return false;
 	r->memory = memory;
 	r->size = bytes;
@@ -72,7 +84,7 @@ static bool provide(struct serv_work *w, struct serv_req *r, size_t bytes)
 
 struct serv_req *serv_requests_new(struct serv_work *w, const struct nbd_request *q, size_t bytes)
 {
-	struct serv_req *r = w->free;
+	struct serv_req *r = w->aio || init(w) == 0 ? w->free : NULL;
 
 	if (!r)
 		return NULL;
@@ -101,6 +113,8 @@ struct serv_req *serv_requests_new(struct serv_work *w, const struct nbd_request
 
 void serv_requests_drop(struct serv_work *w, struct serv_req *r)
 {
+	if (serv_memory_wanted())
+		forget(w, r);
 	r->next_free = w->free;
 	w->free = r;
 	w->n_waiting--;
@@ -108,47 +122,51 @@ void serv_requests_drop(struct serv_work *w, struct serv_req *r)
 
 /* ---- WRITE_ZEROES and TRIM ---- */
 
-/*
- * The ways to make zeroes, the cheapest first: a hole; zeroes that the file system or the device makes; zeroes written.
- * False: there is no further way.
- */
-static bool zero_step(struct serv_work *w, struct serv_req *r)
-{
-	const bool fast = r->q.flags & NBD_FAST_ZERO;
+enum { ZERO_HOLE,
+	ZERO_RANGE,
+	ZERO_WRITE };
 
+/*
+ * The next part of a WRITE_ZEROES. The ways to make zeroes, the cheapest first: a hole; zeroes that the file system or the
+ * device makes; zeroes written. A device takes only whole blocks the first two ways, so the ragged ends are written.
+ */
+static void zero_step(struct serv_work *w, struct serv_req *r)
+{
+	const uint64_t align = w->t->disk->zero_align, at = r->q.offset + r->zeroed, left = r->q.length - r->zeroed;
+	const uint64_t most = at % align ? align - at % align : ZEROES;
+
+	if (r->step == ZERO_HOLE && ((r->q.flags & NBD_NO_HOLE) || !w->t->disk->zeroes_fast))
+		r->step = ZERO_RANGE;
+	r->op.offset = at;
+	if (r->step == ZERO_WRITE || at % align || left < align) {
+		r->op.kind = SERV_WRITE;
+		r->op.buf = zeroes;
+		r->op.length = left < most ? left : most;
+		return;
+	}
 	r->op.kind = SERV_ALLOCATE;
-	if (r->step == 0 && !(r->q.flags & NBD_NO_HOLE)) {
-		r->op.mode = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
-		return true;
-	}
-	if (r->step == 0)
-		r->step = 1;
-	/* A device without the command for it has the kernel write the zeroes: right, but not fast. */
-	if (r->step == 1 && !(fast && w->t->disk->block_device)) {
-		r->op.mode = FALLOC_FL_ZERO_RANGE | FALLOC_FL_KEEP_SIZE;
-		return true;
-	}
-	if (fast)
+	r->op.mode = (r->step == ZERO_HOLE ? FALLOC_FL_PUNCH_HOLE : FALLOC_FL_ZERO_RANGE) | FALLOC_FL_KEEP_SIZE;
+	r->op.length = left - left % align;
+}
+
+static bool zeroes_go_on(struct serv_work *w, struct serv_req *r)
+{
+	if (r->op.kind == SERV_ALLOCATE && r->op.error == -EOPNOTSUPP) {
+		/* A FAST_ZERO may be refused only while nothing has changed; a device has dropped the range's cached pages. */
+		if (++r->step == ZERO_WRITE && (r->q.flags & NBD_FAST_ZERO) && !w->t->disk->block_device)
+			return false;
+	} else if (r->op.error || (r->zeroed += r->op.length) == r->q.length) {
 		return false;
-	r->op.kind = SERV_WRITE;
-	r->op.buf = zeroes;
-	r->op.offset = r->q.offset + r->zeroed;
-	r->op.length = r->q.length - r->zeroed < ZEROES ? r->q.length - r->zeroed : ZEROES;
+	}
+	zero_step(w, r);
 	return true;
 }
 
 /* True: the request goes on with another operation. */
 static bool goes_on(struct serv_work *w, struct serv_req *r)
 {
-	if (r->q.type == NBD_WRITE_ZEROES && r->op.kind == SERV_ALLOCATE && r->op.error == -EOPNOTSUPP) {
-		r->step++;
-		return zero_step(w, r);
-	}
-	if (r->q.type == NBD_WRITE_ZEROES && r->op.kind == SERV_WRITE && !r->op.error) {
-		r->zeroed += r->op.length;
-		if (r->zeroed < r->q.length)
-			return zero_step(w, r);
-	}
+	if (r->q.type == NBD_WRITE_ZEROES && r->op.kind != SERV_SYNC && zeroes_go_on(w, r))
+		return true;
 	/* Nothing was freed: what the client may find there is anything, so also what was there. */
 	if (r->q.type == NBD_TRIM && r->op.error == -EOPNOTSUPP)
 		r->op.error = 0;
@@ -177,7 +195,7 @@ void serv_requests_start(struct serv_work *w, struct serv_req *r)
 		r->op.mode = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
 		break;
 	case NBD_WRITE_ZEROES:
-		(void)zero_step(w, r);
+		zero_step(w, r);
 		break;
 	case NBD_CACHE:
 		r->op.kind = SERV_ADVISE;
@@ -191,8 +209,24 @@ void serv_requests_start(struct serv_work *w, struct serv_req *r)
 	serv_aio_start(w->aio, &r->op);
 }
 
+bool serv_requests_intact(struct serv_work *w, bool flush_failed)
+{
+	if (serv_cache_losses(w->t->cache, flush_failed) != w->t->losses) {
+		w->lost = true;
+		if (w->t->knows_epoch)
+			w->error = -ESTALE;
+	}
+	return !w->lost;
+}
+
 static void answer(struct serv_work *w, struct serv_req *r)
 {
+	const bool flush = r->op.kind == SERV_SYNC;
+
+	if (flush || r->op.error)
+		w->lost |= serv_cache_disk_gone(w->t->cache);
+	if (!serv_requests_intact(w, flush && r->op.error) && !(flush && r->op.error))
+		r->op.error = -EIO;
 	if (r->q.type == NBD_READ && !r->op.error)
 		serv_answer_data(w, &r->q, r->op.buf);
 	else

@@ -29,6 +29,7 @@ struct serv_req {
 struct serv_work {
 	struct serv_transmit *t;
 	int error; /* the connection has failed */
+	bool lost; /* the disk has gone, or has lost acknowledged writes: every request fails */
 
 	/* answer */
 	uint8_t *out;
@@ -39,7 +40,7 @@ struct serv_work {
 	uint64_t data_from, data_to; /* an extent that was found to be data: to call it so later is never wrong */
 
 	/* requests */
-	struct serv_aio *aio; /* NULL until the first one waits */
+	struct serv_aio *aio; /* NULL until the first one waits, and again when the client is idle */
 	struct serv_req *reqs, *free;
 	uint8_t *arena;
 	size_t slot; /* bytes of the arena for each request; 0: no arena */
@@ -63,8 +64,13 @@ void serv_answer_status(struct serv_work *w, const struct nbd_request *q);
 
 /* ---- requests ---- */
 
-int serv_requests_init(struct serv_work *w);
-void serv_requests_fini(struct serv_work *w); /* nothing may wait */
+/*
+ * After a flush or a read from the disk: true when the export has lost no write since the client came. Else the request must
+ * fail. flush_failed: the caller has seen such a loss.
+ */
+bool serv_requests_intact(struct serv_work *w, bool flush_failed);
+/* Gives all memory back; nothing may wait. The next request gets it again. */
+void serv_requests_release(struct serv_work *w);
 /* NULL: first some of those that wait must end. bytes: of memory for data. */
 struct serv_req *serv_requests_new(struct serv_work *w, const struct nbd_request *q, size_t bytes);
 void serv_requests_drop(struct serv_work *w, struct serv_req *r); /* was not started */

@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "gnbd.pb-c.h"
 #include "nbd_tls.h"
 #include "serv_engine.h"
 
@@ -21,7 +22,15 @@ struct greeting {
 	struct serv_session *s;
 	struct nbd_greet g;
 	struct nbd_link link;
+	uint64_t until_ms;
 };
+
+/* With the lock held. */
+static void leave_greeting(struct serv_session *s)
+{
+	s->e->n_greeting -= s->greeting;
+	s->greeting = false;
+}
 
 /* ---- what the handshake asks ---- */
 
@@ -52,6 +61,28 @@ static const char *greet_name(void *ctx, unsigned i)
 	return name ? copy : NULL;
 }
 
+/* The core's answer without the exports that are not for this client. With the lock held. */
+static void filter_answer(struct serv_session *s, struct clu_buf *ret)
+{
+	Hawser__GnbdAnswer *a = hawser__gnbd_answer__unpack(NULL, s->answer.len, (const uint8_t *)s->answer.data);
+	size_t n = 0;
+	void *room;
+
+	if (!a)
+		return;
+	for (size_t i = 0; i < a->n_exports; i++) {
+		if (serv_may_know(s, a->exports[i]->name))
+			a->exports[n++] = a->exports[i];
+		else
+			protobuf_c_message_free_unpacked(&a->exports[i]->base, NULL);
+	}
+	a->n_exports = n;
+	room = clu_buf_grow(ret, hawser__gnbd_answer__get_packed_size(a));
+	if (room)
+		(void)hawser__gnbd_answer__pack(a, room);
+	hawser__gnbd_answer__free_unpacked(a, NULL);
+}
+
 static bool greet_control(void *ctx, const void *data, size_t len, struct clu_buf *ret)
 {
 	struct serv_session *s = ((struct greeting *)ctx)->s;
@@ -72,7 +103,7 @@ static bool greet_control(void *ctx, const void *data, size_t len, struct clu_bu
 		r = pthread_cond_timedwait(&s->answered, &e->lock, &until);
 	s->asked = 0;
 	if (s->has_answer)
-		clu_buf_append(ret, s->answer.data, s->answer.len);
+		filter_answer(s, ret);
 	else
 		clu_buf_printf(ret, "gnbd_serv did not finish this within %d s", CONTROL_WAIT_S);
 	clu_buf_free(&s->answer);
@@ -84,18 +115,19 @@ static bool greet_control(void *ctx, const void *data, size_t len, struct clu_bu
 
 /* ---- the handshake ---- */
 
-static int secure(struct greeting *g, uint64_t until)
+static int secure(struct greeting *g)
 {
 	struct serv_session *s = g->s;
 	struct clu_buf why = CLU_BUF_INIT;
 	char user[GNBD_NAME_MAX + 1];
-	int r = nbd_tls_accept(s->fd, serv_key, s, until, &g->link.tls, user, sizeof(user), &why);
+	int r = nbd_tls_accept(s->fd, serv_key, s, g->until_ms, &g->link.tls, user, sizeof(user), &why);
 
 	clu_buf_free(&why);
 	if (r < 0)
 		return r;
 	(void)pthread_mutex_lock(&s->e->lock);
 	memcpy(s->client, user, sizeof(user));
+	leave_greeting(s);
 	(void)pthread_mutex_unlock(&s->e->lock);
 	nbd_greet_secured(&g->g);
 	return 0;
@@ -115,7 +147,6 @@ static int say(struct greeting *g, struct clu_buf *out)
 /* 0: transmission may begin. */
 static int greet(struct greeting *g, const struct nbd_greet_world *world)
 {
-	uint64_t until = nbd_now_ms() + SERV_GREET_MS;
 	uint8_t *data = malloc(NBD_GREET_DATA_MAX);
 	struct clu_buf out = CLU_BUF_INIT;
 	int r = data ? 0 : -ENOMEM;
@@ -126,13 +157,14 @@ static int greet(struct greeting *g, const struct nbd_greet_world *world)
 	while (!r) {
 		enum nbd_greet_next next;
 
-		r = nbd_link_recv_all(&g->link, data, nbd_greet_need(&g->g), until);
+		r = nbd_link_recv_all(&g->link, data, nbd_greet_need(&g->g), g->until_ms);
 		if (r < 0)
 			break;
 		next = nbd_greet_take(&g->g, data, &out);
 		r = say(g, &out);
+		g->until_ms = nbd_now_ms() + SERV_GREET_MS;
 		if (!r && next == NBD_GREET_TLS)
-			r = secure(g, until);
+			r = secure(g);
 		else if (!r && next == NBD_GREET_GO)
 			break;
 		else if (next == NBD_GREET_END)
@@ -156,8 +188,12 @@ static void transmit(struct greeting *g)
 	s->transmit.cut = &s->cut;
 	(void)pthread_mutex_lock(&s->e->lock);
 	s->transmit.disk = &s->export->disk; /* stays while we use the export */
-	s->greeting = false;
-	s->e->n_greeting--;
+	s->transmit.cache = &s->export->cache;
+	s->transmit.drain = s->e->cfg.drain;
+	s->transmit.knows_epoch = s->knows_epoch;
+	/* COMPAT: an import of an earlier release reconnects without asking whether the cache has survived. */
+	s->transmit.write_through = *s->import && !s->knows_epoch;
+	leave_greeting(s);
 	s->came = true;
 	serv_seen(s, &seen);
 	serv_say(s->e, GNBD_SAID_CAME, 0, 0, &seen, sizeof(seen));
@@ -176,8 +212,7 @@ static void session_end(struct serv_session *s)
 
 	(void)pthread_mutex_lock(&e->lock);
 	serv_leave(s);
-	if (s->greeting)
-		e->n_greeting--;
+	leave_greeting(s);
 	while (*at != s)
 		at = &(*at)->next;
 	*at = s->next;
@@ -194,14 +229,14 @@ static void session_end(struct serv_session *s)
 static void *session_main(void *data)
 {
 	struct serv_session *s = data;
-	struct greeting g = { .s = s, .link = { .fd = s->fd } };
+	struct greeting g = { .s = s, .link = { .fd = s->fd }, .until_ms = nbd_now_ms() + SERV_GREET_MS };
 	struct nbd_greet_world world = {
 		.ctx = &g,
 		.find = greet_find,
 		.name = greet_name,
 		.control = greet_control,
 		.tls_offered = !s->e->cfg.standalone || s->e->cfg.psk_file,
-		.tls_forced = !s->e->cfg.standalone,
+		.tls_forced = !s->e->cfg.standalone || s->e->cfg.psk_file,
 	};
 
 	s->tid = gettid();
@@ -239,6 +274,34 @@ static void set_socket(int fd)
 	(void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &unanswered_ms, sizeof(unanswered_ms));
 }
 
+/*
+ * Makes room in the handshake: the oldest connection of the address that has the most there ends. So connections without a key
+ * displace one another, and not a node's. With the lock held.
+ */
+static void displace(struct serv_engine *e)
+{
+	struct serv_session *all[SERV_MAX_GREETING], *victim = NULL;
+	unsigned n = 0, most = 0;
+
+	for (struct serv_session *s = e->sessions; s && n < SERV_MAX_GREETING; s = s->next)
+		if (s->greeting)
+			all[n++] = s;
+	for (unsigned i = 0; i < n; i++) { /* from the newest to the oldest */
+		unsigned same = 0;
+
+		for (unsigned j = 0; j <= i; j++)
+			same += !strcmp(all[i]->address, all[j]->address);
+		if (same >= most) {
+			most = same;
+			victim = all[i];
+		}
+	}
+	if (victim) {
+		serv_cut(victim);
+		leave_greeting(victim);
+	}
+}
+
 int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_storage *from)
 {
 	struct serv_session *s = calloc(1, sizeof(*s));
@@ -247,8 +310,10 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 	int r = s ? 0 : -ENOMEM;
 
 	(void)pthread_mutex_lock(&e->lock);
-	if (!r && (e->n_sessions >= SERV_MAX_SESSIONS || e->n_greeting >= SERV_MAX_GREETING || e->ending))
+	if (!r && (e->n_sessions >= SERV_MAX_SESSIONS || e->ending))
 		r = -EBUSY;
+	if (!r && e->n_greeting >= SERV_MAX_GREETING)
+		displace(e);
 	if (!r) {
 		s->e = e;
 		s->fd = fd;

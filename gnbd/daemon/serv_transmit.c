@@ -7,7 +7,9 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -19,6 +21,8 @@
 #define PIECE (128u * 1024) /* of a large WRITE: what is received is still in the processor's cache when it is written */
 #define PIPE_SIZE (1024u * 1024)
 #define POLL_NS 50000u /* about what it costs to sleep and be woken */
+#define IDLE_S 1 /* without a request: the connection gives its memory back */
+#define STALLED_S 60 /* without a byte of the WRITE that holds memory: the connection ends */
 
 /* The WRITE whose data is coming. */
 struct incoming {
@@ -36,6 +40,7 @@ struct reader {
 	struct incoming write;
 	struct serv_coalesce coalesce;
 	unsigned begun; /* requests since the last wait for input */
+	unsigned silent_s; /* since the last input */
 	bool small; /* the last request */
 	bool prompt; /* the last wait for input was shorter than POLL_NS */
 };
@@ -75,6 +80,12 @@ static void write_ends(struct reader *r)
 	struct incoming *i = &r->write;
 
 	i->on = false;
+	if (r->w.lost && !i->error) {
+		if (i->req)
+			serv_requests_drop(&r->w, i->req);
+		i->req = NULL;
+		i->error = NBD_EIO;
+	}
 	if (!i->error)
 		count(&r->w.t->n_written, i->q.length);
 	if (i->req)
@@ -88,7 +99,7 @@ static enum went write_goes_on(struct reader *r)
 	struct incoming *i = &r->write;
 	size_t left = i->q.length - i->done, there = r->end - r->at, take = left < there ? left : there;
 
-	if (!i->req && !i->error) {
+	if (!i->req && !i->error && !r->w.lost) {
 		if (take > PIECE)
 			take = PIECE;
 		if (take < left && take < PIECE)
@@ -152,7 +163,7 @@ static bool read_hole(struct reader *r, const struct nbd_request *q)
 
 	if (!t->session.structured || (q->flags & NBD_DF) || q->length < SERV_SMALL || t->disk->block_device)
 		return false;
-	if (!serv_disk_is_hole(t->disk, q->offset, q->offset + q->length))
+	if (!serv_disk_is_hole(t->disk, q->offset, q->offset + q->length) || !serv_requests_intact(&r->w, false))
 		return false;
 	serv_answer_hole(&r->w, q);
 	return true;
@@ -169,10 +180,34 @@ static enum went no_memory(struct reader *r, const struct nbd_request *q)
 	return WENT_ON;
 }
 
+/* io_uring has no operation for this. A FLUSH stands in for the FUA. */
+static enum went discard(struct reader *r, const struct nbd_request *q)
+{
+	const struct nbd_request flush = { .type = NBD_FLUSH, .cookie = q->cookie };
+	struct serv_req *req = NULL;
+	int error;
+
+	if ((q->flags & NBD_FUA) && !(req = serv_requests_new(&r->w, &flush, 0)))
+		return no_memory(r, q);
+	serv_answer_flush(&r->w);
+	error = serv_disk_discard(r->w.t->disk, q->offset, q->length);
+	if (req && !error) {
+		serv_requests_start(&r->w, req);
+		return WENT_ON;
+	}
+	if (req)
+		serv_requests_drop(&r->w, req);
+	serv_answer(&r->w, q, nbd_error(-error));
+	return WENT_ON;
+}
+
 static enum went start(struct reader *r, const struct nbd_request *q, uint32_t error)
 {
 	struct serv_req *req;
 
+	if (!error && (q->flags & NBD_FAST_ZERO) && r->w.t->disk->block_device &&
+		(!r->w.t->disk->zeroes_fast || (q->flags & NBD_NO_HOLE)))
+		error = NBD_ENOTSUP;
 	if (error) {
 		serv_answer(&r->w, q, error);
 		return WENT_ON;
@@ -186,12 +221,11 @@ static enum went start(struct reader *r, const struct nbd_request *q, uint32_t e
 		return WENT_ON;
 	}
 	if (!q->length && q->type != NBD_FLUSH) {
-		if (q->type == NBD_READ)
-			serv_answer_data(&r->w, q, r->in);
-		else
-			serv_answer(&r->w, q, 0);
+		serv_answer(&r->w, q, 0);
 		return WENT_ON;
 	}
+	if (q->type == NBD_TRIM && r->w.t->disk->block_device)
+		return discard(r, q);
 	req = serv_requests_new(&r->w, q, q->type == NBD_READ ? q->length : 0);
 	if (!req)
 		return no_memory(r, q);
@@ -215,6 +249,10 @@ static enum went next(struct reader *r)
 		return WENT_END;
 	r->small = q.length <= SERV_SMALL;
 	error = nbd_request_check(&r->w.t->session, &q);
+	if (!error && r->w.lost)
+		error = NBD_EIO;
+	if (r->w.t->write_through)
+		q.flags |= NBD_FUA;
 	if (q.type == NBD_WRITE)
 		went = write_begins(r, &q, error);
 	else
@@ -228,8 +266,15 @@ static enum went next(struct reader *r)
 
 static enum went all_there_is(struct reader *r)
 {
+	struct serv_cache *cache = r->w.t->cache;
 	enum went went = WENT_ON;
 
+	/* Before the requests: a write would make a truncated file long again, with zeroes in the gap. */
+	if (r->at < r->end || r->write.on) {
+		r->w.lost |= serv_cache_disk_gone(cache);
+		if (atomic_load_explicit(&cache->losses, memory_order_relaxed) != r->w.t->losses)
+			(void)serv_requests_intact(&r->w, false);
+	}
 	while (went == WENT_ON) {
 		if (r->w.error || atomic_load_explicit(r->w.t->cut, memory_order_acquire))
 			return WENT_END;
@@ -240,7 +285,7 @@ static enum went all_there_is(struct reader *r)
 
 /* ---- input ---- */
 
-/* False: there is none (without wait), or the connection is at its end (r->w.error). */
+/* False: there is none (at once, or with wait for IDLE_S), or the connection is at its end (r->w.error). */
 static bool receive(struct reader *r, bool wait)
 {
 	struct incoming *i = &r->write;
@@ -267,7 +312,28 @@ static bool receive(struct reader *r, bool wait)
 	}
 	if (n == 0 || (n < 0 && n != -EAGAIN))
 		r->w.error = n ? (int)n : -EPIPE;
+	if (n > 0)
+		r->silent_s = 0;
 	return n > 0;
+}
+
+/* Nothing is at the disk, and the client has sent nothing for IDLE_S. */
+static void idle(struct reader *r)
+{
+	if (r->silent_s)
+		return;
+	r->silent_s = IDLE_S;
+	serv_requests_release(&r->w);
+	(void)madvise(r->w.out, SERV_OUT_SIZE, MADV_DONTNEED);
+	if (r->at == r->end)
+		(void)madvise(r->in, IN_SIZE, MADV_DONTNEED);
+}
+
+/* The only request is a WRITE whose data is still coming. */
+static void await_data(struct reader *r)
+{
+	if (!receive(r, true) && !r->w.error && (r->silent_s += IDLE_S) >= STALLED_S)
+		r->w.error = -ETIMEDOUT;
 }
 
 /* A wake-up takes longer than a small request does. A client that is far away, or idle, is never polled for twice. */
@@ -282,7 +348,8 @@ static void await_input(struct reader *r)
 	while (r->small && r->prompt && clu_spin(until))
 		if (receive(r, false) || r->w.error)
 			return;
-	(void)receive(r, true);
+	if (!receive(r, true) && !r->w.error)
+		idle(r);
 	r->prompt = clu_spin_now() < until;
 }
 
@@ -299,6 +366,8 @@ static void serve(struct reader *r)
 		serv_answer_flush(&r->w);
 		if (!r->w.n_waiting)
 			await_input(r);
+		else if (r->w.n_waiting == 1 && r->write.on && r->write.req)
+			await_data(r);
 		else if (more && nbd_link_pending(r->w.t->link))
 			(void)receive(r, false);
 		else if (serv_requests_wait(&r->w, more) && more)
@@ -311,9 +380,10 @@ void serv_transmit(struct serv_transmit *t)
 	struct reader r = { .w = { .t = t, .pipe = { -1, -1 } } };
 
 	(void)prctl(PR_SET_TIMERSLACK, 1000); /* the usual 50 us would double SERV_COALESCE_NS */
-	r.in = malloc(IN_SIZE);
-	r.w.out = malloc(SERV_OUT_SIZE);
-	if (r.in && r.w.out && serv_requests_init(&r.w) == 0) {
+	(void)setsockopt(t->link->fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){ .tv_sec = IDLE_S }, sizeof(struct timeval));
+	r.in = mmap(NULL, IN_SIZE + SERV_OUT_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	if (r.in != MAP_FAILED) {
+		r.w.out = r.in + IN_SIZE;
 		if (!t->link->tls && !t->disk->direct && pipe2(r.w.pipe, O_CLOEXEC) == 0) {
 			int size = fcntl(r.w.pipe[1], F_SETPIPE_SZ, 2 * PIPE_SIZE);
 
@@ -327,11 +397,10 @@ void serv_transmit(struct serv_transmit *t)
 		while (r.w.n_waiting)
 			(void)serv_requests_wait(&r.w, false);
 		serv_answer_flush(&r.w);
+		(void)munmap(r.in, IN_SIZE + SERV_OUT_SIZE);
 	}
 	for (unsigned i = 0; i < 2; i++)
 		if (r.w.pipe[i] >= 0)
 			close(r.w.pipe[i]);
-	serv_requests_fini(&r.w);
-	free(r.in);
-	free(r.w.out);
+	serv_requests_release(&r.w);
 }

@@ -5,6 +5,7 @@
 
 #include <corosync/cmap.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -62,6 +63,17 @@ void gnbd_self_standalone(struct gnbd_self *ret)
 	memset(ret, 0, sizeof(*ret));
 	if (gethostname(ret->name, sizeof(ret->name) - 1) < 0)
 		snprintf(ret->name, sizeof(ret->name), "localhost");
+}
+
+void gnbd_self_boot(char *ret, size_t size)
+{
+	int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+	ssize_t n = fd < 0 ? -1 : read(fd, ret, size - 1);
+
+	ret[n > 0 ? n : 0] = '\0';
+	ret[strcspn(ret, "\n")] = '\0';
+	if (fd >= 0)
+		close(fd);
 }
 
 int gnbd_self_key_of(const char *node, uint8_t ret[GNBD_KEY_BYTES], struct clu_buf *why)

@@ -15,12 +15,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "clu_client.h"
 #include "clu_path.h"
+#include "clu_running.h"
 #include "clu_store.h"
 
 #define FILE_MAX 4096u
 #define RESEND_S 5u /* what a dead connection has left unanswered is sent again only when this time is over */
-#define FOREVER_S 1000000u /* the kernel counts in ticks, 32 bits of them */
+#define ASK_MS 10000u
+#define PLAIN_NAME_MAX 40u
 
 enum kind { TEXT,
 	NUMBER,
@@ -51,6 +54,14 @@ static const struct field {
 	FIELD(readonly, FLAG),
 	FIELD(cached, FLAG),
 	FIELD(standalone, FLAG),
+	FIELD(version, NUMBER),
+	FIELD(disk_id, TEXT),
+	FIELD(attachment, TEXT),
+	FIELD(server_boot, TEXT),
+	FIELD(bytes, LARGE),
+	FIELD(epoch, LARGE),
+	FIELD(fenced_us, LARGE),
+	FIELD(since_us, LARGE),
 #undef FIELD
 };
 #define N_FIELDS (sizeof(fields) / sizeof(*fields))
@@ -192,7 +203,7 @@ void gnbd_state_times(const struct gnbd_state *s, uint32_t *ret_request, uint32_
 	uint32_t half = s->timeout / 2 ? s->timeout / 2 : 1;
 
 	*ret_request = s->timeout && half < RESEND_S ? half : RESEND_S;
-	*ret_dead = s->timeout ? (s->timeout > *ret_request ? s->timeout - *ret_request : 1) : FOREVER_S;
+	*ret_dead = s->timeout ? (s->timeout > *ret_request ? s->timeout - *ret_request : 1) : GNBD_FOREVER_S;
 }
 
 static int by_index(const void *a, const void *b)
@@ -220,11 +231,69 @@ unsigned gnbd_state_all(struct gnbd_state *ret, unsigned max)
 	return n;
 }
 
-bool gnbd_state_alive(const struct gnbd_state *s)
+void gnbd_state_backend(const struct gnbd_state *s, char ret[GNBD_BACKEND_MAX])
 {
-	char path[64], comm[32] = "";
+	snprintf(ret, GNBD_BACKEND_MAX, "%s:%u/%s", s->server, s->port, s->name);
+}
+
+bool gnbd_state_sysfs(const struct gnbd_state *s, const char *name, char *ret, size_t size)
+{
+	char path[96];
+	ssize_t n;
 	int fd;
 
+	snprintf(path, sizeof(path), "/sys/block/nbd%u/%s", s->index, name);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	n = read(fd, ret, size - 1);
+	close(fd);
+	ret[n > 0 ? n : 0] = '\0';
+	ret[strcspn(ret, "\n")] = '\0';
+	return true;
+}
+
+bool gnbd_state_has_device(const struct gnbd_state *s)
+{
+	char backend[GNBD_BACKEND_MAX], want[GNBD_BACKEND_MAX];
+
+	gnbd_state_backend(s, want);
+	errno = 0;
+	/* A shortage of memory or descriptors is no sign that the device has gone. */
+	if (!gnbd_state_sysfs(s, "backend", backend, sizeof(backend)))
+		return errno != ENOENT && errno != ENODEV;
+	return !*backend || !strcmp(backend, want);
+}
+
+void gnbd_state_daemon(const struct gnbd_state *s, char ret[GNBD_DAEMON_MAX])
+{
+	const size_t plain = strspn(s->name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+
+	snprintf(ret, GNBD_DAEMON_MAX, "gnbd_recvd-%.*s", (int)PLAIN_NAME_MAX,
+		!s->name[plain] && plain <= PLAIN_NAME_MAX ? s->name : s->import);
+}
+
+int gnbd_state_ask(const struct gnbd_state *s, const char *request)
+{
+	struct clu_buf answer = CLU_BUF_INIT;
+	char daemon[GNBD_DAEMON_MAX];
+	int r;
+
+	gnbd_state_daemon(s, daemon);
+	r = clu_client_once(daemon, request, strlen(request), ASK_MS, &answer);
+	clu_buf_free(&answer);
+	return r;
+}
+
+bool gnbd_state_alive(const struct gnbd_state *s)
+{
+	char path[GNBD_DAEMON_MAX], comm[32] = "";
+	int fd;
+
+	if (s->version) {
+		gnbd_state_daemon(s, path);
+		return clu_running(path);
+	}
 	/* A number that was given anew belongs to another program. */
 	snprintf(path, sizeof(path), "/proc/%u/comm", s->pid);
 	fd = s->pid ? open(path, O_RDONLY | O_CLOEXEC) : -1;

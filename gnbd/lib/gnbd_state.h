@@ -12,6 +12,10 @@
 #include "clu_buf.h"
 
 #define GNBD_MAX_IMPORTS 512u
+#define GNBD_STATE_VERSION 1u /* from 1 on the receiver has an admin socket */
+#define GNBD_BACKEND_MAX 600u
+#define GNBD_DAEMON_MAX 64u
+#define GNBD_FOREVER_S 1000000u /* the kernel counts in ticks, 32 bits of them */
 
 struct gnbd_state {
 	char name[256], server[256], node[256], uid[64], import[40];
@@ -20,6 +24,10 @@ struct gnbd_state {
 	uint64_t sectors;
 	bool readonly, cached, standalone;
 	char state[24]; /* normal, reconnecting, timed out, fenced, failed */
+	uint32_t version;
+	/* What is behind the device: see struct recv_origin. */
+	char disk_id[33], attachment[33], server_boot[64];
+	uint64_t bytes, epoch, fenced_us, since_us;
 };
 
 /* Below RUN; the path of one import's file. */
@@ -35,13 +43,23 @@ void gnbd_state_remove(const struct gnbd_state *s);
 /* /dev/gnbd/NAME and /dev/gnbdINDEX. 0 or negative errno. */
 int gnbd_state_link(const struct gnbd_state *s);
 /*
- * The driver's two times, in seconds: until a connection counts as dead when it does not answer, and how long requests wait
- * for a new one. Together they are the import's timeout.
+ * COMPAT: the driver's two times for a receiver of version 0, in seconds: until a connection counts as dead when it does not
+ * answer, and how long requests wait for a new one. Together they are the import's timeout.
  */
 void gnbd_state_times(const struct gnbd_state *s, uint32_t *ret_request, uint32_t *ret_dead);
 /* All, by device number; how many. */
 unsigned gnbd_state_all(struct gnbd_state *ret, unsigned max);
-/* Its receiver runs. */
+/* The name by which the kernel knows what is behind the device. */
+void gnbd_state_backend(const struct gnbd_state *s, char ret[GNBD_BACKEND_MAX]);
+/* The first line of the device's file in sysfs. False: there is none. */
+bool gnbd_state_sysfs(const struct gnbd_state *s, const char *name, char *ret, size_t size);
+/* The kernel still has the device that the receiver made. */
+bool gnbd_state_has_device(const struct gnbd_state *s);
+/* The name of its receiver as a daemon: of the admin socket, the lock file and the log. */
+void gnbd_state_daemon(const struct gnbd_state *s, char ret[GNBD_DAEMON_MAX]);
+/* A request to its receiver (recv_core.h). 0 or negative errno. */
+int gnbd_state_ask(const struct gnbd_state *s, const char *request);
+/* Its receiver runs, or is about to be started again. */
 bool gnbd_state_alive(const struct gnbd_state *s);
 
 #endif

@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 
 #define MAX_DEAD 64u
+#define DISCONNECT_ON_CLOSE 2u /* NBD_CFLAG_DISCONNECT_ON_CLOSE of linux/nbd.h, whose other names clash with ours */
 
 struct nbd_kernel {
 	struct nl_sock *sock, *hear;
@@ -100,10 +101,12 @@ static int ask(struct nbd_kernel *k, uint8_t command, const struct nbd_kernel_de
 		r = nla_put_u64(m, NBD_ATTR_BLOCK_SIZE_BYTES, d->block);
 	if (!r && d->flags)
 		r = nla_put_u64(m, NBD_ATTR_SERVER_FLAGS, d->flags);
-	if (!r && d->timeout_s)
+	if (!r && (d->timeout_s || d->no_timeout))
 		r = nla_put_u64(m, NBD_ATTR_TIMEOUT, d->timeout_s);
 	if (!r && d->dead_s)
 		r = nla_put_u64(m, NBD_ATTR_DEAD_CONN_TIMEOUT, d->dead_s);
+	if (!r && d->end_on_close)
+		r = nla_put_u64(m, NBD_ATTR_CLIENT_FLAGS, DISCONNECT_ON_CLOSE);
 	if (!r && d->backend)
 		r = nla_put_string(m, NBD_ATTR_BACKEND_IDENTIFIER, d->backend);
 	if (!r)

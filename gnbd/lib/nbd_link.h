@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* A connection as bytes, plain or through TLS. One thread at a time; shutdown(2) of the socket ends every wait. */
+/*
+ * A connection as bytes, plain or through TLS. One thread may send while one receives;
+ * shutdown(2) of the socket ends every wait.
+ */
 #ifndef NBD_LINK_H
 #define NBD_LINK_H
 
@@ -15,7 +18,7 @@ struct nbd_link {
 	struct nbd_tls *tls; /* NULL: plain */
 };
 
-/* At least one byte; 0 = the client has ended; -EAGAIN (only without wait), or another negative errno. */
+/* At least one byte; 0 = the client has ended; -EAGAIN (without wait, or after SO_RCVTIMEO), or another negative errno. */
 int64_t nbd_link_recv(struct nbd_link *l, void *buf, size_t size, bool wait);
 /* Exactly size bytes by the time given (CLOCK_MONOTONIC, ms). 0, -ETIMEDOUT, -EPIPE or another negative errno. */
 int nbd_link_recv_all(struct nbd_link *l, void *buf, size_t size, uint64_t until_ms);

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <gnutls/gnutls.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,20 +14,30 @@
 
 #include "nbd_link.h"
 
-/* Forward secrecy always; certificates never. */
-#define PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-PSK:+DHE-PSK"
+/*
+ * Forward secrecy always; certificates never. A pre-shared key rules AES-256-GCM out in TLS 1.3, and GnuTLS would then choose
+ * ChaCha20, which is several times slower than AES-128-GCM on a processor with AES instructions.
+ */
+#define CIPHERS "-CIPHER-ALL:+AES-128-GCM:+AES-256-GCM:+CHACHA20-POLY1305:%SERVER_PRECEDENCE"
+#define PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-PSK:+DHE-PSK:" CIPHERS
+#define RECORD_ROOM (20u * 1024) /* for the largest record, and a key update in front of it */
 #define OUT_SIZE (256u * 1024)
 #define IN_SIZE (128u * 1024)
 
+/*
+ * A key update changes the state of both directions, so GnuTLS is called under a lock. It sees the two buffers only: the socket
+ * is read and written outside of the lock, where a wait holds the other direction up in no way.
+ */
 struct nbd_tls {
+	pthread_mutex_t lock;
 	gnutls_session_t session;
 	gnutls_psk_server_credentials_t server;
 	gnutls_psk_client_credentials_t client;
 	int fd;
-	bool wait; /* what the present call of recv wants */
+	int error; /* of a receive that had data to deliver first */
 	nbd_tls_key_fn key;
 	void *ctx;
-	size_t n_out; /* encrypted, not sent yet */
+	size_t n_out; /* encrypted, not sent yet; under the lock */
 	size_t in_at, n_in; /* from the socket, not asked for by GnuTLS yet */
 	uint8_t out[OUT_SIZE];
 	uint8_t in[IN_SIZE];
@@ -36,29 +47,46 @@ struct nbd_tls {
 
 static int flush(struct nbd_tls *t)
 {
-	size_t at = 0;
+	size_t at = 0, end;
 
-	while (at < t->n_out) {
-		ssize_t n = send(t->fd, t->out + at, t->n_out - at, MSG_NOSIGNAL);
+	(void)pthread_mutex_lock(&t->lock);
+	end = t->n_out;
+	(void)pthread_mutex_unlock(&t->lock);
+	while (at < end) {
+		ssize_t n = send(t->fd, t->out + at, end - at, MSG_NOSIGNAL);
 
 		if (n < 0 && errno != EINTR)
 			return -errno;
 		at += n > 0 ? (size_t)n : 0;
 	}
-	t->n_out = 0;
+	(void)pthread_mutex_lock(&t->lock);
+	t->n_out -= end;
+	memmove(t->out, t->out + end, t->n_out);
+	(void)pthread_mutex_unlock(&t->lock);
 	return 0;
+}
+
+/* GnuTLS asks for a header of 5 bytes, then for a record: one call to the kernel serves many of both. As recv(2). */
+static int64_t fill(struct nbd_tls *t, bool wait)
+{
+	ssize_t n;
+
+	do
+		n = recv(t->fd, t->in, IN_SIZE, wait ? 0 : MSG_DONTWAIT);
+	while (n < 0 && errno == EINTR);
+	t->in_at = 0;
+	t->n_in = n > 0 ? (size_t)n : 0;
+	return n < 0 ? -errno : n;
 }
 
 static ssize_t push(gnutls_transport_ptr_t ptr, const void *data, size_t len)
 {
 	struct nbd_tls *t = ptr;
 
-	if (len > OUT_SIZE - t->n_out && flush(t) < 0) {
-		gnutls_transport_set_errno(t->session, EIO);
+	if (len > OUT_SIZE - t->n_out) {
+		gnutls_transport_set_errno(t->session, EAGAIN);
 		return -1;
 	}
-	if (len > OUT_SIZE)
-		len = OUT_SIZE;
 	memcpy(t->out + t->n_out, data, len);
 	t->n_out += len;
 	return (ssize_t)len;
@@ -67,19 +95,10 @@ static ssize_t push(gnutls_transport_ptr_t ptr, const void *data, size_t len)
 static ssize_t pull(gnutls_transport_ptr_t ptr, void *buf, size_t size)
 {
 	struct nbd_tls *t = ptr;
-	ssize_t n;
 
-	/* GnuTLS asks for a header of 5 bytes, then for a record: one call to the kernel serves many of both. */
 	if (t->in_at == t->n_in) {
-		do
-			n = recv(t->fd, t->in, IN_SIZE, t->wait ? 0 : MSG_DONTWAIT);
-		while (n < 0 && errno == EINTR);
-		if (n < 0)
-			gnutls_transport_set_errno(t->session, errno);
-		if (n <= 0)
-			return n;
-		t->in_at = 0;
-		t->n_in = (size_t)n;
+		gnutls_transport_set_errno(t->session, EAGAIN);
+		return -1;
 	}
 	if (size > t->n_in - t->in_at)
 		size = t->n_in - t->in_at;
@@ -116,6 +135,7 @@ static int new_session(int fd, unsigned flags, struct nbd_tls **ret)
 	if (!t)
 		return -ENOMEM;
 	t->fd = fd;
+	(void)pthread_mutex_init(&t->lock, NULL);
 	*ret = t;
 	if (gnutls_init(&t->session, flags | GNUTLS_NO_SIGNAL) < 0) {
 		t->session = NULL;
@@ -148,8 +168,14 @@ static int shake_hands(struct nbd_tls *t, uint64_t until_ms, struct clu_buf *why
 			clu_buf_str(why, "TLS failed: the other side does not go on with the handshake");
 			return -ETIMEDOUT;
 		}
-		if (r == GNUTLS_E_AGAIN)
-			(void)poll(&p, 1, (int)(until_ms - now));
+		if (r == GNUTLS_E_AGAIN && t->in_at == t->n_in && poll(&p, 1, (int)(until_ms - now)) > 0) {
+			int64_t n = fill(t, false);
+
+			if (n <= 0 && n != -EAGAIN) {
+				clu_buf_str(why, "TLS failed: the other side ended the connection; see that both have the same key");
+				return -EPROTO;
+			}
+		}
 	}
 }
 
@@ -218,30 +244,49 @@ void nbd_tls_free(struct nbd_tls *t)
 		gnutls_psk_free_server_credentials(t->server);
 	if (t->client)
 		gnutls_psk_free_client_credentials(t->client);
+	(void)pthread_mutex_destroy(&t->lock);
 	free(t);
 }
 
 /* ---- data ---- */
 
+/* As many records as have arrived, without a further call to the kernel. */
+static size_t decrypt(struct nbd_tls *t, uint8_t *buf, size_t size)
+{
+	size_t got = 0;
+
+	(void)pthread_mutex_lock(&t->lock);
+	while (got < size && !t->error && (t->in_at < t->n_in || gnutls_record_check_pending(t->session))) {
+		ssize_t n = gnutls_record_recv(t->session, buf + got, size - got);
+
+		if (n > 0)
+			got += (size_t)n;
+		else if (n != GNUTLS_E_AGAIN && n != GNUTLS_E_INTERRUPTED) /* AGAIN also follows a key update */
+			t->error = n ? -EIO : -EPIPE;
+	}
+	(void)pthread_mutex_unlock(&t->lock);
+	return got;
+}
+
 int64_t nbd_tls_recv(struct nbd_tls *t, void *buf, size_t size, bool wait)
 {
-	ssize_t n;
+	for (;;) {
+		int64_t n = (int64_t)decrypt(t, buf, size);
 
-	t->wait = wait;
-	do
-		n = gnutls_record_recv(t->session, buf, size);
-	while (n == GNUTLS_E_INTERRUPTED || (n == GNUTLS_E_AGAIN && wait));
-	t->wait = false;
-	if (n >= 0)
-		return n;
-	return n == GNUTLS_E_AGAIN ? -EAGAIN : n == GNUTLS_E_PREMATURE_TERMINATION ? 0
-										   : -EIO;
+		if (n)
+			return n;
+		if (t->error)
+			return t->error == -EPIPE ? 0 : t->error;
+		n = fill(t, wait);
+		if (n <= 0)
+			return n;
+	}
 }
 
 bool nbd_tls_pending(const struct nbd_tls *t)
 {
 	/* When recv has said EAGAIN, GnuTLS has taken all of `in`. */
-	return t->in_at < t->n_in || gnutls_record_check_pending(t->session) > 0;
+	return t->error || t->in_at < t->n_in || gnutls_record_check_pending(t->session) > 0;
 }
 
 int nbd_tls_send(struct nbd_tls *t, const struct iovec *v, unsigned n)
@@ -251,9 +296,16 @@ int nbd_tls_send(struct nbd_tls *t, const struct iovec *v, unsigned n)
 		size_t left = v[i].iov_len;
 
 		while (left) {
-			ssize_t sent = gnutls_record_send(t->session, at, left);
+			ssize_t sent;
+			bool full;
 
+			(void)pthread_mutex_lock(&t->lock);
+			sent = gnutls_record_send(t->session, at, left);
+			full = t->n_out > OUT_SIZE - RECORD_ROOM;
+			(void)pthread_mutex_unlock(&t->lock);
 			if (sent < 0 && sent != GNUTLS_E_INTERRUPTED && sent != GNUTLS_E_AGAIN)
+				return -EIO;
+			if (full && flush(t) < 0)
 				return -EIO;
 			if (sent > 0) {
 				at += sent;

@@ -16,6 +16,7 @@
 #include "gnbd_say.h"
 #include "gnbd_state.h"
 #include "nbd_kernel.h"
+#include "recv_core.h"
 
 static void usage(void)
 {
@@ -70,15 +71,28 @@ static bool number(const char *text, uint32_t *ret)
 	return false;
 }
 
-/* The receiver takes the new time over when it next brings the device connections. */
+/* COMPAT: a receiver of an earlier release leaves the timeout to the kernel, and reads it from its state file. */
+static int change_in_kernel(struct gnbd_state *s, struct clu_buf *why)
+{
+	char backend[GNBD_BACKEND_MAX];
+	struct nbd_kernel_device d = { .index = s->index, .backend = backend };
+	struct nbd_kernel *k = NULL;
+	int r = nbd_kernel_open(&k, why);
+
+	gnbd_state_backend(s, backend);
+	gnbd_state_times(s, &d.timeout_s, &d.dead_s);
+	if (!r)
+		r = nbd_kernel_change(k, &d);
+	nbd_kernel_close(k);
+	return r < 0 ? r : gnbd_state_write(s);
+}
+
 static int change(uint32_t minor, uint32_t timeout)
 {
 	struct gnbd_state *all = calloc(GNBD_MAX_IMPORTS, sizeof(*all)), *s = NULL;
 	unsigned n = all ? gnbd_state_all(all, GNBD_MAX_IMPORTS) : 0;
 	struct clu_buf why = CLU_BUF_INIT;
-	struct nbd_kernel *k = NULL;
-	struct nbd_kernel_device d = { .index = minor };
-	char backend[600];
+	char request[32];
 	int r;
 
 	for (unsigned i = 0; i < n; i++)
@@ -90,15 +104,11 @@ static int change(uint32_t minor, uint32_t timeout)
 		return 1;
 	}
 	s->timeout = timeout;
-	snprintf(backend, sizeof(backend), "%s:%u/%s", s->server, s->port, s->name);
-	d.backend = backend;
-	gnbd_state_times(s, &d.timeout_s, &d.dead_s);
-	r = nbd_kernel_open(&k, &why);
-	if (!r)
-		r = nbd_kernel_change(k, &d);
-	if (!r)
-		r = gnbd_state_write(s);
-	nbd_kernel_close(k);
+	snprintf(request, sizeof(request), RECV_TIMEOUT "%u", timeout);
+	if (!s->version)
+		r = change_in_kernel(s, &why);
+	else
+		r = gnbd_state_alive(s) ? gnbd_state_ask(s, request) : gnbd_state_write(s);
 	if (r < 0)
 		gnbd_error("cannot change the timeout of %s: %s", s->name, why.len ? clu_buf_text(&why) : strerror(-r));
 	clu_buf_free(&why);

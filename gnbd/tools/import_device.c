@@ -22,6 +22,7 @@
 #include "clu_table.h"
 #include "gnbd_say.h"
 #include "nbd_kernel.h"
+#include "recv_core.h"
 
 #define END_MS 30000 /* for a receiver to end its device */
 #define LOOK_MS 50
@@ -63,42 +64,24 @@ static bool is_open(const struct gnbd_state *s)
 	return found;
 }
 
-static bool read_sys(const struct gnbd_state *s, const char *what, char *ret, size_t size)
-{
-	char path[96];
-	ssize_t n;
-	int fd;
-
-	snprintf(path, sizeof(path), "/sys/block/nbd%u/%s", s->index, what);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return false;
-	n = read(fd, ret, size - 1);
-	close(fd);
-	ret[n > 0 ? n : 0] = '\0';
-	ret[strcspn(ret, "\n")] = '\0';
-	return true;
-}
-
-/* It is still the device that the receiver made. */
-static bool exists(const struct gnbd_state *s)
-{
-	char backend[600], want[600];
-
-	snprintf(want, sizeof(want), "%s:%u/%s", s->server, s->port, s->name);
-	return read_sys(s, "backend", backend, sizeof(backend)) && !strcmp(backend, want);
-}
-
 void import_look(const struct gnbd_state *s, struct import_seen *ret)
 {
 	char text[64];
 	unsigned reads = 0, writes = 0;
 
 	ret->open = is_open(s);
-	ret->connected = gnbd_state_alive(s) && !strcmp(s->state, "normal") && exists(s);
-	if (read_sys(s, "inflight", text, sizeof(text)))
+	ret->connected = gnbd_state_alive(s) && !strcmp(s->state, "normal") && gnbd_state_has_device(s);
+	if (gnbd_state_sysfs(s, "inflight", text, sizeof(text)))
 		(void)sscanf(text, "%u %u", &reads, &writes);
 	ret->pending = reads + writes > 0;
+}
+
+/* Why every request of the import fails for good; NULL: it does not. */
+static const char *failure(const struct gnbd_state *s)
+{
+	if (!strcmp(s->state, recv_state_name(RECV_S_FENCED)))
+		return "this node was fenced";
+	return strcmp(s->state, recv_state_name(RECV_S_FAILED)) ? NULL : "the server has lost writes";
 }
 
 /* ---- list ---- */
@@ -108,9 +91,12 @@ static void print(const struct gnbd_state *s, const struct import_seen *k)
 	printf("Device name : %s\n----------------------\n", s->name);
 	printf("    Minor # : %u\n sysfs name : /block/nbd%u\n     Server : %s\n       Port : %u\n", s->index, s->index,
 		s->server, s->port);
-	printf("      State : %s %s %s\n   Readonly : %s\n    Sectors : %llu\n\n", k->open ? "Open" : "Close",
+	printf("      State : %s %s %s\n   Readonly : %s\n    Sectors : %llu\n", k->open ? "Open" : "Close",
 		k->connected ? "Connected" : "Disconnected", k->pending ? "Pending" : "Clear", s->readonly ? "Yes" : "No",
 		(unsigned long long)s->sectors);
+	if (failure(s))
+		printf("     Failed : %s; unmount it, and import it again\n", failure(s));
+	printf("\n");
 }
 
 int import_list(bool json)
@@ -185,6 +171,8 @@ static int run_receiver(const struct gnbd_state *s, bool adopt)
 	return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
 }
 
+static int remove_state(const struct gnbd_state *s, bool override);
+
 /* -1: there was nothing to do. */
 static int import_one(struct import_server *s, const Hawser__GnbdAnswer *a, const Hawser__GnbdExport *e,
 	const struct import_wish *w)
@@ -203,10 +191,19 @@ static int import_one(struct import_server *s, const Hawser__GnbdAnswer *a, cons
 				s->host, old.server, e->name);
 			return 1;
 		}
-		if (gnbd_state_alive(&old))
+		if (failure(&old) && is_open(&old)) {
+			gnbd_error("cannot import %s again: its device has failed since %s, and is still in use; unmount it first",
+				e->name, failure(&old));
+			return 1;
+		}
+		if (failure(&old)) {
+			if (remove_state(&old, false))
+				return 1;
+		} else if (gnbd_state_alive(&old)) {
 			return -1;
-		if (exists(&old))
+		} else if (gnbd_state_has_device(&old)) {
 			return run_receiver(&old, true);
+		}
 	}
 	if (!e->cached && s->standalone) {
 		gnbd_error("cannot import uncached devices while using the -n option");
@@ -220,10 +217,7 @@ static int import_one(struct import_server *s, const Hawser__GnbdAnswer *a, cons
 	new.timeout = w->timeout ? w->timeout : e->timeout;
 	new.cached = e->cached;
 	new.standalone = s->standalone;
-	/*
-	 * What has timed out is sent again on another connection, and must not meet there what the server still has from the
-	 * first one. In a cluster the receiver sees to that; without one the kernel has the sockets to itself.
-	 */
+	/* Several connections share the work of TLS, which a stand-alone import does not have. */
 	new.connections = s->standalone ? 1 : w->connections;
 	if (run_receiver(&new, false)) {
 		gnbd_error("cannot import %s from %s: see above", e->name, s->host);
@@ -277,7 +271,7 @@ static int remove_orphan(const struct gnbd_state *s)
 {
 	struct clu_buf why = CLU_BUF_INIT;
 	struct nbd_kernel *k = NULL;
-	int r = exists(s) ? nbd_kernel_open(&k, &why) : 0;
+	int r = gnbd_state_has_device(s) ? nbd_kernel_open(&k, &why) : 0;
 
 	if (k)
 		r = nbd_kernel_disconnect(k, s->index);
@@ -294,6 +288,7 @@ static int remove_orphan(const struct gnbd_state *s)
 
 static int remove_state(const struct gnbd_state *s, bool override)
 {
+	struct gnbd_state left;
 	unsigned waited = 0;
 
 	if (!override && is_open(s)) {
@@ -302,17 +297,22 @@ static int remove_state(const struct gnbd_state *s, bool override)
 			s->name, s->index);
 		return 1;
 	}
-	if (!gnbd_state_alive(s))
-		return remove_orphan(s);
-	for (struct gnbd_state now; gnbd_state_read(s->name, &now) == 0; waited += LOOK_MS) {
-		if (gnbd_state_alive(&now) && waited % 1000 == 0)
-			(void)kill((pid_t)now.pid, SIGTERM);
+	for (struct gnbd_state now = *s; gnbd_state_alive(&now); waited += LOOK_MS) {
 		if (waited > END_MS) {
 			gnbd_error("cannot remove %s: its receiver (process %u) does not end", s->name, now.pid);
 			return 1;
 		}
+		if (waited % 1000 == 0 && gnbd_state_read(s->name, &left) == 0) {
+			now = left;
+			if (!now.version) /* COMPAT: a receiver of an earlier release */
+				(void)kill((pid_t)now.pid, SIGTERM);
+			else if (gnbd_state_ask(&now, RECV_REMOVE) == -ETIMEDOUT)
+				waited += END_MS / 3;
+		}
 		pause_ms(LOOK_MS);
 	}
+	if (gnbd_state_read(s->name, &left) == 0)
+		return remove_orphan(&left);
 	gnbd_print("removed gnbd device %s", s->name);
 	return 0;
 }
@@ -350,7 +350,7 @@ static int revive(const struct gnbd_state *s, bool remove_dead)
 {
 	if (gnbd_state_alive(s))
 		return 0;
-	if (exists(s) && !run_receiver(s, true)) {
+	if (gnbd_state_has_device(s) && !run_receiver(s, true)) {
 		gnbd_print("restarted the receiver of %s", s->name);
 		return 0;
 	}

@@ -99,6 +99,24 @@ def test_fenced_in_the_middle_of_writes(cluster):
         n3.run("gnbd_import", "-u", "n2", "-t", SERVER, check=True)
 
 
+def test_fence_outlives_the_server(cluster):
+    n1, n2, n3 = cluster.lab.nodes
+    n3.run("gnbd_import", "-s", "n2", "-t", SERVER, check=True)
+    for flag, node in (("-s", "n3"), ("-u", "n2")):
+        assert "is fenced itself" in n2.run("gnbd_import", flag, node, "-t", SERVER).err
+    n1.run("gnbd_serv", "-K", check=True)
+    n1.run("flock", "/run/hawser/gnbd_serv.pid", "sh", "-c",
+           "cd /var/lib/hawser; cp gnbd_serv.fenced whole; truncate -s 5 gnbd_serv.fenced", check=True)
+    assert "gnbd_serv.fenced:1: " in n1.run("gnbd_serv").err
+    n1.run("flock", "/run/hawser/gnbd_serv.pid", "mv", "/var/lib/hawser/whole", "/var/lib/hawser/gnbd_serv.fenced",
+           check=True)
+    n1.run("gnbd_serv", check=True)
+    n1.run("gnbd_export", "-e", "disk", "-d", DISK, "-c", check=True)
+    wait_for(lambda: size(n3, "n3").code == 0, "n3 to be let in", timeout=20)
+    assert size(n2, "n2").code != 0
+    n3.run("gnbd_import", "-u", "n2", "-t", SERVER, check=True)
+
+
 def test_victim_is_cut_off(cluster):
     n1, n2, n3 = cluster.lab.nodes
     start_writer(n2)

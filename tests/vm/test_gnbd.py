@@ -111,6 +111,67 @@ rm read.rc
 """)
 
 
+def test_in_use_outlives_sigterm(sh):
+    sh("""
+serve
+mount -t cgroup2 none /sys/fs/cgroup; mkdir /sys/fs/cgroup/login || fail "a control group"
+sh -c 'echo 0 >/sys/fs/cgroup/login/cgroup.procs; exec gnbd_import -q -n -i 127.0.0.1' || fail "import"
+rmdir /sys/fs/cgroup/login || fail "the receiver is in its caller's control group"
+p=$(sed -n 's/^pid=//p' /run/hawser/gnbd/disk)
+grep 'VmLck:[^0-9]*[1-9]' /proc/$p/status || fail "its memory is not locked"
+[ $(($(cut -d' ' -f9 /proc/$p/stat) & 0x180000)) = $((0x180000)) ] || fail "it is no I/O flusher"
+exec 5</dev/gnbd/disk
+kill $p
+until_true 'grep -q "nobody uses" /var/log/cluster/gnbd_recvd-disk.log'
+echo kept | dd of=/dev/gnbd/disk bs=4k conv=sync,fsync oflag=direct status=none || fail "a write after SIGTERM"
+exec 5<&-
+until_true '[ ! -e /dev/gnbd/disk ] && [ ! -e /proc/$p/exe ]'
+gnbd_serv -q -K
+""")
+
+
+def test_slow_request_and_other_disk(sh):
+    """A write that takes longer than the import's timeout is sent once, and ends. Another disk gets no write."""
+    sh("""
+modprobe -a loop dm-delay && truncate -s 16M slow.img other.img && loop=$(losetup -f --show slow.img) || fail "a disk"
+echo "0 32768 delay $loop 0 0 $loop 0 3000" | dmsetup create --noudevsync slow && dmsetup mknodes || fail "dm-delay"
+put() { echo $1 | dd of=/dev/gnbd/slow bs=4k conv=sync$2 oflag=direct status=none; }
+gnbd_serv -n && gnbd_export -q -e slow -d /dev/mapper/slow -c || fail "export"
+gnbd_import -q -n -i 127.0.0.1 --timeout 2 || fail "import"
+put slow ,fsync || fail "a slow write"
+grep reconnecting /var/log/cluster/gnbd_recvd-slow.log && fail "it has connected again"
+gnbd_export -q -O -r slow && gnbd_export -q -e slow -d /run/other.img -c || fail "another export"
+until_true 'grep -q "another disk" /var/log/cluster/gnbd_recvd-slow.log'
+put wrong && fail "a write to another disk"
+gnbd_import -q -r slow && gnbd_serv -q -K
+until_true 'dmsetup remove --noudevsync slow'; losetup -d $loop; rm slow.img other.img
+""")
+
+
+def test_lost_cache_fails_for_good(sh):
+    """The server finds no record that its cache has survived. Importing again is the way out."""
+    sh("""
+serve
+gnbd_import -q -n -i 127.0.0.1 || fail "import"
+get() { dd if=/dev/gnbd/disk of=/dev/null bs=4k count=1 iflag=direct status=none; }
+exec 5</dev/gnbd/disk
+kill -9 $(pid_of gnbd_serv)
+rm /var/lib/hawser/gnbd/*
+serve 5<&-
+get || fail "nothing was at risk"
+kill -9 $(pid_of gnbd_serv)
+rm /var/lib/hawser/gnbd/*
+kill -9 $(sed -n 's/^pid=//p' /run/hawser/gnbd/disk)    # the next one must assume unflushed writes
+serve 5<&-
+get && fail "a read after the loss"
+gnbd_import | grep "Failed : the server has lost writes" || fail "the list"
+gnbd_import -n -i 127.0.0.1 && fail "an import in use was replaced"
+exec 5<&-
+gnbd_import -q -n -i 127.0.0.1 && get || fail "the new import"
+gnbd_import -q -r disk && gnbd_serv -q -K
+""")
+
+
 def test_encrypted_as_a_node(pair):
     """The kernel cannot do TLS: the receiver stands between it and the server, and the device outlives both as well."""
     one, two = pair

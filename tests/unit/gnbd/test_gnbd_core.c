@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* gnbd_serv's decisions: exports and their names, who is cut off, when that is said to be certain, when it ends. */
+#include "config.h"
+
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -24,6 +26,8 @@ struct world {
 	uint64_t client;
 };
 
+static const char *history; /* of the next core */
+
 static void step(struct world *w, struct clu_event *ev)
 {
 	clu_out_reset(w->out);
@@ -42,9 +46,10 @@ static const struct clu_action *asked(struct world *w, enum gnbd_ask what)
 	return NULL;
 }
 
+/* The last one of its type: the list of fenced nodes is stored after the history. */
 static const struct clu_action *act(struct world *w, enum clu_action_type type)
 {
-	for (unsigned i = 0; i < clu_out_count(w->out); i++)
+	for (unsigned i = clu_out_count(w->out); i--;)
 		if (clu_out_get(w->out, i)->type == type)
 			return clu_out_get(w->out, i);
 	return NULL;
@@ -52,7 +57,7 @@ static const struct clu_action *act(struct world *w, enum clu_action_type type)
 
 static void begin(struct world *w, const char *fenced, bool standalone)
 {
-	const struct gnbd_cfg cfg = { standalone, "/state/fenced", fenced, "/keys/key" };
+	const struct gnbd_cfg cfg = { standalone, "/state/fenced", fenced, "/keys/key", history };
 	struct clu_event ev = { .type = CLU_EV_START, .u.start = { .nodeid = 1, .node_name = "n1" } };
 	struct clu_conf *conf;
 	struct clu_buf errs = CLU_BUF_INIT;
@@ -273,6 +278,151 @@ static void test_list_outlives_the_daemon(void **state)
 	end(&w);
 }
 
+static int32_t answered(struct world *w, Hawser__GnbdLogin *ret_login)
+{
+	const struct clu_action *a = asked(w, GNBD_ASK_ANSWER);
+	Hawser__GnbdAnswer *answer;
+	int32_t error;
+
+	assert_non_null(a);
+	answer = hawser__gnbd_answer__unpack(NULL, a->u.device.len, a->u.device.data);
+	error = answer->error;
+	if (ret_login)
+		*ret_login = *answer->login;
+	hawser__gnbd_answer__free_unpacked(answer, NULL);
+	return error;
+}
+
+static void fence_n2(struct world *w)
+{
+	uint64_t store;
+
+	verb(w, "fence", "n2", "n1");
+	store = act(w, CLU_ACT_STORE)->u.store.id;
+	said(w, GNBD_SAID_CUT, asked(w, GNBD_ASK_CUT)->u.device.id, 0, NULL, 0);
+	stored(w, store, 0);
+	assert_int_equal(answered(w, NULL), 0);
+}
+
+static int32_t log_import_in(struct world *w, const char *import, uint32_t version, Hawser__GnbdLogin *ret)
+{
+	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
+
+	q.verb = (char *)"login";
+	q.import = (char *)import;
+	q.version = version;
+	request(w, &q, "n2");
+	if (asked(w, GNBD_ASK_TAKE))
+		said(w, GNBD_SAID_TAKEN, asked(w, GNBD_ASK_TAKE)->u.device.id, 0, NULL, 0);
+	return answered(w, ret);
+}
+
+static void test_lifted_fence_is_remembered(void **state)
+{
+	Hawser__GnbdLogin l;
+	struct world w;
+	char *text = NULL;
+
+	begin(&w, NULL, false);
+	assert_int_equal(log_import_in(&w, "old", 0, NULL), 0);
+	for (uint64_t stamp = 1000; stamp < 1002; stamp++) { /* the clock stands still */
+		fence_n2(&w);
+		assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
+		assert_true(l.fenced);
+		verb(&w, "unfence", "n2", "n1");
+		for (unsigned i = 0; i < clu_out_count(w.out); i++) {
+			const struct clu_action *a = clu_out_get(w.out, i);
+
+			if (a->type == CLU_ACT_STORE && !strcmp(a->u.store.path, "/state/fenced-history")) {
+				free(text);
+				text = strndup(a->u.store.data, a->u.store.len);
+			}
+		}
+		assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
+		assert_true(!l.fenced && l.fenced_us == stamp);
+	}
+	/* An import of an earlier release does not look at that, so the server refuses it. */
+	assert_int_equal(log_import_in(&w, "old", 0, NULL), -EACCES);
+	assert_int_equal(log_import_in(&w, "old, imported again", 0, NULL), 0);
+	end(&w);
+	history = text;
+	begin(&w, NULL, false);
+	history = NULL;
+	free(text);
+	assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
+	assert_int_equal(l.fenced_us, 1001);
+	end(&w);
+}
+
+static void test_fence_of_a_member_outlives_the_daemon(void **state)
+{
+	static const char *const lists[] = { "n2\tasked\t5\t\n", "n2\tasked\t5\tboot\tmember\n" };
+	struct world w;
+
+	for (unsigned i = 0; i < 2; i++) {
+		begin(&w, lists[i], false);
+		news(&w, false, false, false); /* the server's own fenced is still starting */
+		news(&w, true, false, true);
+		assert_null(asked(&w, GNBD_ASK_ALLOW));
+		news(&w, false, false, true);
+		assert_non_null(memmem(act(&w, CLU_ACT_STORE)->u.store.data, act(&w, CLU_ACT_STORE)->u.store.len, "\taway\n", 6));
+		news(&w, true, false, true);
+		assert_non_null(asked(&w, GNBD_ASK_ALLOW));
+		end(&w);
+	}
+}
+
+static void test_fenced_node_fences_nobody(void **state)
+{
+	struct world w;
+
+	begin(&w, NULL, false);
+	news(&w, true, false, true);
+	fence_n2(&w);
+	verb(&w, "fence", "n1", "n2");
+	assert_int_equal(answered(&w, NULL), -EACCES);
+	verb(&w, "unfence", "n2", "n2");
+	assert_int_equal(answered(&w, NULL), -EACCES);
+	news(&w, false, true, true);
+	verb(&w, "unfence", "n2", "n2");
+	assert_int_equal(answered(&w, NULL), -EACCES);
+	news(&w, false, false, true);
+	verb(&w, "unfence", "n2", "n2"); /* <unfence> at its next start */
+	assert_int_equal(answered(&w, NULL), 0);
+	end(&w);
+}
+
+static void test_fence_that_is_not_stored_fails(void **state)
+{
+	struct world w;
+	uint64_t store;
+
+	begin(&w, NULL, false);
+	verb(&w, "fence", "n2", "n1");
+	store = act(&w, CLU_ACT_STORE)->u.store.id;
+	said(&w, GNBD_SAID_CUT, asked(&w, GNBD_ASK_CUT)->u.device.id, 0, NULL, 0);
+	stored(&w, store, -ENOSPC);
+	assert_int_equal(answered(&w, NULL), -ENOSPC);
+	verb(&w, "fence", "n2", "n1");
+	stored(&w, act(&w, CLU_ACT_STORE)->u.store.id, 0);
+	assert_int_equal(answered(&w, NULL), 0);
+	end(&w);
+}
+
+static void test_damaged_list(void **state)
+{
+#define LINE(text) gnbd_fence_file_check(text, sizeof(text) - 1)
+	assert_int_equal(LINE(""), 0);
+	assert_int_equal(LINE("n2\tvictim\t5\t\nn3\tasked\t6\tb\taway\n"), 0);
+	assert_int_equal(LINE("n2\tvictim\t5\t\nn3\tasked\t6\tb"), 2);
+	assert_int_equal(LINE("\0\0\0\0"), 1);
+	assert_int_equal(LINE("n2\n"), 1);
+	assert_int_equal(LINE("n2\tvictin\t5\t\n"), 1);
+	assert_int_equal(LINE("n2\tvictim\t5x\t\n"), 1);
+	assert_int_equal(LINE("n2\tvictim\t5\t\tawry\n"), 1);
+#undef LINE
+}
+
 static void add(struct world *w, const char *name, bool cached, const char *uid)
 {
 	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
@@ -364,6 +514,11 @@ int main(void)
 		cmocka_unit_test(test_fence_is_confirmed_when_certain),
 		cmocka_unit_test(test_new_start_of_the_machine),
 		cmocka_unit_test(test_list_outlives_the_daemon),
+		cmocka_unit_test(test_lifted_fence_is_remembered),
+		cmocka_unit_test(test_fence_of_a_member_outlives_the_daemon),
+		cmocka_unit_test(test_fenced_node_fences_nobody),
+		cmocka_unit_test(test_fence_that_is_not_stored_fails),
+		cmocka_unit_test(test_damaged_list),
 		cmocka_unit_test(test_exports),
 		cmocka_unit_test(test_what_others_may_ask),
 	};

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "recv_resume.h"
+
+#include <string.h>
+
+/* One server's fences are told apart exactly. Another server's can only be compared by the clocks of both. */
+static bool was_fenced(const struct recv_origin *was, const struct recv_origin *now)
+{
+	if (!now->fenced_us || !was->since_us)
+		return false;
+	return strcmp(was->server, now->server) ? now->fenced_us > was->since_us : now->fenced_us != was->fenced_us;
+}
+
+static bool same_disk(const struct recv_origin *was, const struct recv_origin *now)
+{
+	const struct gnbd_disk_facts *a = &was->disk, *b = &now->disk;
+
+	if (was->size != now->size)
+		return false;
+	if (!*b->attachment) /* the server does not tell */
+		return true;
+	if (*a->uid && *b->uid) {
+		if (strcmp(a->uid, b->uid))
+			return false;
+		/* Two servers may know one disk by different ids: the administrator's id decides between them. */
+		if (strcmp(was->server, now->server))
+			return true;
+	}
+	if (!*a->attachment)
+		return true;
+	if (*a->disk_id || *b->disk_id)
+		return !strcmp(a->disk_id, b->disk_id);
+	return strcmp(a->boot, b->boot) || !strcmp(a->attachment, b->attachment);
+}
+
+enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offer *offer, bool dirty)
+{
+	const uint64_t since_us = origin->since_us;
+
+	if (offer->fenced || was_fenced(origin, &offer->origin))
+		return RECV_FENCED;
+	if (!offer->exported)
+		return RECV_NOT_EXPORTED;
+	if (!same_disk(origin, &offer->origin))
+		return RECV_OTHER_DISK;
+	if (dirty && origin->disk.epoch != offer->origin.disk.epoch)
+		return RECV_CACHE_LOST;
+	if (*offer->origin.disk.attachment)
+		*origin = offer->origin;
+	origin->disk.epoch = offer->origin.disk.epoch;
+	if (since_us)
+		origin->since_us = since_us;
+	return RECV_RESUME;
+}

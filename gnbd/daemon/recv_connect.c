@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <time.h>
+
+#include "recv.h"
+
+#define LOGIN_MS 10000u /* the server answers when the last requests of our old connections have ended */
+
+static void read_login(const Hawser__GnbdAnswer *answer, struct recv_offer *ret)
+{
+	const Hawser__GnbdLogin *l = answer->login;
+	struct recv_origin *o = &ret->origin;
+
+	snprintf(o->server, sizeof(o->server), "%s", answer->server);
+	if (!l) /* COMPAT: a server of an earlier release */
+		return;
+	snprintf(o->disk.uid, sizeof(o->disk.uid), "%s", l->uid);
+	snprintf(o->disk.disk_id, sizeof(o->disk.disk_id), "%s", l->disk_id);
+	snprintf(o->disk.attachment, sizeof(o->disk.attachment), "%s", l->attachment);
+	snprintf(o->disk.boot, sizeof(o->disk.boot), "%s", l->boot);
+	o->disk.epoch = l->epoch;
+	o->fenced_us = l->fenced_us;
+	o->since_us = l->now_us;
+	ret->fenced = l->fenced;
+	ret->exported = l->exported;
+}
+
+static int log_in(struct recv_attempt *a, struct gnbd_remote *r, uint64_t generation, struct recv_offer *ret)
+{
+	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
+	Hawser__GnbdAnswer *answer = NULL;
+	char boot[GNBD_BOOT_MAX + 1];
+	bool answered;
+	int e;
+
+	gnbd_self_boot(boot, sizeof(boot));
+	q.verb = (char *)"login";
+	q.version = GNBD_LOGIN_VERSION;
+	q.boot = boot;
+	q.name = a->s.name;
+	q.import = a->s.import;
+	q.generation = generation;
+	memset(ret, 0, sizeof(*ret));
+	ret->exported = true;
+	e = gnbd_remote_ask(r, &q, &answer, &answered, &a->why);
+	if (!e) {
+		read_login(answer, ret);
+		hawser__gnbd_answer__free_unpacked(answer, NULL);
+	} else if (e == -ETIMEDOUT) {
+		a->alive = true;
+		clu_buf_free(&a->why);
+		clu_buf_str(&a->why, "the server waits for an earlier write that is still at its disk");
+	} else if (e == -EOPNOTSUPP && !answered) { /* another kind of server: it has no old connections of ours to end */
+		clu_buf_free(&a->why);
+		e = 0;
+	}
+	return e;
+}
+
+/*
+ * Finds the death of a server while no request waits. No TCP_USER_TIMEOUT: it would also end the connection to a server whose
+ * disk is too slow for it to read on.
+ */
+static void watch_socket(int fd)
+{
+	static const int on = 1, idle = 10, pause = 5, count = 3;
+
+	(void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof(idle));
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause, sizeof(pause));
+	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
+}
+
+static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_offer *ret)
+{
+	struct gnbd_remote *r = &a->remotes[a->n];
+	int e = gnbd_remote_open(r, a->s.server, (uint16_t)a->s.port, a->id, a->deadline_ms, &a->why);
+
+	if (e < 0)
+		return e;
+	a->n++;
+	watch_socket(r->link.fd);
+	r->until_ms = nbd_now_ms() + LOGIN_MS;
+	e = log_in(a, r, generation, ret);
+	if (e < 0 || !ret->exported)
+		return e;
+	r->until_ms = nbd_now_ms() + RECV_CONNECT_MS;
+	e = gnbd_remote_go(r, a->s.name, &a->session, &a->why);
+	ret->origin.size = a->session.size;
+	/* COMPAT: a server of an earlier release tells of the fence in this text only. */
+	if (e == -EACCES && strstr(clu_buf_text(&a->why), " is fenced: ")) {
+		ret->fenced = true;
+		ret->exported = false;
+		return 0;
+	}
+	return e;
+}
+
+static bool same_origin(const struct recv_origin *a, const struct recv_origin *b)
+{
+	return !strcmp(a->server, b->server) && !strcmp(a->disk.attachment, b->disk.attachment) && a->size == b->size &&
+	       a->disk.epoch == b->disk.epoch && a->fenced_us == b->fenced_us;
+}
+
+void recv_connect(struct recv_attempt *a)
+{
+	unsigned want = a->s.connections && a->s.connections <= NBD_KERNEL_SOCKETS ? a->s.connections : 1;
+	struct recv_offer other;
+	struct timespec t;
+	uint64_t generation;
+
+	(void)clock_gettime(CLOCK_BOOTTIME, &t);
+	generation = (uint64_t)t.tv_sec * 1000000000 + (uint64_t)t.tv_nsec;
+	a->alive = false;
+	a->error = connect_one(a, generation, &a->offer);
+	while (!a->error && a->offer.exported && (a->session.flags & NBD_CAN_MULTI_CONN) && a->n < want) {
+		a->error = connect_one(a, generation, &other);
+		if (a->error || (other.exported && same_origin(&a->offer.origin, &other.origin)))
+			continue;
+		a->error = -EAGAIN;
+		clu_buf_str(&a->why, "the export has changed while the connections were made");
+	}
+}
+
+void recv_probe(struct recv_attempt *a)
+{
+	a->alive = gnbd_remote_open(&a->remotes[0], a->s.server, (uint16_t)a->s.port, a->id, a->deadline_ms, &a->why) == 0;
+	a->n = a->alive;
+	recv_attempt_clear(a);
+}
+
+void recv_attempt_clear(struct recv_attempt *a)
+{
+	while (a->n)
+		gnbd_remote_close(&a->remotes[--a->n]);
+	clu_buf_free(&a->why);
+}

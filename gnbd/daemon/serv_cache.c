@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "serv_cache.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include "clu_path.h"
+#include "clu_store.h"
+#include "serv_identity.h"
+
+#define CLOSED "closed"
+#define RECORD_MAX 128u
+
+/* ---- the record: "EPOCH ATTACHMENT" while the export is open, "EPOCH closed" when its cache is on the disk ---- */
+
+static int store(const struct serv_cache *c, unsigned losses, const char *state)
+{
+	char text[RECORD_MAX];
+	int len = snprintf(text, sizeof(text), "%" PRIu64 " %s\n", serv_cache_epoch(c, losses), state);
+
+	return clu_store_write(c->record, text, (size_t)len, 0600);
+}
+
+/* 0: the record is missing or damaged, or the cache that it speaks of has gone. */
+static uint64_t surviving_epoch(const struct serv_cache *c)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	char state[RECORD_MAX];
+	uint64_t epoch = 0;
+
+	if (clu_store_read(c->record, RECORD_MAX, &text) < 0 ||
+		sscanf(clu_buf_text(&text), "%" SCNu64 " %127s", &epoch, state) != 2 ||
+		(strcmp(state, CLOSED) && strcmp(state, c->attachment)))
+		epoch = 0;
+	clu_buf_free(&text);
+	return epoch;
+}
+
+static uint64_t new_epoch(void)
+{
+	uint64_t n = 0;
+
+	while (getrandom(&n, sizeof(n), 0) < 0 && errno == EINTR)
+		;
+	return n >> 1 | 1;
+}
+
+int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
+	const struct gnbd_disk_facts *facts, struct clu_buf *why)
+{
+	char key[GNBD_ID_MAX + 1];
+
+	*c = (struct serv_cache){ .disk = d, .witness = -1, .lock = PTHREAD_MUTEX_INITIALIZER };
+	if (!spec->cached || spec->readonly)
+		return 0;
+	c->witness = serv_disk_reopen(d, O_RDONLY);
+	if (c->witness < 0) {
+		clu_buf_printf(why, "%s: cannot be opened a second time (%s)", spec->path, strerror(-c->witness));
+		return c->witness;
+	}
+	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
+	serv_identity_digest(*facts->disk_id ? facts->disk_id : spec->name, key);
+	snprintf(c->record, sizeof(c->record), "%s/gnbd", clu_path(CLU_PATH_STATE));
+	(void)clu_path_mkdirs(c->record, 1);
+	snprintf(c->record, sizeof(c->record), "%s/gnbd/%s", clu_path(CLU_PATH_STATE), key);
+	c->first_epoch = surviving_epoch(c);
+	if (!c->first_epoch)
+		c->first_epoch = new_epoch();
+	/* The old record may say "closed" still: an epoch that is stored nowhere cannot be taken for one that survived. */
+	if (store(c, 0, c->attachment) < 0)
+		c->first_epoch = new_epoch();
+	return 0;
+}
+
+int serv_cache_close(struct serv_cache *c)
+{
+	unsigned before = atomic_load(&c->losses);
+	int r;
+
+	if (c->witness < 0)
+		return 0;
+	r = fdatasync(c->disk->fd) < 0 ? -errno : 0;
+	if (serv_cache_losses(c, r < 0) != before && !r)
+		r = -EIO;
+	/* Without this record the next boot starts a new epoch, which is safe. */
+	if (serv_cache_disk_gone(c))
+		(void)unlink(c->record);
+	else
+		(void)store(c, atomic_load(&c->losses), CLOSED);
+	close(c->witness);
+	c->witness = -1;
+	return r;
+}
+
+/* The range lies beyond the end of the disk, so the call waits for no page. */
+static bool write_back_failed(const struct serv_cache *c)
+{
+	return sync_file_range(c->witness, (off_t)c->disk->size + (1 << 30), 1, SYNC_FILE_RANGE_WAIT_BEFORE) < 0 &&
+	       errno != ENOSYS && errno != EINVAL && errno != ESPIPE;
+}
+
+unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
+{
+	unsigned losses;
+
+	if (c->witness < 0)
+		return flush_failed ? atomic_fetch_add(&c->losses, 1) + 1 : atomic_load(&c->losses);
+	(void)pthread_mutex_lock(&c->lock);
+	if (write_back_failed(c) || flush_failed) {
+		/* The file system of the record may be the one that is full: the old epoch goes first. */
+		(void)unlink(c->record);
+		(void)store(c, atomic_fetch_add(&c->losses, 1) + 1, c->attachment);
+	}
+	losses = atomic_load(&c->losses);
+	(void)pthread_mutex_unlock(&c->lock);
+	return losses;
+}
+
+uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)
+{
+	return c->witness < 0 ? 0 : c->first_epoch + losses;
+}
+
+bool serv_cache_disk_gone(struct serv_cache *c)
+{
+	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && serv_disk_gone(c->disk))
+		atomic_store(&c->gone, true);
+	return atomic_load_explicit(&c->gone, memory_order_relaxed);
+}

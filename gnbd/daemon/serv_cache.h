@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Whether an export still has every write that it acknowledged (S8).
+ *
+ * The cache epoch is a number that changes whenever such a write may be lost: after a write-back error, and after the machine
+ * went down with the export open. It is kept in STATE/gnbd, so neither a restart of gnbd_serv nor an orderly reboot changes it.
+ * Only a cached, writable export has one. Any thread may call the functions between open and close.
+ */
+#ifndef SERV_CACHE_H
+#define SERV_CACHE_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+
+#include "gnbd_core.h"
+#include "serv_disk.h"
+
+struct serv_cache {
+	const struct serv_disk *disk;
+	pthread_mutex_t lock;
+	/*
+	 * The kernel reports a write-back error once to each open file. All connections share the disk's descriptor, so one of
+	 * them consumes it. This second descriptor is asked under the lock, and tells the others. -1: the export has no epoch.
+	 */
+	int witness;
+	uint64_t first_epoch;
+	atomic_uint losses; /* since the export was opened */
+	atomic_bool gone; /* the disk has vanished or shrunk; final */
+	char attachment[GNBD_ID_MAX + 1];
+	char record[PATH_MAX];
+};
+
+/* 0, or negative errno and the reason in why. */
+int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
+	const struct gnbd_disk_facts *facts, struct clu_buf *why);
+/* Writes the cache back, which may take long. 0, or negative errno: acknowledged writes are lost. */
+int serv_cache_close(struct serv_cache *c);
+
+/* How many losses there were so far. flush_failed: the caller has seen one. */
+unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed);
+/* The epoch after so many losses; 0: the export has none. */
+uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses);
+/* Asks the kernel, in one system call. */
+bool serv_cache_disk_gone(struct serv_cache *c);
+
+#endif

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "serv_identity.h"
+
+#include <fcntl.h>
+#include <gnutls/crypto.h>
+#include <linux/fs.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "gnbd_self.h"
+
+void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1])
+{
+	uint8_t hash[32] = { 0 };
+
+	(void)gnutls_hash_fast(GNUTLS_DIG_SHA256, text, strlen(text), hash);
+	for (size_t i = 0; i < GNBD_ID_MAX / 2; i++)
+		snprintf(ret + 2 * i, 3, "%02x", hash[i]);
+}
+
+/* A file system reuses inode numbers, but not with the same birth time and generation. */
+static void file_id(int fd, struct clu_buf *ret)
+{
+	long generation = 0;
+	struct statx sx;
+
+	if (statx(fd, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &sx) < 0)
+		return;
+	clu_buf_printf(ret, "file %llu", (unsigned long long)sx.stx_ino);
+	if (sx.stx_mask & STATX_BTIME)
+		clu_buf_printf(ret, " born %lld.%u", (long long)sx.stx_btime.tv_sec, sx.stx_btime.tv_nsec);
+	if (ioctl(fd, FS_IOC_GETVERSION, &generation) == 0)
+		clu_buf_printf(ret, " generation %ld", generation);
+}
+
+static void loop_id(dev_t dev, struct clu_buf *ret)
+{
+	char text[PATH_MAX];
+	struct stat st;
+	int fd;
+
+	if (!serv_disk_attribute(dev, "loop/backing_file", text, sizeof(text)) || stat(text, &st) < 0 || !S_ISREG(st.st_mode))
+		return;
+	fd = open(text, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (fd < 0)
+		return;
+	file_id(fd, ret);
+	close(fd);
+	if (ret->len && serv_disk_attribute(dev, "loop/offset", text, sizeof(text)))
+		clu_buf_printf(ret, " offset %s", text);
+}
+
+static void device_id(dev_t dev, struct clu_buf *ret)
+{
+	static const char *const names[] = { "dm/uuid", "md/uuid", "wwid", "device/wwid", "serial", "device/serial" };
+	char text[512];
+
+	for (unsigned i = 0; i < sizeof(names) / sizeof(*names) && !ret->len; i++)
+		if (serv_disk_attribute(dev, names[i], text, sizeof(text)))
+			clu_buf_printf(ret, "%s %s", names[i], text);
+	if (!ret->len)
+		loop_id(dev, ret);
+	if (ret->len && serv_disk_attribute(dev, "start", text, sizeof(text)))
+		clu_buf_printf(ret, " partition at %s", text);
+}
+
+void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
+{
+	struct clu_buf id = CLU_BUF_INIT;
+	char sequence[32] = "", text[256];
+
+	gnbd_self_boot(ret->boot, sizeof(ret->boot));
+	if (d->block_device) {
+		device_id(d->dev, &id);
+		/* The kernel reuses device numbers, but not this number. */
+		(void)serv_disk_attribute(d->dev, "diskseq", sequence, sizeof(sequence));
+	} else {
+		file_id(d->fd, &id);
+	}
+	if (id.len)
+		serv_identity_digest(clu_buf_text(&id), ret->disk_id);
+	clu_buf_free(&id);
+	snprintf(text, sizeof(text), "%s %u:%u %llu %s", ret->boot, major(d->dev), minor(d->dev), (unsigned long long)d->ino,
+		sequence);
+	serv_identity_digest(text, ret->attachment);
+}

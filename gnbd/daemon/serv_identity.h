@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What tells one disk from another, so that an import never continues on the wrong one. */
+#ifndef SERV_IDENTITY_H
+#define SERV_IDENTITY_H
+
+#include "gnbd_core.h"
+#include "serv_disk.h"
+
+/* Fills disk_id, attachment and boot. A value that the system does not offer stays "". */
+void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret);
+
+/* A digest of the text, as GNBD_ID_MAX hexadecimal digits. */
+void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1]);
+
+#endif

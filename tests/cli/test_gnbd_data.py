@@ -1,0 +1,302 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""S8 at the server, and who gets in. test_gnbd_data.sh runs this with the arguments FOLDER [TEST...]."""
+import contextlib
+import fcntl
+import glob
+import json
+import os
+import socket
+import struct
+import subprocess
+import sys
+import time
+
+import nbd
+
+FOLDER = sys.argv[1]
+PORT = 14567
+MIB = 1 << 20
+CONTROL = 0x474E4244
+
+
+def run(*argv):
+    return subprocess.run(argv, check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout.strip()
+
+
+def until(condition, what):
+    end = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < end, "in vain: " + what
+        time.sleep(0.02)
+
+
+@contextlib.contextmanager
+def server(*options):
+    with subprocess.Popen(["./gnbd_serv", "-n", "-f", *options], stderr=subprocess.DEVNULL) as process:
+        try:
+            until(lambda: not subprocess.run(["./gnbd_export"], capture_output=True, check=False).returncode, "a start")
+            yield process
+        finally:
+            process.kill()
+
+
+@contextlib.contextmanager
+def loop(path, *options):
+    device = run("losetup", "-f", "--show", *options, path)
+    try:
+        yield device
+    finally:
+        run("losetup", "-d", device)
+
+
+def image(name, size=8 * MIB, byte=b"D"):
+    path = FOLDER + "/" + name
+    with open(path, "wb") as f:
+        f.write(byte * size)
+        f.truncate(size)
+    return path
+
+
+def export(name, path, *options):
+    run("./gnbd_export", "-e", name, "-d", path, *options)
+
+
+def connect(name, user=""):
+    h = nbd.NBD()
+    h.set_uri_allow_local_file(True)
+    uri = "127.0.0.1:%d/%s" % (PORT, name)
+    h.connect_uri("nbds://%s@%s?tls-psk-file=%s/keys" % (user, uri, FOLDER) if user else "nbd://" + uri)
+    return h
+
+
+def fails(call, *args):
+    try:
+        call(*args)
+    except nbd.Error:
+        return True
+    return False
+
+
+def fields(data):
+    """A protobuf message as {number: value}."""
+    found, at = {}, 0
+
+    def number():
+        nonlocal at
+        value = shift = 0
+        while True:
+            at += 1
+            value |= (data[at - 1] & 127) << shift
+            shift += 7
+            if data[at - 1] < 128:
+                return value
+    while at < len(data):
+        key, value = number(), number()
+        if key & 7 == 2:
+            value, at = data[at:at + value], at + value
+        found[key >> 3] = value
+    return found
+
+
+def control(request):
+    with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rb") as answer:
+        answer.read(18)
+        s.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", CONTROL, len(request)) + request)
+        return answer.read(struct.unpack(">16xI", answer.read(20))[0])
+
+
+def login(name):
+    """The disk's id and the cache epoch, as an import is told them."""
+    got = fields(fields(control(b"\x0a\x05login\x1a%c%s\x3a\x01i\x48\x01" % (len(name), name.encode())))[8])
+    return got[6], got.get(9, 0)
+
+
+# ---- data ----
+
+def test_disk_that_shrinks_or_goes():
+    with server():
+        for n, options in enumerate((("-c",), ())):
+            for m, spoil in enumerate((lambda path: os.truncate(path, MIB), os.unlink)):
+                name = "gone%d%d" % (n, m)
+                export(name, image(name), *options)
+                h = connect(name)
+                spoil(FOLDER + "/" + name)
+                assert fails(h.pwrite, bytes(4096), 8 * MIB - 4096), "a write has made the file long again"
+                assert fails(h.pread, 4096, 4 * MIB) and fails(h.pread, MIB, 4 * MIB) and fails(h.flush)
+                assert fails(connect, name)
+
+
+def test_identity_and_epoch():
+    path = image("epoch")
+    with server():
+        export("x", path, "-c")
+        first = login("x")
+        assert first[1]
+    with server() as process:
+        export("x", path, "-c")
+        assert login("x") == first, "the cache outlives a server that is killed"
+        process.terminate()
+        process.wait(60)
+    record, = [p for p in glob.glob(FOLDER + "/gnbd/*") if run("cat", p) == "%d closed" % first[1]]
+    with server():
+        export("x", path, "-c")
+        assert login("x") == first
+    with open(record, "w", encoding="ascii") as f:  # as another boot has left it
+        f.write("%d %s\n" % (first[1], "0" * 32))
+    with server():
+        export("x", path, "-c")
+        assert login("x")[0] == first[0] and login("x")[1] != first[1]
+        run("./gnbd_export", "-r", "x")
+        os.unlink(path)
+        export("x", image("epoch"))
+        assert login("x")[0] != first[0] and login("x")[1] == 0
+
+
+def test_waits_for_writes_of_an_earlier_server():
+    with open(FOLDER + "/gnbd_serv.writes", "a", encoding="ascii") as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        with server():
+            export("x", image("drain"))
+            assert fails(connect, "x")
+            fcntl.flock(held, fcntl.LOCK_UN)
+            until(lambda: not fails(connect, "x"), "a client to be let in")
+
+
+def test_device_write_back_error_reaches_all():
+    small = FOLDER + "/small"
+    os.mkdir(small)
+    run("mount", "-t", "tmpfs", "-o", "size=1M", "none", small)
+    try:
+        with loop(image("small/disk", byte=b"")) as device, server():
+            export("x", device, "-c")
+            before = login("x")
+            writer, other = connect("x"), connect("x")
+            writer.pwrite(b"A" * 4 * MIB, 0)
+            assert fails(other.flush) and fails(writer.flush) and fails(writer.flush)
+            assert fails(writer.pread, 512, 3 * MIB)
+            assert login("x")[1] != before[1]
+            connect("x").flush()
+    finally:
+        run("umount", "-l", small)
+
+
+def test_device_zeroes_and_trim():
+    for sector in ("512", "4096"):
+        path = image("blocks")
+        with loop(path, "-b", sector) as device, server():
+            export("x", device, "-c")
+            h = connect("x")
+            for at, length in ((0, 65536), (1, 1), (512, 4096), (4000, 70000), (8192, 100)):
+                for flags in (0, nbd.CMD_FLAG_NO_HOLE, nbd.CMD_FLAG_FUA, nbd.CMD_FLAG_FAST_ZERO):
+                    h.pwrite(b"A" * MIB, 0)
+                    refused = fails(h.zero, length, at, flags)
+                    assert not refused or flags == nbd.CMD_FLAG_FAST_ZERO
+                    assert h.pread(MIB, 0) == (b"A" * at + bytes(0 if refused else length)).ljust(MIB, b"A")
+            h.pwrite(b"A" * 8 * MIB, 0)
+            h.flush()
+            h.trim(8 * MIB - 200, 100, nbd.CMD_FLAG_FUA)
+            assert h.pread(100, 0) == h.pread(100, 8 * MIB - 100) == b"A" * 100
+            assert os.stat(path).st_blocks * 512 < MIB, "nothing was freed"
+
+
+# ---- limits ----
+
+def test_read_of_no_bytes():
+    with server():
+        export("x", image("empty"), "-c")
+        h = connect("x")
+        h.set_strict_mode(0)
+        h.pread(0, 0)
+        assert h.pread(1, 0) == b"D"
+
+
+def test_most_exports():
+    deep = "/".join(["d" * 200] * 4)
+    os.makedirs(FOLDER + "/" + deep)
+    with server():
+        for n in range(512):
+            export("%03d" % n + "x" * 200, image("%s/%d" % (deep, n), 4096), "-c", "-o")
+        assert len(json.loads(run("./gnbd_export", "--json"))["exports"]) == 512
+        with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rb") as answer:
+            answer.read(18)
+            s.sendall(struct.pack(">I", 3))
+            for n in range(4 * 512):  # nbdinfo --list sends several options for each export
+                s.sendall(struct.pack(">8sIII203sH", b"IHAVEOPT", 6, 209, 203, b"%03d" % (n % 512) + b"x" * 200, 0))
+                kinds = []
+                while 1 not in kinds:
+                    kind, length = struct.unpack(">12xII", answer.read(20))
+                    assert kind in (1, 3), (n, answer.read(length))
+                    answer.read(length)
+                    kinds.append(kind)
+
+
+def test_memory_is_bounded_and_given_back():
+    def mib(process, key):
+        with open("/proc/%d/status" % process.pid, encoding="ascii") as f:
+            return next(int(line.split()[1]) for line in f if line.startswith(key)) // 1024
+    with server() as process:
+        export("x", image("large", 32 * MIB))
+        before = mib(process, "VmRSS")
+        clients = [connect("x") for _ in range(24)]
+        buffer = nbd.Buffer(32 * MIB)
+        for h in clients:
+            h.aio_pread(buffer, 0)
+        while any(h.aio_in_flight() for h in clients):
+            for h in clients:
+                if h.aio_in_flight():
+                    h.poll(0)
+        assert all(h.aio_command_completed(1) for h in clients)
+        until(lambda: mib(process, "VmRSS") < before * 2 + 24, "the memory to be given back")
+        assert mib(process, "VmHWM") < before * 2 + 660
+
+
+# ---- who gets in ----
+
+def keys():
+    with open(FOLDER + "/keys", "w", encoding="ascii") as f:
+        f.write("alice:%064d\n" % 7)
+    return "--psk-file", FOLDER + "/keys"
+
+
+def test_nothing_without_a_key():
+    with server(*keys()):
+        export("secret", image("secret"), "-c")
+        export("allowed", image("allowed"), "-c", "--allow", "127.0.0.1")
+        assert fails(connect, "secret") and fails(connect, "allowed") and b"secret" not in control(b"\x0a\x04list")
+        assert connect("secret", "alice").pread(1, 0) == b"D"
+
+
+def test_list_shows_what_the_client_may_use():
+    with server():
+        export("mine", image("path1"), "-c")
+        export("theirs", image("path2"), "-c", "--allow", "127.0.0.9")
+        answer = control(b"\x0a\x04list")
+        assert b"mine" in answer and not any(word in answer for word in (b"theirs", b"path", b"127.0.0.9"))
+
+
+def test_silent_connections_keep_nobody_out():
+    with server(*keys()), contextlib.ExitStack() as stack:
+        export("x", image("crowd"), "-c")
+        slow = stack.enter_context(socket.create_connection(("127.0.0.1", PORT), 60, ("127.0.0.2", 0)))
+        for s in [slow] + [stack.enter_context(socket.create_connection(("127.0.0.1", PORT), 60)) for _ in range(200)]:
+            s.recv(18)
+        assert connect("x", "alice").pread(1, 0) == b"D"
+        slow.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", 2, 0))
+        assert slow.recv(20), "the connection from another address was displaced"
+
+
+def test_listen():
+    with server("--listen", "127.0.0.2", "--listen", "127.0.0.3"):
+        for address, there in (("127.0.0.1", False), ("127.0.0.2", True), ("127.0.0.3", True)):
+            with socket.socket() as s:
+                assert (s.connect_ex((address, PORT)) == 0) == there
+    done = subprocess.run(["./gnbd_serv", "-n", "--listen", "nowhere"], capture_output=True, text=True, check=False)
+    assert done.returncode == 1 and "no address of this machine" in done.stderr, done
+
+
+for test_name in sys.argv[2:] or [name for name in list(globals()) if name.startswith("test_")]:
+    if test_name.startswith("test_device") and not os.access("/dev/loop-control", os.W_OK):
+        print("skipped, since there are no loop devices:", test_name)
+        continue
+    print(test_name, flush=True)
+    globals()[test_name]()

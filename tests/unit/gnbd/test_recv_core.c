@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* gnbd_recvd's decisions: with what an import may continue, and when its requests wait or fail. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include <errno.h>
+#include <string.h>
+
+#include "clu_out.h"
+#include "recv_core.h"
+
+static const struct recv_origin first = {
+	.server = "n1",
+	.disk = { .disk_id = "A", .attachment = "a1", .boot = "boot1", .epoch = 7 },
+	.size = 4096,
+	.fenced_us = 50,
+	.since_us = 100,
+};
+
+static struct recv_offer same(void)
+{
+	struct recv_offer o = { .origin = first, .exported = true };
+
+	o.origin.since_us = 900;
+	return o;
+}
+
+static enum recv_verdict judge(struct recv_origin was, struct recv_offer o, bool dirty)
+{
+	return recv_resume(&was, &o, dirty);
+}
+
+static void test_lost_cache(void **state)
+{
+	struct recv_offer o = same();
+
+	assert_int_equal(judge(first, o, true), RECV_RESUME);
+	o.origin.disk.epoch = 8;
+	assert_int_equal(judge(first, o, true), RECV_CACHE_LOST);
+	assert_int_equal(judge(first, o, false), RECV_RESUME);
+	o.origin = (struct recv_origin){ .size = 4096 }; /* a server that tells nothing */
+	assert_int_equal(judge(first, o, true), RECV_CACHE_LOST);
+	assert_int_equal(judge(first, o, false), RECV_RESUME);
+}
+
+static void test_other_disk(void **state)
+{
+	struct recv_origin was = first;
+	struct recv_offer o = same();
+
+	o.origin.size = 8192;
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	o = same();
+	strcpy(o.origin.disk.disk_id, "B");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	/* The administrator's id counts between servers; it does not make a replaced file the same one. */
+	strcpy(was.disk.uid, "U");
+	strcpy(o.origin.disk.uid, "U");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	strcpy(o.origin.server, "n3");
+	assert_int_equal(judge(was, o, false), RECV_RESUME);
+	o = same();
+	strcpy(o.origin.disk.uid, "V");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	/* Disks without an id can be told apart within one boot. */
+	o = same();
+	was.disk.disk_id[0] = o.origin.disk.disk_id[0] = '\0';
+	strcpy(o.origin.disk.attachment, "a2");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	strcpy(o.origin.disk.boot, "boot2");
+	assert_int_equal(judge(was, o, false), RECV_RESUME);
+}
+
+static void test_fence_that_was_lifted(void **state)
+{
+	struct recv_origin was = first;
+	struct recv_offer o = same();
+
+	o.origin.fenced_us = 60; /* the server's clock was set back */
+	assert_int_equal(judge(was, o, false), RECV_FENCED);
+	strcpy(o.origin.server, "n3");
+	assert_int_equal(recv_resume(&was, &o, false), RECV_RESUME);
+	assert_int_equal(was.since_us, 100);
+	strcpy(o.origin.server, "n4");
+	o.origin.fenced_us = 101;
+	assert_int_equal(judge(was, o, false), RECV_FENCED);
+}
+
+/* ---- the core, with a server whose conduct the test sets ---- */
+
+struct world {
+	void *core;
+	struct clu_out *out;
+	uint64_t now;
+	bool stalled, alive, draining, offers;
+	struct recv_offer offer;
+	enum recv_state saved;
+	enum recv_ask kernel; /* the last of ATTACH, DETACH, REFUSE */
+	unsigned job; /* 1 + what is under way */
+	bool look, removed, end_on_close;
+};
+
+static void step(struct world *w, struct clu_event ev)
+{
+	clu_out_reset(w->out);
+	ev.now_ms = w->now;
+	assert_int_equal(recv_ops.step(w->core, &ev, w->out), 0);
+	for (unsigned i = 0; i < clu_out_count(w->out); i++) {
+		const struct clu_action *a = clu_out_get(w->out, i);
+		const uint32_t what = a->u.device.what;
+
+		if (a->type != CLU_ACT_DEVICE)
+			continue;
+		if (what == RECV_ASK_CONNECT || what == RECV_ASK_PROBE) {
+			assert_int_equal(w->job, 0);
+			w->job = 1 + what;
+		} else if (what == RECV_ASK_SAVE) {
+			w->saved = ((const struct recv_record *)a->u.device.data)->state;
+		} else if (what == RECV_ASK_ATTACH || what == RECV_ASK_DETACH || what == RECV_ASK_REFUSE) {
+			w->kernel = what;
+		}
+		w->look |= what == RECV_ASK_LOOK;
+		w->removed |= what == RECV_ASK_REMOVE;
+		w->end_on_close |= what == RECV_ASK_END_ON_CLOSE;
+	}
+}
+
+static void said(struct world *w, enum recv_said what, int32_t result, const void *data)
+{
+	step(w, (struct clu_event){ .type = CLU_EV_DEVICE, .u.device = { .what = what, .result = result, .data = data } });
+}
+
+static void run(struct world *w, unsigned seconds)
+{
+	for (const uint64_t end = w->now + seconds * 1000ull; w->now < end; w->now += 50) {
+		unsigned job;
+
+		if (recv_ops.deadline(w->core) <= w->now)
+			step(w, (struct clu_event){ .type = CLU_EV_TIMER });
+		if (w->look) {
+			w->look = false;
+			said(w, RECV_SAID_LOOKED, w->stalled, NULL);
+		}
+		job = w->job;
+		w->job = 0;
+		if (job == 1 + RECV_ASK_PROBE)
+			said(w, RECV_SAID_PROBED, w->alive, NULL);
+		else if (job && w->offers)
+			said(w, RECV_SAID_OFFER, true, &w->offer);
+		else if (job)
+			said(w, RECV_SAID_NO_OFFER, w->draining, "no");
+	}
+}
+
+static void begin(struct world *w, uint32_t timeout_s, enum recv_state state, bool attached)
+{
+	const struct recv_record record = { state, timeout_s, first };
+
+	*w = (struct world){ .core = recv_core_new("disk", &record, attached), .out = clu_out_new(), .now = 1000 };
+	w->offer = same();
+	w->kernel = attached ? RECV_ASK_ATTACH : RECV_ASK_DETACH;
+	step(w, (struct clu_event){ .type = CLU_EV_START });
+}
+
+static void end(struct world *w)
+{
+	recv_core_free(w->core);
+	clu_out_free(w->out);
+}
+
+static void test_requests_wait_while_the_server_lives(void **state)
+{
+	struct world w;
+
+	begin(&w, 20, RECV_S_NORMAL, true);
+	w.stalled = w.alive = true;
+	run(&w, 600);
+	assert_int_equal(w.kernel, RECV_ASK_ATTACH);
+	w.draining = true;
+	said(&w, RECV_SAID_DETACHED, 0, NULL);
+	run(&w, 600);
+	assert_int_equal(w.kernel, RECV_ASK_DETACH);
+	end(&w);
+}
+
+static void test_timeout(void **state)
+{
+	struct world w;
+
+	begin(&w, 60, RECV_S_NORMAL, true);
+	w.stalled = true;
+	run(&w, 54);
+	assert_int_equal(w.saved, RECV_S_RECONNECTING);
+	run(&w, 2);
+	assert_int_equal(w.saved, RECV_S_TIMED_OUT);
+	assert_int_equal(w.kernel, RECV_ASK_REFUSE);
+	w.stalled = false;
+	w.offers = true;
+	run(&w, 5);
+	assert_int_equal(w.kernel, RECV_ASK_ATTACH);
+	end(&w);
+	begin(&w, 0, RECV_S_NORMAL, true);
+	w.stalled = true;
+	run(&w, 3600);
+	assert_int_equal(w.kernel, RECV_ASK_DETACH);
+	end(&w);
+}
+
+static void test_failure_is_final(void **state)
+{
+	for (unsigned fenced = 0; fenced < 2; fenced++) {
+		const enum recv_state final = fenced ? RECV_S_FENCED : RECV_S_FAILED;
+		struct world w;
+
+		begin(&w, 0, RECV_S_NORMAL, true);
+		w.offers = true;
+		w.offer.fenced = fenced;
+		w.offer.origin.disk.epoch++;
+		said(&w, RECV_SAID_DETACHED, 0, NULL);
+		run(&w, 1);
+		w.offer = same();
+		run(&w, 60);
+		assert_int_equal(w.saved, final);
+		assert_int_equal(w.kernel, RECV_ASK_REFUSE);
+		end(&w);
+		begin(&w, 0, final, false); /* the next receiver */
+		w.offers = true;
+		run(&w, 60);
+		assert_int_equal(w.kernel, RECV_ASK_REFUSE);
+		end(&w);
+	}
+}
+
+static int request(struct world *w, const char *text, uint32_t uid)
+{
+	step(w, (struct clu_event){ .type = CLU_EV_REQUEST, .u.request = { .uid = uid, .data = text, .len = strlen(text) } });
+	for (unsigned i = 0; i < clu_out_count(w->out); i++)
+		if (clu_out_get(w->out, i)->type == CLU_ACT_REPLY)
+			return clu_out_get(w->out, i)->u.reply.error;
+	return 1;
+}
+
+static void test_end(void **state)
+{
+	struct world w;
+
+	begin(&w, 0, RECV_S_NORMAL, true);
+	step(&w, (struct clu_event){ .type = CLU_EV_SHUTDOWN });
+	run(&w, 60);
+	assert_int_equal(request(&w, RECV_REMOVE, 1000), -EACCES);
+	assert_int_equal(request(&w, RECV_TIMEOUT "x", 0), -EINVAL);
+	assert_int_equal(request(&w, RECV_TIMEOUT "9", 0), 0);
+	assert_true(w.end_on_close && !w.removed);
+	assert_int_equal(request(&w, RECV_REMOVE, 0), 0);
+	assert_true(w.removed);
+	end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_lost_cache),
+		cmocka_unit_test(test_other_disk),
+		cmocka_unit_test(test_fence_that_was_lifted),
+		cmocka_unit_test(test_requests_wait_while_the_server_lives),
+		cmocka_unit_test(test_timeout),
+		cmocka_unit_test(test_failure_is_final),
+		cmocka_unit_test(test_end),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

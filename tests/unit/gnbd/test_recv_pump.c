@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The pumps of an import, between a kernel and a server that are played here. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include <gnutls/gnutls.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "nbd_tls.h"
+#include "recv.h"
+
+#define CONNECTIONS 3
+#define REQUESTS 600u
+#define LARGEST (2u * 1024 * 1024)
+#define UPDATES 5 /* of each side; GnuTLS takes 8 in a second */
+#define WAIT_MS 60000
+
+static const uint8_t key[32] = { 7 };
+static struct recv_pumps pumps;
+static atomic_uint n_fua, n_flushes, n_bad;
+
+ssize_t __real_gnutls_record_send(gnutls_session_t session, const void *data, size_t len);
+ssize_t __wrap_gnutls_record_send(gnutls_session_t session, const void *data, size_t len);
+
+/* GnuTLS updates its keys after 2^24 records; here much sooner. */
+ssize_t __wrap_gnutls_record_send(gnutls_session_t session, const void *data, size_t len)
+{
+	static _Thread_local unsigned sends;
+
+	if (++sends % 50 == 0 && sends <= 50 * UPDATES)
+		n_bad += gnutls_session_key_update(session, 0) < 0;
+	return __real_gnutls_record_send(session, data, len);
+}
+
+static int get(struct nbd_link *l, void *buf, size_t size)
+{
+	return nbd_link_recv_all(l, buf, size, nbd_now_ms() + WAIT_MS);
+}
+
+static int put(struct nbd_link *l, void *buf, size_t size)
+{
+	return nbd_link_send(l, &(struct iovec){ buf, size }, 1, false);
+}
+
+static bool all_are(const uint8_t *data, size_t len, uint8_t byte)
+{
+	return !len || (data[0] == byte && !memcmp(data, data + 1, len - 1));
+}
+
+/* ---- the server: all bytes of a request's data are the low byte of its offset ---- */
+
+static unsigned find_key(void *ctx, const char *user, uint8_t ret[NBD_TLS_KEY_MAX])
+{
+	memcpy(ret, key, sizeof(key));
+	return sizeof(key);
+}
+
+static void *serve(void *data)
+{
+	struct nbd_link link = { .fd = (int)(intptr_t)data };
+	struct clu_buf why = CLU_BUF_INIT;
+	uint8_t *buf = malloc(NBD_REQUEST_BYTES + LARGEST);
+	struct nbd_request q;
+	char user[8];
+
+	n_bad += nbd_tls_accept(link.fd, find_key, NULL, nbd_now_ms() + WAIT_MS, &link.tls, user, sizeof(user), &why) < 0;
+	while (!get(&link, buf, NBD_REQUEST_BYTES) && nbd_request_read(buf, &q)) {
+		const size_t len = q.type == NBD_READ ? q.length : 0;
+
+		if (q.type == NBD_WRITE)
+			n_bad += get(&link, buf, q.length) || !all_are(buf, q.length, (uint8_t)q.offset);
+		n_fua += q.flags & NBD_FUA;
+		n_flushes += q.type == NBD_FLUSH;
+		memset(buf + NBD_SIMPLE_BYTES, (uint8_t)q.offset, len);
+		(void)put(&link, buf, nbd_simple_write(buf, q.cookie, 0) + len);
+	}
+	nbd_tls_free(link.tls);
+	close(link.fd);
+	free(buf);
+	return NULL;
+}
+
+/* ---- the kernel ---- */
+
+static struct nbd_link kernel;
+static pthread_t servers[CONNECTIONS];
+static unsigned n_servers;
+
+static void begin(unsigned connections, bool track)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+
+	memset(&pumps, 0, sizeof(pumps));
+	pumps.track = track;
+	pumps.write_through = !track;
+	n_fua = n_flushes = 0;
+	if (!connections)
+		kernel.fd = recv_pump_add(&pumps, NULL);
+	for (n_servers = 0; n_servers < connections; n_servers++) {
+		struct gnbd_remote r = { 0 };
+		int fds[2];
+
+		assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
+		assert_int_equal(pthread_create(&servers[n_servers], NULL, serve, (void *)(intptr_t)fds[1]), 0);
+		r.link.fd = fds[0];
+		r.until_ms = nbd_now_ms() + WAIT_MS;
+		assert_int_equal(nbd_tls_connect(fds[0], "u", key, sizeof(key), r.until_ms, &r.link.tls, &why), 0);
+		kernel.fd = recv_pump_add(&pumps, &r);
+	}
+	assert_int_equal(recv_pumps_start(&pumps), 0);
+}
+
+static void end(void)
+{
+	recv_pumps_end(&pumps);
+	close(kernel.fd);
+	while (n_servers)
+		(void)pthread_join(servers[--n_servers], NULL);
+	assert_int_equal(n_bad, 0);
+}
+
+static void send_request(struct nbd_request q)
+{
+	static uint8_t buf[NBD_REQUEST_BYTES + LARGEST];
+	const size_t len = q.type == NBD_WRITE ? q.length : 0;
+
+	nbd_request_write(buf, &q);
+	memset(buf + NBD_REQUEST_BYTES, (uint8_t)q.offset, len);
+	n_bad += put(&kernel, buf, NBD_REQUEST_BYTES + len) < 0;
+}
+
+static uint32_t ask(uint16_t type, uint16_t flags, uint32_t length)
+{
+	uint8_t reply[NBD_SIMPLE_BYTES];
+
+	send_request((struct nbd_request){ .type = type, .flags = flags, .length = length, .cookie = UINT64_MAX });
+	assert_int_equal(get(&kernel, reply, sizeof(reply)), 0);
+	assert_int_equal(nbd_get64(reply + 8), UINT64_MAX);
+	return nbd_get32(reply + 4);
+}
+
+/* Sizes around those of the pumps' buffers, and beyond. */
+static struct nbd_request numbered(uint64_t n)
+{
+	static const uint32_t lengths[] = { 512, 4096, 4096, 65508, 65536, 512, 524288, 16, 589796, 589808, 589824, 1, LARGEST };
+
+	return (struct nbd_request){ .type = n / 3 % 2, .cookie = n, .offset = n, .length = lengths[n % 13] };
+}
+
+static void *send_all(void *data)
+{
+	for (uint64_t n = 0; n < REQUESTS; n++)
+		send_request(numbered(n));
+	return NULL;
+}
+
+static void test_every_byte_arrives_while_keys_change(void **state)
+{
+	static uint8_t buf[LARGEST];
+	bool seen[REQUESTS] = { 0 };
+	pthread_t sender;
+
+	begin(CONNECTIONS, true);
+	assert_int_equal(pthread_create(&sender, NULL, send_all, NULL), 0);
+	for (unsigned i = 0; i < REQUESTS; i++) {
+		uint64_t n;
+
+		assert_int_equal(get(&kernel, buf, NBD_SIMPLE_BYTES), 0);
+		assert_int_equal(nbd_get64(buf), (uint64_t)NBD_SIMPLE_MAGIC << 32);
+		memcpy(&n, buf + 8, sizeof(n));
+		assert_true(n < REQUESTS && !seen[n]);
+		seen[n] = true;
+		if (numbered(n).type != NBD_READ)
+			continue;
+		assert_int_equal(get(&kernel, buf, numbered(n).length), 0);
+		assert_true(all_are(buf, numbered(n).length, (uint8_t)n));
+	}
+	(void)pthread_join(sender, NULL);
+	end();
+}
+
+static void test_unflushed_writes_are_known(void **state)
+{
+	begin(2, true);
+	assert_int_equal(ask(NBD_WRITE, NBD_FUA, 512), 0);
+	assert_false(recv_pumps_dirty(&pumps));
+	assert_int_equal(ask(NBD_WRITE, 0, 512), 0);
+	assert_true(recv_pumps_dirty(&pumps));
+	assert_int_equal(ask(NBD_FLUSH, 0, 0), 0);
+	assert_false(recv_pumps_dirty(&pumps));
+	/* What the kernel leaves unflushed the pump flushes, and the kernel sees no reply to that. */
+	assert_int_equal(ask(NBD_TRIM, 0, 512), 0);
+	(void)pthread_mutex_lock(&pumps.lock);
+	pumps.flush_ms = 1;
+	(void)pthread_mutex_unlock(&pumps.lock);
+	for (unsigned waited = 0; recv_pumps_dirty(&pumps) && waited < WAIT_MS; waited += 10)
+		(void)poll(NULL, 0, 10);
+	assert_int_equal(n_flushes, 2);
+	assert_int_equal(ask(NBD_WRITE, 0, 512), 0);
+	end();
+	assert_true(recv_pumps_dirty(&pumps));
+}
+
+static void test_write_through(void **state)
+{
+	begin(1, false);
+	assert_int_equal(ask(NBD_WRITE, 0, 512), 0);
+	assert_int_equal(n_fua, 1);
+	assert_false(recv_pumps_dirty(&pumps));
+	end();
+}
+
+static void test_refusal(void **state)
+{
+	begin(0, true);
+	assert_int_equal(ask(NBD_WRITE, 0, LARGEST), NBD_EIO);
+	assert_int_equal(ask(NBD_READ, 0, 4096), NBD_EIO);
+	assert_int_equal(ask(NBD_FLUSH, 0, 0), NBD_EIO);
+	end();
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_every_byte_arrives_while_keys_change),
+		cmocka_unit_test(test_unflushed_writes_are_known),
+		cmocka_unit_test(test_write_through),
+		cmocka_unit_test(test_refusal),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -4,6 +4,7 @@ FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h \
 	fenced/core/fenced_run.c fenced/core/fenced_restore.c fenced/core/fenced_yield.c fenced/core/fenced_absent.c \
 	fenced/core/fenced_prepare.c fenced/core/fenced_silence.h fenced/core/fenced_silence.c \
 	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c
+FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
 libfdom_la_LIBADD = libclucore.la libproto.la
@@ -47,6 +48,15 @@ TESTS += test_fenced_prepare
 test_fenced_prepare_SOURCES = tests/unit/fenced/test_fenced_prepare.c $(FDOM_WORLD)
 test_fenced_prepare_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_prepare_LDADD = libfdom.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_fenced_expel test_fenced_pair
+TESTS += test_fenced_expel test_fenced_pair
+test_fenced_expel_SOURCES = tests/unit/fenced/test_fenced_expel.c $(FDOM_WORLD)
+test_fenced_expel_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_expel_LDADD = libfdom.la $(CMOCKA_LIBS)
+test_fenced_pair_SOURCES = tests/unit/fenced/test_fenced_pair.c $(FDOM_WORLD)
+test_fenced_pair_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_pair_LDADD = libfdom.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_fenced_random
 TESTS += test_fenced_random

@@ -51,6 +51,7 @@ libclushell_la_SOURCES = lib/shell/clu_log.h lib/shell/clu_log.c lib/shell/clu_l
 	lib/shell/clu_shell_run.c lib/shell/clu_shell_worker.c lib/shell/clu_shell_corosync.c lib/shell/clu_shell_cpg.c lib/shell/clu_shell_cpg_out.c \
 	lib/shell/clu_shell_quorum.c \
 	lib/shell/clu_shell_peers.c lib/shell/clu_notify.h lib/shell/clu_notify.c
+libclushell_la_SOURCES += lib/shell/clu_shell_kill.c
 libclushell_la_LIBADD = libcluclient.la libproto.la $(QB_LIBS) $(CPG_LIBS) $(QUORUM_LIBS) $(CFG_LIBS) $(CMAP_LIBS) \
 	$(JANSSON_LIBS)
 

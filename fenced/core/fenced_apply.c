@@ -36,6 +36,7 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 
 	if (!n || !n->present)
 		return -ENOENT;
+	fdom_expel_heard(d, n, m->boot);
 	if (n->v.state != FDOM_V_NONE) {
 		*why = "this node is waiting to be fenced; restart it, or confirm with fence_ack_manual that it was off";
 		return -EBUSY;
@@ -49,6 +50,7 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 		startup_victims(d, m);
 	n = fdom_find(d, from);		/* the table may have moved */
 	n->member = true;
+	n->boot = m->boot;
 	d->changed = true;
 	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "", "member",
 		d->master ? "joined the fence domain" : "created the fence domain", "nodeid=%u", from);
@@ -111,6 +113,8 @@ static void on_start(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 
 	if (!n || from != d->master)
 		return;
+	if (n->present)
+		fdom_expel_aim(d, n);
 	n->v.fencer = from;
 	n->v.started_us = m->started_us;
 	snprintf(why, sizeof(why), "%s runs its fence agent", fdom_name(d, from));
@@ -153,6 +157,7 @@ static void on_done(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	if (!n)
 		return;
 	snprintf(done.agent, sizeof(done.agent), "%s", m->agent);
+	snprintf(done.power, sizeof(done.power), "%s", m->power);
 	fdom_victim_release(d, n, &done);
 }
 
@@ -183,6 +188,9 @@ static int on_external(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 		return 0;
 	/* Not lost yet: its coming loss is the one that this fencing answers. */
 	n->external = n->v.state == FDOM_V_NONE && n->present;
+	if (n->present)
+		fdom_expel_aim(d, n);
+	snprintf(done.power, sizeof(done.power), "%s", m->power);
 	fdom_victim_release(d, n, &done);
 	return 0;
 }
@@ -204,6 +212,7 @@ static void on_history(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 
 	if (!n)
 		return;
+	fdom_expel_heard(d, n, m->boot);
 	if (!m->stateful) {
 		if (n->v.state != FDOM_V_NONE)
 			fdom_victim_release(d, n, &done);
@@ -221,11 +230,8 @@ static void on_history(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 		fdom_delay_begin(d, n, false);
 	d->changed = true;
 	fdom_master_update(d);
-	if (fdom_is_killer(d, from) && fdom_gate(d) && from != d->self && !n->v.kill_sent) {
-		n->v.kill_sent = true;
-		clu_out_kill_node(d->out, from,
-			"it came back from another side of a split without having been restarted");
-	}
+	fdom_expel_aim(d, n);
+	fdom_expel(d, n, "it came back from another side of a split without having been restarted");
 }
 
 static void on_yield(struct fdom *d, uint32_t from)
@@ -251,6 +257,8 @@ void fdom_on_message(struct fdom *d, const struct clu_message *msg)
 	}
 	if (CLU_PLANTED(FENCED_UNKNOWN_FIELD_REFUSED) && m->base.n_unknown_fields)
 		m->kind = HAWSER__FDOM_KIND__FDOM_NOTHING;
+	for (unsigned i = 0; msg->merging && i < d->n_nodes; i++)
+		fdom_expel_doubt(d, &d->nodes[i]);
 	switch (m->kind) {
 	case HAWSER__FDOM_KIND__FDOM_JOIN:
 		r = on_join(d, msg->from, m, &why);
@@ -290,6 +298,17 @@ void fdom_on_message(struct fdom *d, const struct clu_message *msg)
 		break;
 	case HAWSER__FDOM_KIND__FDOM_STORAGE:
 		fdom_on_storage(d, msg->from, m);
+		break;
+	case HAWSER__FDOM_KIND__FDOM_EXPEL:
+		fdom_on_expel(d, msg->from, m);
+		break;
+	case HAWSER__FDOM_KIND__FDOM_ALIVE:
+		fdom_on_alive(d, msg->from, m);
+		break;
+	case HAWSER__FDOM_KIND__FDOM_SERVICES:
+	case HAWSER__FDOM_KIND__FDOM_GIVE:
+	case HAWSER__FDOM_KIND__FDOM_TAKEN:
+		fdom_on_pair(d, msg->from, m);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_NOTHING:
 	case _HAWSER__FDOM_KIND_IS_INT_SIZE:

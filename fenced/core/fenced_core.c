@@ -140,7 +140,12 @@ struct daemon_conf {
 	uint32_t agent_timeout;
 	bool clean_start, skip_undefined;
 	const char *agent_path;
+	uint32_t two_node_delay;
+	int two_node_winner;
 };
+
+enum { WINNER_IDLE, WINNER_BUSY };
+static const char *const winners[] = { [WINNER_IDLE] = "idle", [WINNER_BUSY] = "busy", NULL };
 
 static const struct clu_opt daemon_opts[] = {
 	{ "post_join_delay", CLU_OPT_INT, -1, MAX_DELAY_S, "6", NULL,
@@ -160,6 +165,12 @@ static const struct clu_opt daemon_opts[] = {
 	{ "agent_path", CLU_OPT_STRING, 0, 0, "", NULL,
 		offsetof(struct daemon_conf, agent_path), true,
 		"directories, separated by colons, that are searched first for fence agents" },
+	{ "two_node_delay", CLU_OPT_UINT, 0, MAX_DELAY_S, "20", NULL,
+		offsetof(struct daemon_conf, two_node_delay), true,
+		"seconds that the second of two nodes waits before it fences the first" },
+	{ "two_node_winner", CLU_OPT_ENUM, 0, 0, "idle", winners,
+		offsetof(struct daemon_conf, two_node_winner), true,
+		"which of two nodes fences first: the one with fewer services (idle) or with more (busy)" },
 };
 
 static const struct clu_opt cman_opts[] = {
@@ -197,7 +208,12 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	d->skip_undefined = d->opt.skip_undefined || v.skip_undefined;
 	d->agent_path = *v.agent_path ? v.agent_path : NULL;
 	d->disk = clu_node_child(clu_conf_root(d->conf), "quorumd") != NULL;
-	d->alone = d->disk || is_two_node(clu_conf_root(d->conf));
+	d->pair.on = is_two_node(clu_conf_root(d->conf));
+	d->pair.delay_s = v.two_node_delay;
+	d->pair.busy_wins = v.two_node_winner == WINNER_BUSY;
+	d->pair.services_due = true;
+	fdom_pair_config(d);
+	d->alone = d->disk || d->pair.on;
 	/* The change may be the repair: what failed is tried again at once, what waits gets the new delays. */
 	for (unsigned i = 0; i < d->n_nodes; i++) {
 		struct fdom_node *n = &d->nodes[i];
@@ -210,7 +226,7 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	d->changed = true;
 }
 
-static bool is_up(const struct fdom *d, uint32_t nodeid)
+bool fdom_is_up(const struct fdom *d, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < d->n_up; i++)
 		if (d->up[i] == nodeid)
@@ -225,7 +241,7 @@ static bool note_up(struct fdom *d, const struct clu_quorum *q)
 	bool grew = false;
 
 	for (unsigned i = 0; i < n; i++)
-		grew |= !is_up(d, q->nodes[i]);
+		grew |= !fdom_is_up(d, q->nodes[i]);
 	memcpy(d->up, q->nodes, n * sizeof(d->up[0]));
 	d->n_up = n;
 	d->up_known = true;
@@ -261,7 +277,7 @@ static void on_quorum(struct fdom *d, const struct clu_quorum *q)
 
 		if (n->v.state == FDOM_V_WAITING && (grew || n->v.reason == FDOM_R_STARTUP))
 			fdom_delay_begin(d, n, true);
-		if (n->v.state != FDOM_V_NONE && n->v.gone && grew && is_up(d, n->nodeid))
+		if (n->v.state != FDOM_V_NONE && n->v.gone && grew && fdom_is_up(d, n->nodeid))
 			n->v.history_ms = d->now_ms + FDOM_HISTORY_MS;
 	}
 }
@@ -278,7 +294,7 @@ static void tell_gone(struct fdom *d)
 		struct fdom_node *n = &d->nodes[i];
 		Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
-		if (n->v.state == FDOM_V_NONE || n->v.gone || n->v.gone_sent || is_up(d, n->nodeid) ||
+		if (n->v.state == FDOM_V_NONE || n->v.gone || n->v.gone_sent || fdom_is_up(d, n->nodeid) ||
 		    !fdom_is_killer(d, n->nodeid))
 			continue;
 		m.kind = HAWSER__FDOM_KIND__FDOM_GONE;
@@ -355,6 +371,8 @@ static uint64_t fdom_deadline(const void *core)
 	uint64_t first = fdom_prepared_deadline(d);
 	bool pulse = fdom_runs_any(d) || (d->alone && d->admitted), master = fdom_is_master(d) && !d->leaving && d->conf;
 
+	if (fdom_expel_deadline(d) < first)
+		first = fdom_expel_deadline(d);
 	for (unsigned i = 0; i < d->n_nodes && master && fdom_gate(d); i++) {
 		const struct fdom_node *n = &d->nodes[i];
 		uint64_t due = fdom_victim_due(&n->v), yield = fdom_yield_due(d, n);
@@ -450,6 +468,8 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 		end_in_order(d);
 	tell_gone(d);
 	fdom_victims_only(d);
+	fdom_expel_progress(d);
+	fdom_pair_progress(d);
 	fdom_runs_check(d);
 	d->overtaken = false;
 	fdom_runs_start(d);
@@ -464,12 +484,12 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	return d->error;
 }
 
-/* Members of a domain that is being founded have done nothing yet. */
+/* Members of a domain that is being founded have done nothing yet. The first of a pair may have sent its "off" already. */
 static uint32_t fdom_weight(const void *core)
 {
 	const struct fdom *d = core;
 
-	return d->stateful;
+	return d->stateful ? 1 + d->pair.leads : 0;
 }
 
 const struct clu_core_ops fdom_ops = {

@@ -15,7 +15,7 @@
  *
  * Files: fenced_core.c (events), fenced_view.c (membership, snapshot),
  * fenced_apply.c (messages), fenced_victims.c, fenced_run.c (agents), fenced_restore.c, fenced_yield.c, fenced_absent.c,
- * fenced_prepare.c, fenced_request.c, fenced_news.c. What to run for a node: clu_fence_plan.h.
+ * fenced_expel.c, fenced_pair.c, fenced_prepare.c, fenced_request.c, fenced_news.c. What to run for a node: clu_fence_plan.h.
  */
 #ifndef FENCED_CORE_H
 #define FENCED_CORE_H
@@ -30,6 +30,7 @@ struct fdom_options {
 	bool skip_undefined;		/* no startup fencing of nodes without a method */
 	int64_t post_join_delay_s;	/* FDOM_UNSET, -1 = for ever */
 	int64_t post_fail_delay_s;
+	uint64_t boot;			/* not 0, and another one after each boot of this machine */
 	/*
 	 * Finds the program of an agent, as clu_path_agent("fence", ...) does. The
 	 * one question a core asks outside of its events, so that argv[0] is final;

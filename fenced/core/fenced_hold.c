@@ -30,6 +30,22 @@ void fdom_hold_gone(struct fdom *d, uint64_t client)
 		}
 }
 
+bool fdom_is_held(const struct fdom *d)
+{
+	for (unsigned i = 0; i < FDOM_MAX_HOLDS; i++)
+		if (d->holds[i].client)
+			return true;
+	return false;
+}
+
+/* The number outlives rgmanager, as frozen services do. */
+void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services)
+{
+	d->pair.services_due |= services != d->services;
+	d->services = services;
+	fdom_news_reply(d, client, 0, NULL);
+}
+
 const char *fdom_holder(const struct fdom *d)
 {
 	for (unsigned i = 0; i < FDOM_MAX_HOLDS && fdom_is_member(d); i++)

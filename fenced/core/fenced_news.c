@@ -51,6 +51,9 @@ static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret
 			fdom_name(d, v->fencer), v->attempts, v->text);
 	else if (v->history_ms > d->now_ms)
 		snprintf(ret, size, "it is back, and its fenced has not reported yet whether the node was restarted");
+	else if (v->pair_ms > d->now_ms && v->pair_ms > v->due_ms)
+		snprintf(ret, size, "two_node_delay: in a split that node fences first; it is fenced within %llu s",
+			(unsigned long long)((v->pair_ms - d->now_ms + 999) / 1000));
 	else if (v->due_ms > d->now_ms)
 		delay_text(d, v, ret, size);
 	else if (fdom_yielding(d, n))
@@ -150,6 +153,7 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 		return;
 	o->member = n->member;
 	o->present = n->present;
+	o->alarm = (char *)n->alarm;
 	o->victim = n->v.state != FDOM_V_NONE;
 	if (n->member)
 		w->members[w->n.n_members++] = nodeid;
@@ -193,6 +197,7 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 	w->n.n_silent = d->n_silent;
 	w->n.joined = fdom_is_member(d);
 	w->n.master = d->master;
+	w->n.first = fdom_pair_first(d);
 	w->n.wait_state = (char *)wait_state(d);
 	w->n.quorate = d->quorate;
 	w->n.quorum_seq = d->quorum_ring.seq;
@@ -248,6 +253,12 @@ void fdom_dump(const void *core, struct clu_buf *ret)
 		(unsigned long long)d->view_ring.seq, d->quorum_ring.rep, (unsigned long long)d->quorum_ring.seq,
 		d->want_member, d->stateful, d->leaving, d->shutdown, (long long)d->post_join_s,
 		(long long)d->post_fail_s, d->agent_timeout_s, d->conf != NULL, (unsigned long long)d->ignored);
+	if (d->pair.on)
+		clu_buf_printf(ret, "pair first=%u give=%d leads=%d services=%u\n", d->first, (int)d->pair.give, d->pair.leads,
+			d->services);
+	for (unsigned i = 0; i < d->n_nodes; i++)
+		if (d->nodes[i].expel.why)
+			clu_buf_printf(ret, "expel %u why=\"%s\"\n", d->nodes[i].nodeid, d->nodes[i].expel.why);
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		clu_buf_printf(ret, "name %u %s\n", d->nodes[i].nodeid, fdom_name(d, d->nodes[i].nodeid));
 	for (unsigned i = 0; i < d->n_nodes; i++)

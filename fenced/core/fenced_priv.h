@@ -38,6 +38,7 @@ struct fdom_done {
 	uint64_t detected_us, started_us, done_us;
 	uint32_t took_ms;
 	char agent[128];
+	char power[128];	/* the devices that switched the node off; "" after any other kind of fencing */
 };
 
 struct fdom_victim {
@@ -52,11 +53,20 @@ struct fdom_victim {
 	/* Not replicated. */
 	uint64_t due_ms;		/* not before; CLU_NEVER with an unbounded delay */
 	uint64_t history_ms;		/* it is back, new or from another side of a split: until then its word is waited for */
+	uint64_t pair_ms;		/* two_node: until then it may be fencing us */
 	bool joindelay;			/* due_ms comes from post_join_delay, or was lengthened by it */
 	bool gone_sent;
-	bool kill_sent;			/* by us: it is to be started anew */
 	bool begun;			/* we sent START, its outcome is not delivered yet */
 	struct fdom_done success;	/* of our agents, until DONE is sent (fenced_storage.c); how = NONE: there is none */
+};
+
+/* Not replicated. */
+struct fdom_expulsion {
+	bool aimed;		/* the corosync that the fencing is meant for still runs there */
+	uint64_t ring_seq;	/* ... as known in this ring */
+	const char *why;	/* NULL: it is not to be expelled */
+	bool sent;		/* our EXPEL message */
+	uint64_t due_ms;	/* of the kill request */
 };
 
 struct fdom_node {
@@ -76,6 +86,11 @@ struct fdom_node {
 	uint64_t cut_seq;	/* ... which no victim up to this number can reach; told again for each newcomer */
 	uint64_t here_ms;	/* not replicated: since when it is present */
 	uint64_t yield_ms;	/* not replicated: when the master's patience with that ends */
+	uint64_t boot;		/* from its last JOIN */
+	uint64_t off_boot;	/* the boot that a power device claims to have ended, until the node is heard again */
+	char alarm[320];
+	uint32_t services;	/* not replicated: active there, by its last message */
+	struct fdom_expulsion expel;
 	struct fdom_victim v;
 	struct fdom_done done;
 };
@@ -129,11 +144,22 @@ struct fdom_storage {
 	bool due;		/* the group has to be told */
 };
 
+struct fdom_pair {
+	bool on;		/* two_node */
+	bool by_file;		/* the delay attributes of cluster.conf decide the race */
+	bool busy_wins;
+	uint32_t delay_s;
+	enum { FDOM_GIVE_NONE, FDOM_GIVE_SENT, FDOM_GIVE_DELIVERED } give;
+	bool leads;		/* we lost the peer, and did not wait */
+	bool services_due;
+};
+
 struct fdom {
 	/* Replicated: changes on VIEW, MESSAGE, STATE only. */
 	struct fdom_node nodes[FDOM_MAX_NODES];		/* ascending node id */
 	unsigned n_nodes;
 	uint32_t master;	/* 0 = domain without members */
+	uint32_t first;		/* of two members, the one that fences without waiting */
 	uint64_t seq;		/* last number given to a victim or a history entry */
 	uint64_t view_no;	/* losses of nodes so far: what was said before one may be wrong behind it */
 	uint64_t count_no;	/* how often those missing were counted anew, see fenced_absent.c */
@@ -188,6 +214,9 @@ struct fdom {
 	struct fdom_pending pending[FDOM_MAX_PENDING];
 	struct fdom_hold holds[FDOM_MAX_HOLDS];
 	struct fdom_storage storage;
+	struct fdom_pair pair;
+	uint32_t services;	/* active on this node, by rgmanager's last report */
+	uint64_t end_ms;	/* we outlived a power fencing, and end then; 0 = no, CLU_NEVER = done */
 	uint64_t ignored;	/* messages and requests that meant nothing in their state */
 
 	/* Of the present step. */
@@ -204,6 +233,7 @@ struct fdom_node *fdom_get(struct fdom *d, uint32_t nodeid);	/* made if needed: 
 bool fdom_is_member(const struct fdom *d);			/* this node, of the domain */
 bool fdom_is_master(const struct fdom *d);
 bool fdom_gate(const struct fdom *d);				/* quorate, by a quorum not older than the view */
+bool fdom_is_up(const struct fdom *d, uint32_t nodeid);		/* in the cluster, with or without its fenced */
 void fdom_send(struct fdom *d, Hawser__FdomMessage *m);
 uint32_t fdom_resolve(const struct fdom *d, const char *name);	/* node id of a full or short name, 0 = unknown */
 
@@ -238,6 +268,26 @@ void fdom_yield_end(struct fdom *d, struct fdom_node *n);
 uint32_t fdom_yielding(const struct fdom *d, const struct fdom_node *n);	/* one besides n that has not said it; 0 = none */
 void fdom_yield_progress(struct fdom *d);
 uint64_t fdom_yield_due(const struct fdom *d, const struct fdom_node *n);	/* when the master gives n up */
+
+/* fenced_expel.c */
+void fdom_expel_aim(struct fdom *d, struct fdom_node *n);	/* a fencing is meant for the incarnation that runs now */
+void fdom_expel_left(struct fdom *d, struct fdom_node *n, enum clu_left how);
+void fdom_expel_doubt(struct fdom *d, struct fdom_node *n);	/* a daemon that is no group member yet may be n's */
+void fdom_expel(struct fdom *d, struct fdom_node *n, const char *why);	/* why: a constant */
+void fdom_expel_fenced(struct fdom *d, struct fdom_node *n);	/* n->done declares it fenced */
+void fdom_expel_heard(struct fdom *d, struct fdom_node *n, uint64_t boot);	/* raises the alarm of a wrong outlet */
+void fdom_on_alive(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+void fdom_on_expel(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+void fdom_expel_progress(struct fdom *d);
+uint64_t fdom_expel_deadline(const struct fdom *d);
+
+/* fenced_pair.c */
+void fdom_pair_config(struct fdom *d);
+void fdom_pair_members(struct fdom *d, uint32_t lowest);	/* after each replicated change */
+uint64_t fdom_pair_lost(struct fdom *d, const struct fdom_node *n);	/* n: still a member. When it may be fenced */
+uint32_t fdom_pair_first(const struct fdom *d);			/* for the news */
+void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+void fdom_pair_progress(struct fdom *d);
 
 /* fenced_absent.c */
 void fdom_absent_lost(struct fdom *d, uint64_t ring_seq);	/* quorum was lost, which this ring had */
@@ -282,6 +332,8 @@ bool fdom_restore_ended(struct fdom *d, const struct clu_child_end *c, bool ok);
 /* fenced_hold.c */
 void fdom_hold_add(struct fdom *d, uint64_t client, const char *who);
 void fdom_hold_gone(struct fdom *d, uint64_t client);
+bool fdom_is_held(const struct fdom *d);		/* also when this node is no member any more */
+void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services);
 const char *fdom_holder(const struct fdom *d);		/* NULL: this node may leave */
 
 /* fenced_storage.c */

@@ -51,6 +51,7 @@ static void send_join(struct fdom *d, uint64_t token)
 
 	m.kind = HAWSER__FDOM_KIND__FDOM_JOIN;
 	m.token = token;
+	m.boot = d->opt.boot;
 	m.view_no = d->view_no;
 	m.absent = absent;
 	m.n_absent = fdom_absent_nodes(d, absent);
@@ -164,6 +165,7 @@ static void about_node(struct fdom *d, const struct clu_request *r, const Hawser
 	/* All keep these very words: a member without a cluster.conf would have another name for this node. */
 	snprintf(why, sizeof(why), "%s (asked for on %s)", *q->why ? q->why : "no reason given", fdom_name(d, d->self));
 	m.why = kind == HAWSER__FDOM_KIND__FDOM_VICTIM ? why : q->why;
+	m.power = q->power;
 	m.done_us = d->wall_us;
 	fdom_send(d, &m);
 }
@@ -188,6 +190,8 @@ void fdom_on_request(struct fdom *d, const struct clu_request *r)
 		fdom_hold_add(d, r->client, q->why);
 	else if (!strcmp(q->verb, "storage"))
 		fdom_storage_report(d, r->client, q);
+	else if (!strcmp(q->verb, "services"))
+		fdom_services_report(d, r->client, q->services);
 	else if (!strcmp(q->verb, "victim"))
 		about_node(d, r, q, HAWSER__FDOM_KIND__FDOM_VICTIM);
 	else if (!strcmp(q->verb, "external"))

@@ -166,6 +166,7 @@ static void run_succeeded(struct fdom *d, const struct fdom_run *r, struct fdom_
 		len += (size_t)snprintf(s->agent + len, sizeof(s->agent) - len, "%s%s", len ? "+" : "",
 			base ? base + 1 : method->steps[i].agent);
 	}
+	fence_method_power(method, s->power, sizeof(s->power));
 	if (*r->log)
 		clu_out_note(d->out, CLU_WARNING, "fdom.method", fdom_name(d, r->nodeid), "", "", r->log, NULL);
 	fdom_confirm(d, victim);

@@ -67,6 +67,7 @@ void fdom_confirm(struct fdom *d, struct fdom_node *victim)
 	m.nodeid = victim->nodeid;
 	m.victim_seq = victim->v.seq;
 	m.agent = success->agent;
+	m.power = success->power;
 	m.started_us = success->started_us;
 	m.done_us = d->wall_us;
 	m.took_ms = success->took_ms;

@@ -100,7 +100,9 @@ void fdom_delay_begin(struct fdom *d, struct fdom_node *n, bool join)
 
 uint64_t fdom_victim_due(const struct fdom_victim *v)
 {
-	return v->due_ms > v->history_ms ? v->due_ms : v->history_ms;
+	uint64_t due_ms = v->due_ms > v->history_ms ? v->due_ms : v->history_ms;
+
+	return due_ms > v->pair_ms ? due_ms : v->pair_ms;
 }
 
 void fdom_delay_restart(struct fdom *d)
@@ -133,6 +135,8 @@ void fdom_victim_add(struct fdom *d, struct fdom_node *n, enum fdom_reason reaso
 		.gone = reason == FDOM_R_NODE || reason == FDOM_R_STARTUP || reason == FDOM_R_ABSENT,
 		.since_us = d->wall_us,
 	};
+	if (reason == FDOM_R_REQUEST)
+		fdom_expel_aim(d, n);
 	snprintf(n->v.text, sizeof(n->v.text), "%s", text ? text : "");
 	snprintf(why, sizeof(why), "%s%s%s", reason_sentences[reason], text && *text ? ": " : "", text ? text : "");
 	fdom_victim_move(d, n, FDOM_V_WAITING, why);
@@ -176,9 +180,21 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 		n->nodeid, (unsigned long long)done->seq, fdom_how_names[done->how], done->master,
 		*done->agent ? done->agent : "none", done->took_ms, (unsigned long long)done->detected_us,
 		(unsigned long long)done->started_us, (unsigned long long)done->done_us);
+	/* A return leaves the devices on record: the alarm of a wrong outlet names them. */
+	if (back)
+		memcpy(done->power, n->done.power, sizeof(done->power));
 	n->done = *done;
 	n->v = (struct fdom_victim) { .state = FDOM_V_NONE };
 	n->standing = !is_back;
+	/* The loss that follows an external fencing is no second fencing. */
+	if (!back && !(n->external && from != FDOM_V_NONE)) {
+		n->off_boot = *done->power ? n->boot : 0;
+		n->alarm[0] = '\0';
+	}
+	if (is_back)
+		n->expel = (struct fdom_expulsion) { .aimed = false };
+	else
+		fdom_expel_fenced(d, n);
 	d->changed = true;
 	fdom_delay_restart(d);
 }

@@ -66,6 +66,7 @@ void fdom_master_update(struct fdom *d)
 		if (d->nodes[i].member)
 			lowest = d->nodes[i].nodeid;
 	complete_update(d, lowest != 0);
+	fdom_pair_members(d, lowest);
 	if (lowest == d->master || (old && old->member && fdom_victim_count(d)))
 		return;
 	clu_out_note(d->out, CLU_INFO, "fdom.master", "domain", d->master ? fdom_name(d, d->master) : "none",
@@ -83,8 +84,11 @@ void fdom_master_update(struct fdom *d)
 
 static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, bool joiners)
 {
+	uint64_t pair_ms = how == CLU_LEFT_NODE && n->member && !n->external ? fdom_pair_lost(d, n) : 0;
+
 	n->present = n->yields = n->serves = false;
-	n->v.kill_sent = false;
+	n->services = 0;
+	fdom_expel_left(d, n, how);
 	d->changed = true;
 	if (how == CLU_LEFT_CLEAN) {
 		if (n->member)
@@ -102,10 +106,16 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 		return;
 	fdom_victim_add(d, n, how == CLU_LEFT_NODE ? FDOM_R_NODE : FDOM_R_PROCESS, NULL);
 	fdom_delay_begin(d, n, joiners);
+	n->v.pair_ms = pair_ms;
+	if (how == CLU_LEFT_PROCESS) {
+		n->expel.aimed = true;
+		fdom_expel(d, n, "its fenced died; the node has to be restarted");
+	}
 	if (how == CLU_LEFT_NODE && n->external) {
 		struct fdom_done done = { .how = FDOM_H_EXTERNAL, .master = n->done.master,
 			.done_us = n->done.done_us };
 
+		memcpy(done.power, n->done.power, sizeof(done.power));
 		fdom_victim_release(d, n, &done);
 	}
 	n->external = false;
@@ -117,6 +127,7 @@ static void member_joined(struct fdom *d, const struct clu_member *m)
 
 	if (!n || (n->present && n->incarnation == m->incarnation))
 		return;
+	fdom_expel_doubt(d, n);
 	n->present = true;
 	n->here_ms = d->now_ms;
 	n->incarnation = m->incarnation;
@@ -159,6 +170,7 @@ static void came_from_split(struct fdom *d)
 	m.kind = HAWSER__FDOM_KIND__FDOM_HISTORY;
 	m.nodeid = d->self;
 	m.stateful = d->stateful;
+	m.boot = d->opt.boot;
 	m.done_us = d->wall_us;
 	fdom_send(d, &m);
 	if (d->want_member && !d->stateful)
@@ -172,7 +184,7 @@ static void came_from_split(struct fdom *d)
  */
 bool fdom_is_killer(const struct fdom *d, uint32_t nodeid)
 {
-	if (d->master)
+	if (d->master && d->master != nodeid)
 		return fdom_is_master(d);
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		if (d->nodes[i].present && d->nodes[i].nodeid != nodeid)
@@ -196,11 +208,11 @@ void fdom_victims_only(struct fdom *d)
 		struct fdom_node *n = &d->nodes[i];
 
 		/* One that is back may still say that it had done nothing. */
-		if (!n->present || n->nodeid == d->self || n->v.kill_sent || n->v.history_ms > d->now_ms ||
+		if (!n->present || n->nodeid == d->self || n->v.history_ms > d->now_ms ||
 		    !fdom_is_killer(d, n->nodeid))
 			continue;
-		n->v.kill_sent = true;
-		clu_out_kill_node(d->out, n->nodeid, "it has to be fenced, and nobody is left in the fence domain to do it");
+		fdom_expel_aim(d, n);
+		fdom_expel(d, n, "it has to be fenced, and nobody is left in the fence domain to do it");
 	}
 }
 
@@ -215,8 +227,6 @@ static bool lost_nodes(const struct clu_view *v)
 
 void fdom_on_view(struct fdom *d, const struct clu_view *v)
 {
-	uint32_t kill[CLU_MAX_NODES];
-	unsigned n_kill = 0;
 	bool merged = false;
 
 	if (v->self_left) {
@@ -230,13 +240,9 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 	d->view_no += lost_nodes(v);
 	for (unsigned i = 0; i < v->n_left; i++) {
 		struct fdom_node *n = fdom_get(d, v->left[i].nodeid);
-		bool member = n && n->member;
 
-		if (!n)
-			continue;
-		member_left(d, n, v->left[i].how, v->n_joined > 0);
-		if (member && v->left[i].how == CLU_LEFT_PROCESS && n_kill < CLU_MAX_NODES)
-			kill[n_kill++] = n->nodeid;
+		if (n)
+			member_left(d, n, v->left[i].how, v->n_joined > 0);
 	}
 	for (unsigned i = 0; i < v->n_joined; i++) {
 		if (v->joined[i].nodeid == d->self && !v->joined[i].fresh)
@@ -248,6 +254,7 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 
 		if (n && !n->present) {
 			n->present = true;
+			n->here_ms = d->now_ms;
 			n->incarnation = v->members[i].incarnation;
 		}
 	}
@@ -258,9 +265,7 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 		merged = true;	/* a member a second time, without having left: the state was replaced */
 	d->admitted = true;
 	fdom_master_update(d);
-	for (unsigned i = 0; i < n_kill && d->quorate; i++)
-		if (fdom_is_killer(d, kill[i]))
-			clu_out_kill_node(d->out, kill[i], "its fenced died; the node has to be restarted");
+	d->pair.services_due |= v->n_joined > 0;
 	if (merged)
 		came_from_split(d);
 }
@@ -276,6 +281,10 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->standing = n->standing;
 	s->yields = n->yields;
 	s->serves = n->serves;
+	s->boot = n->boot;
+	s->off_boot = n->off_boot;
+	s->alarm = (char *)n->alarm;
+	s->done_power = (char *)n->done.power;
 	s->victim_state = n->v.state;
 	s->victim_reason = n->v.reason;
 	s->victim_seq = n->v.seq;
@@ -309,6 +318,7 @@ int fdom_snapshot(const void *core, struct clu_buf *ret)
 	s.nodes = list;
 	s.n_nodes = d->n_nodes;
 	s.master = d->master;
+	s.first = d->first;
 	s.complete = d->complete;
 	s.view_no = d->view_no;
 	s.count_no = d->count_no;
@@ -325,6 +335,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 	*n = (struct fdom_node) {
 		.nodeid = s->nodeid, .incarnation = s->incarnation, .present = s->present,
 		.member = s->member, .external = s->external, .standing = s->standing, .serves = s->serves,
+		.boot = s->boot, .off_boot = s->off_boot,
 		.here_ms = d->now_ms, .yields = s->yields, .yield_ms = d->now_ms + FDOM_YIELD_MS,
 		.v = { .state = s->victim_state < FDOM_NVSTATES ? s->victim_state : FDOM_V_WAITING,
 			.reason = s->victim_reason < FDOM_NREASONS ? s->victim_reason : FDOM_R_REQUEST,
@@ -337,6 +348,8 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 	};
 	snprintf(n->v.text, sizeof(n->v.text), "%s", s->text);
 	snprintf(n->done.agent, sizeof(n->done.agent), "%s", s->done_agent);
+	snprintf(n->done.power, sizeof(n->done.power), "%s", s->done_power);
+	snprintf(n->alarm, sizeof(n->alarm), "%s", s->alarm);
 	if (n->v.state != FDOM_V_NONE)
 		fdom_delay_begin(d, n, true);
 }
@@ -367,6 +380,9 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m)
 			node_load(d, n, s->nodes[i]);
 	}
 	d->master = s->master;
+	d->first = s->first;
+	d->pair.give = FDOM_GIVE_NONE;
+	d->pair.leads = false;
 	d->complete = s->complete;
 	d->view_no = s->view_no;
 	d->count_no = s->count_no;

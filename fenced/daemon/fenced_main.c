@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* fenced: the fence domain's core on the shell. */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "clu_path.h"
 #include "clu_shell.h"
@@ -74,10 +76,39 @@ static const struct clu_daemon_opt opts[] = {
 		set_post_fail },
 };
 
+static void read_line(const char *path, char *ret, int size)
+{
+	FILE *f = fopen(path, "re");
+
+	if (!f || !fgets(ret, size, f))
+		*ret = '\0';
+	if (f)
+		fclose(f);
+}
+
+/* Containers share the kernel's boot id, so the start time of process 1 is added. Without both, every start counts as a boot. */
+static uint64_t read_boot(void)
+{
+	char id[64], stat[1024];
+	unsigned long long started;
+	const char *fields;
+
+	read_line("/proc/sys/kernel/random/boot_id", id, sizeof(id));
+	read_line("/proc/1/stat", stat, sizeof(stat));
+	fields = strrchr(stat, ')');
+	for (int i = 2; fields && i < 22; i++)
+		fields = strchr(fields + 1, ' ');
+	if (!*id || !fields)
+		return (uint64_t)time(NULL);
+	started = strtoull(fields, NULL, 10);
+	return (strtoull(id, NULL, 16) << 32 ^ started) | UINT64_C(1) << 63;
+}
+
 static void *core_new(void *opt_ctx, const char **why)
 {
 	struct fdom *d;
 
+	options.boot = read_boot();
 	options.find_agent = find_agent;
 	options.can_prepare = can_prepare;
 	d = fdom_new(&options);
@@ -111,7 +142,7 @@ int main(int argc, char **argv)
 	static const struct clu_daemon daemon_desc = {
 		.ops = &fdom_ops,
 		.summary = "cuts off failed cluster nodes, and says when that is certain",
-		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_CONFIG,
+		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_RESET,
 		.opts = opts,
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
 		.core_new = core_new,

@@ -23,6 +23,7 @@
 #include "clu_secret.h"
 #include "clu_stdout.h"
 #include "fence_node_tell.h"
+#include "fenced_ask.h"
 
 /* What <fence_daemon> says of all agents; strings point into the document. */
 struct agents {
@@ -50,6 +51,8 @@ struct fence_node {
 	struct clu_child_end end;	/* of the last agent; tail is not kept */
 	const struct fence_step *step;
 	char tail[512];
+	uint64_t begun_ms;	/* of the last method, and its power devices */
+	char power[128];
 };
 
 static void on_end(void *ctx, const struct clu_child_end *e)
@@ -159,6 +162,8 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			say(f, m, NULL, method->error);
 		if (*method->flaw)
 			fprintf(stderr, "fence_node: method %u of %s is not run: %s\n", m + 1, f->node, method->flaw);
+		f->begun_ms = fenced_ask_now_ms();
+		fence_method_power(method, f->power, sizeof(f->power));
 		for (unsigned i = 0; i < method->n_steps && ok; i++) {
 			enum fence_error e = run_step(f, &method->steps[i]);
 
@@ -227,7 +232,7 @@ static void tell_fenced(const struct fence_node *f)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
 
-	(void)fence_node_tell(f->node, &errs);
+	(void)fence_node_tell(f->node, f->begun_ms, f->power, &errs);
 	fputs(clu_buf_text(&errs), stderr);
 	clu_buf_free(&errs);
 }

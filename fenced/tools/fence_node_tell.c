@@ -7,8 +7,9 @@
 
 #define CONFIRM_MS 60000 /* more than token and consensus of a large cluster */
 
-int fence_node_tell(const char *node, struct clu_buf *said)
+int fence_node_tell(const char *node, uint64_t begun_ms, const char *power, struct clu_buf *said)
 {
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_client *c = NULL;
 	int r = clu_client_connect("fenced", CLU_CLIENT_DEADLINE_MS, 0, &c);
@@ -16,7 +17,11 @@ int fence_node_tell(const char *node, struct clu_buf *said)
 	if (r < 0) {
 		clu_client_explain("fenced", r, &errs);
 	} else {
-		r = fenced_ask_on(c, "external", node, 0, CONFIRM_MS, NULL, &errs);
+		q.verb = (char *)"external";
+		q.node = (char *)node;
+		q.at_ms = begun_ms;
+		q.power = (char *)power;
+		r = fenced_ask_request(c, &q, CONFIRM_MS, NULL, &errs);
 		clu_client_close(c);
 		/* It was told: only its word is missing. */
 		if (r == -ETIMEDOUT)

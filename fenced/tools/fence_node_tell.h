@@ -7,7 +7,8 @@
 /*
  * Tells the fence domain that the node was fenced by hand. 0, or negative errno with a line for people in said. A domain
  * that has lost a member confirms nothing before the cluster has noticed the loss: it is waited for.
+ * begun_ms: when the method began; a node that has joined since is not meant. power: the method's power devices.
  */
-int fence_node_tell(const char *node, struct clu_buf *said);
+int fence_node_tell(const char *node, uint64_t begun_ms, const char *power, struct clu_buf *said);
 
 #endif

@@ -38,7 +38,13 @@ void fence_tool_print(FILE *f, const Hawser__FencedNews *news, bool all_nodes, u
 	fprintf(f, "members       ");
 	for (size_t i = 0; i < news->n_members; i++)
 		fprintf(f, "%u ", news->members[i]);
-	fprintf(f, "\n\n");
+	fprintf(f, "\n");
+	if (news->first)
+		fprintf(f, "fences first  %u\n", news->first);
+	for (size_t i = 0; i < news->n_nodes; i++)
+		if (*news->nodes[i]->alarm)
+			fprintf(f, "alarm         %s: %s\n", news->nodes[i]->name, news->nodes[i]->alarm);
+	fprintf(f, "\n");
 	if (all_nodes) {
 		fprintf(f, "all nodes\n");
 		for (size_t i = 0; i < news->n_nodes; i++) {
@@ -105,11 +111,12 @@ json_t *fence_tool_json(const Hawser__FencedNews *news)
 	for (size_t i = 0; i < news->n_nodes; i++) {
 		const Hawser__FencedNode *n = news->nodes[i];
 
-		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b}", "nodeid", (int)n->nodeid,
-			"name", n->name, "member", n->member, "present", n->present, "victim", n->victim));
+		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b, s:s*}", "nodeid", (int)n->nodeid,
+			"name", n->name, "member", n->member, "present", n->present, "victim", n->victim,
+			"alarm", *n->alarm ? n->alarm : NULL));
 	}
-	return json_pack("{s:i, s:b, s:b, s:b, s:i, s:s, s:i, s:o, s:o, s:o, s:o}", "nodeid", (int)news->nodeid,
+	return json_pack("{s:i, s:b, s:b, s:b, s:i, s:s, s:i, s:o, s:o, s:o, s:o, s:o*}", "nodeid", (int)news->nodeid,
 		"joined", news->joined, "quorate", news->quorate, "complete", news->complete, "master", (int)news->master,
 		"wait_state", news->wait_state, "victim_now", (int)news->victim_now, "members", members,
-		"victims", victims, "last", done, "nodes", nodes);
+		"victims", victims, "last", done, "nodes", nodes, "first", news->first ? json_integer(news->first) : NULL);
 }

@@ -6,25 +6,25 @@
 #include <string.h>
 #include <time.h>
 
-int fenced_ask_on(struct clu_client *c, const char *verb, const char *node, uint32_t nodeid, uint32_t deadline_ms,
+uint64_t fenced_ask_now_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+}
+
+int fenced_ask_request(struct clu_client *c, const Hawser__FencedRequest *q, uint32_t deadline_ms,
 	Hawser__FencedNews **ret, struct clu_buf *errs)
 {
-	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
 	struct clu_buf req = CLU_BUF_INIT, ans = CLU_BUF_INIT;
 	Hawser__FencedNews *news = NULL;
-	struct timespec now;
-	void *room;
+	void *room = clu_buf_grow(&req, hawser__fenced_request__get_packed_size(q));
 	int r;
 
-	q.verb = (char *)verb;
-	q.node = (char *)(node ? node : "");
-	q.nodeid = nodeid;
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	q.at_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-	room = clu_buf_grow(&req, hawser__fenced_request__get_packed_size(&q));
 	if (!room)
 		return -ENOMEM;
-	hawser__fenced_request__pack(&q, room);
+	hawser__fenced_request__pack(q, room);
 	r = clu_client_call(c, req.data, req.len, deadline_ms, &ans);
 	clu_buf_free(&req);
 	if (ans.len)
@@ -34,7 +34,7 @@ int fenced_ask_on(struct clu_client *c, const char *verb, const char *node, uint
 		r = -EBADMSG;
 	if (r < 0 && errs) {
 		if (news && *news->why)
-			clu_buf_printf(errs, "fenced: %s refused: %s", verb, news->why);
+			clu_buf_printf(errs, "fenced: %s refused: %s", q->verb, news->why);
 		else
 			clu_client_explain("fenced", r, errs);
 	}
@@ -43,6 +43,18 @@ int fenced_ask_on(struct clu_client *c, const char *verb, const char *node, uint
 	else if (news)
 		hawser__fenced_news__free_unpacked(news, NULL);
 	return r;
+}
+
+int fenced_ask_on(struct clu_client *c, const char *verb, const char *node, uint32_t nodeid, uint32_t deadline_ms,
+	Hawser__FencedNews **ret, struct clu_buf *errs)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+
+	q.verb = (char *)verb;
+	q.node = (char *)(node ? node : "");
+	q.nodeid = nodeid;
+	q.at_ms = fenced_ask_now_ms();
+	return fenced_ask_request(c, &q, deadline_ms, ret, errs);
 }
 
 int fenced_ask(const char *verb, const char *node, uint32_t nodeid, uint32_t deadline_ms,

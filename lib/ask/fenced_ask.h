@@ -21,4 +21,11 @@ int fenced_ask(const char *verb, const char *node, uint32_t nodeid, uint32_t dea
 int fenced_ask_on(struct clu_client *c, const char *verb, const char *node, uint32_t nodeid, uint32_t deadline_ms,
 	Hawser__FencedNews **ret, struct clu_buf *errs);
 
+/* The same for a request with further fields. */
+int fenced_ask_request(struct clu_client *c, const Hawser__FencedRequest *q, uint32_t deadline_ms,
+	Hawser__FencedNews **ret, struct clu_buf *errs);
+
+/* The clock of FencedRequest.at_ms. */
+uint64_t fenced_ask_now_ms(void);
+
 #endif

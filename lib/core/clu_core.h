@@ -216,6 +216,9 @@ struct clu_core_ops {
 	 */
 	uint32_t (*weight)(const void *core);
 
+	/* How many services are active on this node; each change is reported to fenced. Optional. */
+	uint32_t (*services)(const void *core);
+
 	/* Everything as text: for people, bug reports and `--load`. */
 	void (*dump)(const void *core, struct clu_buf *ret);
 };

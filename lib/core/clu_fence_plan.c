@@ -522,6 +522,16 @@ unsigned fence_plan_restores(const struct fence_plan *p, unsigned winner, const 
 	return n;
 }
 
+void fence_method_power(const struct fence_method *m, char *ret, size_t size)
+{
+	size_t len = 0;
+
+	*ret = '\0';
+	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps && len < size; s++)
+		if (s->cuts & FENCE_CUTS_POWER)
+			len += (size_t)snprintf(ret + len, size - len, "%s%s", len ? ", " : "", s->label);
+}
+
 void fence_method_switched(const struct fence_method *m, char *ret, size_t size)
 {
 	size_t len = 0;

@@ -114,6 +114,8 @@ struct fence_plan *fence_plan_free(struct fence_plan *p); /* accepts NULL, retur
 unsigned fence_plan_restores(const struct fence_plan *p, unsigned winner, const struct fence_step **ret);
 /* The labels of what the method has switched off so far, separated by commas; "" when there is nothing. */
 void fence_method_switched(const struct fence_method *m, char *ret, size_t size);
+/* The labels of the method's power devices, separated by commas; "" when it has none. */
+void fence_method_power(const struct fence_method *m, char *ret, size_t size);
 /* Does a condition or cut of m log in to the same box as s? */
 bool fence_method_uses(const struct fence_method *m, const struct fence_step *s);
 /* Methods a node has in cluster.conf (for "nodes without any method"). */

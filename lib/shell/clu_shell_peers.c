@@ -203,6 +203,19 @@ void clu_shell_report_to_fenced(struct clu_shell *s, const void *data, size_t le
 		clu_log(CLU_WARNING, "a report could not be sent to fenced; if a fencing waits for it, restart this daemon");
 }
 
+void clu_shell_report_services(struct clu_shell *s, uint32_t services)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+	uint8_t bytes[32];
+
+	if (s->services == (uint64_t)services + 1)
+		return;
+	s->services = (uint64_t)services + 1;
+	q.verb = (char *)"services";
+	q.services = services;
+	clu_shell_report_to_fenced(s, bytes, hawser__fenced_request__pack(&q, bytes));
+}
+
 static int post_wishes(struct clu_shell_peer *p)
 {
 	for (struct fence_wish *w = p->wishes; w; w = w->next) {

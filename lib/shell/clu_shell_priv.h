@@ -75,6 +75,7 @@ struct clu_shell_quorum {
 struct clu_shell {
 	const struct clu_daemon *d;
 	void *core, *device;
+	uint64_t services;	/* last reported to fenced, + 1 */
 	qb_loop_t *loop;
 	bool foreground, debug, no_watchdog;
 	int armed_fd;			/* to the watchdog process; -1: none */
@@ -186,6 +187,8 @@ int clu_shell_peers_init(struct clu_shell *s);
 void clu_shell_peers_fini(struct clu_shell *s);
 void clu_shell_peers_merged(struct clu_shell *s);	/* group news were handled: what waited for a merge may go on */
 void clu_shell_fence(struct clu_shell *s, uint32_t nodeid, const char *why);
+/* Blocks: for the worker. CS_ERR_INTERRUPT: the ring `ring_seq` has ended, and no request was made. */
+cs_error_t clu_shell_kill_corosync(uint32_t self, uint32_t nodeid, uint64_t ring_seq, const char *why);
 /* A document is in force. */
 int clu_shell_config(struct clu_shell *s, const void *data, size_t len, bool deliver);
 
@@ -198,6 +201,8 @@ void clu_shell_worker_fini(struct clu_shell *s);
 int clu_shell_store(struct clu_shell *s, uint64_t id, const char *path, const void *data, size_t len,
 	uint32_t mode, bool tell);
 int clu_shell_kill_node(struct clu_shell *s, uint32_t nodeid, const char *why);
+
+void clu_shell_report_services(struct clu_shell *s, uint32_t services);
 
 /* ---- the daemon's parent process ---- */
 

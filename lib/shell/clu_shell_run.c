@@ -292,6 +292,8 @@ void clu_shell_feed(struct clu_shell *s, struct clu_event *ev)
 	s->stepping = false;
 	if (s->group && s->d->ops->weight)
 		clu_group_weight(s->group, s->d->ops->weight(s->core));
+	if (s->fenced && s->d->ops->services)
+		clu_shell_report_services(s, s->d->ops->services(s->core));
 	arm(s);
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "config.h"
 
-#include <corosync/cfg.h>
 #include <errno.h>
 #include <poll.h>
 #include <pthread.h>
@@ -22,7 +21,8 @@ struct job {
 	struct job *next;
 	bool kill_node, tell;
 	uint64_t id;
-	uint32_t mode, nodeid;
+	uint32_t mode, nodeid, self;
+	uint64_t ring_seq;
 	char *text;		/* path of a file, reason of a kill */
 	void *data;
 	size_t len;
@@ -78,18 +78,6 @@ static void job_free(struct job *j)
 
 /* ---- in the thread: no log, no shell ---- */
 
-static void kill_node(struct job *j)
-{
-	static corosync_cfg_callbacks_t none;
-	corosync_cfg_handle_t h;
-
-	j->cs = corosync_cfg_initialize(&h, &none);
-	if (j->cs != CS_OK)
-		return;
-	j->cs = corosync_cfg_kill_node(h, j->nodeid, j->text);
-	(void)corosync_cfg_finalize(h);
-}
-
 static void *worker_main(void *data)
 {
 	struct clu_worker *w = data;
@@ -106,7 +94,7 @@ static void *worker_main(void *data)
 		}
 		(void)pthread_mutex_unlock(&w->lock);
 		if (j->kill_node)
-			kill_node(j);
+			j->cs = clu_shell_kill_corosync(j->self, j->nodeid, j->ring_seq, j->text);
 		else
 			j->result = clu_store_write(j->text, j->data, j->len, j->mode);
 		(void)pthread_mutex_lock(&w->lock);
@@ -126,6 +114,9 @@ static void told(struct clu_shell *s, const struct job *j)
 	if (j->kill_node) {
 		if (j->cs == CS_OK)
 			clu_log(CLU_NOTICE, "corosync on node %u is told to end: %s", j->nodeid, j->text);
+		else if (j->cs == CS_ERR_INTERRUPT)
+			clu_log(CLU_NOTICE, "corosync on node %u is not told to end: the ring has changed, and the node may have "
+				"restarted", j->nodeid);
 		else
 			clu_log(CLU_ERR, "corosync on node %u could not be told to end (%s); if the node hangs, fence "
 				"it with 'fence_node'", j->nodeid, clu_shell_cs_text(j->cs));
@@ -199,6 +190,8 @@ int clu_shell_kill_node(struct clu_shell *s, uint32_t nodeid, const char *why)
 		return -ENOMEM;
 	j->kill_node = true;
 	j->nodeid = nodeid;
+	j->self = s->nodeid;
+	j->ring_seq = s->quorum.open ? s->quorum.later.ring.seq : s->cpg.ring.seq;
 	j->text = strdup(why);
 	j->data = malloc(1);
 	return add(s, j);

@@ -449,6 +449,16 @@ static uint32_t rg_weight(const void *core)
 	return knows_where_services_are(rg);
 }
 
+static uint32_t rg_services(const void *core)
+{
+	const struct rg *rg = core;
+	uint32_t n = 0;
+
+	for (unsigned i = 0; i < rg->n_svcs; i++)
+		n += rg->svcs[i]->local.active || rg->svcs[i]->local.inherited;
+	return n;
+}
+
 const struct clu_core_ops rg_ops = {
 	.name = "rgmanager",
 	.proto_min = RG_PROTO_MIN,
@@ -457,5 +467,6 @@ const struct clu_core_ops rg_ops = {
 	.deadline = rg_deadline,
 	.snapshot = rg_snapshot,
 	.weight = rg_weight,
+	.services = rg_services,
 	.dump = rg_dump,
 };

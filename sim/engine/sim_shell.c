@@ -23,6 +23,9 @@
 #include "sim_types.h"
 
 static void fire_timer(struct sim_world *w, struct sim_event *e);
+#define SIM_UNANSWERED UINT64_MAX	/* the client of a report, whose answer does not matter */
+
+static void fire_request(struct sim_world *w, struct sim_event *e);
 static void carry_out(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k);
 
 static void fail_core(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k, int r)
@@ -74,6 +77,21 @@ static void send(struct sim_daemon *d, const struct clu_action *a)
 	clu_buf_free(&b);
 }
 
+static void report_services(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+	struct sim_daemon *d = &n->d[k];
+	uint8_t bytes[32];
+
+	q.verb = (char *)"services";
+	q.services = w->type[k]->ops->services(d->core);
+	if (d->services == q.services && (d->services_life == n->d[SIM_FENCED].life || !q.services))
+		return;
+	d->services = q.services;
+	d->services_life = n->d[SIM_FENCED].life;
+	sim_for_daemon(w, 100, fire_request, n, SIM_FENCED, bytes, hawser__fenced_request__pack(&q, bytes))->id = SIM_UNANSWERED;
+}
+
 void sim_deliver(struct sim_world *w, unsigned node, enum sim_daemon_kind k, struct clu_event *ev)
 {
 	struct sim_node *n = &w->node[node];
@@ -104,6 +122,8 @@ void sim_deliver(struct sim_world *w, unsigned node, enum sim_daemon_kind k, str
 		return;
 	if (d->group && w->type[k]->ops->weight)
 		clu_group_weight(d->group, w->type[k]->ops->weight(d->core));
+	if (w->type[k]->ops->services && n->d[SIM_FENCED].up)
+		report_services(w, n, k);
 	if (ev->type == CLU_EV_VIEW && d->newer)
 		say_unknown(d);
 	sim_arm(w, n, k);
@@ -244,8 +264,10 @@ static void fire_node_killed(struct sim_world *w, struct sim_event *e)
 	struct sim_node *by = &w->node[e->node];
 	struct sim_node *n = &w->node[sim_node_index(w, (uint32_t)e->value)];
 
-	/* Only a node on the same ring hears it. */
-	if (n->id && n->corosync && by->ring && n->ring == by->ring)
+	/* As clu_shell_kill.c: another node is hit only in the ring of the decision, while its token goes round. */
+	if (!n->id || !n->corosync || !by->ring || n->ring != by->ring)
+		return;
+	if (n == by || (sim_ring_id(by) == e->id && sim_ring_stands(by)))
 		sim_corosync_dies(w, n->id);
 }
 
@@ -270,6 +292,8 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		send(d, a);
 		break;
 	case CLU_ACT_REPLY:
+		if (a->u.reply.client == SIM_UNANSWERED)
+			break;
 		if (w->hooks && w->hooks->reply)
 			w->hooks->reply(w->hooks->ctx, n->id, k, a);
 		if (sim_news_is_subscription(a->u.reply.client)) {
@@ -336,6 +360,7 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		break;
 	case CLU_ACT_KILL_NODE:
 		e = sim_at(w, 200 + sim_rnd(w, 3000), fire_node_killed, n->id, NULL, 0);
+		e->id = sim_ring_id(n);
 		e->boot = n->boot;
 		e->value = (int)a->u.node.nodeid;
 		break;

@@ -118,10 +118,9 @@ static void *fenced_new(void *world, unsigned node)
 		.post_fail_delay_s = FDOM_UNSET,
 		.find_agent = find_agent,
 		.can_prepare = can_prepare,
+		.boot = ((struct sim_world *)world)->node[node].boot,
 	};
 
-	(void)world;
-	(void)node;
 	return fdom_new(&opt);
 }
 
@@ -143,6 +142,21 @@ bool sim_types_is_victim(const struct sim_world *w, unsigned by, unsigned node)
 	const struct fdom_node *n = fdom_find(w->node[by].d[SIM_FENCED].core, w->node[node].nodeid);
 
 	return n && n->v.state != FDOM_V_NONE;
+}
+
+bool sim_types_is_settled_member(const struct sim_world *w, unsigned node)
+{
+	const struct sim_daemon *d = &w->node[node].d[SIM_FENCED];
+
+	return fdom_is_member(d->core) && !clu_group_merge_is_open(d->group);
+}
+
+bool sim_types_is_declared_fenced(const struct sim_world *w, unsigned node)
+{
+	const struct sim_node *n = &w->node[node];
+	const struct fdom_node *self = n->corosync && n->d[SIM_FENCED].up ? fdom_find(n->d[SIM_FENCED].core, n->nodeid) : NULL;
+
+	return self && self->standing;
 }
 
 unsigned sim_types_fencer(const struct sim_world *w)

@@ -21,6 +21,10 @@ unsigned sim_types_fencer(const struct sim_world *w);
 /* Some fenced is at the methods of this node, be it between two agents of them. */
 bool sim_types_runs_against(const struct sim_world *w, unsigned node);
 bool sim_types_is_victim(const struct sim_world *w, unsigned by, unsigned node);	/* for the fenced of `by` */
+/* Its fenced runs, is in the domain, and waits for no other side of a split. */
+bool sim_types_is_settled_member(const struct sim_world *w, unsigned node);
+/* It is in the cluster, and its own fenced has it on record as fenced. */
+bool sim_types_is_declared_fenced(const struct sim_world *w, unsigned node);
 /* Frees what all worlds share. */
 void sim_types_done(void);
 /* S7, after calm: nobody waits for anything. */

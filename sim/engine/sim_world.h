@@ -22,7 +22,7 @@
 
 #define SIM_MAX_NODES 32
 #define SIM_MAX_CHILDREN 64
-#define SIM_MAX_FAULT_KINDS 48
+#define SIM_MAX_FAULT_KINDS 64
 
 /* A set of nodes: a bit per index, 1 to SIM_MAX_NODES. */
 typedef uint64_t sim_nodes;
@@ -92,6 +92,7 @@ struct sim_daemon {
 	unsigned n_unsent;
 	uint64_t conf_no;	/* the last cluster.conf that it was told */
 	uint64_t news_us;	/* one connection's news do not overtake each other: when the last comes */
+	uint64_t services, services_life;	/* its last report to fenced, and which fenced got it */
 	uint64_t hold;		/* the request with which it holds fenced in the domain */
 	struct clu_buf news;	/* kept back until its group has merged (sim_news.h) */
 	bool hung;		/* it alone, see sim_hang.h */
@@ -239,6 +240,7 @@ struct sim_world {
 	bool locked;		/* an administrator has locked the services: unlocked when faults are over */
 	sim_nodes drained;	/* nodes that an administrator has drained at some time: undrained when faults are over */
 	bool rm_changed;	/* by a cluster.conf that somebody proposed: services and where they may run */
+	uint64_t quiet_until_us;	/* until then planned faults are left out */
 	bool calm;		/* no more faults */
 	bool steady;		/* no luck: every number by chance is the middle one, nothing happens by chance */
 	uint64_t detect_us;	/* token + consensus: how long a loss goes unnoticed */

@@ -141,7 +141,7 @@ static bool holds_up(struct sim_world *w, const struct sim_expect *e, struct clu
 
 static bool holds_quorate(struct sim_world *w, const struct sim_expect *e, struct clu_buf *why)
 {
-	bool q = w->node[e->node].power && w->node[e->node].counted_quorate;
+	bool q = w->node[e->node].corosync && w->node[e->node].counted_quorate;
 
 	clu_buf_printf(why, "n%u is %s", e->node, q ? "quorate" : "not quorate");
 	return q;

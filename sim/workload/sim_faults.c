@@ -41,6 +41,25 @@ static bool run_boot(struct sim_world *w, const struct sim_fault *f)
 	return off;
 }
 
+static void draw_reboot(struct sim_draw *d, struct sim_fault *f)
+{
+	f->num[0] = sim_dice_below(&d->dice, 1500) * MS;
+}
+
+static void fire_boot(struct sim_world *w, struct sim_event *e)
+{
+	sim_node_boot(w, e->node);
+}
+
+/* Back before the others have noticed its loss. */
+static bool run_reboot(struct sim_world *w, const struct sim_fault *f)
+{
+	if (!run_crash(w, f))
+		return false;
+	(void)sim_at(w, f->num[0], fire_boot, f->node, NULL, 0);
+	return true;
+}
+
 static void draw_hang(struct sim_draw *d, struct sim_fault *f)
 {
 	f->num[0] = (200 + sim_dice_below(&d->dice, 20000)) * MS;
@@ -169,6 +188,7 @@ static void calm_network(struct sim_world *w)
 const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "crash", .weight = 20, .args = { SIM_ARG_NODE }, .run = run_crash },
 	{ .name = "boot", .weight = 10, .args = { SIM_ARG_NODE }, .run = run_boot },
+	{ .name = "reboot", .weight = 6, .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .draw = draw_reboot, .run = run_reboot },
 	{ .name = "hang", .weight = 10, .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .draw = draw_hang, .run = run_hang },
 	{ .name = "hang-daemon", .weight = 8, .args = { SIM_ARG_NODE, SIM_ARG_CHOICE, SIM_ARG_SECONDS2 },
 		.choices = sim_daemon_names, .draw = sim_draw_hang_daemon, .run = sim_run_hang_daemon },
@@ -231,6 +251,8 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 		.draw = sim_draw_fence_tool, .run = sim_run_fence_tool, .calm = sim_calm_fence_tool },
 	{ .name = "fence_node", .weight = 2, .args = { SIM_ARG_ON, SIM_ARG_NODE2, SIM_ARG_NUMBER },
 		.draw = sim_draw_about_node, .run = sim_run_fence_node },
+	{ .name = "wrong-outlet", .weight = 4, .args = { SIM_ARG_ON, SIM_ARG_NODE2, SIM_ARG_NUMBER },
+		.draw = sim_draw_about_node, .run = sim_run_wrong_outlet },
 	{ .name = "fence_ack_manual", .weight = 5, .args = { SIM_ARG_ON, SIM_ARG_NODE2, SIM_ARG_NUMBER, SIM_ARG_FLAG },
 		.flag = "blindly",
 		.draw = sim_draw_about_node, .run = sim_run_fence_ack },
@@ -290,6 +312,8 @@ static void trace(struct sim_world *w, const struct sim_fault *f)
 
 void sim_fault_run(struct sim_world *w, const struct sim_fault *f)
 {
+	if (w->now_us < w->quiet_until_us)
+		return;
 	trace(w, f);
 	if (f->node <= w->n_nodes && f->node2 <= w->n_nodes && sim_fault_kinds[f->kind].run(w, f))
 		w->stats.fault[f->kind]++;

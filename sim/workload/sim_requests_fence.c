@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+#include <string.h>
+
 #include "fenced.pb-c.h"
 #include "sim_clients.h"
 #include "sim_conf.h"
@@ -22,6 +24,7 @@ static uint64_t ask(struct sim_world *w, unsigned node, const char *verb, uint32
 	q.verb = (char *)verb;
 	q.nodeid = nodeid;
 	q.node = (char *)name;
+	q.power = (char *)(strcmp(verb, "external") ? "" : "bmc");
 	q.at_ms = w->now_us / 1000 + 1000 + w->node[node].mono_ms;
 	if (nodeid)
 		sim_trace(w, "n%u asks fenced: %s node %u", node, verb, nodeid);
@@ -87,6 +90,41 @@ bool sim_run_fence_node(struct sim_world *w, const struct sim_fault *f)
 	sim_trace(w, "n%u fence_node n%u", f->node, f->node2);
 	sim_node_crash(w, f->node2);
 	sim_check_acked(w, f->node2);
+	return about(w, f, "external");
+}
+
+/* The node is healthy, and can hear what is said of it. */
+static bool listens(const struct sim_world *w, const struct sim_node *n)
+{
+	const struct sim_daemon *d = &n->d[SIM_FENCED];
+
+	return d->up && !d->hung && !n->hung && !n->leaving && sim_ring_stands(n) && n->slow_until <= w->now_us &&
+		n->refused_until <= w->now_us && sim_types_is_settled_member(w, n->id);
+}
+
+static void fire_outlived(struct sim_world *w, struct sim_event *e)
+{
+	const struct sim_node *n = &w->node[e->node];
+
+	if (n->boot == e->id && sim_types_is_declared_fenced(w, e->node))
+		sim_fail(w, "S2: node %u is called fenced, and it is still a member", e->node);
+	else if (n->boot != e->id)
+		sim_check_acked(w, e->node);	/* its own reset has made the report true */
+}
+
+/*
+ * fence_node switches an outlet on which nothing hangs. A node that does not hear of it is outside of every promise, so
+ * the fault needs a quiet moment: sim_fault_run() keeps the next faults away.
+ */
+bool sim_run_wrong_outlet(struct sim_world *w, const struct sim_fault *f)
+{
+	const struct sim_node *by = &w->node[f->node], *n = &w->node[f->node2];
+
+	if (!f->node2 || by == n || by->ring != n->ring || !listens(w, by) || !listens(w, n))
+		return false;
+	sim_trace(w, "n%u fence_node n%u switches the wrong outlet", f->node, f->node2);
+	w->quiet_until_us = w->now_us + 1000000;
+	sim_at(w, 900000, fire_outlived, f->node2, NULL, 0)->id = n->boot;
 	return about(w, f, "external");
 }
 

@@ -75,8 +75,9 @@ static void deliver_one(struct fw_world *w)
 	if (!w->head)
 		w->tail = &w->head;
 	for (unsigned i = 1; i <= w->count; i++)
-		if (w->n[i].daemon && w->n[i].side == p->side)
+		if (w->n[i].daemon && w->n[i].side == p->side && (w->deliveries != 1 || i == p->from))
 			assert_int_equal(clu_group_receive(w->n[i].g, p->from, p->data, p->len), 0);
+	w->deliveries -= w->deliveries > 1;
 	free(p->data);
 	free(p);
 }
@@ -147,7 +148,8 @@ void fw_pump(struct fw_world *w)
 			check_agents(w);
 		}
 	} while (agents_end(w) || w->head);
-	check_equal(w);
+	if (w->deliveries != 1)
+		check_equal(w);
 	reap_exited(w);
 	if (w->changed) {
 		w->changed = false;
@@ -265,6 +267,7 @@ void fw_start_daemon(struct fw_world *w, uint32_t id)
 	n->daemon = true;
 	n->exited = n->fatal = false;
 	n->incarnation = ++w->next_incarnation;
+	w->opt.boot = n->boot;
 	n->d = fdom_new(&w->opt);
 	n->g = clu_group_new(&host, id, n->incarnation, 1, 1);
 	ev.u.start = (struct clu_start){ .nodeid = id, .node_name = "x", .incarnation = n->incarnation };
@@ -280,6 +283,7 @@ void fw_start_daemon(struct fw_world *w, uint32_t id)
 void fw_start(struct fw_world *w, uint32_t id)
 {
 	w->n[id].up = true;
+	w->n[id].boot++;
 	fw_start_daemon(w, id);
 }
 
@@ -351,6 +355,8 @@ int fw_ask(struct fw_world *w, uint32_t id, const char *verb, uint32_t about, bo
 	q.nodeid = about;
 	q.why = (char *)"test";
 	q.at_ms = w->asked_ms;
+	q.power = (char *)w->power_devices;
+	q.services = w->services;
 	if (about < sizeof(w->succeeded) / sizeof(w->succeeded[0]) &&
 		(!strcmp(verb, "ack") || !strcmp(verb, "external")))
 		w->succeeded[about]++;
@@ -438,6 +444,19 @@ void fw_init(struct fw_world *w, unsigned nodes, const char *fence_daemon_attrs)
 	assert_int_equal(clu_conf_parse(xml.data, xml.len, "test.conf", &w->conf, &errs), 0);
 	clu_buf_free(&xml);
 	clu_buf_free(&errs);
+}
+
+void fw_configure(struct fw_world *w, const char *xml)
+{
+	struct clu_event ev = { .type = CLU_EV_CONFIG };
+	struct clu_buf errs = CLU_BUF_INIT;
+
+	clu_conf_unref(w->conf);
+	assert_int_equal(clu_conf_parse(xml, strlen(xml), "test.conf", &w->conf, &errs), 0);
+	ev.u.config = (struct clu_config){ .conf = w->conf, .version = 2 };
+	for (unsigned i = 1; i <= w->count; i++)
+		fw_event(w, i, &ev);
+	fw_pump(w);
 }
 
 void fw_done(struct fw_world *w)

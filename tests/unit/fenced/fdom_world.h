@@ -44,7 +44,7 @@ struct fw_node {
 	bool up;		/* the machine with corosync */
 	bool daemon;		/* fenced */
 	int side;
-	uint64_t incarnation;
+	uint64_t incarnation, boot;
 	struct clu_group *g;
 	struct fdom *d;
 	bool said_quorate;
@@ -68,6 +68,9 @@ struct fw_world {
 	unsigned count;
 	uint64_t now_ms, ring, next_client, next_incarnation;
 	uint64_t asked_ms;			/* what clients say of when they asked; 0: nothing */
+	const char *power_devices;		/* ... of the devices that have fenced */
+	uint32_t services;			/* ... and of the services on their node */
+	unsigned deliveries;			/* n + 1: after n more messages each node hears only itself; 0: no such limit */
 	enum clu_left how[FW_NODES + 1];	/* how a node that vanishes now is reported */
 	unsigned votes_needed;
 	enum fw_agent agent;
@@ -84,6 +87,7 @@ struct fw_world {
 };
 
 void fw_init(struct fw_world *w, unsigned nodes, const char *fence_daemon_attrs);
+void fw_configure(struct fw_world *w, const char *xml);	/* another cluster.conf, for running daemons too */
 void fw_done(struct fw_world *w);
 
 void fw_pump(struct fw_world *w);			/* until nothing is under way */

@@ -31,11 +31,13 @@ void clu_client_explain(const char *daemon, int error, struct clu_buf *ret)
 	clu_buf_printf(ret, "%s: %s", daemon, strerror(-error));
 }
 
-int fenced_ask_on(struct clu_client *c, const char *verb, const char *node, uint32_t nodeid, uint32_t deadline_ms,
+int fenced_ask_request(struct clu_client *c, const Hawser__FencedRequest *q, uint32_t deadline_ms,
 	Hawser__FencedNews **ret, struct clu_buf *errs)
 {
-	assert_string_equal(verb, "external");
-	assert_string_equal(node, "n2");
+	assert_string_equal(q->verb, "external");
+	assert_string_equal(q->node, "n2");
+	assert_int_equal(q->at_ms, 7);
+	assert_string_equal(q->power, "bmc2");
 	confirm_ms = deadline_ms;
 	if (confirms)
 		clu_client_explain("fenced", confirms, errs);
@@ -48,7 +50,7 @@ static void expect(int connected, int confirmed, const char *words, const char *
 
 	connects = connected;
 	confirms = confirmed;
-	assert_int_equal(fence_node_tell("n2", &said), connected ? connected : confirmed);
+	assert_int_equal(fence_node_tell("n2", 7, "bmc2", &said), connected ? connected : confirmed);
 	if (words)
 		assert_non_null(strstr(clu_buf_text(&said), words));
 	else

@@ -354,8 +354,6 @@ static void test_dead_daemon_on_live_node(void **state)
 	fw_three(&w, FW_DEFAULTS);
 	fw_kill_daemon(&w, 3);
 	assert_string_equal(fw_victim(&w, 2, 3)->reason, "process");
-	assert_int_equal(w.n[1].killed_node, 3);
-	assert_int_equal(w.n[2].killed_node, 0);	/* one member only */
 	assert_non_null(fw_child(&w, 1, 3));
 	/* A new daemon there proves nothing about the machine ... */
 	fw_start_daemon(&w, 3);

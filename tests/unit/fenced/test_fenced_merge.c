@@ -86,7 +86,7 @@ static void test_dirty_merge_stays_victim(void **state)
 	/* back with its past: still a victim everywhere, on itself too; removed from the cluster and fenced */
 	assert_non_null(fw_victim(&w, 3, 3));
 	assert_null(fw_victim(&w, 3, 1));
-	assert_int_equal(w.n[1].killed_node, 3);
+	assert_int_equal(w.n[3].killed_node, 3);
 	assert_true(fw_noted(&w, 3, "fdom.merged"));
 	fw_advance(&w, 30000);
 	assert_non_null(fw_child(&w, 1, 3));
@@ -253,12 +253,12 @@ static void two_victims_and_no_member(bool quorum_late)
 	assert_non_null(fw_victim(&w, 1, 1));
 	assert_non_null(fw_victim(&w, 1, 2));
 	if (quorum_late) {
-		assert_int_equal(w.n[2].killed_node, 0);
+		assert_int_equal(w.n[1].killed_node, 0);
 		w.no_quorum_event = false;
 		fw_quorum(&w);
 		fw_pump(&w);
 	}
-	assert_int_equal(w.n[2].killed_node, 1);
+	assert_int_equal(w.n[1].killed_node, 1);
 	fw_done(&w);
 }
 

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The fence race of a two_node cluster. Both sides of a split have quorum, so one node fences at once and the other waits.
+ *
+ * Which node goes first is agreed before the split, and follows the number of services. The right is handed over in two
+ * messages, GIVE and TAKEN. A split may hide either from one node, so the two waits differ in every case:
+ *
+ *   this node                                  waits
+ *   is first, and has sent no GIVE             not at all
+ *   is second                                  the delay
+ *   has sent GIVE, and not received TAKEN      twice the delay; the higher node id three times
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "clu_planted.h"
+#include "fenced_priv.h"
+
+/* The other member of a domain of two, else NULL. */
+static struct fdom_node *peer_of(struct fdom *d)
+{
+	struct fdom_node *peer = NULL;
+
+	for (struct fdom_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
+		if (!n->member || n->nodeid == d->self)
+			continue;
+		if (peer)
+			return NULL;
+		peer = n;
+	}
+	return fdom_is_member(d) ? peer : NULL;
+}
+
+/* The seconds that cluster.conf puts before the first method of a node. */
+static unsigned long configured_delay(const struct fdom *d, uint32_t nodeid)
+{
+	struct fence_plan *plan = NULL;
+	unsigned long sum = 0;
+
+	if (fence_plan_build(d->conf, fdom_name(d, nodeid), FENCE_PLAN_FENCE, d->agent_timeout_s, &plan) < 0)
+		return 0;
+	for (unsigned i = 0; plan->n_methods && i < plan->methods[0].n_steps; i++) {
+		const struct fence_step *s = &plan->methods[0].steps[i];
+		const char *line = s->delayed ? s->input : NULL;
+
+		while (line && strncmp(line, "delay=", 6) != 0)
+			line = strchr(line, '\n') ? strchr(line, '\n') + 1 : NULL;
+		if (line)
+			sum += strtoul(line + 6, NULL, 10);
+	}
+	fence_plan_free(plan);
+	return sum;
+}
+
+/* The peer needs this long to switch this node off. A device that was slower the last time gets twice that time. */
+static uint64_t delay_ms(struct fdom *d)
+{
+	const struct fdom_node *self = fdom_find(d, d->self);
+	uint64_t configured = (uint64_t)d->pair.delay_s * 1000, seen = 2 * (uint64_t)self->done.took_ms;
+
+	if (seen > (uint64_t)d->agent_timeout_s * 1000)
+		seen = (uint64_t)d->agent_timeout_s * 1000;
+	return configured && seen > configured ? seen : configured;
+}
+
+uint64_t fdom_pair_lost(struct fdom *d, const struct fdom_node *n)
+{
+	uint64_t wait_ms;
+
+	if (!d->pair.on || peer_of(d) != n || d->pair.by_file)
+		return 0;
+	wait_ms = delay_ms(d);
+	/* A peer of an earlier release reports no boot, and always fences at once. */
+	if (n->boot && d->pair.give != FDOM_GIVE_NONE)
+		wait_ms *= d->self < n->nodeid ? 2 : 3;
+	else if (n->boot && (d->first == d->self || CLU_PLANTED(FENCED_PAIR_BOTH_FIRST)))
+		wait_ms = 0;
+	d->pair.leads = !wait_ms;
+	if (!wait_ms)
+		return 0;
+	clu_out_note(d->out, CLU_NOTICE, "fdom.pair", fdom_name(d, n->nodeid), "", "",
+		"if this is a split, that node fences first; this node waits for it", "wait_ms=%llu",
+		(unsigned long long)wait_ms);
+	return d->now_ms + wait_ms;
+}
+
+void fdom_pair_members(struct fdom *d, uint32_t lowest)
+{
+	const struct fdom_node *first = fdom_find(d, d->first);
+	unsigned members = 0;
+
+	for (unsigned i = 0; i < d->n_nodes; i++)
+		members += d->nodes[i].member;
+	if (members == 2 && first && first->member)
+		return;
+	d->first = lowest;
+	if (d->pair.give == FDOM_GIVE_DELIVERED)
+		d->pair.give = FDOM_GIVE_NONE;
+}
+
+static void send_kind(struct fdom *d, Hawser__FdomKind kind, uint32_t nodeid)
+{
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
+
+	m.kind = kind;
+	m.nodeid = nodeid;
+	m.services = d->services;
+	fdom_send(d, &m);
+}
+
+void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
+{
+	struct fdom_node *sender = fdom_find(d, from), *to = fdom_find(d, m->nodeid);
+	bool given = m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->first && to && to->member;
+
+	if (sender)
+		sender->services = m->services;
+	if (m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->self)
+		d->pair.give = given ? FDOM_GIVE_DELIVERED : FDOM_GIVE_NONE;
+	if (m->kind == HAWSER__FDOM_KIND__FDOM_TAKEN && from != d->self && d->pair.give == FDOM_GIVE_DELIVERED) {
+		d->pair.give = FDOM_GIVE_NONE;
+		d->changed = true;
+	}
+	if (!given)
+		return;
+	d->first = to->nodeid;
+	d->changed = true;
+	if (d->first == d->self)
+		send_kind(d, HAWSER__FDOM_KIND__FDOM_TAKEN, 0);
+}
+
+uint32_t fdom_pair_first(const struct fdom *d)
+{
+	const struct fdom_node *peer = d->pair.on ? peer_of((struct fdom *)d) : NULL;
+
+	if (!peer || d->pair.by_file || !d->pair.delay_s)
+		return 0;
+	return peer->boot ? d->first : peer->nodeid;
+}
+
+void fdom_pair_config(struct fdom *d)
+{
+	struct clu_conf_node nodes[2];
+
+	d->pair.by_file = d->pair.on && clu_conf_nodes(d->conf, nodes, 2) == 2 &&
+			  configured_delay(d, nodes[0].nodeid) != configured_delay(d, nodes[1].nodeid);
+}
+
+void fdom_pair_progress(struct fdom *d)
+{
+	const struct fdom_node *peer;
+
+	if (!fdom_victim_count(d))
+		d->pair.leads = false;
+	if (!d->pair.on || !d->admitted)
+		return;
+	if (d->pair.services_due)
+		send_kind(d, HAWSER__FDOM_KIND__FDOM_SERVICES, 0);
+	d->pair.services_due = false;
+	peer = peer_of(d);
+	if (!peer || !peer->boot || d->first != d->self || d->pair.give != FDOM_GIVE_NONE)
+		return;
+	if (d->pair.busy_wins ? peer->services > d->services : peer->services < d->services) {
+		d->pair.give = FDOM_GIVE_SENT;
+		send_kind(d, HAWSER__FDOM_KIND__FDOM_GIVE, peer->nodeid);
+	}
+}

@@ -20,7 +20,7 @@ OCF_NOT_RUNNING=7
 # say LEVEL TEXT: one line for rgmanager's log, on stderr.
 say()
 {
-	echo "<$1> ${OCF_RESOURCE_INSTANCE:-${0##*/}}: $2" >&2
+	printf '<%s> %s: %s\n' "$1" "${OCF_RESOURCE_INSTANCE:-${0##*/}}" "$2" >&2
 }
 
 # fail CODE TEXT: the same as an error, and the end.
@@ -38,44 +38,97 @@ is_true()
 	return 1
 }
 
-# wait_for_end SECONDS: how long an OCF agent lets its program end before it kills it; it goes by the action's time-out.
-wait_for_end()
+# Sets $now to the seconds since boot.
+read_clock()
 {
-	case $1 in
-	'' | 0 | *[!0-9]*) ;;
-	*) export OCF_RESKEY_CRM_meta_timeout=$((($1 + 5) * 1000)) ;;
-	esac
+	read -r now _ </proc/uptime
+	now=${now%.*}
 }
 
-# run_or_reset TEXT AGENT ACTION: with self_fence, a node that cannot give a disk up resets itself, so that another one can
-# have it.
-run_or_reset()
+# Sets $timeout to the timeout of this action, in seconds.
+read_timeout()
+{
+	timeout=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
+}
+
+# Sets $id, a file name that only this resource has, and $run, the resource's folder for run-time files.
+identify()
+{
+	resources=${HAWSER_RESOURCE_RUN:-/run/hawser-resources}
+	instance=${OCF_RESOURCE_INSTANCE:-${0##*/}-$OCF_RESKEY_name}
+	id=$instance
+	case $((${#id} > 50))$id$OCF_RESKEY_name in
+	1* | *[!A-Za-z0-9._-]*)
+		id=$(printf %.30s "$id" | tr -c 'A-Za-z0-9._-' _)+$(printf %s "$id/$OCF_RESKEY_name" | md5sum | cut -c 1-16)
+		;;
+	esac
+	run=$resources/$id
+}
+
+# with_words TEXT COMMAND...: runs COMMAND with the words of TEXT appended. Quotes group words; nothing is expanded.
+with_words()
+{
+	words=
+	if [ -n "$1" ]; then
+		words=$(printf %s "$1" | xargs printf '%s\n' 2>/dev/null) ||
+			fail "$OCF_ERR_CONFIGURED" "the options have an unmatched quote: correct them in cluster.conf"
+	fi
+	shift
+	if [ -n "$words" ]; then
+		while IFS= read -r word; do
+			set -- "$@" "$word"
+		done <<END
+$words
+END
+	fi
+	"$@"
+}
+
+# finishes_in SECONDS COMMAND...: COMMAND's exit code, or 124 if it still runs then. Unlike timeout(1), this also returns
+# while COMMAND is blocked in the kernel.
+finishes_in()
+{
+	read_clock
+	limit=$((now + $1))
+	shift
+	"$@" &
+	while kill -0 $! 2>/dev/null; do
+		read_clock
+		[ "$now" -le $limit ] || return 124
+		sleep 0.05
+	done
+	wait $!
+}
+
+# stop_or_reset TEXT COMMAND...: runs the stop COMMAND. With self_fence the node reboots if COMMAND fails, or still runs
+# shortly before rgmanager's deadline.
+stop_or_reset()
 {
 	what=$1
 	shift
-	if [ "$2" != stop ] || ! is_true "${OCF_RESKEY_self_fence:-}"; then
-		exec "$@"
+	if ! is_true "${OCF_RESKEY_self_fence:-}"; then
+		"$@" || exit
+		return
 	fi
-	"$@"
-	code=$?
-	[ $code -eq 0 ] && exit 0
+	read_timeout
+	if [ "${OCF_RESKEY_RGMANAGER_meta_timeout:-}" = 0 ]; then # __enforce_timeouts
+		flush=$((timeout / 8))
+		allowed=$((timeout * 3 / 4))
+	else
+		flush=20
+		allowed=$((timeout > 40 ? timeout * 3 - 30 : 90))
+	fi
+	finishes_in $allowed "$@" && return
 	say crit "$what: this node resets itself (self_fence), so that another one can have it"
+	finishes_in $flush sync
 	reboot -fn
-	exit $code
+	exit "$OCF_ERR_GENERIC"
 }
 
 # watch_pid FILE: rgmanager checks the resource at once when the process in FILE ends. To be said at the end of a start.
 watch_pid()
 {
 	[ ! -s "$1" ] || echo "rgmanager-watch-pid: $1"
-}
-
-# run_watched AGENT ACTION: after a start, the caller's function pid_file names the file for watch_pid.
-run_watched()
-{
-	[ "$2" = start ] || exec "$@"
-	"$@" || exit
-	watch_pid "$(pid_file)"
 }
 
 check_version()
@@ -108,7 +161,7 @@ agent_main()
 	case $1 in
 	monitor) status ;;
 	validate-all | verify-all) ;;
-	*) "$1" ;;
+	*) "$@" ;;
 	esac
 	exit "$OCF_SUCCESS"
 }
@@ -135,7 +188,8 @@ metadata_head()
 	printf '  <longdesc lang="en">%s</longdesc>\n  <shortdesc lang="en">%s</shortdesc>\n  <parameters>\n' "$2" "${2%%.*}"
 }
 
-# metadata_actions START STOP STATUS INTERVAL: times in seconds; then $more with the time of a start.
+# metadata_actions START STOP STATUS INTERVAL [ELEMENT]: times in seconds; then $more with the time of a start. ELEMENT is one
+# more <action>.
 metadata_actions()
 {
 	printf '  </parameters>\n  <actions>\n    <action name="start" timeout="%s"/>\n    <action name="stop" timeout="%s"/>\n' "$1" "$2"
@@ -143,5 +197,6 @@ metadata_actions()
 		printf '    <action name="%s" timeout="%s"/>\n' "$action" "$1"
 	done
 	printf '    <action name="monitor" depth="0" interval="%s" timeout="%s"/>\n' "$4" "$3"
+	[ -z "${5:-}" ] || printf '    %s\n' "$5"
 	printf '    <action name="meta-data" timeout="5"/>\n    <action name="validate-all" timeout="5"/>\n  </actions>\n</resource-agent>\n'
 }

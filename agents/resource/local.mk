@@ -29,13 +29,33 @@ hawser_guard_LDADD = -lpthread
 dist_hawserlibexec_SCRIPTS += agents/resource/clunfslock
 # Found as ocf:hawser:NAME, so that a site's own agent of a type goes first.
 dist_resourcehawser_SCRIPTS = agents/resource/hawser/drbd agents/resource/hawser/nfsexport agents/resource/hawser/oralistener \
-	agents/resource/hawser/samba agents/resource/hawser/smb agents/resource/hawser/systemd
-dist_resourceagent_DATA = agents/resource/agent_shell.sh
+	agents/resource/hawser/samba agents/resource/hawser/smb agents/resource/hawser/systemd \
+	agents/resource/hawser/apache agents/resource/hawser/fs agents/resource/hawser/mysql agents/resource/hawser/named \
+	agents/resource/hawser/nginx agents/resource/hawser/openldap agents/resource/hawser/postgres agents/resource/hawser/tomcat \
+	agents/resource/hawser/vm
+resourcehawser_SCRIPTS = agents/resource/hawser/lvm
+CLEANFILES += agents/resource/hawser/lvm
+EXTRA_DIST += agents/resource/hawser/lvm.in
+agents/resource/hawser/lvm: $(srcdir)/agents/resource/hawser/lvm.in Makefile
+	$(AM_V_GEN)$(MKDIR_P) agents/resource/hawser && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
+dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_server.sh agents/resource/apache_listen.awk \
+	agents/resource/conf_tokens.awk agents/resource/named_listen.awk agents/resource/nginx_listen.awk \
+	agents/resource/tomcat_listen.awk
+hawserlibexec_PROGRAMS += hawser-mounts
+hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table.h agents/resource/mount_table.c \
+	agents/resource/mount_users.h agents/resource/mount_users.c
 # Between rgmanager and agents of the distribution.
-dist_resourcesetup_SCRIPTS = agents/resource/setup/apache agents/resource/setup/lvm agents/resource/setup/mount agents/resource/setup/mysql \
-	agents/resource/setup/named agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/openldap \
-	agents/resource/setup/oracle agents/resource/setup/postgres agents/resource/setup/sybase agents/resource/setup/tomcat \
-	agents/resource/setup/nginx agents/resource/setup/vm
+dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
+	agents/resource/setup/sybase
+# The names by which an rgmanager of an earlier release calls setup/released.
+RELEASED_SETUP = agents/resource/setup/apache agents/resource/setup/lvm agents/resource/setup/mount agents/resource/setup/mysql \
+	agents/resource/setup/named agents/resource/setup/nginx agents/resource/setup/openldap agents/resource/setup/postgres \
+	agents/resource/setup/tomcat agents/resource/setup/vm
+resourcesetup_SCRIPTS = $(RELEASED_SETUP)
+CLEANFILES += $(RELEASED_SETUP)
+EXTRA_DIST += agents/resource/setup/released
+$(RELEASED_SETUP): $(srcdir)/agents/resource/setup/released
+	$(AM_V_GEN)$(MKDIR_P) agents/resource/setup && rm -f $@ && cp $< $@
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
 	tests/cli/test_agents_with_fakes.sh
 

@@ -116,6 +116,8 @@ static bool is_others(const struct ccsd_elem *e, const struct ccsd_attr *a)
 
 static void check_attrs(struct walk *w, const struct clu_node *n, const struct ccsd_elem *e)
 {
+	/* A site's agent replaces the catalogue's, and defines its own attributes. */
+	bool site = ccsd_elem_agent(e) && ccsd_schema_installed(w->schema, "resource", clu_node_name(n), NULL);
 	const struct ccsd_attr *a;
 
 	/* Not by clu_node_attr_at(): of a thousand attributes it would walk over half a million. */
@@ -128,11 +130,13 @@ static void check_attrs(struct walk *w, const struct clu_node *n, const struct c
 		if (!strcmp(value, CLU_SECRET_MASK))
 			ccsd_found(w->f, CCSD_ERROR, "hidden-value", n, name, "%.80s=\"" CLU_SECRET_MASK "\" in <%s>: the value is "
 				"hidden, as in the copy that a reader gets; start from root's copy", name, clu_node_name(n));
+		if (site && strncmp(name, "__", 2) != 0 && (!a || is_others(e, a)))
+			continue;
 		if (!a && !ccsd_elem_loose(e))
 			unknown_attr(w, n, e, name);
 		else if (a && a->old)
 			note_old(w, n, name, a->old);
-		else if (a && a->unused && !ccsd_schema_installed(w->schema, "resource", clu_node_name(n), NULL))
+		else if (a && a->unused && !site)
 			ccsd_found(w->f, CCSD_WARNING, "unused-attribute", n, name, "%s in <%s> has no effect: %s; remove it", name,
 				clu_node_name(n), a->unused);
 		if (a && !ccsd_attr_fits(a, value, &must))

@@ -12,8 +12,9 @@
 #define CHECK_LEAST_MS 60000u
 #define CHECK_NO_HINT_MS 300000u
 #define DAY_S 86400u
+#define WAIT_MARGIN_S 40u
 
-uint32_t rg_agent_deadline_ms(const struct rg_inst *i, const struct rg_meta_action *a, bool check)
+static uint32_t by_timeout_ms(const struct rg_inst *i, const struct rg_meta_action *a, bool check)
 {
 	uint32_t s = a->timeout_s < DAY_S ? a->timeout_s : DAY_S;
 	uint32_t least = check ? CHECK_LEAST_MS : LEAST_MS;
@@ -23,6 +24,17 @@ uint32_t rg_agent_deadline_ms(const struct rg_inst *i, const struct rg_meta_acti
 	if (!s)
 		return check ? CHECK_NO_HINT_MS : NO_HINT_MS;
 	return s * 1000 * STRETCH > least ? s * 1000 * STRETCH : least;
+}
+
+/* startup_wait and shutdown_wait only lengthen a deadline. The margin is for the agent's own work, such as a kill. */
+uint32_t rg_agent_deadline_ms(const struct rg_inst *i, const struct rg_meta_action *a, bool check)
+{
+	bool start = !strcmp(a->name, "start"), stop = !strcmp(a->name, "stop");
+	const char *wait = start || stop ? rg_inst_value(i, start ? "startup_wait" : "shutdown_wait") : NULL;
+	uint32_t s = rg_meta_seconds(wait), ms = by_timeout_ms(i, a, check);
+	uint32_t allowed_ms = s ? ((s < DAY_S ? s : DAY_S) + WAIT_MARGIN_S) * 1000 : 0;
+
+	return allowed_ms > ms ? allowed_ms : ms;
 }
 
 void rg_agent_argv(const struct rg_inst *i, const struct rg_meta_action *a, const char *target, const char *ret[RG_AGENT_ARGV])

@@ -118,18 +118,6 @@ static int read_children(const char *list, struct rg_meta *m)
 	return 0;
 }
 
-/* Plain OCF has one action for each end of a migration; the type's own program knows what rgmanager asks for. */
-static int rename_migration(struct rg_meta *m)
-{
-	for (unsigned i = 0; i < m->n_actions; i++)
-		if (!strcmp(m->actions[i].name, "migrate_to")) {
-			free(m->actions[i].name);
-			m->actions[i].name = strdup("migrate");
-			return m->actions[i].name ? 0 : -ENOMEM;
-		}
-	return 0;
-}
-
 static int add_action(struct rg_meta *m, const char *name, struct rg_meta_action action)
 {
 	struct rg_meta_action *a = realloc(m->actions, (m->n_actions + 1) * sizeof(*a));
@@ -172,8 +160,6 @@ int rg_catalogue_apply(const struct clu_node *entry, struct rg_meta *m)
 		r = read_children(clu_node_attr(entry, "children"), n);
 	if (r == 0)
 		r = add_recover(clu_node_attr(entry, "recover"), m);
-	if (r == 0 && clu_node_attr(entry, "outlives"))
-		r = rename_migration(m);
 	if (r == 0) {
 		/* Only the actions and the program are the agent's: the rest is exchanged, and the agent's freed. */
 		struct rg_meta old = *m;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The catalogue: resource types of cluster.conf that a plain OCF agent of the distribution serves. It stands in the
+ * The catalogue: resource types of cluster.conf that a plain OCF agent serves, ours or the distribution's. It stands in the
  * schema, conf/cluster.rng, beside what each type may be written with, so that the validator, rgmanager, rg_test and the
  * manual speak of one table. Attributes of the namespace "hawser" there, on an <element>:
  *
@@ -10,7 +10,7 @@
  *   h:children  "TYPE:START:STOP ...": the order of what stands below, "TYPE:-" what must not
  *   h:programs  what the agent starts, as names or patterns with blanks between: read into memory by rg_prefetch.c
  *   h:recover   seconds for the action "recover", which that program then has
- *   h:checks    "DEPTH:SECONDS ...": deeper checks that this program makes, and their intervals
+ *   h:checks    "DEPTH:SECONDS ...": deeper checks that are made without being asked for, and their intervals
  *   h:outlives  changes of cluster.conf do not stop it: a virtual machine, which may also migrate
  *   h:unique, h:once, h:primary   as for any resource
  *

@@ -11,6 +11,7 @@ export tmp
 
 # The agents set their own PATH; here it begins with the fakes.
 sed "s|^PATH=|PATH=$tmp/bin:|" "$agents/agent_shell.sh" >"$tmp/resource/agent_shell.sh"
+cp "$agents/agent_server.sh" "$tmp/resource/"
 cp "$agents"/hawser/* "$tmp/resource/hawser/"
 
 # fake NAME: a program; its text comes on standard input, after a line that notes the call.
@@ -42,7 +43,7 @@ called()
 	: >"$tmp/calls"
 }
 
-for agent in systemd drbd nfsexport oralistener samba smb; do
+for agent in systemd drbd nfsexport oralistener samba smb apache fs mysql named nginx openldap postgres tomcat vm; do
 	expect 0 "" "$tmp/resource/hawser/$agent" meta-data
 	name=$(xmllint --xpath 'string(/resource-agent/@name)' "$tmp/out")
 	[ "$name" = $agent ] || { echo "FAILED: $agent: metadata"; status=1; }
@@ -148,7 +149,7 @@ expect 0 "" OCF_RESKEY_name=L OCF_RESKEY_user=oracle OCF_RESKEY_home=/gone "$tmp
 
 # What stands between rgmanager and the distribution's agents.
 mkdir -p "$tmp/resource-setup"
-for f in nfsclient nfsserver tomcat oracle sybase mount vm; do
+for f in nfsclient nfsserver oracle sybase; do
 	cp "$agents/setup/$f" "$tmp/resource-setup/"
 done
 : >"$tmp/calls"
@@ -180,15 +181,6 @@ called "start
 nfs_shared_infodir=/srv/.clumanager/nfs
 nfs_ip=10.0.0.1,10.0.0.2
 nfs_server_scope=10.0.0.1"
-mkdir -p "$tmp/base/conf"
-printf '<Server>\n<!--\n<Connector port="1" />\n-->\n  <Connector port="8181" protocol="HTTP/1.1"/>\n</Server>\n' >"$tmp/base/conf/server.xml"
-printf 'CATALINA_HOME=/opt/tomcat\nCATALINA_BASE=%s/base\nJAVA_HOME=/opt/java\nTOMCAT_USER=web\n' "$tmp" >"$tmp/tomcat.conf"
-expect 0 "" want="catalina_home java_home tomcat_user statusurl" OCF_RESKEY_config_file="$tmp/tomcat.conf" "$run/tomcat" "$tmp/telling" monitor
-called "monitor
-catalina_home=/opt/tomcat
-java_home=/opt/java
-tomcat_user=web
-statusurl=http://127.0.0.1:8181"
 # The listeners come up before the database, and go after it.
 set -- want="" OCF_RESKEY_sid=S OCF_RESKEY_listeners="A B" OCF_RESKEY_user=oracle OCF_RESKEY_home="$tmp/home" "$run/oracle" "$tmp/telling"
 expect 0 "" "$@" start
@@ -208,18 +200,68 @@ db_passwd=s/ecret
 start_timeout="
 echo 'sa/secret' >"$tmp/login"
 expect 6 'must be "normal USER/PASSWORD"' OCF_RESKEY_login_file="$tmp/login" "$run/sybase" "$tmp/telling" monitor
-# Nothing can be written in /proc.
-set -- want="" OCF_RESKEY_directory=/proc "$run/mount" "$tmp/telling" monitor
-expect 0 "" OCF_CHECK_LEVEL=10 "$@"
-expect 1 "cannot be written" OCF_CHECK_LEVEL=20 "$@"
-expect 1 "cannot be written" OCF_CHECK_LEVEL=20 OCF_RESKEY_options=errors=remount-ro "$@"
-expect 0 "" OCF_CHECK_LEVEL=20 OCF_RESKEY_options=noatime,ro "$@"
-expect 0 "" OCF_CHECK_LEVEL=20 OCF_RESKEY_quick_status=1 "$@"
-expect 1 "cannot be read" OCF_CHECK_LEVEL=10 OCF_RESKEY_directory="$tmp/gone" "$run/mount" "$tmp/telling" monitor
-: >"$tmp/calls"
-expect 0 "" want="migration_transport migrate_options" OCF_RESKEY_migrate=pause OCF_RESKEY_migrate_options=--unsafe \
-	"$run/vm" "$tmp/telling" migrate n2
-called "migrate_to
-migration_transport=ssh
-migrate_options=--timeout 1 --timeout-suspend --unsafe"
+
+# A guest's migration: which name and which options virsh gets.
+fake bin/timeout <<'END'
+shift 3 && exec "$@"
+END
+fake bin/virsh <<'END'
+case $4 in
+list) [ -e $state ] || echo "00000000-0000-0000-0000-000000000001 g   " ;;
+migrate) [ -e "$tmp/refuse" ] && echo "error: no route" && exit 1; : >$state ;;
+esac
+END
+set -- HAWSER_RESOURCE_RUN="$tmp/run" OCF_RESKEY_name=g OCF_RESKEY_hypervisor=qemu OCF_RESKEY_migration_mapping=n1:h1,n2:h2
+: >"$tmp/refuse"
+expect 1 "runs on here: error: no route" "$@" OCF_RESKEY_migration_uri=qemu+tls://%s/system "$tmp/resource/hawser/vm" migrate n3
+rm "$tmp/refuse"
+expect 0 "" "$@" OCF_RESKEY_migrate=pause OCF_RESKEY_migrate_options=--unsafe OCF_RESKEY_migration_uri=tcp:%s \
+	"$tmp/resource/hawser/vm" migrate n2
+expect 7 "does not run" "$@" "$tmp/resource/hawser/vm" migrate n2
+sed -n 's/.*--desturi //p' "$tmp/calls" >"$tmp/some" && mv "$tmp/some" "$tmp/calls"
+called "qemu+tls://n3/system --live
+qemu+ssh://h2/system --live --migrateuri tcp:h2 --timeout 1 --timeout-suspend --unsafe"
+rm "$tmp/bin/timeout"
+
+# Who may have a volume group. Its tags are in a file, and so is whether it is active.
+echo '236 device-mapper' >"$tmp/misc"
+sed "s|@sbindir@|$tmp/bin|; s|/proc/misc|$tmp/misc|" "$agents/hawser/lvm.in" >"$tmp/resource/hawser/lvm"
+chmod +x "$tmp/resource/hawser/lvm"
+fake bin/cman_tool <<'END'
+case $1 in
+status) printf 'Quorum: 2 %s\nNode name: n1.example\n' "$(cat $state)" ;;
+nodes) printf 'M n1.example \nM n2.example \nX n3.example \n' ;;
+esac
+END
+fake bin/dmsetup <<'END'
+cat "$tmp/active"
+END
+fake bin/lvm <<'END'
+case $1 in
+vgs) echo "  ||wz--n-|$(paste -sd , $state)" ;;
+lvs) echo "  $(paste -sd , $state)," ;;
+lvmconfig) echo 'volume_list="root"' ;;
+lvchange) case $2 in -ay) echo vg-data ;; -an) [ ! -e "$tmp/refuse" ] || echo vg-data ;; esac >"$tmp/active" ;;
+vgchange) while shift && [ $# -gt 1 ]; do case $1 in --addtag) echo "$2" >>$state ;; --deltag) sed -i "/^$2\$/d" $state ;; esac; done ;;
+esac
+END
+# tags BEFORE AFTER CODE TEXT ACTION
+tags()
+{
+	printf '%s\n' "$1" | tr , '\n' | grep . >"$tmp/lvm.state"
+	expect "$3" "$4" HAWSER_RESOURCE_RUN="$tmp/run" OCF_RESKEY_name=l OCF_RESKEY_vg_name=vg "$tmp/resource/hawser/lvm" "$5"
+	[ "$(paste -sd , "$tmp/lvm.state")" = "$2" ] || { echo "FAILED: $5 with the tags $1 leaves $(cat "$tmp/lvm.state")"; status=1; }
+}
+: >"$tmp/active"
+echo 'Activity blocked' >"$tmp/cman_tool.state"
+tags n3.example n3.example 1 "no quorum" start
+: >"$tmp/cman_tool.state"
+tags n2.example n2.example 1 "belongs to n2.example" start
+tags n2 n2 1 "belongs to n2" start
+tags n2.example,pacemaker n2.example,pacemaker 0 "" stop
+tags n1.example '' 0 "" stop
+tags '' '' 7 "not active" monitor
+tags backup,n3.example,pacemaker backup,n1.example 0 "taken over from n3.example" start
+tags n1.example n1.example 0 "" monitor
+tags backup,n1.example,pacemaker backup 0 "" stop
 exit $status

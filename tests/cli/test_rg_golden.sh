@@ -12,6 +12,7 @@ export HAWSER_DATA_DIR=$src/conf HAWSER_LIBEXEC_DIR=$tmp/libexec HAWSER_RUN_DIR=
 mkdir -p "$tmp/libexec" "$tmp/agents/heartbeat"
 cp -r "$src/agents/resource" "$tmp/libexec/resource"
 cp "$PWD/agents/resource/ip" "$tmp/libexec/resource/"
+install "$PWD/agents/resource/hawser/lvm" "$tmp/libexec/resource/hawser/"
 failed=0
 
 # The distribution's agents, with a few actions alone: those of a test machine may be of any version.

@@ -140,86 +140,55 @@ OCF_RESKEY_addr=x
 END
 expect 0 "monitor" ./rg_test "$tmp/agents" rules ocf:site:Thing
 
-# Types of the original that agents of the distribution serve: the schema says by which names.
+# Types of the catalogue: the schema names their agent, and their defaults.
 src=$(cd "${srcdir:-.}" && pwd)
 export HAWSER_DATA_DIR="$src/conf"
-mkdir -p "$tmp/agents/heartbeat" "$tmp/libexec/resource"
+mkdir -p "$tmp/agents/hawser" "$tmp/libexec/resource/hawser"
 cp -r "$src/agents/resource/setup" "$tmp/libexec/resource-setup"
 cp "$src/agents/resource/agent_shell.sh" "$tmp/libexec/resource/"
-cat >"$tmp/agents/heartbeat/Filesystem" <<'END'
+cat >"$tmp/agents/hawser/fs" <<'END'
 #!/bin/sh
 case $1 in
 meta-data)
-	echo '<resource-agent name="Filesystem"><parameters/><actions><action name="start"/><action name="stop"/>'
+	echo '<resource-agent name="fs"><parameters/><actions><action name="start"/><action name="stop"/>'
 	echo '<action name="monitor" depth="0" interval="20s"/></actions></resource-agent>'
 	;;
-*) for k in device directory fstype options run_fsck force_unmount; do
-	eval "v=\$OCF_RESKEY_$k"
-	echo "$1 $k=$v"
-done >>"$0.calls" ;;
+*) echo "$1 $OCF_RESOURCE_INSTANCE $OCF_RESKEY_mountpoint $OCF_RESKEY_fstype $OCF_RESKEY_force_unmount" >>"$0.calls" ;;
 esac
 END
-chmod +x "$tmp/agents/heartbeat/Filesystem"
-conf mounts '<box name="b"><fs name="f" device="/dev/x" mountpoint="/m" force_fsck="yes"/>
-<netfs name="n" host="h" export="/e" mountpoint="/n" fstype="nfs4" options="ro"/>
+chmod +x "$tmp/agents/hawser/fs"
+conf mounts '<box name="b"><netfs name="n" host="h" export="/e" mountpoint="/n" fstype="nfs4" force_unmount="1"/>
 <clusterfs name="c" device="/dev/y" mountpoint="/c"/></box>'
-expect 0 "Stop of f complete" ./rg_test "$tmp/agents" test "$tmp/mounts" stop fs f
 expect 0 "Start of n complete" ./rg_test "$tmp/agents" test "$tmp/mounts" start netfs n
-# A cluster file system stays mounted.
 expect 0 "Stop of c complete" ./rg_test "$tmp/agents" test "$tmp/mounts" stop clusterfs c
-diff "$tmp/agents/heartbeat/Filesystem.calls" - <<'END' || { echo "FAILED: Filesystem was called otherwise"; status=1; }
-stop device=/dev/x
-stop directory=/m
-stop fstype=auto
-stop options=
-stop run_fsck=force
-stop force_unmount=0
-start device=h:/e
-start directory=/n
-start fstype=nfs4
-start options=ro
-start run_fsck=
-start force_unmount=0
+diff "$tmp/agents/hawser/fs.calls" - <<'END' || { echo "FAILED: the agent fs was called otherwise"; status=1; }
+start netfs-n /n nfs4 1
+stop clusterfs-c /c gfs2 0
 END
 # Also with an agent of the site's own: one disk is mounted once.
 sed 's/<parameters>/&<parameter name="device" unique="1"\/>/; s/name="box"/name="fs"/' "$tmp/agents/box" >"$tmp/agents/fs.sh"
 chmod +x "$tmp/agents/fs.sh"
 conf disks '<box name="b"><fs name="x" device="/d"/></box><box name="c"><fs name="y" device="/d"/></box>'
 expect 0 "device is that of line 3 already; the resource is left out" ./rg_test "$tmp/agents" test "$tmp/disks"
-rm "$tmp/agents/fs.sh"
-# What stands between rgmanager and an agent, with an agent that tells what it is given.
-# setup NAME WANTED ACTION...: the lines of the environment that begin like WANTED, and the arguments.
-printf '#!/bin/sh\necho "$*"\nenv | sed -n "s/^OCF_RESKEY_//p" | sort\n' >"$tmp/agents/telling"
-chmod +x "$tmp/agents/telling"
-setup() {
-	name=$1 wanted=$2
-	shift 2
-	got=$("$tmp/libexec/resource-setup/$name" "$tmp/agents/telling" "$@" | grep -E "^($(echo "$wanted" | sed 's/=[^ ]*/=/g; s/ /|/g'))" |
-		tr '\n' ' ')
-	[ "$got" = "$wanted " ] || { echo "FAILED: $name $*: \"$got\", not \"$wanted \""; status=1; }
-}
-export OCF_RESKEY_name=g OCF_RESKEY_path="$tmp:$tmp/guests" OCF_RESKEY_migration_mapping=n1:h1,n2:h2 OCF_RESKEY_hypervisor=qemu
-mkdir "$tmp/guests"
-touch "$tmp/guests/g.xml"
-setup vm "migrate_to CRM_meta_migrate_target=h2 config=$tmp/guests/g.xml hypervisor=qemu:///system" migrate n2
-setup vm "migrate_to CRM_meta_migrate_target=n3" migrate n3
-setup vm "start config=$tmp/guests/g.xml" start
-printf "#port = 1\nport = 5433 # ours\ndata_directory = '/srv/pg'\nunix_socket_directories = '/run/a, /run/b'\n" >"$tmp/pg.conf"
-export OCF_RESKEY_config="$tmp/pg.conf"
-setup postgres "monitor pgdata=/srv/pg pgport=5433 socketdir=/run/a" monitor
-if command -v my_print_defaults >/dev/null; then
-	printf '[client]\nsocket=/c\n[mysqld]\ndatadir = /srv/my\nlog_error=/srv/log\n' >"$tmp/my.cnf"
-	export OCF_RESKEY_config="$tmp/my.cnf" OCF_RESKEY_RGMANAGER_ip="10.0.0.1 10.0.0.2" OCF_RESOURCE_INSTANCE=mysql-db
-	setup mysql "monitor additional_parameters=--bind-address=10.0.0.1 datadir=/srv/my log=/srv/log pid=/run/mysqld/mysql-db.pid" monitor
-fi
-unset OCF_RESKEY_name OCF_RESKEY_path OCF_RESKEY_migration_mapping OCF_RESKEY_hypervisor OCF_RESKEY_config OCF_RESKEY_RGMANAGER_ip
+# Such an agent has its own attributes.
+echo '<cluster name="c" config_version="1"><clusternodes><clusternode name="n1" nodeid="1"/></clusternodes>
+<rm><service name="a"><fs name="x" device="/d" colour="red" force_fsck="weekly"/></service></rm></cluster>' >"$tmp/site"
+expect 3 "unknown attribute colour" ./ccs_config_validate "$tmp/site"
+mv "$tmp/agents/fs.sh" "$tmp/libexec/resource/"
+expect 0 "validates" ./ccs_config_validate "$tmp/site"
+rm "$tmp/libexec/resource/fs.sh"
+# An rgmanager of an earlier release calls resource-setup/TYPE with the OCF agent's names of the parameters.
+printf '#!/bin/sh\necho "$* $OCF_RESKEY_xmlfile $OCF_RESKEY_status_program"\n' >"$tmp/libexec/resource/hawser/vm"
+chmod +x "$tmp/libexec/resource/hawser/vm"
+cp "$tmp/libexec/resource-setup/released" "$tmp/libexec/resource-setup/vm"
+expect 0 "migrate n2 /g.xml /up" env OCF_RESKEY_config=/g.xml OCF_RESKEY_monitor_scripts=/up "$tmp/libexec/resource-setup/vm" /none migrate n2
 # The manual names each type with its agent.
 sed -n 's/.*<element name="\([^"]*\)".* h:agent="\([^"]*\)".*/\1 \2/p' "$src/conf/cluster.rng" | while read -r type agent; do
 	grep -q "^.\(It\|Ss\).* $type\( \|\$\)" "$src/man/hawser-resource-agents.7" &&
-		{ grep -q "$agent" "$src/man/hawser-resource-agents.7" || [ "${agent##*:}" = "$type" ]; } ||
-		echo "$type ($agent)"
+		{ grep -q "$agent" "$src/man/hawser-resource-agents.7" || [ "${agent##*:}" = "$type" ]; } &&
+		grep -qF "\`$type\`" "$src"/doc/resource-types.md || echo "$type ($agent)"
 done >"$tmp/out"
-[ ! -s "$tmp/out" ] || { echo "FAILED: hawser-resource-agents(7) lacks:"; cat "$tmp/out"; status=1; }
+[ ! -s "$tmp/out" ] || { echo "FAILED: hawser-resource-agents(7) or resource-types.md lacks:"; cat "$tmp/out"; status=1; }
 # Each program that the schema names is there.
 grep -o 'h:setup="[^"]*"' "$src/conf/cluster.rng" | cut -d'"' -f2 | while read -r name; do
 	[ -x "$src/agents/resource/setup/$name" ] || echo "agents/resource/setup/$name"

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <cmocka.h>
 
+#include "rg_agent_env.h"
 #include "rg_catalogue.h"
 
 static int parse(const char *text, struct rg_meta **ret)
@@ -136,7 +137,7 @@ static void the_catalogue(void **state)
 	fs = rg_catalogue_find(schema, "fs");
 	assert_int_equal(parse("<resource-agent name=\"Filesystem\"/>", &m), 0);
 	assert_int_equal(rg_catalogue_apply(fs, m), 0);
-	assert_string_equal(rg_meta_param(m, "mountpoint")->as, "directory");
+	assert_true(rg_meta_param(m, "mountpoint")->required);
 	assert_true(rg_meta_param(m, "device")->unique);
 	assert_string_equal(rg_meta_param(m, "force_unmount")->def, "0");
 	assert_null(rg_meta_param(m, "use_findmnt"));
@@ -149,6 +150,22 @@ static void the_catalogue(void **state)
 	rg_meta_free(m);
 	clu_conf_unref(schema);
 	clu_buf_free(&errs);
+}
+
+static void waits_lengthen_a_deadline_and_never_shorten_it(void **state)
+{
+	struct rg_meta_param params[] = { { .name = (char *)"startup_wait" }, { .name = (char *)"shutdown_wait" } };
+	struct rg_value values[] = { { params[0].name, (char *)"900", true }, { params[1].name, (char *)"5", true } };
+	struct rg_meta meta = { .params = params, .n_params = 2 };
+	struct rg_inst i = { .meta = &meta, .values = values };
+	struct rg_meta_action start = { .name = (char *)"start", .timeout_s = 100 };
+	struct rg_meta_action stop = { .name = (char *)"stop", .timeout_s = 100 };
+
+	assert_int_equal(rg_agent_deadline_ms(&i, &start, false), 940000);
+	assert_int_equal(rg_agent_deadline_ms(&i, &stop, false), 300000);
+	values[1].value = (char *)"600";
+	i.enforce_timeouts = true;
+	assert_int_equal(rg_agent_deadline_ms(&i, &stop, false), 640000);
 }
 
 static void refused(void **state)
@@ -172,7 +189,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(durations), cmocka_unit_test(a_whole_agent), cmocka_unit_test(plain_ocf),
 		cmocka_unit_test(an_ocf_agent_as_an_element), cmocka_unit_test(the_catalogue),
-		cmocka_unit_test(refused),
+		cmocka_unit_test(waits_lengthen_a_deadline_and_never_shorten_it), cmocka_unit_test(refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

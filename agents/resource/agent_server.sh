@@ -1,0 +1,400 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# start, stop and status of a server, for the agents that read this file after agent_shell.sh.
+#
+# Neither pid files nor configuration files tell which processes belong to a resource: both can be missing or stale. The server
+# inherits descriptor 9, open and locked on the file "mark" in the resource's folder, and so do its children. It is stopped
+# when no process has that descriptor. Servers that close it, and those that an earlier release started, are found by `unmarked`.
+#
+# The agent sets
+#   programs       the names that the server's processes have in /proc/PID/comm
+#   stop_signals   two signals for the main process: the orderly one, and the one for when the time is up
+# and defines
+#   launch         starts the server, by way of `daemon` or `background`
+#   answers        the check of depth 10
+# It may define again: unmarked, is_main, is_ready, last_error, before_stop, clean_up.
+# shellcheck shell=sh disable=SC2034,SC2154,SC2086
+
+deep_check='<action name="monitor" depth="10" timeout="30"/>'
+
+validate()
+{
+	identify
+}
+
+# ---- Processes ----
+
+# read_process PID: sets $comm, $parent, $session and $born (its start time). Fails if the process has ended.
+read_process()
+{
+	{ IFS= read -r line <"/proc/$1/stat"; } 2>/dev/null || return
+	comm=${line#*(}
+	comm=${comm%) *}
+	set -- ${line##*) }
+	parent=$2 session=$4 born=${20}
+	# The first thread is a zombie while the others still run.
+	[ "$1" != Z ] || [ "${18}" -gt 1 ]
+}
+
+# among WORD LIST
+among()
+{
+	case " $2 " in
+	*" $1 "*) return 0 ;;
+	esac
+	return 1
+}
+
+# has_entry PID cmdline|environ TEXT: is TEXT one whole argument, or one whole variable?
+has_entry()
+{
+	grep -qszxF -e "$3" "/proc/$1/$2"
+}
+
+# unmarked PID: does this process, which runs one of $programs and has no mark, belong to the resource?
+unmarked()
+{
+	has_entry "$1" environ "HAWSER_SERVER=$id" || has_entry "$1" environ "OCF_RESOURCE_INSTANCE=$instance"
+}
+
+# is_main PID: is this process, which runs one of $programs, the one that the server lives and dies with?
+is_main()
+{
+	:
+}
+
+# Sets $pids to the resource's processes, and $main to the main one or to nothing.
+find_processes()
+{
+	pids='' foreign='' main=''
+	for link in $(find /proc/[0-9]*/fd/9 -maxdepth 0 -lname "$resources/*/mark*" \
+		\( -lname "$run/mark*" -printf 'own%p\n' -o -printf 'other%p\n' \) 2>/dev/null); do
+		pid=${link#*/proc/}
+		case $link in
+		own*) pids="$pids ${pid%%/*}" ;;
+		*) foreign="$foreign ${pid%%/*}" ;;
+		esac
+	done
+	candidates=
+	for link in $(printf '%s\n' $programs | grep -lsxF -f - /proc/[0-9]*/comm); do
+		pid=${link#/proc/}
+		pid=${pid%/comm}
+		# An agent has the name of its server.
+		[ /proc/$pid/exe -ef /proc/$$/exe ] && continue
+		if ! among $pid "$pids"; then
+			# A container may run the same program with the same arguments.
+			! among $pid "$foreign" && [ /proc/$pid/ns/pid -ef /proc/self/ns/pid ] && read_process $pid && unmarked $pid ||
+				continue
+			pids="$pids $pid"
+		fi
+		candidates="$candidates $pid"
+	done
+	for pid in $candidates; do
+		read_process $pid && ! among "$parent" "$candidates" && is_main $pid && main=$pid && return
+	done
+	recorded_main && pids="$pids $main"
+	return 0
+}
+
+# Sets $main from the record of an earlier call, if that process still runs.
+recorded_main()
+{
+	{ read -r main stamp <"$run/main.pid"; } 2>/dev/null && read_process "$main" && [ "$born" = "$stamp" ] && return
+	main=
+	return 1
+}
+
+record_main()
+{
+	read_process $main && mkdir -p "$run" && echo "$main $born" >"$run/main.pid"
+}
+
+# ---- What servers of one node share ----
+
+# claim PATH: may this resource use the pid file, socket or port that its configuration names? The first one to ask has it
+# until its stop. The others use one of their own.
+claim()
+{
+	link=$resources/claim.$(printf %s "$1" | sed 's,^/var/run/,/run/,' | md5sum | cut -c 1-32)
+	[ -e "$link" ] || rm -f "$link"
+	ln -sT "$run" "$link" 2>/dev/null || [ "$link" -ef "$run" ]
+}
+
+# claim_pid_file PATH: the same, unless the file names a running process.
+claim_pid_file()
+{
+	holder=$(head -n 1 -- "$1" 2>/dev/null | tr -cd 0-9)
+	{ [ -z "$holder" ] || ! read_process "$holder" || among "$holder" "$pids"; } && claim "$1"
+}
+
+# Sets $addresses to the addresses of the service. It is empty if one of them is started only after this server.
+read_addresses()
+{
+	addresses=$OCF_RESKEY_RGMANAGER_ip
+	for address in $addresses; do
+		[ -z "$(ip -o address show to "$address")" ] || continue
+		say warning "$address is not up yet, so the server listens as its configuration says: start the <ip> before the server"
+		addresses=
+		break
+	done
+	export addresses
+}
+
+# Prints ADDRESS:PORT of the TCP sockets on which the main process listens, with the loopback address for a wildcard.
+listening()
+{
+	ss -Hltnp | awk -v owner="pid=$main," 'index($0, owner) {
+		sub(/^(\*|0\.0\.0\.0):/, "127.0.0.1:", $4); sub(/^\[::\]:/, "[::1]:", $4); sub(/%[^]:]*/, "", $4); print $4 }'
+}
+
+# ---- Starting ----
+
+# need_file PATH: the configuration.
+need_file()
+{
+	[ -r "$1" ] || fail "$OCF_ERR_INSTALLED" "$1 cannot be read on this node: write it there, or correct config_file"
+}
+
+# need_program NAME PACKAGE
+need_program()
+{
+	command -v "$1" >/dev/null || fail "$OCF_ERR_INSTALLED" "$1 is not on this node: install the package $2"
+}
+
+# need_user NAME: sets $user, $group and $user_home.
+need_user()
+{
+	entry=$(getent passwd -- "$1") || fail "$OCF_ERR_INSTALLED" "the user $1 does not exist on this node: create it"
+	IFS=: read -r user _ _ group _ user_home _ <<END
+$entry
+END
+}
+
+# folder_for_user PATH: makes the folder if it is missing, as it is below /run after a boot.
+folder_for_user()
+{
+	[ -d "$1" ] || install -d -o "$user" -g "$group" -- "$1" || fail "$OCF_ERR_GENERIC" "the folder $1 cannot be made"
+}
+
+as_user()
+{
+	HOME=$user_home USER=$user LOGNAME=$user setpriv --reuid "$user" --regid "$group" --init-groups -- "$@"
+}
+
+# Leaves the mark on this process. It must be a subshell.
+take_mark()
+{
+	exec 9<"$run/mark" && flock -s 9 || exit
+	unset OCF_RESOURCE_INSTANCE
+	export HAWSER_SERVER="$id"
+}
+
+# daemon COMMAND...: runs a server that detaches by itself. Its output stays in the agent's.
+daemon()
+{
+	(take_mark && exec "$@") </dev/null >>"$run/output" 2>&1 && return
+	cat "$run/output" >&2
+	fail "$OCF_ERR_GENERIC" "${1##*/} does not start: $(last_error)"
+}
+
+# background LOG COMMAND...: runs a server that stays in the foreground, as $user. LOG is opened with that user's rights.
+background()
+{
+	log=$1
+	log_size=$(stat -c %s -- "$log" 2>/dev/null)
+	(
+		take_mark
+		# shellcheck disable=SC2016,SC3045 # expanded by the inner shell; dash has ulimit -H
+		ulimit -n "$(ulimit -H -n)" && as_user setsid -f sh -c 'exec "$@" >>"$0" 2>&1' "$@"
+	) </dev/null >>"$run/output" 2>&1 || fail "$OCF_ERR_GENERIC" "the server cannot be run as $user: $(last_error)"
+}
+
+# Prints why the start has failed.
+last_error()
+{
+	{
+		cat "$run/output"
+		[ -z "$log" ] || as_user tail -c "+$((${log_size:-0} + 1))" -- "$log"
+	} 2>/dev/null | awk -v place="${log:-its log}" 'NF { last = $0 }
+		!first && /ERROR|FATAL|PANIC|SEVERE|emerg|rror on line|syntax error|unrecognized|invalid value|ould not bind/ { first = $0; if (/:$/ && (getline) > 0) first = first " " $0 }
+		END { print (first ? first : last ? last : "see " place) }'
+}
+
+is_ready()
+{
+	:
+}
+
+# Also true between a fork and the exit of its parent, when a scan can miss both.
+mark_is_held()
+{
+	[ -e "$run/mark" ] && ! flock -n "$run/mark" true
+}
+
+# The start has no time limit of its own: it ends when the server is ready or gone, or at rgmanager's deadline.
+start()
+{
+	find_processes
+	if [ -z "$main" ]; then
+		[ -z "$pids" ] || stop
+		mkdir -p "$run" && rm -f "$run/main.pid" && (umask 077 && : >>"$run/mark" && : >"$run/output" && : >"$run/starting") ||
+			fail "$OCF_ERR_GENERIC" "$run cannot be written"
+		read_addresses
+		launch
+	fi
+	rounds=0
+	until { recorded_main || { find_processes && [ -n "$main" ] && record_main; }; } && is_ready; do
+		# Children that outlive the main process do not make it a server.
+		if [ -z "$main" ] && { [ -e "$run/main.pid" ] && [ $rounds -gt 20 ] || { [ -z "$pids" ] && ! mark_is_held; }; }; then
+			fail "$OCF_ERR_GENERIC" "the server has ended during its start: $(last_error)"
+		fi
+		[ $((rounds += 1)) -lt 40 ] && sleep 0.03 || sleep 0.2
+	done
+	rm -f "$run/starting"
+	watch_pid "$run/main.pid"
+}
+
+# offer_reload: writes the command "reload" into the resource's folder, for a server that runs on a copy of its configuration.
+offer_reload()
+{
+	(
+		umask 077
+		{
+			echo '#!/bin/sh'
+			export -p
+			printf 'exec %s reload\n' "$(printf %s "$0" | sed 's/[^A-Za-z0-9/._-]/\\&/g')"
+		} >"$run/reload" && chmod 700 "$run/reload"
+	) || fail "$OCF_ERR_GENERIC" "$run/reload cannot be written"
+}
+
+# reload_with SIGNAL: for an agent with the function `configure`, which writes that copy.
+reload_with()
+{
+	find_processes
+	[ -n "$main" ] || fail "$OCF_NOT_RUNNING" "the server does not run"
+	read_addresses
+	configure
+	kill -s "$1" $main || exit "$OCF_ERR_GENERIC"
+}
+
+# ---- Stopping ----
+
+# Adds $pids and their descendants to $known, as PID:BORN.
+track()
+{
+	[ -z "$pids" ] || pids=$(cat /proc/[0-9]*/stat 2>/dev/null | awk -v roots="$pids" '
+		{ pid = $1; sub(/.*\) /, ""); parent[pid] = $2 }
+		END { for (n = split(roots, list, " "); n; n--) ours[list[n]]
+			for (pid in parent) { for (p = pid; p in parent && !(p in ours) && ++steps[pid] < 100; p = parent[p]) ;
+				if (p in ours) print pid } }')
+	for pid in $pids; do
+		read_process $pid && ! among "$pid:$born" "$known" && known="$known $pid:$born"
+	done
+}
+
+# Sets $alive to those of $known that still run.
+any_alive()
+{
+	alive=
+	for entry in $known; do
+		read_process ${entry%:*} && [ "$born" = "${entry#*:}" ] && alive="$alive ${entry%:*}"
+	done
+	[ -n "$alive" ]
+}
+
+before_stop()
+{
+	:
+}
+
+clean_up()
+{
+	:
+}
+
+# Sets $patience to the seconds that the server has for an orderly end.
+read_patience()
+{
+	read_timeout
+	case $OCF_RESKEY_shutdown_wait in
+	'' | 0 | *[!0-9]*) patience=$((timeout > 20 ? timeout - 10 : timeout / 2)) ;;
+	*) patience=$(expr "$OCF_RESKEY_shutdown_wait" + 0) ;;
+	esac
+	# A server that has not finished its start has nothing to save, and may hang on the signal, as MariaDB does.
+	if [ -e "$run/starting" ] && [ "$patience" -gt 5 ] && find_processes && [ -n "$main" ] && ! is_ready; then
+		patience=5
+	fi
+}
+
+# Signals are repeated every second: a server that is still starting may lose one.
+stop()
+{
+	read_patience
+	read_clock
+	deadline=$((now + patience + 1))
+	known='' overdue=''
+	before_stop
+	while :; do
+		find_processes
+		if [ -z "$pids" ] && mark_is_held; then
+			pids=$(find /proc/[0-9]*/fd -maxdepth 1 -lname "$run/mark" 2>/dev/null | cut -d / -f 3)
+		fi
+		track
+		any_alive || mark_is_held || break
+		read_clock
+		# Without the main process, the others get no more time than it takes to act on a signal.
+		[ -n "$main" ] || [ $deadline -le "$now" ] || deadline=$now overdue=1
+		if [ "$now" -lt $deadline ]; then
+			kill -s "${stop_signals% *}" $main 2>/dev/null
+		elif [ "$now" -lt $((deadline + 5)) ]; then
+			[ -n "$overdue" ] || say warning "the server has not ended within $patience s: it is stopped by force"
+			overdue=1
+			kill -s "${stop_signals#* }" ${main:-$alive} 2>/dev/null
+		elif [ "$now" -lt $((deadline + 25)) ]; then
+			kill -s KILL $alive 2>/dev/null
+		else
+			fail "$OCF_ERR_GENERIC" "SIGKILL does not end the server's processes$alive: look at dmesg for blocked I/O"
+		fi
+		for pause in 0.01 0.02 0.03 0.04 0.1 0.1 0.1 0.2 0.2 0.2; do
+			sleep $pause
+			any_alive && { [ -z "$main" ] || among $main "$alive"; } || break
+		done
+	done
+	clean_up
+	[ ! -e "$run" ] || { find "$resources" -maxdepth 1 -name 'claim.*' -lname "$run" -delete; rm -rf "$run"; }
+}
+
+# ---- Checking ----
+
+# can_ask PROGRAM: a missing client is no fault of the server.
+can_ask()
+{
+	command -v "$1" >/dev/null && return
+	say warning "the check of depth 10 is left out: $1 is not installed"
+	return 1
+}
+
+# Any HTTP status is an answer. A TLS port answers plain HTTP with status 400 or an alert.
+answers_http()
+{
+	can_ask curl || return 0
+	said="it listens on no TCP port"
+	for place in $(listening); do
+		said=$(curl -qsS -g -I -o /dev/null -m 10 --noproxy '*' "http://$place/" 2>&1) && return
+		[ $? != 28 ] || return
+		said=$(curl -qsS -g -I -k -o /dev/null -m 10 --noproxy '*' "https://$place/" 2>&1) && return
+	done
+	return 1
+}
+
+status()
+{
+	if ! recorded_main; then
+		find_processes
+		[ -n "$main" ] || fail "$OCF_NOT_RUNNING" "the server does not run"
+		record_main
+	fi
+	if [ "${OCF_CHECK_LEVEL:-0}" -ge 10 ] && ! answers; then
+		fail "$OCF_ERR_GENERIC" "the server runs and does not answer: $(printf %s "$said" | tr -s '\n ' ' ')"
+	fi
+	watch_pid "$run/main.pid"
+}

@@ -1,0 +1,373 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * hawser-mounts VERB SOURCE DIR RECORD: answers the agent "fs" from the kernel's mount table. SOURCE is a block device, an
+ * image file, the folder of a bind mount, or a name such as HOST:/EXPORT.
+ *
+ *   find     0: SOURCE is mounted on DIR (prints the type); 7: it is not
+ *   vacant   0: SOURCE may be mounted on DIR; 1: another mount is in the way
+ *   record   after a mount: 0 if there is a mount on DIR, which is then known as SOURCE's
+ *   inside   prints the mount points below DIR that are no resource's, deepest first
+ *   users    prints a process that uses the mount; "term" and "kill" also signal all of them
+ *   unused   0: the device is not mounted or open anywhere on this node; 1: it is
+ *
+ * RECORD is a file that identifies the mount when SOURCE no longer can: after the device has gone, for example.
+ * Exit code 1 comes with its reason on standard output.
+ */
+#include "config.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "mount_table.h"
+#include "mount_users.h"
+
+#define NOT_MOUNTED 7
+#define RECORD_MAX (2 * PATH_MAX + 32)
+#define INITIAL_PID_NAMESPACE 0xeffffffcu /* its inode number, which the kernel fixes */
+
+struct resource {
+	const char *source, *record;
+	char dir[PATH_MAX];
+	struct stat st; /* of source; st_mode is 0 if that is no file */
+	struct mount_table table;
+};
+
+static int __attribute__((format(printf, 1, 2))) refuse(const char *format, ...)
+{
+	va_list ap;
+
+	va_start(ap, format);
+	vprintf(format, ap);
+	va_end(ap);
+	putchar('\n');
+	return 1;
+}
+
+static void read_text(const char *path, char *ret, size_t size)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	ssize_t n = fd < 0 ? 0 : read(fd, ret, size - 1);
+
+	ret[n > 0 ? n : 0] = '\0';
+	if (fd >= 0)
+		close(fd);
+}
+
+static void describe(const struct mount_entry *e, char ret[RECORD_MAX])
+{
+	snprintf(ret, RECORD_MAX, "%u:%u\n%s\n%s\n", major(e->dev), minor(e->dev), e->root, e->dir);
+}
+
+static bool is_recorded(const char *record, const struct mount_entry *e)
+{
+	char found[RECORD_MAX], expected[RECORD_MAX];
+
+	read_text(record, found, sizeof(found));
+	describe(e, expected);
+	return !strcmp(found, expected);
+}
+
+static int write_record(const struct resource *r, const struct mount_entry *e)
+{
+	char text[RECORD_MAX];
+	FILE *f;
+
+	if (is_recorded(r->record, e))
+		return 0;
+	describe(e, text);
+	f = fopen(r->record, "we");
+	if (!f)
+		return -errno;
+	fputs(text, f);
+	return fclose(f) ? -errno : 0;
+}
+
+static bool same_file(const char *path, const struct stat *st)
+{
+	struct stat other;
+
+	return !stat(path, &other) && other.st_dev == st->st_dev && other.st_ino == st->st_ino;
+}
+
+static bool same_name(const char *a, const char *b)
+{
+	char x[PATH_MAX], y[PATH_MAX];
+
+	snprintf(x, sizeof(x), "%s", a);
+	snprintf(y, sizeof(y), "%s", b);
+	mount_path_tidy(x);
+	mount_path_tidy(y);
+	return !strcmp(x, y);
+}
+
+/* Does the mount show the resource's block device or image file? */
+static bool on_device(const struct resource *r, const struct mount_entry *e)
+{
+	char path[64], image[PATH_MAX];
+	struct stat st;
+
+	if (S_ISREG(r->st.st_mode)) {
+		snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/loop/backing_file", major(e->dev), minor(e->dev));
+		read_text(path, image, sizeof(image));
+		image[strcspn(image, "\n")] = '\0';
+		return same_file(image, &r->st);
+	}
+	if (!S_ISBLK(r->st.st_mode))
+		return false;
+	if (major(e->dev))
+		return e->dev == r->st.st_rdev;
+	/* btrfs shows an anonymous device number. */
+	return !strncmp(e->source, "/dev/", 5) && !stat(e->source, &st) && S_ISBLK(st.st_mode) && st.st_rdev == r->st.st_rdev;
+}
+
+/* e is a mount on the resource's folder. */
+static bool is_own(const struct resource *r, const struct mount_entry *e)
+{
+	if (on_device(r, e))
+		return true;
+	if (S_ISBLK(r->st.st_mode))
+		return !major(e->dev) && is_recorded(r->record, e);
+	if (is_recorded(r->record, e))
+		return true;
+	if (r->st.st_mode)
+		return e == mount_table_top(&r->table, r->dir) && same_file(r->dir, &r->st);
+	return same_name(e->source, r->source);
+}
+
+static const struct mount_entry *own_mount(const struct resource *r)
+{
+	for (size_t i = r->table.n; i-- > 0;)
+		if (!strcmp(r->table.entries[i].dir, r->dir) && is_own(r, &r->table.entries[i]))
+			return &r->table.entries[i];
+	return NULL;
+}
+
+static bool is_cluster_type(const char *type)
+{
+	return !strcmp(type, "gfs2") || !strcmp(type, "gfs") || !strcmp(type, "ocfs2");
+}
+
+static int find(const struct resource *r)
+{
+	const struct mount_entry *own = own_mount(r), *top = mount_table_top(&r->table, r->dir);
+
+	if (!own)
+		return NOT_MOUNTED;
+	if (top && !is_own(r, top))
+		return refuse("%s is mounted over %s on %s: unmount it", top->source, r->source, r->dir);
+	/* The record is an aid. A full /run must not fail a check. */
+	(void)write_record(r, own);
+	puts(own->type);
+	return 0;
+}
+
+struct sighting {
+	const struct resource *r;
+	char dir[PATH_MAX];
+	pid_t pid;
+};
+
+static void look_for_device(void *ctx, const struct mount_entry *e, pid_t pid)
+{
+	struct sighting *s = ctx;
+
+	if (*s->dir || !on_device(s->r, e) || is_cluster_type(e->type))
+		return;
+	snprintf(s->dir, sizeof(s->dir), "%s", e->dir);
+	s->pid = pid;
+}
+
+static int not_mounted(const struct resource *r)
+{
+	struct sighting s = { .r = r };
+	int error;
+
+	for (size_t i = 0; i < r->table.n; i++)
+		look_for_device(&s, &r->table.entries[i], 0);
+	if (*s.dir)
+		return refuse("%s is mounted on %s: unmount it there", r->source, s.dir);
+	error = mount_each_foreign(look_for_device, &s);
+	if (error < 0)
+		return refuse("the mount tables of other processes cannot be read: %s", strerror(-error));
+	if (*s.dir)
+		return refuse("%s is mounted on %s in the mount namespace of process %s: unmount it there, or end the process",
+			r->source, s.dir, mount_process_text(s.pid));
+	return 0;
+}
+
+static int vacant(const struct resource *r)
+{
+	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
+
+	if (top)
+		return refuse("%s (%s) is mounted on %s in place of %s: unmount it", top->source, top->type, r->dir, r->source);
+	for (size_t i = 0; i < r->table.n; i++)
+		if (mount_path_below(r->table.entries[i].dir, r->dir))
+			return refuse("a mount on %s would hide the one on %s: unmount that", r->dir, r->table.entries[i].dir);
+	return not_mounted(r);
+}
+
+static int record(const struct resource *r)
+{
+	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
+	int error;
+
+	if (!top || (S_ISBLK(r->st.st_mode) && major(top->dev) && !on_device(r, top)))
+		return refuse("mount reported success, but %s is not mounted on %s: look at dmesg", r->source, r->dir);
+	error = write_record(r, top);
+	return error < 0 ? refuse("%s cannot be written: %s", r->record, strerror(-error)) : 0;
+}
+
+/* The records of all resources are in one folder. */
+static bool is_resource(const struct resource *r, const struct mount_entry *e)
+{
+	const char *name = strrchr(r->record, '/');
+	char pattern[PATH_MAX];
+	bool found = false;
+	glob_t g;
+
+	snprintf(pattern, sizeof(pattern), "%.*s/*.mount", name ? (int)(name - r->record) : 0, r->record);
+	if (glob(pattern, 0, NULL, &g))
+		return false;
+	for (size_t i = 0; i < g.gl_pathc && !found; i++)
+		found = is_recorded(g.gl_pathv[i], e);
+	globfree(&g);
+	return found;
+}
+
+static int inside(const struct resource *r)
+{
+	for (size_t i = 0; i < r->table.n; i++)
+		if (mount_path_below(r->table.entries[i].dir, r->dir) && is_resource(r, &r->table.entries[i]))
+			return refuse("another resource is mounted on %s: stop its service first", r->table.entries[i].dir);
+	for (size_t i = r->table.n; i-- > 0;)
+		if (mount_path_below(r->table.entries[i].dir, r->dir) && !strchr(r->table.entries[i].dir, '\n'))
+			puts(r->table.entries[i].dir);
+	return 0;
+}
+
+static int signal_users(const struct resource *r, int sig)
+{
+	const struct mount_entry *own = own_mount(r);
+	pid_t pid = own ? mount_signal_users(own, sig) : 0;
+
+	if (pid < 0)
+		return refuse("the users of %s cannot be listed: %s", r->dir, strerror(-pid));
+	if (pid)
+		puts(mount_process_text(pid));
+	return 0;
+}
+
+/* Device mapper, RAID and the like claim the devices that they are built on. */
+static bool has_holder(dev_t dev)
+{
+	char pattern[64];
+	glob_t g;
+
+	snprintf(pattern, sizeof(pattern), "/sys/dev/block/%u:%u/holders/*", major(dev), minor(dev));
+	if (glob(pattern, 0, NULL, &g))
+		return false;
+	globfree(&g);
+	return true;
+}
+
+static bool mounted_for_cluster(const struct resource *r)
+{
+	for (size_t i = 0; i < r->table.n; i++)
+		if (is_cluster_type(r->table.entries[i].type) && on_device(r, &r->table.entries[i]))
+			return true;
+	return false;
+}
+
+/*
+ * A lazy unmount leaves no line in any table. The kernel refuses an exclusive open as long as the file system is alive. In a
+ * container that may be another node's mount, so there only the open files of this node's processes count.
+ */
+static int unused(const struct resource *r)
+{
+	struct stat ns;
+	pid_t pid;
+	int fd;
+
+	if (not_mounted(r))
+		return 1;
+	if (!S_ISBLK(r->st.st_mode) || mounted_for_cluster(r))
+		return 0;
+	fd = open(r->source, O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC);
+	if (fd >= 0)
+		close(fd);
+	if (fd >= 0 || errno != EBUSY)
+		return 0;
+	pid = mount_device_user(r->st.st_rdev);
+	if (pid > 0)
+		return refuse("process %s still uses the file system on %s, after a lazy unmount: end it", mount_process_text(pid),
+			r->source);
+	if (has_holder(r->st.st_rdev) || (!stat("/proc/self/ns/pid", &ns) && ns.st_ino != INITIAL_PID_NAMESPACE))
+		return 0;
+	return refuse("%s is not mounted, but still in use on this node: look for an fsck, a lazy unmount or an NFS export", r->source);
+}
+
+static int run(const char *verb, const struct resource *r)
+{
+	if (!strcmp(verb, "find"))
+		return find(r);
+	if (!strcmp(verb, "vacant"))
+		return vacant(r);
+	if (!strcmp(verb, "record"))
+		return record(r);
+	if (!strcmp(verb, "inside"))
+		return inside(r);
+	if (!strcmp(verb, "users"))
+		return signal_users(r, 0);
+	if (!strcmp(verb, "term"))
+		return signal_users(r, SIGTERM);
+	if (!strcmp(verb, "kill"))
+		return signal_users(r, SIGKILL);
+	if (!strcmp(verb, "unused"))
+		return unused(r);
+	return refuse("hawser-mounts has no verb \"%s\"", verb);
+}
+
+/* A path that is in the table is not resolved: that would block on a server that is down. */
+static void resolve_dir(struct resource *r)
+{
+	char real[PATH_MAX];
+
+	mount_path_tidy(r->dir);
+	if (!mount_table_top(&r->table, r->dir) && realpath(r->dir, real))
+		snprintf(r->dir, sizeof(r->dir), "%s", real);
+}
+
+int main(int argc, char **argv)
+{
+	struct resource r = { 0 };
+	int code;
+
+	if (argc != 5 || strlen(argv[3]) >= sizeof(r.dir)) {
+		fputs("usage: hawser-mounts find|vacant|record|inside|users|term|kill|unused SOURCE DIR RECORD\n", stderr);
+		return 2;
+	}
+	r.source = argv[2];
+	r.record = argv[4];
+	snprintf(r.dir, sizeof(r.dir), "%s", argv[3]);
+	code = mount_table_read("/proc/self/mountinfo", &r.table);
+	if (code < 0)
+		return refuse("/proc/self/mountinfo cannot be read: %s", strerror(-code));
+	resolve_dir(&r);
+	/* //HOST/SHARE is no path. */
+	if (*r.source != '/' || r.source[1] == '/' || stat(r.source, &r.st) < 0)
+		r.st.st_mode = 0;
+	code = strcmp(r.dir, "/") ? run(argv[1], &r) : refuse("the mount point is /: correct mountpoint in cluster.conf");
+	mount_table_free(&r.table);
+	return fflush(stdout) ? 1 : code;
+}

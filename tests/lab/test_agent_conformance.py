@@ -1,0 +1,426 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Every server and storage type keeps one contract. The agents run in one node without rgmanager, so without cgroups.
+lvm needs a kernel of its own: tests/vm/test_catalogue.py."""
+import collections
+import contextlib
+import glob
+import os
+import shlex
+import shutil
+import signal
+import subprocess
+
+import pytest
+from hawserlab import Lab, lab_cluster, lab_disk, wait_for
+from hawserlab.lab_net import PUBLIC, address
+
+AGENTS = lab_cluster.STAGE + "/libexec/hawser/resource/hawser/"
+OCF = "/usr/lib/ocf/resource.d/heartbeat/"
+SLOW = 180
+NOT_RUNNING = 7
+# The second name begins like the first, and both differ only in what a file name cannot hold.
+NAMES = {"a": "it's \"a\" $(b) */", "b": "it's \"a\" $(b) *-"}
+IPS = {"a": address(PUBLIC, 201), "b": address(PUBLIC, 202)}
+PG = (sorted(glob.glob("/usr/lib/postgresql/*/bin")) or [""])[-1]
+
+# Texts have {dir} (the resource's folder), {who} ("a" or "b") and {ip}. Both get the same port, pid file and
+# socket. `ask` prints who answers at {ip}. `released` is how earlier releases had the distribution's agent start it.
+Server = collections.namedtuple("Server", "program params files prepare ask released")
+HTTP = "curl -sS -m 20 --noproxy '*' http://{ip}:%d/who"
+SERVERS = {
+    "apache": Server(
+        "apache2", dict(server_root="{dir}", config_file="conf", httpd_options="-C 'Define who {who}'"),
+        {"conf": """ServerName lab
+            LoadModule mpm_event_module /usr/lib/apache2/modules/mod_mpm_event.so
+            LoadModule authz_core_module /usr/lib/apache2/modules/mod_authz_core.so
+            User www-data
+            Group www-data
+            StartServers 1
+            ErrorLog /var/log/httpd.log
+            PidFile /run/server.pid
+            Include "{dir}/*.ports"
+            DocumentRoot .
+            """, "x.ports": "Listen 80\n", "who": "{who}"},
+        ":", HTTP % 80, "apache OCF_RESKEY_configfile={dir}/conf OCF_RESKEY_options=-d{dir}"),
+    "nginx": Server(
+        "nginx", dict(config_file="{dir}/conf"),
+        {"conf": "pid /run/server.pid; error_log /var/log/nginx.log; events {{ }}\n"
+                 "http {{ access_log off; include *.site; include plain; }} # listen 1;\n", "plain": "gzip off;",
+         "x.site": "server {{ listen 81 default_server; listen [::]:81; return 200 '{who}'; }}\n"
+                   "server {{ return 200 'listen 80; }}'; }}"},
+        ":", HTTP % 81, "nginx OCF_RESKEY_httpd=/usr/sbin/nginx OCF_RESKEY_configfile={dir}/conf"),
+    "named": Server(
+        "named", dict(config_file="{dir}/conf", named_options="-n 1"),
+        {"conf": 'include "{dir}/options"; /* listen-on {{ any; */\n'
+                 'zone "localhost" {{ type primary; file "/etc/bind/db.local"; }};',
+         "options": 'options {{ directory "/var/cache/bind"; // }}\n hostname "{who}"; recursion no;\n'
+                    'dnssec-validation no; listen-on {{ any; }}; }};'},
+        ":", "host -W 2 -c CH -t TXT hostname.bind {ip} | sed -n 's/.*text \"\\(.\\)\"/\\1/p'",
+        "named OCF_RESKEY_named_user=bind OCF_RESKEY_named_config={dir}/conf OCF_RESKEY_monitor_ip={ip}"),
+    "openldap": Server(
+        "slapd", dict(config_file="{dir}/conf", url_list="ldap:/// ldapi:///"),
+        {"conf": "include /etc/ldap/schema/core.schema\npidfile /run/slapd/slapd.pid\nreferral ldap://{who}\n"},
+        ":", "ldapsearch -x -H ldap://{ip} -s base -b '' ref | sed -n 's,^ref: ldap://,,p'",
+        "slapd OCF_RESKEY_user=openldap OCF_RESKEY_group=openldap OCF_RESKEY_config={dir}/conf"),
+    "mysql": Server(
+        "mariadbd", dict(config_file="{dir}/conf", mysqld_options="--report-host='{who}' --skip-syslog --nice=0"),
+        {"conf": lab_disk.MY_CNF % "{dir}" + "report_host={who}\n"},
+        "cp -a {templates}/mysql/data .", "mariadb --no-defaults -h {ip} -uapp -papp -BNe 'SELECT @@report_host'",
+        "mysql OCF_RESKEY_config={dir}/conf OCF_RESKEY_datadir={dir}/data OCF_RESKEY_pid=/run/mysqld/mysql-old.pid"),
+    "postgres": Server(
+        "postgres", dict(config_file="{dir}/conf", postmaster_options="-D '{dir}/data'"),
+        {"conf": "cluster_name={who}\nshared_buffers=1MB\nfsync=off\nmax_connections=8\nlisten_addresses='*'\n"
+                 "hba_file='/etc/hba.conf'\n"},
+        "cp -a {templates}/postgres data; printf 'local all all trust\\nhost all all all trust\\n' >/etc/hba.conf",
+        "psql -h {ip} -U postgres -Atc 'SHOW cluster_name'",
+        "pgsql OCF_RESKEY_config={dir}/conf OCF_RESKEY_pgdata={dir}/data OCF_RESKEY_socketdir=/run/postgresql "
+        "OCF_RESKEY_pgctl=%s/pg_ctl" % PG),
+    "tomcat": Server(
+        "java", dict(config_file="{dir}/conf", catalina_base="/var/tomcat-{who}", tomcat_user="tomcat"),
+        {"conf": 'JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m"\n',
+         "server.xml": """<Server port="8005" shutdown="END"><Service name="C"><!-- <Connector port="1"/> -->
+            <Connector port="8080"
+                server="{who}"/><Engine name="C" defaultHost="h"><Host name="h"/></Engine></Service></Server>"""},
+        "mkdir -p /var/tomcat-{who}/conf /var/tomcat-{who}/logs; cp server.xml /var/tomcat-{who}/conf; "
+        "chown -R tomcat /var/tomcat-{who}",
+        "curl -sI -m 20 --noproxy '*' http://{ip}:8080/ | sed -n 's/^Server: //p'",
+        "tomcat OCF_RESKEY_catalina_home=/usr/share/tomcat10 OCF_RESKEY_catalina_base=/var/tomcat-{who} "
+        "OCF_RESKEY_java_home=$(ls -d /usr/lib/jvm/java-* | head -n 1) OCF_RESKEY_tomcat_user=tomcat "
+        "OCF_RESKEY_tomcat_name=tomcat-old "
+        "OCF_RESKEY_java_opts=-XX:TieredStopAtLevel=1 WGET=true"),
+}
+# {device} is a block device, and the name of b's begins like a's. A tmpfs stands in for a file server's export.
+MOUNTS = {
+    "fs": dict(device="{device}"),
+    "fs-by-label": dict(device="LABEL={label}", fstype="ext4", force_fsck="1"),
+    "clusterfs": dict(device="{device}", fstype="ext4"),
+    "netfs": dict(host="server", export="/{who}", fstype="tmpfs", options="size=1m"),
+    "bind-mount": dict(source="/var/sources/{who}"),
+}
+
+
+class Resource:
+    def __init__(self, node, agent, name, params, ip=""):
+        self.node, self.agent = node, agent
+        self.env = {"OCF_RESKEY_" + key: value for key, value in dict(params, name=name, RGMANAGER_ip=ip).items()}
+        self.env["OCF_RESOURCE_INSTANCE"] = agent + "-" + name.replace("/", "-")
+
+    def argv(self, action, **more):
+        return ["env", *("%s=%s" % pair for pair in {**self.env, **more}.items()), AGENTS + self.agent, action]
+
+    def do(self, action, code=0, says="", **more):
+        done = self.node.run(*self.argv(action, **more), timeout=SLOW)
+        assert done.code == code and says in done.err, (action, done)
+        return done.out
+
+    def stop_twice(self):
+        self.do("stop")
+        self.do("stop")
+        self.do("monitor", NOT_RUNNING)
+
+    def interrupt_start(self, begun):
+        """Ends the start as rgmanager does, as soon as BEGUN holds."""
+        with subprocess.Popen(self.node.command(self.argv("start")), start_new_session=True, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as agent:
+            while not begun() and agent.poll() is None:
+                pass
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(agent.pid, signal.SIGKILL)
+
+
+def sh(node, script):
+    return node.run("sh", "-ec", script, timeout=SLOW / 2, check=True).out.strip()
+
+
+@pytest.fixture(name="templates", scope="module")
+def empty_databases(tmp_path_factory):
+    folder = str(tmp_path_factory.mktemp("templates"))
+    os.mkdir(folder + "/mysql")
+    lab_disk.make_mysql(folder + "/mysql", "/nowhere")
+    return folder
+
+
+@pytest.fixture(name="lab", scope="module")
+def one_node(templates):
+    with Lab(1, show=[templates]) as lab:
+        lab.boot()
+        sh(lab.nodes[0], "install -d -o postgres /var/pg; runuser -u postgres -- %s/initdb -N -A trust -D /var/pg; "
+           "cp -a /var/pg %s/postgres" % (PG, templates))
+        yield lab
+
+
+@pytest.fixture(name="node")
+def fresh_node(lab):
+    node = lab.nodes[0]
+    node.crash()
+    wait_for(lambda: not node.is_up(), "the node to go down")
+    lab.boot()
+    sh(node, "; ".join("ip address add %s/24 dev eth0" % ip for ip in IPS.values()))
+    return node
+
+
+def make_server(node, templates, kind, who, name, folder):
+    server = SERVERS[kind]
+    words = dict(dir=folder, who=who, ip=IPS[who], templates=templates)
+    for file, text in server.files.items():
+        node.write(folder + "/" + file, text.format(**words))
+    sh(node, "cd %s; %s" % (shlex.quote(folder), server.prepare.format(**words)))
+    return Resource(node, kind, name, {key: value.format(**words) for key, value in server.params.items()}, IPS[who])
+
+
+def who_answers(node, kind, ip):
+    return node.run("sh", "-c", SERVERS[kind].ask.format(ip=ip), timeout=SLOW).out.strip()
+
+
+def bystander(node):
+    """The pid, inside the node, of a process that belongs to no resource."""
+    return sh(node, "tail -f /dev/null & echo $!")
+
+
+@pytest.mark.parametrize("kind", SERVERS)
+def test_server(node, templates, kind):
+    program = SERVERS[kind].program
+    folders = {"a": "/var/%s $x" % kind, "b": "/var/%s $x2" % kind}
+    a, b = (make_server(node, templates, kind, who, NAMES[who], folders[who]) for who in "ab")
+    conf = node.path(folders["a"] + "/conf")
+    other = bystander(node)
+    a.stop_twice()
+
+    # Two of a kind, each on its own address.
+    a.do("start")
+    of_a = set(node.pids_of(program))
+    b.do("start")
+    main_of_b = sh(node, "cut -d ' ' -f 1 " + b.do("monitor").split()[-1])
+    a.do("start")
+    assert [who_answers(node, kind, ip) for ip in (*IPS.values(), node.address())] == ["a", "b", ""]
+    a.do("monitor", OCF_CHECK_LEVEL=10)
+
+    # Without pid files and configuration, the server is still found and stopped.
+    pid_files = sh(node, "find /run /var/%s* -name '*.pid' -exec grep -Lw %s {} + || :" % (kind, main_of_b)).split("\n")
+    assert pid_files != [""]
+    for path in pid_files:
+        os.rename(node.path(path), node.path(path) + ".gone")
+    os.rename(conf, conf + ".gone")
+    a.do("monitor")
+    a.stop_twice()
+    assert not of_a & set(node.pids_of(program))
+    assert who_answers(node, kind, IPS["a"]) == ""
+    a.do("start", 5, "cannot be read")
+    os.rename(conf + ".gone", conf)
+
+    # Stale pid files name a bystander, or the neighbour.
+    for stale in (other, main_of_b):
+        for path in pid_files:
+            node.write(path, stale + "\n", 0o666)
+            shutil.chown(node.path(path), os.stat(os.path.dirname(node.path(path))).st_uid)
+        a.do("monitor", NOT_RUNNING)
+        a.do("stop")
+    for path in pid_files:
+        if os.path.exists(node.path(path)):
+            node.write(path, main_of_b + "\n")
+    a.do("start")
+    assert who_answers(node, kind, IPS["a"]) == "a"
+
+    # The main process dies, and leaves its children.
+    sh(node, "kill -9 $(cut -d ' ' -f 1 %s)" % a.do("monitor").split()[-1])
+    wait_for(lambda: node.run(*a.argv("monitor")).code == NOT_RUNNING, "the check to fail")
+    a.stop_twice()
+
+    before = set(node.pids_of(program))
+    a.interrupt_start(lambda: set(node.pids_of(program)) - before and
+                      glob.glob(node.path("/run/hawser-resources/*/mark"))[1:])
+    a.stop_twice()
+
+    assert who_answers(node, kind, IPS["b"]) == "b"
+    sh(node, "kill -0 %s %s" % (other, main_of_b))
+    b.stop_twice()
+    assert not node.pids_of(program)
+
+
+@pytest.mark.parametrize("kind", SERVERS)
+def test_server_of_an_earlier_release_is_found_and_stopped(node, templates, kind):
+    folder = "/var/old-" + kind
+    resource = make_server(node, templates, kind, "a", "old", folder)
+    agent, params = SERVERS[kind].released.format(dir=folder, who="a", ip=IPS["a"]).split(" ", 1)
+    sh(node, "mkdir -p /run/resource-agents; install -d -o openldap /run/slapd; OCF_ROOT=/usr/lib/ocf "
+       "OCF_RESOURCE_INSTANCE=%s-old %s %s%s start" % (kind, params, OCF, agent))
+    if kind == "tomcat":
+        wait_for(lambda: who_answers(node, kind, IPS["a"]), "Tomcat to answer", timeout=SLOW)
+    before = set(node.pids_of(SERVERS[kind].program))
+    Resource(node, kind, "ol", dict(config_file=folder + "/con", postmaster_options="-D /none")).stop_twice()
+    resource.do("monitor", OCF_CHECK_LEVEL=10)
+    resource.do("start")
+    assert before & set(node.pids_of(SERVERS[kind].program))
+    resource.stop_twice()
+    assert not node.pids_of(SERVERS[kind].program) and not node.pids_of("mysqld_safe")
+
+
+def test_reload_renews_the_copy_of_the_configuration(node, templates):
+    resource = make_server(node, templates, "nginx", "a", "n", "/var/reloaded")
+    resource.do("start")
+    sh(node, "sed -i \"s/'a'/new/\" /var/reloaded/x.site; /run/hawser-resources/nginx-n/reload")
+    wait_for(lambda: who_answers(node, "nginx", IPS["a"]) == "new", "the new configuration")
+
+
+def test_failed_start_quotes_the_server(node, templates):
+    for kind, says in (("apache", "Invalid command"), ("nginx", "unexpected"), ("postgres", "nonsense"),
+                       ("mysql", "nonsense")):
+        resource = make_server(node, templates, kind, "a", "bad", "/var/bad-" + kind)
+        sh(node, "echo 'nonsense=1' >>/var/bad-%s/conf" % kind)
+        done = node.run(*resource.argv("start"), timeout=SLOW)
+        assert done.code and says in done.err.splitlines()[-1], done
+        resource.stop_twice()
+
+
+def test_restored_backup_of_postgres_is_recovered_whole(node, templates):
+    resource = make_server(node, templates, "postgres", "a", "p", "/var/restored")
+    resource.do("start")
+    # The copy of the table is older than the last checkpoint, so only backup_label tells where the recovery begins.
+    sh(node, """cd /var/restored; export PGUSER=postgres; psql -v ON_ERROR_STOP=1 -Atq <<'END'
+        CREATE TABLE t AS SELECT generate_series(1, 10) n;
+        SELECT pg_backup_start('test', true);
+        \\! cp -a data copy
+        INSERT INTO t SELECT generate_series(11, 1000);
+        CHECKPOINT;
+        \\! cp -a data/global/pg_control copy/global
+        \\o copy/backup_label
+        SELECT labelfile FROM pg_backup_stop(false);
+        \\! cp -a data/pg_wal copy\nEND""")
+    resource.do("stop")
+    sh(node, "cd /var/restored; rm -r data; mv copy data; sed -i '/^$/d' data/backup_label; chown -R postgres data")
+    resource.do("start")
+    assert sh(node, "psql -U postgres -Atc 'SELECT count(*) FROM t'") == "1000"
+
+
+@pytest.fixture(name="disks", scope="module")
+def two_disks(tmp_path_factory):
+    labels = {who: "hawser%d%s" % (os.getpid(), who) for who in "ab"}
+    with lab_disk.disk(str(tmp_path_factory.mktemp("a")), labels["a"]) as one, \
+            lab_disk.disk(str(tmp_path_factory.mktemp("b")), labels["b"]) as two:
+        yield {"a": (one, labels["a"]), "b": (two, labels["b"])}
+
+
+def make_mount(node, disks, kind, who, **more):
+    """(the resource, its mount point as a word of the shell)"""
+    device = "/run/disk 1" + "0" * (who == "b")
+    sh(node, "mkdir -p /var/sources/%s; cp -a %s '%s'" % (who, disks[who][0], device))
+    folder = "/run/it's \"$m\"" + "2" * (who == "b")
+    params = {key: value.format(device=device, who=who, label=disks[who][1]) for key, value in MOUNTS[kind].items()}
+    return Resource(node, "fs", NAMES[who], dict(params, mountpoint=folder + "/", **more)), shlex.quote(folder)
+
+
+def is_mounted(node, folder):
+    return node.run("sh", "-c", "mountpoint " + folder).code == 0
+
+
+QUICK = dict(OCF_RESKEY_CRM_meta_timeout=1000)
+
+
+@pytest.mark.parametrize("kind", MOUNTS)
+def test_mount(node, disks, kind):
+    (a, at_a), (b, at_b) = (make_mount(node, disks, kind, who, force_unmount="1") for who in "ab")
+    a.stop_twice()
+    b.do("start")
+    sh(node, "cd %s; tail -f /dev/null >open & cd /var/sources/a; tail -f /dev/null &" % at_b)
+
+    # Another file system on the mount point is neither started nor stopped.
+    sh(node, "mkdir {0}; mount -t tmpfs other {0}".format(at_a))
+    a.do("start", 1, "other (tmpfs) is mounted on")
+    a.stop_twice()
+    sh(node, "umount " + at_a)
+
+    a.do("start")
+    a.do("start")
+    a.do("monitor", OCF_CHECK_LEVEL=20)
+    a.do("stop", OCF_RESKEY_RGMANAGER_meta_refcnt=1)
+    sh(node, "mount -o remount,bind,ro " + at_a)
+    a.do("monitor", 1, "cannot be written", OCF_CHECK_LEVEL=20)
+    a.do("monitor", OCF_CHECK_LEVEL=20, OCF_RESKEY_quick_status=1)
+    a.do("monitor", OCF_CHECK_LEVEL=20, OCF_RESKEY_options="noatime,ro")
+
+    # A mount of an earlier release has no record.
+    sh(node, "rm /run/hawser-resources/*.mount")
+    a.do("monitor")
+
+    # Only its own users are ended, also when the device's name is gone.
+    sh(node, "cd %s; mkfifo /run/never; cat /run/never &" % at_a)
+    a.do("stop", 1, "(cat) uses it", OCF_RESKEY_force_unmount=0, **QUICK)
+    sh(node, "mv '/run/disk 1' /run/away")
+    a.stop_twice()
+    assert not is_mounted(node, at_a) and not node.pids_of("cat")
+    sh(node, "mv /run/away '/run/disk 1'")
+
+    a.interrupt_start(lambda: node.pids_of("mount") or node.pids_of("fsck"))
+    a.stop_twice()
+    assert not is_mounted(node, at_a)
+
+    assert is_mounted(node, at_b) and len(node.pids_of("tail")) == 2
+    b.stop_twice()
+
+
+def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
+    a.do("start")
+    sh(node, "mkdir /run/look; mount --bind %s /run/look" % at_a)
+    a.do("stop", 1, "is mounted on /run/look", **QUICK)
+    a.do("start", 1, "is mounted on /run/look")
+    sh(node, "cd /run/look; tail -f /dev/null & cd /; umount -l /run/look")
+    a.do("stop", 1, "after a lazy unmount", **QUICK)
+    node.kill("tail")
+    a.do("start")
+    sh(node, "unshare -m tail -f /dev/null &")
+    wait_for(lambda: node.pids_of("tail"), "a second mount namespace")
+    # With self_fence, the node flushes its caches and reboots.
+    sh(node, "mount -t tmpfs fakes /usr/local/sbin; cd /usr/local/sbin; for p in sync reboot; do "
+       "printf '#!/bin/sh\\necho %s >>/run/called\\n' $p >$p; chmod +x $p; done")
+    a.do("stop", 1, "in the mount namespace of process", OCF_RESKEY_self_fence=1, **QUICK)
+    assert node.read("/run/called") == "sync\nreboot\n"
+    node.kill("tail")
+    a.stop_twice()
+
+
+def test_mount_of_another_resource_inside_is_left_alone(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
+    inner = Resource(node, "fs", "inner", dict(source="/usr", mountpoint=shlex.split(at_a)[0] + "/in"))
+    a.do("start")
+    inner.do("start")
+    a.do("stop", 1, "another resource is mounted", **QUICK)
+    inner.do("monitor")
+    inner.do("stop")
+    sh(node, "mount -t tmpfs scratch %s/in" % at_a)
+    a.stop_twice()
+
+
+LIBVIRT = """getent passwd libvirt-qemu || useradd -r libvirt-qemu; mkdir -p /var/log/libvirt /etc/libvirt
+printf '%s\\n' 'user="root"' 'group="root"' 'security_driver="none"' 'stdio_handler="file"' 'namespaces=[]' \\
+    'cgroup_controllers=[]' >/etc/libvirt/qemu.conf
+echo 'auth_unix_rw="none"' >/etc/libvirt/libvirtd.conf; libvirtd -d"""
+GUEST = """<domain type="qemu"><!-- <name>not</name> --><name>%s</name><memory unit="MiB">8</memory>
+<os><type arch="x86_64">hvm</type></os><features><tcg><tb-cache unit="MiB">8</tb-cache></tcg></features></domain>"""
+
+
+@pytest.mark.skipif(not all(map(shutil.which, ("libvirtd", "virsh", "qemu-system-x86_64"))),
+                    reason="needs the packages libvirt-daemon, libvirt-clients and qemu-system-x86")
+def test_guest(node):
+    names = ("it's $g, 1", "it's $g, 10")
+    a, b = (Resource(node, "vm", name, dict(path="/none:/etc/guests", CRM_meta_timeout="2000")) for name in names)
+    for name in names:
+        node.write("/etc/guests/%s.xml" % name, GUEST % name.replace("'", "&apos;"))
+    a.stop_twice()
+    sh(node, LIBVIRT)
+    node.run("virsh", "define", "/etc/guests/%s.xml" % names[0], timeout=SLOW, check=True)
+    b.do("start")
+    of_b = node.pids_of("qemu-system-x86_64")
+    a.stop_twice()
+    a.do("start", OCF_RESKEY_status_program="/bin/test 'a b' != c")
+    a.do("monitor", 1, "status_program", OCF_RESKEY_status_program="/bin/test a = b", OCF_CHECK_LEVEL=10)
+    sh(node, "rm -r /etc/guests /run/hawser-resources")
+    a.do("monitor")
+    a.do("stop", 1, "no_kill", OCF_RESKEY_no_kill=1)
+    a.stop_twice()
+    assert node.pids_of("qemu-system-x86_64") == of_b
+    assert sh(node, "virsh list --all --persistent --name") == names[0]
+    node.kill("libvirtd")
+    b.do("monitor")
+    b.do("stop", 1, "start libvirtd")
+    a.stop_twice()

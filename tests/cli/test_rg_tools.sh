@@ -186,7 +186,7 @@ expect 0 "migrate n2 /g.xml /up" env OCF_RESKEY_config=/g.xml OCF_RESKEY_monitor
 sed -n 's/.*<element name="\([^"]*\)".* h:agent="\([^"]*\)".*/\1 \2/p' "$src/conf/cluster.rng" | while read -r type agent; do
 	grep -q "^.\(It\|Ss\).* $type\( \|\$\)" "$src/man/hawser-resource-agents.7" &&
 		{ grep -q "$agent" "$src/man/hawser-resource-agents.7" || [ "${agent##*:}" = "$type" ]; } &&
-		grep -qF "\`$type\`" "$src"/doc/resource-types.md || echo "$type ($agent)"
+		(cd "$src" && grep -qF "\`$type\`" doc/resource-types.md) || echo "$type ($agent)"
 done >"$tmp/out"
 [ ! -s "$tmp/out" ] || { echo "FAILED: hawser-resource-agents(7) or resource-types.md lacks:"; cat "$tmp/out"; status=1; }
 # Each program that the schema names is there.

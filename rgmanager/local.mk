@@ -11,7 +11,7 @@ RGCORE_SOURCES = rgmanager/core/rg_meta.h rgmanager/core/rg_meta.c rgmanager/cor
 	rgmanager/core/rg_code.c rgmanager/core/rg_dump.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_left.c rgmanager/core/rg_agent_env.h rgmanager/core/rg_agent_env.c \
 	rgmanager/core/rg_slots.c rgmanager/core/rg_alive.c rgmanager/core/rg_slow.c rgmanager/core/rg_watch.c rgmanager/core/rg_wire.c rgmanager/core/rg_rank.c \
 	rgmanager/core/rg_prefetch.c rgmanager/core/rg_proto.h rgmanager/core/rg_proto.c rgmanager/core/rg_share.c \
-	rgmanager/core/rg_contain.c
+	rgmanager/core/rg_contain.c rgmanager/core/rg_search.c rgmanager/core/rg_decision.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
 
@@ -36,8 +36,14 @@ test_rg_history_SOURCES = tests/unit/rgmanager/test_rg_history.c $(RG_WORLD) rgm
 	rgmanager/tools/trip_print.c
 test_rg_history_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_history_LDADD = librgcore.la libcluclient.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
-check_PROGRAMS += test_rg_upgrade
-TESTS += test_rg_upgrade
+check_PROGRAMS += test_rg_upgrade test_rg_search test_rg_decision
+TESTS += test_rg_upgrade test_rg_search test_rg_decision
+test_rg_search_SOURCES = tests/unit/rgmanager/test_rg_search.c $(RG_WORLD)
+test_rg_search_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_search_LDADD = librgcore.la $(CMOCKA_LIBS)
+test_rg_decision_SOURCES = tests/unit/rgmanager/test_rg_decision.c $(RG_WORLD)
+test_rg_decision_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_decision_LDADD = librgcore.la $(CMOCKA_LIBS)
 test_rg_upgrade_SOURCES = tests/unit/rgmanager/test_rg_upgrade.c $(RG_WORLD)
 test_rg_upgrade_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_upgrade_LDADD = librgcore.la $(CMOCKA_LIBS)

@@ -18,13 +18,7 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	s->ran_complete = s->ran_complete || m->complete;
 	rg_start_failure_set(rg, s, s->owner, "");
 	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : "");
-	/* What waits for it may start now. */
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_policy *p = rg->svcs[i]->policy;
-
-		if (p && !strcmp(p->depend, s->name) && rg->svcs[i]->state == RG_STOPPED)
-			rg->svcs[i]->armed = true;
-	}
+	rg_arm_dependents(rg, s);
 }
 
 static void start_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
@@ -58,7 +52,7 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 
 static void stopped(struct rg *rg, struct rg_svc *s)
 {
-	if (!rg_svc_follow(rg, s))
+	if (!rg_svc_follow(rg, s) && !rg_search_after_stop(rg, s))
 		rg_svc_next(rg, s);
 }
 
@@ -276,6 +270,9 @@ void rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		break;
 	case RG_M_ALIVE:
 		rg_apply_alive(rg, n, m);
+		break;
+	case RG_M_SEARCH:
+		rg_apply_search(rg, n, m);
 		break;
 	case RG_NMSGS:
 		break;

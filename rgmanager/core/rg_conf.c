@@ -186,6 +186,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	rg->rm = rm;
 	rg->version = version;
 	rg_policies_renew(rg);
+	rg->decisions.stale = true;
 	rg_event_config(rg);
 	clu_out_note(rg->out, CLU_INFO, "rg.config", "cluster.conf", old, now, "in force from now on", "services=%u",
 		rm->n_policies);

@@ -21,7 +21,8 @@ struct rg *rg_new(const struct rg_options *opt)
 		clu_buf_append(&rg->left.text, opt->left, opt->left_len);
 	rg->left.any = rg->left.text.len != 0;
 	rg->opt.left = NULL;
-	return rg->left.text.error ? rg_free(rg) : rg;
+	rg->opt.decisions = NULL;
+	return rg->left.text.error || rg_decisions_init(rg, opt->decisions, opt->decisions_len) < 0 ? rg_free(rg) : rg;
 }
 
 struct rg *rg_free(struct rg *rg)
@@ -34,6 +35,8 @@ struct rg *rg_free(struct rg *rg)
 	rg_rm_free(rg->rm);
 	clu_conf_unref(rg->conf);
 	clu_buf_free(&rg->left.text);
+	clu_buf_free(&rg->decisions.copy);
+	clu_buf_free(&rg->decisions.on_disk);
 	rg_events_free(rg);
 	if (rg->fence)
 		hawser__fenced_news__free_unpacked(rg->fence, NULL);
@@ -315,7 +318,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 		/* A daemon takes over what its former life left running; of anything else nobody knows that it may run here. */
 		l->inited = l->inherited = left && rg->opt.no_init_stop;
 		l->look = left && !l->inited;
-		rg->svcs[i]->local.done_txn = rg->svcs[i]->local.failed_txn = 0;
+		rg->svcs[i]->local.done_txn = rg->svcs[i]->local.failed_txn = l->search_done = 0;
 		/* What is under way here goes on or is ended, but the transition that asked for it is none of this state. */
 		rg->svcs[i]->local.op.txn = 0;
 		snprintf(rg->svcs[i]->local.lack_said, RG_WHY_MAX, "%s", rg_lack_at(rg->svcs[i], rg->self) ?
@@ -376,7 +379,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_TIMER:
 		break;
 	case CLU_EV_STORED:
-		rg_left_stored(rg, &ev->u.stored);
+		if (!rg_decisions_stored(rg, &ev->u.stored))
+			rg_left_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:
 		rg_on_device(rg, &ev->u.device);

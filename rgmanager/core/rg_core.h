@@ -65,6 +65,9 @@ struct rg_options {
 	const char *left_path;		/* note of services left alone elsewhere; NULL: none is kept. Not copied. */
 	const void *left;		/* its content, "" when there is none; as rg_left_check() likes it */
 	size_t left_len;
+	const char *decisions_path;	/* disabled and frozen services (rg_decision.c); NULL: no file is kept. Not copied. */
+	const void *decisions;		/* its content, as rg_decisions_check() accepts it */
+	size_t decisions_len;		/* 0: there is no file */
 	struct rg_registry registry;	/* agents' metadata */
 	/*
 	 * The programs that run on events (rg_event.c), in the order in which they do; NULL behind the last. Number 0 is asked
@@ -82,6 +85,12 @@ struct rg_options {
 
 /* 0, or -EBADMSG: it is none that rgmanager wrote. */
 int rg_left_check(const void *data, size_t len);
+
+#define RG_DECISIONS_FILE "rgmanager.decisions"
+#define RG_DECISIONS_MAX (4096u * 1024)	/* bytes of such a file */
+#define RG_REASON_MAX 200		/* bytes of an operator's reason */
+
+int rg_decisions_check(const void *data, size_t len);	/* 0 or -EBADMSG */
 
 struct rg;
 

@@ -54,6 +54,8 @@ static struct rg *copy_new(const struct rg *rg)
 	c->conf = NULL;
 	c->fence = NULL;
 	memset(&c->left, 0, sizeof(c->left));
+	memset(&c->decisions, 0, sizeof(c->decisions));
+	c->dry_run = true;
 	memset(&c->events, 0, sizeof(c->events));
 	c->opt.event_program = NULL;
 	c->counted = false;

@@ -26,6 +26,10 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 	dump_ids(b, "tried", &s->tried);
 	dump_ids(b, "init_wait", &s->init_wait);
 	dump_ids(b, "late", &s->late);
+	dump_ids(b, "search_wait", &s->search_wait);
+	if (s->decision.stamp)
+		clu_buf_printf(b, " decision=%" PRIu64 "%s%s", s->decision.stamp, s->decision.disabled.on ? ",disabled" : "",
+			s->decision.frozen.on ? ",frozen" : "");
 	for (unsigned i = 0; i < s->n_lacks; i++)
 		clu_buf_printf(b, " lack=%u:\"%s\"", s->lacks[i].nodeid, s->lacks[i].why);
 	dump_ids(b, s->noted ? "noted_at" : "left_at", &s->left_at);
@@ -132,9 +136,11 @@ static bool fill_frozen(struct rg *rg, const struct rg_svc *s, Hawser__RgService
 
 void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *o)
 {
-	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT, decision = CLU_BUF_INIT;
 
 	hawser__rg_service_info__init(o);
+	o->has_reason = rg_decision_text(s, &decision);
+	o->decision = decision.data ? decision.data : (char *)"";
 	o->name = (char *)s->name;
 	/* Nobody can start it, and no rgmanager can do anything about that: whoever watches over states must see it. */
 	o->state = rg_lacked_everywhere(rg, s) ? RG_FAILED : s->state;
@@ -159,6 +165,8 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 
 void rg_service_info_done(Hawser__RgServiceInfo *o)
 {
+	if (*o->decision)
+		free(o->decision);
 	if (*o->wait)
 		free(o->wait);
 	if (*o->remedy)

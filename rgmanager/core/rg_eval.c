@@ -19,6 +19,16 @@ void rg_arm_all(struct rg *rg)
 	}
 }
 
+void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
+{
+	for (unsigned i = 0; i < rg->n_svcs; i++) {
+		const struct rg_policy *p = rg->svcs[i]->policy;
+
+		if (p && !strcmp(p->depend, s->name) && rg->svcs[i]->state == RG_STOPPED)
+			rg->svcs[i]->armed = true;
+	}
+}
+
 bool rg_depend_met(struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
@@ -167,9 +177,9 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	if (node)
+	if (node && !rg_search_before_start(rg, s))
 		start_on(rg, s, node, clu_buf_text(&why));
-	else if (!rg_make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
+	else if (!node && !rg_make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));
 	clu_buf_free(&why);
 	clu_buf_free(&why_not);
@@ -384,6 +394,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	const struct rg_policy *p = s->policy;
 	const struct rg_node *owner = rg_node_find(rg, s->owner);
 
+	rg_search_advance(rg, s);
 	if (s->flags & RG_FLAG_FROZEN && !CLU_PLANTED(RGM_FROZEN_MOVED)) {
 		/* Frozen it was being stopped (no quorum, nobody who would know where it runs) when its node was lost. */
 		if (s->state == RG_STOPPING && !(owner && owner->present) && !rg_any_lost(rg))
@@ -398,14 +409,14 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	if (s->state == RG_RECOVERING && s->want != RG_W_RECOVER && s->want != RG_W_RELOCATE && s->want != RG_W_RESTART &&
 		!rg_any_lost(rg))
 		rg_svc_next(rg, s);
-	if (!p || s->gone || depend_lost(rg, s) || switched_off(rg, s) || !rg_may_start(rg) || forbidden(rg, s, p) ||
-		rg_drain_moves(rg, s))
+	if (!p || s->gone || rg_decision_holds(rg, s) || depend_lost(rg, s) || switched_off(rg, s) || !rg_may_start(rg) ||
+		forbidden(rg, s, p) || rg_drain_moves(rg, s))
 		return;
 	if (s->late.n)
 		failback_late(rg, s);
 	if (s->state == RG_STOPPED && s->armed && !s->transition_us && !p->autostart && !s->req_verb) {
 		s->armed = false;
-		rg_svc_set(rg, s, RG_DISABLED, 0, "autostart is off");
+		rg_svc_set(rg, s, RG_DISABLED, 0, RG_WHY_NO_AUTOSTART);
 		return;
 	}
 	if (s->state != RG_RECOVERING && !(s->state == RG_STOPPED && s->armed && settled(rg)))
@@ -439,5 +450,13 @@ void rg_evaluate(struct rg *rg)
 		any = false;
 		for (unsigned i = 0; i < rg->n_svcs; i++)
 			any = depend_lost(rg, rg->svcs[i]) || any;
+	}
+	for (unsigned i = 0; i < rg->n_svcs; i++) {
+		struct rg_svc *s = rg->svcs[i];
+
+		/* A finished search is good for this moment only. */
+		if (s->search && !s->search_wait.n)
+			s->search = 0;
+		rg_decision_derive(rg, s);
 	}
 }

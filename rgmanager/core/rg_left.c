@@ -260,8 +260,11 @@ static bool may_write(const struct rg *rg)
 uint64_t rg_left_deadline(const struct rg *rg)
 {
 	const struct rg_keeper *k = &rg->left;
+	uint64_t t = k->retry_ms && !k->storing ? k->retry_ms : CLU_NEVER, other = rg->decisions.retry_ms;
 
-	return k->retry_ms && !k->storing && may_write(rg) ? k->retry_ms : CLU_NEVER;
+	if (!may_write(rg))
+		return CLU_NEVER;
+	return other && other < t ? other : t;
 }
 
 /* ---- what is said ---- */
@@ -300,6 +303,7 @@ static void say_left(struct rg *rg)
 		left[i].failed = e[i].kind == FAILED;
 		m.left[m.n_left++] = &left[i];
 	}
+	rg_decisions_say(rg, &m);
 	rg->left.said = true;
 	rg_send(rg, &m);
 	free(m.left);
@@ -330,6 +334,7 @@ void rg_left_act(struct rg *rg)
 		say_left(rg);
 	if (!may_write(rg))
 		return;
+	rg_decisions_keep(rg);
 	look(rg);
 	write_down(rg);
 	if (rg->left.stored_gen == rg->left.gen)
@@ -393,6 +398,8 @@ void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 		at->left_behind = at->left_behind || !e->failed;
 		note(rg, s, e, rg_node_name(rg, from));
 	}
+	if (rg_decisions_merge(rg, &m->decisions, false) < 0)
+		rg->stats.bad_messages++;
 }
 
 bool rg_noted_at(const struct rg *rg, uint32_t nodeid)

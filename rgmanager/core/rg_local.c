@@ -160,6 +160,8 @@ static void act(struct rg *rg, struct rg_svc *s)
 		rg_op_begin(rg, s, looks_first(rg, s) ? RG_OP_FIND : RG_OP_STOP, 0);
 		l->op.first_stop = true;
 		rg->inits++;
+	} else if (!emergency(rg) && rg->now_ms >= rg_search_deadline(rg, s)) {
+		rg_op_begin(rg, s, RG_OP_SEARCH, s->search);
 	} else if (emergency(rg) || s->owner != rg->self) {
 		return;
 	} else if (s->state == RG_STARTING) {
@@ -211,6 +213,8 @@ uint64_t rg_local_deadline(const struct rg *rg)
 	for (unsigned i = 0; i < rg->n_svcs; i++) {
 		const struct rg_svc *s = rg->svcs[i];
 
+		due = s->local.op.kind || emergency(rg) ? CLU_NEVER : rg_search_deadline(rg, s);
+		t = due && due < t ? due : t;
 		if (s->state != RG_STARTED || s->owner != rg->self || s->local.op.kind || s->flags & RG_FLAG_FROZEN ||
 			!s->local.active || s->local.failed_txn == s->txn || emergency(rg))
 			continue;

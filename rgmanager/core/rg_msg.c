@@ -58,6 +58,9 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->left_at = (uint32_t *)s->left_at.id;
 	o->n_left_at = s->left_at.n;
 	o->noted = s->noted;
+	o->search = s->search;
+	o->search_wait = (uint32_t *)s->search_wait.id;
+	o->n_search_wait = s->search_wait.n;
 	o->ran_complete = s->ran_complete;
 }
 
@@ -70,6 +73,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	Hawser__RgServiceState **svc_list = calloc(rg->n_svcs + 1, sizeof(*svc_list));
 	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
+	struct clu_buf decisions = CLU_BUF_INIT;
 	void *room = NULL;
 
 	for (unsigned i = 0; i < rg->n_nodes; i++) {
@@ -79,7 +83,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	snap.n_nodes = rg->n_nodes;
 	snap.nodes = node_list;
 	if (svcs && svc_list && rg_lacks_save(rg, false, &lacks) && rg_lacks_save(rg, true, &failures) &&
-		rg_moves_save(rg, &moves)) {
+		rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
 		for (unsigned i = 0; i < rg->n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
 			if (rg_svc_is_over(rg->svcs[i]))
@@ -98,6 +102,8 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 		snap.locked = rg->locked;
 		snap.drains = rg->drains;
 		snap.go = rg->go;
+		snap.searches = rg->searches;
+		snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
 		rg_proto_save(rg, &snap);
 		snap.n_lacks = lacks.n;
 		snap.lacks = lacks.list;
@@ -113,6 +119,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	free(failures.list);
 	free(moves.items);
 	free(moves.list);
+	clu_buf_free(&decisions);
 	free(svcs);
 	free(svc_list);
 	return room ? 0 : -ENOMEM;
@@ -160,6 +167,8 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	ids_load(&s->late, o->late, o->n_late);
 	ids_load(&s->left_at, o->left_at, o->n_left_at);
 	s->noted = o->noted;
+	s->search = o->search;
+	ids_load(&s->search_wait, o->search_wait, o->n_search_wait);
 	s->ran_complete = o->ran_complete;
 }
 
@@ -182,7 +191,7 @@ static void forget(struct rg *rg)
 	rg->version = 0;
 	rg->rm = rg_rm_free(rg->rm);
 	rg_policies_renew(rg);
-	rg->view_no = rg->drains = 0;
+	rg->view_no = rg->drains = rg->searches = 0;
 	rg->quorate = rg->locked = rg->go = false;
 }
 
@@ -199,6 +208,7 @@ static bool well_formed(const Hawser__RgSnapshot *snap)
 int rg_load(struct rg *rg, const void *data, size_t len)
 {
 	Hawser__RgSnapshot *snap = NULL;
+	int r;
 
 	forget(rg);
 	if (!len)
@@ -250,6 +260,8 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	rg->locked = snap->locked;
 	rg->drains = snap->drains;
 	rg->go = snap->go;
+	rg->searches = snap->searches;
+	r = rg_decisions_merge(rg, &snap->decisions, true);
 	hawser__rg_snapshot__free_unpacked(snap, NULL);
-	return 0;
+	return r;
 }

@@ -10,6 +10,7 @@
 #include "rg_agent_env.h"
 #include "rg_priv.h"
 
+#define RG_NOT_INSTALLED 5
 #define RG_NOT_RUNNING 7	/* exit code of a check */
 
 static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
@@ -128,6 +129,9 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		break;
 	case RG_OP_FIND:
 		rg_plan_add(&op->plan, l->tree, RG_STEP_CHECK, l->tree->meta->ocf ? "monitor" : "status");
+		break;
+	case RG_OP_SEARCH:
+		rg_search_plan(s);
 		break;
 	case RG_OP_CONVALESCE:
 		plan_convalesce(l);
@@ -374,6 +378,9 @@ void rg_op_end(struct rg *rg, struct rg_svc *s)
 	case RG_OP_FIND:
 		end_find(rg, s);
 		break;
+	case RG_OP_SEARCH:
+		rg_search_end(rg, s);
+		break;
 	case RG_OP_CONVALESCE:
 		if (result)
 			send_result(rg, s, op->failed ? RG_O_MIGRATE_FAILED : RG_O_WHOLE, op->why);
@@ -505,19 +512,31 @@ const char *rg_run_service(const struct rg *rg, uint64_t id)
 	return NULL;
 }
 
+static void search_step_ended(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
+{
+	op->found = op->found || e->exit_code == 0;
+	if (e->exit_code && e->exit_code != RG_NOT_RUNNING && e->exit_code != RG_NOT_INSTALLED) {
+		describe(op, st, e);
+		op->failed = true;
+	}
+	op->at++;
+}
+
 void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e)
 {
 	struct rg_op *op = &s->local.op;
 	struct rg_step st = op->plan.steps[op->at];
 
 	op->child = 0;
-	if (st.kind == RG_STEP_CHECK && !op->abort) {
+	if (st.kind == RG_STEP_CHECK && !op->abort && op->kind != RG_OP_SEARCH) {
 		st.inst->check_ms[st.check] = rg->now_ms;
 		/* The check may have looked before the loss. */
 		if (st.inst->suspected)
 			rg_check_now(rg, st.inst);
 	}
-	if (e->exit_code == 0)
+	if (op->kind == RG_OP_SEARCH)
+		search_step_ended(op, &st, e);
+	else if (e->exit_code == 0)
 		step_done(rg, s, &st, e);
 	else
 		step_failed(rg, s, &st, e);

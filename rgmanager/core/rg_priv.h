@@ -17,6 +17,7 @@
 #define RG_MAX_NODES CLU_MAX_NODES
 #define RG_MAX_TICKETS 256
 #define RG_WHY_MAX 200
+#define RG_WHY_NO_AUTOSTART "autostart is off"
 #define RG_OP_BOUND_MS 600000u		/* a request that takes longer is answered "try again" */
 #define RG_WAIT_MS 1000u		/* a `wait` is answered within this time */
 #define RG_SETTLE_MS 5000u		/* at cluster start: how long members that are not ready yet are waited for */
@@ -37,8 +38,11 @@ enum rg_msg_kind {
 	RG_M_KEPT,		/* what this node leaves running stands on the sender's disk */
 	RG_M_LACKS,		/* services that the sender cannot run for want of an agent (rg_lack.c) */
 	RG_M_ALIVE,		/* the sender's loop goes round (rg_alive.c) */
+	RG_M_SEARCH,		/* whether a guest runs on the sender (code: enum rg_search_answer) */
 	RG_NMSGS
 };
+
+enum rg_search_answer { RG_SEARCH_ABSENT, RG_SEARCH_FOUND, RG_SEARCH_UNKNOWN };
 
 enum rg_outcome {
 	RG_O_STARTED, RG_O_START_FAILED, RG_O_STOPPED, RG_O_STOP_FAILED,
@@ -115,6 +119,7 @@ struct rg_move {
 enum rg_op_kind { RG_OP_NONE, RG_OP_START, RG_OP_STOP, RG_OP_CHECK, RG_OP_DELTA, RG_OP_SUBTREE, RG_OP_MIGRATE,
 	RG_OP_CONVALESCE, RG_OP_LOOK,
 	RG_OP_FIND,			/* in place of the first stop: does the guest run here? */
+	RG_OP_SEARCH,			/* the same question, for rg_search.c; txn is the number of the search */
 };
 
 /* One operation on this node's agents: a list of steps, one program at a time. */
@@ -131,6 +136,7 @@ struct rg_op {
 	bool first_stop;		/* the stop before taking part */
 	bool swapped;			/* DELTA: the stops are done, and the new tree is the one that runs */
 	bool failed;
+	bool found;			/* SEARCH */
 	bool recovering;		/* CHECK: the program that runs is `recover` */
 	unsigned n_down;		/* DELTA, SUBTREE: so many steps are stops */
 	char why[RG_WHY_MAX];
@@ -163,6 +169,8 @@ struct rg_local {
 	struct rg_move *moves;		/* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;
 	struct rg_window restarts;
+	uint64_t search_done, search_again_ms;	/* the last search that this node has answered; when it answers again */
+	char search_fault[RG_WHY_MAX];	/* why a member cannot answer the present one */
 	struct rg_lack *start_failures;	/* by node; for people, no decision reads it */
 	unsigned n_start_failures;
 	struct { uint32_t nodeid, ran_ms, limit_ms; uint64_t heard_ms; char what[112]; } slow;	/* as its node said; rg_slow.c */
@@ -172,6 +180,19 @@ struct rg_local {
 	unsigned n_lacking;		/* resources whose agents are missing here */
 	bool lack_optional;		/* the rest can run without them */
 	unsigned runs_without;		/* n_lacking at its start here */
+};
+
+struct rg_decided {
+	bool on;
+	uint64_t when_us;
+	char who[96];			/* "": not known, or a recovery policy */
+	char reason[RG_REASON_MAX + 1];
+};
+
+/* Whether a service is to stay disabled or frozen (rg_decision.c). */
+struct rg_decision {
+	uint64_t stamp;			/* grows with each change; 0: there never was one */
+	struct rg_decided disabled, frozen;
 };
 
 /* What every step looks at comes first, for all services: with thousands of them the processor's cache is what counts. */
@@ -198,6 +219,7 @@ struct rg_svc {
 	bool noted;			/* known from disks only */
 	struct rg_lack *lacks;		/* nodes that cannot run it */
 	unsigned n_lacks;
+	uint64_t search;		/* number of the search for its guest that is under way; 0: none */
 	bool ran_complete;		/* it has run with all its resources, and never starts with fewer */
 	struct rg_local local;
 	/* replicated, but for `why` seldom looked at */
@@ -205,6 +227,8 @@ struct rg_svc {
 	struct rg_ids init_wait;	/* members that have not stopped it once yet */
 	struct rg_ids left_at;		/* where it may be active: of a failed one, and of one that is `noted` */
 	struct rg_ids late;		/* nodes that got ready while it could not be moved: asked again when it can */
+	struct rg_ids search_wait;	/* members that have not answered the search */
+	struct rg_decision decision;
 	char why[RG_WHY_MAX];
 };
 
@@ -234,6 +258,16 @@ struct rg_keeper {
 	unsigned failures;
 };
 
+/* This member's copy of all decisions, as a packed RgDecisions. */
+struct rg_decisions {
+	struct clu_buf copy;
+	struct clu_buf on_disk;		/* what the file holds, or is about to */
+	bool from_disk;			/* the copy is that of an earlier process */
+	bool stale;			/* the records may have changed */
+	bool unstored, storing;
+	uint64_t retry_ms;		/* after a write that failed; 0: none has */
+};
+
 /* Events whose programs have not run yet; the first is worked off. */
 #define RG_MAX_EVENTS (2u * RG_MAX_SERVICES)	/* the loss of one node may be as many as there are services */
 struct rg_events {
@@ -260,6 +294,7 @@ struct rg {
 	uint64_t drains;		/* so often has the set of drained nodes changed */
 	bool quorate;			/* the last that was said; see rg_may_start */
 	bool locked, go;
+	uint64_t searches;		/* number of the last one */
 	uint32_t group_version;		/* of the protocol; only rg_proto.c reads it */
 	/* local */
 	uint32_t self;
@@ -285,6 +320,8 @@ struct rg {
 	const char *told_wait;		/* why this node does not take part yet, as it was noted */
 	uint64_t go_since_ms;
 	struct rg_keeper left;
+	struct rg_decisions decisions;
+	bool dry_run;			/* this is the copy of rg_dry.c */
 	struct rg_ids kept;		/* members whose disks hold what we leave running */
 	uint64_t keep_by_ms;		/* 0: nobody is waited for yet */
 	bool stop_asked;		/* nobody wrote it down: told all that it is stopped */
@@ -360,6 +397,7 @@ bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *r
 /* rg_eval.c */
 void rg_evaluate(struct rg *rg);
 void rg_arm_all(struct rg *rg);
+void rg_arm_dependents(struct rg *rg, const struct rg_svc *s);	/* it has started */
 void rg_failback(struct rg *rg, uint32_t nodeid);
 /* Where it would be placed now and why (may be NULL); why_not tells about the nodes that do not fit. */
 uint32_t rg_choose(struct rg *rg, const struct rg_svc *s, struct clu_buf *why, struct clu_buf *why_not);
@@ -400,6 +438,30 @@ void rg_look_again(struct rg *rg);
 uint64_t rg_look_deadline(const struct rg *rg);
 void rg_say_lacks(struct rg *rg);
 void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_search.c */
+bool rg_search_before_start(struct rg *rg, struct rg_svc *s);	/* true: the start waits for a search */
+bool rg_search_after_stop(struct rg *rg, struct rg_svc *s);	/* true: the end of the stop does */
+void rg_search_advance(struct rg *rg, struct rg_svc *s);
+void rg_search_trim(struct rg *rg);		/* to what the group's protocol version has */
+void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+bool rg_search_waits(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait);
+uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s);	/* when this node has to check */
+void rg_search_plan(struct rg_svc *s);
+void rg_search_end(struct rg *rg, struct rg_svc *s);
+
+/* rg_decision.c */
+void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on, const Hawser__RgMessage *m);
+void rg_decision_derive(struct rg *rg, struct rg_svc *s);
+bool rg_decision_holds(struct rg *rg, struct rg_svc *s);	/* true: it is, or was just made, disabled or frozen */
+bool rg_decision_text(const struct rg_svc *s, struct clu_buf *ret);	/* true: an operator gave a reason */
+void rg_decisions_trim(struct rg *rg);		/* to what the group's protocol version has */
+int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret);
+int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool from_snapshot);
+int rg_decisions_init(struct rg *rg, const void *data, size_t len);
+void rg_decisions_say(const struct rg *rg, Hawser__RgMessage *m);
+void rg_decisions_keep(struct rg *rg);		/* brings the copy and the file up to date */
+bool rg_decisions_stored(struct rg *rg, const struct clu_stored *st);	/* false: it was another file */
 
 /* rg_share.c */
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i);	/* other instances of the resource that are up here */

@@ -18,6 +18,8 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_ADOPT_NEW_GUEST] = 2,
 	[RG_F_FROZEN_RECOVERING] = 2,
 	[RG_F_RUN_INCOMPLETE] = 3,
+	[RG_F_GUEST_SEARCH] = 3,
+	[RG_F_DECISIONS] = 3,
 };
 
 static const uint32_t kind_since[RG_NMSGS] = {
@@ -34,6 +36,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_KEPT] = 1,
 	[RG_M_LACKS] = 2,
 	[RG_M_ALIVE] = 1, /* version 1 ignores it, and it changes no replicated state */
+	[RG_M_SEARCH] = 3,
 };
 
 /* Fields of RgMessage by number. */
@@ -46,7 +49,7 @@ static const struct {
 	{ 23, 27, 1 }, /* names for v1_flag */
 	{ 28, 28, 2 }, /* found_running */
 	{ 29, 29, 1 }, /* part of ALIVE */
-	{ 30, 30, 3 }, /* complete */
+	{ 30, 33, 3 }, /* complete, who, reason, decisions */
 };
 
 static bool reached(uint32_t version, uint32_t since)
@@ -103,6 +106,8 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 	rg->group_version = version;
 	/* With every view: the state may just have come from a snapshot. */
 	rg_lacks_trim(rg);
+	rg_search_trim(rg);
+	rg_decisions_trim(rg);
 	if (!was || version <= was)
 		return;
 	rg_lacks_resend(rg, reached(was, feature_since[RG_F_LACKS]));

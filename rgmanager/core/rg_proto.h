@@ -31,6 +31,8 @@ enum rg_feature {
 	RG_F_FROZEN_RECOVERING, /* a frozen service that died is "recovering" until it is unfrozen */
 	/* version 3 */
 	RG_F_RUN_INCOMPLETE, /* a service runs without a resource whose agent no member has */
+	RG_F_GUEST_SEARCH, /* all members check for a guest before it starts */
+	RG_F_DECISIONS, /* a disabled or frozen service stays so */
 	RG_NFEATURES
 };
 

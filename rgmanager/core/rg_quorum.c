@@ -71,12 +71,13 @@ void rg_say_quorum(struct rg *rg)
 	rg_send(rg, &m);
 }
 
-/* Historically disabled services do not stay disabled over a loss of quorum; failed and frozen ones do here. */
+/* COMPAT: without RG_F_DECISIONS there is no record, and a disabled service starts again after a loss of quorum. */
 static void quorum_regained(struct rg *rg)
 {
 	rg->quorate = true;
 	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->state == RG_DISABLED && !rg->svcs[i]->gone && !(rg->svcs[i]->flags & RG_FLAG_FROZEN))
+		if (rg->svcs[i]->state == RG_DISABLED && !rg->svcs[i]->gone && !(rg->svcs[i]->flags & RG_FLAG_FROZEN) &&
+			!rg->svcs[i]->decision.disabled.on)
 			rg_svc_fresh(rg, rg->svcs[i], "quorum regained");
 	rg_arm_all(rg);
 }

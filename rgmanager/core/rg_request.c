@@ -11,6 +11,8 @@
 #include "clu_planted.h"
 #include "rg_priv.h"
 
+#define MAX_USER 32
+
 static const char *const verb_names[RG_NVERBS] = {
 	[RG_V_NONE] = "", [RG_V_ENABLE] = "enable", [RG_V_DISABLE] = "disable", [RG_V_STOP] = "stop",
 	[RG_V_RELOCATE] = "relocate", [RG_V_RESTART] = "restart", [RG_V_MIGRATE] = "migrate", [RG_V_FREEZE] = "freeze",
@@ -127,8 +129,18 @@ uint64_t rg_tickets_deadline(const struct rg *rg)
 	return t;
 }
 
-static void send_op(struct rg *rg, uint64_t client, enum rg_verb verb, const Hawser__RgRequest *q, bool dry)
+static bool is_one_line(const char *text, size_t max)
 {
+	for (const char *c = text; *c; c++)
+		if ((unsigned char)*c < ' ' || *c == 0x7f)
+			return false;
+	return strlen(text) <= max;
+}
+
+static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb verb, const Hawser__RgRequest *q, bool dry)
+{
+	uint64_t client = r->client;
+	char who[sizeof(((struct rg_decided *)NULL)->who)];
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	struct rg_ticket *t;
@@ -138,6 +150,16 @@ static void send_op(struct rg *rg, uint64_t client, enum rg_verb verb, const Haw
 	m.svc = q->svc;
 	m.nodeid = q->target ? q->target : *q->node && rg->rm ? clu_conf_node_id(rg->rm->conf, q->node) : 0;
 	m.by_domain = q->by_domain;
+	if (*q->user && is_one_line(q->user, MAX_USER))
+		snprintf(who, sizeof(who), "%s on %.56s", q->user, rg_node_name(rg, rg->self));
+	else
+		snprintf(who, sizeof(who), "uid %u on %.56s", r->uid, rg_node_name(rg, rg->self));
+	m.who = who;
+	m.reason = q->reason;
+	if (!is_one_line(q->reason, RG_REASON_MAX)) {
+		answer(rg, client, RG_EINVAL, "the reason is too long, or more than one line");
+		return;
+	}
 	if (*q->node && !m.nodeid) {
 		answer(rg, client, RG_ENODE, rg->rm ? "cluster.conf has no node of this name; clustat lists them" :
 			"this node has not got cluster.conf from the cluster yet");
@@ -161,6 +183,7 @@ static void send_op(struct rg *rg, uint64_t client, enum rg_verb verb, const Haw
 	rg_send(rg, &m);
 	a.ticket = t->ticket;
 	a.state = (char *)"asked";
+	a.keeps_reasons = rg_has(rg, RG_F_DECISIONS);
 	clu_out_reply_pb(rg->out, client, 0, &a.base);
 }
 
@@ -205,7 +228,7 @@ void rg_on_request(struct rg *rg, const struct clu_request *r)
 	else if (!r->admin && !r->operate && !dry)
 		answer(rg, r->client, RG_EPERM, "only root and the groups haclient and hawser-operator may change services");
 	else
-		send_op(rg, r->client, verb, q, dry);
+		send_op(rg, r, verb, q, dry);
 	hawser__rg_request__free_unpacked(q, NULL);
 }
 
@@ -312,6 +335,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	}
 	clu_buf_free(&why_not);
 	hold(rg, s, from, m);
+	rg_decide(rg, s, &s->decision.disabled, false, m);
 	s->want = RG_W_RECOVER;
 	s->target = target;
 	if (s->state == RG_DISABLED)
@@ -327,6 +351,8 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	const struct rg_node *last = rg_node_find(rg, s->last_owner);
 	uint32_t where = last && last->present ? s->last_owner : from;
 
+	if (disable)
+		rg_decide(rg, s, &s->decision.disabled, true, m);
 	if (s->state == RG_FAILED && !disable) {
 		done(rg, from, m, RG_EABORT, 0, "its stop failed; only disable is accepted");
 	} else if (rg_state_active(s->state)) {
@@ -470,6 +496,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		return;
 	}
 	s->flags = freeze ? s->flags | RG_FLAG_FROZEN : s->flags & ~RG_FLAG_FROZEN;
+	rg_decide(rg, s, &s->decision.frozen, freeze, m);
 	if (!freeze) {
 		/* What its owner said of it meanwhile counted for nothing. */
 		s->local.failed_txn = 0;

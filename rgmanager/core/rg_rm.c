@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "rg_meta.h"
+#include "rg_tree.h"
 
 static void finding(struct clu_buf *b, const struct clu_node *n, const char *what, const char *arg, const char *rest)
 {
@@ -144,6 +145,15 @@ static unsigned read_rank(const char *v)
 	return rank > 1 && rank <= INT32_MAX ? (unsigned)rank : rg_meta_yes(v);
 }
 
+static bool has_guest(const struct clu_node *x, unsigned depth)
+{
+	bool any = !strcmp(clu_node_name(x), "vm");
+
+	for (const struct clu_node *c = clu_node_child(x, NULL); c && !any && depth; c = clu_node_next(c, NULL))
+		any = has_guest(c, depth - 1);
+	return any;
+}
+
 static void copy_attr(char *ret, size_t size, const struct clu_node *n, const char *attr)
 {
 	const char *v = clu_node_attr(n, attr);
@@ -197,6 +207,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	p->restart_expire_s = rg_meta_seconds(clu_node_attr(d, "restart_expire_time"));
 	v = clu_node_attr(d, "priority");
 	p->priority = v ? (int)strtol(v, NULL, 10) : 0;
+	p->has_guest = has_guest(c, RG_MAX_DEPTH);
 	p->xml = c;
 	p->defs = rm->defs;
 	p->place = rm->n_policies;
@@ -268,6 +279,7 @@ int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findin
 		return -ENOMEM;
 	rm->conf = clu_conf_ref(conf);
 	rm->disabled = rg_meta_yes(clu_node_attr(x, "disabled"));
+	rm->persistent_states = rg_meta_yes(clu_node_attr(x, "persistent_states"));
 	rm->defs = rg_defs_new(x);
 	if (!rm->defs || read_domains(rm, x, findings) < 0 || read_policies(rm, x, findings) < 0) {
 		rg_rm_free(rm);

@@ -24,6 +24,7 @@ struct rg_policy {
 	char depend[RG_NAME_MAX];	/* full name of the service that must be started, "" = none */
 	bool depend_soft;
 	bool autostart;
+	bool has_guest;			/* it is a <vm>, or holds one */
 	unsigned exclusive;		/* its rank, 1 the best; 0: it shares its node */
 	enum rg_recovery recovery;
 	enum rg_recovery recovery_v1;	/* as version 1 of the protocol reads the attribute */
@@ -50,6 +51,7 @@ struct rg_rm {
 	struct clu_conf *conf;		/* held */
 	struct rg_defs *defs;
 	bool ranked;			/* a service has an exclusive rank above 1 */
+	bool persistent_states;		/* disabled and frozen services stay so through a restart of all nodes */
 	bool disabled;			/* <rm disabled="1">: no service runs */
 	struct rg_policy *policies;	/* by priority, then in document order */
 	unsigned n_policies;

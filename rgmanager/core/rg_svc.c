@@ -26,7 +26,8 @@ const char *rg_state_name(uint32_t state)
 /*
  * Legal moves. An operator's word may end any state but `starting` and `stopping` in `disabled` or `stopped`. What is
  * not active anywhere fails when a node that joins says that it could not stop it there. What is known from a disk only
- * (rg_left.c) is started or failed at once, and nothing any more when its node is known to be clean.
+ * (rg_left.c) is started or failed at once, and nothing any more when its node is known to be clean. A guest that a search
+ * finds is started at once (rg_search.c).
  */
 static const unsigned legal[] = {
 	[RG_STOPPED - RG_STOPPED] = BIT(RG_STARTING) | BIT(RG_STOPPING) | BIT(RG_DISABLED) | BIT(RG_STOPPED) |
@@ -37,9 +38,9 @@ static const unsigned legal[] = {
 		BIT(RG_STOPPING),
 	[RG_FAILED - RG_STOPPED] = BIT(RG_STOPPING) | BIT(RG_DISABLED) | BIT(RG_FAILED) | BIT(RG_STOPPED),
 	[RG_RECOVERABLE - RG_STOPPED] = BIT(RG_RECOVERING) | BIT(RG_FAILED) | BIT(RG_STOPPING) | BIT(RG_STOPPED) |
-		BIT(RG_DISABLED),
+		BIT(RG_DISABLED) | BIT(RG_STARTED),
 	[RG_RECOVERING - RG_STOPPED] = BIT(RG_STARTING) | BIT(RG_STOPPED) | BIT(RG_DISABLED) | BIT(RG_STOPPING) |
-		BIT(RG_FAILED),
+		BIT(RG_FAILED) | BIT(RG_STARTED),
 	[RG_DISABLED - RG_STOPPED] = BIT(RG_STARTING) | BIT(RG_STOPPED) | BIT(RG_STOPPING) | BIT(RG_DISABLED) |
 		BIT(RG_FAILED) | BIT(RG_STARTED),
 	[RG_MIGRATING - RG_STOPPED] = 0,
@@ -108,6 +109,8 @@ void rg_svc_reset(struct rg_svc *s)
 	s->req_verb = RG_V_NONE;
 	s->armed = s->gone = s->noted = s->lenient = s->ran_complete = false;
 	s->local.n_start_failures = 0;
+	s->search = s->search_wait.n = 0;
+	memset(&s->decision, 0, sizeof(s->decision));
 	s->why[0] = '\0';
 }
 
@@ -216,6 +219,7 @@ void rg_svc_set(struct rg *rg, struct rg_svc *s, enum rg_state state, uint32_t o
 	s->state = state;
 	s->owner = owner;
 	s->lenient = false;
+	s->search = s->search_wait.n = 0;
 	if (rg->counted)
 		count(rg, s, 1);
 	s->txn++;
@@ -338,6 +342,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		return true;
 	}
 	clu_buf_free(&why_not);
+	if (rg_search_waits(rg, s, wait))
+		return true;
 	if (rg_slow_text(rg, s, wait)) {
 		if (s->state == RG_STARTING)
 			clu_buf_printf(remedy, "clusvcadm -d %s", s->name);

@@ -23,7 +23,7 @@ static struct rg_agents *agents;
 static struct rg_events_dir *events;
 static struct rg_addresses *addresses;
 static struct rg_procs *procs;
-static struct clu_buf left_path, left, fault, cgroup_root;
+static struct clu_buf left_path, left, decisions_path, decisions, fault, cgroup_root;
 
 static int set_no_init_stop(void *ctx, const char *value)
 {
@@ -61,32 +61,56 @@ static const struct clu_daemon_opt opts[] = {
 	{ "cpg-locks", 'C', NULL, "for old start-up files, also -C0 and -C1: no lock daemon is needed", note_cpg_locks },
 };
 
-/*
- * What may run on other nodes with nobody to look after it. Without an answer to that, services could be started a second
- * time, so a file that cannot be read ends the start: a person has to look.
- */
-static int read_left(const char **why)
+struct state_file {
+	const char *name;
+	size_t max;
+	int (*check)(const void *data, size_t len);
+	const char *advice;
+};
+
+/* A missing file is an empty one. One that cannot be read ends the start: services could be started that must not be. */
+static int read_state(const struct state_file *f, struct clu_buf *path, struct clu_buf *content, const char **why)
 {
-	const char *path;
 	int r;
 
-	clu_buf_printf(&left_path, "%s/" RG_LEFT_FILE, clu_path(CLU_PATH_STATE));
-	path = clu_buf_text(&left_path);
-	r = clu_store_settle(path);
+	clu_buf_printf(path, "%s/%s", clu_path(CLU_PATH_STATE), f->name);
+	r = clu_store_settle(clu_buf_text(path));
 	if (r == 0)
-		r = clu_store_read(path, RG_LEFT_MAX, &left);
+		r = clu_store_read(clu_buf_text(path), f->max, content);
 	if (r == 0)
-		r = rg_left_check(left.data, left.len);
-	if (r == 0 || r == -ENOENT) {
-		options.left_path = path;
-		options.left = left.data;
-		options.left_len = left.len;
-		return left_path.error;
-	}
-	clu_buf_printf(&fault, "%s: cannot be read: %s. It says which services may run on other nodes though no rgmanager looks "
-		"after them there: see that none does, then remove the file", path, r == -EBADMSG ? "it is damaged" :
-		r == -EFBIG ? "it is too large" : strerror(-r));
+		r = f->check(content->data, content->len);
+	if (r == 0 || r == -ENOENT)
+		return path->error;
+	clu_buf_printf(&fault, "%s: cannot be read: %s. %s", clu_buf_text(path), r == -EBADMSG ? "it is damaged" : r == -EFBIG ? "it is too large"
+															       : strerror(-r),
+		f->advice);
 	*why = clu_buf_text(&fault);
+	return r;
+}
+
+static int read_left(const char **why)
+{
+	static const struct state_file file = { RG_LEFT_FILE, RG_LEFT_MAX, rg_left_check,
+		"It says which services may run on other nodes though no rgmanager looks after them there: see that none does, "
+		"then remove the file" };
+	int r = read_state(&file, &left_path, &left, why);
+
+	options.left_path = left_path.data;
+	options.left = left.data;
+	options.left_len = left.len;
+	return r;
+}
+
+static int read_decisions(const char **why)
+{
+	static const struct state_file file = { RG_DECISIONS_FILE, RG_DECISIONS_MAX, rg_decisions_check,
+		"It says which services are disabled or frozen. The other nodes have the same: start rgmanager on one of them "
+		"first, then remove the file" };
+	int r = read_state(&file, &decisions_path, &decisions, why);
+
+	options.decisions_path = decisions_path.data;
+	options.decisions = decisions.data;
+	options.decisions_len = decisions.len;
 	return r;
 }
 
@@ -116,7 +140,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	struct rg *rg = NULL;
 
 	*why = "out of memory";
-	if (read_left(why) < 0)
+	if (read_left(why) < 0 || read_decisions(why) < 0)
 		return NULL;
 	agents = rg_agents_new(agent_path);
 	events = rg_events_dir_new(clu_path(CLU_PATH_CONF));
@@ -177,8 +201,13 @@ static const struct clu_device_ops device_ops = { device_open, device_act, devic
 /* COMPAT: letters that meant something else in rgmanager than in the other daemons. */
 static void old_letters(int argc, char **argv)
 {
-	static const struct { const char *old, *now; } map[] = {
-		{ "-w", "--no-watchdog" }, { "-d", "--debug" }, { "-C0", "-C" }, { "-C1", "-C" },
+	static const struct {
+		const char *old, *now;
+	} map[] = {
+		{ "-w", "--no-watchdog" },
+		{ "-d", "--debug" },
+		{ "-C0", "-C" },
+		{ "-C1", "-C" },
 	};
 
 	for (int i = 1; i < argc; i++)
@@ -208,6 +237,8 @@ int main(int argc, char **argv)
 	r = clu_shell_main(&daemon_desc, argc, argv);
 	clu_buf_free(&left_path);
 	clu_buf_free(&left);
+	clu_buf_free(&decisions_path);
+	clu_buf_free(&decisions);
 	clu_buf_free(&fault);
 	clu_buf_free(&cgroup_root);
 	return r;

@@ -100,7 +100,8 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 
 		list[i] = (struct clustat_service){ .name = s->name, .state = s->state, .owner = s->owner,
 			.last_owner = s->last_owner, .restarts = s->restarts, .flags = s->flags,
-			.transition = (time_t)(s->transition_us / 1000000), .why = s->why, .wait = s->wait, .remedy = s->remedy };
+			.transition = (time_t)(s->transition_us / 1000000), .why = s->why, .wait = s->wait, .remedy = s->remedy,
+			.decision = s->has_reason ? s->decision : NULL };
 	}
 	if (list)
 		qsort(list, st->n_services, sizeof(*list), service_cmp);

@@ -181,15 +181,17 @@ static void reasons(const struct clustat_report *r, struct clu_buf *ret)
 		const struct clustat_service *s = &r->services[i];
 		bool moves = s->state == RG_RECOVERING || s->state == RG_STARTED || s->state == RG_STARTING || s->state == RG_STOPPING;
 
-		if (!shown(r->only_service, s->name) || (moves ? !*s->wait : r->terse))
+		if (!shown(r->only_service, s->name) || (moves ? !*s->wait && !s->decision : r->terse))
 			continue;
 		if (!any)
 			clu_buf_str(ret, "\n");
 		any = true;
-		if (!moves) {
+		if (!moves)
 			down(s, ret);
+		if (s->decision)
+			clu_buf_printf(ret, " %s was %s\n", short_name(s->name), s->decision);
+		if (!moves || !*s->wait)
 			continue;
-		}
 		clu_buf_printf(ret, " %s waits for %s\n", s->name, s->wait);
 		if (*s->remedy)
 			clu_buf_printf(ret, "   to end the wait: %s%s\n", s->remedy, strncmp(s->remedy, "fence_ack_manual", 16) ? "" :
@@ -344,6 +346,8 @@ static json_t *json_services(const struct clustat_report *r)
 				"owner", node_name(r, s->owner), "last_owner", node_name(r, s->last_owner),
 				"restarts", (json_int_t)s->restarts, "last_transition", (json_int_t)s->transition, "why", s->why,
 				"waits_for", s->wait, "remedy", s->remedy));
+		if (shown(r->only_service, s->name) && s->decision)
+			json_object_set_new(json_array_get(list, json_array_size(list) - 1), "decision", json_string(s->decision));
 	}
 	return list;
 }

@@ -24,6 +24,7 @@ struct clustat_service {
 	uint32_t state, owner, last_owner, restarts, flags;
 	time_t transition;
 	const char *why, *wait, *remedy;	/* "" when there is nothing to say */
+	const char *decision;		/* who disabled or froze it, when and why; NULL: no reason was given */
 };
 
 struct clustat_report {

@@ -4,9 +4,13 @@
 
 #include <errno.h>
 #include <getopt.h>
+#include <jansson.h>
+#include <pwd.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "clu_client.h"
 #include "clu_stdout.h"
@@ -38,6 +42,7 @@ static int usage(FILE *f, int code)
 		"  -R GROUP                 restart on its owner\n"
 		"  -s GROUP                 stop until the next event\n"
 		"  -Z GROUP, -U GROUP       freeze, unfreeze: leave it alone, whatever happens\n"
+		"  --reason TEXT            with -d or -Z: record why, beside who and when\n"
 		"  -c GROUP                 convalesce: start what was switched off as non-critical\n"
 		"  --drain NODE [--wait]    no service starts on NODE, and what runs there moves away; --undrain NODE ends that\n"
 		"  --why GROUP [--json]     why it is where it is: the rule for each node, and its last moves\n"
@@ -131,7 +136,26 @@ static int finish(const Hawser__RgAnswer *a, const struct verb *v, const char *s
 
 static struct clusvcadm_opt opt;
 
-static int operate(const struct verb *v, const char *svc, const char *node)
+static bool is_utf8(const char *text)
+{
+	json_t *j = json_string(text);
+
+	json_decref(j);
+	return j != NULL;
+}
+
+/* Root may name another user; nobody else can. */
+static const char *operator_name(void)
+{
+	const struct passwd *pw = getpwuid(getuid());
+	const char *name = getuid() ? NULL : getenv("SUDO_USER");
+
+	if (!name)
+		name = pw ? pw->pw_name : "";
+	return strlen(name) <= 32 && is_utf8(name) ? name : "";
+}
+
+static int operate(const struct verb *v, const char *svc, const char *node, const char *reason)
 {
 	const struct cman_info *info;
 	const struct cman_member *target = NULL;
@@ -148,6 +172,8 @@ static int operate(const struct verb *v, const char *svc, const char *node)
 	q.op = (char *)v->op;
 	q.svc = (char *)svc;
 	q.by_domain = opt.by_domain;
+	q.reason = (char *)(reason ? reason : "");
+	q.user = (char *)operator_name();
 	if (opt.dry) {
 		q.node = (char *)(node ? node : "");
 		return clusvcadm_dry(&q, opt.json);
@@ -238,10 +264,11 @@ int main(int argc, char **argv)
 		{ "version", no_argument, NULL, 'v' }, { "help", no_argument, NULL, 'H' },
 		{ "why", required_argument, NULL, 'W' }, { "json", no_argument, NULL, 'j' },
 		{ "dry-run", no_argument, NULL, 'D' }, { "drain", required_argument, NULL, 'N' },
-		{ "undrain", required_argument, NULL, 'O' }, { "wait", no_argument, NULL, 'w' }, { NULL, 0, NULL, 0 },
+		{ "undrain", required_argument, NULL, 'O' }, { "wait", no_argument, NULL, 'w' },
+		{ "reason", required_argument, NULL, 'Y' }, { NULL, 0, NULL, 0 },
 	};
 	const struct verb *v = NULL;
-	const char *node = NULL, *drained = NULL;
+	const char *node = NULL, *drained = NULL, *reason = NULL;
 	bool why = false, on = false;
 	char svc[128] = "";
 	int c, lock = 0;
@@ -258,6 +285,9 @@ int main(int argc, char **argv)
 		case 'm':
 		case 'n':
 			node = optarg;
+			break;
+		case 'Y':
+			reason = optarg;
 			break;
 		case 'j':
 			opt.json = true;
@@ -296,6 +326,14 @@ int main(int argc, char **argv)
 			snprintf(svc, sizeof(svc), "%s%.100s", strchr(optarg, ':') ? "" : "service:", optarg);
 		}
 	}
+	if (reason && (lock || !v || (v->letter != 'd' && v->letter != 'Z'))) {
+		fprintf(stderr, "clusvcadm: --reason goes with -d or -Z only\n");
+		return 1;
+	}
+	if (reason && (strlen(reason) > RG_REASON_MAX || !is_utf8(reason))) {
+		fprintf(stderr, "clusvcadm: --reason takes one line of UTF-8, of %d bytes at most; nothing was done\n", RG_REASON_MAX);
+		return 1;
+	}
 	if (lock)
 		return locking(lock == 'l');
 	if (why)
@@ -308,5 +346,5 @@ int main(int argc, char **argv)
 		fprintf(stderr, "Cannot use '-F' with '-n' or '-m'\n");
 		return 1;
 	}
-	return operate(v, svc, node);
+	return operate(v, svc, node, reason);
 }

@@ -9,7 +9,7 @@
 
 static int call(struct clu_client *c, const Hawser__RgRequest *q, Hawser__RgAnswer **ret)
 {
-	uint8_t bytes[512];
+	uint8_t bytes[1024];
 	struct clu_buf b = CLU_BUF_INIT;
 	size_t len = hawser__rg_request__get_packed_size(q);
 	int r;
@@ -59,6 +59,8 @@ int clusvcadm_run(struct clu_client *c, Hawser__RgRequest *q, unsigned looks, Ha
 		fprintf(stderr, "Error sending message to resource group manager.\n");
 		return r;
 	}
+	if (*q->reason && !(*ret)->done && !(*ret)->keeps_reasons)
+		fprintf(stderr, "\nclusvcadm: the reason is not recorded: a member runs an earlier version of rgmanager\n");
 	for (unsigned i = 0; !(*ret)->done && i < looks; i++) {
 		q->verb = (char *)"wait";
 		q->ticket = (*ret)->ticket;

@@ -34,6 +34,8 @@ static void print_text(const Hawser__RgWhy *w)
 
 	printf("%s is %s%s%s%s%s\n", s->name, rg_state_name(s->state), s->flags & RG_FLAG_FROZEN ? " (frozen)" : "",
 		s->flags & RG_FLAG_PARTIAL ? " (partial)" : "", *s->why ? ": " : "", s->why);
+	if (*s->decision)
+		printf("It was %s\n", s->decision);
 	if (*s->wait)
 		printf("It waits for %s\n", s->wait);
 	if (*s->remedy)
@@ -63,6 +65,8 @@ static int print_json(const Hawser__RgWhy *w)
 	all = json_pack("{s:s, s:s, s:b, s:b, s:s, s:s, s:s, s:o, s:o}", "name", s->name, "state", rg_state_name(s->state),
 		"frozen", (s->flags & RG_FLAG_FROZEN) != 0, "partial", (s->flags & RG_FLAG_PARTIAL) != 0, "why", s->why,
 		"waits_for", s->wait, "remedy", s->remedy, "nodes", nodes, "moves", moves);
+	if (all && *s->decision)
+		json_object_set_new(all, "decision", json_string(s->decision));
 	r = all ? json_dumpf(all, stdout, JSON_INDENT(2)) : -1;
 	printf("\n");
 	json_decref(all);

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A frozen service runs on without its rgmanager, and all who knew that are gone: what stands on a disk is enough."""
+import os
+import re
 import signal
 
 import pytest
@@ -63,3 +65,20 @@ def test_a_damaged_note_is_looked_at_by_a_person(cluster):
     n2.run("rgmanager", check=True)
     cluster.wait_members()
     cluster.wait_service(W)
+
+
+def test_a_disabled_service_stays_so_through_a_power_failure(cluster):
+    n1, n2 = cluster.lab.nodes
+    n1.write("/etc/next.conf", lab_conf.raise_version(cluster.conf).replace("<rm", '<rm persistent_states="1"'))
+    n1.run("ccs_tool", "update", "/etc/next.conf", timeout=30, check=True)
+    assert "with -d or -Z only" in n2.run("clusvcadm", "-s", "w", "--reason", "x").err
+    n2.run("clusvcadm", "-d", "w", "--reason", "its disk is replaced", timeout=30, check=True)
+    runs = lab_witness.runs(cluster.lab, "w")
+    for node in (n1, n2):
+        wait_for(lambda: os.path.exists(node.path("/var/lib/hawser/rgmanager.decisions")), "the state file")
+    for node in (n1, n2):
+        node.power_off()
+    cluster.start()
+    cluster.wait_service(W, state="disabled")
+    assert re.search(r"w was disabled by \S+ on n2 at .* UTC: its disk is replaced", n1.run("clustat").out)
+    assert lab_witness.runs(cluster.lab, "w") == runs

@@ -98,6 +98,7 @@ void w_free(struct world *w)
 		free(w->queue[i].data);
 	for (unsigned i = 0; i <= W_NODES; i++) {
 		clu_buf_free(&w->left[i]);
+		clu_buf_free(&w->decisions[i]);
 		clu_buf_free(&w->store[i].text);
 	}
 	drop_answers(w);
@@ -187,6 +188,18 @@ static void on_reply(struct world *w, const struct clu_action *a)
 	w->reply[w->n_reply++].a = hawser__rg_answer__unpack(NULL, a->u.reply.len, a->u.reply.data);
 }
 
+static void store_decisions(struct world *w, unsigned node, const struct clu_action *a)
+{
+	assert_false(w->decisions_due[node]);
+	assert_int_equal(rg_decisions_check(a->u.store.data, a->u.store.len), 0);
+	w->decisions_due[node] = true;
+	w->decisions_id = a->u.store.id;
+	if (w->full_disks & 1u << node)
+		return;
+	clu_buf_free(&w->decisions[node]);
+	clu_buf_append(&w->decisions[node], a->u.store.data, a->u.store.len);
+}
+
 static void on_action(struct world *w, unsigned node, const struct clu_action *a)
 {
 	switch (a->type) {
@@ -226,6 +239,10 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 			clu_buf_printf(&w->log, "%s: %s -> %s\n", a->u.note.object, a->u.note.from, a->u.note.to);
 		break;
 	case CLU_ACT_STORE:
+		if (!strcmp(a->u.store.path, "/decisions")) {
+			store_decisions(w, node, a);
+			break;
+		}
 		assert_false(w->store[node].under_way);
 		w->store[node].under_way = true;
 		w->store[node].id = a->u.store.id;
@@ -313,6 +330,13 @@ static bool one_store(struct world *w)
 	for (unsigned n = 1; n <= W_NODES; n++) {
 		struct clu_event ev = { .type = CLU_EV_STORED };
 
+		if (w->decisions_due[n]) {
+			w->decisions_due[n] = false;
+			ev.u.stored.id = w->decisions_id;
+			ev.u.stored.result = w->full_disks & 1u << n ? -ENOSPC : 0;
+			w_step(w, n, &ev);
+			return true;
+		}
 		if (!w->store[n].under_way || w->hold_disks & 1u << n)
 			continue;
 		w->store[n].under_way = false;

@@ -52,6 +52,10 @@ struct world {
 	unsigned n_active[W_NODES + 1];
 	struct clu_buf left[W_NODES + 1];	/* the note on each node's disk */
 	struct { bool under_way; uint64_t id; struct clu_buf text; } store[W_NODES + 1];
+	struct clu_buf decisions[W_NODES + 1];	/* rgmanager.decisions there */
+	bool decisions_due[W_NODES + 1];	/* its write has not been answered */
+	uint64_t decisions_id;
+	const char *reason;		/* of the operations that are asked for; NULL: none */
 	uint32_t hold_disks, full_disks;	/* a bit per node: writes do not end, or fail */
 	uint32_t proto;			/* which all members speak */
 	char no_agent[W_NODES + 1][16];	/* the type of agent that is missing there */

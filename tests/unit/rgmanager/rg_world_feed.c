@@ -124,6 +124,9 @@ void w_boot(struct world *w, unsigned node)
 	char name[8];
 	unsigned donor = 0;
 
+	opt.decisions_path = "/decisions";
+	opt.decisions = w->decisions[node].data;
+	opt.decisions_len = w->decisions[node].len;
 	opt.registry.ctx = w->no_agent[node];
 	w_run(w);
 	for (unsigned n = W_NODES; n; n--)
@@ -297,6 +300,7 @@ uint64_t w_op(struct world *w, unsigned node, const char *op, const char *svc, u
 	q.op = (char *)op;
 	q.svc = (char *)svc;
 	q.target = target;
+	q.reason = (char *)(w->reason ? w->reason : "");
 	at = request(w, node, &q, w->next_client++);
 	assert_true(at >= 0);
 	if (w->reply[at].a->done)

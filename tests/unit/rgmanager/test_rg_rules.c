@@ -220,6 +220,8 @@ static void a_guest_outlives_its_vm_element(void **state)
 							    : "3 status vm:g");
 	w_config(w, HEAD("5") "<vm name=\"g\"/>" TAIL);
 	assert_true(w_logged(w, " stop "));
+	w_unfail(w);
+	w_time(w, 5000);
 	assert_int_equal(w_svc(w, 1, "vm:g")->state, RG_STARTED);
 	w_free(w);
 }

@@ -31,11 +31,11 @@ static struct world *many(void)
 	clu_buf_str(&b, HEAD("1") "<failoverdomains><failoverdomain name=\"d\" ordered=\"1\"><failoverdomainnode name=\"n2\" "
 				  "priority=\"1\"/><failoverdomainnode name=\"n1\" priority=\"2\"/></failoverdomain></failoverdomains>");
 	for (unsigned i = 0; i < MANY; i++)
-		clu_buf_printf(&b, "<vm name=\"v%u\" domain=\"d\" priority=\"%u\"/>", i, MANY - i);
+		clu_buf_printf(&b, "<program name=\"v%u\" domain=\"d\" priority=\"%u\"/>", i, MANY - i);
 	clu_buf_str(&b, TAIL);
 	w = w_new(clu_buf_text(&b));
 	w_boot_all(w, 2);
-	w_expect(w, "vm:v0", RG_STARTED, 2);
+	w_expect(w, "program:v0", RG_STARTED, 2);
 	w->hold_children = true;
 	return w;
 }
@@ -49,14 +49,14 @@ static void starts_are_bounded_and_in_order(void **state)
 	w_fenced(w, 2, "agent");
 	assert_int_equal(running(w, "start", NULL), 16);
 	for (unsigned i = MANY - 16; i < MANY; i++) {
-		snprintf(key, sizeof(key), "vm:v%u", i);
+		snprintf(key, sizeof(key), "program:v%u", i);
 		assert_int_equal(running(w, "start", key), 1);
 	}
 	/* One that takes long holds up the next ones for a second, not for ever. */
 	w_time(w, 1000);
 	assert_int_equal(running(w, "start", NULL), MANY);
 	w_end_children(w);
-	w_expect(w, "vm:v0", RG_STARTED, 1);
+	w_expect(w, "program:v0", RG_STARTED, 1);
 	w_free(w);
 }
 

@@ -4,7 +4,7 @@ DLMCORE_SOURCES = dlm/core/dlm_core.h dlm/core/dlm_priv.h dlm/core/dlm_modes.h d
 	dlm/core/dlm_wire.h dlm/core/dlm_wire.c dlm/core/dlm_core.c dlm/core/dlm_res.c dlm/core/dlm_grant.c \
 	dlm/core/dlm_master.c dlm/core/dlm_owner.c dlm/core/dlm_client.c dlm/core/dlm_peer.c dlm/core/dlm_dir.c \
 	dlm/core/dlm_space.c dlm/core/dlm_recover.c dlm/core/dlm_lost.c dlm/core/dlm_admin.c dlm/core/dlm_show.c \
-	dlm/core/dlm_deadlock.c dlm/core/dlm_route.c dlm/core/dlm_tally.c dlm/core/dlm_proto1.c
+	dlm/core/dlm_deadlock.c dlm/core/dlm_route.c dlm/core/dlm_tally.c dlm/core/dlm_proto1.c dlm/core/dlm_alive.c
 noinst_LTLIBRARIES += libdlmcore.la
 libdlmcore_la_SOURCES = $(DLMCORE_SOURCES)
 libdlmcore_la_LIBADD = libclucore.la libproto.la
@@ -12,7 +12,7 @@ libdlmcore_la_LIBADD = libclucore.la libproto.la
 sbin_PROGRAMS += dlmd
 dlmd_SOURCES = dlm/daemon/dlmd_main.c dlm/daemon/dlmd_local.h dlm/daemon/dlmd_local.c dlm/lib/dlm_ring.h \
 	dlm/daemon/dlmd_links.h dlm/daemon/dlmd_links.c dlm/daemon/dlmd_tls.h dlm/daemon/dlmd_tls.c \
-	dlm/daemon/dlmd_config.h dlm/daemon/dlmd_config.c
+	dlm/daemon/dlmd_config.h dlm/daemon/dlmd_config.c dlm/daemon/dlmd_outbox.h dlm/daemon/dlmd_outbox.c
 dlmd_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS) $(CFG_CFLAGS)
 dlmd_LDADD = libdlmcore.la libclushell.la libclukey.la $(GNUTLS_LIBS) $(CFG_LIBS)
 
@@ -49,6 +49,11 @@ test_dlm_cross_LDADD = libdlmcore.la $(CMOCKA_LIBS)
 test_dlm_space_SOURCES = tests/unit/dlm/test_dlm_space.c $(DLM_WORLD)
 test_dlm_space_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_space_LDADD = libdlmcore.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_dlmd_outbox
+TESTS += test_dlmd_outbox
+test_dlmd_outbox_SOURCES = tests/unit/dlm/test_dlmd_outbox.c dlm/daemon/dlmd_outbox.c
+test_dlmd_outbox_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_dlmd_outbox_LDADD = libclucore.la $(CMOCKA_LIBS)
 
 # The explorer compiles the core a second time, with the planted bugs, and gives it memory that can be saved and restored.
 check_PROGRAMS += dlm_explore
@@ -67,7 +72,7 @@ EXTRA_DIST += tests/cli/test_libdlm_abi.sh tests/cli/libdlm_abi.c
 
 sbin_PROGRAMS += dlm_tool
 dlm_tool_SOURCES = dlm/tools/dlm_tool.c dlm/tools/dlm_show_tool.h dlm/tools/dlm_show_tool.c dlm/tools/dlm_debug_tool.c
-dlm_tool_LDADD = libdlmcore.la libcluclient.la libdlm.la
+dlm_tool_LDADD = libdlmcore.la libfencedask.la libdlm.la
 check_PROGRAMS += test_dlm_tool
 TESTS += test_dlm_tool
 test_dlm_tool_SOURCES = tests/unit/dlm/test_dlm_tool.c $(DLM_WORLD) dlm/tools/dlm_show_tool.h dlm/tools/dlm_show_tool.c \

@@ -162,13 +162,29 @@ static void break_circles(struct dlm *d, struct dlm_query *q, Hawser__DlmAnswer 
 	}
 }
 
+/* Without one member's locks the answer would mislead. true: the query has ended. */
+static bool refuse_if_silent(struct dlm *d, struct dlm_query *q)
+{
+	char why[256];
+
+	for (unsigned i = 0; i < q->awaited.n; i++)
+		if (dlm_is_silent(dlm_node_find(d, q->awaited.id[i]))) {
+			snprintf(why, sizeof(why), "the dlmd of %s does not answer: see dlm_tool why",
+				dlm_node_name(d, q->awaited.id[i]));
+			refuse(d, q->client, -EHOSTDOWN, why);
+			free_query(d, q);
+			return true;
+		}
+	return false;
+}
+
 static void finish(struct dlm *d, struct dlm_query *q)
 {
 	Hawser__DlmAnswer a = HAWSER__DLM_ANSWER__INIT;
 	Hawser__DlmReport all = HAWSER__DLM_REPORT__INIT;
 	size_t n = 0;
 
-	if (!q->begun || q->awaited.n)
+	if (!q->begun || refuse_if_silent(d, q) || q->awaited.n)
 		return;
 	for (unsigned i = 0; i < q->n_reports; i++)
 		n += q->reports[i]->n_resources;

@@ -348,26 +348,32 @@ static void call_adopt(struct dlm *d, struct dlm_client *c, const struct dlm_cal
 	dlm_client_answer(d, c->id, error, 0);
 }
 
-static void drop_of(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t pid)
+static void drop_of(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t slot)
 {
-	if (lk->u.client && lk->pid == pid)
+	if (lk->u.client && lk->u.client->slot == slot)
 		drop(d, sp, lk);
 }
 
+static void unlock_of(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t slot)
+{
+	if (lk->u.client && lk->u.client->slot == slot)
+		dlm_owner_unlock(d, sp, lk, DLM_F_IVVALBLK);
+}
+
+/* A purge of the caller's own locks takes those of this handle, as in the kernel. Another handle would not learn of it. */
 static void call_purge(struct dlm *d, struct dlm_client *c, const struct dlm_call *q)
 {
 	struct dlm_msg m = { .type = DLM_MSG_PURGE, .pid = q->pid, .gr = DLM_IV, .mode = DLM_IV };
+	bool here = !q->value || q->value == d->self, own = here && (q->flags & DLM_PURGE_OWN || (q->pid && q->pid == c->pid));
 
-	if (q->value && q->value != d->self) {
-		if (dlm_ids_has(&c->sp->members, q->value))
-			dlm_peer_send(d, c->sp, q->value, &m);
-	} else if (q->pid == c->pid) {
+	if (own)
 		for (unsigned i = 0; i < c->sp->n_slots; i++)
-			for_locks(d, c->sp, i, drop_of, c->pid);
-	} else {
+			for_locks(d, c->sp, i, q->flags & DLM_PURGE_OWN ? unlock_of : drop_of, c->slot);
+	else if (here)
 		dlm_purge_orphans(d, c->sp, q->pid);
-	}
-	dlm_client_answer(d, c->id, 0, 0);
+	else if (dlm_ids_has(&c->sp->members, q->value))
+		dlm_peer_send(d, c->sp, q->value, &m);
+	dlm_client_answer(d, c->id, 0, own);
 }
 
 /* By its id alone: a lock of another handle. Its owner hears of it, the caller does not. */

@@ -138,7 +138,10 @@ static void on_message(struct dlm *d, const struct clu_message *msg)
 		d->stats.ignored++;
 		return;
 	}
+	dlm_alive_message(d, msg->from, m->kind == HAWSER__DLM_KIND__DLM_ALIVE);
 	switch ((int)m->kind) {
+	case HAWSER__DLM_KIND__DLM_ALIVE:
+		break;
 	case HAWSER__DLM_KIND__DLM_JOIN:
 	case HAWSER__DLM_KIND__DLM_LEAVE:
 	case HAWSER__DLM_KIND__DLM_WORD:
@@ -267,6 +270,7 @@ static void toss(struct dlm *d, struct dlm_space *sp)
 
 static void on_time(struct dlm *d)
 {
+	dlm_alive_timer(d);
 	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
 		if (dlm_space_runs(d, sp))
 			toss(d, sp);
@@ -277,8 +281,9 @@ static void on_time(struct dlm *d)
 static uint64_t dlm_deadline(const void *core)
 {
 	const struct dlm *d = core;
-	uint64_t first = dlm_lost_due(d), join = dlm_space_due(d);
+	uint64_t first = dlm_lost_due(d), join = dlm_space_due(d), alive = dlm_alive_due(d);
 
+	first = alive < first ? alive : first;
 	first = join < first ? join : first;
 	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
 		/* Once a second is often enough for what is only forgotten. */

@@ -15,7 +15,8 @@
  * dlm_tally.c (its counts), dlm_master.c (operations at the master), dlm_owner.c (requests of this node's programs),
  * dlm_route.c (which node gets them), dlm_client.c (handles, orphans), dlm_peer.c, dlm_wire.c (messages between nodes),
  * dlm_dir.c (directory), dlm_space.c (lock spaces), dlm_recover.c, dlm_proto1.c (recovery beside older members),
- * dlm_lost.c (lost nodes and fencing), dlm_admin.c, dlm_show.c (requests of dlm_tool), dlm_deadlock.c.
+ * dlm_lost.c (lost nodes and fencing), dlm_alive.c (heartbeats), dlm_admin.c, dlm_show.c (requests of dlm_tool),
+ * dlm_deadlock.c.
  */
 #ifndef DLM_CORE_H
 #define DLM_CORE_H
@@ -27,6 +28,7 @@ struct dlm;
 
 struct dlm_options {
 	bool direct; /* there are connections to all other nodes from the start (tests) */
+	bool no_heartbeats; /* for the explorer, in which no dlmd hangs */
 	uint32_t toss_ms; /* how long an unused resource is kept; 0 = 10000 */
 };
 
@@ -73,7 +75,7 @@ enum dlm_call_op {
 	DLM_CALL_OPEN, /* open one that this node is in */
 	DLM_CALL_RELEASE, /* one user less; the last one has the node leave it. By a client that has opened nothing */
 	DLM_CALL_ADOPT, /* take over an orphan: name, mode */
-	DLM_CALL_PURGE, /* value: node, pid */
+	DLM_CALL_PURGE, /* value: node, pid, flags. The answer's value is 1 if the handle's own locks were dropped */
 	DLM_CALL_UNLOCK, /* a lock of another handle: value: lock id, flags. Without a callback */
 	DLM_CALL_DEADLOCK, /* cancel, with EDEADLK as its status: value: lock id */
 	DLM_CALL_VERSION, /* is there a lock manager? */
@@ -81,6 +83,7 @@ enum dlm_call_op {
 
 #define DLM_NEW_FS 0x4u /* flags of DLM_CALL_NEW: as in libdlm.h */
 #define DLM_NEW_EXCL 0x8u
+#define DLM_PURGE_OWN 0x1u /* pid is the caller's. A callback reports the end of each lock, so that its id can be reused */
 
 struct dlm_call {
 	uint32_t op;

@@ -7,7 +7,7 @@
  */
 #include "dlm_priv.h"
 
-static bool in_some_space(const struct dlm *d, uint32_t nodeid)
+bool dlm_in_some_space(const struct dlm *d, uint32_t nodeid)
 {
 	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next)
 		if (dlm_ids_has(&sp->members, nodeid))
@@ -29,11 +29,12 @@ static void found(struct dlm *d, struct dlm_node *n, const char *to, const char 
 static void member_left(struct dlm *d, const struct clu_member_left *l)
 {
 	struct dlm_node *n = dlm_node_get(d, l->nodeid);
-	bool used = in_some_space(d, l->nodeid);
+	bool used = dlm_in_some_space(d, l->nodeid);
 
 	if (!n)
 		return;
-	n->present = n->link = n->direct = n->back = false;
+	n->present = n->link = n->direct = n->back = n->beats = false;
+	n->silent = 0;
 	n->out.len = 0;
 	n->removed_ms = d->now_ms;
 	if (l->how != CLU_LEFT_CLEAN)

@@ -251,6 +251,8 @@ struct dlm_node {
 	bool link; /* there is a connection to it */
 	bool direct; /* ... and it is used, since what was said before is settled */
 	bool back; /* it uses one to us */
+	bool beats; /* its dlmd sends heartbeats */
+	unsigned silent; /* so many of our heartbeats have come back since its last message */
 	struct clu_buf out; /* messages of the present step */
 };
 
@@ -278,6 +280,8 @@ struct dlm {
 	struct clu_ring view_ring, quorum_ring;
 	Hawser__FencedNews *fence; /* newest word of fenced; NULL: not heard, or gone */
 	struct clu_lost tracker;
+	uint64_t heartbeat_ms; /* when ours was sent last */
+	bool heartbeat_under_way;
 	struct dlm_client *clients;
 	struct dlm_client *outs; /* with callbacks of this step */
 	struct dlm_client *last; /* found last */
@@ -444,17 +448,25 @@ void dlm_recover_message(struct dlm *d, struct dlm_space *sp, uint32_t from, con
 const char *dlm_recover_waits(struct dlm *d, const struct dlm_space *sp, char *buf, size_t size);
 
 /* ---- dlm_lost.c ---- */
+bool dlm_in_some_space(const struct dlm *d, uint32_t nodeid);
 void dlm_on_view(struct dlm *d, const struct clu_view *v);
 void dlm_on_fenced(struct dlm *d, const struct clu_peer *p);
 void dlm_lost_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m);
 void dlm_lost_progress(struct dlm *d);
 uint64_t dlm_lost_due(const struct dlm *d);
 
+/* ---- dlm_alive.c ---- */
+uint64_t dlm_alive_due(const struct dlm *d);
+void dlm_alive_timer(struct dlm *d);
+void dlm_alive_message(struct dlm *d, uint32_t from, bool heartbeat); /* for every message of the group */
+bool dlm_is_silent(const struct dlm_node *n); /* accepts NULL */
+unsigned dlm_silent_seconds(const struct dlm_node *n); /* at least so long */
+
 /* ---- dlm_admin.c ---- */
 void dlm_on_request(struct dlm *d, const struct clu_request *r);
 void dlm_admin_gone(struct dlm *d, uint64_t client);
 void dlm_admin_message(struct dlm *d, uint32_t from, Hawser__DlmMessage *m); /* takes the report out of it */
-void dlm_admin_view(struct dlm *d); /* who has gone answers no more */
+void dlm_admin_view(struct dlm *d); /* who has gone, or is silent, is not waited for */
 void dlm_admin_reset(struct dlm *d); /* what was asked will not come back */
 void dlm_admin_free(struct dlm *d);
 

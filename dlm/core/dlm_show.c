@@ -163,6 +163,24 @@ static void add_waits(struct dlm *d, const struct dlm_space *sp, Hawser__DlmSpac
 		i->waits[i->n_waits++] = strdup("nothing that can be seen from here: it is about to go on");
 }
 
+static void add_silent(struct dlm *d, const struct dlm_space *sp, Hawser__DlmSpaceInfo *i)
+{
+	char text[320];
+
+	i->silent = calloc(CLU_MAX_NODES, sizeof(char *));
+	for (unsigned k = 0; i->silent && k < sp->members.n; k++) {
+		const struct dlm_node *n = dlm_node_find(d, sp->members.id[k]);
+
+		if (!dlm_is_silent(n))
+			continue;
+		snprintf(text, sizeof(text),
+			"the dlmd of %s has not answered for %u s: requests that need it wait, and after 30 s its node is fenced",
+			dlm_node_name(d, n->nodeid), dlm_silent_seconds(n));
+		i->silent[i->n_silent] = strdup(text);
+		i->n_silent += i->silent[i->n_silent] != NULL;
+	}
+}
+
 static Hawser__DlmChangeInfo *change_info(const struct dlm_change *c)
 {
 	Hawser__DlmChangeInfo *i = malloc(sizeof(*i));
@@ -233,6 +251,7 @@ static Hawser__DlmSpaceInfo *space_info(struct dlm *d, const struct dlm_space *s
 													   : "fencing");
 	}
 	add_seen(sp, i);
+	add_silent(d, sp, i);
 	return i;
 }
 
@@ -281,6 +300,9 @@ void dlm_show_free(Hawser__DlmAnswer *a)
 		for (size_t k = 0; k < a->spaces[i]->n_waits; k++)
 			free(a->spaces[i]->waits[k]);
 		free(a->spaces[i]->waits);
+		for (size_t k = 0; k < a->spaces[i]->n_silent; k++)
+			free(a->spaces[i]->silent[k]);
+		free(a->spaces[i]->silent);
 		for (size_t k = 0; k < a->spaces[i]->n_seen; k++)
 			free(a->spaces[i]->seen[k]);
 		free(a->spaces[i]->seen);

@@ -9,20 +9,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "clu_buf.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_spin.h"
 #include "dlm_ring.h"
+#include "dlmd_outbox.h"
 
 #define MAX_CLIENTS 4096u
+#define CLIENT_FDS 3u
+#define OTHER_FDS 256u /* links, corosync, logs, the admin socket */
+#define REFUSAL_LOG_NS 10000000000ull
 #define BATCH 64u
 #define LOOKS_PER_YIELD 16u
 #define TURN_NS 1000000u /* of one program; then others have theirs */
@@ -35,8 +38,8 @@ struct program {
 	uint32_t pid, uid, gid;
 	bool calls, opens; /* a call is unanswered; its answer brings the rings */
 	struct dlm_shm *shm; /* NULL before */
-	int wake_us, wake_it; /* event descriptors */
-	struct clu_buf late; /* callbacks that the ring had no room for */
+	int wake_us, wake_it; /* our ends of two socket pairs. A shared descriptor could be made to block */
+	struct dlmd_outbox outbox;
 	uint64_t poll_until_ns; /* its ring is polled for the next request */
 	unsigned looks;
 	bool called_back; /* since the core got its last requests */
@@ -51,7 +54,8 @@ struct dlmd_local {
 	char path[sizeof(((struct sockaddr_un *)0)->sun_path)];
 	struct program *programs;
 	struct program *last;
-	unsigned n_programs;
+	unsigned n_programs, max_programs;
+	uint64_t refusal_logged_ns;
 	uint64_t next_id;
 };
 
@@ -59,7 +63,14 @@ static void wake(int fd)
 {
 	uint64_t one = 1;
 
-	(void)!write(fd, &one, sizeof(one));
+	(void)!send(fd, &one, sizeof(one), MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+static bool take_wake_up(int fd)
+{
+	uint64_t count;
+
+	return recv(fd, &count, sizeof(count), MSG_DONTWAIT) >= 0;
 }
 
 static void tell(struct program *p, enum dlm_said what, const void *data, size_t len)
@@ -87,13 +98,14 @@ static void end(struct program *p)
 	(void)qb_loop_poll_del(p->l->loop, p->socket);
 	if (p->shm) {
 		(void)qb_loop_poll_del(p->l->loop, p->wake_us);
+		(void)qb_loop_poll_del(p->l->loop, p->wake_it);
 		close(p->wake_us);
 		close(p->wake_it);
 		munmap(p->shm, sizeof(*p->shm));
 	}
 	tell(p, DLM_SAID_GONE, NULL, 0);
 	close(p->socket); /* behind that: whoever waits for this knows that its locks are given up */
-	clu_buf_free(&p->late);
+	dlmd_outbox_free(&p->outbox);
 	free(p);
 }
 
@@ -107,7 +119,7 @@ static bool drain(struct program *p, bool *ret_any)
 	uint32_t n = dlm_ring_filled(s), head = atomic_load_explicit(&s->head, memory_order_relaxed);
 
 	*ret_any = n > 0;
-	if (n > DLM_RING_REQUESTS)
+	if (n > DLM_RING_REQUESTS || dlmd_outbox_overflows(&p->outbox))
 		return false;
 	while (n) {
 		uint32_t k = n < BATCH ? n : BATCH;
@@ -128,41 +140,15 @@ static bool drain(struct program *p, bool *ret_any)
 	return true;
 }
 
-/* As much as there is room for. */
-static void push(struct program *p, const char *data, size_t len, size_t *ret_done)
-{
-	struct dlm_ring_side *s = &p->shm->cb;
-	uint32_t filled = dlm_ring_filled(s), tail = atomic_load_explicit(&s->tail, memory_order_relaxed), n = 0;
-	uint32_t room = filled <= DLM_RING_CALLBACKS ? DLM_RING_CALLBACKS - filled : 0;
-
-	for (; n < room && len >= sizeof(struct dlm_callback); n++) {
-		memcpy(&p->shm->callback[(tail + n) % DLM_RING_CALLBACKS], data, sizeof(struct dlm_callback));
-		data += sizeof(struct dlm_callback);
-		len -= sizeof(struct dlm_callback);
-	}
-	*ret_done = n * sizeof(struct dlm_callback);
-	if (n && dlm_ring_publish(s, n))
-		wake(p->wake_it);
-}
-
 static void push_late(struct program *p)
 {
-	size_t done;
-
-	if (!p->late.len)
-		return;
-	push(p, p->late.data, p->late.len, &done);
-	memmove(p->late.data, p->late.data + done, p->late.len - done);
-	p->late.len -= done;
-	if (!p->late.len)
-		clu_buf_free(&p->late);
-	atomic_store(&p->shm->more, p->late.len > 0);
+	if (dlmd_outbox_flush(&p->outbox, p->shm))
+		wake(p->wake_it);
 }
 
 void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *data, size_t len)
 {
 	struct program *p = l->last;
-	size_t done = 0;
 
 	if (!p || p->id != client)
 		for (p = l->programs; p && p->id != client; p = p->next)
@@ -171,15 +157,9 @@ void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *dat
 		return;
 	l->last = p;
 	p->called_back = true;
-	push_late(p);
-	if (!p->late.len)
-		push(p, data, len, &done);
-	if (done == len)
-		return;
-	clu_buf_append(&p->late, (const char *)data + done, len - done);
-	atomic_store(&p->shm->more, 1);
-	push_late(p); /* it may have made room before it could see that */
-	if (p->late.error)
+	if (dlmd_outbox_add(&p->outbox, p->shm, data, len))
+		wake(p->wake_it);
+	if (p->outbox.backlog.error)
 		clu_log(CLU_CRIT, "callbacks for process %u were lost: out of memory; free memory on this node", p->pid);
 }
 
@@ -187,7 +167,7 @@ void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *dat
 static int on_ring(int32_t fd, int32_t revents, void *data)
 {
 	struct program *p = data;
-	uint64_t count, began = clu_spin_now(), now;
+	uint64_t began = clu_spin_now(), now;
 	bool any;
 
 	do {
@@ -205,40 +185,61 @@ static int on_ring(int32_t fd, int32_t revents, void *data)
 	/* A program with deferred requests sleeps, and needs no processor. */
 	if (p->deferred && now < p->poll_until_ns && ++p->looks % LOOKS_PER_YIELD)
 		return 0;
-	if (clu_spin(p->poll_until_ns))
+	if (clu_spin(p->poll_until_ns) || dlm_ring_sleep(&p->shm->req))
 		return 0;
-	(void)!read(fd, &count, sizeof(count));
+	(void)take_wake_up(fd); /* only the one that brought us here: a later one is for a later request */
 	push_late(p); /* that may have been its call for more */
-	if (dlm_ring_sleep(&p->shm->req))
-		wake(p->wake_us);
+	return 0;
+}
+
+/* A libdlm from before the socket pairs wakes its own thread by a write to the descriptor that it polls. */
+static int on_echo(int32_t fd, int32_t revents, void *data)
+{
+	if (take_wake_up(fd))
+		wake(fd);
 	return 0;
 }
 
 /* ---- calls ---- */
 
-static int make_rings(struct program *p)
+/* Our end, or -1. Datagram sockets raise no SIGPIPE in the program, and its close() is no event here. */
+static int make_pair(struct program *p, qb_loop_poll_dispatch_fn fn, int *ret_other)
 {
-	int fd = memfd_create("hawser-dlm", MFD_CLOEXEC | MFD_ALLOW_SEALING);
+	int ends[2];
+
+	if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) < 0)
+		return -1;
+	*ret_other = ends[1];
+	if (qb_loop_poll_add(p->l->loop, QB_LOOP_HIGH, ends[0], POLLIN, p, fn) == 0)
+		return ends[0];
+	close(ends[0]);
+	return -1;
+}
+
+/* fds: the program's descriptors, to be closed by the caller in any case. */
+static bool make_rings(struct program *p, int fds[DLM_NFDS])
+{
+	int fd = fds[DLM_FD_MEMORY] = memfd_create("hawser-dlm", MFD_CLOEXEC | MFD_ALLOW_SEALING);
 	void *m = MAP_FAILED;
 
-	if (fd < 0)
-		return -1;
 	/* Nobody may take away the ground under our feet. */
-	if (ftruncate(fd, sizeof(*p->shm)) == 0 && fcntl(fd, F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) == 0)
+	if (fd >= 0 && ftruncate(fd, sizeof(*p->shm)) == 0 &&
+		fcntl(fd, F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) == 0)
 		m = mmap(NULL, sizeof(*p->shm), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-	p->wake_us = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	p->wake_it = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (m == MAP_FAILED || p->wake_us < 0 || p->wake_it < 0 ||
-		qb_loop_poll_add(p->l->loop, QB_LOOP_HIGH, p->wake_us, POLLIN, p, on_ring) < 0) {
-		if (m != MAP_FAILED)
-			munmap(m, sizeof(*p->shm));
-		close(p->wake_us);
-		close(p->wake_it);
-		close(fd);
-		return -1;
+	if (m == MAP_FAILED)
+		return false;
+	p->wake_us = make_pair(p, on_ring, &fds[DLM_FD_REQUESTS]);
+	p->wake_it = p->wake_us < 0 ? -1 : make_pair(p, on_echo, &fds[DLM_FD_CALLBACKS]);
+	if (p->wake_it >= 0) {
+		p->shm = m;
+		return true;
 	}
-	p->shm = m;
-	return fd;
+	if (p->wake_us >= 0) {
+		(void)qb_loop_poll_del(p->l->loop, p->wake_us);
+		close(p->wake_us);
+	}
+	munmap(m, sizeof(*p->shm));
+	return false;
 }
 
 static void send_answer(struct program *p, const void *data, size_t len, const int *fds)
@@ -266,7 +267,7 @@ void dlmd_local_answer(struct dlmd_local *l, uint64_t client, const void *data, 
 {
 	struct program *p = l->programs;
 	struct dlm_answer a;
-	int fds[DLM_NFDS];
+	int fds[DLM_NFDS] = { -1, -1, -1 };
 
 	while (p && p->id != client)
 		p = p->next;
@@ -280,17 +281,16 @@ void dlmd_local_answer(struct dlmd_local *l, uint64_t client, const void *data, 
 		return;
 	}
 	p->opens = false;
-	fds[DLM_FD_MEMORY] = make_rings(p);
-	if (fds[DLM_FD_MEMORY] < 0) {
+	if (make_rings(p, fds)) {
+		send_answer(p, &a, sizeof(a), fds);
+	} else {
 		a.error = ENOMEM;
 		send_answer(p, &a, sizeof(a), NULL);
 		shutdown(p->socket, SHUT_RDWR); /* its end gives back what it had opened */
-		return;
 	}
-	fds[DLM_FD_REQUESTS] = p->wake_us;
-	fds[DLM_FD_CALLBACKS] = p->wake_it;
-	send_answer(p, &a, sizeof(a), fds);
-	close(fds[DLM_FD_MEMORY]);
+	for (unsigned i = 0; i < DLM_NFDS; i++)
+		if (fds[i] >= 0)
+			close(fds[i]);
 }
 
 static int on_call(int32_t fd, int32_t revents, void *data)
@@ -318,19 +318,52 @@ static int on_call(int32_t fd, int32_t revents, void *data)
 	return 0;
 }
 
+/* One user gets a quarter of the connections. The last quarter is kept for root. */
+static bool has_room(const struct dlmd_local *l, uint32_t uid)
+{
+	unsigned own = 0, unprivileged = 0;
+
+	if (l->n_programs >= l->max_programs)
+		return false;
+	for (const struct program *p = l->programs; p && uid; p = p->next) {
+		own += p->uid == uid;
+		unprivileged += p->uid != 0;
+	}
+	return own < l->max_programs / 4 && unprivileged < l->max_programs / 4 * 3;
+}
+
+static void refuse(struct dlmd_local *l, int s, const struct ucred *cred)
+{
+	struct dlm_answer a = { .error = EMFILE };
+	uint64_t now = clu_spin_now();
+
+	(void)!send(s, &a, sizeof(a), MSG_NOSIGNAL | MSG_DONTWAIT);
+	close(s);
+	if (l->refusal_logged_ns && now - l->refusal_logged_ns < REFUSAL_LOG_NS)
+		return;
+	l->refusal_logged_ns = now;
+	clu_log(CLU_WARNING,
+		"process %d of user %u is refused: too many connections (%u of %u are open, and a user other than root gets %u); "
+		"close handles that are not needed",
+		(int)cred->pid, (unsigned)cred->uid, l->n_programs, l->max_programs, l->max_programs / 4);
+}
+
 static int on_connection(int32_t fd, int32_t revents, void *data)
 {
 	struct dlmd_local *l = data;
 	int s = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-	struct ucred cred;
+	struct ucred cred = { .uid = (uid_t)-1 };
 	socklen_t len = sizeof(cred);
 	struct program *p;
 
 	if (s < 0)
 		return 0;
-	p = l->n_programs < MAX_CLIENTS ? calloc(1, sizeof(*p)) : NULL;
-	if (!p || getsockopt(s, SOL_SOCKET, SO_PEERCRED, &cred, &len) < 0 ||
-		qb_loop_poll_add(l->loop, QB_LOOP_MED, s, POLLIN, p, on_call) < 0) {
+	if (getsockopt(s, SOL_SOCKET, SO_PEERCRED, &cred, &len) < 0 || !has_room(l, cred.uid)) {
+		refuse(l, s, &cred);
+		return 0;
+	}
+	p = calloc(1, sizeof(*p));
+	if (!p || qb_loop_poll_add(l->loop, QB_LOOP_MED, s, POLLIN, p, on_call) < 0) {
 		free(p);
 		close(s);
 		return 0;
@@ -349,6 +382,22 @@ static int on_connection(int32_t fd, int32_t revents, void *data)
 
 /* ---- life ---- */
 
+/* Raises the limit of descriptors as far as needed and allowed. Programs never take those that the daemon needs itself. */
+static unsigned max_programs(void)
+{
+	const rlim_t wanted = MAX_CLIENTS * CLIENT_FDS + OTHER_FDS;
+	struct rlimit limit = { 0, 0 };
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < wanted) {
+		limit.rlim_cur = limit.rlim_max < wanted ? limit.rlim_max : wanted;
+		if (setrlimit(RLIMIT_NOFILE, &limit) < 0)
+			(void)getrlimit(RLIMIT_NOFILE, &limit);
+	}
+	if (limit.rlim_cur >= wanted)
+		return MAX_CLIENTS;
+	return (unsigned)(limit.rlim_cur > 2 * OTHER_FDS ? limit.rlim_cur - OTHER_FDS : OTHER_FDS) / CLIENT_FDS;
+}
+
 struct dlmd_local *dlmd_local_new(struct clu_shell *s, void *loop, const char **why)
 {
 	struct dlmd_local *l = calloc(1, sizeof(*l));
@@ -358,6 +407,7 @@ struct dlmd_local *dlmd_local_new(struct clu_shell *s, void *loop, const char **
 		return NULL;
 	l->s = s;
 	l->loop = loop;
+	l->max_programs = max_programs();
 	l->socket = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (snprintf(l->path, sizeof(l->path), "%s/" DLM_SOCKET, clu_path(CLU_PATH_RUN)) >= (int)sizeof(l->path)) {
 		*why = "the run directory has too long a name for a socket";

@@ -10,8 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
@@ -20,6 +22,7 @@
 #include "dlm_handle.h"
 
 #define CLOSE_MS 5000
+#define CONNECT_SECONDS 10
 
 int dlm_link_connect(void)
 {
@@ -35,11 +38,15 @@ int dlm_link_connect(void)
 	s = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
 	if (s < 0)
 		return -1;
+	/* The backlog of a dlmd that hangs fills up. */
+	(void)setsockopt(s, SOL_SOCKET, SO_SNDTIMEO, &(struct timeval){ .tv_sec = CONNECT_SECONDS }, sizeof(struct timeval));
 	if (connect(s, (struct sockaddr *)&a, sizeof(a)) < 0) {
 		int e = errno;
 
 		close(s);
-		errno = e == ENOENT || e == ECONNREFUSED ? EUNATCH : e;
+		errno = e == EAGAIN ? ETIMEDOUT : e;
+		if (e == ENOENT || e == ECONNREFUSED)
+			errno = EUNATCH;
 		return -1;
 	}
 	/* Locks of somebody else's program would protect nothing. */
@@ -62,8 +69,12 @@ static int receive(int s, struct dlm_answer *ret, int *fds)
 		.msg_iov = &iov, .msg_iovlen = 1, .msg_control = control.bytes, .msg_controllen = sizeof(control.bytes)
 	};
 	ssize_t n = recvmsg(s, &m, MSG_CMSG_CLOEXEC);
-	struct cmsghdr *c = n > 0 ? CMSG_FIRSTHDR(&m) : NULL;
+	struct cmsghdr *c;
 
+	/* A dlmd that refuses the connection answers without reading the call. */
+	if (n < 0 && errno == ECONNRESET)
+		n = recvmsg(s, &m, MSG_CMSG_CLOEXEC);
+	c = n > 0 ? CMSG_FIRSTHDR(&m) : NULL;
 	if (n != (ssize_t)sizeof(*ret)) {
 		if (n >= 0)
 			errno = EUNATCH;
@@ -79,7 +90,7 @@ int dlm_link_call(int s, const struct dlm_call *q, int wait_ms, struct dlm_answe
 	struct pollfd p = { .fd = s, .events = POLLIN };
 	int r;
 
-	if (send(s, q, sizeof(*q), MSG_NOSIGNAL) < 0) {
+	if (send(s, q, sizeof(*q), MSG_NOSIGNAL) < 0 && errno != EPIPE && errno != ECONNRESET) {
 		errno = EUNATCH;
 		return -1;
 	}
@@ -117,12 +128,14 @@ int dlm_handle_call(struct dlm_handle *h, const struct dlm_call *q, struct dlm_a
 {
 	int r;
 
-	pthread_mutex_lock(&h->lock);
+	if (h->dead) {
+		errno = EUNATCH;
+		return -1;
+	}
 	r = dlm_link_call(h->socket, q, CLOSE_MS, ret, NULL);
 	/* A late answer would be taken for the next one's. */
 	if (r < 0 && errno == ETIMEDOUT)
 		h->dead = true;
-	pthread_mutex_unlock(&h->lock);
 	return r;
 }
 
@@ -135,81 +148,82 @@ static int watch(int epoll, int fd)
 	return epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &e);
 }
 
+static int attach(struct dlm_handle *h, const struct dlm_call *q, int wait_ms)
+{
+	int fds[DLM_NFDS] = { -1, -1, -1 };
+	struct dlm_answer a = { 0 };
+	void *m;
+
+	h->socket = dlm_link_connect();
+	if (h->socket < 0 || dlm_link_call(h->socket, q, wait_ms, &a, fds) < 0)
+		return -1;
+	if (fds[DLM_FD_MEMORY] < 0) {
+		errno = EMFILE; /* the kernel had no room for the descriptors */
+		return -1;
+	}
+	h->base = a.value;
+	h->wake_daemon = fds[DLM_FD_REQUESTS];
+	h->wake_us = fds[DLM_FD_CALLBACKS];
+	m = mmap(NULL, sizeof(*h->shm), PROT_READ | PROT_WRITE, MAP_SHARED, fds[DLM_FD_MEMORY], 0);
+	h->shm = m == MAP_FAILED ? NULL : m;
+	close(fds[DLM_FD_MEMORY]);
+	return h->shm && watch(h->fd, h->wake_us) == 0 && watch(h->fd, h->socket) == 0 ? 0 : -1;
+}
+
 struct dlm_handle *dlm_handle_open(const struct dlm_call *q, int wait_ms)
 {
 	struct dlm_handle *h = calloc(1, sizeof(*h));
-	int fds[DLM_NFDS] = { -1, -1, -1 }, e;
-	struct dlm_answer a = { 0 };
-	void *m = MAP_FAILED;
+	int e;
 
 	if (!h)
 		return NULL;
-	h->fd = -1;
-	h->socket = dlm_link_connect();
-	if (h->socket < 0 || dlm_link_call(h->socket, q, wait_ms, &a, fds) < 0)
-		goto fail;
-	h->base = a.value;
-	m = mmap(NULL, sizeof(*h->shm), PROT_READ | PROT_WRITE, MAP_SHARED, fds[DLM_FD_MEMORY], 0);
-	if (m == MAP_FAILED)
-		goto fail;
-	h->shm = m;
-	h->wake_daemon = fds[DLM_FD_REQUESTS];
-	h->wake_us = fds[DLM_FD_CALLBACKS];
+	h->socket = h->wake_daemon = h->wake_us = h->table_fd = h->spare_nudge = h->stop_thread = -1;
 	h->fd = epoll_create1(EPOLL_CLOEXEC);
-	if (h->fd < 0 || watch(h->fd, h->wake_us) < 0 || watch(h->fd, h->socket) < 0)
-		goto fail;
-	pthread_mutex_init(&h->lock, NULL);
-	pthread_mutex_init(&h->reading, NULL);
-	pthread_cond_init(&h->completed, NULL);
-	close(fds[DLM_FD_MEMORY]);
-	return h;
-fail:
+	h->wake_self = h->fd < 0 ? -1 : eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (h->wake_self >= 0 && watch(h->fd, h->wake_self) == 0 && dlm_table_open(h) == 0 && attach(h, q, wait_ms) == 0)
+		return h;
 	e = errno;
-	if (m != MAP_FAILED)
-		munmap(m, sizeof(*h->shm));
-	for (unsigned i = 0; i < DLM_NFDS; i++)
-		if (fds[i] >= 0)
-			close(fds[i]);
-	if (h->fd >= 0)
-		close(h->fd);
-	if (h->socket >= 0)
-		close(h->socket);
-	free(h);
+	dlm_handle_free(h);
 	errno = e;
 	return NULL;
 }
 
+/*
+ * The locks stay while another process has the socket, as with the kernel's device. If this was the last one, dlmd sees the
+ * end before a connection that is made after it. So the answer to any call shows that it has given up the locks.
+ */
 void dlm_handle_hang_up(struct dlm_handle *h)
 {
-	struct pollfd p = { .fd = h->socket, .events = POLLIN };
-	char c;
+	struct dlm_call q = { .op = DLM_CALL_VERSION };
+	struct dlm_answer a;
+	int e = errno;
 
-	/* dlmd closes its end when it has given up our locks. */
-	shutdown(h->socket, SHUT_WR);
-	while (poll(&p, 1, CLOSE_MS) > 0 && recv(h->socket, &c, 1, MSG_DONTWAIT) > 0)
-		;
+	close(h->socket);
+	h->socket = -1;
 	h->dead = true;
+	(void)dlm_link_once(&q, CLOSE_MS, &a);
+	errno = e;
 }
 
 void dlm_handle_free(struct dlm_handle *h)
 {
-	close(h->socket);
-	close(h->fd);
-	close(h->wake_daemon);
-	close(h->wake_us);
-	munmap(h->shm, sizeof(*h->shm));
-	dlm_table_free(h);
-	pthread_mutex_destroy(&h->lock);
-	pthread_mutex_destroy(&h->reading);
-	pthread_cond_destroy(&h->completed);
+	const int fds[] = { h->socket, h->fd, h->wake_daemon, h->wake_us, h->wake_self, h->spare_nudge, h->stop_thread };
+
+	for (unsigned i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
+		if (fds[i] >= 0)
+			close(fds[i]);
+	if (h->shm)
+		munmap(h->shm, sizeof(*h->shm));
+	dlm_table_close(h);
 	free(h);
 }
 
-static void wake_daemon(struct dlm_handle *h)
+/* Not by write(), which is a cancellation point: callers may hold the table's lock. */
+void dlm_wake(int fd)
 {
 	uint64_t one = 1;
 
-	(void)!write(h->wake_daemon, &one, sizeof(one));
+	(void)syscall(SYS_write, fd, &one, sizeof(one));
 }
 
 int dlm_handle_post(struct dlm_handle *h, const struct dlm_request *q)
@@ -234,6 +248,6 @@ int dlm_handle_post(struct dlm_handle *h, const struct dlm_request *q)
 	}
 	h->shm->request[atomic_load_explicit(&s->tail, memory_order_relaxed) % DLM_RING_REQUESTS] = *q;
 	if (dlm_ring_publish(s, 1))
-		wake_daemon(h);
+		dlm_wake(h->wake_daemon);
 	return 0;
 }

@@ -2,6 +2,7 @@
 /* Lock and unlock calls. What can be refused is refused by the call itself; the rest comes in a callback. */
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "dlm_handle.h"
 #include "libdlm_api.h"
@@ -14,6 +15,36 @@ static int fail(int error)
 	return -1;
 }
 
+/*
+ * With threads a call that has waited returns 0 whatever the status: programs look at sb_status.
+ * Without threads the status is the call's own result.
+ */
+static int result_of(const struct dlm_lksb *lksb)
+{
+#ifdef DLM_THREADS
+	(void)lksb;
+	return 0;
+#else
+	return lksb->sb_status == 0 || lksb->sb_status == EUNLOCK ? 0 : fail(lksb->sb_status);
+#endif
+}
+
+static int wait_for(struct dlm_handle *h, struct dlm_waiter *waiter)
+{
+	return dlm_handle_wait(h, waiter) < 0 ? -1 : result_of(waiter->lksb);
+}
+
+static int call(struct dlm_handle *h, const struct dlm_call *q)
+{
+	struct dlm_answer a;
+	int r;
+
+	dlm_table_lock(h);
+	r = dlm_handle_call(h, q, &a);
+	dlm_table_unlock(h);
+	return r;
+}
+
 /* What a lock call says, beside the mode. */
 struct wish {
 	struct dlm_lksb *lksb;
@@ -24,7 +55,6 @@ struct wish {
 	void (*bast)(void *);
 	void *arg;
 	uint64_t xid, timeout;
-	bool sync;
 };
 
 static void remember(struct dlm_entry *e, const struct wish *w)
@@ -34,7 +64,7 @@ static void remember(struct dlm_entry *e, const struct wish *w)
 	e->bast = w->bast;
 	e->arg = w->arg;
 	e->flags = w->flags;
-	e->sync = w->sync;
+	e->sync = w->flags & LKF_WAIT;
 }
 
 /* An orphan of this node becomes ours; no callback comes. */
@@ -48,19 +78,23 @@ static int adopt(struct dlm_handle *h, uint32_t mode, const struct wish *w)
 	struct dlm_answer a;
 	struct dlm_entry *e;
 
-	memcpy(q.name, w->name, w->len);
-	if (dlm_handle_call(h, &q, &a) < 0)
-		return -1;
-	pthread_mutex_lock(&h->lock);
-	e = dlm_entry_adopt(h, a.value);
+	if (w->len)
+		memcpy(q.name, w->name, w->len);
+	dlm_table_lock(h);
+	e = dlm_entry_new(h);
+	if (e && dlm_handle_call(h, &q, &a) < 0) {
+		dlm_entry_free(h, e);
+		e = NULL;
+	}
 	if (e) {
+		dlm_entry_adopt(h, e, a.value);
 		remember(e, w);
 		e->state = DLM_E_IDLE;
 		e->mode = (int8_t)mode;
 		w->lksb->sb_lkid = a.value;
 		w->lksb->sb_status = 0;
 	}
-	pthread_mutex_unlock(&h->lock);
+	dlm_table_unlock(h);
 	return e ? 0 : -1;
 }
 
@@ -84,22 +118,23 @@ static int post_lock(struct dlm_handle *h, struct dlm_entry *e, uint32_t mode, c
 
 static int lock(struct dlm_handle *h, uint32_t mode, struct wish *w)
 {
-	bool convert = w->flags & DLM_F_CONVERT;
+	bool convert = w->flags & DLM_F_CONVERT, sync = w->flags & LKF_WAIT;
+	struct dlm_waiter waiter;
 	struct dlm_entry *e, before;
 	int r;
 
 	if (!h)
 		return fail(ENOTCONN);
 	if (!w->lksb || w->len > DLM_RESNAME_MAXLEN || mode > LKM_EXMODE || (w->flags & LKF_VALBLK && !w->lksb->sb_lvbptr) ||
-		(!w->ast && !w->sync) || (convert && !w->lksb->sb_lkid) || (w->len && !w->name && !convert))
+		(!w->ast && !sync) || (convert && !w->lksb->sb_lkid) || (w->len && !w->name && !convert))
 		return fail(EINVAL);
 	if (convert)
 		w->len = 0;
 	if (w->flags & DLM_F_ORPHAN && !convert)
 		return adopt(h, mode, w);
-	pthread_mutex_lock(&h->lock);
+	dlm_table_lock(h);
 	e = convert ? dlm_entry_find(h, w->lksb->sb_lkid) : dlm_entry_new(h);
-	if (!e) {
+	if (!e || e->purged) {
 		r = convert ? fail(ENOENT) : -1;
 	} else if (e->state == DLM_E_PENDING) {
 		r = fail(EBUSY);
@@ -121,10 +156,12 @@ static int lock(struct dlm_handle *h, uint32_t mode, struct wish *w)
 			*e = before;
 			if (!convert)
 				dlm_entry_free(h, e);
+		} else if (sync) {
+			dlm_waiter_add(h, &waiter, e);
 		}
 	}
-	pthread_mutex_unlock(&h->lock);
-	return r;
+	dlm_table_unlock(h);
+	return r == 0 && sync ? wait_for(h, &waiter) : r;
 }
 
 int dlm_ls_lock(dlm_lshandle_t ls, uint32_t mode, struct dlm_lksb *lksb, uint32_t flags, const void *name,
@@ -162,15 +199,14 @@ int dlm_ls_lockx(dlm_lshandle_t ls, uint32_t mode, struct dlm_lksb *lksb, uint32
 static int unlock_foreign(struct dlm_handle *h, uint32_t lkid, uint32_t flags, struct dlm_lksb *lksb)
 {
 	struct dlm_call q = { .op = DLM_CALL_UNLOCK, .flags = flags & DLM_F_ALL, .value = lkid };
-	struct dlm_answer a;
 
-	if (dlm_handle_call(h, &q, &a) < 0)
+	if (call(h, &q) < 0)
 		return -1;
 	lksb->sb_status = flags & LKF_CANCEL ? ECANCEL : EUNLOCK;
 	return 0;
 }
 
-static int post_unlock(struct dlm_handle *h, struct dlm_entry *e, uint32_t flags, struct dlm_lksb *lksb, void *arg, bool sync)
+static int post_unlock(struct dlm_handle *h, struct dlm_entry *e, uint32_t flags, struct dlm_lksb *lksb, void *arg)
 {
 	struct dlm_request q = { .id = e->id, .op = DLM_REQ_UNLOCK, .flags = flags & DLM_F_ALL, .mode = DLM_IV };
 	bool idle = e->state == DLM_E_IDLE;
@@ -189,92 +225,81 @@ static int post_unlock(struct dlm_handle *h, struct dlm_entry *e, uint32_t flags
 	if (flags & LKF_CANCEL && idle)
 		return 0; /* there is nothing to cancel, and nobody will say so */
 	e->lksb = lksb;
-	e->sync = sync;
+	/* A request that waits has no routine, also when another thread cancels it without waiting. */
+	e->sync = flags & LKF_WAIT || (!idle && e->sync && flags & LKF_CANCEL);
+	e->forced = e->forced || (!idle && flags & LKF_FORCEUNLOCK);
 	if (arg)
 		e->arg = arg;
 	e->state = DLM_E_PENDING;
-	lksb->sb_status = EINPROG;
+	if (flags & LKF_WAIT || !e->sync)
+		lksb->sb_status = EINPROG;
 	return 0;
 }
 
-static int unlock(struct dlm_handle *h, uint32_t lkid, uint32_t flags, struct dlm_lksb *lksb, void *arg, bool sync)
+int dlm_ls_unlock(dlm_lshandle_t ls, uint32_t lkid, uint32_t flags, struct dlm_lksb *lksb, void *astarg)
 {
+	struct dlm_handle *h = ls;
+	struct dlm_waiter waiter;
 	struct dlm_entry *e;
-	int r;
+	bool waits;
+	int r = 0;
 
 	if (!h)
 		return fail(ENOTCONN);
 	if (!lksb || !lkid || dlm_check_unlock_flags(flags & ~LKF_WAIT) < 0 || (flags & LKF_VALBLK && !lksb->sb_lvbptr))
 		return fail(EINVAL);
-	pthread_mutex_lock(&h->lock);
+	dlm_table_lock(h);
 	e = dlm_entry_find(h, lkid);
-	if (e && e->state == DLM_E_PENDING && !(flags & (LKF_CANCEL | LKF_FORCEUNLOCK)))
+	if (e && e->purged)
+		r = fail(ENOENT);
+	else if (e && e->state == DLM_E_PENDING && !(flags & (LKF_CANCEL | LKF_FORCEUNLOCK)))
 		r = fail(EBUSY);
-	else
-		r = e ? post_unlock(h, e, flags, lksb, arg, sync) : 0;
-	pthread_mutex_unlock(&h->lock);
-	return e ? r : unlock_foreign(h, lkid, flags, lksb);
-}
-
-int dlm_ls_unlock(dlm_lshandle_t ls, uint32_t lkid, uint32_t flags, struct dlm_lksb *lksb, void *astarg)
-{
-	return unlock(ls, lkid, flags, lksb, astarg, false);
+	else if (e)
+		r = post_unlock(h, e, flags, lksb, astarg);
+	waits = e && r == 0 && flags & LKF_WAIT && e->state == DLM_E_PENDING;
+	if (waits)
+		dlm_waiter_add(h, &waiter, e);
+	dlm_table_unlock(h);
+	if (!e)
+		r = unlock_foreign(h, lkid, flags, lksb);
+	if (waits)
+		return wait_for(h, &waiter);
+	return r == 0 && flags & LKF_WAIT ? result_of(lksb) : r;
 }
 
 int dlm_ls_deadlock_cancel(dlm_lshandle_t ls, uint32_t lkid, uint32_t flags)
 {
 	struct dlm_call q = { .op = DLM_CALL_DEADLOCK, .flags = flags, .value = lkid };
-	struct dlm_answer a;
 
-	return ls ? dlm_handle_call(ls, &q, &a) : fail(ENOTCONN);
+	return ls ? call(ls, &q) : fail(ENOTCONN);
 }
 
 int dlm_ls_purge(dlm_lshandle_t ls, int nodeid, int pid)
 {
 	struct dlm_call q = { .op = DLM_CALL_PURGE, .value = (uint32_t)nodeid, .pid = (uint32_t)pid };
 	struct dlm_answer a;
+	int r;
 
-	return ls ? dlm_handle_call(ls, &q, &a) : fail(ENOTCONN);
+	if (!ls)
+		return fail(ENOTCONN);
+	q.flags = pid == getpid() ? DLM_PURGE_OWN : 0;
+	dlm_table_lock(ls);
+	r = dlm_handle_call(ls, &q, &a);
+	if (r == 0 && a.value)
+		dlm_entries_purge(ls);
+	dlm_table_unlock(ls);
+	return r;
 }
 
 /* ---- calls that wait ---- */
 
-/*
- * Where a callback thread runs it delivers, and the call returns 0 whatever the status: programs look at sb_status.
- * Without threads the status is the call's own result.
- */
-static int wait_for(struct dlm_handle *h, struct dlm_lksb *lksb)
-{
-#ifdef DLM_THREADS
-	if (h->has_thread && !pthread_equal(h->thread, pthread_self())) {
-		pthread_mutex_lock(&h->lock);
-		while (lksb->sb_status == EINPROG && !h->dead)
-			pthread_cond_wait(&h->completed, &h->lock);
-		pthread_mutex_unlock(&h->lock);
-		return h->dead && lksb->sb_status == EINPROG ? fail(EUNATCH) : 0;
-	}
-	return dlm_handle_wait(h, lksb);
-#else
-	if (dlm_handle_wait(h, lksb) < 0)
-		return -1;
-	return lksb->sb_status == 0 || lksb->sb_status == EUNLOCK ? 0 : fail(lksb->sb_status);
-#endif
-}
-
 int dlm_ls_lock_wait(dlm_lshandle_t ls, uint32_t mode, struct dlm_lksb *lksb, uint32_t flags, const void *name,
 	unsigned int namelen, uint32_t parent, void *bastarg, void (*bast)(void *), void *range)
 {
-	struct wish w = {
-		.lksb = lksb, .flags = flags, .name = name, .len = namelen, .bast = bast, .arg = bastarg, .sync = true
-	};
-
-	(void)parent;
-	if (range)
-		return fail(ENOSYS);
-	return lock(ls, mode, &w) < 0 ? -1 : wait_for(ls, lksb);
+	return dlm_ls_lock(ls, mode, lksb, flags | LKF_WAIT, name, namelen, parent, NULL, bastarg, bast, range);
 }
 
 int dlm_ls_unlock_wait(dlm_lshandle_t ls, uint32_t lkid, uint32_t flags, struct dlm_lksb *lksb)
 {
-	return unlock(ls, lkid, flags, lksb, NULL, true) < 0 ? -1 : wait_for(ls, lksb);
+	return dlm_ls_unlock(ls, lkid, flags | LKF_WAIT, lksb, NULL);
 }

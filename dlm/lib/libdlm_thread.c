@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "libdlm_api.h"
@@ -14,12 +15,12 @@
 static void *run(void *arg)
 {
 	struct dlm_handle *h = arg;
-	struct pollfd p = { .fd = h->fd, .events = POLLIN };
+	struct pollfd p[2] = { { .fd = h->fd, .events = POLLIN }, { .fd = h->stop_thread, .events = POLLIN } };
 
-	while (__atomic_load_n(&h->has_thread, __ATOMIC_ACQUIRE)) {
-		if (poll(&p, 1, -1) < 0 && errno != EINTR)
+	while (h->has_thread) {
+		if (poll(p, 2, -1) < 0 && errno != EINTR)
 			break;
-		if (dlm_handle_dispatch(h) != 0)
+		if (!h->has_thread || dlm_handle_dispatch(h) != 0)
 			break;
 	}
 	return NULL;
@@ -27,17 +28,30 @@ static void *run(void *arg)
 
 void dlm_thread_stop(struct dlm_handle *h)
 {
-	uint64_t one = 1;
-
-	if (!h->has_thread)
+	if (!atomic_exchange(&h->has_thread, false))
 		return;
-	__atomic_store_n(&h->has_thread, false, __ATOMIC_RELEASE);
-	(void)!write(h->wake_us, &one, sizeof(one));
+	dlm_wake(h->stop_thread);
 	/* A routine may close its own handle. */
 	if (pthread_equal(h->thread, pthread_self()))
 		(void)pthread_detach(h->thread);
 	else
 		(void)pthread_join(h->thread, NULL);
+}
+
+/* 0 or an errno. */
+static int start(struct dlm_handle *h)
+{
+	int r;
+
+	if (h->stop_thread < 0)
+		h->stop_thread = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (h->stop_thread < 0)
+		return errno;
+	h->has_thread = true;
+	r = pthread_create(&h->thread, NULL, run, h);
+	if (r)
+		h->has_thread = false;
+	return r;
 }
 
 int dlm_ls_pthread_init(dlm_lshandle_t ls)
@@ -49,14 +63,11 @@ int dlm_ls_pthread_init(dlm_lshandle_t ls)
 		errno = ENOTCONN;
 		return -1;
 	}
-	if (h->has_thread) {
-		errno = EEXIST;
-		return -1;
-	}
-	h->has_thread = true;
-	r = pthread_create(&h->thread, NULL, run, h);
+	dlm_table_lock(h);
+	r = h->has_thread ? -1 : start(h);
+	dlm_table_unlock(h);
 	if (r)
-		h->has_thread = false;
+		errno = r < 0 ? EEXIST : r;
 	return r;
 }
 
@@ -83,6 +94,8 @@ int lock_resource(const char *resource, int mode, int flags, int *lockid)
 		errno = EINVAL;
 		return -1;
 	}
+	if (!dlm_default(false) && dlm_pthread_init() != 0 && errno != EEXIST)
+		return -1;
 	memset(&lksb, 0, sizeof(lksb));
 	if (flags & LKF_CONVERT)
 		lksb.sb_lkid = (uint32_t)*lockid;

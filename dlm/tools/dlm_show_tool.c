@@ -143,6 +143,8 @@ bool dlm_print_why(FILE *f, const Hawser__DlmAnswer *a, const char *name)
 				s->name, s->since_ms / 1000, s->since_ms / 100 % 10);
 		for (size_t k = 0; k < s->n_waits; k++)
 			fprintf(f, "  %s\n", s->waits[k]);
+		for (size_t k = 0; k < s->n_silent; k++)
+			fprintf(f, "  %s\n", s->silent[k]);
 	}
 	return found;
 }

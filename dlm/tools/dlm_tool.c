@@ -12,6 +12,7 @@
 #include "clu_client.h"
 #include "dlm_modes.h"
 #include "dlm_show_tool.h"
+#include "fenced_ask.h"
 #include "libdlm.h"
 
 #define ASK_MS 10000u
@@ -38,7 +39,7 @@ static void usage(FILE *f)
 	      "  lockdump SPACE              one line for each lock\n"
 	      "  lockdebug SPACE             each resource with its queues\n"
 	      "  deadlock_check SPACE        find processes that wait for each other, and cancel requests until none does\n"
-	      "  fence_ack NODE              confirm that a failed node is off (as fence_ack_manual)\n"
+	      "  fence_ack NODE              confirm that a failed node is off; NODE is its name or id\n"
 	      "  plocks SPACE                posix locks of file systems: dlmd has none\n"
 	      "  dump                        the daemon's state as text\n"
 	      "\n"
@@ -307,13 +308,38 @@ static int cmd_plocks(const struct options *o)
 	return 0;
 }
 
+/* fence_ack_manual takes a name. Only a victim can be acknowledged, and one whose name is this very number goes first. */
+static char *victim_name(const Hawser__FencedNews *news, char *word)
+{
+	char *name = word, id[16];
+
+	for (size_t i = 0; news && i < news->n_victims; i++) {
+		if (!strcmp(news->victims[i]->name, word))
+			return news->victims[i]->name;
+		snprintf(id, sizeof(id), "%u", news->victims[i]->nodeid);
+		if (!strcmp(id, word))
+			name = news->victims[i]->name;
+	}
+	return name;
+}
+
 /* fenced decides who is fenced, so its own tool says so. */
 static int cmd_fence_ack(const struct options *o)
 {
-	char *argv[] = { (char *)HAWSER_SBIN_DIR "/fence_ack_manual", o->word[1], NULL };
+	char *argv[] = { (char *)HAWSER_SBIN_DIR "/fence_ack_manual", NULL, NULL };
+	Hawser__FencedNews *news = NULL;
 
-	(void)execv(argv[0], argv);
-	fprintf(stderr, "dlm_tool: %s cannot be run: %s\n", argv[0], strerror(errno));
+	/* If fenced does not answer, fence_ack_manual says so. */
+	(void)fenced_ask("info", NULL, 0, ASK_MS, &news, NULL);
+	argv[1] = victim_name(news, o->word[1]);
+	if (argv[1] == o->word[1] && news && !argv[1][strspn(argv[1], "0123456789")]) {
+		fprintf(stderr, "dlm_tool: node %s does not wait to be fenced: fence_tool ls lists those that do\n", argv[1]);
+	} else {
+		(void)execv(argv[0], argv);
+		fprintf(stderr, "dlm_tool: %s cannot be run: %s\n", argv[0], strerror(errno));
+	}
+	if (news)
+		hawser__fenced_news__free_unpacked(news, NULL);
 	return 1;
 }
 

@@ -542,7 +542,7 @@ void model_start(void)
 	choose_names();
 	for (uint8_t n = 1; n <= bounds.nodes; n++) {
 		arena_select(n - 1);
-		model_core[n] = dlm_new(&(struct dlm_options){ .direct = true });
+		model_core[n] = dlm_new(&(struct dlm_options){ .direct = true, .no_heartbeats = true });
 		arena_select(-1);
 		feed(n, (struct clu_event){ .type = CLU_EV_START, .u.start.nodeid = n });
 		feed_view(n, (struct failures){ 0 });

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The lock manager on a real corosync, with real fencing."""
+import errno
 import json
 import re
 import signal
+import subprocess
 import sys
 
 import pytest
@@ -17,7 +19,7 @@ pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "dlmd", "dlm_tool"
 def start_dlmd(cluster):
     """dlmd on each node, when that is in the fence domain."""
     for node in cluster.lab.nodes:
-        wait_for(lambda node=node: node.log("boot.log").count("boot script ends: 0") == node.boots(),
+        wait_for(lambda node=node: node.is_up() and node.log("boot.log").count("boot script ends: 0") == node.boots(),
                  lambda node=node: "%s to boot: %s" % (node.name, node.log("boot.log")[-500:]), timeout=60)
         if not node.pids_of("dlmd"):
             node.run("dlmd", timeout=30, check=True)
@@ -75,7 +77,7 @@ def test_a_link_needs_the_clusters_key_and_comes_back(cluster):
     wait_for(lambda: linked(n1) and linked(n2), "a link")
     restart("--no-links")
     n2.run(*"openssl req -x509 -newkey ed25519 -nodes -subj /CN=n2 -keyout /run/key -out /run/cert".split(), check=True)
-    assert n2.run(sys.executable, "-c", KEYLESS, check=True).out == "TLSV1_ALERT_UNKNOWN_CA\n"
+    assert n2.run(sys.executable, "-c", KEYLESS, check=True).out == "SSLV3_ALERT_HANDSHAKE_FAILURE\n"
     restart()
     wait_for(lambda: linked(n1) and linked(n2), "a new link")
 
@@ -93,6 +95,39 @@ def test_polling_ends_after_a_burst_of_remote_locks(cluster, client, tmp_path):
         wait_for(lambda: "(dlmd) S " in read_file("/proc/%d/stat" % pid), "dlmd to sleep", timeout=10)
 
 
+def test_libdlm_answers_as_with_the_kernel(cluster, tmp_path):
+    start_dlmd(cluster)
+    n1 = cluster.lab.nodes[0]
+    n1.write("/var/lib/api", lab_dlm.build(tmp_path, TOP + "/tests/lab/dlm_api.c", "-ldlm"), 0o755)
+    got = n1.run("env", "LD_LIBRARY_PATH=" + lab_dlm.LIB, "/var/lib/api", timeout=120)
+    assert got.out == read_file(TOP + "/tests/lab/dlm_api.expect"), got.err
+
+
+# As the user nobody: opens connections until dlmd refuses, and says how many it has.
+GREEDY = """import ctypes, os, resource, sys
+resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+lib = ctypes.CDLL(sys.argv[1], use_errno=True)
+lib.dlm_open_lockspace.restype = ctypes.c_void_p
+os.setuid(65534)
+count = 0
+while lib.dlm_open_lockspace(b"open"):
+    count += 1
+print(count, ctypes.get_errno(), flush=True)
+sys.stdin.read()
+"""
+
+
+def test_one_user_cannot_take_all_connections(cluster, client):
+    start_dlmd(cluster)
+    n1 = cluster.lab.nodes[0]
+    n1.run("dlm_tool", "join", "-m", "0666", "open", timeout=60, check=True)
+    command = n1.command([sys.executable, "-c", GREEDY, lab_dlm.LIB + "/libdlm_lt.so.3"])
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as greedy:
+        count, error = map(int, greedy.stdout.readline().split())
+        assert 0 < count <= 1024 and error == errno.EMFILE
+        client(n1, "open").lock(1, "EX", "r")
+
+
 def test_a_dead_nodes_lock_is_granted_when_it_is_fenced(cluster, client):
     start_dlmd(cluster)
     n1, n2 = cluster.lab.nodes
@@ -104,3 +139,19 @@ def test_a_dead_nodes_lock_is_granted_when_it_is_fenced(cluster, client):
     when = n1.crash()
     second.wait("done 1 0 .*", timeout=60)
     assert n1.bmc.offs(when), "granted before the holder's node was fenced"
+
+
+def test_fence_ack_takes_a_node_id(cluster, client):
+    start_dlmd(cluster)
+    n1, n2 = cluster.lab.nodes
+    waiter = client(n1, "ack")
+    client(n2, "ack").lock(1, "EX", "r")
+    waiter.ask("lock 1 EX 0 r")
+    refused = n1.run("dlm_tool", "fence_ack", "2", text="absolutely\n")
+    assert refused.code == 1 and "does not wait to be fenced" in refused.err
+    n2.bmc.stop()
+    n2.crash()
+    wait_for(lambda: "could not fence" in n1.run("fence_tool", "ls").out, "a wait for fencing", timeout=60)
+    asked = n1.run("dlm_tool", "fence_ack", "2", text="absolutely\n", check=True).out
+    assert "node %s is switched off" % n2.name in asked
+    waiter.wait("done 1 0 .*")

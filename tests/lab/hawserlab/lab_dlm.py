@@ -15,12 +15,12 @@ LIB = STAGE + "/lib/hawser"
 SOURCE = os.path.dirname(HERE) + "/dlm_client.c"
 
 
-def build(folder: object, source: str = SOURCE) -> bytes:
+def build(folder: object, source: str = SOURCE, library: str = "-ldlm_lt") -> bytes:
     """Compile the program; its bytes, for `install`. Without the distribution's library it is built for ours."""
     program = str(folder) + "/dlm_client"
     ours = [] if os.path.exists("/usr/include/libdlm.h") else ["-I" + STAGE + "/include/hawser", "-L" + LIB]
     subprocess.run(["gcc", "-std=gnu11", "-D_GNU_SOURCE", "-Wall", "-Wextra", "-Werror", "-o", program, source, *ours,
-                    "-ldlm_lt"], check=True)
+                    library], check=True)
     with open(program, "rb") as f:
         return f.read()
 

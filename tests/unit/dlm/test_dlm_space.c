@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* How a node leaves a lock space, and how its dlmd ends. */
+/* How a node leaves a lock space, and how its dlmd ends or hangs. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include <errno.h>
+#include <string.h>
 
 #include "dlm_world.h"
 
@@ -123,6 +124,45 @@ static void orphans_are_given_up_while_dlmd_ends(void **state)
 	dlm_world_free(w);
 }
 
+static void a_dlmd_that_hangs_is_named_and_fenced(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	Hawser__DlmAnswer *a;
+
+	dlm_world_later(w, 100000);
+	assert_int_equal(w->asked_fence, 0);
+	w->up[1] = false; /* it gets no events, and stays a member */
+	dlm_world_later(w, 10000);
+	a = w_ask(w, 2, "info", "", "");
+	assert_int_equal(a->spaces[0]->n_silent, 1);
+	assert_non_null(strstr(a->spaces[0]->silent[0], "dlmd of node1 has not answered"));
+	hawser__dlm_answer__free_unpacked(a, NULL);
+	assert_null(w_ask(w, 2, "holders", "s", "r"));
+	assert_int_equal(w->reply_error, -EHOSTDOWN);
+	dlm_world_later(w, 15000);
+	assert_int_equal(w->asked_fence, 0);
+	dlm_world_later(w, 10000);
+	assert_int_equal(w->asked_fence, 1);
+	dlm_world_free(w);
+}
+
+/* Neither a dlmd that may be too old for heartbeats nor one outside of all lock spaces is fenced for its silence. */
+static void silence_that_is_no_hang(void **state)
+{
+	for (uint32_t proto = 1; proto <= 2; proto++) {
+		struct dlm_world *w = dlm_world_new(3, NULL);
+
+		dlm_world_proto(w, proto);
+		for (unsigned node = 1; node <= (proto == 1 ? 3 : 2); node++)
+			(void)w_open(w, node);
+		w->up[3] = false;
+		dlm_world_later(w, 100000);
+		assert_int_equal(w->asked_fence, 0);
+		dlm_world_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -132,6 +172,8 @@ int main(void)
 		cmocka_unit_test(a_leave_ends_when_the_node_was_away),
 		cmocka_unit_test(the_last_node_ends_without_quorum),
 		cmocka_unit_test(orphans_are_given_up_while_dlmd_ends),
+		cmocka_unit_test(a_dlmd_that_hangs_is_named_and_fenced),
+		cmocka_unit_test(silence_that_is_no_hang),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

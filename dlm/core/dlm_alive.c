@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+/*
+ * Heartbeats. A dlmd that hangs stays a member of the group, and every resource that it masters waits for it. So while any
+ * lock space exists, each dlmd sends a heartbeat, and the node of a member that sends nothing is fenced.
+ *
+ * The order of messages measures the silence, not a clock: a dlmd counts how often its own heartbeat has come back since
+ * the other one's last message. One that hung itself, or had no way to the group, therefore suspects nobody.
+ */
+#include "dlm_priv.h"
+
+#define HEARTBEAT_MS 5000u
+#define LOST_HEARTBEAT_MS 20000u /* one that has not come back by then may never do so */
+#define SUSPECT 2u /* heartbeats of ours: 5 s and more */
+#define HANGS 7u /* 30 s and more */
+
+static bool any_space(const struct dlm *d)
+{
+	for (const struct dlm_space *sp = d->spaces; sp; sp = sp->next)
+		if (sp->members.n)
+			return true;
+	return false;
+}
+
+bool dlm_is_silent(const struct dlm_node *n)
+{
+	return n && n->present && n->silent >= SUSPECT;
+}
+
+unsigned dlm_silent_seconds(const struct dlm_node *n)
+{
+	return (n->silent - 1) * (HEARTBEAT_MS / 1000);
+}
+
+uint64_t dlm_alive_due(const struct dlm *d)
+{
+	if (!d->admitted || d->leaving || d->opt.no_heartbeats || !any_space(d))
+		return CLU_NEVER;
+	return d->heartbeat_ms + (d->heartbeat_under_way ? LOST_HEARTBEAT_MS : HEARTBEAT_MS);
+}
+
+void dlm_alive_timer(struct dlm *d)
+{
+	Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
+
+	if (d->now_ms < dlm_alive_due(d))
+		return;
+	m.kind = HAWSER__DLM_KIND__DLM_ALIVE;
+	dlm_send(d, &m);
+	d->heartbeat_ms = d->now_ms;
+	d->heartbeat_under_way = true;
+}
+
+/* Any dlmd may ask: the lowest one can be the one that hangs. fenced fences a victim once, and only with quorum. */
+static void ask_fencing(struct dlm *d, const struct dlm_node *n)
+{
+	if (!d->quorate || clu_lost_victim(d->fence, n->nodeid))
+		return;
+	clu_out_note(d->out, CLU_ERR, "dlm.hangs", dlm_node_name(d, n->nodeid), "member", "hangs",
+		"its dlmd sends no heartbeat, and lock spaces wait for it: the node is fenced", "seconds=%u",
+		dlm_silent_seconds(n));
+	clu_out_fence(d->out, n->nodeid, "its dlmd hangs, and lock spaces wait for it");
+}
+
+/* A dlmd of protocol 1 sends no heartbeats. While one is in the group, only those that have sent one are watched. */
+static void count_silence(struct dlm *d)
+{
+	for (struct dlm_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
+		if (n->nodeid == d->self || !dlm_in_some_space(d, n->nodeid) || (d->proto < DLM_PROTO_ACKS && !n->beats))
+			n->silent = 0;
+		else if (++n->silent >= HANGS)
+			ask_fencing(d, n);
+	}
+}
+
+void dlm_alive_message(struct dlm *d, uint32_t from, bool heartbeat)
+{
+	struct dlm_node *n = dlm_node_find(d, from);
+
+	if (!n)
+		return;
+	n->silent = 0;
+	n->beats = n->beats || heartbeat;
+	if (!heartbeat || from != d->self)
+		return;
+	d->heartbeat_under_way = false;
+	count_silence(d);
+	dlm_admin_view(d);
+}

@@ -16,6 +16,8 @@
 #define LEFT_BEHIND 16 /* locks of programs that have died, on one node */
 #define SPACE "s"
 #define ALL SIM_DLM_LOCKS
+#define FOR_RACES 2 /* locks of a program, and names */
+#define RACE_CALLS 8 /* of a node in one race */
 
 struct place {
 	struct sim_dlm_program program[SIM_DLM_PROGRAMS];
@@ -40,6 +42,7 @@ struct sim_dlm {
 	struct link link[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1];
 	struct sim_dlm_history *history;
 	uint64_t ids, values;
+	bool races; /* they have begun */
 };
 
 static void fire_act(struct sim_world *w, struct sim_event *e);
@@ -351,16 +354,25 @@ static void request(struct sim_world *w, unsigned node, struct sim_dlm_program *
 	look_for_users(w);
 }
 
+/* As with libdlm, an id is used again as soon as its lock has ended. */
+static uint32_t free_id(const struct sim_dlm_program *p)
+{
+	uint32_t taken = 0;
+
+	for (const struct sim_dlm_lock *l = p->lock; l < p->lock + ALL; l++)
+		taken |= l->used ? 1u << (l->id - p->base - 1) : 0;
+	return p->base + 1 + (uint32_t)__builtin_ctz(~taken);
+}
+
 static void lock_something(struct sim_world *w, unsigned node, struct sim_dlm_program *p, struct sim_dlm_lock *l)
 {
 	static const uint32_t flags[] = { 0, 0, 0, DLM_F_NOQUEUE, DLM_F_NOQUEUE | DLM_F_NOQUEUEBAST, DLM_F_NOORDER,
 		DLM_F_TIMEOUT, DLM_F_HEADQUE, DLM_F_ALTPR };
 	uint32_t f = flags[sim_rnd(w, sizeof(flags) / sizeof(flags[0]))];
 	int mode = (int)sim_rnd(w, DLM_NMODES);
+	unsigned name = (unsigned)sim_rnd(w, SIM_DLM_NAMES - FOR_RACES);
 
-	*l = (struct sim_dlm_lock){
-		.used = true, .id = p->base + ++p->next, .name = (unsigned)sim_rnd(w, SIM_DLM_NAMES), .mode = DLM_IV
-	};
+	*l = (struct sim_dlm_lock){ .used = true, .id = free_id(p), .name = name, .mode = DLM_IV };
 	l->valblk = sim_chance(w, 600);
 	l->persistent = sim_chance(w, 100);
 	l->stubborn = sim_chance(w, 200);
@@ -476,7 +488,7 @@ static void act(struct sim_world *w, unsigned node, struct sim_dlm_program *p)
 	} else if (sim_chance(w, w->calm ? 100 : 10)) {
 		purge(w, node, p);
 	} else if (!l->used) {
-		if (!w->calm)
+		if (!w->calm && l < p->lock + ALL - FOR_RACES)
 			lock_something(w, node, p, l);
 	} else if (!l->op) {
 		if (!l->stubborn || l->in_the_way)
@@ -501,6 +513,79 @@ static void fire_act(struct sim_world *w, struct sim_event *e)
 {
 	act(w, e->node, &w->dlm->at[e->node].program[e->value]);
 	act_in(w, e->node, (unsigned)e->value, (10 + sim_rnd(w, sim_chance(w, 500) ? 100 : 2000)) * MS);
+}
+
+/* ---- races ---- */
+
+static void race_call(struct sim_world *w, unsigned node, struct sim_dlm_program *p, struct sim_dlm_lock *l, unsigned name)
+{
+	int mode = sim_chance(w, 600) ? DLM_EX : (int)sim_rnd(w, DLM_NMODES);
+
+	if (!l->used) {
+		*l = (struct sim_dlm_lock){ .used = true, .id = free_id(p), .name = name, .mode = DLM_IV, .valblk = true };
+		request(w, node, p, l, DLM_REQ_LOCK, mode, DLM_F_VALBLK | (sim_chance(w, 500) ? DLM_F_NOQUEUE : 0));
+	} else if (!l->op) {
+		change(w, node, p, l);
+	} else if (l->op != DLM_REQ_UNLOCK && !l->cancelled && sim_chance(w, 300)) {
+		request(w, node, p, l, DLM_REQ_UNLOCK, DLM_IV, DLM_F_FORCEUNLOCK);
+	}
+}
+
+static struct sim_dlm_program *racer(struct sim_world *w, unsigned node)
+{
+	struct sim_dlm_program *p = w->dlm->at[node].program;
+
+	return w->node[node].power && w->node[node].d[SIM_DLMD].up && p->open && !p->leaves ? p : NULL;
+}
+
+static void fire_race_call(struct sim_world *w, struct sim_event *e)
+{
+	struct sim_dlm_program *p = racer(w, e->node);
+
+	if (p && !w->calm)
+		race_call(w, e->node, p, &p->lock[ALL - 1 - sim_rnd(w, FOR_RACES)], (unsigned)e->value);
+}
+
+static void fire_race_ends(struct sim_world *w, struct sim_event *e)
+{
+	struct sim_dlm_program *p = racer(w, e->node);
+
+	for (unsigned i = ALL - FOR_RACES; p && i < ALL; i++) {
+		struct sim_dlm_lock *l = &p->lock[i];
+
+		if (l->used && l->op != DLM_REQ_UNLOCK && !l->cancelled)
+			request(w, e->node, p, l, DLM_REQ_UNLOCK, DLM_IV, l->op ? DLM_F_FORCEUNLOCK : 0);
+	}
+}
+
+static void race_in(struct sim_world *w, unsigned node, uint64_t in_us, sim_fire_fn *fire, int name)
+{
+	struct sim_event *e = sim_at(w, in_us, fire, node, NULL, 0);
+
+	e->boot = w->node[node].boot;
+	e->value = name;
+}
+
+/* The next race for a name begins when some nodes have forgotten it, and others still know its former master. */
+static void fire_race(struct sim_world *w, struct sim_event *e)
+{
+	if (w->calm)
+		return;
+	for (unsigned node = 1; node <= w->n_nodes; node++) {
+		if (!racer(w, node) || sim_chance(w, 300))
+			continue;
+		for (unsigned i = 0; i < RACE_CALLS; i++)
+			race_in(w, node, 1 + sim_rnd(w, 3 * MS), fire_race_call, e->value);
+		race_in(w, node, 4 * MS + sim_rnd(w, 1000 * MS), fire_race_ends, e->value);
+	}
+	sim_at(w, (DLM_TOSS_MS + 500 + sim_rnd(w, 1000)) * MS, fire_race, 0, NULL, 0)->value = e->value;
+}
+
+static void start_races(struct sim_world *w)
+{
+	for (int i = 1; i <= FOR_RACES && !w->dlm->races; i++)
+		sim_at(w, (uint64_t)i * 5000 * MS, fire_race, 0, NULL, 0)->value = SIM_DLM_NAMES - i;
+	w->dlm->races = true;
 }
 
 /* ---- what the daemon says to them ---- */
@@ -657,6 +742,7 @@ void sim_dlm_started(struct sim_world *w, unsigned node)
 	*p = (struct place){ .boot = w->node[node].boot };
 	for (unsigned i = 0; i < SIM_DLM_PROGRAMS; i++)
 		act_in(w, node, i, (10 + sim_rnd(w, 2000)) * MS);
+	start_races(w);
 }
 
 static void fire_reset(struct sim_world *w, struct sim_event *e)

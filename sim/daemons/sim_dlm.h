@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The lock manager in a history: some plans have it. On each node a few programs take, convert and give up locks in one
- * lock space, by chance; now and then one dies. Lock managers talk over connections that break by chance and with the
- * network, else through their group.
+ * lock space, by chance; now and then one dies. In a race many of them ask for one name within milliseconds, about
+ * when its master forgets it. Lock managers talk over connections that break by chance and with the network, else
+ * through their group.
  *
  * A program uses what it has locked until it gives it up, also when its own dlmd has died: only the end of its machine
  * ends that (sim_promise_dlm.c looks).
@@ -14,8 +15,8 @@
 #include "sim_world.h"
 
 #define SIM_DLM_PROGRAMS 3 /* on each node */
-#define SIM_DLM_LOCKS 4 /* of each */
-#define SIM_DLM_NAMES 4
+#define SIM_DLM_LOCKS 6 /* of each; the last two are for races */
+#define SIM_DLM_NAMES 6 /* likewise */
 
 extern const struct sim_daemon_type sim_dlm_type;
 
@@ -56,7 +57,7 @@ struct sim_dlm_program {
 	bool up, open, asked;
 	bool leaves; /* an administrator's, who has the node leave the lock space */
 	uint64_t id; /* for its dlmd */
-	uint32_t base, next;
+	uint32_t base;
 	struct sim_dlm_lock lock[SIM_DLM_LOCKS];
 };
 

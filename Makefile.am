@@ -70,6 +70,7 @@ include agents/fence/local.mk
 include agents/resource/local.mk
 include agents/lvs/local.mk
 include conf/local.mk
+include doc/guide/local.mk
 include tests/unit/local.mk
 include sim/local.mk
 include tests/sim/local.mk

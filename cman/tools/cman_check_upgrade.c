@@ -23,7 +23,56 @@ static const struct {
 	const char *xpath, *change;
 } behaviour[] = {
 	{ "/cluster/cman/@keyfile | /cluster/totem/@keyfile",
-		"dlmd uses the key that keyfile names; until all nodes are upgraded, locks may take the slower way through corosync" },
+		"dlmd uses the key that keyfile names. Until all nodes are upgraded, locks may take the slower way through"
+		" corosync." },
+	{ "/cluster/rm//*[self::apache or self::mysql or self::mariadb or self::nginx or self::named or "
+	  "self::openldap or self::postgres-8 or self::samba or self::smb or self::tomcat-5 or "
+	  "self::tomcat-6][not(@ref)]",
+		"Processes that remain after this server's stop are ended (SIGTERM, then SIGKILL). __kill_leftovers=\"0\" "
+		"keeps them, with a warning." },
+	{ "/cluster/rm/vm",
+		"Before a guest starts, all nodes are asked whether it runs there. A node whose agent cannot tell holds "
+		"the start back." },
+	{ "/cluster/rm//*[@mountpoint][@mountpoint = preceding::*/@mountpoint]",
+		"Two resources with this mount point both run now: with one source they share the mount, with different "
+		"sources they go to different nodes." },
+	{ "//method/device[@action='status' or @action='monitor' or @option='status' or @option='monitor']",
+		"A fence method that only asks for the status no longer counts as a fencing; see fence_tool plan NODE." },
+	{ "//device[@option or @blade or @fm]",
+		"Old spellings (option, blade, fm) now reach the fence agent as action and port: option=\"off\" leaves the "
+		"node off. See fence_tool plan NODE." },
+	{ "//clusternode[not(unfence)]/fence/method/device[@name=//fencedevice[@agent='fence_scsi' or "
+	  "@agent='fence_mpath' or @agent='fence_ifmib' or @agent='fence_brocade' or @agent='fence_cisco_mds' or "
+	  "@agent='fence_sanbox2']/@name]",
+		"A node now opens its own storage ports and registers its keys when it starts and has quorum, also without"
+		" <unfence>." },
+	{ "//clusternode/unfence",
+		"Unfencing now waits for quorum: without quorum the start of fenced.service waits." },
+	{ "//fencedevice[@agent='fence_ipmilan'][@target]",
+		"fence_ipmilan with target= now runs the distribution's agent: install fence-agents and ipmitool." },
+	{ "/cluster/cman[@two_node='1']",
+		"Unless the two nodes have different fence delays, one of them now waits 20 s (two_node_delay) before it "
+		"fences the other; during the upgrade that is the upgraded node." },
+	{ "//rm//service[.//ip]//*[self::apache or self::nginx or self::named or self::openldap or self::tomcat-5 or"
+	  " self::tomcat-6 or self::postgres-8]",
+		"From its next start, this server listens on its service's addresses in place of a wildcard. Name other "
+		"addresses in its configuration if clients use them." },
+	{ "//rm//service[.//ip]//*[self::apache or self::nginx or self::named]",
+		"After an edit of a file with a wildcard listen address, or of a file that includes it, reload with "
+		"/run/hawser-resources/TYPE-NAME/reload." },
+	{ "//rm//fs",
+		"A stop now fails while the device is mounted elsewhere on the node, and unmounts what is mounted inside "
+		"only with force_unmount." },
+	{ "//rm//lvm",
+		"From its next start the volume is tagged with its node's name, not \"pacemaker\"; a volume tagged by "
+		"another member is refused." },
+	{ "//rm//vm[@status_program]",
+		"status_program is a command line, and runs every 30 s (depth 10)." },
+	{ "//rm//*[self::mysql or self::mariadb]",
+		"From its next start the server runs without mysqld_safe." },
+	{ "/cluster/rm[not(@persistent_states)][service or vm]",
+		"A disabled service now stays disabled through a loss of quorum. <rm persistent_states=\"1\"> keeps it so "
+		"through a restart of all nodes." },
 };
 
 /* 1: the daemon runs the installed program; 0: another one; negative errno: unknown. */
@@ -85,9 +134,12 @@ static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdi
 {
 	for (unsigned i = 0; i < sizeof(behaviour) / sizeof(behaviour[0]); i++) {
 		char *found = NULL;
+		int r = clu_conf_xpath(conf, behaviour[i].xpath, &found);
 
-		if (clu_conf_xpath(conf, behaviour[i].xpath, &found) == 0)
+		if (r == 0)
 			cman_check_add(ret, "changes", verdict, NULL, "%s", behaviour[i].change);
+		else if (r != -ENOENT)
+			cman_check_add(ret, "changes", CMAN_UNSURE, NULL, "may apply: %s", behaviour[i].change);
 		free(found);
 	}
 }

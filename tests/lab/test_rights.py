@@ -161,6 +161,7 @@ def test_check_upgrade_says_what_a_restart_changes(cluster):
     cluster.lab.nodes[2].crash()
     cluster.wait_members(["n1", "n2"])
     found = findings()
+    assert ("changes", "warning") in found and ("changes", "unknown") not in found
     assert found["daemons", "warning"].endswith(": ccsd")
     assert "totem.token: 2000 -> 3000" in found["corosync", "warning"]
     assert "all services stop" in found["quorum", "warning"]

@@ -1,0 +1,6 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The administrator's guide. tests/lab/test_guide.py runs its commands.
+guidedir = $(docdir)/guide
+guide_DATA = doc/guide/README.md doc/guide/first-cluster.md doc/guide/daily-tasks.md doc/guide/upgrading.md \
+	doc/guide/fencing-and-quorum.md doc/guide/troubleshooting.md doc/guide/migrating.md doc/guide/ports-files-rights.md \
+	doc/guide/glossary.md

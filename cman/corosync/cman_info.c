@@ -334,16 +334,58 @@ static void take_look(void *arg)
 	l->error = cman_info_look(&l->info);
 }
 
-int cman_info_get(const struct cman_info **ret)
+static void take_brief_look(void *arg)
+{
+	struct look *l = arg;
+	struct cman_info *info = &l->info;
+	uint64_t until = cman_now_ms() + CMAN_CALL_MS * 3 / 4;
+	cmap_handle_t h;
+	char key[64];
+	uint32_t id;
+	cs_error_t e;
+
+	memset(info, 0, sizeof(*info));
+	while ((e = cmap_initialize(&h)) == CS_ERR_TRY_AGAIN && cman_now_ms() < until)
+		cman_call_pause();
+	l->error = cman_call_errno(e);
+	if (l->error)
+		return;
+	info->config_version = cman_info_version(h);
+	get_text(h, "hawser.digest", info->digest, sizeof(info->digest));
+	get_text(h, "hawser.joined_with", info->joined_with, sizeof(info->joined_with));
+	l->error = look_at_votes(info);
+	for (unsigned i = 0; !l->error && !info->n_members && i < 2 * CMAN_MAX_NODES; i++) {
+		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
+		if (!get_u32(h, key, &id) || id != info->own_id || !member(info, id))
+			continue;
+		snprintf(key, sizeof(key), "nodelist.node.%u.name", i);
+		get_text(h, key, info->members[0].name, sizeof(info->members[0].name));
+	}
+	if (!l->error)
+		(void)member(info, info->own_id);
+	(void)cmap_finalize(h);
+}
+
+static int get_look(void (*take)(void *arg), const struct cman_info **ret)
 {
 	int r;
 
-	r = cman_call(take_look, &the_look, CMAN_CALL_MS);
+	r = cman_call(take, &the_look, CMAN_CALL_MS);
 	if (!r)
 		r = the_look.error;
 	if (!r)
 		*ret = &the_look.info;
 	return r;
+}
+
+int cman_info_get(const struct cman_info **ret)
+{
+	return get_look(take_look, ret);
+}
+
+int cman_info_get_brief(const struct cman_info **ret)
+{
+	return get_look(take_brief_look, ret);
 }
 
 const struct cman_member *cman_info_find(const struct cman_info *info, const char *name)

@@ -72,7 +72,13 @@ struct cman_info {
  */
 int cman_info_get(const struct cman_info **ret);
 
-/* The same in memory of the caller, and without a limit where corosync is stopped: for a thread that may be left behind. */
+/*
+ * As cman_info_get(), with only the version, digest, joined_with, this node's votes and quorum, and this node as the only
+ * member. That takes two connections and a dozen requests; a full look takes five and hundreds.
+ */
+int cman_info_get_brief(const struct cman_info **ret);
+
+/* The same as cman_info_get() in memory of the caller, and without a limit where corosync is stopped: for a thread that may be left behind. */
 int cman_info_look(struct cman_info *ret);
 
 /*

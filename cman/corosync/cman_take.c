@@ -224,7 +224,7 @@ int cman_take_look(const struct clu_conf *conf, uint64_t *ret_key, struct clu_bu
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT;
 	static struct cman_plan plan;
 	const struct cman_info *info;
-	int r = cman_info_get(&info);
+	int r = cman_info_get_brief(&info);
 
 	if (r < 0) {
 		cman_call_explain(r, lines);

@@ -26,7 +26,7 @@ pytestmark = pytest.mark.needs(GUIDE, UNITS)
 
 def pages():
     """In the order of the table of contents."""
-    return re.findall(r"^\| \[([\w.-]+)\]", read_file(GUIDE + "/README.md"), re.M)
+    return re.findall(r"^\| \[([\w.-]+)\]", read_file(os.path.join(GUIDE, "README.md")), re.M)
 
 
 def blocks(page, kind):
@@ -58,7 +58,7 @@ def test_the_guides_commands_work():
             node.write("/etc/hawser-lab/skip", "ccsd cman_tool fenced fence_tool dlmd rgmanager")
         lab.boot()
         n1 = lab.nodes[0]
-        n1.write(CLUSTER_CONF, blocks("first-cluster.md", "xml")[0])
+        n1.write(CLUSTER_CONF, blocks(pages()[0], "xml")[0])
         running = set()
 
         def is_calm():

@@ -44,6 +44,10 @@ static const struct rule {
 	{ "quorum.last_man_standing_window", CMAN_NODE_RESTART, "10000" },
 	/* qdiskd of each node reckons with it from its start on: a longer one would let votes outlive their node. */
 	{ "quorum.device.timeout", CMAN_CLUSTER_RESTART, NULL },
+	/* corosync-qdevice reads these at its start, and nodes that ask different arbiters could both get a vote. */
+	{ "quorum.device.model", CMAN_CLUSTER_RESTART, NULL },
+	{ "quorum.device.net.tls", CMAN_NODE_RESTART, NULL },
+	{ "quorum.device.net.*", CMAN_CLUSTER_RESTART, NULL },
 	{ "quorum.auto_tie_breaker", CMAN_NODE_RESTART, "0" },
 	{ "quorum.auto_tie_breaker_node", CMAN_NODE_RESTART, "lowest" },
 	{ "system.sched_rr", CMAN_NODE_RESTART, "yes" },
@@ -165,7 +169,7 @@ static bool classify(const struct list *was, const struct list *is, const char *
 		*ret = CMAN_LIVE;
 	else if (!strncmp(key, "nodelist.", 9))
 		*ret = CMAN_LIVE;
-	else if (!strncmp(key, "quorum.device.", 14) && has_section(was, key, "model") != has_section(is, key, "model"))
+	else if (!strncmp(key, "quorum.device.", 14) && !value_of(was, "quorum.device.model") != !value_of(is, "quorum.device.model"))
 		*ret = CMAN_LIVE;
 	/* Encryption on or off: who has it does not hear who has it not. */
 	else if (!strcmp(key, "totem.crypto_cipher") || !strcmp(key, "totem.crypto_hash"))

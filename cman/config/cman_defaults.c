@@ -68,6 +68,13 @@ static bool expected_votes(const struct clu_conf *conf, char *value, char *why)
 
 	for (unsigned i = 0; i < n && i < MAX_NODES; i++)
 		votes += nodes[i].votes;
+	if (attr_of(conf, "qdevice", "host")) {
+		const char *algorithm = attr_of(conf, "qdevice", "algorithm");
+
+		snprintf(value, SIZE, "%lu", algorithm && !strcmp(algorithm, "lms") ? 2 * votes - 1 : votes + 1);
+		snprintf(why, SIZE, "votes of %u nodes and of the quorum device", n);
+		return true;
+	}
 	snprintf(value, SIZE, "%lu", votes + (disk ? q.votes : 0));
 	snprintf(why, SIZE, "votes of %u nodes%s", n, disk ? " and of the quorum disk" : "");
 	return true;

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -466,6 +467,77 @@ static void plan_device(struct maker *m, int64_t expected, uint32_t node_votes)
 		     "written", expected, node_votes, p->qdisk.votes);
 }
 
+/* One of `words`, of which the first is the default. */
+static const char *choice(struct maker *m, const struct clu_node *n, const char *name, const char *const *words)
+{
+	const struct clu_opt row = { name, CLU_OPT_ENUM, 0, 0, NULL, words, 0, false, "" };
+	const char *text = clu_node_attr(n, name);
+	char why[128];
+	int v = 0;
+
+	if (text && clu_opt_parse(&row, text, &v, why, sizeof(why)) < 0)
+		fault(m, n, "%s/@%s: \"%.40s\": %s; correct it", clu_node_name(n), name, text, why);
+	return words[v];
+}
+
+static bool is_tie_breaker(const struct maker *m, const char *text)
+{
+	return !strcmp(text, "lowest") || !strcmp(text, "highest") ||
+	       (strspn(text, "0123456789") == strlen(text) && strlen(text) <= 5 &&
+		clu_conf_node_name(m->in->conf, (uint32_t)strtoul(text, NULL, 10)));
+}
+
+/* Two deciders could give quorum to both sides of a split. */
+static void check_qdevice(struct maker *m, const struct clu_node *qd, int64_t expected)
+{
+	const struct cman_plan *p = m->plan;
+	const char *other = p->two_node ? "cman/@two_node" :
+			    clu_node_child(clu_conf_root(m->in->conf), "quorumd") ? "<quorumd>" :
+			    flag(m, m->cman, "last_man_standing", false) ? "cman/@last_man_standing" :
+			    flag(m, m->cman, "auto_tie_breaker", false) ? "cman/@auto_tie_breaker" : NULL;
+
+	if (other)
+		fault(m, qd, "qdevice: it cannot be combined with %s: both would decide a split; remove one%s", other,
+		      p->two_node ? ", and with two_node also expected_votes" : "");
+	else if (expected >= 0 && expected != p->expected_votes)
+		fault(m, m->cman, "cman/@expected_votes: %" PRId64 ", but the nodes and the quorum device have %u votes; remove it",
+		      expected, p->expected_votes);
+	if (!p->qdevice.host || !cman_is_plain(p->qdevice.host) || strlen(p->qdevice.host) > CMAN_NODE_NAME_MAX)
+		fault(m, qd, "qdevice/@host: missing or not usable; write the name or address of the machine with corosync-qnetd");
+	else if (clu_conf_node_id(m->in->conf, p->qdevice.host))
+		fault(m, qd, "qdevice/@host: \"%s\" is a cluster node, whose failure would cost two votes; run corosync-qnetd on "
+		      "another machine", p->qdevice.host);
+	if (!is_tie_breaker(m, p->qdevice.tie_breaker))
+		fault(m, qd, "qdevice/@tie_breaker: \"%.40s\": neither lowest nor highest nor the nodeid of a node; correct it",
+		      p->qdevice.tie_breaker);
+	for (unsigned i = 0; i < p->n_nodes; i++)
+		if (p->nodes[i].votes != 1)
+			fault(m, qd, "qdevice: node \"%s\" has %u votes, and corosync-qnetd counts nodes; give each node 1 vote",
+			      p->nodes[i].name, p->nodes[i].votes);
+	if (p->n_nodes < 2)
+		fault(m, qd, "qdevice: a single node needs no quorum device; remove it");
+	else if (p->n_nodes % 2 && !strcmp(p->qdevice.algorithm, "ffsplit"))
+		warn(m, qd, "qdevice: ffsplit gains nothing with an odd number of nodes; write algorithm=\"lms\", or remove the device");
+}
+
+static void plan_qdevice(struct maker *m, int64_t expected)
+{
+	static const char *const algorithms[] = { "ffsplit", "lms", NULL }, *const tls[] = { "required", "on", "off", NULL };
+	const struct clu_node *qd = clu_node_child(clu_conf_root(m->in->conf), "qdevice");
+	struct cman_plan *p = m->plan;
+
+	if (!qd)
+		return;
+	p->qdevice.host = clu_node_attr(qd, "host");
+	p->qdevice.port = (uint32_t)number(m, qd, "port", 1, 65535, 5403);
+	p->qdevice.algorithm = choice(m, qd, "algorithm", algorithms);
+	p->qdevice.tls = choice(m, qd, "tls", tls);
+	p->qdevice.tie_breaker = clu_node_attr(qd, "tie_breaker") ? clu_node_attr(qd, "tie_breaker") : "lowest";
+	p->qdevice.votes = strcmp(p->qdevice.algorithm, "lms") ? 1 : p->n_nodes - 1;
+	p->expected_votes = p->n_nodes + p->qdevice.votes;
+	check_qdevice(m, qd, expected);
+}
+
 /* What votequorum does with it, said before corosync starts; a new version that has it is refused by the validator. */
 static void check_tie_breaker(struct maker *m, bool two_node, uint32_t votes)
 {
@@ -508,6 +580,7 @@ static void plan_quorum(struct maker *m)
 	p->two_node = two;
 	p->expected_votes = two ? 0 : expected < 0 ? 0 : (uint32_t)expected;
 	plan_device(m, expected, sum);
+	plan_qdevice(m, expected);
 }
 
 bool cman_plan_is_quorate_alone(const struct cman_plan *p)

@@ -71,6 +71,13 @@ struct cman_plan_link {
 	const struct clu_node *xml;	/* totem/interface with this ringnumber, or NULL */
 };
 
+/* <qdevice>: corosync-qdevice, which asks corosync-qnetd on a further machine. */
+struct cman_plan_qdevice {
+	const char *host;		/* NULL: there is none */
+	const char *algorithm, *tls, *tie_breaker;
+	uint32_t port, votes;
+};
+
 /* Texts point into the document or into cman_plan_in. */
 struct cman_plan {
 	const char *cluster_name;
@@ -85,6 +92,7 @@ struct cman_plan {
 	uint32_t expected_votes;	/* 0: corosync sums up the node list */
 	bool device;			/* there is a quorum disk with votes */
 	struct qdisk_conf qdisk;	/* ... then what it says */
+	struct cman_plan_qdevice qdevice;
 	uint32_t token_ms;
 	unsigned n_links;
 	struct cman_plan_link links[CMAN_MAX_LINKS];

@@ -98,6 +98,9 @@ static void on_child(struct cmand_core *c, const struct clu_child_end *e, struct
 	case CMAND_CHILD_LEAVE:
 		cmand_leave_ended(c, e, out);
 		break;
+	case CMAND_CHILD_QDEVICE:
+		cmand_qdevice_ended(c, e, out);
+		break;
 	default:
 		break;
 	}
@@ -180,6 +183,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 		break;
 	}
 	cmand_progress(c, out);
+	cmand_qdevice_progress(c, out);
 	cmand_tell(c, out);
 	return r ? r : clu_out_error(out);
 }
@@ -191,6 +195,8 @@ static uint64_t deadline(const void *core)
 
 	if (c->retry_ms && c->retry_ms < t)
 		t = c->retry_ms;
+	if (c->qdevice.retry_ms && c->qdevice.retry_ms < t)
+		t = c->qdevice.retry_ms;
 	if (c->leaving && c->leave_ms < t)
 		t = c->leave_ms;
 	return t;

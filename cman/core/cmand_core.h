@@ -65,6 +65,9 @@ enum cmand_links { CMAND_LINKS_FINE = 0, CMAND_LINKS_LEFT_OUT = 12 };
 /* The last line of what look says when it has ended with RUNNING or STAGED: this, and the mark of the node's key (cman_take.h). */
 #define CMAND_KEY_LINE "key "
 
+/* Exit code of "cman_apply qdevice": corosync has not read <qdevice> yet. */
+#define CMAND_QDEVICE_EARLY 2
+
 struct cmand_core;
 
 /* apply: path of the program cman_apply (copied). NULL: out of memory. */

@@ -40,7 +40,15 @@ struct cmand_waiting {
 };
 
 /* Ids of children. */
-enum { CMAND_CHILD_LOOK = 1, CMAND_CHILD_RELOAD = 2, CMAND_CHILD_ANSWER = 3, CMAND_CHILD_LINKS = 4, CMAND_CHILD_LEAVE = 5 };
+enum { CMAND_CHILD_LOOK = 1, CMAND_CHILD_RELOAD = 2, CMAND_CHILD_ANSWER = 3, CMAND_CHILD_LINKS = 4, CMAND_CHILD_LEAVE = 5,
+	CMAND_CHILD_QDEVICE = 6 };
+
+struct cmand_qdevice {
+	bool child, killed;		/* our child runs; its end is no failure */
+	bool started;			/* corosync-qdevice may run because of us */
+	uint64_t retry_ms;		/* 0: no pause */
+	uint64_t quiet_ms;		/* no failure is logged before */
+};
 
 struct cmand_core {
 	char *apply;
@@ -70,6 +78,7 @@ struct cmand_core {
 	bool answering;			/* the answerer runs ... */
 	bool answer_end;		/* ... and was told to end, for a new document */
 	struct cmand_deaf deaf;
+	struct cmand_qdevice qdevice;
 	bool watching;			/* a program looks at the links, or takes this node out of the cluster */
 	char noted[CMAND_WHY_MAX];	/* what the log has of the present state */
 	struct cmand_waiting waiting[CMAND_MAX_WAITING];
@@ -94,6 +103,10 @@ void cmand_reload_ended(struct cmand_core *c, const struct clu_child_end *e, str
 void cmand_watch(struct cmand_core *c, const struct clu_quorum *q, struct clu_out *out);
 void cmand_links_ended(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out);
 void cmand_leave_ended(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out);
+
+/* cmand_qdevice.c */
+void cmand_qdevice_progress(struct cmand_core *c, struct clu_out *out);
+void cmand_qdevice_ended(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out);
 
 /* cmand_say.c: what people hear of it */
 enum cmand_sum { CMAND_APPLIED, CMAND_APPLYING, CMAND_WAITING, CMAND_RESTART, CMAND_BROKEN };

@@ -156,6 +156,8 @@ static void read_map(cmap_handle_t h, struct cman_info *info)
 	info->cluster_id = *text ? (uint32_t)strtoul(text, NULL, 10) : cman_cluster_id(info->cluster_name, false);
 	get_text(h, "hawser.digest", info->digest, sizeof(info->digest));
 	get_text(h, "hawser.joined_with", info->joined_with, sizeof(info->joined_with));
+	get_text(h, "quorum.device.net.host", info->qnetd, sizeof(info->qnetd));
+	get_text(h, "quorum.device.net.algorithm", info->qnetd_algorithm, sizeof(info->qnetd_algorithm));
 	info->have_state = lcm_dirty_is_set(h);
 	lcm_ports_bound(info->ports);
 	*text = '\0';

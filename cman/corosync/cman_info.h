@@ -54,6 +54,8 @@ struct cman_info {
 	bool device_alive;
 	char device_name[256];
 	uint32_t device_votes;
+	char qnetd[256];		/* host of <qdevice>; "" without one */
+	char qnetd_algorithm[16];
 	uint32_t own_id, own_votes, expected, total, quorum;
 	uint32_t clients;		/* connections to corosync, ours not counted */
 	bool have_state;		/* a program has said so (libcman_dirty.h) */

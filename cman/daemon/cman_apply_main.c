@@ -6,6 +6,8 @@
  *   reload IDS     have corosync read the files of all nodes, if no other node is there
  *   answer         tell nodes that want to join what runs here (cman_peer.h); ends when it is told to
  *   links          is this node one that others cannot form a ring with? (exit codes: cmand_core.h)
+ *   qdevice        keep corosync-qdevice running; ends when that does
+ *   qdevice-stop   end corosync-qdevice
  *   leave          take this node out of the cluster, whoever needs it
  */
 #include "config.h"
@@ -19,6 +21,7 @@
 #include "clu_stdout.h"
 #include "cman_links.h"
 #include "cman_peer.h"
+#include "cman_qdevice.h"
 #include "cman_take.h"
 #include "cmand_core.h"
 
@@ -102,6 +105,10 @@ int main(int argc, char **argv)
 		code = cman_take_reload(argc > 2 ? argv[2] : NULL, &lines) < 0;
 	else if (!strcmp(verb, "leave"))
 		code = leave(&lines);
+	else if (!strcmp(verb, "qdevice"))
+		code = cman_qdevice_keep(&lines) == -EAGAIN ? CMAND_QDEVICE_EARLY : 1;
+	else if (!strcmp(verb, "qdevice-stop"))
+		code = cman_qdevice_stop(&lines) < 0;
 	else if (strcmp(verb, "look") && strcmp(verb, "answer") && strcmp(verb, "links"))
 		clu_buf_str(&lines, "cman_apply works for cmand: use \"cman_tool reload\"\n");
 	else if (read_document(&conf, &lines) < 0)

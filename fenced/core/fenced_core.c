@@ -207,7 +207,7 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	d->clean_start = d->opt.clean_start || v.clean_start;
 	d->skip_undefined = d->opt.skip_undefined || v.skip_undefined;
 	d->agent_path = *v.agent_path ? v.agent_path : NULL;
-	d->disk = clu_node_child(clu_conf_root(d->conf), "quorumd") != NULL;
+	d->disk = clu_node_child(clu_conf_root(d->conf), "quorumd") || clu_node_child(clu_conf_root(d->conf), "qdevice");
 	d->pair.on = is_two_node(clu_conf_root(d->conf));
 	d->pair.delay_s = v.two_node_delay;
 	d->pair.busy_wins = v.two_node_winner == WINNER_BUSY;

@@ -207,7 +207,7 @@ struct fdom {
 	struct fdom_prepared prepared[CLU_MAX_NODES];
 	unsigned n_prepared;
 	uint64_t next_child, next_token;
-	bool disk;		/* conf has a quorum disk */
+	bool disk;		/* conf has a quorum disk or a quorum device */
 	bool alone;		/* conf lets a node be quorate without any other: by the disk's votes, or as one of two */
 	uint64_t distrust_until_ms;	/* we hung: nobody counts as silent before; where `alone`, no agent begins */
 	bool overtaken;			/* ... for so long that none of ours may go on */

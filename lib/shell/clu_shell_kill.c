@@ -59,7 +59,7 @@ static bool await(cpg_handle_t h, const bool *flag)
 
 static bool ring_is_alive(uint32_t self, uint64_t ring_seq)
 {
-	cpg_model_v1_data_t model = { .model = CPG_MODEL_V1,
+	cpg_model_v1_data_t callbacks = { .model = CPG_MODEL_V1,
 		.cpg_deliver_fn = on_message,
 		.cpg_confchg_fn = on_members,
 		.cpg_totem_confchg_fn = on_ring,
@@ -71,7 +71,7 @@ static bool ring_is_alive(uint32_t self, uint64_t ring_seq)
 	bool alive;
 
 	name.length = (uint32_t)snprintf(name.value, sizeof(name.value), "hawser-probe-%u-%d", self, (int)getpid());
-	if (cpg_model_initialize(&h, CPG_MODEL_V1, (cpg_model_data_t *)&model, &probe) != CS_OK)
+	if (cpg_model_initialize(&h, CPG_MODEL_V1, (cpg_model_data_t *)&callbacks, &probe) != CS_OK)
 		return false;
 	alive = cpg_join(h, &name) == CS_OK && await(h, &probe.joined) &&
 		cpg_mcast_joined(h, CPG_TYPE_AGREED, &byte, 1) == CS_OK && await(h, &probe.returned);

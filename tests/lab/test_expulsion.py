@@ -15,8 +15,8 @@ def three_nodes():
     # The agents report success and switch nothing. Their names tell fenced what kind of device they drive.
     devices = {name: '<fencedevice name="%s" agent="/etc/cluster/%s" ipaddr="%s" port="3"/>' % (name, agent, name)
                for name, agent in (("pdu", "fence_apc"), ("san", "fence_brocade"))}
-    conf = lab_conf.cluster_conf(3, methods={3: ["bmc-n3", "pdu", "san"]}, devices=devices, token=2000, post_join_delay=60,
-                                 rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+    conf = lab_conf.cluster_conf(3, methods={3: ["bmc-n3", "pdu", "san"]}, devices=devices, token=2000,
+                                 post_join_delay=60, rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
     cluster = lab_cluster.make(3, conf, scripts=["w"], boot_delay=0)
     with cluster.lab:
         for node in cluster.lab.nodes:

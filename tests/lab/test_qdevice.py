@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A pair with corosync-qnetd as its third vote survives the loss of each of the three machines."""
+import subprocess
+import time
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_state, lab_witness, wait_for
+
+pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager")
+W = "service:w"
+QDEVICE = '<qdevice host="10.77.2.101" tls="off"/>'  # in the namespace of the BMCs
+TWO_NODE = '<cman two_node="1" expected_votes="1"/>'
+
+
+def start_qnetd(lab):
+    argv = ["corosync-qnetd", "-f", "-s", "off", "-l", "10.77.2.101", "-S",
+            "lock_file={0}/qnetd.pid,local_socket_file={0}/qnetd.sock".format(lab.folder)]
+    return subprocess.Popen(lab_state.in_cgroup(lab.helper_cgroup, lab_state.in_netns(lab.bmc_ns, argv)),
+                            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+def wait_status(cluster, *lines):
+    for node in cluster.lab.nodes:
+        wait_for(lambda n=node: all(line in cluster.said(n, "cman_tool", "status") for line in lines),
+                 "%s on %s" % (lines, node.name), timeout=60)
+
+
+def update(cluster, old, new):
+    n1 = cluster.lab.nodes[0]
+    n1.write("/tmp/new.conf", lab_conf.raise_version(n1.read(lab_conf.CLUSTER_CONF)).replace(old, new))
+    n1.run("ccs_tool", "update", "/tmp/new.conf", timeout=60, check=True)
+
+
+@pytest.fixture(name="cluster", scope="module")
+def pair_that_gets_a_third_vote():
+    conf = lab_conf.cluster_conf(2, cman=TWO_NODE, post_join_delay=60, rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+    cluster = lab_cluster.make(2, conf, scripts=["w"], boot_delay=1)
+    with cluster.lab:
+        cluster.qnetd = start_qnetd(cluster.lab)
+        cluster.start()
+        update(cluster, TWO_NODE, QDEVICE)
+        wait_status(cluster, "qnetd on 10.77.2.101 (ffsplit), voting", "Expected votes: 3", "Total votes: 3")
+        yield cluster
+
+
+def test_the_loss_of_qnetd_stops_nothing(cluster):
+    owner, when = cluster.owner(W), time.time()
+    cluster.qnetd.kill()
+    cluster.qnetd.wait()
+    wait_status(cluster, "not voting", "Total votes: 2")
+    cluster.wait_service(W, owner=owner.name)
+    cluster.qnetd = start_qnetd(cluster.lab)
+    wait_status(cluster, "Total votes: 3")
+    assert not any(node.bmc.offs(when) for node in cluster.lab.nodes)
+
+
+def test_corosync_qdevice_is_started_again(cluster):
+    n1 = cluster.lab.nodes[0]
+    before = n1.pids_of("corosync-qdevice")
+    n1.kill("corosync-qdevice")
+    wait_for(lambda: set(n1.pids_of("corosync-qdevice")) - set(before), "a new corosync-qdevice")
+    assert "ev=cman.qdevice" in n1.log("cmand.log")
+    wait_status(cluster, "Total votes: 3")
+
+
+@pytest.mark.parametrize("number", [1, 2])
+def test_the_loss_of_a_node(cluster, number):
+    victim, other = cluster.lab.nodes[number - 1], cluster.lab.nodes[2 - number]
+    other.run("clusvcadm", "-r", "w", "-m", victim.name, timeout=30)
+    cluster.wait_service(W, owner=victim.name)
+    victim.crash()
+    cluster.wait_service(W, owner=other.name, node=other)
+    cluster.recover([W])
+    wait_status(cluster, "Total votes: 3")
+
+
+def test_one_side_of_a_split_fences(cluster):
+    n1, n2 = cluster.lab.nodes
+    when = time.time()
+    cluster.lab.partition([n1], [n2])
+    wait_for(lambda: n2.bmc.offs(when), "n2 to be fenced", timeout=60)
+    cluster.wait_service(W, owner="n1", node=n1)
+    cluster.lab.heal()
+    cluster.recover([W])
+    assert not n1.bmc.offs(when)
+    lab_witness.check_never_twice(cluster.lab, "w")
+
+
+def test_the_device_is_removed(cluster):
+    update(cluster, QDEVICE, TWO_NODE)
+    wait_status(cluster, "2node")
+    for node in cluster.lab.nodes:
+        wait_for(lambda n=node: not n.pids_of("corosync-qdevice"), "corosync-qdevice to end")
+        assert "Quorum device" not in cluster.said(node, "cman_tool", "status")

@@ -46,7 +46,7 @@ cman_tool_LDADD = libccsdvalidate.la libcmantake.la libcmand.la libcmanoutcome.l
 # cmand: its core, the daemon, and the program that works for it.
 noinst_LTLIBRARIES += libcmand.la
 CMANDCORE_SOURCES = cman/core/cmand_core.h cman/core/cmand_core_priv.h cman/core/cmand_core.c cman/core/cmand_agree.c cman/core/cmand_say.c \
-	cman/core/cmand_deaf.h cman/core/cmand_deaf.c cman/core/cmand_watch.c
+	cman/core/cmand_deaf.h cman/core/cmand_deaf.c cman/core/cmand_watch.c cman/core/cmand_qdevice.c
 libcmand_la_SOURCES = $(CMANDCORE_SOURCES)
 libcmand_la_LIBADD = libclucore.la libproto.la
 sbin_PROGRAMS += cmand
@@ -54,7 +54,7 @@ dist_man_MANS += man/cmand.8
 cmand_SOURCES = cman/daemon/cmand_main.c
 cmand_LDADD = libcmand.la libclushell.la
 hawserlibexec_PROGRAMS += cman_apply
-cman_apply_SOURCES = cman/daemon/cman_apply_main.c
+cman_apply_SOURCES = cman/daemon/cman_apply_main.c cman/corosync/cman_qdevice.h cman/corosync/cman_qdevice.c
 cman_apply_LDADD = libcmantake.la libcmand.la
 
 check_PROGRAMS += test_cman_conf

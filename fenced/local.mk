@@ -4,7 +4,7 @@ FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h \
 	fenced/core/fenced_run.c fenced/core/fenced_restore.c fenced/core/fenced_yield.c fenced/core/fenced_absent.c \
 	fenced/core/fenced_prepare.c fenced/core/fenced_silence.h fenced/core/fenced_silence.c \
 	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c
-FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c
+FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c fenced/core/fenced_lease.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
 libfdom_la_LIBADD = libclucore.la libproto.la
@@ -49,11 +49,14 @@ test_fenced_prepare_SOURCES = tests/unit/fenced/test_fenced_prepare.c $(FDOM_WOR
 test_fenced_prepare_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_prepare_LDADD = libfdom.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += test_fenced_expel test_fenced_pair
-TESTS += test_fenced_expel test_fenced_pair
+check_PROGRAMS += test_fenced_expel test_fenced_pair test_fenced_lease
+TESTS += test_fenced_expel test_fenced_pair test_fenced_lease
 test_fenced_expel_SOURCES = tests/unit/fenced/test_fenced_expel.c $(FDOM_WORLD)
 test_fenced_expel_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_expel_LDADD = libfdom.la $(CMOCKA_LIBS)
+test_fenced_lease_SOURCES = tests/unit/fenced/test_fenced_lease.c $(FDOM_WORLD)
+test_fenced_lease_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_lease_LDADD = libfdom.la $(CMOCKA_LIBS)
 test_fenced_pair_SOURCES = tests/unit/fenced/test_fenced_pair.c $(FDOM_WORLD)
 test_fenced_pair_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_pair_LDADD = libfdom.la $(CMOCKA_LIBS)
@@ -103,7 +106,9 @@ dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_ma
 
 sbin_PROGRAMS += fenced/fenced
 fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c
-fenced_fenced_LDADD = libfdom.la libcmanknet.la libclushell.la
+fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c
+dist_man_MANS += man/fence_watchdog.8
+fenced_fenced_LDADD = libfdom.la libfencedask.la libcmanknet.la libclushell.la
 
 check_PROGRAMS += test_libfenced
 TESTS += test_libfenced

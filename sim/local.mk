@@ -22,6 +22,7 @@ libsim_la_SOURCES = \
 	sim/corosync/sim_ring_form.c \
 	sim/corosync/sim_ring_priv.h \
 	sim/corosync/sim_signs.c sim/corosync/sim_signs.h \
+	sim/machines/sim_watchdog.c sim/machines/sim_watchdog.h \
 	sim/machines/sim_agents.c sim/machines/sim_agents.h \
 	sim/machines/sim_disk.c sim/machines/sim_disk.h \
 	sim/machines/sim_hang.c sim/machines/sim_hang.h \

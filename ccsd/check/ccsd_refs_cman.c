@@ -88,6 +88,31 @@ static void check_device_excludes(struct ccsd_refs *r)
 				clu_node_line(r->quorumd));
 }
 
+static void check_qdevice(struct ccsd_refs *r, const struct clu_node *q)
+{
+	static const char *const others[] = { "two_node", "last_man_standing", "auto_tie_breaker" };
+	const char *tie = ccsd_text(q, "tie_breaker");
+	uint64_t all = r->n_votes + (strcmp(ccsd_text(q, "algorithm"), "lms") ? 1 : r->n_nodes - 1);
+
+	for (unsigned i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		if (ccsd_is_on(r->cman, others[i]))
+			ccsd_found(r->f, r->refuse, "excludes", q, NULL, "<qdevice> and %s in <cman> would both decide a split; remove "
+				"one of them", others[i]);
+	if (r->quorumd)
+		ccsd_found(r->f, r->refuse, "excludes", q, NULL, "<qdevice> and <quorumd>: corosync has one quorum device; remove one");
+	if (r->n_nodes < 2 || !r->one_vote_each)
+		ccsd_found(r->f, r->refuse, "votes", q, NULL, "<qdevice> needs two or more nodes with one vote each; correct the nodes");
+	else if (ccsd_number(r->cman, "expected_votes", all) != all)
+		ccsd_found(r->f, r->refuse, "votes", r->cman, "expected_votes", "expected_votes in <cman> is not the sum of the nodes' "
+			"and the quorum device's votes; remove it");
+	if (ccsd_names_find(r, "address", ccsd_text(q, "host")))
+		ccsd_found(r->f, r->refuse, "excludes", q, "host", "host in <qdevice> is a cluster node, whose failure would cost two "
+			"votes; run corosync-qnetd on another machine");
+	if (*tie && strcmp(tie, "lowest") && strcmp(tie, "highest") && !ccsd_names_find(r, "nodeid", tie))
+		ccsd_found(r->f, r->refuse, "dangling", q, "tie_breaker", "tie_breaker=\"%.40s\" in <qdevice>: write lowest, highest or "
+			"the nodeid of a node", tie);
+}
+
 /* The votes of the quorum disk: as written, or one less than there are nodes. */
 static uint64_t device_votes(const struct ccsd_refs *r)
 {
@@ -98,6 +123,10 @@ static void check_votes(struct ccsd_refs *r)
 {
 	uint64_t device = device_votes(r), all = r->n_votes + device, expected = ccsd_number(r->cman, "expected_votes", all);
 
+	if (clu_node_child(r->root, "qdevice")) {
+		check_qdevice(r, clu_node_child(r->root, "qdevice"));
+		return;
+	}
 	if (!r->n_nodes || ccsd_is_on(r->cman, "two_node"))
 		return;
 	if (!r->n_votes) {

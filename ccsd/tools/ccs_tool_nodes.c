@@ -87,6 +87,7 @@ static xmlNode *two_node_mark(const xmlNode *cman)
 static bool has_quorum_rules(const xmlNode *cman)
 {
 	return ccs_doc_child(cman->parent, "quorumd") || ccs_doc_child(cman->parent, "quorum") ||
+	       ccs_doc_child(cman->parent, "qdevice") ||
 	       *ccs_doc_attr(cman, "two_node") || *ccs_doc_attr(cman, "expected_votes") || *ccs_doc_attr(cman, "auto_tie_breaker");
 }
 

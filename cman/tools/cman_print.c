@@ -45,6 +45,10 @@ void cman_print_status(const struct cman_info *info, struct clu_buf *ret)
 	clu_buf_printf(ret, "Membership state: %s\n", own && own->member ? "Cluster-Member" : "Joining");
 	clu_buf_printf(ret, "Nodes: %u\n", count_members(info));
 	clu_buf_printf(ret, "Expected votes: %u\n", info->expected);
+	if (*info->qnetd)
+		clu_buf_printf(ret, "Quorum device: qnetd on %s (%s), %s\n", info->qnetd, info->qnetd_algorithm,
+			info->device_alive ? "voting" : *info->device_name ? "not voting; see corosync-qdevice-tool -sv" :
+			"corosync-qdevice does not run; see cmand.log");
 	if (info->device_alive)
 		clu_buf_printf(ret, "Quorum device votes: %u\n", info->device_votes);
 	clu_buf_printf(ret, "Total votes: %u\n", info->total);
@@ -94,7 +98,7 @@ json_t *cman_json_status(const struct cman_info *info)
 			json_array_append_new(ports, json_integer(port));
 	return json_pack("{s:s, s:s, s:I, s:i, s:b, s:{s:i, s:I}, s:i, s:i, s:i, s:i, s:i, s:i, s:b, s:b, s:b, s:i, "
 			 "s:s, s:i, s:o,"
-			 " s:o, s:o, s:s, s:s, s:b, s:o}",
+			 " s:o, s:o, s:s, s:s, s:b, s:o, s:s*}",
 			 "version", CMAN_COMPAT_VERSION, "cluster_name", info->cluster_name, "config_version",
 			 (json_int_t)info->config_version, "cluster_id", (int)info->cluster_id, "member",
 			 own && own->member, "ring", "representative", (int)info->ring_rep, "sequence",
@@ -105,7 +109,8 @@ json_t *cman_json_status(const struct cman_info *info)
 			 info->device_alive, "clients", (int)info->clients, "node_name", own ? own->name : "",
 			 "node_id", (int)info->own_id, "multicast_addresses", mcast, "node_addresses",
 			 json_addresses(own), "groups", groups, "config_state", info->config_state, "config_why",
-			 info->config_why, "have_state", info->have_state, "ports", ports);
+			 info->config_why, "have_state", info->have_state, "ports", ports,
+			 "qnetd", *info->qnetd ? info->qnetd : NULL);
 }
 
 static bool is_wanted(const struct cman_nodes_opts *o, const struct cman_info *info, const struct cman_member *m)

@@ -51,6 +51,7 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	n = fdom_find(d, from);		/* the table may have moved */
 	n->member = true;
 	n->boot = m->boot;
+	n->wait_ms = m->wait_ms;
 	d->changed = true;
 	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "", "member",
 		d->master ? "joined the fence domain" : "created the fence domain", "nodeid=%u", from);
@@ -73,6 +74,8 @@ static void on_leave(struct fdom *d, uint32_t from)
 		return;
 	n->member = false;
 	d->changed = true;
+	if (from == d->self)
+		fdom_lease_left(d);
 	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "member", "left",
 		"left the fence domain", "nodeid=%u", from);
 }
@@ -304,6 +307,9 @@ void fdom_on_message(struct fdom *d, const struct clu_message *msg)
 		break;
 	case HAWSER__FDOM_KIND__FDOM_ALIVE:
 		fdom_on_alive(d, msg->from, m);
+		break;
+	case HAWSER__FDOM_KIND__FDOM_RENEW:
+		fdom_on_renew(d, msg->from, m);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_SERVICES:
 	case HAWSER__FDOM_KIND__FDOM_GIVE:

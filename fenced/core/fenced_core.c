@@ -213,6 +213,7 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	d->pair.busy_wins = v.two_node_winner == WINNER_BUSY;
 	d->pair.services_due = true;
 	fdom_pair_config(d);
+	fdom_lease_config(d);
 	d->alone = d->disk || d->pair.on;
 	/* The change may be the repair: what failed is tried again at once, what waits gets the new delays. */
 	for (unsigned i = 0; i < d->n_nodes; i++) {
@@ -371,6 +372,8 @@ static uint64_t fdom_deadline(const void *core)
 	uint64_t first = fdom_prepared_deadline(d);
 	bool pulse = fdom_runs_any(d) || (d->alone && d->admitted), master = fdom_is_master(d) && !d->leaving && d->conf;
 
+	if (fdom_lease_deadline(d) < first)
+		first = fdom_lease_deadline(d);
 	if (fdom_expel_deadline(d) < first)
 		first = fdom_expel_deadline(d);
 	for (unsigned i = 0; i < d->n_nodes && master && fdom_gate(d); i++) {
@@ -418,6 +421,8 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	case CLU_EV_START:
 		d->self = ev->u.start.nodeid;
 		d->origin = ev->u.start.incarnation;
+		if (d->conf)
+			fdom_lease_config(d);
 		break;
 	case CLU_EV_VIEW:
 		fdom_on_view(d, &ev->u.view);
@@ -455,7 +460,10 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 		fdom_runs_again(d);
 		break;
 	case CLU_EV_DEVICE:
-		fdom_on_silent(d, &ev->u.device);
+		if (ev->u.device.what == FDOM_DEVICE_ARM)
+			fdom_on_armed(d, &ev->u.device);
+		else
+			fdom_on_silent(d, &ev->u.device);
 		break;
 	case CLU_EV_STORED:
 	case CLU_NEVENTS:
@@ -470,6 +478,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	fdom_victims_only(d);
 	fdom_expel_progress(d);
 	fdom_pair_progress(d);
+	fdom_lease_progress(d);
 	fdom_runs_check(d);
 	d->overtaken = false;
 	fdom_runs_start(d);

@@ -15,7 +15,8 @@
  *
  * Files: fenced_core.c (events), fenced_view.c (membership, snapshot),
  * fenced_apply.c (messages), fenced_victims.c, fenced_run.c (agents), fenced_restore.c, fenced_yield.c, fenced_absent.c,
- * fenced_expel.c, fenced_pair.c, fenced_prepare.c, fenced_request.c, fenced_news.c. What to run for a node: clu_fence_plan.h.
+ * fenced_expel.c, fenced_pair.c, fenced_lease.c,
+ * fenced_prepare.c, fenced_request.c, fenced_news.c. What to run for a node: clu_fence_plan.h.
  */
 #ifndef FENCED_CORE_H
 #define FENCED_CORE_H
@@ -30,6 +31,7 @@ struct fdom_options {
 	bool skip_undefined;		/* no startup fencing of nodes without a method */
 	int64_t post_join_delay_s;	/* FDOM_UNSET, -1 = for ever */
 	int64_t post_fail_delay_s;
+	const char *reset_file;		/* takes the reason of a reset by the watchdog; may be NULL */
 	uint64_t boot;			/* not 0, and another one after each boot of this machine */
 	/*
 	 * Finds the program of an agent, as clu_path_agent("fence", ...) does. The
@@ -41,8 +43,13 @@ struct fdom_options {
 	bool (*can_prepare)(const char *path);
 };
 
-/* The one DEVICE event. Its data are the ids (uint32_t) of all nodes that seem silent now (fenced_silence.h). */
-enum fdom_device { FDOM_DEVICE_SILENT };
+enum fdom_device {
+	FDOM_DEVICE_SILENT,	/* event. data: the ids (uint32_t) of all nodes that seem silent now (fenced_silence.h) */
+	/* action. data: the path of the watchdog, id: its time-out in ms. Answered by an event: result, and the reason as data */
+	FDOM_DEVICE_ARM,
+	FDOM_DEVICE_FEED,	/* action: feed the watchdog, if the clock is still before `id` */
+	FDOM_DEVICE_DISARM,
+};
 
 struct fdom;
 

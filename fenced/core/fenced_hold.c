@@ -51,5 +51,8 @@ const char *fdom_holder(const struct fdom *d)
 	for (unsigned i = 0; i < FDOM_MAX_HOLDS && fdom_is_member(d); i++)
 		if (d->holds[i].client && !CLU_PLANTED(FENCED_LEAVES_HELD))
 			return d->holds[i].who;
+	/* Its watchdog is all that stands between a frozen service and that service's start elsewhere. */
+	if (fdom_is_member(d) && d->lease.state == FDOM_DOG_ARMED && d->services)
+		return FDOM_HELD_BY_SERVICE;
 	return NULL;
 }

@@ -27,6 +27,18 @@ static const struct fdom_node *ahead(const struct fdom *d)
 	return NULL;
 }
 
+static void lease_text(const struct fdom *d, const struct fdom_node *n, char *ret, size_t size)
+{
+	uint64_t start_ms = fdom_lease_start(d, n), end_ms = start_ms + fdom_lease_wait(d, n);
+	const char *last = n->v.attempts ? "; last attempt of the other methods: " : "", *text = n->v.attempts ? n->v.text : "";
+
+	if (start_ms == CLU_NEVER)
+		snprintf(ret, size, "its watchdog counts only while fenced runs on a majority of the nodes%s%s", last, text);
+	else
+		snprintf(ret, size, "its watchdog has reset it within %llu s%s%s",
+			(unsigned long long)(end_ms > d->now_ms ? (end_ms - d->now_ms + 999) / 1000 : 1), last, text);
+}
+
 /* What a victim waits for, as far as this node knows. */
 static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret, size_t size)
 {
@@ -43,6 +55,8 @@ static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret
 	else if (v->state == FDOM_V_FENCING && server)
 		snprintf(ret, size, "gnbd_serv on %s may still have writes of it; look there with gnbd_export -L, and if the "
 			"server or its disk hangs: fence_node %s", fdom_name(d, server), fdom_name(d, server));
+	else if (v->state != FDOM_V_WAITING && fdom_lease_wait(d, n))
+		lease_text(d, n, ret, size);
 	else if (v->state == FDOM_V_FENCING)
 		snprintf(ret, size, "%s runs its fence agent%s%s", fdom_name(d, v->fencer),
 			v->attempts ? "; last attempt: " : "", v->attempts ? v->text : "");
@@ -153,6 +167,7 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 		return;
 	o->member = n->member;
 	o->present = n->present;
+	o->watchdog_ms = n->member || n->v.state != FDOM_V_NONE ? fdom_lease_wait(d, n) : 0;
 	o->alarm = (char *)n->alarm;
 	o->victim = n->v.state != FDOM_V_NONE;
 	if (n->member)
@@ -201,7 +216,8 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 	w->n.wait_state = (char *)wait_state(d);
 	w->n.quorate = d->quorate;
 	w->n.quorum_seq = d->quorum_ring.seq;
-	w->n.counting = d->counting || !fdom_gate(d);
+	w->n.counting = d->counting || !fdom_gate(d) || fdom_lease_obstacle(d);
+	w->n.watchdog = (char *)(fdom_is_member(d) && fdom_lease_obstacle(d) ? fdom_lease_obstacle(d) : d->lease.error);
 	w->n.complete = d->complete;
 	w->n.origin = d->origin;
 	w->n.nodeid = d->self;
@@ -253,6 +269,9 @@ void fdom_dump(const void *core, struct clu_buf *ret)
 		(unsigned long long)d->view_ring.seq, d->quorum_ring.rep, (unsigned long long)d->quorum_ring.seq,
 		d->want_member, d->stateful, d->leaving, d->shutdown, (long long)d->post_join_s,
 		(long long)d->post_fail_s, d->agent_timeout_s, d->conf != NULL, (unsigned long long)d->ignored);
+	if (d->lease.bound)
+		clu_buf_printf(ret, "lease state=%d wanted=%d expired=%d left_ms=%lld\n", (int)d->lease.state, d->lease.wanted,
+			d->lease.expired, (long long)(d->lease.until_ms - d->now_ms));
 	if (d->pair.on)
 		clu_buf_printf(ret, "pair first=%u give=%d leads=%d services=%u\n", d->first, (int)d->pair.give, d->pair.leads,
 			d->services);

@@ -5,6 +5,7 @@
 
 #include "clu_conf.h"
 #include "clu_fence_plan.h"
+#include "clu_fence_lease.h"
 #include "clu_out.h"
 #include "fenced.pb-c.h"
 #include "fenced_core.h"
@@ -13,6 +14,7 @@
 #define FDOM_TEXT 512
 #define FDOM_MAX_PENDING 64
 #define FDOM_MAX_HOLDS 8
+#define FDOM_HELD_BY_SERVICE "a-frozen-or-failed-service"
 #define FDOM_RETRY_FIRST_MS 1000
 #define FDOM_RETRY_MAX_MS 30000
 #define FDOM_YIELD_MS 15000	/* an agent has ended by then: TERM, 5 s, KILL */
@@ -54,6 +56,8 @@ struct fdom_victim {
 	uint64_t due_ms;		/* not before; CLU_NEVER with an unbounded delay */
 	uint64_t history_ms;		/* it is back, new or from another side of a split: until then its word is waited for */
 	uint64_t pair_ms;		/* two_node: until then it may be fencing us */
+	uint64_t seen_ms;		/* since when we know it as a victim */
+	bool lease_over;		/* we have confirmed its reset */
 	bool joindelay;			/* due_ms comes from post_join_delay, or was lengthened by it */
 	bool gone_sent;
 	bool begun;			/* we sent START, its outcome is not delivered yet */
@@ -90,6 +94,12 @@ struct fdom_node {
 	uint64_t off_boot;	/* the boot that a power device claims to have ended, until the node is heard again */
 	char alarm[320];
 	uint32_t services;	/* not replicated: active there, by its last message */
+	uint32_t wait_ms;	/* what it has promised about its watchdog; 0 = nothing */
+	struct fdom_renewal {	/* not replicated */
+		uint64_t stamp_ms;	/* its newest one, for us to acknowledge */
+		uint64_t acked_ms;	/* our newest one that it has acknowledged */
+		bool bound;
+	} renewal;
 	struct fdom_expulsion expel;
 	struct fdom_victim v;
 	struct fdom_done done;
@@ -115,6 +125,7 @@ struct fdom_run {
 	uint64_t said_ms;
 	bool heard;		/* ... in the present step */
 	bool early;		/* ... where it does not count: it is said again with the next view, or after a while */
+	bool by_lease;		/* the victim has a watchdog method: if nothing else has failed, the run waits for its end */
 	bool restoring;		/* the victim is off and reported; outlets are switched on again */
 	struct fdom_outlet outlets[FENCE_MAX_DEVICES];
 	uint64_t begun_ms, begun_us;
@@ -152,6 +163,29 @@ struct fdom_pair {
 	enum { FDOM_GIVE_NONE, FDOM_GIVE_SENT, FDOM_GIVE_DELIVERED } give;
 	bool leads;		/* we lost the peer, and did not wait */
 	bool services_due;
+};
+
+struct fdom_lease {
+	/* From cluster.conf. */
+	struct fdom_voter {
+		uint32_t nodeid, votes;
+		uint32_t wait_ms;	/* 0: it has no watchdog method */
+	} voters[CLU_MAX_NODES];
+	unsigned n_voters;
+	uint32_t votes;
+	uint32_t period_ms;	/* the shortest that a node needs; 0: no node has a watchdog method */
+	bool wanted;		/* this node has one */
+	struct fence_lease own;	/* without its device, ... */
+	char device[256];	/* ... which outlives the document */
+	/* This node. */
+	enum { FDOM_DOG_OFF, FDOM_DOG_ARMING, FDOM_DOG_ARMED } state;
+	bool bound;		/* the others may rely on its watchdog */
+	bool expired;
+	bool under_way;		/* our RENEW */
+	uint64_t changed_ms;	/* earlier stamps were sent under other settings */
+	uint64_t until_ms;	/* the end of the lease */
+	uint64_t renew_ms, feed_ms, arm_ms;	/* when each is due */
+	char error[320];	/* why the watchdog could not be armed */
 };
 
 struct fdom {
@@ -215,6 +249,7 @@ struct fdom {
 	struct fdom_hold holds[FDOM_MAX_HOLDS];
 	struct fdom_storage storage;
 	struct fdom_pair pair;
+	struct fdom_lease lease;
 	uint32_t services;	/* active on this node, by rgmanager's last report */
 	uint64_t end_ms;	/* we outlived a power fencing, and end then; 0 = no, CLU_NEVER = done */
 	uint64_t ignored;	/* messages and requests that meant nothing in their state */
@@ -288,6 +323,19 @@ uint64_t fdom_pair_lost(struct fdom *d, const struct fdom_node *n);	/* n: still 
 uint32_t fdom_pair_first(const struct fdom *d);			/* for the news */
 void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
 void fdom_pair_progress(struct fdom *d);
+
+/* fenced_lease.c */
+void fdom_lease_config(struct fdom *d);
+uint32_t fdom_lease_promise(const struct fdom *d);		/* FdomMessage.wait_ms */
+const char *fdom_lease_obstacle(const struct fdom *d);		/* why this node may run nothing; NULL: it may */
+void fdom_lease_left(struct fdom *d);				/* this node has left the domain in order */
+void fdom_on_armed(struct fdom *d, const struct clu_device *said);
+void fdom_on_renew(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+uint32_t fdom_lease_wait(const struct fdom *d, const struct fdom_node *n);	/* 0: its watchdog does not count */
+/* Since when a majority knows the victim; CLU_NEVER: there is no majority. */
+uint64_t fdom_lease_start(const struct fdom *d, const struct fdom_node *victim);
+void fdom_lease_progress(struct fdom *d);
+uint64_t fdom_lease_deadline(const struct fdom *d);
 
 /* fenced_absent.c */
 void fdom_absent_lost(struct fdom *d, uint64_t ring_seq);	/* quorum was lost, which this ring had */

@@ -52,6 +52,7 @@ static void send_join(struct fdom *d, uint64_t token)
 	m.kind = HAWSER__FDOM_KIND__FDOM_JOIN;
 	m.token = token;
 	m.boot = d->opt.boot;
+	m.wait_ms = fdom_lease_promise(d);
 	m.view_no = d->view_no;
 	m.absent = absent;
 	m.n_absent = fdom_absent_nodes(d, absent);
@@ -115,6 +116,11 @@ static void leave(struct fdom *d, const struct clu_request *r)
 	const char *holder = fdom_holder(d);
 	char why[FDOM_TEXT];
 
+	if (holder && !strcmp(holder, FDOM_HELD_BY_SERVICE)) {
+		fdom_news_reply(d, r->client, -EPERM, "a frozen or failed service still runs here, and needs this node's watchdog; "
+			"start rgmanager, and disable or move that service");
+		return;
+	}
 	if (holder) {
 		snprintf(why, sizeof(why), "%s runs on this node: its services would not be fenced for; stop it first: systemctl stop %s",
 			holder, holder);

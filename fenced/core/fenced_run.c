@@ -88,6 +88,13 @@ static bool method_can_run(struct fdom *d, struct fdom_run *r)
 		run_log(r, NULL, fence_error_text(m->error), m->flaw);
 		return false;
 	}
+	/* fenced_lease.c waits for a watchdog, beside the methods that follow. */
+	if (m->cuts == FENCE_CUTS_WATCHDOG) {
+		r->by_lease = run_victim(d, r) && fdom_lease_wait(d, run_victim(d, r));
+		if (!r->by_lease)
+			run_log(r, m->steps, "fence_watchdog", "the node has not armed its watchdog");
+		return false;
+	}
 	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps && !s->restore; s++) {
 		if (s->error) {
 			run_log(r, s, fence_error_text(s->error), "");
@@ -222,7 +229,7 @@ static bool may_begin(const struct fdom *d)
 static void run_begin(struct fdom *d, struct fdom_run *r)
 {
 	r->held = false;
-	if (!run_advance(d, r))
+	if (!run_advance(d, r) && (!r->by_lease || *r->log))
 		run_failed(d, r, r->log, false);
 }
 
@@ -351,6 +358,12 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 	}
 }
 
+/* A new cluster.conf has taken away the watchdog that the run waits for. */
+static bool waits_in_vain(struct fdom *d, const struct fdom_run *r)
+{
+	return !r->held && !r->child && !fdom_lease_wait(d, run_victim(d, r));
+}
+
 void fdom_runs_check(struct fdom *d)
 {
 	bool may = fdom_is_master(d) && d->quorate && !d->leaving && !d->overtaken;
@@ -358,11 +371,11 @@ void fdom_runs_check(struct fdom *d)
 	for (unsigned i = 0; i < FDOM_MAX_NODES; i++) {
 		struct fdom_run *r = &d->runs[i];
 
-		if (!r->used || r->killed || r->restoring || (may && run_victim(d, r)) ||
+		if (!r->used || r->killed || r->restoring || (may && run_victim(d, r) && !waits_in_vain(d, r)) ||
 			CLU_PLANTED(FENCED_AGENT_GOES_ON))
 			continue;
 		r->killed = true;
-		if (r->held)
+		if (!r->child)
 			run_failed(d, r, "the fence agent was stopped", true);
 		else
 			clu_out_kill(d->out, r->child);

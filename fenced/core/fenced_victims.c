@@ -134,6 +134,7 @@ void fdom_victim_add(struct fdom *d, struct fdom_node *n, enum fdom_reason reaso
 		.seq = ++d->seq,
 		.gone = reason == FDOM_R_NODE || reason == FDOM_R_STARTUP || reason == FDOM_R_ABSENT,
 		.since_us = d->wall_us,
+		.seen_ms = d->now_ms,
 	};
 	if (reason == FDOM_R_REQUEST)
 		fdom_expel_aim(d, n);

@@ -88,6 +88,7 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 
 	n->present = n->yields = n->serves = false;
 	n->services = 0;
+	n->renewal = (struct fdom_renewal) { 0 };
 	fdom_expel_left(d, n, how);
 	d->changed = true;
 	if (how == CLU_LEFT_CLEAN) {
@@ -282,6 +283,7 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->yields = n->yields;
 	s->serves = n->serves;
 	s->boot = n->boot;
+	s->wait_ms = n->wait_ms;
 	s->off_boot = n->off_boot;
 	s->alarm = (char *)n->alarm;
 	s->done_power = (char *)n->done.power;
@@ -335,11 +337,11 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 	*n = (struct fdom_node) {
 		.nodeid = s->nodeid, .incarnation = s->incarnation, .present = s->present,
 		.member = s->member, .external = s->external, .standing = s->standing, .serves = s->serves,
-		.boot = s->boot, .off_boot = s->off_boot,
+		.boot = s->boot, .off_boot = s->off_boot, .wait_ms = s->wait_ms,
 		.here_ms = d->now_ms, .yields = s->yields, .yield_ms = d->now_ms + FDOM_YIELD_MS,
 		.v = { .state = s->victim_state < FDOM_NVSTATES ? s->victim_state : FDOM_V_WAITING,
 			.reason = s->victim_reason < FDOM_NREASONS ? s->victim_reason : FDOM_R_REQUEST,
-			.seq = s->victim_seq, .gone = s->victim_gone, .fencer = s->fencer,
+			.seq = s->victim_seq, .gone = s->victim_gone, .seen_ms = d->now_ms, .fencer = s->fencer,
 			.attempts = s->attempts, .since_us = s->since_us, .started_us = s->started_us },
 		.done = { .how = s->done_how < FDOM_NHOWS ? s->done_how : FDOM_H_NONE,
 			.master = s->done_master, .seq = s->done_seq, .done_us = s->done_us,
@@ -382,7 +384,7 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m)
 	d->master = s->master;
 	d->first = s->first;
 	d->pair.give = FDOM_GIVE_NONE;
-	d->pair.leads = false;
+	d->pair.leads = d->lease.under_way = false;
 	d->complete = s->complete;
 	d->view_no = s->view_no;
 	d->count_no = s->count_no;

@@ -10,6 +10,7 @@
 #include "clu_shell.h"
 #include "fenced_core.h"
 #include "fenced_watch.h"
+#include "fenced_watchdog.h"
 
 #define MAX_DELAY_S 86400
 
@@ -108,6 +109,7 @@ static void *core_new(void *opt_ctx, const char **why)
 {
 	struct fdom *d;
 
+	options.reset_file = fenced_watchdog_reset_file();
 	options.boot = read_boot();
 	options.find_agent = find_agent;
 	options.can_prepare = can_prepare;

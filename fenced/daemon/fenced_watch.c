@@ -20,6 +20,7 @@
 #include "cman_knet.h"
 #include "fenced_core.h"
 #include "fenced_silence.h"
+#include "fenced_watchdog.h"
 
 #define CONNECT_MS 500
 #define SHORTEST_MS 20
@@ -142,6 +143,7 @@ static void *watch_open(struct clu_shell *s, void *loop, void *opt_ctx, const ch
 {
 	int pair[2];
 
+	fenced_watchdog_report_reset();
 	*why = "the token cannot be watched: this machine is short of descriptors, threads or memory; free some";
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair) < 0)
 		return NULL;
@@ -155,5 +157,9 @@ static void *watch_open(struct clu_shell *s, void *loop, void *opt_ctx, const ch
 	return NULL;
 }
 
-/* The core asks nothing of this device. */
-const struct clu_device_ops fenced_watch_ops = { .open = watch_open, .close = watch_close };
+static void watch_act(void *device, uint32_t what, uint64_t id, const void *data, size_t len)
+{
+	fenced_watchdog_act(watch.shell, what, id, data);
+}
+
+const struct clu_device_ops fenced_watch_ops = { .open = watch_open, .act = watch_act, .close = watch_close };

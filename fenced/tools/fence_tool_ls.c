@@ -39,6 +39,11 @@ void fence_tool_print(FILE *f, const Hawser__FencedNews *news, bool all_nodes, u
 	for (size_t i = 0; i < news->n_members; i++)
 		fprintf(f, "%u ", news->members[i]);
 	fprintf(f, "\n");
+	if (*news->watchdog)
+		fprintf(f, "watchdog      %s\n", news->watchdog);
+	for (size_t i = 0; !*news->watchdog && i < news->n_nodes; i++)
+		if (news->nodes[i]->nodeid == news->nodeid && news->nodes[i]->watchdog_ms)
+			fprintf(f, "watchdog      armed; fences this node in %u s\n", (news->nodes[i]->watchdog_ms + 999) / 1000);
 	if (news->first)
 		fprintf(f, "fences first  %u\n", news->first);
 	for (size_t i = 0; i < news->n_nodes; i++)
@@ -111,12 +116,13 @@ json_t *fence_tool_json(const Hawser__FencedNews *news)
 	for (size_t i = 0; i < news->n_nodes; i++) {
 		const Hawser__FencedNode *n = news->nodes[i];
 
-		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b, s:s*}", "nodeid", (int)n->nodeid,
+		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b, s:s*, s:o*}", "nodeid", (int)n->nodeid,
 			"name", n->name, "member", n->member, "present", n->present, "victim", n->victim,
-			"alarm", *n->alarm ? n->alarm : NULL));
+			"alarm", *n->alarm ? n->alarm : NULL, "watchdog_ms", n->watchdog_ms ? json_integer(n->watchdog_ms) : NULL));
 	}
-	return json_pack("{s:i, s:b, s:b, s:b, s:i, s:s, s:i, s:o, s:o, s:o, s:o, s:o*}", "nodeid", (int)news->nodeid,
+	return json_pack("{s:i, s:b, s:b, s:b, s:i, s:s, s:i, s:o, s:o, s:o, s:o, s:o*, s:s*}", "nodeid", (int)news->nodeid,
 		"joined", news->joined, "quorate", news->quorate, "complete", news->complete, "master", (int)news->master,
 		"wait_state", news->wait_state, "victim_now", (int)news->victim_now, "members", members,
-		"victims", victims, "last", done, "nodes", nodes, "first", news->first ? json_integer(news->first) : NULL);
+		"victims", victims, "last", done, "nodes", nodes, "first", news->first ? json_integer(news->first) : NULL,
+		"watchdog_error", *news->watchdog ? news->watchdog : NULL);
 }

@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "clu_planted.h"
+#include "clu_fence_lease.h"
 
 #define STEPS_PER_DEVICE 2 /* a cut and its restore, or a condition and its cut */
 
@@ -308,7 +309,11 @@ static void find_device_flaw(struct builder *b, unsigned i)
 	bool only_supplies = b->m->cuts == FENCE_CUTS_POWER && !has_cut(b, FENCE_AGENT_MACHINE);
 	struct fence_method *m = b->m;
 
-	if (overridden && cuts_of(d) && is_used_by_another(b, d))
+	if (kind == FENCE_AGENT_WATCHDOG && b->n > 1)
+		snprintf(m->flaw, sizeof(m->flaw), "the watchdog \"%.60s\" shares its method; give it a method of its own", name);
+	else if (kind == FENCE_AGENT_WATCHDOG)
+		(void)fence_lease_read(d, &(struct fence_lease){ 0 }, m->flaw, sizeof(m->flaw));
+	else if (overridden && cuts_of(d) && is_used_by_another(b, d))
 		snprintf(m->flaw, sizeof(m->flaw), "%s=\"%.40s\" of the <fencedevice> \"%.60s\" replaces this node's own, so the "
 						   "wrong machine would be switched; remove it there",
 			overridden, fence_device_param(d, overridden), name);

@@ -158,6 +158,8 @@ static const char *fence_wait(const struct rg *rg)
 		return "fenced on this node has not answered yet; start fenced if it does not run";
 	if (!rg->fence->joined)
 		return "it waits for this node to join the fence domain: fence_tool join";
+	if (rg->fence->counting && *rg->fence->watchdog)
+		return rg->fence->watchdog;
 	/* Also when it still speaks of an earlier ring: whoever was lost with that is no victim yet. */
 	if (rg->fence->counting || (rg->fence->quorum_seq &&
 		(rg->fence->quorum_seq < rg->quorum_ring.seq || rg->fence->quorum_seq < rg->view_ring.seq)))

@@ -189,7 +189,7 @@ void sim_node_boot(struct sim_world *w, unsigned node)
 		return;
 	n->power = n->corosync = true;
 	n->hung = n->leaving = false;
-	n->mono_ms = 0;
+	n->mono_ms = n->watchdog_us = 0;
 	n->boot = ++w->boots;
 	memset(n->child, 0, sizeof(n->child));
 	n->booted_us = w->now_us;

@@ -21,6 +21,7 @@
 #include "sim_signs.h"
 #include "sim_trace.h"
 #include "sim_types.h"
+#include "sim_watchdog.h"
 
 static void fire_timer(struct sim_world *w, struct sim_event *e);
 #define SIM_UNANSWERED UINT64_MAX	/* the client of a report, whose answer does not matter */
@@ -396,6 +397,8 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		/* The processes that rgmanager watches are not played: its checks find what has died. */
 		else if (k == SIM_QDISKD)
 			sim_qdisk_act(w, n->id, a);
+		else if (k == SIM_FENCED)
+			sim_watchdog_act(w, n->id, a);
 		break;
 	case CLU_NACTIONS:
 	default:

@@ -172,6 +172,7 @@ struct sim_node {
 	struct sim_file *disk;
 	unsigned disk_state;	/* enum sim_disk_state */
 	struct sim_power pw;
+	uint64_t watchdog_us, watchdog_timeout_us;	/* when it fires; 0: not armed */
 	unsigned agents;	/* enum sim_agents_state */
 	struct sim_res *res;
 	bool has_conf;		/* its ccsd has put a document in force */

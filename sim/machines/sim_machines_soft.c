@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "sim_machines_soft.h"
 
+#include "sim_watchdog.h"
+
 #define MS 1000u
 #define SECOND_US (1000u * MS)
 #define LOOK_US (500u * MS)	/* how often it is looked whether a daemon has ended */
@@ -42,7 +44,8 @@ bool sim_run_pause(struct sim_world *w, const struct sim_fault *f)
 	if (!n->power || n->hung)
 		return false;
 	sim_node_hang(w, f->node, f->num[0]);
-	sim_clock_ahead(w, f->node, f->num[1] / 1000);
+	if (!sim_watchdog_is_used(w))
+		sim_clock_ahead(w, f->node, f->num[1] / 1000);
 	return true;
 }
 

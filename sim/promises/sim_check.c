@@ -206,7 +206,10 @@ static void fenced_sent(struct sim_world *w, unsigned node, const void *data, si
 {
 	Hawser__FdomMessage *m = hawser__fdom_message__unpack(NULL, len, data);
 
-	if (m && m->kind == HAWSER__FDOM_KIND__FDOM_DONE) {
+	if (m && m->kind == HAWSER__FDOM_KIND__FDOM_DONE && !strcmp(m->agent, "fence_watchdog")) {
+		sim_promise_s2_reset_is_over(w, sim_node_index(w, m->nodeid));
+		sim_check_acked(w, sim_node_index(w, m->nodeid));
+	} else if (m && m->kind == HAWSER__FDOM_KIND__FDOM_DONE) {
 		sim_promise_s2_word_is_true(w, node, sim_node_index(w, m->nodeid));
 		sim_promise_s2_off_is_off(w, node, sim_node_index(w, m->nodeid));
 	}

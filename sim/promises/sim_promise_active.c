@@ -79,3 +79,15 @@ void sim_promise_s2_off_is_off(struct sim_world *w, unsigned by, unsigned victim
 	if (n->power && n->boot == ((const struct rules *)w->rules)->verdict[by][victim].boot)
 		sim_fail(w, "S2: node %u is called fenced, and it runs on", victim);
 }
+
+/* S2: a node whose lease is called over has been reset, or has never run anything since its start. */
+void sim_promise_s2_reset_is_over(struct sim_world *w, unsigned victim)
+{
+	const struct rules *r = w->rules;
+
+	for (unsigned i = 0; i < r->n_res; i++)
+		if (r->res[i].active & SIM_BIT(victim))
+			sim_fail(w, "S2: node %u is called reset, and %s is active there", victim, r->res[i].name);
+	if (w->node[victim].power && w->node[victim].watchdog_us)
+		sim_fail(w, "S2: node %u is called reset, and its watchdog has not fired", victim);
+}

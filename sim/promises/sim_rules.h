@@ -142,6 +142,7 @@ struct rules {
 void sim_promise_s1_once(struct sim_world *w, const struct resource *s);
 void sim_promise_s2_not_before_fenced(struct sim_world *w, const struct resource *s, unsigned on);
 void sim_promise_s2_word_is_true(struct sim_world *w, unsigned by, unsigned victim);
+void sim_promise_s2_reset_is_over(struct sim_world *w, unsigned victim);
 void sim_promise_s2_off_is_off(struct sim_world *w, unsigned by, unsigned victim);
 void sim_promise_s1_quorum_first(struct sim_world *w, const struct resource *s, unsigned on);
 

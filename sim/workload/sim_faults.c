@@ -17,6 +17,7 @@
 #include "sim_requests.h"
 #include "sim_signs.h"
 #include "sim_types.h"
+#include "sim_watchdog.h"
 
 #define MS 1000u
 #define SECOND (1000u * MS)
@@ -267,6 +268,7 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "cman", .args = { SIM_ARG_ON, SIM_ARG_CHOICE, SIM_ARG_FLAG }, .choices = sim_cman_verbs, .flag = "unprivileged",
 		.run = sim_run_cman },
 	{ .name = "router", .args = { SIM_ARG_NODE, SIM_ARG_CHOICE }, .choices = sim_router_states, .run = sim_run_router },
+	{ .name = "drift", .args = { SIM_ARG_NODE, SIM_ARG_NUMBER }, .run = sim_run_drift },
 	{ .name = "sign", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_sign },
 };
 

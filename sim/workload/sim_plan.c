@@ -10,6 +10,7 @@
 #include "sim_dlm.h"
 #include "sim_qdisk.h"
 #include "sim_signs.h"
+#include "sim_watchdog.h"
 
 #define MS 1000u
 #define SALT_OF_PLANS 1
@@ -108,6 +109,7 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	sim_deaf_draw(ret, seed);
 	sim_dlm_draw(ret, seed, (with & SIM_WITH_DLM) != 0);
 	sim_signs_draw(ret, seed, (with & SIM_WITH_SIGNS) != 0);
+	sim_watchdog_draw(ret, seed, (with & SIM_WITH_WATCHDOG) != 0);
 }
 
 void sim_plan_free(struct sim_plan *p)

@@ -18,7 +18,7 @@ TABLES = {"ccsd_opts": "ccsd",
           "daemon_opts": "fence_daemon", "rows": "quorumd", "heuristic_rows": "heuristic", "cman_opts": "cman",
           "export_opts": "export", "agents_opts": "fence_daemon"}
 NODES = {"m->cman": "cman", "m->totem": "totem", "m.totem": "totem", "cn->xml": "clusternode", "xml": "multicast",
-         'clu_node_child(first, "altname")': "altname", "i": "interface"}
+         'clu_node_child(first, "altname")': "altname", "i": "interface", "qd": "qdevice"}
 KEYS = {"totem_keys": "totem", "link_keys": "interface"}
 # An argument of a call, itself a call perhaps.
 ARGUMENT = r'(?:[^(),]|\((?:[^()]|\([^()]*\))*\))+'

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A pair with corosync-qnetd as its third vote survives the loss of each of the three machines."""
+import os
 import subprocess
 import time
 
@@ -8,6 +9,7 @@ from hawserlab import lab_cluster, lab_conf, lab_state, lab_witness, wait_for
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager")
 W = "service:w"
+LONG = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")), reason="release tier: HAWSER_VM_ROUNDS=1")
 QDEVICE = '<qdevice host="10.77.2.101" tls="off"/>'  # in the namespace of the BMCs
 TWO_NODE = '<cman two_node="1" expected_votes="1"/>'
 
@@ -33,7 +35,8 @@ def update(cluster, old, new):
 
 @pytest.fixture(name="cluster", scope="module")
 def pair_that_gets_a_third_vote():
-    conf = lab_conf.cluster_conf(2, cman=TWO_NODE, post_join_delay=60, rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+    conf = lab_conf.cluster_conf(2, cman=TWO_NODE, post_join_delay=60,
+                                 rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
     cluster = lab_cluster.make(2, conf, scripts=["w"], boot_delay=1)
     with cluster.lab:
         cluster.qnetd = start_qnetd(cluster.lab)
@@ -63,7 +66,7 @@ def test_corosync_qdevice_is_started_again(cluster):
     wait_status(cluster, "Total votes: 3")
 
 
-@pytest.mark.parametrize("number", [1, 2])
+@pytest.mark.parametrize("number", [1, pytest.param(2, marks=LONG)])
 def test_the_loss_of_a_node(cluster, number):
     victim, other = cluster.lab.nodes[number - 1], cluster.lab.nodes[2 - number]
     other.run("clusvcadm", "-r", "w", "-m", victim.name, timeout=30)
@@ -74,6 +77,7 @@ def test_the_loss_of_a_node(cluster, number):
     wait_status(cluster, "Total votes: 3")
 
 
+@LONG
 def test_one_side_of_a_split_fences(cluster):
     n1, n2 = cluster.lab.nodes
     when = time.time()

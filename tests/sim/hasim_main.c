@@ -12,10 +12,10 @@
 
 static void usage(FILE *f)
 {
-	fputs("usage: hasim seed N [--trace] [--script] [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [--signs] [-o FILE]\n"
+	fputs("usage: hasim seed N [--trace] [--script] [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [--signs] [--watchdog] [-o FILE]\n"
 	      "       hasim run FILE [--trace]\n"
-	      "       hasim shrink N|FILE [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [--signs] [-o FILE]\n"
-	      "       hasim explore --seeds A..B [--nodes N] [--qdisk] [--cmand] [--dlm] [--signs] [--jobs N] [--json]\n"
+	      "       hasim shrink N|FILE [--nodes N] [--faults N] [--qdisk] [--cmand] [--dlm] [--signs] [--watchdog] [-o FILE]\n"
+	      "       hasim explore --seeds A..B [--nodes N] [--qdisk] [--cmand] [--dlm] [--signs] [--watchdog] [--jobs N] [--json]\n"
 	      "\n"
 	      "  seed      runs the history of a seed\n"
 	      "  run       runs a script (the lines it may have: sim/script/sim_script.h)\n"
@@ -26,6 +26,7 @@ static void usage(FILE *f)
 	      "  --cmand   with cmand (else some seeds have it)\n"
 	      "  --dlm     with dlmd and programs that take locks\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
+	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
 	      "  --trace   prints what happens, a line each\n"
 	      "  --script  does not run the seed, writes its script\n"
 	      "  -o FILE   where a script goes (standard output)\n"
@@ -114,6 +115,7 @@ int main(int argc, char **argv)
 		{ "qdisk", no_argument, NULL, 'q' },
 		{ "cmand", no_argument, NULL, 'c' },
 		{ "signs", no_argument, NULL, 'g' },
+		{ "watchdog", no_argument, NULL, 'W' },
 		{ "dlm", no_argument, NULL, 'l' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 }
@@ -170,6 +172,9 @@ int main(int argc, char **argv)
 			break;
 		case 'g':
 			o.with |= SIM_WITH_SIGNS;
+			break;
+		case 'W':
+			o.with |= SIM_WITH_WATCHDOG;
 			break;
 		case 'l':
 			o.with |= SIM_WITH_DLM;

@@ -31,6 +31,8 @@ const struct sim_bug sim_bugs[] = {
 	BUG(FENCED_STAYS_MEMBER, "case", "a node that was declared fenced stays in the cluster"),
 	BUG(FENCED_EXPELS_LATER_BOOT, "case", "an expulsion outlives the ring in which it was decided"),
 	BUG(FENCED_PAIR_BOTH_FIRST, "case", "each node of a pair fences without waiting"),
+	BUG(FENCED_VICTIM_RENEWS, "case", "the renewals of a victim are acknowledged"),
+	BUG(FENCED_LEASE_WITHOUT_TIMEOUT, "case", "a victim counts as reset when its lease ends"),
 	BUG(GROUP_MESSAGE_BEFORE_VIEW, "view", "a message is applied before the view that admits its sender"),
 	BUG(GROUP_MESSAGE_BEFORE_STATE, "view same", "a newcomer applies messages before it has the state"),
 	BUG(GROUP_LIGHTER_WINS, "view", "the side of a split that has done nothing keeps its state"),

@@ -60,6 +60,8 @@ struct fw_node {
 	char reply_why[256];
 	Hawser__FencedNews *news;
 	uint32_t killed_node;
+	bool armed;		/* its watchdog */
+	uint64_t fed_ms;
 	bool fatal, exited;
 };
 

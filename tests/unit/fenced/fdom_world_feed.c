@@ -31,7 +31,7 @@ static void check_note(struct fw_node *n, const struct clu_action *a)
 		return;
 	field(a->u.note.fields, "nodeid=", id, sizeof(id));
 	field(a->u.note.fields, "how=", how, sizeof(how));
-	if (strcmp(how, "member"))
+	if (strcmp(how, "member") && !strstr(a->u.note.fields, "agent=fence_watchdog"))
 		assert_true(n->w->succeeded[atoi(id)] > 0);
 }
 
@@ -110,6 +110,10 @@ static void carry_out(struct fw_node *n, const struct clu_action *a)
 	case CLU_ACT_KILL_NODE:
 		n->killed_node = a->u.node.nodeid;
 		break;
+	case CLU_ACT_DEVICE:
+		n->armed = a->u.device.what != FDOM_DEVICE_DISARM;
+		n->fed_ms = n->w->now_ms;
+		break;
 	case CLU_ACT_LEAVE:
 		n->w->how[n->id] = CLU_LEFT_CLEAN;
 		n->exited = true;
@@ -124,7 +128,6 @@ static void carry_out(struct fw_node *n, const struct clu_action *a)
 	case CLU_ACT_JOIN:
 	case CLU_ACT_FENCE:
 	case CLU_ACT_CONFIG:
-	case CLU_ACT_DEVICE:
 	case CLU_NACTIONS:
 		fail();
 	}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "fenced_watchdog.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/watchdog.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "clu_log.h"
+#include "clu_path.h"
+#include "clu_store.h"
+#include "fenced_ask.h"
+#include "fenced_core.h"
+
+static int dog = -1;
+
+static void disarm(void)
+{
+	int option = WDIOS_DISABLECARD;
+
+	if (dog < 0)
+		return;
+	if (ioctl(dog, WDIOC_SETOPTIONS, &option) < 0 && errno == EBUSY)
+		clu_log(CLU_CRIT, "the watchdog cannot be stopped, and resets this node; load its driver with nowayout=0");
+	(void)!write(dog, "V", 1);
+	close(dog);
+	dog = -1;
+}
+
+/* What counts is what the driver reports, not what it was asked for. */
+static int verify(int timeout_s, char *why, size_t size)
+{
+	struct watchdog_info info = { 0 };
+	int has_s = timeout_s;
+
+	if (ioctl(dog, WDIOC_GETSUPPORT, &info) < 0) {
+		snprintf(why, size, "it is no watchdog; correct the device in cluster.conf");
+		close(dog);
+		dog = -1;
+		return -ENOTTY;
+	}
+	(void)ioctl(dog, WDIOC_SETTIMEOUT, &has_s);
+	if (ioctl(dog, WDIOC_GETTIMEOUT, &has_s) < 0 || has_s <= 0)
+		snprintf(why, size, "its driver reports no time-out; use another watchdog");
+	else if (has_s != timeout_s)
+		snprintf(why, size, "its driver has a time-out of %d s, not %d s; write timeout=\"%d\" in cluster.conf", has_s,
+			timeout_s, has_s);
+	else if (!(info.options & WDIOF_MAGICCLOSE))
+		snprintf(why, size, "its driver stops when fenced dies; use another watchdog");
+	else if (info.options & WDIOF_ALARMONLY)
+		snprintf(why, size, "it raises an alarm, and resets nothing; use another watchdog");
+	else
+		return 0;
+	disarm();
+	return -EINVAL;
+}
+
+static void arm(struct clu_shell *s, const char *device, int timeout_s)
+{
+	struct clu_device said = { .what = FDOM_DEVICE_ARM };
+	char why[200] = "";
+
+	dog = open(device, O_WRONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+	said.result = dog < 0 ? -errno : verify(timeout_s, why, sizeof(why));
+	if (said.result < 0 && !*why)
+		snprintf(why, sizeof(why), "%s; %s", strerror(-said.result),
+			said.result == -EBUSY ? "end the program that has it, such as systemd with RuntimeWatchdogSec" : "load the machine's watchdog driver, or softdog");
+	/* Paging must not delay a feeding. */
+	if (said.result == 0 && mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
+		clu_log(CLU_WARNING, "fenced cannot lock its memory (%s): swapping may reset this node", strerror(errno));
+	said.data = why;
+	said.len = strlen(why);
+	clu_shell_device_said(s, &said);
+}
+
+void fenced_watchdog_act(struct clu_shell *s, uint32_t what, uint64_t id, const void *data)
+{
+	if (what == FDOM_DEVICE_ARM)
+		arm(s, data, (int)(id / 1000));
+	else if (what == FDOM_DEVICE_DISARM)
+		disarm();
+	/* The core's clock was read before its step, and a stall may lie in between. */
+	else if (what == FDOM_DEVICE_FEED && fenced_ask_now_ms() < id && ioctl(dog, WDIOC_KEEPALIVE, 0) < 0)
+		clu_log(CLU_CRIT, "the watchdog cannot be fed (%s), and resets this node", strerror(errno));
+}
+
+const char *fenced_watchdog_reset_file(void)
+{
+	static char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/fenced.reset", clu_path(CLU_PATH_STATE));
+	return path;
+}
+
+void fenced_watchdog_report_reset(void)
+{
+	struct clu_buf reason = CLU_BUF_INIT;
+
+	if (clu_store_read(fenced_watchdog_reset_file(), 4096, &reason) == 0 && reason.len)
+		clu_log(CLU_WARNING, "the watchdog has reset this node: %s", clu_buf_text(&reason));
+	(void)unlink(fenced_watchdog_reset_file());
+	clu_buf_free(&reason);
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The settings of a fence_watchdog device, and whether the cluster is safe with them (fence_watchdog(8)). */
+#ifndef CLU_FENCE_LEASE_H
+#define CLU_FENCE_LEASE_H
+
+#include "clu_fence_device.h"
+
+struct fence_lease {
+	const char *device; /* points into the document */
+	uint32_t timeout_ms; /* of the watchdog */
+	uint32_t lease_ms;
+};
+
+/* false: the device cannot fence, with "why; what to do" in flaw. */
+bool fence_lease_read(const struct fence_device *d, struct fence_lease *ret, char *flaw, size_t size);
+
+/* The time between two renewals. */
+uint32_t fence_lease_period_ms(const struct fence_lease *l);
+
+/* A node has reset itself this long after its last acknowledged renewal, on the clock of any other node. */
+uint32_t fence_lease_wait_ms(const struct fence_lease *l);
+
+#endif

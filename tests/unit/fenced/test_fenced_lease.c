@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Fencing by watchdog: who may feed, and when a victim counts as reset. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "fdom_world.h"
+
+#define LEASE_MS 15000
+#define WAIT_MS 26010 /* (15 s + 2 x 5 s + 0.5 s) x 1.02 */
+#define DOG "<method name='w'><device name='dog'/></method>"
+#define BMC "<method name='b'><device name='bmc'/></method>"
+
+static struct fw_world w;
+
+static void configure(const char *more, const char *methods, const char *dog)
+{
+	struct clu_buf xml = CLU_BUF_INIT;
+
+	clu_buf_printf(&xml, "<cluster name='t' config_version='1'>%s<clusternodes>", more);
+	for (unsigned i = 1; i <= w.count; i++)
+		clu_buf_printf(&xml, "<clusternode name='n%u' nodeid='%u'><fence>%s</fence></clusternode>", i, i, methods);
+	clu_buf_printf(&xml,
+		"</clusternodes><fencedevices><fencedevice name='bmc' agent='fence_one'/>"
+		"<fencedevice name='dog' agent='fence_watchdog' %s/></fencedevices></cluster>",
+		dog);
+	fw_configure(&w, clu_buf_text(&xml));
+	clu_buf_free(&xml);
+}
+
+static void answer_arm(uint32_t id, const char *error)
+{
+	struct clu_event ev = { .type = CLU_EV_DEVICE,
+		.u.device = { .what = FDOM_DEVICE_ARM, .result = *error ? -EBUSY : 0, .data = error, .len = strlen(error) } };
+
+	assert_true(w.n[id].armed);
+	w.n[id].armed = !*error;
+	fw_event(&w, id, &ev);
+	fw_pump(&w);
+}
+
+static void join(const char *methods)
+{
+	fw_init(&w, 3, "");
+	configure("", methods, "");
+	fw_all_join(&w);
+	fw_advance(&w, 2000);
+}
+
+static void armed(const char *methods)
+{
+	join(methods);
+	for (uint32_t id = 1; id <= 3; id++)
+		answer_arm(id, "");
+	fw_advance(&w, 2000);
+}
+
+static void expect_fenced_after(uint32_t id, uint64_t ms)
+{
+	fw_advance(&w, ms - 1);
+	assert_non_null(fw_victim(&w, 1, id));
+	fw_advance(&w, 1500);
+	assert_null(fw_victim(&w, 1, id));
+	assert_string_equal(fw_last(&w, 1, id)->agent, "fence_watchdog");
+}
+
+static void test_a_minority_starves_and_the_majority_feeds_on(void **state)
+{
+	uint64_t split_ms;
+
+	armed(DOG);
+	split_ms = w.now_ms;
+	fw_side(&w, 3, 1);
+	fw_change(&w);
+	assert_non_null(strstr(fw_victim(&w, 2, 3)->why, "within 27 s"));
+	expect_fenced_after(3, WAIT_MS);
+	assert_in_range(w.n[3].fed_ms, split_ms + LEASE_MS - 2000, split_ms + LEASE_MS);
+	assert_true(fw_noted(&w, 3, "no majority has renewed"));
+	assert_true(w.n[1].fed_ms + 500 >= w.now_ms && w.n[2].fed_ms + 500 >= w.now_ms);
+	fw_done(&w);
+}
+
+static void test_the_wait_ends_a_run_at_a_dead_bmc(void **state)
+{
+	armed(BMC DOG);
+	fw_crash(&w, 3);
+	assert_non_null(fw_child(&w, 1, 3));
+	expect_fenced_after(3, WAIT_MS);
+	assert_null(fw_child(&w, 1, 3));
+	fw_done(&w);
+}
+
+/* The witness that was away may have renewed the victim's lease meanwhile. */
+static void test_the_wait_starts_again_with_a_new_majority(void **state)
+{
+	armed(DOG);
+	w.votes_needed = 1; /* as after cman_tool expected */
+	fw_crash(&w, 3);
+	fw_crash(&w, 2);
+	fw_advance(&w, 2 * WAIT_MS);
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "majority"));
+	fw_start(&w, 2);
+	expect_fenced_after(3, WAIT_MS);
+	fw_done(&w);
+}
+
+static void test_a_node_runs_nothing_before_it_is_armed(void **state)
+{
+	join(DOG);
+	assert_true(w.n[1].news->counting);
+	answer_arm(1, "it is busy");
+	assert_true(w.n[1].news->counting);
+	assert_non_null(strstr(w.n[1].news->watchdog, "it is busy"));
+	fw_advance(&w, 6000);
+	answer_arm(1, "");
+	assert_false(w.n[1].news->counting);
+	fw_done(&w);
+}
+
+static void test_a_watchdog_that_is_added_counts_only_when_armed(void **state)
+{
+	join(BMC);
+	configure("", DOG, "");
+	fw_advance(&w, 2000);
+	answer_arm(3, "no such device");
+	assert_false(w.n[3].news->counting);
+	fw_crash(&w, 3);
+	fw_advance(&w, 4 * WAIT_MS);
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "has not armed its watchdog"));
+	fw_done(&w);
+}
+
+static void test_a_lease_that_is_shortened_keeps_its_wait(void **state)
+{
+	armed(DOG);
+	configure("<totem token='200'/>", DOG, "");
+	fw_advance(&w, 1000);
+	fw_crash(&w, 3);
+	expect_fenced_after(3, WAIT_MS);
+	fw_done(&w);
+}
+
+static void test_disarming(void **state)
+{
+	armed(DOG);
+	w.services = 1;
+	fw_ask(&w, 3, "services", 0, true);
+	assert_int_equal(fw_ask(&w, 3, "leave", 0, true), -EPERM);
+	assert_true(w.n[3].armed);
+	w.services = 0;
+	fw_ask(&w, 3, "services", 0, true);
+	assert_int_equal(fw_ask(&w, 3, "leave", 0, true), 0);
+	assert_false(w.n[3].armed);
+	/* Not before a majority knows it. */
+	configure("", BMC, "");
+	assert_true(w.n[1].armed);
+	fw_advance(&w, 2000);
+	assert_false(w.n[1].armed || w.n[2].armed);
+	fw_done(&w);
+}
+
+static void test_unsafe_settings_are_flaws(void **state)
+{
+	static const struct {
+		unsigned nodes;
+		const char *more, *methods, *dog, *flaw;
+	} rows[] = {
+		{ 2, "<cman two_node='1' expected_votes='1'/>", DOG, "", "two_node" },
+		{ 2, "", DOG, "", "three or more" },
+		{ 3, "<cman expected_votes='1'/>", DOG, "", "expected_votes" },
+		{ 3, "<cman last_man_standing='yes'/>", DOG, "", "last_man_standing" },
+		{ 4, "<qdevice host='q'/>", DOG, "", "<qdevice>" },
+		{ 3, "<quorumd label='q'/>", DOG, "", "<quorumd>" },
+		{ 3, "", DOG, "lease='14'", "from 15 to" },
+		{ 3, "", DOG, "lease='soon'", "from 15 to" },
+		{ 3, "", DOG, "timeout='0'", "timeout" },
+		{ 3, "", DOG, "device='watchdog0'", "absolute" },
+		{ 3, "", "<method name='w'><device name='bmc'/><device name='dog'/></method>", "", "of its own" },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct fence_plan *plan;
+
+		fw_init(&w, rows[i].nodes, "");
+		configure(rows[i].more, rows[i].methods, rows[i].dog);
+		assert_int_equal(fence_plan_build(w.conf, "n1", FENCE_PLAN_FENCE, 60, &plan), 0);
+		assert_non_null(strstr(plan->methods[0].flaw, rows[i].flaw));
+		fence_plan_free(plan);
+		fw_done(&w);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_a_minority_starves_and_the_majority_feeds_on),
+		cmocka_unit_test(test_the_wait_ends_a_run_at_a_dead_bmc),
+		cmocka_unit_test(test_the_wait_starts_again_with_a_new_majority),
+		cmocka_unit_test(test_a_node_runs_nothing_before_it_is_armed),
+		cmocka_unit_test(test_a_watchdog_that_is_added_counts_only_when_armed),
+		cmocka_unit_test(test_a_lease_that_is_shortened_keeps_its_wait),
+		cmocka_unit_test(test_disarming),
+		cmocka_unit_test(test_unsafe_settings_are_flaws),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -10,7 +10,7 @@ EXTRA_DIST += tests/cli/test_samples.sh
 completiondir = $(datadir)/bash-completion/completions
 dist_completion_DATA = conf/completion/hawser
 COMPLETED = dlm_tool cman_tool ccs_tool ccs_config_validate ccs_config_dump ccs_test fence_tool fence_node fence_ack_manual clustat \
-	clusvcadm lvsd rg_test qdiskd mkqdisk cmannotifyd cman_notify gnbd_serv gnbd_export gnbd_import gnbd_monitor \
+	clusvcadm lvsd lvsadm lvs_convert pulse rg_test qdiskd mkqdisk cmannotifyd cman_notify gnbd_serv gnbd_export gnbd_import gnbd_monitor \
 	clulog clufindhostname
 TESTS += tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh
 EXTRA_DIST += tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh \
@@ -28,7 +28,8 @@ uninstall-hook:
 
 # systemd. The lab starts the same programs without it.
 UNITS = conf/systemd/ccsd.service conf/systemd/cman.service conf/systemd/qdiskd.service conf/systemd/cmannotifyd.service \
-	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service conf/systemd/gnbd_serv.service
+	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service conf/systemd/gnbd_serv.service \
+	conf/systemd/pulse.service
 UNITS_AS_THEY_ARE = conf/systemd/hawser.target conf/systemd/hawser-start.service conf/systemd/hawser-stop.service
 COROSYNC_UNIT = conf/systemd/corosync-hawser.conf
 if SYSTEMD_UNITS

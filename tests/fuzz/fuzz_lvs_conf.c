@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "lvs_core.h"
+#include "lvs_parse.h"
 #include "lvs_nft_text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

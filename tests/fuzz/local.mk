@@ -33,7 +33,11 @@ fuzz_cman_conf_SOURCES = tests/fuzz/fuzz_cman_conf.c $(FUZZ_MAIN)
 fuzz_cman_conf_LDADD = libcmanbase.la
 fuzz_cman_conf_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 
-FUZZ_TARGETS += fuzz_lvs_conf
+FUZZ_TARGETS += fuzz_lvs_conf fuzz_lvs_input
+fuzz_lvs_input_SOURCES = tests/fuzz/fuzz_lvs_input.c $(FUZZ_MAIN)
+fuzz_lvs_input_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
+fuzz_lvs_input_LDADD = liblvscore.la
+fuzz_lvs_input_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 fuzz_lvs_conf_SOURCES = tests/fuzz/fuzz_lvs_conf.c $(FUZZ_MAIN)
 fuzz_lvs_conf_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
 fuzz_lvs_conf_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)

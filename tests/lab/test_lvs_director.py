@@ -300,11 +300,84 @@ def test_faulty_reload_is_refused_and_nothing_changes(world):
     world.start(conf(virtual({1: 1, 2: 1})))
     rules = world.rules()
     world.write("virtual web {\n  nonsense = 1\n")
-    world.lvsd("--reload")
-    wait_for(lambda: "reload_error" in world.status(), "the refusal")
+    refused = world.lvsd("--reload", check=False)
+    assert refused.returncode == 1 and 'lvs.cf:2: unknown command: "nonsense"' in refused.stderr
     assert 'lvs.cf:2: unknown command: "nonsense"' in world.status()["reload_error"]
     assert world.ask(2) == {"web1": 1, "web2": 1}
     assert re.sub(r"packets \d+ bytes \d+", "", world.rules()) == re.sub(r"packets \d+ bytes \d+", "", rules)
+
+
+def lvsadm(world, *words):
+    return subprocess.run([STAGE + "/sbin/lvsadm", *words], env=world.env, text=True, capture_output=True, timeout=30,
+                          check=False)
+
+
+def test_drain_restart_and_dry_run_cut_no_connection(world):
+    for n in (1, 2):
+        world.kill_web(n)
+        Echo(world, n)
+    text = conf(virtual({1: 1, 2: 1}, more="persistent = 300")).replace('expect = "HTTP"', 'expect = "web"')
+    world.start(text)
+    connection = hold_connection(world)
+    try:
+        mine = say(connection, "one").split()[0]
+        os.kill(world.status()["pid"], signal.SIGKILL)
+        wait_for(lambda: world.lvsd("--check", check=False).returncode == 3, "lvsd to be gone")
+        world.lvsd("--ensure", "-c", world.conf)
+        assert say(connection, "two") == mine + " two"
+        assert re.search(r"10\.50\.0\.20 .*: 10\.60\.0\.1" + mine[3:], world.rules()), "the client is remembered"
+
+        late = lvsadm(world, "drain", mine, "--wait", "--max", "300ms", "--json")
+        assert late.returncode == 4 and "1 open connections" in late.stderr
+        assert [(s["mode"], s["weight_now"], s["open"]) for s in json.loads(late.stdout)["servers"]] == [("drained", 0, 1)]
+        world.write(text.replace("weight = 1", "weight = 4", 1).replace("10.60.0.12", "10.60.0.13"))
+        assert world.lvsd("--reload", "--dry-run").stdout.splitlines() == [
+            "add server web2 (10.60.0.13:80) of virtual web (10.50.0.100:80/tcp): weight 1, nat",
+            "change server web1 (10.60.0.11:80) of virtual web (10.50.0.100:80/tcp): weight 4, nat",
+            "drain and remove server web2 (10.60.0.12:80) of virtual web (10.50.0.100:80/tcp)"]
+        world.write(text.replace("eth0:1", "eth7"))
+        refused = world.lvsd("--reload", check=False)
+        assert refused.returncode == 1 and "eth7" in refused.stderr and VIP in world.addresses("eth0")
+        assert say(connection, "three") == mine + " three"
+    finally:
+        connection.kill()
+        connection.wait()
+    assert lvsadm(world, "drain", "web/" + mine, "--wait").returncode == 0
+    assert lvsadm(world, "enable", mine).returncode == 0
+    assert lvsadm(world, "weight", "10.60.0.11", "7").returncode == 0
+    assert re.search(r"web1 +10.60.0.11:80 +up +enabled +7 ", lvsadm(world, "watch", "--count=1", "--interval=10ms").stdout)
+    assert lvsadm(world, "disable", "nobody").returncode == 1
+    assert lvsadm(world, "weight", "web1", "-3").returncode == 2
+
+
+def test_lost_link_ends_the_watched_process_and_fails_a_start(world):
+    world.write(conf(virtual({1: 1})))
+    me = {"name": "lvs", "file": world.conf}
+    with open(agent(world, "start", **me).stdout.split("rgmanager-watch-pid: ")[1].strip(), encoding="ascii") as f:
+        watched = int(f.read())
+    world.ip("link", "set", "eth0", "down", space="client")
+    wait_for(lambda: not os.path.exists("/proc/%d" % watched), "the watched process to end")
+    assert "has no link" in agent(world, "status", **me).stderr
+    world.ip("link", "set", "eth0", "up", space="client")
+    assert agent(world, "status", **me).returncode == 0
+    world.ip("link", "set", "eth0", "down", space="client")
+    for action in ("recover", "start"):
+        refused = agent(world, action, **me)
+        assert refused.returncode == 1 and "has no link" in refused.stderr
+        assert agent(world, "stop", **me).returncode == 0
+    assert VIP not in world.addresses("eth0")
+
+
+def test_sorry_server_on_the_router_and_marks_of_our_own(world):
+    argv = [sys.executable, HTTP, "serve", "router", "0.0.0.0", "80"]
+    world.web[9] = subprocess.Popen(world.within("dir", argv))  # pylint: disable=consider-using-with
+    wait_for(lambda: world.connects("client", "10.50.0.1"), "a server on the router")
+    world.start(conf(virtual({1: 1}, more="sorry_server = 127.0.0.1\nfwmark = 7\nmark_ports = 1000-2000")))
+    assert world.ask(1) == {"web1": 1} and "dport 1000-2000" in world.rules()
+    assert lvsadm(world, "disable", "web1").returncode == 0
+    assert world.ask(1) == {"router": 1}
+    world.lvsd("--stop")
+    assert "hawser" not in world.rules()
 
 
 def test_stop_takes_everything_away_and_is_idempotent(world):
@@ -338,7 +411,7 @@ def test_stop_ends_a_stopped_daemon(world):
     assert VIP not in world.addresses("eth0")
 
 
-def test_check_sees_a_lost_table_and_a_lost_address(world):
+def test_lost_address_is_reported_and_a_lost_table_restored(world):
     world.start(conf(virtual({1: 1})))
     assert world.lvsd("--check").returncode == 0
     subprocess.run(world.within("dir", ["ip", "addr", "del", VIP + "/24", "dev", "eth0"]), check=True)
@@ -347,8 +420,10 @@ def test_check_sees_a_lost_table_and_a_lost_address(world):
     world.lvsd("--stop")
     world.start(conf(virtual({1: 1})))
     subprocess.run(world.within("dir", ["nft", "flush", "ruleset"]), check=True)
-    lost = world.lvsd("--check", check=False)
-    assert lost.returncode == 1 and "not in the kernel" in lost.stderr
+    wait_for(lambda: "to-10.50.0.100" in world.rules(), "the table to return")
+    subprocess.run(world.within("dir", ["nft", "flush", "chain", "inet", "hawser-lvs-lvs", "pick"]), check=True)
+    assert world.lvsd("--check").returncode == 0
+    assert world.ask(1) == {"web1": 1}
 
 
 def test_address_that_another_host_has_is_not_taken(world):
@@ -665,7 +740,7 @@ def test_agent_from_start_to_stop(world):
     world.write(conf(virtual({2: 1})))
     assert agent(world, "reconfig", **me).returncode == 0
     wait_for(lambda: world.ask(1) == {"web2": 1}, "the new configuration")
-    subprocess.run(world.within("dir", ["nft", "flush", "ruleset"]), check=True)
+    world.ip("addr", "del", VIP + "/24", "dev", "eth0", space="dir")
     assert agent(world, "status", **me).returncode == 1
     assert agent(world, "recover", **me).returncode == 0
     assert agent(world, "status", **me).returncode == 0

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The nft director on Debian's kernel, which deletes connections by their whole tuple only."""
+"""LVS on Debian's kernel: the nft director, where connections are deleted by their whole tuple only, and ip_vs."""
 import os
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -72,3 +72,16 @@ ip netns del servers
 def test_client_with_one_port_leaves_a_dead_server(machine):
     answers = machine.sh(SCRIPT.replace("LVSD", LVSD), check=False).out.split()
     assert sorted(answers) == ["web1", "web2"]
+
+
+def test_pair_on_ip_vs_carries_traffic_and_cuts_no_connection(boot):
+    """HAWSER_VM_ROUNDS=10: 100 connections through 138 reloads, and 10 each of stops, link losses and crashes."""
+    rounds = int(os.environ.get("HAWSER_VM_ROUNDS", "0")) or 1
+    machine = boot(26, memory=700, cards=0)
+    guest = "mount -t tmpfs run /run && python3 %s/tests/vm/lvs_guest.py %s %d" % (TOP, os.path.dirname(LVSD), rounds)
+    try:
+        done = machine.sh("modprobe -a ip_vs veth bridge ipip && unshare -nmpf --mount-proc sh -c '%s'" % guest,
+                          timeout=900 * rounds, check=False)
+    finally:
+        machine.kill()
+    assert done.code == 0, done.out + done.err

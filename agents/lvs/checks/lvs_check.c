@@ -7,20 +7,208 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
+#include <sys/epoll.h>
 #include <unistd.h>
 
-static uint64_t now_ms(void)
-{
-	struct timespec ts;
+#include "lvs_clock.h"
 
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
+#define EVENTS_AT_ONCE 256
+#define POSTPONE_MS 200
+#define GRID_MS 50 /* deadlines are looked at no more often */
 
 uint64_t lvs_check_ms(const struct lvs_check *k)
 {
-	return now_ms() - k->start_ms;
+	return lvs_now_ms() - k->start_ms;
+}
+
+static void close_socket(struct lvs_check *k)
+{
+	lvs_check_tls_end(k);
+	if (k->fd < 0)
+		return;
+	/* A child between fork and exec shares the socket, so closing alone would not end the watch. */
+	if (k->events)
+		(void)epoll_ctl(k->owner->epoll, EPOLL_CTL_DEL, k->fd, NULL);
+	close(k->fd);
+	k->fd = -1;
+	k->events = 0;
+}
+
+static void drop(struct lvs_check *k)
+{
+	*k->prev = k->next;
+	if (k->next)
+		k->next->prev = k->prev;
+	k->owner->count -= !k->cancelled;
+	close_socket(k);
+	if (k->run_id)
+		clu_children_kill(k->owner->children, k->run_id);
+	clu_buf_free(&k->answer);
+	free(k);
+}
+
+static void deliver(void *data)
+{
+	struct lvs_checks *c = data;
+	char why[sizeof(c->ended->why)];
+
+	while (c->ended) {
+		struct lvs_check *k = c->ended;
+		bool ok = k->ok, cancelled = k->cancelled;
+		uint64_t id = k->id;
+
+		c->ended = k->next_ended;
+		if (!c->ended)
+			c->ended_tail = &c->ended;
+		memcpy(why, k->why, sizeof(why));
+		drop(k);
+		if (!cancelled)
+			c->end(c->ctx, id, ok, why);
+	}
+	c->delivering = false;
+}
+
+bool lvs_checks_more(const struct lvs_checks *c)
+{
+	for (const struct lvs_check *k = c->ended; k; k = k->next_ended) {
+		if (!k->cancelled)
+			return true;
+	}
+	return false;
+}
+
+void lvs_check_result(struct lvs_check *k, bool ok, const char *fmt, ...)
+{
+	struct lvs_checks *c = k->owner;
+	va_list ap;
+
+	if (k->done)
+		return;
+	close_socket(k);
+	if (ok && k->spec.via.family != AF_UNSPEC && !k->via) {
+		k->via = true;
+		lvs_check_vip_begin(k);
+		return;
+	}
+	va_start(ap, fmt);
+	vsnprintf(k->why, sizeof(k->why), fmt, ap);
+	va_end(ap);
+	k->ok = ok;
+	k->done = true;
+	*c->ended_tail = k;
+	c->ended_tail = &k->next_ended;
+	if (!c->delivering)
+		c->delivering = !qb_loop_job_add(c->loop, QB_LOOP_MED, c, deliver);
+}
+
+/* Results that arise between both calls are delivered together, without a turn of the loop. */
+static bool gather_begin(struct lvs_checks *c)
+{
+	bool queued = c->delivering;
+
+	c->delivering = true;
+	return queued;
+}
+
+static void gather_end(struct lvs_checks *c, bool queued)
+{
+	if (!queued)
+		deliver(c);
+}
+
+static void read_events(struct lvs_checks *c)
+{
+	struct epoll_event events[EVENTS_AT_ONCE];
+	int n;
+
+	do {
+		n = epoll_wait(c->epoll, events, EVENTS_AT_ONCE, 0);
+		for (int i = 0; i < n; i++) {
+			struct lvs_check *k = events[i].data.ptr;
+
+			if (!k->done)
+				k->ready(k, events[i].events);
+		}
+	} while (n == EVENTS_AT_ONCE);
+}
+
+static int32_t on_events(int32_t fd, int32_t revents, void *data)
+{
+	bool queued = gather_begin(data);
+
+	read_events(data);
+	gather_end(data, queued);
+	return 0;
+}
+
+static void on_deadline(void *data);
+
+static void wake_at(struct lvs_checks *c, uint64_t at)
+{
+	uint64_t now;
+
+	if (at >= c->timer_ms)
+		return;
+	if (c->timer_ms != UINT64_MAX)
+		(void)qb_loop_timer_del(c->loop, c->timer);
+	now = lvs_now_ms();
+	c->timer_ms = qb_loop_timer_add(c->loop, QB_LOOP_MED, (at > now + GRID_MS ? at - now : GRID_MS) * UINT64_C(1000000), c,
+			      on_deadline, &c->timer) < 0
+			      ? UINT64_MAX
+			      : at;
+}
+
+static void expire(struct lvs_check *k)
+{
+	if (!k->phase)
+		lvs_check_connect_begin(k);
+	else if (k->answer.len && !k->via)
+		lvs_check_result(k, false, "answer does not match within %u s", k->spec.timeout_s);
+	else
+		lvs_check_result(k, false, "no %s within %u s", k->phase, k->spec.timeout_s);
+}
+
+static void on_deadline(void *data)
+{
+	struct lvs_checks *c = data;
+	bool queued = gather_begin(c);
+	uint64_t now = lvs_now_ms(), next = UINT64_MAX;
+
+	c->timer_ms = UINT64_MAX;
+	/* An answer that came while the router was busy is in time. */
+	read_events(c);
+	for (struct lvs_check *k = c->list; k; k = k->next) {
+		if (!k->done && k->deadline_ms <= now)
+			expire(k);
+		if (!k->done && k->deadline_ms < next)
+			next = k->deadline_ms;
+	}
+	wake_at(c, next);
+	gather_end(c, queued);
+}
+
+void lvs_check_arm(struct lvs_check *k, const char *phase)
+{
+	k->phase = phase;
+	k->deadline_ms = lvs_now_ms() + (phase ? (uint64_t)k->spec.timeout_s * 1000 : POSTPONE_MS);
+	wake_at(k->owner, k->deadline_ms);
+}
+
+void lvs_check_postpone(struct lvs_check *k)
+{
+	close_socket(k);
+	lvs_check_arm(k, NULL);
+}
+
+void lvs_check_watch(struct lvs_check *k, uint32_t events, void (*ready)(struct lvs_check *k, uint32_t events))
+{
+	struct epoll_event e = { .events = events, .data.ptr = k };
+
+	k->ready = ready;
+	if (events != k->events && epoll_ctl(k->owner->epoll, k->events ? EPOLL_CTL_MOD : EPOLL_CTL_ADD, k->fd, &e) < 0)
+		lvs_check_postpone(k);
+	else
+		k->events = events;
 }
 
 static void on_program_end(void *ctx, const struct clu_child_end *e)
@@ -35,121 +223,35 @@ struct lvs_checks *lvs_checks_new(qb_loop_t *loop, void (*end)(void *ctx, uint64
 
 	if (!c)
 		return NULL;
-	c->loop = loop;
-	c->end = end;
-	c->ctx = ctx;
+	*c = (struct lvs_checks){ .loop = loop, .end = end, .ctx = ctx, .ended_tail = &c->ended, .timer_ms = UINT64_MAX };
+	c->epoll = epoll_create1(EPOLL_CLOEXEC);
 	c->children = clu_children_new(loop, on_program_end, c);
-	if (!c->children) {
-		free(c);
-		return NULL;
-	}
+	if (c->epoll < 0 || !c->children || qb_loop_poll_add(loop, QB_LOOP_MED, c->epoll, POLLIN, c, on_events) < 0)
+		return lvs_checks_free(c);
 	return c;
-}
-
-static void stop_timer(struct lvs_check *k)
-{
-	if (k->timing)
-		(void)qb_loop_timer_del(k->owner->loop, k->timer);
-	k->timing = false;
-}
-
-static void tell(void *data);
-
-static void drop(struct lvs_check *k)
-{
-	struct lvs_checks *c = k->owner;
-	struct lvs_check **p = &c->list;
-
-	while (*p != k)
-		p = &(*p)->next;
-	*p = k->next;
-	c->count--;
-	stop_timer(k);
-	lvs_check_close(k);
-	if (k->done)
-		(void)qb_loop_job_del(c->loop, QB_LOOP_MED, k, tell);
-	if (k->run_id)
-		clu_children_kill(c->children, k->run_id);
-	free(k);
-}
-
-/* Runs from the loop's job queue, so that a result is never told from inside a call. */
-static void tell(void *data)
-{
-	struct lvs_check *k = data;
-	struct lvs_checks *c = k->owner;
-	uint64_t id = k->id;
-	bool ok = k->ok;
-	char why[sizeof(k->why)];
-
-	memcpy(why, k->why, sizeof(why));
-	k->done = false;
-	k->run_id = 0;
-	drop(k);
-	c->end(c->ctx, id, ok, why);
-}
-
-void lvs_check_result(struct lvs_check *k, bool ok, const char *fmt, ...)
-{
-	va_list ap;
-
-	if (k->done)
-		return;
-	stop_timer(k);
-	lvs_check_close(k);
-	va_start(ap, fmt);
-	vsnprintf(k->why, sizeof(k->why), fmt, ap);
-	va_end(ap);
-	k->ok = ok;
-	k->done = !qb_loop_job_add(k->owner->loop, QB_LOOP_MED, k, tell);
-}
-
-static void on_limit(void *data)
-{
-	struct lvs_check *k = data;
-
-	k->timing = false;
-	if (!strcmp(k->phase, "answer") && k->answer_len)
-		lvs_check_result(k, false, "answer does not match within %u s", k->spec.timeout_s);
-	else
-		lvs_check_result(k, false, "no %s within %u s", k->phase, k->spec.timeout_s);
-}
-
-void lvs_check_arm(struct lvs_check *k, const char *phase)
-{
-	stop_timer(k);
-	k->phase = phase;
-	if (qb_loop_timer_add(k->owner->loop, QB_LOOP_MED, k->spec.timeout_s * UINT64_C(1000000000), k, on_limit,
-		&k->timer) < 0)
-		lvs_check_result(k, false, "no timer: out of memory");
-	else
-		k->timing = true;
-}
-
-void lvs_check_close(struct lvs_check *k)
-{
-	if (k->fd < 0)
-		return;
-	(void)qb_loop_poll_del(k->owner->loop, k->fd);
-	close(k->fd);
-	k->fd = -1;
 }
 
 int lvs_checks_start(struct lvs_checks *c, uint64_t id, const struct lvs_check_spec *spec,
 	const struct lvs_addr *addr, uint16_t port)
 {
-	struct lvs_check *k = calloc(1, sizeof(*k));
+	struct lvs_check *k = malloc(sizeof(*k));
 
 	if (!k)
 		return -ENOMEM;
-	k->owner = c;
-	k->id = id;
-	k->spec = *spec;
-	k->addr = *addr;
-	k->port = port;
-	k->fd = -1;
-	k->start_ms = now_ms();
-	k->next = c->list;
+	*k = (struct lvs_check){
+		.next = c->list,
+		.prev = &c->list,
+		.owner = c,
+		.id = id,
+		.addr = *addr,
+		.port = port,
+		.fd = -1,
+		.start_ms = lvs_now_ms(),
+		.deadline_ms = UINT64_MAX,
+		.spec = *spec,
+	};
+	if (k->next)
+		k->next->prev = &k->next;
 	c->list = k;
 	c->count++;
 	if (k->spec.program[0])
@@ -161,11 +263,15 @@ int lvs_checks_start(struct lvs_checks *c, uint64_t id, const struct lvs_check_s
 
 void lvs_checks_cancel(struct lvs_checks *c, uint64_t id)
 {
-	for (struct lvs_check *k = c->list; k; k = k->next) {
-		if (k->id == id) {
-			drop(k);
-			return;
-		}
+	struct lvs_check *k = c->list;
+
+	while (k && (k->id != id || k->cancelled))
+		k = k->next;
+	if (k && k->done) {
+		k->cancelled = true;
+		c->count--;
+	} else if (k) {
+		drop(k);
 	}
 }
 
@@ -178,8 +284,20 @@ struct lvs_checks *lvs_checks_free(struct lvs_checks *c)
 {
 	if (!c)
 		return NULL;
-	while (c->list)
-		drop(c->list);
+	for (struct lvs_check *k = c->list, *next; k; k = next) {
+		next = k->next;
+		drop(k);
+	}
+	if (c->delivering)
+		(void)qb_loop_job_del(c->loop, QB_LOOP_MED, c, deliver);
+	if (c->timer_ms != UINT64_MAX)
+		(void)qb_loop_timer_del(c->loop, c->timer);
+	if (c->epoll >= 0) {
+		(void)qb_loop_poll_del(c->loop, c->epoll);
+		close(c->epoll);
+	}
+	lvs_check_tls_done(c);
+	lvs_check_vip_done(c);
 	clu_children_free(c->children);
 	free(c);
 	return NULL;

@@ -2,6 +2,7 @@
 /*
  * Health checks of real servers in a libqb loop; nothing here blocks. Kinds
  * (doc/original/lvs.md 7): connect; send and/or expect over TCP or UDP; an external program.
+ * Beside them: HTTP, HTTPS, DNS, and a connection through the virtual address.
  */
 #ifndef LVS_CHECK_H
 #define LVS_CHECK_H
@@ -21,6 +22,8 @@ int lvs_checks_start(struct lvs_checks *c, uint64_t id, const struct lvs_check_s
 	const struct lvs_addr *addr, uint16_t port);
 /* No end is called for it any more. Unknown ids are ignored. */
 void lvs_checks_cancel(struct lvs_checks *c, uint64_t id);
+/* Inside `end`: does another result follow at once? */
+bool lvs_checks_more(const struct lvs_checks *c);
 unsigned lvs_checks_count(const struct lvs_checks *c);
 
 #endif

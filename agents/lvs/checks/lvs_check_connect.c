@@ -6,46 +6,43 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/epoll.h>
 
-static int32_t on_connected(int32_t fd, int32_t revents, void *data)
+static void on_connected(struct lvs_check *k, uint32_t events)
 {
-	struct lvs_check *k = data;
 	int error = 0;
 	socklen_t len = sizeof(error);
 
-	if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &len) < 0)
+	if ((events & (EPOLLERR | EPOLLHUP)) && getsockopt(k->fd, SOL_SOCKET, SO_ERROR, &error, &len) < 0)
 		error = errno;
-	if (error) {
+	if (error)
 		lvs_check_result(k, false, "connect: %s", strerror(error));
-		return 0;
-	}
-	(void)qb_loop_poll_del(k->owner->loop, fd);
-	if (!k->spec.has_send && !k->spec.has_expect)
+	else if (k->spec.kind == LVS_CHECK_HTTPS)
+		lvs_check_tls_begin(k);
+	else if (k->spec.kind == LVS_CHECK_PLAIN && !k->spec.has_send && !k->spec.has_expect)
 		lvs_check_result(k, true, "connected in %llu ms", (unsigned long long)lvs_check_ms(k));
 	else
-		lvs_check_expect_begin(k);
-	return 0;
+		lvs_check_dialogue_begin(k);
+}
+
+static bool is_shortage(int error)
+{
+	return error == EMFILE || error == ENFILE || error == ENOMEM || error == ENOBUFS || error == EAGAIN;
 }
 
 void lvs_check_connect_begin(struct lvs_check *k)
 {
 	struct sockaddr_storage to;
 	socklen_t len = lvs_addr_sockaddr(&k->addr, k->port, &to);
-	int fd = socket(k->addr.family, (k->spec.udp ? SOCK_DGRAM : SOCK_STREAM) | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 
-	if (fd < 0) {
-		lvs_check_result(k, false, "socket: %s", strerror(errno));
+	k->fd = socket(k->addr.family, (k->spec.udp ? SOCK_DGRAM : SOCK_STREAM) | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (k->fd < 0 || (connect(k->fd, (struct sockaddr *)&to, len) < 0 && errno != EINPROGRESS)) {
+		if (is_shortage(errno))
+			lvs_check_postpone(k);
+		else
+			lvs_check_result(k, false, "%s: %s", k->fd < 0 ? "socket" : "connect", strerror(errno));
 		return;
 	}
-	if (connect(fd, (struct sockaddr *)&to, len) < 0 && errno != EINPROGRESS) {
-		int error = errno;
-
-		k->fd = fd;
-		lvs_check_result(k, false, "connect: %s", strerror(error));
-		return;
-	}
-	k->fd = fd;
 	lvs_check_arm(k, "connection");
-	if (!k->done && qb_loop_poll_add(k->owner->loop, QB_LOOP_MED, fd, POLLOUT, k, on_connected) < 0)
-		lvs_check_result(k, false, "cannot be watched: out of memory");
+	lvs_check_watch(k, EPOLLOUT, on_connected);
 }

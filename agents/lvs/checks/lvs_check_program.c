@@ -70,6 +70,18 @@ static size_t trimmed(const char *text, size_t len)
 	return len;
 }
 
+static void load_end(struct lvs_check *k, const struct clu_child_end *e)
+{
+	double load;
+
+	if (lvs_load_parse(e->tail, &load))
+		lvs_check_result(k, true, "load %.2f", load);
+	else
+		lvs_check_result(k, false, "load_monitor: \"%.80s\" printed no load average (%s %d); the weight stays",
+			k->spec.program, e->timed_out ? "timed out, signal" : "exit code",
+			e->timed_out ? e->term_signal : e->exit_code);
+}
+
 void lvs_check_program_end(struct lvs_checks *c, const struct clu_child_end *e)
 {
 	struct lvs_check *k = c->list;
@@ -81,7 +93,9 @@ void lvs_check_program_end(struct lvs_checks *c, const struct clu_child_end *e)
 		return;		/* its check was cancelled */
 	k->run_id = 0;
 	want = trimmed((const char *)k->spec.expect, k->spec.expect_len);
-	if (e->start_error)
+	if (k->spec.kind == LVS_CHECK_LOAD)
+		load_end(k, e);
+	else if (e->start_error)
 		lvs_check_result(k, false, "send_program: %s", strerror(-e->start_error));
 	else if (e->timed_out)
 		lvs_check_result(k, false, "send_program: not ended within %u s", k->spec.timeout_s);

@@ -36,8 +36,13 @@ static void open_virtual(struct lvs_parser *p, const struct lvs_stmt *s)
 	struct lvs_conf *c = p->conf;
 	struct lvs_virtual *v;
 
-	v = c->n_virtuals < LVS_MAX_VIRTUALS + 1
-		? realloc(c->virtuals, (c->n_virtuals + 1) * sizeof(*v)) : NULL;
+	if (c->n_virtuals == LVS_MAX_VIRTUALS) {
+		lvs_conf_fault(p, "too many virtual servers: at most %d are possible; split the file between several routers",
+			LVS_MAX_VIRTUALS);
+		p->error = -EINVAL;
+		return;
+	}
+	v = realloc(c->virtuals, (c->n_virtuals + 1) * sizeof(*v));
 	if (!v) {
 		p->error = -ENOMEM;
 		return;
@@ -48,8 +53,6 @@ static void open_virtual(struct lvs_parser *p, const struct lvs_stmt *s)
 	v->check.timeout_s = 10;
 	v->check.reentry_s = 180;
 	(void)opening(p, s, v->name);
-	if (c->n_virtuals > LVS_MAX_VIRTUALS)
-		lvs_conf_fault(p, "too many virtual servers: at most %d are possible", LVS_MAX_VIRTUALS);
 	p->virt = v;
 	p->failover = !strcmp(s->tok[0].text, "failover");
 	p->told_active = false;
@@ -60,7 +63,13 @@ static void open_server(struct lvs_parser *p, const struct lvs_stmt *s)
 	struct lvs_virtual *v = p->virt;
 	struct lvs_server *r;
 
-	r = v->n_servers < LVS_MAX_SERVERS + 1 ? realloc(v->servers, (v->n_servers + 1) * sizeof(*r)) : NULL;
+	if (v->n_servers == LVS_MAX_SERVERS) {
+		lvs_conf_fault(p, "too many servers in virtual \"%s\": at most %d are possible; remove some", v->name,
+			LVS_MAX_SERVERS);
+		p->error = -EINVAL;
+		return;
+	}
+	r = realloc(v->servers, (v->n_servers + 1) * sizeof(*r));
 	if (!r) {
 		p->error = -ENOMEM;
 		return;
@@ -70,8 +79,6 @@ static void open_server(struct lvs_parser *p, const struct lvs_stmt *s)
 	/* COMPAT: the default port is the virtual's at this moment of reading. */
 	*r = (struct lvs_server){ .line = s->line, .weight = 1, .port = v->port };
 	(void)opening(p, s, r->name);
-	if (v->n_servers > LVS_MAX_SERVERS)
-		lvs_conf_fault(p, "too many servers in virtual \"%s\": at most %d are possible", v->name, LVS_MAX_SERVERS);
 	p->server = r;
 	p->told_server_active = false;
 }
@@ -83,6 +90,8 @@ static void finish_check(struct lvs_virtual *v)
 	struct lvs_check_spec *c = &v->check;
 
 	c->udp = v->udp;
+	if (c->kind != LVS_CHECK_PLAIN || (v->check_port && v->check_port != 80))
+		return;
 	if (v->port != 80 || c->udp || c->has_send || c->has_expect || c->program[0])
 		return;
 	c->send_len = sizeof(get) - 1;
@@ -175,6 +184,35 @@ static void read_statements(struct lvs_parser *p, char *text)
 	}
 }
 
+static void set_defaults(struct lvs_conf *c)
+{
+	*c = (struct lvs_conf){ .service = "lvs", .syncd_iface = "eth0", .rsh_command = "rsh", .set_marks = true,
+		.drain_timeout_s = LVS_DRAIN_TIMEOUT_S, .pair = { .port = 539, .keepalive_ms = 2000, .deadtime_ms = 5000 } };
+}
+
+static bool maps_a_port(const struct lvs_conf *c, const struct lvs_virtual *v)
+{
+	for (unsigned k = 0; k < v->n_servers; k++) {
+		const struct lvs_server *s = &v->servers[k];
+
+		if (s->active && s->port != v->port && lvs_method_of(c, v, s) == LVS_NAT)
+			return true;
+	}
+	return false;
+}
+
+static void find_mapped_marks(struct lvs_conf *c)
+{
+	for (unsigned i = 0; i < c->n_virtuals; i++) {
+		const struct lvs_virtual *v = &c->virtuals[i];
+
+		if (!v->active || !v->fwmark || !maps_a_port(c, v))
+			continue;
+		for (unsigned k = 0; k < c->n_virtuals; k++)
+			c->virtuals[k].maps_ports |= lvs_same_mark(v, &c->virtuals[k]);
+	}
+}
+
 static void cut(struct clu_buf *b, size_t len)
 {
 	if (b->data && len < b->len) {
@@ -204,7 +242,7 @@ int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inlin
 	size_t errs_before = errs->len, warns_before = warns->len;
 
 	if (len > LVS_MAX_TEXT) {
-		clu_buf_printf(errs, "%s:1: invalid argument: longer than 1 MiB; this is no lvs.cf\n", file);
+		clu_buf_printf(errs, "%s:1: invalid argument: longer than 1 MiB, the limit of an lvs.cf; split it between several routers\n", file);
 		return -EINVAL;
 	}
 	p.error = lvs_text_plain(file, text, len, &plain, errs, warns);
@@ -217,8 +255,9 @@ int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inlin
 	if (!p.error && (copy.error || !p.conf))
 		p.error = -ENOMEM;
 	if (!p.error) {
-		snprintf(p.conf->service, sizeof(p.conf->service), "lvs");
+		set_defaults(p.conf);
 		read_statements(&p, copy.data);
+		find_mapped_marks(p.conf);
 	}
 	if (!p.error && p.n_errs)
 		p.error = -EINVAL;
@@ -232,49 +271,4 @@ int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inlin
 	}
 	*ret = p.conf;
 	return 0;
-}
-
-bool lvs_virtual_used(const struct lvs_virtual *v)
-{
-	return v->active && v->vip.addr.family != AF_UNSPEC;
-}
-
-int lvs_conf_copy(const struct lvs_conf *c, struct lvs_conf **ret)
-{
-	struct lvs_conf *copy = malloc(sizeof(*copy));
-	unsigned n = 0;
-
-	if (!copy)
-		return -ENOMEM;
-	*copy = *c;
-	copy->virtuals = calloc(c->n_virtuals ? c->n_virtuals : 1, sizeof(*copy->virtuals));
-	copy->n_virtuals = 0;
-	for (; copy->virtuals && n < c->n_virtuals; n++) {
-		struct lvs_virtual *v = &copy->virtuals[n];
-
-		*v = c->virtuals[n];
-		v->servers = calloc(v->n_servers ? v->n_servers : 1, sizeof(*v->servers));
-		if (!v->servers)
-			break;
-		if (v->n_servers)
-			memcpy(v->servers, c->virtuals[n].servers, v->n_servers * sizeof(*v->servers));
-		copy->n_virtuals++;
-	}
-	if (!copy->virtuals || n < c->n_virtuals) {
-		lvs_conf_free(copy);
-		return -ENOMEM;
-	}
-	*ret = copy;
-	return 0;
-}
-
-struct lvs_conf *lvs_conf_free(struct lvs_conf *c)
-{
-	if (!c)
-		return NULL;
-	for (unsigned i = 0; i < c->n_virtuals; i++)
-		free(c->virtuals[i].servers);
-	free(c->virtuals);
-	free(c);
-	return NULL;
 }

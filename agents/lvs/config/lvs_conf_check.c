@@ -2,11 +2,13 @@
 /* The rules between the keys of lvs.cf (doc/original/lvs.md 3 and 4). */
 #include "config.h"
 
-#include "lvs_conf.h"
+#include "lvs_parse.h"
 
 #include <regex.h>
 #include <stdio.h>
 #include <string.h>
+
+#define LISTEN_ON_ALL "clients reach it only if it listens on all addresses"
 
 struct judge {
 	const char *file;
@@ -34,7 +36,44 @@ static void say(struct judge *j, bool is_error, unsigned line, const char *fmt, 
 
 static bool uses_weights(enum lvs_sched s)
 {
-	return s == LVS_WRR || s == LVS_WLC || s == LVS_LBLC || s == LVS_LBLCR;
+	return s != LVS_RR && s != LVS_LC && s != LVS_DH;
+}
+
+static bool has_blank(const char *text)
+{
+	return text[strcspn(text, " \t")] != '\0';
+}
+
+static void check_kind(struct judge *j, const struct lvs_conf *conf, const struct lvs_virtual *v)
+{
+	const struct lvs_check_spec *c = &v->check;
+	bool http = c->kind == LVS_CHECK_HTTP || c->kind == LVS_CHECK_HTTPS;
+
+	if (c->kind != LVS_CHECK_PLAIN && (c->has_send || c->has_expect || c->program[0]))
+		say(j, true, v->line, "virtual \"%s\": check = %s beside send, expect or send_program: a block has one check;"
+			" remove one of them", v->name, lvs_check_names[c->kind]);
+	if (!http && (c->path[0] || c->body[0] || c->status.n || (c->host[0] && c->kind != LVS_CHECK_DNS)))
+		say(j, true, v->line, "virtual \"%s\": check_path, check_host, check_status and check_body belong to an HTTP"
+			" check; add \"check = http\" or \"check = https\"", v->name);
+	if ((c->path[0] && c->path[0] != '/') || has_blank(c->path) || has_blank(c->host))
+		say(j, true, v->line, "virtual \"%s\": check_path must begin with \"/\", and neither it nor check_host may hold"
+			" blanks; write %%20 for a blank", v->name);
+	if (v->check_vip && (v->udp || !v->port || lvs_method_of(conf, v, NULL) != LVS_DIRECT))
+		say(j, true, v->line, "virtual \"%s\": check_vip works with a TCP port and network = direct only; remove it",
+			v->name);
+}
+
+static void check_flags(struct judge *j, const struct lvs_virtual *v)
+{
+	if (v->hash_port && v->sched != LVS_SH && v->sched != LVS_MH)
+		say(j, true, v->line, "virtual \"%s\": hash_port needs scheduler sh or mh; remove it", v->name);
+	if (v->one_packet && !v->udp)
+		say(j, true, v->line, "virtual \"%s\": one_packet needs protocol = udp; remove it", v->name);
+	if (v->mark_ports.n && !v->fwmark)
+		say(j, true, v->line, "virtual \"%s\": mark_ports without fwmark; add \"fwmark = NUMBER\"", v->name);
+	if (v->mark_ports.n && v->maps_ports)
+		say(j, true, v->line, "virtual \"%s\": mark_ports beside a server with a port of its own: all marked ports would"
+			" reach that one port; let the servers listen on the virtual ports", v->name);
 }
 
 static void check_checks(struct judge *j, const struct lvs_virtual *v)
@@ -53,7 +92,7 @@ static void check_checks(struct judge *j, const struct lvs_virtual *v)
 			" the text that the program prints, for example expect = \"OK\"", v->name);
 	if (c->program[0] && c->has_send)
 		say(j, false, v->line, "virtual \"%s\": send has no effect beside send_program", v->name);
-	if (c->udp && !c->program[0] && !c->has_expect)
+	if (c->udp && c->kind == LVS_CHECK_PLAIN && !c->program[0] && !c->has_expect)
 		say(j, true, v->line, "virtual \"%s\": protocol = udp without expect: nothing tells whether a server"
 			" answers; add send and expect, or a send_program", v->name);
 	if (!c->use_regex)
@@ -95,12 +134,15 @@ static void check_servers(struct judge *j, const struct lvs_conf *c, const struc
 		if (lvs_addr_is_link_local(&s->addr))
 			say(j, true, s->line, "server \"%s\": %s is a link-local address, which means nothing to a router; write the"
 				" server's global or unique local address", s->name, lvs_addr_text(&s->addr, text));
+		if (lvs_addr_is_loopback(&s->addr))
+			say(j, false, s->line, "server \"%s\": %s is the router itself: " LISTEN_ON_ALL, s->name,
+				lvs_addr_text(&s->addr, text));
 		if (v->vip.addr.family != AF_UNSPEC && s->addr.family != v->vip.addr.family)
 			say(j, true, s->line, "server \"%s\": %s is of another address family than the virtual server;"
 				" use one family in a virtual block", s->name, lvs_addr_text(&s->addr, text));
-		if (c->method != LVS_NAT && s->port != v->port)
+		if (lvs_method_of(c, v, s) != LVS_NAT && s->port != v->port)
 			say(j, false, s->line, "server \"%s\": port %u has no effect: network = %s keeps port %u", s->name,
-				s->port, lvs_method_names[c->method], v->port);
+				s->port, lvs_method_names[lvs_method_of(c, v, s)], v->port);
 		if (!s->weight)
 			say(j, false, s->line, "server \"%s\": weight = 0: it gets no new connections", s->name);
 		for (unsigned k = 0; k < i; k++) {
@@ -116,9 +158,30 @@ static void check_servers(struct judge *j, const struct lvs_conf *c, const struc
 			v->sorry.family != AF_UNSPEC ? "the sorry server gets everything" : "connections are refused");
 }
 
+/* A service by mark has one port for each server, or keeps the port of each packet. */
+static void check_group_ports(struct judge *j, const struct lvs_virtual *a, const struct lvs_virtual *b)
+{
+	for (unsigned i = 0; b->maps_ports && i < b->n_servers; i++) {
+		for (unsigned k = 0; b->servers[i].active && k < a->n_servers; k++) {
+			const struct lvs_server *s = &b->servers[i], *o = &a->servers[k];
+
+			if (!o->active || o->port == s->port || (a->port == b->port && a->udp == b->udp))
+				continue;
+			say(j, true, s->line, "server \"%s\": port %u, but port %u in virtual \"%s\" with the same fwmark %u: a mark"
+				" cannot map each port on its own, clients would reach the wrong one; let the servers listen on"
+				" the virtual ports, or remove fwmark", s->name, s->port, o->port, a->name, a->fwmark);
+			return;
+		}
+	}
+}
+
 /* Virtual servers of one mark are one service of the director (doc/original/lvs.md 11). */
 static void check_group(struct judge *j, const struct lvs_virtual *a, const struct lvs_virtual *b)
 {
+	check_group_ports(j, a, b);
+	if (a->hash_port != b->hash_port || a->one_packet != b->one_packet)
+		say(j, true, b->line, "virtual \"%s\": hash_port or one_packet differs from \"%s\" with the same fwmark %u; write"
+			" the same", b->name, a->name, a->fwmark);
 	if (a->sched != b->sched)
 		say(j, true, b->line, "virtual \"%s\": scheduler %s, but \"%s\" with the same fwmark %u has %s; write the"
 			" same", b->name, lvs_sched_names[b->sched], a->name, a->fwmark, lvs_sched_names[a->sched]);
@@ -148,10 +211,11 @@ static void check_virtual(struct judge *j, const struct lvs_conf *c, unsigned n)
 			" different servers", v->name);
 	if (v->pmask_prefix < (v->vip.addr.family == AF_INET6 ? 128u : 32u) && !v->persistent_s)
 		say(j, false, v->line, "virtual \"%s\": pmask has no effect without persistent", v->name);
-	if (v->load_monitor[0] && strcmp(v->load_monitor, "none"))
-		say(j, false, v->line, "virtual \"%s\": load_monitor = %s: lvsd keeps the configured weights and reads no"
-			" load; use wlc to follow the load%s", v->name, v->load_monitor,
-			uses_weights(v->sched) ? "" : " (the scheduler given ignores weights)");
+	if (v->load_monitor[0] && strcmp(v->load_monitor, "none") && !uses_weights(v->sched))
+		say(j, false, v->line, "virtual \"%s\": load_monitor has no effect: scheduler %s ignores weights", v->name,
+			lvs_sched_names[v->sched]);
+	if (lvs_addr_is_loopback(&v->sorry))
+		say(j, false, v->line, "virtual \"%s\": sorry_server is the router itself: " LISTEN_ON_ALL, v->name);
 	if (lvs_addr_is_link_local(&v->sorry))
 		say(j, true, v->line, "virtual \"%s\": sorry_server is a link-local address, which means nothing to a router;"
 			" write its global or unique local address", v->name);
@@ -174,6 +238,8 @@ static void check_virtual(struct judge *j, const struct lvs_conf *c, unsigned n)
 			say(j, true, v->line, "virtual \"%s\": %s is on device %s in virtual \"%s\" and on %s here; write"
 				" the same", v->name, addr, o->vip.dev, o->name, v->vip.dev);
 	}
+	check_flags(j, v);
+	check_kind(j, c, v);
 	check_checks(j, v);
 	check_servers(j, c, v);
 }
@@ -190,7 +256,7 @@ unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_b
 	}
 	if (c->n_failover)
 		say(&j, false, 0, "failover blocks are not used with service = lvs");
-	if (c->nat_router.addr.family != AF_UNSPEC && c->method != LVS_NAT)
+	if (c->nat_router.addr.family != AF_UNSPEC && c->method != LVS_NAT && !lvs_conf_uses_nat(c, c->nat_router.addr.family))
 		say(&j, false, 0, "nat_router has no effect with network = %s", lvs_method_names[c->method]);
 	for (unsigned i = 0; i < c->n_virtuals; i++) {
 		if (!c->virtuals[i].active)

@@ -2,7 +2,7 @@
 /* lvs.cf as a file: reading it, and writing what was understood. */
 #include "config.h"
 
-#include "lvs_conf.h"
+#include "lvs_parse.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -29,15 +29,24 @@ static int read_all(const char *file, struct clu_buf *ret)
 	return ret->error ? ret->error : ret->len > LVS_MAX_TEXT ? -EFBIG : (int)n;
 }
 
+int lvs_conf_read_file(const char *file, struct clu_buf *ret, struct clu_buf *errs)
+{
+	int r = read_all(file, ret);
+
+	if (r == -EFBIG)
+		clu_buf_printf(errs, "%s: is longer than 1 MiB, the limit of an lvs.cf; split it between several routers\n", file);
+	else if (r < 0)
+		clu_buf_printf(errs, "%s: cannot be read: %s; %s\n", file, strerror(-r),
+			r == -ENOENT ? "create it (see lvs.cf(5)) or name another file with -c" : "check the file");
+	return r;
+}
+
 int lvs_conf_load(const char *file, bool is_inline, struct lvs_conf **ret, struct clu_buf *errs, struct clu_buf *warns)
 {
 	struct clu_buf text = CLU_BUF_INIT;
-	int r = read_all(file, &text);
+	int r = lvs_conf_read_file(file, &text, errs);
 
-	if (r < 0)
-		clu_buf_printf(errs, "%s: cannot be read: %s; %s\n", file, strerror(-r),
-			r == -ENOENT ? "create it (see lvs.cf(5)) or name another file with -c" : "check the file");
-	else
+	if (r >= 0)
 		r = lvs_conf_parse(file, clu_buf_text(&text), text.len, is_inline, ret, errs, warns);
 	clu_buf_free(&text);
 	return r;
@@ -77,6 +86,51 @@ static void put_float(struct clu_buf *b, const char *indent, const char *key, co
 		clu_buf_printf(b, "%s%s = %u\n", indent, mask, f->prefix);
 }
 
+/* Keys that Piranha does not know are printed only when they are set. */
+static void put_number(struct clu_buf *b, const char *key, unsigned n)
+{
+	if (n)
+		clu_buf_printf(b, "     %s = %u\n", key, n);
+}
+
+static void put_string(struct clu_buf *b, const char *key, const char *text)
+{
+	if (*text)
+		clu_buf_printf(b, "     %s = \"%s\"\n", key, text);
+}
+
+static void put_ranges(struct clu_buf *b, const char *key, const struct lvs_ranges *r)
+{
+	if (!r->n)
+		return;
+	clu_buf_printf(b, "     %s = ", key);
+	for (unsigned i = 0; i < r->n; i++) {
+		clu_buf_printf(b, "%s%u", i ? "," : "", r->at[i].from);
+		if (r->at[i].to != r->at[i].from)
+			clu_buf_printf(b, "-%u", r->at[i].to);
+	}
+	clu_buf_str(b, "\n");
+}
+
+static void put_extensions(struct clu_buf *b, const struct lvs_virtual *v)
+{
+	if (v->network.set)
+		clu_buf_printf(b, "     network = %s\n", lvs_method_names[v->network.method]);
+	put_number(b, "hash_port", v->hash_port);
+	put_number(b, "one_packet", v->one_packet);
+	put_ranges(b, "mark_ports", &v->mark_ports);
+	if (v->check.kind != LVS_CHECK_PLAIN)
+		clu_buf_printf(b, "     check = %s\n", lvs_check_names[v->check.kind]);
+	put_number(b, "check_port", v->check_port);
+	put_string(b, "check_path", v->check.path);
+	put_string(b, "check_host", v->check.host);
+	put_ranges(b, "check_status", &v->check.status);
+	put_string(b, "check_body", v->check.body);
+	put_number(b, "check_vip", v->check_vip);
+	put_number(b, "rise", v->rise);
+	put_number(b, "fall", v->fall);
+}
+
 static void put_virtual(struct clu_buf *b, const struct lvs_virtual *v)
 {
 	const struct lvs_check_spec *c = &v->check;
@@ -105,14 +159,28 @@ static void put_virtual(struct clu_buf *b, const struct lvs_virtual *v)
 	clu_buf_printf(b, "     scheduler = %s\n     protocol = %s\n     timeout = %u\n     reentry = %u\n"
 		"     quiesce_server = %d\n", lvs_sched_names[v->sched], v->udp ? "udp" : "tcp", c->timeout_s,
 		c->reentry_s, v->quiesce);
+	put_extensions(b, v);
 	for (unsigned i = 0; i < v->n_servers; i++) {
 		const struct lvs_server *s = &v->servers[i];
 
 		clu_buf_printf(b, "     server \"%s\" {\n         address = %s\n         active = %d\n"
-			"         port = %u\n         weight = %u\n     }\n", s->name,
+			"         port = %u\n         weight = %u\n", s->name,
 			addr_or_host(&s->addr, s->host, text), s->active, s->port, s->weight);
+		if (s->network.set)
+			clu_buf_printf(b, "         network = %s\n", lvs_method_names[s->network.method]);
+		put_number(b, "    check_port", s->check_port);
+		clu_buf_str(b, "     }\n");
 	}
 	clu_buf_str(b, "}\n");
+}
+
+static bool runs_rsh(const struct lvs_conf *c)
+{
+	for (unsigned i = 0; i < c->n_virtuals; i++) {
+		if (!strcmp(c->virtuals[i].load_monitor, "uptime"))
+			return true;
+	}
+	return false;
 }
 
 void lvs_conf_dump(const struct lvs_conf *c, struct clu_buf *ret)
@@ -122,6 +190,16 @@ void lvs_conf_dump(const struct lvs_conf *c, struct clu_buf *ret)
 	put_float(ret, "", "nat_router", "nat_nmask", &c->nat_router);
 	clu_buf_printf(ret, "tcp_timeout = %u\ntcpfin_timeout = %u\nudp_timeout = %u\n", c->tcp_timeout_s,
 		c->tcpfin_timeout_s, c->udp_timeout_s);
+	if (c->syncdaemon)
+		clu_buf_printf(ret, "syncdaemon = 1\nsyncd_iface = \"%s\"\nsyncd_id = %u\n", c->syncd_iface, c->syncd_id);
+	if (c->key_file[0])
+		clu_buf_printf(ret, "heartbeat_key = \"%s\"\n", c->key_file);
+	if (strcmp(c->rsh_command, "rsh") && runs_rsh(c))
+		clu_buf_printf(ret, "rsh_command = \"%s\"\n", c->rsh_command);
+	if (c->drain_timeout_s != LVS_DRAIN_TIMEOUT_S)
+		clu_buf_printf(ret, "drain_timeout = %u\n", c->drain_timeout_s);
+	if (!c->set_marks)
+		clu_buf_str(ret, "set_marks = 0\n");
 	for (unsigned i = 0; i < c->n_virtuals; i++)
 		put_virtual(ret, &c->virtuals[i]);
 }

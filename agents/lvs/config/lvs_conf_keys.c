@@ -12,8 +12,6 @@
 #include <string.h>
 #include <strings.h>
 
-const char *const lvs_method_names[] = { "nat", "direct", "tunnel", NULL };
-const char *const lvs_sched_names[] = { "rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", NULL };
 static const char *const service_names[] = { "lvs", "fos", NULL };
 static const char *const protocol_names[] = { "tcp", "udp", NULL };
 
@@ -32,8 +30,13 @@ enum kind {
 	K_NAME,		/* char[LVS_NAME_MAX] */
 	K_TEXT,		/* send, expect: bytes with escapes */
 	K_COMMAND,	/* char[LVS_TEXT_MAX] */
-	/* Read by pulse, the panels or nobody: the form is checked, the value is not kept. */
-	K_SKIP_UINT, K_SKIP_BOOL, K_SKIP_WORD, K_SKIP_PORT, K_SKIP_LIST
+	K_STRING,	/* char[max] */
+	K_SECONDS,	/* uint64_t, in ms; fractions are allowed */
+	K_RANGES,	/* struct lvs_ranges, min..max */
+	K_OWN_METHOD,	/* struct lvs_own_method */
+	K_CHECK,	/* enum lvs_check_kind */
+	/* Read by the panels or nobody: the form is checked, the value is not kept. */
+	K_SKIP_BOOL, K_SKIP_WORD, K_SKIP_LIST
 };
 
 /* One key: form, place, bounds, and what to tell whoever sets it (NULL: nothing). */
@@ -51,39 +54,42 @@ struct row {
 
 static const struct row global_rows[] = {
 	{ "serial_no", K_LONG, G(serial_no), LONG_MIN, LONG_MAX, NULL },
-	{ "primary", K_SKIP_WORD, 0, 0, 0, NULL },
-	{ "primary_private", K_SKIP_WORD, 0, 0, 0, NULL },
+	{ "primary", K_STRING, G(pair.primary), 0, LVS_HOST_MAX, NULL },
+	{ "primary_private", K_STRING, G(pair.primary_private), 0, LVS_HOST_MAX, NULL },
 	{ "primary_shared", K_SKIP_WORD, 0, 0, 0, NULL },
-	{ "backup", K_SKIP_WORD, 0, 0, 0, NULL },
-	{ "backup_active", K_SKIP_BOOL, 0, 0, 0, NULL },
-	{ "backup_private", K_SKIP_WORD, 0, 0, 0, NULL },
+	{ "backup", K_STRING, G(pair.backup), 0, LVS_HOST_MAX, NULL },
+	{ "backup_active", K_BOOL, G(pair.backup_active), 0, 0, NULL },
+	{ "backup_private", K_STRING, G(pair.backup_private), 0, LVS_HOST_MAX, NULL },
 	{ "backup_shared", K_SKIP_WORD, 0, 0, 0, NULL },
 	{ "heartbeat", K_SKIP_BOOL, 0, 0, 0, NULL },
-	{ "heartbeat_port", K_SKIP_PORT, 0, 0, 0, NULL },
-	{ "keepalive", K_SKIP_UINT, 0, 0, INT_MAX, NULL },
-	{ "deadtime", K_SKIP_UINT, 0, 0, INT_MAX, NULL },
-	{ "rsh_command", K_SKIP_WORD, 0, 0, 0, NULL },
+	{ "heartbeat_port", K_PORT, G(pair.port), 0, 0, NULL },
+	{ "keepalive", K_SECONDS, G(pair.keepalive_ms), 0, INT_MAX, NULL },
+	{ "deadtime", K_SECONDS, G(pair.deadtime_ms), 0, INT_MAX, NULL },
+	{ "rsh_command", K_STRING, G(rsh_command), 0, LVS_TEXT_MAX, NULL },
 	{ "service", K_SERVICE, G(service), 0, 0, NULL },
 	{ "network", K_METHOD, G(method), 0, 0, NULL },
 	{ "nat_router", K_FLOAT, G(nat_router), 0, 0, NULL },
 	{ "nat_nmask", K_MASK, G(nat_router), 0, 0, NULL },
 	{ "reservation_conflict_action", K_SKIP_WORD, 0, 0, 0, NULL },
 	{ "debug_level", K_SKIP_WORD, 0, 0, 0, NULL },
-	{ "monitor_links", K_SKIP_UINT, 0, 0, 1, NULL },
-	{ "syncdaemon", K_SKIP_BOOL, 0, 0, 0,
-		"connection sync is not started by lvsd: established connections do not survive a move" },
-	{ "syncd_iface", K_SKIP_WORD, 0, 0, 0, NULL },
-	{ "syncd_id", K_SKIP_UINT, 0, 0, INT_MAX, NULL },
+	{ "monitor_links", K_UINT, G(pair.monitor_links), 0, 1, NULL },
+	{ "syncdaemon", K_BOOL, G(syncdaemon), 0, 0, NULL },
+	{ "syncd_iface", K_STRING, G(syncd_iface), 0, LVS_NAME_MAX, NULL },
+	{ "syncd_id", K_UINT, G(syncd_id), 0, INT_MAX, NULL },
 	{ "tcp_timeout", K_UINT, G(tcp_timeout_s), 0, 1000000, NULL },
 	{ "tcpfin_timeout", K_UINT, G(tcpfin_timeout_s), 0, 1000000, NULL },
 	{ "udp_timeout", K_UINT, G(udp_timeout_s), 0, 1000000, NULL },
 	{ "hard_shutdown", K_SKIP_BOOL, 0, 0, 0, NULL },
 	{ "ipvsadm", K_SKIP_WORD, 0, 0, 0, NULL },
-	{ "active_cmd", K_SKIP_WORD, 0, 0, 0,
+	{ "active_cmd", K_STRING, G(pair.active_cmd), 0, LVS_COMMAND_MAX,
 		"run by pulse, not by lvsd: in a cluster, make it a script resource of the same service" },
-	{ "inactive_cmd", K_SKIP_WORD, 0, 0, 0,
+	{ "inactive_cmd", K_STRING, G(pair.inactive_cmd), 0, LVS_COMMAND_MAX,
 		"run by pulse, not by lvsd: in a cluster, make it a script resource of the same service" },
 	{ "sync", K_SKIP_BOOL, 0, 0, 0, NULL },
+	{ "failback", K_BOOL, G(pair.failback), 0, 0, NULL },
+	{ "heartbeat_key", K_COMMAND, G(key_file), 0, 0, NULL },
+	{ "drain_timeout", K_UINT, G(drain_timeout_s), 0, 86400 * 31, NULL },
+	{ "set_marks", K_BOOL, G(set_marks), 0, 0, NULL },
 };
 
 static const struct row virtual_rows[] = {
@@ -109,6 +115,19 @@ static const struct row virtual_rows[] = {
 	{ "start_cmd", K_SKIP_WORD, 0, 0, 0, NULL },
 	{ "stop_cmd", K_SKIP_WORD, 0, 0, 0, NULL },
 	{ "master", K_SKIP_WORD, 0, 0, 0, NULL },
+	{ "network", K_OWN_METHOD, V(network), 0, 0, NULL },
+	{ "hash_port", K_BOOL, V(hash_port), 0, 0, NULL },
+	{ "one_packet", K_BOOL, V(one_packet), 0, 0, NULL },
+	{ "mark_ports", K_RANGES, V(mark_ports), 1, 65535, NULL },
+	{ "check", K_CHECK, V(check.kind), 0, 0, NULL },
+	{ "check_port", K_PORT, V(check_port), 0, 65535, NULL },
+	{ "check_path", K_COMMAND, V(check.path), 0, 0, NULL },
+	{ "check_host", K_STRING, V(check.host), 0, LVS_HOST_MAX, NULL },
+	{ "check_status", K_RANGES, V(check.status), 100, 599, NULL },
+	{ "check_body", K_COMMAND, V(check.body), 0, 0, NULL },
+	{ "check_vip", K_BOOL, V(check_vip), 0, 0, NULL },
+	{ "rise", K_UINT, V(rise), 1, 10000, NULL },
+	{ "fall", K_UINT, V(fall), 1, 10000, NULL },
 	{ "dirs", K_SKIP_LIST, 0, 0, 0, NULL },
 };
 
@@ -117,6 +136,8 @@ static const struct row server_rows[] = {
 	{ "active", K_BOOL, S(active), 0, 0, NULL },
 	{ "weight", K_UINT, S(weight), 0, 65535, NULL },
 	{ "port", K_PORTNUM, S(port), 0, 65535, NULL },
+	{ "network", K_OWN_METHOD, S(network), 0, 0, NULL },
+	{ "check_port", K_PORTNUM, S(check_port), 0, 65535, NULL },
 };
 
 void lvs_conf_fault(struct lvs_parser *p, const char *fmt, ...)
@@ -329,6 +350,46 @@ static void set_string(struct lvs_parser *p, const struct row *r, const char *te
 		memcpy(ret, text, strlen(text) + 1);
 }
 
+static void set_seconds(struct lvs_parser *p, const struct row *r, const char *text, uint64_t *ret)
+{
+	char *end;
+	double s = strtod(text, &end);
+	long n;
+
+	if (read_long(text, 0, INT_MAX, &n))
+		*ret = (uint64_t)n * 1000;
+	else if (!*end && s >= 0 && s <= INT_MAX)
+		*ret = (uint64_t)(s * 1000 + 0.5);
+	else
+		lvs_conf_fault(p, "integer expected: %s = \"%.80s\" is not a number; write seconds, for example 2 or 0.5", r->key,
+			text);
+}
+
+static bool read_ranges(const char *text, long min, long max, struct lvs_ranges *ret)
+{
+	*ret = (struct lvs_ranges){ .n = 0 };
+	while (*text) {
+		char *end;
+		long from = strtol(text, &end, 10), to = from;
+
+		if (*end == '-')
+			to = strtol(end + 1, &end, 10);
+		if (end == text || from < min || to < from || to > max || ret->n == LVS_MAX_RANGES)
+			return false;
+		ret->at[ret->n].from = (uint16_t)from;
+		ret->at[ret->n++].to = (uint16_t)to;
+		text = end + strspn(end, ", ");
+	}
+	return ret->n > 0;
+}
+
+static void set_ranges(struct lvs_parser *p, const struct row *r, const char *text, struct lvs_ranges *ret)
+{
+	if (!read_ranges(text, r->min, r->max, ret))
+		lvs_conf_fault(p, "invalid argument: %s = \"%.80s\"; write at most %d numbers or ranges from %ld to %ld, for example"
+			" 200,300-302", r->key, text, LVS_MAX_RANGES, r->min, r->max);
+}
+
 static void set_value(struct lvs_parser *p, const struct row *r, const struct lvs_stmt *s, void *target)
 {
 	char *at = (char *)target + r->off;
@@ -398,14 +459,27 @@ static void set_value(struct lvs_parser *p, const struct row *r, const struct lv
 	case K_COMMAND:
 		set_string(p, r, text, at, LVS_TEXT_MAX);
 		break;
-	case K_SKIP_UINT:
-		set_uint(p, r, text, NULL);
+	case K_STRING:
+		set_string(p, r, text, at, (size_t)r->max);
+		break;
+	case K_SECONDS:
+		set_seconds(p, r, text, (uint64_t *)(void *)at);
+		break;
+	case K_RANGES:
+		set_ranges(p, r, text, (struct lvs_ranges *)(void *)at);
+		break;
+	case K_OWN_METHOD:
+		set_word(p, r, text, lvs_method_names, &word);
+		if (word >= 0)
+			*(struct lvs_own_method *)(void *)at = (struct lvs_own_method){ true, (enum lvs_method)word };
+		break;
+	case K_CHECK:
+		set_word(p, r, text, lvs_check_names, &word);
+		if (word >= 0)
+			*(enum lvs_check_kind *)(void *)at = (enum lvs_check_kind)word;
 		break;
 	case K_SKIP_BOOL:
 		set_bool(p, r, text, NULL);
-		break;
-	case K_SKIP_PORT:
-		set_port(p, r, text, true, NULL);
 		break;
 	case K_SKIP_LIST:
 		if (strcmp(text, "[") || strcmp(s->tok[s->n - 1].text, "]"))

@@ -3,7 +3,7 @@
 #ifndef LVS_CONF_PRIV_H
 #define LVS_CONF_PRIV_H
 
-#include "lvs_conf.h"
+#include "lvs_parse.h"
 #include "lvs_lex.h"
 
 #define LVS_MAX_FAULTS 50	/* told at once; a file with more is not an lvs.cf */

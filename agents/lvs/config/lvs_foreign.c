@@ -6,14 +6,15 @@
 #include <string.h>
 
 #define BY_HAND "lvsd has a format of its own: write the virtual and real servers as lvs.cf(5) shows"
+#define KEEPALIVED "a configuration of keepalived; convert it with \"lvs_convert --to=lvs.cf FILE\""
 
 /* What a line of such a file begins with, and no line of an lvs.cf. */
 static const struct {
 	const char *begin, *format;
 } signs[] = {
-	{ "global_defs", "a configuration of keepalived; " BY_HAND },
-	{ "virtual_server", "a configuration of keepalived; " BY_HAND },
-	{ "vrrp_", "a configuration of keepalived; " BY_HAND },
+	{ "global_defs", KEEPALIVED },
+	{ "virtual_server", KEEPALIVED },
+	{ "vrrp_", KEEPALIVED },
 	{ "checktimeout", "a configuration of ldirectord; " BY_HAND },
 	{ "checkinterval", "a configuration of ldirectord; " BY_HAND },
 	{ "quiescent", "a configuration of ldirectord; " BY_HAND },

@@ -84,6 +84,13 @@ bool lvs_addr_is_any(const struct lvs_addr *a)
 	return a->family == AF_UNSPEC || !memcmp(a->a, none, sizeof(none));
 }
 
+bool lvs_addr_is_loopback(const struct lvs_addr *a)
+{
+	static const uint8_t one[16] = { [15] = 1 };
+
+	return a->family == AF_INET ? a->a[0] == 127 : a->family == AF_INET6 && !memcmp(a->a, one, sizeof(one));
+}
+
 bool lvs_addr_is_link_local(const struct lvs_addr *a)
 {
 	return a->family == AF_INET6 && a->a[0] == 0xfe && (a->a[1] & 0xc0) == 0x80;

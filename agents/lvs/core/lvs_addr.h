@@ -24,6 +24,7 @@ const char *lvs_addr_text(const struct lvs_addr *a, char buf[LVS_ADDR_TEXT]);
 const char *lvs_addr_port_text(const struct lvs_addr *a, uint16_t port, char buf[LVS_ADDR_TEXT]);
 int lvs_addr_cmp(const struct lvs_addr *a, const struct lvs_addr *b);
 bool lvs_addr_is_any(const struct lvs_addr *a);	/* none, 0.0.0.0 or :: */
+bool lvs_addr_is_loopback(const struct lvs_addr *a);	/* 127.0.0.0/8 or ::1 */
 bool lvs_addr_is_link_local(const struct lvs_addr *a);	/* fe80::/10: good on one link only */
 /* a with all bits behind the prefix cleared. */
 struct lvs_addr lvs_addr_masked(const struct lvs_addr *a, unsigned prefix);

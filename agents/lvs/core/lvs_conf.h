@@ -25,7 +25,24 @@
 #define LVS_TEXT_MAX 256	/* longest send, expect or command, with the NUL: the panels' limit */
 
 enum lvs_method { LVS_NAT, LVS_DIRECT, LVS_TUNNEL, LVS_NMETHODS };
-enum lvs_sched { LVS_RR, LVS_WRR, LVS_LC, LVS_WLC, LVS_LBLC, LVS_LBLCR, LVS_DH, LVS_SH, LVS_NSCHEDS };
+enum lvs_sched { LVS_RR, LVS_WRR, LVS_LC, LVS_WLC, LVS_LBLC, LVS_LBLCR, LVS_DH, LVS_SH, LVS_SED, LVS_NQ, LVS_MH, LVS_FO,
+	LVS_OVF, LVS_TWOS, LVS_NSCHEDS };
+/* PLAIN: connect, send and expect, or send_program. LOAD: the load_monitor; no key selects it. */
+enum lvs_check_kind { LVS_CHECK_PLAIN, LVS_CHECK_HTTP, LVS_CHECK_HTTPS, LVS_CHECK_DNS, LVS_CHECK_LOAD };
+
+#define LVS_MAX_RANGES 16
+
+/* "21,10000-20000" */
+struct lvs_ranges {
+	struct { uint16_t from, to; } at[LVS_MAX_RANGES];
+	unsigned n;
+};
+
+/* A forwarding method that overrides that of the level above. */
+struct lvs_own_method {
+	bool set;
+	enum lvs_method method;
+};
 
 /* A floating address: "ADDR DEV[:N]". */
 struct lvs_float {
@@ -47,6 +64,8 @@ struct lvs_server {
 	uint16_t port;
 	bool active;
 	unsigned weight;		/* 0..65535 */
+	struct lvs_own_method network;
+	uint16_t check_port;		/* 0 = that of the virtual block */
 };
 
 /* How one real server is tried; texts have their escapes (5.2) already converted. */
@@ -61,6 +80,13 @@ struct lvs_check_spec {
 	bool has_send, has_expect;
 	bool use_regex;
 	char program[LVS_TEXT_MAX];	/* send_program, "" = none */
+	enum lvs_check_kind kind;
+	char path[LVS_TEXT_MAX];	/* HTTP: "" = "/" */
+	char host[LVS_HOST_MAX];	/* HTTP: Host and SNI, "" = the address; DNS: the name asked for, "" = the root */
+	char body[LVS_TEXT_MAX];	/* HTTP: text that the body must contain, "" = any */
+	struct lvs_ranges status;	/* HTTP: good status codes, none = 200-299 */
+	struct lvs_addr via;		/* the server must also accept a connection to this address; AF_UNSPEC = not checked */
+	uint16_t via_port;
 };
 
 struct lvs_virtual {
@@ -78,11 +104,41 @@ struct lvs_virtual {
 	struct lvs_addr sorry;		/* AF_UNSPEC = none */
 	char load_monitor[LVS_NAME_MAX];	/* "" = none */
 	struct lvs_check_spec check;
+	uint16_t check_port;		/* 0 = each server's own port */
+	bool check_vip;
+	unsigned rise, fall;		/* checks in a row that bring a server back, or take it out; 0 = the default */
+	bool hash_port, one_packet;
+	struct lvs_own_method network;
+	struct lvs_ranges mark_ports;	/* marked beside `port` */
+	bool maps_ports;		/* a server of this block's mark has another port than its block */
 	struct lvs_server *servers;
 	unsigned n_servers;
 };
 
+#define LVS_COMMAND_MAX 1024
+
+/* What pulse reads. */
+struct lvs_pair {
+	char primary[LVS_HOST_MAX], primary_private[LVS_HOST_MAX];
+	char backup[LVS_HOST_MAX], backup_private[LVS_HOST_MAX];
+	bool backup_active, failback;
+	unsigned monitor_links;
+	uint16_t port;
+	uint64_t keepalive_ms, deadtime_ms;
+	char active_cmd[LVS_COMMAND_MAX], inactive_cmd[LVS_COMMAND_MAX];
+};
+
+#define LVS_DRAIN_TIMEOUT_S 3600
+
 struct lvs_conf {
+	struct lvs_pair pair;
+	bool syncdaemon;
+	char syncd_iface[LVS_NAME_MAX];
+	unsigned syncd_id;
+	char key_file[LVS_TEXT_MAX];	/* heartbeat_key, "" = messages between routers are not authenticated */
+	char rsh_command[LVS_TEXT_MAX];
+	unsigned drain_timeout_s;	/* of a removed server */
+	bool set_marks;
 	char service[8];		/* "lvs" or "fos" */
 	enum lvs_method method;
 	struct lvs_float nat_router;
@@ -95,36 +151,18 @@ struct lvs_conf {
 
 extern const char *const lvs_method_names[];
 extern const char *const lvs_sched_names[];
+extern const char *const lvs_check_names[];
 
-/*
- * Reads a whole file or text. `file` is used in messages only. is_inline: ';'
- * ends a line and braces stand alone, so that the text fits into an XML
- * attribute. Host names are kept as such: nothing is looked up.
- *
- * 0 and *ret (free with lvs_conf_free), or -EINVAL: every fault is appended to
- * errs as "FILE:LINE: TEXT", one a line. Warnings are appended to warns in the
- * same form. -ENOMEM.
- */
-int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inline, struct lvs_conf **ret,
-	struct clu_buf *errs, struct clu_buf *warns);
-/* Reads the file and parses it. Also -ENOENT, -EACCES, -EFBIG ... with a sentence in errs. */
-int lvs_conf_load(const char *file, bool is_inline, struct lvs_conf **ret, struct clu_buf *errs, struct clu_buf *warns);
 int lvs_conf_copy(const struct lvs_conf *c, struct lvs_conf **ret);	/* 0 or -ENOMEM */
 struct lvs_conf *lvs_conf_free(struct lvs_conf *c);	/* accepts NULL, returns NULL */
 /* Is this block to be served: active, and its address known? */
 bool lvs_virtual_used(const struct lvs_virtual *v);
 
-/* The rules between keys (doc/original/lvs.md 3 and 4); appends to errs and warns; the number of errors. Pure. */
-unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_buf *errs, struct clu_buf *warns);
-
-/* The file as this program understood it, with every default, in the panels' order. */
-void lvs_conf_dump(const struct lvs_conf *c, struct clu_buf *ret);
-
-/*
- * Converts \n \r \t \\ \' \" in place; any other character behind a backslash
- * stands for itself (doc/original/lvs.md 6). Returns the new length; texts of one character
- * are left alone.
- */
-unsigned lvs_conf_unescape(unsigned char *text, unsigned len);
+/* The forwarding method of a server: its own, else that of its virtual server, else that of the file. s may be NULL. */
+enum lvs_method lvs_method_of(const struct lvs_conf *c, const struct lvs_virtual *v, const struct lvs_server *s);
+/* Do both blocks belong to one firewall mark? */
+bool lvs_same_mark(const struct lvs_virtual *a, const struct lvs_virtual *b);
+/* Does an active block forward anything of this address family by NAT? */
+bool lvs_conf_uses_nat(const struct lvs_conf *c, int family);
 
 #endif

@@ -3,7 +3,6 @@
 
 #include "lvs_core_priv.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,36 +10,21 @@
 
 #define RETRY_FIRST_MS 1000
 #define RETRY_MAX_MS 30000
-#define RAMP_MS 20000		/* doc/original/lvs.md 9: a weight step about every 20 s */
-
-static const char *const state_names[LVS_NRSSTATES] = { "trusted", "new", "up", "down" };
-
-/* Bit n: may move to state n. */
-static const unsigned legal[LVS_NRSSTATES] = {
-	[LVS_RS_TRUSTED] = 1u << LVS_RS_UP | 1u << LVS_RS_DOWN,
-	[LVS_RS_NEW] = 1u << LVS_RS_UP | 1u << LVS_RS_DOWN,
-	[LVS_RS_UP] = 1u << LVS_RS_DOWN,
-	[LVS_RS_DOWN] = 1u << LVS_RS_UP,
-};
+#define PAUSE_MAX_MS 500
 
 struct lvs_core *lvs_core_new(void)
 {
 	return calloc(1, sizeof(struct lvs_core));
 }
 
-static struct lvs_virt *virts_free(struct lvs_virt *virts, unsigned n)
-{
-	for (unsigned i = 0; virts && i < n; i++)
-		free(virts[i].reals);
-	free(virts);
-	return NULL;
-}
-
 struct lvs_core *lvs_core_free(struct lvs_core *c)
 {
 	if (!c)
 		return NULL;
-	virts_free(c->virts, c->conf ? c->conf->n_virtuals : 0);
+	free(c->reals);
+	free(c->leavers);
+	free(c->inherited);
+	lvs_probes_done(&c->probes);
 	lvs_conf_free(c->conf);
 	lvs_table_done(&c->have);
 	lvs_table_done(&c->want);
@@ -63,291 +47,317 @@ static struct lvs_action *action(struct lvs_actions *a, enum lvs_action_type typ
 	return &a->list[a->n++];
 }
 
-/* The only writer of a real server's state. */
-static void set_state(struct lvs_core *c, struct lvs_real *r, const struct lvs_virtual *v, const struct lvs_server *s, enum lvs_rs_state to,
-	const struct lvs_event *ev, const char *why, struct clu_out *notes)
+/* A server that failed or was disabled has left the table: its connections must not bind their clients any longer. */
+static void forget_failed(const struct lvs_core *c, struct lvs_actions *ret)
 {
-	char object[2 * LVS_NAME_MAX + LVS_ADDR_TEXT + 8];
-	char text[LVS_ADDR_TEXT];
+	for (unsigned i = 0; i < c->n_reals; i++) {
+		const struct lvs_real *r = &c->reals[i];
+		struct lvs_action *a;
+		struct lvs_svc svc;
+		struct lvs_dest dest;
 
-	assert(legal[r->state] & 1u << to);
-	snprintf(object, sizeof(object), "%s/%s %s", v->name, s->name, lvs_addr_port_text(&s->addr, s->port, text));
-	clu_out_note(notes, to == LVS_RS_DOWN ? CLU_WARNING : CLU_NOTICE, "lvs.real", object, state_names[r->state],
-		state_names[to], why, "weight=%u", to == LVS_RS_DOWN ? 0 : r->weight);
-	r->state = to;
-	r->since_wall_ms = ev->wall_ms;
-	c->dirty = true;
+		if (!r->virt || (r->state != LVS_RS_DOWN && r->mode != LVS_DISABLED))
+			continue;
+		svc = lvs_core_svc_of(r->virt);
+		dest = lvs_core_dest_of(c->conf, r->virt, r->server);
+		if (!lvs_svc_find(lvs_table_find(&c->have, &svc), &dest) || lvs_svc_find(lvs_table_find(&c->want, &svc), &dest))
+			continue;
+		/* Without memory they expire by themselves. */
+		a = action(ret, LVS_ACT_FORGET);
+		if (a) {
+			a->svc = svc;
+			a->dest = dest;
+		}
+	}
+}
+
+static uint64_t table_deadline(const struct lvs_core *c)
+{
+	if (c->applying || (!c->dirty && !c->differs))
+		return UINT64_MAX;
+	return c->retry_ms > c->pause_ms ? c->retry_ms : c->pause_ms;
 }
 
 /* Brings the wanted table up to date and asks for it to be applied when it is not what is there. */
-static int refresh(struct lvs_core *c, const struct lvs_event *ev, struct lvs_actions *ret)
+static int refresh(struct lvs_core *c, uint64_t now_ms, struct lvs_actions *ret)
 {
 	struct lvs_table t;
 
+	if (table_deadline(c) > now_ms)
+		return 0;
 	if (c->dirty) {
-		if (lvs_core_build_want(c, &t) < 0)
+		if (lvs_core_build_want(c, now_ms, &t) < 0)
 			return -ENOMEM;
 		lvs_table_done(&c->want);
 		c->want = t;
 		c->dirty = false;
 	}
-	if (c->applying || (c->retry_ms && ev->now_ms < c->retry_ms) || lvs_table_equal(&c->have, &c->want))
+	/* After a failed APPLY the kernel holds anything between both tables. */
+	c->differs = c->retry_ms || !lvs_table_equal(&c->have, &c->want);
+	if (!c->differs)
 		return 0;
 	if (!action(ret, LVS_ACT_APPLY))
 		return -ENOMEM;
 	c->applying = true;
+	c->apply_ms = now_ms;
+	forget_failed(c, ret);
 	return 0;
 }
 
-/* ------------------------------------------------------------------ events */
-
-/* A server whose host name has no address (yet) is not checked. */
-static bool is_due(const struct lvs_core *c, const struct lvs_real *r, const struct lvs_server *s)
+static void start_due(struct lvs_core *c, uint64_t now_ms, struct lvs_actions *ret)
 {
-	return r->used && !r->running && s->addr.family != AF_UNSPEC && c->n_running < LVS_MAX_RUNNING;
-}
+	while (lvs_probes_deadline(&c->probes) <= now_ms) {
+		struct lvs_action *a = action(ret, LVS_ACT_CHECK);
+		const struct lvs_probe *k = a ? lvs_probes_next(&c->probes, now_ms) : NULL;
 
-static void start_due(struct lvs_core *c, const struct lvs_event *ev, struct lvs_actions *ret)
-{
-	for (unsigned i = 0; i < c->conf->n_virtuals; i++) {
-		const struct lvs_virtual *v = &c->conf->virtuals[i];
-
-		for (unsigned k = 0; k < v->n_servers; k++) {
-			struct lvs_real *r = &c->virts[i].reals[k];
-			struct lvs_action *a;
-
-			if (!is_due(c, r, &v->servers[k]) || ev->now_ms < r->next_ms)
-				continue;
-			a = action(ret, LVS_ACT_CHECK);
-			if (!a)
-				return;
-			a->id = r->id;
-			a->spec = &v->check;
-			a->addr = v->servers[k].addr;
-			a->port = v->servers[k].port;
-			r->running = true;
-			c->n_running++;
-		}
+		if (!k)
+			return;
+		a->id = k->id;
+		a->spec = k->spec;
+		a->addr = k->addr;
+		a->port = k->port;
 	}
 }
+
+/* ------------------------------------------------------------------ a new configuration */
 
 static bool same_server(const struct lvs_server *a, const struct lvs_server *b)
 {
 	/* Without addresses the names tell them apart. */
 	return !lvs_addr_cmp(&a->addr, &b->addr) && a->port == b->port &&
-		(a->addr.family != AF_UNSPEC || !strcmp(a->host, b->host));
+	       (a->addr.family != AF_UNSPEC || !strcmp(a->host, b->host));
 }
 
-static struct lvs_real *find_old(const struct lvs_core *c, const struct lvs_virtual *v, const struct lvs_server *s,
-	const struct lvs_virtual **ret_v, const struct lvs_server **ret_s)
+/* The index of the same block in the running configuration, or -1. Blocks of one mark differ in address or port. */
+static int find_old_block(const struct lvs_core *c, const struct lvs_virtual *v)
 {
 	for (unsigned i = 0; c->conf && i < c->conf->n_virtuals; i++) {
 		const struct lvs_virtual *o = &c->conf->virtuals[i];
 
-		/* Blocks of one mark are told apart by their own port, which is what is checked. */
-		if (!lvs_virtual_used(o) || !lvs_core_same_service(o, v) || (v->fwmark && o->port != v->port))
-			continue;
-		for (unsigned k = 0; k < o->n_servers; k++) {
-			struct lvs_real *r = &c->virts[i].reals[k];
+		if (lvs_virtual_used(o) && o->fwmark == v->fwmark && o->port == v->port && o->udp == v->udp &&
+			!lvs_addr_cmp(&o->vip.addr, &v->vip.addr))
+			return (int)i;
+	}
+	return -1;
+}
 
-			if (r->used && same_server(&o->servers[k], s)) {
-				*ret_v = o;
-				*ret_s = &o->servers[k];
-				return r;
-			}
-		}
+static const struct lvs_real *find_old(const struct lvs_core *c, int block, const struct lvs_server *s)
+{
+	for (unsigned i = block < 0 ? 0 : c->first[block]; block >= 0 && i < c->first[block + 1]; i++) {
+		if (c->reals[i].virt && same_server(c->reals[i].server, s))
+			return &c->reals[i];
 	}
 	return NULL;
 }
 
-static bool same_check(const struct lvs_check_spec *a, const struct lvs_check_spec *b)
+/* The state of a server that was there before lives on. A weight changed in the file ends that of a command. */
+static void adopt(struct lvs_real *r, const struct lvs_real *old)
 {
-	return a->udp == b->udp && a->timeout_s == b->timeout_s && a->reentry_s == b->reentry_s &&
-		a->has_send == b->has_send && a->send_len == b->send_len && !memcmp(a->send, b->send, a->send_len) &&
-		a->has_expect == b->has_expect && a->expect_len == b->expect_len &&
-		!memcmp(a->expect, b->expect, a->expect_len) && a->use_regex == b->use_regex &&
-		!strcmp(a->program, b->program);
-}
-
-/* State of a server that was there before lives on; only a changed check begins anew. */
-static void adopt(struct lvs_real *r, struct lvs_real *old, const struct lvs_virtual *v, const struct lvs_server *s,
-	const struct lvs_virtual *old_v, const struct lvs_server *old_s, const struct lvs_event *ev)
-{
-	bool full = old->weight >= old_s->weight;
-	uint64_t id = r->id;
+	const struct lvs_virtual *v = r->virt;
+	const struct lvs_server *s = r->server;
 
 	*r = *old;
-	r->weight = full || s->weight < old->weight ? s->weight : old->weight;
-	if (same_check(&v->check, &old_v->check)) {
-		old->running = false;	/* taken over: not to be cancelled with the old ones */
+	r->virt = v;
+	r->server = s;
+	if (s->weight == old->server->weight && !strcmp(v->load_monitor, old->virt->load_monitor))
 		return;
-	}
-	r->id = id;
-	r->running = false;
-	r->next_ms = ev->now_ms;
+	r->set_weight = s->weight == old->server->weight ? old->set_weight : LVS_CONFIGURED;
+	if (old->weight >= lvs_real_full_weight(old) || old->weight > lvs_real_full_weight(r))
+		r->weight = lvs_real_full_weight(r);
 }
 
-/* A server whose host name has no address: the reason takes the place of a check's. */
-static void begin_without_address(struct lvs_core *c, struct lvs_real *r, const struct lvs_virtual *v,
-	const struct lvs_server *s, const struct lvs_event *ev, struct clu_out *notes)
+static const struct lvs_check_spec *health_check(struct lvs_probes *p, const struct lvs_virtual *v, bool via_vip)
+{
+	struct lvs_check_spec spec = v->check;
+
+	if (via_vip) {
+		spec.via = v->vip.addr;
+		spec.via_port = v->port;
+	}
+	return lvs_probes_spec(p, &spec);
+}
+
+/* doc/original/lvs.md 9: "TOOL HOST", or uptime through rsh_command. NULL: none. */
+static const struct lvs_check_spec *load_check(struct lvs_probes *p, const struct lvs_conf *conf, const struct lvs_virtual *v)
+{
+	struct lvs_check_spec spec = { .kind = LVS_CHECK_LOAD, .timeout_s = v->check.timeout_s };
+	const char *tool = strcmp(v->load_monitor, "uptime") ? v->load_monitor : conf->rsh_command;
+	bool shell = tool == conf->rsh_command || !strcmp(tool, "rsh") || !strcmp(tool, "ssh");
+
+	if (!v->load_monitor[0] || !strcmp(v->load_monitor, "none"))
+		return NULL;
+	snprintf(spec.program, sizeof(spec.program), "%.240s %%h%s", tool, shell ? " uptime" : "");
+	return lvs_probes_spec(p, &spec);
+}
+
+static void add_probes(struct lvs_probes *p, const struct lvs_conf *conf, const struct lvs_virtual *v, struct lvs_real *reals)
+{
+	const struct lvs_check_spec *plain = health_check(p, v, false), *via = health_check(p, v, v->check_vip);
+	const struct lvs_check_spec *load = load_check(p, conf, v);
+
+	for (struct lvs_real *r = reals; r < reals + v->n_servers; r++) {
+		const struct lvs_server *s = r->server;
+
+		r->probe = r->load = NULL;
+		if (!r->virt || s->addr.family == AF_UNSPEC)
+			continue;
+		r->probe = lvs_probes_add(p, lvs_method_of(conf, v, s) == LVS_DIRECT ? via : plain, &s->addr,
+			s->check_port ? s->check_port : v->check_port ? v->check_port
+								      : s->port);
+		r->next_of_probe = r->probe->users;
+		r->probe->users = r;
+		if (!load)
+			continue;
+		r->load = lvs_probes_add(p, load, &s->addr, 0);
+		r->next_of_load = r->load->users;
+		r->load->users = r;
+	}
+}
+
+static void make_reals(const struct lvs_core *c, const struct lvs_virtual *v, uint64_t wall_ms, struct lvs_real *ret)
+{
+	int block = find_old_block(c, v);
+
+	for (unsigned k = 0; k < v->n_servers; k++) {
+		const struct lvs_server *s = &v->servers[k];
+		const struct lvs_real *old = find_old(c, block, s);
+
+		if (!s->active)
+			continue;
+		ret[k] = (struct lvs_real){
+			.virt = v,
+			.server = s,
+			.state = c->conf ? LVS_RS_NEW : LVS_RS_TRUSTED,
+			.added = c->conf != NULL,
+			.weight = s->weight,
+			.set_weight = LVS_CONFIGURED,
+			.since_wall_ms = wall_ms,
+		};
+		if (old)
+			adopt(&ret[k], old);
+	}
+}
+
+/* What is known of a server before any check of this configuration has ended. */
+static void begin_real(struct lvs_core *c, struct lvs_real *r, const struct lvs_event *ev, struct clu_out *notes)
 {
 	char why[LVS_HOST_MAX + LVS_WHY_MAX + 2];
 
-	snprintf(why, sizeof(why), "%s: %s", s->host, s->no_addr);
-	r->checked = true;
-	r->last_ok = false;
-	r->last_wall_ms = ev->wall_ms;
-	if (r->state != LVS_RS_DOWN)
-		set_state(c, r, v, s, LVS_RS_DOWN, ev, why, notes);
-	snprintf(r->last_why, sizeof(r->last_why), "%s", s->no_addr);
+	if (!r->probe && r->state != LVS_RS_DOWN) {
+		snprintf(why, sizeof(why), "%s: %s", r->server->host, r->server->no_addr);
+		lvs_real_set_state(c, r, LVS_RS_DOWN, ev, why, notes);
+	} else if (r->probe && r->state == LVS_RS_NEW && r->probe->checked) {
+		lvs_real_checked(c, r, ev, notes); /* another block has the same check */
+	}
 }
 
-/*
- * The check that runs for an adopted server points into the old configuration:
- * it is the shell's copy that counts, `spec` is good until this event only.
- */
+static void cancel_checks(const struct lvs_probes *old, struct lvs_actions *ret)
+{
+	for (unsigned i = 0; i < old->n; i++) {
+		struct lvs_action *a = old->list[i].running ? action(ret, LVS_ACT_CANCEL) : NULL;
+
+		if (a)
+			a->id = old->list[i].id;
+	}
+}
+
 static int on_config(struct lvs_core *c, const struct lvs_event *ev, struct lvs_actions *ret, struct clu_out *notes)
 {
 	struct lvs_conf *conf = ev->u.conf;
-	struct lvs_virt *virts = calloc(conf->n_virtuals ? conf->n_virtuals : 1, sizeof(*virts));
+	struct lvs_leaver *leavers = NULL;
+	struct lvs_probes probes;
+	struct lvs_real *reals;
 	bool first = !c->conf;
+	int n_leavers = lvs_drain_collect(c, conf, ev->now_ms, &leavers);
+	unsigned n = 0;
 
-	for (unsigned i = 0; virts && i < conf->n_virtuals; i++) {
-		unsigned n = conf->virtuals[i].n_servers;
-
-		virts[i].reals = calloc(n ? n : 1, sizeof(struct lvs_real));
-		if (!virts[i].reals)
-			virts = virts_free(virts, i);
-	}
-	if (!virts) {
+	for (unsigned i = 0; i < conf->n_virtuals; i++)
+		n += conf->virtuals[i].n_servers;
+	reals = calloc(n + 1, sizeof(*reals));
+	if (!reals || n_leavers < 0 || lvs_probes_init(&probes, 3 * conf->n_virtuals, 2 * n) < 0) {
+		free(reals);
+		free(leavers);
 		lvs_conf_free(conf);
 		return -ENOMEM;
 	}
-	for (unsigned i = 0; i < conf->n_virtuals; i++) {
-		const struct lvs_virtual *v = &conf->virtuals[i];
-
-		for (unsigned k = 0; k < v->n_servers; k++) {
-			const struct lvs_server *s = &v->servers[k];
-			struct lvs_real *r = &virts[i].reals[k];
-			const struct lvs_virtual *old_v;
-			const struct lvs_server *old_s;
-			struct lvs_real *old;
-
-			if (!lvs_virtual_used(v) || !s->active)
-				continue;
-			*r = (struct lvs_real){ .used = true, .id = ++c->next_id, .next_ms = ev->now_ms,
-				.state = first ? LVS_RS_TRUSTED : LVS_RS_NEW, .weight = s->weight,
-				/* 5.4: the counter starts at the threshold, so the first success counts. */
-				.okcount = v->check.reentry_s / v->check.timeout_s, .since_wall_ms = ev->wall_ms };
-			old = find_old(c, v, s, &old_v, &old_s);
-			if (old)
-				adopt(r, old, v, s, old_v, old_s, ev);
-			if (s->addr.family == AF_UNSPEC)
-				begin_without_address(c, r, v, s, ev, notes);
-		}
+	for (unsigned i = 0, at = 0; i < conf->n_virtuals; at += conf->virtuals[i++].n_servers) {
+		if (!lvs_virtual_used(&conf->virtuals[i]))
+			continue;
+		make_reals(c, &conf->virtuals[i], ev->wall_ms, reals + at);
+		add_probes(&probes, conf, &conf->virtuals[i], reals + at);
 	}
-	for (unsigned i = 0; c->conf && i < c->conf->n_virtuals; i++) {
-		for (unsigned k = 0; k < c->conf->virtuals[i].n_servers; k++) {
-			struct lvs_real *old = &c->virts[i].reals[k];
-			struct lvs_action *a = old->used && old->running ? action(ret, LVS_ACT_CANCEL) : NULL;
-
-			if (!a)
-				continue;
-			a->id = old->id;
-			c->n_running--;
-		}
-	}
-	virts_free(c->virts, c->conf ? c->conf->n_virtuals : 0);
+	lvs_probes_schedule(&probes, &c->probes, &c->next_id, ev->now_ms);
+	cancel_checks(&c->probes, ret);
+	lvs_probes_done(&c->probes);
+	free(c->reals);
+	free(c->leavers);
 	lvs_conf_free(c->conf);
 	c->conf = conf;
-	c->virts = virts;
+	c->probes = probes;
+	c->reals = reals;
+	c->n_reals = n;
+	c->leavers = leavers;
+	c->n_leavers = (unsigned)n_leavers;
+	for (unsigned i = 0; i < conf->n_virtuals; i++)
+		c->first[i + 1] = c->first[i] + conf->virtuals[i].n_servers;
+	c->n_trusted = 0;
+	for (unsigned i = 0; i < n; i++)
+		c->n_trusted += reals[i].virt && reals[i].state == LVS_RS_TRUSTED;
+	if (!c->trust_ms || !c->n_trusted)
+		c->trust_ms = c->n_trusted ? ev->now_ms + LVS_TRUST_MS : 0;
+	lvs_core_inherit(c, notes);
+	for (unsigned i = 0; i < n; i++) {
+		if (reals[i].virt)
+			begin_real(c, &reals[i], ev, notes);
+	}
 	if (ev->type == LVS_EV_CONFIG)
 		clu_out_note(notes, CLU_NOTICE, "lvs.config", "lvs.cf", first ? "none" : "old", "new",
 			first ? "start" : "reload", "serial_no=%ld virtuals=%u", conf->serial_no, conf->n_virtuals);
-	c->retry_ms = 0;
+	c->states_version++;
 	c->dirty = true;
 	return 0;
 }
 
-static struct lvs_real *find_id(struct lvs_core *c, uint64_t id, unsigned *ret_v, unsigned *ret_s)
-{
-	for (unsigned i = 0; i < c->conf->n_virtuals; i++) {
-		for (unsigned k = 0; k < c->conf->virtuals[i].n_servers; k++) {
-			struct lvs_real *r = &c->virts[i].reals[k];
+/* ------------------------------------------------------------------ other events */
 
-			if (r->used && r->id == id) {
-				*ret_v = i;
-				*ret_s = k;
-				return r;
-			}
-		}
+static void on_check(struct lvs_core *c, const struct lvs_event *ev, struct clu_out *notes)
+{
+	struct lvs_probe *k = lvs_probes_ended(&c->probes, ev->u.check.id, ev->u.check.ok, ev->u.check.why, ev->now_ms,
+		ev->wall_ms);
+
+	if (!k)
+		return; /* ended while its server left the configuration */
+	if (k->spec->kind != LVS_CHECK_LOAD) {
+		for (struct lvs_real *r = k->users; r; r = r->next_of_probe)
+			lvs_real_checked(c, r, ev, notes);
+	} else if (k->last_ok) {
+		for (struct lvs_real *r = k->users; r; r = r->next_of_load)
+			lvs_real_loaded(c, r, notes);
+	} else {
+		clu_out_note(notes, CLU_WARNING, "lvs.load", k->users->server->name, "", "unknown", k->last_why, NULL);
 	}
-	return NULL;
 }
 
-static void ramp(struct lvs_core *c, struct lvs_real *r, const struct lvs_virtual *v, const struct lvs_server *s, struct clu_out *notes)
+static int replace_table(struct lvs_table *t, const struct lvs_table *by)
 {
-	unsigned every = v->check.timeout_s > RAMP_MS / 1000 ? 1 : RAMP_MS / 1000 / v->check.timeout_s;
-	uint32_t old = r->weight;
-	char from[16], to[16];
+	struct lvs_table copy;
 
-	if (r->weight >= s->weight || r->okcount % every)
-		return;
-	r->weight = r->weight * 2 > s->weight ? s->weight : r->weight * 2;
-	c->dirty = true;
-	snprintf(from, sizeof(from), "%u", old);
-	snprintf(to, sizeof(to), "%u", r->weight);
-	clu_out_note(notes, CLU_INFO, "lvs.weight", s->name, from, to, "slow start after its return", "configured=%u",
-		s->weight);
-}
-
-/* *ret_failed: the server went down with this check, or NULL. */
-static void on_check(struct lvs_core *c, const struct lvs_event *ev, struct clu_out *notes,
-	const struct lvs_server **ret_failed, const struct lvs_virtual **ret_of)
-{
-	unsigned vi, si;
-	struct lvs_real *r = find_id(c, ev->u.check.id, &vi, &si);
-	const struct lvs_virtual *v;
-	const struct lvs_server *s;
-
-	if (!r || !r->running)
-		return;		/* ended while its server left the configuration */
-	v = &c->conf->virtuals[vi];
-	s = &v->servers[si];
-	r->running = false;
-	c->n_running--;
-	r->next_ms = ev->now_ms + (uint64_t)v->check.timeout_s * 1000;
-	r->checked = true;
-	r->last_ok = ev->u.check.ok;
-	r->last_wall_ms = ev->wall_ms;
-	snprintf(r->last_why, sizeof(r->last_why), "%s", ev->u.check.why ? ev->u.check.why : "");
-	if (!ev->u.check.ok) {
-		r->okcount = 0;
-		if (r->state != LVS_RS_DOWN) {
-			set_state(c, r, v, s, LVS_RS_DOWN, ev, r->last_why, notes);
-			*ret_failed = s;
-			*ret_of = v;
-		}
-		return;
-	}
-	r->okcount++;
-	if (r->state == LVS_RS_TRUSTED) {
-		set_state(c, r, v, s, LVS_RS_UP, ev, r->last_why, notes);
-	} else if (r->state == LVS_RS_UP) {
-		ramp(c, r, v, s, notes);
-	} else if (r->okcount >= v->check.reentry_s / v->check.timeout_s) {
-		r->weight = s->weight / 32 > 1 || !s->weight ? s->weight / 32 : 1;
-		set_state(c, r, v, s, LVS_RS_UP, ev, r->last_why, notes);
-	}
+	if (lvs_table_copy(by, &copy) < 0)
+		return -ENOMEM;
+	lvs_table_done(t);
+	*t = copy;
+	return 0;
 }
 
 static int on_applied(struct lvs_core *c, const struct lvs_event *ev, struct clu_out *notes)
 {
-	struct lvs_table t;
+	uint64_t took = ev->now_ms - c->apply_ms;
 
 	if (!c->applying)
 		return 0;
 	c->applying = false;
+	/* When many servers fail at once, their changes are gathered instead of keeping the director busy. */
+	c->pause_ms = ev->now_ms + (took < PAUSE_MAX_MS ? took : PAUSE_MAX_MS);
 	if (ev->u.applied.error) {
 		/* Told when it begins, not at each repetition. */
 		if (!c->retry_pause_ms)
@@ -359,79 +369,107 @@ static int on_applied(struct lvs_core *c, const struct lvs_event *ev, struct clu
 		c->retry_ms = ev->now_ms + c->retry_pause_ms;
 		return 0;
 	}
-	if (lvs_table_copy(&c->want, &t) < 0)
+	if (replace_table(&c->have, &c->want) < 0)
 		return -ENOMEM;
-	lvs_table_done(&c->have);
-	c->have = t;
 	if (c->retry_pause_ms)
 		clu_out_note(notes, CLU_NOTICE, "lvs.table", "director", "failed", "applied", "worked when tried again",
 			NULL);
+	c->differs = false;
 	c->retry_ms = 0;
 	c->retry_pause_ms = 0;
 	return 0;
 }
 
-static void forget(const struct lvs_core *c, const struct lvs_virtual *v, const struct lvs_server *s,
-	struct lvs_actions *ret)
+static int on_kernel(struct lvs_core *c, const struct lvs_event *ev, struct clu_out *notes)
 {
-	struct lvs_action *a = action(ret, LVS_ACT_FORGET);
+	if (!c->conf)
+		return replace_table(&c->have, ev->u.kernel) < 0 ? -ENOMEM : replace_table(&c->want, ev->u.kernel);
+	if (c->applying)
+		return 0;
+	if (!lvs_table_equal(&c->have, ev->u.kernel)) {
+		if (replace_table(&c->have, ev->u.kernel) < 0)
+			return -ENOMEM;
+		if (!c->retry_ms)
+			clu_out_note(notes, CLU_WARNING, "lvs.table", "director", "applied", "changed",
+				"another program has changed the table; it is restored", NULL);
+		c->differs = true;
+		c->pause_ms = 0;
+	}
+	lvs_drain_counted(c, ev->u.kernel, ev->now_ms, notes);
+	if (c->dirty)
+		c->pause_ms = 0;
+	return 0;
+}
 
-	/* Without memory they expire by themselves. */
-	if (!a)
-		return;
-	a->svc = lvs_core_svc_of(v);
-	a->dest.addr = s->addr;
-	a->dest.port = lvs_core_dest_port(c->conf, v, s->port);
-	a->dest.method = c->conf->method;
+static int on_inherit(struct lvs_core *c, const struct lvs_event *ev)
+{
+	if (c->conf)
+		return 0;
+	free(c->inherited);
+	c->inherited = strdup(ev->u.states.text);
+	c->inherited_health = ev->u.states.health;
+	return c->inherited ? 0 : -ENOMEM;
+}
+
+/* An administrator waits for the result: no pause applies. */
+static void hurry(struct lvs_core *c, uint64_t now_ms)
+{
+	c->pause_ms = 0;
+	if (c->retry_ms)
+		c->retry_ms = now_ms;
 }
 
 int lvs_core_step(struct lvs_core *c, const struct lvs_event *ev, struct lvs_actions *ret, struct clu_out *notes)
 {
-	const struct lvs_server *failed = NULL;
-	const struct lvs_virtual *of = NULL;
 	int r = 0;
 
-	if (!c->conf && ev->type != LVS_EV_CONFIG)
+	if (!c->conf && ev->type != LVS_EV_CONFIG && ev->type != LVS_EV_KERNEL && ev->type != LVS_EV_INHERIT)
 		return 0;
 	switch (ev->type) {
 	case LVS_EV_CONFIG:
 	case LVS_EV_NAMES:
 		r = on_config(c, ev, ret, notes);
+		hurry(c, ev->now_ms);
 		break;
 	case LVS_EV_CHECK:
-		on_check(c, ev, notes, &failed, &of);
+		on_check(c, ev, notes);
+		if (ev->u.check.more)
+			return 0;
 		break;
 	case LVS_EV_APPLIED:
-		r = on_applied(c, ev, notes);
+		/* No check starts here: at a start the addresses come up between the table and the checks. */
+		return on_applied(c, ev, notes);
+	case LVS_EV_KERNEL:
+		r = on_kernel(c, ev, notes);
+		break;
+	case LVS_EV_COMMAND:
+		r = lvs_core_command(c, &ev->u.command, notes);
+		hurry(c, ev->now_ms);
+		break;
+	case LVS_EV_INHERIT:
+		r = on_inherit(c, ev);
 		break;
 	case LVS_EV_TIMER:
 	case LVS_NEVENTS:
 		break;
 	}
-	if (r < 0)
+	if (r < 0 || !c->conf)
 		return r;
-	r = refresh(c, ev, ret);
-	/* COMPAT: a quiesced server keeps its connections, whatever became of it. */
-	if (failed && !of->quiesce)
-		forget(c, of, failed, ret);
+	if (c->trust_ms && ev->now_ms >= c->trust_ms)
+		lvs_real_find_silent(c, ev->now_ms);
+	r = refresh(c, ev->now_ms, ret);
 	/* Checks begin after the table is asked for: serving comes first. */
-	start_due(c, ev, ret);
+	start_due(c, ev->now_ms, ret);
 	return r;
 }
 
 uint64_t lvs_core_deadline(const struct lvs_core *c)
 {
-	uint64_t at = c->retry_ms ? c->retry_ms : UINT64_MAX;
+	uint64_t at = lvs_probes_deadline(&c->probes);
 
-	for (unsigned i = 0; c->conf && i < c->conf->n_virtuals; i++) {
-		for (unsigned k = 0; k < c->conf->virtuals[i].n_servers; k++) {
-			const struct lvs_real *r = &c->virts[i].reals[k];
-
-			if (r->next_ms < at && is_due(c, r, &c->conf->virtuals[i].servers[k]))
-				at = r->next_ms;
-		}
-	}
-	return at;
+	if (c->trust_ms && c->trust_ms < at)
+		at = c->trust_ms;
+	return table_deadline(c) < at ? table_deadline(c) : at;
 }
 
 const struct lvs_conf *lvs_core_conf(const struct lvs_core *c)
@@ -451,24 +489,27 @@ const struct lvs_table *lvs_core_want(const struct lvs_core *c)
 
 bool lvs_core_real(const struct lvs_core *c, unsigned v, unsigned s, struct lvs_real_info *ret)
 {
-	const struct lvs_virtual *virt = &c->conf->virtuals[v];
-	const struct lvs_real *r = &c->virts[v].reals[s];
-	struct lvs_svc key = lvs_core_svc_of(virt);
-	const struct lvs_svc *svc = lvs_table_find(&c->have, &key);
+	const struct lvs_real *r = &c->reals[c->first[v] + s];
+	const struct lvs_probe *k = r->probe;
+	const struct lvs_dest *d;
 
-	if (!r->used)
+	if (!r->virt)
 		return false;
-	*ret = (struct lvs_real_info){ .state = r->state, .state_name = state_names[r->state],
-		.since_wall_ms = r->since_wall_ms, .checked = r->checked, .last_ok = r->last_ok,
-		.last_wall_ms = r->last_wall_ms, .last_why = r->last_why };
-	for (unsigned i = 0; svc && i < svc->n_dests; i++) {
-		const struct lvs_dest *d = &svc->dests[i];
-
-		if (lvs_addr_cmp(&d->addr, &virt->servers[s].addr) ||
-			d->port != lvs_core_dest_port(c->conf, virt, virt->servers[s].port))
-			continue;
-		ret->weight_now = d->weight;
-		ret->in_table = d->weight > 0;
-	}
+	*ret = (struct lvs_real_info){
+		.state = r->state,
+		.state_name = lvs_real_state_names[r->state],
+		.since_wall_ms = r->since_wall_ms,
+		.checked = !k || k->checked,
+		.last_ok = k && k->last_ok,
+		.last_wall_ms = k ? k->last_wall_ms : r->since_wall_ms,
+		.last_why = k ? k->last_why : r->server->no_addr,
+		.mode = r->mode,
+		.set_weight = r->set_weight,
+		.svc = lvs_core_svc_of(r->virt),
+		.dest = lvs_core_dest_of(c->conf, r->virt, r->server),
+	};
+	d = lvs_svc_find(lvs_table_find(&c->have, &ret->svc), &ret->dest);
+	ret->weight_now = d ? d->weight : 0;
+	ret->in_table = ret->weight_now > 0;
 	return true;
 }

@@ -1,22 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The director's mind: configuration, check results and time go in; the wanted
- * table, checks to start and notes come out. Pure: no clock, descriptor or log.
+ * The router's decisions: configuration, check results, commands and time go in;
+ * the wanted table, checks to start and notes come out. Pure: no clock, descriptor or log.
  *
  * A real server, by check results (doc/original/lvs.md 8):
  *
- *   at start   TRUSTED --ok--> UP          in the table with its full weight before the first check ends: a
- *                 |                        router that takes over serves at once
- *   by reload  NEW --ok--> UP (ramp)       not in the table before its first success
- *                 |
- *              any of them --one failure--> DOWN --reentry/timeout successes in a row--> UP (ramp)
+ *   state     in the table           a good check              `fall` failed checks in a row (first check: one)
+ *   TRUSTED   yes                    UP                        DOWN
+ *   NEW       no                     UP, ramp                  DOWN
+ *   UP        yes                    -                         DOWN
+ *   DOWN      no, or with weight 0   UP after `rise`, ramp     -
  *
- *   a host name without an address         DOWN, not checked; NEW with the configuration that brings the address
+ * Servers start TRUSTED, so that a router that takes over serves at once. One that has not answered
+ * LVS_TRUST_MS after its check began gets weight 0 while another server of its block is UP. Servers
+ * that a reload adds, or that the previous router knew to be dead, start NEW. A host name without an
+ * address is DOWN and is not checked.
  *
- * ramp (5.5): a server that comes (back) starts with weight/32, at least 1,
- * doubled about every 20 s up to the configured weight.
+ * Ramp: a server that comes (back) starts with weight/32, at least 1, doubled about every 20 s.
  *
- * What is in the kernel is `have`; it changes only by an APPLIED event.
+ * What is in the kernel is `have`; it changes only by an APPLIED or KERNEL event.
  */
 #ifndef LVS_CORE_H
 #define LVS_CORE_H
@@ -24,9 +26,25 @@
 #include "clu_out.h"
 #include "lvs_table.h"
 
-#define LVS_MAX_RUNNING 256	/* checks at one time */
+#define LVS_MAX_RUNNING 8192	/* network checks at one time */
+#define LVS_MAX_PROGRAMS 256	/* external programs at one time */
+#define LVS_TRUST_MS 1000
 
 enum lvs_rs_state { LVS_RS_TRUSTED, LVS_RS_NEW, LVS_RS_UP, LVS_RS_DOWN, LVS_NRSSTATES };
+
+/* What the administrator has set. DRAINED: no new connections. DISABLED: out of the table. */
+enum lvs_mode { LVS_ENABLED, LVS_DRAINED, LVS_DISABLED, LVS_NMODES };
+extern const char *const lvs_mode_names[];
+
+#define LVS_KEEP (-1)		/* of a command: leave it as it is */
+#define LVS_CONFIGURED (-2)	/* of a command's weight: back to that of lvs.cf */
+
+struct lvs_command {
+	const char *virtual;	/* NULL = every block */
+	const char *server;	/* name or address */
+	int mode;		/* enum lvs_mode, or LVS_KEEP */
+	int weight;		/* 0..65535, LVS_KEEP or LVS_CONFIGURED */
+};
 
 enum lvs_event_type {
 	LVS_EV_CONFIG,		/* u.conf: ownership passes to the core, also on failure */
@@ -34,6 +52,9 @@ enum lvs_event_type {
 	LVS_EV_CHECK,		/* the check u.check.id ended */
 	LVS_EV_APPLIED,		/* the director carried out APPLY: u.applied */
 	LVS_EV_TIMER,
+	LVS_EV_KERNEL,		/* u.kernel was read from the director; before the first CONFIG it is adopted */
+	LVS_EV_COMMAND,		/* u.command; the step returns -ENOENT if it names no server */
+	LVS_EV_INHERIT,		/* before the first CONFIG: u.states is lvs_core_states() of the previous router */
 	LVS_NEVENTS
 };
 
@@ -43,7 +64,11 @@ struct lvs_event {
 	uint64_t wall_ms;	/* for display only */
 	union {
 		struct lvs_conf *conf;
-		struct { uint64_t id; bool ok; const char *why; } check;
+		/* more: another event follows at once, and the table is computed then. */
+		struct { uint64_t id; bool ok; const char *why; bool more; } check;
+		const struct lvs_table *kernel;
+		struct lvs_command command;
+		struct { const char *text; bool health; } states;	/* health: recent enough to say who is dead */
 		struct { int error; const char *why; } applied;
 	} u;
 };
@@ -101,8 +126,36 @@ struct lvs_real_info {
 	bool last_ok;
 	uint64_t last_wall_ms;
 	const char *last_why;
+	enum lvs_mode mode;
+	int set_weight;		/* by a command, or LVS_CONFIGURED */
+	struct lvs_svc svc;	/* identities in the table */
+	struct lvs_dest dest;
 };
 /* v, s: indices into lvs_core_conf(). False: that virtual or server is not active. */
 bool lvs_core_real(const struct lvs_core *c, unsigned v, unsigned s, struct lvs_real_info *ret);
+
+/* Servers that have left the configuration and are still in the table. */
+struct lvs_leaver {
+	struct lvs_svc svc;	/* without destinations */
+	struct lvs_dest dest;	/* with the weight and counts that it had last */
+	bool holding;		/* still serves, since none of its successors is up */
+	uint64_t since_ms;	/* drains since */
+	uint64_t quiet_ms;	/* its counts are unchanged since */
+};
+/* The count. While it is not 0, KERNEL events with counts are wanted about once a second. */
+unsigned lvs_core_leavers(const struct lvs_core *c, const struct lvs_leaver **ret);
+
+/*
+ * What the next router must know, one line for each server that is dead or was changed by a command:
+ * "SERVICE SERVER up|down MODE WEIGHT". Those changed by a command come first.
+ */
+void lvs_core_states(const struct lvs_core *c, struct clu_buf *ret);
+/* Grows whenever lvs_core_states() may have changed. */
+uint64_t lvs_core_states_version(const struct lvs_core *c);
+
+/* The table of a configuration whose servers are all up. 0 or -ENOMEM. */
+int lvs_conf_table(const struct lvs_conf *conf, struct lvs_table *ret);
+/* What a change from one configuration to the other does, one line each. 0 or -ENOMEM. */
+int lvs_conf_difference(const struct lvs_conf *from, const struct lvs_conf *to, struct clu_buf *ret);
 
 #endif

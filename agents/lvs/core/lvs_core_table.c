@@ -8,85 +8,129 @@
 #include <stdio.h>
 #include <string.h>
 
-static bool real_serves(const struct lvs_real *r)
-{
-	return r->used && (r->state == LVS_RS_TRUSTED || r->state == LVS_RS_UP);
-}
-
-uint16_t lvs_core_dest_port(const struct lvs_conf *conf, const struct lvs_virtual *v, uint16_t port)
-{
-	if (v->fwmark)
-		return conf->method == LVS_NAT && port != v->port ? port : 0;
-	return conf->method == LVS_NAT ? port : v->port;
-}
-
 struct lvs_svc lvs_core_svc_of(const struct lvs_virtual *v)
 {
-	struct lvs_svc s = { .addr = v->vip.addr, .port = v->port, .udp = v->udp, .fwmark = v->fwmark,
-		.sched = v->sched, .persistent_s = v->persistent_s,
-		.pmask_prefix = v->persistent_s ? v->pmask_prefix : v->vip.addr.family == AF_INET ? 32 : 128 };
+	unsigned host_prefix = v->vip.addr.family == AF_INET ? 32 : 128;
+	struct lvs_svc s = {
+		.addr = v->vip.addr,
+		.port = v->port,
+		.udp = v->udp,
+		.fwmark = v->fwmark,
+		.sched = v->sched,
+		.persistent_s = v->persistent_s,
+		.pmask_prefix = v->persistent_s ? v->pmask_prefix : host_prefix,
+		.fallback = v->sched == LVS_SH || v->sched == LVS_MH,
+		.hash_port = v->hash_port,
+		.one_packet = v->one_packet,
+	};
 
 	memcpy(s.name, v->name, sizeof(s.name));
 	return s;
 }
 
+struct lvs_dest lvs_core_dest_of(const struct lvs_conf *conf, const struct lvs_virtual *v, const struct lvs_server *s)
+{
+	struct lvs_dest d = {
+		.name = "sorry",
+		.addr = v->sorry,
+		.port = v->port,
+		.weight = 1,
+		.method = lvs_method_of(conf, v, s),
+	};
+
+	if (s) {
+		memcpy(d.name, s->name, sizeof(d.name));
+		d.addr = s->addr;
+		d.weight = s->weight;
+		/* COMPAT: the real server's port counts only with NAT (doc/original/lvs.md 2 and 11). */
+		d.port = d.method == LVS_NAT ? s->port : v->port;
+	}
+	if (v->fwmark && !(s && v->maps_ports && d.method == LVS_NAT))
+		d.port = 0;
+	/* IPVS drops what NAT would send to a loopback address, but hands a directly routed packet to the router itself. */
+	if (lvs_addr_is_loopback(&d.addr) && (!d.port || d.port == v->port))
+		d.method = LVS_DIRECT;
+	return d;
+}
+
 bool lvs_core_same_service(const struct lvs_virtual *a, const struct lvs_virtual *b)
 {
-	struct lvs_svc x = lvs_core_svc_of(a), y = lvs_core_svc_of(b);
-
-	return !lvs_svc_cmp(&x, &y);
+	if (a->fwmark || b->fwmark)
+		return lvs_same_mark(a, b);
+	return a->port == b->port && a->udp == b->udp && !lvs_addr_cmp(&a->vip.addr, &b->vip.addr);
 }
 
-/*
- * Under a shared mark a server serves only while its checks in all member
- * blocks pass; its weight is the smallest given (doc/original/lvs.md 11). Returns whether it
- * serves.
- */
-static bool judge_group(const struct lvs_core *c, const struct lvs_virtual *v, const struct lvs_dest *d,
-	uint32_t *ret_weight)
+#define ABSENT (-1)
+
+/* The weight that one block gives to its server, or ABSENT. any_up: a server of the block is known to be good. */
+static int64_t weight_of(const struct lvs_real *r, bool any_up)
 {
-	bool serves = true;
+	if (r->mode == LVS_DISABLED || r->state == LVS_RS_NEW)
+		return ABSENT;
+	if (r->state == LVS_RS_DOWN)
+		return r->virt->quiesce ? 0 : ABSENT;
+	return r->mode == LVS_DRAINED || (r->silent && any_up) ? 0 : r->weight;
+}
 
-	for (unsigned i = 0; i < c->conf->n_virtuals; i++) {
-		const struct lvs_virtual *o = &c->conf->virtuals[i];
+static bool is_any_up(const struct lvs_core *c, unsigned vi)
+{
+	for (unsigned i = c->first[vi]; i < c->first[vi + 1]; i++) {
+		const struct lvs_real *r = &c->reals[i];
 
-		if (!lvs_virtual_used(o) || !lvs_core_same_service(o, v))
-			continue;
-		for (unsigned k = 0; k < o->n_servers; k++) {
-			const struct lvs_real *r = &c->virts[i].reals[k];
+		if (r->virt && r->state == LVS_RS_UP && r->mode == LVS_ENABLED && r->weight)
+			return true;
+	}
+	return false;
+}
 
-			if (!r->used || lvs_addr_cmp(&o->servers[k].addr, &d->addr) ||
-				lvs_core_dest_port(c->conf, o, o->servers[k].port) != d->port)
+/* Under a shared mark a server has the least weight that any of the blocks gives it (doc/original/lvs.md 11). */
+static int64_t weight_in_group(const struct lvs_core *c, const struct lvs_virtual *v, const struct lvs_dest *d)
+{
+	int64_t least = INT64_MAX;
+
+	for (unsigned vi = 0; vi < c->conf->n_virtuals; vi++) {
+		for (unsigned i = c->first[vi]; lvs_same_mark(&c->conf->virtuals[vi], v) && i < c->first[vi + 1]; i++) {
+			const struct lvs_real *r = &c->reals[i];
+			struct lvs_dest other;
+			int64_t weight;
+
+			if (!r->virt || lvs_addr_cmp(&r->server->addr, &d->addr))
 				continue;
-			serves &= real_serves(r);
-			if (r->weight < *ret_weight)
-				*ret_weight = r->weight;
+			other = lvs_core_dest_of(c->conf, r->virt, r->server);
+			weight = weight_of(r, is_any_up(c, vi));
+			if (other.port == d->port && weight < least)
+				least = weight;
 		}
 	}
-	return serves;
+	return least;
 }
 
-static int put_server(struct lvs_core *c, struct lvs_svc *svc, unsigned vi, unsigned si)
+static int put_servers(const struct lvs_core *c, unsigned vi, struct lvs_svc *svc)
 {
-	const struct lvs_virtual *v = &c->conf->virtuals[vi];
-	const struct lvs_server *s = &v->servers[si];
-	const struct lvs_real *r = &c->virts[vi].reals[si];
-	struct lvs_dest d = { .addr = s->addr, .port = lvs_core_dest_port(c->conf, v, s->port), .method = c->conf->method,
-		.weight = r->weight };
-	bool serves = v->fwmark ? judge_group(c, v, &d, &d.weight) : real_serves(r);
+	bool any_up = is_any_up(c, vi);
 
-	if (s->addr.family == AF_UNSPEC || (!serves && !(v->quiesce && r->state == LVS_RS_DOWN)))
-		return 0;
-	memcpy(d.name, s->name, sizeof(d.name));
-	if (!serves)
-		d.weight = 0;
-	return lvs_svc_put(svc, &d);
+	for (unsigned i = c->first[vi]; i < c->first[vi + 1]; i++) {
+		const struct lvs_real *r = &c->reals[i];
+		struct lvs_dest d;
+		int64_t weight;
+
+		if (!r->virt || !r->probe)
+			continue;
+		d = lvs_core_dest_of(c->conf, r->virt, r->server);
+		weight = r->virt->fwmark ? weight_in_group(c, r->virt, &d) : weight_of(r, any_up);
+		/* A UDP client that keeps sending would stay with a server of weight 0 for ever. */
+		if (weight == ABSENT || (!weight && svc->udp))
+			continue;
+		d.weight = (uint32_t)weight;
+		if (lvs_svc_put(svc, &d) < 0)
+			return -ENOMEM;
+	}
+	return 0;
 }
 
 static int put_sorry(const struct lvs_conf *conf, const struct lvs_virtual *v, struct lvs_svc *svc)
 {
-	struct lvs_dest d = { .addr = v->sorry, .port = lvs_core_dest_port(conf, v, v->port), .weight = 1,
-		.method = conf->method };
+	struct lvs_dest d = lvs_core_dest_of(conf, v, NULL);
 
 	if (v->sorry.family == AF_UNSPEC)
 		return 0;
@@ -94,31 +138,72 @@ static int put_sorry(const struct lvs_conf *conf, const struct lvs_virtual *v, s
 		if (svc->dests[i].weight)
 			return 0;
 	}
-	snprintf(d.name, sizeof(d.name), "sorry");
 	return lvs_svc_put(svc, &d);
 }
 
-int lvs_core_build_want(struct lvs_core *c, struct lvs_table *ret)
+/* dh has no fallback: a server of weight 0 would refuse its clients. lblc also chooses by destination, and skips it. */
+static void replace_dh(struct lvs_table *t)
+{
+	for (struct lvs_svc *s = t->svcs; s < t->svcs + t->n_svcs; s++) {
+		for (unsigned k = 0; s->sched == LVS_DH && k < s->n_dests; k++) {
+			if (!s->dests[k].weight)
+				s->sched = LVS_LBLC;
+		}
+	}
+}
+
+int lvs_core_build_want(struct lvs_core *c, uint64_t now_ms, struct lvs_table *ret)
+{
+	struct lvs_table t = { NULL, 0 };
+	int r = 0;
+
+	for (unsigned pass = 0; pass < 2 && r >= 0; pass++) {
+		for (unsigned i = 0; i < c->conf->n_virtuals && r >= 0; i++) {
+			const struct lvs_virtual *v = &c->conf->virtuals[i];
+			struct lvs_svc key = lvs_core_svc_of(v), *svc;
+
+			if (!lvs_virtual_used(v))
+				continue;
+			svc = lvs_table_add(&t, &key);
+			r = !svc ? -ENOMEM : pass ? put_sorry(c->conf, v, svc)
+						  : put_servers(c, i, svc);
+		}
+		if (!pass && r >= 0)
+			r = lvs_drain_put(c, now_ms, &t);
+	}
+	if (t.n_svcs)
+		replace_dh(&t);
+	if (r < 0)
+		lvs_table_done(&t);
+	else
+		*ret = t;
+	return r;
+}
+
+static int put_block(const struct lvs_conf *conf, const struct lvs_virtual *v, struct lvs_table *t)
+{
+	struct lvs_svc key = lvs_core_svc_of(v), *svc = lvs_table_add(t, &key);
+	struct lvs_dest d = lvs_core_dest_of(conf, v, NULL);
+	int r = svc ? 0 : -ENOMEM;
+
+	if (!r && d.addr.family != AF_UNSPEC)
+		r = lvs_svc_put(svc, &d);
+	for (unsigned k = 0; !r && k < v->n_servers; k++) {
+		d = lvs_core_dest_of(conf, v, &v->servers[k]);
+		if (v->servers[k].active && d.addr.family != AF_UNSPEC)
+			r = lvs_svc_put(svc, &d);
+	}
+	return r;
+}
+
+int lvs_conf_table(const struct lvs_conf *conf, struct lvs_table *ret)
 {
 	struct lvs_table t = { NULL, 0 };
 
-	for (unsigned pass = 0; pass < 2; pass++) {
-		for (unsigned i = 0; i < c->conf->n_virtuals; i++) {
-			const struct lvs_virtual *v = &c->conf->virtuals[i];
-			struct lvs_svc key = lvs_core_svc_of(v);
-			struct lvs_svc *svc = lvs_virtual_used(v) ? lvs_table_add(&t, &key) : NULL;
-			int r = lvs_virtual_used(v) && !svc ? -ENOMEM : 0;
-
-			for (unsigned k = 0; svc && !pass && !r && k < v->n_servers; k++) {
-				if (c->virts[i].reals[k].used)
-					r = put_server(c, svc, i, k);
-			}
-			if (svc && pass)
-				r = put_sorry(c->conf, v, svc);
-			if (r < 0) {
-				lvs_table_done(&t);
-				return r;
-			}
+	for (unsigned i = 0; i < conf->n_virtuals; i++) {
+		if (lvs_virtual_used(&conf->virtuals[i]) && put_block(conf, &conf->virtuals[i], &t) < 0) {
+			lvs_table_done(&t);
+			return -ENOMEM;
 		}
 	}
 	*ret = t;

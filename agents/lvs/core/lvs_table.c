@@ -31,22 +31,56 @@ int lvs_dest_cmp(const struct lvs_dest *a, const struct lvs_dest *b)
 	return r ? r : num_cmp(a->port, b->port);
 }
 
+/* The index of the first service that is not below key. */
+static unsigned svc_place(const struct lvs_table *t, const struct lvs_svc *key)
+{
+	unsigned i = 0, end = t->n_svcs;
+
+	while (i < end) {
+		unsigned mid = i + (end - i) / 2;
+
+		if (lvs_svc_cmp(&t->svcs[mid], key) < 0)
+			i = mid + 1;
+		else
+			end = mid;
+	}
+	return i;
+}
+
+static unsigned dest_place(const struct lvs_svc *s, const struct lvs_dest *key)
+{
+	unsigned i = 0, end = s->n_dests;
+
+	while (i < end) {
+		unsigned mid = i + (end - i) / 2;
+
+		if (lvs_dest_cmp(&s->dests[mid], key) < 0)
+			i = mid + 1;
+		else
+			end = mid;
+	}
+	return i;
+}
+
 const struct lvs_svc *lvs_table_find(const struct lvs_table *t, const struct lvs_svc *key)
 {
-	for (unsigned i = 0; i < t->n_svcs; i++) {
-		if (!lvs_svc_cmp(&t->svcs[i], key))
-			return &t->svcs[i];
-	}
-	return NULL;
+	unsigned i = svc_place(t, key);
+
+	return i < t->n_svcs && !lvs_svc_cmp(&t->svcs[i], key) ? &t->svcs[i] : NULL;
+}
+
+struct lvs_dest *lvs_svc_find(const struct lvs_svc *s, const struct lvs_dest *key)
+{
+	unsigned i = s ? dest_place(s, key) : 0;
+
+	return s && i < s->n_dests && !lvs_dest_cmp(&s->dests[i], key) ? &s->dests[i] : NULL;
 }
 
 struct lvs_svc *lvs_table_add(struct lvs_table *t, const struct lvs_svc *svc)
 {
 	struct lvs_svc *p;
-	unsigned i = 0;
+	unsigned i = svc_place(t, svc);
 
-	while (i < t->n_svcs && lvs_svc_cmp(&t->svcs[i], svc) < 0)
-		i++;
 	if (i < t->n_svcs && !lvs_svc_cmp(&t->svcs[i], svc))
 		return &t->svcs[i];
 	p = realloc(t->svcs, (t->n_svcs + 1) * sizeof(*p));
@@ -64,16 +98,8 @@ struct lvs_svc *lvs_table_add(struct lvs_table *t, const struct lvs_svc *svc)
 int lvs_svc_put(struct lvs_svc *s, const struct lvs_dest *d)
 {
 	struct lvs_dest *p;
-	unsigned i = 0, end = s->n_dests;
+	unsigned i = dest_place(s, d);
 
-	while (i < end) {
-		unsigned mid = i + (end - i) / 2;
-
-		if (lvs_dest_cmp(&s->dests[mid], d) < 0)
-			i = mid + 1;
-		else
-			end = mid;
-	}
 	if (i < s->n_dests && !lvs_dest_cmp(&s->dests[i], d)) {
 		s->dests[i] = *d;
 		return 0;
@@ -90,19 +116,22 @@ int lvs_svc_put(struct lvs_svc *s, const struct lvs_dest *d)
 
 int lvs_table_copy(const struct lvs_table *from, struct lvs_table *ret)
 {
-	struct lvs_table t = { NULL, 0 };
+	struct lvs_table t = { calloc(from->n_svcs + 1, sizeof(*t.svcs)), 0 };
 
-	for (unsigned i = 0; i < from->n_svcs; i++) {
-		struct lvs_svc *s = lvs_table_add(&t, &from->svcs[i]);
+	if (!t.svcs)
+		return -ENOMEM;
+	for (; t.n_svcs < from->n_svcs; t.n_svcs++) {
+		const struct lvs_svc *s = &from->svcs[t.n_svcs];
+		struct lvs_dest *dests = malloc((s->n_dests + 1) * sizeof(*dests));
 
-		for (unsigned k = 0; s && k < from->svcs[i].n_dests; k++) {
-			if (lvs_svc_put(s, &from->svcs[i].dests[k]) < 0)
-				s = NULL;
-		}
-		if (!s) {
+		if (!dests) {
 			lvs_table_done(&t);
 			return -ENOMEM;
 		}
+		if (s->n_dests)
+			memcpy(dests, s->dests, s->n_dests * sizeof(*dests));
+		t.svcs[t.n_svcs] = *s;
+		t.svcs[t.n_svcs].dests = dests;
 	}
 	*ret = t;
 	return 0;
@@ -118,7 +147,8 @@ void lvs_table_done(struct lvs_table *t)
 
 static bool same_svc(const struct lvs_svc *a, const struct lvs_svc *b)
 {
-	return a->sched == b->sched && a->persistent_s == b->persistent_s && a->pmask_prefix == b->pmask_prefix;
+	return a->sched == b->sched && a->persistent_s == b->persistent_s && a->pmask_prefix == b->pmask_prefix &&
+		a->fallback == b->fallback && a->hash_port == b->hash_port && a->one_packet == b->one_packet;
 }
 
 static bool same_dest(const struct lvs_dest *a, const struct lvs_dest *b)

@@ -8,12 +8,21 @@
 
 #include "lvs_conf.h"
 
+/* What a director has counted for one destination. */
+struct lvs_counts {
+	uint64_t connections;		/* since it was added */
+	uint64_t packets, bytes;	/* both directions; ipvs only */
+	uint32_t open;			/* established TCP connections, or UDP clients */
+	uint32_t closing;		/* TCP connections in any other state */
+};
+
 struct lvs_dest {
 	char name[LVS_NAME_MAX];	/* for people; not part of the identity */
 	struct lvs_addr addr;		/* identity: addr, port */
 	uint16_t port;			/* 0 = the packet's own port (services by mark) */
 	uint32_t weight;		/* 0 = no new connections */
 	enum lvs_method method;
+	struct lvs_counts counts;	/* in a table that was read from the kernel; never compared */
 };
 
 struct lvs_svc {
@@ -25,6 +34,8 @@ struct lvs_svc {
 	enum lvs_sched sched;
 	unsigned persistent_s;
 	unsigned pmask_prefix;
+	bool fallback;			/* sh, mh: clients of a server with weight 0 go to the others */
+	bool hash_port, one_packet;
 	struct lvs_dest *dests;		/* sorted by identity */
 	unsigned n_dests;
 };
@@ -38,6 +49,8 @@ int lvs_svc_cmp(const struct lvs_svc *a, const struct lvs_svc *b);	/* by identit
 int lvs_dest_cmp(const struct lvs_dest *a, const struct lvs_dest *b);	/* by identity */
 /* The service of the same identity, or NULL. */
 const struct lvs_svc *lvs_table_find(const struct lvs_table *t, const struct lvs_svc *key);
+/* The destination of the same identity, or NULL; s may be NULL. */
+struct lvs_dest *lvs_svc_find(const struct lvs_svc *s, const struct lvs_dest *key);
 
 /*
  * Adds a service without destinations, or finds the one of this identity.

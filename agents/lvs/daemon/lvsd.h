@@ -3,6 +3,7 @@
 #ifndef LVSD_H
 #define LVSD_H
 
+#include <jansson.h>
 #include <stdbool.h>
 
 #include "clu_buf.h"
@@ -47,5 +48,11 @@ int lvsd_run(const struct lvsd_opts *o, void (*ready)(void *ctx), void *ctx);
 
 /* Takes away what an lvsd that was killed has left. 0 or negative errno with why. */
 int lvsd_clean(const struct lvsd_opts *o, struct clu_buf *why);
+
+/*
+ * Starts the standby process, unless one runs. settings: lvsd_peers_settings(). stopped_here: the router has just stopped
+ * on this machine. 0 or negative errno with why.
+ */
+int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here, struct clu_buf *why);
 
 #endif

@@ -4,6 +4,8 @@
 #include "lvsd_addr.h"
 
 #include <errno.h>
+#include <netlink/route/addr.h>
+#include <netlink/route/link.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +16,10 @@
 
 #define ANNOUNCE_TIMES 5	/* doc/original/lvs.md 5 */
 #define PROBE_MS 12		/* hosts answer ARP in well under a millisecond; the table is loaded meanwhile */
+#define SERVER_PROBE_MS 100
 #define WHY_MAX 256
+#define CARRIER (IFF_UP | 1u << 16)	/* with IFF_LOWER_UP, whose header clashes with net/if.h */
+#define DORMANT (1u << 17)
 
 struct held {
 	struct hwip_addr addr;		/* with the prefix it was added with */
@@ -35,6 +40,7 @@ struct probe {
 struct lvsd_addrs {
 	qb_loop_t *loop;
 	struct hwip *hwip;
+	struct nl_sock *sock;
 	struct held held[LVSD_MAX_FLOATS];
 	unsigned n;
 	struct probe *probes;
@@ -50,11 +56,12 @@ struct lvsd_addrs *lvsd_addrs_new(qb_loop_t *loop, struct clu_buf *why)
 
 	if (a && hwip_open(&a->hwip, text, sizeof(text)) == 0) {
 		a->loop = loop;
-		return a;
+		a->sock = nl_socket_alloc();
+		if (a->sock && nl_connect(a->sock, NETLINK_ROUTE) == 0)
+			return a;
 	}
 	clu_buf_printf(why, "%s\n", text);
-	free(a);
-	return NULL;
+	return lvsd_addrs_free(a);
 }
 
 struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a)
@@ -63,11 +70,12 @@ struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a)
 
 	if (!a)
 		return NULL;
-	(void)lvsd_addrs_probe_end(a, &none);
+	(void)lvsd_addrs_probe_end(a, NULL, &none);
 	clu_buf_free(&none);
 	if (a->timing)
 		(void)qb_loop_timer_del(a->loop, a->timer);
 	hwip_close(a->hwip);
+	nl_socket_free(a->sock);
 	free(a);
 	return NULL;
 }
@@ -88,7 +96,7 @@ unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_
 	unsigned n = 0;
 
 	/* The inside address first: the real servers' way back must be there before the first request. */
-	if (conf->method == LVS_NAT)
+	if (conf->method == LVS_NAT || lvs_conf_uses_nat(conf, conf->nat_router.addr.family))
 		add_float(&conf->nat_router, ret, &n);
 	for (unsigned i = 0; i < conf->n_virtuals; i++) {
 		if (conf->virtuals[i].active)
@@ -147,6 +155,19 @@ static struct held *find_held(struct lvsd_addrs *a, const struct hwip_addr *h, c
 	return NULL;
 }
 
+/* The carrier itself: the operational state follows it up to a second later. */
+static bool has_carrier(struct lvsd_addrs *a, const struct hwip_link *link)
+{
+	struct rtnl_link *now;
+	unsigned flags;
+
+	if (rtnl_link_get_kernel(a->sock, link->ifindex, NULL, &now) < 0)
+		return link->running;
+	flags = rtnl_link_get_flags(now);
+	rtnl_link_put(now);
+	return (flags & (CARRIER | DORMANT)) == CARRIER;
+}
+
 static void *probe_main(void *arg)
 {
 	struct probe *p = arg;
@@ -155,10 +176,11 @@ static void *probe_main(void *arg)
 	return NULL;
 }
 
-int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why)
+int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bool start, struct clu_buf *why)
 {
 	struct lvs_float floats[LVSD_MAX_FLOATS];
 	unsigned n = lvsd_floats(conf, floats);
+	char text[LVS_ADDR_TEXT];
 	int r = 0;
 
 	a->probes = calloc(n ? n : 1, sizeof(*a->probes));
@@ -168,6 +190,11 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, st
 		struct probe *p = &a->probes[a->n_probes];
 		int one = resolve(a, &floats[i], &p->addr, &p->link, why);
 
+		if (one >= 0 && (start || !find_held(a, &p->addr, floats[i].dev)) && !has_carrier(a, &p->link)) {
+			clu_buf_printf(why, "device %s of address %s has no link; check cable and switch, and that it is up\n",
+				p->link.name, lvs_addr_text(&floats[i].addr, text));
+			one = -ENOLINK;
+		}
 		r = r ? r : one;
 		/* What is on this machine already answers for itself. */
 		if (one < 0 || hwip_find(a->hwip, &p->addr, NULL, NULL, NULL, 0) != -EADDRNOTAVAIL)
@@ -177,15 +204,61 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, st
 	return r;
 }
 
-int lvsd_addrs_probe_end(struct lvsd_addrs *a, struct clu_buf *why)
+/* hwip_probe() names the holder of an address in its sentence only. */
+static bool same_holder(const char *one, const char *other)
+{
+	static const char lead[] = "(hardware address ";
+
+	one = strstr(one, lead);
+	other = strstr(other, lead);
+	return one && other && !strncmp(one, other, strcspn(one, ")"));
+}
+
+static bool is_router(const struct lvs_pair *pair, const struct lvs_server *s)
+{
+	char text[LVS_ADDR_TEXT];
+	const char *name = s->host[0] ? s->host : lvs_addr_text(&s->addr, text);
+
+	return !strcmp(name, pair->primary) || !strcmp(name, pair->backup);
+}
+
+/* A server of direct routing or a tunnel has the virtual address by right. Is such a one the host that answered? */
+static const struct lvs_server *answering_server(const struct lvs_conf *conf, const struct probe *p)
+{
+	for (unsigned i = 0; conf && i < conf->n_virtuals; i++) {
+		const struct lvs_virtual *v = &conf->virtuals[i];
+		struct hwip_addr vip = to_hwip(&v->vip);
+
+		for (unsigned k = 0; v->active && hwip_addr_equal(&vip, &p->addr) && k < v->n_servers; k++) {
+			const struct lvs_server *s = &v->servers[k];
+			struct hwip_addr rip = to_hwip(&(struct lvs_float){ .addr = s->addr });
+			char said[WHY_MAX] = "";
+
+			if (s->addr.family == vip.family && lvs_method_of(conf, v, s) != LVS_NAT && !is_router(&conf->pair, s) &&
+				hwip_probe(&rip, &p->link, SERVER_PROBE_MS, said, sizeof(said)) == -EADDRINUSE &&
+				same_holder(said, p->why))
+				return s;
+		}
+	}
+	return NULL;
+}
+
+int lvsd_addrs_probe_end(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why)
 {
 	int r = 0;
 
 	for (unsigned i = 0; i < a->n_probes; i++) {
 		struct probe *p = &a->probes[i];
+		const struct lvs_server *s;
+		char text[HWIP_TEXT_MAX];
 
 		pthread_join(p->thread, NULL);
-		if (p->result == -EADDRINUSE) {
+		s = p->result == -EADDRINUSE ? answering_server(conf, p) : NULL;
+		if (s) {
+			hwip_format(&p->addr, text);
+			clu_buf_printf(why, "real server %s answers ARP for %s, so clients may bypass the router; run"
+				" \"lvs_realserver start\" there, or set arp_ignore = 1 and arp_announce = 2\n", s->name, text);
+		} else if (p->result == -EADDRINUSE) {
 			clu_buf_printf(why, "%s\n", p->why);
 			r = -EADDRINUSE;
 		} else if (p->result < 0) {
@@ -237,6 +310,36 @@ static void on_announce(void *data)
 	announce(a);
 }
 
+void lvsd_addrs_announce(struct lvsd_addrs *a)
+{
+	for (unsigned i = 0; i < a->n; i++)
+		a->held[i].announced = 0;
+	announce(a);
+}
+
+/*
+ * The kernel would choose the newest IPv6 address as the source of checks. Real servers of direct routing have that
+ * address too, and would answer themselves. A deprecated address is served as before, but is no source.
+ */
+static int deprecate(struct lvsd_addrs *a, const struct held *h)
+{
+	struct nl_addr *local = nl_addr_build(AF_INET6, h->addr.bytes, 16);
+	struct rtnl_addr *ra = rtnl_addr_alloc();
+	int r = local && ra ? rtnl_addr_set_local(ra, local) : -NLE_NOMEM;
+
+	if (r >= 0) {
+		rtnl_addr_set_ifindex(ra, h->link.ifindex);
+		rtnl_addr_set_prefixlen(ra, (int)h->addr.prefix);
+		rtnl_addr_set_flags(ra, IFA_F_NODAD);
+		rtnl_addr_set_preferred_lifetime(ra, 0);
+		rtnl_addr_set_valid_lifetime(ra, UINT32_MAX);
+		r = rtnl_addr_add(a->sock, ra, NLM_F_REPLACE);
+	}
+	rtnl_addr_put(ra);
+	nl_addr_put(local);
+	return r;
+}
+
 static int take_away(struct lvsd_addrs *a, unsigned i, struct clu_buf *why)
 {
 	struct held *h = &a->held[i];
@@ -255,7 +358,7 @@ static int take_away(struct lvsd_addrs *a, unsigned i, struct clu_buf *why)
 	return 0;
 }
 
-static int put_on(struct lvsd_addrs *a, const struct lvs_float *f, struct clu_buf *why)
+static int put_on(struct lvsd_addrs *a, const struct lvs_float *f, bool is_vip, struct clu_buf *why)
 {
 	struct held h = { .wanted = true };
 	char text[HWIP_TEXT_MAX], said[WHY_MAX] = "";
@@ -276,6 +379,9 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_float *f, struct clu_bu
 		clu_buf_printf(why, "%s\n", said);
 		return r;
 	}
+	if (is_vip && h.addr.family == AF_INET6 && (r = deprecate(a, &h)) < 0)
+		clu_buf_printf(why, "checks may leave from the virtual address on %s: %s; set its preferred_lft to 0\n", f->dev,
+			nl_geterror(r));
 	if (old || a->n == LVSD_MAX_FLOATS)
 		return 0;
 	a->held[a->n++] = h;
@@ -293,7 +399,7 @@ int lvsd_addrs_apply(struct lvsd_addrs *a, const struct lvs_conf *conf, struct c
 	for (unsigned i = 0; i < a->n; i++)
 		a->held[i].wanted = false;
 	for (unsigned i = 0; i < n; i++) {
-		int r = put_on(a, &floats[i], why);
+		int r = put_on(a, &floats[i], lvs_addr_cmp(&floats[i].addr, &conf->nat_router.addr) != 0, why);
 
 		first = first ? first : r;
 	}
@@ -334,7 +440,7 @@ int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why)
 			clu_buf_printf(why, "address %s is on %s, not on %s", text, link.name, a->held[i].link.name);
 			return -EADDRNOTAVAIL;
 		}
-		if (!link.up || !link.running) {
+		if (!has_carrier(a, &link)) {
 			clu_buf_printf(why, "device %s of address %s has no link", link.name, text);
 			return -ENOLINK;
 		}

@@ -23,12 +23,12 @@ struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a);	/* touches no address;
 unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_FLOATS]);
 
 /*
- * Begins to ask the neighbours whether one of the addresses that are not ours
- * yet is in use (threads; LVSD_PROBE_MS). Devices must exist. 0 or negative errno.
+ * Begins to ask the neighbours whether one of the addresses that are not ours yet is in use (threads).
+ * Devices must exist and have a carrier; those of our addresses only at a start. 0 or negative errno.
  */
-int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why);
-/* Waits for the answers. -EADDRINUSE with why. */
-int lvsd_addrs_probe_end(struct lvsd_addrs *a, struct clu_buf *why);
+int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bool start, struct clu_buf *why);
+/* Waits for the answers. -EADDRINUSE with why. A real server of conf that answers is only a warning in why. conf may be NULL. */
+int lvsd_addrs_probe_end(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why);
 
 /*
  * Puts what is wanted and not there on the devices, takes away what was ours and
@@ -36,6 +36,8 @@ int lvsd_addrs_probe_end(struct lvsd_addrs *a, struct clu_buf *why);
  * apart (doc/original/lvs.md 5). 0 or the first negative errno; the rest is done all the same.
  */
 int lvsd_addrs_apply(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why);
+/* Announces all of them again. */
+void lvsd_addrs_announce(struct lvsd_addrs *a);
 /* Takes away all that is ours. */
 int lvsd_addrs_down(struct lvsd_addrs *a, struct clu_buf *why);
 

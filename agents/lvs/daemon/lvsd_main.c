@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <getopt.h>
 #include <limits.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,14 +19,20 @@
 #include "clu_path.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
-#include "lvs_conf.h"
+#include "lvs_clock.h"
+#include "lvs_nft_text.h"
+#include "lvs_parse.h"
+#include "lvsd_peers.h"
 #include "lvsd_run.h"
 #include "lvsd_status.h"
 
-enum mode { MODE_RUN, MODE_TEST, MODE_STATUS, MODE_CHECK, MODE_STOP, MODE_RELOAD };
+#define PENDING_MS 50	/* between questions for the verdict of a reload that waits for host names */
+
+enum mode { MODE_RUN, MODE_TEST, MODE_STATUS, MODE_CHECK, MODE_STOP, MODE_RELOAD, MODE_STANDBY, MODE_ANNOUNCE };
 
 enum {
-	OPT_NOFORK = 256, OPT_STATUS, OPT_JSON, OPT_CHECK, OPT_STOP, OPT_RELOAD, OPT_NAME, OPT_DIRECTOR, OPT_INLINE, OPT_ENSURE
+	OPT_NOFORK = 256, OPT_STATUS, OPT_JSON, OPT_CHECK, OPT_STOP, OPT_RELOAD, OPT_NAME, OPT_DIRECTOR, OPT_INLINE, OPT_ENSURE,
+	OPT_DRY_RUN, OPT_STANDBY, OPT_ANNOUNCE
 };
 
 static const struct option long_options[] = {
@@ -44,6 +51,9 @@ static const struct option long_options[] = {
 	{ "check", no_argument, NULL, OPT_CHECK },
 	{ "stop", no_argument, NULL, OPT_STOP },
 	{ "reload", no_argument, NULL, OPT_RELOAD },
+	{ "dry-run", no_argument, NULL, OPT_DRY_RUN },
+	{ "standby", no_argument, NULL, OPT_STANDBY },
+	{ "announce", no_argument, NULL, OPT_ANNOUNCE },
 	{ "json", no_argument, NULL, OPT_JSON },
 	{ "help", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
@@ -59,7 +69,7 @@ static const char help[] =
 "      --inline           FILE holds the form for an attribute of cluster.conf: \";\" ends a line\n"
 "      --name=NAME        name of this router, default " LVSD_DEFAULT_NAME "; several may run side by side\n"
 "      --director=WHICH   auto (default: ipvs where the kernel has it, else nft), ipvs or nft\n"
-"      --ensure           fine when it serves already; a broken or killed one is taken away first\n"
+"      --ensure           fine when it serves already; a broken one is replaced, and its connections go on\n"
 "  -p, --pidfile=FILE     default: lvsd-NAME.pid in the run directory\n"
 "  -f, -n, --foreground, --nodaemon\n"
 "                         stay in the foreground and log to stderr\n"
@@ -68,39 +78,25 @@ static const char help[] =
 "  -t, --test-start       read and check the configuration, print it with every default, touch nothing\n"
 "      --status           show virtual servers, real servers and their checks (--json: as JSON)\n"
 "      --check            ask the running daemon whether table and addresses are really there\n"
-"      --reload           have the running daemon read its configuration again (SIGHUP); with -c: that file,\n"
-"                         which means a restart when it reads another one\n"
+"      --reload           have the running daemon read its configuration again and report its verdict;\n"
+"                         with -c: that file from now on\n"
+"      --dry-run          show what --reload would change or refuse, and change nothing\n"
+"      --announce         have the running daemon tell the neighbours again where its addresses are\n"
+"      --standby          with syncdaemon = 1: receive connections and server states from the router that serves\n"
 "      --stop             end the daemon, wait for its end, and clean up after one that was killed\n"
 "  -h, --help             this text\n"
 "  -V, --version          version\n"
 "\n"
 "Exit code: 0 success, 1 failure, 2 wrong usage, 3 not running (--status, --check, --reload).\n"
-"See lvsd(8) and lvs.cf(5).\n";
-
-static void explain_ask(const char *name, int r)
-{
-	if (r == -ECONNREFUSED)
-		fprintf(stderr, "lvsd: \"%s\" is not running on this node (no answer on its socket); start it with"
-			" \"lvsd -c FILE\", or with \"clusvcadm -e SERVICE\" where a cluster manages it\n", name);
-	else if (r == -ETIMEDOUT)
-		fprintf(stderr, "lvsd: \"%s\" does not answer within %d s (stopped or overloaded); look at its log, end it"
-			" with \"lvsd --stop\"\n", name, LVSD_CLIENT_MS / 1000);
-	else
-		fprintf(stderr, "lvsd: \"%s\" cannot be asked: %s%s\n", name, strerror(-r),
-			r == -EACCES ? "; only root may" : "");
-}
+"See lvsd(8), lvsadm(8) and lvs.cf(5).\n";
 
 static int do_status(const struct lvsd_opts *o, bool json)
 {
-	char path[PATH_MAX];
 	json_t *status;
-	int r = lvsd_run_path(o->name, LVSD_SOCKET, path);
+	int r = lvsd_ask(o->name, "status", LVSD_CLIENT_MS, &status);
 
-	r = r < 0 ? r : lvsd_ask(path, "status", &status);
-	if (r < 0) {
-		explain_ask(o->name, r);
-		return r == -ECONNREFUSED ? LVSD_NOT_RUNNING : LVSD_FAILED;
-	}
+	if (r < 0)
+		return lvsd_ask_failed("lvsd", o->name, r, LVSD_CLIENT_MS);
 	if (json)
 		clu_json_print(stdout, status);
 	else
@@ -112,17 +108,12 @@ static int do_status(const struct lvsd_opts *o, bool json)
 /* quiet: nothing is said. */
 static int do_check(const struct lvsd_opts *o, bool quiet)
 {
-	char path[PATH_MAX];
 	json_t *said;
-	int r = lvsd_run_path(o->name, LVSD_SOCKET, path);
+	int r = lvsd_ask(o->name, "verify", LVSD_CLIENT_MS, &said);
 	bool ok;
 
-	r = r < 0 ? r : lvsd_ask(path, "verify", &said);
-	if (r < 0) {
-		if (!quiet)
-			explain_ask(o->name, r);
-		return r == -ECONNREFUSED ? LVSD_NOT_RUNNING : LVSD_FAILED;
-	}
+	if (r < 0)
+		return quiet ? LVSD_FAILED : lvsd_ask_failed("lvsd", o->name, r, LVSD_CLIENT_MS);
 	ok = json_is_true(json_object_get(said, "ok"));
 	if (!ok && !quiet)
 		fprintf(stderr, "lvsd: \"%s\" runs, but: %s; restart it to put things right\n", o->name,
@@ -131,7 +122,7 @@ static int do_check(const struct lvsd_opts *o, bool quiet)
 	return ok ? LVSD_OK : LVSD_FAILED;
 }
 
-static int do_stop(const struct lvsd_opts *o)
+static int stop_and_clean(const struct lvsd_opts *o)
 {
 	struct clu_buf why = CLU_BUF_INIT;
 	pid_t pid = 0;
@@ -162,12 +153,35 @@ static int do_stop(const struct lvsd_opts *o)
 	return r < 0 ? LVSD_FAILED : LVSD_OK;
 }
 
+/* With connection sync a standby process stays, from which the next router can get the connections. */
+static int do_stop(const struct lvsd_opts *o)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	struct lvsd_record rec;
+	int code;
+
+	(void)lvsd_state_read(o->name, &rec);
+	code = stop_and_clean(o);
+	if (code == LVSD_OK && rec.sync) {
+		struct lvsd_opts stopped = *o;
+
+		stopped.director = rec.director;
+		if (lvsd_standby(&stopped, rec.sync, true, &why) < 0)
+			fprintf(stderr, "lvsd: warning: %s", clu_buf_text(&why));
+	}
+	lvsd_record_done(&rec);
+	clu_buf_free(&why);
+	return code;
+}
+
 static int do_test(const struct lvsd_opts *o)
 {
 	struct clu_buf errs = CLU_BUF_INIT, warns = CLU_BUF_INIT, text = CLU_BUF_INIT;
 	struct lvs_conf *conf;
 	int r = lvsd_load(o, &conf, &errs, &warns);
 
+	if (r >= 0 && !strcmp(o->director, "nft") && (r = lvs_nft_check(o->conf_file, conf, &errs)) < 0)
+		lvs_conf_free(conf);
 	if (r >= 0)
 		lvsd_test_names(o, conf, &warns);
 	fputs(clu_buf_text(&warns), stderr);
@@ -215,19 +229,6 @@ static int wait_ready(int fd)
 	return n == 1 ? LVSD_OK : LVSD_FAILED;
 }
 
-/* Under the lock: what a killed daemon left must not stand beside what we set up. */
-static int clean_before(const struct lvsd_opts *o)
-{
-	struct clu_buf why = CLU_BUF_INIT;
-	int r = lvsd_clean(o, &why);
-
-	if (r < 0)
-		fprintf(stderr, "lvsd: \"%s\": what an earlier one left cannot be taken away: %s\n", o->name,
-			why.len ? clu_buf_text(&why) : strerror(-r));
-	clu_buf_free(&why);
-	return r;
-}
-
 static int do_run(const struct lvsd_opts *o, bool foreground, bool ensure)
 {
 	int ends[2] = { -1, -1 };
@@ -239,9 +240,8 @@ static int do_run(const struct lvsd_opts *o, bool foreground, bool ensure)
 	if (lock == -EWOULDBLOCK && ensure) {
 		if (do_check(o, true) == LVSD_OK)
 			return LVSD_OK;
-		if (do_stop(o) != LVSD_OK)
-			return LVSD_FAILED;
-		lock = lvsd_run_lock(o->pidfile, &other);
+		r = lvsd_run_kill(o->pidfile);
+		lock = r < 0 ? r : lvsd_run_lock(o->pidfile, &other);
 	}
 	if (lock == -EWOULDBLOCK) {
 		fprintf(stderr, "lvsd: \"%s\" runs already (pid %d); end it with \"lvsd --stop\", or give this one another"
@@ -253,8 +253,6 @@ static int do_run(const struct lvsd_opts *o, bool foreground, bool ensure)
 			strerror(-lock));
 		return LVSD_FAILED;
 	}
-	if (clean_before(o) < 0)
-		return LVSD_FAILED;
 	if (!foreground) {
 		if (pipe2(ends, O_CLOEXEC) < 0 || (pid = fork()) < 0) {
 			fprintf(stderr, "lvsd: cannot start a process: %s\n", strerror(errno));
@@ -281,36 +279,133 @@ static int do_run(const struct lvsd_opts *o, bool foreground, bool ensure)
 	return r;
 }
 
+static int do_standby(const struct lvsd_opts *o)
+{
+	struct clu_buf why = CLU_BUF_INIT, warns = CLU_BUF_INIT;
+	struct lvs_conf *conf = NULL;
+	json_t *settings = NULL;
+	int r = lvsd_load(o, &conf, &why, &warns);
+
+	if (r >= 0 && lvsd_run_holder(o->pidfile) == -ESRCH)
+		settings = lvsd_peers_settings(conf);
+	if (settings) {
+		(void)clu_path_mkdirs(clu_path(CLU_PATH_RUN), 0);
+		r = lvsd_standby(o, settings, false, &why);
+	}
+	if (r < 0)
+		fprintf(stderr, "lvsd: %s", clu_buf_text(&why));
+	json_decref(settings);
+	lvs_conf_free(conf);
+	clu_buf_free(&why);
+	clu_buf_free(&warns);
+	return r < 0 ? LVSD_FAILED : LVSD_OK;
+}
+
+static int do_announce(const struct lvsd_opts *o)
+{
+	json_t *answer;
+	int r = lvsd_ask(o->name, "announce", LVSD_CLIENT_MS, &answer);
+
+	if (r < 0)
+		return lvsd_ask_failed("lvsd", o->name, r, LVSD_CLIENT_MS);
+	json_decref(answer);
+	return LVSD_OK;
+}
+
+static const char *member(const json_t *answer, const char *key)
+{
+	const char *text = json_string_value(json_object_get(answer, key));
+
+	return text ? text : "";
+}
+
+/* Prints the daemon's verdict on a configuration and frees it. Returns the exit code. */
+static int tell_verdict(const struct lvsd_opts *o, json_t *answer, bool with_changes)
+{
+	bool ok = json_is_true(json_object_get(answer, "ok"));
+
+	fputs(member(answer, "warnings"), stderr);
+	if (!ok)
+		fprintf(stderr, "%slvsd: \"%s\": the configuration is refused; the earlier one goes on\n", member(answer, "why"),
+			o->name);
+	else if (with_changes)
+		fputs(*member(answer, "changes") ? member(answer, "changes") : "no change\n", stdout);
+	json_decref(answer);
+	return ok ? LVSD_OK : LVSD_FAILED;
+}
+
+static int ask_dry_run(const struct lvsd_opts *o, bool file_given, json_t **ret)
+{
+	return lvsd_ask_json(o->name, json_pack("{s:s, s:s*, s:b}", "request", "dry-run", "file", file_given ? o->conf_file : NULL,
+		"inline", o->is_inline), LVSD_CHANGE_MS, ret);
+}
+
+static int do_dry_run(const struct lvsd_opts *o, bool file_given)
+{
+	json_t *answer;
+	int r = ask_dry_run(o, file_given, &answer);
+
+	return r < 0 ? lvsd_ask_failed("lvsd", o->name, r, LVSD_CHANGE_MS) : tell_verdict(o, answer, true);
+}
+
 /* Does the running daemon read another file than this one? One that does not answer is not asked twice. */
 static bool reads_another_file(const struct lvsd_opts *o)
 {
-	char path[PATH_MAX];
-	json_t *status;
+	json_t *answer;
+	int r = lvsd_ask(o->name, "file", LVSD_CLIENT_MS, &answer);
 	bool other;
 
-	if (lvsd_run_path(o->name, LVSD_SOCKET, path) < 0 || lvsd_ask(path, "status", &status) < 0)
+	if (r == -EPROTONOSUPPORT)
+		r = lvsd_ask(o->name, "status", LVSD_CLIENT_MS, &answer);
+	if (r < 0)
 		return false;
-	other = strcmp(o->conf_file, json_string_value(json_object_get(status, "file"))) != 0;
-	json_decref(status);
+	other = strcmp(o->conf_file, member(answer, "file")) != 0;
+	json_decref(answer);
 	return other;
 }
 
-/* file_given: the daemon must read this file from now on; when it reads another, it is started anew. */
-static int do_reload(const struct lvsd_opts *o, bool file_given)
+/* A new daemon adopts the table of the one that reads another file. */
+static int replace_daemon(const struct lvsd_opts *o)
 {
-	pid_t pid = lvsd_run_holder(o->pidfile);
+	json_t *answer;
+	int r = ask_dry_run(o, true, &answer);
 
-	if (pid == -ESRCH) {
-		explain_ask(o->name, -ECONNREFUSED);
-		return LVSD_NOT_RUNNING;
-	}
-	if (pid > 0 && file_given && reads_another_file(o))
-		return do_stop(o) == LVSD_OK ? do_run(o, false, false) : LVSD_FAILED;
+	if (r >= 0 && tell_verdict(o, answer, false) != LVSD_OK)
+		return LVSD_FAILED;
+	if (r >= 0 || r == -EPROTONOSUPPORT)
+		r = lvsd_run_kill(o->pidfile);
+	return r < 0 ? lvsd_ask_failed("lvsd", o->name, r, LVSD_CHANGE_MS) : do_run(o, false, false);
+}
+
+/* A daemon of an older release gives no verdict, nor one that is known by its pid file alone. */
+static int signal_reload(const struct lvsd_opts *o, pid_t pid)
+{
 	if (pid < 0 || kill(pid, SIGHUP) < 0) {
 		fprintf(stderr, "lvsd: \"%s\" cannot be signalled: %s\n", o->name, strerror(pid < 0 ? -pid : errno));
 		return LVSD_FAILED;
 	}
+	fprintf(stderr, "lvsd: \"%s\" was signalled and gives no verdict: \"lvsd --status\" shows whether it took the file\n", o->name);
 	return LVSD_OK;
+}
+
+/* file_given: the daemon must read this file from now on. */
+static int do_reload(const struct lvsd_opts *o, bool file_given)
+{
+	uint64_t until = lvs_now_ms() + LVSD_CHANGE_MS;
+	json_t *answer;
+	int r;
+
+	if (file_given && reads_another_file(o))
+		return replace_daemon(o);
+	r = lvsd_ask(o->name, "reload", LVSD_CHANGE_MS, &answer);
+	if (r == -EPROTONOSUPPORT || (r == -ECONNREFUSED && lvsd_run_holder(o->pidfile) > 0))
+		return signal_reload(o, lvsd_run_holder(o->pidfile));
+	while (r >= 0 && json_is_true(json_object_get(answer, "pending"))) {
+		json_decref(answer);
+		(void)poll(NULL, 0, PENDING_MS);
+		r = lvs_now_ms() < until ? lvsd_ask(o->name, "reload-state", LVSD_CHANGE_MS, &answer) : -ETIMEDOUT;
+	}
+	return r < 0 ? lvsd_ask_failed("lvsd", o->name, r, LVSD_CHANGE_MS) : tell_verdict(o, answer, false);
 }
 
 int main(int argc, char **argv)
@@ -318,7 +413,7 @@ int main(int argc, char **argv)
 	static char conf[PATH_MAX], pidfile[PATH_MAX];
 	struct lvsd_opts o = { .conf_file = LVSD_DEFAULT_CONF, .name = LVSD_DEFAULT_NAME, .director = "auto" };
 	enum mode mode = MODE_RUN;
-	bool foreground = false, json = false, ensure = false, file_given = false;
+	bool foreground = false, json = false, ensure = false, file_given = false, dry_run = false;
 	int c;
 
 	clu_stdout_watch("lvsd");
@@ -339,6 +434,9 @@ int main(int argc, char **argv)
 		case OPT_CHECK: mode = MODE_CHECK; break;
 		case OPT_STOP: mode = MODE_STOP; break;
 		case OPT_RELOAD: mode = MODE_RELOAD; break;
+		case OPT_DRY_RUN: dry_run = true; break;
+		case OPT_STANDBY: mode = MODE_STANDBY; break;
+		case OPT_ANNOUNCE: mode = MODE_ANNOUNCE; break;
 		case OPT_JSON: json = true; break;
 		case 'h': fputs(help, stdout); return LVSD_OK;
 		case 'V': printf("lvsd (hawser) %s\n", PACKAGE_VERSION); return LVSD_OK;
@@ -350,6 +448,10 @@ int main(int argc, char **argv)
 			optind < argc ? "no arguments are taken" : "not usable as a name");
 		return LVSD_USAGE;
 	}
+	if (dry_run && mode != MODE_RUN && mode != MODE_RELOAD) {
+		fputs("lvsd: --dry-run goes with --reload only; see \"lvsd --help\"\n", stderr);
+		return LVSD_USAGE;
+	}
 	/* The daemon changes to "/". */
 	if (realpath(o.conf_file, conf))
 		o.conf_file = conf;
@@ -358,7 +460,11 @@ int main(int argc, char **argv)
 		return LVSD_FAILED;
 	}
 	o.pidfile = o.pidfile ? o.pidfile : pidfile;
+	if (dry_run)
+		return do_dry_run(&o, file_given);
 	switch (mode) {
+	case MODE_ANNOUNCE: return do_announce(&o);
+	case MODE_STANDBY: return do_standby(&o);
 	case MODE_TEST: return do_test(&o);
 	case MODE_STATUS: return do_status(&o, json);
 	case MODE_CHECK: return do_check(&o, false);

@@ -14,11 +14,15 @@ struct lvsd_facts {
 	const struct lvsd_opts *opts;
 	const struct lvs_core *core;
 	struct lvs_director *director;
+	const struct lvs_table *kernel;	/* with counts */
+	bool table_ok;
 	const struct lvsd_addrs *addrs;
 	const char *reload_error;	/* NULL = the last reading was fine */
 	uint64_t wall_ms;
 };
 
+/* A JSON string, also of a text that is no UTF-8. */
+json_t *lvsd_json_text(const char *text);
 /* A new reference, or NULL without memory. */
 json_t *lvsd_report(const struct lvsd_facts *f);
 

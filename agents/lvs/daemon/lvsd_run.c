@@ -12,17 +12,20 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/pidfd.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "clu_path.h"
 #include "clu_store.h"
+#include "lvs_clock.h"
 
 #define STATE_MAX (4u << 20)
 
 int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX])
 {
-	static const char *const ends[] = { [LVSD_PID] = "pid", [LVSD_STATE] = "state", [LVSD_SOCKET] = "sock" };
+	static const char *const ends[] = { [LVSD_PID] = "pid", [LVSD_STATE] = "state", [LVSD_SOCKET] = "sock",
+		[LVSD_WATCH] = "link", [LVSD_STANDBY] = "standby", [LVSD_SERVERS] = "servers", [LVSD_CONNECTIONS] = "connections" };
 	int n = snprintf(ret, PATH_MAX, "%s/lvsd-%s.%s", clu_path(CLU_PATH_RUN), name, ends[which]);
 
 	return n < 0 || n >= PATH_MAX ? -ENAMETOOLONG : 0;
@@ -105,7 +108,7 @@ static int wait_end(int pidfd, unsigned ms)
 	}
 }
 
-int lvsd_run_stop(const char *pidfile, unsigned wait_ms)
+static int end_holder(const char *pidfile, int sig, unsigned wait_ms)
 {
 	pid_t pid = lvsd_run_holder(pidfile);
 	int pidfd;
@@ -123,7 +126,7 @@ int lvsd_run_stop(const char *pidfile, unsigned wait_ms)
 		close(pidfd);
 		return 0;
 	}
-	if (pidfd_send_signal(pidfd, SIGTERM, NULL, 0) < 0 && errno != ESRCH) {
+	if (pidfd_send_signal(pidfd, sig, NULL, 0) < 0 && errno != ESRCH) {
 		r = -errno;
 		close(pidfd);
 		return r;
@@ -142,71 +145,106 @@ int lvsd_run_stop(const char *pidfile, unsigned wait_ms)
 	return r;
 }
 
-int lvsd_state_write(const char *name, const char *director, const struct lvs_table *t, json_t *addresses)
+int lvsd_run_stop(const char *pidfile, unsigned wait_ms)
 {
-	json_t *services = json_array(), *root;
-	char path[PATH_MAX], addr[LVS_ADDR_TEXT];
-	char *text;
-	int r = lvsd_run_path(name, LVSD_STATE, path);
+	return end_holder(pidfile, SIGTERM, wait_ms);
+}
 
-	for (unsigned i = 0; i < t->n_svcs; i++) {
-		const struct lvs_svc *s = &t->svcs[i];
+int lvsd_run_kill(const char *pidfile)
+{
+	int r = end_holder(pidfile, SIGKILL, LVSD_STOP_MS);
+
+	return r < 0 ? r : 0;
+}
+
+int lvsd_file_write(const char *name, enum lvsd_file which, const struct clu_buf *content)
+{
+	char path[PATH_MAX];
+	int r = content->error ? content->error : lvsd_run_path(name, which, path);
+
+	/* Only the connections name clients. */
+	return r < 0 ? r : clu_store_write(path, clu_buf_text(content), content->len, which == LVSD_CONNECTIONS ? 0600 : 0644);
+}
+
+int lvsd_file_read(const char *name, enum lvsd_file which, size_t max, struct clu_buf *ret, uint64_t *ret_age_ms)
+{
+	char path[PATH_MAX];
+	struct stat st;
+	int r = lvsd_run_path(name, which, path);
+
+	if (r >= 0 && ret_age_ms)
+		*ret_age_ms = stat(path, &st) < 0 ? UINT64_MAX : lvs_wall_ms() - (uint64_t)st.st_mtime * 1000;
+	return r < 0 ? r : clu_store_read(path, max, ret);
+}
+
+void lvsd_file_remove(const char *name, enum lvsd_file which)
+{
+	char path[PATH_MAX];
+
+	if (lvsd_run_path(name, which, path) >= 0)
+		(void)unlink(path);
+}
+
+int lvsd_state_write(const char *name, const struct lvsd_record *rec)
+{
+	struct clu_buf content = CLU_BUF_INIT;
+	json_t *services = json_array(), *root;
+	char addr[LVS_ADDR_TEXT];
+	char *text;
+	int r;
+
+	for (unsigned i = 0; i < rec->services.n_svcs; i++) {
+		const struct lvs_svc *s = &rec->services.svcs[i];
 
 		json_array_append_new(services, json_pack("{s:s, s:i, s:b, s:I}", "address",
 			lvs_addr_text(&s->addr, addr), "port", (int)s->port, "udp", (int)s->udp, "fwmark",
 			(json_int_t)s->fwmark));
 	}
-	root = json_pack("{s:s, s:o, s:o}", "director", director, "services", services, "addresses", addresses);
+	root = json_pack("{s:s, s:o, s:O, s:b, s:O*}", "director", rec->director, "services", services, "addresses",
+		rec->addresses, "marks", rec->marks, "sync", rec->sync);
 	text = root ? json_dumps(root, JSON_INDENT(1)) : NULL;
 	json_decref(root);
 	if (!text)
 		return -ENOMEM;
-	if (r >= 0)
-		r = clu_store_write(path, text, strlen(text), 0644);
+	clu_buf_str(&content, text);
+	r = lvsd_file_write(name, LVSD_STATE, &content);
+	clu_buf_free(&content);
 	free(text);
 	return r;
 }
 
-int lvsd_state_read(const char *name, char ret_director[16], struct lvs_table *ret, json_t **ret_addresses)
+int lvsd_state_read(const char *name, struct lvsd_record *ret)
 {
 	struct clu_buf text = CLU_BUF_INIT;
-	char path[PATH_MAX];
-	json_t *root = NULL, *item;
-	const char *director;
+	int r = lvsd_file_read(name, LVSD_STATE, STATE_MAX, &text, NULL);
+	json_t *root = r < 0 ? NULL : json_loads(clu_buf_text(&text), 0, NULL), *item;
+	const char *director = json_string_value(json_object_get(root, "director"));
 	size_t i;
-	int r = lvsd_run_path(name, LVSD_STATE, path);
 
-	if (r >= 0)
-		r = clu_store_read(path, STATE_MAX, &text);
-	if (r >= 0)
-		root = json_loads(clu_buf_text(&text), 0, NULL);
 	clu_buf_free(&text);
-	if (r < 0)
-		return r;
-	director = json_string_value(json_object_get(root, "director"));
-	if (!director || strlen(director) >= 16) {
-		json_decref(root);
-		return -EBADMSG;
-	}
-	memcpy(ret_director, director, strlen(director) + 1);
+	*ret = (struct lvsd_record){ .marks = json_is_true(json_object_get(root, "marks")),
+		.addresses = json_incref(json_object_get(root, "addresses")), .sync = json_incref(json_object_get(root, "sync")) };
+	if (r >= 0 && (!director || (size_t)snprintf(ret->director, sizeof(ret->director), "%s", director) >= sizeof(ret->director)))
+		r = -EBADMSG;
 	json_array_foreach(json_object_get(root, "services"), i, item) {
 		const char *addr = json_string_value(json_object_get(item, "address"));
 		struct lvs_svc s = { .port = (uint16_t)json_integer_value(json_object_get(item, "port")),
 			.udp = json_is_true(json_object_get(item, "udp")),
 			.fwmark = (uint32_t)json_integer_value(json_object_get(item, "fwmark")) };
 
-		if (addr && !lvs_addr_parse(addr, &s.addr) && !lvs_table_add(ret, &s))
+		if (addr && !lvs_addr_parse(addr, &s.addr) && !lvs_table_add(&ret->services, &s))
 			r = -ENOMEM;
 	}
-	*ret_addresses = json_incref(json_object_get(root, "addresses"));
 	json_decref(root);
+	if (r < 0)
+		lvsd_record_done(ret);
 	return r;
 }
 
-void lvsd_state_remove(const char *name)
+void lvsd_record_done(struct lvsd_record *rec)
 {
-	char path[PATH_MAX];
-
-	if (lvsd_run_path(name, LVSD_STATE, path) >= 0)
-		(void)unlink(path);
+	lvs_table_done(&rec->services);
+	json_decref(rec->addresses);
+	json_decref(rec->sync);
+	*rec = (struct lvsd_record){ .marks = false };
 }

@@ -15,7 +15,7 @@
 
 #define LVSD_STOP_MS 10000	/* an lvsd that does not end on SIGTERM within this is killed */
 
-enum lvsd_file { LVSD_PID, LVSD_STATE, LVSD_SOCKET };
+enum lvsd_file { LVSD_PID, LVSD_STATE, LVSD_SOCKET, LVSD_WATCH, LVSD_STANDBY, LVSD_SERVERS, LVSD_CONNECTIONS };
 
 /* RUN/lvsd-NAME.pid and so on. 0 or -ENAMETOOLONG. */
 int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX]);
@@ -37,10 +37,26 @@ pid_t lvsd_run_holder(const char *pidfile);
  */
 int lvsd_run_stop(const char *pidfile, unsigned wait_ms);
 
-/* The record: which director, which services, which addresses. */
-int lvsd_state_write(const char *name, const char *director, const struct lvs_table *t, json_t *addresses);
-/* -ENOENT: nothing to clean up. *ret_addresses: new reference. */
-int lvsd_state_read(const char *name, char ret_director[16], struct lvs_table *ret, json_t **ret_addresses);
-void lvsd_state_remove(const char *name);
+/* Ends it by SIGKILL, so that its table and addresses stay for the next lvsd. 0 or negative errno. */
+int lvsd_run_kill(const char *pidfile);
+
+/* These files last until the machine restarts. 0 or negative errno. ret_age_ms may be NULL. */
+int lvsd_file_write(const char *name, enum lvsd_file which, const struct clu_buf *content);
+int lvsd_file_read(const char *name, enum lvsd_file which, size_t max, struct clu_buf *ret, uint64_t *ret_age_ms);
+void lvsd_file_remove(const char *name, enum lvsd_file which);
+
+/* What an lvsd has put into the kernel. */
+struct lvsd_record {
+	char director[16];
+	struct lvs_table services;	/* identities */
+	json_t *addresses;
+	bool marks;
+	json_t *sync;			/* lvsd_peers_settings(), or NULL */
+};
+
+int lvsd_state_write(const char *name, const struct lvsd_record *rec);
+/* -ENOENT: nothing to clean up. *ret is empty after an error. */
+int lvsd_state_read(const char *name, struct lvsd_record *ret);
+void lvsd_record_done(struct lvsd_record *rec);
 
 #endif

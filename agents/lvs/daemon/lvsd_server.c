@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #define MAX_CLIENTS 32
-#define REQUEST_MAX 64
+#define REQUEST_MAX 8192
 
 struct client {
 	struct client *next;
@@ -98,7 +98,10 @@ static int32_t on_readable(int32_t fd, int32_t revents, void *data)
 	}
 	*end = '\0';
 	c->server->answer(c->server->ctx, c->request, &c->answer);
-	if (c->answer.error || !c->answer.len ||
+	/* The client's time to read begins now: a reload may have taken long. */
+	(void)qb_loop_timer_del(c->server->loop, c->timer);
+	c->timing = !qb_loop_timer_add(c->server->loop, QB_LOOP_LOW, LVSD_CLIENT_MS * UINT64_C(1000000), c, on_limit, &c->timer);
+	if (!c->timing || c->answer.error || !c->answer.len ||
 		qb_loop_poll_mod(c->server->loop, QB_LOOP_LOW, fd, POLLOUT, c, on_writable) < 0)
 		drop(c);
 	return 0;

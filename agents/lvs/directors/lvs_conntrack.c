@@ -5,6 +5,8 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <netinet/in.h>
@@ -91,7 +93,7 @@ static bool tuple_is(struct nlattr *tuple, bool source, const struct lvs_svc *s,
 	struct nlattr *addr = ip ? nla_find(nla_data(ip), nla_len(ip), want_ip) : NULL;
 	struct nlattr *num = proto ? nla_find(nla_data(proto), nla_len(proto), CTA_PROTO_NUM) : NULL;
 	struct nlattr *its = proto ? nla_find(nla_data(proto), nla_len(proto), source ? CTA_PROTO_SRC_PORT : CTA_PROTO_DST_PORT)
-		: NULL;
+				   : NULL;
 
 	if (!addr || nla_len(addr) != (v6 ? 16 : 4) || memcmp(nla_data(addr), a->a, v6 ? 16 : 4))
 		return false;
@@ -127,10 +129,76 @@ struct nl_msg *lvs_conntrack_del_msg(struct nlmsghdr *entry, const struct lvs_sv
 	return NULL;
 }
 
+static struct nlattr *inner(struct nlattr *nest, int type)
+{
+	return nest ? nla_find(nla_data(nest), nla_len(nest), type) : NULL;
+}
+
+/* Address, port and protocol of one side of a tuple. */
+static bool read_end(struct nlattr *tuple, bool source, struct lvs_addr *addr, uint16_t *port, bool *udp)
+{
+	struct nlattr *ip = inner(tuple, CTA_TUPLE_IP), *proto = inner(tuple, CTA_TUPLE_PROTO);
+	struct nlattr *v4 = inner(ip, source ? CTA_IP_V4_SRC : CTA_IP_V4_DST), *v6 = inner(ip,
+										       source ? CTA_IP_V6_SRC : CTA_IP_V6_DST);
+	struct nlattr *num = inner(proto, CTA_PROTO_NUM), *its = inner(proto, source ? CTA_PROTO_SRC_PORT : CTA_PROTO_DST_PORT);
+
+	if ((!v4 && !v6) || !num || !its)
+		return false;
+	*addr = (struct lvs_addr){ .family = v4 ? AF_INET : AF_INET6 };
+	nla_memcpy(addr->a, v4 ? v4 : v6, v4 ? 4 : 16);
+	*port = ntohs(nla_get_u16(its));
+	*udp = nla_get_u8(num) == IPPROTO_UDP;
+	return true;
+}
+
+/* The destination that a connection was sent to, or NULL. */
+static struct lvs_dest *dest_of(const struct lvs_svc *s, struct nlattr *reply)
+{
+	struct lvs_dest key, *d;
+	bool udp;
+
+	if (!s || !read_end(reply, true, &key.addr, &key.port, &udp))
+		return NULL;
+	d = lvs_svc_find(s, &key);
+	key.port = 0;
+	return d ? d : lvs_svc_find(s, &key);
+}
+
+static int on_counted(struct nl_msg *entry, void *arg)
+{
+	const struct lvs_table *t = arg;
+	struct nlattr *at[CTA_MAX + 1], *state;
+	struct lvs_svc key = { .fwmark = 0 };
+	struct lvs_dest *d;
+
+	if (nlmsg_parse(nlmsg_hdr(entry), sizeof(struct nfgenmsg), at, CTA_MAX, NULL) < 0 || !at[CTA_STATUS] ||
+		!(ntohl(nla_get_u32(at[CTA_STATUS])) & IPS_DST_NAT) ||
+		!read_end(at[CTA_TUPLE_ORIG], false, &key.addr, &key.port, &key.udp))
+		return NL_OK;
+	d = dest_of(lvs_table_find(t, &key), at[CTA_TUPLE_REPLY]);
+	key.port = 0;
+	d = d ? d : dest_of(lvs_table_find(t, &key), at[CTA_TUPLE_REPLY]);
+	/* Services by mark stand last in a table; conntrack does not keep a packet's mark. */
+	for (unsigned i = t->n_svcs; !d && i-- > 0 && t->svcs[i].fwmark;)
+		d = dest_of(&t->svcs[i], at[CTA_TUPLE_REPLY]);
+	state = inner(inner(at[CTA_PROTOINFO], CTA_PROTOINFO_TCP), CTA_PROTOINFO_TCP_STATE);
+	if (d && (key.udp || (state && nla_get_u8(state) == TCP_CONNTRACK_ESTABLISHED)))
+		d->counts.open++;
+	else if (d && state && nla_get_u8(state) < TCP_CONNTRACK_TIME_WAIT)
+		d->counts.closing++;
+	return NL_OK;
+}
+
+static bool is_stray(struct nlmsghdr *entry, const struct lvs_svc *s)
+{
+	return !dest_of(s, nlmsg_find_attr(entry, sizeof(struct nfgenmsg), CTA_TUPLE_REPLY));
+}
+
 /* What the kernel listed, as requests to delete it. */
 struct doomed {
 	const struct lvs_svc *svc;
 	const struct lvs_dest *dest;
+	bool strays; /* only those bound to no destination of svc */
 	struct nl_msg **list;
 	unsigned n, cap;
 	int error;
@@ -139,7 +207,9 @@ struct doomed {
 static int on_entry(struct nl_msg *entry, void *arg)
 {
 	struct doomed *x = arg;
-	struct nl_msg *m = lvs_conntrack_del_msg(nlmsg_hdr(entry), x->svc, x->dest);
+	struct nl_msg *m = x->strays && !is_stray(nlmsg_hdr(entry), x->svc) ? NULL
+									    : lvs_conntrack_del_msg(nlmsg_hdr(entry), x->svc,
+										      x->dest);
 
 	if (!m)
 		return NL_OK;
@@ -181,9 +251,9 @@ static int ask(struct nl_sock *sock, struct nl_msg *m, struct nl_cb *cb)
 	return said;
 }
 
-int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d)
+static int forget(const struct lvs_svc *s, const struct lvs_dest *d, bool strays)
 {
-	struct doomed x = { .svc = s, .dest = d };
+	struct doomed x = { .svc = s, .dest = d, .strays = strays };
 	struct nl_sock *sock = nl_socket_alloc();
 	struct nl_msg *m = lvs_conntrack_list_msg(s, d);
 	struct nl_cb *cb = nl_cb_alloc(NL_CB_DEFAULT);
@@ -208,4 +278,34 @@ int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d)
 	nlmsg_free(m);
 	nl_socket_free(sock);
 	return r ? r : x.error;
+}
+
+int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d)
+{
+	return forget(s, d, false);
+}
+
+int lvs_conntrack_forget_strays(const struct lvs_svc *s)
+{
+	return forget(s, NULL, true);
+}
+
+int lvs_conntrack_count(struct lvs_table *t)
+{
+	struct nfgenmsg head = { .nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0 };
+	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET, NLM_F_DUMP);
+	struct nl_sock *sock = nl_socket_alloc();
+	struct nl_cb *cb = nl_cb_alloc(NL_CB_DEFAULT);
+	int r = sock && m && cb && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) ? 0 : -ENOMEM;
+
+	if (!r && nl_connect(sock, NETLINK_NETFILTER) < 0)
+		r = -EIO;
+	if (!r) {
+		nl_cb_set(cb, NL_CB_VALID, NL_CB_CUSTOM, on_counted, t);
+		r = ask(sock, m, cb);
+	}
+	nl_cb_put(cb);
+	nlmsg_free(m);
+	nl_socket_free(sock);
+	return r;
 }

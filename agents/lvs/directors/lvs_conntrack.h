@@ -26,5 +26,9 @@ struct nl_msg *lvs_conntrack_list_msg(const struct lvs_svc *s, const struct lvs_
 struct nl_msg *lvs_conntrack_del_msg(struct nlmsghdr *entry, const struct lvs_svc *s, const struct lvs_dest *d);
 /* 0 or negative errno. */
 int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d);
+/* Adds the open connections of the kernel's list to the counts of the destinations. 0 or negative errno. */
+int lvs_conntrack_count(struct lvs_table *t);
+/* Drops the UDP clients of a service that are bound to none of its destinations. 0 or negative errno. */
+int lvs_conntrack_forget_strays(const struct lvs_svc *s);
 
 #endif

@@ -15,14 +15,10 @@ struct lvs_director_ops;
 /* Begins every back end's own state. */
 struct lvs_director {
 	const struct lvs_director_ops *ops;
+	int changes;		/* readable when another program may have changed the table: read() it then; or -1 */
 };
 
-/* What the director counted for one destination. */
-struct lvs_stat {
-	struct lvs_svc svc;		/* identity only */
-	struct lvs_dest dest;		/* identity only */
-	uint64_t connections;
-};
+enum lvs_sync_role { LVS_SYNC_MASTER = 1, LVS_SYNC_BACKUP = 2 };
 
 struct lvs_director_ops {
 	const char *name;
@@ -52,10 +48,17 @@ struct lvs_director_ops {
 	 * bind their clients any longer. 0 or negative errno.
 	 */
 	int (*forget)(struct lvs_director *d, const struct lvs_svc *s, const struct lvs_dest *dest);
-	/* Is the table really there? 0, or negative errno with why. */
-	int (*verify)(struct lvs_director *d, const struct lvs_table *want, struct clu_buf *why);
-	/* Appends the counters; *ret is freed with free(). The count or negative errno. */
-	int (*stats)(struct lvs_director *d, const struct lvs_table *have, struct lvs_stat **ret);
+	/*
+	 * What the kernel holds of the services of `known`, to be freed with lvs_table_done(). counts: the
+	 * destinations' counts are needed, also where they cost time. 0 or negative errno with why.
+	 */
+	int (*read)(struct lvs_director *d, const struct lvs_table *known, bool counts, struct lvs_table *ret,
+		struct clu_buf *why);
+	/*
+	 * Starts the kernel's connection sync in these roles, or with iface == NULL stops it. What is so already
+	 * is no error. 0 or negative errno with why. NULL: this director has no connection sync.
+	 */
+	int (*sync)(struct lvs_director *d, unsigned roles, const char *iface, unsigned id, struct clu_buf *why);
 	/* Takes away all services of `have` (may be NULL: unknown). Nothing there: 0. */
 	int (*clear)(struct lvs_director *d, const struct lvs_table *have, struct clu_buf *why);
 	struct lvs_director *(*close)(struct lvs_director *d);	/* touches nothing; accepts NULL, returns NULL */

@@ -5,22 +5,26 @@
 #include "lvs_director.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <linux/ip_vs.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include <netlink/genl/ctrl.h>
 #include <netlink/genl/genl.h>
 #include <netlink/netlink.h>
 
 #include "lvs_ipvs_msg.h"
+#include "lvs_sysctl.h"
+
+#define ANSWER_BYTES 32768	/* the most that the kernel puts into one part of a listing */
 
 struct ipvs_director {
 	struct lvs_director base;
 	struct nl_sock *sock;
 	int family;
+	struct lvs_table owned;	/* identities of the services that may be in the kernel because of us */
+	bool unsure;		/* the last change failed half way */
 	int error;		/* of the request under way: the kernel's own negative errno */
 };
 
@@ -66,24 +70,21 @@ static int request(struct ipvs_director *v, struct nl_msg *m, nl_recvmsg_msg_cb_
 	return r < 0 ? -EIO : 0;
 }
 
-/* Desirable settings of doc/original/lvs.md 10; a kernel or container without them works all the same. */
-static void set_vs_sysctl(const char *name)
+/* Desirable settings of doc/ipvs.md 3; a kernel or container without them works all the same. */
+static void set_vs_sysctl(const char *name, const char *only_if, const char *value)
 {
-	char path[96] = "/proc/sys/net/ipv4/vs/";
-	int fd;
+	char path[96], now[32];
 
-	strncat(path, name, sizeof(path) - strlen(path) - 1);
-	fd = open(path, O_WRONLY | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	(void)!write(fd, "1\n", 2);
-	close(fd);
+	snprintf(path, sizeof(path), "net/ipv4/vs/%s", name);
+	if (lvs_sysctl_get(path, now, sizeof(now)) == 0 && !strcmp(now, only_if))
+		(void)lvs_sysctl_set(path, value);
 }
 
 static struct lvs_director *ipvs_close(struct lvs_director *d)
 {
 	if (d) {
 		nl_socket_free(self(d)->sock);
+		lvs_table_done(&self(d)->owned);
 		free(d);
 	}
 	return NULL;
@@ -96,7 +97,7 @@ static int ipvs_open(const char *instance, struct lvs_director **ret, struct clu
 
 	if (!v)
 		return -ENOMEM;
-	v->base.ops = &lvs_ipvs_ops;
+	v->base = (struct lvs_director){ &lvs_ipvs_ops, -1 };
 	v->sock = nl_socket_alloc();
 	if (!v->sock) {
 		free(v);
@@ -111,23 +112,44 @@ static int ipvs_open(const char *instance, struct lvs_director **ret, struct clu
 		ipvs_close(&v->base);
 		return r < 0 ? -EIO : -ENOENT;
 	}
-	set_vs_sysctl("expire_nodest_conn");
-	set_vs_sysctl("expire_quiescent_template");
+	set_vs_sysctl("expire_nodest_conn", "0", "1");
+	set_vs_sysctl("expire_quiescent_template", "0", "1");
+	nl_socket_set_msg_buf_size(v->sock, ANSWER_BYTES);
+	nl_socket_disable_msg_peek(v->sock);
 	*ret = &v->base;
 	return 0;
 }
 
 static int ipvs_check(const char *file, const struct lvs_conf *conf, struct clu_buf *why)
 {
-	return 0;	/* every method and scheduler that lvs.cf can name */
+	int r = 0;
+
+	for (unsigned i = 0; i < conf->n_virtuals; i++) {
+		const struct lvs_virtual *v = &conf->virtuals[i];
+
+		for (unsigned k = 0; v->active && k < v->n_servers; k++) {
+			const struct lvs_server *s = &v->servers[k];
+			bool local = lvs_addr_is_loopback(&s->addr);
+
+			if (!s->active || s->port == v->port || lvs_method_of(conf, v, s) != LVS_NAT ||
+				!(local || (v->fwmark && v->persistent_s)))
+				continue;
+			clu_buf_printf(why, "%s:%u: server \"%s\": port %u: %s; let the server listen on port %u%s\n", file, s->line,
+				s->name, s->port, local ? "ip_vs cannot map a port for a loopback address"
+				: "ip_vs keeps the port of a packet in a persistent service by fwmark", v->port,
+				local ? ", or write another address of the router" : ", or remove fwmark");
+			r = -ENOTSUP;
+		}
+	}
+	return r;
 }
 
 static int explain(struct ipvs_director *v, int r, const char *what, const struct lvs_svc *s, struct clu_buf *why)
 {
 	char text[LVS_SVC_TEXT];
 
-	if (r < 0)
-		clu_buf_printf(why, "ip_vs refused to %s %s: %s%s", what, s ? lvs_svc_text(s, text) : "",
+	if (r < 0 && why)
+		clu_buf_printf(why, "ip_vs refused to %s%s%s: %s%s", what, s ? " " : "", s ? lvs_svc_text(s, text) : "",
 			strerror(-r), r == -EPERM ? " (needs CAP_NET_ADMIN)"
 			: r == -ENOENT && s ? " (is the module of its scheduler there?)" : "");
 	return r;
@@ -148,8 +170,6 @@ struct dump {
 	struct lvs_table *table;	/* services are added here ... */
 	const struct lvs_table *only;	/* ... when this one has them (NULL: all) */
 	struct lvs_svc *svc;		/* destinations are added here */
-	struct lvs_stat *stats;		/* and counted here (may be NULL) */
-	int n_stats;
 	int error;
 };
 
@@ -170,18 +190,19 @@ static int on_svc(struct nl_msg *m, void *arg)
 static int on_dest(struct nl_msg *m, void *arg)
 {
 	struct dump *d = arg;
+	struct lvs_counts counts;
 	struct lvs_dest dest;
-	uint64_t connections;
 
-	if (lvs_ipvs_read_dest(nlmsg_hdr(m), d->svc->addr.family, &dest, &connections) < 0)
+	if (lvs_ipvs_read_dest(nlmsg_hdr(m), d->svc->addr.family, &dest, &counts) < 0)
 		return NL_OK;
+	/* The kernel counts every UDP client as inactive. */
+	dest.counts = counts;
+	if (d->svc->udp) {
+		dest.counts.open += counts.closing;
+		dest.counts.closing = 0;
+	}
 	if (lvs_svc_put(d->svc, &dest) < 0)
 		d->error = -ENOMEM;
-	if (d->stats && d->n_stats < LVS_MAX_SERVERS + 1) {
-		d->stats[d->n_stats] = (struct lvs_stat){ .svc = *d->svc, .dest = dest, .connections = connections };
-		d->stats[d->n_stats].svc.dests = NULL;
-		d->n_stats++;
-	}
 	return NL_OK;
 }
 
@@ -236,26 +257,59 @@ static int carry_out(struct ipvs_director *v, const struct lvs_change *c, struct
 	return explain(v, r, how[c->kind].what, c->svc, why);
 }
 
+static int own(struct ipvs_director *v, const struct lvs_table *t)
+{
+	for (unsigned i = 0; t && i < t->n_svcs; i++) {
+		if (!lvs_table_add(&v->owned, &t->svcs[i]))
+			return -ENOMEM;
+	}
+	return 0;
+}
+
+static int ipvs_read(struct lvs_director *d, const struct lvs_table *known, bool counts, struct lvs_table *ret,
+	struct clu_buf *why)
+{
+	struct ipvs_director *v = self(d);
+	int r = own(v, known);
+
+	*ret = (struct lvs_table){ NULL, 0 };
+	r = explain(v, r < 0 ? r : get_table(v, &v->owned, ret), "list services", NULL, why);
+	if (r < 0)
+		lvs_table_done(ret);
+	return r;
+}
+
+static int apply_difference(struct ipvs_director *v, const struct lvs_table *have, const struct lvs_table *want,
+	struct clu_buf *why)
+{
+	struct lvs_change *list = NULL;
+	int n = lvs_table_diff(have, want, &list), r = n < 0 ? n : 0;
+
+	for (int i = 0; r >= 0 && i < n; i++)
+		r = carry_out(v, &list[i], why);
+	free(list);
+	return r;
+}
+
 static int ipvs_apply(struct lvs_director *d, const struct lvs_table *have, const struct lvs_table *want,
 	struct clu_buf *why)
 {
 	struct ipvs_director *v = self(d);
-	struct lvs_table found = { NULL, 0 };
-	struct lvs_change *list = NULL;
-	int n = 0;
-	int r = 0;
+	struct lvs_table found;
+	int r = own(v, want);
 
-	if (!have) {
-		r = explain(v, get_table(v, want, &found), "list services", NULL, why);
-		have = &found;
+	/* When the kernel refuses, `have` may be out of date: the second attempt starts from what the kernel lists. */
+	if (r >= 0 && (!have || v->unsure || apply_difference(v, have, want, NULL) < 0)) {
+		r = ipvs_read(d, have, false, &found, why);
+		if (r >= 0)
+			r = apply_difference(v, &found, want, why);
+		lvs_table_done(&found);
 	}
-	if (r >= 0)
-		n = r = lvs_table_diff(have, want, &list);
-	for (int i = 0; r >= 0 && i < n; i++)
-		r = carry_out(v, &list[i], why);
-	free(list);
-	lvs_table_done(&found);
-	return r < 0 ? r : 0;
+	v->unsure = r < 0;
+	if (r < 0)
+		return r;
+	lvs_table_done(&v->owned);
+	return own(v, want);
 }
 
 static int ipvs_forget(struct lvs_director *d, const struct lvs_svc *s, const struct lvs_dest *dest)
@@ -263,58 +317,33 @@ static int ipvs_forget(struct lvs_director *d, const struct lvs_svc *s, const st
 	return 0;	/* expire_nodest_conn, set at open, does it at the next packet */
 }
 
-static int ipvs_verify(struct lvs_director *d, const struct lvs_table *want, struct clu_buf *why)
+static int ipvs_sync(struct lvs_director *d, unsigned roles, const char *iface, unsigned id, struct clu_buf *why)
 {
 	struct ipvs_director *v = self(d);
-	struct lvs_table found = { NULL, 0 };
-	char text[LVS_SVC_TEXT];
-	int r = explain(v, get_table(v, want, &found), "list services", NULL, why);
 
-	for (unsigned i = 0; r >= 0 && i < want->n_svcs; i++) {
-		if (lvs_table_find(&found, &want->svcs[i]))
-			continue;
-		clu_buf_printf(why, "service %s is not in the kernel", lvs_svc_text(&want->svcs[i], text));
-		r = -ENOENT;
+	/* By default the kernel syncs a connection at its third packet and every 50th: an idle one would expire. */
+	if (iface && (roles & LVS_SYNC_MASTER)) {
+		set_vs_sysctl("sync_refresh_period", "0", "30");
+		set_vs_sysctl("sync_threshold", "3\t50", "0 0");
 	}
-	lvs_table_done(&found);
-	return r;
-}
+	for (unsigned role = LVS_SYNC_MASTER; role <= LVS_SYNC_BACKUP; role++) {
+		unsigned state = role == LVS_SYNC_MASTER ? IP_VS_STATE_MASTER : IP_VS_STATE_BACKUP;
+		int r = roles & role ? request(v, lvs_ipvs_sync_msg(v->family, state, iface, id), NULL, NULL) : 0;
 
-static int ipvs_stats(struct lvs_director *d, const struct lvs_table *have, struct lvs_stat **ret)
-{
-	struct lvs_stat *all = NULL;
-	int n = 0;
-
-	for (unsigned i = 0; i < have->n_svcs; i++) {
-		struct lvs_stat *more = realloc(all, ((size_t)n + LVS_MAX_SERVERS + 1) * sizeof(*all));
-		struct lvs_svc s = have->svcs[i];
-		struct dump dump = { .svc = &s, .stats = more ? more + n : NULL };
-		int r = -ENOMEM;
-
-		s.dests = NULL;
-		s.n_dests = 0;
-		if (more) {
-			all = more;
-			r = get_dests(self(d), &dump);
-		}
-		free(s.dests);
-		if (r < 0) {
-			free(all);
-			return r;
-		}
-		n += dump.n_stats;
+		if (r < 0 && r != (iface ? -EEXIST : -ESRCH))
+			return explain(v, r, iface ? "start connection sync" : "stop connection sync", NULL, why);
 	}
-	*ret = all;
-	return n;
+	return 0;
 }
 
 static int ipvs_clear(struct lvs_director *d, const struct lvs_table *have, struct clu_buf *why)
 {
-	int first = 0;
+	struct ipvs_director *v = self(d);
+	int first = own(v, have);
 
-	for (unsigned i = 0; have && i < have->n_svcs; i++) {
-		struct lvs_change c = { LVS_DEL_SVC, &have->svcs[i], NULL };
-		int r = carry_out(self(d), &c, why);
+	for (unsigned i = 0; i < v->owned.n_svcs; i++) {
+		struct lvs_change c = { LVS_DEL_SVC, &v->owned.svcs[i], NULL };
+		int r = carry_out(v, &c, why);
 
 		first = first ? first : r;
 	}
@@ -329,8 +358,8 @@ const struct lvs_director_ops lvs_ipvs_ops = {
 	.timeouts = ipvs_timeouts,
 	.apply = ipvs_apply,
 	.forget = ipvs_forget,
-	.verify = ipvs_verify,
-	.stats = ipvs_stats,
+	.read = ipvs_read,
+	.sync = ipvs_sync,
 	.clear = ipvs_clear,
 	.close = ipvs_close,
 };

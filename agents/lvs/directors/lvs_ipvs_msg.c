@@ -33,7 +33,8 @@ static uint32_t netmask(const struct lvs_svc *s)
 
 static int put_svc(struct nl_msg *m, const struct lvs_svc *s, bool full)
 {
-	struct ip_vs_flags flags = { s->persistent_s ? IP_VS_SVC_F_PERSISTENT : 0, ~UINT32_C(0) };
+	struct ip_vs_flags flags = { (s->persistent_s ? IP_VS_SVC_F_PERSISTENT : 0) | (s->one_packet ? IP_VS_SVC_F_ONEPACKET : 0) |
+		(s->fallback ? IP_VS_SVC_F_SCHED1 : 0) | (s->hash_port ? IP_VS_SVC_F_SCHED2 : 0), ~UINT32_C(0) };
 	struct nlattr *nest = nla_nest_start(m, IPVS_CMD_ATTR_SERVICE);
 	int r = nest ? 0 : -1;
 
@@ -111,6 +112,22 @@ struct nl_msg *lvs_ipvs_timeouts_msg(int family_id, unsigned tcp_s, unsigned tcp
 	return NULL;
 }
 
+struct nl_msg *lvs_ipvs_sync_msg(int family_id, unsigned state, const char *iface, unsigned id)
+{
+	struct nl_msg *m = lvs_ipvs_msg(family_id, iface ? IPVS_CMD_NEW_DAEMON : IPVS_CMD_DEL_DAEMON, NLM_F_ACK, NULL, false, NULL);
+	struct nlattr *nest = m ? nla_nest_start(m, IPVS_CMD_ATTR_DAEMON) : NULL;
+	int r = nest ? nla_put_u32(m, IPVS_DAEMON_ATTR_STATE, state) : -1;
+
+	if (!r && iface)
+		r = nla_put_string(m, IPVS_DAEMON_ATTR_MCAST_IFN, iface) | nla_put_u32(m, IPVS_DAEMON_ATTR_SYNC_ID, id % 256);
+	if (r) {
+		nlmsg_free(m);
+		return NULL;
+	}
+	nla_nest_end(m, nest);
+	return m;
+}
+
 static unsigned prefix_of(uint32_t mask, int family)
 {
 	unsigned n = 0;
@@ -166,6 +183,8 @@ int lvs_ipvs_read_svc(const struct nlmsghdr *h, struct lvs_svc *ret)
 			read_addr(at[IPVS_SVC_ATTR_ADDR], s.addr.family, &s.addr) < 0)
 			return -EBADMSG;
 		s.udp = nla_get_u16(at[IPVS_SVC_ATTR_PROTOCOL]) == IPPROTO_UDP;
+		if (!s.udp && nla_get_u16(at[IPVS_SVC_ATTR_PROTOCOL]) != IPPROTO_TCP)
+			return -EBADMSG;
 		s.port = ntohs(nla_get_u16(at[IPVS_SVC_ATTR_PORT]));
 	}
 	for (int i = 0; lvs_sched_names[i]; i++) {
@@ -174,28 +193,44 @@ int lvs_ipvs_read_svc(const struct nlmsghdr *h, struct lvs_svc *ret)
 	}
 	memcpy(&flags, nla_data(at[IPVS_SVC_ATTR_FLAGS]), sizeof(flags));
 	s.persistent_s = flags.flags & IP_VS_SVC_F_PERSISTENT ? nla_get_u32(at[IPVS_SVC_ATTR_TIMEOUT]) : 0;
+	s.one_packet = flags.flags & IP_VS_SVC_F_ONEPACKET;
+	s.fallback = flags.flags & IP_VS_SVC_F_SCHED1;
+	s.hash_port = flags.flags & IP_VS_SVC_F_SCHED2;
 	s.pmask_prefix = prefix_of(nla_get_u32(at[IPVS_SVC_ATTR_NETMASK]), s.addr.family);
 	*ret = s;
 	return 0;
 }
 
-static uint64_t read_connections(struct nlattr *nest)
+static uint64_t number(const struct nlattr *at)
 {
-	struct nlattr *at[IPVS_STATS_ATTR_MAX + 1];
-
-	if (!nest || nla_parse_nested(at, IPVS_STATS_ATTR_MAX, nest, NULL) < 0 || !at[IPVS_STATS_ATTR_CONNS])
-		return 0;
-	if (nla_len(at[IPVS_STATS_ATTR_CONNS]) == sizeof(uint64_t))
-		return nla_get_u64(at[IPVS_STATS_ATTR_CONNS]);
-	return nla_len(at[IPVS_STATS_ATTR_CONNS]) == sizeof(uint32_t) ? nla_get_u32(at[IPVS_STATS_ATTR_CONNS]) : 0;
+	if (at && nla_len(at) == sizeof(uint64_t))
+		return nla_get_u64(at);
+	return at && nla_len(at) == sizeof(uint32_t) ? nla_get_u32(at) : 0;
 }
 
-int lvs_ipvs_read_dest(const struct nlmsghdr *h, int family, struct lvs_dest *ret, uint64_t *connections)
+static struct lvs_counts read_counts(struct nlattr *const dest[IPVS_DEST_ATTR_MAX + 1])
+{
+	struct nlattr *nest = dest[IPVS_DEST_ATTR_STATS64] ? dest[IPVS_DEST_ATTR_STATS64] : dest[IPVS_DEST_ATTR_STATS];
+	struct lvs_counts c = { .open = (uint32_t)number(dest[IPVS_DEST_ATTR_ACTIVE_CONNS]),
+		.closing = (uint32_t)number(dest[IPVS_DEST_ATTR_INACT_CONNS]) };
+	struct nlattr *at[IPVS_STATS_ATTR_MAX + 1];
+
+	if (!nest || nla_parse_nested(at, IPVS_STATS_ATTR_MAX, nest, NULL) < 0)
+		return c;
+	c.connections = number(at[IPVS_STATS_ATTR_CONNS]);
+	c.packets = number(at[IPVS_STATS_ATTR_INPKTS]) + number(at[IPVS_STATS_ATTR_OUTPKTS]);
+	c.bytes = number(at[IPVS_STATS_ATTR_INBYTES]) + number(at[IPVS_STATS_ATTR_OUTBYTES]);
+	return c;
+}
+
+int lvs_ipvs_read_dest(const struct nlmsghdr *h, int family, struct lvs_dest *ret, struct lvs_counts *counts)
 {
 	static const struct nla_policy policy[IPVS_DEST_ATTR_MAX + 1] = {
 		[IPVS_DEST_ATTR_PORT] = { .type = NLA_U16 },
 		[IPVS_DEST_ATTR_FWD_METHOD] = { .type = NLA_U32 },
 		[IPVS_DEST_ATTR_WEIGHT] = { .type = NLA_U32 },
+		[IPVS_DEST_ATTR_ACTIVE_CONNS] = { .type = NLA_U32 },
+		[IPVS_DEST_ATTR_INACT_CONNS] = { .type = NLA_U32 },
 		[IPVS_DEST_ATTR_ADDR_FAMILY] = { .type = NLA_U16 },
 	};
 	struct nlattr *top[IPVS_CMD_ATTR_MAX + 1], *at[IPVS_DEST_ATTR_MAX + 1];
@@ -220,8 +255,7 @@ int lvs_ipvs_read_dest(const struct nlmsghdr *h, int family, struct lvs_dest *re
 			d.method = (enum lvs_method)i;
 	}
 	*ret = d;
-	if (connections)
-		*connections = read_connections(at[IPVS_DEST_ATTR_STATS64] ? at[IPVS_DEST_ATTR_STATS64]
-			: at[IPVS_DEST_ATTR_STATS]);
+	if (counts)
+		*counts = read_counts(at);
 	return 0;
 }

@@ -22,13 +22,15 @@ struct nl_msg *lvs_ipvs_msg(int family_id, uint8_t cmd, int flags, const struct 
 	const struct lvs_dest *d);
 /* IPVS_CMD_SET_CONFIG; 0 = leave that one. */
 struct nl_msg *lvs_ipvs_timeouts_msg(int family_id, unsigned tcp_s, unsigned tcpfin_s, unsigned udp_s);
+/* Starts the sync daemon of this IP_VS_STATE_*, or with iface == NULL stops it. */
+struct nl_msg *lvs_ipvs_sync_msg(int family_id, unsigned state, const char *iface, unsigned id);
 
 /*
  * An answer to GET_SERVICE: fills ret (without destinations). A scheduler that
  * lvs.cf does not know reads as LVS_NSCHEDS. 0 or -EBADMSG.
  */
 int lvs_ipvs_read_svc(const struct nlmsghdr *h, struct lvs_svc *ret);
-/* An answer to GET_DEST, of a service of this family. connections may be NULL. 0 or -EBADMSG. */
-int lvs_ipvs_read_dest(const struct nlmsghdr *h, int family, struct lvs_dest *ret, uint64_t *connections);
+/* An answer to GET_DEST, of a service of this family. counts may be NULL. 0 or -EBADMSG. */
+int lvs_ipvs_read_dest(const struct nlmsghdr *h, int family, struct lvs_dest *ret, struct lvs_counts *counts);
 
 #endif

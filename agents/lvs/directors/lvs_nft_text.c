@@ -107,6 +107,11 @@ static void put_base(struct batch *b)
 	put(b, "add rule inet %s output jump pick", t);
 	put(b, "add chain inet %s forward { type filter hook forward priority filter; policy accept; }", t);
 	put(b, "add chain inet %s input { type filter hook input priority filter; policy accept; }", t);
+	/* A server on the router itself: its clients are remembered as forwarded ones are, and the guard lets them pass. */
+	put(b, "add chain inet %s learners", t);
+	put(b, "add rule inet %s forward ct state new jump learners", t);
+	put(b, "add rule inet %s input ct state new ct status dnat jump learners", t);
+	put(b, "add rule inet %s input ct status dnat accept", t);
 	for (int v6 = 0; v6 < 2; v6++) {
 		const char *ip = v6 ? "ip6" : "ip";
 		int n = v6 ? 6 : 4;
@@ -169,9 +174,10 @@ static void put_rules(struct batch *b, const struct lvs_svc *s, unsigned size)
 	if (s->persistent_s)
 		put(b, "add rule inet %s %s meta l4proto %s counter dnat %s to %s saddr%s map @%s", b->table, svc,
 			proto(s), ip, ip, mask, stick);
-	if (s->sched == LVS_SH || s->sched == LVS_DH)
-		put(b, "add rule inet %s %s jhash %s %s mod %u seed 0x6861 vmap @%s", b->table, svc, ip,
-			s->sched == LVS_SH ? "saddr" : "daddr", size, wheel);
+	/* lblc is refused in lvs.cf; the core uses it in place of dh. */
+	if (s->sched == LVS_SH || s->sched == LVS_DH || s->sched == LVS_LBLC)
+		put(b, "add rule inet %s %s jhash %s %s%s mod %u seed 0x6861 vmap @%s", b->table, svc, ip,
+			s->sched == LVS_SH ? "saddr" : "daddr", s->hash_port ? " . th sport" : "", size, wheel);
 	else
 		put(b, "add rule inet %s %s numgen inc mod %u vmap @%s", b->table, svc, size, wheel);
 }
@@ -224,7 +230,13 @@ static void put_dest(struct batch *b, const struct lvs_svc *s, const struct lvs_
 	lvs_nft_name("count", s, d, count);
 	put(b, "add counter inet %s %s", b->table, count);
 	put(b, "add chain inet %s %s", b->table, chain);
-	if (d->port)
+	/* The kernel routes nothing from outside to a loopback address: the router takes it on an address of its own. */
+	if (lvs_addr_is_loopback(&d->addr) && d->port)
+		put(b, "add rule inet %s %s meta l4proto %s counter name %s redirect to :%u", b->table, chain, proto(s), count,
+			d->port);
+	else if (lvs_addr_is_loopback(&d->addr))
+		put(b, "add rule inet %s %s counter name %s redirect", b->table, chain, count);
+	else if (d->port)
 		put(b, "add rule inet %s %s meta l4proto %s counter name %s dnat %s to %s", b->table, chain, proto(s),
 			count, ip, lvs_addr_port_text(&d->addr, d->port, to));
 	else
@@ -307,11 +319,7 @@ static void del_svc(struct batch *b, const struct lvs_svc *s)
 
 static bool has_dest(const struct lvs_svc *s, const struct lvs_dest *d)
 {
-	for (unsigned i = 0; i < s->n_dests; i++) {
-		if (!lvs_dest_cmp(&s->dests[i], d))
-			return true;
-	}
-	return false;
+	return lvs_svc_find(s, d) != NULL;
 }
 
 static bool same_stick(const struct lvs_svc *a, const struct lvs_svc *b)
@@ -332,7 +340,7 @@ static void change_svc(struct batch *b, const struct lvs_svc *have, const struct
 		if (!has_dest(have, &want->dests[i]))
 			put_dest(b, want, &want->dests[i]);
 	}
-	if (stick || have->sched != want->sched || hw.size != ww.size) {
+	if (stick || have->sched != want->sched || have->hash_port != want->hash_port || hw.size != ww.size) {
 		lvs_nft_name("svc", want, NULL, svc);
 		put(b, "flush chain inet %s %s", b->table, svc);
 		if (stick) {
@@ -349,7 +357,7 @@ static void change_svc(struct batch *b, const struct lvs_svc *have, const struct
 	}
 }
 
-/* The forward chain leads new connections through every learner. It is written anew when that list changes. */
+/* The chain "learners" leads new connections through every learner. It is written anew when that list changes. */
 static void put_learners(struct batch *b, const struct lvs_table *t)
 {
 	char name[LVS_NFT_NAME];
@@ -358,7 +366,7 @@ static void put_learners(struct batch *b, const struct lvs_table *t)
 		if (!t->svcs[i].persistent_s)
 			continue;
 		lvs_nft_name("learn", &t->svcs[i], NULL, name);
-		put(b, "add rule inet %s forward ct state new jump %s", b->table, name);
+		put(b, "add rule inet %s learners jump %s", b->table, name);
 	}
 }
 
@@ -393,7 +401,7 @@ int lvs_nft_batch(const char *table, const struct lvs_table *have, const struct 
 		return n;
 	learn = learners_change(have, want);
 	if (learn)
-		put(&b, "flush chain inet %s forward", table);
+		put(&b, "flush chain inet %s learners", table);
 	for (int i = 0; i < n; i++) {
 		const struct lvs_change *c = &list[i];
 
@@ -411,6 +419,15 @@ int lvs_nft_batch(const char *table, const struct lvs_table *have, const struct 
 		put_learners(&b, want);
 	free(list);
 	return ret->error;
+}
+
+static bool only_nat(const struct lvs_conf *c, const struct lvs_virtual *v)
+{
+	for (unsigned k = 0; k < v->n_servers; k++) {
+		if (v->servers[k].active && lvs_method_of(c, v, &v->servers[k]) != LVS_NAT)
+			return false;
+	}
+	return lvs_method_of(c, v, NULL) == LVS_NAT;
 }
 
 int lvs_nft_check(const char *file, const struct lvs_conf *c, struct clu_buf *why)
@@ -433,6 +450,16 @@ int lvs_nft_check(const char *file, const struct lvs_conf *c, struct clu_buf *wh
 				" director cannot count a server's open connections; load ip_vs, or write \"scheduler = %s\"\n",
 				file, v->line, v->name, lvs_sched_names[v->sched], v->sched == LVS_WLC ? " (the default)" : "",
 				v->sched == LVS_LC ? "rr" : "wrr");
+			faults++;
+		}
+		if (v->one_packet) {
+			clu_buf_printf(why, "%s:%u: virtual \"%s\": one_packet: the nft director binds each client to a server;"
+				" load ip_vs, or remove one_packet\n", file, v->line, v->name);
+			faults++;
+		}
+		if (c->method == LVS_NAT && !only_nat(c, v)) {
+			clu_buf_printf(why, "%s:%u: virtual \"%s\": the nft director forwards by NAT only; load ip_vs, or remove"
+				" \"network\" from the block and its servers\n", file, v->line, v->name);
 			faults++;
 		}
 		for (unsigned k = 0; k < v->n_servers; k++) {

@@ -44,7 +44,7 @@ static unsigned wheel_size(unsigned total)
 
 void lvs_wheel_build(const struct lvs_svc *s, struct lvs_wheel *ret)
 {
-	bool weighted = s->sched != LVS_RR && s->sched != LVS_DH;
+	bool weighted = s->sched != LVS_RR && s->sched != LVS_DH && s->sched != LVS_LBLC;
 	uint32_t share[LVS_MAX_SERVERS + 1] = { 0 };
 	int64_t credit[LVS_MAX_SERVERS + 1] = { 0 };
 	unsigned n = s->n_dests > LVS_MAX_SERVERS ? LVS_MAX_SERVERS : s->n_dests;

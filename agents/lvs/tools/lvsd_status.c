@@ -6,29 +6,24 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "clu_table.h"
+#include "lvs_clock.h"
+#include "lvsd.h"
+#include "lvsd_run.h"
 
 #define ANSWER_MAX (64u << 20)
-
-static uint64_t now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
 
 /* Waits for the descriptor. 0, -ETIMEDOUT, or what poll says. */
 static int wait_for(int fd, short events, uint64_t until)
 {
 	struct pollfd p = { .fd = fd, .events = events };
-	uint64_t now = now_ms();
+	uint64_t now = lvs_now_ms();
 	int r = poll(&p, 1, now < until ? (int)(until - now) : 0);
 
 	return r > 0 ? 0 : r == 0 ? -ETIMEDOUT : errno == EINTR ? 0 : -errno;
@@ -58,15 +53,16 @@ static int read_answer(int fd, uint64_t until, struct clu_buf *ret)
 	}
 }
 
-int lvsd_ask(const char *path, const char *request, json_t **ret)
+int lvsd_ask(const char *name, const char *request, unsigned limit_ms, json_t **ret)
 {
 	struct sockaddr_un to = { .sun_family = AF_UNIX };
 	struct clu_buf text = CLU_BUF_INIT;
-	uint64_t until = now_ms() + LVSD_CLIENT_MS;
+	uint64_t until = lvs_now_ms() + limit_ms;
+	char path[PATH_MAX];
 	json_t *root;
 	int fd, r = 0;
 
-	if (strlen(path) >= sizeof(to.sun_path))
+	if (lvsd_run_path(name, LVSD_SOCKET, path) < 0 || strlen(path) >= sizeof(to.sun_path))
 		return -ENAMETOOLONG;
 	memcpy(to.sun_path, path, strlen(path) + 1);
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -83,13 +79,41 @@ int lvsd_ask(const char *path, const char *request, json_t **ret)
 	close(fd);
 	if (!r) {
 		root = json_loadb(clu_buf_text(&text), text.len, 0, NULL);
-		if (root)
-			*ret = root;
+		r = !root ? -EBADMSG : json_object_get(root, "error") ? -EPROTONOSUPPORT : 0;
+		if (r < 0)
+			json_decref(root);
 		else
-			r = -EBADMSG;
+			*ret = root;
 	}
 	clu_buf_free(&text);
 	return r;
+}
+
+int lvsd_ask_json(const char *name, json_t *request, unsigned limit_ms, json_t **ret)
+{
+	char *text = request ? json_dumps(request, JSON_COMPACT) : NULL;
+	int r = text ? lvsd_ask(name, text, limit_ms, ret) : -EINVAL;
+
+	free(text);
+	json_decref(request);
+	return r;
+}
+
+int lvsd_ask_failed(const char *program, const char *name, int error, unsigned limit_ms)
+{
+	if (error == -ECONNREFUSED)
+		fprintf(stderr, "%s: \"%s\" is not running on this node (no answer on its socket); start it with"
+			" \"lvsd -c FILE\", or with \"clusvcadm -e SERVICE\" where a cluster manages it\n", program, name);
+	else if (error == -ETIMEDOUT)
+		fprintf(stderr, "%s: \"%s\" does not answer within %u s (stopped or overloaded); look at its log, end it"
+			" with \"lvsd --stop\"\n", program, name, limit_ms / 1000);
+	else if (error == -EPROTONOSUPPORT)
+		fprintf(stderr, "%s: \"%s\" was started by an older release, which does not know this request; restart or move"
+			" it first\n", program, name);
+	else
+		fprintf(stderr, "%s: \"%s\" cannot be asked: %s%s\n", program, name, strerror(-error),
+			error == -EACCES ? "; only root may" : "");
+	return error == -ECONNREFUSED ? LVSD_NOT_RUNNING : LVSD_FAILED;
 }
 
 static const char *str(const json_t *o, const char *key)
@@ -172,9 +196,15 @@ void lvsd_status_print(FILE *f, const json_t *status)
 			snprintf(persistent, sizeof(persistent), "%llds", (long long)num(v, "persistent"));
 		json_array_append_new(virts, json_pack("{s:s, s:s, s:s, s:s}", "name", str(v, "name"), "service",
 			str(v, "service"), "scheduler", str(v, "scheduler"), "persistent", persistent));
-		json_array_foreach(json_object_get(v, "servers"), k, s)
+		json_array_foreach(json_object_get(v, "servers"), k, s) {
 			json_array_append_new(rows, server_row(v, s, now));
+			if (json_object_get(s, "mode") && strcmp(str(s, "mode"), "enabled"))
+				fprintf(f, "server %s of virtual %s is %s by lvsadm\n", str(s, "name"), str(v, "name"), str(s, "mode"));
+		}
 	}
+	json_array_foreach(json_object_get(status, "removed"), i, s)
+		fprintf(f, "removed server %s of %s is %s, with %lld open connections\n", str(s, "address"), str(s, "service"),
+			str(s, "state"), (long long)num(s, "open"));
 	fputc('\n', f);
 	clu_table_print(f, virt_cols, sizeof(virt_cols) / sizeof(virt_cols[0]), virts);
 	fputc('\n', f);

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "lvs_check_priv.h"
+#include "lvs_parse.h"
 
 static struct lvs_check_spec spec_of(const char *send, const char *expect)
 {
@@ -54,6 +55,66 @@ static void test_match(void **state)
 	assert_int_equal(match(&s, "HTTP/1.0 200 OK", false), LVS_MATCH_YES);
 	assert_int_equal(match(&s, "HTTP/1.0 20", false), LVS_MATCH_MORE);
 	assert_int_equal(match(&s, "HTTP/1.0 500 OH", true), LVS_MATCH_NO);
+}
+
+static void test_http_replies(void **state)
+{
+	static const struct { const char *body, *answer; bool complete; enum lvs_match is; } cases[] = {
+		{ "", "HTTP/1.1 204 No Content\r\n\r\n", false, LVS_MATCH_YES },
+		{ "", "HTTP/1.1 200 OK\r\n", false, LVS_MATCH_MORE },
+		{ "", "HTTP/1.1 200 OK\r\n", true, LVS_MATCH_NO },
+		{ "", "HTTP/1.1 503 Busy\r\n\r\n", false, LVS_MATCH_NO },
+		{ "", "HTTP/1.1 2000 OK\r\n\r\n", false, LVS_MATCH_NO },
+		{ "", "HTTP/1.1 103 Hints\r\n\r\nHTTP/1.1 200 OK\r\n\r\n", false, LVS_MATCH_YES },
+		{ "", "SSH-2.0", false, LVS_MATCH_NO },
+		{ "alive", "HTTP/1.0 200 alive\n\ndead", true, LVS_MATCH_NO },
+		{ "alive", "HTTP/1.0 200 OK\n\nal", false, LVS_MATCH_MORE },
+		{ "alive", "HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\ndead", false, LVS_MATCH_NO },
+		{ "alive", "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nal\r\n3\r\nive\r\n", false, LVS_MATCH_YES },
+		{ "alive", "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nal\r\n0\r\n", false, LVS_MATCH_NO },
+	};
+	struct lvs_check_spec s = { .kind = LVS_CHECK_HTTP };
+	char why[LVS_WHY_MAX];
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		snprintf(s.body, sizeof(s.body), "%s", cases[i].body);
+		if (lvs_http_match(&s, cases[i].answer, strlen(cases[i].answer), cases[i].complete, why) != cases[i].is)
+			fail_msg("%s", cases[i].answer);
+	}
+	s = (struct lvs_check_spec){ .status = { { { 301, 302 } }, 1 } };
+	assert_int_equal(lvs_http_match(&s, "HTTP/1.0 302 x\n\n", 16, false, why), LVS_MATCH_YES);
+	assert_int_equal(lvs_http_match(&s, "HTTP/1.0 200 x\n\n", 16, false, why), LVS_MATCH_NO);
+	assert_string_equal(why, "HTTP status 200");
+}
+
+static void test_dns(void **state)
+{
+	struct lvs_check_spec s = { .kind = LVS_CHECK_DNS, .udp = true, .host = "a.bc" };
+	struct clu_buf query = CLU_BUF_INIT;
+	unsigned char answer[12] = { 1, 2, 0x80, 0 };
+	char why[LVS_WHY_MAX];
+
+	assert_true(lvs_dns_request(&s, 0x102, &query));
+	assert_int_equal(query.len, 22);
+	assert_memory_equal(query.data, "\1\2\1\0\0\1\0\0\0\0\0\0\1a\2bc\0\0\6\0\1", 22);
+	assert_int_equal(lvs_dns_match(&s, 0x102, answer, 12, true, why), LVS_MATCH_YES);
+	assert_int_equal(lvs_dns_match(&s, 0x103, answer, 12, true, why), LVS_MATCH_NO);
+	assert_int_equal(lvs_dns_match(&s, 0x102, (unsigned char *)query.data, 22, true, why), LVS_MATCH_NO);
+	answer[3] = 5;
+	assert_int_equal(lvs_dns_match(&s, 0x102, answer, 12, true, why), LVS_MATCH_NO);
+	assert_string_equal(why, "DNS REFUSED");
+	s.host[0] = '\0';
+	assert_int_equal(lvs_dns_match(&s, 0x102, answer, 12, true, why), LVS_MATCH_YES);
+	clu_buf_free(&query);
+}
+
+static void test_load_average(void **state)
+{
+	double load;
+
+	assert_true(lvs_load_parse(" 10:01 up 3 days,  2 users,  load average: 1.50, 0.2, 0.1", &load) && load == 1.5);
+	assert_true(lvs_load_parse("web1 up 1+02:03, 0 users, load 0.25, 0.10, 0.00", &load) && load == 0.25);
+	assert_false(lvs_load_parse("rup: cannot load\n42", &load));
 }
 
 static void test_unescape(void **state)
@@ -285,6 +346,9 @@ int main(void)
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_match),
+		cmocka_unit_test(test_http_replies),
+		cmocka_unit_test(test_dns),
+		cmocka_unit_test(test_load_average),
 		cmocka_unit_test(test_unescape),
 		cmocka_unit_test(test_program_words),
 		T(test_connect),

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "lvs_core.h"
+#include "lvs_parse.h"
 
 /* A world around one core: a clock, what was asked for, and a director that does as it is told. */
 struct world {
@@ -81,9 +82,13 @@ static void check_ends(struct world *w, const char *rip, bool ok)
 /* Lets the interval pass and the due checks begin. */
 static void next_round(struct world *w)
 {
-	w->now = lvs_core_deadline(w->core);
-	assert_true(w->now != UINT64_MAX);
-	step(w, (struct lvs_event){ .type = LVS_EV_TIMER });
+	unsigned before = w->actions.n;
+
+	while (w->actions.n == before) {
+		w->now = lvs_core_deadline(w->core);
+		assert_true(w->now != UINT64_MAX);
+		step(w, (struct lvs_event){ .type = LVS_EV_TIMER });
+	}
 }
 
 /* Weight in the kernel's table; -1 = not there. */
@@ -311,6 +316,20 @@ static void test_changed_check_is_cancelled_and_begun_anew(void **state)
 	assert_int_equal(weight(w, "10.1.0.1"), 1);
 }
 
+/* The kernel lists what was applied, with these connections at every destination. */
+static void kernel_says(struct world *w, struct lvs_counts counts)
+{
+	struct lvs_table t;
+
+	assert_int_equal(lvs_table_copy(lvs_core_have(w->core), &t), 0);
+	for (unsigned i = 0; i < t.n_svcs; i++) {
+		for (unsigned k = 0; k < t.svcs[i].n_dests; k++)
+			t.svcs[i].dests[k].counts = counts;
+	}
+	step(w, (struct lvs_event){ .type = LVS_EV_KERNEL, .u.kernel = &t });
+	lvs_table_done(&t);
+}
+
 static void test_removed_server_leaves_and_its_check_ends(void **state)
 {
 	struct world *w = *state;
@@ -320,9 +339,216 @@ static void test_removed_server_leaves_and_its_check_ends(void **state)
 	snprintf(text, sizeof(text), "%s", TWO("1", "1", ""));
 	strcpy(strstr(text, " server b"), "}\n");
 	configure(w, text);
-	assert_int_equal(weight(w, "10.1.0.2"), -1);
+	assert_int_equal(weight(w, "10.1.0.2"), 0);
 	assert_int_equal(count(w, LVS_ACT_CANCEL), 1);
+	kernel_says(w, (struct lvs_counts){ .open = 1 });
+	configure(w, text);
+	/* A half-closed connection that still carries packets. */
+	for (unsigned i = 1; i < 10; i++) {
+		w->now += 1000;
+		kernel_says(w, (struct lvs_counts){ .closing = 1, .packets = i });
+		assert_int_equal(weight(w, "10.1.0.2"), 0);
+	}
+	kernel_says(w, (struct lvs_counts){ .open = 0 });
+	assert_int_equal(weight(w, "10.1.0.2"), -1);
 	assert_int_equal(count(w, LVS_ACT_FORGET), 0);
+}
+
+#define ONE(last, more) \
+	"drain_timeout = 60\nvirtual web {\n active = 1\n address = 10.0.0.10 eth0:1\n scheduler = wrr\n" more "\n" \
+	" server s {\n address = 10.1.0." last "\n active = 1\n }\n}\n"
+
+static void test_old_server_serves_until_a_new_one_is_up_and_drains_within_the_limit(void **state)
+{
+	struct world *w = *state;
+
+	configure(w, ONE("1", "rise = 1"));
+	configure(w, ONE("2", "rise = 1"));
+	kernel_says(w, (struct lvs_counts){ .open = 0 });
+	check_ends(w, "10.1.0.2", false);
+	assert_int_equal(weight(w, "10.1.0.1"), 1);
+	w->now += 100000;
+	step(w, (struct lvs_event){ .type = LVS_EV_TIMER });
+	check_ends(w, "10.1.0.2", true);
+	assert_int_equal(weight(w, "10.1.0.1"), 0);
+	assert_int_equal(weight(w, "10.1.0.2"), 1);
+	w->now += 59000;
+	kernel_says(w, (struct lvs_counts){ .open = 1 });
+	check_ends(w, "10.1.0.2", false);
+	assert_int_equal(weight(w, "10.1.0.1"), 0);
+	w->now += 1000;
+	kernel_says(w, (struct lvs_counts){ .open = 1 });
+	assert_int_equal(weight(w, "10.1.0.1"), -1);
+}
+
+static void test_table_that_somebody_emptied_is_restored(void **state)
+{
+	struct world *w = *state;
+	struct lvs_table none = { NULL, 0 };
+
+	configure(w, TWO("3", "1", ""));
+	kernel_says(w, (struct lvs_counts){ .open = 7 });
+	assert_int_equal(w->applied, 1);
+	step(w, (struct lvs_event){ .type = LVS_EV_KERNEL, .u.kernel = &none });
+	assert_int_equal(w->applied, 2);
+	assert_int_equal(weight(w, "10.1.0.1"), 3);
+}
+
+static void test_start_adopts_the_table_and_drains_what_the_file_lacks(void **state)
+{
+	struct world *w = *state;
+	struct lvs_conf *before = conf_of(TWO("1", "1", ""));
+	struct lvs_table t;
+
+	assert_int_equal(lvs_conf_table(before, &t), 0);
+	step(w, (struct lvs_event){ .type = LVS_EV_KERNEL, .u.kernel = &t });
+	configure(w, ONE("1", ""));
+	assert_int_equal(weight(w, "10.1.0.1"), 1);
+	assert_int_equal(weight(w, "10.1.0.2"), 0);
+	lvs_table_done(&t);
+	lvs_conf_free(before);
+}
+
+static void test_silent_server_gets_no_clients_while_another_is_up(void **state)
+{
+	struct world *w = *state;
+
+	configure(w, TWO("1", "5", ""));
+	w->now += LVS_TRUST_MS;
+	step(w, (struct lvs_event){ .type = LVS_EV_TIMER });
+	assert_int_equal(weight(w, "10.1.0.2"), 5);
+	check_ends(w, "10.1.0.1", true);
+	assert_int_equal(weight(w, "10.1.0.2"), 0);
+	check_ends(w, "10.1.0.2", true);
+	assert_int_equal(weight(w, "10.1.0.2"), 5);
+}
+
+static void test_rise_and_fall(void **state)
+{
+	struct world *w = *state;
+	static const struct { bool ok; int weight; } steps[] = { { true, 1 }, { false, 1 }, { true, 1 }, { false, 1 }, { false, -1 },
+		{ true, -1 }, { true, 1 } };
+
+	configure(w, ONE("1", "rise = 2\nfall = 2"));
+	for (unsigned i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
+		check_ends(w, "10.1.0.1", steps[i].ok);
+		assert_int_equal(weight(w, "10.1.0.1"), steps[i].weight);
+		next_round(w);
+	}
+}
+
+static void command(struct world *w, const char *server, int mode, int to)
+{
+	step(w, (struct lvs_event){ .type = LVS_EV_COMMAND, .u.command = { NULL, server, mode, to } });
+}
+
+static void test_commands_and_dead_servers_reach_the_next_router(void **state)
+{
+	static const char text[] = "virtual web {\n active = 1\n address = 10.0.0.10 eth0\n scheduler = dh\n"
+		" server a {\n address = 10.1.0.1\n active = 1\n }\n server b {\n address = 10.1.0.2\n active = 1\n }\n"
+		" server c {\n address = 10.1.0.3\n active = 1\n }\n server d {\n address = 10.1.0.4\n active = 1\n }\n}\n";
+	struct world *w = *state;
+	struct clu_buf states = CLU_BUF_INIT;
+
+	configure(w, text);
+	command(w, "a", LVS_DRAINED, LVS_KEEP);
+	command(w, "10.1.0.2", LVS_KEEP, 9);
+	command(w, "d", LVS_DISABLED, LVS_KEEP);
+	assert_int_equal(count(w, LVS_ACT_FORGET), 1);
+	check_ends(w, "10.1.0.3", false);
+	configure(w, text);
+	lvs_core_states(w->core, &states);
+	lvs_core_free(w->core);
+	w->core = lvs_core_new();
+	step(w, (struct lvs_event){ .type = LVS_EV_INHERIT, .u.states = { states.data, true } });
+	configure(w, text);
+	assert_int_equal(weight(w, "10.1.0.1"), 0);
+	assert_int_equal(weight(w, "10.1.0.2"), 9);
+	assert_int_equal(weight(w, "10.1.0.3"), -1);
+	assert_int_equal(weight(w, "10.1.0.4"), -1);
+	assert_int_equal(lvs_core_have(w->core)->svcs[0].sched, LVS_LBLC);
+	check_ends(w, "10.1.0.3", true);
+	command(w, "a", LVS_ENABLED, LVS_KEEP);
+	command(w, "b", LVS_KEEP, LVS_CONFIGURED);
+	for (char rip[] = "10.1.0.1"; rip[7] < '4'; rip[7]++)
+		assert_int_equal(weight(w, rip), 1);
+	assert_int_equal(lvs_core_have(w->core)->svcs[0].sched, LVS_DH);
+	clu_buf_free(&states);
+}
+
+static void test_udp_clients_leave_a_drained_server(void **state)
+{
+	struct world *w = *state;
+
+	configure(w, TWO("1", "1", "protocol = udp\ncheck = dns"));
+	command(w, "b", LVS_DRAINED, LVS_KEEP);
+	assert_int_equal(weight(w, "10.1.0.2"), -1);
+}
+
+static void test_weight_follows_the_load(void **state)
+{
+	static const struct { const char *load; int weight; } steps[] = { { "load 0.00", 12 }, { "load 1.00", 12 },
+		{ "load 0.99", 12 }, { "load 0.00", 16 }, { "load 9.00", 8 }, { "load 9.00", 8 } };
+	struct world *w = *state;
+	uint64_t id;
+
+	configure(w, ONE("1\n weight = 8", "load_monitor = rup"));
+	assert_string_equal(w->actions.list[2].spec->program, "rup %h");
+	id = w->actions.list[2].id;
+	step(w, (struct lvs_event){ .type = LVS_EV_CHECK, .u.check = { w->actions.list[1].id, true, "fine" } });
+	for (unsigned i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
+		step(w, (struct lvs_event){ .type = LVS_EV_CHECK, .u.check = { id, true, steps[i].load } });
+		assert_int_equal(weight(w, "10.1.0.1"), steps[i].weight);
+		w->now += 20000;
+		step(w, (struct lvs_event){ .type = LVS_EV_TIMER });
+	}
+}
+
+/* 60 virtual servers on the same 25 machines, each on a port of its own or all on one. */
+static void configure_many(struct world *w, const char *more)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	for (unsigned v = 0; v < 60; v++) {
+		clu_buf_printf(&text, "virtual v%u {\nactive = 1\naddress = 10.0.0.10 eth0\nport = %u\n%s\n", v, 9000 + v, more);
+		for (unsigned s = 1; s <= 25; s++)
+			clu_buf_printf(&text, "server s%u {\naddress = 10.1.0.%u\nactive = 1\n}\n", s, s);
+		clu_buf_str(&text, "}\n");
+	}
+	configure(w, text.data);
+	clu_buf_free(&text);
+}
+
+static void test_equal_checks_are_shared(void **state)
+{
+	struct world *w = *state;
+
+	configure_many(w, "check_port = 80");
+	assert_int_equal(count(w, LVS_ACT_CHECK), 25);
+	assert_int_equal(w->actions.list[1].port, 80);
+	check_ends(w, "10.1.0.7", false);
+	assert_int_equal(weight(w, "10.1.0.7"), -1);
+	assert_int_equal(count(w, LVS_ACT_FORGET), 60);
+}
+
+static void test_checks_that_hang_starve_nothing_and_later_rounds_are_spread(void **state)
+{
+	struct world *w = *state;
+	uint64_t begin = w->now;
+
+	configure_many(w, "");
+	while (count(w, LVS_ACT_CHECK) < 1500 && w->now < begin + LVS_TRUST_MS)
+		next_round(w);
+	assert_int_equal(count(w, LVS_ACT_CHECK), 1500);
+	for (unsigned i = 0, n = w->actions.n; i < n; i++)
+		step(w, (struct lvs_event){ .type = LVS_EV_CHECK, .u.check = { w->actions.list[i].id, true, "fine" } });
+	for (begin = w->now; count(w, LVS_ACT_CHECK) < 3000;) {
+		unsigned before = count(w, LVS_ACT_CHECK);
+
+		next_round(w);
+		assert_in_range(count(w, LVS_ACT_CHECK) - before, 0, 20);
+	}
+	assert_in_range(w->now - begin, 9000, 10000);
 }
 
 static void test_refused_table_is_tried_again_and_not_taken_for_done(void **state)
@@ -425,6 +651,16 @@ int main(void)
 		T(test_new_server_of_a_reload_waits_for_its_first_success),
 		T(test_changed_check_is_cancelled_and_begun_anew),
 		T(test_removed_server_leaves_and_its_check_ends),
+		T(test_old_server_serves_until_a_new_one_is_up_and_drains_within_the_limit),
+		T(test_table_that_somebody_emptied_is_restored),
+		T(test_start_adopts_the_table_and_drains_what_the_file_lacks),
+		T(test_silent_server_gets_no_clients_while_another_is_up),
+		T(test_rise_and_fall),
+		T(test_commands_and_dead_servers_reach_the_next_router),
+		T(test_udp_clients_leave_a_drained_server),
+		T(test_weight_follows_the_load),
+		T(test_equal_checks_are_shared),
+		T(test_checks_that_hang_starve_nothing_and_later_rounds_are_spread),
 		T(test_refused_table_is_tried_again_and_not_taken_for_done),
 		T(test_blocks_of_one_mark_are_one_service),
 		T(test_direct_keeps_the_port_and_nat_maps_it),

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "lvs_names.h"
+#include "lvs_parse.h"
 
 #define BLOCK(name, port, more) \
 	"virtual " name " {\n active = 1\n address = 10.0.0.10 eth0:1\n port = " port "\n scheduler = rr\n" more "}\n"

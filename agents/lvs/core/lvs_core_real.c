@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* State and weight of one real server, by the results of its checks. */
+#include "config.h"
+
+#include "lvs_core_priv.h"
+
+#include <assert.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define RAMP_S 20 /* doc/original/lvs.md 9: a weight step about every 20 s */
+#define LOAD_SCALE 10 /* an idle server gets at most so many times its weight */
+#define WEIGHT_MAX 65535
+
+const char *const lvs_real_state_names[LVS_NRSSTATES] = { "trusted", "new", "up", "down" };
+
+/* Bit n: may move to state n. */
+static const unsigned legal[LVS_NRSSTATES] = {
+	[LVS_RS_TRUSTED] = 1u << LVS_RS_UP | 1u << LVS_RS_DOWN | 1u << LVS_RS_NEW,
+	[LVS_RS_NEW] = 1u << LVS_RS_UP | 1u << LVS_RS_DOWN,
+	[LVS_RS_UP] = 1u << LVS_RS_DOWN,
+	[LVS_RS_DOWN] = 1u << LVS_RS_UP,
+};
+
+uint32_t lvs_real_full_weight(const struct lvs_real *r)
+{
+	return r->set_weight >= 0 ? (uint32_t)r->set_weight : r->server->weight;
+}
+
+void lvs_real_set_state(struct lvs_core *c, struct lvs_real *r, enum lvs_rs_state to, const struct lvs_event *ev,
+	const char *why, struct clu_out *notes)
+{
+	char object[2 * LVS_NAME_MAX + LVS_ADDR_TEXT + 8], text[LVS_ADDR_TEXT];
+	bool confirmed = r->state == LVS_RS_TRUSTED && to == LVS_RS_UP;
+	size_t block = (size_t)(r->virt - c->conf->virtuals);
+
+	assert(legal[r->state] & 1u << to);
+	snprintf(object, sizeof(object), "%s/%s %s", r->virt->name, r->server->name,
+		lvs_addr_port_text(&r->server->addr, r->server->port, text));
+	clu_out_note(notes, to == LVS_RS_DOWN ? CLU_WARNING : CLU_NOTICE, "lvs.real", object, lvs_real_state_names[r->state],
+		lvs_real_state_names[to], why, "weight=%u", to == LVS_RS_UP ? r->weight : 0);
+	if (r->state == LVS_RS_TRUSTED && !--c->n_trusted)
+		c->trust_ms = 0;
+	r->state = to;
+	r->since_wall_ms = ev->wall_ms;
+	r->added &= to != LVS_RS_UP;
+	c->states_version += !confirmed;
+	/* A confirmation changes the table only if a server of the block is silent. */
+	c->dirty |= !confirmed;
+	for (unsigned i = c->first[block]; confirmed && i < c->first[block + 1]; i++)
+		c->dirty |= c->reals[i].silent;
+	r->silent = false;
+}
+
+static void set_weight(struct lvs_core *c, struct lvs_real *r, uint32_t weight, const char *why, struct clu_out *notes)
+{
+	char from[16], to[16];
+
+	snprintf(from, sizeof(from), "%u", r->weight);
+	snprintf(to, sizeof(to), "%u", weight);
+	clu_out_note(notes, CLU_INFO, "lvs.weight", r->server->name, from, to, why, "configured=%u", r->server->weight);
+	r->weight = weight;
+	c->dirty = true;
+}
+
+static void ramp(struct lvs_core *c, struct lvs_real *r, struct clu_out *notes)
+{
+	unsigned every = r->virt->check.timeout_s > RAMP_S ? 1 : RAMP_S / r->virt->check.timeout_s;
+	uint32_t full = lvs_real_full_weight(r);
+
+	if (r->weight < full && r->okcount % every == 0)
+		set_weight(c, r, r->weight * 2 > full ? full : r->weight * 2 + !r->weight, "slow start after its return", notes);
+}
+
+void lvs_real_checked(struct lvs_core *c, struct lvs_real *r, const struct lvs_event *ev, struct clu_out *notes)
+{
+	const struct lvs_virtual *v = r->virt;
+	unsigned rise = v->rise ? v->rise : v->check.reentry_s / v->check.timeout_s;
+	uint32_t full = lvs_real_full_weight(r);
+
+	if (!r->probe->last_ok) {
+		r->okcount = 0;
+		if (r->state != LVS_RS_DOWN && (r->state != LVS_RS_UP || ++r->failcount >= v->fall))
+			lvs_real_set_state(c, r, LVS_RS_DOWN, ev, r->probe->last_why, notes);
+		return;
+	}
+	r->failcount = 0;
+	r->okcount++;
+	if (r->state == LVS_RS_TRUSTED) {
+		lvs_real_set_state(c, r, LVS_RS_UP, ev, r->probe->last_why, notes);
+	} else if (r->state == LVS_RS_UP) {
+		ramp(c, r, notes);
+	} else if (r->state == LVS_RS_NEW || r->okcount >= rise) {
+		r->weight = full / 32 > 1 || !full ? full / 32 : 1;
+		lvs_real_set_state(c, r, LVS_RS_UP, ev, r->probe->last_why, notes);
+	}
+}
+
+/* Piranha's formula (doc/original/lvs.md 9). The probe's result reads "load 0.52". */
+void lvs_real_loaded(struct lvs_core *c, struct lvs_real *r, struct clu_out *notes)
+{
+	const char *number = strchr(r->load->last_why, ' ');
+	double full = r->server->weight, most = fmin(LOAD_SCALE * full, WEIGHT_MAX), weight;
+
+	if (!r->load->last_ok || !number || r->state != LVS_RS_UP || r->set_weight >= 0 || r->weight < r->server->weight)
+		return;
+	weight = floor(fmax(full, fmin(most, r->weight + full / 2 * cbrt(1 - strtod(number, NULL)))));
+	if ((uint32_t)weight != r->weight && fabs(weight - r->weight) >= floor(full / 4))
+		set_weight(c, r, (uint32_t)weight, r->load->last_why, notes);
+}
+
+void lvs_real_find_silent(struct lvs_core *c, uint64_t now_ms)
+{
+	c->trust_ms = 0;
+	for (unsigned i = 0; i < c->n_reals; i++) {
+		struct lvs_real *r = &c->reals[i];
+
+		if (!r->virt || !r->probe || r->state != LVS_RS_TRUSTED || r->silent)
+			continue;
+		r->silent = r->probe->running && now_ms >= r->probe->at_ms + LVS_TRUST_MS;
+		c->dirty |= r->silent;
+		if (!r->silent)
+			c->trust_ms = now_ms + LVS_TRUST_MS / 4;
+	}
+}

@@ -1,0 +1,440 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "pulse_core.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "clu_out.h"
+
+#define CHECK_MS 2000 /* of lvsd, and between attempts to stop it */
+#define LVSD_DEADLINE_MS 30000
+#define COMMAND_DEADLINE_MS 60000
+#define YIELD_MS 500 /* one cable takes both routers' links: the partner may be about to report that too */
+#define FAILBACK_AFTER_FAILURE_MS 300000
+#define ANSWER_PAUSE_MS 50
+#define LVSD_NOT_RUNNING 3
+
+/* The lowest byte of a child's id. */
+enum job { JOB_CHECK,
+	JOB_START,
+	JOB_STOP,
+	JOB_STANDBY,
+	JOB_RELOAD,
+	JOB_ANNOUNCE,
+	JOB_ACTIVE_CMD,
+	JOB_INACTIVE_CMD,
+	NJOBS };
+
+static const char *const job_names[NJOBS] = { "--check", "--ensure", "--stop", "--standby", "--reload", "--announce",
+	"active_cmd", "inactive_cmd" };
+static const char *const state_names[PULSE_NSTATES] = { "standby", "probing", "starting", "active", "stopping" };
+static const char *const health_names[PULSE_NHEALTHS] = { "unable", "degraded", "healthy" };
+static const char *const link_events[PULSE_NHEALTHS] = { "Primary NIC: link down", "Private NIC: link down",
+	"Local NIC link(s) restored" };
+
+struct pulse {
+	struct pulse_setup setup;
+	struct clu_out *out; /* of this step */
+	uint64_t now_ms;
+	enum pulse_state state;
+	enum pulse_health links;
+	bool shutting_down, reload_due;
+	bool serving; /* active_cmd ran last, not inactive_cmd */
+	uint64_t incarnation, digest;
+	uint64_t child, n_children; /* the lvsd command that runs, 0 = none */
+	uint64_t next_job_ms; /* of the next check, or attempt to stop */
+	uint64_t unable_until_ms, no_failback_until_ms;
+	uint64_t yield_ms; /* 0, or when to leave the service to a partner that stands by */
+
+	struct pulse_heartbeat sent, partner, echo;
+	uint64_t sent_ms, next_send_ms;
+	uint64_t sequence_floor; /* a new partner proves that it is no replay by echoing a later heartbeat */
+	bool partner_alive;
+	bool both_active; /* neighbours may have learnt the partner's hardware address */
+	bool files_differ;
+	uint64_t heard_ms, channel_heard_ms[PULSE_CHANNELS];
+};
+
+struct pulse *pulse_new(const struct pulse_setup *setup)
+{
+	struct pulse *p = calloc(1, sizeof(*p));
+
+	if (p)
+		*p = (struct pulse){ .setup = *setup, .state = PULSE_PROBING, .links = PULSE_HEALTHY, .serving = true };
+	return p;
+}
+
+enum pulse_state pulse_state(const struct pulse *p)
+{
+	return p->state;
+}
+
+static enum pulse_health health(const struct pulse *p)
+{
+	return p->shutting_down || p->now_ms < p->unable_until_ms ? PULSE_UNABLE : p->links;
+}
+
+static bool outranks_partner(const struct pulse *p)
+{
+	return health(p) != p->partner.health ? health(p) > p->partner.health : p->setup.primary;
+}
+
+static bool partner_is(const struct pulse *p, enum pulse_state state)
+{
+	return p->partner_alive && p->partner.state == state;
+}
+
+/* ---- programs ---- */
+
+static uint64_t run(struct pulse *p, enum job job, const char *const *argv, uint32_t deadline_ms)
+{
+	struct clu_run r = { .id = ++p->n_children << 8 | job, .argv = argv, .deadline_ms = deadline_ms };
+
+	clu_out_run(p->out, &r);
+	return r.id;
+}
+
+static void run_lvsd(struct pulse *p, enum job job)
+{
+	const char *const argv[] = { p->setup.lvsd, job_names[job], "-c", p->setup.file, "--director", p->setup.director, NULL };
+
+	p->child = run(p, job, argv, LVSD_DEADLINE_MS);
+}
+
+/* As in Piranha, the command is split at blanks and is not waited for. */
+static void run_command(struct pulse *p, bool serving)
+{
+	const char *command = serving ? p->setup.pair.active_cmd : p->setup.pair.inactive_cmd;
+	const char *const argv[] = { "/bin/sh", "-c", "set -f; exec $0", command, NULL };
+
+	p->serving = serving;
+	if (*command)
+		(void)run(p, serving ? JOB_ACTIVE_CMD : JOB_INACTIVE_CMD, argv, COMMAND_DEADLINE_MS);
+}
+
+/* The only writer of the state. */
+static void move(struct pulse *p, enum pulse_state to, const char *why)
+{
+	clu_out_note(p->out, CLU_NOTICE, "pulse.state", p->setup.primary ? "primary" : "backup", state_names[p->state],
+		state_names[to], why, NULL);
+	p->state = to;
+	p->yield_ms = 0;
+	p->next_job_ms = p->now_ms + CHECK_MS;
+	if (to == PULSE_STARTING && !p->serving)
+		run_command(p, true);
+	if (to == PULSE_STOPPING && p->serving)
+		run_command(p, false);
+	if (to == PULSE_STARTING || to == PULSE_STOPPING)
+		run_lvsd(p, to == PULSE_STARTING ? JOB_START : JOB_STOP);
+	if (to == PULSE_STANDBY && !p->shutting_down && !p->setup.alone)
+		run_lvsd(p, JOB_STANDBY);
+}
+
+static void on_checked(struct pulse *p, int code)
+{
+	bool partner_could = partner_is(p, PULSE_STANDBY) && p->partner.health != PULSE_UNABLE;
+
+	p->next_job_ms = p->now_ms + CHECK_MS;
+	if (p->state == PULSE_PROBING)
+		move(p, code ? PULSE_STOPPING : PULSE_ACTIVE, code ? "no lvsd serves here" : "an lvsd serves here already");
+	/* A lost link is no reason to stop while nobody else can serve. */
+	else if (code == LVSD_NOT_RUNNING || (code && partner_could))
+		move(p, PULSE_STARTING, "lvsd has failed its check");
+}
+
+static void on_child(struct pulse *p, const struct clu_child_end *e)
+{
+	enum job job = (enum job)(e->id & 0xff);
+	int code = e->start_error || e->timed_out ? -1 : e->exit_code;
+
+	if (code && !(job == JOB_CHECK && p->state == PULSE_PROBING))
+		clu_out_note(p->out, CLU_ERR, "pulse.child", job_names[job], "", "failed",
+			e->start_error ? strerror(-e->start_error) : e->tail, "exit=%d timed_out=%d", e->exit_code, e->timed_out);
+	if (e->id != p->child)
+		return;
+	p->child = 0;
+	if (job == JOB_CHECK) {
+		on_checked(p, code);
+	} else if (job == JOB_START && code) {
+		p->unable_until_ms = p->now_ms + p->setup.pair.deadtime_ms;
+		p->no_failback_until_ms = p->now_ms + FAILBACK_AFTER_FAILURE_MS;
+		move(p, PULSE_STOPPING, "lvsd has failed to start: deactivating lvs");
+	} else if (job == JOB_START) {
+		move(p, PULSE_ACTIVE, "lvsd serves");
+	} else if (job == JOB_STOP && !code) {
+		move(p, PULSE_STANDBY, "lvsd has stopped");
+	} else if (job == JOB_STOP && p->shutting_down) {
+		clu_out_fatal(p->out, 1, "lvsd cannot be stopped; run \"lvsd --stop\" and look at its log");
+	} else if (job == JOB_STOP) {
+		p->next_job_ms = p->now_ms + CHECK_MS;
+	}
+}
+
+/* ---- heartbeats ---- */
+
+static void send_heartbeat(struct pulse *p, bool now)
+{
+	struct pulse_heartbeat h = {
+		.state = p->state,
+		.health = health(p),
+		.primary = p->setup.primary,
+		.wants_failback = p->setup.pair.failback && p->setup.primary && p->now_ms >= p->no_failback_until_ms,
+		.piranha = p->partner.piranha,
+		.incarnation = p->incarnation,
+		.sequence = p->sent.sequence + 1,
+		.echo_incarnation = p->echo.incarnation,
+		.echo_sequence = p->echo.sequence,
+		.digest = p->digest,
+	};
+	struct clu_buf bytes = CLU_BUF_INIT;
+
+	if (p->setup.alone || (!now && p->now_ms < p->next_send_ms && h.state == p->sent.state && h.health == p->sent.health))
+		return;
+	p->sent = h;
+	p->sent_ms = p->now_ms;
+	p->next_send_ms = p->now_ms + p->setup.pair.keepalive_ms;
+	/* Piranha's backup yields to any router that says "running". */
+	if (h.piranha && h.state == PULSE_PROBING)
+		h.state = PULSE_STANDBY;
+	pulse_heartbeat_write(&h, &bytes);
+	clu_out_device(p->out, PULSE_DEVICE_HEARTBEAT, 0, bytes.data, bytes.len);
+	clu_buf_free(&bytes);
+}
+
+static void answer_soon(struct pulse *p)
+{
+	if (p->sent_ms + ANSWER_PAUSE_MS < p->next_send_ms)
+		p->next_send_ms = p->sent_ms + ANSWER_PAUSE_MS;
+}
+
+static bool is_fresh(const struct pulse *p, const struct pulse_heartbeat *h)
+{
+	if (h->piranha)
+		return !p->setup.authenticated;
+	if (h->incarnation == p->partner.incarnation)
+		return h->sequence > p->partner.sequence;
+	return !p->setup.authenticated || (h->echo_incarnation == p->incarnation && h->echo_sequence > p->sequence_floor);
+}
+
+static void compare_files(struct pulse *p)
+{
+	bool differ = p->partner.digest && p->digest && p->partner.digest != p->digest;
+
+	if (differ != p->files_differ)
+		clu_out_note(p->out, differ ? CLU_WARNING : CLU_NOTICE, "pulse.file", p->setup.file, "",
+			differ ? "differs" : "equal",
+			differ ? "the partner's lvs.cf differs from this one; copy the right one to the other router"
+			       : "both routers have the same lvs.cf",
+			NULL);
+	p->files_differ = differ;
+}
+
+static void on_heartbeat(struct pulse *p, const struct clu_device *d)
+{
+	struct pulse_heartbeat h;
+
+	if (pulse_heartbeat_read(d->data, d->len, &h) < 0 || d->id >= PULSE_CHANNELS) {
+		clu_out_note(p->out, CLU_WARNING, "pulse.heartbeat", "partner", "", "refused",
+			"bad heartbeat packet; the partner must run pulse with service = lvs", NULL);
+		return;
+	}
+	if (!h.piranha && h.primary == p->setup.primary) {
+		clu_out_note(p->out, CLU_ERR, "pulse.heartbeat", "partner", "", "conflict",
+			"both routers have the same role; write the same primary and backup into both files", NULL);
+	}
+	if (h.incarnation != p->partner.incarnation || h.piranha != p->partner.piranha || !p->partner_alive)
+		answer_soon(p);
+	if (h.incarnation != p->partner.incarnation || h.sequence >= p->partner.sequence) {
+		p->echo = h;
+		p->channel_heard_ms[d->id] = p->now_ms;
+	}
+	if (!is_fresh(p, &h))
+		return;
+	if (!p->partner_alive || h.state != p->partner.state)
+		clu_out_note(p->out, CLU_NOTICE, "pulse.partner", "partner", p->partner_alive ? state_names[p->partner.state] : "silent",
+			state_names[h.state], "its heartbeat says so", "health=%s", health_names[h.health]);
+	/* It may have served while it was silent. */
+	p->both_active |= p->state == PULSE_ACTIVE && (h.state == PULSE_ACTIVE || !p->partner_alive);
+	p->partner = h;
+	p->partner_alive = true;
+	p->heard_ms = p->now_ms;
+	p->sequence_floor = p->sent.sequence;
+	compare_files(p);
+}
+
+/* ---- decisions ---- */
+
+static const char *why_start(const struct pulse *p)
+{
+	if (health(p) == PULSE_UNABLE)
+		return NULL;
+	if (p->setup.force_active)
+		return "Forced active on startup: activating lvs";
+	if (p->setup.alone)
+		return "no backup takes part: activating lvs";
+	if (!p->partner_alive)
+		return p->now_ms >= p->heard_ms + p->setup.pair.deadtime_ms ? "partner dead: activating lvs" : NULL;
+	if (p->partner.state != PULSE_STANDBY || !outranks_partner(p))
+		return NULL;
+	return p->setup.primary ? "backup inactive: activating lvs" : "primary inactive: activating lvs";
+}
+
+static const char *why_stop(struct pulse *p)
+{
+	bool standing_by = partner_is(p, PULSE_STANDBY), healthier = standing_by && p->partner.health > health(p);
+
+	if (p->shutting_down)
+		return "pulse ends: deactivating lvs";
+	if (health(p) == PULSE_UNABLE)
+		return "local link failure: deactivating lvs";
+	if (partner_is(p, PULSE_ACTIVE) && (p->partner.piranha ? !p->setup.primary : !outranks_partner(p)))
+		return "partner active: deactivating lvs";
+	if (!healthier && !(standing_by && p->partner.wants_failback && !outranks_partner(p))) {
+		p->yield_ms = 0;
+		return NULL;
+	}
+	/* Failback waits until the primary has been steady for deadtime, and has received the connections. */
+	if (!p->yield_ms)
+		p->yield_ms = p->now_ms + (healthier ? YIELD_MS : p->setup.pair.deadtime_ms);
+	if (p->now_ms < p->yield_ms)
+		return NULL;
+	return healthier ? "private link failure: deactivating lvs" : "failback to the primary: deactivating lvs";
+}
+
+static void decide_active(struct pulse *p)
+{
+	const char *why = why_stop(p);
+
+	p->setup.force_active = false;
+	if (why) {
+		move(p, PULSE_STOPPING, why);
+	} else if (p->reload_due) {
+		p->reload_due = false;
+		run_lvsd(p, JOB_RELOAD);
+	} else if (p->both_active && !partner_is(p, PULSE_ACTIVE)) {
+		p->both_active = false;
+		run_lvsd(p, JOB_ANNOUNCE);
+	} else if (p->now_ms >= p->next_job_ms) {
+		run_lvsd(p, JOB_CHECK);
+	}
+}
+
+static void decide(struct pulse *p)
+{
+	const char *why;
+
+	if (p->partner_alive && p->now_ms >= p->heard_ms + p->setup.pair.deadtime_ms) {
+		p->partner_alive = false;
+		clu_out_note(p->out, CLU_WARNING, "pulse.partner", "partner", state_names[p->partner.state], "silent",
+			"no heartbeat within deadtime", NULL);
+	}
+	if (p->child)
+		return;
+	if (p->state == PULSE_ACTIVE) {
+		decide_active(p);
+	} else if (p->state == PULSE_STOPPING && (p->shutting_down || p->now_ms >= p->next_job_ms)) {
+		run_lvsd(p, JOB_STOP);
+	} else if (p->state == PULSE_STANDBY && (why = why_start(p)) != NULL) {
+		p->setup.force_active = p->reload_due = false;
+		move(p, PULSE_STARTING, why);
+	}
+}
+
+static void on_device(struct pulse *p, const struct clu_device *d)
+{
+	if (d->what == PULSE_DEVICE_HEARTBEAT) {
+		on_heartbeat(p, d);
+	} else if (d->what == PULSE_DEVICE_LINKS && (enum pulse_health)d->result != p->links) {
+		clu_out_note(p->out, CLU_WARNING, "pulse.links", "links", health_names[p->links], health_names[d->result],
+			link_events[d->result], NULL);
+		p->links = (enum pulse_health)d->result;
+		/* What was not heard without a link says nothing of the partner. */
+		if (!p->partner_alive)
+			p->heard_ms = p->now_ms;
+	} else if (d->what == PULSE_DEVICE_DIGEST) {
+		p->digest = d->id;
+	} else if (d->what == PULSE_DEVICE_RELOAD) {
+		p->reload_due = true;
+	}
+}
+
+static int step(void *core, const struct clu_event *ev, struct clu_out *out)
+{
+	struct pulse *p = core;
+
+	p->out = out;
+	p->now_ms = ev->now_ms;
+	if (ev->type == CLU_EV_START && !p->n_children) {
+		p->incarnation = ev->u.start.incarnation;
+		p->heard_ms = p->now_ms;
+		clu_out_note(out, CLU_NOTICE, "pulse.role", "pulse", "", p->setup.primary ? "primary" : "backup",
+			p->setup.primary ? "STARTING PULSE AS MASTER" : "STARTING PULSE AS BACKUP", NULL);
+		run_lvsd(p, JOB_CHECK);
+	} else if (ev->type == CLU_EV_CHILD) {
+		on_child(p, &ev->u.child);
+	} else if (ev->type == CLU_EV_DEVICE) {
+		on_device(p, &ev->u.device);
+	} else if (ev->type == CLU_EV_REQUEST) {
+		clu_out_reply(out, ev->u.request.client, -EOPNOTSUPP, NULL, 0);
+	} else if (ev->type == CLU_EV_SHUTDOWN) {
+		p->shutting_down = true;
+	}
+	if (!p->n_children)
+		return clu_out_error(out);
+	decide(p);
+	send_heartbeat(p, false);
+	if (p->shutting_down && p->state == PULSE_STANDBY && !p->child) {
+		send_heartbeat(p, true); /* again: if it is lost, the partner waits for deadtime */
+		clu_out_exit(out);
+	}
+	return clu_out_error(out);
+}
+
+static uint64_t deadline(const void *core)
+{
+	const struct pulse *p = core;
+	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING;
+	const uint64_t times[] = { p->setup.alone ? 0 : p->next_send_ms, p->heard_ms + p->setup.pair.deadtime_ms, p->yield_ms,
+		p->unable_until_ms, has_jobs ? p->next_job_ms : 0 };
+	uint64_t first = CLU_NEVER;
+
+	/* A time that has passed waits for the child that runs. */
+	for (unsigned i = 0; i < sizeof(times) / sizeof(*times); i++) {
+		if (times[i] > p->now_ms && times[i] < first)
+			first = times[i];
+	}
+	return first;
+}
+
+static void dump(const void *core, struct clu_buf *ret)
+{
+	static const char *const channels[PULSE_CHANNELS] = { "public", "private" };
+	const struct pulse *p = core;
+
+	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", state_names[p->state],
+		health_names[health(p)]);
+	if (!p->partner_alive) {
+		clu_buf_printf(ret, "partner: %s\n", p->setup.alone ? "none" : "silent");
+		return;
+	}
+	clu_buf_printf(ret, "partner: %s, %s\nheard on:", state_names[p->partner.state],
+		p->partner.piranha ? "Piranha" : health_names[p->partner.health]);
+	for (unsigned i = 0; i < PULSE_CHANNELS; i++) {
+		if (p->channel_heard_ms[i] && p->now_ms < p->channel_heard_ms[i] + p->setup.pair.deadtime_ms)
+			clu_buf_printf(ret, " %s", channels[i]);
+	}
+	clu_buf_printf(ret, "\nlvs.cf: %s\n", p->files_differ ? "differs from the partner's" : p->partner.piranha ? "not compared"
+														  : "equal");
+}
+
+const struct clu_core_ops pulse_ops = {
+	.name = "pulse",
+	.proto_min = 1,
+	.proto_max = 1,
+	.step = step,
+	.deadline = deadline,
+	.dump = dump,
+};

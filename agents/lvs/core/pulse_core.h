@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Which router of a pair runs lvsd. Both send heartbeats with their state and health.
+ *
+ *   state      next       when
+ *   PROBING    ACTIVE     an lvsd serves already (pulse was restarted)
+ *              STOPPING   otherwise
+ *   STANDBY    STARTING   the partner is silent for deadtime, or stands by and ranks lower
+ *   STARTING   ACTIVE     lvsd has started
+ *              STOPPING   it has failed; the router is UNABLE for a while
+ *   ACTIVE     STOPPING   UNABLE; or the partner is ACTIVE and ranks higher; or it stands by and is healthier; or failback
+ *              STARTING   lvsd has failed its check
+ *   STOPPING   STANDBY    lvsd has stopped
+ *
+ * The healthier router ranks higher; of two equally healthy ones, the primary.
+ */
+#ifndef PULSE_CORE_H
+#define PULSE_CORE_H
+
+#include "clu_core.h"
+#include "lvs_conf.h"
+
+enum pulse_state { PULSE_STANDBY,
+	PULSE_PROBING,
+	PULSE_STARTING,
+	PULSE_ACTIVE,
+	PULSE_STOPPING,
+	PULSE_NSTATES };
+/* DEGRADED: the private link is down. That also happens when the partner at the other end of a cable loses its power. */
+enum pulse_health { PULSE_UNABLE,
+	PULSE_DEGRADED,
+	PULSE_HEALTHY,
+	PULSE_NHEALTHS };
+
+enum pulse_device {
+	PULSE_DEVICE_HEARTBEAT, /* action: send on every channel; event: came from the partner on channel `id`, MAC verified */
+	PULSE_DEVICE_LINKS, /* event: `result` is the enum pulse_health that the links allow */
+	PULSE_DEVICE_DIGEST, /* event: `id` is the digest of lvs.cf */
+	PULSE_DEVICE_RELOAD, /* event: SIGHUP */
+};
+
+#define PULSE_CHANNELS 2 /* public, private */
+
+struct pulse_heartbeat {
+	enum pulse_state state;
+	enum pulse_health health;
+	bool primary;
+	bool wants_failback;
+	bool piranha; /* four bytes that tell the state alone */
+	uint64_t incarnation, sequence;
+	uint64_t echo_incarnation, echo_sequence; /* of the last heartbeat that the sender received */
+	uint64_t digest;
+};
+
+void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret);
+/* 0 or -EBADMSG. */
+int pulse_heartbeat_read(const void *data, size_t len, struct pulse_heartbeat *ret);
+
+struct pulse_setup {
+	struct lvs_pair pair;
+	bool primary;
+	bool alone; /* no backup takes part */
+	bool authenticated;
+	bool force_active;
+	const char *lvsd, *file, *director; /* must outlive the core */
+};
+
+extern const struct clu_core_ops pulse_ops;
+
+/* NULL: no memory. Freed with free(). */
+struct pulse *pulse_new(const struct pulse_setup *setup);
+enum pulse_state pulse_state(const struct pulse *p);
+
+#endif

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The bytes of a heartbeat: "HWP1", state, health, flags, a spare byte, five numbers of 64 bits. Bytes behind are ignored. */
+#include "config.h"
+
+#include "pulse_core.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <string.h>
+
+#define MAGIC "HWP1"
+#define FLAG_PRIMARY 1
+#define FLAG_FAILBACK 2
+/* In the sender's byte order. */
+#define PIRANHA_RUNNING 0xbdaddbdau
+#define PIRANHA_STOPPED 0xadbddabdu
+
+struct wire {
+	char magic[4];
+	uint8_t state, health, flags, spare;
+	uint64_t incarnation, sequence, echo_incarnation, echo_sequence, digest;
+};
+
+void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
+{
+	uint32_t word = h->state == PULSE_STANDBY ? PIRANHA_STOPPED : PIRANHA_RUNNING;
+	struct wire w = { MAGIC, (uint8_t)h->state, (uint8_t)h->health,
+		(h->primary ? FLAG_PRIMARY : 0) | (h->wants_failback ? FLAG_FAILBACK : 0), 0, htobe64(h->incarnation),
+		htobe64(h->sequence), htobe64(h->echo_incarnation), htobe64(h->echo_sequence), htobe64(h->digest) };
+
+	if (h->piranha)
+		clu_buf_append(ret, &word, sizeof(word));
+	else
+		clu_buf_append(ret, &w, sizeof(w));
+}
+
+static int read_piranha(const void *data, struct pulse_heartbeat *ret)
+{
+	uint32_t word;
+
+	memcpy(&word, data, sizeof(word));
+	if (word != PIRANHA_RUNNING && word != PIRANHA_STOPPED)
+		return -EBADMSG;
+	*ret = (struct pulse_heartbeat){
+		.piranha = true,
+		.state = word == PIRANHA_RUNNING ? PULSE_ACTIVE : PULSE_STANDBY,
+		.health = word == PIRANHA_RUNNING ? PULSE_HEALTHY : PULSE_UNABLE,
+	};
+	return 0;
+}
+
+int pulse_heartbeat_read(const void *data, size_t len, struct pulse_heartbeat *ret)
+{
+	struct wire w;
+
+	if (len == sizeof(uint32_t))
+		return read_piranha(data, ret);
+	if (len < sizeof(w))
+		return -EBADMSG;
+	memcpy(&w, data, sizeof(w));
+	if (memcmp(w.magic, MAGIC, sizeof(w.magic)) || w.state >= PULSE_NSTATES || w.health >= PULSE_NHEALTHS)
+		return -EBADMSG;
+	*ret = (struct pulse_heartbeat){
+		.state = w.state,
+		.health = w.health,
+		.primary = w.flags & FLAG_PRIMARY,
+		.wants_failback = w.flags & FLAG_FAILBACK,
+		.incarnation = be64toh(w.incarnation),
+		.sequence = be64toh(w.sequence),
+		.echo_incarnation = be64toh(w.echo_incarnation),
+		.echo_sequence = be64toh(w.echo_sequence),
+		.digest = be64toh(w.digest),
+	};
+	return 0;
+}

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The serving router's side of a move: it inherits connections and server states, publishes them, and leaves them behind. */
+#include "config.h"
+
+#include "lvsd_priv.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "lvs_clock.h"
+
+#define PUBLISH_MS 2000
+#define REPLAY_PAUSE_MS 1000
+#define BIND_MS 200 /* after the start: the backup sync daemon has read what was sent before */
+#define STANDBY_END_MS 1000
+#define STATES_MAX (16u << 20)
+
+static void replay(struct lvsd *l)
+{
+	struct clu_buf messages = CLU_BUF_INIT;
+
+	if (l->peers.fd >= 0 && l->director->ops->sync) {
+		lvsd_peers_snapshot(&l->peers, lvs_core_have(l->core), &messages);
+		lvsd_peers_replay(&l->peers, &messages);
+		clu_buf_free(&messages);
+	}
+	l->replayed_ms = lvs_now_ms();
+	lvsd_handover_publish(l);
+}
+
+static int32_t on_peers(int32_t fd, int32_t revents, void *data)
+{
+	struct lvsd *l = data;
+	struct clu_buf states = CLU_BUF_INIT;
+
+	if (lvsd_peers_receive(&l->peers, &states) == LVSD_MSG_ASK && !l->replay_timer.at_ms)
+		lvsd_timer_set(l, &l->replay_timer, l->replayed_ms + REPLAY_PAUSE_MS, replay);
+	clu_buf_free(&states);
+	return 0;
+}
+
+static int start_sync(struct lvsd *l, struct clu_buf *why)
+{
+	return l->director->ops->sync(l->director, LVS_SYNC_MASTER | LVS_SYNC_BACKUP, l->peers.iface, l->peers.id, why);
+}
+
+static void close_peers(struct lvsd *l, bool stop_sync)
+{
+	if (l->peers.fd < 0)
+		return;
+	if (stop_sync && l->director->ops->sync)
+		(void)l->director->ops->sync(l->director, LVS_SYNC_MASTER | LVS_SYNC_BACKUP, NULL, 0, NULL);
+	(void)qb_loop_poll_del(l->loop, l->peers.fd);
+	lvsd_peers_close(&l->peers);
+}
+
+static void open_peers(struct lvsd *l, json_t *settings, struct clu_buf *warns)
+{
+	if (lvsd_peers_open(&l->peers, settings, warns) < 0)
+		return;
+	if (qb_loop_poll_add(l->loop, QB_LOOP_LOW, l->peers.fd, POLLIN, l, on_peers) < 0)
+		clu_buf_str(warns, "standby routers get no answers: out of memory\n");
+	if (!l->director->ops->sync)
+		clu_buf_printf(warns, "syncdaemon: the %s director has no connection sync, so only server states survive a move;"
+				      " load ip_vs\n",
+			l->director->ops->name);
+	else if (start_sync(l, warns) < 0)
+		clu_buf_str(warns, "; connections do not survive a move\n");
+	/* Connections that were synced before the table was there belong to no server; sent again, the kernel binds them. */
+	lvsd_timer_set(l, &l->replay_timer, lvs_now_ms() + BIND_MS, replay);
+}
+
+static bool same_setting(const json_t *a, const json_t *b, const char *key)
+{
+	return json_equal(json_object_get(a, key), json_object_get(b, key));
+}
+
+void lvsd_handover_configure(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *warns)
+{
+	json_t *settings = lvsd_peers_settings(conf), *old = l->peers.settings;
+
+	if (!json_equal(settings, old)) {
+		close_peers(l, !same_setting(settings, old, "device") || !same_setting(settings, old, "id"));
+		if (settings)
+			open_peers(l, settings, warns);
+	}
+	json_decref(settings);
+}
+
+/* Whether a standby process ran here. */
+static bool end_standby(const char *name)
+{
+	char path[PATH_MAX];
+
+	return lvsd_run_path(name, LVSD_STANDBY, path) == 0 && lvsd_run_stop(path, STANDBY_END_MS) > 0;
+}
+
+void lvsd_handover_inherit(struct lvsd *l, const struct lvs_conf *conf, bool adopted, struct clu_buf *warns)
+{
+	struct clu_buf states = CLU_BUF_INIT, ignored = CLU_BUF_INIT;
+	struct lvs_event ev = { .type = LVS_EV_INHERIT };
+	bool informed = end_standby(l->opts->name) || adopted, answered;
+	uint64_t age_ms = 0;
+
+	/* The commit tries again and reports. */
+	lvsd_handover_configure(l, conf, &ignored);
+	if (l->peers.fd >= 0)
+		clu_buf_str(warns, clu_buf_text(&ignored));
+	answered = !informed && l->peers.fd >= 0 && lvsd_peers_ask(&l->peers, &states);
+	if (!answered) {
+		clu_buf_free(&states);
+		(void)lvsd_file_read(l->opts->name, LVSD_SERVERS, STATES_MAX, &states, &age_ms);
+	}
+	ev.u.states.text = clu_buf_text(&states);
+	ev.u.states.health = adopted || age_ms < LVSD_HANDOVER_MS;
+	/* Without sync the service may have run elsewhere since, where a drain was undone. */
+	if (ev.u.states.health || conf->syncdaemon)
+		(void)lvsd_feed(l, &ev, NULL);
+	clu_buf_free(&states);
+	clu_buf_free(&ignored);
+}
+
+void lvsd_handover_publish(struct lvsd *l)
+{
+	struct clu_buf states = CLU_BUF_INIT;
+	int r;
+
+	lvs_core_states(l->core, &states);
+	if (l->states_version != lvs_core_states_version(l->core) || l->ended_by) {
+		r = lvsd_file_write(l->opts->name, LVSD_SERVERS, &states);
+		if (r < 0)
+			clu_log(CLU_WARNING, "server states cannot be stored: %s; a restart of lvsd forgets them", strerror(-r));
+	}
+	l->states_version = lvs_core_states_version(l->core);
+	if (l->peers.fd >= 0) {
+		lvsd_peers_send(&l->peers, LVSD_MSG_ACTIVE, clu_buf_text(&states));
+		/* Routers of one machine share the kernel's daemons, and another one may have stopped them. */
+		if (l->director->ops->sync)
+			(void)start_sync(l, NULL);
+		lvsd_timer_set(l, &l->states_timer, lvs_now_ms() + PUBLISH_MS, lvsd_handover_publish);
+	}
+	clu_buf_free(&states);
+}
+
+void lvsd_handover_leave(const char *name, struct lvs_director *d, const struct lvs_table *t, json_t *settings)
+{
+	struct clu_buf messages = CLU_BUF_INIT, why = CLU_BUF_INIT;
+	struct lvs_table found = { NULL, 0 };
+	struct lvsd_peers peers;
+
+	if (!d->ops->sync)
+		return;
+	if (lvsd_peers_open(&peers, settings, &why) >= 0 && d->ops->read(d, t, false, &found, &why) >= 0) {
+		lvsd_peers_snapshot(&peers, &found, &messages);
+		lvsd_peers_replay(&peers, &messages);
+		if (lvsd_file_write(name, LVSD_CONNECTIONS, &messages) < 0)
+			clu_buf_str(&why, "connections cannot be stored; only routers that stand by already get them\n");
+	}
+	(void)d->ops->sync(d, LVS_SYNC_MASTER, NULL, 0, &why);
+	lvsd_log_lines(CLU_WARNING, clu_buf_text(&why));
+	lvsd_peers_close(&peers);
+	lvs_table_done(&found);
+	clu_buf_free(&messages);
+	clu_buf_free(&why);
+}

@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "lvsd_peers.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <net/if.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lvs_clock.h"
+#include "lvs_ipvs_conns.h"
+
+#define PORT 8847
+#define MAGIC "hawser-lvs 1"
+#define MESSAGE_MAX 65000
+#define STATES_MAX 60000
+#define MAX_ADDRESSES 16 /* that identify a router */
+#define FOREIGN_AT_ONCE 64
+#define ANSWER_MS 500 /* without any answer by then, nobody knows anything */
+#define REPLAY_MS 5000
+#define SNAPSHOT_MAX (64u << 20)
+#define BURST 32 /* messages that fit into a sync daemon's socket */
+
+static const char *const message_names[LVSD_NMESSAGES] = { "ask", "wait", "active", "final" };
+
+json_t *lvsd_peers_settings(const struct lvs_conf *conf)
+{
+	struct clu_buf list = CLU_BUF_INIT;
+	char text[LVS_ADDR_TEXT], word[LVS_HOST_MAX + 2];
+	json_t *settings;
+	unsigned n = 0;
+
+	if (!conf->syncdaemon)
+		return NULL;
+	clu_buf_str(&list, ",");
+	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals && n < MAX_ADDRESSES; v++) {
+		snprintf(word, sizeof(word), ",%s,", v->vip.host[0] ? v->vip.host : lvs_addr_text(&v->vip.addr, text));
+		if (v->active && !strstr(clu_buf_text(&list), word)) {
+			clu_buf_str(&list, word + 1);
+			n++;
+		}
+	}
+	settings = json_pack("{s:s, s:i, s:s, s:s}", "device", conf->syncd_iface, "id", (int)(conf->syncd_id % 256), "key_file",
+		conf->key_file, "addresses", clu_buf_text(&list));
+	clu_buf_free(&list);
+	return settings;
+}
+
+static const char *setting(const struct lvsd_peers *p, const char *key)
+{
+	const char *text = json_string_value(json_object_get(p->settings, key));
+
+	return text ? text : "";
+}
+
+static struct sockaddr_in group_at(uint16_t port)
+{
+	return (struct sockaddr_in){
+		.sin_family = AF_INET,
+		.sin_port = htons(port),
+		.sin_addr.s_addr = inet_addr(LVS_SYNC_GROUP),
+	};
+}
+
+static int set_loop(const struct lvsd_peers *p, int on)
+{
+	return setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_LOOP, &on, sizeof(on));
+}
+
+static int join(struct lvsd_peers *p)
+{
+	struct sockaddr_in group = group_at(PORT);
+	struct ip_mreqn member = { .imr_multiaddr = group.sin_addr, .imr_ifindex = (int)if_nametoindex(p->iface) };
+	struct timeval patience = { .tv_sec = 1 };
+	int one = 1;
+
+	if (!member.imr_ifindex)
+		return -ENODEV;
+	p->fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (p->fd < 0 || setsockopt(p->fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one)) < 0 ||
+		setsockopt(p->fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) < 0 ||
+		setsockopt(p->fd, SOL_SOCKET, SO_BINDTODEVICE, p->iface, (socklen_t)strlen(p->iface)) < 0 ||
+		bind(p->fd, (struct sockaddr *)&group, sizeof(group)) < 0 ||
+		setsockopt(p->fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &member, sizeof(member)) < 0 ||
+		setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_IF, &member, sizeof(member)) < 0 || set_loop(p, 0) < 0)
+		return -errno;
+	return 0;
+}
+
+int lvsd_peers_open(struct lvsd_peers *p, json_t *settings, struct clu_buf *why)
+{
+	int r;
+
+	*p = (struct lvsd_peers){ .fd = -1, .settings = json_incref(settings) };
+	p->iface = setting(p, "device");
+	p->id = (unsigned)json_integer_value(json_object_get(settings, "id"));
+	r = lvs_key_load(setting(p, "key_file"), &p->key, why);
+	if (r == 0 && (r = join(p)) < 0)
+		clu_buf_printf(why, "syncd_iface = %s: %s; connections do not survive a move; name a device that all routers share\n",
+			p->iface, strerror(-r));
+	if (r < 0)
+		lvsd_peers_close(p);
+	return r;
+}
+
+void lvsd_peers_close(struct lvsd_peers *p)
+{
+	if (p->fd >= 0)
+		close(p->fd);
+	json_decref(p->settings);
+	*p = (struct lvsd_peers){ .fd = -1 };
+}
+
+void lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const char *states)
+{
+	struct sockaddr_in to = group_at(PORT);
+	struct clu_buf m = CLU_BUF_INIT;
+	size_t len = states ? strnlen(states, STATES_MAX) : 0;
+
+	while (len && states[len - 1] != '\n')
+		len--;
+	clu_buf_printf(&m, MAGIC " %s %u %s\n%.*s", message_names[type], p->id, setting(p, "addresses"), (int)len, len ? states : "");
+	lvs_key_sign(&p->key, &m);
+	if (!m.error)
+		(void)sendto(p->fd, m.data, m.len, MSG_DONTWAIT, (struct sockaddr *)&to, sizeof(to));
+	clu_buf_free(&m);
+}
+
+/* Routers belong together while they share a virtual address. list: ",A,B," up to a line end. */
+static bool shares_address(const struct lvsd_peers *p, const char *list)
+{
+	const char *ours = setting(p, "addresses");
+
+	for (size_t len; *list == ',' && (len = strcspn(list + 1, ",\n")) > 0 && list[len + 1] == ','; list += len + 1) {
+		if (memmem(ours, strlen(ours), list, len + 2))
+			return true;
+	}
+	return false;
+}
+
+static int read_message(const struct lvsd_peers *p, const char *text, struct clu_buf *ret)
+{
+	const char *states = strchr(text, '\n');
+	char head[64];
+
+	for (int type = 0; states && type < LVSD_NMESSAGES; type++) {
+		size_t len = (size_t)snprintf(head, sizeof(head), MAGIC " %s %u ", message_names[type], p->id);
+
+		if (strncmp(text, head, len) || !shares_address(p, text + len))
+			continue;
+		clu_buf_free(ret);
+		clu_buf_str(ret, states + 1);
+		return type;
+	}
+	return -EAGAIN;
+}
+
+int lvsd_peers_receive(const struct lvsd_peers *p, struct clu_buf *ret)
+{
+	char text[MESSAGE_MAX + 1];
+	int type = -EAGAIN;
+
+	for (unsigned i = 0; type < 0 && i < FOREIGN_AT_ONCE; i++) {
+		ssize_t n = recv(p->fd, text, MESSAGE_MAX, MSG_DONTWAIT);
+
+		if (n < 0)
+			break;
+		n = lvs_key_verify(&p->key, text, (size_t)n);
+		text[n < 0 ? 0 : n] = '\0';
+		type = read_message(p, text, ret);
+	}
+	return type;
+}
+
+bool lvsd_peers_ask(const struct lvsd_peers *p, struct clu_buf *ret_states)
+{
+	uint64_t begin = lvs_now_ms(), limit = ANSWER_MS, waited;
+
+	lvsd_peers_send(p, LVSD_MSG_ASK, NULL);
+	while ((waited = lvs_now_ms() - begin) < limit) {
+		struct pollfd in = { .fd = p->fd, .events = POLLIN };
+		int type = poll(&in, 1, (int)(limit - waited)) > 0 ? lvsd_peers_receive(p, ret_states) : -EAGAIN;
+
+		if (type == LVSD_MSG_WAIT)
+			limit = REPLAY_MS;
+		if (type == LVSD_MSG_ACTIVE || type == LVSD_MSG_FINAL)
+			return true;
+	}
+	return false;
+}
+
+void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, struct clu_buf *ret)
+{
+	struct lvs_sync_messages m = { CLU_BUF_INIT, 0 };
+	FILE *f = fopen("/proc/net/ip_vs_conn", "re");
+	char line[512];
+
+	while (f && m.bytes.len < SNAPSHOT_MAX && fgets(line, sizeof(line), f))
+		lvs_sync_add(&m, line, t, p->id);
+	if (f)
+		fclose(f);
+	clu_buf_free(ret);
+	*ret = m.bytes;
+}
+
+void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages)
+{
+	struct sockaddr_in to = group_at(LVS_SYNC_PORT);
+	size_t at = 0, len;
+
+	(void)set_loop(p, 1);
+	for (unsigned sent = 1; (len = lvs_sync_message_len(clu_buf_text(messages) + at, messages->len - at)) > 0; at += len) {
+		if (sendto(p->fd, messages->data + at, len, 0, (struct sockaddr *)&to, sizeof(to)) < 0)
+			break; /* no link: nobody can be reached */
+		if (sent++ % BURST == 0)
+			(void)poll(NULL, 0, 1);
+	}
+	(void)set_loop(p, 0);
+}

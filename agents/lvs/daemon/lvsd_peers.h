@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * With syncdaemon = 1: what the routers of one lvs.cf send each other on syncd_iface (doc/ipvs.md 5).
+ * Connections travel in the kernel's own format; server states in messages of ours.
+ */
+#ifndef LVSD_PEERS_H
+#define LVSD_PEERS_H
+
+#include <jansson.h>
+
+#include "lvs_director.h"
+#include "lvs_key.h"
+
+#define LVSD_HANDOVER_MS 120000 /* so long a stopped router's connections and dead servers are worth knowing */
+
+enum lvsd_message {
+	LVSD_MSG_ASK, /* a router or standby has started: who knows connections and states? */
+	LVSD_MSG_WAIT, /* an answer is on its way */
+	LVSD_MSG_ACTIVE, /* the states, from the router that serves */
+	LVSD_MSG_FINAL, /* the states, from a router that has stopped */
+	LVSD_NMESSAGES
+};
+
+struct lvsd_peers {
+	int fd; /* -1 = closed */
+	json_t *settings; /* lvsd_peers_settings() */
+	const char *iface;
+	unsigned id;
+	struct lvs_key key;
+};
+
+/* What of a configuration concerns this file, as a new reference; NULL without syncdaemon. */
+json_t *lvsd_peers_settings(const struct lvs_conf *conf);
+/* 0, or negative errno with why: p is closed then. */
+int lvsd_peers_open(struct lvsd_peers *p, json_t *settings, struct clu_buf *why);
+void lvsd_peers_close(struct lvsd_peers *p);
+
+/* states: lvs_core_states(), or NULL. A lost message is made good by the next one. */
+void lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const char *states);
+/* The type of the next message that concerns us, whose states replace those in ret. -EAGAIN: none is waiting. */
+int lvsd_peers_receive(const struct lvsd_peers *p, struct clu_buf *ret);
+/* Asks, and waits for the answer. False: no router has answered. */
+bool lvsd_peers_ask(const struct lvsd_peers *p, struct clu_buf *ret_states);
+
+/* The kernel's connections of these services as sync messages. */
+void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, struct clu_buf *ret);
+/* Sends such messages to every backup sync daemon, this machine's included. */
+void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages);
+
+#endif

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The running daemon, between its files only. */
+#ifndef LVSD_PRIV_H
+#define LVSD_PRIV_H
+
+#include "clu_log.h"
+#include "lvs_check.h"
+#include "lvs_core.h"
+#include "lvs_marks.h"
+#include "lvsd.h"
+#include "lvsd_addr.h"
+#include "lvsd_lookup.h"
+#include "lvsd_peers.h"
+#include "lvsd_run.h"
+#include "lvsd_status.h"
+
+struct lvsd_timer {
+	struct lvsd *owner;
+	void (*fire)(struct lvsd *l);
+	uint64_t at_ms; /* 0 = not set */
+	qb_loop_timer_handle handle;
+};
+
+struct lvsd {
+	const struct lvsd_opts *opts;
+	qb_loop_t *loop;
+	struct lvs_core *core;
+	struct clu_out *notes;
+	struct lvsd_timer core_timer;
+	struct lvs_director *director;
+	bool loaded; /* the director holds our table */
+	int apply_error; /* what the director said last */
+	char apply_why[512];
+	struct lvs_marks *marks;
+	bool has_marks; /* the table of marks may be in the kernel */
+	struct lvs_checks *checks;
+	struct lvsd_addrs *addrs;
+	struct lvsd_server *server;
+	int ended_by; /* signal */
+
+	/* lvsd_reload.c */
+	struct lvsd_lookup *lookup;
+	struct lvs_conf *next; /* read again, waits for its host names; or NULL */
+	struct lvsd_timer next_timer;
+	char *reload_error; /* of the last reload, NULL = it was fine */
+	struct clu_buf reload_warnings;
+
+	/* lvsd_watch.c */
+	struct lvsd_timer audit_timer, link_timer;
+	int links; /* the kernel's notifications of links and addresses */
+	bool link_lost;
+	pid_t sentinel; /* 0 = none */
+	int sentinel_pipe;
+
+	/* lvsd_handover.c */
+	struct lvsd_peers peers;
+	struct lvsd_timer states_timer, replay_timer;
+	uint64_t states_version, replayed_ms;
+};
+
+/* lvsd_daemon.c */
+
+/* at_ms: of lvs_now_ms(); UINT64_MAX: never. */
+void lvsd_timer_set(struct lvsd *l, struct lvsd_timer *t, uint64_t at_ms, void (*fire)(struct lvsd *l));
+/* Logs a text of several lines, one entry a line. */
+void lvsd_log_lines(enum clu_level level, const char *text);
+/*
+ * One event through the core. later != NULL: checks to start are appended there instead; give them to lvsd_start_checks().
+ * Returns the core's error, or else the director's.
+ */
+int lvsd_feed(struct lvsd *l, struct lvs_event *ev, struct lvs_actions *later);
+void lvsd_start_checks(struct lvsd *l, struct lvs_actions *later);
+/* Writes down what is, or is about to be, in the kernel. */
+void lvsd_record(struct lvsd *l);
+
+/* lvsd_reload.c */
+
+/* Can this configuration run here? Begins to probe its new addresses. 0 or negative errno with why. */
+int lvsd_admit(struct lvsd *l, const char *file, const struct lvs_conf *conf, struct clu_buf *why);
+/* The first configuration takes effect; ownership passes. Warnings and errors are appended to why. */
+int lvsd_commit_first(struct lvsd *l, struct lvs_conf *conf, struct clu_buf *why);
+/* Reads the file again. The verdict is in l->reload_error once l->next is NULL. */
+void lvsd_reload(struct lvsd *l);
+/* What a reload from this file would change. 0 or negative errno. */
+int lvsd_dry_run(struct lvsd *l, const struct lvsd_opts *from, struct clu_buf *changes, struct clu_buf *errs,
+	struct clu_buf *warns);
+void lvsd_on_names(void *l);
+
+/* lvsd_watch.c */
+
+int lvsd_watch_begin(struct lvsd *l, struct clu_buf *why);
+void lvsd_watch_end(struct lvsd *l);
+/*
+ * Compares the kernel's table with the wanted one and applies the difference. ret != NULL: the table as it was found, with
+ * counts. 0, or negative errno with why: the table is not right.
+ */
+int lvsd_audit(struct lvsd *l, struct lvs_table *ret, struct clu_buf *why);
+/* Are the addresses on devices with a carrier? 0 or negative errno with why. */
+int lvsd_watch_links(struct lvsd *l, struct clu_buf *why);
+
+/* lvsd_handover.c */
+
+/* Before the first configuration: learns connections and server states from the previous router. */
+void lvsd_handover_inherit(struct lvsd *l, const struct lvs_conf *conf, bool adopted, struct clu_buf *warns);
+/* Starts, changes or stops connection sync. What fails is a warning: clients are served all the same. */
+void lvsd_handover_configure(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *warns);
+/* Stores the server states and sends them to the standby machines. */
+void lvsd_handover_publish(struct lvsd *l);
+/* After the addresses are down and before the table is: leaves the connections to the next router. */
+void lvsd_handover_leave(const char *name, struct lvs_director *d, const struct lvs_table *t, json_t *settings);
+
+/* lvsd_requests.c */
+
+void lvsd_answer(void *l, const char *request, struct clu_buf *ret);
+
+#endif

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The answers to the requests of lvsd_status.h. */
+#include "config.h"
+
+#include "lvsd_priv.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "lvs_clock.h"
+#include "lvsd_report.h"
+
+static json_t *verdict(int r, const char *why)
+{
+	return json_pack("{s:b, s:o}", "ok", r >= 0, "why", lvsd_json_text(why));
+}
+
+static json_t *status(struct lvsd *l)
+{
+	struct lvs_table kernel;
+	struct clu_buf why = CLU_BUF_INIT;
+	struct lvsd_facts facts = {
+		.opts = l->opts,
+		.core = l->core,
+		.director = l->director,
+		.kernel = &kernel,
+		.addrs = l->addrs,
+		.reload_error = l->reload_error,
+		.wall_ms = lvs_wall_ms(),
+	};
+	json_t *root;
+
+	facts.table_ok = lvsd_audit(l, &kernel, &why) >= 0;
+	root = lvsd_report(&facts);
+	lvs_table_done(&kernel);
+	clu_buf_free(&why);
+	return root;
+}
+
+static json_t *verify(struct lvsd *l)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	int r = lvsd_audit(l, NULL, &why);
+	json_t *root;
+
+	if (r >= 0)
+		r = lvsd_watch_links(l, &why);
+	root = verdict(r, clu_buf_text(&why));
+	clu_buf_free(&why);
+	return root;
+}
+
+static json_t *reload_state(const struct lvsd *l)
+{
+	json_t *root = verdict(l->reload_error ? -EINVAL : 0, l->reload_error ? l->reload_error : "");
+
+	json_object_set_new(root, "pending", json_boolean(l->next));
+	json_object_set_new(root, "warnings", lvsd_json_text(clu_buf_text(&l->reload_warnings)));
+	return root;
+}
+
+static json_t *dry_run(struct lvsd *l, const json_t *request)
+{
+	struct clu_buf changes = CLU_BUF_INIT, errs = CLU_BUF_INIT, warns = CLU_BUF_INIT;
+	const char *file = json_string_value(json_object_get(request, "file"));
+	struct lvsd_opts from = *l->opts;
+	struct stat st;
+	json_t *root;
+	int r;
+
+	if (file) {
+		from.conf_file = file;
+		from.is_inline = json_is_true(json_object_get(request, "inline"));
+	}
+	/* A pipe would hold up the daemon. */
+	if (stat(from.conf_file, &st) == 0 && !S_ISREG(st.st_mode))
+		return verdict(-EINVAL, "the configuration is no regular file; name one\n");
+	r = lvsd_dry_run(l, &from, &changes, &errs, &warns);
+	root = verdict(r, clu_buf_text(&errs));
+	json_object_set_new(root, "warnings", lvsd_json_text(clu_buf_text(&warns)));
+	json_object_set_new(root, "changes", lvsd_json_text(clu_buf_text(&changes)));
+	clu_buf_free(&changes);
+	clu_buf_free(&errs);
+	clu_buf_free(&warns);
+	return root;
+}
+
+static json_t *set(struct lvsd *l, json_t *request)
+{
+	struct lvs_event ev = { .type = LVS_EV_COMMAND, .u.command = { .mode = LVS_KEEP, .weight = LVS_KEEP } };
+	struct lvs_command *c = &ev.u.command;
+	const char *mode = NULL;
+	int r = json_unpack(request, "{s:s, s?s, s?s, s?i}", "server", &c->server, "virtual", &c->virtual, "mode", &mode,
+		"weight",
+		&c->weight);
+
+	for (int m = 0; mode && m < LVS_NMODES; m++) {
+		if (!strcmp(mode, lvs_mode_names[m]))
+			c->mode = m;
+	}
+	if (r < 0 || (mode && c->mode == LVS_KEEP) || c->weight < LVS_CONFIGURED || c->weight > 65535)
+		return verdict(-EINVAL, "the request is malformed");
+	r = lvsd_feed(l, &ev, NULL);
+	if (r == -ENOENT && !l->apply_error)
+		return verdict(r, "no active server has this name or address; \"lvsadm show\" lists them");
+	lvsd_handover_publish(l);
+	if (r >= 0)
+		return verdict(r, "");
+	return verdict(r, l->apply_error ? l->apply_why : strerror(-r));
+}
+
+static json_t *answer(struct lvsd *l, const char *name, json_t *request)
+{
+	if (!strcmp(name, "status"))
+		return status(l);
+	if (!strcmp(name, "verify"))
+		return verify(l);
+	if (!strcmp(name, "announce")) {
+		lvsd_addrs_announce(l->addrs);
+		return verdict(0, "");
+	}
+	if (!strcmp(name, "file"))
+		return json_pack("{s:o, s:b}", "file", lvsd_json_text(l->opts->conf_file), "inline", l->opts->is_inline);
+	if (!strcmp(name, "reload"))
+		lvsd_reload(l);
+	if (!strcmp(name, "reload") || !strcmp(name, "reload-state"))
+		return reload_state(l);
+	if (!strcmp(name, "dry-run"))
+		return dry_run(l, request);
+	if (!strcmp(name, "set"))
+		return set(l, request);
+	return json_pack("{s:s}", "error", "unknown request");
+}
+
+void lvsd_answer(void *l, const char *line, struct clu_buf *ret)
+{
+	json_t *request = *line == '{' ? json_loads(line, 0, NULL) : NULL;
+	const char *name = json_string_value(json_object_get(request, "request"));
+	json_t *root = answer(l, name ? name : line, request);
+	char *text = root ? json_dumps(root, JSON_COMPACT) : NULL;
+
+	if (text)
+		clu_buf_str(ret, text);
+	free(text);
+	json_decref(root);
+	json_decref(request);
+}

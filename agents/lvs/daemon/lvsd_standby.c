@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The process "lvs-standby" on a machine that may become the router. It keeps the kernel's backup sync daemon running and
+ * stores the server states that the router sends. After a stop it also holds that router's connections for its successor.
+ */
+#include "config.h"
+
+#include "lvsd.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "clu_running.h"
+#include "lvs_clock.h"
+#include "lvsd_peers.h"
+#include "lvsd_run.h"
+
+#define TICK_MS 5000
+#define ANSWER_PAUSE_MS 200
+#define SNAPSHOT_MAX (128u << 20)
+
+struct standby {
+	const char *name;
+	struct lvsd_peers peers;
+	struct lvs_director *director; /* NULL without connection sync */
+	struct clu_buf connections; /* of the router that stopped here */
+	struct clu_buf states;
+	bool last_router; /* no other router was heard since */
+	uint64_t begin_ms, answered_ms;
+};
+
+static void answer(struct standby *s)
+{
+	uint64_t now = lvs_now_ms();
+
+	if (!s->last_router || now - s->begin_ms > LVSD_HANDOVER_MS || now - s->answered_ms < ANSWER_PAUSE_MS)
+		return;
+	lvsd_peers_send(&s->peers, LVSD_MSG_WAIT, NULL);
+	lvsd_peers_replay(&s->peers, &s->connections);
+	lvsd_peers_send(&s->peers, LVSD_MSG_FINAL, clu_buf_text(&s->states));
+	s->answered_ms = lvs_now_ms();
+}
+
+static void receive(struct standby *s)
+{
+	struct clu_buf states = CLU_BUF_INIT;
+	int type;
+
+	while ((type = lvsd_peers_receive(&s->peers, &states)) >= 0) {
+		if (type == LVSD_MSG_ASK)
+			answer(s);
+		if (type != LVSD_MSG_ACTIVE && type != LVSD_MSG_FINAL)
+			continue;
+		s->last_router = false;
+		clu_buf_free(&s->connections);
+		(void)lvsd_file_write(s->name, LVSD_SERVERS, &states); /* the next message tries again */
+	}
+	clu_buf_free(&states);
+}
+
+static int set_sync(const struct standby *s, bool on, struct clu_buf *why)
+{
+	if (!s->director)
+		return 0;
+	return s->director->ops->sync(s->director, LVS_SYNC_BACKUP, on ? s->peers.iface : NULL, s->peers.id, why);
+}
+
+static void serve(struct standby *s)
+{
+	uint64_t tick = s->begin_ms + TICK_MS;
+
+	if (!s->last_router)
+		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
+	for (;;) {
+		struct pollfd in = { .fd = s->peers.fd, .events = POLLIN };
+		uint64_t now = lvs_now_ms();
+
+		if (now >= tick) {
+			if (now - s->begin_ms > LVSD_HANDOVER_MS && !clu_running("rgmanager") && !clu_running("pulse"))
+				break;
+			/* Routers of one machine share the kernel's daemon, and another one may have stopped it. */
+			(void)set_sync(s, true, NULL);
+			tick = now + TICK_MS;
+		}
+		if (poll(&in, 1, (int)(tick - now)) > 0)
+			receive(s);
+	}
+	(void)set_sync(s, false, NULL);
+}
+
+/* Returns the child's process number in the parent, and never in the child. */
+static pid_t go_background(struct standby *s)
+{
+	pid_t pid = fork();
+	int null;
+
+	if (pid)
+		return pid < 0 ? -errno : pid;
+	(void)setsid();
+	(void)!chdir("/");
+	(void)prctl(PR_SET_NAME, "lvs-standby");
+	null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	for (int fd = 0; fd < 3; fd++)
+		(void)dup2(null, fd);
+	serve(s);
+	_exit(0);
+}
+
+int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here, struct clu_buf *why)
+{
+	struct standby s = { .name = o->name, .last_router = stopped_here, .begin_ms = lvs_now_ms() };
+	struct clu_buf ignored = CLU_BUF_INIT;
+	char path[PATH_MAX];
+	pid_t other;
+	int r = lvsd_run_path(o->name, LVSD_STANDBY, path), lock = r < 0 ? r : lvsd_run_lock(path, &other);
+
+	if (lock == -EWOULDBLOCK)
+		return 0;
+	if (lock < 0) {
+		clu_buf_printf(why, "%s: %s; needs root\n", path, strerror(-lock));
+		return lock;
+	}
+	if (stopped_here) {
+		(void)lvsd_file_read(o->name, LVSD_CONNECTIONS, SNAPSHOT_MAX, &s.connections, NULL);
+		(void)lvsd_file_read(o->name, LVSD_SERVERS, SNAPSHOT_MAX, &s.states, NULL);
+	}
+	lvsd_file_remove(o->name, LVSD_CONNECTIONS);
+	/* Without ip_vs the server states are still worth keeping. */
+	if (strcmp(o->director, "nft") && lvs_director_open("ipvs", o->name, &s.director, &ignored) < 0)
+		s.director = NULL;
+	r = lvsd_peers_open(&s.peers, settings, why);
+	if (r >= 0 && (r = set_sync(&s, true, why)) < 0)
+		clu_buf_str(why, "\n");
+	if (r >= 0 && ((r = go_background(&s)) < 0 || (r = lvsd_run_write_pid(lock, r)) < 0))
+		clu_buf_printf(why, "the standby process cannot be started: %s\n", strerror(-r));
+	lvsd_peers_close(&s.peers);
+	if (s.director)
+		s.director->ops->close(s.director);
+	clu_buf_free(&s.connections);
+	clu_buf_free(&s.states);
+	clu_buf_free(&ignored);
+	close(lock);
+	return r;
+}

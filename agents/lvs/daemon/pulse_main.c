@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* pulse: Piranha's options in front of the common shell. */
+#include "config.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "clu_client.h"
+#include "clu_stdout.h"
+#include "lvs_parse.h"
+#include "lvsd.h"
+#include "pulse_net.h"
+
+static const char help[] =
+	"usage: pulse [OPTION]...\n"
+	"Runs the LVS router of an lvs.cf on one of two machines, without a cluster. Start it on both.\n"
+	"\n"
+	"  -c, --configfile=FILE  configuration, default " LVSD_DEFAULT_CONF "\n"
+	"  -f, -n, --foreground, --nodaemon\n"
+	"                         stay in the foreground and log to stderr\n"
+	"  -v, --verbose          log more\n"
+	"  -t, --test-start       check the configuration, print this machine's role, start nothing\n"
+	"      --forceactive      start the router without waiting for the partner\n"
+	"      --director=WHICH   for lvsd: auto (default), ipvs or nft\n"
+	"      --lvsd=PATH        default " HAWSER_SBIN_DIR "/lvsd\n"
+	"      --status           show role, state and partner of the running pulse\n"
+	"  -h, --help             this text\n"
+	"  -V, --version          version\n"
+	"\n"
+	"Exit code: 0 success, 1 failure, 2 wrong usage, 3 not running (--status), 4 runs already.\n"
+	"See pulse(8) and lvs.cf(5).\n";
+
+static void *core_new(void *ctx, const char **why)
+{
+	return pulse_new(&((struct pulse_net_setup *)ctx)->core);
+}
+
+static int status(void)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	int r = clu_client_dump("pulse", CLU_CLIENT_DEADLINE_MS, &text);
+
+	if (r == -ECONNREFUSED)
+		fputs("pulse: not running on this machine; start it with \"systemctl start pulse\"\n", stderr);
+	else if (r < 0)
+		fprintf(stderr, "pulse: cannot be asked: %s; ask as root, and look at its log\n", strerror(-r));
+	else
+		fputs(clu_buf_text(&text), stdout);
+	clu_buf_free(&text);
+	return r == -ECONNREFUSED ? LVSD_NOT_RUNNING : r < 0;
+}
+
+static int prepare(struct pulse_net_setup *s)
+{
+	struct clu_buf errs = CLU_BUF_INIT, warns = CLU_BUF_INIT;
+	struct lvs_conf *conf = NULL;
+	int r = lvs_conf_load(s->core.file, false, &conf, &errs, &warns);
+
+	if (r >= 0 && lvs_conf_check(s->core.file, conf, &errs, &warns))
+		r = -EINVAL;
+	if (r >= 0)
+		r = pulse_net_prepare(conf, s, &errs);
+	/* lvsd logs the warnings. */
+	if (r < 0)
+		fprintf(stderr, "pulse: %s", errs.len ? clu_buf_text(&errs) : "out of memory\n");
+	lvs_conf_free(conf);
+	clu_buf_free(&errs);
+	clu_buf_free(&warns);
+	return r;
+}
+
+static int run(struct pulse_net_setup *s, bool foreground, bool verbose)
+{
+	const struct clu_daemon daemon = {
+		.ops = &pulse_ops,
+		.opt_ctx = s,
+		.core_new = core_new,
+		.core_free = free,
+		.device = &pulse_net_ops,
+	};
+	char name[] = "pulse", stay[] = "-f", debug[] = "-D", *argv[4] = { name };
+	int argc = 1;
+
+	if (foreground)
+		argv[argc++] = stay;
+	if (verbose)
+		argv[argc++] = debug;
+	optind = 0;
+	return clu_shell_main(&daemon, argc, argv);
+}
+
+int main(int argc, char **argv)
+{
+	static const struct option options[] = {
+		{ "configfile", required_argument, NULL, 'c' },
+		{ "foreground", no_argument, NULL, 'f' },
+		{ "nodaemon", no_argument, NULL, 'n' },
+		{ "verbose", no_argument, NULL, 'v' },
+		{ "test-start", no_argument, NULL, 't' },
+		{ "forceactive", no_argument, NULL, 'F' },
+		{ "director", required_argument, NULL, 'd' },
+		{ "lvsd", required_argument, NULL, 'l' },
+		{ "status", no_argument, NULL, 's' },
+		{ "help", no_argument, NULL, 'h' },
+		{ "version", no_argument, NULL, 'V' },
+		{ NULL, 0, NULL, 0 },
+	};
+	static struct pulse_net_setup s = {
+		.core = { .lvsd = HAWSER_SBIN_DIR "/lvsd", .file = LVSD_DEFAULT_CONF, .director = "auto" },
+	};
+	static char file[PATH_MAX];
+	bool given[UCHAR_MAX + 1] = { false };
+	int c;
+
+	clu_stdout_watch("pulse");
+	while ((c = getopt_long(argc, argv, "c:fnvthV", options, NULL)) != -1) {
+		given[c] = true;
+		s.core.file = c == 'c' ? optarg : s.core.file;
+		s.core.lvsd = c == 'l' ? optarg : s.core.lvsd;
+		s.core.director = c == 'd' ? optarg : s.core.director;
+	}
+	if (given['?'] || optind < argc) {
+		fputs("pulse: takes options only; see \"pulse --help\"\n", stderr);
+		return LVSD_USAGE;
+	}
+	if (given['h'] || given['V']) {
+		fputs(given['h'] ? help : "pulse (hawser) " PACKAGE_VERSION "\n", stdout);
+		return LVSD_OK;
+	}
+	if (given['s'])
+		return status();
+	/* The daemon changes to "/". */
+	if (realpath(s.core.file, file))
+		s.core.file = file;
+	s.core.force_active = given['F'];
+	if (prepare(&s) < 0)
+		return LVSD_FAILED;
+	if (!given['t'])
+		return run(&s, given['f'] || given['n'], given['v']);
+	printf("%s: this machine is the %s; heartbeat channels: %u\n", s.core.file, s.core.primary ? "primary" : "backup", s.n_channels);
+	return LVSD_OK;
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* pulse's device for lib/shell: the heartbeat sockets, the links that carry them, the digest of lvs.cf, and SIGHUP. */
+#ifndef PULSE_NET_H
+#define PULSE_NET_H
+
+#include "clu_shell.h"
+#include "lvs_key.h"
+#include "pulse_core.h"
+
+/* The shell's opt_ctx. */
+struct pulse_net_setup {
+	struct pulse_setup core;
+	struct lvs_key key;
+	unsigned n_channels;
+	struct lvs_addr own[PULSE_CHANNELS], partner[PULSE_CHANNELS];
+};
+
+extern const struct clu_device_ops pulse_net_ops;
+
+/* Finds this machine's role, channels and key by the configuration. 0, or negative errno with why. */
+int pulse_net_prepare(const struct lvs_conf *conf, struct pulse_net_setup *s, struct clu_buf *why);
+
+#endif

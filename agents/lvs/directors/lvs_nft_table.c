@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "lvs_nft_table.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <netlink/netlink.h>
+#include <nftables/libnftables.h>
+#include <string.h>
+#include <unistd.h>
+
+#define FAMILY_INET 1 /* NFPROTO_INET; its header clashes with the C library's */
+#define ATTR_TABLE 1 /* in the message of a table, chain, rule, set, element list or object */
+#define RECEIVE_BYTES (4 << 20)
+
+static void listen_to_changes(const struct lvs_nft_table *t, bool on)
+{
+	int group = NFNLGRP_NFTABLES;
+
+	(void)setsockopt(t->changes, SOL_NETLINK, on ? NETLINK_ADD_MEMBERSHIP : NETLINK_DROP_MEMBERSHIP, &group, sizeof(group));
+}
+
+int lvs_nft_table_open(struct lvs_nft_table *t, struct clu_buf *why)
+{
+	struct sockaddr_nl own = { .nl_family = AF_NETLINK, .nl_groups = 1u << (NFNLGRP_NFTABLES - 1) };
+	int size = RECEIVE_BYTES;
+
+	t->changes = socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_NETFILTER);
+	if (t->changes < 0 || bind(t->changes, (struct sockaddr *)&own, sizeof(own)) < 0) {
+		int r = -errno;
+
+		clu_buf_printf(why, "nf_tables: %s; needs root (CAP_NET_ADMIN) and a kernel with nf_tables\n", strerror(-r));
+		return r;
+	}
+	(void)setsockopt(t->changes, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size));
+	t->ctx = nft_ctx_new(NFT_CTX_DEFAULT);
+	if (!t->ctx || nft_ctx_buffer_output(t->ctx) || nft_ctx_buffer_error(t->ctx)) {
+		clu_buf_str(why, "libnftables: cannot be initialised; check the memory of this machine\n");
+		return -ENOMEM;
+	}
+	return 0;
+}
+
+void lvs_nft_table_close(struct lvs_nft_table *t)
+{
+	if (t->ctx)
+		nft_ctx_free(t->ctx);
+	if (t->changes >= 0)
+		close(t->changes);
+	t->ctx = NULL;
+	t->changes = -1;
+}
+
+static bool names_table(struct nlmsghdr *h, const char *name)
+{
+	struct nlattr *table;
+
+	if (NFNL_MSG_TYPE(h->nlmsg_type) == NFT_MSG_NEWGEN || !nlmsg_valid_hdr(h, sizeof(struct nfgenmsg)))
+		return false;
+	table = nlmsg_find_attr(h, sizeof(struct nfgenmsg), ATTR_TABLE);
+	return table && !nla_strcmp(table, name);
+}
+
+bool lvs_nft_table_changed(struct lvs_nft_table *t)
+{
+	union {
+		struct nlmsghdr head;
+		char bytes[16384];
+	} buf;
+	int n;
+
+	while ((n = (int)recv(t->changes, &buf, sizeof(buf), 0)) > 0 || (n < 0 && errno == ENOBUFS)) {
+		t->changed |= n < 0; /* notifications were lost */
+		for (struct nlmsghdr *h = &buf.head; nlmsg_ok(h, n); h = nlmsg_next(h, &n))
+			t->changed |= names_table(h, t->name);
+	}
+	return t->changed;
+}
+
+/* Sends a request for our table and reads the answers. 0 or negative errno. */
+static int ask(const struct lvs_nft_table *t, int type, int flags, nl_recvmsg_msg_cb_t on_answer, void *arg)
+{
+	struct nfgenmsg head = { .nfgen_family = FAMILY_INET, .version = NFNETLINK_V0 };
+	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_NFTABLES << 8 | type, flags);
+	struct nl_sock *sock = nl_socket_alloc();
+	int r = -NLE_NOMEM;
+
+	if (m && sock && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_string(m, ATTR_TABLE, t->name))
+		r = nl_connect(sock, NETLINK_NETFILTER);
+	if (r >= 0 && on_answer)
+		r = nl_socket_modify_cb(sock, NL_CB_VALID, NL_CB_CUSTOM, on_answer, arg);
+	if (r >= 0) {
+		nl_socket_set_msg_buf_size(sock, 32768);
+		r = nl_send_auto(sock, m);
+	}
+	if (r >= 0)
+		r = nl_recvmsgs_default(sock);
+	nlmsg_free(m);
+	nl_socket_free(sock);
+	return r >= 0 ? 0 : r == -NLE_OBJ_NOTFOUND ? -ENOENT
+						   : -EIO;
+}
+
+int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf *why)
+{
+	const char *said;
+	int r;
+
+	/* Our own changes are no news. A flush in that gap is found by asking for the table. */
+	(void)lvs_nft_table_changed(t);
+	listen_to_changes(t, false);
+	errno = 0;
+	r = !nft_run_cmd_from_buffer(t->ctx, text) ? 0 : errno ? -errno
+							       : -EINVAL;
+	listen_to_changes(t, true);
+	t->changed |= ask(t, NFT_MSG_GETTABLE, 0, NULL, NULL) == -ENOENT;
+	said = nft_ctx_get_error_buffer(t->ctx);
+	if (r < 0 && why)
+		clu_buf_printf(why, "nf_tables refused table inet %s: %.400s", t->name, said && *said ? said : strerror(-r));
+	return r;
+}
+
+json_t *lvs_nft_table_map(struct lvs_nft_table *t, const char *map)
+{
+	struct clu_buf cmd = CLU_BUF_INIT;
+	json_t *root = NULL, *item, *elements = NULL;
+	size_t i;
+
+	clu_buf_printf(&cmd, "list map inet %s %s", t->name, map);
+	nft_ctx_output_set_flags(t->ctx, NFT_CTX_OUTPUT_JSON | NFT_CTX_OUTPUT_NUMERIC_ALL);
+	if (!cmd.error && !nft_run_cmd_from_buffer(t->ctx, cmd.data))
+		root = json_loads(nft_ctx_get_output_buffer(t->ctx), 0, NULL);
+	nft_ctx_output_set_flags(t->ctx, 0);
+	(void)nft_ctx_get_output_buffer(t->ctx);
+	(void)nft_ctx_get_error_buffer(t->ctx);
+	clu_buf_free(&cmd);
+	json_array_foreach(json_object_get(root, "nftables"), i, item)
+	{
+		if (!elements)
+			elements = json_incref(json_object_get(json_object_get(item, "map"), "elem"));
+	}
+	json_decref(root);
+	return elements;
+}
+
+struct counters {
+	const char *table;
+	void (*each)(void *ctx, const char *name, uint64_t packets);
+	void *ctx;
+};
+
+static int on_counter(struct nl_msg *m, void *arg)
+{
+	const struct counters *c = arg;
+	struct nlattr *at[NFTA_OBJ_MAX + 1], *packets;
+
+	if (nlmsg_parse(nlmsg_hdr(m), sizeof(struct nfgenmsg), at, NFTA_OBJ_MAX, NULL) < 0 || !at[NFTA_OBJ_NAME] ||
+		!at[NFTA_OBJ_DATA] || !names_table(nlmsg_hdr(m), c->table))
+		return NL_OK;
+	packets = nla_find(nla_data(at[NFTA_OBJ_DATA]), nla_len(at[NFTA_OBJ_DATA]), NFTA_COUNTER_PACKETS);
+	if (packets)
+		c->each(c->ctx, nla_get_string(at[NFTA_OBJ_NAME]), be64toh(nla_get_u64(packets)));
+	return NL_OK;
+}
+
+/* Not through libnftables, which reads the whole rule set for every listing. */
+int lvs_nft_table_counters(const struct lvs_nft_table *t, void (*each)(void *ctx, const char *name, uint64_t packets),
+	void *ctx)
+{
+	struct counters c = { t->name, each, ctx };
+
+	return ask(t, NFT_MSG_GETOBJ, NLM_F_DUMP, on_counter, &c);
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* lvs_convert: an lvs.cf or a keepalived.conf as an <lvs> element, or as an lvs.cf. */
+#include "config.h"
+
+#include <errno.h>
+#include <getopt.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "clu_stdout.h"
+#include "lvs_convert.h"
+#include "lvs_foreign.h"
+#include "lvs_parse.h"
+#include "lvsd.h"
+
+#define ELEMENT_MAX (120u * 1024) /* its text reaches the agent in one environment variable, which holds 128 KiB */
+
+static const char help[] =
+	"usage: lvs_convert [OPTION]... FILE\n"
+	"Prints an lvs.cf, or the virtual_server blocks of a keepalived.conf, as an <lvs> element for cluster.conf.\n"
+	"\n"
+	"      --to=FORM        xml (default) or lvs.cf\n"
+	"      --name=NAME      name of the resource, default " LVSD_DEFAULT_NAME "\n"
+	"      --device=DEVICE  keepalived: for addresses that no vrrp_instance names, default eth0\n"
+	"  -h, --help           this text\n"
+	"  -V, --version        version\n"
+	"\n"
+	"Exit code: 0 success, 1 the file cannot be converted, 2 wrong usage. See lvs_convert(8).\n";
+
+static int load(const char *file, const char *device, struct lvs_conf **ret, struct clu_buf *errs, struct clu_buf *warns)
+{
+	struct clu_buf text = CLU_BUF_INIT, converted = CLU_BUF_INIT;
+	const struct clu_buf *lvs_cf = &text;
+	int r = lvs_conf_read_file(file, &text, errs);
+	unsigned line;
+	const char *format = lvs_foreign(clu_buf_text(&text), text.len, &line);
+
+	if (r >= 0 && format && strstr(format, "keepalived")) {
+		r = lvs_from_keepalived(file, clu_buf_text(&text), device, &converted, errs, warns);
+		file = "converted text";
+		lvs_cf = &converted;
+	}
+	if (r >= 0)
+		r = lvs_conf_parse(file, clu_buf_text(lvs_cf), lvs_cf->len, false, ret, errs, warns);
+	if (r >= 0 && lvs_conf_check(file, *ret, errs, warns))
+		r = -EINVAL;
+	clu_buf_free(&text);
+	clu_buf_free(&converted);
+	return r;
+}
+
+static int convert(const char *file, bool xml, const char *name, const char *device)
+{
+	struct clu_buf out = CLU_BUF_INIT, errs = CLU_BUF_INIT, warns = CLU_BUF_INIT;
+	struct lvs_conf *conf = NULL;
+	int r = load(file, device, &conf, &errs, &warns);
+
+	if (r >= 0 && xml && (r = lvs_to_xml(conf, name, &out)) == -EINVAL)
+		clu_buf_printf(&errs, "%s: a name or command holds a double quote; remove it, or keep the file\n", file);
+	else if (r >= 0 && !xml)
+		lvs_conf_dump(conf, &out);
+	if (xml && out.len > ELEMENT_MAX) {
+		clu_buf_printf(&errs, "%s: the element is longer than 120 KiB, its limit; keep the file, or split it\n", file);
+		r = -E2BIG;
+	}
+	fprintf(stderr, "%s%s%s", clu_buf_text(&warns), clu_buf_text(&errs), r == -ENOMEM ? "lvs_convert: out of memory\n" : "");
+	if (r >= 0)
+		fputs(clu_buf_text(&out), stdout);
+	lvs_conf_free(conf);
+	clu_buf_free(&out);
+	clu_buf_free(&errs);
+	clu_buf_free(&warns);
+	return r < 0 ? LVSD_FAILED : LVSD_OK;
+}
+
+int main(int argc, char **argv)
+{
+	static const struct option options[] = {
+		{ "to", required_argument, NULL, 't' },
+		{ "name", required_argument, NULL, 'n' },
+		{ "device", required_argument, NULL, 'd' },
+		{ "help", no_argument, NULL, 'h' },
+		{ "version", no_argument, NULL, 'V' },
+		{ NULL, 0, NULL, 0 },
+	};
+	const char *to = "xml", *name = LVSD_DEFAULT_NAME, *device = "eth0";
+	int c;
+
+	clu_stdout_watch("lvs_convert");
+	while ((c = getopt_long(argc, argv, "hV", options, NULL)) != -1 && c != '?') {
+		if (c == 'h' || c == 'V') {
+			fputs(c == 'h' ? help : "lvs_convert (hawser) " PACKAGE_VERSION "\n", stdout);
+			return LVSD_OK;
+		}
+		to = c == 't' ? optarg : to;
+		name = c == 'n' ? optarg : name;
+		device = c == 'd' ? optarg : device;
+	}
+	if (c == '?' || optind + 1 != argc || (strcmp(to, "xml") && strcmp(to, "lvs.cf"))) {
+		fputs("lvs_convert: takes one file, and --to is xml or lvs.cf; see \"lvs_convert --help\"\n", stderr);
+		return LVSD_USAGE;
+	}
+	return convert(argv[optind], !strcmp(to, "xml"), name, device);
+}

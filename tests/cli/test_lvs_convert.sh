@@ -1,0 +1,48 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# lvs_convert on a keepalived.conf and on an lvs.cf, and the limits of lvs.cf.
+# With GOLDEN_UPDATE=1 the expected file is written anew: read the difference before you keep it.
+set -u
+top=$(cd "${srcdir:-$(dirname "$0")/../..}" && pwd)
+folder=$top/tests/golden/lvs
+work=$(mktemp -d) || exit 99
+trap 'rm -rf "$work"' EXIT
+failed=0
+
+refused() { # TEXT COMMAND...
+	text=$1
+	shift
+	"$@" >"$work/out" 2>&1
+	[ $? = 1 ] && grep -q "$text" "$work/out" && return
+	echo "FAIL: $*: no refusal with \"$text\": $(tail -n 1 "$work/out")"
+	failed=1
+}
+
+for file in "$folder/keepalived.conf" "$top/conf/lvs.cf.sample"; do
+	./lvs_convert "$file" 2>&1
+	echo "exit $?"
+done | sed "s|$folder/||" >"$work/got"
+[ -z "${GOLDEN_UPDATE:-}" ] || cp "$work/got" "$folder/keepalived.conf.expected"
+diff -u "$folder/keepalived.conf.expected" "$work/got" || failed=1
+
+./lvs_convert --to=lvs.cf "$folder/keepalived.conf" >"$work/lvs.cf" 2>/dev/null
+./lvsd -t -c "$work/lvs.cf" 2>/dev/null | diff -u "$work/lvs.cf" - || failed=1
+
+printf 'virtual_server fwmark 1 {\n}\n' >"$work/in"
+refused "in:1: .*fwmark" ./lvs_convert "$work/in"
+printf 'virtual_server 10.0.0.1 80 {\n' >"$work/in"
+refused "in:1: .*not closed" ./lvs_convert "$work/in"
+
+seq -f 'virtual v%g { }' 300 >"$work/in"
+refused "at most 256" ./lvsd -t --inline -c "$work/in"
+{ echo 'virtual v {'; seq -f 'server s%g { }' 300; } >"$work/in"
+refused "at most 256" ./lvsd -t --inline -c "$work/in"
+seq -f '# %g' 200000 >"$work/in"
+refused "1 MiB" ./lvsd -t -c "$work/in"
+
+for port in 80 443; do
+	echo "virtual v$port { active = 1; address = 10.0.0.1 eth0; port = $port; fwmark = 1; persistent = 9"
+	echo "server s { active = 1; address = 10.1.0.1; port = 8$port } }"
+done >"$work/in"
+refused "a mark cannot map each port" ./lvsd -t --inline -c "$work/in"
+exit $failed

@@ -11,7 +11,7 @@
 # and defines
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
-# It may define again: unmarked, is_main, is_ready, last_error, before_stop, clean_up.
+# It may define again: unmarked, is_main, is_ready, check_others, last_error, before_stop, clean_up.
 # shellcheck shell=sh disable=SC2034,SC2154,SC2086
 
 deep_check='<action name="monitor" depth="10" timeout="30"/>'
@@ -386,6 +386,12 @@ answers_http()
 	return 1
 }
 
+# For a server of several programs: fails with a reason unless the others run too.
+check_others()
+{
+	:
+}
+
 status()
 {
 	if ! recorded_main; then
@@ -393,6 +399,7 @@ status()
 		[ -n "$main" ] || fail "$OCF_NOT_RUNNING" "the server does not run"
 		record_main
 	fi
+	check_others
 	if [ "${OCF_CHECK_LEVEL:-0}" -ge 10 ] && ! answers; then
 		fail "$OCF_ERR_GENERIC" "the server runs and does not answer: $(printf %s "$said" | tr -s '\n ' ' ')"
 	fi

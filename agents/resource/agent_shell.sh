@@ -17,10 +17,17 @@ OCF_ERR_INSTALLED=5
 OCF_ERR_CONFIGURED=6
 OCF_NOT_RUNNING=7
 
-# say LEVEL TEXT: one line for rgmanager's log, on stderr.
+# say LEVEL TEXT: one line on stderr. rgmanager logs that only for an action that fails, so other levels go to clulog too.
 say()
 {
 	printf '<%s> %s: %s\n' "$1" "${OCF_RESOURCE_INSTANCE:-${0##*/}}" "$2" >&2
+	case $1 in
+	crit) severity=2 ;;
+	warning) severity=4 ;;
+	notice) severity=5 ;;
+	*) return 0 ;;
+	esac
+	PATH=${0%/libexec/*}/sbin:$PATH timeout 5 clulog -m "${OCF_RESOURCE_INSTANCE:-${0##*/}}" -s $severity -- "$2" 2>/dev/null || :
 }
 
 # fail CODE TEXT: the same as an error, and the end.

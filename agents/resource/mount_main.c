@@ -32,7 +32,7 @@
 #include "mount_users.h"
 
 #define NOT_MOUNTED 7
-#define RECORD_MAX (2 * PATH_MAX + 32)
+#define RECORD_MAX (3 * PATH_MAX + 128)
 #define INITIAL_PID_NAMESPACE 0xeffffffcu /* its inode number, which the kernel fixes */
 
 struct resource {
@@ -65,7 +65,7 @@ static void read_text(const char *path, char *ret, size_t size)
 
 static void describe(const struct mount_entry *e, char ret[RECORD_MAX])
 {
-	snprintf(ret, RECORD_MAX, "%u:%u\n%s\n%s\n", major(e->dev), minor(e->dev), e->root, e->dir);
+	snprintf(ret, RECORD_MAX, "%u:%u\n%s\n%s\n%s\n%s\n", major(e->dev), minor(e->dev), e->type, e->source, e->root, e->dir);
 }
 
 static bool is_recorded(const char *record, const struct mount_entry *e)
@@ -289,6 +289,20 @@ static bool mounted_for_cluster(const struct resource *r)
 	return false;
 }
 
+/* On a node without the shared disk, a name such as /dev/sdb1 may be that of its own system. */
+static bool is_system_disk(const struct resource *r)
+{
+	static const char *const dirs[] = { "/", "/boot", "/boot/efi", "/usr", "/var" };
+
+	for (size_t i = 0; i < sizeof(dirs) / sizeof(dirs[0]); i++) {
+		const struct mount_entry *e = mount_table_top(&r->table, dirs[i]);
+
+		if (e && strcmp(r->dir, dirs[i]) != 0 && on_device(r, e))
+			return true;
+	}
+	return false;
+}
+
 /*
  * A lazy unmount leaves no line in any table. The kernel refuses an exclusive open as long as the file system is alive. In a
  * container that may be another node's mount, so there only the open files of this node's processes count.
@@ -299,6 +313,8 @@ static int unused(const struct resource *r)
 	pid_t pid;
 	int fd;
 
+	if (is_system_disk(r))
+		return 0;
 	if (not_mounted(r))
 		return 1;
 	if (!S_ISBLK(r->st.st_mode) || mounted_for_cluster(r))

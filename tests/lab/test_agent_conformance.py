@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Every server and storage type keeps one contract. The agents run in one node without rgmanager, so without cgroups.
-lvm needs a kernel of its own: tests/vm/test_catalogue.py."""
+lvm needs a kernel of its own: tests/vm/test_storage_agents.py."""
 import collections
 import contextlib
 import glob
@@ -62,6 +62,12 @@ SERVERS = {
         {"conf": "include /etc/ldap/schema/core.schema\npidfile /run/slapd/slapd.pid\nreferral ldap://{who}\n"},
         ":", "ldapsearch -x -H ldap://{ip} -s base -b '' ref | sed -n 's,^ref: ldap://,,p'",
         "slapd OCF_RESKEY_user=openldap OCF_RESKEY_group=openldap OCF_RESKEY_config={dir}/conf"),
+    "samba": Server(
+        "smbd", dict(config_file="{dir}/conf"),
+        {"conf": "[global]\nmap to guest = bad user\nlock directory = /run/smb-{who}\nload printers = no\n"
+                 "state directory = /run/smb-{who}\n[s]\npath = /var/share-{who}\nguest ok = yes\n"},
+        "mkdir -p /var/share-{who} /run/samba; echo {who} >/var/share-{who}/who",
+        "smbclient -U% //{ip}/s -c 'get who -' 2>/dev/null | grep -x .", None),
     "mysql": Server(
         "mariadbd", dict(config_file="{dir}/conf", mysqld_options="--report-host='{who}' --skip-syslog --nice=0"),
         {"conf": lab_disk.MY_CNF % "{dir}" + "report_host={who}\n"},
@@ -205,7 +211,8 @@ def test_server(node, templates, kind):
     a.stop_twice()
     assert not of_a & set(node.pids_of(program))
     assert who_answers(node, kind, IPS["a"]) == ""
-    a.do("start", 5, "cannot be read")
+    if kind != "tomcat":  # Its file of variables is optional.
+        a.do("start", 5, "cannot be read")
     os.rename(conf + ".gone", conf)
 
     # Stale pid files name a bystander, or the neighbour.
@@ -237,7 +244,7 @@ def test_server(node, templates, kind):
     assert not node.pids_of(program)
 
 
-@pytest.mark.parametrize("kind", SERVERS)
+@pytest.mark.parametrize("kind", [kind for kind, server in SERVERS.items() if server.released])
 def test_server_of_an_earlier_release_is_found_and_stopped(node, templates, kind):
     folder = "/var/old-" + kind
     resource = make_server(node, templates, kind, "a", "old", folder)
@@ -338,6 +345,12 @@ def test_mount(node, disks, kind):
     a.do("monitor", OCF_CHECK_LEVEL=20, OCF_RESKEY_quick_status=1)
     a.do("monitor", OCF_CHECK_LEVEL=20, OCF_RESKEY_options="noatime,ro")
 
+    # A mount that replaces it is not taken for it.
+    sh(node, "umount {0}; mount -t tmpfs other {0}".format(at_a))
+    a.do("monitor", NOT_RUNNING)
+    sh(node, "umount " + at_a)
+    a.do("start")
+
     # A mount of an earlier release has no record.
     sh(node, "rm /run/hawser-resources/*.mount")
     a.do("monitor")
@@ -375,6 +388,11 @@ def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):
        "printf '#!/bin/sh\\necho %s >>/run/called\\n' $p >$p; chmod +x $p; done")
     a.do("stop", 1, "in the mount namespace of process", OCF_RESKEY_self_fence=1, **QUICK)
     assert node.read("/run/called") == "sync\nreboot\n"
+    assert "this node resets itself" in node.read("/var/log/cluster/rgmanager.log")
+    # Not so for a mount that the cluster has not made since the boot.
+    sh(node, "rm -r /run/called /run/hawser-resources")
+    a.do("stop", 1, "in the mount namespace of process", OCF_RESKEY_self_fence=1, **QUICK)
+    assert not node.read("/run/called")
     node.kill("tail")
     a.stop_twice()
 
@@ -411,7 +429,9 @@ def test_guest(node):
     node.run("virsh", "define", "/etc/guests/%s.xml" % names[0], timeout=SLOW, check=True)
     b.do("start")
     of_b = node.pids_of("qemu-system-x86_64")
-    a.stop_twice()
+    a.interrupt_start(lambda: glob.glob(node.path("/run/hawser-resources/*.lock"))[1:] and node.pids_of("virsh"))
+    wait_for(lambda: node.run(*a.argv("stop"), timeout=SLOW).code == 0, "a stop within its short timeout", timeout=SLOW)
+    assert node.pids_of("qemu-system-x86_64") == of_b and not node.pids_of("virsh")
     a.do("start", OCF_RESKEY_status_program="/bin/test 'a b' != c")
     a.do("monitor", 1, "status_program", OCF_RESKEY_status_program="/bin/test a = b", OCF_CHECK_LEVEL=10)
     sh(node, "rm -r /etc/guests /run/hawser-resources")

@@ -184,25 +184,6 @@ def test_type_is_recovered_moves_and_leaves_nothing(nodes, kind):
 
 
 @BY_HAND
-def test_lvm_has_one_owner_and_spares_its_neighbour(nodes):
-    one, two = nodes
-    agent = "OCF_RESKEY_name=l OCF_RESKEY_vg_name=vg OCF_RESKEY_lv_name=%s "
-    agent += vm_light.STAGE + "/libexec/hawser/resource/hawser/lvm %s"
-    sh(one, "dd if=/dev/zero of=/dev/vda bs=1M count=2 oflag=direct")
-    on_both(nodes, LVM % ("volume_list = []", ""))
-    sh(one, VOLUME % "" + "; lvcreate -an -Zn -Wn -L 32M -n data2 vg")
-    # data2 is active as an earlier release leaves it.
-    sh(one, """vgchange --addtag pacemaker vg
-        lvchange -ay --config 'activation{volume_list=["@pacemaker"]}' vg/data2""")
-    sh(one, agent % ("data2", "monitor") + "; " + agent % ("data", "start"))
-    assert "belongs to " + one.address in sh(two, "! %s 2>&1" % (agent % ("data", "start")))
-    sh(two, agent % ("data", "stop"))
-    sh(one, "OCF_CHECK_LEVEL=10 " + agent % ("data", "monitor") + "; %s; %s" % ((agent % ("data", "stop"),) * 2))
-    assert sh(one, "dmsetup info -c --noheadings -o name").split() == ["vg-data2"]
-    sh(one, agent % ("data2", "stop"))
-    assert sh(one, "lvs --noheadings -o vg_tags,lv_tags,lv_active").split() == []
-
-
 def test_nfs_lock_outlives_the_crash_of_its_server(nodes, boot):
     one, two = nodes
     client = boot(8)

@@ -17,7 +17,7 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	s->tried.n = 0;
 	s->ran_complete = s->ran_complete || m->complete;
 	rg_start_failure_set(rg, s, s->owner, "");
-	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : "");
+	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : m->why);
 	rg_arm_dependents(rg, s);
 }
 

@@ -30,7 +30,8 @@
  * (placement), rg_request.c (admin), rg_shutdown.c (an end in order), rg_left.c (the
  * note of what is left alone), rg_lack.c (agents that a node does not have), rg_local.c (what this node must do),
  * rg_op.c and rg_check.c (running agents), rg_event.c (programs on events), rg_msg.c (bytes), rg_conf.c
- * (cluster.conf in force), rg_dump.c (people).
+ * (cluster.conf in force), rg_dump.c (people), rg_proto.c (what each protocol version adds), rg_search.c (guests that
+ * moved), rg_decision.c (disabled and frozen services), rg_contain.c (cgroups), rg_share.c (shared resources).
  */
 #ifndef RG_CORE_H
 #define RG_CORE_H

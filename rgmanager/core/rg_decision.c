@@ -63,7 +63,7 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_decision *d = &s->decision;
 
-	if ((!d->disabled.on && !d->frozen.on) || rg_state_active(s->state) || s->state == RG_FAILED || s->moving)
+	if (rg_state_active(s->state) || s->state == RG_FAILED || s->moving || (!d->disabled.on && !d->frozen.on))
 		return false;
 	if (d->disabled.on && s->state != RG_DISABLED) {
 		s->armed = false;

@@ -343,6 +343,9 @@ void rg_op_end(struct rg *rg, struct rg_svc *s)
 	case RG_OP_START:
 		l->restarts.max = s->policy ? s->policy->max_restarts : 0;
 		l->restarts.expire_s = s->policy ? s->policy->restart_expire_s : 0;
+		if (!op->failed && (*l->lack || *l->fault))
+			snprintf(op->why, sizeof(op->why), "it runs without a resource: %s%.150s", *l->lack ? "its node " : "",
+				*l->lack ? l->lack : l->fault);
 		if (result)
 			send_result(rg, s, op->failed ? RG_O_START_FAILED : RG_O_STARTED, op->why);
 		break;

@@ -331,6 +331,8 @@ static bool name_it(struct build *b, struct rg_inst *i)
 
 static bool may_be_shared(const struct rg_meta *m, const char *param)
 {
+	if (!strcmp(m->type, RG_OCF_ELEMENT))
+		return false;
 	return !strcmp(param, "mountpoint") || (!strcmp(m->type, "clusterfs") && !strcmp(param, "device"));
 }
 
@@ -398,6 +400,14 @@ static const struct rg_meta *find_meta(struct build *b, const struct clu_node *x
 	return NULL;
 }
 
+/* Another type may have a parameter of this name, or inherit it, and mount nothing. */
+static const char *own_mountpoint(const struct rg_inst *i)
+{
+	const struct rg_meta_param *p = rg_meta_param(i->meta, "mountpoint");
+
+	return p && p->single && strcmp(i->meta->type, RG_OCF_ELEMENT) != 0 ? i->values[p - i->meta->params].value : NULL;
+}
+
 static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const struct clu_node *x)
 {
 	const char *ref = clu_node_attr(x, "ref");
@@ -432,7 +442,7 @@ static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const 
 	if (!fill_values(b, i, def) || !copy_actions(b, i, def) || !name_it(b, i))
 		return inst_free(i);
 	find_checks(i);
-	i->mountpoint = rg_inst_value(i, "mountpoint");
+	i->mountpoint = own_mountpoint(i);
 	if (too_many(b, i)) {
 		left_out(b, x, "max references exceeded for resource \"", i->key, "\"; it is left out here");
 		plain(b, "Warning: Max references exceeded for resource", m->params[0].name, m->type, "");

@@ -33,7 +33,7 @@ struct rg_inst {
 	const struct rg_meta *meta;
 	struct rg_inst *parent, *child, *next;	/* children in tree order */
 	char *key;		/* TYPE:FIRST-PARAMETER: identity, and what agents and people see */
-	const char *mountpoint;	/* the value of that parameter; NULL: it has none */
+	const char *mountpoint;	/* of a file system; else NULL */
 	uint32_t key_hash;	/* most keys differ in it: they are compared for all resources with each program that runs */
 	struct rg_value *values;	/* one per parameter of meta, in its order */
 	struct rg_meta_action *actions;	/* metadata with the overrides of <action> */

@@ -131,6 +131,8 @@ static int finish(const Hawser__RgAnswer *a, const struct verb *v, const char *s
 	fflush(stdout);
 	if (a->code != RG_ESUCCESS && a->code != RG_ERUN && *a->why)
 		fprintf(stderr, "clusvcadm: %s\n", a->why);
+	else if (a->code == RG_ESUCCESS && *a->why && (moved || v->letter == 'R'))
+		fprintf(stderr, "clusvcadm: warning: %s\n", a->why);
 	return a->code == RG_ERUN ? 0 : a->code & 0xff;
 }
 

@@ -233,15 +233,21 @@ static bool is_in_the_middle(const struct rg_op *op)
 	return (op->kind == RG_OP_DELTA || op->kind == RG_OP_SUBTREE) && op->at > 0;
 }
 
-/* S7: a frozen service is not started anywhere: an operator wants it left alone. */
+/* S7: a frozen or disabled service is not started anywhere: an operator wants it left alone. */
 void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t child)
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->local.op.child == child && rg->svcs[i]->flags & RG_FLAG_FROZEN &&
-			!is_in_the_middle(&rg->svcs[i]->local.op))
-			sim_fail(w, "S7: %s is frozen, and node %u starts it", rg->svcs[i]->name, node);
+	for (unsigned i = 0; i < rg->n_svcs; i++) {
+		const struct rg_svc *s = rg->svcs[i];
+
+		if (s->local.op.child != child || is_in_the_middle(&s->local.op))
+			continue;
+		if (s->flags & RG_FLAG_FROZEN)
+			sim_fail(w, "S7: %s is frozen, and node %u starts it", s->name, node);
+		if (s->decision.disabled.on && s->state == RG_STARTING)
+			sim_fail(w, "S7: %s is disabled, and node %u starts it", s->name, node);
+	}
 }
 
 /* S7: no service starts on a drained node, once all members speak a version that knows of it. */

@@ -207,4 +207,12 @@ expect 0 '"n1" has no nodeid in its <clusternode>: "ccs_tool addnodeids"' ./rg_t
 expect 0 '"n9" is no cluster node' ./rg_test "$tmp/agents" test "$tmp/old"
 expect 3 'fence_ack_manual NODE' ./ccs_config_validate "$tmp/old"
 [ -e /usr/sbin/fence_xvm ] || expect 3 'install the package fence-virt' ./ccs_config_validate "$tmp/old"
+expect 1 'reason goes with -d or -Z only' ./clusvcadm -e web --reason why
+expect 1 'of 200 bytes at most' ./clusvcadm -d web --reason "$(printf '%0201d' 0)"
+
+# Rules ask rg_has(): no other file compares protocol versions.
+if grep -rl --include='*.c' group_version "${srcdir:-.}/rgmanager" | grep -v '/rg_proto\.c$'; then
+	echo "FAILED: these files read the group's protocol version"
+	status=1
+fi
 exit $status

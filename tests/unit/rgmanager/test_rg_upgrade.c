@@ -111,6 +111,7 @@ static void a_service_runs_without_an_agent_that_no_member_has(void **state)
 		assert_true(w_active(w, owner, "script:web"));
 		assert_int_equal(w_told(w, owner, WEB)->flags, RG_FLAG_PARTIAL);
 		assert_non_null(strstr(w_told(w, owner, WEB)->wait, "has no such agent"));
+		assert_string_equal(w_told(w, 2, WEB)->why, "it runs without a resource: its node has no such agent");
 		w->proto = RG_PROTO_MAX;
 		w_ends(w, owner);
 		owner = w_svc(w, 2, WEB)->owner;

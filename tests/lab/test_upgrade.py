@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A cluster is upgraded from each release node by node, with a crash, a split or a hang at each stage.
+
+It runs with HAWSER_VM_ROUNDS set. HAWSER_RELEASES names a folder with COMMIT/build/stage of each release (default:
+build/releases); what is missing there is built from git. SEED chooses the faults.
+"""
+import os
+import random
+import signal
+import subprocess
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
+from hawserlab.lab_lab import TOP
+
+pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clusvcadm"),
+              pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="long: set HAWSER_VM_ROUNDS")]
+
+# Per release: a resource whose agent is on no node, if that release ran the rest of such a service.
+RELEASES = {"885a946": '<oradg name="x"/>', "cbf176f": ""}
+INSTALLED = "/etc/hawser-installed"  # on each node's disk: a link to the installation that it boots
+RUNNING = ("a", "b", "c")
+BUILD = """git -C "$0" archive "$1" | tar x && autoreconf -fi && mkdir -p build && cd build &&
+../configure --prefix="$PWD/stage" --sysconfdir=/etc --localstatedir=/var --runstatedir=/run && make -j2 install"""
+
+
+def stage_of(commit):
+    tree = os.path.join(os.environ.get("HAWSER_RELEASES", TOP + "/build/releases"), commit)
+    if not os.path.exists(tree + "/build/stage/sbin/rgmanager"):
+        if subprocess.run(["git", "-C", TOP, "cat-file", "-e", commit], check=False).returncode:
+            pytest.skip("the git history lacks " + commit)
+        os.makedirs(tree, exist_ok=True)
+        subprocess.run(["sh", "-c", BUILD, TOP, commit], cwd=tree, check=True, timeout=1800, stdout=subprocess.DEVNULL)
+    return os.path.realpath(tree + "/build/stage")
+
+
+def install(node, stage):
+    os.symlink(stage, node.path(INSTALLED + ".new"))
+    os.replace(node.path(INSTALLED + ".new"), node.path(INSTALLED))
+
+
+@pytest.fixture(name="cluster", params=RELEASES)
+def released_cluster(request):
+    old, new = stage_of(request.param), os.path.realpath(lab_cluster.STAGE)
+    rm = "".join(lab_conf.script_service(name, "/etc/cluster/witness-" + name, interval=5)
+                 for name in RUNNING + ("off",)).replace("</service>", RELEASES[request.param] + "</service>", 1)
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=rm, token=3000), scripts=RUNNING + ("off",),
+                               stage=INSTALLED, show=[old, new], boot_delay=2)
+    with cluster.lab:
+        for node in cluster.lab.nodes:
+            install(node, old)
+        cluster.start()
+        yield cluster
+
+
+def owners(cluster):
+    """Service -> node, once all members agree and the witnesses confirm it."""
+    def agreed():
+        views = [cluster.status(node) for node in cluster.lab.nodes]
+        seen = [view and {name: (s.state, s.owner) for name, s in view.services.items()} for view in views]
+        real = {name: lab_witness.current(cluster.lab, name) for name in RUNNING}
+        if not seen[0] or any(other != seen[0] for other in seen):
+            return None
+        if all(len(on) == 1 and seen[0]["service:" + name] == ("started", on[0]) for name, on in real.items()):
+            return {name: on[0] for name, on in real.items()}
+        return None
+
+    cluster.wait_members(timeout=120)
+    found = wait_for(agreed, lambda: "all services to run; now:\n" + cluster.report(), every=0.3)
+    for name in RUNNING:
+        lab_witness.check_never_twice(cluster.lab, name)
+    return found
+
+
+def spares_other_nodes(cluster, node, action):
+    """Runs ACTION on NODE. Services on the other nodes are not stopped, and nobody else is fenced."""
+    def elsewhere():
+        return ({name: lab_witness.runs(cluster.lab, name) for name, on in before.items() if on != node.name},
+                [other.boots() for other in cluster.lab.nodes if other is not node])
+
+    before = owners(cluster)
+    untouched = elsewhere()
+    action(cluster, node)
+    owners(cluster)
+    assert elsewhere() == untouched, "%s of %s" % (action.__name__, node.name)
+
+
+def upgrade(cluster, node):
+    node.kill("rgmanager", signal.SIGTERM)
+    wait_for(lambda: not node.pids_of("rgmanager"), "rgmanager to end")
+    node.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
+    node.run("cman_tool", "leave", "-w", "-t", "60", timeout=70, check=True)
+    node.power_off()
+    install(node, os.path.realpath(lab_cluster.STAGE))
+    cluster.lab.boot(node)
+
+
+def until_fenced(node, fault):
+    boots = node.boots()
+    fault()
+    wait_for(lambda: node.boots() > boots, node.name + " to be fenced", timeout=60)
+
+
+def crash(cluster, node):
+    until_fenced(node, node.crash)
+
+
+def hang(cluster, node):
+    until_fenced(node, node.pause)
+
+
+def split(cluster, node):
+    until_fenced(node, lambda: cluster.lab.partition([node], [n for n in cluster.lab.nodes if n is not node]))
+    cluster.lab.heal()
+
+
+def spread(cluster, dice):
+    """One service on each node, asked for on any node."""
+    for name, node in zip(RUNNING, dice.sample(cluster.lab.nodes, 3)):
+        if owners(cluster)[name] != node.name:
+            dice.choice(cluster.lab.nodes).run("clusvcadm", "-r", name, "-m", node.name, timeout=30)
+
+
+def test_node_by_node_under_faults(cluster):
+    dice = random.Random(int(os.environ.get("SEED", "1")))
+    nodes = dice.sample(cluster.lab.nodes, 3)
+    faults = dice.sample([crash, hang, split], 3)
+    cluster.wait_service("service:off")
+    nodes[0].run("clusvcadm", "-d", "off", timeout=30, check=True)
+    stopped = lab_witness.runs(cluster.lab, "off")
+    for done, node in enumerate(nodes, 1):
+        spread(cluster, dice)
+        spares_other_nodes(cluster, node, upgrade)
+        # While versions are mixed, an upgraded node fails and then one of the release.
+        for victim in [dice.choice(nodes[:done]), dice.choice(nodes[done:])] if nodes[done:] else []:
+            spread(cluster, dice)
+            spares_other_nodes(cluster, victim, faults[0])
+            faults.append(faults.pop(0))
+    said = nodes[0].run("clusvcadm", "-d", "off", "--reason", "all nodes are new", timeout=30, check=True)
+    assert not said.err, "the newest rules are in force"
+    assert lab_witness.runs(cluster.lab, "off") == stopped

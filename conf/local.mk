@@ -3,6 +3,10 @@ dist_hawserdata_DATA += conf/cluster.rng conf/cluster.conf.sample conf/lvs.cf.sa
 samplesdir = $(hawserdatadir)/samples
 dist_samples_DATA = conf/samples/active-standby.conf conf/samples/mutual-takeover.conf conf/samples/n-plus-one.conf \
 	conf/samples/three-tiers.conf conf/samples/web-and-database.conf
+fencingsamplesdir = $(samplesdir)/fencing
+dist_fencingsamples_DATA = conf/samples/fencing/power-switch.conf conf/samples/fencing/switch-port.conf \
+	conf/samples/fencing/san-port.conf conf/samples/fencing/redfish.conf conf/samples/fencing/ilo.conf \
+	conf/samples/fencing/scsi.conf conf/samples/fencing/kdump.conf conf/samples/fencing/ups.conf
 TESTS += tests/cli/test_samples.sh
 EXTRA_DIST += tests/cli/test_samples.sh
 
@@ -11,7 +15,7 @@ completiondir = $(datadir)/bash-completion/completions
 dist_completion_DATA = conf/completion/hawser
 COMPLETED = dlm_tool cman_tool ccs_tool ccs_config_validate ccs_config_dump ccs_test fence_tool fence_node fence_ack_manual clustat \
 	clusvcadm lvsd lvsadm lvs_convert pulse rg_test qdiskd mkqdisk cmannotifyd cman_notify gnbd_serv gnbd_export gnbd_import gnbd_monitor \
-	clulog clufindhostname
+	fence_check clulog clufindhostname
 TESTS += tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh
 EXTRA_DIST += tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh \
 	tests/cli/test_settings.py tests/cli/test_layout.py tests/cli/test_check.py tests/cli/test_hawser_output.py

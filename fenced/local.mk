@@ -5,6 +5,7 @@ FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h \
 	fenced/core/fenced_prepare.c fenced/core/fenced_silence.h fenced/core/fenced_silence.c \
 	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c
 FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c fenced/core/fenced_lease.c
+FDOM_SOURCES += fenced/core/fenced_check.c fenced/core/fenced_describe.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
 libfdom_la_LIBADD = libclucore.la libproto.la
@@ -67,11 +68,27 @@ test_fenced_random_SOURCES = tests/unit/fenced/test_fenced_random.c $(FDOM_WORLD
 test_fenced_random_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_random_LDADD = libfdom.la $(CMOCKA_LIBS)
 
-sbin_PROGRAMS += fence_tool fence_node fence_ack_manual
+check_PROGRAMS += test_fenced_check
+TESTS += test_fenced_check
+test_fenced_check_SOURCES = tests/unit/fenced/test_fenced_check.c $(FDOM_WORLD)
+test_fenced_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_check_LDADD = libfdom.la $(CMOCKA_LIBS)
+
+noinst_LTLIBRARIES += libfencedprogram.la libfencelocal.la
+libfencedprogram_la_SOURCES = fenced/lib/fenced_program.h fenced/lib/fenced_program.c
+libfencelocal_la_SOURCES = fenced/tools/fence_local.h fenced/tools/fence_local.c
+libfencelocal_la_LIBADD = libfencedprogram.la libfencedask.la
+
+sbin_PROGRAMS += fence_tool fence_node fence_ack_manual fence_check
+fence_check_SOURCES = fenced/tools/fence_check.c
+fence_check_LDADD = libfencedask.la
 fence_tool_SOURCES = fenced/tools/fence_tool.c fenced/tools/fence_tool_ls.h fenced/tools/fence_tool_ls.c
-fence_tool_LDADD = libfencedask.la
+fence_tool_SOURCES += fenced/tools/fence_tool_verbs.h fenced/tools/fence_tool_plan.c fenced/tools/fence_tool_history.c \
+	fenced/tools/fence_tool_drill.c fenced/tools/fence_tool_drain.h fenced/tools/fence_tool_drain.c fenced/tools/fence_node_tell.c
+fence_tool_LDADD = libfencelocal.la
 fence_node_SOURCES = fenced/tools/fence_node.c fenced/tools/fence_node_tell.h fenced/tools/fence_node_tell.c
-fence_node_LDADD = libfdom.la libfencedask.la
+fence_node_SOURCES += fenced/tools/fence_node_quorum.h fenced/tools/fence_node_quorum.c
+fence_node_LDADD = libfencelocal.la
 fence_ack_manual_SOURCES = fenced/tools/fence_ack_manual.c
 fence_ack_manual_LDADD = libfencedask.la
 
@@ -102,13 +119,13 @@ test_fence_tool_ls_SOURCES = tests/unit/fenced/test_fence_tool_ls.c fenced/tools
 test_fence_tool_ls_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fence_tool_ls_LDADD = libproto.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 
-dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_manual.8
+dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_manual.8 man/fence_check.8
 
 sbin_PROGRAMS += fenced/fenced
 fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c
 fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c
 dist_man_MANS += man/fence_watchdog.8
-fenced_fenced_LDADD = libfdom.la libfencedask.la libcmanknet.la libclushell.la
+fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la
 
 check_PROGRAMS += test_libfenced
 TESTS += test_libfenced

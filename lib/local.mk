@@ -41,7 +41,7 @@ libcluclient_la_LIBADD = libclubase.la
 noinst_LTLIBRARIES += libcmanoutcome.la libfencedask.la
 libcmanoutcome_la_SOURCES = lib/ask/cman_outcome.h lib/ask/cman_outcome.c
 libcmanoutcome_la_LIBADD = libcluclient.la libproto.la
-libfencedask_la_SOURCES = lib/ask/fenced_ask.h lib/ask/fenced_ask.c
+libfencedask_la_SOURCES = lib/ask/fenced_ask.h lib/ask/fenced_ask.c lib/ask/fenced_report.h lib/ask/fenced_report.c
 libfencedask_la_LIBADD = libcluclient.la
 
 # The shell: loop, log, admin socket, corosync. Links only into daemons.

@@ -94,7 +94,7 @@ clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgma
 	rgmanager/tools/clustat_history.h rgmanager/tools/clustat_history.c \
 	rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
 clustat_SOURCES += rgmanager/tools/rg_members.h rgmanager/tools/rg_members.c
-clustat_LDADD = libcmanbase.la librgcore.la libcluclient.la $(JANSSON_LIBS)
+clustat_LDADD = libcmanbase.la librgcore.la libfencedask.la $(JANSSON_LIBS)
 clusvcadm_SOURCES = rgmanager/tools/clusvcadm.c rgmanager/tools/clusvcadm_why.h rgmanager/tools/clusvcadm_why.c \
 	rgmanager/tools/clusvcadm_run.h rgmanager/tools/clusvcadm_run.c rgmanager/tools/clusvcadm_drain.h rgmanager/tools/clusvcadm_drain.c \
 	rgmanager/tools/clusvcadm_dry.h rgmanager/tools/clusvcadm_dry.c rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c

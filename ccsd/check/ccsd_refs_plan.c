@@ -129,12 +129,14 @@ static void check_other_supplies(struct ccsd_refs *r, const struct fence_plan *p
 static void check_methods(struct ccsd_refs *r, const struct clu_node *node, const struct fence_plan *p)
 {
 	unsigned cuts = 0;
+	bool has_other;
 
 	for (const struct fence_method *m = p->methods; m < p->methods + p->n_methods; m++)
 		cuts |= m->error ? 0 : m->cuts;
+	has_other = cuts & ~(unsigned)FENCE_CUTS_KDUMP;
 	for (const struct fence_method *m = p->methods; m < p->methods + p->n_methods; m++) {
 		if (*m->flaw) {
-			found(r, cuts & ~(unsigned)FENCE_CUTS_KDUMP ? CCSD_WARNING : r->refuse, "cannot-fence", m, m->xml, m->flaw);
+			found(r, has_other ? CCSD_WARNING : r->refuse, "cannot-fence", m, m->xml, m->flaw);
 			continue;
 		}
 		for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++) {

@@ -293,6 +293,9 @@ void fdom_on_message(struct fdom *d, const struct clu_message *msg)
 	case HAWSER__FDOM_KIND__FDOM_HISTORY:
 		on_history(d, msg->from, m);
 		break;
+	case HAWSER__FDOM_KIND__FDOM_CHECK:
+		fdom_on_check(d, msg->from, m);
+		break;
 	case HAWSER__FDOM_KIND__FDOM_YIELD:
 		on_yield(d, msg->from);
 		break;

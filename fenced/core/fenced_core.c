@@ -12,6 +12,7 @@
 
 #define POST_JOIN_DELAY_S 6
 #define MAX_DELAY_S 86400
+#define MAX_CHECK_S 2678400
 /*
  * While agents run, or a word is waited for, or where quorum may come without another node, we wake at least this often,
  * only to notice that we hung.
@@ -42,6 +43,7 @@ struct fdom *fdom_free(struct fdom *d)
 	if (!d)
 		return NULL;
 	fdom_runs_free(d);
+	fdom_check_free(d);
 	clu_conf_unref(d->conf);
 	free(d);
 	return NULL;
@@ -137,7 +139,7 @@ uint32_t fdom_resolve(const struct fdom *d, const char *name)
 /* What <fence_daemon> says; the command line wins. */
 struct daemon_conf {
 	int64_t post_join_delay, post_fail_delay;
-	uint32_t agent_timeout;
+	uint32_t agent_timeout, check_interval;
 	bool clean_start, skip_undefined;
 	const char *agent_path;
 	uint32_t two_node_delay;
@@ -157,6 +159,8 @@ static const struct clu_opt daemon_opts[] = {
 	{ "agent_timeout", CLU_OPT_UINT, 1, MAX_DELAY_S, "60", NULL,
 		offsetof(struct daemon_conf, agent_timeout), true,
 		"seconds after which a fence agent counts as failed" },
+	{ "check_interval", CLU_OPT_UINT, 0, MAX_CHECK_S, "3600", NULL,
+		offsetof(struct daemon_conf, check_interval), true, "seconds between two runs of fence_check; 0 for never" },
 	{ "clean_start", CLU_OPT_BOOL, 0, 0, "0", NULL,
 		offsetof(struct daemon_conf, clean_start), true, "no startup fencing" },
 	{ "skip_undefined", CLU_OPT_BOOL, 0, 0, "0", NULL,
@@ -207,6 +211,8 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	d->clean_start = d->opt.clean_start || v.clean_start;
 	d->skip_undefined = d->opt.skip_undefined || v.skip_undefined;
 	d->agent_path = *v.agent_path ? v.agent_path : NULL;
+	fdom_describe_begin(d);
+	fdom_check_config(d, v.check_interval);
 	d->disk = clu_node_child(clu_conf_root(d->conf), "quorumd") || clu_node_child(clu_conf_root(d->conf), "qdevice");
 	d->pair.on = is_two_node(clu_conf_root(d->conf));
 	d->pair.delay_s = v.two_node_delay;
@@ -389,6 +395,8 @@ static uint64_t fdom_deadline(const void *core)
 		    due < first && !n->v.begun && !fdom_run_of((struct fdom *)d, n->nodeid))
 			first = due;
 	}
+	if (d->check.due_ms && d->check.due_ms < first)
+		first = d->check.due_ms;
 	if (pulse && first > d->now_ms + PULSE_MS)
 		first = d->now_ms + PULSE_MS;
 	if (pulse && d->distrust_until_ms > d->now_ms && first > d->distrust_until_ms)
@@ -427,6 +435,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	case CLU_EV_VIEW:
 		fdom_on_view(d, &ev->u.view);
 		fdom_storage_view(d);
+		fdom_check_view(d, &ev->u.view);
 		fdom_runs_again(d);
 		break;
 	case CLU_EV_QUORUM:

@@ -41,6 +41,9 @@ struct fdom_options {
 	int (*find_agent)(const char *name, const char *prefer, char *ret, unsigned size);
 	/* Does this program obey --gated (fenced_prepare.c)? NULL: none does. */
 	bool (*can_prepare)(const char *path);
+	/* May this program be asked for its metadata (fenced_describe.c)? NULL: none may. */
+	bool (*has_metadata)(const char *path);
+	bool no_scheduled_check;	/* for rg_test, which shows failures only */
 };
 
 enum fdom_device {

@@ -237,6 +237,7 @@ void fdom_news_reply(struct fdom *d, uint64_t client, int error, const char *why
 	struct news w;
 
 	news_fill(d, &w, why);
+	w.n.check = d->check.report;
 	clu_out_reply_pb(d->out, client, error, &w.n.base);
 }
 

@@ -139,6 +139,20 @@ struct fdom_prepared {
 	uint64_t until_ms;	/* the agent is dismissed then; CLU_NEVER: it was, and has not ended yet */
 };
 
+/* The agent of unknown kind that prints its metadata. */
+struct fdom_describe {
+	const struct clu_node *next;	/* <fencedevice> in conf; NULL: all were asked */
+	uint64_t child;
+	char agent[FENCE_AGENT_NAME_SIZE];
+};
+
+struct fdom_check {
+	uint32_t interval_s;
+	uint64_t due_ms;		/* 0 = never */
+	struct fdom_check_run *run;	/* NULL: none is under way */
+	Hawser__FencedCheck *report;	/* the last one, of any member; NULL: none yet */
+};
+
 struct fdom_pending {
 	uint64_t token, client;
 };
@@ -234,6 +248,8 @@ struct fdom {
 	uint32_t agent_timeout_s;
 	const char *agent_path;	/* in conf */
 	struct fence_catalog catalog;
+	struct fdom_describe describe;
+	struct fdom_check check;
 	bool clean_start, skip_undefined;
 	struct fdom_run runs[FDOM_MAX_NODES];
 	uint32_t silent[CLU_MAX_NODES];		/* a sign, never a reason to fence */
@@ -370,6 +386,22 @@ uint64_t fdom_prepared_open(struct fdom *d, const struct fdom_run *r);	/* the id
 bool fdom_prepared_ended(struct fdom *d, const struct clu_child_end *c);	/* false: none of ours */
 void fdom_prepared_dismiss(struct fdom *d, bool all);	/* all, or those whose time is over */
 uint64_t fdom_prepared_deadline(const struct fdom *d);
+
+/* fenced_describe.c */
+void fdom_describe_begin(struct fdom *d);	/* d->conf is new */
+bool fdom_describe_ended(struct fdom *d, const struct clu_child_end *c);	/* false: none of ours */
+bool fdom_describe_awaited(const struct fdom *d, const struct fence_plan *p);	/* metadata on their way may change it */
+
+/* fenced_check.c */
+void fdom_check_config(struct fdom *d, uint32_t interval_s);
+void fdom_check_request(struct fdom *d, uint64_t client, bool force);
+void fdom_check_client_gone(struct fdom *d, uint64_t client);
+void fdom_check_view(struct fdom *d, const struct clu_view *v);
+void fdom_on_check(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+bool fdom_check_ended(struct fdom *d, const struct clu_child_end *c);	/* false: none of ours */
+bool fdom_check_uses(const struct fdom *d, const struct fence_step *s);	/* the device of s, at this moment */
+void fdom_check_progress(struct fdom *d);
+void fdom_check_free(struct fdom *d);
 
 /* fenced_restore.c */
 void fdom_restore_begin(struct fdom_run *r);	/* r->method has fenced the victim */

@@ -33,6 +33,7 @@ void fdom_client_gone(struct fdom *d, uint64_t client)
 {
 	fdom_hold_gone(d, client);
 	fdom_storage_gone(d, client);
+	fdom_check_client_gone(d, client);
 	for (unsigned i = 0; i < FDOM_MAX_PENDING; i++)
 		if (d->pending[i].token && d->pending[i].client == client)
 			d->pending[i].token = 0;
@@ -198,6 +199,8 @@ void fdom_on_request(struct fdom *d, const struct clu_request *r)
 		fdom_storage_report(d, r->client, q);
 	else if (!strcmp(q->verb, "services"))
 		fdom_services_report(d, r->client, q->services);
+	else if (!strcmp(q->verb, "check") || !strcmp(q->verb, "check-force"))
+		fdom_check_request(d, r->client, strcmp(q->verb, "check") != 0);
 	else if (!strcmp(q->verb, "victim"))
 		about_node(d, r, q, HAWSER__FDOM_KIND__FDOM_VICTIM);
 	else if (!strcmp(q->verb, "external"))

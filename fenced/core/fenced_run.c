@@ -122,7 +122,7 @@ bool fdom_device_in_use(const struct fdom *d, const struct fence_step *s)
 	for (const struct fdom_run *r = d->runs; s->channel && r < d->runs + FDOM_MAX_NODES; r++)
 		if (r->used && (r->restoring ? fdom_restore_uses(r, s) : r->child && run_step(r)->channel == s->channel))
 			return true;
-	return false;
+	return fdom_check_uses(d, s);
 }
 
 static bool run_is_blocked(const struct fdom *d, const struct fdom_run *r)
@@ -326,7 +326,8 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 	char text[FDOM_TEXT];
 
 	if (!r) {
-		if (!fdom_restore_ended(d, c, ok) && !fdom_prepared_ended(d, c))
+		if (!fdom_restore_ended(d, c, ok) && !fdom_prepared_ended(d, c) && !fdom_check_ended(d, c) &&
+		    !fdom_describe_ended(d, c))
 			d->ignored++;
 		return;
 	}
@@ -413,7 +414,7 @@ static void run_start(struct fdom *d, struct fdom_node *n)
 		d->error = e;
 		return;
 	}
-	if (plan && device_busy(d, plan)) {
+	if (plan && (device_busy(d, plan) || fdom_describe_awaited(d, plan))) {
 		fence_plan_free(plan);
 		return;
 	}
@@ -468,6 +469,7 @@ static void runs_start_due(struct fdom *d)
 
 void fdom_runs_start(struct fdom *d)
 {
+	fdom_check_progress(d);
 	runs_proceed(d);
 	runs_start_due(d);
 	fdom_restore_progress(d);

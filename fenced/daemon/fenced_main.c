@@ -9,6 +9,7 @@
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "fenced_core.h"
+#include "fenced_program.h"
 #include "fenced_watch.h"
 #include "fenced_watchdog.h"
 
@@ -113,6 +114,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	options.boot = read_boot();
 	options.find_agent = find_agent;
 	options.can_prepare = can_prepare;
+	options.has_metadata = fenced_program_has_metadata;
 	d = fdom_new(&options);
 	if (!d)
 		*why = "out of memory";

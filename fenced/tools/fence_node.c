@@ -4,7 +4,7 @@
 
 #include <errno.h>
 #include <getopt.h>
-#include <qb/qbloop.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -13,30 +13,14 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "ccsd.pb-c.h"
-#include "clu_child.h"
-#include "clu_client.h"
-#include "clu_conf.h"
-#include "clu_fence_reason.h"
-#include "clu_opt.h"
-#include "clu_path.h"
 #include "clu_secret.h"
 #include "clu_stdout.h"
+#include "fence_local.h"
+#include "fence_node_quorum.h"
 #include "fence_node_tell.h"
 #include "fenced_ask.h"
 
-/* What <fence_daemon> says of all agents; strings point into the document. */
-struct agents {
-	uint32_t timeout_s;
-	const char *path;
-};
-
-static const struct clu_opt agents_opts[] = {
-	{ "agent_timeout", CLU_OPT_UINT, 1, 86400, "60", NULL, offsetof(struct agents, timeout_s), true,
-		"seconds after which a fence agent counts as failed" },
-	{ "agent_path", CLU_OPT_STRING, 0, 0, "", NULL, offsetof(struct agents, path), true,
-		"directories, separated by colons, that are searched first for fence agents" },
-};
+#define UNFENCE_WAIT_S 20
 
 struct fence_node {
 	enum fence_plan_kind kind;
@@ -44,52 +28,13 @@ struct fence_node {
 	const char *node;
 	unsigned verbose;
 	bool tell;		/* fenced */
-	struct agents agents;
+	long wait_s;		/* for quorum */
+	bool force;		/* unfence without it */
 	unsigned only_method;	/* from 1, 0 = all */
-	qb_loop_t *loop;
-	struct clu_children *children;
-	struct clu_child_end end;	/* of the last agent; tail is not kept */
-	const struct fence_step *step;
-	char tail[512];
+	struct fence_local local;
 	uint64_t begun_ms;	/* of the last method, and its power devices */
 	char power[128];
 };
-
-static void on_end(void *ctx, const struct clu_child_end *e)
-{
-	struct fence_node *f = ctx;
-
-	f->end = *e;
-	fence_error_line(f->step, e->tail, f->tail, sizeof(f->tail));
-	if (!*f->tail || e->timed_out || e->term_signal || f->step->if_failed)
-		fence_reason(f->step, e, f->tail, sizeof(f->tail));
-	qb_loop_stop(f->loop);
-}
-
-/* The configuration in force, else (ccsd does not answer) the file of this node. */
-static int load_conf(struct clu_conf **ret, struct clu_buf *errs)
-{
-	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
-	ProtobufCMessage *ans = NULL;
-	int r;
-
-	q.verb = (char *)"get";
-	q.force = true;
-	r = clu_client_once_pb("ccsd", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__ccsd_answer__descriptor, &ans);
-	if (r == 0 && ans) {
-		const Hawser__CcsdAnswer *a = (const Hawser__CcsdAnswer *)ans;
-
-		r = clu_conf_parse(a->document.data, a->document.len, "cluster.conf", ret, errs);
-	} else {
-		r = clu_conf_load(clu_path(CLU_PATH_CONF), ret, errs);
-		if (r == 0)
-			fprintf(stderr, "fence_node: ccsd does not answer; taking %s of this node\n",
-				clu_path(CLU_PATH_CONF));
-	}
-	if (ans)
-		protobuf_c_message_free_unpacked(ans, NULL);
-	return r;
-}
 
 static void say_args(const struct fence_step *s)
 {
@@ -108,52 +53,73 @@ static void say_args(const struct fence_step *s)
 
 static void say(const struct fence_node *f, unsigned method, const struct fence_step *s, enum fence_error e)
 {
+	bool ok = e == FE_AGENT_SUCCESS || e == FE_STATUS_ON || e == FE_STATUS_OFF;
 	bool loud = f->verbose || (f->kind == FENCE_PLAN_STATUS && e == FE_STATUS_ERROR);
 
-	syslog(e == FE_AGENT_SUCCESS || e == FE_STATUS_ON || e == FE_STATUS_OFF ? LOG_INFO : LOG_ERR,
+	syslog(ok ? LOG_INFO : LOG_ERR,
 		"%s %s dev %u.%u agent %s result: %s", f->word, f->node, method, s ? s->number : 0,
 		s && s->agent ? s->agent : "none", fence_error_text(e));
-	if (!loud)
-		return;
-	fprintf(stderr, "%s %s dev %u.%u agent %s result: %s\n", f->word, f->node, method, s ? s->number : 0,
-		s && s->agent ? s->agent : "none", fence_error_text(e));
-	if (f->verbose && (e == FE_AGENT_ERROR || e == FE_STATUS_ERROR) && *f->tail)
-		fprintf(stderr, "agent said: %s\n", f->tail);
+	if (loud)
+		fprintf(stderr, "%s %s dev %u.%u agent %s result: %s\n", f->word, f->node, method, s ? s->number : 0,
+			s && s->agent ? s->agent : "none", fence_error_text(e));
+	if (!ok && s && loud)
+		fprintf(stderr, "agent said: %s\n", f->local.reason);
+	else if (!ok && s)
+		fprintf(stderr, "fence_node: %s of %s: %s\n", s->action ? s->action : f->word, s->label, f->local.reason);
 	if (f->verbose > 1 && s && s->input)
 		say_args(s);
 }
 
 static enum fence_error run_step(struct fence_node *f, const struct fence_step *s)
 {
-	char path[4096];
-	const char *argv[] = { path, NULL }, *env[] = { NULL };
-	struct clu_run run = { .id = 1, .argv = argv, .env = env, .input = s->input, .input_len = s->input_len,
-		.deadline_ms = s->deadline_ms };
+	enum fence_error e = fence_local_run(&f->local, s);
 
-	f->tail[0] = '\0';
-	f->step = s;
-	if (s->error)
-		return s->error;
-	if (clu_path_agent("fence", s->agent, *f->agents.path ? f->agents.path : NULL, path, sizeof(path)) < 0) {
-		snprintf(f->tail, sizeof(f->tail), "no such fence agent on this node");
-		return FE_AGENT_FORK;
+	if (f->kind != FENCE_PLAN_STATUS || (e != FE_AGENT_SUCCESS && e != FE_AGENT_ERROR))
+		return e;
+	if (strcmp(s->action, "status"))
+		return e == FE_AGENT_SUCCESS ? e : FE_STATUS_ERROR;
+	return e == FE_AGENT_SUCCESS ? FE_STATUS_ON : f->local.end.exit_code == 2 ? FE_STATUS_OFF : FE_STATUS_ERROR;
+}
+
+/* A method that cannot reach its end switches nothing. */
+static bool can_run(struct fence_node *f, unsigned m, const struct fence_method *method)
+{
+	char path[PATH_MAX];
+
+	for (const struct fence_step *s = method->steps; s < method->steps + method->n_steps && !s->restore; s++) {
+		if (!fence_local_find(&f->local, s, path, sizeof(path))) {
+			say(f, m, s, s->error ? s->error : FE_AGENT_FORK);
+			return false;
+		}
 	}
-	clu_children_run(f->children, &run);
-	qb_loop_run(f->loop);
-	if (f->end.start_error)
-		return FE_AGENT_FORK;
-	if (f->kind == FENCE_PLAN_STATUS && !strcmp(s->action, "monitor"))
-		return fence_exited_with(&f->end, 0) ? FE_AGENT_SUCCESS : FE_STATUS_ERROR;
-	if (f->kind == FENCE_PLAN_STATUS)
-		return f->end.exit_code == 0 ? FE_STATUS_ON : f->end.exit_code == 2 ? FE_STATUS_OFF : FE_STATUS_ERROR;
-	return f->end.exit_code == 0 && !f->end.timed_out ? FE_AGENT_SUCCESS : FE_AGENT_ERROR;
+	return true;
+}
+
+static void restore(struct fence_node *f, const struct fence_plan *p, unsigned winner)
+{
+	const struct fence_step *steps[FENCE_MAX_DEVICES];
+	unsigned n = fence_plan_restores(p, winner, steps);
+
+	for (unsigned i = 0; i < n; i++)
+		say(f, winner, steps[i], run_step(f, steps[i]));
+}
+
+static void name_switched(const struct fence_node *f, unsigned m, const struct fence_method *method)
+{
+	char off[256];
+
+	fence_method_switched(method, off, sizeof(off));
+	if (!*off)
+		return;
+	fprintf(stderr, "fence_node: method %u of %s failed half-way, and has switched off: %s\n", m + 1, f->node, off);
+	syslog(LOG_WARNING, "method %u of %s failed half-way, and has switched off: %s", m + 1, f->node, off);
 }
 
 /* Methods in order until one succeeds with all its devices. 0, 1 failed. */
 static int do_fence(struct fence_node *f, const struct fence_plan *p)
 {
 	for (unsigned m = 0; m < p->n_methods; m++) {
-		const struct fence_method *method = &p->methods[m];
+		struct fence_method *method = &p->methods[m];
 		bool ok = !method->error;
 
 		if (f->only_method && f->only_method != m + 1)
@@ -164,14 +130,19 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			fprintf(stderr, "fence_node: method %u of %s is not run: %s\n", m + 1, f->node, method->flaw);
 		f->begun_ms = fenced_ask_now_ms();
 		fence_method_power(method, f->power, sizeof(f->power));
-		for (unsigned i = 0; i < method->n_steps && ok; i++) {
+		ok = ok && can_run(f, m, method);
+		for (unsigned i = 0; ok && i < method->n_steps && !method->steps[i].restore; i++) {
 			enum fence_error e = run_step(f, &method->steps[i]);
 
 			say(f, m, &method->steps[i], e);
-			ok = e == FE_AGENT_SUCCESS || method->steps[i].restore;
+			ok = e == FE_AGENT_SUCCESS;
+			method->n_done += ok;
 		}
-		if (ok)
+		if (ok) {
+			restore(f, p, m);
 			return 0;
+		}
+		name_switched(f, m, method);
 	}
 	return 1;
 }
@@ -202,8 +173,11 @@ static int do_status(struct fence_node *f, const struct fence_plan *p, bool *ret
 		if (f->only_method && f->only_method != m + 1)
 			continue;
 		for (unsigned i = 0; i < p->methods[m].n_steps; i++) {
-			enum fence_error e = run_step(f, &p->methods[m].steps[i]);
+			enum fence_error e;
 
+			if (p->methods[m].steps[i].traits.kind == FENCE_AGENT_WATCHDOG)
+				continue;
+			e = run_step(f, &p->methods[m].steps[i]);
 			say(f, m, &p->methods[m].steps[i], e);
 			*ret_on |= e == FE_STATUS_ON;
 			if (e != FE_STATUS_ON && e != FE_STATUS_OFF && e != FE_AGENT_SUCCESS)
@@ -237,6 +211,33 @@ static void tell_fenced(const struct fence_node *f)
 	clu_buf_free(&errs);
 }
 
+static bool registers_a_key(const struct fence_plan *p)
+{
+	for (unsigned m = 0; m < p->n_methods; m++)
+		for (unsigned i = 0; i < p->methods[m].n_steps; i++)
+			if (p->methods[m].steps[i].traits.flags & FENCE_RESERVATION)
+				return true;
+	return false;
+}
+
+/* Where no fenced runs, the operator who names a node decides. */
+static bool may_unfence(const struct fence_node *f, const struct fence_plan *p)
+{
+	uint32_t self = 0, nodeid = clu_conf_node_id(f->local.conf, f->node);
+	struct clu_buf why = CLU_BUF_INIT;
+	int r = f->force ? 0 : fence_node_own_id(0, &self, &why);
+	bool may = f->force || r == -ECONNREFUSED;
+
+	if (!may && r == 0 && self != nodeid && registers_a_key(p))
+		clu_buf_printf(&why, "a node registers its key by itself; run fence_node -U on %s", f->node);
+	else if (!may)
+		may = fence_node_await_quorum(nodeid, f->wait_s, &why) == 0;
+	if (!may)
+		fprintf(stderr, "fence_node: %s is not unfenced: %s\n", f->node, clu_buf_text(&why));
+	clu_buf_free(&why);
+	return may;
+}
+
 static int act(struct fence_node *f, const struct fence_plan *p)
 {
 	bool on = false;
@@ -255,7 +256,7 @@ static int act(struct fence_node *f, const struct fence_plan *p)
 			tell_fenced(f);
 		return r;
 	case FENCE_PLAN_UNFENCE:
-		r = do_unfence(f, p);
+		r = may_unfence(f, p) ? do_unfence(f, p) : 1;
 		verdict(f, r ? LOG_ERR : LOG_NOTICE, "%s", r ? "failed" : "success");
 		return r;
 	case FENCE_PLAN_STATUS:
@@ -273,6 +274,8 @@ static const struct option longopts[] = {
 	{ "verbose", no_argument, NULL, 'v' },
 	{ "external", required_argument, NULL, 'e' },
 	{ "method", required_argument, NULL, 'm' },
+	{ "wait", required_argument, NULL, 'w' },
+	{ "force", no_argument, NULL, 'F' },
 	{ "help", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
 	{ NULL, 0, NULL, 0 },
@@ -280,87 +283,87 @@ static const struct option longopts[] = {
 
 static void usage(void)
 {
-	printf("Usage: fence_node [-U | -S] [-v] [-e 0|1] [-m NUMBER] NODE\n\n"
+	printf("Usage: fence_node [-U | -S] [-v] [-e 0|1] [-m NUMBER] [-w SECONDS] NODE\n\n"
 		"Fences NODE now with its methods in cluster.conf, in order, from this node.\n\n"
 		"  -U, --unfence      run the unfence devices instead (NODE: this node if not given)\n"
 		"  -S, --status       ask all devices for the power state\n"
 		"  -m, --method N     only the N-th method, from 1\n"
 		"  -v, --verbose      show every device's result; twice: also its arguments\n"
 		"  -e, --external N   0: do not tell the fence domain (1)\n"
+		"  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
+		"      --force        -U: unfence without quorum\n"
 		"  -h, --help         this text\n"
 		"  -V, --version      version\n\n"
 		"Exit: 0 success, 1 failed, 2 nothing configured\n");
 }
 
-/* Full name, else the short one. The result points into conf. */
-static const char *find_node(struct clu_conf *conf, const char *given)
+static bool any_node_unfences(struct fence_local *l)
 {
 	struct clu_conf_node nodes[CLU_MAX_NODES];
-	unsigned n = clu_conf_nodes(conf, nodes, CLU_MAX_NODES);
-	size_t len = strcspn(given, ".");
+	unsigned n = clu_conf_nodes(l->conf, nodes, CLU_MAX_NODES);
+	bool any = false;
 
-	if (n > CLU_MAX_NODES)
-		n = CLU_MAX_NODES;
-	for (unsigned i = 0; i < n; i++)
-		if (!strcmp(nodes[i].name, given))
-			return nodes[i].name;
-	for (unsigned i = 0; i < n; i++)
-		if (strcspn(nodes[i].name, ".") == len && !strncmp(nodes[i].name, given, len))
-			return nodes[i].name;
-	return NULL;
+	for (unsigned i = 0; i < n && !any; i++) {
+		struct fence_plan *p = NULL;
+
+		any = *nodes[i].name && (fence_local_plan(l, nodes[i].name, FENCE_PLAN_UNFENCE, &p) < 0 || p->n_methods);
+		fence_plan_free(p);
+	}
+	return any;
 }
 
+/* The name in the cluster need not be the host's. Sets f->node and returns 0, or the exit code. */
+static int find_self(struct fence_node *f, const char *host)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	bool needed = any_node_unfences(&f->local);
+	uint32_t self;
+
+	if (fence_node_own_id(needed && !f->force ? f->wait_s : 0, &self, &why) == 0)
+		f->node = clu_conf_node_name(f->local.conf, self);
+	else if (needed && f->force)
+		f->node = fence_local_node(&f->local, host);
+	if (!f->node && needed)
+		fprintf(stderr, "fence_node: this node's name in the cluster is not known: %s\n",
+			why.len ? clu_buf_text(&why) : "its node id is not in cluster.conf");
+	clu_buf_free(&why);
+	if (f->node)
+		return 0;
+	f->node = host;
+	verdict(f, needed ? LOG_ERR : LOG_INFO, "%s", needed ? "failed" : "undefined");
+	return needed ? 1 : 2;
+}
+
+/* given: NULL for this node. */
 static int run(struct fence_node *f, const char *given)
 {
-	struct clu_buf errs = CLU_BUF_INIT;
-	struct clu_conf *conf = NULL;
 	struct fence_plan *plan = NULL;
-	int r = 1;
+	char host[256] = "";
+	int r = fence_local_open(&f->local, "fence_node") < 0;
 
-	if (load_conf(&conf, &errs) < 0) {
-		fprintf(stderr, "fence_node: no usable cluster.conf: %s; start ccsd, or mend the file\n",
-			errs.len ? clu_buf_text(&errs) : clu_path(CLU_PATH_CONF));
-		clu_buf_free(&errs);
-		return 1;
-	}
-	clu_buf_free(&errs);
-	if (clu_opt_read(clu_node_child(clu_conf_root(conf), "fence_daemon"), agents_opts, 2, &f->agents, &errs))
-		fprintf(stderr, "fence_node: %s\n", clu_buf_text(&errs));
-	clu_buf_free(&errs);
-	f->node = find_node(conf, given);
-	if (!f->node) {
+	if (!r && !given) {
+		r = find_self(f, gethostname(host, sizeof(host) - 1) == 0 ? host : "localhost");
+	} else if (!r && !(f->node = fence_local_node(&f->local, given))) {
 		f->node = given;
-		fprintf(stderr, "fence_node: no clusternode \"%s\" in cluster.conf; see cman_tool nodes\n", given);
 		verdict(f, LOG_ERR, "undefined");
 		r = 2;
-	} else if (fence_plan_build(conf, f->node, f->kind, f->agents.timeout_s, &plan) < 0) {
-		fprintf(stderr, "fence_node: the fence methods of %s cannot be used: too many methods or devices\n",
-			f->node);
-	} else {
-		f->loop = qb_loop_create();
-		f->children = f->loop ? clu_children_new(f->loop, on_end, f) : NULL;
-		if (f->children)
-			r = act(f, plan);
-		else
-			fprintf(stderr, "fence_node: out of memory\n");
-		clu_children_free(f->children);
-		if (f->loop)
-			qb_loop_destroy(f->loop);
 	}
+	if (!r)
+		r = fence_local_plan(&f->local, f->node, f->kind, &plan) < 0 ? 1 : act(f, plan);
 	fence_plan_free(plan);
-	clu_conf_unref(conf);
+	fence_local_close(&f->local);
 	return r;
 }
 
 int main(int argc, char **argv)
 {
-	struct fence_node f = { .kind = FENCE_PLAN_FENCE, .word = "fence", .tell = true };
-	char self[256] = "";
-	const char *node;
+	struct fence_node f = { .kind = FENCE_PLAN_FENCE, .word = "fence", .tell = true, .wait_s = UNFENCE_WAIT_S };
+	const char *node = NULL;
+	char *end;
 	int c;
 
 	clu_stdout_watch("fence_node");
-	while ((c = getopt_long(argc, argv, "USve:m:hV", longopts, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, "USve:m:w:hV", longopts, NULL)) != -1) {
 		switch (c) {
 		case 'U':
 			f.kind = FENCE_PLAN_UNFENCE;
@@ -383,6 +386,16 @@ int main(int argc, char **argv)
 				return 1;
 			}
 			break;
+		case 'w':
+			f.wait_s = strtol(optarg, &end, 10);
+			if (end == optarg || *end || f.wait_s < -1 || f.wait_s > INT_MAX) {
+				fprintf(stderr, "fence_node: \"%s\" is no number of seconds; give 0 or more, or -1\n", optarg);
+				return 1;
+			}
+			break;
+		case 'F':
+			f.force = true;
+			break;
 		case 'h':
 			usage();
 			return 0;
@@ -396,9 +409,7 @@ int main(int argc, char **argv)
 	}
 	if (optind < argc) {
 		node = argv[optind++];
-	} else if (f.kind == FENCE_PLAN_UNFENCE && gethostname(self, sizeof(self) - 1) == 0) {
-		node = self;
-	} else {
+	} else if (f.kind != FENCE_PLAN_UNFENCE) {
 		fprintf(stderr, "fence_node: no node name; see fence_node -h\n");
 		return 1;
 	}

@@ -12,9 +12,11 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_fence_plan.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
 #include "fence_tool_ls.h"
+#include "fence_tool_verbs.h"
 #include "fenced_ask.h"
 
 #define RETRY_MS 250
@@ -23,28 +25,21 @@
 #define OLD_TIMEOUT_S 300
 
 struct options {
-	bool all_nodes, json, why;
+	bool all_nodes, json, why, force;
+	unsigned method;
 	bool old_wait;		/* -w without a number: -t is the timeout of all, default 300 s */
 	long connect_s, quorum_s, members_s, wait_s;
 };
 
-static uint64_t now_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 static uint64_t until(long seconds)
 {
-	return seconds < 0 ? FOREVER : now_ms() + (uint64_t)seconds * 1000;
+	return seconds < 0 ? FOREVER : fenced_ask_now_ms() + (uint64_t)seconds * 1000;
 }
 
 /* What is left of a deadline, at least 1 ms and at most an hour, so that it fits every wait below. */
 static uint32_t left_ms(uint64_t deadline)
 {
-	uint64_t now = now_ms();
+	uint64_t now = fenced_ask_now_ms();
 
 	if (deadline <= now)
 		return 1;
@@ -72,7 +67,7 @@ static struct clu_client *connect_fenced(long seconds, struct clu_buf *errs)
 		if (r == 0)
 			return c;
 		c = clu_client_close(c);
-		if (now_ms() >= deadline || r == -EACCES || r == -EPERM)
+		if (fenced_ask_now_ms() >= deadline || r == -EACCES || r == -EPERM)
 			break;
 		(void)poll(NULL, 0, RETRY_MS);	/* nothing tells of a daemon that starts */
 	}
@@ -109,7 +104,7 @@ static int wait_for(struct clu_client *c, bool (*done)(const Hawser__FencedNews 
 		hawser__fenced_news__free_unpacked(news, NULL);
 		if (ok)
 			return 0;
-		if (now_ms() >= deadline)
+		if (fenced_ask_now_ms() >= deadline)
 			return -ETIMEDOUT;
 		r = clu_client_next(c, left_ms(deadline), &b);
 		clu_buf_free(&b);
@@ -127,7 +122,7 @@ static int wait_for(struct clu_client *c, bool (*done)(const Hawser__FencedNews 
  */
 static int ask_until(struct clu_client *c, const char *verb, long wait_s, struct clu_buf *errs)
 {
-	uint64_t deadline = wait_s ? until(wait_s) : now_ms() + CLU_CLIENT_DEADLINE_MS;
+	uint64_t deadline = wait_s ? until(wait_s) : fenced_ask_now_ms() + CLU_CLIENT_DEADLINE_MS;
 
 	for (;;) {
 		struct clu_buf b = CLU_BUF_INIT;
@@ -140,7 +135,7 @@ static int ask_until(struct clu_client *c, const char *verb, long wait_s, struct
 			clu_buf_printf(errs, "%s not complete: fenced has taken the request, and the domain has not "
 				"confirmed it yet; watch it with: fence_tool ls", verb);
 		}
-		if ((r != -EAGAIN && r != -EBUSY) || now_ms() >= deadline)
+		if ((r != -EAGAIN && r != -EBUSY) || fenced_ask_now_ms() >= deadline)
 			return r;
 		r = clu_client_next(c, left_ms(deadline), &b);
 		clu_buf_free(&b);
@@ -272,6 +267,8 @@ static const struct option longopts[] = {
 	{ "nodes", no_argument, NULL, 'n' },
 	{ "json", no_argument, NULL, 'j' },
 	{ "why", no_argument, NULL, 'y' },
+	{ "method", required_argument, NULL, 'M' },
+	{ "force", no_argument, NULL, 'F' },
 	{ "connect", required_argument, NULL, 't' },
 	{ "quorum", required_argument, NULL, 'q' },
 	{ "members", required_argument, NULL, 'm' },
@@ -283,18 +280,24 @@ static const struct option longopts[] = {
 
 static void usage(void)
 {
-	printf("Usage: fence_tool ls|join|leave|dump [options]\n\n"
+	printf("Usage: fence_tool ls|join|leave|dump|plan|history|drill [NODE] [options]\n\n"
 		"  ls                 show the fence domain; exit 1 when this node is not in it\n"
 		"  join               make this node a member of the domain\n"
 		"  leave              leave it in order\n"
-		"  dump               state and history of fenced as text\n\n"
+		"  dump               state and history of fenced as text\n"
+		"  plan NODE          the steps of each fence method of NODE\n"
+		"  history [NODE]     losses, failed attempts and fencings\n"
+		"  drill NODE         drain NODE, really switch it off, and report whether that very node went down\n\n"
 		"  -n, --nodes        ls: also list all known nodes\n"
 		"      --why          ls: also who was fenced last, when and by what\n"
-		"      --json         ls: as JSON\n"
+		"      --json         ls, plan, history, drill: as JSON\n"
+		"      --method N     drill: the N-th method, from 1 (the first that switches something)\n"
+		"      --force        drill: also if the other nodes need a quorum device for their quorum\n"
 		"  -t, --connect S    join, leave: wait up to S seconds for fenced to run (0; -1 = for ever)\n"
 		"  -q, --quorum S     join: wait up to S seconds for quorum before joining (0)\n"
 		"  -m, --members S    join: wait up to S seconds for all configured nodes before joining (0)\n"
 		"  -w, --wait S       join, leave: up to S seconds until it has happened (2; -1 = for ever)\n"
+		"                     drill: up to S seconds for the node to go down\n"
 		"  -h, --help         this text\n"
 		"  -V, --version      version\n");
 }
@@ -309,6 +312,21 @@ static bool seconds(const char *text, long *ret)
 		return true;
 	fprintf(stderr, "fence_tool: \"%s\" is no number of seconds; give 0 or more, or -1 for ever\n", text);
 	return false;
+}
+
+static int about_node(const struct options *o, const char *verb, int argc, char **argv)
+{
+	const struct fence_drill_options drill = { .method = o->method, .wait_s = o->wait_s, .force = o->force, .json = o->json };
+
+	if (argc > 1)
+		fprintf(stderr, "fence_tool: \"%s\" is one argument too many; see fence_tool -h\n", argv[1]);
+	else if (!strcmp(verb, "history"))
+		return fence_tool_history(argc ? argv[0] : NULL, o->json);
+	else if (!argc)
+		fprintf(stderr, "fence_tool: %s needs the name of a node; see cman_tool nodes\n", verb);
+	else
+		return !strcmp(verb, "plan") ? fence_tool_plan(argv[0], o->json) : fence_tool_drill(argv[0], &drill);
+	return 1;
 }
 
 int main(int argc, char **argv)
@@ -330,6 +348,15 @@ int main(int argc, char **argv)
 			break;
 		case 'y':
 			o.why = true;
+			break;
+		case 'M':
+			o.method = strspn(optarg, "0123456789") == strlen(optarg) ? (unsigned)strtoul(optarg, NULL, 10) : 0;
+			ok = o.method >= 1 && o.method <= FENCE_MAX_METHODS;
+			if (!ok)
+				fprintf(stderr, "fence_tool: \"%s\" is no number of a method; count from 1\n", optarg);
+			break;
+		case 'F':
+			o.force = true;
 			break;
 		case 't':
 			ok = seconds(optarg, &o.connect_s);
@@ -354,7 +381,7 @@ int main(int argc, char **argv)
 				break;
 			}
 			ok = false;
-			fprintf(stderr, "fence_tool: %s needs a number of seconds; see fence_tool -h\n",
+			fprintf(stderr, "fence_tool: %s needs a number; see fence_tool -h\n",
 				argv[optind - 1]);
 			break;
 		case 'h':
@@ -374,6 +401,8 @@ int main(int argc, char **argv)
 	if (o.old_wait)
 		o.wait_s = o.connect_s ? o.connect_s : OLD_TIMEOUT_S;
 	verb = optind < argc ? argv[optind] : "";
+	if (!strcmp(verb, "plan") || !strcmp(verb, "history") || !strcmp(verb, "drill"))
+		return about_node(&o, verb, argc - optind - 1, argv + optind + 1);
 	if (optind + 1 < argc)
 		fprintf(stderr, "fence_tool: \"%s\" is one argument too many; see fence_tool -h\n", argv[optind + 1]);
 	else if (!strcmp(verb, "ls"))
@@ -385,7 +414,7 @@ int main(int argc, char **argv)
 	else if (!strcmp(verb, "dump"))
 		return do_dump();
 	else
-		fprintf(stderr, "fence_tool: %s%s; give one of ls, join, leave, dump\n",
+		fprintf(stderr, "fence_tool: %s%s; give one of ls, join, leave, dump, plan, history, drill\n",
 			*verb ? "no such operation: " : "no operation", verb);
 	return 1;
 }

@@ -257,12 +257,16 @@ static void add_fence_steps(struct builder *b)
 	}
 }
 
+/* "monitor" of fence_kdump tests the node that it runs on. */
 static void add_status_steps(struct builder *b)
 {
 	for (unsigned i = 0; i < b->n; i++) {
 		const struct fence_traits *t = &b->devices[i].traits;
 
-		(void)add_step(b, i, t->kind != FENCE_AGENT_UNKNOWN && t->flags & FENCE_NO_STATUS ? "monitor" : "status");
+		if (t->kind == FENCE_AGENT_UNKNOWN || !(t->flags & FENCE_NO_STATUS))
+			(void)add_step(b, i, "status");
+		else
+			(void)add_step(b, i, t->kind == FENCE_AGENT_KDUMP ? "validate-all" : "monitor");
 	}
 }
 

@@ -37,6 +37,8 @@ struct fence_traits {
 	uint32_t wait_s; /* default of power_timeout (kdump: of timeout), where it is over 20 s */
 };
 
+#define FENCE_METADATA_MS 10000
+#define FENCE_METADATA_INPUT "action=metadata\n" /* for an agent that reads no options */
 #define FENCE_CATALOG_SIZE 16
 #define FENCE_AGENT_NAME_SIZE 256
 

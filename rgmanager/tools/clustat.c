@@ -17,8 +17,12 @@
 #include "clu_table.h"
 #include "clustat_history.h"
 #include "clustat_print.h"
+#include "fenced_ask.h"
+#include "fenced_report.h"
 #include "rg_members.h"
 #include "rgmanager.pb-c.h"
+
+#define FENCED_MS 300	/* its report is an extra: a fenced that hangs does not hold up the rest */
 
 static struct {
 	int interval;
@@ -126,10 +130,15 @@ static int no_cluster(int r)
 static void print(const struct clustat_report *r)
 {
 	struct clu_buf b = CLU_BUF_INIT;
+	Hawser__FencedNews *fence = NULL;
 
+	if (!opt.xml && r->with_nodes && r->with_services)
+		(void)fenced_ask("info", NULL, 0, FENCED_MS, &fence, NULL);
 	if (opt.json) {
 		json_t *j = clustat_json(r);
 
+		if (j && fence && fence->check)
+			json_object_set_new(j, "fence_check", fenced_report_json(fence->check));
 		if (j)
 			clu_json_print(stdout, j);
 		json_decref(j);
@@ -137,7 +146,10 @@ static void print(const struct clustat_report *r)
 		clustat_xml(r, &b);
 	} else {
 		clustat_text(r, time(NULL), columns(), &b);
+		fenced_report_failures(fence ? fence->check : NULL, &b);
 	}
+	if (fence)
+		hawser__fenced_news__free_unpacked(fence, NULL);
 	fputs(clu_buf_text(&b), stdout);
 	fflush(stdout);
 	clu_buf_free(&b);

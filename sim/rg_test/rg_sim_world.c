@@ -48,7 +48,7 @@ static int find_agent(const char *name, const char *prefer, char *ret, unsigned 
 static void *fenced_new(void *world, unsigned node)
 {
 	const struct fdom_options opt = { .post_join_delay_s = FDOM_UNSET, .post_fail_delay_s = FDOM_UNSET,
-		.find_agent = find_agent };
+		.find_agent = find_agent, .no_scheduled_check = true };
 
 	(void)world;
 	(void)node;

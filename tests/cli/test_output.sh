@@ -23,7 +23,7 @@ full() {
 	fi
 }
 
-for tool in ccs_tool ccs_config_validate ccs_config_dump ccs_test cman_tool fence_tool fence_node fence_ack_manual clustat \
+for tool in ccs_tool ccs_config_validate ccs_config_dump ccs_test cman_tool fence_tool fence_node fence_check fence_ack_manual clustat \
 	clusvcadm rg_test lvsd mkqdisk gnbd_export gnbd_import gnbd_monitor agents/fence/fence_ipmilan agents/resource/ip \
 	clulog clufindhostname dlm_fence; do
 	full "./$tool" --help

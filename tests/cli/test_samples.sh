@@ -17,4 +17,12 @@ for conf in "$src"/conf/samples/*.conf; do
 			{ echo "FAILED: $sample when $node crashes:"; cat "$tmp/out"; failed=1; }
 	done < <(sed -n 's/.*<clusternode name="\([^"]*\)".*/\1/p' "$conf")
 done
+# Those of fence devices have no services; tests/lab/test_fence_devices.py runs them.
+for conf in "$src"/conf/samples/fencing/*.conf; do
+	if ! ./ccs_config_validate -f "$conf" >"$tmp/out" 2>&1 || grep warning "$tmp/out" | grep -qv 'not installed'; then
+		echo "FAILED: $conf:"
+		cat "$tmp/out"
+		failed=1
+	fi
+done
 exit $failed

@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """fence_nut against a real upsd on loopback. The test is the UPS's driver: dummy-ups switches nothing."""
 import os
+import re
 import socket
 import subprocess
 import threading
 
 import pytest
-from hawserlab import lab_cluster, wait_for
+from hawserlab import lab_cluster, lab_conf, wait_for
 
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 AGENT = lab_cluster.STAGE + "/libexec/hawser/fence/fence_nut"
 PASSWORD = 'a "b" #c'
 pytestmark = pytest.mark.needs(AGENT)
@@ -58,7 +60,7 @@ def ups_fixture(tmp_path_factory):
         return subprocess.run([AGENT], input="".join("%s=%s\n" % pair for pair in values.items()), text=True,
                               capture_output=True, timeout=60, check=False)
 
-    driver.fence = fence
+    driver.fence, driver.port = fence, port
     env = dict(os.environ, NUT_CONFPATH=str(folder), NUT_STATEPATH=str(folder), NUT_ALTPIDPATH=str(folder))
     with subprocess.Popen(["/lib/nut/upsd", "-F", "-u", "root"], env=env, stdin=subprocess.DEVNULL) as upsd:
         try:
@@ -73,6 +75,14 @@ def test_an_outlet_and_the_whole_load(ups):
     assert ups.fence(port="all", action="off").stdout == "Success: Powered OFF\n"
     assert ups.fence(port="all", action="status").returncode == 2
     assert ups.commands == ["outlet.1.load.off", "outlet.1.load.on", "load.off"]
+
+
+def test_the_sample(ups, tmp_path):
+    text = lab_conf.sample(TOP, "samples/fencing/ups.conf").replace('"192.0.2.9"', '"127.0.0.1" ipport="%d"' % ups.port)
+    (tmp_path / "cluster.conf").write_text(re.sub(r'passwd_script="[^"]*"', "passwd='%s'" % PASSWORD, text))
+    subprocess.run([lab_cluster.STAGE + "/sbin/fence_node", "-e", "0", "n1"], timeout=60, check=True,
+                   env={"HAWSER_CONF": str(tmp_path / "cluster.conf")})
+    assert ups.commands == ["outlet.1.load.off", "outlet.1.load.on"]
 
 
 def test_ok_is_not_believed(ups):

@@ -26,7 +26,8 @@ static void check_agents(struct fw_world *w)
 			for (unsigned j = 0; n->daemon && j < n->n_child; j++) {
 				struct fw_child *c = &n->child[j];
 
-				if (!c->alive || c->killed || c->victim != v || strstr(c->input, "action=on"))
+				if (!c->alive || c->killed || c->victim != v || strstr(c->input, "action=on") ||
+					strstr(c->input, "action=status"))
 					continue;
 				assert_true(n->said_quorate);
 				if (!w->lax)

@@ -42,7 +42,7 @@ void fw_child_event(struct fw_world *w, struct fw_node *n, struct fw_child *c, i
 
 	assert_true(c->alive);
 	c->alive = false;
-	if (exit_code == 0 && !strstr(c->input, "action=on"))
+	if (exit_code == 0 && !strstr(c->input, "action=on") && !strstr(c->input, "action=status"))
 		w->succeeded[c->victim]++;
 	ev.u.child = (struct clu_child_end){ .id = c->id, .exit_code = sig ? -1 : exit_code, .term_signal = sig,
 		.tail = tail };
@@ -59,6 +59,8 @@ static void on_run(struct fw_node *n, const struct clu_run *run)
 	*c = (struct fw_child){ .id = run->id, .alive = !run->gated, .gated = run->gated };
 	snprintf(c->agent, sizeof(c->agent), "%s", run->argv[0]);
 	snprintf(c->input, sizeof(c->input), "%.*s", (int)run->input_len, (const char *)run->input);
+	if (!strcmp(c->input, FENCE_METADATA_INPUT))
+		return;
 	c->victim = victim_in(c->input);
 	assert_null(run->argv[1 + run->gated]);	/* secrets are on stdin only */
 }

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "fence_node_quorum.h"
+
+#include <errno.h>
+#include <poll.h>
+
+#include "fenced_ask.h"
+
+#define POLL_MS 200 /* nothing announces a daemon that starts */
+
+static const char *obstacle(const Hawser__FencedNews *news, uint32_t nodeid)
+{
+	bool admitted = false;
+
+	if (!news->quorate)
+		return "this node has no quorum; see cman_tool status";
+	for (size_t i = 0; i < news->n_nodes; i++) {
+		if (news->nodes[i]->nodeid == (nodeid ? nodeid : news->nodeid) && news->nodes[i]->victim)
+			return "the node is waiting to be fenced; see fence_tool ls";
+		admitted |= news->nodes[i]->nodeid == news->nodeid && news->nodes[i]->present;
+	}
+	return admitted ? NULL : "fenced has not joined its group yet";
+}
+
+/* ret_self: NULL to wait for quorum too. */
+static int await(uint32_t nodeid, long wait_s, uint32_t *ret_self, struct clu_buf *why)
+{
+	uint64_t deadline_ms = wait_s < 0 ? UINT64_MAX : fenced_ask_now_ms() + (uint64_t)wait_s * 1000;
+
+	for (;; (void)poll(NULL, 0, POLL_MS)) {
+		Hawser__FencedNews *news;
+		int r;
+
+		clu_buf_free(why);
+		r = fenced_ask("info", NULL, 0, CLU_CLIENT_DEADLINE_MS, &news, why);
+		if (r == 0) {
+			const char *text = !ret_self ? obstacle(news, nodeid) : news->nodeid ? NULL
+											     : "fenced is starting";
+
+			if (ret_self)
+				*ret_self = news->nodeid;
+			clu_buf_str(why, text ? text : "");
+			r = text ? -ETIMEDOUT : 0;
+			hawser__fenced_news__free_unpacked(news, NULL);
+		}
+		if (r == 0 || r == -EACCES || r == -EPERM || fenced_ask_now_ms() >= deadline_ms)
+			return r;
+	}
+}
+
+int fence_node_await_quorum(uint32_t nodeid, long wait_s, struct clu_buf *why)
+{
+	return await(nodeid, wait_s, NULL, why);
+}
+
+int fence_node_own_id(long wait_s, uint32_t *ret, struct clu_buf *why)
+{
+	return await(0, wait_s, ret, why);
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* When a node may be unfenced: one that is cut off from the cluster must not open its own way to the disks. */
+#ifndef FENCE_NODE_QUORUM_H
+#define FENCE_NODE_QUORUM_H
+
+#include "clu_buf.h"
+
+/*
+ * Waits up to wait_s (-1: for ever) until this node is quorate, and the node is no victim. nodeid: 0 for this node. Returns 0,
+ * or -ETIMEDOUT or another negative errno with the reason in why.
+ */
+int fence_node_await_quorum(uint32_t nodeid, long wait_s, struct clu_buf *why);
+
+/* The node id that fenced runs with; waits for fenced like the above. 0, -ECONNREFUSED, ... */
+int fence_node_own_id(long wait_s, uint32_t *ret, struct clu_buf *why);
+
+#endif

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The scheduled check of fence methods, and the metadata of agents of unknown kind. */
+#include "fdom_world.h"
+
+#include <errno.h>
+#include <string.h>
+
+static struct fw_world w;
+
+static bool has_metadata(const char *path)
+{
+	return strstr(path, "fence_described");
+}
+
+/* Only n3 has these devices in its method; the others have a BMC. */
+static void start(const char *devices, const char *agent)
+{
+	struct clu_buf xml = CLU_BUF_INIT, errs = CLU_BUF_INIT;
+
+	fw_init(&w, 3, "");
+	clu_conf_unref(w.conf);
+	clu_buf_str(&xml, "<cluster name='t' config_version='1'><fence_daemon check_interval='1000'/><clusternodes>");
+	for (unsigned i = 1; i <= 3; i++)
+		clu_buf_printf(&xml, "<clusternode name='n%u' nodeid='%u'><fence><method name='m'>%s</method></fence></clusternode>",
+			i, i, i == 3 ? devices : "<device name='bmc'/>");
+	clu_buf_printf(&xml, "</clusternodes><fencedevices><fencedevice name='bmc' agent='fence_ilo'/>"
+			     "<fencedevice name='d' agent='%s'/></fencedevices></cluster>",
+		agent);
+	assert_int_equal(clu_conf_parse(xml.data, xml.len, "t", &w.conf, &errs), 0);
+	clu_buf_free(&xml);
+	w.opt.has_metadata = has_metadata;
+	fw_all_join(&w);
+}
+
+/* The first check is due after 5 minutes. */
+static void check_up_to_n3(void)
+{
+	fw_advance(&w, 300000);
+	assert_non_null(strstr(fw_child(&w, 1, 1)->input, "action=status\n"));
+	fw_child_end(&w, 1, 1, 0, "");
+	fw_child_end(&w, 1, 2, 0, "");
+}
+
+static const Hawser__FencedCheckedMethod *of_n3(uint32_t at)
+{
+	assert_non_null(w.n[at].d->check.report);
+	return w.n[at].d->check.report->methods[2];
+}
+
+static void test_a_failure_reaches_all_and_ends_with_the_repair(void **state)
+{
+	start("<device name='d' port='3'/>", "fence_apc");
+	check_up_to_n3();
+	fw_child_end(&w, 1, 3, 1, "ERROR: no route\nERROR: Please use '-h' for usage");
+	assert_int_equal(w.n[2].n_child, 0);
+	assert_true(of_n3(2)->failed);
+	assert_string_equal(of_n3(2)->why, "device d port 3: exit code 1: no route");
+	check_up_to_n3();
+	fw_child_end(&w, 1, 3, 0, "");
+	assert_false(of_n3(2)->failed);
+	fw_advance(&w, 999000);
+	assert_null(fw_child(&w, 1, 1));
+	fw_advance(&w, 1000);
+	assert_non_null(fw_child(&w, 1, 1));
+	fw_done(&w);
+}
+
+static void test_a_running_node_on_outlets_that_are_off(void **state)
+{
+	for (int second = 0; second <= 2; second += 2) {
+		start("<device name='d' port='3'/><device name='d' port='4'/>", "fence_apc");
+		check_up_to_n3();
+		fw_child_end(&w, 1, 3, 2, "");
+		fw_child_end(&w, 1, 3, second, "");
+		assert_int_equal(of_n3(3)->failed, second == 2);
+		assert_non_null(strstr(of_n3(3)->why, "off while the node runs"));
+		fw_done(&w);
+	}
+}
+
+static void test_a_script_is_not_run_unasked(void **state)
+{
+	start("<device name='d'/>", "fence_script");
+	check_up_to_n3();
+	assert_int_equal(w.n[1].n_child, 2);
+	assert_true(of_n3(1)->unchecked);
+	fw_done(&w);
+}
+
+static void test_a_fencing_ends_the_check(void **state)
+{
+	start("<device name='d' port='3'/>", "fence_apc");
+	check_up_to_n3();
+	assert_int_equal(fw_ask(&w, 1, "check", 0, true), -EALREADY);
+	fw_crash(&w, 3);
+	assert_non_null(strstr(fw_child(&w, 1, 3)->input, "action=off\n"));
+	assert_true(w.n[1].child[2].killed && !w.n[1].child[2].alive);
+	assert_null(w.n[1].d->check.report);
+	assert_int_equal(fw_ask(&w, 2, "check", 0, true), -EBUSY);
+	fw_done(&w);
+}
+
+static void test_a_fencing_waits_for_the_metadata(void **state)
+{
+	start("<device name='d' port='3'/><device name='d' port='4'/>", "fence_described");
+	fw_crash(&w, 3);
+	assert_int_equal(w.n[1].n_child, 1);
+	fw_child_event(&w, &w.n[1], &w.n[1].child[0], 0, 0,
+		"<actions><action name='on'/><action name='off'/><action name='reboot'/><action name='status'/></actions>");
+	fw_pump(&w);
+	assert_non_null(strstr(fw_child(&w, 1, 3)->input, "action=off\n"));
+	fw_done(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_a_failure_reaches_all_and_ends_with_the_repair),
+		cmocka_unit_test(test_a_running_node_on_outlets_that_are_off),
+		cmocka_unit_test(test_a_script_is_not_run_unasked),
+		cmocka_unit_test(test_a_fencing_ends_the_check),
+		cmocka_unit_test(test_a_fencing_waits_for_the_metadata),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

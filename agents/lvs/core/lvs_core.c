@@ -166,6 +166,20 @@ static void adopt(struct lvs_real *r, const struct lvs_real *old)
 		r->weight = lvs_real_full_weight(r);
 }
 
+/* A server that returns to the file while it drains, or still serves, must not leave the table for its first check. */
+static void keep_place(const struct lvs_core *c, const struct lvs_conf *conf, struct lvs_real *r)
+{
+	struct lvs_svc svc = lvs_core_svc_of(r->virt);
+	struct lvs_dest dest = lvs_core_dest_of(conf, r->virt, r->server);
+	const struct lvs_dest *there = lvs_svc_find(lvs_table_find(&c->want, &svc), &dest);
+
+	r->present = there != NULL;
+	if (there && there->weight) {
+		r->state = LVS_RS_TRUSTED;
+		r->added = false;
+	}
+}
+
 static const struct lvs_check_spec *health_check(struct lvs_probes *p, const struct lvs_virtual *v, bool via_vip)
 {
 	struct lvs_check_spec spec = v->check;
@@ -214,7 +228,8 @@ static void add_probes(struct lvs_probes *p, const struct lvs_conf *conf, const 
 	}
 }
 
-static void make_reals(const struct lvs_core *c, const struct lvs_virtual *v, uint64_t wall_ms, struct lvs_real *ret)
+static void make_reals(const struct lvs_core *c, const struct lvs_conf *conf, const struct lvs_virtual *v, uint64_t wall_ms,
+	struct lvs_real *ret)
 {
 	int block = find_old_block(c, v);
 
@@ -235,6 +250,8 @@ static void make_reals(const struct lvs_core *c, const struct lvs_virtual *v, ui
 		};
 		if (old)
 			adopt(&ret[k], old);
+		else
+			keep_place(c, conf, &ret[k]);
 	}
 }
 
@@ -283,7 +300,7 @@ static int on_config(struct lvs_core *c, const struct lvs_event *ev, struct lvs_
 	for (unsigned i = 0, at = 0; i < conf->n_virtuals; at += conf->virtuals[i++].n_servers) {
 		if (!lvs_virtual_used(&conf->virtuals[i]))
 			continue;
-		make_reals(c, &conf->virtuals[i], ev->wall_ms, reals + at);
+		make_reals(c, conf, &conf->virtuals[i], ev->wall_ms, reals + at);
 		add_probes(&probes, conf, &conf->virtuals[i], reals + at);
 	}
 	lvs_probes_schedule(&probes, &c->probes, &c->next_id, ev->now_ms);

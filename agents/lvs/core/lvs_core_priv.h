@@ -15,6 +15,7 @@ struct lvs_real {
 	enum lvs_rs_state state;
 	bool silent; /* TRUSTED, and its first check is overdue */
 	bool added; /* by a reload, and not UP yet */
+	bool present; /* was in the table when it was added: it may have connections */
 	unsigned okcount, failcount;
 	uint32_t weight; /* of the ramp or by load */
 	uint64_t since_wall_ms;

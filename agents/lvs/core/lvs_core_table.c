@@ -65,8 +65,10 @@ bool lvs_core_same_service(const struct lvs_virtual *a, const struct lvs_virtual
 /* The weight that one block gives to its server, or ABSENT. any_up: a server of the block is known to be good. */
 static int64_t weight_of(const struct lvs_real *r, bool any_up)
 {
-	if (r->mode == LVS_DISABLED || r->state == LVS_RS_NEW)
+	if (r->mode == LVS_DISABLED)
 		return ABSENT;
+	if (r->state == LVS_RS_NEW)
+		return r->present ? 0 : ABSENT;
 	if (r->state == LVS_RS_DOWN)
 		return r->virt->quiesce ? 0 : ABSENT;
 	return r->mode == LVS_DRAINED || (r->silent && any_up) ? 0 : r->weight;

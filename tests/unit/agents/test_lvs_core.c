@@ -381,6 +381,24 @@ static void test_old_server_serves_until_a_new_one_is_up_and_drains_within_the_l
 	assert_int_equal(weight(w, "10.1.0.1"), -1);
 }
 
+static void test_server_that_returns_to_the_file_never_leaves_the_table(void **state)
+{
+	struct world *w = *state;
+
+	configure(w, ONE("1", ""));
+	configure(w, ONE("2", ""));
+	configure(w, ONE("1", ""));
+	assert_int_equal(weight(w, "10.1.0.1"), 1);
+	configure(w, ONE("2", ""));
+	check_ends(w, "10.1.0.2", true);
+	configure(w, ONE("1", ""));
+	assert_int_equal(weight(w, "10.1.0.1"), 0);
+	assert_int_equal(weight(w, "10.1.0.2"), 1);
+	check_ends(w, "10.1.0.1", true);
+	assert_int_equal(weight(w, "10.1.0.1"), 1);
+	assert_int_equal(weight(w, "10.1.0.2"), 0);
+}
+
 static void test_table_that_somebody_emptied_is_restored(void **state)
 {
 	struct world *w = *state;
@@ -652,6 +670,7 @@ int main(void)
 		T(test_changed_check_is_cancelled_and_begun_anew),
 		T(test_removed_server_leaves_and_its_check_ends),
 		T(test_old_server_serves_until_a_new_one_is_up_and_drains_within_the_limit),
+		T(test_server_that_returns_to_the_file_never_leaves_the_table),
 		T(test_table_that_somebody_emptied_is_restored),
 		T(test_start_adopts_the_table_and_drains_what_the_file_lacks),
 		T(test_silent_server_gets_no_clients_while_another_is_up),

@@ -164,27 +164,36 @@ static struct lvs_dest *dest_of(const struct lvs_svc *s, struct nlattr *reply)
 	return d ? d : lvs_svc_find(s, &key);
 }
 
+/* The service by address and port, or by address alone, that a connection was made to; or NULL. */
+static const struct lvs_svc *service_of(const struct lvs_table *t, struct nlattr *original)
+{
+	struct lvs_svc key = { .fwmark = 0 };
+	const struct lvs_svc *s;
+
+	if (!read_end(original, false, &key.addr, &key.port, &key.udp))
+		return NULL;
+	s = lvs_table_find(t, &key);
+	key.port = 0;
+	return s ? s : lvs_table_find(t, &key);
+}
+
 static int on_counted(struct nl_msg *entry, void *arg)
 {
 	const struct lvs_table *t = arg;
 	struct nlattr *at[CTA_MAX + 1], *state;
-	struct lvs_svc key = { .fwmark = 0 };
 	struct lvs_dest *d;
 
 	if (nlmsg_parse(nlmsg_hdr(entry), sizeof(struct nfgenmsg), at, CTA_MAX, NULL) < 0 || !at[CTA_STATUS] ||
-		!(ntohl(nla_get_u32(at[CTA_STATUS])) & IPS_DST_NAT) ||
-		!read_end(at[CTA_TUPLE_ORIG], false, &key.addr, &key.port, &key.udp))
+		!(ntohl(nla_get_u32(at[CTA_STATUS])) & IPS_DST_NAT))
 		return NL_OK;
-	d = dest_of(lvs_table_find(t, &key), at[CTA_TUPLE_REPLY]);
-	key.port = 0;
-	d = d ? d : dest_of(lvs_table_find(t, &key), at[CTA_TUPLE_REPLY]);
+	d = dest_of(service_of(t, at[CTA_TUPLE_ORIG]), at[CTA_TUPLE_REPLY]);
 	/* Services by mark stand last in a table; conntrack does not keep a packet's mark. */
 	for (unsigned i = t->n_svcs; !d && i-- > 0 && t->svcs[i].fwmark;)
 		d = dest_of(&t->svcs[i], at[CTA_TUPLE_REPLY]);
 	state = inner(inner(at[CTA_PROTOINFO], CTA_PROTOINFO_TCP), CTA_PROTOINFO_TCP_STATE);
-	if (d && (key.udp || (state && nla_get_u8(state) == TCP_CONNTRACK_ESTABLISHED)))
+	if (d && (!state || nla_get_u8(state) == TCP_CONNTRACK_ESTABLISHED)) /* UDP has no state */
 		d->counts.open++;
-	else if (d && state && nla_get_u8(state) < TCP_CONNTRACK_TIME_WAIT)
+	else if (d && nla_get_u8(state) < TCP_CONNTRACK_TIME_WAIT)
 		d->counts.closing++;
 	return NL_OK;
 }
@@ -196,6 +205,7 @@ static bool is_stray(struct nlmsghdr *entry, const struct lvs_svc *s)
 
 /* What the kernel listed, as requests to delete it. */
 struct doomed {
+	const struct lvs_table *table; /* in place of svc: any of its services */
 	const struct lvs_svc *svc;
 	const struct lvs_dest *dest;
 	bool strays; /* only those bound to no destination of svc */
@@ -207,9 +217,10 @@ struct doomed {
 static int on_entry(struct nl_msg *entry, void *arg)
 {
 	struct doomed *x = arg;
-	struct nl_msg *m = x->strays && !is_stray(nlmsg_hdr(entry), x->svc) ? NULL
-									    : lvs_conntrack_del_msg(nlmsg_hdr(entry), x->svc,
-										      x->dest);
+	struct nlmsghdr *h = nlmsg_hdr(entry);
+	struct nlattr *original = nlmsg_find_attr(h, sizeof(struct nfgenmsg), CTA_TUPLE_ORIG);
+	const struct lvs_svc *s = x->table ? service_of(x->table, original) : x->svc;
+	struct nl_msg *m = !s || (x->strays && !is_stray(h, s)) ? NULL : lvs_conntrack_del_msg(h, s, x->dest);
 
 	if (!m)
 		return NL_OK;
@@ -251,11 +262,21 @@ static int ask(struct nl_sock *sock, struct nl_msg *m, struct nl_cb *cb)
 	return said;
 }
 
-static int forget(const struct lvs_svc *s, const struct lvs_dest *d, bool strays)
+static struct nl_msg *list_all_msg(void)
 {
-	struct doomed x = { .svc = s, .dest = d, .strays = strays };
+	struct nfgenmsg head = { .nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0 };
+	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET, NLM_F_DUMP);
+
+	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO))
+		return m;
+	nlmsg_free(m);
+	return NULL;
+}
+
+static int forget(struct doomed x)
+{
 	struct nl_sock *sock = nl_socket_alloc();
-	struct nl_msg *m = lvs_conntrack_list_msg(s, d);
+	struct nl_msg *m = x.table ? list_all_msg() : lvs_conntrack_list_msg(x.svc, x.dest);
 	struct nl_cb *cb = nl_cb_alloc(NL_CB_DEFAULT);
 	int r = sock && m && cb ? 0 : -ENOMEM;
 
@@ -282,21 +303,25 @@ static int forget(const struct lvs_svc *s, const struct lvs_dest *d, bool strays
 
 int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d)
 {
-	return forget(s, d, false);
+	return forget((struct doomed){ .svc = s, .dest = d });
 }
 
 int lvs_conntrack_forget_strays(const struct lvs_svc *s)
 {
-	return forget(s, NULL, true);
+	return forget((struct doomed){ .svc = s, .strays = true });
+}
+
+int lvs_conntrack_forget_all(const struct lvs_table *t)
+{
+	return forget((struct doomed){ .table = t });
 }
 
 int lvs_conntrack_count(struct lvs_table *t)
 {
-	struct nfgenmsg head = { .nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0 };
-	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET, NLM_F_DUMP);
+	struct nl_msg *m = list_all_msg();
 	struct nl_sock *sock = nl_socket_alloc();
 	struct nl_cb *cb = nl_cb_alloc(NL_CB_DEFAULT);
-	int r = sock && m && cb && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) ? 0 : -ENOMEM;
+	int r = sock && m && cb ? 0 : -ENOMEM;
 
 	if (!r && nl_connect(sock, NETLINK_NETFILTER) < 0)
 		r = -EIO;

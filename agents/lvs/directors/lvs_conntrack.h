@@ -30,5 +30,7 @@ int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d);
 int lvs_conntrack_count(struct lvs_table *t);
 /* Drops the UDP clients of a service that are bound to none of its destinations. 0 or negative errno. */
 int lvs_conntrack_forget_strays(const struct lvs_svc *s);
+/* Drops the connections of all services that are not by mark, with one listing. 0 or negative errno. */
+int lvs_conntrack_forget_all(const struct lvs_table *t);
 
 #endif

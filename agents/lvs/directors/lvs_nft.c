@@ -5,7 +5,6 @@
 #include "lvs_director.h"
 
 #include <errno.h>
-#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -145,7 +144,6 @@ static int load(struct nft_director *n, const struct lvs_table *want, struct clu
 		if (want->svcs[i].udp && !want->svcs[i].fwmark)
 			(void)lvs_conntrack_forget_strays(&want->svcs[i]);
 	}
-	(void)malloc_trim(0); /* libnftables needs ten times our own memory for a large batch */
 	return r;
 }
 
@@ -242,10 +240,8 @@ static int nft_clear(struct lvs_director *d, const struct lvs_table *have, struc
 	int r;
 
 	/* Bindings must not wait here for the service to return, with other servers perhaps. */
-	for (unsigned i = 0; have && i < have->n_svcs; i++) {
-		if (!have->svcs[i].fwmark)
-			(void)lvs_conntrack_forget(&have->svcs[i], NULL);
-	}
+	if (have)
+		(void)lvs_conntrack_forget_all(have);
 	/* Adding it first makes the deletion right whether it is there or not. */
 	clu_buf_printf(&text, "add table inet %s\ndelete table inet %s\n", t->name, t->name);
 	r = text.error ? text.error : lvs_nft_table_run(t, text.data, why);

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
+#include <malloc.h>
 #include <netlink/attr.h>
 #include <netlink/msg.h>
 #include <netlink/netlink.h>
@@ -16,6 +17,7 @@
 
 #define FAMILY_INET 1 /* NFPROTO_INET; its header clashes with the C library's */
 #define ATTR_TABLE 1 /* in the message of a table, chain, rule, set, element list or object */
+#define LARGE_BATCH 65536
 #define RECEIVE_BYTES (4 << 20)
 
 static void listen_to_changes(const struct lvs_nft_table *t, bool on)
@@ -23,6 +25,24 @@ static void listen_to_changes(const struct lvs_nft_table *t, bool on)
 	int group = NFNLGRP_NFTABLES;
 
 	(void)setsockopt(t->changes, SOL_NETLINK, on ? NETLINK_ADD_MEMBERSHIP : NETLINK_DROP_MEMBERSHIP, &group, sizeof(group));
+}
+
+static struct nft_ctx *new_context(void)
+{
+	struct nft_ctx *ctx = nft_ctx_new(NFT_CTX_DEFAULT);
+
+	if (!ctx || (!nft_ctx_buffer_output(ctx) && !nft_ctx_buffer_error(ctx)))
+		return ctx;
+	nft_ctx_free(ctx);
+	return NULL;
+}
+
+/* A context keeps a copy of all that it has added: ten times the daemon's own memory. */
+static void renew_context(struct lvs_nft_table *t)
+{
+	nft_ctx_free(t->ctx);
+	(void)malloc_trim(0);
+	t->ctx = new_context();
 }
 
 int lvs_nft_table_open(struct lvs_nft_table *t, struct clu_buf *why)
@@ -38,8 +58,8 @@ int lvs_nft_table_open(struct lvs_nft_table *t, struct clu_buf *why)
 		return r;
 	}
 	(void)setsockopt(t->changes, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size));
-	t->ctx = nft_ctx_new(NFT_CTX_DEFAULT);
-	if (!t->ctx || nft_ctx_buffer_output(t->ctx) || nft_ctx_buffer_error(t->ctx)) {
+	t->ctx = new_context();
+	if (!t->ctx) {
 		clu_buf_str(why, "libnftables: cannot be initialised; check the memory of this machine\n");
 		return -ENOMEM;
 	}
@@ -111,6 +131,8 @@ int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf 
 	const char *said;
 	int r;
 
+	if (!t->ctx && !(t->ctx = new_context()))
+		return -ENOMEM;
 	/* Our own changes are no news. A flush in that gap is found by asking for the table. */
 	(void)lvs_nft_table_changed(t);
 	listen_to_changes(t, false);
@@ -122,6 +144,8 @@ int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf 
 	said = nft_ctx_get_error_buffer(t->ctx);
 	if (r < 0 && why)
 		clu_buf_printf(why, "nf_tables refused table inet %s: %.400s", t->name, said && *said ? said : strerror(-r));
+	if (strlen(text) > LARGE_BATCH)
+		renew_context(t);
 	return r;
 }
 
@@ -131,6 +155,8 @@ json_t *lvs_nft_table_map(struct lvs_nft_table *t, const char *map)
 	json_t *root = NULL, *item, *elements = NULL;
 	size_t i;
 
+	if (!t->ctx)
+		return NULL;
 	clu_buf_printf(&cmd, "list map inet %s %s", t->name, map);
 	nft_ctx_output_set_flags(t->ctx, NFT_CTX_OUTPUT_JSON | NFT_CTX_OUTPUT_NUMERIC_ALL);
 	if (!cmd.error && !nft_run_cmd_from_buffer(t->ctx, cmd.data))

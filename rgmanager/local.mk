@@ -4,7 +4,8 @@ noinst_LTLIBRARIES += librgcore.la
 RGCORE_SOURCES = rgmanager/core/rg_meta.h rgmanager/core/rg_meta.c rgmanager/core/rg_rm.h rgmanager/core/rg_rm.c \
 	rgmanager/core/rg_defs.h rgmanager/core/rg_defs.c rgmanager/core/rg_lack.c rgmanager/core/rg_why.c rgmanager/core/rg_history.c rgmanager/core/rg_dry.c rgmanager/core/rg_drain.c rgmanager/core/rg_event.c rgmanager/core/rg_migrate.c \
 	rgmanager/core/rg_catalogue.h rgmanager/core/rg_catalogue.c \
-	rgmanager/core/rg_domain.h rgmanager/core/rg_domain.c rgmanager/core/rg_explain.c rgmanager/core/rg_tree.h rgmanager/core/rg_tree.c rgmanager/core/rg_plan.c \
+	rgmanager/core/rg_domain.h rgmanager/core/rg_domain.c rgmanager/core/rg_explain.c rgmanager/core/rg_lvs.h rgmanager/core/rg_lvs.c \
+	rgmanager/core/rg_tree.h rgmanager/core/rg_tree.c rgmanager/core/rg_plan.c \
 	rgmanager/core/rg_delta.h rgmanager/core/rg_delta.c rgmanager/core/rg_core.h rgmanager/core/rg_priv.h rgmanager/core/rg_core.c \
 	rgmanager/core/rg_svc.c rgmanager/core/rg_eval.c rgmanager/core/rg_view.c rgmanager/core/rg_quorum.c rgmanager/core/rg_apply.c rgmanager/core/rg_request.c \
 	rgmanager/core/rg_conf.c rgmanager/core/rg_local.c rgmanager/core/rg_op.c rgmanager/core/rg_check.c rgmanager/core/rg_msg.c \

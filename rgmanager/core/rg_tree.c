@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rg_lvs.h"
+
 struct build {
 	const struct clu_node *rm, *service;
 	const struct rg_defs *defs;
@@ -148,14 +150,23 @@ static bool fill_values(struct build *b, struct rg_inst *i, const struct clu_nod
 	for (unsigned k = 0; k < m->n_params; k++) {
 		struct rg_value *v = &i->values[k];
 		const char *text = clu_node_attr(def, m->params[k].name);
+		struct clu_buf parts = CLU_BUF_INIT;
 
+		if (!strcmp(m->params[k].name, "config"))
+			rg_lvs_config(def, &parts);
+		if (parts.error) {
+			clu_buf_free(&parts);
+			goto nomem;
+		}
+		if (parts.len)
+			text = parts.data;
 		if (!text)
 			text = default_of(b, m, &m->params[k]);
 		v->own = text != NULL;
 		if (!text && m->params[k].inherit)
 			text = inherited(i->parent, m->params[k].inherit);
 		v->name = strdup(m->params[k].name);
-		v->value = text ? strdup(text) : NULL;
+		v->value = parts.len ? parts.data : text ? strdup(text) : NULL;
 		if (!v->name || (text && !v->value))
 			goto nomem;
 		if (!text && (m->params[k].required || m->params[k].primary)) {
@@ -489,7 +500,7 @@ static void build_children(struct build *b, struct rg_inst *parent, const struct
 		}
 	}
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && !b->nomem; c = clu_node_next(c, NULL))
-		if (strcmp(clu_node_name(c), "action") != 0 && !rg_meta_child(parent->meta, clu_node_name(c)))
+		if (strcmp(clu_node_name(c), "action") != 0 && !rg_lvs_is_part(c) && !rg_meta_child(parent->meta, clu_node_name(c)))
 			add_child(b, parent, &tail, c, depth);
 }
 

@@ -28,6 +28,19 @@ diff -u "$folder/keepalived.conf.expected" "$work/got" || failed=1
 ./lvs_convert --to=lvs.cf "$folder/keepalived.conf" >"$work/lvs.cf" 2>/dev/null
 ./lvsd -t -c "$work/lvs.cf" 2>/dev/null | diff -u "$work/lvs.cf" - || failed=1
 
+mkdir "$work/agents"
+cp agents/lvs/lvs "$top/agents/resource/service" "$top/agents/resource/agent_shell.sh" "$work/agents/"
+# What rgmanager hands to the agent for the elements is the configuration that they were made from.
+for file in "$work/lvs.cf" "$top/conf/lvs.cf.sample"; do
+	./lvs_convert "$file" >"$work/element" 2>/dev/null
+	sed -e "/<lvs name/{r $work/element" -e 'd}' "$top/conf/cluster.conf.sample" >"$work/cluster.conf"
+	HAWSER_DATA_DIR=$top/conf ./ccs_config_validate "$work/cluster.conf" 2>&1 | grep -E '<(router|virtual|server)>' && failed=1
+	./rg_test "$work/agents" test "$work/cluster.conf" 2>&1 |
+		sed -n 's/^ *config = "\(.*\)";$/\1/p' >"$work/inline"
+	./lvsd -t -c "$file" >"$work/want" 2>/dev/null
+	./lvsd -t --inline -c "$work/inline" 2>/dev/null | diff -u "$work/want" - || failed=1
+done
+
 printf 'virtual_server fwmark 1 {\n}\n' >"$work/in"
 refused "in:1: .*fwmark" ./lvs_convert "$work/in"
 printf 'virtual_server 10.0.0.1 80 {\n' >"$work/in"

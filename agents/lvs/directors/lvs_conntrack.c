@@ -262,12 +262,13 @@ static int ask(struct nl_sock *sock, struct nl_msg *m, struct nl_cb *cb)
 	return said;
 }
 
+/* Only translated connections, where the kernel can filter: the closed ones of our checks far outnumber them. */
 static struct nl_msg *list_all_msg(void)
 {
 	struct nfgenmsg head = { .nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0 };
 	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET, NLM_F_DUMP);
 
-	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO))
+	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_u32(m, CTA_STATUS, htonl(IPS_DST_NAT)))
 		return m;
 	nlmsg_free(m);
 	return NULL;

@@ -170,7 +170,7 @@ static void count_bounce(struct dlm *d, struct dlm_space *sp, struct dlm_lock *l
 {
 	struct dlm_extra *x = dlm_lock_extra(d, lk);
 
-	if (!x || ++x->bounces != MAX_BOUNCES)
+	if (!x || ++x->bounces % MAX_BOUNCES)
 		return;
 	clu_out_note(d->out, CLU_WARNING, "dlm.directory", sp->name, "", "",
 		"the directory names a master that does not have the resource: the directory is rebuilt", "nodeid=%u", from);

@@ -33,7 +33,7 @@ struct dlm_entry {
 	uint8_t state; /* enum dlm_entry_state */
 	int8_t mode; /* as of the last completion that was delivered */
 	bool sync; /* the last call waited for its completion: no routine runs */
-	bool forced; /* a forced unlock has followed the open operation, which may still complete before it */
+	bool ending; /* its unlock is under way. An operation that was open may still complete before that */
 	bool purged; /* gone for the program. The id is reserved until dlmd reports the lock's end */
 };
 

@@ -134,7 +134,7 @@ static struct routine complete(struct dlm_handle *h, struct dlm_entry *e, const 
 	e->mode = cb->mode;
 	if (cb->mode == DLM_IV)
 		dlm_entry_free(h, e);
-	else if (!e->forced)
+	else if (!e->ending)
 		e->state = DLM_E_IDLE;
 	return r;
 }
@@ -250,7 +250,7 @@ void dlm_waiter_add(struct dlm_handle *h, struct dlm_waiter *w, const struct dlm
 	w->next = h->waiters;
 	w->lksb = e->lksb;
 	w->id = e->id;
-	w->until_end = e->forced;
+	w->until_end = e->ending;
 	w->nudge = -1;
 	w->thread = pthread_self();
 	w->sleeps = h->has_thread && !pthread_equal(h->thread, w->thread);

@@ -220,6 +220,8 @@ static int post_unlock(struct dlm_handle *h, struct dlm_entry *e, uint32_t flags
 		q.flags = LKF_CANCEL;
 	else if (idle)
 		q.flags &= ~(uint32_t)LKF_FORCEUNLOCK; /* nothing can cross it on the way: if the lock is gone that is an error */
+	else
+		q.flags |= LKF_FORCEUNLOCK; /* as in the kernel, a plain unlock removes a lock that waits */
 	if (dlm_handle_post(h, &q) < 0)
 		return -1;
 	if (flags & LKF_CANCEL && idle)
@@ -227,7 +229,7 @@ static int post_unlock(struct dlm_handle *h, struct dlm_entry *e, uint32_t flags
 	e->lksb = lksb;
 	/* A request that waits has no routine, also when another thread cancels it without waiting. */
 	e->sync = flags & LKF_WAIT || (!idle && e->sync && flags & LKF_CANCEL);
-	e->forced = e->forced || (!idle && flags & LKF_FORCEUNLOCK);
+	e->ending = e->ending || !(flags & LKF_CANCEL);
 	if (arg)
 		e->arg = arg;
 	e->state = DLM_E_PENDING;
@@ -252,7 +254,7 @@ int dlm_ls_unlock(dlm_lshandle_t ls, uint32_t lkid, uint32_t flags, struct dlm_l
 	e = dlm_entry_find(h, lkid);
 	if (e && e->purged)
 		r = fail(ENOENT);
-	else if (e && e->state == DLM_E_PENDING && !(flags & (LKF_CANCEL | LKF_FORCEUNLOCK)))
+	else if (e && e->ending && !(flags & (LKF_CANCEL | LKF_FORCEUNLOCK)))
 		r = fail(EBUSY);
 	else if (e)
 		r = post_unlock(h, e, flags, lksb, astarg);

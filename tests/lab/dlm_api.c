@@ -217,8 +217,19 @@ static void unread_blocking_callbacks_fold(void)
 		for (int i = 0; i < 50; i++)
 			take(other, &second, LKM_PRMODE, LKF_NOQUEUE | LKF_NOQUEUEBAST);
 		take(space, &marker, LKM_NLMODE, 0);
-		printf("%s%d callbacks", round ? ", then " : "", first.blocking);
+		printf("%s%s", round ? ", and again " : "", !first.blocking ? "none" : first.blocking < 5 ? "few"
+													  : "many");
+		first.blocking = 0;
 	}
+}
+
+static void a_waiting_lock_is_unlocked(void)
+{
+	take(space, &first, LKM_EXMODE, 0);
+	post(space, &second, LKM_EXMODE, 0);
+	if (dlm_ls_unlock(space, second.k.sb_lkid, 0, &second.k, NULL) < 0)
+		err(1, "unlock");
+	printf("status %x", (unsigned)await(space, &second));
 }
 
 static void a_purge_of_the_own_locks(void)
@@ -298,6 +309,7 @@ int main(void)
 		SCENE(lock_resource_has_a_thread),
 		SCENE(an_alternative_mode_after_a_wait),
 		SCENE(unread_blocking_callbacks_fold),
+		SCENE(a_waiting_lock_is_unlocked),
 		SCENE(a_purge_of_the_own_locks),
 		SCENE(an_adopted_lock),
 		SCENE(the_value_of_a_dead_writer),

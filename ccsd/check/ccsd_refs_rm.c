@@ -115,7 +115,7 @@ static void check_ip(struct ccsd_refs *r, const struct clu_node *n)
 
 /*
  * Attributes of which two resources of a type cannot have the same value: a mount point, a device. rgmanager leaves the
- * later one out, except for mount points and cluster file systems.
+ * later one out, except for mount points and cluster file systems. Without its disk a service would write to the node's own.
  */
 static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const struct ccsd_elem *e)
 {
@@ -140,7 +140,8 @@ static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const st
 				"<resources>, and refer to it", name, ccsd_text(n, name), clu_node_name(n), clu_node_name(n),
 				clu_node_line(first));
 		else if (first)
-			ccsd_found(r->f, CCSD_WARNING, "duplicate", n, a->name, "%s=\"%.80s\" in <%s>: the <%s> in "
+			ccsd_found(r->f, strcmp(name, "device") ? CCSD_WARNING : r->refuse, "duplicate", n, a->name,
+				"%s=\"%.80s\" in <%s>: the <%s> in "
 				"line %d has the same, and both at once would be in each other's way: this one is left out; define it once in "
 				"<resources>, and refer to it", name, ccsd_text(n, name), clu_node_name(n), clu_node_name(n),
 				clu_node_line(first));

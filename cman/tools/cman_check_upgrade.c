@@ -73,6 +73,10 @@ static const struct {
 	{ "/cluster/rm[not(@persistent_states)][service or vm]",
 		"A disabled service now stays disabled through a loss of quorum. <rm persistent_states=\"1\"> keeps it so "
 		"through a restart of all nodes." },
+	{ "//rm//lvs[not(@ref)]",
+		"Run \"lvsd -t\" of the new release on its lvs.cf: blocks of one fwmark that map their ports differently are"
+		" refused. lvsd now marks packets for fwmark blocks (set_marks = 0 turns that off), acts on load_monitor "
+		"and syncdaemon, and does not start without a link." },
 };
 
 /* 1: the daemon runs the installed program; 0: another one; negative errno: unknown. */

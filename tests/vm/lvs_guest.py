@@ -228,7 +228,8 @@ def move(router: str, other: str, held: Held, how: str) -> None:
     assert ask(DIRECT, 81, 3) == {"dr1": 3}, "dr2 is still drained"
     if how == "crash":
         run(router, "lvsd", "--stop")
-        os.unlink("/run/%s/lvsd-lvs.link" % router)
+        with contextlib.suppress(FileNotFoundError):  # lvsd may have seen the link go
+            os.unlink("/run/%s/lvsd-lvs.link" % router)
     cable(router, 50, "up")
     cable(router, 60, "up")
     if how != "link loss":
@@ -261,5 +262,6 @@ def main() -> None:
 try:
     main()
 except BaseException:
-    subprocess.run("tail -n 25 /run/r?/*.log | cut -c 1-250", shell=True, check=False)
+    subprocess.run("grep -v -e overloaded -e trusted /run/r?/*.log | tail -n 120 | cut -c 1-250",
+                   shell=True, check=False)
     raise

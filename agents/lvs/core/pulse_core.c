@@ -16,6 +16,7 @@
 #define FAILBACK_AFTER_FAILURE_MS 300000
 #define ANSWER_PAUSE_MS 50
 #define LVSD_NOT_RUNNING 3
+#define FAILED_CHECKS 3 /* in a row: a busy lvsd may miss one */
 
 /* The lowest byte of a child's id. */
 enum job { JOB_CHECK,
@@ -45,6 +46,7 @@ struct pulse {
 	bool serving; /* active_cmd ran last, not inactive_cmd */
 	uint64_t incarnation, digest;
 	uint64_t child, n_children; /* the lvsd command that runs, 0 = none */
+	unsigned failed_checks;
 	uint64_t next_job_ms; /* of the next check, or attempt to stop */
 	uint64_t unable_until_ms, no_failback_until_ms;
 	uint64_t yield_ms; /* 0, or when to leave the service to a partner that stands by */
@@ -122,6 +124,7 @@ static void move(struct pulse *p, enum pulse_state to, const char *why)
 		state_names[to], why, NULL);
 	p->state = to;
 	p->yield_ms = 0;
+	p->failed_checks = 0;
 	p->next_job_ms = p->now_ms + CHECK_MS;
 	if (to == PULSE_STARTING && !p->serving)
 		run_command(p, true);
@@ -138,10 +141,11 @@ static void on_checked(struct pulse *p, int code)
 	bool partner_could = partner_is(p, PULSE_STANDBY) && p->partner.health != PULSE_UNABLE;
 
 	p->next_job_ms = p->now_ms + CHECK_MS;
+	p->failed_checks = code ? p->failed_checks + 1 : 0;
 	if (p->state == PULSE_PROBING)
 		move(p, code ? PULSE_STOPPING : PULSE_ACTIVE, code ? "no lvsd serves here" : "an lvsd serves here already");
 	/* A lost link is no reason to stop while nobody else can serve. */
-	else if (code == LVSD_NOT_RUNNING || (code && partner_could))
+	else if (code == LVSD_NOT_RUNNING || (p->failed_checks >= FAILED_CHECKS && partner_could))
 		move(p, PULSE_STARTING, "lvsd has failed its check");
 }
 

@@ -27,6 +27,7 @@ struct packet {
 struct router {
 	struct pulse *core; /* NULL: pulse does not run */
 	bool serving, broken;
+	unsigned late_checks; /* so many checks fail although lvsd serves */
 	uint64_t child, child_ends_ms;
 	char job[16];
 	unsigned starts, announcements;
@@ -102,6 +103,10 @@ static void end_child(struct world *w, unsigned n)
 	}
 	if (!strcmp(r->job, "--check") && !r->serving)
 		e.exit_code = 3;
+	if (!strcmp(r->job, "--check") && r->late_checks) {
+		r->late_checks--;
+		e.exit_code = 1;
+	}
 	r->serving &= strcmp(r->job, "--stop") != 0;
 	r->announcements += !strcmp(r->job, "--announce");
 	r->child = 0;
@@ -216,6 +221,19 @@ static void test_failback_and_a_primary_that_cannot_start(void **state)
 	assert_int_equal(pass(&w, 60000), 0);
 	assert_serves(w, 1);
 	assert_int_equal(w.r[1].starts, 2);
+	end(&w);
+}
+
+static void test_busy_lvsd_is_replaced_only_after_three_checks(void **state)
+{
+	struct world w;
+
+	begin(&w, 7, false, false);
+	for (unsigned late = 2; late <= 3; late++) {
+		w.r[0].late_checks = late;
+		pass(&w, 10000);
+		assert_int_equal(w.r[0].starts, late - 1);
+	}
 	end(&w);
 }
 
@@ -352,6 +370,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_crash_return_and_orderly_end),
 		cmocka_unit_test(test_failback_and_a_primary_that_cannot_start),
+		cmocka_unit_test(test_busy_lvsd_is_replaced_only_after_three_checks),
 		cmocka_unit_test(test_links),
 		cmocka_unit_test(test_split_heals_and_a_restart_of_pulse_stops_nothing),
 		cmocka_unit_test(test_replayed_heartbeats_keep_no_dead_router_alive),

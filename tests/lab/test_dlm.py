@@ -96,6 +96,7 @@ def test_polling_ends_after_a_burst_of_remote_locks(cluster, client, tmp_path):
 
 
 def test_libdlm_answers_as_with_the_kernel(cluster, tmp_path):
+    """tests/vm/test_libdlm.py shows that the kernel's lock manager gives this output."""
     start_dlmd(cluster)
     n1 = cluster.lab.nodes[0]
     n1.write("/var/lib/api", lab_dlm.build(tmp_path, TOP + "/tests/lab/dlm_api.c", "-ldlm"), 0o755)

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_planted.h"
 #include "rg_priv.h"
 
 #define HEAD "hawser decisions 1\n"
@@ -64,6 +65,8 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 	const struct rg_decision *d = &s->decision;
 
 	if (rg_state_active(s->state) || s->state == RG_FAILED || s->moving || (!d->disabled.on && !d->frozen.on))
+		return false;
+	if (!d->disabled.on && CLU_PLANTED(RGM_FROZEN_MOVED))
 		return false;
 	if (d->disabled.on && s->state != RG_DISABLED) {
 		s->armed = false;

@@ -88,6 +88,7 @@ fence_tool_SOURCES += fenced/tools/fence_tool_verbs.h fenced/tools/fence_tool_pl
 fence_tool_LDADD = libfencelocal.la
 fence_node_SOURCES = fenced/tools/fence_node.c fenced/tools/fence_node_tell.h fenced/tools/fence_node_tell.c
 fence_node_SOURCES += fenced/tools/fence_node_quorum.h fenced/tools/fence_node_quorum.c
+fence_node_SOURCES += fenced/tools/fence_node_lease.h fenced/tools/fence_node_lease.c
 fence_node_LDADD = libfencelocal.la
 fence_ack_manual_SOURCES = fenced/tools/fence_ack_manual.c
 fence_ack_manual_LDADD = libfencedask.la
@@ -97,6 +98,12 @@ include_HEADERS += fenced/lib/libfenced.h
 libfenced_la_SOURCES = fenced/lib/libfenced.h fenced/lib/libfenced.c
 libfenced_la_LIBADD = libfencedask.la
 libfenced_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
+
+check_PROGRAMS += test_fence_node_lease
+TESTS += test_fence_node_lease
+test_fence_node_lease_SOURCES = tests/unit/fenced/test_fence_node_lease.c fenced/tools/fence_node_lease.c
+test_fence_node_lease_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fence_node_lease_LDADD = libclucore.la libproto.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_fence_node_tell
 TESTS += test_fence_node_tell

@@ -217,7 +217,7 @@ static void own_progress(struct fdom *d)
 	bool member = fdom_is_member(d);
 
 	/* A node that joins with a watchdog in cluster.conf runs nothing before it is armed. A member is bound when it is. */
-	if (!member && l->state == FDOM_DOG_OFF && l->bound != l->wanted) {
+	if (!member && !d->stateful && l->state == FDOM_DOG_OFF && l->bound != l->wanted) {
 		l->bound = l->wanted;
 		d->changed = true;
 	}

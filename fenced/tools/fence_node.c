@@ -16,6 +16,7 @@
 #include "clu_secret.h"
 #include "clu_stdout.h"
 #include "fence_local.h"
+#include "fence_node_lease.h"
 #include "fence_node_quorum.h"
 #include "fence_node_tell.h"
 #include "fenced_ask.h"
@@ -130,6 +131,14 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			fprintf(stderr, "fence_node: method %u of %s is not run: %s\n", m + 1, f->node, method->flaw);
 		f->begun_ms = fenced_ask_now_ms();
 		fence_method_power(method, f->power, sizeof(f->power));
+		if (ok && method->cuts == FENCE_CUTS_WATCHDOG) {
+			ok = fence_node_by_lease(f->node);
+			say(f, m, method->steps, ok ? FE_AGENT_SUCCESS : FE_AGENT_ERROR);
+			if (!ok)
+				continue;
+			f->tell = false;
+			return 0;
+		}
 		ok = ok && can_run(f, m, method);
 		for (unsigned i = 0; ok && i < method->n_steps && !method->steps[i].restore; i++) {
 			enum fence_error e = run_step(f, &method->steps[i]);

@@ -280,6 +280,9 @@ static void fire_end(struct sim_world *w, struct sim_event *e)
 static void fire_reset(struct sim_world *w, struct sim_event *e)
 {
 	sim_node_reset(w, e->node);
+	/* fenced resets a node that is known as fenced: the reset makes that true. */
+	if (e->daemon == SIM_FENCED)
+		sim_check_acked(w, e->node);
 }
 
 static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k, const struct clu_action *a)
@@ -385,6 +388,7 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 			a->type == CLU_ACT_FATAL ? a->u.fatal.why : "asked to");
 		if (a->type == CLU_ACT_FATAL && a->u.fatal.code == CLU_FATAL_RESET) {
 			e = sim_at(w, 1000, fire_reset, n->id, NULL, 0);
+			e->daemon = k;
 			e->boot = n->boot;
 			break;
 		}

@@ -108,8 +108,6 @@ static void fire_outlived(struct sim_world *w, struct sim_event *e)
 
 	if (n->boot == e->id && sim_types_is_declared_fenced(w, e->node))
 		sim_fail(w, "S2: node %u is called fenced, and it is still a member", e->node);
-	else if (n->boot != e->id)
-		sim_check_acked(w, e->node);	/* its own reset has made the report true */
 }
 
 /*

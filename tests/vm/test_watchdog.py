@@ -10,9 +10,9 @@ ROUNDS = int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
 pytestmark = pytest.mark.skipif(not ROUNDS, reason="release tier: HAWSER_VM_ROUNDS=1 (a minute or two each)")
 
 NODE = '<clusternode name="%s" nodeid="%d"><fence><method name="1"><device name="dog"/></method></fence></clusternode>'
-CONF = """<cluster name="shop" config_version="1"><totem token="4000"/><fence_daemon post_join_delay="200"/>
+CONF = """<cluster name="shop" config_version="1"><totem token="10000"/><fence_daemon post_join_delay="200"/>
 <clusternodes>%s</clusternodes>
-<fencedevices><fencedevice name="dog" agent="fence_watchdog" timeout="5"/></fencedevices>
+<fencedevices><fencedevice name="dog" agent="fence_watchdog" timeout="10"/></fencedevices>
 <rm><service name="w"><script name="w" file="/run/service"/></service></rm></cluster>
 """
 SERVICE = """#!/bin/sh
@@ -44,7 +44,7 @@ class Cluster:
         self.join([m.start() for m in self.machines if not m.is_on()])
 
     def wait_owner(self, other_than=None):
-        end = time.monotonic() + 200
+        end = time.monotonic() + 300
         while time.monotonic() < end:
             name = (self.folder / "owner").read_text().strip()
             for m in self.machines:

@@ -15,7 +15,7 @@ CONF = """<?xml version="1.0"?>
 <cluster name="shop" config_version="1">
 <cman two_node="1" expected_votes="1"/>
 <totem token="10000"/>
-<fence_daemon post_join_delay="120"/>
+<fence_daemon post_join_delay="120" two_node_delay="0"/>
 <clusternodes>%s</clusternodes>
 <fencedevices><fencedevice name="plug" agent="/run/fence_plug"/></fencedevices>
 <rm></rm>

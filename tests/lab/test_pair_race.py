@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A pair without a delay in cluster.conf: the idle node fences first, and is the one survivor of a split."""
+import os
+import time
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
+
+pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager")
+W = "service:w"
+SPLITS = 2 * max(int(os.environ.get("HAWSER_VM_ROUNDS", "0")), 1)
+
+
+def test_the_idle_node_survives_a_split():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', token=500, post_join_delay=60,
+                                 rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+    cluster = lab_cluster.make(2, conf, scripts=["w"], boot_delay=1)
+    with cluster.lab:
+        cluster.start()
+        for _ in range(SPLITS):
+            cluster.recover([W])
+            busy = cluster.owner(W)
+            idle = next(n for n in cluster.lab.nodes if n is not busy)
+            first = "fences first  %d" % idle.number
+            wait_for(lambda n=idle, line=first: line in cluster.said(n, "fence_tool", "ls"), first)
+            when = time.time()
+            cluster.lab.partition([busy], [idle])
+            cluster.wait_service(W, owner=idle.name, node=idle)
+            assert busy.bmc.offs(when) and not idle.bmc.offs(when)
+        lab_witness.check_never_twice(cluster.lab, "w")

@@ -22,11 +22,13 @@ def test_the_first_service_starts_where_the_second_runs():
 
         def apart():
             return [lab_witness.current(cluster.lab, name) for name in ("lead", "copy")]
-        wait_for(lambda: apart()[0] and apart()[1] and apart()[0] != apart()[1], "both to run apart")
-        lead, copy = (names[0] for names in apart())
+
+        def settled(not_on=None):
+            first, second = apart()
+            return first and second and first not in (second, [not_on]) and (first[0], second[0])
+        lead, copy = wait_for(settled, "both to run apart")
         cluster.lab.node(lead).crash()
-        wait_for(lambda: apart()[0] and apart()[1] and apart()[0] != apart()[1] and apart()[0] != [lead],
-                 "both to run apart again")
+        wait_for(lambda: settled(not_on=lead), "both to run apart again")
         last = [run.node for run in lab_witness.runs(cluster.lab, "lead")][-2:]
         assert last == [lead, copy], "it was started elsewhere first"
         assert apart()[1] == [({"n1", "n2", "n3"} - {lead, copy}).pop()]

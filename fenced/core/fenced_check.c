@@ -170,10 +170,13 @@ static void method_begin(struct fdom *d, struct fdom_check_run *r)
 {
 	const struct fence_method *m = &r->fence->methods[r->method];
 	struct result *o = result_add(r, r->method + 1, m->name);
+	const struct fdom_node *n = fdom_find(d, r->nodes[r->node].nodeid);
 	char path[PATH_MAX], why[FDOM_TEXT];
 
 	if (m->error)
 		fail(o, NULL, *m->flaw ? m->flaw : "it has no device");
+	else if (m->cuts & FENCE_CUTS_WATCHDOG && n && n->present && !(n->member && fdom_lease_wait(d, n)))
+		fail(o, NULL, "the node has not armed its watchdog; run fence_tool ls on it");
 	for (const struct fence_step *s = m->steps; !o->m.failed && s < m->steps + m->n_steps && !s->restore; s++) {
 		if (s->error) {
 			fail(o, s, fence_error_text(s->error));

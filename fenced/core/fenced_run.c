@@ -198,7 +198,7 @@ static void send_fail(struct fdom *d, struct fdom_run *r, const char *text, bool
  * The run is over without success: said to all, so that every member knows why the victim still waits. What it has switched
  * off stays off: an "on" that took effect late could fall between two cuts of the next attempt.
  */
-static void run_failed(struct fdom *d, struct fdom_run *r, const char *text, bool aborted)
+static void run_report(struct fdom *d, struct fdom_run *r, const char *text, bool aborted)
 {
 	char off[FDOM_TEXT];
 
@@ -211,7 +211,32 @@ static void run_failed(struct fdom *d, struct fdom_run *r, const char *text, boo
 	}
 	if (run_victim(d, r) && fdom_is_member(d))
 		send_fail(d, r, text, aborted);
+}
+
+static void run_failed(struct fdom *d, struct fdom_run *r, const char *text, bool aborted)
+{
+	run_report(d, r, text, aborted);
 	fdom_run_free(r);
+}
+
+/*
+ * The stopped agent may have cut the power all the same, and the victim's vote may be the one that is missing now. So the
+ * method's last cut is undone. That is safe at any time: another master switches the same outlet off last.
+ */
+static void run_stopped(struct fdom *d, struct fdom_run *r)
+{
+	const struct fence_method *m = &r->plan->methods[r->method];
+	const struct fence_step *cut = run_step(r), *on = cut + 1, *end = m->steps + m->n_steps;
+
+	run_report(d, r, "the fence agent was stopped", true);
+	while (on < end && on->restore && on->target != cut->target)
+		on++;
+	if (d->quorate || !(cut->cuts & FENCE_CUTS_POWER) || on == end || !on->restore) {
+		fdom_run_free(r);
+		return;
+	}
+	r->restoring = true;
+	r->outlets[0] = (struct fdom_outlet){ .step = on };
 }
 
 /*
@@ -335,7 +360,7 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 	d->changed = true;
 	m = &r->plan->methods[r->method];
 	if (!ok && r->killed) {
-		run_failed(d, r, "the fence agent was stopped", true);
+		run_stopped(d, r);
 		return;
 	}
 	if (!ok) {

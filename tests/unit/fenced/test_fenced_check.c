@@ -87,6 +87,19 @@ static void test_a_script_is_not_run_unasked(void **state)
 	fw_done(&w);
 }
 
+static void test_a_watchdog_that_is_not_armed(void **state)
+{
+	for (unsigned left = 0; left < 2; left++) {
+		start("<device name='d'/>", "fence_watchdog");
+		if (left)
+			assert_int_equal(fw_ask(&w, 3, "leave", 0, true), 0);
+		check_up_to_n3();
+		assert_int_equal(of_n3(1)->failed, left);
+		assert_int_equal(strstr(of_n3(1)->why, "not armed") != NULL, left);
+		fw_done(&w);
+	}
+}
+
 static void test_a_fencing_ends_the_check(void **state)
 {
 	start("<device name='d' port='3'/>", "fence_apc");
@@ -118,6 +131,7 @@ int main(void)
 		cmocka_unit_test(test_a_failure_reaches_all_and_ends_with_the_repair),
 		cmocka_unit_test(test_a_running_node_on_outlets_that_are_off),
 		cmocka_unit_test(test_a_script_is_not_run_unasked),
+		cmocka_unit_test(test_a_watchdog_that_is_not_armed),
 		cmocka_unit_test(test_a_fencing_ends_the_check),
 		cmocka_unit_test(test_a_fencing_waits_for_the_metadata),
 	};

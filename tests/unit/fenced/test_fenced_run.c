@@ -267,6 +267,24 @@ static void test_method_that_fails_half_way(void **state)
 	fw_done(&w);
 }
 
+/* The victim's vote may be the one that is missing: it must not stay without power. */
+static void test_quorum_is_lost_during_a_cut(void **state)
+{
+	for (unsigned done = 0; done < 2; done++) {
+		start("<fence><method name='1'><device name='a' port='1'/><device name='a' port='2'/></method></fence>",
+			"<fencedevice name='a' agent='fence_apc'/>");
+		fw_crash(&w, 3);
+		if (done)
+			fw_child_end(&w, 1, 3, 0, "");
+		fw_crash(&w, 2);
+		assert_int_equal(alive(), done);
+		if (done)
+			assert_string_equal(fw_child(&w, 1, 3)->input, "port=2\nnodename=n3\nagent=fence_apc\naction=on\n");
+		assert_string_equal(fw_victim(&w, 1, 3)->state, "waiting");
+		fw_done(&w);
+	}
+}
+
 static void test_method_that_cuts_nothing_is_not_run(void **state)
 {
 	start("<fence><method name='1'><device name='a' action='status'/></method></fence>",
@@ -441,6 +459,7 @@ int main(void)
 		cmocka_unit_test(test_outlets_of_one_device_follow_each_other),
 		cmocka_unit_test(test_what_cannot_be_run_is_said),
 		cmocka_unit_test(test_method_that_fails_half_way),
+		cmocka_unit_test(test_quorum_is_lost_during_a_cut),
 		cmocka_unit_test(test_method_that_cuts_nothing_is_not_run),
 		cmocka_unit_test(test_one_device_in_the_second_method),
 		cmocka_unit_test(test_timeout_and_signal),

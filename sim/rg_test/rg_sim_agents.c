@@ -226,7 +226,9 @@ static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_r
 		snprintf(end.tail, sizeof(end.tail), "%s does not answer", st->device);
 	}
 	c->victim = end.victim;
-	sim_check_fence_begin(s->w, c->node, end.victim);
+	/* An "on" may wait for a shared device until its node is no victim any more. */
+	if (!st->restore)
+		sim_check_fence_begin(s->w, c->node, end.victim);
 	s->w->stats.fencings++;
 	if (st == plan->methods[0].steps)
 		s->attempts[end.victim]++;

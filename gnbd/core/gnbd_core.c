@@ -178,12 +178,15 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	default:
 		break;
 	}
+	gnbd_fence_store(g, out);
 	return clu_out_error(out);
 }
 
 static uint64_t deadline(const void *core)
 {
-	return ((const struct gnbd *)core)->retry_ms;
+	const struct gnbd *g = core;
+
+	return !g->n_storing && g->store_ms < g->retry_ms ? g->store_ms : g->retry_ms;
 }
 
 static void dump(const void *core, struct clu_buf *ret)
@@ -208,7 +211,7 @@ void *gnbd_core_new(const struct gnbd_cfg *cfg)
 	if (!g)
 		return NULL;
 	g->cfg = *cfg;
-	g->retry_ms = CLU_NEVER;
+	g->retry_ms = g->store_ms = CLU_NEVER;
 	g->fence_file = strdup(cfg->fence_file);
 	g->keyfile = strdup(cfg->keyfile ? cfg->keyfile : "");
 	if (!g->fence_file || !g->keyfile || (cfg->history && gnbd_history_load(g, cfg->history) < 0) ||

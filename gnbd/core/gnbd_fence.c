@@ -9,6 +9,8 @@
 #include "clu_lost.h"
 #include "gnbd_priv.h"
 
+#define STORE_RETRY_MS 2000u
+
 struct gnbd_fence *gnbd_fence_find(struct gnbd *g, const char *node)
 {
 	for (struct gnbd_fence *f = g->fences; f; f = f->next)
@@ -19,13 +21,22 @@ struct gnbd_fence *gnbd_fence_find(struct gnbd *g, const char *node)
 
 /* ---- the list on disk: a line "NODE victim|asked SINCE BOOT away|member" for each ---- */
 
-static void store(struct gnbd *g, struct clu_out *out)
+static void changed(struct gnbd *g)
+{
+	g->store_ms = 0;
+}
+
+void gnbd_fence_store(struct gnbd *g, struct clu_out *out)
 {
 	struct clu_buf b = CLU_BUF_INIT;
 
-	gnbd_history_store(g, out);
+	if (g->n_storing || g->now_ms < g->store_ms)
+		return;
+	g->store_ms = CLU_NEVER;
+	g->store_error = gnbd_history_store(g, out);
+	g->n_storing = g->store_error ? 1 : 2;
 	clu_buf_str(&b, "");
-	g->id++;
+	g->store_id = ++g->id;
 	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
 		clu_buf_printf(&b, "%s\t%s\t%" PRIu64 "\t%s\t%s\n", f->node, f->victim ? "victim" : "asked", f->since_us,
 			f->boot, f->away ? "away" : "member");
@@ -101,8 +112,8 @@ struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim,
 	struct gnbd_fence *f = gnbd_fence_find(g, node);
 
 	if (f && (f->victim || !victim)) {
-		if (!victim && !f->stored && !f->store_id) /* the last attempt has failed */
-			store(g, out);
+		if (!victim && !f->stored) /* who asks again need not wait for the next retry */
+			changed(g);
 		return f;
 	}
 	if (!f) {
@@ -125,8 +136,10 @@ struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim,
 		clu_out_note(out, CLU_NOTICE, "gnbd.fence", node, "", "cut off", why, NULL);
 	}
 	f->victim = victim;
+	f->away |= victim;
 	f->stored = false;
-	store(g, out);
+	f->store_id = 0;
+	changed(g);
 	return f;
 }
 
@@ -152,25 +165,29 @@ void gnbd_fence_cut(struct gnbd *g, const struct clu_device *d, struct clu_out *
 
 void gnbd_fence_stored(struct gnbd *g, const struct clu_stored *s, struct clu_out *out)
 {
-	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
-		if (f->stored || f->store_id != s->id)
-			continue;
-		/* It is cut off all the same, but a restart of this daemon would forget that. */
-		if (s->result < 0) {
-			static const char why[] = "the list of fenced nodes cannot be written; make room in its folder";
-			struct gnbd_waiter *w;
+	static const char why[] = "the list of fenced nodes cannot be written; make room in its folder";
 
-			clu_out_note(out, CLU_ERR, "gnbd.fence", f->node, "", "", why, "file=%s error=%d",
-				g->fence_file, -s->result);
-			while ((w = gnbd_waiter(g, f->cut_id)) != NULL) {
-				gnbd_answer(g, out, w->client, w->remote, s->result, why);
-				free(w);
-			}
-			f->store_id = 0;
+	if (s->result < 0)
+		g->store_error = s->result;
+	if (--g->n_storing)
+		return;
+	/* The nodes are cut off all the same, but a restart of this daemon would forget that. */
+	if (g->store_error) {
+		clu_out_note(out, CLU_ERR, "gnbd.fence", g->fence_file, "", "", why, "error=%d", -g->store_error);
+		if (g->store_ms)
+			g->store_ms = g->now_ms + STORE_RETRY_MS;
+	}
+	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
+		struct gnbd_waiter *w;
+
+		if (f->stored || f->store_id != g->store_id)
 			continue;
-		}
-		f->stored = true;
+		f->stored = !g->store_error;
 		confirm(g, f, out);
+		while (g->store_error && (w = gnbd_waiter(g, f->cut_id)) != NULL) {
+			gnbd_answer(g, out, w->client, w->remote, g->store_error, why);
+			free(w);
+		}
 	}
 }
 
@@ -189,7 +206,7 @@ void gnbd_fence_remove(struct gnbd *g, const char *node, const char *why, struct
 		(void)gnbd_ask(g, out, GNBD_ASK_ALLOW, f->node, strlen(f->node) + 1);
 		clu_out_note(out, CLU_NOTICE, "gnbd.fence", f->node, "cut off", "allowed", why, NULL);
 		free(f);
-		store(g, out);
+		changed(g);
 		return;
 	}
 }
@@ -275,9 +292,9 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 			continue;
 		f->now = o->victim;
 		/* A fenced that has just started, or has no quorum, misses members that never left. */
-		if (!f->away && !o->member && ((n->joined && n->quorate) || f->victim)) {
+		if (!f->away && !o->member && n->joined && n->quorate) {
 			f->away = true;
-			store(g, out);
+			changed(g);
 		}
 		if (f->away && o->member && !o->victim)
 			gnbd_fence_remove(g, o->name, "it is a member of the fence domain again", out);

@@ -119,17 +119,20 @@ int gnbd_history_load(struct gnbd *g, const char *text)
 	return r;
 }
 
-void gnbd_history_store(struct gnbd *g, struct clu_out *out)
+int gnbd_history_store(struct gnbd *g, struct clu_out *out)
 {
 	struct clu_buf path = CLU_BUF_INIT, text = CLU_BUF_INIT;
+	int r;
 
 	clu_buf_printf(&path, "%s" GNBD_HISTORY_SUFFIX, g->fence_file);
 	for (const struct gnbd_last_fence *h = g->history; h; h = h->next)
 		clu_buf_printf(&text, "%s\tasked\t%" PRIu64 "\t\n", h->node, h->since_us);
-	if (!path.error && !text.error)
+	r = path.error ? path.error : text.error;
+	if (!r)
 		clu_out_store(out, ++g->id, clu_buf_text(&path), clu_buf_text(&text), text.len, 0600);
 	clu_buf_free(&path);
 	clu_buf_free(&text);
+	return r;
 }
 
 /* ---- imports of earlier releases ---- */

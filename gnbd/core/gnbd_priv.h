@@ -86,6 +86,11 @@ struct gnbd {
 	bool admits; /* it is known who is fenced */
 	uint64_t origin, victim_seq; /* by fenced's news: its state, and the newest victim that is being cut off */
 	bool report_due;
+	/* The list of fenced nodes and the history are stored together, one pair at a time. */
+	uint64_t store_id; /* of the last list */
+	unsigned n_storing;
+	int store_error;
+	uint64_t store_ms; /* when the next pair is due, or CLU_NEVER */
 	bool ending;
 	uint64_t now_ms, now_us;
 	uint64_t retry_ms; /* when declared exports are looked at again, or CLU_NEVER */
@@ -118,6 +123,7 @@ struct gnbd_fence *gnbd_fence_find(struct gnbd *g, const char *node);
 /* Cuts the node off, if it is not yet. NULL: out of memory. */
 struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim, struct clu_out *out);
 void gnbd_fence_remove(struct gnbd *g, const char *node, const char *why, struct clu_out *out);
+void gnbd_fence_store(struct gnbd *g, struct clu_out *out); /* if that is due */
 void gnbd_fence_cut(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
 void gnbd_fence_stored(struct gnbd *g, const struct clu_stored *s, struct clu_out *out);
 /* A node that was started anew since it was cut off has no old writes any more. */
@@ -134,7 +140,7 @@ int gnbd_history_load(struct gnbd *g, const char *text);
 /* The node was fenced at that time; its imports end. 0 or -ENOMEM. */
 int gnbd_history_add(struct gnbd *g, const char *node, uint64_t since_us);
 uint64_t gnbd_history_last(const struct gnbd *g, const char *node); /* 0: never */
-void gnbd_history_store(struct gnbd *g, struct clu_out *out);
+int gnbd_history_store(struct gnbd *g, struct clu_out *out); /* 0 or -ENOMEM */
 /* The login of an old import. False: it is older than a fence of its node. */
 bool gnbd_history_admits(struct gnbd *g, const char *node, const char *import);
 void gnbd_history_free(struct gnbd *g);

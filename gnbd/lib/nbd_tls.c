@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/socket.h>
 
 #include "nbd_link.h"
@@ -18,8 +19,8 @@
  * Forward secrecy always; certificates never. A pre-shared key rules AES-256-GCM out in TLS 1.3, and GnuTLS would then choose
  * ChaCha20, which is several times slower than AES-128-GCM on a processor with AES instructions.
  */
-#define CIPHERS "-CIPHER-ALL:+AES-128-GCM:+AES-256-GCM:+CHACHA20-POLY1305:%SERVER_PRECEDENCE"
-#define PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-PSK:+DHE-PSK:" CIPHERS
+#define PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2:-KX-ALL:+ECDHE-PSK:+DHE-PSK"
+#define AES_FIRST ":-CIPHER-ALL:+AES-128-GCM:+AES-256-GCM:+CHACHA20-POLY1305:%SERVER_PRECEDENCE"
 #define RECORD_ROOM (20u * 1024) /* for the largest record, and a key update in front of it */
 #define OUT_SIZE (256u * 1024)
 #define IN_SIZE (128u * 1024)
@@ -128,6 +129,17 @@ static int server_key(gnutls_session_t session, const char *user, gnutls_datum_t
 
 /* ---- the handshake ---- */
 
+static bool has_aes_instructions(void)
+{
+#if defined(__x86_64__)
+	return __builtin_cpu_supports("aes");
+#elif defined(__aarch64__)
+	return getauxval(AT_HWCAP) & HWCAP_AES;
+#else
+	return false;
+#endif
+}
+
 static int new_session(int fd, unsigned flags, struct nbd_tls **ret)
 {
 	struct nbd_tls *t = calloc(1, sizeof(*t));
@@ -145,7 +157,9 @@ static int new_session(int fd, unsigned flags, struct nbd_tls **ret)
 	gnutls_transport_set_ptr(t->session, t);
 	gnutls_transport_set_push_function(t->session, push);
 	gnutls_transport_set_pull_function(t->session, pull);
-	return gnutls_priority_set_direct(t->session, PRIORITY, NULL) < 0 ? -EINVAL : 0;
+	if (gnutls_priority_set_direct(t->session, has_aes_instructions() ? PRIORITY AES_FIRST : PRIORITY, NULL) < 0)
+		return -EINVAL;
+	return 0;
 }
 
 static int shake_hands(struct nbd_tls *t, uint64_t until_ms, struct clu_buf *why)

@@ -126,8 +126,10 @@ static void said(struct world *w, enum gnbd_said what, uint64_t id, int32_t resu
 
 static void stored(struct world *w, uint64_t id, int result)
 {
-	struct clu_event ev = { .type = CLU_EV_STORED, .u.stored = { id, result } };
+	struct clu_event ev = { .type = CLU_EV_STORED, .u.stored = { id - 1, 0 } }; /* the history */
 
+	step(w, &ev);
+	ev.u.stored = (struct clu_stored){ id, result };
 	step(w, &ev);
 }
 
@@ -173,6 +175,8 @@ static void test_victim(void **state)
 	assert_string_equal(a->u.device.data, "n2");
 	a = act(&w, CLU_ACT_STORE);
 	assert_true(!strncmp(a->u.store.data, "n2\tvictim\t", 10) && !strcmp(a->u.store.path, "/state/fenced"));
+	assert_non_null(memmem(a->u.store.data, a->u.store.len, "\taway\n", 6));
+	stored(&w, a->u.store.id, 0);
 	news(&w, false, true, true);
 	assert_null(asked(&w, GNBD_ASK_CUT)); /* once */
 	news(&w, false, false, true); /* fenced: it stays out */
@@ -338,6 +342,7 @@ static void test_lifted_fence_is_remembered(void **state)
 				text = strndup(a->u.store.data, a->u.store.len);
 			}
 		}
+		stored(&w, act(&w, CLU_ACT_STORE)->u.store.id, 0);
 		assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
 		assert_true(!l.fenced && l.fenced_us == stamp);
 	}
@@ -403,6 +408,7 @@ static void test_fence_that_is_not_stored_fails(void **state)
 	said(&w, GNBD_SAID_CUT, asked(&w, GNBD_ASK_CUT)->u.device.id, 0, NULL, 0);
 	stored(&w, store, -ENOSPC);
 	assert_int_equal(answered(&w, NULL), -ENOSPC);
+	assert_true(gnbd_ops.deadline(w.core) != CLU_NEVER); /* it tries again by itself */
 	verb(&w, "fence", "n2", "n1");
 	stored(&w, act(&w, CLU_ACT_STORE)->u.store.id, 0);
 	assert_int_equal(answered(&w, NULL), 0);

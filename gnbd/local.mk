@@ -99,6 +99,11 @@ test_recv_pump_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
 test_recv_pump_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
 test_recv_pump_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnutls_record_send
 
+noinst_PROGRAMS += gnbd_pump
+gnbd_pump_SOURCES = bench/gnbd_pump.c gnbd/daemon/recv.h gnbd/daemon/recv_pump.c
+gnbd_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+gnbd_pump_LDADD = libgnbdcore.la libgnbd.la
+
 check_PROGRAMS += test_serv_coalesce
 TESTS += test_serv_coalesce
 test_serv_coalesce_SOURCES = tests/unit/gnbd/test_serv_coalesce.c gnbd/daemon/serv_coalesce.c

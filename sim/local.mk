@@ -32,6 +32,7 @@ libsim_la_SOURCES = \
 	sim/machines/sim_power.c sim/machines/sim_power.h \
 	sim/daemons/sim_cmand.c sim/daemons/sim_cmand.h \
 	sim/daemons/sim_dlm.c sim/daemons/sim_dlm.h \
+	sim/daemons/sim_gnbd.c sim/daemons/sim_gnbd.h \
 	sim/daemons/sim_qdisk.c sim/daemons/sim_qdisk.h \
 	sim/daemons/sim_qdisk_priv.h \
 	sim/daemons/sim_qdisk_votes.c \
@@ -65,8 +66,8 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_version.c \
 	sim/promises/sim_promise_wait.c \
 	sim/promises/sim_rules.h
-libsim_la_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS)
-libsim_la_LIBADD = libdlmcore.la libqdiskcore.la libcmand.la libcmanplan.la librgcore.la libccsdcore.la libfdom.la libclucore.la $(XML_LIBS)
+libsim_la_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -I$(srcdir)/gnbd/core
+libsim_la_LIBADD = libgnbdcore.la libdlmcore.la libqdiskcore.la libcmand.la libcmanplan.la librgcore.la libccsdcore.la libfdom.la libclucore.la $(XML_LIBS)
 
 sbin_PROGRAMS += rg_test
 rg_test_SOURCES = \

@@ -6,7 +6,7 @@
 #define CLIENT_SUBSCRIPTION (UINT64_C(1) << 62)	/* client ids of rgmanager's own question to fenced */
 
 /* Who hears what fenced says on a node. */
-static const enum sim_daemon_kind hearers[] = { SIM_RGM, SIM_DLMD };
+static const enum sim_daemon_kind hearers[] = { SIM_RGM, SIM_DLMD, SIM_GNBD };
 #define HEARERS (sizeof(hearers) / sizeof(hearers[0]))
 
 bool sim_news_is_subscription(uint64_t client)
@@ -22,20 +22,30 @@ static void fire_ask(struct sim_world *w, struct sim_event *e)
 	sim_deliver(w, e->node, e->daemon, &ev);
 }
 
-static uint64_t ask(struct sim_world *w, struct sim_node *n, uint64_t in_us, const char *verb, enum sim_daemon_kind k)
+static uint64_t post(struct sim_world *w, struct sim_node *n, uint64_t in_us, const void *data, size_t len)
 {
-	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
-	uint8_t bytes[64];
-	struct sim_event *e;
+	struct sim_event *e = sim_at(w, in_us, fire_ask, n->id, data, len);
 
-	q.verb = (char *)verb;
-	q.why = (char *)w->type[k]->ops->name;
-	e = sim_at(w, in_us, fire_ask, n->id, bytes, hawser__fenced_request__pack(&q, bytes));
 	e->daemon = SIM_FENCED;
 	e->boot = n->boot;
 	e->life = n->d[SIM_FENCED].life;
 	e->id = CLIENT_SUBSCRIPTION | ++w->seq;
 	return e->id;
+}
+
+uint64_t sim_news_post(struct sim_world *w, struct sim_node *n, const void *data, size_t len)
+{
+	return post(w, n, 550, data, len);
+}
+
+static uint64_t ask(struct sim_world *w, struct sim_node *n, uint64_t in_us, const char *verb, enum sim_daemon_kind k)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+	uint8_t bytes[64];
+
+	q.verb = (char *)verb;
+	q.why = (char *)w->type[k]->ops->name;
+	return post(w, n, in_us, bytes, hawser__fenced_request__pack(&q, bytes));
 }
 
 void sim_news_subscribe(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k)
@@ -54,17 +64,22 @@ static void fire_unsubscribed(struct sim_world *w, struct sim_event *e)
 	sim_deliver(w, e->node, e->daemon, &ev);
 }
 
-void sim_news_unsubscribe(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k)
+void sim_news_hang_up(struct sim_world *w, struct sim_node *n, uint64_t client)
 {
 	struct sim_event *e;
 
-	if (!n->d[k].hold || !n->d[SIM_FENCED].up)
+	if (!client || !n->d[SIM_FENCED].up)
 		return;
 	e = sim_at(w, 600 + sim_rnd(w, 500), fire_unsubscribed, n->id, NULL, 0);
 	e->daemon = SIM_FENCED;
 	e->boot = n->boot;
 	e->life = n->d[SIM_FENCED].life;
-	e->id = n->d[k].hold;
+	e->id = client;
+}
+
+void sim_news_unsubscribe(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k)
+{
+	sim_news_hang_up(w, n, n->d[k].hold);
 }
 
 static void merged(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k)

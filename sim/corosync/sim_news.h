@@ -18,5 +18,8 @@ void sim_news_send(struct sim_world *w, struct sim_node *n, const void *data, si
 void sim_news_merged(struct sim_world *w, struct sim_node *n);
 /* The connection, or the daemon, has ended. */
 void sim_news_forget(struct sim_daemon *d);
+/* A further request over a hearer's connection, behind its subscription; and the end of that request's client. */
+uint64_t sim_news_post(struct sim_world *w, struct sim_node *n, const void *data, size_t len);
+void sim_news_hang_up(struct sim_world *w, struct sim_node *n, uint64_t client);
 
 #endif

@@ -9,6 +9,7 @@
 #include "sim_deaf.h"
 #include "sim_disk.h"
 #include "sim_dlm.h"
+#include "sim_gnbd.h"
 #include "sim_hang.h"
 #include "sim_news.h"
 #include "sim_power.h"
@@ -119,6 +120,7 @@ void sim_daemon_start(struct sim_world *w, unsigned node, enum sim_daemon_kind k
 		sim_ring_join(w, node, k);
 	sim_quorum_tell(w, node, k);
 	sim_types_daemon_started(w, node, k);
+	sim_gnbd_daemon_started(w, node, k);
 }
 
 static void forget_children(struct sim_node *n, enum sim_daemon_kind k)
@@ -157,6 +159,7 @@ void sim_daemon_kill(struct sim_world *w, unsigned node, enum sim_daemon_kind k)
 		sim_news_unsubscribe(w, n, k);
 	if (k == SIM_DLMD)
 		sim_dlm_ended(w, node);
+	sim_gnbd_daemon_ended(w, node, k);
 }
 
 static void fire_shutdown(struct sim_world *w, struct sim_event *e)

@@ -14,6 +14,7 @@
 #include "sim_proto.h"
 #include "sim_cmand.h"
 #include "sim_dlm.h"
+#include "sim_gnbd.h"
 #include "sim_qdisk.h"
 #include "sim_power.h"
 #include "sim_quorum.h"
@@ -398,6 +399,8 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 	case CLU_ACT_DEVICE:
 		if (k == SIM_DLMD)
 			sim_dlm_act(w, n->id, a);
+		else if (k == SIM_GNBD)
+			sim_gnbd_act(w, n->id, a);
 		/* The processes that rgmanager watches are not played: its checks find what has died. */
 		else if (k == SIM_QDISKD)
 			sim_qdisk_act(w, n->id, a);

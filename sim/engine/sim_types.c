@@ -13,6 +13,7 @@
 #include "rg_core.h"
 #include "sim_disk.h"
 #include "sim_dlm.h"
+#include "sim_gnbd.h"
 #include "sim_kept.h"
 #include "sim_meta.h"
 #include "sim_parse.h"
@@ -281,4 +282,5 @@ void sim_types_check_settled(struct sim_world *w)
 	check_documents(w);
 	sim_check_rest(w);
 	sim_dlm_at_rest(w);
+	sim_gnbd_at_rest(w);
 }

@@ -30,9 +30,9 @@ typedef uint64_t sim_nodes;
 
 /*
  * SIM_QDISKD runs only where there is a quorum disk (sim_qdisk.h), SIM_CMAND and SIM_DLMD where a plan has them
- * (sim_cmand.h, sim_dlm.h).
+ * (sim_cmand.h, sim_dlm.h), and SIM_GNBD too (sim_gnbd.h).
  */
-enum sim_daemon_kind { SIM_CCSD, SIM_FENCED, SIM_RGM, SIM_QDISKD, SIM_CMAND, SIM_DLMD, SIM_NDAEMONS };
+enum sim_daemon_kind { SIM_CCSD, SIM_FENCED, SIM_RGM, SIM_QDISKD, SIM_CMAND, SIM_DLMD, SIM_GNBD, SIM_NDAEMONS };
 #define SIM_NGROUPS SIM_QDISKD	/* what befalls one daemon by chance is drawn among those before it */
 
 /* How one kind of daemon is made: the same ops that its main hands to the shell. */
@@ -237,6 +237,7 @@ struct sim_world {
 	struct sim_qdisk *qdisk;	/* NULL: none */
 	struct sim_cmand *cmand;	/* NULL: no cmand runs */
 	struct sim_dlm *dlm;	/* NULL: no dlmd runs */
+	struct sim_gnbd *gnbd;	/* NULL: no gnbd_serv runs */
 	bool ghost;		/* a machine was configured that does not exist: acknowledged when faults are over */
 	bool locked;		/* an administrator has locked the services: unlocked when faults are over */
 	sim_nodes drained;	/* nodes that an administrator has drained at some time: undrained when faults are over */

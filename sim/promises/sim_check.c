@@ -6,6 +6,7 @@
  */
 #include "sim_cmand.h"
 #include "sim_dlm.h"
+#include "sim_gnbd.h"
 #include "sim_qdisk.h"
 #include "sim_rules.h"
 
@@ -212,6 +213,7 @@ static void fenced_sent(struct sim_world *w, unsigned node, const void *data, si
 	} else if (m && m->kind == HAWSER__FDOM_KIND__FDOM_DONE) {
 		sim_promise_s2_word_is_true(w, node, sim_node_index(w, m->nodeid));
 		sim_promise_s2_off_is_off(w, node, sim_node_index(w, m->nodeid));
+		sim_gnbd_fencing_confirmed(w, node, sim_node_index(w, m->nodeid));
 	}
 	if (m)
 		hawser__fdom_message__free_unpacked(m, NULL);

@@ -67,7 +67,8 @@ void sim_promise_s2_word_is_true(struct sim_world *w, unsigned by, unsigned vict
 {
 	const struct verdict *v = &((const struct rules *)w->rules)->verdict[by][victim];
 
-	if (v->at_us != w->now_us || !v->success)
+	/* With storage servers the confirmation waits until they have cut the victim off. */
+	if ((v->at_us != w->now_us && !w->gnbd) || !v->success)
 		sim_fail(w, "S2: fenced of node %u says that node %u is fenced, but no agent of it has said so", by, victim);
 }
 

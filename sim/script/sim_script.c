@@ -234,6 +234,12 @@ static void read_dlm(struct reader *r, struct sim_words *w)
 	r->plan->dlm = true;
 }
 
+static void read_gnbd(struct reader *r, struct sim_words *w)
+{
+	(void)w;
+	r->plan->gnbd = true;
+}
+
 static void read_cmand(struct reader *r, struct sim_words *w)
 {
 	(void)w;
@@ -252,6 +258,7 @@ static void read_line(struct reader *r, char *line)
 		{ "no-luck", false, read_no_luck },
 		{ "cmand", false, read_cmand },
 		{ "dlm", false, read_dlm },
+		{ "gnbd", false, read_gnbd },
 		{ "off", true, read_off },
 		{ "conf", false, read_conf },
 		{ "at", true, read_at },
@@ -282,7 +289,7 @@ static void read_line(struct reader *r, char *line)
 			complain(r, "there is more than %s takes: \"%s\"", word, w.w[w.at]);
 		return;
 	}
-	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, cmand, dlm, off, conf, at, expect, until, calm",
+	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, cmand, dlm, gnbd, off, conf, at, expect, until, calm",
 		word);
 }
 
@@ -400,6 +407,8 @@ void sim_script_write(const struct sim_plan *p, const char *comment, struct clu_
 		clu_buf_str(ret, "cmand\n");
 	if (p->dlm)
 		clu_buf_str(ret, "dlm\n");
+	if (p->gnbd)
+		clu_buf_str(ret, "gnbd\n");
 	for (unsigned i = 1; i <= p->n_nodes; i++)
 		if (p->off & SIM_BIT(i))
 			clu_buf_printf(ret, "off n%u\n", i);

@@ -92,7 +92,7 @@ static bool run_corosync_dies(struct sim_world *w, const struct sim_fault *f)
 	return can;
 }
 
-const char *const sim_daemon_names[] = { "ccsd", "fenced", "rgmanager", "qdiskd", "cmand", "dlmd", NULL };
+const char *const sim_daemon_names[] = { "ccsd", "fenced", "rgmanager", "qdiskd", "cmand", "dlmd", "gnbd_serv", NULL };
 
 static void draw_kill(struct sim_draw *d, struct sim_fault *f)
 {

@@ -8,6 +8,7 @@
 #include "sim_cmand.h"
 #include "sim_deaf.h"
 #include "sim_dlm.h"
+#include "sim_gnbd.h"
 #include "sim_qdisk.h"
 #include "sim_signs.h"
 #include "sim_watchdog.h"
@@ -110,6 +111,8 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	sim_dlm_draw(ret, seed, (with & SIM_WITH_DLM) != 0);
 	sim_signs_draw(ret, seed, (with & SIM_WITH_SIGNS) != 0);
 	sim_watchdog_draw(ret, seed, (with & SIM_WITH_WATCHDOG) != 0);
+	if (with & SIM_WITH_GNBD)
+		sim_gnbd_draw(ret, seed);
 }
 
 void sim_plan_free(struct sim_plan *p)

@@ -10,6 +10,12 @@ else
 	echo "FAIL explore: look at one with: hasim seed N --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --gnbd --seeds 1..100; then
+	echo "PASS explore with gnbd_serv"
+else
+	echo "FAIL explore with gnbd_serv: look at one with: hasim seed N --gnbd --trace"
+	bad=1
+fi
 one=$("$hasim" seed 7 --trace | cksum)
 two=$("$hasim" seed 7 --trace | cksum)
 if [ "$one" = "$two" ]; then

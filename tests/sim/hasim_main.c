@@ -25,6 +25,7 @@ static void usage(FILE *f)
 	      "  --qdisk   with a quorum disk (else some seeds have one)\n"
 	      "  --cmand   with cmand (else some seeds have it)\n"
 	      "  --dlm     with dlmd and programs that take locks\n"
+	      "  --gnbd    with gnbd_serv and imports that write\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
 	      "  --trace   prints what happens, a line each\n"
@@ -117,6 +118,7 @@ int main(int argc, char **argv)
 		{ "signs", no_argument, NULL, 'g' },
 		{ "watchdog", no_argument, NULL, 'W' },
 		{ "dlm", no_argument, NULL, 'l' },
+		{ "gnbd", no_argument, NULL, 'G' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 }
 	};
@@ -175,6 +177,9 @@ int main(int argc, char **argv)
 			break;
 		case 'W':
 			o.with |= SIM_WITH_WATCHDOG;
+			break;
+		case 'G':
+			o.with |= SIM_WITH_GNBD;
 			break;
 		case 'l':
 			o.with |= SIM_WITH_DLM;

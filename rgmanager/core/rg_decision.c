@@ -66,6 +66,8 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 
 	if (rg_state_active(s->state) || s->state == RG_FAILED || s->moving || (!d->disabled.on && !d->frozen.on))
 		return false;
+	if (s->state == RG_DISABLED && !d->frozen.on)
+		return true;
 	if (!d->disabled.on && CLU_PLANTED(RGM_FROZEN_MOVED))
 		return false;
 	if (d->disabled.on && s->state != RG_DISABLED) {

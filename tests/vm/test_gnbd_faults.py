@@ -1,0 +1,185 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""S8 under faults: two nodes write numbered blocks to a cached and an uncached import while everything goes wrong.
+
+HAWSER_VM_ROUNDS: how often each of the ten kinds of fault happens; 20 make 200 faults. SEED: their order.
+HAWSER_GNBD_FAULTS: only these kinds, with commas between.
+"""
+import os
+import random
+import subprocess
+import time
+
+import pytest
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+STAGE = os.environ.get("HAWSER_STAGE", os.path.dirname(os.path.dirname(HERE)) + "/build/stage")
+ROUNDS = int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
+pytestmark = pytest.mark.skipif(not ROUNDS, reason="by hand: HAWSER_VM_ROUNDS=1")
+
+# The server is quorate alone. The clients are nodes by their keys, and run no daemons.
+CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/><totem token="10000"/>
+<fence_daemon clean_start="1"/><clusternodes><clusternode name="10.78.0.6" nodeid="1" votes="3"/>
+<clusternode name="10.78.0.7" nodeid="2"/><clusternode name="10.78.0.8" nodeid="3"/></clusternodes><rm/></cluster>
+"""
+BEGIN = """
+PATH=%s/sbin:$PATH; cd /run; server=10.78.0.6
+fail() { echo "FAILED: $*"; tail -n 12 /var/log/cluster/gnbd*.log; exit 1; }
+until_true() { n=0; until eval "$1"; do n=$((n + 1)); [ $n -lt 600 ] || fail "in vain: $1"; sleep 0.2; done; }
+""" % STAGE
+NODE = """
+mkdir -p /var/log/cluster /var/lib/hawser /etc/cluster/keys; hostname %s
+yes one key | head -c 256 >/etc/cluster/keys/corosync.key; chmod 600 /etc/cluster/keys/corosync.key
+echo '%s' >/etc/cluster/cluster.conf
+"""
+SERVER = """
+table() {   # SECTORS TARGET ARGUMENTS
+    for d in a b; do
+        dmsetup reload $d --table "0 $1 $2 /dev/vd$d 0 $(echo $3 | sed s,DISK,/dev/vd$d,)" &&
+            dmsetup resume --noudevsync --nolockfs --noflush $d || fail "table $*"
+    done
+}
+exports() { gnbd_export -q -e a -d /dev/mapper/a -c && gnbd_export -q -e b -d /dev/mapper/b -t 600; }
+serve() { until_true gnbd_serv; until_true exports; }
+"""
+# "writers N": each import has a writer that has done N more rounds; a failed import is replaced.
+CLIENT = """
+count() { read -r c <$1.count; echo ${c:-0}; }
+start() {
+    rm -f $1.rc; gnbd_import -q -O -r $1 2>/dev/null
+    until_true "gnbd_import -q -i $server --export $1 --connections 2"
+    ($writer /dev/gnbd/$1 $area $1 >$1.out 2>&1; echo $? >$1.rc) >/dev/null 2>&1 &
+}
+went_on() { until_true "[ -s $1.rc ] || [ \\$(count $1) -gt $(($(count $1) + $2)) ]"; [ ! -s $1.rc ]; }
+writers() {
+    for d in a b; do
+        [ -e $d.count ] || { : >$d.count; start $d; }
+        tries=0
+        until went_on $d $1; do
+            [ "$(cat $d.rc)" = 1 ] || fail "$d: $(cat $d.rc $d.out)"
+            [ $((tries += 1)) -lt 4 ] || fail "$d keeps failing"
+            echo "replaced $d"; start $d
+        done
+    done
+}
+"""
+
+
+class Site:
+    """A server and two clients. A method fault_* returns the imports that it may make fail."""
+
+    def __init__(self, boot, folder, dice):
+        self.dice = dice
+        self.folder = folder
+        subprocess.run(["cc", "-O1", "-o", folder + "/writer", HERE + "/gnbd_writer.c"], check=True)
+        os.mkdir(folder + "/state")
+        for name in "ab":
+            with open(folder + "/" + name, "wb") as f:
+                f.truncate(4 << 20)
+        self.server = boot(6, disks=[folder + "/a", folder + "/b"], share=[folder])
+        self.clients = [boot(number, share=[folder], memory=256) for number in (7, 8)]
+        self.start_server()
+        for client in self.clients:
+            client.sh(NODE % (client.address, CONF) + "modprobe nbd nbds_max=4")
+
+    def on_server(self, script):
+        return self.server.sh(BEGIN + SERVER + script, timeout=400).out
+
+    def for_client(self, client, script):
+        return BEGIN + "writer=%s/writer area=%d\n" % (self.folder, self.clients.index(client)) + CLIENT + script
+
+    def start_server(self):
+        self.on_server(NODE % (self.server.address, CONF) + """
+modprobe -a dm-delay dm-flakey || fail modules
+for d in a b; do dmsetup create --noudevsync $d -u disk-$d --table "0 8192 linear /dev/vd$d 0"; done; dmsetup mknodes
+mount --bind %s/state /var/lib/hawser || fail "its state"
+ccsd && cman_tool join -w -t 200 && fenced && fence_tool join -w -t 200 || fail "the cluster"
+serve""" % self.folder)
+
+    def check(self):
+        """Every writer reads all its blocks. The imports that had to be replaced for that."""
+        begun = [(client, client.begin(self.for_client(client, "writers 17"))) for client in self.clients]
+        results = [client.result(number, 600) for client, number in begun]
+        assert not any(r.code for r in results), "\n".join(r.out + r.err for r in results)
+        return {line.split()[1] for r in results for line in r.out.splitlines() if line.startswith("replaced")}
+
+    def last(self):
+        time.sleep(self.dice.uniform(0.5, 4))
+
+    def fault_server_killed(self):
+        self.on_server("kill -9 $(cat hawser/gnbd_serv.pid); serve")
+        return ""
+
+    def fault_server_killed_at_slow_disk(self):
+        self.on_server("""table 8192 delay '0 DISK 0 4000'; sleep 1; kill -9 $(cat hawser/gnbd_serv.pid)
+serve; table 8192 linear""")
+        return ""
+
+    def fault_server_loses_power(self):
+        self.server.kill()
+        self.server.start()
+        self.start_server()
+        return "a"
+
+    def fault_receiver_killed(self):
+        self.dice.choice(self.clients).sh("kill -9 $(sed -n s/^pid=//p /run/hawser/gnbd/%s)" % self.dice.choice("ab"))
+        return ""
+
+    def fault_link_cut(self):
+        machine = self.dice.choice(self.clients)
+        machine.cable(False)
+        time.sleep(self.dice.choice((2, 25)))
+        machine.cable(True)
+        return ""
+
+    def fault_disk_slow(self):
+        self.on_server("table 8192 delay '0 DISK 0 7000'; sleep 8; table 8192 linear")
+        return ""
+
+    def fault_disk_full(self):
+        """Reads work, and writes fail."""
+        self.on_server("table 8192 flakey '0 600 1 error_writes'")
+        self.last()
+        self.on_server("table 8192 linear")
+        return "ab"
+
+    def fault_disk_vanishes(self):
+        self.on_server("table 8 linear")
+        self.last()
+        self.on_server("table 8192 linear; gnbd_export -q -O -R; until_true exports")
+        return "ab"
+
+    def fault_fenced(self, frozen=False):
+        """Nothing of the node lands after the fence, also when that is lifted."""
+        client = self.dice.choice(self.clients)
+        skip = self.clients.index(client)
+        area = "for d in a b; do dd if=/dev/mapper/$d bs=64k skip=%d count=1 iflag=direct; done | md5sum" % skip
+        if frozen:
+            client.qmp("stop")
+        fenced = self.on_server("gnbd_import -s %s -t $server || fail fence\n%s" % (client.address, area))
+        self.on_server("gnbd_import -u %s -t $server || fail unfence" % client.address)
+        if frozen:
+            self.fault_server_killed()
+            client.qmp("cont")
+        client.sh(self.for_client(client, "went_on a 2; went_on b 2; true"), timeout=400)
+        assert self.on_server(area) == fenced, "S8: a write of %s has landed after it was fenced" % client.name
+        return "ab"
+
+    def fault_fenced_while_frozen(self):
+        return self.fault_fenced(frozen=True)
+
+
+def test_no_acknowledged_write_is_lost(boot, tmp_path):
+    seed = int(os.environ.get("SEED", "1"))
+    kinds = ",".join(name[6:] for name in vars(Site) if name.startswith("fault_"))
+    faults = os.environ.get("HAWSER_GNBD_FAULTS", kinds).split(",") * ROUNDS
+    site = Site(boot, str(tmp_path), random.Random(seed))
+    site.dice.shuffle(faults)
+    try:
+        assert not site.check()
+        for number, kind in enumerate(faults, 1):
+            print("seed %d, fault %d: %s" % (seed, number, kind), flush=True)
+            may_fail = getattr(site, "fault_" + kind)()
+            assert site.check() <= set(may_fail), "an import has failed without need"
+    finally:
+        for machine in [site.server] + site.clients:
+            machine.kill()

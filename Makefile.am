@@ -49,6 +49,7 @@ pkgconfigdir = $(libdir)/pkgconfig
 pkgconfig_DATA =
 BUILT_SOURCES =
 CLEANFILES =
+dist_doc_DATA = NEWS
 # Folders go whole; what the tools of the tests leave in them stays out (dist-hook).
 EXTRA_DIST = HACKING.md README.md LICENSE LICENSES doc demo .ci .clang-format .editorconfig .gitignore debian bench \
 	tests/check_all.py tests/lint.py tests/house.sh tests/lab tests/vm

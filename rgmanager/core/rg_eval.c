@@ -177,7 +177,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	if (node && !rg_search_before_start(rg, s))
+	if (node && !rg_reserved_for(rg, s, node) && !rg_search_before_start(rg, s))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !rg_make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));

@@ -413,6 +413,8 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s);
 
 /* rg_rank.c */
 struct rg_svc *rg_outranked(struct rg *rg, const struct rg_svc *s);	/* whose node it may take; NULL: nobody's */
+/* The guest of a better rank that will start on that node when its search ends; NULL: none. */
+const struct rg_svc *rg_reserved_for(struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
 bool rg_make_room(struct rg *rg, const struct rg_svc *s);		/* true: a node will be empty for it */
 unsigned rg_next_rank(const struct rg *rg, unsigned after);		/* that a service has; 0: none, or ranks play no part */
 

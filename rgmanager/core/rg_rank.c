@@ -67,6 +67,24 @@ bool rg_make_room(struct rg *rg, const struct rg_svc *s)
 	return o != NULL;
 }
 
+const struct rg_svc *rg_reserved_for(struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
+{
+	for (unsigned i = 0; rank_of(s) && rg_has(rg, RG_F_RANKS) && i < rg->n_svcs; i++) {
+		const struct rg_svc *o = rg->svcs[i];
+		struct clu_buf why_not = CLU_BUF_INIT;
+		uint32_t wanted;
+
+		if (!o->search_wait.n || (o->state != RG_STOPPED && o->state != RG_RECOVERING) || !rank_of(o) ||
+			rank_of(o) >= rank_of(s))
+			continue;
+		wanted = rg_choose(rg, o, NULL, &why_not);
+		clu_buf_free(&why_not);
+		if (wanted == nodeid)
+			return o;
+	}
+	return NULL;
+}
+
 unsigned rg_next_rank(const struct rg *rg, unsigned after)
 {
 	unsigned next = 0;

@@ -369,7 +369,12 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	} else if (s->init_wait.n) {
 		clu_buf_printf(wait, "%s to stop it once", rg_node_name(rg, s->init_wait.id[0]));
 	} else {
-		if (rg_choose(rg, s, NULL, &why_not))
+		uint32_t node = rg_choose(rg, s, NULL, &why_not);
+		const struct rg_svc *first = node ? rg_reserved_for(rg, s, node) : NULL;
+
+		if (first)
+			clu_buf_printf(wait, "%s to be placed, which has the better exclusive rank", first->name);
+		else if (node)
 			clu_buf_str(wait, "members that are getting ready");
 		else
 			clu_buf_printf(wait, "a node that may run it (%s)", clu_buf_text(&why_not));

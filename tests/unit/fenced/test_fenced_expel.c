@@ -136,6 +136,23 @@ static void test_a_node_without_fenced_is_expelled_after_its_agent(void **state)
 	fw_done(&w);
 }
 
+/* Its vote may be what the fencing needs. */
+static void test_a_merged_victim_is_expelled_after_the_first_attempt(void **state)
+{
+	fw_three(&w, FW_DEFAULTS);
+	fw_side(&w, 3, 1);
+	fw_change(&w);
+	fw_side(&w, 3, 0);
+	fw_change(&w);
+	fw_advance(&w, 5000);
+	assert_non_null(fw_child(&w, 1, 3));
+	assert_int_equal(w.n[1].killed_node + w.n[3].killed_node, 0);
+	while (fw_child(&w, 1, 3))
+		fw_child_end(&w, 1, 3, 1, "no answer");
+	assert_int_equal(w.n[3].killed_node, 3);
+	fw_done(&w);
+}
+
 static void test_an_order_for_an_earlier_incarnation_is_ignored(void **state)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
@@ -164,6 +181,7 @@ int main(void)
 		cmocka_unit_test(test_no_kill_request_follows_a_quick_reboot),
 		cmocka_unit_test(test_a_new_fenced_in_the_old_ring_is_told_apart_by_its_boot),
 		cmocka_unit_test(test_a_node_without_fenced_is_expelled_after_its_agent),
+		cmocka_unit_test(test_a_merged_victim_is_expelled_after_the_first_attempt),
 		cmocka_unit_test(test_an_order_for_an_earlier_incarnation_is_ignored),
 	};
 

@@ -71,6 +71,7 @@ struct state_file {
 /* A missing file is an empty one. One that cannot be read ends the start: services could be started that must not be. */
 static int read_state(const struct state_file *f, struct clu_buf *path, struct clu_buf *content, const char **why)
 {
+	const char *cause;
 	int r;
 
 	clu_buf_printf(path, "%s/%s", clu_path(CLU_PATH_STATE), f->name);
@@ -81,9 +82,8 @@ static int read_state(const struct state_file *f, struct clu_buf *path, struct c
 		r = f->check(content->data, content->len);
 	if (r == 0 || r == -ENOENT)
 		return path->error;
-	clu_buf_printf(&fault, "%s: cannot be read: %s. %s", clu_buf_text(path), r == -EBADMSG ? "it is damaged" : r == -EFBIG ? "it is too large"
-															       : strerror(-r),
-		f->advice);
+	cause = r == -EBADMSG ? "it is damaged" : r == -EFBIG ? "it is too large" : strerror(-r);
+	clu_buf_printf(&fault, "%s: cannot be read: %s. %s", clu_buf_text(path), cause, f->advice);
 	*why = clu_buf_text(&fault);
 	return r;
 }

@@ -20,13 +20,13 @@ libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $
 
 GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv_transmit.h gnbd/daemon/serv_transmit.c gnbd/daemon/serv_coalesce.h gnbd/daemon/serv_coalesce.c \
 	gnbd/daemon/serv_requests.h gnbd/daemon/serv_requests.c gnbd/daemon/serv_answer.c gnbd/daemon/serv_aio.h \
-	gnbd/daemon/serv_aio_priv.h gnbd/daemon/serv_aio.c gnbd/daemon/serv_aio_uring.c gnbd/daemon/serv_aio_pool.c
+	gnbd/daemon/serv_aio_priv.h gnbd/daemon/serv_aio.c gnbd/daemon/serv_aio_uring.c gnbd/daemon/serv_aio_pool.c \
+	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
+	gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c
 sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemon/serv_engine.c gnbd/daemon/serv_session.c \
 	gnbd/daemon/serv_listen.h gnbd/daemon/serv_listen.c gnbd/daemon/serv_allow.h gnbd/daemon/serv_allow.c \
-	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
-	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c \
-	gnbd/daemon/serv_drain.h gnbd/daemon/serv_drain.c $(GNBD_TRANSMIT)
+	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c gnbd/daemon/serv_drain.h gnbd/daemon/serv_drain.c $(GNBD_TRANSMIT)
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)

@@ -52,8 +52,9 @@ static void play(int fd, const uint8_t *data, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct serv_disk disk = { .fd = -1, .size = SIZE, .in_memory = true, .align = 1 };
+	static struct serv_cache cache = { .disk = &disk, .witness = -1 };
 	static const atomic_bool cut;
-	struct serv_transmit t = { .disk = &disk, .cut = &cut };
+	struct serv_transmit t = { .disk = &disk, .cache = &cache, .cut = &cut };
 	struct nbd_link link = { 0 };
 	pthread_t thread;
 	int fds[2];

@@ -82,7 +82,9 @@ static int read_state(const struct state_file *f, struct clu_buf *path, struct c
 		r = f->check(content->data, content->len);
 	if (r == 0 || r == -ENOENT)
 		return path->error;
-	cause = r == -EBADMSG ? "it is damaged" : r == -EFBIG ? "it is too large" : strerror(-r);
+	cause = r == -EFBIG ? "it is too large" : strerror(-r);
+	if (r == -EBADMSG)
+		cause = "it is damaged";
 	clu_buf_printf(&fault, "%s: cannot be read: %s. %s", clu_buf_text(path), cause, f->advice);
 	*why = clu_buf_text(&fault);
 	return r;

@@ -10,9 +10,6 @@
  *   is second                                  the delay
  *   has sent GIVE, and not received TAKEN      twice the delay; the higher node id three times
  */
-#include <stdlib.h>
-#include <string.h>
-
 #include "clu_planted.h"
 #include "fenced_priv.h"
 
@@ -31,25 +28,26 @@ static struct fdom_node *peer_of(struct fdom *d)
 	return fdom_is_member(d) ? peer : NULL;
 }
 
-/* The seconds that cluster.conf puts before the first method of a node. */
-static unsigned long configured_delay(const struct fdom *d, uint32_t nodeid)
+/* The delays up to the first method that can end a running node. In a split, kdump fails on both sides. */
+static uint64_t configured_delay(const struct fdom *d, uint32_t nodeid)
 {
 	struct fence_plan *plan = NULL;
-	unsigned long sum = 0;
+	uint64_t sum_ms = 0;
 
 	if (fence_plan_build(d->conf, fdom_name(d, nodeid), FENCE_PLAN_FENCE, d->agent_timeout_s, &plan) < 0)
 		return 0;
-	for (unsigned i = 0; plan->n_methods && i < plan->methods[0].n_steps; i++) {
-		const struct fence_step *s = &plan->methods[0].steps[i];
-		const char *line = s->delayed ? s->input : NULL;
+	for (const struct fence_method *m = plan->methods; m < plan->methods + plan->n_methods; m++) {
+		for (unsigned i = 0; !m->error && i < m->n_steps && !m->steps[i].restore; i++) {
+			struct fence_device device;
 
-		while (line && strncmp(line, "delay=", 6) != 0)
-			line = strchr(line, '\n') ? strchr(line, '\n') + 1 : NULL;
-		if (line)
-			sum += strtoul(line + 6, NULL, 10);
+			fence_device_read(&device, m->steps[i].xml, NULL);
+			sum_ms += fence_device_delay_ms(&device);
+		}
+		if (!m->error && m->cuts != FENCE_CUTS_KDUMP)
+			break;
 	}
 	fence_plan_free(plan);
-	return sum;
+	return sum_ms;
 }
 
 /* The peer needs this long to switch this node off. A device that was slower the last time gets twice that time. */

@@ -9,21 +9,28 @@
 
 static struct fw_world w;
 
-static void init(const char *daemon, const char *device1, const char *device2)
+/* before: methods in front of the one that switches. */
+static void init_behind(const char *before, const char *daemon, const char *device1, const char *device2)
 {
 	char xml[1024];
 
 	fw_init(&w, 2, "");
 	snprintf(xml, sizeof(xml),
 		"<cluster name='t' config_version='1'><cman two_node='1' expected_votes='1'/><fence_daemon %s/><clusternodes>"
-		"<clusternode name='n1' nodeid='1'><fence><method name='1'><device name='d1' %s/></method></fence></clusternode>"
-		"<clusternode name='n2' nodeid='2'><fence><method name='1'><device name='d2'/></method></fence></clusternode>"
+		"<clusternode name='n1' nodeid='1'><fence>%s<method name='1'><device name='d1' %s/></method></fence></clusternode>"
+		"<clusternode name='n2' nodeid='2'><fence>%s<method name='1'><device name='d2'/></method></fence></clusternode>"
 		"</clusternodes><fencedevices><fencedevice name='d1' agent='fence_one'/>"
-		"<fencedevice name='d2' agent='fence_one' %s/></fencedevices></cluster>",
-		daemon, device1, device2);
+		"<fencedevice name='d2' agent='fence_one' %s/><fencedevice name='dump' agent='fence_kdump'/>"
+		"</fencedevices></cluster>",
+		daemon, before, device1, before, device2);
 	fw_configure(&w, xml);
 	w.votes_needed = 1;
 	w.lax = true;
+}
+
+static void init(const char *daemon, const char *device1, const char *device2)
+{
+	init_behind("", daemon, device1, device2);
 }
 
 static void pair(const char *daemon, uint32_t services1, uint32_t services2)
@@ -87,6 +94,19 @@ static void test_a_delay_in_the_file_decides_unless_both_are_equal(void **state)
 	expect_split(0, DELAY_MS);
 }
 
+/* A wait of n2 would cancel the delay with which n1 switches it off. */
+static void test_a_delay_behind_kdump_decides(void **state)
+{
+	const char *kdump = "<method name='0'><device name='dump'/></method>";
+
+	init_behind(kdump, "", "", "delay='20'");
+	fw_all_join(&w);
+	expect_split(0, 0);
+	init_behind(kdump, "", "", "");
+	fw_all_join(&w);
+	expect_split(0, DELAY_MS);
+}
+
 static void test_a_peer_of_an_earlier_release_fences_first(void **state)
 {
 	init("", "", "");
@@ -140,6 +160,7 @@ int main(void)
 		cmocka_unit_test(test_the_idle_node_fences_first),
 		cmocka_unit_test(test_a_setting_lets_the_busy_node_win),
 		cmocka_unit_test(test_a_delay_in_the_file_decides_unless_both_are_equal),
+		cmocka_unit_test(test_a_delay_behind_kdump_decides),
 		cmocka_unit_test(test_a_peer_of_an_earlier_release_fences_first),
 		cmocka_unit_test(test_a_split_within_a_handover_has_one_winner),
 		cmocka_unit_test(test_the_first_keeps_its_state_when_the_split_heals),

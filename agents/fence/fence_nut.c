@@ -7,6 +7,7 @@
 #include <netdb.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -15,6 +16,7 @@
 #include "fence_agent.h"
 
 #define MAX_LINE 512
+#define DEAD_VOLTS 5
 #define NAME_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 
 struct nut {
@@ -23,6 +25,7 @@ struct nut {
 	uint32_t port;
 	int fd; /* -1: not connected */
 	char prefix[40]; /* "outlet.2.", or "" for the whole load */
+	bool was_on; /* in this run */
 };
 
 #define NUT(field) offsetof(struct nut, field)
@@ -225,6 +228,29 @@ static bool feeds_load(const char *status)
 	return has_flag(status, "OL") || has_flag(status, "OB") || has_flag(status, "BYPASS");
 }
 
+static bool output_is_dead(struct nut *c)
+{
+	struct clu_buf unused = CLU_BUF_INIT;
+	char request[MAX_LINE], expected[200], answer[MAX_LINE], *end;
+	enum fence_result r;
+	const char *value;
+
+	snprintf(request, sizeof(request), "GET VAR %s output.voltage\n", c->ups);
+	snprintf(expected, sizeof(expected), "VAR %s output.voltage \"", c->ups);
+	r = ask(c, request, "output.voltage", expected, answer, &unused);
+	clu_buf_free(&unused);
+	value = answer + strlen(expected);
+	return r == FENCE_OK && strtod(value, &end) < DEAD_VOLTS && end != value;
+}
+
+/* Some UPSes report OFF beside OL or OB while they feed the load. Then "already off" would be no fencing. */
+static bool is_doubtful(struct nut *c, const char *status)
+{
+	bool fences = c->common.action == FENCE_OFF || c->common.action == FENCE_REBOOT;
+
+	return fences && !*c->prefix && !c->was_on && feeds_load(status) && !output_is_dead(c);
+}
+
 static enum fence_result get(void *device, bool *ret_on, struct clu_buf *why)
 {
 	struct nut *c = device;
@@ -242,8 +268,14 @@ static enum fence_result get(void *device, bool *ret_on, struct clu_buf *why)
 	/* On bypass the load has power while the inverter is off. */
 	if (*c->prefix ? !strcmp(value, "off\"") : has_flag(value, "OFF") && !has_flag(value, "BYPASS")) {
 		*ret_on = false;
+		if (is_doubtful(c, value)) {
+			clu_buf_printf(why, "upsd at %s: %s is \"%.40s before any command, and output.voltage is not 0, so the load "
+					    "may have power; see upsc",
+				c->ip, name, value);
+			return FENCE_AGAIN;
+		}
 	} else if (*c->prefix ? !strcmp(value, "on\"") : feeds_load(value)) {
-		*ret_on = true;
+		*ret_on = c->was_on = true;
 	} else {
 		clu_buf_printf(why, "upsd at %s: %s is \"%.40s, neither on nor off; see upsc", c->ip, name, value);
 		return FENCE_AGAIN;

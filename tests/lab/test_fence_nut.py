@@ -27,6 +27,7 @@ class Driver(threading.Thread):
 
     def run(self):
         connection, _ = self.listener.accept()
+        self.connection = connection
         for line in connection.makefile():
             words = line.split()
             answer = "PONG\n" if words[0] == "PING" else ""
@@ -90,6 +91,18 @@ def test_ok_is_not_believed(ups):
     got = ups.fence(action="off", power_timeout=1)
     assert got.returncode == 1 and "Timed out waiting to power OFF" in got.stderr
     assert ups.commands == ["outlet.1.load.off"]
+
+
+def test_off_beside_a_source_of_power_needs_proof(ups):
+    ups.connection.sendall(b'SETINFO ups.status "OB OFF"\n')
+    wait_for(lambda: ups.fence(port="all", action="status").returncode == 2, "the new status", timeout=30)
+    for action, voltage in (("off", b""), ("reboot", b'SETINFO output.voltage "230.0"\n')):
+        ups.connection.sendall(voltage)
+        got = ups.fence(port="all", action=action, power_timeout=1)
+        assert got.returncode == 1 and "output.voltage" in got.stderr
+    ups.connection.sendall(b'SETINFO output.voltage "0.0"\n')
+    assert ups.fence(port="all", action="off").stdout == "Success: Already OFF\n"
+    assert ups.commands == []
 
 
 def test_refusals_switch_nothing(ups):

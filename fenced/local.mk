@@ -117,8 +117,8 @@ include_HEADERS += fenced/lib/libfence.h
 libfence_la_SOURCES = fenced/lib/libfence.h fenced/lib/libfence.c
 libfence_la_LDFLAGS = $(AM_LDFLAGS) -version-info 4:0:0
 dist_man_MANS += man/libfence.3
-TESTS += tests/cli/test_libraries.sh
-EXTRA_DIST += tests/cli/test_libraries.sh tests/cli/fence_user.c
+TESTS += tests/cli/test_libraries.sh tests/cli/test_fence_unfence.sh
+EXTRA_DIST += tests/cli/test_libraries.sh tests/cli/test_fence_unfence.sh tests/cli/fence_user.c
 
 check_PROGRAMS += test_fence_tool_ls
 TESTS += test_fence_tool_ls

@@ -156,7 +156,13 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 	return 1;
 }
 
-/* Every device is tried, also behind one that failed. */
+/* A port that only an agent's metadata ask to open is mostly open already. A key has to be registered. */
+static bool is_required(const struct fence_step *s)
+{
+	return !strcmp(clu_node_name(clu_node_parent(s->xml)), "unfence") || s->traits.flags & FENCE_RESERVATION;
+}
+
+/* Every device is tried, also behind one that failed. 2: none that failed is required, so the node may start. */
 static int do_unfence(struct fence_node *f, const struct fence_plan *p)
 {
 	int result = 0;
@@ -166,8 +172,8 @@ static int do_unfence(struct fence_node *f, const struct fence_plan *p)
 			enum fence_error e = run_step(f, &p->methods[m].steps[i]);
 
 			say(f, m, &p->methods[m].steps[i], e);
-			if (e != FE_AGENT_SUCCESS)
-				result = 1;
+			if (e != FE_AGENT_SUCCESS && result != 1)
+				result = is_required(&p->methods[m].steps[i]) ? 1 : 2;
 		}
 	}
 	return result;
@@ -303,7 +309,7 @@ static void usage(void)
 		"      --force        -U: unfence without quorum\n"
 		"  -h, --help         this text\n"
 		"  -V, --version      version\n\n"
-		"Exit: 0 success, 1 failed, 2 nothing configured\n");
+		"Exit: 0 success, 1 failed, 2 nothing configured, or only a port outside <unfence> failed\n");
 }
 
 static bool any_node_unfences(struct fence_local *l)

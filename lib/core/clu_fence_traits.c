@@ -96,6 +96,17 @@ static const char *find_action(const char *actions, const char *name)
 	return NULL;
 }
 
+static bool defaults_to_off(const char *metadata)
+{
+	for (const char *tag = metadata; (tag = strstr(tag, "<parameter")); tag++) {
+		const char *content = strstr(tag, "<content");
+
+		if (has_attr(tag, "name", "action") || has_attr(tag, "name", "option"))
+			return content && has_attr(content, "default", "off");
+	}
+	return false;
+}
+
 bool fence_catalog_learn(struct fence_catalog *catalog, const char *agent, const char *metadata)
 {
 	const char *actions = strstr(metadata, "<actions>"), *on;
@@ -116,9 +127,12 @@ bool fence_catalog_learn(struct fence_catalog *catalog, const char *agent, const
 		t.flags |= FENCE_WHOLE_REBOOT;
 	if (on && has_attr(on, "automatic", "1"))
 		t.flags |= FENCE_AUTOMATIC;
-	/* Metadata do not tell a supply from a machine, and what is right for a supply is safe for both. */
+	/*
+	 * Metadata do not tell a supply from a machine, and what is right for a supply is safe for both. An agent that leaves the
+	 * node off by default may close a fabric, which an added "on" would open again.
+	 */
 	if (on && off && reboot && !(t.flags & (FENCE_AUTOMATIC | FENCE_NO_STATUS)))
-		t.kind = FENCE_AGENT_SUPPLY;
+		t.kind = defaults_to_off(metadata) ? FENCE_AGENT_UNKNOWN : FENCE_AGENT_SUPPLY;
 	else if (on && off && (!reboot || t.flags & FENCE_AUTOMATIC))
 		t.kind = FENCE_AGENT_FABRIC;
 	snprintf(catalog->entries[i].agent, FENCE_AGENT_NAME_SIZE, "%s", agent);

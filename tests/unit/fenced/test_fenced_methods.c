@@ -281,10 +281,16 @@ static void test_metadata_of_a_site_agent(void **state)
 		  "<action name='status'/></actions>",
 			"site:off site:off +site:on +site:on" },
 		{ "<actions><action name=\"on\" automatic=\"1\"/><action name=\"off\"/></actions>", "site:off site:off" },
+		{ "<parameter name='action'><content type='string' default='off'/></parameter><actions><action name='on'/>"
+		  "<action name='off'/><action name='reboot'/><action name='status'/></actions>",
+			"site:- site:-" },
+		{ "<parameter name='action'><content/></parameter><parameter name='ssl'><content default='off'/></parameter>"
+		  "<actions><action name='on'/><action name='off'/><action name='reboot'/><action name='status'/></actions>",
+			"site:off site:off +site:on +site:on" },
 	};
 
 	assert_false(fence_catalog_learn(&catalog, "/opt/own", "usage: own"));
-	for (unsigned i = 0; i < 2; i++) {
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct fence_plan *p;
 
 		assert_true(fence_catalog_learn(&catalog, "/opt/own", cases[i][0]));

@@ -124,8 +124,12 @@ const char *fence_device_overridden(const struct fence_device *d)
 {
 	for (const char *const *name = selectors; *name; name++) {
 		const char *own = any_value_in(d->xml, *name);
+		const char *in_force = fence_device_param(d, *name);
 
-		if (own && *own && strcmp(own, fence_device_param(d, *name)))
+		/* A site's agent may take hostname for the victim, and ipaddr for the device. */
+		if (d->traits.flags & FENCE_OLD_NAMES && !strcmp(*name, "ipaddr") && !value_in(d->xml, *name, false))
+			in_force = value_in(d->def, *name, true);
+		if (own && *own && in_force && strcmp(own, in_force))
 			return *name;
 	}
 	return NULL;
@@ -169,6 +173,17 @@ void fence_device_read(struct fence_device *d, const struct clu_node *xml, const
 		d->channel = 0;
 }
 
+/* With these an agent prints a text and exits with 0. A site's agent may have a parameter such as version="2c". */
+static bool only_prints(const struct fence_device *d, const char *written, const char *value)
+{
+	static const char *const flags[] = { "1", "yes", "on", "true", "0", "no", "off", "false", NULL };
+	bool is_flag = !(d->traits.flags & FENCE_OLD_NAMES) || strpbrk(value, " \t\"");
+
+	for (const char *const *flag = flags; *flag; flag++)
+		is_flag |= !strcasecmp(value, *flag);
+	return !strcmp(written, "help") || (!strcmp(written, "version") && is_flag);
+}
+
 static bool append_attrs(const struct fence_device *d, const struct clu_node *n, const char *action, struct clu_buf *b)
 {
 	const char *written, *value;
@@ -177,9 +192,7 @@ static bool append_attrs(const struct fence_device *d, const struct clu_node *n,
 		struct spelling s = spelling_of(written, value);
 		bool replaced = action && !strcmp(s.name, "action");
 
-		/* With "help" or "version" an agent prints a text and exits with 0. */
-		if (!strcmp(written, "name") || !strcmp(written, "agent_timeout") || !strcmp(written, "help") ||
-			!strcmp(written, "version"))
+		if (!strcmp(written, "name") || !strcmp(written, "agent_timeout") || only_prints(d, written, value))
 			continue;
 		if (strpbrk(value, "\r\n"))
 			return false;

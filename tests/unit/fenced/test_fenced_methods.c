@@ -228,6 +228,23 @@ static void test_a_port_for_all_nodes_switches_none(void **state)
 	fence_plan_free(p);
 }
 
+static void test_a_site_agent_keeps_its_own_parameters(void **state)
+{
+	const char *nodes = "<fence><method name='m'>" D("d", "hostname='n1' version='2c' help='1'") "</method></fence>" AND_N2(
+		D("d", "hostname='n2'"));
+	struct fence_plan *p = plan(nodes, "<fencedevice name='d' agent='own' ipaddr='manager'/>", FENCE_PLAN_FENCE);
+
+	assert_string_equal(p->methods[0].flaw, "");
+	assert_string_equal(input(p, 0, 0), "hostname=n1\nversion=2c\nnodename=n1\nagent=own\nipaddr=manager\n");
+	fence_plan_free(p);
+	p = plan(nodes, "<fencedevice name='d' agent='own' hostname='n2'/>", FENCE_PLAN_FENCE);
+	assert_int_equal(p->methods[0].error, FE_READ_METHOD);
+	fence_plan_free(p);
+	p = plan(nodes, "<fencedevice name='d' agent='fence_ilo' ipaddr='manager'/>", FENCE_PLAN_FENCE);
+	assert_int_equal(p->methods[0].error, FE_READ_METHOD);
+	fence_plan_free(p);
+}
+
 static void test_reservation_is_checked_with_the_own_key(void **state)
 {
 	const struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = 60, .self = "n2" };
@@ -435,6 +452,7 @@ int main(void)
 		cmocka_unit_test(test_every_way_to_write_a_method),
 		cmocka_unit_test(test_old_spellings),
 		cmocka_unit_test(test_a_port_for_all_nodes_switches_none),
+		cmocka_unit_test(test_a_site_agent_keeps_its_own_parameters),
 		cmocka_unit_test(test_reservation_is_checked_with_the_own_key),
 		cmocka_unit_test(test_unfencing),
 		cmocka_unit_test(test_deadline_of_kdump),

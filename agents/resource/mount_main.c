@@ -10,7 +10,7 @@
  *   users    prints a process that uses the mount; "term" and "kill" also signal all of them
  *   unused   0: the device is not mounted or open anywhere on this node; 1: it is
  *
- * RECORD is a file that identifies the mount when SOURCE no longer can: after the device has gone, for example.
+ * RECORD is a file that identifies the mount when SOURCE no longer can: the device has gone, or its name has passed to another.
  * Exit code 1 comes with its reason on standard output.
  */
 #include "config.h"
@@ -133,12 +133,10 @@ static bool on_device(const struct resource *r, const struct mount_entry *e)
 /* e is a mount on the resource's folder. */
 static bool is_own(const struct resource *r, const struct mount_entry *e)
 {
-	if (on_device(r, e))
+	if (on_device(r, e) || is_recorded(r->record, e))
 		return true;
 	if (S_ISBLK(r->st.st_mode))
-		return !major(e->dev) && is_recorded(r->record, e);
-	if (is_recorded(r->record, e))
-		return true;
+		return false;
 	if (r->st.st_mode)
 		return e == mount_table_top(&r->table, r->dir) && same_file(r->dir, &r->st);
 	return same_name(e->source, r->source);

@@ -397,6 +397,17 @@ def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):
     a.stop_twice()
 
 
+def test_mount_is_stopped_when_its_name_has_passed_to_another_device(node, disks):
+    """A snapshot takes a UUID over, or a disk returns under a new number."""
+    a, at_a = make_mount(node, disks, "fs", "a")
+    a.do("start")
+    sh(node, "rm '/run/disk 1'; cp -a %s '/run/disk 1'" % disks["b"][0])
+    a.do("monitor")
+    a.do("start", 1, "in place of")
+    a.stop_twice()
+    assert not is_mounted(node, at_a)
+
+
 def test_mount_of_another_resource_inside_is_left_alone(node, disks):
     a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
     inner = Resource(node, "fs", "inner", dict(source="/usr", mountpoint=shlex.split(at_a)[0] + "/in"))

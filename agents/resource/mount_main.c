@@ -243,11 +243,43 @@ static bool is_resource(const struct resource *r, const struct mount_entry *e)
 	return found;
 }
 
+static dev_t parent_device(const struct mount_table *t, const struct mount_entry *e)
+{
+	for (size_t i = 0; i < t->n; i++)
+		if (t->entries[i].id == e->parent)
+			return t->entries[i].dev;
+	return 0;
+}
+
+/* A mount also appears below the shared bind mounts of its parent. An unmount of such a copy unmounts all of them. */
+static bool is_copy(const struct mount_table *t, const struct mount_entry *a, const struct mount_entry *b)
+{
+	return a->dev == b->dev && !strcmp(a->root, b->root) && parent_device(t, a) == parent_device(t, b);
+}
+
+/* The mount of another resource that would go with e, or NULL. */
+static const struct mount_entry *resource_behind(const struct resource *r, const struct mount_entry *e)
+{
+	for (size_t i = 0; i < r->table.n; i++) {
+		const struct mount_entry *other = &r->table.entries[i];
+
+		if (strcmp(other->dir, r->dir) != 0 && is_copy(&r->table, e, other) && is_resource(r, other))
+			return other;
+	}
+	return NULL;
+}
+
 static int inside(const struct resource *r)
 {
-	for (size_t i = 0; i < r->table.n; i++)
-		if (mount_path_below(r->table.entries[i].dir, r->dir) && is_resource(r, &r->table.entries[i]))
-			return refuse("another resource is mounted on %s: stop its service first", r->table.entries[i].dir);
+	for (size_t i = 0; i < r->table.n; i++) {
+		const struct mount_entry *e = &r->table.entries[i];
+		const struct mount_entry *other = mount_path_below(e->dir, r->dir) ? resource_behind(r, e) : NULL;
+
+		if (other == e)
+			return refuse("another resource is mounted on %s: stop its service first", e->dir);
+		if (other)
+			return refuse("another resource is mounted on %s, and so on %s: stop its service first", other->dir, e->dir);
+	}
 	for (size_t i = r->table.n; i-- > 0;)
 		if (mount_path_below(r->table.entries[i].dir, r->dir) && !strchr(r->table.entries[i].dir, '\n'))
 			puts(r->table.entries[i].dir);

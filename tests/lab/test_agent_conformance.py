@@ -420,6 +420,19 @@ def test_mount_of_another_resource_inside_is_left_alone(node, disks):
     a.stop_twice()
 
 
+def test_stop_of_a_bind_mount_does_not_propagate_to_another_resource(node, disks):
+    # Under systemd all mounts are shared.
+    sh(node, "mkdir /run/top; mount -t tmpfs top /run/top; mount --make-shared /run/top")
+    view = Resource(node, "fs", "view", dict(source="/run/top", mountpoint="/run/view", force_unmount="1"))
+    other = Resource(node, "fs", "other", dict(device=disks["a"][0], mountpoint="/run/top/data"))
+    view.do("start")
+    other.do("start")
+    view.do("stop", 1, "another resource is mounted on /run/top/data", **QUICK)
+    other.do("monitor")
+    other.stop_twice()
+    view.stop_twice()
+
+
 LIBVIRT = """getent passwd libvirt-qemu || useradd -r libvirt-qemu; mkdir -p /var/log/libvirt /etc/libvirt
 printf '%s\\n' 'user="root"' 'group="root"' 'security_driver="none"' 'stdio_handler="file"' 'namespaces=[]' \\
     'cgroup_controllers=[]' >/etc/libvirt/qemu.conf

@@ -82,10 +82,10 @@ int mount_each_foreign(void (*fn)(void *ctx, const struct mount_entry *e, pid_t 
 	return seen.error;
 }
 
-/* Files on the mounts in ids; without a mount, files on the device. */
+/* Files on the mounts in ids, and the sockets (by inode) that are bound there; without a mount, files on the device. */
 struct wanted {
 	const struct mount_entry *mount;
-	struct numbers ids;
+	struct numbers ids, sockets;
 	dev_t dev;
 };
 
@@ -129,6 +129,14 @@ static bool link_is_wanted(const struct wanted *w, int dir, const char *link)
 	       (!strcmp(target, w->mount->dir) || mount_path_below(target, w->mount->dir));
 }
 
+static bool socket_is_wanted(const struct wanted *w, int dir, const char *link)
+{
+	char target[64] = "";
+
+	return w->sockets.n && readlinkat(dir, link, target, sizeof(target) - 1) > 0 && !strncmp(target, "socket:[", 8) &&
+	       has(&w->sockets, strtoull(target + 8, NULL, 10));
+}
+
 static bool folder_has_wanted(const struct wanted *w, int process, const char *name)
 {
 	int fd = openat(process, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -141,8 +149,10 @@ static bool folder_has_wanted(const struct wanted *w, int process, const char *n
 		return false;
 	}
 	for (const struct dirent *e; !found && (e = readdir(d));)
-		if (*e->d_name != '.')
-			found = by_fdinfo ? descriptor_is_wanted(w, process, e->d_name) : link_is_wanted(w, fd, e->d_name);
+		if (*e->d_name != '.' && by_fdinfo)
+			found = descriptor_is_wanted(w, process, e->d_name) || socket_is_wanted(w, fd, e->d_name);
+		else if (*e->d_name != '.')
+			found = link_is_wanted(w, fd, e->d_name);
 	closedir(d);
 	return found;
 }
@@ -183,6 +193,26 @@ static void add_copy(void *ctx, const struct mount_entry *e, pid_t pid)
 		add(&w->ids, e->id);
 }
 
+/* A bound socket keeps its mount busy, but its descriptor does not name that mount. */
+static void add_sockets(struct wanted *w)
+{
+	FILE *f = fopen("/proc/net/unix", "re");
+	char line[512];
+
+	while (f && fgets(line, sizeof(line), f)) {
+		unsigned long long inode;
+		int path = 0;
+
+		line[strcspn(line, "\n")] = '\0';
+		/* "Num RefCount Protocol Flags Type St Inode Path" */
+		if (sscanf(line, "%*s %*s %*s %*s %*s %*s %llu %n", &inode, &path) == 1 &&
+			mount_path_below(line + path, w->mount->dir) && is_wanted(w, AT_FDCWD, line + path))
+			add(&w->sockets, inode);
+	}
+	if (f)
+		fclose(f);
+}
+
 pid_t mount_signal_users(const struct mount_entry *e, int sig)
 {
 	struct wanted w = { .mount = e };
@@ -190,9 +220,13 @@ pid_t mount_signal_users(const struct mount_entry *e, int sig)
 
 	add(&w.ids, e->id);
 	r = mount_each_foreign(add_copy, &w);
+	add_sockets(&w);
 	if (r == 0)
-		r = w.ids.error ? w.ids.error : scan(&w, sig);
+		r = w.ids.error ? w.ids.error : w.sockets.error;
+	if (r == 0)
+		r = scan(&w, sig);
 	free(w.ids.list);
+	free(w.sockets.list);
 	return r;
 }
 

@@ -408,6 +408,20 @@ def test_mount_is_stopped_when_its_name_has_passed_to_another_device(node, disks
     assert not is_mounted(node, at_a)
 
 
+def test_force_unmount_ends_a_process_that_has_only_a_socket_there(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
+    a.do("start")
+    listen = ("import os, socket, sys; s = socket.socket(socket.AF_UNIX); s.bind(sys.argv[1]); "
+              "s.set_inheritable(True); os.fork() or os.execlp(sys.argv[2], sys.argv[2], '1000')")
+    sh(node, "cd /; ln -s /bin/sleep /run/inside; ln -s /bin/sleep /run/beside; rm -f {0}/socket; "
+       "/usr/bin/python3 -c {1} {0}/socket /run/inside; /usr/bin/python3 -c {1} {0}.socket /run/beside"
+       .format(at_a, shlex.quote(listen)))
+    wait_for(lambda: node.pids_of("inside") and node.pids_of("beside"), "both processes")
+    a.do("stop", 1, "(inside) uses it", OCF_RESKEY_force_unmount=0, **QUICK)
+    a.stop_twice()
+    assert not node.pids_of("inside") and node.pids_of("beside")
+
+
 def test_mount_of_another_resource_inside_is_left_alone(node, disks):
     a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
     inner = Resource(node, "fs", "inner", dict(source="/usr", mountpoint=shlex.split(at_a)[0] + "/in"))

@@ -221,6 +221,30 @@ expect 7 "does not run" "$@" "$tmp/resource/hawser/vm" migrate n2
 sed -n 's/.*--desturi //p' "$tmp/calls" >"$tmp/some" && mv "$tmp/some" "$tmp/calls"
 called "qemu+tls://n3/system --live
 qemu+ssh://h2/system --live --migrateuri tcp:h2 --timeout 1 --timeout-suspend --unsafe"
+
+# A guest that is defined on this node: which definition starts.
+fake bin/virsh <<'END'
+case $4 in
+list) [ ! -e $state ] && [ "$7" != --all ] || echo "00000000-0000-0000-0000-000000000001 g   " ;;
+start | create) : >$state ;;
+esac
+END
+sed "s|/etc/libvirt/qemu|$tmp/conf|" "$agents/hawser/vm" >"$tmp/resource/hawser/vm"
+# boots CODE TEXT CALLS VARIABLE...
+boots()
+{
+	rm -f "$tmp/virsh.state" "$tmp"/run/vm-g.*
+	code=$1 text=$2 calls=$3
+	shift 3
+	expect "$code" "$text" HAWSER_RESOURCE_RUN="$tmp/run" HAWSER_SYSTEMD_RUN=/none OCF_RESKEY_name=g OCF_RESKEY_hypervisor=qemu "$@" \
+		"$tmp/resource/hawser/vm" start
+	got=$(sed -n '/ list /d; s/^virsh -q -c [^ ]* \([^ ]*\).*/\1/p; /^systemctl/p' "$tmp/calls" | xargs)
+	[ "$got" = "$calls" ] || { echo "FAILED: the start with \"$*\" calls \"$got\", not \"$calls\""; status=1; }
+	: >"$tmp/calls"
+}
+boots 0 "" start
+echo '<domain><name>g</name><uuid>00000000-0000-0000-0000-000000000001</uuid></domain>' >"$tmp/conf/g.xml"
+boots 0 "" "managedsave-remove create"
 rm "$tmp/bin/timeout"
 
 # Who may have a volume group. Its tags are in a file, and so is whether it is active.

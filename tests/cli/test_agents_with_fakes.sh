@@ -245,6 +245,7 @@ boots()
 boots 0 "" start
 echo '<domain><name>g</name><uuid>00000000-0000-0000-0000-000000000001</uuid></domain>' >"$tmp/conf/g.xml"
 boots 0 "" "managedsave-remove create"
+boots 5 "/gone.xml does not exist" "" OCF_RESKEY_xmlfile=/gone.xml
 rm "$tmp/bin/timeout"
 
 # Who may have a volume group. Its tags are in a file, and so is whether it is active.

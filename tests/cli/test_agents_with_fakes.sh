@@ -245,6 +245,7 @@ boots()
 boots 0 "" start
 echo '<domain><name>g</name><uuid>00000000-0000-0000-0000-000000000001</uuid></domain>' >"$tmp/conf/g.xml"
 boots 0 "" "managedsave-remove create"
+boots 0 "" "systemctl start --no-block virt-guest-shutdown.target managedsave-remove create" HAWSER_SYSTEMD_RUN="$tmp/run"
 boots 5 "/gone.xml does not exist" "" OCF_RESKEY_xmlfile=/gone.xml
 rm "$tmp/bin/timeout"
 

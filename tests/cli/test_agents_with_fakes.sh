@@ -249,6 +249,18 @@ boots 0 "" "systemctl start --no-block virt-guest-shutdown.target managedsave-re
 boots 5 "/gone.xml does not exist" "" OCF_RESKEY_xmlfile=/gone.xml
 rm "$tmp/bin/timeout"
 
+# Java takes its encoding from the locale, so the agent's own LC_ALL must not override a LANG of the site.
+fake bin/setpriv <<'END'
+shift 6 && exec "$@"
+END
+fake home/bin/catalina.sh <<'END'
+echo "locale ${LC_ALL:-$LANG}"
+END
+: >"$tmp/conf/server.xml"
+echo "CATALINA_HOME=$tmp/home CATALINA_OUT=$tmp/catalina.out LANG=C.UTF-8" >"$tmp/conf/tomcat"
+expect 1 "locale C.UTF-8" HAWSER_RESOURCE_RUN="$tmp/run" OCF_RESKEY_name=locale OCF_RESKEY_config_file="$tmp/conf/tomcat" \
+	OCF_RESKEY_catalina_base="$tmp" OCF_RESKEY_tomcat_user="$(id -un)" "$tmp/resource/hawser/tomcat" start
+
 # Who may have a volume group. Its tags are in a file, and so is whether it is active.
 echo '236 device-mapper' >"$tmp/misc"
 sed "s|@sbindir@|$tmp/bin|; s|/proc/misc|$tmp/misc|" "$agents/hawser/lvm.in" >"$tmp/resource/hawser/lvm"

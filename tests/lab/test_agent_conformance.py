@@ -279,6 +279,18 @@ def test_failed_start_quotes_the_server(node, templates):
         resource.stop_twice()
 
 
+def test_data_folder_that_is_passed_over_is_named(node):
+    node.write("/var/passed/my.cnf", "[mysqld]\ndatadir=/var/none\n[mariadb-%s]\ndatadir=/var/passed\n" %
+               sh(node, "mariadbd --version | grep -oE '[0-9]+[.][0-9]+' | head -n 1"))
+    mysql = Resource(node, "mysql", "m", dict(config_file="/var/passed/my.cnf"))
+    mysql.do("start", 5, "datadir=/var/passed has no effect")
+    node.write("/var/passed/PG_VERSION", "0\n")
+    node.write("/var/passed/conf", "data_directory='/var/none'\n")
+    postgres = Resource(node, "postgres", "p",
+                        dict(config_file="/var/passed/conf", postmaster_options="-D /var/passed"))
+    postgres.do("start", 1, "-D /var/passed has no effect")
+
+
 def test_restored_backup_of_postgres_is_recovered_whole(node, templates):
     resource = make_server(node, templates, "postgres", "a", "p", "/var/restored")
     resource.do("start")

@@ -163,13 +163,23 @@ static bool is_ours(const struct fdom *d, const struct fdom_node *n)
 	return n->expel.aimed && n->expel.why && d->admitted && fdom_gate(d) && fdom_is_killer(d, n->nodeid);
 }
 
+/* By nodes, since fenced does not know their votes. */
+static bool is_majority_without_victims(const struct fdom *d)
+{
+	unsigned healthy = 0;
+
+	for (const struct fdom_node *n = d->nodes; n < d->nodes + d->n_nodes; n++)
+		healthy += n->present && n->v.state == FDOM_V_NONE;
+	return 2 * healthy > d->n_nodes;
+}
+
 /*
  * The victim's vote may be what keeps this side quorate. Without quorum its agent would be stopped, and a node without corosync
- * that nobody can fence never returns. So the first attempt at fencing goes ahead of the expulsion.
+ * that nobody can fence never returns. Then the first attempt at fencing goes ahead of the expulsion.
  */
-static bool is_first_attempt(const struct fdom *d, const struct fdom_node *n)
+static bool is_fenced_first(const struct fdom *d, const struct fdom_node *n)
 {
-	if (n->v.attempts || !d->master || n->v.reason == FDOM_R_PROCESS)
+	if (n->v.attempts || !d->master || n->v.reason == FDOM_R_PROCESS || is_majority_without_victims(d))
 		return false;
 	return n->v.state == FDOM_V_FENCING || n->v.begun || (n->v.state == FDOM_V_WAITING && fdom_victim_due(&n->v) <= d->now_ms);
 }
@@ -188,7 +198,7 @@ void fdom_expel_progress(struct fdom *d)
 		end_self(d);
 	for (struct fdom_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
 		check_ring(d, n);
-		if (n->present && !n->expel.sent && is_ours(d, n) && !is_first_attempt(d, n))
+		if (n->present && !n->expel.sent && is_ours(d, n) && !is_fenced_first(d, n))
 			send_expel(d, n);
 		if (kill_due(d, n) > d->now_ms)
 			continue;

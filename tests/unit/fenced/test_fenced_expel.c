@@ -136,17 +136,19 @@ static void test_a_node_without_fenced_is_expelled_after_its_agent(void **state)
 	fw_done(&w);
 }
 
-/* Its vote may be what the fencing needs. */
+/* After a three-way split the master has quorum only with its victims' votes. */
 static void test_a_merged_victim_is_expelled_after_the_first_attempt(void **state)
 {
 	fw_three(&w, FW_DEFAULTS);
-	fw_side(&w, 3, 1);
+	fw_side(&w, 2, 1);
+	fw_side(&w, 3, 2);
 	fw_change(&w);
+	fw_side(&w, 2, 0);
 	fw_side(&w, 3, 0);
 	fw_change(&w);
 	fw_advance(&w, 5000);
 	assert_non_null(fw_child(&w, 1, 3));
-	assert_int_equal(w.n[1].killed_node + w.n[3].killed_node, 0);
+	assert_int_equal(w.n[1].killed_node + w.n[2].killed_node + w.n[3].killed_node, 0);
 	while (fw_child(&w, 1, 3))
 		fw_child_end(&w, 1, 3, 1, "no answer");
 	assert_int_equal(w.n[3].killed_node, 3);

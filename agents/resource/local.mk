@@ -72,5 +72,3 @@ tests_unit_agents_test_ip_params_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/agents/re
 tests_unit_agents_test_ip_params_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_agents_test_ip_params_LDADD = libhwip.la $(CMOCKA_LIBS)
 dist_man_MANS += man/hawser-resource-agents.7
-resourcedocdir = $(docdir)/guide
-resourcedoc_DATA = doc/resource-types.md

@@ -17,6 +17,7 @@
 #define ANSWER_PAUSE_MS 50
 #define LVSD_NOT_RUNNING 3
 #define FAILED_CHECKS 3 /* in a row: a busy lvsd may miss one */
+#define LVSD_NO_LINK "has no link" /* in the words of "lvsd --check" */
 
 /* The lowest byte of a child's id. */
 enum job { JOB_CHECK,
@@ -136,7 +137,7 @@ static void move(struct pulse *p, enum pulse_state to, const char *why)
 		run_lvsd(p, JOB_STANDBY);
 }
 
-static void on_checked(struct pulse *p, int code)
+static void on_checked(struct pulse *p, int code, bool link_lost)
 {
 	bool partner_could = partner_is(p, PULSE_STANDBY) && p->partner.health != PULSE_UNABLE;
 
@@ -145,7 +146,7 @@ static void on_checked(struct pulse *p, int code)
 	if (p->state == PULSE_PROBING)
 		move(p, code ? PULSE_STOPPING : PULSE_ACTIVE, code ? "no lvsd serves here" : "an lvsd serves here already");
 	/* A lost link is no reason to stop while nobody else can serve. */
-	else if (code == LVSD_NOT_RUNNING || (p->failed_checks >= FAILED_CHECKS && partner_could))
+	else if (code == LVSD_NOT_RUNNING || (p->failed_checks >= FAILED_CHECKS && (partner_could || !link_lost)))
 		move(p, PULSE_STARTING, "lvsd has failed its check");
 }
 
@@ -161,7 +162,7 @@ static void on_child(struct pulse *p, const struct clu_child_end *e)
 		return;
 	p->child = 0;
 	if (job == JOB_CHECK) {
-		on_checked(p, code);
+		on_checked(p, code, code > 0 && strstr(e->tail, LVSD_NO_LINK));
 	} else if (job == JOB_START && code) {
 		p->unable_until_ms = p->now_ms + p->setup.pair.deadtime_ms;
 		p->no_failback_until_ms = p->now_ms + FAILBACK_AFTER_FAILURE_MS;

@@ -440,6 +440,7 @@ int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why)
 			clu_buf_printf(why, "address %s is on %s, not on %s", text, link.name, a->held[i].link.name);
 			return -EADDRNOTAVAIL;
 		}
+		/* pulse looks for "has no link". */
 		if (!has_carrier(a, &link)) {
 			clu_buf_printf(why, "device %s of address %s has no link", link.name, text);
 			return -ENOLINK;

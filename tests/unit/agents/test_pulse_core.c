@@ -28,6 +28,7 @@ struct router {
 	struct pulse *core; /* NULL: pulse does not run */
 	bool serving, broken;
 	unsigned late_checks; /* so many checks fail although lvsd serves */
+	const char *fault; /* what checks say until the next start */
 	uint64_t child, child_ends_ms;
 	char job[16];
 	unsigned starts, announcements;
@@ -99,12 +100,17 @@ static void end_child(struct world *w, unsigned n)
 	if (!strcmp(r->job, "--ensure")) {
 		r->serving = !r->broken;
 		r->starts++;
+		r->fault = NULL;
 		e.exit_code = r->broken;
 	}
 	if (!strcmp(r->job, "--check") && !r->serving)
 		e.exit_code = 3;
 	if (!strcmp(r->job, "--check") && r->late_checks) {
 		r->late_checks--;
+		e.exit_code = 1;
+	}
+	if (!strcmp(r->job, "--check") && r->fault) {
+		e.tail = r->fault;
 		e.exit_code = 1;
 	}
 	r->serving &= strcmp(r->job, "--stop") != 0;
@@ -234,6 +240,22 @@ static void test_busy_lvsd_is_replaced_only_after_three_checks(void **state)
 		pass(&w, 10000);
 		assert_int_equal(w.r[0].starts, late - 1);
 	}
+	end(&w);
+}
+
+static void test_router_without_partner_is_repaired_unless_its_link_is_lost(void **state)
+{
+	struct world w;
+
+	begin(&w, 8, false, false);
+	kill_pulse(&w, 1, true);
+	w.r[0].fault = "lvsd: \"lvs\" runs, but: device eth0 of address 192.0.2.10/24 has no link";
+	pass(&w, 20000);
+	assert_int_equal(w.r[0].starts, 1);
+	w.r[0].fault = "lvsd: \"lvs\" runs, but: 192.0.2.10/24: is on no device of this machine";
+	pass(&w, 10000);
+	assert_int_equal(w.r[0].starts, 2);
+	assert_serves(w, 0);
 	end(&w);
 }
 
@@ -371,6 +393,7 @@ int main(void)
 		cmocka_unit_test(test_crash_return_and_orderly_end),
 		cmocka_unit_test(test_failback_and_a_primary_that_cannot_start),
 		cmocka_unit_test(test_busy_lvsd_is_replaced_only_after_three_checks),
+		cmocka_unit_test(test_router_without_partner_is_repaired_unless_its_link_is_lost),
 		cmocka_unit_test(test_links),
 		cmocka_unit_test(test_split_heals_and_a_restart_of_pulse_stops_nothing),
 		cmocka_unit_test(test_replayed_heartbeats_keep_no_dead_router_alive),

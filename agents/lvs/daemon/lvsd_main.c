@@ -364,6 +364,29 @@ static bool reads_another_file(const struct lvsd_opts *o)
 	return other;
 }
 
+/* In place of a daemon of an older release, which judges no file. Prints why it is refused. */
+static bool is_usable(const struct lvsd_opts *o)
+{
+	struct clu_buf errs = CLU_BUF_INIT, warns = CLU_BUF_INIT;
+	struct lvs_director *d = NULL;
+	struct lvs_conf *conf = NULL;
+	int r = lvsd_load(o, &conf, &errs, &warns);
+
+	if (r >= 0)
+		r = lvs_director_open(o->director, o->name, &d, &errs);
+	if (r >= 0) {
+		r = d->ops->check(o->conf_file, conf, &errs);
+		d->ops->close(d);
+	}
+	if (r < 0)
+		fprintf(stderr, "%slvsd: \"%s\": the configuration is refused; the earlier one goes on\n", clu_buf_text(&errs),
+			o->name);
+	lvs_conf_free(conf);
+	clu_buf_free(&errs);
+	clu_buf_free(&warns);
+	return r >= 0;
+}
+
 /* A new daemon adopts the table of the one that reads another file. */
 static int replace_daemon(const struct lvsd_opts *o)
 {
@@ -371,6 +394,8 @@ static int replace_daemon(const struct lvsd_opts *o)
 	int r = ask_dry_run(o, true, &answer);
 
 	if (r >= 0 && tell_verdict(o, answer, false) != LVSD_OK)
+		return LVSD_FAILED;
+	if (r == -EPROTONOSUPPORT && !is_usable(o))
 		return LVSD_FAILED;
 	if (r >= 0 || r == -EPROTONOSUPPORT)
 		r = lvsd_run_kill(o->pidfile);

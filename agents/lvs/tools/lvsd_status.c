@@ -93,7 +93,12 @@ int lvsd_ask_json(const char *name, json_t *request, unsigned limit_ms, json_t *
 {
 	char *text = request ? json_dumps(request, JSON_COMPACT) : NULL;
 	int r = text ? lvsd_ask(name, text, limit_ms, ret) : -EINVAL;
+	json_t *probe = NULL;
 
+	/* An older release closes the connection at a request of 64 bytes or more. */
+	if ((r == -ECONNRESET || r == -EBADMSG) && lvsd_ask(name, "file", LVSD_CLIENT_MS, &probe) == -EPROTONOSUPPORT)
+		r = -EPROTONOSUPPORT;
+	json_decref(probe);
 	free(text);
 	json_decref(request);
 	return r;

@@ -85,7 +85,7 @@ dist_man_MANS += man/lvs.cf.5 man/lvs_convert.8 man/lvs_realserver.8 man/lvsadm.
 
 LVS_TEST_CFLAGS = $(LVS_CFLAGS) $(CMOCKA_CFLAGS)
 LVS_TESTS = test_lvs_check test_lvs_conntrack test_lvs_core test_lvs_ipvs_msg test_lvs_names test_lvs_table \
-	test_lvsd_ask test_pulse_core
+	test_lvsd_ask test_lvsd_peers test_pulse_core
 check_PROGRAMS += $(LVS_TESTS)
 TESTS += $(LVS_TESTS) tests/cli/test_lvs_conf.sh tests/cli/test_lvs_convert.sh
 EXTRA_DIST += tests/cli/test_lvs_conf.sh tests/cli/test_lvs_convert.sh tests/golden/lvs
@@ -121,3 +121,7 @@ test_lvsd_ask_SOURCES = tests/unit/agents/test_lvsd_ask.c
 test_lvsd_ask_CPPFLAGS = $(LVS_CPPFLAGS)
 test_lvsd_ask_CFLAGS = $(LVS_TEST_CFLAGS)
 test_lvsd_ask_LDADD = liblvsask.la liblvscore.la libclubase.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
+test_lvsd_peers_SOURCES = tests/unit/agents/test_lvsd_peers.c agents/lvs/daemon/lvsd_peers.c
+test_lvsd_peers_CPPFLAGS = $(LVS_CPPFLAGS)
+test_lvsd_peers_CFLAGS = $(LVS_TEST_CFLAGS)
+test_lvsd_peers_LDADD = liblvskey.la liblvscore.la libclubase.la $(JANSSON_LIBS) $(CMOCKA_LIBS)

@@ -16,6 +16,8 @@
 #include "lvs_ipvs_conns.h"
 
 #define PORT 8847
+#define SOURCE_PORT_FIRST 800
+#define SOURCE_PORT_LAST 847
 #define MAGIC "hawser-lvs 1"
 #define MESSAGE_MAX 65000
 #define STATES_MAX 60000
@@ -92,15 +94,34 @@ static int join(struct lvsd_peers *p)
 	return 0;
 }
 
+/* Only root can send from a privileged port: a mere user of a machine on that network cannot take servers out. */
+static int open_sender(struct lvsd_peers *p)
+{
+	struct ip_mreqn device = { .imr_ifindex = (int)if_nametoindex(p->iface) };
+	int off = 0;
+
+	p->out = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (p->out < 0 || setsockopt(p->out, IPPROTO_IP, IP_MULTICAST_IF, &device, sizeof(device)) < 0 ||
+		setsockopt(p->out, IPPROTO_IP, IP_MULTICAST_LOOP, &off, sizeof(off)) < 0)
+		return -errno;
+	for (uint16_t port = SOURCE_PORT_FIRST; port <= SOURCE_PORT_LAST; port++) {
+		struct sockaddr_in own = group_at(port);
+
+		if (bind(p->out, (struct sockaddr *)&own, sizeof(own)) == 0)
+			return 0;
+	}
+	return -errno;
+}
+
 int lvsd_peers_open(struct lvsd_peers *p, json_t *settings, struct clu_buf *why)
 {
 	int r;
 
-	*p = (struct lvsd_peers){ .fd = -1, .settings = json_incref(settings) };
+	*p = (struct lvsd_peers){ .fd = -1, .out = -1, .settings = json_incref(settings) };
 	p->iface = setting(p, "device");
 	p->id = (unsigned)json_integer_value(json_object_get(settings, "id"));
 	r = lvs_key_load(setting(p, "key_file"), &p->key, why);
-	if (r == 0 && (r = join(p)) < 0)
+	if (r == 0 && ((r = join(p)) < 0 || (r = open_sender(p)) < 0))
 		clu_buf_printf(why, "syncd_iface = %s: %s; connections do not survive a move; name a device that all routers share\n",
 			p->iface, strerror(-r));
 	if (r < 0)
@@ -110,6 +131,8 @@ int lvsd_peers_open(struct lvsd_peers *p, json_t *settings, struct clu_buf *why)
 
 void lvsd_peers_close(struct lvsd_peers *p)
 {
+	if (p->fd >= 0 && p->out >= 0)
+		close(p->out);
 	if (p->fd >= 0)
 		close(p->fd);
 	json_decref(p->settings);
@@ -127,7 +150,7 @@ void lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const c
 	clu_buf_printf(&m, MAGIC " %s %u %s\n%.*s", message_names[type], p->id, setting(p, "addresses"), (int)len, len ? states : "");
 	lvs_key_sign(&p->key, &m);
 	if (!m.error)
-		(void)sendto(p->fd, m.data, m.len, MSG_DONTWAIT, (struct sockaddr *)&to, sizeof(to));
+		(void)sendto(p->out, m.data, m.len, MSG_DONTWAIT, (struct sockaddr *)&to, sizeof(to));
 	clu_buf_free(&m);
 }
 
@@ -166,10 +189,14 @@ int lvsd_peers_receive(const struct lvsd_peers *p, struct clu_buf *ret)
 	int type = -EAGAIN;
 
 	for (unsigned i = 0; type < 0 && i < FOREIGN_AT_ONCE; i++) {
-		ssize_t n = recv(p->fd, text, MESSAGE_MAX, MSG_DONTWAIT);
+		struct sockaddr_in from = { .sin_family = AF_UNSPEC };
+		socklen_t from_len = sizeof(from);
+		ssize_t n = recvfrom(p->fd, text, MESSAGE_MAX, MSG_DONTWAIT, (struct sockaddr *)&from, &from_len);
 
 		if (n < 0)
 			break;
+		if (ntohs(from.sin_port) >= IPPORT_RESERVED)
+			continue;
 		n = lvs_key_verify(&p->key, text, (size_t)n);
 		text[n < 0 ? 0 : n] = '\0';
 		type = read_message(p, text, ret);

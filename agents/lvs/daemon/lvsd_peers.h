@@ -23,6 +23,7 @@ enum lvsd_message {
 
 struct lvsd_peers {
 	int fd; /* -1 = closed */
+	int out; /* while fd is open: sends our messages, from a privileged port */
 	json_t *settings; /* lvsd_peers_settings() */
 	const char *iface;
 	unsigned id;

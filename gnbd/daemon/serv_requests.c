@@ -213,21 +213,37 @@ bool serv_requests_intact(struct serv_work *w, bool flush_failed)
 {
 	if (serv_cache_losses(w->t->cache, flush_failed) != w->t->losses) {
 		w->lost = true;
-		if (w->t->knows_epoch)
+		if (w->t->knows_epoch && !w->error)
 			w->error = -ESTALE;
 	}
 	return !w->lost;
 }
 
+/*
+ * The connection ends so that its import learns of a loss, and the import sends unanswered requests again. One that the disk has
+ * failed is answered all the same: it might fail each time, and never end.
+ */
+static void answer_before_end(struct serv_work *w, const struct serv_req *r)
+{
+	w->error = 0;
+	w->n_out = 0;
+	serv_answer(w, &r->q, nbd_error(-r->op.error));
+	serv_answer_flush(w);
+	if (!w->error)
+		w->error = -ESTALE;
+}
+
 static void answer(struct serv_work *w, struct serv_req *r)
 {
-	const bool flush = r->op.kind == SERV_SYNC;
+	const bool flush = r->op.kind == SERV_SYNC, failed = r->op.error;
 
 	if (flush || r->op.error)
 		w->lost |= serv_cache_disk_gone(w->t->cache);
 	if (!serv_requests_intact(w, flush && r->op.error) && !(flush && r->op.error))
 		r->op.error = -EIO;
-	if (r->q.type == NBD_READ && !r->op.error)
+	if (failed && w->error == -ESTALE)
+		answer_before_end(w, r);
+	else if (r->q.type == NBD_READ && !r->op.error)
 		serv_answer_data(w, &r->q, r->op.buf);
 	else
 		serv_answer(w, &r->q, nbd_error(-r->op.error));

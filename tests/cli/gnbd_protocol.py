@@ -5,6 +5,7 @@
 
 The server exports `file` (cached), `direct` (uncached), `ro` (read-only) and `sparse`, each 8 MiB: FOLDER/NAME.
 """
+import fcntl
 import json
 import os
 import random
@@ -23,7 +24,8 @@ UNSUP, POLICY, INVALID, UNKNOWN, TOO_BIG = (0x80000000 + n for n in (1, 2, 3, 6,
 EXPORT_NAME, ABORT, LIST, STARTTLS, INFO_OPT, GO, STRUCTURED, LIST_META, SET_META = 1, 2, 3, 5, 6, 7, 8, 9, 10
 READ, WRITE, DISC, FLUSH, TRIM, CACHE, ZEROES, STATUS = range(8)
 FUA, NO_HOLE, DF, REQ_ONE, FAST_ZERO = 1, 2, 4, 8, 16
-EPERM, EINVAL, ENOSPC, EOVERFLOW = 1, 22, 28, 75
+EPERM, EIO, EINVAL, ENOSPC, EOVERFLOW = 1, 5, 22, 28, 75
+CONTROL = 0x474E4244
 
 
 class Client:
@@ -326,6 +328,34 @@ def test_ends() -> None:
     assert Client().go("file")[0] == SIZE
 
 
+def test_import_hears_of_its_failed_request() -> None:
+    """The kernel sends an unanswered request again after each reconnect: on a bad disk it would never end."""
+    if not os.access("/dev/loop-control", os.W_OK):
+        print("skipped, since there are no loop devices: test_import_hears_of_its_failed_request")
+        return
+    fd = os.memfd_create("disk", os.MFD_ALLOW_SEALING)
+    os.ftruncate(fd, SIZE)
+    device = subprocess.check_output(["losetup", "-f", "--show", "/proc/self/fd/%d" % fd], pass_fds=[fd], text=True,
+                                     timeout=60).strip()
+    try:
+        subprocess.run(["./gnbd_export", "-q", "-e", "bad", "-d", device, "-c"], check=True, timeout=60)
+        fcntl.fcntl(fd, fcntl.F_ADD_SEALS, fcntl.F_SEAL_WRITE)  # every write of the loop device fails
+        for fua in (True, False):
+            c = Client()
+            c.option(CONTROL, b"\x0a\x05login\x1a\x03bad\x3a\x01i\x48\x01")
+            c.go("bad")
+            if fua:
+                assert c.do(WRITE, 0, 4096, bytes(4096), FUA)[0] == EIO
+            else:
+                assert c.do(WRITE, 0, 4096, bytes(4096))[0] == 0
+                assert c.do(FLUSH)[0] == EIO
+            assert c.closed(), "the import has to log in again, to learn of the loss"
+    finally:
+        subprocess.run(["./gnbd_export", "-q", "-O", "-r", "bad"], check=False, timeout=60)
+        subprocess.run(["losetup", "-d", device], check=True, timeout=60)
+        os.close(fd)
+
+
 def main() -> None:
     test_options()
     test_ends_of_the_handshake()
@@ -339,6 +369,7 @@ def main() -> None:
     test_block_status()
     test_two_connections()
     test_ends()
+    test_import_hears_of_its_failed_request()
     print("protocol: all well", os.getpid())
 
 

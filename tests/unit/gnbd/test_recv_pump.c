@@ -8,9 +8,12 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include <gnutls/gnutls.h>
+#include <linux/sockios.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -227,6 +230,46 @@ static void test_refusal(void **state)
 	end();
 }
 
+static int queued(int fd, unsigned long which)
+{
+	int bytes = 0;
+
+	assert_int_equal(ioctl(fd, which, &bytes), 0);
+	return bytes;
+}
+
+/* A server that does not read stands in for a link that is cut. */
+static void test_write_that_was_given_up_is_not_delivered(void **state)
+{
+	const int small = 1, large = 200 * 1024, length = 32 * 1024, total = (int)NBD_REQUEST_BYTES + length;
+	struct sockaddr_in at = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	socklen_t len = sizeof(at);
+	const int listener = socket(AF_INET, SOCK_STREAM, 0), client = socket(AF_INET, SOCK_STREAM, 0);
+	struct gnbd_remote r = { .link.fd = client };
+	struct nbd_link server = { 0 };
+	static uint8_t buf[LARGEST];
+
+	assert_int_equal(setsockopt(listener, SOL_SOCKET, SO_RCVBUF, &small, sizeof(small)), 0);
+	assert_int_equal(setsockopt(client, SOL_SOCKET, SO_SNDBUF, &large, sizeof(large)), 0);
+	assert_int_equal(bind(listener, (struct sockaddr *)&at, len), 0);
+	assert_int_equal(listen(listener, 1), 0);
+	assert_int_equal(getsockname(listener, (struct sockaddr *)&at, &len), 0);
+	assert_int_equal(connect(client, (struct sockaddr *)&at, len), 0);
+	server.fd = accept(listener, NULL, NULL);
+	memset(&pumps, 0, sizeof(pumps));
+	kernel.fd = recv_pump_add(&pumps, &r);
+	assert_int_equal(recv_pumps_start(&pumps), 0);
+	send_request((struct nbd_request){ .type = NBD_WRITE, .length = length });
+	for (unsigned waited = 0; queued(server.fd, SIOCINQ) + queued(client, SIOCOUTQ) < total; waited++) {
+		assert_true(waited < WAIT_MS);
+		(void)poll(NULL, 0, 1);
+	}
+	end();
+	assert_true(get(&server, buf, total) < 0);
+	close(server.fd);
+	close(listener);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -234,6 +277,7 @@ int main(void)
 		cmocka_unit_test(test_unflushed_writes_are_known),
 		cmocka_unit_test(test_write_through),
 		cmocka_unit_test(test_refusal),
+		cmocka_unit_test(test_write_that_was_given_up_is_not_delivered),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -24,6 +24,7 @@ struct recv {
 	bool busy; /* with a CONNECT or a PROBE */
 	uint32_t pause_ms;
 	uint64_t now_ms, look_ms, retry_ms;
+	uint64_t wall_us;
 	uint64_t alive_ms; /* when the server was last known to live */
 	char why[256]; /* the last attempt has failed; logged once */
 };
@@ -72,6 +73,12 @@ static void ask(struct clu_out *out, enum recv_ask what)
 
 static void save(struct recv *r, struct clu_out *out)
 {
+	/*
+	 * COMPAT: a server of an earlier release does not tell the time of a login. It has let this node in, so a fence that it
+	 * reports after its upgrade is newer than this import.
+	 */
+	if (r->record.state == RECV_S_NORMAL && !r->record.origin.since_us)
+		r->record.origin.since_us = r->wall_us;
 	clu_out_device(out, RECV_ASK_SAVE, 0, &r->record, sizeof(r->record));
 }
 
@@ -247,6 +254,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	struct recv *r = core;
 
 	r->now_ms = ev->now_ms;
+	r->wall_us = ev->wall_us;
 	if (ev->type == CLU_EV_START) {
 		r->alive_ms = r->look_ms = r->now_ms;
 		if (!r->attached && r->record.state == RECV_S_NORMAL)

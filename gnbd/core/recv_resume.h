@@ -11,7 +11,7 @@ struct recv_origin {
 	struct gnbd_disk_facts disk; /* empty for a server of an earlier release, or of another kind */
 	uint64_t size;
 	uint64_t fenced_us; /* the last fence of this node at that server; 0: none */
-	uint64_t since_us; /* the first login, by the server's clock; 0: the server has not told the time */
+	uint64_t since_us; /* the first login, by the server's clock, or by ours if it does not tell; 0: not known */
 };
 
 struct recv_offer {

@@ -160,6 +160,14 @@ bool gnbd_history_admits(struct gnbd *g, const char *node, const char *import)
 	return !i->revoked;
 }
 
+bool gnbd_history_revoked(const struct gnbd *g, const char *node, const char *import)
+{
+	for (const struct gnbd_old_import *i = g->old_imports; i; i = i->next)
+		if (!strcmp(i->import, import) && !strcmp(i->node, node))
+			return i->revoked;
+	return false;
+}
+
 void gnbd_history_free(struct gnbd *g)
 {
 	for (struct gnbd_last_fence *h = g->history, *next; h; h = next) {

@@ -143,6 +143,8 @@ uint64_t gnbd_history_last(const struct gnbd *g, const char *node); /* 0: never 
 int gnbd_history_store(struct gnbd *g, struct clu_out *out); /* 0 or -ENOMEM */
 /* The login of an old import. False: it is older than a fence of its node. */
 bool gnbd_history_admits(struct gnbd *g, const char *node, const char *import);
+/* An old import that is older than a fence of its node, whichever receiver has it now. */
+bool gnbd_history_revoked(const struct gnbd *g, const char *node, const char *import);
 void gnbd_history_free(struct gnbd *g);
 
 /* ---- request ---- */

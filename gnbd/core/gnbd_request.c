@@ -274,7 +274,7 @@ static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 		refuse(g, a, -EACCES, "the node was fenced, which has ended this import; remove it, and import it again", out);
 		return;
 	}
-	login.fenced = gnbd_fence_find(g, a->node) != NULL;
+	login.fenced = gnbd_fence_find(g, a->node) != NULL || gnbd_history_revoked(g, a->node, t.import);
 	if (login.fenced)
 		answer_login(g, a->client, &login, out);
 	else if (gnbd_wait(g, gnbd_ask(g, out, GNBD_ASK_TAKE, &t, sizeof(t)), a->client, true) < 0)

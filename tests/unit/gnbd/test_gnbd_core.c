@@ -349,6 +349,11 @@ static void test_lifted_fence_is_remembered(void **state)
 	/* An import of an earlier release does not look at that, so the server refuses it. */
 	assert_int_equal(log_import_in(&w, "old", 0, NULL), -EACCES);
 	assert_int_equal(log_import_in(&w, "old, imported again", 0, NULL), 0);
+	/* A receiver of this release that takes them over cannot tell which of the two is older than the fence. */
+	assert_int_equal(log_import_in(&w, "old", 1, &l), 0);
+	assert_true(l.fenced);
+	assert_int_equal(log_import_in(&w, "old, imported again", 1, &l), 0);
+	assert_false(l.fenced);
 	end(&w);
 	history = text;
 	begin(&w, NULL, false);

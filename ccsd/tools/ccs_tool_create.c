@@ -124,7 +124,6 @@ static void create_tree(const struct create *o, struct ccs_doc *d)
 		ccs_doc_set(section, "ADDARGS", "");
 	}
 	section = ccs_doc_add(root, "rm");
-	ccs_doc_set(section, "persistent_states", "1");
 	ccs_doc_add(section, "failoverdomains");
 	ccs_doc_add(section, "resources");
 }

@@ -46,6 +46,11 @@ sed -n "s/^ExecCondition=.*'\(.*\)'$/\1/p" conf/systemd/qdiskd.service | sed 's/
 for u in fenced qdiskd rgmanager; do
 	[ -z "$(value $u.service ProtectKernelModules)" ] || bad "$u: its children cannot load kernel modules"
 done
+for u in fenced qdiskd rgmanager gnbd_serv; do
+	for setting in ProtectClock PrivateDevices DeviceAllow; do
+		[ -z "$(value $u.service $setting)" ] || bad "$u: $setting keeps it from its disks and its watchdog"
+	done
+done
 # Where a parent process watches the daemon, systemd knows the parent, and the daemon says that it is ready.
 for file in $(grep -l 'CLU_WANT_WATCHDOG' "$src"/*/daemon/*.c); do
 	u=$(basename "$(dirname "$(dirname "$file")")")

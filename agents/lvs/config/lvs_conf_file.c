@@ -26,6 +26,8 @@ static int read_all(const char *file, struct clu_buf *ret)
 	} while ((n > 0 || (n < 0 && errno == EINTR)) && ret->len <= LVS_MAX_TEXT);
 	n = n < 0 ? -errno : 0;
 	close(fd);
+	if (ret->data)
+		ret->data[ret->len] = '\0';
 	return ret->error ? ret->error : ret->len > LVS_MAX_TEXT ? -EFBIG : (int)n;
 }
 

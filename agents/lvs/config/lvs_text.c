@@ -60,8 +60,10 @@ static int convert(const char *encoding, const char *text, size_t len, struct cl
 
 	if (!r && iconv(cd, &in, &len, &out, &room) == (size_t)-1)
 		r = -errno;
-	if (out)
+	if (out) {
 		ret->len -= room;
+		*out = '\0';
+	}
 	if (cd != (iconv_t)-1)
 		iconv_close(cd);
 	return r;

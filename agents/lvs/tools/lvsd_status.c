@@ -39,6 +39,7 @@ static int read_answer(int fd, uint64_t until, struct clu_buf *ret)
 		if (!p)
 			return -ENOMEM;
 		ret->len -= 16384 - (n > 0 ? (size_t)n : 0);
+		ret->data[ret->len] = '\0';
 		if (n == 0)
 			return 0;
 		if (ret->len > ANSWER_MAX)

@@ -5,4 +5,4 @@ OWN_NET=1
 # shellcheck disable=SC1091
 . "${srcdir:-.}/tests/cli/expect.sh"
 ip link set lo up || exit 77
-unshare -m /usr/bin/python3 -B "$src/tests/cli/gnbd_data.py" "$tmp"
+unshare -m /usr/bin/python3 -B "$src/tests/cli/test_gnbd_data.py" "$tmp"

@@ -181,7 +181,9 @@ static bool is_fenced_first(const struct fdom *d, const struct fdom_node *n)
 {
 	if (n->v.attempts || !d->master || n->v.reason == FDOM_R_PROCESS || is_majority_without_victims(d))
 		return false;
-	return n->v.state == FDOM_V_FENCING || n->v.begun || (n->v.state == FDOM_V_WAITING && fdom_victim_due(&n->v) <= d->now_ms);
+	if (n->v.state == FDOM_V_FENCING || n->v.begun)
+		return true;
+	return n->v.state == FDOM_V_WAITING && fdom_victim_due(&n->v) <= d->now_ms;
 }
 
 /* A node that hung may not have read the latest ring yet. */

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-noinst_LTLIBRARIES += libccsdcore.la libccsdvalidate.la libccsquery.la libccstext.la
+noinst_LTLIBRARIES += libccsdcore.la libccsdvalidate.la libccsquery.la libccstext.la libccsmodel.la
 CCSDCORE_SOURCES = ccsd/core/ccsd_doc.h ccsd/core/ccsd_doc.c ccsd/core/ccsd_core.h ccsd/core/ccsd_core_priv.h ccsd/core/ccsd_core.c \
 	ccsd/core/ccsd_agree.c ccsd/core/ccsd_say.c ccsd/core/ccsd_state.c ccsd/core/ccsd_disk.c ccsd/core/ccsd_request.c \
 	ccsd/core/ccsd_history.h ccsd/core/ccsd_history.c ccsd/core/ccsd_edit.c
@@ -16,10 +16,12 @@ libccsquery_la_SOURCES = ccsd/lib/ccs_query.h ccsd/lib/ccs_query.c ccsd/lib/ccs_
 libccsquery_la_LIBADD = $(XML_LIBS)
 
 # What can be said of configurations without a daemon: for ccs_tool.
-libccstext_la_SOURCES = ccsd/tools/ccs_diff.h ccsd/tools/ccs_diff.c ccsd/tools/ccs_diff_rules.c ccsd/tools/ccs_old.h ccsd/tools/ccs_old.c \
+libccstext_la_SOURCES = ccsd/check/ccs_diff.h ccsd/check/ccs_diff.c ccsd/check/ccs_diff_rules.c ccsd/tools/ccs_old.h ccsd/tools/ccs_old.c \
 	ccsd/tools/ccs_effective.h ccsd/tools/ccs_effective.c cman/config/cman_defaults.c
 # What corosync is told is decided in one place: cman_plan.h.
 libccstext_la_LIBADD = libcmanplan.la libclucore.la
+
+libccsmodel_la_SOURCES = ccsd/check/ccs_model.h ccsd/check/ccs_model.c
 
 # COMPAT: the soname of the historical library.
 lib_LTLIBRARIES += libccs.la
@@ -29,17 +31,18 @@ libccs_la_LIBADD = libccsquery.la libcluclient.la
 libccs_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 
 sbin_PROGRAMS += ccsd/ccsd ccs_tool ccs_config_validate ccs_config_dump ccs_test
-ccsd_ccsd_SOURCES = ccsd/daemon/ccsd_main.c ccsd/daemon/ccsd_watch.h ccsd/daemon/ccsd_watch.c ccsd/daemon/ccsd_history_read.c
-ccsd_ccsd_LDADD = libccsdcore.la libccsdvalidate.la libclushell.la
+ccsd_ccsd_SOURCES = ccsd/daemon/ccsd_main.c ccsd/daemon/ccsd_watch.h ccsd/daemon/ccsd_watch.c ccsd/daemon/ccsd_history_read.c \
+	ccsd/daemon/ccsd_query.h ccsd/daemon/ccsd_query.c ccsd/daemon/ccsd_query_run.c
+ccsd_ccsd_LDADD = libccsmodel.la libccstext.la $(JANSSON_LIBS) libccsdcore.la libccsdvalidate.la libclushell.la
 ccs_tool_SOURCES = ccsd/tools/ccs_tool.h ccsd/tools/ccs_tool.c ccsd/tools/ccs_tool_update.c ccsd/tools/ccs_tool_list.h \
 	ccsd/tools/ccs_tool_list.c ccsd/tools/ccs_tool_rmlist.c ccsd/tools/ccs_tool_doc.h ccsd/tools/ccs_tool_doc.c ccsd/tools/ccs_tool_edit.h \
 	ccsd/tools/ccs_tool_edit.c ccsd/tools/ccs_tool_nodes.c ccsd/tools/ccs_tool_rm.c ccsd/tools/ccs_tool_create.c ccsd/tools/ccs_tool_upgrade.c \
 	ccsd/tools/ccs_tool_diff.c ccsd/tools/ccs_tool_effective.c ccsd/tools/ccs_tool_change.c ccsd/tools/ccs_tool_check.c ccsd/tools/ccs_tool_history.c ccsd/tools/ccs_tool_editor.c \
 	ccsd/daemon/ccsd_history_read.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
-ccs_tool_LDADD = libcmanoutcome.la libccs.la libccstext.la libccsdcore.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
+ccs_tool_LDADD = libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 ccs_config_validate_SOURCES = ccsd/tools/ccs_config_validate.h ccsd/tools/ccs_config_validate.c ccsd/tools/ccs_config_validate_say.c \
 	ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
-ccs_config_validate_LDADD = libccsdvalidate.la libcluclient.la $(JANSSON_LIBS)
+ccs_config_validate_LDADD = libccsmodel.la libccstext.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS)
 ccs_config_dump_SOURCES = ccsd/tools/ccs_config_dump.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
 ccs_config_dump_LDADD = libcluclient.la
 ccs_test_SOURCES = ccsd/tools/ccs_test.c lib/base/clu_stdout.h lib/base/clu_stdout.c
@@ -70,6 +73,12 @@ TESTS += tests/cli/test_ccs_tool.sh tests/cli/test_ccs_tool_more.sh tests/cli/te
 	tests/cli/test_ccs_config_validate.sh
 EXTRA_DIST += tests/golden/ccs tests/golden/ccs-diff tests/cli/expect.sh tests/cli/test_ccs_tool.sh \
 	tests/cli/test_ccs_tool_more.sh tests/cli/test_ccs_tool_edits.sh tests/cli/test_ccs_config_validate.sh
+
+check_PROGRAMS += ccsd_ask
+ccsd_ask_SOURCES = tests/cli/ccsd_ask.c
+ccsd_ask_LDADD = libcluclient.la
+TESTS += tests/cli/test_ccsd_queries.sh
+EXTRA_DIST += tests/cli/test_ccsd_queries.sh
 
 # A program of a user: the header of the library and the library, nothing else of ours.
 check_PROGRAMS += ccs_user

@@ -57,5 +57,8 @@ bool ccsd_agent_installed(const char *kind, const char *name, const char *prefer
  */
 int ccsd_check_change(const struct clu_conf *old, const struct clu_conf *new, const uint32_t *members,
 	unsigned n_members, const char *file, struct clu_buf *findings);
+/* The same findings, added to a list; the caller places them. */
+void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, const uint32_t *members,
+	unsigned n_members, struct ccsd_findings *f);
 
 #endif

@@ -28,6 +28,7 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 	c->recheck = cfg->recheck;
 	c->check_edit = cfg->check_edit;
 	c->hide = cfg->hide;
+	c->user = cfg->user;
 	c->change = cfg->change;
 	c->check_ctx = cfg->check_ctx;
 	c->conf_path = strdup(cfg->conf_path);
@@ -234,7 +235,10 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 		on_shutdown(c, out);
 		break;
 	case CLU_EV_DEVICE:
-		ccsd_on_edit(c, ev->u.device.data, ev->u.device.len, out);
+		if (ev->u.device.what == CCSD_DEVICE_QUERY)
+			ccsd_on_query_end(c, &ev->u.device, out);
+		else
+			ccsd_on_edit(c, ev->u.device.data, ev->u.device.len, out);
 		break;
 	case CLU_EV_CHILD:	/* runs nothing */
 	case CLU_EV_CONFIG:	/* is where it comes from */

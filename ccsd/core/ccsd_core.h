@@ -44,8 +44,6 @@
  * Each member keeps what is agreed in its history (ccsd_history.h), behind the write of cluster.conf, but before its
  * record may hold something else. A history that cannot be written holds up nothing.
  *
- * A DEVICE event carries the content of cluster.conf after someone wrote it (ccsd_edit.c).
- *
  * On -ENOMEM of a step the state may be half changed: the daemon ends, and what is on
  * disk is consistent.
  */
@@ -57,6 +55,11 @@
 
 #define CCSD_UPDATE_MS 8000	/* an update that is not committed by then is given up */
 #define CCSD_UPDATE_LAST_MS 11000	/* its client has an answer by then, whatever happens */
+
+enum ccsd_device {
+	CCSD_DEVICE_EDIT,	/* event: the content of cluster.conf after someone wrote it (ccsd_edit.c) */
+	CCSD_DEVICE_QUERY	/* action: a CcsdQuery; event: its result, with a CcsdAnswer if one was made. id: the client */
+};
 
 /* What is to say about one document. */
 struct ccsd_verdict {
@@ -87,6 +90,9 @@ typedef int (*ccsd_recheck_fn)(void *ctx, const struct ccsd_doc *running, const 
 /* Appends the document without its secrets: what a reader may get. 0 or a negative errno. */
 typedef int (*ccsd_hide_fn)(void *ctx, const struct ccsd_doc *doc, struct clu_buf *ret);
 
+/* Writes the name of a user; leaves ret as it is when none is known. */
+typedef void (*ccsd_user_fn)(uint32_t uid, char ret[CCSD_NAME_MAX]);
+
 /* The newest entry that was found in the history; all 0: none. */
 struct ccsd_newest {
 	uint64_t seq, version, digest;
@@ -108,6 +114,7 @@ struct ccsd_cfg {
 	ccsd_recheck_fn check_edit;	/* the only verdict on an edited file; NULL: edits are ignored */
 	ccsd_hide_fn hide;		/* NULL: readers get no document */
 	ccsd_change_fn change;
+	ccsd_user_fn user;		/* NULL: users are named by their uid */
 	void *check_ctx;
 	const char *history_path;	/* folder; NULL: no history is kept */
 	struct ccsd_newest newest;	/* of its entries */

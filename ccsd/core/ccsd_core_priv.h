@@ -63,6 +63,7 @@ struct ccsd_req {
 	uint64_t ballot;
 	uint64_t start_ms;
 	uint64_t old_version;
+	uint64_t base_version;	/* it may follow only this version; 0: any */
 	struct ccsd_doc *doc;
 	char who[CCSD_WHO_MAX];
 };
@@ -75,6 +76,7 @@ struct ccsd_core {
 	ccsd_recheck_fn recheck, check_edit;
 	ccsd_hide_fn hide;
 	ccsd_change_fn change;
+	ccsd_user_fn user;
 	void *check_ctx;
 	struct ccsd_doc *checked;	/* the last one that was found valid here */
 	char checked_cluster[256];
@@ -176,6 +178,7 @@ bool ccsd_doc_has_bytes(const struct ccsd_doc *d, const void *data, size_t len);
 /* ccsd_request.c: the clients */
 void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Hawser__CcsdRequest *q, struct clu_out *out);
 void ccsd_on_request(struct ccsd_core *c, const struct clu_request *r, struct clu_out *out);
+void ccsd_on_query_end(struct ccsd_core *c, const struct clu_device *d, struct clu_out *out);
 void ccsd_req_established(struct ccsd_core *c, struct clu_out *out);
 void ccsd_req_back_to_queue(struct ccsd_core *c);
 void ccsd_req_finish(struct ccsd_core *c, int error, const char *why, char **findings, size_t n_findings,

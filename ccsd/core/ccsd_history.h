@@ -34,4 +34,15 @@ int ccsd_history_parse(const void *data, size_t len, struct ccsd_history_entry *
  */
 int ccsd_history_each(const char *folder, void (*entry)(void *ctx, const struct ccsd_history_entry *e), void *ctx);
 
+struct ccsd_history_list {
+	struct ccsd_history_entry list[CCSD_HISTORY_MAX];	/* the oldest first; it owns the documents */
+	unsigned n;
+};
+
+/* Fills an empty list. Returns as ccsd_history_each() does; unload the list in any case. */
+int ccsd_history_load(const char *folder, struct ccsd_history_list *ret);
+void ccsd_history_unload(struct ccsd_history_list *f);
+/* The newest document of that version, borrowed; or NULL. */
+struct ccsd_doc *ccsd_history_find(const struct ccsd_history_list *f, uint64_t version);
+
 #endif

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Clients of ccsd: get, status, update. Each request gets exactly one answer. */
+/* Clients of ccsd: their requests are listed in ccsd(8). Each request gets exactly one answer. */
 #include "ccsd_core_priv.h"
 #include "clu_planted.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+
+#define STALE "another version came into force since this edit began: repeat the edit on that version"
 
 static void answer(struct ccsd_core *c, uint64_t client, int error, const char *why, struct clu_out *out)
 {
@@ -160,6 +162,11 @@ void ccsd_req_established(struct ccsd_core *c, struct clu_out *out)
 	}
 	if (q->state != CCSD_REQ_QUEUED || c->now_ms >= q->start_ms + CCSD_UPDATE_MS)
 		return;
+	/* A commit needs this node's status, which travels behind its PROPOSE. So no version comes between after this check. */
+	if (q->base_version && q->base_version != ccsd_doc_version(c->g.doc)) {
+		ccsd_req_finish(c, -ESTALE, STALE, NULL, 0, out);
+		return;
+	}
 	if (q->doc->version <= ccsd_doc_version(c->g.doc) && !CLU_PLANTED(CCSD_OLDER_ACCEPTED)) {
 		ccsd_req_finish(c, -EBUSY, "another update with this or a higher config_version came first: raise "
 			"config_version and repeat", NULL, 0, out);
@@ -230,11 +237,30 @@ static void refuse(struct ccsd_core *c, const struct clu_request *r, int error, 
 	reply_update(c, r->client, error, &a, out);
 }
 
+/* Only root may name another user. What others send stands behind their own name. */
+static void name_user(const struct ccsd_core *c, uint32_t uid, const char *claim, struct clu_buf *ret)
+{
+	char name[CCSD_NAME_MAX];
+	size_t len;
+
+	snprintf(name, sizeof(name), "uid %u", uid);
+	if (c->user)
+		c->user(uid, name);
+	len = strlen(name);
+	if (!*claim)
+		clu_buf_str(ret, name);
+	else if (!uid || (!strncmp(claim, name, len) && (!claim[len] || !strncmp(claim + len, " (", 2))))
+		clu_buf_str(ret, claim);
+	else
+		clu_buf_printf(ret, "%s (%s)", name, claim);
+}
+
 void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Hawser__CcsdRequest *q, struct clu_out *out)
 {
 	struct ccsd_verdict v = { .findings = CLU_BUF_INIT };
 	char wait[CCSD_REASON_MAX], why[CCSD_REASON_MAX];
 	Hawser__CcsdOrigin from = HAWSER__CCSD_ORIGIN__INIT;
+	struct clu_buf who = CLU_BUF_INIT;
 	struct ccsd_origin origin;
 	struct ccsd_doc *doc;
 	int err;
@@ -245,6 +271,10 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 	}
 	if (!q->document.len || q->document.len > CCSD_DOC_MAX) {
 		refuse(c, r, -EFBIG, "the document is empty or larger than " CCSD_DOC_MAX_TEXT, NULL, out);
+		return;
+	}
+	if (q->base_version && q->base_version != ccsd_doc_version(c->in_force)) {
+		refuse(c, r, -ESTALE, STALE, NULL, out);
 		return;
 	}
 	/* The watch has sent the file before "ccs_tool update" came to it. */
@@ -276,10 +306,12 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 		refuse(c, r, -EBUSY, "another update is under way: wait until it is done, raise config_version above it and "
 			"repeat", NULL, out);
 	} else {
-		from.who = q->who[0] ? q->who : (char *)"unknown user";
+		name_user(c, r->uid, q->who, &who);
+		from.who = (char *)clu_buf_text(&who);
 		from.node = c->node_name;
 		from.when_us = c->wall_us;
 		ccsd_origin_get(&from, &origin);
+		clu_buf_free(&who);
 		doc = ccsd_doc_new(q->document.data, q->document.len, v.version, &origin);
 		if (doc)
 			ccsd_found_valid(c, doc, &v);
@@ -291,6 +323,7 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 			c->req.client = r->client;
 			c->req.start_ms = c->now_ms;
 			c->req.old_version = ccsd_doc_version(c->in_force);
+			c->req.base_version = q->base_version;
 			c->req.doc = doc;
 			snprintf(c->req.who, sizeof(c->req.who), "%.60s on %.60s", origin.who, origin.node);
 			ccsd_req_established(c, out);
@@ -301,17 +334,62 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 	clu_buf_free(&v.findings);
 }
 
-void ccsd_on_request(struct ccsd_core *c, const struct clu_request *r, struct clu_out *out)
+static void query(struct ccsd_core *c, const struct clu_request *r, Hawser__CcsdRequest *q, struct clu_out *out)
 {
+	Hawser__CcsdQuery m = HAWSER__CCSD_QUERY__INIT;
+	struct clu_buf packed = CLU_BUF_INIT;
+
+	/* A reader could test guessed passwords against the version in force. */
+	if (!r->admin && (q->document.len || !strcmp(q->verb, "check"))) {
+		answer(c, r->client, -EACCES, "only root and members of the group haclient may check or compare a document", out);
+		return;
+	}
+	m.request = q;
+	m.admin = r->admin;
+	m.version = ccsd_doc_version(c->in_force);
+	if (c->in_force)
+		m.in_force = (ProtobufCBinaryData){ c->in_force->len, (uint8_t *)c->in_force->data };
+	m.members = c->members;
+	m.n_members = c->n_members;
+	m.quorate = c->quorate;
+	if (!clu_buf_grow(&packed, hawser__ccsd_query__get_packed_size(&m))) {
+		answer(c, r->client, -ENOMEM, "out of memory", out);
+		return;
+	}
+	hawser__ccsd_query__pack(&m, (uint8_t *)packed.data);
+	clu_out_device(out, CCSD_DEVICE_QUERY, r->client, packed.data, packed.len);
+	explicit_bzero(packed.data, packed.len);
+	clu_buf_free(&packed);
+}
+
+void ccsd_on_query_end(struct ccsd_core *c, const struct clu_device *d, struct clu_out *out)
+{
+	if (d->len)
+		clu_out_reply(out, d->id, d->result, d->data, d->len);
+	else if (d->result == -ETIMEDOUT)
+		answer(c, d->id, d->result, "the request took too long: check this node's disk and load, or ask another node", out);
+	else
+		answer(c, d->id, d->result, "ccsd has too many requests or too few resources to answer; try again", out);
+}
+
+void ccsd_on_request(struct ccsd_core *c, const struct clu_request *request, struct clu_out *out)
+{
+	struct clu_request limited = *request, *r = &limited;
 	Hawser__CcsdRequest *q = hawser__ccsd_request__unpack(NULL, r->len, r->data);
 
+	if (q && (q->as_reader || !strcmp(q->verb, "view")))
+		limited.admin = false;
 	if (!q)
 		answer(c, r->client, -EBADMSG, "the request could not be read: are tool and daemon of one release?", out);
-	else if (!strcmp(q->verb, "get"))
+	else if (!strcmp(q->verb, "get") || !strcmp(q->verb, "view"))
 		get(c, r, q, out);
 	else if (!strcmp(q->verb, "status"))
 		status(c, r, out);
-	else if (!strcmp(q->verb, "update"))
+	else if (!strcmp(q->verb, "check") || !strcmp(q->verb, "diff") || !strcmp(q->verb, "history"))
+		query(c, r, q, out);
+	else if (!strcmp(q->verb, "replace") && !q->base_version)
+		answer(c, r->client, -EINVAL, "the request lacks the version that the edit began from: set base_version", out);
+	else if (!strcmp(q->verb, "update") || !strcmp(q->verb, "replace"))
 		ccsd_req_update(c, r, q, out);
 	else
 		answer(c, r->client, -EINVAL, "unknown request: are tool and daemon of one release?", out);

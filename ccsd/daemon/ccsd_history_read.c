@@ -40,3 +40,34 @@ int ccsd_history_each(const char *folder, void (*entry)(void *ctx, const struct 
 	clu_buf_free(&file);
 	return r == -ENOMEM ? r : damaged;
 }
+
+static void take(void *ctx, const struct ccsd_history_entry *e)
+{
+	struct ccsd_history_list *f = ctx;
+	unsigned i = f->n++;
+
+	for (; i && f->list[i - 1].seq > e->seq; i--)
+		f->list[i] = f->list[i - 1];
+	f->list[i] = *e;
+	ccsd_doc_ref(e->doc);
+}
+
+int ccsd_history_load(const char *folder, struct ccsd_history_list *ret)
+{
+	return ccsd_history_each(folder, take, ret);
+}
+
+void ccsd_history_unload(struct ccsd_history_list *f)
+{
+	for (unsigned i = 0; i < f->n; i++)
+		ccsd_doc_unref(f->list[i].doc);
+	f->n = 0;
+}
+
+struct ccsd_doc *ccsd_history_find(const struct ccsd_history_list *f, uint64_t version)
+{
+	for (unsigned i = f->n; i--;)
+		if (f->list[i].doc->version == version)
+			return f->list[i].doc;
+	return NULL;
+}

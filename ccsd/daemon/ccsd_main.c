@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* ccsd: keeps cluster.conf the same on all nodes. See ccsd(8). */
 #include <errno.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "ccsd_core.h"
+#include "ccsd_query.h"
 #include "ccsd_validate.h"
 #include "ccsd_vet.h"
 #include "ccsd_watch.h"
@@ -20,6 +22,8 @@
 struct ccsd {
 	struct ccsd_schema *schema;
 	struct ccsd_core *core;
+	struct ccsd_watch *watch;
+	struct ccsd_queries *queries;
 	struct clu_buf why;
 };
 
@@ -75,6 +79,21 @@ static int find_newest(const char *folder, struct ccsd_newest *ret)
 	return r < 0 ? r : 0;
 }
 
+/* Not by the name service: a directory server that hangs must not hold up the daemon. */
+static void user_name(uint32_t uid, char ret[CCSD_NAME_MAX])
+{
+	FILE *users = fopen("/etc/passwd", "re");
+	struct passwd entry, *p = NULL;
+	char buf[4096];
+
+	while (users && !fgetpwent_r(users, &entry, buf, sizeof(buf), &p) && p->pw_uid != uid)
+		p = NULL;
+	if (p)
+		snprintf(ret, CCSD_NAME_MAX, "%s", p->pw_name);
+	if (users)
+		fclose(users);
+}
+
 static void *core_new(void *opt_ctx, const char **why)
 {
 	struct ccsd *d = opt_ctx;
@@ -82,7 +101,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	const char *conf_path = clu_path(CLU_PATH_CONF), *reason;
 	struct ccsd_cfg cfg = { .conf_path = conf_path, .check = ccsd_vet_document,
 		.check_file = ccsd_vet_file, .recheck = ccsd_vet_again, .check_edit = ccsd_vet_edit, .hide = ccsd_vet_hide,
-		.change = ccsd_vet_change };
+		.change = ccsd_vet_change, .user = user_name };
 	int r;
 
 	clu_buf_printf(&path, "%s/cluster.rng", clu_path(CLU_PATH_DATA));
@@ -139,6 +158,33 @@ out:
 	return d->core;
 }
 
+static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const char **why)
+{
+	struct ccsd *d = opt_ctx;
+
+	*why = "out of memory";
+	d->queries = ccsd_queries_new(s, loop, d->schema);
+	d->watch = d->queries ? ccsd_watch_open(s, loop) : NULL;
+	if (!d->watch)
+		ccsd_queries_free(d->queries);
+	return d->watch ? d : NULL;
+}
+
+static void device_act(void *device, uint32_t what, uint64_t id, const void *data, size_t len)
+{
+	ccsd_queries_run(((struct ccsd *)device)->queries, id, data, len);
+}
+
+static void device_close(void *device)
+{
+	struct ccsd *d = device;
+
+	ccsd_watch_close(d->watch);
+	ccsd_queries_free(d->queries);
+}
+
+static const struct clu_device_ops device_ops = { device_open, device_act, device_close };
+
 int main(int argc, char **argv)
 {
 	struct ccsd state = { .why = CLU_BUF_INIT };
@@ -150,7 +196,7 @@ int main(int argc, char **argv)
 		.max_request = MAX_MESSAGE,
 		.core_new = core_new,
 		.core_free = ccsd_core_free,
-		.device = &ccsd_watch_ops,
+		.device = &device_ops,
 	};
 	int r = clu_shell_main(&d, argc, argv);
 

@@ -21,7 +21,7 @@
 
 #define QUIET_NS 1000000000ull /* without a write: a script makes several edits in a row */
 
-struct watch {
+struct ccsd_watch {
 	struct clu_shell *shell;
 	qb_loop_t *loop;
 	int fd;
@@ -32,7 +32,7 @@ struct watch {
 
 static void on_quiet(void *data)
 {
-	struct watch *w = data;
+	struct ccsd_watch *w = data;
 	struct clu_buf file = CLU_BUF_INIT;
 	int r = clu_store_read(clu_path(CLU_PATH_CONF), CCSD_DOC_MAX, &file);
 
@@ -51,7 +51,7 @@ static int on_events(int32_t fd, int32_t revents, void *data)
 {
 	char events[4096] __attribute__((aligned(__alignof__(struct inotify_event))));
 	ssize_t n = read(fd, events, sizeof(events));
-	struct watch *w = data;
+	struct ccsd_watch *w = data;
 	bool ours = false;
 
 	for (ssize_t at = 0; at < n;) {
@@ -68,16 +68,15 @@ static int on_events(int32_t fd, int32_t revents, void *data)
 	return 0;
 }
 
-static void *watch_open(struct clu_shell *s, void *loop, void *opt_ctx, const char **why)
+struct ccsd_watch *ccsd_watch_open(struct clu_shell *s, void *loop)
 {
 	const char *path = clu_path(CLU_PATH_CONF), *slash = strrchr(path, '/');
-	struct watch *w = calloc(1, sizeof(*w));
+	struct ccsd_watch *w = calloc(1, sizeof(*w));
 	char folder[PATH_MAX];
 
-	*why = "out of memory";
 	if (!w)
 		return NULL;
-	*w = (struct watch){ .shell = s, .loop = loop, .name = slash ? slash + 1 : path };
+	*w = (struct ccsd_watch){ .shell = s, .loop = loop, .name = slash ? slash + 1 : path };
 	snprintf(folder, sizeof(folder), "%s", path);
 	w->fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 	/* The folder, since editors replace the file. */
@@ -87,15 +86,8 @@ static void *watch_open(struct clu_shell *s, void *loop, void *opt_ctx, const ch
 	return w;
 }
 
-/* The core asks for nothing. */
-static void watch_act(void *device, uint32_t what, uint64_t id, const void *data, size_t len)
+void ccsd_watch_close(struct ccsd_watch *w)
 {
-}
-
-static void watch_close(void *device)
-{
-	struct watch *w = device;
-
 	if (w->timed)
 		(void)qb_loop_timer_del(w->loop, w->timer);
 	if (w->fd >= 0) {
@@ -104,5 +96,3 @@ static void watch_close(void *device)
 	}
 	free(w);
 }
-
-const struct clu_device_ops ccsd_watch_ops = { watch_open, watch_act, watch_close };

@@ -5,6 +5,8 @@
 
 #include "clu_shell.h"
 
-extern const struct clu_device_ops ccsd_watch_ops;
+/* NULL: out of memory. */
+struct ccsd_watch *ccsd_watch_open(struct clu_shell *s, void *loop);
+void ccsd_watch_close(struct ccsd_watch *w);
 
 #endif

@@ -57,6 +57,7 @@ struct ccs_tool_change {
 	size_t len;
 	const char *file;	/* its name in messages */
 	const char *note;	/* as in ccs_tool_propose */
+	uint64_t base_version;	/* that the edit began from; 0: any may be in force */
 	bool yes;		/* without a question */
 	bool lax;		/* as in ccs_tool_check */
 };

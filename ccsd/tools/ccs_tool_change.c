@@ -86,6 +86,11 @@ int ccs_tool_change(const struct ccs_tool_change *c)
 	struct clu_conf *in_force = NULL, *new = NULL;
 	int r = ccs_tool_in_force(&in_force);
 
+	if (r == 0 && c->base_version && c->base_version != clu_conf_version(in_force)) {
+		(void)ccs_fail("version %" PRIu64 " came into force during the edit, which would undo it: nothing was changed; "
+			"run \"ccs_tool edit\" again", clu_conf_version(in_force));
+		r = -ESTALE;
+	}
 	if (r == 0)
 		r = set_number(c, in_force, &text);
 	if (r == 0)

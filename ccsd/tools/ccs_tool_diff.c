@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "ccs_diff.h"
+#include "ccs_model.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
 #include "clu_table.h"
@@ -21,11 +21,6 @@ static const char *const words[CCS_NEFFECTS] = {
 	[CCS_SERVICE] = "stops and starts what differs in",
 	[CCS_DAEMON] = "at the next start of",
 	[CCS_CLUSTER] = "at the next start of the whole cluster",
-};
-
-/* Keys of the JSON. */
-static const char *const keys[CCS_NEFFECTS] = {
-	[CCS_NONE] = "none", [CCS_LIVE] = "live", [CCS_SERVICE] = "service", [CCS_DAEMON] = "daemon", [CCS_CLUSTER] = "cluster",
 };
 
 static void print_change(const struct ccs_change *c)
@@ -41,21 +36,6 @@ static void print_change(const struct ccs_change *c)
 		printf("\n    %s (%s)\n", words[c->effect], c->who);
 	else
 		printf("\n    %s%s%s\n", words[c->effect], *c->who ? " " : "", c->who);
-}
-
-/* The names of all changes with this effect, each once. */
-static json_t *names_of(const struct ccs_diff *d, enum ccs_effect effect)
-{
-	json_t *seen = json_object();
-
-	for (unsigned i = 0; i < d->n; i++) {
-		char *copy = d->list[i].effect == effect ? strdup(d->list[i].who) : NULL, *save = NULL;
-
-		for (char *w = copy ? strtok_r(copy, " ", &save) : NULL; w; w = strtok_r(NULL, " ", &save))
-			json_object_set_new(seen, w, json_true());
-		free(copy);
-	}
-	return seen;
 }
 
 static bool print_names(const char *what, json_t *names)
@@ -76,9 +56,9 @@ static bool print_names(const char *what, json_t *names)
 
 static void print_summary(const struct ccs_diff *d)
 {
-	bool any = print_names("Stopped and started, as far as it differs", names_of(d, CCS_SERVICE));
+	bool any = print_names("Stopped and started, as far as it differs", ccs_model_affected(d, CCS_SERVICE));
 
-	any |= print_names("Taken over at the next start of", names_of(d, CCS_DAEMON));
+	any |= print_names("Taken over at the next start of", ccs_model_affected(d, CCS_DAEMON));
 	for (unsigned i = 0; i < d->n; i++) {
 		if (d->list[i].effect != CCS_CLUSTER)
 			continue;
@@ -110,44 +90,15 @@ int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b)
 	return r;
 }
 
-static json_t *keys_as_array(json_t *names)
-{
-	json_t *list = json_array(), *value;
-	const char *name;
-
-	json_object_foreach(names, name, value)
-		json_array_append_new(list, json_string(name));
-	json_decref(names);
-	return list;
-}
-
 static int print_json(const struct clu_conf *a, const struct clu_conf *b)
 {
-	json_t *list = json_array(), *all;
-	bool cluster = false;
-	struct ccs_diff d;
-	int r;
+	json_t *all = ccs_model_diff(a, b);
 
-	ccs_diff_make(a, b, &d);
-	r = d.error;
-	for (unsigned i = 0; i < d.n; i++) {
-		const struct ccs_change *c = &d.list[i];
-		const char kind[] = { c->kind, '\0' };
-
-		cluster |= c->effect == CCS_CLUSTER;
-		json_array_append_new(list, json_pack("{s:s, s:s, s:s*, s:s*, s:s, s:s}", "kind", kind, "path", c->path, "was",
-			c->was, "is", c->is, "effect", keys[c->effect], "who", c->who));
-	}
-	all = json_pack("{s:I, s:I, s:o, s:o, s:o, s:b}", "from", (json_int_t)clu_conf_version(a), "to",
-		(json_int_t)clu_conf_version(b), "changes", list, "services", keys_as_array(names_of(&d, CCS_SERVICE)),
-		"daemons", keys_as_array(names_of(&d, CCS_DAEMON)), "cluster_restart", cluster);
-	if (r < 0)
-		(void)ccs_fail("out of memory: free some and repeat");
-	else
-		clu_json_print(stdout, all);
+	if (!all)
+		return ccs_fail("out of memory: free some and repeat");
+	clu_json_print(stdout, all);
 	json_decref(all);
-	ccs_diff_free(&d);
-	return r;
+	return 0;
 }
 
 int ccs_tool_diff(int argc, char **argv)

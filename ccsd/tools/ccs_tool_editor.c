@@ -137,6 +137,7 @@ int ccs_tool_edit(int argc, char **argv)
 		clu_conf_unref(before);
 		return 1;
 	}
+	change.base_version = clu_conf_version(before);
 	bytes = clu_conf_bytes(before, &len);
 	r = clu_store_write(d.file, bytes, len, 0600);
 	if (r < 0)
@@ -145,7 +146,7 @@ int ccs_tool_edit(int argc, char **argv)
 		r = round_of(&d, before, &change);
 		if (r >= 0)
 			break;
-		keep = !ccs_tool_ask("Edit it again?");
+		keep = r == -ESTALE || !ccs_tool_ask("Edit it again?");
 		r = keep ? r : 0;
 	}
 	if (keep)

@@ -9,45 +9,22 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include "ccs_model.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
 #include "ccsd_history.h"
 #include "clu_path.h"
 #include "clu_table.h"
 
-struct found {
-	struct ccsd_history_entry list[CCSD_HISTORY_MAX];	/* documents are ours */
-	unsigned n;
-};
-
-static void take(void *ctx, const struct ccsd_history_entry *e)
-{
-	struct found *f = ctx;
-	unsigned i = f->n++;
-
-	for (; i && f->list[i - 1].seq > e->seq; i--)
-		f->list[i] = f->list[i - 1];
-	f->list[i] = *e;
-	ccsd_doc_ref(e->doc);
-}
-
-static void drop(struct found *f)
-{
-	for (unsigned i = 0; i < f->n; i++)
-		ccsd_doc_unref(f->list[i].doc);
-	f->n = 0;
-}
-
 /* From the oldest on. Prints what is wrong. */
-static int look(struct found *f)
+static int look(struct ccsd_history_list *f)
 {
 	struct clu_buf folder = CLU_BUF_INIT;
 	int r;
 
 	clu_buf_printf(&folder, "%s/" CCSD_HISTORY_FOLDER, clu_path(CLU_PATH_STATE));
-	r = ccsd_history_each(clu_buf_text(&folder), take, f);
+	r = ccsd_history_load(clu_buf_text(&folder), f);
 	if (r > 0)
 		fprintf(stderr, "ccs_tool: %d damaged entries in %s are left out\n", r, clu_buf_text(&folder));
 	if (r == -ENOENT)
@@ -58,60 +35,30 @@ static int look(struct found *f)
 	return r < 0 ? r : 0;
 }
 
-/* COMPAT: none; ISO 8601 in local time. */
-static void print_time(uint64_t us, char ret[32])
-{
-	time_t t = (time_t)(us / 1000000);
-	struct tm tm;
-
-	ret[0] = '\0';
-	if (us && localtime_r(&t, &tm))
-		(void)strftime(ret, 32, "%Y-%m-%d %H:%M:%S", &tm);
-}
-
-/* A file that was put into place by hand has no origin: then the time is that at which it was agreed on. */
-static json_t *row(const struct ccsd_history_entry *e)
-{
-	const struct ccsd_origin *o = &e->doc->origin;
-	uint64_t us = o->when_us ? o->when_us : e->kept_us;
-	char when[32];
-
-	print_time(us, when);
-	return json_pack("{s:I, s:s, s:s, s:s, s:I, s:I}", "version", (json_int_t)e->doc->version, "when", when, "who",
-		o->who, "node", o->node, "bytes", (json_int_t)e->doc->len, "when_us", (json_int_t)us);
-}
-
-static void list(const struct found *f, bool json)
+static void list(const struct ccsd_history_list *f, bool json)
 {
 	static const struct clu_column cols[] = {
 		{ "version", "Version", 7 }, { "when", "When", 19 }, { "who", "Who", 8 }, { "node", "Node", 8 },
 		{ "bytes", "Bytes", 0 },
 	};
-	json_t *rows = json_array();
+	json_t *all = ccs_model_history(f);
 
-	/* The newest first: it is asked for most often. */
-	for (unsigned i = f->n; i--;)
-		json_array_append_new(rows, row(&f->list[i]));
-	if (json) {
-		json_t *all = json_pack("{s:O}", "history", rows);
-
+	if (json)
 		clu_json_print(stdout, all);
-		json_decref(all);
-	} else {
-		clu_table_print(stdout, cols, sizeof(cols) / sizeof(cols[0]), rows);
-	}
-	json_decref(rows);
+	else
+		clu_table_print(stdout, cols, sizeof(cols) / sizeof(cols[0]), json_object_get(all, "history"));
+	json_decref(all);
 }
 
 /* The newest entry of that version. */
-static const struct ccsd_doc *of_version(const struct found *f, const char *text)
+static const struct ccsd_doc *of_version(const struct ccsd_history_list *f, const char *text)
 {
 	char *end;
 	unsigned long long version = strtoull(text, &end, 10);
+	const struct ccsd_doc *doc = *end ? NULL : ccsd_history_find(f, version);
 
-	for (unsigned i = f->n; !*end && end != text && i--;)
-		if (f->list[i].doc->version == version)
-			return f->list[i].doc;
+	if (doc)
+		return doc;
 	(void)ccs_fail("version %s is not in the history of this node: see \"ccs_tool history\"; other nodes may have it", text);
 	return NULL;
 }
@@ -121,7 +68,7 @@ int ccs_tool_history(int argc, char **argv)
 	static const struct option longs[] = {
 		{ "json", no_argument, NULL, 'j' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
 	};
-	struct found f = { .n = 0 };
+	struct ccsd_history_list f = { .n = 0 };
 	const struct ccsd_doc *doc;
 	bool json = false;
 	int c, r = 0;
@@ -141,7 +88,7 @@ int ccs_tool_history(int argc, char **argv)
 	} else if (r == 0) {
 		list(&f, json);
 	}
-	drop(&f);
+	ccsd_history_unload(&f);
 	return r < 0;
 }
 
@@ -150,7 +97,7 @@ int ccs_tool_rollback(int argc, char **argv)
 	/* It was in force once: what has no effect in it does not keep it from being so again. */
 	struct ccs_tool_change change = { .file = "cluster.conf", .lax = true };
 	char note[64];
-	struct found f = { .n = 0 };
+	struct ccsd_history_list f = { .n = 0 };
 	const struct ccsd_doc *doc;
 	int r, n = 1;
 
@@ -174,6 +121,6 @@ int ccs_tool_rollback(int argc, char **argv)
 	} else {
 		r = -ENOENT;
 	}
-	drop(&f);
+	ccsd_history_unload(&f);
 	return r != 0;
 }

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "ccsd.pb-c.h"
 #include "ccsd_world.h"
 #include "clu_store.h"
 
@@ -174,6 +175,50 @@ static void a_folder_is_read(void **state)
 	ccsd_doc_unref(doc);
 }
 
+static void replace(unsigned node, uint32_t uid, uint64_t base, const char *text)
+{
+	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
+	struct clu_event ev = { .type = CLU_EV_REQUEST };
+	uint8_t buf[256];
+
+	q.verb = (char *)"replace";
+	q.who = (char *)"alice";
+	q.base_version = base;
+	q.document = (ProtobufCBinaryData){ strlen(text), (uint8_t *)text };
+	ev.u.request = (struct clu_request){ .client = ++W->next_client, .uid = uid, .admin = true, .data = buf };
+	ev.u.request.len = hawser__ccsd_request__pack(&q, buf);
+	W->asked++;
+	cw_step(&W->n[node], &ev);
+}
+
+static void only_root_names_another_user(void **state)
+{
+	cw_start_three();
+	replace(1, 0, 1, "2 alpha 0 second");
+	cw_settle();
+	replace(1, 7, 2, "3 alpha 0 third");
+	cw_settle();
+	assert_string_equal(cw_history(2), "1// 2/alice/node 3/uid 7 (alice)/node");
+}
+
+/* The second edit arrives at each stage of the first, with a number that is high enough to follow it. */
+static void of_two_edits_of_one_version_one_succeeds(void **state)
+{
+	cw_start_three();
+	for (unsigned steps = 0; steps < 150; steps++) {
+		uint64_t base = W->n[1].force_version;
+		char first[32], second[32];
+
+		snprintf(first, sizeof(first), "%u alpha 0 a", (unsigned)base + 1);
+		snprintf(second, sizeof(second), "%u alpha 0 b", (unsigned)base + 2);
+		replace(1, 0, base, first);
+		cw_move_some(steps);
+		replace(2, 0, base, second);
+		cw_settle();
+		assert_int_equal(!!W->by_version[base + 1] + !!W->by_version[base + 2], 1);
+	}
+}
+
 #define T(f) cmocka_unit_test_setup_teardown(f, cw_new_world, cw_end_world)
 
 int main(void)
@@ -183,6 +228,8 @@ int main(void)
 		T(the_history_comes_before_the_next_record),
 		T(a_history_that_cannot_be_written_holds_up_nothing),
 		T(the_history_is_bounded),
+		T(only_root_names_another_user),
+		T(of_two_edits_of_one_version_one_succeeds),
 		cmocka_unit_test(damaged_history_entries_are_told),
 		cmocka_unit_test(a_folder_is_read),
 	};

@@ -45,7 +45,7 @@ lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs
 	agents/lvs/daemon/lvsd_lookup.h agents/lvs/daemon/lvsd_main.c agents/lvs/daemon/lvsd_peers.c \
 	agents/lvs/daemon/lvsd_peers.h agents/lvs/daemon/lvsd_priv.h agents/lvs/daemon/lvsd_reload.c \
 	agents/lvs/daemon/lvsd_report.c agents/lvs/daemon/lvsd_report.h agents/lvs/daemon/lvsd_requests.c \
-	agents/lvs/daemon/lvsd_server.c agents/lvs/daemon/lvsd_standby.c agents/lvs/daemon/lvsd_watch.c \
+	agents/lvs/daemon/lvsd_server.c agents/lvs/daemon/lvsd_shell.c agents/lvs/daemon/lvsd_standby.c agents/lvs/daemon/lvsd_watch.c \
 	agents/lvs/directors/lvs_conntrack.c agents/lvs/directors/lvs_conntrack.h agents/lvs/directors/lvs_director.c \
 	agents/lvs/directors/lvs_director.h agents/lvs/directors/lvs_ipvs.c agents/lvs/directors/lvs_marks.c \
 	agents/lvs/directors/lvs_marks.h agents/lvs/directors/lvs_nft.c agents/lvs/directors/lvs_nft_table.c \

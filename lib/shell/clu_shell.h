@@ -65,6 +65,9 @@ struct clu_device_ops {
 /* Gives the core a DEVICE event (the data is copied if it must wait); also from inside act(). */
 void clu_shell_device_said(struct clu_shell *s, const struct clu_device *d);
 
+/* From a device's open(): a warning that the caller of a successful start sees on its standard error. */
+void clu_shell_start_warning(struct clu_shell *s, const char *text);
+
 /* From now on somebody relies on this daemon: its sudden end resets the machine. */
 void clu_shell_arm(struct clu_shell *s);
 
@@ -113,5 +116,17 @@ struct clu_daemon {
  * finished, but a disk that hangs holds up the end for 5 s at most.
  */
 int clu_shell_main(const struct clu_daemon *d, int argc, char **argv);
+
+/* For a daemon with a command line of its own, of which several instances may run. */
+struct clu_launch {
+	const char *instance;	/* the admin socket is "hawser-INSTANCE" */
+	int lock_fd;		/* its pid file, locked; the shell closes it */
+	bool foreground, to_stderr, debug;
+	/* Optional: SIGHUP after the log is reopened; SIGTERM and SIGINT before the SHUTDOWN event. */
+	void (*signalled)(void *device, int sig);
+};
+
+/* As clu_shell_main(), after the caller has read the options, taken the lock and set the umask. */
+int clu_shell_launch(const struct clu_daemon *d, const struct clu_launch *how);
 
 #endif

@@ -26,6 +26,7 @@
 #include "clu_shell_priv.h"
 
 #define EXIT_RUNNING 4
+#define START_WARNED 255	/* in place of an exit code: success, and a warning follows */
 #define BIG_BLOCK (256 * 1024)	/* blocks from this size go back to the system when they are freed */
 #define COROSYNC_ANSWER_MS 10500	/* just above the limit for a corosync that is starting */
 #define LAST_WORD_MS 200	/* clients get so long to fetch what was said to them */
@@ -56,11 +57,20 @@ start_failed(const struct start_end *e, int code, const char *fmt, ...)
 	clu_buf_free(&b);
 }
 
-static void start_done(struct start_end *e)
+void clu_shell_start_warning(struct clu_shell *s, const char *text)
+{
+	clu_buf_printf(&s->start_warning, "warning: %s", text);
+}
+
+static void start_done(struct start_end *e, const struct clu_buf *warning)
 {
 	if (e->fd >= 0) {
-		(void)!write(e->fd, "", 1);
+		/* The code says whether a text follows: a keeper or watchdog process may hold the pipe open. */
+		(void)!write(e->fd, &(unsigned char){ warning->len ? START_WARNED : 0 }, 1);
+		(void)!write(e->fd, clu_buf_text(warning), warning->len);
 		close(e->fd);
+	} else if (warning->len) {
+		fprintf(stderr, "%s: %s\n", e->name, clu_buf_text(warning));
 	}
 	e->fd = -1;
 }
@@ -108,9 +118,16 @@ static int lock(const char *name, int *ret_exit)
 		*ret_exit = EXIT_RUNNING;
 		return -EBUSY;
 	}
-	/* What a killed one has left. */
-	clu_ipc_sweep(name, atoi(text));
 	return fd;
+}
+
+/* Removes what the killed process of the pid file has left. */
+static void sweep(const char *name, int lock_fd)
+{
+	char text[32] = "";
+
+	(void)!pread(lock_fd, text, sizeof(text) - 1, 0);
+	clu_ipc_sweep(name, atoi(text));
 }
 
 static void write_pid(int fd)
@@ -145,7 +162,7 @@ static int await_start(const char *name, int fd)
 	if (code)
 		fprintf(stderr, "%s: %s\n", name, clu_buf_text(&b));
 	clu_buf_free(&b);
-	return code;
+	return code == START_WARNED ? 0 : code;
 }
 
 static int go_background(const char *name, struct start_end *e)
@@ -190,9 +207,16 @@ static void shut_down(struct clu_shell *s)
 	clu_shell_feed(s, &ev);
 }
 
+static void signal_device(struct clu_shell *s, int sig)
+{
+	if (s->signalled)
+		s->signalled(s->device, sig);
+}
+
 static int32_t on_term(int32_t sig, void *data)
 {
 	clu_log(CLU_NOTICE, "signal %d: leaving in order", sig);
+	signal_device(data, sig);
 	shut_down(data);
 	return 0;
 }
@@ -203,6 +227,7 @@ static int32_t on_hup(int32_t sig, void *data)
 
 	clu_log(r < 0 ? CLU_ERR : CLU_INFO, "the log file was opened again%s%s", r < 0 ? ", without success: " : "",
 		r < 0 ? strerror(-r) : "");
+	signal_device(data, sig);
 	return 0;
 }
 
@@ -394,7 +419,7 @@ static int run_daemon(struct clu_shell *s, struct start_end *e, int armed_fd)
 				"write to their standard output; install hawser anew", clu_path(CLU_PATH_LIBEXEC), strerror(-r));
 	}
 	add_signals(s);
-	r = clu_ipc_server_new(name, s->d->max_request, &handlers, &s->ipc);
+	r = clu_ipc_server_new(s->instance, s->d->max_request, &handlers, &s->ipc);
 	if (r < 0) {
 		start_failed(e, r == -EADDRINUSE ? EXIT_RUNNING : 1, "its admin socket cannot be opened (%s); %s",
 			strerror(-r), r == -EADDRINUSE ? "end the other process that holds it: 'ss -xlp'" : "look at /dev/shm");
@@ -431,7 +456,7 @@ static int run_daemon(struct clu_shell *s, struct start_end *e, int armed_fd)
 		if (!(s->d->want & CLU_WANT_ARM_LATER))
 			clu_shell_arm(s);
 	}
-	start_done(e);
+	start_done(e, &s->start_warning);
 	notify_ready(s);
 	qb_loop_run(s->loop);
 	/* The watchdog process waits for this end: nothing may come before the reset. */
@@ -452,31 +477,26 @@ out:
 	clu_shell_run_fini(s);
 	s->d->core_free(s->core);
 	clu_buf_free(&words);
+	clu_buf_free(&s->start_warning);
 	return s->code;
 }
 
-int clu_shell_main(const struct clu_daemon *d, int argc, char **argv)
+static int launch(struct clu_shell *s, int lock_fd)
 {
-	struct clu_shell s = { .d = d };
+	const struct clu_daemon *d = s->d;
 	struct start_end e = { .fd = -1, .name = d->ops->name };
-	int code, lock_fd, armed_fd = -1, r;
+	int code, armed_fd = -1, r;
 
-	if (clu_shell_opts(&s, argc, argv, &code) < 0)
-		return code;
 	/*
 	 * libqb takes a buffer of a whole request for each client. Left to itself the C library
 	 * soon puts such buffers on the heap, where a daemon that runs for years keeps them.
 	 */
 	(void)mallopt(M_MMAP_THRESHOLD, BIG_BLOCK);
 	clu_child_more_files();
-	lock_fd = lock(d->ops->name, &code);
-	if (lock_fd < 0)
-		return code;
-	(void)umask(077);
-	(void)clu_path_mkdirs(clu_path(CLU_PATH_STATE), 0);
-	if (!s.foreground && go_background(d->ops->name, &e) < 0)
+	sweep(d->ops->name, lock_fd);
+	if (!s->foreground && go_background(d->ops->name, &e) < 0)
 		return 1;
-	if ((d->want & CLU_WANT_KEEPER) && !s.foreground) {
+	if ((d->want & CLU_WANT_KEEPER) && !s->foreground) {
 		r = clu_shell_keeper(d->ops->name, &armed_fd);
 		if (r < 0) {
 			start_failed(&e, 1, "no process for the daemon (%s); end others, or use --foreground", strerror(-r));
@@ -488,7 +508,7 @@ int clu_shell_main(const struct clu_daemon *d, int argc, char **argv)
 			e.fd = -1;
 		}
 	}
-	if ((d->want & CLU_WANT_WATCHDOG) && !s.no_watchdog) {
+	if ((d->want & CLU_WANT_WATCHDOG) && !s->no_watchdog) {
 		r = clu_shell_watchdog(d->ops->name, &armed_fd);
 		if (r < 0) {
 			start_failed(&e, 1, "no process for the watchdog (%s); end others, or use --no-watchdog",
@@ -497,18 +517,42 @@ int clu_shell_main(const struct clu_daemon *d, int argc, char **argv)
 		}
 	}
 	write_pid(lock_fd);
-	r = clu_log_open(d->ops->name, s.foreground, s.debug);
+	r = clu_log_open(d->ops->name, s->to_stderr, s->debug);
 	if (r < 0)
 		clu_log(CLU_WARNING, "the log file in %s cannot be opened (%s); logging to syslog alone",
 			clu_path(CLU_PATH_LOG), strerror(-r));
 	(void)clu_log_daemon();
 	clu_log(CLU_NOTICE, "%s %s starts", d->ops->name, PACKAGE_VERSION);
-	code = run_daemon(&s, &e, armed_fd);
+	code = run_daemon(s, &e, armed_fd);
 	clu_log(CLU_NOTICE, "%s ends with code %d", d->ops->name, code);
 	clu_log_close();
-	qb_loop_destroy(s.loop);
+	qb_loop_destroy(s->loop);
 	/* The file stays: who opened it a moment ago must get this very lock. */
 	(void)!ftruncate(lock_fd, 0);
 	close(lock_fd);
 	return code;
+}
+
+int clu_shell_launch(const struct clu_daemon *d, const struct clu_launch *how)
+{
+	struct clu_shell s = { .d = d, .instance = how->instance, .foreground = how->foreground, .to_stderr = how->to_stderr,
+		.debug = how->debug, .signalled = how->signalled };
+
+	return launch(&s, how->lock_fd);
+}
+
+int clu_shell_main(const struct clu_daemon *d, int argc, char **argv)
+{
+	struct clu_shell s = { .d = d, .instance = d->ops->name };
+	int code, lock_fd;
+
+	if (clu_shell_opts(&s, argc, argv, &code) < 0)
+		return code;
+	s.to_stderr = s.foreground;
+	lock_fd = lock(d->ops->name, &code);
+	if (lock_fd < 0)
+		return code;
+	(void)umask(077);
+	(void)clu_path_mkdirs(clu_path(CLU_PATH_STATE), 0);
+	return launch(&s, lock_fd);
 }

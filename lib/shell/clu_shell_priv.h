@@ -77,7 +77,10 @@ struct clu_shell {
 	void *core, *device;
 	uint64_t services;	/* last reported to fenced, + 1 */
 	qb_loop_t *loop;
-	bool foreground, debug, no_watchdog;
+	const char *instance;		/* names the admin socket */
+	bool foreground, to_stderr, debug, no_watchdog;
+	struct clu_buf start_warning;
+	void (*signalled)(void *device, int sig);
 	int armed_fd;			/* to the watchdog process; -1: none */
 
 	/* run */

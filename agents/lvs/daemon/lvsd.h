@@ -40,11 +40,8 @@ int lvsd_load(const struct lvsd_opts *o, struct lvs_conf **ret, struct clu_buf *
 #define LVSD_TEST_NAMES_MS 2000
 void lvsd_test_names(const struct lvsd_opts *o, struct lvs_conf *conf, struct clu_buf *warns);
 
-/*
- * The daemon, from start to SIGTERM. ready is called once, when table and
- * addresses are in place. Returns an exit code; errors before ready are on stderr.
- */
-int lvsd_run(const struct lvsd_opts *o, void (*ready)(void *ctx), void *ctx);
+/* Runs the daemon on the shell. lock_fd: the locked pid file. Returns an exit code; errors of the start are on stderr. */
+int lvsd_run(const struct lvsd_opts *o, int lock_fd, bool foreground);
 
 /* Takes away what an lvsd that was killed has left. 0 or negative errno with why. */
 int lvsd_clean(const struct lvsd_opts *o, struct clu_buf *why);

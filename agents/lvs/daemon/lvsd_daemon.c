@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The shell around lvs_core: the loop, events in, actions out. */
+/* Drives lvs_core: feeds it events, carries out its actions, sets the router up and takes it down. */
 #include "config.h"
 
 #include "lvsd_priv.h"
 
 #include <errno.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "clu_child_spawn.h"
 #include "lvs_clock.h"
 #include "lvs_parse.h"
 
@@ -148,6 +146,8 @@ int lvsd_feed(struct lvsd *l, struct lvs_event *ev, struct lvs_actions *later)
 	/* Notes first: a nested event's notes come after those of its cause. */
 	for (unsigned i = 0; i < clu_out_count(l->notes); i++)
 		clu_log_note(clu_out_get(l->notes, i), lvs_clock_us(CLOCK_REALTIME));
+	if (clu_out_count(l->notes))
+		lvsd_changed(l);
 	clu_out_reset(l->notes);
 	for (unsigned i = 0; i < actions.n; i++) {
 		if (actions.list[i].type == LVS_ACT_APPLY)
@@ -190,22 +190,6 @@ int lvsd_load(const struct lvsd_opts *o, struct lvs_conf **ret, struct clu_buf *
 		return -EINVAL;
 	}
 	*ret = conf;
-	return 0;
-}
-
-static int32_t on_hangup(int32_t sig, void *data)
-{
-	(void)clu_log_reopen(); /* logrotate asks in the same way */
-	lvsd_reload(data);
-	return 0;
-}
-
-static int32_t on_terminate(int32_t sig, void *data)
-{
-	struct lvsd *l = data;
-
-	l->ended_by = sig;
-	qb_loop_stop(l->loop);
 	return 0;
 }
 
@@ -295,19 +279,8 @@ static int adopt(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *wh
 	return r < 0 ? r : left;
 }
 
-static int add_signals(struct lvsd *l)
-{
-	int r = qb_loop_signal_add(l->loop, QB_LOOP_HIGH, SIGTERM, l, on_terminate, NULL);
-
-	r = r < 0 ? r : qb_loop_signal_add(l->loop, QB_LOOP_HIGH, SIGINT, l, on_terminate, NULL);
-	return r < 0 ? r : qb_loop_signal_add(l->loop, QB_LOOP_MED, SIGHUP, l, on_hangup, NULL);
-}
-
 static int make_parts(struct lvsd *l, struct clu_buf *why)
 {
-	l->loop = qb_loop_create();
-	if (!l->loop)
-		return -ENOMEM;
 	l->core = lvs_core_new();
 	l->notes = clu_out_new();
 	l->marks = lvs_marks_new(l->opts->name);
@@ -317,7 +290,7 @@ static int make_parts(struct lvsd *l, struct clu_buf *why)
 	return l->core && l->notes && l->marks && l->checks && l->addrs && l->lookup ? 0 : -ENOMEM;
 }
 
-static int begin(struct lvsd *l, struct clu_buf *why)
+int lvsd_begin(struct lvsd *l, struct clu_buf *why)
 {
 	struct clu_buf warns = CLU_BUF_INIT;
 	struct lvs_conf *conf = NULL;
@@ -333,11 +306,8 @@ static int begin(struct lvsd *l, struct clu_buf *why)
 	if (r >= 0) {
 		lvsd_lookup_wait(l->lookup, START_NAMES_MS);
 		lvs_names_fill(lvsd_lookup_names(l->lookup), conf);
-		/* Later than that wait: a signal that comes meanwhile ends the process, nothing is set up yet. */
-		r = add_signals(l);
-	}
-	if (r >= 0)
 		r = lvs_director_open(l->opts->director, l->opts->name, &l->director, why);
+	}
 	if (r >= 0)
 		r = adopted = adopt(l, conf, why);
 	if (r >= 0)
@@ -355,7 +325,7 @@ static int begin(struct lvsd *l, struct clu_buf *why)
 	return r < 0 ? r : lvsd_watch_begin(l, why);
 }
 
-static void end(struct lvsd *l, bool served)
+void lvsd_end(struct lvsd *l, bool served)
 {
 	struct clu_buf why = CLU_BUF_INIT;
 
@@ -389,32 +359,4 @@ static void end(struct lvsd *l, bool served)
 	clu_out_free(l->notes);
 	free(l->reload_error);
 	clu_buf_free(&l->reload_warnings);
-	if (l->loop)
-		qb_loop_destroy(l->loop);
-}
-
-int lvsd_run(const struct lvsd_opts *o, void (*ready)(void *ctx), void *ctx)
-{
-	struct lvsd l = { .opts = o, .links = -1, .peers.fd = -1 };
-	struct clu_buf why = CLU_BUF_INIT;
-	int r;
-
-	clu_child_more_files();
-	(void)clu_log_open("lvsd", o->to_stderr, o->debug);
-	r = begin(&l, &why);
-	if (r < 0 && !why.len)
-		clu_buf_printf(&why, "%s\n", strerror(-r));
-	lvsd_log_lines(r < 0 ? CLU_ERR : CLU_WARNING, clu_buf_text(&why));
-	if (why.len && !o->to_stderr)
-		fprintf(stderr, "lvsd: %s%s", r < 0 ? "" : "warning: ", clu_buf_text(&why));
-	clu_buf_free(&why);
-	if (r >= 0) {
-		clu_log(CLU_NOTICE, "%s: serving, director %s", o->name, l.director->ops->name);
-		ready(ctx);
-		qb_loop_run(l.loop);
-		clu_log(CLU_NOTICE, "%s: shutting down due to signal %d", o->name, l.ended_by);
-	}
-	end(&l, r >= 0);
-	clu_log_close();
-	return r < 0 ? LVSD_FAILED : LVSD_OK;
 }

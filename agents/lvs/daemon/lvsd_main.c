@@ -5,7 +5,6 @@
 #include "lvsd.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <getopt.h>
 #include <limits.h>
 #include <poll.h>
@@ -16,6 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "clu_ipc_server.h"
 #include "clu_path.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
@@ -143,6 +143,8 @@ static int stop_and_clean(const struct lvsd_opts *o)
 			o->pidfile, strerror(-fd));
 		return LVSD_FAILED;
 	}
+	if (fd >= 0)
+		clu_ipc_sweep("lvsd", lvsd_run_read_pid(fd));
 	r = lvsd_clean(o, &why);
 	if (r < 0)
 		fprintf(stderr, "lvsd: \"%s\": not all could be taken away: %s\n", o->name,
@@ -197,42 +199,9 @@ static int do_test(const struct lvsd_opts *o)
 	return r < 0 ? LVSD_FAILED : LVSD_OK;
 }
 
-/* In the daemon: tells the waiting parent, and lets go of its terminal or pipes. */
-static void tell_parent(void *ctx)
-{
-	int *pipe_fd = ctx;
-	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-
-	if (*pipe_fd < 0)
-		return;
-	if (null >= 0) {
-		(void)dup2(null, 0);
-		(void)dup2(null, 1);
-		(void)dup2(null, 2);
-		close(null);
-	}
-	(void)!write(*pipe_fd, "+", 1);
-	close(*pipe_fd);
-	*pipe_fd = -1;
-}
-
-/* The parent's part: success only when the daemon says that it serves. */
-static int wait_ready(int fd)
-{
-	char c;
-	ssize_t n;
-
-	do {
-		n = read(fd, &c, 1);
-	} while (n < 0 && errno == EINTR);
-	close(fd);
-	return n == 1 ? LVSD_OK : LVSD_FAILED;
-}
-
 static int do_run(const struct lvsd_opts *o, bool foreground, bool ensure)
 {
-	int ends[2] = { -1, -1 };
-	pid_t other = 0, pid;
+	pid_t other = 0;
 	int lock, r;
 
 	r = clu_path_mkdirs(clu_path(CLU_PATH_RUN), 0);
@@ -253,30 +222,8 @@ static int do_run(const struct lvsd_opts *o, bool foreground, bool ensure)
 			strerror(-lock));
 		return LVSD_FAILED;
 	}
-	if (!foreground) {
-		if (pipe2(ends, O_CLOEXEC) < 0 || (pid = fork()) < 0) {
-			fprintf(stderr, "lvsd: cannot start a process: %s\n", strerror(errno));
-			return LVSD_FAILED;
-		}
-		if (pid) {
-			close(ends[1]);
-			close(lock);
-			return wait_ready(ends[0]);
-		}
-		close(ends[0]);
-		(void)setsid();
-	}
 	(void)umask(022);
-	(void)!chdir("/");
-	r = lvsd_run_write_pid(lock, getpid());
-	if (r < 0) {
-		fprintf(stderr, "lvsd: %s: %s\n", o->pidfile, strerror(-r));
-		return LVSD_FAILED;
-	}
-	r = lvsd_run(o, tell_parent, &ends[1]);
-	/* Emptied, never removed: a lock on a file without a name would be seen by nobody. */
-	(void)!ftruncate(lock, 0);
-	return r;
+	return lvsd_run(o, lock, foreground);
 }
 
 static int do_standby(const struct lvsd_opts *o)

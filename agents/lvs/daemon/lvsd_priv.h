@@ -36,6 +36,11 @@ struct lvsd {
 	struct lvs_checks *checks;
 	struct lvsd_addrs *addrs;
 	struct lvsd_server *server;
+
+	/* lvsd_shell.c */
+	struct clu_shell *shell;
+	struct lvsd_timer notice_timer;
+	struct clu_buf start_text; /* why the start failed, or its warnings */
 	int ended_by; /* signal */
 
 	/* lvsd_reload.c */
@@ -58,8 +63,17 @@ struct lvsd {
 	uint64_t states_version, replayed_ms;
 };
 
+/* lvsd_shell.c */
+
+/* Subscribers of the admin socket get a "changed" notice soon. */
+void lvsd_changed(struct lvsd *l);
+
 /* lvsd_daemon.c */
 
+/* Puts table and addresses in place. 0 with warnings in why, or negative errno with why. lvsd_end() follows in both cases. */
+int lvsd_begin(struct lvsd *l, struct clu_buf *why);
+/* served: lvsd_begin() has succeeded. */
+void lvsd_end(struct lvsd *l, bool served);
 /* at_ms: of lvs_now_ms(); UINT64_MAX: never. */
 void lvsd_timer_set(struct lvsd *l, struct lvsd_timer *t, uint64_t at_ms, void (*fire)(struct lvsd *l));
 /* Logs a text of several lines, one entry a line. */
@@ -111,6 +125,9 @@ void lvsd_handover_leave(const char *name, struct lvs_director *d, const struct 
 
 /* lvsd_requests.c */
 
+/* For root, at the socket in the run directory. */
 void lvsd_answer(void *l, const char *request, struct clu_buf *ret);
+/* For a client of the admin socket. 0 or negative errno; -EPERM: its role does not allow the request. */
+int lvsd_answer_client(struct lvsd *l, const struct clu_request *req, struct clu_buf *ret);
 
 #endif

@@ -97,6 +97,7 @@ static void keep_verdict(struct lvsd *l, int r, const struct clu_buf *why)
 	else
 		clu_buf_str(&l->reload_warnings, clu_buf_text(why));
 	lvsd_log_lines(r < 0 ? CLU_ERR : CLU_WARNING, clu_buf_text(why));
+	lvsd_changed(l);
 	free(l->reload_error);
 	l->reload_error = r < 0 ? strdup(why->len ? clu_buf_text(why) : strerror(-r)) : NULL;
 }

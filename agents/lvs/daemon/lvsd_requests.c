@@ -134,16 +134,36 @@ static json_t *answer(struct lvsd *l, const char *name, json_t *request)
 	return json_pack("{s:s}", "error", "unknown request");
 }
 
-void lvsd_answer(void *l, const char *line, struct clu_buf *ret)
+static void append_answer(struct lvsd *l, const char *name, json_t *request, struct clu_buf *ret)
 {
-	json_t *request = *line == '{' ? json_loads(line, 0, NULL) : NULL;
-	const char *name = json_string_value(json_object_get(request, "request"));
-	json_t *root = answer(l, name ? name : line, request);
+	json_t *root = answer(l, name, request);
 	char *text = root ? json_dumps(root, JSON_COMPACT) : NULL;
 
 	if (text)
 		clu_buf_str(ret, text);
 	free(text);
 	json_decref(root);
+}
+
+void lvsd_answer(void *l, const char *line, struct clu_buf *ret)
+{
+	json_t *request = *line == '{' ? json_loads(line, 0, NULL) : NULL;
+	const char *name = json_string_value(json_object_get(request, "request"));
+
+	append_answer(l, name ? name : line, request, ret);
 	json_decref(request);
+}
+
+int lvsd_answer_client(struct lvsd *l, const struct clu_request *req, struct clu_buf *ret)
+{
+	json_t *request = req->len <= LVSD_REQUEST_MAX ? json_loadb(req->data, req->len, 0, NULL) : NULL;
+	const char *name = json_string_value(json_object_get(request, "request"));
+	int r = name ? -EPERM : -EBADMSG;
+
+	if (name && (req->admin || !strcmp(name, "status") || (req->operate && !strcmp(name, "set")))) {
+		append_answer(l, name, request, ret);
+		r = ret->len && !ret->error ? 0 : -ENOMEM;
+	}
+	json_decref(request);
+	return r;
 }

@@ -31,7 +31,7 @@ int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX])
 	return n < 0 || n >= PATH_MAX ? -ENAMETOOLONG : 0;
 }
 
-static pid_t read_pid(int fd)
+pid_t lvsd_run_read_pid(int fd)
 {
 	char text[32];
 	ssize_t n = pread(fd, text, sizeof(text) - 1, 0);
@@ -54,7 +54,7 @@ int lvsd_run_lock(const char *pidfile, pid_t *ret_pid)
 	if (!flock(fd, LOCK_EX | LOCK_NB))
 		return fd;
 	r = -errno;
-	*ret_pid = read_pid(fd);
+	*ret_pid = lvsd_run_read_pid(fd);
 	close(fd);
 	return r;
 }
@@ -80,7 +80,7 @@ pid_t lvsd_run_holder(const char *pidfile)
 		close(fd);
 		return -ESRCH;
 	}
-	pid = read_pid(fd);
+	pid = lvsd_run_read_pid(fd);
 	close(fd);
 	return pid ? pid : -ESRCH;
 }

@@ -26,6 +26,8 @@ int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX]);
  * in *ret_pid if known, else 0).
  */
 int lvsd_run_lock(const char *pidfile, pid_t *ret_pid);
+/* The pid in the open file; 0: none. */
+pid_t lvsd_run_read_pid(int fd);
 /* Writes the pid into the locked file. */
 int lvsd_run_write_pid(int fd, pid_t pid);
 /* The pid of the lvsd that holds the lock; -ESRCH: none runs. */

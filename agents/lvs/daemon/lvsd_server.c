@@ -14,13 +14,12 @@
 #include <unistd.h>
 
 #define MAX_CLIENTS 32
-#define REQUEST_MAX 8192
 
 struct client {
 	struct client *next;
 	struct lvsd_server *server;
 	int fd;
-	char request[REQUEST_MAX];
+	char request[LVSD_REQUEST_MAX];
 	size_t got;
 	struct clu_buf answer;
 	size_t sent;

@@ -42,6 +42,7 @@ static void __attribute__((noreturn)) be_sentinel(int from_lvsd)
 
 	(void)prctl(PR_SET_NAME, "lvs-link");
 	(void)signal(SIGHUP, SIG_IGN);
+	(void)signal(SIGUSR1, SIG_IGN);
 	(void)signal(SIGTERM, SIG_DFL);
 	(void)signal(SIGINT, SIG_DFL);
 	(void)dup2(from_lvsd, 0);
@@ -89,6 +90,8 @@ int lvsd_watch_links(struct lvsd *l, struct clu_buf *why)
 		clu_log(CLU_NOTICE, "all addresses are on devices with a link again");
 		lvsd_addrs_announce(l->addrs);
 	}
+	if (l->link_lost != (r < 0))
+		lvsd_changed(l);
 	l->link_lost = r < 0;
 	if (r < 0)
 		end_sentinel(l);

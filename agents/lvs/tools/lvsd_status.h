@@ -13,6 +13,9 @@
  *   set            with server and virtual, mode, weight: ok, why
  *
  * Older daemons know the first two only, and answer the others with "error".
+ *
+ * The shell's admin socket "hawser-lvsd-NAME" (clu_client.h) takes the same requests as JSON objects: status from viewers,
+ * set from operators, all from administrators. Its subscribers get {"changed":true}.
  */
 #ifndef LVSD_STATUS_H
 #define LVSD_STATUS_H
@@ -23,6 +26,7 @@
 
 #include "clu_buf.h"
 
+#define LVSD_REQUEST_MAX 8192
 #define LVSD_CLIENT_MS 2000
 #define LVSD_CHANGE_MS 15000 /* for a request that changes the table */
 

@@ -57,5 +57,8 @@ for port in 80 443; do
 	echo "virtual v$port { active = 1; address = 10.0.0.1 eth0; port = $port; fwmark = 1; persistent = 9"
 	echo "server s { active = 1; address = 10.1.0.1; port = 8$port } }"
 done >"$work/in"
-refused "a mark cannot map each port" ./lvsd -t --inline -c "$work/in"
+if ! ./lvsd -t --inline -c "$work/in" >"$work/out" 2>&1 || ! grep -q "warning: .*fwmark 1 is not used" "$work/out"; then
+	echo "FAIL: a mark whose ports are mapped differently must start, with a warning: $(tail -n 1 "$work/out")"
+	failed=1
+fi
 exit $failed

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """lvsd by itself, without a cluster: client - director - three real servers, each in a network namespace."""
 import collections
+import errno
 import json
 import os
 import re
@@ -10,13 +11,14 @@ import sys
 
 import pytest
 
-from hawserlab.lab_cluster import STAGE
+from hawserlab.lab_cluster import STAGE, TOP
 from hawserlab.lab_state import wait_for
 
 HTTP = os.path.join(os.path.dirname(os.path.abspath(__file__)), "hawserlab", "lab_http.py")
 VIP, ROUTER = "10.50.0.100", "10.60.0.254"
 LVSD = STAGE + "/sbin/lvsd"
 AGENT = STAGE + "/libexec/hawser/resource/lvs"
+CTL = os.environ.get("HAWSER_BUILD", TOP + "/build") + "/clu_echo_ctl"
 
 pytestmark = pytest.mark.needs("lvsd")
 
@@ -348,6 +350,33 @@ def test_drain_restart_and_dry_run_cut_no_connection(world):
     assert re.search(r"web1 +10.60.0.11:80 +up +enabled +7 ", lvsadm(world, "watch", "--count=1", "--interval=10ms").stdout)
     assert lvsadm(world, "disable", "nobody").returncode == 1
     assert lvsadm(world, "weight", "web1", "-3").returncode == 2
+
+
+def test_admin_socket_answers_by_role_and_tells_of_changes(world):
+    def call(request, *user):
+        # The user may not be able to reach the build folder.
+        with open(CTL, "rb") as program:
+            argv = [*user, "/proc/self/fd/%d" % program.fileno(), "lvsd-lvs", request]
+            return subprocess.run(world.within("dir", argv), pass_fds=[program.fileno()], text=True, capture_output=True,
+                                  check=False)
+
+    groups = world.folder / "group"
+    groups.write_text("root:x:0:\nhawser-viewer:x:4001:\nhawser-operator:x:4002:\n")
+    world.names = [str(groups)]
+    viewer, operator = (["setpriv", "--reuid=4000", "--regid=%d" % gid, "--clear-groups"] for gid in (4001, 4002))
+    drain = '{"request": "set", "server": "web2", "mode": "drained"}'
+    world.write(conf(virtual({1: 1, 2: 1})))
+    world.lvsd("-c", world.conf)
+    wait_for(lambda: world.server("web1")["state"] == world.server("web2")["state"] == "up", "the first checks")
+    assert call(drain, *viewer).returncode == errno.EPERM
+    assert call('{"request": "reload"}', *operator).returncode == errno.EPERM
+    assert call("status").returncode == errno.EBADMSG
+    with subprocess.Popen(world.within("dir", [CTL, "lvsd-lvs", "@notice"]), stdout=subprocess.PIPE, text=True) as told:
+        assert told.stdout.readline() == "subscribed\n"
+        assert json.loads(call(drain, *operator).stdout)["ok"]
+        assert json.loads(told.stdout.read()) == {"changed": True}
+    status = json.loads(call('{"request": "status"}', *viewer).stdout)
+    assert [s["mode"] for s in status["virtuals"][0]["servers"]] == ["enabled", "drained"]
 
 
 def test_lost_link_ends_the_watched_process_and_fails_a_start(world):

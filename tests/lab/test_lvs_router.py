@@ -71,3 +71,29 @@ def test_move_to_another_router(lab, router):
     failed = [a for a in answers if not a.ok]
     assert len(failed) <= 1, failed
     assert all(a.ok for a in ask(lab, 30))
+
+
+def test_standby_follows_a_new_sync_id_and_key(lab):
+    router, standby = lab.nodes
+
+    def configure(number):
+        for node in lab.nodes:
+            node.write("/run/lvs.key", "key number %d of both routers" % number)
+            node.run("chmod", "600", "/run/lvs.key", check=True)
+            node.write(lab_conf.LVS_CF, "syncdaemon = 1\nsyncd_id = %d\nheartbeat_key = /run/lvs.key\n" % number +
+                       lab_conf.sample(lab_cluster.TOP, "lvs.cf.sample"))
+
+    def knows(text):
+        return text in standby.run("sh", "-c", "cat ${HAWSER_RUN_DIR:-/run/hawser}/lvsd-lvs.servers").out
+
+    configure(1)
+    try:
+        assert agent(standby, "stop").code == 0 and agent(router, "start").code == 0
+        router.run("lvsadm", "weight", "web1", "41", check=True)
+        wait_for(lambda: knows(" 41"), "the standby to get a weight")
+        configure(2)
+        router.run("lvsd", "--reload", check=True)
+        router.run("lvsadm", "weight", "web1", "42", check=True)
+        wait_for(lambda: knows(" 42"), "the standby to get a weight under the new id and key")
+    finally:
+        agent(router, "stop")

@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""lvs_guest.py SBIN ROUNDS: runs inside a machine of test_lvs.py, in network, mount and process namespaces of its own.
+"""lvs_guest.py SBIN [full]: runs inside a machine of test_lvs.py, in network, mount and process namespaces of its own.
 
 A pulse pair on ip_vs, with a client and four real servers. One process plays them all: programs start slowly.
 
     net50: client, r1, r2, dr1, dr2 (direct routing, tunnel)        net60: r1, r2, nat1, nat2
 """
 import collections
+import concurrent.futures
 import contextlib
 import ctypes
+import ftplib
 import json
 import os
 import selectors
@@ -20,12 +22,13 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-SBIN, ROUNDS = sys.argv[1], int(sys.argv[2])
+SBIN, FULL = sys.argv[1], sys.argv[2:] == ["full"]
+CONNECTIONS, RELOADS, DRAINS, MOVES = (100, 100, 20, 10) if FULL else (10, 4, 1, 1)
 NAT, NAT6, DIRECT, DIRECT6, TUNNEL = "10.50.0.100", "fd50::100", "10.50.0.101", "fd50::101", "10.50.0.102"
 HOSTS = {"client": {50: 20}, "r1": {50: 1, 60: 1}, "r2": {50: 2, 60: 2}, "nat1": {60: 11}, "nat2": {60: 12},
          "dr1": {50: 11}, "dr2": {50: 12}}
 SCHEDULERS = ("sed", "nq", "mh", "fo", "ovf")
-TCP_PORTS = [21, 80, 81, 443, 10001] + [9000 + n for n in range(len(SCHEDULERS))]
+TCP_PORTS = [80, 81, 443] + [9000 + n for n in range(len(SCHEDULERS))]
 LIBC = ctypes.CDLL(None)
 Held = dict[socket.socket, str]  # open connections, and who answers on them
 
@@ -112,6 +115,32 @@ def serve() -> None:
     threading.Thread(target=loop, daemon=True).start()
 
 
+def serve_ftp() -> None:
+    """vsftpd on the NAT servers. The file "name" holds the server's name."""
+    for host in ("nat1", "nat2"):
+        os.mkdir("/run/%s/ftp" % host, 0o755)
+        with open("/run/%s/ftp/name" % host, "w", encoding="ascii") as out:
+            out.write(host)
+        with open("/run/%s/vsftpd.conf" % host, "w", encoding="ascii") as out:
+            out.write("\n".join([
+                "listen=YES", "background=YES", "anonymous_enable=YES",
+                "anon_root=/run/%s/ftp" % host, "secure_chroot_dir=/run/%s/ftp" % host, "connect_from_port_20=YES",
+                "pasv_address=" + NAT, "pasv_min_port=10000", "pasv_max_port=20000", "seccomp_sandbox=NO", ""]))
+        with inside(host):
+            subprocess.run(["vsftpd", out.name], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                           stderr=subprocess.DEVNULL, check=True)
+
+
+def download(passive: bool) -> str:
+    with inside("client"), ftplib.FTP(NAT, "anonymous", timeout=60) as ftp:
+        ftp.set_pasv(passive)
+        with ftp.transfercmd("RETR name") as data:
+            assert data.getpeername()[0] == NAT, "the data connection has the virtual address"
+            name = data.recv(99).decode()
+        ftp.voidresp()
+    return name
+
+
 def connect(address: str, port: int, kind: int = socket.SOCK_STREAM) -> socket.socket:
     with inside("client"):
         one = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
@@ -131,6 +160,25 @@ def ask(address: str, port: int, count: int, kind: int = socket.SOCK_STREAM) -> 
     return collections.Counter(names)
 
 
+@contextlib.contextmanager
+def new_requests() -> Iterator[None]:
+    """A client opens one connection after the other meanwhile, and each must be answered."""
+    done = threading.Event()
+
+    def loop() -> None:
+        while ask(NAT, 81, 1).keys() <= {"nat1", "nat2"}:
+            if done.wait(0.1):
+                return
+        raise AssertionError("a new request got no answer")
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        client = pool.submit(loop)
+        try:
+            yield
+        finally:
+            done.set()
+    client.result()
+
+
 def block(address: str, port: int, keys: str, kind: str, numbers: Sequence[int] = (1, 2)) -> str:
     prefix = ("fd%d::1" if ":" in address else "10.%d.0.1") % (60 if kind == "nat" else 50)
     lines = ["virtual %s-%d {" % (address, port), "active = 1", "address = %s eth50" % address, "port = %d" % port,
@@ -140,7 +188,7 @@ def block(address: str, port: int, keys: str, kind: str, numbers: Sequence[int] 
     return "\n".join(lines + ["}\n"])
 
 
-def write_conf(on_81: Sequence[int] = (1, 2)) -> None:
+def write_conf(on_81: Sequence[int] = (1, 2), keys_81: str = "") -> None:
     udp = 'protocol = udp;send = "x";expect = "*"'
     text = """primary = 10.50.0.1\nbackup = 10.50.0.2\nprimary_private = 10.60.0.1\nbackup_private = 10.60.0.2
         backup_active = 1\nkeepalive = 1\ndeadtime = 6\nmonitor_links = 1\nheartbeat_key = /run/key
@@ -148,7 +196,7 @@ def write_conf(on_81: Sequence[int] = (1, 2)) -> None:
     text += block(NAT, 80, "check = http;check_body = nat;fwmark = 80;persistent = 600", "nat")
     text += block(NAT, 443, "fwmark = 80;persistent = 600", "nat")
     text += block(NAT, 21, "fwmark = 21;persistent = 600;mark_ports = 10000-20000", "nat")
-    text += block(NAT, 81, "", "nat", on_81) + block(NAT, 53, udp, "nat") + block(NAT6, 81, "", "nat")
+    text += block(NAT, 81, keys_81, "nat", on_81) + block(NAT, 53, udp, "nat") + block(NAT6, 81, "", "nat")
     for address, more in ((DIRECT, "network = direct"), (TUNNEL, "network = tunnel")):
         text += block(address, 53, udp + ";" + more, "dr")
         text += block(address, 81, more + (";check_vip = 1" if address == DIRECT else ""), "dr")
@@ -191,21 +239,27 @@ def traffic() -> None:
     for address, kind in ((NAT, "nat"), (NAT6, "nat"), (DIRECT, "dr"), (DIRECT6, "dr"), (TUNNEL, "dr")):
         assert ask(address, 81, 4) == {kind + "1": 2, kind + "2": 2}, address
         assert ":" in address or ask(address, 53, 4, socket.SOCK_DGRAM) == {kind + "1": 2, kind + "2": 2}, address
-    assert len(ask(NAT, 80, 3) + ask(NAT, 443, 3)) == 1 and len(ask(NAT, 21, 3) + ask(NAT, 10001, 3)) == 1
+    assert len(ask(NAT, 80, 3) + ask(NAT, 443, 3)) == 1
+    assert {download(passive) for passive in (True, True, False)} in ({"nat1"}, {"nat2"})
     for n in range(len(SCHEDULERS)):
         assert set(ask(NAT, 9000 + n, 2)) <= {"nat1", "nat2"}
-    with inside("client"), socket.create_server(("", 2020)) as data, inside("nat1"):
-        with socket.create_connection(("10.50.0.20", 2020), 60, ("", 20)):
-            assert data.accept()[1][0] == NAT, "active FTP comes from the virtual address"
     assert "also on the virtual address" in servers("r1")[DIRECT + "-81", "dr1"]["last_check"]["why"]
 
 
 def changes(held: Held) -> None:
-    for _ in range(5 * ROUNDS - 4):
-        for numbers in ((1,), (2,), (1, 2)):
-            write_conf(numbers)
-            run("r1", "lvsd", "--reload")
-            assert [say(one) for one in held] == list(held.values())
+    """Reloads remove, replace and add a server and change the scheduler. Drains and a restart follow."""
+    steps = [((1,), ""), ((2,), ""), ((1, 2), ""), ((1, 2), "scheduler = wlc")]
+    for n in range(RELOADS):
+        write_conf(*steps[n % len(steps)])
+        run("r1", "lvsd", "--reload")
+        assert [say(one) for one in held] == list(held.values()), "reload %d" % n
+    wait_for(lambda: servers("r1")[NAT + "-81", "nat1"]["in_table"], "nat1 to serve again")
+    for n in range(DRAINS):
+        drained, other = ("nat1", "nat2") if n % 2 else ("nat2", "nat1")
+        run("r1", "lvsadm", "drain", "%s-81/%s" % (NAT, drained))
+        assert ask(NAT, 81, 2) == {other: 2}
+        assert [say(one) for one in held] == list(held.values()), "drain %d" % n
+        run("r1", "lvsadm", "enable", "%s-81/%s" % (NAT, drained))
     kill("r1", "lvsd-lvs.pid", signal.SIGKILL)
     wait_for(lambda: servers("r1"), "pulse to start lvsd again")
     run("r1", "lvsadm", "drain", DIRECT + "-81/dr2")
@@ -239,6 +293,7 @@ def move(router: str, other: str, held: Held, how: str) -> None:
 def main() -> None:
     build()
     serve()
+    serve_ftp()
     with open(os.open("/run/key", os.O_CREAT | os.O_WRONLY, 0o600), "wb") as key:
         key.write(os.urandom(32))
     write_conf()
@@ -246,13 +301,15 @@ def main() -> None:
     start_pulse("r2")
     traffic()
     print("traffic", flush=True)
-    targets = [(NAT, 81), (NAT, 443), (DIRECT, 81), (DIRECT6, 81), (TUNNEL, 81)] * (2 if ROUNDS == 1 else 20)
+    targets = [(NAT, 81), (NAT, 443), (DIRECT, 81), (DIRECT6, 81), (TUNNEL, 81)] * (CONNECTIONS // 5)
     held = {one: say(one) for one in [connect(*to) for to in targets]}
-    changes(held)
+    with new_requests():
+        changes(held)
     print("changes", flush=True)
     routers = ["r1", "r2"]
-    for how in ("stop", "link loss", "crash") * ROUNDS:
-        move(routers[0], routers[1], held, how)
+    for how in ("link loss",) + ("stop", "crash") * MOVES:
+        with new_requests() if how == "stop" else contextlib.nullcontext():
+            move(routers[0], routers[1], held, how)
         routers.reverse()
         print(how, flush=True)
     run("dr1", "lvs_realserver", "stop", DIRECT)

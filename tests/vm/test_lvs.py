@@ -2,8 +2,12 @@
 """LVS on Debian's kernel: the nft director, where connections are deleted by their whole tuple only, and ip_vs."""
 import os
 
+import pytest
+from hawservm import vm_light
+
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 LVSD = os.environ.get("HAWSER_STAGE", TOP + "/build/stage") + "/sbin/lvsd"
+FULL = bool(int(os.environ.get("HAWSER_VM_ROUNDS", "0")))
 
 # A client, the director and two UDP servers; the client keeps its port, so its connection stays the same.
 SCRIPT = """
@@ -75,13 +79,70 @@ def test_client_with_one_port_leaves_a_dead_server(machine):
 
 
 def test_pair_on_ip_vs_carries_traffic_and_cuts_no_connection(boot):
-    """HAWSER_VM_ROUNDS=10: 100 connections through 138 reloads, and 10 each of stops, link losses and crashes."""
-    rounds = int(os.environ.get("HAWSER_VM_ROUNDS", "0")) or 1
+    """With HAWSER_VM_ROUNDS=1: 100 connections through 100 reloads, 20 drains, 10 moves and 10 crashes."""
     machine = boot(26, memory=700, cards=0)
-    guest = "mount -t tmpfs run /run && python3 %s/tests/vm/lvs_guest.py %s %d" % (TOP, os.path.dirname(LVSD), rounds)
+    guest = "mount -t tmpfs run /run && python3 %s/tests/vm/lvs_guest.py %s %s" % (
+        TOP, os.path.dirname(LVSD), "full" if FULL else "")
     try:
         done = machine.sh("modprobe -a ip_vs veth bridge ipip && unshare -nmpf --mount-proc sh -c '%s'" % guest,
-                          timeout=900 * rounds, check=False)
+                          timeout=3600 if FULL else 900, check=False)
     finally:
         machine.kill()
     assert done.code == 0, done.out + done.err
+
+
+VIP = "10.78.0.100"
+SYNCED = ("network = direct; syncdaemon = 1; virtual web { active = 1; address = %s eth0; scheduler = rr; timeout = 30;"
+          " server one { active = 1; address = 10.78.0.11 }; server two { active = 1; address = 10.78.0.12 } }" % VIP)
+# Two real servers beside the routers, which answer each line with their number, and a client.
+OUTSIDE = """
+modprobe -a veth bridge && ip addr flush dev eth0 && ip link add lan up type bridge || exit 1
+ip link set eth0 master lan
+ip addr add 10.78.0.29/24 dev lan
+bridge link set dev eth0 learning off
+for n in 1 2; do
+    ip netns add web$n && ip link add web$n type veth peer name eth0 netns web$n && ip link set web$n master lan up
+    ip netns exec web$n sh -c "ip link set lo up; ip link set eth0 up; ip addr add 10.78.0.1$n/24 dev eth0
+        SBIN/lvs_realserver start VIP" || exit 1
+    ip netns exec web$n perl -MIO::Socket -e '$l = IO::Socket::INET->new(LocalPort => 80, Listen => 16) or die;
+        fork && exit; while ($c = $l->accept) { if (!fork) { print $c "$ARGV[0]\\n" while <$c>; exit } }
+        ' $n >/dev/null 2>&1 || exit 1
+done
+""".replace("SBIN", vm_light.SBIN).replace("VIP", VIP)
+# On each of four connections, once for each of the files /run/ask1 to /run/ask3.
+CLIENT = """perl -MIO::Socket -e 'alarm 900; @all = map { IO::Socket::INET->new("%s:80") or die } 1 .. 4;
+    for $n (1 .. 3) { sleep 1 until -e "/run/ask$n"; open(F, ">/run/part");
+        for $c (@all) { print $c "x\\n"; print F scalar <$c> } close F; rename "/run/part", "/run/answers$n" }'""" % VIP
+
+
+@pytest.mark.skipif(not FULL, reason="by hand: HAWSER_VM_ROUNDS=1")
+def test_connections_survive_a_move_and_a_crash_under_rgmanager(boot, monkeypatch):
+    first, second, outside = machines = [boot(number) for number in (27, 28, 29)]
+
+    def until(node, condition):
+        node.sh("PATH=%s:$PATH; until %s; do sleep 0.5; done" % (vm_light.SBIN, condition), timeout=240)
+
+    def answers(number):
+        outside.sh("touch /run/ask%d" % number)
+        until(outside, "[ -e /run/answers%d ]" % number)
+        return outside.sh("cat /run/answers%d" % number).out.split()
+
+    monkeypatch.setattr(vm_light, "CONF", vm_light.CONF.replace(
+        "<rm></rm>", '<rm><service name="lvs" autostart="0"><lvs name="lvs" config="%s"/></service></rm>' % SYNCED))
+    try:
+        outside.sh(OUTSIDE)
+        vm_light.form([first, second], "mkdir -p /run/lock; rgmanager -w")
+        until(first, "clusvcadm -e lvs -m " + first.address)
+        outside.begin(CLIENT)
+        before = answers(1)
+        assert sorted(before) == ["1", "1", "2", "2"]
+        until(first, "clusvcadm -r lvs -m " + second.address)
+        until(second, "lvsd --check")
+        assert answers(2) == before
+        until(first, "[ $(grep -c ESTABLISHED /proc/net/ip_vs_conn) -ge 4 ]")
+        second.kill()
+        until(first, "lvsd --check")
+        assert answers(3) == before
+    finally:
+        for machine in machines:
+            machine.kill()

@@ -168,8 +168,9 @@ static void read_statements(struct lvs_parser *p, char *text)
 		p->line = s.line;
 		p->any = true;
 		if (s.fault)
-			lvs_conf_fault(p, "%s: %s", s.fault, *s.fault == 'q' ? "a quote is opened and not closed on this line"
-				: "the line holds too many words; quote a value that holds blanks");
+			lvs_conf_fault(p, "%s: %s", s.fault,
+				*s.fault == 'q' ? "a quote is opened and not closed on this line"
+						: "the line holds too many words; quote a value that holds blanks");
 		else
 			statement(p, &s);
 	}
@@ -186,8 +187,14 @@ static void read_statements(struct lvs_parser *p, char *text)
 
 static void set_defaults(struct lvs_conf *c)
 {
-	*c = (struct lvs_conf){ .service = "lvs", .syncd_iface = "eth0", .rsh_command = "rsh", .set_marks = true,
-		.drain_timeout_s = LVS_DRAIN_TIMEOUT_S, .pair = { .port = 539, .keepalive_ms = 2000, .deadtime_ms = 5000 } };
+	*c = (struct lvs_conf){
+		.service = "lvs",
+		.syncd_iface = "eth0",
+		.rsh_command = "rsh",
+		.set_marks = true,
+		.drain_timeout_s = LVS_DRAIN_TIMEOUT_S,
+		.pair = { .port = 539, .keepalive_ms = 2000, .deadtime_ms = 5000 },
+	};
 }
 
 static bool maps_a_port(const struct lvs_conf *c, const struct lvs_virtual *v)
@@ -210,6 +217,51 @@ static void find_mapped_marks(struct lvs_conf *c)
 			continue;
 		for (unsigned k = 0; k < c->n_virtuals; k++)
 			c->virtuals[k].maps_ports |= lvs_same_mark(v, &c->virtuals[k]);
+	}
+}
+
+static bool same_service(const struct lvs_virtual *a, const struct lvs_virtual *b)
+{
+	return a->port == b->port && a->udp == b->udp && !lvs_addr_cmp(&a->vip.addr, &b->vip.addr) &&
+	       !strcmp(a->vip.host, b->vip.host);
+}
+
+/* Do the blocks of v's mark map their ports differently, and can each of them be a service of its own? */
+static bool needs_split(const struct lvs_conf *c, const struct lvs_virtual *v)
+{
+	bool conflict = false;
+
+	for (const struct lvs_virtual *a = c->virtuals; a < c->virtuals + c->n_virtuals; a++) {
+		if (!a->active || !lvs_same_mark(v, a))
+			continue;
+		if (!a->port || a->mark_ports.n)
+			return false;
+		for (const struct lvs_virtual *b = c->virtuals; b < c->virtuals + c->n_virtuals; b++) {
+			if (b == a || !b->active)
+				continue;
+			if (same_service(a, b))
+				return false;
+			conflict = conflict || (lvs_same_mark(v, b) && lvs_port_conflict(a, b));
+		}
+	}
+	return conflict;
+}
+
+/* One mark maps to one port. Blocks that need different ones are served by address and port, so that each gets its own. */
+static void split_marks(struct lvs_conf *c)
+{
+	for (unsigned i = 0; i < c->n_virtuals; i++) {
+		const struct lvs_virtual first = c->virtuals[i];
+
+		if (!first.active || !first.maps_ports || !needs_split(c, &first))
+			continue;
+		for (struct lvs_virtual *v = c->virtuals; v < c->virtuals + c->n_virtuals; v++) {
+			if (!lvs_same_mark(&first, v))
+				continue;
+			v->unused_mark = v->fwmark;
+			v->fwmark = 0;
+			v->maps_ports = false;
+		}
 	}
 }
 
@@ -258,10 +310,12 @@ int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inlin
 		set_defaults(p.conf);
 		read_statements(&p, copy.data);
 		find_mapped_marks(p.conf);
+		split_marks(p.conf);
 	}
 	if (!p.error && p.n_errs)
 		p.error = -EINVAL;
-	if (p.error == -EINVAL && tell_foreign(file, plain.len ? plain.data : text, plain.len ? plain.len : len, errs, errs_before))
+	if (p.error == -EINVAL &&
+		tell_foreign(file, plain.len ? plain.data : text, plain.len ? plain.len : len, errs, errs_before))
 		cut(warns, warns_before);
 	clu_buf_free(&plain);
 	clu_buf_free(&copy);

@@ -69,6 +69,10 @@ static void check_flags(struct judge *j, const struct lvs_virtual *v)
 		say(j, true, v->line, "virtual \"%s\": hash_port needs scheduler sh or mh; remove it", v->name);
 	if (v->one_packet && !v->udp)
 		say(j, true, v->line, "virtual \"%s\": one_packet needs protocol = udp; remove it", v->name);
+	if (v->unused_mark)
+		say(j, false, v->line, "virtual \"%s\": fwmark %u is not used: a mark cannot map each port on its own, so the ports"
+			" of one client may meet different servers; let the servers listen on the virtual ports, or remove fwmark",
+			v->name, v->unused_mark);
 	if (v->mark_ports.n && !v->fwmark)
 		say(j, true, v->line, "virtual \"%s\": mark_ports without fwmark; add \"fwmark = NUMBER\"", v->name);
 	if (v->mark_ports.n && v->maps_ports)
@@ -161,18 +165,12 @@ static void check_servers(struct judge *j, const struct lvs_conf *c, const struc
 /* A service by mark has one port for each server, or keeps the port of each packet. */
 static void check_group_ports(struct judge *j, const struct lvs_virtual *a, const struct lvs_virtual *b)
 {
-	for (unsigned i = 0; b->maps_ports && i < b->n_servers; i++) {
-		for (unsigned k = 0; b->servers[i].active && k < a->n_servers; k++) {
-			const struct lvs_server *s = &b->servers[i], *o = &a->servers[k];
+	const struct lvs_server *s = lvs_port_conflict(a, b);
 
-			if (!o->active || o->port == s->port || (a->port == b->port && a->udp == b->udp))
-				continue;
-			say(j, true, s->line, "server \"%s\": port %u, but port %u in virtual \"%s\" with the same fwmark %u: a mark"
-				" cannot map each port on its own, clients would reach the wrong one; let the servers listen on"
-				" the virtual ports, or remove fwmark", s->name, s->port, o->port, a->name, a->fwmark);
-			return;
-		}
-	}
+	if (s)
+		say(j, false, s->line, "server \"%s\": port %u, but another port in virtual \"%s\" with the same fwmark %u: a mark"
+			" cannot map each port on its own, clients may reach the wrong one; let the servers listen on"
+			" the virtual ports, or remove fwmark", s->name, s->port, a->name, a->fwmark);
 }
 
 /* Virtual servers of one mark are one service of the director (doc/original/lvs.md 11). */

@@ -111,6 +111,7 @@ struct lvs_virtual {
 	struct lvs_own_method network;
 	struct lvs_ranges mark_ports;	/* marked beside `port` */
 	bool maps_ports;		/* a server of this block's mark has another port than its block */
+	uint32_t unused_mark;		/* the file's fwmark, if its blocks map their ports differently; fwmark is 0 then */
 	struct lvs_server *servers;
 	unsigned n_servers;
 };
@@ -162,6 +163,8 @@ bool lvs_virtual_used(const struct lvs_virtual *v);
 enum lvs_method lvs_method_of(const struct lvs_conf *c, const struct lvs_virtual *v, const struct lvs_server *s);
 /* Do both blocks belong to one firewall mark? */
 bool lvs_same_mark(const struct lvs_virtual *a, const struct lvs_virtual *b);
+/* A server of b whose port differs from that of a server of a, though one mark can map to one port only; or NULL. */
+const struct lvs_server *lvs_port_conflict(const struct lvs_virtual *a, const struct lvs_virtual *b);
 /* Does an active block forward anything of this address family by NAT? */
 bool lvs_conf_uses_nat(const struct lvs_conf *c, int family);
 

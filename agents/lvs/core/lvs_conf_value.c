@@ -25,6 +25,19 @@ bool lvs_same_mark(const struct lvs_virtual *a, const struct lvs_virtual *b)
 	return a->fwmark && a->fwmark == b->fwmark && (a->vip.addr.family == AF_INET6) == (b->vip.addr.family == AF_INET6);
 }
 
+const struct lvs_server *lvs_port_conflict(const struct lvs_virtual *a, const struct lvs_virtual *b)
+{
+	if (!b->maps_ports || (a->port == b->port && a->udp == b->udp))
+		return NULL;
+	for (const struct lvs_server *s = b->servers; s < b->servers + b->n_servers; s++) {
+		for (unsigned k = 0; s->active && k < a->n_servers; k++) {
+			if (a->servers[k].active && a->servers[k].port != s->port)
+				return s;
+		}
+	}
+	return NULL;
+}
+
 bool lvs_conf_uses_nat(const struct lvs_conf *c, int family)
 {
 	for (unsigned i = 0; i < c->n_virtuals; i++) {

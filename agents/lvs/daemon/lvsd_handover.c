@@ -79,7 +79,9 @@ void lvsd_handover_configure(struct lvsd *l, const struct lvs_conf *conf, struct
 {
 	json_t *settings = lvsd_peers_settings(conf), *old = l->peers.settings;
 
-	if (!json_equal(settings, old)) {
+	if (!json_equal(settings, old) || lvsd_peers_key_changed(&l->peers)) {
+		if (settings && l->peers.fd >= 0)
+			lvsd_peers_send_settings(&l->peers, settings);
 		close_peers(l, !same_setting(settings, old, "device") || !same_setting(settings, old, "id"));
 		if (settings)
 			open_peers(l, settings, warns);

@@ -26,9 +26,10 @@
 #define ANSWER_MS 500 /* without any answer by then, nobody knows anything */
 #define REPLAY_MS 5000
 #define SNAPSHOT_MAX (64u << 20)
+#define SETTINGS_COPIES 3 /* no later message makes good a lost one */
 #define BURST 32 /* messages that fit into a sync daemon's socket */
 
-static const char *const message_names[LVSD_NMESSAGES] = { "ask", "wait", "active", "final" };
+static const char *const message_names[LVSD_NMESSAGES] = { "ask", "wait", "active", "final", "settings" };
 
 json_t *lvsd_peers_settings(const struct lvs_conf *conf)
 {
@@ -152,6 +153,35 @@ void lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const c
 	if (!m.error)
 		(void)sendto(p->out, m.data, m.len, MSG_DONTWAIT, (struct sockaddr *)&to, sizeof(to));
 	clu_buf_free(&m);
+}
+
+bool lvsd_peers_key_changed(const struct lvsd_peers *p)
+{
+	struct clu_buf ignored = CLU_BUF_INIT;
+	struct lvs_key key;
+	int r = lvs_key_load(setting(p, "key_file"), &key, &ignored);
+
+	clu_buf_free(&ignored);
+	return r == 0 && memcmp(key.bytes, p->key.bytes, sizeof(key.bytes)) != 0;
+}
+
+void lvsd_peers_send_settings(const struct lvsd_peers *p, const json_t *settings)
+{
+	struct clu_buf line = CLU_BUF_INIT, ignored = CLU_BUF_INIT;
+	char *text = json_dumps(settings, JSON_COMPACT);
+	struct lvsd_peers rekeyed = *p;
+	/* A standby process may have read the new content of the key file already. */
+	bool both = lvsd_peers_key_changed(p) && lvs_key_load(setting(p, "key_file"), &rekeyed.key, &ignored) == 0;
+
+	clu_buf_printf(&line, "%s\n", text ? text : "");
+	for (unsigned i = 0; i < SETTINGS_COPIES; i++) {
+		lvsd_peers_send(p, LVSD_MSG_SETTINGS, clu_buf_text(&line));
+		if (both)
+			lvsd_peers_send(&rekeyed, LVSD_MSG_SETTINGS, clu_buf_text(&line));
+	}
+	free(text);
+	clu_buf_free(&line);
+	clu_buf_free(&ignored);
 }
 
 /* Routers belong together while they share a virtual address. list: ",A,B," up to a line end. */

@@ -18,6 +18,7 @@ enum lvsd_message {
 	LVSD_MSG_WAIT, /* an answer is on its way */
 	LVSD_MSG_ACTIVE, /* the states, from the router that serves */
 	LVSD_MSG_FINAL, /* the states, from a router that has stopped */
+	LVSD_MSG_SETTINGS, /* a reload has changed the settings: the new ones as JSON, sent under the old ones */
 	LVSD_NMESSAGES
 };
 
@@ -35,6 +36,10 @@ json_t *lvsd_peers_settings(const struct lvs_conf *conf);
 /* 0, or negative errno with why: p is closed then. */
 int lvsd_peers_open(struct lvsd_peers *p, json_t *settings, struct clu_buf *why);
 void lvsd_peers_close(struct lvsd_peers *p);
+/* Has the key file other content now than at the opening? */
+bool lvsd_peers_key_changed(const struct lvsd_peers *p);
+/* Sends the settings that replace those of p to the standby processes. */
+void lvsd_peers_send_settings(const struct lvsd_peers *p, const json_t *settings);
 
 /* states: lvs_core_states(), or NULL. A lost message is made good by the next one. */
 void lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const char *states);

@@ -18,6 +18,9 @@ int lvsd_admit(struct lvsd *l, const char *file, const struct lvs_conf *conf, st
 	struct lvs_key key;
 	int r = l->director->ops->check(file, conf, why);
 
+	/* A file that is in place starts, with a warning: its other services work. */
+	if (r == -EDOM && !lvs_core_conf(l->core))
+		r = 0;
 	if (r >= 0)
 		r = lvs_key_load(conf->key_file, &key, why);
 	if (r >= 0)

@@ -26,6 +26,7 @@
 struct standby {
 	const char *name;
 	struct lvsd_peers peers;
+	json_t *wanted; /* settings; those of peers differ while these cannot be opened */
 	struct lvs_director *director; /* NULL without connection sync */
 	struct clu_buf connections; /* of the router that stopped here */
 	struct clu_buf states;
@@ -45,6 +46,43 @@ static void answer(struct standby *s)
 	s->answered_ms = lvs_now_ms();
 }
 
+static int set_sync(const struct standby *s, bool on, struct clu_buf *why)
+{
+	if (!s->director)
+		return 0;
+	return s->director->ops->sync(s->director, LVS_SYNC_BACKUP, on ? s->peers.iface : NULL, s->peers.id, why);
+}
+
+/* Changes to the wanted settings and the key file's present content. A missing key file or device leaves all as it is. */
+static void follow_settings(struct standby *s)
+{
+	struct clu_buf ignored = CLU_BUF_INIT;
+	struct lvsd_peers next;
+
+	if (json_equal(s->wanted, s->peers.settings) && !lvsd_peers_key_changed(&s->peers))
+		return;
+	if (lvsd_peers_open(&next, s->wanted, &ignored) >= 0) {
+		if (next.id != s->peers.id || strcmp(next.iface, s->peers.iface))
+			(void)set_sync(s, false, NULL);
+		lvsd_peers_close(&s->peers);
+		s->peers = next;
+		(void)set_sync(s, true, NULL);
+		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
+	}
+	clu_buf_free(&ignored);
+}
+
+static void take_settings(struct standby *s, const char *text)
+{
+	json_t *settings = json_loads(text, 0, NULL);
+
+	if (!settings)
+		return;
+	json_decref(s->wanted);
+	s->wanted = settings;
+	follow_settings(s);
+}
+
 static void receive(struct standby *s)
 {
 	struct clu_buf states = CLU_BUF_INIT;
@@ -53,6 +91,8 @@ static void receive(struct standby *s)
 	while ((type = lvsd_peers_receive(&s->peers, &states)) >= 0) {
 		if (type == LVSD_MSG_ASK)
 			answer(s);
+		if (type == LVSD_MSG_SETTINGS)
+			take_settings(s, clu_buf_text(&states));
 		if (type != LVSD_MSG_ACTIVE && type != LVSD_MSG_FINAL)
 			continue;
 		s->last_router = false;
@@ -60,13 +100,6 @@ static void receive(struct standby *s)
 		(void)lvsd_file_write(s->name, LVSD_SERVERS, &states); /* the next message tries again */
 	}
 	clu_buf_free(&states);
-}
-
-static int set_sync(const struct standby *s, bool on, struct clu_buf *why)
-{
-	if (!s->director)
-		return 0;
-	return s->director->ops->sync(s->director, LVS_SYNC_BACKUP, on ? s->peers.iface : NULL, s->peers.id, why);
 }
 
 static void serve(struct standby *s)
@@ -82,6 +115,7 @@ static void serve(struct standby *s)
 		if (now >= tick) {
 			if (now - s->begin_ms > LVSD_HANDOVER_MS && !clu_running("rgmanager") && !clu_running("pulse"))
 				break;
+			follow_settings(s);
 			/* Routers of one machine share the kernel's daemon, and another one may have stopped it. */
 			(void)set_sync(s, true, NULL);
 			tick = now + TICK_MS;
@@ -132,12 +166,14 @@ int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here,
 	/* Without ip_vs the server states are still worth keeping. */
 	if (strcmp(o->director, "nft") && lvs_director_open("ipvs", o->name, &s.director, &ignored) < 0)
 		s.director = NULL;
+	s.wanted = json_incref(settings);
 	r = lvsd_peers_open(&s.peers, settings, why);
 	if (r >= 0 && (r = set_sync(&s, true, why)) < 0)
 		clu_buf_str(why, "\n");
 	if (r >= 0 && ((r = go_background(&s)) < 0 || (r = lvsd_run_write_pid(lock, r)) < 0))
 		clu_buf_printf(why, "the standby process cannot be started: %s\n", strerror(-r));
 	lvsd_peers_close(&s.peers);
+	json_decref(s.wanted);
 	if (s.director)
 		s.director->ops->close(s.director);
 	clu_buf_free(&s.connections);

@@ -13,6 +13,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/rtnetlink.h>
+#include <malloc.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -128,6 +129,8 @@ static void on_audit_timer(struct lvsd *l)
 	if (lvsd_audit(l, NULL, &why) < 0 && !l->apply_error)
 		clu_log(CLU_ERR, "%s", clu_buf_text(&why));
 	clu_buf_free(&why);
+	/* Loading a table or a burst of checks leaves many free pages inside the heap. */
+	(void)malloc_trim(0);
 }
 
 static void plan_audit(struct lvsd *l)

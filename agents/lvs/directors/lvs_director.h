@@ -25,7 +25,8 @@ struct lvs_director_ops {
 	const char *about;		/* for --status: kernel part and library */
 	/*
 	 * Can it do all that this configuration asks for? Pure. 0, or -ENOTSUP with
-	 * "FILE:LINE: what: why; what to do" lines in why.
+	 * "FILE:LINE: what: why; what to do" lines in why. -EDOM, with such lines: the table can be loaded, but these servers
+	 * will not get their clients.
 	 */
 	int (*check)(const char *file, const struct lvs_conf *conf, struct clu_buf *why);
 	/*

@@ -138,7 +138,7 @@ static int ipvs_check(const char *file, const struct lvs_conf *conf, struct clu_
 				s->name, s->port, local ? "ip_vs cannot map a port for a loopback address"
 				: "ip_vs keeps the port of a packet in a persistent service by fwmark", v->port,
 				local ? ", or write another address of the router" : ", or remove fwmark");
-			r = -ENOTSUP;
+			r = -EDOM;
 		}
 	}
 	return r;

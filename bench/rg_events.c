@@ -254,8 +254,8 @@ static unsigned on(unsigned node)
 {
 	unsigned n = 0;
 
-	for (unsigned i = 0; i < core[2]->n_svcs; i++)
-		n += core[2]->svcs[i]->state == RG_STARTED && (!node || core[2]->svcs[i]->owner == node);
+	for (unsigned i = 0; i < core[2]->cluster.n_svcs; i++)
+		n += core[2]->cluster.svcs[i]->state == RG_STARTED && (!node || core[2]->cluster.svcs[i]->owner == node);
 	return n;
 }
 

@@ -1,18 +1,26 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The core is a library of its own: the daemon, rg_test, the simulator and the tests link it.
 noinst_LTLIBRARIES += librgcore.la
-RGCORE_SOURCES = rgmanager/core/rg_meta.h rgmanager/core/rg_meta.c rgmanager/core/rg_rm.h rgmanager/core/rg_rm.c \
-	rgmanager/core/rg_defs.h rgmanager/core/rg_defs.c rgmanager/core/rg_lack.c rgmanager/core/rg_why.c rgmanager/core/rg_history.c rgmanager/core/rg_dry.c rgmanager/core/rg_drain.c rgmanager/core/rg_event.c rgmanager/core/rg_migrate.c \
-	rgmanager/core/rg_catalogue.h rgmanager/core/rg_catalogue.c \
-	rgmanager/core/rg_domain.h rgmanager/core/rg_domain.c rgmanager/core/rg_explain.c rgmanager/core/rg_lvs.h rgmanager/core/rg_lvs.c \
-	rgmanager/core/rg_tree.h rgmanager/core/rg_tree.c rgmanager/core/rg_plan.c \
-	rgmanager/core/rg_delta.h rgmanager/core/rg_delta.c rgmanager/core/rg_core.h rgmanager/core/rg_priv.h rgmanager/core/rg_core.c \
-	rgmanager/core/rg_svc.c rgmanager/core/rg_eval.c rgmanager/core/rg_view.c rgmanager/core/rg_quorum.c rgmanager/core/rg_apply.c rgmanager/core/rg_request.c \
-	rgmanager/core/rg_conf.c rgmanager/core/rg_local.c rgmanager/core/rg_op.c rgmanager/core/rg_check.c rgmanager/core/rg_msg.c \
-	rgmanager/core/rg_code.c rgmanager/core/rg_dump.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_left.c rgmanager/core/rg_agent_env.h rgmanager/core/rg_agent_env.c \
-	rgmanager/core/rg_slots.c rgmanager/core/rg_alive.c rgmanager/core/rg_slow.c rgmanager/core/rg_watch.c rgmanager/core/rg_wire.c rgmanager/core/rg_rank.c \
-	rgmanager/core/rg_prefetch.c rgmanager/core/rg_proto.h rgmanager/core/rg_proto.c rgmanager/core/rg_share.c \
-	rgmanager/core/rg_contain.c rgmanager/core/rg_search.c rgmanager/core/rg_decision.c
+RGCORE_SOURCES = \
+	rgmanager/core/defs/rg_agent_env.c rgmanager/core/defs/rg_agent_env.h rgmanager/core/defs/rg_catalogue.c rgmanager/core/defs/rg_catalogue.h \
+	rgmanager/core/defs/rg_defs.c rgmanager/core/defs/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
+	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
+	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
+	rgmanager/core/defs/rg_tree.h \
+	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h rgmanager/core/state/rg_feature.c rgmanager/core/state/rg_feature.h \
+	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h \
+	rgmanager/core/place/rg_domain.c rgmanager/core/place/rg_domain.h rgmanager/core/place/rg_explain.c rgmanager/core/place/rg_place.c \
+	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_rank.c \
+	rgmanager/core/rg_alive.c rgmanager/core/rg_apply.c rgmanager/core/rg_check.c rgmanager/core/rg_code.c \
+	rgmanager/core/rg_conf.c rgmanager/core/rg_contain.c rgmanager/core/rg_core.c rgmanager/core/rg_core.h \
+	rgmanager/core/rg_decision.c rgmanager/core/rg_drain.c rgmanager/core/rg_dry.c rgmanager/core/rg_dump.c \
+	rgmanager/core/rg_eval.c rgmanager/core/rg_event.c rgmanager/core/rg_history.c rgmanager/core/rg_lack.c \
+	rgmanager/core/rg_left.c rgmanager/core/rg_local.c rgmanager/core/rg_migrate.c rgmanager/core/rg_msg.c \
+	rgmanager/core/rg_op.c rgmanager/core/rg_prefetch.c rgmanager/core/rg_priv.h rgmanager/core/rg_proto.c \
+	rgmanager/core/rg_proto.h rgmanager/core/rg_quorum.c rgmanager/core/rg_request.c rgmanager/core/rg_search.c \
+	rgmanager/core/rg_share.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_slots.c rgmanager/core/rg_slow.c \
+	rgmanager/core/rg_svc.c rgmanager/core/rg_view.c rgmanager/core/rg_watch.c rgmanager/core/rg_why.c \
+	rgmanager/core/rg_wire.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
 
@@ -149,3 +157,14 @@ EXTRA_PROGRAMS += bench_rg
 bench_rg_SOURCES = bench/rg_events.c $(RGCORE_SOURCES)
 bench_rg_CPPFLAGS = $(AM_CPPFLAGS) -DCLU_MAX_SERVICES=16384
 bench_rg_LDADD = libclucore.la
+
+# For hasim_bugs: copies of the files that tests/sim/rg_bugs.mutations names, with its bugs.
+RG_PLANTED_SOURCES = \
+	planted/rg_core.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c planted/rg_view.c \
+	planted/rg_alive.c planted/rg_local.c planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c \
+	planted/rg_request.c planted/rg_decision.c planted/rg_check.c planted/rg_left.c planted/rg_place.c
+$(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
+	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
+		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@
+CLEANFILES += $(RG_PLANTED_SOURCES)
+EXTRA_DIST += tests/sim/mutate.awk tests/sim/rg_bugs.mutations

@@ -6,7 +6,6 @@
  * What counts is the order of messages, not a clock: a member counts how often its own word came back since it heard the
  * other one last. So whoever hung itself, or had no way to the group, suspects nobody when it goes on.
  */
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 #define ALIVE_MS 5000u
@@ -16,8 +15,8 @@
 
 static bool is_stopping(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (!rg->svcs[i]->local.inited && !rg->svcs[i]->gone)
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
 			return true;
 	return false;
 }
@@ -60,22 +59,22 @@ uint64_t rg_alive_deadline(const struct rg *rg)
 
 void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage *m)
 {
-	from->speaks = true;
+	rg_peer(rg, from)->speaks = true;
 	rg_apply_slow(rg, from->nodeid, m);
 	rg_apply_answered(rg, from->nodeid, m);
 	/* It came back from somewhere, and still stops what it had: that may take long, and is no fault of its own. */
-	if (m->still_stopping && from->lost && !CLU_PLANTED(RGM_SLOW_STOP_IS_FENCED) &&
-		from->ask_ms < rg->now_ms + RG_ASK_FENCE_MS)
-		from->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+	if (m->still_stopping && from->lost &&
+		rg_peer(rg, from)->ask_ms < rg->now_ms + RG_ASK_FENCE_MS)
+		rg_peer(rg, from)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	if (from->nodeid != rg->self)
 		return;
 	rg->alive_under_way = false;
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].present && rg->nodes[i].speaks && &rg->nodes[i] != from)
-			rg->nodes[i].silent++;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && rg->peers[i].speaks && &rg->cluster.nodes[i] != from)
+			rg->peers[i].silent++;
 }
 
-bool rg_hangs(const struct rg_node *n)
+bool rg_hangs(const struct rg *rg, const struct rg_node *n)
 {
-	return n->present && n->silent >= SILENT && !CLU_PLANTED(RGM_HANG_UNNOTICED);
+	return n->present && rg_peer(rg, n)->silent >= SILENT;
 }

@@ -12,9 +12,8 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	char why[RG_WHY_MAX];
 
 	snprintf(why, sizeof(why), "%s", *m->why ? m->why : "all its resources are started");
-	rg_svc_set(rg, s, RG_STARTED, s->owner, "%s", why);
-	s->target = s->home = 0;
-	s->tried.n = 0;
+	rg_svc_apply(rg, s, RG_E_START_DONE, s->owner, "%s", why);
+	rg_svc_clear_route(s);
 	s->ran_complete = s->ran_complete || m->complete;
 	rg_start_failure_set(rg, s, s->owner, "");
 	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : m->why);
@@ -28,7 +27,7 @@ static void start_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	s->want = RG_W_RECOVER;
 	if (s->target == s->owner && s->target != s->home)
 		s->target = 0;
-	rg_svc_set(rg, s, RG_RECOVERABLE, s->owner, "start failed: %s", m->why);
+	rg_svc_apply(rg, s, RG_E_START_FAILED, s->owner, "start failed: %s", m->why);
 }
 
 static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
@@ -38,12 +37,12 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 
 	/* An operator who disables a failed service has looked at it: errors are only worth a warning then. */
 	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->lenient) {
-		rg_svc_set(rg, s, RG_DISABLED, 0, "disabled although the stop failed: %s", m->why);
+		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "disabled although the stop failed: %s", m->why);
 		rg_svc_answer(rg, s, RG_EWARNING, m->why);
 		return;
 	}
 	snprintf(why, sizeof(why), "stop failed: %s", m->why);
-	rg_svc_set(rg, s, RG_FAILED, 0, "%s", why);
+	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "%s", why);
 	rg_ids_add(&s->left_at, owner);
 	if (s->moving)
 		rg_ids_add(&s->left_at, s->moving);
@@ -64,7 +63,7 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	char why[RG_WHY_MAX];
 	enum rg_want want = RG_W_RESTART;
 
-	if (p && !rg_has(rg, RG_F_RECOVERY_NAMES))
+	if (p && !rg_has(&rg->cluster, RG_F_RECOVERY_NAMES))
 		policy = p->recovery_v1;
 	if (policy == RG_MANUAL)
 		policy = RG_DISABLE;
@@ -73,7 +72,9 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	else if (policy == RG_RELOCATE || m->restarts_exceeded)
 		want = RG_W_RELOCATE;
 	snprintf(why, sizeof(why), "%s%s", m->why, m->restarts_exceeded ? "; restart threshold exceeded" : "");
-	rg_svc_stop(rg, s, RG_RECOVERABLE, want, why);
+	s->want = want;
+	rg_svc_clear_route(s);
+	rg_svc_apply(rg, s, RG_E_CHECK_FAILED, owner, "%s", why);
 	if (want == RG_W_RESTART)
 		s->target = owner;
 	if (want == RG_W_RELOCATE) {
@@ -85,17 +86,17 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 static void migrated(struct rg *rg, struct rg_svc *s)
 {
 	uint32_t to = s->moving;
-	const struct rg_node *n = rg_node_find(rg, to);
+	const struct rg_node *n = rg_node_find(&rg->cluster, to);
 	char why[RG_WHY_MAX];
 
 	snprintf(why, sizeof(why), "migrated from %s", rg_node_name(rg, s->owner));
-	rg_svc_set(rg, s, RG_STARTED, to, "%s", why);
+	rg_svc_apply(rg, s, RG_E_MIGRATED, to, "%s", why);
 	s->target = s->moving = 0;
-	if (rg_has(rg, RG_F_AUTO_MIGRATE))
+	if (rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
 		s->home = 0;
 	rg_svc_answer(rg, s, RG_ESUCCESS, "");
 	if (n && n->leaving)
-		rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "its node shuts rgmanager down");
+		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 }
 
 static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
@@ -120,7 +121,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 			rg_svc_answer(rg, s, RG_ESUCCESS, "");
 		break;
 	case RG_O_CONF_RESTART:
-		rg_svc_stop(rg, s, RG_STOPPING, RG_W_RESTART, "its configuration changed");
+		rg_svc_stop(rg, s, RG_W_RESTART, "its configuration changed");
 		s->target = s->owner;
 		break;
 	case RG_O_MIGRATED:
@@ -146,7 +147,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 
 static void apply_result(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 {
-	struct rg_svc *s = rg_svc_find(rg, m->svc);
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
 
 	if (!s || s->owner != from || s->txn != m->txn || m->code >= RG_NOUTCOMES) {
 		rg->stats.stale_results++;
@@ -170,11 +171,11 @@ static void apply_result(struct rg *rg, uint32_t from, const Hawser__RgMessage *
 static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
 	for (size_t i = 0; i < m->n_failed; i++) {
-		struct rg_svc *s = rg_svc_find(rg, m->failed[i]);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, m->failed[i]);
 
 		if (!s || s->gone || rg_state_active(s->state))
 			continue;
-		rg_svc_set(rg, s, RG_FAILED, 0, "%s could not stop it when it joined: it may be active there",
+		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "%s could not stop it when it joined: it may be active there",
 			rg_node_name(rg, n->nodeid));
 		rg_ids_add(&s->left_at, n->nodeid);
 		s->armed = false;
@@ -187,16 +188,16 @@ static void inited(struct rg *rg, struct rg_svc *s, const struct rg_node *n, con
 {
 	rg_ids_del(&s->init_wait, n->nodeid);
 	if (n->nodeid == rg->self)
-		s->local.found = false;
+		s->local->found = false;
 	if (!m->found_running || s->gone || s->state != RG_STOPPED)
 		return;
 	s->armed = false;
-	rg_svc_set(rg, s, RG_STARTED, n->nodeid, "it was running on %s already", rg_node_name(rg, n->nodeid));
+	rg_svc_apply(rg, s, RG_E_FOUND, n->nodeid, "it was running on %s already", rg_node_name(rg, n->nodeid));
 }
 
 static void apply_ready(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
-	if (m->version != rg->version || n->quorum != 2 || n->leaving) {
+	if (m->version != rg->cluster.version || n->quorum != 2 || n->leaving) {
 		/* It gets the newer configuration at this moment, and says it again. */
 		rg->stats.ignored++;
 		if (n->nodeid == rg->self)
@@ -226,7 +227,7 @@ void rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		rg->stats.ignored++;
 		return;
 	}
-	n->silent = 0;
+	rg_peer(rg, n)->silent = 0;
 	switch ((enum rg_msg_kind)m->kind) {
 	case RG_M_CONF:
 		rg_apply_conf(rg, m->version, m->document.data, m->document.len);
@@ -250,11 +251,11 @@ void rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		rg_apply_leaving(rg, n, m);
 		break;
 	case RG_M_GO:
-		rg->go = true;
+		rg->cluster.go = true;
 		break;
 	case RG_M_INITED:
 		leftovers(rg, n, m);
-		s = rg_svc_find(rg, m->svc);
+		s = rg_svc_find(&rg->cluster, m->svc);
 		if (s)
 			inited(rg, s, n, m);
 		break;

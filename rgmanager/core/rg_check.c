@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 static uint64_t check_due(const struct rg_inst *i, unsigned k)
@@ -30,7 +29,7 @@ uint64_t rg_check_deadline(const struct rg_svc *s)
 {
 	uint64_t t = CLU_NEVER;
 
-	for (struct rg_inst *i = s->local.tree; i; i = rg_inst_walk(s->local.tree, i)) {
+	for (struct rg_inst *i = s->local->tree; i; i = rg_inst_walk(s->local->tree, i)) {
 		if (below_disabled(i))
 			continue;
 		for (unsigned k = 0; k < i->n_checks; k++)
@@ -57,9 +56,9 @@ static int deepest_due(const struct rg_inst *i, uint64_t now_ms, unsigned *ret_a
 bool rg_check_plan(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_plan all = { 0 };
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 
-	rg_plan_order(&all, s->local.tree);
+	rg_plan_order(&all, s->local->tree);
 	rg_op_begin(rg, s, RG_OP_CHECK, s->txn);
 	for (unsigned i = 0; i < all.n; i++) {
 		unsigned action = 0;
@@ -84,10 +83,10 @@ bool rg_check_plan(struct rg *rg, struct rg_svc *s)
 void rg_look_plan(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_plan all = { 0 };
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 
-	if (s->local.tree)
-		rg_plan_order(&all, s->local.tree);
+	if (s->local->tree)
+		rg_plan_order(&all, s->local->tree);
 	rg_op_begin(rg, s, RG_OP_LOOK, 0);
 	for (unsigned i = 0; i < all.n; i++)
 		if (all.steps[i].inst->n_checks) {
@@ -117,7 +116,7 @@ static void switch_off(struct rg_inst *part)
 /* Restarts the part in place, or stops and switches it off. */
 static void recover_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, bool restart)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 	char why[RG_WHY_MAX];
 
 	snprintf(why, sizeof(why), "%s", op->why);
@@ -135,14 +134,10 @@ static void recover_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, 
 /* The check of i failed (or its `recover` did). What remains of this round of checks is left to the next one. */
 void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 	struct rg_inst *part = independent_part(i);
 	bool exceeded;
 
-	if (CLU_PLANTED(RGM_STATUS_FAILURE_IGNORED)) {
-		op->at++;
-		return;
-	}
 	/* It was frozen after this check had begun: nothing follows from it. */
 	if (s->flags & RG_FLAG_FROZEN) {
 		op->recovering = false;

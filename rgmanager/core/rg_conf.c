@@ -25,7 +25,7 @@ void rg_on_config(struct rg *rg, const struct clu_config *c)
 
 static bool conf_is_due(const struct rg *rg)
 {
-	return rg->admitted && rg->conf && clu_conf_version(rg->conf) > rg->version && clu_conf_version(rg->conf) != rg->conf_sent;
+	return rg->admitted && rg->conf && clu_conf_version(rg->conf) > rg->cluster.version && clu_conf_version(rg->conf) != rg->conf_sent;
 }
 
 uint64_t rg_conf_deadline(const struct rg *rg)
@@ -37,7 +37,7 @@ void rg_say_conf(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (!conf_is_due(rg) || (rg->version && !rg_is_lowest(rg) && rg->now_ms < rg->conf_ms + CONF_WAIT_MS))
+	if (!conf_is_due(rg) || (rg->cluster.version && !rg_is_lowest(rg) && rg->now_ms < rg->conf_ms + CONF_WAIT_MS))
 		return;
 	m.kind = RG_M_CONF;
 	m.version = rg->conf_sent = clu_conf_version(rg->conf);
@@ -64,7 +64,7 @@ static void note_findings(struct rg *rg, const char *object, struct clu_buf *b)
 void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 	struct clu_buf findings = CLU_BUF_INIT;
 	struct rg_inst *tree = NULL;
 	struct rg_gaps gaps = { .plain = NULL };
@@ -108,7 +108,7 @@ static void remove_service(struct rg *rg, struct rg_svc *s)
 	s->armed = false;
 	rg_svc_answer(rg, s, RG_ENOSERVICE, "it was removed from cluster.conf");
 	if (s->state == RG_STARTED || s->state == RG_STARTING)
-		rg_svc_stop(rg, s, RG_STOPPING, RG_W_REMOVE, "removed from cluster.conf");
+		rg_svc_stop(rg, s, RG_W_REMOVE, "removed from cluster.conf");
 	else if (rg_state_active(s->state))
 		s->want = RG_W_REMOVE;
 }
@@ -116,22 +116,22 @@ static void remove_service(struct rg *rg, struct rg_svc *s)
 /* Removed services whose last operation has ended go from the list; those of the document are put in its order. */
 static void renew_list(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs;) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs;) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (rg_svc_is_over(s) && !s->local.op.kind && !s->local.active)
+		if (rg_svc_is_over(s) && !s->local->op.kind && !s->local->active)
 			rg_svc_drop(rg, s);
 		else
 			i++;
 	}
-	for (unsigned want = 0, k = 0; want < rg->rm->n_policies; want++)
-		k += rg_svc_reorder(rg, rg->rm->policies[want].name, k);
+	for (unsigned want = 0, k = 0; want < rg->cluster.rm->n_policies; want++)
+		k += rg_svc_reorder(rg, rg->cluster.rm->policies[want].name, k);
 }
 
 /* Every member that takes part already must stop a new service once, before anyone starts it. */
 static void add_service(struct rg *rg, const char *name)
 {
-	struct rg_svc *s = rg_svc_find(rg, name);
+	struct rg_svc *s = rg_svc_find(&rg->cluster, name);
 
 	/* One that was removed may still be on this node's list, and on others not: it begins anew everywhere. */
 	if (!s)
@@ -139,13 +139,13 @@ static void add_service(struct rg *rg, const char *name)
 	if (!s)
 		return;
 	rg_svc_reset(s);
-	s->txn = rg->version << 20;
-	s->local.inited = s->local.looked_in_vain = false;
-	s->local.lack_said[0] = '\0';
+	s->txn = rg->cluster.version << 20;
+	s->local->inited = s->local->looked_in_vain = false;
+	s->local->lack_said[0] = '\0';
 	s->armed = true;
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg_takes_part(&rg->nodes[i]))
-			rg_ids_add(&s->init_wait, rg->nodes[i].nodeid);
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg_takes_part(&rg->cluster.nodes[i]))
+			rg_ids_add(&s->init_wait, rg->cluster.nodes[i].nodeid);
 }
 
 /* Mostly it is the very document that this node's ccsd has given us. */
@@ -169,7 +169,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	char old[24], now[24];
 	int r;
 
-	if (version <= rg->version)
+	if (version <= rg->cluster.version)
 		return;
 	r = read_document(rg, data, len, &conf, &findings);
 	if (r == 0)
@@ -180,28 +180,28 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 		rg->error = r == -ENOMEM ? r : rg->error;
 		return;
 	}
-	snprintf(old, sizeof(old), "%" PRIu64, rg->version);
+	snprintf(old, sizeof(old), "%" PRIu64, rg->cluster.version);
 	snprintf(now, sizeof(now), "%" PRIu64, version);
-	rg_rm_free(rg->rm);
-	rg->rm = rm;
-	rg->version = version;
+	rg_rm_free(rg->cluster.rm);
+	rg->cluster.rm = rm;
+	rg->cluster.version = version;
 	rg_policies_renew(rg);
 	rg->decisions.stale = true;
 	rg_event_config(rg);
 	clu_out_note(rg->out, CLU_INFO, "rg.config", "cluster.conf", old, now, "in force from now on", "services=%u",
 		rm->n_policies);
 	for (unsigned i = 0; i < rm->n_policies; i++) {
-		struct rg_svc *s = rg_svc_find(rg, rm->policies[i].name);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, rm->policies[i].name);
 
 		if (!s || rg_svc_is_over(s))
 			add_service(rg, rm->policies[i].name);
 		else
 			s->gone = false;
 	}
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (!rg->svcs[i]->gone && !rg->svcs[i]->policy)
-			remove_service(rg, rg->svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg->cluster.svcs[i]->gone && !rg->cluster.svcs[i]->policy)
+			remove_service(rg, rg->cluster.svcs[i]);
 	renew_list(rg);
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		rg_tree_renew(rg, rg->svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg_tree_renew(rg, rg->cluster.svcs[i]);
 }

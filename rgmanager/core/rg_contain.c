@@ -70,7 +70,7 @@ static uint32_t grace_ms(const struct rg_step *st)
 
 bool rg_cgroup_stop(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 	const struct rg_inst *i = st->inst;
 	struct rg_cgroup_request q;
 
@@ -97,9 +97,9 @@ void rg_cgroup_stopped(struct rg *rg, const struct clu_device *d)
 	if (d->len != sizeof(r))
 		return;
 	memcpy(&r, d->data, sizeof(r));
-	for (unsigned k = 0; k < rg->n_svcs; k++) {
-		struct rg_svc *s = rg->svcs[k];
-		struct rg_op *op = &s->local.op;
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		struct rg_svc *s = rg->cluster.svcs[k];
+		struct rg_op *op = &s->local->op;
 		struct clu_child_end e = op->agent_end;
 		const struct rg_inst *i;
 

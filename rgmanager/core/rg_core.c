@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 struct rg *rg_new(const struct rg_options *opt)
@@ -17,7 +16,7 @@ struct rg *rg_new(const struct rg_options *opt)
 	rg->opt = *opt;
 	rg->next_child = 1;
 	rg->next_ticket = 1;
-	if (opt->left_len && !CLU_PLANTED(RGM_NOTE_FORGOTTEN))
+	if (opt->left_len)
 		clu_buf_append(&rg->left.text, opt->left, opt->left_len);
 	rg->left.any = rg->left.text.len != 0;
 	rg->opt.left = NULL;
@@ -29,10 +28,10 @@ struct rg *rg_free(struct rg *rg)
 {
 	if (!rg)
 		return NULL;
-	while (rg->n_svcs)
-		rg_svc_drop(rg, rg->svcs[rg->n_svcs - 1]);
-	free(rg->svcs);
-	rg_rm_free(rg->rm);
+	while (rg->cluster.n_svcs)
+		rg_svc_drop(rg, rg->cluster.svcs[rg->cluster.n_svcs - 1]);
+	free(rg->cluster.svcs);
+	rg_rm_free(rg->cluster.rm);
 	clu_conf_unref(rg->conf);
 	clu_buf_free(&rg->left.text);
 	clu_buf_free(&rg->decisions.copy);
@@ -44,96 +43,42 @@ struct rg *rg_free(struct rg *rg)
 	return NULL;
 }
 
-struct rg_node *rg_node_find(struct rg *rg, uint32_t nodeid)
-{
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].nodeid == nodeid)
-			return &rg->nodes[i];
-	return NULL;
-}
-
 struct rg_node *rg_node_get(struct rg *rg, uint32_t nodeid)
 {
-	struct rg_node *n = rg_node_find(rg, nodeid);
+	struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
 	unsigned at;
 
-	if (n || rg->n_nodes == RG_MAX_NODES)
+	if (n || rg->cluster.n_nodes == RG_MAX_NODES)
 		return n;
-	for (at = rg->n_nodes; at && rg->nodes[at - 1].nodeid > nodeid; at--)
-		rg->nodes[at] = rg->nodes[at - 1];
-	rg->n_nodes++;
-	rg->counted = false;
-	rg->nodes[at] = (struct rg_node){ .nodeid = nodeid };
-	return &rg->nodes[at];
+	for (at = rg->cluster.n_nodes; at && rg->cluster.nodes[at - 1].nodeid > nodeid; at--) {
+		rg->cluster.nodes[at] = rg->cluster.nodes[at - 1];
+		rg->peers[at] = rg->peers[at - 1];
+	}
+	rg->cluster.n_nodes++;
+	rg->cluster.nodes[at] = (struct rg_node){ .nodeid = nodeid };
+	rg->peers[at] = (struct rg_peer){ 0 };
+	rg_recount(rg);
+	return &rg->cluster.nodes[at];
+}
+
+struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n)
+{
+	return (struct rg_peer *)&rg->peers[n - rg->cluster.nodes];
 }
 
 const char *rg_node_name(const struct rg *rg, uint32_t nodeid)
 {
-	const char *name = nodeid && rg->rm ? clu_conf_node_name(rg->rm->conf, nodeid) : NULL;
+	const char *name = rg_cluster_node_name(&rg->cluster, nodeid);
 
-	if (name && *name)
-		return name;
-	return !nodeid ? "none" : nodeid == rg->self && *rg->self_name ? rg->self_name : "unknown";
-}
-
-bool rg_takes_part(const struct rg_node *n)
-{
-	return n && n->present && n->ready && !n->leaving && !n->lost;
+	return nodeid == rg->self && *rg->self_name && !strcmp(name, "unknown") ? rg->self_name : name;
 }
 
 bool rg_is_lowest(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].present && !rg_hangs(&rg->nodes[i]))
-			return rg->nodes[i].nodeid == rg->self;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && !rg_hangs(rg, &rg->cluster.nodes[i]))
+			return rg->cluster.nodes[i].nodeid == rg->self;
 	return false;
-}
-
-bool rg_any_lost(const struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].lost)
-			return true;
-	return false;
-}
-
-bool rg_switched_off(const struct rg *rg)
-{
-	return rg->rm && rg->rm->disabled && rg_has(rg, RG_F_RM_DISABLED);
-}
-
-bool rg_may_start(const struct rg *rg)
-{
-	bool yes = false;
-
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		yes = yes || (rg->nodes[i].present && rg->nodes[i].quorum == 2);
-	return (yes || CLU_PLANTED(RGM_NO_QUORUM)) && !rg->locked && !rg_switched_off(rg) &&
-		(!rg_any_lost(rg) || CLU_PLANTED(RGM_BEFORE_FENCED));
-}
-
-bool rg_ids_has(const struct rg_ids *s, uint32_t id)
-{
-	for (unsigned i = 0; i < s->n; i++)
-		if (s->id[i] == id)
-			return true;
-	return false;
-}
-
-void rg_ids_add(struct rg_ids *s, uint32_t id)
-{
-	if (!rg_ids_has(s, id) && s->n < RG_MAX_NODES)
-		s->id[s->n++] = id;
-}
-
-void rg_ids_del(struct rg_ids *s, uint32_t id)
-{
-	for (unsigned i = 0; i < s->n; i++)
-		if (s->id[i] == id) {
-			memmove(&s->id[i], &s->id[i + 1], (s->n - i - 1) * sizeof(s->id[0]));
-			s->n--;
-			return;
-		}
 }
 
 void rg_send(struct rg *rg, Hawser__RgMessage *m)
@@ -152,7 +97,7 @@ void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32
 /* What this node waits for at fenced's before it takes part, NULL for nothing. */
 static const char *fence_wait(const struct rg *rg)
 {
-	if (!rg_rm_has_fencing(rg->rm, rg->self))
+	if (!rg_rm_has_fencing(rg->cluster.rm, rg->self))
 		return NULL;
 	if (!rg->fence)
 		return "fenced on this node has not answered yet; start fenced if it does not run";
@@ -187,30 +132,30 @@ static bool fence_settled(struct rg *rg)
 static void say_ready(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	const struct rg_node *me = rg_node_find(rg, rg->self);
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
-	if (!rg->admitted || !rg->rm || rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
+	if (!rg->admitted || !rg->cluster.rm || rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
 	if (!me || me->quorum != 2 || me->ready)
 		return;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (!rg->svcs[i]->local.inited && !rg->svcs[i]->gone && !CLU_PLANTED(RGM_READY_TOO_EARLY))
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
 			return;
 	m.kind = RG_M_READY;
-	m.version = rg->version;
-	m.failed = calloc(2 * rg->n_svcs + 1, sizeof(*m.failed));
+	m.version = rg->cluster.version;
+	m.failed = calloc(2 * rg->cluster.n_svcs + 1, sizeof(*m.failed));
 	if (!m.failed) {
 		rg->error = -ENOMEM;
 		return;
 	}
-	m.inherits = m.failed + rg->n_svcs;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	m.inherits = m.failed + rg->cluster.n_svcs;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->local.init_failed && !s->gone)
+		if (s->local->init_failed && !s->gone)
 			m.failed[m.n_failed++] = s->name;
-		if (s->local.inherited || (s->local.active && rg_is_left_alone(s) && s->owner == rg->self))
+		if (s->local->inherited || (s->local->active && rg_is_left_alone(s) && s->owner == rg->self))
 			m.inherits[m.n_inherits++] = s->name;
 	}
 	rg->ready_sent = true;
@@ -223,7 +168,7 @@ static void say_go(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (rg->go || !rg->admitted || !rg_may_start(rg) || !rg_all_told(rg)) {
+	if (rg->cluster.go || !rg->admitted || !rg_may_start(&rg->cluster) || !rg_all_told(rg)) {
 		rg->go_since_ms = 0;
 		return;
 	}
@@ -241,8 +186,8 @@ static void corosync_gone(struct rg *rg)
 	if (!rg->corosync_gone || rg->exiting || !rg_nothing_here(rg))
 		return;
 	rg->exiting = true;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->local.active) {
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->local->active) {
 			clu_out_fatal(rg->out, CLU_FATAL_RESET, "corosync is gone, and a service here could not be stopped: the "
 				"machine is reset, or it would be active twice");
 			return;
@@ -285,7 +230,7 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 		if (rg_proto_filter(rg, &known)) {
 			rg_apply(rg, msg->from, &known);
 			/* Version 1 drops a heartbeat without an evaluation. */
-			if (known.kind != RG_M_ALIVE || rg_has(rg, RG_F_HEARTBEAT))
+			if (known.kind != RG_M_ALIVE || rg_has(&rg->cluster, RG_F_HEARTBEAT))
 				rg_evaluate(rg);
 		} else {
 			rg->stats.ignored++;
@@ -310,21 +255,21 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 	rg->quorum_waits.n = 0;
 	rg->tracker = (struct clu_lost) { 0 };
 	rg->lacks_due = true;
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].lost)
-			rg->nodes[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_local *l = &rg->svcs[i]->local;
-		bool left = rg_is_left_alone(rg->svcs[i]) && rg->svcs[i]->owner == rg->self && !CLU_PLANTED(RGM_FROZEN_STOPPED);
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].lost)
+			rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_local *l = rg->cluster.svcs[i]->local;
+		bool left = rg_is_left_alone(rg->cluster.svcs[i]) && rg->cluster.svcs[i]->owner == rg->self;
 
 		/* A daemon takes over what its former life left running; of anything else nobody knows that it may run here. */
 		l->inited = l->inherited = left && rg->opt.no_init_stop;
 		l->look = left && !l->inited;
-		rg->svcs[i]->local.done_txn = rg->svcs[i]->local.failed_txn = l->search_done = 0;
+		rg->cluster.svcs[i]->local->done_txn = rg->cluster.svcs[i]->local->failed_txn = l->search_done = 0;
 		/* What is under way here goes on or is ended, but the transition that asked for it is none of this state. */
-		rg->svcs[i]->local.op.txn = 0;
-		snprintf(rg->svcs[i]->local.lack_said, RG_WHY_MAX, "%s", rg_lack_at(rg->svcs[i], rg->self) ?
-			rg_lack_at(rg->svcs[i], rg->self) : "");
+		rg->cluster.svcs[i]->local->op.txn = 0;
+		snprintf(rg->cluster.svcs[i]->local->lack_said, RG_WHY_MAX, "%s", rg_lack_at(rg->cluster.svcs[i], rg->self) ?
+			rg_lack_at(rg->cluster.svcs[i], rg->self) : "");
 	}
 }
 
@@ -432,11 +377,11 @@ static uint64_t rg_deadline(const void *core)
  */
 static bool knows_where_services_are(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].left_behind)
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].left_behind)
 			return true;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->state != RG_STOPPED && rg->svcs[i]->state != RG_DISABLED)
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->state != RG_STOPPED && rg->cluster.svcs[i]->state != RG_DISABLED)
 			return true;
 	return false;
 }
@@ -448,7 +393,7 @@ static bool knows_where_services_are(const struct rg *rg)
 static uint32_t rg_weight(const void *core)
 {
 	struct rg *rg = (struct rg *)core;
-	const struct rg_node *me = rg_node_find(rg, rg->self);
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
 	if (me && me->ready)
 		return 2;
@@ -460,8 +405,8 @@ static uint32_t rg_services(const void *core)
 	const struct rg *rg = core;
 	uint32_t n = 0;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		n += rg->svcs[i]->local.active || rg->svcs[i]->local.inherited;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		n += rg->cluster.svcs[i]->local->active || rg->cluster.svcs[i]->local->inherited;
 	return n;
 }
 

@@ -25,18 +25,13 @@
  * - what runs on, or may, where no rgmanager looks after it stands on the disks of
  *   the others, and is said before anything is started.
  *
- * Files: rg_core.c (events), rg_apply.c (messages), rg_view.c (members, loss,
- * fencing), rg_svc.c (the one writer of a service's state), rg_eval.c
- * (placement), rg_request.c (admin), rg_shutdown.c (an end in order), rg_left.c (the
- * note of what is left alone), rg_lack.c (agents that a node does not have), rg_local.c (what this node must do),
- * rg_op.c and rg_check.c (running agents), rg_event.c (programs on events), rg_msg.c (bytes), rg_conf.c
- * (cluster.conf in force), rg_dump.c (people), rg_proto.c (what each protocol version adds), rg_search.c (guests that
- * moved), rg_decision.c (disabled and frozen services), rg_contain.c (cgroups), rg_share.c (shared resources).
+ * doc/rgmanager.md describes the layers and files.
  */
 #ifndef RG_CORE_H
 #define RG_CORE_H
 
 #include "clu_core.h"
+#include "rg_cluster.h"
 #include "rg_meta.h"
 
 /* Result codes of operations, as clusvcadm shows and exits with them (doc/original/rgmanager.md 2). */
@@ -47,17 +42,6 @@ enum rg_code {
 	RG_EPERM = -18, RG_EWARNING = -19
 };
 
-/* Service states by their historical numbers. */
-enum rg_state {
-	RG_STOPPED = 110, RG_STARTING, RG_STARTED, RG_STOPPING, RG_FAILED, RG_UNINITIALIZED, RG_CHECKING, RG_RECOVERABLE,
-	RG_RECOVERING, RG_DISABLED, RG_MIGRATING
-};
-
-#define RG_FLAG_FROZEN 1u
-#define RG_FLAG_PARTIAL 2u
-
-/* "started", or "unknown". */
-const char *rg_state_name(uint32_t state);
 /* "Success", "Failure", ...; "Unknown". */
 const char *rg_code_text(int code);
 
@@ -89,7 +73,6 @@ int rg_left_check(const void *data, size_t len);
 
 #define RG_DECISIONS_FILE "rgmanager.decisions"
 #define RG_DECISIONS_MAX (4096u * 1024)	/* bytes of such a file */
-#define RG_REASON_MAX 200		/* bytes of an operator's reason */
 
 int rg_decisions_check(const void *data, size_t len);	/* 0 or -EBADMSG */
 

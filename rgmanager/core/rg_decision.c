@@ -12,7 +12,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 #define HEAD "hawser decisions 1\n"
@@ -30,7 +29,7 @@ static void changed(struct rg *rg, struct rg_svc *s, uint64_t stamp)
 void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on, const Hawser__RgMessage *m)
 {
 	/* A repeated command without a reason keeps the first one's. */
-	if (!rg_has(rg, RG_F_DECISIONS) || (on && what->on && !*m->reason))
+	if (!rg_has(&rg->cluster, RG_F_DECISIONS) || (on && what->on && !*m->reason))
 		return;
 	*what = (struct rg_decided){ .on = on };
 	if (on) {
@@ -50,7 +49,7 @@ void rg_decision_derive(struct rg *rg, struct rg_svc *s)
 	bool disabled = s->state == RG_DISABLED && !d->disabled.on && strcmp(s->why, RG_WHY_NO_AUTOSTART) != 0;
 	bool frozen = s->flags & RG_FLAG_FROZEN && !d->frozen.on && !s->noted;
 
-	if ((!disabled && !frozen) || !rg_has(rg, RG_F_DECISIONS))
+	if ((!disabled && !frozen) || !rg_has(&rg->cluster, RG_F_DECISIONS))
 		return;
 	if (disabled) {
 		d->disabled.on = true;
@@ -68,11 +67,9 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 		return false;
 	if (s->state == RG_DISABLED && !d->frozen.on)
 		return true;
-	if (!d->disabled.on && CLU_PLANTED(RGM_FROZEN_MOVED))
-		return false;
 	if (d->disabled.on && s->state != RG_DISABLED) {
 		s->armed = false;
-		rg_svc_set(rg, s, RG_DISABLED, 0, "%s", !*d->disabled.who && *d->disabled.reason ? d->disabled.reason : "disabled by an operator");
+		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "%s", !*d->disabled.who && *d->disabled.reason ? d->disabled.reason : "disabled by an operator");
 	}
 	if (d->frozen.on)
 		s->flags |= RG_FLAG_FROZEN;
@@ -82,8 +79,8 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 
 void rg_decisions_trim(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs && !rg_has(rg, RG_F_DECISIONS); i++)
-		memset(&rg->svcs[i]->decision, 0, sizeof(struct rg_decision));
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_DECISIONS); i++)
+		memset(&rg->cluster.svcs[i]->decision, 0, sizeof(struct rg_decision));
 	rg->decisions.stale = true;
 }
 
@@ -122,8 +119,8 @@ static void put(const struct rg_decided *d, Hawser__RgDecided *room, Hawser__RgD
 
 int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
 		Hawser__RgDecision one = HAWSER__RG_DECISION__INIT, *list = &one;
 		Hawser__RgDecisions all = HAWSER__RG_DECISIONS__INIT;
 		Hawser__RgDecided disabled, frozen;
@@ -162,7 +159,7 @@ static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled)
 	bool frozen = s->flags & RG_FLAG_FROZEN;
 
 	/* The group has started it without knowing: a member that returns late stops nothing. */
-	if ((s->state == RG_STARTED || s->state == RG_STARTING) && rg_takes_part(rg_node_find(rg, s->owner))) {
+	if ((s->state == RG_STARTED || s->state == RG_STARTING) && rg_takes_part(rg_node_find(&rg->cluster, s->owner))) {
 		if (!d->disabled.on && d->frozen.on == frozen)
 			return;
 		clu_out_note(rg->out, CLU_WARNING, "rg.decision", s->name, "", "dropped",
@@ -187,7 +184,7 @@ int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool fro
 		return -EBADMSG;
 	for (size_t i = 0; i < all->n_list; i++) {
 		const Hawser__RgDecision *o = all->list[i];
-		struct rg_svc *s = rg_svc_find(rg, o->svc);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, o->svc);
 		bool was_disabled;
 
 		if (!s || o->stamp <= s->decision.stamp || rg_svc_is_over(s))
@@ -233,14 +230,14 @@ int rg_decisions_init(struct rg *rg, const void *data, size_t len)
 
 void rg_decisions_say(const struct rg *rg, Hawser__RgMessage *m)
 {
-	if (!rg->decisions.from_disk || rg->rm->persistent_states)
+	if (!rg->decisions.from_disk || rg->cluster.rm->persistent_states)
 		m->decisions = (ProtobufCBinaryData){ rg->decisions.copy.len, (uint8_t *)rg->decisions.copy.data };
 }
 
 static void store(struct rg *rg)
 {
 	struct rg_decisions *k = &rg->decisions;
-	size_t len = rg->rm->persistent_states ? k->copy.len : 0;
+	size_t len = rg->cluster.rm->persistent_states ? k->copy.len : 0;
 	struct clu_buf file = CLU_BUF_INIT;
 
 	k->unstored = false;

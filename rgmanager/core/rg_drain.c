@@ -8,23 +8,16 @@
 
 #include "rg_priv.h"
 
-bool rg_is_drained(const struct rg *rg, uint32_t nodeid)
-{
-	const struct rg_node *n = rg_node_find((struct rg *)rg, nodeid);
-
-	return n && n->drained && rg_has(rg, RG_F_DRAIN);
-}
-
 int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 {
 	struct rg_node *n;
 
 	*why = "";
-	if (!rg_has(rg, RG_F_DRAIN)) {
+	if (!rg_has(&rg->cluster, RG_F_DRAIN)) {
 		*why = "a member runs an earlier version of hawser, which would start services there all the same; update it first";
 		return RG_EAGAIN;
 	}
-	n = rg->rm && clu_conf_node_name(rg->rm->conf, nodeid) ? rg_node_get(rg, nodeid) : NULL;
+	n = rg->cluster.rm && clu_conf_node_name(rg->cluster.rm->conf, nodeid) ? rg_node_get(rg, nodeid) : NULL;
 	if (!n) {
 		*why = "cluster.conf has no such node";
 		return RG_ENODE;
@@ -32,7 +25,7 @@ int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 	if (n->drained == drain)
 		return RG_ESUCCESS;
 	n->drained = drain;
-	rg->drains++;
+	rg->cluster.drains++;
 	rg_note_node(rg, CLU_NOTICE, "rg.drained", nodeid, drain ? "" : "drained", drain ? "drained" : "",
 		"asked for by an operator");
 	/* As when it joins. */
@@ -45,11 +38,11 @@ int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 
 void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m)
 {
-	if (m->drains <= rg->drains)
+	if (m->drains <= rg->cluster.drains)
 		return;
-	rg->drains = m->drains;
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		rg->nodes[i].drained = false;
+	rg->cluster.drains = m->drains;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		rg->cluster.nodes[i].drained = false;
 	for (size_t i = 0; i < m->n_drained; i++) {
 		struct rg_node *n = rg_node_get(rg, m->drained[i]);
 
@@ -65,40 +58,33 @@ void rg_drain_resend(struct rg *rg, bool clear)
 	uint32_t drained[RG_MAX_NODES];
 
 	m.kind = RG_M_LEFT;
-	m.drains = rg->drains;
+	m.drains = rg->cluster.drains;
 	m.drained = drained;
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		if (rg->nodes[i].drained)
-			drained[m.n_drained++] = rg->nodes[i].nodeid;
-		rg->nodes[i].drained = rg->nodes[i].drained && !clear;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		if (rg->cluster.nodes[i].drained)
+			drained[m.n_drained++] = rg->cluster.nodes[i].nodeid;
+		rg->cluster.nodes[i].drained = rg->cluster.nodes[i].drained && !clear;
 	}
 	if (clear)
-		rg->drains = 0;
+		rg->cluster.drains = 0;
 	if (m.drains && rg->left.said)
 		rg_send(rg, &m);
 }
 
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s)
 {
-	struct clu_buf why_not = CLU_BUF_INIT;
 	char why[RG_WHY_MAX];
 	uint32_t node;
 
-	if (s->state != RG_STARTED || s->req_verb || !rg_is_drained(rg, s->owner))
+	if (s->state != RG_STARTED || s->req_verb || !rg_is_drained(&rg->cluster, s->owner))
 		return false;
-	node = rg_choose(rg, s, NULL, &why_not);
-	clu_buf_free(&why_not);
+	node = rg_choose(&rg->cluster, s, NULL, NULL);
 	if (!node)
 		return false;
 	snprintf(why, sizeof(why), "%s is drained", rg_node_name(rg, s->owner));
 	if (rg_migrate(rg, s, node, why))
 		return true;
-	rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, why);
+	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
 	s->target = node;
 	return true;
-}
-
-bool rg_drain_holds(struct rg *rg, const struct rg_svc *s, struct clu_buf *why_not)
-{
-	return rg_state_active(s->state) && rg_is_drained(rg, s->owner) && !rg_choose(rg, s, NULL, why_not);
 }

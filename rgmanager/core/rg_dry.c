@@ -5,7 +5,6 @@
  */
 #include <errno.h>
 #include <search.h>
-#include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,12 +15,15 @@
 static struct rg_svc *copy_service(struct rg *c, const struct rg_svc *s)
 {
 	struct rg_svc *n = rg_svc_add(c, s->name);
+	struct rg_local *local;
 
 	if (!n)
 		return NULL;
-	/* All but what is local. */
-	memcpy(n, s, offsetof(struct rg_svc, local));
-	memcpy(&n->tried, &s->tried, sizeof(*s) - offsetof(struct rg_svc, tried));
+	local = n->local;
+	*n = *s;
+	n->local = local;
+	n->start_failures = NULL;
+	n->n_start_failures = 0;
 	n->lacks = s->n_lacks ? calloc(s->n_lacks, sizeof(*s->lacks)) : NULL;
 	if (s->n_lacks && !n->lacks) {
 		n->n_lacks = 0;
@@ -36,7 +38,7 @@ static struct rg_svc *copy_service(struct rg *c, const struct rg_svc *s)
 static struct rg *copy_free(struct rg *c)
 {
 	/* The document is the original's. */
-	c->rm = NULL;
+	c->cluster.rm = NULL;
 	clu_out_free(c->out);
 	return rg_free(c);
 }
@@ -48,9 +50,9 @@ static struct rg *copy_new(const struct rg *rg)
 	if (!c)
 		return NULL;
 	*c = *rg;
-	c->svcs = NULL;
-	c->n_svcs = c->room_svcs = 0;
-	c->by_name = NULL;
+	c->cluster.svcs = NULL;
+	c->cluster.n_svcs = c->cluster.room_svcs = 0;
+	c->cluster.by_name = NULL;
 	c->conf = NULL;
 	c->fence = NULL;
 	memset(&c->left, 0, sizeof(c->left));
@@ -58,18 +60,17 @@ static struct rg *copy_new(const struct rg *rg)
 	c->dry_run = true;
 	memset(&c->events, 0, sizeof(c->events));
 	c->opt.event_program = NULL;
-	c->counted = false;
 	c->n_tickets = 0;
 	c->out = clu_out_new();
-	for (unsigned i = 0; i < rg->n_svcs && c->out && !c->error; i++)
-		(void)copy_service(c, rg->svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs && c->out && !c->error; i++)
+		(void)copy_service(c, rg->cluster.svcs[i]);
 	return c->out && !c->error ? c : copy_free(c);
 }
 
 static bool can_migrate(struct rg *rg, const char *svc)
 {
-	const struct rg_svc *s = rg_svc_find(rg, svc);
-	const struct rg_inst *t = s ? s->local.tree : NULL;
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
+	const struct rg_inst *t = s ? s->local->tree : NULL;
 
 	return t && !t->child && rg_inst_action(t, "migrate") >= 0;
 }
@@ -90,9 +91,9 @@ static bool all_end_well(struct rg *rg, struct rg *c)
 {
 	bool any = false;
 
-	for (unsigned i = 0; i < c->n_svcs; i++) {
-		struct rg_svc *s = c->svcs[i];
-		const struct rg_node *owner = rg_node_find(c, s->owner);
+	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
+		struct rg_svc *s = c->cluster.svcs[i];
+		const struct rg_node *owner = rg_node_find(&c->cluster, s->owner);
 		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
 		m.code = outcome(rg, s);
@@ -112,13 +113,13 @@ static bool all_end_well(struct rg *rg, struct rg *c)
 /* What was on its way before goes on without the command. */
 static void forget_others(const struct rg *rg, struct rg *c, const char *svc)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_svc *was = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *was = rg->cluster.svcs[i];
 		bool moves = rg_state_active(was->state) && was->state != RG_STARTED && strcmp(was->name, svc) != 0;
-		struct rg_svc *s = moves ? rg_svc_find(c, was->name) : NULL;
+		struct rg_svc *s = moves ? rg_svc_find(&c->cluster, was->name) : NULL;
 
 		if (s)
-			s->local.n_moves = 0;
+			s->local->n_moves = 0;
 	}
 }
 
@@ -126,7 +127,7 @@ static void reply(struct rg *rg, struct rg *c, uint64_t client, const char *svc)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	const struct rg_ticket *t = &c->tickets[0];
-	const struct rg_svc *s = rg_svc_find(c, svc);
+	const struct rg_svc *s = rg_svc_find(&c->cluster, svc);
 	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
 
 	a.code = t->code;

@@ -18,7 +18,7 @@ static void dump_ids(struct clu_buf *b, const char *name, const struct rg_ids *i
 
 static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 {
-	const struct rg_local *l = &s->local;
+	const struct rg_local *l = s->local;
 
 	clu_buf_printf(b, "service %s state=%s owner=%u last_owner=%u restarts=%u flags=%u txn=%" PRIu64
 		" want=%d target=%u moving=%u home=%u armed=%d gone=%d verb=%d", s->name, rg_state_name(s->state), s->owner, s->last_owner,
@@ -43,10 +43,10 @@ void rg_dump(const void *core, struct clu_buf *ret)
 	const struct rg *rg = core;
 
 	clu_buf_printf(ret, "self %u admitted=%d quorate=%d local_quorate=%d view=%" PRIu64 " locked=%d go=%d config=%" PRIu64
-		" ready_sent=%d fenced_heard=%d shutdown=%d\n", rg->self, rg->admitted, rg->quorate, rg->local_quorate,
-		rg->view_no, rg->locked, rg->go, rg->version, rg->ready_sent, rg->tracker.heard, rg->shutdown);
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		const struct rg_node *n = &rg->nodes[i];
+		" ready_sent=%d fenced_heard=%d shutdown=%d\n", rg->self, rg->admitted, rg->cluster.quorate, rg->local_quorate,
+		rg->cluster.view_no, rg->cluster.locked, rg->cluster.go, rg->cluster.version, rg->ready_sent, rg->tracker.heard, rg->shutdown);
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
 
 		clu_buf_printf(ret, "node %u present=%d ready=%d leaving=%d quorum=%u lost=%d left_behind=%d told=%d drained=%d fence_seq=%" PRIu64 "\n",
 			n->nodeid, n->present, n->ready, n->leaving, n->quorum, n->lost, n->left_behind, n->told, n->drained,
@@ -55,10 +55,10 @@ void rg_dump(const void *core, struct clu_buf *ret)
 	clu_buf_printf(ret, "note gen=%" PRIu64 " stored=%" PRIu64 " storing=%d said=%d failures=%u\n%s", rg->left.gen,
 		rg->left.stored_gen, rg->left.storing, rg->left.said, rg->left.failures,
 		clu_buf_text(&rg->left.text));
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		dump_service(rg->svcs[i], ret);
-		if (rg->svcs[i]->local.tree)
-			rg_tree_print(rg->svcs[i]->local.tree, ret);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		dump_service(rg->cluster.svcs[i], ret);
+		if (rg->cluster.svcs[i]->local->tree)
+			rg_tree_print(rg->cluster.svcs[i]->local->tree, ret);
 	}
 	clu_buf_printf(ret, "stats stale_results=%" PRIu64 " ignored=%" PRIu64 " bad_messages=%" PRIu64 "\n",
 		rg->stats.stale_results, rg->stats.ignored, rg->stats.bad_messages);
@@ -68,7 +68,7 @@ void rg_dump(const void *core, struct clu_buf *ret)
 static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgNodeInfo **list)
 {
 	struct clu_conf_node conf[RG_MAX_NODES];
-	unsigned n_conf = rg->rm ? clu_conf_nodes(rg->rm->conf, conf, RG_MAX_NODES) : 0, n = 0;
+	unsigned n_conf = rg->cluster.rm ? clu_conf_nodes(rg->cluster.rm->conf, conf, RG_MAX_NODES) : 0, n = 0;
 	uint32_t last = 0;
 
 	for (unsigned k = 0; k < n_conf; k++) {
@@ -97,12 +97,12 @@ static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgN
 		infos[n++].name = (char *)rg_node_name(rg, rg->up.id[i]);
 	}
 	for (unsigned i = 0; i < n; i++) {
-		const struct rg_node *node = rg_node_find(rg, infos[i].nodeid);
+		const struct rg_node *node = rg_node_find(&rg->cluster, infos[i].nodeid);
 
 		infos[i].local = infos[i].nodeid == rg->self;
 		infos[i].online = rg_ids_has(&rg->up, infos[i].nodeid) && !rg->corosync_gone;
 		infos[i].rgmanager = infos[i].online && rg_takes_part(node);
-		infos[i].drained = rg_is_drained(rg, infos[i].nodeid);
+		infos[i].drained = rg_is_drained(&rg->cluster, infos[i].nodeid);
 		list[i] = &infos[i];
 	}
 	return n;
@@ -143,13 +143,13 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	o->decision = decision.data ? decision.data : (char *)"";
 	o->name = (char *)s->name;
 	/* Nobody can start it, and no rgmanager can do anything about that: whoever watches over states must see it. */
-	o->state = rg_lacked_everywhere(rg, s) ? RG_FAILED : s->state;
+	o->state = rg_lacked_everywhere(&rg->cluster, s) ? RG_FAILED : s->state;
 	o->owner = s->owner;
 	o->last_owner = s->last_owner;
 	o->restarts = s->restarts;
 	o->transition_us = s->transition_us;
 	o->flags = s->flags;
-	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && *s->local.fault))
+	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && *s->local->fault))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
 	if (fill_frozen(rg, s, o))
@@ -178,9 +178,9 @@ void rg_status(struct rg *rg, uint64_t client)
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	Hawser__RgStatus st = HAWSER__RG_STATUS__INIT;
 	Hawser__RgNodeInfo nodes[2 * RG_MAX_NODES], *node_list[2 * RG_MAX_NODES];
-	Hawser__RgServiceInfo *svcs = calloc(rg->n_svcs + 1, sizeof(*svcs));
-	Hawser__RgServiceInfo **svc_list = calloc(rg->n_svcs + 1, sizeof(*svc_list));
-	const struct rg_node *me = rg_node_find(rg, rg->self);
+	Hawser__RgServiceInfo *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
+	Hawser__RgServiceInfo **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
 	if (!svcs || !svc_list) {
 		rg->error = -ENOMEM;
@@ -188,18 +188,18 @@ void rg_status(struct rg *rg, uint64_t client)
 		free(svc_list);
 		return;
 	}
-	st.cluster = rg->rm ? (char *)clu_conf_cluster_name(rg->rm->conf) : (char *)"";
-	st.version = rg->version;
+	st.cluster = rg->cluster.rm ? (char *)clu_conf_cluster_name(rg->cluster.rm->conf) : (char *)"";
+	st.version = rg->cluster.version;
 	st.nodeid = rg->self;
 	st.quorate = rg->local_quorate;
-	st.locked = rg->locked;
+	st.locked = rg->cluster.locked;
 	st.ring_seq = rg->quorum_ring.seq;
 	st.joined = rg_takes_part(me);
 	st.n_nodes = fill_nodes(rg, nodes, node_list);
 	st.nodes = node_list;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (!rg->svcs[i]->gone || rg->svcs[i]->state == RG_FAILED) {
-			rg_service_info(rg, rg->svcs[i], &svcs[st.n_services]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg->cluster.svcs[i]->gone || rg->cluster.svcs[i]->state == RG_FAILED) {
+			rg_service_info(rg, rg->cluster.svcs[i], &svcs[st.n_services]);
 			svc_list[st.n_services] = &svcs[st.n_services];
 			st.n_services++;
 		}

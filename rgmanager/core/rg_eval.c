@@ -3,120 +3,34 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 void rg_arm_all(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (s->state != RG_STOPPED || s->armed || s->gone)
 			continue;
 		s->armed = true;
-		s->target = s->home = 0;
-		s->tried.n = 0;
+		rg_svc_clear_route(s);
 	}
 }
 
 void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_policy *p = rg->svcs[i]->policy;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_policy *p = rg->cluster.svcs[i]->policy;
 
-		if (p && !strcmp(p->depend, s->name) && rg->svcs[i]->state == RG_STOPPED)
-			rg->svcs[i]->armed = true;
+		if (p && !strcmp(p->depend, s->name) && rg->cluster.svcs[i]->state == RG_STOPPED)
+			rg->cluster.svcs[i]->armed = true;
 	}
-}
-
-bool rg_depend_met(struct rg *rg, const struct rg_svc *s)
-{
-	const struct rg_policy *p = s->policy;
-	const struct rg_svc *d = p && *p->depend ? rg_svc_find(rg, p->depend) : NULL;
-
-	return !p || !*p->depend || !strchr(p->depend, ':') || (d && d->state == RG_STARTED);
-}
-
-unsigned rg_fill_places(struct rg *rg, const struct rg_svc *s, struct rg_place *places)
-{
-	bool active = rg_state_active(s->state), exclusive = s->policy && s->policy->exclusive;
-
-	rg_recount(rg);
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		const struct rg_node *n = &rg->nodes[i];
-		struct rg_place *q = &places[i];
-
-		*q = (struct rg_place){ .nodeid = n->nodeid };
-		q->why = n->lost ? RG_UNFENCED : !n->present ? RG_NOT_MEMBER : n->leaving ? RG_LEAVING :
-			!n->ready ? RG_NOT_MEMBER : rg_is_drained(rg, n->nodeid) && !CLU_PLANTED(RGM_DRAINED_TAKES_SERVICES) ? RG_DRAINED :
-			rg_lack_bars(rg, s, n->nodeid) ? RG_NO_AGENT : rg_ids_has(&s->tried, n->nodeid) ? RG_TRIED : RG_FITS;
-		q->active = n->active - (active && s->owner == n->nodeid);
-		q->has_exclusive = n->exclusive > (active && exclusive && s->owner == n->nodeid);
-	}
-	return rg->n_nodes;
-}
-
-static const char *why_not_text(const struct rg_svc *s, const struct rg_place *q)
-{
-	if (q->why == RG_TRIED && q->nodeid == s->home)
-		return "is where it comes from";
-	return q->why == RG_NO_AGENT ? rg_lack_at(s, q->nodeid) : rg_why_not_text(q->why);
-}
-
-uint32_t rg_choose(struct rg *rg, const struct rg_svc *s, struct clu_buf *why, struct clu_buf *why_not)
-{
-	const struct rg_policy *p = s->policy;
-	struct rg_place places[RG_MAX_NODES];
-	unsigned n = rg_fill_places(rg, s, places);
-	uint32_t node = p ? rg_place(rg->rm, p, places, n) : 0;
-
-	if (node && why)
-		rg_place_explain(rg->rm, p, places, n, node, why);
-	for (unsigned i = 0; i < n; i++)
-		if (places[i].why != RG_FITS)
-			clu_buf_printf(why_not, "%s%s %s", why_not->len ? ", " : "", rg_node_name(rg, places[i].nodeid),
-				why_not_text(s, &places[i]));
-	return node;
-}
-
-unsigned rg_places(struct rg *rg, const struct rg_svc *s, struct rg_place *ret)
-{
-	const struct rg_policy *p = rg_rm_policy(rg->rm, s->name);
-	unsigned n = rg_fill_places(rg, s, ret);
-
-	if (p)
-		(void)rg_place(rg->rm, p, ret, n);
-	return n;
-}
-
-enum rg_rating rg_rate(struct rg *rg, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not *why)
-{
-	const struct rg_policy *p = s->policy;
-	struct rg_place places[RG_MAX_NODES];
-	unsigned n = rg_fill_places(rg, s, places);
-	uint32_t online[RG_MAX_NODES];
-	unsigned n_online = 0;
-
-	*why = RG_NOT_MEMBER;
-	if (!p)
-		return RG_ILLEGAL;
-	rg_place(rg->rm, p, places, n);
-	for (unsigned i = 0; i < n; i++)
-		if (rg_takes_part(&rg->nodes[i]) && !rg_is_drained(rg, rg->nodes[i].nodeid))
-			online[n_online++] = rg->nodes[i].nodeid;
-	for (unsigned i = 0; i < n; i++)
-		if (places[i].nodeid == nodeid) {
-			*why = places[i].why;
-			return rg_domain_rate(rg->rm, p, online, n_online, nodeid,
-				s->state == RG_STARTED || s->state == RG_STARTING ? s->owner : 0);
-		}
-	return RG_ILLEGAL;
 }
 
 static void start_on(struct rg *rg, struct rg_svc *s, uint32_t node, const char *why)
 {
 	s->armed = false;
-	rg_svc_set(rg, s, RG_STARTING, node, "%s", why);
+	rg_svc_apply(rg, s, RG_E_START, node, "%s", why);
 	clu_out_note(rg->out, node == rg->self ? CLU_INFO : CLU_DEBUG, "rg.decide", s->name, "", rg_node_name(rg, node), why,
 		"owner=%s", rg_node_name(rg, node));
 }
@@ -130,11 +44,10 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 
 	snprintf(why, sizeof(why), "%s: %s", again ? "no node may run it" : "could be started nowhere", why_not);
 	if (s->state != RG_STOPPED)
-		rg_svc_set(rg, s, RG_STOPPED, 0, "%s", why);
+		rg_svc_apply(rg, s, RG_E_HOLD, 0, "%s", why);
 	/* A failed start is not repeated before something changes; a missing node is waited for. */
 	s->armed = again;
-	s->target = s->home = 0;
-	s->tried.n = 0;
+	rg_svc_clear_route(s);
 	if (failure)
 		snprintf(why, sizeof(why), "could be started nowhere: on %s, %s; %s", rg_node_name(rg, last), failure, why_not);
 	rg_svc_answer(rg, s, RG_EFAIL, why);
@@ -145,17 +58,31 @@ static uint32_t by_wish(struct rg *rg, const struct rg_svc *s, struct clu_buf *w
 {
 	enum rg_why_not fit;
 
-	if (!s->target || rg_rate(rg, s, s->target, &fit) == RG_ILLEGAL || fit != RG_FITS)
+	if (!s->target || rg_rate(&rg->cluster, s, s->target, &fit) == RG_ILLEGAL || fit != RG_FITS)
 		return 0;
 	if (s->req_verb)
 		clu_buf_str(why, "asked for");
 	else if (s->want == RG_W_RELOCATE && s->home)
-		(void)rg_better_explain(rg->rm, s->policy, s->target, s->home, why);
+		(void)rg_better_explain(rg->cluster.rm, s->policy, s->target, s->home, why);
 	else if (s->target != s->last_owner)
 		clu_buf_str(why, s->why);	/* what it was stopped for: a drain, a new domain */
 	else
 		clu_buf_str(why, "restarted in place");
 	return s->target;
+}
+
+/* Stops the service whose node `s` may take. true: a node will be empty for it. */
+static bool make_room(struct rg *rg, const struct rg_svc *s)
+{
+	struct rg_svc *o = rg_outranked(&rg->cluster, s);
+	char why[RG_WHY_MAX];
+
+	if (o && o->state == RG_STARTED && !o->req_verb) {
+		snprintf(why, sizeof(why), "%.100s needs its node, and has the better exclusive rank (%u before %u)", s->name,
+			s->policy->exclusive, o->policy->exclusive);
+		rg_svc_stop(rg, o, RG_W_LATER, why);
+	}
+	return o != NULL;
 }
 
 /* Where a service goes that may be started now: the wish, the best node, home as the last resort. */
@@ -166,20 +93,20 @@ static void place(struct rg *rg, struct rg_svc *s)
 	enum rg_why_not fit;
 
 	if (!node)
-		node = rg_choose(rg, s, &why, &why_not);
+		node = rg_choose(&rg->cluster, s, &why, &why_not);
 	if (!node && s->home && s->target != s->home) {
 		/* Also when it does not fit at this moment it was not tried in vain: all that is missing is room. */
 		rg_ids_del(&s->tried, s->home);
-		if (rg_rate(rg, s, s->home, &fit) != RG_ILLEGAL && fit == RG_FITS) {
+		if (rg_rate(&rg->cluster, s, s->home, &fit) != RG_ILLEGAL && fit == RG_FITS) {
 			s->target = node = s->home;
 			clu_buf_str(&why, "no other place");
 		}
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	if (node && !rg_reserved_for(rg, s, node) && !rg_search_before_start(rg, s))
+	if (node && !rg_reserved_for(&rg->cluster, s, node) && !rg_search_before_start(rg, s))
 		start_on(rg, s, node, clu_buf_text(&why));
-	else if (!node && !rg_make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
+	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));
 	clu_buf_free(&why);
 	clu_buf_free(&why_not);
@@ -188,10 +115,10 @@ static void place(struct rg *rg, struct rg_svc *s)
 /* Cluster start: nothing is placed while a member is about to get ready; RG_M_GO ends this. */
 static bool settled(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes && !rg->go; i++)
-		if (rg->nodes[i].present && !rg->nodes[i].ready && !rg->nodes[i].leaving)
+	for (unsigned i = 0; i < rg->cluster.n_nodes && !rg->cluster.go; i++)
+		if (rg->cluster.nodes[i].present && !rg->cluster.nodes[i].ready && !rg->cluster.nodes[i].leaving)
 			return false;
-	rg->go = true;
+	rg->cluster.go = true;
 	return true;
 }
 
@@ -203,23 +130,22 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 	snprintf(why, sizeof(why), "%s is gone", rg_node_name(rg, s->owner));
 	if (on) {
 		s->want = RG_W_RECOVER;
-		s->target = s->home = 0;
-		s->tried.n = 0;
+		rg_svc_clear_route(s);
 	}
-	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg_has(rg, RG_F_RECOVERY_NAMES))
+	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg_has(&rg->cluster, RG_F_RECOVERY_NAMES))
 		s->want = RG_W_DISABLED;
 	rg_svc_answer(rg, s, RG_ENODE, why);
-	rg_svc_set(rg, s, RG_RECOVERING, 0, "%s", why);
+	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "%s", why);
 }
 
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 {
-	const struct rg_node *n = s->moving ? rg_node_find(rg, s->moving) : NULL;
+	const struct rg_node *n = s->moving ? rg_node_find(&rg->cluster, s->moving) : NULL;
 
 	s->moving = 0;
 	if (!n || !n->present)
 		return false;
-	rg_svc_set(rg, s, RG_STOPPING, n->nodeid, "the migration that was under way may have taken it to %s",
+	rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, n->nodeid, "the migration that was under way may have taken it to %s",
 		rg_node_name(rg, n->nodeid));
 	return true;
 }
@@ -232,21 +158,20 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	snprintf(text, sizeof(text), "%s", why);
 	switch (s->want) {
 	case RG_W_STOPPED:
-		rg_svc_set(rg, s, RG_STOPPED, 0, "%s", text);
+		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
 		s->armed = false;
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
 		break;
 	case RG_W_DISABLED:
-		rg_svc_set(rg, s, RG_DISABLED, 0, "%s", text);
-		if (!CLU_PLANTED(RGM_REQUEST_FORGOTTEN))
-			rg_svc_answer(rg, s, RG_ESUCCESS, "");
+		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "%s", text);
+		rg_svc_answer(rg, s, RG_ESUCCESS, "");
 		break;
 	case RG_W_FRESH:
 	case RG_W_REMOVE:
 		rg_svc_fresh(rg, s, text);
 		break;
 	case RG_W_LATER:
-		rg_svc_set(rg, s, RG_STOPPED, 0, "%s", text);
+		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
 		s->armed = true;
 		break;
 	case RG_W_RESTART:
@@ -254,9 +179,9 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	case RG_W_RECOVER:
 	case RG_NWANTS:
 		if (s->state == RG_RECOVERABLE) {
-			rg_svc_set(rg, s, RG_RECOVERING, 0, "%s", text);
+			rg_svc_apply(rg, s, RG_E_CLEANED_UP, 0, "%s", text);
 		} else {
-			rg_svc_set(rg, s, RG_STOPPED, 0, "%s", text);
+			rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
 			s->armed = true;
 		}
 		break;
@@ -268,35 +193,33 @@ static bool depend_lost(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
 
-	if (s->state != RG_STARTED || !p || p->depend_soft || s->flags & RG_FLAG_FROZEN || rg_depend_met(rg, s))
+	if (s->state != RG_STARTED || !p || p->depend_soft || s->flags & RG_FLAG_FROZEN || rg_depend_met(&rg->cluster, s))
 		return false;
-	rg_svc_stop(rg, s, RG_STOPPING, RG_W_LATER, "dependency missing");
+	rg_svc_stop(rg, s, RG_W_LATER, "dependency missing");
 	return true;
 }
 
 static bool switched_off(struct rg *rg, struct rg_svc *s)
 {
-	if (s->state != RG_STARTED || !rg_switched_off(rg))
+	if (s->state != RG_STARTED || !rg_switched_off(&rg->cluster))
 		return false;
-	rg_svc_stop(rg, s, RG_STOPPING, RG_W_LATER, "cluster.conf says <rm disabled=\"1\">");
+	rg_svc_stop(rg, s, RG_W_LATER, "cluster.conf says <rm disabled=\"1\">");
 	return true;
 }
 
 /* A new configuration may forbid the node where it runs. It moves as soon as one that is allowed can take it. */
 static bool forbidden(struct rg *rg, struct rg_svc *s, const struct rg_policy *p)
 {
-	struct clu_buf why_not = CLU_BUF_INIT;
 	char why[RG_WHY_MAX];
 	uint32_t node;
 
-	if (s->state != RG_STARTED || s->req_verb || !rg_has(rg, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(rg->rm, p, s->owner))
+	if (s->state != RG_STARTED || s->req_verb || !rg_has(&rg->cluster, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(rg->cluster.rm, p, s->owner))
 		return false;
-	node = rg_choose(rg, s, NULL, &why_not);
-	clu_buf_free(&why_not);
+	node = rg_choose(&rg->cluster, s, NULL, NULL);
 	if (!node)
 		return false;
 	snprintf(why, sizeof(why), "its restricted failover domain %s does not have %s", p->domain, rg_node_name(rg, s->owner));
-	rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, why);
+	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
 	s->target = node;
 	return true;
 }
@@ -305,13 +228,13 @@ static bool forbidden(struct rg *rg, struct rg_svc *s, const struct rg_policy *p
 static void stays(struct rg *rg, const struct rg_svc *s, uint32_t better)
 {
 	const struct rg_policy *p = s->policy;
-	const struct rg_domain *d = p ? rg_rm_domain(rg->rm, p->domain) : NULL;
+	const struct rg_domain *d = p ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
 	struct clu_buf why = CLU_BUF_INIT;
 
 	if (!d || !d->nofailback)
 		return;
 	clu_buf_str(&why, "its failover domain says nofailback, though ");
-	if (rg_better_explain(rg->rm, p, better, s->owner, &why)) {
+	if (rg_better_explain(rg->cluster.rm, p, better, s->owner, &why)) {
 		clu_buf_printf(&why, "; \"clusvcadm -r %s -m %s\" would move it", s->name, rg_node_name(rg, better));
 		clu_out_note(rg->out, s->owner == rg->self ? CLU_INFO : CLU_DEBUG, "rg.stays", s->name, "",
 			rg_node_name(rg, s->owner), clu_buf_text(&why), NULL);
@@ -327,16 +250,16 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 
 	s->tried.n = 0;
 	/* It leaves in any case, for the best of all nodes. */
-	if (rg_is_drained(rg, s->owner))
+	if (rg_is_drained(&rg->cluster, s->owner))
 		return;
-	if (rg_rate(rg, s, nodeid, &why) <= rg_rate(rg, s, s->owner, &why_owner) || why != RG_FITS) {
+	if (rg_rate(&rg->cluster, s, nodeid, &why) <= rg_rate(&rg->cluster, s, s->owner, &why_owner) || why != RG_FITS) {
 		stays(rg, s, nodeid);
 		return;
 	}
 	clu_buf_printf(&text, "relocating to better node %s: ", rg_node_name(rg, nodeid));
-	(void)rg_better_explain(rg->rm, s->policy, nodeid, s->owner, &text);
+	(void)rg_better_explain(rg->cluster.rm, s->policy, nodeid, s->owner, &text);
 	if (!rg_migrate(rg, s, nodeid, clu_buf_text(&text))) {
-		rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, clu_buf_text(&text));
+		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&text));
 		s->target = nodeid;
 		s->home = s->owner;
 		rg_ids_add(&s->tried, s->owner);
@@ -351,8 +274,8 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
  */
 void rg_failback(struct rg *rg, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < rg->n_svcs && !rg_is_drained(rg, nodeid); i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_is_drained(&rg->cluster, nodeid); i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (rg_migrates_unasked(s))
 			rg_ids_add(&s->late, nodeid);
@@ -360,7 +283,7 @@ void rg_failback(struct rg *rg, uint32_t nodeid)
 		if (s->flags & RG_FLAG_FROZEN || s->owner == nodeid || s->req_verb ||
 			(!rg_state_active(s->state) && !s->target))
 			continue;
-		if (s->state == RG_STARTED && rg_may_start(rg))
+		if (s->state == RG_STARTED && rg_may_start(&rg->cluster))
 			failback_one(rg, s, nodeid);
 		else
 			rg_ids_add(&s->late, nodeid);
@@ -377,7 +300,7 @@ static void failback_late(struct rg *rg, struct rg_svc *s)
 	if (s->state != RG_STARTED || s->req_verb)
 		return;
 	for (unsigned i = 0; i < s->late.n; i++) {
-		enum rg_rating rating = rg_rate(rg, s, s->late.id[i], &why);
+		enum rg_rating rating = rg_rate(&rg->cluster, s, s->late.id[i], &why);
 
 		if (s->late.id[i] != s->owner && why == RG_FITS && rating > most) {
 			most = rating;
@@ -392,40 +315,40 @@ static void failback_late(struct rg *rg, struct rg_svc *s)
 static void evaluate_one(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
-	const struct rg_node *owner = rg_node_find(rg, s->owner);
+	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 
 	rg_search_advance(rg, s);
-	if (s->flags & RG_FLAG_FROZEN && !CLU_PLANTED(RGM_FROZEN_MOVED)) {
+	if (s->flags & RG_FLAG_FROZEN) {
 		/* Frozen it was being stopped (no quorum, nobody who would know where it runs) when its node was lost. */
-		if (s->state == RG_STOPPING && !(owner && owner->present) && !rg_any_lost(rg))
+		if (s->state == RG_STOPPING && !(owner && owner->present) && !rg_any_lost(&rg->cluster))
 			rg_svc_next(rg, s);
 		return;
 	}
 	if (rg_state_active(s->state) && !(owner && owner->present))
 		owner_gone(rg, s);
 	/* Not before the node that it came from is known to be off: until then it may still arrive. */
-	if (s->state == RG_RECOVERING && s->moving && !rg_any_lost(rg) && rg_svc_follow(rg, s))
+	if (s->state == RG_RECOVERING && s->moving && !rg_any_lost(&rg->cluster) && rg_svc_follow(rg, s))
 		return;
 	if (s->state == RG_RECOVERING && s->want != RG_W_RECOVER && s->want != RG_W_RELOCATE && s->want != RG_W_RESTART &&
-		!rg_any_lost(rg))
+		!rg_any_lost(&rg->cluster))
 		rg_svc_next(rg, s);
-	if (!p || s->gone || rg_decision_holds(rg, s) || depend_lost(rg, s) || switched_off(rg, s) || !rg_may_start(rg) ||
+	if (!p || s->gone || rg_decision_holds(rg, s) || depend_lost(rg, s) || switched_off(rg, s) || !rg_may_start(&rg->cluster) ||
 		forbidden(rg, s, p) || rg_drain_moves(rg, s))
 		return;
 	if (s->late.n)
 		failback_late(rg, s);
 	if (s->state == RG_STOPPED && s->armed && !s->transition_us && !p->autostart && !s->req_verb) {
 		s->armed = false;
-		rg_svc_set(rg, s, RG_DISABLED, 0, RG_WHY_NO_AUTOSTART);
+		rg_svc_apply(rg, s, RG_E_DISABLE, 0, RG_WHY_NO_AUTOSTART);
 		return;
 	}
 	if (s->state != RG_RECOVERING && !(s->state == RG_STOPPED && s->armed && settled(rg)))
 		return;
 	if (s->init_wait.n)
 		return;
-	if (!rg_depend_met(rg, s)) {
+	if (!rg_depend_met(&rg->cluster, s)) {
 		if (s->state == RG_RECOVERING) {
-			rg_svc_set(rg, s, RG_STOPPED, 0, "dependency missing");
+			rg_svc_apply(rg, s, RG_E_HOLD, 0, "dependency missing");
 			s->armed = true;
 		}
 		rg_svc_answer(rg, s, RG_EDEPEND, "dependency missing");
@@ -436,23 +359,23 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 
 void rg_evaluate(struct rg *rg)
 {
-	if (!rg->rm)
+	if (!rg->cluster.rm)
 		return;
 	/* An empty node goes to the best rank, or a displaced service would take its node back. */
-	for (unsigned rank = rg_next_rank(rg, 0); rank; rank = rg_next_rank(rg, rank))
-		for (unsigned i = 0; i < rg->n_svcs; i++)
-			if (rg->svcs[i]->policy && rg->svcs[i]->policy->exclusive == rank)
-				evaluate_one(rg, rg->svcs[i]);
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		evaluate_one(rg, rg->svcs[i]);
+	for (unsigned rank = rg_next_rank(&rg->cluster, 0); rank; rank = rg_next_rank(&rg->cluster, rank))
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+			if (rg->cluster.svcs[i]->policy && rg->cluster.svcs[i]->policy->exclusive == rank)
+				evaluate_one(rg, rg->cluster.svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		evaluate_one(rg, rg->cluster.svcs[i]);
 	/* One that stands before the service it depends on was looked at too early. Each stops once, so this ends. */
 	for (bool any = true; any;) {
 		any = false;
-		for (unsigned i = 0; i < rg->n_svcs; i++)
-			any = depend_lost(rg, rg->svcs[i]) || any;
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+			any = depend_lost(rg, rg->cluster.svcs[i]) || any;
 	}
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		/* A finished search is good for this moment only. */
 		if (s->search && !s->search_wait.n)

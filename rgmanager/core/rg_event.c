@@ -25,9 +25,9 @@ struct rg_event {
 /* Any state in which all hold the same: every member names the same one. */
 static bool is_mine(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg_takes_part(&rg->nodes[i]))
-			return rg->nodes[i].nodeid == rg->self;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg_takes_part(&rg->cluster.nodes[i]))
+			return rg->cluster.nodes[i].nodeid == rg->self;
 	return false;
 }
 
@@ -118,7 +118,7 @@ void rg_event_node(struct rg *rg, uint32_t nodeid, bool up, bool clean)
 /* Of a service on its way only its arrival, and that it has lost its node. */
 static bool is_told(const struct rg_svc *s)
 {
-	const struct rg_move *m = s->local.n_moves ? &s->local.moves[s->local.n_moves - 1] : NULL;
+	const struct rg_move *m = s->local->n_moves ? &s->local->moves[s->local->n_moves - 1] : NULL;
 
 	return s->state == RG_STARTED || s->state == RG_FAILED || s->state == RG_DISABLED || s->state == RG_RECOVERING ||
 	       (s->state == RG_STOPPED && !(m && m->goes_on));
@@ -145,7 +145,7 @@ void rg_event_config(struct rg *rg)
 
 	if (!e)
 		return;
-	var(e, "CONFIG_VERSION=%" PRIu64, rg->version);
+	var(e, "CONFIG_VERSION=%" PRIu64, rg->cluster.version);
 	put(rg, e);
 }
 

@@ -26,7 +26,7 @@ static bool has_list(struct rg *rg, struct rg_local *l)
 
 void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t from_node)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 	struct rg_move *m;
 
 	if (!has_list(rg, l))
@@ -43,7 +43,7 @@ void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t 
 
 static struct rg_move *newest(struct rg_svc *s)
 {
-	return s->local.n_moves ? &s->local.moves[s->local.n_moves - 1] : NULL;
+	return s->local->n_moves ? &s->local->moves[s->local->n_moves - 1] : NULL;
 }
 
 static void mark(struct rg_move *m, int64_t at_ms)
@@ -63,8 +63,8 @@ static bool is_loss(const struct rg_move *m)
 
 void rg_move_settled(struct rg *rg, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_move *m = newest(rg->svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_move *m = newest(rg->cluster.svcs[i]);
 
 		if (m && is_loss(m) && m->from_node == nodeid)
 			mark(m, (int64_t)rg->now_ms);
@@ -73,19 +73,19 @@ void rg_move_settled(struct rg *rg, uint32_t nodeid)
 
 void rg_move_stages(const struct rg_svc *s, struct clu_buf *ret)
 {
-	const struct rg_move *m = s->local.moves + s->local.n_moves; /* behind the newest */
+	const struct rg_move *m = s->local->moves + s->local->n_moves; /* behind the newest */
 
-	if (s->local.n_moves < 2 || m[-2].to != RG_STARTING)
+	if (s->local->n_moves < 2 || m[-2].to != RG_STARTING)
 		return;
 	clu_buf_printf(ret, " took_ms=%" PRId64, m[-1].when_ms - m[-2].when_ms);
-	if (s->local.n_moves > 2 && is_loss(&m[-3]) && m[-3].marked_ms)
+	if (s->local->n_moves > 2 && is_loss(&m[-3]) && m[-3].marked_ms)
 		clu_buf_printf(ret, " lost_to_fenced_ms=%u fenced_to_decided_ms=%" PRId64, m[-3].marked_ms - 1,
 			m[-2].when_ms - m[-3].when_ms - (m[-3].marked_ms - 1));
 }
 
 void rg_answered(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	if (l->answered_txn == s->txn || s->state != RG_STARTED)
 		return;
@@ -98,15 +98,15 @@ unsigned rg_answered_here(struct rg *rg, struct rg_answered_word *room, unsigned
 {
 	unsigned n = 0;
 
-	for (unsigned i = 0; i < rg->n_svcs && n < max; i++) {
-		struct rg_local *l = &rg->svcs[i]->local;
+	for (unsigned i = 0; i < rg->cluster.n_svcs && n < max; i++) {
+		struct rg_local *l = rg->cluster.svcs[i]->local;
 		Hawser__RgAnswered *m = &room[n].m;
 
 		if (!l->answered_due)
 			continue;
 		l->answered_due = false;
 		hawser__rg_answered__init(m);
-		m->svc = rg->svcs[i]->name;
+		m->svc = rg->cluster.svcs[i]->name;
 		m->txn = l->answered_txn;
 		m->ago_ms = (uint32_t)(rg->now_ms - l->answered_ms);
 		room[n++].p = m;
@@ -117,7 +117,7 @@ unsigned rg_answered_here(struct rg *rg, struct rg_answered_word *room, unsigned
 void rg_apply_answered(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 {
 	for (size_t i = 0; i < m->n_answered; i++) {
-		struct rg_svc *s = rg_svc_find(rg, m->answered[i]->svc);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, m->answered[i]->svc);
 		struct rg_move *last = s ? newest(s) : NULL;
 
 		if (last && s->owner == from && s->txn == m->answered[i]->txn && last->to == RG_STARTED)
@@ -143,17 +143,17 @@ bool rg_moves_save(const struct rg *rg, struct rg_told_moves *ret)
 	*ret = (struct rg_told_moves){ .items = calloc(RG_MAX_TOLD_MOVES, sizeof(*ret->items)),
 		.list = calloc(RG_MAX_TOLD_MOVES, sizeof(*ret->list)),
 		.since_ms = INT64_MIN };
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		n += rg->svcs[i]->local.n_moves;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		n += rg->cluster.svcs[i]->local->n_moves;
 	if (n <= RG_MAX_TOLD_MOVES)
 		return ret->items && ret->list;
 	times = calloc(n, sizeof(*times));
 	if (!times)
 		return false;
 	n = 0;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		for (unsigned k = 0; k < rg->svcs[i]->local.n_moves; k++)
-			times[n++] = rg->svcs[i]->local.moves[k].when_ms;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		for (unsigned k = 0; k < rg->cluster.svcs[i]->local->n_moves; k++)
+			times[n++] = rg->cluster.svcs[i]->local->moves[k].when_ms;
 	qsort(times, n, sizeof(*times), by_age);
 	ret->since_ms = times[RG_MAX_TOLD_MOVES - 1];
 	free(times);
@@ -163,8 +163,8 @@ bool rg_moves_save(const struct rg *rg, struct rg_told_moves *ret)
 void rg_moves_put(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *from, Hawser__RgServiceState *o)
 {
 	o->moves = from->list + from->n;
-	for (unsigned i = 0; i < s->local.n_moves && from->n < RG_MAX_TOLD_MOVES; i++) {
-		const struct rg_move *m = &s->local.moves[i];
+	for (unsigned i = 0; i < s->local->n_moves && from->n < RG_MAX_TOLD_MOVES; i++) {
+		const struct rg_move *m = &s->local->moves[i];
 		Hawser__RgMoved *p = &from->items[from->n];
 
 		if (m->when_ms < from->since_ms)
@@ -189,12 +189,12 @@ void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState
 	size_t first = o->n_moves > RG_MAX_MOVES ? o->n_moves - RG_MAX_MOVES : 0;
 
 	/* A member of an earlier version tells none. */
-	if (!o->n_moves || !has_list(rg, &s->local))
+	if (!o->n_moves || !has_list(rg, s->local))
 		return;
-	s->local.n_moves = 0;
+	s->local->n_moves = 0;
 	for (size_t i = first; i < o->n_moves; i++) {
 		const Hawser__RgMoved *p = o->moves[i];
-		struct rg_move *m = &s->local.moves[s->local.n_moves++];
+		struct rg_move *m = &s->local->moves[s->local->n_moves++];
 
 		*m = (struct rg_move){ .when_us = p->when_us, .marked_ms = p->marked_ms, .goes_on = p->goes_on };
 		m->when_ms = (int64_t)(rg->now_ms - (uint64_t)p->ago_ms);
@@ -229,9 +229,9 @@ static bool is_rest(const struct rg_move *m)
 /* The trip that begins with move i of the service. */
 static struct trip trip_at(const struct rg_svc *s, unsigned i)
 {
-	struct trip t = { .s = s, .move = &s->local.moves[i], .n = 1 };
+	struct trip t = { .s = s, .move = &s->local->moves[i], .n = 1 };
 
-	while (i + t.n < s->local.n_moves && !is_rest(&t.move[t.n - 1]))
+	while (i + t.n < s->local->n_moves && !is_rest(&t.move[t.n - 1]))
 		t.n++;
 	return t;
 }
@@ -303,10 +303,10 @@ static unsigned collect(const struct rg *rg, const struct rg_svc *only, struct t
 {
 	unsigned n = 0;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		for (unsigned k = 0; k < s->local.n_moves && (!only || s == only);) {
+		for (unsigned k = 0; k < s->local->n_moves && (!only || s == only);) {
 			ret[n] = trip_at(s, k);
 			k += ret[n].n;
 			n += !(ret[n].n == 1 && is_wish(ret[n].move));
@@ -318,7 +318,7 @@ static unsigned collect(const struct rg *rg, const struct rg_svc *only, struct t
 
 void rg_history_reply(struct rg *rg, const struct rg *of, const struct rg_svc *only, uint64_t client, Hawser__RgAnswer *a)
 {
-	struct trip *all = calloc((size_t)of->n_svcs * RG_MAX_MOVES + 1, sizeof(*all));
+	struct trip *all = calloc((size_t)of->cluster.n_svcs * RG_MAX_MOVES + 1, sizeof(*all));
 	Hawser__RgTrip *trips = calloc(RG_MAX_TRIPS, sizeof(*trips)), *list[RG_MAX_TRIPS];
 	Hawser__RgStage *stages = calloc(RG_MAX_TRIPS * MAX_STAGES, sizeof(*stages));
 	Hawser__RgStage **stage_list = calloc(RG_MAX_TRIPS * MAX_STAGES, sizeof(*stage_list));
@@ -350,7 +350,7 @@ void rg_history_reply(struct rg *rg, const struct rg *of, const struct rg_svc *o
 void rg_history(struct rg *rg, uint64_t client, const char *svc)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
-	const struct rg_svc *only = *svc ? rg_svc_find(rg, svc) : NULL;
+	const struct rg_svc *only = *svc ? rg_svc_find(&rg->cluster, svc) : NULL;
 
 	if (!*svc || only) {
 		rg_history_reply(rg, rg, only, client, &a);

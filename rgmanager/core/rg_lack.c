@@ -17,18 +17,10 @@
 #define LOOK_AGAIN_MS 10000u
 #define MAX_SAVED_FAILURES 512u /* bounds the snapshot */
 
-static struct rg_lack *entry_of(struct rg_lack *list, unsigned n, uint32_t nodeid)
-{
-	for (unsigned i = 0; i < n; i++)
-		if (list[i].nodeid == nodeid)
-			return &list[i];
-	return NULL;
-}
-
 /* An empty reason removes the node's entry. Returns the entry, NULL when there is none. */
 static struct rg_lack *entry_set(struct rg *rg, struct rg_lack **list, unsigned *n, uint32_t nodeid, const char *why)
 {
-	struct rg_lack *e = entry_of(*list, *n, nodeid);
+	struct rg_lack *e = rg_lack_find(*list, *n, nodeid);
 
 	if (!*why) {
 		if (e)
@@ -49,23 +41,9 @@ static struct rg_lack *entry_set(struct rg *rg, struct rg_lack **list, unsigned 
 	return e;
 }
 
-const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid)
-{
-	const struct rg_lack *e = entry_of(s->local.start_failures, s->local.n_start_failures, nodeid);
-
-	return e ? e->why : NULL;
-}
-
 void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 {
-	(void)entry_set(rg, &s->local.start_failures, &s->local.n_start_failures, nodeid, why);
-}
-
-const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid)
-{
-	const struct rg_lack *e = entry_of(s->lacks, s->n_lacks, nodeid);
-
-	return e ? e->why : NULL;
+	(void)entry_set(rg, &s->start_failures, &s->n_start_failures, nodeid, why);
 }
 
 void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid)
@@ -73,70 +51,31 @@ void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, ui
 	struct rg_lack *e = entry_set(rg, &s->lacks, &s->n_lacks, nodeid, lack->why);
 
 	if (e)
-		e->optional = lack->optional && rg_has(rg, RG_F_RUN_INCOMPLETE);
-}
-
-/* Is there a candidate, other than this node, that may have all agents? */
-static bool other_may_be_complete(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
-{
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		uint32_t id = rg->nodes[i].nodeid;
-
-		if (id == nodeid || !rg_takes_part(&rg->nodes[i]) || rg_lack_at(s, id) ||
-			(s->policy && rg_domain_forbids(rg->rm, s->policy, id)))
-			continue;
-		/* Version 1 learns of a missing agent only by a start that fails. */
-		if (rg_has(rg, RG_F_LACKS) || !rg_ids_has(&s->tried, id) || (id == s->home && !rg_start_failure_at(s, id)))
-			return true;
-	}
-	return false;
-}
-
-bool rg_lack_bars(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
-{
-	const struct rg_lack *e = entry_of(s->lacks, s->n_lacks, nodeid);
-
-	return e && (!e->optional || s->ran_complete || other_may_be_complete(rg, s, nodeid));
+		e->optional = lack->optional && rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE);
 }
 
 bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s)
 {
-	if (rg_has(rg, RG_F_LACKS) && !rg_has(rg, RG_F_RUN_INCOMPLETE))
+	if (rg_has(&rg->cluster, RG_F_LACKS) && !rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE))
 		return false;
-	return s->local.lack_optional && !s->ran_complete && !other_may_be_complete(rg, s, rg->self);
+	return s->local->lack_optional && !s->ran_complete && !rg_other_may_be_complete(&rg->cluster, s, rg->self);
 }
 
 const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
 {
 	if (s->state != RG_STARTED)
 		return NULL;
-	if (s->owner == rg->self && *s->local.lack)
-		return s->local.lack;
+	if (s->owner == rg->self && *s->local->lack)
+		return s->local->lack;
 	return rg_lack_at(s, s->owner);
-}
-
-bool rg_lacked_everywhere(const struct rg *rg, const struct rg_svc *s)
-{
-	bool any = false;
-
-	if (!s->n_lacks || s->gone || (s->state != RG_STOPPED && s->state != RG_RECOVERING))
-		return false;
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		if (!rg_takes_part(&rg->nodes[i]))
-			continue;
-		if (!rg_lack_bars(rg, s, rg->nodes[i].nodeid))
-			return false;
-		any = true;
-	}
-	return any;
 }
 
 bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret)
 {
 	unsigned room = 0;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		room += start_failures ? rg->svcs[i]->local.n_start_failures : rg->svcs[i]->n_lacks;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		room += start_failures ? rg->cluster.svcs[i]->n_start_failures : rg->cluster.svcs[i]->n_lacks;
 	if (start_failures && room > MAX_SAVED_FAILURES)
 		room = MAX_SAVED_FAILURES;
 	*ret = (struct rg_lack_list){ .items = calloc(room + 1, sizeof(*ret->items)) };
@@ -147,10 +86,10 @@ bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list
 		*ret = (struct rg_lack_list){ 0 };
 		return false;
 	}
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
-		struct rg_lack *from = start_failures ? s->local.start_failures : s->lacks;
-		unsigned n = start_failures ? s->local.n_start_failures : s->n_lacks;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_lack *from = start_failures ? s->start_failures : s->lacks;
+		unsigned n = start_failures ? s->n_start_failures : s->n_lacks;
 
 		for (unsigned k = 0; k < n && ret->n < room && !rg_svc_is_over(s); k++) {
 			Hawser__RgLack *o = ret->list[ret->n] = &ret->items[ret->n];
@@ -168,7 +107,7 @@ bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list
 
 void rg_lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 	bool optional = gaps->n_agents && !gaps->essential;
 
 	snprintf(l->lack, sizeof(l->lack), "%s", gaps->agent);
@@ -184,26 +123,26 @@ void rg_lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps)
 
 void rg_lacks_trim(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs && !rg_has(rg, RG_F_RUN_INCOMPLETE); i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE); i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		s->ran_complete = false;
 		for (unsigned k = 0; k < s->n_lacks; k++)
 			s->lacks[k].optional = false;
-		if (!rg_has(rg, RG_F_LACKS)) {
+		if (!rg_has(&rg->cluster, RG_F_LACKS)) {
 			s->n_lacks = 0;
-			s->local.lack_said[0] = '\0';
+			s->local->lack_said[0] = '\0';
 		}
 	}
 }
 
 void rg_lacks_resend(struct rg *rg, bool were_known)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (*s->local.lack)
-			s->local.lack_said[0] = '\0';
+		if (*s->local->lack)
+			s->local->lack_said[0] = '\0';
 		if (were_known && s->state == RG_STARTED && !rg_lack_at(s, s->owner))
 			s->ran_complete = true;
 	}
@@ -215,14 +154,14 @@ void rg_look_again(struct rg *rg)
 	if (!rg->look_again_ms || rg->now_ms < rg->look_again_ms)
 		return;
 	rg->look_again_ms = 0;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (*rg->svcs[i]->local.lack && !rg->svcs[i]->gone)
-			rg_tree_renew(rg, rg->svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (*rg->cluster.svcs[i]->local->lack && !rg->cluster.svcs[i]->gone)
+			rg_tree_renew(rg, rg->cluster.svcs[i]);
 }
 
 uint64_t rg_look_deadline(const struct rg *rg)
 {
-	if (rg->lacks_due && rg->admitted && rg_has(rg, RG_F_LACKS))
+	if (rg->lacks_due && rg->admitted && rg_has(&rg->cluster, RG_F_LACKS))
 		return rg->now_ms;
 	return rg->look_again_ms ? rg->look_again_ms : CLU_NEVER;
 }
@@ -232,20 +171,20 @@ void rg_say_lacks(struct rg *rg)
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	Hawser__RgLack *items, **list;
 
-	if (!rg->lacks_due || !rg->admitted || !rg_has(rg, RG_F_LACKS))
+	if (!rg->lacks_due || !rg->admitted || !rg_has(&rg->cluster, RG_F_LACKS))
 		return;
-	items = calloc(rg->n_svcs + 1, sizeof(*items));
-	list = calloc(rg->n_svcs + 1, sizeof(*list));
+	items = calloc(rg->cluster.n_svcs + 1, sizeof(*items));
+	list = calloc(rg->cluster.n_svcs + 1, sizeof(*list));
 	if (items && list) {
-		for (unsigned i = 0; i < rg->n_svcs; i++) {
-			struct rg_local *l = &rg->svcs[i]->local;
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+			struct rg_local *l = rg->cluster.svcs[i]->local;
 
-			if (rg->svcs[i]->gone || !strcmp(l->lack, l->lack_said))
+			if (rg->cluster.svcs[i]->gone || !strcmp(l->lack, l->lack_said))
 				continue;
 			memcpy(l->lack_said, l->lack, sizeof(l->lack_said));
 			list[m.n_lacks] = &items[m.n_lacks];
 			hawser__rg_lack__init(list[m.n_lacks]);
-			list[m.n_lacks]->svc = rg->svcs[i]->name;
+			list[m.n_lacks]->svc = rg->cluster.svcs[i]->name;
 			list[m.n_lacks]->optional = l->lack_optional;
 			list[m.n_lacks++]->why = l->lack;
 		}
@@ -264,7 +203,7 @@ void rg_say_lacks(struct rg *rg)
 void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
 	for (size_t i = 0; i < m->n_lacks; i++) {
-		struct rg_svc *s = rg_svc_find(rg, m->lacks[i]->svc);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, m->lacks[i]->svc);
 		const char *why = m->lacks[i]->why;
 
 		if (!s)

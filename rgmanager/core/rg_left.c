@@ -34,7 +34,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 #define HEAD_1 "hawser left 1\n"
@@ -128,7 +127,7 @@ int rg_left_check(const void *data, size_t len)
 
 static bool is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 {
-	const struct rg_node *n = rg_node_find((struct rg *)rg, nodeid);
+	const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
 
 	if (s->gone)
 		return false;
@@ -139,16 +138,16 @@ static bool is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nod
 
 bool rg_left_by(const struct rg *rg, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (is_left_at(rg, rg->svcs[i], nodeid))
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (is_left_at(rg, rg->cluster.svcs[i], nodeid))
 			return true;
 	return false;
 }
 
 static bool maybe_left(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->state == RG_FAILED || rg_is_left_alone(rg->svcs[i]))
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->state == RG_FAILED || rg_is_left_alone(rg->cluster.svcs[i]))
 			return true;
 	return false;
 }
@@ -158,10 +157,10 @@ static unsigned write_entries(const struct rg *rg, struct clu_buf *b)
 {
 	unsigned n = 0;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		for (unsigned k = 0; k < rg->n_nodes && n < MAX_ENTRIES; k++) {
-			const struct rg_svc *s = rg->svcs[i];
-			uint32_t id = rg->nodes[k].nodeid;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		for (unsigned k = 0; k < rg->cluster.n_nodes && n < MAX_ENTRIES; k++) {
+			const struct rg_svc *s = rg->cluster.svcs[i];
+			uint32_t id = rg->cluster.nodes[k].nodeid;
 
 			if (id == rg->self || !is_left_at(rg, s, id))
 				continue;
@@ -175,12 +174,12 @@ static unsigned write_drained(const struct rg *rg, struct clu_buf *b)
 {
 	unsigned n = 1;
 
-	if (!rg->drains)
+	if (!rg->cluster.drains)
 		return 0;
-	clu_buf_printf(b, "%s%" PRIu64 "\n", kinds[DRAINS], rg->drains);
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].drained) {
-			clu_buf_printf(b, "%s%u\n", kinds[DRAINED], rg->nodes[i].nodeid);
+	clu_buf_printf(b, "%s%" PRIu64 "\n", kinds[DRAINS], rg->cluster.drains);
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].drained) {
+			clu_buf_printf(b, "%s%u\n", kinds[DRAINED], rg->cluster.nodes[i].nodeid);
 			n++;
 		}
 	return n;
@@ -192,12 +191,12 @@ static void look(struct rg *rg)
 	struct clu_buf b = CLU_BUF_INIT;
 	unsigned n;
 
-	if (!k->any && !maybe_left(rg) && k->drains == rg->drains)
+	if (!k->any && !maybe_left(rg) && k->drains == rg->cluster.drains)
 		return;
-	clu_buf_str(&b, rg->drains ? HEAD_2 : HEAD_1);
+	clu_buf_str(&b, rg->cluster.drains ? HEAD_2 : HEAD_1);
 	n = write_entries(rg, &b);
 	k->any = n != 0;
-	k->drains = rg->drains;
+	k->drains = rg->cluster.drains;
 	n += write_drained(rg, &b);
 	clu_buf_printf(&b, "end %u\n", n);
 	if (b.error)
@@ -252,7 +251,7 @@ void rg_left_stored(struct rg *rg, const struct clu_stored *st)
 /* Before its own word has come back the group may know less than the file. */
 static bool may_write(const struct rg *rg)
 {
-	const struct rg_node *me = rg_node_find((struct rg *)rg, rg->self);
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
 	return rg->admitted && !rg->exiting && me && me->told;
 }
@@ -313,13 +312,13 @@ static void say_left(struct rg *rg)
 
 static void say_kept(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		struct rg_node *n = &rg->nodes[i];
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		struct rg_node *n = &rg->cluster.nodes[i];
 		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-		if (!n->present || !n->leaving || n->nodeid == rg->self || n->kept_said || !rg_left_by(rg, n->nodeid))
+		if (!n->present || !n->leaving || n->nodeid == rg->self || rg_peer(rg, n)->kept_said || !rg_left_by(rg, n->nodeid))
 			continue;
-		n->kept_said = true;
+		rg_peer(rg, n)->kept_said = true;
 		m.kind = RG_M_KEPT;
 		m.nodeid = n->nodeid;
 		rg_send(rg, &m);
@@ -328,7 +327,7 @@ static void say_kept(struct rg *rg)
 
 void rg_left_act(struct rg *rg)
 {
-	if (!rg->admitted || !rg->rm || rg->exiting)
+	if (!rg->admitted || !rg->cluster.rm || rg->exiting)
 		return;
 	if (!rg->left.said)
 		say_left(rg);
@@ -343,8 +342,8 @@ void rg_left_act(struct rg *rg)
 
 bool rg_all_told(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].present && !rg->nodes[i].told)
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && !rg->cluster.nodes[i].told)
 			return false;
 	return true;
 }
@@ -364,11 +363,11 @@ static void note(struct rg *rg, struct rg_svc *s, const Hawser__RgLeft *e, const
 
 	s->noted = true;
 	if (e->failed && s->state != RG_FAILED && first)
-		rg_svc_set(rg, s, RG_FAILED, 0, "it could not be stopped on %s and may be active there, according to the state file of %s", where,
+		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "it could not be stopped on %s and may be active there, according to the state file of %s", where,
 			by);
 	else if (!e->failed && first) {
 		s->flags |= RG_FLAG_FROZEN;
-		rg_svc_set(rg, s, RG_STARTED, e->nodeid, "it is frozen and was left running on %s, according to the state file of %s", where, by);
+		rg_svc_apply(rg, s, RG_E_FOUND, e->nodeid, "it is frozen and was left running on %s, according to the state file of %s", where, by);
 	}
 	if (first && e->failed)
 		s->last_owner = e->nodeid;
@@ -383,14 +382,14 @@ void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 
 	n->told = true;
 	rg_drain_told(rg, m);
-	for (size_t i = 0; i < m->n_left && rg->rm; i++) {
+	for (size_t i = 0; i < m->n_left && rg->cluster.rm; i++) {
 		const Hawser__RgLeft *e = m->left[i];
-		struct rg_svc *s = rg_svc_find(rg, e->svc);
-		struct rg_node *at = rg_node_find(rg, e->nodeid);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
+		struct rg_node *at = rg_node_find(&rg->cluster, e->nodeid);
 
 		/* Who is ready has stopped everything, and so will the sender. */
 		if (!s || s->gone || !may_be_noted(s) || e->nodeid == from || (at && at->ready) ||
-			!clu_conf_node_name(rg->rm->conf, e->nodeid))
+			!clu_conf_node_name(rg->cluster.rm->conf, e->nodeid))
 			continue;
 		at = rg_node_get(rg, e->nodeid);
 		if (!at)
@@ -404,8 +403,8 @@ void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 
 bool rg_noted_at(const struct rg *rg, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->noted && rg_ids_has(&rg->svcs[i]->left_at, nodeid))
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->noted && rg_ids_has(&rg->cluster.svcs[i]->left_at, nodeid))
 			return true;
 	return false;
 }
@@ -420,26 +419,24 @@ static bool inherits(const Hawser__RgMessage *m, const struct rg_svc *s)
 
 static void over(struct rg *rg, struct rg_svc *s)
 {
-	if (CLU_PLANTED(RGM_NOTE_STAYS))
-		return;
 	s->flags &= ~RG_FLAG_FROZEN;
 	if (s->state == RG_FAILED) {
 		rg_svc_fresh(rg, s, "it is stopped where it may have been active");
 		return;
 	}
 	s->want = RG_W_FRESH;
-	rg_svc_set(rg, s, RG_RECOVERING, 0, "it is stopped where it was left running");
+	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is stopped where it was left running");
 }
 
 void rg_left_over(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		/* Members of an earlier version go on to call it started. */
-		if (!s->noted && rg_has(rg, RG_F_FROZEN_RECOVERING) && s->owner == n->nodeid && rg_is_left_alone(s) && !inherits(m, s)) {
+		if (!s->noted && rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING) && s->owner == n->nodeid && rg_is_left_alone(s) && !inherits(m, s)) {
 			s->want = RG_W_RECOVER;
-			rg_svc_set(rg, s, RG_RECOVERING, 0, "it is frozen, and does not run on %s any more", rg_node_name(rg, n->nodeid));
+			rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is frozen, and does not run on %s any more", rg_node_name(rg, n->nodeid));
 		}
 		if (!s->noted || !rg_ids_has(&s->left_at, n->nodeid))
 			continue;
@@ -452,6 +449,6 @@ void rg_left_over(struct rg *rg, const struct rg_node *n, const Hawser__RgMessag
 		if (!s->left_at.n)
 			over(rg, s);
 		else if (s->owner == n->nodeid)
-			rg_svc_set(rg, s, RG_STARTED, s->left_at.id[0], "it was left running there, according to another node's state file");
+			rg_svc_apply(rg, s, RG_E_FOUND, s->left_at.id[0], "it was left running there, according to another node's state file");
 	}
 }

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 #define INIT_AT_ONCE 16		/* services that are stopped side by side before this node takes part */
@@ -15,7 +14,7 @@
 /* Without quorum nothing may run here, whatever the replicated state says. */
 static bool emergency(const struct rg *rg)
 {
-	return rg->corosync_gone || ((!rg->quorum_known || !rg->local_quorate) && !CLU_PLANTED(RGM_NO_QUORUM));
+	return rg->corosync_gone || !rg->quorum_known || !rg->local_quorate;
 }
 
 static bool stop_is_asked(const struct rg *rg, const struct rg_svc *s)
@@ -26,9 +25,9 @@ static bool stop_is_asked(const struct rg *rg, const struct rg_svc *s)
 /* It may be active here and nobody says that it should be: the state was replaced, or the service handed on. */
 static bool is_stray(const struct rg *rg, const struct rg_svc *s)
 {
-	const struct rg_local *l = &s->local;
+	const struct rg_local *l = s->local;
 
-	if (!l->active || l->stop_failed || CLU_PLANTED(RGM_STRAY_GOES_ON) || (s->flags & RG_FLAG_FROZEN && s->owner == rg->self && !emergency(rg)))
+	if (!l->active || l->stop_failed || (s->flags & RG_FLAG_FROZEN && s->owner == rg->self && !emergency(rg)))
 		return false;
 	if (emergency(rg))
 		return !stop_is_asked(rg, s);
@@ -40,7 +39,7 @@ static bool is_stray(const struct rg *rg, const struct rg_svc *s)
 /* A running operation: goes on, changes its meaning, or is ended early. */
 static void steer(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 	bool asked = stop_is_asked(rg, s);
 
 	if (op->kind == RG_OP_STOP) {
@@ -57,7 +56,7 @@ static void steer(struct rg *rg, struct rg_svc *s)
 
 static void compare_trees(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	struct rg_plan down = { 0 }, up = { 0 };
 	enum rg_delta_kind kind = rg_delta(l->tree, l->next, &down, &up);
@@ -93,8 +92,8 @@ static void compare_trees(struct rg *rg, struct rg_svc *s)
 /* A started service of ours: what an operator asked for, a new configuration, checks that are due. */
 static void tend(struct rg *rg, struct rg_svc *s)
 {
-	const struct rg_node *me = rg_node_find(rg, rg->self);
-	struct rg_local *l = &s->local;
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	struct rg_local *l = s->local;
 
 	if (l->failed_txn == s->txn || (!l->active && l->done_txn == s->txn))
 		return;		/* all were told about it, and what follows is not delivered yet */
@@ -124,7 +123,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 
 static bool may_init(const struct rg *rg, const struct rg_svc *s)
 {
-	return !s->local.inited && !s->gone && rg->rm && rg->admitted && !emergency(rg) && !rg->shutdown &&
+	return !s->local->inited && !s->gone && rg->cluster.rm && rg->admitted && !emergency(rg) && !rg->shutdown &&
 		rg->inits < INIT_AT_ONCE;
 }
 
@@ -134,15 +133,15 @@ static bool may_init(const struct rg *rg, const struct rg_svc *s)
  */
 static bool looks_first(struct rg *rg, const struct rg_svc *s)
 {
-	const struct rg_inst *t = s->local.tree;
+	const struct rg_inst *t = s->local->tree;
 
-	return t && rg_has(rg, RG_F_ADOPT_NEW_GUEST) && rg_takes_part(rg_node_find(rg, rg->self)) &&
-		!s->local.looked_in_vain && rg_outlives_conf(t) && rg_inst_action(t, t->meta->ocf ? "monitor" : "status") >= 0;
+	return t && rg_has(&rg->cluster, RG_F_ADOPT_NEW_GUEST) && rg_takes_part(rg_node_find(&rg->cluster, rg->self)) &&
+		!s->local->looked_in_vain && rg_outlives_conf(t) && rg_inst_action(t, t->meta->ocf ? "monitor" : "status") >= 0;
 }
 
 static void act(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	if (l->op.kind) {
 		steer(rg, s);
@@ -178,13 +177,13 @@ static void act(struct rg *rg, struct rg_svc *s)
 
 void rg_local_act(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		act(rg, rg->svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		act(rg, rg->cluster.svcs[i]);
 	rg_slots_fill(rg);
-	for (unsigned i = rg->n_svcs; i--;) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = rg->cluster.n_svcs; i--;) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (rg_svc_is_over(s) && !s->local.op.kind && (!s->local.active || s->local.stop_failed))
+		if (rg_svc_is_over(s) && !s->local->op.kind && (!s->local->active || s->local->stop_failed))
 			rg_svc_drop(rg, s);
 	}
 }
@@ -194,13 +193,13 @@ void rg_local_ended(struct rg *rg, struct rg_svc *s)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (s->local.rebuild)
+	if (s->local->rebuild)
 		rg_tree_renew(rg, s);
 	rg_say_lacks(rg);
-	if (s->local.inited && rg_ids_has(&s->init_wait, rg->self)) {
+	if (s->local->inited && rg_ids_has(&s->init_wait, rg->self)) {
 		m.kind = RG_M_INITED;
 		m.svc = s->name;
-		m.found_running = s->local.found;
+		m.found_running = s->local->found;
 		rg_send(rg, &m);
 	}
 	act(rg, s);
@@ -210,13 +209,13 @@ uint64_t rg_local_deadline(const struct rg *rg)
 {
 	uint64_t t = rg_slots_deadline(rg), due;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		due = s->local.op.kind || emergency(rg) ? CLU_NEVER : rg_search_deadline(rg, s);
+		due = s->local->op.kind || emergency(rg) ? CLU_NEVER : rg_search_deadline(rg, s);
 		t = due && due < t ? due : t;
-		if (s->state != RG_STARTED || s->owner != rg->self || s->local.op.kind || s->flags & RG_FLAG_FROZEN ||
-			!s->local.active || s->local.failed_txn == s->txn || emergency(rg))
+		if (s->state != RG_STARTED || s->owner != rg->self || s->local->op.kind || s->flags & RG_FLAG_FROZEN ||
+			!s->local->active || s->local->failed_txn == s->txn || emergency(rg))
 			continue;
 		due = rg_check_deadline(s);
 		t = due < t ? due : t;

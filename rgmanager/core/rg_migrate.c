@@ -17,10 +17,10 @@ bool rg_migrates_unasked(const struct rg_svc *s)
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 {
 	/* Members of an earlier version stop it. */
-	if (!rg_has(rg, RG_F_AUTO_MIGRATE) || s->state != RG_STARTED || !s->policy ||
+	if (!rg_has(&rg->cluster, RG_F_AUTO_MIGRATE) || s->state != RG_STARTED || !s->policy ||
 		strcmp(clu_node_name(s->policy->xml), "vm") != 0)
 		return false;
-	rg_svc_set(rg, s, RG_STARTED, s->owner, "%s", why);
+	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "%s", why);
 	s->req_verb = RG_V_MIGRATE;
 	s->home = s->owner;
 	s->target = s->moving = nodeid;
@@ -30,10 +30,10 @@ bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *wh
 bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
 	uint32_t target = s->target, owner = s->owner;
-	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(rg, owner);
+	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(&rg->cluster, owner);
 	char why[RG_WHY_MAX];
 
-	if (!rg_migrates_unasked(s) || !rg_has(rg, RG_F_AUTO_MIGRATE))
+	if (!rg_migrates_unasked(s) || !rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
 		return false;
 	s->target = s->moving = s->home = 0;
 	rg_svc_answer(rg, s, RG_EFAIL, "");
@@ -42,7 +42,7 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 		return true;
 	snprintf(why, sizeof(why), "%s%s", refused ? "it moves, and cannot migrate: " : "its node is drained, and it did not migrate: ",
 		m->why);
-	rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, why);
+	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
 	s->target = target;
 	if (!drained) {
 		s->home = owner;

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
@@ -43,7 +42,7 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->home = rg_wire_home(s);
 	o->moving = s->moving;
 	o->tried = (uint32_t *)s->tried.id;
-	o->n_tried = CLU_PLANTED(RGM_LOST_SNAPSHOT_ENTRY) ? 0 : s->tried.n;
+	o->n_tried = s->tried.n;
 	o->req_node = s->req_node;
 	o->req_ticket = s->req_ticket;
 	o->req_verb = s->req_verb;
@@ -69,40 +68,40 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	const struct rg *rg = core;
 	Hawser__RgSnapshot snap = HAWSER__RG_SNAPSHOT__INIT;
 	Hawser__RgNodeState nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
-	Hawser__RgServiceState *svcs = calloc(rg->n_svcs + 1, sizeof(*svcs));
-	Hawser__RgServiceState **svc_list = calloc(rg->n_svcs + 1, sizeof(*svc_list));
+	Hawser__RgServiceState *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
+	Hawser__RgServiceState **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
 	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
 	struct clu_buf decisions = CLU_BUF_INIT;
 	void *room = NULL;
 
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		node_save(&rg->nodes[i], &nodes[i]);
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		node_save(&rg->cluster.nodes[i], &nodes[i]);
 		node_list[i] = &nodes[i];
 	}
-	snap.n_nodes = rg->n_nodes;
+	snap.n_nodes = rg->cluster.n_nodes;
 	snap.nodes = node_list;
 	if (svcs && svc_list && rg_lacks_save(rg, false, &lacks) && rg_lacks_save(rg, true, &failures) &&
 		rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
-		for (unsigned i = 0; i < rg->n_svcs; i++) {
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
-			if (rg_svc_is_over(rg->svcs[i]))
+			if (rg_svc_is_over(rg->cluster.svcs[i]))
 				continue;
-			svc_save(rg->svcs[i], &svcs[snap.n_services]);
-			rg_moves_put(rg, rg->svcs[i], &moves, &svcs[snap.n_services]);
+			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services]);
+			rg_moves_put(rg, rg->cluster.svcs[i], &moves, &svcs[snap.n_services]);
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			snap.n_services++;
 		}
 		snap.services = svc_list;
-		snap.version = rg->version;
-		if (rg->rm)
-			snap.document.data = (uint8_t *)clu_conf_bytes(rg->rm->conf, &snap.document.len);
-		snap.view_no = rg->view_no;
-		snap.quorate = rg->quorate;
-		snap.locked = rg->locked;
-		snap.drains = rg->drains;
-		snap.go = rg->go;
-		snap.searches = rg->searches;
+		snap.version = rg->cluster.version;
+		if (rg->cluster.rm)
+			snap.document.data = (uint8_t *)clu_conf_bytes(rg->cluster.rm->conf, &snap.document.len);
+		snap.view_no = rg->cluster.view_no;
+		snap.quorate = rg->cluster.quorate;
+		snap.locked = rg->cluster.locked;
+		snap.drains = rg->cluster.drains;
+		snap.go = rg->cluster.go;
+		snap.searches = rg->cluster.searches;
 		snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
 		rg_proto_save(rg, &snap);
 		snap.n_lacks = lacks.n;
@@ -175,10 +174,10 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
 static void forget(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs;) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs;) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (!s->local.op.kind && !s->local.active) {
+		if (!s->local->op.kind && !s->local->active) {
 			rg_svc_drop(rg, s);
 			continue;
 		}
@@ -186,13 +185,12 @@ static void forget(struct rg *rg)
 		s->gone = true;
 		i++;
 	}
-	rg->n_nodes = 0;
-	rg->counted = false;
-	rg->version = 0;
-	rg->rm = rg_rm_free(rg->rm);
+	rg->cluster.n_nodes = 0;
+	rg->cluster.version = 0;
+	rg->cluster.rm = rg_rm_free(rg->cluster.rm);
 	rg_policies_renew(rg);
-	rg->view_no = rg->drains = rg->searches = 0;
-	rg->quorate = rg->locked = rg->go = false;
+	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = 0;
+	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = false;
 }
 
 static bool well_formed(const Hawser__RgSnapshot *snap)
@@ -230,7 +228,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	if (snap->version)
 		rg_apply_conf(rg, snap->version, snap->document.data, snap->document.len);
 	for (size_t i = 0; i < snap->n_services; i++) {
-		struct rg_svc *s = rg_svc_find(rg, snap->services[i]->name);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->services[i]->name);
 
 		if (!s)
 			s = rg_svc_add(rg, snap->services[i]->name);
@@ -243,24 +241,24 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	for (unsigned i = 0, k = 0; i < snap->n_services; i++)
 		k += rg_svc_reorder(rg, snap->services[i]->name, k);
 	for (size_t i = 0; i < snap->n_lacks; i++) {
-		struct rg_svc *s = rg_svc_find(rg, snap->lacks[i]->svc);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->lacks[i]->svc);
 
 		if (s)
 			rg_lack_set(rg, s, snap->lacks[i], snap->lacks[i]->nodeid);
 	}
 	for (size_t i = 0; i < snap->n_start_failures; i++) {
-		struct rg_svc *s = rg_svc_find(rg, snap->start_failures[i]->svc);
+		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->start_failures[i]->svc);
 
 		if (s)
 			rg_start_failure_set(rg, s, snap->start_failures[i]->nodeid, snap->start_failures[i]->why);
 	}
-	rg->counted = false;
-	rg->view_no = snap->view_no;
-	rg->quorate = snap->quorate;
-	rg->locked = snap->locked;
-	rg->drains = snap->drains;
-	rg->go = snap->go;
-	rg->searches = snap->searches;
+	rg_recount(rg);
+	rg->cluster.view_no = snap->view_no;
+	rg->cluster.quorate = snap->quorate;
+	rg->cluster.locked = snap->locked;
+	rg->cluster.drains = snap->drains;
+	rg->cluster.go = snap->go;
+	rg->cluster.searches = snap->searches;
 	r = rg_decisions_merge(rg, &snap->decisions, true);
 	hawser__rg_snapshot__free_unpacked(snap, NULL);
 	return r;

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_agent_env.h"
 #include "rg_priv.h"
 
@@ -47,7 +46,7 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
 	const struct rg_svc *other = rg_mountpoint_taken(rg, s, st->inst);
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 
 	if (!other || st->inst->state != RG_I_STOPPED || (st->kind != RG_STEP_START && st->kind != RG_STEP_STOP))
 		return false;
@@ -62,7 +61,7 @@ static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_st
 
 void rg_op_turn(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 
 	op->waits = false;
 	if (spare_mountpoint(rg, s, &op->plan.steps[op->at]))
@@ -85,7 +84,7 @@ static void plan_convalesce(struct rg_local *l)
 
 static void begin_start(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	l->active = l->tree && (!*l->lack || rg_may_start_incomplete(rg, s));
 	l->runs_without = l->n_lacking;
@@ -109,7 +108,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 	struct rg_op *op = &l->op;
 	char target[sizeof(op->target)];
 
@@ -180,33 +179,33 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (!s->local.op.txn)
+	if (!s->local->op.txn)
 		return;
 	m.kind = RG_M_RESULT;
 	m.svc = s->name;
-	m.txn = s->local.op.txn;
+	m.txn = s->local->op.txn;
 	m.code = code;
 	m.why = (char *)why;
-	m.complete = code == RG_O_STARTED && !s->local.runs_without;
-	m.took_ms = (uint32_t)(rg->now_ms - s->local.op.begun_ms);
+	m.complete = code == RG_O_STARTED && !s->local->runs_without;
+	m.took_ms = (uint32_t)(rg->now_ms - s->local->op.begun_ms);
 	if (code == RG_O_CHECK_FAILED) {
-		s->local.failed_txn = s->local.op.txn;
-		m.restarts_exceeded = rg_window_exceeded(&s->local.restarts, rg->now_ms);
+		s->local->failed_txn = s->local->op.txn;
+		m.restarts_exceeded = rg_window_exceeded(&s->local->restarts, rg->now_ms);
 		if (m.restarts_exceeded)
-			s->local.restarts.n = 0;
+			s->local->restarts.n = 0;
 		else
-			rg_window_add(&s->local.restarts, rg->now_ms);
+			rg_window_add(&s->local->restarts, rg->now_ms);
 	}
 	/* That a part was switched off, or is none any more, is no end of what the transition asked for. */
-	if (s->local.op.kind != RG_OP_SUBTREE && s->local.op.kind != RG_OP_DELTA)
-		s->local.done_txn = s->local.op.txn;
+	if (s->local->op.kind != RG_OP_SUBTREE && s->local->op.kind != RG_OP_DELTA)
+		s->local->done_txn = s->local->op.txn;
 	rg_send(rg, &m);
 }
 
 /* Takes steps that need no program at once; the next that does waits for its turn (rg_slots.c). Or ends the operation. */
 void rg_op_run(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 	struct rg_op *op = &l->op;
 
 	while (!op->abort && !op->child && !rg->error) {
@@ -220,8 +219,6 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 			break;
 		st = &op->plan.steps[op->at];
 		if (st->action >= 0) {
-			if (CLU_PLANTED(RGM_ASKED_IS_STOPPED) && op->kind == RG_OP_STOP && !op->at)
-				send_result(rg, s, RG_O_STOPPED, "");
 			op->waits = rg->waits = true;
 			return;
 		}
@@ -236,7 +233,7 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 
 void rg_op_abort(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 
 	if (op->abort)
 		return;
@@ -264,7 +261,7 @@ static void say_leftover(struct rg *rg, struct rg_svc *s)
 
 static void end_stop(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	if (l->op.first_stop) {
 		rg->inits--;
@@ -279,7 +276,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 	if (!l->op.failed)
 		l->active = false;
 	l->rebuild = l->rebuild || (!l->active && l->next);
-	send_result(rg, s, l->op.failed && !CLU_PLANTED(RGM_STOP_FAILURE_IGNORED) ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
+	send_result(rg, s, l->op.failed ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
 }
 
 /* Non-critical resources that were switched off make the service partial. */
@@ -294,7 +291,7 @@ static bool is_partial(struct rg_local *l)
 /* 7: it does not run. With any other failure nobody knows, and it is stopped as everything is. */
 static void end_find(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	rg->inits--;
 	if (l->op.failed || l->op.abort) {
@@ -309,7 +306,7 @@ static void end_find(struct rg *rg, struct rg_svc *s)
 
 static void end_delta(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	if (l->op.swapped)
 		l->next = rg_tree_free(l->next);
@@ -324,7 +321,7 @@ static void end_delta(struct rg *rg, struct rg_svc *s)
 
 static void end_subtree(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	if (l->op.failed)
 		send_result(rg, s, RG_O_CHECK_FAILED, l->op.why);
@@ -334,7 +331,7 @@ static void end_subtree(struct rg *rg, struct rg_svc *s)
 
 void rg_op_end(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 	struct rg_op *op = &l->op;
 	enum rg_op_kind kind = op->kind;
 	bool result = !op->abort;
@@ -450,7 +447,7 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 
 static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 	struct rg_inst *i = st->inst;
 
 	if (op->kind == RG_OP_LOOK) {
@@ -490,7 +487,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 
 static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 
 	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)
 		mark_started(rg, st->inst);
@@ -499,7 +496,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 	if (st->kind != RG_STEP_STOP)
 		rg_watch(rg, s, st->inst, e->tail);
 	if (op->kind == RG_OP_FIND)
-		s->local.found = s->local.active = true;
+		s->local->found = s->local->active = true;
 	if (st->kind == RG_STEP_RECOVER) {
 		op->recovering = false;
 		op->why[0] = '\0';
@@ -509,9 +506,9 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 
 const char *rg_run_service(const struct rg *rg, uint64_t id)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->local.op.kind && rg->svcs[i]->local.op.child == id)
-			return rg->svcs[i]->name;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->local->op.kind && rg->cluster.svcs[i]->local->op.child == id)
+			return rg->cluster.svcs[i]->name;
 	return NULL;
 }
 
@@ -527,7 +524,7 @@ static void search_step_ended(struct rg_op *op, const struct rg_step *st, const 
 
 void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 	struct rg_step st = op->plan.steps[op->at];
 
 	op->child = 0;
@@ -550,14 +547,14 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 {
 	if (rg_event_ended(rg, e) || rg_prefetch_ended(rg, e))
 		return;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
-		struct rg_op *op = &s->local.op;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_op *op = &s->local->op;
 		const char *words;
 
-		if (!op->kind || (op->child != e->id && !(CLU_PLANTED(RGM_FORMER_CHILD) && op->child)))
+		if (!op->kind || op->child != e->id)
 			continue;
-		if (clu_wants_room(e->start_error) && !op->abort && !CLU_PLANTED(RGM_NO_ROOM_IS_FAILURE)) {
+		if (clu_wants_room(e->start_error) && !op->abort) {
 			op->child = 0;
 			rg_slots_no_room(rg, s, op->plan.steps[op->at].inst, e);
 		} else if (rg_cgroup_stop(rg, s, &op->plan.steps[op->at], e)) {

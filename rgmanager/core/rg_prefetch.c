@@ -22,7 +22,7 @@ static bool is_silent(const Hawser__FencedNews *news, uint32_t nodeid)
 static uint32_t next_owner(struct rg *rg, const struct rg_svc *s, const Hawser__FencedNews *news, unsigned *gained)
 {
 	struct rg_place places[RG_MAX_NODES];
-	unsigned n = rg_fill_places(rg, s, places);
+	unsigned n = rg_fill_places(&rg->cluster, s, places);
 	uint32_t node;
 
 	for (unsigned i = 0; i < n; i++) {
@@ -30,7 +30,7 @@ static uint32_t next_owner(struct rg *rg, const struct rg_svc *s, const Hawser__
 		if (is_silent(news, places[i].nodeid))
 			places[i].why = RG_NOT_MEMBER;
 	}
-	node = rg_place(rg->rm, s->policy, places, n);
+	node = rg_place(rg->cluster.rm, s->policy, places, n);
 	for (unsigned i = 0; i < n; i++)
 		gained[i] += places[i].nodeid == node;
 	return node;
@@ -69,12 +69,12 @@ void rg_prefetch(struct rg *rg, const Hawser__FencedNews *news)
 
 	if (!news->n_silent || !rg->opt.prefetch || rg->prefetch_child)
 		return;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (s->policy && rg_state_active(s->state) && is_silent(news, s->owner) && !is_silent(rg->fence, s->owner) &&
 			next_owner(rg, s, news, gained) == rg->self)
-			add_tree(&list, s->local.tree);
+			add_tree(&list, s->local->tree);
 	}
 	if (list.len) {
 		run.id = rg->prefetch_child = rg->next_child++;

@@ -8,15 +8,13 @@
 #include "fenced.pb-c.h"
 #include "rg_core.h"
 #include "rg_delta.h"
-#include "rg_domain.h"
+#include "rg_place.h"
 #include "rg_proto.h"
 #include "rg_rm.h"
 #include "rg_tree.h"
 #include "rgmanager.pb-c.h"
 
-#define RG_MAX_NODES CLU_MAX_NODES
 #define RG_MAX_TICKETS 256
-#define RG_WHY_MAX 200
 #define RG_WHY_NO_AUTOSTART "autostart is off"
 #define RG_OP_BOUND_MS 600000u		/* a request that takes longer is answered "try again" */
 #define RG_WAIT_MS 1000u		/* a `wait` is answered within this time */
@@ -49,53 +47,6 @@ enum rg_outcome {
 	RG_O_CHECK_FAILED,
 	RG_O_PARTIAL, RG_O_WHOLE, RG_O_CONF_RESTART, RG_O_MIGRATED, RG_O_MIGRATE_FAILED, RG_O_RUN_REFUSED,
 	RG_NOUTCOMES
-};
-
-enum rg_verb {
-	RG_V_NONE, RG_V_ENABLE, RG_V_DISABLE, RG_V_STOP, RG_V_RELOCATE, RG_V_RESTART, RG_V_MIGRATE, RG_V_FREEZE,
-	RG_V_UNFREEZE, RG_V_CONVALESCE, RG_V_LOCK, RG_V_UNLOCK, RG_V_DRAIN, RG_V_UNDRAIN,
-	RG_NVERBS
-};
-
-/* What follows when the present stop (or recovery) has ended. */
-enum rg_want {
-	RG_W_STOPPED, RG_W_DISABLED, RG_W_RESTART, RG_W_RELOCATE, RG_W_RECOVER, RG_W_FRESH, RG_W_REMOVE, RG_W_LATER,
-	RG_NWANTS
-};
-
-struct rg_node {
-	uint32_t nodeid;
-	bool present;			/* group member */
-	bool ready;			/* has stopped everything once, and takes part ... */
-	bool leaving;			/* ... until it ends: rg_takes_part() */
-	unsigned quorum;		/* 0 has not said, 1 no, 2 yes */
-	bool confirmed;			/* has said yes since it joined */
-	bool lost;
-	enum clu_left lost_how;
-	uint64_t lost_us;
-	bool fenced_here;		/* fenced while it was still a member */
-	bool left_behind;		/* its rgmanager ended in order, and frozen services of it run on there */
-	bool told;			/* has said what its disk knows (RG_M_LEFT) */
-	uint64_t fence_seq;		/* of its newest fencing that was delivered here */
-	bool drained;			/* no service is to run there (rg_drain.c) */
-	/* local */
-	uint64_t ask_ms;		/* when to ask fenced about it */
-	bool kept_said, off_said;	/* RG_M_KEPT for it; that it is off since before we came */
-	bool speaks;			/* has said RG_M_ALIVE since it joined: one of an earlier version does not */
-	unsigned silent;		/* so often has our own word come back since we heard of it */
-	unsigned active, exclusive;	/* services that are active there (rg_load_count) */
-};
-
-struct rg_ids {
-	unsigned n;
-	uint32_t id[RG_MAX_NODES];
-};
-
-/* Why a node cannot run a service: the agent that it lacks, or the error of its last start. */
-struct rg_lack {
-	uint32_t nodeid;
-	bool optional;			/* the rest of the service can run without that agent */
-	char why[RG_WHY_MAX];
 };
 
 /*
@@ -171,8 +122,6 @@ struct rg_local {
 	struct rg_window restarts;
 	uint64_t search_done, search_again_ms;	/* the last search that this node has answered; when it answers again */
 	char search_fault[RG_WHY_MAX];	/* why a member cannot answer the present one */
-	struct rg_lack *start_failures;	/* by node; for people, no decision reads it */
-	unsigned n_start_failures;
 	struct { uint32_t nodeid, ran_ms, limit_ms; uint64_t heard_ms; char what[112]; } slow;	/* as its node said; rg_slow.c */
 	char fault[RG_WHY_MAX];		/* of cluster.conf, for which a part of the tree (or all of it) is left out */
 	char lack[RG_WHY_MAX];		/* an agent that is missing here, "" when none is ... */
@@ -180,56 +129,6 @@ struct rg_local {
 	unsigned n_lacking;		/* resources whose agents are missing here */
 	bool lack_optional;		/* the rest can run without them */
 	unsigned runs_without;		/* n_lacking at its start here */
-};
-
-struct rg_decided {
-	bool on;
-	uint64_t when_us;
-	char who[96];			/* "": not known, or a recovery policy */
-	char reason[RG_REASON_MAX + 1];
-};
-
-/* Whether a service is to stay disabled or frozen (rg_decision.c). */
-struct rg_decision {
-	uint64_t stamp;			/* grows with each change; 0: there never was one */
-	struct rg_decided disabled, frozen;
-};
-
-/* What every step looks at comes first, for all services: with thousands of them the processor's cache is what counts. */
-struct rg_svc {
-	char name[RG_NAME_MAX];		/* first: rg_svc_find */
-	const struct rg_policy *policy;	/* of the document in force; NULL: not in it */
-	/* replicated */
-	enum rg_state state;
-	uint32_t owner, last_owner;
-	uint32_t restarts;
-	uint64_t transition_us;		/* 0 = none ever: fresh */
-	uint32_t flags;
-	uint64_t txn;			/* grows with every transition */
-	enum rg_want want;
-	uint32_t target;		/* where a relocation shall go, 0 = anywhere */
-	uint32_t moving;		/* where a migration takes it whose end is not known: it may be active there; 0 = none */
-	uint32_t home;			/* RELOCATE: where it came from: the last resort */
-	uint32_t req_node, req_asked;	/* who asked; the node that clusvcadm named */
-	uint64_t req_ticket;
-	enum rg_verb req_verb;
-	bool armed;			/* stopped, and to be considered for a start */
-	bool lenient;			/* STOPPING: an error of this stop is only worth a warning */
-	bool gone;			/* not in cluster.conf any more */
-	bool noted;			/* known from disks only */
-	struct rg_lack *lacks;		/* nodes that cannot run it */
-	unsigned n_lacks;
-	uint64_t search;		/* number of the search for its guest that is under way; 0: none */
-	bool ran_complete;		/* it has run with all its resources, and never starts with fewer */
-	struct rg_local local;
-	/* replicated, but for `why` seldom looked at */
-	struct rg_ids tried;
-	struct rg_ids init_wait;	/* members that have not stopped it once yet */
-	struct rg_ids left_at;		/* where it may be active: of a failed one, and of one that is `noted` */
-	struct rg_ids late;		/* nodes that got ready while it could not be moved: asked again when it can */
-	struct rg_ids search_wait;	/* members that have not answered the search */
-	struct rg_decision decision;
-	char why[RG_WHY_MAX];
 };
 
 struct rg_ticket {
@@ -279,24 +178,18 @@ struct rg_events {
 	bool full;			/* was said */
 };
 
+/* What this node alone knows about another one. */
+struct rg_peer {
+	uint64_t ask_ms;		/* when to ask fenced about it */
+	bool kept_said, off_said;	/* RG_M_KEPT for it; that it is off since before we came */
+	bool speaks;			/* has said RG_M_ALIVE since it joined: one of an earlier version does not */
+	unsigned silent;		/* so often has our own word come back since we heard of it */
+};
+
 struct rg {
 	struct rg_options opt;
-	/* replicated */
-	uint64_t version;		/* of the configuration in force, 0 = none */
-	struct rg_rm *rm;
-	struct rg_node nodes[RG_MAX_NODES];
-	unsigned n_nodes;
-	struct rg_svc **svcs;
-	unsigned n_svcs, room_svcs;
-	void *by_name;			/* of them, for tfind(3) */
-	bool counted;			/* nodes[].active and .exclusive are right */
-	uint64_t view_no;
-	uint64_t drains;		/* so often has the set of drained nodes changed */
-	bool quorate;			/* the last that was said; see rg_may_start */
-	bool locked, go;
-	uint64_t searches;		/* number of the last one */
-	uint32_t group_version;		/* of the protocol; only rg_proto.c reads it */
-	/* local */
+	struct rg_cluster cluster;	/* replicated; all other members are local */
+	struct rg_peer peers[RG_MAX_NODES];	/* in the order of cluster.nodes */
 	uint32_t self;
 	bool lacks_due;			/* a service's `lack` may not be what the group knows */
 	uint64_t look_again_ms;		/* for agents that are missing here */
@@ -342,38 +235,27 @@ struct rg {
 };
 
 /* rg_core.c */
-struct rg_node *rg_node_find(struct rg *rg, uint32_t nodeid);
+struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n);
 struct rg_node *rg_node_get(struct rg *rg, uint32_t nodeid);	/* made if new; NULL when the table is full */
 const char *rg_node_name(const struct rg *rg, uint32_t nodeid);
-bool rg_takes_part(const struct rg_node *n);	/* services may run there */
 bool rg_is_lowest(const struct rg *rg);		/* of the members: speaks for all, where one must */
-bool rg_any_lost(const struct rg *rg);
-bool rg_switched_off(const struct rg *rg);	/* <rm disabled="1">: no service runs */
-bool rg_may_start(const struct rg *rg);		/* quorum confirmed in this view, nobody unfenced, not locked */
 void rg_send(struct rg *rg, Hawser__RgMessage *m);
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
 	const char *why);
-bool rg_ids_has(const struct rg_ids *s, uint32_t id);
-void rg_ids_add(struct rg_ids *s, uint32_t id);
-void rg_ids_del(struct rg_ids *s, uint32_t id);
 
 /* rg_svc.c */
-struct rg_svc *rg_svc_find(struct rg *rg, const char *name);
 struct rg_svc *rg_svc_add(struct rg *rg, const char *name);
 /* Moves a service forward to an index of the list. false: the service is not at or behind that index. */
 bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to);
 void rg_svc_drop(struct rg *rg, struct rg_svc *s);
-/* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
-bool rg_svc_is_over(const struct rg_svc *s);
 void rg_svc_reset(struct rg_svc *s);		/* all that is replicated, as of a new one; what is local stays */
-bool rg_state_active(enum rg_state s);		/* starting, started, stopping, recoverable */
 /*
  * The one writer of a service's state. A node in `owner` stays owner in active states; in others
  * the old owner becomes last_owner.
  */
-void rg_svc_set(struct rg *rg, struct rg_svc *s, enum rg_state state, uint32_t owner, const char *fmt, ...)
+void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uint32_t owner, const char *fmt, ...)
 	__attribute__((format(printf, 5, 6)));
-void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_state state, enum rg_want want, const char *why);
+void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char *why);
 void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why);
 /* Ends the request that waits on the service, if there is one. */
 void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why);
@@ -399,24 +281,10 @@ void rg_evaluate(struct rg *rg);
 void rg_arm_all(struct rg *rg);
 void rg_arm_dependents(struct rg *rg, const struct rg_svc *s);	/* it has started */
 void rg_failback(struct rg *rg, uint32_t nodeid);
-/* Where it would be placed now and why (may be NULL); why_not tells about the nodes that do not fit. */
-uint32_t rg_choose(struct rg *rg, const struct rg_svc *s, struct clu_buf *why, struct clu_buf *why_not);
-/* All nodes as rg_choose() sees them, with the reasons of those that do not fit; RG_MAX_NODES of them at most. */
-unsigned rg_places(struct rg *rg, const struct rg_svc *s, struct rg_place *ret);
-unsigned rg_fill_places(struct rg *rg, const struct rg_svc *s, struct rg_place *places);	/* as rg_place() takes them */
-enum rg_rating rg_rate(struct rg *rg, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not *why);
-bool rg_depend_met(struct rg *rg, const struct rg_svc *s);
 /* Where a migration may have taken it, it is stopped as well before anything else. true when that was begun. */
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
 /* Next step of a service whose stop (or failed start) has ended well. */
 void rg_svc_next(struct rg *rg, struct rg_svc *s);
-
-/* rg_rank.c */
-struct rg_svc *rg_outranked(struct rg *rg, const struct rg_svc *s);	/* whose node it may take; NULL: nobody's */
-/* The guest of a better rank that will start on that node when its search ends; NULL: none. */
-const struct rg_svc *rg_reserved_for(struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
-bool rg_make_room(struct rg *rg, const struct rg_svc *s);		/* true: a node will be empty for it */
-unsigned rg_next_rank(const struct rg *rg, unsigned after);		/* that a service has; 0: none, or ranks play no part */
 
 /* rg_lack.c */
 struct rg_lack_list {
@@ -425,16 +293,12 @@ struct rg_lack_list {
 };
 /* Missing agents, or failed starts. Free both arrays; false when out of memory. */
 bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret);
-const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid);	/* NULL: that node has all its agents */
-bool rg_lacked_everywhere(const struct rg *rg, const struct rg_svc *s);	/* no member can run it for want of agents */
-bool rg_lack_bars(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);	/* it is no candidate for that reason */
 bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s);	/* here, where an agent is missing */
 const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s);	/* of a started service; NULL: none */
 void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid);
 void rg_lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps);	/* here, by reading its tree */
 void rg_lacks_trim(struct rg *rg);		/* to what the group's protocol version has */
 void rg_lacks_resend(struct rg *rg, bool were_known);
-const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid);	/* NULL: its last start there did not fail */
 void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* "": it did not */
 void rg_look_again(struct rg *rg);
 uint64_t rg_look_deadline(const struct rg *rg);
@@ -484,7 +348,7 @@ void rg_ask_fence_due(struct rg *rg);
 void rg_say_alive(struct rg *rg);
 uint64_t rg_alive_deadline(const struct rg *rg);
 void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage *m);
-bool rg_hangs(const struct rg_node *n);
+bool rg_hangs(const struct rg *rg, const struct rg_node *n);
 /* rg_quorum.c */
 void rg_on_quorum(struct rg *rg, const struct clu_quorum *q);
 void rg_check_quorum_waits(struct rg *rg);	/* has corosync's word of quorum caught up with the losses that are known? */
@@ -505,16 +369,11 @@ bool rg_migrates_unasked(const struct rg_svc *s);
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* false: it must be stopped for that */
 bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m);	/* false: an operator had asked for it */
 /* rg_drain.c */
-bool rg_is_drained(const struct rg *rg, uint32_t nodeid);
 int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why);	/* enum rg_code */
 void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m);	/* what a member's disk says */
 void rg_drain_resend(struct rg *rg, bool clear);		/* the last member that knows no drains has left */
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s);	/* away from its drained node; true when that was begun */
-/* Its node is drained, and no other one can run it (why_not). */
-bool rg_drain_holds(struct rg *rg, const struct rg_svc *s, struct clu_buf *why_not);
 /* rg_shutdown.c */
-/* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
-bool rg_is_left_alone(const struct rg_svc *s);
 bool rg_nothing_here(struct rg *rg);		/* all is stopped that has to be before this daemon ends */
 void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 void rg_say_leaving(struct rg *rg);

@@ -6,22 +6,6 @@
 #include "rg_priv.h"
 
 /* The first version that has it. What these tables do not list is in no version, so a forgotten row shows at once. */
-static const uint32_t feature_since[RG_NFEATURES] = {
-	[RG_F_HEARTBEAT] = 2,
-	[RG_F_LACKS] = 2,
-	[RG_F_RM_DISABLED] = 2,
-	[RG_F_DOMAIN_EVICTS] = 2,
-	[RG_F_RECOVERY_NAMES] = 2,
-	[RG_F_RANKS] = 2,
-	[RG_F_DRAIN] = 2,
-	[RG_F_AUTO_MIGRATE] = 2,
-	[RG_F_ADOPT_NEW_GUEST] = 2,
-	[RG_F_FROZEN_RECOVERING] = 2,
-	[RG_F_RUN_INCOMPLETE] = 3,
-	[RG_F_GUEST_SEARCH] = 3,
-	[RG_F_DECISIONS] = 3,
-};
-
 static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_CONF] = 1,
 	[RG_M_READY] = 1,
@@ -57,11 +41,6 @@ static bool reached(uint32_t version, uint32_t since)
 	return since && version >= since;
 }
 
-bool rg_has(const struct rg *rg, enum rg_feature f)
-{
-	return reached(rg->group_version, feature_since[f]);
-}
-
 static bool has_field(uint32_t version, uint32_t number)
 {
 	for (unsigned i = 0; i < sizeof(field_since) / sizeof(field_since[0]); i++)
@@ -91,7 +70,7 @@ static void clear_field(Hawser__RgMessage *m, const ProtobufCFieldDescriptor *f)
 bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 {
 	const ProtobufCMessageDescriptor *d = &hawser__rg_message__descriptor;
-	uint32_t version = rg->group_version ? rg->group_version : RG_PROTO_MIN;
+	uint32_t version = rg->cluster.group_version ? rg->cluster.group_version : RG_PROTO_MIN;
 
 	for (unsigned i = 0; i < d->n_fields; i++)
 		if (!has_field(version, d->fields[i].id))
@@ -101,27 +80,27 @@ bool rg_proto_filter(const struct rg *rg, Hawser__RgMessage *m)
 
 void rg_proto_view(struct rg *rg, uint32_t version)
 {
-	uint32_t was = rg->group_version;
+	uint32_t was = rg->cluster.group_version;
 
-	rg->group_version = version;
+	rg->cluster.group_version = version;
 	/* With every view: the state may just have come from a snapshot. */
 	rg_lacks_trim(rg);
 	rg_search_trim(rg);
 	rg_decisions_trim(rg);
 	if (!was || version <= was)
 		return;
-	rg_lacks_resend(rg, reached(was, feature_since[RG_F_LACKS]));
+	rg_lacks_resend(rg, reached(was, rg_feature_since(RG_F_LACKS)));
 	/* Members of version 2 keep their set in any case, so the others may clear theirs only when none is left. */
-	if (!reached(was, feature_since[RG_F_DRAIN]))
-		rg_drain_resend(rg, version > feature_since[RG_F_DRAIN]);
+	if (!reached(was, rg_feature_since(RG_F_DRAIN)))
+		rg_drain_resend(rg, version > rg_feature_since(RG_F_DRAIN));
 }
 
 void rg_proto_save(const struct rg *rg, Hawser__RgSnapshot *snap)
 {
-	snap->protocol = rg->group_version;
+	snap->protocol = rg->cluster.group_version;
 }
 
 void rg_proto_load(struct rg *rg, const Hawser__RgSnapshot *snap)
 {
-	rg->group_version = snap->protocol ? snap->protocol : RG_PROTO_MIN;
+	rg->cluster.group_version = snap->protocol ? snap->protocol : RG_PROTO_MIN;
 }

@@ -39,9 +39,9 @@ void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
 	} else if (!was && rg->local_quorate) {
 		clu_out_note(rg->out, CLU_NOTICE, "rg.quorum", "cluster", "inquorate", "quorate", "quorum gained", NULL);
 		/* Whoever brought it may be one of the lost ones, with its rgmanager still on its way. */
-		for (unsigned i = 0; i < rg->n_nodes; i++)
-			if (rg->nodes[i].lost && rg->nodes[i].lost_how != CLU_LEFT_PROCESS)
-				rg->nodes[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+		for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+			if (rg->cluster.nodes[i].lost && rg->cluster.nodes[i].lost_how != CLU_LEFT_PROCESS)
+				rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	}
 }
 
@@ -49,11 +49,11 @@ void rg_say_quorum(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	const struct rg_node *me = rg_node_find(rg, rg->self);
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
 	if (!rg->admitted || !rg->quorum_known || (!rg->local_quorate && !(me && me->confirmed)))
 		return;
-	if (rg->said_quorum_view == rg->view_no + 1 && rg->said_quorate == rg->local_quorate)
+	if (rg->said_quorum_view == rg->cluster.view_no + 1 && rg->said_quorate == rg->local_quorate)
 		return;
 	if (rg->local_quorate && rg->quorum_waits.n)
 		return;
@@ -63,10 +63,10 @@ void rg_say_quorum(struct rg *rg)
 	 */
 	if (!rg->local_quorate && !rg->said_quorum_view)
 		return;
-	rg->said_quorum_view = rg->view_no + 1;
+	rg->said_quorum_view = rg->cluster.view_no + 1;
 	rg->said_quorate = rg->local_quorate;
 	m.kind = RG_M_QUORUM;
-	m.number = rg->view_no;
+	m.number = rg->cluster.view_no;
 	m.quorate = rg->local_quorate;
 	rg_send(rg, &m);
 }
@@ -74,24 +74,24 @@ void rg_say_quorum(struct rg *rg)
 /* COMPAT: without RG_F_DECISIONS there is no record, and a disabled service starts again after a loss of quorum. */
 static void quorum_regained(struct rg *rg)
 {
-	rg->quorate = true;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->state == RG_DISABLED && !rg->svcs[i]->gone && !(rg->svcs[i]->flags & RG_FLAG_FROZEN) &&
-			!rg->svcs[i]->decision.disabled.on)
-			rg_svc_fresh(rg, rg->svcs[i], "quorum regained");
+	rg->cluster.quorate = true;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->state == RG_DISABLED && !rg->cluster.svcs[i]->gone && !(rg->cluster.svcs[i]->flags & RG_FLAG_FROZEN) &&
+			!rg->cluster.svcs[i]->decision.disabled.on)
+			rg_svc_fresh(rg, rg->cluster.svcs[i], "quorum regained");
 	rg_arm_all(rg);
 }
 
 static void quorum_lost(struct rg *rg)
 {
-	rg->quorate = false;
-	rg->go = false;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
-		struct rg_node *n = rg_node_find(rg, s->owner);
+	rg->cluster.quorate = false;
+	rg->cluster.go = false;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_node *n = rg_node_find(&rg->cluster, s->owner);
 
 		if (rg_state_active(s->state) && n && n->present)
-			rg_svc_stop(rg, s, RG_STOPPING, RG_W_FRESH, "quorum dissolved");
+			rg_svc_stop(rg, s, RG_W_FRESH, "quorum dissolved");
 		rg_svc_answer(rg, s, RG_EQUORUM, "quorum dissolved");
 	}
 }
@@ -100,16 +100,16 @@ void rg_count_quorum(struct rg *rg)
 {
 	bool yes = false, no = false, open = false;
 
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		const struct rg_node *n = &rg->nodes[i];
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
 
 		yes = yes || (n->present && n->quorum == 2);
 		no = no || (n->present && n->quorum == 1);
 		open = open || (n->present && n->confirmed && !n->quorum);
 	}
-	if (no && !yes && !open && rg->quorate)
+	if (no && !yes && !open && rg->cluster.quorate)
 		quorum_lost(rg);
-	else if (yes && !rg->quorate)
+	else if (yes && !rg->cluster.quorate)
 		quorum_regained(rg);
 }
 
@@ -117,12 +117,12 @@ void rg_count_quorum(struct rg *rg)
 static void node_lost_quorum(struct rg *rg, struct rg_node *n)
 {
 	n->ready = false;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (s->owner != n->nodeid || !rg_state_active(s->state))
 			continue;
-		rg_svc_stop(rg, s, RG_STOPPING, s->flags & RG_FLAG_FROZEN ? RG_W_FRESH : RG_W_RELOCATE, "its node has lost quorum");
+		rg_svc_stop(rg, s, s->flags & RG_FLAG_FROZEN ? RG_W_FRESH : RG_W_RELOCATE, "its node has lost quorum");
 		rg_svc_answer(rg, s, RG_EQUORUM, "its node has lost quorum");
 	}
 }
@@ -133,7 +133,7 @@ void rg_apply_quorum(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *
 	 * A node that has just come may hear of its new quorum later than of its new
 	 * group; it has nothing to lose, and its "no" says nothing about the others.
 	 */
-	if (m->quorate ? m->number != rg->view_no : !n->confirmed) {
+	if (m->quorate ? m->number != rg->cluster.view_no : !n->confirmed) {
 		rg->stats.ignored++;
 		return;
 	}

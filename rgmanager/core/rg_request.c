@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 #define MAX_USER 32
@@ -65,7 +64,7 @@ static void answer(struct rg *rg, uint64_t client, int code, const char *why)
 static void answer_ticket(struct rg *rg, struct rg_ticket *t)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
-	const struct rg_svc *s = rg_svc_find(rg, t->svc);
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, t->svc);
 	struct clu_buf slow = CLU_BUF_INIT;
 
 	a.ticket = t->ticket;
@@ -79,8 +78,7 @@ static void answer_ticket(struct rg *rg, struct rg_ticket *t)
 		a.why = slow.data;
 	clu_out_reply_pb(rg->out, t->client, 0, &a.base);
 	clu_buf_free(&slow);
-	if (!CLU_PLANTED(RGM_TWO_ANSWERS))
-		t->client = 0;
+	t->client = 0;
 	t->wait_until_ms = 0;
 }
 
@@ -148,7 +146,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	m.kind = RG_M_OP;
 	m.code = verb;
 	m.svc = q->svc;
-	m.nodeid = q->target ? q->target : *q->node && rg->rm ? clu_conf_node_id(rg->rm->conf, q->node) : 0;
+	m.nodeid = q->target ? q->target : *q->node && rg->cluster.rm ? clu_conf_node_id(rg->cluster.rm->conf, q->node) : 0;
 	m.by_domain = q->by_domain;
 	if (*q->user && is_one_line(q->user, MAX_USER))
 		snprintf(who, sizeof(who), "%s on %.56s", q->user, rg_node_name(rg, rg->self));
@@ -161,7 +159,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 		return;
 	}
 	if (*q->node && !m.nodeid) {
-		answer(rg, client, RG_ENODE, rg->rm ? "cluster.conf has no node of this name; clustat lists them" :
+		answer(rg, client, RG_ENODE, rg->cluster.rm ? "cluster.conf has no node of this name; clustat lists them" :
 			"this node has not got cluster.conf from the cluster yet");
 		return;
 	}
@@ -183,7 +181,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	rg_send(rg, &m);
 	a.ticket = t->ticket;
 	a.state = (char *)"asked";
-	a.keeps_reasons = rg_has(rg, RG_F_DECISIONS);
+	a.keeps_reasons = rg_has(&rg->cluster, RG_F_DECISIONS);
 	clu_out_reply_pb(rg->out, client, 0, &a.base);
 }
 
@@ -260,28 +258,28 @@ static void hold(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__R
 
 static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
 {
-	if (!rg->quorate) {
+	if (!rg->cluster.quorate) {
 		*why = "there is no quorum";
 		return RG_EQUORUM;
 	}
-	if (rg->locked) {
+	if (rg->cluster.locked) {
 		*why = "services are locked (clusvcadm -u unlocks them)";
 		return RG_EAGAIN;
 	}
-	if (rg_switched_off(rg)) {
+	if (rg_switched_off(&rg->cluster)) {
 		*why = "cluster.conf says <rm disabled=\"1\">, so no service runs; remove the attribute first";
 		return RG_EAGAIN;
 	}
-	if (rg_any_lost(rg)) {
+	if (rg_any_lost(&rg->cluster)) {
 		*why = "a lost node is not known to be fenced (clustat tells which)";
 		return RG_EFENCE;
 	}
-	if (!rg_may_start(rg) || s->init_wait.n) {
+	if (!rg_may_start(&rg->cluster) || s->init_wait.n) {
 		*why = s->init_wait.n ? "the service is new in cluster.conf, and not every node has stopped it once yet" :
 			"members are just changing";
 		return RG_EAGAIN;
 	}
-	if (!rg_depend_met(rg, s)) {
+	if (!rg_depend_met(&rg->cluster, s)) {
 		*why = "the service that it depends on is not started";
 		return RG_EDEPEND;
 	}
@@ -323,12 +321,12 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	}
 	s->tried.n = 0;
 	s->home = 0;
-	if (target && rg_rate(rg, s, target, &fit) == RG_ILLEGAL && (fit != RG_DRAINED || m->nodeid)) {
+	if (target && rg_rate(&rg->cluster, s, target, &fit) == RG_ILLEGAL && (fit != RG_DRAINED || m->nodeid)) {
 		done(rg, from, m, fit == RG_NOT_MEMBER || fit == RG_LEAVING || fit == RG_DRAINED ? RG_ENODE : RG_EFAIL, 0,
 			node_fault(rg, s, target, fit, text));
 		return;
 	}
-	if ((!target || fit != RG_FITS) && !rg_choose(rg, s, NULL, &why_not) && !rg_outranked(rg, s)) {
+	if ((!target || fit != RG_FITS) && !rg_choose(&rg->cluster, s, NULL, &why_not) && !rg_outranked(&rg->cluster, s)) {
 		done(rg, from, m, fit == RG_NOT_EMPTY || fit == RG_TAKEN ? RG_EEXCL : RG_EDOMAIN, 0, clu_buf_text(&why_not));
 		clu_buf_free(&why_not);
 		return;
@@ -339,7 +337,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	s->want = RG_W_RECOVER;
 	s->target = target;
 	if (s->state == RG_DISABLED)
-		rg_svc_set(rg, s, RG_STOPPED, 0, "enabled by an operator");
+		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
 	s->armed = true;
 }
 
@@ -348,7 +346,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	bool disable = m->code == RG_V_DISABLE;
 	enum rg_want want = disable ? RG_W_DISABLED : RG_W_STOPPED;
 	const char *why = disable ? "disabled by an operator" : "stopped by an operator";
-	const struct rg_node *last = rg_node_find(rg, s->last_owner);
+	const struct rg_node *last = rg_node_find(&rg->cluster, s->last_owner);
 	uint32_t where = last && last->present ? s->last_owner : from;
 
 	if (disable)
@@ -357,7 +355,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		done(rg, from, m, RG_EABORT, 0, "its stop failed; only disable is accepted");
 	} else if (rg_state_active(s->state)) {
 		hold(rg, s, from, m);
-		rg_svc_stop(rg, s, RG_STOPPING, want, why);
+		rg_svc_stop(rg, s, want, why);
 	} else if (s->state == RG_RECOVERING && s->moving) {
 		hold(rg, s, from, m);
 		s->want = want;
@@ -365,7 +363,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		hold(rg, s, from, m);
 		s->armed = false;
 		s->want = want;
-		rg_svc_set(rg, s, disable ? RG_DISABLED : RG_STOPPED, 0, "%s", why);
+		rg_svc_apply(rg, s, disable ? RG_E_DISABLE : RG_E_HOLD, 0, "%s", why);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
 	} else if (!disable) {
 		done(rg, from, m, RG_ESUCCESS, 0, "");
@@ -375,7 +373,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		s->want = want;
 		s->target = 0;
 		s->tried.n = 0;
-		rg_svc_set(rg, s, RG_STOPPING, where, "%s", why);
+		rg_svc_apply(rg, s, RG_E_STOP_AGAIN, where, "%s", why);
 		s->home = 0;
 		s->lenient = true;
 	}
@@ -383,7 +381,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 
 static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char text[RG_WHY_MAX], const char **why)
 {
-	const struct rg_node *n = rg_node_find(rg, target);
+	const struct rg_node *n = rg_node_find(&rg->cluster, target);
 	enum rg_why_not fit;
 	enum rg_rating rating;
 
@@ -392,7 +390,7 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char t
 		return RG_ENODE;
 	}
 	s->tried.n = 0;
-	rating = rg_rate(rg, s, target, &fit);
+	rating = rg_rate(&rg->cluster, s, target, &fit);
 	*why = node_fault(rg, s, target, fit, text);
 	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN)
 		return RG_EDEPEND;
@@ -403,7 +401,7 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char t
 static int stays_or_ends(struct rg *rg, const struct rg_svc *s, const char **why)
 {
 	struct clu_buf why_not = CLU_BUF_INIT;
-	bool holds = rg_drain_holds(rg, s, &why_not);
+	bool holds = rg_drain_holds(&rg->cluster, s, &why_not);
 
 	clu_buf_free(&why_not);
 	if (holds)
@@ -450,7 +448,7 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		return;
 	}
 	hold(rg, s, from, m);
-	rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "relocated by an operator");
+	rg_svc_stop(rg, s, RG_W_RELOCATE, "relocated by an operator");
 	s->target = target;
 	if (target != s->owner) {
 		s->home = s->owner;
@@ -474,7 +472,7 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 		done(rg, from, m, code, s->owner, why);
 	} else {
 		hold(rg, s, from, m);
-		rg_svc_stop(rg, s, RG_STOPPING, RG_W_RESTART, "restarted by an operator");
+		rg_svc_stop(rg, s, RG_W_RESTART, "restarted by an operator");
 		s->target = s->owner;
 	}
 }
@@ -482,7 +480,7 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
 	bool freeze = m->code == RG_V_FREEZE;
-	const struct rg_node *owner = rg_node_find(rg, s->owner);
+	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 
 	if (!freeze && rg_is_left_alone(s) && owner && (owner->leaving || owner->left_behind)) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "the rgmanager of its node has ended, or is about to, and leaves it running: "
@@ -491,7 +489,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	}
 	/* A frozen one that does not run any more waits for this. */
 	if (s->state != RG_STOPPED && s->state != RG_STARTED && s->state != RG_DISABLED &&
-		(freeze || s->state != RG_RECOVERING || !rg_has(rg, RG_F_FROZEN_RECOVERING))) {
+		(freeze || s->state != RG_RECOVERING || !rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING))) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
@@ -499,8 +497,8 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	rg_decide(rg, s, &s->decision.frozen, freeze, m);
 	if (!freeze) {
 		/* What its owner said of it meanwhile counted for nothing. */
-		s->local.failed_txn = 0;
-		s->local.fresh_tree = s->local.fresh_tree || s->local.next;
+		s->local->failed_txn = 0;
+		s->local->fresh_tree = s->local->fresh_tree || s->local->next;
 	}
 	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, freeze ? "" : "frozen", freeze ? "frozen" : "",
 		"asked for by an operator", NULL);
@@ -522,7 +520,7 @@ static void op_migrate(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 		return;
 	}
 	hold(rg, s, from, m);
-	rg_svc_set(rg, s, RG_STARTED, s->owner, "migration asked for by an operator");
+	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "migration asked for by an operator");
 	s->target = s->moving = m->nodeid;
 }
 
@@ -534,20 +532,20 @@ static void op_convalesce(struct rg *rg, struct rg_svc *s, uint32_t from, const 
 		done(rg, from, m, RG_ERUN, s->owner, "nothing of it is switched off");
 	} else {
 		hold(rg, s, from, m);
-		rg_svc_set(rg, s, RG_STARTED, s->owner, "convalescence asked for by an operator");
+		rg_svc_apply(rg, s, RG_E_TASK, s->owner, "convalescence asked for by an operator");
 	}
 }
 
 void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 {
-	struct rg_svc *s = rg_svc_find(rg, m->svc);
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
 	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
 	const char *why = "";
 	int code;
 
 	if (verb == RG_V_LOCK || verb == RG_V_UNLOCK) {
-		rg->locked = verb == RG_V_LOCK;
-		clu_out_note(rg->out, CLU_NOTICE, "rg.locked", "services", "", rg->locked ? "locked" : "unlocked",
+		rg->cluster.locked = verb == RG_V_LOCK;
+		clu_out_note(rg->out, CLU_NOTICE, "rg.locked", "services", "", rg->cluster.locked ? "locked" : "unlocked",
 			"asked for by an operator", NULL);
 		done(rg, from, m, RG_ESUCCESS, 0, "");
 		return;
@@ -558,7 +556,7 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		return;
 	}
 	/* One that was removed while it failed to stop is known until an operator has looked at it. */
-	if (!s || (s->gone ? s->state != RG_FAILED || verb != RG_V_DISABLE : !rg_rm_policy(rg->rm, s->name))) {
+	if (!s || (s->gone ? s->state != RG_FAILED || verb != RG_V_DISABLE : !rg_rm_policy(rg->cluster.rm, s->name))) {
 		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");
 		return;
 	}

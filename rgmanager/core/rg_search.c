@@ -7,7 +7,7 @@
  *     found after an operator's stop             it is stopped there too
  *     a member cannot tell                       a start waits, and the member checks again
  *
- * A search belongs to one transition: rg_svc_set() cancels it.
+ * A search belongs to one transition: rg_svc_apply() cancels it.
  */
 #include <stdio.h>
 #include <string.h>
@@ -18,7 +18,7 @@
 
 static bool applies(const struct rg *rg, const struct rg_svc *s)
 {
-	return s->policy && s->policy->has_guest && rg_has(rg, RG_F_GUEST_SEARCH) && !rg->dry_run;
+	return s->policy && s->policy->has_guest && rg_has(&rg->cluster, RG_F_GUEST_SEARCH) && !rg->dry_run;
 }
 
 static bool can_answer(const struct rg_node *n)
@@ -35,14 +35,14 @@ static bool follows_stop(const struct rg_svc *s)
 static bool begin(struct rg *rg, struct rg_svc *s)
 {
 	s->search_wait.n = 0;
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		uint32_t id = rg->nodes[i].nodeid;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		uint32_t id = rg->cluster.nodes[i].nodeid;
 
-		if (can_answer(&rg->nodes[i]) && !(follows_stop(s) && (id == s->owner || rg_ids_has(&s->tried, id))))
+		if (can_answer(&rg->cluster.nodes[i]) && !(follows_stop(s) && (id == s->owner || rg_ids_has(&s->tried, id))))
 			rg_ids_add(&s->search_wait, id);
 	}
-	s->search = s->search_wait.n ? ++rg->searches : 0;
-	s->local.search_fault[0] = '\0';
+	s->search = s->search_wait.n ? ++rg->cluster.searches : 0;
+	s->local->search_fault[0] = '\0';
 	return s->search != 0;
 }
 
@@ -56,7 +56,7 @@ bool rg_search_before_start(struct rg *rg, struct rg_svc *s)
 bool rg_search_after_stop(struct rg *rg, struct rg_svc *s)
 {
 	return applies(rg, s) && (s->want == RG_W_STOPPED || s->want == RG_W_DISABLED) &&
-	       rg_takes_part(rg_node_find(rg, s->owner)) && begin(rg, s);
+	       rg_takes_part(rg_node_find(&rg->cluster, s->owner)) && begin(rg, s);
 }
 
 void rg_search_advance(struct rg *rg, struct rg_svc *s)
@@ -64,7 +64,7 @@ void rg_search_advance(struct rg *rg, struct rg_svc *s)
 	if (!s->search)
 		return;
 	for (unsigned i = s->search_wait.n; i--;)
-		if (!can_answer(rg_node_find(rg, s->search_wait.id[i])))
+		if (!can_answer(rg_node_find(&rg->cluster, s->search_wait.id[i])))
 			rg_ids_del(&s->search_wait, s->search_wait.id[i]);
 	if (!s->search_wait.n && follows_stop(s))
 		rg_svc_next(rg, s);
@@ -72,18 +72,18 @@ void rg_search_advance(struct rg *rg, struct rg_svc *s)
 
 void rg_search_trim(struct rg *rg)
 {
-	if (rg_has(rg, RG_F_GUEST_SEARCH))
+	if (rg_has(&rg->cluster, RG_F_GUEST_SEARCH))
 		return;
-	rg->searches = 0;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	rg->cluster.searches = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		/* An older member waits for the result of the stop: its owner repeats it. */
 		if (s->search && follows_stop(s))
-			s->local.done_txn = 0;
-		if (s->local.op.kind == RG_OP_SEARCH)
-			s->local.op.txn = 0;
-		s->search = s->local.search_done = 0;
+			s->local->done_txn = 0;
+		if (s->local->op.kind == RG_OP_SEARCH)
+			s->local->op.txn = 0;
+		s->search = s->local->search_done = 0;
 		s->search_wait.n = 0;
 	}
 }
@@ -93,13 +93,12 @@ static void adopt(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 	bool as_asked = !s->req_asked || s->req_asked == n->nodeid;
 
 	s->armed = false;
-	s->target = s->home = 0;
-	s->tried.n = 0;
-	rg_svc_set(rg, s, RG_STARTED, n->nodeid, "it was found running on %s", rg_node_name(rg, n->nodeid));
+	rg_svc_clear_route(s);
+	rg_svc_apply(rg, s, RG_E_FOUND, n->nodeid, "it was found running on %s", rg_node_name(rg, n->nodeid));
 	rg_svc_answer(rg, s, as_asked ? RG_ESUCCESS : RG_ERELO, s->why);
 	rg_arm_dependents(rg, s);
 	if (n->leaving)
-		rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "its node shuts rgmanager down");
+		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 }
 
 static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
@@ -109,13 +108,13 @@ static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 
 	if (s->state == RG_STOPPING) {
 		rg_ids_add(&s->tried, s->owner);
-		rg_svc_set(rg, s, RG_STOPPING, n->nodeid, "it was found running on %s", node);
+		rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, n->nodeid, "it was found running on %s", node);
 	} else if (is_guest) {
 		adopt(rg, s, n);
 	} else {
 		/* The other resources of the service are not there, and the guest must not be ended for that. */
 		s->armed = false;
-		rg_svc_set(rg, s, RG_FAILED, 0, "its guest runs on %s, without the rest of the service", node);
+		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its guest runs on %s, without the rest of the service", node);
 		s->last_owner = n->nodeid;
 		rg_ids_add(&s->left_at, n->nodeid);
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
@@ -125,12 +124,12 @@ static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 /* A node that may not run the guest may well have no working hypervisor. */
 static bool must_know(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 {
-	return !follows_stop(s) && !rg_is_drained(rg, nodeid) && !rg_domain_forbids(rg->rm, s->policy, nodeid);
+	return !follows_stop(s) && !rg_is_drained(&rg->cluster, nodeid) && !rg_domain_forbids(rg->cluster.rm, s->policy, nodeid);
 }
 
 void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
-	struct rg_svc *s = rg_svc_find(rg, m->svc);
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
 
 	if (!s || !s->policy || !s->search || s->search != m->number || !rg_ids_has(&s->search_wait, n->nodeid)) {
 		if (s && m->code == RG_SEARCH_FOUND && s->state == RG_STARTED && s->owner != n->nodeid)
@@ -141,9 +140,9 @@ void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMes
 	} else if (m->code == RG_SEARCH_FOUND) {
 		found(rg, s, n);
 	} else if (m->code == RG_SEARCH_UNKNOWN && must_know(rg, s, n->nodeid)) {
-		snprintf(s->local.search_fault, sizeof(s->local.search_fault), "%s cannot tell whether the guest runs there: %s",
+		snprintf(s->local->search_fault, sizeof(s->local->search_fault), "%s cannot tell whether the guest runs there: %s",
 			rg_node_name(rg, n->nodeid), m->why);
-		rg_svc_answer(rg, s, RG_EAGAIN, s->local.search_fault);
+		rg_svc_answer(rg, s, RG_EAGAIN, s->local->search_fault);
 	} else {
 		rg_ids_del(&s->search_wait, n->nodeid);
 	}
@@ -154,8 +153,8 @@ bool rg_search_waits(const struct rg *rg, const struct rg_svc *s, struct clu_buf
 	if (!s->search_wait.n)
 		return false;
 	clu_buf_printf(wait, "%s to check that the guest does not run there", rg_node_name(rg, s->search_wait.id[0]));
-	if (*s->local.search_fault)
-		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local.search_fault);
+	if (*s->local->search_fault)
+		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local->search_fault);
 	return true;
 }
 
@@ -165,12 +164,12 @@ uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s)
 {
 	if (!s->search || !rg_ids_has(&s->search_wait, rg->self))
 		return CLU_NEVER;
-	return s->local.search_done == s->search ? s->local.search_again_ms : 0;
+	return s->local->search_done == s->search ? s->local->search_again_ms : 0;
 }
 
 void rg_search_plan(struct rg_svc *s)
 {
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 		if (!strcmp(i->meta->type, "vm"))
@@ -180,7 +179,7 @@ void rg_search_plan(struct rg_svc *s)
 void rg_search_end(struct rg *rg, struct rg_svc *s)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	struct rg_local *l = &s->local;
+	struct rg_local *l = s->local;
 
 	if (l->op.abort || !l->op.txn)
 		return;

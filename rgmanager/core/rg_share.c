@@ -13,7 +13,7 @@
  */
 static bool holds(const struct rg_svc *s, const struct rg_inst *i)
 {
-	const struct rg_op *op = &s->local.op;
+	const struct rg_op *op = &s->local->op;
 
 	if (op->kind && op->child && op->at < op->plan.n && op->plan.steps[op->at].inst == i) {
 		if (op->plan.steps[op->at].kind == RG_STEP_STOP)
@@ -47,19 +47,20 @@ unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
 {
 	unsigned n = 0;
 
-	for (unsigned k = 0; k < rg->n_svcs; k++)
-		for (struct rg_inst *o = rg->svcs[k]->local.tree; o; o = rg_inst_walk(rg->svcs[k]->local.tree, o))
-			if (o != i && same_resource(o, i) && holds(rg->svcs[k], o))
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++)
+		for (struct rg_inst *o = rg->cluster.svcs[k]->local->tree; o;
+			o = rg_inst_walk(rg->cluster.svcs[k]->local->tree, o))
+			if (o != i && same_resource(o, i) && holds(rg->cluster.svcs[k], o))
 				n++;
 	return n;
 }
 
 const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
-	for (unsigned k = 0; k < rg->n_svcs && i->mountpoint; k++) {
-		const struct rg_svc *s = rg->svcs[k];
+	for (unsigned k = 0; k < rg->cluster.n_svcs && i->mountpoint; k++) {
+		const struct rg_svc *s = rg->cluster.svcs[k];
 
-		for (struct rg_inst *o = s->local.tree; o && s != own && s->local.active; o = rg_inst_walk(s->local.tree, o))
+		for (struct rg_inst *o = s->local->tree; o && s != own && s->local->active; o = rg_inst_walk(s->local->tree, o))
 			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) && holds(s, o))
 				return s;
 	}

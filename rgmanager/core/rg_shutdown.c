@@ -2,19 +2,13 @@
 /* An rgmanager that ends in order: what it stops, what it leaves running, and who has to know that first. */
 #include <stdio.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
-
-bool rg_is_left_alone(const struct rg_svc *s)
-{
-	return s->flags & RG_FLAG_FROZEN && s->state == RG_STARTED;
-}
 
 /* Is there a member that stays, and will know where frozen services run? */
 static bool anyone_stays(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].present && !rg->nodes[i].leaving)
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && !rg->cluster.nodes[i].leaving)
 			return true;
 	return false;
 }
@@ -26,17 +20,17 @@ static bool anyone_stays(const struct rg *rg)
  */
 static void nobody_stays(struct rg *rg, const struct rg_node *last)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
-		const struct rg_node *owner = rg_node_find(rg, s->owner);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 
 		if (rg_is_left_alone(s) && owner && owner->present)
-			rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "it is frozen, but no rgmanager is left that would know where "
+			rg_svc_stop(rg, s, RG_W_RELOCATE, "it is frozen, but no rgmanager is left that would know where "
 				"it runs");
 	}
-	for (unsigned i = 0; i < rg->n_nodes && last->nodeid == rg->self; i++)
-		if (rg->nodes[i].left_behind)
-			rg_note_node(rg, CLU_WARNING, "rg.forgotten", rg->nodes[i].nodeid, "", "", "frozen services run on there, and with "
+	for (unsigned i = 0; i < rg->cluster.n_nodes && last->nodeid == rg->self; i++)
+		if (rg->cluster.nodes[i].left_behind)
+			rg_note_node(rg, CLU_WARNING, "rg.forgotten", rg->cluster.nodes[i].nodeid, "", "", "frozen services run on there, and with "
 				"this rgmanager the last one ends that knows it: it is written down here, but a cluster that begins anew "
 				"without this node would start them elsewhere; start rgmanager there first");
 }
@@ -44,15 +38,15 @@ static void nobody_stays(struct rg *rg, const struct rg_node *last)
 void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
 	n->leaving = true;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (s->owner == n->nodeid && rg_is_left_alone(s) && m->stops_frozen)
-			rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "it is frozen, but nobody could write down where it runs");
+			rg_svc_stop(rg, s, RG_W_RELOCATE, "it is frozen, but nobody could write down where it runs");
 		if (s->owner != n->nodeid || rg_is_left_alone(s) || s->state == RG_STOPPING || s->state == RG_RECOVERABLE ||
 			!rg_state_active(s->state))
 			continue;
-		rg_svc_stop(rg, s, RG_STOPPING, RG_W_RELOCATE, "its node shuts rgmanager down");
+		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 	}
 	if (!anyone_stays(rg))
 		nobody_stays(rg, n);
@@ -60,10 +54,10 @@ void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 
 bool rg_nothing_here(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->local.op.kind || (s->local.active && !s->local.stop_failed && (!rg_is_left_alone(s) || rg->corosync_gone)))
+		if (s->local->op.kind || (s->local->active && !s->local->stop_failed && (!rg_is_left_alone(s) || rg->corosync_gone)))
 			return false;
 		/* In order, the group has to agree; alone, only what runs here counts. */
 		if (!rg->corosync_gone && s->owner == rg->self && rg_state_active(s->state) && !rg_is_left_alone(s))
@@ -77,7 +71,7 @@ bool rg_nothing_here(struct rg *rg)
 
 static bool is_leftover(const struct rg_svc *s)
 {
-	return s->local.active && s->local.stop_failed && s->state == RG_FAILED;
+	return s->local->active && s->local->stop_failed && s->state == RG_FAILED;
 }
 
 /*
@@ -88,12 +82,12 @@ static bool last_try(struct rg *rg)
 {
 	bool any = false;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->local.last_try || !is_leftover(s))
+		if (s->local->last_try || !is_leftover(s))
 			continue;
-		s->local.last_try = any = true;
+		s->local->last_try = any = true;
 		rg_op_begin(rg, s, RG_OP_STOP, 0);
 		rg_op_run(rg, s);
 	}
@@ -109,18 +103,18 @@ static bool leaves_untold_leftover(const struct rg *rg)
 {
 	bool left = false;
 
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].present && rg->nodes[i].nodeid != rg->self)
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && rg->cluster.nodes[i].nodeid != rg->self)
 			return false;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		left |= is_leftover(rg->svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		left |= is_leftover(rg->cluster.svcs[i]);
 	return left;
 }
 
 static bool leaves_frozen(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg_is_left_alone(rg->svcs[i]) && rg->svcs[i]->owner == rg->self)
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg_is_left_alone(rg->cluster.svcs[i]) && rg->cluster.svcs[i]->owner == rg->self)
 			return true;
 	return false;
 }
@@ -131,8 +125,8 @@ static bool all_have_kept(const struct rg *rg, bool *ret_stays)
 	bool all = true;
 
 	*ret_stays = false;
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		const struct rg_node *n = &rg->nodes[i];
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
 
 		if (!n->present || n->leaving || n->nodeid == rg->self)
 			continue;
@@ -151,7 +145,7 @@ static bool others_know(struct rg *rg)
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	bool stays, all = all_have_kept(rg, &stays);
 
-	if (!rg_left_by(rg, rg->self) || CLU_PLANTED(RGM_LEAVES_UNKEPT))
+	if (!rg_left_by(rg, rg->self))
 		return true;
 	if (!rg->keep_by_ms)
 		rg->keep_by_ms = rg->now_ms + RG_KEEP_MS;
@@ -176,7 +170,7 @@ uint64_t rg_shutdown_deadline(const struct rg *rg)
 void rg_say_leaving(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	struct rg_node *me = rg_node_find(rg, rg->self);
+	struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
 	/* Without corosync this daemon ends in any case, and what it could not stop counts for more: corosync_gone(). */
 	if (!rg->shutdown || rg->exiting || rg->corosync_gone)

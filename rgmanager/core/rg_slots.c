@@ -32,7 +32,7 @@ static enum turn turn_of(const struct rg_op *op)
 /* status_child_max of <rm>: so many checks run at once, however long they take; 0: nothing was said. */
 static unsigned checks_of_conf(const struct rg *rg)
 {
-	const struct clu_node *x = rg->rm ? clu_node_child(clu_conf_root(rg->rm->conf), "rm") : NULL;
+	const struct clu_node *x = rg->cluster.rm ? clu_node_child(clu_conf_root(rg->cluster.rm->conf), "rm") : NULL;
 	const char *v = x ? clu_node_attr(x, "status_child_max") : NULL;
 	long n = v ? strtol(v, NULL, 10) : 0;
 
@@ -45,8 +45,8 @@ void rg_slots_fill(struct rg *rg)
 
 	if (!rg->waits)
 		return;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_op *op = &rg->svcs[i]->local.op;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_op *op = &rg->cluster.svcs[i]->local->op;
 
 		if (!op->kind || !op->child)
 			continue;
@@ -59,8 +59,8 @@ void rg_slots_fill(struct rg *rg)
 		busy[TURN_CHECK] = running;
 	}
 	rg->waits = false;
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		struct rg_op *op = &rg->svcs[i]->local.op;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_op *op = &rg->cluster.svcs[i]->local->op;
 
 		/* A step may end without a program, and the next one then waits. */
 		while (op->kind && op->waits && !rg->error) {
@@ -68,7 +68,7 @@ void rg_slots_fill(struct rg *rg)
 				rg->waits = true;
 				break;
 			}
-			rg_op_turn(rg, rg->svcs[i]);
+			rg_op_turn(rg, rg->cluster.svcs[i]);
 			busy[turn_of(op)] += op->child != 0;
 		}
 	}
@@ -79,8 +79,8 @@ uint64_t rg_slots_deadline(const struct rg *rg)
 {
 	uint64_t t = CLU_NEVER;
 
-	for (unsigned i = 0; i < rg->n_svcs && rg->waits; i++) {
-		const struct rg_op *op = &rg->svcs[i]->local.op;
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->waits; i++) {
+		const struct rg_op *op = &rg->cluster.svcs[i]->local->op;
 		uint64_t at = !op->kind ? 0 : op->waits ? op->again_ms
 				      : op->child       ? op->ran_ms + YOUNG_MS
 							: 0;
@@ -93,7 +93,7 @@ uint64_t rg_slots_deadline(const struct rg *rg)
 
 void rg_slots_no_room(struct rg *rg, struct rg_svc *s, const struct rg_inst *i, const struct clu_child_end *e)
 {
-	struct rg_op *op = &s->local.op;
+	struct rg_op *op = &s->local->op;
 	char why[RG_WHY_MAX];
 
 	op->waits = rg->waits = true;

@@ -8,68 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
-
-static const char *const state_names[] = {
-	"stopped", "starting", "started", "stopping", "failed", "uninitialized", "checking", "recoverable", "recovering",
-	"disabled", "migrating",
-};
-
-const char *rg_state_name(uint32_t state)
-{
-	return state >= RG_STOPPED && state <= RG_MIGRATING ? state_names[state - RG_STOPPED] : "unknown";
-}
-
-#define BIT(state) (1u << ((state) - RG_STOPPED))
-
-/*
- * Legal moves. An operator's word may end any state but `starting` and `stopping` in `disabled` or `stopped`. What is
- * not active anywhere fails when a node that joins says that it could not stop it there. What is known from a disk only
- * (rg_left.c) is started or failed at once, and nothing any more when its node is known to be clean. A guest that a search
- * finds is started at once (rg_search.c).
- */
-static const unsigned legal[] = {
-	[RG_STOPPED - RG_STOPPED] = BIT(RG_STARTING) | BIT(RG_STOPPING) | BIT(RG_DISABLED) | BIT(RG_STOPPED) |
-		BIT(RG_FAILED) | BIT(RG_STARTED),
-	[RG_STARTING - RG_STOPPED] = BIT(RG_STARTED) | BIT(RG_RECOVERABLE) | BIT(RG_STOPPING) | BIT(RG_RECOVERING),
-	[RG_STARTED - RG_STOPPED] = BIT(RG_RECOVERABLE) | BIT(RG_STOPPING) | BIT(RG_RECOVERING) | BIT(RG_STARTED),
-	[RG_STOPPING - RG_STOPPED] = BIT(RG_STOPPED) | BIT(RG_DISABLED) | BIT(RG_FAILED) | BIT(RG_RECOVERING) |
-		BIT(RG_STOPPING),
-	[RG_FAILED - RG_STOPPED] = BIT(RG_STOPPING) | BIT(RG_DISABLED) | BIT(RG_FAILED) | BIT(RG_STOPPED),
-	[RG_RECOVERABLE - RG_STOPPED] = BIT(RG_RECOVERING) | BIT(RG_FAILED) | BIT(RG_STOPPING) | BIT(RG_STOPPED) |
-		BIT(RG_DISABLED) | BIT(RG_STARTED),
-	[RG_RECOVERING - RG_STOPPED] = BIT(RG_STARTING) | BIT(RG_STOPPED) | BIT(RG_DISABLED) | BIT(RG_STOPPING) |
-		BIT(RG_FAILED) | BIT(RG_STARTED),
-	[RG_DISABLED - RG_STOPPED] = BIT(RG_STARTING) | BIT(RG_STOPPED) | BIT(RG_STOPPING) | BIT(RG_DISABLED) |
-		BIT(RG_FAILED) | BIT(RG_STARTED),
-	[RG_MIGRATING - RG_STOPPED] = 0,
-};
-
-bool rg_state_active(enum rg_state s)
-{
-	return s == RG_STARTING || s == RG_STARTED || s == RG_STOPPING || s == RG_RECOVERABLE;
-}
-
-_Static_assert(offsetof(struct rg_svc, name) == 0, "a service is found by the address of its name");
-
-static int by_name(const void *a, const void *b)
-{
-	return strcmp(a, b);
-}
-
-struct rg_svc *rg_svc_find(struct rg *rg, const char *name)
-{
-	void *found = tfind(name, &rg->by_name, by_name);
-
-	return found ? *(struct rg_svc **)found : NULL;
-}
 
 /* ---- what is active where ---- */
 
 static void count(struct rg *rg, const struct rg_svc *s, int by)
 {
-	struct rg_node *n = s->owner && rg_state_active(s->state) ? rg_node_find(rg, s->owner) : NULL;
+	struct rg_node *n = s->owner && rg_state_active(s->state) ? rg_node_find(&rg->cluster, s->owner) : NULL;
 
 	if (!n)
 		return;
@@ -80,20 +25,17 @@ static void count(struct rg *rg, const struct rg_svc *s, int by)
 
 void rg_recount(struct rg *rg)
 {
-	if (rg->counted)
-		return;
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		rg->nodes[i].active = rg->nodes[i].exclusive = 0;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		count(rg, rg->svcs[i], 1);
-	rg->counted = true;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		rg->cluster.nodes[i].active = rg->cluster.nodes[i].exclusive = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		count(rg, rg->cluster.svcs[i], 1);
 }
 
 void rg_policies_renew(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		rg->svcs[i]->policy = rg_rm_policy(rg->rm, rg->svcs[i]->name);
-	rg->counted = false;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg->cluster.svcs[i]->policy = rg_rm_policy(rg->cluster.rm, rg->cluster.svcs[i]->name);
+	rg_recount(rg);
 }
 
 void rg_svc_reset(struct rg_svc *s)
@@ -108,7 +50,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
 	s->armed = s->gone = s->noted = s->lenient = s->ran_complete = false;
-	s->local.n_start_failures = 0;
+	s->n_start_failures = 0;
 	s->search = s->search_wait.n = 0;
 	memset(&s->decision, 0, sizeof(s->decision));
 	s->why[0] = '\0';
@@ -116,38 +58,43 @@ void rg_svc_reset(struct rg_svc *s)
 
 struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
 {
-	struct rg_svc *s = calloc(1, sizeof(*s));
-	struct rg_svc **list = rg->svcs;
+	struct {
+		struct rg_svc replicated;
+		struct rg_local local;
+	} *both = calloc(1, sizeof(*both));
+	struct rg_svc *s = both ? &both->replicated : NULL;
+	struct rg_svc **list = rg->cluster.svcs;
 
-	if (rg->n_svcs == rg->room_svcs) {
-		list = realloc(rg->svcs, (rg->n_svcs * 2 + 16) * sizeof(*list));
+	if (rg->cluster.n_svcs == rg->cluster.room_svcs) {
+		list = realloc(rg->cluster.svcs, (rg->cluster.n_svcs * 2 + 16) * sizeof(*list));
 		if (list) {
-			rg->svcs = list;
-			rg->room_svcs = rg->n_svcs * 2 + 16;
+			rg->cluster.svcs = list;
+			rg->cluster.room_svcs = rg->cluster.n_svcs * 2 + 16;
 		}
 	}
 	if (s)
 		snprintf(s->name, sizeof(s->name), "%s", name);
-	if (!s || !list || !tsearch(s->name, &rg->by_name, by_name)) {
+	if (!s || !list || !tsearch(s->name, &rg->cluster.by_name, rg_svc_compare)) {
 		free(s);
 		rg->error = -ENOMEM;
 		return NULL;
 	}
+	s->local = &both->local;
 	rg_svc_reset(s);
-	s->policy = rg_rm_policy(rg->rm, name);
-	rg->svcs[rg->n_svcs++] = s;
+	s->policy = rg_rm_policy(rg->cluster.rm, name);
+	rg->cluster.svcs[rg->cluster.n_svcs++] = s;
 	return s;
 }
 
 bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to)
 {
-	for (unsigned i = to; i < rg->n_svcs; i++) {
-		struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = to; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (strcmp(s->name, name) != 0)
 			continue;
-		memmove(&rg->svcs[to + 1], &rg->svcs[to], (i - to) * sizeof(rg->svcs[0]));
-		rg->svcs[to] = s;
+		memmove(&rg->cluster.svcs[to + 1], &rg->cluster.svcs[to], (i - to) * sizeof(rg->cluster.svcs[0]));
+		rg->cluster.svcs[to] = s;
 		return true;
 	}
 	return false;
@@ -155,33 +102,28 @@ bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to)
 
 void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i] == s) {
-			memmove(&rg->svcs[i], &rg->svcs[i + 1], (rg->n_svcs - i - 1) * sizeof(rg->svcs[0]));
-			rg->n_svcs--;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i] == s) {
+			memmove(&rg->cluster.svcs[i], &rg->cluster.svcs[i + 1], (rg->cluster.n_svcs - i - 1) * sizeof(rg->cluster.svcs[0]));
+			rg->cluster.n_svcs--;
 			break;
 		}
-	(void)tdelete(s->name, &rg->by_name, by_name);
-	rg->counted = false;
-	rg_plan_free(&s->local.op.plan);
-	rg_tree_free(s->local.tree);
-	rg_tree_free(s->local.next);
-	free(s->local.moves);
-	free(s->local.start_failures);
+	(void)tdelete(s->name, &rg->cluster.by_name, rg_svc_compare);
+	count(rg, s, -1);
+	rg_plan_free(&s->local->op.plan);
+	rg_tree_free(s->local->tree);
+	rg_tree_free(s->local->next);
+	free(s->local->moves);
+	free(s->start_failures);
 	free(s->lacks);
 	free(s);
-}
-
-bool rg_svc_is_over(const struct rg_svc *s)
-{
-	return s->gone && !rg_state_active(s->state) && (s->state != RG_FAILED || CLU_PLANTED(RGM_REMOVED_IS_STOPPED));
 }
 
 /* The owner speaks; where there is none, the lowest member. The others only for the debug log. */
 static enum clu_level note_level(struct rg *rg, const struct rg_svc *s, uint32_t old_owner)
 {
 	uint32_t who = s->owner ? s->owner : old_owner;
-	const struct rg_node *n = rg_node_find(rg, who);
+	const struct rg_node *n = rg_node_find(&rg->cluster, who);
 	bool mine = n && n->present ? who == rg->self : rg_is_lowest(rg);
 
 	if (!mine)
@@ -189,14 +131,14 @@ static enum clu_level note_level(struct rg *rg, const struct rg_svc *s, uint32_t
 	return s->state == RG_FAILED ? CLU_ERR : s->state == RG_RECOVERABLE ? CLU_WARNING : CLU_NOTICE;
 }
 
-void rg_svc_set(struct rg *rg, struct rg_svc *s, enum rg_state state, uint32_t owner, const char *fmt, ...)
+void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uint32_t owner, const char *fmt, ...)
 {
-	enum rg_state old = s->state;
+	enum rg_state old = s->state, state;
 	uint32_t old_owner = s->owner;
 	struct clu_buf fields = CLU_BUF_INIT;
 	va_list ap;
 
-	if (!(legal[old - RG_STOPPED] & BIT(state))) {
+	if (!rg_life_next(old, event, &state)) {
 		rg->stats.ignored++;
 		clu_out_note(rg->out, CLU_ERR, "rg.illegal", s->name, rg_state_name(old), rg_state_name(state),
 			"this move is not allowed and was not made", NULL);
@@ -214,14 +156,12 @@ void rg_svc_set(struct rg *rg, struct rg_svc *s, enum rg_state state, uint32_t o
 		s->left_at.n = 0;
 		s->noted = false;
 	}
-	if (rg->counted)
-		count(rg, s, -1);
+	count(rg, s, -1);
 	s->state = state;
 	s->owner = owner;
 	s->lenient = false;
 	s->search = s->search_wait.n = 0;
-	if (rg->counted)
-		count(rg, s, 1);
+	count(rg, s, 1);
 	s->txn++;
 	s->transition_us = rg->wall_us;
 	va_start(ap, fmt);
@@ -237,21 +177,19 @@ void rg_svc_set(struct rg *rg, struct rg_svc *s, enum rg_state state, uint32_t o
 	clu_buf_free(&fields);
 }
 
-void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_state state, enum rg_want want, const char *why)
+void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char *why)
 {
 	s->want = want;
-	s->target = s->home = 0;
-	s->tried.n = 0;
-	rg_svc_set(rg, s, state, s->owner, "%s", why);
+	rg_svc_clear_route(s);
+	rg_svc_apply(rg, s, RG_E_STOP, s->owner, "%s", why);
 }
 
 void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
 {
-	rg_svc_set(rg, s, RG_STOPPED, 0, "%s", why);
+	rg_svc_apply(rg, s, RG_E_RESET, 0, "%s", why);
 	s->transition_us = 0;
 	s->armed = true;
-	s->target = s->home = 0;
-	s->tried.n = 0;
+	rg_svc_clear_route(s);
 }
 
 void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why)
@@ -278,8 +216,8 @@ static const Hawser__FencedVictim *victim(const struct rg *rg, uint32_t nodeid)
 
 static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_buf *remedy)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		const struct rg_node *n = &rg->nodes[i];
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
 		const Hawser__FencedVictim *v = victim(rg, n->nodeid);
 
 		if (!n->lost)
@@ -330,12 +268,12 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			rg_missing_part(rg, s));
 		return true;
 	}
-	if (s->state == RG_STARTED && *s->local.fault) {
-		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local.fault);
+	if (s->state == RG_STARTED && *s->local->fault) {
+		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local->fault);
 		clu_buf_str(remedy, "ccs_tool update, with the corrected file");
 		return true;
 	}
-	if (s->state == RG_STARTED && rg_drain_holds(rg, s, &why_not)) {
+	if (s->state == RG_STARTED && rg_drain_holds(&rg->cluster, s, &why_not)) {
 		clu_buf_printf(wait, "a node to move to, since %s is drained (%s)", rg_node_name(rg, s->owner), clu_buf_text(&why_not));
 		clu_buf_printf(remedy, "clusvcadm --undrain %s", rg_node_name(rg, s->owner));
 		clu_buf_free(&why_not);
@@ -351,26 +289,26 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (!waiting)
 		return false;
-	if (!rg->quorate) {
+	if (!rg->cluster.quorate) {
 		clu_buf_str(wait, "quorum");
-	} else if (rg_switched_off(rg)) {
+	} else if (rg_switched_off(&rg->cluster)) {
 		clu_buf_str(wait, "cluster.conf to have no <rm disabled=\"1\"> any more: it runs no service");
 		clu_buf_str(remedy, "ccs_tool update, with a file without it");
-	} else if (rg_any_lost(rg)) {
+	} else if (rg_any_lost(&rg->cluster)) {
 		waits_for_fencing(rg, wait, remedy);
-	} else if (rg->locked) {
+	} else if (rg->cluster.locked) {
 		clu_buf_str(wait, "the services to be unlocked");
 		clu_buf_str(remedy, "clusvcadm -u");
 	} else if (s->flags & RG_FLAG_FROZEN) {
 		clu_buf_str(wait, "it to be unfrozen");
 		clu_buf_printf(remedy, "clusvcadm -U %s", s->name);
-	} else if (!rg_depend_met(rg, s)) {
+	} else if (!rg_depend_met(&rg->cluster, s)) {
 		clu_buf_printf(wait, "%s to be started", s->policy->depend);
 	} else if (s->init_wait.n) {
 		clu_buf_printf(wait, "%s to stop it once", rg_node_name(rg, s->init_wait.id[0]));
 	} else {
-		uint32_t node = rg_choose(rg, s, NULL, &why_not);
-		const struct rg_svc *first = node ? rg_reserved_for(rg, s, node) : NULL;
+		uint32_t node = rg_choose(&rg->cluster, s, NULL, &why_not);
+		const struct rg_svc *first = node ? rg_reserved_for(&rg->cluster, s, node) : NULL;
 
 		if (first)
 			clu_buf_printf(wait, "%s to be placed, which has the better exclusive rank", first->name);

@@ -4,14 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "rg_priv.h"
 
 /* Or may, by a migration whose end is not known. */
 static bool owns_something(const struct rg *rg, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if ((rg->svcs[i]->owner == nodeid && rg_state_active(rg->svcs[i]->state)) || rg->svcs[i]->moving == nodeid)
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if ((rg->cluster.svcs[i]->owner == nodeid && rg_state_active(rg->cluster.svcs[i]->state)) || rg->cluster.svcs[i]->moving == nodeid)
 			return true;
 	return false;
 }
@@ -19,7 +18,7 @@ static bool owns_something(const struct rg *rg, uint32_t nodeid)
 static void settled(struct rg *rg, struct rg_node *n, const char *to, const char *why)
 {
 	n->lost = false;
-	n->ask_ms = 0;
+	rg_peer(rg, n)->ask_ms = 0;
 	rg_move_settled(rg, n->nodeid);
 	if (!n->present)
 		rg_event_node(rg, n->nodeid, false, true);
@@ -66,7 +65,7 @@ static void lost(struct rg *rg, struct rg_node *n, enum clu_left how, bool was_h
 	n->lost_how = how;
 	n->lost_us = rg->wall_us;
 	/* What only this group knows is forgotten when its last member dies: fenced hears of it at once. */
-	n->ask_ms = rg->now_ms + (how == CLU_LEFT_PROCESS || !fenced_will_deal(rg, n->nodeid) ? 0 : RG_ASK_FENCE_MS);
+	rg_peer(rg, n)->ask_ms = rg->now_ms + (how == CLU_LEFT_PROCESS || !fenced_will_deal(rg, n->nodeid) ? 0 : RG_ASK_FENCE_MS);
 	rg_note_node(rg, CLU_WARNING, "rg.lost", n->nodeid, "member", "lost",
 		how == CLU_LEFT_NODE ? "its machine or corosync failed" : "its rgmanager died and left services behind");
 	if (n->fenced_here)
@@ -83,8 +82,8 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 	was_here = n->present;
 	n->present = n->ready = n->leaving = n->confirmed = n->told = false;
 	n->quorum = 0;
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		rg_ids_del(&rg->svcs[i]->init_wait, l->nodeid);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg_ids_del(&rg->cluster.svcs[i]->init_wait, l->nodeid);
 	rg_event_node(rg, n->nodeid, false, l->how == CLU_LEFT_CLEAN ||
 		(l->how == CLU_LEFT_PROCESS && !owns_something(rg, n->nodeid)));
 	if (l->how == CLU_LEFT_CLEAN) {
@@ -104,10 +103,10 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 /* Requests whose asked node has gone are nobody's any more: their tool has seen its connection break. */
 static void drop_requests_of(struct rg *rg, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < rg->n_svcs; i++)
-		if (rg->svcs[i]->req_verb && rg->svcs[i]->req_node == nodeid) {
-			rg->svcs[i]->req_node = 0;
-			rg->svcs[i]->req_ticket = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->req_verb && rg->cluster.svcs[i]->req_node == nodeid) {
+			rg->cluster.svcs[i]->req_node = 0;
+			rg->cluster.svcs[i]->req_ticket = 0;
 		}
 }
 
@@ -129,9 +128,9 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 	}
 	if (machine) {
 		/* Quorum is not known for what is left of the cluster before a member says so. */
-		rg->view_no++;
-		for (unsigned i = 0; i < rg->n_nodes; i++)
-			rg->nodes[i].quorum = 0;
+		rg->cluster.view_no++;
+		for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+			rg->cluster.nodes[i].quorum = 0;
 	}
 	for (unsigned i = 0; i < v->n_joined; i++) {
 		struct rg_node *n = rg_node_get(rg, v->joined[i].nodeid);
@@ -139,13 +138,13 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		if (!n)
 			continue;
 		n->present = true;
-		n->ready = n->leaving = n->fenced_here = n->confirmed = n->told = n->kept_said = n->off_said = false;
+		n->ready = n->leaving = n->fenced_here = n->confirmed = n->told = rg_peer(rg, n)->kept_said = rg_peer(rg, n)->off_said = false;
 		n->quorum = 0;
-		n->speaks = rg_has(rg, RG_F_HEARTBEAT);
-		n->silent = 0;
+		rg_peer(rg, n)->speaks = rg_has(&rg->cluster, RG_F_HEARTBEAT);
+		rg_peer(rg, n)->silent = 0;
 		/* It is back: it gets the time to say that it has stopped everything. */
 		if (n->lost)
-			n->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+			rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 		/* It may run services that this side knows nothing of, until it says that it has stopped them. */
 		if (!v->joined[i].fresh) {
 			rg_note_node(rg, CLU_WARNING, "rg.returned", n->nodeid, n->lost ? "lost" : "member", "lost",
@@ -155,7 +154,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 				n->lost = true;
 				n->lost_how = CLU_LEFT_NODE;
 				n->lost_us = rg->wall_us;
-				n->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+				rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 			}
 		}
 	}
@@ -164,12 +163,9 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 
 		if (n) {
 			n->present = true;
-			n->speaks = n->speaks || rg_has(rg, RG_F_HEARTBEAT);
+			rg_peer(rg, n)->speaks = rg_peer(rg, n)->speaks || rg_has(&rg->cluster, RG_F_HEARTBEAT);
 		}
 	}
-	for (unsigned i = 0; i < rg->n_svcs && CLU_PLANTED(RGM_OTHER_VERSION_STOPS) && v->proto != rg_ops.proto_max; i++)
-		if (rg->svcs[i]->state == RG_STARTED)
-			rg_svc_stop(rg, rg->svcs[i], RG_STOPPING, RG_W_RESTART, "another version of the protocol");
 	if (v->n_left)
 		rg_arm_all(rg);
 	/* The one without quorum may have been the one that left. */
@@ -197,9 +193,9 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 	}
 	rg_prefetch(rg, news);
 	/* What kept it from getting ready is over: it gets its time from now on. */
-	for (unsigned i = 0; rg->fence && rg->fence->n_victims && !news->n_victims && i < rg->n_nodes; i++)
-		if (rg->nodes[i].lost && rg->nodes[i].present)
-			rg->nodes[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+	for (unsigned i = 0; rg->fence && rg->fence->n_victims && !news->n_victims && i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].lost && rg->cluster.nodes[i].present)
+			rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	if (rg->fence)
 		hawser__fenced_news__free_unpacked(rg->fence, NULL);
 	rg->fence = news;
@@ -211,13 +207,13 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
  */
 static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 {
-	struct rg_node *n = rg_node_find(rg, d->nodeid);
+	struct rg_node *n = rg_node_find(&rg->cluster, d->nodeid);
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (!clu_lost_is_off(rg->fence, d->nodeid) || !n || n->present || n->lost || n->off_said ||
-		!rg_noted_at(rg, d->nodeid) || !rg_rm_has_fencing(rg->rm, d->nodeid))
+	if (!clu_lost_is_off(rg->fence, d->nodeid) || !n || n->present || n->lost || rg_peer(rg, n)->off_said ||
+		!rg_noted_at(rg, d->nodeid) || !rg_rm_has_fencing(rg->cluster.rm, d->nodeid))
 		return;
-	n->off_said = true;
+	rg_peer(rg, n)->off_said = true;
 	m.kind = RG_M_FENCED;
 	m.nodeid = d->nodeid;
 	m.number = d->seq;
@@ -229,7 +225,7 @@ static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 static bool send_fencing(void *core, const struct clu_lost_report *report)
 {
 	struct rg *rg = core;
-	const struct rg_node *n = rg_node_find(rg, report->nodeid);
+	const struct rg_node *n = rg_node_find(&rg->cluster, report->nodeid);
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
 	if (n && report->seq <= n->fence_seq)
@@ -238,7 +234,7 @@ static bool send_fencing(void *core, const struct clu_lost_report *report)
 	m.nodeid = report->nodeid;
 	m.number = report->seq;
 	m.how = (char *)report->how;
-	m.old_fencing = report->past && !(CLU_PLANTED(RGM_RETURNED_IS_FENCED) && rg->tracker.heard);
+	m.old_fencing = report->past;
 	rg_send(rg, &m);
 	return true;
 }
@@ -275,10 +271,7 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 		rg->stats.ignored++;
 		break;
 	case CLU_LOST_PAST:
-		break;
 	case CLU_LOST_RETURNED:
-		if (n->lost && CLU_PLANTED(RGM_RETURNED_IS_FENCED))
-			fenced(rg, n, m->how);
 		break;
 	case CLU_LOST_FENCED:
 		fenced(rg, n, m->how);
@@ -315,15 +308,15 @@ static void hangs(struct rg *rg, const struct rg_node *n)
  */
 void rg_ask_fence_due(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		struct rg_node *n = &rg->nodes[i];
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		struct rg_node *n = &rg->cluster.nodes[i];
 
 		/* Where sides of a split meet, word of quorum waits for a greeting of all: one that hangs must not hold up its end. */
-		if (!(n->lost || rg_hangs(n)) || rg->now_ms < n->ask_ms || !rg->admitted || !rg_is_lowest(rg) ||
-			!rg->local_quorate || (rg->quorum_waits.n && !rg_hangs(n)))
+		if (!(n->lost || rg_hangs(rg, n)) || rg->now_ms < rg_peer(rg, n)->ask_ms || !rg->admitted || !rg_is_lowest(rg) ||
+			!rg->local_quorate || (rg->quorum_waits.n && !rg_hangs(rg, n)))
 			continue;
-		n->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
-		if (rg_hangs(n)) {
+		rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+		if (rg_hangs(rg, n)) {
 			hangs(rg, n);
 			continue;
 		}
@@ -337,12 +330,12 @@ void rg_ask_fence_due(struct rg *rg)
 
 void rg_ask_fence_last(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].present && rg->nodes[i].nodeid != rg->self)
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && rg->cluster.nodes[i].nodeid != rg->self)
 			return;
-	for (unsigned i = 0; i < rg->n_nodes && rg->local_quorate; i++)
-		if (rg->nodes[i].lost && !fenced_will_deal(rg, rg->nodes[i].nodeid))
-			ask_fence(rg, &rg->nodes[i]);
+	for (unsigned i = 0; i < rg->cluster.n_nodes && rg->local_quorate; i++)
+		if (rg->cluster.nodes[i].lost && !fenced_will_deal(rg, rg->cluster.nodes[i].nodeid))
+			ask_fence(rg, &rg->cluster.nodes[i]);
 }
 
 uint64_t rg_ask_fence_deadline(const struct rg *rg)
@@ -351,8 +344,8 @@ uint64_t rg_ask_fence_deadline(const struct rg *rg)
 
 	if (!rg->admitted || !rg->local_quorate || rg->quorum_waits.n || !rg_is_lowest(rg))
 		return CLU_NEVER;
-	for (unsigned i = 0; i < rg->n_nodes; i++)
-		if (rg->nodes[i].lost && rg->nodes[i].ask_ms < t)
-			t = rg->nodes[i].ask_ms;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].lost && rg->peers[i].ask_ms < t)
+			t = rg->peers[i].ask_ms;
 	return t;
 }

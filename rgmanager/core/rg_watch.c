@@ -98,13 +98,13 @@ void rg_on_device(struct rg *rg, const struct clu_device *d)
 		rg_cgroup_stopped(rg, d);
 		return;
 	}
-	for (unsigned k = 0; k < rg->n_svcs; k++) {
-		const struct rg_svc *s = rg->svcs[k];
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *s = rg->cluster.svcs[k];
 
 		/* A server may die while later resources start: its check is then due when the start has ended. */
-		if ((s->state != RG_STARTED && s->state != RG_STARTING) || !s->local.active)
+		if ((s->state != RG_STARTED && s->state != RG_STARTING) || !s->local->active)
 			continue;
-		for (struct rg_inst *i = s->local.tree; i; i = rg_inst_walk(s->local.tree, i))
+		for (struct rg_inst *i = s->local->tree; i; i = rg_inst_walk(s->local->tree, i))
 			if (i->state == RG_I_STARTED)
 				check_if_meant(rg, s, i, d);
 	}

@@ -18,12 +18,12 @@ static const struct rg_place *place_of(const struct rg_place *places, unsigned n
 /* A node that fits: the rule that puts it before or behind the owner, else how busy it is. */
 static void say_fits(struct rg *rg, const struct rg_svc *s, const struct rg_place *q, struct clu_buf *ret)
 {
-	const struct rg_policy *p = rg_rm_policy(rg->rm, s->name);
+	const struct rg_policy *p = rg_rm_policy(rg->cluster.rm, s->name);
 	struct clu_buf rule = CLU_BUF_INIT;
 
 	clu_buf_str(ret, "could run it; ");
-	if (s->owner && (rg_better_explain(rg->rm, p, s->owner, q->nodeid, &rule) ||
-				rg_better_explain(rg->rm, p, q->nodeid, s->owner, &rule)))
+	if (s->owner && (rg_better_explain(rg->cluster.rm, p, s->owner, q->nodeid, &rule) ||
+				rg_better_explain(rg->cluster.rm, p, q->nodeid, s->owner, &rule)))
 		clu_buf_str(ret, clu_buf_text(&rule));
 	else
 		clu_buf_printf(ret, "%u other services run there", q->active);
@@ -61,9 +61,9 @@ static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s)
 	Hawser__RgMove moves[RG_MAX_MOVES], *move_list[RG_MAX_MOVES];
 	struct clu_conf_node conf[RG_MAX_NODES];
 	struct rg_place places[RG_MAX_NODES];
-	unsigned n_places = rg_places(rg, s, places);
+	unsigned n_places = rg_places(&rg->cluster, s, places);
 
-	w.n_nodes = clu_conf_nodes(rg->rm->conf, conf, RG_MAX_NODES);
+	w.n_nodes = clu_conf_nodes(rg->cluster.rm->conf, conf, RG_MAX_NODES);
 	for (unsigned i = 0; i < w.n_nodes; i++) {
 		node_list[i] = &nodes[i];
 		hawser__rg_why_node__init(&nodes[i]);
@@ -72,8 +72,8 @@ static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s)
 		fill_node(rg, s, place_of(places, n_places, conf[i].nodeid), &nodes[i]);
 	}
 	w.nodes = node_list;
-	for (; w.n_moves < s->local.n_moves; w.n_moves++) {
-		const struct rg_move *m = &s->local.moves[w.n_moves];
+	for (; w.n_moves < s->local->n_moves; w.n_moves++) {
+		const struct rg_move *m = &s->local->moves[w.n_moves];
 		Hawser__RgMove *o = move_list[w.n_moves] = &moves[w.n_moves];
 
 		hawser__rg_move__init(o);
@@ -97,17 +97,17 @@ static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s)
 
 void rg_why(struct rg *rg, uint64_t client, const char *svc)
 {
-	const struct rg_svc *s = rg->rm ? rg_svc_find(rg, svc) : NULL;
+	const struct rg_svc *s = rg->cluster.rm ? rg_svc_find(&rg->cluster, svc) : NULL;
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 
-	if (s && rg_rm_policy(rg->rm, svc)) {
+	if (s && rg_rm_policy(rg->cluster.rm, svc)) {
 		reply(rg, client, s);
 		return;
 	}
 	a.done = true;
 	a.code = RG_ENOSERVICE;
 	a.why = (char *)"cluster.conf has no service of this name; clustat lists them";
-	if (!rg->rm)
+	if (!rg->cluster.rm)
 		a.why = (char *)"this node has not got cluster.conf from the cluster yet";
 	clu_out_reply_pb(rg->out, client, 0, &a.base);
 }

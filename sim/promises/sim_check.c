@@ -110,7 +110,7 @@ static const struct rg_svc *service_of(struct rg *rg, const char *name)
 	char svc[RG_NAME_MAX];
 
 	snprintf(svc, sizeof(svc), "%s%.50s", in ? "service:" : "", in ? in + 1 : name);
-	return rg_svc_find(rg, svc);
+	return rg_svc_find(&rg->cluster, svc);
 }
 
 /*
@@ -124,7 +124,7 @@ static void settle_stopped(struct sim_world *w, unsigned node)
 	for (unsigned i = 0; i < r->n_res; i++) {
 		const struct rg_svc *s = service_of(w->node[node].d[SIM_RGM].core, r->res[i].name);
 
-		if (r->res[i].owed & SIM_BIT(node) && r->res[i].owed_us[node] != w->node[node].booted_us && (!s || s->local.inited))
+		if (r->res[i].owed & SIM_BIT(node) && r->res[i].owed_us[node] != w->node[node].booted_us && (!s || s->local->inited))
 			r->res[i].owed &= ~SIM_BIT(node);
 	}
 }

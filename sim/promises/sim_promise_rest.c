@@ -116,8 +116,8 @@ static bool is_allowed(const struct rg_domain *d, uint32_t nodeid)
 
 static bool any_exclusive(const struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->rm->n_policies; i++)
-		if (rg->rm->policies[i].exclusive)
+	for (unsigned i = 0; i < rg->cluster.rm->n_policies; i++)
+		if (rg->cluster.rm->policies[i].exclusive)
 			return true;
 	return false;
 }
@@ -125,15 +125,15 @@ static bool any_exclusive(const struct rg *rg)
 /* Is there a node that has room for it, and its agents? All nodes take part at rest. */
 static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_domain *d)
 {
-	const struct rg_svc *s = rg_svc_find(rg, p->name);
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, p->name);
 
-	for (unsigned i = 0; i < rg->n_nodes; i++) {
-		bool room = is_allowed(d, rg->nodes[i].nodeid) && rg->nodes[i].ready && !rg_lack_at(s, rg->nodes[i].nodeid);
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		bool room = is_allowed(d, rg->cluster.nodes[i].nodeid) && rg->cluster.nodes[i].ready && !rg_lack_at(s, rg->cluster.nodes[i].nodeid);
 
-		for (unsigned k = 0; k < rg->n_svcs && room; k++) {
-			const struct rg_policy *o = rg_rm_policy(rg->rm, rg->svcs[k]->name);
+		for (unsigned k = 0; k < rg->cluster.n_svcs && room; k++) {
+			const struct rg_policy *o = rg_rm_policy(rg->cluster.rm, rg->cluster.svcs[k]->name);
 
-			if (rg->svcs[k]->owner == rg->nodes[i].nodeid && (p->exclusive || (o && o->exclusive)))
+			if (rg->cluster.svcs[k]->owner == rg->cluster.nodes[i].nodeid && (p->exclusive || (o && o->exclusive)))
 				room = false;
 		}
 		if (room)
@@ -151,7 +151,7 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
  */
 static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struct rg_svc *s, const struct rg_policy *p)
 {
-	const struct rg_domain *d = *p->domain ? rg_rm_domain(rg->rm, p->domain) : NULL;
+	const struct rg_domain *d = *p->domain ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
 	const struct past past = past_of(w, p);
 	const bool failed = past.start_failed || past.stop_failed || past.check_failed;
 	bool excused = false;
@@ -163,7 +163,7 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 		excused = past.stop_failed;
 	else if (s->state == RG_STOPPED)
 		excused = was_asked(&past, "stop") || past.start_failed || past.check_failed || !has_room(rg, p, d) ||
-			!rg_depend_met(rg, s);
+			!rg_depend_met(&rg->cluster, s);
 	if (s->state != RG_STARTED && !excused)
 		sim_fail(w, "S7: %s could run and is %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
@@ -186,7 +186,7 @@ static void s7_started_is_active(struct sim_world *w, const struct rg_svc *s, co
  */
 static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const struct rg_svc *s, const struct rg_policy *p)
 {
-	const struct rg_domain *d = *p->domain ? rg_rm_domain(rg->rm, p->domain) : NULL;
+	const struct rg_domain *d = *p->domain ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
 	const struct past past = past_of(w, p);
 	const struct rg_domain_node *me = d ? in_domain(d, s->owner) : NULL;
 
@@ -221,7 +221,7 @@ static void s7_nothing_strays(struct sim_world *w, const struct resource *r, uns
 	char svc[RG_NAME_MAX];
 
 	snprintf(svc, sizeof(svc), "%s%.50s", in ? "service:" : "", in ? in + 1 : r->name);
-	s = rg_svc_find(w->node[node].d[SIM_RGM].core, svc);
+	s = rg_svc_find(&((struct rg *)w->node[node].d[SIM_RGM].core)->cluster, svc);
 	if (r->failed & SIM_FAILED_STOP || (s && (s->flags & RG_FLAG_FROZEN || s->owner == w->node[node].nodeid)))
 		return;
 	sim_fail(w, "S7: %s is active on node %u, and %s is %s", r->name, node, svc, s ? "not there" : "not configured");
@@ -238,10 +238,10 @@ void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t ch
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
 
-	for (unsigned i = 0; i < rg->n_svcs; i++) {
-		const struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->local.op.child != child || is_in_the_middle(&s->local.op))
+		if (s->local->op.child != child || is_in_the_middle(&s->local->op))
 			continue;
 		if (s->flags & RG_FLAG_FROZEN)
 			sim_fail(w, "S7: %s is frozen, and node %u starts it", s->name, node);
@@ -254,10 +254,10 @@ void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t ch
 void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const char *svc)
 {
 	struct rg *rg = w->node[node].d[SIM_RGM].core;
-	const struct rg_svc *s = rg_svc_find(rg, svc);
-	const struct rg_node *owner = s && s->state == RG_STARTING ? rg_node_find(rg, s->owner) : NULL;
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
+	const struct rg_node *owner = s && s->state == RG_STARTING ? rg_node_find(&rg->cluster, s->owner) : NULL;
 
-	if (owner && owner->drained && rg_has(rg, RG_F_DRAIN))
+	if (owner && owner->drained && rg_has(&rg->cluster, RG_F_DRAIN))
 		sim_fail(w, "S7: %s starts on node %u, which is drained", svc, sim_node_index(w, s->owner));
 }
 
@@ -265,9 +265,9 @@ void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const ch
 void sim_promise_s7_no_failback(struct sim_world *w, unsigned node, const char *svc)
 {
 	struct rg *rg = w->node[node].d[SIM_RGM].core;
-	const struct rg_svc *s = rg_svc_find(rg, svc);
-	const struct rg_policy *p = s ? rg_rm_policy(rg->rm, svc) : NULL;
-	const struct rg_domain *d = p && *p->domain ? rg_rm_domain(rg->rm, p->domain) : NULL;
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
+	const struct rg_policy *p = s ? rg_rm_policy(rg->cluster.rm, svc) : NULL;
+	const struct rg_domain *d = p && *p->domain ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
 
 	if (d && d->nofailback && in_domain(d, s->owner))
 		sim_fail(w, "S7: %s moves to a better node, though its failover domain says nofailback", svc);
@@ -293,7 +293,7 @@ static void s7_takes_part(struct sim_world *w, unsigned node)
 		sim_fail(w, "S7: fenced of node %u is not admitted to its group", node);
 	else if (!d->up || !clu_group_is_admitted(d->group))
 		sim_fail(w, "S7: rgmanager of node %u is %s", node, d->up ? "not admitted to its group" : "not running");
-	else if (!rg_takes_part(rg_node_find(d->core, n->nodeid)))
+	else if (!rg_takes_part(rg_node_find(&((struct rg *)d->core)->cluster, n->nodeid)))
 		sim_fail(w, "S7: rgmanager of node %u does not take part", node);
 }
 
@@ -329,9 +329,9 @@ void sim_promises_at_rest(struct sim_world *w)
 		struct rg *rg = w->node[i].d[SIM_RGM].core;
 
 		s7_no_victims(w, i);
-		for (unsigned k = 0; rg->rm && k < rg->rm->n_policies; k++) {
-			const struct rg_policy *p = &rg->rm->policies[k];
-			const struct rg_svc *s = rg_svc_find(rg, p->name);
+		for (unsigned k = 0; rg->cluster.rm && k < rg->cluster.rm->n_policies; k++) {
+			const struct rg_policy *p = &rg->cluster.rm->policies[k];
+			const struct rg_svc *s = rg_svc_find(&rg->cluster, p->name);
 
 			if (!s) {
 				sim_fail(w, "S7: node %u does not know %s", i, p->name);

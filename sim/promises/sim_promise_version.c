@@ -128,9 +128,9 @@ static uint64_t state_with(struct sim_world *w, unsigned node, enum sim_daemon_k
 		abort();
 	start.u.start.nodeid = w->node[node].nodeid;
 	copy_step(w, t, core, out, now, &start);
-	if (rg && rg->rm) {
-		conf.u.config.conf = rg->rm->conf;
-		conf.u.config.version = rg->version;
+	if (rg && rg->cluster.rm) {
+		conf.u.config.conf = rg->cluster.rm->conf;
+		conf.u.config.version = rg->cluster.version;
 		copy_step(w, t, core, out, now, &conf);
 	}
 	has.u.state = (struct clu_message){ now->u.message.from, state->data, state->len, false };

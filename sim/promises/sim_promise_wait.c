@@ -84,8 +84,8 @@ static void s7_services_say_why(struct sim_world *w, unsigned node, struct rg *r
 {
 	struct rules *r = w->rules;
 
-	for (unsigned i = 0; i < rg->n_svcs && i < SIM_MAX_WAITS; i++) {
-		const struct rg_svc *s = rg->svcs[i];
+	for (unsigned i = 0; i < rg->cluster.n_svcs && i < SIM_MAX_WAITS; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
 		uint64_t us = since(w, &r->svc_waits[node][i], s->txn << 8 | (uint64_t)s->state, &w->node[node].d[SIM_RGM]);
 		struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
 
@@ -135,7 +135,7 @@ static void s7_hang_is_noticed(struct sim_world *w, unsigned node)
 	const struct sim_daemon *d = &w->node[node].d[SIM_RGM];
 	const struct sim_node *by = d->up && d->hung ? who_notices(w, node) : NULL;
 	const struct fdom *f = by ? by->d[SIM_FENCED].core : NULL;
-	const struct rg_node *seen = by ? rg_node_find(by->d[SIM_RGM].core, w->node[node].nodeid) : NULL;
+	const struct rg_node *seen = by ? rg_node_find(&((struct rg *)by->d[SIM_RGM].core)->cluster, w->node[node].nodeid) : NULL;
 
 	/* Whoever notices counts from when he came. */
 	if (!seen || !seen->present)

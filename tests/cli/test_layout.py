@@ -9,6 +9,7 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))
 FLOORS = ("proto", "lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd", "agents", "sim")
 # Folders whose files are the project's own text. Golden files and corpora hold text of other places.
 READ = FLOORS + ("conf", "man", "doc", "bench", "tests", ".ci")
+RG_LAYERS = ("rgmanager/core/defs", "rgmanager/core/state", "rgmanager/core/place", "rgmanager/core")  # bottom to top
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.M)
 OF_A_TEST = ("lib/resource/ip.sh",)  # below a folder that test_clu_path makes
 # A path below one of the folders that ends in a known ending, as prose and code name it.
@@ -60,7 +61,7 @@ def test_a_header_has_one_name():
 
 def test_a_core_knows_only_cores():
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
-             if own.endswith("/core") and room not in ("lib/core", "proto", own)]
+             if "/core" in own and room not in ("lib/core", "proto") and room.split("/")[:2] != own.split("/")[:2]]
     assert not wrong, "a core may use lib/core, proto and its own folder:\n" + "\n".join(wrong)
 
 
@@ -72,6 +73,43 @@ def test_a_core_beside_its_daemon_knows_only_cores():
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in of_cores
              if room not in ("lib/core", "proto") and not (room == own and core.match(name))]
     assert not wrong, "a core may use lib/core, proto and its own files:\n" + "\n".join(wrong)
+
+
+def test_a_layer_of_rgmanager_uses_none_above_it():
+    rows = [row for row in includes() if row[1].startswith("rgmanager/core") and row[3].startswith("rgmanager/core")]
+    assert {own for _, own, _, _ in rows} == set(RG_LAYERS)
+    wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in rows
+             if RG_LAYERS.index(room) > RG_LAYERS.index(own)]
+    sources = {path: text(path) for path in files(".c") if os.path.dirname(path) in RG_LAYERS}
+    layer = {path: RG_LAYERS.index(os.path.dirname(path)) for path in sources}
+    home = {name: path for path, code in sources.items()
+            for name in re.findall(r"^(?!static)[a-z][^\n(]*\b(rg_\w+)\([^;{]*\n\{", code, re.M)}
+    wrong += ["%s calls %s of %s" % (path, name, home[name]) for path, code in sources.items()
+              for name in set(re.findall(r"\b(rg_\w+)\(", re.sub(r"/\*.*?\*/", "", code, flags=re.S)))
+              if name in home and layer[home[name]] > layer[path]]
+    assert not wrong, "bottom to top: %s\n%s" % (" ".join(RG_LAYERS), "\n".join(wrong))
+
+
+def test_rgmanager_holds_no_planted_bug():
+    assert not [path for path in files(".c", ".h") if path.startswith("rgmanager/") and "CLU_PLANTED" in text(path)]
+
+
+def test_the_diagram_of_service_states_is_the_table():
+    """UPDATE=1 writes the diagram anew."""
+    arrows = {}
+    table = text("rgmanager/core/state/rg_life.c")
+    for event, states, to in re.findall(r"\[RG_E_(\w+)\] = \{ (.*), RG_(\w+) \}", table):
+        for state in re.findall(r"IN\((\w+)\)", states):
+            arrows.setdefault((state, to), []).append(event)
+    diagram = "".join(("    %s --> %s: %s\n" % (*arrow, ", ".join(events))).lower()
+                      for arrow, events in sorted(arrows.items()))
+    page = text("doc/rgmanager.md")
+    new, n = re.subn(r"(?<=stateDiagram-v2\n)[^`]*", diagram, page)
+    assert arrows and n == 1
+    if os.environ.get("UPDATE"):
+        with open(os.path.join(TOP, "doc/rgmanager.md"), "w", encoding="utf-8") as f:
+            f.write(new)
+    assert text("doc/rgmanager.md") == new
 
 
 def test_the_simulator_runs_cores_and_no_shell():

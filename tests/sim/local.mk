@@ -19,8 +19,9 @@ branches:
 noinst_PROGRAMS += hasim_bugs
 hasim_bugs_SOURCES = tests/sim/hasim_bugs_main.c tests/sim/hasim_script.c tests/sim/hasim_script.h \
 	tests/sim/sim_bugs.h tests/sim/sim_bugs.c \
-	$(GROUP_SOURCES) $(CCSDCORE_SOURCES) $(FDOM_SOURCES) $(RGCORE_SOURCES) $(QDISKCORE_SOURCES) $(CMANDCORE_SOURCES) \
+	$(GROUP_SOURCES) $(CCSDCORE_SOURCES) $(FDOM_SOURCES) $(QDISKCORE_SOURCES) $(CMANDCORE_SOURCES) \
 	$(DLMCORE_SOURCES) $(FENCE_PLAN_SOURCES)
+nodist_hasim_bugs_SOURCES = $(RG_PLANTED_SOURCES)
 hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -DCLU_PLANTED_BUGS
 hasim_bugs_LDADD = libsim.la
 TESTS += tests/sim/planted.sh

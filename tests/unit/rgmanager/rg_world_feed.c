@@ -378,7 +378,7 @@ bool w_pending(struct world *w, uint64_t handle)
 
 struct rg_svc *w_svc(struct world *w, unsigned node, const char *name)
 {
-	struct rg_svc *s = rg_svc_find(w->core[node], name);
+	struct rg_svc *s = rg_svc_find(&w->core[node]->cluster, name);
 
 	if (!s)
 		fail_msg("n%u does not know %s", node, name);

@@ -106,7 +106,7 @@ static void who_leaves_still_has_weight(void **state)
 	w->hold_children = true;
 	w_step(w, 1, &down);
 	w_run(w);
-	assert_true(rg_node_find(w->core[1], 1)->leaving);
+	assert_true(rg_node_find(&w->core[1]->cluster, 1)->leaving);
 	assert_int_equal(rg_ops.weight(w->core[1]), 2);
 	w_free(w);
 }
@@ -308,7 +308,7 @@ static void what_a_joiner_cannot_stop_is_said_before_it_is_ready(void **state)
 	w_process_dies(w, 1);
 	w_fail(w, "1 stop script:web");
 	w_up(w, 1);
-	assert_false(rg_node_find(w->core[2], 1)->ready);
+	assert_false(rg_node_find(&w->core[2]->cluster, 1)->ready);
 	w_expect(w, WEB, RG_FAILED, 0);
 	w_free(w);
 }
@@ -380,13 +380,13 @@ static void knowledge_of_leftovers_has_weight(void **state)
 
 	w_boot_all(w, 3);
 	assert_int_equal(rg_ops.weight(w->core[2]), 2);
-	rg_node_find(w->core[2], 2)->ready = false;
+	rg_node_find(&w->core[2]->cluster, 2)->ready = false;
 	assert_int_equal(rg_ops.weight(w->core[2]), 1);
 	w_svc(w, 2, WEB)->state = RG_STOPPED;
 	assert_int_equal(rg_ops.weight(w->core[2]), 0);
-	rg_node_find(w->core[2], 1)->left_behind = true;
+	rg_node_find(&w->core[2]->cluster, 1)->left_behind = true;
 	assert_int_equal(rg_ops.weight(w->core[2]), 1);
-	rg_node_find(w->core[2], 1)->left_behind = false;
+	rg_node_find(&w->core[2]->cluster, 1)->left_behind = false;
 	w_svc(w, 2, WEB)->state = RG_FAILED;
 	assert_int_equal(rg_ops.weight(w->core[2]), 1);
 	w_free(w);
@@ -452,7 +452,7 @@ static void newcomer_without_quorum_disturbs_nobody(void **state)
 	w_quorum(w, 4, false);
 	w_run(w);
 	m.kind = RG_M_QUORUM;
-	m.number = w->core[1]->view_no;
+	m.number = w->core[1]->cluster.view_no;
 	ev.u.message.from = 4;
 	ev.u.message.data = bytes;
 	ev.u.message.len = hawser__rg_message__pack(&m, bytes);
@@ -463,7 +463,7 @@ static void newcomer_without_quorum_disturbs_nobody(void **state)
 	assert_false(w_logged(w, "stop"));
 	w_quorum(w, 4, true);
 	w_run(w);
-	assert_true(rg_node_find(w->core[2], 4)->ready);
+	assert_true(rg_node_find(&w->core[2]->cluster, 4)->ready);
 	w_free(w);
 }
 
@@ -538,7 +538,7 @@ static void config_update_touches_only_what_changed(void **state)
 	assert_false(w_logged(w, "stop ip:10.0.0.1\n"));
 	assert_false(w_active(w, 1, "ip:10.0.0.7"));
 	assert_false(w_active(w, 1, "ip:10.0.0.8"));
-	assert_null(rg_svc_find(w->core[2], "service:new"));
+	assert_null(rg_svc_find(&w->core[2]->cluster, "service:new"));
 	w_log_reset(w);
 	/* The root itself changes: the whole service is restarted. */
 	w_config(w, HEAD("4") DOMAINS "<service name=\"web\" nfslock=\"1\"><ip address=\"10.0.0.1\"/>"
@@ -637,7 +637,7 @@ static void newcomer_waits_until_nobody_has_to_be_fenced(void **state)
 	w_expect(w, WEB, RG_STOPPED, 0);
 	w_time(w, 60000);
 	assert_false(w_logged(w, " start "));
-	assert_false(rg_node_find(w->core[1], 1)->ready);
+	assert_false(rg_node_find(&w->core[1]->cluster, 1)->ready);
 	w_fenced(w, 3, "override");
 	w_expect(w, WEB, RG_STARTED, 1);
 	w_free(w);
@@ -659,7 +659,7 @@ static void an_empty_method_is_not_all_of_its_fencing(void **state)
 	w = w_new(clu_buf_text(&conf));
 	w->victims = 1u << 3;
 	w_boot_all(w, 2);
-	assert_false(rg_node_find(w->core[1], 1)->ready);
+	assert_false(rg_node_find(&w->core[1]->cluster, 1)->ready);
 	w_free(w);
 	clu_buf_free(&conf);
 }

@@ -26,7 +26,7 @@ static void services_leave_and_come_back(void **state)
 	w_boot_all(w, 3);
 	assert_int_equal(drain(w, 3, 1), RG_ESUCCESS);
 	w_expect(w, WEB, RG_STARTED, 2);
-	assert_string_equal(w_svc(w, 1, WEB)->local.moves[w_svc(w, 1, WEB)->local.n_moves - 4].why, "n1 is drained");
+	assert_string_equal(w_svc(w, 1, WEB)->local->moves[w_svc(w, 1, WEB)->local->n_moves - 4].why, "n1 is drained");
 	/* None comes: not by an operator's wish, not when the only other node is lost. */
 	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1)), RG_ERELO);
 	assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), RG_ESUCCESS);

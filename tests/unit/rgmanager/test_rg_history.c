@@ -100,7 +100,7 @@ static void the_record_is_bounded(void **state)
 	w_boot_all(w, 3);
 	for (unsigned i = 0; i < 20; i++)
 		assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1 + i % 2)), RG_ESUCCESS);
-	assert_int_equal(w_svc(w, 3, WEB)->local.n_moves, RG_MAX_MOVES);
+	assert_int_equal(w_svc(w, 3, WEB)->local->n_moves, RG_MAX_MOVES);
 	assert_in_range(w_ask(w, 3, "history", "")->n_history, 3, RG_MAX_MOVES);
 	assert_string_equal(last_trip(w, 3)->to, "n2");
 	w_free(w);

@@ -105,7 +105,7 @@ static void test_a_new_start_forgets_the_stop_that_failed(void **state)
 	w_unfail(w);
 	assert_int_equal(w_result(w, w_op(w, 2, "enable", WEB, 1)), RG_ESUCCESS);
 	w_expect(w, WEB, RG_STARTED, 1);
-	assert_false(w_svc(w, 1, WEB)->local.stop_failed);
+	assert_false(w_svc(w, 1, WEB)->local->stop_failed);
 	w_free(w);
 }
 
@@ -157,7 +157,7 @@ static void test_a_failure_said_before_the_freeze_counts_for_nothing(void **stat
 	m.txn = w_svc(w, 1, WEB)->txn;
 	m.code = RG_O_CHECK_FAILED;
 	m.why = (char *)"status of script:web returned 1";
-	w_svc(w, 1, WEB)->local.failed_txn = m.txn;
+	w_svc(w, 1, WEB)->local->failed_txn = m.txn;
 	w_say(w, 1, &m);
 	w_run(w);
 	w_expect(w, WEB, RG_STARTED, 1);

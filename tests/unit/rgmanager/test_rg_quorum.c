@@ -32,7 +32,7 @@ static void one_without_quorum_disturbs_nobody(void **state)
 	/* It is back, and takes part again. */
 	w_quorum(w, 1, true);
 	w_run(w);
-	assert_true(rg_node_find(w->core[2], 1)->ready);
+	assert_true(rg_node_find(&w->core[2]->cluster, 1)->ready);
 	w_free(w);
 }
 
@@ -153,7 +153,7 @@ static void removed_and_disabled_it_is_forgotten(void **state)
 	w_unfail(w);
 	assert_int_equal(w_result(w, w_op(w, 2, "disable", WEB, 0)), RG_ESUCCESS);
 	for (unsigned n = 1; n <= 3; n++)
-		assert_null(rg_svc_find(w->core[n], WEB));
+		assert_null(rg_svc_find(&w->core[n]->cluster, WEB));
 	w_free(w);
 }
 

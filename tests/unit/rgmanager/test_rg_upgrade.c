@@ -31,7 +31,7 @@ static void the_newest_version_has_every_feature_kind_and_field(void **state)
 
 	w_boot_all(w, 1);
 	for (unsigned f = 0; f < RG_NFEATURES; f++)
-		assert_true(rg_has(w->core[1], f));
+		assert_true(rg_has(&w->core[1]->cluster, f));
 	for (unsigned kind = 0; kind < RG_NMSGS; kind++) {
 		memset(&m, 1, sizeof(m));
 		m.base.descriptor = d;
@@ -92,8 +92,8 @@ static void members_agree_on_drains_when_the_last_old_one_leaves(void **state)
 	w->proto = 1;
 	w_up(w, 3);
 	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1)), RG_ESUCCESS);
-	rg_node_find(w->core[2], 1)->drained = false;
-	w->core[2]->drains = 0;
+	rg_node_find(&w->core[2]->cluster, 1)->drained = false;
+	w->core[2]->cluster.drains = 0;
 	w->proto = RG_PROTO_MAX;
 	w_ends(w, 3);
 	w_expect(w, WEB, RG_STARTED, 2);
@@ -154,7 +154,7 @@ static void two_services_share_a_cluster_file_system(void **state)
 	w_boot_all(w, 2);
 	assert_true(w_active(w, 1, "script:a") && w_active(w, 1, "script:b"));
 	assert_true(w_result(w, w_op(w, 1, "disable", "service:a", 0)) == RG_ESUCCESS);
-	assert_int_equal(rg_other_users(w->core[1], w_svc(w, 1, "service:a")->local.tree->child), 1);
+	assert_int_equal(rg_other_users(w->core[1], w_svc(w, 1, "service:a")->local->tree->child), 1);
 	w_free(w);
 }
 

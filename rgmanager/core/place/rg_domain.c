@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "clu_planted.h"
 #include "rg_domain.h"
 
 #include <limits.h>
@@ -45,14 +44,14 @@ enum rg_rating rg_domain_rate(const struct rg_rm *rm, const struct rg_policy *p,
 		}
 	me = domain_node(d, nodeid);
 	if (!me)
-		return d->restricted && !CLU_PLANTED(RGM_RESTRICTION_BROKEN) ? RG_ILLEGAL : some ? RG_GOOD : RG_BEST;
+		return d->restricted ? RG_ILLEGAL : some ? RG_GOOD : RG_BEST;
 	if (rg_domain_rank(me) > lowest) {
-		if (!d->ordered || CLU_PLANTED(RGM_ORDER_BROKEN) ||
-			(d->nofailback && owner == nodeid && !CLU_PLANTED(RGM_NOFAILBACK_BROKEN)))
+		if (!d->ordered ||
+			(d->nofailback && owner == nodeid))
 			return RG_BEST;
 		return RG_BETTER;
 	}
-	if (d->nofailback && !CLU_PLANTED(RGM_NOFAILBACK_BROKEN) && owner && owner != nodeid && is_online(online, n_online, owner))
+	if (d->nofailback && owner && owner != nodeid && is_online(online, n_online, owner))
 		return RG_BETTER;
 	return RG_BEST;
 }
@@ -61,7 +60,7 @@ bool rg_domain_forbids(const struct rg_rm *rm, const struct rg_policy *p, uint32
 {
 	const struct rg_domain *d = *p->domain ? rg_rm_domain(rm, p->domain) : NULL;
 
-	return d && d->restricted && !domain_node(d, nodeid) && !CLU_PLANTED(RGM_RESTRICTION_BROKEN);
+	return d && d->restricted && !domain_node(d, nodeid);
 }
 
 /* Of two equal places the lower node id: the one that was looked at before. */

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "rg_place.h"
+
+#include <string.h>
+
+bool rg_other_may_be_complete(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		uint32_t id = c->nodes[i].nodeid;
+
+		if (id == nodeid || !rg_takes_part(&c->nodes[i]) || rg_lack_at(s, id) ||
+			(s->policy && rg_domain_forbids(c->rm, s->policy, id)))
+			continue;
+		/* Version 1 learns of a missing agent only by a start that fails. */
+		if (rg_has(c, RG_F_LACKS) || !rg_ids_has(&s->tried, id) || (id == s->home && !rg_start_failure_at(s, id)))
+			return true;
+	}
+	return false;
+}
+
+bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_lack *e = rg_lack_find(s->lacks, s->n_lacks, nodeid);
+
+	return e && (!e->optional || s->ran_complete || rg_other_may_be_complete(c, s, nodeid));
+}
+
+bool rg_lacked_everywhere(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	bool any = false;
+
+	if (!s->n_lacks || s->gone || (s->state != RG_STOPPED && s->state != RG_RECOVERING))
+		return false;
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		if (!rg_takes_part(&c->nodes[i]))
+			continue;
+		if (!rg_lack_bars(c, s, c->nodes[i].nodeid))
+			return false;
+		any = true;
+	}
+	return any;
+}
+
+bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_policy *p = s->policy;
+	const struct rg_svc *d = p && *p->depend ? rg_svc_find(c, p->depend) : NULL;
+
+	return !p || !*p->depend || !strchr(p->depend, ':') || (d && d->state == RG_STARTED);
+}
+
+/* The first rule that keeps the service from the node, whatever else runs there. */
+static enum rg_why_not excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n)
+{
+	if (n->lost)
+		return RG_UNFENCED;
+	if (n->present && n->leaving)
+		return RG_LEAVING;
+	if (!n->present || !n->ready)
+		return RG_NOT_MEMBER;
+	if (rg_is_drained(c, n->nodeid))
+		return RG_DRAINED;
+	if (rg_lack_bars(c, s, n->nodeid))
+		return RG_NO_AGENT;
+	return rg_ids_has(&s->tried, n->nodeid) ? RG_TRIED : RG_FITS;
+}
+
+unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
+{
+	bool active = rg_state_active(s->state), exclusive = s->policy && s->policy->exclusive;
+
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		const struct rg_node *n = &c->nodes[i];
+		struct rg_place *q = &places[i];
+
+		*q = (struct rg_place){ .nodeid = n->nodeid, .why = excluded(c, s, n) };
+		q->active = n->active - (active && s->owner == n->nodeid);
+		q->has_exclusive = n->exclusive > (active && exclusive && s->owner == n->nodeid);
+	}
+	return c->n_nodes;
+}
+
+static const char *why_not_text(const struct rg_svc *s, const struct rg_place *q)
+{
+	if (q->why == RG_TRIED && q->nodeid == s->home)
+		return "is where it comes from";
+	return q->why == RG_NO_AGENT ? rg_lack_at(s, q->nodeid) : rg_why_not_text(q->why);
+}
+
+uint32_t rg_choose(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why, struct clu_buf *why_not)
+{
+	const struct rg_policy *p = s->policy;
+	struct rg_place places[RG_MAX_NODES];
+	unsigned n = rg_fill_places(c, s, places);
+	uint32_t node = p ? rg_place(c->rm, p, places, n) : 0;
+
+	if (node && why)
+		rg_place_explain(c->rm, p, places, n, node, why);
+	for (unsigned i = 0; i < n && why_not; i++)
+		if (places[i].why != RG_FITS)
+			clu_buf_printf(why_not, "%s%s %s", why_not->len ? ", " : "", rg_cluster_node_name(c, places[i].nodeid),
+				why_not_text(s, &places[i]));
+	return node;
+}
+
+unsigned rg_places(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *ret)
+{
+	const struct rg_policy *p = rg_rm_policy(c->rm, s->name);
+	unsigned n = rg_fill_places(c, s, ret);
+
+	if (p)
+		(void)rg_place(c->rm, p, ret, n);
+	return n;
+}
+
+enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not *why)
+{
+	const struct rg_policy *p = s->policy;
+	struct rg_place places[RG_MAX_NODES];
+	unsigned n = rg_fill_places(c, s, places);
+	uint32_t online[RG_MAX_NODES];
+	unsigned n_online = 0;
+
+	*why = RG_NOT_MEMBER;
+	if (!p)
+		return RG_ILLEGAL;
+	rg_place(c->rm, p, places, n);
+	for (unsigned i = 0; i < n; i++)
+		if (rg_takes_part(&c->nodes[i]) && !rg_is_drained(c, c->nodes[i].nodeid))
+			online[n_online++] = c->nodes[i].nodeid;
+	for (unsigned i = 0; i < n; i++)
+		if (places[i].nodeid == nodeid) {
+			*why = places[i].why;
+			return rg_domain_rate(c->rm, p, online, n_online, nodeid,
+				s->state == RG_STARTED || s->state == RG_STARTING ? s->owner : 0);
+		}
+	return RG_ILLEGAL;
+}
+
+bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not)
+{
+	return rg_state_active(s->state) && rg_is_drained(c, s->owner) && !rg_choose(c, s, NULL, why_not);
+}

@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The replicated state: what every member holds alike, and the questions that can be asked of it. It has no clock, no
+ * output and no identity of a node, so whatever is computed from it alone is the same on all members.
+ */
+#ifndef RG_CLUSTER_H
+#define RG_CLUSTER_H
+
+#include "rg_feature.h"
+#include "rg_life.h"
+#include "rg_rm.h"
+
+#define RG_MAX_NODES CLU_MAX_NODES
+#define RG_WHY_MAX 200
+#define RG_REASON_MAX 200 /* bytes of an operator's reason */
+
+enum rg_verb {
+	RG_V_NONE,
+	RG_V_ENABLE,
+	RG_V_DISABLE,
+	RG_V_STOP,
+	RG_V_RELOCATE,
+	RG_V_RESTART,
+	RG_V_MIGRATE,
+	RG_V_FREEZE,
+	RG_V_UNFREEZE,
+	RG_V_CONVALESCE,
+	RG_V_LOCK,
+	RG_V_UNLOCK,
+	RG_V_DRAIN,
+	RG_V_UNDRAIN,
+	RG_NVERBS
+};
+
+/* What follows when the present stop (or recovery) has ended. */
+enum rg_want {
+	RG_W_STOPPED,
+	RG_W_DISABLED,
+	RG_W_RESTART,
+	RG_W_RELOCATE,
+	RG_W_RECOVER,
+	RG_W_FRESH,
+	RG_W_REMOVE,
+	RG_W_LATER,
+	RG_NWANTS
+};
+
+struct rg_node {
+	uint32_t nodeid;
+	bool present; /* group member */
+	bool ready; /* has stopped everything once, and takes part ... */
+	bool leaving; /* ... until it ends: rg_takes_part() */
+	unsigned quorum; /* 0 has not said, 1 no, 2 yes */
+	bool confirmed; /* has said yes since it joined */
+	bool lost;
+	enum clu_left lost_how;
+	uint64_t lost_us;
+	bool fenced_here; /* fenced while it was still a member */
+	bool left_behind; /* its rgmanager ended in order, and frozen services of it run on there */
+	bool told; /* has said what its disk knows (RG_M_LEFT) */
+	uint64_t fence_seq; /* of its newest fencing that was delivered here */
+	bool drained; /* no service is to run there (rg_drain.c) */
+	unsigned active, exclusive; /* services that are active there (rg_recount) */
+};
+
+struct rg_ids {
+	unsigned n;
+	uint32_t id[RG_MAX_NODES];
+};
+
+/* Why a node cannot run a service: the agent that it lacks, or the error of its last start. */
+struct rg_lack {
+	uint32_t nodeid;
+	bool optional; /* the rest of the service can run without that agent */
+	char why[RG_WHY_MAX];
+};
+
+struct rg_decided {
+	bool on;
+	uint64_t when_us;
+	char who[96]; /* "": not known, or a recovery policy */
+	char reason[RG_REASON_MAX + 1];
+};
+
+/* Whether a service is to stay disabled or frozen (rg_decision.c). */
+struct rg_decision {
+	uint64_t stamp; /* grows with each change; 0: there never was one */
+	struct rg_decided disabled, frozen;
+};
+
+/* What every step looks at comes first, for all services: with thousands of them the processor's cache is what counts. */
+struct rg_svc {
+	char name[RG_NAME_MAX]; /* first: rg_svc_find */
+	const struct rg_policy *policy; /* of the document in force; NULL: not in it */
+	enum rg_state state;
+	uint32_t owner, last_owner;
+	uint32_t restarts;
+	uint64_t transition_us; /* 0 = none ever: fresh */
+	uint32_t flags;
+	uint64_t txn; /* grows with every transition */
+	enum rg_want want;
+	uint32_t target; /* where a relocation shall go, 0 = anywhere */
+	uint32_t moving; /* where a migration takes it whose end is not known: it may be active there; 0 = none */
+	uint32_t home; /* RELOCATE: where it came from: the last resort */
+	uint32_t req_node, req_asked; /* who asked; the node that clusvcadm named */
+	uint64_t req_ticket;
+	enum rg_verb req_verb;
+	bool armed; /* stopped, and to be considered for a start */
+	bool lenient; /* STOPPING: an error of this stop is only worth a warning */
+	bool gone; /* not in cluster.conf any more */
+	bool noted; /* known from disks only */
+	struct rg_lack *lacks; /* nodes that cannot run it */
+	unsigned n_lacks;
+	uint64_t search; /* number of the search for its guest that is under way; 0: none */
+	bool ran_complete; /* it has run with all its resources, and never starts with fewer */
+	struct rg_local *local; /* this node's own record; opaque here and in placement */
+	/* seldom read */
+	struct rg_lack *start_failures; /* by node */
+	unsigned n_start_failures;
+	struct rg_ids tried;
+	struct rg_ids init_wait; /* members that have not stopped it once yet */
+	struct rg_ids left_at; /* where it may be active: of a failed one, and of one that is `noted` */
+	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
+	struct rg_ids search_wait; /* members that have not answered the search */
+	struct rg_decision decision;
+	char why[RG_WHY_MAX];
+};
+
+struct rg_cluster {
+	uint64_t version; /* of the configuration in force, 0 = none */
+	struct rg_rm *rm;
+	struct rg_node nodes[RG_MAX_NODES];
+	unsigned n_nodes;
+	struct rg_svc **svcs;
+	unsigned n_svcs, room_svcs;
+	void *by_name; /* of them, for tfind(3) */
+	uint64_t view_no;
+	uint64_t drains; /* so often has the set of drained nodes changed */
+	bool quorate; /* the last that was said; see rg_may_start */
+	bool locked, go;
+	uint64_t searches; /* number of the last one */
+	uint32_t group_version; /* of the protocol; rules ask rg_has() */
+};
+
+bool rg_has(const struct rg_cluster *c, enum rg_feature f); /* do all members have this rule? */
+const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid);
+struct rg_node *rg_node_find(const struct rg_cluster *c, uint32_t nodeid);
+bool rg_takes_part(const struct rg_node *n); /* services may run there */
+bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid);
+bool rg_any_lost(const struct rg_cluster *c);
+bool rg_switched_off(const struct rg_cluster *c); /* <rm disabled="1">: no service runs */
+bool rg_may_start(const struct rg_cluster *c); /* quorum confirmed in this view, nobody unfenced, not locked */
+
+struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);
+/* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
+bool rg_svc_is_over(const struct rg_svc *s);
+/* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
+bool rg_is_left_alone(const struct rg_svc *s);
+int rg_svc_compare(const void *a, const void *b); /* the order of by_name */
+void rg_svc_clear_route(struct rg_svc *s); /* forgets target, home and the nodes that were tried */
+
+struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid);
+const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: that node has all its agents */
+const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: its last start there did not fail */
+
+bool rg_ids_has(const struct rg_ids *s, uint32_t id);
+void rg_ids_add(struct rg_ids *s, uint32_t id);
+void rg_ids_del(struct rg_ids *s, uint32_t id);
+
+#endif

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "rg_feature.h"
+
+static const uint32_t feature_since[RG_NFEATURES] = {
+	[RG_F_HEARTBEAT] = 2,
+	[RG_F_LACKS] = 2,
+	[RG_F_RM_DISABLED] = 2,
+	[RG_F_DOMAIN_EVICTS] = 2,
+	[RG_F_RECOVERY_NAMES] = 2,
+	[RG_F_RANKS] = 2,
+	[RG_F_DRAIN] = 2,
+	[RG_F_AUTO_MIGRATE] = 2,
+	[RG_F_ADOPT_NEW_GUEST] = 2,
+	[RG_F_FROZEN_RECOVERING] = 2,
+	[RG_F_RUN_INCOMPLETE] = 3,
+	[RG_F_GUEST_SEARCH] = 3,
+	[RG_F_DECISIONS] = 3,
+};
+
+uint32_t rg_feature_since(enum rg_feature f)
+{
+	return feature_since[f];
+}

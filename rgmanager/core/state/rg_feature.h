@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The rules that each protocol version adds. All members decide by the lowest version among them: see rg_has(). */
+#ifndef RG_FEATURE_H
+#define RG_FEATURE_H
+
+#include <stdint.h>
+
+enum rg_feature {
+	/* version 2 */
+	RG_F_HEARTBEAT, /* every member sends RG_M_ALIVE */
+	RG_F_LACKS, /* a node without an agent of the service is no candidate */
+	RG_F_RM_DISABLED, /* <rm disabled="1"> */
+	RG_F_DOMAIN_EVICTS, /* a service leaves a node that its new restricted domain excludes */
+	RG_F_RECOVERY_NAMES, /* recovery="manual", and policies in any letter case */
+	RG_F_RANKS, /* exclusive services displace those of a worse rank */
+	RG_F_DRAIN,
+	RG_F_AUTO_MIGRATE, /* failback and drain migrate a guest */
+	RG_F_ADOPT_NEW_GUEST, /* a guest that is new in cluster.conf stays where it runs */
+	RG_F_FROZEN_RECOVERING, /* a frozen service that died is "recovering" until it is unfrozen */
+	/* version 3 */
+	RG_F_RUN_INCOMPLETE, /* a service runs without a resource whose agent no member has */
+	RG_F_GUEST_SEARCH, /* all members check for a guest before it starts */
+	RG_F_DECISIONS, /* a disabled or frozen service stays so */
+	RG_NFEATURES
+};
+
+/* The first version that has the rule. 0: the table lacks its row, and no version has it. */
+uint32_t rg_feature_since(enum rg_feature f);
+
+#endif

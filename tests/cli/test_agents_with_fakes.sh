@@ -79,7 +79,10 @@ expect 6 "is no unit" OCF_RESKEY_unit=--now "$tmp/resource/hawser/systemd" start
 expect 2 '"unit" is missing' "$tmp/resource/hawser/systemd" start
 : >"$tmp/calls"
 
+sed "s|/proc/drbd|$tmp/drbd|" "$agents/hawser/drbd" >"$tmp/resource/hawser/drbd"
 fake bin/drbdadm <<'END'
+[ ! -e "$tmp/unconfigured" ] || exit 1
+[ ! -e "$tmp/ignore" ] || [ $1 = role ] || exit 0
 case $1 in
 role) cat $state 2>/dev/null ;;
 up) echo Secondary >$state ;;
@@ -98,18 +101,39 @@ expect 1 "still has its device open" "$@" stop
 rm "$tmp/refuse"
 expect 0 "" "$@" stop
 expect 7 "r0 is Secondary" "$@" monitor
-called "drbdadm role r0
-drbdadm role r0
-drbdadm role r0
-drbdadm up r0
+sed -i '/ role /d' "$tmp/calls"
+called "drbdadm up r0
 drbdadm primary r0
-drbdadm role r0
-drbdadm role r0
-drbdadm role r0
 drbdadm secondary r0
-drbdadm role r0
-drbdadm secondary r0
-drbdadm role r0"
+drbdadm secondary r0"
+# drbdadm reports success and changes nothing.
+: >"$tmp/ignore"
+expect 1 "cannot be made primary" "$@" start
+echo Primary >"$tmp/drbdadm.state"
+expect 1 "stays primary" "$@" stop
+rm "$tmp/ignore"
+# The configuration is gone, and the kernel (DRBD 8.4) still has the resource.
+fake bin/drbdsetup <<'END'
+case $* in
+status*)
+	[ ! -e "$tmp/mute" ] || exit 20
+	printf 'r00 role:Primary\n  volume:0 minor:1 disk:UpToDate\n\n'
+	printf 'r0 role:%s\n  volume:0 minor:2 disk:UpToDate\n  peer role:Primary\n' "$(cat "$tmp/drbdadm.state")"
+	;;
+'secondary 2') [ ! -e "$tmp/refuse" ] && echo Secondary >"$tmp/drbdadm.state" ;;
+*) exit 20 ;;
+esac
+END
+touch "$tmp/unconfigured" "$tmp/drbd" "$tmp/refuse" "$tmp/mute"
+expect 1 "role of r0 is unknown" "$@" stop
+rm "$tmp/mute"
+expect 0 "" "$@" monitor
+expect 1 "stays primary" "$@" stop
+rm "$tmp/refuse"
+expect 0 "" "$@" stop
+expect 7 "r0 is Secondary" "$@" monitor
+! grep 'secondary 1' "$tmp/calls" || { echo "FAILED: the stop of r0 demotes r00"; status=1; }
+: >"$tmp/calls"
 
 fake bin/exportfs </dev/null
 ln -s /bin/true "$tmp/bin/pidof"
@@ -247,6 +271,47 @@ echo '<domain><name>g</name><uuid>00000000-0000-0000-0000-000000000001</uuid></d
 boots 0 "" "managedsave-remove create"
 boots 0 "" "systemctl start --no-block virt-guest-shutdown.target managedsave-remove create" HAWSER_SYSTEMD_RUN="$tmp/run"
 boots 5 "/gone.xml does not exist" "" OCF_RESKEY_xmlfile=/gone.xml
+
+# Saved memory is restored at most once, and never over disks that have changed since.
+fake bin/virsh <<'END'
+case $4 in
+list) [ ! -e $state ] || echo "00000000-0000-0000-0000-000000000001 g   " ;;
+restore) [ -s "$6" ] && : >$state && [ ! -e "$tmp/refuse" ] ;;
+create) : >$state ;;
+save) [ ! -e "$tmp/refuse" ] && echo memory >"$8" && rm $state ;;
+shutdown) rm $state ;;
+save-image-dumpxml) echo "<domain><disk type='file' device='disk'><source file='$tmp/a&amp;b'/></disk>
+	<disk type='file' device='disk'><source file='$tmp/calls'/><shareable/></disk></domain>" ;;
+esac
+END
+saved=OCF_RESKEY_snapshot=$tmp/conf
+: >"$tmp/virsh.state"
+set -- HAWSER_RESOURCE_RUN="$tmp/run" HAWSER_SYSTEMD_RUN=/none OCF_RESKEY_name=g OCF_RESKEY_hypervisor=qemu "$saved" "$tmp/resource/hawser/vm"
+expect 0 "" "$@" stop
+touch -d '-2 hours' "$tmp/a&b"
+touch -d '-1 hour' "$tmp/conf/g.state"
+: >"$tmp/calls"
+boots 0 "" "save-image-dumpxml restore" "$saved"
+boots 0 "" create "$saved"
+# The guest has run, and the agent has not learnt it.
+expect 0 "" "$@" stop
+: >"$tmp/refuse" && : >"$tmp/calls"
+boots 1 "cannot be restored" "save-image-dumpxml restore" "$saved"
+boots 0 "" create "$saved"
+# The guest was started by hand. At the stop, it cannot be saved.
+for action in start monitor stop; do
+	rm -f "$tmp"/run/vm-g.*
+	echo memory >"$tmp/conf/g.state"
+	expect 0 "" "$@" $action
+	: >"$tmp/calls"
+	boots 0 "" create "$saved"
+done
+rm "$tmp/refuse"
+# It was also shut down by hand.
+expect 0 "" "$@" stop
+touch -d '-1 hour' "$tmp/conf/g.state"
+touch "$tmp/a&b" && : >"$tmp/calls"
+boots 0 "a&b has changed" "save-image-dumpxml create" "$saved"
 rm "$tmp/bin/timeout"
 
 # Java takes its encoding from the locale, so the agent's own LC_ALL must not override a LANG of the site.
@@ -261,7 +326,7 @@ echo "CATALINA_HOME=$tmp/home CATALINA_OUT=$tmp/catalina.out LANG=C.UTF-8" >"$tm
 expect 1 "locale C.UTF-8" HAWSER_RESOURCE_RUN="$tmp/run" OCF_RESKEY_name=locale OCF_RESKEY_config_file="$tmp/conf/tomcat" \
 	OCF_RESKEY_catalina_base="$tmp" OCF_RESKEY_tomcat_user="$(id -un)" "$tmp/resource/hawser/tomcat" start
 
-# Who may have a volume group. Its tags are in a file, and so is whether it is active.
+# Who may have a volume group. Files hold its tags (TAG on the group, VOLUME:TAG on a volume) and its active volumes.
 echo '236 device-mapper' >"$tmp/misc"
 sed "s|@sbindir@|$tmp/bin|; s|/proc/misc|$tmp/misc|" "$agents/hawser/lvm.in" >"$tmp/resource/hawser/lvm"
 chmod +x "$tmp/resource/hawser/lvm"
@@ -272,22 +337,41 @@ nodes) printf 'M n1.example \nM n2.example \nX n3.example \n' ;;
 esac
 END
 fake bin/dmsetup <<'END'
-cat "$tmp/active"
+for selection; do :; done
+grep -x "vg-$(echo "$selection" | sed -n 's/.*lv_name="\(.*\)"/\1/p' | grep . || echo '.*')" "$tmp/active" || echo No devices found
 END
 fake bin/lvm <<'END'
-case $1 in
-vgs) echo "  ||wz--n-|$(paste -sd , $state)" ;;
-lvs) echo "  $(paste -sd , $state)," ;;
-lvmconfig) echo 'volume_list="root"' ;;
-lvchange) case $2 in -ay) echo vg-data ;; -an) [ ! -e "$tmp/refuse" ] || echo vg-data ;; esac >"$tmp/active" ;;
-vgchange) while shift && [ $# -gt 1 ]; do case $1 in --addtag) echo "$2" >>$state ;; --deltag) sed -i "/^$2\$/d" $state ;; esac; done ;;
+for target; do :; done
+[ "$target" = vg ] && volumes='data other pool' || volumes=${target#vg/}
+group=$(grep -v : $state | paste -sd ,)
+case $* in
+vgs*) echo "  ||wz-$(cat "$tmp/partial" 2>/dev/null || echo -)n-|$group" ;;
+lvs*pool_lv*) [ ! -e "$tmp/thin" ] || printf '  data|pool\n  other|pool\n  pool|\n' ;;
+lvs*lv_name*) for v in $volumes; do echo "  $v|$group|$(sed -n "s/^$v://p" $state | paste -sd ,)"; done ;;
+lvs*) for v in $volumes; do echo "  $group,$(sed -n "s/^$v://p" $state | paste -sd ,)"; done ;;
+lvmconfig*) echo 'volume_list="root"' ;;
+lvchange*-ay*)
+	[ ! -e "$tmp/partial" ] || { [ -e "$tmp/mirrored" ] && echo "$*" | grep -q 'activationmode degraded'; } || exit 5
+	echo "$*" | grep -q -e --test || printf 'vg-%s\n' $volumes $(cat "$tmp/thin" 2>/dev/null) >>"$tmp/active"
+	;;
+lvchange*-an*) for v in $volumes; do sed -i "/^vg-$v\$/d" "$tmp/active"; done ;;
+??change*)
+	[ $1 = vgchange ] && level= || level=$volumes:
+	while shift && [ $# -gt 1 ]; do
+		case $1 in
+		--addtag) grep -qx "$level$2" $state || echo "$level$2" >>$state ;;
+		--deltag) sed -i "/^$level$2\$/d" $state ;;
+		esac
+	done
+	;;
 esac
 END
-# tags BEFORE AFTER CODE TEXT ACTION
+# tags BEFORE AFTER CODE TEXT ACTION [VOLUME]
 tags()
 {
 	printf '%s\n' "$1" | tr , '\n' | grep . >"$tmp/lvm.state"
-	expect "$3" "$4" HAWSER_RESOURCE_RUN="$tmp/run" OCF_RESKEY_name=l OCF_RESKEY_vg_name=vg "$tmp/resource/hawser/lvm" "$5"
+	expect "$3" "$4" HAWSER_RESOURCE_RUN="$tmp/run" OCF_RESKEY_name="l$6" OCF_RESKEY_vg_name=vg OCF_RESKEY_lv_name="$6" \
+		"$tmp/resource/hawser/lvm" "$5"
 	[ "$(paste -sd , "$tmp/lvm.state")" = "$2" ] || { echo "FAILED: $5 with the tags $1 leaves $(cat "$tmp/lvm.state")"; status=1; }
 }
 : >"$tmp/active"
@@ -302,4 +386,26 @@ tags '' '' 7 "not active" monitor
 tags backup,n3.example,pacemaker backup,n1.example 0 "taken over from n3.example" start
 tags n1.example n1.example 0 "" monitor
 tags backup,n1.example,pacemaker backup 0 "" stop
+# Tags go from the level that has them.
+tags data:n3.example n1.example 0 "taken over" start
+tags n1.example,data:n1.example '' 0 "" stop
+tags n3.example,other:n3.example data:n1.example 0 "taken over" start data
+tags n1.example,data:n1.example,other:n1.example '' 0 "" stop data
+# All volumes of a group are on one node.
+tags other:n2.example other:n2.example 1 "belongs to n2.example" start data
+# A thin pool is deactivated with its last volume.
+echo pool >"$tmp/thin"
+tags '' other:n1.example 0 "" start other
+tags other:n1.example other:n1.example,data:n1.example 0 "" start data
+tags other:n1.example,data:n1.example other:n1.example 0 "" stop data
+tags other:n1.example other:n1.example 0 "" monitor pool
+tags other:n1.example '' 0 "" stop other
+tags '' '' 7 "not active" monitor
+rm "$tmp/thin"
+# With a missing disk, only complete data starts. Otherwise the metadata is not written.
+echo p >"$tmp/partial"
+tags n3.example n3.example 1 "disks of vg are missing" start
+: >"$tmp/mirrored"
+tags n3.example n1.example 0 "disks of vg are missing" start
+tags n1.example '' 0 "" stop
 exit $status

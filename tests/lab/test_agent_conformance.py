@@ -311,6 +311,19 @@ def test_restored_backup_of_postgres_is_recovered_whole(node, templates):
     assert sh(node, "psql -U postgres -Atc 'SELECT count(*) FROM t'") == "1000"
 
 
+def test_postgres_starts_over_lock_files_that_a_crash_has_cut_short(node, templates):
+    resource = make_server(node, templates, "postgres", "a", "p", "/var/cut")
+    contents = ["", "\0" * 80, bystander(node) + "\n"]
+    for content in contents:
+        node.write("/var/cut/data/postmaster.pid", content)
+        sh(node, "install -d -o postgres /run/postgresql; cd /run/postgresql; : >.s.PGSQL.5432.lock; "
+           "chown postgres .s.PGSQL.5432.lock /var/cut/data/postmaster.pid")
+        resource.do("start", says="renamed")
+        resource.do("stop")
+    kept = sh(node, "ls /var/cut/data/postmaster.pid.stale*").split()
+    assert sorted(map(node.read, kept)) == contents
+
+
 @pytest.fixture(name="disks", scope="module")
 def two_disks(tmp_path_factory):
     labels = {who: "hawser%d%s" % (os.getpid(), who) for who in "ab"}
@@ -381,6 +394,31 @@ def test_mount(node, disks, kind):
 
     assert is_mounted(node, at_b) and len(node.pids_of("tail")) == 2
     b.stop_twice()
+
+
+def test_write_protected_device_starts_only_with_the_option_ro(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a")
+    sh(node, "blockdev --setro '/run/disk 1'")
+    try:
+        a.do("start", 1, "read-only")
+        a.do("start", 1, "read-only")
+        a.stop_twice()
+        a.do("start", OCF_RESKEY_options="ro")
+        a.stop_twice()
+    finally:
+        sh(node, "blockdev --setrw '/run/disk 1'")
+    assert not is_mounted(node, at_a)
+
+
+def test_smb_resources_with_similar_names_keep_their_own_shares(node):
+    sh(node, "mkdir -p /run/samba /var/share-a /var/share-b; echo a >/var/share-a/who; echo b >/var/share-b/who")
+    a, b = (Resource(node, "smb", name, dict(RGMANAGER_mounts="s\t/var/share-" + who), IPS[who])
+            for who, name in (("a", "x y"), ("b", "x$y")))
+    a.do("start")
+    b.do("start")
+    assert [who_answers(node, "samba", ip) for ip in IPS.values()] == ["a", "b"]
+    b.stop_twice()
+    assert who_answers(node, "samba", IPS["a"]) == "a"
 
 
 def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):

@@ -45,8 +45,9 @@ def make_mysql(content: str, mountpoint: str) -> None:
     """my.cnf, and a database with the table shop.sold for the user app."""
     with open(content + "/my.cnf", "w", encoding="ascii") as f:
         f.write(MY_CNF % mountpoint)
+    # A server that starts deletes the temporary tables of all others in its tmpdir.
     options = ("--defaults-file=%s/my.cnf" % content, "--datadir=%s/data" % content, "--user=root",
-               "--log-error=%s/setup.log" % content)
+               "--log-error=%s/setup.log" % content, "--tmpdir=" + content)
     run("mariadb-install-db", *options, "--skip-test-db", "--auth-root-authentication-method=normal")
     run("mariadbd", *options, "--bootstrap", text=SCHEMA)
     run("chown", "-R", "mysql:mysql", content + "/data")

@@ -28,26 +28,32 @@ static struct fdom_node *peer_of(struct fdom *d)
 	return fdom_is_member(d) ? peer : NULL;
 }
 
-/* The delays up to the first method that can end a running node. In a split, kdump fails on both sides. */
-static uint64_t configured_delay(const struct fdom *d, uint32_t nodeid)
+/* The sums of the delay attributes in one node's methods. */
+struct delays {
+	uint64_t first_ms; /* up to the first method that can end a running node; in a split, kdump fails on both sides */
+	uint64_t backup_ms; /* behind that method */
+};
+
+static struct delays configured_delays(const struct fdom *d, uint32_t nodeid)
 {
 	struct fence_plan *plan = NULL;
-	uint64_t sum_ms = 0;
+	struct delays delays = { 0 };
+	uint64_t *sum_ms = &delays.first_ms;
 
 	if (fence_plan_build(d->conf, fdom_name(d, nodeid), FENCE_PLAN_FENCE, d->agent_timeout_s, &plan) < 0)
-		return 0;
+		return delays;
 	for (const struct fence_method *m = plan->methods; m < plan->methods + plan->n_methods; m++) {
 		for (unsigned i = 0; !m->error && i < m->n_steps && !m->steps[i].restore; i++) {
 			struct fence_device device;
 
 			fence_device_read(&device, m->steps[i].xml, NULL);
-			sum_ms += fence_device_delay_ms(&device);
+			*sum_ms += fence_device_delay_ms(&device);
 		}
 		if (!m->error && m->cuts != FENCE_CUTS_KDUMP)
-			break;
+			sum_ms = &delays.backup_ms;
 	}
 	fence_plan_free(plan);
-	return sum_ms;
+	return delays;
 }
 
 /* The peer needs this long to switch this node off. A device that was slower the last time gets twice that time. */
@@ -58,7 +64,11 @@ static uint64_t delay_ms(struct fdom *d)
 
 	if (seen > (uint64_t)d->agent_timeout_s * 1000)
 		seen = (uint64_t)d->agent_timeout_s * 1000;
-	return configured && seen > configured ? seen : configured;
+	if (!configured)
+		return 0;
+	/* If the first methods fail, the delay of a backup method must not use up the peer's lead. */
+	configured += d->pair.backup_ms;
+	return seen > configured ? seen : configured;
 }
 
 uint64_t fdom_pair_lost(struct fdom *d, const struct fdom_node *n)
@@ -139,9 +149,14 @@ uint32_t fdom_pair_first(const struct fdom *d)
 void fdom_pair_config(struct fdom *d)
 {
 	struct clu_conf_node nodes[2];
+	struct delays a = { 0 }, b = { 0 };
 
-	d->pair.by_file = d->pair.on && clu_conf_nodes(d->conf, nodes, 2) == 2 &&
-			  configured_delay(d, nodes[0].nodeid) != configured_delay(d, nodes[1].nodeid);
+	if (d->pair.on && clu_conf_nodes(d->conf, nodes, 2) == 2) {
+		a = configured_delays(d, nodes[0].nodeid);
+		b = configured_delays(d, nodes[1].nodeid);
+	}
+	d->pair.by_file = a.first_ms != b.first_ms;
+	d->pair.backup_ms = a.backup_ms > b.backup_ms ? a.backup_ms : b.backup_ms;
 }
 
 void fdom_pair_progress(struct fdom *d)

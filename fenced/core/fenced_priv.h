@@ -174,6 +174,7 @@ struct fdom_pair {
 	bool by_file;		/* the delay attributes of cluster.conf decide the race */
 	bool busy_wins;
 	uint32_t delay_s;
+	uint64_t backup_ms;	/* the delays of the backup methods, of the node that has more */
 	enum { FDOM_GIVE_NONE, FDOM_GIVE_SENT, FDOM_GIVE_DELIVERED } give;
 	bool leads;		/* we lost the peer, and did not wait */
 	bool services_due;

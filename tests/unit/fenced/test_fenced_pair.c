@@ -107,6 +107,14 @@ static void test_a_delay_behind_kdump_decides(void **state)
 	expect_split(0, DELAY_MS);
 }
 
+/* If both first methods fail, n1 switches n2 off after 20 s: just when the plain wait of n2 would end. */
+static void test_a_delay_of_a_backup_method_lengthens_the_wait(void **state)
+{
+	init_behind("<method name='0'><device name='d1'/></method>", "", "", "delay='20'");
+	fw_all_join(&w);
+	expect_split(0, DELAY_MS + 20000);
+}
+
 static void test_a_peer_of_an_earlier_release_fences_first(void **state)
 {
 	init("", "", "");
@@ -161,6 +169,7 @@ int main(void)
 		cmocka_unit_test(test_a_setting_lets_the_busy_node_win),
 		cmocka_unit_test(test_a_delay_in_the_file_decides_unless_both_are_equal),
 		cmocka_unit_test(test_a_delay_behind_kdump_decides),
+		cmocka_unit_test(test_a_delay_of_a_backup_method_lengthens_the_wait),
 		cmocka_unit_test(test_a_peer_of_an_earlier_release_fences_first),
 		cmocka_unit_test(test_a_split_within_a_handover_has_one_winner),
 		cmocka_unit_test(test_the_first_keeps_its_state_when_the_split_heals),

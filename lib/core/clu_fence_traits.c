@@ -15,7 +15,8 @@ static const struct {
 		"tripplite_snmp wti" },
 	{ { FENCE_AGENT_SUPPLY, 0, 0 }, "powerman" },
 	{ { FENCE_AGENT_SUPPLY, FENCE_BY_NAME, 0 }, "dummy" },
-	{ { FENCE_AGENT_SUPPLY, FENCE_OLD_NAMES, 0 }, "baytech rps10" },
+	{ { FENCE_AGENT_SUPPLY, FENCE_OLD_NAMES, 0 }, "baytech" },
+	{ { FENCE_AGENT_SUPPLY, FENCE_OLD_NAMES | FENCE_NO_STATUS, 0 }, "rps10" },
 	{ { FENCE_AGENT_MACHINE, 0, 0 },
 		"alom amt amt_ws drac drac5 idrac ilo ilo2 ilo3 ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_mp ilo_ssh imm ipmilan "
 		"ipmilanplus redfish rsa rsb vmware" },

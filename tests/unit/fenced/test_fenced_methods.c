@@ -432,6 +432,12 @@ static void test_unfence_and_status(void **state)
 	fence_plan_free(p);
 }
 
+static void test_rps10_has_no_status(void **state)
+{
+	assert_true(fence_traits_of(NULL, "fence_rps10").flags & FENCE_NO_STATUS);
+	assert_false(fence_traits_of(NULL, "fence_baytech").flags & FENCE_NO_STATUS);
+}
+
 static void test_texts(void **state)
 {
 	assert_string_equal(fence_error_text(FE_AGENT_SUCCESS), "success");
@@ -461,6 +467,7 @@ int main(void)
 		cmocka_unit_test(test_faults),
 		cmocka_unit_test(test_bounds),
 		cmocka_unit_test(test_unfence_and_status),
+		cmocka_unit_test(test_rps10_has_no_status),
 		cmocka_unit_test(test_texts),
 	};
 

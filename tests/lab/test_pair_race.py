@@ -8,12 +8,17 @@ from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager")
 W = "service:w"
-SPLITS = 2 * max(int(os.environ.get("HAWSER_VM_ROUNDS", "0")), 1)
+ROUNDS = int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
+SPLITS = max(ROUNDS, 2)
+LONG = pytest.mark.skipif(not ROUNDS, reason="release tier: HAWSER_VM_ROUNDS is the number of splits")
 
 
-def test_the_idle_node_survives_a_split():
+@pytest.mark.parametrize("agent", [pytest.param("fence_ipmilan", id="own"),
+                                   pytest.param("/usr/sbin/fence_ipmilan", id="distribution", marks=LONG)])
+def test_the_idle_node_survives_a_split(agent):
+    devices = {"bmc-n%d" % k: lab_conf.device("bmc-n%d" % k, k, agent=agent) for k in (1, 2)}
     conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', token=500, post_join_delay=60,
-                                 rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+                                 devices=devices, rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
     cluster = lab_cluster.make(2, conf, scripts=["w"], boot_delay=1)
     with cluster.lab:
         cluster.start()
@@ -26,5 +31,8 @@ def test_the_idle_node_survives_a_split():
             when = time.time()
             cluster.lab.partition([busy], [idle])
             cluster.wait_service(W, owner=idle.name, node=idle)
+            # Before the victim boots again: at its start it would fence a peer that it cannot see.
+            cluster.lab.heal()
             assert busy.bmc.offs(when) and not idle.bmc.offs(when)
+        assert sum(len(n.bmc.offs()) for n in cluster.lab.nodes) == SPLITS
         lab_witness.check_never_twice(cluster.lab, "w")

@@ -135,6 +135,14 @@ const char *fence_device_overridden(const struct fence_device *d)
 	return NULL;
 }
 
+bool fence_device_has_positional_key(const struct fence_device *d)
+{
+	const char *kind = fence_device_param(d, "key_value");
+
+	return d->traits.flags & FENCE_RESERVATION && d->traits.flags & FENCE_BY_NAME && !fence_device_param(d, "key") &&
+	       (!kind || strcmp(kind, "hash") != 0);
+}
+
 static uint64_t mix(uint64_t hash, const char *text)
 {
 	for (; text && *text; text++)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A pair with corosync-qnetd as its third vote survives the loss of each of the three machines."""
+import json
 import os
 import subprocess
 import time
@@ -51,9 +52,11 @@ def test_the_loss_of_qnetd_stops_nothing(cluster):
     cluster.qnetd.kill()
     cluster.qnetd.wait()
     wait_status(cluster, "not voting", "Total votes: 2")
+    assert "Quorum Device: qnetd on 10.77.2.101, not voting" in cluster.said(owner, "clustat")
     cluster.wait_service(W, owner=owner.name)
     cluster.qnetd = start_qnetd(cluster.lab)
     wait_status(cluster, "Total votes: 3")
+    assert json.loads(cluster.said(owner, "clustat", "--json"))["quorum_device"]["voting"]
     assert not any(node.bmc.offs(when) for node in cluster.lab.nodes)
 
 

@@ -356,6 +356,37 @@ static void changes_of_a_running_cluster(void **state)
 	clu_conf_unref(old);
 }
 
+/* Removes node a, which stands in front of node b. */
+static int remove_in_front(const char *device, unsigned n_members)
+{
+	static const uint32_t members[] = { 2 };
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_conf *conf[2];
+	char text[512];
+	int r;
+
+	for (unsigned gone = 0; gone < 2; gone++) {
+		snprintf(text, sizeof(text), "<cluster><clusternodes>%s<clusternode name='b' nodeid='2'><fence><method name='1'>"
+			"<device name='d' %s/></method></fence></clusternode></clusternodes><fencedevices>"
+			"<fencedevice name='d' agent='fence_scsi'/></fencedevices></cluster>",
+			gone ? "" : "<clusternode name='a' nodeid='1'/>", device);
+		assert_int_equal(clu_conf_parse(text, strlen(text), "x", &conf[gone], &errs), 0);
+	}
+	r = ccsd_check_change(conf[0], conf[1], members, n_members, "new", &errs);
+	clu_buf_free(&errs);
+	clu_conf_unref(conf[0]);
+	clu_conf_unref(conf[1]);
+	return r;
+}
+
+static void a_node_with_a_positional_key_cannot_move(void **state)
+{
+	assert_int_equal(remove_in_front("", 1), -EINVAL);
+	assert_int_equal(remove_in_front("", 0), 0);
+	assert_int_equal(remove_in_front("key='2'", 1), 0);
+	assert_int_equal(remove_in_front("key_value='hash'", 1), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -365,6 +396,7 @@ int main(void)
 		cmocka_unit_test(near_misses), cmocka_unit_test(many_findings), cmocka_unit_test(cut_characters),
 		cmocka_unit_test(a_large_document),
 		cmocka_unit_test(changes_of_a_running_cluster),
+		cmocka_unit_test(a_node_with_a_positional_key_cannot_move),
 		cmocka_unit_test(a_damaged_schema_is_told),
 	};
 

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * What cannot change while a cluster runs (doc/original/ccs.md 9): the number of a node, and the
- * presence of a node that is a member. Each daemon knows nodes by these numbers.
+ * presence of a node that is a member. Each daemon knows nodes by these numbers. The position of a node cannot
+ * change either where fence_scsi derives its key from it.
  */
 #include "ccsd_validate.h"
 
 #include <errno.h>
 #include <string.h>
+
+#include "clu_fence_device.h"
 
 #define MAX_NODES 1024
 
@@ -24,6 +27,20 @@ static const struct clu_conf_node *by_id(const struct clu_conf_node *nodes, unsi
 		if (nodes[i].nodeid == nodeid)
 			return &nodes[i];
 	return NULL;
+}
+
+static bool has_positional_key(const struct clu_node *node)
+{
+	for (const struct clu_node *m = clu_node_path(node, "fence/method"); m; m = clu_node_next(m, "method")) {
+		for (const struct clu_node *xml = clu_node_child(m, "device"); xml; xml = clu_node_next(xml, "device")) {
+			struct fence_device d;
+
+			fence_device_read(&d, xml, NULL);
+			if (fence_device_has_positional_key(&d))
+				return true;
+		}
+	}
+	return false;
 }
 
 void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, const uint32_t *members,
@@ -50,6 +67,10 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, c
 		else if (gone && member)
 			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, "name", "node \"%s\" has the number %u of \"%s\", %s; keep its "
 				"name, or give the new node another number", is[i].name, is[i].nodeid, holder->name, running);
+		else if (same && same != &was[i] && n_members && has_positional_key(same->xml) && has_positional_key(is[i].xml))
+			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, NULL, "node \"%s\" moves in the node list, so fence_scsi would "
+				"remove a key that is not its own; first give its <device> elements the key in its "
+				"/run/cluster/fence_scsi.key as key=\"...\", or stop the cluster", is[i].name);
 	}
 	for (unsigned i = 0; i < n_members; i++) {
 		const struct clu_conf_node *m = by_id(was, n_was, members[i]);

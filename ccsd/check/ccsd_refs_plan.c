@@ -57,14 +57,6 @@ static void check_spelling(struct ccsd_refs *r, const struct fence_device *d)
 					written, clu_node_name(elements[e]), name, name);
 }
 
-static bool has_positional_key(const struct fence_device *d)
-{
-	const char *kind = fence_device_param(d, "key_value");
-
-	return d->traits.flags & FENCE_RESERVATION && d->traits.flags & FENCE_BY_NAME && !fence_device_param(d, "key") &&
-	       (!kind || strcmp(kind, "hash") != 0);
-}
-
 static void check_step(struct ccsd_refs *r, const struct fence_method *m, const struct fence_step *s)
 {
 	struct fence_device d;
@@ -82,7 +74,7 @@ static void check_step(struct ccsd_refs *r, const struct fence_method *m, const 
 		snprintf(text, sizeof(text), "%.80s fails without the node's key; add key=\"...\" to the <device>", d.agent);
 		found(r, CCSD_WARNING, "no-port", m, s->xml, text);
 	}
-	if (has_positional_key(&d) && !ccsd_names_add(r, "positional key", d.name, d.xml))
+	if (fence_device_has_positional_key(&d) && !ccsd_names_add(r, "positional key", d.name, d.xml))
 		found(r, CCSD_WARNING, "positional-key", m, s->xml,
 			"fence_scsi takes the key from the node's position, so after the removal of a node it reports success for the "
 			"wrong key; with the cluster stopped, give each node a key, or set key_value=\"hash\"");

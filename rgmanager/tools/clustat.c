@@ -179,6 +179,8 @@ static int report(void)
 	r.cluster_id = info->cluster_id;
 	r.generation = info->ring_seq;
 	r.quorate = info->quorate;
+	r.qnetd = *info->qnetd ? info->qnetd : NULL;
+	r.qnetd_votes = info->device_alive;
 	r.nodes = nodes;
 	r.n_nodes = fill_nodes(info, a ? a->status : NULL, nodes);
 	r.with_nodes = opt.node || !*opt.service;

@@ -224,7 +224,11 @@ void clustat_text(const struct clustat_report *r, time_t now, int cols, struct c
 
 	if (!r->only_node && !r->only_service) {
 		clu_buf_printf(ret, "Cluster Status for %s @ %s\n", r->cluster, date(now, buf));
-		clu_buf_printf(ret, "Member Status: %s\n\n", r->quorate ? "Quorate" : "Inquorate");
+		clu_buf_printf(ret, "Member Status: %s\n", r->quorate ? "Quorate" : "Inquorate");
+		if (r->qnetd)
+			clu_buf_printf(ret, "Quorum Device: qnetd on %s, %s\n", r->qnetd,
+				r->qnetd_votes ? "voting" : "not voting; see cman_tool status");
+		clu_buf_str(ret, "\n");
 	}
 	if (r->with_nodes)
 		members(r, cols, ret);
@@ -357,6 +361,8 @@ json_t *clustat_json(const struct clustat_report *r)
 	json_t *j = json_pack("{s:s, s:I, s:I, s:b, s:b}", "cluster", r->cluster, "cluster_id", (json_int_t)r->cluster_id,
 		"generation", (json_int_t)r->generation, "quorate", r->quorate, "rgmanager", r->have_services);
 
+	if (j && r->qnetd)
+		json_object_set_new(j, "quorum_device", json_pack("{s:s, s:b}", "host", r->qnetd, "voting", r->qnetd_votes));
 	if (j && r->with_nodes)
 		json_object_set_new(j, "nodes", json_nodes(r));
 	if (j && r->with_services && r->have_services)

@@ -32,6 +32,8 @@ struct clustat_report {
 	uint32_t cluster_id;
 	uint64_t generation;
 	bool quorate;
+	const char *qnetd;		/* host of <qdevice>; NULL: none */
+	bool qnetd_votes;
 	bool groupmember;		/* this node's rgmanager takes part */
 	const struct clustat_node *nodes;
 	unsigned n_nodes;

@@ -76,6 +76,7 @@ include tests/unit/local.mk
 include sim/local.mk
 include tests/sim/local.mk
 include tests/fuzz/local.mk
+include console/local.mk
 
 # "check" is a target of make as well, so it cannot stand in EXTRA_DIST.
 dist-hook:

@@ -2,6 +2,7 @@
 """The demo: a three-node cluster on this machine loses the machine that runs its LVS router. See ./demo --help."""
 import argparse
 import os
+import secrets
 import shlex
 import signal
 import sys
@@ -11,7 +12,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
 # pylint: disable=wrong-import-position
-from hawserlab import Lab, LabError, lab_cluster, lab_state, wait_for  # noqa: E402
+from hawserlab import Lab, LabError, lab_cluster, lab_console, lab_state, wait_for  # noqa: E402
 from hawserlab.lab_conf import URL, VIP, sample  # noqa: E402
 from hawserlab.lab_history import failover_stages  # noqa: E402
 from hawserlab.lab_traffic import count_by_server  # noqa: E402
@@ -206,7 +207,12 @@ def start(keep):
     try:
         Demo(cluster).run()
         if keep:
+            password = secrets.token_urlsafe(12)
+            consoles = [lab_console.start(node, password=password) for node in cluster.running()]
             cluster.lab.keep()
+            say("\nThe web console (user admin, password %s; the certificate is self-signed):" % password)
+            for console in consoles:
+                say("    %s  %s" % (console.node.name, console.url))
             say("\nThe cluster stays up. Look at it, break it:\n"
                 "    ./demo enter n1 clustat              a command in a node; without a command: a shell\n"
                 "    ./demo enter n2 clusvcadm -r lvs -m n3\n"

@@ -2,10 +2,12 @@
 """The demo and the failover measurement run from end to end, as a user runs them."""
 import json
 import os
+import re
 import subprocess
 
 import pytest
 from hawserlab import lab_cluster, lab_state
+from hawserlab.lab_console_client import Client
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "lvsd", "clustat")
 
@@ -33,6 +35,9 @@ def test_demo_keep_enter_stop():
         assert done.returncode == 0, done.stdout[-1500:] + done.stderr
         for words in ("detected", "fenced", "decided", "started", "answered", "power off done", "0 failed"):
             assert words in done.stdout or (words == "0 failed" and "1 failed" in done.stdout), done.stdout
+        console = Client(int(re.search(r"https://127.0.0.1:(\d+)", done.stdout)[1]))
+        assert console.login("admin", re.search(r"password (\S+);", done.stdout)[1]) == 200
+        assert console.ok("/api/state")["quorum"]["quorate"]
         status = run("demo", "enter", "n2", "clustat")
         assert status.returncode == 0 and "service:lvs" in status.stdout and "Online, Local, rgmanager" in status.stdout
         assert run("demo", "enter", "client", "ping", "-c1", "10.77.0.200").returncode == 0

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+CONSOLE_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/console/server
+
+# What decides about a request, and what the fuzzer therefore links.
+noinst_LTLIBRARIES += libconsolegate.la
+libconsolegate_la_SOURCES = console/server/console_routes.h console/server/console_routes.c \
+	console/server/console_gate.h console/server/console_gate.c \
+	console/server/console_channel.h console/server/console_channel.c
+libconsolegate_la_LIBADD = libclucore.la $(JANSSON_LIBS)
+
+sbin_PROGRAMS += hawser-console
+hawser_console_SOURCES = console/server/console_main.c \
+	console/server/console_settings.h console/server/console_settings.c \
+	console/server/console_keys.h console/server/console_keys.c \
+	console/server/console_front.h console/server/console_front.c console/server/console_sandbox.c \
+	console/server/console_broker.h console/server/console_broker.c \
+	console/server/console_job.h console/server/console_job.c \
+	console/server/console_state.h console/server/console_state.c \
+	console/server/console_metrics.c console/server/console_status.c \
+	console/server/console_verbs.h console/server/console_login.c console/server/console_audit.c \
+	console/server/console_views.c console/server/console_actions.c console/server/console_config.c \
+	lib/shell/clu_notify.c
+nodist_hawser_console_SOURCES = console/console_files.c
+hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS)
+hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
+hawser_console_LDADD = libconsolegate.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
+
+CONSOLE_PAGE = $(sort $(wildcard $(foreach e,html js css svg,$(srcdir)/console/page/*.$(e))))
+console/console_files.c: $(srcdir)/console/embed.sh $(CONSOLE_PAGE)
+	$(AM_V_GEN)$(MKDIR_P) console && $(srcdir)/console/embed.sh $(CONSOLE_PAGE) >$@.tmp && mv $@.tmp $@
+CLEANFILES += console/console_files.c
+EXTRA_DIST += console/embed.sh $(CONSOLE_PAGE)
+
+dist_man_MANS += man/hawser-console.8
+consoledatadir = $(datadir)/hawser-console
+dist_consoledata_DATA = console/alerts.yml console/dashboard.json
+
+FUZZ_TARGETS += fuzz_console_broker
+fuzz_console_broker_SOURCES = tests/fuzz/fuzz_console_broker.c $(FUZZ_MAIN)
+fuzz_console_broker_CPPFLAGS = $(CONSOLE_CPPFLAGS)
+fuzz_console_broker_LDADD = libconsolegate.la
+fuzz_console_broker_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+
+if SYSTEMD_UNITS
+nodist_systemdsystemunit_DATA += console/hawser-console.service
+endif
+CLEANFILES += console/hawser-console.service
+EXTRA_DIST += console/hawser-console.service.in
+console/hawser-console.service: $(srcdir)/console/hawser-console.service.in Makefile
+	$(AM_V_GEN)$(MKDIR_P) console && sed $(SUBST) $< >$@.tmp && mv $@.tmp $@

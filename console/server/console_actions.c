@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Verbs that change something. Each is one command, which the user sees and could have typed. */
+#include "config.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "console_verbs.h"
+
+#define MAX_WORDS 8
+
+enum preview {
+	SHOW_COMMAND, /* the tool has no dry run */
+	DRY_RUN,
+	LVM_TEST,
+};
+
+/* The word "$key" is that argument. "?key" is too, but where it is missing, the option before it is left out as well. */
+static const struct action {
+	const char *name;
+	enum console_role role;
+	enum preview preview;
+	const char *words[MAX_WORDS];
+	bool confirms; /* "confirm" must repeat "node" */
+} actions[] = {
+#define OPERATE(name, preview, ...)                                     \
+	{                                                               \
+		name, CONSOLE_OPERATOR, preview, { __VA_ARGS__ }, false \
+	}
+	OPERATE("enable", DRY_RUN, "clusvcadm", "-e", "$service", "-m", "?node"),
+	OPERATE("relocate", DRY_RUN, "clusvcadm", "-r", "$service", "-m", "?node"),
+	OPERATE("migrate", DRY_RUN, "clusvcadm", "-M", "$service", "-m", "$node"),
+	OPERATE("disable", DRY_RUN, "clusvcadm", "-d", "$service", "--reason", "?reason"),
+	OPERATE("freeze", DRY_RUN, "clusvcadm", "-Z", "$service", "--reason", "?reason"),
+	OPERATE("restart", DRY_RUN, "clusvcadm", "-R", "$service"),
+	OPERATE("stop", DRY_RUN, "clusvcadm", "-s", "$service"),
+	OPERATE("unfreeze", DRY_RUN, "clusvcadm", "-U", "$service"),
+	OPERATE("convalesce", DRY_RUN, "clusvcadm", "-c", "$service"),
+	OPERATE("drain", DRY_RUN, "clusvcadm", "--drain", "$node"),
+	OPERATE("undrain", DRY_RUN, "clusvcadm", "--undrain", "$node"),
+	OPERATE("server-drain", SHOW_COMMAND, "lvsadm", "drain", "$server", "--name", "?router"),
+	OPERATE("server-enable", SHOW_COMMAND, "lvsadm", "enable", "$server", "--name", "?router"),
+	OPERATE("server-disable", SHOW_COMMAND, "lvsadm", "disable", "$server", "--name", "?router"),
+	OPERATE("server-weight", SHOW_COMMAND, "lvsadm", "weight", "$server", "$weight", "--name", "?router"),
+	OPERATE("fence-check", SHOW_COMMAND, "fence_check", "--json"),
+	{ "fence", CONSOLE_ADMIN, SHOW_COMMAND, { "fence_node", "$node" }, true },
+	{ "confirm-off", CONSOLE_ADMIN, SHOW_COMMAND, { "fence_ack_manual", "-O", "$node" }, true },
+	{ "volume-create", CONSOLE_ADMIN, LVM_TEST, { CONSOLE_LVM, "lvcreate", "-n", "$name", "-L", "$size", "$group" }, false },
+	{ "volume-grow", CONSOLE_ADMIN, LVM_TEST, { CONSOLE_LVM, "lvextend", "-L", "$size", "$volume" }, false },
+};
+
+/* Fills argv. NULL, or the key of an argument that is missing or unfit. */
+static const char *expand(const struct action *a, const json_t *arguments, const char **argv, unsigned *n)
+{
+	for (const char *const *word = a->words; *word; word++) {
+		const json_t *given;
+		const char *value;
+
+		if (**word != '$' && **word != '?') {
+			argv[(*n)++] = *word;
+			continue;
+		}
+		given = json_object_get(arguments, *word + 1);
+		value = console_string(arguments, *word + 1);
+		if (**word == '?' && (!given || json_is_null(given) || (json_is_string(given) && !*value)))
+			argv[--*n] = NULL;
+		else if (console_is_operand(value))
+			argv[(*n)++] = value;
+		else
+			return *word + 1;
+	}
+	return NULL;
+}
+
+/* For people, who may paste it into a shell. */
+static void quote(const char *const *argv, struct clu_buf *ret)
+{
+	for (; *argv; argv++) {
+		bool plain = !(*argv)[strspn(*argv, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_+:./")];
+
+		clu_buf_printf(ret, "%s%s", ret->len ? " " : "", plain ? "" : "'");
+		for (const char *p = *argv; *p; p++)
+			clu_buf_append(ret, *p == '\'' ? "'\\''" : p, *p == '\'' ? 4 : 1);
+		clu_buf_str(ret, plain ? "" : "'");
+	}
+}
+
+static struct console_answer carry_out(const struct console_call *c, const struct action *a, const char **argv, unsigned n,
+	bool dry)
+{
+	struct clu_buf command = CLU_BUF_INIT, out = CLU_BUF_INIT, err = CLU_BUF_INIT;
+	json_t *result;
+	int code = 0;
+
+	quote(argv, &command);
+	if (dry && a->preview == DRY_RUN) {
+		argv[n++] = "--dry-run";
+		argv[n] = "--json";
+	} else if (dry && a->preview == LVM_TEST) {
+		argv[n] = "--test";
+	}
+	/* The tools record this name as the operator's. */
+	setenv("SUDO_USER", c->user, 1);
+	if (!dry)
+		console_audit(c, a->name, clu_buf_text(&command), "started");
+	if (!dry || a->preview != SHOW_COMMAND)
+		code = console_run(argv, &out, &err);
+	if (!dry)
+		console_audit(c, a->name, clu_buf_text(&command), code ? "failed" : "ok");
+	result = json_loads(clu_buf_text(&out), 0, NULL);
+	if (result)
+		clu_buf_free(&out);
+	clu_buf_str(&out, clu_buf_text(&err));
+	return console_ok(json_pack("{s:s, s:b, s:i, s:o, s:o?}", "command", clu_buf_text(&command), "ok", !code, "exit",
+		code, "output",
+		console_text(clu_buf_text(&out)), "result", result));
+}
+
+struct console_answer console_action(const struct console_call *c)
+{
+	const struct action *a = actions, *end = actions + sizeof(actions) / sizeof(actions[0]);
+	const json_t *dry = json_object_get(c->arguments, "dry_run");
+	const char *argv[MAX_WORDS + 2] = { NULL }, *unfit;
+	unsigned n = 0;
+
+	while (a < end && strcmp(a->name, console_string(c->arguments, "action")))
+		a++;
+	if (a == end)
+		return console_error(400, "There is no such action. hawser-console(8) lists the actions.");
+	if (c->role < a->role) {
+		console_audit(c, a->name, "", "refused");
+		return console_error(403, "This needs an account in the group %s.", console_role_group(a->role));
+	}
+	if (dry && !json_is_boolean(dry))
+		return console_error(400, "\"dry_run\" must be true or false.");
+	unfit = expand(a, c->arguments, argv, &n);
+	if (unfit)
+		return console_error(400, "\"%s\" must be one line of text that does not begin with \"-\".", unfit);
+	if (a->confirms && !json_is_true(dry) &&
+		strcmp(console_string(c->arguments, "confirm"), console_string(c->arguments, "node")))
+		return console_error(400, "Type the name of the node to confirm. Nothing was done.");
+	return carry_out(c, a, argv, n, json_is_true(dry));
+}

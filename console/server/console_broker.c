@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "console_broker.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "clu_notify.h"
+#include "console_channel.h"
+#include "console_keys.h"
+#include "console_state.h"
+#include "console_verbs.h"
+
+#define MAX_PENDING 512
+#define MAX_JOBS 24 /* of logged-in users */
+#define MAX_LOGINS 8
+#define ANSWER_MS 30000
+#define ACTION_MS 3600000 /* a migration may take long */
+
+/* A request that waits for its job, or for the state. */
+struct pending {
+	uint64_t id; /* 0: the slot is free */
+	enum console_verb verb;
+	char user[CONSOLE_USER_SIZE], address[CONSOLE_ADDRESS_SIZE];
+	uint64_t session;
+	struct console_job job;
+};
+
+static struct {
+	const struct console_settings *settings;
+	struct console_channel front;
+	struct console_gate gate;
+	struct pending pending[MAX_PENDING];
+	unsigned logins_ok, logins_failed;
+	bool state_changed;
+} broker;
+
+static volatile sig_atomic_t stopping;
+
+static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct console_call *c) = {
+	[CONSOLE_LOGIN] = console_login,
+	[CONSOLE_STATUS] = console_login,
+	[CONSOLE_SERVICE] = console_view,
+	[CONSOLE_HISTORY] = console_view,
+	[CONSOLE_FENCE_HISTORY] = console_view,
+	[CONSOLE_FENCE_PLAN] = console_view,
+	[CONSOLE_WHATIF] = console_view,
+	[CONSOLE_CHECK] = console_view,
+	[CONSOLE_AUDIT] = console_audit_list,
+	[CONSOLE_STORAGE] = console_storage,
+	[CONSOLE_ACTION] = console_action,
+	[CONSOLE_CONFIG] = console_config_get,
+	[CONSOLE_CONFIG_HISTORY] = console_config_history,
+	[CONSOLE_CONFIG_SCHEMA] = console_schema,
+	[CONSOLE_CONFIG_CHECK] = console_config_check,
+	[CONSOLE_CONFIG_APPLY] = console_config_apply,
+};
+
+static bool checks_password(enum console_verb verb)
+{
+	return workers[verb] == console_login;
+}
+
+/* Frees the body. */
+static void send_text(uint64_t id, unsigned status, struct clu_buf *body, const char *cookie, uint64_t session)
+{
+	Hawser__ConsoleReply a = HAWSER__CONSOLE_REPLY__INIT;
+	bool whole = !body->error && body->len < CONSOLE_MAX_MESSAGE - 1024;
+
+	a.id = id;
+	a.status = whole ? status : 500;
+	a.body = (ProtobufCBinaryData){ whole ? body->len : 0, (uint8_t *)body->data };
+	a.cookie = (char *)cookie;
+	a.session = session;
+	console_channel_send(&broker.front, &a.base);
+	clu_buf_free(body);
+}
+
+static void send_json(uint64_t id, struct console_answer a, const char *cookie, uint64_t session)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	console_dump(a.body, &text);
+	json_decref(a.body);
+	send_text(id, a.status, &text, cookie, session);
+}
+
+static void reply(uint64_t id, struct console_answer a)
+{
+	send_json(id, a, "", 0);
+}
+
+static void end_session(struct console_session *s)
+{
+	struct clu_buf nothing = CLU_BUF_INIT;
+
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
+		if (p->id && !p->job.pid && p->session == s->id) {
+			reply(p->id, console_error(401, "Your session has ended. Log in."));
+			p->id = 0;
+		}
+	}
+	send_text(0, 0, &nothing, "", s->id);
+	explicit_bzero(s, sizeof(*s));
+}
+
+static json_t *session_json(const struct console_session *s)
+{
+	char host[HOST_NAME_MAX + 1] = "";
+
+	gethostname(host, sizeof(host) - 1);
+	return json_pack("{s:s, s:s, s:o, s:s}", "user", s->user, "role", console_role_name(s->role), "node", console_text(host),
+		"version", PACKAGE_VERSION);
+}
+
+static json_t *settings_json(const struct console_settings *s)
+{
+	json_t *allow = json_array();
+
+	for (unsigned i = 0; i < s->n_allow; i++)
+		json_array_append_new(allow, json_string(s->allow[i].text));
+	return json_pack("{s:o, s:s, s:i, s:o, s:s, s:i, s:i}", "file", console_text(s->file), "listen", s->listen, "port",
+		s->port,
+		"allow", allow, "fingerprint", s->fingerprint, "idle_timeout", s->idle_timeout, "session_timeout",
+		s->session_timeout);
+}
+
+static void open_session(const struct pending *p, enum console_role role)
+{
+	struct console_session *s = console_gate_slot(&broker.gate);
+	json_t *body;
+
+	if (s->id)
+		end_session(s);
+	if (console_random(s->cookie) < 0 || console_random(s->token) < 0) {
+		reply(p->id, console_error(500, "The kernel gives no random numbers."));
+		return;
+	}
+	s->id = ++broker.gate.last_id;
+	s->role = role;
+	s->opened_ms = s->used_ms = console_now_ms();
+	memcpy(s->user, p->user, sizeof(s->user));
+	body = session_json(s);
+	json_object_set_new(body, "token", json_string(s->token));
+	send_json(p->id, console_ok(body), s->cookie, 0);
+}
+
+/* In the job. An account that has lost its group loses its rights at once. */
+static struct console_answer work(void *ctx)
+{
+	const struct console_call *c = ctx;
+
+	if (!checks_password(c->verb) && console_role_of(c->user) < c->role)
+		return console_error(401, "The groups of your account have changed. Log in again.");
+	return workers[c->verb](c);
+}
+
+/* The slot of the request; NULL if it has its answer. */
+static struct pending *enqueue(const Hawser__ConsoleRequest *q, const struct console_verdict *v)
+{
+	bool login = checks_password(q->verb);
+	struct console_call call = { q->verb, v->session ? v->session->user : login ? console_string(v->arguments, "user")
+										    : "",
+		q->address, v->session ? v->session->role : CONSOLE_NOBODY, v->arguments };
+	struct pending *slot = NULL;
+	unsigned running = 0, room = login ? MAX_LOGINS : MAX_JOBS;
+	unsigned limit_ms = q->verb == CONSOLE_ACTION ? ACTION_MS : ANSWER_MS;
+
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
+		slot = p->id ? slot : p;
+		running += p->job.pid && checks_password(p->verb) == login;
+	}
+	if (login && (!console_is_operand(call.user) || strlen(call.user) >= CONSOLE_USER_SIZE)) {
+		console_gate_refund(&broker.gate, q->address);
+		reply(q->id, console_error(401, "Log in with the name and the password of an account on this node."));
+		return NULL;
+	}
+	if (!slot || (workers[q->verb] && (running >= room || console_job_start(&slot->job, work, &call, limit_ms) < 0))) {
+		reply(q->id, console_error(503, "The console is busy. Try again."));
+		return NULL;
+	}
+	slot->id = q->id;
+	slot->verb = q->verb;
+	slot->session = v->session ? v->session->id : 0;
+	snprintf(slot->user, sizeof(slot->user), "%s", call.user);
+	snprintf(slot->address, sizeof(slot->address), "%s", q->address);
+	return slot;
+}
+
+static void on_request(const Hawser__ConsoleRequest *q)
+{
+	struct console_verdict v = console_gate_judge(&broker.gate, q, console_now_ms());
+
+	if (v.status) {
+		reply(q->id, console_error(v.status, "%s", v.why));
+	} else if (q->verb == CONSOLE_LOGOUT) {
+		end_session(v.session);
+		reply(q->id, console_ok(json_object()));
+	} else if (q->verb == CONSOLE_SESSION) {
+		reply(q->id, console_ok(session_json(v.session)));
+	} else if (q->verb == CONSOLE_SETTINGS) {
+		reply(q->id, console_ok(settings_json(broker.settings)));
+	} else if (enqueue(q, &v) && q->verb == CONSOLE_STREAM) {
+		v.session->streams = true;
+	}
+	json_decref(v.arguments);
+}
+
+static void on_notice(const Hawser__ConsoleRequest *q)
+{
+	if (q->verb != CONSOLE_STREAM) {
+		clu_notify("READY=1");
+		return;
+	}
+	console_state_watch();
+	reply(0, (struct console_answer){ 204, json_object() });
+}
+
+static void on_job_end(struct pending *p, struct console_answer a)
+{
+	if (checks_password(p->verb) && a.status == 200) {
+		broker.logins_ok++;
+		console_gate_refund(&broker.gate, p->address);
+		if (p->verb == CONSOLE_LOGIN)
+			open_session(p, (enum console_role)json_integer_value(a.body));
+		json_decref(a.body);
+		if (p->verb == CONSOLE_STATUS)
+			return; /* now it waits for the state */
+	} else {
+		broker.logins_failed += checks_password(p->verb);
+		reply(p->id, a);
+	}
+	if (p->verb == CONSOLE_ACTION)
+		console_state_refresh();
+	for (struct console_session *s = broker.gate.sessions; s < broker.gate.sessions + CONSOLE_MAX_SESSIONS; s++)
+		if (a.status == 401 && s->id && s->id == p->session)
+			end_session(s);
+	p->id = 0;
+}
+
+static void answer_with_state(struct pending *p)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	json_t *state = console_state();
+
+	if (p->verb == CONSOLE_METRICS)
+		console_metrics(state, broker.logins_ok, broker.logins_failed, &text);
+	else if (p->verb == CONSOLE_STATUS)
+		console_status(state, &text);
+	else if (p->verb == CONSOLE_STATE)
+		console_dump(state, &text);
+	else
+		broker.state_changed = true; /* the first line of the stream */
+	json_decref(state);
+	send_text(p->id, 200, &text, "", p->session);
+	p->id = 0;
+}
+
+static void step(void)
+{
+	bool streams = false;
+
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
+		struct console_answer a;
+
+		if (p->job.pid && console_job_finished(&p->job, &a))
+			on_job_end(p, a);
+		if (p->id && !p->job.pid)
+			console_state_watch();
+	}
+	for (struct console_session *s = broker.gate.sessions; s < broker.gate.sessions + CONSOLE_MAX_SESSIONS; s++) {
+		if (s->id && console_gate_expired(&broker.gate, s, console_now_ms()))
+			end_session(s);
+		streams |= s->streams;
+	}
+	broker.state_changed |= console_state_step();
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++)
+		if (p->id && !p->job.pid && console_state_ready())
+			answer_with_state(p);
+	/* A front that is behind gets the newest state later. */
+	if (streams && broker.state_changed && console_state_ready() && broker.front.out.len < CONSOLE_MAX_MESSAGE) {
+		reply(0, console_ok(console_state()));
+		broker.state_changed = false;
+	}
+	while (waitpid(-1, NULL, WNOHANG) > 0)
+		;
+}
+
+static void wait_for_input(void)
+{
+	struct pollfd fds[1 + MAX_JOBS + MAX_LOGINS + CONSOLE_STATE_FDS] = { console_channel_pollfd(&broker.front) };
+	int wait_ms = 1000;
+	unsigned n = 1 + console_state_pollfds(fds + 1, &wait_ms);
+
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++)
+		if (p->job.pid)
+			fds[n++] = (struct pollfd){ .fd = p->job.fd, .events = POLLIN };
+	poll(fds, n, wait_ms);
+}
+
+static void on_signal(int number)
+{
+	stopping = 1;
+}
+
+int console_broker(int front, const struct console_settings *settings, const char *metrics_token)
+{
+	broker.settings = settings;
+	broker.front.fd = front;
+	broker.gate.idle_ms = settings->idle_timeout * 1000ull;
+	broker.gate.total_ms = settings->session_timeout * 1000ull;
+	memcpy(broker.gate.metrics_token, metrics_token, CONSOLE_SECRET_SIZE);
+	signal(SIGTERM, on_signal);
+	while (!stopping && !broker.front.error) {
+		ProtobufCMessage *m;
+
+		wait_for_input();
+		console_channel_pump(&broker.front);
+		while ((m = console_channel_take(&broker.front, &hawser__console_request__descriptor))) {
+			if (((Hawser__ConsoleRequest *)m)->id)
+				on_request((Hawser__ConsoleRequest *)m);
+			else
+				on_notice((Hawser__ConsoleRequest *)m);
+			protobuf_c_message_free_unpacked(m, NULL);
+		}
+		step();
+	}
+	if (!stopping)
+		fprintf(stderr, "hawser-console: the front process has failed: %s\n", strerror(-broker.front.error));
+	return !stopping;
+}

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Verbs that only look. Most are the --json output of a tool. */
+#include "config.h"
+
+#include <limits.h>
+#include <mntent.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "clu_path.h"
+#include "clu_store.h"
+#include "console_verbs.h"
+
+#define MAX_OPERAND 512
+#define RUN(...) console_run_json((const char *[]){ __VA_ARGS__, NULL })
+
+bool console_is_operand(const char *text)
+{
+	for (const char *p = text; *p; p++)
+		if ((unsigned char)*p < ' ')
+			return false;
+	return *text && *text != '-' && strlen(text) <= MAX_OPERAND;
+}
+
+struct console_answer console_view(const struct console_call *c)
+{
+	const char *key = c->verb == CONSOLE_SERVICE || c->verb == CONSOLE_HISTORY ? "name" : "node";
+	const char *name = console_string(c->arguments, key);
+
+	if (c->verb == CONSOLE_CHECK)
+		return RUN("cman_tool", "check", "--json");
+	if (c->verb == CONSOLE_FENCE_HISTORY)
+		return RUN("fence_tool", "history", "--json");
+	if (c->verb == CONSOLE_HISTORY && !*name)
+		return RUN("clustat", "--history", "--json");
+	if (!console_is_operand(name))
+		return console_error(400, "\"%s\" must be a name that does not begin with \"-\".", key);
+	if (c->verb == CONSOLE_HISTORY)
+		return RUN("clustat", "--history", name, "--json");
+	if (c->verb == CONSOLE_SERVICE)
+		return RUN("clusvcadm", "--why", name, "--json");
+	if (c->verb == CONSOLE_FENCE_PLAN)
+		return RUN("fence_tool", "plan", name, "--json");
+	return RUN("rg_test", "simulate", clu_path(CLU_PATH_CONF), "--crash", name, "--json");
+}
+
+static json_t *lvm_report(const char *command, const char *columns, const char *key, json_t *errors)
+{
+	struct clu_buf out = CLU_BUF_INIT, err = CLU_BUF_INIT;
+	int code = console_run((const char *[]){ CONSOLE_LVM, command, "--reportformat", "json", "--units", "b", "--nosuffix",
+				       "-o",
+				       columns, NULL },
+		&out, &err);
+	json_t *rows = json_object_get(json_array_get(json_object_get(json_loads(clu_buf_text(&out), 0, NULL), "report"), 0),
+		key);
+
+	if (code || !rows)
+		json_object_set_new(errors, command, console_text(err.len ? err.data : "LVM gave no report."));
+	return rows ? rows : json_array();
+}
+
+struct console_answer console_storage(const struct console_call *c)
+{
+	json_t *errors = json_object(), *gfs2 = json_array();
+	json_t *groups = lvm_report("vgs", "vg_name,vg_size,vg_free,vg_shared", "vg", errors);
+	json_t *volumes = lvm_report("lvs", "lv_name,vg_name,lv_size,lv_attr", "lv", errors);
+	FILE *mounts = setmntent("/proc/self/mounts", "re");
+
+	for (const struct mntent *m; mounts && (m = getmntent(mounts));)
+		if (!strcmp(m->mnt_type, "gfs2"))
+			json_array_append_new(gfs2,
+				json_pack("{s:o, s:o}", "device", console_text(m->mnt_fsname), "mountpoint",
+					console_text(m->mnt_dir)));
+	if (mounts)
+		endmntent(mounts);
+	else
+		json_object_set_new(errors, "gfs2", json_string("Cannot read /proc/self/mounts."));
+	return console_ok(json_pack("{s:o, s:o, s:o, s:o}", "groups", groups, "volumes", volumes, "gfs2", gfs2, "errors",
+		errors));
+}
+
+struct console_answer console_schema(const struct console_call *c)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	char path[PATH_MAX];
+	int r;
+
+	snprintf(path, sizeof(path), "%s/cluster.rng", clu_path(CLU_PATH_DATA));
+	r = clu_store_read(path, CONSOLE_MAX_DOCUMENT, &text);
+	if (r < 0)
+		return console_error(500, "Cannot read %s: %s", path, strerror(-r));
+	return console_ok(json_pack("{s:s}", "rng", clu_buf_text(&text)));
+}

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The web console on a lab node, with accounts, and a port on this machine's loopback that leads to it.
+
+The accounts are real ones on the node's own /etc. The port is served by a process in the node's network namespace
+and cgroup, so it ends with the node.
+"""
+import os
+import socket
+import subprocess
+import sys
+
+from .lab_node import Node
+from .lab_state import LabError, in_cgroup, read_file, wait_for
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+PAM_FILE = os.path.join(HERE, "../../../debian/hawser-console.pam")
+PASSWORD = "lab-console-password"
+ACCOUNTS = {"viewer": "hawser-viewer", "operator": "hawser-operator", "admin": "haclient"}
+LOG = "/var/log/cluster/console.out"
+
+# $1: password; then USER:GROUP of each account.
+MAKE_ACCOUNTS = """
+password=$1; shift
+id hawser-console || useradd --system --no-log-init --user-group hawser-console
+for account; do
+    groupadd -f --system "${account#*:}"
+    id "${account%:*}" || useradd --no-log-init -M -g "${account#*:}" "${account%:*}"
+    usermod -g "${account#*:}" "${account%:*}"
+    echo "${account%:*}:$password" | chpasswd -c SHA256
+done
+"""
+
+
+class Console:
+    def __init__(self, node: Node, page: str | None, password: str) -> None:
+        self.node = node
+        node.run("sh", "-ec", MAKE_ACCOUNTS, "sh", password, *(f"{u}:{g}" for u, g in ACCOUNTS.items()), check=True)
+        node.write("/etc/pam.d/hawser-console", read_file(PAM_FILE))
+        node.write(LOG, "")
+        node.run("sh", "-c", f'setsid hawser-console "$@" >>{LOG} 2>&1 &', "sh", *(["--page", page] if page else []),
+                 check=True)
+        wait_for(lambda: node.read(LOG).endswith("\n"), f"the console of {node.name} to start")
+        if "fingerprint" not in node.read(LOG):
+            raise LabError(f"{node.name}: {node.read(LOG)}")
+        with socket.create_server(("127.0.0.1", 0), backlog=512) as listener:
+            self.port = listener.getsockname()[1]
+            argv = ["nsenter", "-t", str(node.pid()), "-n", sys.executable, "-B", HERE + "/lab_relay.py", "3636"]
+            self.relay = subprocess.Popen(in_cgroup(node.cgroup, argv), stdin=listener.fileno(), start_new_session=True,
+                                          stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.url = f"https://127.0.0.1:{self.port}"
+
+    def close(self) -> None:
+        self.relay.kill()
+        self.relay.wait()
+        self.node.kill("hawser-console")
+        wait_for(lambda: not self.node.pids_of("hawser-console"), "the console to end")
+
+
+def start(node: Node, page: str | None = None, password: str = PASSWORD) -> Console:
+    """PAGE: a folder that is served instead of the built-in page."""
+    return Console(node, page, password)

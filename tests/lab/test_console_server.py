@@ -1,0 +1,248 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The console's server on a real cluster: who may do what, what it must never tell, and its answers under faults."""
+import base64
+import itertools
+import os
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import urllib.parse
+
+import pytest
+
+from hawserlab import lab_cluster, lab_conf, lab_console
+from hawserlab.lab_console import PASSWORD
+from hawserlab.lab_console_client import Client
+from hawserlab.lab_state import read_file, wait_for
+
+pytestmark = pytest.mark.needs("hawser-console")
+
+PLANTED = "planted-7f3a9"
+HOSTILE = "<img src=x>$(touch /run/ran);`touch /run/ran`'\""
+ROLES = ("viewer", "operator", "admin")
+# The least role for each route that needs a session.
+ROUTES = {("GET", "/api/" + path): "viewer" for path in (
+    "session", "state", "stream", "service", "history", "fence/history", "fence/plan", "whatif", "settings", "storage",
+    "config", "config/history", "config/schema")}
+ROUTES.update({("GET", "/api/check"): "admin", ("GET", "/api/audit"): "admin", ("POST", "/api/action"): "operator",
+               ("POST", "/api/config/check"): "admin", ("POST", "/api/config/apply"): "admin",
+               ("POST", "/api/logout"): "viewer"})
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    conf = lab_conf.cluster_conf(3, rm=lab_conf.script_service("web", "/etc/cluster/witness-web"),
+                                 devices={"spare": lab_conf.device("spare", 3, passwd=PLANTED)},
+                                 methods={3: ["bmc-n3", "spare"]})
+    made = lab_cluster.make(3, conf, scripts=["web"])
+    with made.lab:
+        made.start()
+        made.wait_service("service:web")
+        yield made
+
+
+@pytest.fixture
+def console(cluster):
+    started = lab_console.start(cluster.lab.nodes[0])
+    yield started
+    started.close()
+
+
+def restart(console, settings):
+    console.close()
+    console.node.write("/etc/cluster/console.conf", settings)
+    console.__init__(console.node, None, PASSWORD)
+    os.unlink(console.node.path("/etc/cluster/console.conf"))
+
+
+def status_page(console, password=PASSWORD):
+    basic = base64.b64encode(b"viewer:" + password.encode()).decode()
+    return Client(console.port).call("GET", "/status", headers={"Authorization": "Basic " + basic})
+
+
+def metrics(console):
+    token = console.node.read("/var/lib/hawser/metrics.token").strip()
+    status, text = Client(console.port).call("GET", "/metrics", headers={"Authorization": "Bearer " + token})
+    assert status == 200
+    return text
+
+
+def until(stream, condition):
+    assert any(state and condition(state) for state in itertools.islice(stream, 60))
+
+
+def runs_on(state):
+    return [s["owner"] for s in (state["cluster"] or {}).get("services", []) if s["state_name"] == "started"]
+
+
+def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(console):
+    source = read_file(lab_cluster.TOP + "/console/server/console_routes.c")
+    assert set(re.findall(r'"(GET|POST)", "(/api/[^"]*)"', source)) == set(ROUTES) | {("POST", "/api/login")}
+    nobody, told = Client(console.port), []
+    for method, path in [*ROUTES, ("GET", "/status"), ("GET", "/metrics")]:
+        for tried in ("GET", "POST", "PUT", "DELETE", "HEAD", "OPTIONS"):
+            with nobody.open(tried, path) as answer:
+                assert answer.status == (401 if tried == method else 405), (tried, path)
+    for role in ROLES:
+        client = Client(console.port, role)
+        for half in client.headers:
+            assert client.call("GET", "/api/state", headers={half: "x"})[0] == 401
+        assert client.call("GET", "/metrics")[0] == 401
+        for (method, path), least in ROUTES.items():
+            if path == "/api/stream":
+                told.append(next(client.stream()))
+                continue
+            status, answer = client.call(method, path + "?name=web&node=n3", {} if method == "POST" else None)
+            allowed = 200 if method == "GET" or path == "/api/logout" else 400
+            assert status == (allowed if ROLES.index(role) >= ROLES.index(least) else 403), (role, path, answer)
+            told.append(answer)
+    operator = Client(console.port, "operator")
+    for action in ("fence", "confirm-off", "volume-create", "volume-grow"):
+        assert operator.call("POST", "/api/action", {"action": action, "node": "n3", "confirm": "n3"})[0] == 403
+    told += [operator.ok("/api/action", action="fence-check"), status_page(console), metrics(console),
+             console.node.log("console-audit.log"), console.node.read(lab_console.LOG)]
+    assert "spare" in str(told) and PLANTED not in str(told) and PASSWORD not in str(told)
+    for secret in ("console.pem", "metrics.token"):
+        assert os.stat(console.node.path("/var/lib/hawser/" + secret)).st_mode & 0o777 == 0o600
+
+
+def test_only_valid_accounts_with_a_role_log_in_and_guessing_is_slowed(console):
+    node, client = console.node, Client(console.port)
+    node.write("/etc/pam.d/hawser-console", "auth required pam_unix.so nodelay\n@include common-account\n")
+    admin = Client(console.port, "admin")
+    for change, undo in (("-e 1", "-e ''"), ("-L", "-U"), ("-g nogroup", "-g haclient")):
+        node.run("sh", "-c", f"usermod {change} admin", check=True)
+        assert client.login("admin", PASSWORD) == 401, change
+        if "nogroup" in change:
+            assert admin.call("GET", "/api/audit")[0] == 401 and admin.call("GET", "/api/state")[0] == 401
+        node.run("sh", "-c", f"usermod {undo} admin", check=True)
+    assert status_page(console, "wrong")[0] == 401
+    assert 429 in [client.login(PLANTED, "wrong") for _ in range(8)]
+    assert PLANTED not in node.log("console-audit.log")
+
+
+def test_logout_and_the_idle_limit_end_cookie_and_stream(console):
+    client = Client(console.port, "viewer")
+    assert re.fullmatch("__Host-hawser=[0-9a-f]{64}; Path=/; Secure; HttpOnly; SameSite=Strict", client.set_cookie)
+    for end in (lambda: client.call("POST", "/api/logout", {}), lambda: None):
+        stream = client.stream()
+        assert next(stream)["node"] == "n1"
+        end()
+        assert len(list(itertools.islice(stream, 10))) < 10
+        assert client.call("GET", "/api/session")[0] == 401
+        restart(console, "idle_timeout = 5\n")
+        client = Client(console.port, "viewer")
+
+
+def test_the_front_has_no_privileges_and_takes_only_allowed_addresses(console):
+    Client(console.port, "viewer")
+    fronts = [s for s in (read_file(f"/proc/{p}/status") for p in console.node.pids_of("hawser-console"))
+              if "Seccomp_filters" in s and "Uid:\t0" not in s]
+    assert len(fronts) == 1
+    assert re.search(r"Groups:\s*\n.*CapEff:\t0+\n.*NoNewPrivs:\t1\nSeccomp:\t2", fronts[0], re.S)
+    restart(console, "allow = 10.77.0.0/24 127.0.0.2/31\n")
+    with pytest.raises(OSError):
+        Client(console.port, "viewer")
+    restart(console, "allow = 10.77.0.0/24 127.0.0.0/31\n")
+    Client(console.port, "viewer")
+    console.node.write("/run/bad.conf", "\nallow = 10.0.0.0/33\n")
+    refused = console.node.run("hawser-console", "-t", "-c", "/run/bad.conf")
+    assert refused.code == 1 and "/run/bad.conf:2: allow" in refused.err
+
+
+def test_foreign_pages_large_bodies_and_slow_clients_are_refused(console):
+    client = Client(console.port, "operator")
+    for header, value, status in (("Origin", "https://127.0.0.1:1", 403), ("Origin", "null", 403),
+                                  ("Content-Type", "multipart/form-data; boundary=x", 415),
+                                  ("Content-Length", "100000000", 413), ("Origin", console.url, 400)):
+        assert client.call("POST", "/api/action", headers={header: value})[0] == status, header
+    with client.open("GET", "/../../etc/passwd") as answer:
+        assert answer.status == 404 and "frame-ancestors 'none'" in answer.headers["Content-Security-Policy"]
+    idle = [socket.create_connection(("127.0.0.1", console.port)) for _ in range(100)]
+    assert client.ok("/api/session")["role"] == "operator"
+    for connection in idle:
+        connection.close()
+
+
+def test_markup_and_shell_characters_stay_text(console):
+    client = Client(console.port, "operator")
+    assert client.call("GET", "/api/state", headers={"Cookie": "__Host-hawser=" + HOSTILE})[0] == 401
+    assert client.call("GET", "/api/service?name=" + urllib.parse.quote(HOSTILE))[0] == 502
+    assert client.call("POST", "/api/action", {"action": "stop", "service": "-l"})[0] == 400
+    assert client.call("POST", "/api/action", {"action": "stop", "service": "web", "dry_run": "yes"})[0] == 400
+    assert client.ok("/api/action", action="disable", service="web", reason=HOSTILE)["ok"]
+    decision = client.ok("/api/service?name=web")["decision"]
+    assert HOSTILE in decision and "operator" in decision
+    assert "<img" not in status_page(console)[1]
+    assert client.ok("/api/action", action="enable", service="web")["ok"]
+    assert not os.path.exists(console.node.path("/run/ran"))
+
+
+def test_an_edit_keeps_secrets_and_the_second_editor_is_told(console):
+    admin = Client(console.port, "admin")
+    old = admin.ok("/api/config")
+    draft = {"xml": old["xml"].replace('post_join_delay="6"', 'post_join_delay="7"'), "base_version": old["version"]}
+    checked = admin.ok("/api/config/check", **draft)
+    assert checked["findings"]["valid"] and "passwd" not in str(checked["difference"])
+    assert "post_join_delay" in str(checked["difference"]) and PLANTED not in str(checked)
+    version = admin.ok("/api/config/apply", **draft)["version"]
+    assert admin.call("POST", "/api/config/apply", dict(draft, xml=old["xml"]))[0] == 409
+    assert 'post_join_delay="7"' in console.node.read("/etc/cluster/cluster.conf")
+    back = admin.ok("/api/config?version=%d" % old["version"])["xml"]
+    unknown = {"xml": back.replace("***1.", "***99."), "base_version": version}
+    assert admin.call("POST", "/api/config/apply", unknown)[0] == 400
+    admin.ok("/api/config/apply", xml=back, base_version=version)
+    stored = console.node.read("/etc/cluster/cluster.conf")
+    assert f'passwd="{PLANTED}"' in stored and "***" not in stored and 'post_join_delay="6"' in stored
+    assert admin.ok("/api/config/history")["history"][0]["who"] == "admin (console)"
+
+
+@pytest.mark.parametrize("daemon", ["ccsd", "cmand", "fenced", "rgmanager"])
+def test_the_state_comes_while_a_daemon_hangs(console, daemon):
+    client = Client(console.port, "viewer")
+    assert console.node.kill(daemon, signal.SIGSTOP)
+    try:
+        until(client.stream(), lambda state: (state["daemons"] or {}).get(daemon) == "silent" and state["quorum"]
+              and (runs_on(state) or daemon == "rgmanager"))
+        assert f'hawser_daemon_up{{daemon="{daemon}"}} 0' in metrics(console)
+    finally:
+        console.node.kill(daemon, signal.SIGCONT)
+
+
+@pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is in the package prometheus")
+def test_promtool_accepts_metrics_and_rules(console):
+    wait_for(lambda: 'hawser_service_state{service="service:web",state="started"} 1' in metrics(console), "metrics")
+    text = metrics(console)
+    subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=True)
+    subprocess.run(["promtool", "check", "rules", lab_cluster.TOP + "/console/alerts.yml"], check=True)
+    for name in ("alerts.yml", "dashboard.json"):
+        for metric in re.findall(r"hawser_\w+", read_file(lab_cluster.TOP + "/console/" + name)):
+            assert f"# TYPE {metric} " in text
+
+
+def test_a_move_and_a_failover_appear_in_the_stream(cluster, console):
+    operator = Client(console.port, "operator")
+    stream = operator.stream()
+    move = {"action": "relocate", "service": "web", "node": "n2"}
+    dry = operator.ok("/api/action", dry_run=True, **move)
+    assert dry["command"] == "clusvcadm -r web -m n2" and dry["result"]["owner"] == "n2"
+    assert cluster.owner("service:web").name == "n1"
+    assert operator.ok("/api/action", **move)["ok"]
+    assert '"user":"operator","address":"127.0.0.1","action":"relocate"' in console.node.log("console-audit.log")
+    until(stream, lambda state: runs_on(state) == ["n2"])
+    cluster.lab.node("n2").crash()
+    until(stream, lambda state: runs_on(state) == ["n1"])
+    assert "<td>service:web</td><td>started</td><td>n1</td>" in status_page(console)[1]
+
+
+def test_it_answers_on_a_node_without_a_cluster():
+    with lab_cluster.make(1, lab_conf.cluster_conf(3)).lab as lab:
+        lab.nodes[0].write("/etc/rc.local", "#!/bin/sh\n", 0o755)
+        lab.boot()
+        console = lab_console.start(lab.nodes[0])
+        text = metrics(console)
+        assert 'hawser_daemon_up{daemon="corosync"} 0' in text and "\nhawser_quorate" not in text
+        assert "Unknown (quorum)" in status_page(console)[1]
+        console.close()

@@ -93,7 +93,8 @@ def test_pair_on_ip_vs_carries_traffic_and_cuts_no_connection(boot):
 
 VIP = "10.78.0.100"
 SYNCED = ("network = direct; syncdaemon = 1; virtual web { active = 1; address = %s eth0; scheduler = rr; timeout = 30;"
-          " server one { active = 1; address = 10.78.0.11 }; server two { active = 1; address = 10.78.0.12 } }" % VIP)
+          " port = 81; server one { active = 1; address = 10.78.0.11 };"
+          " server two { active = 1; address = 10.78.0.12 } }" % VIP)
 # Two real servers beside the routers, which answer each line with their number, and a client.
 OUTSIDE = """
 modprobe -a veth bridge && ip addr flush dev eth0 && ip link add lan up type bridge || exit 1
@@ -104,13 +105,13 @@ for n in 1 2; do
     ip netns add web$n && ip link add web$n type veth peer name eth0 netns web$n && ip link set web$n master lan up
     ip netns exec web$n sh -c "ip link set lo up; ip link set eth0 up; ip addr add 10.78.0.1$n/24 dev eth0
         SBIN/lvs_realserver start VIP" || exit 1
-    ip netns exec web$n perl -MIO::Socket -e '$l = IO::Socket::INET->new(LocalPort => 80, Listen => 16) or die;
+    ip netns exec web$n perl -MIO::Socket -e '$l = IO::Socket::INET->new(LocalPort => 81, Listen => 16) or die;
         fork && exit; while ($c = $l->accept) { if (!fork) { print $c "$ARGV[0]\\n" while <$c>; exit } }
         ' $n >/dev/null 2>&1 || exit 1
 done
 """.replace("SBIN", vm_light.SBIN).replace("VIP", VIP)
 # On each of four connections, once for each of the files /run/ask1 to /run/ask3.
-CLIENT = """perl -MIO::Socket -e 'alarm 900; @all = map { IO::Socket::INET->new("%s:80") or die } 1 .. 4;
+CLIENT = """perl -MIO::Socket -e 'alarm 900; @all = map { IO::Socket::INET->new("%s:81") or die } 1 .. 4;
     for $n (1 .. 3) { sleep 1 until -e "/run/ask$n"; open(F, ">/run/part");
         for $c (@all) { print $c "x\\n"; print F scalar <$c> } close F; rename "/run/part", "/run/answers$n" }'""" % VIP
 
@@ -133,6 +134,7 @@ def test_connections_survive_a_move_and_a_crash_under_rgmanager(boot, monkeypatc
         outside.sh(OUTSIDE)
         vm_light.form([first, second], "mkdir -p /run/lock; rgmanager -w")
         until(first, "clusvcadm -e lvs -m " + first.address)
+        until(outside, """perl -MIO::Socket -e 'IO::Socket::INET->new("%s:81") or die $@'""" % VIP)
         outside.begin(CLIENT)
         before = answers(1)
         assert sorted(before) == ["1", "1", "2", "2"]

@@ -10,11 +10,14 @@ for file; do
 	echo "static const unsigned char file${n}[] = {"
 	echo "$bytes" | sed 's/[0-9][0-9]*/&,/g'
 	echo '0 };'
+	echo "static const unsigned char gzip${n}[] = {"
+	gzip -9n <"$file" | od -An -v -tu1 | sed 's/[0-9][0-9]*/&,/g'
+	echo '};'
 done
 echo 'const struct console_file console_files[] = {'
 n=0
 for file; do
 	n=$((n + 1))
-	echo "{ \"${file##*/}\", file$n, sizeof(file$n) - 1 },"
+	echo "{ \"${file##*/}\", file$n, sizeof(file$n) - 1, gzip$n, sizeof(gzip$n) },"
 done
 echo '{ 0 } };'

@@ -136,6 +136,9 @@ struct console_answer console_action(const struct console_call *c)
 	unfit = expand(a, c->arguments, argv, &n);
 	if (unfit)
 		return console_error(400, "\"%s\" must be one line of text that does not begin with \"-\".", unfit);
+	/* Without -F the service would start on the node that happens to serve the page. */
+	if (!strcmp(a->name, "enable") && !*console_string(c->arguments, "node"))
+		argv[n++] = "-F";
 	if (a->confirms && !json_is_true(dry) &&
 		strcmp(console_string(c->arguments, "confirm"), console_string(c->arguments, "node")))
 		return console_error(400, "Type the name of the node to confirm. Nothing was done.");

@@ -96,7 +96,19 @@ static enum MHD_Result refuse(struct MHD_Connection *c, unsigned status, const c
 	return respond(c, status, JSON, copy_of(text, strlen(text)));
 }
 
-static struct MHD_Response *page_file(const char *name)
+static struct MHD_Response *built_in(const struct console_file *f, bool gzip)
+{
+	struct MHD_Response *r;
+
+	if (!gzip)
+		return MHD_create_response_from_buffer(f->len, (void *)f->data, MHD_RESPMEM_PERSISTENT);
+	r = MHD_create_response_from_buffer(f->gzip_len, (void *)f->gzip, MHD_RESPMEM_PERSISTENT);
+	if (r)
+		MHD_add_response_header(r, "Content-Encoding", "gzip");
+	return r;
+}
+
+static struct MHD_Response *page_file(const char *name, bool gzip)
 {
 	struct clu_buf text = CLU_BUF_INIT;
 	struct MHD_Response *r;
@@ -107,7 +119,7 @@ static struct MHD_Response *page_file(const char *name)
 	if (front.setup->page < 0) {
 		for (const struct console_file *f = console_files; f->name; f++)
 			if (!strcmp(f->name, name))
-				return MHD_create_response_from_buffer(f->len, (void *)f->data, MHD_RESPMEM_PERSISTENT);
+				return built_in(f, gzip);
 		return NULL;
 	}
 	fd = strchr(name, '/') ? -1 : openat(front.setup->page, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
@@ -127,10 +139,11 @@ static enum MHD_Result serve_file(struct MHD_Connection *c, const char *url)
 		{ ".js", "text/javascript; charset=utf-8" },
 		{ ".css", "text/css; charset=utf-8" }, { ".svg", "image/svg+xml" } };
 	const char *name = !strcmp(url, "/") ? "index.html" : url + (*url == '/'), *ending = strrchr(name, '.');
+	bool gzip = strstr(header(c, "Accept-Encoding"), "gzip");
 	struct MHD_Response *r;
 
 	for (size_t i = 0; ending && i < sizeof(types) / sizeof(types[0]); i++)
-		if (!strcmp(ending, types[i][0]) && (r = page_file(name)))
+		if (!strcmp(ending, types[i][0]) && (r = page_file(name, gzip)))
 			return respond(c, 200, types[i][1], r);
 	return refuse(c, 404, "There is no such page.");
 }

@@ -25,6 +25,8 @@ struct console_file {
 	const char *name;
 	const unsigned char *data;
 	size_t len;
+	const unsigned char *gzip;
+	size_t gzip_len;
 };
 extern const struct console_file console_files[];
 

@@ -106,7 +106,9 @@ static void services(struct out *o, const json_t *all)
 
 static const json_t *is_up(const json_t *server)
 {
-	return json_boolean(!strcmp(console_string(server, "state"), "up"));
+	const char *state = console_string(server, "state");
+
+	return json_boolean(!strcmp(state, "up") || !strcmp(state, "trusted"));
 }
 
 static void real_servers(struct out *o, const json_t *routers, const char *key)

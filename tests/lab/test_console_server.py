@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The console's server on a real cluster: who may do what, what it must never tell, and its answers under faults."""
 import base64
+import glob
+import gzip
 import itertools
 import os
 import re
@@ -160,6 +162,9 @@ def test_foreign_pages_large_bodies_and_slow_clients_are_refused(console):
         assert client.call("POST", "/api/action", headers={header: value})[0] == status, header
     with client.open("GET", "/../../etc/passwd") as answer:
         assert answer.status == 404 and "frame-ancestors 'none'" in answer.headers["Content-Security-Policy"]
+    for path in glob.glob(lab_cluster.TOP + "/console/page/*.js"):
+        with client.open("GET", "/" + os.path.basename(path), headers={"Accept-Encoding": "gzip"}) as answer:
+            assert gzip.decompress(answer.read()).decode() == client.ok("/" + os.path.basename(path))
     idle = [socket.create_connection(("127.0.0.1", console.port)) for _ in range(100)]
     assert client.ok("/api/session")["role"] == "operator"
     for connection in idle:
@@ -176,7 +181,8 @@ def test_markup_and_shell_characters_stay_text(console):
     decision = client.ok("/api/service?name=web")["decision"]
     assert HOSTILE in decision and "operator" in decision
     assert "<img" not in status_page(console)[1]
-    assert client.ok("/api/action", action="enable", service="web")["ok"]
+    enabled = client.ok("/api/action", action="enable", service="web")
+    assert enabled["ok"] and enabled["command"] == "clusvcadm -e web -F"
     assert not os.path.exists(console.node.path("/run/ran"))
 
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The demo and the failover measurement run from end to end, as a user runs them."""
+import itertools
 import json
 import os
 import re
@@ -27,6 +28,21 @@ def traces():
     return left
 
 
+def drain_by_console(printed):
+    """Each printed address takes the printed login, and the one of the router drains a real server."""
+    routers = []
+    for port in re.findall(r"https://127.0.0.1:(\d+)", printed):
+        console = Client(int(port))
+        assert console.login("admin", re.search(r"password (\S+);", printed)[1]) == 200
+        state = next(s for s in console.stream() if s and s["routers"] is not None)
+        routers += [(console, r) for r in state["routers"] if r["state"] == "running"]
+    (console, router), = routers
+    server = router["virtuals"][0]["servers"][0]["name"]
+    assert console.ok("/api/action", action="server-drain", router=router["name"], server=server)["ok"]
+    assert any(s and s["routers"] and s["routers"][0]["virtuals"][0]["servers"][0]["mode"] == "drained"
+               for s in itertools.islice(console.stream(), 30))
+
+
 def test_demo_keep_enter_stop():
     if traces():
         pytest.skip("a kept demo is up")
@@ -35,9 +51,7 @@ def test_demo_keep_enter_stop():
         assert done.returncode == 0, done.stdout[-1500:] + done.stderr
         for words in ("detected", "fenced", "decided", "started", "answered", "power off done", "0 failed"):
             assert words in done.stdout or (words == "0 failed" and "1 failed" in done.stdout), done.stdout
-        console = Client(int(re.search(r"https://127.0.0.1:(\d+)", done.stdout)[1]))
-        assert console.login("admin", re.search(r"password (\S+);", done.stdout)[1]) == 200
-        assert console.ok("/api/state")["quorum"]["quorate"]
+        drain_by_console(done.stdout)
         status = run("demo", "enter", "n2", "clustat")
         assert status.returncode == 0 and "service:lvs" in status.stdout and "Online, Local, rgmanager" in status.stdout
         assert run("demo", "enter", "client", "ping", "-c1", "10.77.0.200").returncode == 0

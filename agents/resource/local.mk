@@ -46,7 +46,7 @@ hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table
 	agents/resource/mount_users.h agents/resource/mount_users.c
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
-	agents/resource/setup/sybase
+	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid
 # The names by which an rgmanager of an earlier release calls setup/released.
 RELEASED_SETUP = agents/resource/setup/apache agents/resource/setup/lvm agents/resource/setup/mount agents/resource/setup/mysql \
 	agents/resource/setup/named agents/resource/setup/nginx agents/resource/setup/openldap agents/resource/setup/postgres \

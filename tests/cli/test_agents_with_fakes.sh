@@ -124,7 +124,8 @@ status*)
 *) exit 20 ;;
 esac
 END
-touch "$tmp/unconfigured" "$tmp/drbd" "$tmp/refuse" "$tmp/mute"
+echo "version: 8.4.11" >"$tmp/drbd"
+touch "$tmp/unconfigured" "$tmp/refuse" "$tmp/mute"
 expect 1 "role of r0 is unknown" "$@" stop
 rm "$tmp/mute"
 expect 0 "" "$@" monitor

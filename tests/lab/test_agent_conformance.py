@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Every server and storage type keeps one contract. The agents run in one node without rgmanager, so without cgroups.
-lvm needs a kernel of its own: tests/vm/test_storage_agents.py."""
+SERVERS and MOUNTS are real. STORAGE runs the real agents on storage_fakes.sh: of lvm the metadata is real, and of
+nfsclient the table of exports. These types meet their real drivers in tests/vm/test_catalogue.py."""
 import collections
 import contextlib
 import glob
@@ -15,6 +16,7 @@ from hawserlab import Lab, lab_cluster, lab_disk, wait_for
 from hawserlab.lab_net import PUBLIC, address
 
 AGENTS = lab_cluster.STAGE + "/libexec/hawser/resource/hawser/"
+SETUP = lab_cluster.STAGE + "/libexec/hawser/resource-setup/"
 OCF = "/usr/lib/ocf/resource.d/heartbeat/"
 SLOW = 180
 NOT_RUNNING = 7
@@ -68,6 +70,11 @@ SERVERS = {
                  "state directory = /run/smb-{who}\n[s]\npath = /var/share-{who}\nguest ok = yes\n"},
         "mkdir -p /var/share-{who} /run/samba; echo {who} >/var/share-{who}/who",
         "smbclient -U% //{ip}/s -c 'get who -' 2>/dev/null | grep -x .", None),
+    # Its configuration is generated from the file systems of the service.
+    "smb": Server(
+        "smbd", dict(RGMANAGER_mounts="s\t/var/share-{who}"), {},
+        "mkdir -p /var/share-{who} /run/samba; echo {who} >/var/share-{who}/who",
+        "smbclient -U% //{ip}/s -c 'get who -' 2>/dev/null | grep -x .", None),
     "mysql": Server(
         "mariadbd", dict(config_file="{dir}/conf", mysqld_options="--report-host='{who}' --skip-syslog --nice=0"),
         {"conf": lab_disk.MY_CNF % "{dir}" + "report_host={who}\n"},
@@ -103,16 +110,35 @@ MOUNTS = {
     "netfs": dict(host="server", export="/{who}", fstype="tmpfs", options="size=1m"),
     "bind-mount": dict(source="/var/sources/{who}"),
 }
+# {n} is 1 for a and 10 for b. `active` succeeds while the node has the resource. `gone` removes its configuration.
+Storage = collections.namedtuple("Storage", "needs params active gone")
+STORAGE = {
+    "lvm": Storage("/sbin/lvm", dict(vg_name="vg", lv_name="data{n}"),
+                   "[ -e active/data{n} ] || lvs --noheadings -o lv_tags vg/data{n} | grep n1",
+                   "sed -i /volume_list/d /etc/lvm/lvm.conf"),
+    "drbd": Storage("/bin/sh", dict(resource="r{n}"), "[ -e active/r{n} ]", "rm /etc/storage.conf"),
+    "mdraid": Storage(OCF + "mdraid", dict(md_dev="/dev/shm/md{n}", mdadm_conf="/etc/storage.conf", wait_for_udev="0"),
+                      "[ -e active/md{n} ]", "rm /etc/storage.conf"),
+    "iscsi": Storage(OCF + "iscsi", dict(portal="127.0.0.1:3260", target="iqn.2026-01.test:disk{n}", udev="no"),
+                     "[ -e active/iqn.2026-01.test:disk{n} ]", ":"),
+    "nfsclient": Storage("/usr/sbin/exportfs", dict(clientspec="10.77.0.0/24", directory="/run/export{n}"),
+                         "exportfs -s | grep '^/run/export{n} '", "rm -r /run/export1"),
+}
+DISTRIBUTION = {"mdraid": "mdraid", "iscsi": "iscsi", "nfsclient": "exportfs", "nfsserver": "nfsserver"}
+FAKED = ("grep lvm dmsetup drbdadm drbdsetup blkid mdadm iscsiadm exportfs rpc.nfsd rpcbind rpc.mountd pidof rpc.statd "
+         "sm-notify modprobe")
 
 
 class Resource:
     def __init__(self, node, agent, name, params, ip=""):
-        self.node, self.agent = node, agent
+        self.node = node
+        self.command = [SETUP + agent, OCF + DISTRIBUTION[agent]] if agent in DISTRIBUTION else [AGENTS + agent]
         self.env = {"OCF_RESKEY_" + key: value for key, value in dict(params, name=name, RGMANAGER_ip=ip).items()}
         self.env["OCF_RESOURCE_INSTANCE"] = agent + "-" + name.replace("/", "-")
+        self.env["OCF_ROOT"] = "/usr/lib/ocf"
 
     def argv(self, action, **more):
-        return ["env", *("%s=%s" % pair for pair in {**self.env, **more}.items()), AGENTS + self.agent, action]
+        return ["env", *("%s=%s" % pair for pair in {**self.env, **more}.items()), *self.command, action]
 
     def do(self, action, code=0, says="", **more):
         done = self.node.run(*self.argv(action, **more), timeout=SLOW)
@@ -170,7 +196,7 @@ def make_server(node, templates, kind, who, name, folder):
     words = dict(dir=folder, who=who, ip=IPS[who], templates=templates)
     for file, text in server.files.items():
         node.write(folder + "/" + file, text.format(**words))
-    sh(node, "cd %s; %s" % (shlex.quote(folder), server.prepare.format(**words)))
+    sh(node, "mkdir -p %s; cd %s; %s" % (shlex.quote(folder), shlex.quote(folder), server.prepare.format(**words)))
     return Resource(node, kind, name, {key: value.format(**words) for key, value in server.params.items()}, IPS[who])
 
 
@@ -188,12 +214,12 @@ def test_server(node, templates, kind):
     program = SERVERS[kind].program
     folders = {"a": "/var/%s $x" % kind, "b": "/var/%s $x2" % kind}
     a, b = (make_server(node, templates, kind, who, NAMES[who], folders[who]) for who in "ab")
-    conf = node.path(folders["a"] + "/conf")
     other = bystander(node)
     a.stop_twice()
 
     # Two of a kind, each on its own address.
     a.do("start")
+    conf, = glob.glob(node.path("/run/hawser-smb.conf.*")) or [node.path(folders["a"] + "/conf")]
     of_a = set(node.pids_of(program))
     b.do("start")
     main_of_b = sh(node, "cut -d ' ' -f 1 " + b.do("monitor").split()[-1])
@@ -211,7 +237,7 @@ def test_server(node, templates, kind):
     a.stop_twice()
     assert not of_a & set(node.pids_of(program))
     assert who_answers(node, kind, IPS["a"]) == ""
-    if kind != "tomcat":  # Its file of variables is optional.
+    if kind not in ("tomcat", "smb"):  # Their files are optional.
         a.do("start", 5, "cannot be read")
     os.rename(conf + ".gone", conf)
 
@@ -311,9 +337,14 @@ def test_restored_backup_of_postgres_is_recovered_whole(node, templates):
     assert sh(node, "psql -U postgres -Atc 'SELECT count(*) FROM t'") == "1000"
 
 
-def test_postgres_starts_over_lock_files_that_a_crash_has_cut_short(node, templates):
+def test_postgres_starts_over_the_lock_files_of_a_crash(node, templates):
     resource = make_server(node, templates, "postgres", "a", "p", "/var/cut")
-    contents = ["", "\0" * 80, bystander(node) + "\n"]
+    # The server takes a thread of its own account for a running server.
+    node.write("/run/thread.py", "import signal, threading\nthread = threading.Thread(target=signal.pause)\n"
+               "thread.start()\nprint(thread.native_id, flush=True)\n")
+    sh(node, "cd /; setpriv --reuid postgres /usr/bin/python3 /run/thread.py >/run/thread &")
+    wait_for(lambda: node.read("/run/thread").endswith("\n"), "the thread")
+    contents = ["", "\0" * 80, node.read("/run/thread")]
     for content in contents:
         node.write("/var/cut/data/postmaster.pid", content)
         sh(node, "install -d -o postgres /run/postgresql; cd /run/postgresql; : >.s.PGSQL.5432.lock; "
@@ -410,6 +441,17 @@ def test_write_protected_device_starts_only_with_the_option_ro(node, disks):
     assert not is_mounted(node, at_a)
 
 
+def test_quotas_are_turned_on_or_reported_as_off(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a", options="usrquota,grpquota")
+    done = node.run(*a.argv("start"), timeout=SLOW)
+    assert done.code == 0, done
+    # A kernel without CONFIG_QFMT_V2 cannot turn them on.
+    for kind in ("user", "group"):
+        state = sh(node, "test -s {0}/aquota.{1}; quotaon -p --{1} {0} || :".format(at_a, kind))
+        assert state.endswith("is off" if kind + " quotas on" in done.err else "is on"), (state, done)
+    a.stop_twice()
+
+
 def test_smb_resources_with_similar_names_keep_their_own_shares(node):
     sh(node, "mkdir -p /run/samba /var/share-a /var/share-b; echo a >/var/share-a/who; echo b >/var/share-b/who")
     a, b = (Resource(node, "smb", name, dict(RGMANAGER_mounts="s\t/var/share-" + who), IPS[who])
@@ -495,6 +537,154 @@ def test_stop_of_a_bind_mount_does_not_propagate_to_another_resource(node, disks
     other.do("monitor")
     other.stop_twice()
     view.stop_twice()
+
+
+LVM_CONF = """devices { obtain_device_list_from_udev = 0 hints = "none" global_filter = [%s "r|.*|"] }
+global { activation = 0 }
+activation {
+volume_list = []
+}
+"""
+
+
+def install_fakes(node):
+    with open(os.path.dirname(__file__) + "/storage_fakes.sh", encoding="ascii") as file:
+        node.write("/var/fake/program", file.read(), 0o755)
+    node.write("/etc/iscsi/iscsid.conf", "iscsid.startup = /bin/true\n")
+    node.write("/etc/storage.conf", "ARRAY /dev/shm/md1 UUID=1\nARRAY /dev/shm/md10 UUID=2\n")
+    sh(node, """cd /var/fake; rm -rf active hang hung ignore threads; mkdir active /run/export1 /run/export10
+        truncate -s 8K md1 md10; mkdir -p /run/resource-agents; mount -t tmpfs fakes /usr/local/sbin
+        for name in %s; do ln -s /var/fake/program /usr/local/sbin/$name; done""" % FAKED)
+
+
+@contextlib.contextmanager
+def volume_group(node, folder):
+    """The group vg on two loop devices, which are all that this node's LVM may look at. Yields them."""
+    for name in "12":
+        (folder / name).mkdir()
+    with lab_disk.disk(str(folder / "1")) as one, lab_disk.disk(str(folder / "2")) as two:
+        node.write("/etc/lvm/lvm.conf", LVM_CONF % ('"a|^%s$|", "a|^%s$|",' % (one, two)))
+        sh(node, "vgcreate -y vg {0} {1}; lvcreate -an -Zn -Wn -L 4M -n data1 vg {0}; "
+           "lvcreate -an -Zn -Wn -L 4M -n data10 vg {1}".format(one, two))
+        yield one, two
+
+
+@pytest.mark.parametrize("kind", STORAGE)
+def test_storage(node, tmp_path, kind):
+    storage = STORAGE[kind]
+    if not os.path.exists(storage.needs):
+        pytest.skip("needs " + storage.needs)
+    install_fakes(node)
+    a, b = (Resource(node, kind, NAMES[who], {key: value.format(n=n) for key, value in storage.params.items()})
+            for who, n in (("a", 1), ("b", 10)))
+
+    def active():
+        return [n for n in (1, 10) if node.run("sh", "-c", "cd /var/fake; " + storage.active.format(n=n)).code == 0]
+
+    with volume_group(node, tmp_path) if kind == "lvm" else contextlib.nullcontext():
+        a.stop_twice()
+        b.do("start")
+        a.do("monitor", NOT_RUNNING)
+        a.do("start")
+        a.do("start")
+        a.do("monitor")
+        assert active() == [1, 10]
+
+        # These types have no pid files, and keep other records below /run.
+        sh(node, "rm -rf /run/hawser-resources /run/resource-agents/*")
+        a.stop_twice()
+        assert active() == [10]
+
+        node.write("/var/fake/hang", "")
+        a.interrupt_start(lambda: os.path.exists(node.path("/var/fake/hung")))
+        sh(node, "rm /var/fake/hang /var/fake/hung")
+        a.stop_twice()
+        assert active() == [10]
+
+        a.do("start")
+        sh(node, storage.gone)
+        a.stop_twice()
+        assert active() == [10]
+
+        # The program reports a stop that has not happened.
+        node.write("/var/fake/ignore", "")
+        b.do("stop", 1)
+        sh(node, "rm /var/fake/ignore; [ ! -e /var/fake/active/md10 ] || ln -s /var/fake/md10 /dev/shm/md10")
+        b.stop_twice()
+        assert active() == []
+
+
+@pytest.mark.skipif(not os.path.exists("/sbin/lvm"), reason="needs the package lvm2")
+def test_lvm_tags_in_real_metadata(node, tmp_path):
+    install_fakes(node)
+    node.write("/run/cman_tool", "#!/bin/sh\n[ $1 = status ] && echo 'Node name: n1' || printf 'M n1\\nM n2\\nX n3\\n'",
+               0o755)
+    sh(node, "mount --bind /run/cman_tool $(sed -n 's/^cman_tool=//p' %slvm)" % AGENTS)
+    a = Resource(node, "lvm", "l", dict(vg_name="vg", lv_name="data1"))
+
+    def tags():
+        return sh(node, "lvs --noheadings --separator '|' -o vg_tags,lv_tags vg").split()
+
+    with volume_group(node, tmp_path) as (first, _):
+        sh(node, "lvchange --addtag n2 vg/data10")
+        a.do("start", 1, "belongs to n2")
+        sh(node, "lvchange --deltag n2 --addtag n3 vg/data10; vgchange --addtag n3 --addtag backup vg; "
+           "sed -i 's/activation = 0/& system_id_source = \"uname\"/' /etc/lvm/lvm.conf; vgchange -y --systemid n3 vg")
+        a.do("start", says="taken over from n3")
+        assert tags() == ["backup|n1", "backup|"]
+        a.do("stop")
+        sh(node, "vgchange -y --systemid '' vg; vgchange --addtag n3 vg")
+        node.write("/etc/lvm/lvm.conf", LVM_CONF % ('"a|^%s$|",' % first))
+        a.do("start", says="disks of vg are missing")
+        assert tags() == ["backup|n1", "backup|"]
+        a.do("stop")
+        assert tags() == ["backup|", "backup|"]
+
+
+def test_nfsclient_refuses_a_path_with_a_blank(node):
+    sh(node, "mkdir '/run/a b'")
+    client = Resource(node, "nfsclient", "c", dict(clientspec="10.77.0.0/24", directory="/run/a b"))
+    client.do("start", 6, "has a blank")
+
+
+def test_iscsi_stop_fails_while_the_kernel_has_the_session(node):
+    install_fakes(node)
+    a = Resource(node, "iscsi", "i", {key: value.format(n=1) for key, value in STORAGE["iscsi"].params.items()})
+    a.do("start")
+    sh(node, "rm /etc/iscsi/iscsid.conf")
+    a.do("stop", 1, "start iscsid")
+
+
+def test_nfsexport_leaves_the_server_to_its_neighbour(node):
+    install_fakes(node)
+    a, b = (Resource(node, "nfsexport", NAMES[who], {}) for who in "ab")
+    for resource in (a, b):
+        resource.env["HAWSER_NFSD_THREADS"] = "/var/fake/threads"
+    sh(node, "cd /var/fake; echo 0 >threads; : >hang")
+    a.interrupt_start(lambda: os.path.exists(node.path("/var/fake/hung")))
+    sh(node, "rm /var/fake/hang /var/fake/hung")
+    a.do("stop")
+    a.do("monitor", NOT_RUNNING)
+    for resource, action in ((a, "start"), (b, "start"), (a, "stop"), (a, "stop"), (b, "monitor")):
+        resource.do(action)
+
+
+def test_nfsserver(node):
+    """A node has one NFS server, so a second resource only gets a warning."""
+    install_fakes(node)
+    sh(node, """mount -t tmpfs fakes /proc/fs; mkdir /proc/fs/nfsd; ln -s /var/fake/threads /proc/fs/nfsd
+        ln -sf /var/fake/program /etc/init.d/nfs-kernel-server; mkdir -p /var/lib/nfs; : >/var/fake/hang""")
+    a, b = (Resource(node, "nfsserver", NAMES[who], dict(path="/run/export%d" % n)) for who, n in (("a", 1), ("b", 10)))
+    a.interrupt_start(lambda: os.path.exists(node.path("/var/fake/hung")))
+    sh(node, "rm /var/fake/hang /var/fake/hung")
+    a.stop_twice()
+    assert not is_mounted(node, "/var/lib/nfs")
+    assert "<warning>" not in node.run(*a.argv("start"), timeout=SLOW, check=True).err
+    a.do("monitor")
+    b.do("start", says="lose their locks")
+    sh(node, "rm -r /run/export1/.clumanager/nfs/*")
+    a.stop_twice()
+    assert not is_mounted(node, "/var/lib/nfs") and node.read("/var/fake/threads") == "0\n"
 
 
 LIBVIRT = """getent passwd libvirt-qemu || useradd -r libvirt-qemu; mkdir -p /var/log/libvirt /etc/libvirt

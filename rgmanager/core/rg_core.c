@@ -214,6 +214,14 @@ static void on_peer(struct rg *rg, const struct clu_peer *p)
 	}
 }
 
+/* Subscribers get one notice for all changes since the status was last read, so a burst cannot fill their queues. */
+static void notify_changed(struct rg *rg)
+{
+	if (rg->notice_due)
+		clu_out_notify(rg->out, RG_NOTICE_CHANGED, strlen(RG_NOTICE_CHANGED));
+	rg->notice_due = false;
+}
+
 static void on_message(struct rg *rg, const struct clu_message *msg)
 {
 	Hawser__RgMessage *m = hawser__rg_message__unpack(NULL, msg->len, msg->data);
@@ -232,6 +240,8 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 			/* Version 1 drops a heartbeat without an evaluation. */
 			if (known.kind != RG_M_ALIVE || rg_has(&rg->cluster, RG_F_HEARTBEAT))
 				rg_evaluate(rg);
+			if (known.kind != RG_M_ALIVE)
+				notify_changed(rg);
 		} else {
 			rg->stats.ignored++;
 		}
@@ -336,6 +346,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		rg->stats.ignored++;
 		break;
 	}
+	if (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_QUORUM || ev->type == CLU_EV_STATE || ev->type == CLU_EV_PEER)
+		notify_changed(rg);
 	/* In this order: this node's programs first, words to others after it; but nobody may take it for able when it is not. */
 	rg_look_again(rg);
 	rg_say_lacks(rg);

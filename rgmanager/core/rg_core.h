@@ -65,6 +65,9 @@ struct rg_options {
 	const char *cgroup_root;	/* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 };
 
+/* Sent to subscribers when the status may have changed; the next one comes only after a "status" request. */
+#define RG_NOTICE_CHANGED "changed"
+
 #define RG_LEFT_FILE "rgmanager.left"
 #define RG_LEFT_MAX (1024u * 1024)	/* bytes of such a file */
 

@@ -273,6 +273,15 @@ void rg_decisions_keep(struct rg *rg)
 		store(rg);
 }
 
+int rg_decisions_durable(const struct rg *rg)
+{
+	const struct rg_decisions *k = &rg->decisions;
+
+	if (k->retry_ms)
+		return -EIO;
+	return k->stale || k->unstored || k->storing ? -EINPROGRESS : 0;
+}
+
 bool rg_decisions_stored(struct rg *rg, const struct clu_stored *st)
 {
 	struct rg_decisions *k = &rg->decisions;

@@ -206,6 +206,7 @@ void rg_status(struct rg *rg, uint64_t client)
 	st.services = svc_list;
 	a.done = true;
 	a.status = &st;
+	rg->notice_due = true;
 	clu_out_reply_pb(rg->out, client, 0, &a.base);
 	for (size_t i = 0; i < st.n_services; i++)
 		rg_service_info_done(&svcs[i]);

@@ -136,6 +136,8 @@ struct rg_ticket {
 	uint64_t deadline_ms, wait_until_ms;
 	char svc[RG_NAME_MAX];
 	bool done;
+	bool decides;			/* the operation changes the record of rg_decision.c */
+	bool storing;			/* it has succeeded, and the answer waits for the state file */
 	int code;
 	uint32_t owner;
 	char why[RG_WHY_MAX];
@@ -226,6 +228,7 @@ struct rg {
 	bool alive_under_way;
 	struct rg_ticket tickets[RG_MAX_TICKETS];
 	unsigned n_tickets;
+	bool notice_due;		/* the status was read since subscribers were last notified */
 	struct rg_events events;
 	struct rg_stats stats;
 	/* of the step under way */
@@ -327,6 +330,7 @@ int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool fro
 int rg_decisions_init(struct rg *rg, const void *data, size_t len);
 void rg_decisions_say(const struct rg *rg, Hawser__RgMessage *m);
 void rg_decisions_keep(struct rg *rg);		/* brings the copy and the file up to date */
+int rg_decisions_durable(const struct rg *rg);	/* 0: the file is up to date; -EINPROGRESS; -EIO: the last write failed */
 bool rg_decisions_stored(struct rg *rg, const struct clu_stored *st);	/* false: it was another file */
 
 /* rg_share.c */

@@ -82,18 +82,43 @@ static void answer_ticket(struct rg *rg, struct rg_ticket *t)
 	t->wait_until_ms = 0;
 }
 
+static void finish_ticket(struct rg *rg, struct rg_ticket *t)
+{
+	t->done = true;
+	if (t->client)
+		answer_ticket(rg, t);
+}
+
 void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why)
 {
 	struct rg_ticket *t = ticket_find(rg, ticket);
 
-	if (!t || t->done)
+	if (!t || t->done || t->storing)
 		return;
-	t->done = true;
 	t->code = code;
 	t->owner = owner;
 	snprintf(t->why, sizeof(t->why), "%s", why);
-	if (t->client)
-		answer_ticket(rg, t);
+	t->storing = code == RG_ESUCCESS && t->decides;
+	if (t->storing)
+		t->deadline_ms = rg->now_ms + RG_KEEP_MS;
+	else
+		finish_ticket(rg, t);
+}
+
+/* Success promises that the decision outlives a power failure. */
+static void finish_when_stored(struct rg *rg, struct rg_ticket *t)
+{
+	int r = rg_decisions_durable(rg);
+
+	if (r == -EINPROGRESS && rg->now_ms < t->deadline_ms)
+		return;
+	if (r < 0) {
+		t->code = RG_EWARNING;
+		snprintf(t->why, sizeof(t->why), "the command was carried out, but this node could not write " RG_DECISIONS_FILE
+			": a restart of all nodes may undo it; repair the file system");
+	}
+	t->storing = false;
+	finish_ticket(rg, t);
 }
 
 void rg_tickets_abort(struct rg *rg, int code, const char *why)
@@ -107,6 +132,8 @@ void rg_tickets_due(struct rg *rg)
 	for (unsigned i = 0; i < rg->n_tickets; i++) {
 		struct rg_ticket *t = &rg->tickets[i];
 
+		if (t->storing)
+			finish_when_stored(rg, t);
 		if (!t->done && rg->now_ms >= t->deadline_ms)
 			rg_ticket_end(rg, t->ticket, RG_EAGAIN, 0, "it takes longer than ten minutes; clustat tells how it goes on");
 		if (t->client && rg->now_ms >= t->wait_until_ms)
@@ -148,7 +175,10 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	m.svc = q->svc;
 	m.nodeid = q->target ? q->target : *q->node && rg->cluster.rm ? clu_conf_node_id(rg->cluster.rm->conf, q->node) : 0;
 	m.by_domain = q->by_domain;
-	if (*q->user && is_one_line(q->user, MAX_USER))
+	/* The name is the client's claim. Only root may act for another user, so the uid of any other one is recorded too. */
+	if (*q->user && is_one_line(q->user, MAX_USER) && r->uid)
+		snprintf(who, sizeof(who), "%s (uid %u) on %.40s", q->user, r->uid, rg_node_name(rg, rg->self));
+	else if (*q->user && is_one_line(q->user, MAX_USER))
 		snprintf(who, sizeof(who), "%s on %.56s", q->user, rg_node_name(rg, rg->self));
 	else
 		snprintf(who, sizeof(who), "uid %u on %.56s", r->uid, rg_node_name(rg, rg->self));
@@ -177,6 +207,8 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 		return;
 	}
 	snprintf(t->svc, sizeof(t->svc), "%s", q->svc);
+	t->decides = rg->cluster.rm && rg->cluster.rm->persistent_states && rg_has(&rg->cluster, RG_F_DECISIONS) &&
+		(verb == RG_V_ENABLE || verb == RG_V_DISABLE || verb == RG_V_FREEZE || verb == RG_V_UNFREEZE);
 	m.number = t->ticket;
 	rg_send(rg, &m);
 	a.ticket = t->ticket;

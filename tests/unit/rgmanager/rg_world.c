@@ -254,6 +254,8 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 		w->watched = a->u.device.id;
 		break;
 	case CLU_ACT_NOTIFY:
+		w->notices[node]++;
+		break;
 	case CLU_ACT_JOIN:
 	case CLU_ACT_GATE:
 	case CLU_ACT_KILL_NODE:
@@ -330,7 +332,7 @@ static bool one_store(struct world *w)
 	for (unsigned n = 1; n <= W_NODES; n++) {
 		struct clu_event ev = { .type = CLU_EV_STORED };
 
-		if (w->decisions_due[n]) {
+		if (w->decisions_due[n] && !(w->hold_disks & 1u << n)) {
 			w->decisions_due[n] = false;
 			ev.u.stored.id = w->decisions_id;
 			ev.u.stored.result = w->full_disks & 1u << n ? -ENOSPC : 0;

@@ -153,18 +153,52 @@ static void persistent_states_outlive_a_power_failure(void **state)
 	w_free(w);
 }
 
+static void the_answer_waits_for_the_disk(void **state)
+{
+	struct world *w = running(PERSISTENT, RG_PROTO_MAX);
+	uint64_t op;
+
+	w->hold_disks = 1u << 1;
+	op = w_op(w, 1, "disable", WEB, 0);
+	w_expect(w, WEB, RG_DISABLED, 0);
+	assert_false(w->core[1]->tickets[0].done);
+	w->hold_disks = 0;
+	w_run(w);
+	assert_int_equal(w_result(w, op), RG_ESUCCESS);
+	w->hold_disks = 1u << 1;
+	op = w_op(w, 1, "freeze", WEB, 0);
+	w_time(w, RG_KEEP_MS);
+	assert_int_equal(w_result(w, op), RG_EWARNING);
+	w_free(w);
+}
+
+static void subscribers_get_one_notice_after_each_reading(void **state)
+{
+	struct world *w = running(ONE(""), RG_PROTO_MAX);
+
+	(void)w_told(w, 2, WEB);
+	w_time(w, 6000);
+	assert_int_equal(w->notices[2], 0);
+	ask(w, "disable");
+	assert_int_equal(w->notices[2], 1);
+	(void)w_told(w, 2, WEB);
+	ask(w, "enable");
+	assert_int_equal(w->notices[2], 2);
+	w_free(w);
+}
+
 static void the_newer_file_counts_and_a_failed_write_is_repeated(void **state)
 {
 	struct world *w = running(PERSISTENT, RG_PROTO_MAX);
 
 	w->full_disks = 1u << 1 | 1u << 2;
-	ask(w, "disable");
+	assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), RG_EWARNING);
 	w->full_disks = 0;
 	w_time(w, 10000);
 	power_cycle(w);
 	w_expect(w, WEB, RG_DISABLED, 0);
 	w->full_disks = 1u << 1;
-	ask(w, "enable");
+	assert_int_equal(w_result(w, w_op(w, 1, "enable", WEB, 0)), RG_EWARNING);
 	power_cycle(w);
 	w_expect(w, WEB, RG_STARTED, 1);
 	w_free(w);
@@ -175,7 +209,7 @@ static void a_late_member_stops_nothing(void **state)
 	struct world *w = running(PERSISTENT, RG_PROTO_MAX);
 
 	w->full_disks = 1u << 1;
-	ask(w, "disable");
+	assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), RG_EWARNING);
 	w_crash(w, 1);
 	w_crash(w, 2);
 	w_up(w, 1);
@@ -207,6 +241,8 @@ int main(void)
 		cmocka_unit_test(an_older_state_undoes_no_command),
 		cmocka_unit_test(a_restart_of_all_nodes_forgets_without_the_setting),
 		cmocka_unit_test(persistent_states_outlive_a_power_failure),
+		cmocka_unit_test(the_answer_waits_for_the_disk),
+		cmocka_unit_test(subscribers_get_one_notice_after_each_reading),
 		cmocka_unit_test(the_newer_file_counts_and_a_failed_write_is_repeated),
 		cmocka_unit_test(a_late_member_stops_nothing),
 		cmocka_unit_test(bad_input_is_refused),

@@ -489,6 +489,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 {
 	struct rg_op *op = &s->local->op;
 
+	st->inst->death_logged = false;
 	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)
 		mark_started(rg, st->inst);
 	else if (st->kind == RG_STEP_STOP)

@@ -80,14 +80,18 @@ static bool has_address(const struct rg_inst *i, const void *bytes, size_t len)
 
 static void check_if_meant(struct rg *rg, const struct rg_svc *s, struct rg_inst *i, const struct clu_device *d)
 {
-	if (d->what == RG_DEVICE_DIED && rg_watch_id(s, i) == d->id)
-		clu_out_note(rg->out, CLU_INFO, "rg.process", i->key, "", "ended", "its process has ended: it is checked now",
-			"service=%s", s->name);
-	else if (d->what == RG_DEVICE_ADDRESS && has_address(i, d->data, d->len))
+	if (d->what == RG_DEVICE_DIED && rg_watch_id(s, i) == d->id) {
+		/* The pid file's watch and the cgroup both report one death. */
+		if (!i->death_logged)
+			clu_out_note(rg->out, CLU_INFO, "rg.process", i->key, "", "ended", "its process has ended: it is checked now",
+				"service=%s", s->name);
+		i->death_logged = true;
+	} else if (d->what == RG_DEVICE_ADDRESS && has_address(i, d->data, d->len)) {
 		clu_out_note(rg->out, CLU_INFO, "rg.address", i->key, "", "lost", "its address or link is gone: it is checked now",
 			"service=%s", s->name);
-	else
+	} else {
 		return;
+	}
 	i->suspected = true;
 	rg_check_now(rg, i);
 }

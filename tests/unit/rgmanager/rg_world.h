@@ -77,6 +77,7 @@ struct world {
 	uint64_t next_client;
 	struct clu_buf log;		/* "node op key" lines, and notes of state */
 	unsigned steps;
+	unsigned deaths_logged;
 	unsigned notices[W_NODES + 1];	/* to subscribers */
 	const char *conf_text;
 };

@@ -161,6 +161,12 @@ static void a_process_that_ends_is_checked_at_once(void **state)
 	w_step(w, 1, &ev);
 	assert_int_equal(running(w, "status", "program:p"), 1);
 	assert_int_equal(w->n_child, 1);
+	w_step(w, 1, &ev);
+	assert_int_equal(w->deaths_logged, 1);
+	w->hold_children = false;
+	w_run(w);
+	w_step(w, 1, &ev);
+	assert_int_equal(w->deaths_logged, 2);
 	w_free(w);
 }
 

@@ -10,7 +10,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h rgmanager/core/state/rg_feature.c rgmanager/core/state/rg_feature.h \
 	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h \
 	rgmanager/core/place/rg_domain.c rgmanager/core/place/rg_domain.h rgmanager/core/place/rg_explain.c rgmanager/core/place/rg_place.c \
-	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_rank.c \
+	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c rgmanager/core/rg_failback.c \
+	rgmanager/core/rg_health.c rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c \
 	rgmanager/core/rg_alive.c rgmanager/core/rg_apply.c rgmanager/core/rg_check.c rgmanager/core/rg_code.c \
 	rgmanager/core/rg_conf.c rgmanager/core/rg_contain.c rgmanager/core/rg_core.c rgmanager/core/rg_core.h \
 	rgmanager/core/rg_decision.c rgmanager/core/rg_drain.c rgmanager/core/rg_dry.c rgmanager/core/rg_dump.c \
@@ -162,9 +163,27 @@ bench_rg_LDADD = libclucore.la
 RG_PLANTED_SOURCES = \
 	planted/rg_core.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c planted/rg_view.c \
 	planted/rg_alive.c planted/rg_local.c planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c \
-	planted/rg_request.c planted/rg_decision.c planted/rg_check.c planted/rg_left.c planted/rg_place.c
+	planted/rg_request.c planted/rg_decision.c planted/rg_check.c planted/rg_left.c planted/rg_place.c planted/rg_colocate.c planted/rg_health.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
 		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@
 CLEANFILES += $(RG_PLANTED_SOURCES)
 EXTRA_DIST += tests/sim/mutate.awk tests/sim/rg_bugs.mutations
+
+check_PROGRAMS += test_rg_colocate
+TESTS += test_rg_colocate
+test_rg_colocate_SOURCES = tests/unit/rgmanager/test_rg_colocate.c $(RG_WORLD)
+test_rg_colocate_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_colocate_LDADD = librgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_rg_failback
+TESTS += test_rg_failback
+test_rg_failback_SOURCES = tests/unit/rgmanager/test_rg_failback.c $(RG_WORLD)
+test_rg_failback_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_failback_LDADD = librgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_rg_health
+TESTS += test_rg_health
+test_rg_health_SOURCES = tests/unit/rgmanager/test_rg_health.c $(RG_WORLD)
+test_rg_health_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_health_LDADD = librgcore.la $(CMOCKA_LIBS)

@@ -34,6 +34,23 @@ static void check_domain_node(struct ccsd_refs *r, const struct clu_node *d, con
 			"counts as none, the node comes last; correct it", priority);
 }
 
+static bool is_time_of_day(const char *v)
+{
+	return strspn(v, "0123456789") == 2 && v[2] == ':' && strspn(v + 3, "0123456789") == 2 && strncmp(v, "24", 2) < 0 && v[3] < '6';
+}
+
+static void check_window(struct ccsd_refs *r, const struct clu_node *d)
+{
+	const char *v = clu_node_attr(d, "failback_window");
+
+	if (v && (strlen(v) != 11 || v[5] != '-' || !is_time_of_day(v) || !is_time_of_day(v + 6)))
+		ccsd_found(r->f, CCSD_WARNING, "range", d, "failback_window", "failback_window=\"%.40s\" in <failoverdomain>: it is "
+			"ignored; write two times of day in UTC, as in 02:00-04:00", v);
+	else if (v && !ccsd_is_on(d, "nofailback"))
+		ccsd_found(r->f, CCSD_WARNING, "failback-window", d, "failback_window", "failback_window in <failoverdomain>: without "
+			"nofailback, services move back at any time; add nofailback=\"1\"");
+}
+
 static void check_domains(struct ccsd_refs *r)
 {
 	const struct clu_node *all = clu_node_child(r->rm, "failoverdomains");
@@ -45,6 +62,7 @@ static void check_domains(struct ccsd_refs *r)
 
 		snprintf(scope, sizeof(scope), "node of %p", (const void *)d);
 		ccsd_names_unique(r, scope, d, "failoverdomainnode", "name", false);
+		check_window(r, d);
 		if (strlen(name) > DOMAIN_NAME_BYTES)
 			ccsd_found(r->f, CCSD_ERROR, "range", d, "name", "name of %zu bytes in <failoverdomain>: rgmanager has room for %d; "
 				"shorten it", strlen(name), DOMAIN_NAME_BYTES);
@@ -280,10 +298,10 @@ static void check_unused(struct ccsd_refs *r, const struct ccsd_elem *grammar)
 
 /* ---- services ---- */
 
-/* depend="TYPE:NAME", or NAME of a service. */
-static const struct clu_node *depends_on(const struct ccsd_refs *r, const struct clu_node *n)
+/* The attribute is "TYPE:NAME", or NAME of a service. */
+static const struct clu_node *named_service(const struct ccsd_refs *r, const struct clu_node *n, const char *attr)
 {
-	const char *depend = ccsd_text(n, "depend"), *colon = strchr(depend, ':');
+	const char *depend = ccsd_text(n, attr), *colon = strchr(depend, ':');
 	char type[16];
 
 	snprintf(type, sizeof(type), "%.*s", colon ? (int)(colon - depend < 15 ? colon - depend : 15) : 7,
@@ -293,7 +311,7 @@ static const struct clu_node *depends_on(const struct ccsd_refs *r, const struct
 
 static void check_depend(struct ccsd_refs *r, const struct clu_node *n)
 {
-	const struct clu_node *on = depends_on(r, n);
+	const struct clu_node *on = named_service(r, n, "depend");
 	unsigned steps = 0;
 
 	if (!ccsd_text(n, "depend")[0])
@@ -311,13 +329,41 @@ static void check_depend(struct ccsd_refs *r, const struct clu_node *n)
 			"remove the attribute", near.best ? near.best : "", near.best ? "\"?" : "");
 		return;
 	}
-	for (const struct clu_node *k = on; k && steps++ < MAX_CHAIN; k = depends_on(r, k))
+	for (const struct clu_node *k = on; k && steps++ < MAX_CHAIN; k = named_service(r, k, "depend"))
 		if (k == n) {
 			ccsd_found(r->f, CCSD_ERROR, "depend-loop", n, "depend", "depend=\"%.80s\" in <%s>: %s, so that it could never start; "
 				"remove one of the attributes", ccsd_text(n, "depend"), clu_node_name(n),
 				on == n ? "it waits for itself" : "the services wait for each other");
 			return;
 		}
+}
+
+static const struct clu_node *hard_relation(const struct ccsd_refs *r, const struct clu_node *n, const char *attr, const char *mode)
+{
+	return strcmp(ccsd_text(n, mode), "soft") != 0 ? named_service(r, n, attr) : NULL;
+}
+
+static void check_colocation(struct ccsd_refs *r, const struct clu_node *n)
+{
+	static const char *const attrs[] = { "with", "apart" };
+	const struct clu_node *with = hard_relation(r, n, "with", "with_mode");
+	const char *why = NULL;
+	unsigned steps = 0;
+
+	for (unsigned i = 0; i < 2; i++)
+		if (*ccsd_text(n, attrs[i]) && !named_service(r, n, attrs[i]))
+			ccsd_found(r->f, CCSD_ERROR, "colocation", n, attrs[i], "%s=\"%.80s\" in <%s>: there is no service of this name; write it "
+				"as service:NAME or vm:NAME, or remove the attribute", attrs[i], ccsd_text(n, attrs[i]), clu_node_name(n));
+	for (const struct clu_node *k = with; k && !why && steps++ < MAX_CHAIN; k = hard_relation(r, k, "with", "with_mode"))
+		if (k == n)
+			why = "the services wait for each other";
+		else if (hard_relation(r, n, "apart", "apart_mode") == k || hard_relation(r, k, "apart", "apart_mode") == n)
+			why = "apart= forbids the same node";
+		else if (ccsd_is_on(n, "exclusive") || ccsd_is_on(k, "exclusive"))
+			why = "an exclusive service shares no node";
+	if (why)
+		ccsd_found(r->f, CCSD_ERROR, "colocation", n, "with", "with=\"%.80s\" in <%s>: %s, so it could never start; remove one of "
+			"the attributes", ccsd_text(n, "with"), clu_node_name(n), why);
 }
 
 static void check_nesting(struct ccsd_refs *r, const struct clu_node *parent, unsigned level)
@@ -351,6 +397,7 @@ static void check_service(struct ccsd_refs *r, const struct clu_node *n)
 			recovery, clu_node_name(n), folded);
 	}
 	check_depend(r, n);
+	check_colocation(r, n);
 	check_nesting(r, n, 1);
 }
 

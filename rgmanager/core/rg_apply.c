@@ -275,6 +275,12 @@ void rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	case RG_M_SEARCH:
 		rg_apply_search(rg, n, m);
 		break;
+	case RG_M_FAILBACK:
+		rg_apply_failback(rg, from, m);
+		break;
+	case RG_M_HEALTH:
+		rg_apply_health(rg, n, m);
+		break;
 	case RG_NMSGS:
 		break;
 	}

@@ -137,7 +137,7 @@ static void say_ready(struct rg *rg)
 	if (!rg->admitted || !rg->cluster.rm || rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
-	if (!me || me->quorum != 2 || me->ready)
+	if (!me || me->quorum != 2 || me->ready || rg_health_pending(rg))
 		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
@@ -259,7 +259,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 			"nodes to versions that work together");
 	rg->said_quorum_view = 0;
 	rg->conf_sent = 0;
-	rg->alive_under_way = false;
+	rg->alive_under_way = rg->health.sent = false;
 	rg->ready_sent = rg->leave_asked = rg->stop_asked = rg->left.said = false;
 	rg->kept.n = 0;
 	rg->quorum_waits.n = 0;
@@ -357,9 +357,11 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_left_act(rg);
 	rg_say_quorum(rg);
 	rg_say_fenced(rg);
+	rg_health_act(rg);
 	say_ready(rg);
 	say_go(rg);
 	rg_say_leaving(rg);
+	rg_say_failback(rg);
 	rg_say_alive(rg);
 	corosync_gone(rg);
 	rg_ask_fence_due(rg);
@@ -380,6 +382,7 @@ static uint64_t rg_deadline(const void *core)
 
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
+	t = sooner(t, rg_health_deadline(rg));
 	return sooner(t, rg->go_since_ms ? rg->go_since_ms + RG_SETTLE_MS : CLU_NEVER);
 }
 

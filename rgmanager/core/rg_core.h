@@ -62,11 +62,14 @@ struct rg_options {
 	void *event_ctx;
 	const char *event_path;		/* "PATH=..." for them; NULL: the usual one. Not copied. */
 	const char *prefetch;		/* the program of rg_prefetch.c; NULL: none is run. Not copied. */
+	const char *shell;		/* runs health_program; NULL: this node counts as healthy. Not copied. */
 	const char *cgroup_root;	/* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 };
 
 /* Sent to subscribers when the status may have changed; the next one comes only after a "status" request. */
 #define RG_NOTICE_CHANGED "changed"
+
+#define RG_HEALTH_NAME "health"	/* clu_run.name of the health check */
 
 #define RG_LEFT_FILE "rgmanager.left"
 #define RG_LEFT_MAX (1024u * 1024)	/* bytes of such a file */

@@ -188,14 +188,20 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	}
 }
 
-/* A started service whose dependency is not: stopped, and started again with it. */
+/* A started service that has lost a service which it needs: stopped, and started again with that one. */
 static bool depend_lost(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
+	struct clu_buf why = CLU_BUF_INIT;
 
-	if (s->state != RG_STARTED || !p || p->depend_soft || s->flags & RG_FLAG_FROZEN || rg_depend_met(&rg->cluster, s))
+	if (s->state != RG_STARTED || !p || s->flags & RG_FLAG_FROZEN)
 		return false;
-	rg_svc_stop(rg, s, RG_W_LATER, "dependency missing");
+	if (!p->depend_soft && !rg_depend_met(&rg->cluster, s))
+		clu_buf_str(&why, "dependency missing");
+	else if (!rg_must_stop(&rg->cluster, s, &why))
+		return false;
+	rg_svc_stop(rg, s, RG_W_LATER, clu_buf_text(&why));
+	clu_buf_free(&why);
 	return true;
 }
 
@@ -208,20 +214,19 @@ static bool switched_off(struct rg *rg, struct rg_svc *s)
 }
 
 /* A new configuration may forbid the node where it runs. It moves as soon as one that is allowed can take it. */
-static bool forbidden(struct rg *rg, struct rg_svc *s, const struct rg_policy *p)
+static bool forbidden(struct rg *rg, struct rg_svc *s)
 {
-	char why[RG_WHY_MAX];
-	uint32_t node;
+	struct clu_buf why = CLU_BUF_INIT;
+	uint32_t node = 0;
 
-	if (s->state != RG_STARTED || s->req_verb || !rg_has(&rg->cluster, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(rg->cluster.rm, p, s->owner))
-		return false;
-	node = rg_choose(&rg->cluster, s, NULL, NULL);
-	if (!node)
-		return false;
-	snprintf(why, sizeof(why), "its restricted failover domain %s does not have %s", p->domain, rg_node_name(rg, s->owner));
-	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
-	s->target = node;
-	return true;
+	if (s->state == RG_STARTED && !s->req_verb && rg_should_move(&rg->cluster, s, &why))
+		node = rg_choose(&rg->cluster, s, NULL, NULL);
+	if (node) {
+		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&why));
+		s->target = node;
+	}
+	clu_buf_free(&why);
+	return node != 0;
 }
 
 /* Says why a service does not move to a node that would be the better place. */
@@ -242,6 +247,16 @@ static void stays(struct rg *rg, const struct rg_svc *s, uint32_t better)
 	clu_buf_free(&why);
 }
 
+void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	if (rg_migrate(rg, s, nodeid, why))
+		return;
+	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
+	s->target = nodeid;
+	s->home = s->owner;
+	rg_ids_add(&s->tried, s->owner);
+}
+
 /* Moves it to the node if that is a better place than its owner. */
 static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 {
@@ -258,12 +273,7 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 	}
 	clu_buf_printf(&text, "relocating to better node %s: ", rg_node_name(rg, nodeid));
 	(void)rg_better_explain(rg->cluster.rm, s->policy, nodeid, s->owner, &text);
-	if (!rg_migrate(rg, s, nodeid, clu_buf_text(&text))) {
-		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&text));
-		s->target = nodeid;
-		s->home = s->owner;
-		rg_ids_add(&s->tried, s->owner);
-	}
+	rg_move_back(rg, s, nodeid, clu_buf_text(&text));
 	clu_buf_free(&text);
 }
 
@@ -333,7 +343,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 		!rg_any_lost(&rg->cluster))
 		rg_svc_next(rg, s);
 	if (!p || s->gone || rg_decision_holds(rg, s) || depend_lost(rg, s) || switched_off(rg, s) || !rg_may_start(&rg->cluster) ||
-		forbidden(rg, s, p) || rg_drain_moves(rg, s))
+		forbidden(rg, s) || rg_drain_moves(rg, s))
 		return;
 	if (s->late.n)
 		failback_late(rg, s);

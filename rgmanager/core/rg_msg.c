@@ -24,6 +24,7 @@ static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
 	o->told = n->told;
 	o->fence_seq = n->fence_seq;
 	o->drained = n->drained;
+	o->unhealthy = n->unhealthy;
 }
 
 static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
@@ -137,7 +138,7 @@ static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
 		.nodeid = o->nodeid, .present = o->present, .ready = o->ready, .leaving = o->leaving, .quorum = o->quorum, .confirmed = o->confirmed,
 		.lost = o->lost, .lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
 		.lost_us = o->lost_us, .fenced_here = o->fenced_here, .fence_seq = o->fence_seq, .left_behind = o->left_behind,
-		.told = o->told, .drained = o->drained,
+		.told = o->told, .drained = o->drained, .unhealthy = o->unhealthy,
 	};
 }
 

@@ -546,7 +546,7 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 
 void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 {
-	if (rg_event_ended(rg, e) || rg_prefetch_ended(rg, e))
+	if (rg_event_ended(rg, e) || rg_prefetch_ended(rg, e) || rg_health_ended(rg, e))
 		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];

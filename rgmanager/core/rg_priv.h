@@ -37,6 +37,8 @@ enum rg_msg_kind {
 	RG_M_LACKS,		/* services that the sender cannot run for want of an agent (rg_lack.c) */
 	RG_M_ALIVE,		/* the sender's loop goes round (rg_alive.c) */
 	RG_M_SEARCH,		/* whether a guest runs on the sender (code: enum rg_search_answer) */
+	RG_M_FAILBACK,		/* by the owner's clock the failback window of a service is open (rg_failback.c) */
+	RG_M_HEALTH,		/* the sender has become unhealthy (code 1) or healthy (rg_health.c) */
 	RG_NMSGS
 };
 
@@ -120,6 +122,7 @@ struct rg_local {
 	struct rg_move *moves;		/* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;
 	struct rg_window restarts;
+	uint64_t failback_window;	/* number of the window in which this node last asked for a failback */
 	uint64_t search_done, search_again_ms;	/* the last search that this node has answered; when it answers again */
 	char search_fault[RG_WHY_MAX];	/* why a member cannot answer the present one */
 	struct { uint32_t nodeid, ran_ms, limit_ms; uint64_t heard_ms; char what[112]; } slow;	/* as its node said; rg_slow.c */
@@ -188,6 +191,15 @@ struct rg_peer {
 	unsigned silent;		/* so often has our own word come back since we heard of it */
 };
 
+struct rg_health {
+	uint64_t child;			/* the check that runs; 0: none */
+	uint64_t due_ms;
+	bool known, unhealthy;		/* the verdict */
+	unsigned against;		/* results in a row that contradict it */
+	bool sent;			/* the verdict has not been delivered yet */
+	char why[RG_WHY_MAX];
+};
+
 struct rg {
 	struct rg_options opt;
 	struct rg_cluster cluster;	/* replicated; all other members are local */
@@ -230,6 +242,7 @@ struct rg {
 	unsigned n_tickets;
 	bool notice_due;		/* the status was read since subscribers were last notified */
 	struct rg_events events;
+	struct rg_health health;
 	struct rg_stats stats;
 	/* of the step under way */
 	struct clu_out *out;
@@ -284,6 +297,7 @@ void rg_evaluate(struct rg *rg);
 void rg_arm_all(struct rg *rg);
 void rg_arm_dependents(struct rg *rg, const struct rg_svc *s);	/* it has started */
 void rg_failback(struct rg *rg, uint32_t nodeid);
+void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* it returns if the start there fails */
 /* Where a migration may have taken it, it is stopped as well before anything else. true when that was begun. */
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
 /* Next step of a service whose stop (or failed start) has ended well. */
@@ -368,6 +382,16 @@ void rg_event_config(struct rg *rg);
 void rg_events_act(struct rg *rg);
 bool rg_event_ended(struct rg *rg, const struct clu_child_end *e);	/* false: it was none of these programs */
 void rg_events_free(struct rg *rg);
+/* rg_failback.c */
+void rg_say_failback(struct rg *rg);
+void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+/* rg_health.c */
+void rg_health_act(struct rg *rg);
+uint64_t rg_health_deadline(const struct rg *rg);
+bool rg_health_pending(const struct rg *rg);	/* the first check has not ended */
+bool rg_health_ended(struct rg *rg, const struct clu_child_end *e);	/* false: it was another program */
+void rg_health_view(struct rg *rg);
+void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 /* rg_migrate.c */
 bool rg_migrates_unasked(const struct rg_svc *s);
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* false: it must be stopped for that */

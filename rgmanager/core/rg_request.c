@@ -16,7 +16,7 @@ static const char *const verb_names[RG_NVERBS] = {
 	[RG_V_NONE] = "", [RG_V_ENABLE] = "enable", [RG_V_DISABLE] = "disable", [RG_V_STOP] = "stop",
 	[RG_V_RELOCATE] = "relocate", [RG_V_RESTART] = "restart", [RG_V_MIGRATE] = "migrate", [RG_V_FREEZE] = "freeze",
 	[RG_V_UNFREEZE] = "unfreeze", [RG_V_CONVALESCE] = "convalesce", [RG_V_LOCK] = "lock", [RG_V_UNLOCK] = "unlock",
-	[RG_V_DRAIN] = "drain", [RG_V_UNDRAIN] = "undrain",
+	[RG_V_DRAIN] = "drain", [RG_V_UNDRAIN] = "undrain", [RG_V_FAILBACK] = "failback",
 };
 
 const char *rg_verb_name(enum rg_verb verb)
@@ -424,9 +424,9 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char t
 	s->tried.n = 0;
 	rating = rg_rate(&rg->cluster, s, target, &fit);
 	*why = node_fault(rg, s, target, fit, text);
-	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN)
+	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN || fit == RG_NOT_WITH || fit == RG_NOT_APART)
 		return RG_EDEPEND;
-	return rating == RG_ILLEGAL || fit == RG_NO_AGENT ? RG_EDOMAIN : RG_ESUCCESS;
+	return rating == RG_ILLEGAL || fit == RG_NO_AGENT || fit == RG_UNHEALTHY ? RG_EDOMAIN : RG_ESUCCESS;
 }
 
 /* On a drained node it runs on only as long as nobody stops it. */
@@ -556,6 +556,33 @@ static void op_migrate(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 	s->target = s->moving = m->nodeid;
 }
 
+/* A relocation, or the migration of a guest, to the node that the failover domain prefers. */
+static void op_failback(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	Hawser__RgMessage move = *m;
+	const char *why = "";
+	int code = start_refused(rg, s, &why);
+
+	if (!rg_has(&rg->cluster, RG_F_FAILBACK)) {
+		done(rg, from, m, RG_EAGAIN, s->owner, "a member runs an earlier version of hawser; update it, or use clusvcadm -r");
+		return;
+	}
+	if (s->state != RG_STARTED || s->req_verb) {
+		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner, "it is not started, or just changing");
+		return;
+	}
+	move.nodeid = rg_better_node(&rg->cluster, s, NULL);
+	if (code != RG_ESUCCESS || !move.nodeid) {
+		done(rg, from, m, code, s->owner, code ? why : "no better node can run it; clusvcadm --why gives the reason for each");
+	} else if (!strcmp(clu_node_name(s->policy->xml), "vm")) {
+		move.code = RG_V_MIGRATE;
+		op_migrate(rg, s, from, &move);
+	} else {
+		move.code = RG_V_RELOCATE;
+		op_relocate(rg, s, from, &move);
+	}
+}
+
 static void op_convalesce(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
 	if (s->state != RG_STARTED || s->req_verb) {
@@ -616,6 +643,9 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	case RG_V_FREEZE:
 	case RG_V_UNFREEZE:
 		op_freeze(rg, s, from, m);
+		break;
+	case RG_V_FAILBACK:
+		op_failback(rg, s, from, m);
 		break;
 	case RG_V_CONVALESCE:
 		op_convalesce(rg, s, from, m);

@@ -27,6 +27,8 @@ static void say_fits(struct rg *rg, const struct rg_svc *s, const struct rg_plac
 		clu_buf_str(ret, clu_buf_text(&rule));
 	else
 		clu_buf_printf(ret, "%u other services run there", q->active);
+	if (q->affinity)
+		clu_buf_printf(ret, "; a soft with= or apart= speaks %s it", q->affinity > 0 ? "for" : "against");
 	clu_buf_free(&rule);
 }
 
@@ -40,14 +42,12 @@ static void fill_node(struct rg *rg, const struct rg_svc *s, const struct rg_pla
 		clu_buf_printf(&why, "%s there: %s", rg_state_name(s->state), s->why);
 	else if (!q)
 		clu_buf_str(&why, rg_why_not_text(RG_NOT_MEMBER));
-	else if (q->why == RG_NO_AGENT)
-		clu_buf_str(&why, rg_lack_at(s, q->nodeid));
 	else if ((q->why == RG_FITS || q->why == RG_TRIED) && rg_start_failure_at(s, q->nodeid))
 		clu_buf_printf(&why, "its last start there failed: %s", rg_start_failure_at(s, q->nodeid));
 	else if (q->why == RG_FITS)
 		say_fits(rg, s, q, &why);
 	else
-		clu_buf_str(&why, rg_why_not_text(q->why));
+		rg_place_why_not(s, q, &why);
 	rg->error = why.error ? why.error : rg->error;
 	o->why = why.data ? why.data : (char *)"";
 }

@@ -152,6 +152,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		options.event_ctx = events;
 		options.event_path = "PATH=" HAWSER_SBIN_DIR ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 		snprintf(prefetch, sizeof(prefetch), "%s/hawser-prefetch", clu_path(CLU_PATH_LIBEXEC));
+		options.shell = "/bin/sh";
 		options.prefetch = prefetch;
 		options.cgroup_root = find_cgroup_root();
 		rg = rg_new(&options);

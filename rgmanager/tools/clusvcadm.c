@@ -27,6 +27,7 @@ static const struct verb {
 	char letter;
 	const char *op, *words;
 } verbs[] = {
+	{ 'B', "failback", "failing back" },
 	{ 'e', "enable", "trying to enable" }, { 'd', "disable", "disabling" }, { 'r', "relocate", "relocate" },
 	{ 'M', "migrate", "migrate" }, { 'R', "restart", "trying to restart" }, { 's', "stop", "stopping" },
 	{ 'Z', "freeze", "freezing" }, { 'U', "unfreeze", "unfreezing" }, { 'c', "convalesce", "convalescing" },
@@ -44,6 +45,7 @@ static int usage(FILE *f, int code)
 		"  -Z GROUP, -U GROUP       freeze, unfreeze: leave it alone, whatever happens\n"
 		"  --reason TEXT            with -d or -Z: record why, beside who and when\n"
 		"  -c GROUP                 convalesce: start what was switched off as non-critical\n"
+		"  --failback GROUP         move it to the node that its failover domain prefers\n"
 		"  --drain NODE [--wait]    no service starts on NODE, and what runs there moves away; --undrain NODE ends that\n"
 		"  --why GROUP [--json]     why it is where it is: the rule for each node, and its last moves\n"
 		"  --dry-run                with any command: what it would do and why, with nothing done\n"
@@ -123,7 +125,7 @@ static const struct cman_member *find_member(const struct cman_info *info, const
 
 static int finish(const Hawser__RgAnswer *a, const struct verb *v, const char *svc, const struct cman_member *target)
 {
-	bool moved = v->letter == 'e' || v->letter == 'r';
+	bool moved = v->letter == 'e' || v->letter == 'r' || v->letter == 'B';
 
 	printf("%s\n", rg_code_text(a->code));
 	if (a->code == RG_ESUCCESS && moved)
@@ -267,7 +269,7 @@ int main(int argc, char **argv)
 		{ "why", required_argument, NULL, 'W' }, { "json", no_argument, NULL, 'j' },
 		{ "dry-run", no_argument, NULL, 'D' }, { "drain", required_argument, NULL, 'N' },
 		{ "undrain", required_argument, NULL, 'O' }, { "wait", no_argument, NULL, 'w' },
-		{ "reason", required_argument, NULL, 'Y' }, { NULL, 0, NULL, 0 },
+		{ "reason", required_argument, NULL, 'Y' }, { "failback", required_argument, NULL, 'B' }, { NULL, 0, NULL, 0 },
 	};
 	const struct verb *v = NULL;
 	const char *node = NULL, *drained = NULL, *reason = NULL;
@@ -344,6 +346,10 @@ int main(int argc, char **argv)
 		return clusvcadm_drain(drained, on, &opt);
 	if (!v || drained || opt.wait || (opt.json && !opt.dry))
 		return usage(stderr, 1);
+	if (v->letter == 'B' && node) {
+		fprintf(stderr, "clusvcadm: --failback chooses the node itself; -r moves to a node that you name\n");
+		return 1;
+	}
 	if (opt.by_domain && node) {
 		fprintf(stderr, "Cannot use '-F' with '-n' or '-m'\n");
 		return 1;

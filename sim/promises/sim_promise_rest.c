@@ -122,6 +122,39 @@ static bool any_exclusive(const struct rg *rg)
 	return false;
 }
 
+static bool is_rule_for(const struct rg_relation *r, const struct rg_svc *other)
+{
+	return !r->soft && !strcmp(r->other, other->name);
+}
+
+/* Do with= and apart= allow the service on the node? Written apart from placement, which it checks. */
+static bool colocation_allows(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	bool accompanied;
+
+	if (!s->policy || !rg_has(c, RG_F_COLOCATION))
+		return true;
+	accompanied = !*s->policy->with.other || s->policy->with.soft;
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *o = c->svcs[i];
+
+		if (o == s || (o->owner != nodeid && o->moving != nodeid && !rg_ids_has(&o->left_at, nodeid)))
+			continue;
+		if (is_rule_for(&s->policy->apart, o) || (o->policy && is_rule_for(&o->policy->apart, s)))
+			return false;
+		accompanied = accompanied || (is_rule_for(&s->policy->with, o) && o->state == RG_STARTED && o->owner == nodeid);
+	}
+	return accompanied;
+}
+
+static bool has_relation(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	for (unsigned i = 0; i < c->rm->n_policies; i++)
+		if (is_rule_for(&c->rm->policies[i].apart, s))
+			return true;
+	return *s->policy->with.other || *s->policy->apart.other;
+}
+
 /* Is there a node that has room for it, and its agents? All nodes take part at rest. */
 static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_domain *d)
 {
@@ -136,7 +169,7 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 			if (rg->cluster.svcs[k]->owner == rg->cluster.nodes[i].nodeid && (p->exclusive || (o && o->exclusive)))
 				room = false;
 		}
-		if (room)
+		if (room && colocation_allows(&rg->cluster, s, rg->cluster.nodes[i].nodeid))
 			return true;
 	}
 	return false;
@@ -198,7 +231,8 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	if (w->rm_changed)
 		return;
 	/* Nor where the best node has not all of its agents. */
-	if (past.asked || past.start_failed || past.stop_failed || past.check_failed || any_exclusive(rg) || s->n_lacks)
+	if (past.asked || past.start_failed || past.stop_failed || past.check_failed || any_exclusive(rg) || s->n_lacks ||
+		has_relation(&rg->cluster, s))
 		return;
 	if (!me) {
 		sim_fail(w, "S7: %s runs outside of its failover domain, whose nodes are all there", s->name);
@@ -280,6 +314,13 @@ static void s7_settled(struct sim_world *w, const struct rg_svc *s)
 		sim_fail(w, "S7: %s is still %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
 
+/* S7: at rest, with= and apart= hold. After a change of cluster.conf two services may have nowhere to part to. */
+static void s7_colocated(struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
+{
+	if (s->state == RG_STARTED && !w->rm_changed && !colocation_allows(&rg->cluster, s, s->owner))
+		sim_fail(w, "S7: %s runs on node %u against with= or apart=", s->name, sim_node_index(w, s->owner));
+}
+
 /* S7: every node takes part again. */
 static void s7_takes_part(struct sim_world *w, unsigned node)
 {
@@ -341,6 +382,7 @@ void sim_promises_at_rest(struct sim_world *w)
 			if (s->flags & RG_FLAG_FROZEN)
 				continue;
 			s7_settled(w, s);
+			s7_colocated(w, rg, s);
 			s7_what_can_run_runs(w, rg, s, p);
 			s7_started_is_active(w, s, p);
 			s7_runs_where_it_should(w, rg, s, p);

@@ -180,7 +180,7 @@ static bool take_out_lines(struct shrink *s)
 	size_t at = 0;
 
 	while (at < s->best.conf.len) {
-		const char *text = clu_buf_text(&s->best.conf), *rm = strstr(text, "<rm>");
+		const char *text = clu_buf_text(&s->best.conf), *rm = strstr(text, "<rm");
 		size_t n = strcspn(text + at, "\n");
 		struct clu_buf conf = CLU_BUF_INIT;
 		struct sim_plan p;

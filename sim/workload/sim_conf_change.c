@@ -172,10 +172,10 @@ static void one_line(struct change *c, const char *line, size_t len, const char 
 			clu_buf_printf(c->ret, "<clusternode name=\"ghost\" nodeid=\"%u\" votes=\"0\"/>\n", SIM_CONF_GHOST);
 		clu_buf_append(c->ret, line, len);
 	} else {
-		c->in_rm = (c->in_rm || begins(line, len, "<rm>")) && !begins(line, len, "</rm>");
+		c->in_rm = (c->in_rm || begins(line, len, "<rm")) && !begins(line, len, "</rm>");
 		if (begins(line, len, "</rm>"))
 			add_services(c);
-		if (c->in_rm && len > 1 && line[0] == '<' && line[1] != '/' && !begins(line, len, "<rm>") &&
+		if (c->in_rm && len > 1 && line[0] == '<' && line[1] != '/' && !begins(line, len, "<rm") &&
 			sim_dice_chance(&c->dice, c->per_mille)) {
 			if (sim_dice_chance(&c->dice, 600) && alter(c, line, len))
 				clu_buf_str(c->ret, "\n");

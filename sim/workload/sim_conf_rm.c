@@ -15,8 +15,8 @@ static void draw_domain(struct sim_dice *d, unsigned n_nodes, const char *name, 
 	static const char *const yes_no[] = { "0", "1", "yes", "no" };
 	const char *ordered = SOME(d, yes_no), *restricted = SOME(d, yes_no), *nofailback = SOME(d, yes_no);
 
-	clu_buf_printf(ret, "<failoverdomain name=\"%s\" ordered=\"%s\" restricted=\"%s\" nofailback=\"%s\">\n", name, ordered,
-		restricted, nofailback);
+	clu_buf_printf(ret, "<failoverdomain name=\"%s\" ordered=\"%s\" restricted=\"%s\" nofailback=\"%s\"%s>\n", name, ordered,
+		restricted, nofailback, *restricted == 'n' && *nofailback == 'y' ? " failback_window=\"00:00-00:00\"" : "");
 	for (unsigned i = 1; i <= n_nodes; i++) {
 		unsigned priority = (unsigned)sim_dice_below(d, 4);
 
@@ -162,12 +162,23 @@ static void draw_policy(struct sim_dice *d, unsigned i, struct clu_buf *ret)
 	}
 }
 
+/* With a copy of the dice, so that the rest of a seed's cluster.conf does not depend on this. */
+static void draw_colocation(struct sim_dice d, unsigned i, struct clu_buf *ret)
+{
+	unsigned how = (unsigned)sim_dice_below(&d, 997) % 60;
+	const char *attr = how % 2 ? "with" : "apart";
+
+	if (i && how < 6)
+		clu_buf_printf(ret, " %s=\"s%u\" %s_mode=\"%s\"", attr, i - 1, attr, how < 4 ? "hard" : "soft");
+}
+
 static void draw_service(struct sim_dice *d, unsigned i, struct clu_buf *ret)
 {
 	unsigned leaves = (unsigned)sim_dice_below(d, 10);
 
 	clu_buf_printf(ret, "<service name=\"s%u\"", i);
 	draw_policy(d, i, ret);
+	draw_colocation(*d, i, ret);
 	clu_buf_str(ret, ">\n");
 	if (sim_dice_chance(d, 150))
 		draw_branch(d, i, ret);
@@ -180,8 +191,9 @@ static void draw_service(struct sim_dice *d, unsigned i, struct clu_buf *ret)
 void sim_conf_draw_rm(struct sim_dice *d, unsigned n_nodes, struct clu_buf *ret)
 {
 	unsigned vms = sim_dice_chance(d, 400) ? 1 + (unsigned)sim_dice_below(d, 2) : 0;
+	struct sim_dice copy = *d;
 
-	clu_buf_str(ret, "<rm>\n");
+	clu_buf_str(ret, sim_dice_below(&copy, 991) % 12 ? "<rm>\n" : "<rm health_program=\"true\" health_interval=\"4\">\n");
 	draw_domains(d, n_nodes, ret);
 	draw_resources(d, ret);
 	for (unsigned i = 0; i < SIM_CONF_SERVICES; i++)

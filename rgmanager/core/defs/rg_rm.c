@@ -63,6 +63,36 @@ static void read_domain_nodes(const struct clu_conf *conf, const struct clu_node
 	}
 }
 
+/* Minutes after midnight of "HH:MM"; -1 for any other text. */
+static int read_time_of_day(const char *v)
+{
+	int hour, minute;
+
+	if (strspn(v, "0123456789") != 2 || v[2] != ':' || strspn(v + 3, "0123456789") != 2)
+		return -1;
+	hour = (int)strtol(v, NULL, 10);
+	minute = (int)strtol(v + 3, NULL, 10);
+	return hour < 24 && minute < 60 ? hour * 60 + minute : -1;
+}
+
+/* A window that ends where it starts lasts the whole day. */
+static void read_window(const struct clu_node *x, struct rg_domain *d, struct clu_buf *findings)
+{
+	const char *v = clu_node_attr(x, "failback_window");
+	int from, to;
+
+	if (!v)
+		return;
+	from = strlen(v) == 11 && v[5] == '-' ? read_time_of_day(v) : -1;
+	to = from < 0 ? -1 : read_time_of_day(v + 6);
+	if (to < 0) {
+		finding(findings, x, "failback window", v, " is ignored: write it as 02:00-04:00");
+	} else if (d->nofailback) {
+		d->window_from_s = (uint32_t)from * 60;
+		d->window_s = (uint32_t)(to > from ? to - from : to - from + 24 * 60) * 60;
+	}
+}
+
 static int read_domains(struct rg_rm *rm, const struct clu_node *x, struct clu_buf *findings)
 {
 	const struct clu_node *list = clu_node_child(x, "failoverdomains");
@@ -84,6 +114,8 @@ static int read_domains(struct rg_rm *rm, const struct clu_node *x, struct clu_b
 		d->ordered = rg_meta_yes(clu_node_attr(c, "ordered"));
 		d->restricted = rg_meta_yes(clu_node_attr(c, "restricted"));
 		d->nofailback = rg_meta_yes(clu_node_attr(c, "nofailback"));
+		read_window(c, d, findings);
+		rm->windows = rm->windows || d->window_s;
 		rm->n_domains++;
 		read_domain_nodes(rm->conf, c, d, findings);
 	}
@@ -161,6 +193,13 @@ static void copy_attr(char *ret, size_t size, const struct clu_node *n, const ch
 	snprintf(ret, size, "%s", v ? v : "");
 }
 
+static void read_relation(const char *other, const char *mode, struct rg_relation *ret)
+{
+	if (other && *other)
+		snprintf(ret->other, sizeof(ret->other), "%s%s", strchr(other, ':') ? "" : "service:", other);
+	ret->soft = mode && !strcmp(mode, "soft");
+}
+
 static int by_text(const void *a, const void *b)
 {
 	return strcmp(a, b);
@@ -198,6 +237,9 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	copy_attr(p->depend, sizeof(p->depend), d, "depend");
 	v = clu_node_attr(d, "depend_mode");
 	p->depend_soft = v && !strcmp(v, "soft");
+	read_relation(clu_node_attr(d, "with"), clu_node_attr(d, "with_mode"), &p->with);
+	read_relation(clu_node_attr(d, "apart"), clu_node_attr(d, "apart_mode"), &p->apart);
+	rm->colocated = rm->colocated || *p->with.other || *p->apart.other;
 	p->autostart = read_autostart(clu_node_attr(d, "autostart"));
 	p->exclusive = read_rank(clu_node_attr(d, "exclusive"));
 	rm->ranked = rm->ranked || p->exclusive > 1;
@@ -270,6 +312,15 @@ static void read_events(const struct clu_node *x, struct clu_buf *findings)
 			": S-Lang is not run; put a program that does the same into rgmanager-events.d beside cluster.conf, see rgmanager(8)");
 }
 
+static void read_health(struct rg_rm *rm, const struct clu_node *x)
+{
+	const char *program = clu_node_attr(x, "health_program");
+	uint32_t interval_s = rg_meta_seconds(clu_node_attr(x, "health_interval"));
+
+	rm->health_program = program && *program ? program : NULL;
+	rm->health_interval_s = interval_s && interval_s <= 3600 ? interval_s : 10;
+}
+
 int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findings)
 {
 	const struct clu_node *x = clu_node_child(clu_conf_root(conf), "rm");
@@ -280,6 +331,7 @@ int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findin
 	rm->conf = clu_conf_ref(conf);
 	rm->disabled = rg_meta_yes(clu_node_attr(x, "disabled"));
 	rm->persistent_states = rg_meta_yes(clu_node_attr(x, "persistent_states"));
+	read_health(rm, x);
 	rm->defs = rg_defs_new(x);
 	if (!rm->defs || read_domains(rm, x, findings) < 0 || read_policies(rm, x, findings) < 0) {
 		rg_rm_free(rm);

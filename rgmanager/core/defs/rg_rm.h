@@ -18,11 +18,18 @@ enum rg_recovery { RG_RESTART, RG_RELOCATE, RG_DISABLE, RG_RESTART_DISABLE,
 	RG_MANUAL,		/* as RG_DISABLE, also when its node is lost */
 };
 
+/* with= or apart= */
+struct rg_relation {
+	char other[RG_NAME_MAX];	/* full name of a service, "" = none */
+	bool soft;			/* a preference, not a rule */
+};
+
 struct rg_policy {
 	char name[RG_NAME_MAX];
 	char domain[RG_NAME_MAX];	/* "" = none */
 	char depend[RG_NAME_MAX];	/* full name of the service that must be started, "" = none */
 	bool depend_soft;
+	struct rg_relation with, apart;
 	bool autostart;
 	bool has_guest;			/* it is a <vm>, or holds one */
 	unsigned exclusive;		/* its rank, 1 the best; 0: it shares its node */
@@ -43,6 +50,7 @@ struct rg_domain_node {
 struct rg_domain {
 	char name[RG_NAME_MAX];
 	bool ordered, restricted, nofailback;
+	uint32_t window_from_s, window_s;	/* failback_window: its start after midnight UTC, and its length; 0 = none */
 	struct rg_domain_node nodes[CLU_MAX_NODES];
 	unsigned n_nodes;
 };
@@ -51,6 +59,10 @@ struct rg_rm {
 	struct clu_conf *conf;		/* held */
 	struct rg_defs *defs;
 	bool ranked;			/* a service has an exclusive rank above 1 */
+	bool colocated;			/* a service has with= or apart= */
+	bool windows;			/* a failover domain has a failback window */
+	const char *health_program;	/* a shell command, in conf; NULL: none */
+	uint32_t health_interval_s;
 	bool persistent_states;		/* disabled and frozen services stay so through a restart of all nodes */
 	bool disabled;			/* <rm disabled="1">: no service runs */
 	struct rg_policy *policies;	/* by priority, then in document order */

@@ -66,7 +66,9 @@ bool rg_domain_forbids(const struct rg_rm *rm, const struct rg_policy *p, uint32
 /* Of two equal places the lower node id: the one that was looked at before. */
 static bool is_better(const struct rg_place *a, const struct rg_place *before)
 {
-	return a->rating != before->rating ? a->rating > before->rating : a->active < before->active;
+	if (a->rating != before->rating)
+		return a->rating > before->rating;
+	return a->affinity != before->affinity ? a->affinity > before->affinity : a->active < before->active;
 }
 
 uint32_t rg_place(const struct rg_rm *rm, const struct rg_policy *p, struct rg_place *places, unsigned n)
@@ -110,6 +112,9 @@ const char *rg_why_not_text(enum rg_why_not why)
 		[RG_TAKEN] = "runs an exclusive service",
 		[RG_TRIED] = "was tried without success",
 		[RG_NO_AGENT] = "does not have all its resource agents",
+		[RG_UNHEALTHY] = "fails its health check",
+		[RG_NOT_WITH] = "does not run the service that it must run with",
+		[RG_NOT_APART] = "has a service that it must stay apart from",
 	};
 
 	return text[why];

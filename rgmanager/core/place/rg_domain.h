@@ -22,6 +22,9 @@ enum rg_why_not {
 	RG_TAKEN,		/* an exclusive service runs there */
 	RG_TRIED,		/* it failed to start there, or is being moved away from there */
 	RG_NO_AGENT,		/* a resource agent is missing there */
+	RG_NOT_WITH,		/* the service that it must run with is not started there */
+	RG_NOT_APART,		/* a service that it must stay apart from may be active there */
+	RG_UNHEALTHY,		/* it fails its health check, and a healthy node fits */
 	RG_NWHY
 };
 
@@ -31,6 +34,8 @@ struct rg_place {
 	enum rg_why_not why;	/* RG_FITS, or why the caller excludes it */
 	unsigned active;	/* services that run or start there, without the one in question */
 	bool has_exclusive;
+	int affinity;		/* preferences that the node meets, less those that it breaks */
+	const char *other;	/* RG_NOT_WITH, RG_NOT_APART: that service */
 	enum rg_rating rating;
 };
 
@@ -47,7 +52,7 @@ bool rg_domain_forbids(const struct rg_rm *rm, const struct rg_policy *p, uint32
 
 /*
  * The node to start on, 0 when there is none; places[].rating and .why say why.
- * Highest rating, an empty node for an exclusive service, then the one with
+ * Highest rating, an empty node for an exclusive service, then the highest affinity, the
  * fewest services, then the lowest node id.
  */
 uint32_t rg_place(const struct rg_rm *rm, const struct rg_policy *p, struct rg_place *places, unsigned n);

@@ -78,6 +78,26 @@ static void by_domain(const struct place_set *s, struct clu_buf *ret)
 	behind(s, ret);
 }
 
+static void by_affinity(const struct place_set *s, struct clu_buf *ret)
+{
+	bool any = false;
+
+	for (unsigned i = 0; i < s->n; i++) {
+		const struct rg_place *q = &s->places[i];
+
+		if (q->why != RG_FITS || q->rating != s->chosen->rating || q->affinity >= s->chosen->affinity)
+			continue;
+		clu_buf_str(ret, any ? ", " : "; a soft with= or apart= prefers it to ");
+		name(s, q->nodeid, ret);
+		any = true;
+	}
+}
+
+static bool is_tied(const struct place_set *s, const struct rg_place *q)
+{
+	return q->rating == s->chosen->rating && q->affinity == s->chosen->affinity;
+}
+
 /* Among equals: the fewest services, then the lowest node id. */
 static void by_load(const struct place_set *s, struct clu_buf *ret)
 {
@@ -90,14 +110,14 @@ static void by_load(const struct place_set *s, struct clu_buf *ret)
 		if (q == s->chosen || q->why != RG_FITS)
 			continue;
 		others++;
-		equal += q->rating == s->chosen->rating && q->active == s->chosen->active;
+		equal += is_tied(s, q) && q->active == s->chosen->active;
 	}
 	if (!others)
 		clu_buf_str(ret, "; no other node can run it");
 	for (unsigned i = 0; i < s->n; i++) {
 		const struct rg_place *q = &s->places[i];
 
-		if (q == s->chosen || q->why != RG_FITS || q->rating != s->chosen->rating ||
+		if (q == s->chosen || q->why != RG_FITS || !is_tied(s, q) ||
 			(equal && q->active != s->chosen->active))
 			continue;
 		if (any)
@@ -129,6 +149,7 @@ void rg_place_explain(const struct rg_rm *rm, const struct rg_policy *p, const s
 	by_domain(&s, ret);
 	if (p->exclusive)
 		clu_buf_str(ret, "; it must be alone, and nothing else runs there");
+	by_affinity(&s, ret);
 	by_load(&s, ret);
 }
 

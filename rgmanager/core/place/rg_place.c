@@ -77,14 +77,21 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 		q->active = n->active - (active && s->owner == n->nodeid);
 		q->has_exclusive = n->exclusive > (active && exclusive && s->owner == n->nodeid);
 	}
+	rg_colocate(c, s, places, c->n_nodes);
+	rg_avoid_unhealthy(c, s, places);
 	return c->n_nodes;
 }
 
-static const char *why_not_text(const struct rg_svc *s, const struct rg_place *q)
+void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct clu_buf *ret)
 {
-	if (q->why == RG_TRIED && q->nodeid == s->home)
-		return "is where it comes from";
-	return q->why == RG_NO_AGENT ? rg_lack_at(s, q->nodeid) : rg_why_not_text(q->why);
+	if (q->why == RG_NO_AGENT)
+		clu_buf_str(ret, rg_lack_at(s, q->nodeid));
+	else if (q->why == RG_NOT_WITH)
+		clu_buf_printf(ret, "does not run %s (with=)", q->other);
+	else if (q->why == RG_NOT_APART)
+		clu_buf_printf(ret, "has %s (apart=)", q->other);
+	else
+		clu_buf_str(ret, rg_why_not_text(q->why));
 }
 
 uint32_t rg_choose(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why, struct clu_buf *why_not)
@@ -96,10 +103,15 @@ uint32_t rg_choose(const struct rg_cluster *c, const struct rg_svc *s, struct cl
 
 	if (node && why)
 		rg_place_explain(c->rm, p, places, n, node, why);
-	for (unsigned i = 0; i < n && why_not; i++)
-		if (places[i].why != RG_FITS)
-			clu_buf_printf(why_not, "%s%s %s", why_not->len ? ", " : "", rg_cluster_node_name(c, places[i].nodeid),
-				why_not_text(s, &places[i]));
+	for (unsigned i = 0; i < n && why_not; i++) {
+		if (places[i].why == RG_FITS)
+			continue;
+		clu_buf_printf(why_not, "%s%s ", why_not->len ? ", " : "", rg_cluster_node_name(c, places[i].nodeid));
+		if (places[i].why == RG_TRIED && places[i].nodeid == s->home)
+			clu_buf_str(why_not, "is where it comes from");
+		else
+			rg_place_why_not(s, &places[i], why_not);
+	}
 	return node;
 }
 
@@ -140,4 +152,30 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not)
 {
 	return rg_state_active(s->state) && rg_is_drained(c, s->owner) && !rg_choose(c, s, NULL, why_not);
+}
+
+bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	if (!rg_has(c, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(c->rm, s->policy, s->owner))
+		return rg_colocation_evicts(c, s, why) || rg_health_evicts(c, s, why);
+	clu_buf_printf(why, "its restricted failover domain %s does not have %s", s->policy->domain, rg_cluster_node_name(c, s->owner));
+	return true;
+}
+
+uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	struct rg_place places[RG_MAX_NODES];
+	unsigned n = rg_places(c, s, places);
+	struct clu_buf rule = CLU_BUF_INIT;
+	uint32_t best = s->owner;
+
+	for (unsigned i = 0; i < n; i++)
+		if (places[i].why == RG_FITS && rg_better_explain(c->rm, s->policy, places[i].nodeid, best, &rule))
+			best = places[i].nodeid;
+	clu_buf_free(&rule);
+	if (best == s->owner)
+		return 0;
+	if (why)
+		(void)rg_better_explain(c->rm, s->policy, best, s->owner, why);
+	return best;
 }

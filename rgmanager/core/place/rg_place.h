@@ -20,6 +20,22 @@ bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s);
 /* Its node is drained, and no other one can run it (why_not). */
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not);
 
+void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct clu_buf *ret); /* "is leaving" */
+
+/* Of a started service. Each appends its reason. */
+bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* even with nowhere to go */
+bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* once another node fits */
+/* The best node that fits and that its failover domain prefers to its owner, in spite of nofailback; 0: none. why may be NULL. */
+uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
+/* with= and apart= (rg_colocate.c) */
+void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
+bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
+/* Health (rg_unhealthy.c) */
+void rg_avoid_unhealthy(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+bool rg_health_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
 /* Missing agents */
 bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* it is no candidate for that reason */
 bool rg_lacked_everywhere(const struct rg_cluster *c, const struct rg_svc *s); /* no member can run it for want of agents */

@@ -29,6 +29,7 @@ enum rg_verb {
 	RG_V_UNLOCK,
 	RG_V_DRAIN,
 	RG_V_UNDRAIN,
+	RG_V_FAILBACK,
 	RG_NVERBS
 };
 
@@ -60,6 +61,7 @@ struct rg_node {
 	bool told; /* has said what its disk knows (RG_M_LEFT) */
 	uint64_t fence_seq; /* of its newest fencing that was delivered here */
 	bool drained; /* no service is to run there (rg_drain.c) */
+	bool unhealthy; /* it fails its health check (rg_health.c) */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */
 };
 

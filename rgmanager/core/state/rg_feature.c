@@ -15,6 +15,9 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_RUN_INCOMPLETE] = 3,
 	[RG_F_GUEST_SEARCH] = 3,
 	[RG_F_DECISIONS] = 3,
+	[RG_F_FAILBACK] = 4,
+	[RG_F_COLOCATION] = 4,
+	[RG_F_HEALTH] = 4,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

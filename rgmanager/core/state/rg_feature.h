@@ -21,6 +21,10 @@ enum rg_feature {
 	RG_F_RUN_INCOMPLETE, /* a service runs without a resource whose agent no member has */
 	RG_F_GUEST_SEARCH, /* all members check for a guest before it starts */
 	RG_F_DECISIONS, /* a disabled or frozen service stays so */
+	/* version 4 */
+	RG_F_FAILBACK, /* failback on request, and in a time window */
+	RG_F_COLOCATION, /* with= and apart= */
+	RG_F_HEALTH, /* services avoid a node that fails its health check */
 	RG_NFEATURES
 };
 

@@ -165,6 +165,11 @@ static void on_run(struct world *w, unsigned node, const struct clu_run *r)
 		on_event_program(w, c, r);
 		return;
 	}
+	if (!strcmp(r->name, RG_HEALTH_NAME)) {
+		snprintf(c->op, sizeof(c->op), "%s", r->name);
+		snprintf(c->key, sizeof(c->key), "%s", r->argv[2]);
+		return;
+	}
 	snprintf(c->op, sizeof(c->op), "%s", r->argv[1]);
 	snprintf(c->key, sizeof(c->key), "%s", env(r, "OCF_RESOURCE_INSTANCE"));
 	snprintf(c->level, sizeof(c->level), "%s", env(r, "OCF_CHECK_LEVEL"));

@@ -124,6 +124,7 @@ void w_boot(struct world *w, unsigned node)
 	char name[8];
 	unsigned donor = 0;
 
+	opt.shell = "/bin/sh";
 	opt.decisions_path = "/decisions";
 	opt.decisions = w->decisions[node].data;
 	opt.decisions_len = w->decisions[node].len;

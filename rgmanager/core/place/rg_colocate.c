@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Services that stay together or apart. with= points one way: the service follows the other one, which is placed without
+ * regard to it. apart= binds both services, whichever of them has the attribute.
+ */
+#include <string.h>
+
+#include "rg_place.h"
+
+static bool applies(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return s->policy && c->rm->colocated && rg_has(c, RG_F_COLOCATION);
+}
+
+static bool may_be_active_on(const struct rg_svc *s, uint32_t nodeid)
+{
+	return (rg_state_active(s->state) && s->owner == nodeid) || s->moving == nodeid || rg_ids_has(&s->left_at, nodeid);
+}
+
+static bool is_started_on(const struct rg_svc *s, uint32_t nodeid)
+{
+	return s && s->state == RG_STARTED && s->owner == nodeid;
+}
+
+static bool avoids(const struct rg_svc *s, const struct rg_svc *other)
+{
+	return s != other && s->policy && !strcmp(s->policy->apart.other, other->name);
+}
+
+static void exclude(struct rg_place *q, enum rg_why_not why, const char *other)
+{
+	if (q->why != RG_FITS)
+		return;
+	q->why = why;
+	q->other = other;
+}
+
+static void keep_apart(const struct rg_svc *other, bool soft, struct rg_place *places, unsigned n)
+{
+	for (unsigned i = 0; i < n; i++) {
+		if (!may_be_active_on(other, places[i].nodeid))
+			continue;
+		if (soft)
+			places[i].affinity--;
+		else
+			exclude(&places[i], RG_NOT_APART, other->name);
+	}
+}
+
+static void keep_with(const struct rg_cluster *c, const struct rg_relation *with, struct rg_place *places, unsigned n)
+{
+	const struct rg_svc *other = rg_svc_find(c, with->other);
+
+	for (unsigned i = 0; i < n; i++) {
+		if (with->soft)
+			places[i].affinity += other && may_be_active_on(other, places[i].nodeid);
+		else if (!is_started_on(other, places[i].nodeid))
+			exclude(&places[i], RG_NOT_WITH, with->other);
+	}
+}
+
+void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n)
+{
+	if (!applies(c, s))
+		return;
+	if (*s->policy->with.other)
+		keep_with(c, &s->policy->with, places, n);
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *other = c->svcs[i];
+
+		if (avoids(s, other))
+			keep_apart(other, s->policy->apart.soft, places, n);
+		if (avoids(other, s))
+			keep_apart(other, other->policy->apart.soft, places, n);
+	}
+}
+
+bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	if (!applies(c, s) || !*s->policy->with.other || s->policy->with.soft ||
+		is_started_on(rg_svc_find(c, s->policy->with.other), s->owner))
+		return false;
+	clu_buf_printf(why, "it must run with %s, which is not started on %s", s->policy->with.other,
+		rg_cluster_node_name(c, s->owner));
+	return true;
+}
+
+bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	const struct rg_svc *other = applies(c, s) && !s->policy->apart.soft ? rg_svc_find(c, s->policy->apart.other) : NULL;
+
+	if (other == s || !is_started_on(other, s->owner))
+		return false;
+	clu_buf_printf(why, "it must stay apart from %s, which runs on %s too", other->name, rg_cluster_node_name(c, s->owner));
+	return true;
+}

@@ -157,11 +157,11 @@ static void withdraw(struct dlm *d, struct dlm_client *c)
 		dlm_space_leave(d, sp);
 }
 
-void dlm_clients_refuse(struct dlm *d)
+void dlm_clients_refuse(struct dlm *d, int error)
 {
 	for (struct dlm_client *c = d->clients; c; c = c->next)
 		if (c->wants == DLM_WANTS_OPEN) {
-			dlm_client_answer(d, c->id, ESHUTDOWN, 0);
+			dlm_client_answer(d, c->id, error, 0);
 			withdraw(d, c);
 		}
 }

@@ -186,6 +186,10 @@ static void on_device(struct dlm *d, const struct clu_device *v)
 	case DLM_SAID_LINK:
 		dlm_peer_link(d, (uint32_t)v->id, v->result != 0);
 		break;
+	case DLM_SAID_NOT_RECORDED:
+		d->used = false; /* the next join asks again */
+		dlm_clients_refuse(d, EIO);
+		break;
 	default:
 		d->stats.ignored++;
 	}
@@ -229,7 +233,7 @@ static void leave_idle_spaces(struct dlm *d)
 
 static void on_shutdown(struct dlm *d)
 {
-	dlm_clients_refuse(d);
+	dlm_clients_refuse(d, ESHUTDOWN);
 	if ((d->shutdown || !d->admitted) && !any_local(d)) {
 		clu_out_exit(d->out);
 		return;

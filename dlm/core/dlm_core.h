@@ -49,6 +49,8 @@ enum dlm_said {
 	 * take the way through the group, which is slower.
 	 */
 	DLM_SAID_LINK,
+	/* DLM_ASK_USED 1 has failed. It must be the next event, so that no program gets a handle in between. */
+	DLM_SAID_NOT_RECORDED,
 };
 
 /* ---- what the core asks of the device ---- */

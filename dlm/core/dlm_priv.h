@@ -394,7 +394,7 @@ void dlm_client_callback(struct dlm *d, struct dlm_client *c, const struct dlm_c
 void dlm_client_flush(struct dlm *d);
 void dlm_clients_ready(struct dlm *d, struct dlm_space *sp); /* it runs: those who wait for that hear it */
 void dlm_clients_left(struct dlm *d, struct dlm_space *sp);
-void dlm_clients_refuse(struct dlm *d); /* dlmd ends: programs that still wait for a lock space get ESHUTDOWN */
+void dlm_clients_refuse(struct dlm *d, int error); /* programs that still wait for a lock space get this errno */
 /* This node's locks. One whose program has ended, and that only waits for its unlock to be confirmed, is neither. */
 struct dlm_lock_count {
 	uint32_t owned, orphans;

@@ -67,21 +67,27 @@ static const char *mark_path(void)
 	return path;
 }
 
-static void mark(bool used)
+static void set_mark(struct device *d)
 {
-	int fd;
+	int fd = open(mark_path(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
 
-	if (!used) {
-		(void)unlink(mark_path());
+	if (fd >= 0) {
+		close(fd);
+		clu_shell_arm(d->shell);
 		return;
 	}
-	fd = open(mark_path(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
-	if (fd < 0)
-		clu_log(CLU_ERR,
-			"%s cannot be written (%s): if dlmd died now, a new one would not know of the locks that programs have",
-			mark_path(), strerror(errno));
-	else
-		close(fd);
+	clu_log(CLU_ERR,
+		"programs get no lock space: %s cannot be written (%s), and without it a restarted dlmd would not know of "
+		"their locks; make the folder writable, or free space there",
+		mark_path(), strerror(errno));
+	clu_shell_device_said(d->shell, &(struct clu_device){ .what = DLM_SAID_NOT_RECORDED });
+}
+
+static void clear_mark(void)
+{
+	if (unlink(mark_path()) < 0 && errno != ENOENT)
+		clu_log(CLU_WARNING, "%s cannot be removed (%s): remove it before dlmd starts again", mark_path(),
+			strerror(errno));
 }
 
 static void device_act(void *device, uint32_t what, uint64_t id, const void *data, size_t len)
@@ -96,9 +102,10 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 		dlmd_local_callbacks(d->local, id, data, len);
 		break;
 	case DLM_ASK_USED:
-		mark(id != 0);
 		if (id)
-			clu_shell_arm(d->shell);
+			set_mark(d);
+		else
+			clear_mark();
 		break;
 	case DLM_ASK_PEER:
 		if (d->links)

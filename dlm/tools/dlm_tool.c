@@ -265,6 +265,7 @@ static int join(const struct options *o)
 		fprintf(stderr, "dlm_new_lockspace %s error %d%s\n", o->word[1], errno,
 			errno == EUNATCH ? ": dlmd does not run on this node"
 			: errno == EPERM ? ": only root may do that"
+			: errno == EIO   ? ": dlmd cannot write to its run directory; its log says why"
 					 : "");
 		return 255;
 	}

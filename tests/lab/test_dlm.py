@@ -82,6 +82,19 @@ def test_a_link_needs_the_clusters_key_and_comes_back(cluster):
     wait_for(lambda: linked(n1) and linked(n2), "a new link")
 
 
+def test_join_and_leave_report_what_they_did(cluster):
+    start_dlmd(cluster)
+    n1 = cluster.lab.nodes[0]
+    n1.run("mkdir", "/run/hawser/dlmd.spaces", check=True)
+    refused = n1.run("dlm_tool", "join", "tool", timeout=60)
+    n1.run("rmdir", "/run/hawser/dlmd.spaces", check=True)
+    assert refused.code == 255 and "cannot write" in refused.err
+    n1.run("dlm_tool", "join", "tool", timeout=60, check=True)
+    n1.run("test", "-f", "/run/hawser/dlmd.spaces", check=True)
+    assert n1.run("dlm_tool", "leave", "tool", timeout=60, check=True).out.endswith("done\n")
+    assert "tool" not in n1.run("dlm_tool", "ls").out
+
+
 def test_polling_ends_after_a_burst_of_remote_locks(cluster, client, tmp_path):
     start_dlmd(cluster)
     n1, n2 = cluster.lab.nodes

@@ -50,6 +50,7 @@ static void on_ask(struct dlm_world *w, unsigned node, const struct clu_action *
 void dlm_world_feed(struct dlm_world *w, unsigned node, struct clu_event *ev)
 {
 	struct clu_out *out = clu_out_new();
+	bool records = false;
 
 	ev->now_ms = w->now_ms;
 	if (!out || dlm_ops.step(w->core[node], ev, out) < 0)
@@ -57,6 +58,7 @@ void dlm_world_feed(struct dlm_world *w, unsigned node, struct clu_event *ev)
 	for (unsigned i = 0; i < clu_out_count(out); i++) {
 		const struct clu_action *a = clu_out_get(out, i);
 
+		records |= a->type == CLU_ACT_DEVICE && a->u.device.what == DLM_ASK_USED && a->u.device.id;
 		if (a->type == CLU_ACT_SEND)
 			put(w, node, 0, a->u.bytes.data, a->u.bytes.len);
 		else if (a->type == CLU_ACT_DEVICE)
@@ -73,6 +75,8 @@ void dlm_world_feed(struct dlm_world *w, unsigned node, struct clu_event *ev)
 			w->asked_fence = a->u.node.nodeid;
 	}
 	clu_out_free(out);
+	if (records && w->disk_full)
+		dlm_world_feed(w, node, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device.what = DLM_SAID_NOT_RECORDED });
 }
 
 void dlm_world_settle(struct dlm_world *w)

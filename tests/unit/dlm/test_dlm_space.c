@@ -163,6 +163,24 @@ static void silence_that_is_no_hang(void **state)
 	}
 }
 
+static void no_handle_without_a_record_of_the_membership(void **state)
+{
+	struct dlm_world *w = dlm_world_new(2, NULL);
+	unsigned other = w_open(w, 2), first = w_start(w, 1), second = w_start(w, 1);
+
+	w->disk_full = true;
+	w_post(w, first, create, "s");
+	assert_int_equal(w_call(w, w_start(w, 1), open_space, "s"), ENOENT);
+	assert_int_equal(w->program[first].answer.error, EIO);
+	assert_int_equal(w_call(w, second, create, "s"), EIO);
+	assert_int_equal(dlm_space_find(w->core[2], "s")->members.n, 1);
+	(void)w_get(w, other, "r", DLM_EX, 0, 0);
+	w->disk_full = false;
+	assert_int_equal(w_call(w, first, create, "s"), 0);
+	(void)w_get(w, first, "r", DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+	dlm_world_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -174,6 +192,7 @@ int main(void)
 		cmocka_unit_test(orphans_are_given_up_while_dlmd_ends),
 		cmocka_unit_test(a_dlmd_that_hangs_is_named_and_fenced),
 		cmocka_unit_test(silence_that_is_no_hang),
+		cmocka_unit_test(no_handle_without_a_record_of_the_membership),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -49,6 +49,12 @@ test_dlm_cross_LDADD = libdlmcore.la $(CMOCKA_LIBS)
 test_dlm_space_SOURCES = tests/unit/dlm/test_dlm_space.c $(DLM_WORLD)
 test_dlm_space_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_space_LDADD = libdlmcore.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_dlm_link
+TESTS += test_dlm_link
+test_dlm_link_SOURCES = tests/unit/dlm/test_dlm_link.c dlm/lib/dlm_link.c dlm/lib/dlm_table.c lib/base/clu_path.c
+test_dlm_link_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_dlm_link_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=poll,--wrap=__poll_chk
+test_dlm_link_LDADD = $(CMOCKA_LIBS) -lpthread
 check_PROGRAMS += test_dlmd_outbox
 TESTS += test_dlmd_outbox
 test_dlmd_outbox_SOURCES = tests/unit/dlm/test_dlmd_outbox.c dlm/daemon/dlmd_outbox.c

@@ -89,7 +89,7 @@ struct dlm_handle *dlm_handle_open(const struct dlm_call *q, int wait_ms);
 /* If no other process has the handle, dlmd has given up its locks when this returns. */
 void dlm_handle_hang_up(struct dlm_handle *h);
 void dlm_handle_free(struct dlm_handle *h);
-/* As dlm_link_call. With the table locked. */
+/* As dlm_link_call, until dlmd answers or ends. With the table locked. */
 int dlm_handle_call(struct dlm_handle *h, const struct dlm_call *q, struct dlm_answer *ret);
 /* Waits for room, and wakes dlmd if needed. With the table locked. */
 int dlm_handle_post(struct dlm_handle *h, const struct dlm_request *q);

@@ -126,17 +126,15 @@ int dlm_link_once(const struct dlm_call *q, int wait_ms, struct dlm_answer *ret)
 
 int dlm_handle_call(struct dlm_handle *h, const struct dlm_call *q, struct dlm_answer *ret)
 {
-	int r;
-
 	if (h->dead) {
 		errno = EUNATCH;
 		return -1;
 	}
-	r = dlm_link_call(h->socket, q, CLOSE_MS, ret, NULL);
-	/* A late answer would be taken for the next one's. */
-	if (r < 0 && errno == ETIMEDOUT)
-		h->dead = true;
-	return r;
+	/*
+	 * No time limit, as for a lock: dlmd would still carry the call out, and the program would be wrong about which locks
+	 * it has. The other nodes have a dlmd that hangs fenced.
+	 */
+	return dlm_link_call(h->socket, q, -1, ret, NULL);
 }
 
 /* ---- handles ---- */

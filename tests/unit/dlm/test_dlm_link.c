@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* libdlm's calls to a dlmd that is slow, or has ended. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include <errno.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "dlm_handle.h"
+
+static int daemon_end = -1;
+
+int __wrap_poll(struct pollfd *p, nfds_t n, int timeout);
+int __wrap___poll_chk(struct pollfd *p, nfds_t n, int timeout, size_t size);
+
+/* This dlmd takes longer than any time limit. It answers with the call's value. */
+int __wrap_poll(struct pollfd *p, nfds_t n, int timeout)
+{
+	struct dlm_answer a = { 0 };
+	struct dlm_call q;
+
+	if (daemon_end < 0)
+		return 1;
+	if (timeout >= 0)
+		return 0;
+	assert_int_equal(read(daemon_end, &q, sizeof(q)), sizeof(q));
+	a.value = q.value;
+	assert_int_equal(write(daemon_end, &a, sizeof(a)), sizeof(a));
+	return 1;
+}
+
+int __wrap___poll_chk(struct pollfd *p, nfds_t n, int timeout, size_t size)
+{
+	return __wrap_poll(p, n, timeout);
+}
+
+static void only_the_end_of_dlmd_loses_a_handle(void **state)
+{
+	static struct dlm_shm shm = { .req.awake = 1 };
+	struct dlm_handle h = { .shm = &shm };
+	struct dlm_answer a;
+	int ends[2];
+
+	assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
+	h.socket = ends[0];
+	daemon_end = ends[1];
+	for (uint32_t i = 1; i <= 2; i++) {
+		assert_int_equal(dlm_handle_call(&h, &(struct dlm_call){ .op = DLM_CALL_PURGE, .value = i }, &a), 0);
+		assert_int_equal(a.value, i);
+		assert_int_equal(dlm_handle_post(&h, &(struct dlm_request){ .op = DLM_REQ_UNLOCK }), 0);
+	}
+	close(daemon_end);
+	daemon_end = -1;
+	assert_int_equal(dlm_handle_call(&h, &(struct dlm_call){ .op = DLM_CALL_PURGE }, &a), -1);
+	assert_int_equal(errno, EUNATCH);
+	close(h.socket);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_the_end_of_dlmd_loses_a_handle),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -4,7 +4,8 @@ DLMCORE_SOURCES = dlm/core/dlm_core.h dlm/core/dlm_priv.h dlm/core/dlm_modes.h d
 	dlm/core/dlm_wire.h dlm/core/dlm_wire.c dlm/core/dlm_core.c dlm/core/dlm_res.c dlm/core/dlm_grant.c \
 	dlm/core/dlm_master.c dlm/core/dlm_owner.c dlm/core/dlm_client.c dlm/core/dlm_peer.c dlm/core/dlm_dir.c \
 	dlm/core/dlm_space.c dlm/core/dlm_recover.c dlm/core/dlm_lost.c dlm/core/dlm_admin.c dlm/core/dlm_show.c \
-	dlm/core/dlm_deadlock.c dlm/core/dlm_route.c dlm/core/dlm_tally.c dlm/core/dlm_proto1.c dlm/core/dlm_alive.c
+	dlm/core/dlm_deadlock.c dlm/core/dlm_route.c dlm/core/dlm_tally.c dlm/core/dlm_proto1.c dlm/core/dlm_alive.c \
+	dlm/core/dlm_quota.c
 noinst_LTLIBRARIES += libdlmcore.la
 libdlmcore_la_SOURCES = $(DLMCORE_SOURCES)
 libdlmcore_la_LIBADD = libclucore.la libproto.la
@@ -49,6 +50,11 @@ test_dlm_cross_LDADD = libdlmcore.la $(CMOCKA_LIBS)
 test_dlm_space_SOURCES = tests/unit/dlm/test_dlm_space.c $(DLM_WORLD)
 test_dlm_space_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_space_LDADD = libdlmcore.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_dlm_client
+TESTS += test_dlm_client
+test_dlm_client_SOURCES = tests/unit/dlm/test_dlm_client.c $(DLM_WORLD)
+test_dlm_client_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_dlm_client_LDADD = libdlmcore.la $(CMOCKA_LIBS)
 check_PROGRAMS += test_dlm_link
 TESTS += test_dlm_link
 test_dlm_link_SOURCES = tests/unit/dlm/test_dlm_link.c dlm/lib/dlm_link.c dlm/lib/dlm_table.c lib/base/clu_path.c

@@ -106,40 +106,6 @@ static bool may_open(const struct dlm_space *sp, const struct dlm_call *q)
 	return q->uid == 0 || (sp->mode >> shift & 6) == 6;
 }
 
-static int take_slot(struct dlm *d, struct dlm_space *sp, struct dlm_client *c)
-{
-	struct dlm_slot *more;
-	unsigned i = 0;
-
-	while (i < sp->n_slots && (sp->slots[i].client || sp->slots[i].used))
-		i++;
-	if (i == DLM_MAX_SLOTS)
-		return EMFILE;
-	if (i == sp->n_slots) {
-		more = realloc(sp->slots, (i + 1) * sizeof(*more));
-		if (!more) {
-			d->error = -ENOMEM;
-			return ENOMEM;
-		}
-		sp->slots = more;
-		sp->slots[i] = (struct dlm_slot){ 0 };
-		sp->n_slots++;
-	}
-	sp->slots[i].client = c;
-	c->slot = i;
-	return 0;
-}
-
-static void answer_open(struct dlm *d, struct dlm_space *sp, struct dlm_client *c)
-{
-	int error = take_slot(d, sp, c);
-
-	c->wants = DLM_WANTS_NOTHING;
-	if (error)
-		c->sp = NULL;
-	dlm_client_answer(d, c->id, error, c->slot * DLM_IDS_PER_CLIENT);
-}
-
 /* Once the leave is sent, a new lock would be dropped with the membership. A new handle waits for the next join. */
 static bool takes_handles(const struct dlm_space *sp)
 {
@@ -155,6 +121,19 @@ static void withdraw(struct dlm *d, struct dlm_client *c)
 	c->wants = DLM_WANTS_NOTHING;
 	if (sp->users && !--sp->users)
 		dlm_space_leave(d, sp);
+}
+
+static void answer_open(struct dlm *d, struct dlm_space *sp, struct dlm_client *c)
+{
+	uint32_t base = 0;
+	int error = dlm_slot_take(d, sp, c, &base);
+
+	if (error && c->wants == DLM_WANTS_OPEN)
+		withdraw(d, c);
+	else if (error)
+		c->sp = NULL;
+	c->wants = DLM_WANTS_NOTHING;
+	dlm_client_answer(d, c->id, error, base);
 }
 
 void dlm_clients_refuse(struct dlm *d, int error)
@@ -409,6 +388,7 @@ void dlm_client_call(struct dlm *d, uint64_t id, const void *data, size_t len)
 	}
 	memcpy(&q, data, sizeof(q));
 	c->pid = q.caller_pid;
+	c->uid = q.uid;
 	if (q.len > DLM_NAME_MAX) {
 		dlm_client_answer(d, id, EINVAL, 0);
 		return;
@@ -483,10 +463,8 @@ void dlm_client_gone(struct dlm *d, uint64_t id)
 		for (unsigned i = 0; i < sp->n_slots && c->adopted; i++)
 			for_locks(d, sp, i, leave_if_of, c->slot);
 		sp->slots[c->slot].client = NULL;
-		if (!sp->slots[c->slot].used) {
-			free(sp->slots[c->slot].lock);
-			sp->slots[c->slot] = (struct dlm_slot){ 0 };
-		}
+		if (!sp->slots[c->slot].used)
+			dlm_slot_clear(&sp->slots[c->slot]);
 	}
 	dlm_client_free(d, c);
 }

@@ -120,6 +120,7 @@ struct dlm *dlm_free(struct dlm *d)
 		dlm_space_free(d, d->spaces);
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		clu_buf_free(&d->nodes[i].out);
+	dlm_accounts_free(d);
 	dlm_admin_free(d);
 	if (d->fence)
 		hawser__fenced_news__free_unpacked(d->fence, NULL);
@@ -256,10 +257,10 @@ static void on_quorum(struct dlm *d, const struct clu_quorum *q)
 
 /* ---- time ---- */
 
-/* A resource that nobody has used for a while is forgotten, with its value block. */
+/* A resource that nobody has used for a while is forgotten, with its value block; the oldest sooner if there are many. */
 static void toss(struct dlm *d, struct dlm_space *sp)
 {
-	while (sp->tossed && sp->tossed->u.toss.until_ms <= d->now_ms) {
+	while (sp->tossed && (sp->tossed->u.toss.until_ms <= d->now_ms || sp->n_tossed > DLM_MAX_UNUSED)) {
 		struct dlm_res *r = sp->tossed;
 		struct dlm_msg m = { .type = DLM_MSG_REMOVE, .gr = DLM_IV, .mode = DLM_IV, .len = r->len };
 		uint32_t dir = dlm_dir_node(sp, r->hash);
@@ -365,6 +366,9 @@ static int dlm_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		dlm_spaces_sweep(d);
 	}
 	dlm_recover_progress(d);
+	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next)
+		if (sp->n_tossed > DLM_MAX_UNUSED && dlm_space_runs(d, sp))
+			toss(d, sp);
 	if (d->shutdown)
 		leave_idle_spaces(d);
 	if (d->used && !any_local(d)) {

@@ -13,7 +13,8 @@
  *
  * Files: dlm_core.c (events), dlm_modes.c (tables), dlm_res.c (resources, memory), dlm_grant.c (the rules of a master),
  * dlm_tally.c (its counts), dlm_master.c (operations at the master), dlm_owner.c (requests of this node's programs),
- * dlm_route.c (which node gets them), dlm_client.c (handles, orphans), dlm_peer.c, dlm_wire.c (messages between nodes),
+ * dlm_route.c (which node gets them), dlm_client.c (handles, orphans), dlm_quota.c (lock ids, limits of a user),
+ * dlm_peer.c, dlm_wire.c (messages between nodes),
  * dlm_dir.c (directory), dlm_space.c (lock spaces), dlm_recover.c, dlm_proto1.c (recovery beside older members),
  * dlm_lost.c (lost nodes and fencing), dlm_alive.c (heartbeats), dlm_admin.c, dlm_show.c (requests of dlm_tool),
  * dlm_deadlock.c.
@@ -104,9 +105,12 @@ struct dlm_answer {
 
 /*
  * Ids of locks are chosen by the client (it must know them before anybody has answered): `value` of its answer and
- * as many above it as this.
+ * those above it, up to the next multiple of this number.
  */
 #define DLM_IDS_PER_CLIENT (1u << 20)
+
+#define DLM_LOCKS_PER_USER (1u << 18) /* on one node, orphans included; root has no limit. A request beyond ends with ENOLCK */
+#define DLM_MAX_UNUSED (1u << 18) /* resources without locks that one lock space keeps */
 
 enum dlm_request_op {
 	DLM_REQ_LOCK = 1,

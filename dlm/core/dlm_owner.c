@@ -126,30 +126,6 @@ void dlm_owner_done(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, in
 
 /* ---- requests ---- */
 
-static bool set_id(struct dlm *d, struct dlm_space *sp, struct dlm_client *c, struct dlm_lock *lk)
-{
-	struct dlm_slot *s = &sp->slots[c->slot];
-	uint32_t at = lk->id % DLM_IDS_PER_CLIENT, size = s->size ? s->size : 16;
-	struct dlm_lock **table;
-
-	while (size <= at)
-		size *= 2;
-	if (size > s->size) {
-		table = dlm_alloc(d, size * sizeof(struct dlm_lock *));
-		if (!table)
-			return false;
-		if (s->size)
-			memcpy(table, s->lock, s->size * sizeof(struct dlm_lock *));
-		free(s->lock);
-		s->lock = table;
-		s->size = size;
-	}
-	s->lock[at] = lk;
-	s->used++;
-	sp->n_locks++;
-	return true;
-}
-
 static void take(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, const struct dlm_request *q)
 {
 	bool timed = q->flags & DLM_F_TIMEOUT && q->timeout_cs;
@@ -188,9 +164,13 @@ static void request(struct dlm *d, struct dlm_client *c, const struct dlm_reques
 		fail(d, c, q->id, EINVAL, DLM_IV);
 		return;
 	}
+	if (!dlm_slot_admits(d, c, q->id)) {
+		fail(d, c, q->id, ENOLCK, DLM_IV);
+		return;
+	}
 	r = dlm_res_get(d, sp, q->name, q->len);
 	lk = r ? dlm_lock_new(d, sp, r, d->self, q->id) : NULL;
-	if (!lk || !set_id(d, sp, c, lk))
+	if (!lk || !dlm_slot_add(d, sp, lk))
 		return;
 	lk->u.client = c;
 	lk->pid = c->pid;

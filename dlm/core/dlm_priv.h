@@ -149,7 +149,7 @@ struct dlm_client {
 	uint64_t id;
 	struct dlm_space *sp;
 	unsigned slot;
-	uint32_t pid;
+	uint32_t pid, uid;
 	enum { DLM_WANTS_NOTHING,
 		DLM_WANTS_OPEN,
 		DLM_WANTS_LEFT } wants; /* what its answer waits for */
@@ -159,9 +159,19 @@ struct dlm_client {
 	bool in_out;
 };
 
-/* The locks whose ids were given out by one handle. */
+/* What a user other than root occupies on this node, in all lock spaces. */
+struct dlm_account {
+	struct dlm_account *next;
+	uint32_t uid;
+	uint32_t locks;
+	uint32_t ids; /* the sizes of its slots */
+	bool warned;
+};
+
+/* A range of lock ids. One handle at a time gives them out; its orphans keep theirs. */
 struct dlm_slot {
 	struct dlm_client *client;
+	struct dlm_account *account; /* NULL: root's */
 	struct dlm_lock **lock;
 	uint32_t size, used;
 };
@@ -229,6 +239,7 @@ struct dlm_space {
 	uint32_t n_locks; /* of this node's programs */
 	struct dlm_lock *pending; /* oldest first: a ring */
 	struct dlm_res *tossed; /* oldest first: a ring */
+	uint32_t n_tossed;
 	struct dlm_held *held, **held_end;
 	uint64_t due_ms; /* no lock's time ends before; CLU_NEVER */
 	uint64_t stopped_ms; /* since when; for people */
@@ -282,6 +293,7 @@ struct dlm {
 	struct clu_lost tracker;
 	uint64_t heartbeat_ms; /* when ours was sent last */
 	bool heartbeat_under_way;
+	struct dlm_account *accounts;
 	struct dlm_client *clients;
 	struct dlm_client *outs; /* with callbacks of this step */
 	struct dlm_client *last; /* found last */
@@ -402,6 +414,15 @@ struct dlm_lock_count {
 struct dlm_lock_count dlm_count_locks(const struct dlm_space *sp);
 void dlm_client_free(struct dlm *d, struct dlm_client *c);
 void dlm_purge_orphans(struct dlm *d, struct dlm_space *sp, uint32_t pid); /* 0: of all */
+
+/* ---- dlm_quota.c ---- */
+/* Sets c->slot. The handle's ids are above *ret_base. 0 or a positive errno. */
+int dlm_slot_take(struct dlm *d, struct dlm_space *sp, struct dlm_client *c, uint32_t *ret_base);
+bool dlm_slot_admits(struct dlm *d, const struct dlm_client *c, uint32_t id); /* may its user have this new lock? */
+bool dlm_slot_add(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk); /* false: no memory */
+void dlm_slot_remove(struct dlm_space *sp, const struct dlm_lock *lk);
+void dlm_slot_clear(struct dlm_slot *s); /* forgets its locks, and does not free them */
+void dlm_accounts_free(struct dlm *d);
 
 /* ---- dlm_peer.c ---- */
 void dlm_peer_send(struct dlm *d, const struct dlm_space *sp, uint32_t to, struct dlm_msg *m);

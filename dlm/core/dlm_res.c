@@ -94,6 +94,7 @@ void dlm_res_used(struct dlm_space *sp, struct dlm_res *r)
 			sp->tossed = r->u.toss.next;
 	}
 	r->tossed = false;
+	sp->n_tossed--;
 	memset(&r->u, 0, sizeof(r->u));
 }
 
@@ -102,6 +103,7 @@ void dlm_res_rest(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 	if (r->tossed || !dlm_res_unused(r))
 		return;
 	r->tossed = true;
+	sp->n_tossed++;
 	r->u.toss.until_ms = d->now_ms + d->opt.toss_ms;
 	if (sp->tossed) {
 		r->u.toss.next = sp->tossed;
@@ -246,20 +248,6 @@ struct dlm_extra *dlm_lock_extra(struct dlm *d, struct dlm_lock *lk)
 	return lk->x;
 }
 
-static void forget_id(struct dlm_space *sp, struct dlm_lock *lk)
-{
-	struct dlm_slot *s = &sp->slots[lk->id / DLM_IDS_PER_CLIENT];
-
-	s->lock[lk->id % DLM_IDS_PER_CLIENT] = NULL;
-	s->used--;
-	sp->n_locks--;
-	if (!s->used && !s->client) {
-		free(s->lock);
-		s->lock = NULL;
-		s->size = 0;
-	}
-}
-
 void dlm_lock_free(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 {
 	struct dlm_res *r = lk->res;
@@ -268,7 +256,7 @@ void dlm_lock_free(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 	if (lk->node == d->self) {
 		if (lk->pend != DLM_P_NONE)
 			dlm_pending_del(sp, lk);
-		forget_id(sp, lk);
+		dlm_slot_remove(sp, lk);
 	} else {
 		struct dlm_lock **at = &sp->copies[copy_hash(lk->node, lk->id) & (sp->copies_size - 1)];
 
@@ -303,7 +291,7 @@ void dlm_space_free_locks(struct dlm *d, struct dlm_space *sp)
 			free(r);
 		}
 	for (unsigned i = 0; i < sp->n_slots; i++)
-		free(sp->slots[i].lock);
+		dlm_slot_clear(&sp->slots[i]);
 	free(sp->slots);
 	free(sp->res);
 	free(sp->copies);
@@ -312,7 +300,7 @@ void dlm_space_free_locks(struct dlm *d, struct dlm_space *sp)
 	sp->copies = NULL;
 	sp->pending = NULL;
 	sp->tossed = NULL;
-	sp->n_slots = sp->res_size = sp->n_res = sp->copies_size = sp->n_copies = sp->n_locks = 0;
+	sp->n_slots = sp->res_size = sp->n_res = sp->copies_size = sp->n_copies = sp->n_locks = sp->n_tossed = 0;
 	sp->due_ms = CLU_NEVER;
 	dlm_dir_clear(sp);
 	free(sp->dir);

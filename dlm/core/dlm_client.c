@@ -302,29 +302,64 @@ void dlm_purge_orphans(struct dlm *d, struct dlm_space *sp, uint32_t pid)
 		for_locks(d, sp, i, purge_one, pid);
 }
 
-static void call_adopt(struct dlm *d, struct dlm_client *c, const struct dlm_call *q)
+/* 0 with *ret, or an errno. EINPROGRESS: an orphan has an open operation, so only its master knows its mode. */
+static int find_orphan(const struct dlm *d, struct dlm_space *sp, const struct dlm_call *q, struct dlm_lock **ret)
 {
-	struct dlm_space *sp = c->sp;
 	struct dlm_res *r = dlm_res_find(sp, dlm_hash(q->name, q->len), q->name, q->len);
 	int error = ENOENT;
 
-	for (struct dlm_lock *lk = r && !r->tossed ? r->u.queue[DLM_GRANTED] : NULL; lk; lk = dlm_next(r, lk)) {
-		if (lk->node != d->self || !lk->orphan)
-			continue;
-		if (lk->gr != q->mode) {
-			error = EAGAIN;
-			continue;
+	for (unsigned queue = DLM_GRANTED; r && !r->tossed && queue <= DLM_CONVERT; queue++)
+		for (struct dlm_lock *lk = r->u.queue[queue]; lk; lk = dlm_next(r, lk)) {
+			if (lk->node != d->self || !lk->orphan)
+				continue;
+			if (lk->pend != DLM_P_NONE) {
+				error = EINPROGRESS;
+			} else if (lk->gr == q->mode) {
+				*ret = lk;
+				return 0;
+			} else if (error == ENOENT) {
+				error = EAGAIN;
+			}
 		}
+	return error;
+}
+
+static void adopt(struct dlm *d, struct dlm_client *c)
+{
+	struct dlm_call *q = &c->adoption;
+	struct dlm_lock *lk = NULL;
+	int error = c->sp ? find_orphan(d, c->sp, q, &lk) : ENOENT;
+
+	if (error == EINPROGRESS) {
+		d->adoptions = true;
+		return;
+	}
+	if (lk) {
 		lk->orphan = false;
 		lk->u.client = c;
 		lk->pid = c->pid;
 		lk->flags = q->flags;
 		lk->bast = q->value != 0;
 		c->adopted = true;
-		dlm_client_answer(d, c->id, 0, lk->id);
-		return;
 	}
-	dlm_client_answer(d, c->id, error, 0);
+	q->op = 0;
+	dlm_client_answer(d, c->id, error, lk ? lk->id : 0);
+}
+
+static void call_adopt(struct dlm *d, struct dlm_client *c, const struct dlm_call *q)
+{
+	c->adoption = *q;
+	adopt(d, c);
+}
+
+void dlm_clients_adopt(struct dlm *d)
+{
+	if (!d->adoptions)
+		return;
+	d->adoptions = false;
+	for (struct dlm_client *c = d->clients; c; c = c->next)
+		if (c->adoption.op)
+			adopt(d, c);
 }
 
 static void drop_of(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t slot)

@@ -366,6 +366,7 @@ static int dlm_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		dlm_spaces_sweep(d);
 	}
 	dlm_recover_progress(d);
+	dlm_clients_adopt(d);
 	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next)
 		if (sp->n_tossed > DLM_MAX_UNUSED && dlm_space_runs(d, sp))
 			toss(d, sp);

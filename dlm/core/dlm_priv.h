@@ -154,6 +154,7 @@ struct dlm_client {
 		DLM_WANTS_OPEN,
 		DLM_WANTS_LEFT } wants; /* what its answer waits for */
 	bool adopted; /* has locks of other slots */
+	struct dlm_call adoption; /* waits for an operation of its orphan to end; op 0: none */
 	struct clu_buf out; /* callbacks of the present step */
 	struct dlm_client *out_next;
 	bool in_out;
@@ -297,6 +298,7 @@ struct dlm {
 	struct dlm_client *clients;
 	struct dlm_client *outs; /* with callbacks of this step */
 	struct dlm_client *last; /* found last */
+	bool adoptions; /* some client's may wait */
 	struct dlm_query *queries;
 	uint32_t next_query;
 	struct clu_conf *conf;
@@ -413,6 +415,7 @@ struct dlm_lock_count {
 };
 struct dlm_lock_count dlm_count_locks(const struct dlm_space *sp);
 void dlm_client_free(struct dlm *d, struct dlm_client *c);
+void dlm_clients_adopt(struct dlm *d); /* after each step: answers the adoptions that need wait no longer */
 void dlm_purge_orphans(struct dlm *d, struct dlm_space *sp, uint32_t pid); /* 0: of all */
 
 /* ---- dlm_quota.c ---- */

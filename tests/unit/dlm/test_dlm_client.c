@@ -126,6 +126,30 @@ static void unused_resources_are_bounded(void **state)
 	dlm_world_free(w);
 }
 
+/* The program on node 2 ends while it converts from PR, and its successor adopts PR before the master has answered. */
+static void adopt_during_conversion(int to, int error)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned heir = w_open(w, 2);
+	uint32_t id;
+
+	(void)w_get(w, p[1], "r", DLM_PR, 0, 0);
+	id = w_get(w, p[2], "r", DLM_PR, DLM_F_PERSISTENT, 0);
+	w_convert(w, p[2], id, to, DLM_F_PERSISTENT, NULL);
+	w_end(w, p[2]);
+	assert_int_equal(w_call(w, heir, (struct dlm_call){ .op = DLM_CALL_ADOPT, .mode = DLM_PR }, "r"), error);
+	assert_int_equal(w->program[heir].answer.value, error ? 0 : id);
+	assert_int_equal(w_status(w, heir, id), W_NOTHING);
+	dlm_world_free(w);
+}
+
+static void an_adoption_waits_for_the_orphans_conversion(void **state)
+{
+	adopt_during_conversion(DLM_EX, 0); /* it is cancelled */
+	adopt_during_conversion(DLM_NL, EAGAIN); /* it was granted: PR is lost */
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -134,6 +158,7 @@ int main(void)
 		cmocka_unit_test(a_user_has_a_limit_of_locks),
 		cmocka_unit_test(tables_of_ids_count_for_their_user),
 		cmocka_unit_test(unused_resources_are_bounded),
+		cmocka_unit_test(an_adoption_waits_for_the_orphans_conversion),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -374,12 +374,53 @@ static void unlock_of(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, 
 		dlm_owner_unlock(d, sp, lk, DLM_F_IVVALBLK);
 }
 
+/* The group delivers it exactly once, whatever happens to epochs and links. A repetition could hit younger orphans. */
+static void send_purge(struct dlm *d, struct dlm_client *c, const struct dlm_call *q)
+{
+	Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
+
+	if (!++d->next_query)
+		d->next_query++;
+	m.kind = HAWSER__DLM_KIND__DLM_PURGE;
+	m.space = c->sp->name;
+	m.nodeid = q->value;
+	m.pid = q->pid;
+	m.token = c->purge = d->next_query;
+	dlm_send(d, &m);
+}
+
+void dlm_purge_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m)
+{
+	struct dlm_space *sp = dlm_space_find(d, m->space);
+
+	if (sp && m->nodeid == d->self)
+		dlm_purge_orphans(d, sp, m->pid);
+	for (struct dlm_client *c = d->clients; c && from == d->self; c = c->next)
+		if (c->purge && c->purge == m->token) {
+			c->purge = 0;
+			dlm_client_answer(d, c->id, 0, 0);
+		}
+}
+
+void dlm_purges_reset(struct dlm *d)
+{
+	for (struct dlm_client *c = d->clients; c; c = c->next)
+		if (c->purge) {
+			c->purge = 0;
+			dlm_client_answer(d, c->id, EAGAIN, 0);
+		}
+}
+
 /* A purge of the caller's own locks takes those of this handle, as in the kernel. Another handle would not learn of it. */
 static void call_purge(struct dlm *d, struct dlm_client *c, const struct dlm_call *q)
 {
 	struct dlm_msg m = { .type = DLM_MSG_PURGE, .pid = q->pid, .gr = DLM_IV, .mode = DLM_IV };
 	bool here = !q->value || q->value == d->self, own = here && (q->flags & DLM_PURGE_OWN || (q->pid && q->pid == c->pid));
 
+	if (!here && d->proto >= DLM_PROTO_PURGE && dlm_ids_has(&c->sp->members, q->value)) {
+		send_purge(d, c, q);
+		return;
+	}
 	if (own)
 		for (unsigned i = 0; i < c->sp->n_slots; i++)
 			for_locks(d, c->sp, i, q->flags & DLM_PURGE_OWN ? unlock_of : drop_of, c->slot);

@@ -162,6 +162,9 @@ static void on_message(struct dlm *d, const struct clu_message *msg)
 	case HAWSER__DLM_KIND__DLM_BREAK:
 		dlm_admin_message(d, msg->from, m);
 		break;
+	case HAWSER__DLM_KIND__DLM_PURGE:
+		dlm_purge_message(d, msg->from, m);
+		break;
 	case HAWSER__DLM_KIND__DLM_NOTHING:
 	default:
 		d->stats.ignored++;

@@ -13,6 +13,7 @@
 #include "fenced.pb-c.h"
 
 #define DLM_PROTO_ACKS 2u /* from this protocol version on, owners acknowledge the loss of a mode */
+#define DLM_PROTO_PURGE 2u /* ... and a purge goes through the group */
 #define DLM_TOSS_MS 10000u
 #define DLM_CONNECT_MS 1000u /* so long a lock space is not joined for the sake of connections that are missing */
 #define DLM_ASK_FENCE_MS 15000u /* a lost node that fenced does not deal with: ask it to */
@@ -154,6 +155,7 @@ struct dlm_client {
 		DLM_WANTS_OPEN,
 		DLM_WANTS_LEFT } wants; /* what its answer waits for */
 	bool adopted; /* has locks of other slots */
+	uint32_t purge; /* token of its purge for another node, until the group delivers that; 0: none */
 	struct dlm_call adoption; /* waits for an operation of its orphan to end; op 0: none */
 	struct clu_buf out; /* callbacks of the present step */
 	struct dlm_client *out_next;
@@ -416,6 +418,8 @@ struct dlm_lock_count {
 struct dlm_lock_count dlm_count_locks(const struct dlm_space *sp);
 void dlm_client_free(struct dlm *d, struct dlm_client *c);
 void dlm_clients_adopt(struct dlm *d); /* after each step: answers the adoptions that need wait no longer */
+void dlm_purge_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m);
+void dlm_purges_reset(struct dlm *d); /* what was sent to the group will not come back */
 void dlm_purge_orphans(struct dlm *d, struct dlm_space *sp, uint32_t pid); /* 0: of all */
 
 /* ---- dlm_quota.c ---- */

@@ -446,6 +446,7 @@ void dlm_on_state(struct dlm *d, const struct clu_message *m)
 			"while this node was away from it: the machine is reset");
 	}
 	dlm_admin_reset(d);
+	dlm_purges_reset(d);
 	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
 		if (sp->leave_sent)
 			left_here(d, sp);

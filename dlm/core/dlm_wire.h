@@ -30,7 +30,7 @@ enum dlm_msg_type {
 	DLM_MSG_NAME, /* I am the master of this name, and you are its directory node */
 	DLM_MSG_LOCK, /* its master has gone, and you are the new one: what I have */
 	DLM_MSG_END, /* you have all from me */
-	DLM_MSG_PURGE, /* remove your orphans of `pid` */
+	DLM_MSG_PURGE, /* protocol 1: remove your orphans of `pid` */
 	/* Protocol 2: a conversion takes a mode away that its owner has not given up. */
 	DLM_MSG_MODE, /* to the owner: the lock holds `gr` now; `op` stays open */
 	DLM_MSG_ACK, /* to the master: the owner has recorded that, and the former mode is free */

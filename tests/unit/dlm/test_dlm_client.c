@@ -150,6 +150,40 @@ static void an_adoption_waits_for_the_orphans_conversion(void **state)
 	adopt_during_conversion(DLM_NL, EAGAIN); /* it was granted: PR is lost */
 }
 
+static void a_purge_reaches_another_node_whose_link_breaks(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	struct clu_event broken = { .type = CLU_EV_DEVICE, .u.device = { .what = DLM_SAID_LINK, .id = 2 } };
+
+	for (unsigned node = 2; node <= 3; node++) {
+		(void)w_get(w, p[node], numbered(node), DLM_EX, DLM_F_PERSISTENT, 0);
+		w_end(w, p[node]);
+	}
+	w->deaf = 2;
+	assert_int_equal(w_call(w, p[1], (struct dlm_call){ .op = DLM_CALL_PURGE, .value = 2 }, ""), 0);
+	w->deaf = 0;
+	dlm_world_feed(w, 1, &broken);
+	(void)w_get(w, p[1], numbered(2), DLM_EX, DLM_F_NOQUEUE, 0);
+	(void)w_get(w, p[1], numbered(3), DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+	dlm_world_proto(w, 1);
+	assert_int_equal(w_call(w, p[1], (struct dlm_call){ .op = DLM_CALL_PURGE, .value = 3 }, ""), 0);
+	(void)w_get(w, p[1], numbered(3), DLM_EX, DLM_F_NOQUEUE, 0);
+	dlm_world_free(w);
+}
+
+static void a_purge_fails_when_the_node_was_away(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+
+	w_post(w, p[1], (struct dlm_call){ .op = DLM_CALL_PURGE, .value = 2 }, "");
+	dlm_world_feed(w, 1, &(struct clu_event){ .type = CLU_EV_STATE });
+	assert_true(w->program[p[1]].answered);
+	assert_int_equal(w->program[p[1]].answer.error, EAGAIN);
+	dlm_world_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -159,6 +193,8 @@ int main(void)
 		cmocka_unit_test(tables_of_ids_count_for_their_user),
 		cmocka_unit_test(unused_resources_are_bounded),
 		cmocka_unit_test(an_adoption_waits_for_the_orphans_conversion),
+		cmocka_unit_test(a_purge_reaches_another_node_whose_link_breaks),
+		cmocka_unit_test(a_purge_fails_when_the_node_was_away),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -83,8 +83,9 @@ TESTS += tests/cli/test_libdlm_abi.sh
 EXTRA_DIST += tests/cli/test_libdlm_abi.sh tests/cli/libdlm_abi.c
 
 sbin_PROGRAMS += dlm_tool
-dlm_tool_SOURCES = dlm/tools/dlm_tool.c dlm/tools/dlm_show_tool.h dlm/tools/dlm_show_tool.c dlm/tools/dlm_debug_tool.c
-dlm_tool_LDADD = libdlmcore.la libfencedask.la libdlm.la
+dlm_tool_SOURCES = dlm/tools/dlm_tool.c dlm/tools/dlm_show_tool.h dlm/tools/dlm_show_tool.c dlm/tools/dlm_debug_tool.c \
+	dlm/lib/dlm_link.c dlm/lib/dlm_table.c
+dlm_tool_LDADD = libdlmcore.la libfencedask.la libdlm.la -lpthread
 check_PROGRAMS += test_dlm_tool
 TESTS += test_dlm_tool
 test_dlm_tool_SOURCES = tests/unit/dlm/test_dlm_tool.c $(DLM_WORLD) dlm/tools/dlm_show_tool.h dlm/tools/dlm_show_tool.c \

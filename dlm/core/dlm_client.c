@@ -244,19 +244,28 @@ static bool is_busy(const struct dlm_space *sp, bool force)
 	return n.owned || (n.orphans && !force);
 }
 
+static bool has_clients(const struct dlm *d, const struct dlm_space *sp)
+{
+	for (const struct dlm_client *c = d->clients; c; c = c->next)
+		if (c->sp == sp && c->wants != DLM_WANTS_LEFT)
+			return true;
+	return false;
+}
+
 static void call_release(struct dlm *d, struct dlm_client *c, const struct dlm_call *q, const char *name)
 {
 	struct dlm_space *sp = dlm_space_find(d, name);
+	/* Programs that died are still counted. While dlmd ends, one forced release stands for them all. */
+	bool shared = sp && sp->users > 1 && !(d->shutdown && q->flags && !is_busy(sp, true));
 
 	if (!sp || !settled_users(d, sp)) {
 		dlm_client_answer(d, c->id, ENOENT, 0);
 	} else if (q->uid != 0) {
 		dlm_client_answer(d, c->id, EPERM, 0);
-	} else if (sp->users > 1 && !(d->shutdown && q->flags && !is_busy(sp, true))) {
-		/* Programs that died are still counted. While dlmd ends, one forced release stands for them all. */
+	} else if (shared && !(q->flags & DLM_RELEASE_ALL)) {
 		sp->users--;
 		dlm_client_answer(d, c->id, 0, 0);
-	} else if (is_busy(sp, q->flags != 0)) {
+	} else if ((shared && has_clients(d, sp)) || is_busy(sp, q->flags != 0)) {
 		dlm_client_answer(d, c->id, EBUSY, 0);
 	} else {
 		/* Handles that are still open have no locks, and get none from now on. */

@@ -86,6 +86,8 @@ enum dlm_call_op {
 
 #define DLM_NEW_FS 0x4u /* flags of DLM_CALL_NEW: as in libdlm.h */
 #define DLM_NEW_EXCL 0x8u
+#define DLM_RELEASE_FORCE 0x1u /* flags of DLM_CALL_RELEASE: give up orphans */
+#define DLM_RELEASE_ALL 0x2u /* for all users; EBUSY if there are several, and a handle is open */
 #define DLM_PURGE_OWN 0x1u /* pid is the caller's. A callback reports the end of each lock, so that its id can be reused */
 
 struct dlm_call {

@@ -105,7 +105,7 @@ int dlm_release_lockspace(const char *name, dlm_lshandle_t ls, int force)
 
 	if (name_call(&q, DLM_CALL_RELEASE, name) < 0)
 		return -1;
-	q.flags = force != 0;
+	q.flags = force ? DLM_RELEASE_FORCE : 0;
 	if (ls)
 		(void)dlm_close_lockspace(ls);
 	/* Others may still have locks: then this node stays in the lock space. That is an error only for who insists. */

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "clu_client.h"
+#include "dlm_handle.h"
 #include "dlm_modes.h"
 #include "dlm_show_tool.h"
 #include "fenced_ask.h"
@@ -274,31 +275,62 @@ static int join(const struct options *o)
 	return 0;
 }
 
-static int leave(const struct options *o)
+/* 1 or 0; -1: dlmd does not say. */
+static int is_member(const char *space)
 {
+	Hawser__DlmAnswer *a = ask("info", NULL, NULL, 0, true);
+	int member = 0;
+
+	if (!a)
+		return -1;
+	for (size_t i = 0; i < a->n_spaces; i++)
+		member |= a->spaces[i]->local && !strcmp(a->spaces[i]->name, space);
+	done(a);
+	return member;
+}
+
+/* all: for every user that dlmd has counted, which libdlm has no call for. */
+static int release(const char *space, bool all)
+{
+	struct dlm_call q = { .op = DLM_CALL_RELEASE, .flags = DLM_RELEASE_FORCE | (all ? DLM_RELEASE_ALL : 0) };
+	struct dlm_answer a;
 	dlm_lshandle_t ls;
 
-	printf("Leaving lockspace \"%s\"\n", o->word[1]);
+	printf("Leaving lockspace \"%s\"\n", space);
 	fflush(stdout);
-	ls = dlm_open_lockspace(o->word[1]);
+	ls = dlm_open_lockspace(space);
 	if (!ls) {
-		fprintf(stderr, "dlm_open_lockspace %s error %p %d\n", o->word[1], ls, errno);
+		fprintf(stderr, "dlm_open_lockspace %s error %p %d\n", space, ls, errno);
 		return 255;
 	}
-	if (dlm_release_lockspace(o->word[1], ls, 1) < 0) {
-		fprintf(stderr, "dlm_release_lockspace %s error %d%s\n", o->word[1], errno,
-			errno == EBUSY ? ": running programs have locks there; dlm_tool lockdump names them, end them first" : "");
+	(void)dlm_close_lockspace(ls);
+	q.len = (uint32_t)strnlen(space, sizeof(q.name));
+	memcpy(q.name, space, q.len);
+	if (dlm_link_once(&q, -1, &a) < 0) {
+		fprintf(stderr, "dlm_release_lockspace %s error %d%s\n", space, errno,
+			errno == EBUSY ? ": running programs use it; end them first. dlm_tool lockdump names those with locks" : "");
 		return 255;
+	}
+	/* An older dlmd releases one user only. One that was told to end may be gone by now. */
+	if (is_member(space) > 0) {
+		fprintf(stderr, "dlm_tool: this node stays in the lock space %s: another program has joined it too\n", space);
+		if (all)
+			return 255;
 	}
 	puts("done");
 	return 0;
+}
+
+static int leave(const struct options *o)
+{
+	return release(o->word[1], true);
 }
 
 static int joinleave(const struct options *o)
 {
 	int r = join(o);
 
-	return r ? r : leave(o);
+	return r ? r : release(o->word[1], false);
 }
 
 static int cmd_plocks(const struct options *o)

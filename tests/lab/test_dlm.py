@@ -89,7 +89,9 @@ def test_join_and_leave_report_what_they_did(cluster):
     refused = n1.run("dlm_tool", "join", "tool", timeout=60)
     n1.run("rmdir", "/run/hawser/dlmd.spaces", check=True)
     assert refused.code == 255 and "cannot write" in refused.err
-    n1.run("dlm_tool", "join", "tool", timeout=60, check=True)
+    for _ in range(2):
+        n1.run("dlm_tool", "join", "tool", timeout=60, check=True)
+    assert "stays in the lock space" in n1.run("dlm_tool", "joinleave", "tool", timeout=60, check=True).err
     n1.run("test", "-f", "/run/hawser/dlmd.spaces", check=True)
     assert n1.run("dlm_tool", "leave", "tool", timeout=60, check=True).out.endswith("done\n")
     assert "tool" not in n1.run("dlm_tool", "ls").out

@@ -181,6 +181,24 @@ static void no_handle_without_a_record_of_the_membership(void **state)
 	dlm_world_free(w);
 }
 
+static void one_leave_stands_for_all_users_that_have_ended(void **state)
+{
+	const struct dlm_call all = { .op = DLM_CALL_RELEASE, .flags = DLM_RELEASE_FORCE | DLM_RELEASE_ALL };
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned admin = w_start(w, 1);
+
+	w_end(w, w_open(w, 1));
+	w_end(w, w_open(w, 1));
+	assert_int_equal(w_call(w, admin, all, "s"), EBUSY);
+	(void)w_get(w, p[1], "r", DLM_EX, DLM_F_PERSISTENT, 0);
+	w_end(w, p[1]);
+	assert_int_equal(w_call(w, admin, all, "s"), 0);
+	assert_int_equal(dlm_space_find(w->core[2], "s")->members.n, 2);
+	(void)w_get(w, p[2], "r", DLM_EX, DLM_F_NOQUEUE, 0);
+	dlm_world_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -193,6 +211,7 @@ int main(void)
 		cmocka_unit_test(a_dlmd_that_hangs_is_named_and_fenced),
 		cmocka_unit_test(silence_that_is_no_hang),
 		cmocka_unit_test(no_handle_without_a_record_of_the_membership),
+		cmocka_unit_test(one_leave_stands_for_all_users_that_have_ended),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

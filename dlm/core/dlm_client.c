@@ -112,6 +112,22 @@ static bool takes_handles(const struct dlm_space *sp)
 	return sp->local && sp->phase == DLM_RUNNING && !sp->leave_sent;
 }
 
+/* Force gives up orphans. It never takes a lock from a running program, which would go on relying on it. */
+static bool is_busy(const struct dlm_space *sp, bool force)
+{
+	struct dlm_lock_count n = dlm_count_locks(sp);
+
+	return n.owned || (n.orphans && !force);
+}
+
+static bool has_clients(const struct dlm *d, const struct dlm_space *sp)
+{
+	for (const struct dlm_client *c = d->clients; c; c = c->next)
+		if (c->sp == sp && c->wants != DLM_WANTS_LEFT)
+			return true;
+	return false;
+}
+
 /* The client stops waiting for its lock space. One that nobody else uses is left again. */
 static void withdraw(struct dlm *d, struct dlm_client *c)
 {
@@ -119,6 +135,9 @@ static void withdraw(struct dlm *d, struct dlm_client *c)
 
 	c->sp = NULL;
 	c->wants = DLM_WANTS_NOTHING;
+	/* The last count stays while handles or orphans are left: the leave would drop their locks. */
+	if (sp->users == 1 && !sp->leave_sent && (has_clients(d, sp) || is_busy(sp, false)))
+		return;
 	if (sp->users && !--sp->users)
 		dlm_space_leave(d, sp);
 }
@@ -234,22 +253,6 @@ static unsigned settled_users(const struct dlm *d, const struct dlm_space *sp)
 	for (const struct dlm_client *c = d->clients; c && n; c = c->next)
 		n -= c->sp == sp && c->wants == DLM_WANTS_OPEN;
 	return n;
-}
-
-/* Force gives up orphans. It never takes a lock from a running program, which would go on relying on it. */
-static bool is_busy(const struct dlm_space *sp, bool force)
-{
-	struct dlm_lock_count n = dlm_count_locks(sp);
-
-	return n.owned || (n.orphans && !force);
-}
-
-static bool has_clients(const struct dlm *d, const struct dlm_space *sp)
-{
-	for (const struct dlm_client *c = d->clients; c; c = c->next)
-		if (c->sp == sp && c->wants != DLM_WANTS_LEFT)
-			return true;
-	return false;
 }
 
 static void call_release(struct dlm *d, struct dlm_client *c, const struct dlm_call *q, const char *name)

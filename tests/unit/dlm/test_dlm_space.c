@@ -199,6 +199,26 @@ static void one_leave_stands_for_all_users_that_have_ended(void **state)
 	dlm_world_free(w);
 }
 
+/* The program that waited is the last counted user, but another one has only opened the lock space. */
+static void a_join_that_is_given_up_takes_no_locks_along(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+	unsigned holder = w_start(w, 1), joiner = w_start(w, 1);
+
+	assert_int_equal(w_call(w, holder, open_space, "s"), 0);
+	(void)w_get(w, holder, "r", DLM_EX, 0, 0);
+	dlm_world_crash(w, 3);
+	assert_int_equal(w_call(w, joiner, create, "s"), W_NOTHING);
+	w_end(w, p[1]);
+	assert_int_equal(w_call(w, w_start(w, 1), release, "s"), 0);
+	w_end(w, joiner);
+	dlm_world_settle(w);
+	dlm_world_fenced(w, 3);
+	(void)w_get(w, p[2], "r", DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+	dlm_world_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -212,6 +232,7 @@ int main(void)
 		cmocka_unit_test(silence_that_is_no_hang),
 		cmocka_unit_test(no_handle_without_a_record_of_the_membership),
 		cmocka_unit_test(one_leave_stands_for_all_users_that_have_ended),
+		cmocka_unit_test(a_join_that_is_given_up_takes_no_locks_along),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

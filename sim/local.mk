@@ -32,6 +32,8 @@ libsim_la_SOURCES = \
 	sim/machines/sim_power.c sim/machines/sim_power.h \
 	sim/daemons/sim_cmand.c sim/daemons/sim_cmand.h \
 	sim/daemons/sim_dlm.c sim/daemons/sim_dlm.h \
+	sim/daemons/sim_dlm_priv.h \
+	sim/daemons/sim_dlm_programs.c \
 	sim/daemons/sim_gnbd.c sim/daemons/sim_gnbd.h \
 	sim/daemons/sim_qdisk.c sim/daemons/sim_qdisk.h \
 	sim/daemons/sim_qdisk_priv.h \

@@ -18,6 +18,11 @@ CPPCHECK = ["cppcheck", "-q", "--error-exitcode=1", "--inline-suppr", "--std=c11
 FLAKE8 = ["flake8", "--max-line-length=120", "--extend-ignore=E203,W503"]
 MYPY = ["mypy", "--disallow-untyped-defs", "--disallow-incomplete-defs", "--ignore-missing-imports", "--no-incremental",
         "--follow-imports=silent", "--scripts-are-modules"]
+# A node that is not Debian's does not look for Debian's modules by itself.
+NODE = ["env", "NODE_PATH=/usr/share/nodejs:/usr/lib/nodejs"]
+ESLINT = NODE + ["eslint", "--no-eslintrc", "--config", "tests/eslintrc.json", "--format", "unix"]
+TSC = NODE + ["tsc", "--project", "tests/tsconfig.json"]
+PAGE = "console/page/app.js"  # tsc reads all modules of the page at once; its result counts for this one
 
 
 def git(*argv: str) -> subprocess.CompletedProcess[str]:
@@ -61,6 +66,10 @@ def commands(path: str) -> Iterator[tuple[str, list[str]]]:
         yield "format", FORMAT + [path]
     if path.endswith(".c"):
         yield "cppcheck", CPPCHECK + [path]
+    if path.endswith(".js"):
+        yield "eslint", ESLINT + [path]
+    if path == PAGE:
+        yield "tsc", TSC
     if is_python(path):
         yield "flake8", FLAKE8 + [path]
         if not is_test(path):
@@ -82,4 +91,4 @@ def checked(wanted: Callable[[str], object]) -> list[str] | None:
     found = new_files()
     if found is None:
         return None
-    return [p for p in found if wanted(p) and (p.endswith((".c", ".h")) or is_python(p))]
+    return [p for p in found if wanted(p) and (p.endswith((".c", ".h", ".js")) or is_python(p))]

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+// Balancing: the LVS routers of the serving node, their virtual servers and real servers.
+import { actionButton } from "./action.js";
+import { h } from "./dom.js";
+import { store } from "./store.js";
+import { badge, empty, heading, meter, notice, table } from "./widgets.js";
+
+/**
+ * @typedef {import("./types.js").Router} Router
+ * @typedef {import("./types.js").VirtualServer} VirtualServer
+ * @typedef {import("./types.js").RealServer} RealServer
+ */
+
+const WINDOW_MS = 300000;
+const WEIGHT = [{ name: "weight", label: "Weight", hint: "0 to 65535, or \"default\" for the configured weight." }];
+
+/**
+ * The connections of each virtual server so far, since this screen was first opened.
+ * @type {Map<string, {ms: number, total: number}[]>}
+ */
+const samples = new Map();
+
+/** @param {VirtualServer} virtual */
+const connections = (virtual) => virtual.servers.reduce((sum, server) => sum + (server.connections || 0), 0);
+
+function sample() {
+  for (const { name, now_ms: ms, virtuals = [] } of store.state?.routers || []) {
+    for (const virtual of virtuals) {
+      const key = `${name}/${virtual.name}`;
+      const kept = (samples.get(key) || []).filter((old) => old.ms > ms - WINDOW_MS && old.ms < ms);
+      samples.set(key, [...kept, { ms, total: connections(virtual) }]);
+    }
+  }
+}
+addEventListener("state", sample);
+sample();
+
+/** @param {string} key */
+function rateLine(key) {
+  const all = samples.get(key) || [];
+  // The sum falls when a server leaves the table; that interval has no rate.
+  const rates = all.slice(1).map(({ ms, total }, i) => ({ ms, rate: 1000 * (total - all[i].total) / (ms - all[i].ms) }))
+    .filter(({ rate }) => rate >= 0);
+  if (!rates.length) return null;
+  const last = rates[rates.length - 1];
+  const top = Math.max(1, ...rates.map(({ rate }) => rate));
+  const points = rates.map(({ ms, rate }) => `${100 - 100 * (last.ms - ms) / WINDOW_MS} ${1 - rate / top}`);
+  return [h("svg.rate", { viewBox: "0 0 100 1", preserveAspectRatio: "none", "aria-hidden": "true" }, h("path", { d: `M${points.join("L")}` })),
+    h("span.dim", null, `${last.rate.toFixed(1)} connections/s`)];
+}
+
+/** @param {RealServer} server @returns {import("./model.js").Status} */
+function serverStatus({ state, mode, open }) {
+  if (mode === "disabled") return { tone: "off", word: mode };
+  if (mode === "drained") return open ? { tone: "busy", word: `draining, ${open} open` } : { tone: "warn", word: mode };
+  return { tone: state === "up" && "ok" || state === "down" && "bad" || "busy", word: state };
+}
+
+/** @param {Router} router @param {VirtualServer} virtual @param {RealServer} server */
+function serverRow(router, virtual, server) {
+  const share = (server.connections || 0) / (connections(virtual) || 1);
+  const offer = (/** @type {string} */ verb, /** @type {string} */ action, more = {}) => actionButton({ verb, subject: server.name,
+    request: { action, router: router.name, server: `${virtual.name}/${server.name}` }, ...more });
+  return { key: server.name, cells: [
+    h("div", null, h("b.name", null, server.name), " ", h("code.dim", null, server.address)), badge(serverStatus(server)),
+    server.weight_now === server.weight ? server.weight : `${server.weight_now} (configured: ${server.weight})`,
+    meter(share, `${Math.round(share * 100)} %`), server.open, h("p.dim", null, server.last_check?.why),
+    h("div.buttons", null, server.mode === "enabled" ? offer("Drain", "server-drain") : offer("Enable", "server-enable"),
+      server.mode !== "disabled" && offer("Disable", "server-disable"), offer("Weight", "server-weight", { inputs: WEIGHT }))] };
+}
+
+/** @param {Router} router @param {VirtualServer} virtual */
+function virtualSection(router, virtual) {
+  const serving = virtual.servers.filter((server) => serverStatus(server).tone === "ok").length;
+  return h("section", { "data-key": `${router.name}/${virtual.name}` },
+    h("div.heading", null,
+      h("div.tools", null, h("h2.name", null, virtual.name), h("code", null, virtual.service), h("span.dim", null, virtual.scheduler),
+        badge({ tone: serving === virtual.servers.length && "ok" || serving && "warn" || "bad",
+          word: `${serving} of ${virtual.servers.length} serve` })),
+      h("div.tools", null, rateLine(`${router.name}/${virtual.name}`))),
+    table(["Real server", "State", "Weight", "Share", "Open", "Last check", "Actions"],
+      virtual.servers.map((server) => serverRow(router, virtual, server))));
+}
+
+/** @param {import("./types.js").State} state */
+export function view(state) {
+  const routers = state.routers || [];
+  return [
+    heading("Balancing"),
+    state.errors.routers && notice("bad", state.errors.routers),
+    !routers.length && !state.errors.routers && empty(`No LVS router runs on ${state.node}. Find the router's node in `,
+      h("a", { href: "#/services" }, "Services"), ", and open that node's console."),
+    routers.map((router) => [
+      h("div.card", { "data-key": router.name },
+        h("div.line", null, h("h2.grow", null, `Router ${router.name} on ${state.node}`),
+          badge({ tone: router.state === "running" ? "ok" : "warn", word: router.state })),
+        router.network && h("p.dim", null, `Network ${router.network} · director ${router.director} · `,
+          h("code", null, router.addresses?.map(({ address }) => address).join(", ")))),
+      router.virtuals?.map((virtual) => virtualSection(router, virtual))]),
+  ];
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+// Nodes: the votes, the table, and the panel of one node.
+import { actionButton } from "./action.js";
+import { h } from "./dom.js";
+import { count, date } from "./format.js";
+import { fenceCheckOf, link, nodesOf, spareNodes } from "./model.js";
+import { crashOutcome } from "./node_crash.js";
+import { query } from "./store.js";
+import { badge, facts, heading, loaded, notice, panel, section, table } from "./widgets.js";
+
+/** @typedef {import("./types.js").State} State @typedef {ReturnType<typeof nodesOf>[0]} Node */
+
+/** @param {State} state @param {import("./types.js").Quorum} quorum */
+function voteBar(state, quorum) {
+  const members = (state.members || []).filter((member) => member.votes > 0);
+  const present = members.filter((member) => member.member);
+  const device = quorum.total_votes - present.reduce((sum, member) => sum + member.votes, 0);
+  const parts = [...present, ...device > 0 ? [{ name: "quorum device", votes: device, member: true }] : [],
+    ...members.filter((member) => !member.member)];
+  const all = Math.max(quorum.quorum, parts.reduce((sum, part) => sum + part.votes, 0));
+  const spare = spareNodes(state);
+  let verdict = spare ? `Quorum survives the loss of ${count(spare, "more node")}` : "Quorum may not survive the loss of another node";
+  if (!quorum.quorate) verdict = "The cluster has no quorum";
+  return h("div.card", null,
+    h("div.heading", null, h("h2", null, verdict), h("span.dim", null, `${count(quorum.total_votes, "vote")} present, ${quorum.quorum} needed`)),
+    h("div.votes", { "aria-hidden": "true" },
+      parts.map(({ name, votes, member }) => h(member ? "span" : "span.absent", { style: { flexGrow: votes } }, name)),
+      h("small", { style: { right: `${100 - 100 * quorum.quorum / all}%` } }, "quorum")));
+}
+
+/** @param {import("./types.js").MethodCheck[]} checks */
+function readiness(checks) {
+  const failed = checks.filter((check) => check.result === "failed").length;
+  if (failed) return badge({ tone: failed === checks.length ? "bad" : "warn", word: "check failed" });
+  return badge(checks.some((check) => check.result === "success") ? { tone: "ok", word: "ready" } : { tone: "off", word: "not checked" });
+}
+
+/** @param {{methods: {name: string, usable: boolean, why: string, steps: Record<string, string>[]}[]}} plan @param {Node} node */
+function fencePlan({ methods }, node) {
+  if (!methods.length) return notice("warn", `${node.name} has no fence method. If it fails, its services wait for an administrator.`);
+  return methods.map((method, i) => {
+    const checks = node.checks.filter((check) => check.method === i + 1);
+    return h("div", null,
+      h("div.line", null, h("b.name.grow", null, `${i + 1}. ${method.name}`),
+        method.usable ? readiness(checks) : badge({ tone: "bad", word: "unusable" })),
+      method.steps.map((step) => h("small", null, `${step.device}: ${step.action}, by ${step.agent}`)),
+      h("p", null, method.why || checks[0]?.why));
+  });
+}
+
+/** @param {State} state @param {Node} node */
+function nodePanel(state, node) {
+  const { name, victim, member } = node;
+  const version = state.quorum?.config_version;
+  const argument = `node=${encodeURIComponent(name)}`;
+  const request = (/** @type {string} */ action) => ({ action, node: name });
+  const forced = (/** @type {string} */ action) => ({ subject: name, request: { ...request(action), confirm: name }, confirm: name });
+  return panel(name, "#/nodes",
+    h("div", null, badge(node.status), victim && h("p.dim", null, victim.why)),
+    h("div.buttons", null, actionButton({ verb: node.drained ? "Undrain" : "Drain", subject: name,
+      request: request(node.drained ? "undrain" : "drain") }, { kind: "primary" })),
+    facts([["Addresses", h("code", null, member?.addresses.join(", "))],
+      ["Services", state.cluster?.services ? node.services.length : "unknown"]]),
+    name === state.node && section("Daemons", facts(Object.entries(state.daemons).map(([daemon, word]) =>
+      [daemon, badge({ word, tone: word === "up" && "ok" || word === "silent" && "bad" || "off" })]))),
+    section("Fence methods", loaded(query(`fence/plan?${argument}`, version), (plan) => fencePlan(plan, node))),
+    node.online && section("What if this node crashes?", crashOutcome(state, node)),
+    section("By force", h("div.buttons", null,
+      actionButton({ verb: "Fence", ...forced("fence"), warning: `${name} is cut off at once. Its services are not stopped first.` },
+        { kind: "danger", role: "admin" }),
+      actionButton({ verb: "Confirm off", ...forced("confirm-off"),
+        warning: `Confirm only if you know that ${name} is off. If it still runs, its services run twice and can destroy data.` },
+      { kind: "danger", role: "admin", off: !victim && `${name} does not await fencing.` }))));
+}
+
+/** @param {State} state @param {string} name */
+export function view(state, name) {
+  const nodes = nodesOf(state);
+  const chosen = nodes.find((node) => node.name === name);
+  const check = fenceCheckOf(state);
+  return [
+    heading("Nodes", check && h("span.dim", null, `Last check: ${date(check.time)}`),
+      actionButton({ verb: "Check fencing", subject: "of all nodes", request: { action: "fence-check" } })),
+    state.quorum ? voteBar(state, state.quorum) : notice("bad", state.errors.quorum || "corosync does not answer."),
+    state.errors.fence && notice("warn", state.errors.fence),
+    h("div.split", null,
+      table(["Name", "State", "Services", "Fencing", "Votes", "Configuration", "Addresses"], nodes.map((node) => ({
+        key: node.name, current: node === chosen,
+        cells: [h("a.name", { href: link("nodes", node.name) }, node.name), badge(node.status),
+          state.cluster?.services ? node.services.length : "unknown", readiness(node.checks), node.member?.votes,
+          node.member?.config_version ? `version ${node.member.config_version}` : "", h("code", null, node.member?.addresses.join(", "))],
+      }))),
+      chosen && nodePanel(state, chosen)),
+  ];
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+// Overview: one sentence, the problems, what runs where, and the last failover.
+import { h } from "./dom.js";
+import { capital, count, duration, shortName } from "./format.js";
+import { headline, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf, servicesStamp } from "./model.js";
+import { isFailover, moveBar, moveSteps, moveTime, moveTitle } from "./moves.js";
+import { query } from "./store.js";
+import { badge, empty, loaded, mark, meter, section, since, table } from "./widgets.js";
+
+/** @typedef {import("./types.js").State} State @typedef {import("./types.js").Service} Service */
+
+const MOST_PROBLEMS = 6;
+const MOST_COLUMNS = 6;
+const MOST_CHIPS = 60;
+
+/** @param {import("./model.js").Problem} problem */
+const problemCard = ({ tone, title, cause, remedy, since: time, link: href }) => h(`li.card.problem.${tone}`, { "data-key": title },
+  h("div.line", null, mark(tone), h("a.name.grow", { href }, title), time ? h("span.dim", null, since(time)) : null),
+  h("p", null, cause), remedy && h("code", null, remedy),
+  remedy?.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off."));
+
+/** @param {Service} service */
+function chip(service) {
+  const { tone, word } = serviceStatus(service);
+  return h("li", { "data-key": service.name }, h(`a.chip.${tone}`, { href: link("services", service.name) },
+    mark(tone), h("span.name.grow", null, shortName(service.name)), h(tone === "ok" ? "span.unseen" : "small", null, word)));
+}
+
+/** @param {Service[]} services */
+const chips = (services) => (services.length ? h("ul.chips", null, services.map(chip)) : h("p.dim", null, "No services"));
+
+/** @param {State} state */
+function placement(state) {
+  const nodes = nodesOf(state);
+  const all = servicesOf(state);
+  const idle = all.filter((service) => !placeOf(service));
+  const known = Boolean(state.cluster?.services);
+  if (nodes.length > MOST_COLUMNS || all.length > MOST_CHIPS) {
+    const share = (/** @type {Service[]} */ some) => [known ? some.length : "unknown",
+      meter(some.length / (all.length || 1), `${some.length} of ${all.length}`)];
+    return table(["Node", "State", "Services", "Share"], [
+      ...nodes.map(({ name, status, services }) =>
+        ({ key: name, cells: [h("a.name", { href: link("nodes", name) }, name), badge(status), ...share(services)] })),
+      { key: "", cells: [h("a", { href: "#/services" }, "Not running"), "", ...share(idle)] }]);
+  }
+  return h("div.columns", null,
+    nodes.map(({ name, status, services, online }) => h(online ? "div.card" : "div.card.absent", { "data-key": name },
+      h("div.line", null, h("h3.name.grow", null, h("a", { href: link("nodes", name) }, name)), badge(status)),
+      known ? chips(services) : h("p.dim", null, "Services unknown"))),
+    idle.length > 0 && h("div.card.absent", null, h("div.line", null, h("h3", null, "Not running")), chips(idle)));
+}
+
+/** @param {{history: import("./types.js").Move[]}} answer */
+function lastFailover({ history }) {
+  const move = history.filter(isFailover).pop();
+  if (!move) return empty("No failover is on record since rgmanager started.");
+  return h("div.card.failover", null,
+    h("div.line", null, h("h3.grow", null, moveTitle(move), move.state === "started" && ` in ${duration(moveTime(move))}`),
+      h("span.dim", null, since(move.time), " ago")),
+    moveBar(move), moveSteps(move), h("small", null, "Times count from the detection of the loss."));
+}
+
+/** @param {State} state */
+export function view(state) {
+  const { tone, word } = headline(state);
+  const problems = problemsOf(state);
+  const nodes = nodesOf(state);
+  const more = problems.length - MOST_PROBLEMS;
+  return [
+    h("div.headline", null, h("h1", null, mark(tone), h("span", null, word)),
+      h("p.dim", null, capital([problems.length ? count(problems.length, "problem") : "no problems",
+        state.quorum && `${nodes.filter((node) => node.online).length} of ${count(nodes.length, "node")} online`,
+        state.quorum && `configuration version ${state.quorum.config_version}`].filter(Boolean).join(" · ")))),
+    problems.length > 0 && section("Problems", h("ul.problems", null, problems.slice(0, MOST_PROBLEMS).map(problemCard)),
+      more > 0 && h("p", null, `${count(more, "more problem")}: see `, h("a", { href: "#/services" }, "Services"), " and ",
+        h("a", { href: "#/nodes" }, "Nodes"), ".")),
+    nodes.length > 0 && section("Placement", placement(state)),
+    state.cluster?.services && section("Last failover", loaded(query("history", servicesStamp(state)), lastFailover)),
+  ];
+}

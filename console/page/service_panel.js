@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+// One service: its actions, why it is where it is, its resources, and its past moves.
+import { actionButton } from "./action.js";
+import { h } from "./dom.js";
+import { capital, date, duration, shortName } from "./format.js";
+import { isRunning, placeOf, reasonOf, serviceStatus } from "./model.js";
+import { moveBar, moveTime, moveTitle } from "./moves.js";
+import { query } from "./store.js";
+import { badge, loaded, mark, notice, panel, section } from "./widgets.js";
+
+/**
+ * @typedef {import("./types.js").Service} Service
+ * @typedef {{name: string, runs: boolean, fits: boolean, why: string}} Verdict
+ */
+
+const MOST_MOVES = 6;
+const NAMING_ATTRIBUTES = ["ref", "name", "address"];
+const REASON = [{ name: "reason", label: "Reason", hint: "Optional. It is recorded with your name." }];
+const AFTER_FAILURE = "The service failed to stop and may still hold its resources. Check its node first.";
+
+/**
+ * The first is the main action.
+ * @param {Service} service
+ * @param {Verdict[]} verdicts
+ */
+function actions(service, verdicts) {
+  const nodes = verdicts.map((verdict) => ({ ...verdict, fits: verdict.fits && !verdict.runs }));
+  /** @type {[unknown, string, Partial<import("./action.js").Action>?][]} */
+  const offers = service.frozen ? [[true, "unfreeze"]] : [
+    [isRunning(service) && service.partial, "convalesce"],
+    [isRunning(service) && service.name.startsWith("vm:"), "migrate", { nodes }],
+    [isRunning(service), "relocate", { nodes }],
+    [["disabled", "stopped"].includes(service.state_name), "enable", { nodes }],
+    [isRunning(service), "restart"],
+    [isRunning(service), "freeze", { inputs: REASON }],
+    [isRunning(service), "stop"],
+    [service.state_name !== "disabled", "disable",
+      { inputs: REASON, warning: service.state_name === "failed" ? AFTER_FAILURE : undefined }],
+  ];
+  return offers.filter(([offered]) => offered).map(([, action, more], i) => actionButton(
+    { verb: capital(action), subject: shortName(service.name), request: { action, service: service.name }, ...more },
+    { kind: i ? undefined : "primary" }));
+}
+
+/** @param {{nodes: Verdict[]}} why */
+const verdictList = ({ nodes }) => h("ul.verdicts", null, nodes.map(({ name, runs, fits, why }) => h("li", null,
+  mark(runs && "ok" || fits && "off" || "warn"), h("b.name", null, name), h("small", null, why))));
+
+/** @param {Element[]} elements @returns {HTMLElement} */
+const resourceTree = (elements) => h("ul.resources", null, elements.filter((e) => e.tagName !== "action").map((e) => h("li", null,
+  h("span.dim", null, e.tagName), " ", h("span.name", null, NAMING_ATTRIBUTES.map((name) => e.getAttribute(name)).find(Boolean)),
+  e.children.length > 0 && resourceTree([...e.children]))));
+
+/** @type {WeakMap<object, Document>} */
+const parsed = new WeakMap();
+
+/** @param {{xml: string}} config @param {string} name such as "service:web" */
+function resources(config, name) {
+  const file = parsed.get(config) || new DOMParser().parseFromString(config.xml, "application/xml");
+  parsed.set(config, file);
+  return resourceTree([...file.querySelectorAll("rm > *")].filter((e) => `${e.tagName}:${e.getAttribute("name")}` === name));
+}
+
+/** @param {{history: import("./types.js").Move[]}} answer */
+const pastMoves = ({ history }) => (history.length ? history.slice(-MOST_MOVES).reverse().map((move) => h("div", null,
+  h("div.line", null, h("span.name.grow", null, moveTitle(move)), duration(moveTime(move))),
+  moveBar(move), h("small", null, date(move.time)))) : h("p.dim", null, "None since rgmanager started."));
+
+/** @param {import("./types.js").State} state @param {Service} service */
+export function servicePanel(state, service) {
+  const stamp = JSON.stringify([service, state.cluster?.nodes, state.quorum?.config_version]);
+  const name = encodeURIComponent(service.name);
+  const why = query(`service?name=${name}`, stamp);
+  const place = placeOf(service);
+  return panel(shortName(service.name), "#/services",
+    h("div", null, badge(serviceStatus(service)), place && ` on ${place}`, h("p.dim", null, reasonOf(service))),
+    service.remedy && notice("warn", "To go on: ", h("code", null, service.remedy),
+      service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off.")),
+    h("div.buttons", null, actions(service, why.data?.nodes || [])),
+    section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList)),
+    section("Resources", loaded(query("config", state.quorum?.config_version), (config) => resources(config, service.name))),
+    section("Past moves", loaded(query(`history?name=${name}`, stamp), pastMoves)));
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+// Services: the table and its filter.
+import { h, valueOf } from "./dom.js";
+import { count, shortName } from "./format.js";
+import { link, placeOf, reasonOf, serviceStatus, servicesOf } from "./model.js";
+import { servicePanel } from "./service_panel.js";
+import { redraw } from "./store.js";
+import { badge, empty, heading, notice, since, table } from "./widgets.js";
+
+/** @typedef {import("./types.js").Service} Service */
+
+const filter = { text: "", problems: false };
+
+/** @param {Partial<typeof filter>} change */
+function setFilter(change) {
+  Object.assign(filter, change);
+  redraw();
+}
+
+/** @param {Service} service */
+function matches(service) {
+  const { tone, word } = serviceStatus(service);
+  const text = `${shortName(service.name)} ${placeOf(service)} ${word}`.toLowerCase();
+  return !(filter.problems && (tone === "ok" || tone === "off")) &&
+    filter.text.toLowerCase().split(" ").every((part) => text.includes(part));
+}
+
+/** @param {import("./types.js").State} state @param {string} name */
+export function view(state, name) {
+  if (!state.cluster?.services) return [heading("Services"), notice("bad", state.errors.cluster || "rgmanager does not answer.")];
+  const all = servicesOf(state);
+  if (!all.length) {
+    return [heading("Services"), empty("No service is configured. Add one in ", h("a", { href: "#/configuration" }, "Configuration"), ".")];
+  }
+  const shown = all.filter(matches);
+  const chosen = all.find((service) => service.name === name);
+  return [
+    heading("Services",
+      h("span.dim", { role: "status" }, shown.length < all.length && `${shown.length} of `, count(all.length, "service")),
+      h("input", { type: "search", "aria-label": "Filter", placeholder: "Name, node or state", value: filter.text,
+        oninput: (/** @type {Event} */ event) => setFilter({ text: valueOf(event) }) }),
+      h("label.line", null, h("input", { type: "checkbox", checked: filter.problems,
+        onchange: () => setFilter({ problems: !filter.problems }) }), "Only problems")),
+    name && !chosen && notice("warn", `There is no service ${shortName(name)}.`),
+    h("div.split", null,
+      shown.length ? table(["Name", "State", "Node", "Since", "Reason"], shown.map((service) => ({
+        key: service.name, current: service === chosen,
+        cells: [h("a.name", { href: link("services", service.name) }, shortName(service.name)), badge(serviceStatus(service)),
+          placeOf(service), since(service.last_transition), h("p.dim", null, reasonOf(service))],
+      }))) : empty("No service matches the filter."),
+      chosen && servicePanel(state, chosen)),
+  ];
+}

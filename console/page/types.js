@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+// The JSON of the server, as far as the page reads it. For the type checker; no browser loads this file.
+
+/**
+ * @typedef {"ok" | "off" | "busy" | "warn" | "bad"} Tone
+ * @typedef {Node | string | number | false | null | undefined | unknown[]} Child
+ * @typedef {{user: string, role: "viewer" | "operator" | "admin", node: string, version: string}} Session
+ * @typedef {{name: string, state_name: string, frozen: boolean, partial: boolean, owner: string, last_owner: string,
+ *   last_transition: number, why: string, waits_for: string, remedy: string, decision?: string}} Service
+ * @typedef {{name: string, online: boolean, rgmanager: boolean, drained: boolean}} ClusterNode
+ * @typedef {{name: string, member: boolean, votes: number, config_version: number | null, addresses: string[]}} Member
+ * @typedef {{name: string, state: string, why: string, remedy: string, since_us: number}} Victim
+ * @typedef {{node: string, method: number, name: string, result: string, why: string}} MethodCheck
+ * @typedef {{by: string, time: number, methods: MethodCheck[]}} FenceCheck
+ * @typedef {{cluster_name: string, config_version: number, expected_votes: number, total_votes: number, quorum: number,
+ *   quorate: boolean}} Quorum
+ * @typedef {{name: string, address: string, state: string, mode: string, weight: number, weight_now: number,
+ *   connections?: number, open?: number, last_check?: {ok: boolean, why: string}}} RealServer
+ * @typedef {{name: string, service: string, scheduler: string, servers: RealServer[]}} VirtualServer
+ * @typedef {{name: string, state: string, now_ms: number, network: string, director: string,
+ *   addresses: {address: string}[], virtuals: VirtualServer[]}} Router
+ * @typedef {{node: string, time: number, errors: Record<string, string>, daemons: Record<string, string>,
+ *   quorum: Quorum | null, members: Member[] | null, routers: Router[] | null,
+ *   cluster: {cluster: string, nodes: ClusterNode[], services?: Service[], fence_check?: FenceCheck} | null,
+ *   fence: {victims: Victim[], check?: FenceCheck} | null,
+ *   locks: {spaces: Record<string, any>[]} | null, exports: {exports: Record<string, any>[]} | null}} State
+ * @typedef {{stage: string, node: string, why: string, after_ms: number}} Stage
+ * @typedef {{service: string, from: string, to: string, state: string, time: number, stages: Stage[]}} Move
+ * @typedef {{line: number, severity: string, message: string, element?: string, attribute?: string}} Finding
+ * @typedef {{kind: string, path: string, was?: string, is?: string, effect: string, who: string}} Change
+ * @typedef {{changes: Change[], services: string[], daemons: string[], cluster_restart: boolean}} Difference
+ */
+export {};

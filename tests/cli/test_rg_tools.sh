@@ -210,8 +210,8 @@ expect 3 'fence_ack_manual NODE' ./ccs_config_validate "$tmp/old"
 expect 1 'reason goes with -d or -Z only' ./clusvcadm -e web --reason why
 expect 1 'of 200 bytes at most' ./clusvcadm -d web --reason "$(printf '%0201d' 0)"
 
-# Rules ask rg_has(): no other file compares protocol versions.
-if grep -rl --include='*.c' group_version "${srcdir:-.}/rgmanager" | grep -v '/rg_proto\.c$'; then
+# Rules ask rg_has(), in rg_cluster.c. Besides it only rg_proto.c compares protocol versions.
+if grep -rl --include='*.c' group_version "${srcdir:-.}/rgmanager" | grep -Ev '/rg_(proto|cluster)\.c$'; then
 	echo "FAILED: these files read the group's protocol version"
 	status=1
 fi

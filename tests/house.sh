@@ -8,7 +8,7 @@
 #   build   what the build needs
 #   demo    that, what the product needs, and what the lab needs (hawser-lab)
 #   tests   that, and what tests outside the VM tier need (hawser-tests)
-#   vm      what the VM tier needs besides (Suggests of hawser-tests)
+#   vm      what the VM tier and the console's tests need besides (Suggests of hawser-tests)
 house_packages() {
 	awk -v set="$1" '
 		/^Package:/ { own[package = $2] = 1 }

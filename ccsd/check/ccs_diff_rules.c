@@ -45,7 +45,7 @@ static const struct rule {
 	{ "cluster/quorumd", " device label interval tko ", CCS_CLUSTER, disk },
 	{ "cluster/quorumd*", "*", CCS_DAEMON, disk },
 	{ "cluster/dlm*", "*", CCS_DAEMON, locks },
-	{ "cluster/ccsd", "*", CCS_LIVE, members },
+	{ "cluster/ccsd", "*", CCS_LIVE, "ccsd" },
 	{ "cluster/logging*", "*", CCS_LIVE, members },
 	{ "cluster/rm", " central_processing disabled ", CCS_DAEMON, services },
 	{ "cluster/rm", "*", CCS_LIVE, services },

@@ -41,9 +41,11 @@ int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *afte
 
 /*
  * ccs_tool_update.c. Proposes a document to all nodes; prints the outcome. 0 or a negative errno; -ECONNREFUSED: no ccsd
- * runs here. note: what the history shows behind the user's name, NULL: nothing.
+ * runs here. note: what the history shows behind the user's name, NULL: nothing. base_version: the version that the
+ * document replaces, -ESTALE if another is in force; 0: any.
  */
-int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note);
+int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version);
+int ccs_tool_check_base(uint64_t in_force, uint64_t base_version);	/* 0, or -ESTALE, which is printed */
 /* The document in force on this node, from ccsd, else the file. Prints what is wrong. */
 int ccs_tool_in_force(struct clu_conf **ret);
 int ccs_tool_load(const char *file, struct clu_conf **ret);	/* the same of a file */

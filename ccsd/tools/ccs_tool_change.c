@@ -86,11 +86,8 @@ int ccs_tool_change(const struct ccs_tool_change *c)
 	struct clu_conf *in_force = NULL, *new = NULL;
 	int r = ccs_tool_in_force(&in_force);
 
-	if (r == 0 && c->base_version && c->base_version != clu_conf_version(in_force)) {
-		(void)ccs_fail("version %" PRIu64 " came into force during the edit, which would undo it: nothing was changed; "
-			"run \"ccs_tool edit\" again", clu_conf_version(in_force));
-		r = -ESTALE;
-	}
+	if (r == 0)
+		r = ccs_tool_check_base(clu_conf_version(in_force), c->base_version);
 	if (r == 0)
 		r = set_number(c, in_force, &text);
 	if (r == 0)
@@ -104,7 +101,7 @@ int ccs_tool_change(const struct ccs_tool_change *c)
 		r = 1;
 	}
 	if (r == 0)
-		r = ccs_tool_propose(text.data, text.len, c->file, c->note);
+		r = ccs_tool_propose(text.data, text.len, c->file, c->note, clu_conf_version(in_force));
 	if (text.data)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);

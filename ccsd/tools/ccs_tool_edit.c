@@ -71,7 +71,7 @@ static int spread(const struct ccs_edit *e, const struct clu_buf *text)
 
 	puts("running ccs_tool update...");
 	fflush(stdout);
-	r = ccs_tool_propose(text->data, text->len, e->out, NULL);
+	r = ccs_tool_propose(text->data, text->len, e->out, NULL, 0);
 	if (r == -ECONNREFUSED) {
 		fprintf(stderr, "ccs_tool: %s alone is changed: the other nodes get it when ccsd runs here, or when it is copied there\n",
 			e->out);

@@ -87,7 +87,29 @@ static void say_outcome(uint64_t version)
 	cman_outcome_free(&o);
 }
 
-int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note)
+int ccs_tool_check_base(uint64_t in_force, uint64_t base_version)
+{
+	if (!base_version || base_version == in_force)
+		return 0;
+	fprintf(stderr, "ccs_tool: version %llu came into force during the edit, which would undo it: nothing was changed; "
+		"repeat the command\n", (unsigned long long)in_force);
+	return -ESTALE;
+}
+
+static int send_request(const Hawser__CcsdRequest *q, Hawser__CcsdAnswer **ret)
+{
+	return clu_client_once_pb("ccsd", &q->base, UPDATE_DEADLINE_MS, &hawser__ccsd_answer__descriptor,
+		(struct ProtobufCMessage **)ret);
+}
+
+static bool is_unknown_verb(int error, const Hawser__CcsdAnswer *a)
+{
+	static const char why[] = "unknown request";
+
+	return error == -EINVAL && a && !strncmp(a->why, why, sizeof(why) - 1);
+}
+
+int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	Hawser__CcsdAnswer *a = NULL;
@@ -95,12 +117,24 @@ int ccs_tool_propose(const void *data, size_t len, const char *file, const char 
 	int r;
 
 	snprintf(who, sizeof(who), note ? "%s (%s)" : "%s", user_name(), note);
-	q.verb = (char *)"update";
+	q.verb = (char *)(base_version ? "replace" : "update");
+	q.base_version = base_version;
 	q.who = who;
 	q.document.data = (uint8_t *)data;
 	q.document.len = len;
-	r = clu_client_once_pb("ccsd", &q.base, UPDATE_DEADLINE_MS, &hawser__ccsd_answer__descriptor,
-		(struct ProtobufCMessage **)&a);
+	r = send_request(&q, &a);
+	/* COMPAT: ccsd 0.1.0 has no "replace". Its refusal names the version in force. */
+	if (base_version && is_unknown_verb(r, a)) {
+		uint64_t in_force = a->version;
+
+		hawser__ccsd_answer__free_unpacked(a, NULL);
+		a = NULL;
+		r = ccs_tool_check_base(in_force, base_version);
+		if (r < 0)
+			return r;
+		q.verb = (char *)"update";
+		r = send_request(&q, &a);
+	}
 	if (r < 0)
 		say_why(r, a, file);
 	else if (a->why[0])
@@ -170,7 +204,7 @@ static int spread(const char *file, bool verbose, bool lax)
 	if (r == 0 && verbose)
 		printf("Proposing %s to all members\n", file);
 	if (r == 0)
-		r = ccs_tool_propose(data.data, data.len, file, NULL);
+		r = ccs_tool_propose(data.data, data.len, file, NULL, 0);
 	if (data.data)
 		explicit_bzero(data.data, data.len);
 	clu_buf_free(&data);

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 
 #define MAX_NAME 128
@@ -40,7 +41,43 @@ bool clu_secret_attr(const char *element, const char *attr)
 	return (!strcmp(name, "token") || ends_with(name, "_token")) && !(element && !strcmp(element, "totem"));
 }
 
+/* "password=x" or "--password x" with the name of a secret, or "user=name%x" as mount.cifs takes it. */
+static bool has_secret_option(const char *value)
+{
+	static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
+
+	while (*value) {
+		size_t len = strspn(value, letters), dashes = strspn(value, "-");
+		const char *end = value + len;
+		char name[MAX_NAME];
+
+		snprintf(name, sizeof(name), "%.*s", (int)(len - dashes), value + dashes);
+		if ((*end == '=' || (dashes && *end == ' ')) && clu_secret_attr(NULL, name))
+			return true;
+		if (*end == '=' && !strncmp(name, "user", 4) && end[strcspn(end, "%, ")] == '%')
+			return true;
+		value = end + (*end != '\0');
+	}
+	return false;
+}
+
+/* SCHEME://USER:PASSWORD@HOST */
+static bool has_url_password(const char *value)
+{
+	while ((value = strstr(value, "://")) != NULL) {
+		size_t len;
+
+		value += 3;
+		len = strcspn(value, "@/ ");
+		if (value[len] == '@' && memchr(value, ':', len))
+			return true;
+	}
+	return false;
+}
+
 const char *clu_secret_shown(const char *element, const char *attr, const char *value)
 {
-	return clu_secret_attr(element, attr) ? CLU_SECRET_MASK : value;
+	if (clu_secret_attr(element, attr) || (value && (has_secret_option(value) || has_url_password(value))))
+		return CLU_SECRET_MASK;
+	return value;
 }

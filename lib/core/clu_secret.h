@@ -13,7 +13,7 @@
  */
 bool clu_secret_attr(const char *element, const char *attr);
 
-/* The value, or CLU_SECRET_MASK. */
+/* The value; CLU_SECRET_MASK for a secret, and for a list of options, a command line or a URL that holds one. */
 const char *clu_secret_shown(const char *element, const char *attr, const char *value);
 
 #endif

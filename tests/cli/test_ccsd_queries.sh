@@ -10,7 +10,7 @@ trap '[ -n "$daemon" ] && kill -9 $daemon 2>/dev/null; rm -rf "$tmp"' EXIT
 
 conf() {
 	echo "<cluster name='alpha' config_version='$1'><clusternodes><clusternode name='n1' nodeid='$2'/></clusternodes>
-<fencedevices><fencedevice name='d' agent='/bin/true' passwd='planted$1' options='pin=planted$1'/></fencedevices></cluster>"
+<fencedevices><fencedevice name='d' agent='/bin/true' passwd='planted$1' options='pin=planted$1' cmd='x --password=inside$1'/></fencedevices></cluster>"
 }
 conf 4 1 >"$HAWSER_CONF"
 conf 5 1 >"$tmp/next"
@@ -30,6 +30,7 @@ expect 0 '"valid":false.*"id":"config-version"' ./ccsd_ask admin check 0 0 "$HAW
 expect 0 '"valid":false.*"id":"change"' ./ccsd_ask admin check 0 0 "$tmp/renumbered"
 expect 0 '"valid":false.*"id":"unreadable"' ./ccsd_ask admin check 0 0
 expect 0 '"from":4,"to":5.*@passwd","was":"\*\*\*"' ./ccsd_ask admin diff 0 0 "$tmp/next"
+expect 0 '@cmd","was":"\*\*\*","is":"\*\*\*"' ./ccsd_ask admin diff 0 0 "$tmp/next"
 expect 0 '"from":4,"to":3' ./ccsd_ask admin diff 0 3
 expect 0 '"version":3.*"who":"alice"' ./ccsd_ask reader history 0 0
 expect 0 planted3 ./ccsd_ask admin history 0 3

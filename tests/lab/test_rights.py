@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Roles at the admin sockets, and secrets: what is planted in cluster.conf reaches no log, command line or reader."""
+import base64
 import errno
 import glob
 import json
@@ -60,6 +61,16 @@ def leaks(text):
     return [line for line in text.splitlines() if SECRET in line]
 
 
+def shows_key(cluster, data):
+    """Does the text hold the start of the cluster's key: raw, in hexadecimal or in base64?"""
+    with open(cluster.lab.nodes[0].path("/etc/cluster/keys/corosync.key"), "rb") as f:
+        key = f.read(15)
+    if isinstance(data, bytes):
+        data = data.decode(errors="replace")
+    return any(form in data for form in (key.decode(errors="replace")[:-1], key.hex(), key.hex().upper(),
+                                         base64.b64encode(key).decode()))
+
+
 def version(node):
     return int(node.run("ccs_tool", "query", "/cluster/@config_version", check=True).out)
 
@@ -92,7 +103,7 @@ def test_only_an_administrator_gets_each_new_version_from_ccsd(cluster):
         assert run_as(cluster, user, "/var/lib/ctl", "rgmanager", "@dump").code == errno.EACCES
         for daemon in ("ccsd", "cmand", "fenced"):
             got = run_as(cluster, user, "/var/lib/ctl", daemon, "@dump")
-            assert got.out and not leaks(got.out), daemon
+            assert got.out and not leaks(got.out) and not shows_key(cluster, got.out), daemon
 
 
 def test_a_readers_copy_cannot_become_a_version(cluster):
@@ -107,6 +118,8 @@ def test_a_readers_copy_cannot_become_a_version(cluster):
 def test_no_secret_reaches_a_log_a_command_line_or_a_reader(cluster):
     n1, _, n3 = cluster.lab.nodes
     n1.write("/var/lib/next.conf", lab_conf.raise_version(n1.read(CLUSTER_CONF)).replace("planted-", "planted-new-"))
+    said = n1.run("ccs_tool", "diff", "/var/lib/next.conf")
+    assert "@options" in said.out and not [line for line in leaks(said.out + said.err) if "@pin" not in line]
     said = n1.run("ccs_tool", "update", "/var/lib/next.conf", timeout=60, check=True)
     assert not leaks(said.out + said.err)
     n3.crash()
@@ -118,14 +131,27 @@ def test_no_secret_reaches_a_log_a_command_line_or_a_reader(cluster):
         for argv in READS:
             got = run_as(cluster, user, *argv)
             assert got.code == 0 and got.out and not leaks(got.out + got.err), (user, argv, got)
-    with open(n1.path("/etc/cluster/keys/corosync.key"), "rb") as f:
-        key = f.read(16)
+            assert not shows_key(cluster, got.out + got.err), (user, argv)
+        assert run_as(cluster, user, "cat", "/etc/cluster/keys/corosync.key").code
+    assert shows_key(cluster, n1.run("base64", "/etc/cluster/keys/corosync.key").out)
     for node in cluster.running():
         for path in glob.glob(node.path("/var/log/cluster") + "/*"):
             with open(path, "rb") as f:
                 text = f.read()
-            assert not leaks(text.decode(errors="replace")) and key not in text and key.hex().encode() not in text, path
+            assert not leaks(text.decode(errors="replace")) and not shows_key(cluster, text), path
     cluster.recover()
+
+
+def test_an_edit_does_not_undo_a_version_that_came_during_its_question(cluster):
+    n1 = cluster.lab.nodes[0]
+    before = version(n1)
+    n1.write("/var/lib/next.conf", lab_conf.raise_version(n1.read(CLUSTER_CONF)))
+    got = n1.run("sh", "-c", """
+        { until grep -qs 'y/N' /var/lib/asked; do sleep 0.1; done; ccs_tool update /var/lib/next.conf >&2; echo y; } |
+        VISUAL="sed -i 's/config_version=.[0-9]*./config_version=\\"99\\"/'" ccs_tool edit >/var/lib/asked""",
+                 timeout=60)
+    assert got.code == 1 and "another version came into force" in got.err
+    assert version(n1) == before + 1
 
 
 def test_an_edited_file_is_sent_when_the_setting_asks_for_it(cluster):

@@ -29,11 +29,26 @@ static void test_others_are_shown(void **state)
 	assert_false(clu_secret_attr("totem", "token"));
 }
 
+static void test_secrets_inside_a_value_are_masked(void **state)
+{
+	static const char *const secret[] = { "user=u,password=x", "pass=x", "ro,password2=x", "username=u%x,ro",
+		"-u a --password x", "--ssh-passphrase=x", "https://h/?a=1&api_key=x", "qemu://h smb://u:x@h/share",
+		NULL };
+	static const char *const plain[] = { "noatime,user=u,size=50%", "password_file=/p", "/etc/passwd", "check passwd file",
+		"qemu+ssh://root@h:22/system", "--", "=", NULL };
+
+	for (const char *const *v = secret; *v; v++)
+		assert_string_equal(clu_secret_shown("netfs", "options", *v), "***");
+	for (const char *const *v = plain; *v; v++)
+		assert_string_equal(clu_secret_shown("netfs", "options", *v), *v);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_secrets_are_masked),
 		cmocka_unit_test(test_others_are_shown),
+		cmocka_unit_test(test_secrets_inside_a_value_are_masked),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -19,6 +19,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/rg_left.c rgmanager/core/rg_local.c rgmanager/core/rg_migrate.c rgmanager/core/rg_msg.c \
 	rgmanager/core/rg_op.c rgmanager/core/rg_prefetch.c rgmanager/core/rg_priv.h rgmanager/core/rg_proto.c \
 	rgmanager/core/rg_proto.h rgmanager/core/rg_quorum.c rgmanager/core/rg_request.c rgmanager/core/rg_search.c \
+	rgmanager/core/rg_disk.c rgmanager/core/rg_disk.h \
 	rgmanager/core/rg_share.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_slots.c rgmanager/core/rg_slow.c \
 	rgmanager/core/rg_svc.c rgmanager/core/rg_view.c rgmanager/core/rg_watch.c rgmanager/core/rg_why.c \
 	rgmanager/core/rg_wire.c

@@ -203,6 +203,12 @@ static int not_mounted(const struct resource *r)
 	return 0;
 }
 
+/* rgmanager then starts the resources of this device only on one node at a time. */
+static bool device_is_shared(void)
+{
+	return getenv("OCF_RESKEY_RGMANAGER_meta_shared_device") != NULL;
+}
+
 static int vacant(const struct resource *r)
 {
 	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
@@ -212,7 +218,7 @@ static int vacant(const struct resource *r)
 	for (size_t i = 0; i < r->table.n; i++)
 		if (mount_path_below(r->table.entries[i].dir, r->dir))
 			return refuse("a mount on %s would hide the one on %s: unmount that", r->dir, r->table.entries[i].dir);
-	return not_mounted(r);
+	return device_is_shared() ? 0 : not_mounted(r);
 }
 
 static int record(const struct resource *r)
@@ -333,6 +339,17 @@ static bool is_system_disk(const struct resource *r)
 	return false;
 }
 
+static bool mounted_by_other_resource(const struct resource *r)
+{
+	for (size_t i = 0; i < r->table.n; i++) {
+		const struct mount_entry *e = &r->table.entries[i];
+
+		if (strcmp(e->dir, r->dir) != 0 && on_device(r, e) && is_resource(r, e))
+			return true;
+	}
+	return false;
+}
+
 /*
  * A lazy unmount leaves no line in any table. The kernel refuses an exclusive open as long as the file system is alive. In a
  * container that may be another node's mount, so there only the open files of this node's processes count.
@@ -343,7 +360,7 @@ static int unused(const struct resource *r)
 	pid_t pid;
 	int fd;
 
-	if (is_system_disk(r))
+	if (is_system_disk(r) || (device_is_shared() && mounted_by_other_resource(r)))
 		return 0;
 	if (not_mounted(r))
 		return 1;

@@ -133,7 +133,7 @@ static void check_ip(struct ccsd_refs *r, const struct clu_node *n)
 
 /*
  * Attributes of which two resources of a type cannot have the same value: a mount point, a device. rgmanager leaves the
- * later one out, except for mount points and cluster file systems. Without its disk a service would write to the node's own.
+ * later one out, except for mount points and file systems. Without its disk a service would write to the node's own.
  */
 static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const struct ccsd_elem *e)
 {
@@ -157,6 +157,10 @@ static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const st
 				"same; on one node, a mount point holds one file system at a time. To share a mount, define it once in "
 				"<resources>, and refer to it", name, ccsd_text(n, name), clu_node_name(n), clu_node_name(n),
 				clu_node_line(first));
+		else if (first && !strcmp(clu_node_name(n), "fs"))
+			ccsd_found(r->f, r->refuse, "duplicate", n, a->name, "%s=\"%.80s\" in <fs>: the <fs> in line %d has the same, so "
+				"both can run only on one node; mount it once, and use <bind-mount> for a second place", name,
+				ccsd_text(n, name), clu_node_line(first));
 		else if (first)
 			ccsd_found(r->f, strcmp(name, "device") ? CCSD_WARNING : r->refuse, "duplicate", n, a->name,
 				"%s=\"%.80s\" in <%s>: the <%s> in "

@@ -336,9 +336,8 @@ static void take_look(void *arg)
 	l->error = cman_info_look(&l->info);
 }
 
-static void take_brief_look(void *arg)
+static void look_briefly(struct look *l, bool votes)
 {
-	struct look *l = arg;
 	struct cman_info *info = &l->info;
 	uint64_t until = cman_now_ms() + CMAN_CALL_MS * 3 / 4;
 	cmap_handle_t h;
@@ -355,7 +354,8 @@ static void take_brief_look(void *arg)
 	info->config_version = cman_info_version(h);
 	get_text(h, "hawser.digest", info->digest, sizeof(info->digest));
 	get_text(h, "hawser.joined_with", info->joined_with, sizeof(info->joined_with));
-	l->error = look_at_votes(info);
+	if (votes || !get_u32(h, "runtime.votequorum.this_node_id", &info->own_id))
+		l->error = look_at_votes(info);
 	for (unsigned i = 0; !l->error && !info->n_members && i < 2 * CMAN_MAX_NODES; i++) {
 		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
 		if (!get_u32(h, key, &id) || id != info->own_id || !member(info, id))
@@ -366,6 +366,16 @@ static void take_brief_look(void *arg)
 	if (!l->error)
 		(void)member(info, info->own_id);
 	(void)cmap_finalize(h);
+}
+
+static void take_brief_look(void *arg)
+{
+	look_briefly(arg, true);
+}
+
+static void take_own_look(void *arg)
+{
+	look_briefly(arg, false);
 }
 
 static int get_look(void (*take)(void *arg), const struct cman_info **ret)
@@ -388,6 +398,11 @@ int cman_info_get(const struct cman_info **ret)
 int cman_info_get_brief(const struct cman_info **ret)
 {
 	return get_look(take_brief_look, ret);
+}
+
+int cman_info_get_own(const struct cman_info **ret)
+{
+	return get_look(take_own_look, ret);
 }
 
 const struct cman_member *cman_info_find(const struct cman_info *info, const char *name)

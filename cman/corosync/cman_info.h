@@ -79,6 +79,8 @@ int cman_info_get(const struct cman_info **ret);
  * member. That takes two connections and a dozen requests; a full look takes five and hundreds.
  */
 int cman_info_get_brief(const struct cman_info **ret);
+/* The same without votes and quorum: one connection. */
+int cman_info_get_own(const struct cman_info **ret);
 
 /* The same as cman_info_get() in memory of the caller, and without a limit where corosync is stopped: for a thread that may be left behind. */
 int cman_info_look(struct cman_info *ret);

@@ -31,6 +31,7 @@
 #define ANSWERS_A_SECOND 200
 #define PART_MS 200		/* until a piece is asked for again */
 #define PART_TRIES 5
+#define CONNECT_AFTER_MS 2000
 #define DELAY_MS 5000		/* so long after the last question how late this node is is measured */
 
 union address {
@@ -444,17 +445,34 @@ static int answer_all(struct answering *a)
 	}
 }
 
+/*
+ * Every new version of cluster.conf restarts this program, and corosync clears megabytes for each new connection. So the
+ * connections wait for the first question, or until the update is over.
+ */
+static int connect_later(struct answering *a)
+{
+	struct pollfd p = { .fd = a->fd, .events = POLLIN };
+	quorum_callbacks_t callbacks = { NULL };
+	uint32_t type;
+
+	(void)poll(&p, 1, CONNECT_AFTER_MS);
+	if (quorum_initialize(&a->quorum, &callbacks, &type) != CS_OK)
+		return -ENOTCONN;
+	a->flow = clu_flow_open();
+	a->links = cman_links_open();
+	cman_version_corosync(a->facts.corosync, sizeof(a->facts.corosync));
+	return 0;
+}
+
 int cman_peer_answer(const struct clu_conf *conf, struct clu_buf *errs)
 {
 	const struct cman_overrides none = CMAN_NO_OVERRIDES;
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT, key = CLU_BUF_INIT;
 	struct answering a = { .key = &key, .text = &text, .facts = { .release = PACKAGE_VERSION } };
-	quorum_callbacks_t callbacks = { NULL };
 	static struct cman_plan plan;
 	const struct cman_member *own;
 	const struct cman_info *info;
-	uint32_t type;
-	int r = cman_info_get(&info);
+	int r = cman_info_get_own(&info);
 
 	if (r < 0) {
 		cman_call_explain(r, errs);
@@ -474,18 +492,15 @@ int cman_peer_answer(const struct clu_conf *conf, struct clu_buf *errs)
 	if (r < 0 || plan.transport != CMAN_KNET)
 		goto out;	/* the other transports have the port for themselves, and no key to compare */
 	a.fd = open_socket(&plan, plan.links[0].port - 1);
-	if (a.fd < 0 || quorum_initialize(&a.quorum, &callbacks, &type) != CS_OK) {
-		r = a.fd < 0 ? a.fd : -ENOTCONN;
+	r = a.fd < 0 ? a.fd : connect_later(&a);
+	if (r < 0) {
 		clu_buf_printf(errs, "UDP port %u of %s cannot be used to answer nodes that want to join: %s; a node that was away while "
 			       "nodes were added or removed cannot learn of it here\n", plan.links[0].port - 1,
 			       plan.nodes[plan.own].addr[0], strerror(-r));
 		goto out;
 	}
-	a.flow = clu_flow_open();
-	a.links = cman_links_open();
 	read_key(&plan, &key);
 	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", own ? own->name : "");
-	cman_version_corosync(a.facts.corosync, sizeof(a.facts.corosync));
 	(void)cman_conf_value(clu_buf_text(&text), "hawser", "digest", a.facts.digest, sizeof(a.facts.digest));
 	a.facts.version = clu_conf_version(conf);
 	a.facts.crypto = plan.crypto;

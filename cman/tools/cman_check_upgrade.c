@@ -36,6 +36,9 @@ static const struct {
 	{ "/cluster/rm//*[@mountpoint][@mountpoint = preceding::*/@mountpoint]",
 		"Two resources with this mount point both run now: with one source they share the mount, with different "
 		"sources they go to different nodes." },
+	{ "/cluster/rm//fs[@device = preceding::fs/@device or @device = ancestor::fs/@device]",
+		"Two <fs> with this device both run, but only on one node at a time. If they are the local disks of different "
+		"nodes, name them by UUID= first." },
 	{ "//method/device[@action='status' or @action='monitor' or @option='status' or @option='monitor']",
 		"A fence method that only asks for the status no longer counts as a fencing; see fence_tool plan NODE." },
 	{ "//device[@option or @blade or @fm]",

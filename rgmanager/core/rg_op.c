@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "rg_agent_env.h"
+#include "rg_disk.h"
 #include "rg_priv.h"
 
 #define RG_NOT_INSTALLED 5
@@ -64,6 +65,8 @@ void rg_op_turn(struct rg *rg, struct rg_svc *s)
 	struct rg_op *op = &s->local->op;
 
 	op->waits = false;
+	if (rg_disk_holds_start(rg, s, &op->plan.steps[op->at]))
+		return;
 	if (spare_mountpoint(rg, s, &op->plan.steps[op->at]))
 		rg_op_run(rg, s);
 	else

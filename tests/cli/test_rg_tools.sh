@@ -165,11 +165,11 @@ diff "$tmp/agents/hawser/fs.calls" - <<'END' || { echo "FAILED: the agent fs was
 start netfs-n /n nfs4 1
 stop clusterfs-c /c gfs2 0
 END
-# Also with an agent of the site's own: one disk is mounted once.
+# Also with an agent of the site's own: two resources may name one disk.
 sed 's/<parameters>/&<parameter name="device" unique="1"\/>/; s/name="box"/name="fs"/' "$tmp/agents/box" >"$tmp/agents/fs.sh"
 chmod +x "$tmp/agents/fs.sh"
 conf disks '<box name="b"><fs name="x" device="/d"/></box><box name="c"><fs name="y" device="/d"/></box>'
-expect 0 "device is that of line 3 already; the resource is left out" ./rg_test "$tmp/agents" test "$tmp/disks"
+expect 0 'name = "y";' ./rg_test "$tmp/agents" test "$tmp/disks"
 # Such an agent has its own attributes.
 echo '<cluster name="c" config_version="1"><clusternodes><clusternode name="n1" nodeid="1"/></clusternodes>
 <rm><service name="a"><fs name="x" device="/d" colour="red" force_fsck="weekly"/></service></rm></cluster>' >"$tmp/site"

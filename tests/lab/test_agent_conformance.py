@@ -489,6 +489,21 @@ def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):
     a.stop_twice()
 
 
+def test_two_resources_share_a_device_only_if_rgmanager_says_so(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a")
+    twin = Resource(node, "fs", "twin", dict(device="/run/disk 1", mountpoint="/run/twin"))
+    shared = dict(QUICK, OCF_RESKEY_RGMANAGER_meta_shared_device=1)
+    a.do("start")
+    twin.do("start", 1, "unmount it there")
+    twin.do("start", **shared)
+    a.do("stop", **shared)
+    assert not is_mounted(node, at_a) and is_mounted(node, "/run/twin")
+    sh(node, "mkdir -p /run/look; mount --bind /run/twin /run/look")
+    twin.do("stop", 1, "is mounted on /run/look", **shared)
+    sh(node, "umount /run/look")
+    twin.stop_twice()
+
+
 def test_mount_is_stopped_when_its_name_has_passed_to_another_device(node, disks):
     """A snapshot takes a UUID over, or a disk returns under a new number."""
     a, at_a = make_mount(node, disks, "fs", "a")

@@ -161,6 +161,8 @@ int rg_agent_env_fill(struct rg_agent_env *e, const struct rg_inst *i, const str
 	add_service(e, i);
 	add_number(e, "OCF_CHECK_LEVEL", a->depth);
 	add_number(e, "OCF_RESKEY_RGMANAGER_meta_refcnt", others);
+	if (i->shares_device)
+		add_number(e, "OCF_RESKEY_RGMANAGER_meta_shared_device", 1);
 	add_number(e, "OCF_RESKEY_RGMANAGER_meta_timeout", i->enforce_timeouts ? 0 : a->timeout_s);
 	if (!e->nomem)
 		return 0;

@@ -158,6 +158,16 @@ const struct clu_node *rg_defs_same(const struct rg_defs *d, const struct clu_no
 	return NULL;
 }
 
+bool rg_defs_has_other(const struct rg_defs *d, const struct clu_node *def, const char *attr)
+{
+	const struct entry want = { .type = clu_node_name(def), .attr = attr, .value = text(def, attr, "") };
+
+	for (unsigned i = begin(d, &want); i < d->n && !by_text(&d->list[i], &want); i++)
+		if (d->list[i].node != def && one_agent(d->list[i].node, def) && is_used(d, d->list[i].node))
+			return true;
+	return false;
+}
+
 const struct clu_node *rg_defs_resources(const struct rg_defs *d)
 {
 	return d->resources;

@@ -20,6 +20,9 @@ struct rg_defs *rg_defs_free(struct rg_defs *d); /* accepts NULL, returns NULL *
  */
 const struct clu_node *rg_defs_same(const struct rg_defs *d, const struct clu_node *def, const char *attr);
 
+/* Does another definition of that kind, earlier or later, give the attribute the same value? */
+bool rg_defs_has_other(const struct rg_defs *d, const struct clu_node *def, const char *attr);
+
 /* The first definition with this value, those in <resources> before all others; NULL when there is none. */
 const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, const char *attr, const char *value);
 

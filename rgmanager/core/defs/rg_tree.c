@@ -340,8 +340,17 @@ static bool name_it(struct build *b, struct rg_inst *i)
 	return !b->nomem;
 }
 
+static bool is_fs_device(const struct rg_meta *m, const char *param)
+{
+	const struct rg_meta_param *p = rg_meta_param(m, param);
+
+	return !strcmp(m->type, "fs") && !strcmp(param, "device") && p && !p->primary;
+}
+
 static bool may_be_shared(const struct rg_meta *m, const char *param)
 {
+	if (is_fs_device(m, param))
+		return true;
 	if (!strcmp(m->type, RG_OCF_ELEMENT))
 		return false;
 	return !strcmp(param, "mountpoint") || (!strcmp(m->type, "clusterfs") && !strcmp(param, "device"));
@@ -454,6 +463,7 @@ static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const 
 		return inst_free(i);
 	find_checks(i);
 	i->mountpoint = own_mountpoint(i);
+	i->shares_device = is_fs_device(m, "device") && rg_defs_has_other(b->defs, def, "device");
 	if (too_many(b, i)) {
 		left_out(b, x, "max references exceeded for resource \"", i->key, "\"; it is left out here");
 		plain(b, "Warning: Max references exceeded for resource", m->params[0].name, m->type, "");

@@ -40,6 +40,7 @@ struct rg_inst {
 	unsigned n_actions;
 	unsigned checks[RG_MAX_CHECKS], n_checks;	/* status actions: their places in `actions` */
 	bool is_inline;
+	bool shares_device;	/* an <fs> whose device another <fs> names too (rg_disk.c) */
 	enum rg_independent independent;
 	bool enforce_timeouts;
 	bool kill_leftovers;	/* its stop has ended only when its cgroup is empty */
@@ -78,7 +79,8 @@ struct rg_inst *rg_tree_free(struct rg_inst *root);	/* accepts NULL, returns NUL
 /*
  * One disk or one address is not given to two resources: the later one is left out. A name alone is no such thing, unless the
  * agent goes by it: resources that are called alike run side by side. Mount points and cluster file systems may be shared
- * (rg_share.c). Returns the parameter that def shares with an earlier definition, *ret, or -1.
+ * (rg_share.c), and so may the device of an <fs> on one node (rg_disk.c).
+ * Returns the parameter that def shares with an earlier definition, *ret, or -1.
  */
 int rg_collision(const struct rg_defs *defs, const struct rg_meta *m, const struct clu_node *def, const struct clu_node **ret);
 

@@ -29,7 +29,7 @@ static const char *const metadata[] = {
 	"</parameters><actions><action name=\"start\" timeout=\"0\"/><action name=\"stop\" timeout=\"0\"/>"
 	"<action name=\"status\" interval=\"30s\" timeout=\"0\"/></actions></resource-agent>",
 	"<resource-agent name=\"fs\"><parameters><parameter name=\"name\" primary=\"1\"/>"
-	"<parameter name=\"mountpoint\" unique=\"1\" required=\"1\"/><parameter name=\"device\"/></parameters>"
+	"<parameter name=\"mountpoint\" unique=\"1\" required=\"1\"/><parameter name=\"device\"/><parameter name=\"options\"/></parameters>"
 	"<actions><action name=\"start\" timeout=\"900\"/>"
 	"<action name=\"stop\" timeout=\"30\"/><action name=\"status\" interval=\"1m\" timeout=\"10\"/>"
 	"<action name=\"recover\" timeout=\"5\"/></actions></resource-agent>",

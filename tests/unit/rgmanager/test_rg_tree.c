@@ -246,14 +246,10 @@ static void a_changed_guest_runs_on(void **state)
 	clu_buf_free(&b);
 }
 
-/* One disk under two names must not be mounted twice: the second resource is no part of any tree, and that is said. */
+/* One address must not be set twice: the second resource is no part of any tree, and that is said. */
 static void what_must_be_unique_is_there_once(void **state)
 {
 	static const struct { const char *text, *part; } cases[] = {
-		{ RM("<service name=\"s\"/><service name=\"a\"><fs name=\"f\" device=\"/d\" mountpoint=\"/f\"/></service>"
-			"<service name=\"b\"><fs name=\"g\" device=\"/d\" mountpoint=\"/g\"/></service>"), "device" },
-		{ RM("<resources><fs name=\"g\" device=\"/d\" mountpoint=\"/f\"/></resources><service name=\"a\"><fs ref=\"g\"/></service>"
-			"<service name=\"b\"><fs name=\"f\" device=\"/d\" mountpoint=\"/f\"/></service>"), "device" },
 		{ RM("<service name=\"a\"><ip address=\"1\"/></service><service name=\"b\"><ip address=\"1\"/></service>"), "address" },
 	};
 

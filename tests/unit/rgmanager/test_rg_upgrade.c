@@ -172,6 +172,105 @@ static void a_mount_point_holds_one_file_system_on_each_node(void **state)
 	w_free(w);
 }
 
+#define DISK(name, attrs, fs)                                                               \
+	"<service name='" name "' " attrs "><fs name='" name "' mountpoint='/" name "' " fs \
+	"><script name='" name "' file='/" name "'/></fs></service>"
+
+static void pass_a_second(struct world *w)
+{
+	for (unsigned i = 0; i < 10; i++) {
+		w_time(w, 100);
+		w_run(w);
+		for (unsigned a = 1; a <= 3; a++)
+			for (unsigned b = 1; b <= 3; b++)
+				if (a != b && w->alive[a] && w->alive[b])
+					assert_false(w_active(w, a, "fs:a") && w_active(w, b, "fs:b"));
+	}
+}
+
+static unsigned node_of_both(struct world *w)
+{
+	unsigned node = 0;
+
+	pass_a_second(w);
+	for (unsigned n = 1; n <= 3; n++)
+		if (w->alive[n] && w_active(w, n, "script:a") && w_active(w, n, "script:b"))
+			node = n;
+	assert_int_not_equal(node, 0);
+	return node;
+}
+
+static void two_services_of_one_disk_run_on_one_node(void **state)
+{
+	struct world *w = w_new(HEAD("1") DOMAINS DISK("a", "", "device='/d'") DISK("b", "", "device='/d' options='ro'") TAIL);
+	unsigned node, other;
+	uint64_t op;
+
+	w_boot_all(w, 3);
+	node = node_of_both(w);
+	other = node % 3 + 1;
+	w_log_reset(w);
+	op = w_op(w, 1, "relocate", "service:a", other);
+	assert_int_equal(node_of_both(w), node);
+	assert_int_not_equal(w_result(w, op), RG_ESUCCESS);
+	assert_non_null(strstr(w_ask(w, node, "why", "service:a")->why_of->nodes[other - 1]->why,
+		"service:b may have /d mounted"));
+	w_crash(w, node);
+	w_fenced(w, node, "agent");
+	node = node_of_both(w);
+	w_ends(w, node);
+	assert_int_not_equal(node_of_both(w), node);
+	w_free(w);
+}
+
+static void a_drain_moves_both_services_of_one_disk(void **state)
+{
+	struct world *w = w_new(HEAD("1") DOMAINS DISK("a", "", "device='/d'") DISK("b", "", "device='/d'") TAIL);
+	unsigned node;
+
+	w_boot_all(w, 3);
+	node = node_of_both(w);
+	(void)w_op(w, 1, "drain", "", node);
+	assert_int_not_equal(node_of_both(w), node);
+	w_free(w);
+}
+
+static void a_shared_disk_waits_for_the_fencing_of_a_lost_node(void **state)
+{
+	struct world *w = w_new(HEAD("1") DOMAINS DISK("a", "autostart='0' domain='d'", "device='/d'")
+			DISK("b", "autostart='0' domain='only2'", "device='/d'") TAIL);
+
+	w_boot_all(w, 3);
+	w->hold_nodes = 1u << 2;
+	(void)w_op(w, 1, "enable", "service:b", 2);
+	(void)w_op(w, 1, "enable", "service:a", 1);
+	w_expect(w, "service:a", RG_STARTING, 1);
+	w_crash(w, 2);
+	pass_a_second(w);
+	assert_false(w_active(w, 1, "fs:a"));
+	w_fenced(w, 2, "agent");
+	pass_a_second(w);
+	w_expect(w, "service:a", RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_disk_that_nobody_writes_is_mounted_on_two_nodes(void **state)
+{
+	static const char *const confs[] = {
+		HEAD("1") DOMAINS DISK("a", "domain='d'", "device='/d' options='ro'")
+			DISK("b", "domain='only2'", "device='/d' options='noatime,ro'") TAIL,
+		HEAD("1") DOMAINS DISK("a", "domain='d'", "device='tmpfs'") DISK("b", "domain='only2'", "device='tmpfs'") TAIL,
+	};
+
+	for (unsigned i = 0; i < 2; i++) {
+		struct world *w = w_new(confs[i]);
+
+		w_boot_all(w, 3);
+		assert_true(w_active(w, 1, "script:a") && w_active(w, 2, "script:b"));
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -182,6 +281,10 @@ int main(void)
 		cmocka_unit_test(a_service_runs_without_an_agent_that_no_member_has),
 		cmocka_unit_test(a_service_that_ran_complete_waits_for_a_node_with_its_agents),
 		cmocka_unit_test(version_2_starts_no_incomplete_service),
+		cmocka_unit_test(two_services_of_one_disk_run_on_one_node),
+		cmocka_unit_test(a_drain_moves_both_services_of_one_disk),
+		cmocka_unit_test(a_shared_disk_waits_for_the_fencing_of_a_lost_node),
+		cmocka_unit_test(a_disk_that_nobody_writes_is_mounted_on_two_nodes),
 		cmocka_unit_test(two_services_share_a_cluster_file_system),
 		cmocka_unit_test(a_mount_point_holds_one_file_system_on_each_node),
 	};

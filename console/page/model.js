@@ -26,6 +26,12 @@ export const servicesOf = (state) => state.cluster?.services || [];
  */
 export const placeOf = (service) => (PLACED.includes(service.state_name) ? service.owner : "");
 
+/**
+ * The node on which a service failed to stop, and may still hold resources, or "".
+ * @param {Service} service
+ */
+export const failedOn = ({ state_name: state, last_owner: node }) => (state === "failed" && node !== "none" ? node : "");
+
 /** @param {Service} service */
 export const isRunning = (service) => ["started", "checking"].includes(service.state_name);
 
@@ -118,7 +124,8 @@ function nodeProblems({ name, victim, online, status, checks }) {
 function serviceProblems(service) {
   const { tone, word } = serviceStatus(service);
   if (tone !== "bad" && tone !== "warn") return [];
-  return [{ tone, title: `${shortName(service.name)} ${word === "failed" ? "has" : "is"} ${word}`, cause: reasonOf(service),
+  const where = failedOn(service) && ` on ${failedOn(service)}`;
+  return [{ tone, title: `${shortName(service.name)} ${word === "failed" ? "has" : "is"} ${word}${where}`, cause: reasonOf(service),
     remedy: service.remedy, since: service.last_transition, link: link("services", service.name) }];
 }
 

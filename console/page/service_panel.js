@@ -3,7 +3,7 @@
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
 import { capital, date, duration, shortName } from "./format.js";
-import { isRunning, placeOf, reasonOf, serviceStatus } from "./model.js";
+import { failedOn, isRunning, placeOf, reasonOf, serviceStatus } from "./model.js";
 import { moveBar, moveTime, moveTitle } from "./moves.js";
 import { query } from "./store.js";
 import { badge, loaded, mark, notice, panel, section } from "./widgets.js";
@@ -73,8 +73,10 @@ export function servicePanel(state, service) {
   const why = query(`service?name=${name}`, stamp);
   const place = placeOf(service);
   return panel(shortName(service.name), "#/services",
-    h("div", null, badge(serviceStatus(service)), place && ` on ${place}`, h("p.dim", null, reasonOf(service))),
+    h("div", null, badge(serviceStatus(service)), (place || failedOn(service)) && ` on ${place || failedOn(service)}`,
+      h("p.dim", null, reasonOf(service))),
     service.remedy && notice("warn", "To go on: ", h("code", null, service.remedy),
+      service.state_name === "failed" && h("small", null, AFTER_FAILURE),
       service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off.")),
     h("div.buttons", null, actions(service, why.data?.nodes || [])),
     section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList)),

@@ -2,7 +2,7 @@
 // Services: the table and its filter.
 import { h, valueOf } from "./dom.js";
 import { count, shortName } from "./format.js";
-import { link, placeOf, reasonOf, serviceStatus, servicesOf } from "./model.js";
+import { failedOn, link, placeOf, reasonOf, serviceStatus, servicesOf } from "./model.js";
 import { servicePanel } from "./service_panel.js";
 import { redraw } from "./store.js";
 import { badge, empty, heading, notice, since, table } from "./widgets.js";
@@ -46,7 +46,7 @@ export function view(state, name) {
       shown.length ? table(["Name", "State", "Node", "Since", "Reason"], shown.map((service) => ({
         key: service.name, current: service === chosen,
         cells: [h("a.name", { href: link("services", service.name) }, shortName(service.name)), badge(serviceStatus(service)),
-          placeOf(service), since(service.last_transition), h("p.dim", null, reasonOf(service))],
+          placeOf(service) || failedOn(service), since(service.last_transition), h("p.dim", null, reasonOf(service))],
       }))) : empty("No service matches the filter."),
       chosen && servicePanel(state, chosen)),
   ];

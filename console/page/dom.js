@@ -54,11 +54,14 @@ function patchElement(old, fresh) {
 }
 
 /** @param {Node} node */
-const identity = (node) => node.nodeName + (node instanceof Element ? node.getAttribute("data-key") || "" : "");
+function identity(node) {
+  if (!(node instanceof Element)) return node.nodeName;
+  return [node.nodeName, node.nodeName === "DIV" ? node.classList[0] : "", node.getAttribute("data-key")].join();
+}
 
 /**
  * Makes the children of PARENT look like FRESH. Elements with the same tag and data-key are kept, and with them focus,
- * selection and scroll position. A field with data-free keeps what the user typed.
+ * selection and scroll position. A <div> must also have the same first class. A field with data-free keeps what the user typed.
  * @param {Node} parent @param {Node[]} fresh
  */
 export function patch(parent, fresh) {

@@ -108,6 +108,16 @@ def test_the_headline_claims_no_more_than_is_known(page):
     assert headline() == ["bad", "n1 does not know the state of the services"]
 
 
+def test_a_field_is_kept_when_a_notice_above_it_goes(page):
+    assert page.driver.execute_async_script("""import('/dom.js').then(({ h, patch }) => {
+        const editor = () => h('div.editor', null, h('input'));
+        const parent = h('div', null, h('div.notice', null, 'applied'), editor());
+        const field = parent.querySelector('input');
+        patch(parent, [editor()]);
+        arguments[0](parent.querySelector('input') === field);
+    })""")
+
+
 def test_the_keyboard_finds_a_service_and_closes_its_panel(page):
     page.driver.switch_to.active_element.send_keys("/")
     page.driver.switch_to.active_element.send_keys("db", Keys.ENTER)

@@ -79,4 +79,5 @@ def test_the_guides_commands_work():
 
 
 def test_the_contents_name_every_page():
-    assert sorted(pages() + ["README.md"]) == sorted(os.path.basename(p) for p in glob.glob(GUIDE + "/*"))
+    installed = [os.path.basename(p) for p in glob.glob(GUIDE + "/*") if not p.endswith(".png")]
+    assert sorted(pages() + ["README.md"]) == sorted(installed)

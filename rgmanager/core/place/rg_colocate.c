@@ -75,10 +75,14 @@ void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_p
 	}
 }
 
+bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return applies(c, s) && *s->policy->with.other && !s->policy->with.soft;
+}
+
 bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	if (!applies(c, s) || !*s->policy->with.other || s->policy->with.soft ||
-		is_started_on(rg_svc_find(c, s->policy->with.other), s->owner))
+	if (!rg_has_hard_with(c, s) || is_started_on(rg_svc_find(c, s->policy->with.other), s->owner))
 		return false;
 	clu_buf_printf(why, "it must run with %s, which is not started on %s", s->policy->with.other,
 		rg_cluster_node_name(c, s->owner));

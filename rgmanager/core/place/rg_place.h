@@ -30,6 +30,7 @@ uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, stru
 
 /* with= and apart= (rg_colocate.c) */
 void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
+bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
 bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
 /* Health (rg_unhealthy.c) */

@@ -35,7 +35,8 @@ struct rg_svc *rg_outranked(const struct rg_cluster *c, const struct rg_svc *s)
 	struct rg_svc *worst = NULL;
 	unsigned n;
 
-	if (!rank_of(s) || !rg_has(c, RG_F_RANKS))
+	/* An empty node is of no use to a service that must run with another one. */
+	if (!rank_of(s) || !rg_has(c, RG_F_RANKS) || rg_has_hard_with(c, s))
 		return NULL;
 	n = rg_places(c, s, places);
 	for (unsigned i = 0; i < c->n_svcs; i++) {

@@ -38,6 +38,15 @@ static void a_service_follows_the_one_that_it_runs_with(void **state)
 	w_free(w);
 }
 
+static void an_exclusive_service_does_not_evict_the_one_that_it_runs_with(void **state)
+{
+	struct world *w = running(PAIR("1", "with='db' exclusive='1'", "exclusive='2'"), 1, RG_PROTO_MAX);
+
+	w_expect(w, DB, RG_STARTED, 1);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	w_free(w);
+}
+
 static void apart_binds_both_services(void **state)
 {
 	struct world *w = running(PAIR("1", "domain='d'", "domain='d' apart='web'"), 2, RG_PROTO_MAX);
@@ -81,6 +90,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_service_follows_the_one_that_it_runs_with),
+		cmocka_unit_test(an_exclusive_service_does_not_evict_the_one_that_it_runs_with),
 		cmocka_unit_test(apart_binds_both_services),
 		cmocka_unit_test(a_preference_gives_way),
 		cmocka_unit_test(a_new_rule_parts_them_only_when_all_members_know_it),

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "console_verbs.h"
+#include "clu_table.h"
 
 #define MAX_WORDS 8
 
@@ -113,7 +114,7 @@ static struct console_answer carry_out(const struct console_call *c, const struc
 	clu_buf_str(&out, clu_buf_text(&err));
 	return console_ok(json_pack("{s:s, s:b, s:i, s:o, s:o?}", "command", clu_buf_text(&command), "ok", !code, "exit",
 		code, "output",
-		console_text(clu_buf_text(&out)), "result", result));
+		clu_json_text(clu_buf_text(&out)), "result", result));
 }
 
 struct console_answer console_action(const struct console_call *c)

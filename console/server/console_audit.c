@@ -14,6 +14,7 @@
 
 #include "clu_path.h"
 #include "console_verbs.h"
+#include "clu_table.h"
 
 #define LISTED_BYTES 131072L
 
@@ -28,7 +29,7 @@ void console_audit(const struct console_call *c, const char *action, const char 
 {
 	json_t *j = json_pack("{s:I, s:s, s:s, s:s, s:o, s:o}", "time", (json_int_t)time(NULL), "user", c->user, "address",
 		c->address,
-		"action", action, "command", console_text(command), "status", console_text(status));
+		"action", action, "command", clu_json_text(command), "status", clu_json_text(status));
 	struct clu_buf line = CLU_BUF_INIT;
 	char path[PATH_MAX];
 	int fd;

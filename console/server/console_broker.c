@@ -14,6 +14,7 @@
 #include "console_keys.h"
 #include "console_state.h"
 #include "console_verbs.h"
+#include "clu_table.h"
 
 #define MAX_PENDING 512
 #define MAX_JOBS 24 /* of logged-in users */
@@ -113,7 +114,7 @@ static json_t *session_json(const struct console_session *s)
 	char host[HOST_NAME_MAX + 1] = "";
 
 	gethostname(host, sizeof(host) - 1);
-	return json_pack("{s:s, s:s, s:o, s:s}", "user", s->user, "role", console_role_name(s->role), "node", console_text(host),
+	return json_pack("{s:s, s:s, s:o, s:s}", "user", s->user, "role", console_role_name(s->role), "node", clu_json_text(host),
 		"version", PACKAGE_VERSION);
 }
 
@@ -123,7 +124,7 @@ static json_t *settings_json(const struct console_settings *s)
 
 	for (unsigned i = 0; i < s->n_allow; i++)
 		json_array_append_new(allow, json_string(s->allow[i].text));
-	return json_pack("{s:o, s:s, s:i, s:o, s:s, s:i, s:i}", "file", console_text(s->file), "listen", s->listen, "port",
+	return json_pack("{s:o, s:s, s:i, s:o, s:s, s:i, s:i}", "file", clu_json_text(s->file), "listen", s->listen, "port",
 		s->port,
 		"allow", allow, "fingerprint", s->fingerprint, "idle_timeout", s->idle_timeout, "session_timeout",
 		s->session_timeout);

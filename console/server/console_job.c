@@ -15,21 +15,10 @@
 #include <unistd.h>
 
 #include "console_channel.h"
+#include "clu_table.h"
 
 #define MAX_OUTPUT (CONSOLE_MAX_MESSAGE / 2)
 #define ANSWER_FD 3
-
-json_t *console_text(const char *text)
-{
-	json_t *j = json_string(text);
-	char *plain = j ? NULL : strdup(text);
-
-	for (char *p = plain; p && *p; p++)
-		*p = *p & 0x80 ? '?' : *p;
-	j = plain ? json_string(plain) : j;
-	free(plain);
-	return j;
-}
 
 const char *console_string(const json_t *object, const char *key)
 {
@@ -59,7 +48,7 @@ struct console_answer console_error(unsigned status, const char *fmt, ...)
 	va_end(ap);
 	for (size_t n = strlen(text); n && text[n - 1] == '\n'; n--)
 		text[n - 1] = 0;
-	return (struct console_answer){ status, json_pack("{s:o}", "error", console_text(text)) };
+	return (struct console_answer){ status, json_pack("{s:o}", "error", clu_json_text(text)) };
 }
 
 struct console_answer console_ok(json_t *body)

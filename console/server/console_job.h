@@ -19,8 +19,6 @@ struct console_answer {
 struct console_answer console_error(unsigned status, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Status 200; 500 if body is NULL. */
 struct console_answer console_ok(json_t *body);
-/* Text that is not UTF-8 loses its bytes above 127. */
-json_t *console_text(const char *text);
 /* A member that is a string, or "". */
 const char *console_string(const json_t *object, const char *key);
 void console_dump(const json_t *j, struct clu_buf *ret);

@@ -17,6 +17,7 @@
 #include "clu_running.h"
 #include "console_channel.h"
 #include "console_job.h"
+#include "clu_table.h"
 
 #define WATCH_MS 6000
 #define PERIOD_MS 2000 /* for what changes without a notice */
@@ -92,7 +93,7 @@ static struct console_answer read_routers(void)
 		*strrchr(name, '.') = 0;
 		a = console_run_json((const char *[]){ "lvsd", "--status", "--json", "--name", name, NULL });
 		if (a.status != 200)
-			a.body = json_pack("{s:o, s:s, s:s, s:[], s:[]}", "name", console_text(name), "state", "silent",
+			a.body = json_pack("{s:o, s:s, s:s, s:[], s:[]}", "name", clu_json_text(name), "state", "silent",
 				"error", console_string(a.body, "error"), "addresses", "virtuals");
 		json_array_append_new(all, a.body);
 	}
@@ -223,7 +224,7 @@ json_t *console_state(void)
 	char host[HOST_NAME_MAX + 1] = "";
 
 	gethostname(host, sizeof(host) - 1);
-	state = json_pack("{s:o, s:I, s:o}", "node", console_text(host), "time", (json_int_t)time(NULL), "errors", errors);
+	state = json_pack("{s:o, s:I, s:o}", "node", clu_json_text(host), "time", (json_int_t)time(NULL), "errors", errors);
 	for (const struct part *p = parts; state && p < parts + COUNT(parts); p++) {
 		json_object_set(state, p->name, p->last.status == 200 ? p->last.body : json_null());
 		if (p->last.status != 200)

@@ -10,6 +10,7 @@
 #include "clu_path.h"
 #include "clu_store.h"
 #include "console_verbs.h"
+#include "clu_table.h"
 
 #define MAX_OPERAND 512
 #define RUN(...) console_run_json((const char *[]){ __VA_ARGS__, NULL })
@@ -55,7 +56,7 @@ static json_t *lvm_report(const char *command, const char *columns, const char *
 		key);
 
 	if (code || !rows)
-		json_object_set_new(errors, command, console_text(err.len ? err.data : "LVM gave no report."));
+		json_object_set_new(errors, command, clu_json_text(err.len ? err.data : "LVM gave no report."));
 	return rows ? rows : json_array();
 }
 
@@ -69,8 +70,8 @@ struct console_answer console_storage(const struct console_call *c)
 	for (const struct mntent *m; mounts && (m = getmntent(mounts));)
 		if (!strcmp(m->mnt_type, "gfs2"))
 			json_array_append_new(gfs2,
-				json_pack("{s:o, s:o}", "device", console_text(m->mnt_fsname), "mountpoint",
-					console_text(m->mnt_dir)));
+				json_pack("{s:o, s:o}", "device", clu_json_text(m->mnt_fsname), "mountpoint",
+					clu_json_text(m->mnt_dir)));
 	if (mounts)
 		endmntent(mounts);
 	else

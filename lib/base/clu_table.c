@@ -105,3 +105,15 @@ void clu_json_print(FILE *f, const json_t *model)
 	json_dumpf(model, f, JSON_INDENT(2) | JSON_PRESERVE_ORDER | JSON_ENCODE_ANY);
 	fputc('\n', f);
 }
+
+json_t *clu_json_text(const char *text)
+{
+	json_t *j = json_string(text);
+	char *plain = j ? NULL : strdup(text);
+
+	for (char *p = plain; p && *p; p++)
+		*p = *p & 0x80 ? '?' : *p;
+	j = plain ? json_string(plain) : j;
+	free(plain);
+	return j;
+}

@@ -17,4 +17,7 @@ void clu_table_print(FILE *f, const struct clu_column *cols, unsigned n, const j
 /* Prints any model as JSON (sorted keys kept as inserted, 2 blanks indent, newline at the end). */
 void clu_json_print(FILE *f, const json_t *model);
 
+/* A JSON string of any text. If it is not UTF-8, each byte outside of ASCII becomes "?". */
+json_t *clu_json_text(const char *text);
+
 #endif

@@ -9,17 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-json_t *lvsd_json_text(const char *text)
-{
-	json_t *s = json_string(text);
-	char *plain = s ? NULL : strdup(text);
-
-	for (char *p = plain; p && *p; p++)
-		*p = *p & 0x80 ? '?' : *p;
-	s = plain ? json_string(plain) : s;
-	free(plain);
-	return s;
-}
+#include "clu_table.h"
 
 static void add_counts(json_t *o, const struct lvsd_facts *f, const struct lvs_svc *svc, const struct lvs_dest *dest)
 {
@@ -45,8 +35,8 @@ static json_t *leavers_json(const struct lvsd_facts *f)
 
 	for (unsigned i = 0; i < n; i++) {
 		const struct lvs_leaver *l = &all[i];
-		json_t *o = json_pack("{s:o, s:s, s:o, s:s, s:s, s:i}", "virtual", lvsd_json_text(l->svc.name), "service",
-			lvs_svc_text(&l->svc, service), "name", lvsd_json_text(l->dest.name), "address",
+		json_t *o = json_pack("{s:o, s:s, s:o, s:s, s:s, s:i}", "virtual", clu_json_text(l->svc.name), "service",
+			lvs_svc_text(&l->svc, service), "name", clu_json_text(l->dest.name), "address",
 			lvs_addr_port_text(&l->dest.addr, l->dest.port, address), "state", l->holding ? "holding" : "draining",
 			"weight_now", l->holding ? (int)l->dest.weight : 0);
 
@@ -58,7 +48,7 @@ static json_t *leavers_json(const struct lvsd_facts *f)
 
 static json_t *check_json(const struct lvs_real_info *info)
 {
-	return json_pack("{s:b, s:o, s:I}", "ok", (int)info->last_ok, "why", lvsd_json_text(info->last_why), "at_ms",
+	return json_pack("{s:b, s:o, s:I}", "ok", (int)info->last_ok, "why", clu_json_text(info->last_why), "at_ms",
 		(json_int_t)info->last_wall_ms);
 }
 
@@ -123,6 +113,6 @@ json_t *lvsd_report(const struct lvsd_facts *f)
 		"virtuals", virtuals);
 	json_object_set_new(root, "removed", leavers_json(f));
 	if (f->reload_error)
-		json_object_set_new(root, "reload_error", lvsd_json_text(f->reload_error));
+		json_object_set_new(root, "reload_error", clu_json_text(f->reload_error));
 	return root;
 }

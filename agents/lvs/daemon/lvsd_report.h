@@ -21,8 +21,6 @@ struct lvsd_facts {
 	uint64_t wall_ms;
 };
 
-/* A JSON string, also of a text that is no UTF-8. */
-json_t *lvsd_json_text(const char *text);
 /* A new reference, or NULL without memory. */
 json_t *lvsd_report(const struct lvsd_facts *f);
 

@@ -11,10 +11,11 @@
 
 #include "lvs_clock.h"
 #include "lvsd_report.h"
+#include "clu_table.h"
 
 static json_t *verdict(int r, const char *why)
 {
-	return json_pack("{s:b, s:o}", "ok", r >= 0, "why", lvsd_json_text(why));
+	return json_pack("{s:b, s:o}", "ok", r >= 0, "why", clu_json_text(why));
 }
 
 static json_t *status(struct lvsd *l)
@@ -57,7 +58,7 @@ static json_t *reload_state(const struct lvsd *l)
 	json_t *root = verdict(l->reload_error ? -EINVAL : 0, l->reload_error ? l->reload_error : "");
 
 	json_object_set_new(root, "pending", json_boolean(l->next));
-	json_object_set_new(root, "warnings", lvsd_json_text(clu_buf_text(&l->reload_warnings)));
+	json_object_set_new(root, "warnings", clu_json_text(clu_buf_text(&l->reload_warnings)));
 	return root;
 }
 
@@ -79,8 +80,8 @@ static json_t *dry_run(struct lvsd *l, const json_t *request)
 		return verdict(-EINVAL, "the configuration is no regular file; name one\n");
 	r = lvsd_dry_run(l, &from, &changes, &errs, &warns);
 	root = verdict(r, clu_buf_text(&errs));
-	json_object_set_new(root, "warnings", lvsd_json_text(clu_buf_text(&warns)));
-	json_object_set_new(root, "changes", lvsd_json_text(clu_buf_text(&changes)));
+	json_object_set_new(root, "warnings", clu_json_text(clu_buf_text(&warns)));
+	json_object_set_new(root, "changes", clu_json_text(clu_buf_text(&changes)));
 	clu_buf_free(&changes);
 	clu_buf_free(&errs);
 	clu_buf_free(&warns);
@@ -122,7 +123,7 @@ static json_t *answer(struct lvsd *l, const char *name, json_t *request)
 		return verdict(0, "");
 	}
 	if (!strcmp(name, "file"))
-		return json_pack("{s:o, s:b}", "file", lvsd_json_text(l->opts->conf_file), "inline", l->opts->is_inline);
+		return json_pack("{s:o, s:b}", "file", clu_json_text(l->opts->conf_file), "inline", l->opts->is_inline);
 	if (!strcmp(name, "reload"))
 		lvsd_reload(l);
 	if (!strcmp(name, "reload") || !strcmp(name, "reload-state"))

@@ -44,6 +44,7 @@ struct dlm_table {
 	pthread_mutex_t lock; /* the entries, the ring of requests, the socket, the waiters */
 	uint32_t n_entries, first_free, first_adopted;
 	_Atomic uint32_t self_wakes; /* written to wake_self, and not read yet */
+	bool calling; /* a call was sent on the socket, and its answer is not read yet */
 };
 
 /* A call that waits for a completion. It lives on its caller's stack. */
@@ -83,6 +84,9 @@ struct dlm_handle {
 /* One call on a socket. wait_ms < 0: as long as it takes. 0, or -1 with errno (EUNATCH: no dlmd). fds may be NULL. */
 int dlm_link_connect(void);
 int dlm_link_call(int socket, const struct dlm_call *q, int wait_ms, struct dlm_answer *ret, int *fds);
+/* The two halves of a call. After ETIMEDOUT the answer can be awaited again. */
+int dlm_link_send(int socket, const struct dlm_call *q);
+int dlm_link_await(int socket, int wait_ms, struct dlm_answer *ret, int *fds);
 /* Connect, call, close. */
 int dlm_link_once(const struct dlm_call *q, int wait_ms, struct dlm_answer *ret);
 struct dlm_handle *dlm_handle_open(const struct dlm_call *q, int wait_ms);

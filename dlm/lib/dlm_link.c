@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "clu_path.h"
+#include "clu_spin.h"
 #include "dlm_handle.h"
 
 #define CLOSE_MS 5000
@@ -85,18 +86,26 @@ static int receive(int s, struct dlm_answer *ret, int *fds)
 	return 0;
 }
 
-int dlm_link_call(int s, const struct dlm_call *q, int wait_ms, struct dlm_answer *ret, int *fds)
+int dlm_link_send(int s, const struct dlm_call *q)
+{
+	if (send(s, q, sizeof(*q), MSG_NOSIGNAL) >= 0 || errno == EPIPE || errno == ECONNRESET)
+		return 0;
+	errno = EUNATCH;
+	return -1;
+}
+
+int dlm_link_await(int s, int wait_ms, struct dlm_answer *ret, int *fds)
 {
 	struct pollfd p = { .fd = s, .events = POLLIN };
-	int r;
+	uint64_t began = clu_spin_now();
+	int r, left = wait_ms;
 
-	if (send(s, q, sizeof(*q), MSG_NOSIGNAL) < 0 && errno != EPIPE && errno != ECONNRESET) {
-		errno = EUNATCH;
-		return -1;
+	while ((r = poll(&p, 1, left)) < 0 && errno == EINTR) {
+		uint64_t passed = (clu_spin_now() - began) / 1000000;
+
+		if (wait_ms >= 0)
+			left = passed < (uint64_t)wait_ms ? wait_ms - (int)passed : 0;
 	}
-	do {
-		r = poll(&p, 1, wait_ms);
-	} while (r < 0 && errno == EINTR);
 	if (r <= 0) {
 		if (r == 0)
 			errno = ETIMEDOUT;
@@ -109,6 +118,11 @@ int dlm_link_call(int s, const struct dlm_call *q, int wait_ms, struct dlm_answe
 		return -1;
 	}
 	return 0;
+}
+
+int dlm_link_call(int s, const struct dlm_call *q, int wait_ms, struct dlm_answer *ret, int *fds)
+{
+	return dlm_link_send(s, q) < 0 ? -1 : dlm_link_await(s, wait_ms, ret, fds);
 }
 
 int dlm_link_once(const struct dlm_call *q, int wait_ms, struct dlm_answer *ret)
@@ -126,15 +140,26 @@ int dlm_link_once(const struct dlm_call *q, int wait_ms, struct dlm_answer *ret)
 
 int dlm_handle_call(struct dlm_handle *h, const struct dlm_call *q, struct dlm_answer *ret)
 {
+	int r;
+
 	if (h->dead) {
 		errno = EUNATCH;
 		return -1;
 	}
+	/* The last caller was cancelled or killed while it waited. Its answer is not ours. */
+	if (h->table->calling)
+		(void)dlm_link_await(h->socket, -1, ret, NULL);
+	h->table->calling = false;
+	if (dlm_link_send(h->socket, q) < 0)
+		return -1;
+	h->table->calling = true;
 	/*
 	 * No time limit, as for a lock: dlmd would still carry the call out, and the program would be wrong about which locks
 	 * it has. The other nodes have a dlmd that hangs fenced.
 	 */
-	return dlm_link_call(h->socket, q, -1, ret, NULL);
+	r = dlm_link_await(h->socket, -1, ret, NULL);
+	h->table->calling = false;
+	return r;
 }
 
 /* ---- handles ---- */

@@ -14,6 +14,7 @@
 #include "dlm_handle.h"
 
 static int daemon_end = -1;
+static bool cancels; /* the calling thread ends while it waits */
 
 int __wrap_poll(struct pollfd *p, nfds_t n, int timeout);
 int __wrap___poll_chk(struct pollfd *p, nfds_t n, int timeout, size_t size);
@@ -26,6 +27,8 @@ int __wrap_poll(struct pollfd *p, nfds_t n, int timeout)
 
 	if (daemon_end < 0)
 		return 1;
+	if (cancels)
+		pthread_exit(NULL);
 	if (timeout >= 0)
 		return 0;
 	assert_int_equal(read(daemon_end, &q, sizeof(q)), sizeof(q));
@@ -42,7 +45,8 @@ int __wrap___poll_chk(struct pollfd *p, nfds_t n, int timeout, size_t size)
 static void only_the_end_of_dlmd_loses_a_handle(void **state)
 {
 	static struct dlm_shm shm = { .req.awake = 1 };
-	struct dlm_handle h = { .shm = &shm };
+	static struct dlm_table table;
+	struct dlm_handle h = { .shm = &shm, .table = &table };
 	struct dlm_answer a;
 	int ends[2];
 
@@ -61,10 +65,40 @@ static void only_the_end_of_dlmd_loses_a_handle(void **state)
 	close(h.socket);
 }
 
+static void *call_and_end(void *h)
+{
+	struct dlm_answer a;
+
+	(void)dlm_handle_call(h, &(struct dlm_call){ .op = DLM_CALL_ADOPT, .value = 1 }, &a);
+	return NULL;
+}
+
+static void the_answer_to_a_cancelled_call_goes_to_nobody_else(void **state)
+{
+	static struct dlm_table table;
+	struct dlm_handle h = { .table = &table };
+	struct dlm_answer a;
+	pthread_t thread;
+	int ends[2];
+
+	assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
+	h.socket = ends[0];
+	daemon_end = ends[1];
+	cancels = true;
+	assert_int_equal(pthread_create(&thread, NULL, call_and_end, &h), 0);
+	assert_int_equal(pthread_join(thread, NULL), 0);
+	cancels = false;
+	assert_int_equal(dlm_handle_call(&h, &(struct dlm_call){ .op = DLM_CALL_ADOPT, .value = 2 }, &a), 0);
+	assert_int_equal(a.value, 2);
+	close(ends[0]);
+	close(ends[1]);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_the_end_of_dlmd_loses_a_handle),
+		cmocka_unit_test(the_answer_to_a_cancelled_call_goes_to_nobody_else),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -43,7 +43,9 @@ struct program {
 	uint64_t poll_until_ns; /* its ring is polled for the next request */
 	unsigned looks;
 	bool called_back; /* since the core got its last requests */
-	bool deferred; /* as in shm */
+	bool deferred, throttled; /* as in shm */
+	bool throttle_logged;
+	bool overflowed; /* it gets no more callbacks, and the loop is about to end it */
 	bool ended;
 };
 
@@ -109,6 +111,49 @@ static void end(struct program *p)
 	free(p);
 }
 
+/* ---- unread callbacks ---- */
+
+/* Not by end(): the caller may be serving this program. */
+static void cut_off(struct program *p)
+{
+	clu_log(CLU_WARNING,
+		"process %u of user %u goes on with requests and leaves %zu callbacks unread: its handle is closed, and its "
+		"locks are lost; make the program call dlm_dispatch()",
+		p->pid, p->uid, dlmd_outbox_backlog(&p->outbox));
+	p->overflowed = true;
+	dlmd_outbox_free(&p->outbox);
+	p->outbox = (struct dlmd_outbox){ 0 };
+	(void)shutdown(p->socket, SHUT_RDWR);
+}
+
+static void limit_backlog(struct program *p)
+{
+	size_t own = dlmd_outbox_backlog(&p->outbox), of_user = 0;
+	struct program *longest = p;
+	enum dlmd_load load;
+
+	for (struct program *o = p->l->programs; o && own && p->uid; o = o->next) {
+		size_t n = o->uid == p->uid ? dlmd_outbox_backlog(&o->outbox) : 0;
+
+		of_user += n;
+		if (n > dlmd_outbox_backlog(&longest->outbox))
+			longest = o;
+	}
+	load = dlmd_outbox_load(!p->uid, own, of_user);
+	if (load == DLMD_LOAD_OVERFLOWS)
+		cut_off(longest);
+	if (p->throttled == (load != DLMD_LOAD_FINE))
+		return;
+	p->throttled = !p->throttled;
+	atomic_store(&p->shm->throttled, p->throttled);
+	if (load != DLMD_LOAD_THROTTLED || p->throttle_logged)
+		return;
+	p->throttle_logged = true;
+	clu_log(CLU_WARNING,
+		"process %u gets ENOLCK for new locks: user %u has %zu unread callbacks; make its programs call dlm_dispatch()",
+		p->pid, p->uid, of_user);
+}
+
 /* ---- rings ---- */
 
 /* Everything that waits in the ring; false: what stands there cannot be. */
@@ -119,7 +164,7 @@ static bool drain(struct program *p, bool *ret_any)
 	uint32_t n = dlm_ring_filled(s), head = atomic_load_explicit(&s->head, memory_order_relaxed);
 
 	*ret_any = n > 0;
-	if (n > DLM_RING_REQUESTS || dlmd_outbox_overflows(&p->outbox))
+	if (n > DLM_RING_REQUESTS)
 		return false;
 	while (n) {
 		uint32_t k = n < BATCH ? n : BATCH;
@@ -144,6 +189,7 @@ static void push_late(struct program *p)
 {
 	if (dlmd_outbox_flush(&p->outbox, p->shm))
 		wake(p->wake_it);
+	limit_backlog(p);
 }
 
 void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *data, size_t len)
@@ -153,7 +199,7 @@ void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *dat
 	if (!p || p->id != client)
 		for (p = l->programs; p && p->id != client; p = p->next)
 			;
-	if (!p || !p->shm)
+	if (!p || !p->shm || p->overflowed)
 		return;
 	l->last = p;
 	p->called_back = true;
@@ -170,6 +216,10 @@ static int on_ring(int32_t fd, int32_t revents, void *data)
 	uint64_t began = clu_spin_now(), now;
 	bool any;
 
+	if (p->overflowed) {
+		end(p);
+		return 0;
+	}
 	do {
 		if (!drain(p, &any)) {
 			clu_log(CLU_WARNING, "process %u has written nonsense where its requests should be: its handle is closed",
@@ -305,10 +355,12 @@ static int on_call(int32_t fd, int32_t revents, void *data)
 	/* What it asked for before this stands in the ring, also when this is its end. */
 	if (p->shm && !drain(p, &any))
 		n = 0;
-	if (n != (ssize_t)sizeof(q) || p->calls) {
+	if (n != (ssize_t)sizeof(q) || p->calls || p->overflowed) {
 		end(p);
 		return 0;
 	}
+	if (p->shm)
+		limit_backlog(p);
 	p->calls = true;
 	p->opens = !p->shm && (q.op == DLM_CALL_NEW || q.op == DLM_CALL_OPEN);
 	q.caller_pid = p->pid;

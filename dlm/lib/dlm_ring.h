@@ -33,6 +33,7 @@ struct dlm_shm {
 	struct dlm_ring_side req, cb;
 	_Atomic uint32_t more; /* dlmd has callbacks that the ring had no room for: wake it when there is */
 	_Atomic uint32_t deferred; /* a hint: the last requests got no callback at once, so the program should sleep */
+	_Atomic uint32_t throttled; /* the user has too many unread callbacks: no new lock while `more` is set */
 	_Alignas(64) struct dlm_request request[DLM_RING_REQUESTS];
 	struct dlm_callback callback[DLM_RING_CALLBACKS];
 };

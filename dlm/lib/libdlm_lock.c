@@ -132,6 +132,8 @@ static int lock(struct dlm_handle *h, uint32_t mode, struct wish *w)
 		w->len = 0;
 	if (w->flags & DLM_F_ORPHAN && !convert)
 		return adopt(h, mode, w);
+	if (!convert && atomic_load(&h->shm->throttled) && atomic_load(&h->shm->more))
+		return fail(ENOLCK);
 	dlm_table_lock(h);
 	e = convert ? dlm_entry_find(h, w->lksb->sb_lkid) : dlm_entry_new(h);
 	if (!e || e->purged) {

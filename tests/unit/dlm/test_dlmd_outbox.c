@@ -74,11 +74,42 @@ static void unread_blocking_callbacks_fold(void **state)
 	}
 }
 
+/* The holder is stopped, and others ask for its locks again and again. An adopted lock has the id of another handle. */
+static void alternating_requests_do_not_grow_the_backlog(void **state)
+{
+	static const uint32_t ids[] = { 1, 1 + DLM_IDS_PER_CLIENT };
+	unsigned last[2] = { 0, 0 };
+
+	for (uint32_t i = 0; i < 10 * DLM_RING_CALLBACKS; i++)
+		add(ids[i % 2], DLM_CB_BLOCKS, i / 2 % 2 ? DLM_PR : DLM_CW);
+	assert_int_equal(outbox.backlog.len, 4 * sizeof(struct dlm_callback));
+	while (take().id)
+		;
+	/* All is read: each request is news again. */
+	for (uint32_t i = 0; i < 4; i++) {
+		add(ids[i % 2], DLM_CB_BLOCKS, i / 2 ? DLM_PR : DLM_CW);
+		last[i % 2] += take().id == ids[i % 2];
+	}
+	assert_true(last[0] == 2 && last[1] == 2);
+}
+
+static void the_limits_count_all_handles_of_a_user(void **state)
+{
+	assert_int_equal(dlmd_outbox_load(false, 1, DLMD_BACKLOG_PER_USER - 1), DLMD_LOAD_FINE);
+	assert_int_equal(dlmd_outbox_load(false, 1, DLMD_BACKLOG_PER_USER), DLMD_LOAD_THROTTLED);
+	assert_int_equal(dlmd_outbox_load(false, 0, DLMD_BACKLOG_PER_USER), DLMD_LOAD_FINE);
+	assert_int_equal(dlmd_outbox_load(false, 1, DLMD_MAX_BACKLOG + 1), DLMD_LOAD_OVERFLOWS);
+	assert_int_equal(dlmd_outbox_load(true, DLMD_MAX_BACKLOG, 2 * DLMD_MAX_BACKLOG), DLMD_LOAD_FINE);
+	assert_int_equal(dlmd_outbox_load(true, DLMD_MAX_BACKLOG + 1, 0), DLMD_LOAD_OVERFLOWS);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(the_backlog_keeps_the_order, empty),
 		cmocka_unit_test_teardown(unread_blocking_callbacks_fold, empty),
+		cmocka_unit_test_teardown(alternating_requests_do_not_grow_the_backlog, empty),
+		cmocka_unit_test(the_limits_count_all_handles_of_a_user),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

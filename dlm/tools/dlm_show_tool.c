@@ -136,6 +136,8 @@ bool dlm_print_why(FILE *f, const Hawser__DlmAnswer *a, const char *name)
 		found = true;
 		if (!s->n_waits)
 			fprintf(f, "%s: runs; %u locks of this node, %u requests under way\n", s->name, s->locks, s->pending);
+		else if (s->since_ms == a->now_ms) /* it has never run here */
+			fprintf(f, "%s: not running yet; the join waits\n", s->name);
 		else
 			fprintf(f,
 				"%s: stopped for %" PRIu64 ".%" PRIu64

@@ -4,12 +4,14 @@
 
 #include <errno.h>
 #include <getopt.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "clu_client.h"
+#include "clu_spin.h"
 #include "dlm_handle.h"
 #include "dlm_modes.h"
 #include "dlm_show_tool.h"
@@ -17,10 +19,14 @@
 #include "libdlm.h"
 
 #define ASK_MS 10000u
+#define TURN_MS 1000
+#define QUIET_TURNS 2u /* a join takes a second after a node has come */
+#define TIMEOUT_S 300u
 
 struct options {
 	bool all_nodes, copies, summary, verbose, wide, json, excl, fs;
 	mode_t mode;
+	unsigned timeout; /* of a join or leave, in seconds; 0: none */
 	char *word[3]; /* command, and what stands behind it */
 	unsigned n;
 };
@@ -48,6 +54,7 @@ static void usage(FILE *f)
 	      "  -e 0|1     join: fail if this node is in it already (0)\n"
 	      "  -f 0|1     join: for a file system (0)\n"
 	      "  -m MODE    join: who may use it, octal, as of a file (0600)\n"
+	      "  -t SEC     join, leave: fail after so long a wait; 0: never (300)\n"
 	      "  -M         also locks of other nodes that this one masters, in lockdump\n"
 	      "  -s         a summary behind lockdebug\n"
 	      "  -v, -w     more, and wider lines, in lockdebug\n"
@@ -70,24 +77,30 @@ static int complain(int error, const Hawser__DlmAnswer *a)
 	return 1;
 }
 
-/* NULL: it was complained of, unless quiet. */
-static Hawser__DlmAnswer *ask(const char *verb, const char *space, const char *resource, uint32_t cursor, bool quiet)
+/* With an error, the answer is NULL or has the reason. */
+static Hawser__DlmAnswer *ask_quietly(const char *verb, const char *space, const char *resource, uint32_t cursor, int *ret_error)
 {
 	Hawser__DlmRequest q = HAWSER__DLM_REQUEST__INIT;
 	ProtobufCMessage *m = NULL;
-	Hawser__DlmAnswer *a;
-	int r;
 
 	q.verb = (char *)verb;
 	q.space = (char *)(space ? space : "");
 	if (resource)
 		q.resource = (ProtobufCBinaryData){ strlen(resource), (uint8_t *)resource };
 	q.cursor = cursor;
-	r = clu_client_once_pb("dlmd", &q.base, ASK_MS, &hawser__dlm_answer__descriptor, &m);
-	a = (Hawser__DlmAnswer *)m;
+	*ret_error = clu_client_once_pb("dlmd", &q.base, ASK_MS, &hawser__dlm_answer__descriptor, &m);
+	return (Hawser__DlmAnswer *)m;
+}
+
+/* NULL: the reason was printed. quiet: not if no dlmd runs. */
+static Hawser__DlmAnswer *ask(const char *verb, const char *space, const char *resource, uint32_t cursor, bool quiet)
+{
+	int r;
+	Hawser__DlmAnswer *a = ask_quietly(verb, space, resource, cursor, &r);
+
 	if (r == 0)
 		return a;
-	if (!quiet)
+	if (!quiet || r == -ETIMEDOUT || r == -EACCES || r == -EPERM)
 		(void)complain(r, a);
 	if (a)
 		hawser__dlm_answer__free_unpacked(a, NULL);
@@ -254,23 +267,101 @@ static int cmd_dump(const struct options *o)
 	return r < 0 ? complain(r, NULL) : 0;
 }
 
+/* What follows "error N" in the historical messages. */
+static const char *reason(int error)
+{
+	switch (error) {
+	case EUNATCH:
+		return "dlmd does not run on this node: systemctl start dlmd";
+	case EPERM:
+	case EACCES:
+		return "only root may do that";
+	case EIO:
+		return "dlmd cannot write to its run directory; its log says why";
+	case ESHUTDOWN:
+		return "dlmd is ending; start it again when it has";
+	case EEXIST:
+		return "this node is in the lock space already";
+	case ENOENT:
+		return "this node is not in the lock space: dlm_tool ls lists those it is in";
+	case EINVAL:
+		return "a name has 1 to 64 bytes, and no slash";
+	case ENOSPC:
+		return "there are too many lock spaces, or another one has the same id";
+	case EBUSY:
+		return "running programs use it; end them first. dlm_tool lockdump names those with locks";
+	case ETIMEDOUT:
+		return "no answer in time; dlmd may still carry it out: check with dlm_tool ls";
+	default:
+		return strerror(error);
+	}
+}
+
+/* Prints what the lock space waits for if `print` is set. false: dlmd hangs. */
+static bool explain_wait(const char *space, bool print)
+{
+	int error;
+	Hawser__DlmAnswer *a = ask_quietly("info", NULL, NULL, 0, &error);
+
+	if (error == -ETIMEDOUT)
+		(void)complain(error, NULL);
+	else if (!error && print)
+		(void)dlm_print_why(stderr, a, space);
+	if (a)
+		done(a);
+	return error != -ETIMEDOUT;
+}
+
+static int await_answer(const struct options *o, int s)
+{
+	uint64_t end_ms = o->timeout ? clu_spin_now() / 1000000 + o->timeout * 1000ull : UINT64_MAX;
+	int fds[DLM_NFDS] = { -1, -1, -1 };
+	struct dlm_answer a;
+
+	for (unsigned turn = 0; dlm_link_await(s, TURN_MS, &a, fds) < 0; turn++) {
+		bool late = clu_spin_now() / 1000000 >= end_ms;
+
+		if (errno != ETIMEDOUT)
+			return errno;
+		if (!explain_wait(o->word[1], turn == QUIET_TURNS || late) || late)
+			return ETIMEDOUT;
+	}
+	for (unsigned i = 0; i < DLM_NFDS; i++)
+		if (fds[i] >= 0)
+			close(fds[i]);
+	return 0;
+}
+
+/* A join or a leave: 0 or an errno. Not through libdlm, which waits for quorum and fencing silently and without a limit. */
+static int call(const struct options *o, struct dlm_call q)
+{
+	int s, error;
+
+	q.len = (uint32_t)strnlen(o->word[1], sizeof(q.name) + 1);
+	if (!q.len || q.len > sizeof(q.name))
+		return EINVAL;
+	memcpy(q.name, o->word[1], q.len);
+	s = dlm_link_connect();
+	if (s < 0)
+		return errno;
+	error = dlm_link_send(s, &q) < 0 ? errno : await_answer(o, s);
+	close(s);
+	return error;
+}
+
 static int join(const struct options *o)
 {
-	dlm_lshandle_t ls;
+	uint32_t flags = (o->excl ? DLM_NEW_EXCL : 0) | (o->fs ? DLM_NEW_FS : 0);
+	int error;
 
 	printf("Joining lockspace \"%s\" permission %o %s%s\n", o->word[1], (unsigned)o->mode,
 		o->excl ? "flags NEWEXCL " : "", o->fs ? "FS " : "");
 	fflush(stdout);
-	ls = dlm_new_lockspace(o->word[1], o->mode, (o->excl ? DLM_LSFL_NEWEXCL : 0) | (o->fs ? DLM_LSFL_FS : 0));
-	if (!ls) {
-		fprintf(stderr, "dlm_new_lockspace %s error %d%s\n", o->word[1], errno,
-			errno == EUNATCH ? ": dlmd does not run on this node"
-			: errno == EPERM ? ": only root may do that"
-			: errno == EIO   ? ": dlmd cannot write to its run directory; its log says why"
-					 : "");
+	error = call(o, (struct dlm_call){ .op = DLM_CALL_NEW, .flags = flags, .mode = (int32_t)o->mode });
+	if (error) {
+		fprintf(stderr, "dlm_new_lockspace %s error %d: %s\n", o->word[1], error, reason(error));
 		return 255;
 	}
-	(void)dlm_close_lockspace(ls);
 	puts("done");
 	return 0;
 }
@@ -290,25 +381,24 @@ static int is_member(const char *space)
 }
 
 /* all: for every user that dlmd has counted, which libdlm has no call for. */
-static int release(const char *space, bool all)
+static int release(const struct options *o, bool all)
 {
-	struct dlm_call q = { .op = DLM_CALL_RELEASE, .flags = DLM_RELEASE_FORCE | (all ? DLM_RELEASE_ALL : 0) };
-	struct dlm_answer a;
+	const char *space = o->word[1];
 	dlm_lshandle_t ls;
+	int error;
 
 	printf("Leaving lockspace \"%s\"\n", space);
 	fflush(stdout);
 	ls = dlm_open_lockspace(space);
 	if (!ls) {
-		fprintf(stderr, "dlm_open_lockspace %s error %p %d\n", space, ls, errno);
+		fprintf(stderr, "dlm_open_lockspace %s error %p %d: %s\n", space, ls, errno,
+			errno == ETIMEDOUT ? "dlmd does not answer; look at its log" : reason(errno));
 		return 255;
 	}
 	(void)dlm_close_lockspace(ls);
-	q.len = (uint32_t)strnlen(space, sizeof(q.name));
-	memcpy(q.name, space, q.len);
-	if (dlm_link_once(&q, -1, &a) < 0) {
-		fprintf(stderr, "dlm_release_lockspace %s error %d%s\n", space, errno,
-			errno == EBUSY ? ": running programs use it; end them first. dlm_tool lockdump names those with locks" : "");
+	error = call(o, (struct dlm_call){ .op = DLM_CALL_RELEASE, .flags = DLM_RELEASE_FORCE | (all ? DLM_RELEASE_ALL : 0) });
+	if (error) {
+		fprintf(stderr, "dlm_release_lockspace %s error %d: %s\n", space, error, reason(error));
 		return 255;
 	}
 	/* An older dlmd releases one user only. One that was told to end may be gone by now. */
@@ -323,14 +413,14 @@ static int release(const char *space, bool all)
 
 static int leave(const struct options *o)
 {
-	return release(o->word[1], true);
+	return release(o, true);
 }
 
 static int joinleave(const struct options *o)
 {
 	int r = join(o);
 
-	return r ? r : release(o->word[1], false);
+	return r ? r : release(o, false);
 }
 
 static int cmd_plocks(const struct options *o)
@@ -397,13 +487,27 @@ static const struct {
 	{ "dump", cmd_dump, false, NULL },
 };
 
+static bool number(const char *text, int base, unsigned long max, const char *needs, unsigned *ret)
+{
+	char *end;
+	unsigned long value = strtoul(text, &end, base);
+
+	if (end == text || *end || value > max) {
+		fprintf(stderr, "dlm_tool: %s, not \"%s\"\n", needs, text);
+		return false;
+	}
+	*ret = (unsigned)value;
+	return true;
+}
+
 static int parse(int argc, char **argv, struct options *o)
 {
 	static const struct option longs[] = { { "json", no_argument, NULL, 'j' }, { "help", no_argument, NULL, 'h' },
 		{ "version", no_argument, NULL, 'V' }, { NULL, 0, NULL, 0 } };
+	unsigned value;
 	int c;
 
-	while ((c = getopt_long(argc, argv, "-ne:f:m:Msvwi:hV", longs, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, "-ne:f:m:t:Msvwi:hV", longs, NULL)) != -1) {
 		switch (c) {
 		case 1:
 			if (o->n == 3) {
@@ -422,7 +526,13 @@ static int parse(int argc, char **argv, struct options *o)
 			o->fs = atoi(optarg) != 0;
 			break;
 		case 'm':
-			o->mode = (mode_t)strtoul(optarg, NULL, 8) & 0777;
+			if (!number(optarg, 8, 07777, "-m needs an octal mode such as 0660", &value))
+				return 1;
+			o->mode = value & 0777;
+			break;
+		case 't':
+			if (!number(optarg, 10, INT_MAX, "-t needs a number of seconds", &o->timeout))
+				return 1;
 			break;
 		case 'M':
 			o->copies = true;
@@ -457,7 +567,7 @@ static int parse(int argc, char **argv, struct options *o)
 
 int main(int argc, char **argv)
 {
-	struct options o = { .mode = 0600 };
+	struct options o = { .mode = 0600, .timeout = TIMEOUT_S };
 
 	if (parse(argc, argv, &o))
 		return 1;

@@ -89,6 +89,8 @@ def test_join_and_leave_report_what_they_did(cluster):
     refused = n1.run("dlm_tool", "join", "tool", timeout=60)
     n1.run("rmdir", "/run/hawser/dlmd.spaces", check=True)
     assert refused.code == 255 and "cannot write" in refused.err
+    assert "octal" in n1.run("dlm_tool", "join", "-m", "rw", "tool").err
+    assert "is not in the lock space" in n1.run("dlm_tool", "leave", "tool").err
     for _ in range(2):
         n1.run("dlm_tool", "join", "tool", timeout=60, check=True)
     assert "stays in the lock space" in n1.run("dlm_tool", "joinleave", "tool", timeout=60, check=True).err
@@ -144,6 +146,33 @@ def test_one_user_cannot_take_all_connections(cluster, client):
         client(n1, "open").lock(1, "EX", "r")
 
 
+# As the user nobody, with two handles: asks for a lock that is taken, and reads no callback until libdlm refuses.
+DEAF = """import ctypes, os, select, sys
+lib = ctypes.CDLL(sys.argv[1], use_errno=True)
+lib.dlm_open_lockspace.restype = ctypes.c_void_p
+os.setuid(65534)
+lksb, nothing = ctypes.create_string_buffer(32), ctypes.CDLL(None).getpid
+first, second = (ctypes.c_void_p(lib.dlm_open_lockspace(b"deaf")) for _ in range(2))
+def ask(handle, most):
+    call = (handle, 5, lksb, 1, b"r", 1, 0, nothing, None, None, None)  # EX, LKF_NOQUEUE
+    return next((n for n in range(most) if lib.dlm_ls_lock(*call)), most)
+print(ask(first, 300000) + ask(second, 300000), ctypes.get_errno(), flush=True)
+while not ask(second, 1):
+    lib.dlm_dispatch(select.select([lib.dlm_ls_get_fd(second)], [], [])[0][0])
+"""
+
+
+def test_unread_callbacks_are_limited_for_each_user(cluster, client):
+    start_dlmd(cluster)
+    n1 = cluster.lab.nodes[0]
+    client(n1, "deaf").lock(1, "EX", "r")
+    n1.run("dlm_tool", "join", "-m", "0666", "deaf", timeout=60, check=True)
+    got = n1.run(sys.executable, "-c", DEAF, lab_dlm.LIB + "/libdlm_lt.so.3", timeout=120, check=True)
+    count, error = map(int, got.out.split())
+    assert 524288 <= count < 530000 and error == errno.ENOLCK
+    assert "user 65534 has" in n1.log("dlmd.log")
+
+
 def test_a_dead_nodes_lock_is_granted_when_it_is_fenced(cluster, client):
     start_dlmd(cluster)
     n1, n2 = cluster.lab.nodes
@@ -168,6 +197,8 @@ def test_fence_ack_takes_a_node_id(cluster, client):
     n2.bmc.stop()
     n2.crash()
     wait_for(lambda: "could not fence" in n1.run("fence_tool", "ls").out, "a wait for fencing", timeout=60)
+    late = n1.run("dlm_tool", "join", "-t", "1", "late", timeout=60)
+    assert late.code == 255 and re.search(r"not running yet.*fenced.*no answer in time", late.err, re.S)
     asked = n1.run("dlm_tool", "fence_ack", "2", text="absolutely\n", check=True).out
     assert "node %s is switched off" % n2.name in asked
     waiter.wait("done 1 0 .*")

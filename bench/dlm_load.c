@@ -136,7 +136,9 @@ int main(int argc, char **argv)
 
 	if (argc < 4)
 		return 2;
-	space = dlm_create_lockspace(argv[1], 0600);
+	space = dlm_open_lockspace(argv[1]);
+	if (!space)
+		space = dlm_create_lockspace(argv[1], 0600);
 	if (!space) {
 		fprintf(stderr, "dlm_load: the lock space cannot be joined: %s\n", strerror(errno));
 		return 1;

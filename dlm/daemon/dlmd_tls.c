@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -17,7 +18,7 @@
 #define IDENTITY "hawser-dlm"
 #define PURPOSE "hawser dlm: messages between nodes, 1"
 /* An external pre-shared key goes with SHA-256. There is neither a certificate nor a session to resume. */
-#define PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.3:-CIPHER-ALL:+AES-128-GCM:+CHACHA20-POLY1305:-KX-ALL:+ECDHE-PSK"
+#define PRIORITY(CIPHERS) "NORMAL:-VERS-ALL:+VERS-TLS1.3:-KX-ALL:+ECDHE-PSK:-CIPHER-ALL:" CIPHERS
 #define READ_AHEAD (17 * 1024) /* the largest record */
 
 struct dlmd_tls {
@@ -85,6 +86,24 @@ static int on_server(gnutls_session_t session, const char *identity, gnutls_datu
 	return strcmp(identity, IDENTITY) ? -1 : give_key(session, key);
 }
 
+static bool has_aes_instructions(void)
+{
+#if defined(__x86_64__) || defined(__i386__)
+	return __builtin_cpu_supports("aes") && __builtin_cpu_supports("pclmul");
+#elif defined(__aarch64__)
+	return getauxval(AT_HWCAP) & HWCAP_AES;
+#else
+	return true;
+#endif
+}
+
+/* In software ChaCha20 is the faster one. Many hypervisors hide the AES instructions by default. Either side can ask for it. */
+static const char *priority(void)
+{
+	return has_aes_instructions() ? PRIORITY("+AES-128-GCM:+CHACHA20-POLY1305")
+				      : PRIORITY("+CHACHA20-POLY1305:+AES-128-GCM:%SERVER_PRECEDENCE");
+}
+
 struct dlmd_tls *dlmd_tls_new(const char **why)
 {
 	static struct clu_buf reason = CLU_BUF_INIT;
@@ -94,7 +113,7 @@ struct dlmd_tls *dlmd_tls_new(const char **why)
 	clu_buf_free(&reason);
 	if (t && read_key(t, &reason) < 0) {
 		*why = clu_buf_text(&reason);
-	} else if (t && gnutls_priority_init(&t->priority, PRIORITY, NULL) == 0 &&
+	} else if (t && gnutls_priority_init(&t->priority, priority(), NULL) == 0 &&
 		   gnutls_psk_allocate_client_credentials(&t->client) == 0 &&
 		   gnutls_psk_allocate_server_credentials(&t->server) == 0) {
 		gnutls_psk_set_client_credentials_function(t->client, on_client);

@@ -71,6 +71,11 @@ libsim_la_SOURCES = \
 libsim_la_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -I$(srcdir)/gnbd/core
 libsim_la_LIBADD = libgnbdcore.la libdlmcore.la libqdiskcore.la libcmand.la libcmanplan.la librgcore.la libccsdcore.la libfdom.la libclucore.la $(XML_LIBS)
 
+# A pair of routers under pulse: behind hasim_pair and test_pulse_core.
+SIM_PAIR_SOURCES = sim/pair/sim_pair.c sim/pair/sim_pair.h sim/pair/sim_pair_history.c sim/engine/sim_dice.c
+SIM_PAIR_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/sim/engine -I$(srcdir)/sim/pair
+SIM_PAIR_LIBS = liblvskey.la liblvscore.la libclubase.la
+
 sbin_PROGRAMS += rg_test
 rg_test_SOURCES = \
 	sim/rg_test/rg_sim.h \

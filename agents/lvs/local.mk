@@ -11,7 +11,8 @@ liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h ag
 	agents/lvs/core/lvs_core_admin.c agents/lvs/core/lvs_core_drain.c agents/lvs/core/lvs_core_priv.h \
 	agents/lvs/core/lvs_core_real.c agents/lvs/core/lvs_core_table.c agents/lvs/core/lvs_names.c agents/lvs/core/lvs_names.h \
 	agents/lvs/core/lvs_probes.c agents/lvs/core/lvs_probes.h agents/lvs/core/lvs_table.c agents/lvs/core/lvs_table.h \
-	agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_heartbeat.c agents/lvs/config/lvs_conf.c \
+	agents/lvs/core/lvs_weight.h agents/lvs/core/nanny_core.c agents/lvs/core/nanny_core.h agents/lvs/config/fos_conf.c \
+	agents/lvs/config/fos_conf.h agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_heartbeat.c agents/lvs/config/lvs_conf.c \
 	agents/lvs/config/lvs_conf_check.c agents/lvs/config/lvs_conf_file.c agents/lvs/config/lvs_conf_keys.c \
 	agents/lvs/config/lvs_conf_priv.h agents/lvs/config/lvs_convert.h agents/lvs/config/lvs_foreign.c \
 	agents/lvs/config/lvs_foreign.h agents/lvs/config/lvs_keepalived.c agents/lvs/config/lvs_lex.c agents/lvs/config/lvs_lex.h \
@@ -71,6 +72,24 @@ pulse_CPPFLAGS = $(LVS_CPPFLAGS)
 pulse_CFLAGS = $(LVS_CFLAGS)
 pulse_LDADD = liblvskey.la liblvscore.la libclushell.la libclubase.la $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
 
+sbin_PROGRAMS += fos nanny send_arp
+LVS_RUNNER = agents/lvs/checks/lvs_runner.c agents/lvs/checks/lvs_runner.h
+fos_SOURCES = agents/lvs/tools/fos_main.c agents/lvs/tools/fos_file.c agents/lvs/tools/fos_file.h \
+	agents/lvs/tools/fos_services.c agents/lvs/tools/fos_services.h agents/lvs/daemon/lvsd_addr.c $(LVS_RUNNER)
+fos_CPPFLAGS = $(LVS_CPPFLAGS)
+fos_CFLAGS = $(LVS_CFLAGS) -pthread
+fos_LDADD = liblvsask.la liblvscheck.la liblvscore.la libhwip.la libclushell.la libclubase.la $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
+nanny_SOURCES = agents/lvs/tools/nanny_main.c agents/lvs/tools/nanny_options.c agents/lvs/tools/nanny_options.h $(LVS_RUNNER)
+nanny_CPPFLAGS = $(LVS_CPPFLAGS)
+nanny_CFLAGS = $(LVS_CFLAGS)
+nanny_LDADD = liblvscheck.la liblvscore.la libclushell.la libclubase.la $(QB_LIBS)
+send_arp_SOURCES = agents/lvs/tools/send_arp.c
+send_arp_CPPFLAGS = $(LVS_CPPFLAGS)
+send_arp_LDADD = libhwip.la libclubase.la
+dist_man_MANS += man/fos.8 man/nanny.8 man/send_arp.8
+TESTS += tests/cli/test_nanny.sh tests/cli/test_fos.sh
+EXTRA_DIST += tests/cli/test_nanny.sh tests/cli/test_fos.sh tests/cli/lvs_helpers.sh
+
 sbin_SCRIPTS += agents/lvs/tools/lvs_realserver
 EXTRA_DIST += agents/lvs/tools/lvs_realserver
 
@@ -113,10 +132,10 @@ test_lvs_table_SOURCES = tests/unit/agents/test_lvs_table.c
 test_lvs_table_CPPFLAGS = $(LVS_CPPFLAGS)
 test_lvs_table_CFLAGS = $(LVS_TEST_CFLAGS)
 test_lvs_table_LDADD = liblvscore.la $(CMOCKA_LIBS)
-test_pulse_core_SOURCES = tests/unit/agents/test_pulse_core.c
-test_pulse_core_CPPFLAGS = $(LVS_CPPFLAGS)
+test_pulse_core_SOURCES = tests/unit/agents/test_pulse_core.c $(SIM_PAIR_SOURCES)
+test_pulse_core_CPPFLAGS = $(SIM_PAIR_CPPFLAGS)
 test_pulse_core_CFLAGS = $(LVS_TEST_CFLAGS)
-test_pulse_core_LDADD = liblvscore.la $(CMOCKA_LIBS)
+test_pulse_core_LDADD = $(SIM_PAIR_LIBS) $(CMOCKA_LIBS)
 test_lvsd_ask_SOURCES = tests/unit/agents/test_lvsd_ask.c
 test_lvsd_ask_CPPFLAGS = $(LVS_CPPFLAGS)
 test_lvsd_ask_CFLAGS = $(LVS_TEST_CFLAGS)

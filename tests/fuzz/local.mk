@@ -9,7 +9,7 @@ fuzz_link_flags =
 endif
 FUZZ_TARGETS = fuzz_conf fuzz_group fuzz_fence_opt fuzz_ip_packet fuzz_cman_conf
 check_PROGRAMS += $(FUZZ_TARGETS)
-EXTRA_DIST += tests/fuzz/corpus tests/fuzz/replay.sh
+EXTRA_DIST += tests/fuzz/corpus tests/fuzz/replay.sh tests/fuzz/run.sh
 TESTS += tests/fuzz/replay.sh
 AM_TESTS_ENVIRONMENT = FUZZ_TARGETS='$(FUZZ_TARGETS)'; export FUZZ_TARGETS; \
 	HAWSER_SRCDIR='$(abs_top_srcdir)'; export HAWSER_SRCDIR; \
@@ -33,11 +33,23 @@ fuzz_cman_conf_SOURCES = tests/fuzz/fuzz_cman_conf.c $(FUZZ_MAIN)
 fuzz_cman_conf_LDADD = libcmanbase.la
 fuzz_cman_conf_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 
-FUZZ_TARGETS += fuzz_lvs_conf fuzz_lvs_input
-fuzz_lvs_input_SOURCES = tests/fuzz/fuzz_lvs_input.c $(FUZZ_MAIN)
-fuzz_lvs_input_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
-fuzz_lvs_input_LDADD = liblvscore.la
-fuzz_lvs_input_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+FUZZ_TARGETS += fuzz_lvs_conf fuzz_lvs_conns fuzz_lvs_convert fuzz_lvs_reply fuzz_pulse_heartbeat
+fuzz_lvs_conns_SOURCES = tests/fuzz/fuzz_lvs_conns.c $(FUZZ_MAIN)
+fuzz_lvs_conns_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
+fuzz_lvs_conns_LDADD = liblvscore.la
+fuzz_lvs_conns_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+fuzz_lvs_convert_SOURCES = tests/fuzz/fuzz_lvs_convert.c $(FUZZ_MAIN)
+fuzz_lvs_convert_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
+fuzz_lvs_convert_LDADD = liblvscore.la $(XML_LIBS)
+fuzz_lvs_convert_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+fuzz_lvs_reply_SOURCES = tests/fuzz/fuzz_lvs_reply.c $(FUZZ_MAIN)
+fuzz_lvs_reply_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
+fuzz_lvs_reply_LDADD = liblvscore.la
+fuzz_lvs_reply_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+fuzz_pulse_heartbeat_SOURCES = tests/fuzz/fuzz_pulse_heartbeat.c $(FUZZ_MAIN)
+fuzz_pulse_heartbeat_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
+fuzz_pulse_heartbeat_LDADD = liblvskey.la liblvscore.la libclubase.la
+fuzz_pulse_heartbeat_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 fuzz_lvs_conf_SOURCES = tests/fuzz/fuzz_lvs_conf.c $(FUZZ_MAIN)
 fuzz_lvs_conf_CPPFLAGS = $(AM_CPPFLAGS) $(LVS_INCLUDES)
 fuzz_lvs_conf_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)

@@ -26,3 +26,18 @@ hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -DCLU_PLANTED_BUGS
 hasim_bugs_LDADD = libsim.la
 TESTS += tests/sim/planted.sh
 EXTRA_DIST += tests/sim/planted.sh
+
+check_PROGRAMS += hasim_pair hasim_pair_bugs
+hasim_pair_SOURCES = tests/sim/hasim_pair_main.c $(SIM_PAIR_SOURCES)
+hasim_pair_CPPFLAGS = $(SIM_PAIR_CPPFLAGS)
+hasim_pair_LDADD = $(SIM_PAIR_LIBS)
+hasim_pair_bugs_SOURCES = $(hasim_pair_SOURCES)
+nodist_hasim_pair_bugs_SOURCES = planted/pulse_core.c
+hasim_pair_bugs_CPPFLAGS = $(SIM_PAIR_CPPFLAGS)
+hasim_pair_bugs_LDADD = $(SIM_PAIR_LIBS)
+planted/pulse_core.c: tests/sim/mutate.awk tests/sim/pulse_bugs.mutations agents/lvs/core/pulse_core.c
+	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/pulse_bugs.mutations \
+		$(srcdir)/agents/lvs/core/pulse_core.c >$@.new && mv $@.new $@
+CLEANFILES += planted/pulse_core.c
+TESTS += tests/sim/pair.sh
+EXTRA_DIST += tests/sim/pair.sh tests/sim/pulse_bugs.mutations

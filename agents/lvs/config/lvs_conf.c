@@ -111,9 +111,30 @@ static void warn_unused(struct lvs_parser *p, unsigned line, const char *kind, c
 	p->line = here;
 }
 
-static void close_block(struct lvs_parser *p)
+/* Moves the block that was read last to the failover blocks. */
+static void keep_failover(struct lvs_parser *p)
 {
 	struct lvs_conf *c = p->conf;
+	struct lvs_virtual *v = &c->virtuals[--c->n_virtuals], *list;
+
+	free(v->servers);
+	v->servers = NULL;
+	v->n_servers = 0;
+	if (c->n_failover == LVS_MAX_VIRTUALS) {
+		lvs_conf_fault(p, "too many failover blocks: at most %d are possible; remove some", LVS_MAX_VIRTUALS);
+		return;
+	}
+	list = realloc(c->failovers, (c->n_failover + 1) * sizeof(*list));
+	if (!list) {
+		p->error = -ENOMEM;
+		return;
+	}
+	c->failovers = list;
+	list[c->n_failover++] = *v;
+}
+
+static void close_block(struct lvs_parser *p)
+{
 	struct lvs_virtual *v = p->virt;
 
 	if (p->server) {
@@ -126,11 +147,8 @@ static void close_block(struct lvs_parser *p)
 		finish_check(v);
 		if (v->vip.addr.family != AF_INET6 && v->pmask_prefix > 32)
 			v->pmask_prefix = 32;
-		if (p->failover) {
-			free(v->servers);
-			c->n_virtuals--;
-			c->n_failover++;
-		}
+		if (p->failover)
+			keep_failover(p);
 		p->virt = NULL;
 	} else {
 		lvs_conf_fault(p, "unknown command: \"}\" without an open block; remove it");

@@ -248,8 +248,8 @@ unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_b
 	unsigned active = 0;
 
 	if (!strcmp(c->service, "fos")) {
-		say(&j, true, 0, "service = fos: failover services are run by rgmanager, not by lvsd; write them as"
-			" <service> in cluster.conf, or service = lvs");
+		say(&j, true, 0, "service = fos: failover services are run by pulse and fos, not by lvsd; start pulse,"
+			" or write them as <service> in cluster.conf");
 		return j.n_errs;
 	}
 	if (c->n_failover)

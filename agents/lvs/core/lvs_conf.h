@@ -112,6 +112,7 @@ struct lvs_virtual {
 	struct lvs_ranges mark_ports;	/* marked beside `port` */
 	bool maps_ports;		/* a server of this block's mark has another port than its block */
 	uint32_t unused_mark;		/* the file's fwmark, if its blocks map their ports differently; fwmark is 0 then */
+	char start_cmd[LVS_TEXT_MAX], stop_cmd[LVS_TEXT_MAX];	/* of a failover block */
 	struct lvs_server *servers;
 	unsigned n_servers;
 };
@@ -122,6 +123,7 @@ struct lvs_virtual {
 struct lvs_pair {
 	char primary[LVS_HOST_MAX], primary_private[LVS_HOST_MAX];
 	char backup[LVS_HOST_MAX], backup_private[LVS_HOST_MAX];
+	char primary_shared[LVS_TEXT_MAX], backup_shared[LVS_TEXT_MAX];
 	bool backup_active, failback;
 	unsigned monitor_links;
 	uint16_t port;
@@ -147,7 +149,8 @@ struct lvs_conf {
 	long serial_no;
 	struct lvs_virtual *virtuals;
 	unsigned n_virtuals;
-	unsigned n_failover;		/* failover blocks seen (read, checked, not kept) */
+	struct lvs_virtual *failovers;	/* failover blocks, without servers; a copy has none */
+	unsigned n_failover;
 };
 
 extern const char *const lvs_method_names[];

@@ -68,6 +68,8 @@ int lvs_conf_copy(const struct lvs_conf *c, struct lvs_conf **ret)
 	if (!copy)
 		return -ENOMEM;
 	*copy = *c;
+	copy->failovers = NULL;
+	copy->n_failover = 0;
 	copy->virtuals = calloc(c->n_virtuals ? c->n_virtuals : 1, sizeof(*copy->virtuals));
 	copy->n_virtuals = 0;
 	for (; copy->virtuals && n < c->n_virtuals; n++) {
@@ -96,6 +98,7 @@ struct lvs_conf *lvs_conf_free(struct lvs_conf *c)
 	for (unsigned i = 0; i < c->n_virtuals; i++)
 		free(c->virtuals[i].servers);
 	free(c->virtuals);
+	free(c->failovers);
 	free(c);
 	return NULL;
 }

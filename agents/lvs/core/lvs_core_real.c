@@ -5,14 +5,11 @@
 #include "lvs_core_priv.h"
 
 #include <assert.h>
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define RAMP_S 20 /* doc/original/lvs.md 9: a weight step about every 20 s */
-#define LOAD_SCALE 10 /* an idle server gets at most so many times its weight */
-#define WEIGHT_MAX 65535
+#include "lvs_weight.h"
 
 const char *const lvs_real_state_names[LVS_NRSSTATES] = { "trusted", "new", "up", "down" };
 
@@ -67,11 +64,10 @@ static void set_weight(struct lvs_core *c, struct lvs_real *r, uint32_t weight, 
 
 static void ramp(struct lvs_core *c, struct lvs_real *r, struct clu_out *notes)
 {
-	unsigned every = r->virt->check.timeout_s > RAMP_S ? 1 : RAMP_S / r->virt->check.timeout_s;
 	uint32_t full = lvs_real_full_weight(r);
 
-	if (r->weight < full && r->okcount % every == 0)
-		set_weight(c, r, r->weight * 2 > full ? full : r->weight * 2 + !r->weight, "slow start after its return", notes);
+	if (r->weight < full && lvs_weight_step_due(r->okcount, r->virt->check.timeout_s))
+		set_weight(c, r, lvs_weight_ramp(r->weight, full), "slow start after its return", notes);
 }
 
 void lvs_real_checked(struct lvs_core *c, struct lvs_real *r, const struct lvs_event *ev, struct clu_out *notes)
@@ -93,22 +89,22 @@ void lvs_real_checked(struct lvs_core *c, struct lvs_real *r, const struct lvs_e
 	} else if (r->state == LVS_RS_UP) {
 		ramp(c, r, notes);
 	} else if (r->state == LVS_RS_NEW || r->okcount >= rise) {
-		r->weight = full / 32 > 1 || !full ? full / 32 : 1;
+		r->weight = lvs_weight_first(full);
 		lvs_real_set_state(c, r, LVS_RS_UP, ev, r->probe->last_why, notes);
 	}
 }
 
-/* Piranha's formula (doc/original/lvs.md 9). The probe's result reads "load 0.52". */
+/* The probe's result reads "load 0.52". */
 void lvs_real_loaded(struct lvs_core *c, struct lvs_real *r, struct clu_out *notes)
 {
 	const char *number = strchr(r->load->last_why, ' ');
-	double full = r->server->weight, most = fmin(LOAD_SCALE * full, WEIGHT_MAX), weight;
+	uint32_t weight;
 
 	if (!r->load->last_ok || !number || r->state != LVS_RS_UP || r->set_weight >= 0 || r->weight < r->server->weight)
 		return;
-	weight = floor(fmax(full, fmin(most, r->weight + full / 2 * cbrt(1 - strtod(number, NULL)))));
-	if ((uint32_t)weight != r->weight && fabs(weight - r->weight) >= floor(full / 4))
-		set_weight(c, r, (uint32_t)weight, r->load->last_why, notes);
+	weight = lvs_weight_for_load(r->weight, r->server->weight, LVS_LOAD_SCALE, strtod(number, NULL));
+	if (weight != r->weight)
+		set_weight(c, r, weight, r->load->last_why, notes);
 }
 
 void lvs_real_find_silent(struct lvs_core *c, uint64_t now_ms)

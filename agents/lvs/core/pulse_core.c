@@ -4,6 +4,7 @@
 #include "pulse_core.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,6 +12,9 @@
 
 #define CHECK_MS 2000 /* of lvsd, and between attempts to stop it */
 #define LVSD_DEADLINE_MS 30000
+#define FOS_DEADLINE_MS 3600000 /* fos limits each of its commands and checks itself */
+#define FOS_ANNOUNCEMENTS 4 /* after that of the start */
+#define ANNOUNCE_MS 1000
 #define COMMAND_DEADLINE_MS 60000
 #define YIELD_MS 500 /* one cable takes both routers' links: the partner may be about to report that too */
 #define FAILBACK_AFTER_FAILURE_MS 300000
@@ -18,6 +22,8 @@
 #define LVSD_NOT_RUNNING 3
 #define FAILED_CHECKS 3 /* in a row: a busy lvsd may miss one */
 #define LVSD_NO_LINK "has no link" /* in the words of "lvsd --check" */
+#define LVSD_NOT_STOPPED "lvsd cannot be stopped; run \"lvsd --stop\" and look at its log"
+#define FOS_NOT_STOPPED "the services cannot be stopped; run \"fos --stop\" and look at its log"
 
 /* The lowest byte of a child's id. */
 enum job { JOB_CHECK,
@@ -32,7 +38,7 @@ enum job { JOB_CHECK,
 
 static const char *const job_names[NJOBS] = { "--check", "--ensure", "--stop", "--standby", "--reload", "--announce",
 	"active_cmd", "inactive_cmd" };
-static const char *const state_names[PULSE_NSTATES] = { "standby", "probing", "starting", "active", "stopping" };
+static const char *const state_names[PULSE_NSTATES] = { "standby", "probing", "starting", "active", "stopping", "claiming" };
 static const char *const health_names[PULSE_NHEALTHS] = { "unable", "degraded", "healthy" };
 static const char *const link_events[PULSE_NHEALTHS] = { "Primary NIC: link down", "Private NIC: link down",
 	"Local NIC link(s) restored" };
@@ -44,15 +50,18 @@ struct pulse {
 	enum pulse_state state;
 	enum pulse_health links;
 	bool shutting_down, reload_due;
+	bool failed; /* the service has failed here, and its stop has not ended yet */
+	bool stop_failed;
 	bool serving; /* active_cmd ran last, not inactive_cmd */
 	uint64_t incarnation, digest;
 	uint64_t child, n_children; /* the lvsd command that runs, 0 = none */
-	unsigned failed_checks;
+	unsigned failed_checks, announcements_due;
 	uint64_t next_job_ms; /* of the next check, or attempt to stop */
 	uint64_t unable_until_ms, no_failback_until_ms;
 	uint64_t yield_ms; /* 0, or when to leave the service to a partner that stands by */
 
-	struct pulse_heartbeat sent, partner, echo;
+	struct pulse_heartbeat sent, partner;
+	uint64_t claim_sequence; /* of the first heartbeat that carries the claim */
 	uint64_t sent_ms, next_send_ms;
 	uint64_t sequence_floor; /* a new partner proves that it is no replay by echoing a later heartbeat */
 	bool partner_alive;
@@ -77,7 +86,7 @@ enum pulse_state pulse_state(const struct pulse *p)
 
 static enum pulse_health health(const struct pulse *p)
 {
-	return p->shutting_down || p->now_ms < p->unable_until_ms ? PULSE_UNABLE : p->links;
+	return p->shutting_down || p->failed || p->now_ms < p->unable_until_ms ? PULSE_UNABLE : p->links;
 }
 
 static bool outranks_partner(const struct pulse *p)
@@ -100,11 +109,13 @@ static uint64_t run(struct pulse *p, enum job job, const char *const *argv, uint
 	return r.id;
 }
 
+/* fos takes the same commands. */
 static void run_lvsd(struct pulse *p, enum job job)
 {
-	const char *const argv[] = { p->setup.lvsd, job_names[job], "-c", p->setup.file, "--director", p->setup.director, NULL };
+	const char *const argv[] = { p->setup.program, job_names[job], "-c", p->setup.file, p->setup.fos ? NULL : "--director",
+		p->setup.director, NULL };
 
-	p->child = run(p, job, argv, LVSD_DEADLINE_MS);
+	p->child = run(p, job, argv, p->setup.fos ? FOS_DEADLINE_MS : LVSD_DEADLINE_MS);
 }
 
 /* As in Piranha, the command is split at blanks and is not waited for. */
@@ -121,20 +132,41 @@ static void run_command(struct pulse *p, bool serving)
 /* The only writer of the state. */
 static void move(struct pulse *p, enum pulse_state to, const char *why)
 {
+	const char *service = p->setup.fos ? "fos" : "lvs";
+	char text[128];
+
+	if (to == PULSE_STARTING || to == PULSE_STOPPING) {
+		snprintf(text, sizeof(text), "%s: %sactivating %s", why, to == PULSE_STOPPING ? "de" : "", service);
+		why = text;
+	}
 	clu_out_note(p->out, CLU_NOTICE, "pulse.state", p->setup.primary ? "primary" : "backup", state_names[p->state],
 		state_names[to], why, NULL);
+	/* The partner gets its turn from the end of the stop on, however long that took. */
+	if (to == PULSE_STANDBY && p->failed) {
+		p->failed = false;
+		p->unable_until_ms = p->now_ms + p->setup.pair.deadtime_ms;
+	}
 	p->state = to;
+	p->claim_sequence = p->sent.sequence + 1;
+	p->announcements_due = to == PULSE_ACTIVE && p->setup.fos ? FOS_ANNOUNCEMENTS : 0;
 	p->yield_ms = 0;
 	p->failed_checks = 0;
-	p->next_job_ms = p->now_ms + CHECK_MS;
+	p->next_job_ms = p->now_ms + (p->announcements_due ? ANNOUNCE_MS : CHECK_MS);
 	if (to == PULSE_STARTING && !p->serving)
 		run_command(p, true);
 	if (to == PULSE_STOPPING && p->serving)
 		run_command(p, false);
 	if (to == PULSE_STARTING || to == PULSE_STOPPING)
 		run_lvsd(p, to == PULSE_STARTING ? JOB_START : JOB_STOP);
-	if (to == PULSE_STANDBY && !p->shutting_down && !p->setup.alone)
+	if (to == PULSE_STANDBY && !p->shutting_down && !p->setup.alone && !p->setup.fos)
 		run_lvsd(p, JOB_STANDBY);
+}
+
+static void give_up(struct pulse *p, const char *why)
+{
+	p->failed = true;
+	p->no_failback_until_ms = p->now_ms + FAILBACK_AFTER_FAILURE_MS;
+	move(p, PULSE_STOPPING, why);
 }
 
 static void on_checked(struct pulse *p, int code, bool link_lost)
@@ -144,10 +176,22 @@ static void on_checked(struct pulse *p, int code, bool link_lost)
 	p->next_job_ms = p->now_ms + CHECK_MS;
 	p->failed_checks = code ? p->failed_checks + 1 : 0;
 	if (p->state == PULSE_PROBING)
-		move(p, code ? PULSE_STOPPING : PULSE_ACTIVE, code ? "no lvsd serves here" : "an lvsd serves here already");
+		move(p, code ? PULSE_STOPPING : PULSE_ACTIVE, code ? "nothing serves here" : "the service runs here already");
+	else if (p->setup.fos && partner_could && (code == LVSD_NOT_RUNNING || p->failed_checks >= FAILED_CHECKS))
+		give_up(p, "the service has failed its check");
 	/* A lost link is no reason to stop while nobody else can serve. */
 	else if (code == LVSD_NOT_RUNNING || (p->failed_checks >= FAILED_CHECKS && (partner_could || !link_lost)))
-		move(p, PULSE_STARTING, "lvsd has failed its check");
+		move(p, PULSE_STARTING, "the service has failed its check");
+}
+
+static void on_stopped(struct pulse *p, int code)
+{
+	p->stop_failed = code != 0;
+	p->next_job_ms = p->now_ms + CHECK_MS;
+	if (!code)
+		move(p, PULSE_STANDBY, "the service has stopped");
+	else if (p->shutting_down)
+		clu_out_fatal(p->out, 1, p->setup.fos ? FOS_NOT_STOPPED : LVSD_NOT_STOPPED);
 }
 
 static void on_child(struct pulse *p, const struct clu_child_end *e)
@@ -164,49 +208,59 @@ static void on_child(struct pulse *p, const struct clu_child_end *e)
 	if (job == JOB_CHECK) {
 		on_checked(p, code, code > 0 && strstr(e->tail, LVSD_NO_LINK));
 	} else if (job == JOB_START && code) {
-		p->unable_until_ms = p->now_ms + p->setup.pair.deadtime_ms;
-		p->no_failback_until_ms = p->now_ms + FAILBACK_AFTER_FAILURE_MS;
-		move(p, PULSE_STOPPING, "lvsd has failed to start: deactivating lvs");
+		give_up(p, "the service has failed to start");
 	} else if (job == JOB_START) {
-		move(p, PULSE_ACTIVE, "lvsd serves");
-	} else if (job == JOB_STOP && !code) {
-		move(p, PULSE_STANDBY, "lvsd has stopped");
-	} else if (job == JOB_STOP && p->shutting_down) {
-		clu_out_fatal(p->out, 1, "lvsd cannot be stopped; run \"lvsd --stop\" and look at its log");
+		move(p, PULSE_ACTIVE, "the service runs");
 	} else if (job == JOB_STOP) {
-		p->next_job_ms = p->now_ms + CHECK_MS;
+		on_stopped(p, code);
+	} else if (job == JOB_STANDBY && p->setup.fos && code == PULSE_FOS_RUNS_HERE) {
+		move(p, PULSE_STOPPING, "a service runs on the standby");
+	} else if (job == JOB_ANNOUNCE && p->announcements_due && !--p->announcements_due) {
+		clu_out_note(p->out, CLU_INFO, "pulse.announce", "fos", "", "finished", "gratuitous fos arps finished", NULL);
 	}
 }
 
 /* ---- heartbeats ---- */
 
-static void send_heartbeat(struct pulse *p, bool now)
+/* echo: the received heartbeat that this one confirms. */
+static void send_heartbeat(struct pulse *p, const struct pulse_heartbeat *echo)
 {
 	struct pulse_heartbeat h = {
 		.state = p->state,
 		.health = health(p),
 		.primary = p->setup.primary,
 		.wants_failback = p->setup.pair.failback && p->setup.primary && p->now_ms >= p->no_failback_until_ms,
+		.ending = p->shutting_down,
+		.fos = p->setup.fos,
 		.piranha = p->partner.piranha,
 		.incarnation = p->incarnation,
 		.sequence = p->sent.sequence + 1,
-		.echo_incarnation = p->echo.incarnation,
-		.echo_sequence = p->echo.sequence,
+		.echo_incarnation = echo->incarnation,
+		.echo_sequence = echo->sequence,
 		.digest = p->digest,
 	};
 	struct clu_buf bytes = CLU_BUF_INIT;
 
-	if (p->setup.alone || (!now && p->now_ms < p->next_send_ms && h.state == p->sent.state && h.health == p->sent.health))
+	if (p->setup.alone)
 		return;
 	p->sent = h;
-	p->sent_ms = p->now_ms;
-	p->next_send_ms = p->now_ms + p->setup.pair.keepalive_ms;
 	/* Piranha's backup yields to any router that says "running". */
 	if (h.piranha && h.state == PULSE_PROBING)
 		h.state = PULSE_STANDBY;
 	pulse_heartbeat_write(&h, &bytes);
 	clu_out_device(p->out, PULSE_DEVICE_HEARTBEAT, 0, bytes.data, bytes.len);
 	clu_buf_free(&bytes);
+}
+
+static void send_if_due(struct pulse *p)
+{
+	bool hurry = p->state == PULSE_CLAIMING && p->setup.pair.keepalive_ms > ANSWER_PAUSE_MS;
+
+	if (p->now_ms < p->next_send_ms && p->state == p->sent.state && health(p) == p->sent.health)
+		return;
+	p->sent_ms = p->now_ms;
+	p->next_send_ms = p->now_ms + (hurry ? ANSWER_PAUSE_MS : p->setup.pair.keepalive_ms);
+	send_heartbeat(p, &p->partner);
 }
 
 static void answer_soon(struct pulse *p)
@@ -243,8 +297,28 @@ static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 
 	if (pulse_heartbeat_read(d->data, d->len, &h) < 0 || d->id >= PULSE_CHANNELS) {
 		clu_out_note(p->out, CLU_WARNING, "pulse.heartbeat", "partner", "", "refused",
-			"bad heartbeat packet; the partner must run pulse with service = lvs", NULL);
+			"bad heartbeat packet; the partner must run pulse", NULL);
 		return;
+	}
+	/* Our own heartbeat, sent back, has a valid MAC too. */
+	if (!h.piranha && h.incarnation == p->incarnation)
+		return;
+	if (h.incarnation == p->partner.incarnation && h.sequence == p->partner.sequence && !h.piranha) {
+		/* The copy from the other channel. */
+		p->channel_heard_ms[d->id] = p->heard_ms;
+		return;
+	}
+	if (!is_fresh(p, &h)) {
+		/* A partner that has restarted needs an echo for its proof. A replay gets one too, and changes nothing else. */
+		if (!h.piranha && h.incarnation != p->partner.incarnation)
+			send_heartbeat(p, &h);
+		return;
+	}
+	if (h.fos != p->setup.fos) {
+		clu_out_note(p->out, CLU_ERR, "pulse.heartbeat", "partner", "", "conflict",
+			"Incompatible heartbeat received -- other system not using identical services;"
+			" write the same service into both files",
+			NULL);
 	}
 	if (!h.piranha && h.primary == p->setup.primary) {
 		clu_out_note(p->out, CLU_ERR, "pulse.heartbeat", "partner", "", "conflict",
@@ -252,20 +326,17 @@ static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 	}
 	if (h.incarnation != p->partner.incarnation || h.piranha != p->partner.piranha || !p->partner_alive)
 		answer_soon(p);
-	if (h.incarnation != p->partner.incarnation || h.sequence >= p->partner.sequence) {
-		p->echo = h;
-		p->channel_heard_ms[d->id] = p->now_ms;
-	}
-	if (!is_fresh(p, &h))
-		return;
+	if (h.state == PULSE_CLAIMING)
+		p->next_send_ms = p->now_ms;
 	if (!p->partner_alive || h.state != p->partner.state)
 		clu_out_note(p->out, CLU_NOTICE, "pulse.partner", "partner", p->partner_alive ? state_names[p->partner.state] : "silent",
 			state_names[h.state], "its heartbeat says so", "health=%s", health_names[h.health]);
 	/* It may have served while it was silent. */
 	p->both_active |= p->state == PULSE_ACTIVE && (h.state == PULSE_ACTIVE || !p->partner_alive);
 	p->partner = h;
+	p->setup.force_active &= !p->setup.fos;
 	p->partner_alive = true;
-	p->heard_ms = p->now_ms;
+	p->heard_ms = p->channel_heard_ms[d->id] = p->now_ms;
 	p->sequence_floor = p->sent.sequence;
 	compare_files(p);
 }
@@ -276,15 +347,43 @@ static const char *why_start(const struct pulse *p)
 {
 	if (health(p) == PULSE_UNABLE)
 		return NULL;
-	if (p->setup.force_active)
-		return "Forced active on startup: activating lvs";
+	/* fos waits for one keepalive, in which a partner that serves answers. */
+	if (p->setup.force_active &&
+		(!p->setup.fos || (!p->partner_alive && p->now_ms >= p->heard_ms + p->setup.pair.keepalive_ms)))
+		return "Forced active on startup";
 	if (p->setup.alone)
-		return "no backup takes part: activating lvs";
+		return "no backup takes part";
 	if (!p->partner_alive)
-		return p->now_ms >= p->heard_ms + p->setup.pair.deadtime_ms ? "partner dead: activating lvs" : NULL;
+		return p->now_ms >= p->heard_ms + p->setup.pair.deadtime_ms ? "partner dead" : NULL;
 	if (p->partner.state != PULSE_STANDBY || !outranks_partner(p))
 		return NULL;
-	return p->setup.primary ? "backup inactive: activating lvs" : "primary inactive: activating lvs";
+	return p->setup.primary ? "backup inactive" : "primary inactive";
+}
+
+/* Could the partner be starting at this moment? Piranha confirms nothing, so it is not asked. */
+static bool needs_consent(const struct pulse *p)
+{
+	if (!p->partner_alive || p->partner.ending || p->partner.piranha || (p->setup.force_active && !p->setup.fos))
+		return false;
+	return p->state != PULSE_CLAIMING || p->partner.echo_incarnation != p->incarnation ||
+	       p->partner.echo_sequence < p->claim_sequence;
+}
+
+static void decide_inactive(struct pulse *p)
+{
+	const char *why = why_start(p);
+
+	if (why && !needs_consent(p)) {
+		p->setup.force_active = p->reload_due = false;
+		move(p, PULSE_STARTING, why);
+	} else if (why && p->state == PULSE_STANDBY) {
+		move(p, PULSE_CLAIMING, why);
+	} else if (!why && p->state == PULSE_CLAIMING) {
+		move(p, PULSE_STANDBY, "the claim is withdrawn");
+	} else if (!why && p->setup.fos && !p->shutting_down && p->now_ms >= p->next_job_ms) {
+		p->next_job_ms = p->now_ms + CHECK_MS;
+		run_lvsd(p, JOB_STANDBY);
+	}
 }
 
 static const char *why_stop(struct pulse *p)
@@ -292,11 +391,11 @@ static const char *why_stop(struct pulse *p)
 	bool standing_by = partner_is(p, PULSE_STANDBY), healthier = standing_by && p->partner.health > health(p);
 
 	if (p->shutting_down)
-		return "pulse ends: deactivating lvs";
+		return "pulse ends";
 	if (health(p) == PULSE_UNABLE)
-		return "local link failure: deactivating lvs";
-	if (partner_is(p, PULSE_ACTIVE) && (p->partner.piranha ? !p->setup.primary : !outranks_partner(p)))
-		return "partner active: deactivating lvs";
+		return "local link failure";
+	if (partner_is(p, PULSE_ACTIVE) && (p->partner.piranha ? !p->setup.primary || p->partner.takes_control : !outranks_partner(p)))
+		return "partner active";
 	if (!healthier && !(standing_by && p->partner.wants_failback && !outranks_partner(p))) {
 		p->yield_ms = 0;
 		return NULL;
@@ -306,7 +405,7 @@ static const char *why_stop(struct pulse *p)
 		p->yield_ms = p->now_ms + (healthier ? YIELD_MS : p->setup.pair.deadtime_ms);
 	if (p->now_ms < p->yield_ms)
 		return NULL;
-	return healthier ? "private link failure: deactivating lvs" : "failback to the primary: deactivating lvs";
+	return healthier ? "private link failure" : "failback to the primary";
 }
 
 static void decide_active(struct pulse *p)
@@ -322,6 +421,9 @@ static void decide_active(struct pulse *p)
 	} else if (p->both_active && !partner_is(p, PULSE_ACTIVE)) {
 		p->both_active = false;
 		run_lvsd(p, JOB_ANNOUNCE);
+	} else if (p->now_ms >= p->next_job_ms && p->announcements_due) {
+		p->next_job_ms = p->now_ms + ANNOUNCE_MS;
+		run_lvsd(p, JOB_ANNOUNCE);
 	} else if (p->now_ms >= p->next_job_ms) {
 		run_lvsd(p, JOB_CHECK);
 	}
@@ -329,8 +431,6 @@ static void decide_active(struct pulse *p)
 
 static void decide(struct pulse *p)
 {
-	const char *why;
-
 	if (p->partner_alive && p->now_ms >= p->heard_ms + p->setup.pair.deadtime_ms) {
 		p->partner_alive = false;
 		clu_out_note(p->out, CLU_WARNING, "pulse.partner", "partner", state_names[p->partner.state], "silent",
@@ -342,9 +442,8 @@ static void decide(struct pulse *p)
 		decide_active(p);
 	} else if (p->state == PULSE_STOPPING && (p->shutting_down || p->now_ms >= p->next_job_ms)) {
 		run_lvsd(p, JOB_STOP);
-	} else if (p->state == PULSE_STANDBY && (why = why_start(p)) != NULL) {
-		p->setup.force_active = p->reload_due = false;
-		move(p, PULSE_STARTING, why);
+	} else if (p->state == PULSE_STANDBY || p->state == PULSE_CLAIMING) {
+		decide_inactive(p);
 	}
 }
 
@@ -390,9 +489,9 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	if (!p->n_children)
 		return clu_out_error(out);
 	decide(p);
-	send_heartbeat(p, false);
+	send_if_due(p);
 	if (p->shutting_down && p->state == PULSE_STANDBY && !p->child) {
-		send_heartbeat(p, true); /* again: if it is lost, the partner waits for deadtime */
+		send_heartbeat(p, &p->partner); /* again: if it is lost, the partner waits for deadtime */
 		clu_out_exit(out);
 	}
 	return clu_out_error(out);
@@ -401,7 +500,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 static uint64_t deadline(const void *core)
 {
 	const struct pulse *p = core;
-	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING;
+	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING || p->setup.fos;
 	const uint64_t times[] = { p->setup.alone ? 0 : p->next_send_ms, p->heard_ms + p->setup.pair.deadtime_ms, p->yield_ms,
 		p->unable_until_ms, has_jobs ? p->next_job_ms : 0 };
 	uint64_t first = CLU_NEVER;
@@ -421,6 +520,8 @@ static void dump(const void *core, struct clu_buf *ret)
 
 	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", state_names[p->state],
 		health_names[health(p)]);
+	if (p->stop_failed)
+		clu_buf_str(ret, "stop: has failed and is repeated; the partner cannot take over; the log says why\n");
 	if (!p->partner_alive) {
 		clu_buf_printf(ret, "partner: %s\n", p->setup.alone ? "none" : "silent");
 		return;

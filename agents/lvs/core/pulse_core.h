@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Which router of a pair runs lvsd. Both send heartbeats with their state and health.
+ * Which router of a pair runs lvsd, or fos. Both send heartbeats with their state and health.
  *
  *   state      next       when
  *   PROBING    ACTIVE     an lvsd serves already (pulse was restarted)
  *              STOPPING   otherwise
- *   STANDBY    STARTING   the partner is silent for deadtime, or stands by and ranks lower
+ *   STANDBY    STARTING   the partner is silent for deadtime, or ends
+ *              CLAIMING   it stands by and ranks lower
+ *              STOPPING   fos: a service runs here
+ *   CLAIMING   STARTING   the partner has received the claim and still stands by, or has become silent
+ *              STANDBY    it no longer stands by, or ranks higher
  *   STARTING   ACTIVE     lvsd has started
  *              STOPPING   it has failed; the router is UNABLE for a while
  *   ACTIVE     STOPPING   UNABLE; or the partner is ACTIVE and ranks higher; or it stands by and is healthier; or failback
- *              STARTING   lvsd has failed its check
- *   STOPPING   STANDBY    lvsd has stopped
+ *              STARTING   lvsd has failed its check; fos: STOPPING, if the partner can serve
+ *   STOPPING   STANDBY    lvsd has stopped; a stop that fails is repeated
  *
  * The healthier router ranks higher; of two equally healthy ones, the primary.
+ * Heartbeats may cross, so each router may believe that it ranks higher. The claim lets only one of them start.
  */
 #ifndef PULSE_CORE_H
 #define PULSE_CORE_H
@@ -25,6 +30,7 @@ enum pulse_state { PULSE_STANDBY,
 	PULSE_STARTING,
 	PULSE_ACTIVE,
 	PULSE_STOPPING,
+	PULSE_CLAIMING,
 	PULSE_NSTATES };
 /* DEGRADED: the private link is down. That also happens when the partner at the other end of a cable loses its power. */
 enum pulse_health { PULSE_UNABLE,
@@ -39,6 +45,7 @@ enum pulse_device {
 	PULSE_DEVICE_RELOAD, /* event: SIGHUP */
 };
 
+#define PULSE_FOS_RUNS_HERE 4 /* exit code of "fos --standby" */
 #define PULSE_CHANNELS 2 /* public, private */
 
 struct pulse_heartbeat {
@@ -46,7 +53,10 @@ struct pulse_heartbeat {
 	enum pulse_health health;
 	bool primary;
 	bool wants_failback;
+	bool ending; /* this incarnation will start nothing any more */
+	bool fos;
 	bool piranha; /* four bytes that tell the state alone */
+	bool takes_control; /* Piranha's fos orders its partner to stop */
 	uint64_t incarnation, sequence;
 	uint64_t echo_incarnation, echo_sequence; /* of the last heartbeat that the sender received */
 	uint64_t digest;
@@ -62,7 +72,8 @@ struct pulse_setup {
 	bool alone; /* no backup takes part */
 	bool authenticated;
 	bool force_active;
-	const char *lvsd, *file, *director; /* must outlive the core */
+	bool fos; /* service = fos */
+	const char *program, *file, *director; /* must outlive the core; program: lvsd or fos */
 };
 
 extern const struct clu_core_ops pulse_ops;

@@ -11,9 +11,14 @@
 #define MAGIC "HWP1"
 #define FLAG_PRIMARY 1
 #define FLAG_FAILBACK 2
+#define FLAG_ENDING 4
+#define FLAG_FOS 8
 /* In the sender's byte order. */
 #define PIRANHA_RUNNING 0xbdaddbdau
 #define PIRANHA_STOPPED 0xadbddabdu
+#define PIRANHA_FOS_RUNNING 0xbeefbabeu
+#define PIRANHA_FOS_STOPPED 0xdeadbeefu
+#define PIRANHA_FOS_TAKES_CONTROL 0xdeaddadau
 
 struct wire {
 	char magic[4];
@@ -23,9 +28,14 @@ struct wire {
 
 void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
 {
-	uint32_t word = h->state == PULSE_STANDBY ? PIRANHA_STOPPED : PIRANHA_RUNNING;
-	struct wire w = { MAGIC, (uint8_t)h->state, (uint8_t)h->health,
-		(h->primary ? FLAG_PRIMARY : 0) | (h->wants_failback ? FLAG_FAILBACK : 0), 0, htobe64(h->incarnation),
+	static const uint32_t words[2][2] = {
+		{ PIRANHA_RUNNING, PIRANHA_STOPPED },
+		{ PIRANHA_FOS_RUNNING, PIRANHA_FOS_STOPPED },
+	};
+	uint32_t word = words[h->fos][h->state == PULSE_STANDBY];
+	uint8_t flags = (h->primary ? FLAG_PRIMARY : 0) | (h->wants_failback ? FLAG_FAILBACK : 0) |
+			(h->ending ? FLAG_ENDING : 0) | (h->fos ? FLAG_FOS : 0);
+	struct wire w = { MAGIC, (uint8_t)h->state, (uint8_t)h->health, flags, 0, htobe64(h->incarnation),
 		htobe64(h->sequence), htobe64(h->echo_incarnation), htobe64(h->echo_sequence), htobe64(h->digest) };
 
 	if (h->piranha)
@@ -37,14 +47,19 @@ void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
 static int read_piranha(const void *data, struct pulse_heartbeat *ret)
 {
 	uint32_t word;
+	bool fos, stopped;
 
 	memcpy(&word, data, sizeof(word));
-	if (word != PIRANHA_RUNNING && word != PIRANHA_STOPPED)
+	fos = word == PIRANHA_FOS_RUNNING || word == PIRANHA_FOS_STOPPED || word == PIRANHA_FOS_TAKES_CONTROL;
+	stopped = word == PIRANHA_STOPPED || word == PIRANHA_FOS_STOPPED;
+	if (!fos && !stopped && word != PIRANHA_RUNNING)
 		return -EBADMSG;
 	*ret = (struct pulse_heartbeat){
 		.piranha = true,
-		.state = word == PIRANHA_RUNNING ? PULSE_ACTIVE : PULSE_STANDBY,
-		.health = word == PIRANHA_RUNNING ? PULSE_HEALTHY : PULSE_UNABLE,
+		.fos = fos,
+		.takes_control = word == PIRANHA_FOS_TAKES_CONTROL,
+		.state = stopped ? PULSE_STANDBY : PULSE_ACTIVE,
+		.health = stopped ? PULSE_UNABLE : PULSE_HEALTHY,
 	};
 	return 0;
 }
@@ -65,6 +80,8 @@ int pulse_heartbeat_read(const void *data, size_t len, struct pulse_heartbeat *r
 		.health = w.health,
 		.primary = w.flags & FLAG_PRIMARY,
 		.wants_failback = w.flags & FLAG_FAILBACK,
+		.ending = w.flags & FLAG_ENDING,
+		.fos = w.flags & FLAG_FOS,
 		.incarnation = be64toh(w.incarnation),
 		.sequence = be64toh(w.sequence),
 		.echo_incarnation = be64toh(w.echo_incarnation),

@@ -11,13 +11,15 @@
 
 #include "clu_client.h"
 #include "clu_stdout.h"
+#include "fos_conf.h"
 #include "lvs_parse.h"
 #include "lvsd.h"
 #include "pulse_net.h"
 
 static const char help[] =
 	"usage: pulse [OPTION]...\n"
-	"Runs the LVS router of an lvs.cf on one of two machines, without a cluster. Start it on both.\n"
+	"Runs the LVS router or the failover services of an lvs.cf on one of two machines, without a cluster.\n"
+	"Start it on both.\n"
 	"\n"
 	"  -c, --configfile=FILE  configuration, default " LVSD_DEFAULT_CONF "\n"
 	"  -f, -n, --foreground, --nodaemon\n"
@@ -27,6 +29,7 @@ static const char help[] =
 	"      --forceactive      start the router without waiting for the partner\n"
 	"      --director=WHICH   for lvsd: auto (default), ipvs or nft\n"
 	"      --lvsd=PATH        default " HAWSER_SBIN_DIR "/lvsd\n"
+	"      --fos=PATH         for service = fos, default " HAWSER_SBIN_DIR "/fos\n"
 	"      --status           show role, state and partner of the running pulse\n"
 	"  -h, --help             this text\n"
 	"  -V, --version          version\n"
@@ -60,7 +63,10 @@ static int prepare(struct pulse_net_setup *s)
 	struct lvs_conf *conf = NULL;
 	int r = lvs_conf_load(s->core.file, false, &conf, &errs, &warns);
 
-	if (r >= 0 && lvs_conf_check(s->core.file, conf, &errs, &warns))
+	s->core.fos = r >= 0 && fos_conf_wanted(conf);
+	if (s->core.fos)
+		r = fos_conf_select(s->core.file, conf, &errs);
+	else if (r >= 0 && lvs_conf_check(s->core.file, conf, &errs, &warns))
 		r = -EINVAL;
 	if (r >= 0)
 		r = pulse_net_prepare(conf, s, &errs);
@@ -104,15 +110,17 @@ int main(int argc, char **argv)
 		{ "forceactive", no_argument, NULL, 'F' },
 		{ "director", required_argument, NULL, 'd' },
 		{ "lvsd", required_argument, NULL, 'l' },
+		{ "fos", required_argument, NULL, 'o' },
 		{ "status", no_argument, NULL, 's' },
 		{ "help", no_argument, NULL, 'h' },
 		{ "version", no_argument, NULL, 'V' },
 		{ NULL, 0, NULL, 0 },
 	};
 	static struct pulse_net_setup s = {
-		.core = { .lvsd = HAWSER_SBIN_DIR "/lvsd", .file = LVSD_DEFAULT_CONF, .director = "auto" },
+		.core = { .program = HAWSER_SBIN_DIR "/lvsd", .file = LVSD_DEFAULT_CONF, .director = "auto" },
 	};
 	static char file[PATH_MAX];
+	const char *fos = HAWSER_SBIN_DIR "/fos";
 	bool given[UCHAR_MAX + 1] = { false };
 	int c;
 
@@ -120,7 +128,8 @@ int main(int argc, char **argv)
 	while ((c = getopt_long(argc, argv, "c:fnvthV", options, NULL)) != -1) {
 		given[c] = true;
 		s.core.file = c == 'c' ? optarg : s.core.file;
-		s.core.lvsd = c == 'l' ? optarg : s.core.lvsd;
+		s.core.program = c == 'l' ? optarg : s.core.program;
+		fos = c == 'o' ? optarg : fos;
 		s.core.director = c == 'd' ? optarg : s.core.director;
 	}
 	if (given['?'] || optind < argc) {
@@ -139,6 +148,8 @@ int main(int argc, char **argv)
 	s.core.force_active = given['F'];
 	if (prepare(&s) < 0)
 		return LVSD_FAILED;
+	if (s.core.fos)
+		s.core.program = fos;
 	if (!given['t'])
 		return run(&s, given['f'] || given['n'], given['v']);
 	printf("%s: this machine is the %s; heartbeat channels: %u\n", s.core.file, s.core.primary ? "primary" : "backup", s.n_channels);

@@ -53,6 +53,9 @@ refused "at most 256" ./lvsd -t --inline -c "$work/in"
 seq -f '# %g' 200000 >"$work/in"
 refused "1 MiB" ./lvsd -t -c "$work/in"
 
+printf 'virtual caf\351 {\nactive = 1\naddress = 10.0.0.1 eth0\n}\n' >"$work/in"
+refused "is not UTF-8" ./lvs_convert "$work/in"
+
 for port in 80 443; do
 	echo "virtual v$port { active = 1; address = 10.0.0.1 eth0; port = $port; fwmark = 1; persistent = 9"
 	echo "server s { active = 1; address = 10.1.0.1; port = 8$port } }"

@@ -9,7 +9,7 @@ fuzz_link_flags =
 endif
 FUZZ_TARGETS = fuzz_conf fuzz_group fuzz_fence_opt fuzz_ip_packet fuzz_cman_conf
 check_PROGRAMS += $(FUZZ_TARGETS)
-EXTRA_DIST += tests/fuzz/corpus tests/fuzz/replay.sh tests/fuzz/run.sh
+EXTRA_DIST += tests/fuzz/corpus tests/fuzz/replay.sh tests/fuzz/lvs.sh
 TESTS += tests/fuzz/replay.sh
 AM_TESTS_ENVIRONMENT = FUZZ_TARGETS='$(FUZZ_TARGETS)'; export FUZZ_TARGETS; \
 	HAWSER_SRCDIR='$(abs_top_srcdir)'; export HAWSER_SRCDIR; \

@@ -12,7 +12,7 @@
 int lvs_from_keepalived(const char *file, const char *text, const char *device, struct clu_buf *ret, struct clu_buf *errs,
 	struct clu_buf *warns);
 
-/* The configuration as an <lvs> element of cluster.conf. 0, -ENOMEM, or -EINVAL: a text has no written form. */
+/* The configuration as an <lvs> element. 0, -ENOMEM, -EINVAL (a text has no written form) or -EILSEQ (no text for XML). */
 int lvs_to_xml(const struct lvs_conf *conf, const char *name, struct clu_buf *ret);
 
 #endif

@@ -5,6 +5,7 @@
 #include "lvs_convert.h"
 
 #include <errno.h>
+#include <libxml/parserInternals.h>
 #include <string.h>
 
 #include "lvs_lex.h"
@@ -23,6 +24,20 @@ static void put_escaped(const char *text, struct clu_buf *ret)
 		else
 			clu_buf_append(ret, text, 1);
 	}
+}
+
+/* An lvs.cf may be in Latin-1, or hold control characters. XML has no form for either. */
+static bool is_xml_text(const char *text, size_t len)
+{
+	for (size_t at = 0; at < len;) {
+		int n = len - at < 4 ? (int)(len - at) : 4, c = xmlGetUTF8Char((const xmlChar *)text + at, &n);
+		xmlChar shortest[4];
+
+		if (c < 0 || !IS_CHAR(c) || xmlCopyCharMultiByte(shortest, c) != n || memcmp(shortest, text + at, (size_t)n))
+			return false;
+		at += (size_t)n;
+	}
+	return true;
 }
 
 static bool is_default(const char *key, const char *value)
@@ -85,5 +100,7 @@ int lvs_to_xml(const struct lvs_conf *conf, const char *name, struct clu_buf *re
 	clu_buf_str(ret, tag_open ? "/>\n</lvs>\n" : "</lvs>\n");
 	clu_buf_free(&text);
 	clu_buf_free(&warns);
-	return r < 0 ? r : ret->error;
+	if (!r && !is_xml_text(ret->data, ret->len))
+		r = -EILSEQ;
+	return ret->error ? ret->error : r;
 }

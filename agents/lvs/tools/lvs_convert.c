@@ -57,6 +57,8 @@ static int convert(const char *file, bool xml, const char *name, const char *dev
 
 	if (r >= 0 && xml && (r = lvs_to_xml(conf, name, &out)) == -EINVAL)
 		clu_buf_printf(&errs, "%s: a name or command holds a double quote; remove it, or keep the file\n", file);
+	else if (r == -EILSEQ)
+		clu_buf_printf(&errs, "%s: a name or text is not UTF-8, or holds a control character; correct it, or keep the file\n", file);
 	else if (r >= 0 && !xml)
 		lvs_conf_dump(conf, &out);
 	if (xml && out.len > ELEMENT_MAX) {

@@ -18,7 +18,7 @@ fuzz() {
 	case $1 in
 	pulse_heartbeat)
 		sources+=("$lvs"/core/pulse_*.c "$lvs/config/lvs_key.c" "$top/lib/core/clu_out.c" "$top/lib/base/clu_store.c")
-		libs+=(-lgnutls)
+		libs+=(-lgnutls -lprotobuf-c)
 		;;
 	lvs_reply) sources+=("$lvs/checks/lvs_reply.c") ;;
 	lvs_convert)

@@ -64,6 +64,7 @@ struct rg_options {
 	const char *prefetch;		/* the program of rg_prefetch.c; NULL: none is run. Not copied. */
 	const char *shell;		/* runs health_program; NULL: this node counts as healthy. Not copied. */
 	const char *cgroup_root;	/* the folder for the cgroups of resources; NULL: they get none. Not copied. */
+	bool skip_idle_agents;		/* an agent that has nothing to do is not run; rg_test shows every step */
 };
 
 /* Sent to subscribers when the status may have changed; the next one comes only after a "status" request. */

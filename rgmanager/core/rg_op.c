@@ -206,6 +206,22 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 }
 
 /* Takes steps that need no program at once; the next that does waits for its turn (rg_slots.c). Or ends the operation. */
+/* Any value but "0" counts as set: the agent decides what it means. */
+static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
+{
+	const struct rg_meta *m = st->inst->meta;
+
+	if (!rg->opt.skip_idle_agents || !m->only_with || (st->kind != RG_STEP_START && st->kind != RG_STEP_STOP))
+		return false;
+	for (unsigned k = 0; k < m->n_params; k++) {
+		const char *value = m->params[k].enables ? rg_inst_value(st->inst, m->params[k].name) : NULL;
+
+		if (value && strcmp(value, "0") != 0)
+			return false;
+	}
+	return true;
+}
+
 void rg_op_run(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
@@ -221,7 +237,7 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 		if (op->at >= op->plan.n || (op->failed && op->kind != RG_OP_STOP))
 			break;
 		st = &op->plan.steps[op->at];
-		if (st->action >= 0) {
+		if (st->action >= 0 && !agent_is_idle(rg, st)) {
 			op->waits = rg->waits = true;
 			return;
 		}

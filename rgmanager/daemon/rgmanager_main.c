@@ -155,6 +155,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		options.shell = "/bin/sh";
 		options.prefetch = prefetch;
 		options.cgroup_root = find_cgroup_root();
+		options.skip_idle_agents = true;
 		rg = rg_new(&options);
 	}
 	return rg;

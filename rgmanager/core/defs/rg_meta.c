@@ -334,6 +334,10 @@ static int read_special(struct rg_meta *m, const struct clu_node *root)
 		m->maxinstances = (unsigned)strtoul(clu_node_attr(a, "maxinstances"), NULL, 10);
 	if (rg_meta_yes(clu_node_attr(a, "server")))
 		m->processes = RG_PROCESSES_SERVER;
+	for (unsigned i = 0; i < m->n_params; i++) {
+		m->params[i].enables = listed(clu_node_attr(a, "only_with"), m->params[i].name);
+		m->only_with = m->only_with || m->params[i].enables;
+	}
 	if (clu_node_attr(a, "init_on_add"))
 		m->init_on_add = rg_meta_yes(clu_node_attr(a, "init_on_add"));
 	if (clu_node_attr(a, "destroy_on_delete"))

@@ -22,6 +22,7 @@ struct rg_meta_param {
 	char *as;		/* by which name the agent gets it; NULL: the same one; "": the agent does not get it */
 	bool primary, unique, required, reconfig;
 	bool single;		/* of a thing that only one resource may have, whatever its name: a disk, an address */
+	bool enables;		/* listed in only_with */
 };
 
 struct rg_meta_action {
@@ -58,6 +59,7 @@ struct rg_meta {
 	unsigned maxinstances;	/* 0 = no limit */
 	enum rg_processes processes;
 	bool init_on_add, destroy_on_delete;
+	bool only_with;		/* the agent has nothing to do unless a parameter with `enables` is set */
 	bool ocf;		/* a plain OCF agent: `monitor` makes the checks */
 };
 

@@ -16,7 +16,7 @@ static const char *const metadata[] = {
 	"<parameter name=\"exclusive\" reconfig=\"1\"/><parameter name=\"depend\"/>"
 	"<parameter name=\"nfslock\"><content default=\"0\"/></parameter>"
 	"</parameters><actions><action name=\"start\" timeout=\"5\"/><action name=\"stop\" timeout=\"5\"/></actions>"
-	"<special tag=\"rgmanager\"><attributes maxinstances=\"1\"/><child type=\"fs\" start=\"2\" stop=\"8\"/>"
+	"<special tag=\"rgmanager\"><attributes maxinstances=\"1\" only_with=\"nfslock\"/><child type=\"fs\" start=\"2\" stop=\"8\"/>"
 	"<child type=\"ip\" start=\"7\" stop=\"2\"/><child type=\"script\" start=\"9\" stop=\"1\"/></special></resource-agent>",
 	"<resource-agent name=\"ip\"><parameters><parameter name=\"address\" primary=\"1\" unique=\"1\"/>"
 	"<parameter name=\"monitor_link\"><content default=\"1\"/></parameter>"

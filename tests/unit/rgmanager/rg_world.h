@@ -61,6 +61,7 @@ struct world {
 	char no_agent[W_NODES + 1][16];	/* the type of agent that is missing there */
 	const char *programs[2];	/* that run on events */
 	bool no_init_stop;		/* cores that start from now on run with -N */
+	bool skip_idle_agents;		/* ... and as the daemon does */
 	bool alive[W_NODES + 1];	/* runs and is a group member */
 	uint64_t fence_seq, done_seq[W_NODES + 1];
 	char done_how[W_NODES + 1][16];

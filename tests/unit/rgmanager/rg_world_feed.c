@@ -119,7 +119,8 @@ static const char *event_program(void *ctx, unsigned i)
 void w_boot(struct world *w, unsigned node)
 {
 	struct rg_options opt = { .no_init_stop = w->no_init_stop, .registry = w_registry(), .left_path = "/left",
-		.left = w->left[node].data, .left_len = w->left[node].len, .event_program = event_program, .event_ctx = w };
+		.left = w->left[node].data, .left_len = w->left[node].len, .event_program = event_program, .event_ctx = w,
+		.skip_idle_agents = w->skip_idle_agents };
 	struct clu_event ev = { .type = CLU_EV_START };
 	char name[8];
 	unsigned donor = 0;

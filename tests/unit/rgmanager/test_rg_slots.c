@@ -170,12 +170,33 @@ static void a_process_that_ends_is_checked_at_once(void **state)
 	w_free(w);
 }
 
+static void an_idle_agent_is_not_run(void **state)
+{
+	static const char *const confs[] = { ONE(""), ONE("nfslock=\"on\"") };
+
+	for (unsigned nfslock = 0; nfslock < 2; nfslock++) {
+		struct world *w = w_new(confs[nfslock]);
+
+		w->skip_idle_agents = true;
+		w_boot_all(w, 2);
+		w_expect(w, WEB, RG_STARTED, 1);
+		assert_true(w_logged(w, "1 start script:web"));
+		assert_int_equal(w_logged(w, "1 start " WEB), nfslock);
+		w_log_reset(w);
+		assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), 0);
+		assert_true(w_logged(w, "1 stop script:web"));
+		assert_int_equal(w_logged(w, "1 stop " WEB), nfslock);
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(starts_are_bounded_and_in_order),
 		cmocka_unit_test(what_cannot_be_run_has_not_failed),
 		cmocka_unit_test(checks_are_bounded_by_the_configuration),
+		cmocka_unit_test(an_idle_agent_is_not_run),
 		cmocka_unit_test(one_that_hangs_is_fenced),
 		cmocka_unit_test(a_process_that_ends_is_checked_at_once),
 	};

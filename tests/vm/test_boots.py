@@ -23,6 +23,11 @@ def test_units_without_work_are_not_failed(cluster):
     assert cluster.each("systemctl --failed --no-legend --plain") == ["", ""]
 
 
+def test_systemd_leaves_a_resource_its_cgroup(cluster):
+    said = cluster.owner().sh("systemctl daemon-reload && cat /proc/$(cat /run/web.pid)/cgroup").out
+    assert "0::/system.slice/rgmanager.service/hawser-resources/script:web" in said.splitlines()
+
+
 def test_logs_are_rotated(cluster):
     one = cluster.machines[0]
     one.sh("logrotate -f /etc/logrotate.d/hawser")

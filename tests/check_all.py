@@ -3,9 +3,9 @@
 
 Stages: build (maintainer mode), style (forbidden calls and SPDX, headers alone, mandoc, shellcheck; formatter, linters
 and type checker on files that are newer than these checks), tarball (`make dist` is complete), unit (`make check`),
-python (pytest outside the lab), lab (its files side by side: their tests wait most of the time, which is used to build
-the sanitizers' tree, the packages and the machines' disk), vm (virtual machines, alone), asan (`make check` again with
-ASan and UBSan), bench (with --release).
+python (pytest outside the lab), lab (its files side by side), vm (virtual machines), asan (`make check` again with ASan
+and UBSan), bench (with --release). The lab and the machines wait much of the time. That time goes to work without
+deadlines: the packages and the machines' disk, the sanitizers' build, and the long tests of the simulator.
 """
 import argparse
 import concurrent.futures
@@ -36,6 +36,11 @@ LAB_ALONE = "test_ccsd_many test_distribution_agents test_dlm_chaos test_partial
 
 # Each builds or runs the simulator for a minute or more.
 NOT_QUICK = ["tests/sim/compilers.sh", "tests/sim/planted.sh"]
+# They run in virtual time, so a busy machine cannot make them fail.
+LONG_SIMULATIONS = NOT_QUICK + ["tests/sim/explore.sh"]
+# Runs a command only while a processor is idle. Where the kernel groups processes by session, the group counts too.
+WHEN_IDLE = ["sh", "-c", '[ ! -e /proc/self/autogroup ] || echo 19 >/proc/self/autogroup; exec chrt --idle 0 "$@"',
+             "sh"]
 # A test of the release tier names this variable in the reason why it is skipped.
 RELEASE_TIER = "HAWSER_VM_ROUNDS"
 BENCH_ARGUMENTS = {"token": ["--tune", "60", "--seconds", "300"]}
@@ -184,7 +189,7 @@ def rules(tally, wanted):
 def build(tally, folder, *options, first=()):
     """Build and stage into FOLDER, by a command that begins with FIRST; False if that failed."""
     script = 'TOP=%s; . "$TOP/tests/house.sh"; house_build "$@"' % TOP
-    code = run([*first, "bash", "-c", script, "check", folder] + list(options), timeout=2400)
+    code = run([*first, "bash", "-c", script, "check", folder] + list(options), timeout=5400 if first else 2400)
     tally.add("build: " + short(folder), None if code == 0 else "exit %s, see %s/build.log" % (code, folder))
     return code == 0
 
@@ -215,7 +220,7 @@ def count_log(tally, name, result, log):
             tally.add("%s: %s" % (name, one), "end of %s:\n%s" % (log, tail(log)) if k == 0 else "see above")
 
 
-def make_check(tally, stage, folder, pattern, env=None, leave_out=()):
+def make_check(tally, stage, folder, pattern, env=None, leave_out=(), first=()):
     programs = [p for p in programs_of(folder) if p not in leave_out and (not pattern or re.search(pattern, p))]
     if not programs:
         return
@@ -225,8 +230,8 @@ def make_check(tally, stage, folder, pattern, env=None, leave_out=()):
             if os.path.exists(folder + "/" + name + end):
                 os.unlink(folder + "/" + name + end)
     log = folder + "/check.log"
-    code = run(["make", "-k", "-C", folder, "-j%d" % os.cpu_count(), "check", "TESTS=" + " ".join(programs)],
-               log=log, env=env)
+    code = run([*first, "make", "-k", "-C", folder, "-j%d" % os.cpu_count(), "check", "TESTS=" + " ".join(programs)],
+               log=log, timeout=5400 if first else 1500, env=env)
     for name, program in zip(results, programs):
         trs = folder + "/" + name + ".trs"
         if not os.path.exists(trs):
@@ -244,15 +249,19 @@ ASAN = BUILD + "/asan"
 def asan_build(tally):
     """Beside the lab, in the time that it leaves over: its clusters have deadlines."""
     return build(tally, ASAN, "--enable-maintainer-mode", "--enable-sanitizers=address,undefined",
-                 first=["chrt", "--idle", "0"])
+                 first=WHEN_IDLE)
 
 
 def vm_build():
     """Packages and the machines' disk, beside the lab as well. The VM tier makes what is still missing, and reports why
     that fails."""
-    run(["chrt", "--idle", "0", "/usr/bin/python3", "-B", "-c", "from hawservm import vm_debian, vm_packages; "
+    run([*WHEN_IDLE, "/usr/bin/python3", "-B", "-c", "from hawservm import vm_debian, vm_packages; "
          "vm_debian.image(vm_packages.depends(vm_packages.packages()))"], BUILD + "/vm-build.log", 3000,
         TOP + "/tests/vm")
+
+
+def long_simulations(tally, only):
+    make_check(tally, "unit", BUILD, only, leave_out=set(programs_of(BUILD)) - set(LONG_SIMULATIONS), first=WHEN_IDLE)
 
 
 def asan_check(tally, only):
@@ -401,7 +410,7 @@ def lab(tally, pattern, lanes):
 
 
 def machines(tally, pattern):
-    """The VM tier. An emulated machine needs a processor for itself, so nothing runs beside it."""
+    """The VM tier. An emulated machine needs a processor for itself, so no other test with deadlines runs beside it."""
     limit = 14400 if RELEASE_TIER in os.environ else 2400
     child = pytest_child("vm", [TOP + "/tests/vm"], pattern, limit)
     try:
@@ -419,25 +428,28 @@ def benchmarks(tally, wanted):
 
 
 def slow_stages(tally, args, stage):
-    """The lab, the virtual machines and the sanitizers."""
+    """The lab, the virtual machines and the sanitizers; beside them the work without deadlines."""
     only = args.only
     with concurrent.futures.ThreadPoolExecutor(1) as beside:
         try:
+            made = beside.submit((lambda: None) if only or args.no_lab else vm_build)
             asan = None
             if not only or any(re.search(only, p) for p in programs_of(BUILD)):
-                stage("sanitizers' build")
                 asan = beside.submit(asan_build, tally)
+            simulated = beside.submit(long_simulations, tally, only)
             if not args.no_lab:
-                made = beside.submit((lambda: None) if only else vm_build)
                 stage("lab")
                 lab(tally, only, args.lanes)
                 stage("end of lab")
                 made.result()
                 stage("vm")
                 machines(tally, only)
+            stage("sanitizers' build")
             if asan and asan.result():
                 stage("asan")
                 asan_check(tally, only)
+            stage("long simulations")
+            simulated.result()
         except BaseException:
             Child.end_all()
             raise
@@ -491,7 +503,7 @@ def main():
         if args.quick:
             make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": "300"}, NOT_QUICK)
         else:
-            make_check(tally, "unit", BUILD, only)
+            make_check(tally, "unit", BUILD, only, leave_out=LONG_SIMULATIONS)
         others = sorted({os.path.dirname(p) for p in glob.glob(TOP + "/tests/*/test_*.py")
                          if not p.startswith((TOP + "/tests/lab/", TOP + "/tests/vm/"))})
         if others:

@@ -203,7 +203,8 @@ static void say_look(struct cmand_core *c, struct clu_out *out)
 static void run_look(struct cmand_core *c, struct clu_out *out)
 {
 	const char *const argv[] = { c->apply, "look", c->g.tried == c->version ? "tried" : NULL, NULL };
-	struct clu_run run = { .id = CMAND_CHILD_LOOK, .argv = argv, .deadline_ms = CMAND_LOOK_MS };
+	const char *const env[] = { c->quorate ? CMAND_ENV_QUORATE "=1" : NULL, NULL };
+	struct clu_run run = { .id = CMAND_CHILD_LOOK, .argv = argv, .env = env, .deadline_ms = CMAND_LOOK_MS };
 	size_t len = 0;
 
 	if (!c->look_allowed || c->looking || (c->g.reload && !CLU_PLANTED(CMAND_WRITES_IN_RELOAD)))

@@ -44,7 +44,9 @@ static void on_quorum(struct cmand_core *c, const struct clu_quorum *q)
 static void run_answerer(struct cmand_core *c, struct clu_out *out)
 {
 	const char *const argv[] = { c->apply, "answer", NULL };
-	struct clu_run run = { .id = CMAND_CHILD_ANSWER, .argv = argv, .deadline_ms = CMAND_ANSWER_MS };
+	const char *env[] = { NULL, NULL }, *name;
+	struct clu_buf node = CLU_BUF_INIT;
+	struct clu_run run = { .id = CMAND_CHILD_ANSWER, .argv = argv, .env = env, .deadline_ms = CMAND_ANSWER_MS };
 	size_t len = 0;
 
 	if (c->answering || !c->conf || c->leaving)
@@ -53,7 +55,12 @@ static void run_answerer(struct cmand_core *c, struct clu_out *out)
 	run.input_len = len;
 	c->answering = true;
 	c->answer_end = false;
+	name = clu_conf_node_name(c->conf, c->nodeid);
+	if (name)
+		clu_buf_printf(&node, CMAND_ENV_NODE "=%s", name);
+	env[0] = node.error ? NULL : node.data;
 	clu_out_run(out, &run);
+	clu_buf_free(&node);
 }
 
 static void on_config(struct cmand_core *c, const struct clu_config *e, struct clu_out *out)

@@ -59,6 +59,13 @@
 /* Exit codes of "cman_apply look" (with "tried" behind it: corosync was asked already; what is only staged has failed). */
 enum cmand_look { CMAND_LOOK_RUNNING = 0, CMAND_LOOK_FAILED = 1, CMAND_LOOK_STAGED = 10, CMAND_LOOK_HELD = 11 };
 
+/*
+ * What cmand knows already, in the environment of cman_apply. Each saves a connection, for which corosync clears megabytes of
+ * memory. Without them, cman_apply asks corosync.
+ */
+#define CMAND_ENV_QUORATE "CMAND_QUORATE"	/* look: set when this node has quorum */
+#define CMAND_ENV_NODE "CMAND_NODE"		/* answer: the name of this node's id in cluster.conf */
+
 /* Exit codes of "cman_apply links". */
 enum cmand_links { CMAND_LINKS_FINE = 0, CMAND_LINKS_LEFT_OUT = 12 };
 

@@ -129,6 +129,19 @@ int cman_doc_write(const struct cman_plan *p, const struct clu_buf *text, bool s
 	return r;
 }
 
+bool cman_doc_joined_plainly(void)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	char path[PATH_MAX], value[CMAN_OVER_TEXT];
+	bool plainly;
+
+	snprintf(path, sizeof(path), "%s/" CMAN_DOC_STARTED, clu_path(CLU_PATH_RUN));
+	plainly = !clu_store_read(path, CMAN_DOC_MAX_BYTES, &text) && text.len &&
+		  !cman_conf_value(clu_buf_text(&text), "hawser", "joined_with", value, sizeof(value));
+	clu_buf_free(&text);
+	return plainly;
+}
+
 int cman_doc_plan(const struct clu_conf *conf, const char *node_name, const struct cman_overrides *over,
 		  struct cman_plan *plan, struct clu_buf *text, struct clu_buf *warns, struct clu_buf *errs)
 {

@@ -33,6 +33,10 @@ int cman_doc_plan_running(const struct cman_info *info, const struct clu_conf *c
 /* In RUN, beside corosync.conf: what the running corosync was started with, and what it has read last. */
 #define CMAN_DOC_STARTED "corosync.conf.started"
 #define CMAN_DOC_RUNNING "corosync.conf.running"
+#define CMAN_DOC_MAX_BYTES (1u << 20)
+
+/* Whether it is certain that this node was joined without values on the command line. Does not ask corosync. */
+bool cman_doc_joined_plainly(void);
 
 /*
  * Writes RUN/corosync.conf durably, with the folders it needs; its path in ret.

@@ -4,6 +4,7 @@
 #include "cman_info.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +24,10 @@
 struct look {
 	struct cman_info info;
 	int error;
+	/* Of a brief look. */
+	bool votes;
+	cmap_handle_t map;
+	char next_version[24];
 };
 
 static struct look the_look;
@@ -336,8 +341,9 @@ static void take_look(void *arg)
 	l->error = cman_info_look(&l->info);
 }
 
-static void look_briefly(struct look *l, bool votes)
+static void take_brief_look(void *arg)
 {
+	struct look *l = arg;
 	struct cman_info *info = &l->info;
 	uint64_t until = cman_now_ms() + CMAN_CALL_MS * 3 / 4;
 	cmap_handle_t h;
@@ -354,7 +360,7 @@ static void look_briefly(struct look *l, bool votes)
 	info->config_version = cman_info_version(h);
 	get_text(h, "hawser.digest", info->digest, sizeof(info->digest));
 	get_text(h, "hawser.joined_with", info->joined_with, sizeof(info->joined_with));
-	if (votes || !get_u32(h, "runtime.votequorum.this_node_id", &info->own_id))
+	if (l->votes || !get_u32(h, "runtime.votequorum.this_node_id", &info->own_id))
 		l->error = look_at_votes(info);
 	for (unsigned i = 0; !l->error && !info->n_members && i < 2 * CMAN_MAX_NODES; i++) {
 		snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
@@ -363,19 +369,20 @@ static void look_briefly(struct look *l, bool votes)
 		snprintf(key, sizeof(key), "nodelist.node.%u.name", i);
 		get_text(h, key, info->members[0].name, sizeof(info->members[0].name));
 	}
-	if (!l->error)
+	if (l->error)
+		(void)cmap_finalize(h);
+	else
 		(void)member(info, info->own_id);
-	(void)cmap_finalize(h);
+	l->map = h;
 }
 
-static void take_brief_look(void *arg)
+static void end_brief_look(void *arg)
 {
-	look_briefly(arg, true);
-}
+	struct look *l = arg;
 
-static void take_own_look(void *arg)
-{
-	look_briefly(arg, false);
+	if (*l->next_version)
+		(void)cmap_set_string(l->map, "hawser.config_version", l->next_version);
+	(void)cmap_finalize(l->map);
 }
 
 static int get_look(void (*take)(void *arg), const struct cman_info **ret)
@@ -395,14 +402,18 @@ int cman_info_get(const struct cman_info **ret)
 	return get_look(take_look, ret);
 }
 
-int cman_info_get_brief(const struct cman_info **ret)
+int cman_info_get_brief(bool votes, const struct cman_info **ret)
 {
+	the_look.votes = votes;
 	return get_look(take_brief_look, ret);
 }
 
-int cman_info_get_own(const struct cman_info **ret)
+void cman_info_end_brief(uint64_t version)
 {
-	return get_look(take_own_look, ret);
+	*the_look.next_version = '\0';
+	if (version && version != the_look.info.config_version)
+		snprintf(the_look.next_version, sizeof(the_look.next_version), "%" PRIu64, version);
+	(void)cman_call(end_brief_look, &the_look, CMAN_CALL_MS);
 }
 
 const struct cman_member *cman_info_find(const struct cman_info *info, const char *name)

@@ -75,12 +75,12 @@ struct cman_info {
 int cman_info_get(const struct cman_info **ret);
 
 /*
- * As cman_info_get(), with only the version, digest, joined_with, this node's votes and quorum, and this node as the only
- * member. That takes two connections and a dozen requests; a full look takes five and hundreds.
+ * As cman_info_get(), with only the version, digest, joined_with, and this node as the only member. That takes one connection,
+ * which stays open until cman_info_end_brief(). `votes` adds this node's votes and quorum, and a second connection.
  */
-int cman_info_get_brief(const struct cman_info **ret);
-/* The same without votes and quorum: one connection. */
-int cman_info_get_own(const struct cman_info **ret);
+int cman_info_get_brief(bool votes, const struct cman_info **ret);
+/* Ends a brief look that succeeded. A version other than 0 is recorded as the one that corosync runs with. */
+void cman_info_end_brief(uint64_t version);
 
 /* The same as cman_info_get() in memory of the caller, and without a limit where corosync is stopped: for a thread that may be left behind. */
 int cman_info_look(struct cman_info *ret);

@@ -464,29 +464,35 @@ static int connect_later(struct answering *a)
 	return 0;
 }
 
-int cman_peer_answer(const struct clu_conf *conf, struct clu_buf *errs)
+int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_buf *errs)
 {
 	const struct cman_overrides none = CMAN_NO_OVERRIDES;
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT, key = CLU_BUF_INIT;
 	struct answering a = { .key = &key, .text = &text, .facts = { .release = PACKAGE_VERSION } };
-	static struct cman_plan plan;
-	const struct cman_member *own;
-	const struct cman_info *info;
-	int r = cman_info_get_own(&info);
+	static struct cman_plan plan, bare;
+	int r;
 
-	if (r < 0) {
-		cman_call_explain(r, errs);
-		return r;
-	}
-	own = cman_info_own(info);
-	/* What concerns the others: nothing of this node's own command line but the port it talks from. */
-	r = cman_doc_plan_running(info, conf, &plan, &text, &warns, errs);
 	a.plan = &plan;
-	if (!r && plan.transport == CMAN_KNET) {
-		static struct cman_plan bare;
+	if (name && cman_doc_joined_plainly()) {
+		r = cman_doc_plan(conf, name, &none, &plan, &text, &warns, errs);
+	} else {
+		const struct cman_member *own;
+		const struct cman_info *info;
 
-		clu_buf_free(&text);
-		r = cman_doc_plan(conf, own ? own->name : NULL, &none, &bare, &text, &warns, errs);
+		r = cman_info_get_brief(false, &info);
+		if (r < 0) {
+			cman_call_explain(r, errs);
+			return r;
+		}
+		cman_info_end_brief(0);
+		own = cman_info_own(info);
+		name = own ? own->name : NULL;
+		/* What concerns the others: nothing of this node's own command line but the port it talks from. */
+		r = cman_doc_plan_running(info, conf, &plan, &text, &warns, errs);
+		if (!r && plan.transport == CMAN_KNET) {
+			clu_buf_free(&text);
+			r = cman_doc_plan(conf, name, &none, &bare, &text, &warns, errs);
+		}
 	}
 	clu_buf_free(&warns);
 	if (r < 0 || plan.transport != CMAN_KNET)
@@ -500,7 +506,7 @@ int cman_peer_answer(const struct clu_conf *conf, struct clu_buf *errs)
 		goto out;
 	}
 	read_key(&plan, &key);
-	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", own ? own->name : "");
+	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", name ? name : "");
 	(void)cman_conf_value(clu_buf_text(&text), "hawser", "digest", a.facts.digest, sizeof(a.facts.digest));
 	a.facts.version = clu_conf_version(conf);
 	a.facts.crypto = plan.crypto;

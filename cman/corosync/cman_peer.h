@@ -72,8 +72,11 @@ bool cman_peer_has_us(const struct cman_plan *plan, const struct clu_buf *text);
  */
 int cman_peer_fetch(const struct cman_plan *plan, unsigned node, const struct cman_peer *peer, struct clu_buf *ret);
 
-/* Answers such questions on this member node until the process is ended. Negative errno with a line in errs. */
-int cman_peer_answer(const struct clu_conf *conf, struct clu_buf *errs);
+/*
+ * Answers such questions on this member node until the process is ended. Negative errno with a line in errs.
+ * name: what cluster.conf calls this node's id; NULL: unknown.
+ */
+int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_buf *errs);
 
 /* The datagrams. Pure. part: 0 asks for the facts, N for the N-th piece of the text. */
 void cman_peer_pack_question(const unsigned char nonce[CMAN_PEER_NONCE], unsigned part, unsigned char ret[CMAN_PEER_BYTES]);

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include <corosync/cfg.h>
-#include <corosync/cmap.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
@@ -28,10 +27,8 @@
 #include "cman_start.h"
 
 #define RELOAD_MS 15000		/* corosync answers when every member has read its file */
-#define MAX_CONF (1u << 20)
 
 static struct { int error; } reload_req;	/* static: see cman_call */
-static struct { char version[24]; } version_req;
 
 static void do_reload(void *arg)
 {
@@ -46,16 +43,6 @@ static void do_reload(void *arg)
 	reload_req.error = cman_call_errno(e);
 }
 
-static void do_set_version(void *arg)
-{
-	cmap_handle_t h;
-
-	if (cmap_initialize(&h) != CS_OK)
-		return;
-	(void)cmap_set_string(h, "hawser.config_version", version_req.version);
-	(void)cmap_finalize(h);
-}
-
 /* What corosync was started with, what it runs with, and the file that it would read; "" where there is none. */
 struct former {
 	struct clu_buf started, running, file;
@@ -66,7 +53,7 @@ static void read_one(const char *name, struct clu_buf *ret)
 	char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), "%s/%s", clu_path(CLU_PATH_RUN), name);
-	(void)clu_store_read(path, MAX_CONF, ret);
+	(void)clu_store_read(path, CMAN_DOC_MAX_BYTES, ret);
 }
 
 static void read_former(struct former *f)
@@ -143,8 +130,9 @@ static int write_tested(const struct cman_plan *plan, const struct clu_buf *text
 	return r;
 }
 
+/* *ret_version is set when corosync runs with these settings already. */
 static int take_plan(const struct cman_info *info, const struct cman_plan *plan, const struct clu_buf *text,
-		     struct clu_buf *lines)
+		     uint64_t *ret_version, struct clu_buf *lines)
 {
 	char digest[20] = "";
 	struct former f;
@@ -162,10 +150,7 @@ static int take_plan(const struct cman_info *info, const struct cman_plan *plan,
 	} else if (r >= 0) {
 		/* Only the version differs, if anything: corosync need not be bothered. */
 		r = settle(&f, plan, text, lines);
-		if (info->config_version != plan->config_version) {
-			snprintf(version_req.version, sizeof(version_req.version), "%" PRIu64, plan->config_version);
-			(void)cman_call(do_set_version, NULL, CMAN_CALL_MS);
-		}
+		*ret_version = plan->config_version;
 		if (!r)
 			r = cman_change_explain(clu_buf_text(&f.started), clu_buf_text(text), CMAN_NODE_RESTART, lines);
 		if (r >= 0)
@@ -219,12 +204,13 @@ static uint64_t mark_of_key(const struct cman_plan *plan)
 	return mark;
 }
 
-int cman_take_look(const struct clu_conf *conf, uint64_t *ret_key, struct clu_buf *lines)
+int cman_take_look(const struct clu_conf *conf, bool quorate, uint64_t *ret_key, struct clu_buf *lines)
 {
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT;
 	static struct cman_plan plan;
 	const struct cman_info *info;
-	int r = cman_info_get_brief(&info);
+	uint64_t version = 0;
+	int r = cman_info_get_brief(!quorate, &info);
 
 	if (r < 0) {
 		cman_call_explain(r, lines);
@@ -235,8 +221,9 @@ int cman_take_look(const struct clu_conf *conf, uint64_t *ret_key, struct clu_bu
 	if (!r && ret_key)
 		*ret_key = mark_of_key(&plan);
 	if (!r)
-		r = take_plan(info, &plan, &text, lines);
-	if (r == CMAN_TAKE_RUNNING && !info->quorate && look_around(info, &plan, lines) < 0)
+		r = take_plan(info, &plan, &text, &version, lines);
+	cman_info_end_brief(version);
+	if (r == CMAN_TAKE_RUNNING && !quorate && !info->quorate && look_around(info, &plan, lines) < 0)
 		r = -ESTALE;
 	clu_buf_free(&text);
 	clu_buf_free(&warns);
@@ -298,7 +285,7 @@ void cman_take_refused(const struct clu_conf *conf, struct clu_buf *lines)
 	struct clu_buf text = CLU_BUF_INIT;
 
 	snprintf(path, sizeof(path), "%s/corosync.conf", clu_path(CLU_PATH_RUN));
-	(void)clu_store_read(path, MAX_CONF, &text);
+	(void)clu_store_read(path, CMAN_DOC_MAX_BYTES, &text);
 	if (!cman_conf_value(clu_buf_text(&text), "logging", "logfile", logfile, sizeof(logfile)))
 		snprintf(logfile, sizeof(logfile), "%s/corosync.log", clu_path(CLU_PATH_LOG));
 	clu_buf_printf(lines, "corosync did not take over configuration version %" PRIu64 ": correct what it complains about; "

@@ -3,6 +3,7 @@
 #ifndef CMAN_TAKE_H
 #define CMAN_TAKE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "clu_conf.h"
@@ -18,9 +19,9 @@ enum cman_take {
  * differ. Values of the command line of join stay in force. May be repeated at any
  * time; after a crash it finds out anew. An enum cman_take, or negative errno with
  * the reason in lines. *ret_key, unless NULL: a number that is the same on two nodes when corosync would read the same key
- * there; 0 without encryption. The key cannot be had from it.
+ * there; 0 without encryption. The key cannot be had from it. quorate: the caller knows that this node has quorum.
  */
-int cman_take_look(const struct clu_conf *conf, uint64_t *ret_key, struct clu_buf *lines);
+int cman_take_look(const struct clu_conf *conf, bool quorate, uint64_t *ret_key, struct clu_buf *lines);
 
 /*
  * Has corosync read its file, on all nodes. known: their ids, divided by commas; -EAGAIN when another one is in the ring,

@@ -15,6 +15,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -51,7 +52,7 @@ static int read_document(struct clu_conf **ret, struct clu_buf *lines)
 static int look(const struct clu_conf *conf, bool tried, struct clu_buf *lines)
 {
 	uint64_t key = 0;
-	int r = cman_take_look(conf, &key, lines);
+	int r = cman_take_look(conf, getenv(CMAND_ENV_QUORATE) != NULL, &key, lines);
 
 	if (r == CMAN_TAKE_RUNNING || r == CMAN_TAKE_STAGED)
 		clu_buf_printf(lines, CMAND_KEY_LINE "%016" PRIx64 "\n", key);
@@ -114,7 +115,7 @@ int main(int argc, char **argv)
 	else if (read_document(&conf, &lines) < 0)
 		code = CMAND_LOOK_FAILED;
 	else if (!strcmp(verb, "answer"))
-		code = cman_peer_answer(conf, &lines) < 0;
+		code = cman_peer_answer(conf, getenv(CMAND_ENV_NODE), &lines) < 0;
 	else if (!strcmp(verb, "links"))
 		code = links(conf, &lines);
 	else

@@ -16,8 +16,6 @@
 #include "cman_check.h"
 #include "cman_doc.h"
 
-#define MAX_COROSYNC_CONF (1u << 20)
-
 /* Settings that earlier releases treat differently. A row stays while an upgrade from such a release is supported. */
 static const struct {
 	const char *xpath, *change;
@@ -51,8 +49,8 @@ static const struct {
 		" <unfence>." },
 	{ "//clusternode/unfence",
 		"Unfencing now waits for quorum: without quorum the start of fenced.service waits." },
-	{ "//fencedevice[@agent='fence_ipmilan'][@target]",
-		"fence_ipmilan with target= now runs the distribution's agent: install fence-agents and ipmitool." },
+	{ "//fencedevice[@agent='fence_ipmilan'][@target or @cipher='17']",
+		"fence_ipmilan with target= or cipher=\"17\" now runs the distribution's agent: install fence-agents and ipmitool." },
 	{ "/cluster/cman[@two_node='1']",
 		"Unless the two nodes have different fence delays, one of them now waits 20 s (two_node_delay) before it "
 		"fences the other; during the upgrade that is the upgraded node." },
@@ -65,10 +63,16 @@ static const struct {
 		"/run/hawser-resources/TYPE-NAME/reload." },
 	{ "//rm//fs",
 		"A stop now fails while the device is mounted elsewhere on the node, and unmounts what is mounted inside "
-		"only with force_unmount." },
+		"only with force_unmount. A start on a write-protected device fails without options=\"ro\"." },
 	{ "//rm//lvm",
 		"From its next start the volume is tagged with its node's name, not \"pacemaker\"; a volume tagged by "
 		"another member is refused." },
+	{ "//rm//lvm[@vg_name = preceding::lvm/@vg_name]",
+		"Without lvmlockd, all volumes of a group now run on one node, so two services with this vg_name cannot move "
+		"separately. Put their <lvm> resources into one service first." },
+	{ "//rm//*[self::mysql or self::mariadb or self::postgres-8 or self::tomcat-5 or self::tomcat-6]",
+		"From its next start, a database or Tomcat has the resource limits of rgmanager, not those of limits.conf. Set "
+		"them with \"systemctl edit rgmanager\"." },
 	{ "//rm//vm[@status_program]",
 		"status_program is a command line, and runs every 30 s (depth 10)." },
 	{ "//rm//*[self::mysql or self::mariadb]",
@@ -78,7 +82,7 @@ static const struct {
 		"through a restart of all nodes." },
 	{ "//rm//lvs[not(@ref)]",
 		"Run \"lvsd -t\" of the new release on its lvs.cf: blocks of one fwmark that map their ports differently are"
-		" refused. lvsd now marks packets for fwmark blocks (set_marks = 0 turns that off), acts on load_monitor "
+		" served by address and port. lvsd now marks packets for fwmark blocks (set_marks = 0 turns that off), acts on load_monitor "
 		"and syncdaemon, and does not start without a link." },
 };
 
@@ -175,7 +179,7 @@ static void check_corosync(const struct cman_info *info, const struct clu_conf *
 	int n;
 
 	snprintf(path, sizeof(path), "%s/" CMAN_DOC_RUNNING, clu_path(CLU_PATH_RUN));
-	n = clu_store_read(path, MAX_COROSYNC_CONF, &was);
+	n = clu_store_read(path, CMAN_DOC_MAX_BYTES, &was);
 	if (n == 0)
 		n = cman_doc_plan_running(info, conf, &plan, &next, &warns, &errs);
 	if (n == 0)

@@ -17,11 +17,11 @@ static int reload_here(enum cman_validate validate)
 	int r = cman_doc_get(&conf, validate, &lines);
 
 	if (!r)
-		r = cman_take_look(conf, NULL, &lines);
+		r = cman_take_look(conf, false, NULL, &lines);
 	if (r == CMAN_TAKE_STAGED) {
 		r = cman_take_reload(NULL, &lines);
 		if (!r)
-			r = cman_take_look(conf, NULL, &lines);
+			r = cman_take_look(conf, false, NULL, &lines);
 		if (r == CMAN_TAKE_STAGED) {
 			cman_take_refused(conf, &lines);
 			r = -EIO;

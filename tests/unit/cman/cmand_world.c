@@ -63,6 +63,7 @@ static void run(struct cw_node *n, const struct clu_run *r)
 		n->looking = true;
 		n->written = false;
 		n->tried = r->argv[2] != NULL;
+		n->told_quorate = r->env && r->env[0] && !strcmp(r->env[0], CMAND_ENV_QUORATE "=1");
 	} else if (!strcmp(r->argv[1], "reload")) {
 		assert_false(n->reloading);
 		n->reloading = true;
@@ -74,6 +75,7 @@ static void run(struct cw_node *n, const struct clu_run *r)
 	} else {
 		assert_string_equal(r->argv[1], "answer");
 		n->answerers++;
+		snprintf(n->answerer_env, sizeof(n->answerer_env), "%s", r->env && r->env[0] ? r->env[0] : "");
 	}
 }
 

@@ -28,6 +28,8 @@ struct cw_node {
 	uint64_t runs, disk;		/* versions */
 	uint64_t conf;			/* CONFIG event it had last */
 	bool looking, written, tried;	/* cman_apply look */
+	bool told_quorate;
+	char answerer_env[64];
 	uint64_t look_version;
 	bool reloading, asked, reload_ok;
 	uint64_t held;			/* its corosync cannot take over this version */

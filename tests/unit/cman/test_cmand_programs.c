@@ -199,6 +199,22 @@ static void test_it_ends_with_its_corosync(void **state)
 	cw_end();
 }
 
+static void test_its_programs_are_told_what_it_knows(void **state)
+{
+	struct cw_node *n = &cw.n[2];
+
+	cw_begin(3, CW_NODES);
+	cw_update();
+	cw_settle();
+	assert_true(n->told_quorate);
+	ended(n, (struct clu_child_end){ .id = CMAND_CHILD_ANSWER, .exit_code = -1, .term_signal = 15 });
+	assert_string_equal(n->answerer_env, CMAND_ENV_NODE "=n2");
+	cw_end();
+	cw_begin(3, 1);
+	assert_false(cw.n[1].told_quorate);
+	cw_end();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -206,6 +222,7 @@ int main(void)
 		cmocka_unit_test(test_a_reload_that_failed_for_want_of_a_newcomer),
 		cmocka_unit_test(test_a_reload_of_before_a_split_does_not_count),
 		cmocka_unit_test(test_the_answerer_has_the_newest_document),
+		cmocka_unit_test(test_its_programs_are_told_what_it_knows),
 		cmocka_unit_test(test_a_node_that_disturbs_the_others_leaves),
 		cmocka_unit_test(test_it_ends_in_order),
 		cmocka_unit_test(test_it_ends_with_its_corosync),

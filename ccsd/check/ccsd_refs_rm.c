@@ -248,6 +248,10 @@ static void check_resource(struct ccsd_refs *r, const struct clu_node *n, const 
 
 	if (!primary)
 		return;
+	/* A site's agent replaces the catalogue's, and may name its resources by another parameter. */
+	if (!clu_node_attr(n, primary) && !clu_node_attr(n, "ref") && ccsd_elem_agent(e) &&
+	    ccsd_schema_installed(r->schema, "resource", clu_node_name(n), NULL))
+		return;
 	check_agent(r, n, e);
 	if (clu_node_attr(n, "ref") && !shared)
 		check_ref(r, n, e);

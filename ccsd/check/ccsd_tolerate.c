@@ -12,23 +12,44 @@ static void demote(struct ccsd_findings *f, struct ccsd_finding *p)
 	f->n_by[CCSD_WARNING]++;
 }
 
+static bool is_among(const char *name, const char *const *names)
+{
+	while (*names && strcmp(name, *names) != 0)
+		names++;
+	return *names;
+}
+
 /* This list is closed: a kind that is added to it stops nodes from starting after an upgrade. */
 static bool stops_start(const char *id)
 {
 	static const char *const kinds[] = { "address", "bad-value", "dangling", "depend-loop", "duplicate", "excludes", "links",
 		"loopback", "missing-attribute", "missing-element", "no-agent", "no-disk", "no-name", "no-node", "range",
-		"second-element", "times", "transport", "two-node", "unreadable", "votes", "wrong-root" };
+		"second-element", "times", "transport", "two-node", "unreadable", "votes", "wrong-root", NULL };
 
-	for (unsigned i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
-		if (!strcmp(id, kinds[i]))
+	return is_among(id, kinds);
+}
+
+/*
+ * Release 0.1.0 started with any element or attribute that it did not know, such as a site's own <nginx>. So does this one
+ * with those that the schema has gained since.
+ */
+static bool is_about_new_name(const struct ccsd_finding *p)
+{
+	static const char *const elements[] = { "ccsd", "gnbd", "gnbd_export", "iscsi", "mariadb", "mdraid", "nginx", "ocf",
+		"qdevice", "router", "systemd", "virtual", NULL };
+	static const char *const attrs[] = { "__kill_leftovers", "apart_mode", "check_interval", "guard", "health_interval",
+		"persistent_states", "two_node_delay", "two_node_winner", "with_mode", NULL };
+
+	for (const struct clu_node *n = p->node; n && clu_node_parent(n); n = clu_node_parent(n))
+		if (is_among(clu_node_name(n), elements))
 			return true;
-	return false;
+	return p->attr && is_among(p->attr, attrs);
 }
 
 void ccsd_tolerate_in_place(struct ccsd_findings *f)
 {
 	for (unsigned i = 0; i < f->n; i++)
-		if (f->list[i].severity == CCSD_ERROR && !stops_start(f->list[i].id))
+		if (f->list[i].severity == CCSD_ERROR && (!stops_start(f->list[i].id) || is_about_new_name(&f->list[i])))
 			demote(f, &f->list[i]);
 }
 

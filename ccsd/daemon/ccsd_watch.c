@@ -79,8 +79,8 @@ struct ccsd_watch *ccsd_watch_open(struct clu_shell *s, void *loop)
 	*w = (struct ccsd_watch){ .shell = s, .loop = loop, .name = slash ? slash + 1 : path };
 	snprintf(folder, sizeof(folder), "%s", path);
 	w->fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
-	/* The folder, since editors replace the file. */
-	if (w->fd < 0 || inotify_add_watch(w->fd, dirname(folder), IN_CLOSE_WRITE | IN_MOVED_TO) < 0 ||
+	/* The folder, since editors replace the file. A new link to another file is only created, never written. */
+	if (w->fd < 0 || inotify_add_watch(w->fd, dirname(folder), IN_CLOSE_WRITE | IN_MOVED_TO | IN_CREATE) < 0 ||
 		qb_loop_poll_add(loop, QB_LOOP_LOW, w->fd, POLLIN, w, on_events) < 0)
 		clu_log(CLU_WARNING, "%s cannot be watched (%s): send edits with \"ccs_tool update\"", path, strerror(errno));
 	return w;

@@ -92,6 +92,18 @@ expect 1 '25.conf:[0-9:]+ <script> is nested too deep: .*at most 24 levels' ./cc
 expect 1 '33.conf:[0-9:]+ <clusternodes> has too many nodes: at most 32' ./ccs_tool update --lax "$tmp/33.conf"
 for n in 25 33; do expect 0 'warning: .*at most (24|32)' ./ccs_config_validate --in-place "$tmp/$n.conf"; done
 
+# Names that 0.1.0 did not know could stand in its files with any content.
+for old in '<service name="w"><nginx site="shop"/><ocf name="x"/></service>' '<service name="w" guard="ops"/>'; do
+	sed "s#</rm>#$old&#; s#<rm>#<gnbd><export name='a'/></gnbd>&#" "$tmp/again.conf" >"$tmp/old.conf"
+	expect 0 'warning: ' ./ccs_config_validate --in-place "$tmp/old.conf"
+	expect 3 '<export>' ./ccs_config_validate --lax "$tmp/old.conf"
+done
+# A site's own agent needs no parameter "name".
+mkdir -p "$tmp/libexec/resource" && install -m 755 /dev/null "$tmp/libexec/resource/nginx.sh"
+sed 's#</rm>#<service name="w"><nginx site="shop"/></service>&#; s#<cman [^>]*>##' "$tmp/again.conf" >"$tmp/site.conf"
+expect 3 'neither name nor ref' ./ccs_config_validate --lax "$tmp/site.conf"
+HAWSER_LIBEXEC_DIR=$tmp/libexec expect 0 'validates' ./ccs_config_validate --lax "$tmp/site.conf"
+
 # An edit that the cluster refuses is written nowhere.
 cp "$HAWSER_CONF" "$tmp/before"
 expect 1 'nothing was changed; -C changes' ./ccs_tool addnode -n 4 n4

@@ -32,7 +32,8 @@ MODULES = ("libqb libcpg libquorum libvotequorum libcmap libcfg libxml-2.0 libpr
 
 # Of the lab: what begins first, and what keeps all processors busy, so that others would wait for it.
 LAB_LONGEST = "test_qdisk test_ccsd test_cman_live test_cman test_libcman test_failover test_ccsd_updates".split()
-LAB_ALONE = "test_ccsd_many test_distribution_agents test_dlm_chaos test_partial_partition test_samples".split()
+LAB_ALONE = ("test_ccsd_many test_distribution_agents test_dlm_chaos test_partial_partition test_samples "
+             "test_upgrade").split()
 
 # Each builds or runs the simulator for a minute or more.
 NOT_QUICK = ["tests/sim/compilers.sh", "tests/sim/planted.sh"]
@@ -208,6 +209,8 @@ def count_log(tally, name, result, log):
         text = f.read()
     good = re.findall(r"^\[       OK \] (.*)$", text, re.M)
     bad = sorted(set(re.findall(r"^\[  FAILED  \] ([A-Za-z_]\w*)$", text, re.M)))
+    for one in sorted(set(re.findall(r"^\[  SKIPPED \] ([A-Za-z_]\w*)$", text, re.M))):
+        tally.skipped.append(("%s: %s" % (name, one), "this kernel or user lacks what it needs"))
     if result == "SKIP":
         tally.skip(name, (text.strip().splitlines() or ["no reason given"])[-1])
     elif result in ("PASS", "XFAIL") and not bad:

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_key.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_shell.h"
@@ -164,11 +165,11 @@ static void *core_new(void *opt_ctx, const char **why)
 	void *core = NULL;
 
 	if ((size_t)snprintf(history_file, sizeof(history_file), "%s/gnbd_serv.fenced" GNBD_HISTORY_SUFFIX,
-		    clu_path(CLU_PATH_STATE)) >= sizeof(history_file) ||
-		(size_t)snprintf(keyfile, sizeof(keyfile), "%s/corosync.key", clu_path(CLU_PATH_KEYS)) >= sizeof(keyfile)) {
+		    clu_path(CLU_PATH_STATE)) >= sizeof(history_file)) {
 		*why = "the path of its folder is too long";
 		return NULL;
 	}
+	clu_key_path(NULL, keyfile, sizeof(keyfile));
 	snprintf(fence_file, sizeof(fence_file), "%s/gnbd_serv.fenced", clu_path(CLU_PATH_STATE));
 	if (!cfg.standalone) {
 		damaged = read_fence_file(fence_file, &fenced);

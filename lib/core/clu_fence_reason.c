@@ -10,7 +10,6 @@
 #include "clu_secret.h"
 
 #define MAX_LINE 400
-#define SHORT_SECRET 6 /* a shorter one is masked only as a word of its own: it would match inside of any text */
 
 struct line {
 	const char *text;
@@ -81,12 +80,9 @@ static size_t secret_at(const struct fence_step *s, struct line l, size_t at)
 
 	for (unsigned e = 0; e < 2; e++) {
 		for (unsigned i = 0; elements[e] && clu_node_attr_at(elements[e], i, &name, &value); i++) {
-			size_t len = strlen(value), end = at + len;
+			size_t len = clu_secret_at(name, value, l.text, l.len, at);
 
-			if (len <= longest || end > l.len || memcmp(l.text + at, value, len) || !clu_secret_attr(NULL, name))
-				continue;
-			if (len >= SHORT_SECRET || ((!at || !isalnum((unsigned char)l.text[at - 1])) &&
-							   (end == l.len || !isalnum((unsigned char)l.text[end]))))
+			if (len > longest)
 				longest = len;
 		}
 	}

@@ -4,6 +4,7 @@
 #define CLU_SECRET_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #define CLU_SECRET_MASK "***"
 
@@ -15,5 +16,11 @@ bool clu_secret_attr(const char *element, const char *attr);
 
 /* The value; CLU_SECRET_MASK for a secret, and for a list of options, a command line or a URL that holds one. */
 const char *clu_secret_shown(const char *element, const char *attr, const char *value);
+
+/*
+ * For the output of an agent, which may repeat its parameters: the length of the longest secret of one parameter that begins at
+ * text[at]; 0: none. `text` has `len` bytes.
+ */
+size_t clu_secret_at(const char *attr, const char *value, const char *text, size_t len, size_t at);
 
 #endif

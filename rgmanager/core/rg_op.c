@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_secret.h"
 #include "rg_agent_env.h"
 #include "rg_disk.h"
 #include "rg_priv.h"
@@ -439,6 +440,27 @@ static const char *script_words(const struct rg_inst *i, const char *tail, const
 	return *line == '\n' ? NULL : line;
 }
 
+/* Appends one line of an agent's output, with the secrets of its resource masked: logs and readers get this text. */
+static void append_output(struct clu_buf *b, const struct rg_inst *i, const char *line)
+{
+	size_t len = strcspn(line, "\n");
+	bool any = false;
+
+	for (unsigned k = 0; k < i->meta->n_params; k++)
+		any = any || (i->values[k].value && clu_secret_shown(NULL, i->values[k].name, i->values[k].value) != i->values[k].value);
+	for (size_t at = 0; at < len && b->len < RG_WHY_MAX;) {
+		size_t secret = 0;
+
+		for (unsigned k = 0; any && k < i->meta->n_params; k++) {
+			size_t n = i->values[k].value ? clu_secret_at(i->values[k].name, i->values[k].value, line, len, at) : 0;
+
+			secret = n > secret ? n : secret;
+		}
+		clu_buf_append(b, secret ? CLU_SECRET_MASK : line + at, secret ? strlen(CLU_SECRET_MASK) : 1);
+		at += secret ? secret : 1;
+	}
+}
+
 /* "stop of ip:10.0.0.1 returned 1: last line of its output" */
 static void describe(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
 {
@@ -455,10 +477,15 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 		clu_buf_printf(&b, "was ended by signal %d", e->term_signal);
 	else
 		clu_buf_printf(&b, "returned %d", e->exit_code);
-	if (own)
-		clu_buf_printf(&b, ": \"%.*s\"", (int)strcspn(own, "\n"), own);
-	if (*line)
-		clu_buf_printf(&b, ": %.*s", (int)strcspn(line, "\n"), line);
+	if (own) {
+		clu_buf_str(&b, ": \"");
+		append_output(&b, st->inst, own);
+		clu_buf_str(&b, "\"");
+	}
+	if (*line) {
+		clu_buf_str(&b, ": ");
+		append_output(&b, st->inst, line);
+	}
 	if (!*op->why)
 		snprintf(op->why, sizeof(op->why), "%s", clu_buf_text(&b));
 	clu_buf_free(&b);
@@ -570,7 +597,6 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 		struct rg_op *op = &s->local->op;
-		const char *words;
 
 		if (!op->kind || op->child != e->id)
 			continue;
@@ -578,8 +604,11 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 			op->child = 0;
 			rg_slots_no_room(rg, s, op->plan.steps[op->at].inst, e);
 		} else if (rg_cgroup_stop(rg, s, &op->plan.steps[op->at], e)) {
-			words = last_words(e->tail ? e->tail : "");
-			snprintf(op->agent_words, sizeof(op->agent_words), "%.*s", (int)strcspn(words, "\n"), words);
+			struct clu_buf words = CLU_BUF_INIT;
+
+			append_output(&words, op->plan.steps[op->at].inst, last_words(e->tail ? e->tail : ""));
+			snprintf(op->agent_words, sizeof(op->agent_words), "%s", clu_buf_text(&words));
+			clu_buf_free(&words);
 		} else {
 			rg_step_ended(rg, s, e);
 		}

@@ -5,7 +5,7 @@ import sys
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from check_all import RELEASE_TIER, Tally  # noqa: E402
+from check_all import RELEASE_TIER, Tally, count_log  # noqa: E402
 
 LONG = "by hand: %s=1" % RELEASE_TIER
 
@@ -37,3 +37,11 @@ def test_the_release_tier_skips_nothing(monkeypatch):
     tally = Tally(strict=True)
     tally.skip("boots", LONG)
     assert counts(tally) == (0, 1, 0)
+
+
+def test_a_skipped_unit_test_is_counted(tmp_path):
+    log = tmp_path / "test.log"
+    log.write_text("[       OK ] a\n[  SKIPPED ] b\n[  SKIPPED ] 1 test(s), listed below:\n[  SKIPPED ] b\n")
+    tally = Tally()
+    count_log(tally, "unit", "PASS", log)
+    assert counts(tally) == (1, 0, 1)

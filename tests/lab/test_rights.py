@@ -26,13 +26,21 @@ cat /proc/[0-9]*/cmdline | tr '\\0' ' ' >>/var/log/cluster/command-lines
 cat >&2
 exit 1
 """
+# The same for the resource agent's mount(8): mount.cifs takes a password from PASSWD.
+MOUNT = """#!/bin/sh
+echo "mount $*" >>/var/log/cluster/command-lines
+echo "the server refuses $PASSWD" >&2
+exit 32
+"""
 RM = lab_conf.script_service("w", "/etc/cluster/witness-w") + """
     <!-- the old password was planted-comment -->
     <service name="off" autostart="0">
-      <netfs name="share" host="h" export="/e" mountpoint="/m" fstype="cifs" options="user=u,password=planted-option"/>
+      <netfs name="share" host="h" export="/e" mountpoint="/var/lib/m" fstype="cifs"
+             options="user=u,password=planted-option,ro"/>
       <script name="s" file="/etc/cluster/witness-w" pin="planted-unknown"/>
     </service>"""
 READS = (("clustat",), ("clustat", "-x"), ("clustat", "--json"), ("clustat", "--history"), ("clusvcadm", "--why", "w"),
+         ("clusvcadm", "--why", "off"), ("clustat", "-l"), ("fence_tool", "history"),
          ("clusvcadm", "-r", "w", "--dry-run"), ("fence_tool", "ls"), ("fence_tool", "dump"), ("ccs_config_dump", "-r"),
          ("ccs_tool", "query", "//fencedevice[@name='switch']/@community"))
 ADD_USERS = """groupadd -f -r hawser-viewer; groupadd -f -r hawser-operator; groupadd -f -r haclient
@@ -42,7 +50,8 @@ useradd -M -U -G haclient ha; useradd -M -U other"""
 
 @pytest.fixture(scope="module", name="cluster")
 def cluster_fixture():
-    conf = lab_conf.cluster_conf(3, rm=RM, token=3000, devices={"switch": SWITCH}, methods={3: ["switch", "bmc-n3"]})
+    conf = lab_conf.cluster_conf(3, rm=RM, token=3000, devices={"switch": SWITCH}, methods={3: ["switch", "bmc-n3"]},
+                                 cman='<logging debug="on"/>')
     cluster = lab_cluster.make(3, conf, scripts=("w",))
     with cluster.lab:
         for node in cluster.lab.nodes:
@@ -122,6 +131,12 @@ def test_no_secret_reaches_a_log_a_command_line_or_a_reader(cluster):
     assert "@options" in said.out and not [line for line in leaks(said.out + said.err) if "@pin" not in line]
     said = n1.run("ccs_tool", "update", "/var/lib/next.conf", timeout=60, check=True)
     assert not leaks(said.out + said.err)
+    for node in cluster.lab.nodes:
+        node.run("sh", "-ec", "mount -n -t tmpfs fakes /usr/local/sbin; cd /usr/local/sbin; cat >mount; "
+                 "chmod 755 mount; ln mount mount.cifs", text=MOUNT, check=True)
+    said = run_as(cluster, "op", "clusvcadm", "-e", "off", "-m", "n1")
+    assert said.code and not leaks(said.out + said.err)
+    assert "-o user=u,ro " in n1.log("command-lines") and "the server refuses ***" in n1.log("rgmanager.log")
     n3.crash()
     wait_for(lambda: any("fence_site" in node.log("command-lines") for node in cluster.running()),
              "the site's agent", timeout=60)
@@ -133,6 +148,8 @@ def test_no_secret_reaches_a_log_a_command_line_or_a_reader(cluster):
             assert got.code == 0 and got.out and not leaks(got.out + got.err), (user, argv, got)
             assert not shows_key(cluster, got.out + got.err), (user, argv)
         assert run_as(cluster, user, "cat", "/etc/cluster/keys/corosync.key").code
+        assert not run_as(cluster, user, "grep", "-rls", "-D", "skip", SECRET, "/etc/cluster", "/var/lib/hawser",
+                          "/run", "/dev/shm", "/tmp").out
     assert shows_key(cluster, n1.run("base64", "/etc/cluster/keys/corosync.key").out)
     for node in cluster.running():
         for path in glob.glob(node.path("/var/log/cluster") + "/*"):
@@ -167,7 +184,9 @@ def test_an_edited_file_is_sent_when_the_setting_asks_for_it(cluster):
     assert n1.run("ccs_tool", "update", CLUSTER_CONF, timeout=60).code == 0
     n2.write(CLUSTER_CONF, watched + "\n", 0o640)
     wait_for(lambda: "config_version is not higher" in n2.log("ccsd.log"), "the refusal of the same number")
-    n2.write(CLUSTER_CONF, watched, 0o640)
+    n2.write("/etc/cluster/linked.conf", lab_conf.raise_version(watched), 0o640)
+    n2.run("sh", "-ec", "cd /etc/cluster; rm cluster.conf; ln linked.conf cluster.conf", check=True)
+    wait_for(lambda: all(version(node) == before + 2 for node in cluster.lab.nodes), "the version of a new link")
 
 
 def test_check_upgrade_says_what_a_restart_changes(cluster):

@@ -168,6 +168,16 @@ bool rg_defs_has_other(const struct rg_defs *d, const struct clu_node *def, cons
 	return false;
 }
 
+bool rg_defs_elsewhere(const struct rg_defs *d, const struct clu_node *x, const char *type, const char *attr, const char *value)
+{
+	const struct entry want = { .type = type, .attr = attr, .value = value };
+
+	for (unsigned i = begin(d, &want); i < d->n && !by_text(&d->list[i], &want); i++)
+		if (d->list[i].node != x && clu_node_parent(d->list[i].node) != d->resources)
+			return true;
+	return false;
+}
+
 const struct clu_node *rg_defs_resources(const struct rg_defs *d)
 {
 	return d->resources;

@@ -22,6 +22,8 @@ const struct clu_node *rg_defs_same(const struct rg_defs *d, const struct clu_no
 
 /* Does another definition of that kind, earlier or later, give the attribute the same value? */
 bool rg_defs_has_other(const struct rg_defs *d, const struct clu_node *def, const char *attr);
+/* Whether an element other than x has this value of attr, which may be "ref". The entries of <resources> do not count. */
+bool rg_defs_elsewhere(const struct rg_defs *d, const struct clu_node *x, const char *type, const char *attr, const char *value);
 
 /* The first definition with this value, those in <resources> before all others; NULL when there is none. */
 const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, const char *attr, const char *value);

@@ -276,7 +276,10 @@ static bool value_is(const struct clu_node *d, const char *param, const char *wa
 static const struct clu_node *find_definition(const struct build *b, const struct rg_meta *m, const char *ref)
 {
 	const struct clu_node *list = rg_defs_resources(b->defs);
+	const struct clu_node *first = m->n_params && m->params[0].primary ? rg_defs_first(b->defs, m->type, m->params[0].name, ref) : NULL;
 
+	if (first && clu_node_parent(first) == list)
+		return first;
 	for (int pass = 0; pass < 2; pass++)
 		for (const struct clu_node *d = clu_node_child(list, m->type); d; d = clu_node_next(d, m->type))
 			for (unsigned k = 0; k < m->n_params; k++) {
@@ -309,17 +312,30 @@ static unsigned mentions(const struct clu_node *x, const struct rg_meta *m, cons
 	return n;
 }
 
+/* False if the index proves that only x stands for the resource: the usual case needs no walk over all services. */
+static bool may_stand_elsewhere(const struct build *b, const struct rg_inst *i, const struct clu_node *x)
+{
+	const struct clu_node *defaults = rg_defs_defaults(b->defs);
+	const char *value = i->values[0].value;
+
+	return !*value || (defaults && mentions(defaults, i->meta, value, 0)) ||
+		rg_defs_elsewhere(b->defs, x, i->meta->type, "ref", value) ||
+		rg_defs_elsewhere(b->defs, x, i->meta->type, i->meta->params[0].name, value);
+}
+
 /*
  * Is the resource here one too many? Services further up in the document come
  * first, so that all nodes leave out the same place.
  */
-static bool too_many(const struct build *b, const struct rg_inst *i)
+static bool too_many(const struct build *b, const struct rg_inst *i, const struct clu_node *x)
 {
 	unsigned n;
 
 	if (!i->meta->maxinstances || !i->meta->n_params || !i->values[0].value)
 		return false;
 	n = used(b->root, i->key);
+	if (!may_stand_elsewhere(b, i, x))
+		return n >= i->meta->maxinstances;
 	for (const struct clu_node *s = clu_node_child(b->rm, NULL); s && s != b->service; s = clu_node_next(s, NULL))
 		if (strcmp(clu_node_name(s), "resources") != 0)
 			n += mentions(s, i->meta, i->values[0].value, 0);
@@ -464,7 +480,7 @@ static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const 
 	find_checks(i);
 	i->mountpoint = own_mountpoint(i);
 	i->shares_device = is_fs_device(m, "device") && rg_defs_has_other(b->defs, def, "device");
-	if (too_many(b, i)) {
+	if (too_many(b, i, x)) {
 		left_out(b, x, "max references exceeded for resource \"", i->key, "\"; it is left out here");
 		plain(b, "Warning: Max references exceeded for resource", m->params[0].name, m->type, "");
 		return inst_free(i);

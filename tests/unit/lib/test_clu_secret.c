@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 #include <cmocka.h>
 
 #include "clu_secret.h"
@@ -43,10 +44,31 @@ static void test_secrets_inside_a_value_are_masked(void **state)
 		assert_string_equal(clu_secret_shown("netfs", "options", *v), *v);
 }
 
+static size_t secret_at(const char *attr, const char *value, const char *text, size_t at)
+{
+	return clu_secret_at(attr, value, text, strlen(text), at);
+}
+
+static void test_secrets_are_found_in_output(void **state)
+{
+	assert_int_equal(secret_at("passwd", "sesame", "-psesame", 2), 6);
+	assert_int_equal(secret_at("passwd", "sesame", "-psesame", 1), 0);
+	assert_int_equal(secret_at("login", "sesame", "sesame", 0), 0);
+	assert_int_equal(secret_at("passwd", "on", "is on.", 3), 2);
+	assert_int_equal(secret_at("passwd", "on", "only", 0), 0);
+	assert_int_equal(secret_at("passwd", "", "x", 0), 0);
+	assert_int_equal(secret_at("options", "pass=,password=sesame,password2=sesame2,ro", "sesame2,ro", 0), 7);
+	assert_int_equal(secret_at("options", "-v --password 'open sesame' -x", "open sesame'", 0), 11);
+	assert_int_equal(secret_at("options", "user=u%sesame,ro", "sesame", 0), 6);
+	assert_int_equal(secret_at("uri", "a://u:x@h b://u:sesame@h", "sesame@h", 0), 6);
+	assert_int_equal(clu_secret_at("passwd", "sesame", "sesame", 5, 0), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_secrets_are_masked),
+		cmocka_unit_test(test_secrets_are_found_in_output),
 		cmocka_unit_test(test_others_are_shown),
 		cmocka_unit_test(test_secrets_inside_a_value_are_masked),
 	};

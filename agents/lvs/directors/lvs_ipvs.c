@@ -9,12 +9,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <netlink/genl/ctrl.h>
 #include <netlink/genl/genl.h>
 #include <netlink/netlink.h>
 
 #include "lvs_ipvs_msg.h"
+#include "lvs_nft_table.h"
 #include "lvs_sysctl.h"
 
 #define ANSWER_BYTES 32768	/* the most that the kernel puts into one part of a listing */
@@ -279,14 +281,42 @@ static int ipvs_read(struct lvs_director *d, const struct lvs_table *known, bool
 	return r;
 }
 
+static bool changes_scheduler(const struct lvs_table *have, const struct lvs_change *c)
+{
+	return c->kind == LVS_SET_SVC && lvs_table_find(have, c->svc)->sched != c->svc->sched;
+}
+
+/*
+ * While ip_vs exchanges a scheduler it refuses new clients by ICMP (doc/ipvs.md 1). Without that message they try again.
+ * The table ends with its socket, also at a crash. A kernel that lacks nf_tables or the owner flag gets the change all the same.
+ */
+static void mute_refusals(struct lvs_nft_table *t)
+{
+	char text[384];
+	struct clu_buf ignored = CLU_BUF_INIT;
+
+	snprintf(t->name, sizeof(t->name), "hawser-mute-%d", (int)getpid());
+	snprintf(text, sizeof(text), "table inet %s {\nflags owner\nchain output {\ntype filter hook output priority filter\n"
+		"icmp type destination-unreachable icmp code port-unreachable drop\n"
+		"icmpv6 type destination-unreachable icmpv6 code port-unreachable drop\n}\n}\n", t->name);
+	if (lvs_nft_table_open(t, &ignored) == 0)
+		(void)lvs_nft_table_run(t, text, NULL);
+	clu_buf_free(&ignored);
+}
+
 static int apply_difference(struct ipvs_director *v, const struct lvs_table *have, const struct lvs_table *want,
 	struct clu_buf *why)
 {
+	struct lvs_nft_table mute = { .changes = -1 };
 	struct lvs_change *list = NULL;
 	int n = lvs_table_diff(have, want, &list), r = n < 0 ? n : 0;
 
-	for (int i = 0; r >= 0 && i < n; i++)
+	for (int i = 0; r >= 0 && i < n; i++) {
+		if (!mute.name[0] && changes_scheduler(have, &list[i]))
+			mute_refusals(&mute);
 		r = carry_out(v, &list[i], why);
+	}
+	lvs_nft_table_close(&mute);
 	free(list);
 	return r;
 }

@@ -4,6 +4,7 @@
 #include "lvs_check_priv.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -205,10 +206,47 @@ void lvs_check_watch(struct lvs_check *k, uint32_t events, void (*ready)(struct 
 	struct epoll_event e = { .events = events, .data.ptr = k };
 
 	k->ready = ready;
+	if (k->fresh)
+		return;
 	if (events != k->events && epoll_ctl(k->owner->epoll, k->events ? EPOLL_CTL_MOD : EPOLL_CTL_ADD, k->fd, &e) < 0)
 		lvs_check_postpone(k);
 	else
 		k->events = events;
+}
+
+/* Polls up to EVENTS_AT_ONCE fresh checks from k on. Returns the one after them. */
+static struct lvs_check *poll_some(struct lvs_check *k)
+{
+	struct pollfd fds[EVENTS_AT_ONCE];
+	struct lvs_check *checks[EVENTS_AT_ONCE];
+	unsigned n = 0;
+
+	for (; k && k->fresh && n < EVENTS_AT_ONCE; k = k->next) {
+		k->fresh = false;
+		fds[n] = (struct pollfd){ .fd = k->fd, .events = POLLOUT };
+		checks[n] = k;
+		n += k->fd >= 0;
+	}
+	(void)poll(fds, n, 0); /* if it fails, epoll watches them all */
+	while (n--) {
+		if (fds[n].revents)
+			checks[n]->ready(checks[n], (uint32_t)fds[n].revents);
+		else
+			lvs_check_watch(checks[n], EPOLLOUT, checks[n]->ready);
+	}
+	return k;
+}
+
+/* On a LAN most connections of a batch are established when its last one has begun. One poll() spares them epoll_ctl(). */
+static void on_poll_timer(void *data)
+{
+	struct lvs_checks *c = data;
+	bool queued = gather_begin(c);
+
+	c->polling = false;
+	for (struct lvs_check *k = c->list; k && k->fresh;)
+		k = poll_some(k);
+	gather_end(c, queued);
 }
 
 static void on_program_end(void *ctx, const struct clu_child_end *e)
@@ -238,6 +276,8 @@ int lvs_checks_start(struct lvs_checks *c, uint64_t id, const struct lvs_check_s
 
 	if (!k)
 		return -ENOMEM;
+	if (!c->polling)
+		c->polling = !qb_loop_timer_add(c->loop, QB_LOOP_MED, 0, c, on_poll_timer, &c->poll_timer);
 	*k = (struct lvs_check){
 		.next = c->list,
 		.prev = &c->list,
@@ -248,6 +288,7 @@ int lvs_checks_start(struct lvs_checks *c, uint64_t id, const struct lvs_check_s
 		.fd = -1,
 		.start_ms = lvs_now_ms(),
 		.deadline_ms = UINT64_MAX,
+		.fresh = c->polling,
 		.spec = *spec,
 	};
 	if (k->next)
@@ -292,6 +333,8 @@ struct lvs_checks *lvs_checks_free(struct lvs_checks *c)
 		(void)qb_loop_job_del(c->loop, QB_LOOP_MED, c, deliver);
 	if (c->timer_ms != UINT64_MAX)
 		(void)qb_loop_timer_del(c->loop, c->timer);
+	if (c->polling)
+		(void)qb_loop_timer_del(c->loop, c->poll_timer);
 	if (c->epoll >= 0) {
 		(void)qb_loop_poll_del(c->loop, c->epoll);
 		close(c->epoll);

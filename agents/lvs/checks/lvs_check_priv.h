@@ -22,6 +22,8 @@ struct lvs_checks {
 	bool delivering;		/* a job is queued, or results are being gathered */
 	uint64_t timer_ms;		/* no deadline is earlier; UINT64_MAX = no timer */
 	qb_loop_timer_handle timer;
+	bool polling;			/* poll_timer is set */
+	qb_loop_timer_handle poll_timer;
 	struct clu_children *children;
 	uint64_t next_run;
 	gnutls_certificate_credentials_t tls;
@@ -43,6 +45,7 @@ struct lvs_check {
 	gnutls_session_t tls;
 	uint32_t token;			/* DNS: id of the query; through the virtual address: sequence number */
 	bool via;			/* the check through the virtual address is under way */
+	bool fresh;			/* started in this turn of the loop; such checks are at the head of the list */
 	bool done, cancelled;
 	bool ok;
 	char why[200];
@@ -56,7 +59,7 @@ void lvs_check_result(struct lvs_check *k, bool ok, const char *fmt, ...) __attr
 void lvs_check_arm(struct lvs_check *k, const char *phase);
 /* The router has no socket or port to spare, which says nothing of the server: connects again later. */
 void lvs_check_postpone(struct lvs_check *k);
-/* Calls `ready` when the socket has one of these epoll events. */
+/* Calls `ready` when the socket has one of these epoll events. For a fresh check that is EPOLLOUT. */
 void lvs_check_watch(struct lvs_check *k, uint32_t events, void (*ready)(struct lvs_check *k, uint32_t events));
 uint64_t lvs_check_ms(const struct lvs_check *k);	/* since its start */
 

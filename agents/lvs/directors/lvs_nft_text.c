@@ -107,6 +107,8 @@ static void put_base(struct batch *b)
 	put(b, "add rule inet %s output jump pick", t);
 	put(b, "add chain inet %s forward { type filter hook forward priority filter; policy accept; }", t);
 	put(b, "add chain inet %s input { type filter hook input priority filter; policy accept; }", t);
+	/* Replies to the router's own connections, such as checks, need none of the rules below. */
+	put(b, "add rule inet %s input ct direction reply accept", t);
 	/* A server on the router itself: its clients are remembered as forwarded ones are, and the guard lets them pass. */
 	put(b, "add chain inet %s learners", t);
 	put(b, "add rule inet %s forward ct state new jump learners", t);

@@ -247,7 +247,10 @@ def traffic() -> None:
 
 
 def changes(held: Held) -> None:
-    """Reloads remove, replace and add a server and change the scheduler. Drains and a restart follow."""
+    """Reloads remove, replace and add a server and change the scheduler. Drains and a restart follow.
+
+    At the end dr2 is drained and nat2 is removed from one block. Both keep their connections through all moves.
+    """
     steps = [((1,), ""), ((2,), ""), ((1, 2), ""), ((1, 2), "scheduler = wlc")]
     for n in range(RELOADS):
         write_conf(*steps[n % len(steps)])
@@ -263,6 +266,8 @@ def changes(held: Held) -> None:
     kill("r1", "lvsd-lvs.pid", signal.SIGKILL)
     wait_for(lambda: servers("r1"), "pulse to start lvsd again")
     run("r1", "lvsadm", "drain", DIRECT + "-81/dr2")
+    write_conf((1,))
+    run("r1", "lvsd", "--reload")
 
 
 def move(router: str, other: str, held: Held, how: str) -> None:
@@ -280,6 +285,8 @@ def move(router: str, other: str, held: Held, how: str) -> None:
     wait_for(lambda: serves(other), other + " to take over after a " + how)
     assert [say(one) for one in held] == list(held.values()), how
     assert ask(DIRECT, 81, 3) == {"dr1": 3}, "dr2 is still drained"
+    removed = json.loads(run(other, "lvsd", "--status", "--json").stdout)["removed"]
+    assert [s["name"] for s in removed] == ["nat2"], "nat2 still drains"
     if how == "crash":
         run(router, "lvsd", "--stop")
         with contextlib.suppress(FileNotFoundError):  # lvsd may have seen the link go
@@ -319,6 +326,6 @@ def main() -> None:
 try:
     main()
 except BaseException:
-    subprocess.run("grep -v -e overloaded -e trusted /run/r?/*.log | tail -n 120 | cut -c 1-250",
-                   shell=True, check=False)
+    subprocess.run("for log in /run/r?/*.log; do echo $log; grep -v -e trusted -e ev=pulse.file $log | tail -n 25; done"
+                   " | cut -d '|' -f 1", shell=True, check=False)
     raise

@@ -106,7 +106,7 @@ static int refresh(struct lvs_core *c, uint64_t now_ms, struct lvs_actions *ret)
 
 static void start_due(struct lvs_core *c, uint64_t now_ms, struct lvs_actions *ret)
 {
-	while (lvs_probes_deadline(&c->probes) <= now_ms) {
+	for (unsigned n = 0; n < LVS_MAX_STARTS && lvs_probes_deadline(&c->probes) <= now_ms; n++) {
 		struct lvs_action *a = action(ret, LVS_ACT_CHECK);
 		const struct lvs_probe *k = a ? lvs_probes_next(&c->probes, now_ms) : NULL;
 
@@ -164,6 +164,23 @@ static void adopt(struct lvs_real *r, const struct lvs_real *old)
 	r->set_weight = s->weight == old->server->weight ? old->set_weight : LVS_CONFIGURED;
 	if (old->weight >= lvs_real_full_weight(old) || old->weight > lvs_real_full_weight(r))
 		r->weight = lvs_real_full_weight(r);
+}
+
+/* A server whose address, port or mark has changed is checked anew, but keeps what a command has set under its name. */
+static void keep_commands(const struct lvs_core *c, struct lvs_real *r)
+{
+	for (unsigned v = 0; c->conf && v < c->conf->n_virtuals; v++) {
+		if (strcmp(c->conf->virtuals[v].name, r->virt->name))
+			continue;
+		for (const struct lvs_real *old = c->reals + c->first[v]; old < c->reals + c->first[v + 1]; old++) {
+			if (!old->virt || strcmp(old->server->name, r->server->name))
+				continue;
+			r->mode = old->mode;
+			r->set_weight = old->server->weight == r->server->weight ? old->set_weight : LVS_CONFIGURED;
+			r->weight = lvs_real_full_weight(r);
+			return;
+		}
+	}
 }
 
 /* A server that returns to the file while it drains, or still serves, must not leave the table for its first check. */
@@ -248,10 +265,12 @@ static void make_reals(const struct lvs_core *c, const struct lvs_conf *conf, co
 			.set_weight = LVS_CONFIGURED,
 			.since_wall_ms = wall_ms,
 		};
-		if (old)
+		if (old) {
 			adopt(&ret[k], old);
-		else
+		} else {
+			keep_commands(c, &ret[k]);
 			keep_place(c, conf, &ret[k]);
+		}
 	}
 }
 
@@ -285,7 +304,7 @@ static int on_config(struct lvs_core *c, const struct lvs_event *ev, struct lvs_
 	struct lvs_probes probes;
 	struct lvs_real *reals;
 	bool first = !c->conf;
-	int n_leavers = lvs_drain_collect(c, conf, ev->now_ms, &leavers);
+	int n_leavers = lvs_drain_inherit(c, conf, ev->now_ms) < 0 ? -ENOMEM : lvs_drain_collect(c, conf, ev->now_ms, &leavers);
 	unsigned n = 0;
 
 	for (unsigned i = 0; i < conf->n_virtuals; i++)

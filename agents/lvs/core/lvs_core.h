@@ -28,11 +28,12 @@
 
 #define LVS_MAX_RUNNING 8192	/* network checks at one time */
 #define LVS_MAX_PROGRAMS 256	/* external programs at one time */
+#define LVS_MAX_STARTS 64	/* checks started by one step: a router that is behind with them must still answer its tools */
 #define LVS_TRUST_MS 1000
 
 enum lvs_rs_state { LVS_RS_TRUSTED, LVS_RS_NEW, LVS_RS_UP, LVS_RS_DOWN, LVS_NRSSTATES };
 
-/* What the administrator has set. DRAINED: no new connections. DISABLED: out of the table. */
+/* What the administrator has set. DRAINED: weight 0 in every state. DISABLED: out of the table. */
 enum lvs_mode { LVS_ENABLED, LVS_DRAINED, LVS_DISABLED, LVS_NMODES };
 extern const char *const lvs_mode_names[];
 
@@ -147,7 +148,8 @@ unsigned lvs_core_leavers(const struct lvs_core *c, const struct lvs_leaver **re
 
 /*
  * What the next router must know, one line for each server that is dead or was changed by a command:
- * "SERVICE SERVER up|down MODE WEIGHT". Those changed by a command come first.
+ * "SERVICE SERVER up|down MODE WEIGHT". Those changed by a command come first. Then one line for each leaver:
+ * "removed SERVICE ADDRESS PORT METHOD WEIGHT NAME".
  */
 void lvs_core_states(const struct lvs_core *c, struct clu_buf *ret);
 /* Grows whenever lvs_core_states() may have changed. */

@@ -62,16 +62,18 @@ static void key_of(const struct lvs_real *r, char ret[KEY_MAX])
 		r->virt->udp ? "udp" : "tcp", lvs_addr_port_text(&r->server->addr, r->server->port, rip));
 }
 
-/* When no server of a block answers, the fault may be this router's own. */
+/* When no server of a block answers, the fault may be this router's own. But untested ones must not replace a leaver. */
 static bool is_known_dead(const struct lvs_core *c, const struct lvs_real *r)
 {
 	size_t block = (size_t)(r->virt - c->conf->virtuals);
 
-	for (unsigned i = c->first[block]; (r->state == LVS_RS_DOWN || r->state == LVS_RS_NEW) && i < c->first[block + 1]; i++) {
+	if (r->state != LVS_RS_DOWN && r->state != LVS_RS_NEW)
+		return false;
+	for (unsigned i = c->first[block]; i < c->first[block + 1]; i++) {
 		if (c->reals[i].virt && (c->reals[i].state == LVS_RS_UP || c->reals[i].state == LVS_RS_TRUSTED))
 			return true;
 	}
-	return false;
+	return lvs_drain_holds(c, r->virt);
 }
 
 void lvs_core_states(const struct lvs_core *c, struct clu_buf *ret)
@@ -90,6 +92,7 @@ void lvs_core_states(const struct lvs_core *c, struct clu_buf *ret)
 				lvs_mode_names[r->mode], r->set_weight);
 		}
 	}
+	lvs_drain_states(c, ret);
 }
 
 uint64_t lvs_core_states_version(const struct lvs_core *c)
@@ -115,6 +118,7 @@ static void inherit_one(struct lvs_core *c, struct lvs_real *r, const char *line
 		struct lvs_event ev = { .wall_ms = r->since_wall_ms };
 
 		lvs_real_set_state(c, r, LVS_RS_NEW, &ev, "was down before this start", notes);
+		r->added = lvs_drain_holds(c, r->virt);
 	}
 }
 

@@ -8,9 +8,13 @@
 #include "lvs_core_priv.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define QUIET_MS 3000 /* closing connections without a packet for so long count as closed */
+#define BIND_MS 5000 /* after a start: synced connections are bound to their servers */
+#define REMOVED "removed "
 
 static const struct lvs_leaver *find_leaver(const struct lvs_core *c, const struct lvs_svc *s, const struct lvs_dest *d)
 {
@@ -19,6 +23,90 @@ static const struct lvs_leaver *find_leaver(const struct lvs_core *c, const stru
 			return &c->leavers[i];
 	}
 	return NULL;
+}
+
+void lvs_drain_states(const struct lvs_core *c, struct clu_buf *ret)
+{
+	char service[LVS_SVC_TEXT], rip[LVS_ADDR_TEXT];
+
+	for (unsigned i = 0; i < c->n_leavers; i++) {
+		const struct lvs_leaver *l = &c->leavers[i];
+
+		clu_buf_printf(ret, REMOVED "%s %s %u %s %u %s\n", lvs_svc_text(&l->svc, service),
+			lvs_addr_text(&l->dest.addr, rip), l->dest.port, lvs_method_names[l->dest.method],
+			l->holding ? l->dest.weight : 0, l->dest.name);
+	}
+}
+
+static bool read_uint16(const char *text, uint16_t *ret)
+{
+	char *end;
+	unsigned long n = strtoul(text, &end, 10);
+
+	*ret = (uint16_t)n;
+	return !*end && n <= UINT16_MAX;
+}
+
+/* text: "ADDRESS PORT METHOD WEIGHT NAME". An adopted server has no name. */
+static bool read_dest(const char *text, struct lvs_dest *ret)
+{
+	char rip[LVS_ADDR_TEXT], port[8], method[8], number[8];
+	uint16_t weight;
+
+	*ret = (struct lvs_dest){ .method = LVS_NAT };
+	if (sscanf(text, "%63s %7s %7s %7s %63[^\n]", rip, port, method, number, ret->name) < 4 ||
+		lvs_addr_parse(rip, &ret->addr) < 0 || !read_uint16(port, &ret->port) || !read_uint16(number, &weight))
+		return false;
+	ret->weight = weight;
+	while (ret->method < LVS_NMETHODS && strcmp(method, lvs_method_names[ret->method]))
+		ret->method++;
+	return ret->method < LVS_NMETHODS;
+}
+
+/* text: "SERVICE" and what read_dest() takes. A service that conf lacks is left out. 1: added; 0; -ENOMEM. */
+static int inherit_leaver(struct lvs_core *c, const struct lvs_conf *conf, const char *text)
+{
+	char service[LVS_SVC_TEXT];
+
+	for (unsigned i = 0; i < conf->n_virtuals; i++) {
+		struct lvs_svc key = lvs_core_svc_of(&conf->virtuals[i]), *svc;
+		size_t len = strlen(lvs_svc_text(&key, service));
+		struct lvs_dest d;
+
+		if (!lvs_virtual_used(&conf->virtuals[i]) || strncmp(text, service, len) || text[len] != ' ' ||
+			!read_dest(text + len, &d) || d.addr.family != key.addr.family)
+			continue;
+		svc = lvs_table_add(&c->want, &key);
+		return svc && lvs_svc_put(svc, &d) == 0 ? 1 : -ENOMEM;
+	}
+	return 0;
+}
+
+int lvs_drain_inherit(struct lvs_core *c, const struct lvs_conf *conf, uint64_t now_ms)
+{
+	char line[2 * LVS_SVC_TEXT + 2 * LVS_NAME_MAX];
+	int r = 0;
+
+	for (const char *at = c->inherited; at && c->inherited_health && r >= 0 && *at; at += *at == '\n') {
+		size_t len = strcspn(at, "\n");
+
+		snprintf(line, sizeof(line), "%.*s", (int)len, at);
+		at += len;
+		if (!strncmp(line, REMOVED, strlen(REMOVED)) && (r = inherit_leaver(c, conf, line + strlen(REMOVED))) > 0)
+			c->bound_ms = now_ms + BIND_MS;
+	}
+	return r < 0 ? r : 0;
+}
+
+bool lvs_drain_holds(const struct lvs_core *c, const struct lvs_virtual *v)
+{
+	struct lvs_svc key = lvs_core_svc_of(v);
+
+	for (unsigned i = 0; i < c->n_leavers; i++) {
+		if (c->leavers[i].holding && !lvs_svc_cmp(&c->leavers[i].svc, &key))
+			return true;
+	}
+	return false;
 }
 
 /* Connections to an address that the router gives up cannot go on. */
@@ -107,6 +195,7 @@ int lvs_drain_put(struct lvs_core *c, uint64_t now_ms, struct lvs_table *t)
 		if (l->holding && (is_served(lvs_table_find(t, &l->svc)) || !awaits_successor(c, &l->svc))) {
 			l->holding = false;
 			l->since_ms = l->quiet_ms = now_ms;
+			c->states_version++;
 		}
 		if (l->holding || !l->svc.udp)
 			c->leavers[kept++] = *l;
@@ -132,7 +221,7 @@ static const char *may_go(const struct lvs_core *c, struct lvs_leaver *l, const 
 		l->quiet_ms = now_ms;
 	l->dest.counts = found->counts;
 	/* Counts prove nothing while the kernel may still give it new connections. */
-	if (l->holding || found->weight)
+	if (l->holding || found->weight || now_ms < c->bound_ms)
 		return NULL;
 	if (!found->counts.open && (!found->counts.closing || now_ms - l->quiet_ms >= QUIET_MS))
 		return "it is idle";
@@ -154,6 +243,7 @@ void lvs_drain_counted(struct lvs_core *c, const struct lvs_table *kernel, uint6
 		}
 		clu_out_note(notes, CLU_NOTICE, "lvs.drain", lvs_addr_port_text(&l->dest.addr, l->dest.port, rip), "draining",
 			"removed", why, "service=\"%s\" open=%u", lvs_svc_text(&l->svc, service), l->dest.counts.open);
+		c->states_version++;
 		c->dirty = true;
 	}
 	c->n_leavers = kept;

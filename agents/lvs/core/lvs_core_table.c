@@ -67,11 +67,14 @@ static int64_t weight_of(const struct lvs_real *r, bool any_up)
 {
 	if (r->mode == LVS_DISABLED)
 		return ABSENT;
+	/* Also when its check fails: a graceful stop closes the listening socket before the connections. */
+	if (r->mode == LVS_DRAINED)
+		return 0;
 	if (r->state == LVS_RS_NEW)
 		return r->present ? 0 : ABSENT;
 	if (r->state == LVS_RS_DOWN)
 		return r->virt->quiesce ? 0 : ABSENT;
-	return r->mode == LVS_DRAINED || (r->silent && any_up) ? 0 : r->weight;
+	return r->silent && any_up ? 0 : r->weight;
 }
 
 static bool is_any_up(const struct lvs_core *c, unsigned vi)

@@ -96,12 +96,13 @@ static int32_t on_readable(int32_t fd, int32_t revents, void *data)
 		return 0;
 	}
 	*end = '\0';
+	(void)send(fd, " ", 1, MSG_NOSIGNAL); /* the acknowledgement */
 	c->server->answer(c->server->ctx, c->request, &c->answer);
 	/* The client's time to read begins now: a reload may have taken long. */
 	(void)qb_loop_timer_del(c->server->loop, c->timer);
 	c->timing = !qb_loop_timer_add(c->server->loop, QB_LOOP_LOW, LVSD_CLIENT_MS * UINT64_C(1000000), c, on_limit, &c->timer);
 	if (!c->timing || c->answer.error || !c->answer.len ||
-		qb_loop_poll_mod(c->server->loop, QB_LOOP_LOW, fd, POLLOUT, c, on_writable) < 0)
+		qb_loop_poll_mod(c->server->loop, QB_LOOP_HIGH, fd, POLLOUT, c, on_writable) < 0)
 		drop(c);
 	return 0;
 }
@@ -125,7 +126,7 @@ static int32_t on_connection(int32_t fd, int32_t revents, void *data)
 	s->list = c;
 	s->n++;
 	c->timing = !qb_loop_timer_add(s->loop, QB_LOOP_LOW, LVSD_CLIENT_MS * UINT64_C(1000000), c, on_limit, &c->timer);
-	if (!c->timing || qb_loop_poll_add(s->loop, QB_LOOP_LOW, peer, POLLIN, c, on_readable) < 0)
+	if (!c->timing || qb_loop_poll_add(s->loop, QB_LOOP_HIGH, peer, POLLIN, c, on_readable) < 0)
 		drop(c);
 	return 0;
 }
@@ -157,7 +158,7 @@ int lvsd_server_new(qb_loop_t *loop, const char *path, void (*answer)(void *ctx,
 		r = -errno;
 	umask(mask);
 	if (!r)
-		r = qb_loop_poll_add(loop, QB_LOOP_LOW, s->fd, POLLIN, s, on_connection);
+		r = qb_loop_poll_add(loop, QB_LOOP_HIGH, s->fd, POLLIN, s, on_connection);
 	if (r < 0) {
 		clu_buf_printf(why, "socket %s: %s; check that its folder can be written\n", path, strerror(-r));
 		if (s->fd >= 0)

@@ -42,6 +42,8 @@ static int read_answer(int fd, uint64_t until, struct clu_buf *ret)
 		ret->data[ret->len] = '\0';
 		if (n == 0)
 			return 0;
+		if (n > 0 && ret->len == (size_t)n && ret->data[0] == ' ')
+			until = lvs_now_ms() + LVSD_CHANGE_MS;
 		if (ret->len > ANSWER_MAX)
 			return -EMSGSIZE;
 		if (n > 0 || errno == EINTR)

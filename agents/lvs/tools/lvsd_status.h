@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Questions to a running lvsd over a local stream socket (mode 0600: root).
- * The client sends one line; the daemon answers one JSON object and closes. The line
+ * The client sends one line; the daemon acknowledges it with a blank, answers one JSON object and closes. The line
  * is the name of a request, or a JSON object with that name as "request":
  *
  *   status         the model of lvsd_report.h
@@ -38,7 +38,8 @@ int lvsd_server_new(qb_loop_t *loop, const char *path, void (*answer)(void *ctx,
 struct lvsd_server *lvsd_server_free(struct lvsd_server *s); /* removes the socket; accepts NULL, returns NULL */
 
 /*
- * Asks the router of this name, with a limit of limit_ms in all. *ret: a new reference. -ECONNREFUSED:
+ * Asks the router of this name. It has limit_ms, and from its acknowledgement on LVSD_CHANGE_MS: reading a large table takes
+ * long on a busy machine. *ret: a new reference. -ECONNREFUSED:
  * none runs; -ETIMEDOUT: it does not answer; -EPROTONOSUPPORT: it is too old; -EACCES; -EBADMSG.
  */
 int lvsd_ask(const char *name, const char *request, unsigned limit_ms, json_t **ret);

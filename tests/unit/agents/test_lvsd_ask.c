@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The tools' requests to an lvsd of an older release. */
+/* The tools' requests to an lvsd of an older release, and to a busy one. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -34,12 +35,24 @@ static void __attribute__((noreturn)) be_old_daemon(int listener)
 	_exit(1);
 }
 
-static void test_long_request_finds_the_daemon_too_old(void **state)
+static void __attribute__((noreturn)) be_slow_daemon(int listener)
+{
+	int fd = accept(listener, NULL, NULL);
+	char request[64];
+
+	if (read(fd, request, sizeof(request)) > 0 && send(fd, " ", 1, MSG_NOSIGNAL) == 1) {
+		(void)poll(NULL, 0, LVSD_CLIENT_MS + 200);
+		(void)send(fd, "{}", 2, MSG_NOSIGNAL);
+	}
+	_exit(1);
+}
+
+static int ask(void (*be_daemon)(int listener), json_t *request, unsigned limit_ms)
 {
 	struct sockaddr_un at = { .sun_family = AF_UNIX };
 	char dir[] = "/tmp/test_lvsd_ask.XXXXXX";
 	int listener = socket(AF_UNIX, SOCK_STREAM, 0), r;
-	json_t *answer;
+	json_t *answer = NULL;
 	pid_t pid;
 
 	assert_non_null(mkdtemp(dir));
@@ -50,20 +63,35 @@ static void test_long_request_finds_the_daemon_too_old(void **state)
 	pid = fork();
 	assert_true(pid >= 0);
 	if (!pid)
-		be_old_daemon(listener);
-	r = lvsd_ask_json("lvs", json_pack("{s:s, s:s}", "request", "dry-run", "file", "/etc/sysconfig/ha/another-folder/lvs.cf"),
-		60000, &answer);
+		be_daemon(listener);
+	r = lvsd_ask_json("lvs", request, limit_ms, &answer);
+	json_decref(answer);
 	kill(pid, SIGKILL);
 	waitpid(pid, NULL, 0);
 	close(listener);
 	unlink(at.sun_path);
 	rmdir(dir);
-	assert_int_equal(r, -EPROTONOSUPPORT);
+	return r;
+}
+
+static void test_long_request_finds_the_daemon_too_old(void **state)
+{
+	json_t *request = json_pack("{s:s, s:s}", "request", "dry-run", "file", "/etc/sysconfig/ha/another-folder/lvs.cf");
+
+	assert_int_equal(ask(be_old_daemon, request, 60000), -EPROTONOSUPPORT);
+}
+
+static void test_acknowledged_request_gets_more_time(void **state)
+{
+	assert_int_equal(ask(be_slow_daemon, json_pack("{s:s}", "request", "status"), LVSD_CLIENT_MS), 0);
 }
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_long_request_finds_the_daemon_too_old) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_long_request_finds_the_daemon_too_old),
+		cmocka_unit_test(test_acknowledged_request_gets_more_time),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -89,6 +89,10 @@ int lvs_conf_difference(const struct lvs_conf *from, const struct lvs_conf *to, 
 		clu_buf_str(ret, "change time-outs\n");
 	if (from->syncdaemon != to->syncdaemon || from->syncd_id != to->syncd_id || strcmp(from->syncd_iface, to->syncd_iface))
 		clu_buf_str(ret, "change connection sync\n");
+	if (strcmp(from->key_file, to->key_file))
+		clu_buf_str(ret, "change heartbeat_key\n");
+	if (from->set_marks != to->set_marks)
+		clu_buf_str(ret, "change set_marks\n");
 	free(list);
 	lvs_table_done(&a);
 	lvs_table_done(&b);

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_search.h"
+
 static int num_cmp(uint32_t a, uint32_t b)
 {
 	return a < b ? -1 : a > b;
@@ -31,35 +33,24 @@ int lvs_dest_cmp(const struct lvs_dest *a, const struct lvs_dest *b)
 	return r ? r : num_cmp(a->port, b->port);
 }
 
-/* The index of the first service that is not below key. */
+static int compare_svcs(const void *a, const void *b)
+{
+	return lvs_svc_cmp(a, b);
+}
+
+static int compare_dests(const void *a, const void *b)
+{
+	return lvs_dest_cmp(a, b);
+}
+
 static unsigned svc_place(const struct lvs_table *t, const struct lvs_svc *key)
 {
-	unsigned i = 0, end = t->n_svcs;
-
-	while (i < end) {
-		unsigned mid = i + (end - i) / 2;
-
-		if (lvs_svc_cmp(&t->svcs[mid], key) < 0)
-			i = mid + 1;
-		else
-			end = mid;
-	}
-	return i;
+	return clu_lower_bound(key, t->svcs, t->n_svcs, sizeof(*key), compare_svcs);
 }
 
 static unsigned dest_place(const struct lvs_svc *s, const struct lvs_dest *key)
 {
-	unsigned i = 0, end = s->n_dests;
-
-	while (i < end) {
-		unsigned mid = i + (end - i) / 2;
-
-		if (lvs_dest_cmp(&s->dests[mid], key) < 0)
-			i = mid + 1;
-		else
-			end = mid;
-	}
-	return i;
+	return clu_lower_bound(key, s->dests, s->n_dests, sizeof(*key), compare_dests);
 }
 
 const struct lvs_svc *lvs_table_find(const struct lvs_table *t, const struct lvs_svc *key)

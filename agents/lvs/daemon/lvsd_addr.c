@@ -176,6 +176,19 @@ static void *probe_main(void *arg)
 	return NULL;
 }
 
+/* Netmask and label change only when an address is added anew, and the routes through it would be lost meanwhile. */
+static void warn_if_kept(const struct held *h, const struct lvs_float *f, struct clu_buf *why)
+{
+	bool other_label = h->addr.family == AF_INET && strcmp(h->label, f->label) != 0;
+	char text[HWIP_TEXT_MAX];
+
+	if (!other_label && (!f->has_prefix || f->prefix == h->addr.prefix))
+		return;
+	hwip_format(&h->addr, text);
+	clu_buf_printf(why, "address %s keeps its netmask and its label %s while it is up; to change them, move the router,"
+		" or stop and start it\n", text, h->label);
+}
+
 int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bool start, struct clu_buf *why)
 {
 	struct lvs_float floats[LVSD_MAX_FLOATS];
@@ -189,8 +202,11 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bo
 	for (unsigned i = 0; i < n; i++) {
 		struct probe *p = &a->probes[a->n_probes];
 		int one = resolve(a, &floats[i], &p->addr, &p->link, why);
+		const struct held *held = one < 0 ? NULL : find_held(a, &p->addr, floats[i].dev);
 
-		if (one >= 0 && (start || !find_held(a, &p->addr, floats[i].dev)) && !has_carrier(a, &p->link)) {
+		if (held)
+			warn_if_kept(held, &floats[i], why);
+		if (one >= 0 && (start || !held) && !has_carrier(a, &p->link)) {
 			clu_buf_printf(why, "device %s of address %s has no link; check cable and switch, and that it is up\n",
 				p->link.name, lvs_addr_text(&floats[i].addr, text));
 			one = -ENOLINK;
@@ -365,6 +381,12 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_float *f, bool is_vip, 
 	struct held *old;
 	int r = resolve(a, f, &h.addr, &h.link, why);
 
+	if (r < 0)
+		return r;
+	for (unsigned i = a->n; r >= 0 && i-- > 0; ) {
+		if (hwip_addr_equal(&a->held[i].addr, &h.addr) && strcmp(a->held[i].link.name, f->dev))
+			r = take_away(a, i, why);
+	}
 	if (r < 0)
 		return r;
 	old = find_held(a, &h.addr, f->dev);

@@ -128,10 +128,12 @@ void lvsd_handover_publish(struct lvsd *l)
 	int r;
 
 	lvs_core_states(l->core, &states);
-	if (l->states_version != lvs_core_states_version(l->core) || l->ended_by) {
+	if (l->states_version != lvs_core_states_version(l->core) || l->states_unsaved || l->ended_by) {
 		r = lvsd_file_write(l->opts->name, LVSD_SERVERS, &states);
-		if (r < 0)
-			clu_log(CLU_WARNING, "server states cannot be stored: %s; a restart of lvsd forgets them", strerror(-r));
+		if (r < 0 && !l->states_unsaved)
+			clu_log(CLU_WARNING, "server states cannot be stored: %s; until they are, a restart of lvsd forgets them",
+				strerror(-r));
+		l->states_unsaved = r < 0;
 	}
 	l->states_version = lvs_core_states_version(l->core);
 	if (l->peers.fd >= 0) {
@@ -139,8 +141,9 @@ void lvsd_handover_publish(struct lvsd *l)
 		/* Routers of one machine share the kernel's daemons, and another one may have stopped them. */
 		if (l->director->ops->sync)
 			(void)start_sync(l, NULL);
-		lvsd_timer_set(l, &l->states_timer, lvs_now_ms() + PUBLISH_MS, lvsd_handover_publish);
 	}
+	if (l->peers.fd >= 0 || l->states_unsaved)
+		lvsd_timer_set(l, &l->states_timer, lvs_now_ms() + PUBLISH_MS, lvsd_handover_publish);
 	clu_buf_free(&states);
 }
 

@@ -61,6 +61,7 @@ struct lvsd {
 	struct lvsd_peers peers;
 	struct lvsd_timer states_timer, replay_timer;
 	uint64_t states_version, replayed_ms;
+	bool states_unsaved; /* the state file could not be written */
 };
 
 /* lvsd_shell.c */

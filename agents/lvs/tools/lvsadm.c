@@ -91,7 +91,7 @@ static void add_row(const struct options *o, json_t *rows, json_t *row)
 		json_array_append(rows, row);
 }
 
-/* {"now_ms", "servers": [...]}, each with the name and service of its virtual server. Returns an exit code. */
+/* {"name", "state", "now_ms", "servers": [...]}, each with the name and service of its virtual server. Returns an exit code. */
 static int sample(const struct options *o, json_t **ret)
 {
 	json_t *status, *rows, *v, *s;
@@ -117,7 +117,8 @@ static int sample(const struct options *o, json_t **ret)
 	json_array_foreach(json_object_get(status, "removed"), i, s)
 		add_row(o, rows, s);
 	r = o->server && !json_array_size(rows) ? LVSD_FAILED : LVSD_OK;
-	*ret = json_pack("{s:s, s:I, s:o}", "name", o->name, "now_ms", num(status, "now_ms"), "servers", rows);
+	*ret = json_pack("{s:s, s:s, s:I, s:o}", "name", o->name, "state", str(status, "state"), "now_ms", num(status, "now_ms"),
+		"servers", rows);
 	json_decref(status);
 	if (r != LVSD_OK) {
 		fprintf(stderr, "lvsadm: %s: no active server has this name or address; \"lvsadm show\" lists them\n", o->server);
@@ -234,6 +235,13 @@ static int finish(const struct options *o)
 		code = sample(o, &model);
 		if (code != LVSD_OK)
 			return code;
+		if (o->wait && strcmp(str(model, "state"), "running")) {
+			fprintf(stderr, "lvsadm: %s may still have connections: lvsd cannot read or change the kernel's table; run"
+					" \"lvsd --check\" for the reason\n",
+				o->server);
+			json_decref(model);
+			return LVSD_FAILED;
+		}
 		open = o->wait ? count_open(model) : 0;
 		if (open <= 0 || (o->max_ms && lvs_now_ms() - begin >= o->max_ms))
 			break;

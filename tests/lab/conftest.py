@@ -9,9 +9,20 @@ import pytest
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
-from hawserlab import Lab, lab_cluster, reap  # noqa: E402  pylint: disable=wrong-import-position
+from hawserlab import Lab, lab_cluster, lab_lvs, reap  # noqa: E402  pylint: disable=wrong-import-position
 
 KEEP = os.environ.get("HAWSER_LAB_LOGS")
+
+
+@pytest.fixture
+def world(tmp_path):
+    """A client, a director and three real servers for lvsd alone."""
+    made = lab_lvs.World(tmp_path)
+    try:
+        made.build()
+        yield made
+    finally:
+        made.end()
 
 
 def pytest_sessionstart(session):

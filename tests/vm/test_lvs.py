@@ -8,6 +8,8 @@ from hawservm import vm_light
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 LVSD = os.environ.get("HAWSER_STAGE", TOP + "/build/stage") + "/sbin/lvsd"
 FULL = bool(int(os.environ.get("HAWSER_VM_ROUNDS", "0")))
+# Loading them all on demand takes an emulated machine longer than pulse waits for lvsd. rr and wlc are left to that.
+MODULES = "veth bridge ipip ip_vs ip_vs_sed ip_vs_nq ip_vs_mh ip_vs_fo ip_vs_ovf nf_tables nft_nat nft_chain_nat"
 
 # A client, the director and two UDP servers; the client keeps its port, so its connection stays the same.
 SCRIPT = """
@@ -84,7 +86,7 @@ def test_pair_on_ip_vs_carries_traffic_and_cuts_no_connection(boot):
     guest = "mount -t tmpfs run /run && python3 %s/tests/vm/lvs_guest.py %s %s" % (
         TOP, os.path.dirname(LVSD), "full" if FULL else "")
     try:
-        done = machine.sh("modprobe -a ip_vs veth bridge ipip && unshare -nmpf --mount-proc sh -c '%s'" % guest,
+        done = machine.sh("modprobe -a %s && unshare -nmpf --mount-proc sh -c '%s'" % (MODULES, guest),
                           timeout=3600 if FULL else 900, check=False)
     finally:
         machine.kill()

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_search.h"
 #include "rg_meta.h"
 
 #define MAX_DEPTH 32
@@ -53,8 +54,9 @@ static void collect(struct rg_defs *d, const struct clu_node *x, unsigned depth)
 		collect(d, c, depth + 1);
 }
 
-static int by_text(const struct entry *a, const struct entry *b)
+static int by_text(const void *x, const void *y)
 {
+	const struct entry *a = x, *b = y;
 	int r = strcmp(a->type, b->type);
 
 	r = r ? r : strcmp(a->attr, b->attr);
@@ -100,17 +102,7 @@ struct rg_defs *rg_defs_free(struct rg_defs *d)
 /* Where the entries with this value begin, or would stand. */
 static unsigned begin(const struct rg_defs *d, const struct entry *want)
 {
-	unsigned from = 0, to = d->n;
-
-	while (from < to) {
-		unsigned mid = from + (to - from) / 2;
-
-		if (by_text(&d->list[mid], want) < 0)
-			from = mid + 1;
-		else
-			to = mid;
-	}
-	return from;
+	return clu_lower_bound(want, d->list, d->n, sizeof(*want), by_text);
 }
 
 const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, const char *attr, const char *value)

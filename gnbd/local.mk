@@ -13,7 +13,7 @@ libgnbdcore_la_LIBADD = libclucore.la libproto.la
 noinst_LTLIBRARIES += libgnbd.la
 libgnbd_la_SOURCES = gnbd/lib/nbd_link.h gnbd/lib/nbd_link.c gnbd/lib/nbd_tls.h gnbd/lib/nbd_tls.c gnbd/lib/gnbd_key.h \
 	gnbd/lib/gnbd_key.c gnbd/lib/gnbd_ask.h gnbd/lib/gnbd_ask.c gnbd/lib/gnbd_remote.h gnbd/lib/gnbd_remote.c \
-	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c
+	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c gnbd/lib/nbd_ktls.h gnbd/lib/nbd_ktls.c
 libgnbd_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbd_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
 libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)
@@ -98,6 +98,14 @@ test_recv_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemo
 test_recv_pump_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
 test_recv_pump_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
 test_recv_pump_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnutls_record_send
+
+check_PROGRAMS += test_nbd_ktls
+TESTS += test_nbd_ktls
+test_nbd_ktls_SOURCES = tests/unit/gnbd/test_nbd_ktls.c gnbd/lib/nbd_ktls.c
+test_nbd_ktls_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -DNBD_KTLS_RECORDS=50
+test_nbd_ktls_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
+test_nbd_ktls_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
+test_nbd_ktls_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fopen,--wrap=setsockopt,--wrap=sendmsg
 
 noinst_PROGRAMS += gnbd_pump
 gnbd_pump_SOURCES = bench/gnbd_pump.c gnbd/daemon/recv.h gnbd/daemon/recv_pump.c

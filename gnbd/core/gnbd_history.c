@@ -2,6 +2,7 @@
 /*
  * When each node was last fenced. A lifted fence is remembered, since an import that is older may hold writes that must never
  * land. The history has a file of its own, in the format of the list of fenced nodes: earlier releases read that list only.
+ * A line with an id in the place of the boot is an import of an earlier release: "victim" if a fence has ended it.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -105,15 +106,41 @@ int gnbd_history_add(struct gnbd *g, const char *node, uint64_t since_us)
 	return 0;
 }
 
+/* Appends it, so that the list keeps the order of the file. */
+static int load_import(struct gnbd_old_import ***end, const struct gnbd_fence *line)
+{
+	struct gnbd_old_import *i = calloc(1, sizeof(*i));
+
+	if (!i)
+		return -ENOMEM;
+	gnbd_copy(i->node, sizeof(i->node), line->node);
+	gnbd_copy(i->import, sizeof(i->import), line->boot);
+	i->revoked = line->victim;
+	**end = i;
+	*end = &i->next;
+	return 0;
+}
+
+/* A name from a peer may hold anything. */
+static bool fits_a_line(const char *text)
+{
+	while ((unsigned char)*text >= ' ')
+		text++;
+	return !*text;
+}
+
 int gnbd_history_load(struct gnbd *g, const char *text)
 {
+	struct gnbd_old_import **end = &g->old_imports;
 	int r = 0;
 
 	while (*text && !r) {
 		struct gnbd_fence f;
 		size_t len = gnbd_fence_line(text, &f);
 
-		r = len ? gnbd_history_add(g, f.node, f.since_us) : -EBADMSG;
+		if (!len)
+			return -EBADMSG;
+		r = *f.boot ? load_import(&end, &f) : gnbd_history_add(g, f.node, f.since_us);
 		text += len;
 	}
 	return r;
@@ -127,6 +154,9 @@ int gnbd_history_store(struct gnbd *g, struct clu_out *out)
 	clu_buf_printf(&path, "%s" GNBD_HISTORY_SUFFIX, g->fence_file);
 	for (const struct gnbd_last_fence *h = g->history; h; h = h->next)
 		clu_buf_printf(&text, "%s\tasked\t%" PRIu64 "\t\n", h->node, h->since_us);
+	for (const struct gnbd_old_import *i = g->old_imports; i; i = i->next)
+		if (*i->node && fits_a_line(i->import))
+			clu_buf_printf(&text, "%s\t%s\t0\t%s\n", i->node, i->revoked ? "victim" : "asked", i->import);
 	r = path.error ? path.error : text.error;
 	if (!r)
 		clu_out_store(out, ++g->id, clu_buf_text(&path), clu_buf_text(&text), text.len, 0600);
@@ -153,6 +183,7 @@ bool gnbd_history_admits(struct gnbd *g, const char *node, const char *import)
 		gnbd_copy(i->node, sizeof(i->node), node);
 		gnbd_copy(i->import, sizeof(i->import), import);
 		i->revoked = false;
+		g->store_ms = 0;
 	}
 	i->revoked |= gnbd_fence_find(g, node) != NULL;
 	i->next = g->old_imports;

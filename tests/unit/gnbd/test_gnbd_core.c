@@ -308,6 +308,8 @@ static void fence_n2(struct world *w)
 	assert_int_equal(answered(w, NULL), 0);
 }
 
+static uint64_t login_store; /* the id of what the last login has stored */
+
 static int32_t log_import_in(struct world *w, const char *import, uint32_t version, Hawser__GnbdLogin *ret)
 {
 	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
@@ -316,6 +318,7 @@ static int32_t log_import_in(struct world *w, const char *import, uint32_t versi
 	q.import = (char *)import;
 	q.version = version;
 	request(w, &q, "n2");
+	login_store = act(w, CLU_ACT_STORE) ? act(w, CLU_ACT_STORE)->u.store.id : 0;
 	if (asked(w, GNBD_ASK_TAKE))
 		said(w, GNBD_SAID_TAKEN, asked(w, GNBD_ASK_TAKE)->u.device.id, 0, NULL, 0);
 	return answered(w, ret);
@@ -329,6 +332,7 @@ static void test_lifted_fence_is_remembered(void **state)
 
 	begin(&w, NULL, false);
 	assert_int_equal(log_import_in(&w, "old", 0, NULL), 0);
+	stored(&w, login_store, 0);
 	for (uint64_t stamp = 1000; stamp < 1002; stamp++) { /* the clock stands still */
 		fence_n2(&w);
 		assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
@@ -361,6 +365,24 @@ static void test_lifted_fence_is_remembered(void **state)
 	free(text);
 	assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
 	assert_int_equal(l.fenced_us, 1001);
+	assert_int_equal(log_import_in(&w, "old", 0, NULL), -EACCES);
+	end(&w);
+}
+
+/* The import of an earlier release does not connect between the restart and the end of the fence. */
+static void test_old_import_outlives_the_daemon(void **state)
+{
+	struct world w;
+
+	history = "n2\tasked\t5\t\nn2\tasked\t0\told\n";
+	begin(&w, NULL, false);
+	assert_int_equal(log_import_in(&w, "old", 0, NULL), 0);
+	end(&w);
+	begin(&w, NULL, false);
+	history = NULL;
+	fence_n2(&w);
+	verb(&w, "unfence", "n2", "n1");
+	assert_int_equal(log_import_in(&w, "old", 0, NULL), -EACCES);
 	end(&w);
 }
 
@@ -526,6 +548,7 @@ int main(void)
 		cmocka_unit_test(test_new_start_of_the_machine),
 		cmocka_unit_test(test_list_outlives_the_daemon),
 		cmocka_unit_test(test_lifted_fence_is_remembered),
+		cmocka_unit_test(test_old_import_outlives_the_daemon),
 		cmocka_unit_test(test_fence_of_a_member_outlives_the_daemon),
 		cmocka_unit_test(test_fenced_node_fences_nobody),
 		cmocka_unit_test(test_fence_that_is_not_stored_fails),

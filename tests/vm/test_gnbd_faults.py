@@ -24,7 +24,7 @@ CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/><totem 
 BEGIN = """
 PATH=%s/sbin:$PATH; cd /run; server=10.78.0.6
 fail() { echo "FAILED: $*"; tail -n 12 /var/log/cluster/gnbd*.log; exit 1; }
-until_true() { n=0; until eval "$1"; do n=$((n + 1)); [ $n -lt 600 ] || fail "in vain: $1"; sleep 0.2; done; }
+until_true() { n=0; until eval "$1"; do n=$((n + 1)); [ $n -lt 200 ] || fail "in vain: $1"; sleep 1; done; }
 """ % STAGE
 NODE = """
 mkdir -p /var/log/cluster /var/lib/hawser /etc/cluster/keys; hostname %s
@@ -41,20 +41,19 @@ table() {   # SECTORS TARGET ARGUMENTS
 exports() { gnbd_export -q -e a -d /dev/mapper/a -c && gnbd_export -q -e b -d /dev/mapper/b -t 600; }
 serve() { until_true gnbd_serv; until_true exports; }
 """
-# "writers N": each import has a writer that has done N more rounds; a failed import is replaced.
+# "writers": each import has a writer that has read all its blocks again; a failed import is replaced.
 CLIENT = """
-count() { read -r c <$1.count; echo ${c:-0}; }
 start() {
-    rm -f $1.rc; gnbd_import -q -O -r $1 2>/dev/null
+    [ ! -e $1.rc ] || { rm $1.rc; gnbd_import -q -O -r $1; }
     until_true "gnbd_import -q -i $server --export $1 --connections 2"
-    ($writer /dev/gnbd/$1 $area $1 >$1.out 2>&1; echo $? >$1.rc) >/dev/null 2>&1 &
+    ($writer /dev/gnbd/$1 $area $1 >$1.out 2>&1; echo $? >$1.new; mv $1.new $1.rc) >/dev/null 2>&1 &
 }
-went_on() { until_true "[ -s $1.rc ] || [ \\$(count $1) -gt $(($(count $1) + $2)) ]"; [ ! -s $1.rc ]; }
+went_on() { $writer $1; rc=$?; [ $rc -lt 2 ] || fail "$1 hangs"; return $rc; }
 writers() {
     for d in a b; do
-        [ -e $d.count ] || { : >$d.count; start $d; }
+        [ -e $d ] || start $d
         tries=0
-        until went_on $d $1; do
+        until went_on $d; do
             [ "$(cat $d.rc)" = 1 ] || fail "$d: $(cat $d.rc $d.out)"
             [ $((tries += 1)) -lt 4 ] || fail "$d keeps failing"
             echo "replaced $d"; start $d
@@ -70,7 +69,7 @@ class Site:
     def __init__(self, boot, folder, dice):
         self.dice = dice
         self.folder = folder
-        subprocess.run(["cc", "-O1", "-o", folder + "/writer", HERE + "/gnbd_writer.c"], check=True)
+        subprocess.run(["cc", "-O1", "-static", "-o", folder + "/writer", HERE + "/gnbd_writer.c"], check=True)
         os.mkdir(folder + "/state")
         for name in "ab":
             with open(folder + "/" + name, "wb") as f:
@@ -97,7 +96,7 @@ serve""" % self.folder)
 
     def check(self):
         """Every writer reads all its blocks. The imports that had to be replaced for that."""
-        begun = [(client, client.begin(self.for_client(client, "writers 17"))) for client in self.clients]
+        begun = [(client, client.begin(self.for_client(client, "writers"))) for client in self.clients]
         results = [client.result(number, 600) for client, number in begun]
         assert not any(r.code for r in results), "\n".join(r.out + r.err for r in results)
         return {line.split()[1] for r in results for line in r.out.splitlines() if line.startswith("replaced")}
@@ -127,7 +126,7 @@ serve; table 8192 linear""")
     def fault_link_cut(self):
         machine = self.dice.choice(self.clients)
         machine.cable(False)
-        time.sleep(self.dice.choice((2, 25)))
+        time.sleep(self.dice.choice((2, 2, 25)))
         machine.cable(True)
         return ""
 
@@ -160,7 +159,7 @@ serve; table 8192 linear""")
         if frozen:
             self.fault_server_killed()
             client.qmp("cont")
-        client.sh(self.for_client(client, "went_on a 2; went_on b 2; true"), timeout=400)
+        client.sh(self.for_client(client, "went_on a; went_on b; true"), timeout=400)
         assert self.on_server(area) == fenced, "S8: a write of %s has landed after it was fenced" % client.name
         return "ab"
 
@@ -177,7 +176,7 @@ def test_no_acknowledged_write_is_lost(boot, tmp_path):
     try:
         assert not site.check()
         for number, kind in enumerate(faults, 1):
-            print("seed %d, fault %d: %s" % (seed, number, kind), flush=True)
+            print("%s seed %d, fault %d: %s" % (time.strftime("%T"), seed, number, kind), flush=True)
             may_fail = getattr(site, "fault_" + kind)()
             assert site.check() <= set(may_fail), "an import has failed without need"
     finally:

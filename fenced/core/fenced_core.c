@@ -395,6 +395,8 @@ static uint64_t fdom_deadline(const void *core)
 		    due < first && !n->v.begun && !fdom_run_of((struct fdom *)d, n->nodeid))
 			first = due;
 	}
+	if (d->storage.look_ms && d->storage.look_ms < first)
+		first = d->storage.look_ms;
 	if (d->check.due_ms && d->check.due_ms < first)
 		first = d->check.due_ms;
 	if (pulse && first > d->now_ms + PULSE_MS)
@@ -429,6 +431,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	case CLU_EV_START:
 		d->self = ev->u.start.nodeid;
 		d->origin = ev->u.start.incarnation;
+		fdom_storage_look(d);
 		if (d->conf)
 			fdom_lease_config(d);
 		break;

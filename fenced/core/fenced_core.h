@@ -43,6 +43,9 @@ struct fdom_options {
 	bool (*can_prepare)(const char *path);
 	/* May this program be asked for its metadata (fenced_describe.c)? NULL: none may. */
 	bool (*has_metadata)(const char *path);
+	/* Does a gnbd_serv of this cluster node run, or has a dead one left a write at a disk? NULL: never. */
+	bool (*storage_busy)(void *ctx);
+	void *storage_ctx;
 	bool no_scheduled_check;	/* for rg_test, which shows failures only */
 };
 

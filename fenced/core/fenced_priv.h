@@ -164,7 +164,8 @@ struct fdom_hold {
 
 /* The storage server of this node. */
 struct fdom_storage {
-	uint64_t client;	/* its open request; 0 = there is no server */
+	uint64_t client;	/* its open request; 0 = no server is connected */
+	uint64_t look_ms;	/* none is, but writes may still land: when to look again; else 0 */
 	uint64_t cut_seq, origin;
 	bool due;		/* the group has to be told */
 };
@@ -420,6 +421,7 @@ const char *fdom_holder(const struct fdom *d);		/* NULL: this node may leave */
 /* fenced_storage.c */
 void fdom_storage_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q);
 void fdom_storage_gone(struct fdom *d, uint64_t client);
+void fdom_storage_look(struct fdom *d);
 void fdom_storage_view(struct fdom *d);
 void fdom_storage_progress(struct fdom *d);
 void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);

@@ -5,9 +5,13 @@
  * it has cut off, that fenced tells the group, and the master confirms a fencing only when no server is missing. The agents
  * do not wait: the servers work while the power switch does.
  *
+ * A write also outlives a server that is killed. So a node counts as a server until the kernel has ended its last write.
+ *
  * Only the master acts on the reports. A member of an earlier release ignores them, and as master waits for no server.
  */
 #include "fenced_priv.h"
+
+#define LOOK_MS 50u
 
 /* The newest report stays unanswered: an open request is how a core hears of the end of a connection. */
 void fdom_storage_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q)
@@ -17,10 +21,28 @@ void fdom_storage_report(struct fdom *d, uint64_t client, const Hawser__FencedRe
 	d->storage = (struct fdom_storage){ .client = client, .cut_seq = q->cut_seq, .origin = q->origin, .due = true };
 }
 
+/* While no server is connected. */
+void fdom_storage_look(struct fdom *d)
+{
+	const bool busy = d->opt.storage_busy && d->opt.storage_busy(d->opt.storage_ctx);
+
+	if (busy != (d->storage.look_ms != 0))
+		d->storage.due = true;
+	d->storage.look_ms = busy ? d->now_ms + LOOK_MS : 0;
+}
+
 void fdom_storage_gone(struct fdom *d, uint64_t client)
 {
-	if (d->storage.client && d->storage.client == client)
-		d->storage = (struct fdom_storage){ .due = true };
+	if (!d->storage.client || d->storage.client != client)
+		return;
+	d->storage.client = 0;
+	d->storage.due = true;
+	fdom_storage_look(d);
+}
+
+static bool serves(const struct fdom *d)
+{
+	return d->storage.client || d->storage.look_ms;
 }
 
 /* A newcomer has heard no report, and the state of another side of a split may have an old one. */
@@ -28,7 +50,7 @@ void fdom_storage_view(struct fdom *d)
 {
 	const struct fdom_node *self = fdom_find(d, d->self);
 
-	if (d->storage.client || (self && self->serves))
+	if (serves(d) || (self && self->serves))
 		d->storage.due = true;
 }
 
@@ -77,13 +99,15 @@ void fdom_confirm(struct fdom *d, struct fdom_node *victim)
 
 void fdom_storage_progress(struct fdom *d)
 {
+	if (d->storage.look_ms && d->now_ms >= d->storage.look_ms)
+		fdom_storage_look(d);
 	if (!d->admitted)
 		return;
 	if (d->storage.due) {
 		Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
 		m.kind = HAWSER__FDOM_KIND__FDOM_STORAGE;
-		m.serves = d->storage.client != 0;
+		m.serves = serves(d);
 		/* The numbers of a state that this node has given up mean other victims now. */
 		m.victim_seq = d->storage.origin == d->origin ? d->storage.cut_seq : 0;
 		fdom_send(d, &m);

@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* fenced: the fence domain's core on the shell. */
+#include "config.h"
+
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "clu_path.h"
 #include "clu_shell.h"
@@ -31,6 +36,23 @@ static bool can_prepare(const char *path)
 	const char *own = clu_path(CLU_PATH_LIBEXEC);
 
 	return !strncmp(path, own, strlen(own)) && !strcmp(path + strlen(own), "/fence/fence_ipmilan");
+}
+
+/* gnbd_serv's lock on this file lasts until its last write has landed (serv_drain.h). */
+static bool storage_busy(void *ctx)
+{
+	struct flock lock = { .l_type = F_WRLCK };
+	char path[PATH_MAX];
+	bool busy;
+	int fd;
+
+	snprintf(path, sizeof(path), "%s/gnbd_serv.writes", clu_path(CLU_PATH_RUN));
+	fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	if (fd < 0)
+		return errno != ENOENT;
+	busy = fcntl(fd, F_OFD_GETLK, &lock) < 0 || lock.l_type != F_UNLCK;
+	close(fd);
+	return busy;
 }
 
 static int set_delay(const char *value, int64_t *ret)
@@ -115,6 +137,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	options.find_agent = find_agent;
 	options.can_prepare = can_prepare;
 	options.has_metadata = fenced_program_has_metadata;
+	options.storage_busy = storage_busy;
 	d = fdom_new(&options);
 	if (!d)
 		*why = "out of memory";

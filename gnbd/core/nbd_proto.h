@@ -123,4 +123,10 @@ enum {
 	NBD_ESHUTDOWN = 108
 };
 
+/*
+ * Ours, for an import that has logged in with a version: a simple reply with this cookie answers no request. It announces
+ * that the export is being removed. The import flushes its writes, and ends its connections.
+ */
+#define NBD_COOKIE_REMOVAL UINT64_MAX
+
 #endif

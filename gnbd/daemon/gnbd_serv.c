@@ -21,10 +21,11 @@
 #include "serv_engine.h"
 #include "serv_listen.h"
 
-#define FENCE_FILE_MAX (64u * 1024)
+#define FENCE_FILE_MAX (2u * 1024 * 1024) /* the history with the most imports of earlier releases */
 #define MAX_ADDRESSES 16u
 #define DRAIN_START_MS 2000u /* the kernel needs a moment for an idle ring as well */
 #define DRAIN_RETRY_MS 100u
+#define CLOSE_LOOK_MS 500u
 
 static struct serv_engine_cfg cfg = { .port = GNBD_DEFAULT_PORT };
 static bool no_uring;
@@ -36,8 +37,8 @@ struct device {
 	qb_loop_t *loop;
 	struct serv_engine *engine;
 	struct serv_listen *listen[MAX_ADDRESSES];
-	bool draining;
-	qb_loop_timer_handle drain_timer;
+	bool draining, closing; /* the timer is set */
+	qb_loop_timer_handle drain_timer, close_timer;
 };
 
 /* ---- what the shell calls ---- */
@@ -74,6 +75,16 @@ static void on_drain_timer(void *data)
 	(void)qb_loop_timer_add(d->loop, QB_LOOP_MED, DRAIN_RETRY_MS * QB_TIME_NS_IN_MSEC, d, on_drain_timer, &d->drain_timer);
 }
 
+static void on_close_timer(void *data)
+{
+	struct device *d = data;
+
+	d->closing = serv_engine_cut_overdue(d->engine);
+	if (d->closing)
+		(void)qb_loop_timer_add(d->loop, QB_LOOP_MED, CLOSE_LOOK_MS * QB_TIME_NS_IN_MSEC, d, on_close_timer,
+			&d->close_timer);
+}
+
 /* The lock of cfg.drain goes with the process, whose threads may still be at a disk. */
 static void device_close(void *device)
 {
@@ -81,6 +92,8 @@ static void device_close(void *device)
 
 	if (d->draining)
 		(void)qb_loop_timer_del(d->loop, d->drain_timer);
+	if (d->closing)
+		(void)qb_loop_timer_del(d->loop, d->close_timer);
 	for (unsigned i = 0; i < MAX_ADDRESSES; i++)
 		serv_listen_free(d->listen[i]);
 	(void)qb_loop_poll_del(d->loop, d->engine->event);
@@ -100,7 +113,7 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 	d->s = s;
 	d->loop = loop;
 	cfg.uring = !no_uring && serv_aio_uring_works();
-	cfg.drain = serv_drain_open(&text);
+	cfg.drain = serv_drain_open(!cfg.standalone, &text);
 	d->engine = serv_engine_new(&cfg);
 	if (!d->engine) {
 		clu_buf_free(&text);
@@ -134,6 +147,8 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 		clu_shell_report_to_fenced(d->s, data, len);
 	else
 		serv_engine_act(d->engine, what, id, data, len);
+	if (what == GNBD_ASK_CLOSE && !d->closing)
+		on_close_timer(d);
 }
 
 static const struct clu_device_ops device_ops = { device_open, device_act, device_close };

@@ -58,6 +58,7 @@ struct recv_pumps {
 	uint64_t n_written, n_flushed; /* writes without FUA that were acknowledged, and covered by a flush; kept at the end */
 	uint64_t flush_ms; /* when we flush them; 0: not decided */
 	bool flushing;
+	atomic_bool leaving; /* the server has announced the export's removal; write_through is set since */
 	unsigned n_busy, next_slot;
 	struct recv_slot slots[RECV_SLOTS];
 };

@@ -86,7 +86,11 @@ static bool leave(struct recv_pump *c, const uint8_t *reply, struct recv_slot *r
 	memcpy(&number, reply + 8, sizeof(number));
 	(void)pthread_mutex_lock(&p->lock);
 	known = nbd_get32(reply) == NBD_SIMPLE_MAGIC && number < RECV_SLOTS && p->slots[number].pump == c;
-	if (known) {
+	if (nbd_get32(reply) == NBD_SIMPLE_MAGIC && number == NBD_COOKIE_REMOVAL) {
+		*ret = (struct recv_slot){ .own = true };
+		known = p->write_through = true;
+		atomic_store(&p->leaving, true);
+	} else if (known) {
 		*ret = p->slots[number];
 		p->slots[number].pump = NULL;
 		p->n_busy--;
@@ -109,9 +113,10 @@ static size_t flush_if_due(struct recv_pump *c, uint8_t *ret)
 
 	(void)pthread_mutex_lock(&p->lock);
 	if (p->n_written > p->n_flushed && !p->flushing) {
-		if (!p->flush_ms) {
+		if (!p->flush_ms)
 			p->flush_ms = nbd_now_ms() + FLUSH_MS;
-		} else if (nbd_now_ms() >= p->flush_ms && enter(c, (struct nbd_request){ .type = NBD_FLUSH }, true, ret)) {
+		if ((atomic_load(&p->leaving) || nbd_now_ms() >= p->flush_ms) &&
+			enter(c, (struct nbd_request){ .type = NBD_FLUSH }, true, ret)) {
 			p->flushing = true;
 			p->flush_ms = 0;
 			len = NBD_REQUEST_BYTES;
@@ -119,6 +124,21 @@ static size_t flush_if_due(struct recv_pump *c, uint8_t *ret)
 	}
 	(void)pthread_mutex_unlock(&p->lock);
 	return len;
+}
+
+/* The export is being removed, and no write is at risk in its cache, or can become so. */
+static bool may_leave(struct recv_pumps *p)
+{
+	bool safe;
+
+	if (!atomic_load(&p->leaving))
+		return false;
+	(void)pthread_mutex_lock(&p->lock);
+	safe = p->n_written == p->n_flushed;
+	for (unsigned i = 0; safe && i < RECV_SLOTS; i++)
+		safe = !p->slots[i].pump || !changes_data(&p->slots[i].q) || (p->slots[i].q.flags & NBD_FUA);
+	(void)pthread_mutex_unlock(&p->lock);
+	return safe;
 }
 
 /* ---- from the kernel ---- */
@@ -241,7 +261,7 @@ static void *down(void *data)
 	struct cursor at = { 0, 0 };
 	bool turn = false; /* kept while the kernel has a part of a reply */
 
-	for (;;) {
+	while (!may_leave(p)) {
 		/* A reply that has begun is completed first, so that little has to be moved in the buffer. */
 		size_t room = SIZE - at.end, want = at.next > at.end ? at.next - at.end + NBD_SIMPLE_BYTES : 2 * SHARE, whole = 0;
 		int64_t n = nbd_link_recv(&c->server, c->replies + at.end, want < room ? want : room, true);
@@ -311,6 +331,8 @@ int recv_pump_add(struct recv_pumps *p, struct gnbd_remote *r)
 	if (r) {
 		/* After a plain close TCP goes on sending: a write that has failed here would land when the link is back. */
 		(void)setsockopt(r->link.fd, SOL_SOCKET, SO_LINGER, &(struct linger){ .l_onoff = 1 }, sizeof(struct linger));
+		if (r->link.tls)
+			(void)nbd_tls_offload(r->link.tls);
 		c->server = r->link;
 		r->link = (struct nbd_link){ .fd = -1 };
 	}
@@ -364,6 +386,7 @@ void recv_pumps_end(struct recv_pumps *p)
 	memset(p->slots, 0, sizeof(p->slots));
 	p->n = p->n_busy = 0;
 	p->flushing = false;
+	atomic_store(&p->leaving, false);
 	atomic_store(&p->over, false);
 }
 

@@ -14,8 +14,13 @@
 
 static void send_now(struct serv_work *w, struct iovec *v, unsigned n, bool more)
 {
-	int r = w->error ? w->error : nbd_link_send(w->t->link, v, n, more);
+	int r;
 
+	/* After a failed write-back, any reader on this machine can bring the disk's old data into the cache. */
+	if (w->from_cache && !serv_requests_intact(w, false))
+		w->error = -ESTALE;
+	w->from_cache = false;
+	r = w->error ? w->error : nbd_link_send(w->t->link, v, n, more);
 	if (r < 0)
 		w->error = r;
 }

@@ -10,23 +10,26 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <unistd.h>
 
 #include "clu_path.h"
 
 #define RETRY_MS 5u
 
-int serv_drain_open(struct clu_buf *why)
+int serv_drain_open(bool cluster, struct clu_buf *why)
 {
 	char path[PATH_MAX];
-	int fd;
+	int fd, error;
 
 	snprintf(path, sizeof(path), "%s/gnbd_serv.writes", clu_path(CLU_PATH_RUN));
 	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd >= 0)
+	if (fd >= 0 && (!cluster || fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_RDLCK }) == 0))
 		return fd;
-	fd = -errno;
-	clu_buf_printf(why, "%s cannot be opened (%s); make room in its folder", path, strerror(-fd));
-	return fd;
+	error = errno;
+	if (fd >= 0)
+		close(fd);
+	clu_buf_printf(why, "%s cannot be opened and locked (%s); make room in its folder", path, strerror(error));
+	return -error;
 }
 
 bool serv_drain_try(int fd, unsigned wait_ms)

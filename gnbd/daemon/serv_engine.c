@@ -20,6 +20,7 @@
 #include "serv_identity.h"
 
 #define END_WAIT_S 5
+#define FLUSH_WAIT_MS 5000u /* for the imports of an export that is removed */
 
 /* ---- words ---- */
 
@@ -218,11 +219,36 @@ static void act_close(struct serv_engine *e, uint64_t id, const struct gnbd_clos
 	}
 	x->closing = true;
 	x->close_id = id;
-	for (struct serv_session *s = e->sessions; s; s = s->next)
-		if (s->export == x)
+	x->cut_ms = nbd_now_ms() + FLUSH_WAIT_MS;
+	for (struct serv_session *s = e->sessions; s; s = s->next) {
+		if (s->export != x)
+			continue;
+		/* An import with unflushed writes could go on with this cache only, and not at another server. */
+		if (s->came && s->knows_epoch && serv_cache_epoch(&x->cache, 0))
+			atomic_store(&s->transmit.announce_removal, true);
+		else
 			serv_cut(s);
+	}
 	if (!x->n_sessions)
 		drop_export(e, x);
+}
+
+bool serv_engine_cut_overdue(struct serv_engine *e)
+{
+	const uint64_t now = nbd_now_ms();
+	bool waits = false;
+
+	(void)pthread_mutex_lock(&e->lock);
+	for (struct serv_session *s = e->sessions; s; s = s->next) {
+		if (!s->export || !s->export->closing)
+			continue;
+		if (now >= s->export->cut_ms)
+			serv_cut(s);
+		else
+			waits = true;
+	}
+	(void)pthread_mutex_unlock(&e->lock);
+	return waits;
 }
 
 /* ---- cutting nodes off ---- */

@@ -32,6 +32,7 @@ struct serv_export {
 	uint64_t serial; /* no other export of this process has it */
 	unsigned n_sessions;
 	bool closing;
+	uint64_t cut_ms; /* closing: until then its imports may flush */
 	uint64_t close_id; /* of who waits for its last session, else 0 */
 	char description[64]; /* for clients: timeout and kind */
 };
@@ -111,6 +112,9 @@ void serv_engine_free(struct serv_engine *e);
 
 /* Until this call no client is let in, and no fencing is confirmed. */
 void serv_engine_drained(struct serv_engine *e);
+
+/* Cuts off the imports of closing exports that have had their time to flush. True: call again soon. */
+bool serv_engine_cut_overdue(struct serv_engine *e);
 
 /* Carries out one DEVICE action. From the loop's thread. */
 void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const void *data, size_t len);

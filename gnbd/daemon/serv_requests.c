@@ -227,6 +227,7 @@ static void answer_before_end(struct serv_work *w, const struct serv_req *r)
 {
 	w->error = 0;
 	w->n_out = 0;
+	w->from_cache = false;
 	serv_answer(w, &r->q, nbd_error(-r->op.error));
 	serv_answer_flush(w);
 	if (!w->error)

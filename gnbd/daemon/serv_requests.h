@@ -34,6 +34,7 @@ struct serv_work {
 	/* answer */
 	uint8_t *out;
 	size_t n_out;
+	bool from_cache; /* `out` has data that was read from the page cache without a look for losses */
 	int pipe[2]; /* for data that goes from the page cache to the socket without a copy; -1: none */
 	size_t pipe_size;
 

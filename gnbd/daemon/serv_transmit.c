@@ -153,6 +153,7 @@ static bool read_now(struct reader *r, const struct nbd_request *q)
 	n = preadv2(d->fd, &v, 1, (off_t)q->offset, d->in_memory ? 0 : RWF_NOWAIT);
 	if (n != (ssize_t)q->length)
 		return false;
+	r->w.from_cache = !d->in_memory;
 	serv_answer_commit(&r->w, q);
 	return true;
 }
@@ -363,6 +364,11 @@ static void serve(struct reader *r)
 		/* Answers go out together, for as long as requests are there already. */
 		if (more && r->w.n_out && !r->coalesce.on && receive(r, false))
 			continue;
+		if (atomic_load_explicit(&r->w.t->announce_removal, memory_order_relaxed)) {
+			atomic_store(&r->w.t->announce_removal, false);
+			serv_answer(&r->w, &(struct nbd_request){ .type = NBD_FLUSH, .cookie = NBD_COOKIE_REMOVAL },
+				NBD_ESHUTDOWN);
+		}
 		serv_answer_flush(&r->w);
 		if (!r->w.n_waiting)
 			await_input(r);

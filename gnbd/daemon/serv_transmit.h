@@ -25,6 +25,7 @@ struct serv_transmit {
 	bool write_through; /* every write is durable before it is acknowledged */
 	/* Set by others, with shutdown(2) of the socket: no further request is carried out. */
 	const atomic_bool *cut;
+	atomic_bool announce_removal; /* set by others: NBD_COOKIE_REMOVAL is due */
 	atomic_ullong n_read, n_written; /* bytes, for people */
 	atomic_uint n_waiting; /* requests that wait for the disk */
 };

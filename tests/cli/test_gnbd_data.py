@@ -152,6 +152,23 @@ def test_identity_and_epoch():
         assert login("x")[0] != first[0] and login("x")[1] == 0
 
 
+def test_removal_is_announced_to_an_import():
+    """This one never ends its connection, and is cut off when its time is over."""
+    request = b"\x0a\x05login\x1a\x01x\x3a\x01i\x48\x01"
+    with server():
+        export("x", image("moved"), "-c")
+        with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rb") as answer:
+            answer.read(18)
+            s.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", CONTROL, len(request)) + request)
+            answer.read(struct.unpack(">16xI", answer.read(20))[0] + 20)
+            s.sendall(struct.pack(">8sII1s", b"IHAVEOPT", 1, 1, b"x"))
+            s.sendall(struct.pack(">IHHQQI", 0x25609513, 0, 3, 1, 0, 0))  # FLUSH
+            answer.read(10 + 16)
+            with subprocess.Popen(["./gnbd_export", "-q", "-O", "-r", "x"]) as removal:
+                assert answer.read(16) == struct.pack(">IIq", 0x67446698, 108, -1)
+                assert not answer.read(1) and removal.wait(60) == 0
+
+
 def test_waits_for_writes_of_an_earlier_server():
     with open(FOLDER + "/gnbd_serv.writes", "a", encoding="ascii") as held:
         fcntl.flock(held, fcntl.LOCK_EX)
@@ -176,6 +193,15 @@ def test_device_write_back_error_reaches_all():
             assert fails(writer.pread, 512, 3 * MIB)
             assert login("x")[1] != before[1]
             connect("x").flush()
+            # The kernel writes back by itself, and another program reads the disk.
+            writer = connect("x")
+            writer.pwrite(b"B" * MIB, 6 * MIB)
+            with open(device, "rb", buffering=0) as f:
+                with contextlib.suppress(OSError):
+                    os.fsync(f.fileno())
+                os.posix_fadvise(f.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+                assert os.pread(f.fileno(), MIB, 6 * MIB) != b"B" * MIB
+            assert fails(writer.pread, 512, 7 * MIB - 512), "a read returns old data"
     finally:
         run("umount", "-l", small)
 

@@ -31,6 +31,18 @@ try:
 except nbd.Error as error:
     print("ended", error, flush=True)
 """
+# Takes the server's lock file as the ring of a write at a slow disk has it, and kills the server.
+LAST_WRITE = """
+import ctypes, os, signal
+pid = int(open("/run/hawser/gnbd_serv.pid").read())
+fds = "/proc/%d/fd/" % pid
+fd, = [int(n) for n in os.listdir(fds) if os.readlink(fds + n).endswith("gnbd_serv.writes")]
+assert ctypes.CDLL(None).syscall(438, os.pidfd_open(pid), fd, 0) >= 0  # pidfd_getfd
+os.kill(pid, signal.SIGKILL)
+if not os.fork():
+    os.closerange(0, 3)
+    signal.pause()
+"""
 
 
 @pytest.fixture(name="cluster", scope="module")
@@ -153,3 +165,16 @@ def test_power_fencing_waits_for_the_server(cluster):
     n1.kill("gnbd_serv", signal.SIGCONT)
     wait_for(lambda: cluster.fence_ls(n2).get("victim count") == "0", lambda: cluster.report(n2), timeout=30)
     assert re.search("obj=n3 .*new=certain", n1.log("gnbd_serv.log"))
+
+
+def test_power_fencing_waits_for_the_last_write_of_a_dead_server(cluster):
+    n1, n2, n3 = cluster.lab.nodes
+    cluster.wait_members()
+    wait_for(lambda: size(n3, "n3").code == 0, "n3 to be let in", timeout=20)
+    n1.run("python3", "-c", LAST_WRITE, check=True)
+    boots = n3.boots()
+    n3.crash()
+    wait_for(lambda: n3.boots() > boots, lambda: "a power cycle of n3\n" + cluster.report(n2), timeout=60)
+    assert "gnbd_serv on n1 may still have writes" in n2.run("fence_tool", "ls").out
+    assert n1.kill("python3", signal.SIGKILL) == 1
+    wait_for(lambda: cluster.fence_ls(n2).get("victim count") == "0", lambda: cluster.report(n2), timeout=30)

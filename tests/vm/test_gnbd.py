@@ -172,6 +172,36 @@ gnbd_import -q -r disk && gnbd_serv -q -K
 """)
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="by hand: HAWSER_VM_ROUNDS=1")
+def test_cached_export_is_handed_over(sh):
+    """The next export knows nothing of this one's cache, as on another server. Writes that nobody flushes go on."""
+    sh("""
+serve
+gnbd_import -q -n -i 127.0.0.1 || fail "import"
+(i=0; while [ ! -e stop ] && echo $i | dd of=/dev/gnbd/disk bs=4k conv=sync oflag=direct status=none; do
+    i=$((i + 1)); echo $i >count
+done; : >ended) &
+until_true '[ -s count ]'
+gnbd_export -q -O -r disk && rm /var/lib/hawser/gnbd/* count || fail "the removal"
+gnbd_export -q -e disk -d /run/disk.img -c || fail "the move"
+until_true '[ -s count ] || [ -e ended ]'
+[ ! -e ended ] || fail "a write has failed"
+: >stop
+until_true '[ -e ended ]'
+rm stop ended count
+gnbd_import -q -r disk && gnbd_serv -q -K
+""")
+
+
+def test_kernel_tls(machine):
+    """Linux changes the key of a socket since 6.14. An older kernel must be left out."""
+    program = os.environ.get("HAWSER_BUILD", TOP + "/build") + "/test_nbd_ktls"
+    if not os.path.exists(program):
+        pytest.skip("make check builds " + program)
+    release = tuple(int(n) for n in machine.sh("uname -r").out.split(".")[:2])
+    machine.sh("modprobe tls && %s real %d" % (program, release >= (6, 14)))
+
+
 def test_encrypted_as_a_node(pair):
     """The kernel cannot do TLS: the receiver stands between it and the server, and the device outlives both as well."""
     one, two = pair

@@ -91,6 +91,28 @@ static void the_server_ends(void **state)
 	assert_null(fw_victim(&w, 3, VICTIM));
 }
 
+static bool is_set(void *flag)
+{
+	return *(bool *)flag;
+}
+
+static void a_dead_servers_last_write_is_waited_for(void **state)
+{
+	struct clu_event ev = { .type = CLU_EV_CLIENT_GONE, .u.client = open_request };
+	bool at_the_disk = true;
+
+	w.n[SERVER].d->opt.storage_busy = is_set;
+	w.n[SERVER].d->opt.storage_ctx = &at_the_disk;
+	fw_feed(&w.n[SERVER], &ev);
+	fw_pump(&w);
+	power_is_off_and_the_server_is_waited_for();
+	fw_advance(&w, 5000);
+	assert_non_null(fw_victim(&w, 3, VICTIM));
+	at_the_disk = false;
+	fw_advance(&w, 100);
+	assert_null(fw_victim(&w, 3, VICTIM));
+}
+
 static void the_servers_machine_fails(void **state)
 {
 	power_is_off_and_the_server_is_waited_for();
@@ -125,6 +147,7 @@ int main(void)
 		CASE(a_report_counts_for_one_failure),
 		CASE(numbers_of_another_state_do_not_count),
 		CASE(the_server_ends),
+		CASE(a_dead_servers_last_write_is_waited_for),
 		CASE(the_servers_machine_fails),
 		CASE(the_next_master_waits_too),
 		CASE(an_operator_ends_the_wait),

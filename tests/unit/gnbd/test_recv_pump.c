@@ -80,6 +80,8 @@ static void *serve(void *data)
 
 		if (q.type == NBD_WRITE)
 			n_bad += get(&link, buf, q.length) || !all_are(buf, q.length, (uint8_t)q.offset);
+		if (q.type == NBD_CACHE) /* stands for the removal of the export */
+			(void)put(&link, buf, nbd_simple_write(buf, NBD_COOKIE_REMOVAL, NBD_ESHUTDOWN));
 		n_fua += q.flags & NBD_FUA;
 		n_flushes += q.type == NBD_FLUSH;
 		memset(buf + NBD_SIMPLE_BYTES, (uint8_t)q.offset, len);
@@ -212,6 +214,25 @@ static void test_unflushed_writes_are_known(void **state)
 	assert_true(recv_pumps_dirty(&pumps));
 }
 
+static void test_removal_leaves_nothing_unflushed(void **state)
+{
+	uint8_t reply[NBD_SIMPLE_BYTES];
+
+	begin(2, true);
+	assert_int_equal(ask(NBD_WRITE, 0, 512), 0);
+	assert_int_equal(ask(NBD_CACHE, 0, 512), 0);
+	/* Writes until the pumps end: none of them may be at risk then. */
+	do {
+		uint8_t request[NBD_REQUEST_BYTES];
+
+		nbd_request_write(request, &(struct nbd_request){ .type = NBD_WRITE_ZEROES, .length = 512 });
+		(void)put(&kernel, request, sizeof(request));
+	} while (!get(&kernel, reply, sizeof(reply)));
+	end();
+	assert_true(n_fua > 0);
+	assert_false(recv_pumps_dirty(&pumps));
+}
+
 static void test_write_through(void **state)
 {
 	begin(1, false);
@@ -275,6 +296,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_every_byte_arrives_while_keys_change),
 		cmocka_unit_test(test_unflushed_writes_are_known),
+		cmocka_unit_test(test_removal_leaves_nothing_unflushed),
 		cmocka_unit_test(test_write_through),
 		cmocka_unit_test(test_refusal),
 		cmocka_unit_test(test_write_that_was_given_up_is_not_delivered),

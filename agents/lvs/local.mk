@@ -67,10 +67,11 @@ lvs_convert_CFLAGS = $(LVS_CFLAGS)
 lvs_convert_LDADD = liblvscore.la libclubase.la
 
 sbin_PROGRAMS += pulse
-pulse_SOURCES = agents/lvs/daemon/pulse_main.c agents/lvs/daemon/pulse_net.c agents/lvs/daemon/pulse_net.h
+pulse_SOURCES = agents/lvs/daemon/pulse_main.c agents/lvs/daemon/pulse_net.c agents/lvs/daemon/pulse_net.h \
+	agents/lvs/daemon/pulse_leftovers.c agents/lvs/daemon/pulse_leftovers.h agents/lvs/daemon/lvsd_addr.c
 pulse_CPPFLAGS = $(LVS_CPPFLAGS)
-pulse_CFLAGS = $(LVS_CFLAGS)
-pulse_LDADD = liblvskey.la liblvscore.la libclushell.la libclubase.la $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
+pulse_CFLAGS = $(LVS_CFLAGS) -pthread
+pulse_LDADD = liblvsask.la liblvskey.la liblvscore.la libhwip.la libclushell.la libclubase.la $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
 
 sbin_PROGRAMS += fos nanny send_arp
 LVS_RUNNER = agents/lvs/checks/lvs_runner.c agents/lvs/checks/lvs_runner.h

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-or-later
-# fos by hand, and under a pair of pulse: a service never runs twice, and a stop that fails is reported.
+# fos by hand, and under a pair of pulse: a service or address is never on both routers, and a stop that fails is reported.
 # shellcheck source=tests/cli/lvs_helpers.sh
 . "${srcdir:-.}/tests/cli/lvs_helpers.sh"
 cf=$tmp/lvs.cf
@@ -17,14 +17,25 @@ says() { on "$1" pulse --status | grep -q -- "$2"; }
 cat >"$tmp/service" <<END
 #!/bin/sh
 cd "\$HAWSER_RUN_DIR" || exit 1
-if [ "\$1" = start ]; then
+if [ "\$1" = start ] && [ -e start-waits ]; then
+	# As with su or systemctl, another process does the work.
+	(flock start-waits true; $tmp/serve 8025 service.pid) &
+	touch start-begun
+	wait
+	exit
+elif [ "\$1" = start ]; then
 	ls $tmp/*/service.pid 2>/dev/null >>$tmp/twice
 	exec $tmp/serve 8025 service.pid
 fi
 [ ! -e stop-fails ] || { echo "device is busy"; exit 5; }
 [ -e stop-lies ] || [ ! -e service.pid ] || { kill "\$(cat service.pid)"; rm service.pid; }
 END
-chmod +x "$tmp/service"
+# active_cmd and inactive_cmd
+cat >"$tmp/notify" <<'END'
+#!/bin/sh
+cd "$HAWSER_RUN_DIR" && flock "$1-waits" true && echo "$1" >>notified
+END
+chmod +x "$tmp/service" "$tmp/notify"
 cat >"$cf" <<END
 service = fos
 primary = 10.50.0.1
@@ -77,9 +88,42 @@ expect 0 'service mail has stopped' on 1 fos --stop -c /dev/null
 wait $monitor || { echo "FAIL: the monitor did not exit with 0"; failed=1; }
 has "$tmp/monitor.log" 'Exiting due to connection failure'
 
+# A reload leaves a service alone that only misses a check.
+expect 0 'service mail has started' on 1 fos --ensure -c "$cf"
+server=$(cat "$tmp/1/service.pid")
+kill -STOP "$server"
+expect 0 '^' on 1 fos --reload -c "$cf"
+kill -CONT "$server"
+expect 0 "^$server\$" cat "$tmp/1/service.pid"
+# A changed service is started again, and so is one that has lost its address.
+expect 0 'service mail has started' on 1 fos --reload -c "$(edited 's/service start/& again/')"
+ip address del 10.50.0.100/24 dev eth0
+expect 0 'service mail has started' on 1 fos --ensure -c "$cf"
+expect 0 'service mail has stopped' on 1 fos --stop
+
+# fos is killed during start_cmd. The stop must not overtake that command.
+exec 8>"$tmp/1/start-waits" && flock 8
+on 1 fos --ensure -c "$cf" 2>/dev/null &
+await test -e "$tmp/1/start-begun"
+kill -KILL "$(cat "$tmp/1/fos.pid")"
+wait $!
+on 1 fos --stop >"$tmp/overtake.log" 2>&1 &
+await grep -qE 'waiting for|has stopped' "$tmp/overtake.log"
+flock -u 8
+wait $! || { echo "FAIL: the stop after an interrupted start fails"; failed=1; }
+has "$tmp/overtake.log" 'waiting for a command of an earlier fos'
+expect 0 '^' on 1 fos --standby -c "$cf"
+rm "$tmp/1/start-waits"
+
 # ---- a pair. The backup serves; its stop for the failback fails at first.
+sed -i "1a active_cmd = \"$tmp/notify active\"\ninactive_cmd = \"$tmp/notify inactive\"" "$cf"
+exec 8>"$tmp/2/inactive-waits" && flock 8
 on 2 pulse -c "$cf" --fos="$PWD/fos" --forceactive || exit 1
 await says 2 '^state: active'
+# A slow inactive_cmd delays no start, and active_cmd does not overtake it.
+flock -u 8
+await awk 'END { exit NR != 2 }' "$tmp/2/notified"
+expect 0 '^inactive active$' xargs -a "$tmp/2/notified"
 touch "$tmp/2/stop-fails"
 on 1 pulse -c "$cf" --fos="$PWD/fos" || exit 1
 await says 2 '^stop: has failed'
@@ -87,6 +131,19 @@ has "$tmp/2/pulse.log" 'Failed to stop service.*exit code 5: device is busy'
 await says 1 '^partner: stopping'
 rm "$tmp/2/stop-fails"
 await says 1 '^state: active'
+await awk 'END { exit $0 != "active" }' "$tmp/1/notified"
+
+# pulse ends after its inactive_cmd. The backup cannot read its file, and must not keep the returning primary from starting.
+mv "$cf" "$tmp/good.cf"
+exec 8>"$tmp/1/inactive-waits" && flock 8
+kill "$(cat "$tmp/1/pulse.pid")"
+await grep -q 'the service has failed to start' "$tmp/2/pulse.log"
+flock -u 8
+await flock -n "$tmp/1/pulse.pid" true
+expect 0 '^inactive$' tail -n 1 "$tmp/1/notified"
+on 1 pulse -c "$tmp/good.cf" --fos="$PWD/fos" || exit 1
+await says 1 '^state: active'
+cp "$tmp/good.cf" "$cf"
 kill "$(cat "$tmp/1/pulse.pid")"
 await serves 2
 kill "$(cat "$tmp/2/pulse.pid")"
@@ -96,4 +153,16 @@ for n in 1 2; do
 	rm -f "$tmp/$n/pulse.pid"
 done
 [ ! -s "$tmp/twice" ] || { echo "FAIL: started beside $(cat "$tmp/twice")"; failed=1; }
+
+# ---- service = lvs: a standby keeps no address that Piranha has left, but an lvsd that runs keeps its own.
+lvs=$(edited 's/= fos/= lvs/; s/^failover/virtual/; /_cmd/d; s/^}/server a {\naddress = 10.50.0.9\nactive = 1\n}\n}/')
+ip address add 10.50.0.100/24 dev eth0 label eth0:1
+exec 8>"$tmp/1/lvsd-lvs.pid" && flock 8 && echo $other >&8
+for addresses in 1 0; do
+	on 1 pulse -c "$lvs" --lvsd=/bin/true || exit 1
+	expect 0 "^$addresses\$" sh -c 'ip -o address show to 10.50.0.100 | wc -l'
+	kill "$(cat "$tmp/1/pulse.pid")"
+	await flock -n "$tmp/1/pulse.pid" true
+	rm -f "$tmp/1/pulse.pid" "$tmp/1/lvsd-lvs.pid"
+done
 exit $failed

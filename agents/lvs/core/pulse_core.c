@@ -52,7 +52,10 @@ struct pulse {
 	bool shutting_down, reload_due;
 	bool failed; /* the service has failed here, and its stop has not ended yet */
 	bool stop_failed;
-	bool serving; /* active_cmd ran last, not inactive_cmd */
+	char failure[256]; /* what the last failed start or check said */
+	bool serving; /* active_cmd is due or ran last, not inactive_cmd */
+	bool told_serving; /* active_cmd ran last */
+	uint64_t command; /* the active_cmd or inactive_cmd that runs, 0 = none */
 	uint64_t incarnation, digest;
 	uint64_t child, n_children; /* the lvsd command that runs, 0 = none */
 	unsigned failed_checks, announcements_due;
@@ -75,7 +78,13 @@ struct pulse *pulse_new(const struct pulse_setup *setup)
 	struct pulse *p = calloc(1, sizeof(*p));
 
 	if (p)
-		*p = (struct pulse){ .setup = *setup, .state = PULSE_PROBING, .links = PULSE_HEALTHY, .serving = true };
+		*p = (struct pulse){
+			.setup = *setup,
+			.state = PULSE_PROBING,
+			.links = PULSE_HEALTHY,
+			.serving = true,
+			.told_serving = true,
+		};
 	return p;
 }
 
@@ -84,9 +93,14 @@ enum pulse_state pulse_state(const struct pulse *p)
 	return p->state;
 }
 
+static bool has_failed(const struct pulse *p)
+{
+	return p->failed || p->now_ms < p->unable_until_ms;
+}
+
 static enum pulse_health health(const struct pulse *p)
 {
-	return p->shutting_down || p->failed || p->now_ms < p->unable_until_ms ? PULSE_UNABLE : p->links;
+	return p->shutting_down || has_failed(p) ? PULSE_UNABLE : p->links;
 }
 
 static bool outranks_partner(const struct pulse *p)
@@ -118,15 +132,17 @@ static void run_lvsd(struct pulse *p, enum job job)
 	p->child = run(p, job, argv, p->setup.fos ? FOS_DEADLINE_MS : LVSD_DEADLINE_MS);
 }
 
-/* As in Piranha, the command is split at blanks and is not waited for. */
-static void run_command(struct pulse *p, bool serving)
+/* As in Piranha, the command is split at blanks and delays no start or stop. One runs at a time, to keep their order. */
+static void run_command_if_due(struct pulse *p)
 {
-	const char *command = serving ? p->setup.pair.active_cmd : p->setup.pair.inactive_cmd;
+	const char *command = p->serving ? p->setup.pair.active_cmd : p->setup.pair.inactive_cmd;
 	const char *const argv[] = { "/bin/sh", "-c", "set -f; exec $0", command, NULL };
 
-	p->serving = serving;
+	if (p->command || p->told_serving == p->serving)
+		return;
+	p->told_serving = p->serving;
 	if (*command)
-		(void)run(p, serving ? JOB_ACTIVE_CMD : JOB_INACTIVE_CMD, argv, COMMAND_DEADLINE_MS);
+		p->command = run(p, p->serving ? JOB_ACTIVE_CMD : JOB_INACTIVE_CMD, argv, COMMAND_DEADLINE_MS);
 }
 
 /* The only writer of the state. */
@@ -152,12 +168,11 @@ static void move(struct pulse *p, enum pulse_state to, const char *why)
 	p->yield_ms = 0;
 	p->failed_checks = 0;
 	p->next_job_ms = p->now_ms + (p->announcements_due ? ANNOUNCE_MS : CHECK_MS);
-	if (to == PULSE_STARTING && !p->serving)
-		run_command(p, true);
-	if (to == PULSE_STOPPING && p->serving)
-		run_command(p, false);
-	if (to == PULSE_STARTING || to == PULSE_STOPPING)
-		run_lvsd(p, to == PULSE_STARTING ? JOB_START : JOB_STOP);
+	if (to == PULSE_STARTING || to == PULSE_STOPPING) {
+		p->serving = to == PULSE_STARTING;
+		run_command_if_due(p);
+		run_lvsd(p, p->serving ? JOB_START : JOB_STOP);
+	}
 	if (to == PULSE_STANDBY && !p->shutting_down && !p->setup.alone && !p->setup.fos)
 		run_lvsd(p, JOB_STANDBY);
 }
@@ -169,6 +184,17 @@ static void give_up(struct pulse *p, const char *why)
 	move(p, PULSE_STOPPING, why);
 }
 
+/* A service that a crashed pulse has left may miss as many checks as any other. */
+static void on_probed(struct pulse *p, int code)
+{
+	if (!code)
+		move(p, PULSE_ACTIVE, "the service runs here already");
+	else if (code == LVSD_NOT_RUNNING)
+		move(p, PULSE_STOPPING, "nothing serves here");
+	else if (p->failed_checks >= FAILED_CHECKS)
+		move(p, PULSE_STOPPING, "the service has failed its check");
+}
+
 static void on_checked(struct pulse *p, int code, bool link_lost)
 {
 	bool partner_could = partner_is(p, PULSE_STANDBY) && p->partner.health != PULSE_UNABLE;
@@ -176,7 +202,7 @@ static void on_checked(struct pulse *p, int code, bool link_lost)
 	p->next_job_ms = p->now_ms + CHECK_MS;
 	p->failed_checks = code ? p->failed_checks + 1 : 0;
 	if (p->state == PULSE_PROBING)
-		move(p, code ? PULSE_STOPPING : PULSE_ACTIVE, code ? "nothing serves here" : "the service runs here already");
+		on_probed(p, code);
 	else if (p->setup.fos && partner_could && (code == LVSD_NOT_RUNNING || p->failed_checks >= FAILED_CHECKS))
 		give_up(p, "the service has failed its check");
 	/* A lost link is no reason to stop while nobody else can serve. */
@@ -194,17 +220,33 @@ static void on_stopped(struct pulse *p, int code)
 		clu_out_fatal(p->out, 1, p->setup.fos ? FOS_NOT_STOPPED : LVSD_NOT_STOPPED);
 }
 
+static void keep_failure(struct pulse *p, enum job job, const struct clu_child_end *e)
+{
+	const char *output = e->timed_out ? "has not ended in time" : e->tail;
+	const char *text = e->start_error ? strerror(-e->start_error) : output;
+	const char *last_line = strrchr(text, '\n');
+
+	snprintf(p->failure, sizeof(p->failure), "%s %s: %s", p->setup.fos ? "fos" : "lvsd", job_names[job],
+		last_line ? last_line + 1 : text);
+}
+
 static void on_child(struct pulse *p, const struct clu_child_end *e)
 {
 	enum job job = (enum job)(e->id & 0xff);
 	int code = e->start_error || e->timed_out ? -1 : e->exit_code;
 
-	if (code && !(job == JOB_CHECK && p->state == PULSE_PROBING))
+	if (code && !(code == LVSD_NOT_RUNNING && p->state == PULSE_PROBING))
 		clu_out_note(p->out, CLU_ERR, "pulse.child", job_names[job], "", "failed",
 			e->start_error ? strerror(-e->start_error) : e->tail, "exit=%d timed_out=%d", e->exit_code, e->timed_out);
+	if (e->id == p->command) {
+		p->command = 0;
+		run_command_if_due(p);
+	}
 	if (e->id != p->child)
 		return;
 	p->child = 0;
+	if (code && (job == JOB_START || job == JOB_CHECK))
+		keep_failure(p, job, e);
 	if (job == JOB_CHECK) {
 		on_checked(p, code, code > 0 && strstr(e->tail, LVSD_NO_LINK));
 	} else if (job == JOB_START && code) {
@@ -212,7 +254,8 @@ static void on_child(struct pulse *p, const struct clu_child_end *e)
 	} else if (job == JOB_START) {
 		move(p, PULSE_ACTIVE, "the service runs");
 	} else if (job == JOB_STOP) {
-		on_stopped(p, code);
+		/* fos has started nothing, and cannot read lvs.cf. Repeating the stop would keep the partner from starting. */
+		on_stopped(p, p->setup.fos && code == LVSD_NOT_RUNNING ? 0 : code);
 	} else if (job == JOB_STANDBY && p->setup.fos && code == PULSE_FOS_RUNS_HERE) {
 		move(p, PULSE_STOPPING, "a service runs on the standby");
 	} else if (job == JOB_ANNOUNCE && p->announcements_due && !--p->announcements_due) {
@@ -389,12 +432,13 @@ static void decide_inactive(struct pulse *p)
 static const char *why_stop(struct pulse *p)
 {
 	bool standing_by = partner_is(p, PULSE_STANDBY), healthier = standing_by && p->partner.health > health(p);
+	bool piranha_wins = !p->setup.primary || p->partner.takes_control;
 
 	if (p->shutting_down)
 		return "pulse ends";
 	if (health(p) == PULSE_UNABLE)
 		return "local link failure";
-	if (partner_is(p, PULSE_ACTIVE) && (p->partner.piranha ? !p->setup.primary || p->partner.takes_control : !outranks_partner(p)))
+	if (partner_is(p, PULSE_ACTIVE) && (p->partner.piranha ? piranha_wins : !outranks_partner(p)))
 		return "partner active";
 	if (!healthier && !(standing_by && p->partner.wants_failback && !outranks_partner(p))) {
 		p->yield_ms = 0;
@@ -440,6 +484,10 @@ static void decide(struct pulse *p)
 		return;
 	if (p->state == PULSE_ACTIVE) {
 		decide_active(p);
+	} else if (p->state == PULSE_PROBING && (p->shutting_down || partner_is(p, PULSE_ACTIVE))) {
+		move(p, PULSE_STOPPING, p->shutting_down ? "pulse ends" : "partner active");
+	} else if (p->state == PULSE_PROBING && p->now_ms >= p->next_job_ms) {
+		run_lvsd(p, JOB_CHECK);
 	} else if (p->state == PULSE_STOPPING && (p->shutting_down || p->now_ms >= p->next_job_ms)) {
 		run_lvsd(p, JOB_STOP);
 	} else if (p->state == PULSE_STANDBY || p->state == PULSE_CLAIMING) {
@@ -490,7 +538,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 		return clu_out_error(out);
 	decide(p);
 	send_if_due(p);
-	if (p->shutting_down && p->state == PULSE_STANDBY && !p->child) {
+	if (p->shutting_down && p->state == PULSE_STANDBY && !p->child && !p->command) {
 		send_heartbeat(p, &p->partner); /* again: if it is lost, the partner waits for deadtime */
 		clu_out_exit(out);
 	}
@@ -500,7 +548,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 static uint64_t deadline(const void *core)
 {
 	const struct pulse *p = core;
-	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING || p->setup.fos;
+	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING || p->state == PULSE_PROBING || p->setup.fos;
 	const uint64_t times[] = { p->setup.alone ? 0 : p->next_send_ms, p->heard_ms + p->setup.pair.deadtime_ms, p->yield_ms,
 		p->unable_until_ms, has_jobs ? p->next_job_ms : 0 };
 	uint64_t first = CLU_NEVER;
@@ -520,6 +568,8 @@ static void dump(const void *core, struct clu_buf *ret)
 
 	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", state_names[p->state],
 		health_names[health(p)]);
+	if (has_failed(p))
+		clu_buf_printf(ret, "failure: %s\n", p->failure);
 	if (p->stop_failed)
 		clu_buf_str(ret, "stop: has failed and is repeated; the partner cannot take over; the log says why\n");
 	if (!p->partner_alive) {

@@ -4,7 +4,7 @@
  *
  *   state      next       when
  *   PROBING    ACTIVE     an lvsd serves already (pulse was restarted)
- *              STOPPING   otherwise
+ *              STOPPING   none runs; or it fails three checks, or one while the partner is ACTIVE
  *   STANDBY    STARTING   the partner is silent for deadtime, or ends
  *              CLAIMING   it stands by and ranks lower
  *              STOPPING   fos: a service runs here

@@ -17,6 +17,7 @@
 
 #include "clu_log.h"
 #include "lvs_parse.h"
+#include "pulse_leftovers.h"
 
 #define LINKS_MS 200
 #define DIGEST_TICKS 10
@@ -120,6 +121,7 @@ int pulse_net_prepare(const struct lvs_conf *conf, struct pulse_net_setup *s, st
 	freeifaddrs(all);
 	s->core.alone = !pair->backup_active || backup[0].family == AF_UNSPEC;
 	s->core.authenticated = s->key.set;
+	s->n_floats = s->core.alone || s->core.fos ? 0 : lvsd_floats(conf, s->floats);
 	s->n_channels = s->core.alone ? 0 : 1;
 	if (s->n_channels && primary[1].family && backup[1].family && lvs_addr_cmp(&primary[0], &primary[1]))
 		s->n_channels = 2;
@@ -271,6 +273,12 @@ static void *net_open(struct clu_shell *shell, void *loop, void *opt_ctx, const 
 			net_close(n);
 			return NULL;
 		}
+	}
+	/* After the bind, which fails while Piranha's pulse still serves. */
+	if (pulse_leftovers_remove(n->setup, fault, sizeof(fault)) < 0) {
+		*why = fault;
+		net_close(n);
+		return NULL;
 	}
 	if (qb_loop_signal_add(loop, QB_LOOP_MED, SIGHUP, n, on_hangup, &n->hangup) < 0 ||
 		qb_loop_timer_add(loop, QB_LOOP_MED, 0, n, on_tick, &n->timer) < 0) {

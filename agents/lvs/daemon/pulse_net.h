@@ -5,6 +5,7 @@
 
 #include "clu_shell.h"
 #include "lvs_key.h"
+#include "lvsd_addr.h"
 #include "pulse_core.h"
 
 /* The shell's opt_ctx. */
@@ -13,6 +14,8 @@ struct pulse_net_setup {
 	struct lvs_key key;
 	unsigned n_channels;
 	struct lvs_addr own[PULSE_CHANNELS], partner[PULSE_CHANNELS];
+	struct lvs_float floats[LVSD_MAX_FLOATS]; /* of a pair that runs lvsd; fos removes its own */
+	unsigned n_floats;
 };
 
 extern const struct clu_device_ops pulse_net_ops;

@@ -30,7 +30,7 @@ static const char help[] =
 	"  -f, --monitor          check the services wherever they run, and end when one fails\n"
 	"  -t, --test-start       check the configuration and list its services\n"
 	"      --ensure           add the addresses, start what does not run, restart what fails its check\n"
-	"      --reload           the same, only if the services were started here\n"
+	"      --reload           the same, only if they were started here; restart nothing that still listens\n"
 	"      --stop             stop the services, verify that they are gone, remove the addresses\n"
 	"      --check            do the started services pass their checks?\n"
 	"      --standby          are all services stopped on this machine?\n"
@@ -98,7 +98,7 @@ static int monitor(struct fos *f, const struct lvs_conf *conf)
 static int act(struct fos *f, enum mode mode, const struct fos_file *started, const struct fos_file *wanted)
 {
 	if (mode == ENSURE || mode == RELOAD)
-		return fos_ensure(f, started->conf, wanted);
+		return fos_ensure(f, started->conf, wanted, mode == RELOAD);
 	if (mode == STOP)
 		return fos_stop(f, started->conf ? started->conf : wanted->conf, started->conf != NULL);
 	if (mode == CHECK)
@@ -140,8 +140,13 @@ static int run(enum mode mode, const char *file)
 		code = LVSD_NOT_RUNNING;
 		r = -ESRCH;
 	}
-	if (r >= 0 && !(started.conf && (mode == STOP || mode == CHECK || mode == ANNOUNCE)))
+	if (r >= 0 && !(started.conf && (mode == STOP || mode == CHECK || mode == ANNOUNCE))) {
 		r = fos_file_load(file, &wanted, &f.why);
+		if (r < 0 && mode == STOP) {
+			clu_buf_str(&f.why, "fos has started nothing on this machine; it cannot look for other services without the file\n");
+			code = LVSD_NOT_RUNNING;
+		}
+	}
 	if (r >= 0 && (r = act(&f, mode, &started, &wanted)) == -EBUSY && mode == STANDBY)
 		code = PULSE_FOS_RUNS_HERE;
 	if (r < 0 && !f.why.len)

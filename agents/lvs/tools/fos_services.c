@@ -4,9 +4,12 @@
 #include "fos_services.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 #include "clu_log.h"
 #include "ip_netlink.h"
@@ -14,6 +17,7 @@
 #include "lvsd_addr.h"
 
 #define COMMAND_DEADLINE_MS 300000
+#define ORPHAN_DEADLINE_S "310" /* of a command whose fos was killed */
 #define POLL_MS 100
 #define PROBE_ROUNDS 10 /* lvsd asks once, for speed; a service that runs twice costs more */
 #define TCP_LISTEN_STATE 0x0a
@@ -45,28 +49,32 @@ void fos_done(struct fos *f)
 	clu_buf_free(&f->why);
 }
 
+/* Without the address a check would reach the partner. -EADDRNOTAVAIL: it is not here. ret_prefix may be NULL. */
+static int find_address(struct fos *f, const struct lvs_virtual *v, unsigned *ret_prefix)
+{
+	struct hwip_addr a = { .family = v->vip.addr.family, .prefix = HWIP_NO_PREFIX };
+
+	memcpy(a.bytes, v->vip.addr.a, sizeof(a.bytes));
+	return hwip_find(f->hwip, &a, NULL, ret_prefix, f->runner.why, sizeof(f->runner.why));
+}
+
+/* Those that are on this machine, with their prefixes: lvsd_addrs_apply() adds an adopted address again. */
 static void adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 {
 	json_t *list = json_array();
 	char text[LVS_ADDR_TEXT];
 
-	for (unsigned i = 0; i < conf->n_virtuals; i++) {
-		const struct lvs_float *vip = &conf->virtuals[i].vip;
+	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
+		unsigned prefix = v->vip.addr.family == AF_INET ? 32 : 128;
 
+		if (find_address(f, v, &prefix) == -EADDRNOTAVAIL)
+			continue;
+		(void)lvs_addr_text(&v->vip.addr, text);
 		json_array_append_new(list,
-			json_pack("{s:s, s:s}", "address", lvs_addr_text(&vip->addr, text), "device", vip->dev));
+			json_pack("{s:o, s:s}", "address", json_sprintf("%s/%u", text, prefix), "device", v->vip.dev));
 	}
 	lvsd_addrs_adopt(f->addrs, list);
 	json_decref(list);
-}
-
-/* Without the address a check would reach the partner. -EADDRNOTAVAIL: it is not here. */
-static int find_address(struct fos *f, const struct lvs_virtual *v)
-{
-	struct hwip_addr a = { .family = v->vip.addr.family, .prefix = HWIP_NO_PREFIX };
-
-	memcpy(a.bytes, v->vip.addr.a, sizeof(a.bytes));
-	return hwip_find(f->hwip, &a, NULL, NULL, f->runner.why, sizeof(f->runner.why));
 }
 
 /* The reason is in the runner. */
@@ -74,7 +82,7 @@ static bool answers(struct fos *f, const struct lvs_virtual *v)
 {
 	uint16_t port = v->check_port ? v->check_port : v->port;
 
-	return !find_address(f, v) && !lvs_runner_check(&f->runner, &v->check, &v->vip.addr, port);
+	return !find_address(f, v, NULL) && !lvs_runner_check(&f->runner, &v->check, &v->vip.addr, port);
 }
 
 /* hex: an address of /proc/net/tcp or tcp6, as 32-bit words in this machine's byte order. */
@@ -131,13 +139,33 @@ static const char *sign_of_life(struct fos *f, const struct lvs_virtual *v)
 	return answers(f, v) ? "it passes its check" : NULL;
 }
 
-/* As in Piranha, the command is split at blanks and no shell interprets it. */
+static bool is_locked(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	bool locked = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) < 0;
+
+	if (fd >= 0)
+		close(fd);
+	return locked;
+}
+
+/*
+ * As in Piranha, the command is split at blanks and no shell interprets it.
+ * Only the outer shell dies with fos. The command ends its work under the lock, so no later command overtakes it.
+ */
 static int run_command(struct fos *f, const struct lvs_virtual *v, const char *command)
 {
-	const char *const argv[] = { "/bin/sh", "-c", "set -f; exec $0", command, NULL };
+	static const char script[] = "set -f; (umask 077; : >>\"$1\") &&"
+				     " flock -o \"$1\" timeout --foreground -s KILL " ORPHAN_DEADLINE_S " $0; exit";
+	char lock[PATH_MAX];
+	const char *const argv[] = { "/bin/sh", "-c", script, command, fos_run_path("fos.command", lock), NULL };
 	const struct clu_run run = { .argv = argv, .deadline_ms = COMMAND_DEADLINE_MS, .name = v->name };
 
-	return *command ? lvs_runner_command(&f->runner, &run) : 0;
+	if (!*command)
+		return 0;
+	if (is_locked(lock))
+		clu_log(CLU_WARNING, "service %s: waiting for a command of an earlier fos, which holds %s", v->name, lock);
+	return lvs_runner_command(&f->runner, &run);
 }
 
 static uint64_t end_of_patience(const struct lvs_virtual *v)
@@ -234,7 +262,7 @@ static int probe_addresses(struct fos *f, const struct lvs_conf *conf)
 	return 0;
 }
 
-int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_file *wanted)
+int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_file *wanted, bool reload)
 {
 	const struct lvs_conf *conf = wanted->conf;
 	bool runs[LVS_MAX_VIRTUALS] = { false };
@@ -244,7 +272,7 @@ int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_f
 		const struct lvs_virtual *v = &started->virtuals[i];
 		int kept = find_service(conf, v);
 
-		if (kept >= 0 && answers(f, v))
+		if (kept >= 0 && ((reload && sign_of_life(f, v)) || answers(f, v)))
 			runs[kept] = true;
 		else
 			r = stop_service(f, v, true);
@@ -281,7 +309,7 @@ int fos_check(struct fos *f, const struct lvs_conf *conf)
 int fos_check_stopped(struct fos *f, const struct lvs_conf *conf)
 {
 	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
-		const char *sign = find_address(f, v) ? sign_of_life(f, v) : "its address is on this machine";
+		const char *sign = find_address(f, v, NULL) ? sign_of_life(f, v) : "its address is on this machine";
 
 		if (sign) {
 			clu_buf_printf(&f->why, "service %s runs here: %s\n", v->name, sign);

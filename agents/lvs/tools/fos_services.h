@@ -22,8 +22,11 @@ struct fos {
 int fos_init(struct fos *f, bool runs_commands);
 void fos_done(struct fos *f);
 
-/* Stops what has changed or failed among `started` (may be NULL), then starts what does not run. */
-int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_file *wanted);
+/*
+ * Stops what has changed or failed among `started` (may be NULL), then starts what does not run.
+ * reload: a service that still listens has not failed, since one missed check proves too little.
+ */
+int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_file *wanted, bool reload);
 /* After a failure the addresses stay, so that the partner refuses to start. started: by fos, so stop_cmd must succeed. */
 int fos_stop(struct fos *f, const struct lvs_conf *conf, bool started);
 int fos_check(struct fos *f, const struct lvs_conf *conf);

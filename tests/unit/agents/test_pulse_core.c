@@ -90,6 +90,21 @@ static void test_busy_lvsd_is_replaced_only_after_three_checks(void **state)
 	end(&w);
 }
 
+static void test_restarted_pulse_adopts_a_busy_service(void **state)
+{
+	struct sim_pair w;
+
+	begin(&w, 13, SIM_PAIR_FOS);
+	for (unsigned late = 2; late <= 3; late++) {
+		sim_pair_kill(&w, 0, false);
+		w.r[0].late_checks = late;
+		sim_pair_start(&w, 0);
+		assert_int_equal(sim_pair_pass(&w, 10000), 0);
+		assert_int_equal(w.r[0].starts + w.r[1].starts, late - 1);
+	}
+	end(&w);
+}
+
 static void test_router_without_partner_is_repaired_unless_its_link_is_lost(void **state)
 {
 	struct sim_pair w;
@@ -211,6 +226,7 @@ static void test_failed_service_of_fos_moves_after_its_stop(void **state)
 	w.r[0].stuck = true;
 	sim_pair_pass(&w, 30000);
 	assert_true(status_has(&w, 0, "stop: has failed"));
+	assert_true(status_has(&w, 0, "failure: fos --check: service web fails its check"));
 	assert_int_equal(w.r[1].starts, 0);
 	w.r[0].stuck = false;
 	w.r[0].slow_stop_ms = 3 * SIM_PAIR_DEADTIME_MS;
@@ -258,6 +274,7 @@ int main(void)
 		cmocka_unit_test(test_crash_return_and_orderly_end),
 		cmocka_unit_test(test_failback_and_a_primary_that_cannot_start),
 		cmocka_unit_test(test_busy_lvsd_is_replaced_only_after_three_checks),
+		cmocka_unit_test(test_restarted_pulse_adopts_a_busy_service),
 		cmocka_unit_test(test_router_without_partner_is_repaired_unless_its_link_is_lost),
 		cmocka_unit_test(test_links),
 		cmocka_unit_test(test_split_heals_and_a_restart_of_pulse_stops_nothing),

@@ -161,7 +161,7 @@ def ask(address: str, port: int, count: int, kind: int = socket.SOCK_STREAM) -> 
 
 
 @contextlib.contextmanager
-def new_requests() -> Iterator[None]:
+def new_requests() -> Iterator["concurrent.futures.Future[None]"]:
     """A client opens one connection after the other meanwhile, and each must be answered."""
     done = threading.Event()
 
@@ -173,7 +173,7 @@ def new_requests() -> Iterator[None]:
     with concurrent.futures.ThreadPoolExecutor(1) as pool:
         client = pool.submit(loop)
         try:
-            yield
+            yield client
         finally:
             done.set()
     client.result()
@@ -246,7 +246,7 @@ def traffic() -> None:
     assert "also on the virtual address" in servers("r1")[DIRECT + "-81", "dr1"]["last_check"]["why"]
 
 
-def changes(held: Held) -> None:
+def changes(held: Held, client: "concurrent.futures.Future[None]") -> None:
     """Reloads remove, replace and add a server and change the scheduler. Drains and a restart follow.
 
     At the end dr2 is drained and nat2 is removed from one block. Both keep their connections through all moves.
@@ -256,12 +256,14 @@ def changes(held: Held) -> None:
         write_conf(*steps[n % len(steps)])
         run("r1", "lvsd", "--reload")
         assert [say(one) for one in held] == list(held.values()), "reload %d" % n
+        assert not client.done(), "reload %d: %r" % (n, client.exception())
     wait_for(lambda: servers("r1")[NAT + "-81", "nat1"]["in_table"], "nat1 to serve again")
     for n in range(DRAINS):
         drained, other = ("nat1", "nat2") if n % 2 else ("nat2", "nat1")
         run("r1", "lvsadm", "drain", "%s-81/%s" % (NAT, drained))
         assert ask(NAT, 81, 2) == {other: 2}
         assert [say(one) for one in held] == list(held.values()), "drain %d" % n
+        assert not client.done(), "drain %d: %r" % (n, client.exception())
         run("r1", "lvsadm", "enable", "%s-81/%s" % (NAT, drained))
     kill("r1", "lvsd-lvs.pid", signal.SIGKILL)
     wait_for(lambda: servers("r1"), "pulse to start lvsd again")
@@ -310,8 +312,8 @@ def main() -> None:
     print("traffic", flush=True)
     targets = [(NAT, 81), (NAT, 443), (DIRECT, 81), (DIRECT6, 81), (TUNNEL, 81)] * (CONNECTIONS // 5)
     held = {one: say(one) for one in [connect(*to) for to in targets]}
-    with new_requests():
-        changes(held)
+    with new_requests() as client:
+        changes(held, client)
     print("changes", flush=True)
     routers = ["r1", "r2"]
     for how in ("link loss",) + ("stop", "crash") * MOVES:

@@ -169,9 +169,9 @@ static void change(struct changes *c, enum lvs_change_kind kind, const struct lv
 	c->list[c->n++] = (struct lvs_change){ kind, s, d };
 }
 
-/* Destinations of one service: those of `kind` only, so that additions come before removals. */
+/* Destinations of one service: those of `kind` only. to_zero: of LVS_SET_DEST those that get weight 0, else the others. */
 static void diff_dests(struct changes *c, const struct lvs_svc *have, const struct lvs_svc *want,
-	enum lvs_change_kind kind)
+	enum lvs_change_kind kind, bool to_zero)
 {
 	unsigned h = 0, w = 0;
 	unsigned n_have = have ? have->n_dests : 0;
@@ -188,7 +188,8 @@ static void diff_dests(struct changes *c, const struct lvs_svc *have, const stru
 				change(c, kind, want, &want->dests[w]);
 			w++;
 		} else {
-			if (kind == LVS_SET_DEST && !same_dest(&have->dests[h], &want->dests[w]))
+			if (kind == LVS_SET_DEST && to_zero == !want->dests[w].weight &&
+				!same_dest(&have->dests[h], &want->dests[w]))
 				change(c, kind, want, &want->dests[w]);
 			h++;
 			w++;
@@ -214,8 +215,10 @@ int lvs_table_diff(const struct lvs_table *have, const struct lvs_table *want, s
 			change(&c, LVS_ADD_SVC, ws, NULL);
 		else if (!same_svc(hs, ws))
 			change(&c, LVS_SET_SVC, ws, NULL);
-		for (enum lvs_change_kind kind = LVS_ADD_DEST; kind <= LVS_DEL_DEST; kind++)
-			diff_dests(&c, hs, ws, kind);
+		diff_dests(&c, hs, ws, LVS_ADD_DEST, false);
+		diff_dests(&c, hs, ws, LVS_SET_DEST, false);
+		diff_dests(&c, hs, ws, LVS_SET_DEST, true);
+		diff_dests(&c, hs, ws, LVS_DEL_DEST, false);
 	}
 	if (c.failed) {
 		free(c.list);

@@ -68,7 +68,7 @@ enum lvs_change_kind {
 	LVS_ADD_SVC,
 	LVS_SET_SVC,		/* scheduler or persistence */
 	LVS_ADD_DEST,
-	LVS_SET_DEST,		/* weight or method */
+	LVS_SET_DEST,		/* weight or method; changes to weight 0 come last */
 	LVS_DEL_DEST,
 	LVS_DEL_SVC,
 	LVS_NCHANGES

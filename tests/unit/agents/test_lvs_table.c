@@ -241,9 +241,25 @@ static void test_what_nft_cannot_do_is_said(void **state)
 	clu_buf_free(&why);
 }
 
+/* ip_vs gets one change after the other, and refuses clients while no server has a weight. */
+static void test_successor_gets_its_weight_before_the_old_server_loses_it(void **state)
+{
+	struct lvs_dest before[] = { { .port = 1, .weight = 1 }, { .port = 2, .weight = 0 } };
+	struct lvs_dest after[] = { { .port = 1, .weight = 0 }, { .port = 2, .weight = 1 } };
+	struct lvs_table have = { &(struct lvs_svc){ .dests = before, .n_dests = 2 }, 1 };
+	struct lvs_table want = { &(struct lvs_svc){ .dests = after, .n_dests = 2 }, 1 };
+	struct lvs_change *list;
+
+	assert_int_equal(lvs_table_diff(&have, &want, &list), 2);
+	assert_ptr_equal(list[0].dest, &after[1]);
+	assert_ptr_equal(list[1].dest, &after[0]);
+	free(list);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_successor_gets_its_weight_before_the_old_server_loses_it),
 		cmocka_unit_test(test_masks),
 		cmocka_unit_test(test_difference),
 		cmocka_unit_test(test_wheel_keeps_the_ratio),

@@ -18,23 +18,45 @@
 #define LVS_MAX_TEXT (1u << 20)
 #define LVS_MAX_VIRTUALS 256
 #define LVS_MAX_SERVERS 256
-#define LVS_NAME_MAX 64		/* longest block name, with the NUL */
-#define LVS_DEV_MAX 16		/* IFNAMSIZ: longest device or label, with the NUL */
-#define LVS_HOST_MAX 254	/* longest host name, with the NUL */
-#define LVS_WHY_MAX 160		/* longest reason why a host name has no address, with the NUL */
-#define LVS_TEXT_MAX 256	/* longest send, expect or command, with the NUL: the panels' limit */
+#define LVS_NAME_MAX 64 /* longest block name, with the NUL */
+#define LVS_DEV_MAX 16 /* IFNAMSIZ: longest device or label, with the NUL */
+#define LVS_HOST_MAX 254 /* longest host name, with the NUL */
+#define LVS_WHY_MAX 160 /* longest reason why a host name has no address, with the NUL */
+#define LVS_TEXT_MAX 256 /* longest send, expect or command, with the NUL: the panels' limit */
 
-enum lvs_method { LVS_NAT, LVS_DIRECT, LVS_TUNNEL, LVS_NMETHODS };
-enum lvs_sched { LVS_RR, LVS_WRR, LVS_LC, LVS_WLC, LVS_LBLC, LVS_LBLCR, LVS_DH, LVS_SH, LVS_SED, LVS_NQ, LVS_MH, LVS_FO,
-	LVS_OVF, LVS_TWOS, LVS_NSCHEDS };
+enum lvs_method { LVS_NAT,
+	LVS_DIRECT,
+	LVS_TUNNEL,
+	LVS_NMETHODS };
+enum lvs_sched { LVS_RR,
+	LVS_WRR,
+	LVS_LC,
+	LVS_WLC,
+	LVS_LBLC,
+	LVS_LBLCR,
+	LVS_DH,
+	LVS_SH,
+	LVS_SED,
+	LVS_NQ,
+	LVS_MH,
+	LVS_FO,
+	LVS_OVF,
+	LVS_TWOS,
+	LVS_NSCHEDS };
 /* PLAIN: connect, send and expect, or send_program. LOAD: the load_monitor; no key selects it. */
-enum lvs_check_kind { LVS_CHECK_PLAIN, LVS_CHECK_HTTP, LVS_CHECK_HTTPS, LVS_CHECK_DNS, LVS_CHECK_LOAD };
+enum lvs_check_kind { LVS_CHECK_PLAIN,
+	LVS_CHECK_HTTP,
+	LVS_CHECK_HTTPS,
+	LVS_CHECK_DNS,
+	LVS_CHECK_LOAD };
 
 #define LVS_MAX_RANGES 16
 
 /* "21,10000-20000" */
 struct lvs_ranges {
-	struct { uint16_t from, to; } at[LVS_MAX_RANGES];
+	struct {
+		uint16_t from, to;
+	} at[LVS_MAX_RANGES];
 	unsigned n;
 };
 
@@ -46,32 +68,32 @@ struct lvs_own_method {
 
 /* A floating address: "ADDR DEV[:N]". */
 struct lvs_float {
-	struct lvs_addr addr;		/* AF_UNSPEC = none given, or that of host is not known */
-	char host[LVS_HOST_MAX];	/* "" = the file gives the address itself; see lvs_names.h */
-	char no_addr[LVS_WHY_MAX];	/* why host has none */
-	unsigned prefix;		/* of vip_nmask / nat_nmask */
+	struct lvs_addr addr; /* AF_UNSPEC = none given, or that of host is not known */
+	char host[LVS_HOST_MAX]; /* "" = the file gives the address itself; see lvs_names.h */
+	char no_addr[LVS_WHY_MAX]; /* why host has none */
+	unsigned prefix; /* of vip_nmask / nat_nmask */
 	bool has_prefix;
-	char dev[LVS_DEV_MAX];		/* device without the alias */
-	char label[LVS_DEV_MAX];	/* as given: "eth0:1", or equal to dev */
+	char dev[LVS_DEV_MAX]; /* device without the alias */
+	char label[LVS_DEV_MAX]; /* as given: "eth0:1", or equal to dev */
 };
 
 struct lvs_server {
 	char name[LVS_NAME_MAX];
 	unsigned line;
 	struct lvs_addr addr;
-	char host[LVS_HOST_MAX];	/* as in struct lvs_float */
+	char host[LVS_HOST_MAX]; /* as in struct lvs_float */
 	char no_addr[LVS_WHY_MAX];
 	uint16_t port;
 	bool active;
-	unsigned weight;		/* 0..65535 */
+	unsigned weight; /* 0..65535 */
 	struct lvs_own_method network;
-	uint16_t check_port;		/* 0 = that of the virtual block */
+	uint16_t check_port; /* 0 = that of the virtual block */
 };
 
 /* How one real server is tried; texts have their escapes (5.2) already converted. */
 struct lvs_check_spec {
 	bool udp;
-	unsigned timeout_s;		/* interval, and limit of connect and of read */
+	unsigned timeout_s; /* interval, and limit of connect and of read */
 	unsigned reentry_s;
 	unsigned char send[LVS_TEXT_MAX];
 	unsigned send_len;
@@ -79,13 +101,13 @@ struct lvs_check_spec {
 	unsigned expect_len;
 	bool has_send, has_expect;
 	bool use_regex;
-	char program[LVS_TEXT_MAX];	/* send_program, "" = none */
+	char program[LVS_TEXT_MAX]; /* send_program, "" = none */
 	enum lvs_check_kind kind;
-	char path[LVS_TEXT_MAX];	/* HTTP: "" = "/" */
-	char host[LVS_HOST_MAX];	/* HTTP: Host and SNI, "" = the address; DNS: the name asked for, "" = the root */
-	char body[LVS_TEXT_MAX];	/* HTTP: text that the body must contain, "" = any */
-	struct lvs_ranges status;	/* HTTP: good status codes, none = 200-299 */
-	struct lvs_addr via;		/* the server must also accept a connection to this address; AF_UNSPEC = not checked */
+	char path[LVS_TEXT_MAX]; /* HTTP: "" = "/" */
+	char host[LVS_HOST_MAX]; /* HTTP: Host and SNI, "" = the address; DNS: the name asked for, "" = the root */
+	char body[LVS_TEXT_MAX]; /* HTTP: text that the body must contain, "" = any */
+	struct lvs_ranges status; /* HTTP: good status codes, none = 200-299 */
+	struct lvs_addr via; /* the server must also accept a connection to this address; AF_UNSPEC = not checked */
 	uint16_t via_port;
 };
 
@@ -98,21 +120,21 @@ struct lvs_virtual {
 	bool udp;
 	uint32_t fwmark;
 	enum lvs_sched sched;
-	unsigned persistent_s;		/* 0 = off */
-	unsigned pmask_prefix;		/* 32 or 128 = each client on its own */
+	unsigned persistent_s; /* 0 = off */
+	unsigned pmask_prefix; /* 32 or 128 = each client on its own */
 	bool quiesce;
-	struct lvs_addr sorry;		/* AF_UNSPEC = none */
-	char load_monitor[LVS_NAME_MAX];	/* "" = none */
+	struct lvs_addr sorry; /* AF_UNSPEC = none */
+	char load_monitor[LVS_NAME_MAX]; /* "" = none */
 	struct lvs_check_spec check;
-	uint16_t check_port;		/* 0 = each server's own port */
+	uint16_t check_port; /* 0 = each server's own port */
 	bool check_vip;
-	unsigned rise, fall;		/* checks in a row that bring a server back, or take it out; 0 = the default */
+	unsigned rise, fall; /* checks in a row that bring a server back, or take it out; 0 = the default */
 	bool hash_port, one_packet;
 	struct lvs_own_method network;
-	struct lvs_ranges mark_ports;	/* marked beside `port` */
-	bool maps_ports;		/* a server of this block's mark has another port than its block */
-	uint32_t unused_mark;		/* the file's fwmark, if its blocks map their ports differently; fwmark is 0 then */
-	char start_cmd[LVS_TEXT_MAX], stop_cmd[LVS_TEXT_MAX];	/* of a failover block */
+	struct lvs_ranges mark_ports; /* marked beside `port` */
+	bool maps_ports; /* a server of this block's mark has another port than its block */
+	uint32_t unused_mark; /* the file's fwmark, if its blocks map their ports differently; fwmark is 0 then */
+	char start_cmd[LVS_TEXT_MAX], stop_cmd[LVS_TEXT_MAX]; /* of a failover block */
 	struct lvs_server *servers;
 	unsigned n_servers;
 };
@@ -138,18 +160,18 @@ struct lvs_conf {
 	bool syncdaemon;
 	char syncd_iface[LVS_NAME_MAX];
 	unsigned syncd_id;
-	char key_file[LVS_TEXT_MAX];	/* heartbeat_key, "" = messages between routers are not authenticated */
+	char key_file[LVS_TEXT_MAX]; /* heartbeat_key, "" = messages between routers are not authenticated */
 	char rsh_command[LVS_TEXT_MAX];
-	unsigned drain_timeout_s;	/* of a removed server */
+	unsigned drain_timeout_s; /* of a removed server */
 	bool set_marks;
-	char service[8];		/* "lvs" or "fos" */
+	char service[8]; /* "lvs" or "fos" */
 	enum lvs_method method;
 	struct lvs_float nat_router;
-	unsigned tcp_timeout_s, tcpfin_timeout_s, udp_timeout_s;	/* 0 = leave the kernel's */
+	unsigned tcp_timeout_s, tcpfin_timeout_s, udp_timeout_s; /* 0 = leave the kernel's */
 	long serial_no;
 	struct lvs_virtual *virtuals;
 	unsigned n_virtuals;
-	struct lvs_virtual *failovers;	/* failover blocks, without servers; a copy has none */
+	struct lvs_virtual *failovers; /* failover blocks, without servers; a copy has none */
 	unsigned n_failover;
 };
 
@@ -157,8 +179,8 @@ extern const char *const lvs_method_names[];
 extern const char *const lvs_sched_names[];
 extern const char *const lvs_check_names[];
 
-int lvs_conf_copy(const struct lvs_conf *c, struct lvs_conf **ret);	/* 0 or -ENOMEM */
-struct lvs_conf *lvs_conf_free(struct lvs_conf *c);	/* accepts NULL, returns NULL */
+int lvs_conf_copy(const struct lvs_conf *c, struct lvs_conf **ret); /* 0 or -ENOMEM */
+struct lvs_conf *lvs_conf_free(struct lvs_conf *c); /* accepts NULL, returns NULL */
 /* Is this block to be served: active, and its address known? */
 bool lvs_virtual_used(const struct lvs_virtual *v);
 

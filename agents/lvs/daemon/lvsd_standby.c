@@ -32,6 +32,7 @@ struct standby {
 	struct clu_buf states;
 	bool last_router; /* no other router was heard since */
 	uint64_t begin_ms, answered_ms;
+	uint64_t heard_ms; /* of the router that serves; 0 = never */
 };
 
 static void answer(struct standby *s)
@@ -83,6 +84,16 @@ static void take_settings(struct standby *s, const char *text)
 	follow_settings(s);
 }
 
+/* The kernel does not sync an idle connection again: those that this machine has missed or has deleted must be asked for. */
+static void ask_after_silence(struct standby *s)
+{
+	uint64_t now = lvs_now_ms();
+
+	if (!s->heard_ms || now - s->heard_ms > TICK_MS)
+		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
+	s->heard_ms = now;
+}
+
 static void receive(struct standby *s)
 {
 	struct clu_buf states = CLU_BUF_INIT;
@@ -93,6 +104,8 @@ static void receive(struct standby *s)
 			answer(s);
 		if (type == LVSD_MSG_SETTINGS)
 			take_settings(s, clu_buf_text(&states));
+		if (type == LVSD_MSG_ACTIVE)
+			ask_after_silence(s);
 		if (type != LVSD_MSG_ACTIVE && type != LVSD_MSG_FINAL)
 			continue;
 		s->last_router = false;

@@ -59,6 +59,10 @@ static void lost(struct rg *rg, struct rg_node *n, enum clu_left how, bool was_h
 {
 	bool owner = owns_something(rg, n->nodeid);
 
+	if (n->lost && n->fenced_here) {
+		fenced(rg, n, "before it left again");
+		return;
+	}
 	if (n->lost || (how == CLU_LEFT_PROCESS ? !owner : !was_here && !owner))
 		return;
 	n->lost = true;
@@ -274,7 +278,13 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 	case CLU_LOST_RETURNED:
 		break;
 	case CLU_LOST_FENCED:
-		fenced(rg, n, m->how);
+		/* The device may have switched another machine. A member is expelled, and counts as fenced when it has left. */
+		if (n->present && rg_has(&rg->cluster, RG_F_FENCED_MEMBER)) {
+			n->fenced_here = true;
+			rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+		} else {
+			fenced(rg, n, m->how);
+		}
 		break;
 	case CLU_LOST_EXPELLED:
 		n->fenced_here = true;

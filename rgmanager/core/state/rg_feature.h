@@ -25,6 +25,7 @@ enum rg_feature {
 	RG_F_FAILBACK, /* failback on request, and in a time window */
 	RG_F_COLOCATION, /* with= and apart= */
 	RG_F_HEALTH, /* services avoid a node that fails its health check */
+	RG_F_FENCED_MEMBER, /* the fencing of a lost node that is a member again counts when it has left */
 	RG_NFEATURES
 };
 

@@ -271,6 +271,27 @@ static void a_disk_that_nobody_writes_is_mounted_on_two_nodes(void **state)
 	}
 }
 
+/* The device may have switched another machine. Earlier versions believe the report. */
+static void a_returned_member_counts_as_fenced_when_it_has_left(void **state)
+{
+	for (uint32_t proto = 3; proto <= 4; proto++) {
+		struct world *w = w_new(ONE("domain=\"d\""));
+
+		w->proto = proto;
+		w_boot_all(w, 3);
+		w_expect(w, WEB, RG_STARTED, 1);
+		w_crash(w, 1);
+		w->hold_nodes = 1u << 1;
+		w_up(w, 1);
+		w_fenced(w, 1, "external");
+		assert_int_equal(w_active(w, 2, "script:web"), proto == 3);
+		w_crash(w, 1);
+		w_run(w);
+		w_expect(w, WEB, RG_STARTED, 2);
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -281,6 +302,7 @@ int main(void)
 		cmocka_unit_test(a_service_runs_without_an_agent_that_no_member_has),
 		cmocka_unit_test(a_service_that_ran_complete_waits_for_a_node_with_its_agents),
 		cmocka_unit_test(version_2_starts_no_incomplete_service),
+		cmocka_unit_test(a_returned_member_counts_as_fenced_when_it_has_left),
 		cmocka_unit_test(two_services_of_one_disk_run_on_one_node),
 		cmocka_unit_test(a_drain_moves_both_services_of_one_disk),
 		cmocka_unit_test(a_shared_disk_waits_for_the_fencing_of_a_lost_node),

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Two nodes and a quorum disk: a file that both see stands for the shared device."""
 import glob
+import itertools
 import os
 import shutil
 import signal
@@ -164,14 +165,16 @@ def requests_held_by_a_synchronisation(cluster, disk):
         done = "Completed service synchronization" in kept.log("corosync.log")[start_of_log:]
         looks.extend([] if done else [unread])
         return done
-    wait_for(synchronised, "the disk's vote", timeout=30, every=0.2)
+    wait_for(synchronised, "the disk's vote", timeout=30, every=0.1)
     cluster.wait_service(W, owner=kept.name, node=kept)
     return looks[-2] & looks[-3] if len(looks) > 4 else None
 
 
 def test_no_request_makes_corosync_spin_while_it_synchronises(cluster, disk):
-    """A request can cross the very start of the phase, so one clean crash of three is enough."""
-    assert set() in (requests_held_by_a_synchronisation(cluster, disk) for _ in range(3))
+    """A request can cross the very start of the phase, so one clean phase of three is enough. A phase that was too
+    short to be seen does not count."""
+    crashes = (requests_held_by_a_synchronisation(cluster, disk) for _ in range(12))
+    assert set() in itertools.islice((held for held in crashes if held is not None), 3)
 
 
 def test_split_goes_to_the_master(cluster, disk):

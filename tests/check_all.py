@@ -264,7 +264,9 @@ def vm_build():
 
 
 def long_simulations(tally, only):
-    make_check(tally, "unit", BUILD, only, leave_out=set(programs_of(BUILD)) - set(LONG_SIMULATIONS), first=WHEN_IDLE)
+    seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "2000")
+    make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": seeds}, set(programs_of(BUILD)) - set(LONG_SIMULATIONS),
+               WHEN_IDLE)
 
 
 def asan_check(tally, only):

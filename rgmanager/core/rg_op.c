@@ -206,7 +206,6 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	rg_send(rg, &m);
 }
 
-/* Takes steps that need no program at once; the next that does waits for its turn (rg_slots.c). Or ends the operation. */
 /* Any value but "0" counts as set: the agent decides what it means. */
 static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
 {
@@ -223,6 +222,7 @@ static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
 	return true;
 }
 
+/* Takes steps that need no program at once; the next that does waits for its turn (rg_slots.c). Or ends the operation. */
 void rg_op_run(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;

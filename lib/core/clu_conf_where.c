@@ -5,6 +5,7 @@
 
 #include "clu_conf.h"
 #include "clu_conf_scan.h"
+#include "clu_search.h"
 
 static int by_node(const void *a, const void *b)
 {
@@ -26,22 +27,6 @@ static const struct clu_node *following(const struct clu_node *n)
 	for (; n && !next; n = clu_node_parent(n))
 		next = clu_node_next(n, NULL);
 	return next;
-}
-
-/* The first of the sorted places that is n's, or NULL. */
-static struct clu_place **places_of(struct clu_place **sorted, unsigned n_places, const struct clu_node *n)
-{
-	unsigned low = 0, high = n_places;
-
-	while (low < high) {
-		unsigned mid = low + (high - low) / 2;
-
-		if (sorted[mid]->node < n)
-			low = mid + 1;
-		else
-			high = mid;
-	}
-	return low < n_places && sorted[low]->node == n ? &sorted[low] : NULL;
 }
 
 static void fill(struct clu_scan s, const struct clu_scan_name *tag, struct clu_place *place)
@@ -80,10 +65,11 @@ void clu_conf_where(const struct clu_conf *c, struct clu_place *places, unsigned
 	qsort(sorted, n, sizeof(struct clu_place *), by_node);
 	clu_scan_begin(&scan, bytes, len);
 	for (; node && clu_scan_tag(&scan, &tag) && same(&tag, clu_node_name(node)); node = following(node)) {
-		struct clu_place **p = places_of(sorted, n, node);
+		const struct clu_place wanted = { .node = node }, *key = &wanted;
+		unsigned i = clu_lower_bound(&key, sorted, n, sizeof(struct clu_place *), by_node);
 
-		for (; p && p < sorted + n && (*p)->node == node; p++)
-			fill(scan, &tag, *p);
+		for (; i < n && sorted[i]->node == node; i++)
+			fill(scan, &tag, sorted[i]);
 	}
 	free(sorted);
 }

@@ -234,6 +234,25 @@ def knows(router: str, held: Held) -> bool:
     return ports >= {one.getsockname()[1] for one in held}
 
 
+@contextlib.contextmanager
+def lossy_return(router: str) -> Iterator[None]:
+    """The router returns meanwhile. It learns of an idle connection, though the sync and one answer are lost."""
+    def nft(text: str) -> str:
+        return run(router, "nft", text).stdout
+
+    nft("add table loss; add chain loss kernel { type filter hook input priority 0; };"
+        "add rule loss kernel udp sport != 8847 udp dport 8848 drop;"
+        "add chain loss answer { type filter hook input priority 0; };"
+        "add rule loss answer udp sport 8847 udp dport 8848 counter drop")
+    with connect(NAT, 81) as idle:
+        held = {idle: say(idle)}
+        yield
+        wait_for(lambda: "packets 0 " not in nft("list chain loss answer"), router + " to ask")
+        nft("flush chain loss answer")
+        wait_for(lambda: knows(router, held), router + " to ask again")
+    nft("delete table loss")
+
+
 def traffic() -> None:
     wait_for(lambda: {s["state"] for s in servers("r1").values()} == {"up"}, "all checks to pass")
     for address, kind in ((NAT, "nat"), (NAT6, "nat"), (DIRECT, "dr"), (DIRECT6, "dr"), (TUNNEL, "dr")):
@@ -293,10 +312,12 @@ def move(router: str, other: str, held: Held, how: str) -> None:
         run(router, "lvsd", "--stop")
         with contextlib.suppress(FileNotFoundError):  # lvsd may have seen the link go
             os.unlink("/run/%s/lvsd-lvs.link" % router)
-    cable(router, 50, "up")
-    cable(router, 60, "up")
-    if how != "link loss":
-        start_pulse(router)
+    with lossy_return(router) if how == "crash" else contextlib.nullcontext():
+        cable(router, 50, "up")
+        cable(router, 60, "up")
+        if how != "link loss":
+            start_pulse(router)
+    wait_for(lambda: knows(router, held), "connections to return to " + router)
 
 
 def main() -> None:

@@ -330,6 +330,7 @@ void lvsd_end(struct lvsd *l, bool served)
 	struct clu_buf why = CLU_BUF_INIT;
 
 	lvsd_watch_end(l);
+	lvsd_handover_end_replay(l);
 	l->checks = lvs_checks_free(l->checks);
 	if (served)
 		lvsd_handover_publish(l);

@@ -5,24 +5,72 @@
 #include "lvsd_priv.h"
 
 #include <errno.h>
+#include <poll.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "lvs_clock.h"
 
 #define PUBLISH_MS 2000
 #define REPLAY_PAUSE_MS 1000
+#define REPLAY_REST 9 /* times the duration of a replay: replays take a tenth of a processor at most */
 #define BIND_MS 200 /* after the start: the backup sync daemon has read what was sent before */
 #define STANDBY_END_MS 1000
 #define STATES_MAX (16u << 20)
 
-static void replay(struct lvsd *l)
+static void send_connections(const struct lvsd *l, const struct lvsd_peers *peers)
 {
 	struct clu_buf messages = CLU_BUF_INIT;
 
-	if (l->peers.fd >= 0 && l->director->ops->sync) {
-		lvsd_peers_snapshot(&l->peers, lvs_core_have(l->core), &messages);
-		lvsd_peers_replay(&l->peers, &messages);
-		clu_buf_free(&messages);
+	lvsd_peers_snapshot(peers, lvs_core_have(l->core), &messages);
+	lvsd_peers_replay(peers, &messages, !l->connections_bound);
+	clu_buf_free(&messages);
+}
+
+static void __attribute__((noreturn)) be_replayer(const struct lvsd *l)
+{
+	struct lvsd_peers peers = l->peers;
+	uint64_t begin = lvs_now_ms();
+
+	(void)prctl(PR_SET_NAME, "lvs-replay");
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+	peers.fd = dup2(peers.fd, 0);
+	closefrom(1);
+	send_connections(l, &peers);
+	(void)poll(NULL, 0, (int)(lvs_now_ms() - begin) * REPLAY_REST);
+	_exit(0);
+}
+
+static void reap_replayer(struct lvsd *l)
+{
+	if (l->replayer > 0 && waitpid(l->replayer, NULL, WNOHANG) != 0)
+		l->replayer = 0;
+}
+
+void lvsd_handover_end_replay(struct lvsd *l)
+{
+	if (l->replayer > 0 && kill(l->replayer, SIGKILL) == 0)
+		(void)waitpid(l->replayer, NULL, 0);
+	l->replayer = 0;
+}
+
+/*
+ * A child sends the connections: the kernel's time to list them grows with the square of their number.
+ * A request that finds the last child at work gets the states only. Standby processes ask again.
+ */
+static void replay(struct lvsd *l)
+{
+	reap_replayer(l);
+	if (l->peers.fd >= 0 && l->director->ops->sync && l->replayer <= 0) {
+		l->replayer = fork();
+		if (l->replayer == 0)
+			be_replayer(l);
+		if (l->replayer < 0)
+			send_connections(l, &l->peers);
+		l->connections_bound = true;
 	}
 	l->replayed_ms = lvs_now_ms();
 	lvsd_handover_publish(l);
@@ -48,6 +96,7 @@ static void close_peers(struct lvsd *l, bool stop_sync)
 {
 	if (l->peers.fd < 0)
 		return;
+	lvsd_handover_end_replay(l);
 	if (stop_sync && l->director->ops->sync)
 		(void)l->director->ops->sync(l->director, LVS_SYNC_MASTER | LVS_SYNC_BACKUP, NULL, 0, NULL);
 	(void)qb_loop_poll_del(l->loop, l->peers.fd);
@@ -67,6 +116,7 @@ static void open_peers(struct lvsd *l, json_t *settings, struct clu_buf *warns)
 	else if (start_sync(l, warns) < 0)
 		clu_buf_str(warns, "; connections do not survive a move\n");
 	/* Connections that were synced before the table was there belong to no server; sent again, the kernel binds them. */
+	l->connections_bound = false;
 	lvsd_timer_set(l, &l->replay_timer, lvs_now_ms() + BIND_MS, replay);
 }
 
@@ -127,6 +177,7 @@ void lvsd_handover_publish(struct lvsd *l)
 	struct clu_buf states = CLU_BUF_INIT;
 	int r;
 
+	reap_replayer(l);
 	lvs_core_states(l->core, &states);
 	if (l->states_version != lvs_core_states_version(l->core) || l->states_unsaved || l->ended_by) {
 		r = lvsd_file_write(l->opts->name, LVSD_SERVERS, &states);
@@ -157,7 +208,7 @@ void lvsd_handover_leave(const char *name, struct lvs_director *d, const struct 
 		return;
 	if (lvsd_peers_open(&peers, settings, &why) >= 0 && d->ops->read(d, t, false, &found, &why) >= 0) {
 		lvsd_peers_snapshot(&peers, &found, &messages);
-		lvsd_peers_replay(&peers, &messages);
+		lvsd_peers_replay(&peers, &messages, true);
 		if (lvsd_file_write(name, LVSD_CONNECTIONS, &messages) < 0)
 			clu_buf_str(&why, "connections cannot be stored; only routers that stand by already get them\n");
 	}

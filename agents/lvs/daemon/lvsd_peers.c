@@ -70,11 +70,6 @@ static struct sockaddr_in group_at(uint16_t port)
 	};
 }
 
-static int set_loop(const struct lvsd_peers *p, int on)
-{
-	return setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_LOOP, &on, sizeof(on));
-}
-
 static int join(struct lvsd_peers *p)
 {
 	struct sockaddr_in group = group_at(PORT);
@@ -90,7 +85,7 @@ static int join(struct lvsd_peers *p)
 		setsockopt(p->fd, SOL_SOCKET, SO_BINDTODEVICE, p->iface, (socklen_t)strlen(p->iface)) < 0 ||
 		bind(p->fd, (struct sockaddr *)&group, sizeof(group)) < 0 ||
 		setsockopt(p->fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &member, sizeof(member)) < 0 ||
-		setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_IF, &member, sizeof(member)) < 0 || set_loop(p, 0) < 0)
+		setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_IF, &member, sizeof(member)) < 0)
 		return -errno;
 	return 0;
 }
@@ -265,17 +260,17 @@ void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, 
 	*ret = m.bytes;
 }
 
-void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages)
+void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages, bool here_too)
 {
 	struct sockaddr_in to = group_at(LVS_SYNC_PORT);
 	size_t at = 0, len;
+	int loop = here_too;
 
-	(void)set_loop(p, 1);
+	(void)setsockopt(p->fd, IPPROTO_IP, IP_MULTICAST_LOOP, &loop, sizeof(loop));
 	for (unsigned sent = 1; (len = lvs_sync_message_len(clu_buf_text(messages) + at, messages->len - at)) > 0; at += len) {
 		if (sendto(p->fd, messages->data + at, len, 0, (struct sockaddr *)&to, sizeof(to)) < 0)
 			break; /* no link: nobody can be reached */
 		if (sent++ % BURST == 0)
 			(void)poll(NULL, 0, 1);
 	}
-	(void)set_loop(p, 0);
 }

@@ -50,7 +50,7 @@ bool lvsd_peers_ask(const struct lvsd_peers *p, struct clu_buf *ret_states);
 
 /* The kernel's connections of these services as sync messages. */
 void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, struct clu_buf *ret);
-/* Sends such messages to every backup sync daemon, this machine's included. */
-void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages);
+/* Sends such messages to the backup sync daemons of the other machines, and with here_too to this machine's. */
+void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages, bool here_too);
 
 #endif

@@ -61,6 +61,8 @@ struct lvsd {
 	struct lvsd_peers peers;
 	struct lvsd_timer states_timer, replay_timer;
 	uint64_t states_version, replayed_ms;
+	pid_t replayer; /* the child that sends the connections; not above 0 = none */
+	bool connections_bound; /* this kernel has got its connections again since the table was loaded */
 	bool states_unsaved; /* the state file could not be written */
 };
 
@@ -121,6 +123,8 @@ void lvsd_handover_inherit(struct lvsd *l, const struct lvs_conf *conf, bool ado
 void lvsd_handover_configure(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *warns);
 /* Stores the server states and sends them to the standby machines. */
 void lvsd_handover_publish(struct lvsd *l);
+/* Ends the child that sends the connections, if there is one. */
+void lvsd_handover_end_replay(struct lvsd *l);
 /* After the addresses are down and before the table is: leaves the connections to the next router. */
 void lvsd_handover_leave(const char *name, struct lvs_director *d, const struct lvs_table *t, json_t *settings);
 

@@ -21,6 +21,9 @@
 
 #define TICK_MS 5000
 #define ANSWER_PAUSE_MS 200
+#define SILENCE_MS 3000 /* the router sends every 2 s */
+#define ASK_PAUSE_FIRST_MS 1000
+#define ASK_PAUSE_MAX_MS 256000
 #define SNAPSHOT_MAX (128u << 20)
 
 struct standby {
@@ -33,6 +36,7 @@ struct standby {
 	bool last_router; /* no other router was heard since */
 	uint64_t begin_ms, answered_ms;
 	uint64_t heard_ms; /* of the router that serves; 0 = never */
+	uint64_t ask_at_ms, ask_pause_ms;
 };
 
 static void answer(struct standby *s)
@@ -42,7 +46,7 @@ static void answer(struct standby *s)
 	if (!s->last_router || now - s->begin_ms > LVSD_HANDOVER_MS || now - s->answered_ms < ANSWER_PAUSE_MS)
 		return;
 	lvsd_peers_send(&s->peers, LVSD_MSG_WAIT, NULL);
-	lvsd_peers_replay(&s->peers, &s->connections);
+	lvsd_peers_replay(&s->peers, &s->connections, true);
 	lvsd_peers_send(&s->peers, LVSD_MSG_FINAL, clu_buf_text(&s->states));
 	s->answered_ms = lvs_now_ms();
 }
@@ -84,14 +88,25 @@ static void take_settings(struct standby *s, const char *text)
 	follow_settings(s);
 }
 
-/* The kernel does not sync an idle connection again: those that this machine has missed or has deleted must be asked for. */
-static void ask_after_silence(struct standby *s)
+/*
+ * The kernel does not sync an idle connection again, so those that this machine has missed must be asked for. The request,
+ * the answer and the kernel's own messages can all be lost unnoticed. So it asks for ever: often after a silence, then seldom.
+ */
+static void ask_when_due(struct standby *s)
 {
 	uint64_t now = lvs_now_ms();
 
-	if (!s->heard_ms || now - s->heard_ms > TICK_MS)
-		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
+	if (!s->heard_ms || now - s->heard_ms > SILENCE_MS) {
+		s->ask_at_ms = now;
+		s->ask_pause_ms = ASK_PAUSE_FIRST_MS;
+	}
 	s->heard_ms = now;
+	if (now < s->ask_at_ms)
+		return;
+	lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
+	s->ask_at_ms = now + s->ask_pause_ms;
+	if (s->ask_pause_ms < ASK_PAUSE_MAX_MS)
+		s->ask_pause_ms *= 2;
 }
 
 static void receive(struct standby *s)
@@ -105,7 +120,7 @@ static void receive(struct standby *s)
 		if (type == LVSD_MSG_SETTINGS)
 			take_settings(s, clu_buf_text(&states));
 		if (type == LVSD_MSG_ACTIVE)
-			ask_after_silence(s);
+			ask_when_due(s);
 		if (type != LVSD_MSG_ACTIVE && type != LVSD_MSG_FINAL)
 			continue;
 		s->last_router = false;

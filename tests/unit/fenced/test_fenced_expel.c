@@ -108,6 +108,21 @@ static void test_no_kill_request_follows_a_quick_reboot(void **state)
 	fw_done(&w);
 }
 
+/* Lock spaces wait for a member that stands as fenced, and dlm_fence would take its next failure for fenced. */
+static void test_a_node_that_joins_after_a_quick_reboot_is_back(void **state)
+{
+	fw_three(&w, FW_DEFAULTS);
+	fw_kill_daemon(&w, 3);
+	w.n[3].boot++;
+	fw_change(&w);
+	fw_start_daemon(&w, 3);
+	assert_int_equal(fw_ask(&w, 1, "ack", 3, true), 0);
+	assert_true(fw_last(&w, 2, 3)->standing);
+	assert_int_equal(fw_ask(&w, 3, "join", 0, true), 0);
+	assert_false(fw_last(&w, 2, 3)->standing);
+	fw_done(&w);
+}
+
 /* corosync reports the members of a group before the ring that has brought them. */
 static void test_a_new_fenced_in_the_old_ring_is_told_apart_by_its_boot(void **state)
 {
@@ -181,6 +196,7 @@ int main(void)
 		cmocka_unit_test(test_a_return_without_a_reboot_names_the_device),
 		cmocka_unit_test(test_a_reboot_raises_no_alarm),
 		cmocka_unit_test(test_no_kill_request_follows_a_quick_reboot),
+		cmocka_unit_test(test_a_node_that_joins_after_a_quick_reboot_is_back),
 		cmocka_unit_test(test_a_new_fenced_in_the_old_ring_is_told_apart_by_its_boot),
 		cmocka_unit_test(test_a_node_without_fenced_is_expelled_after_its_agent),
 		cmocka_unit_test(test_a_merged_victim_is_expelled_after_the_first_attempt),

@@ -26,6 +26,12 @@ static void found(struct dlm *d, struct dlm_node *n, const char *to, const char 
 	clu_out_note(d->out, CLU_NOTICE, "dlm.fenced", dlm_node_name(d, n->nodeid), "lost", to, why, NULL);
 }
 
+/* fenced deals with a lost machine by itself. It knows nothing of a dead dlmd. */
+static void ask_later(struct dlm *d, struct dlm_node *n)
+{
+	n->ask_ms = d->now_ms + (n->how == CLU_LEFT_PROCESS ? 0 : DLM_ASK_FENCE_MS);
+}
+
 static void member_left(struct dlm *d, const struct clu_member_left *l)
 {
 	struct dlm_node *n = dlm_node_get(d, l->nodeid);
@@ -43,7 +49,7 @@ static void member_left(struct dlm *d, const struct clu_member_left *l)
 	if (l->how != CLU_LEFT_CLEAN && (l->how == CLU_LEFT_NODE || used) && !n->lost) {
 		n->lost = true;
 		n->how = l->how;
-		n->ask_ms = d->now_ms + (l->how == CLU_LEFT_PROCESS ? 0 : DLM_ASK_FENCE_MS);
+		ask_later(d, n);
 		clu_out_note(d->out, CLU_WARNING, "dlm.lost", dlm_node_name(d, n->nodeid), "member", "lost",
 			l->how == CLU_LEFT_NODE ? "its machine or corosync failed"
 						: "its dlmd died, and programs there hold locks",
@@ -62,6 +68,8 @@ void dlm_on_view(struct dlm *d, const struct clu_view *v)
 		return;
 	}
 	d->view_ring = v->ring;
+	for (unsigned i = 0; v->first && i < d->n_nodes; i++)
+		ask_later(d, &d->nodes[i]);
 	for (unsigned i = 0; i < v->n_left; i++)
 		member_left(d, &v->left[i]);
 	for (unsigned i = 0; i < v->n_joined; i++) {
@@ -81,6 +89,8 @@ void dlm_on_view(struct dlm *d, const struct clu_view *v)
 		if (n && (!n->present || v->first)) {
 			n->link = n->direct = n->back = d->opt.direct;
 			d->connect_ms = d->now_ms + DLM_CONNECT_MS;
+			/* A lost node that returns says that it is clean, or resets itself. */
+			n->ask_ms = d->now_ms + DLM_ASK_FENCE_MS;
 		}
 		if (n) {
 			n->present = true;

@@ -174,7 +174,7 @@ void dlm_world_quorum(struct dlm_world *w, bool quorate)
 
 static void view(struct dlm_world *w, unsigned joined, unsigned left)
 {
-	struct clu_member members[W_NODES], j = { joined, 1, true };
+	struct clu_member members[W_NODES], j = { joined, 1, !w->merges };
 	struct clu_member_left l = { left, CLU_LEFT_NODE };
 	struct clu_event ev = { .type = CLU_EV_VIEW };
 
@@ -193,7 +193,8 @@ static void view(struct dlm_world *w, unsigned joined, unsigned left)
 			ev.u.view.first = i == joined;
 			dlm_world_feed(w, i, &ev);
 		}
-	dlm_world_settle(w);
+	if (!w->merges)
+		dlm_world_settle(w);
 	dlm_world_quorum(w, w->quorate);
 }
 

@@ -45,6 +45,7 @@ struct dlm_world {
 	uint32_t victim, proto;
 	uint32_t deaf; /* what the links carry to this node is lost; 0: no node */
 	bool quorate;
+	bool merges; /* a dlmd that joins comes from the other side of a split; quorum precedes all messages */
 	bool disk_full; /* DLM_ASK_USED 1 fails */
 	unsigned fatal; /* a core wanted to end so: its node */
 	unsigned ends; /* a core ends in order: its node */

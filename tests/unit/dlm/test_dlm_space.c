@@ -219,6 +219,38 @@ static void a_join_that_is_given_up_takes_no_locks_along(void **state)
 	dlm_world_free(w);
 }
 
+/* The node has restarted apart from the others, and fenced has accepted that. Their state still calls it lost. */
+static void a_returned_node_has_time_to_say_that_it_is_clean(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+
+	dlm_world_crash(w, 1);
+	w->victim = 0;
+	w->merges = true;
+	dlm_world_boot(w, 1);
+	dlm_world_later(w, DLM_ASK_FENCE_MS);
+	assert_int_equal(w->asked_fence, 0);
+	(void)w_get(w, p[3], "r", DLM_EX, 0, 0);
+	dlm_world_free(w);
+}
+
+static void a_newcomer_waits_before_it_asks_for_a_fencing(void **state)
+{
+	unsigned p[4];
+	struct dlm_world *w = w_three(p);
+
+	dlm_world_crash(w, 1);
+	dlm_world_fenced(w, 1);
+	dlm_world_crash(w, 3);
+	w->victim = 0;
+	dlm_world_boot(w, 1);
+	assert_int_equal(w->asked_fence, 0);
+	dlm_world_later(w, DLM_ASK_FENCE_MS);
+	assert_int_equal(w->asked_fence, 3);
+	dlm_world_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -233,6 +265,8 @@ int main(void)
 		cmocka_unit_test(no_handle_without_a_record_of_the_membership),
 		cmocka_unit_test(one_leave_stands_for_all_users_that_have_ended),
 		cmocka_unit_test(a_join_that_is_given_up_takes_no_locks_along),
+		cmocka_unit_test(a_returned_node_has_time_to_say_that_it_is_clean),
+		cmocka_unit_test(a_newcomer_waits_before_it_asks_for_a_fencing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -6,6 +6,7 @@
 #include <stddef.h>
 
 #include "clu_buf.h"
+#include "clu_conf.h"
 #include "sim_dice.h"
 
 #define SIM_CONF_SERVICES 4	/* s0 to s3 are in every document that is drawn; updates may bring one more */
@@ -27,6 +28,6 @@ void sim_conf_some_resource(struct sim_dice *d, char *ret, size_t size);
  * that has one element on a line, and leaves alone what it does not know. false when
  * it is but for its version as it was.
  */
-bool sim_conf_change(const char *doc, size_t len, uint64_t version, uint64_t salt, struct clu_buf *ret);
+bool sim_conf_change(struct clu_conf *conf, uint64_t version, uint64_t salt, struct clu_buf *ret);
 
 #endif

@@ -2,8 +2,10 @@
 #define _GNU_SOURCE 1
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "clu_fence_plan.h"
 #include "sim_conf.h"
 
 #define SALT_OF_CHANGES 3
@@ -14,6 +16,7 @@ struct change {
 	struct sim_dice disk;	/* of <quorumd>: what else changes does not depend on whether there is one */
 	unsigned per_mille;	/* of the lines of <rm> that change */
 	uint64_t version;
+	struct clu_conf *conf;
 	bool in_rm;
 	char until[16];		/* what ends an element that is left out, "" = nothing is */
 	struct clu_buf *ret;
@@ -144,7 +147,24 @@ static void heuristic(struct change *c, const char *line, size_t len)
 		clu_buf_append(c->ret, line, len);
 }
 
-/* `next`: the line behind it. A node keeps its last fence method. */
+/* Beside a quorum disk, or with unequal votes, fenced refuses a watchdog. */
+static bool is_refused_watchdog(const struct change *c, const char *line, size_t len)
+{
+	struct clu_conf_node first;
+	struct fence_plan *plan = NULL;
+	bool refused = false;
+
+	if (!begins(line, len, "<method name=\"watchdog\"") || !clu_conf_nodes(c->conf, &first, 1))
+		return false;
+	if (fence_plan_build(c->conf, first.name, FENCE_PLAN_FENCE, 1, &plan) < 0)
+		abort();
+	for (const struct fence_method *m = plan->methods; m < plan->methods + plan->n_methods; m++)
+		refused = refused || (m->error && !strcmp(m->name, "watchdog"));
+	fence_plan_free(plan);
+	return refused;
+}
+
+/* `next`: the line behind it. A node keeps its last fence method that can work. */
 static void one_line(struct change *c, const char *line, size_t len, const char *next, size_t next_len)
 {
 	char value[24];
@@ -165,7 +185,7 @@ static void one_line(struct change *c, const char *line, size_t len, const char 
 	} else if (c->per_mille && begins(line, len, "<heuristic ")) {
 		heuristic(c, line, len);
 	} else if (begins(line, len, "<method ") && begins(next, next_len, "<method ") &&
-		sim_dice_chance(&c->dice, c->per_mille * 2)) {
+		sim_dice_chance(&c->dice, c->per_mille * 2) && !is_refused_watchdog(c, next, next_len)) {
 		return;
 	} else if (begins(line, len, "</clusternodes>")) {
 		if (sim_dice_chance(&c->dice, c->per_mille))
@@ -188,9 +208,11 @@ static void one_line(struct change *c, const char *line, size_t len, const char 
 	clu_buf_str(c->ret, "\n");
 }
 
-bool sim_conf_change(const char *doc, size_t len, uint64_t version, uint64_t salt, struct clu_buf *ret)
+bool sim_conf_change(struct clu_conf *conf, uint64_t version, uint64_t salt, struct clu_buf *ret)
 {
-	struct change c = { .version = version, .ret = ret };
+	struct change c = { .version = version, .conf = conf, .ret = ret };
+	size_t len;
+	const char *doc = clu_conf_bytes(conf, &len);
 
 	sim_dice_seed(&c.dice, salt, SALT_OF_CHANGES);
 	sim_dice_seed(&c.disk, salt, SALT_OF_DISK_CHANGES);

@@ -56,9 +56,6 @@ void sim_draw_update(struct sim_draw *d, struct sim_fault *f)
 /* The first document again, under another number and changed; or one that must be refused. */
 static void make_document(struct sim_world *w, const struct sim_fault *f, struct clu_buf *ret)
 {
-	size_t len;
-	const char *old = clu_conf_bytes(w->conf, &len);
-
 	if (strcmp(f->text, "invalid") == 0)
 		clu_buf_printf(ret, "<cluster name=\"%s\" config_version=\"%" PRIu64 "\"><invalid/></cluster>",
 			clu_conf_cluster_name(w->conf), f->num[0]);
@@ -67,7 +64,7 @@ static void make_document(struct sim_world *w, const struct sim_fault *f, struct
 	else if (strcmp(f->text, "unreadable") == 0)
 		clu_buf_str(ret, "<cluster");
 	else if (strcmp(f->text, "empty") != 0)
-		w->rm_changed |= sim_conf_change(old, len, f->num[0], f->num[1], ret);
+		w->rm_changed |= sim_conf_change(w->conf, f->num[0], f->num[1], ret);
 }
 
 static void update(struct sim_world *w, const struct sim_fault *f)

@@ -69,7 +69,10 @@ bool sim_deaf_is_left_out(const struct sim_world *w, unsigned node)
 	return cmand_deaf_is_left_out(&h);
 }
 
-/* cman: of two nodes that do not hear each other one is cut off within a minute. */
+/*
+ * cman: of two nodes that do not hear each other one is cut off within a minute. If the one that is left out has quorum
+ * alone, the others are the minority: it stays, and fences them.
+ */
 static void check(struct sim_world *w, unsigned node)
 {
 	struct sim_node *n = &w->node[node];
@@ -79,7 +82,7 @@ static void check(struct sim_world *w, unsigned node)
 		if (is_heard(&w->node[i]) && !w->node[i].side)
 			others |= SIM_BIT(i);
 	/* A cmand that hangs, or is being started again, sees nothing. */
-	if (!disturbs(w, node, others) || (w->cmand && (!n->d[SIM_CMAND].up || n->d[SIM_CMAND].hung)))
+	if (!disturbs(w, node, others) || n->counted_quorate || (w->cmand && (!n->d[SIM_CMAND].up || n->d[SIM_CMAND].hung)))
 		n->disturbs_since = w->now_us;
 	if (w->now_us - n->disturbs_since > LONGEST_US)
 		sim_fail(w, "cman: for a minute no ring was finished, since node %u and node %u do not hear each other", node,

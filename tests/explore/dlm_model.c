@@ -412,7 +412,8 @@ unsigned model_deliveries(struct step *s)
 	return c;
 }
 
-static unsigned with_modes_and_flags(struct step *s, struct step base, int from)
+/* The modes and flags that a request (from IV) or a conversion may have. */
+static unsigned list_variants(struct step *s, struct step base, int from)
 {
 	static const int8_t modes[] = { DLM_EX, DLM_PR, DLM_CW, DLM_NL, DLM_PW, DLM_CR };
 	static const uint32_t flags[] = { 0, DLM_F_NOQUEUE, DLM_F_CONVDEADLK, DLM_F_ALTPR, DLM_F_NOORDER, DLM_F_QUECVT,
@@ -429,6 +430,22 @@ static unsigned with_modes_and_flags(struct step *s, struct step base, int from)
 				c += dlm_check_lock_flags(s[c].flags, modes[m], from) == 0;
 		}
 	return c;
+}
+
+/* Checking the flags anew in each state would take a sixth of a random walk's time. */
+static unsigned with_modes_and_flags(struct step *s, struct step base, int from)
+{
+	static struct variants {
+		struct step step[MODEL_STEPS];
+		unsigned n;
+	} known[DLM_NMODES + 1];
+	struct variants *v = &known[from - DLM_IV];
+
+	if (!v->n)
+		v->n = list_variants(v->step, base, from);
+	for (unsigned i = 0; i < v->n; i++)
+		s[i] = (struct step){ base.kind, base.node, base.other, base.name, v->step[i].mode, v->step[i].flags };
+	return v->n;
 }
 
 static unsigned calls(struct step *s, uint8_t node)

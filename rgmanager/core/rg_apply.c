@@ -178,7 +178,6 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "%s could not stop it when it joined: it may be active there",
 			rg_node_name(rg, n->nodeid));
 		rg_ids_add(&s->left_at, n->nodeid);
-		s->armed = false;
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
 	}
 }
@@ -191,7 +190,6 @@ static void inited(struct rg *rg, struct rg_svc *s, const struct rg_node *n, con
 		s->local->found = false;
 	if (!m->found_running || s->gone || s->state != RG_STOPPED)
 		return;
-	s->armed = false;
 	rg_svc_apply(rg, s, RG_E_FOUND, n->nodeid, "it was running on %s already", rg_node_name(rg, n->nodeid));
 }
 

@@ -105,7 +105,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 static void remove_service(struct rg *rg, struct rg_svc *s)
 {
 	s->gone = true;
-	s->armed = false;
+	rg_svc_arm(s, false);
 	rg_svc_answer(rg, s, RG_ENOSERVICE, "it was removed from cluster.conf");
 	if (s->state == RG_STARTED || s->state == RG_STARTING)
 		rg_svc_stop(rg, s, RG_W_REMOVE, "removed from cluster.conf");
@@ -142,7 +142,7 @@ static void add_service(struct rg *rg, const char *name)
 	s->txn = rg->cluster.version << 20;
 	s->local->inited = s->local->looked_in_vain = false;
 	s->local->lack_said[0] = '\0';
-	s->armed = true;
+	rg_svc_arm(s, true);
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg_takes_part(&rg->cluster.nodes[i]))
 			rg_ids_add(&s->init_wait, rg->cluster.nodes[i].nodeid);

@@ -68,7 +68,6 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 	if (s->state == RG_DISABLED && !d->frozen.on)
 		return true;
 	if (d->disabled.on && s->state != RG_DISABLED) {
-		s->armed = false;
 		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "%s", !*d->disabled.who && *d->disabled.reason ? d->disabled.reason : "disabled by an operator");
 	}
 	if (d->frozen.on)

@@ -12,7 +12,7 @@ void rg_arm_all(struct rg *rg)
 
 		if (s->state != RG_STOPPED || s->armed || s->gone)
 			continue;
-		s->armed = true;
+		rg_svc_arm(s, true);
 		rg_svc_clear_route(s);
 	}
 }
@@ -23,13 +23,12 @@ void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 		const struct rg_policy *p = rg->cluster.svcs[i]->policy;
 
 		if (p && !strcmp(p->depend, s->name) && rg->cluster.svcs[i]->state == RG_STOPPED)
-			rg->cluster.svcs[i]->armed = true;
+			rg_svc_arm(rg->cluster.svcs[i], true);
 	}
 }
 
 static void start_on(struct rg *rg, struct rg_svc *s, uint32_t node, const char *why)
 {
-	s->armed = false;
 	rg_svc_apply(rg, s, RG_E_START, node, "%s", why);
 	clu_out_note(rg->out, node == rg->self ? CLU_INFO : CLU_DEBUG, "rg.decide", s->name, "", rg_node_name(rg, node), why,
 		"owner=%s", rg_node_name(rg, node));
@@ -46,7 +45,7 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 	if (s->state != RG_STOPPED)
 		rg_svc_apply(rg, s, RG_E_HOLD, 0, "%s", why);
 	/* A failed start is not repeated before something changes; a missing node is waited for. */
-	s->armed = again;
+	rg_svc_arm(s, again);
 	rg_svc_clear_route(s);
 	if (failure)
 		snprintf(why, sizeof(why), "could be started nowhere: on %s, %s; %s", rg_node_name(rg, last), failure, why_not);
@@ -159,7 +158,6 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	switch (s->want) {
 	case RG_W_STOPPED:
 		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
-		s->armed = false;
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
 		break;
 	case RG_W_DISABLED:
@@ -172,7 +170,7 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 		break;
 	case RG_W_LATER:
 		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
-		s->armed = true;
+		rg_svc_arm(s, true);
 		break;
 	case RG_W_RESTART:
 	case RG_W_RELOCATE:
@@ -182,7 +180,7 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 			rg_svc_apply(rg, s, RG_E_CLEANED_UP, 0, "%s", text);
 		} else {
 			rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
-			s->armed = true;
+			rg_svc_arm(s, true);
 		}
 		break;
 	}
@@ -348,7 +346,6 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	if (s->late.n)
 		failback_late(rg, s);
 	if (s->state == RG_STOPPED && s->armed && !s->transition_us && !p->autostart && !s->req_verb) {
-		s->armed = false;
 		rg_svc_apply(rg, s, RG_E_DISABLE, 0, RG_WHY_NO_AUTOSTART);
 		return;
 	}
@@ -359,7 +356,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	if (!rg_depend_met(&rg->cluster, s)) {
 		if (s->state == RG_RECOVERING) {
 			rg_svc_apply(rg, s, RG_E_HOLD, 0, "dependency missing");
-			s->armed = true;
+			rg_svc_arm(s, true);
 		}
 		rg_svc_answer(rg, s, RG_EDEPEND, "dependency missing");
 		return;

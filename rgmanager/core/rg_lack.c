@@ -214,6 +214,6 @@ void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMess
 		rg_lack_set(rg, s, m->lacks[i], n->nodeid);
 		/* As when a node joins: what was tried in vain before may go well now. */
 		if (!*why && s->state == RG_STOPPED && !s->gone)
-			s->armed = true;
+			rg_svc_arm(s, true);
 	}
 }

@@ -372,7 +372,6 @@ static void note(struct rg *rg, struct rg_svc *s, const Hawser__RgLeft *e, const
 	if (first && e->failed)
 		s->last_owner = e->nodeid;
 	rg_ids_add(&s->left_at, e->nodeid);
-	s->armed = false;
 	rg_svc_answer(rg, s, e->failed ? RG_EABORT : RG_EFROZEN, s->why);
 }
 

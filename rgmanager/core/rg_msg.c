@@ -161,7 +161,7 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->req_verb = o->req_verb < RG_NVERBS ? (enum rg_verb)o->req_verb : RG_V_NONE;
 	s->req_asked = o->asked;
 	snprintf(s->why, sizeof(s->why), "%s", o->why);
-	s->armed = o->armed;
+	rg_svc_arm(s, o->armed);
 	s->gone = o->gone;
 	ids_load(&s->init_wait, o->init_wait, o->n_init_wait);
 	ids_load(&s->late, o->late, o->n_late);

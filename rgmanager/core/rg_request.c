@@ -370,7 +370,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	s->target = target;
 	if (s->state == RG_DISABLED)
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
-	s->armed = true;
+	rg_svc_arm(s, true);
 }
 
 static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
@@ -393,7 +393,6 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		s->want = want;
 	} else if (s->state == RG_RECOVERING || s->state == RG_STOPPED) {
 		hold(rg, s, from, m);
-		s->armed = false;
 		s->want = want;
 		rg_svc_apply(rg, s, disable ? RG_E_DISABLE : RG_E_HOLD, 0, "%s", why);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
@@ -472,7 +471,7 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		s->target = target;
 		s->home = 0;
 		s->tried.n = 0;
-		s->armed = true;
+		rg_svc_arm(s, true);
 		return;
 	}
 	if (s->state != RG_STARTED) {

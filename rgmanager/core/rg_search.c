@@ -92,7 +92,6 @@ static void adopt(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 {
 	bool as_asked = !s->req_asked || s->req_asked == n->nodeid;
 
-	s->armed = false;
 	rg_svc_clear_route(s);
 	rg_svc_apply(rg, s, RG_E_FOUND, n->nodeid, "it was found running on %s", rg_node_name(rg, n->nodeid));
 	rg_svc_answer(rg, s, as_asked ? RG_ESUCCESS : RG_ERELO, s->why);
@@ -113,7 +112,6 @@ static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 		adopt(rg, s, n);
 	} else {
 		/* The other resources of the service are not there, and the guest must not be ended for that. */
-		s->armed = false;
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its guest runs on %s, without the rest of the service", node);
 		s->last_owner = n->nodeid;
 		rg_ids_add(&s->left_at, n->nodeid);

@@ -49,7 +49,8 @@ void rg_svc_reset(struct rg_svc *s)
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
-	s->armed = s->gone = s->noted = s->lenient = s->ran_complete = false;
+	rg_svc_arm(s, false);
+	s->gone = s->noted = s->lenient = s->ran_complete = false;
 	s->n_start_failures = 0;
 	s->search = s->search_wait.n = 0;
 	memset(&s->decision, 0, sizeof(s->decision));
@@ -159,6 +160,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	count(rg, s, -1);
 	s->state = state;
 	s->owner = owner;
+	rg_svc_arm(s, false);
 	s->lenient = false;
 	s->search = s->search_wait.n = 0;
 	count(rg, s, 1);
@@ -188,7 +190,7 @@ void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
 {
 	rg_svc_apply(rg, s, RG_E_RESET, 0, "%s", why);
 	s->transition_us = 0;
-	s->armed = true;
+	rg_svc_arm(s, true);
 	rg_svc_clear_route(s);
 }
 

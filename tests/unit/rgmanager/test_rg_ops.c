@@ -509,6 +509,28 @@ static void test_of_two_stops_at_once_one_is_the_last(void **state)
 	w_free(w);
 }
 
+static void a_request_does_not_arm_a_recovering_guest(void **state)
+{
+	static const char *const ops[] = { "enable", "relocate" };
+
+	for (unsigned i = 0; i < 2; i++) {
+		struct world *w = w_new(HEAD("1") DOMAINS "<vm name=\"g\" domain=\"d\"/>" TAIL);
+		uint64_t op;
+
+		w_boot_all(w, 3);
+		w_crash(w, 1);
+		w->hold_children = true;
+		w_fenced(w, 1, "agent");
+		op = w_op(w, 2, ops[i], "vm:g", 3);
+		w_expect(w, "vm:g", RG_RECOVERING, 0);
+		assert_false(w_svc(w, 2, "vm:g")->armed);
+		w_end_children(w);
+		assert_int_equal(w_result(w, op), RG_ESUCCESS);
+		w_expect(w, "vm:g", RG_STARTED, 3);
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -538,6 +560,7 @@ int main(void)
 		cmocka_unit_test(locked_services_do_not_start),
 		cmocka_unit_test(test_of_two_stops_at_once_one_is_the_last),
 		cmocka_unit_test(refused_without_rights_or_sense),
+		cmocka_unit_test(a_request_does_not_arm_a_recovering_guest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

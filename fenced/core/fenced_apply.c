@@ -91,6 +91,12 @@ static bool others(const struct fdom *d, const struct fdom_node *n)
 	return false;
 }
 
+/* A node may come back without its fenced, and fail again: only the sender's corosync has seen that. */
+static bool is_dealt_with(const struct fdom *d, const struct fdom_node *n, const Hawser__FdomMessage *m)
+{
+	return n->standing && !n->present && !(m->returned && d->proto >= 2);
+}
+
 static int on_victim(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, const char **why)
 {
 	struct fdom_node *n = fdom_get(d, m->nodeid), *asker = fdom_find(d, from);
@@ -100,7 +106,7 @@ static int on_victim(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 		return -EPERM;
 	}
 	/* Dealt with already: fencing it again would only hit its next start. */
-	if (n->v.state != FDOM_V_NONE || (n->standing && !n->present))
+	if (n->v.state != FDOM_V_NONE || is_dealt_with(d, n, m))
 		return 0;
 	if (n->member && !others(d, n)) {
 		*why = "it is the last member of the fence domain: nobody would be left to fence it, nor anybody else";
@@ -189,7 +195,7 @@ static int on_external(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 	if (!n)
 		return -ENOSPC;
 	/* The sender hung, and the node was started again meanwhile; or its loss was dealt with already. */
-	if ((m->incarnation && m->incarnation != n->incarnation) || (n->standing && !n->present))
+	if ((m->incarnation && m->incarnation != n->incarnation) || is_dealt_with(d, n, m))
 		return 0;
 	/* Not lost yet: its coming loss is the one that this fencing answers. */
 	n->external = n->v.state == FDOM_V_NONE && n->present;

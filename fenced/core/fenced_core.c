@@ -247,8 +247,15 @@ static bool note_up(struct fdom *d, const struct clu_quorum *q)
 	unsigned n = q->n_nodes < CLU_MAX_NODES ? q->n_nodes : CLU_MAX_NODES;
 	bool grew = false;
 
-	for (unsigned i = 0; i < n; i++)
-		grew |= !fdom_is_up(d, q->nodes[i]);
+	for (unsigned i = 0; i < n; i++) {
+		struct fdom_node *node = fdom_find(d, q->nodes[i]);
+
+		if (fdom_is_up(d, q->nodes[i]))
+			continue;
+		grew = true;
+		if (node)
+			node->returned = true;
+	}
 	memcpy(d->up, q->nodes, n * sizeof(d->up[0]));
 	d->n_up = n;
 	d->up_known = true;
@@ -516,7 +523,7 @@ static uint32_t fdom_weight(const void *core)
 const struct clu_core_ops fdom_ops = {
 	.name = "fenced",
 	.proto_min = 1,
-	.proto_max = 1,
+	.proto_max = 2,
 	.step = fdom_step,
 	.deadline = fdom_deadline,
 	.snapshot = fdom_snapshot,

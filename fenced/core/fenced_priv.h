@@ -88,6 +88,7 @@ struct fdom_node {
 	bool yields;
 	bool serves;		/* disks to other nodes, ... */
 	uint64_t cut_seq;	/* ... which no victim up to this number can reach; told again for each newcomer */
+	bool returned;		/* not replicated: its corosync has been back since its last fencing */
 	uint64_t here_ms;	/* not replicated: since when it is present */
 	uint64_t yield_ms;	/* not replicated: when the master's patience with that ends */
 	uint64_t boot;		/* from its last JOIN */
@@ -211,6 +212,7 @@ struct fdom {
 	uint32_t master;	/* 0 = domain without members */
 	uint32_t first;		/* of two members, the one that fences without waiting */
 	uint64_t seq;		/* last number given to a victim or a history entry */
+	uint32_t proto;		/* the version that the group speaks */
 	uint64_t view_no;	/* losses of nodes so far: what was said before one may be wrong behind it */
 	uint64_t count_no;	/* how often those missing were counted anew, see fenced_absent.c */
 	/*

@@ -128,7 +128,7 @@ void fdom_victim_add(struct fdom *d, struct fdom_node *n, enum fdom_reason reaso
 {
 	char why[FDOM_TEXT];
 
-	n->member = n->standing = false;
+	n->member = n->standing = n->returned = false;
 	n->v = (struct fdom_victim) {
 		.reason = reason,
 		.seq = ++d->seq,
@@ -187,6 +187,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	n->done = *done;
 	n->v = (struct fdom_victim) { .state = FDOM_V_NONE };
 	n->standing = !is_back;
+	n->returned = n->returned && from != FDOM_V_NONE && fdom_is_up(d, n->nodeid);
 	/* The loss that follows an external fencing is no second fencing. */
 	if (!back && !(n->external && from != FDOM_V_NONE)) {
 		n->off_boot = *done->power ? n->boot : 0;

@@ -238,6 +238,7 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 		return;
 	}
 	d->view_ring = v->ring;
+	d->proto = v->proto;
 	d->view_no += lost_nodes(v);
 	for (unsigned i = 0; i < v->n_left; i++) {
 		struct fdom_node *n = fdom_get(d, v->left[i].nodeid);
@@ -338,6 +339,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 		.nodeid = s->nodeid, .incarnation = s->incarnation, .present = s->present,
 		.member = s->member, .external = s->external, .standing = s->standing, .serves = s->serves,
 		.boot = s->boot, .off_boot = s->off_boot, .wait_ms = s->wait_ms,
+		.returned = fdom_is_up(d, s->nodeid),
 		.here_ms = d->now_ms, .yields = s->yields, .yield_ms = d->now_ms + FDOM_YIELD_MS,
 		.v = { .state = s->victim_state < FDOM_NVSTATES ? s->victim_state : FDOM_V_WAITING,
 			.reason = s->victim_reason < FDOM_NREASONS ? s->victim_reason : FDOM_R_REQUEST,

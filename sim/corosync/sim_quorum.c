@@ -105,7 +105,8 @@ static bool count(const struct sim_world *w, struct sim_node *n, sim_nodes membe
 
 	if (n->waits_for_all && t.total < t.expected)
 		return false;
-	n->waits_for_all = false;
+	/* votequorum waits for all again whenever it has no quorum. */
+	n->waits_for_all = w->quorum.wait_for_all && t.total < t.needed;
 	return t.total >= t.needed;
 }
 

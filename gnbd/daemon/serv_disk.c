@@ -153,11 +153,12 @@ int serv_disk_reopen(const struct serv_disk *d, int flags)
 bool serv_disk_gone(const struct serv_disk *d)
 {
 	uint64_t size = 0;
-	struct stat st;
+	struct statx sx;
 
 	if (d->block_device)
 		return ioctl(d->fd, BLKGETSIZE64, &size) < 0 || size < d->size;
-	return fstat(d->fd, &st) < 0 || (uint64_t)st.st_size < d->size || !st.st_nlink;
+	/* Not fstat(): once a file's times were asked for, the next write has to update its inode (Linux 6.13). */
+	return statx(d->fd, "", AT_EMPTY_PATH, STATX_SIZE | STATX_NLINK, &sx) < 0 || sx.stx_size < d->size || !sx.stx_nlink;
 }
 
 int serv_disk_discard(const struct serv_disk *d, uint64_t offset, uint64_t length)

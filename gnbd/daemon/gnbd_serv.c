@@ -251,7 +251,7 @@ static const struct clu_daemon_opt opts[] = {
 	{ "no-cluster", 'n', NULL, "serve without a cluster: clients are told apart by address or TLS user", set_standalone },
 	{ "port", 'p', "PORT", "listen on this port (14567)", set_port },
 	{ "listen", 0, "ADDRESS", "listen on this address only; may be repeated", add_address },
-	{ "psk-file", 0, "FILE", "with -n: let in only these users of TLS, lines of USER:HEX", set_psk_file },
+	{ "psk-file", 0, "FILE", "with -n: let in only these users of TLS; a full path, lines of USER:HEX", set_psk_file },
 	{ "no-io-uring", 0, NULL, "use threads for the disks even where io_uring is allowed", set_no_uring },
 	{ "kill", 'k', NULL, "end the gnbd_serv that runs, if it exports nothing", set_nothing },
 	{ "kill-now", 'K', NULL, "end it although there are exports", set_nothing },

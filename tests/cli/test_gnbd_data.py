@@ -179,31 +179,50 @@ def test_waits_for_writes_of_an_earlier_server():
             until(lambda: not fails(connect, "x"), "a client to be let in")
 
 
-def test_device_write_back_error_reaches_all():
+@contextlib.contextmanager
+def disk_that_fills_up():
+    """A device of 8 MiB with room for 1 MiB."""
     small = FOLDER + "/small"
-    os.mkdir(small)
+    os.makedirs(small, exist_ok=True)
     run("mount", "-t", "tmpfs", "-o", "size=1M", "none", small)
     try:
-        with loop(image("small/disk", byte=b"")) as device, server():
-            export("x", device, "-c")
-            before = login("x")
-            writer, other = connect("x"), connect("x")
-            writer.pwrite(b"A" * 4 * MIB, 0)
-            assert fails(other.flush) and fails(writer.flush) and fails(writer.flush)
-            assert fails(writer.pread, 512, 3 * MIB)
-            assert login("x")[1] != before[1]
-            connect("x").flush()
-            # The kernel writes back by itself, and another program reads the disk.
-            writer = connect("x")
-            writer.pwrite(b"B" * MIB, 6 * MIB)
-            with open(device, "rb", buffering=0) as f:
-                with contextlib.suppress(OSError):
-                    os.fsync(f.fileno())
-                os.posix_fadvise(f.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-                assert os.pread(f.fileno(), MIB, 6 * MIB) != b"B" * MIB
-            assert fails(writer.pread, 512, 7 * MIB - 512), "a read returns old data"
+        with loop(image("small/disk", byte=b"")) as device:
+            yield device
     finally:
         run("umount", "-l", small)
+
+
+def lose_a_write(h, device):
+    """The kernel writes back by itself, and another program reads the disk."""
+    h.pwrite(b"B" * 2 * MIB, 5 * MIB)
+    with open(device, "rb", buffering=0) as f:
+        with contextlib.suppress(OSError):
+            os.fsync(f.fileno())
+        os.posix_fadvise(f.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        assert os.pread(f.fileno(), 2 * MIB, 5 * MIB) != b"B" * 2 * MIB
+
+
+def test_device_write_back_error_reaches_all():
+    with disk_that_fills_up() as device, server():
+        export("x", device, "-c")
+        before = login("x")
+        writer, other = connect("x"), connect("x")
+        writer.pwrite(b"A" * 4 * MIB, 0)
+        assert fails(other.flush) and fails(writer.flush) and fails(writer.flush)
+        assert fails(writer.pread, 512, 3 * MIB)
+        assert login("x")[1] != before[1]
+        connect("x").flush()
+        writer = connect("x")
+        lose_a_write(writer, device)
+        assert fails(writer.pread, 512, 7 * MIB - 512), "a read returns old data"
+
+
+def test_device_write_back_error_fails_a_large_read_with_tls():
+    with disk_that_fills_up() as device, server(*keys()):
+        export("x", device, "-c")
+        h = connect("x", "alice")
+        lose_a_write(h, device)
+        assert fails(h.pread, 2 * MIB, 5 * MIB), "a read returns old data"
 
 
 def test_device_zeroes_and_trim():

@@ -51,7 +51,8 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	n = fdom_find(d, from);		/* the table may have moved */
 	n->member = true;
 	/* Its fenced may have started before the fencing ended, after a reboot that nobody saw. */
-	n->standing = false;
+	if (d->proto >= 2)
+		n->standing = false;
 	n->boot = m->boot;
 	n->wait_ms = m->wait_ms;
 	d->changed = true;

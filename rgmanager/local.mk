@@ -22,7 +22,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/rg_disk.c rgmanager/core/rg_disk.h \
 	rgmanager/core/rg_share.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_slots.c rgmanager/core/rg_slow.c \
 	rgmanager/core/rg_svc.c rgmanager/core/rg_view.c rgmanager/core/rg_watch.c rgmanager/core/rg_why.c \
-	rgmanager/core/rg_wire.c
+	rgmanager/core/rg_retry.c rgmanager/core/rg_wire.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
 

@@ -16,6 +16,7 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	rg_svc_clear_route(s);
 	s->ran_complete = s->ran_complete || m->complete;
 	rg_start_failure_set(rg, s, s->owner, "");
+	s->local->retry = (struct rg_retry){ 0 };
 	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : m->why);
 	rg_arm_dependents(rg, s);
 }
@@ -278,6 +279,9 @@ void rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		break;
 	case RG_M_HEALTH:
 		rg_apply_health(rg, n, m);
+		break;
+	case RG_M_RETRY:
+		rg_retry(rg, rg_svc_find(&rg->cluster, m->svc), from, "a link is back that was down when its start failed");
 		break;
 	case RG_NMSGS:
 		break;

@@ -362,6 +362,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	say_go(rg);
 	rg_say_leaving(rg);
 	rg_say_failback(rg);
+	rg_say_retry(rg);
 	rg_say_alive(rg);
 	corosync_gone(rg);
 	rg_ask_fence_due(rg);

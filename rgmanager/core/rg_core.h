@@ -101,6 +101,7 @@ enum rg_device {
 	RG_DEVICE_CGROUP_WATCH,		/* the resource runs: DIED comes when a main process in its cgroup ends */
 	RG_DEVICE_CGROUP_STOP,		/* its agent's stop has ended */
 	RG_DEVICE_CGROUP_STOPPED,	/* answers a STOP that has a reply_id; the data are a struct rg_cgroup_result */
+	RG_DEVICE_LINK_BACK,		/* unasked: a link works again; the id is how many ms it was down */
 };
 
 #define RG_CGROUP_NAME_MAX 200

@@ -103,6 +103,8 @@ void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *
 	n->unhealthy = unhealthy;
 	rg_note_node(rg, unhealthy ? CLU_WARNING : CLU_NOTICE, "rg.health", n->nodeid, unhealthy ? "healthy" : "unhealthy",
 		unhealthy ? "unhealthy" : "healthy", unhealthy ? m->why : "no health check fails there any more");
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !unhealthy && rg_has(&rg->cluster, RG_F_RETRY); i++)
+		rg_retry(rg, rg->cluster.svcs[i], n->nodeid, "a node is healthy again");
 	if (!unhealthy && rg_takes_part(n))
 		rg_failback(rg, n->nodeid);
 }

@@ -92,6 +92,8 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 
 	l->active = l->tree && (!*l->lack || rg_may_start_incomplete(rg, s));
 	l->runs_without = l->n_lacking;
+	l->retry.start_ms = rg->now_ms;
+	l->retry.due = false;
 	l->stop_failed = false;		/* of its former life, which an operator has looked after */
 	if (!l->active) {
 		l->op.failed = true;
@@ -358,6 +360,7 @@ void rg_op_end(struct rg *rg, struct rg_svc *s)
 
 	switch (kind) {
 	case RG_OP_START:
+		l->retry.start_ms = rg->now_ms;
 		l->restarts.max = s->policy ? s->policy->max_restarts : 0;
 		l->restarts.expire_s = s->policy ? s->policy->restart_expire_s : 0;
 		if (!op->failed && (*l->lack || *l->fault))

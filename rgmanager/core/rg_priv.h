@@ -39,6 +39,7 @@ enum rg_msg_kind {
 	RG_M_SEARCH,		/* whether a guest runs on the sender (code: enum rg_search_answer) */
 	RG_M_FAILBACK,		/* by the owner's clock the failback window of a service is open (rg_failback.c) */
 	RG_M_HEALTH,		/* the sender has become unhealthy (code 1) or healthy (rg_health.c) */
+	RG_M_RETRY,		/* a link is back that the sender lacked when it failed to start the service (rg_retry.c) */
 	RG_NMSGS
 };
 
@@ -99,6 +100,13 @@ struct rg_op {
 	uint64_t begun_ms;
 };
 
+struct rg_retry {
+	uint64_t start_ms;		/* when the start here began, or failed; 0: the service has been started since */
+	bool due;
+	uint32_t pause_ms;
+	uint64_t not_before_ms;
+};
+
 /* What this node knows and does by itself about a service. */
 struct rg_local {
 	struct rg_inst *tree;		/* by which it was started */
@@ -122,6 +130,7 @@ struct rg_local {
 	struct rg_move *moves;		/* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;
 	struct rg_window restarts;
+	struct rg_retry retry;
 	uint64_t failback_window;	/* number of the window in which this node last asked for a failback */
 	uint64_t search_done, search_again_ms;	/* the last search that this node has answered; when it answers again */
 	char search_fault[RG_WHY_MAX];	/* why a member cannot answer the present one */
@@ -206,6 +215,7 @@ struct rg {
 	struct rg_peer peers[RG_MAX_NODES];	/* in the order of cluster.nodes */
 	uint32_t self;
 	bool lacks_due;			/* a service's `lack` may not be what the group knows */
+	bool retries_due;		/* a service's retry may be */
 	uint64_t look_again_ms;		/* for agents that are missing here */
 	char self_name[256];
 	uint64_t seed;
@@ -392,6 +402,10 @@ bool rg_health_pending(const struct rg *rg);	/* the first check has not ended */
 bool rg_health_ended(struct rg *rg, const struct clu_child_end *e);	/* false: it was another program */
 void rg_health_view(struct rg *rg);
 void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+/* rg_retry.c */
+void rg_retry_link_back(struct rg *rg, uint64_t down_ms);
+void rg_say_retry(struct rg *rg);
+void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* if no node could start it; accepts NULL */
 /* rg_migrate.c */
 bool rg_migrates_unasked(const struct rg_svc *s);
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why);	/* false: it must be stopped for that */

@@ -23,6 +23,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_SEARCH] = 3,
 	[RG_M_FAILBACK] = 4,
 	[RG_M_HEALTH] = 4,
+	[RG_M_RETRY] = 5,
 };
 
 /* Fields of RgMessage by number. */

@@ -102,6 +102,10 @@ void rg_on_device(struct rg *rg, const struct clu_device *d)
 		rg_cgroup_stopped(rg, d);
 		return;
 	}
+	if (d->what == RG_DEVICE_LINK_BACK) {
+		rg_retry_link_back(rg, d->id);
+		return;
+	}
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
 		const struct rg_svc *s = rg->cluster.svcs[k];
 

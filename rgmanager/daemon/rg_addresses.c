@@ -8,16 +8,24 @@
 #include <netlink/route/link.h>
 #include <poll.h>
 #include <qb/qbloop.h>
+#include <qb/qbutil.h>
 #include <stdlib.h>
 
 #include "clu_log.h"
 #include "rg_core.h"
+
+#define MAX_DOWN 4096u /* links that are down; the return of further ones is missed */
 
 struct rg_addresses {
 	struct clu_shell *shell;
 	qb_loop_t *loop;
 	struct nl_cache_mngr *caches;
 	struct nl_cache *addresses;
+	struct {
+		int ifindex;
+		uint64_t since_ms;
+	} down[MAX_DOWN];
+	unsigned n_down;
 };
 
 static void tell(struct rg_addresses *a, struct nl_object *address)
@@ -38,12 +46,38 @@ static void on_address(struct nl_cache *cache, struct nl_object *address, int ac
 		tell(data, address);
 }
 
+static bool is_running(struct rtnl_link *link)
+{
+	return rtnl_link_get_flags(link) & (unsigned)rtnl_link_str2flags("running");
+}
+
+static void track_link(struct rg_addresses *a, struct rtnl_link *link, bool removed)
+{
+	uint64_t now_ms = qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
+	struct clu_device d = { .what = RG_DEVICE_LINK_BACK };
+	bool down = !removed && !is_running(link);
+	unsigned at = 0;
+
+	while (at < a->n_down && a->down[at].ifindex != rtnl_link_get_ifindex(link))
+		at++;
+	if (down && at == a->n_down && at < MAX_DOWN) {
+		a->down[at].ifindex = rtnl_link_get_ifindex(link);
+		a->down[a->n_down++].since_ms = now_ms;
+	} else if (!down && at < a->n_down) {
+		d.id = now_ms - a->down[at].since_ms;
+		a->down[at] = a->down[--a->n_down];
+		if (!removed)
+			clu_shell_device_said(a->shell, &d);
+	}
+}
+
 static void on_link(struct nl_cache *cache, struct nl_object *object, int action, void *data)
 {
 	struct rtnl_link *link = (struct rtnl_link *)object;
 	struct rg_addresses *a = data;
 
-	if (rtnl_link_get_flags(link) & (unsigned)rtnl_link_str2flags("running"))
+	track_link(a, link, action == NL_ACT_DEL);
+	if (is_running(link))
 		return;
 	for (struct nl_object *o = nl_cache_get_first(a->addresses); o; o = nl_cache_get_next(o))
 		if (rtnl_addr_get_ifindex((struct rtnl_addr *)o) == rtnl_link_get_ifindex(link))
@@ -73,6 +107,8 @@ struct rg_addresses *rg_addresses_new(struct clu_shell *s, void *loop)
 	}
 	if (r == 0)
 		r = nl_cache_mngr_add(a->caches, "route/link", on_link, a, &links);
+	for (struct nl_object *o = r == 0 ? nl_cache_get_first(links) : NULL; o; o = nl_cache_get_next(o))
+		track_link(a, (struct rtnl_link *)o, false);
 	if (r == 0 && qb_loop_poll_add(loop, QB_LOOP_MED, nl_cache_mngr_get_fd(a->caches), POLLIN, a, on_readable) < 0)
 		r = -NLE_NOMEM;
 	if (r == 0)

@@ -10,7 +10,7 @@ SERVICE = """<service name="a" recovery="restart">
 <ip address="%s" sleeptime="0"><action name="status" depth="*" interval="86400"/></ip></service>""" % FLOATING
 
 
-def test_address_comes_back_and_leaves_a_dead_link():
+def test_address_comes_back_leaves_a_dead_link_and_returns_with_a_link():
     cluster = lab_cluster.make(3, lab_conf.cluster_conf(rm=SERVICE))
     with cluster.lab as lab:
         cluster.start()
@@ -20,3 +20,8 @@ def test_address_comes_back_and_leaves_a_dead_link():
         cluster.wait_service("service:a", owner=owner.name)
         owner.cut(INSIDE)
         cluster.wait_service("service:a", away_from=owner.name)
+        for node in lab.nodes:
+            node.cut(INSIDE)
+        wait_for(lambda: "could be started nowhere" in owner.run("clustat").out, lambda: cluster.report(owner), timeout=60)
+        owner.mend(INSIDE)
+        cluster.wait_service("service:a", owner=owner.name)

@@ -26,6 +26,8 @@ enum rg_feature {
 	RG_F_COLOCATION, /* with= and apart= */
 	RG_F_HEALTH, /* services avoid a node that fails its health check */
 	RG_F_FENCED_MEMBER, /* the fencing of a lost node that is a member again counts when it has left */
+	/* version 5 */
+	RG_F_RETRY, /* a service that no node could start is tried again when a link or a node's health returns */
 	RG_NFEATURES
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* An unhealthy node hands its services over. */
+/* An unhealthy node hands its services over. A service that started nowhere is tried again when a link or health returns. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <string.h>
@@ -97,6 +97,99 @@ static void not_while_an_older_member_is_there(void **state)
 	w_free(w);
 }
 
+/* The starts of web fail on both nodes. */
+static struct world *started_nowhere(uint32_t proto)
+{
+	struct world *w = running(proto);
+
+	w_fail(w, "1 start ip:10.0.0.1");
+	w_fail(w, "2 start ip:10.0.0.1");
+	assert_int_equal(w_result(w, w_op(w, 1, "restart", WEB, 0)), RG_EFAIL);
+	w_time(w, 2000);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	w_log_reset(w);
+	return w;
+}
+
+static void link_back(struct world *w, unsigned node, uint64_t down_ms)
+{
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { .what = RG_DEVICE_LINK_BACK, .id = down_ms } };
+
+	w_step(w, node, &ev);
+	w_run(w);
+}
+
+static void only_a_link_that_was_down_at_the_start_brings_a_retry(void **state)
+{
+	struct world *w = started_nowhere(RG_PROTO_MAX);
+
+	w_unfail(w);
+	link_back(w, 2, 1000);
+	checks(w, 10);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	link_back(w, 2, 200000);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_link_that_returns_while_another_node_tries_is_not_missed(void **state)
+{
+	struct world *w = running(RG_PROTO_MAX);
+
+	w_fail(w, "1 start ip:10.0.0.1");
+	w->hold_nodes = 1u << 2;
+	w_op(w, 1, "restart", WEB, 0);
+	w_expect(w, WEB, RG_STARTING, 2);
+	w_unfail(w);
+	w_fail(w, "2 start ip:10.0.0.1");
+	link_back(w, 1, 1000);
+	w->hold_nodes = 0;
+	w_run(w);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_second_retry_waits(void **state)
+{
+	struct world *w = started_nowhere(RG_PROTO_MAX);
+
+	link_back(w, 1, 5000);
+	assert_true(w_logged(w, "n1 start ip"));
+	w_unfail(w);
+	link_back(w, 1, 5000);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	checks(w, 1);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void no_retry_after_an_operators_stop_or_with_an_older_member(void **state)
+{
+	for (uint32_t proto = 4; proto <= 5; proto++) {
+		struct world *w = started_nowhere(proto);
+
+		if (proto == 5)
+			assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_ESUCCESS);
+		link_back(w, 1, 5000);
+		checks(w, 1);
+		assert_false(w_logged(w, " start "));
+		w_free(w);
+	}
+}
+
+static void health_that_returns_brings_a_retry(void **state)
+{
+	struct world *w = started_nowhere(RG_PROTO_MAX);
+
+	w_fail(w, "2 health ping");
+	checks(w, 3);
+	w_unfail(w);
+	w_expect(w, WEB, RG_STOPPED, 0);
+	checks(w, 3);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -105,6 +198,11 @@ int main(void)
 		cmocka_unit_test(a_node_that_joins_unhealthy_gets_nothing),
 		cmocka_unit_test(it_returns_once_if_the_healthy_node_cannot_start_it),
 		cmocka_unit_test(not_while_an_older_member_is_there),
+		cmocka_unit_test(only_a_link_that_was_down_at_the_start_brings_a_retry),
+		cmocka_unit_test(a_link_that_returns_while_another_node_tries_is_not_missed),
+		cmocka_unit_test(a_second_retry_waits),
+		cmocka_unit_test(no_retry_after_an_operators_stop_or_with_an_older_member),
+		cmocka_unit_test(health_that_returns_brings_a_retry),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * A service that no node could start is tried again when a link comes back that was down during a failed start. Only the
+ * node of that link knows, so it sends RG_M_RETRY. A start may itself take a link down and up: the pause between two such
+ * retries doubles.
+ */
+#include "rg_priv.h"
+
+#define FIRST_PAUSE_MS 5000u
+#define MAX_PAUSE_MS 3600000u
+
+/* An operator's stop leaves another `want`. */
+static bool failed_everywhere(const struct rg_svc *s)
+{
+	return s->state == RG_STOPPED && s->want == RG_W_RECOVER && !s->armed && !s->gone;
+}
+
+void rg_retry_link_back(struct rg *rg, uint64_t down_ms)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_retry *r = &rg->cluster.svcs[i]->local->retry;
+
+		if (r->start_ms && r->start_ms + down_ms >= rg->now_ms)
+			r->due = rg->retries_due = true;
+	}
+}
+
+static void send_retry(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_retry *r = &s->local->retry;
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	r->due = false;
+	r->pause_ms = r->pause_ms ? 2 * r->pause_ms : FIRST_PAUSE_MS;
+	if (r->pause_ms > MAX_PAUSE_MS)
+		r->pause_ms = MAX_PAUSE_MS;
+	r->not_before_ms = rg->now_ms + r->pause_ms;
+	m.kind = RG_M_RETRY;
+	m.svc = s->name;
+	rg_send(rg, &m);
+}
+
+/* Other nodes may still be trying. Heartbeats wake the core often enough to see a pause end. */
+void rg_say_retry(struct rg *rg)
+{
+	if (!rg->retries_due || !rg->admitted || rg->exiting || !rg_has(&rg->cluster, RG_F_RETRY))
+		return;
+	rg->retries_due = false;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->local->retry.due && failed_everywhere(s) && rg->now_ms >= s->local->retry.not_before_ms)
+			send_retry(rg, s);
+		rg->retries_due = rg->retries_due || s->local->retry.due;
+	}
+}
+
+void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	if (!s || !failed_everywhere(s))
+		return;
+	rg_svc_arm(s, true);
+	clu_out_note(rg->out, nodeid == rg->self ? CLU_NOTICE : CLU_DEBUG, "rg.retry", s->name, "", "tried again", why, "node=%s",
+		rg_node_name(rg, nodeid));
+}

@@ -22,6 +22,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/rg_disk.c rgmanager/core/rg_disk.h \
 	rgmanager/core/rg_share.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_slots.c rgmanager/core/rg_slow.c \
 	rgmanager/core/rg_svc.c rgmanager/core/rg_view.c rgmanager/core/rg_watch.c rgmanager/core/rg_why.c \
+	rgmanager/core/rg_maintenance.c rgmanager/core/rg_survey.c rgmanager/core/state/rg_phase.c \
 	rgmanager/core/rg_retry.c rgmanager/core/rg_wire.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
@@ -188,3 +189,9 @@ TESTS += test_rg_health
 test_rg_health_SOURCES = tests/unit/rgmanager/test_rg_health.c $(RG_WORLD)
 test_rg_health_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_health_LDADD = librgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_rg_maintenance
+TESTS += test_rg_maintenance
+test_rg_maintenance_SOURCES = tests/unit/rgmanager/test_rg_maintenance.c $(RG_WORLD)
+test_rg_maintenance_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_maintenance_LDADD = librgcore.la $(CMOCKA_LIBS)

@@ -37,6 +37,7 @@ static const struct command {
 	{ "delservice", ccs_tool_rm, "NAME", "remove a service" },
 	{ "addfdomain", ccs_tool_rm, "[-p] [-r] NAME NODE...", "add a failover domain" },
 	{ "delfdomain", ccs_tool_rm, "NAME", "remove one that no service uses" },
+	{ "maintenance", ccs_tool_rm, "on|off", "have rgmanager leave all services alone, or end that" },
 	{ "lsscript", ccs_tool_rmlist, "[-c FILE] [--json]", "list the shared scripts ..." },
 	{ "lsip", ccs_tool_rmlist, "[-c FILE] [--json]", "... addresses ..." },
 	{ "lsfs", ccs_tool_rmlist, "[-c FILE] [--json]", "... file systems ..." },

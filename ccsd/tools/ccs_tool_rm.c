@@ -9,6 +9,7 @@
 
 #include "ccs_tool.h"
 #include "ccs_tool_edit.h"
+#include "clu_running.h"
 
 #define MAX_NODES 64
 
@@ -200,6 +201,23 @@ static int del_domain(struct ccs_edit *e)
 	return drop(e, "failoverdomains", "failoverdomain", "name");
 }
 
+static int maintenance(struct ccs_edit *e)
+{
+	xmlNode *rm = ccs_doc_section(&e->d, "rm");
+
+	if (!strcmp(e->words[0], "on")) {
+		ccs_doc_set(rm, "maintenance", "1");
+		return 0;
+	}
+	if (strcmp(e->words[0], "off") != 0)
+		return ccs_fail("maintenance takes on or off, not %s", e->words[0]);
+	/* An rgmanager that starts later would not know that it has to find out what runs. */
+	if (e->update && *ccs_doc_attr(rm, "maintenance") && !clu_running("rgmanager"))
+		return ccs_fail("maintenance mode stays on: rgmanager does not run on this node; start it on all nodes first");
+	(void)xmlUnsetProp(rm, BAD_CAST "maintenance");
+	return 0;
+}
+
 static const struct ccs_edit_spec specs[] = {
 	{ "addscript", "NAME PATH", 2, 2, "", "", add_script },
 	{ "delscript", "NAME", 1, 1, "", "", del_script },
@@ -224,6 +242,7 @@ static const struct ccs_edit_spec specs[] = {
 		"  -p                     the nodes are in the order of preference\n"
 		"  -r                     only on these nodes\n", add_domain },
 	{ "delfdomain", "NAME", 1, 1, "", "", del_domain },
+	{ "maintenance", "on|off", 1, 1, "", "", maintenance },
 };
 
 int ccs_tool_rm(int argc, char **argv)

@@ -196,7 +196,8 @@ static void inited(struct rg *rg, struct rg_svc *s, const struct rg_node *n, con
 
 static void apply_ready(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
-	if (m->version != rg->cluster.version || n->quorum != 2 || n->leaving) {
+	if (m->version != rg->cluster.version || n->quorum != 2 || n->leaving || rg_hands_off(&rg->cluster) ||
+		(rg->cluster.maintenance && m->number != rg->cluster.survey)) {
 		/* It gets the newer configuration at this moment, and says it again. */
 		rg->stats.ignored++;
 		if (n->nodeid == rg->self)
@@ -282,6 +283,9 @@ void rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		break;
 	case RG_M_RETRY:
 		rg_retry(rg, rg_svc_find(&rg->cluster, m->svc), from, "a link is back that was down when its start failed");
+		break;
+	case RG_M_SURVEY:
+		rg_apply_survey(rg, n, m);
 		break;
 	case RG_NMSGS:
 		break;

@@ -89,7 +89,7 @@ void rg_look_plan(struct rg *rg, struct rg_svc *s)
 		rg_plan_order(&all, s->local->tree);
 	rg_op_begin(rg, s, RG_OP_LOOK, 0);
 	for (unsigned i = 0; i < all.n; i++)
-		if (all.steps[i].inst->n_checks) {
+		if (all.steps[i].inst->n_checks && !(s->local->active && below_disabled(all.steps[i].inst))) {
 			rg_plan_add(&op->plan, all.steps[i].inst, RG_STEP_CHECK, NULL);
 			if (op->plan.error)
 				break;

@@ -107,6 +107,9 @@ static void remove_service(struct rg *rg, struct rg_svc *s)
 	s->gone = true;
 	rg_svc_arm(s, false);
 	rg_svc_answer(rg, s, RG_ENOSERVICE, "it was removed from cluster.conf");
+	/* The end of maintenance mode stops it. */
+	if (s->state == RG_STARTED && (rg->cluster.maintenance || rg_maintenance_asked(&rg->cluster)))
+		return;
 	if (s->state == RG_STARTED || s->state == RG_STARTING)
 		rg_svc_stop(rg, s, RG_W_REMOVE, "removed from cluster.conf");
 	else if (rg_state_active(s->state))
@@ -187,6 +190,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	rg->cluster.version = version;
 	rg_policies_renew(rg);
 	rg->decisions.stale = true;
+	rg_survey_again(rg);
 	rg_event_config(rg);
 	clu_out_note(rg->out, CLU_INFO, "rg.config", "cluster.conf", old, now, "in force from now on", "services=%u",
 		rm->n_policies);

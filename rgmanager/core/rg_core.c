@@ -137,13 +137,14 @@ static void say_ready(struct rg *rg)
 	if (!rg->admitted || !rg->cluster.rm || rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
-	if (!me || me->quorum != 2 || me->ready || rg_health_pending(rg))
+	if (!me || me->quorum != 2 || me->ready || rg_health_pending(rg) || rg_hands_off(&rg->cluster))
 		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
 			return;
 	m.kind = RG_M_READY;
 	m.version = rg->cluster.version;
+	m.number = rg->cluster.survey;
 	m.failed = calloc(2 * rg->cluster.n_svcs + 1, sizeof(*m.failed));
 	if (!m.failed) {
 		rg->error = -ENOMEM;
@@ -258,7 +259,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 		clu_out_fatal(rg->out, 1, "the services' state from another member cannot be read; update hawser on all "
 			"nodes to versions that work together");
 	rg->said_quorum_view = 0;
-	rg->conf_sent = 0;
+	rg->conf_sent = rg->survey_sent = 0;
 	rg->alive_under_way = rg->health.sent = false;
 	rg->ready_sent = rg->leave_asked = rg->stop_asked = rg->left.said = false;
 	rg->kept.n = 0;
@@ -275,6 +276,8 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 		/* A daemon takes over what its former life left running; of anything else nobody knows that it may run here. */
 		l->inited = l->inherited = left && rg->opt.no_init_stop;
 		l->look = left && !l->inited;
+		l->surveyed = 0;
+		l->op.survey = l->op.survey ? UINT64_MAX : 0;
 		rg->cluster.svcs[i]->local->done_txn = rg->cluster.svcs[i]->local->failed_txn = l->search_done = 0;
 		/* What is under way here goes on or is ended, but the transition that asked for it is none of this state. */
 		rg->cluster.svcs[i]->local->op.txn = 0;
@@ -351,6 +354,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	/* In this order: this node's programs first, words to others after it; but nobody may take it for able when it is not. */
 	rg_look_again(rg);
 	rg_say_lacks(rg);
+	rg_survey_act(rg);
 	rg_local_act(rg);
 	rg_events_act(rg);
 	rg_say_conf(rg);
@@ -411,7 +415,8 @@ static uint32_t rg_weight(const void *core)
 	struct rg *rg = (struct rg *)core;
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
-	if (me && me->ready)
+	/* In maintenance mode a restarted member is not ready, and may have services all the same. */
+	if (me && (me->ready || (rg->cluster.maintenance && me->quorum == 2)))
 		return 2;
 	return knows_where_services_are(rg);
 }

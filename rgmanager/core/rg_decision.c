@@ -4,7 +4,8 @@
  * every start. A member's state may be replaced by an older one when the sides of a split meet, so each member also keeps
  * a copy of the records and sends it when it joins (RG_M_LEFT). The record with the higher stamp counts.
  *
- * With <rm persistent_states="1"> the copy is also written to RG_DECISIONS_FILE: a header line, then a packed RgDecisions.
+ * With <rm persistent_states="1">, and in maintenance mode, the copy is also written to RG_DECISIONS_FILE: a header line,
+ * then a packed RgDecisions.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -47,7 +48,7 @@ void rg_decision_derive(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_decision *d = &s->decision;
 	bool disabled = s->state == RG_DISABLED && !d->disabled.on && strcmp(s->why, RG_WHY_NO_AUTOSTART) != 0;
-	bool frozen = s->flags & RG_FLAG_FROZEN && !d->frozen.on && !s->noted;
+	bool frozen = s->flags & RG_FLAG_FROZEN && !d->frozen.on && !s->noted && !rg->cluster.maintenance;
 
 	if ((!disabled && !frozen) || !rg_has(&rg->cluster, RG_F_DECISIONS))
 		return;
@@ -152,10 +153,10 @@ static void take(const Hawser__RgDecided *o, struct rg_decided *ret)
 }
 
 /* The record is newer than what the state was built on. */
-static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled)
+static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled, bool was_frozen)
 {
 	struct rg_decision *d = &s->decision;
-	bool frozen = s->flags & RG_FLAG_FROZEN;
+	bool frozen = rg->cluster.maintenance ? was_frozen : s->flags & RG_FLAG_FROZEN;
 
 	/* The group has started it without knowing: a member that returns late stops nothing. */
 	if ((s->state == RG_STARTED || s->state == RG_STARTING) && rg_takes_part(rg_node_find(&rg->cluster, s->owner))) {
@@ -184,16 +185,17 @@ int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool fro
 	for (size_t i = 0; i < all->n_list; i++) {
 		const Hawser__RgDecision *o = all->list[i];
 		struct rg_svc *s = rg_svc_find(&rg->cluster, o->svc);
-		bool was_disabled;
+		bool was_disabled, was_frozen;
 
 		if (!s || o->stamp <= s->decision.stamp || rg_svc_is_over(s))
 			continue;
 		was_disabled = s->decision.disabled.on;
+		was_frozen = s->decision.frozen.on;
 		s->decision.stamp = o->stamp;
 		take(o->disabled, &s->decision.disabled);
 		take(o->frozen, &s->decision.frozen);
 		if (!from_snapshot)
-			reconcile(rg, s, was_disabled);
+			reconcile(rg, s, was_disabled, was_frozen);
 	}
 	rg->decisions.stale = true;
 	hawser__rg_decisions__free_unpacked(all, NULL);
@@ -227,16 +229,21 @@ int rg_decisions_init(struct rg *rg, const void *data, size_t len)
 	return k->copy.error ? k->copy.error : k->on_disk.error;
 }
 
+static bool is_persistent(const struct rg *rg)
+{
+	return rg->cluster.rm->persistent_states || rg->cluster.maintenance;
+}
+
 void rg_decisions_say(const struct rg *rg, Hawser__RgMessage *m)
 {
-	if (!rg->decisions.from_disk || rg->cluster.rm->persistent_states)
+	if (!rg->decisions.from_disk || is_persistent(rg))
 		m->decisions = (ProtobufCBinaryData){ rg->decisions.copy.len, (uint8_t *)rg->decisions.copy.data };
 }
 
 static void store(struct rg *rg)
 {
 	struct rg_decisions *k = &rg->decisions;
-	size_t len = rg->cluster.rm->persistent_states ? k->copy.len : 0;
+	size_t len = is_persistent(rg) ? k->copy.len : 0;
 	struct clu_buf file = CLU_BUF_INIT;
 
 	k->unstored = false;

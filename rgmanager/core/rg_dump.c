@@ -25,6 +25,7 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 		s->restarts, s->flags, s->txn, s->want, s->target, s->moving, rg_wire_home(s), s->armed, s->gone, s->req_verb);
 	dump_ids(b, "tried", &s->tried);
 	dump_ids(b, "init_wait", &s->init_wait);
+	dump_ids(b, "found_at", &s->found_at);
 	dump_ids(b, "late", &s->late);
 	dump_ids(b, "search_wait", &s->search_wait);
 	if (s->decision.stamp)
@@ -52,6 +53,8 @@ void rg_dump(const void *core, struct clu_buf *ret)
 			n->nodeid, n->present, n->ready, n->leaving, n->quorum, n->lost, n->left_behind, n->told, n->drained,
 			n->fence_seq);
 	}
+	if (rg->cluster.maintenance)
+		clu_buf_printf(ret, "maintenance %s survey=%" PRIu64 "\n", rg_maintenance_name(rg->cluster.maintenance), rg->cluster.survey);
 	clu_buf_printf(ret, "note gen=%" PRIu64 " stored=%" PRIu64 " storing=%d said=%d failures=%u\n%s", rg->left.gen,
 		rg->left.stored_gen, rg->left.storing, rg->left.said, rg->left.failures,
 		clu_buf_text(&rg->left.text));
@@ -101,7 +104,7 @@ static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgN
 
 		infos[i].local = infos[i].nodeid == rg->self;
 		infos[i].online = rg_ids_has(&rg->up, infos[i].nodeid) && !rg->corosync_gone;
-		infos[i].rgmanager = infos[i].online && rg_takes_part(node);
+		infos[i].rgmanager = infos[i].online && (rg_takes_part(node) || (rg->cluster.maintenance && node && node->present));
 		infos[i].drained = rg_is_drained(&rg->cluster, infos[i].nodeid);
 		list[i] = &infos[i];
 	}
@@ -117,7 +120,7 @@ static bool fill_frozen(struct rg *rg, const struct rg_svc *s, Hawser__RgService
 	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
 
 	if (s->state != RG_STARTED || !(s->flags & RG_FLAG_FROZEN) || s->noted || rg->corosync_gone ||
-		rg_ids_has(&rg->up, s->owner))
+		rg->cluster.maintenance || rg_ids_has(&rg->up, s->owner))
 		return false;
 	clu_buf_printf(&wait, "it to be unfrozen: it ran on %s, which is no member any more", rg_node_name(rg, s->owner));
 	clu_buf_printf(&remedy, "clusvcadm -U %s", s->name);
@@ -181,6 +184,7 @@ void rg_status(struct rg *rg, uint64_t client)
 	Hawser__RgServiceInfo *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
 	Hawser__RgServiceInfo **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	struct clu_buf maintenance = CLU_BUF_INIT;
 
 	if (!svcs || !svc_list) {
 		rg->error = -ENOMEM;
@@ -193,6 +197,8 @@ void rg_status(struct rg *rg, uint64_t client)
 	st.nodeid = rg->self;
 	st.quorate = rg->local_quorate;
 	st.locked = rg->cluster.locked;
+	rg_maintenance_text(&rg->cluster, &maintenance);
+	st.maintenance = (char *)clu_buf_text(&maintenance);
 	st.ring_seq = rg->quorum_ring.seq;
 	st.joined = rg_takes_part(me);
 	st.n_nodes = fill_nodes(rg, nodes, node_list);
@@ -210,6 +216,7 @@ void rg_status(struct rg *rg, uint64_t client)
 	clu_out_reply_pb(rg->out, client, 0, &a.base);
 	for (size_t i = 0; i < st.n_services; i++)
 		rg_service_info_done(&svcs[i]);
+	clu_buf_free(&maintenance);
 	free(svcs);
 	free(svc_list);
 }

@@ -133,7 +133,7 @@ static bool is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nod
 		return false;
 	if (s->state == RG_FAILED || s->noted)
 		return rg_ids_has(&s->left_at, nodeid);
-	return rg_is_left_alone(s) && s->owner == nodeid && n && (n->leaving || n->left_behind);
+	return rg_is_left_alone(s) && s->owner == nodeid && n && (n->leaving || n->left_behind || rg->cluster.maintenance);
 }
 
 bool rg_left_by(const struct rg *rg, uint32_t nodeid)
@@ -427,8 +427,9 @@ static void over(struct rg *rg, struct rg_svc *s)
 	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is stopped where it was left running");
 }
 
-void rg_left_over(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
+void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
+	n->known_off = rg->cluster.maintenance && !n->present;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 

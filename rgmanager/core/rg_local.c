@@ -124,7 +124,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 static bool may_init(const struct rg *rg, const struct rg_svc *s)
 {
 	return !s->local->inited && !s->gone && rg->cluster.rm && rg->admitted && !emergency(rg) && !rg->shutdown &&
-		rg->inits < INIT_AT_ONCE;
+		!rg_hands_off(&rg->cluster) && rg->inits < INIT_AT_ONCE;
 }
 
 /*

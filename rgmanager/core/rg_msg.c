@@ -25,6 +25,8 @@ static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
 	o->fence_seq = n->fence_seq;
 	o->drained = n->drained;
 	o->unhealthy = n->unhealthy;
+	o->surveyed = n->surveyed;
+	o->known_off = n->known_off;
 }
 
 static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
@@ -62,6 +64,8 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->search_wait = (uint32_t *)s->search_wait.id;
 	o->n_search_wait = s->search_wait.n;
 	o->ran_complete = s->ran_complete;
+	o->found_at = (uint32_t *)s->found_at.id;
+	o->n_found_at = s->found_at.n;
 }
 
 int rg_snapshot(const void *core, struct clu_buf *ret)
@@ -103,6 +107,8 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 		snap.drains = rg->cluster.drains;
 		snap.go = rg->cluster.go;
 		snap.searches = rg->cluster.searches;
+		snap.maintenance = rg->cluster.maintenance;
+		snap.survey = rg->cluster.survey;
 		snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
 		rg_proto_save(rg, &snap);
 		snap.n_lacks = lacks.n;
@@ -138,7 +144,7 @@ static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
 		.nodeid = o->nodeid, .present = o->present, .ready = o->ready, .leaving = o->leaving, .quorum = o->quorum, .confirmed = o->confirmed,
 		.lost = o->lost, .lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
 		.lost_us = o->lost_us, .fenced_here = o->fenced_here, .fence_seq = o->fence_seq, .left_behind = o->left_behind,
-		.told = o->told, .drained = o->drained, .unhealthy = o->unhealthy,
+		.told = o->told, .drained = o->drained, .unhealthy = o->unhealthy, .surveyed = o->surveyed, .known_off = o->known_off,
 	};
 }
 
@@ -170,6 +176,7 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->search = o->search;
 	ids_load(&s->search_wait, o->search_wait, o->n_search_wait);
 	s->ran_complete = o->ran_complete;
+	ids_load(&s->found_at, o->found_at, o->n_found_at);
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
@@ -190,13 +197,14 @@ static void forget(struct rg *rg)
 	rg->cluster.version = 0;
 	rg->cluster.rm = rg_rm_free(rg->cluster.rm);
 	rg_policies_renew(rg);
-	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = 0;
+	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = rg->cluster.survey = 0;
+	rg->cluster.maintenance = RG_MAINT_OFF;
 	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = false;
 }
 
 static bool well_formed(const Hawser__RgSnapshot *snap)
 {
-	if (snap->n_nodes > RG_MAX_NODES || snap->n_services > 2 * RG_MAX_SERVICES)
+	if (snap->n_nodes > RG_MAX_NODES || snap->n_services > 2 * RG_MAX_SERVICES || snap->maintenance >= RG_NMAINT)
 		return false;
 	for (size_t i = 0; i < snap->n_services; i++)
 		if (!*snap->services[i]->name || strlen(snap->services[i]->name) >= RG_NAME_MAX)
@@ -260,6 +268,8 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	rg->cluster.drains = snap->drains;
 	rg->cluster.go = snap->go;
 	rg->cluster.searches = snap->searches;
+	rg->cluster.maintenance = rg->cluster.rm ? (enum rg_maintenance)snap->maintenance : RG_MAINT_OFF;
+	rg->cluster.survey = snap->survey;
 	r = rg_decisions_merge(rg, &snap->decisions, true);
 	hawser__rg_snapshot__free_unpacked(snap, NULL);
 	return r;

@@ -131,6 +131,9 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		/* Not in cluster.conf any more: a guest is then no business of ours. */
 		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)))
 			rg_plan_stop(&op->plan, l->tree);
+		else if (!l->tree && l->active)
+			clu_out_note(rg->out, CLU_WARNING, "rg.forgotten", s->name, "", "",
+				"it was removed from cluster.conf before this rgmanager started, and may run on here; stop it by hand", NULL);
 		break;
 	case RG_OP_FIND:
 		rg_plan_add(&op->plan, l->tree, RG_STEP_CHECK, l->tree->meta->ocf ? "monitor" : "status");
@@ -292,6 +295,11 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 		l->inited = true;
 		l->init_failed = l->op.failed;
 		l->active = l->active && l->op.failed;
+		/* It was stopped as it had been started. An operator may have started what the new tree has. */
+		if (!l->active && l->next && rg->cluster.maintenance) {
+			l->rebuild = true;
+			l->inited = l->op.failed;
+		}
 		return;
 	}
 	l->stop_failed = l->op.failed;
@@ -324,6 +332,24 @@ static void end_find(struct rg *rg, struct rg_svc *s)
 	if (l->found)
 		clu_out_note(rg->out, CLU_NOTICE, "rg.found", s->name, "", "running", "it runs here already, and is looked after from now on",
 			NULL);
+}
+
+static void end_look(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	bool runs = !l->op.abort && !l->op.failed;
+
+	if (l->op.survey) {
+		l->surveyed = l->op.abort ? 0 : l->op.survey;
+		l->runs_whole = runs;
+		if (!runs && s->owner == rg->self && *l->op.why)
+			clu_out_note(rg->out, CLU_WARNING, "rg.maintenance", s->name, "", "does not run", l->op.why, NULL);
+		return;
+	}
+	l->look = false;
+	l->inited = l->inherited = runs;
+	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, "", runs ? "runs on" : "does not run",
+		runs ? "it is frozen, and was left running" : l->op.why, NULL);
 }
 
 static void end_delta(struct rg *rg, struct rg_svc *s)
@@ -386,10 +412,7 @@ void rg_op_end(struct rg *rg, struct rg_svc *s)
 			end_subtree(rg, s);
 		break;
 	case RG_OP_LOOK:
-		l->look = false;
-		l->inited = l->inherited = result && !op->failed;
-		clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, "", l->inherited ? "runs on" : "does not run", l->inherited ?
-			"it is frozen, and was left running" : op->why, NULL);
+		end_look(rg, s);
 		break;
 	case RG_OP_MIGRATE:
 		if (result)

@@ -24,6 +24,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_FAILBACK] = 4,
 	[RG_M_HEALTH] = 4,
 	[RG_M_RETRY] = 5,
+	[RG_M_SURVEY] = 5,
 };
 
 /* Fields of RgMessage by number. */
@@ -90,6 +91,7 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 	rg_lacks_trim(rg);
 	rg_search_trim(rg);
 	rg_health_view(rg);
+	rg_maintenance_trim(rg);
 	rg_decisions_trim(rg);
 	if (!was || version <= was)
 		return;

@@ -524,13 +524,11 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		done(rg, from, m, RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
-	s->flags = freeze ? s->flags | RG_FLAG_FROZEN : s->flags & ~RG_FLAG_FROZEN;
+	if (freeze)
+		s->flags |= RG_FLAG_FROZEN;
+	else
+		rg_svc_unfreeze(s);
 	rg_decide(rg, s, &s->decision.frozen, freeze, m);
-	if (!freeze) {
-		/* What its owner said of it meanwhile counted for nothing. */
-		s->local->failed_txn = 0;
-		s->local->fresh_tree = s->local->fresh_tree || s->local->next;
-	}
 	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, freeze ? "" : "frozen", freeze ? "frozen" : "",
 		"asked for by an operator", NULL);
 	done(rg, from, m, RG_ESUCCESS, s->owner, "");
@@ -616,6 +614,10 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	/* One that was removed while it failed to stop is known until an operator has looked at it. */
 	if (!s || (s->gone ? s->state != RG_FAILED || verb != RG_V_DISABLE : !rg_rm_policy(rg->cluster.rm, s->name))) {
 		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");
+		return;
+	}
+	if (rg->cluster.maintenance) {
+		done(rg, from, m, RG_EFROZEN, s->owner, RG_WHY_MAINTENANCE);
 		return;
 	}
 	if (s->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {

@@ -41,14 +41,14 @@ void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->owner == n->nodeid && rg_is_left_alone(s) && m->stops_frozen)
+		if (s->owner == n->nodeid && rg_is_left_alone(s) && m->stops_frozen && !rg->cluster.maintenance)
 			rg_svc_stop(rg, s, RG_W_RELOCATE, "it is frozen, but nobody could write down where it runs");
 		if (s->owner != n->nodeid || rg_is_left_alone(s) || s->state == RG_STOPPING || s->state == RG_RECOVERABLE ||
 			!rg_state_active(s->state))
 			continue;
 		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 	}
-	if (!anyone_stays(rg))
+	if (!anyone_stays(rg) && !rg->cluster.maintenance)
 		nobody_stays(rg, n);
 }
 
@@ -171,6 +171,7 @@ void rg_say_leaving(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	bool hands_over;
 
 	/* Without corosync this daemon ends in any case, and what it could not stop counts for more: corosync_gone(). */
 	if (!rg->shutdown || rg->exiting || rg->corosync_gone)
@@ -183,11 +184,13 @@ void rg_say_leaving(struct rg *rg)
 		rg->leave_asked = true;
 		return;
 	}
-	if (!rg_nothing_here(rg) || (rg->admitted && (last_try(rg) || !others_know(rg))))
+	/* In maintenance mode cluster.conf keeps every later rgmanager from starting what is left here. */
+	hands_over = rg->admitted && !rg->cluster.maintenance;
+	if (!rg_nothing_here(rg) || (hands_over && (last_try(rg) || !others_know(rg))))
 		return;
 	rg->exiting = true;
 	rg_ask_fence_last(rg);
-	if (rg->admitted && leaves_untold_leftover(rg))
+	if (hands_over && leaves_untold_leftover(rg))
 		clu_out_fatal(rg->out, CLU_FATAL_RESET, "a service here could not be stopped, and no other rgmanager is left "
 			"that knows it: the machine is reset. Disable what has failed first (clusvcadm -d) to avoid that");
 	else if (rg->admitted)

@@ -45,7 +45,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->transition_us = s->txn = 0;
 	s->want = RG_W_STOPPED;
 	s->target = s->moving = s->home = 0;
-	s->tried.n = s->init_wait.n = s->late.n = s->left_at.n = s->n_lacks = 0;
+	s->tried.n = s->init_wait.n = s->late.n = s->left_at.n = s->found_at.n = s->n_lacks = 0;
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
@@ -169,6 +169,8 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	va_start(ap, fmt);
 	vsnprintf(s->why, sizeof(s->why), fmt, ap);
 	va_end(ap);
+	if (rg->cluster.maintenance == RG_MAINT_SURVEY)
+		rg_survey_again(rg);
 	rg_move_note(rg, s, old, old_owner);
 	rg_event_service(rg, s);
 	clu_buf_printf(&fields, "owner=%s txn=%" PRIu64, rg_node_name(rg, owner), s->txn);
@@ -192,6 +194,14 @@ void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
 	s->transition_us = 0;
 	rg_svc_arm(s, true);
 	rg_svc_clear_route(s);
+}
+
+void rg_svc_unfreeze(struct rg_svc *s)
+{
+	s->flags &= ~RG_FLAG_FROZEN;
+	/* What its owner said of it meanwhile counted for nothing. */
+	s->local->failed_txn = 0;
+	s->local->fresh_tree = s->local->fresh_tree || s->local->next;
 }
 
 void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why)
@@ -256,6 +266,13 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	bool waiting = s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed);
 	struct clu_buf why_not = CLU_BUF_INIT;
 
+	if (rg->cluster.maintenance && (waiting || s->noted)) {
+		if (!waiting)
+			return false;
+		clu_buf_str(wait, "the end of maintenance mode");
+		clu_buf_str(remedy, "ccs_tool maintenance off");
+		return true;
+	}
 	if (s->noted) {
 		waits_for_word(rg, s, wait, remedy);
 		return true;

@@ -144,6 +144,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		n->present = true;
 		n->ready = n->leaving = n->fenced_here = n->confirmed = n->told = rg_peer(rg, n)->kept_said = rg_peer(rg, n)->off_said = false;
 		n->quorum = 0;
+		n->known_off = false;
 		rg_peer(rg, n)->speaks = rg_has(&rg->cluster, RG_F_HEARTBEAT);
 		rg_peer(rg, n)->silent = 0;
 		/* It is back: it gets the time to say that it has stopped everything. */
@@ -170,6 +171,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 			rg_peer(rg, n)->speaks = rg_peer(rg, n)->speaks || rg_has(&rg->cluster, RG_F_HEARTBEAT);
 		}
 	}
+	rg_survey_again(rg);
 	if (v->n_left)
 		rg_arm_all(rg);
 	/* The one without quorum may have been the one that left. */
@@ -205,6 +207,11 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 	rg->fence = news;
 }
 
+static bool may_run_services(const struct rg *rg, const struct rg_node *n)
+{
+	return rg_noted_at(rg, n->nodeid) || rg_maintenance_misses(&rg->cluster, n);
+}
+
 /*
  * A service known from a disk only was left by an rgmanager that had been in the fence domain. If its node has not been
  * there since its last fencing, that fencing came later, be it before this group began.
@@ -215,7 +222,7 @@ static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
 	if (!clu_lost_is_off(rg->fence, d->nodeid) || !n || n->present || n->lost || rg_peer(rg, n)->off_said ||
-		!rg_noted_at(rg, d->nodeid) || !rg_rm_has_fencing(rg->cluster.rm, d->nodeid))
+		!may_run_services(rg, n) || !rg_rm_has_fencing(rg->cluster.rm, d->nodeid))
 		return;
 	rg_peer(rg, n)->off_said = true;
 	m.kind = RG_M_FENCED;
@@ -254,7 +261,7 @@ void rg_say_fenced(struct rg *rg)
 
 static void off_since_before(struct rg *rg, struct rg_node *n)
 {
-	if (n->present || n->lost || !rg_noted_at(rg, n->nodeid))
+	if (n->present || n->lost || !may_run_services(rg, n))
 		return;
 	n->left_behind = false;
 	rg_left_over(rg, n, NULL);

@@ -174,6 +174,7 @@ static int report(void)
 		r.services = services;
 		r.n_services = services ? (unsigned)a->status->n_services : 0;
 		r.groupmember = a->status->joined;
+		r.maintenance = *a->status->maintenance ? a->status->maintenance : NULL;
 	}
 	r.cluster = info->cluster_name;
 	r.cluster_id = info->cluster_id;

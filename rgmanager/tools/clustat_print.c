@@ -228,6 +228,8 @@ void clustat_text(const struct clustat_report *r, time_t now, int cols, struct c
 		if (r->qnetd)
 			clu_buf_printf(ret, "Quorum Device: qnetd on %s, %s\n", r->qnetd,
 				r->qnetd_votes ? "voting" : "not voting; see cman_tool status");
+		if (r->maintenance)
+			clu_buf_printf(ret, "Maintenance: %s\n", r->maintenance);
 		clu_buf_str(ret, "\n");
 	}
 	if (r->with_nodes)
@@ -311,6 +313,8 @@ void clustat_xml(const struct clustat_report *r, struct clu_buf *ret)
 	if (!r->only_node && !r->only_service) {
 		clu_buf_str(ret, "  <cluster");
 		attr(ret, "name", r->cluster);
+		if (r->maintenance)
+			attr(ret, "maintenance", r->maintenance);
 		clu_buf_printf(ret, " id=\"%u\" generation=\"%" PRIu64 "\"/>\n", r->cluster_id, r->generation);
 		clu_buf_printf(ret, "  <quorum quorate=\"%d\" groupmember=\"%d\"/>\n", r->quorate, r->quorate && r->groupmember);
 	}
@@ -363,6 +367,8 @@ json_t *clustat_json(const struct clustat_report *r)
 
 	if (j && r->qnetd)
 		json_object_set_new(j, "quorum_device", json_pack("{s:s, s:b}", "host", r->qnetd, "voting", r->qnetd_votes));
+	if (j && r->maintenance)
+		json_object_set_new(j, "maintenance", json_string(r->maintenance));
 	if (j && r->with_nodes)
 		json_object_set_new(j, "nodes", json_nodes(r));
 	if (j && r->with_services && r->have_services)

@@ -34,6 +34,7 @@ struct clustat_report {
 	bool quorate;
 	const char *qnetd;		/* host of <qdevice>; NULL: none */
 	bool qnetd_votes;
+	const char *maintenance;	/* the state of maintenance mode; NULL: it is off */
 	bool groupmember;		/* this node's rgmanager takes part */
 	const struct clustat_node *nodes;
 	unsigned n_nodes;

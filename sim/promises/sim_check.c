@@ -274,6 +274,8 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 		sim_promise_upgrade_stops_nothing(w, node, a);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.to, "starting") == 0)
 		sim_promise_s7_drained_is_left(w, node, a->u.note.object);
+	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0)
+		sim_promise_s7_maintenance(w, node, a);
 	/* A guest goes on as started, and migrates. */
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 &&
 		(strcmp(a->u.note.to, "stopping") == 0 || strcmp(a->u.note.to, "started") == 0) &&

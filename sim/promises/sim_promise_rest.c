@@ -307,6 +307,17 @@ void sim_promise_s7_no_failback(struct sim_world *w, unsigned node, const char *
 		sim_fail(w, "S7: %s moves to a better node, though its failover domain says nofailback", svc);
 }
 
+/* S7: while cluster.conf asks for maintenance mode, nothing starts, and only a loss of quorum stops a started service. */
+void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct clu_action *a)
+{
+	const struct rg_cluster *c = &((struct rg *)w->node[node].d[SIM_RGM].core)->cluster;
+	bool ends = !strcmp(a->u.note.from, "started") && (!strcmp(a->u.note.to, "stopping") || !strcmp(a->u.note.to, "recoverable"));
+
+	if (c->rm && c->rm->maintenance && rg_has(c, RG_F_MAINTENANCE) &&
+		(!strcmp(a->u.note.to, "starting") || (ends && !strstr(a->u.note.why, "quorum"))))
+		sim_fail(w, "S7: %s is %s in maintenance mode (%s)", a->u.note.object, a->u.note.to, a->u.note.why);
+}
+
 /* S7: no service is on its way for ever. */
 static void s7_settled(struct sim_world *w, const struct rg_svc *s)
 {
@@ -370,6 +381,8 @@ void sim_promises_at_rest(struct sim_world *w)
 		struct rg *rg = w->node[i].d[SIM_RGM].core;
 
 		s7_no_victims(w, i);
+		if (rg->cluster.maintenance)
+			sim_fail(w, "S7: maintenance mode has not ended, says node %u", i);
 		for (unsigned k = 0; rg->cluster.rm && k < rg->cluster.rm->n_policies; k++) {
 			const struct rg_policy *p = &rg->cluster.rm->policies[k];
 			const struct rg_svc *s = rg_svc_find(&rg->cluster, p->name);

@@ -168,6 +168,7 @@ void sim_promise_s6_one_answer(struct sim_world *w, uint64_t client, bool known)
 void sim_promises_at_rest(struct sim_world *w);
 void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t child);
 void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const char *svc);
+void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct clu_action *a);
 void sim_promise_s7_no_failback(struct sim_world *w, unsigned node, const char *svc);
 
 /* sim_promise_wait.c: now and then. */

@@ -245,7 +245,7 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "clustat", .weight = 2, .args = { SIM_ARG_ON }, .run = sim_run_clustat },
 	{ .name = "ccs_tool-update", .weight = 16,
 		.args = { SIM_ARG_ON, SIM_ARG_NUMBER, SIM_ARG_NUMBER2, SIM_ARG_WORD_OPT },
-		.draw = sim_draw_update, .run = sim_run_update },
+		.draw = sim_draw_update, .run = sim_run_update, .calm = sim_calm_update },
 	{ .name = "ccs", .weight = 2, .args = { SIM_ARG_ON, SIM_ARG_CHOICE }, .choices = sim_ccs_verbs,
 		.draw = sim_draw_ccs, .run = sim_run_ccs },
 	{ .name = "fence_tool", .weight = 6, .args = { SIM_ARG_ON, SIM_ARG_CHOICE }, .choices = sim_fence_tool_verbs,

@@ -1,12 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+#define _GNU_SOURCE 1
 #include <inttypes.h>
 #include <string.h>
 
 #include "ccsd.pb-c.h"
 #include "clu_conf.h"
+#include "rg_priv.h"
 #include "sim_clients.h"
 #include "sim_conf.h"
 #include "sim_requests.h"
+
+#define MAINTENANCE " maintenance=\"1\""
+#define RESUMES 20u
+#define RESUME_EVERY_US UINT64_C(20000000)
 
 const char *const sim_ccs_verbs[] = { "get", "get-force", "get-known", "status", NULL };
 
@@ -51,6 +57,29 @@ void sim_draw_update(struct sim_draw *d, struct sim_fault *f)
 	f->num[1] = sim_dice_below(&d->dice, 1000000000);
 	if (how < 30)
 		snprintf(f->text, sizeof(f->text), "%s", how < 10 ? faults[which] : how < 20 ? "race" : "crash");
+	else if (how >= 88)
+		snprintf(f->text, sizeof(f->text), "maintenance");
+}
+
+/* The node's present document under another number, with or without maintenance mode. */
+static void switch_maintenance(struct sim_world *w, const struct sim_fault *f, struct clu_buf *ret)
+{
+	static const char version[] = " config_version=\"", attr[] = MAINTENANCE;
+	const struct sim_node *n = &w->node[f->node];
+	struct clu_buf old = CLU_BUF_INIT;
+	const char *number, *rest, *rm;
+
+	clu_buf_append(&old, n->conf_bytes, n->conf_len);
+	number = strstr(clu_buf_text(&old), version);
+	rest = number ? strchr(number + strlen(version), '"') : NULL;
+	rm = rest ? strstr(rest, "<rm") : NULL;
+	if (rm) {
+		rm += strlen("<rm");
+		clu_buf_printf(ret, "%.*s%s%" PRIu64 "%.*s%s%s", (int)(number - old.data), old.data, version, f->num[0], (int)(rm - rest),
+			rest, strcmp(f->text, "maintenance") ? "" : attr, rm + (strncmp(rm, attr, strlen(attr)) ? 0 : strlen(attr)));
+		w->rm_changed = true;
+	}
+	clu_buf_free(&old);
 }
 
 /* The first document again, under another number and changed; or one that must be refused. */
@@ -63,6 +92,8 @@ static void make_document(struct sim_world *w, const struct sim_fault *f, struct
 		clu_buf_printf(ret, "<cluster name=\"pitcher\" config_version=\"%" PRIu64 "\"/>", f->num[0]);
 	else if (strcmp(f->text, "unreadable") == 0)
 		clu_buf_str(ret, "<cluster");
+	else if (strcmp(f->text, "maintenance") == 0 || strcmp(f->text, "resume") == 0)
+		switch_maintenance(w, f, ret);
 	else if (strcmp(f->text, "empty") != 0)
 		w->rm_changed |= sim_conf_change(w->conf, f->num[0], f->num[1], ret);
 }
@@ -88,12 +119,59 @@ static void fire_crash(struct sim_world *w, struct sim_event *e)
 	sim_node_crash(w, e->node);
 }
 
+static bool is_in_maintenance(const struct sim_world *w)
+{
+	for (unsigned i = 1; i <= w->n_nodes; i++) {
+		const struct sim_node *n = &w->node[i];
+
+		if ((n->conf_len && memmem(n->conf_bytes, n->conf_len, MAINTENANCE, strlen(MAINTENANCE))) ||
+			(n->d[SIM_RGM].up && ((const struct rg *)n->d[SIM_RGM].core)->cluster.maintenance))
+			return true;
+	}
+	return false;
+}
+
+static void fire_restart(struct sim_world *w, struct sim_event *e)
+{
+	if (w->node[e->node].d[SIM_RGM].up && !w->calm)
+		sim_daemon_stop(w, e->node, SIM_RGM);
+}
+
+static void fire_resume(struct sim_world *w, struct sim_event *e)
+{
+	const struct sim_node *n = &w->node[e->node];
+	const struct rg *rg = n->d[SIM_RGM].core;
+	struct sim_fault f = { .node = e->node, .text = "resume" };
+
+	if (!n->d[SIM_RGM].up || !n->d[SIM_CCSD].up || !rg->cluster.maintenance)
+		return;
+	f.num[0] = rg->cluster.version + 1;
+	/* The end waits for the machine that was never built: it is removed from cluster.conf. */
+	if (!rg->cluster.rm->maintenance && clu_conf_node_name(rg->cluster.rm->conf, SIM_CONF_GHOST))
+		f.text[0] = '\0';
+	else if (!rg->cluster.rm->maintenance)
+		return;
+	update(w, &f);
+}
+
+void sim_calm_update(struct sim_world *w)
+{
+	for (unsigned i = 0; i < RESUMES && w->rm_changed; i++)
+		(void)sim_at(w, (i + 1) * RESUME_EVERY_US, fire_resume, 1 + i % w->n_nodes, NULL, 0);
+}
+
 bool sim_run_update(struct sim_world *w, const struct sim_fault *f)
 {
 	struct sim_fault other = *f;
 
 	if (!w->node[f->node].d[SIM_CCSD].up)
 		return false;
+	/* A resource that is removed in maintenance mode may be left running, as rgmanager(8) says: no history does that. */
+	if (strcmp(f->text, "maintenance") != 0 && is_in_maintenance(w)) {
+		snprintf(other.text, sizeof(other.text), "resume");
+		update(w, &other);
+		return true;
+	}
 	update(w, f);
 	if (strcmp(f->text, "race") == 0) {
 		/* Another administrator, on another node, with another document under the same number. */
@@ -105,6 +183,9 @@ bool sim_run_update(struct sim_world *w, const struct sim_fault *f)
 		struct sim_event *e = sim_at(w, sim_rnd(w, 60000), fire_crash, f->node, NULL, 0);
 
 		e->boot = w->node[f->node].boot;
+	} else if (strcmp(f->text, "maintenance") == 0 && f->num[1] % 2) {
+		for (unsigned i = 1; i <= w->n_nodes; i++)
+			(void)sim_at(w, 1000000 + sim_rnd(w, 1000000), fire_restart, i, NULL, 0);
 	}
 	return true;
 }

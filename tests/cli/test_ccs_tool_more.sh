@@ -64,6 +64,11 @@ expect 0 '"priority": "2"' $t lsfdomains --json
 expect 1 'script httpd is in use by service web' $t delscript httpd
 expect 1 'ip 10.0.0.100 is in use by service' $t delip 10.0.0.100
 expect 1 'failover domain prefer1 is in use by service web' $t delfdomain prefer1
+expect 1 'maintenance takes on or off' $t maintenance -C maybe
+expect 0 '<rm.* maintenance="1"' $t maintenance -o - on
+expect 0 '^$' $t maintenance -C on
+expect 1 'maintenance mode stays on: rgmanager does not run' $t maintenance off
+expect 0 '^$' $t maintenance -C off
 expect 0 '^$' $t delservice -C web
 expect 0 '^$' $t delscript -C httpd
 expect 0 '^$' $t delfs -C data

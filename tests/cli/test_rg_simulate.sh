@@ -40,6 +40,10 @@ expect() {
 }
 
 expect 0 "--partition N1,N2/N3" --help
+sed 's/config_version="[0-9]*"/config_version="90"/; s/<rm/& maintenance="1"/' shop.conf >"$tmp/on.conf"
+sed 's/config_version="[0-9]*"/config_version="91"/' shop.conf >"$tmp/off.conf"
+expect 2 "the end of maintenance mode" shop.conf --update "$tmp/on.conf" --crash alpha@10 --crash beta@100 --return alpha@30
+expect 0 "the services are managed again" shop.conf --update "$tmp/on.conf" --crash alpha@10 --at 60 --update "$tmp/off.conf"
 expect 1 "simulate needs a cluster.conf"
 expect 1 "\"pair.conf\" is one more" shop.conf pair.conf
 expect 1 "unrecognized option" shop.conf --nonsense

@@ -22,6 +22,7 @@ def test_address_comes_back_leaves_a_dead_link_and_returns_with_a_link():
         cluster.wait_service("service:a", away_from=owner.name)
         for node in lab.nodes:
             node.cut(INSIDE)
-        wait_for(lambda: "could be started nowhere" in owner.run("clustat").out, lambda: cluster.report(owner), timeout=60)
+        wait_for(lambda: "could be started nowhere" in owner.run("clustat").out, lambda: cluster.report(owner),
+                 timeout=60)
         owner.mend(INSIDE)
         cluster.wait_service("service:a", owner=owner.name)

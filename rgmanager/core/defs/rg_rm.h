@@ -64,6 +64,7 @@ struct rg_rm {
 	const char *health_program;	/* a shell command, in conf; NULL: none */
 	uint32_t health_interval_s;
 	bool persistent_states;		/* disabled and frozen services stay so through a restart of all nodes */
+	bool maintenance;
 	bool disabled;			/* <rm disabled="1">: no service runs */
 	struct rg_policy *policies;	/* by priority, then in document order */
 	unsigned n_policies;

@@ -46,6 +46,15 @@ enum rg_want {
 	RG_NWANTS
 };
 
+/* rg_maintenance.c explains the phases. */
+enum rg_maintenance {
+	RG_MAINT_OFF,
+	RG_MAINT_ON,
+	RG_MAINT_SURVEY,
+	RG_MAINT_TAKEOVER,
+	RG_NMAINT
+};
+
 struct rg_node {
 	uint32_t nodeid;
 	bool present; /* group member */
@@ -62,6 +71,8 @@ struct rg_node {
 	uint64_t fence_seq; /* of its newest fencing that was delivered here */
 	bool drained; /* no service is to run there (rg_drain.c) */
 	bool unhealthy; /* it fails its health check (rg_health.c) */
+	bool surveyed; /* it has answered the present survey */
+	bool known_off; /* in maintenance mode: it was fenced, and has not joined since */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */
 };
 
@@ -124,6 +135,7 @@ struct rg_svc {
 	struct rg_ids left_at; /* where it may be active: of a failed one, and of one that is `noted` */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	struct rg_ids search_wait; /* members that have not answered the search */
+	struct rg_ids found_at; /* nodes whose last survey found it running whole */
 	struct rg_decision decision;
 	char why[RG_WHY_MAX];
 };
@@ -141,6 +153,8 @@ struct rg_cluster {
 	bool quorate; /* the last that was said; see rg_may_start */
 	bool locked, go;
 	uint64_t searches; /* number of the last one */
+	enum rg_maintenance maintenance;
+	uint64_t survey; /* number of the last one */
 	uint32_t group_version; /* of the protocol; rules ask rg_has() */
 };
 
@@ -152,6 +166,15 @@ bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_any_lost(const struct rg_cluster *c);
 bool rg_switched_off(const struct rg_cluster *c); /* <rm disabled="1">: no service runs */
 bool rg_may_start(const struct rg_cluster *c); /* quorum confirmed in this view, nobody unfenced, not locked */
+
+/* Maintenance mode (rg_phase.c) */
+const char *rg_maintenance_name(enum rg_maintenance phase);
+bool rg_maintenance_asked(const struct rg_cluster *c); /* by cluster.conf, and all members know the mode */
+bool rg_hands_off(const struct rg_cluster *c); /* no member makes its first stops, or gets ready */
+bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n); /* services may run there unseen */
+bool rg_survey_may_run(const struct rg_cluster *c); /* no node is missed, and no service is on its way */
+const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c); /* a member that the phase waits for; NULL: none */
+void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret); /* for clustat; nothing when it is off */
 
 struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);
 /* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */

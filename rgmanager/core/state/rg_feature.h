@@ -28,6 +28,7 @@ enum rg_feature {
 	RG_F_FENCED_MEMBER, /* the fencing of a lost node that is a member again counts when it has left */
 	/* version 5 */
 	RG_F_RETRY, /* a service that no node could start is tried again when a link or a node's health returns */
+	RG_F_MAINTENANCE, /* <rm maintenance="1"> */
 	RG_NFEATURES
 };
 

@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The phase of maintenance mode, and what its end waits for. */
+#include "rg_cluster.h"
+
+const char *rg_maintenance_name(enum rg_maintenance phase)
+{
+	static const char *const names[RG_NMAINT] = { "off", "on", "survey", "takeover" };
+
+	return names[phase];
+}
+
+bool rg_maintenance_asked(const struct rg_cluster *c)
+{
+	return c->rm && c->rm->maintenance && rg_has(c, RG_F_MAINTENANCE);
+}
+
+bool rg_hands_off(const struct rg_cluster *c)
+{
+	return c->maintenance == RG_MAINT_ON || c->maintenance == RG_MAINT_SURVEY;
+}
+
+/* Draining a node that owns nothing is how an operator vouches for one that can be neither started nor fenced. */
+bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n)
+{
+	return c->maintenance && !n->present && !n->known_off && (!n->drained || n->active) &&
+	       clu_conf_node_name(c->rm->conf, n->nodeid);
+}
+
+static const struct rg_node *missing_node(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (rg_maintenance_misses(c, &c->nodes[i]))
+			return &c->nodes[i];
+	return NULL;
+}
+
+static const struct rg_svc *busy_service(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *s = c->svcs[i];
+		const struct rg_node *owner = rg_node_find(c, s->owner);
+
+		if (owner && owner->present && (s->state != RG_STARTED || s->req_verb))
+			return s;
+	}
+	return NULL;
+}
+
+bool rg_survey_may_run(const struct rg_cluster *c)
+{
+	return c->quorate && !missing_node(c) && !busy_service(c);
+}
+
+const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (c->nodes[i].present && !(c->maintenance == RG_MAINT_SURVEY ? c->nodes[i].surveyed : c->nodes[i].ready))
+			return &c->nodes[i];
+	return NULL;
+}
+
+void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret)
+{
+	const struct rg_node *missing = missing_node(c), *n = missing ? missing : rg_maintenance_laggard(c);
+	const char *node = rg_cluster_node_name(c, n ? n->nodeid : 0);
+	const struct rg_svc *busy = c->maintenance ? busy_service(c) : NULL;
+
+	if (!c->maintenance) {
+		if (c->rm && c->rm->maintenance)
+			clu_buf_str(ret, "NOT in force: a member runs an earlier version of rgmanager; update it");
+	} else if (busy) {
+		clu_buf_printf(ret, "%s; waits for an operation of %s",
+			c->maintenance == RG_MAINT_ON ? "begins" : "ends", busy->name);
+	} else if (c->maintenance == RG_MAINT_ON) {
+		clu_buf_str(ret, "on; to end it: ccs_tool maintenance off");
+	} else if (!c->quorate) {
+		clu_buf_str(ret, "ends; waits for quorum");
+	} else if (missing) {
+		clu_buf_printf(ret, "ends; waits for %s, where services may run: start rgmanager there, or run fence_node %s",
+			node, node);
+	} else {
+		clu_buf_printf(ret, "ends; waits for %s to %s", node,
+			c->maintenance == RG_MAINT_SURVEY ? "check what runs there" : "stop what it does not keep, and to take part");
+	}
+}

@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Maintenance mode on real daemons."""
+import signal
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
+
+pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clusvcadm")
+W = "service:w"
+
+
+def end_rgmanager(node):
+    node.kill("rgmanager", signal.SIGTERM)
+    wait_for(lambda: not node.pids_of("rgmanager"), "rgmanager to end")
+
+
+def wait_clustat(cluster, node, text, there=True):
+    wait_for(lambda: (text in node.run("clustat").out) == there, lambda: cluster.report(node), timeout=60)
+
+
+def test_a_service_runs_on_while_all_daemons_restart():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>',
+                                 rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+    cluster = lab_cluster.make(2, conf, scripts=["w"], boot_delay=1)
+    with cluster.lab as lab:
+        cluster.start()
+        owner = lab.node(cluster.wait_service(W).owner)
+        other = next(node for node in lab.nodes if node is not owner)
+        runs = lab_witness.runs(lab, "w")
+        owner.run("ccs_tool", "maintenance", "on", timeout=30, check=True)
+        wait_clustat(cluster, other, "Maintenance: on")
+        assert "maintenance mode" in other.run("clusvcadm", "-d", "w", timeout=30).err
+        end_rgmanager(other)
+        end_rgmanager(owner)
+        other.run("rgmanager", check=True)
+        other.run("ccs_tool", "maintenance", "off", timeout=30, check=True)
+        wait_clustat(cluster, other, "Maintenance: ends; waits for " + owner.name)
+        owner.run("rgmanager", check=True)
+        wait_clustat(cluster, other, "Maintenance:", there=False)
+        assert not cluster.wait_service(W, owner=owner.name).flags
+        assert lab_witness.runs(lab, "w") == runs, "it has run all the time, and once"
+        other.run("clusvcadm", "-r", "w", timeout=30, check=True)
+        lab_witness.check_never_twice(lab, "w")

@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Maintenance mode: no agent runs, and afterwards the cluster takes over what runs. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_world.h"
+
+#define DB "service:db"
+#define DB_XML "<service name='db' domain='only2'><ip address='10.0.0.2'/></service>"
+#define CONF(version, attr, more)                                                                                         \
+	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'/>"            \
+	"<clusternode name='n2' nodeid='2'/><clusternode name='n3' nodeid='3'><fence><method name='a'><device name='x'/>" \
+	"</method></fence></clusternode></clusternodes><rm " attr ">" DOMAINS "<service name='web' domain='d'>" RES       \
+	"</service>" more TAIL
+#define BEFORE CONF("1", "", DB_XML)
+#define DURING CONF("2", "maintenance='1'", DB_XML)
+#define AFTER CONF("3", "", DB_XML)
+
+static struct world *running(void)
+{
+	struct world *w = w_new(BEFORE);
+
+	w_boot_all(w, 3);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_expect(w, DB, RG_STARTED, 2);
+	return w;
+}
+
+static struct world *maintain(struct world *w)
+{
+	w_log_reset(w);
+	w_config(w, DURING);
+	return w;
+}
+
+static void assert_no_agent_ran(const struct world *w)
+{
+	assert_false(w_logged(w, " start "));
+	assert_false(w_logged(w, " stop "));
+	assert_false(w_logged(w, " status "));
+}
+
+static const char *mode(struct world *w, unsigned node)
+{
+	return w_ask(w, node, "status", "")->status->maintenance;
+}
+
+static void by_hand(struct world *w, unsigned node, const char *resource)
+{
+	snprintf(w->active[node][w->n_active[node]++], sizeof(w->active[0][0]), "%s", resource);
+}
+
+static void restart_all(struct world *w)
+{
+	for (unsigned n = 1; n <= 3; n++)
+		w_ends(w, n);
+	for (unsigned n = 1; n <= 3; n++)
+		w_up(w, n);
+}
+
+static void assert_managed(struct world *w)
+{
+	assert_string_equal(mode(w, 1), "");
+	assert_int_equal(w_svc(w, 1, WEB)->flags, 0);
+	w_log_reset(w);
+	w_time(w, 31000);
+	assert_true(w_logged(w, " status script:web"));
+}
+
+static void no_agent_runs_and_requests_are_refused(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_time(w, 120000);
+	assert_int_equal(w_result(w, w_op(w, 1, "unfreeze", WEB, 0)), RG_EFROZEN);
+	assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), RG_EFROZEN);
+	assert_no_agent_ran(w);
+	assert_non_null(strstr(mode(w, 3), "on;"));
+	w_config(w, AFTER);
+	assert_false(w_logged(w, "n1 stop script:web"));
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_managed(w);
+	w_free(w);
+}
+
+static void services_run_on_through_a_restart_of_all_daemons(void **state)
+{
+	struct world *w = maintain(running());
+
+	restart_all(w);
+	w_time(w, 60000);
+	assert_no_agent_ran(w);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_config(w, AFTER);
+	assert_false(w_logged(w, " start "));
+	assert_true(w_active(w, 1, "script:web") && w_active(w, 2, "ip:10.0.0.2"));
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_managed(w);
+	w_free(w);
+}
+
+static void a_service_that_was_moved_by_hand_stays_there(void **state)
+{
+	struct world *w = maintain(running());
+
+	w->n_active[1] = 0;
+	by_hand(w, 3, "ip:10.0.0.1");
+	by_hand(w, 3, "script:web");
+	w_config(w, AFTER);
+	w_expect(w, WEB, RG_STARTED, 3);
+	assert_false(w_logged(w, " start "));
+	assert_false(w_logged(w, "n3 stop script:web"));
+	assert_managed(w);
+	w_free(w);
+}
+
+static void parts_on_two_nodes_are_stopped_before_the_start(void **state)
+{
+	struct world *w = maintain(running());
+
+	w->n_active[1] = 0;
+	by_hand(w, 1, "ip:10.0.0.1");
+	by_hand(w, 3, "script:web");
+	w_config(w, AFTER);
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_true(w_active(w, 1, "script:web"));
+	assert_false(w_active(w, 3, "script:web"));
+	w_free(w);
+}
+
+static void of_two_copies_the_owners_stays(void **state)
+{
+	struct world *w = maintain(running());
+
+	by_hand(w, 3, "ip:10.0.0.1");
+	by_hand(w, 3, "script:web");
+	w_config(w, AFTER);
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_false(w_logged(w, "n1 stop script:web"));
+	assert_int_equal(w->n_active[3], 0);
+	w_free(w);
+}
+
+/* n3 has no note, and has never seen the services. */
+static void the_end_waits_for_nodes_without_rgmanager(void **state)
+{
+	struct world *w = running();
+
+	w_ends(w, 3);
+	maintain(w);
+	w_ends(w, 1);
+	w_ends(w, 2);
+	w_up(w, 3);
+	w_config(w, AFTER);
+	w_time(w, 60000);
+	assert_non_null(strstr(mode(w, 3), "waits for n1"));
+	w_up(w, 1);
+	assert_no_agent_ran(w);
+	w_up(w, 2);
+	assert_false(w_logged(w, " start "));
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_managed(w);
+	w_free(w);
+}
+
+static void a_fenced_or_drained_node_is_not_waited_for(void **state)
+{
+	for (unsigned how = 0; how < 3; how++) {
+		struct world *w = running();
+
+		w_ends(w, 3);
+		if (how == 0)
+			w_fenced(w, 3, "agent");
+		w_config(maintain(w), AFTER);
+		assert_int_equal(*mode(w, 1) != 0, how != 0);
+		if (how == 1)
+			w_fenced(w, 3, "external");
+		if (how == 2)
+			assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
+		assert_managed(w);
+		w_free(w);
+	}
+}
+
+static void the_service_of_a_fenced_node_starts_at_the_end(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	assert_no_agent_ran(w);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "the end of maintenance mode");
+	w_config(w, AFTER);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void decisions_outlive_the_mode_and_the_daemons(void **state)
+{
+	struct world *w = running();
+
+	w_op(w, 1, "disable", DB, 0);
+	w_op(w, 1, "freeze", WEB, 0);
+	restart_all(maintain(w));
+	by_hand(w, 2, "ip:10.0.0.2");
+	w_config(w, AFTER);
+	w_expect(w, DB, RG_DISABLED, 0);
+	assert_int_equal(w->n_active[2], 0);
+	assert_int_equal(w_svc(w, 1, DB)->flags, 0);
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_int_equal(w_svc(w, 1, WEB)->flags, RG_FLAG_FROZEN);
+	w_free(w);
+}
+
+static void a_removed_service_is_stopped_at_the_end(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_config(w, CONF("3", "maintenance='1'", ""));
+	assert_no_agent_ran(w);
+	w_config(w, CONF("4", "", ""));
+	assert_int_equal(w->n_active[2], 0);
+	assert_managed(w);
+	w_free(w);
+}
+
+static void an_older_member_keeps_the_mode_off_and_the_services_frozen(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_ends(w, 1);
+	w_ends(w, 3);
+	w->proto = 2;
+	w_up(w, 3);
+	w_time(w, 60000);
+	assert_non_null(strstr(mode(w, 2), "NOT in force"));
+	assert_false(w_logged(w, " start "));
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(no_agent_runs_and_requests_are_refused),
+		cmocka_unit_test(services_run_on_through_a_restart_of_all_daemons),
+		cmocka_unit_test(a_service_that_was_moved_by_hand_stays_there),
+		cmocka_unit_test(parts_on_two_nodes_are_stopped_before_the_start),
+		cmocka_unit_test(of_two_copies_the_owners_stays),
+		cmocka_unit_test(the_end_waits_for_nodes_without_rgmanager),
+		cmocka_unit_test(a_fenced_or_drained_node_is_not_waited_for),
+		cmocka_unit_test(the_service_of_a_fenced_node_starts_at_the_end),
+		cmocka_unit_test(decisions_outlive_the_mode_and_the_daemons),
+		cmocka_unit_test(a_removed_service_is_stopped_at_the_end),
+		cmocka_unit_test(an_older_member_keeps_the_mode_off_and_the_services_frozen),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

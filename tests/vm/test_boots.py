@@ -136,3 +136,18 @@ def test_refused_stop_can_be_followed_by_a_start(cluster):
         assert two.sh("systemctl show -P MainPID cman.service").out == pid == two.sh("pidof corosync").out
         two.sh("rm -r /run/systemd/system/cman.service.d; systemctl daemon-reload")
     cluster.nobody_fenced(refuse)
+
+
+@BY_HAND
+def test_import_ends_after_its_file_system(cluster):
+    """The unit that has imported is over. A program has unwritten data, and writes more while it is stopped."""
+    one, two = cluster.machines
+    one.sh("mkfs.ext4 -q /srv/disk 32M && systemctl start gnbd_serv && gnbd_export -e disk -d /srv/disk -c")
+    two.sh("""modprobe nbd && systemd-run --wait gnbd_import -i n1 && mount -o _netdev /dev/gnbd/disk /mnt || exit 1
+echo 0 >/proc/sys/vm/dirty_writeback_centisecs
+systemd-run -p WorkingDirectory=/mnt sh -c 'trap "sleep 3; seq 100000 >last; exit" TERM; seq 200000 >file; sleep 1d'""")
+    two.wait_for("grep -x 200000 /mnt/file")
+    cluster.nobody_fenced(two.reboot)
+    one.sh("""gnbd_export -r disk && e2fsck -fn /srv/disk && ! dumpe2fs -h /srv/disk | grep needs_recovery &&
+[ "$(debugfs -R 'cat /file' /srv/disk)" = "$(seq 200000)" ] &&
+[ "$(debugfs -R 'cat /last' /srv/disk)" = "$(seq 100000)" ]""")

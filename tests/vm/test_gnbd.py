@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """gnbd_import on the kernel's nbd driver: a device that outlives server and receiver, and goes in every state."""
 import os
+import subprocess
 
 import pytest
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 STAGE = os.environ.get("HAWSER_STAGE", TOP + "/build/stage")
+BY_HAND = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="by hand: HAWSER_VM_ROUNDS=1")
 
 # What every script begins with. A check that fails ends it.
 BEGIN = """
@@ -172,7 +174,7 @@ gnbd_import -q -r disk && gnbd_serv -q -K
 """)
 
 
-@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="by hand: HAWSER_VM_ROUNDS=1")
+@BY_HAND
 def test_cached_export_is_handed_over(sh):
     """The next export knows nothing of this one's cache, as on another server. Writes that nobody flushes go on."""
     sh("""
@@ -193,6 +195,24 @@ gnbd_import -q -r disk && gnbd_serv -q -K
 """)
 
 
+@BY_HAND
+def test_trim_frees_a_thin_volume(sh):
+    sh("""
+modprobe -a loop dm-thin-pool && truncate -s 4M meta && truncate -s 32M data || fail "the pool's disks"
+loops="$(losetup -f --show meta) $(losetup -f --show data)"
+dmsetup create --noudevsync pool --table "0 65536 thin-pool $loops 128 0" && dmsetup mknodes &&
+    dmsetup message pool 0 'create_thin 1' || fail "a pool"
+dmsetup create --noudevsync thin --table "0 32768 thin /dev/mapper/pool 1" && dmsetup mknodes || fail "a thin volume"
+used() { dmsetup status pool | cut -d' ' -f6 | cut -d/ -f1; }
+gnbd_serv -n && gnbd_export -q -e thin -d /dev/mapper/thin -c && gnbd_import -q -n -i 127.0.0.1 || fail "import"
+dd if=disk.img of=/dev/gnbd/thin bs=1M count=2 oflag=direct conv=fsync status=none && [ $(used) = 32 ] || fail "a write"
+blkdiscard -f /dev/gnbd/thin || fail "blkdiscard"
+until_true '[ $(used) = 0 ]'
+gnbd_import -q -r thin && gnbd_serv -q -K
+until_true 'dmsetup remove --noudevsync thin'; dmsetup remove --noudevsync pool; losetup -d $loops; rm meta data
+""")
+
+
 def test_kernel_tls(machine):
     """Linux changes the key of a socket since 6.14. An older kernel must be left out."""
     program = os.environ.get("HAWSER_BUILD", TOP + "/build") + "/test_nbd_ktls"
@@ -202,18 +222,23 @@ def test_kernel_tls(machine):
     machine.sh("modprobe tls && %s real %d" % (program, release >= (6, 14)))
 
 
-def test_encrypted_as_a_node(pair):
-    """The kernel cannot do TLS: the receiver stands between it and the server, and the device outlives both as well."""
-    one, two = pair
-    stage = "PATH=%s/sbin:$PATH\ncd /run\n" % STAGE
-    one.sh(stage + """
+def give_key(client, server):
+    """The client becomes the node "one", and the server gets its key as /run/one.psk."""
+    client.sh(BEGIN % (STAGE, "") + """
 hostname one; mkdir -p /etc/cluster/keys /var/log/cluster
 head -c 256 /dev/urandom >/etc/cluster/keys/corosync.key
 cat >/etc/cluster/cluster.conf <<X
 <cluster name="c" config_version="1"><clusternodes><clusternode name="one" nodeid="1"/></clusternodes></cluster>
 X
 gnbd_import -q --psk-file /run/one.psk""")
-    two.write("/run/one.psk", one.sh("cat /run/one.psk").out, 0o600)
+    server.write("/run/one.psk", client.sh("cat /run/one.psk").out, 0o600)
+
+
+def test_encrypted_as_a_node(pair):
+    """The kernel cannot do TLS: the receiver stands between it and the server, and the device outlives both as well."""
+    one, two = pair
+    stage = "PATH=%s/sbin:$PATH\ncd /run\n" % STAGE
+    give_key(one, two)
     serve = stage + "gnbd_serv -n --psk-file /run/one.psk && gnbd_export -q -e secret -d /run/secret.img -c"
     two.sh("mkdir -p /var/log/cluster; head -c 16M /dev/urandom >/run/secret.img")
     two.sh(serve)
@@ -237,6 +262,44 @@ dd if=/dev/gnbd/secret bs=1M count=4 iflag=direct 2>/dev/null | cmp - new || fai
 gnbd_import -r secret || fail "remove"
 """, timeout=300)
     two.sh(stage + "gnbd_serv -q -K")
+
+
+@BY_HAND
+def test_reconnect_without_free_memory(boot, tmp_path):
+    """The client's memory is full of dirty pages that only the receiver can clean, and the OOM killer is at work."""
+    disk = str(tmp_path / "disk")
+    subprocess.run(["mkfs.ext4", "-q", "-E", "lazy_itable_init=0", disk, "300M"], check=True)
+    client, server = boot(9, memory=224), boot(10, disks=[disk])
+    begin = BEGIN % (STAGE, "")
+    serve = begin + "gnbd_serv -n --psk-file /run/one.psk && gnbd_export -q -e disk -d /dev/vda -c"
+    receiver = "p=$(sed -n s/^pid=//p hawser/gnbd/disk); echo process $p, major faults $(cut -d' ' -f12 /proc/$p/stat)"
+    try:
+        give_key(client, server)
+        server.sh("mkdir -p /var/log/cluster")
+        server.sh(serve)
+        before = client.sh(begin + """
+modprobe -a nbd ext4 && gnbd_import -q -i %s && mkdir m && mount /dev/gnbd/disk m && sync || fail "mount"
+echo 100 >/proc/sys/vm/dirty_ratio; echo 90 >/proc/sys/vm/dirty_background_ratio
+yes "$(seq 1000)" | head -c 1M >m/file && sync || fail "a file"
+""" % server.address + receiver).out
+        server.sh("kill -9 $(cat /run/hawser/gnbd_serv.pid)")
+        client.sh(begin + """
+(yes "$(seq 1000)" | head -c 200M >m/file; echo $? >written) >/dev/null 2>&1 &
+until_true '[ $(sed -n "s/^Dirty:\\(.*\\)kB/\\1/p" /proc/meminfo) -gt 30000 ]'
+(echo 1000 >/proc/self/oom_score_adj; until [ -s written ]; do tail /dev/zero; done) >/dev/null 2>&1 &
+until_true 'grep -q "^oom_kill [1-9]" /proc/vmstat'
+""", timeout=600)
+        server.sh(serve)
+        after = client.sh(begin + """
+until [ -s written ]; do sleep 2; done
+[ "$(cat written)" = 0 ] && umount m || fail "the file"
+""" + receiver, timeout=900).out
+    finally:
+        client.kill()
+        server.kill()
+    subprocess.run(["bash", "-c", 'e2fsck -fn "$0" && debugfs -R "cat /file" "$0" | '
+                    'cmp - <(yes "$(seq 1000)" | head -c 200M)', disk], check=True)
+    assert after == before
 
 
 def test_read_only(sh):

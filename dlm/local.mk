@@ -57,7 +57,8 @@ test_dlm_client_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_client_LDADD = libdlmcore.la $(CMOCKA_LIBS)
 check_PROGRAMS += test_dlm_link
 TESTS += test_dlm_link
-test_dlm_link_SOURCES = tests/unit/dlm/test_dlm_link.c dlm/lib/dlm_link.c dlm/lib/dlm_table.c lib/base/clu_path.c
+test_dlm_link_SOURCES = tests/unit/dlm/test_dlm_link.c dlm/lib/dlm_link.c dlm/lib/dlm_table.c dlm/lib/libdlm_dispatch.c \
+	dlm/core/dlm_modes.c lib/base/clu_path.c
 test_dlm_link_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_link_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=poll,--wrap=__poll_chk
 test_dlm_link_LDADD = $(CMOCKA_LIBS) -lpthread

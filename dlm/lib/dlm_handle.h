@@ -68,6 +68,7 @@ struct dlm_handle {
 	uint32_t base; /* ids of our locks are above it */
 	struct dlm_table *table;
 	int table_fd;
+	atomic_bool unshared; /* no other thread or process can reach the table: its mutex is not needed */
 	struct dlm_entry **chunk; /* as this process has mapped them; NULL: not yet */
 	struct dlm_waiter *waiters;
 	int spare_nudge; /* for the next waiter that polls; -1: none */

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/single_threaded.h>
 #include <unistd.h>
 
 #include "dlm_handle.h"
@@ -54,13 +55,19 @@ void dlm_table_close(struct dlm_handle *h)
 /* A process that is killed in a call does not stop the others. */
 void dlm_table_lock(struct dlm_handle *h)
 {
+	if (h->unshared) {
+		if (__libc_single_threaded)
+			return;
+		h->unshared = false;
+	}
 	if (pthread_mutex_lock(&h->table->lock) == EOWNERDEAD)
 		pthread_mutex_consistent(&h->table->lock);
 }
 
 void dlm_table_unlock(struct dlm_handle *h)
 {
-	pthread_mutex_unlock(&h->table->lock);
+	if (!h->unshared)
+		pthread_mutex_unlock(&h->table->lock);
 }
 
 static struct dlm_entry *at(struct dlm_handle *h, uint32_t i)

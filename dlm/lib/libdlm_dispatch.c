@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/single_threaded.h>
 #include <unistd.h>
 
 #include "clu_spin.h"
@@ -28,6 +29,8 @@ struct dlm_handle *dlm_handle_of(int fd)
 static void before_fork(void)
 {
 	pthread_mutex_lock(&handles_lock);
+	for (struct dlm_handle *h = handles; h; h = h->next)
+		h->unshared = false;
 }
 
 static void in_parent(void)
@@ -67,6 +70,7 @@ void dlm_handle_known(struct dlm_handle *h, bool known)
 	pthread_once(&once, watch_forks);
 	pthread_mutex_lock(&handles_lock);
 	if (known) {
+		h->unshared = __libc_single_threaded;
 		h->next = handles;
 		handles = h;
 	} else {

@@ -63,6 +63,7 @@ int dlm_ls_pthread_init(dlm_lshandle_t ls)
 		errno = ENOTCONN;
 		return -1;
 	}
+	h->unshared = false; /* the thread starts while the table is locked */
 	dlm_table_lock(h);
 	r = h->has_thread ? -1 : start(h);
 	dlm_table_unlock(h);

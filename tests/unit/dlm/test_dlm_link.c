@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* libdlm's calls to a dlmd that is slow, or has ended. */
+/* libdlm's calls to a dlmd that is slow, or has ended; and when a handle needs its mutex. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -9,9 +9,11 @@
 #include <errno.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "dlm_handle.h"
+#include "libdlm_thread.h"
 
 static int daemon_end = -1;
 static bool cancels; /* the calling thread ends while it waits */
@@ -94,9 +96,53 @@ static void the_answer_to_a_cancelled_call_goes_to_nobody_else(void **state)
 	close(ends[1]);
 }
 
+static bool takes_the_mutex(struct dlm_handle *h)
+{
+	bool taken;
+
+	dlm_table_lock(h);
+	taken = pthread_mutex_trylock(&h->table->lock) != 0;
+	if (!taken)
+		pthread_mutex_unlock(&h->table->lock);
+	dlm_table_unlock(h);
+	return taken;
+}
+
+static void *nothing(void *arg)
+{
+	return arg;
+}
+
+/* It has to run before this process starts a thread. */
+static void the_mutex_is_taken_after_a_fork_or_a_thread(void **state)
+{
+	for (int forks = 1; forks >= 0; forks--) {
+		struct dlm_handle h = { .spare_nudge = -1, .stop_thread = -1 };
+		pthread_t thread;
+		int status = 0;
+
+		assert_int_equal(dlm_table_open(&h), 0);
+		dlm_handle_known(&h, true);
+		assert_false(takes_the_mutex(&h));
+		if (!forks) {
+			assert_int_equal(pthread_create(&thread, NULL, nothing, NULL), 0);
+			assert_int_equal(pthread_join(thread, NULL), 0);
+		} else if (fork() == 0) {
+			_exit(!takes_the_mutex(&h));
+		} else {
+			assert_true(wait(&status) > 0);
+		}
+		assert_int_equal(status, 0);
+		assert_true(takes_the_mutex(&h));
+		dlm_handle_known(&h, false);
+		dlm_table_close(&h);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_mutex_is_taken_after_a_fork_or_a_thread),
 		cmocka_unit_test(only_the_end_of_dlmd_loses_a_handle),
 		cmocka_unit_test(the_answer_to_a_cancelled_call_goes_to_nobody_else),
 	};

@@ -91,11 +91,6 @@ void dlm_send(struct dlm *d, Hawser__DlmMessage *m)
 	clu_out_send_pb(d->out, &m->base);
 }
 
-bool dlm_gate(const struct dlm *d)
-{
-	return d->admitted && d->quorate && d->quorum_ring.seq >= d->view_ring.seq;
-}
-
 /* ---- life ---- */
 
 struct dlm *dlm_new(const struct dlm_options *opt)

@@ -9,28 +9,10 @@
 /* Does every mode in the mask allow this one beside it? */
 static bool allow(unsigned mask, int mode)
 {
-	for (int m = 0; m < DLM_NMODES; m++)
+	for (int m = 0; m < DLM_NMODES && mask >> m; m++)
 		if (mask >> m & 1 && !dlm_compatible(m, mode))
 			return false;
 	return true;
-}
-
-static bool is_alone(const struct dlm_lock *lk)
-{
-	const struct dlm_res *r = lk->res;
-
-	return !r->u.queue[DLM_CONVERT] && (!r->u.queue[DLM_GRANTED] || (r->u.queue[DLM_GRANTED] == lk && lk->next == lk));
-}
-
-/* Some other lock holds a mode that does not allow what lk asks for. */
-static bool conflicts(struct dlm *d, const struct dlm_lock *lk)
-{
-	const struct dlm_tally *t;
-
-	if (is_alone(lk))
-		return false;
-	t = dlm_tally_get(d, lk->res);
-	return !t || !allow(dlm_tally_mask(t->holds, lk->share.holds), lk->rq);
 }
 
 /* now: the first look at it, before it is queued. recover: the first pass after a recovery, when the order is lost. */
@@ -41,7 +23,7 @@ bool dlm_can_grant(struct dlm *d, const struct dlm_lock *lk, bool now, bool reco
 
 	if (lk->flags & DLM_F_EXPEDITE && !convert)
 		return true;
-	if (conflicts(d, lk) && !CLU_PLANTED(DLM_GRANTS_ALL))
+	if (!allow(dlm_tally_held_by_others(d, lk), lk->rq) && !CLU_PLANTED(DLM_GRANTS_ALL))
 		return false;
 	if (convert && recover)
 		return true;

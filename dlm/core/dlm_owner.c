@@ -70,13 +70,6 @@ static void begin(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, enum
 	lk->had = lk->gr;
 }
 
-struct dlm_lock *dlm_owner_find(struct dlm_space *sp, uint32_t id)
-{
-	unsigned slot = id / DLM_IDS_PER_CLIENT, at = id % DLM_IDS_PER_CLIENT;
-
-	return slot < sp->n_slots && at < sp->slots[slot].size ? sp->slots[slot].lock[at] : NULL;
-}
-
 /* ---- to the program ---- */
 
 static void fail(struct dlm *d, struct dlm_client *c, uint32_t id, int status, int mode)

@@ -128,7 +128,7 @@ struct dlm_res {
 		} toss;
 	} u;
 	struct dlm_lvb *lvb; /* at the master only */
-	struct dlm_tally *tally; /* at the master only, once two locks have met */
+	struct dlm_tally *tally; /* at the master only, once a lock has waited or many are granted */
 	uint32_t hash;
 	uint32_t master; /* the one node that gets our operations: see dlm_route.c. 0: none yet */
 	uint32_t successor; /* while draining: the next value of `master` */
@@ -315,6 +315,32 @@ struct dlm {
 	int error;
 };
 
+/* ---- needed by every request ---- */
+
+/* This node has quorum, and knows it of the present ring. */
+static inline bool dlm_gate(const struct dlm *d)
+{
+	return d->admitted && d->quorate && d->quorum_ring.seq >= d->view_ring.seq;
+}
+
+static inline bool dlm_space_runs(const struct dlm *d, const struct dlm_space *sp)
+{
+	return sp->local && sp->phase == DLM_RUNNING && (dlm_gate(d) || CLU_PLANTED(DLM_NO_QUORUM));
+}
+
+static inline struct dlm_lock *dlm_owner_find(struct dlm_space *sp, uint32_t id)
+{
+	unsigned slot = id / DLM_IDS_PER_CLIENT, at = id % DLM_IDS_PER_CLIENT;
+
+	return slot < sp->n_slots && at < sp->slots[slot].size ? sp->slots[slot].lock[at] : NULL;
+}
+
+/* for (lk = first; lk; lk = dlm_next(res, lk)) */
+static inline struct dlm_lock *dlm_next(const struct dlm_res *r, const struct dlm_lock *lk)
+{
+	return lk->next == r->u.queue[lk->queue] ? NULL : lk->next;
+}
+
 /* ---- dlm_core.c ---- */
 bool dlm_ids_has(const struct dlm_ids *s, uint32_t id);
 bool dlm_ids_add(struct dlm_ids *s, uint32_t id); /* true: it is new */
@@ -325,8 +351,6 @@ struct dlm_node *dlm_node_get(struct dlm *d, uint32_t nodeid); /* made if needed
 const char *dlm_node_name(const struct dlm *d, uint32_t nodeid);
 void *dlm_alloc(struct dlm *d, size_t size); /* zeroed; NULL with d->error set */
 void dlm_send(struct dlm *d, Hawser__DlmMessage *m); /* to the group */
-/* This node has quorum, and knows it of the present ring. */
-bool dlm_gate(const struct dlm *d);
 
 /* ---- dlm_res.c ---- */
 uint32_t dlm_hash(const void *name, unsigned len);
@@ -341,8 +365,6 @@ struct dlm_extra *dlm_lock_extra(struct dlm *d, struct dlm_lock *lk); /* made if
 void dlm_lock_free(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk); /* out of all lists; its resource rests */
 void dlm_queue_add(struct dlm_lock *lk, enum dlm_queue q, bool head);
 void dlm_queue_del(struct dlm_lock *lk);
-/* for (lk = first; lk; lk = dlm_next(res, lk)) */
-struct dlm_lock *dlm_next(const struct dlm_res *r, const struct dlm_lock *lk);
 struct dlm_lock *dlm_copy_find(struct dlm_space *sp, uint32_t node, uint32_t id);
 void dlm_space_free_locks(struct dlm *d, struct dlm_space *sp);
 
@@ -351,6 +373,7 @@ struct dlm_tally *dlm_tally_get(struct dlm *d, struct dlm_res *r); /* made if ne
 void dlm_tally_update(struct dlm_lock *lk); /* after a change of its queue or of the modes that it holds */
 void dlm_tally_drop(struct dlm_res *r);
 unsigned dlm_tally_mask(const uint32_t counts[DLM_NMODES], unsigned own); /* the modes counted, less one for each in `own` */
+unsigned dlm_tally_held_by_others(struct dlm *d, const struct dlm_lock *lk); /* a mask of modes; all without memory */
 
 /* ---- dlm_grant.c: at the master ---- */
 bool dlm_can_grant(struct dlm *d, const struct dlm_lock *lk, bool now, bool recover);
@@ -378,7 +401,6 @@ void dlm_master_bast(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, i
 
 /* ---- dlm_owner.c ---- */
 void dlm_owner_requests(struct dlm *d, uint64_t client, const void *data, size_t len);
-struct dlm_lock *dlm_owner_find(struct dlm_space *sp, uint32_t id);
 void dlm_owner_unlock(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t flags);
 void dlm_owner_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status);
 /* As the master says; the lock may be gone behind this. */
@@ -452,7 +474,6 @@ struct dlm_space *dlm_space_find(struct dlm *d, const char *name);
 struct dlm_space *dlm_space_by_id(struct dlm *d, uint32_t id);
 struct dlm_space *dlm_space_get(struct dlm *d, const char *name);
 void dlm_space_phase(struct dlm *d, struct dlm_space *sp, enum dlm_phase to, const char *why);
-bool dlm_space_runs(const struct dlm *d, const struct dlm_space *sp);
 void dlm_space_changed(struct dlm *d, struct dlm_space *sp, const char *why); /* a new epoch begins */
 void dlm_space_drop_node(struct dlm *d, uint32_t nodeid, enum clu_left how);
 void dlm_space_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m);

@@ -100,9 +100,10 @@ void dlm_recover_progress(struct dlm *d)
 	if (!d->admitted)
 		return;
 	for (struct dlm_space *sp = d->spaces; sp; sp = sp->next) {
-		dlm_space_join(d, sp);
-		if (!sp->local)
+		if (!sp->local) {
+			dlm_space_join(d, sp);
 			continue;
+		}
 		if (sp->phase == DLM_RUNNING && opened)
 			dlm_recover_resume(d, sp);
 		if (sp->word_sent)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* Resources and locks: where they are found, and their memory. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -131,11 +132,6 @@ void dlm_res_free(struct dlm_space *sp, struct dlm_res *r)
 
 /* ---- queues ---- */
 
-struct dlm_lock *dlm_next(const struct dlm_res *r, const struct dlm_lock *lk)
-{
-	return lk->next == r->u.queue[lk->queue] ? NULL : lk->next;
-}
-
 void dlm_queue_add(struct dlm_lock *lk, enum dlm_queue q, bool head)
 {
 	struct dlm_lock **first = &lk->res->u.queue[q];
@@ -212,15 +208,14 @@ static void grow_copies(struct dlm *d, struct dlm_space *sp)
 
 struct dlm_lock *dlm_lock_new(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, uint32_t node, uint32_t id)
 {
-	struct dlm_lock *lk = dlm_alloc(d, sizeof(*lk));
+	struct dlm_lock *lk = malloc(sizeof(*lk)); /* calloc() bypasses glibc's fastest cache */
 
-	if (!lk)
+	if (!lk) {
+		d->error = -ENOMEM;
 		return NULL;
-	lk->res = r;
-	lk->node = node;
-	lk->id = id;
+	}
+	*lk = (struct dlm_lock){ .res = r, .node = node, .id = id, .queue = DLM_NO_QUEUE };
 	lk->gr = lk->rq = lk->old = lk->high = DLM_IV;
-	lk->queue = DLM_NO_QUEUE;
 	dlm_res_used(sp, r);
 	if (node == d->self)
 		return lk;

@@ -92,11 +92,6 @@ void dlm_spaces_sweep(struct dlm *d)
 	}
 }
 
-bool dlm_space_runs(const struct dlm *d, const struct dlm_space *sp)
-{
-	return sp->local && sp->phase == DLM_RUNNING && (dlm_gate(d) || CLU_PLANTED(DLM_NO_QUORUM));
-}
-
 /* For who looks for it outside: which nodes are in it, as far as this one is. */
 static void tell_members(struct dlm *d, const struct dlm_space *sp)
 {

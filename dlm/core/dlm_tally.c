@@ -4,17 +4,24 @@
 
 #include "dlm_priv.h"
 
+#define FEW_HOLDERS 4u /* walking so many is cheaper than keeping a tally */
+
 static uint8_t bit(int mode)
 {
 	return mode == DLM_IV ? 0 : (uint8_t)(1u << mode);
 }
 
+static uint8_t holds(const struct dlm_lock *lk)
+{
+	if (lk->queue == DLM_GRANTED || (lk->queue == DLM_CONVERT && !CLU_PLANTED(DLM_CONVERTING_HOLDS_NOTHING)))
+		return bit(lk->gr) | bit(lk->old);
+	return 0;
+}
+
 static struct dlm_share share_of(const struct dlm_lock *lk)
 {
-	struct dlm_share s = { 0 };
+	struct dlm_share s = { .holds = holds(lk) };
 
-	if (lk->queue == DLM_GRANTED || (lk->queue == DLM_CONVERT && !CLU_PLANTED(DLM_CONVERTING_HOLDS_NOTHING)))
-		s.holds = bit(lk->gr) | bit(lk->old);
 	if (lk->queue == DLM_CONVERT) {
 		s.converts = bit(lk->rq);
 		s.irregular = lk->flags & (DLM_F_NOORDER | DLM_F_NODLCKWT);
@@ -86,4 +93,21 @@ unsigned dlm_tally_mask(const uint32_t counts[DLM_NMODES], unsigned own)
 	for (int m = 0; m < DLM_NMODES; m++)
 		mask |= (unsigned)(counts[m] > (own >> m & 1)) << m;
 	return mask;
+}
+
+unsigned dlm_tally_held_by_others(struct dlm *d, const struct dlm_lock *lk)
+{
+	struct dlm_res *r = lk->res;
+	const struct dlm_lock *o = r->u.queue[DLM_GRANTED];
+	const struct dlm_tally *t;
+	unsigned mask = 0;
+
+	if (!r->tally && !r->u.queue[DLM_CONVERT]) {
+		for (unsigned n = 0; o && n < FEW_HOLDERS; n++, o = dlm_next(r, o))
+			mask |= o == lk ? 0 : holds(o);
+		if (!o)
+			return mask;
+	}
+	t = dlm_tally_get(d, r);
+	return t ? dlm_tally_mask(t->holds, lk->share.holds) : ~0u;
 }

@@ -417,9 +417,26 @@ static void orphans(void **state)
 	dlm_world_free(w);
 }
 
+/* A few holders are walked, and more are counted. */
+static void a_holder_blocks_behind_any_number_of_others(void **state)
+{
+	for (unsigned others = 0; others < 8; others++) {
+		unsigned p[4];
+		struct dlm_world *w = w_three(p);
+
+		for (unsigned i = 0; i < others; i++)
+			(void)w_get(w, p[1], "r", DLM_NL, 0, 0);
+		(void)w_get(w, p[2], "r", DLM_PR, 0, 0);
+		(void)w_get(w, p[3], "r", DLM_EX, DLM_F_NOQUEUE, EAGAIN);
+		(void)w_get(w, p[3], "r", DLM_PR, DLM_F_NOQUEUE, 0);
+		dlm_world_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_holder_blocks_behind_any_number_of_others),
 		cmocka_unit_test(compatible_modes),
 		cmocka_unit_test(value_block_moves),
 		cmocka_unit_test(value_block_of_conversions),

@@ -23,6 +23,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/rg_share.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_slots.c rgmanager/core/rg_slow.c \
 	rgmanager/core/rg_svc.c rgmanager/core/rg_view.c rgmanager/core/rg_watch.c rgmanager/core/rg_why.c \
 	rgmanager/core/rg_maintenance.c rgmanager/core/rg_survey.c rgmanager/core/state/rg_phase.c \
+	rgmanager/core/rg_record.c rgmanager/core/rg_resources.c rgmanager/core/rg_uptime.c rgmanager/core/rg_uptime.h \
 	rgmanager/core/rg_retry.c rgmanager/core/rg_wire.c
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
@@ -105,6 +106,7 @@ sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \
 	rgmanager/tools/clustat_history.h rgmanager/tools/clustat_history.c \
 	rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
+clustat_SOURCES += rgmanager/tools/clustat_availability.h rgmanager/tools/clustat_availability.c
 clustat_SOURCES += rgmanager/tools/rg_members.h rgmanager/tools/rg_members.c
 clustat_LDADD = libcmanbase.la librgcore.la libfencedask.la $(JANSSON_LIBS)
 clusvcadm_SOURCES = rgmanager/tools/clusvcadm.c rgmanager/tools/clusvcadm_why.h rgmanager/tools/clusvcadm_why.c \
@@ -195,3 +197,9 @@ TESTS += test_rg_maintenance
 test_rg_maintenance_SOURCES = tests/unit/rgmanager/test_rg_maintenance.c $(RG_WORLD)
 test_rg_maintenance_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_maintenance_LDADD = librgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_rg_availability
+TESTS += test_rg_availability
+test_rg_availability_SOURCES = tests/unit/rgmanager/test_rg_availability.c $(RG_WORLD) rgmanager/tools/clustat_availability.c
+test_rg_availability_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_availability_LDADD = librgcore.la libcluclient.la $(JANSSON_LIBS) $(CMOCKA_LIBS)

@@ -34,6 +34,7 @@ void rg_say_alive(struct rg *rg)
 	Hawser__RgSlow *list[MAX_SLOW];
 	struct rg_answered_word answered[RG_MAX_ANSWERED];
 	Hawser__RgAnswered *answered_list[RG_MAX_ANSWERED];
+	struct rg_resources_word resources;
 
 	if (rg->now_ms < due_ms(rg))
 		return;
@@ -45,6 +46,7 @@ void rg_say_alive(struct rg *rg)
 	m.answered = answered_list;
 	for (size_t i = 0; i < m.n_answered; i++)
 		answered_list[i] = answered[i].p;
+	rg_resources_here(rg, &resources, &m);
 	rg->alive_ms = rg->now_ms + ALIVE_MS;
 	rg->alive_under_way = true;
 	m.kind = RG_M_ALIVE;
@@ -62,6 +64,7 @@ void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage
 	rg_peer(rg, from)->speaks = true;
 	rg_apply_slow(rg, from->nodeid, m);
 	rg_apply_answered(rg, from->nodeid, m);
+	rg_apply_resources(rg, m);
 	/* It came back from somewhere, and still stops what it had: that may take long, and is no fault of its own. */
 	if (m->still_stopping && from->lost &&
 		rg_peer(rg, from)->ask_ms < rg->now_ms + RG_ASK_FENCE_MS)

@@ -19,9 +19,13 @@ struct rg *rg_new(const struct rg_options *opt)
 	if (opt->left_len)
 		clu_buf_append(&rg->left.text, opt->left, opt->left_len);
 	rg->left.any = rg->left.text.len != 0;
-	rg->opt.left = NULL;
+	if (opt->history_len)
+		clu_buf_append(&rg->record.former, opt->history, opt->history_len);
+	rg->opt.left = rg->opt.history = NULL;
 	rg->opt.decisions = NULL;
-	return rg->left.text.error || rg_decisions_init(rg, opt->decisions, opt->decisions_len) < 0 ? rg_free(rg) : rg;
+	if (rg->left.text.error || rg->record.former.error || rg_decisions_init(rg, opt->decisions, opt->decisions_len) < 0)
+		return rg_free(rg);
+	return rg;
 }
 
 struct rg *rg_free(struct rg *rg)
@@ -34,6 +38,7 @@ struct rg *rg_free(struct rg *rg)
 	rg_rm_free(rg->cluster.rm);
 	clu_conf_unref(rg->conf);
 	clu_buf_free(&rg->left.text);
+	clu_buf_free(&rg->record.former);
 	clu_buf_free(&rg->decisions.copy);
 	clu_buf_free(&rg->decisions.on_disk);
 	rg_events_free(rg);
@@ -255,6 +260,7 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 static void on_state(struct rg *rg, const struct clu_message *st)
 {
 	rg_tickets_abort(rg, RG_EAGAIN, "this node met members with other state and took theirs");
+	rg_record_set_aside(rg);
 	if (rg_load(rg, st->data, st->len) < 0)
 		clu_out_fatal(rg->out, 1, "the services' state from another member cannot be read; update hawser on all "
 			"nodes to versions that work together");
@@ -339,7 +345,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_TIMER:
 		break;
 	case CLU_EV_STORED:
-		if (!rg_decisions_stored(rg, &ev->u.stored))
+		if (!rg_decisions_stored(rg, &ev->u.stored) && !rg_record_stored(rg, &ev->u.stored))
 			rg_left_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:
@@ -357,6 +363,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_survey_act(rg);
 	rg_local_act(rg);
 	rg_events_act(rg);
+	rg_record_act(rg);
 	rg_say_conf(rg);
 	rg_left_act(rg);
 	rg_say_quorum(rg);
@@ -387,7 +394,7 @@ static uint64_t rg_deadline(const void *core)
 
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
-	t = sooner(t, rg_health_deadline(rg));
+	t = sooner(t, sooner(rg_health_deadline(rg), rg_record_deadline(rg)));
 	return sooner(t, rg->go_since_ms ? rg->go_since_ms + RG_SETTLE_MS : CLU_NEVER);
 }
 

@@ -53,6 +53,9 @@ struct rg_options {
 	const char *decisions_path;	/* disabled and frozen services (rg_decision.c); NULL: no file is kept. Not copied. */
 	const void *decisions;		/* its content, as rg_decisions_check() accepts it */
 	size_t decisions_len;		/* 0: there is no file */
+	const char *history_path;	/* moves and times of the services (rg_record.c); NULL: no file is kept. Not copied. */
+	const void *history;		/* its content, as rg_record_check() accepts it */
+	size_t history_len;		/* 0: there is no file */
 	struct rg_registry registry;	/* agents' metadata */
 	/*
 	 * The programs that run on events (rg_event.c), in the order in which they do; NULL behind the last. Number 0 is asked
@@ -82,6 +85,11 @@ int rg_left_check(const void *data, size_t len);
 #define RG_DECISIONS_MAX (4096u * 1024)	/* bytes of such a file */
 
 int rg_decisions_check(const void *data, size_t len);	/* 0 or -EBADMSG */
+
+#define RG_HISTORY_FILE "rgmanager.history"
+#define RG_HISTORY_MAX (1024u * 1024)	/* bytes of such a file */
+
+int rg_record_check(const void *data, size_t len);	/* 0 or -EBADMSG */
 
 struct rg;
 

@@ -57,6 +57,7 @@ static struct rg *copy_new(const struct rg *rg)
 	c->fence = NULL;
 	memset(&c->left, 0, sizeof(c->left));
 	memset(&c->decisions, 0, sizeof(c->decisions));
+	memset(&c->record, 0, sizeof(c->record));
 	c->dry_run = true;
 	memset(&c->events, 0, sizeof(c->events));
 	c->opt.event_program = NULL;

@@ -24,6 +24,14 @@ static bool has_list(struct rg *rg, struct rg_local *l)
 	return l->moves != NULL;
 }
 
+/* A full list drops its oldest move. */
+static struct rg_move *append(struct rg_local *l)
+{
+	if (l->n_moves == RG_MAX_MOVES)
+		memmove(l->moves, l->moves + 1, --l->n_moves * sizeof(l->moves[0]));
+	return &l->moves[l->n_moves++];
+}
+
 void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t from_node)
 {
 	struct rg_local *l = s->local;
@@ -31,9 +39,7 @@ void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t 
 
 	if (!has_list(rg, l))
 		return;
-	if (l->n_moves == RG_MAX_MOVES)
-		memmove(l->moves, l->moves + 1, --l->n_moves * sizeof(l->moves[0]));
-	m = &l->moves[l->n_moves++];
+	m = append(l);
 	*m = (struct rg_move){ .when_us = rg->wall_us, .when_ms = (int64_t)rg->now_ms, .from = from, .to = s->state };
 	m->from_node = from_node;
 	m->node = s->owner;
@@ -204,6 +210,23 @@ void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState
 		m->node = p->node;
 		snprintf(m->why, sizeof(m->why), "%s", p->why);
 	}
+}
+
+void rg_moves_restore(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o, uint64_t age_ms)
+{
+	struct rg_local *l = s->local;
+	struct rg_move present[RG_MAX_MOVES];
+	unsigned n = l->n_moves;
+
+	if (!o->n_moves || !has_list(rg, l))
+		return;
+	memcpy(present, l->moves, n * sizeof(present[0]));
+	rg_moves_load(rg, s, o);
+	for (unsigned i = 0; i < l->n_moves; i++)
+		l->moves[i].when_ms = (int64_t)((uint64_t)l->moves[i].when_ms - age_ms);
+	for (unsigned i = 0; i < n; i++)
+		if (present[i].when_us > o->moves[o->n_moves - 1]->when_us)
+			*append(l) = present[i];
 }
 
 /* ---- trips ---- */

@@ -75,6 +75,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	Hawser__RgNodeState nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
 	Hawser__RgServiceState *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
 	Hawser__RgServiceState **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
+	Hawser__RgUptime *uptimes = calloc(rg->cluster.n_svcs + 1, sizeof(*uptimes));
 	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
 	struct clu_buf decisions = CLU_BUF_INIT;
@@ -86,7 +87,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	}
 	snap.n_nodes = rg->cluster.n_nodes;
 	snap.nodes = node_list;
-	if (svcs && svc_list && rg_lacks_save(rg, false, &lacks) && rg_lacks_save(rg, true, &failures) &&
+	if (svcs && svc_list && uptimes && rg_lacks_save(rg, false, &lacks) && rg_lacks_save(rg, true, &failures) &&
 		rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
@@ -94,6 +95,8 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 				continue;
 			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services]);
 			rg_moves_put(rg, rg->cluster.svcs[i], &moves, &svcs[snap.n_services]);
+			rg_record_uptime(rg, rg->cluster.svcs[i], &uptimes[i]);
+			svcs[snap.n_services].uptime = &uptimes[i];
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			snap.n_services++;
 		}
@@ -126,6 +129,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	free(moves.items);
 	free(moves.list);
 	clu_buf_free(&decisions);
+	free(uptimes);
 	free(svcs);
 	free(svc_list);
 	return room ? 0 : -ENOMEM;
@@ -245,6 +249,8 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 			continue;
 		svc_load(s, snap->services[i]);
 		rg_moves_load(rg, s, snap->services[i]);
+		if (snap->services[i]->uptime)
+			rg_uptime_load(&s->local->uptime, snap->services[i]->uptime, rg->now_ms);
 	}
 	/* Decisions follow the order of the list, and the document does not order removed services. */
 	for (unsigned i = 0, k = 0; i < snap->n_services; i++)
@@ -270,6 +276,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	rg->cluster.searches = snap->searches;
 	rg->cluster.maintenance = rg->cluster.rm ? (enum rg_maintenance)snap->maintenance : RG_MAINT_OFF;
 	rg->cluster.survey = snap->survey;
+	rg->record.count_ms = 0;
 	r = rg_decisions_merge(rg, &snap->decisions, true);
 	hawser__rg_snapshot__free_unpacked(snap, NULL);
 	return r;

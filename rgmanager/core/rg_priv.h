@@ -12,6 +12,7 @@
 #include "rg_proto.h"
 #include "rg_rm.h"
 #include "rg_tree.h"
+#include "rg_uptime.h"
 #include "rgmanager.pb-c.h"
 
 #define RG_MAX_TICKETS 256
@@ -120,6 +121,16 @@ struct rg_op {
 	uint64_t begun_ms;
 };
 
+#define RG_MAX_TOLD_TREES 64 /* in one heartbeat */
+#define RG_MAX_TOLD_RESOURCES 64 /* of one service */
+
+/* What the node that runs a service last said of its resources (rg_resources.c). */
+struct rg_heard_resources {
+	uint64_t txn, at_ms;
+	uint32_t tree;
+	uint8_t states[RG_MAX_TOLD_RESOURCES];
+};
+
 struct rg_retry {
 	uint64_t start_ms; /* when the start here began, or failed; 0: the service has been started since */
 	bool due;
@@ -151,6 +162,8 @@ struct rg_local {
 	bool answered_due; /* the others have not been told */
 	struct rg_move *moves; /* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;
+	struct rg_uptime uptime;
+	struct rg_heard_resources heard;
 	struct rg_window restarts;
 	struct rg_retry retry;
 	uint64_t failback_window; /* number of the window in which this node last asked for a failback */
@@ -205,6 +218,15 @@ struct rg_decisions {
 	bool stale; /* the records may have changed */
 	bool unstored, storing;
 	uint64_t retry_ms; /* after a write that failed; 0: none has */
+};
+
+struct rg_record {
+	struct clu_buf former; /* from the file, or from before a snapshot; empty: it has been merged */
+	uint64_t count_ms; /* when the times are counted next */
+	uint64_t changed_ms; /* the last transition that the file lacks; 0: none */
+	uint64_t stored_ms;
+	uint64_t flush_by_ms; /* the daemon ends, and waits so long for the last write; 0: it does not end */
+	bool storing, flushing;
 };
 
 /* Events whose programs have not run yet; the first is worked off. */
@@ -265,6 +287,7 @@ struct rg {
 	uint64_t go_since_ms;
 	struct rg_keeper left;
 	struct rg_decisions decisions;
+	struct rg_record record;
 	bool dry_run; /* this is the copy of rg_dry.c */
 	struct rg_ids kept; /* members whose disks hold what we leave running */
 	uint64_t keep_by_ms; /* 0: nobody is waited for yet */
@@ -560,5 +583,24 @@ struct rg_told_moves {
 bool rg_moves_save(const struct rg *rg, struct rg_told_moves *ret); /* free both; false when out of memory */
 void rg_moves_put(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *from, Hawser__RgServiceState *o);
 void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o);
+/* Moves that were saved age_ms ago go before the later ones of the present list. */
+void rg_moves_restore(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o, uint64_t age_ms);
+/* rg_record.c */
+void rg_record_count(struct rg *rg, struct rg_svc *s);
+void rg_record_changed(struct rg *rg, struct rg_svc *s); /* after a transition */
+void rg_record_uptime(const struct rg *rg, const struct rg_svc *s, Hawser__RgUptime *ret); /* up to this moment */
+void rg_record_set_aside(struct rg *rg); /* before a snapshot replaces the services */
+void rg_record_act(struct rg *rg);
+bool rg_record_flushed(struct rg *rg); /* begins the last write; true: the daemon may end */
+uint64_t rg_record_deadline(const struct rg *rg);
+bool rg_record_stored(struct rg *rg, const struct clu_stored *st); /* false: it was another file */
+/* rg_resources.c */
+struct rg_resources_word {
+	Hawser__RgResourceStates items[RG_MAX_TOLD_TREES], *list[RG_MAX_TOLD_TREES];
+	uint8_t states[RG_MAX_TOLD_TREES][RG_MAX_TOLD_RESOURCES];
+};
+void rg_resources_here(const struct rg *rg, struct rg_resources_word *ret, Hawser__RgMessage *m);
+void rg_apply_resources(struct rg *rg, const Hawser__RgMessage *m);
+void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_resources);
 
 #endif

@@ -38,6 +38,7 @@ static const struct {
 	{ 28, 28, 2 }, /* found_running */
 	{ 29, 29, 1 }, /* part of ALIVE */
 	{ 30, 33, 3 }, /* complete, who, reason, decisions */
+	{ 34, 34, 1 }, /* part of ALIVE */
 };
 
 static bool reached(uint32_t version, uint32_t since)

@@ -251,6 +251,8 @@ void rg_on_request(struct rg *rg, const struct clu_request *r)
 		rg_why(rg, r->client, q->svc);
 	else if (!strcmp(q->verb, "history"))
 		rg_history(rg, r->client, q->svc);
+	else if (!strcmp(q->verb, "availability") || !strcmp(q->verb, "resources"))
+		rg_availability(rg, r->client, q->svc, !strcmp(q->verb, "resources"));
 	else if (!strcmp(q->verb, "wait"))
 		on_wait(rg, r->client, q->ticket);
 	else if ((strcmp(q->verb, "op") != 0 && !dry) || verb == RG_V_NONE)

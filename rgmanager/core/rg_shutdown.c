@@ -186,7 +186,7 @@ void rg_say_leaving(struct rg *rg)
 	}
 	/* In maintenance mode cluster.conf keeps every later rgmanager from starting what is left here. */
 	hands_over = rg->admitted && !rg->cluster.maintenance;
-	if (!rg_nothing_here(rg) || (hands_over && (last_try(rg) || !others_know(rg))))
+	if (!rg_nothing_here(rg) || (hands_over && (last_try(rg) || !others_know(rg))) || !rg_record_flushed(rg))
 		return;
 	rg->exiting = true;
 	rg_ask_fence_last(rg);

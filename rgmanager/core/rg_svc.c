@@ -145,6 +145,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 			"this move is not allowed and was not made", NULL);
 		return;
 	}
+	rg_uptime_event(&s->local->uptime, &rg->cluster, s, event);
 	if (owner && owner != old_owner && state != RG_STARTING)
 		s->last_owner = old_owner ? old_owner : s->last_owner;
 	if (!owner && old_owner)
@@ -172,6 +173,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	if (rg->cluster.maintenance == RG_MAINT_SURVEY)
 		rg_survey_again(rg);
 	rg_move_note(rg, s, old, old_owner);
+	rg_record_changed(rg, s);
 	rg_event_service(rg, s);
 	clu_buf_printf(&fields, "owner=%s txn=%" PRIu64, rg_node_name(rg, owner), s->txn);
 	if (state == RG_STARTED)

@@ -23,7 +23,7 @@ static struct rg_agents *agents;
 static struct rg_events_dir *events;
 static struct rg_addresses *addresses;
 static struct rg_procs *procs;
-static struct clu_buf left_path, left, decisions_path, decisions, fault, cgroup_root;
+static struct clu_buf left_path, left, decisions_path, decisions, history_path, history, fault, cgroup_root;
 
 static int set_no_init_stop(void *ctx, const char *value)
 {
@@ -116,6 +116,23 @@ static int read_decisions(const char **why)
 	return r;
 }
 
+/* No decision depends on this file. */
+static void read_history(void)
+{
+	static const struct state_file file = { RG_HISTORY_FILE, RG_HISTORY_MAX, rg_record_check,
+		"This node's history of the services begins anew, or is taken from another member" };
+	const char *why = "out of memory";
+
+	if (read_state(&file, &history_path, &history, &why) < 0) {
+		clu_log(CLU_WARNING, "%s", why);
+		clu_buf_free(&history);
+		clu_buf_free(&fault);
+	}
+	options.history_path = history_path.data;
+	options.history = history.data;
+	options.history_len = history.len;
+}
+
 /* NULL: this machine has none. */
 static const char *find_cgroup_root(void)
 {
@@ -144,6 +161,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	*why = "out of memory";
 	if (read_left(why) < 0 || read_decisions(why) < 0)
 		return NULL;
+	read_history();
 	agents = rg_agents_new(agent_path);
 	events = rg_events_dir_new(clu_path(CLU_PATH_CONF));
 	if (agents && events) {
@@ -243,6 +261,8 @@ int main(int argc, char **argv)
 	clu_buf_free(&left);
 	clu_buf_free(&decisions_path);
 	clu_buf_free(&decisions);
+	clu_buf_free(&history_path);
+	clu_buf_free(&history);
 	clu_buf_free(&fault);
 	clu_buf_free(&cgroup_root);
 	return r;

@@ -15,6 +15,7 @@
 #include "clu_client.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
+#include "clustat_availability.h"
 #include "clustat_history.h"
 #include "clustat_print.h"
 #include "fenced_ask.h"
@@ -202,7 +203,7 @@ static int report(void)
 static int usage(FILE *f, int code)
 {
 	fprintf(f, "Usage: clustat [OPTION]...\n"
-		"       clustat --history [SERVICE] [--json]\n"
+		"       clustat --history | --availability | --resources [SERVICE] [--json]\n"
 		"Members and services of the cluster.\n\n"
 		"  -i SECONDS          repeat until interrupted\n"
 		"  -I                  print the local node id and exit\n"
@@ -212,6 +213,8 @@ static int usage(FILE *f, int code)
 		"  -x, --xml           XML\n"
 		"      --json          JSON, with reasons and what is waited for\n"
 		"      --history       the last failovers, moves and starts: cause, and time of each stage\n"
+		"      --availability  share of time up, mean times to failure and to repair\n"
+		"      --resources     the state of each resource\n"
 		"  -Q, --quorum        no output; exit 0 if quorate, 1 if not\n"
 		"  -f                  accepted; every answer comes from the local daemon\n"
 		"  -v, -V, --version   version\n"
@@ -265,9 +268,9 @@ int main(int argc, char **argv)
 		{ "long", no_argument, NULL, 'l' }, { "xml", no_argument, NULL, 'x' }, { "json", no_argument, NULL, 'J' },
 		{ "quorum", no_argument, NULL, 'Q' }, { "interval", required_argument, NULL, 'i' },
 		{ "history", no_argument, NULL, 'H' }, { "version", no_argument, NULL, 'v' }, { "help", no_argument, NULL, 'h' },
-		{ NULL, 0, NULL, 0 },
+		{ "availability", no_argument, NULL, 'A' }, { "resources", no_argument, NULL, 'R' }, { NULL, 0, NULL, 0 },
 	};
-	bool history = false;
+	struct clustat_view view = { NULL, NULL };
 	int c;
 
 	clu_stdout_watch("clustat");
@@ -292,7 +295,13 @@ int main(int argc, char **argv)
 			name_service(optarg);
 			break;
 		case 'H':
-			history = true;
+			view = (struct clustat_view){ "history", clustat_history_print };
+			break;
+		case 'A':
+			view = (struct clustat_view){ "availability", clustat_availability_print };
+			break;
+		case 'R':
+			view = (struct clustat_view){ "resources", clustat_resources_print };
 			break;
 		case 'i':
 			opt.interval = (int)strtol(optarg, NULL, 10);
@@ -316,10 +325,10 @@ int main(int argc, char **argv)
 			return usage(stderr, 2);
 		}
 	}
-	if (history) {
+	if (view.verb) {
 		if (optind < argc)
 			name_service(argv[optind]);
-		return clustat_history(opt.service, opt.json);
+		return clustat_ask(&view, opt.service, opt.json);
 	}
 	return opt.interval ? repeat() : report();
 }

@@ -20,7 +20,7 @@ static const struct own_fields fdom_own[] = {
 };
 static const struct own_fields rgm_own[] = {
 	{ 3, BIT(8), 0 },	/* RgNodeState: lost_us */
-	{ 4, BIT(25), BIT(6) },	/* RgServiceState: moves, transition_us */
+	{ 4, BIT(25) | BIT(30), BIT(6) },	/* RgServiceState: moves, uptime; transition_us */
 	{ 0, 0, 0 }
 };
 

@@ -114,7 +114,7 @@ bool sim_run_dump(struct sim_world *w, const struct sim_fault *f)
 bool sim_run_clustat(struct sim_world *w, const struct sim_fault *f)
 {
 	/* All that anybody may ask. */
-	static const char *const verbs[] = { "status", "history", "why", "dry_run" };
+	static const char *const verbs[] = { "status", "history", "why", "dry_run", "resources" };
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	uint8_t bytes[64];
 

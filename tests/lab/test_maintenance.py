@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Maintenance mode on real daemons."""
+"""Maintenance mode on real daemons, and the history that outlives them."""
+import json
 import signal
 
 import pytest
@@ -32,6 +33,7 @@ def test_a_service_runs_on_while_all_daemons_restart():
         assert "maintenance mode" in other.run("clusvcadm", "-d", "w", timeout=30).err
         end_rgmanager(other)
         end_rgmanager(owner)
+        owner.write("/var/lib/hawser/rgmanager.history", "damaged")
         other.run("rgmanager", check=True)
         other.run("ccs_tool", "maintenance", "off", timeout=30, check=True)
         wait_clustat(cluster, other, "Maintenance: ends; waits for " + owner.name)
@@ -39,5 +41,9 @@ def test_a_service_runs_on_while_all_daemons_restart():
         wait_clustat(cluster, other, "Maintenance:", there=False)
         assert not cluster.wait_service(W, owner=owner.name).flags
         assert lab_witness.runs(lab, "w") == runs, "it has run all the time, and once"
+        for node in lab.nodes:
+            assert "decided" in node.run("clustat", "--history", check=True).out, "the first start is remembered"
+            assert json.loads(node.run("clustat", "--availability", "--json").out)["availability"][0]["failures"] == 0
+            assert node.run("clustat", "--resources", "w", check=True).out.split()[-2:] == ["started", owner.name]
         other.run("clusvcadm", "-r", "w", timeout=30, check=True)
         lab_witness.check_never_twice(lab, "w")

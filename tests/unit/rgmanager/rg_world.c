@@ -99,6 +99,7 @@ void w_free(struct world *w)
 	for (unsigned i = 0; i <= W_NODES; i++) {
 		clu_buf_free(&w->left[i]);
 		clu_buf_free(&w->decisions[i]);
+		clu_buf_free(&w->history[i]);
 		clu_buf_free(&w->store[i].text);
 	}
 	drop_answers(w);
@@ -249,6 +250,13 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 			store_decisions(w, node, a);
 			break;
 		}
+		if (!strcmp(a->u.store.path, "/history")) {
+			assert_int_equal(w->history_id[node], 0);
+			w->history_id[node] = a->u.store.id;
+			clu_buf_free(&w->history[node]);
+			clu_buf_append(&w->history[node], a->u.store.data, a->u.store.len);
+			break;
+		}
 		assert_false(w->store[node].under_way);
 		w->store[node].under_way = true;
 		w->store[node].id = a->u.store.id;
@@ -342,6 +350,12 @@ static bool one_store(struct world *w)
 			w->decisions_due[n] = false;
 			ev.u.stored.id = w->decisions_id;
 			ev.u.stored.result = w->full_disks & 1u << n ? -ENOSPC : 0;
+			w_step(w, n, &ev);
+			return true;
+		}
+		if (w->history_id[n] && !(w->hold_disks & 1u << n)) {
+			ev.u.stored.id = w->history_id[n];
+			w->history_id[n] = 0;
 			w_step(w, n, &ev);
 			return true;
 		}

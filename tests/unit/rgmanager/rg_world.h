@@ -55,6 +55,9 @@ struct world {
 	struct clu_buf decisions[W_NODES + 1];	/* rgmanager.decisions there */
 	bool decisions_due[W_NODES + 1];	/* its write has not been answered */
 	uint64_t decisions_id;
+	bool keep_history;		/* cores that start from now on write rgmanager.history, ... */
+	struct clu_buf history[W_NODES + 1];
+	uint64_t history_id[W_NODES + 1];	/* ... and wait for this answer; 0: for none */
 	const char *reason;		/* of the operations that are asked for; NULL: none */
 	uint32_t hold_disks, full_disks;	/* a bit per node: writes do not end, or fail */
 	uint32_t proto;			/* which all members speak */

@@ -129,6 +129,9 @@ void w_boot(struct world *w, unsigned node)
 	opt.decisions_path = "/decisions";
 	opt.decisions = w->decisions[node].data;
 	opt.decisions_len = w->decisions[node].len;
+	opt.history_path = w->keep_history ? "/history" : NULL;
+	opt.history = w->history[node].data;
+	opt.history_len = w->history[node].len;
 	opt.registry.ctx = w->no_agent[node];
 	w_run(w);
 	for (unsigned n = W_NODES; n; n--)
@@ -401,6 +404,7 @@ static void shared_state(const struct rg *rg, struct clu_buf *ret)
 		for (size_t k = 0; k < s->services[i]->n_moves; k++)
 			hawser__rg_moved__free_unpacked(s->services[i]->moves[k], NULL);
 		s->services[i]->n_moves = 0;
+		hawser__rg_uptime__init(s->services[i]->uptime);
 	}
 	room = clu_buf_grow(ret, hawser__rg_snapshot__get_packed_size(s));
 	assert_non_null(room);

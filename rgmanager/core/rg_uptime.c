@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "rg_uptime.h"
+
+/* What a recovery policy has disabled is down until an operator disables it too. */
+static bool is_wanted_off(const struct rg_uptime *u, const struct rg_svc *s)
+{
+	if (s->state == RG_DISABLED)
+		return !u->failed || *s->decision.disabled.who;
+	return s->state == RG_STOPPED && s->want == RG_W_STOPPED && !s->armed;
+}
+
+static enum rg_time kind_of(const struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s)
+{
+	if (c->maintenance || rg_switched_off(c))
+		return RG_T_PLANNED;
+	if (s->state == RG_STARTED)
+		return RG_T_UP;
+	return is_wanted_off(u, s) || (!u->ms[RG_T_UP] && !u->failures) ? RG_T_PLANNED : RG_T_DOWN;
+}
+
+void rg_uptime_count(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, const struct rg_moment *at)
+{
+	uint64_t ms = u->since_us ? at->now_ms - u->at_ms : 0;
+
+	if (!u->since_us)
+		u->since_us = at->wall_us;
+	u->at_ms = at->now_ms;
+	u->ms[u->now] += ms;
+	u->quorate_ms += at->quorate ? ms : 0;
+	u->outage_ms += u->failed && u->now == RG_T_DOWN ? ms : 0;
+	u->now = kind_of(u, c, s);
+	if (u->failed && s->state == RG_STARTED) {
+		u->repairs++;
+		u->repair_ms += u->outage_ms;
+		u->outage_ms = 0;
+		u->failed = false;
+	}
+}
+
+void rg_uptime_event(struct rg_uptime *u, const struct rg_cluster *c, const struct rg_svc *s, enum rg_life_event event)
+{
+	const struct rg_node *owner;
+
+	if (s->state != RG_STARTED || c->maintenance || s->noted)
+		return;
+	owner = rg_node_find(c, s->owner);
+	if (event == RG_E_CHECK_FAILED || event == RG_E_OWNER_LOST ||
+		(event == RG_E_STOP && (!c->quorate || (owner && owner->quorum == 1)))) {
+		u->failures++;
+		u->failed = true;
+	}
+}
+
+void rg_uptime_save(const struct rg_uptime *u, Hawser__RgUptime *ret)
+{
+	hawser__rg_uptime__init(ret);
+	ret->since_us = u->since_us;
+	ret->up_ms = u->ms[RG_T_UP];
+	ret->down_ms = u->ms[RG_T_DOWN];
+	ret->planned_ms = u->ms[RG_T_PLANNED];
+	ret->quorate_ms = u->quorate_ms;
+	ret->failures = u->failures;
+	ret->repairs = u->repairs;
+	ret->repair_ms = u->repair_ms;
+	ret->failed = u->failed;
+	ret->outage_ms = u->outage_ms;
+}
+
+void rg_uptime_load(struct rg_uptime *u, const Hawser__RgUptime *o, uint64_t now_ms)
+{
+	*u = (struct rg_uptime){ .since_us = o->since_us, .quorate_ms = o->quorate_ms, .at_ms = now_ms };
+	u->ms[RG_T_UP] = o->up_ms;
+	u->ms[RG_T_DOWN] = o->down_ms;
+	u->ms[RG_T_PLANNED] = o->planned_ms;
+	u->failures = o->failures;
+	u->repairs = o->repairs;
+	u->repair_ms = o->repair_ms;
+	u->failed = o->failed;
+	u->outage_ms = o->outage_ms;
+}

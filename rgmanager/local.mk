@@ -98,9 +98,9 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 
-dist_hawserlibexec_SCRIPTS += rgmanager/daemon/hawser-prefetch
-TESTS += tests/cli/test_prefetch.sh
-EXTRA_DIST += tests/cli/test_prefetch.sh
+dist_hawserlibexec_SCRIPTS += rgmanager/daemon/hawser-prefetch rgmanager/daemon/hawser-health
+TESTS += tests/cli/test_prefetch.sh tests/cli/test_health.sh
+EXTRA_DIST += tests/cli/test_prefetch.sh tests/cli/test_health.sh
 
 sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \

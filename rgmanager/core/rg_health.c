@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The health of a node. Each node runs health_program of <rm>, and sends its verdict when that differs from the replicated
+ * The health of a node. Each node runs the checks of <rm>, and sends its verdict when that differs from the replicated
  * one. The first result is the verdict; after that it takes several results in a row, so one lost ping moves nothing.
  */
 #include <stdio.h>
@@ -10,31 +10,39 @@
 
 #define IN_A_ROW 3u
 
-static const char *program(const struct rg *rg)
+static bool needs_helper(const struct rg_rm *rm)
+{
+	return *rm->health_gateway || *rm->health_disks;
+}
+
+static bool is_checked(const struct rg *rg)
 {
 	const struct rg_cluster *c = &rg->cluster;
 
-	return rg->opt.shell && c->rm && rg_has(c, RG_F_HEALTH) ? c->rm->health_program : NULL;
+	return rg->opt.shell && c->rm && rg_has(c, RG_F_HEALTH) && (*c->rm->health_program || needs_helper(c->rm));
 }
 
 bool rg_health_pending(const struct rg *rg)
 {
-	return program(rg) && !rg->health.known;
+	return is_checked(rg) && !rg->health.known;
 }
 
 uint64_t rg_health_deadline(const struct rg *rg)
 {
-	if (!program(rg) || rg->health.child || !rg->admitted || rg->shutdown || rg->exiting)
+	if (!is_checked(rg) || rg->health.child || !rg->admitted || rg->shutdown || rg->exiting)
 		return CLU_NEVER;
 	return rg->health.due_ms > rg->now_ms ? rg->health.due_ms : rg->now_ms;
 }
 
 static void check(struct rg *rg)
 {
-	const char *argv[] = { rg->opt.shell, "-c", program(rg), NULL }, *env[] = { rg->opt.event_path, NULL };
-	struct clu_run run = { .id = rg->next_child++, .argv = argv, .env = env, .name = RG_HEALTH_NAME };
+	const struct rg_rm *rm = rg->cluster.rm;
+	const char *shell[] = { rg->opt.shell, "-c", rm->health_program, NULL }, *env[] = { rg->opt.event_path, NULL };
+	const char *helper[] = { rg->opt.health, rm->health_gateway, rm->health_disks, rm->health_program, NULL };
+	struct clu_run run = { .id = rg->next_child++, .env = env, .name = RG_HEALTH_NAME };
 
-	run.deadline_ms = rg->cluster.rm->health_interval_s * 1000;
+	run.argv = needs_helper(rm) ? helper : shell;
+	run.deadline_ms = rm->health_interval_s * 1000;
 	rg->health.child = run.id;
 	rg->health.due_ms = rg->now_ms + run.deadline_ms;
 	clu_out_run(rg->out, &run);
@@ -46,7 +54,7 @@ void rg_health_act(struct rg *rg)
 	struct rg_health *h = &rg->health;
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	if (!program(rg))
+	if (!is_checked(rg))
 		h->known = h->unhealthy = false;
 	if (rg->now_ms >= rg_health_deadline(rg))
 		check(rg);
@@ -75,11 +83,11 @@ bool rg_health_ended(struct rg *rg, const struct clu_child_end *e)
 	h->unhealthy = failed;
 	h->against = 0;
 	if (e->start_error)
-		snprintf(h->why, sizeof(h->why), "health_program could not be run: %s", strerror(-e->start_error));
+		snprintf(h->why, sizeof(h->why), "the health check could not be run: %s", strerror(-e->start_error));
 	else if (e->timed_out)
-		snprintf(h->why, sizeof(h->why), "health_program did not end within health_interval");
+		snprintf(h->why, sizeof(h->why), "the health check did not end within health_interval");
 	else
-		snprintf(h->why, sizeof(h->why), "health_program returned %d%s%.*s", e->exit_code, *output ? ": " : "",
+		snprintf(h->why, sizeof(h->why), "the health check returned %d%s%.*s", e->exit_code, *output ? ": " : "",
 			(int)strcspn(output, "\n"), output);
 	return true;
 }

@@ -190,7 +190,8 @@ static void *rgm_new(void *world, unsigned node)
 	struct rg_options opt = { .no_init_stop = w->node[node].newer, .registry = { sim_meta_lookup, &w->node[node].nodeid },
 		.left_path = LEFT_PATH };
 
-	opt.shell = w->hooks && w->hooks->run ? NULL : "/bin/sh";
+	opt.shell = "/bin/sh";
+	opt.health = "hawser-health";
 	sim_disk_settle(w, node, LEFT_PATH);
 	opt.left = sim_file_get(w, node, LEFT_PATH, &opt.left_len);
 	if (opt.left && rg_left_check(opt.left, opt.left_len) < 0)

@@ -25,7 +25,7 @@
 enum rgsim_kind {
 	RGSIM_CRASH, RGSIM_HANG, RGSIM_PARTITION, RGSIM_CUT, RGSIM_HEAL, RGSIM_RETURN, RGSIM_POWER_DEAD, RGSIM_FAIL_START,
 	RGSIM_FAIL_STOP, RGSIM_FAIL_STATUS, RGSIM_ENABLE, RGSIM_DISABLE, RGSIM_RELOCATE, RGSIM_UPDATE, RGSIM_ACK,
-	RGSIM_NKINDS
+	RGSIM_UNHEALTHY, RGSIM_HEALTHY, RGSIM_NKINDS
 };
 
 struct rgsim_event {
@@ -112,6 +112,7 @@ struct rgsim {
 	unsigned n_dead;
 	struct { enum rgsim_kind kind; char name[RG_NAME_MAX]; unsigned node; } fail[256];
 	unsigned n_fail;
+	sim_nodes unhealthy;		/* their health checks fail */
 	sim_nodes broken;		/* machines that do not come back by themselves */
 	unsigned attempts[SIM_MAX_NODES + 1];	/* to fence that node, since it was last fenced */
 	/* what was seen last */

@@ -385,6 +385,13 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 	end_in(s, c, &end, took_us);
 }
 
+static void run_health(struct rgsim *s, struct rgsim_child *c)
+{
+	struct ending end = { .exit_code = (s->unhealthy & SIM_BIT(c->node)) != 0 };
+
+	end_in(s, c, &end, s->opt.status_ms * 1000);
+}
+
 void rgsim_run(void *ctx, unsigned node, enum sim_daemon_kind k, const struct clu_run *run)
 {
 	struct rgsim *s = ctx;
@@ -393,6 +400,8 @@ void rgsim_run(void *ctx, unsigned node, enum sim_daemon_kind k, const struct cl
 	rgsim_watch(s);
 	if (k == SIM_FENCED)
 		run_fence(s, c, run);
+	else if (run->name && !strcmp(run->name, RG_HEALTH_NAME))
+		run_health(s, c);
 	else
 		run_resource(s, c, run);
 }

@@ -119,6 +119,13 @@ static void failing(struct rgsim *s, const struct rgsim_event *e)
 		e->node ? " on " : "", where);
 }
 
+static void health(struct rgsim *s, unsigned node, bool healthy)
+{
+	s->unhealthy = healthy ? s->unhealthy & ~SIM_BIT(node) : s->unhealthy | SIM_BIT(node);
+	rgsim_say(s, RGSIM_W_EVENT, 0, rgsim_node_name(s, node), "from now on the health checks of <rm>, if any, %s there",
+		healthy ? "pass" : "fail");
+}
+
 /* ---- administrators' commands, given on the member that speaks for the cluster ---- */
 
 static unsigned asked_node(struct rgsim *s, enum sim_daemon_kind k, const char *command)
@@ -251,6 +258,10 @@ void rgsim_event_run(struct rgsim *s, const struct rgsim_event *e)
 		break;
 	case RGSIM_ACK:
 		ack(s, e->node);
+		break;
+	case RGSIM_UNHEALTHY:
+	case RGSIM_HEALTHY:
+		health(s, e->node, e->kind == RGSIM_HEALTHY);
 		break;
 	case RGSIM_NKINDS:
 		break;

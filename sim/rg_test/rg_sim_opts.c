@@ -33,6 +33,8 @@ void rgsim_usage(FILE *f)
 		"  --fail-start NAME[@NODE]   starts of this service or resource fail there, or everywhere\n"
 		"  --fail-stop NAME[@NODE]    stops fail\n"
 		"  --fail-status NAME[@NODE]  it dies where it runs: its next check fails\n"
+		"  --unhealthy NODE           its health checks fail\n"
+		"  --healthy NODE             they pass again\n"
 		"  --enable SERVICE[:NODE]    clusvcadm -e\n"
 		"  --disable SERVICE          clusvcadm -d\n"
 		"  --relocate SERVICE[:NODE]  clusvcadm -r\n"
@@ -87,6 +89,8 @@ static const struct option longs[] = {
 	{ "fail-start", required_argument, NULL, OPT_EVENT + RGSIM_FAIL_START },
 	{ "fail-stop", required_argument, NULL, OPT_EVENT + RGSIM_FAIL_STOP },
 	{ "fail-status", required_argument, NULL, OPT_EVENT + RGSIM_FAIL_STATUS },
+	{ "unhealthy", required_argument, NULL, OPT_EVENT + RGSIM_UNHEALTHY },
+	{ "healthy", required_argument, NULL, OPT_EVENT + RGSIM_HEALTHY },
 	{ "enable", required_argument, NULL, OPT_EVENT + RGSIM_ENABLE },
 	{ "disable", required_argument, NULL, OPT_EVENT + RGSIM_DISABLE },
 	{ "relocate", required_argument, NULL, OPT_EVENT + RGSIM_RELOCATE },
@@ -298,6 +302,8 @@ static int understand(struct rgsim *s, const struct given *g, struct rgsim_event
 	case RGSIM_CUT:
 	case RGSIM_RETURN:
 	case RGSIM_ACK:
+	case RGSIM_UNHEALTHY:
+	case RGSIM_HEALTHY:
 		return read_node(s, option, text, false, e);
 	case RGSIM_HANG:
 		r = read_node(s, option, text, true, e);

@@ -62,7 +62,8 @@ static void fenced_free(void *core)
 
 static void *rgm_new(void *world, unsigned node)
 {
-	const struct rg_options opt = { .registry = { rgsim_lookup, of_world(world) } };
+	const struct rg_options opt = { .registry = { rgsim_lookup, of_world(world) }, .shell = "/bin/sh",
+		.health = "hawser-health" };
 
 	(void)node;
 	return rg_new(&opt);

@@ -44,6 +44,9 @@ sed 's/config_version="[0-9]*"/config_version="90"/; s/<rm/& maintenance="1"/' s
 sed 's/config_version="[0-9]*"/config_version="91"/' shop.conf >"$tmp/off.conf"
 expect 2 "the end of maintenance mode" shop.conf --update "$tmp/on.conf" --crash alpha@10 --crash beta@100 --return alpha@30
 expect 0 "the services are managed again" shop.conf --update "$tmp/on.conf" --crash alpha@10 --at 60 --update "$tmp/off.conf"
+sed 's/<rm/& health_gateway="default"/' shop.conf >"$tmp/health.conf"
+expect 0 "alpha fails its health check" "$tmp/health.conf" --unhealthy alpha
+expect 0 "no health check fails there any more" "$tmp/health.conf" --unhealthy alpha --healthy alpha@100
 expect 1 "simulate needs a cluster.conf"
 expect 1 "\"pair.conf\" is one more" shop.conf pair.conf
 expect 1 "unrecognized option" shop.conf --nonsense

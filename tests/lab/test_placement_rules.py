@@ -12,7 +12,8 @@ SERVICES = """<service name="db" domain="routers"><script name="db" file="/etc/c
 
 def test_services_leave_an_unhealthy_node_together_and_return_on_request():
     conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=SERVICES)
-    conf = conf.replace("<rm", '<rm health_program="test ! -e /etc/cluster/sick" health_interval="2"')
+    conf = conf.replace("<rm", '<rm health_program="test ! -e /etc/cluster/sick" health_interval="2" '
+                               'health_gateway="127.0.0.1"')
     cluster = lab_cluster.make(2, conf, scripts=["db", "web"], boot_delay=1)
     with cluster.lab:
         cluster.start()

@@ -312,12 +312,20 @@ static void read_events(const struct clu_node *x, struct clu_buf *findings)
 			": S-Lang is not run; put a program that does the same into rgmanager-events.d beside cluster.conf, see rgmanager(8)");
 }
 
+static const char *attr_or_empty(const struct clu_node *x, const char *name)
+{
+	const char *value = clu_node_attr(x, name);
+
+	return value ? value : "";
+}
+
 static void read_health(struct rg_rm *rm, const struct clu_node *x)
 {
-	const char *program = clu_node_attr(x, "health_program");
 	uint32_t interval_s = rg_meta_seconds(clu_node_attr(x, "health_interval"));
 
-	rm->health_program = program && *program ? program : NULL;
+	rm->health_program = attr_or_empty(x, "health_program");
+	rm->health_gateway = attr_or_empty(x, "health_gateway");
+	rm->health_disks = attr_or_empty(x, "health_disks");
 	rm->health_interval_s = interval_s && interval_s <= 3600 ? interval_s : 10;
 }
 

@@ -61,7 +61,8 @@ struct rg_rm {
 	bool ranked;			/* a service has an exclusive rank above 1 */
 	bool colocated;			/* a service has with= or apart= */
 	bool windows;			/* a failover domain has a failback window */
-	const char *health_program;	/* a shell command, in conf; NULL: none */
+	const char *health_program;	/* a shell command, in conf; "": none */
+	const char *health_gateway, *health_disks;	/* lists of words, in conf; "": none */
 	uint32_t health_interval_s;
 	bool persistent_states;		/* disabled and frozen services stay so through a restart of all nodes */
 	bool maintenance;

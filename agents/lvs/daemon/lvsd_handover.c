@@ -21,15 +21,6 @@
 #define STANDBY_END_MS 1000
 #define STATES_MAX (16u << 20)
 
-static void send_connections(const struct lvsd *l, const struct lvsd_peers *peers)
-{
-	struct clu_buf messages = CLU_BUF_INIT;
-
-	lvsd_peers_snapshot(peers, lvs_core_have(l->core), &messages);
-	lvsd_peers_replay(peers, &messages, !l->connections_bound);
-	clu_buf_free(&messages);
-}
-
 static void __attribute__((noreturn)) be_replayer(const struct lvsd *l)
 {
 	struct lvsd_peers peers = l->peers;
@@ -39,7 +30,7 @@ static void __attribute__((noreturn)) be_replayer(const struct lvsd *l)
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	peers.fd = dup2(peers.fd, 0);
 	closefrom(1);
-	send_connections(l, &peers);
+	lvsd_peers_stream(&peers, lvs_core_have(l->core), !l->connections_bound);
 	(void)poll(NULL, 0, (int)(lvs_now_ms() - begin) * REPLAY_REST);
 	_exit(0);
 }
@@ -69,7 +60,7 @@ static void replay(struct lvsd *l)
 		if (l->replayer == 0)
 			be_replayer(l);
 		if (l->replayer < 0)
-			send_connections(l, &l->peers);
+			lvsd_peers_stream(&l->peers, lvs_core_have(l->core), !l->connections_bound);
 		l->connections_bound = true;
 	}
 	l->replayed_ms = lvs_now_ms();

@@ -25,7 +25,9 @@
 #define FOREIGN_AT_ONCE 64
 #define ANSWER_MS 500 /* without any answer by then, nobody knows anything */
 #define REPLAY_MS 5000
+#define CONNECTION_LIST "/proc/net/ip_vs_conn"
 #define SNAPSHOT_MAX (64u << 20)
+#define STREAM_PART 40000 /* bytes: a little more than one burst */
 #define SETTINGS_COPIES 3 /* no later message makes good a lost one */
 #define BURST 32 /* messages that fit into a sync daemon's socket */
 
@@ -246,18 +248,27 @@ bool lvsd_peers_ask(const struct lvsd_peers *p, struct clu_buf *ret_states)
 	return false;
 }
 
-void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, struct clu_buf *ret)
+/* Replaces ret with the messages for the next lines of the list, about max bytes. Empty: the list has ended. */
+static void read_connections(const struct lvsd_peers *p, const struct lvs_table *t, FILE *list, size_t max, struct clu_buf *ret)
 {
 	struct lvs_sync_messages m = { CLU_BUF_INIT, 0 };
-	FILE *f = fopen("/proc/net/ip_vs_conn", "re");
 	char line[512];
 
-	while (f && m.bytes.len < SNAPSHOT_MAX && fgets(line, sizeof(line), f))
+	while (m.bytes.len < max && fgets(line, sizeof(line), list))
 		lvs_sync_add(&m, line, t, p->id);
-	if (f)
-		fclose(f);
 	clu_buf_free(ret);
 	*ret = m.bytes;
+}
+
+void lvsd_peers_snapshot(const struct lvsd_peers *p, const struct lvs_table *t, struct clu_buf *ret)
+{
+	FILE *list = fopen(CONNECTION_LIST, "re");
+
+	clu_buf_free(ret);
+	if (!list)
+		return;
+	read_connections(p, t, list, SNAPSHOT_MAX, ret);
+	fclose(list);
 }
 
 void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *messages, bool here_too)
@@ -273,4 +284,19 @@ void lvsd_peers_replay(const struct lvsd_peers *p, const struct clu_buf *message
 		if (sent++ % BURST == 0)
 			(void)poll(NULL, 0, 1);
 	}
+}
+
+void lvsd_peers_stream(const struct lvsd_peers *p, const struct lvs_table *t, bool here_too)
+{
+	FILE *list = fopen(CONNECTION_LIST, "re");
+	struct clu_buf part = CLU_BUF_INIT;
+
+	if (!list)
+		return;
+	do {
+		read_connections(p, t, list, STREAM_PART, &part);
+		lvsd_peers_replay(p, &part, here_too);
+	} while (part.len);
+	clu_buf_free(&part);
+	fclose(list);
 }

@@ -150,6 +150,9 @@ void lvs_sync_add(struct lvs_sync_messages *m, const char *line, const struct lv
 	d = dest_in(s, &c);
 	if (!d || i == sizeof(states) / sizeof(*states))
 		return;
+	/* The kernel renews a template by the time-out that it was last sent. */
+	if (!c.port[CLIENT] && s->persistent_s)
+		c.expires_s = s->persistent_s;
 	entry = (struct sync_conn){
 		.is_ipv6 = c.addr[CLIENT].family == AF_INET6,
 		.flags = htonl(flags_of(&c, d->method)),

@@ -14,6 +14,7 @@
 #include <netlink/attr.h>
 #include <netlink/genl/genl.h>
 
+#include "lvs_ipvs_conns.h"
 #include "lvs_ipvs_msg.h"
 
 #define FAMILY 42
@@ -177,6 +178,26 @@ static void test_timeouts(void **state)
 	nlmsg_free(m);
 }
 
+static uint32_t synced_timeout(const char *line)
+{
+	struct lvs_dest dest = { .addr = { AF_INET, { 10, 60, 0, 11 } }, .port = 80 };
+	struct lvs_svc svc = { .addr = { AF_INET, { 10, 50, 0, 100 } }, .port = 80, .persistent_s = 600, .dests = &dest, .n_dests = 1 };
+	struct lvs_sync_messages m = { CLU_BUF_INIT, 0 };
+	uint32_t timeout;
+
+	lvs_sync_add(&m, line, &(struct lvs_table){ &svc, 1 }, 0);
+	assert_int_equal(m.bytes.len, 8 + 36);
+	memcpy(&timeout, m.bytes.data + 8 + 20, sizeof(timeout));
+	clu_buf_free(&m.bytes);
+	return ntohl(timeout);
+}
+
+static void test_synced_template_keeps_its_whole_persistence(void **state)
+{
+	assert_int_equal(synced_timeout("TCP 0A320014 0000 0A320064 0050 0A3C000B 0050 ASSURED 7"), 600);
+	assert_int_equal(synced_timeout("TCP 0A320014 9C40 0A320064 0050 0A3C000B 0050 ESTABLISHED 7"), 7);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -186,6 +207,7 @@ int main(void)
 		cmocka_unit_test(test_what_is_written_reads_back),
 		cmocka_unit_test(test_broken_answers_are_refused),
 		cmocka_unit_test(test_timeouts),
+		cmocka_unit_test(test_synced_template_keeps_its_whole_persistence),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -93,7 +93,6 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->active = l->tree && (!*l->lack || rg_may_start_incomplete(rg, s));
 	l->runs_without = l->n_lacking;
 	l->retry.start_ms = rg->now_ms;
-	l->retry.due = false;
 	l->stop_failed = false;		/* of its former life, which an operator has looked after */
 	if (!l->active) {
 		l->op.failed = true;

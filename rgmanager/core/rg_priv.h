@@ -133,7 +133,7 @@ struct rg_heard_resources {
 
 struct rg_retry {
 	uint64_t start_ms; /* when the start here began, or failed; 0: the service has been started since */
-	bool due;
+	unsigned attempts; /* that this node is still to ask for */
 	uint32_t pause_ms;
 	uint64_t not_before_ms;
 };

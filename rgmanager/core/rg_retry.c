@@ -6,6 +6,7 @@
  */
 #include "rg_priv.h"
 
+#define ATTEMPTS 5u /* an address or a switch's spanning tree may come a minute after the carrier */
 #define FIRST_PAUSE_MS 5000u
 #define MAX_PAUSE_MS 3600000u
 
@@ -20,21 +21,18 @@ void rg_retry_link_back(struct rg *rg, uint64_t down_ms)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_retry *r = &rg->cluster.svcs[i]->local->retry;
 
-		if (r->start_ms && r->start_ms + down_ms >= rg->now_ms)
-			r->due = rg->retries_due = true;
+		if (!r->start_ms || r->start_ms + down_ms < rg->now_ms)
+			continue;
+		r->attempts = ATTEMPTS;
+		rg->retries_due = true;
 	}
 }
 
 static void send_retry(struct rg *rg, struct rg_svc *s)
 {
-	struct rg_retry *r = &s->local->retry;
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	r->due = false;
-	r->pause_ms = r->pause_ms ? 2 * r->pause_ms : FIRST_PAUSE_MS;
-	if (r->pause_ms > MAX_PAUSE_MS)
-		r->pause_ms = MAX_PAUSE_MS;
-	r->not_before_ms = rg->now_ms + r->pause_ms;
+	s->local->retry.not_before_ms = rg->now_ms + FIRST_PAUSE_MS;
 	m.kind = RG_M_RETRY;
 	m.svc = s->name;
 	rg_send(rg, &m);
@@ -48,11 +46,24 @@ void rg_say_retry(struct rg *rg)
 	rg->retries_due = false;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_retry *r = &s->local->retry;
 
-		if (s->local->retry.due && failed_everywhere(s) && rg->now_ms >= s->local->retry.not_before_ms)
+		if (s->want == RG_W_STOPPED || s->state == RG_DISABLED || s->state == RG_FAILED)
+			r->attempts = 0;
+		if (r->attempts && failed_everywhere(s) && rg->now_ms >= r->not_before_ms)
 			send_retry(rg, s);
-		rg->retries_due = rg->retries_due || s->local->retry.due;
+		rg->retries_due = rg->retries_due || r->attempts;
 	}
+}
+
+/* On every member, so that nodes whose links return together share the attempts. */
+static void count_attempt(struct rg_retry *r, uint64_t now_ms)
+{
+	r->attempts -= r->attempts != 0;
+	r->pause_ms = r->pause_ms ? 2 * r->pause_ms : FIRST_PAUSE_MS;
+	if (r->pause_ms > MAX_PAUSE_MS)
+		r->pause_ms = MAX_PAUSE_MS;
+	r->not_before_ms = now_ms + r->pause_ms;
 }
 
 void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
@@ -60,6 +71,7 @@ void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 	if (!s || !failed_everywhere(s))
 		return;
 	rg_svc_arm(s, true);
+	count_attempt(&s->local->retry, rg->now_ms);
 	clu_out_note(rg->out, nodeid == rg->self ? CLU_NOTICE : CLU_DEBUG, "rg.retry", s->name, "", "tried again", why, "node=%s",
 		rg_node_name(rg, nodeid));
 }

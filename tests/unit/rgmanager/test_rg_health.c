@@ -190,6 +190,20 @@ static void health_that_returns_brings_a_retry(void **state)
 	w_free(w);
 }
 
+static void a_link_brings_five_attempts(void **state)
+{
+	for (unsigned wait = 2; wait <= 20; wait += 18) {
+		struct world *w = started_nowhere(RG_PROTO_MAX);
+
+		link_back(w, 1, 5000);
+		checks(w, wait);
+		w_unfail(w);
+		checks(w, 30);
+		w_expect(w, WEB, wait == 2 ? RG_STARTED : RG_STOPPED, wait == 2);
+		w_free(w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -203,6 +217,7 @@ int main(void)
 		cmocka_unit_test(a_second_retry_waits),
 		cmocka_unit_test(no_retry_after_an_operators_stop_or_with_an_older_member),
 		cmocka_unit_test(health_that_returns_brings_a_retry),
+		cmocka_unit_test(a_link_brings_five_attempts),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

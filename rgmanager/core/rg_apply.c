@@ -174,6 +174,8 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 	for (size_t i = 0; i < m->n_failed; i++) {
 		struct rg_svc *s = rg_svc_find(&rg->cluster, m->failed[i]);
 
+		if (s && rg->cluster.maintenance && s->owner != n->nodeid)
+			s->local->unstopped_at = n->nodeid;
 		if (!s || s->gone || rg_state_active(s->state))
 			continue;
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "%s could not stop it when it joined: it may be active there",

@@ -142,7 +142,8 @@ static void say_ready(struct rg *rg)
 	if (!rg->admitted || !rg->cluster.rm || rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
-	if (!me || me->quorum != 2 || me->ready || rg_health_pending(rg) || rg_hands_off(&rg->cluster))
+	if (!me || me->quorum != 2 || me->ready || rg_health_pending(rg) || rg_hands_off(&rg->cluster) ||
+		rg_survey_holds_ready(rg))
 		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)

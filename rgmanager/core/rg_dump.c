@@ -198,6 +198,7 @@ void rg_status(struct rg *rg, uint64_t client)
 	st.quorate = rg->local_quorate;
 	st.locked = rg->cluster.locked;
 	rg_maintenance_text(&rg->cluster, &maintenance);
+	rg_survey_text(rg, &maintenance);
 	st.maintenance = (char *)clu_buf_text(&maintenance);
 	st.ring_seq = rg->quorum_ring.seq;
 	st.joined = rg_takes_part(me);

@@ -25,8 +25,10 @@ static void forget_survey(struct rg_cluster *c)
 {
 	for (unsigned i = 0; i < c->n_nodes; i++)
 		c->nodes[i].surveyed = c->nodes[i].known_off = false;
-	for (unsigned i = 0; i < c->n_svcs; i++)
+	for (unsigned i = 0; i < c->n_svcs; i++) {
 		c->svcs[i]->found_at.n = 0;
+		c->svcs[i]->in_doubt = false;
+	}
 }
 
 void rg_survey_again(struct rg *rg)
@@ -103,7 +105,8 @@ static uint32_t keeper_of(const struct rg_cluster *c, const struct rg_svc *s)
 	}
 	if (n == 1)
 		return last;
-	return owner && owner->present && s->decision.frozen.on ? s->owner : 0;
+	/* What is in doubt is left to its regular checks and its recovery policy. */
+	return owner && owner->present && (s->decision.frozen.on || s->in_doubt) ? s->owner : 0;
 }
 
 /* An owner that is not the keeper gives the service up with its RG_M_READY, after it has stopped it. */
@@ -119,7 +122,7 @@ static void take_over(struct rg *rg, struct rg_svc *s)
 		rg_svc_apply(rg, s, RG_E_FOUND, keeper, "it was found running on %s after maintenance", rg_node_name(rg, keeper));
 	}
 	s->init_wait.n = s->late.n = 0;
-	rg_survey_settle(s, keeper == rg->self);
+	rg_survey_settle(rg, s, keeper == rg->self);
 }
 
 static void begin_takeover(struct rg *rg)
@@ -152,7 +155,17 @@ static void end(struct rg *rg)
 
 		if (s->gone || (!s->decision.frozen.on && !s->noted))
 			rg_svc_unfreeze(s);
-		if (s->gone && s->state == RG_STARTED)
+	}
+}
+
+/* Before the survey: another service may have its resources now. */
+static void stop_removed(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_node *owner = s->gone && s->state == RG_STARTED ? rg_node_find(&rg->cluster, s->owner) : NULL;
+
+		if (owner && owner->present)
 			rg_svc_stop(rg, s, RG_W_REMOVE, "removed from cluster.conf");
 	}
 }
@@ -172,6 +185,8 @@ void rg_maintenance_advance(struct rg *rg)
 	if (!c->maintenance)
 		return;
 	know_all_nodes(rg);
+	if (c->maintenance == RG_MAINT_SURVEY)
+		stop_removed(rg);
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		freeze(rg, c->svcs[i]);
 	if (c->maintenance == RG_MAINT_SURVEY && rg_survey_may_run(c) && !rg_maintenance_laggard(c))
@@ -189,8 +204,17 @@ void rg_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *
 		return;
 	}
 	n->surveyed = true;
-	for (unsigned i = 0; i < c->n_svcs; i++)
+	for (unsigned i = 0; i < c->n_svcs; i++) {
 		rg_ids_del(&c->svcs[i]->found_at, n->nodeid);
+		if (c->svcs[i]->owner == n->nodeid)
+			c->svcs[i]->in_doubt = false;
+	}
+	for (size_t i = 0; i < m->n_failed; i++) {
+		struct rg_svc *s = rg_svc_find(c, m->failed[i]);
+
+		if (s && !s->gone && s->owner == n->nodeid)
+			s->in_doubt = true;
+	}
 	for (size_t i = 0; i < m->n_inherits; i++) {
 		struct rg_svc *s = rg_svc_find(c, m->inherits[i]);
 

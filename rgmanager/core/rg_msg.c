@@ -66,6 +66,7 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->ran_complete = s->ran_complete;
 	o->found_at = (uint32_t *)s->found_at.id;
 	o->n_found_at = s->found_at.n;
+	o->in_doubt = s->in_doubt;
 }
 
 int rg_snapshot(const void *core, struct clu_buf *ret)
@@ -181,6 +182,7 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	ids_load(&s->search_wait, o->search_wait, o->n_search_wait);
 	s->ran_complete = o->ran_complete;
 	ids_load(&s->found_at, o->found_at, o->n_found_at);
+	s->in_doubt = o->in_doubt;
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */

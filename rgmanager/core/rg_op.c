@@ -336,13 +336,14 @@ static void end_find(struct rg *rg, struct rg_svc *s)
 static void end_look(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
-	bool runs = !l->op.abort && !l->op.failed;
+	bool runs = !l->op.abort && !l->op.failed && !*l->op.why;
 
 	if (l->op.survey) {
 		l->surveyed = l->op.abort ? 0 : l->op.survey;
 		l->runs_whole = runs;
+		l->in_doubt = !runs && l->op.found && s->owner == rg->self;
 		if (!runs && s->owner == rg->self && *l->op.why)
-			clu_out_note(rg->out, CLU_WARNING, "rg.maintenance", s->name, "", "does not run", l->op.why, NULL);
+			clu_out_note(rg->out, CLU_WARNING, "rg.maintenance", s->name, "", "does not run whole", l->op.why, NULL);
 		return;
 	}
 	l->look = false;
@@ -523,7 +524,10 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 
 	if (op->kind == RG_OP_LOOK) {
 		describe(op, st, e);
-		op->failed = true;
+		/* In a survey the owner checks all resources. */
+		op->failed = !op->survey || !s->local->active;
+		op->found = op->found || e->timed_out;
+		op->at++;
 		return;
 	}
 	if (op->kind == RG_OP_FIND) {
@@ -561,6 +565,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 	struct rg_op *op = &s->local->op;
 
 	st->inst->death_logged = false;
+	op->found = op->found || op->kind == RG_OP_LOOK;
 	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)
 		mark_started(rg, st->inst);
 	else if (st->kind == RG_STEP_STOP)

@@ -110,7 +110,7 @@ struct rg_op {
 	bool first_stop; /* the stop before taking part */
 	bool swapped; /* DELTA: the stops are done, and the new tree is the one that runs */
 	bool failed;
-	bool found; /* SEARCH */
+	bool found; /* SEARCH; LOOK: a check has passed, or timed out */
 	uint64_t survey; /* LOOK: the survey that it belongs to; 0: none */
 	bool recovering; /* CHECK: the program that runs is `recover` */
 	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
@@ -152,7 +152,8 @@ struct rg_local {
 	bool inherited; /* frozen, runs on from this daemon's former life */
 	bool look; /* ... perhaps: it is checked before anything is stopped */
 	uint64_t surveyed; /* number of the last survey for which it was checked here ... */
-	bool runs_whole; /* ... and the result */
+	bool runs_whole, in_doubt; /* ... and the result */
+	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
 	bool last_try; /* this node shuts down, and has begun to stop it once more */
 	uint64_t done_txn; /* the result of this transition's operation has been sent */
 	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
@@ -280,7 +281,7 @@ struct rg {
 	struct clu_conf *conf; /* newest committed one that we know */
 	uint64_t conf_sent, conf_ms; /* conf_ms: when it came */
 	bool ready_sent, init_done;
-	uint64_t survey_sent;
+	uint64_t survey_sent, stop_again_ms;
 	struct clu_lost tracker;
 	Hawser__FencedNews *fence; /* newest word */
 	const char *told_wait; /* why this node does not take part yet, as it was noted */
@@ -460,7 +461,9 @@ void rg_survey_again(struct rg *rg); /* what the members have reported may be ou
 void rg_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 /* rg_survey.c */
 void rg_survey_act(struct rg *rg);
-void rg_survey_settle(struct rg_svc *s, bool runs_here); /* it is kept as it runs, or stopped here once */
+bool rg_survey_holds_ready(const struct rg *rg); /* a second copy of a service may run here */
+void rg_survey_text(const struct rg *rg, struct clu_buf *ret); /* appends what else the end waits for */
+void rg_survey_settle(struct rg *rg, struct rg_svc *s, bool runs_here); /* it is kept as it runs, or stopped here once */
 /* rg_retry.c */
 void rg_retry_link_back(struct rg *rg, uint64_t down_ms);
 void rg_say_retry(struct rg *rg);

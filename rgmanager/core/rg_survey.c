@@ -5,6 +5,8 @@
 
 #include "rg_priv.h"
 
+#define STOP_AGAIN_MS 10000u
+
 static void keep(struct rg_local *l)
 {
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
@@ -13,14 +15,72 @@ static void keep(struct rg_local *l)
 	l->active = true;
 }
 
-void rg_survey_settle(struct rg_svc *s, bool runs_here)
+void rg_survey_settle(struct rg *rg, struct rg_svc *s, bool runs_here)
 {
 	struct rg_local *l = s->local;
 
 	l->inited = runs_here;
 	l->look = l->inherited = l->init_failed = false;
-	if (runs_here)
-		keep(l);
+	l->unstopped_at = 0;
+	if (!runs_here)
+		return;
+	keep(l);
+	for (struct rg_inst *i = l->tree; i && !l->runs_whole; i = rg_inst_walk(l->tree, i))
+		rg_check_now(rg, i);
+}
+
+/* The table of states has no place for a service that is started on one node, and may be active on another. */
+static bool may_run_twice(const struct rg *rg, const struct rg_svc *s)
+{
+	return rg->cluster.maintenance == RG_MAINT_TAKEOVER && s->local->init_failed && !s->gone && rg_state_active(s->state) &&
+	       s->owner != rg->self;
+}
+
+bool rg_survey_holds_ready(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++)
+		if (may_run_twice(rg, rg->cluster.svcs[i]))
+			return true;
+	return false;
+}
+
+/* Heartbeats wake the core often enough. */
+static void stop_again(struct rg *rg)
+{
+	if (rg->now_ms < rg->stop_again_ms)
+		return;
+	rg->stop_again_ms = rg->now_ms + STOP_AGAIN_MS;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (may_run_twice(rg, rg->cluster.svcs[i]))
+			rg->cluster.svcs[i]->local->inited = false;
+}
+
+/* A node that was fenced, and is in corosync's ring again without rgmanager; NULL: none. */
+static const struct rg_node *up_again(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
+
+		if (n->known_off && !n->drained && rg_ids_has(&rg->up, n->nodeid))
+			return n;
+	}
+	return NULL;
+}
+
+void rg_survey_text(const struct rg *rg, struct clu_buf *ret)
+{
+	const struct rg_cluster *c = &rg->cluster;
+	const struct rg_node *n = c->maintenance == RG_MAINT_SURVEY ? up_again(rg) : NULL;
+
+	if (n)
+		clu_buf_printf(ret, "; %s is up again since its fencing: start rgmanager there", rg_node_name(rg, n->nodeid));
+	for (unsigned i = 0; i < c->n_svcs && c->maintenance == RG_MAINT_TAKEOVER; i++) {
+		n = rg_node_find(c, c->svcs[i]->local->unstopped_at);
+		if (n && !n->ready) {
+			clu_buf_printf(ret, "; %s cannot stop %s: its log says why", rg_node_name(rg, n->nodeid), c->svcs[i]->name);
+			return;
+		}
+	}
 }
 
 /* A daemon that was restarted stops its former life's services when quorum is lost, as that one would have. */
@@ -52,14 +112,20 @@ static void report(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
-	m.inherits = calloc(rg->cluster.n_svcs + 1, sizeof(*m.inherits));
+	m.inherits = calloc(2 * rg->cluster.n_svcs + 1, sizeof(*m.inherits));
 	if (!m.inherits) {
 		rg->error = -ENOMEM;
 		return;
 	}
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (!rg->cluster.svcs[i]->gone && rg->cluster.svcs[i]->local->runs_whole)
-			m.inherits[m.n_inherits++] = rg->cluster.svcs[i]->name;
+	m.failed = m.inherits + rg->cluster.n_svcs;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!s->gone && s->local->runs_whole)
+			m.inherits[m.n_inherits++] = s->name;
+		else if (!s->gone && s->local->in_doubt)
+			m.failed[m.n_failed++] = s->name;
+	}
 	m.kind = RG_M_SURVEY;
 	m.number = rg->survey_sent = rg->cluster.survey;
 	rg_send(rg, &m);
@@ -71,10 +137,13 @@ void rg_survey_act(struct rg *rg)
 	const struct rg_cluster *c = &rg->cluster;
 	bool done = true;
 
+	if (c->maintenance == RG_MAINT_TAKEOVER)
+		stop_again(rg);
 	if (!rg_hands_off(c) || !rg->admitted || !rg->local_quorate)
 		return;
 	keep_own(rg);
-	if (c->maintenance != RG_MAINT_SURVEY || rg->shutdown || rg->survey_sent == c->survey || !rg_survey_may_run(c))
+	if (c->maintenance != RG_MAINT_SURVEY || rg->shutdown || rg->survey_sent == c->survey || !rg_survey_may_run(c) ||
+		up_again(rg))
 		return;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		struct rg_svc *s = c->svcs[i];

@@ -50,7 +50,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
 	rg_svc_arm(s, false);
-	s->gone = s->noted = s->lenient = s->ran_complete = false;
+	s->gone = s->noted = s->lenient = s->ran_complete = s->in_doubt = false;
 	s->n_start_failures = 0;
 	s->search = s->search_wait.n = 0;
 	memset(&s->decision, 0, sizeof(s->decision));

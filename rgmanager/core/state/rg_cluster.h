@@ -136,6 +136,7 @@ struct rg_svc {
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	struct rg_ids search_wait; /* members that have not answered the search */
 	struct rg_ids found_at; /* nodes whose last survey found it running whole */
+	bool in_doubt; /* its owner's last survey found a part of it, or a check timed out */
 	struct rg_decision decision;
 	char why[RG_WHY_MAX];
 };

@@ -373,6 +373,13 @@ static bool one_store(struct world *w)
 	return false;
 }
 
+void w_end_child(struct world *w)
+{
+	assert_true(w->n_child > 0);
+	end_child(w, 0);
+	w_run(w);
+}
+
 void w_end_children(struct world *w)
 {
 	bool hold = w->hold_children;

@@ -119,6 +119,7 @@ const Hawser__RgAnswer *w_ask(struct world *w, unsigned node, const char *verb, 
 const Hawser__RgServiceInfo *w_told(struct world *w, unsigned node, const char *svc);
 struct rg_svc *w_svc(struct world *w, unsigned node, const char *name);
 bool w_active(const struct world *w, unsigned node, const char *key);
+void w_end_child(struct world *w);	/* the oldest of those that are held */
 void w_end_children(struct world *w);
 /* All live members hold the same replicated state. */
 void w_same(struct world *w);

@@ -54,6 +54,13 @@ static void by_hand(struct world *w, unsigned node, const char *resource)
 	snprintf(w->active[node][w->n_active[node]++], sizeof(w->active[0][0]), "%s", resource);
 }
 
+/* The ring of corosync has the nodes that are alive. */
+static void tell_ring(struct world *w)
+{
+	w_quorum(w, 1, true);
+	w_quorum(w, 2, true);
+}
+
 static void restart_all(struct world *w)
 {
 	for (unsigned n = 1; n <= 3; n++)
@@ -173,6 +180,7 @@ static void a_fenced_or_drained_node_is_not_waited_for(void **state)
 		struct world *w = running();
 
 		w_ends(w, 3);
+		tell_ring(w);
 		if (how == 0)
 			w_fenced(w, 3, "agent");
 		w_config(maintain(w), AFTER);
@@ -243,6 +251,82 @@ static void an_older_member_keeps_the_mode_off_and_the_services_frozen(void **st
 	w_free(w);
 }
 
+static void a_copy_that_cannot_be_stopped_holds_the_end_up(void **state)
+{
+	for (unsigned on_owner = 0; on_owner < 2; on_owner++) {
+		struct world *w = maintain(running());
+
+		if (!on_owner)
+			w->n_active[1] = 0;
+		by_hand(w, 3, "script:web");
+		w_fail(w, "3 stop script:web");
+		w->hold_children = true;
+		w_config(w, AFTER);
+		/* The survey ends everywhere; then n3 is quicker than n1. */
+		while (w->core[1]->cluster.maintenance == RG_MAINT_SURVEY)
+			w_end_child(w);
+		w->hold_children = false;
+		w->hold_nodes = 1u << 1;
+		w_run(w);
+		w->hold_nodes = 0;
+		w_time(w, 30000);
+		assert_false(w_logged(w, "start script:web"));
+		if (on_owner) {
+			assert_non_null(strstr(mode(w, 2), "n3 cannot stop service:web"));
+			w_unfail(w);
+			w_time(w, 20000);
+			assert_int_equal(w->n_active[3], 0);
+			assert_managed(w);
+		} else {
+			w_expect(w, WEB, RG_FAILED, 0);
+		}
+		w_free(w);
+	}
+}
+
+static void a_renamed_service_runs_afterwards(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_config(w, CONF("3", "", "<service name='new' domain='only2'><ip address='10.0.0.2'/></service>"));
+	w_expect(w, "service:new", RG_STARTED, 2);
+	assert_true(w_active(w, 2, "ip:10.0.0.2"));
+	w_free(w);
+}
+
+static void one_failed_check_does_not_stop_a_service(void **state)
+{
+	struct world *w = maintain(running());
+
+	w->hold_children = true;
+	w_config(w, AFTER);
+	w_fail(w, "1 status script:web");
+	while (w->core[1]->cluster.maintenance == RG_MAINT_SURVEY)
+		w_end_child(w);
+	w_unfail(w);
+	w->hold_children = false;
+	w_run(w);
+	assert_false(w_logged(w, "n1 stop script:web"));
+	assert_managed(w);
+	w_free(w);
+}
+
+static void a_fenced_node_that_is_up_again_is_waited_for(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_crash(w, 3);
+	w_fenced(w, 3, "agent");
+	w->alive[3] = true;
+	tell_ring(w);
+	w->alive[3] = false;
+	w_config(w, AFTER);
+	assert_non_null(strstr(mode(w, 1), "n3 is up again"));
+	w_up(w, 3);
+	assert_managed(w);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -257,6 +341,10 @@ int main(void)
 		cmocka_unit_test(decisions_outlive_the_mode_and_the_daemons),
 		cmocka_unit_test(a_removed_service_is_stopped_at_the_end),
 		cmocka_unit_test(an_older_member_keeps_the_mode_off_and_the_services_frozen),
+		cmocka_unit_test(a_copy_that_cannot_be_stopped_holds_the_end_up),
+		cmocka_unit_test(a_renamed_service_runs_afterwards),
+		cmocka_unit_test(one_failed_check_does_not_stop_a_service),
+		cmocka_unit_test(a_fenced_node_that_is_up_again_is_waited_for),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

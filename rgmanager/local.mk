@@ -8,7 +8,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
 	rgmanager/core/defs/rg_tree.h \
 	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h rgmanager/core/state/rg_feature.c rgmanager/core/state/rg_feature.h \
-	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h \
+	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h rgmanager/core/state/rg_route.c rgmanager/core/state/rg_route.h \
 	rgmanager/core/place/rg_domain.c rgmanager/core/place/rg_domain.h rgmanager/core/place/rg_explain.c rgmanager/core/place/rg_place.c \
 	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c rgmanager/core/rg_failback.c \
 	rgmanager/core/rg_health.c rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c \

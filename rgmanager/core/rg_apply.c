@@ -13,7 +13,7 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 
 	snprintf(why, sizeof(why), "%s", *m->why ? m->why : "all its resources are started");
 	rg_svc_apply(rg, s, RG_E_START_DONE, s->owner, "%s", why);
-	rg_svc_clear_route(s);
+	rg_route_clear(s);
 	s->ran_complete = s->ran_complete || m->complete;
 	rg_start_failure_set(rg, s, s->owner, "");
 	s->local->retry = (struct rg_retry){ 0 };
@@ -23,11 +23,8 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 
 static void start_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
-	rg_ids_add(&s->tried, s->owner);
+	rg_route_start_failed(s);
 	rg_start_failure_set(rg, s, s->owner, m->why);
-	s->want = RG_W_RECOVER;
-	if (s->target == s->owner && s->target != s->home)
-		s->target = 0;
 	rg_svc_apply(rg, s, RG_E_START_FAILED, s->owner, "start failed: %s", m->why);
 }
 
@@ -73,15 +70,12 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	else if (policy == RG_RELOCATE || m->restarts_exceeded)
 		want = RG_W_RELOCATE;
 	snprintf(why, sizeof(why), "%s%s", m->why, m->restarts_exceeded ? "; restart threshold exceeded" : "");
-	s->want = want;
-	rg_svc_clear_route(s);
+	rg_route_begin(s, want);
 	rg_svc_apply(rg, s, RG_E_CHECK_FAILED, owner, "%s", why);
 	if (want == RG_W_RESTART)
-		s->target = owner;
-	if (want == RG_W_RELOCATE) {
-		s->home = owner;
-		rg_ids_add(&s->tried, owner);
-	}
+		rg_route_aim(s, owner);
+	if (want == RG_W_RELOCATE)
+		rg_route_leave(s, 0);
 }
 
 static void migrated(struct rg *rg, struct rg_svc *s)
@@ -92,9 +86,10 @@ static void migrated(struct rg *rg, struct rg_svc *s)
 
 	snprintf(why, sizeof(why), "migrated from %s", rg_node_name(rg, s->owner));
 	rg_svc_apply(rg, s, RG_E_MIGRATED, to, "%s", why);
-	s->target = s->moving = 0;
+	s->moving = 0;
+	rg_route_aim(s, 0);
 	if (rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
-		s->home = 0;
+		rg_route_set_home(s, 0);
 	rg_svc_answer(rg, s, RG_ESUCCESS, "");
 	if (n && n->leaving)
 		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
@@ -123,7 +118,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		break;
 	case RG_O_CONF_RESTART:
 		rg_svc_stop(rg, s, RG_W_RESTART, "its configuration changed");
-		s->target = s->owner;
+		rg_route_aim(s, s->owner);
 		break;
 	case RG_O_MIGRATED:
 		if (s->moving)
@@ -133,7 +128,8 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 	case RG_O_RUN_REFUSED:
 		if (rg_migrate_failed(rg, s, m))
 			break;
-		s->target = s->moving = 0;
+		s->moving = 0;
+		rg_route_aim(s, 0);
 		rg_svc_answer(rg, s, m->code == RG_O_RUN_REFUSED ? RG_EINVAL : RG_EFAIL, m->why);
 		break;
 	case RG_O_STARTED:

@@ -113,7 +113,7 @@ static void remove_service(struct rg *rg, struct rg_svc *s)
 	if (s->state == RG_STARTED || s->state == RG_STARTING)
 		rg_svc_stop(rg, s, RG_W_REMOVE, "removed from cluster.conf");
 	else if (rg_state_active(s->state))
-		s->want = RG_W_REMOVE;
+		rg_svc_want(s, RG_W_REMOVE);
 }
 
 /* Removed services whose last operation has ended go from the list; those of the document are put in its order. */

@@ -85,6 +85,6 @@ bool rg_drain_moves(struct rg *rg, struct rg_svc *s)
 	if (rg_migrate(rg, s, node, why))
 		return true;
 	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
-	s->target = node;
+	rg_route_aim(s, node);
 	return true;
 }

@@ -13,7 +13,7 @@ void rg_arm_all(struct rg *rg)
 		if (s->state != RG_STOPPED || s->armed || s->gone)
 			continue;
 		rg_svc_arm(s, true);
-		rg_svc_clear_route(s);
+		rg_route_clear(s);
 	}
 }
 
@@ -46,7 +46,7 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 		rg_svc_apply(rg, s, RG_E_HOLD, 0, "%s", why);
 	/* A failed start is not repeated before something changes; a missing node is waited for. */
 	rg_svc_arm(s, again);
-	rg_svc_clear_route(s);
+	rg_route_clear(s);
 	if (failure)
 		snprintf(why, sizeof(why), "could be started nowhere: on %s, %s; %s", rg_node_name(rg, last), failure, why_not);
 	rg_svc_answer(rg, s, RG_EFAIL, why);
@@ -95,9 +95,10 @@ static void place(struct rg *rg, struct rg_svc *s)
 		node = rg_choose(&rg->cluster, s, &why, &why_not);
 	if (!node && s->home && s->target != s->home) {
 		/* Also when it does not fit at this moment it was not tried in vain: all that is missing is room. */
-		rg_ids_del(&s->tried, s->home);
+		rg_route_allow_home(s);
 		if (rg_rate(&rg->cluster, s, s->home, &fit) != RG_ILLEGAL && fit == RG_FITS) {
-			s->target = node = s->home;
+			node = s->home;
+			rg_route_aim(s, node);
 			clu_buf_str(&why, "no other place");
 		}
 	}
@@ -127,12 +128,10 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 	bool on = s->state != RG_STOPPING || s->want == RG_W_RESTART || s->want == RG_W_RELOCATE;
 
 	snprintf(why, sizeof(why), "%s is gone", rg_node_name(rg, s->owner));
-	if (on) {
-		s->want = RG_W_RECOVER;
-		rg_svc_clear_route(s);
-	}
+	if (on)
+		rg_route_begin(s, RG_W_RECOVER);
 	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg_has(&rg->cluster, RG_F_RECOVERY_NAMES))
-		s->want = RG_W_DISABLED;
+		rg_svc_want(s, RG_W_DISABLED);
 	rg_svc_answer(rg, s, RG_ENODE, why);
 	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "%s", why);
 }
@@ -221,7 +220,7 @@ static bool forbidden(struct rg *rg, struct rg_svc *s)
 		node = rg_choose(&rg->cluster, s, NULL, NULL);
 	if (node) {
 		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&why));
-		s->target = node;
+		rg_route_aim(s, node);
 	}
 	clu_buf_free(&why);
 	return node != 0;
@@ -250,9 +249,7 @@ void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *
 	if (rg_migrate(rg, s, nodeid, why))
 		return;
 	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
-	s->target = nodeid;
-	s->home = s->owner;
-	rg_ids_add(&s->tried, s->owner);
+	rg_route_leave(s, nodeid);
 }
 
 /* Moves it to the node if that is a better place than its owner. */
@@ -261,7 +258,7 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 	enum rg_why_not why, why_owner;
 	struct clu_buf text = CLU_BUF_INIT;
 
-	s->tried.n = 0;
+	rg_route_allow_all(s);
 	/* It leaves in any case, for the best of all nodes. */
 	if (rg_is_drained(&rg->cluster, s->owner))
 		return;

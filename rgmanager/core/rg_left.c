@@ -423,7 +423,7 @@ static void over(struct rg *rg, struct rg_svc *s)
 		rg_svc_fresh(rg, s, "it is stopped where it may have been active");
 		return;
 	}
-	s->want = RG_W_FRESH;
+	rg_svc_want(s, RG_W_FRESH);
 	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is stopped where it was left running");
 }
 
@@ -435,7 +435,7 @@ void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 
 		/* Members of an earlier version go on to call it started. */
 		if (!s->noted && rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING) && s->owner == n->nodeid && rg_is_left_alone(s) && !inherits(m, s)) {
-			s->want = RG_W_RECOVER;
+			rg_svc_want(s, RG_W_RECOVER);
 			rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is frozen, and does not run on %s any more", rg_node_name(rg, n->nodeid));
 		}
 		if (!s->noted || !rg_ids_has(&s->left_at, n->nodeid))

@@ -118,7 +118,7 @@ static void take_over(struct rg *rg, struct rg_svc *s)
 		s->noted = false;
 		s->moving = 0;
 		s->flags &= ~RG_FLAG_PARTIAL;
-		rg_svc_clear_route(s);
+		rg_route_clear(s);
 		rg_svc_apply(rg, s, RG_E_FOUND, keeper, "it was found running on %s after maintenance", rg_node_name(rg, keeper));
 	}
 	s->init_wait.n = s->late.n = 0;

@@ -22,20 +22,23 @@ bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *wh
 		return false;
 	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "%s", why);
 	s->req_verb = RG_V_MIGRATE;
-	s->home = s->owner;
-	s->target = s->moving = nodeid;
+	rg_route_set_home(s, s->owner);
+	s->moving = nodeid;
+	rg_route_aim(s, nodeid);
 	return true;
 }
 
 bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
-	uint32_t target = s->target, owner = s->owner;
-	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(&rg->cluster, owner);
+	uint32_t target = s->target;
+	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(&rg->cluster, s->owner);
 	char why[RG_WHY_MAX];
 
 	if (!rg_migrates_unasked(s) || !rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
 		return false;
-	s->target = s->moving = s->home = 0;
+	rg_route_set_home(s, 0);
+	s->moving = 0;
+	rg_route_aim(s, 0);
 	rg_svc_answer(rg, s, RG_EFAIL, "");
 	/* That a node is better is no reason to end a guest that runs. */
 	if (!refused && !drained)
@@ -43,10 +46,9 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 	snprintf(why, sizeof(why), "%s%s", refused ? "it moves, and cannot migrate: " : "its node is drained, and it did not migrate: ",
 		m->why);
 	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
-	s->target = target;
-	if (!drained) {
-		s->home = owner;
-		rg_ids_add(&s->tried, owner);
-	}
+	if (drained)
+		rg_route_aim(s, target);
+	else
+		rg_route_leave(s, target);
 	return true;
 }

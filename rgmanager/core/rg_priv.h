@@ -11,6 +11,7 @@
 #include "rg_place.h"
 #include "rg_proto.h"
 #include "rg_rm.h"
+#include "rg_route.h"
 #include "rg_tree.h"
 #include "rg_uptime.h"
 #include "rgmanager.pb-c.h"

@@ -353,8 +353,8 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		done(rg, from, m, s->home || s->lenient ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
-	s->tried.n = 0;
-	s->home = 0;
+	rg_route_allow_all(s);
+	rg_route_set_home(s, 0);
 	if (target && rg_rate(&rg->cluster, s, target, &fit) == RG_ILLEGAL && (fit != RG_DRAINED || m->nodeid)) {
 		done(rg, from, m, fit == RG_NOT_MEMBER || fit == RG_LEAVING || fit == RG_DRAINED ? RG_ENODE : RG_EFAIL, 0,
 			node_fault(rg, s, target, fit, text));
@@ -368,8 +368,8 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	clu_buf_free(&why_not);
 	hold(rg, s, from, m);
 	rg_decide(rg, s, &s->decision.disabled, false, m);
-	s->want = RG_W_RECOVER;
-	s->target = target;
+	rg_svc_want(s, RG_W_RECOVER);
+	rg_route_aim(s, target);
 	if (s->state == RG_DISABLED)
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
 	rg_svc_arm(s, true);
@@ -392,10 +392,10 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		rg_svc_stop(rg, s, want, why);
 	} else if (s->state == RG_RECOVERING && s->moving) {
 		hold(rg, s, from, m);
-		s->want = want;
+		rg_svc_want(s, want);
 	} else if (s->state == RG_RECOVERING || s->state == RG_STOPPED) {
 		hold(rg, s, from, m);
-		s->want = want;
+		rg_svc_want(s, want);
 		rg_svc_apply(rg, s, disable ? RG_E_DISABLE : RG_E_HOLD, 0, "%s", why);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
 	} else if (!disable) {
@@ -403,11 +403,8 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	} else {
 		/* Disabled or failed: the stop is run again, where it may still be active. */
 		hold(rg, s, from, m);
-		s->want = want;
-		s->target = 0;
-		s->tried.n = 0;
+		rg_route_begin(s, want);
 		rg_svc_apply(rg, s, RG_E_STOP_AGAIN, where, "%s", why);
-		s->home = 0;
 		s->lenient = true;
 	}
 }
@@ -422,7 +419,7 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char t
 		*why = "the target is no member with a ready rgmanager";
 		return RG_ENODE;
 	}
-	s->tried.n = 0;
+	rg_route_allow_all(s);
 	rating = rg_rate(&rg->cluster, s, target, &fit);
 	*why = node_fault(rg, s, target, fit, text);
 	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN || fit == RG_NOT_WITH || fit == RG_NOT_APART)
@@ -470,9 +467,8 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 	}
 	if (s->state == RG_STOPPED || s->state == RG_RECOVERING) {
 		hold(rg, s, from, m);
-		s->target = target;
-		s->home = 0;
-		s->tried.n = 0;
+		rg_route_clear(s);
+		rg_route_aim(s, target);
 		rg_svc_arm(s, true);
 		return;
 	}
@@ -482,11 +478,10 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 	}
 	hold(rg, s, from, m);
 	rg_svc_stop(rg, s, RG_W_RELOCATE, "relocated by an operator");
-	s->target = target;
-	if (target != s->owner) {
-		s->home = s->owner;
-		rg_ids_add(&s->tried, s->owner);
-	}
+	if (target == s->owner)
+		rg_route_aim(s, target);
+	else
+		rg_route_leave(s, target);
 }
 
 static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
@@ -506,7 +501,7 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 	} else {
 		hold(rg, s, from, m);
 		rg_svc_stop(rg, s, RG_W_RESTART, "restarted by an operator");
-		s->target = s->owner;
+		rg_route_aim(s, s->owner);
 	}
 }
 
@@ -552,7 +547,8 @@ static void op_migrate(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 	}
 	hold(rg, s, from, m);
 	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "migration asked for by an operator");
-	s->target = s->moving = m->nodeid;
+	s->moving = m->nodeid;
+	rg_route_aim(s, m->nodeid);
 }
 
 /* A relocation, or the migration of a guest, to the node that the failover domain prefers. */

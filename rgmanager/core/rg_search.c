@@ -92,7 +92,7 @@ static void adopt(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 {
 	bool as_asked = !s->req_asked || s->req_asked == n->nodeid;
 
-	rg_svc_clear_route(s);
+	rg_route_clear(s);
 	rg_svc_apply(rg, s, RG_E_FOUND, n->nodeid, "it was found running on %s", rg_node_name(rg, n->nodeid));
 	rg_svc_answer(rg, s, as_asked ? RG_ESUCCESS : RG_ERELO, s->why);
 	rg_arm_dependents(rg, s);
@@ -106,7 +106,7 @@ static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 	bool is_guest = !strcmp(clu_node_name(s->policy->xml), "vm");
 
 	if (s->state == RG_STOPPING) {
-		rg_ids_add(&s->tried, s->owner);
+		rg_route_pass_over(s, s->owner);
 		rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, n->nodeid, "it was found running on %s", node);
 	} else if (is_guest) {
 		adopt(rg, s, n);

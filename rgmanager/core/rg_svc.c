@@ -43,9 +43,9 @@ void rg_svc_reset(struct rg_svc *s)
 	s->state = RG_STOPPED;
 	s->owner = s->last_owner = s->restarts = s->flags = 0;
 	s->transition_us = s->txn = 0;
-	s->want = RG_W_STOPPED;
-	s->target = s->moving = s->home = 0;
-	s->tried.n = s->init_wait.n = s->late.n = s->left_at.n = s->found_at.n = s->n_lacks = 0;
+	rg_route_begin(s, RG_W_STOPPED);
+	s->moving = 0;
+	s->init_wait.n = s->late.n = s->left_at.n = s->found_at.n = s->n_lacks = 0;
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
@@ -185,8 +185,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 
 void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char *why)
 {
-	s->want = want;
-	rg_svc_clear_route(s);
+	rg_route_begin(s, want);
 	rg_svc_apply(rg, s, RG_E_STOP, s->owner, "%s", why);
 }
 
@@ -195,7 +194,7 @@ void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
 	rg_svc_apply(rg, s, RG_E_RESET, 0, "%s", why);
 	s->transition_us = 0;
 	rg_svc_arm(s, true);
-	rg_svc_clear_route(s);
+	rg_route_clear(s);
 }
 
 void rg_svc_unfreeze(struct rg_svc *s)

@@ -162,3 +162,10 @@ def test_a_page_that_is_named_exists():
             if not any(os.path.exists(os.path.join(TOP, at, named)) for at in ("", os.path.dirname(path), "doc")):
                 gone.append("%s names %s" % (path, named))
     assert not gone, "\n".join(gone)
+
+
+def test_the_route_of_a_service_has_one_writer():
+    writes = re.compile(r"(\bs|svcs\[\w+\])->(want|armed|target|home|tried\.n) = |rg_ids_(add|del)\(&s->tried")
+    writers = {os.path.basename(path) for path in files(".c")
+               if path.startswith("rgmanager/") and writes.search(text(path))}
+    assert writers == {"rg_route.c", "rg_msg.c", "rg_wire.c"}, "use rg_route.h; only a snapshot is loaded directly"

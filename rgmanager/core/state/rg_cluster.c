@@ -131,14 +131,3 @@ const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid)
 
 	return e ? e->why : NULL;
 }
-
-void rg_svc_arm(struct rg_svc *s, bool on)
-{
-	s->armed = on && s->state == RG_STOPPED;
-}
-
-void rg_svc_clear_route(struct rg_svc *s)
-{
-	s->target = s->home = 0;
-	s->tried.n = 0;
-}

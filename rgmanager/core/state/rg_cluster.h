@@ -183,9 +183,6 @@ bool rg_svc_is_over(const struct rg_svc *s);
 /* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
 bool rg_is_left_alone(const struct rg_svc *s);
 int rg_svc_compare(const void *a, const void *b); /* the order of by_name */
-/* The one writer of `armed`. Only a stopped service can be armed, and each transition disarms it. */
-void rg_svc_arm(struct rg_svc *s, bool on);
-void rg_svc_clear_route(struct rg_svc *s); /* forgets target, home and the nodes that were tried */
 
 struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid);
 const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: that node has all its agents */

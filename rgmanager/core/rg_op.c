@@ -545,8 +545,8 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	describe(op, st, e);
-	clu_out_note(rg->out, op->first_stop ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "", "failed", op->why,
-		"service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
+	clu_out_note(rg->out, op->first_stop && !rg->cluster.maintenance ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "", "failed",
+		op->why, "service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
 	if (st->kind == RG_STEP_CHECK || st->kind == RG_STEP_RECOVER) {
 		rg_check_failed(rg, s, i);
 		return;

@@ -77,7 +77,8 @@ void rg_survey_text(const struct rg *rg, struct clu_buf *ret)
 	for (unsigned i = 0; i < c->n_svcs && c->maintenance == RG_MAINT_TAKEOVER; i++) {
 		n = rg_node_find(c, c->svcs[i]->local->unstopped_at);
 		if (n && !n->ready) {
-			clu_buf_printf(ret, "; %s cannot stop %s: its log says why", rg_node_name(rg, n->nodeid), c->svcs[i]->name);
+			clu_buf_printf(ret, "; %s cannot stop %s: its log says why",
+				rg_node_name(rg, n->nodeid), c->svcs[i]->name);
 			return;
 		}
 	}

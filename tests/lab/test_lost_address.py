@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A lost address or link is noticed by the kernel's notification: the regular check is a day away."""
+import os
+
 import pytest
 from hawserlab import lab_cluster, lab_conf, wait_for
 from hawserlab.lab_net import INSIDE, address
 
 pytestmark = pytest.mark.needs("rgmanager", "clustat")
+TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 FLOATING = address(INSIDE, 210) + "/24"
 SERVICE = """<service name="a" recovery="restart">
 <ip address="%s" sleeptime="0"><action name="status" depth="*" interval="86400"/></ip></service>""" % FLOATING
@@ -26,3 +29,18 @@ def test_address_comes_back_leaves_a_dead_link_and_returns_with_a_link():
                  timeout=60)
         owner.mend(INSIDE)
         cluster.wait_service("service:a", owner=owner.name)
+
+
+@pytest.mark.needs("lvsd")
+def test_router_serves_again_after_all_nodes_lost_the_link():
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(), lab_conf.sample(TOP, "lvs.cf.sample"), web=3, clients=1)
+    with cluster.lab as lab:
+        cluster.start()
+        owner = lab.node(cluster.wait_service().owner)
+        for node in lab.nodes:
+            node.cut(INSIDE)
+        wait_for(lambda: "could be started nowhere" in owner.run("clustat").out, lambda: cluster.report(owner),
+                 timeout=60)
+        for node in lab.nodes:
+            node.mend(INSIDE)
+        wait_for(lambda: lab.clients[0].ask(lab_conf.URL, 1)[0].ok, lambda: cluster.report(owner), timeout=60)

@@ -128,6 +128,12 @@ static bool is_rule_for(const struct rg_relation *r, const struct rg_svc *other)
 }
 
 /* Do with= and apart= allow the service on the node? Written apart from placement, which it checks. */
+/* apart= binds starts. A disable stops a service on the node that is asked, and may fail there beside one that runs already. */
+static bool failed_after_start_of(const struct rg_svc *o, const struct rg_svc *s)
+{
+	return o->state == RG_FAILED && s->state == RG_STARTED && o->transition_us > s->transition_us;
+}
+
 static bool colocation_allows(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	bool accompanied;
@@ -138,7 +144,8 @@ static bool colocation_allows(const struct rg_cluster *c, const struct rg_svc *s
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
-		if (o == s || (o->owner != nodeid && o->moving != nodeid && !rg_ids_has(&o->left_at, nodeid)))
+		if (o == s || (o->owner != nodeid && o->moving != nodeid && !rg_ids_has(&o->left_at, nodeid)) ||
+			failed_after_start_of(o, s))
 			continue;
 		if (is_rule_for(&s->policy->apart, o) || (o->policy && is_rule_for(&o->policy->apart, s)))
 			return false;

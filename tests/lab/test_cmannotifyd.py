@@ -77,7 +77,8 @@ def test_quorum_for_the_watchdog(nodes):
     env = ("env", "CHECKQUORUM_TIMER=/etc/cluster/timer")
     assert n1.run(*env, script, "test").code == 0
     assert os.path.exists(timer)
-    n1.kill("corosync")
-    wait_for(lambda: not n1.pids_of("corosync"), "corosync's end", timeout=20)
+    pids = n1.pids_of("corosync")
+    assert n1.kill("corosync")
+    wait_for(lambda: not any(os.path.exists("/proc/%d" % pid) for pid in pids), "corosync to be reaped", timeout=20)
     assert n1.run(*env, script, "test").code == 0
     assert not os.path.exists(timer)

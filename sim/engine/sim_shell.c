@@ -385,6 +385,7 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		break;
 	case CLU_ACT_FATAL:
 	case CLU_ACT_EXIT:
+		d->ended = true;
 		sim_trace(w, "n%u %s ends: %s", n->id, w->type[k]->ops->name,
 			a->type == CLU_ACT_FATAL ? a->u.fatal.why : "asked to");
 		if (a->type == CLU_ACT_FATAL && a->u.fatal.code == CLU_FATAL_RESET) {
@@ -418,7 +419,7 @@ static void carry_out(struct sim_world *w, struct sim_node *n, enum sim_daemon_k
 	struct sim_daemon *d = &n->d[k];
 	unsigned count = clu_out_count(d->out);
 
-	for (unsigned i = 0; i < count && d->up && !w->failure[0]; i++)
+	for (unsigned i = 0; i < count && d->up && !d->ended && !w->failure[0]; i++)
 		carry_out_one(w, n, k, clu_out_get(d->out, i));
 	if (d->out)
 		clu_out_reset(d->out);

@@ -84,6 +84,7 @@ struct sim_daemon {
 	bool in_group;		/* a process in the transport's group */
 	struct clu_out *out;
 	bool stepping;
+	bool ended;		/* its core has asked for the end: as in the shell, no later action is carried out */
 	bool newer;
 	bool told_quorate;	/* as its corosync told it last */
 	uint64_t told_count;	/* which count that was */

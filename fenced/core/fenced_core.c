@@ -302,7 +302,7 @@ static void on_quorum(struct fdom *d, const struct clu_quorum *q)
  */
 static void tell_gone(struct fdom *d)
 {
-	if (!d->admitted || !d->up_known || d->quorum_ring.seq < d->view_ring.seq)
+	if (!d->admitted || !d->up_known || d->view_due || d->quorum_ring.seq < d->view_ring.seq)
 		return;
 	for (unsigned i = 0; i < d->n_nodes; i++) {
 		struct fdom_node *n = &d->nodes[i];

@@ -232,6 +232,7 @@ struct fdom {
 	uint32_t up[CLU_MAX_NODES];	/* nodes up in the cluster, from QUORUM */
 	unsigned n_up;
 	bool up_known;
+	bool view_due;		/* a state was taken, and its view has not come: `up` may be of a former ring */
 	bool count_sent;	/* we have said it; not heard yet */
 	bool counting;		/* quorum came back to this member, and nobody has said since who is missing */
 	bool lost_since;	/* ... quorum was lost since somebody has */

@@ -238,6 +238,7 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 		return;
 	}
 	d->view_ring = v->ring;
+	d->view_due = false;
 	d->proto = v->proto;
 	d->view_no += lost_nodes(v);
 	for (unsigned i = 0; i < v->n_left; i++) {
@@ -370,6 +371,7 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m)
 		return;
 	}
 	d->origin++;
+	d->view_due = true;
 	/* Their messages belonged to the state that is given up here. */
 	d->leave_sent = d->join_due = false;
 	fdom_answer_all(d, -EAGAIN, "this node met the other side of a split and took its state; ask again");

@@ -69,9 +69,17 @@ bool rg_nothing_here(struct rg *rg)
 	return true;
 }
 
-static bool is_leftover(const struct rg_svc *s)
+/* After a merge the group drops the result of a stop that began before. It hears of a failure only with RG_M_READY. */
+static bool is_unheard_leftover(const struct rg *rg, const struct rg_svc *s)
 {
-	return s->local->active && s->local->stop_failed && s->state == RG_FAILED;
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+
+	return s->local->active && s->local->stop_failed && me && !me->ready && s->state != RG_FAILED && s->state != RG_DISABLED;
+}
+
+static bool is_leftover(const struct rg *rg, const struct rg_svc *s)
+{
+	return (s->local->active && s->local->stop_failed && s->state == RG_FAILED) || is_unheard_leftover(rg, s);
 }
 
 /*
@@ -85,7 +93,7 @@ static bool last_try(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->local->last_try || !is_leftover(s))
+		if (s->local->last_try || !is_leftover(rg, s))
 			continue;
 		s->local->last_try = any = true;
 		rg_op_begin(rg, s, RG_OP_STOP, 0);
@@ -96,19 +104,20 @@ static bool last_try(struct rg *rg)
 }
 
 /*
- * What could not be stopped may be active here. The other members know it; without any, the next rgmanager of the
- * cluster would know nothing, and start it elsewhere.
+ * What could not be stopped may be active here. Unless another member knows it, the next rgmanager of the
+ * cluster would start it elsewhere.
  */
 static bool leaves_untold_leftover(const struct rg *rg)
 {
-	bool left = false;
+	bool alone = true;
 
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg->cluster.nodes[i].present && rg->cluster.nodes[i].nodeid != rg->self)
-			return false;
+			alone = false;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		left |= is_leftover(rg->cluster.svcs[i]);
-	return left;
+		if (alone ? is_leftover(rg, rg->cluster.svcs[i]) : is_unheard_leftover(rg, rg->cluster.svcs[i]))
+			return true;
+	return false;
 }
 
 static bool leaves_frozen(const struct rg *rg)

@@ -16,6 +16,17 @@ ip address add 192.0.2.1/24 dev lo && ip route add default via 192.0.2.9 dev lo
 expect 0 '^$' "$health" default "" ""
 expect 1 "^$tmp/disk is missing, or is no block device" "$health" "" "$tmp/disk" ""
 expect 1 '^an earlier read of a disk still hangs' flock "$tmp/health.lock" "$health" "" "$tmp/disk" ""
+# disk_of BYTES CODE PATTERN
+disk_of()
+{
+	local loop
+	truncate -s "$1" "$tmp/image$1"
+	loop=$(losetup -f --show "$tmp/image$1" 2>/dev/null) || { echo "SKIP a disk of $1 bytes: no loop device"; return; }
+	expect "$2" "$3" "$health" "" "$loop" ""
+	losetup -d "$loop"
+}
+disk_of 8192 0 '^$'
+disk_of 0 1 'cannot be read$'
 sed 's/health_gateway="default"/health_gateway="-f" health_disks="sda"/' "$src/conf/samples/n-plus-one.conf" >"$HAWSER_CONF"
 expect 3 'health_gateway="-f" in <rm>: not a valid value' ./ccs_config_validate
 expect 3 'health_disks="sda" in <rm>: not a valid value' ./ccs_config_validate

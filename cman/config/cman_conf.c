@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cman_over.h"
@@ -171,9 +172,27 @@ static const struct key *find_key(const struct key *keys, unsigned n, const char
 	return NULL;
 }
 
+static bool has_router(const struct cman_plan *p)
+{
+	char *found = NULL;
+	int r = clu_conf_xpath(p->conf, "/cluster/rm//lvs", &found);
+
+	free(found);
+	return r == 0;
+}
+
+static bool has_link_priority(const struct cman_plan *p)
+{
+	for (unsigned l = 0; l < p->n_links; l++)
+		if (clu_node_attr(p->links[l].xml, "knet_link_priority"))
+			return true;
+	return false;
+}
+
 /*
  * With passive links corosync uses one of them until knet has found it dead, which takes longer than a short token lasts:
- * a healthy node would be fenced for one cable.
+ * a healthy node would be fenced for one cable. An LVS router that loses that cable would wait as long for its move.
+ * A priority shows that the administrator wants passive links: active ones ignore it.
  */
 static void write_link_mode(struct writer *w, const struct clu_node *totem)
 {
@@ -184,7 +203,7 @@ static void write_link_mode(struct writer *w, const struct clu_node *totem)
 		mode = word_attr(w, totem, "rrp_mode", NULL);
 	if (w->p->transport != CMAN_KNET || w->p->n_links < 2)
 		return;
-	if (!mode && w->p->token_ms < SHORT_TOKEN_MS)
+	if (!mode && (w->p->token_ms < SHORT_TOKEN_MS || (has_router(w->p) && !has_link_priority(w->p))))
 		mode = "active";
 	if (mode && !strcmp(mode, "passive") && w->p->token_ms < SHORT_TOKEN_MS)
 		clu_buf_printf(w->warns, "%s:%d: totem: with a token of %u ms and passive links, a node whose first link fails is fenced: leave "

@@ -44,3 +44,16 @@ def test_router_serves_again_after_all_nodes_lost_the_link():
         for node in lab.nodes:
             node.mend(INSIDE)
         wait_for(lambda: lab.clients[0].ask(lab_conf.URL, 1)[0].ok, lambda: cluster.report(owner), timeout=60)
+
+
+@pytest.mark.needs("lvsd")
+def test_first_router_of_a_running_cluster_asks_for_active_links():
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(rm=""), lab_conf.sample(TOP, "lvs.cf.sample"), web=3, clients=1)
+    with cluster.lab as lab:
+        cluster.start()
+        n1 = lab.nodes[0]
+        n1.write("/root/new.conf", lab_conf.cluster_conf(version=2))
+        n1.run("ccs_tool", "update", "/root/new.conf", timeout=60, check=True)
+        wait_for(lambda: lab.clients[0].ask(lab_conf.URL, 1)[0].ok, lambda: cluster.report(n1), timeout=60)
+        wait_for(lambda: "totem.link_mode: not set -> active: a node takes it over when it starts"
+                 in n1.run("cman_tool", "status", "--json").out, lambda: cluster.report(n1), timeout=60)

@@ -118,3 +118,10 @@ test_serv_coalesce_SOURCES = tests/unit/gnbd/test_serv_coalesce.c gnbd/daemon/se
 test_serv_coalesce_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_serv_coalesce_LDADD = $(CMOCKA_LIBS)
 test_serv_coalesce_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+
+check_PROGRAMS += test_serv_memory
+TESTS += test_serv_memory
+test_serv_memory_SOURCES = tests/unit/gnbd/test_serv_memory.c gnbd/daemon/serv_memory.c
+test_serv_memory_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_serv_memory_LDADD = $(CMOCKA_LIBS)
+test_serv_memory_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/daemon

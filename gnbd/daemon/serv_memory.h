@@ -10,6 +10,11 @@
 #define SERV_MEMORY_BYTES (512u * 1024 * 1024)
 /* A connection that holds nothing gets so much beyond the budget: large requests of others cannot stall it. */
 #define SERV_MEMORY_GRANTED (512u * 1024)
+/*
+ * From this size on, memory lies in huge pages. The unused part of the last one, under 2 MiB, is outside of the budget. The
+ * kernel frees a part that was put back when the whole page is, or when it needs memory.
+ */
+#define SERV_MEMORY_LARGE (128u * 1024)
 
 /*
  * Whole pages. first: the caller holds nothing, and waits for the budget until *cut is set. NULL: the budget or the machine's

@@ -48,6 +48,7 @@ struct recv_pumps {
 
 	atomic_bool over;
 	atomic_bool disconnected; /* the kernel has sent NBD_DISC */
+	atomic_bool small; /* the last request: polling is worth it */
 	atomic_ullong n_received; /* bytes from the server */
 	int kernel, given; /* the ends of the socket pair: ours, and the kernel's */
 	struct recv_pump *all[NBD_KERNEL_SOCKETS];

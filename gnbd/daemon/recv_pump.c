@@ -12,12 +12,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "clu_spin.h"
 #include "nbd_tls.h"
 #include "recv.h"
 
 #define SIZE ((RECV_REQUEST_KIB + 64u) * 1024)
 #define SHARE (64u * 1024) /* less data is not worth waking the next connection's thread */
 #define SOCKET_BYTES (2 * 1024 * 1024)
+#define POLL_NS 50000u /* about what it costs to sleep and be woken */
 #define FLUSH_MS 5000u /* for so long an acknowledged write is at risk in the server's cache */
 
 struct recv_pump {
@@ -25,6 +27,7 @@ struct recv_pump {
 	struct nbd_link server; /* fd -1: none */
 	pthread_t up, down;
 	bool has_up, has_down;
+	bool kernel_prompt, server_prompt; /* the last wait for it was shorter than POLL_NS */
 	uint8_t requests[SIZE + NBD_REQUEST_BYTES], replies[SIZE];
 };
 
@@ -43,6 +46,23 @@ static void *thread_ends(struct recv_pumps *p)
 	if (p->ended)
 		p->ended(p->ctx);
 	return NULL;
+}
+
+/*
+ * Waits for data. It polls first if the last wait was short, so an idle or slow peer costs one round of polling. It does not poll
+ * among large requests: they need the processor for their data.
+ */
+static int64_t receive(struct recv_pumps *p, struct nbd_link *link, void *buf, size_t size, bool *prompt)
+{
+	const uint64_t until = clu_spin_now() + POLL_NS;
+	int64_t n = -EAGAIN;
+
+	while (*prompt && (n = nbd_link_recv(link, buf, size, false)) == -EAGAIN && clu_spin(until))
+		;
+	if (n == -EAGAIN)
+		n = nbd_link_recv(link, buf, size, true);
+	*prompt = atomic_load_explicit(&p->small, memory_order_relaxed) && clu_spin_now() < until;
+	return n;
 }
 
 static bool send_all(struct nbd_link *link, void *data, size_t len)
@@ -161,6 +181,7 @@ static bool take_request(struct recv_pump *c, uint8_t *bytes, struct nbd_request
 		atomic_store(&p->disconnected, true);
 		return false;
 	}
+	atomic_store_explicit(&p->small, ret->length < SHARE, memory_order_relaxed);
 	if (c->server.fd < 0)
 		return send_all(&(struct nbd_link){ .fd = p->kernel }, reply, nbd_simple_write(reply, ret->cookie, NBD_EIO));
 	(void)pthread_mutex_lock(&p->lock);
@@ -183,7 +204,8 @@ static bool read_requests(struct recv_pump *c, size_t *ret_len, uint64_t *ret_da
 		/* After the first look only what completes the last request: what follows it is another thread's. */
 		size_t want = !at.end && !at.next ? SHARE : at.next > at.end ? at.next - at.end
 									     : at.next + NBD_REQUEST_BYTES - at.end;
-		int64_t n = nbd_link_recv(&kernel, c->requests + at.end, want < SIZE - at.end ? want : SIZE - at.end, true);
+		int64_t n = receive(c->all, &kernel, c->requests + at.end, want < SIZE - at.end ? want : SIZE - at.end,
+			&c->kernel_prompt);
 
 		if (n <= 0 && n != -EAGAIN)
 			return false;
@@ -264,7 +286,7 @@ static void *down(void *data)
 	while (!may_leave(p)) {
 		/* A reply that has begun is completed first, so that little has to be moved in the buffer. */
 		size_t room = SIZE - at.end, want = at.next > at.end ? at.next - at.end + NBD_SIMPLE_BYTES : 2 * SHARE, whole = 0;
-		int64_t n = nbd_link_recv(&c->server, c->replies + at.end, want < room ? want : room, true);
+		int64_t n = receive(p, &c->server, c->replies + at.end, want < room ? want : room, &c->server_prompt);
 		bool part;
 
 		if (n <= 0)

@@ -20,7 +20,7 @@
 #define IN_SIZE (256u * 1024)
 #define PIECE (128u * 1024) /* of a large WRITE: what is received is still in the processor's cache when it is written */
 #define PIPE_SIZE (1024u * 1024)
-#define POLL_NS 50000u /* about what it costs to sleep and be woken */
+#define POLL_NS 100000u /* a client on a fast link sends its next request in this time, also through an import */
 #define IDLE_S 1 /* without a request: the connection gives its memory back */
 #define STALLED_S 60 /* without a byte of the WRITE that holds memory: the connection ends */
 
@@ -139,23 +139,43 @@ static enum went write_begins(struct reader *r, const struct nbd_request *q, uin
 /* ---- READ ---- */
 
 /* What the page cache has is read at once; only the rest is worth an operation of its own. */
-static bool read_now(struct reader *r, const struct nbd_request *q)
+static bool read_cached(struct reader *r, const struct nbd_request *q, void *ret)
 {
 	const struct serv_disk *d = r->w.t->disk;
-	struct iovec v = { NULL, q->length };
-	ssize_t n;
+	const struct iovec v = { ret, q->length };
 
-	if (d->direct)
-		return false;
-	v.iov_base = serv_answer_room(&r->w, q);
-	if (!v.iov_base)
-		return serv_answer_splice(&r->w, q);
-	n = preadv2(d->fd, &v, 1, (off_t)q->offset, d->in_memory ? 0 : RWF_NOWAIT);
-	if (n != (ssize_t)q->length)
+	if (d->direct || preadv2(d->fd, &v, 1, (off_t)q->offset, d->in_memory ? 0 : RWF_NOWAIT) != (ssize_t)q->length)
 		return false;
 	r->w.from_cache = !d->in_memory;
+	return true;
+}
+
+/* Without memory of the request's own. */
+static bool read_now(struct reader *r, const struct nbd_request *q)
+{
+	uint8_t *room;
+
+	if (r->w.t->disk->direct)
+		return false;
+	room = serv_answer_room(&r->w, q);
+	if (!room)
+		return serv_answer_splice(&r->w, q);
+	if (!read_cached(r, q, room))
+		return false;
 	serv_answer_commit(&r->w, q);
 	return true;
+}
+
+/* A large READ is sent before the next one is read: the client works meanwhile, and the data is in the processor's cache. */
+static void read_begins(struct reader *r, struct serv_req *req)
+{
+	count(&r->w.t->n_read, req->q.length);
+	if (req->q.length > SERV_SMALL && read_cached(r, &req->q, req->op.buf)) {
+		serv_answer_data(&r->w, &req->q, req->op.buf);
+		serv_requests_drop(&r->w, req);
+	} else {
+		serv_requests_start(&r->w, req);
+	}
 }
 
 static bool read_hole(struct reader *r, const struct nbd_request *q)
@@ -231,8 +251,9 @@ static enum went start(struct reader *r, const struct nbd_request *q, uint32_t e
 	if (!req)
 		return no_memory(r, q);
 	if (q->type == NBD_READ)
-		count(&r->w.t->n_read, q->length);
-	serv_requests_start(&r->w, req);
+		read_begins(r, req);
+	else
+		serv_requests_start(&r->w, req);
 	return WENT_ON;
 }
 

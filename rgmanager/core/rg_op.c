@@ -302,6 +302,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 		return;
 	}
 	l->stop_failed = l->op.failed;
+	l->excused = s->lenient;
 	if (!l->op.failed)
 		l->active = false;
 	l->rebuild = l->rebuild || (!l->active && l->next);

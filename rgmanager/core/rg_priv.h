@@ -150,6 +150,7 @@ struct rg_local {
 	bool looked_in_vain; /* whether it runs could not be told: it is stopped */
 	bool found; /* ... or it was seen to run: a guest, which goes on; until the group knows */
 	bool stop_failed;
+	bool excused; /* ... and an operator has disabled it with that in mind */
 	bool inherited; /* frozen, runs on from this daemon's former life */
 	bool look; /* ... perhaps: it is checked before anything is stopped */
 	uint64_t surveyed; /* number of the last survey for which it was checked here ... */

@@ -405,7 +405,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		hold(rg, s, from, m);
 		rg_route_begin(s, want);
 		rg_svc_apply(rg, s, RG_E_STOP_AGAIN, where, "%s", why);
-		s->lenient = true;
+		s->lenient = s->local->excused = true;
 	}
 }
 

@@ -157,6 +157,64 @@ static void removed_and_disabled_it_is_forgotten(void **state)
 	w_free(w);
 }
 
+/* n1 takes the state of another side, where an operator has given this command, and is told to end. */
+static void merge_and_end(struct world *w, const char *op, const char *fails)
+{
+	struct world *other = w_new(TWO);
+	struct clu_event state = { .type = CLU_EV_STATE }, end = { .type = CLU_EV_SHUTDOWN };
+	struct clu_buf bytes = CLU_BUF_INIT;
+
+	w_up(other, 2);
+	w_time(other, 60000);
+	if (fails)
+		w_fail(other, fails);
+	w_result(other, w_op(other, 2, op, WEB, 0));
+	w_boot(other, 1);
+	assert_int_equal(rg_ops.snapshot(other->core[2], &bytes), 0);
+	w->hold_children = true;
+	w_quorum(w, 1, false);
+	w_run(w);
+	state.u.state = (struct clu_message){ 2, bytes.data, bytes.len, false };
+	w_step(w, 1, &state);
+	w_step(w, 1, &end);
+	w->hold_children = false;
+	w_run(w);
+	clu_buf_free(&bytes);
+	w_free(other);
+}
+
+/* That the other side has it disabled, or failed elsewhere, does not mean that anybody knows of this node's failure. */
+static void a_failed_stop_that_nobody_heard_resets(void **state)
+{
+	static const struct {
+		const char *op, *fails;
+	} cases[] = { { "stop", NULL }, { "disable", NULL }, { "stop", "2 stop script:web" } };
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world *w = w_new(TWO);
+
+		w_boot_all(w, 1);
+		w_fail(w, "1 stop script:web");
+		merge_and_end(w, cases[i].op, cases[i].fails);
+		assert_true(w->fatal[1]);
+		w_free(w);
+	}
+}
+
+static void a_failed_stop_that_an_operator_accepted_does_not_reset(void **state)
+{
+	struct world *w = w_new(TWO);
+
+	w_boot_all(w, 1);
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_EABORT);
+	assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), RG_EWARNING);
+	merge_and_end(w, "disable", NULL);
+	assert_false(w->fatal[1]);
+	assert_true(w->exited[1]);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -168,6 +226,8 @@ int main(void)
 		cmocka_unit_test(ends_though_corosync_is_gone_before_it_has_left),
 		cmocka_unit_test(removed_while_it_could_not_be_stopped),
 		cmocka_unit_test(removed_and_disabled_it_is_forgotten),
+		cmocka_unit_test(a_failed_stop_that_nobody_heard_resets),
+		cmocka_unit_test(a_failed_stop_that_an_operator_accepted_does_not_reset),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

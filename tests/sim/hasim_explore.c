@@ -17,7 +17,7 @@
 #include "sim_faults.h"
 
 #define MAX_FAILED 20		/* then it is time to look at one */
-#define SEED_LIMIT_MS 300000	/* a history takes milliseconds, under valgrind seconds: this one never ends */
+#define SEED_LIMIT_S 300	/* a history takes milliseconds, under valgrind seconds: this one never ends */
 
 struct worker {
 	pid_t pid;	/* 0: none */
@@ -115,14 +115,15 @@ static bool worker_read(const struct worker *w, struct sim_result *ret, bool *re
 {
 	char *p = (char *)ret;
 	size_t left = sizeof(*ret);
+	unsigned seconds = 0;	/* counted singly: a suspension of all processes adds only one */
 
 	*ret_late = false;
 	while (left) {
 		struct pollfd pfd = { w->fd, POLLIN, 0 };
-		int r = poll(&pfd, 1, SEED_LIMIT_MS);
+		int r = poll(&pfd, 1, 1000);
 		ssize_t n;
 
-		if (r < 0 && errno == EINTR)
+		if ((r < 0 && errno == EINTR) || (r == 0 && ++seconds < SEED_LIMIT_S))
 			continue;
 		if (r <= 0) {
 			*ret_late = true;
@@ -151,7 +152,7 @@ static bool hear(const struct explore *x, struct worker *w, uint64_t seed, struc
 	memset(ret, 0, sizeof(*ret));
 	(void)worker_end(w, late, why, sizeof(why));
 	if (late)
-		snprintf(why, sizeof(why), "no end after %d s", SEED_LIMIT_MS / 1000);
+		snprintf(why, sizeof(why), "no end after %d s", SEED_LIMIT_S);
 	snprintf(ret->why, sizeof(ret->why), "%s", why);
 	return x->to - seed < x->jobs || worker_start(x, w, seed + x->jobs);
 }

@@ -9,7 +9,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_machine.h"
 
 #define NODES 3
 

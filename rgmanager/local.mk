@@ -10,21 +10,37 @@ RGCORE_SOURCES = \
 	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h rgmanager/core/state/rg_feature.c rgmanager/core/state/rg_feature.h \
 	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h rgmanager/core/state/rg_route.c rgmanager/core/state/rg_route.h \
 	rgmanager/core/place/rg_domain.c rgmanager/core/place/rg_domain.h rgmanager/core/place/rg_explain.c rgmanager/core/place/rg_place.c \
-	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c rgmanager/core/rg_failback.c \
-	rgmanager/core/rg_health.c rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c \
-	rgmanager/core/rg_alive.c rgmanager/core/rg_apply.c rgmanager/core/rg_check.c rgmanager/core/rg_code.c \
-	rgmanager/core/rg_conf.c rgmanager/core/rg_contain.c rgmanager/core/rg_core.c rgmanager/core/rg_core.h \
-	rgmanager/core/rg_decision.c rgmanager/core/rg_drain.c rgmanager/core/rg_dry.c rgmanager/core/rg_dump.c \
-	rgmanager/core/rg_eval.c rgmanager/core/rg_event.c rgmanager/core/rg_history.c rgmanager/core/rg_lack.c \
-	rgmanager/core/rg_left.c rgmanager/core/rg_local.c rgmanager/core/rg_migrate.c rgmanager/core/rg_msg.c \
-	rgmanager/core/rg_op.c rgmanager/core/rg_prefetch.c rgmanager/core/rg_priv.h rgmanager/core/rg_proto.c \
-	rgmanager/core/rg_proto.h rgmanager/core/rg_quorum.c rgmanager/core/rg_request.c rgmanager/core/rg_search.c \
-	rgmanager/core/rg_disk.c rgmanager/core/rg_disk.h \
-	rgmanager/core/rg_share.c rgmanager/core/rg_shutdown.c rgmanager/core/rg_slots.c rgmanager/core/rg_slow.c \
-	rgmanager/core/rg_svc.c rgmanager/core/rg_view.c rgmanager/core/rg_watch.c rgmanager/core/rg_why.c \
-	rgmanager/core/rg_maintenance.c rgmanager/core/rg_survey.c rgmanager/core/state/rg_phase.c \
-	rgmanager/core/rg_record.c rgmanager/core/rg_resources.c rgmanager/core/rg_uptime.c rgmanager/core/rg_uptime.h \
-	rgmanager/core/rg_retry.c rgmanager/core/rg_wire.c
+	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c \
+	rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c rgmanager/core/state/rg_phase.c \
+	rgmanager/core/member/rg_code.c rgmanager/core/member/rg_code.h rgmanager/core/member/rg_event.c \
+	rgmanager/core/member/rg_event.h rgmanager/core/member/rg_history.c rgmanager/core/member/rg_history.h \
+	rgmanager/core/member/rg_local.h rgmanager/core/member/rg_member.c rgmanager/core/member/rg_member.h \
+	rgmanager/core/member/rg_message.h rgmanager/core/member/rg_options.h rgmanager/core/member/rg_ticket.c \
+	rgmanager/core/member/rg_ticket.h rgmanager/core/member/rg_uptime.c rgmanager/core/member/rg_uptime.h \
+	rgmanager/core/member/rg_wire.c \
+	rgmanager/core/machine/rg_apply.c rgmanager/core/machine/rg_command.c rgmanager/core/machine/rg_conf.c \
+	rgmanager/core/machine/rg_decision.c rgmanager/core/machine/rg_drain.c rgmanager/core/machine/rg_eval.c \
+	rgmanager/core/machine/rg_lack.c rgmanager/core/machine/rg_leaving.c rgmanager/core/machine/rg_machine.h \
+	rgmanager/core/machine/rg_machine_priv.h rgmanager/core/machine/rg_maintenance.c rgmanager/core/machine/rg_migrate.c \
+	rgmanager/core/machine/rg_msg.c rgmanager/core/machine/rg_noted.c rgmanager/core/machine/rg_proto.c \
+	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_search.c \
+	rgmanager/core/machine/rg_svc.c rgmanager/core/machine/rg_trigger.c rgmanager/core/machine/rg_view.c \
+	rgmanager/core/exec/rg_check.c rgmanager/core/exec/rg_contain.c rgmanager/core/exec/rg_device.h \
+	rgmanager/core/exec/rg_disk.c rgmanager/core/exec/rg_event_run.c rgmanager/core/exec/rg_exec.h \
+	rgmanager/core/exec/rg_exec_priv.h rgmanager/core/exec/rg_local.c rgmanager/core/exec/rg_op.c \
+	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
+	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
+	rgmanager/core/exec/rg_watch.c \
+	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
+	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
+	rgmanager/core/report/rg_health.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
+	rgmanager/core/report/rg_ready.c rgmanager/core/report/rg_record.c rgmanager/core/report/rg_report.h \
+	rgmanager/core/report/rg_report_priv.h rgmanager/core/report/rg_resources.c rgmanager/core/report/rg_retry.c \
+	rgmanager/core/report/rg_shutdown.c rgmanager/core/report/rg_slow.c \
+	rgmanager/core/request/rg_availability.c rgmanager/core/request/rg_dry.c rgmanager/core/request/rg_dump.c \
+	rgmanager/core/request/rg_request.c rgmanager/core/request/rg_request.h rgmanager/core/request/rg_request_priv.h \
+	rgmanager/core/request/rg_trip.c rgmanager/core/request/rg_wait.c rgmanager/core/request/rg_why.c \
+	rgmanager/core/rg_core.c rgmanager/core/rg_core.h
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
 
@@ -165,9 +181,10 @@ bench_rg_LDADD = libclucore.la
 
 # For hasim_bugs: copies of the files that tests/sim/rg_bugs.mutations names, with its bugs.
 RG_PLANTED_SOURCES = \
-	planted/rg_core.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c planted/rg_view.c \
-	planted/rg_alive.c planted/rg_local.c planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c \
-	planted/rg_request.c planted/rg_decision.c planted/rg_check.c planted/rg_left.c planted/rg_place.c planted/rg_colocate.c planted/rg_health.c
+	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
+	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
+	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
+	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_trigger.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
 		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@

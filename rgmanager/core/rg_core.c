@@ -5,7 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_request.h"
 
 struct rg *rg_new(const struct rg_options *opt)
 {
@@ -32,9 +33,7 @@ struct rg *rg_free(struct rg *rg)
 {
 	if (!rg)
 		return NULL;
-	while (rg->cluster.n_svcs)
-		rg_svc_drop(rg, rg->cluster.svcs[rg->cluster.n_svcs - 1]);
-	free(rg->cluster.svcs);
+	rg_svcs_free(rg);
 	rg_rm_free(rg->cluster.rm);
 	clu_conf_unref(rg->conf);
 	clu_buf_free(&rg->left.text);
@@ -48,144 +47,12 @@ struct rg *rg_free(struct rg *rg)
 	return NULL;
 }
 
-struct rg_node *rg_node_get(struct rg *rg, uint32_t nodeid)
+const char *rg_run_service(const struct rg *rg, uint64_t id)
 {
-	struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
-	unsigned at;
-
-	if (n || rg->cluster.n_nodes == RG_MAX_NODES)
-		return n;
-	for (at = rg->cluster.n_nodes; at && rg->cluster.nodes[at - 1].nodeid > nodeid; at--) {
-		rg->cluster.nodes[at] = rg->cluster.nodes[at - 1];
-		rg->peers[at] = rg->peers[at - 1];
-	}
-	rg->cluster.n_nodes++;
-	rg->cluster.nodes[at] = (struct rg_node){ .nodeid = nodeid };
-	rg->peers[at] = (struct rg_peer){ 0 };
-	rg_recount(rg);
-	return &rg->cluster.nodes[at];
-}
-
-struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n)
-{
-	return (struct rg_peer *)&rg->peers[n - rg->cluster.nodes];
-}
-
-const char *rg_node_name(const struct rg *rg, uint32_t nodeid)
-{
-	const char *name = rg_cluster_node_name(&rg->cluster, nodeid);
-
-	return nodeid == rg->self && *rg->self_name && !strcmp(name, "unknown") ? rg->self_name : name;
-}
-
-bool rg_is_lowest(const struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
-		if (rg->cluster.nodes[i].present && !rg_hangs(rg, &rg->cluster.nodes[i]))
-			return rg->cluster.nodes[i].nodeid == rg->self;
-	return false;
-}
-
-void rg_send(struct rg *rg, Hawser__RgMessage *m)
-{
-	m->wall_us = rg->wall_us;
-	rg_wire_put_flag(m);
-	clu_out_send_pb(rg->out, &m->base);
-}
-
-void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
-	const char *why)
-{
-	clu_out_note(rg->out, level, event, rg_node_name(rg, nodeid), from, to, why, "nodeid=%u", nodeid);
-}
-
-/* What this node waits for at fenced's before it takes part, NULL for nothing. */
-static const char *fence_wait(const struct rg *rg)
-{
-	if (!rg_rm_has_fencing(rg->cluster.rm, rg->self))
-		return NULL;
-	if (!rg->fence)
-		return "fenced on this node has not answered yet; start fenced if it does not run";
-	if (!rg->fence->joined)
-		return "it waits for this node to join the fence domain: fence_tool join";
-	if (rg->fence->counting && *rg->fence->watchdog)
-		return rg->fence->watchdog;
-	/* Also when it still speaks of an earlier ring: whoever was lost with that is no victim yet. */
-	if (rg->fence->counting || (rg->fence->quorum_seq &&
-		(rg->fence->quorum_seq < rg->quorum_ring.seq || rg->fence->quorum_seq < rg->view_ring.seq)))
-		return "it waits until fenced knows who is missing since quorum came back";
-	return rg->fence->n_victims ? "it waits until nobody has to be fenced any more: fence_tool ls tells who" : NULL;
-}
-
-static bool fence_settled(struct rg *rg)
-{
-	const char *wait = fence_wait(rg);
-
-	/* Told once per reason: nothing starts here meanwhile, and whoever reads the log asks why. */
-	if (wait && wait != rg->told_wait)
-		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", wait);
-	rg->told_wait = wait;
-	return !wait;
-}
-
-/*
- * This node takes part when it knows its configuration, belongs to a quorate
- * cluster and to the fence domain, nobody waits to be fenced (a daemon that is
- * new here would not know whose services that concerns), and everything was
- * stopped here once.
- */
-static void say_ready(struct rg *rg)
-{
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
-
-	if (!rg->admitted || !rg->cluster.rm || rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
-		return;
-	/* The others must have heard of our quorum, and not count us in already. */
-	if (!me || me->quorum != 2 || me->ready || rg_health_pending(rg) || rg_hands_off(&rg->cluster) ||
-		rg_survey_holds_ready(rg))
-		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
-			return;
-	m.kind = RG_M_READY;
-	m.version = rg->cluster.version;
-	m.number = rg->cluster.survey;
-	m.failed = calloc(2 * rg->cluster.n_svcs + 1, sizeof(*m.failed));
-	if (!m.failed) {
-		rg->error = -ENOMEM;
-		return;
-	}
-	m.inherits = m.failed + rg->cluster.n_svcs;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
-
-		if (s->local->init_failed && !s->gone)
-			m.failed[m.n_failed++] = s->name;
-		if (s->local->inherited || (s->local->active && rg_is_left_alone(s) && s->owner == rg->self))
-			m.inherits[m.n_inherits++] = s->name;
-	}
-	rg->ready_sent = true;
-	rg_send(rg, &m);
-	free(m.failed);
-}
-
-/* At the start of a cluster, members that are just getting ready are waited for: services then begin where they belong. */
-static void say_go(struct rg *rg)
-{
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-
-	if (rg->cluster.go || !rg->admitted || !rg_may_start(&rg->cluster) || !rg_all_told(rg)) {
-		rg->go_since_ms = 0;
-		return;
-	}
-	if (!rg->go_since_ms)
-		rg->go_since_ms = rg->now_ms;
-	if (rg->now_ms < rg->go_since_ms + RG_SETTLE_MS)
-		return;
-	rg->go_since_ms = rg->now_ms;
-	m.kind = RG_M_GO;
-	rg_send(rg, &m);
+		if (rg->cluster.svcs[i]->local->op.kind && rg->cluster.svcs[i]->local->op.child == id)
+			return rg->cluster.svcs[i]->name;
+	return NULL;
 }
 
 static void corosync_gone(struct rg *rg)
@@ -243,7 +110,9 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 		rg->wall_us = m->wall_us;
 		rg_wire_take_flag(&known);
 		if (rg_proto_filter(rg, &known)) {
-			rg_apply(rg, msg->from, &known);
+			if (rg_apply(rg, msg->from, &known) && known.kind == RG_M_ALIVE)
+				rg_apply_alive(rg, rg_node_find(&rg->cluster, msg->from), &known);
+			rg_trees_renew(rg);
 			/* Version 1 drops a heartbeat without an evaluation. */
 			if (known.kind != RG_M_ALIVE || rg_has(&rg->cluster, RG_F_HEARTBEAT))
 				rg_evaluate(rg);
@@ -265,6 +134,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 	if (rg_load(rg, st->data, st->len) < 0)
 		clu_out_fatal(rg->out, 1, "the services' state from another member cannot be read; update hawser on all "
 			"nodes to versions that work together");
+	rg_trees_renew(rg);
 	rg->said_quorum_view = 0;
 	rg->conf_sent = rg->survey_sent = 0;
 	rg->alive_under_way = rg->health.sent = false;
@@ -314,6 +184,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_VIEW:
 		rg_proto_view(rg, ev->u.view.proto);
 		rg_on_view(rg, &ev->u.view);
+		rg_check_quorum_waits(rg);
 		rg_evaluate(rg);
 		break;
 	case CLU_EV_QUORUM:
@@ -332,7 +203,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		rg_on_client_gone(rg, ev->u.client);
 		break;
 	case CLU_EV_CHILD:
-		rg_on_child(rg, &ev->u.child);
+		if (!rg_health_ended(rg, &ev->u.child))
+			rg_on_child(rg, &ev->u.child);
 		break;
 	case CLU_EV_CONFIG:
 		rg_on_config(rg, &ev->u.config);
@@ -350,7 +222,10 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 			rg_left_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:
-		rg_on_device(rg, &ev->u.device);
+		if (ev->u.device.what == RG_DEVICE_LINK_BACK)
+			rg_retry_link_back(rg, ev->u.device.id);
+		else
+			rg_on_device(rg, &ev->u.device);
 		break;
 	case CLU_NEVENTS:
 		rg->stats.ignored++;
@@ -358,6 +233,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	}
 	if (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_QUORUM || ev->type == CLU_EV_STATE || ev->type == CLU_EV_PEER)
 		notify_changed(rg);
+	rg_survey_settle(rg);
 	/* In this order: this node's programs first, words to others after it; but nobody may take it for able when it is not. */
 	rg_look_again(rg);
 	rg_say_lacks(rg);
@@ -370,8 +246,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_say_quorum(rg);
 	rg_say_fenced(rg);
 	rg_health_act(rg);
-	say_ready(rg);
-	say_go(rg);
+	rg_say_ready(rg);
+	rg_say_go(rg);
 	rg_say_leaving(rg);
 	rg_say_failback(rg);
 	rg_say_retry(rg);
@@ -396,7 +272,7 @@ static uint64_t rg_deadline(const void *core)
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
 	t = sooner(t, sooner(rg_health_deadline(rg), rg_record_deadline(rg)));
-	return sooner(t, rg->go_since_ms ? rg->go_since_ms + RG_SETTLE_MS : CLU_NEVER);
+	return sooner(t, rg_go_deadline(rg));
 }
 
 /*

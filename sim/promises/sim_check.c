@@ -15,7 +15,8 @@
 #include <string.h>
 
 #include "fenced.pb-c.h"
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_machine.h"
 #include "sim_trace.h"
 #include "sim_types.h"
 

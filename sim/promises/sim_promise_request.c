@@ -4,7 +4,8 @@
 
 #include "ccsd_core.h"
 #include "cmand_core.h"
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_request.h"
 #include "sim_rules.h"
 
 /*

@@ -7,7 +7,8 @@
 
 #include "clu_conf.h"
 #include "fenced_priv.h"
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_machine.h"
 #include "sim_requests.h"
 
 /* ---- what the world knows of a service ---- */

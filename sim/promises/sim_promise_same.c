@@ -10,7 +10,8 @@
 #include "clu_conf.h"
 #include "fenced.pb-c.h"
 #include "fenced_priv.h"
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_machine.h"
 #include "rgmanager.pb-c.h"
 #include "sim_state_hash.h"
 

@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_machine.h"
 
 #define TRY_EVERY 16		/* messages that a newer one says: speed */
 

@@ -7,7 +7,8 @@
 
 #include "ccsd_core_priv.h"
 #include "fenced_priv.h"
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_request.h"
 
 #define LOOK_EVERY_US (20u * 1000000u)
 #define LONG_US (200u * 1000000u)	/* longer than that is a wait that must be explained */

@@ -5,7 +5,8 @@
 
 #include "ccsd.pb-c.h"
 #include "clu_conf.h"
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_machine.h"
 #include "sim_clients.h"
 #include "sim_conf.h"
 #include "sim_requests.h"

@@ -9,7 +9,8 @@ TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))
 FLOORS = ("proto", "lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd", "agents", "sim")
 # Folders whose files are the project's own text. Golden files and corpora hold text of other places.
 READ = FLOORS + ("conf", "man", "doc", "bench", "tests", ".ci")
-RG_LAYERS = ("rgmanager/core/defs", "rgmanager/core/state", "rgmanager/core/place", "rgmanager/core")  # bottom to top
+RG_LAYERS = tuple("rgmanager/core" + folder for folder in (  # bottom to top
+    "/defs", "/state", "/place", "/member", "/machine", "/exec", "/report", "/request", ""))
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.M)
 OF_A_TEST = ("lib/resource/ip.sh",)  # below a folder that test_clu_path makes
 # A path below one of the folders that ends in a known ending, as prose and code name it.
@@ -84,10 +85,24 @@ def test_a_layer_of_rgmanager_uses_none_above_it():
     layer = {path: RG_LAYERS.index(os.path.dirname(path)) for path in sources}
     home = {name: path for path, code in sources.items()
             for name in re.findall(r"^(?!static)[a-z][^\n(]*\b(rg_\w+)\([^;{]*\n\{", code, re.M)}
-    wrong += ["%s calls %s of %s" % (path, name, home[name]) for path, code in sources.items()
-              for name in set(re.findall(r"\b(rg_\w+)\(", re.sub(r"/\*.*?\*/", "", code, flags=re.S)))
+    # Any mention counts, so a pointer to the function does too. A type may have a function's name.
+    mention = re.compile(r"(?<!struct )(?<!enum )\brg_\w+\b(?!\.h)")
+    wrong += ["%s uses %s of %s" % (path, name, home[name]) for path, code in sources.items()
+              for name in set(mention.findall(re.sub(r"/\*.*?\*/", "", code, flags=re.S)))
               if name in home and layer[home[name]] > layer[path]]
     assert not wrong, "bottom to top: %s\n%s" % (" ".join(RG_LAYERS), "\n".join(wrong))
+
+
+def test_a_layer_of_rgmanager_keeps_its_private_header():
+    wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
+             if room in RG_LAYERS and name.endswith("_priv.h") and own != room]
+    assert not wrong, "\n".join(wrong)
+
+
+def test_the_machine_of_rgmanager_runs_no_program_and_writes_no_file():
+    acts = re.compile(r"\bclu_out_(run|kill|store|device|fence)\(")
+    below = RG_LAYERS[:RG_LAYERS.index("rgmanager/core/exec")]
+    assert not [path for path in files(".c") if os.path.dirname(path) in below and acts.search(text(path))]
 
 
 def test_rgmanager_holds_no_planted_bug():

@@ -7,7 +7,8 @@
 #ifndef RG_WORLD_H
 #define RG_WORLD_H
 
-#include "rg_priv.h"
+#include "rg_core.h"
+#include "rg_request.h"
 
 #define W_NODES 5
 

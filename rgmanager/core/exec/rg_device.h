@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Between the core and the daemon's watchers of processes, cgroups and addresses. */
+#ifndef RG_DEVICE_H
+#define RG_DEVICE_H
+
+#include "clu_core.h"
+
+/*
+ * What rgmanager's device does (rg_pids.c): watch the process whose number stands in the file that is the data, until it
+ * ends. The id is the resource's; a file that names no process is passed over. ADDRESS comes unasked (rg_addresses.c):
+ * its data are the 4 or 16 bytes of an address that was removed, or has lost its link.
+ */
+enum rg_device {
+	RG_DEVICE_WATCH,
+	RG_DEVICE_DIED,
+	RG_DEVICE_ADDRESS,
+	RG_DEVICE_CGROUP_WATCH, /* the resource runs: DIED comes when a main process in its cgroup ends */
+	RG_DEVICE_CGROUP_STOP, /* its agent's stop has ended */
+	RG_DEVICE_CGROUP_STOPPED, /* answers a STOP that has a reply_id; the data are a struct rg_cgroup_result */
+	RG_DEVICE_LINK_BACK, /* unasked: a link works again; the id is how many ms it was down */
+};
+
+#define RG_CGROUP_NAME_MAX 200
+
+/* The data of CGROUP_WATCH and CGROUP_STOP. */
+struct rg_cgroup_request {
+	char name[RG_CGROUP_NAME_MAX]; /* below cgroup_root */
+	char pid_file[512]; /* WATCH: names a server that is adopted if the cgroup is empty; "": none */
+	bool server; /* WATCH: the resource cannot run without a process */
+	bool shared; /* STOP: another service still uses the resource, and its processes are left alone */
+	uint64_t reply_id; /* STOP: end what is left, and answer with this id; 0: only warn of it */
+	uint32_t grace_ms; /* STOP: between SIGTERM and SIGKILL */
+};
+
+struct rg_cgroup_result {
+	bool empty;
+	bool held_server; /* the server is known to have run in the cgroup */
+	char why[160]; /* it is not empty */
+};
+
+#endif

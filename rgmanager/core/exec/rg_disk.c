@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * One device that several <fs> name. A new version of cluster.conf may not add that, but a file in place has to run on. The
+ * device is mounted on one node at a time: a start is refused while another service that names it may be active elsewhere.
+ *
+ * All members see the services' states in one order, so of two starts the later one sees the earlier one. The check is local
+ * to the starting node, and needs no protocol version.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_exec_priv.h"
+
+#define AGAIN_MS 100
+
+/* tmpfs and the like take any word as their device. */
+static bool is_disk(const char *device)
+{
+	return device && strpbrk(device, "/=-");
+}
+
+static bool is_read_only(const char *options)
+{
+	bool ro = false;
+
+	for (const char *p = options ? options : ""; *p;) {
+		size_t len = strcspn(p, ",");
+
+		if (len == 2 && (!strncmp(p, "ro", 2) || !strncmp(p, "rw", 2)))
+			ro = p[1] == 'o';
+		p += len + (p[len] == ',');
+	}
+	return ro;
+}
+
+/* A reference names the resource, its mount point or its device. */
+static const struct clu_node *definition(const struct rg_defs *defs, const struct clu_node *x)
+{
+	static const char *const attrs[] = { "name", "mountpoint", "device" };
+	const char *ref = clu_node_attr(x, "ref");
+
+	for (unsigned k = 0; ref && k < sizeof(attrs) / sizeof(attrs[0]); k++) {
+		const struct clu_node *def = rg_defs_first(defs, "fs", attrs[k], ref);
+
+		if (def && clu_node_parent(def) == rg_defs_resources(defs))
+			return def;
+	}
+	return x;
+}
+
+/* The document is read, since this node's tree of the other service lacks what is below a missing agent. */
+static bool conflicts(const struct rg_defs *defs, const struct clu_node *x, const struct rg_inst *i)
+{
+	const struct clu_node *def = strcmp(clu_node_name(x), "fs") ? NULL : definition(defs, x);
+	const char *device = clu_node_attr(def, "device");
+
+	if (device && !strcmp(device, rg_inst_value(i, "device")) &&
+		!(is_read_only(clu_node_attr(def, "options")) && is_read_only(rg_inst_value(i, "options"))))
+		return true;
+	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
+		if (conflicts(defs, c, i))
+			return true;
+	return false;
+}
+
+/* Another node where the service may be active; 0: none. */
+static uint32_t other_node(const struct rg *rg, const struct rg_svc *s)
+{
+	if (rg_state_active(s->state) && s->owner != rg->self)
+		return s->owner;
+	for (unsigned k = 0; k < s->left_at.n; k++)
+		if (s->left_at.id[k] != rg->self)
+			return s->left_at.id[k];
+	return 0;
+}
+
+static bool try_later(struct rg *rg, struct rg_op *op)
+{
+	op->waits = rg->waits = true;
+	op->again_ms = rg->now_ms + AGAIN_MS;
+	return true;
+}
+
+bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+{
+	struct rg_op *op = &s->local->op;
+	bool later = false;
+
+	if (st->kind != RG_STEP_START || !st->inst->shares_device || !is_disk(rg_inst_value(st->inst, "device")))
+		return false;
+	/* The services of a lost node have no owner, but its mounts last until it is fenced. */
+	if (rg_any_lost(&rg->cluster))
+		return try_later(rg, op);
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *o = rg->cluster.svcs[k];
+		uint32_t node = o == s || !o->policy ? 0 : other_node(rg, o);
+
+		later = later || o == s;
+		if (!node || !conflicts(o->policy->defs, o->policy->xml, st->inst))
+			continue;
+		/* Of two services that start at once, the first in the list keeps its node and the other one looks for it. */
+		if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE || (o->state == RG_STARTING && later))
+			return try_later(rg, op);
+		op->failed = true;
+		snprintf(op->why, sizeof(op->why), "start of %s: %s may have %s mounted on %s; run both services on one node",
+			st->inst->key, o->name, rg_inst_value(st->inst, "device"), rg_node_name(rg, node));
+		op->at++;
+		rg_op_run(rg, s);
+		return true;
+	}
+	return false;
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The local executor: it runs this node's agents and programs as the state asks, and sends their results to the group. */
+#ifndef RG_EXEC_H
+#define RG_EXEC_H
+
+#include "rg_device.h"
+#include "rg_machine.h"
+
+/* rg_event_run.c */
+void rg_events_act(struct rg *rg);
+
+/* rg_local.c */
+void rg_local_act(struct rg *rg); /* brings this node's operations in line with the state */
+uint64_t rg_local_deadline(const struct rg *rg);
+
+/* rg_op.c */
+void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn);
+void rg_op_run(struct rg *rg, struct rg_svc *s);
+void rg_on_child(struct rg *rg, const struct clu_child_end *e);
+
+/* rg_prefetch.c */
+void rg_prefetch(struct rg *rg, const Hawser__FencedNews *news); /* before the news become rg->fence */
+
+/* rg_renew.c */
+void rg_look_again(struct rg *rg);
+uint64_t rg_look_deadline(const struct rg *rg);
+void rg_say_lacks(struct rg *rg);
+void rg_trees_renew(struct rg *rg); /* if another cluster.conf has come into force */
+
+/* rg_share.c */
+unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other instances of the resource that are up here */
+
+/* rg_slots.c */
+void rg_slots_fill(struct rg *rg); /* runs what waits for its turn, as far as there is room */
+
+/* rg_survey.c */
+void rg_survey_act(struct rg *rg);
+bool rg_survey_holds_ready(const struct rg *rg); /* a second copy of a service may run here */
+void rg_survey_text(const struct rg *rg, struct clu_buf *ret); /* appends what else the end waits for */
+void rg_survey_settle(struct rg *rg); /* after a takeover: each service is kept as it runs, or stopped here once */
+
+/* rg_watch.c */
+void rg_on_device(struct rg *rg, const struct clu_device *d);
+
+#endif

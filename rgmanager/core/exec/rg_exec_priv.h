@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Between the files of the executor. */
+#ifndef RG_EXEC_PRIV_H
+#define RG_EXEC_PRIV_H
+
+#include "rg_delta.h"
+#include "rg_exec.h"
+
+/* rg_check.c */
+uint64_t rg_check_deadline(const struct rg_svc *s);
+bool rg_check_plan(struct rg *rg, struct rg_svc *s);
+void rg_look_plan(struct rg *rg, struct rg_svc *s); /* does it run here? one check of each resource */
+void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i);
+
+/* rg_contain.c */
+void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_buf *ret); /* nothing: the step runs in none */
+void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file);
+/* An agent has ended. true: the step goes on until its cgroup is empty, and rg_cgroup_stopped() ends it. */
+bool rg_cgroup_stop(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e);
+void rg_cgroup_stopped(struct rg *rg, const struct clu_device *d);
+
+/* rg_disk.c */
+/* true: another node may have the step's device mounted, so the step has failed or waits. */
+bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *st);
+
+/* rg_event_run.c */
+bool rg_event_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was none of these programs */
+
+/* rg_local.c */
+void rg_local_ended(struct rg *rg, struct rg_svc *s);
+
+/* rg_op.c */
+void rg_op_abort(struct rg *rg, struct rg_svc *s);
+void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e);
+void rg_op_turn(struct rg *rg, struct rg_svc *s); /* runs the program that it waited for */
+
+/* rg_prefetch.c */
+bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
+
+/* rg_renew.c */
+bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s); /* here, where an agent is missing */
+void rg_tree_renew(struct rg *rg, struct rg_svc *s); /* reads the service's tree from the document in force */
+
+/* rg_search_run.c */
+uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s); /* when this node has to check */
+void rg_search_plan(struct rg_svc *s);
+void rg_search_end(struct rg *rg, struct rg_svc *s);
+
+/* rg_share.c */
+/* The other service that has something else mounted on the instance's mount point here; NULL: none. */
+const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i);
+
+/* rg_slots.c */
+uint64_t rg_slots_deadline(const struct rg *rg);
+/* This machine was short of something, and the program was not run. */
+void rg_slots_no_room(struct rg *rg, struct rg_svc *s, const struct rg_inst *i, const struct clu_child_end *e);
+
+/* rg_watch.c */
+void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output); /* of its agent; it runs */
+void rg_check_now(struct rg *rg, struct rg_inst *i); /* makes its shallowest check due */
+uint64_t rg_watch_id(const struct rg_svc *s, const struct rg_inst *i);
+
+#endif

@@ -1,0 +1,640 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Runs one operation of a service: its steps one after another, one program at a time. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "clu_secret.h"
+#include "rg_agent_env.h"
+#include "rg_exec_priv.h"
+
+#define RG_NOT_INSTALLED 5
+#define RG_NOT_RUNNING 7	/* exit code of a check */
+
+static void op_end(struct rg *rg, struct rg_svc *s);
+
+static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
+{
+	const struct rg_inst *i = st->inst;
+	const struct rg_meta_action *a = &i->actions[st->action];
+	const char *argv[RG_AGENT_ARGV];
+	struct clu_run run = { .argv = argv, .name = i->key };
+	struct clu_buf cgroup = CLU_BUF_INIT;
+	struct rg_agent_env env;
+
+	if (rg_agent_env_fill(&env, i, a, rg_other_users(rg, i)) < 0) {
+		rg->error = -ENOMEM;
+		return;
+	}
+	rg_agent_argv(i, a, st->kind == RG_STEP_MIGRATE ? op->target : NULL, argv);
+	run.id = op->child = rg->next_child++;
+	op->ran_ms = rg->now_ms;
+	run.env = rg_agent_env_list(&env);
+	run.deadline_ms = rg_agent_deadline_ms(i, a, st->kind == RG_STEP_CHECK);
+	rg_cgroup_path(rg, st, &cgroup);
+	rg->error = cgroup.error ? cgroup.error : rg->error;
+	run.cgroup = cgroup.data;
+	st->inst->suspected = false;
+	clu_out_run(rg->out, &run);
+	clu_buf_free(&cgroup);
+	rg_agent_env_done(&env);
+}
+
+/*
+ * Another service has something else on the step's mount point. A start would hide it, and a stop of what was never started
+ * would unmount it. true: the step is over.
+ */
+static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+{
+	const struct rg_svc *other = rg_mountpoint_taken(rg, s, st->inst);
+	struct rg_op *op = &s->local->op;
+
+	if (!other || st->inst->state != RG_I_STOPPED || (st->kind != RG_STEP_START && st->kind != RG_STEP_STOP))
+		return false;
+	if (st->kind == RG_STEP_START) {
+		op->failed = true;
+		snprintf(op->why, sizeof(op->why), "start of %s: %s has another file system on %s here", st->inst->key, other->name,
+			st->inst->mountpoint);
+	}
+	op->at++;
+	return true;
+}
+
+void rg_op_turn(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_op *op = &s->local->op;
+
+	op->waits = false;
+	if (rg_disk_holds_start(rg, s, &op->plan.steps[op->at]))
+		return;
+	if (spare_mountpoint(rg, s, &op->plan.steps[op->at]))
+		rg_op_run(rg, s);
+	else
+		run_step(rg, op, &op->plan.steps[op->at]);
+}
+
+static void plan_convalesce(struct rg_local *l)
+{
+	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
+		if (i->state == RG_I_DISABLED && (!i->parent || i->parent->state != RG_I_DISABLED))
+			rg_plan_start(&l->op.plan, i);
+	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i)) {
+		if (i->state == RG_I_DISABLED)
+			i->state = RG_I_STOPPED;
+		i->restarts.n = 0;
+	}
+}
+
+static void begin_start(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	l->active = l->tree && (!*l->lack || rg_may_start_incomplete(rg, s));
+	l->runs_without = l->n_lacking;
+	l->retry.start_ms = rg->now_ms;
+	l->stop_failed = false;		/* of its former life, which an operator has looked after */
+	if (!l->active) {
+		l->op.failed = true;
+		snprintf(l->op.why, sizeof(l->op.why), "%s", *l->lack ? l->lack : *l->fault ? l->fault :
+			"it is not in this node's configuration");
+		return;
+	}
+	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i)) {
+		i->failures.n = i->restarts.n = 0;
+		if (i->state == RG_I_DISABLED)
+			i->state = RG_I_STOPPED;
+	}
+	rg_plan_start(&l->op.plan, l->tree);
+	clu_out_note(rg->out, CLU_INFO, "rg.start", s->name, "", "", "start begins", "resources=%u", l->op.plan.n);
+	if (*l->lack)
+		clu_out_note(rg->out, CLU_WARNING, "rg.agents", s->name, "", "partial", l->lack, "left_out=%u", l->n_lacking);
+}
+
+void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
+{
+	struct rg_local *l = s->local;
+	struct rg_op *op = &l->op;
+	char target[sizeof(op->target)];
+
+	snprintf(target, sizeof(target), "%s", op->target);
+	rg_plan_free(&op->plan);
+	*op = (struct rg_op){ .kind = kind, .txn = txn, .begun_ms = rg->now_ms };
+	snprintf(op->target, sizeof(op->target), "%s", target);
+	switch (kind) {
+	case RG_OP_START:
+		begin_start(rg, s);
+		break;
+	case RG_OP_STOP:
+		l->stop_failed = false;
+		/* Not in cluster.conf any more: a guest is then no business of ours. */
+		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)))
+			rg_plan_stop(&op->plan, l->tree);
+		else if (!l->tree && l->active)
+			clu_out_note(rg->out, CLU_WARNING, "rg.forgotten", s->name, "", "",
+				"it was removed from cluster.conf before this rgmanager started, and may run on here; stop it by hand", NULL);
+		break;
+	case RG_OP_FIND:
+		rg_plan_add(&op->plan, l->tree, RG_STEP_CHECK, l->tree->meta->ocf ? "monitor" : "status");
+		break;
+	case RG_OP_SEARCH:
+		rg_search_plan(s);
+		break;
+	case RG_OP_CONVALESCE:
+		plan_convalesce(l);
+		break;
+	case RG_OP_MIGRATE:
+		if (!l->tree || l->tree->child || rg_inst_action(l->tree, "migrate") < 0)
+			op->failed = true;
+		else
+			rg_plan_add(&op->plan, l->tree, RG_STEP_MIGRATE, "migrate");
+		break;
+	case RG_OP_NONE:
+	case RG_OP_CHECK:
+	case RG_OP_DELTA:
+	case RG_OP_SUBTREE:
+	case RG_OP_LOOK:
+		break;
+	}
+	if (op->plan.error)
+		rg->error = op->plan.error;
+}
+
+static void mark_started(struct rg *rg, struct rg_inst *i)
+{
+	i->state = RG_I_STARTED;
+	for (unsigned k = 0; k < RG_MAX_CHECKS; k++)
+		i->check_ms[k] = rg->now_ms;
+}
+
+/* What was switched off stays so until the service starts anew. */
+static void mark_stopped(struct rg_inst *i)
+{
+	if (i->state != RG_I_DISABLED)
+		i->state = RG_I_STOPPED;
+}
+
+/* After the down phase the new tree is the one that runs; the old one stays until the end, for its steps. */
+static void swap_trees(struct rg_local *l)
+{
+	struct rg_inst *old = l->tree;
+
+	l->tree = l->next;
+	l->next = old;
+}
+
+static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, const char *why)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	if (!s->local->op.txn)
+		return;
+	m.kind = RG_M_RESULT;
+	m.svc = s->name;
+	m.txn = s->local->op.txn;
+	m.code = code;
+	m.why = (char *)why;
+	m.complete = code == RG_O_STARTED && !s->local->runs_without;
+	m.took_ms = (uint32_t)(rg->now_ms - s->local->op.begun_ms);
+	if (code == RG_O_CHECK_FAILED) {
+		s->local->failed_txn = s->local->op.txn;
+		m.restarts_exceeded = rg_window_exceeded(&s->local->restarts, rg->now_ms);
+		if (m.restarts_exceeded)
+			s->local->restarts.n = 0;
+		else
+			rg_window_add(&s->local->restarts, rg->now_ms);
+	}
+	/* That a part was switched off, or is none any more, is no end of what the transition asked for. */
+	if (s->local->op.kind != RG_OP_SUBTREE && s->local->op.kind != RG_OP_DELTA)
+		s->local->done_txn = s->local->op.txn;
+	rg_send(rg, &m);
+}
+
+/* Any value but "0" counts as set: the agent decides what it means. */
+static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
+{
+	const struct rg_meta *m = st->inst->meta;
+
+	if (!rg->opt.skip_idle_agents || !m->only_with || (st->kind != RG_STEP_START && st->kind != RG_STEP_STOP))
+		return false;
+	for (unsigned k = 0; k < m->n_params; k++) {
+		const char *value = m->params[k].enables ? rg_inst_value(st->inst, m->params[k].name) : NULL;
+
+		if (value && strcmp(value, "0") != 0)
+			return false;
+	}
+	return true;
+}
+
+/* Takes steps that need no program at once; the next that does waits for its turn (rg_slots.c). Or ends the operation. */
+void rg_op_run(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	struct rg_op *op = &l->op;
+
+	while (!op->abort && !op->child && !rg->error) {
+		const struct rg_step *st;
+
+		if (op->kind == RG_OP_DELTA && op->at == op->n_down && !op->failed && !op->swapped) {
+			swap_trees(l);
+			op->swapped = true;
+		}
+		if (op->at >= op->plan.n || (op->failed && op->kind != RG_OP_STOP))
+			break;
+		st = &op->plan.steps[op->at];
+		if (st->action >= 0 && !agent_is_idle(rg, st)) {
+			op->waits = rg->waits = true;
+			return;
+		}
+		if (st->kind == RG_STEP_START)
+			mark_started(rg, st->inst);
+		else if (st->kind == RG_STEP_STOP)
+			mark_stopped(st->inst);
+		op->at++;
+	}
+	op_end(rg, s);
+}
+
+void rg_op_abort(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_op *op = &s->local->op;
+
+	if (op->abort)
+		return;
+	op->abort = true;
+	if (op->child) {
+		clu_out_kill(rg->out, op->child);
+		return;
+	}
+	op->waits = false;
+	rg_op_run(rg, s);
+}
+
+/* Said at once: others may get ready before us, and would start it. */
+static void say_leftover(struct rg *rg, struct rg_svc *s)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	char *failed[] = { s->name };
+
+	m.kind = RG_M_INITED;
+	m.svc = s->name;
+	m.failed = failed;
+	m.n_failed = 1;
+	rg_send(rg, &m);
+}
+
+static void end_stop(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	if (l->op.first_stop) {
+		rg->inits--;
+		if (l->op.failed)
+			say_leftover(rg, s);
+		l->inited = true;
+		l->init_failed = l->op.failed;
+		l->active = l->active && l->op.failed;
+		/* It was stopped as it had been started. An operator may have started what the new tree has. */
+		if (!l->active && l->next && rg->cluster.maintenance) {
+			l->rebuild = true;
+			l->inited = l->op.failed;
+		}
+		return;
+	}
+	l->stop_failed = l->op.failed;
+	l->excused = s->lenient;
+	if (!l->op.failed)
+		l->active = false;
+	l->rebuild = l->rebuild || (!l->active && l->next);
+	send_result(rg, s, l->op.failed ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
+}
+
+/* Non-critical resources that were switched off make the service partial. */
+static bool is_partial(struct rg_local *l)
+{
+	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
+		if (i->state == RG_I_DISABLED)
+			return true;
+	return false;
+}
+
+/* 7: it does not run. With any other failure nobody knows, and it is stopped as everything is. */
+static void end_find(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	rg->inits--;
+	if (l->op.failed || l->op.abort) {
+		l->looked_in_vain = true;
+		return;
+	}
+	l->inited = true;
+	if (l->found)
+		clu_out_note(rg->out, CLU_NOTICE, "rg.found", s->name, "", "running", "it runs here already, and is looked after from now on",
+			NULL);
+}
+
+static void end_look(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	bool runs = !l->op.abort && !l->op.failed && !*l->op.why;
+
+	if (l->op.survey) {
+		l->surveyed = l->op.abort ? 0 : l->op.survey;
+		l->runs_whole = runs;
+		l->in_doubt = !runs && l->op.found && s->owner == rg->self;
+		if (!runs && s->owner == rg->self && *l->op.why)
+			clu_out_note(rg->out, CLU_WARNING, "rg.maintenance", s->name, "", "does not run whole", l->op.why, NULL);
+		return;
+	}
+	l->look = false;
+	l->inited = l->inherited = runs;
+	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, "", runs ? "runs on" : "does not run",
+		runs ? "it is frozen, and was left running" : l->op.why, NULL);
+}
+
+static void end_delta(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	if (l->op.swapped)
+		l->next = rg_tree_free(l->next);
+	if (l->op.failed && !l->op.abort)
+		send_result(rg, s, RG_O_CHECK_FAILED, l->op.why);
+	else if (!l->op.abort)
+		clu_out_note(rg->out, CLU_NOTICE, "rg.reconfigured", s->name, "", "", "changed resources were restarted",
+			"steps=%u", l->op.plan.n);
+	if (!l->op.failed && !l->op.abort && s->flags & RG_FLAG_PARTIAL && !is_partial(l))
+		send_result(rg, s, RG_O_WHOLE, "what was switched off is no part of it any more");
+}
+
+static void end_subtree(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	if (l->op.failed)
+		send_result(rg, s, RG_O_CHECK_FAILED, l->op.why);
+	else if (is_partial(l) && !(s->flags & RG_FLAG_PARTIAL))
+		send_result(rg, s, RG_O_PARTIAL, "a non-critical resource was switched off; clusvcadm -c tries it again");
+}
+
+static void op_end(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	struct rg_op *op = &l->op;
+	enum rg_op_kind kind = op->kind;
+	bool result = !op->abort;
+
+	switch (kind) {
+	case RG_OP_START:
+		l->retry.start_ms = rg->now_ms;
+		l->restarts.max = s->policy ? s->policy->max_restarts : 0;
+		l->restarts.expire_s = s->policy ? s->policy->restart_expire_s : 0;
+		if (!op->failed && (*l->lack || *l->fault))
+			snprintf(op->why, sizeof(op->why), "it runs without a resource: %s%.150s", *l->lack ? "its node " : "",
+				*l->lack ? l->lack : l->fault);
+		if (result)
+			send_result(rg, s, op->failed ? RG_O_START_FAILED : RG_O_STARTED, op->why);
+		break;
+	case RG_OP_STOP:
+		end_stop(rg, s);
+		break;
+	case RG_OP_DELTA:
+		end_delta(rg, s);
+		break;
+	case RG_OP_CHECK:
+		if (result && op->failed)
+			send_result(rg, s, RG_O_CHECK_FAILED, op->why);
+		else if (result)
+			rg_answered(rg, s);
+		break;
+	case RG_OP_SUBTREE:
+		if (result)
+			end_subtree(rg, s);
+		break;
+	case RG_OP_LOOK:
+		end_look(rg, s);
+		break;
+	case RG_OP_MIGRATE:
+		if (result)
+			send_result(rg, s, !op->failed ? RG_O_MIGRATED : !op->plan.n ? RG_O_RUN_REFUSED : RG_O_MIGRATE_FAILED,
+				op->plan.n ? op->why : "only services of one resource with a migrate action can migrate");
+		if (result && !op->failed)
+			l->active = false;
+		break;
+	case RG_OP_FIND:
+		end_find(rg, s);
+		break;
+	case RG_OP_SEARCH:
+		rg_search_end(rg, s);
+		break;
+	case RG_OP_CONVALESCE:
+		if (result)
+			send_result(rg, s, op->failed ? RG_O_MIGRATE_FAILED : RG_O_WHOLE, op->why);
+		break;
+	case RG_OP_NONE:
+		break;
+	}
+	op->kind = RG_OP_NONE;
+	op->txn = 0;
+	rg_plan_free(&op->plan);
+	rg_local_ended(rg, s);
+}
+
+#define OCF_REASON "ocf-exit-reason:"
+
+/* What an agent said last; of a plain OCF agent the reason that it has marked as such, whatever follows. */
+static const char *last_words(const char *tail)
+{
+	const char *line = tail, *nl, *reason = NULL;
+
+	for (const char *r = tail; (r = strstr(r, OCF_REASON)); reason = r)
+		r += strlen(OCF_REASON);
+	while ((nl = strchr(line, '\n')) && nl[1])
+		line = nl + 1;
+	return reason ? reason : line;
+}
+
+/* The agent "script" ends with "FILE ACTION: returned N". The line before that is the script's own; NULL: there is none. */
+static const char *script_words(const struct rg_inst *i, const char *tail, const char *last)
+{
+	const char *line = last;
+
+	if (strcmp(i->meta->type, "script") != 0 || last == tail || last[-1] != '\n' || !strstr(last, ": returned "))
+		return NULL;
+	for (line--; line > tail && line[-1] != '\n';)
+		line--;
+	return *line == '\n' ? NULL : line;
+}
+
+/* Appends one line of an agent's output, with the secrets of its resource masked: logs and readers get this text. */
+static void append_output(struct clu_buf *b, const struct rg_inst *i, const char *line)
+{
+	size_t len = strcspn(line, "\n");
+	bool any = false;
+
+	for (unsigned k = 0; k < i->meta->n_params; k++)
+		any = any || (i->values[k].value && clu_secret_shown(NULL, i->values[k].name, i->values[k].value) != i->values[k].value);
+	for (size_t at = 0; at < len && b->len < RG_WHY_MAX;) {
+		size_t secret = 0;
+
+		for (unsigned k = 0; any && k < i->meta->n_params; k++) {
+			size_t n = i->values[k].value ? clu_secret_at(i->values[k].name, i->values[k].value, line, len, at) : 0;
+
+			secret = n > secret ? n : secret;
+		}
+		clu_buf_append(b, secret ? CLU_SECRET_MASK : line + at, secret ? strlen(CLU_SECRET_MASK) : 1);
+		at += secret ? secret : 1;
+	}
+}
+
+/* "stop of ip:10.0.0.1 returned 1: last line of its output" */
+static void describe(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
+{
+	const char *line = last_words(e->tail ? e->tail : "");
+	const char *own = e->tail ? script_words(st->inst, e->tail, line) : NULL;
+	struct clu_buf b = CLU_BUF_INIT;
+
+	clu_buf_printf(&b, "%s of %s ", st->inst->actions[st->action].name, st->inst->key);
+	if (e->start_error)
+		clu_buf_printf(&b, "could not run %s: %s", st->inst->meta->path, strerror(-e->start_error));
+	else if (e->timed_out)
+		clu_buf_printf(&b, "did not end within its deadline (%u ms)", e->ran_ms);
+	else if (e->term_signal)
+		clu_buf_printf(&b, "was ended by signal %d", e->term_signal);
+	else
+		clu_buf_printf(&b, "returned %d", e->exit_code);
+	if (own) {
+		clu_buf_str(&b, ": \"");
+		append_output(&b, st->inst, own);
+		clu_buf_str(&b, "\"");
+	}
+	if (*line) {
+		clu_buf_str(&b, ": ");
+		append_output(&b, st->inst, line);
+	}
+	if (!*op->why)
+		snprintf(op->why, sizeof(op->why), "%s", clu_buf_text(&b));
+	clu_buf_free(&b);
+}
+
+static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
+{
+	struct rg_op *op = &s->local->op;
+	struct rg_inst *i = st->inst;
+
+	if (op->kind == RG_OP_LOOK) {
+		describe(op, st, e);
+		/* In a survey the owner checks all resources. */
+		op->failed = !op->survey || !s->local->active;
+		op->found = op->found || e->timed_out;
+		op->at++;
+		return;
+	}
+	if (op->kind == RG_OP_FIND) {
+		op->failed = e->exit_code != RG_NOT_RUNNING;
+		op->at++;
+		return;
+	}
+	if (op->abort && st->kind != RG_STEP_STOP) {
+		i->state = RG_I_FAILED;
+		return;
+	}
+	/* Stopping what is not installed here is no failure, unless it was started. */
+	if (st->kind == RG_STEP_STOP && e->exit_code == 5 && i->state == RG_I_STOPPED) {
+		op->at++;
+		return;
+	}
+	describe(op, st, e);
+	clu_out_note(rg->out, op->first_stop && !rg->cluster.maintenance ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "", "failed",
+		op->why, "service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
+	if (st->kind == RG_STEP_CHECK || st->kind == RG_STEP_RECOVER) {
+		rg_check_failed(rg, s, i);
+		return;
+	}
+	op->at++;
+	/* A non-critical part that does not stop does not fail the service. */
+	if (op->kind == RG_OP_SUBTREE && i->state == RG_I_DISABLED)
+		return;
+	op->failed = true;
+	if (st->kind != RG_STEP_MIGRATE)
+		i->state = st->kind == RG_STEP_START && e->exit_code == 5 ? RG_I_STOPPED : RG_I_FAILED;
+}
+
+static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
+{
+	struct rg_op *op = &s->local->op;
+
+	st->inst->death_logged = false;
+	op->found = op->found || op->kind == RG_OP_LOOK;
+	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)
+		mark_started(rg, st->inst);
+	else if (st->kind == RG_STEP_STOP)
+		mark_stopped(st->inst);
+	if (st->kind != RG_STEP_STOP)
+		rg_watch(rg, s, st->inst, e->tail);
+	if (op->kind == RG_OP_FIND)
+		s->local->found = s->local->active = true;
+	if (st->kind == RG_STEP_RECOVER) {
+		op->recovering = false;
+		op->why[0] = '\0';
+	}
+	op->at++;
+}
+
+static void search_step_ended(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
+{
+	op->found = op->found || e->exit_code == 0;
+	if (e->exit_code && e->exit_code != RG_NOT_RUNNING && e->exit_code != RG_NOT_INSTALLED) {
+		describe(op, st, e);
+		op->failed = true;
+	}
+	op->at++;
+}
+
+void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e)
+{
+	struct rg_op *op = &s->local->op;
+	struct rg_step st = op->plan.steps[op->at];
+
+	op->child = 0;
+	if (st.kind == RG_STEP_CHECK && !op->abort && op->kind != RG_OP_SEARCH) {
+		st.inst->check_ms[st.check] = rg->now_ms;
+		/* The check may have looked before the loss. */
+		if (st.inst->suspected)
+			rg_check_now(rg, st.inst);
+	}
+	if (op->kind == RG_OP_SEARCH)
+		search_step_ended(op, &st, e);
+	else if (e->exit_code == 0)
+		step_done(rg, s, &st, e);
+	else
+		step_failed(rg, s, &st, e);
+	rg_op_run(rg, s);
+}
+
+void rg_on_child(struct rg *rg, const struct clu_child_end *e)
+{
+	if (rg_event_ended(rg, e) || rg_prefetch_ended(rg, e))
+		return;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_op *op = &s->local->op;
+
+		if (!op->kind || op->child != e->id)
+			continue;
+		if (clu_wants_room(e->start_error) && !op->abort) {
+			op->child = 0;
+			rg_slots_no_room(rg, s, op->plan.steps[op->at].inst, e);
+		} else if (rg_cgroup_stop(rg, s, &op->plan.steps[op->at], e)) {
+			struct clu_buf words = CLU_BUF_INIT;
+
+			append_output(&words, op->plan.steps[op->at].inst, last_words(e->tail ? e->tail : ""));
+			snprintf(op->agent_words, sizeof(op->agent_words), "%s", clu_buf_text(&words));
+			clu_buf_free(&words);
+		} else {
+			rg_step_ended(rg, s, e);
+		}
+		return;
+	}
+	rg->stats.ignored++;
+}

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * This node's resource trees follow the cluster.conf in force. The group is told which agents are missing here (rg_lack.c),
+ * and they are looked for again from time to time.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_exec_priv.h"
+
+#define LOOK_AGAIN_MS 10000u
+
+static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps)
+{
+	struct rg_local *l = s->local;
+	bool optional = gaps->n_agents && !gaps->essential;
+
+	snprintf(l->lack, sizeof(l->lack), "%s", gaps->agent);
+	if (*l->lack && optional != l->lack_optional)
+		l->lack_said[0] = '\0';
+	l->lack_optional = optional;
+	l->n_lacking = gaps->n_agents;
+	if (strcmp(l->lack, l->lack_said) != 0)
+		rg->lacks_due = true;
+	if (*l->lack && !rg->look_again_ms)
+		rg->look_again_ms = rg->now_ms + LOOK_AGAIN_MS;
+}
+
+/*
+ * A service that runs keeps the tree by which it was started until the new one
+ * was compared with it. While an operation walks through the trees nothing is
+ * exchanged; its end does that.
+ */
+void rg_tree_renew(struct rg *rg, struct rg_svc *s)
+{
+	const struct rg_policy *p = s->policy;
+	struct rg_local *l = s->local;
+	struct clu_buf findings = CLU_BUF_INIT;
+	struct rg_inst *tree = NULL;
+	struct rg_gaps gaps = { .plain = NULL };
+	int r;
+
+	if (l->op.kind) {
+		l->rebuild = true;
+		return;
+	}
+	l->rebuild = false;
+	if (!p)
+		return;
+	r = rg_tree_build(p, &rg->opt.registry, &tree, &findings, &gaps);
+	if (r == -ENOMEM)
+		rg->error = r;
+	/* What is looked for again and again is told once. */
+	if (*l->lack && !strcmp(l->lack, gaps.agent) && !strcmp(l->fault, gaps.part))
+		clu_buf_free(&findings);
+	snprintf(l->fault, sizeof(l->fault), "%s", gaps.part);
+	lack_found(rg, s, &gaps);
+	rg_note_findings(rg, s->name, &findings);
+	l->next = rg_tree_free(l->next);
+	if (l->active && gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) {
+		/* It runs on as it is: what it shall be now cannot be run here. */
+		rg_tree_free(tree);
+		l->fresh_tree = false;
+	} else if (!l->active) {
+		rg_tree_free(l->tree);
+		l->tree = tree;
+		l->fresh_tree = false;
+	} else {
+		l->next = tree;
+		l->runs_without = gaps.n_agents;
+		l->fresh_tree = tree != NULL;
+	}
+}
+
+void rg_trees_renew(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->trees_due; i++)
+		rg_tree_renew(rg, rg->cluster.svcs[i]);
+	rg->trees_due = false;
+}
+
+bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s)
+{
+	if (rg_has(&rg->cluster, RG_F_LACKS) && !rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE))
+		return false;
+	return s->local->lack_optional && !s->ran_complete && !rg_other_may_be_complete(&rg->cluster, s, rg->self);
+}
+
+void rg_look_again(struct rg *rg)
+{
+	if (!rg->look_again_ms || rg->now_ms < rg->look_again_ms)
+		return;
+	rg->look_again_ms = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (*rg->cluster.svcs[i]->local->lack && !rg->cluster.svcs[i]->gone)
+			rg_tree_renew(rg, rg->cluster.svcs[i]);
+}
+
+uint64_t rg_look_deadline(const struct rg *rg)
+{
+	if (rg->lacks_due && rg->admitted && rg_has(&rg->cluster, RG_F_LACKS))
+		return rg->now_ms;
+	return rg->look_again_ms ? rg->look_again_ms : CLU_NEVER;
+}
+
+void rg_say_lacks(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	Hawser__RgLack *items, **list;
+
+	if (!rg->lacks_due || !rg->admitted || !rg_has(&rg->cluster, RG_F_LACKS))
+		return;
+	items = calloc(rg->cluster.n_svcs + 1, sizeof(*items));
+	list = calloc(rg->cluster.n_svcs + 1, sizeof(*list));
+	if (items && list) {
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+			struct rg_local *l = rg->cluster.svcs[i]->local;
+
+			if (rg->cluster.svcs[i]->gone || !strcmp(l->lack, l->lack_said))
+				continue;
+			memcpy(l->lack_said, l->lack, sizeof(l->lack_said));
+			list[m.n_lacks] = &items[m.n_lacks];
+			hawser__rg_lack__init(list[m.n_lacks]);
+			list[m.n_lacks]->svc = rg->cluster.svcs[i]->name;
+			list[m.n_lacks]->optional = l->lack_optional;
+			list[m.n_lacks++]->why = l->lack;
+		}
+		m.kind = RG_M_LACKS;
+		m.lacks = list;
+		if (m.n_lacks)
+			rg_send(rg, &m);
+		rg->lacks_due = false;
+	} else {
+		rg->error = -ENOMEM;
+	}
+	free(items);
+	free(list);
+}

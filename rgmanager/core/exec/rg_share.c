@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Resources that several services use on this node. Two instances are the same resource when they have the same key, or
+ * when they mount the same source on the same mount point. Users are found from their states, never counted along.
+ */
+#include <string.h>
+
+#include "rg_exec_priv.h"
+
+/*
+ * Does the instance need the resource to stay? One whose stop runs does not any more, so of two that end at once the later
+ * one is the last; one whose start runs does already.
+ */
+static bool holds(const struct rg_svc *s, const struct rg_inst *i)
+{
+	const struct rg_op *op = &s->local->op;
+
+	if (op->kind && op->child && op->at < op->plan.n && op->plan.steps[op->at].inst == i) {
+		if (op->plan.steps[op->at].kind == RG_STEP_STOP)
+			return false;
+		if (op->plan.steps[op->at].kind == RG_STEP_START)
+			return true;
+	}
+	return i->state == RG_I_STARTED || i->state == RG_I_FAILED;
+}
+
+static bool same_value(const struct rg_inst *a, const struct rg_inst *b, const char *param)
+{
+	const char *x = rg_inst_value(a, param), *y = rg_inst_value(b, param);
+
+	return x && y ? !strcmp(x, y) : x == y;
+}
+
+static bool same_source(const struct rg_inst *a, const struct rg_inst *b)
+{
+	return same_value(a, b, "device") && same_value(a, b, "host") && same_value(a, b, "export") && same_value(a, b, "source");
+}
+
+static bool same_resource(const struct rg_inst *a, const struct rg_inst *b)
+{
+	if (a->mountpoint && b->mountpoint)
+		return !strcmp(a->mountpoint, b->mountpoint) && same_source(a, b);
+	return a->key_hash == b->key_hash && !strcmp(a->key, b->key);
+}
+
+unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
+{
+	unsigned n = 0;
+
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++)
+		for (struct rg_inst *o = rg->cluster.svcs[k]->local->tree; o;
+			o = rg_inst_walk(rg->cluster.svcs[k]->local->tree, o))
+			if (o != i && same_resource(o, i) && holds(rg->cluster.svcs[k], o))
+				n++;
+	return n;
+}
+
+const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
+{
+	for (unsigned k = 0; k < rg->cluster.n_svcs && i->mountpoint; k++) {
+		const struct rg_svc *s = rg->cluster.svcs[k];
+
+		for (struct rg_inst *o = s->local->tree; o && s != own && s->local->active; o = rg_inst_walk(s->local->tree, o))
+			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) && holds(s, o))
+				return s;
+	}
+	return NULL;
+}

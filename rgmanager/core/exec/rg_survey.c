@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* This node's part of maintenance mode (rg_maintenance.c): it keeps what it owns, and at the end checks every service once. */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "rg_exec_priv.h"
+
+#define STOP_AGAIN_MS 10000u
+
+static void keep(struct rg_local *l)
+{
+	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
+		if (i->state != RG_I_DISABLED || !l->active)
+			i->state = RG_I_STARTED;
+	l->active = true;
+}
+
+static void settle(struct rg *rg, struct rg_local *l)
+{
+	bool runs_here = l->settle == RG_SETTLE_KEEP;
+
+	l->settle = RG_SETTLE_NONE;
+	l->inited = runs_here;
+	l->look = l->inherited = l->init_failed = false;
+	l->unstopped_at = 0;
+	if (!runs_here)
+		return;
+	keep(l);
+	for (struct rg_inst *i = l->tree; i && !l->runs_whole; i = rg_inst_walk(l->tree, i))
+		rg_check_now(rg, i);
+}
+
+void rg_survey_settle(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->settle_due; i++)
+		if (rg->cluster.svcs[i]->local->settle)
+			settle(rg, rg->cluster.svcs[i]->local);
+	rg->settle_due = false;
+}
+
+/* The table of states has no place for a service that is started on one node, and may be active on another. */
+static bool may_run_twice(const struct rg *rg, const struct rg_svc *s)
+{
+	return rg->cluster.maintenance == RG_MAINT_TAKEOVER && s->local->init_failed && !s->gone && rg_state_active(s->state) &&
+	       s->owner != rg->self;
+}
+
+bool rg_survey_holds_ready(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++)
+		if (may_run_twice(rg, rg->cluster.svcs[i]))
+			return true;
+	return false;
+}
+
+/* Heartbeats wake the core often enough. */
+static void stop_again(struct rg *rg)
+{
+	if (rg->now_ms < rg->stop_again_ms)
+		return;
+	rg->stop_again_ms = rg->now_ms + STOP_AGAIN_MS;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (may_run_twice(rg, rg->cluster.svcs[i]))
+			rg->cluster.svcs[i]->local->inited = false;
+}
+
+/* A node that was fenced, and is in corosync's ring again without rgmanager; NULL: none. */
+static const struct rg_node *up_again(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
+
+		if (n->known_off && !n->drained && rg_ids_has(&rg->up, n->nodeid))
+			return n;
+	}
+	return NULL;
+}
+
+void rg_survey_text(const struct rg *rg, struct clu_buf *ret)
+{
+	const struct rg_cluster *c = &rg->cluster;
+	const struct rg_node *n = c->maintenance == RG_MAINT_SURVEY ? up_again(rg) : NULL;
+
+	if (n)
+		clu_buf_printf(ret, "; %s is up again since its fencing: start rgmanager there", rg_node_name(rg, n->nodeid));
+	for (unsigned i = 0; i < c->n_svcs && c->maintenance == RG_MAINT_TAKEOVER; i++) {
+		n = rg_node_find(c, c->svcs[i]->local->unstopped_at);
+		if (n && !n->ready) {
+			clu_buf_printf(ret, "; %s cannot stop %s: its log says why",
+				rg_node_name(rg, n->nodeid), c->svcs[i]->name);
+			return;
+		}
+	}
+}
+
+/* A daemon that was restarted stops its former life's services when quorum is lost, as that one would have. */
+static void keep_own(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_local *l = s->local;
+
+		if (s->owner == rg->self && rg_is_left_alone(s) && !l->active && !l->inited && !l->op.kind) {
+			keep(l);
+			l->look = true;
+		}
+	}
+}
+
+static void check(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	rg_look_plan(rg, s);
+	l->op.survey = rg->cluster.survey;
+	/* Without a check, or without an agent, only its owner can know that it runs. */
+	l->op.failed = !l->active && (!l->op.plan.n || *l->lack);
+	rg_op_run(rg, s);
+}
+
+static void report(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	m.inherits = calloc(2 * rg->cluster.n_svcs + 1, sizeof(*m.inherits));
+	if (!m.inherits) {
+		rg->error = -ENOMEM;
+		return;
+	}
+	m.failed = m.inherits + rg->cluster.n_svcs;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!s->gone && s->local->runs_whole)
+			m.inherits[m.n_inherits++] = s->name;
+		else if (!s->gone && s->local->in_doubt)
+			m.failed[m.n_failed++] = s->name;
+	}
+	m.kind = RG_M_SURVEY;
+	m.number = rg->survey_sent = rg->cluster.survey;
+	rg_send(rg, &m);
+	free(m.inherits);
+}
+
+void rg_survey_act(struct rg *rg)
+{
+	const struct rg_cluster *c = &rg->cluster;
+	bool done = true;
+
+	if (c->maintenance == RG_MAINT_TAKEOVER)
+		stop_again(rg);
+	if (!rg_hands_off(c) || !rg->admitted || !rg->local_quorate)
+		return;
+	keep_own(rg);
+	if (c->maintenance != RG_MAINT_SURVEY || rg->shutdown || rg->survey_sent == c->survey || !rg_survey_may_run(c) ||
+		up_again(rg))
+		return;
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		struct rg_svc *s = c->svcs[i];
+
+		if (s->gone)
+			continue;
+		if (!s->local->op.kind && s->local->surveyed != c->survey)
+			check(rg, s);
+		done = done && !s->local->op.kind && s->local->surveyed == c->survey;
+	}
+	if (done)
+		report(rg);
+}

@@ -1,0 +1,394 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* An operator's command, as every member applies it at the same point of the order. */
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+static void done(struct rg *rg, uint32_t from, const Hawser__RgMessage *m, int code, uint32_t owner, const char *why)
+{
+	if (from == rg->self)
+		rg_ticket_end(rg, m->number, code, owner, why);
+}
+
+/* The request is remembered in the service; what ends it calls rg_svc_answer. One that was there is told. */
+static void hold(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	rg_svc_answer(rg, s, RG_EAGAIN, "another request came in between");
+	s->late.n = 0;		/* an operator knows where it shall be */
+	s->req_verb = m->code;
+	s->req_node = from;
+	s->req_asked = m->nodeid;
+	s->req_ticket = m->number;
+}
+
+static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
+{
+	if (!rg->cluster.quorate) {
+		*why = "there is no quorum";
+		return RG_EQUORUM;
+	}
+	if (rg->cluster.locked) {
+		*why = "services are locked (clusvcadm -u unlocks them)";
+		return RG_EAGAIN;
+	}
+	if (rg_switched_off(&rg->cluster)) {
+		*why = "cluster.conf says <rm disabled=\"1\">, so no service runs; remove the attribute first";
+		return RG_EAGAIN;
+	}
+	if (rg_any_lost(&rg->cluster)) {
+		*why = "a lost node is not known to be fenced (clustat tells which)";
+		return RG_EFENCE;
+	}
+	if (!rg_may_start(&rg->cluster) || s->init_wait.n) {
+		*why = s->init_wait.n ? "the service is new in cluster.conf, and not every node has stopped it once yet" :
+			"members are just changing";
+		return RG_EAGAIN;
+	}
+	if (!rg_depend_met(&rg->cluster, s)) {
+		*why = "the service that it depends on is not started";
+		return RG_EDEPEND;
+	}
+	return RG_ESUCCESS;
+}
+
+/* "n1 is drained": why a node that was named does not do. */
+static const char *node_fault(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not fit,
+	char ret[RG_WHY_MAX])
+{
+	snprintf(ret, RG_WHY_MAX, "%s %s", rg_node_name(rg, nodeid), fit == RG_NO_AGENT ? rg_lack_at(s, nodeid) : rg_why_not_text(fit));
+	return ret;
+}
+
+static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	uint32_t target = m->by_domain ? 0 : m->nodeid ? m->nodeid : from;
+	struct clu_buf why_not = CLU_BUF_INIT;
+	const char *why = "";
+	enum rg_why_not fit = RG_FITS;
+	char text[RG_WHY_MAX];
+	int code = start_refused(rg, s, &why);
+
+	if (s->state == RG_STARTED) {
+		done(rg, from, m, RG_ERUN, s->owner, "");
+		return;
+	}
+	if (s->state == RG_FAILED) {
+		done(rg, from, m, RG_EABORT, 0, "its stop failed; disable it first, after looking at the node");
+		return;
+	}
+	if (code != RG_ESUCCESS) {
+		done(rg, from, m, code, 0, why);
+		return;
+	}
+	if (s->state != RG_STOPPED && s->state != RG_DISABLED && s->state != RG_RECOVERING) {
+		done(rg, from, m, s->home || s->lenient ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
+		return;
+	}
+	rg_route_allow_all(s);
+	rg_route_set_home(s, 0);
+	if (target && rg_rate(&rg->cluster, s, target, &fit) == RG_ILLEGAL && (fit != RG_DRAINED || m->nodeid)) {
+		done(rg, from, m, fit == RG_NOT_MEMBER || fit == RG_LEAVING || fit == RG_DRAINED ? RG_ENODE : RG_EFAIL, 0,
+			node_fault(rg, s, target, fit, text));
+		return;
+	}
+	if ((!target || fit != RG_FITS) && !rg_choose(&rg->cluster, s, NULL, &why_not) && !rg_outranked(&rg->cluster, s)) {
+		done(rg, from, m, fit == RG_NOT_EMPTY || fit == RG_TAKEN ? RG_EEXCL : RG_EDOMAIN, 0, clu_buf_text(&why_not));
+		clu_buf_free(&why_not);
+		return;
+	}
+	clu_buf_free(&why_not);
+	hold(rg, s, from, m);
+	rg_decide(rg, s, &s->decision.disabled, false, m);
+	rg_svc_want(s, RG_W_RECOVER);
+	rg_route_aim(s, target);
+	if (s->state == RG_DISABLED)
+		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
+	rg_svc_arm(s, true);
+}
+
+static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	bool disable = m->code == RG_V_DISABLE;
+	enum rg_want want = disable ? RG_W_DISABLED : RG_W_STOPPED;
+	const char *why = disable ? "disabled by an operator" : "stopped by an operator";
+	const struct rg_node *last = rg_node_find(&rg->cluster, s->last_owner);
+	uint32_t where = last && last->present ? s->last_owner : from;
+
+	if (disable)
+		rg_decide(rg, s, &s->decision.disabled, true, m);
+	if (s->state == RG_FAILED && !disable) {
+		done(rg, from, m, RG_EABORT, 0, "its stop failed; only disable is accepted");
+	} else if (rg_state_active(s->state)) {
+		hold(rg, s, from, m);
+		rg_svc_stop(rg, s, want, why);
+	} else if (s->state == RG_RECOVERING && s->moving) {
+		hold(rg, s, from, m);
+		rg_svc_want(s, want);
+	} else if (s->state == RG_RECOVERING || s->state == RG_STOPPED) {
+		hold(rg, s, from, m);
+		rg_svc_want(s, want);
+		rg_svc_apply(rg, s, disable ? RG_E_DISABLE : RG_E_HOLD, 0, "%s", why);
+		rg_svc_answer(rg, s, RG_ESUCCESS, "");
+	} else if (!disable) {
+		done(rg, from, m, RG_ESUCCESS, 0, "");
+	} else {
+		/* Disabled or failed: the stop is run again, where it may still be active. */
+		hold(rg, s, from, m);
+		rg_route_begin(s, want);
+		rg_svc_apply(rg, s, RG_E_STOP_AGAIN, where, "%s", why);
+		s->lenient = s->local->excused = true;
+	}
+}
+
+static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char text[RG_WHY_MAX], const char **why)
+{
+	const struct rg_node *n = rg_node_find(&rg->cluster, target);
+	enum rg_why_not fit;
+	enum rg_rating rating;
+
+	if (!rg_takes_part(n)) {
+		*why = "the target is no member with a ready rgmanager";
+		return RG_ENODE;
+	}
+	rg_route_allow_all(s);
+	rating = rg_rate(&rg->cluster, s, target, &fit);
+	*why = node_fault(rg, s, target, fit, text);
+	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN || fit == RG_NOT_WITH || fit == RG_NOT_APART)
+		return RG_EDEPEND;
+	return rating == RG_ILLEGAL || fit == RG_NO_AGENT || fit == RG_UNHEALTHY ? RG_EDOMAIN : RG_ESUCCESS;
+}
+
+/* On a drained node it runs on only as long as nobody stops it. */
+static int stays_or_ends(struct rg *rg, const struct rg_svc *s, const char **why)
+{
+	struct clu_buf why_not = CLU_BUF_INIT;
+	bool holds = rg_drain_holds(&rg->cluster, s, &why_not);
+
+	clu_buf_free(&why_not);
+	if (holds)
+		*why = "its node is drained, and no other one can run it: it would not start again (clusvcadm --undrain ends that)";
+	return holds ? RG_EDOMAIN : RG_ESUCCESS;
+}
+
+static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	char text[RG_WHY_MAX];
+	const char *why = "";
+	uint32_t target = m->nodeid;
+	int code = start_refused(rg, s, &why);
+
+	if (s->state == RG_DISABLED || s->state == RG_FAILED) {
+		done(rg, from, m, s->state == RG_FAILED ? RG_EABORT : RG_EINVAL, 0, "it is disabled or failed");
+		return;
+	}
+	if (code == RG_ESUCCESS && target && target != s->owner)
+		code = target_fault(rg, s, target, text, &why);
+	else if (code == RG_ESUCCESS)
+		code = stays_or_ends(rg, s, &why);
+	/* Offline: as if no target had been given. Illegal: the service stays where it is, without being restarted. */
+	if (code == RG_ENODE) {
+		target = 0;
+		code = RG_ESUCCESS;
+	}
+	if (code == RG_EDOMAIN)
+		code = s->state == RG_STARTED ? RG_ERELO : RG_EFAIL;
+	if (code != RG_ESUCCESS) {
+		done(rg, from, m, code, s->owner, why);
+		return;
+	}
+	if (s->state == RG_STOPPED || s->state == RG_RECOVERING) {
+		hold(rg, s, from, m);
+		rg_route_clear(s);
+		rg_route_aim(s, target);
+		rg_svc_arm(s, true);
+		return;
+	}
+	if (s->state != RG_STARTED) {
+		done(rg, from, m, s->home || s->lenient ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
+		return;
+	}
+	hold(rg, s, from, m);
+	rg_svc_stop(rg, s, RG_W_RELOCATE, "relocated by an operator");
+	if (target == s->owner)
+		rg_route_aim(s, target);
+	else
+		rg_route_leave(s, target);
+}
+
+static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	const char *why = "";
+	int code = start_refused(rg, s, &why);
+
+	if (code == RG_ESUCCESS)
+		code = stays_or_ends(rg, s, &why);
+	if (s->state == RG_STOPPED) {
+		op_enable(rg, s, from, m);
+	} else if (s->state != RG_STARTED) {
+		done(rg, from, m, s->state == RG_FAILED ? RG_EABORT : s->state == RG_DISABLED ? RG_EINVAL : RG_EAGAIN, s->owner,
+			"it is not started");
+	} else if (code != RG_ESUCCESS) {
+		done(rg, from, m, code, s->owner, why);
+	} else {
+		hold(rg, s, from, m);
+		rg_svc_stop(rg, s, RG_W_RESTART, "restarted by an operator");
+		rg_route_aim(s, s->owner);
+	}
+}
+
+static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	bool freeze = m->code == RG_V_FREEZE;
+	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
+
+	if (!freeze && rg_is_left_alone(s) && owner && (owner->leaving || owner->left_behind)) {
+		done(rg, from, m, RG_EAGAIN, s->owner, "the rgmanager of its node has ended, or is about to, and leaves it running: "
+			"start that one first, or cut the node off (fence_node)");
+		return;
+	}
+	/* A frozen one that does not run any more waits for this. */
+	if (s->state != RG_STOPPED && s->state != RG_STARTED && s->state != RG_DISABLED &&
+		(freeze || s->state != RG_RECOVERING || !rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING))) {
+		done(rg, from, m, RG_EAGAIN, s->owner, "it is just changing");
+		return;
+	}
+	if (freeze)
+		s->flags |= RG_FLAG_FROZEN;
+	else
+		rg_svc_unfreeze(s);
+	rg_decide(rg, s, &s->decision.frozen, freeze, m);
+	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, freeze ? "" : "frozen", freeze ? "frozen" : "",
+		"asked for by an operator", NULL);
+	done(rg, from, m, RG_ESUCCESS, s->owner, "");
+}
+
+static void op_migrate(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	char text[RG_WHY_MAX];
+	const char *why = "it is not started, or just changing";
+	int code = s->state == RG_STARTED && !s->req_verb ? target_fault(rg, s, m->nodeid, text, &why) : RG_EAGAIN;
+
+	if (code == RG_EDOMAIN)
+		code = RG_EDEPEND;
+	if (s->state == RG_STARTED && s->owner == m->nodeid)
+		code = RG_ESUCCESS;
+	if (code != RG_ESUCCESS || s->owner == m->nodeid) {
+		done(rg, from, m, code, s->owner, why);
+		return;
+	}
+	hold(rg, s, from, m);
+	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "migration asked for by an operator");
+	s->moving = m->nodeid;
+	rg_route_aim(s, m->nodeid);
+}
+
+/* A relocation, or the migration of a guest, to the node that the failover domain prefers. */
+static void op_failback(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	Hawser__RgMessage move = *m;
+	const char *why = "";
+	int code = start_refused(rg, s, &why);
+
+	if (!rg_has(&rg->cluster, RG_F_FAILBACK)) {
+		done(rg, from, m, RG_EAGAIN, s->owner, "a member runs an earlier version of hawser; update it, or use clusvcadm -r");
+		return;
+	}
+	if (s->state != RG_STARTED || s->req_verb) {
+		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner, "it is not started, or just changing");
+		return;
+	}
+	move.nodeid = rg_better_node(&rg->cluster, s, NULL);
+	if (code != RG_ESUCCESS || !move.nodeid) {
+		done(rg, from, m, code, s->owner, code ? why : "no better node can run it; clusvcadm --why gives the reason for each");
+	} else if (!strcmp(clu_node_name(s->policy->xml), "vm")) {
+		move.code = RG_V_MIGRATE;
+		op_migrate(rg, s, from, &move);
+	} else {
+		move.code = RG_V_RELOCATE;
+		op_relocate(rg, s, from, &move);
+	}
+}
+
+static void op_convalesce(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	if (s->state != RG_STARTED || s->req_verb) {
+		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner, "it is not started, or just changing");
+	} else if (!(s->flags & RG_FLAG_PARTIAL)) {
+		done(rg, from, m, RG_ERUN, s->owner, "nothing of it is switched off");
+	} else {
+		hold(rg, s, from, m);
+		rg_svc_apply(rg, s, RG_E_TASK, s->owner, "convalescence asked for by an operator");
+	}
+}
+
+void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
+	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
+	const char *why = "";
+	int code;
+
+	if (verb == RG_V_LOCK || verb == RG_V_UNLOCK) {
+		rg->cluster.locked = verb == RG_V_LOCK;
+		clu_out_note(rg->out, CLU_NOTICE, "rg.locked", "services", "", rg->cluster.locked ? "locked" : "unlocked",
+			"asked for by an operator", NULL);
+		done(rg, from, m, RG_ESUCCESS, 0, "");
+		return;
+	}
+	if (verb == RG_V_DRAIN || verb == RG_V_UNDRAIN) {
+		code = rg_apply_drain(rg, m->nodeid, verb == RG_V_DRAIN, &why);
+		done(rg, from, m, code, 0, why);
+		return;
+	}
+	/* One that was removed while it failed to stop is known until an operator has looked at it. */
+	if (!s || (s->gone ? s->state != RG_FAILED || verb != RG_V_DISABLE : !rg_rm_policy(rg->cluster.rm, s->name))) {
+		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");
+		return;
+	}
+	if (rg->cluster.maintenance) {
+		done(rg, from, m, RG_EFROZEN, s->owner, RG_WHY_MAINTENANCE);
+		return;
+	}
+	if (s->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
+		done(rg, from, m, RG_EFROZEN, s->owner, "");
+		return;
+	}
+	switch (verb) {
+	case RG_V_ENABLE:
+		op_enable(rg, s, from, m);
+		break;
+	case RG_V_DISABLE:
+	case RG_V_STOP:
+		op_stop(rg, s, from, m);
+		break;
+	case RG_V_RELOCATE:
+		op_relocate(rg, s, from, m);
+		break;
+	case RG_V_RESTART:
+		op_restart(rg, s, from, m);
+		break;
+	case RG_V_MIGRATE:
+		op_migrate(rg, s, from, m);
+		break;
+	case RG_V_FREEZE:
+	case RG_V_UNFREEZE:
+		op_freeze(rg, s, from, m);
+		break;
+	case RG_V_FAILBACK:
+		op_failback(rg, s, from, m);
+		break;
+	case RG_V_CONVALESCE:
+		op_convalesce(rg, s, from, m);
+		break;
+	case RG_V_NONE:
+	case RG_V_LOCK:
+	case RG_V_UNLOCK:
+	case RG_V_DRAIN:
+	case RG_V_UNDRAIN:
+	case RG_NVERBS:
+		rg->stats.ignored++;
+		done(rg, from, m, RG_EINVAL, 0, "no such operation");
+		break;
+	}
+}

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Drained nodes: an operator wants no service there. None is started on such a node, and what runs there moves to another
+ * one that its failover domain allows; where there is none, it runs on. The set is replicated, and stands on the disk of
+ * every member (rg_left.c) with the number of its last change, so that the newest one counts after all have been down.
+ */
+#include <stdio.h>
+
+#include "rg_machine_priv.h"
+
+int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
+{
+	struct rg_node *n;
+
+	*why = "";
+	if (!rg_has(&rg->cluster, RG_F_DRAIN)) {
+		*why = "a member runs an earlier version of hawser, which would start services there all the same; update it first";
+		return RG_EAGAIN;
+	}
+	n = rg->cluster.rm && clu_conf_node_name(rg->cluster.rm->conf, nodeid) ? rg_node_get(rg, nodeid) : NULL;
+	if (!n) {
+		*why = "cluster.conf has no such node";
+		return RG_ENODE;
+	}
+	if (n->drained == drain)
+		return RG_ESUCCESS;
+	n->drained = drain;
+	rg->cluster.drains++;
+	rg_note_node(rg, CLU_NOTICE, "rg.drained", nodeid, drain ? "" : "drained", drain ? "drained" : "",
+		"asked for by an operator");
+	/* As when it joins. */
+	if (!drain && rg_takes_part(n)) {
+		rg_arm_all(rg);
+		rg_failback(rg, nodeid);
+	}
+	return RG_ESUCCESS;
+}
+
+void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m)
+{
+	if (m->drains <= rg->cluster.drains)
+		return;
+	rg->cluster.drains = m->drains;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		rg->cluster.nodes[i].drained = false;
+	for (size_t i = 0; i < m->n_drained; i++) {
+		struct rg_node *n = rg_node_get(rg, m->drained[i]);
+
+		if (n)
+			n->drained = true;
+	}
+}
+
+/* A member that got its state from version 1 has another set than the rest: all send theirs, and the newest counts. */
+void rg_drain_resend(struct rg *rg, bool clear)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	uint32_t drained[RG_MAX_NODES];
+
+	m.kind = RG_M_LEFT;
+	m.drains = rg->cluster.drains;
+	m.drained = drained;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		if (rg->cluster.nodes[i].drained)
+			drained[m.n_drained++] = rg->cluster.nodes[i].nodeid;
+		rg->cluster.nodes[i].drained = rg->cluster.nodes[i].drained && !clear;
+	}
+	if (clear)
+		rg->cluster.drains = 0;
+	if (m.drains && rg->left.said)
+		rg_send(rg, &m);
+}
+
+bool rg_drain_moves(struct rg *rg, struct rg_svc *s)
+{
+	char why[RG_WHY_MAX];
+	uint32_t node;
+
+	if (s->state != RG_STARTED || s->req_verb || !rg_is_drained(&rg->cluster, s->owner))
+		return false;
+	node = rg_choose(&rg->cluster, s, NULL, NULL);
+	if (!node)
+		return false;
+	snprintf(why, sizeof(why), "%s is drained", rg_node_name(rg, s->owner));
+	if (rg_migrate(rg, s, node, why))
+		return true;
+	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
+	rg_route_aim(s, node);
+	return true;
+}

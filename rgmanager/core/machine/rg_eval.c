@@ -1,0 +1,390 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Placement over the replicated state: what every member computes after every change. */
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+void rg_arm_all(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->state != RG_STOPPED || s->armed || s->gone)
+			continue;
+		rg_svc_arm(s, true);
+		rg_route_clear(s);
+	}
+}
+
+void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_policy *p = rg->cluster.svcs[i]->policy;
+
+		if (p && !strcmp(p->depend, s->name) && rg->cluster.svcs[i]->state == RG_STOPPED)
+			rg_svc_arm(rg->cluster.svcs[i], true);
+	}
+}
+
+static void start_on(struct rg *rg, struct rg_svc *s, uint32_t node, const char *why)
+{
+	rg_svc_apply(rg, s, RG_E_START, node, "%s", why);
+	clu_out_note(rg->out, node == rg->self ? CLU_INFO : CLU_DEBUG, "rg.decide", s->name, "", rg_node_name(rg, node), why,
+		"owner=%s", rg_node_name(rg, node));
+}
+
+static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
+{
+	char why[RG_WHY_MAX];
+	bool again = !s->tried.n;
+	uint32_t last = again ? 0 : s->tried.id[s->tried.n - 1];
+	const char *failure = rg_start_failure_at(s, last);
+
+	snprintf(why, sizeof(why), "%s: %s", again ? "no node may run it" : "could be started nowhere", why_not);
+	if (s->state != RG_STOPPED)
+		rg_svc_apply(rg, s, RG_E_HOLD, 0, "%s", why);
+	/* A failed start is not repeated before something changes; a missing node is waited for. */
+	rg_svc_arm(s, again);
+	rg_route_clear(s);
+	if (failure)
+		snprintf(why, sizeof(why), "could be started nowhere: on %s, %s; %s", rg_node_name(rg, last), failure, why_not);
+	rg_svc_answer(rg, s, RG_EFAIL, why);
+}
+
+/* A wish (an operator's, a restart in place, a move to a better node) is followed where it can be. */
+static uint32_t by_wish(struct rg *rg, const struct rg_svc *s, struct clu_buf *why)
+{
+	enum rg_why_not fit;
+
+	if (!s->target || rg_rate(&rg->cluster, s, s->target, &fit) == RG_ILLEGAL || fit != RG_FITS)
+		return 0;
+	if (s->req_verb)
+		clu_buf_str(why, "asked for");
+	else if (s->want == RG_W_RELOCATE && s->home)
+		(void)rg_better_explain(rg->cluster.rm, s->policy, s->target, s->home, why);
+	else if (s->target != s->last_owner)
+		clu_buf_str(why, s->why);	/* what it was stopped for: a drain, a new domain */
+	else
+		clu_buf_str(why, "restarted in place");
+	return s->target;
+}
+
+/* Stops the service whose node `s` may take. true: a node will be empty for it. */
+static bool make_room(struct rg *rg, const struct rg_svc *s)
+{
+	struct rg_svc *o = rg_outranked(&rg->cluster, s);
+	char why[RG_WHY_MAX];
+
+	if (o && o->state == RG_STARTED && !o->req_verb) {
+		snprintf(why, sizeof(why), "%.100s needs its node, and has the better exclusive rank (%u before %u)", s->name,
+			s->policy->exclusive, o->policy->exclusive);
+		rg_svc_stop(rg, o, RG_W_LATER, why);
+	}
+	return o != NULL;
+}
+
+/* Where a service goes that may be started now: the wish, the best node, home as the last resort. */
+static void place(struct rg *rg, struct rg_svc *s)
+{
+	struct clu_buf why = CLU_BUF_INIT, why_not = CLU_BUF_INIT;
+	uint32_t node = by_wish(rg, s, &why);
+	enum rg_why_not fit;
+
+	if (!node)
+		node = rg_choose(&rg->cluster, s, &why, &why_not);
+	if (!node && s->home && s->target != s->home) {
+		/* Also when it does not fit at this moment it was not tried in vain: all that is missing is room. */
+		rg_route_allow_home(s);
+		if (rg_rate(&rg->cluster, s, s->home, &fit) != RG_ILLEGAL && fit == RG_FITS) {
+			node = s->home;
+			rg_route_aim(s, node);
+			clu_buf_str(&why, "no other place");
+		}
+	}
+	if (node && why_not.len)
+		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
+	if (node && !rg_reserved_for(&rg->cluster, s, node) && !rg_search_before_start(rg, s))
+		start_on(rg, s, node, clu_buf_text(&why));
+	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
+		nowhere(rg, s, clu_buf_text(&why_not));
+	clu_buf_free(&why);
+	clu_buf_free(&why_not);
+}
+
+/* Cluster start: nothing is placed while a member is about to get ready; RG_M_GO ends this. */
+static bool settled(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_nodes && !rg->cluster.go; i++)
+		if (rg->cluster.nodes[i].present && !rg->cluster.nodes[i].ready && !rg->cluster.nodes[i].leaving)
+			return false;
+	rg->cluster.go = true;
+	return true;
+}
+
+static void owner_gone(struct rg *rg, struct rg_svc *s)
+{
+	char why[RG_WHY_MAX];
+	bool on = s->state != RG_STOPPING || s->want == RG_W_RESTART || s->want == RG_W_RELOCATE;
+
+	snprintf(why, sizeof(why), "%s is gone", rg_node_name(rg, s->owner));
+	if (on)
+		rg_route_begin(s, RG_W_RECOVER);
+	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg_has(&rg->cluster, RG_F_RECOVERY_NAMES))
+		rg_svc_want(s, RG_W_DISABLED);
+	rg_svc_answer(rg, s, RG_ENODE, why);
+	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "%s", why);
+}
+
+bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
+{
+	const struct rg_node *n = s->moving ? rg_node_find(&rg->cluster, s->moving) : NULL;
+
+	s->moving = 0;
+	if (!n || !n->present)
+		return false;
+	rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, n->nodeid, "the migration that was under way may have taken it to %s",
+		rg_node_name(rg, n->nodeid));
+	return true;
+}
+
+void rg_svc_next(struct rg *rg, struct rg_svc *s)
+{
+	const char *why = s->why;
+	char text[RG_WHY_MAX];
+
+	snprintf(text, sizeof(text), "%s", why);
+	switch (s->want) {
+	case RG_W_STOPPED:
+		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
+		rg_svc_answer(rg, s, RG_ESUCCESS, "");
+		break;
+	case RG_W_DISABLED:
+		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "%s", text);
+		rg_svc_answer(rg, s, RG_ESUCCESS, "");
+		break;
+	case RG_W_FRESH:
+	case RG_W_REMOVE:
+		rg_svc_fresh(rg, s, text);
+		break;
+	case RG_W_LATER:
+		rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
+		rg_svc_arm(s, true);
+		break;
+	case RG_W_RESTART:
+	case RG_W_RELOCATE:
+	case RG_W_RECOVER:
+	case RG_NWANTS:
+		if (s->state == RG_RECOVERABLE) {
+			rg_svc_apply(rg, s, RG_E_CLEANED_UP, 0, "%s", text);
+		} else {
+			rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
+			rg_svc_arm(s, true);
+		}
+		break;
+	}
+}
+
+/* A started service that has lost a service which it needs: stopped, and started again with that one. */
+static bool depend_lost(struct rg *rg, struct rg_svc *s)
+{
+	const struct rg_policy *p = s->policy;
+	struct clu_buf why = CLU_BUF_INIT;
+
+	if (s->state != RG_STARTED || !p || s->flags & RG_FLAG_FROZEN)
+		return false;
+	if (!p->depend_soft && !rg_depend_met(&rg->cluster, s))
+		clu_buf_str(&why, "dependency missing");
+	else if (!rg_must_stop(&rg->cluster, s, &why))
+		return false;
+	rg_svc_stop(rg, s, RG_W_LATER, clu_buf_text(&why));
+	clu_buf_free(&why);
+	return true;
+}
+
+static bool switched_off(struct rg *rg, struct rg_svc *s)
+{
+	if (s->state != RG_STARTED || !rg_switched_off(&rg->cluster))
+		return false;
+	rg_svc_stop(rg, s, RG_W_LATER, "cluster.conf says <rm disabled=\"1\">");
+	return true;
+}
+
+/* A new configuration may forbid the node where it runs. It moves as soon as one that is allowed can take it. */
+static bool forbidden(struct rg *rg, struct rg_svc *s)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	uint32_t node = 0;
+
+	if (s->state == RG_STARTED && !s->req_verb && rg_should_move(&rg->cluster, s, &why))
+		node = rg_choose(&rg->cluster, s, NULL, NULL);
+	if (node) {
+		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&why));
+		rg_route_aim(s, node);
+	}
+	clu_buf_free(&why);
+	return node != 0;
+}
+
+/* Says why a service does not move to a node that would be the better place. */
+static void stays(struct rg *rg, const struct rg_svc *s, uint32_t better)
+{
+	const struct rg_policy *p = s->policy;
+	const struct rg_domain *d = p ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
+	struct clu_buf why = CLU_BUF_INIT;
+
+	if (!d || !d->nofailback)
+		return;
+	clu_buf_str(&why, "its failover domain says nofailback, though ");
+	if (rg_better_explain(rg->cluster.rm, p, better, s->owner, &why)) {
+		clu_buf_printf(&why, "; \"clusvcadm -r %s -m %s\" would move it", s->name, rg_node_name(rg, better));
+		clu_out_note(rg->out, s->owner == rg->self ? CLU_INFO : CLU_DEBUG, "rg.stays", s->name, "",
+			rg_node_name(rg, s->owner), clu_buf_text(&why), NULL);
+	}
+	clu_buf_free(&why);
+}
+
+void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	if (rg_migrate(rg, s, nodeid, why))
+		return;
+	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
+	rg_route_leave(s, nodeid);
+}
+
+/* Moves it to the node if that is a better place than its owner. */
+static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
+{
+	enum rg_why_not why, why_owner;
+	struct clu_buf text = CLU_BUF_INIT;
+
+	rg_route_allow_all(s);
+	/* It leaves in any case, for the best of all nodes. */
+	if (rg_is_drained(&rg->cluster, s->owner))
+		return;
+	if (rg_rate(&rg->cluster, s, nodeid, &why) <= rg_rate(&rg->cluster, s, s->owner, &why_owner) || why != RG_FITS) {
+		stays(rg, s, nodeid);
+		return;
+	}
+	clu_buf_printf(&text, "relocating to better node %s: ", rg_node_name(rg, nodeid));
+	(void)rg_better_explain(rg->cluster.rm, s->policy, nodeid, s->owner, &text);
+	rg_move_back(rg, s, nodeid, clu_buf_text(&text));
+	clu_buf_free(&text);
+}
+
+/*
+ * A node got ready: services of which it is a better place than their owner move to
+ * it; one that is just on its way, or that may not be moved now, is looked at when it
+ * has arrived (evaluate_one).
+ */
+void rg_failback(struct rg *rg, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_is_drained(&rg->cluster, nodeid); i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (rg_migrates_unasked(s))
+			rg_ids_add(&s->late, nodeid);
+		/* One that is between two nodes, and goes to a certain one, is on its way as well. */
+		if (s->flags & RG_FLAG_FROZEN || s->owner == nodeid || s->req_verb ||
+			(!rg_state_active(s->state) && !s->target))
+			continue;
+		if (s->state == RG_STARTED && rg_may_start(&rg->cluster))
+			failback_one(rg, s, nodeid);
+		else
+			rg_ids_add(&s->late, nodeid);
+	}
+}
+
+/* Of all that got ready meanwhile it is the best that counts, not the first. */
+static void failback_late(struct rg *rg, struct rg_svc *s)
+{
+	enum rg_rating most = RG_ILLEGAL;
+	enum rg_why_not why;
+	uint32_t best = 0;
+
+	if (s->state != RG_STARTED || s->req_verb)
+		return;
+	for (unsigned i = 0; i < s->late.n; i++) {
+		enum rg_rating rating = rg_rate(&rg->cluster, s, s->late.id[i], &why);
+
+		if (s->late.id[i] != s->owner && why == RG_FITS && rating > most) {
+			most = rating;
+			best = s->late.id[i];
+		}
+	}
+	s->late.n = 0;
+	if (best)
+		failback_one(rg, s, best);
+}
+
+static void evaluate_one(struct rg *rg, struct rg_svc *s)
+{
+	const struct rg_policy *p = s->policy;
+	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
+
+	rg_search_advance(rg, s);
+	if (s->flags & RG_FLAG_FROZEN) {
+		/* Frozen it was being stopped (no quorum, nobody who would know where it runs) when its node was lost. */
+		if (s->state == RG_STOPPING && !(owner && owner->present) && !rg_any_lost(&rg->cluster))
+			rg_svc_next(rg, s);
+		return;
+	}
+	if (rg_state_active(s->state) && !(owner && owner->present))
+		owner_gone(rg, s);
+	/* Not before the node that it came from is known to be off: until then it may still arrive. */
+	if (s->state == RG_RECOVERING && s->moving && !rg_any_lost(&rg->cluster) && rg_svc_follow(rg, s))
+		return;
+	if (s->state == RG_RECOVERING && s->want != RG_W_RECOVER && s->want != RG_W_RELOCATE && s->want != RG_W_RESTART &&
+		!rg_any_lost(&rg->cluster))
+		rg_svc_next(rg, s);
+	if (!p || s->gone || rg_decision_holds(rg, s) || depend_lost(rg, s) || switched_off(rg, s) || !rg_may_start(&rg->cluster) ||
+		forbidden(rg, s) || rg_drain_moves(rg, s))
+		return;
+	if (s->late.n)
+		failback_late(rg, s);
+	if (s->state == RG_STOPPED && s->armed && !s->transition_us && !p->autostart && !s->req_verb) {
+		rg_svc_apply(rg, s, RG_E_DISABLE, 0, RG_WHY_NO_AUTOSTART);
+		return;
+	}
+	if (s->state != RG_RECOVERING && !(s->state == RG_STOPPED && s->armed && settled(rg)))
+		return;
+	if (s->init_wait.n)
+		return;
+	if (!rg_depend_met(&rg->cluster, s)) {
+		if (s->state == RG_RECOVERING) {
+			rg_svc_apply(rg, s, RG_E_HOLD, 0, "dependency missing");
+			rg_svc_arm(s, true);
+		}
+		rg_svc_answer(rg, s, RG_EDEPEND, "dependency missing");
+		return;
+	}
+	place(rg, s);
+}
+
+void rg_evaluate(struct rg *rg)
+{
+	if (!rg->cluster.rm)
+		return;
+	rg_maintenance_advance(rg);
+	/* An empty node goes to the best rank, or a displaced service would take its node back. */
+	for (unsigned rank = rg_next_rank(&rg->cluster, 0); rank; rank = rg_next_rank(&rg->cluster, rank))
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+			if (rg->cluster.svcs[i]->policy && rg->cluster.svcs[i]->policy->exclusive == rank)
+				evaluate_one(rg, rg->cluster.svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		evaluate_one(rg, rg->cluster.svcs[i]);
+	/* One that stands before the service it depends on was looked at too early. Each stops once, so this ends. */
+	for (bool any = true; any;) {
+		any = false;
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+			any = depend_lost(rg, rg->cluster.svcs[i]) || any;
+	}
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		/* A finished search is good for this moment only. */
+		if (s->search && !s->search_wait.n)
+			s->search = 0;
+		rg_decision_derive(rg, s);
+	}
+}

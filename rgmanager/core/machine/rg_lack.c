@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Resource agents that a node does not have. Only that node can know, so it tells all (RG_M_LACKS), before it takes part
+ * and whenever that has changed: a node that cannot run a whole service is no candidate for it. What is missing is
+ * looked for again from time to time, so that an installed package is all that a service waits for.
+ *
+ * COMPAT: version 1 runs a service without a resource whose agent is missing. So that an upgrade does not stop such a
+ * service, it still runs where no member has the agent, unless the resource is storage or the service has run complete.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+#define MAX_SAVED_FAILURES 512u /* bounds the snapshot */
+
+/* An empty reason removes the node's entry. Returns the entry, NULL when there is none. */
+static struct rg_lack *entry_set(struct rg *rg, struct rg_lack **list, unsigned *n, uint32_t nodeid, const char *why)
+{
+	struct rg_lack *e = rg_lack_find(*list, *n, nodeid);
+
+	if (!*why) {
+		if (e)
+			memmove(e, e + 1, (size_t)(*list + --*n - e) * sizeof(*e));
+		return NULL;
+	}
+	if (!e) {
+		e = *n < RG_MAX_NODES ? realloc(*list, (*n + 1) * sizeof(*e)) : NULL;
+		if (!e) {
+			rg->error = -ENOMEM;
+			return NULL;
+		}
+		*list = e;
+		e += (*n)++;
+		*e = (struct rg_lack){ .nodeid = nodeid };
+	}
+	snprintf(e->why, sizeof(e->why), "%s", why);
+	return e;
+}
+
+void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	(void)entry_set(rg, &s->start_failures, &s->n_start_failures, nodeid, why);
+}
+
+void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid)
+{
+	struct rg_lack *e = entry_set(rg, &s->lacks, &s->n_lacks, nodeid, lack->why);
+
+	if (e)
+		e->optional = lack->optional && rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE);
+}
+
+bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret)
+{
+	unsigned room = 0;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		room += start_failures ? rg->cluster.svcs[i]->n_start_failures : rg->cluster.svcs[i]->n_lacks;
+	if (start_failures && room > MAX_SAVED_FAILURES)
+		room = MAX_SAVED_FAILURES;
+	*ret = (struct rg_lack_list){ .items = calloc(room + 1, sizeof(*ret->items)) };
+	ret->list = calloc(room + 1, sizeof(*ret->list));
+	if (!ret->items || !ret->list) {
+		free(ret->items);
+		free(ret->list);
+		*ret = (struct rg_lack_list){ 0 };
+		return false;
+	}
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		struct rg_lack *from = start_failures ? s->start_failures : s->lacks;
+		unsigned n = start_failures ? s->n_start_failures : s->n_lacks;
+
+		for (unsigned k = 0; k < n && ret->n < room && !rg_svc_is_over(s); k++) {
+			Hawser__RgLack *o = ret->list[ret->n] = &ret->items[ret->n];
+
+			hawser__rg_lack__init(o);
+			o->svc = s->name;
+			o->nodeid = from[k].nodeid;
+			o->why = from[k].why;
+			o->optional = from[k].optional;
+			ret->n++;
+		}
+	}
+	return true;
+}
+
+void rg_lacks_trim(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE); i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		s->ran_complete = false;
+		for (unsigned k = 0; k < s->n_lacks; k++)
+			s->lacks[k].optional = false;
+		if (!rg_has(&rg->cluster, RG_F_LACKS)) {
+			s->n_lacks = 0;
+			s->local->lack_said[0] = '\0';
+		}
+	}
+}
+
+void rg_lacks_resend(struct rg *rg, bool were_known)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (*s->local->lack)
+			s->local->lack_said[0] = '\0';
+		if (were_known && s->state == RG_STARTED && !rg_lack_at(s, s->owner))
+			s->ran_complete = true;
+	}
+	rg->lacks_due = true;
+}
+
+void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
+{
+	for (size_t i = 0; i < m->n_lacks; i++) {
+		struct rg_svc *s = rg_svc_find(&rg->cluster, m->lacks[i]->svc);
+		const char *why = m->lacks[i]->why;
+
+		if (!s)
+			continue;
+		clu_out_note(rg->out, n->nodeid == rg->self ? CLU_WARNING : CLU_DEBUG, "rg.agents", s->name, "",
+			*why ? "missing" : "complete", *why ? why : "all resource agents are there now", "node=%s",
+			rg_node_name(rg, n->nodeid));
+		rg_lack_set(rg, s, m->lacks[i], n->nodeid);
+		/* As when a node joins: what was tried in vain before may go well now. */
+		if (!*why && s->state == RG_STOPPED && !s->gone)
+			rg_svc_arm(s, true);
+	}
+}

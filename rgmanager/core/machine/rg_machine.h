@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The replicated machine: views and delivered messages change the state, alike on every member. It runs no program and writes
+ * no file. What this node has to do follows from the new state, or is left as a mark or a queued event in struct rg.
+ */
+#ifndef RG_MACHINE_H
+#define RG_MACHINE_H
+
+#include "rg_member.h"
+#include "rg_place.h"
+#include "rg_proto.h"
+
+/* rg_apply.c */
+bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m); /* false: the sender is no member */
+
+/* rg_decision.c */
+bool rg_decision_text(const struct rg_svc *s, struct clu_buf *ret); /* true: an operator gave a reason */
+int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret);
+
+/* rg_eval.c */
+void rg_evaluate(struct rg *rg);
+
+/* rg_msg.c */
+int rg_snapshot(const void *core, struct clu_buf *ret);
+int rg_load(struct rg *rg, const void *data, size_t len);
+
+/* rg_noted.c */
+bool rg_left_by(const struct rg *rg, uint32_t nodeid); /* would others have to write down something of this node? */
+bool rg_all_told(const struct rg *rg);
+bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
+
+/* rg_svc.c */
+struct rg_svc *rg_svc_add(struct rg *rg, const char *name);
+void rg_svc_drop(struct rg *rg, struct rg_svc *s);
+void rg_svcs_free(struct rg *rg);
+
+/* rg_trigger.c */
+bool rg_may_fail_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t owner);
+bool rg_failed_everywhere(const struct rg_svc *s);
+
+/* rg_view.c */
+void rg_on_view(struct rg *rg, const struct clu_view *v);
+bool rg_fenced_will_deal(const struct rg *rg, uint32_t nodeid);
+bool rg_may_run_services(const struct rg *rg, const struct rg_node *n); /* of a node that is no member */
+
+#endif

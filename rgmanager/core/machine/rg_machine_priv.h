@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Between the files of the machine. */
+#ifndef RG_MACHINE_PRIV_H
+#define RG_MACHINE_PRIV_H
+
+#include "rg_machine.h"
+#include "rg_route.h"
+
+#define RG_WHY_NO_AUTOSTART "autostart is off"
+#define RG_WHY_MAINTENANCE "the cluster is in maintenance mode; clustat tells how that ends"
+
+struct rg_lack_list {
+	Hawser__RgLack *items, **list;
+	unsigned n;
+};
+
+/* rg_command.c */
+void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+
+/* rg_conf.c */
+void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len);
+
+/* rg_decision.c */
+void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on, const Hawser__RgMessage *m);
+void rg_decision_derive(struct rg *rg, struct rg_svc *s);
+bool rg_decision_holds(struct rg *rg, struct rg_svc *s); /* true: it is, or was just made, disabled or frozen */
+void rg_decisions_trim(struct rg *rg); /* to what the group's protocol version has */
+int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool from_snapshot);
+
+/* rg_drain.c */
+int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why); /* enum rg_code */
+void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m); /* what a member's disk says */
+void rg_drain_resend(struct rg *rg, bool clear); /* the last member that knows no drains has left */
+bool rg_drain_moves(struct rg *rg, struct rg_svc *s); /* away from its drained node; true when that was begun */
+
+/* rg_eval.c */
+void rg_arm_all(struct rg *rg);
+void rg_arm_dependents(struct rg *rg, const struct rg_svc *s); /* it has started */
+void rg_failback(struct rg *rg, uint32_t nodeid);
+void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* it returns if the start there fails */
+/* Where a migration may have taken it, it is stopped as well before anything else. true when that was begun. */
+bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
+/* Next step of a service whose stop (or failed start) has ended well. */
+void rg_svc_next(struct rg *rg, struct rg_svc *s);
+
+/* rg_lack.c */
+/* Missing agents, or failed starts. Free both arrays; false when out of memory. */
+bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret);
+void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid);
+void rg_lacks_trim(struct rg *rg); /* to what the group's protocol version has */
+void rg_lacks_resend(struct rg *rg, bool were_known);
+void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* "": it did not */
+void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_leaving.c */
+void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_maintenance.c */
+void rg_maintenance_advance(struct rg *rg);
+void rg_maintenance_trim(struct rg *rg); /* to what the group's protocol version has */
+void rg_survey_again(struct rg *rg); /* what the members have reported may be outdated */
+void rg_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_migrate.c */
+bool rg_migrates_unasked(const struct rg_svc *s);
+bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* false: it must be stopped for that */
+bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m); /* false: an operator had asked for it */
+
+/* rg_noted.c */
+bool rg_noted_at(const struct rg *rg, uint32_t nodeid); /* is a service known from disks only that may be active there? */
+void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+/* Nothing is left at the node, but for what it inherits itself (m, may be NULL). */
+void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_quorum.c */
+void rg_apply_quorum(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+/* The cluster has quorum when a member says so; it is lost when none does, and none is still to say. */
+void rg_count_quorum(struct rg *rg);
+
+/* rg_search.c */
+bool rg_search_before_start(struct rg *rg, struct rg_svc *s); /* true: the start waits for a search */
+bool rg_search_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of the stop does */
+void rg_search_advance(struct rg *rg, struct rg_svc *s);
+void rg_search_trim(struct rg *rg); /* to what the group's protocol version has */
+void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_svc.c */
+/* Moves a service forward to an index of the list. false: the service is not at or behind that index. */
+bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to);
+void rg_svc_reset(struct rg_svc *s); /* all that is replicated, as of a new one; what is local stays */
+/*
+ * The one writer of a service's state. A node in `owner` stays owner in active states; in others
+ * the old owner becomes last_owner.
+ */
+void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uint32_t owner, const char *fmt, ...)
+	__attribute__((format(printf, 5, 6)));
+void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char *why);
+void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why);
+void rg_svc_unfreeze(struct rg_svc *s);
+/* Ends the request that waits on the service, if there is one. */
+void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why);
+/* What is active on each node is counted again: services or their policies were exchanged. */
+void rg_recount(struct rg *rg);
+/* Every service gets its policy from the document in force. */
+void rg_policies_renew(struct rg *rg);
+struct rg_node *rg_node_get(struct rg *rg, uint32_t nodeid); /* made if new; NULL when the table is full */
+
+/* rg_trigger.c */
+void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* if no node could start it; accepts NULL */
+void rg_health_view(struct rg *rg);
+void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_view.c */
+/* A node has said that everything is stopped there: the loss of its services is settled, fenced or not. */
+void rg_came_back_stopped(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
+void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m);
+
+#endif

@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Maintenance mode. It is a setting of cluster.conf, so a node that was off knows of it before it could start anything.
+ *
+ *     ON         <rm maintenance="1">: every service is frozen, and a member that joins stops nothing
+ *     SURVEY     the attribute is gone: when each node is a member or is fenced, each member checks all services (rg_survey.c)
+ *     TAKEOVER   a service belongs to the node where it runs whole; each member stops all others once, and is ready again
+ *
+ * A change of members or of cluster.conf begins the survey anew. The services carry the ordinary frozen flag and stand in
+ * the notes of rg_left.c. So they stay frozen if an older member joins, or if the attribute goes while no rgmanager runs.
+ */
+#include "rg_machine_priv.h"
+
+static void enter(struct rg *rg, enum rg_maintenance phase, const char *why)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	clu_out_note(rg->out, CLU_NOTICE, "rg.maintenance", "maintenance", rg_maintenance_name(c->maintenance),
+		rg_maintenance_name(phase), why, NULL);
+	c->maintenance = phase;
+	rg->decisions.stale = true;
+}
+
+static void forget_survey(struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		c->nodes[i].surveyed = c->nodes[i].known_off = false;
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		c->svcs[i]->found_at.n = 0;
+		c->svcs[i]->in_doubt = false;
+	}
+}
+
+void rg_survey_again(struct rg *rg)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	if (c->maintenance == RG_MAINT_TAKEOVER)
+		enter(rg, RG_MAINT_SURVEY, "the members or cluster.conf have changed");
+	if (c->maintenance != RG_MAINT_SURVEY)
+		return;
+	c->survey++;
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		c->nodes[i].surveyed = false;
+}
+
+void rg_maintenance_trim(struct rg *rg)
+{
+	if (rg_has(&rg->cluster, RG_F_MAINTENANCE))
+		return;
+	if (rg->cluster.maintenance)
+		enter(rg, RG_MAINT_OFF, "a member of an earlier version has joined; the services stay frozen until clusvcadm -U");
+	rg->cluster.survey = 0;
+	forget_survey(&rg->cluster);
+}
+
+static void begin(struct rg *rg)
+{
+	/* From now on only its record tells that an operator has frozen a service. */
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg_decision_derive(rg, rg->cluster.svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		rg->peers[i].off_said = false;
+	enter(rg, RG_MAINT_ON, "no service is started, stopped or checked");
+}
+
+static void know_all_nodes(struct rg *rg)
+{
+	struct clu_conf_node nodes[RG_MAX_NODES];
+	unsigned n = clu_conf_nodes(rg->cluster.rm->conf, nodes, RG_MAX_NODES);
+
+	for (unsigned i = 0; i < n && i < RG_MAX_NODES; i++)
+		(void)rg_node_get(rg, nodes[i].nodeid);
+}
+
+/* A start or a stop that is under way ends first. */
+static void freeze(struct rg *rg, struct rg_svc *s)
+{
+	if (s->state == RG_STARTED) {
+		s->flags |= RG_FLAG_FROZEN;
+	} else if (!s->gone && !rg_state_active(s->state) && s->state != RG_FAILED) {
+		(void)rg_decision_holds(rg, s);
+		s->flags |= RG_FLAG_FROZEN;
+		s->search = s->search_wait.n = 0;
+		rg_svc_answer(rg, s, RG_EFROZEN, RG_WHY_MAINTENANCE);
+	}
+}
+
+/* The node on which the service runs on; 0: it is stopped everywhere. */
+static uint32_t keeper_of(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_node *owner = s->state == RG_STARTED ? rg_node_find(c, s->owner) : NULL;
+	uint32_t last = 0;
+	unsigned n = 0;
+
+	if (s->state == RG_FAILED || (rg_state_active(s->state) && !owner) || (s->decision.disabled.on && !owner))
+		return 0;
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		if (!c->nodes[i].present || !rg_ids_has(&s->found_at, c->nodes[i].nodeid))
+			continue;
+		if (owner == &c->nodes[i])
+			return s->owner;
+		last = c->nodes[i].nodeid;
+		n++;
+	}
+	if (n == 1)
+		return last;
+	/* What is in doubt is left to its regular checks and its recovery policy. */
+	return owner && owner->present && (s->decision.frozen.on || s->in_doubt) ? s->owner : 0;
+}
+
+/* An owner that is not the keeper gives the service up with its RG_M_READY, after it has stopped it. */
+static void take_over(struct rg *rg, struct rg_svc *s)
+{
+	uint32_t keeper = keeper_of(&rg->cluster, s);
+
+	if (keeper && (keeper != s->owner || s->noted)) {
+		s->noted = false;
+		s->moving = 0;
+		s->flags &= ~RG_FLAG_PARTIAL;
+		rg_route_clear(s);
+		rg_svc_apply(rg, s, RG_E_FOUND, keeper, "it was found running on %s after maintenance", rg_node_name(rg, keeper));
+	}
+	s->init_wait.n = s->late.n = 0;
+	s->local->settle = keeper == rg->self ? RG_SETTLE_KEEP : RG_SETTLE_STOP;
+	rg->settle_due = true;
+}
+
+static void begin_takeover(struct rg *rg)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	enter(rg, RG_MAINT_TAKEOVER, "all nodes have told what runs there");
+	/* A note may have come after its node's fencing. */
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (c->nodes[i].known_off)
+			rg_left_over(rg, &c->nodes[i], NULL);
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		freeze(rg, c->svcs[i]);
+		if (!c->svcs[i]->gone)
+			take_over(rg, c->svcs[i]);
+	}
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		c->nodes[i].ready = false;
+	rg->ready_sent = false;
+}
+
+static void end(struct rg *rg)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	enter(rg, RG_MAINT_OFF, "the services are managed again");
+	forget_survey(c);
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		struct rg_svc *s = c->svcs[i];
+
+		if (s->gone || (!s->decision.frozen.on && !s->noted))
+			rg_svc_unfreeze(s);
+	}
+}
+
+/* Before the survey: another service may have its resources now. */
+static void stop_removed(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_node *owner = s->gone && s->state == RG_STARTED ? rg_node_find(&rg->cluster, s->owner) : NULL;
+
+		if (owner && owner->present)
+			rg_svc_stop(rg, s, RG_W_REMOVE, "removed from cluster.conf");
+	}
+}
+
+void rg_maintenance_advance(struct rg *rg)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	if (rg_maintenance_asked(c) && !c->maintenance) {
+		begin(rg);
+	} else if (rg_maintenance_asked(c) && c->maintenance != RG_MAINT_ON) {
+		enter(rg, RG_MAINT_ON, "cluster.conf asks for it again");
+	} else if (!rg_maintenance_asked(c) && c->maintenance == RG_MAINT_ON) {
+		enter(rg, RG_MAINT_SURVEY, "cluster.conf ends it: the nodes check what runs");
+		rg_survey_again(rg);
+	}
+	if (!c->maintenance)
+		return;
+	know_all_nodes(rg);
+	if (c->maintenance == RG_MAINT_SURVEY)
+		stop_removed(rg);
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		freeze(rg, c->svcs[i]);
+	if (c->maintenance == RG_MAINT_SURVEY && rg_survey_may_run(c) && !rg_maintenance_laggard(c))
+		begin_takeover(rg);
+	else if (c->maintenance == RG_MAINT_TAKEOVER && !rg_maintenance_laggard(c))
+		end(rg);
+}
+
+void rg_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	if (c->maintenance != RG_MAINT_SURVEY || m->number != c->survey) {
+		rg->stats.stale_results++;
+		return;
+	}
+	n->surveyed = true;
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		rg_ids_del(&c->svcs[i]->found_at, n->nodeid);
+		if (c->svcs[i]->owner == n->nodeid)
+			c->svcs[i]->in_doubt = false;
+	}
+	for (size_t i = 0; i < m->n_failed; i++) {
+		struct rg_svc *s = rg_svc_find(c, m->failed[i]);
+
+		if (s && !s->gone && s->owner == n->nodeid)
+			s->in_doubt = true;
+	}
+	for (size_t i = 0; i < m->n_inherits; i++) {
+		struct rg_svc *s = rg_svc_find(c, m->inherits[i]);
+
+		if (s && !s->gone)
+			rg_ids_add(&s->found_at, n->nodeid);
+	}
+}

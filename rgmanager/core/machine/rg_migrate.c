@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Virtual machines move without a stop also where nobody has asked for it: back to a better node, and away from a drained
+ * one. Whether an agent can do that only its node knows; when it cannot, the guest is stopped and started as any service.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+/* `home` marks it: with a migration that an operator has asked for there is none. */
+bool rg_migrates_unasked(const struct rg_svc *s)
+{
+	return s->req_verb == RG_V_MIGRATE && s->home;
+}
+
+bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	/* Members of an earlier version stop it. */
+	if (!rg_has(&rg->cluster, RG_F_AUTO_MIGRATE) || s->state != RG_STARTED || !s->policy ||
+		strcmp(clu_node_name(s->policy->xml), "vm") != 0)
+		return false;
+	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "%s", why);
+	s->req_verb = RG_V_MIGRATE;
+	rg_route_set_home(s, s->owner);
+	s->moving = nodeid;
+	rg_route_aim(s, nodeid);
+	return true;
+}
+
+bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
+{
+	uint32_t target = s->target;
+	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(&rg->cluster, s->owner);
+	char why[RG_WHY_MAX];
+
+	if (!rg_migrates_unasked(s) || !rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
+		return false;
+	rg_route_set_home(s, 0);
+	s->moving = 0;
+	rg_route_aim(s, 0);
+	rg_svc_answer(rg, s, RG_EFAIL, "");
+	/* That a node is better is no reason to end a guest that runs. */
+	if (!refused && !drained)
+		return true;
+	snprintf(why, sizeof(why), "%s%s", refused ? "it moves, and cannot migrate: " : "its node is drained, and it did not migrate: ",
+		m->why);
+	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
+	if (drained)
+		rg_route_aim(s, target);
+	else
+		rg_route_leave(s, target);
+	return true;
+}

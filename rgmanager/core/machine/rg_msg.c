@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The replicated state as bytes, for members that join. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
+{
+	hawser__rg_node_state__init(o);
+	o->nodeid = n->nodeid;
+	o->present = n->present;
+	o->ready = n->ready;
+	o->leaving = n->leaving;
+	o->quorum = n->quorum;
+	o->confirmed = n->confirmed;
+	o->lost = n->lost;
+	o->lost_how = n->lost_how;
+	o->lost_us = n->lost_us;
+	o->fenced_here = n->fenced_here;
+	o->left_behind = n->left_behind;
+	o->told = n->told;
+	o->fence_seq = n->fence_seq;
+	o->drained = n->drained;
+	o->unhealthy = n->unhealthy;
+	o->surveyed = n->surveyed;
+	o->known_off = n->known_off;
+}
+
+static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
+{
+	hawser__rg_service_state__init(o);
+	o->name = (char *)s->name;
+	o->state = s->state;
+	o->owner = s->owner;
+	o->last_owner = s->last_owner;
+	o->restarts = s->restarts;
+	o->transition_us = s->transition_us;
+	o->flags = s->flags;
+	o->txn = s->txn;
+	o->want = s->want;
+	o->target = s->target;
+	o->home = rg_wire_home(s);
+	o->moving = s->moving;
+	o->tried = (uint32_t *)s->tried.id;
+	o->n_tried = s->tried.n;
+	o->req_node = s->req_node;
+	o->req_ticket = s->req_ticket;
+	o->req_verb = s->req_verb;
+	o->asked = s->req_asked;
+	o->why = (char *)s->why;
+	o->armed = s->armed;
+	o->gone = s->gone;
+	o->init_wait = (uint32_t *)s->init_wait.id;
+	o->n_init_wait = s->init_wait.n;
+	o->late = (uint32_t *)s->late.id;
+	o->n_late = s->late.n;
+	o->left_at = (uint32_t *)s->left_at.id;
+	o->n_left_at = s->left_at.n;
+	o->noted = s->noted;
+	o->search = s->search;
+	o->search_wait = (uint32_t *)s->search_wait.id;
+	o->n_search_wait = s->search_wait.n;
+	o->ran_complete = s->ran_complete;
+	o->found_at = (uint32_t *)s->found_at.id;
+	o->n_found_at = s->found_at.n;
+	o->in_doubt = s->in_doubt;
+}
+
+int rg_snapshot(const void *core, struct clu_buf *ret)
+{
+	const struct rg *rg = core;
+	Hawser__RgSnapshot snap = HAWSER__RG_SNAPSHOT__INIT;
+	Hawser__RgNodeState nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
+	Hawser__RgServiceState *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
+	Hawser__RgServiceState **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
+	Hawser__RgUptime *uptimes = calloc(rg->cluster.n_svcs + 1, sizeof(*uptimes));
+	struct rg_lack_list lacks = { 0 }, failures = { 0 };
+	struct rg_told_moves moves = { 0 };
+	struct clu_buf decisions = CLU_BUF_INIT;
+	void *room = NULL;
+
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		node_save(&rg->cluster.nodes[i], &nodes[i]);
+		node_list[i] = &nodes[i];
+	}
+	snap.n_nodes = rg->cluster.n_nodes;
+	snap.nodes = node_list;
+	if (svcs && svc_list && uptimes && rg_lacks_save(rg, false, &lacks) && rg_lacks_save(rg, true, &failures) &&
+		rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
+			if (rg_svc_is_over(rg->cluster.svcs[i]))
+				continue;
+			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services]);
+			rg_moves_put(rg, rg->cluster.svcs[i], &moves, &svcs[snap.n_services]);
+			rg_record_uptime(rg, rg->cluster.svcs[i], &uptimes[i]);
+			svcs[snap.n_services].uptime = &uptimes[i];
+			svc_list[snap.n_services] = &svcs[snap.n_services];
+			snap.n_services++;
+		}
+		snap.services = svc_list;
+		snap.version = rg->cluster.version;
+		if (rg->cluster.rm)
+			snap.document.data = (uint8_t *)clu_conf_bytes(rg->cluster.rm->conf, &snap.document.len);
+		snap.view_no = rg->cluster.view_no;
+		snap.quorate = rg->cluster.quorate;
+		snap.locked = rg->cluster.locked;
+		snap.drains = rg->cluster.drains;
+		snap.go = rg->cluster.go;
+		snap.searches = rg->cluster.searches;
+		snap.maintenance = rg->cluster.maintenance;
+		snap.survey = rg->cluster.survey;
+		snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
+		rg_proto_save(rg, &snap);
+		snap.n_lacks = lacks.n;
+		snap.lacks = lacks.list;
+		snap.n_start_failures = failures.n;
+		snap.start_failures = failures.list;
+		room = clu_buf_grow(ret, hawser__rg_snapshot__get_packed_size(&snap));
+	}
+	if (room)
+		hawser__rg_snapshot__pack(&snap, room);
+	free(lacks.items);
+	free(lacks.list);
+	free(failures.items);
+	free(failures.list);
+	free(moves.items);
+	free(moves.list);
+	clu_buf_free(&decisions);
+	free(uptimes);
+	free(svcs);
+	free(svc_list);
+	return room ? 0 : -ENOMEM;
+}
+
+static void ids_load(struct rg_ids *ids, const uint32_t *from, size_t n)
+{
+	ids->n = 0;
+	for (size_t i = 0; i < n; i++)
+		rg_ids_add(ids, from[i]);
+}
+
+static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
+{
+	*n = (struct rg_node){
+		.nodeid = o->nodeid, .present = o->present, .ready = o->ready, .leaving = o->leaving, .quorum = o->quorum, .confirmed = o->confirmed,
+		.lost = o->lost, .lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
+		.lost_us = o->lost_us, .fenced_here = o->fenced_here, .fence_seq = o->fence_seq, .left_behind = o->left_behind,
+		.told = o->told, .drained = o->drained, .unhealthy = o->unhealthy, .surveyed = o->surveyed, .known_off = o->known_off,
+	};
+}
+
+static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
+{
+	s->state = o->state >= RG_STOPPED && o->state <= RG_DISABLED ? (enum rg_state)o->state : RG_STOPPED;
+	s->owner = o->owner;
+	s->last_owner = o->last_owner;
+	s->restarts = o->restarts;
+	s->transition_us = o->transition_us;
+	s->flags = o->flags;
+	s->txn = o->txn;
+	s->want = o->want < RG_NWANTS ? (enum rg_want)o->want : RG_W_RECOVER;
+	s->target = o->target;
+	rg_wire_take_home(s, o->home);
+	s->moving = o->moving;
+	ids_load(&s->tried, o->tried, o->n_tried);
+	s->req_node = o->req_node;
+	s->req_ticket = o->req_ticket;
+	s->req_verb = o->req_verb < RG_NVERBS ? (enum rg_verb)o->req_verb : RG_V_NONE;
+	s->req_asked = o->asked;
+	snprintf(s->why, sizeof(s->why), "%s", o->why);
+	rg_svc_arm(s, o->armed);
+	s->gone = o->gone;
+	ids_load(&s->init_wait, o->init_wait, o->n_init_wait);
+	ids_load(&s->late, o->late, o->n_late);
+	ids_load(&s->left_at, o->left_at, o->n_left_at);
+	s->noted = o->noted;
+	s->search = o->search;
+	ids_load(&s->search_wait, o->search_wait, o->n_search_wait);
+	s->ran_complete = o->ran_complete;
+	ids_load(&s->found_at, o->found_at, o->n_found_at);
+	s->in_doubt = o->in_doubt;
+}
+
+/* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
+static void forget(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs;) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!s->local->op.kind && !s->local->active) {
+			rg_svc_drop(rg, s);
+			continue;
+		}
+		rg_svc_reset(s);
+		s->gone = true;
+		i++;
+	}
+	rg->cluster.n_nodes = 0;
+	rg->cluster.version = 0;
+	rg->cluster.rm = rg_rm_free(rg->cluster.rm);
+	rg_policies_renew(rg);
+	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = rg->cluster.survey = 0;
+	rg->cluster.maintenance = RG_MAINT_OFF;
+	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = false;
+}
+
+static bool well_formed(const Hawser__RgSnapshot *snap)
+{
+	if (snap->n_nodes > RG_MAX_NODES || snap->n_services > 2 * RG_MAX_SERVICES || snap->maintenance >= RG_NMAINT)
+		return false;
+	for (size_t i = 0; i < snap->n_services; i++)
+		if (!*snap->services[i]->name || strlen(snap->services[i]->name) >= RG_NAME_MAX)
+			return false;
+	return true;
+}
+
+int rg_load(struct rg *rg, const void *data, size_t len)
+{
+	Hawser__RgSnapshot *snap = NULL;
+	int r;
+
+	forget(rg);
+	if (!len)
+		return 0;
+	snap = hawser__rg_snapshot__unpack(NULL, len, data);
+	if (!snap || !well_formed(snap)) {
+		rg->stats.bad_messages++;
+		if (snap)
+			hawser__rg_snapshot__free_unpacked(snap, NULL);
+		return -EBADMSG;
+	}
+	rg_proto_load(rg, snap);
+	for (size_t i = 0; i < snap->n_nodes; i++) {
+		struct rg_node *n = rg_node_get(rg, snap->nodes[i]->nodeid);
+
+		if (n)
+			node_load(n, snap->nodes[i]);
+	}
+	if (snap->version)
+		rg_apply_conf(rg, snap->version, snap->document.data, snap->document.len);
+	for (size_t i = 0; i < snap->n_services; i++) {
+		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->services[i]->name);
+
+		if (!s)
+			s = rg_svc_add(rg, snap->services[i]->name);
+		if (!s)
+			continue;
+		svc_load(s, snap->services[i]);
+		rg_moves_load(rg, s, snap->services[i]);
+		if (snap->services[i]->uptime)
+			rg_uptime_load(&s->local->uptime, snap->services[i]->uptime, rg->now_ms);
+	}
+	/* Decisions follow the order of the list, and the document does not order removed services. */
+	for (unsigned i = 0, k = 0; i < snap->n_services; i++)
+		k += rg_svc_reorder(rg, snap->services[i]->name, k);
+	for (size_t i = 0; i < snap->n_lacks; i++) {
+		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->lacks[i]->svc);
+
+		if (s)
+			rg_lack_set(rg, s, snap->lacks[i], snap->lacks[i]->nodeid);
+	}
+	for (size_t i = 0; i < snap->n_start_failures; i++) {
+		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->start_failures[i]->svc);
+
+		if (s)
+			rg_start_failure_set(rg, s, snap->start_failures[i]->nodeid, snap->start_failures[i]->why);
+	}
+	rg_recount(rg);
+	rg->cluster.view_no = snap->view_no;
+	rg->cluster.quorate = snap->quorate;
+	rg->cluster.locked = snap->locked;
+	rg->cluster.drains = snap->drains;
+	rg->cluster.go = snap->go;
+	rg->cluster.searches = snap->searches;
+	rg->cluster.maintenance = rg->cluster.rm ? (enum rg_maintenance)snap->maintenance : RG_MAINT_OFF;
+	rg->cluster.survey = snap->survey;
+	rg->record.count_ms = 0;
+	r = rg_decisions_merge(rg, &snap->decisions, true);
+	hawser__rg_snapshot__free_unpacked(snap, NULL);
+	return r;
+}

@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Services that run, or may, where no rgmanager looks after them. rg_left.c keeps the file, and explains it. */
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
+
+	if (s->gone)
+		return false;
+	if (s->state == RG_FAILED || s->noted)
+		return rg_ids_has(&s->left_at, nodeid);
+	return rg_is_left_alone(s) && s->owner == nodeid && n && (n->leaving || n->left_behind || rg->cluster.maintenance);
+}
+
+bool rg_left_by(const struct rg *rg, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg_is_left_at(rg, rg->cluster.svcs[i], nodeid))
+			return true;
+	return false;
+}
+
+bool rg_all_told(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && !rg->cluster.nodes[i].told)
+			return false;
+	return true;
+}
+
+/* Nobody in this group has had it, or it is known from another disk already. */
+static bool may_be_noted(const struct rg_svc *s)
+{
+	return s->noted || (!s->owner && !s->last_owner && (s->state == RG_STOPPED || s->state == RG_DISABLED));
+}
+
+static void note(struct rg *rg, struct rg_svc *s, const Hawser__RgLeft *e, const char *by)
+{
+	const char *where = rg_node_name(rg, e->nodeid);
+	bool first = !s->noted;
+
+	s->noted = true;
+	if (e->failed && s->state != RG_FAILED && first)
+		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "it could not be stopped on %s and may be active there, according to the state file of %s", where,
+			by);
+	else if (!e->failed && first) {
+		s->flags |= RG_FLAG_FROZEN;
+		rg_svc_apply(rg, s, RG_E_FOUND, e->nodeid, "it is frozen and was left running on %s, according to the state file of %s", where, by);
+	}
+	if (first && e->failed)
+		s->last_owner = e->nodeid;
+	rg_ids_add(&s->left_at, e->nodeid);
+	rg_svc_answer(rg, s, e->failed ? RG_EABORT : RG_EFROZEN, s->why);
+}
+
+void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
+{
+	uint32_t from = n->nodeid;
+
+	n->told = true;
+	rg_drain_told(rg, m);
+	for (size_t i = 0; i < m->n_left && rg->cluster.rm; i++) {
+		const Hawser__RgLeft *e = m->left[i];
+		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
+		struct rg_node *at = rg_node_find(&rg->cluster, e->nodeid);
+
+		/* Who is ready has stopped everything, and so will the sender. */
+		if (!s || s->gone || !may_be_noted(s) || e->nodeid == from || (at && at->ready) ||
+			!clu_conf_node_name(rg->cluster.rm->conf, e->nodeid))
+			continue;
+		at = rg_node_get(rg, e->nodeid);
+		if (!at)
+			continue;
+		at->left_behind = at->left_behind || !e->failed;
+		note(rg, s, e, rg_node_name(rg, from));
+	}
+	if (rg_decisions_merge(rg, &m->decisions, false) < 0)
+		rg->stats.bad_messages++;
+}
+
+bool rg_noted_at(const struct rg *rg, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->noted && rg_ids_has(&rg->cluster.svcs[i]->left_at, nodeid))
+			return true;
+	return false;
+}
+
+static bool inherits(const Hawser__RgMessage *m, const struct rg_svc *s)
+{
+	for (size_t i = 0; m && i < m->n_inherits; i++)
+		if (!strcmp(m->inherits[i], s->name))
+			return true;
+	return false;
+}
+
+static void over(struct rg *rg, struct rg_svc *s)
+{
+	s->flags &= ~RG_FLAG_FROZEN;
+	if (s->state == RG_FAILED) {
+		rg_svc_fresh(rg, s, "it is stopped where it may have been active");
+		return;
+	}
+	rg_svc_want(s, RG_W_FRESH);
+	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is stopped where it was left running");
+}
+
+void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
+{
+	n->known_off = rg->cluster.maintenance && !n->present;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		/* Members of an earlier version go on to call it started. */
+		if (!s->noted && rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING) && s->owner == n->nodeid &&
+			rg_is_left_alone(s) && !inherits(m, s)) {
+			rg_svc_want(s, RG_W_RECOVER);
+			rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is frozen, and does not run on %s any more", rg_node_name(rg, n->nodeid));
+		}
+		if (!s->noted || !rg_ids_has(&s->left_at, n->nodeid))
+			continue;
+		if (inherits(m, s)) {
+			s->noted = false;
+			s->left_at.n = 0;
+			continue;
+		}
+		rg_ids_del(&s->left_at, n->nodeid);
+		if (!s->left_at.n)
+			over(rg, s);
+		else if (s->owner == n->nodeid)
+			rg_svc_apply(rg, s, RG_E_FOUND, s->left_at.id[0], "it was left running there, according to another node's state file");
+	}
+}

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * A guest can move without rgmanager: an operator migrates it with virsh, or starts it by hand. So all members check for it
+ * before each start, and after a stop that no start follows.
+ *
+ *     found before a start, or after a failure   it is adopted there
+ *     found after an operator's stop             it is stopped there too
+ *     a member cannot tell                       a start waits, and the member checks again
+ *
+ * A search belongs to one transition: rg_svc_apply() cancels it.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+static bool applies(const struct rg *rg, const struct rg_svc *s)
+{
+	return s->policy && s->policy->has_guest && rg_has(&rg->cluster, RG_F_GUEST_SEARCH) && !rg->dry_run;
+}
+
+static bool can_answer(const struct rg_node *n)
+{
+	return n && n->present && n->ready;
+}
+
+static bool follows_stop(const struct rg_svc *s)
+{
+	return s->state == RG_STOPPING || s->state == RG_RECOVERABLE;
+}
+
+/* false: there is nobody to ask. */
+static bool begin(struct rg *rg, struct rg_svc *s)
+{
+	s->search_wait.n = 0;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		uint32_t id = rg->cluster.nodes[i].nodeid;
+
+		if (can_answer(&rg->cluster.nodes[i]) && !(follows_stop(s) && (id == s->owner || rg_ids_has(&s->tried, id))))
+			rg_ids_add(&s->search_wait, id);
+	}
+	s->search = s->search_wait.n ? ++rg->cluster.searches : 0;
+	s->local->search_fault[0] = '\0';
+	return s->search != 0;
+}
+
+bool rg_search_before_start(struct rg *rg, struct rg_svc *s)
+{
+	if (!applies(rg, s))
+		return false;
+	return s->search ? s->search_wait.n != 0 : begin(rg, s);
+}
+
+bool rg_search_after_stop(struct rg *rg, struct rg_svc *s)
+{
+	return applies(rg, s) && (s->want == RG_W_STOPPED || s->want == RG_W_DISABLED) &&
+	       rg_takes_part(rg_node_find(&rg->cluster, s->owner)) && begin(rg, s);
+}
+
+void rg_search_advance(struct rg *rg, struct rg_svc *s)
+{
+	if (!s->search)
+		return;
+	for (unsigned i = s->search_wait.n; i--;)
+		if (!can_answer(rg_node_find(&rg->cluster, s->search_wait.id[i])))
+			rg_ids_del(&s->search_wait, s->search_wait.id[i]);
+	if (!s->search_wait.n && follows_stop(s))
+		rg_svc_next(rg, s);
+}
+
+void rg_search_trim(struct rg *rg)
+{
+	if (rg_has(&rg->cluster, RG_F_GUEST_SEARCH))
+		return;
+	rg->cluster.searches = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		/* An older member waits for the result of the stop: its owner repeats it. */
+		if (s->search && follows_stop(s))
+			s->local->done_txn = 0;
+		if (s->local->op.kind == RG_OP_SEARCH)
+			s->local->op.txn = 0;
+		s->search = s->local->search_done = 0;
+		s->search_wait.n = 0;
+	}
+}
+
+static void adopt(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
+{
+	bool as_asked = !s->req_asked || s->req_asked == n->nodeid;
+
+	rg_route_clear(s);
+	rg_svc_apply(rg, s, RG_E_FOUND, n->nodeid, "it was found running on %s", rg_node_name(rg, n->nodeid));
+	rg_svc_answer(rg, s, as_asked ? RG_ESUCCESS : RG_ERELO, s->why);
+	rg_arm_dependents(rg, s);
+	if (n->leaving)
+		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
+}
+
+static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
+{
+	const char *node = rg_node_name(rg, n->nodeid);
+	bool is_guest = !strcmp(clu_node_name(s->policy->xml), "vm");
+
+	if (s->state == RG_STOPPING) {
+		rg_route_pass_over(s, s->owner);
+		rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, n->nodeid, "it was found running on %s", node);
+	} else if (is_guest) {
+		adopt(rg, s, n);
+	} else {
+		/* The other resources of the service are not there, and the guest must not be ended for that. */
+		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its guest runs on %s, without the rest of the service", node);
+		s->last_owner = n->nodeid;
+		rg_ids_add(&s->left_at, n->nodeid);
+		rg_svc_answer(rg, s, RG_EABORT, s->why);
+	}
+}
+
+/* A node that may not run the guest may well have no working hypervisor. */
+static bool must_know(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
+{
+	return !follows_stop(s) && !rg_is_drained(&rg->cluster, nodeid) && !rg_domain_forbids(rg->cluster.rm, s->policy, nodeid);
+}
+
+void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
+{
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
+
+	if (!s || !s->policy || !s->search || s->search != m->number || !rg_ids_has(&s->search_wait, n->nodeid)) {
+		if (s && m->code == RG_SEARCH_FOUND && s->state == RG_STARTED && s->owner != n->nodeid)
+			clu_out_note(rg->out, CLU_CRIT, "rg.found", s->name, "", "twice",
+				"the guest was found running on two nodes; end one of them by hand", "owner=%s also=%s",
+				rg_node_name(rg, s->owner), rg_node_name(rg, n->nodeid));
+		rg->stats.stale_results++;
+	} else if (m->code == RG_SEARCH_FOUND) {
+		found(rg, s, n);
+	} else if (m->code == RG_SEARCH_UNKNOWN && must_know(rg, s, n->nodeid)) {
+		snprintf(s->local->search_fault, sizeof(s->local->search_fault), "%s cannot tell whether the guest runs there: %s",
+			rg_node_name(rg, n->nodeid), m->why);
+		rg_svc_answer(rg, s, RG_EAGAIN, s->local->search_fault);
+	} else {
+		rg_ids_del(&s->search_wait, n->nodeid);
+	}
+}

@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* One service: its place in the list, and the only writer of its state. */
+#include <errno.h>
+#include <inttypes.h>
+#include <search.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+/* ---- what is active where ---- */
+
+static void count(struct rg *rg, const struct rg_svc *s, int by)
+{
+	struct rg_node *n = s->owner && rg_state_active(s->state) ? rg_node_find(&rg->cluster, s->owner) : NULL;
+
+	if (!n)
+		return;
+	n->active += (unsigned)by;
+	if (s->policy && s->policy->exclusive)
+		n->exclusive += (unsigned)by;
+}
+
+void rg_recount(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		rg->cluster.nodes[i].active = rg->cluster.nodes[i].exclusive = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		count(rg, rg->cluster.svcs[i], 1);
+}
+
+struct rg_node *rg_node_get(struct rg *rg, uint32_t nodeid)
+{
+	struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
+	unsigned at;
+
+	if (n || rg->cluster.n_nodes == RG_MAX_NODES)
+		return n;
+	for (at = rg->cluster.n_nodes; at && rg->cluster.nodes[at - 1].nodeid > nodeid; at--) {
+		rg->cluster.nodes[at] = rg->cluster.nodes[at - 1];
+		rg->peers[at] = rg->peers[at - 1];
+	}
+	rg->cluster.n_nodes++;
+	rg->cluster.nodes[at] = (struct rg_node){ .nodeid = nodeid };
+	rg->peers[at] = (struct rg_peer){ 0 };
+	rg_recount(rg);
+	return &rg->cluster.nodes[at];
+}
+
+void rg_policies_renew(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg->cluster.svcs[i]->policy = rg_rm_policy(rg->cluster.rm, rg->cluster.svcs[i]->name);
+	rg_recount(rg);
+}
+
+void rg_svc_reset(struct rg_svc *s)
+{
+	s->state = RG_STOPPED;
+	s->owner = s->last_owner = s->restarts = s->flags = 0;
+	s->transition_us = s->txn = 0;
+	rg_route_begin(s, RG_W_STOPPED);
+	s->moving = 0;
+	s->init_wait.n = s->late.n = s->left_at.n = s->found_at.n = s->n_lacks = 0;
+	s->req_node = s->req_asked = 0;
+	s->req_ticket = 0;
+	s->req_verb = RG_V_NONE;
+	rg_svc_arm(s, false);
+	s->gone = s->noted = s->lenient = s->ran_complete = s->in_doubt = false;
+	s->n_start_failures = 0;
+	s->search = s->search_wait.n = 0;
+	memset(&s->decision, 0, sizeof(s->decision));
+	s->why[0] = '\0';
+}
+
+struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
+{
+	struct {
+		struct rg_svc replicated;
+		struct rg_local local;
+	} *both = calloc(1, sizeof(*both));
+	struct rg_svc *s = both ? &both->replicated : NULL;
+	struct rg_svc **list = rg->cluster.svcs;
+
+	if (rg->cluster.n_svcs == rg->cluster.room_svcs) {
+		list = realloc(rg->cluster.svcs, (rg->cluster.n_svcs * 2 + 16) * sizeof(*list));
+		if (list) {
+			rg->cluster.svcs = list;
+			rg->cluster.room_svcs = rg->cluster.n_svcs * 2 + 16;
+		}
+	}
+	if (s)
+		snprintf(s->name, sizeof(s->name), "%s", name);
+	if (!s || !list || !tsearch(s->name, &rg->cluster.by_name, rg_svc_compare)) {
+		free(both);
+		rg->error = -ENOMEM;
+		return NULL;
+	}
+	s->local = &both->local;
+	rg_svc_reset(s);
+	s->policy = rg_rm_policy(rg->cluster.rm, name);
+	rg->cluster.svcs[rg->cluster.n_svcs++] = s;
+	return s;
+}
+
+bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to)
+{
+	for (unsigned i = to; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (strcmp(s->name, name) != 0)
+			continue;
+		memmove(&rg->cluster.svcs[to + 1], &rg->cluster.svcs[to], (i - to) * sizeof(rg->cluster.svcs[0]));
+		rg->cluster.svcs[to] = s;
+		return true;
+	}
+	return false;
+}
+
+void rg_svc_drop(struct rg *rg, struct rg_svc *s)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i] == s) {
+			memmove(&rg->cluster.svcs[i], &rg->cluster.svcs[i + 1],
+				(rg->cluster.n_svcs - i - 1) * sizeof(rg->cluster.svcs[0]));
+			rg->cluster.n_svcs--;
+			break;
+		}
+	(void)tdelete(s->name, &rg->cluster.by_name, rg_svc_compare);
+	count(rg, s, -1);
+	rg_plan_free(&s->local->op.plan);
+	rg_tree_free(s->local->tree);
+	rg_tree_free(s->local->next);
+	free(s->local->moves);
+	free(s->start_failures);
+	free(s->lacks);
+	free(s);
+}
+
+void rg_svcs_free(struct rg *rg)
+{
+	while (rg->cluster.n_svcs)
+		rg_svc_drop(rg, rg->cluster.svcs[rg->cluster.n_svcs - 1]);
+	free(rg->cluster.svcs);
+}
+
+/* The owner speaks; where there is none, the lowest member. The others only for the debug log. */
+static enum clu_level note_level(struct rg *rg, const struct rg_svc *s, uint32_t old_owner)
+{
+	uint32_t who = s->owner ? s->owner : old_owner;
+	const struct rg_node *n = rg_node_find(&rg->cluster, who);
+	bool mine = n && n->present ? who == rg->self : rg_is_lowest(rg);
+
+	if (!mine)
+		return CLU_DEBUG;
+	return s->state == RG_FAILED ? CLU_ERR : s->state == RG_RECOVERABLE ? CLU_WARNING
+									    : CLU_NOTICE;
+}
+
+void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uint32_t owner, const char *fmt, ...)
+{
+	enum rg_state old = s->state, state;
+	uint32_t old_owner = s->owner;
+	struct clu_buf fields = CLU_BUF_INIT;
+	va_list ap;
+
+	if (!rg_life_next(old, event, &state)) {
+		rg->stats.ignored++;
+		clu_out_note(rg->out, CLU_ERR, "rg.illegal", s->name, rg_state_name(old), rg_state_name(state),
+			"this move is not allowed and was not made", NULL);
+		return;
+	}
+	rg_uptime_event(&s->local->uptime, &rg->cluster, s, event);
+	if (owner && owner != old_owner && state != RG_STARTING)
+		s->last_owner = old_owner ? old_owner : s->last_owner;
+	if (!owner && old_owner)
+		s->last_owner = old_owner;
+	if (state == RG_STARTING) {
+		s->restarts = old == RG_RECOVERING ? s->restarts + 1 : 0;
+		s->flags &= ~RG_FLAG_PARTIAL;
+	}
+	if (state != RG_FAILED && !(state == RG_STARTED && s->noted)) {
+		s->left_at.n = 0;
+		s->noted = false;
+	}
+	count(rg, s, -1);
+	s->state = state;
+	s->owner = owner;
+	rg_svc_arm(s, false);
+	s->lenient = false;
+	s->search = s->search_wait.n = 0;
+	count(rg, s, 1);
+	s->txn++;
+	s->transition_us = rg->wall_us;
+	va_start(ap, fmt);
+	vsnprintf(s->why, sizeof(s->why), fmt, ap);
+	va_end(ap);
+	if (rg->cluster.maintenance == RG_MAINT_SURVEY)
+		rg_survey_again(rg);
+	rg_move_note(rg, s, old, old_owner);
+	rg_record_changed(rg, s);
+	rg_event_service(rg, s);
+	clu_buf_printf(&fields, "owner=%s txn=%" PRIu64, rg_node_name(rg, owner), s->txn);
+	if (state == RG_STARTED)
+		rg_move_stages(s, &fields);
+	clu_out_note(rg->out, note_level(rg, s, old_owner), "rg.state", s->name, rg_state_name(old), rg_state_name(state),
+		s->why, "%s", clu_buf_text(&fields));
+	clu_buf_free(&fields);
+}
+
+void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char *why)
+{
+	rg_route_begin(s, want);
+	rg_svc_apply(rg, s, RG_E_STOP, s->owner, "%s", why);
+}
+
+void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
+{
+	rg_svc_apply(rg, s, RG_E_RESET, 0, "%s", why);
+	s->transition_us = 0;
+	rg_svc_arm(s, true);
+	rg_route_clear(s);
+}
+
+void rg_svc_unfreeze(struct rg_svc *s)
+{
+	s->flags &= ~RG_FLAG_FROZEN;
+	/* What its owner said of it meanwhile counted for nothing. */
+	s->local->failed_txn = 0;
+	s->local->fresh_tree = s->local->fresh_tree || s->local->next;
+}
+
+void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why)
+{
+	uint64_t ticket = s->req_ticket;
+	uint32_t node = s->req_node;
+
+	if (!s->req_verb)
+		return;
+	s->req_verb = RG_V_NONE;
+	s->req_node = s->req_asked = 0;
+	s->req_ticket = 0;
+	if (node == rg->self)
+		rg_ticket_end(rg, ticket, code, s->owner, why);
+}

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What one node has seen makes all move or start services: a failback window, a change of health, a link that is back. */
+#include "rg_machine_priv.h"
+
+#define MAX_PAUSE_MS 3600000u
+
+bool rg_may_fail_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t owner)
+{
+	return s->state == RG_STARTED && s->owner == owner && s->policy && !s->req_verb && !(s->flags & RG_FLAG_FROZEN) &&
+	       rg_may_start(c);
+}
+
+void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
+	struct clu_buf why = CLU_BUF_INIT;
+	uint32_t node;
+
+	if (!s || !rg_may_fail_back(&rg->cluster, s, from))
+		return;
+	clu_buf_str(&why, "its failback window is open: ");
+	node = rg_better_node(&rg->cluster, s, &why);
+	if (node)
+		rg_move_back(rg, s, node, clu_buf_text(&why));
+	clu_buf_free(&why);
+}
+
+/* An operator's stop leaves another `want`. */
+bool rg_failed_everywhere(const struct rg_svc *s)
+{
+	return s->state == RG_STOPPED && s->want == RG_W_RECOVER && !s->armed && !s->gone;
+}
+
+/* On every member, so that nodes whose links return together share the attempts. */
+static void count_attempt(struct rg_retry *r, uint64_t now_ms)
+{
+	r->attempts -= r->attempts != 0;
+	r->pause_ms = r->pause_ms ? 2 * r->pause_ms : RG_RETRY_PAUSE_MS;
+	if (r->pause_ms > MAX_PAUSE_MS)
+		r->pause_ms = MAX_PAUSE_MS;
+	r->not_before_ms = now_ms + r->pause_ms;
+}
+
+void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	if (!s || !rg_failed_everywhere(s))
+		return;
+	rg_svc_arm(s, true);
+	count_attempt(&s->local->retry, rg->now_ms);
+	clu_out_note(rg->out, nodeid == rg->self ? CLU_NOTICE : CLU_DEBUG, "rg.retry", s->name, "", "tried again", why, "node=%s",
+		rg_node_name(rg, nodeid));
+}
+
+/* A change of members may have lost or dropped the last verdict: it is sent again if the replicated one still differs. */
+void rg_health_view(struct rg *rg)
+{
+	rg->health.sent = false;
+	for (unsigned i = 0; i < rg->cluster.n_nodes && !rg_has(&rg->cluster, RG_F_HEALTH); i++)
+		rg->cluster.nodes[i].unhealthy = false;
+}
+
+void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
+{
+	bool unhealthy = m->code != 0;
+
+	if (n->nodeid == rg->self)
+		rg->health.sent = false;
+	if (n->unhealthy == unhealthy)
+		return;
+	n->unhealthy = unhealthy;
+	rg_note_node(rg, unhealthy ? CLU_WARNING : CLU_NOTICE, "rg.health", n->nodeid, unhealthy ? "healthy" : "unhealthy",
+		unhealthy ? "unhealthy" : "healthy", unhealthy ? m->why : "no health check fails there any more");
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !unhealthy && rg_has(&rg->cluster, RG_F_RETRY); i++)
+		rg_retry(rg, rg->cluster.svcs[i], n->nodeid, "a node is healthy again");
+	if (!unhealthy && rg_takes_part(n))
+		rg_failback(rg, n->nodeid);
+}

@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What became of the services. Each change of a state is noted (struct rg_move), the newest RG_MAX_MOVES of each service
+ * are kept, and a member that joins gets them with the state.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_member.h"
+
+/* ---- the record ---- */
+
+/* Most services never move: with thousands of them room for all would take longer than to read their configuration. */
+static bool has_list(struct rg *rg, struct rg_local *l)
+{
+	if (!l->moves)
+		l->moves = calloc(RG_MAX_MOVES, sizeof(*l->moves));
+	if (!l->moves)
+		rg->error = -ENOMEM;
+	return l->moves != NULL;
+}
+
+/* A full list drops its oldest move. */
+static struct rg_move *append(struct rg_local *l)
+{
+	if (l->n_moves == RG_MAX_MOVES)
+		memmove(l->moves, l->moves + 1, --l->n_moves * sizeof(l->moves[0]));
+	return &l->moves[l->n_moves++];
+}
+
+void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t from_node)
+{
+	struct rg_local *l = s->local;
+	struct rg_move *m;
+
+	if (!has_list(rg, l))
+		return;
+	m = append(l);
+	*m = (struct rg_move){ .when_us = rg->wall_us, .when_ms = (int64_t)rg->now_ms, .from = from, .to = s->state };
+	m->from_node = from_node;
+	m->node = s->owner;
+	m->goes_on = s->state == RG_STOPPED && s->want != RG_W_STOPPED && s->want != RG_W_DISABLED && s->want != RG_W_REMOVE;
+	snprintf(m->why, sizeof(m->why), "%s", s->why);
+}
+
+static struct rg_move *newest(struct rg_svc *s)
+{
+	return s->local->n_moves ? &s->local->moves[s->local->n_moves - 1] : NULL;
+}
+
+static void mark(struct rg_move *m, int64_t at_ms)
+{
+	int64_t after = at_ms - m->when_ms;
+
+	if (!m->marked_ms)
+		m->marked_ms = after < 0 ? 1 : after >= UINT32_MAX ? UINT32_MAX
+								   : (uint32_t)after + 1;
+}
+
+bool rg_move_is_loss(const struct rg_move *m)
+{
+	return m->to == RG_RECOVERING && m->from != RG_RECOVERABLE && m->from_node;
+}
+
+void rg_move_settled(struct rg *rg, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_move *m = newest(rg->cluster.svcs[i]);
+
+		if (m && rg_move_is_loss(m) && m->from_node == nodeid)
+			mark(m, (int64_t)rg->now_ms);
+	}
+}
+
+void rg_move_stages(const struct rg_svc *s, struct clu_buf *ret)
+{
+	const struct rg_move *m = s->local->moves + s->local->n_moves; /* behind the newest */
+
+	if (s->local->n_moves < 2 || m[-2].to != RG_STARTING)
+		return;
+	clu_buf_printf(ret, " took_ms=%" PRId64, m[-1].when_ms - m[-2].when_ms);
+	if (s->local->n_moves > 2 && rg_move_is_loss(&m[-3]) && m[-3].marked_ms)
+		clu_buf_printf(ret, " lost_to_fenced_ms=%u fenced_to_decided_ms=%" PRId64, m[-3].marked_ms - 1,
+			m[-2].when_ms - m[-3].when_ms - (m[-3].marked_ms - 1));
+}
+
+void rg_answered(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	if (l->answered_txn == s->txn || s->state != RG_STARTED)
+		return;
+	l->answered_txn = s->txn;
+	l->answered_ms = rg->now_ms;
+	l->answered_due = true;
+}
+
+unsigned rg_answered_here(struct rg *rg, struct rg_answered_word *room, unsigned max)
+{
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs && n < max; i++) {
+		struct rg_local *l = rg->cluster.svcs[i]->local;
+		Hawser__RgAnswered *m = &room[n].m;
+
+		if (!l->answered_due)
+			continue;
+		l->answered_due = false;
+		hawser__rg_answered__init(m);
+		m->svc = rg->cluster.svcs[i]->name;
+		m->txn = l->answered_txn;
+		m->ago_ms = (uint32_t)(rg->now_ms - l->answered_ms);
+		room[n++].p = m;
+	}
+	return n;
+}
+
+void rg_apply_answered(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	for (size_t i = 0; i < m->n_answered; i++) {
+		struct rg_svc *s = rg_svc_find(&rg->cluster, m->answered[i]->svc);
+		struct rg_move *last = s ? newest(s) : NULL;
+
+		if (last && s->owner == from && s->txn == m->answered[i]->txn && last->to == RG_STARTED)
+			mark(last, (int64_t)rg->now_ms - m->answered[i]->ago_ms);
+	}
+}
+
+/* ---- for members that join ---- */
+
+static int by_age(const void *a, const void *b)
+{
+	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
+
+	return x < y ? 1 : x > y ? -1
+				 : 0;
+}
+
+bool rg_moves_save(const struct rg *rg, struct rg_told_moves *ret)
+{
+	int64_t *times;
+	unsigned n = 0;
+
+	*ret = (struct rg_told_moves){ .items = calloc(RG_MAX_TOLD_MOVES, sizeof(*ret->items)),
+		.list = calloc(RG_MAX_TOLD_MOVES, sizeof(*ret->list)),
+		.since_ms = INT64_MIN };
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		n += rg->cluster.svcs[i]->local->n_moves;
+	if (n <= RG_MAX_TOLD_MOVES)
+		return ret->items && ret->list;
+	times = calloc(n, sizeof(*times));
+	if (!times)
+		return false;
+	n = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		for (unsigned k = 0; k < rg->cluster.svcs[i]->local->n_moves; k++)
+			times[n++] = rg->cluster.svcs[i]->local->moves[k].when_ms;
+	qsort(times, n, sizeof(*times), by_age);
+	ret->since_ms = times[RG_MAX_TOLD_MOVES - 1];
+	free(times);
+	return ret->items && ret->list;
+}
+
+void rg_moves_put(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *from, Hawser__RgServiceState *o)
+{
+	o->moves = from->list + from->n;
+	for (unsigned i = 0; i < s->local->n_moves && from->n < RG_MAX_TOLD_MOVES; i++) {
+		const struct rg_move *m = &s->local->moves[i];
+		Hawser__RgMoved *p = &from->items[from->n];
+
+		if (m->when_ms < from->since_ms)
+			continue;
+		hawser__rg_moved__init(p);
+		p->when_us = m->when_us;
+		p->ago_ms = (int64_t)rg->now_ms - m->when_ms;
+		p->marked_ms = m->marked_ms;
+		p->from = m->from;
+		p->to = m->to;
+		p->from_node = m->from_node;
+		p->node = m->node;
+		p->goes_on = m->goes_on;
+		p->why = (char *)m->why;
+		from->list[from->n++] = p;
+		o->n_moves++;
+	}
+}
+
+void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o)
+{
+	size_t first = o->n_moves > RG_MAX_MOVES ? o->n_moves - RG_MAX_MOVES : 0;
+
+	/* A member of an earlier version tells none. */
+	if (!o->n_moves || !has_list(rg, s->local))
+		return;
+	s->local->n_moves = 0;
+	for (size_t i = first; i < o->n_moves; i++) {
+		const Hawser__RgMoved *p = o->moves[i];
+		struct rg_move *m = &s->local->moves[s->local->n_moves++];
+
+		*m = (struct rg_move){ .when_us = p->when_us, .marked_ms = p->marked_ms, .goes_on = p->goes_on };
+		m->when_ms = (int64_t)(rg->now_ms - (uint64_t)p->ago_ms);
+		m->from = (enum rg_state)p->from;
+		m->to = (enum rg_state)p->to;
+		m->from_node = p->from_node;
+		m->node = p->node;
+		snprintf(m->why, sizeof(m->why), "%s", p->why);
+	}
+}
+
+void rg_moves_restore(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o, uint64_t age_ms)
+{
+	struct rg_local *l = s->local;
+	struct rg_move present[RG_MAX_MOVES];
+	unsigned n = l->n_moves;
+
+	if (!o->n_moves || !has_list(rg, l))
+		return;
+	memcpy(present, l->moves, n * sizeof(present[0]));
+	rg_moves_load(rg, s, o);
+	for (unsigned i = 0; i < l->n_moves; i++)
+		l->moves[i].when_ms = (int64_t)((uint64_t)l->moves[i].when_ms - age_ms);
+	for (unsigned i = 0; i < n; i++)
+		if (present[i].when_us > o->moves[o->n_moves - 1]->when_us)
+			*append(l) = present[i];
+}
+
+/* ---- times ---- */
+
+static struct rg_moment moment(const struct rg *rg)
+{
+	return (struct rg_moment){ rg->now_ms, rg->wall_us, rg->local_quorate };
+}
+
+void rg_record_count(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_moment at = moment(rg);
+
+	rg_uptime_count(&s->local->uptime, &rg->cluster, s, &at);
+}
+
+void rg_record_changed(struct rg *rg, struct rg_svc *s)
+{
+	rg_record_count(rg, s);
+	rg->record.changed_ms = rg->now_ms;
+}
+
+void rg_record_uptime(const struct rg *rg, const struct rg_svc *s, Hawser__RgUptime *ret)
+{
+	struct rg_uptime u = s->local->uptime;
+	struct rg_moment at = moment(rg);
+
+	rg_uptime_count(&u, &rg->cluster, s, &at);
+	rg_uptime_save(&u, ret);
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What became of each service, and how long it was up. Nothing is decided by it. */
+#ifndef RG_HISTORY_H
+#define RG_HISTORY_H
+
+#include "clu_buf.h"
+#include "rg_uptime.h"
+
+/*
+ * A change of a service's state, kept for whoever asks why it is where it is. The time of day is for people; how long a
+ * stage took is told from this node's own clock, which nobody sets.
+ */
+struct rg_move {
+	uint64_t when_us;
+	int64_t when_ms;
+	uint32_t marked_ms; /* so much later + 1 the lost node was known to be off, or the service answered; 0: not yet */
+	enum rg_state from, to;
+	uint32_t from_node, node; /* where it was and is active; 0 = nowhere */
+	bool goes_on; /* stopped in order to be started again */
+	char why[RG_WHY_MAX];
+};
+
+#define RG_MAX_MOVES 12
+#define RG_MAX_TOLD_MOVES 512 /* of all services, for a member that joins */
+
+struct rg;
+
+bool rg_move_is_loss(const struct rg_move *m); /* its owner was lost, and nobody had stopped it */
+void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t from_node);
+void rg_move_stages(const struct rg_svc *s, struct clu_buf *ret); /* of the start that has just ended, for the log */
+void rg_move_settled(struct rg *rg, uint32_t nodeid); /* nothing runs any more on that lost node */
+/* The first check of a service went well: the next word of this node (rg_alive.c) tells it. */
+#define RG_MAX_ANSWERED 512
+struct rg_answered_word {
+	Hawser__RgAnswered m, *p; /* p: &m */
+};
+void rg_answered(struct rg *rg, struct rg_svc *s);
+unsigned rg_answered_here(struct rg *rg, struct rg_answered_word *room, unsigned max);
+void rg_apply_answered(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+
+struct rg_told_moves {
+	Hawser__RgMoved *items, **list;
+	unsigned n;
+	int64_t since_ms;
+};
+bool rg_moves_save(const struct rg *rg, struct rg_told_moves *ret); /* free both; false when out of memory */
+void rg_moves_put(const struct rg *rg, const struct rg_svc *s, struct rg_told_moves *from, Hawser__RgServiceState *o);
+void rg_moves_load(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o);
+/* Moves that were saved age_ms ago go before the later ones of the present list. */
+void rg_moves_restore(struct rg *rg, struct rg_svc *s, const Hawser__RgServiceState *o, uint64_t age_ms);
+
+void rg_record_count(struct rg *rg, struct rg_svc *s);
+void rg_record_changed(struct rg *rg, struct rg_svc *s); /* after a transition */
+void rg_record_uptime(const struct rg *rg, const struct rg_svc *s, Hawser__RgUptime *ret); /* up to this moment */
+
+#endif

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What this node knows and does by itself about one service. No other member sees it. */
+#ifndef RG_LOCAL_H
+#define RG_LOCAL_H
+
+#include "clu_core.h"
+#include "rg_history.h"
+#include "rg_tree.h"
+
+enum rg_op_kind { RG_OP_NONE,
+	RG_OP_START,
+	RG_OP_STOP,
+	RG_OP_CHECK,
+	RG_OP_DELTA,
+	RG_OP_SUBTREE,
+	RG_OP_MIGRATE,
+	RG_OP_CONVALESCE,
+	RG_OP_LOOK,
+	RG_OP_FIND, /* in place of the first stop: does the guest run here? */
+	RG_OP_SEARCH, /* the same question, for rg_search.c; txn is the number of the search */
+};
+
+/* One operation on this node's agents: a list of steps, one program at a time. */
+struct rg_op {
+	enum rg_op_kind kind;
+	uint64_t txn; /* of the transition that asked for it; 0 = nobody waits for the result */
+	struct rg_plan plan;
+	unsigned at;
+	uint64_t child; /* id of the program that runs, 0 = none */
+	uint64_t ran_ms; /* since then */
+	bool waits; /* its next program waits for its turn (rg_slots.c) ... */
+	uint64_t again_ms; /* ... and not before this time */
+	bool abort; /* ended at the next end of a program */
+	bool first_stop; /* the stop before taking part */
+	bool swapped; /* DELTA: the stops are done, and the new tree is the one that runs */
+	bool failed;
+	bool found; /* SEARCH; LOOK: a check has passed, or timed out */
+	uint64_t survey; /* LOOK: the survey that it belongs to; 0: none */
+	bool recovering; /* CHECK: the program that runs is `recover` */
+	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
+	char why[RG_WHY_MAX];
+	struct clu_child_end agent_end; /* of a stop whose cgroup is being emptied; `child` is the id of that request */
+	char agent_words[RG_WHY_MAX]; /* its last line */
+	char target[64]; /* MIGRATE */
+	uint64_t begun_ms;
+};
+
+#define RG_MAX_TOLD_TREES 64 /* in one heartbeat */
+#define RG_MAX_TOLD_RESOURCES 64 /* of one service */
+
+/* What the node that runs a service last said of its resources (rg_resources.c). */
+struct rg_heard_resources {
+	uint64_t txn, at_ms;
+	uint32_t tree;
+	uint8_t states[RG_MAX_TOLD_RESOURCES];
+};
+
+#define RG_RETRY_PAUSE_MS 5000u /* the first one */
+
+struct rg_retry {
+	uint64_t start_ms; /* when the start here began, or failed; 0: the service has been started since */
+	unsigned attempts; /* that this node is still to ask for */
+	uint32_t pause_ms;
+	uint64_t not_before_ms;
+};
+
+/* What the end of maintenance mode has decided for this node; rg_survey_settle() carries it out. */
+enum rg_settle {
+	RG_SETTLE_NONE,
+	RG_SETTLE_KEEP,
+	RG_SETTLE_STOP
+};
+
+struct rg_local {
+	struct rg_inst *tree; /* by which it was started */
+	bool fresh_tree; /* `next` has not been compared yet */
+	bool rebuild; /* a configuration came while an operation used the trees */
+	bool active; /* may be running here: from a start's begin to a stop that went well */
+	bool inited; /* was stopped here once */
+	bool init_failed; /* ... or that failed: it may be active here */
+	bool looked_in_vain; /* whether it runs could not be told: it is stopped */
+	bool found; /* ... or it was seen to run: a guest, which goes on; until the group knows */
+	bool stop_failed;
+	bool excused; /* ... and an operator has disabled it with that in mind */
+	bool inherited; /* frozen, runs on from this daemon's former life */
+	bool look; /* ... perhaps: it is checked before anything is stopped */
+	uint64_t surveyed; /* number of the last survey for which it was checked here ... */
+	bool runs_whole, in_doubt; /* ... and the result */
+	enum rg_settle settle;
+	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
+	bool last_try; /* this node shuts down, and has begun to stop it once more */
+	uint64_t done_txn; /* the result of this transition's operation has been sent */
+	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
+	struct rg_inst *next; /* of the configuration in force, when that is another */
+	struct rg_op op;
+	uint64_t answered_txn, answered_ms; /* a check of this transition went well, the first at this time */
+	bool answered_due; /* the others have not been told */
+	struct rg_move *moves; /* the newest last, RG_MAX_MOVES of them; NULL: none yet */
+	unsigned n_moves;
+	struct rg_uptime uptime;
+	struct rg_heard_resources heard;
+	struct rg_window restarts;
+	struct rg_retry retry;
+	uint64_t failback_window; /* number of the window in which this node last asked for a failback */
+	uint64_t search_done, search_again_ms; /* the last search that this node has answered; when it answers again */
+	char search_fault[RG_WHY_MAX]; /* why a member cannot answer the present one */
+	struct {
+		uint32_t nodeid, ran_ms, limit_ms;
+		uint64_t heard_ms;
+		char what[112];
+	} slow; /* as its node said; rg_slow.c */
+	char fault[RG_WHY_MAX]; /* of cluster.conf, for which a part of the tree (or all of it) is left out */
+	char lack[RG_WHY_MAX]; /* an agent that is missing here, "" when none is ... */
+	char lack_said[RG_WHY_MAX]; /* ... as the group knows it */
+	unsigned n_lacking; /* resources whose agents are missing here */
+	bool lack_optional; /* the rest can run without them */
+	unsigned runs_without; /* n_lacking at its start here */
+};
+
+#endif

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* This member among the others: their names, who speaks for all, and what it sends and logs. */
+#include <string.h>
+
+#include "rg_member.h"
+
+#define SILENT 7u /* so often has our own word come back meanwhile: 30 s and more */
+
+struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n)
+{
+	return (struct rg_peer *)&rg->peers[n - rg->cluster.nodes];
+}
+
+const char *rg_node_name(const struct rg *rg, uint32_t nodeid)
+{
+	const char *name = rg_cluster_node_name(&rg->cluster, nodeid);
+
+	return nodeid == rg->self && *rg->self_name && !strcmp(name, "unknown") ? rg->self_name : name;
+}
+
+bool rg_hangs(const struct rg *rg, const struct rg_node *n)
+{
+	return n->present && rg_peer(rg, n)->silent >= SILENT;
+}
+
+bool rg_is_lowest(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && !rg_hangs(rg, &rg->cluster.nodes[i]))
+			return rg->cluster.nodes[i].nodeid == rg->self;
+	return false;
+}
+
+void rg_send(struct rg *rg, Hawser__RgMessage *m)
+{
+	m->wall_us = rg->wall_us;
+	rg_wire_put_flag(m);
+	clu_out_send_pb(rg->out, &m->base);
+}
+
+void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
+	const char *why)
+{
+	clu_out_note(rg->out, level, event, rg_node_name(rg, nodeid), from, to, why, "nodeid=%u", nodeid);
+}
+
+void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b)
+{
+	char *save = NULL;
+
+	if (b->error)
+		rg->error = b->error;
+	for (char *line = b->data ? strtok_r(b->data, "\n", &save) : NULL; line; line = strtok_r(NULL, "\n", &save))
+		clu_out_note(rg->out, CLU_WARNING, "rg.config", object, "", "", line, NULL);
+	clu_buf_free(b);
+}

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* One member: the replicated state, and its own. The layers above act on this; the functions here decide nothing. */
+#ifndef RG_MEMBER_H
+#define RG_MEMBER_H
+
+#include "clu_lost.h"
+#include "clu_out.h"
+#include "fenced.pb-c.h"
+#include "rg_code.h"
+#include "rg_event.h"
+#include "rg_local.h"
+#include "rg_message.h"
+#include "rg_options.h"
+#include "rg_ticket.h"
+
+#define RG_ASK_FENCE_MS 15000u /* a lost node that fenced does not deal with: ask it to */
+
+struct rg_stats {
+	uint64_t stale_results, ignored, bad_messages;
+};
+
+/* The note on this node's disk (rg_left.c): `text` is what it shall hold. Generations: 0 is what was found there. */
+struct rg_keeper {
+	struct clu_buf text;
+	bool any; /* text names a service */
+	uint64_t drains; /* text knows the drained nodes as of this change */
+	bool said; /* told the group what it held before */
+	bool storing;
+	uint64_t gen, storing_gen, stored_gen, store_id;
+	uint64_t retry_ms; /* after a write that failed; 0: none has */
+	unsigned failures;
+};
+
+/* This member's copy of all decisions, as a packed RgDecisions. */
+struct rg_decisions {
+	struct clu_buf copy;
+	struct clu_buf on_disk; /* what the file holds, or is about to */
+	bool from_disk; /* the copy is that of an earlier process */
+	bool stale; /* the records may have changed */
+	bool unstored, storing;
+	uint64_t retry_ms; /* after a write that failed; 0: none has */
+};
+
+struct rg_record {
+	struct clu_buf former; /* from the file, or from before a snapshot; empty: it has been merged */
+	uint64_t count_ms; /* when the times are counted next */
+	uint64_t changed_ms; /* the last transition that the file lacks; 0: none */
+	uint64_t stored_ms;
+	uint64_t flush_by_ms; /* the daemon ends, and waits so long for the last write; 0: it does not end */
+	bool storing, flushing;
+};
+
+/* What this node alone knows about another one. */
+struct rg_peer {
+	uint64_t ask_ms; /* when to ask fenced about it */
+	bool kept_said, off_said; /* RG_M_KEPT for it; that it is off since before we came */
+	bool speaks; /* has said RG_M_ALIVE since it joined: one of an earlier version does not */
+	unsigned silent; /* so often has our own word come back since we heard of it */
+};
+
+struct rg_health {
+	uint64_t child; /* the check that runs; 0: none */
+	uint64_t due_ms;
+	bool known, unhealthy; /* the verdict */
+	unsigned against; /* results in a row that contradict it */
+	bool sent; /* the verdict has not been delivered yet */
+	char why[RG_WHY_MAX];
+};
+
+struct rg {
+	struct rg_options opt;
+	struct rg_cluster cluster; /* replicated; all other members are local */
+	struct rg_peer peers[RG_MAX_NODES]; /* in the order of cluster.nodes */
+	uint32_t self;
+	bool trees_due; /* another cluster.conf is in force: rg_trees_renew() */
+	bool settle_due; /* a service has a `settle` */
+	bool lacks_due; /* a service's `lack` may not be what the group knows */
+	bool retries_due; /* a service's retry may be */
+	uint64_t look_again_ms; /* for agents that are missing here */
+	char self_name[256];
+	uint64_t seed;
+	bool admitted;
+	bool corosync_gone, shutdown, leave_asked, exiting;
+	bool quorum_known, local_quorate;
+	struct clu_ring quorum_ring;
+	struct clu_ring view_ring; /* the newest that we have heard of */
+	struct rg_ids up; /* nodes that corosync knows as up */
+	struct rg_ids quorum_waits; /* lost nodes that the quorum service has not dropped yet */
+	struct clu_ring loss_ring;
+	uint64_t said_quorum_view; /* view_no + 1 for which we have spoken */
+	bool said_quorate;
+	struct clu_conf *conf; /* newest committed one that we know */
+	uint64_t conf_sent, conf_ms; /* conf_ms: when it came */
+	bool ready_sent, init_done;
+	uint64_t survey_sent, stop_again_ms;
+	struct clu_lost tracker;
+	Hawser__FencedNews *fence; /* newest word */
+	const char *told_wait; /* why this node does not take part yet, as it was noted */
+	uint64_t go_since_ms;
+	struct rg_keeper left;
+	struct rg_decisions decisions;
+	struct rg_record record;
+	bool dry_run; /* this is the copy of rg_dry.c */
+	struct rg_ids kept; /* members whose disks hold what we leave running */
+	uint64_t keep_by_ms; /* 0: nobody is waited for yet */
+	bool stop_asked; /* nobody wrote it down: told all that it is stopped */
+	uint64_t next_child, next_ticket;
+	uint64_t prefetch_child; /* 0: none runs */
+	unsigned inits; /* services that are being stopped once */
+	bool waits; /* an operation waits for its turn */
+	uint64_t alive_ms; /* when RG_M_ALIVE is due */
+	bool alive_under_way;
+	struct rg_ticket tickets[RG_MAX_TICKETS];
+	unsigned n_tickets;
+	bool notice_due; /* the status was read since subscribers were last notified */
+	struct rg_events events;
+	struct rg_health health;
+	struct rg_stats stats;
+	/* of the step under way */
+	struct clu_out *out;
+	uint64_t now_ms, wall_us;
+	int error;
+};
+
+struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n);
+const char *rg_node_name(const struct rg *rg, uint32_t nodeid);
+bool rg_is_lowest(const struct rg *rg); /* of the members: speaks for all, where one must */
+void rg_send(struct rg *rg, Hawser__RgMessage *m);
+void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
+	const char *why);
+void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b); /* logs each line, and frees b */
+bool rg_hangs(const struct rg *rg, const struct rg_node *n); /* its heartbeats are missing (rg_alive.c) */
+
+#endif

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The messages of the group. */
+#ifndef RG_MESSAGE_H
+#define RG_MESSAGE_H
+
+#include "rg_cluster.h"
+#include "rgmanager.pb-c.h"
+
+enum rg_msg_kind {
+	RG_M_CONF, /* a committed cluster.conf */
+	RG_M_READY, /* the sender has stopped everything once and takes part */
+	RG_M_QUORUM, /* quorate or not, for the view with this number */
+	RG_M_FENCED, /* what fenced says about a node */
+	RG_M_OP, /* an admin request */
+	RG_M_RESULT, /* an operation of the owner has ended (code: enum rg_outcome) */
+	RG_M_LEAVING, /* the sender shuts down */
+	RG_M_GO, /* do not wait longer for members that are not ready */
+	RG_M_INITED, /* the sender has stopped a newly configured service once, or could not (failed) */
+	RG_M_LEFT, /* what the sender's disk says that others have left running (rg_left.c) */
+	RG_M_KEPT, /* what this node leaves running stands on the sender's disk */
+	RG_M_LACKS, /* services that the sender cannot run for want of an agent (rg_lack.c) */
+	RG_M_ALIVE, /* the sender's loop goes round (rg_alive.c) */
+	RG_M_SEARCH, /* whether a guest runs on the sender (code: enum rg_search_answer) */
+	RG_M_FAILBACK, /* by the owner's clock the failback window of a service is open (rg_failback.c) */
+	RG_M_HEALTH, /* the sender has become unhealthy (code 1) or healthy (rg_health.c) */
+	RG_M_RETRY, /* a link is back that the sender lacked when it failed to start the service (rg_retry.c) */
+	RG_M_SURVEY, /* which services run whole on the sender (rg_survey.c) */
+	RG_NMSGS
+};
+
+enum rg_search_answer { RG_SEARCH_ABSENT,
+	RG_SEARCH_FOUND,
+	RG_SEARCH_UNKNOWN };
+
+enum rg_outcome {
+	RG_O_STARTED,
+	RG_O_START_FAILED,
+	RG_O_STOPPED,
+	RG_O_STOP_FAILED,
+	RG_O_CHECK_FAILED,
+	RG_O_PARTIAL,
+	RG_O_WHOLE,
+	RG_O_CONF_RESTART,
+	RG_O_MIGRATED,
+	RG_O_MIGRATE_FAILED,
+	RG_O_RUN_REFUSED,
+	RG_NOUTCOMES
+};
+
+/* rg_wire.c */
+void rg_wire_put_flag(Hawser__RgMessage *m); /* before a message is sent */
+void rg_wire_take_flag(Hawser__RgMessage *m); /* before a message is applied */
+uint32_t rg_wire_home(const struct rg_svc *s);
+void rg_wire_take_home(struct rg_svc *s, uint32_t home);
+
+#endif

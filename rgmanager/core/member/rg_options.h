@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What the program around the core gives it. */
+#ifndef RG_OPTIONS_H
+#define RG_OPTIONS_H
+
+#include "rg_meta.h"
+
+struct rg_options {
+	bool no_init_stop; /* -N: do not stop at the start what the others know as frozen here */
+	const char *left_path; /* note of services left alone elsewhere; NULL: none is kept. Not copied. */
+	const void *left; /* its content, "" when there is none; as rg_left_check() likes it */
+	size_t left_len;
+	const char *decisions_path; /* disabled and frozen services (rg_decision.c); NULL: no file is kept. Not copied. */
+	const void *decisions; /* its content, as rg_decisions_check() accepts it */
+	size_t decisions_len; /* 0: there is no file */
+	const char *history_path; /* moves and times of the services (rg_record.c); NULL: no file is kept. Not copied. */
+	const void *history; /* its content, as rg_record_check() accepts it */
+	size_t history_len; /* 0: there is no file */
+	struct rg_registry registry; /* agents' metadata */
+	/*
+	 * The programs that run on events (rg_event.c), in the order in which they do; NULL behind the last. Number 0 is asked
+	 * for when an event is about to be worked off. No function: there are none.
+	 */
+	const char *(*event_program)(void *ctx, unsigned i);
+	void *event_ctx;
+	const char *event_path; /* "PATH=..." for them; NULL: the usual one. Not copied. */
+	const char *prefetch; /* the program of rg_prefetch.c; NULL: none is run. Not copied. */
+	const char *shell; /* runs health_program; NULL: this node counts as healthy. Not copied. */
+	const char *health; /* the program for health_gateway and health_disks, if there is a shell. Not copied. */
+	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
+	bool skip_idle_agents; /* an agent that has nothing to do is not run; rg_test shows every step */
+};
+
+#define RG_HEALTH_NAME "health" /* clu_run.name of the health check */
+
+#endif

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The commands that were given on this node. The machine ends a ticket; rg_request.c makes it and keeps its deadlines. */
+#include <stdio.h>
+
+#include "rg_member.h"
+
+struct rg_ticket *rg_ticket_find(struct rg *rg, uint64_t ticket)
+{
+	for (unsigned i = 0; i < rg->n_tickets; i++)
+		if (rg->tickets[i].ticket == ticket)
+			return &rg->tickets[i];
+	return NULL;
+}
+
+void rg_ticket_answer(struct rg *rg, struct rg_ticket *t, const char *why)
+{
+	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, t->svc);
+
+	a.ticket = t->ticket;
+	a.done = t->done;
+	a.code = t->code;
+	a.owner = t->owner;
+	a.owner_name = (char *)rg_node_name(rg, t->owner);
+	a.why = (char *)why;
+	a.state = s ? (char *)rg_state_name(s->state) : (char *)"";
+	clu_out_reply_pb(rg->out, t->client, 0, &a.base);
+	t->client = 0;
+	t->wait_until_ms = 0;
+}
+
+void rg_ticket_finish(struct rg *rg, struct rg_ticket *t)
+{
+	t->done = true;
+	if (t->client)
+		rg_ticket_answer(rg, t, t->why);
+}
+
+void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why)
+{
+	struct rg_ticket *t = rg_ticket_find(rg, ticket);
+
+	if (!t || t->done || t->storing)
+		return;
+	t->code = code;
+	t->owner = owner;
+	snprintf(t->why, sizeof(t->why), "%s", why);
+	t->storing = code == RG_ESUCCESS && t->decides;
+	if (t->storing)
+		t->deadline_ms = rg->now_ms + RG_KEEP_MS;
+	else
+		rg_ticket_finish(rg, t);
+}
+
+void rg_tickets_abort(struct rg *rg, int code, const char *why)
+{
+	for (unsigned i = 0; i < rg->n_tickets; i++)
+		rg_ticket_end(rg, rg->tickets[i].ticket, code, 0, why);
+}

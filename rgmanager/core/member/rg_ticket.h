@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The commands that were given on this node, until their clients have the result. */
+#ifndef RG_TICKET_H
+#define RG_TICKET_H
+
+#include "rg_cluster.h"
+
+#define RG_MAX_TICKETS 256
+#define RG_KEEP_MS 10000u /* at its end: how long an rgmanager waits for the others' disks */
+
+struct rg;
+
+struct rg_ticket {
+	uint64_t ticket, client; /* client: waits for an answer right now, 0 = none */
+	uint64_t deadline_ms, wait_until_ms;
+	char svc[RG_NAME_MAX];
+	bool done;
+	bool decides; /* the operation changes the record of rg_decision.c */
+	bool storing; /* it has succeeded, and the answer waits for the state file */
+	int code;
+	uint32_t owner;
+	char why[RG_WHY_MAX];
+};
+
+struct rg_ticket *rg_ticket_find(struct rg *rg, uint64_t ticket);
+void rg_ticket_answer(struct rg *rg, struct rg_ticket *t, const char *why); /* to the client that waits */
+void rg_ticket_finish(struct rg *rg, struct rg_ticket *t); /* with the result that it holds */
+void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why);
+void rg_tickets_abort(struct rg *rg, int code, const char *why);
+
+#endif

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Every rgmanager says now and then that it goes on. One of which nothing is heard while the others' words go round hangs,
+ * and nobody looks after the services of its node: the node is fenced, as when the daemon dies.
+ *
+ * What counts is the order of messages, not a clock: a member counts how often its own word came back since it heard the
+ * other one last. So whoever hung itself, or had no way to the group, suspects nobody when it goes on.
+ */
+#include "rg_report_priv.h"
+
+#define ALIVE_MS 5000u
+#define AGAIN_MS 20000u /* a word that has not come back by then may never do so */
+#define MAX_SLOW 32u /* agents that one word names */
+
+static bool is_stopping(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
+			return true;
+	return false;
+}
+
+/* The next one is said when the last has come back: a corosync that takes nothing for a while does not add them up. */
+static uint64_t due_ms(const struct rg *rg)
+{
+	return !rg->admitted || rg->exiting ? CLU_NEVER : rg->alive_ms + (rg->alive_under_way ? AGAIN_MS : 0);
+}
+
+void rg_say_alive(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	struct rg_slow_word slow[MAX_SLOW];
+	Hawser__RgSlow *list[MAX_SLOW];
+	struct rg_answered_word answered[RG_MAX_ANSWERED];
+	Hawser__RgAnswered *answered_list[RG_MAX_ANSWERED];
+	struct rg_resources_word resources;
+
+	if (rg->now_ms < due_ms(rg))
+		return;
+	m.n_slow = rg_slow_here(rg, slow, MAX_SLOW);
+	m.slow = list;
+	for (size_t i = 0; i < m.n_slow; i++)
+		list[i] = slow[i].p;
+	m.n_answered = rg_answered_here(rg, answered, RG_MAX_ANSWERED);
+	m.answered = answered_list;
+	for (size_t i = 0; i < m.n_answered; i++)
+		answered_list[i] = answered[i].p;
+	rg_resources_here(rg, &resources, &m);
+	rg->alive_ms = rg->now_ms + ALIVE_MS;
+	rg->alive_under_way = true;
+	m.kind = RG_M_ALIVE;
+	m.still_stopping = is_stopping(rg);
+	rg_send(rg, &m);
+}
+
+uint64_t rg_alive_deadline(const struct rg *rg)
+{
+	return due_ms(rg);
+}
+
+void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage *m)
+{
+	rg_peer(rg, from)->speaks = true;
+	rg_apply_slow(rg, from->nodeid, m);
+	rg_apply_answered(rg, from->nodeid, m);
+	rg_apply_resources(rg, m);
+	/* It came back from somewhere, and still stops what it had: that may take long, and is no fault of its own. */
+	if (m->still_stopping && from->lost &&
+		rg_peer(rg, from)->ask_ms < rg->now_ms + RG_ASK_FENCE_MS)
+		rg_peer(rg, from)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+	if (from->nodeid != rg->self)
+		return;
+	rg->alive_under_way = false;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && rg->peers[i].speaks && &rg->cluster.nodes[i] != from)
+			rg->peers[i].silent++;
+}

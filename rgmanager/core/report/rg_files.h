@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The state files. The daemon reads and checks them, and hands their content over in struct rg_options. */
+#ifndef RG_FILES_H
+#define RG_FILES_H
+
+#include "clu_core.h"
+
+#define RG_LEFT_FILE "rgmanager.left"
+#define RG_LEFT_MAX (1024u * 1024) /* bytes of such a file */
+
+/* 0, or -EBADMSG: it is none that rgmanager wrote. */
+int rg_left_check(const void *data, size_t len);
+
+#define RG_DECISIONS_FILE "rgmanager.decisions"
+#define RG_DECISIONS_MAX (4096u * 1024) /* bytes of such a file */
+
+int rg_decisions_check(const void *data, size_t len); /* 0 or -EBADMSG */
+
+#define RG_HISTORY_FILE "rgmanager.history"
+#define RG_HISTORY_MAX (1024u * 1024) /* bytes of such a file */
+
+int rg_record_check(const void *data, size_t len); /* 0 or -EBADMSG */
+
+#endif

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What corosync tells this node of quorum, and when the node passes it on to the group (rg_quorum.c). */
+#include "rg_report_priv.h"
+
+/*
+ * The quorum service has caught up with a loss when it has dropped the node, or
+ * speaks of the ring of the loss (a node may be back within that very ring).
+ */
+void rg_check_quorum_waits(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->quorum_waits.n;) {
+		uint32_t id = rg->quorum_waits.id[i];
+
+		if (!rg_ids_has(&rg->up, id) || rg->quorum_ring.seq >= rg->loss_ring.seq)
+			rg_ids_del(&rg->quorum_waits, id);
+		else
+			i++;
+	}
+}
+
+void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
+{
+	bool was = rg->quorum_known && rg->local_quorate;
+
+	rg->quorum_known = true;
+	rg->local_quorate = q->quorate && !rg->corosync_gone;
+	rg->quorum_ring = q->ring;
+	rg->up.n = 0;
+	for (unsigned i = 0; i < q->n_nodes; i++)
+		rg_ids_add(&rg->up, q->nodes[i]);
+	rg_check_quorum_waits(rg);
+	if (was && !rg->local_quorate) {
+		rg->ready_sent = false;
+		clu_out_note(rg->out, CLU_CRIT, "rg.quorum", "cluster", "quorate", "inquorate",
+			"quorum dissolved: every service on this node is stopped", NULL);
+	} else if (!was && rg->local_quorate) {
+		clu_out_note(rg->out, CLU_NOTICE, "rg.quorum", "cluster", "inquorate", "quorate", "quorum gained", NULL);
+		/* Whoever brought it may be one of the lost ones, with its rgmanager still on its way. */
+		for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+			if (rg->cluster.nodes[i].lost && rg->cluster.nodes[i].lost_how != CLU_LEFT_PROCESS)
+				rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
+	}
+}
+
+void rg_say_quorum(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+
+	if (!rg->admitted || !rg->quorum_known || (!rg->local_quorate && !(me && me->confirmed)))
+		return;
+	if (rg->said_quorum_view == rg->cluster.view_no + 1 && rg->said_quorate == rg->local_quorate)
+		return;
+	if (rg->local_quorate && rg->quorum_waits.n)
+		return;
+	/*
+	 * A newcomer still has the word of the ring it was alone on. Having no quorum is news only from a node that had
+	 * said the contrary.
+	 */
+	if (!rg->local_quorate && !rg->said_quorum_view)
+		return;
+	rg->said_quorum_view = rg->cluster.view_no + 1;
+	rg->said_quorate = rg->local_quorate;
+	m.kind = RG_M_QUORUM;
+	m.number = rg->cluster.view_no;
+	m.quorate = rg->local_quorate;
+	rg_send(rg, &m);
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What this node observes and tells the group unasked, and what it keeps on its disk. */
+#ifndef RG_REPORT_H
+#define RG_REPORT_H
+
+#include "rg_exec.h"
+#include "rg_files.h"
+
+#define RG_SETTLE_MS 5000u /* at cluster start: how long members that are not ready yet are waited for */
+
+/* rg_alive.c */
+void rg_say_alive(struct rg *rg);
+uint64_t rg_alive_deadline(const struct rg *rg);
+void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage *m);
+
+/* rg_conf_report.c */
+void rg_on_config(struct rg *rg, const struct clu_config *c);
+void rg_say_conf(struct rg *rg);
+uint64_t rg_conf_deadline(const struct rg *rg);
+
+/* rg_decision_file.c */
+int rg_decisions_init(struct rg *rg, const void *data, size_t len);
+int rg_decisions_durable(const struct rg *rg); /* 0: the file is up to date; -EINPROGRESS; -EIO: the last write failed */
+bool rg_decisions_stored(struct rg *rg, const struct clu_stored *st); /* false: it was another file */
+
+/* rg_failback.c */
+void rg_say_failback(struct rg *rg);
+
+/* rg_fence.c */
+void rg_on_fenced(struct rg *rg, const struct clu_peer *p);
+void rg_say_fenced(struct rg *rg);
+void rg_ask_fence_due(struct rg *rg);
+uint64_t rg_ask_fence_deadline(const struct rg *rg);
+
+/* rg_health.c */
+void rg_health_act(struct rg *rg);
+uint64_t rg_health_deadline(const struct rg *rg);
+bool rg_health_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
+
+/* rg_left.c */
+void rg_left_act(struct rg *rg); /* says what the disk holds, brings the disk up to date */
+void rg_left_stored(struct rg *rg, const struct clu_stored *st);
+uint64_t rg_left_deadline(const struct rg *rg);
+
+/* rg_quorum_report.c */
+void rg_on_quorum(struct rg *rg, const struct clu_quorum *q);
+void rg_check_quorum_waits(struct rg *rg); /* has corosync's word of quorum caught up with the losses that are known? */
+void rg_say_quorum(struct rg *rg);
+
+/* rg_ready.c */
+void rg_say_ready(struct rg *rg);
+void rg_say_go(struct rg *rg);
+uint64_t rg_go_deadline(const struct rg *rg);
+
+/* rg_record.c */
+void rg_record_set_aside(struct rg *rg); /* before a snapshot replaces the services */
+void rg_record_act(struct rg *rg);
+uint64_t rg_record_deadline(const struct rg *rg);
+bool rg_record_stored(struct rg *rg, const struct clu_stored *st); /* false: it was another file */
+
+/* rg_resources.c */
+/* Appends the resources of the service to room, which has space for `left` more. */
+void rg_resources_list(const struct rg *rg, const struct rg_svc *s, Hawser__RgAvailability *o, Hawser__RgResource *room,
+	unsigned left);
+
+/* rg_retry.c */
+void rg_retry_link_back(struct rg *rg, uint64_t down_ms);
+void rg_say_retry(struct rg *rg);
+
+/* rg_shutdown.c */
+bool rg_nothing_here(struct rg *rg); /* all is stopped that has to be before this daemon ends */
+void rg_say_leaving(struct rg *rg);
+uint64_t rg_shutdown_deadline(const struct rg *rg);
+
+/* rg_slow.c */
+/* Which agent a start or stop waits for, since when, and how long at most; false when for none that takes long. */
+bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *ret);
+
+#endif

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Between the files of the reports. */
+#ifndef RG_REPORT_PRIV_H
+#define RG_REPORT_PRIV_H
+
+#include "rg_report.h"
+
+struct rg_slow_word {
+	Hawser__RgSlow m, *p; /* p: &m */
+};
+
+struct rg_resources_word {
+	Hawser__RgResourceStates items[RG_MAX_TOLD_TREES], *list[RG_MAX_TOLD_TREES];
+	uint8_t states[RG_MAX_TOLD_TREES][RG_MAX_TOLD_RESOURCES];
+};
+
+/* rg_decision_file.c */
+void rg_decisions_say(const struct rg *rg, Hawser__RgMessage *m);
+void rg_decisions_keep(struct rg *rg); /* brings the copy and the file up to date */
+
+/* rg_fence.c */
+/* The last member leaves: what only it knows is handed on to fenced, which the next rgmanager of the cluster asks. */
+void rg_ask_fence_last(struct rg *rg);
+
+/* rg_health.c */
+bool rg_health_pending(const struct rg *rg); /* the first check has not ended */
+
+/* rg_record.c */
+bool rg_record_flushed(struct rg *rg); /* begins the last write; true: the daemon may end */
+
+/* rg_resources.c */
+void rg_resources_here(const struct rg *rg, struct rg_resources_word *ret, Hawser__RgMessage *m);
+void rg_apply_resources(struct rg *rg, const Hawser__RgMessage *m);
+
+/* rg_slow.c */
+unsigned rg_slow_here(struct rg *rg, struct rg_slow_word *room, unsigned max);
+void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+
+#endif

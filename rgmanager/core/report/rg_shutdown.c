@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* An rgmanager that ends in order: what it stops, what it leaves running, and who has to know that first. */
+#include "rg_report_priv.h"
+
+bool rg_nothing_here(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->local->op.kind || (s->local->active && !s->local->stop_failed && (!rg_is_left_alone(s) || rg->corosync_gone)))
+			return false;
+		/* In order, the group has to agree; alone, only what runs here counts. */
+		if (!rg->corosync_gone && s->owner == rg->self && rg_state_active(s->state) && !rg_is_left_alone(s))
+			return false;
+		/* What is on its way here is stopped when it has arrived. */
+		if (!rg->corosync_gone && s->moving == rg->self && s->state != RG_FAILED && !(s->flags & RG_FLAG_FROZEN))
+			return false;
+	}
+	return true;
+}
+
+/* After a merge the group drops the result of a stop that began before. It hears of a failure only with RG_M_READY. */
+static bool is_unheard_leftover(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	bool heard = s->local->excused || (s->state == RG_FAILED && rg_ids_has(&s->left_at, rg->self));
+
+	return s->local->active && s->local->stop_failed && me && !me->ready && !heard;
+}
+
+static bool is_leftover(const struct rg *rg, const struct rg_svc *s)
+{
+	return (s->local->active && s->local->stop_failed && s->state == RG_FAILED) || is_unheard_leftover(rg, s);
+}
+
+/*
+ * What could not be stopped is tried once more before nobody here looks after it: others know of it, but only until they
+ * are lost themselves. true while that goes on.
+ */
+static bool last_try(struct rg *rg)
+{
+	bool any = false;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->local->last_try || !is_leftover(rg, s))
+			continue;
+		s->local->last_try = any = true;
+		rg_op_begin(rg, s, RG_OP_STOP, 0);
+		rg_op_run(rg, s);
+	}
+	rg_slots_fill(rg);
+	return any && !rg_nothing_here(rg);
+}
+
+/*
+ * What could not be stopped may be active here. Unless another member knows it, the next rgmanager of the
+ * cluster would start it elsewhere.
+ */
+static bool leaves_untold_leftover(const struct rg *rg)
+{
+	bool alone = true;
+
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		if (rg->cluster.nodes[i].present && rg->cluster.nodes[i].nodeid != rg->self)
+			alone = false;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (alone ? is_leftover(rg, rg->cluster.svcs[i]) : is_unheard_leftover(rg, rg->cluster.svcs[i]))
+			return true;
+	return false;
+}
+
+static bool leaves_frozen(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg_is_left_alone(rg->cluster.svcs[i]) && rg->cluster.svcs[i]->owner == rg->self)
+			return true;
+	return false;
+}
+
+/* false: a member that stays has not written it down yet; ret_stays: there is one at all. */
+static bool all_have_kept(const struct rg *rg, bool *ret_stays)
+{
+	bool all = true;
+
+	*ret_stays = false;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
+
+		if (!n->present || n->leaving || n->nodeid == rg->self)
+			continue;
+		*ret_stays = true;
+		all = all && rg_ids_has(&rg->kept, n->nodeid);
+	}
+	return all;
+}
+
+/*
+ * What runs on here stands on the disks of those that stay before this daemon is gone: they may crash in the next
+ * moment. Disks that hang or are full are not waited for long; what is on none is stopped, if it can be.
+ */
+static bool others_know(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	bool stays, all = all_have_kept(rg, &stays);
+
+	if (!rg_left_by(rg, rg->self))
+		return true;
+	if (!rg->keep_by_ms)
+		rg->keep_by_ms = rg->now_ms + RG_KEEP_MS;
+	if (stays && !all && rg->now_ms < rg->keep_by_ms)
+		return false;
+	if (rg->kept.n || !leaves_frozen(rg))
+		return true;
+	if (!rg->stop_asked) {
+		m.kind = RG_M_LEAVING;
+		m.stops_frozen = true;
+		rg_send(rg, &m);
+	}
+	rg->stop_asked = true;
+	return false;
+}
+
+uint64_t rg_shutdown_deadline(const struct rg *rg)
+{
+	return rg->keep_by_ms && !rg->exiting && !rg->stop_asked && rg->now_ms < rg->keep_by_ms ? rg->keep_by_ms : CLU_NEVER;
+}
+
+void rg_say_leaving(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	bool hands_over;
+
+	/* Without corosync this daemon ends in any case, and what it could not stop counts for more: corosync_gone(). */
+	if (!rg->shutdown || rg->exiting || rg->corosync_gone)
+		return;
+	if (rg->admitted && (!me || !me->leaving)) {
+		if (!rg->leave_asked) {
+			m.kind = RG_M_LEAVING;
+			rg_send(rg, &m);
+		}
+		rg->leave_asked = true;
+		return;
+	}
+	/* In maintenance mode cluster.conf keeps every later rgmanager from starting what is left here. */
+	hands_over = rg->admitted && !rg->cluster.maintenance;
+	if (!rg_nothing_here(rg) || (hands_over && (last_try(rg) || !others_know(rg))) || !rg_record_flushed(rg))
+		return;
+	rg->exiting = true;
+	rg_ask_fence_last(rg);
+	if (hands_over && leaves_untold_leftover(rg))
+		clu_out_fatal(rg->out, CLU_FATAL_RESET, "a service here could not be stopped, and no other rgmanager is left "
+			"that knows it: the machine is reset. Disable what has failed first (clusvcadm -d) to avoid that");
+	else if (rg->admitted)
+		clu_out_leave(rg->out);
+	else
+		clu_out_exit(rg->out);
+}

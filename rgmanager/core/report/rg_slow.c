@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Agents that take long. Only the node where one runs knows it, so its word that it goes on (rg_alive.c) names them: a
+ * command that waits can say for what, on whichever node it was typed. For people only, nothing is decided by it.
+ */
+#include <stdio.h>
+
+#include "rg_agent_env.h"
+#include "rg_report_priv.h"
+
+#define SLOW_MS 4000u
+#define OUTDATED_MS 20000u
+
+unsigned rg_slow_here(struct rg *rg, struct rg_slow_word *room, unsigned max)
+{
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs && n < max; i++) {
+		const struct rg_op *op = &rg->cluster.svcs[i]->local->op;
+		const struct rg_step *st = op->kind && op->child ? &op->plan.steps[op->at] : NULL;
+		Hawser__RgSlow *m = &room[n].m;
+
+		if (!st || st->action < 0 || rg->now_ms < op->ran_ms + SLOW_MS)
+			continue;
+		hawser__rg_slow__init(m);
+		m->svc = rg->cluster.svcs[i]->name;
+		m->agent = (char *)st->inst->key;
+		m->action = (char *)st->inst->actions[st->action].name;
+		m->ran_ms = (uint32_t)(rg->now_ms - op->ran_ms);
+		m->limit_ms = rg_agent_deadline_ms(st->inst, &st->inst->actions[st->action], st->kind == RG_STEP_CHECK);
+		room[n].p = m;
+		n++;
+	}
+	return n;
+}
+
+void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->local->slow.nodeid == from)
+			rg->cluster.svcs[i]->local->slow.nodeid = 0;
+	for (size_t i = 0; i < m->n_slow; i++) {
+		const Hawser__RgSlow *w = m->slow[i];
+		struct rg_svc *s = rg_svc_find(&rg->cluster, w->svc);
+
+		if (!s)
+			continue;
+		s->local->slow.nodeid = from;
+		s->local->slow.heard_ms = rg->now_ms;
+		s->local->slow.ran_ms = w->ran_ms;
+		s->local->slow.limit_ms = w->limit_ms;
+		snprintf(s->local->slow.what, sizeof(s->local->slow.what), "the %.20s of %.80s", w->action, w->agent);
+	}
+}
+
+bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *ret)
+{
+	uint64_t since = rg->now_ms - s->local->slow.heard_ms;
+
+	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || since > OUTDATED_MS ||
+		(s->state != RG_STARTING && s->state != RG_STOPPING && s->state != RG_RECOVERABLE))
+		return false;
+	clu_buf_printf(ret, "%s on %s: it has run for %u s, and is ended after %u s", s->local->slow.what,
+		rg_node_name(rg, s->owner), (unsigned)((s->local->slow.ran_ms + since) / 1000), s->local->slow.limit_ms / 1000);
+	return true;
+}

@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * clusvcadm --dry-run: what a command would do. It is applied to a copy of the state that all members share, by the same
+ * code that carries it out, and every program that it would run is taken to end well. The record of the copy is the answer.
+ */
+#include <errno.h>
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_request_priv.h"
+
+#define MAX_ROUNDS 64u /* a service that goes round for ever does so in the answer, too */
+
+static struct rg_svc *copy_service(struct rg *c, const struct rg_svc *s)
+{
+	struct rg_svc *n = rg_svc_add(c, s->name);
+	struct rg_local *local;
+
+	if (!n)
+		return NULL;
+	local = n->local;
+	*n = *s;
+	n->local = local;
+	n->start_failures = NULL;
+	n->n_start_failures = 0;
+	n->lacks = s->n_lacks ? calloc(s->n_lacks, sizeof(*s->lacks)) : NULL;
+	if (s->n_lacks && !n->lacks) {
+		n->n_lacks = 0;
+		c->error = -ENOMEM;
+		return NULL;
+	}
+	if (s->n_lacks)
+		memcpy(n->lacks, s->lacks, s->n_lacks * sizeof(*s->lacks));
+	return n;
+}
+
+static struct rg *copy_free(struct rg *c)
+{
+	/* All else is the original's, or stays empty. */
+	rg_svcs_free(c);
+	clu_out_free(c->out);
+	free(c);
+	return NULL;
+}
+
+static struct rg *copy_new(const struct rg *rg)
+{
+	struct rg *c = malloc(sizeof(*c));
+
+	if (!c)
+		return NULL;
+	*c = *rg;
+	c->cluster.svcs = NULL;
+	c->cluster.n_svcs = c->cluster.room_svcs = 0;
+	c->cluster.by_name = NULL;
+	c->conf = NULL;
+	c->fence = NULL;
+	memset(&c->left, 0, sizeof(c->left));
+	memset(&c->decisions, 0, sizeof(c->decisions));
+	memset(&c->record, 0, sizeof(c->record));
+	c->dry_run = true;
+	memset(&c->events, 0, sizeof(c->events));
+	c->opt.event_program = NULL;
+	c->n_tickets = 0;
+	c->out = clu_out_new();
+	for (unsigned i = 0; i < rg->cluster.n_svcs && c->out && !c->error; i++)
+		(void)copy_service(c, rg->cluster.svcs[i]);
+	return c->out && !c->error ? c : copy_free(c);
+}
+
+static bool can_migrate(struct rg *rg, const char *svc)
+{
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
+	const struct rg_inst *t = s ? s->local->tree : NULL;
+
+	return t && !t->child && rg_inst_action(t, "migrate") >= 0;
+}
+
+/* What its owner would say of the service next; RG_NOUTCOMES: nothing. */
+static enum rg_outcome outcome(struct rg *rg, const struct rg_svc *s)
+{
+	if (s->state == RG_STOPPING || s->state == RG_RECOVERABLE)
+		return RG_O_STOPPED;
+	if (s->state == RG_STARTING)
+		return RG_O_STARTED;
+	if (s->state == RG_STARTED && s->req_verb == RG_V_MIGRATE)
+		return can_migrate(rg, s->name) ? RG_O_MIGRATED : RG_O_RUN_REFUSED;
+	return s->state == RG_STARTED && s->req_verb == RG_V_CONVALESCE ? RG_O_WHOLE : RG_NOUTCOMES;
+}
+
+static bool all_end_well(struct rg *rg, struct rg *c)
+{
+	bool any = false;
+
+	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
+		struct rg_svc *s = c->cluster.svcs[i];
+		const struct rg_node *owner = rg_node_find(&c->cluster, s->owner);
+		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+		m.code = outcome(rg, s);
+		if (m.code == RG_NOUTCOMES || !owner || !owner->present)
+			continue;
+		m.kind = RG_M_RESULT;
+		m.svc = s->name;
+		m.txn = s->txn;
+		if (m.code == RG_O_RUN_REFUSED)
+			m.why = (char *)"only services of one resource with a migrate action can migrate";
+		rg_apply(c, s->owner, &m);
+		any = true;
+	}
+	return any;
+}
+
+/* What was on its way before goes on without the command. */
+static void forget_others(const struct rg *rg, struct rg *c, const char *svc)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *was = rg->cluster.svcs[i];
+		bool moves = rg_state_active(was->state) && was->state != RG_STARTED && strcmp(was->name, svc) != 0;
+		struct rg_svc *s = moves ? rg_svc_find(&c->cluster, was->name) : NULL;
+
+		if (s)
+			s->local->n_moves = 0;
+	}
+}
+
+static void reply(struct rg *rg, struct rg *c, uint64_t client, const char *svc)
+{
+	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
+	const struct rg_ticket *t = &c->tickets[0];
+	const struct rg_svc *s = rg_svc_find(&c->cluster, svc);
+	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+
+	a.code = t->code;
+	a.owner = t->owner;
+	a.owner_name = (char *)rg_node_name(rg, t->owner);
+	a.why = (char *)t->why;
+	if (!t->done) {
+		a.code = RG_EAGAIN;
+		a.why = (char *)"it would not come to an end at present";
+		if (s && rg_svc_waits(c, s, &wait, &remedy) && !wait.error)
+			a.why = wait.data;
+	}
+	rg_history_reply(rg, c, NULL, client, &a);
+	clu_buf_free(&wait);
+	clu_buf_free(&remedy);
+}
+
+void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m)
+{
+	struct rg *c = copy_new(rg);
+
+	if (!c) {
+		rg->error = -ENOMEM;
+		return;
+	}
+	c->tickets[0] = (struct rg_ticket){ .ticket = 1 };
+	c->n_tickets = 1;
+	m->number = 1;
+	rg_apply(c, c->self, m);
+	rg_evaluate(c);
+	for (unsigned i = 0; i < MAX_ROUNDS && all_end_well(rg, c); i++)
+		rg_evaluate(c);
+	forget_others(rg, c, m->svc);
+	reply(rg, c, client, m->svc);
+	rg->error = c->error ? c->error : rg->error;
+	copy_free(c);
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Requests of clients: a question is answered from the state, and a command is sent to the group. */
+#ifndef RG_REQUEST_H
+#define RG_REQUEST_H
+
+#include "rg_report.h"
+
+#define RG_OP_BOUND_MS 600000u /* a request that takes longer is answered "try again" */
+#define RG_WAIT_MS 1000u /* a `wait` is answered within this time */
+
+/* rg_dump.c */
+void rg_dump(const void *core, struct clu_buf *ret);
+
+/* rg_request.c */
+void rg_on_request(struct rg *rg, const struct clu_request *q);
+void rg_on_client_gone(struct rg *rg, uint64_t client);
+void rg_tickets_due(struct rg *rg);
+uint64_t rg_tickets_deadline(const struct rg *rg);
+
+/* rg_wait.c */
+/* What a service waits for, and the command that ends it; false when for nothing. */
+bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy);
+
+#endif

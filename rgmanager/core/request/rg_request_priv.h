@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Between the files that answer requests. */
+#ifndef RG_REQUEST_PRIV_H
+#define RG_REQUEST_PRIV_H
+
+#include "rg_request.h"
+
+#define RG_MAX_TRIPS 100 /* in one answer */
+
+/* rg_availability.c */
+void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_resources);
+
+/* rg_dry.c */
+void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m); /* m: as it would be sent to all */
+
+/* rg_dump.c */
+void rg_status(struct rg *rg, uint64_t client);
+void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *ret);
+void rg_service_info_done(Hawser__RgServiceInfo *info);
+
+/* rg_trip.c */
+void rg_history(struct rg *rg, uint64_t client, const char *svc);
+/* Answers with the record of `of`, which may be a copy (rg_dry.c); only: NULL = all services. */
+void rg_history_reply(struct rg *rg, const struct rg *of, const struct rg_svc *only, uint64_t client, Hawser__RgAnswer *a);
+
+/* rg_wait.c */
+const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s); /* of a started service; NULL: none */
+
+/* rg_why.c */
+void rg_why(struct rg *rg, uint64_t client, const char *svc);
+
+#endif

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What a service waits for, and the command that ends the wait. */
+#include "rg_request_priv.h"
+
+const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
+{
+	if (s->state != RG_STARTED)
+		return NULL;
+	if (s->owner == rg->self && *s->local->lack)
+		return s->local->lack;
+	return rg_lack_at(s, s->owner);
+}
+
+static bool waits_for_search(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait)
+{
+	if (!s->search_wait.n)
+		return false;
+	clu_buf_printf(wait, "%s to check that the guest does not run there", rg_node_name(rg, s->search_wait.id[0]));
+	if (*s->local->search_fault)
+		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local->search_fault);
+	return true;
+}
+
+static const Hawser__FencedVictim *victim(const struct rg *rg, uint32_t nodeid)
+{
+	for (size_t i = 0; rg->fence && i < rg->fence->n_victims; i++)
+		if (rg->fence->victims[i]->nodeid == nodeid)
+			return rg->fence->victims[i];
+	return NULL;
+}
+
+static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_buf *remedy)
+{
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
+		const struct rg_node *n = &rg->cluster.nodes[i];
+		const Hawser__FencedVictim *v = victim(rg, n->nodeid);
+
+		if (!n->lost)
+			continue;
+		/* It is back, and says by itself when nothing runs there any more. */
+		if (n->present && !v) {
+			clu_buf_printf(wait, "%s%s to confirm that its services are stopped", wait->len ? "; " : "",
+				rg_node_name(rg, n->nodeid));
+			continue;
+		}
+		clu_buf_printf(wait, "%s%s to be fenced", wait->len ? "; " : "", rg_node_name(rg, n->nodeid));
+		if (v && *v->why)
+			clu_buf_printf(wait, ": %s", v->why);
+		if (remedy->len)
+			continue;
+		if (v && *v->remedy)
+			clu_buf_str(remedy, v->remedy);
+		else
+			clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, n->nodeid));
+	}
+}
+
+/* Known from a disk only: it ends when each node where it may be active has said, or is known, to run nothing. */
+static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+{
+	for (unsigned i = 0; i < s->left_at.n; i++)
+		clu_buf_printf(wait, "%s%s", i ? ", " : "rgmanager to be started on ", rg_node_name(rg, s->left_at.id[i]));
+	clu_buf_printf(wait, ": %s", s->why);
+	clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, s->left_at.id[0]));
+}
+
+bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+{
+	bool waiting = s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed);
+	struct clu_buf why_not = CLU_BUF_INIT;
+
+	if (rg->cluster.maintenance && (waiting || s->noted)) {
+		if (!waiting)
+			return false;
+		clu_buf_str(wait, "the end of maintenance mode");
+		clu_buf_str(remedy, "ccs_tool maintenance off");
+		return true;
+	}
+	if (s->noted) {
+		waits_for_word(rg, s, wait, remedy);
+		return true;
+	}
+	if (s->state == RG_FAILED) {
+		clu_buf_printf(wait, "an operator: %s", s->why);
+		clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
+		return true;
+	}
+	if (rg_missing_part(rg, s)) {
+		clu_buf_printf(wait, "a resource agent, and runs without that resource: %s %s", rg_node_name(rg, s->owner),
+			rg_missing_part(rg, s));
+		return true;
+	}
+	if (s->state == RG_STARTED && *s->local->fault) {
+		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local->fault);
+		clu_buf_str(remedy, "ccs_tool update, with the corrected file");
+		return true;
+	}
+	if (s->state == RG_STARTED && rg_drain_holds(&rg->cluster, s, &why_not)) {
+		clu_buf_printf(wait, "a node to move to, since %s is drained (%s)", rg_node_name(rg, s->owner), clu_buf_text(&why_not));
+		clu_buf_printf(remedy, "clusvcadm --undrain %s", rg_node_name(rg, s->owner));
+		clu_buf_free(&why_not);
+		return true;
+	}
+	clu_buf_free(&why_not);
+	if (waits_for_search(rg, s, wait))
+		return true;
+	if (rg_slow_text(rg, s, wait)) {
+		if (s->state == RG_STARTING)
+			clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
+		return true;
+	}
+	if (!waiting)
+		return false;
+	if (!rg->cluster.quorate) {
+		clu_buf_str(wait, "quorum");
+	} else if (rg_switched_off(&rg->cluster)) {
+		clu_buf_str(wait, "cluster.conf to have no <rm disabled=\"1\"> any more: it runs no service");
+		clu_buf_str(remedy, "ccs_tool update, with a file without it");
+	} else if (rg_any_lost(&rg->cluster)) {
+		waits_for_fencing(rg, wait, remedy);
+	} else if (rg->cluster.locked) {
+		clu_buf_str(wait, "the services to be unlocked");
+		clu_buf_str(remedy, "clusvcadm -u");
+	} else if (s->flags & RG_FLAG_FROZEN) {
+		clu_buf_str(wait, "it to be unfrozen");
+		clu_buf_printf(remedy, "clusvcadm -U %s", s->name);
+	} else if (!rg_depend_met(&rg->cluster, s)) {
+		clu_buf_printf(wait, "%s to be started", s->policy->depend);
+	} else if (s->init_wait.n) {
+		clu_buf_printf(wait, "%s to stop it once", rg_node_name(rg, s->init_wait.id[0]));
+	} else {
+		uint32_t node = rg_choose(&rg->cluster, s, NULL, &why_not);
+		const struct rg_svc *first = node ? rg_reserved_for(&rg->cluster, s, node) : NULL;
+
+		if (first)
+			clu_buf_printf(wait, "%s to be placed, which has the better exclusive rank", first->name);
+		else if (node)
+			clu_buf_str(wait, "members that are getting ready");
+		else
+			clu_buf_printf(wait, "a node that may run it (%s)", clu_buf_text(&why_not));
+		clu_buf_free(&why_not);
+	}
+	return true;
+}

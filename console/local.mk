@@ -19,11 +19,13 @@ hawser_console_SOURCES = console/server/console_main.c \
 	console/server/console_metrics.c console/server/console_status.c \
 	console/server/console_verbs.h console/server/console_login.c console/server/console_audit.c \
 	console/server/console_views.c console/server/console_actions.c console/server/console_config.c \
+	console/server/console_peer.h console/server/console_peer.c console/server/console_draft.c \
+	console/server/console_setup.c console/server/console_lvs.c rgmanager/core/defs/rg_lvs.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
-hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS)
+hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
-hawser_console_LDADD = libconsolegate.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
+hawser_console_LDADD = libconsolegate.la libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 
 CONSOLE_PAGE = $(sort $(wildcard $(foreach e,html js css svg,$(srcdir)/console/page/*.$(e))))
 console/console_files.c: $(srcdir)/console/embed.sh $(CONSOLE_PAGE)

@@ -46,6 +46,9 @@ static const struct action {
 	OPERATE("fence-check", SHOW_COMMAND, "fence_check", "--json"),
 	{ "fence", CONSOLE_ADMIN, SHOW_COMMAND, { "fence_node", "$node" }, true },
 	{ "confirm-off", CONSOLE_ADMIN, SHOW_COMMAND, { "fence_ack_manual", "-O", "$node" }, true },
+	{ "maintenance-on", CONSOLE_ADMIN, SHOW_COMMAND, { "ccs_tool", "maintenance", "on" }, false },
+	{ "maintenance-off", CONSOLE_ADMIN, SHOW_COMMAND, { "ccs_tool", "maintenance", "off" }, false },
+	{ "pulse-restart", CONSOLE_ADMIN, SHOW_COMMAND, { CONSOLE_SYSTEMCTL, "restart", "pulse.service" }, false },
 	{ "volume-create", CONSOLE_ADMIN, LVM_TEST, { CONSOLE_LVM, "lvcreate", "-n", "$name", "-L", "$size", "$group" }, false },
 	{ "volume-grow", CONSOLE_ADMIN, LVM_TEST, { CONSOLE_LVM, "lvextend", "-L", "$size", "$volume" }, false },
 };

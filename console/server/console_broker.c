@@ -12,6 +12,7 @@
 #include "clu_notify.h"
 #include "console_channel.h"
 #include "console_keys.h"
+#include "console_peer.h"
 #include "console_state.h"
 #include "console_verbs.h"
 #include "clu_table.h"
@@ -59,6 +60,17 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_CONFIG_SCHEMA] = console_schema,
 	[CONSOLE_CONFIG_CHECK] = console_config_check,
 	[CONSOLE_CONFIG_APPLY] = console_config_apply,
+	[CONSOLE_RESOURCES] = console_view,
+	[CONSOLE_AVAILABILITY] = console_view,
+	[CONSOLE_SETUP_GET] = console_setup_get,
+	[CONSOLE_SETUP] = console_setup,
+	[CONSOLE_CONSENT] = console_consent,
+	[CONSOLE_PEER_JOIN] = console_setup,
+	[CONSOLE_PEER_LVS] = console_lvs_apply,
+	[CONSOLE_LVS] = console_lvs_get,
+	[CONSOLE_LVS_CHECK] = console_lvs_check,
+	[CONSOLE_LVS_APPLY] = console_lvs_apply,
+	[CONSOLE_LVS_COPY] = console_lvs_copy,
 };
 
 static bool checks_password(enum console_verb verb)
@@ -223,6 +235,7 @@ static void on_notice(const Hawser__ConsoleRequest *q)
 
 static void on_job_end(struct pending *p, struct console_answer a)
 {
+	console_consent_settle(&broker.gate, broker.settings, p->verb, p->user, &a);
 	if (checks_password(p->verb) && a.status == 200) {
 		broker.logins_ok++;
 		console_gate_refund(&broker.gate, p->address);

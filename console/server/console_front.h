@@ -29,5 +29,7 @@ struct console_file {
 	size_t gzip_len;
 };
 extern const struct console_file console_files[];
+/* Only the change of user. */
+int console_drop_root(struct clu_buf *why);
 
 #endif

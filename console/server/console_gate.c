@@ -107,6 +107,10 @@ struct console_verdict console_gate_judge(struct console_gate *g, const Hawser__
 	} else if (q->verb == CONSOLE_METRICS) {
 		if (!same_secret(q->token, g->metrics_token))
 			return refuse(401, "The bearer token is missing or wrong. See hawser-console(8).");
+	} else if (q->verb == CONSOLE_PEER_JOIN || q->verb == CONSOLE_PEER_LVS) {
+		if (now_ms >= g->consent.until_ms || q->verb != g->consent.verb || !same_secret(q->token, g->consent.grant.token))
+			return refuse(401, "The code is wrong, used up or expired. Make a new one in this node's console.");
+		v.session = &g->consent.grant;
 	} else if (!charge(g, q->address, now_ms)) {
 		return refuse(429, "Too many logins from your address have failed. Wait 10 seconds.");
 	}

@@ -15,6 +15,7 @@
 #define CONSOLE_ADDRESS_SIZE 46
 #define CONSOLE_MAX_SESSIONS 512
 #define CONSOLE_MAX_CLIENTS 1024
+#define CONSOLE_CONSENT_MS 1800000
 
 struct console_session {
 	uint64_t id; /* 0: the slot is free */
@@ -28,6 +29,12 @@ struct console_gate {
 	uint64_t idle_ms, total_ms, last_id;
 	char metrics_token[CONSOLE_SECRET_SIZE];
 	struct console_session sessions[CONSOLE_MAX_SESSIONS];
+	/* Another console that has the token may use one verb, in the name of the administrator who consented. */
+	struct {
+		struct console_session grant; /* token, user and role */
+		enum console_verb verb;
+		uint64_t until_ms;
+	} consent;
 	struct console_client {
 		char address[CONSOLE_ADDRESS_SIZE];
 		uint64_t debt_until_ms; /* each attempt to log in adds to it */

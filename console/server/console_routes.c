@@ -26,6 +26,17 @@ const struct console_route console_routes[CONSOLE_NVERBS] = {
 	[CONSOLE_CONFIG_SCHEMA] = { "GET", "/api/config/schema", CONSOLE_VIEWER, SMALL },
 	[CONSOLE_CONFIG_CHECK] = { "POST", "/api/config/check", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
 	[CONSOLE_CONFIG_APPLY] = { "POST", "/api/config/apply", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_RESOURCES] = { "GET", "/api/resources", CONSOLE_VIEWER, SMALL },
+	[CONSOLE_AVAILABILITY] = { "GET", "/api/availability", CONSOLE_VIEWER, SMALL },
+	[CONSOLE_SETUP_GET] = { "GET", "/api/setup", CONSOLE_VIEWER, SMALL },
+	[CONSOLE_SETUP] = { "POST", "/api/setup/step", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_CONSENT] = { "POST", "/api/consent", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_PEER_JOIN] = { "POST", "/peer/join", CONSOLE_NOBODY, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_PEER_LVS] = { "POST", "/peer/lvs", CONSOLE_NOBODY, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_LVS] = { "GET", "/api/lvs", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_LVS_CHECK] = { "POST", "/api/lvs/check", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_LVS_APPLY] = { "POST", "/api/lvs/apply", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_LVS_COPY] = { "POST", "/api/lvs/copy", CONSOLE_ADMIN, SMALL },
 };
 
 const char *console_role_name(enum console_role role)

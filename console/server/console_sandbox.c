@@ -42,7 +42,7 @@ static int limit_system_calls(bool opens_files)
 	return r;
 }
 
-int console_sandbox(bool opens_files, struct clu_buf *why)
+int console_drop_root(struct clu_buf *why)
 {
 	const struct passwd *pw = getpwnam(CONSOLE_FRONT_USER);
 	int r = 0;
@@ -55,9 +55,16 @@ int console_sandbox(bool opens_files, struct clu_buf *why)
 	if (chdir("/") || setgroups(0, NULL) || setresgid(pw->pw_gid, pw->pw_gid, pw->pw_gid) ||
 		setresuid(pw->pw_uid, pw->pw_uid, pw->pw_uid) || prctl(PR_SET_DUMPABLE, 0))
 		r = -errno;
-	if (!r)
-		r = limit_system_calls(opens_files);
 	if (r < 0)
 		clu_buf_printf(why, "cannot drop privileges: %s", strerror(-r));
+	return r;
+}
+
+int console_sandbox(bool opens_files, struct clu_buf *why)
+{
+	int r = console_drop_root(why);
+
+	if (!r && (r = limit_system_calls(opens_files)) < 0)
+		clu_buf_printf(why, "cannot limit system calls: %s", strerror(-r));
 	return r;
 }

@@ -16,7 +16,7 @@
 #include "clu_path.h"
 #include "clu_running.h"
 #include "console_channel.h"
-#include "console_job.h"
+#include "console_verbs.h"
 #include "clu_table.h"
 
 #define WATCH_MS 6000
@@ -47,6 +47,7 @@ static struct part {
 	{ .name = "cluster", .argv = { "clustat", "--json" } },
 	{ .name = "fence", .argv = { "fence_tool", "ls", "--json" } },
 	{ .name = "routers", .read = read_routers },
+	{ .name = "pulse", .read = console_pulse, .optional = "pulse" },
 	{ .name = "locks", .argv = { "dlm_tool", "ls", "--json" }, .optional = "dlmd" },
 	{ .name = "exports", .argv = { "gnbd_export", "--json" }, .optional = "gnbd_serv" },
 };

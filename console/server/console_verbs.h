@@ -3,6 +3,8 @@
 #ifndef CONSOLE_VERBS_H
 #define CONSOLE_VERBS_H
 
+#include <limits.h>
+
 #include "console_job.h"
 #include "console_routes.h"
 
@@ -37,6 +39,38 @@ struct console_answer console_config_history(const struct console_call *c);
 struct console_answer console_config_check(const struct console_call *c);
 struct console_answer console_config_apply(const struct console_call *c);
 
+/* console_setup.c */
+struct console_answer console_setup_get(const struct console_call *c);
+struct console_answer console_setup(const struct console_call *c);
+/* Why this node cannot be set up, or NULL. */
+const char *console_setup_obstacle(void);
+
+/* console_peer.c. The broker adds the code to the answer. */
+struct console_answer console_consent(const struct console_call *c);
+
+/* console_lvs.c */
+struct console_answer console_lvs_get(const struct console_call *c);
+struct console_answer console_lvs_check(const struct console_call *c);
+struct console_answer console_lvs_apply(const struct console_call *c);
+struct console_answer console_lvs_copy(const struct console_call *c);
+/* The lines of "pulse --status", for the state. */
+struct console_answer console_pulse(void);
+
+/* console_draft.c. The functions that return int give 0 or a negative errno. */
+#define CONSOLE_DIGEST_SIZE 65
+/* SHA-256 in hexadecimal. */
+bool console_digest(const void *data, size_t len, char ret[CONSOLE_DIGEST_SIZE]);
+/* A path under which root reads the text until the job ends. It is never on a disk. */
+int console_draft_open(const char *text, char ret[PATH_MAX]);
+/* Appends what a tool said, with `name` in the place of the draft's path. */
+void console_draft_rename(const char *said, const char *path, const char *name, struct clu_buf *ret);
+/* Waits until no other job writes files. The lock ends with the job. */
+int console_lock_files(void);
+/* Durably, and with its folder. */
+int console_write_file(const char *path, const void *data, size_t len, mode_t mode);
+
+#define CONSOLE_RUN(out, err, ...) console_run((const char *[]){ __VA_ARGS__, NULL }, out, err)
 #define CONSOLE_LVM "/sbin/lvm"
+#define CONSOLE_SYSTEMCTL "/bin/systemctl"
 
 #endif

@@ -25,7 +25,7 @@ bool console_is_operand(const char *text)
 
 struct console_answer console_view(const struct console_call *c)
 {
-	const char *key = c->verb == CONSOLE_SERVICE || c->verb == CONSOLE_HISTORY ? "name" : "node";
+	const char *key = c->verb == CONSOLE_FENCE_PLAN || c->verb == CONSOLE_WHATIF ? "node" : "name";
 	const char *name = console_string(c->arguments, key);
 
 	if (c->verb == CONSOLE_CHECK)
@@ -38,6 +38,8 @@ struct console_answer console_view(const struct console_call *c)
 		return console_error(400, "\"%s\" must be a name that does not begin with \"-\".", key);
 	if (c->verb == CONSOLE_HISTORY)
 		return RUN("clustat", "--history", name, "--json");
+	if (c->verb == CONSOLE_RESOURCES || c->verb == CONSOLE_AVAILABILITY)
+		return RUN("clustat", c->verb == CONSOLE_RESOURCES ? "--resources" : "--availability", name, "--json");
 	if (c->verb == CONSOLE_SERVICE)
 		return RUN("clusvcadm", "--why", name, "--json");
 	if (c->verb == CONSOLE_FENCE_PLAN)

@@ -27,8 +27,11 @@ ROLES = ("viewer", "operator", "admin")
 # The least role for each route that needs a session.
 ROUTES = {("GET", "/api/" + path): "viewer" for path in (
     "session", "state", "stream", "service", "history", "fence/history", "fence/plan", "whatif", "settings", "storage",
-    "config", "config/history", "config/schema")}
-ROUTES.update({("GET", "/api/check"): "admin", ("GET", "/api/audit"): "admin", ("POST", "/api/action"): "operator",
+    "config", "config/history", "config/schema", "resources", "availability", "setup")}
+ROUTES.update({("POST", "/api/" + path): "admin"
+               for path in ("setup/step", "consent", "lvs/check", "lvs/apply", "lvs/copy")})
+ROUTES.update({("GET", "/api/lvs"): "admin", ("GET", "/api/check"): "admin",
+               ("GET", "/api/audit"): "admin", ("POST", "/api/action"): "operator",
                ("POST", "/api/config/check"): "admin", ("POST", "/api/config/apply"): "admin",
                ("POST", "/api/logout"): "viewer"})
 
@@ -83,7 +86,8 @@ def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(cons
     source = read_file(lab_cluster.TOP + "/console/server/console_routes.c")
     assert set(re.findall(r'"(GET|POST)", "(/api/[^"]*)"', source)) == set(ROUTES) | {("POST", "/api/login")}
     nobody, told = Client(console.port), []
-    for method, path in [*ROUTES, ("GET", "/status"), ("GET", "/metrics")]:
+    for method, path in [*ROUTES, ("GET", "/status"), ("GET", "/metrics"),
+                         ("POST", "/peer/join"), ("POST", "/peer/lvs")]:
         for tried in ("GET", "POST", "PUT", "DELETE", "HEAD", "OPTIONS"):
             with nobody.open(tried, path) as answer:
                 assert answer.status == (401 if tried == method else 405), (tried, path)
@@ -96,12 +100,14 @@ def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(cons
             if path == "/api/stream":
                 told.append(next(client.stream()))
                 continue
-            status, answer = client.call(method, path + "?name=web&node=n3", {} if method == "POST" else None)
+            status, answer = client.call(method, path + "?name=web&node=n3&router=lvs",
+                                         {} if method == "POST" else None)
             allowed = 200 if method == "GET" or path == "/api/logout" else 400
             assert status == (allowed if ROLES.index(role) >= ROLES.index(least) else 403), (role, path, answer)
             told.append(answer)
     operator = Client(console.port, "operator")
-    for action in ("fence", "confirm-off", "volume-create", "volume-grow"):
+    for action in ("fence", "confirm-off", "volume-create", "volume-grow", "maintenance-on",
+                   "maintenance-off", "pulse-restart"):
         assert operator.call("POST", "/api/action", {"action": action, "node": "n3", "confirm": "n3"})[0] == 403
     told += [operator.ok("/api/action", action="fence-check"), status_page(console), metrics(console),
              console.node.log("console-audit.log"), console.node.read(lab_console.LOG)]

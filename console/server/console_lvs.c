@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Reading, checking and replacing a router's lvs.cf. lvsd, fos and pulse judge each draft; nothing here parses one. */
+#include "config.h"
+
+#include <errno.h>
+#include <regex.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "clu_conf.h"
+#include "clu_path.h"
+#include "clu_running.h"
+#include "clu_store.h"
+#include "clu_table.h"
+#include "console_peer.h"
+#include "rg_lvs.h"
+
+#define DEFAULT_FILE "/etc/sysconfig/ha/lvs.cf"
+#define MAX_FILE (1u << 20)
+
+struct router {
+	const char *name, *director;
+	char file[PATH_MAX];
+	bool runs; /* on this node, and from that file */
+	struct clu_buf text;
+	char digest[CONSOLE_DIGEST_SIZE]; /* "": there is no file */
+};
+
+static const struct clu_node *find_resource(const struct clu_node *parent, const char *name)
+{
+	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL)) {
+		const char *its = clu_node_attr(n, "name");
+		bool matches = !strcmp(clu_node_name(n), "lvs") && its && !strcmp(its, name);
+		const struct clu_node *found = matches ? n : find_resource(n, name);
+
+		if (found)
+			return found;
+	}
+	return NULL;
+}
+
+/* The file from which the router runs on this node, or "". */
+static const char *running_file(const char *name)
+{
+	const char *argv[] = { "lvsd", "--status", "--json", "--name", name, NULL };
+
+	return console_string(console_run_json(argv).body, "file");
+}
+
+static bool is_name(const char *name)
+{
+	return console_is_operand(name) && !strchr(name, '/');
+}
+
+/* The client names a router, never a path. */
+static struct console_answer open_router(const struct console_call *c, struct router *ret)
+{
+	const char *name = console_string(c->arguments, "router"), *running, *file = NULL;
+	const struct clu_node *resource = NULL;
+	struct clu_buf why = CLU_BUF_INIT;
+	struct clu_conf *conf;
+	int r;
+
+	if (!is_name(name))
+		return console_error(400, "\"router\" must be the name of a router, such as lvs.");
+	if (!access(clu_path(CLU_PATH_CONF), F_OK)) {
+		if (clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &why) < 0)
+			return console_error(502, "%s", clu_buf_text(&why));
+		resource = find_resource(clu_conf_root(conf), name);
+	}
+	if (resource) {
+		rg_lvs_config(resource, &why);
+		if (why.len || clu_node_attr(resource, "config"))
+			return console_error(409, "The router %s is described in cluster.conf, not in a file.", name);
+		file = clu_node_attr(resource, "file");
+	}
+	running = running_file(name);
+	if (!resource && !*running && strcmp(name, "lvs"))
+		return console_error(404, "This node knows no router %s.", name);
+	if (!file)
+		file = !resource && *running ? running : DEFAULT_FILE;
+	*ret = (struct router){ .name = name, .director = resource ? clu_node_attr(resource, "director") : NULL };
+	if (!realpath(file, ret->file))
+		snprintf(ret->file, sizeof(ret->file), "%s", file);
+	ret->runs = !strcmp(running, ret->file);
+	r = clu_store_read(ret->file, MAX_FILE, &ret->text);
+	if (r >= 0 && !console_digest(clu_buf_text(&ret->text), ret->text.len, ret->digest))
+		r = -ENOMEM;
+	if (r < 0 && r != -ENOENT)
+		return console_error(500, "Cannot read %s: %s", ret->file, strerror(-r));
+	return (struct console_answer){ 200, NULL };
+}
+
+static struct console_answer describe(const struct router *r)
+{
+	json_t *text = strlen(clu_buf_text(&r->text)) == r->text.len ? json_string(clu_buf_text(&r->text)) : NULL;
+
+	if (!text)
+		return console_error(409, "%s is not UTF-8 text. Convert it with iconv(1).", r->file);
+	return console_ok(json_pack("{s:o, s:o, s:s}", "file", clu_json_text(r->file), "text", text, "digest", r->digest));
+}
+
+struct console_answer console_lvs_get(const struct console_call *c)
+{
+	struct router r;
+	struct console_answer a = open_router(c, &r);
+
+	return a.status == 200 ? describe(&r) : a;
+}
+
+static bool wants_fos(const char *text)
+{
+	regex_t line;
+
+	return !regcomp(&line, "^[ \t]*service[ \t]*=[ \t]*[\"']?fos", REG_EXTENDED | REG_NEWLINE | REG_NOSUB | REG_ICASE) &&
+	       !regexec(&line, text, 0, NULL, 0);
+}
+
+/* {valid, findings, effect}. The effect is null unless the router runs on this node. */
+static struct console_answer judge(const struct router *r, const char *text, bool is_inline)
+{
+	struct clu_buf unused = CLU_BUF_INIT, effect = CLU_BUF_INIT, said = CLU_BUF_INIT, findings = CLU_BUF_INIT;
+	const char *form = is_inline ? "--inline" : NULL, *director = r->director ? r->director : "auto";
+	bool fos = !is_inline && wants_fos(text);
+	char draft[PATH_MAX];
+	int code = console_draft_open(text, draft);
+
+	if (code < 0)
+		return console_error(500, "Cannot keep the draft: %s", strerror(-code));
+	if (fos)
+		code = CONSOLE_RUN(&unused, &said, "fos", "-t", "-c", draft);
+	else if (r->runs)
+		code = CONSOLE_RUN(&effect, &said, "lvsd", "--dry-run", "--name", r->name, "-c", draft, form);
+	else
+		code = CONSOLE_RUN(&unused, &said, "lvsd", "-t", "--director", director, "-c", draft, form);
+	if (!code && !is_inline && clu_running("pulse"))
+		code = CONSOLE_RUN(&unused, &said, "pulse", "-t", "-c", draft);
+	console_draft_rename(clu_buf_text(&said), draft, is_inline ? "<lvs>" : "lvs.cf", &findings);
+	return console_ok(json_pack("{s:b, s:o, s:o?}", "valid", !code, "findings", clu_json_text(clu_buf_text(&findings)), "effect",
+		effect.len ? clu_json_text(effect.data) : NULL));
+}
+
+/* ccsd checks the form of the elements; only lvsd knows whether they make a router. */
+static struct console_answer judge_elements(const char *name, const char *xml)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	struct router r = { .name = name };
+	const struct clu_node *resource;
+	struct clu_conf *conf;
+
+	if (clu_conf_parse(xml, strlen(xml), "cluster.conf", &conf, &text) < 0)
+		return console_error(400, "%s", clu_buf_text(&text));
+	resource = is_name(name) ? find_resource(clu_conf_root(conf), name) : NULL;
+	if (!resource)
+		return console_error(400, "The draft has no <lvs> of this name.");
+	clu_buf_free(&text);
+	rg_lvs_config(resource, &text);
+	r.director = clu_node_attr(resource, "director");
+	r.runs = *running_file(name);
+	return judge(&r, clu_buf_text(&text), true);
+}
+
+struct console_answer console_lvs_check(const struct console_call *c)
+{
+	struct console_answer a;
+	struct router r;
+
+	if (json_object_get(c->arguments, "xml"))
+		return judge_elements(console_string(c->arguments, "router"), console_string(c->arguments, "xml"));
+	a = open_router(c, &r);
+	return a.status == 200 ? judge(&r, console_string(c->arguments, "text"), false) : a;
+}
+
+/* With the owner and the mode of the router's file. */
+static int write_like(const struct router *r, const char *suffix, const char *text, size_t len)
+{
+	struct stat st = { .st_mode = 0644 };
+	char path[PATH_MAX + 8];
+	int code;
+
+	if (stat(r->file, &st) && errno != ENOENT)
+		return -errno;
+	snprintf(path, sizeof(path), "%s%s", r->file, suffix);
+	code = console_write_file(path, text, len, st.st_mode & 0777);
+	return code >= 0 && chown(path, st.st_uid, st.st_gid) ? -errno : code;
+}
+
+static int signal_pulse(void)
+{
+	struct clu_buf number = CLU_BUF_INIT;
+	char path[PATH_MAX];
+	long pid;
+	int r;
+
+	snprintf(path, sizeof(path), "%s/pulse.pid", clu_path(CLU_PATH_RUN));
+	r = clu_store_read(path, 32, &number);
+	pid = strtol(clu_buf_text(&number), NULL, 10);
+	if (r < 0 || pid < 2)
+		return r < 0 ? r : -ESRCH;
+	return kill((pid_t)pid, SIGHUP) ? -errno : 0;
+}
+
+/* A file that the running router refuses is taken back: the next start would fail on it. */
+static struct console_answer replace(const struct router *r, const char *text)
+{
+	struct clu_buf said = CLU_BUF_INIT;
+	char digest[CONSOLE_DIGEST_SIZE];
+	int code = *r->digest ? write_like(r, ".old", clu_buf_text(&r->text), r->text.len) : 0;
+
+	if (code < 0 || (code = write_like(r, "", text, strlen(text))) < 0)
+		return console_error(500, "Cannot write %s: %s", r->file, strerror(-code));
+	if (r->runs && CONSOLE_RUN(&said, &said, "lvsd", "--reload", "--name", r->name)) {
+		code = write_like(r, "", clu_buf_text(&r->text), r->text.len);
+		return console_error(502, "%s%s", clu_buf_text(&said),
+			code < 0 ? "The former file could not be put back; it is kept with the ending .old." : "The former file is back.");
+	}
+	if (!r->runs && clu_running("pulse") && (code = signal_pulse()) < 0)
+		return console_error(502, "%s is written, but pulse cannot be told: %s. Reload it.", r->file, strerror(-code));
+	return console_ok(json_pack("{s:o, s:b, s:s?}", "file", clu_json_text(r->file), "reloaded", r->runs, "digest",
+		console_digest(text, strlen(text), digest) ? digest : NULL));
+}
+
+/* Also for the file that a peer sends. That replaces whatever is here, since the aim is that both are equal. */
+struct console_answer console_lvs_apply(const struct console_call *c)
+{
+	const char *text = console_string(c->arguments, "text");
+	struct console_answer a;
+	struct router r;
+	int code = console_lock_files();
+
+	if (code < 0)
+		return console_error(500, "Cannot lock %s: %s", clu_path(CLU_PATH_RUN), strerror(-code));
+	if ((a = open_router(c, &r)).status != 200)
+		return a;
+	if (!*text)
+		return console_error(400, "\"text\" is empty. Nothing was written.");
+	if (c->verb != CONSOLE_PEER_LVS && strcmp(console_string(c->arguments, "digest"), r.digest))
+		return console_error(409, "%s was changed while you edited it. Nothing was written.", r.file);
+	if ((a = judge(&r, text, false)).status != 200)
+		return a;
+	if (!json_is_true(json_object_get(a.body, "valid")))
+		return console_error(400, "%sNothing was written.", console_string(a.body, "findings"));
+	console_audit(c, "configure-lvs", r.file, "started");
+	a = replace(&r, text);
+	console_audit(c, "configure-lvs", r.file, a.status == 200 ? "ok" : "failed");
+	return a;
+}
+
+struct console_answer console_lvs_copy(const struct console_call *c)
+{
+	struct clu_buf what = CLU_BUF_INIT;
+	struct router r;
+	struct console_answer a = open_router(c, &r);
+
+	if (a.status != 200 || (a = describe(&r)).status != 200)
+		return a;
+	a = console_peer_call(c, CONSOLE_PEER_LVS, json_pack("{s:s, s:s}", "router", r.name, "text", clu_buf_text(&r.text)));
+	clu_buf_printf(&what, "send %s to %s", r.file, console_string(c->arguments, "node"));
+	console_audit(c, "configure-lvs", clu_buf_text(&what), a.status == 200 ? "ok" : "failed");
+	return a;
+}
+
+struct console_answer console_pulse(void)
+{
+	struct clu_buf out = CLU_BUF_INIT, err = CLU_BUF_INIT;
+	json_t *all = json_object();
+	char *rest;
+
+	if (CONSOLE_RUN(&out, &err, "pulse", "--status") || !out.len)
+		return console_error(502, "%s", clu_buf_text(&err));
+	for (char *line = strtok_r(out.data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+		static const char *const keys[][2] = { { "role", "role" }, { "state", "state" }, { "health", "health" },
+			{ "failure", "failure" }, { "stop", "stop" }, { "partner", "partner" }, { "heard on", "heard_on" },
+			{ "lvs.cf", "file" } };
+		const char *key = strsep(&line, ":");
+
+		for (size_t i = 0; line && i < sizeof(keys) / sizeof(keys[0]); i++)
+			if (!strcmp(key, keys[i][0]))
+				json_object_set_new(all, keys[i][1], clu_json_text(line + (*line == ' ')));
+	}
+	return console_ok(all);
+}

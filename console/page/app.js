@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-// The frame around the screens, and the routes: #/SCREEN or #/SCREEN/NAME.
+// The frame around the screens, and the routes: #/SCREEN, #/SCREEN/NAME, and more words for a screen that has tabs below a name.
 import { h, patch } from "./dom.js";
 import { count, date } from "./format.js";
 import { loginView, logout, resume } from "./login.js";
@@ -8,11 +8,11 @@ import { search } from "./search.js";
 import { follow, redraw, refresh, store } from "./store.js";
 import { badge, button, loaded, notice } from "./widgets.js";
 
-/** @typedef {import("./types.js").State} State @typedef {(state: State, name: string) => import("./types.js").Child} View */
+/** @typedef {import("./types.js").State} State @typedef {(state: State, name: string, more: string[]) => import("./types.js").Child} View */
 
 /**
- * A screen's code is loaded at its first use.
- * @type {Record<string, {title: string, icon: string, load: () => Promise<{view: View}>}>}
+ * A screen's code is loaded at its first use. One without an icon is not in the rail.
+ * @type {Record<string, {title: string, icon?: string, load: () => Promise<{view: View}>}>}
  */
 const SCREENS = {
   overview: { title: "Overview", icon: "M2 10h4l2-6 4 12 2-6h4", load: () => import("./overview.js") },
@@ -24,6 +24,7 @@ const SCREENS = {
   configuration: { title: "Configuration", icon: "M3 5h14M3 10h14M3 15h14M7 3v4M13 8v4M8 13v4", load: () => import("./config.js") },
   history: { title: "History", icon: "M10 2a8 8 0 100 16 8 8 0 000-16M10 6v4l3 2", load: () => import("./history.js") },
   settings: { title: "Settings", icon: "M4 9h12v8H4zM7 9V6a3 3 0 016 0v3", load: () => import("./settings.js") },
+  setup: { title: "Set-up", load: () => import("./setup.js") },
 };
 
 const root = /** @type {HTMLElement} */ (document.getElementById("app"));
@@ -31,12 +32,12 @@ const root = /** @type {HTMLElement} */ (document.getElementById("app"));
 const modules = {};
 
 function route() {
-  const [, screen, name = ""] = location.hash.split("/");
-  if (!Object.keys(SCREENS).includes(screen)) return { screen: "overview", name: "" };
+  const [, screen, name = "", ...more] = location.hash.split("/");
+  if (!Object.keys(SCREENS).includes(screen)) return { screen: "overview", name: "", more };
   try {
-    return { screen, name: decodeURIComponent(name) };
+    return { screen, name: decodeURIComponent(name), more };
   } catch {
-    return { screen, name };
+    return { screen, name, more };
   }
 }
 
@@ -59,6 +60,7 @@ function topBar(session) {
     h("img", { src: "icon.svg", alt: "Hawser", width: 24, height: 24 }),
     h("b.name", null, quorum?.cluster_name || "Hawser"),
     quorum && !store.stale && badge(quorum.quorate ? { tone: "ok", word: `${votes}` } : { tone: "bad", word: `no quorum: ${votes}` }),
+    store.state?.cluster?.maintenance && h("a", { href: "#/services" }, badge({ tone: "warn", word: "maintenance" })),
     h("span.grow"),
     store.state && search(store.state),
     h("span.dim.wide", null, `${session.user} on ${session.node}`),
@@ -67,7 +69,7 @@ function topBar(session) {
 
 /** @param {string} current */
 const rail = (current) => h("nav.rail", { "aria-label": "Screens" }, Object.entries(SCREENS).map(([screen, { title, icon }]) =>
-  h("a", { href: `#/${screen}`, "aria-current": screen === current && "page" },
+  icon && h("a", { href: `#/${screen}`, "aria-current": screen === current && "page" },
     h("svg", { viewBox: "0 0 20 20", "aria-hidden": "true" }, h("path", { d: icon })), h("span", null, title))));
 
 /** @param {string} node */
@@ -86,13 +88,13 @@ function draw() {
     patch(root, [loginView()]);
     return;
   }
-  const { screen, name } = route();
+  const { screen, name, more } = route();
   const module = moduleOf(screen);
   document.title = `${SCREENS[screen].title} · ${state?.quorum?.cluster_name || "Hawser"}`;
   patch(root, [topBar(session), rail(screen), h("div.content", null,
     stale && lostNotice(session.node),
     h(stale ? "main.stale" : "main", { "data-key": screen, tabindex: -1 },
-      loaded(state ? module : {}, ({ view }) => view(state, name))),
+      loaded(state ? module : {}, ({ view }) => view(state, name, more))),
     h("p.unseen", { role: "status" }, state && !stale && headline(state).word))]);
 }
 
@@ -115,6 +117,8 @@ function shortcut(event) {
   }
 }
 
+// The screen loads while the session is asked for.
+moduleOf(route().screen);
 await resume();
 addEventListener("draw", draw);
 addEventListener("hashchange", navigate);

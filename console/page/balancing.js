@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-// Balancing: the LVS routers of the serving node, their virtual servers and real servers.
+// Balancing: the LVS routers, their virtual servers and real servers.
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
+import { configuredRouters, editRouter } from "./lvs_edit.js";
+import { link, routersOf } from "./model.js";
 import { store } from "./store.js";
-import { badge, empty, heading, meter, notice, table } from "./widgets.js";
+import { badge, button, empty, heading, meter, notice, table } from "./widgets.js";
 
 /**
- * @typedef {import("./types.js").Router} Router
+ * @typedef {ReturnType<typeof routersOf>[0]} Router
  * @typedef {import("./types.js").VirtualServer} VirtualServer
  * @typedef {import("./types.js").RealServer} RealServer
  */
@@ -24,7 +26,7 @@ const samples = new Map();
 const connections = (virtual) => virtual.servers.reduce((sum, server) => sum + (server.connections || 0), 0);
 
 function sample() {
-  for (const { name, now_ms: ms, virtuals = [] } of store.state?.routers || []) {
+  for (const { name, now_ms: ms, virtuals = [] } of store.state ? routersOf(store.state) : []) {
     for (const virtual of virtuals) {
       const key = `${name}/${virtual.name}`;
       const kept = (samples.get(key) || []).filter((old) => old.ms > ms - WINDOW_MS && old.ms < ms);
@@ -60,7 +62,8 @@ function serverStatus({ state, mode, open }) {
 function serverRow(router, virtual, server) {
   const share = (server.connections || 0) / (connections(virtual) || 1);
   const offer = (/** @type {string} */ verb, /** @type {string} */ action, more = {}) => actionButton({ verb, subject: server.name,
-    request: { action, router: router.name, server: `${virtual.name}/${server.name}` }, ...more });
+    request: { action, router: router.name, server: `${virtual.name}/${server.name}`,
+      on: router.node === store.state?.node ? "" : router.node }, ...more });
   return { key: server.name, cells: [
     h("div", null, h("b.name", null, server.name), " ", h("code.dim", null, server.address)), badge(serverStatus(server)),
     server.weight_now === server.weight ? server.weight : `${server.weight_now} (configured: ${server.weight})`,
@@ -82,20 +85,51 @@ function virtualSection(router, virtual) {
       virtual.servers.map((server) => serverRow(router, virtual, server))));
 }
 
-/** @param {import("./types.js").State} state */
-export function view(state) {
-  const routers = state.routers || [];
+/** @param {string} name */
+const editButton = (name) => button("Edit", () => (location.hash = link("balancing", name)), { role: "admin" });
+
+/** @param {string} node @param {Record<string, string>} pulse */
+function pairCards(node, { role, state, health, failure, partner, heard_on: channels, file }) {
+  const tone = (/** @type {string} */ word) => word.startsWith("active") && "ok" || word.startsWith("standby") && "off" || "warn";
+  return h("div.columns", null,
+    h("div.card", { "data-key": "self" },
+      h("div.line", null, h("h3.name.grow", null, `${node}, the ${role}`), badge({ tone: tone(state), word: `${state}, ${health}` })),
+      failure && h("p", null, failure),
+      h("div.buttons", null, actionButton({ verb: "Restart pulse", subject: `on ${node}`, request: { action: "pulse-restart" },
+        warning: "An active router stops, and its partner takes over." }, { role: "admin" }))),
+    h(channels ? "div.card" : "div.card.absent", { "data-key": "partner" },
+      h("div.line", null, h("h3.grow", null, "Partner"), badge({ tone: partner === "none" ? "off" : tone(partner), word: partner })),
+      channels && h("p.dim", null, `Heartbeats: ${channels.replace(" ", " and ")}`),
+      file && badge({ tone: file === "equal" ? "ok" : "warn", word: `lvs.cf: ${file}` })));
+}
+
+/** @param {Router} router */
+const routerSection = (router) => [
+  h("div.card", { "data-key": `${router.node}/${router.name}` },
+    h("div.line", null, h("h2.grow", null, `Router ${router.name} on ${router.node}`),
+      badge({ tone: router.state === "running" ? "ok" : "warn", word: router.state }), editButton(router.name)),
+    router.network && h("p.dim", null, `Network ${router.network} · director ${router.director} · `,
+      h("code", null, router.addresses?.map(({ address }) => address).join(", ")))),
+  router.virtuals?.map((virtual) => virtualSection(router, virtual))];
+
+/** @param {import("./types.js").State} state @param {string} name @param {string[]} more */
+export function view(state, name, more) {
+  if (name) return editRouter(state, name, more);
+  const routers = routersOf(state);
+  /** @type {string[]} */
+  const names = configuredRouters(state).data?.elements.map((/** @type {Element} */ e) => e.getAttribute("name")) || [];
+  const unseen = (state.quorum ? names : ["lvs"]).filter((other) => !routers.some((router) => router.name === other));
   return [
     heading("Balancing"),
     state.errors.routers && notice("bad", state.errors.routers),
-    !routers.length && !state.errors.routers && empty(`No LVS router runs on ${state.node}. Find the router's node in `,
-      h("a", { href: "#/services" }, "Services"), ", and open that node's console."),
-    routers.map((router) => [
-      h("div.card", { "data-key": router.name },
-        h("div.line", null, h("h2.grow", null, `Router ${router.name} on ${state.node}`),
-          badge({ tone: router.state === "running" ? "ok" : "warn", word: router.state })),
-        router.network && h("p.dim", null, `Network ${router.network} · director ${router.director} · `,
-          h("code", null, router.addresses?.map(({ address }) => address).join(", ")))),
-      router.virtuals?.map((virtual) => virtualSection(router, virtual))]),
+    state.errors.pulse && notice("bad", state.errors.pulse),
+    state.pulse && pairCards(state.node, state.pulse),
+    routers.map(routerSection),
+    unseen.map((other) => h("div.card.absent", { "data-key": other },
+      h("div.line", null, h("h2.grow", null, `Router ${other}`), editButton(other)),
+      h("p.dim", null, state.quorum ? "It does not run, or its node has no console." : `It does not run on ${state.node}.`,
+        !state.quorum && !state.pulse && [" Start a pair with ", h("code", null, "systemctl enable --now pulse"), " on both machines."]))),
+    !routers.length && !unseen.length && empty("The cluster has no router. Add a service with an LVS router in ",
+      h("a", { href: "#/configuration" }, "Configuration"), "."),
   ];
 }

@@ -8,7 +8,7 @@ import { Schema } from "./config_schema.js";
 import { h, valueOf } from "./dom.js";
 import { count, date } from "./format.js";
 import { query, redraw, refresh, refusal, store } from "./store.js";
-import { badge, button, heading, loaded, notice, table } from "./widgets.js";
+import { badge, button, heading, loaded, notice, table, tabs } from "./widgets.js";
 
 /** @typedef {import("./types.js").State} State @typedef {{version: number, xml: string}} Config */
 
@@ -142,8 +142,7 @@ export function view(state, tab) {
   return [
     heading("Configuration", config.data && h("span.dim", null, `Version ${config.data.version} is in force. `,
       refusal("admin") && "You can only read it.")),
-    h("nav.tabs", { "aria-label": "Configuration" }, Object.entries(TABS).map(([name, title]) =>
-      h("a", { href: `#/configuration/${name}`, "aria-current": name === tab && "page" }, title))),
+    tabs("Configuration", "#/configuration", tab, TABS),
     loaded(config, (data) => screen(state, data, tab)),
   ];
 }

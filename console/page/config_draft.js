@@ -7,26 +7,46 @@ import { redraw } from "./store.js";
 
 const TYPING_MS = 300;
 
-export class Draft {
-  /** @param {{version: number, xml: string}} config the version in force */
-  constructor({ version, xml }) {
-    /** The version that the edit began from. The server refuses the draft if another one is in force. */
-    this.base = version;
-    this.original = xml;
-    this.text = xml;
+/** A text under edit, which the server checks after each change. */
+export class Checked {
+  /** @param {string} text */
+  constructor(text) {
+    this.original = text;
+    this.text = text;
     /**
-     * The server's answer for exactly this text and base.
-     * @type {{data?: Check, error?: string}}
+     * The server's answer for exactly this text.
+     * @type {{data?: any, error?: string}}
      */
     this.check = {};
     this.timer = 0;
-    this.root = this.parse();
-    /** @type {Element | null} */
-    this.selected = this.root;
   }
 
   get changed() {
     return this.text !== this.original;
+  }
+
+  askCheck() {
+    const mine = {};
+    this.check = mine;
+    clearTimeout(this.timer);
+    this.timer = setTimeout(async () => {
+      // @ts-expect-error: each kind of draft has its own ask()
+      Object.assign(mine, await this.ask().then((data) => ({ data }), (error) => ({ error: error.message })));
+      redraw();
+    }, TYPING_MS);
+    redraw();
+  }
+}
+
+export class Draft extends Checked {
+  /** @param {{version: number, xml: string}} config the version in force */
+  constructor({ version, xml }) {
+    super(xml);
+    /** The version that the edit began from. The server refuses the draft if another one is in force. */
+    this.base = version;
+    this.root = this.parse();
+    /** @type {Element | null} */
+    this.selected = this.root;
   }
 
   /**
@@ -46,23 +66,23 @@ export class Draft {
     this.askCheck();
   }
 
-  /** Takes over a change of the parsed document. Comments stay. */
-  commit() {
+  /**
+   * The parsed document as text. Comments stay.
+   * @returns {string}
+   */
+  serialize() {
     const nodes = [...this.root?.ownerDocument.childNodes || []].map((node) => new XMLSerializer().serializeToString(node));
-    this.text = `${[...this.text.match(/^<\?xml .*?\?>/) || [], ...nodes].join("\n")}\n`;
+    return `${[...this.text.match(/^<\?xml .*?\?>/) || [], ...nodes].join("\n")}\n`;
+  }
+
+  /** Takes over a change of the parsed document. */
+  commit() {
+    this.text = this.serialize();
     this.askCheck();
   }
 
-  askCheck() {
-    const mine = {};
-    this.check = mine;
-    clearTimeout(this.timer);
-    this.timer = setTimeout(async () => {
-      Object.assign(mine, await call("config/check", { xml: this.text, base_version: this.base })
-        .then((data) => ({ data }), (error) => ({ error: error.message })));
-      redraw();
-    }, TYPING_MS);
-    redraw();
+  ask() {
+    return call("config/check", { xml: this.text, base_version: this.base });
   }
 
   /**
@@ -70,13 +90,18 @@ export class Draft {
    * @param {Element} parent
    * @param {string} name
    */
-  add(parent, name) {
+  append(parent, name) {
     const indent = (/** @type {Element} */ element) => element.previousSibling?.nodeValue?.match(/\n[ \t]*$/)?.[0] || "\n";
     const child = parent.ownerDocument.createElementNS(null, name);
     const sibling = [...parent.children].filter((e) => e.tagName === name).pop() || parent.lastElementChild;
     if (sibling) sibling.after(indent(sibling), child);
     else parent.append(`${indent(parent)}  `, child, indent(parent));
-    this.selected = child;
+    return child;
+  }
+
+  /** @param {Element} parent @param {string} name */
+  add(parent, name) {
+    this.selected = this.append(parent, name);
     this.commit();
   }
 

@@ -92,7 +92,7 @@ function attributeField(draft, schema, element, attribute) {
   const { name, required, help, fallback } = attribute;
   const value = element.getAttribute(name) || "";
   const masked = MASKED.test(value) || value === "***" && store.session?.role !== "admin";
-  const fault = draft.check.data?.findings.findings.find((finding) =>
+  const fault = draft.check.data?.findings.findings.find((/** @type {import("./types.js").Finding} */ finding) =>
     finding.severity === "error" && finding.attribute === name && draft.elementOf(finding) === element);
   const offers = suggestions(schema, element, attribute);
   const oninput = (/** @type {Event} */ event) => {

@@ -11,7 +11,12 @@ import { badge, button, empty, loaded, notice, section, table } from "./widgets.
 const KINDS = { "+": "added", "-": "removed", "~": "changed" };
 
 /** @param {Draft} draft */
-export const changesOf = (draft) => draft.check.data?.difference?.changes.filter(({ path }) => path !== "/cluster/@config_version");
+export const changesOf = (draft) =>
+  /** @type {Check | undefined} */ (draft.check.data)?.difference?.changes.filter(({ path }) => path !== "/cluster/@config_version");
+
+/** @param {{kind: string, was?: string, is?: string}} change */
+export const changeText = ({ kind, was, is }) =>
+  h("p", null, KINDS[kind], " ", was && h("del", null, was), was && is && " → ", is && h("ins", null, is));
 
 /** @param {Draft} draft @param {import("./types.js").Finding} finding */
 function findingItem(draft, finding) {
@@ -49,8 +54,7 @@ export function review(draft) {
       : notice("ok", "No service restarts."),
     changesOf(draft)?.length ? table(["Where", "Change", "Effect"], (changesOf(draft) || []).map((change) => ({ key: change.path, cells: [
       h("code", null, change.path.replace("/cluster/", "")),
-      h("p", null, KINDS[change.kind], " ", change.was && h("del", null, change.was), change.was && change.is && " → ",
-        change.is && h("ins", null, change.is)),
+      changeText(change),
       effectOf(change)] }))) : empty("Only comments or layout differ."),
   ]), findings(draft)];
 }

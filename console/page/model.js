@@ -21,6 +21,23 @@ export const link = (screen, name) => `#/${screen}/${encodeURIComponent(name)}`;
 export const servicesOf = (state) => state.cluster?.services || [];
 
 /**
+ * The serving node and the others, as far as their consoles tell.
+ * @param {State} state
+ * @returns {Pick<import("./types.js").Peer, "name" | "daemons" | "links" | "routers" | "errors">[]}
+ */
+export const viewsOf = (state) =>
+  [{ name: state.node, daemons: state.daemons, links: state.links || null, routers: state.routers, errors: state.errors }, ...state.peers || []];
+
+/** @param {State} state */
+export const routersOf = (state) => viewsOf(state).flatMap(({ name, routers }) => (routers || []).map((router) => ({ ...router, node: name })));
+
+/**
+ * A router of a pulse pair needs no cluster.
+ * @param {State} state
+ */
+export const isPair = (state) => !state.quorum && Boolean(state.pulse || state.errors?.pulse);
+
+/**
  * The node that runs a service, or "".
  * @param {Service} service
  */
@@ -87,6 +104,7 @@ function clusterProblems(state) {
   /** @type {Problem[]} */
   const found = [];
   const { quorum } = state;
+  if (isPair(state)) return found;
   if (!quorum) {
     found.push({ tone: "bad", title: `The quorum is not known on ${state.node}`, link: "#/nodes",
       cause: state.errors.quorum || "corosync does not answer." });
@@ -94,10 +112,23 @@ function clusterProblems(state) {
     found.push({ tone: "bad", title: "The cluster has no quorum", link: "#/nodes",
       cause: `${state.node} sees ${count(quorum.total_votes, "vote")} and needs ${quorum.quorum}. Start the missing nodes.` });
   }
-  for (const name of NEEDED.filter((daemon) => state.daemons[daemon] && state.daemons[daemon] !== "up")) {
-    found.push({ tone: "bad", link: link("nodes", state.node),
-      title: `${name} ${state.daemons[name] === "silent" ? "does not answer" : "does not run"} on ${state.node}`,
-      cause: Object.values(state.errors).find((text) => text.includes(name)) || "What it knows is missing here." });
+  for (const { name: node, daemons, errors, links } of viewsOf(state)) {
+    for (const name of NEEDED.filter((daemon) => daemons?.[daemon] && daemons[daemon] !== "up")) {
+      found.push({ tone: "bad", link: link("nodes", node),
+        title: `${name} ${daemons?.[name] === "silent" ? "does not answer" : "does not run"} on ${node}`,
+        cause: Object.values(errors).find((text) => text.includes(name)) || "What it knows is missing there." });
+    }
+    for (const down of node === state.node && links || []) {
+      const other = state.members?.find(({ id, member }) => member && id === down.nodeid);
+      if (other && !down.up) {
+        found.push({ tone: "warn", link: link("nodes", other.name), title: `Link ${down.link} from ${node} to ${other.name} is down`,
+          cause: "The nodes still reach each other by another link." });
+      }
+    }
+  }
+  if (state.cluster?.maintenance) {
+    found.push({ tone: "warn", title: `Maintenance mode: ${state.cluster.maintenance}`, link: "#/services",
+      cause: "rgmanager starts, stops and checks nothing. No service fails over." });
   }
   return found;
 }
@@ -130,17 +161,29 @@ function serviceProblems(service) {
 }
 
 /** @param {State} state @returns {Problem[]} */
-const silentRouters = (state) => (state.routers || []).filter((router) => router.state === "silent").map(({ name }) =>
+const silentRouters = (state) => routersOf(state).filter((router) => router.state === "silent").map(({ name }) =>
   ({ tone: "bad", title: `The router ${name} does not answer`, cause: "The state of its servers is not known.", link: "#/balancing" }));
 
 /** @param {State} state @returns {Problem[]} */
 function balancerProblems(state) {
-  return (state.routers || []).flatMap((router) => router.virtuals || []).flatMap((virtual) => {
+  return routersOf(state).flatMap((router) => router.virtuals || []).flatMap((virtual) => {
     const down = virtual.servers.filter((server) => server.state === "down");
     return down.length ? [{ tone: down.length === virtual.servers.length ? "bad" : "warn", link: "#/balancing",
       title: `${virtual.name}: ${down.length} of ${count(virtual.servers.length, "real server")} down`,
       cause: `${down[0].name}: ${down[0].last_check?.why || "not checked yet"}` }] : [];
   });
+}
+
+/** @param {State} state @returns {Problem[]} */
+function pairProblems({ pulse, errors }) {
+  /** @type {[unknown, Problem["tone"], string, string | undefined][]} */
+  const all = [
+    [errors.pulse, "bad", "pulse does not answer", errors.pulse],
+    [pulse?.failure, "bad", "This router cannot serve", pulse?.failure],
+    [pulse?.stop, "bad", "This router cannot stop", `The stop ${pulse?.stop}.`],
+    [pulse?.partner === "silent", "warn", "The partner is silent", "No other router can take over."],
+    [pulse?.file?.startsWith("differs"), "warn", "The two routers have different lvs.cf files", "Copy the right one to the other router."]];
+  return all.filter(([found]) => found).map(([, tone, title, cause = ""]) => ({ tone, title, cause, link: "#/balancing" }));
 }
 
 /**
@@ -149,15 +192,25 @@ function balancerProblems(state) {
  */
 export function problemsOf(state) {
   const all = [...clusterProblems(state), ...nodesOf(state).flatMap(nodeProblems),
-    ...servicesOf(state).flatMap(serviceProblems), ...silentRouters(state), ...balancerProblems(state)];
+    ...servicesOf(state).flatMap(serviceProblems), ...silentRouters(state), ...balancerProblems(state), ...pairProblems(state)];
   return [...all.filter((p) => p.tone === "bad"), ...all.filter((p) => p.tone !== "bad")];
 }
 
 /** @param {State} state @returns {Status} */
+function pairHeadline({ node, pulse }) {
+  if (!pulse) return { tone: "bad", word: `${node} does not know the state of its pair` };
+  if (pulse.state === "active") return { tone: "ok", word: `${node} is the active router` };
+  if (pulse.partner.startsWith("active")) return { tone: "ok", word: `${node} stands by, and its partner serves` };
+  return { tone: "warn", word: `${node} sees no active router` };
+}
+
+/** @param {State} state @returns {Status} */
 export function headline(state) {
+  if (isPair(state)) return pairHeadline(state);
   if (!state.quorum) return { tone: "bad", word: `${state.node} does not see a cluster` };
   if (!state.quorum.quorate) return { tone: "bad", word: "The cluster has no quorum" };
   if (!state.cluster?.services) return { tone: "bad", word: `${state.node} does not know the state of the services` };
+  if (state.cluster.maintenance) return { tone: "warn", word: "The cluster is in maintenance mode" };
   const all = servicesOf(state);
   const running = all.filter(isRunning);
   const down = all.filter((s) => !isRunning(s) && s.state_name !== "disabled");

@@ -3,10 +3,10 @@
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
 import { count, date } from "./format.js";
-import { fenceCheckOf, link, nodesOf, spareNodes } from "./model.js";
+import { fenceCheckOf, link, nodesOf, spareNodes, viewsOf } from "./model.js";
 import { crashOutcome } from "./node_crash.js";
 import { query } from "./store.js";
-import { badge, facts, heading, loaded, notice, panel, section, table } from "./widgets.js";
+import { badge, button, facts, heading, loaded, notice, panel, section, table } from "./widgets.js";
 
 /** @typedef {import("./types.js").State} State @typedef {ReturnType<typeof nodesOf>[0]} Node */
 
@@ -48,6 +48,25 @@ function fencePlan({ methods }, node) {
   });
 }
 
+/** @param {State} state @param {string} name */
+function daemonList(state, name) {
+  const daemons = viewsOf(state).find((other) => other.name === name)?.daemons;
+  return daemons ? facts(Object.entries(daemons).map(([daemon, word]) =>
+    [daemon, badge({ word, tone: word === "up" && "ok" || word === "silent" && "bad" || "off" })]))
+    : h("p.dim", null, `No console answers on ${name}, so its daemons are not known.`);
+}
+
+/**
+ * As the serving node sees them.
+ * @param {State} state @param {Node} node
+ */
+function linkState(state, { name, member }) {
+  const links = state.links?.filter(({ nodeid }) => nodeid === member?.id) || [];
+  const up = links.filter((one) => one.up).length;
+  if (!links.length) return h("span.dim", null, name === state.node ? "this node" : "not known");
+  return badge({ tone: up === links.length && "ok" || up && "warn" || "bad", word: `${up} of ${links.length} up` });
+}
+
 /** @param {State} state @param {Node} node */
 function nodePanel(state, node) {
   const { name, victim, member } = node;
@@ -60,9 +79,8 @@ function nodePanel(state, node) {
     h("div.buttons", null, actionButton({ verb: node.drained ? "Undrain" : "Drain", subject: name,
       request: request(node.drained ? "undrain" : "drain") }, { kind: "primary" })),
     facts([["Addresses", h("code", null, member?.addresses.join(", "))],
-      ["Services", state.cluster?.services ? node.services.length : "unknown"]]),
-    name === state.node && section("Daemons", facts(Object.entries(state.daemons).map(([daemon, word]) =>
-      [daemon, badge({ word, tone: word === "up" && "ok" || word === "silent" && "bad" || "off" })]))),
+      ["Services", state.cluster?.services ? node.services.length : "unknown"], ["Links", linkState(state, node)]]),
+    node.online && section("Daemons", daemonList(state, name)),
     section("Fence methods", loaded(query(`fence/plan?${argument}`, version), (plan) => fencePlan(plan, node))),
     node.online && section("What if this node crashes?", crashOutcome(state, node)),
     section("By force", h("div.buttons", null,
@@ -80,14 +98,16 @@ export function view(state, name) {
   const check = fenceCheckOf(state);
   return [
     heading("Nodes", check && h("span.dim", null, `Last check: ${date(check.time)}`),
+      button("Add a node", () => (location.hash = "#/setup/add"),
+        { role: "admin", off: !state.quorum?.quorate && "This needs a cluster with quorum." }),
       actionButton({ verb: "Check fencing", subject: "of all nodes", request: { action: "fence-check" } })),
     state.quorum ? voteBar(state, state.quorum) : notice("bad", state.errors.quorum || "corosync does not answer."),
     state.errors.fence && notice("warn", state.errors.fence),
     h("div.split", null,
-      table(["Name", "State", "Services", "Fencing", "Votes", "Configuration", "Addresses"], nodes.map((node) => ({
+      table(["Name", "State", "Services", "Fencing", "Links", "Votes", "Configuration", "Addresses"], nodes.map((node) => ({
         key: node.name, current: node === chosen,
         cells: [h("a.name", { href: link("nodes", node.name) }, node.name), badge(node.status),
-          state.cluster?.services ? node.services.length : "unknown", readiness(node.checks), node.member?.votes,
+          state.cluster?.services ? node.services.length : "unknown", readiness(node.checks), linkState(state, node), node.member?.votes,
           node.member?.config_version ? `version ${node.member.config_version}` : "", h("code", null, node.member?.addresses.join(", "))],
       }))),
       chosen && nodePanel(state, chosen)),

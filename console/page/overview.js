@@ -2,7 +2,7 @@
 // Overview: one sentence, the problems, what runs where, and the last failover.
 import { h } from "./dom.js";
 import { capital, count, duration, shortName } from "./format.js";
-import { headline, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf, servicesStamp } from "./model.js";
+import { headline, isPair, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf, servicesStamp } from "./model.js";
 import { isFailover, moveBar, moveSteps, moveTime, moveTitle } from "./moves.js";
 import { query } from "./store.js";
 import { badge, empty, loaded, mark, meter, section, since, table } from "./widgets.js";
@@ -61,7 +61,17 @@ function lastFailover({ history }) {
 }
 
 /** @param {State} state */
+const welcome = (state) => [
+  h("div.headline", null, h("h1", null, mark("off"), h("span", null, `${state.node} is in no cluster yet`))),
+  h("div.columns", null, [
+    ["#/setup/new", "Set up a cluster", "Name the nodes and their fence devices. The assistant writes, checks and starts them all."],
+    ["#/setup/join", "Join a cluster", "Make the code that lets the assistant on another node take this machine in."],
+    ["#/balancing/lvs", "Balance without a cluster", "Write the lvs.cf of a pair of routers that watch each other."],
+  ].map(([href, title, text]) => h("div.card", null, h("h3", null, h("a", { href }, title)), h("p.dim", null, text))))];
+
+/** @param {State} state */
 export function view(state) {
+  if (!state.quorum && !isPair(state) && state.daemons?.ccsd === "down" && query("setup").data?.obstacle === null) return welcome(state);
   const { tone, word } = headline(state);
   const problems = problemsOf(state);
   const nodes = nodesOf(state);
@@ -74,6 +84,7 @@ export function view(state) {
     problems.length > 0 && section("Problems", h("ul.problems", null, problems.slice(0, MOST_PROBLEMS).map(problemCard)),
       more > 0 && h("p", null, `${count(more, "more problem")}: see `, h("a", { href: "#/services" }, "Services"), " and ",
         h("a", { href: "#/nodes" }, "Nodes"), ".")),
+    isPair(state) && h("p", null, "This machine is a router without a cluster. See ", h("a", { href: "#/balancing" }, "Balancing"), "."),
     nodes.length > 0 && section("Placement", placement(state)),
     state.cluster?.services && section("Last failover", loaded(query("history", servicesStamp(state)), lastFailover)),
   ];

@@ -2,10 +2,10 @@
 // One service: its actions, why it is where it is, its resources, and its past moves.
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
-import { capital, date, duration, shortName } from "./format.js";
+import { age, capital, date, duration, shortName } from "./format.js";
 import { failedOn, isRunning, placeOf, reasonOf, serviceStatus } from "./model.js";
 import { moveBar, moveTime, moveTitle } from "./moves.js";
-import { query } from "./store.js";
+import { now, peek, query } from "./store.js";
 import { badge, loaded, mark, notice, panel, section } from "./widgets.js";
 
 /**
@@ -14,7 +14,9 @@ import { badge, loaded, mark, notice, panel, section } from "./widgets.js";
  */
 
 const MOST_MOVES = 6;
-const NAMING_ATTRIBUTES = ["ref", "name", "address"];
+const ASK_AGAIN_S = 2;
+/** @type {Record<string, import("./types.js").Tone>} the states of a resource that last */
+const TONES = { started: "ok", stopped: "off", disabled: "warn", failed: "bad" };
 const REASON = [{ name: "reason", label: "Reason", hint: "Optional. It is recorded with your name." }];
 const AFTER_FAILURE = "The service failed to stop and may still hold its resources. Check its node first.";
 
@@ -46,19 +48,31 @@ function actions(service, verdicts) {
 const verdictList = ({ nodes }) => h("ul.verdicts", null, nodes.map(({ name, runs, fits, why }) => h("li", null,
   mark(runs && "ok" || fits && "off" || "warn"), h("b.name", null, name), h("small", null, why))));
 
-/** @param {Element[]} elements @returns {HTMLElement} */
-const resourceTree = (elements) => h("ul.resources", null, elements.filter((e) => e.tagName !== "action").map((e) => h("li", null,
-  h("span.dim", null, e.tagName), " ", h("span.name", null, NAMING_ATTRIBUTES.map((name) => e.getAttribute(name)).find(Boolean)),
-  e.children.length > 0 && resourceTree([...e.children]))));
+/** @param {{resources: {resource: string, depth: number, state: string}[]}} answer */
+const resourceTree = ({ resources }) => h("ul.resources", null, resources.map(({ resource, depth, state }) =>
+  h("li.line", { "data-key": resource, style: { paddingLeft: `${16 * depth}px` } },
+    h("span.name.grow", null, h("span.dim", null, resource.replace(/:.*/, " ")), resource.replace(/^.*?:/, "")),
+    badge({ tone: TONES[state] || "busy", word: state }))));
 
-/** @type {WeakMap<object, Document>} */
-const parsed = new WeakMap();
+/**
+ * A resource changes without a notice, so the page asks again until all have settled.
+ * @param {string} path @param {string} stamp
+ */
+function resourceStates(path, stamp) {
+  const settled = peek(path)?.resources.every((/** @type {{state: string}} */ { state }) => TONES[state]) ?? true;
+  return loaded(query(path, settled ? stamp : stamp + Math.floor(now() / ASK_AGAIN_S)), resourceTree);
+}
 
-/** @param {{xml: string}} config @param {string} name such as "service:web" */
-function resources(config, name) {
-  const file = parsed.get(config) || new DOMParser().parseFromString(config.xml, "application/xml");
-  parsed.set(config, file);
-  return resourceTree([...file.querySelectorAll("rm > *")].filter((e) => `${e.tagName}:${e.getAttribute("name")}` === name));
+/** @param {{availability: Record<string, any>[]}} answer */
+function figures({ availability: [record] }) {
+  if (!record) return h("p.dim", null, "Nothing is on record.");
+  const time = (/** @type {number | null} */ ms) => ms === null && "–" || (Number(ms) < 60000 ? duration(Number(ms)) : age(Number(ms) / 1000));
+  // Rounded down: a service that was down never shows 100 %.
+  const share = record.availability === null ? "–" : `${(Math.floor(record.availability * 1e5) / 1e3).toFixed(3)} %`;
+  return [
+    h("dl.figures", null, [["Up", share], ["Down", time(record.down_ms)], ["Failures", record.failures], ["Mean repair", time(record.mttr_ms)]]
+      .map(([term, value]) => h("div", null, h("dt", null, term), h("dd", null, value)))),
+    h("small", null, `Since ${date(record.since)}. Not counted: ${time(record.planned_ms)} planned, ${time(record.unseen_ms)} unseen.`)];
 }
 
 /** @param {{history: import("./types.js").Move[]}} answer */
@@ -80,6 +94,7 @@ export function servicePanel(state, service) {
       service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off.")),
     h("div.buttons", null, actions(service, why.data?.nodes || [])),
     section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList)),
-    section("Resources", loaded(query("config", state.quorum?.config_version), (config) => resources(config, service.name))),
+    section("Resources", resourceStates(`resources?name=${name}`, stamp)),
+    section("Availability", loaded(query(`availability?name=${name}`, stamp), figures)),
     section("Past moves", loaded(query(`history?name=${name}`, stamp), pastMoves)));
 }

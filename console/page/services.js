@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // Services: the table and its filter.
+import { actionButton } from "./action.js";
 import { h, valueOf } from "./dom.js";
 import { count, shortName } from "./format.js";
 import { failedOn, link, placeOf, reasonOf, serviceStatus, servicesOf } from "./model.js";
@@ -32,6 +33,7 @@ export function view(state, name) {
   if (!all.length) {
     return [heading("Services"), empty("No service is configured. Add one in ", h("a", { href: "#/configuration" }, "Configuration"), ".")];
   }
+  const { maintenance } = state.cluster;
   const shown = all.filter(matches);
   const chosen = all.find((service) => service.name === name);
   return [
@@ -40,7 +42,12 @@ export function view(state, name) {
       h("input", { type: "search", "aria-label": "Filter", placeholder: "Name, node or state", value: filter.text,
         oninput: (/** @type {Event} */ event) => setFilter({ text: valueOf(event) }) }),
       h("label.line", null, h("input", { type: "checkbox", checked: filter.problems,
-        onchange: () => setFilter({ problems: !filter.problems }) }), "Only problems")),
+        onchange: () => setFilter({ problems: !filter.problems }) }), "Only problems"),
+      !maintenance && actionButton({ verb: "Begin maintenance", subject: "of all services", request: { action: "maintenance-on" },
+        warning: "Until it ends, no service is checked and none fails over." }, { role: "admin" })),
+    maintenance && notice("warn", h("div.tools", null, h("span.grow", null, h("b", null, `Maintenance mode: ${maintenance}. `),
+      "rgmanager starts, stops and checks nothing, so the states below may be old."),
+    actionButton({ verb: "End maintenance", subject: "of all services", request: { action: "maintenance-off" } }, { role: "admin" }))),
     name && !chosen && notice("warn", `There is no service ${shortName(name)}.`),
     h("div.split", null,
       shown.length ? table(["Name", "State", "Node", "Since", "Reason"], shown.map((service) => ({

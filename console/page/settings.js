@@ -20,7 +20,7 @@ function check() {
 addEventListener("hashchange", () => (checked = false), { capture: true });
 
 /** @param {{findings: Record<string, string>[]}} result */
-const findingTable = ({ findings }) => table(["Result", "Part", "Finding"],
+export const findingTable = ({ findings }) => table(["Result", "Part", "Finding"],
   [...findings.filter((f) => f.verdict !== "ok"), ...findings.filter((f) => f.verdict === "ok")].map(({ verdict, part, text, remedy }) =>
     ({ key: text, cells: [badge({ tone: TONES[verdict] || "bad", word: verdict }), part, h("p", null, text, h("small", null, remedy))] })));
 

@@ -63,6 +63,12 @@ export function query(path, stamp = 0) {
   return entry;
 }
 
+/**
+ * The last answer to GET PATH, without asking.
+ * @param {string} path
+ */
+export const peek = (path) => answers.get(path)?.data;
+
 /** Every query() asks again at its next use. */
 export function refresh() {
   for (const entry of answers.values()) entry.stamp = undefined;

@@ -8,7 +8,7 @@
  * @typedef {{name: string, state_name: string, frozen: boolean, partial: boolean, owner: string, last_owner: string,
  *   last_transition: number, why: string, waits_for: string, remedy: string, decision?: string}} Service
  * @typedef {{name: string, online: boolean, rgmanager: boolean, drained: boolean}} ClusterNode
- * @typedef {{name: string, member: boolean, votes: number, config_version: number | null, addresses: string[]}} Member
+ * @typedef {{name: string, id: number, member: boolean, votes: number, config_version: number | null, addresses: string[]}} Member
  * @typedef {{name: string, state: string, why: string, remedy: string, since_us: number}} Victim
  * @typedef {{node: string, method: number, name: string, result: string, why: string}} MethodCheck
  * @typedef {{by: string, time: number, methods: MethodCheck[]}} FenceCheck
@@ -19,9 +19,13 @@
  * @typedef {{name: string, service: string, scheduler: string, servers: RealServer[]}} VirtualServer
  * @typedef {{name: string, state: string, now_ms: number, network: string, director: string,
  *   addresses: {address: string}[], virtuals: VirtualServer[]}} Router
+ * @typedef {{nodeid: number, link: number, up: boolean}} Link
+ * @typedef {{name: string, console: "up" | "silent" | "absent", version: string | null, daemons: Record<string, string> | null,
+ *   links: Link[] | null, routers: Router[] | null, errors: Record<string, string>}} Peer
  * @typedef {{node: string, time: number, errors: Record<string, string>, daemons: Record<string, string>,
  *   quorum: Quorum | null, members: Member[] | null, routers: Router[] | null,
- *   cluster: {cluster: string, nodes: ClusterNode[], services?: Service[], fence_check?: FenceCheck} | null,
+ *   cluster: {cluster: string, nodes: ClusterNode[], services?: Service[], fence_check?: FenceCheck, maintenance?: string} | null,
+ *   pulse: Record<string, string> | null, links?: Link[] | null, peers?: Peer[],
  *   fence: {victims: Victim[], check?: FenceCheck} | null,
  *   locks: {spaces: Record<string, any>[]} | null, exports: {exports: Record<string, any>[]} | null}} State
  * @typedef {{stage: string, node: string, why: string, after_ms: number}} Stage

@@ -31,6 +31,10 @@ export const section = (title, ...body) => h("section", { "data-key": title }, h
 /** @param {string} title @param {Child[]} tools */
 export const heading = (title, ...tools) => h("div.heading", null, h("h1", null, title), h("div.tools", null, tools));
 
+/** @param {string} label @param {string} base @param {string} current @param {Record<string, string>} titles */
+export const tabs = (label, base, current, titles) => h("nav.tabs", { "aria-label": label }, Object.entries(titles).map(([name, title]) =>
+  h("a", { href: `${base}/${name}`, "aria-current": name === current && "page" }, title)));
+
 /** @param {number} share from 0 to 1 @param {string} label */
 export const meter = (share, label) =>
   h("span.meter", { role: "img", "aria-label": label }, h("span", { style: { width: `${share * 100}%` } }));

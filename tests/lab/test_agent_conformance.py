@@ -554,14 +554,6 @@ def test_stop_of_a_bind_mount_does_not_propagate_to_another_resource(node, disks
     view.stop_twice()
 
 
-LVM_CONF = """devices { obtain_device_list_from_udev = 0 hints = "none" global_filter = [%s "r|.*|"] }
-global { activation = 0 }
-activation {
-volume_list = []
-}
-"""
-
-
 def install_fakes(node):
     with open(os.path.dirname(__file__) + "/storage_fakes.sh", encoding="ascii") as file:
         node.write("/var/fake/program", file.read(), 0o755)
@@ -570,18 +562,6 @@ def install_fakes(node):
     sh(node, """cd /var/fake; rm -rf active hang hung ignore threads; mkdir active /run/export1 /run/export10
         truncate -s 8K md1 md10; mkdir -p /run/resource-agents; mount -t tmpfs fakes /usr/local/sbin
         for name in %s; do ln -s /var/fake/program /usr/local/sbin/$name; done""" % FAKED)
-
-
-@contextlib.contextmanager
-def volume_group(node, folder):
-    """The group vg on two loop devices, which are all that this node's LVM may look at. Yields them."""
-    for name in "12":
-        (folder / name).mkdir()
-    with lab_disk.disk(str(folder / "1")) as one, lab_disk.disk(str(folder / "2")) as two:
-        node.write("/etc/lvm/lvm.conf", LVM_CONF % ('"a|^%s$|", "a|^%s$|",' % (one, two)))
-        sh(node, "vgcreate -y vg {0} {1}; lvcreate -an -Zn -Wn -L 4M -n data1 vg {0}; "
-           "lvcreate -an -Zn -Wn -L 4M -n data10 vg {1}".format(one, two))
-        yield one, two
 
 
 @pytest.mark.parametrize("kind", STORAGE)
@@ -596,7 +576,7 @@ def test_storage(node, tmp_path, kind):
     def active():
         return [n for n in (1, 10) if node.run("sh", "-c", "cd /var/fake; " + storage.active.format(n=n)).code == 0]
 
-    with volume_group(node, tmp_path) if kind == "lvm" else contextlib.nullcontext():
+    with lab_disk.volume_group(node, tmp_path) if kind == "lvm" else contextlib.nullcontext():
         a.stop_twice()
         b.do("start")
         a.do("monitor", NOT_RUNNING)
@@ -640,7 +620,7 @@ def test_lvm_tags_in_real_metadata(node, tmp_path):
     def tags():
         return sh(node, "lvs --noheadings --separator '|' -o vg_tags,lv_tags vg").split()
 
-    with volume_group(node, tmp_path) as (first, _):
+    with lab_disk.volume_group(node, tmp_path) as (first, _):
         sh(node, "lvchange --addtag n2 vg/data10")
         a.do("start", 1, "belongs to n2")
         sh(node, "lvchange --deltag n2 --addtag n3 vg/data10; vgchange --addtag n3 --addtag backup vg; "
@@ -649,7 +629,7 @@ def test_lvm_tags_in_real_metadata(node, tmp_path):
         assert tags() == ["backup|n1", "backup|"]
         a.do("stop")
         sh(node, "vgchange -y --systemid '' vg; vgchange --addtag n3 vg")
-        node.write("/etc/lvm/lvm.conf", LVM_CONF % ('"a|^%s$|",' % first))
+        node.write("/etc/lvm/lvm.conf", lab_disk.LVM_CONF % ('"a|^%s$|",' % first))
         a.do("start", says="disks of vg are missing")
         assert tags() == ["backup|n1", "backup|"]
         a.do("stop")

@@ -7,19 +7,20 @@ import types
 import pytest
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
-from selenium.webdriver.support.select import Select
 
-from hawserlab import lab_cluster, lab_console, wait_for
+from hawserlab import lab_cluster, lab_console, lab_disk, wait_for
 from hawserlab.lab_bmc import PASSWORD as BMC_PASSWORD
 from hawserlab.lab_browser import Browser
-from hawserlab.lab_conf import CLUSTER_CONF, LVS_SERVICE, URL, cluster_conf, raise_version, sample, script_service
+from hawserlab.lab_conf import (CLUSTER_CONF, LVS_CF, LVS_SERVICE, URL, cluster_conf, inside, raise_version, sample,
+                                script_service)
 from hawserlab.lab_traffic import count_by_server
 
 pytestmark = pytest.mark.needs("hawser-console", "rgmanager", "lvsd")
 
 MARKUP = "<img src=x onerror=alert(1)>$(id)"
 SCREENS = ("overview", "services", "services/service:db", "nodes", "nodes/n2", "balancing", "storage", "configuration",
-           "configuration/xml", "configuration/versions", "history", "settings")
+           "configuration/xml", "configuration/versions", "history", "settings", "setup/add", "balancing/lvs",
+           "balancing/lvs/virtual/0", "balancing/lvs/redundancy")
 
 
 @pytest.fixture(scope="module", name="site")
@@ -160,18 +161,147 @@ def test_markup_in_a_reason_stays_text(site, page):
     wait_for(lambda: not site.cluster.status().services["service:db"].flags, "db to be unfrozen")
 
 
+def test_a_service_shows_its_resources_its_availability_and_why_it_is_disabled(site, page):
+    page.go("services/service:db")
+    page.see("started", ".resources [data-key='script:db']")
+    page.see("Failures\n0", ".figures")
+    page.click("Disable")
+    page.fill("[name=reason]", "new disks")
+    page.see("new disks", "dialog pre.command")
+    act(page, "Disable")
+    page.see("stopped", ".resources [data-key='script:db']")
+    page.see("new disks", ".panel")
+    assert site.n1.log("witness-db").endswith("stop\n")
+    page.click("Enable")
+    act(page, "Enable")
+    page.see("started", ".resources [data-key='script:db']")
+
+
+def test_maintenance_mode_is_begun_shown_and_ended(site, page):
+    page.go("services")
+    page.click("Begin maintenance")
+    act(page, "Begin maintenance")
+    page.see("maintenance", "header")
+    assert "Maintenance:" in site.lab.nodes[1].run("clustat").out
+    page.go("overview")
+    page.see("The cluster is in maintenance mode", "h1")
+    page.go("services")
+    page.click("End maintenance")
+    act(page, "End maintenance")
+    page.until("maintenance to end", lambda: "maintenance" not in page.text("header"))
+    assert "Maintenance:" not in site.n1.run("clustat").out
+
+
+def test_a_volume_is_created_and_grown_after_a_preview_that_changes_nothing(site, page, tmp_path):
+    def size():
+        return site.n1.run("lvs", "--noheadings", "--units", "m", "-o", "lv_size", "vg/shop").out.strip()
+    with lab_disk.volume_group(site.n1, tmp_path):
+        page.go("storage")
+        page.click("Create volume")
+        page.fill("dialog [name=name]", "shop")
+        page.fill("dialog [name=size]", "9G")
+        page.see("insufficient free space", "dialog")
+        page.fill("dialog [name=size]", "8M")
+        page.see("-L 8M", "dialog")
+        assert size() == ""
+        act(page, "Create volume")
+        assert size() == "8.00m"
+        page.click("Grow", "[data-key=shop]")
+        page.fill("dialog [name=size]", "16M")
+        page.see("-L 16M", "dialog")
+        assert size() == "8.00m"
+        act(page, "Grow")
+        page.see("16 MiB", "[data-key=shop]")
+        assert size() == "16.00m"
+
+
+def served(site):
+    return set(count_by_server(site.lab.clients[0].ask(URL, 12)))
+
+
+def test_the_reader_of_lvs_cf_keeps_the_layout_and_quotes_text(page):
+    def edited(text, key="", value=""):
+        return page.driver.execute_async_script("""const [text, key, value, done] = arguments;
+            import('/lvs_blocks.js').then(({ TextBlock }) => {
+                const top = TextBlock.parse(text, () => 0), block = top?.blocks('virtual')[0];
+                if (key) block.set(key, value);
+                done(top && [String(top), block.name, block.values()]);
+            })""", text, key, value)
+    text = '# one\nvirtual "a b"{\n\taddress=10.0.0.1   eth0:1 # two\n\tsend = \'"#\'\n' \
+           '\tserver s {\n\t}\n\tport = 1\n}\n'
+    assert edited(text) == [text, "a b", {"address": "10.0.0.1 eth0:1", "send": '"#', "port": "1"}]
+    assert edited(text, "expect", "'\"\\")[0] == text.replace("\tserver", '\texpect = "\'\\"\\\\"\n\tserver')
+    assert edited(text, "port")[0] == text.replace("\tport = 1\n", "")
+    assert edited(text + "}\n") is None and edited(text[:-2]) is None
+
+
+def test_lvs_cf_is_edited_checked_and_applied_and_a_second_editor_is_refused(site, page):
+    before = site.n1.read(LVS_CF)
+    page.go("balancing")
+    page.click("Edit")
+    page.click("web")
+    page.click("Delete", "[data-key=server2]")
+    page.fill("[data-key=server0] [name=weight]", "heavy")
+    page.see("lvs.cf:", ".draftbar .notice")
+    page.see("The draft has errors.")
+    page.fill("[data-key=server0] [name=weight]", "4")
+    page.click("Review", ".draftbar")
+    page.see("3 → 4")
+    page.see("drain and remove server web3")
+    assert site.n1.read(LVS_CF) == before
+    page.click("Apply")
+    page.see("the router has taken it over")
+    assert served(site) == {"web1", "web2"}
+    assert site.n1.read(LVS_CF) == before[:before.index("    server web3")].replace("weight = 3", "weight = 4") + "}\n"
+    assert site.n1.read(LVS_CF + ".old") == before
+    page.go("balancing/lvs/virtual/0")
+    page.click("Active", "[data-key=server0]")
+    page.click("Review", ".draftbar")
+    page.see("drain and remove server web1")
+    site.n1.run("sh", "-c", "cat %s.old >%s && lvsd --reload" % (LVS_CF, LVS_CF), check=True)
+    page.click("Apply")
+    page.see("was changed while you edited it. Nothing was written.")
+    assert site.n1.read(LVS_CF) == before
+    page.click("Discard")
+
+
 def test_a_drained_real_server_gets_no_requests(site, page):
-    def served():
-        return set(count_by_server(site.lab.clients[0].ask(URL, 12)))
-    wait_for(lambda: served() == {"web1", "web2", "web3"}, "all real servers to answer")
+    wait_for(lambda: served(site) == {"web1", "web2", "web3"}, "all real servers to answer")
     page.go("balancing")
     page.click("Drain", "[data-key=web1]")
     act(page, "Drain")
     page.see("2 of 3 serve")
-    assert served() == {"web2", "web3"}
+    assert served(site) == {"web2", "web3"}
     page.click("Enable", "[data-key=web1]")
     act(page, "Enable")
     page.see("3 of 3 serve")
+
+
+def update(node, old, new):
+    node.write("/etc/cluster/next.conf", raise_version(node.read(CLUSTER_CONF)).replace(old, new))
+    node.run("ccs_tool", "update", "/etc/cluster/next.conf", check=True)
+
+
+def test_a_router_in_cluster_conf_is_edited_in_the_same_panels(site, page):
+    update(site.n1, '<lvs name="lvs" file="%s"/>' % LVS_CF, site.n1.run("lvs_convert", LVS_CF, check=True).out)
+    page.go("balancing/lvs/virtual/0")
+    page.see("cluster.conf", ".heading")
+    for _ in range(3):
+        page.click("Delete", "[data-key=server0]")
+    page.click("Add a real server")
+    page.see("The draft has errors.")
+    page.fill("[data-key=server0] [name=address]", "fe80::1")
+    page.see("<lvs>:", ".draftbar .notice")
+    page.fill("[data-key=server0] [name=address]", inside(12))
+    page.choose("[name=check]", "http")
+    for key in ("send", "expect"):
+        page.fill("[name=%s]" % key, "")
+    page.click("Review", ".draftbar")
+    page.see("change the checks of virtual web")
+    page.click("Apply")
+    page.see("of cluster.conf is applied")
+    wait_for(lambda: served(site) == {"web2"}, "only the new real server to answer")
+    assert 'check="http"' in site.lab.nodes[2].read(CLUSTER_CONF)
 
 
 def test_a_change_is_checked_applied_and_rolled_back(site, page):
@@ -195,11 +325,41 @@ def test_a_change_is_checked_applied_and_rolled_back(site, page):
     assert 'recovery="restart"' not in text and 'passwd="%s"' % BMC_PASSWORD in text
 
 
+def test_a_node_is_fenced_and_confirmed_off_only_after_its_name_is_typed(site, page):
+    n2 = site.lab.nodes[1]
+    page.go("nodes")
+    page.click("Check fencing")
+    act(page, "Check fencing")
+    page.see("ready", "tr[data-key=n2]")
+    page.go("nodes/n2")
+    page.click("Fence")
+    page.fill("[name=confirm]", "n3")
+    page.see("fence_node n2", "dialog")
+    assert page.script("return document.querySelector('dialog [data-key=Fence]').title") == "Type n2 first."
+    assert not n2.bmc.offs()
+    n2.set_boot_delay(600)
+    page.fill("[name=confirm]", "n2")
+    act(page, "Fence")
+    assert n2.bmc.offs() and not n2.is_up() and not site.lab.nodes[2].bmc.offs()
+    page.see("offline", ".panel")
+    n2.set_boot_delay(0)
+    n2.power_off()
+    site.cluster.recover()
+    n2.bmc.stop()
+    n2.power_off()
+    page.click("Confirm off")
+    page.fill("[name=confirm]", "n2")
+    assert site.cluster.fence_ls(site.n1)["victim count"] == "1"
+    act(page, "Confirm off")
+    wait_for(lambda: site.cluster.fence_ls(site.n1)["victim count"] == "0", "n2 to count as fenced")
+    site.cluster.recover()
+
+
 def test_a_service_is_added_with_the_forms(site, page):
     page.go("configuration")
     page.click("Services and resources")
     page.see("Services and resources", ".editor .card")
-    Select(page.driver.find_element(By.NAME, "kind")).select_by_value("service")
+    page.choose("[name=kind]", "service")
     page.click("Add")
     page.see("<service>", ".editor .card")
     page.fill("[name=name]", "spare")
@@ -215,10 +375,7 @@ def test_a_draft_stays_and_is_held_back_when_another_version_arrives(site, page)
     edit_recovery(page, "disable")
     page.click("Review", ".draftbar")
     page.see("relocate → disable")
-    other = site.lab.nodes[1]
-    other.write("/etc/cluster/next.conf",
-                raise_version(other.read(CLUSTER_CONF)).replace('post_join_delay="6"', 'post_join_delay="7"'))
-    other.run("ccs_tool", "update", "/etc/cluster/next.conf", check=True)
+    update(site.lab.nodes[1], 'post_join_delay="6"', 'post_join_delay="7"')
     page.see("Version %d was applied while you edited version %d" % (before + 1, before))
     assert page.script("return document.querySelector('[data-key=Apply]').title") == "Another version is in force."
     page.click("Compare with version %d" % (before + 1))

@@ -9,6 +9,7 @@ from selenium.common import exceptions
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
+from selenium.webdriver.support.select import Select
 
 from .lab_state import LabError, wait_for
 
@@ -76,6 +77,12 @@ class Browser:
             control.send_keys(text or Keys.BACKSPACE)
             return True
         self.until("a field " + selector, attempt)
+
+    def choose(self, selector: str, value: str) -> None:
+        def attempt() -> bool:
+            Select(self.driver.find_element(By.CSS_SELECTOR, selector)).select_by_value(value)
+            return True
+        self.until("a choice " + selector, attempt)
 
     def go(self, route: str) -> None:
         """Open a view and wait until it has loaded."""

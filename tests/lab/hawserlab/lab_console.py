@@ -9,6 +9,8 @@ import socket
 import subprocess
 import sys
 
+from .lab_cluster import STAGE
+from .lab_lab import Lab
 from .lab_node import Node
 from .lab_state import LabError, in_cgroup, read_file, wait_for
 
@@ -17,6 +19,12 @@ PAM_FILE = os.path.join(HERE, "../../../debian/hawser-console.pam")
 PASSWORD = "lab-console-password"
 ACCOUNTS = {"viewer": "hawser-viewer", "operator": "hawser-operator", "admin": "haclient"}
 LOG = "/var/log/cluster/console.out"
+UNITS = STAGE + "/lib/systemd/system"
+# The lab has no systemd. This stands in for the one command with which the console starts a cluster.
+SYSTEMCTL = f"""#!/bin/sh
+[ "$*" = "enable --now --no-block hawser.target" ] || exit 1
+setsid -f /usr/bin/python3 -B {HERE}/../unit_runner.py {UNITS} start >>/var/log/cluster/units.log 2>&1
+"""
 
 # $1: password; then USER:GROUP of each account.
 MAKE_ACCOUNTS = """
@@ -59,3 +67,14 @@ class Console:
 def start(node: Node, page: str | None = None, password: str = PASSWORD) -> Console:
     """PAGE: a folder that is served instead of the built-in page."""
     return Console(node, page, password)
+
+
+def on_empty_nodes(lab: Lab, page: str | None = None) -> list[Console]:
+    """Boots the nodes as they are after the installation of the packages, and starts a console on each."""
+    for node in lab.nodes:
+        node.write("/etc/rc.local", "#!/bin/sh\n", 0o755)
+        node.write("/etc/hawser-lab/systemctl", SYSTEMCTL, 0o755)
+    lab.boot()
+    for node in lab.nodes:
+        node.run("mount", "-n", "--bind", "/etc/hawser-lab/systemctl", "/bin/systemctl", check=True)
+    return [start(node, page) for node in lab.nodes]

@@ -3,8 +3,11 @@
 crash loses what a program holds in its own memory, and nothing that the program has written."""
 import contextlib
 import os
+import pathlib
 import subprocess
 from typing import Iterator
+
+from .lab_node import Node
 
 MY_CNF = """[mysqld]
 datadir=%s/data
@@ -23,6 +26,13 @@ CREATE USER app@'%' IDENTIFIED BY 'app';
 GRANT ALL ON shop.* TO app@'%';
 """
 
+LVM_CONF = """devices { obtain_device_list_from_udev = 0 hints = "none" global_filter = [%s "r|.*|"] }
+global { activation = 0 }
+activation {
+volume_list = []
+}
+"""
+
 
 def run(*argv: str, text: str = "") -> str:
     return subprocess.run(argv, input=text, text=True, check=True, stdout=subprocess.PIPE, timeout=120, cwd="/").stdout
@@ -39,6 +49,18 @@ def disk(content: str, label: str = "") -> Iterator[str]:
     finally:
         run("losetup", "--detach", device)
         os.unlink(image)
+
+
+@contextlib.contextmanager
+def volume_group(node: Node, folder: pathlib.Path) -> Iterator[tuple[str, str]]:
+    """The group vg on two loop devices, which are all that this node's LVM may look at. Yields them."""
+    for name in "12":
+        (folder / name).mkdir()
+    with disk(str(folder / "1")) as one, disk(str(folder / "2")) as two:
+        node.write("/etc/lvm/lvm.conf", LVM_CONF % ('"a|^%s$|", "a|^%s$|",' % (one, two)))
+        node.run("sh", "-ec", f"vgcreate -y vg {one} {two}; lvcreate -an -Zn -Wn -L 4M -n data1 vg {one}; "
+                 f"lvcreate -an -Zn -Wn -L 4M -n data10 vg {two}", timeout=120, check=True)
+        yield one, two
 
 
 def make_mysql(content: str, mountpoint: str) -> None:

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+// Editing a router, at #/balancing/ROUTER/TAB: the panels change a draft, which takes effect only through Review.
+import { call } from "./api.js";
+import { changeText } from "./config_review.js";
+import { codeField, consentCard } from "./consent.js";
+import { h, valueOf } from "./dom.js";
+import { count } from "./format.js";
+import { difference } from "./lvs_blocks.js";
+import { ElementDraft, FileDraft, lvsElements } from "./lvs_draft.js";
+import { globalPanel, kindOf, redundancyPanel, virtualList, virtualPanel } from "./lvs_panels.js";
+import { link } from "./model.js";
+import { query, redraw, refresh, refusal, store } from "./store.js";
+import { badge, button, empty, field, heading, loaded, notice, section, table, tabs } from "./widgets.js";
+
+/** @typedef {import("./types.js").State} State @typedef {import("./lvs_draft.js").RouterDraft} RouterDraft */
+
+const RECEIVE_WARNING = "Whoever enters the code in another console can replace this machine's lvs.cf once, and so run programs " +
+  "on it as root.";
+
+/** @type {Map<string, RouterDraft>} by user, router and place */
+const drafts = new Map();
+/** @type {{busy?: boolean, done?: string, error?: string}} the last Apply or copy */
+let outcome = {};
+const partner = { name: "", code: "" };
+
+addEventListener("beforeunload", (event) => [...drafts.values()].some((draft) => draft.changed) && event.preventDefault());
+addEventListener("hashchange", () => (outcome = { busy: outcome.busy }), { capture: true });
+
+/** @type {WeakMap<object, Element[]>} */
+const parsed = new WeakMap();
+
+/**
+ * The <lvs> elements of cluster.conf; none without a cluster.
+ * @param {State} state
+ */
+export function configuredRouters(state) {
+  if (!state.quorum) return { data: { config: null, elements: [] } };
+  const { data: config, error } = query("config", state.quorum.config_version);
+  if (config && !parsed.has(config)) parsed.set(config, lvsElements(new DOMParser().parseFromString(config.xml, "application/xml").documentElement));
+  return { error, data: config && { config, elements: parsed.get(config) } };
+}
+
+/** @param {() => Promise<string>} work */
+async function attempt(work) {
+  if (outcome.busy) return;
+  outcome = { busy: true };
+  redraw();
+  outcome = await work().then((done) => ({ done }),
+    ({ status, message }) => ({ error: status ? message : "No answer came. The change may have been made: look before you repeat it." }));
+  refresh();
+}
+
+/** @param {string} router @param {string} place */
+const keyOf = (router, place) => `${store.session?.user}/${router}/${place}`;
+
+/** @param {RouterDraft} draft */
+function discard(draft) {
+  drafts.delete(keyOf(draft.router, draft.place));
+  refresh();
+}
+
+/** @param {RouterDraft} draft */
+const findings = (draft) => draft.changed && (draft.check.error || draft.check.data?.findings.trim()) &&
+  notice(draft.check.data?.valid ? "warn" : "bad", h("p.lines", null, draft.check.error || draft.check.data.findings.trim()));
+
+/** @param {RouterDraft} draft */
+const changesOf = ({ before, top }) => (before && top ? difference(before, top) : null);
+
+/** @param {RouterDraft} draft */
+function review(draft) {
+  if (!draft.changed) return !outcome.done && empty("The draft is the same as what is in force.");
+  const changes = changesOf(draft);
+  return [
+    changes?.length ? table(["Where", "Change"], changes.map((change) =>
+      ({ key: change.path, cells: [h("code", null, change.path), changeText(change)] })))
+      : empty(changes ? "Only comments, order or layout differ." : "The forms cannot read this file, so there is no list of changes."),
+    !draft.check.error && loaded(draft.check, ({ valid, effect }) => valid && section("Effect on the running router",
+      effect ? h("pre", null, effect) : h("p.dim", null, "No lvsd of this name runs on this node, so the change was not tried on one."))),
+  ];
+}
+
+/** @param {FileDraft} draft */
+function copy(draft) {
+  const send = () => attempt(async () => {
+    const { file, reloaded } = await call("lvs/copy", { router: draft.router, node: partner.name, code: partner.code });
+    partner.code = "";
+    return `${partner.name} has written ${file}${reloaded ? ", and its router has taken it over" : ""}.`;
+  });
+  const oninput = (/** @type {Event} */ event) => {
+    partner.name = valueOf(event);
+    redraw();
+  };
+  return [
+    section("Send the file to another router", h("div.card.form", null,
+      codeField(partner, "Make it on this tab of the other machine's console."),
+      h("div.fields", null, field("Name or address of the other machine", h("input", { name: "partner", value: partner.name, oninput }))),
+      h("div.buttons", null, button("Send", send, { kind: "primary", role: "admin",
+        off: draft.changed && "Apply or discard the draft first." || !partner.code && "Enter the code first." })))),
+    section("Receive the file from another router", consentCard("lvs", RECEIVE_WARNING))];
+}
+
+/** @param {RouterDraft} draft @param {string} base @param {string} tab @param {string} index */
+function panel(draft, base, tab, index) {
+  const { top } = draft;
+  if (tab === "review") return review(draft);
+  if (draft instanceof FileDraft && tab === "copy") return copy(draft);
+  if (draft instanceof FileDraft && tab === "text") {
+    return h("div.editor.whole", null, h("textarea", { "aria-label": "lvs.cf", spellcheck: "false", value: draft.text,
+      oninput: (/** @type {Event} */ event) => draft.setText(valueOf(event)) }));
+  }
+  if (!top) return notice("bad", "The braces of the file do not match. Correct it on the Text tab.");
+  if (tab === "global") return globalPanel(top);
+  if (tab === "redundancy") return redundancyPanel(top);
+  const block = index && top.blocks(kindOf(top))[Number(index)];
+  return block ? virtualPanel(top, block) : virtualList(top, `${base}/virtual`);
+}
+
+/** @param {RouterDraft} draft @param {string} base @param {string} tab @param {boolean} overtaken */
+function draftBar(draft, base, tab, overtaken) {
+  const changes = changesOf(draft);
+  const off = outcome.busy && "The change is being applied." || overtaken && `${draft.place} has changed meanwhile.` ||
+    !draft.check.data && "The draft is not checked yet." || !draft.check.data.valid && "The draft has errors.";
+  const apply = () => attempt(async () => {
+    const done = await draft.apply();
+    discard(draft);
+    return done;
+  });
+  return h("div.card.draftbar", null,
+    h("b.grow", { role: "status" }, changes ? `Draft: ${count(changes.length, "change")}` : "Draft", off && h("small", null, off)),
+    draft.check.error && button("Check again", () => draft.askCheck()),
+    button("Discard", () => discard(draft)),
+    tab === "review" ? button("Apply", apply, { kind: "primary", role: "admin", off })
+      : button("Review", () => (location.hash = `${base}/review`), { kind: "primary" }),
+    findings(draft));
+}
+
+/** @param {string} router @param {string[]} route @param {[string, string | number]} source @param {() => RouterDraft} begin */
+function editor(router, [tab, index], [place, version], begin) {
+  const key = keyOf(router, place);
+  const old = drafts.get(key);
+  const draft = old && (old.changed || old.base === version) ? old : begin();
+  drafts.set(key, draft);
+  const base = link("balancing", router);
+  const file = draft instanceof FileDraft;
+  const overtaken = draft.base !== version && !outcome.busy;
+  return [
+    heading(`Router ${router}`, h("code.dim", null, draft.place), outcome.busy && badge({ tone: "busy", word: "Working" })),
+    tabs("Router", base, tab || "virtual", { virtual: draft.top && kindOf(draft.top) === "failover" ? "Failover services" : "Virtual servers",
+      global: "Global settings", redundancy: "Redundancy", ...file && { text: "Text" }, review: "Review", ...file && { copy: "Copy" } }),
+    outcome.error && notice("bad", h("p.lines", null, outcome.error)),
+    outcome.done && !draft.changed && notice("ok", outcome.done,
+      file && tab !== "copy" && [" Each machine that may be the router needs the same file: ", h("a", { href: `${base}/copy` }, "copy it"), "."]),
+    overtaken && notice("warn", h("b", null, `${draft.place} was changed while you edited it. `),
+      "Your draft would undo that. Discard it, and edit again."),
+    h("div.stack", { "data-key": `${tab}/${index}` }, panel(draft, base, tab, index)),
+    draft.changed && draftBar(draft, base, tab, overtaken),
+  ];
+}
+
+/** @param {State} state @param {string} router @param {string[]} route */
+export function editRouter(state, router, route) {
+  const problem = (/** @type {import("./types.js").Child} */ text) => [heading(`Router ${router}`), text];
+  if (store.session?.role !== "admin") return problem(notice("warn", refusal("admin")));
+  const configured = configuredRouters(state);
+  if (!configured.data) return problem(loaded(configured, () => ""));
+  const { config, elements } = configured.data;
+  const element = elements.find((/** @type {Element} */ e) => e.getAttribute("name") === router);
+  if (element?.hasAttribute("config")) {
+    return problem(notice("warn", "This router is one attribute of cluster.conf. Edit it in ", h("a", { href: "#/configuration" }, "Configuration"),
+      ", or turn it into elements with lvs_convert(8)."));
+  }
+  if (element?.querySelector(":scope > router, :scope > virtual")) {
+    return editor(router, route, ["cluster.conf", config.version], () => new ElementDraft(router, config));
+  }
+  const file = query(`lvs?router=${encodeURIComponent(router)}`);
+  if (!file.data) return problem(loaded(file, () => ""));
+  return editor(router, route, [file.data.file, file.data.digest], () => new FileDraft(router, file.data));
+}

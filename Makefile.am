@@ -13,7 +13,7 @@ hawserdatadir = $(datadir)/hawser
 ROOMS = lib/core lib/base lib/shell lib/ask ccsd/core ccsd/check ccsd/daemon ccsd/lib ccsd/tools cman/core cman/config \
 	cman/corosync cman/lib cman/tools cman/qdisk cman/notifyd fenced/core fenced/lib fenced/tools rgmanager/core \
 	rgmanager/core/defs rgmanager/core/state rgmanager/core/place rgmanager/core/member rgmanager/core/machine \
-	rgmanager/core/exec rgmanager/core/report rgmanager/core/request rgmanager/daemon rgmanager/tools dlm/core dlm/daemon dlm/lib dlm/tools
+	rgmanager/core/exec rgmanager/core/report rgmanager/core/request rgmanager/daemon rgmanager/lib rgmanager/tools dlm/core dlm/daemon dlm/lib dlm/tools
 AM_CPPFLAGS = $(ROOMS:%=-I$(srcdir)/%) -I$(builddir)/proto \
 	-DHAWSER_CONF_PATH='"$(sysconfdir)/cluster/cluster.conf"' \
 	-DHAWSER_KEY_DIR='"$(sysconfdir)/cluster/keys"' \

@@ -118,18 +118,21 @@ dist_hawserlibexec_SCRIPTS += rgmanager/daemon/hawser-prefetch rgmanager/daemon/
 TESTS += tests/cli/test_prefetch.sh tests/cli/test_health.sh
 EXTRA_DIST += tests/cli/test_prefetch.sh tests/cli/test_health.sh
 
+# The model of clustat, which the console shares.
+noinst_LTLIBRARIES += libclustat.la
+libclustat_la_SOURCES = rgmanager/lib/clustat_model.h rgmanager/lib/clustat_model.c rgmanager/lib/clustat_read.h \
+	rgmanager/lib/clustat_read.c rgmanager/lib/rg_members.h rgmanager/lib/rg_members.c
+
 sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \
 	rgmanager/tools/clustat_history.h rgmanager/tools/clustat_history.c \
 	rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
 clustat_SOURCES += rgmanager/tools/clustat_availability.h rgmanager/tools/clustat_availability.c
-clustat_SOURCES += rgmanager/tools/rg_members.h rgmanager/tools/rg_members.c
-clustat_LDADD = libcmanbase.la librgcore.la libfencedask.la $(JANSSON_LIBS)
+clustat_LDADD = libclustat.la libcmanbase.la librgcore.la libfencedask.la $(JANSSON_LIBS)
 clusvcadm_SOURCES = rgmanager/tools/clusvcadm.c rgmanager/tools/clusvcadm_why.h rgmanager/tools/clusvcadm_why.c \
 	rgmanager/tools/clusvcadm_run.h rgmanager/tools/clusvcadm_run.c rgmanager/tools/clusvcadm_drain.h rgmanager/tools/clusvcadm_drain.c \
 	rgmanager/tools/clusvcadm_dry.h rgmanager/tools/clusvcadm_dry.c rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
-clusvcadm_SOURCES += rgmanager/tools/rg_members.h rgmanager/tools/rg_members.c
-clusvcadm_LDADD = libcmanbase.la librgcore.la libcluclient.la $(JANSSON_LIBS)
+clusvcadm_LDADD = libclustat.la libcmanbase.la librgcore.la libcluclient.la $(JANSSON_LIBS)
 dist_man_MANS += man/rgmanager.8 man/clustat.8 man/clusvcadm.8
 
 sbin_PROGRAMS += clulog clufindhostname
@@ -156,7 +159,7 @@ test_rg_meta_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_meta_LDADD = librgcore.la $(CMOCKA_LIBS)
 test_clustat_print_SOURCES = tests/unit/rgmanager/test_clustat_print.c rgmanager/tools/clustat_print.c
 test_clustat_print_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_clustat_print_LDADD = librgcore.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
+test_clustat_print_LDADD = libclustat.la librgcore.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 EXTRA_DIST += tests/golden/rg
 
 hawsereventsdir = $(hawserdatadir)/events

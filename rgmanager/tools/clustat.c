@@ -18,12 +18,9 @@
 #include "clustat_availability.h"
 #include "clustat_history.h"
 #include "clustat_print.h"
-#include "fenced_ask.h"
+#include "clustat_read.h"
 #include "fenced_report.h"
 #include "rg_members.h"
-#include "rgmanager.pb-c.h"
-
-#define FENCED_MS 300	/* its report is an extra: a fenced that hangs does not hold up the rest */
 
 static struct {
 	int interval;
@@ -37,80 +34,6 @@ static volatile sig_atomic_t stopped;
 static void on_signal(int sig)
 {
 	stopped = sig;
-}
-
-/* The daemon's word. NULL: not running (says nothing, as it always was), or a line on stderr. */
-static Hawser__RgAnswer *ask_rgmanager(void)
-{
-	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
-	ProtobufCMessage *m = NULL;
-	struct clu_buf text = CLU_BUF_INIT;
-	int r;
-
-	q.verb = (char *)"status";
-	r = clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, &m);
-	if (r == -ETIMEDOUT)
-		fprintf(stderr, "Timed out waiting for a response from Resource Group Manager\n");
-	else if (r < 0 && r != -ECONNREFUSED) {
-		clu_client_explain("rgmanager", r, &text);
-		fprintf(stderr, "clustat: %s\n", clu_buf_text(&text));
-		clu_buf_free(&text);
-	}
-	return r < 0 ? NULL : (Hawser__RgAnswer *)m;
-}
-
-static unsigned fill_nodes(const struct cman_info *info, const Hawser__RgStatus *st, struct clustat_node *nodes)
-{
-	unsigned n = 0;
-
-	for (unsigned i = 0; i < info->n_members && n < CLUSTAT_MAX_NODES; i++) {
-		const struct cman_member *m = &info->members[i];
-
-		nodes[n++] = (struct clustat_node){ .nodeid = m->nodeid, .name = m->name, .online = m->member,
-			.local = m->nodeid == info->own_id };
-	}
-	for (unsigned i = 0; i < n; i++)
-		for (size_t k = 0; st && k < st->n_nodes; k++)
-			if (st->nodes[k]->nodeid == nodes[i].nodeid) {
-				nodes[i].rgmanager = st->nodes[k]->rgmanager;
-				nodes[i].drained = st->nodes[k]->drained;
-				nodes[i].estranged = !st->nodes[k]->configured && st->version;
-			}
-	/* Nodes of cluster.conf that corosync's list does not have yet. */
-	for (size_t k = 0; st && k < st->n_nodes && n < CLUSTAT_MAX_NODES; k++) {
-		bool known = false;
-
-		for (unsigned i = 0; i < n; i++)
-			known = known || nodes[i].nodeid == st->nodes[k]->nodeid;
-		if (!known)
-			nodes[n++] = (struct clustat_node){ .nodeid = st->nodes[k]->nodeid, .name = st->nodes[k]->name,
-				.drained = st->nodes[k]->drained };
-	}
-	return n;
-}
-
-static int service_cmp(const void *a, const void *b)
-{
-	const struct clustat_service *x = a, *y = b;
-
-	return strcmp(x->name, y->name);
-}
-
-static struct clustat_service *fill_services(const Hawser__RgStatus *st)
-{
-	struct clustat_service *list = calloc(st->n_services + 1, sizeof(*list));
-
-	for (size_t i = 0; list && i < st->n_services; i++) {
-		const Hawser__RgServiceInfo *s = st->services[i];
-
-		list[i] = (struct clustat_service){ .name = s->name, .state = s->state, .owner = s->owner,
-			.last_owner = s->last_owner, .restarts = s->restarts, .flags = s->flags,
-			.transition = (time_t)(s->transition_us / 1000000), .why = s->why, .wait = s->wait, .remedy = s->remedy,
-			.decision = s->has_reason ? s->decision : NULL };
-	}
-	if (list)
-		qsort(list, st->n_services, sizeof(*list), service_cmp);
-	return list;
 }
 
 static int columns(void)
@@ -128,18 +51,15 @@ static int no_cluster(int r)
 	return 1;
 }
 
-static void print(const struct clustat_report *r)
+static void print(struct clustat_reading *reading)
 {
+	const struct clustat_report *r = &reading->report;
+	const Hawser__FencedCheck *check = !opt.xml && r->with_nodes && r->with_services ? clustat_read_check(reading) : NULL;
 	struct clu_buf b = CLU_BUF_INIT;
-	Hawser__FencedNews *fence = NULL;
 
-	if (!opt.xml && r->with_nodes && r->with_services)
-		(void)fenced_ask("info", NULL, 0, FENCED_MS, &fence, NULL);
 	if (opt.json) {
-		json_t *j = clustat_json(r);
+		json_t *j = clustat_reading_json(reading);
 
-		if (j && fence && fence->check)
-			json_object_set_new(j, "fence_check", fenced_report_json(fence->check));
 		if (j)
 			clu_json_print(stdout, j);
 		json_decref(j);
@@ -147,56 +67,50 @@ static void print(const struct clustat_report *r)
 		clustat_xml(r, &b);
 	} else {
 		clustat_text(r, time(NULL), columns(), &b);
-		fenced_report_failures(fence ? fence->check : NULL, &b);
+		fenced_report_failures(check, &b);
 	}
-	if (fence)
-		hawser__fenced_news__free_unpacked(fence, NULL);
 	fputs(clu_buf_text(&b), stdout);
 	fflush(stdout);
 	clu_buf_free(&b);
 }
 
+/* COMPAT: an rgmanager that does not run gets no message. */
+static void warn_of_rgmanager(int error)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	if (error == -ETIMEDOUT) {
+		fprintf(stderr, "Timed out waiting for a response from Resource Group Manager\n");
+	} else if (error < 0 && error != -ECONNREFUSED) {
+		clu_client_explain("rgmanager", error, &text);
+		fprintf(stderr, "clustat: %s\n", clu_buf_text(&text));
+		clu_buf_free(&text);
+	}
+}
+
 static int report(void)
 {
-	static struct clustat_node nodes[CLUSTAT_MAX_NODES];
-	const struct cman_info *info;
-	Hawser__RgAnswer *a = NULL;
-	struct clustat_service *services = NULL;
-	struct clustat_report r = { .only_node = opt.node, .only_service = *opt.service ? opt.service : NULL,
-		.long_form = opt.long_form, .terse = *opt.service && !isatty(STDOUT_FILENO) };
-	int code = rg_members_get(&info);
+	struct clustat_reading reading;
+	struct clustat_report *r = &reading.report;
+	int code = clustat_read(&reading);
 
 	if (code < 0)
 		return no_cluster(code);
-	a = ask_rgmanager();
-	if (a && a->status) {
-		services = fill_services(a->status);
-		r.have_services = services != NULL;
-		r.services = services;
-		r.n_services = services ? (unsigned)a->status->n_services : 0;
-		r.groupmember = a->status->joined;
-		r.maintenance = *a->status->maintenance ? a->status->maintenance : NULL;
-	}
-	r.cluster = info->cluster_name;
-	r.cluster_id = info->cluster_id;
-	r.generation = info->ring_seq;
-	r.quorate = info->quorate;
-	r.qnetd = *info->qnetd ? info->qnetd : NULL;
-	r.qnetd_votes = info->device_alive;
-	r.nodes = nodes;
-	r.n_nodes = fill_nodes(info, a ? a->status : NULL, nodes);
-	r.with_nodes = opt.node || !*opt.service;
-	r.with_services = *opt.service || !opt.node;
-	if (r.have_services && !info->quorate && !opt.json) {
+	warn_of_rgmanager(reading.rgmanager_error);
+	r->only_node = opt.node;
+	r->only_service = *opt.service ? opt.service : NULL;
+	r->long_form = opt.long_form;
+	r->terse = *opt.service && !isatty(STDOUT_FILENO);
+	r->with_nodes = opt.node || !*opt.service;
+	r->with_services = *opt.service || !opt.node;
+	if (r->have_services && !r->quorate && !opt.json) {
 		if (!opt.xml)
 			printf("Service states unavailable: Operation requires quorum\n");
-		r.have_services = false;
+		r->have_services = false;
 	}
-	print(&r);
-	code = clustat_exit(&r, opt.xml || opt.json);
-	free(services);
-	if (a)
-		hawser__rg_answer__free_unpacked(a, NULL);
+	print(&reading);
+	code = clustat_exit(r, opt.xml || opt.json);
+	clustat_reading_free(&reading);
 	return code;
 }
 

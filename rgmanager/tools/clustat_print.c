@@ -20,26 +20,6 @@ static const char *date(time_t t, char buf[32])
 	return buf;
 }
 
-static const struct clustat_node *node(const struct clustat_report *r, uint32_t id)
-{
-	for (unsigned i = 0; i < r->n_nodes; i++)
-		if (r->nodes[i].nodeid == id)
-			return &r->nodes[i];
-	return NULL;
-}
-
-static const char *node_name(const struct clustat_report *r, uint32_t id)
-{
-	const struct clustat_node *n = node(r, id);
-
-	return !id ? "none" : n ? n->name : "unknown";
-}
-
-static bool shown(const char *only, const char *name)
-{
-	return !only || !strcmp(only, name);
-}
-
 static void member_row(const struct clustat_node *n, int width, struct clu_buf *ret)
 {
 	clu_buf_str(ret, " ");
@@ -58,7 +38,7 @@ static void members(const struct clustat_report *r, int cols, struct clu_buf *re
 		clu_buf_printf(ret, " %-*.*s%-4.4s %s\n", width, width, "------ ----", "----", "------");
 	}
 	for (unsigned i = 0; i < r->n_nodes; i++)
-		if (shown(r->only_node, r->nodes[i].name) && (r->nodes[i].online || !r->nodes[i].estranged))
+		if (clustat_shown(r->only_node, r->nodes[i].name) && (r->nodes[i].online || !r->nodes[i].estranged))
 			member_row(&r->nodes[i], width, ret);
 	if (!r->only_node)
 		clu_buf_str(ret, "\n");
@@ -92,14 +72,14 @@ static void owner_cell(const struct clustat_report *r, const struct clustat_serv
 	struct clu_buf who = CLU_BUF_INIT;
 
 	if (last) {
-		const char *name = node_name(r, s->last_owner);
+		const char *name = clustat_node_name(r, s->last_owner);
 		unsigned room = clu_cell_width(name);
 
 		clu_buf_str(&who, "(");
 		clu_cell(&who, name, room < width - 2 ? room : width - 2, true);
 		clu_buf_str(&who, ")");
 	} else {
-		clu_buf_str(&who, node_name(r, s->owner));
+		clu_buf_str(&who, clustat_node_name(r, s->owner));
 	}
 	clu_cell(ret, clu_buf_text(&who), width, true);
 	clu_buf_free(&who);
@@ -132,8 +112,8 @@ static void service_long(const struct clustat_report *r, const struct clustat_se
 	clu_buf_printf(ret, "Service Name      : %s\n", s->name);
 	clu_buf_printf(ret, "  Current State   : %s (%u)\n", rg_state_name(s->state), s->state);
 	clu_buf_printf(ret, "  Flags           : %s (%u)\n", long_flags(s->flags, "none", "frozen, partial"), s->flags);
-	clu_buf_printf(ret, "  Owner           : %s\n", node_name(r, s->owner));
-	clu_buf_printf(ret, "  Last Owner      : %s\n", node_name(r, s->last_owner));
+	clu_buf_printf(ret, "  Owner           : %s\n", clustat_node_name(r, s->owner));
+	clu_buf_printf(ret, "  Last Owner      : %s\n", clustat_node_name(r, s->last_owner));
 	clu_buf_printf(ret, "  Last Transition : %s\n\n", date(s->transition, buf));
 }
 
@@ -181,7 +161,7 @@ static void reasons(const struct clustat_report *r, struct clu_buf *ret)
 		const struct clustat_service *s = &r->services[i];
 		bool moves = s->state == RG_RECOVERING || s->state == RG_STARTED || s->state == RG_STARTING || s->state == RG_STOPPING;
 
-		if (!shown(r->only_service, s->name) || (moves ? !*s->wait && !s->decision : r->terse))
+		if (!clustat_shown(r->only_service, s->name) || (moves ? !*s->wait && !s->decision : r->terse))
 			continue;
 		if (!any)
 			clu_buf_str(ret, "\n");
@@ -208,7 +188,7 @@ static void services(const struct clustat_report *r, int cols, struct clu_buf *r
 	if (!r->long_form || r->only_service)
 		service_header(width, ret);
 	for (unsigned i = 0; i < r->n_services; i++) {
-		if (!shown(r->only_service, r->services[i].name))
+		if (!clustat_shown(r->only_service, r->services[i].name))
 			continue;
 		if (r->long_form)
 			service_long(r, &r->services[i], ret);
@@ -274,7 +254,7 @@ static void xml_nodes(const struct clustat_report *r, struct clu_buf *ret)
 	for (unsigned i = 0; i < r->n_nodes; i++) {
 		const struct clustat_node *n = &r->nodes[i];
 
-		if (!shown(r->only_node, n->name))
+		if (!clustat_shown(r->only_node, n->name))
 			continue;
 		clu_buf_str(ret, "    <node");
 		attr(ret, "name", n->name);
@@ -293,14 +273,14 @@ static void xml_services(const struct clustat_report *r, struct clu_buf *ret)
 	for (unsigned i = 0; i < r->n_services; i++) {
 		const struct clustat_service *s = &r->services[i];
 
-		if (!shown(r->only_service, s->name))
+		if (!clustat_shown(r->only_service, s->name))
 			continue;
 		clu_buf_str(ret, "    <group");
 		attr(ret, "name", s->name);
 		clu_buf_printf(ret, " state=\"%u\" state_str=\"%s\" flags=\"%u\" flags_str=\"%s\"", s->state,
 			rg_state_name(s->state), s->flags, long_flags(s->flags, "", "frozen partial"));
-		attr(ret, "owner", node_name(r, s->owner));
-		attr(ret, "last_owner", node_name(r, s->last_owner));
+		attr(ret, "owner", clustat_node_name(r, s->owner));
+		attr(ret, "last_owner", clustat_node_name(r, s->last_owner));
 		clu_buf_printf(ret, " restarts=\"%u\" last_transition=\"%lld\" last_transition_str=\"%s\"/>\n", s->restarts,
 			(long long)s->transition, date(s->transition, buf));
 	}
@@ -323,57 +303,6 @@ void clustat_xml(const struct clustat_report *r, struct clu_buf *ret)
 	if (r->with_services && r->have_services)
 		xml_services(r, ret);
 	clu_buf_str(ret, "</clustat>\n");
-}
-
-static json_t *json_nodes(const struct clustat_report *r)
-{
-	json_t *list = json_array();
-
-	for (unsigned i = 0; i < r->n_nodes; i++) {
-		const struct clustat_node *n = &r->nodes[i];
-
-		if (shown(r->only_node, n->name))
-			json_array_append_new(list, json_pack("{s:s, s:I, s:b, s:b, s:b, s:b, s:b}", "name", n->name, "nodeid",
-				(json_int_t)n->nodeid, "online", n->online, "local", n->local, "estranged", n->estranged, "rgmanager",
-				n->rgmanager, "drained", n->drained));
-	}
-	return list;
-}
-
-static json_t *json_services(const struct clustat_report *r)
-{
-	json_t *list = json_array();
-
-	for (unsigned i = 0; i < r->n_services; i++) {
-		const struct clustat_service *s = &r->services[i];
-
-		if (shown(r->only_service, s->name))
-			json_array_append_new(list, json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:s, s:s, s:s}",
-				"name", s->name, "state", (json_int_t)s->state, "state_name", rg_state_name(s->state),
-				"frozen", (s->flags & RG_FLAG_FROZEN) != 0, "partial", (s->flags & RG_FLAG_PARTIAL) != 0,
-				"owner", node_name(r, s->owner), "last_owner", node_name(r, s->last_owner),
-				"restarts", (json_int_t)s->restarts, "last_transition", (json_int_t)s->transition, "why", s->why,
-				"waits_for", s->wait, "remedy", s->remedy));
-		if (shown(r->only_service, s->name) && s->decision)
-			json_object_set_new(json_array_get(list, json_array_size(list) - 1), "decision", json_string(s->decision));
-	}
-	return list;
-}
-
-json_t *clustat_json(const struct clustat_report *r)
-{
-	json_t *j = json_pack("{s:s, s:I, s:I, s:b, s:b}", "cluster", r->cluster, "cluster_id", (json_int_t)r->cluster_id,
-		"generation", (json_int_t)r->generation, "quorate", r->quorate, "rgmanager", r->have_services);
-
-	if (j && r->qnetd)
-		json_object_set_new(j, "quorum_device", json_pack("{s:s, s:b}", "host", r->qnetd, "voting", r->qnetd_votes));
-	if (j && r->maintenance)
-		json_object_set_new(j, "maintenance", json_string(r->maintenance));
-	if (j && r->with_nodes)
-		json_object_set_new(j, "nodes", json_nodes(r));
-	if (j && r->with_services && r->have_services)
-		json_object_set_new(j, "services", json_services(r));
-	return j;
 }
 
 static int node_exit(const struct clustat_report *r, bool xml)

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "clustat_model.h"
+
+#include <string.h>
+
+#include "rg_core.h"
+
+static const struct clustat_node *node(const struct clustat_report *r, uint32_t id)
+{
+	for (unsigned i = 0; i < r->n_nodes; i++)
+		if (r->nodes[i].nodeid == id)
+			return &r->nodes[i];
+	return NULL;
+}
+
+const char *clustat_node_name(const struct clustat_report *r, uint32_t id)
+{
+	const struct clustat_node *n = node(r, id);
+
+	return !id ? "none" : n ? n->name : "unknown";
+}
+
+bool clustat_shown(const char *only, const char *name)
+{
+	return !only || !strcmp(only, name);
+}
+
+static json_t *json_nodes(const struct clustat_report *r)
+{
+	json_t *list = json_array();
+
+	for (unsigned i = 0; i < r->n_nodes; i++) {
+		const struct clustat_node *n = &r->nodes[i];
+
+		if (clustat_shown(r->only_node, n->name))
+			json_array_append_new(list, json_pack("{s:s, s:I, s:b, s:b, s:b, s:b, s:b}", "name", n->name, "nodeid",
+				(json_int_t)n->nodeid, "online", n->online, "local", n->local, "estranged", n->estranged, "rgmanager",
+				n->rgmanager, "drained", n->drained));
+	}
+	return list;
+}
+
+static json_t *json_services(const struct clustat_report *r)
+{
+	json_t *list = json_array();
+
+	for (unsigned i = 0; i < r->n_services; i++) {
+		const struct clustat_service *s = &r->services[i];
+
+		if (clustat_shown(r->only_service, s->name))
+			json_array_append_new(list, json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:s, s:s, s:s}",
+				"name", s->name, "state", (json_int_t)s->state, "state_name", rg_state_name(s->state),
+				"frozen", (s->flags & RG_FLAG_FROZEN) != 0, "partial", (s->flags & RG_FLAG_PARTIAL) != 0,
+				"owner", clustat_node_name(r, s->owner), "last_owner", clustat_node_name(r, s->last_owner),
+				"restarts", (json_int_t)s->restarts, "last_transition", (json_int_t)s->transition, "why", s->why,
+				"waits_for", s->wait, "remedy", s->remedy));
+		if (clustat_shown(r->only_service, s->name) && s->decision)
+			json_object_set_new(json_array_get(list, json_array_size(list) - 1), "decision", json_string(s->decision));
+	}
+	return list;
+}
+
+json_t *clustat_json(const struct clustat_report *r)
+{
+	json_t *j = json_pack("{s:s, s:I, s:I, s:b, s:b}", "cluster", r->cluster, "cluster_id", (json_int_t)r->cluster_id,
+		"generation", (json_int_t)r->generation, "quorate", r->quorate, "rgmanager", r->have_services);
+
+	if (j && r->qnetd)
+		json_object_set_new(j, "quorum_device", json_pack("{s:s, s:b}", "host", r->qnetd, "voting", r->qnetd_votes));
+	if (j && r->maintenance)
+		json_object_set_new(j, "maintenance", json_string(r->maintenance));
+	if (j && r->with_nodes)
+		json_object_set_new(j, "nodes", json_nodes(r));
+	if (j && r->with_services && r->have_services)
+		json_object_set_new(j, "services", json_services(r));
+	return j;
+}

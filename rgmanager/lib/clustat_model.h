@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Members and services of the cluster: the one model of clustat, the console and the metrics. Pure. */
+#ifndef CLUSTAT_MODEL_H
+#define CLUSTAT_MODEL_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <time.h>
+
+#define CLUSTAT_MAX_NODES 128
+
+struct clustat_node {
+	uint32_t nodeid;
+	const char *name;
+	bool online, local, estranged, rgmanager, drained;
+};
+
+struct clustat_service {
+	const char *name;
+	uint32_t state, owner, last_owner, restarts, flags;
+	time_t transition;
+	const char *why, *wait, *remedy;	/* "" when there is nothing to say */
+	const char *decision;		/* who disabled or froze it, when and why; NULL: no reason was given */
+};
+
+struct clustat_report {
+	const char *cluster;
+	uint32_t cluster_id;
+	uint64_t generation;
+	bool quorate;
+	const char *qnetd;		/* host of <qdevice>; NULL: none */
+	bool qnetd_votes;
+	const char *maintenance;	/* the state of maintenance mode; NULL: it is off */
+	bool groupmember;		/* this node's rgmanager takes part */
+	const struct clustat_node *nodes;
+	unsigned n_nodes;
+	const struct clustat_service *services;	/* sorted by name */
+	unsigned n_services;
+	bool have_services;		/* the daemon answered */
+	const char *only_node, *only_service;	/* -m, -s; NULL = all */
+	bool long_form;			/* -l */
+	bool terse;			/* nothing behind the table about services that are down: scripts read the last line */
+	bool with_nodes, with_services;
+};
+
+/* "none" for 0, "unknown" for an id that the report does not have. */
+const char *clustat_node_name(const struct clustat_report *r, uint32_t id);
+/* Whether the filter only_node or only_service lets the name pass. */
+bool clustat_shown(const char *only, const char *name);
+/* "cluster" of conf/hawser.schema.json. A new reference, NULL when out of memory. */
+json_t *clustat_json(const struct clustat_report *r);
+
+#endif

@@ -124,7 +124,7 @@ check_PROGRAMS += test_fence_tool_ls
 TESTS += test_fence_tool_ls
 test_fence_tool_ls_SOURCES = tests/unit/fenced/test_fence_tool_ls.c fenced/tools/fence_tool_ls.c
 test_fence_tool_ls_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_fence_tool_ls_LDADD = libproto.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
+test_fence_tool_ls_LDADD = libclubase.la libproto.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 
 dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_manual.8 man/fence_check.8
 

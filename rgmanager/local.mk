@@ -159,7 +159,7 @@ test_rg_meta_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_meta_LDADD = librgcore.la $(CMOCKA_LIBS)
 test_clustat_print_SOURCES = tests/unit/rgmanager/test_clustat_print.c rgmanager/tools/clustat_print.c
 test_clustat_print_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_clustat_print_LDADD = libclustat.la librgcore.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
+test_clustat_print_LDADD = libclustat.la libclubase.la librgcore.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
 EXTRA_DIST += tests/golden/rg
 
 hawsereventsdir = $(hawserdatadir)/events

@@ -4,6 +4,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_table.h"
+
 static const Hawser__FencedDone *last_done(const Hawser__FencedNews *news, uint32_t nodeid)
 {
 	for (size_t i = 0; i < news->n_done; i++)
@@ -90,8 +92,8 @@ void fence_tool_print_why(FILE *f, const Hawser__FencedNews *news)
 
 static json_t *json_victim(const Hawser__FencedVictim *v)
 {
-	return json_pack("{s:i, s:s, s:s, s:s, s:s, s:s, s:I, s:i, s:i}", "nodeid", (int)v->nodeid, "name", v->name,
-		"state", v->state, "reason", v->reason, "why", v->why, "remedy", v->remedy,
+	return json_pack("{s:i, s:s, s:s, s:s, s:o, s:s, s:I, s:i, s:i}", "nodeid", (int)v->nodeid, "name", v->name,
+		"state", v->state, "reason", v->reason, "why", clu_json_text(v->why), "remedy", v->remedy,
 		"since_us", (json_int_t)v->since_us, "attempts", (int)v->attempts, "fencer", (int)v->fencer);
 }
 

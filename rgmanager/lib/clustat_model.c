@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "clu_table.h"
 #include "rg_core.h"
 
 static const struct clustat_node *node(const struct clustat_report *r, uint32_t id)
@@ -17,7 +18,8 @@ const char *clustat_node_name(const struct clustat_report *r, uint32_t id)
 {
 	const struct clustat_node *n = node(r, id);
 
-	return !id ? "none" : n ? n->name : "unknown";
+	return !id ? "none" : n ? n->name
+				: "unknown";
 }
 
 bool clustat_shown(const char *only, const char *name)
@@ -33,30 +35,32 @@ static json_t *json_nodes(const struct clustat_report *r)
 		const struct clustat_node *n = &r->nodes[i];
 
 		if (clustat_shown(r->only_node, n->name))
-			json_array_append_new(list, json_pack("{s:s, s:I, s:b, s:b, s:b, s:b, s:b}", "name", n->name, "nodeid",
-				(json_int_t)n->nodeid, "online", n->online, "local", n->local, "estranged", n->estranged, "rgmanager",
-				n->rgmanager, "drained", n->drained));
+			json_array_append_new(list,
+				json_pack("{s:s, s:I, s:b, s:b, s:b, s:b, s:b}", "name", n->name, "nodeid", (json_int_t)n->nodeid,
+					"online", n->online, "local", n->local, "estranged", n->estranged, "rgmanager",
+					n->rgmanager, "drained", n->drained));
 	}
 	return list;
+}
+
+/* Reasons hold output of agents, which may have been cut inside of a character. */
+static json_t *json_service(const struct clustat_report *r, const struct clustat_service *s)
+{
+	return json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:o, s:o, s:o, s:o*}", "name", s->name, "state",
+		(json_int_t)s->state, "state_name", rg_state_name(s->state), "frozen", (s->flags & RG_FLAG_FROZEN) != 0,
+		"partial", (s->flags & RG_FLAG_PARTIAL) != 0, "owner", clustat_node_name(r, s->owner), "last_owner",
+		clustat_node_name(r, s->last_owner), "restarts", (json_int_t)s->restarts, "last_transition",
+		(json_int_t)s->transition, "why", clu_json_text(s->why), "waits_for", clu_json_text(s->wait), "remedy",
+		clu_json_text(s->remedy), "decision", s->decision ? clu_json_text(s->decision) : NULL);
 }
 
 static json_t *json_services(const struct clustat_report *r)
 {
 	json_t *list = json_array();
 
-	for (unsigned i = 0; i < r->n_services; i++) {
-		const struct clustat_service *s = &r->services[i];
-
-		if (clustat_shown(r->only_service, s->name))
-			json_array_append_new(list, json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:s, s:s, s:s}",
-				"name", s->name, "state", (json_int_t)s->state, "state_name", rg_state_name(s->state),
-				"frozen", (s->flags & RG_FLAG_FROZEN) != 0, "partial", (s->flags & RG_FLAG_PARTIAL) != 0,
-				"owner", clustat_node_name(r, s->owner), "last_owner", clustat_node_name(r, s->last_owner),
-				"restarts", (json_int_t)s->restarts, "last_transition", (json_int_t)s->transition, "why", s->why,
-				"waits_for", s->wait, "remedy", s->remedy));
-		if (clustat_shown(r->only_service, s->name) && s->decision)
-			json_object_set_new(json_array_get(list, json_array_size(list) - 1), "decision", json_string(s->decision));
-	}
+	for (unsigned i = 0; i < r->n_services; i++)
+		if (clustat_shown(r->only_service, r->services[i].name))
+			json_array_append_new(list, json_service(r, &r->services[i]));
 	return list;
 }
 

@@ -20,8 +20,8 @@ struct clustat_service {
 	const char *name;
 	uint32_t state, owner, last_owner, restarts, flags;
 	time_t transition;
-	const char *why, *wait, *remedy;	/* "" when there is nothing to say */
-	const char *decision;		/* who disabled or froze it, when and why; NULL: no reason was given */
+	const char *why, *wait, *remedy; /* "" when there is nothing to say */
+	const char *decision; /* who disabled or froze it, when and why; NULL: no reason was given */
 };
 
 struct clustat_report {
@@ -29,18 +29,18 @@ struct clustat_report {
 	uint32_t cluster_id;
 	uint64_t generation;
 	bool quorate;
-	const char *qnetd;		/* host of <qdevice>; NULL: none */
+	const char *qnetd; /* host of <qdevice>; NULL: none */
 	bool qnetd_votes;
-	const char *maintenance;	/* the state of maintenance mode; NULL: it is off */
-	bool groupmember;		/* this node's rgmanager takes part */
+	const char *maintenance; /* the state of maintenance mode; NULL: it is off */
+	bool groupmember; /* this node's rgmanager takes part */
 	const struct clustat_node *nodes;
 	unsigned n_nodes;
-	const struct clustat_service *services;	/* sorted by name */
+	const struct clustat_service *services; /* sorted by name */
 	unsigned n_services;
-	bool have_services;		/* the daemon answered */
-	const char *only_node, *only_service;	/* -m, -s; NULL = all */
-	bool long_form;			/* -l */
-	bool terse;			/* nothing behind the table about services that are down: scripts read the last line */
+	bool have_services; /* the daemon answered */
+	const char *only_node, *only_service; /* -m, -s; NULL = all */
+	bool long_form; /* -l */
+	bool terse; /* nothing behind the table about services that are down: scripts read the last line */
 	bool with_nodes, with_services;
 };
 

@@ -20,8 +20,12 @@ static unsigned fill_nodes(const struct cman_info *info, const Hawser__RgStatus 
 	for (unsigned i = 0; i < info->n_members && n < CLUSTAT_MAX_NODES; i++) {
 		const struct cman_member *m = &info->members[i];
 
-		nodes[n++] = (struct clustat_node){ .nodeid = m->nodeid, .name = m->name, .online = m->member,
-			.local = m->nodeid == info->own_id };
+		nodes[n++] = (struct clustat_node){
+			.nodeid = m->nodeid,
+			.name = m->name,
+			.online = m->member,
+			.local = m->nodeid == info->own_id,
+		};
 	}
 	for (unsigned i = 0; i < n; i++)
 		for (size_t k = 0; st && k < st->n_nodes; k++)
@@ -37,8 +41,11 @@ static unsigned fill_nodes(const struct cman_info *info, const Hawser__RgStatus 
 		for (unsigned i = 0; i < n; i++)
 			known = known || nodes[i].nodeid == st->nodes[k]->nodeid;
 		if (!known)
-			nodes[n++] = (struct clustat_node){ .nodeid = st->nodes[k]->nodeid, .name = st->nodes[k]->name,
-				.drained = st->nodes[k]->drained };
+			nodes[n++] = (struct clustat_node){
+				.nodeid = st->nodes[k]->nodeid,
+				.name = st->nodes[k]->name,
+				.drained = st->nodes[k]->drained,
+			};
 	}
 	return n;
 }
@@ -57,10 +64,19 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 	for (size_t i = 0; list && i < st->n_services; i++) {
 		const Hawser__RgServiceInfo *s = st->services[i];
 
-		list[i] = (struct clustat_service){ .name = s->name, .state = s->state, .owner = s->owner,
-			.last_owner = s->last_owner, .restarts = s->restarts, .flags = s->flags,
-			.transition = (time_t)(s->transition_us / 1000000), .why = s->why, .wait = s->wait, .remedy = s->remedy,
-			.decision = s->has_reason ? s->decision : NULL };
+		list[i] = (struct clustat_service){
+			.name = s->name,
+			.state = s->state,
+			.owner = s->owner,
+			.last_owner = s->last_owner,
+			.restarts = s->restarts,
+			.flags = s->flags,
+			.transition = (time_t)(s->transition_us / 1000000),
+			.why = s->why,
+			.wait = s->wait,
+			.remedy = s->remedy,
+			.decision = s->has_reason ? s->decision : NULL,
+		};
 	}
 	if (list)
 		qsort(list, st->n_services, sizeof(*list), service_cmp);

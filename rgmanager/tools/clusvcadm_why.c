@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "clu_client.h"
+#include "clu_table.h"
 #include "rg_core.h"
 #include "rgmanager.pb-c.h"
 
@@ -55,18 +56,18 @@ static int print_json(const Hawser__RgWhy *w)
 	int r;
 
 	for (size_t i = 0; i < w->n_nodes; i++)
-		json_array_append_new(nodes, json_pack("{s:s, s:I, s:b, s:b, s:s}", "name", w->nodes[i]->name, "nodeid",
+		json_array_append_new(nodes, json_pack("{s:s, s:I, s:b, s:b, s:o}", "name", w->nodes[i]->name, "nodeid",
 						     (json_int_t)w->nodes[i]->nodeid, "runs", w->nodes[i]->runs, "fits",
-						     w->nodes[i]->fits, "why", w->nodes[i]->why));
+						     w->nodes[i]->fits, "why", clu_json_text(w->nodes[i]->why)));
 	for (size_t i = 0; i < w->n_moves; i++)
-		json_array_append_new(moves, json_pack("{s:f, s:s, s:s, s:s, s:s}", "time", (double)w->moves[i]->when_us / 1e6,
+		json_array_append_new(moves, json_pack("{s:f, s:s, s:s, s:s, s:o}", "time", (double)w->moves[i]->when_us / 1e6,
 						     "from", w->moves[i]->from, "to", w->moves[i]->to, "node",
-						     w->moves[i]->node, "why", w->moves[i]->why));
-	all = json_pack("{s:s, s:s, s:b, s:b, s:s, s:s, s:s, s:o, s:o}", "name", s->name, "state", rg_state_name(s->state),
-		"frozen", (s->flags & RG_FLAG_FROZEN) != 0, "partial", (s->flags & RG_FLAG_PARTIAL) != 0, "why", s->why,
-		"waits_for", s->wait, "remedy", s->remedy, "nodes", nodes, "moves", moves);
+						     w->moves[i]->node, "why", clu_json_text(w->moves[i]->why)));
+	all = json_pack("{s:s, s:s, s:b, s:b, s:o, s:o, s:s, s:o, s:o}", "name", s->name, "state", rg_state_name(s->state),
+		"frozen", (s->flags & RG_FLAG_FROZEN) != 0, "partial", (s->flags & RG_FLAG_PARTIAL) != 0, "why",
+		clu_json_text(s->why), "waits_for", clu_json_text(s->wait), "remedy", s->remedy, "nodes", nodes, "moves", moves);
 	if (all && *s->decision)
-		json_object_set_new(all, "decision", json_string(s->decision));
+		json_object_set_new(all, "decision", clu_json_text(s->decision));
 	r = all ? json_dumpf(all, stdout, JSON_INDENT(2)) : -1;
 	printf("\n");
 	json_decref(all);

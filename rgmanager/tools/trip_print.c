@@ -5,6 +5,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_table.h"
+
 static void seconds(uint64_t ms, int width, struct clu_buf *ret)
 {
 	clu_buf_printf(ret, "%*" PRIu64 ".%03u s", width, ms / 1000, (unsigned)(ms % 1000));
@@ -53,7 +55,7 @@ void trip_text(const Hawser__RgTrip *t, bool happened, struct clu_buf *ret)
 
 static json_t *stage_json(const Hawser__RgStage *g, bool happened)
 {
-	json_t *j = json_pack("{s:s, s:s, s:s}", "stage", g->stage, "node", g->node, "why", g->why);
+	json_t *j = json_pack("{s:s, s:s, s:o}", "stage", g->stage, "node", g->node, "why", clu_json_text(g->why));
 
 	if (happened)
 		json_object_set_new(j, "after_ms", json_integer((json_int_t)g->after_ms));

@@ -243,12 +243,26 @@ static void json(void **state)
 	json_decref(j);
 }
 
+static void a_reason_that_is_not_utf8_hides_no_service(void **state)
+{
+	const struct clustat_service cut = { "service:db", RG_FAILED, .why = "kein Ger\xc3", .wait = "", .remedy = "" };
+	const struct clustat_report r = { .cluster = "a", .services = &cut, .n_services = 1, .have_services = true,
+		.with_services = true };
+	json_t *j = clustat_json(&r);
+	const char *why;
+
+	assert_int_equal(json_unpack(j, "{s:[{s:s}]}", "services", "why", &why), 0);
+	assert_string_equal(why, "kein Ger?");
+	json_decref(j);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(text), cmocka_unit_test(parts), cmocka_unit_test(reasons),
 		cmocka_unit_test(letters_of_several_bytes), cmocka_unit_test(long_form), cmocka_unit_test(xml),
 		cmocka_unit_test(exit_codes), cmocka_unit_test(json), cmocka_unit_test(a_drained_node_is_named),
+		cmocka_unit_test(a_reason_that_is_not_utf8_hides_no_service),
 	};
 
 	setenv("TZ", "UTC", 1);

@@ -26,7 +26,8 @@ int main(int argc, char **argv)
 	static const struct clu_daemon d = {
 		.ops = &cmand_core_ops,
 		.summary = "brings changes of cluster.conf into the running corosync of all nodes",
-		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_KEEPER,
+		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_KEEPER | CLU_WANT_NOTICES |
+			CLU_WANT_MESSAGE_NOTICES,
 		.core_new = core_new,
 		.core_free = cmand_core_free,
 	};

@@ -172,7 +172,7 @@ int main(int argc, char **argv)
 	static const struct clu_daemon daemon_desc = {
 		.ops = &qdisk_ops,
 		.summary = "lets a disk that all nodes share decide which of them go on",
-		.want = CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_RESET,
+		.want = CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_RESET | CLU_WANT_NOTICES,
 		.opts = opts,
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
 		.core_new = core_new,

@@ -120,6 +120,7 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 		break;
 	case DLM_ASK_MEMBERS:
 		dlmd_config_members((unsigned)id, data, len);
+		clu_shell_changed(d->shell);
 		break;
 	}
 }
@@ -178,7 +179,7 @@ int main(int argc, char **argv)
 		.ops = &dlm_ops,
 		.summary = "distributed lock manager: locks for programs on all nodes of the cluster",
 		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_FENCED | CLU_WANT_RESET |
-			CLU_WANT_WATCHDOG | CLU_WANT_ARM_LATER,
+			CLU_WANT_WATCHDOG | CLU_WANT_ARM_LATER | CLU_WANT_NOTICES,
 		.opts = opts,
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
 		.core_new = core_new,

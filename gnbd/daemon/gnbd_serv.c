@@ -309,7 +309,7 @@ int main(int argc, char **argv)
 	static struct clu_daemon daemon_desc = {
 		.ops = &gnbd_ops,
 		.summary = "exports block devices and files to other machines",
-		.want = CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_FENCED | CLU_WANT_NO_COROSYNC,
+		.want = CLU_WANT_QUORUM | CLU_WANT_CONFIG | CLU_WANT_FENCED | CLU_WANT_NO_COROSYNC | CLU_WANT_NOTICES,
 		.opts = opts,
 		.n_opts = sizeof(opts) / sizeof(opts[0]),
 		.max_request = GNBD_ANSWER_MAX,
@@ -338,7 +338,7 @@ int main(int argc, char **argv)
 	if (end || now)
 		return end_running(now, quiet);
 	if (standalone)
-		daemon_desc.want = 0;
+		daemon_desc.want = CLU_WANT_NOTICES;
 	else if (!asks && !cluster_runs())
 		return 1;
 	return clu_shell_main(&daemon_desc, argc, argv);

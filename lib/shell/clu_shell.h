@@ -49,6 +49,10 @@ enum clu_want {
 	CLU_WANT_PRIVATE_NEWS = 1 << 11,
 	/* The same for the dump of its state. */
 	CLU_WANT_PRIVATE_DUMP = 1 << 12,
+	/* For a core that sends no notifications: the shell calls clu_shell_changed() at each NOTE, VIEW, STATE and QUORUM ... */
+	CLU_WANT_NOTICES = 1 << 13,
+	/* ... and at each MESSAGE. */
+	CLU_WANT_MESSAGE_NOTICES = 1 << 14,
 };
 
 /*
@@ -64,6 +68,9 @@ struct clu_device_ops {
 
 /* Gives the core a DEVICE event (the data is copied if it must wait); also from inside act(). */
 void clu_shell_device_said(struct clu_shell *s, const struct clu_device *d);
+
+/* Subscribers get {"changed":true} soon, once for a burst of changes. */
+void clu_shell_changed(struct clu_shell *s);
 
 /* From a device's open(): a warning that the caller of a successful start sees on its standard error. */
 void clu_shell_start_warning(struct clu_shell *s, const char *text);

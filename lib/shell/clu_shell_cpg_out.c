@@ -184,6 +184,8 @@ static void host_deliver(void *ctx, struct clu_event *ev)
 
 	if (ev->type != CLU_EV_QUORUM || (s->d->want & CLU_WANT_QUORUM))
 		clu_shell_feed(s, ev);
+	if (s->d->want & (ev->type == CLU_EV_MESSAGE ? CLU_WANT_MESSAGE_NOTICES : CLU_WANT_NOTICES))
+		clu_shell_changed(s);
 }
 
 static int host_snapshot(void *ctx, struct clu_buf *ret)

@@ -91,7 +91,7 @@ struct clu_shell {
 	int code;
 	struct clu_queued_event *queue, **queue_end;
 	uint64_t deadline;
-	struct clu_shell_timer timer;
+	struct clu_shell_timer timer, notice;
 	uint64_t n_events[CLU_NEVENTS];
 
 	struct clu_children *children;

@@ -15,6 +15,8 @@ static void tell(struct clu_shell *s, const struct clu_quorum *q)
 		(void)clu_group_quorum(s->group, q);
 	else if (s->d->want & CLU_WANT_QUORUM)
 		clu_shell_feed(s, &ev);
+	if (s->d->want & CLU_WANT_NOTICES)
+		clu_shell_changed(s);
 }
 
 static void keep(struct clu_shell *s, const struct clu_quorum *q)

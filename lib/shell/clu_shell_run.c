@@ -12,6 +12,7 @@
 #include "clu_shell_priv.h"
 
 #define SLOW_MS 200	/* a step that takes so long delays a failover */
+#define NOTICE_MS 50
 
 struct clu_queued_event {
 	struct clu_queued_event *next;
@@ -95,6 +96,21 @@ static void on_timer(void *data)
 		clu_shell_feed(s, &ev);
 }
 
+static void on_notice_timer(void *data)
+{
+	static const char changed[] = "{\"changed\":true}";
+	struct clu_shell *s = data;
+
+	s->notice.set = false;
+	clu_ipc_server_notify(s->ipc, changed, strlen(changed));
+}
+
+void clu_shell_changed(struct clu_shell *s)
+{
+	if (!s->notice.set && !s->ended)
+		clu_shell_timer_set(s, &s->notice, NOTICE_MS, s, on_notice_timer);
+}
+
 /* ---- actions ---- */
 
 void clu_shell_end(struct clu_shell *s, int code)
@@ -152,6 +168,8 @@ static void carry_out(struct clu_shell *s, const struct clu_action *a, uint64_t 
 		break;
 	case CLU_ACT_NOTE:
 		clu_log_note(a, wall);
+		if (s->d->want & CLU_WANT_NOTICES)
+			clu_shell_changed(s);
 		break;
 	case CLU_ACT_JOIN:
 		clu_shell_cpg_join(s);
@@ -317,6 +335,7 @@ int clu_shell_run_init(struct clu_shell *s)
 void clu_shell_run_fini(struct clu_shell *s)
 {
 	clu_shell_timer_drop(s, &s->timer);
+	clu_shell_timer_drop(s, &s->notice);
 	s->out = clu_out_free(s->out);
 }
 

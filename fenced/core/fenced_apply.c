@@ -155,6 +155,7 @@ static void on_fail(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 		return;
 	}
 	n->v.attempts++;
+	n->attempts_failed++;
 	snprintf(n->v.text, sizeof(n->v.text), "%s", m->why);
 	fdom_victim_move(d, n, FDOM_V_FAILED, n->v.text);
 	n->v.due_ms = d->now_ms + fdom_retry_pause(n->v.attempts);

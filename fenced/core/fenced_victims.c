@@ -152,6 +152,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	char why[FDOM_TEXT];
 
 	done->seq = ++d->seq;
+	n->attempts_ok += done->how == FDOM_H_AGENT || done->how == FDOM_H_EXTERNAL;
 	done->detected_us = n->v.since_us;
 	if (from != FDOM_V_NONE)
 		fdom_victim_move(d, n, FDOM_V_NONE, "");

@@ -118,8 +118,9 @@ json_t *fence_tool_json(const Hawser__FencedNews *news)
 	for (size_t i = 0; i < news->n_nodes; i++) {
 		const Hawser__FencedNode *n = news->nodes[i];
 
-		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b, s:s*, s:o*}", "nodeid", (int)n->nodeid,
+		json_array_append_new(nodes, json_pack("{s:i, s:s, s:b, s:b, s:b, s:{s:I, s:I}, s:s*, s:o*}", "nodeid", (int)n->nodeid,
 			"name", n->name, "member", n->member, "present", n->present, "victim", n->victim,
+			"attempts", "ok", (json_int_t)n->attempts_ok, "failed", (json_int_t)n->attempts_failed,
 			"alarm", *n->alarm ? n->alarm : NULL, "watchdog_ms", n->watchdog_ms ? json_integer(n->watchdog_ms) : NULL));
 	}
 	return json_pack("{s:i, s:b, s:b, s:b, s:i, s:s, s:i, s:o, s:o, s:o, s:o, s:o*, s:s*}", "nodeid", (int)news->nodeid,

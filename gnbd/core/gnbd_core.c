@@ -91,11 +91,16 @@ static void start(struct gnbd *g, const struct clu_start *s, struct clu_out *out
 	}
 }
 
-static void came_or_went(const struct clu_device *d, struct clu_out *out)
+static void came_or_went(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
 	const struct gnbd_seen *s = d->data;
 	bool came = d->what == GNBD_SAID_CAME;
+	struct gnbd_export *e = came ? NULL : gnbd_export_find(g, s->export);
 
+	if (e) {
+		e->read += s->read;
+		e->written += s->written;
+	}
 	clu_out_note(out, CLU_INFO, "gnbd.client", s->export, came ? "" : "connected", came ? "connected" : "gone",
 		*s->client ? s->client : s->address, "address=%s read=%" PRIu64 " written=%" PRIu64, s->address, s->read,
 		s->written);
@@ -124,7 +129,7 @@ static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *o
 		break;
 	case GNBD_SAID_CAME:
 	case GNBD_SAID_WENT:
-		came_or_went(d, out);
+		came_or_went(g, d, out);
 		break;
 	}
 }

@@ -26,6 +26,7 @@ struct gnbd_export {
 	struct gnbd_spec spec;
 	enum gnbd_export_state state;
 	uint64_t size;
+	uint64_t read, written; /* bytes, of connections that have ended */
 	bool declared; /* by cluster.conf */
 	uint64_t id; /* of what the device was asked for */
 };

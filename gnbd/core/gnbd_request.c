@@ -167,8 +167,15 @@ static void list_export(struct gnbd_export *e, struct listed_export *ret, const 
 	o->allow = ret->allow;
 	for (size_t i = 0; i < o->n_allow; i++)
 		ret->allow[i] = e->spec.allow[i];
-	for (size_t i = 0; i < n_seen; i++)
-		o->sessions += !strcmp(seen[i].export, e->spec.name);
+	o->read_bytes = e->read;
+	o->written_bytes = e->written;
+	for (size_t i = 0; i < n_seen; i++) {
+		if (strcmp(seen[i].export, e->spec.name) != 0)
+			continue;
+		o->sessions++;
+		o->read_bytes += seen[i].read;
+		o->written_bytes += seen[i].written;
+	}
 }
 
 static void list_session(const struct gnbd_seen *s, Hawser__GnbdSession *o)
@@ -234,6 +241,7 @@ void gnbd_looked(struct gnbd *g, const struct clu_device *d, struct clu_out *out
 		for (size_t i = 0; w->remote && i < a.n_exports; i++) {
 			a.exports[i]->path = (char *)"";
 			a.exports[i]->n_allow = 0;
+			a.exports[i]->read_bytes = a.exports[i]->written_bytes = 0;
 		}
 		if (w->remote)
 			a.n_sessions = 0;

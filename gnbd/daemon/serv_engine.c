@@ -527,7 +527,7 @@ static void act_look(struct serv_engine *e, uint64_t id)
 	unsigned n = 0;
 
 	for (struct serv_session *s = e->sessions; seen && s; s = s->next)
-		if (s->came)
+		if (s->came && !s->went)
 			serv_seen(s, &seen[n++]);
 	serv_say(e, GNBD_SAID_LOOKED, id, 0, seen, n * sizeof(*seen));
 	free(seen);

@@ -55,7 +55,7 @@ struct serv_session {
 	bool knows_epoch;
 	atomic_bool cut;
 	bool greeting; /* counts in n_greeting; under the lock */
-	bool came; /* under the lock */
+	bool came, went; /* under the lock */
 	struct serv_transmit transmit;
 	/* Its request to the core. */
 	pthread_cond_t answered;

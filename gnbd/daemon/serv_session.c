@@ -202,6 +202,7 @@ static void transmit(struct greeting *g)
 	(void)pthread_mutex_unlock(&s->e->lock);
 	serv_transmit(&s->transmit);
 	(void)pthread_mutex_lock(&s->e->lock);
+	s->went = true;
 	serv_seen(s, &seen);
 	serv_say(s->e, GNBD_SAID_WENT, 0, 0, &seen, sizeof(seen));
 	(void)pthread_mutex_unlock(&s->e->lock);

@@ -198,12 +198,14 @@ static void print_json(const Hawser__GnbdAnswer *a)
 
 		for (size_t j = 0; j < e->n_allow; j++)
 			(void)json_array_append_new(allow, json_string(e->allow[j]));
-		(void)json_array_append_new(exports, json_pack("{s:s,s:s,s:I,s:b,s:b,s:i,s:s,s:o,s:b,s:b,s:i}", "name",
+		(void)json_array_append_new(exports, json_pack("{s:s,s:s,s:I,s:b,s:b,s:i,s:s,s:o,s:b,s:b,s:i,s:I,s:I}", "name",
 							     e->name, "path", e->path,
 							     "sectors", (json_int_t)e->sectors, "readonly", e->readonly,
 							     "cached", e->cached, "timeout", (int)e->timeout,
 							     "uid", e->uid, "allow", allow, "declared", e->declared,
-							     "invalid", e->invalid, "connections", (int)e->sessions));
+							     "invalid", e->invalid, "connections", (int)e->sessions,
+							     "read_bytes", (json_int_t)e->read_bytes, "written_bytes",
+							     (json_int_t)e->written_bytes));
 	}
 	for (size_t i = 0; i < a->n_sessions; i++) {
 		const Hawser__GnbdSession *s = a->sessions[i];

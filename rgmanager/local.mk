@@ -17,6 +17,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/member/rg_local.h rgmanager/core/member/rg_member.c rgmanager/core/member/rg_member.h \
 	rgmanager/core/member/rg_message.h rgmanager/core/member/rg_options.h rgmanager/core/member/rg_ticket.c \
 	rgmanager/core/member/rg_ticket.h rgmanager/core/member/rg_uptime.c rgmanager/core/member/rg_uptime.h \
+	rgmanager/core/member/rg_tally.c rgmanager/core/member/rg_tally.h \
 	rgmanager/core/member/rg_wire.c \
 	rgmanager/core/machine/rg_apply.c rgmanager/core/machine/rg_command.c rgmanager/core/machine/rg_conf.c \
 	rgmanager/core/machine/rg_decision.c rgmanager/core/machine/rg_drain.c rgmanager/core/machine/rg_eval.c \

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "clu_table.h"
+#include "rg_tally.h"
 
 #define COUNT(list) (sizeof(list) / sizeof((list)[0]))
 
@@ -66,10 +67,37 @@ static void set(json_t *row, const char *key, json_t *value, bool json)
 		json_object_set_new(row, key, value ? value : json_null());
 }
 
-static void print(FILE *f, const char *name, const struct clu_column *cols, unsigned n, json_t *rows, bool json)
+/* NULL from a daemon that counts none. */
+static json_t *moves_json(const Hawser__RgAvailability *s)
 {
-	json_t *all = json_pack("{s:o}", name, rows);
+	json_t *moves = s->n_moves ? json_object() : NULL;
 
+	for (size_t i = 0; i < s->n_moves && i < RG_NCAUSES; i++)
+		json_object_set_new(moves, rg_cause_names[i], json_integer(s->moves[i]));
+	return moves;
+}
+
+static json_t *stages_json(const Hawser__RgAnswer *a)
+{
+	json_t *stages = a->n_failover_stages ? json_array() : NULL;
+
+	for (size_t i = 0; i < a->n_failover_stages; i++) {
+		const Hawser__RgStageTimes *t = a->failover_stages[i];
+		json_t *buckets = json_array();
+
+		for (size_t k = 0; k < t->n_bounds_ms && k < t->n_within; k++)
+			json_array_append_new(buckets,
+				json_pack("{s:I, s:I}", "within_ms", (json_int_t)t->bounds_ms[k],
+					"count", (json_int_t)t->within[k]));
+		json_array_append_new(stages, json_pack("{s:s, s:I, s:I, s:o}", "stage", t->stage, "count", (json_int_t)t->count,
+						      "sum_ms", (json_int_t)t->sum_ms, "buckets", buckets));
+	}
+	return stages;
+}
+
+/* all: the model, which holds the rows. It is freed. */
+static void print(FILE *f, json_t *all, const struct clu_column *cols, unsigned n, const json_t *rows, bool json)
+{
 	if (all && json)
 		clu_json_print(f, all);
 	else if (all)
@@ -108,9 +136,11 @@ void clustat_availability_print(FILE *f, const Hawser__RgAnswer *a, bool json)
 		set(row, "planned_ms", duration(u->planned_ms, 1, json), json);
 		set(row, "unseen_ms", duration(unseen_ms(a, u), 1, json), json);
 		set(row, "since", since(u, json), json);
+		set(row, "moves", moves_json(a->availability[i]), false);
 		json_array_append_new(rows, row);
 	}
-	print(f, "availability", cols, COUNT(cols), rows, json);
+	print(f, json_pack("{s:o, s:o*}", "availability", rows, "failover_stages", stages_json(a)),
+		cols, COUNT(cols), rows, json);
 }
 
 void clustat_resources_print(FILE *f, const Hawser__RgAnswer *a, bool json)
@@ -141,7 +171,7 @@ void clustat_resources_print(FILE *f, const Hawser__RgAnswer *a, bool json)
 			json_array_append_new(rows, row);
 		}
 	}
-	print(f, "resources", cols, COUNT(cols), rows, json);
+	print(f, json_pack("{s:o}", "resources", rows), cols, COUNT(cols), rows, json);
 	if (cut)
 		fputs("clustat: there are more resources than one answer holds; name a service\n", stderr);
 }

@@ -44,6 +44,7 @@ void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t 
 	m->node = s->owner;
 	m->goes_on = s->state == RG_STOPPED && s->want != RG_W_STOPPED && s->want != RG_W_DISABLED && s->want != RG_W_REMOVE;
 	snprintf(m->why, sizeof(m->why), "%s", s->why);
+	rg_tally_move(rg, s);
 }
 
 static struct rg_move *newest(struct rg_svc *s)
@@ -63,6 +64,17 @@ static void mark(struct rg_move *m, int64_t at_ms)
 bool rg_move_is_loss(const struct rg_move *m)
 {
 	return m->to == RG_RECOVERING && m->from != RG_RECOVERABLE && m->from_node;
+}
+
+bool rg_move_is_wish(const struct rg_move *m)
+{
+	return m->from == RG_STARTED && m->to == RG_STARTED && m->from_node == m->node;
+}
+
+bool rg_move_is_rest(const struct rg_move *m)
+{
+	return (m->to == RG_STARTED && !rg_move_is_wish(m)) || m->to == RG_DISABLED || m->to == RG_FAILED ||
+	       (m->to == RG_STOPPED && !m->goes_on);
 }
 
 void rg_move_settled(struct rg *rg, uint32_t nodeid)

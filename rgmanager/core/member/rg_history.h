@@ -26,6 +26,8 @@ struct rg_move {
 struct rg;
 
 bool rg_move_is_loss(const struct rg_move *m); /* its owner was lost, and nobody had stopped it */
+bool rg_move_is_wish(const struct rg_move *m); /* asked to migrate; the end of that is a move of its own */
+bool rg_move_is_rest(const struct rg_move *m); /* it ends a trip */
 void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t from_node);
 void rg_move_stages(const struct rg_svc *s, struct clu_buf *ret); /* of the start that has just ended, for the log */
 void rg_move_settled(struct rg *rg, uint32_t nodeid); /* nothing runs any more on that lost node */

@@ -5,6 +5,7 @@
 
 #include "clu_core.h"
 #include "rg_history.h"
+#include "rg_tally.h"
 #include "rg_tree.h"
 
 enum rg_op_kind { RG_OP_NONE,
@@ -98,6 +99,7 @@ struct rg_local {
 	struct rg_move *moves; /* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;
 	struct rg_uptime uptime;
+	uint32_t moved[RG_NCAUSES];
 	struct rg_heard_resources heard;
 	struct rg_window restarts;
 	struct rg_retry retry;

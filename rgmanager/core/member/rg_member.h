@@ -77,6 +77,7 @@ struct rg {
 	bool lacks_due; /* a service's `lack` may not be what the group knows */
 	bool retries_due; /* a service's retry may be */
 	uint64_t look_again_ms; /* for agents that are missing here */
+	struct rg_stage_times failover[RG_NSTAGES];
 	char self_name[256];
 	uint64_t seed;
 	bool admitted;

@@ -11,6 +11,7 @@
 struct answer {
 	Hawser__RgAvailability items[RG_MAX_SERVICES], *list[RG_MAX_SERVICES];
 	Hawser__RgUptime uptimes[RG_MAX_SERVICES];
+	Hawser__RgStageTimes stages[RG_NSTAGES], *stage_list[RG_NSTAGES];
 	Hawser__RgResource resources[MAX_IN_ANSWER], *resource_list[MAX_IN_ANSWER];
 };
 
@@ -35,12 +36,20 @@ void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_
 		o->owner = (char *)(s->owner ? rg_node_name(rg, s->owner) : "");
 		o->uptime = &room->uptimes[a.n_availability];
 		rg_record_uptime(rg, s, o->uptime);
+		o->moves = s->local->moved;
+		o->n_moves = RG_NCAUSES;
 		o->resources = room->resource_list + used;
 		if (with_resources)
 			rg_resources_list(rg, s, o, room->resources + used, MAX_IN_ANSWER - used);
 		used += (unsigned)o->n_resources;
 		room->list[a.n_availability++] = o;
 	}
+	for (enum rg_stage stage = 0; stage < RG_NSTAGES; stage++) {
+		room->stage_list[stage] = &room->stages[stage];
+		rg_stage_times_save(&rg->failover[stage], stage, room->stage_list[stage]);
+	}
+	a.failover_stages = room->stage_list;
+	a.n_failover_stages = RG_NSTAGES;
 	a.done = true;
 	a.availability = room->list;
 	a.wall_us = rg->wall_us;

@@ -12,24 +12,12 @@ struct trip {
 	unsigned n;
 };
 
-/* Asked to do something where it runs: a migration, whose end is a move of its own. */
-static bool is_wish(const struct rg_move *m)
-{
-	return m->from == RG_STARTED && m->to == RG_STARTED && m->from_node == m->node;
-}
-
-static bool is_rest(const struct rg_move *m)
-{
-	return (m->to == RG_STARTED && !is_wish(m)) || m->to == RG_DISABLED || m->to == RG_FAILED ||
-	       (m->to == RG_STOPPED && !m->goes_on);
-}
-
 /* The trip that begins with move i of the service. */
 static struct trip trip_at(const struct rg_svc *s, unsigned i)
 {
 	struct trip t = { .s = s, .move = &s->local->moves[i], .n = 1 };
 
-	while (i + t.n < s->local->n_moves && !is_rest(&t.move[t.n - 1]))
+	while (i + t.n < s->local->n_moves && !rg_move_is_rest(&t.move[t.n - 1]))
 		t.n++;
 	return t;
 }
@@ -45,7 +33,7 @@ static int by_begin(const void *a, const void *b)
 
 static const char *stage_name(const struct rg_move *m)
 {
-	if (is_wish(m))
+	if (rg_move_is_wish(m))
 		return "migrating";
 	if (m->from == RG_STARTED && m->to == RG_STARTED)
 		return "migrated";
@@ -107,7 +95,7 @@ static unsigned collect(const struct rg *rg, const struct rg_svc *only, struct t
 		for (unsigned k = 0; k < s->local->n_moves && (!only || s == only);) {
 			ret[n] = trip_at(s, k);
 			k += ret[n].n;
-			n += !(ret[n].n == 1 && is_wish(ret[n].move));
+			n += !(ret[n].n == 1 && rg_move_is_wish(ret[n].move));
 		}
 	}
 	qsort(ret, n, sizeof(*ret), by_begin);

@@ -80,6 +80,37 @@ static void what_an_operator_does_is_no_failure(void **state)
 	w_free(w);
 }
 
+static void moves_are_counted_by_cause_and_failovers_by_stage(void **state)
+{
+	struct world *w = running(ONE("domain='d' recovery='relocate'"));
+	const uint32_t by_cause[] = { 1, 1, 0, 3 };
+	const Hawser__RgAnswer *a;
+
+	w_op(w, 1, "restart", WEB, 0);
+	w_op(w, 1, "disable", WEB, 0);
+	w_op(w, 1, "enable", WEB, 2);
+	for (unsigned i = 1; i <= 3; i++)
+		w_op(w, 1, "relocate", WEB, 2 - i % 2);
+	w_fail(w, "1 status ip:10.0.0.1");
+	w_time(w, 60000);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_crash(w, 2);
+	w_time(w, 3000);
+	w->hold_children = true;
+	w_fenced(w, 2, "agent");
+	w_time(w, 400);
+	w_end_children(w);
+	w_expect(w, WEB, RG_STARTED, 1);
+	a = w_ask(w, 1, "availability", WEB);
+	assert_memory_equal(a->availability[0]->moves, by_cause, sizeof(by_cause));
+	assert_int_equal(a->failover_stages[0]->sum_ms, 3000);
+	assert_int_equal(a->failover_stages[1]->sum_ms, 0);
+	assert_int_equal(a->failover_stages[2]->sum_ms, 400);
+	assert_printed(w, 1, "availability", true, "\"within_ms\": 2500,\n          \"count\": 0");
+	assert_printed(w, 1, "availability", true, "\"relocated\": 3");
+	w_free(w);
+}
+
 static void what_a_policy_disables_is_down(void **state)
 {
 	struct world *w = running(ONE("domain='d' recovery='disable'"));
@@ -177,6 +208,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_failover_is_a_failure_and_a_repair),
 		cmocka_unit_test(what_an_operator_does_is_no_failure),
+		cmocka_unit_test(moves_are_counted_by_cause_and_failovers_by_stage),
 		cmocka_unit_test(what_a_policy_disables_is_down),
 		cmocka_unit_test(a_loss_of_quorum_is_a_failure),
 		cmocka_unit_test(a_member_that_returns_takes_the_longer_record),

@@ -5,8 +5,9 @@ CONSOLE_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/console/server
 noinst_LTLIBRARIES += libconsolegate.la
 libconsolegate_la_SOURCES = console/server/console_routes.h console/server/console_routes.c \
 	console/server/console_gate.h console/server/console_gate.c \
-	console/server/console_channel.h console/server/console_channel.c
-libconsolegate_la_LIBADD = libclucore.la $(JANSSON_LIBS)
+	console/server/console_channel.h console/server/console_channel.c \
+	console/server/console_group.h console/server/console_group.c
+libconsolegate_la_LIBADD = libclucore.la $(JANSSON_LIBS) $(ZLIB_LIBS)
 
 sbin_PROGRAMS += hawser-console
 hawser_console_SOURCES = console/server/console_main.c \
@@ -16,16 +17,19 @@ hawser_console_SOURCES = console/server/console_main.c \
 	console/server/console_broker.h console/server/console_broker.c \
 	console/server/console_job.h console/server/console_job.c \
 	console/server/console_state.h console/server/console_state.c \
+	console/server/console_parts.h console/server/console_parts.c console/server/console_link.h console/server/console_link.c \
+	console/server/console_forward.h console/server/console_forward.c \
 	console/server/console_metrics.c console/server/console_status.c \
 	console/server/console_verbs.h console/server/console_login.c console/server/console_audit.c \
 	console/server/console_views.c console/server/console_actions.c console/server/console_config.c \
 	console/server/console_peer.h console/server/console_peer.c console/server/console_draft.c \
-	console/server/console_setup.c console/server/console_lvs.c rgmanager/core/defs/rg_lvs.c \
+	console/server/console_setup.c console/server/console_lvs.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
-hawser_console_LDADD = libconsolegate.la libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
+hawser_console_LDADD = libconsolegate.la libclustat.la libcmanbase.la libcmanknet.la librgcore.la libfencedask.la \
+	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 
 CONSOLE_PAGE = $(sort $(wildcard $(foreach e,html js css svg,$(srcdir)/console/page/*.$(e))))
 console/console_files.c: $(srcdir)/console/embed.sh $(CONSOLE_PAGE)
@@ -42,6 +46,19 @@ fuzz_console_broker_SOURCES = tests/fuzz/fuzz_console_broker.c $(FUZZ_MAIN)
 fuzz_console_broker_CPPFLAGS = $(CONSOLE_CPPFLAGS)
 fuzz_console_broker_LDADD = libconsolegate.la
 fuzz_console_broker_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+
+FUZZ_TARGETS += fuzz_console_group
+fuzz_console_group_SOURCES = tests/fuzz/fuzz_console_group.c $(FUZZ_MAIN)
+fuzz_console_group_CPPFLAGS = $(CONSOLE_CPPFLAGS)
+fuzz_console_group_LDADD = libconsolegate.la
+fuzz_console_group_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+
+check_PROGRAMS += test_console_group
+TESTS += test_console_group
+test_console_group_SOURCES = tests/unit/console/test_console_group.c
+test_console_group_CPPFLAGS = $(CONSOLE_CPPFLAGS)
+test_console_group_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_console_group_LDADD = libconsolegate.la $(CMOCKA_LIBS)
 
 if SYSTEMD_UNITS
 nodist_systemdsystemunit_DATA += console/hawser-console.service

@@ -3,15 +3,21 @@
 
 #include "console_broker.h"
 
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "clu_client.h"
 #include "clu_notify.h"
 #include "console_channel.h"
+#include "console_forward.h"
+#include "console_group.h"
 #include "console_keys.h"
+#include "console_link.h"
 #include "console_peer.h"
 #include "console_state.h"
 #include "console_verbs.h"
@@ -22,14 +28,26 @@
 #define MAX_LOGINS 8
 #define ANSWER_MS 30000
 #define ACTION_MS 3600000 /* a migration may take long */
+#define DAEMON_MS 1500 /* a screen says within 2 s that a daemon hangs */
+#define REACH_MS 5000 /* for a first report of the node that an action is for */
+#define FORWARDED_MS 20000
+#define SHOWN (CONSOLE_NODE | CONSOLE_CLUSTER)
 
-/* A request that waits for its job, or for the state. */
+/* A request that waits for its job, for another node, or for the state. */
 struct pending {
 	uint64_t id; /* 0: the slot is free */
 	enum console_verb verb;
 	char user[CONSOLE_USER_SIZE], address[CONSOLE_ADDRESS_SIZE];
 	uint64_t session;
+	enum console_role role;
 	struct console_job job;
+	uint32_t from; /* the node that has forwarded it; 0: it came from the front */
+	struct {
+		uint32_t to; /* 0: the request stays here */
+		json_t *arguments;
+		uint64_t id; /* 0: not sent yet */
+		uint64_t deadline_ms;
+	} forward;
 };
 
 static struct {
@@ -37,6 +55,8 @@ static struct {
 	struct console_channel front;
 	struct console_gate gate;
 	struct pending pending[MAX_PENDING];
+	struct console_group group;
+	uint64_t last_forward_id;
 	unsigned logins_ok, logins_failed;
 	bool state_changed;
 } broker;
@@ -54,7 +74,7 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_CHECK] = console_view,
 	[CONSOLE_AUDIT] = console_audit_list,
 	[CONSOLE_STORAGE] = console_storage,
-	[CONSOLE_ACTION] = console_action,
+	[CONSOLE_ACTION] = console_action_here_or_there,
 	[CONSOLE_CONFIG] = console_config_get,
 	[CONSOLE_CONFIG_HISTORY] = console_config_history,
 	[CONSOLE_CONFIG_SCHEMA] = console_schema,
@@ -71,6 +91,18 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_LVS_CHECK] = console_lvs_check,
 	[CONSOLE_LVS_APPLY] = console_lvs_apply,
 	[CONSOLE_LVS_COPY] = console_lvs_copy,
+};
+
+/* The daemon without which a verb of a screen has no answer. */
+static const char *const needs[CONSOLE_NVERBS] = {
+	[CONSOLE_SERVICE] = "rgmanager",
+	[CONSOLE_HISTORY] = "rgmanager",
+	[CONSOLE_RESOURCES] = "rgmanager",
+	[CONSOLE_AVAILABILITY] = "rgmanager",
+	[CONSOLE_FENCE_HISTORY] = "fenced",
+	[CONSOLE_FENCE_PLAN] = "ccsd",
+	[CONSOLE_CONFIG] = "ccsd",
+	[CONSOLE_CONFIG_HISTORY] = "ccsd",
 };
 
 static bool checks_password(enum console_verb verb)
@@ -107,16 +139,26 @@ static void reply(uint64_t id, struct console_answer a)
 	send_json(id, a, "", 0);
 }
 
+/* Answers, and frees the slot. */
+static void finish(struct pending *p, struct console_answer a)
+{
+	if (p->from) {
+		console_group_answer(&broker.group, p->from, p->id, a.status, a.body);
+		json_decref(a.body);
+	} else {
+		reply(p->id, a);
+	}
+	json_decref(p->forward.arguments);
+	*p = (struct pending){ 0 };
+}
+
 static void end_session(struct console_session *s)
 {
 	struct clu_buf nothing = CLU_BUF_INIT;
 
-	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
-		if (p->id && !p->job.pid && p->session == s->id) {
-			reply(p->id, console_error(401, "Your session has ended. Log in."));
-			p->id = 0;
-		}
-	}
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++)
+		if (p->id && !p->job.pid && p->session == s->id)
+			finish(p, console_error(401, "Your session has ended. Log in."));
 	send_text(0, 0, &nothing, "", s->id);
 	explicit_bzero(s, sizeof(*s));
 }
@@ -162,6 +204,15 @@ static void open_session(const struct pending *p, enum console_role role)
 	send_json(p->id, console_ok(body), s->cookie, 0);
 }
 
+static bool hangs(const char *daemon)
+{
+	struct clu_client *client = NULL;
+	int r = clu_client_connect(daemon, DAEMON_MS, 0, &client);
+
+	clu_client_close(client);
+	return r == -ETIMEDOUT;
+}
+
 /* In the job. An account that has lost its group loses its rights at once. */
 static struct console_answer work(void *ctx)
 {
@@ -169,7 +220,34 @@ static struct console_answer work(void *ctx)
 
 	if (!checks_password(c->verb) && console_role_of(c->user) < c->role)
 		return console_error(401, "The groups of your account have changed. Log in again.");
+	if (needs[c->verb] && hangs(needs[c->verb]))
+		return console_error(504, "%s does not answer on this node. See its log, or use the console of another node.",
+			needs[c->verb]);
 	return workers[c->verb](c);
+}
+
+static struct console_answer work_for_peer(void *ctx)
+{
+	return console_forwarded_action(ctx);
+}
+
+/* A free slot, with its job running unless `run` is NULL. NULL: the broker is busy. */
+static struct pending *take_slot(struct console_answer (*run)(void *ctx), struct console_call *call, unsigned limit_ms)
+{
+	bool login = checks_password(call->verb);
+	unsigned running = 0, room = login ? MAX_LOGINS : MAX_JOBS;
+	struct pending *slot = NULL;
+
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
+		slot = p->id ? slot : p;
+		running += p->job.pid && checks_password(p->verb) == login;
+	}
+	if (!slot)
+		return NULL;
+	*slot = (struct pending){ .verb = call->verb, .role = call->role };
+	snprintf(slot->user, sizeof(slot->user), "%s", call->user);
+	snprintf(slot->address, sizeof(slot->address), "%s", call->address);
+	return run && (running >= room || console_job_start(&slot->job, run, call, limit_ms) < 0) ? NULL : slot;
 }
 
 /* The slot of the request; NULL if it has its answer. */
@@ -179,28 +257,21 @@ static struct pending *enqueue(const Hawser__ConsoleRequest *q, const struct con
 	struct console_call call = { q->verb, v->session ? v->session->user : login ? console_string(v->arguments, "user")
 										    : "",
 		q->address, v->session ? v->session->role : CONSOLE_NOBODY, v->arguments };
-	struct pending *slot = NULL;
-	unsigned running = 0, room = login ? MAX_LOGINS : MAX_JOBS;
+	struct pending *slot;
 	unsigned limit_ms = q->verb == CONSOLE_ACTION ? ACTION_MS : ANSWER_MS;
 
-	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
-		slot = p->id ? slot : p;
-		running += p->job.pid && checks_password(p->verb) == login;
-	}
 	if (login && (!console_is_operand(call.user) || strlen(call.user) >= CONSOLE_USER_SIZE)) {
 		console_gate_refund(&broker.gate, q->address);
 		reply(q->id, console_error(401, "Log in with the name and the password of an account on this node."));
 		return NULL;
 	}
-	if (!slot || (workers[q->verb] && (running >= room || console_job_start(&slot->job, work, &call, limit_ms) < 0))) {
+	slot = take_slot(workers[q->verb] ? work : NULL, &call, limit_ms);
+	if (!slot) {
 		reply(q->id, console_error(503, "The console is busy. Try again."));
 		return NULL;
 	}
 	slot->id = q->id;
-	slot->verb = q->verb;
 	slot->session = v->session ? v->session->id : 0;
-	snprintf(slot->user, sizeof(slot->user), "%s", call.user);
-	snprintf(slot->address, sizeof(slot->address), "%s", q->address);
 	return slot;
 }
 
@@ -229,37 +300,131 @@ static void on_notice(const Hawser__ConsoleRequest *q)
 		clu_notify("READY=1");
 		return;
 	}
-	console_state_watch();
+	console_state_watch(SHOWN);
+	console_group_watch(&broker.group, console_now_ms());
 	reply(0, (struct console_answer){ 204, json_object() });
+}
+
+static void on_peer_call(const struct console_group_request *q)
+{
+	char address[CONSOLE_ADDRESS_SIZE + 32];
+	struct console_call call = { CONSOLE_ACTION, q->user, address, q->role, q->body };
+	struct pending refused = { 0 }, *slot;
+
+	snprintf(address, sizeof(address), "%s via node %u", q->address, q->from);
+	slot = take_slot(work_for_peer, &call, FORWARDED_MS);
+	slot = slot ? slot : &refused;
+	slot->id = q->id;
+	slot->from = q->from;
+	if (slot == &refused)
+		finish(slot, console_error(503, "The console of the other node is busy. Nothing was done. Try again."));
+}
+
+static void on_link_event(const Hawser__ConsoleLinkEvent *e)
+{
+	struct console_group_request q;
+
+	if (!console_group_event(&broker.group, e, console_now_ms(), &q))
+		return;
+	if (!q.is_answer)
+		on_peer_call(&q);
+	for (struct pending *p = broker.pending; q.is_answer && p < broker.pending + MAX_PENDING; p++)
+		if (p->forward.id && p->forward.id == q.id && p->forward.to == q.from)
+			finish(p, (struct console_answer){ q.status, json_incref(q.body) });
+	json_decref(q.body);
+}
+
+static void forward(struct pending *p, uint64_t now)
+{
+	const struct console_member *to = console_group_find(&broker.group, p->forward.to);
+	const char *name = console_string(p->forward.arguments, "on");
+	struct console_group_request call = { .role = p->role, .body = p->forward.arguments };
+
+	if (!to || now >= p->forward.deadline_ms) {
+		if (p->forward.id)
+			finish(p, console_error(504, "%s has not answered. The action may have taken effect; look there.", name));
+		else
+			finish(p, console_error(503, "No console answers on %s. Nothing was done. Start hawser-console there.", name));
+		return;
+	}
+	if (p->forward.id || !to->report)
+		return;
+	call.id = p->forward.id = ++broker.last_forward_id;
+	p->forward.deadline_ms = now + FORWARDED_MS + REACH_MS;
+	memcpy(call.user, p->user, sizeof(call.user));
+	memcpy(call.address, p->address, sizeof(call.address));
+	if (!console_group_call(&broker.group, to, &call))
+		finish(p, console_error(413, "The request is too large."));
+}
+
+static void on_login(struct pending *p, struct console_answer a)
+{
+	broker.logins_ok++;
+	console_gate_refund(&broker.gate, p->address);
+	/* A request for /status goes on to wait for the state. */
+	if (p->verb == CONSOLE_LOGIN) {
+		open_session(p, (enum console_role)json_integer_value(a.body));
+		p->id = 0;
+	}
+	json_decref(a.body);
 }
 
 static void on_job_end(struct pending *p, struct console_answer a)
 {
+	uint64_t session = p->session;
+
 	console_consent_settle(&broker.gate, broker.settings, p->verb, p->user, &a);
 	if (checks_password(p->verb) && a.status == 200) {
-		broker.logins_ok++;
-		console_gate_refund(&broker.gate, p->address);
-		if (p->verb == CONSOLE_LOGIN)
-			open_session(p, (enum console_role)json_integer_value(a.body));
-		json_decref(a.body);
-		if (p->verb == CONSOLE_STATUS)
-			return; /* now it waits for the state */
-	} else {
-		broker.logins_failed += checks_password(p->verb);
-		reply(p->id, a);
+		on_login(p, a);
+		return;
 	}
-	if (p->verb == CONSOLE_ACTION)
+	if (p->verb == CONSOLE_ACTION && a.status == CONSOLE_ELSEWHERE) {
+		p->forward.to = (uint32_t)json_integer_value(json_object_get(a.body, "nodeid"));
+		p->forward.arguments = json_incref(json_object_get(a.body, "arguments"));
+		p->forward.deadline_ms = console_now_ms() + REACH_MS;
+		json_decref(a.body);
+		return;
+	}
+	broker.logins_failed += checks_password(p->verb);
+	if (!strcmp(console_routes[p->verb].method, "POST") && !checks_password(p->verb))
 		console_state_refresh();
+	finish(p, a);
 	for (struct console_session *s = broker.gate.sessions; s < broker.gate.sessions + CONSOLE_MAX_SESSIONS; s++)
-		if (a.status == 401 && s->id && s->id == p->session)
+		if (a.status == 401 && s->id && s->id == session)
 			end_session(s);
-	p->id = 0;
+}
+
+/* Prometheus asks each node itself, so metrics need no other node. */
+static unsigned scopes_of(enum console_verb verb)
+{
+	return verb == CONSOLE_METRICS ? SHOWN | CONSOLE_COUNTERS : SHOWN;
+}
+
+static bool is_ready(enum console_verb verb)
+{
+	return console_state_ready(scopes_of(verb)) &&
+	       (verb == CONSOLE_METRICS || console_group_ready(&broker.group, console_now_ms()));
+}
+
+static json_t *state_json(enum console_verb verb)
+{
+	json_t *state = console_state(scopes_of(verb)), *quorum = json_object_get(state, "quorum");
+	const char *node = console_string(quorum, "node_name");
+	char host[HOST_NAME_MAX + 1] = "";
+
+	gethostname(host, sizeof(host) - 1);
+	json_object_set_new(state, "node", clu_json_text(*node ? node : host));
+	json_object_set_new(state, "time", json_integer(time(NULL)));
+	json_object_set_new(state, "peers",
+		console_group_json(&broker.group, json_object_get(state, "members"),
+			(uint32_t)json_integer_value(json_object_get(quorum, "node_id"))));
+	return state;
 }
 
 static void answer_with_state(struct pending *p)
 {
 	struct clu_buf text = CLU_BUF_INIT;
-	json_t *state = console_state();
+	json_t *state = state_json(p->verb);
 
 	if (p->verb == CONSOLE_METRICS)
 		console_metrics(state, broker.logins_ok, broker.logins_failed, &text);
@@ -274,30 +439,57 @@ static void answer_with_state(struct pending *p)
 	p->id = 0;
 }
 
+static void read_state(uint64_t now)
+{
+	unsigned changed;
+
+	if (console_group_watched(&broker.group, now))
+		console_state_watch(CONSOLE_NODE);
+	changed = console_state_step();
+	console_group_step(&broker.group, now);
+	broker.state_changed |= changed & SHOWN || broker.group.changed;
+	broker.group.changed = false;
+	broker.group.reporting.urgent |= changed & CONSOLE_NODE;
+	if (console_group_report_due(&broker.group, console_state_ready(CONSOLE_NODE), now)) {
+		json_t *report = console_state(CONSOLE_NODE);
+
+		json_object_set_new(report, "version", json_string(PACKAGE_VERSION));
+		console_group_report(&broker.group, report, now);
+		json_decref(report);
+	}
+}
+
 static void step(void)
 {
 	bool streams = false;
 
+	console_link_step(on_link_event);
 	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
 		struct console_answer a;
 
 		if (p->job.pid && console_job_finished(&p->job, &a))
 			on_job_end(p, a);
-		if (p->id && !p->job.pid)
-			console_state_watch();
+		if (!p->id || p->job.pid)
+			continue;
+		if (p->verb != CONSOLE_METRICS)
+			console_group_watch(&broker.group, console_now_ms());
+		if (p->forward.to)
+			forward(p, console_now_ms());
+		else
+			console_state_watch(scopes_of(p->verb));
 	}
 	for (struct console_session *s = broker.gate.sessions; s < broker.gate.sessions + CONSOLE_MAX_SESSIONS; s++) {
 		if (s->id && console_gate_expired(&broker.gate, s, console_now_ms()))
 			end_session(s);
 		streams |= s->streams;
 	}
-	broker.state_changed |= console_state_step();
+	read_state(console_now_ms());
 	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++)
-		if (p->id && !p->job.pid && console_state_ready())
+		if (p->id && !p->job.pid && !p->forward.to && is_ready(p->verb))
 			answer_with_state(p);
 	/* A front that is behind gets the newest state later. */
-	if (streams && broker.state_changed && console_state_ready() && broker.front.out.len < CONSOLE_MAX_MESSAGE) {
-		reply(0, console_ok(console_state()));
+	if (streams && broker.state_changed && is_ready(CONSOLE_STREAM) && broker.front.out.len < CONSOLE_MAX_MESSAGE) {
+		reply(0, console_ok(state_json(CONSOLE_STREAM)));
 		broker.state_changed = false;
 	}
 	while (waitpid(-1, NULL, WNOHANG) > 0)
@@ -306,9 +498,10 @@ static void step(void)
 
 static void wait_for_input(void)
 {
-	struct pollfd fds[1 + MAX_JOBS + MAX_LOGINS + CONSOLE_STATE_FDS] = { console_channel_pollfd(&broker.front) };
+	struct pollfd fds[2 + MAX_JOBS + MAX_LOGINS + CONSOLE_STATE_FDS] = { console_channel_pollfd(&broker.front),
+		console_link_pollfd() };
 	int wait_ms = 1000;
-	unsigned n = 1 + console_state_pollfds(fds + 1, &wait_ms);
+	unsigned n = 2 + console_state_pollfds(fds + 2, &wait_ms);
 
 	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++)
 		if (p->job.pid)
@@ -328,7 +521,11 @@ int console_broker(int front, const struct console_settings *settings, const cha
 	broker.gate.idle_ms = settings->idle_timeout * 1000ull;
 	broker.gate.total_ms = settings->session_timeout * 1000ull;
 	memcpy(broker.gate.metrics_token, metrics_token, CONSOLE_SECRET_SIZE);
+	broker.group.send = console_link_send;
+	/* A late answer to an earlier broker of this node must not match a call of this one. */
+	broker.last_forward_id = console_now_ms() << 16;
 	signal(SIGTERM, on_signal);
+	console_link_step(on_link_event);
 	while (!stopping && !broker.front.error) {
 		ProtobufCMessage *m;
 

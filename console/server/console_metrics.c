@@ -16,17 +16,21 @@ struct out {
 	const char *name;
 };
 
-static void family(struct out *o, const char *name, const char *help)
+static void typed_family(struct out *o, const char *name, const char *type, const char *help)
 {
 	o->name = name;
-	clu_buf_printf(o->text, "# HELP hawser_%s %s\n# TYPE hawser_%s %s\n", name, help, name,
-		strstr(name, "_total") ? "counter" : "gauge");
+	clu_buf_printf(o->text, "# HELP hawser_%s %s\n# TYPE hawser_%s %s\n", name, help, name, type);
+}
+
+static void family(struct out *o, const char *name, const char *help)
+{
+	typed_family(o, name, strstr(name, "_total") ? "counter" : "gauge", help);
 }
 
 /* labels: name, value, name, value, ... */
-static void sample(struct out *o, const char *const *labels, long long value)
+static void series(struct out *o, const char *suffix, const char *const *labels)
 {
-	clu_buf_printf(o->text, "hawser_%s", o->name);
+	clu_buf_printf(o->text, "hawser_%s%s", o->name, suffix);
 	for (const char *const *l = labels; l && *l; l += 2) {
 		clu_buf_printf(o->text, "%s%s=\"", l == labels ? "{" : ",", l[0]);
 		for (const char *p = l[1]; *p; p++) {
@@ -36,7 +40,35 @@ static void sample(struct out *o, const char *const *labels, long long value)
 		}
 		clu_buf_str(o->text, l[2] ? "\"" : "\"}");
 	}
+}
+
+static void sample(struct out *o, const char *const *labels, long long value)
+{
+	series(o, "", labels);
 	clu_buf_printf(o->text, " %lld\n", value);
+}
+
+static double seconds(const json_t *object, const char *key_ms)
+{
+	return json_number_value(GET(object, key_ms)) / 1000;
+}
+
+static void real_sample(struct out *o, const char *suffix, const char *const *labels, double value)
+{
+	series(o, suffix, labels);
+	clu_buf_printf(o->text, " %.15g\n", value);
+}
+
+static const char *number_text(const json_t *object, const char *key, char ret[24])
+{
+	snprintf(ret, 24, "%lld", (long long)json_integer_value(GET(object, key)));
+	return ret;
+}
+
+/* The part, unless its daemon has fallen silent since it was read. */
+static const json_t *current(const json_t *state, const char *part, const char *daemon)
+{
+	return strcmp(console_string(GET(state, "daemons"), daemon), "silent") ? GET(state, part) : NULL;
 }
 
 /* No sample unless the value is a number or a boolean. */
@@ -48,7 +80,7 @@ static void measured(struct out *o, const char *const *labels, const json_t *val
 
 static void cluster(struct out *o, const json_t *state)
 {
-	const json_t *quorum = GET(state, "quorum"), *fence = GET(state, "fence"), *item;
+	const json_t *quorum = GET(state, "quorum"), *item;
 	const char *name;
 	json_t *value;
 
@@ -69,21 +101,55 @@ static void cluster(struct out *o, const json_t *state)
 		sample(o, LABELS("node", NAME(item), "state", "online"), json_is_true(GET(item, "member")));
 		sample(o, LABELS("node", NAME(item), "state", "offline"), !json_is_true(GET(item, "member")));
 	}
+	family(o, "qdisk_up", "Whether the quorum disk, or qnetd, gives this node its votes.");
+	if (json_is_true(GET(GET(state, "qdisk"), "configured")) || GET(quorum, "qnetd"))
+		measured(o, NULL, GET(quorum, "device_alive"));
+}
+
+static void links(struct out *o, const json_t *state)
+{
+	const json_t *link, *node;
+	char number[24];
+
+	family(o, "link_up", "Whether corosync's link from this node to that node is up.");
+	for (size_t i = 0; (link = json_array_get(GET(state, "links"), i)); i++)
+		for (size_t k = 0; (node = json_array_get(GET(state, "members"), k)); k++)
+			if (json_equal(GET(node, "id"), GET(link, "nodeid")))
+				measured(o, LABELS("node", NAME(node), "link", number_text(link, "link", number)),
+					GET(link, "up"));
+}
+
+static void fencing(struct out *o, const json_t *fence, const json_t *check)
+{
+	const json_t *item;
+	char number[24];
+
 	family(o, "fence_victims", "Nodes that wait to be fenced.");
 	if (GET(fence, "victims"))
 		sample(o, NULL, (long long)json_array_size(GET(fence, "victims")));
-	family(o, "fence_method_ok", "Whether the fence method passed its last check.");
-	for (size_t i = 0; (item = json_array_get(GET(GET(fence, "check"), "methods"), i)); i++) {
-		char number[24];
-
-		snprintf(number, sizeof(number), "%lld", (long long)json_integer_value(GET(item, "method")));
-		if (strcmp(console_string(item, "result"), "unchecked"))
-			sample(o, LABELS("node", console_string(item, "node"), "method", number),
-				!strcmp(console_string(item, "result"), "success"));
+	family(o, "fence_attempts_total", "Attempts to fence the node that this node has seen.");
+	for (size_t i = 0; (item = json_array_get(GET(fence, "nodes"), i)); i++) {
+		measured(o, LABELS("node", NAME(item), "result", "ok"), GET(GET(item, "attempts"), "ok"));
+		measured(o, LABELS("node", NAME(item), "result", "failed"), GET(GET(item, "attempts"), "failed"));
 	}
+	family(o, "fence_method_ok", "Whether the fence method passed its last check.");
+	for (size_t i = 0; (item = json_array_get(GET(check, "methods"), i)); i++)
+		if (strcmp(console_string(item, "result"), "unchecked"))
+			sample(o, LABELS("node", console_string(item, "node"), "method", number_text(item, "method", number)),
+				!strcmp(console_string(item, "result"), "success"));
 }
 
-static void services(struct out *o, const json_t *all)
+static long long waiting_seconds(const json_t *service, json_int_t now)
+{
+	json_int_t since = json_integer_value(GET(service, "last_transition"));
+	const char *state = console_string(service, "state_name");
+
+	if (!*console_string(service, "waits_for") || !strcmp(state, "started") || !strcmp(state, "disabled"))
+		return 0;
+	return since && since < now ? now - since : 0;
+}
+
+static void services(struct out *o, const json_t *all, json_int_t now)
 {
 	static const char *const states[] = { "stopped", "starting", "started", "stopping", "failed", "uninitialized",
 		"checking", "recoverable", "recovering",
@@ -102,6 +168,43 @@ static void services(struct out *o, const json_t *all)
 	family(o, "service_frozen", "Whether the service is frozen.");
 	for (size_t at_s = 0; (s = json_array_get(all, at_s)); at_s++)
 		measured(o, LABELS("service", NAME(s)), GET(s, "frozen"));
+	family(o, "service_waiting_seconds", "How long the service has been in a state in which it waits; 0 if it does not wait.");
+	for (size_t at_s = 0; (s = json_array_get(all, at_s)); at_s++)
+		sample(o, LABELS("service", NAME(s)), waiting_seconds(s, now));
+}
+
+static void stage_histogram(struct out *o, const json_t *stage)
+{
+	const char *name = console_string(stage, "stage");
+	double count = json_number_value(GET(stage, "count"));
+	const json_t *bucket;
+	char bound[32];
+
+	for (size_t i = 0; (bucket = json_array_get(GET(stage, "buckets"), i)); i++) {
+		snprintf(bound, sizeof(bound), "%g", seconds(bucket, "within_ms"));
+		real_sample(o, "_bucket", LABELS("stage", name, "le", bound), json_number_value(GET(bucket, "count")));
+	}
+	real_sample(o, "_bucket", LABELS("stage", name, "le", "+Inf"), count);
+	real_sample(o, "_sum", LABELS("stage", name), seconds(stage, "sum_ms"));
+	real_sample(o, "_count", LABELS("stage", name), count);
+}
+
+static void availability(struct out *o, const json_t *model)
+{
+	const json_t *rows = GET(model, "availability"), *item;
+	const char *cause;
+	json_t *count;
+
+	family(o, "service_moves_total", "Moves of the service to another node that this node has seen.");
+	for (size_t i = 0; (item = json_array_get(rows, i)); i++)
+		json_object_foreach(GET(item, "moves"), cause, count)
+			measured(o, LABELS("service", console_string(item, "service"), "cause", cause), count);
+	family(o, "service_down_seconds_total", "Time in which the service should have run and did not.");
+	for (size_t i = 0; (item = json_array_get(rows, i)); i++)
+		real_sample(o, "", LABELS("service", console_string(item, "service")), seconds(item, "down_ms"));
+	typed_family(o, "failover_stage_seconds", "histogram", "Duration of each stage, for each service that lost its node.");
+	for (size_t i = 0; (item = json_array_get(GET(model, "failover_stages"), i)); i++)
+		stage_histogram(o, item);
 }
 
 static const json_t *is_up(const json_t *server)
@@ -137,22 +240,40 @@ static void balancing(struct out *o, const json_t *routers)
 	real_servers(o, routers, "connections");
 }
 
+static void storage(struct out *o, const json_t *spaces, const json_t *exports)
+{
+	const json_t *item;
+
+	family(o, "dlm_locks", "Locks of this node in the lock space.");
+	for (size_t i = 0; (item = json_array_get(spaces, i)); i++)
+		measured(o, LABELS("space", NAME(item)), GET(item, "locks"));
+	family(o, "dlm_recovering", "Whether the lock space, of which this node is a member, grants no locks.");
+	for (size_t i = 0; (item = json_array_get(spaces, i)); i++)
+		if (json_is_true(GET(item, "local")))
+			sample(o, LABELS("space", NAME(item)), strcmp(console_string(item, "state"), "running") != 0);
+	family(o, "gnbd_clients", "Connections to the export.");
+	for (size_t i = 0; (item = json_array_get(exports, i)); i++)
+		measured(o, LABELS("export", NAME(item)), GET(item, "connections"));
+	family(o, "gnbd_bytes_total", "Bytes that clients have read from the export, and written to it.");
+	for (size_t i = 0; (item = json_array_get(exports, i)); i++) {
+		measured(o, LABELS("export", NAME(item), "direction", "read"), GET(item, "read_bytes"));
+		measured(o, LABELS("export", NAME(item), "direction", "written"), GET(item, "written_bytes"));
+	}
+}
+
 void console_metrics(const json_t *state, unsigned logins_ok, unsigned logins_failed, struct clu_buf *ret)
 {
 	struct out o = { .text = ret };
-	const json_t *item;
 
 	family(&o, "build_info", "The version of the console.");
 	sample(&o, LABELS("version", PACKAGE_VERSION), 1);
 	cluster(&o, state);
-	services(&o, GET(GET(state, "cluster"), "services"));
+	links(&o, state);
+	fencing(&o, current(state, "fence", "fenced"), GET(current(state, "cluster", "fenced"), "fence_check"));
+	services(&o, GET(current(state, "cluster", "rgmanager"), "services"), json_integer_value(GET(state, "time")));
+	availability(&o, current(state, "availability", "rgmanager"));
 	balancing(&o, GET(state, "routers"));
-	family(&o, "dlm_locks", "Locks of this node in the lock space.");
-	for (size_t i = 0; (item = json_array_get(GET(GET(state, "locks"), "spaces"), i)); i++)
-		measured(&o, LABELS("space", NAME(item)), GET(item, "locks"));
-	family(&o, "gnbd_clients", "Connections to the export.");
-	for (size_t i = 0; (item = json_array_get(GET(GET(state, "exports"), "exports"), i)); i++)
-		measured(&o, LABELS("export", NAME(item)), GET(item, "connections"));
+	storage(&o, GET(current(state, "locks", "dlmd"), "spaces"), GET(current(state, "exports", "gnbd_serv"), "exports"));
 	family(&o, "console_logins_total", "Passwords that the console has checked.");
 	sample(&o, LABELS("result", "ok"), logins_ok);
 	sample(&o, LABELS("result", "failed"), logins_failed);

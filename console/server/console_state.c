@@ -4,101 +4,86 @@
 #include "console_state.h"
 
 #include <errno.h>
-#include <glob.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "clu_client.h"
-#include "clu_path.h"
 #include "clu_running.h"
 #include "console_channel.h"
+#include "console_parts.h"
 #include "console_verbs.h"
-#include "clu_table.h"
 
 #define WATCH_MS 6000
 #define PERIOD_MS 2000 /* for what changes without a notice */
-#define BUSY_PERIOD_MS 300 /* after a notice, more changes are likely */
-#define BUSY_MS 3000
+#define NOTICED_PERIOD_MS 10000 /* for counters, and for daemons of a release that sends no notices */
 #define GAP_MS 100 /* between two readings of a part, however many notices come */
 #define FIRST_ANSWER_MS 1500
 #define LIMIT_MS 5000
-#define PING_MS 1000
+#define MAX_ROUTERS 8 /* whose notices are heard */
+#define ROUTER "lvsd-"
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-static struct console_answer read_daemons(void), read_routers(void);
+static bool has_waiting_service(const json_t *cluster), has_victim(const json_t *fence);
 
 static struct part {
 	const char *name;
+	enum console_scope scope;
 	const char *argv[4];
-	const char *optional; /* the part is null, without an error, where this daemon does not run */
 	struct console_answer (*read)(void); /* instead of argv */
+	const char *daemon; /* whose notices tell of its changes; NULL, or none of notifiers[]: the part is polled */
+	const char *also[3]; /* other daemons whose notices concern it, by the beginning of their names */
+	bool optional; /* the part is null, without an error, where the daemon does not run */
+	bool (*counts_time)(const json_t *body); /* true: its texts hold seconds, so it is polled */
+
 	struct console_job job;
 	struct console_answer last;
-	uint64_t read_ms;
+	uint64_t began_ms, until_ms, read_ms;
 	bool stale;
 } parts[] = {
-	{ .name = "daemons", .read = read_daemons },
-	{ .name = "quorum", .argv = { "cman_tool", "status", "--json" } },
-	{ .name = "members", .argv = { "cman_tool", "nodes", "--json" } },
-	{ .name = "cluster", .argv = { "clustat", "--json" } },
-	{ .name = "fence", .argv = { "fence_tool", "ls", "--json" } },
-	{ .name = "routers", .read = read_routers },
-	{ .name = "pulse", .read = console_pulse, .optional = "pulse" },
-	{ .name = "locks", .argv = { "dlm_tool", "ls", "--json" }, .optional = "dlmd" },
-	{ .name = "exports", .argv = { "gnbd_export", "--json" }, .optional = "gnbd_serv" },
+	{ "daemons", CONSOLE_NODE, .read = console_read_daemons },
+	{ "links", CONSOLE_NODE, .read = console_read_links, .also = { "cmand" } },
+	{ "quorum", CONSOLE_CLUSTER, { "cman_tool", "status", "--json" }, .daemon = "cmand", .also = { "qdiskd" } },
+	{ "members", CONSOLE_CLUSTER, { "cman_tool", "nodes", "--json" }, .daemon = "cmand" },
+	{ "cluster", CONSOLE_CLUSTER, .read = console_read_cluster, .daemon = "rgmanager", .also = { "cmand", "fenced" },
+		.counts_time = has_waiting_service },
+	{ "fence", CONSOLE_CLUSTER, { "fence_tool", "ls", "--json" }, .daemon = "fenced", .also = { "ccsd" },
+		.counts_time = has_victim },
+	{ "routers", CONSOLE_NODE, .read = console_read_routers, .also = { ROUTER, "rgmanager" } },
+	{ "pulse", CONSOLE_NODE, .read = console_pulse, .daemon = "pulse", .optional = true },
+	{ "locks", CONSOLE_NODE, { "dlm_tool", "ls", "--json" }, .daemon = "dlmd", .optional = true },
+	{ "exports", CONSOLE_NODE, { "gnbd_export", "--json" }, .daemon = "gnbd_serv", .optional = true },
+	{ "availability", CONSOLE_COUNTERS, { "clustat", "--availability", "--json" }, .daemon = "rgmanager" },
+	{ "qdisk", CONSOLE_COUNTERS, .read = console_read_qdisk, .daemon = "ccsd" },
 };
 
+#define N_DAEMONS 7
 static struct notifier {
-	const char *daemon;
+	char daemon[64]; /* "": the slot is free */
 	struct clu_client *client;
-	bool subscribed;
+	bool asked, subscribed;
 	uint64_t retry_ms;
-} notifiers[] = { { .daemon = "ccsd" }, { .daemon = "fenced" }, { .daemon = "rgmanager" } };
+} notifiers[N_DAEMONS + MAX_ROUTERS] = { { .daemon = "ccsd" }, { .daemon = "cmand" }, { .daemon = "qdiskd" },
+	{ .daemon = "fenced" }, { .daemon = "rgmanager" }, { .daemon = "dlmd" }, { .daemon = "gnbd_serv" } };
 
 _Static_assert(COUNT(parts) + COUNT(notifiers) <= CONSOLE_STATE_FDS, "one descriptor for each");
 
-static uint64_t watch_began_ms, watch_until_ms, busy_until_ms;
+static uint64_t watch_until_ms; /* of any part */
 
-static struct console_answer read_daemons(void)
+static bool has_waiting_service(const json_t *cluster)
 {
-	static const char *const names[] = { "ccsd", "cmand", "fenced", "rgmanager", "dlmd", "gnbd_serv", "qdiskd" };
-	json_t *all = json_object();
+	const json_t *services = json_object_get(cluster, "services"), *s;
 
-	for (size_t i = 0; i < COUNT(names); i++) {
-		struct clu_client *c = NULL;
-		int r = clu_client_connect(names[i], PING_MS, 0, &c);
-
-		json_object_set_new(all, names[i], json_string(!r ? "up" : r == -ECONNREFUSED ? "down"
-											      : "silent"));
-		clu_client_close(c);
-	}
-	return console_ok(all);
+	for (size_t i = 0; (s = json_array_get(services, i)); i++)
+		if (*console_string(s, "waits_for") && strcmp(console_string(s, "state_name"), "disabled") != 0)
+			return true;
+	/* rgmanager sends its next notice only after it has answered. */
+	return !services;
 }
 
-static struct console_answer read_routers(void)
+static bool has_victim(const json_t *fence)
 {
-	json_t *all = json_array();
-	char pattern[PATH_MAX];
-	glob_t found = { 0 };
-
-	snprintf(pattern, sizeof(pattern), "%s/lvsd-*.sock", clu_path(CLU_PATH_RUN));
-	glob(pattern, 0, NULL, &found);
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		char *name = strrchr(found.gl_pathv[i], '/') + strlen("/lvsd-");
-		struct console_answer a;
-
-		*strrchr(name, '.') = 0;
-		a = console_run_json((const char *[]){ "lvsd", "--status", "--json", "--name", name, NULL });
-		if (a.status != 200)
-			a.body = json_pack("{s:o, s:s, s:s, s:[], s:[]}", "name", clu_json_text(name), "state", "silent",
-				"error", console_string(a.body, "error"), "addresses", "virtuals");
-		json_array_append_new(all, a.body);
-	}
-	return console_ok(all);
+	return json_array_size(json_object_get(fence, "victims"));
 }
 
 static struct console_answer read_part(void *ctx)
@@ -107,37 +92,40 @@ static struct console_answer read_part(void *ctx)
 
 	/* A failover goes first. */
 	setpriority(PRIO_PROCESS, 0, 5);
-	if (p->optional && !clu_running(p->optional))
+	if (p->optional && !clu_running(p->daemon))
 		return console_ok(json_null());
 	return p->read ? p->read() : console_run_json(p->argv);
 }
 
-void console_state_watch(void)
+void console_state_watch(unsigned scopes)
 {
 	uint64_t now = console_now_ms();
 
-	for (struct part *p = parts; now >= watch_until_ms && p < parts + COUNT(parts); p++) {
-		json_decref(p->last.body);
-		p->last = console_error(0, "No answer yet. A daemon may hang.");
-		p->read_ms = 0;
-		p->stale = true;
-		watch_began_ms = now;
+	for (struct part *p = parts; p < parts + COUNT(parts); p++) {
+		if (!(p->scope & scopes))
+			continue;
+		if (now >= p->until_ms) {
+			json_decref(p->last.body);
+			p->last = console_error(0, "No answer yet. A daemon may hang.");
+			p->read_ms = 0;
+			p->stale = true;
+			p->began_ms = now;
+		}
+		p->until_ms = watch_until_ms = now + WATCH_MS;
 	}
-	watch_until_ms = now + WATCH_MS;
 }
 
 void console_state_refresh(void)
 {
-	busy_until_ms = console_now_ms() + BUSY_MS;
 	for (struct part *p = parts; p < parts + COUNT(parts); p++)
 		p->stale = true;
 }
 
-bool console_state_ready(void)
+bool console_state_ready(unsigned scopes)
 {
 	for (const struct part *p = parts; p < parts + COUNT(parts); p++)
-		if (!p->last.status)
-			return console_now_ms() >= watch_began_ms + FIRST_ANSWER_MS;
+		if (p->scope & scopes && !p->last.status && console_now_ms() < p->began_ms + FIRST_ANSWER_MS)
+			return false;
 	return true;
 }
 
@@ -156,60 +144,106 @@ unsigned console_state_pollfds(struct pollfd *ret, int *wait_ms)
 	return n;
 }
 
-/* True if the daemon has sent a notice, or has ended. */
-static bool listen_to(struct notifier *d, uint64_t now)
+static void hang_up(struct notifier *d, uint64_t retry_ms)
+{
+	d->client = clu_client_close(d->client);
+	d->asked = d->subscribed = false;
+	d->retry_ms = retry_ms;
+}
+
+static void on_notice(const char *daemon)
+{
+	for (struct part *p = parts; p < parts + COUNT(parts); p++) {
+		p->stale |= p->daemon && !strcmp(p->daemon, daemon);
+		for (const char *const *other = p->also; *other; other++)
+			p->stale |= !strncmp(daemon, *other, strlen(*other));
+	}
+}
+
+static void listen_to(struct notifier *d, uint64_t now)
 {
 	struct clu_client_said said;
-	bool noticed = false;
 	uint64_t tag;
 	int r = 0;
 
 	if (!d->client && now < d->retry_ms)
-		return false;
-	if (!d->client)
-		r = clu_client_begin(d->daemon, 0, &d->client);
-	if (!r && !d->subscribed && !(r = clu_client_proceed(d->client)) && !(r = clu_client_post_subscribe(d->client, &tag)))
-		d->subscribed = true;
-	while (!r && !(r = clu_client_take(d->client, &said)))
-		noticed |= said.notify;
+		return;
+	if (!d->client && (r = clu_client_begin(d->daemon, 0, &d->client)) == -EAGAIN)
+		r = -EBUSY;
+	if (!r && !d->asked && !(r = clu_client_proceed(d->client)) && !(r = clu_client_post_subscribe(d->client, &tag)))
+		d->asked = true;
+	/* The answer to the subscription counts as a notice: a change just before it has none of its own. */
+	while (!r && !(r = clu_client_take(d->client, &said))) {
+		d->subscribed |= !said.error;
+		on_notice(d->daemon);
+	}
 	if (r == -EAGAIN)
-		return noticed;
-	noticed |= d->subscribed;
-	*d = (struct notifier){ d->daemon, clu_client_close(d->client), false, now + PERIOD_MS };
-	return noticed;
+		return;
+	if (d->asked)
+		console_state_refresh();
+	hang_up(d, now + PERIOD_MS);
 }
 
-static bool store(struct part *p, struct console_answer a)
+static void follow_routers(const json_t *routers)
+{
+	for (size_t i = 0; i < MAX_ROUTERS; i++) {
+		struct notifier *d = &notifiers[N_DAEMONS + i];
+		char daemon[sizeof(d->daemon)] = "";
+
+		if (i < json_array_size(routers))
+			snprintf(daemon, sizeof(daemon), ROUTER "%s", console_string(json_array_get(routers, i), "name"));
+		if (strcmp(daemon, d->daemon) != 0)
+			hang_up(d, 0);
+		memcpy(d->daemon, daemon, sizeof(daemon));
+	}
+}
+
+static uint64_t period_of(const struct part *p)
+{
+	if (p->stale)
+		return GAP_MS;
+	if (!p->daemon || p->last.status != 200 || (p->counts_time && p->counts_time(p->last.body)))
+		return PERIOD_MS;
+	for (const struct notifier *d = notifiers; d < notifiers + N_DAEMONS; d++)
+		if (!strcmp(d->daemon, p->daemon) && (d->subscribed || (p->optional && json_is_null(p->last.body))))
+			return NOTICED_PERIOD_MS;
+	return PERIOD_MS;
+}
+
+/* The part's scope if it has changed, else 0. */
+static unsigned store(struct part *p, struct console_answer a)
 {
 	bool changed = a.status != p->last.status || !json_equal(a.body, p->last.body);
 
+	/* A daemon that hangs sends no notice, and neither does corosync. These two parts find them. */
+	if (changed && p->last.status && (p->read == console_read_daemons || p->read == console_read_links))
+		console_state_refresh();
+	if (p->read == console_read_routers)
+		follow_routers(a.body);
 	json_decref(p->last.body);
 	p->last = a;
 	p->read_ms = console_now_ms();
-	return changed;
+	return changed ? p->scope : 0;
 }
 
-bool console_state_step(void)
+unsigned console_state_step(void)
 {
 	uint64_t now = console_now_ms();
-	bool watched = now < watch_until_ms, noticed = false, changed = false;
+	unsigned changed = 0;
 
 	for (struct notifier *d = notifiers; d < notifiers + COUNT(notifiers); d++) {
-		if (watched)
-			noticed |= listen_to(d, now);
+		if (now < watch_until_ms && *d->daemon)
+			listen_to(d, now);
 		else
-			*d = (struct notifier){ .daemon = d->daemon, .client = clu_client_close(d->client) };
+			hang_up(d, 0);
 	}
-	if (noticed)
-		console_state_refresh();
 	for (struct part *p = parts; p < parts + COUNT(parts); p++) {
 		struct console_answer a;
-		uint64_t period = now < busy_until_ms && !strcmp(p->name, "cluster") ? BUSY_PERIOD_MS : PERIOD_MS;
 		int r;
 
 		if (p->job.pid && console_job_finished(&p->job, &a))
 			changed |= store(p, a);
-		if (p->job.pid || !watched || now < p->read_ms + (p->stale ? GAP_MS : period))
+		if (p->job.pid || now >= p->until_ms || now < p->read_ms + period_of(p))
 			continue;
 		p->stale = false;
 		r = console_job_start(&p->job, read_part, p, LIMIT_MS);
@@ -219,19 +253,16 @@ bool console_state_step(void)
 	return changed;
 }
 
-json_t *console_state(void)
+json_t *console_state(unsigned scopes)
 {
-	json_t *errors = json_object(), *state;
-	char host[HOST_NAME_MAX + 1] = "";
+	json_t *errors = json_object(), *state = json_pack("{s:o}", "errors", errors);
 
-	gethostname(host, sizeof(host) - 1);
-	state = json_pack("{s:o, s:I, s:o}", "node", clu_json_text(host), "time", (json_int_t)time(NULL), "errors", errors);
 	for (const struct part *p = parts; state && p < parts + COUNT(parts); p++) {
+		if (!(p->scope & scopes))
+			continue;
 		json_object_set(state, p->name, p->last.status == 200 ? p->last.body : json_null());
 		if (p->last.status != 200)
 			json_object_set(errors, p->name, json_object_get(p->last.body, "error"));
 	}
-	if (*console_string(json_object_get(state, "quorum"), "node_name"))
-		json_object_set(state, "node", json_object_get(json_object_get(state, "quorum"), "node_name"));
 	return state;
 }

@@ -59,3 +59,55 @@ groups:
           severity: critical
         annotations:
           summary: "No real server of {{ $labels.virtual }} is up."
+      - alert: HawserRealServerDown
+        expr: max by (job, virtual, server) (hawser_lvs_server_up) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Real server {{ $labels.server }} of {{ $labels.virtual }} is down. See lvsadm show."
+      - alert: HawserLinkDown
+        expr: hawser_link_up == 0 and on (job, instance, node) hawser_node_state{state="online"} == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Link {{ $labels.link }} from {{ $labels.instance }} to {{ $labels.node }} is down. See corosync-cfgtool -s."
+      - alert: HawserQuorumDeviceDown
+        expr: hawser_qdisk_up == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The quorum device gives {{ $labels.instance }} no votes. See cman_tool status."
+      - alert: HawserServiceWaits
+        expr: max by (job, service) (hawser_service_waiting_seconds) > 300
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.service }} has waited for over 5 minutes. See clusvcadm --why."
+      - alert: HawserServiceFlaps
+        expr: max by (job, service) (sum without (cause) (increase(hawser_service_moves_total{cause=~"lost|failed"}[1h]))) > 3
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.service }} has failed over more than 3 times in an hour. See clustat --history."
+      - alert: HawserFencingFailed
+        expr: max by (job, node) (increase(hawser_fence_attempts_total{result="failed"}[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "An attempt to fence {{ $labels.node }} has failed. See fence_tool history."
+      - alert: HawserLockSpaceStuck
+        expr: max by (job, space) (hawser_dlm_recovering) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Lock space {{ $labels.space }} grants no locks. See dlm_tool ls."
+      - alert: HawserLoginsFail
+        expr: increase(hawser_console_logins_total{result="failed"}[15m]) > 20
+        labels:
+          severity: warning
+        annotations:
+          summary: "Many logins fail on {{ $labels.instance }}. See console-audit.log."

@@ -73,6 +73,7 @@ if type systemd-analyze >/dev/null 2>&1; then
 		sed -E 's#^(Exec[A-Za-z]*)=[^ ]*/(ccsd|cman_tool|cmannotifyd|qdiskd|fence[a-z_]*|dlmd|rgmanager|ccs_tool) #\1=/bin/true #' \
 			"conf/systemd/$u.service" >"$tmp/$u.service"
 	done
+	sed 's#^ExecStart=.*#ExecStart=/bin/true#' console/hawser-console.service >"$tmp/hawser-console.service" || bad "no unit of the console"
 	cp "$src"/conf/systemd/hawser* "$tmp"
 	SYSTEMD_LOG_LEVEL=warning systemd-analyze verify --man=no "$tmp"/*.service "$tmp/hawser.target" >"$tmp/said" 2>&1 ||
 		bad "systemd-analyze: exit $?"

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The console's server on a real cluster: who may do what, what it must never tell, and its answers under faults."""
-import base64
 import glob
 import gzip
 import itertools
+import json
 import os
 import re
 import shutil
@@ -24,16 +24,11 @@ pytestmark = pytest.mark.needs("hawser-console")
 PLANTED = "planted-7f3a9"
 HOSTILE = "<img src=x>$(touch /run/ran);`touch /run/ran`'\""
 ROLES = ("viewer", "operator", "admin")
-# The least role for each route that needs a session.
-ROUTES = {("GET", "/api/" + path): "viewer" for path in (
-    "session", "state", "stream", "service", "history", "fence/history", "fence/plan", "whatif", "settings", "storage",
-    "config", "config/history", "config/schema", "resources", "availability", "setup")}
-ROUTES.update({("POST", "/api/" + path): "admin"
-               for path in ("setup/step", "consent", "lvs/check", "lvs/apply", "lvs/copy")})
-ROUTES.update({("GET", "/api/lvs"): "admin", ("GET", "/api/check"): "admin",
-               ("GET", "/api/audit"): "admin", ("POST", "/api/action"): "operator",
-               ("POST", "/api/config/check"): "admin", ("POST", "/api/config/apply"): "admin",
-               ("POST", "/api/logout"): "viewer"})
+TABLE = read_file(lab_cluster.TOP + "/console/server/console_routes.c")
+# The least role for each route, from the server's own table.
+ALL_ROUTES = {(method, path): role.lower()
+              for method, path, role in re.findall(r'"(\w+)", "(/.*?)", CONSOLE_(\w+)', TABLE)}
+ROUTES = {route: role for route, role in ALL_ROUTES.items() if role != "nobody"}
 
 
 @pytest.fixture(scope="module")
@@ -63,15 +58,11 @@ def restart(console, settings):
 
 
 def status_page(console, password=PASSWORD):
-    basic = base64.b64encode(b"viewer:" + password.encode()).decode()
-    return Client(console.port).call("GET", "/status", headers={"Authorization": "Basic " + basic})
+    return Client(console.port).status_page(password)
 
 
 def metrics(console):
-    token = console.node.read("/var/lib/hawser/metrics.token").strip()
-    status, text = Client(console.port).call("GET", "/metrics", headers={"Authorization": "Bearer " + token})
-    assert status == 200
-    return text
+    return Client(console.port).metrics(console.node.read("/var/lib/hawser/metrics.token"))
 
 
 def until(stream, condition):
@@ -82,12 +73,18 @@ def runs_on(state):
     return [s["owner"] for s in (state["cluster"] or {}).get("services", []) if s["state_name"] == "started"]
 
 
+def test_a_viewer_gets_and_an_administrator_posts_unless_the_route_is_named_here():
+    assert len(ALL_ROUTES) == TABLE.count("\t[CONSOLE_")
+    usual = {"GET": "viewer", "POST": "admin"}
+    assert {path: role for (method, path), role in ALL_ROUTES.items() if role != usual[method]} == {
+        **dict.fromkeys(("/api/login", "/status", "/metrics", "/peer/join", "/peer/lvs"), "nobody"),
+        **dict.fromkeys(("/api/check", "/api/audit", "/api/lvs"), "admin"),
+        "/api/logout": "viewer", "/api/action": "operator"}
+
+
 def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(console):
-    source = read_file(lab_cluster.TOP + "/console/server/console_routes.c")
-    assert set(re.findall(r'"(GET|POST)", "(/api/[^"]*)"', source)) == set(ROUTES) | {("POST", "/api/login")}
     nobody, told = Client(console.port), []
-    for method, path in [*ROUTES, ("GET", "/status"), ("GET", "/metrics"),
-                         ("POST", "/peer/join"), ("POST", "/peer/lvs")]:
+    for method, path in set(ALL_ROUTES) - {("POST", "/api/login")}:
         for tried in ("GET", "POST", "PUT", "DELETE", "HEAD", "OPTIONS"):
             with nobody.open(tried, path) as answer:
                 assert answer.status == (401 if tried == method else 405), (tried, path)
@@ -95,8 +92,9 @@ def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(cons
         client = Client(console.port, role)
         for half in client.headers:
             assert client.call("GET", "/api/state", headers={half: "x"})[0] == 401
-        assert client.call("GET", "/metrics")[0] == 401
-        for (method, path), least in ROUTES.items():
+        for method, path in set(ALL_ROUTES) - set(ROUTES) - {("POST", "/api/login"), ("GET", "/status")}:
+            assert client.call(method, path, {} if method == "POST" else None)[0] == 401, (role, path)
+        for (method, path), least in sorted(ROUTES.items(), key=lambda route: route[0][1] == "/api/logout"):
             if path == "/api/stream":
                 told.append(next(client.stream()))
                 continue
@@ -211,7 +209,12 @@ def test_an_edit_keeps_secrets_and_the_second_editor_is_told(console):
     assert admin.ok("/api/config/history")["history"][0]["who"] == "admin (console)"
 
 
-@pytest.mark.parametrize("daemon", ["ccsd", "cmand", "fenced", "rgmanager"])
+# bench/console --stopped measures how soon all views answer.
+VIEWS_OF = {"ccsd": ["config"], "cmand": [], "fenced": ["fence/history"], "rgmanager": ["service?name=web"]}
+SERIES_OF = {"fenced": "\nhawser_fence_victims", "rgmanager": "\nhawser_service_"}
+
+
+@pytest.mark.parametrize("daemon", VIEWS_OF)
 def test_the_state_comes_while_a_daemon_hangs(console, daemon):
     client = Client(console.port, "viewer")
     assert console.node.kill(daemon, signal.SIGSTOP)
@@ -219,19 +222,28 @@ def test_the_state_comes_while_a_daemon_hangs(console, daemon):
         until(client.stream(), lambda state: (state["daemons"] or {}).get(daemon) == "silent" and state["quorum"]
               and (runs_on(state) or daemon == "rgmanager"))
         assert f'hawser_daemon_up{{daemon="{daemon}"}} 0' in metrics(console)
+        if daemon in SERIES_OF:
+            assert SERIES_OF[daemon] not in metrics(console)
+        for path in VIEWS_OF[daemon]:
+            assert client.call("GET", "/api/" + path) == (504, {
+                "error": f"{daemon} does not answer on this node. See its log, or use the console of another node."})
     finally:
         console.node.kill(daemon, signal.SIGCONT)
 
 
 @pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is in the package prometheus")
-def test_promtool_accepts_metrics_and_rules(console):
+def test_promtool_accepts_metrics_and_rules(console, tmp_path):
     wait_for(lambda: 'hawser_service_state{service="service:web",state="started"} 1' in metrics(console), "metrics")
     text = metrics(console)
     subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=True)
     subprocess.run(["promtool", "check", "rules", lab_cluster.TOP + "/console/alerts.yml"], check=True)
     for name in ("alerts.yml", "dashboard.json"):
         for metric in re.findall(r"hawser_\w+", read_file(lab_cluster.TOP + "/console/" + name)):
-            assert f"# TYPE {metric} " in text
+            assert f"# TYPE {re.sub('_(sum|count)$', '', metric)} " in text
+    panels = json.loads(read_file(lab_cluster.TOP + "/console/dashboard.json"))["panels"]
+    rules = [{"record": f"panel_{p['id']}", "expr": target["expr"]} for p in panels for target in p["targets"]]
+    (tmp_path / "rules").write_text(json.dumps({"groups": [{"name": "dashboard", "rules": rules}]}))
+    subprocess.run(["promtool", "check", "rules", tmp_path / "rules"], check=True)
 
 
 def test_a_move_and_a_failover_appear_in_the_stream(cluster, console):

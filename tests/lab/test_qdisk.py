@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Two nodes and a quorum disk: a file that both see stands for the shared device."""
+import contextlib
 import glob
 import itertools
 import os
@@ -10,7 +11,8 @@ import tempfile
 import time
 
 import pytest
-from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
+from hawserlab import lab_cluster, lab_conf, lab_console, lab_witness, wait_for
+from hawserlab.lab_console_client import Client
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "qdiskd", "mkqdisk")
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -114,6 +116,14 @@ def settle(cluster, disk):
 def move_to(cluster, node):
     if cluster.owner(W) is not node:
         node.run("clusvcadm", "-r", "w", "-m", node.name, timeout=30, check=True)
+
+
+def test_the_console_has_a_metric_for_the_disk(cluster, disk):
+    settle(cluster, disk)
+    node = cluster.lab.nodes[0]
+    with contextlib.closing(lab_console.start(node)) as console:
+        token = node.read("/var/lib/hawser/metrics.token")
+        wait_for(lambda: "\nhawser_qdisk_up 1\n" in Client(console.port).metrics(token), "the metric")
 
 
 def test_device_is_shown(cluster, disk):

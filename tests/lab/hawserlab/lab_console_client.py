@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A client of the console's HTTP interface, for the port that lab_console opens on loopback."""
+import base64
 import http.client
 import json
 import ssl
@@ -48,6 +49,16 @@ class Client:
                 self.set_cookie = answer.headers["Set-Cookie"]
                 self.headers = {"Cookie": self.set_cookie.split(";")[0], "X-Hawser-Token": json.load(answer)["token"]}
             return answer.status
+
+    def status_page(self, password: str) -> tuple[int, Any]:
+        basic = base64.b64encode(b"viewer:" + password.encode()).decode()
+        return self.call("GET", "/status", headers={"Authorization": "Basic " + basic})
+
+    def metrics(self, token: str) -> str:
+        status, text = self.call("GET", "/metrics", headers={"Authorization": "Bearer " + token.strip()})
+        if status != 200:
+            raise LabError(f"/metrics: {status}: {text}")
+        return str(text)
 
     def stream(self) -> Iterator[Any]:
         """Each state, and None for each keep-alive line."""

@@ -22,6 +22,7 @@ from hawserlab import lab_schema  # noqa: E402
 pytestmark = pytest.mark.needs("hawser-console", "lvsd", "dlmd", "gnbd_serv")
 
 CTL = os.environ.get("HAWSER_BUILD", lab_cluster.TOP + "/build") + "/clu_echo_ctl"
+METRICS_PAGE = os.path.join(lab_cluster.TOP, "doc/metrics.md")
 DRAIN = {"action": "server-drain", "router": "lvs", "server": "web2", "on": "n2"}
 NBD_CLIENT = """import nbd
 h = nbd.NBD()
@@ -202,7 +203,7 @@ def test_every_metric_has_a_series_after_a_failover(site):
     series = set(re.findall(r"^(hawser_\w+)", text, re.M))
     empty = {name for name in re.findall(r"# TYPE (\w+)", text) if not {name, name + "_sum"} & series}
     assert empty == {"hawser_qdisk_up"}
-    documented = set(re.findall(r"^\| `(\w+)", read_file(lab_cluster.TOP + "/doc/metrics.md"), re.M))
+    documented = set(re.findall(r"^\| `(\w+)", read_file(METRICS_PAGE), re.M))
     assert set(re.findall(r"# TYPE hawser_(\w+)", text)) == documented
     if os.path.exists("/usr/bin/promtool"):
         subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=True)

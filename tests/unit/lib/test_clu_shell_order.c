@@ -229,6 +229,11 @@ void clu_shell_feed(struct clu_shell *sh, struct clu_event *ev)
 			ev->u.quorum.quorate ? "yes" : "no", (unsigned long long)ev->u.quorum.ring.seq);
 }
 
+void clu_shell_changed(struct clu_shell *sh)
+{
+	fail_msg("a daemon without CLU_WANT_NOTICES sends a notice");
+}
+
 void clu_shell_end(struct clu_shell *sh, int code)
 {
 	fail();

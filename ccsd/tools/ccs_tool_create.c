@@ -27,7 +27,7 @@
 struct create {
 	const char *file, *name, *fence;
 	unsigned long nodes;
-	bool two_node;
+	bool two_node, persistent;
 };
 
 static void create_usage(void)
@@ -36,6 +36,7 @@ static void create_usage(void)
 		"  -2                     a cluster of two nodes, one of which is quorate\n"
 		"  -n, --nodes=NUM        with NUM nodes, NEEDNAME-01 and so on, to be named\n"
 		"  -f, --fence=AGENT      with a fence device fence1 of this agent; ADDARGS marks where its parameters go\n"
+		"  -p, --persistent       disabled and frozen services stay so through a restart of all nodes; -n implies it\n"
 		"  -c, --configfile=FILE  the file to make (default: %s); it must not exist\n"
 		"  -h, --help             this text\n", clu_path(CLU_PATH_CONF));
 }
@@ -45,12 +46,13 @@ static bool create_options(struct create *o, int argc, char **argv)
 {
 	static const struct option longs[] = {
 		{ "nodes", required_argument, NULL, 'n' }, { "fence", required_argument, NULL, 'f' },
+		{ "persistent", no_argument, NULL, 'p' },
 		{ "configfile", required_argument, NULL, 'c' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
 	};
 	char *end = NULL;
 	int c;
 
-	while ((c = getopt_long(argc, argv, "2n:f:c:h", longs, NULL)) >= 0) {
+	while ((c = getopt_long(argc, argv, "2n:f:pc:h", longs, NULL)) >= 0) {
 		switch (c) {
 		case '2':
 			o->two_node = true;
@@ -61,6 +63,9 @@ static bool create_options(struct create *o, int argc, char **argv)
 				create_usage();
 				return false;
 			}
+			break;
+		case 'p':
+			o->persistent = true;
 			break;
 		case 'f':
 			o->fence = optarg;
@@ -124,6 +129,9 @@ static void create_tree(const struct create *o, struct ccs_doc *d)
 		ccs_doc_set(section, "ADDARGS", "");
 	}
 	section = ccs_doc_add(root, "rm");
+	/* COMPAT: scripts fill the bare skeleton with addnode and the like, and earlier releases refuse the attribute. */
+	if (o->nodes || o->persistent)
+		ccs_doc_set(section, "persistent_states", "1");
 	ccs_doc_add(section, "failoverdomains");
 	ccs_doc_add(section, "resources");
 }

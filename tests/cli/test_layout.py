@@ -184,3 +184,15 @@ def test_the_route_of_a_service_has_one_writer():
     writers = {os.path.basename(path) for path in files(".c")
                if path.startswith("rgmanager/") and writes.search(text(path))}
     assert writers == {"rg_route.c", "rg_msg.c", "rg_wire.c"}, "use rg_route.h; only a snapshot is loaded directly"
+
+
+def test_the_state_of_a_service_has_one_writer():
+    writes = re.compile(r"(\bs|svcs\[\w+\])->(state|owner) = ")
+    writers = {os.path.basename(path) for path in files(".c")
+               if path.startswith("rgmanager/core/") and writes.search(text(path))}
+    assert writers == {"rg_svc.c", "rg_msg.c"}, "use rg_svc_apply(); only a snapshot is loaded directly"
+
+
+def test_each_sample_with_services_keeps_decisions():
+    samples = [p for p in files(".conf", ".conf.sample") if p.startswith("conf/") and "<service " in text(p)]
+    assert samples and not [path for path in samples if 'persistent_states="1"' not in text(path)]

@@ -121,4 +121,4 @@ def fill_in(text: str) -> str:
     # Emulated machines answer late, and are started at the same time as the others only nearly.
     text = text.replace("<clusternodes>", '<totem token="10000"/>\n  <fence_daemon post_join_delay="30"/>\n'
                         '  <clusternodes>')
-    return re.sub(r"  <rm>.*</rm>\n|  <rm/>\n", lambda _: SERVICES, text, flags=re.S)
+    return re.sub(r"  <rm[ >].*</rm>\n|  <rm/>\n", lambda _: SERVICES, text, flags=re.S)

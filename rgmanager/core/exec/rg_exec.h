@@ -35,6 +35,8 @@ void rg_slots_fill(struct rg *rg); /* runs what waits for its turn, as far as th
 
 /* rg_survey.c */
 void rg_survey_act(struct rg *rg);
+/* Quorum or corosync is lost. In maintenance mode an operator may have started any service here, so all are stopped. */
+void rg_survey_cut_off(struct rg *rg);
 bool rg_survey_holds_ready(const struct rg *rg); /* a second copy of a service may run here */
 void rg_survey_text(const struct rg *rg, struct clu_buf *ret); /* appends what else the end waits for */
 void rg_survey_settle(struct rg *rg); /* after a takeover: each service is kept as it runs, or stopped here once */

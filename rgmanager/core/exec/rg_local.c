@@ -65,6 +65,7 @@ static void compare_trees(struct rg *rg, struct rg_svc *s)
 		rg_tree_free(l->tree);
 		l->tree = l->next;
 		l->next = NULL;
+		l->next_may_run = false;
 	} else if (kind == RG_WHOLE) {
 		m.kind = RG_M_RESULT;
 		m.svc = s->name;

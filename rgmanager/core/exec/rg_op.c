@@ -180,6 +180,7 @@ static void swap_trees(struct rg_local *l)
 
 	l->tree = l->next;
 	l->next = old;
+	l->next_may_run = false;
 }
 
 static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, const char *why)
@@ -225,6 +226,29 @@ static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
 	return true;
 }
 
+/*
+ * The service was stopped as it had been started. In maintenance mode an operator may have started what only the new tree has,
+ * so the stop goes on with that tree.
+ */
+static void stop_next_tree(struct rg *rg, struct rg_local *l)
+{
+	struct rg_plan down = { 0 }, up = { 0 };
+	bool differs = rg_delta(l->tree, l->next, &down, &up) != RG_SAME;
+
+	rg_plan_free(&down);
+	rg_plan_free(&up);
+	rg_plan_free(&l->op.plan);
+	l->op.plan = (struct rg_plan){ 0 };
+	l->op.at = 0;
+	swap_trees(l);
+	l->next = rg_tree_free(l->next);
+	l->fresh_tree = false;
+	if (differs)
+		rg_plan_stop(&l->op.plan, l->tree);
+	if (l->op.plan.error)
+		rg->error = l->op.plan.error;
+}
+
 /* Takes steps that need no program at once; the next that does waits for its turn (rg_slots.c). Or ends the operation. */
 void rg_op_run(struct rg *rg, struct rg_svc *s)
 {
@@ -238,6 +262,9 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 			swap_trees(l);
 			op->swapped = true;
 		}
+		if (op->kind == RG_OP_STOP && op->at >= op->plan.n && !op->failed && l->tree && l->next &&
+			(rg->cluster.maintenance || l->next_may_run))
+			stop_next_tree(rg, l);
 		if (op->at >= op->plan.n || (op->failed && op->kind != RG_OP_STOP))
 			break;
 		st = &op->plan.steps[op->at];
@@ -293,11 +320,6 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 		l->inited = true;
 		l->init_failed = l->op.failed;
 		l->active = l->active && l->op.failed;
-		/* It was stopped as it had been started. An operator may have started what the new tree has. */
-		if (!l->active && l->next && rg->cluster.maintenance) {
-			l->rebuild = true;
-			l->inited = l->op.failed;
-		}
 		return;
 	}
 	l->stop_failed = l->op.failed;

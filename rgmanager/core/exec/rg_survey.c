@@ -23,6 +23,7 @@ static void settle(struct rg *rg, struct rg_local *l)
 	l->inited = runs_here;
 	l->look = l->inherited = l->init_failed = false;
 	l->unstopped_at = 0;
+	l->next_may_run = runs_here && l->next;
 	if (!runs_here)
 		return;
 	keep(l);
@@ -36,6 +37,16 @@ void rg_survey_settle(struct rg *rg)
 		if (rg->cluster.svcs[i]->local->settle)
 			settle(rg, rg->cluster.svcs[i]->local);
 	rg->settle_due = false;
+}
+
+void rg_survey_cut_off(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!s->gone && s->local->tree)
+			s->local->active = true;
+	}
 }
 
 /* The table of states has no place for a service that is started on one node, and may be active on another. */

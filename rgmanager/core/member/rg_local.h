@@ -88,6 +88,7 @@ struct rg_local {
 	uint64_t surveyed; /* number of the last survey for which it was checked here ... */
 	bool runs_whole, in_doubt; /* ... and the result */
 	enum rg_settle settle;
+	bool next_may_run; /* it was taken over after maintenance, and `next` has not been applied since */
 	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
 	bool last_try; /* this node shuts down, and has begun to stop it once more */
 	uint64_t done_txn; /* the result of this transition's operation has been sent */

@@ -31,6 +31,7 @@ void rg_on_quorum(struct rg *rg, const struct clu_quorum *q)
 	rg_check_quorum_waits(rg);
 	if (was && !rg->local_quorate) {
 		rg->ready_sent = false;
+		rg_survey_cut_off(rg);
 		clu_out_note(rg->out, CLU_CRIT, "rg.quorum", "cluster", "quorate", "inquorate",
 			"quorum dissolved: every service on this node is stopped", NULL);
 	} else if (!was && rg->local_quorate) {

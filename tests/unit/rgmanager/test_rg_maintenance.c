@@ -327,6 +327,89 @@ static void a_fenced_node_that_is_up_again_is_waited_for(void **state)
 	w_free(w);
 }
 
+/* With storage fencing the node lives on, and the others start the service at the end. */
+static void a_node_that_is_cut_off_stops_what_was_started_by_hand(void **state)
+{
+	for (unsigned corosync = 0; corosync < 2; corosync++) {
+		struct clu_event gone = { .type = CLU_EV_PEER, .u.peer.kind = CLU_PEER_COROSYNC };
+		struct world *w = maintain(running());
+
+		w->n_active[1] = 0;
+		by_hand(w, 3, "ip:10.0.0.1");
+		by_hand(w, 3, "script:web");
+		if (corosync) {
+			w->alive[3] = false;
+			w_step(w, 3, &gone);
+		} else {
+			w_quorum(w, 3, false);
+		}
+		w_run(w);
+		assert_int_equal(w->n_active[3], 0);
+		assert_true(w_active(w, 2, "ip:10.0.0.2"));
+		assert_false(w_logged(w, " start "));
+		w_free(w);
+	}
+}
+
+#define DB_CHANGED "<service name='db' domain='d'><ip address='10.0.0.9'/></service>"
+
+/* The operator gives db a new address, in the file and by hand. */
+static struct world *changed_by_hand(void)
+{
+	struct world *w = maintain(running());
+
+	w_config(w, CONF("3", "maintenance='1'", DB_CHANGED));
+	w->n_active[2] = 0;
+	by_hand(w, 2, "ip:10.0.0.9");
+	return w;
+}
+
+static void a_resource_that_was_changed_by_hand_is_stopped_before_a_move(void **state)
+{
+	struct world *w = changed_by_hand();
+
+	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 2)), RG_ESUCCESS);
+	by_hand(w, 2, "ip:10.0.0.2");
+	w_config(w, CONF("4", "", DB_CHANGED));
+	w_expect(w, DB, RG_STARTED, 1);
+	assert_int_equal(w->n_active[2], 0);
+	w_free(w);
+}
+
+static void a_resource_that_was_changed_by_hand_is_stopped_without_quorum(void **state)
+{
+	struct world *w = changed_by_hand();
+
+	w_quorum(w, 2, false);
+	w_run(w);
+	assert_int_equal(w->n_active[2], 0);
+	w_free(w);
+}
+
+static void a_resource_that_was_changed_by_hand_runs_once_afterwards(void **state)
+{
+	struct world *w = changed_by_hand();
+
+	w_config(w, CONF("4", "", DB_CHANGED));
+	assert_int_equal(w_svc(w, 1, DB)->state, RG_STARTED);
+	assert_int_equal(w_active(w, 1, "ip:10.0.0.9") + w_active(w, 2, "ip:10.0.0.9") + w_active(w, 3, "ip:10.0.0.9"), 1);
+	w_free(w);
+}
+
+static void a_failed_service_is_stopped_and_not_started(void **state)
+{
+	struct world *w = running();
+
+	w_fail(w, "2 stop ip:10.0.0.2");
+	w_op(w, 1, "stop", DB, 0);
+	w_unfail(w);
+	w_config(maintain(w), AFTER);
+	w_expect(w, DB, RG_FAILED, 0);
+	assert_false(w_logged(w, " start "));
+	assert_int_equal(w->n_active[2], 0);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -345,6 +428,11 @@ int main(void)
 		cmocka_unit_test(a_renamed_service_runs_afterwards),
 		cmocka_unit_test(one_failed_check_does_not_stop_a_service),
 		cmocka_unit_test(a_fenced_node_that_is_up_again_is_waited_for),
+		cmocka_unit_test(a_node_that_is_cut_off_stops_what_was_started_by_hand),
+		cmocka_unit_test(a_resource_that_was_changed_by_hand_is_stopped_before_a_move),
+		cmocka_unit_test(a_resource_that_was_changed_by_hand_is_stopped_without_quorum),
+		cmocka_unit_test(a_resource_that_was_changed_by_hand_runs_once_afterwards),
+		cmocka_unit_test(a_failed_service_is_stopped_and_not_started),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -185,6 +185,7 @@ bench_rg_LDADD = libclucore.la
 
 # For hasim_bugs: copies of the files that tests/sim/rg_bugs.mutations names, with its bugs.
 RG_PLANTED_SOURCES = \
+	planted/rg_quorum.c planted/rg_maintenance.c planted/rg_phase.c \
 	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \

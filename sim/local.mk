@@ -59,6 +59,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_active.c \
 	sim/promises/sim_promise_cman.c \
 	sim/promises/sim_promise_conf.c \
+	sim/promises/sim_promise_disabled.c \
 	sim/promises/sim_promise_disk.c \
 	sim/promises/sim_promise_dlm.c \
 	sim/promises/sim_promise_fence.c \

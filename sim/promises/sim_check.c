@@ -260,6 +260,8 @@ void sim_check_heard(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 	if (ev->type == CLU_EV_START || ev->type == CLU_EV_VIEW || ev->type == CLU_EV_MESSAGE)
 		sim_promise_view(w, node, daemon, ev);
 	sim_promise_proto_heard(w, node, daemon, ev);
+	if (daemon == SIM_RGM)
+		sim_promise_s7_disabled_heard(w, node, ev);
 	if (ev->type == CLU_EV_VIEW && !ev->u.view.self_left)
 		sim_promise_proto_view(w, node, daemon, &ev->u.view);
 	if (ev->type == CLU_EV_STATE && ev->u.state.len && daemon == SIM_FENCED)
@@ -277,6 +279,8 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 		sim_promise_s7_drained_is_left(w, node, a->u.note.object);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0)
 		sim_promise_s7_maintenance(w, node, a);
+	if (daemon == SIM_RGM)
+		sim_promise_s7_disabled_stays(w, node, a);
 	/* A guest goes on as started, and migrates. */
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 &&
 		(strcmp(a->u.note.to, "stopping") == 0 || strcmp(a->u.note.to, "started") == 0) &&

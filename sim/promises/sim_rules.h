@@ -94,6 +94,7 @@ struct heard {
 struct asked {
 	char svc[64];
 	uint32_t ops;
+	sim_nodes disabled_at;	/* whose rgmanager has shown it disabled, and has had no reason to forget that */
 };
 
 /* An operation of rgmanager whose final word an administrator waits for. */
@@ -163,6 +164,10 @@ struct committed sim_document(const void *data, size_t len);
 /* sim_promise_request.c */
 void sim_promise_s6_in_time(struct sim_world *w);
 void sim_promise_s6_one_answer(struct sim_world *w, uint64_t client, bool known);
+
+/* sim_promise_disabled.c */
+void sim_promise_s7_disabled_stays(struct sim_world *w, unsigned node, const struct clu_action *a);
+void sim_promise_s7_disabled_heard(struct sim_world *w, unsigned node, const struct clu_event *ev);
 
 /* sim_promise_rest.c: when all faults have been over for a while. */
 void sim_promises_at_rest(struct sim_world *w);

@@ -23,6 +23,7 @@ int ccs_tool_history(int argc, char **argv);
 int ccs_tool_rollback(int argc, char **argv);
 int ccs_tool_effective(int argc, char **argv);
 int ccs_tool_edit(int argc, char **argv);
+int ccs_tool_dry_maintenance(bool on);		/* the exit code */
 
 /*
  * ccs_tool_check.c. What is wrong with a new version, with the name that its user knows it by: printed. 0 or a negative

@@ -242,10 +242,20 @@ static const struct ccs_edit_spec specs[] = {
 		"  -p                     the nodes are in the order of preference\n"
 		"  -r                     only on these nodes\n", add_domain },
 	{ "delfdomain", "NAME", 1, 1, "", "", del_domain },
-	{ "maintenance", "on|off", 1, 1, "", "", maintenance },
+	{ "maintenance", "on|off", 1, 1, "",
+		"  --dry-run              ask rgmanager what would happen, and change nothing\n", maintenance },
 };
 
 int ccs_tool_rm(int argc, char **argv)
 {
+	for (int i = 1; i < argc && !strcmp(argv[0], "maintenance"); i++) {
+		const char *other = argc == 3 ? argv[3 - i] : "";
+
+		if (strcmp(argv[i], "--dry-run") != 0)
+			continue;
+		if (strcmp(other, "on") != 0 && strcmp(other, "off") != 0)
+			return ccs_fail("--dry-run goes with on or off, and with no other option") < 0;
+		return ccs_tool_dry_maintenance(!strcmp(other, "on"));
+	}
 	return ccs_edit_run(specs, sizeof(specs) / sizeof(specs[0]), argc, argv);
 }

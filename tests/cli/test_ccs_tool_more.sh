@@ -14,7 +14,13 @@ expect 0 '^Usage: ccs_tool create' $t create -n 0 alpha
 expect 1 'has two nodes, not 3' $t create -2 -n 3 alpha
 expect 0 '^$' $t create -n 3 -f fence_apc alpha
 has "$HAWSER_CONF" '<clusternode name="NEEDNAME-01" votes="1" nodeid="1">' 'NEEDNAME-03' \
-	'<fencedevice name="fence1" agent="fence_apc" ADDARGS=""/>' '<device name="fence1" ADDARGS=""/>'
+	'<fencedevice name="fence1" agent="fence_apc" ADDARGS=""/>' '<device name="fence1" ADDARGS=""/>' '<rm persistent_states="1">'
+rm "$HAWSER_CONF"
+expect 0 '^$' $t create -p alpha
+has "$HAWSER_CONF" '<rm persistent_states="1">'
+rm "$HAWSER_CONF"
+expect 0 '^$' $t create alpha
+has "$HAWSER_CONF" '<rm>'
 rm "$HAWSER_CONF"
 
 # ---- addnodeids ----
@@ -68,6 +74,9 @@ expect 1 'maintenance takes on or off' $t maintenance -C maybe
 expect 0 '<rm.* maintenance="1"' $t maintenance -o - on
 expect 0 '^$' $t maintenance -C on
 expect 1 'maintenance mode stays on: rgmanager does not run' $t maintenance off
+expect 1 'rgmanager' $t maintenance --dry-run off
+expect 1 'dry-run goes with on or off' $t maintenance -C off --dry-run
+has "$HAWSER_CONF" 'maintenance="1"'
 expect 0 '^$' $t maintenance -C off
 expect 0 '^$' $t delservice -C web
 expect 0 '^$' $t delscript -C httpd

@@ -28,6 +28,8 @@ def test_a_service_runs_on_while_all_daemons_restart():
         owner = lab.node(cluster.wait_service(W).owner)
         other = next(node for node in lab.nodes if node is not owner)
         runs = lab_witness.runs(lab, "w")
+        assert "would begin" in owner.run("ccs_tool", "maintenance", "on", "--dry-run", check=True).out
+        assert "Maintenance:" not in owner.run("clustat").out
         owner.run("ccs_tool", "maintenance", "on", timeout=30, check=True)
         wait_clustat(cluster, other, "Maintenance: on")
         assert "maintenance mode" in other.run("clusvcadm", "-d", "w", timeout=30).err
@@ -35,6 +37,8 @@ def test_a_service_runs_on_while_all_daemons_restart():
         end_rgmanager(owner)
         owner.write("/var/lib/hawser/rgmanager.history", "damaged")
         other.run("rgmanager", check=True)
+        wait_for(lambda: "waits for " + owner.name in other.run("ccs_tool", "maintenance", "off", "--dry-run").out,
+                 "the dry run to name the missing node")
         other.run("ccs_tool", "maintenance", "off", timeout=30, check=True)
         wait_clustat(cluster, other, "Maintenance: ends; waits for " + owner.name)
         owner.run("rgmanager", check=True)

@@ -167,3 +167,76 @@ void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m)
 	rg->error = c->error ? c->error : rg->error;
 	copy_free(c);
 }
+
+/* ---- maintenance mode ---- */
+
+/* Each member that the phase waits for answers: it runs what it owns, and nothing else. */
+static bool members_answer(struct rg *c, char **names)
+{
+	bool survey = c->cluster.maintenance == RG_MAINT_SURVEY, any = false;
+	struct clu_buf held = CLU_BUF_INIT;
+	bool may = survey ? rg_survey_may_run(&c->cluster) : c->cluster.maintenance == RG_MAINT_TAKEOVER;
+
+	rg_survey_text(c, &held);
+	for (unsigned k = 0; k < c->cluster.n_nodes && may && !held.len; k++) {
+		const struct rg_node *n = &c->cluster.nodes[k];
+		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+		if (!n->present || (survey ? n->surveyed : n->ready))
+			continue;
+		m.kind = survey ? RG_M_SURVEY : RG_M_READY;
+		m.version = c->cluster.version;
+		m.number = c->cluster.survey;
+		m.inherits = names;
+		for (unsigned i = 0; i < c->cluster.n_svcs; i++)
+			if (c->cluster.svcs[i]->state == RG_STARTED && c->cluster.svcs[i]->owner == n->nodeid)
+				names[m.n_inherits++] = c->cluster.svcs[i]->name;
+		any = rg_apply(c, n->nodeid, &m) || any;
+	}
+	clu_buf_free(&held);
+	return any;
+}
+
+static void reply_maintenance(struct rg *rg, const struct rg *c, uint64_t client, bool on)
+{
+	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
+	enum rg_maintenance wanted = on ? RG_MAINT_ON : RG_MAINT_OFF;
+	struct clu_buf why = CLU_BUF_INIT;
+
+	if (rg->cluster.maintenance == wanted) {
+		clu_buf_printf(&why, "Maintenance mode is %s already", rg_maintenance_name(wanted));
+	} else if (c->cluster.maintenance == wanted) {
+		clu_buf_str(&why, on ? "Maintenance mode would begin" : "Maintenance mode would end");
+	} else {
+		a.code = RG_EAGAIN;
+		clu_buf_str(&why, "clustat would show: Maintenance: ");
+		rg_maintenance_text(&c->cluster, &why);
+		rg_survey_text(c, &why);
+	}
+	a.why = (char *)clu_buf_text(&why);
+	rg_history_reply(rg, c, NULL, client, &a);
+	clu_buf_free(&why);
+}
+
+void rg_dry_maintenance(struct rg *rg, uint64_t client, bool on)
+{
+	struct rg_rm rm = *rg->cluster.rm;
+	char **names = calloc(rg->cluster.n_svcs + 1, sizeof(*names));
+	struct rg *c = names ? copy_new(rg) : NULL;
+
+	if (!c) {
+		rg->error = -ENOMEM;
+		free(names);
+		return;
+	}
+	rm.maintenance = on;
+	c->cluster.rm = &rm;
+	rg_evaluate(c);
+	for (unsigned i = 0; i < MAX_ROUNDS && (all_end_well(rg, c) || members_answer(c, names)); i++)
+		rg_evaluate(c);
+	forget_others(rg, c, "");
+	reply_maintenance(rg, c, client, on);
+	rg->error = c->error ? c->error : rg->error;
+	copy_free(c);
+	free(names);
+}

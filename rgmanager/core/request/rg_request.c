@@ -156,6 +156,14 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	clu_out_reply_pb(rg->out, client, 0, &a.base);
 }
 
+static void dry_maintenance(struct rg *rg, uint64_t client, bool on)
+{
+	if (!rg->admitted || !rg->local_quorate || !rg->cluster.rm)
+		answer(rg, client, RG_EQUORUM, "this node does not belong to a quorate cluster");
+	else
+		rg_dry_maintenance(rg, client, on);
+}
+
 static void on_wait(struct rg *rg, uint64_t client, uint64_t ticket)
 {
 	struct rg_ticket *t = rg_ticket_find(rg, ticket);
@@ -194,6 +202,8 @@ void rg_on_request(struct rg *rg, const struct clu_request *r)
 		rg_availability(rg, r->client, q->svc, !strcmp(q->verb, "resources"));
 	else if (!strcmp(q->verb, "wait"))
 		on_wait(rg, r->client, q->ticket);
+	else if (dry && (!strcmp(q->op, "maintenance_on") || !strcmp(q->op, "maintenance_off")))
+		dry_maintenance(rg, r->client, !strcmp(q->op, "maintenance_on"));
 	else if ((strcmp(q->verb, "op") != 0 && !dry) || verb == RG_V_NONE)
 		clu_out_reply(rg->out, r->client, -EINVAL, NULL, 0);
 	else if (!r->admin && !r->operate && !dry)

@@ -12,6 +12,7 @@ void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_
 
 /* rg_dry.c */
 void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m); /* m: as it would be sent to all */
+void rg_dry_maintenance(struct rg *rg, uint64_t client, bool on); /* as if cluster.conf switched the mode; needs one in force */
 
 /* rg_dump.c */
 void rg_status(struct rg *rg, uint64_t client);

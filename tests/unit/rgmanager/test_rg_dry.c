@@ -124,6 +124,52 @@ static void only_what_can_migrate_migrates(void **state)
 	w_free(w);
 }
 
+#define MAINTAINED(version, on)                                                                                     \
+	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'/>"      \
+	"<clusternode name='n2' nodeid='2'/><clusternode name='n3' nodeid='3'/></clusternodes><rm maintenance='" on \
+	"'>" DOMAINS "<service name='web' domain='d'>" RES "</service>" TAIL
+
+static void the_end_of_maintenance_mode_is_predicted(void **state)
+{
+	struct world *w = w_new(MAINTAINED("1", "0"));
+	const Hawser__RgAnswer *a;
+
+	w_boot_all(w, 3);
+	a = dry(w, 2, "maintenance_on", "", 0);
+	assert_int_equal(a->code, RG_ESUCCESS);
+	assert_int_equal(a->n_history, 0);
+	w_config(w, MAINTAINED("2", "1"));
+	a = dry(w, 2, "maintenance_off", "", 0);
+	assert_int_equal(a->code, RG_ESUCCESS);
+	assert_int_equal(a->n_history, 0);
+	w_crash(w, 1);
+	a = dry(w, 2, "maintenance_off", "", 0);
+	assert_int_equal(a->code, RG_EAGAIN);
+	assert_non_null(strstr(a->why, "waits for n1"));
+	w_fenced(w, 1, "agent");
+	w_log_reset(w);
+	a = dry(w, 3, "maintenance_off", "", 0);
+	assert_int_equal(a->code, RG_ESUCCESS);
+	assert_string_equal(trip(a, WEB)->to, "n2");
+	assert_false(w_logged(w, " status "));
+	w_config(w, MAINTAINED("3", "0"));
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void maintenance_mode_would_wait_for_an_older_member(void **state)
+{
+	struct world *w = w_new(MAINTAINED("1", "0"));
+	const Hawser__RgAnswer *a;
+
+	w->proto = 2;
+	w_boot_all(w, 3);
+	a = dry(w, 2, "maintenance_on", "", 0);
+	assert_int_equal(a->code, RG_EAGAIN);
+	assert_non_null(strstr(a->why, "earlier version"));
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -132,6 +178,8 @@ int main(void)
 		cmocka_unit_test(a_lost_node_keeps_services_from_starting),
 		cmocka_unit_test(locks_move_nothing_and_unlocking_starts_what_waits),
 		cmocka_unit_test(only_what_can_migrate_migrates),
+		cmocka_unit_test(the_end_of_maintenance_mode_is_predicted),
+		cmocka_unit_test(maintenance_mode_would_wait_for_an_older_member),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -31,7 +31,7 @@ def test_the_unit_serves_acts_restarts_and_stops(cluster):
     cluster.each("dpkg -i /root/hawser-console_*.deb")
     said = one.sh("systemctl is-enabled hawser-console; systemctl is-active hawser-console", check=False).out
     assert said.split() == ["disabled", "inactive"]
-    assert one.sh("systemd-analyze verify --man=no hawser-console.service 2>&1").out == ""
+    assert "hawser-console" not in one.sh("systemd-analyze verify --man=no hawser-console.service 2>&1").out
     cluster.each("systemctl enable --now hawser-console")
     one.wait_for("journalctl -u hawser-console | grep fingerprint")
     one.write("/usr/local/bin/call", CALL, 0o755)

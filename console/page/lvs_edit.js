@@ -93,7 +93,7 @@ function copy(draft) {
   return [
     section("Send the file to another router", h("div.card.form", null,
       codeField(partner, "Make it on this tab of the other machine's console."),
-      h("div.fields", null, field("Name or address of the other machine", h("input", { name: "partner", value: partner.name, oninput }))),
+      h("div.fields", null, field("Its name or address", h("input", { name: "partner", value: partner.name, oninput }))),
       h("div.buttons", null, button("Send", send, { kind: "primary", role: "admin",
         off: draft.changed && "Apply or discard the draft first." || !partner.code && "Enter the code first." })))),
     section("Receive the file from another router", consentCard("lvs", RECEIVE_WARNING))];

@@ -108,7 +108,8 @@ export function view(state, name) {
         key: node.name, current: node === chosen,
         cells: [h("a.name", { href: link("nodes", node.name) }, node.name), badge(node.status),
           state.cluster?.services ? node.services.length : "unknown", readiness(node.checks), linkState(state, node), node.member?.votes,
-          node.member?.config_version ? `version ${node.member.config_version}` : "", h("code", null, node.member?.addresses.join(", "))],
+          node.member?.config_version ? `version ${node.member.config_version}` : "",
+          h("code.dim", null, node.member?.addresses.join(", "))],
       }))),
       chosen && nodePanel(state, chosen)),
   ];

@@ -19,6 +19,19 @@ const problemCard = ({ tone, title, cause, remedy, since: time, link: href }) =>
   h("p", null, cause), remedy && h("code", null, remedy),
   remedy?.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off."));
 
+/**
+ * Where not all fit, the services share one card, so that they do not hide the problems of nodes and routers.
+ * @param {import("./model.js").Problem[]} problems
+ */
+function folded(problems) {
+  const ofServices = problems.filter((problem) => problem.link.startsWith("#/services/"));
+  if (problems.length <= MOST_PROBLEMS || ofServices.length < 3) return problems;
+  const [worst, ...others] = ofServices;
+  const rest = { tone: others[0].tone, title: `${count(others.length, "more service")} need attention`, link: "#/services",
+    cause: `${others.slice(0, MOST_PROBLEMS).map(({ title }) => title).join("; ")}${others.length > MOST_PROBLEMS ? "; and more" : ""}.` };
+  return problems.flatMap((problem) => (problem === worst && [worst, rest]) || (ofServices.includes(problem) ? [] : [problem]));
+}
+
 /** @param {Service} service */
 function chip(service) {
   const { tone, word } = serviceStatus(service);
@@ -53,7 +66,7 @@ function placement(state) {
 /** @param {{history: import("./types.js").Move[]}} answer */
 function lastFailover({ history }) {
   const move = history.filter(isFailover).pop();
-  if (!move) return empty("No failover is on record since rgmanager started.");
+  if (!move) return empty("The recent history holds no failover.");
   return h("div.card.failover", null,
     h("div.line", null, h("h3.grow", null, moveTitle(move), move.state === "started" && ` in ${duration(moveTime(move))}`),
       h("span.dim", null, since(move.time), " ago")),
@@ -75,13 +88,14 @@ export function view(state) {
   const { tone, word } = headline(state);
   const problems = problemsOf(state);
   const nodes = nodesOf(state);
-  const more = problems.length - MOST_PROBLEMS;
+  const cards = folded(problems);
+  const more = cards.length - MOST_PROBLEMS;
   return [
     h("div.headline", null, h("h1", null, mark(tone), h("span", null, word)),
       h("p.dim", null, capital([problems.length ? count(problems.length, "problem") : "no problems",
         state.quorum && `${nodes.filter((node) => node.online).length} of ${count(nodes.length, "node")} online`,
         state.quorum && `configuration version ${state.quorum.config_version}`].filter(Boolean).join(" · ")))),
-    problems.length > 0 && section("Problems", h("ul.problems", null, problems.slice(0, MOST_PROBLEMS).map(problemCard)),
+    problems.length > 0 && section("Problems", h("ul.problems", null, cards.slice(0, MOST_PROBLEMS).map(problemCard)),
       more > 0 && h("p", null, `${count(more, "more problem")}: see `, h("a", { href: "#/services" }, "Services"), " and ",
         h("a", { href: "#/nodes" }, "Nodes"), ".")),
     isPair(state) && h("p", null, "This machine is a router without a cluster. See ", h("a", { href: "#/balancing" }, "Balancing"), "."),

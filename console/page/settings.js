@@ -5,7 +5,7 @@ import { age } from "./format.js";
 import { query, redraw, refresh, store } from "./store.js";
 import { badge, button, facts, heading, loaded, section, table } from "./widgets.js";
 
-/** @type {Record<string, import("./types.js").Tone>} */
+/** @type {Record<string, import("./types.js").Tone>} worst first */
 const TONES = { fault: "bad", warning: "warn", unknown: "off", ok: "ok" };
 
 let checked = false;
@@ -19,9 +19,12 @@ function check() {
 // The check talks to the fence devices, so it runs only on request.
 addEventListener("hashchange", () => (checked = false), { capture: true });
 
+/** @param {string} verdict */
+const rank = (verdict) => Object.keys(TONES).indexOf(verdict);
+
 /** @param {{findings: Record<string, string>[]}} result */
 export const findingTable = ({ findings }) => table(["Result", "Part", "Finding"],
-  [...findings.filter((f) => f.verdict !== "ok"), ...findings.filter((f) => f.verdict === "ok")].map(({ verdict, part, text, remedy }) =>
+  [...findings].sort((a, b) => rank(a.verdict) - rank(b.verdict)).map(({ verdict, part, text, remedy }) =>
     ({ key: text, cells: [badge({ tone: TONES[verdict] || "bad", word: verdict }), part, h("p", null, text, h("small", null, remedy))] })));
 
 /** @param {import("./types.js").State} state */

@@ -46,6 +46,7 @@ function add(draft, parent, tag, attributes = {}) {
 const optionsOf = ({ name, options }) => Object.fromEntries(options.split(" ").filter(Boolean).map((word) => {
   const [, key, value] = word.match(/^([a-z_][\w-]*)=(.+)$/i) || [];
   if (!key) throw new Error(`${name}: write each further parameter as KEY=VALUE.`);
+  if (/passw/.test(key) && !/(script|file)$/.test(key)) throw new Error(`${name}: the password has a field of its own.`);
   return [key, value];
 }));
 
@@ -57,7 +58,7 @@ function addFencing(draft, element, node) {
   if (!node.device && !agent) return;
   if (!node.device) {
     add(draft, root.querySelector("fencedevices") || add(draft, root, "fencedevices"), "fencedevice",
-      { ...optionsOf(node), name, agent, ipaddr, login, passwd });
+      { name, agent, ipaddr, login, passwd, ...optionsOf(node) });
   }
   add(draft, add(draft, element.querySelector("fence") || add(draft, element, "fence"), "method", { name: "power" }), "device", { name, port });
 }

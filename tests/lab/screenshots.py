@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Takes screenshots of the web console on a cluster in the lab: healthy, with 1,024 services, and with all failed."""
+"""Takes screenshots of the web console on a cluster in the lab: healthy, with 1,024 services, with all failed,
+and on empty nodes."""
 import argparse
 import contextlib
 import os
@@ -8,14 +9,17 @@ from collections.abc import Iterable
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 
-from hawserlab import lab_cluster, lab_console  # noqa: E402
+from hawserlab import Lab, lab_cluster, lab_console  # noqa: E402
 from hawserlab.lab_browser import Browser  # noqa: E402
+from hawserlab.lab_console_client import Client  # noqa: E402
 from hawserlab.lab_conf import (CLUSTER_CONF, LVS_SERVICE, URL, cluster_conf, raise_version, sample,  # noqa: E402
                                 script_service)
 
 SERVICES = ("postgres", "nfs-home", "mail", "intranet", "ldap", "backup")
 SCREENS = ("overview", "services", "services/service:postgres", "nodes", "nodes/n2", "balancing", "storage",
-           "configuration", "configuration/xml", "configuration/versions", "history", "settings")
+           "configuration", "configuration/xml", "configuration/versions", "history", "settings",
+           "balancing/lvs", "balancing/lvs/virtual/0", "balancing/lvs/global", "balancing/lvs/redundancy",
+           "balancing/lvs/copy")
 STATE_SCREENS = SCREENS[:5]
 
 
@@ -61,6 +65,11 @@ def healthy(cluster: lab_cluster.Cluster, camera: Camera) -> None:
     page.see("Draft: 1 change")
     camera.tour("draft", ("configuration", "configuration/review"))
     page.click("Discard")
+    page.go("balancing/lvs/virtual/0")
+    page.click("Delete", "[data-key=server2]")
+    page.fill("[data-key=server0] [name=weight]", "4")
+    camera.tour("draft", ["balancing/lvs/review"])
+    page.click("Discard")
 
 
 def large(cluster: lab_cluster.Cluster, camera: Camera) -> None:
@@ -99,30 +108,67 @@ def failed(cluster: lab_cluster.Cluster, camera: Camera) -> None:
     camera.shoot("lost")
 
 
+def empty(camera: Camera) -> None:
+    """The assistant, up to a check that finds no fence device."""
+    page = camera.browser
+    with Lab(2, stage=lab_cluster.STAGE) as lab:
+        first, second = lab_console.on_empty_nodes(lab, camera.args.page)
+        page.login(first.url, "admin", lab_console.PASSWORD)
+        page.see("in no cluster yet")
+        camera.shoot("empty-overview")
+        page.click("Join a cluster")
+        page.click("Make a code")
+        page.see("It is valid")
+        camera.shoot("empty-join")
+        page.go("setup/new")
+        page.fill("[name=name]", "shop")
+        page.fill("[name=code]", Client(second.port, "admin").ok("/api/consent", purpose="join")["code"])
+        for k in (1, 2):
+            for name, value in (("ipaddr", "10.77.2.10%d" % k), ("login", "admin"), ("passwd", "wrong")):
+                page.fill("[data-key=node%d] [name=%s]" % (k, name), value)
+        camera.shoot("empty-nodes")
+        for press, text, name in (("Review", "to join", "review"), ("Write and check", "The check found", "check")):
+            page.click(press)
+            page.see(text)
+            camera.shoot("empty-" + name)
+        first.close()
+        second.close()
+
+
+SCENES = {"healthy": healthy, "large": large, "failed": failed}
+
+
+def on_a_cluster(camera: Camera) -> None:
+    services = "\n    ".join([LVS_SERVICE] + [script_service(s, "/etc/cluster/witness-" + s) for s in SERVICES])
+    cluster = lab_cluster.make(3, cluster_conf(rm=services), sample(lab_cluster.TOP, "lvs.cf.sample"), scripts=SERVICES,
+                               web=3, clients=1)
+    with cluster.lab:
+        cluster.start()
+        with contextlib.closing(lab_console.start(cluster.lab.nodes[0], camera.args.page)) as console:
+            camera.browser.driver.get(console.url)
+            camera.browser.see("Log in")
+            camera.shoot("login")
+            camera.browser.login(console.url, "admin", lab_console.PASSWORD)
+            camera.browser.see("Placement")
+            for name in (name for name in SCENES if name in camera.args.scenes):
+                SCENES[name](cluster, camera)
+
+
 def main() -> None:
-    scenes = {"healthy": healthy, "large": large, "failed": failed}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", help="where the PNG files go")
     parser.add_argument("--widths", nargs="+", type=int, default=[1440, 900, 390])
     parser.add_argument("--schemes", nargs="+", choices=["light", "dark"], default=["light", "dark"])
-    parser.add_argument("--scenes", nargs="+", choices=list(scenes), default=list(scenes))
+    parser.add_argument("--scenes", nargs="+", choices=["empty", *SCENES], default=["empty", *SCENES])
+    parser.add_argument("--page", metavar="DIR", help="serve the page from this absolute path, not the built-in one")
     args = parser.parse_args()
     os.makedirs(args.folder, exist_ok=True)
-    services = "\n    ".join([LVS_SERVICE] + [script_service(s, "/etc/cluster/witness-" + s) for s in SERVICES])
-    cluster = lab_cluster.make(3, cluster_conf(rm=services), sample(lab_cluster.TOP, "lvs.cf.sample"), scripts=SERVICES,
-                               web=3, clients=1)
-    with cluster.lab, contextlib.closing(Browser()) as browser:
-        cluster.start()
-        with contextlib.closing(lab_console.start(cluster.lab.nodes[0])) as console:
-            camera = Camera(browser, args)
-            browser.driver.get(console.url)
-            browser.see("Log in")
-            camera.shoot("login")
-            browser.login(console.url, "admin", lab_console.PASSWORD)
-            browser.see("Placement")
-            for name in (name for name in scenes if name in args.scenes):
-                scenes[name](cluster, camera)
-            errors = browser.errors()
+    with contextlib.closing(Browser()) as browser:
+        if "empty" in args.scenes:
+            empty(Camera(browser, args))
+        if set(args.scenes) & set(SCENES):
+            on_a_cluster(Camera(browser, args))
+        errors = browser.errors()
     if errors:
         sys.exit("screenshots: the page reported errors:\n" + "\n".join(errors))
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The web console in Chromium, on a cluster of three nodes. The tests share one lab and one browser."""
+import contextlib
 import re
 import signal
 import types
@@ -275,6 +276,22 @@ def test_a_drained_real_server_gets_no_requests(site, page):
     page.click("Enable", "[data-key=web1]")
     act(page, "Enable")
     page.see("3 of 3 serve")
+
+
+def test_another_console_shows_this_nodes_daemons_and_drains_its_real_server(site, page):
+    with contextlib.closing(lab_console.start(site.lab.nodes[1])) as other:
+        page.login(other.url, "admin", lab_console.PASSWORD)
+        page.see("admin on n2", "header")
+        page.go("nodes/n1")
+        page.see("rgmanager\nup", ".panel")
+        page.see("2 of 2 up", ".panel")
+        page.go("balancing")
+        page.see("Router lvs on n1")
+        page.click("Drain", "[data-key=web2]")
+        act(page, "Drain")
+        assert served(site) == {"web1", "web3"}
+        page.click("Enable", "[data-key=web2]")
+        act(page, "Enable")
 
 
 def update(node, old, new):

@@ -140,8 +140,8 @@ static struct console_answer judge(const struct router *r, const char *text, boo
 	if (!code && !is_inline && clu_running("pulse"))
 		code = CONSOLE_RUN(&unused, &said, "pulse", "-t", "-c", draft);
 	console_draft_rename(clu_buf_text(&said), draft, is_inline ? "<lvs>" : "lvs.cf", &findings);
-	return console_ok(json_pack("{s:b, s:o, s:o?}", "valid", !code, "findings", clu_json_text(clu_buf_text(&findings)), "effect",
-		effect.len ? clu_json_text(effect.data) : NULL));
+	return console_ok(json_pack("{s:b, s:o, s:o?}", "valid", !code, "findings", clu_json_text(clu_buf_text(&findings)),
+		"effect", effect.len ? clu_json_text(effect.data) : NULL));
 }
 
 /* ccsd checks the form of the elements; only lvsd knows whether they make a router. */
@@ -216,7 +216,7 @@ static struct console_answer replace(const struct router *r, const char *text)
 	if (r->runs && CONSOLE_RUN(&said, &said, "lvsd", "--reload", "--name", r->name)) {
 		code = write_like(r, "", clu_buf_text(&r->text), r->text.len);
 		return console_error(502, "%s%s", clu_buf_text(&said),
-			code < 0 ? "The former file could not be put back; it is kept with the ending .old." : "The former file is back.");
+			code < 0 ? "The former file is not back. It has the ending .old." : "The former file is back.");
 	}
 	if (!r->runs && clu_running("pulse") && (code = signal_pulse()) < 0)
 		return console_error(502, "%s is written, but pulse cannot be told: %s. Reload it.", r->file, strerror(-code));

@@ -171,15 +171,15 @@ static struct console_answer talk(void *ctx)
 		return console_error(500, "%s", clu_buf_text(&text));
 	fd = dial(p, &why);
 	if (fd < 0)
-		return console_error(502, "Cannot reach the console of %s on port %s: %s. Check /etc/hosts and the firewall.", p->node,
-			p->port, why);
+		return console_error(502, "Cannot reach the console of %s on port %s: %s. Check /etc/hosts and the firewall.",
+			p->node, p->port, why);
 	r = handshake(fd, &tls);
 	if (r < 0)
 		return console_error(502, "No TLS connection to %s: %s Its console.conf must allow this node.", p->node,
 			gnutls_strerror(r));
 	if (!is_pinned(tls, p->pin))
-		return console_error(502, "The code was not made by the machine that answers as %s. Nothing was sent. Check the name.",
-			p->node);
+		return console_error(502,
+			"The code was not made by the machine that answers as %s. Nothing was sent. Check the name.", p->node);
 	exchange(tls, p, &text);
 	return understand(p->node, clu_buf_text(&text));
 }

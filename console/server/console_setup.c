@@ -39,9 +39,9 @@ const char *console_setup_obstacle(void)
 	if (clu_running("ccsd") || clu_running("cmand"))
 		return "This node is in a cluster.";
 	if (exists(place(CLU_PATH_STATE, "ccsd.record")) || exists(place(CLU_PATH_STATE, "history")))
-		return "This node has been in a cluster. To use it anew, remove cluster.conf, ccsd.record and history; see ccsd(8).";
+		return "This node has been in a cluster. To use it anew, remove the files that ccsd(8) lists.";
 	if (exists(clu_path(CLU_PATH_CONF)) && !exists(place(CLU_PATH_RUN, MARK)))
-		return "This node has a cluster.conf. Start it with \"systemctl enable --now hawser.target\", or remove that file.";
+		return "This node has a cluster.conf. Start hawser.target, or remove that file.";
 	return NULL;
 }
 

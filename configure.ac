@@ -77,6 +77,15 @@ AC_ARG_ENABLE([fuzzers], [AS_HELP_STRING([--enable-fuzzers], [link tests/fuzz wi
 AM_CONDITIONAL([FUZZERS], [test "x$enable_fuzzers" = xyes])
 AS_IF([test "x$enable_fuzzers" = xyes], [HW_CFLAGS="$HW_CFLAGS -fsanitize=fuzzer-no-link"])
 
+# A lock passes through many small functions in several files: dlmd and libdlm are optimised as a whole where that links.
+AC_CACHE_CHECK([whether $CC links with -flto=auto], [hw_cv_lto], [
+  save=$CFLAGS
+  CFLAGS="$CFLAGS -Werror -flto=auto"
+  AC_LINK_IFELSE([AC_LANG_PROGRAM([], [])], [hw_cv_lto=yes], [hw_cv_lto=no])
+  CFLAGS=$save])
+AS_IF([test "$hw_cv_lto$enable_sanitizers$enable_coverage$enable_fuzzers" = yesnonono], [LTO_CFLAGS=-flto=auto])
+AC_SUBST([LTO_CFLAGS])
+
 # An administrator looks in /etc, /var and /run, also when the programs lie below /usr/local. An installation that has its
 # cluster.conf below /usr/local keeps it there.
 AS_CASE([$prefix], [NONE|/usr/local|/usr], [

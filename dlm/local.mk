@@ -10,12 +10,14 @@ noinst_LTLIBRARIES += libdlmcore.la
 libdlmcore_la_SOURCES = $(DLMCORE_SOURCES)
 libdlmcore_la_LIBADD = libclucore.la libproto.la
 
+# dlmd compiles the core itself, so that no other program pays for optimisation at link time.
 sbin_PROGRAMS += dlmd
 dlmd_SOURCES = dlm/daemon/dlmd_main.c dlm/daemon/dlmd_local.h dlm/daemon/dlmd_local.c dlm/lib/dlm_ring.h \
 	dlm/daemon/dlmd_links.h dlm/daemon/dlmd_links.c dlm/daemon/dlmd_tls.h dlm/daemon/dlmd_tls.c \
-	dlm/daemon/dlmd_config.h dlm/daemon/dlmd_config.c dlm/daemon/dlmd_outbox.h dlm/daemon/dlmd_outbox.c
-dlmd_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS) $(CFG_CFLAGS)
-dlmd_LDADD = libdlmcore.la libclushell.la libclukey.la $(GNUTLS_LIBS) $(CFG_LIBS)
+	dlm/daemon/dlmd_config.h dlm/daemon/dlmd_config.c dlm/daemon/dlmd_outbox.h dlm/daemon/dlmd_outbox.c \
+	$(DLMCORE_SOURCES)
+dlmd_CFLAGS = $(AM_CFLAGS) $(LTO_CFLAGS) $(GNUTLS_CFLAGS) $(CFG_CFLAGS)
+dlmd_LDADD = libclushell.la libclukey.la $(GNUTLS_LIBS) $(CFG_LIBS)
 
 # Two libraries from one source, as programs expect them. They have the distribution's names, so they have a folder of
 # their own, where they overwrite nothing.
@@ -27,11 +29,11 @@ LIBDLM_SOURCES = dlm/lib/libdlm.h dlm/lib/libdlm_api.h dlm/lib/dlm_ring.h dlm/li
 	dlm/lib/dlm_link.c dlm/lib/libdlm_dispatch.c dlm/lib/libdlm_lock.c dlm/lib/libdlm_space.c dlm/lib/libdlm_thread.h \
 	dlm/lib/libdlm_thread.c dlm/core/dlm_modes.h dlm/core/dlm_modes.c lib/base/clu_path.h lib/base/clu_path.c
 libdlm_la_SOURCES = $(LIBDLM_SOURCES)
-libdlm_la_CFLAGS = $(AM_CFLAGS) -D_REENTRANT -DDLM_THREADS
+libdlm_la_CFLAGS = $(AM_CFLAGS) $(LTO_CFLAGS) -D_REENTRANT -DDLM_THREADS
 libdlm_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 libdlm_la_LIBADD = -lpthread
 libdlm_lt_la_SOURCES = $(LIBDLM_SOURCES)
-libdlm_lt_la_CFLAGS = $(AM_CFLAGS) -UDLM_THREADS
+libdlm_lt_la_CFLAGS = $(AM_CFLAGS) $(LTO_CFLAGS) -UDLM_THREADS
 libdlm_lt_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 libdlm_lt_la_LIBADD = -lpthread
 

@@ -29,6 +29,7 @@
 #define BATCH 64u
 #define LOOKS_PER_YIELD 16u
 #define TURN_NS 1000000u /* of one program; then others have theirs */
+#define ROUNDS_PER_CLOCK 8u
 
 struct program {
 	struct program *next;
@@ -187,6 +188,8 @@ static bool drain(struct program *p, bool *ret_any)
 
 static void push_late(struct program *p)
 {
+	if (!dlmd_outbox_backlog(&p->outbox) && !p->throttled)
+		return;
 	if (dlmd_outbox_flush(&p->outbox, p->shm))
 		wake(p->wake_it);
 	limit_backlog(p);
@@ -209,11 +212,17 @@ void dlmd_local_callbacks(struct dlmd_local *l, uint64_t client, const void *dat
 		clu_log(CLU_CRIT, "callbacks for process %u were lost: out of memory; free memory on this node", p->pid);
 }
 
+static bool turn_is_over(unsigned rounds, uint64_t began_ns)
+{
+	return rounds % ROUNDS_PER_CLOCK == 0 && clu_spin_now() - began_ns >= TURN_NS;
+}
+
 /* As long as the descriptor is not read the loop comes back here at once, and serves the links and other programs in between. */
 static int on_ring(int32_t fd, int32_t revents, void *data)
 {
 	struct program *p = data;
 	uint64_t began = clu_spin_now(), now;
+	unsigned rounds = 0;
 	bool any;
 
 	if (p->overflowed) {
@@ -228,10 +237,11 @@ static int on_ring(int32_t fd, int32_t revents, void *data)
 			return 0;
 		}
 		push_late(p);
-		now = clu_spin_now();
-		if (any)
-			p->poll_until_ns = now + DLM_POLL_NS;
-	} while (any && !p->deferred && now - began < TURN_NS && dlm_ring_soon(&p->shm->req));
+		rounds += any;
+	} while (any && !p->deferred && !turn_is_over(rounds, began) && dlm_ring_soon(&p->shm->req));
+	now = clu_spin_now();
+	if (rounds)
+		p->poll_until_ns = now + DLM_POLL_NS;
 	/* A program with deferred requests sleeps, and needs no processor. */
 	if (p->deferred && now < p->poll_until_ns && ++p->looks % LOOKS_PER_YIELD)
 		return 0;

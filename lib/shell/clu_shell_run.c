@@ -71,7 +71,7 @@ static void on_timer(void *data);
 
 static void arm(struct clu_shell *s)
 {
-	uint64_t at = s->d->ops->deadline ? s->d->ops->deadline(s->core) : CLU_NEVER, now = clu_shell_now_ms();
+	uint64_t at = s->d->ops->deadline ? s->d->ops->deadline(s->core) : CLU_NEVER, now;
 
 	if (s->ended || at == CLU_NEVER) {
 		clu_shell_timer_drop(s, &s->timer);
@@ -80,6 +80,7 @@ static void arm(struct clu_shell *s)
 	if (s->timer.set && at == s->deadline)
 		return;
 	s->deadline = at;
+	now = clu_shell_now_ms();
 	clu_shell_timer_set(s, &s->timer, at > now ? at - now : 0, s, on_timer);
 }
 
@@ -278,7 +279,7 @@ static void step(struct clu_shell *s, struct clu_event *ev)
 		clu_shell_end(s, 1);
 		return;
 	}
-	for (unsigned i = 0; i < clu_out_count(s->out) && !s->ended; i++)
+	for (unsigned i = 0, n = clu_out_count(s->out); i < n && !s->ended; i++)
 		carry_out(s, clu_out_get(s->out, i), ev->wall_us);
 	took = clu_shell_now_ms() - ev->now_ms;
 	if (took >= SLOW_MS)

@@ -23,7 +23,7 @@
 static dlm_lshandle_t space;
 static unsigned long pairs, failed;
 static double stop_at; /* dlm_dispatch() need not come back while callbacks ask for more */
-static int stop;
+static int stop, under_way;
 
 struct slot {
 	struct dlm_lksb lksb;
@@ -46,6 +46,8 @@ static void ask(struct slot *s)
 	s->locked = 0;
 	if (dlm_ls_lock(space, LKM_EXMODE, &s->lksb, 0, s->name, (unsigned)strlen(s->name), 0, on_done, s, NULL, NULL) < 0)
 		failed++;
+	else
+		under_way++;
 }
 
 static void on_held(void *arg)
@@ -63,6 +65,7 @@ static void on_done(void *arg)
 			failed++;
 		return;
 	}
+	under_way--;
 	if (s->lksb.sb_status == EUNLOCK)
 		pairs++;
 	else
@@ -101,7 +104,7 @@ static void many(const char *name, int flight, double seconds)
 	while (now() < stop_at && poll(&p, 1, 1000) >= 0)
 		dlm_dispatch(p.fd);
 	stop = 1;
-	for (int i = 0; i < 100 && poll(&p, 1, 50) > 0; i++)
+	for (int i = 0; i < 1000 && under_way && poll(&p, 1, 1000) > 0; i++)
 		dlm_dispatch(p.fd);
 }
 

@@ -296,11 +296,6 @@ static void on_request(const Hawser__ConsoleRequest *q)
 
 static void on_notice(const Hawser__ConsoleRequest *q)
 {
-	if (q->verb == CONSOLE_STATE) {
-		if (console_gate_knows(&broker.gate, q->cookie))
-			console_state_watch(SHOWN);
-		return;
-	}
 	if (q->verb != CONSOLE_STREAM) {
 		clu_notify("READY=1");
 		return;

@@ -133,17 +133,6 @@ static struct MHD_Response *page_file(const char *name, bool gzip)
 	return r;
 }
 
-/* The broker reads the state while the browser loads the page, and not only after that. */
-static void announce_visit(struct MHD_Connection *c)
-{
-	Hawser__ConsoleRequest q = HAWSER__CONSOLE_REQUEST__INIT;
-
-	q.verb = CONSOLE_STATE;
-	q.cookie = (char *)MHD_lookup_connection_value(c, MHD_COOKIE_KIND, COOKIE);
-	if (q.cookie && !front.broker.out.len)
-		console_channel_send(&front.broker, &q.base);
-}
-
 static enum MHD_Result serve_file(struct MHD_Connection *c, const char *url)
 {
 	static const char *const types[][2] = { { ".html", "text/html; charset=utf-8" },
@@ -153,8 +142,6 @@ static enum MHD_Result serve_file(struct MHD_Connection *c, const char *url)
 	bool gzip = strstr(header(c, "Accept-Encoding"), "gzip");
 	struct MHD_Response *r;
 
-	if (!strcmp(url, "/"))
-		announce_visit(c);
 	for (size_t i = 0; ending && i < sizeof(types) / sizeof(types[0]); i++)
 		if (!strcmp(ending, types[i][0]) && (r = page_file(name, gzip)))
 			return respond(c, 200, types[i][1], r);

@@ -51,8 +51,6 @@ struct console_verdict {
 struct console_verdict console_gate_judge(struct console_gate *g, const Hawser__ConsoleRequest *q, uint64_t now_ms);
 /* Takes back the charge for one attempt to log in. Earlier failures stay. */
 void console_gate_refund(struct console_gate *g, const char *address);
-/* Whether the cookie is that of a session. Without its token it entitles to no answer. */
-bool console_gate_knows(const struct console_gate *g, const char *cookie);
 /* The slot for a new session: a free one, else the one that was unused longest, which the caller ends. */
 struct console_session *console_gate_slot(struct console_gate *g);
 bool console_gate_expired(const struct console_gate *g, const struct console_session *s, uint64_t now_ms);

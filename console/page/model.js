@@ -120,7 +120,7 @@ function clusterProblems(state) {
     }
     for (const down of node === state.node && links || []) {
       const other = state.members?.find(({ id, member }) => member && id === down.nodeid);
-      if (other && !down.up) {
+      if (other && !down.up && links?.some(({ nodeid, up }) => up && nodeid === down.nodeid)) {
         found.push({ tone: "warn", link: link("nodes", other.name), title: `Link ${down.link} from ${node} to ${other.name} is down`,
           cause: "The nodes still reach each other by another link." });
       }

@@ -110,6 +110,17 @@ def test_the_headline_claims_no_more_than_is_known(page):
     assert headline() == ["bad", "n1 does not know the state of the services"]
 
 
+def test_a_lost_link_is_called_harmless_only_while_another_one_is_up(page):
+    def problems(*up):
+        return page.driver.execute_async_script(
+            "import('/model.js').then((model) => arguments[1](model.problemsOf(arguments[0]).map((p) => p.title)))",
+            {"node": "n1", "quorum": {"quorate": True}, "errors": {},
+             "members": [{"name": "n2", "id": 2, "member": True}],
+             "links": [{"nodeid": 2, "link": k, "up": is_up} for k, is_up in enumerate(up)]})
+    assert problems(True, False) == ["Link 1 from n1 to n2 is down"]
+    assert problems(False, False) == []
+
+
 def test_a_field_is_kept_when_a_notice_above_it_goes(page):
     assert page.driver.execute_async_script("""import('/dom.js').then(({ h, patch }) => {
         const editor = () => h('div.editor', null, h('input'));

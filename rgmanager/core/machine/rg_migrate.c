@@ -40,8 +40,8 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 	s->moving = 0;
 	rg_route_aim(s, 0);
 	rg_svc_answer(rg, s, RG_EFAIL, "");
-	/* That a node is better is no reason to end a guest that runs. */
-	if (!refused && !drained)
+	/* That a node is better is no reason to end a guest that runs. A drain goes on after maintenance mode. */
+	if ((!refused && !drained) || rg->cluster.maintenance)
 		return true;
 	snprintf(why, sizeof(why), "%s%s", refused ? "it moves, and cannot migrate: " : "its node is drained, and it did not migrate: ",
 		m->why);

@@ -410,6 +410,22 @@ static void a_failed_service_is_stopped_and_not_started(void **state)
 	w_free(w);
 }
 
+static void a_failed_migration_from_a_drained_node_stops_nothing(void **state)
+{
+	struct world *w = w_new(CONF("1", "", "<vm name='g' domain='d'/>"));
+
+	w_boot_all(w, 3);
+	w_fail(w, "1 migrate vm:g");
+	w->hold_nodes = 1u << 1;
+	(void)w_op(w, 2, "drain", "", 1);
+	w_config(w, CONF("2", "maintenance='1'", "<vm name='g' domain='d'/>"));
+	w->hold_nodes = 0;
+	w_run(w);
+	assert_true(w_logged(w, "n1 migrate vm:g"));
+	w_expect(w, "vm:g", RG_STARTED, 1);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -425,6 +441,7 @@ int main(void)
 		cmocka_unit_test(a_removed_service_is_stopped_at_the_end),
 		cmocka_unit_test(an_older_member_keeps_the_mode_off_and_the_services_frozen),
 		cmocka_unit_test(a_copy_that_cannot_be_stopped_holds_the_end_up),
+		cmocka_unit_test(a_failed_migration_from_a_drained_node_stops_nothing),
 		cmocka_unit_test(a_renamed_service_runs_afterwards),
 		cmocka_unit_test(one_failed_check_does_not_stop_a_service),
 		cmocka_unit_test(a_fenced_node_that_is_up_again_is_waited_for),

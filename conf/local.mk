@@ -3,7 +3,7 @@ dist_hawserdata_DATA += conf/cluster.rng conf/cluster.conf.sample conf/lvs.cf.sa
 dist_hawserdata_DATA += conf/hawser.schema.json
 samplesdir = $(hawserdatadir)/samples
 dist_samples_DATA = conf/samples/active-standby.conf conf/samples/mutual-takeover.conf conf/samples/n-plus-one.conf \
-	conf/samples/three-tiers.conf conf/samples/web-and-database.conf
+	conf/samples/shared-file-system.conf conf/samples/three-tiers.conf conf/samples/web-and-database.conf
 fencingsamplesdir = $(samplesdir)/fencing
 dist_fencingsamples_DATA = conf/samples/fencing/power-switch.conf conf/samples/fencing/switch-port.conf \
 	conf/samples/fencing/san-port.conf conf/samples/fencing/redfish.conf conf/samples/fencing/ilo.conf \

@@ -10,7 +10,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h rgmanager/core/state/rg_feature.c rgmanager/core/state/rg_feature.h \
 	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h rgmanager/core/state/rg_route.c rgmanager/core/state/rg_route.h \
 	rgmanager/core/place/rg_domain.c rgmanager/core/place/rg_domain.h rgmanager/core/place/rg_explain.c rgmanager/core/place/rg_place.c \
-	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c \
+	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c rgmanager/core/place/rg_instances.c rgmanager/core/defs/rg_expand.c \
 	rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c rgmanager/core/state/rg_phase.c \
 	rgmanager/core/member/rg_code.c rgmanager/core/member/rg_code.h rgmanager/core/member/rg_event.c \
 	rgmanager/core/member/rg_event.h rgmanager/core/member/rg_history.c rgmanager/core/member/rg_history.h \
@@ -31,7 +31,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/exec/rg_exec_priv.h rgmanager/core/exec/rg_local.c rgmanager/core/exec/rg_op.c \
 	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
 	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
-	rgmanager/core/exec/rg_watch.c \
+	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c \
 	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
 	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
 	rgmanager/core/report/rg_health.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
@@ -189,12 +189,18 @@ RG_PLANTED_SOURCES = \
 	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
-	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_trigger.c
+	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
 		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@
 CLEANFILES += $(RG_PLANTED_SOURCES)
 EXTRA_DIST += tests/sim/mutate.awk tests/sim/rg_bugs.mutations
+
+check_PROGRAMS += test_rg_instances
+TESTS += test_rg_instances
+test_rg_instances_SOURCES = tests/unit/rgmanager/test_rg_instances.c $(RG_WORLD)
+test_rg_instances_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_instances_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_colocate
 TESTS += test_rg_colocate

@@ -44,6 +44,7 @@ libsim_la_SOURCES = \
 	sim/workload/sim_conf_qdisk.c \
 	sim/workload/sim_conf_rm.c \
 	sim/workload/sim_faults.c sim/workload/sim_faults.h \
+	sim/workload/sim_placement.c sim/workload/sim_placement.h \
 	sim/workload/sim_plan.c sim/workload/sim_plan.h \
 	sim/workload/sim_requests.c sim/workload/sim_requests.h \
 	sim/workload/sim_requests_bad.c \
@@ -63,6 +64,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_disk.c \
 	sim/promises/sim_promise_dlm.c \
 	sim/promises/sim_promise_fence.c \
+	sim/promises/sim_promise_instances.c \
 	sim/promises/sim_promise_request.c \
 	sim/promises/sim_promise_rest.c \
 	sim/promises/sim_promise_same.c \

@@ -120,7 +120,8 @@ static void add(struct differ *d, char kind, const struct place *p, const char *
 	if (attr)
 		clu_buf_printf(&people, "/@%s", attr);
 	c->kind = kind;
-	c->effect = ccs_diff_rule(clu_buf_text(&elements), attr, d->knet, &who);
+	/* A service that gains or loses instances= is replaced as a whole. */
+	c->effect = ccs_diff_rule(clu_buf_text(&elements), attr && kind != '~' && !strcmp(attr, "instances") ? NULL : attr, d->knet, &who);
 	if (c->effect == CCS_SERVICE)
 		put_touched(d, p, &touched);
 	if (c->effect == CCS_SERVICE && !touched.len)

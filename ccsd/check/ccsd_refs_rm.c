@@ -8,6 +8,7 @@
 
 #include "ccsd_refs_priv.h"
 #include "clu_core.h"
+#include "clu_instances.h"
 
 #define SERVICE_NAME_BYTES 63	/* TYPE:NAME, as rgmanager and clustat hold it */
 #define DOMAIN_NAME_BYTES 63
@@ -367,7 +368,7 @@ static void check_colocation(struct ccsd_refs *r, const struct clu_node *n)
 			why = "the services wait for each other";
 		else if (hard_relation(r, n, "apart", "apart_mode") == k || hard_relation(r, k, "apart", "apart_mode") == n)
 			why = "apart= forbids the same node";
-		else if (ccsd_is_on(n, "exclusive") || ccsd_is_on(k, "exclusive"))
+		else if ((ccsd_is_on(n, "exclusive") || ccsd_is_on(k, "exclusive")) && !clu_instances_wanted(n) && !clu_instances_wanted(k))
 			why = "an exclusive service shares no node";
 	if (why)
 		ccsd_found(r->f, CCSD_ERROR, "colocation", n, "with", "with=\"%.80s\" in <%s>: %s, so it could never start; remove one of "
@@ -426,7 +427,7 @@ static void check_events(struct ccsd_refs *r)
 void ccsd_refs_rm(struct ccsd_refs *r)
 {
 	const struct ccsd_elem *rm = ccsd_elem_child(r->grammar, "rm"), *any = ccsd_elem_child(rm, "resources");
-	unsigned n_services = 0;
+	unsigned n_services = 0, n_expanded = 0;
 
 	check_domains(r);
 	ccsd_names_unique(r, "top service", r->rm, "service", "name", false);
@@ -434,9 +435,15 @@ void ccsd_refs_rm(struct ccsd_refs *r)
 	check_definitions(r, any);
 	for (const struct clu_node *n = clu_node_child(r->rm, NULL); n; n = clu_node_next(n, NULL))
 		if (is_service(n)) {
+			unsigned before = n_expanded;
+
+			n_expanded += ccsd_refs_instances(r, n);
 			if (++n_services == CLU_MAX_SERVICES + 1)
 				ccsd_found(r->f, CCSD_ERROR, "range", n, NULL, "service %u: rgmanager manages at most %d; put some of them "
 					"together", CLU_MAX_SERVICES + 1, CLU_MAX_SERVICES);
+			else if (before <= CLU_MAX_SERVICES && n_expanded > CLU_MAX_SERVICES)
+				ccsd_found(r->f, r->refuse, "instances", n, NULL, "service %u, with one instance for each node: rgmanager "
+					"manages at most %d; put some of them together", n_expanded, CLU_MAX_SERVICES);
 			/* One that is defined in <resources> is known by the same name here. */
 			if (!clu_node_attr(n, "name") && clu_node_attr(n, "ref"))
 				(void)ccsd_names_add(r, !strcmp(clu_node_name(n), "vm") ? "top vm" : "top service", ccsd_text(n, "ref"), n);

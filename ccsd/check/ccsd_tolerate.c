@@ -38,8 +38,8 @@ static bool is_about_new_name(const struct ccsd_finding *p)
 	static const char *const elements[] = { "ccsd", "gnbd", "gnbd_export", "iscsi", "mariadb", "mdraid", "nginx", "ocf",
 		"qdevice", "router", "systemd", "virtual", NULL };
 	static const char *const attrs[] = { "__kill_leftovers", "apart_mode", "check_interval", "guard", "health_disks",
-		"health_gateway", "health_interval", "maintenance", "persistent_states", "two_node_delay", "two_node_winner",
-		"with_mode", NULL };
+		"health_gateway", "health_interval", "instances", "maintenance", "persistent_states",
+		"two_node_delay", "two_node_winner", "with_mode", NULL };
 
 	for (const struct clu_node *n = p->node; n && clu_node_parent(n); n = clu_node_parent(n))
 		if (is_among(clu_node_name(n), elements))

@@ -27,6 +27,11 @@ bool clustat_shown(const char *only, const char *name)
 	return !only || !strcmp(only, name);
 }
 
+bool clustat_service_shown(const struct clustat_report *r, const struct clustat_service *s)
+{
+	return clustat_shown(r->only_service, s->name) || (s->instance_of && clustat_shown(r->only_service, s->instance_of));
+}
+
 static json_t *json_nodes(const struct clustat_report *r)
 {
 	json_t *list = json_array();
@@ -43,15 +48,22 @@ static json_t *json_nodes(const struct clustat_report *r)
 	return list;
 }
 
+static json_t *json_instance(const struct clustat_report *r, const struct clustat_service *s)
+{
+	return json_pack("{s:s, s:s, s:I, s:b}", "of", s->instance_of, "node", clustat_node_name(r, s->instance_node), "wanted",
+		(json_int_t)s->instances, "spare", s->spare);
+}
+
 /* Reasons hold output of agents, which may have been cut inside of a character. */
 static json_t *json_service(const struct clustat_report *r, const struct clustat_service *s)
 {
-	return json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:o, s:o, s:o, s:o*}", "name", s->name, "state",
+	return json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:o, s:o, s:o, s:o*, s:o*}", "name", s->name, "state",
 		(json_int_t)s->state, "state_name", rg_state_name(s->state), "frozen", (s->flags & RG_FLAG_FROZEN) != 0,
 		"partial", (s->flags & RG_FLAG_PARTIAL) != 0, "owner", clustat_node_name(r, s->owner), "last_owner",
 		clustat_node_name(r, s->last_owner), "restarts", (json_int_t)s->restarts, "last_transition",
 		(json_int_t)s->transition, "why", clu_json_text(s->why), "waits_for", clu_json_text(s->wait), "remedy",
-		clu_json_text(s->remedy), "decision", s->decision ? clu_json_text(s->decision) : NULL);
+		clu_json_text(s->remedy), "decision", s->decision ? clu_json_text(s->decision) : NULL, "instance",
+		s->instance_of ? json_instance(r, s) : NULL);
 }
 
 static json_t *json_services(const struct clustat_report *r)
@@ -59,7 +71,7 @@ static json_t *json_services(const struct clustat_report *r)
 	json_t *list = json_array();
 
 	for (unsigned i = 0; i < r->n_services; i++)
-		if (clustat_shown(r->only_service, r->services[i].name))
+		if (clustat_service_shown(r, &r->services[i]))
 			json_array_append_new(list, json_service(r, &r->services[i]));
 	return list;
 }

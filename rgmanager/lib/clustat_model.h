@@ -22,6 +22,9 @@ struct clustat_service {
 	time_t transition;
 	const char *why, *wait, *remedy; /* "" when there is nothing to say */
 	const char *decision; /* who disabled or froze it, when and why; NULL: no reason was given */
+	const char *instance_of; /* the service of which it is an instance; NULL: it is none */
+	uint32_t instance_node, instances;
+	bool spare; /* stopped, since enough other instances run */
 };
 
 struct clustat_report {
@@ -48,6 +51,8 @@ struct clustat_report {
 const char *clustat_node_name(const struct clustat_report *r, uint32_t id);
 /* Whether the filter only_node or only_service lets the name pass. */
 bool clustat_shown(const char *only, const char *name);
+/* The same for a service. The name of a service selects all its instances. */
+bool clustat_service_shown(const struct clustat_report *r, const struct clustat_service *s);
 /* "cluster" of conf/hawser.schema.json. A new reference, NULL when out of memory. */
 json_t *clustat_json(const struct clustat_report *r);
 

@@ -76,6 +76,10 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.wait = s->wait,
 			.remedy = s->remedy,
 			.decision = s->has_reason ? s->decision : NULL,
+			.instance_of = *s->instance_of ? s->instance_of : NULL,
+			.instance_node = s->instance_node,
+			.instances = s->instances,
+			.spare = s->spare,
 		};
 	}
 	if (list)

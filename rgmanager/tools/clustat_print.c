@@ -161,7 +161,7 @@ static void reasons(const struct clustat_report *r, struct clu_buf *ret)
 		const struct clustat_service *s = &r->services[i];
 		bool moves = s->state == RG_RECOVERING || s->state == RG_STARTED || s->state == RG_STARTING || s->state == RG_STOPPING;
 
-		if (!clustat_shown(r->only_service, s->name) || (moves ? !*s->wait && !s->decision : r->terse))
+		if (!clustat_service_shown(r, s) || s->spare || (moves ? !*s->wait && !s->decision : r->terse))
 			continue;
 		if (!any)
 			clu_buf_str(ret, "\n");
@@ -179,6 +179,48 @@ static void reasons(const struct clustat_report *r, struct clu_buf *ret)
 	}
 }
 
+static bool are_siblings(const struct clustat_service *a, const struct clustat_service *b)
+{
+	return a->instance_of && b->instance_of && !strcmp(a->instance_of, b->instance_of);
+}
+
+/* " shared has 2 of 2 instances started: n1, n2; spare: n3" for the service of r->services[first]. */
+static void instances_line(const struct clustat_report *r, unsigned first, struct clu_buf *ret)
+{
+	const struct clustat_service *all = &r->services[first];
+	struct clu_buf started = CLU_BUF_INIT, spare = CLU_BUF_INIT;
+	unsigned n = 0;
+
+	for (const struct clustat_service *s = all; s < r->services + r->n_services; s++) {
+		if (!are_siblings(s, all))
+			continue;
+		if (s->state == RG_STARTED)
+			clu_buf_printf(&started, "%s%s", n++ ? ", " : ": ", clustat_node_name(r, s->instance_node));
+		else if (s->spare)
+			clu_buf_printf(&spare, "%s%s", spare.len ? ", " : "; spare: ", clustat_node_name(r, s->instance_node));
+	}
+	clu_buf_printf(ret, " %s has %u of %u instances started%s%s\n", short_name(all->instance_of), n, all->instances,
+		clu_buf_text(&started), clu_buf_text(&spare));
+	clu_buf_free(&started);
+	clu_buf_free(&spare);
+}
+
+static void instances(const struct clustat_report *r, struct clu_buf *ret)
+{
+	const struct clustat_service *last = NULL;
+
+	for (unsigned i = 0; i < r->n_services && !r->terse; i++) {
+		const struct clustat_service *s = &r->services[i];
+
+		if (!s->instance_of || !clustat_shown(r->only_service, s->instance_of) || (last && are_siblings(last, s)))
+			continue;
+		if (!last)
+			clu_buf_str(ret, "\n");
+		last = s;
+		instances_line(r, i, ret);
+	}
+}
+
 static void services(const struct clustat_report *r, int cols, struct clu_buf *ret)
 {
 	int width = (cols - 20) / 2;
@@ -188,13 +230,14 @@ static void services(const struct clustat_report *r, int cols, struct clu_buf *r
 	if (!r->long_form || r->only_service)
 		service_header(width, ret);
 	for (unsigned i = 0; i < r->n_services; i++) {
-		if (!clustat_shown(r->only_service, r->services[i].name))
+		if (!clustat_service_shown(r, &r->services[i]))
 			continue;
 		if (r->long_form)
 			service_long(r, &r->services[i], ret);
 		else
 			service_row(r, &r->services[i], width, ret);
 	}
+	instances(r, ret);
 	reasons(r, ret);
 }
 
@@ -273,7 +316,7 @@ static void xml_services(const struct clustat_report *r, struct clu_buf *ret)
 	for (unsigned i = 0; i < r->n_services; i++) {
 		const struct clustat_service *s = &r->services[i];
 
-		if (!clustat_shown(r->only_service, s->name))
+		if (!clustat_service_shown(r, s))
 			continue;
 		clu_buf_str(ret, "    <group");
 		attr(ret, "name", s->name);
@@ -281,6 +324,11 @@ static void xml_services(const struct clustat_report *r, struct clu_buf *ret)
 			rg_state_name(s->state), s->flags, long_flags(s->flags, "", "frozen partial"));
 		attr(ret, "owner", clustat_node_name(r, s->owner));
 		attr(ret, "last_owner", clustat_node_name(r, s->last_owner));
+		if (s->instance_of) {
+			attr(ret, "instance_of", s->instance_of);
+			attr(ret, "instance_node", clustat_node_name(r, s->instance_node));
+			clu_buf_printf(ret, " instances=\"%u\" spare=\"%d\"", s->instances, s->spare);
+		}
 		clu_buf_printf(ret, " restarts=\"%u\" last_transition=\"%lld\" last_transition_str=\"%s\"/>\n", s->restarts,
 			(long long)s->transition, date(s->transition, buf));
 	}
@@ -315,15 +363,20 @@ static int node_exit(const struct clustat_report *r, bool xml)
 
 static int service_exit(const struct clustat_report *r, bool xml)
 {
+	int code = xml ? 0 : 255;
+
 	if (!r->have_services)
 		return 255;
 	for (unsigned i = 0; i < r->n_services; i++) {
 		uint32_t state = r->services[i].state;
 
-		if (!strcmp(r->services[i].name, r->only_service))
-			return state == RG_STARTING || state == RG_STARTED || state == RG_STOPPING ? 0 : (int)state;
+		if (!clustat_service_shown(r, &r->services[i]))
+			continue;
+		if (state == RG_STARTING || state == RG_STARTED || state == RG_STOPPING)
+			return 0;
+		code = (int)state;
 	}
-	return xml ? 0 : 255;
+	return code;
 }
 
 int clustat_exit(const struct clustat_report *r, bool xml)

@@ -49,7 +49,7 @@ static int usage(FILE *f, int code)
 		"  --drain NODE [--wait]    no service starts on NODE, and what runs there moves away; --undrain NODE ends that\n"
 		"  --why GROUP [--json]     why it is where it is: the rule for each node, and its last moves\n"
 		"  --dry-run                with any command: what it would do and why, with nothing done\n"
-		"  -m NODE, -n NODE         target member\n"
+		"  -m NODE, -n NODE         target member; of a service with instances, the instance of that node\n"
 		"  -F                       place by the rules of the failover domain\n"
 		"  -q                       no output\n"
 		"  -v, -V, --version        version\n"

@@ -53,7 +53,7 @@ static int look(const char *node, bool say, bool say_moving, unsigned *ret_stays
 			printf("  %s stays there: %s%s\n", s->name, frozen ? "it is frozen" : "it waits for ",
 				frozen ? "" : s->wait);
 		else if (!stays && say_moving)
-			printf("  %s moves away\n", s->name);
+			printf("  %s %s\n", s->name, *s->instance_of ? "stops" : "moves away");
 	}
 	hawser__rg_answer__free_unpacked(a, NULL);
 	return moving;

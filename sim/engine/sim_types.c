@@ -177,6 +177,7 @@ static const struct sim_daemon_type fenced_type = { &fdom_ops, fenced_new, fence
 /* ---- rgmanager ---- */
 
 #define LEFT_PATH "/var/lib/hawser/" RG_LEFT_FILE
+#define DECISIONS_PATH "/var/lib/hawser/" RG_DECISIONS_FILE
 
 void sim_types_done(void)
 {
@@ -196,6 +197,11 @@ static void *rgm_new(void *world, unsigned node)
 	opt.left = sim_file_get(w, node, LEFT_PATH, &opt.left_len);
 	if (opt.left && rg_left_check(opt.left, opt.left_len) < 0)
 		abort();
+	if (!w->hooks && clu_node_attr(clu_node_child(clu_conf_root(w->conf), "rm"), "persistent_states")) {
+		opt.decisions_path = DECISIONS_PATH;
+		sim_disk_settle(w, node, DECISIONS_PATH);
+		opt.decisions = sim_file_get(w, node, DECISIONS_PATH, &opt.decisions_len);
+	}
 	return rg_new(&opt);
 }
 

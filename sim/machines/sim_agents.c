@@ -307,6 +307,7 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 		sim_check_start(w, node, end->resource, run->id);
 		run_start(w, node, end, *took_us, luck);
 	} else if (stop) {
+		sim_check_stop(w, node, end->resource, run->id);
 		run_stop(w, node, end, *took_us, luck);
 	} else if (strcmp(op, "migrate") == 0) {
 		end->migrate_to = named(w, run->argv[2]);

@@ -83,7 +83,17 @@ void sim_check_start(struct sim_world *w, unsigned node, const char *name, uint6
 
 	if (s)
 		sim_promise_s1_quorum_first(w, s, node);
+	if (s)
+		sim_promise_instance_starts(w, s, node, child);
 	sim_promise_s7_frozen_stays(w, node, child);
+}
+
+void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64_t child)
+{
+	const struct resource *s = resource_find(w->rules, name, false);
+
+	if (s)
+		sim_promise_dependents_stop_first(w, s, node, child);
 }
 
 void sim_check_agent_failed(struct sim_world *w, const char *name, const char *op)
@@ -111,7 +121,7 @@ static const struct rg_svc *service_of(struct rg *rg, const char *name)
 	char svc[RG_NAME_MAX];
 
 	snprintf(svc, sizeof(svc), "%s%.50s", in ? "service:" : "", in ? in + 1 : name);
-	return rg_svc_find(&rg->cluster, svc);
+	return rg_svc_for_node(&rg->cluster, svc, rg->self);
 }
 
 /*
@@ -275,8 +285,10 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 		settle_stopped(w, node);
 	if (daemon == SIM_RGM)
 		sim_promise_upgrade_stops_nothing(w, node, a);
-	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.to, "starting") == 0)
+	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.to, "starting") == 0) {
 		sim_promise_s7_drained_is_left(w, node, a->u.note.object);
+		sim_promise_instances_placed(w, node, a->u.note.object);
+	}
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0)
 		sim_promise_s7_maintenance(w, node, a);
 	if (daemon == SIM_RGM)

@@ -3,14 +3,14 @@
 #include "sim_rules.h"
 
 /*
- * S1: no service is ever active on two nodes.
+ * S1: no service is ever active on two nodes, or on more than its instances= says.
  *
  * Looked at on the resources themselves, whoever believes what: also on a node
  * that the others take for dead.
  */
 void sim_promise_s1_once(struct sim_world *w, const struct resource *s)
 {
-	if (s->active & (s->active - 1))
+	if (s->active & (s->active - 1) && !sim_instances_allow(s))
 		sim_fail(w, "S1: %s is active on more than one node (mask %llx)", s->name,
 			(unsigned long long)s->active >> 1);
 }
@@ -53,6 +53,9 @@ static bool has_witness(const struct sim_world *w, unsigned on, unsigned failed,
  */
 void sim_promise_s2_not_before_fenced(struct sim_world *w, const struct resource *s, unsigned on)
 {
+	/* Each node's instance has resources of its own. */
+	if (s->of_instance & SIM_BIT(on) && !(s->owed & ~s->of_instance))
+		return;
 	for (unsigned i = 1; i <= w->n_nodes; i++)
 		if (i != on && s->owed & SIM_BIT(i) && has_witness(w, on, i, s->owed_us[i]))
 			sim_fail(w, "S2: %s is started on node %u, but node %u failed with it and is not known to be fenced",

@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "clu_instances.h"
 #include "rg_machine.h"
 #include "sim_requests.h"
 #include "sim_rules.h"
@@ -14,6 +15,15 @@ static bool start_was_asked(const struct asked *a)
 {
 	for (unsigned i = 0; sim_clusvcadm_ops[i]; i++)
 		if (a->ops & 1u << i && (!strcmp(sim_clusvcadm_ops[i], "enable") || !strcmp(sim_clusvcadm_ops[i], "restart")))
+			return true;
+	return false;
+}
+
+/* A command for a service is one for its instances too. */
+static bool start_was_asked_of_kin(const struct rules *r, const struct asked *a)
+{
+	for (unsigned i = 0; i < r->n_asked; i++)
+		if (clu_instances_akin(r->asked[i].svc, a->svc) && start_was_asked(&r->asked[i]))
 			return true;
 	return false;
 }
@@ -45,7 +55,8 @@ void sim_promise_s7_disabled_stays(struct sim_world *w, unsigned node, const str
 			continue;
 		if (!strcmp(to, "disabled") && strcmp(a->u.note.why, "autostart is off") != 0)
 			s->disabled_at |= SIM_BIT(node);
-		else if (!strcmp(to, "starting") && s->disabled_at & SIM_BIT(node) && me && me->told && !start_was_asked(s))
+		else if (!strcmp(to, "starting") && s->disabled_at & SIM_BIT(node) && me && me->told &&
+			!start_was_asked_of_kin(r, s))
 			sim_fail(w, "S7: %s starts, though node %u has shown it disabled and nobody has enabled it", s->svc, node);
 	}
 }

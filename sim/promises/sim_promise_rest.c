@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "clu_conf.h"
+#include "clu_instances.h"
 #include "fenced_priv.h"
 #include "rg_core.h"
 #include "rg_machine.h"
@@ -19,7 +20,7 @@ struct past {
 };
 
 /* "service:s1" itself, or a resource of it: those are known as "TYPE:NAME@s1" (sim_agents.c). */
-static bool belongs_to(const char *resource, const char *service)
+bool sim_belongs_to(const char *resource, const char *service)
 {
 	const char *at = strchr(resource, '@');
 
@@ -76,13 +77,13 @@ static struct past past_of(struct sim_world *w, const struct rg_policy *p)
 	struct past past = { false, false, false, 0 };
 
 	for (unsigned i = 0; i < r->n_res; i++)
-		if (belongs_to(r->res[i].name, p->name)) {
+		if (sim_belongs_to(r->res[i].name, p->service)) {
 			past.start_failed |= r->res[i].failed & SIM_FAILED_START;
 			past.stop_failed |= r->res[i].failed & SIM_FAILED_STOP;
 			past.check_failed |= r->res[i].failed & SIM_FAILED_CHECK;
 		}
 	for (unsigned i = 0; i < r->n_asked; i++)
-		if (strcmp(r->asked[i].svc, p->name) == 0)
+		if (clu_instances_akin(r->asked[i].svc, p->name))
 			past.asked |= r->asked[i].ops;
 	return past;
 }
@@ -125,7 +126,7 @@ static bool any_exclusive(const struct rg *rg)
 
 static bool is_rule_for(const struct rg_relation *r, const struct rg_svc *other)
 {
-	return !r->soft && !strcmp(r->other, other->name);
+	return !r->soft && !strcmp(r->other, other->policy ? other->policy->service : other->name);
 }
 
 /* Do with= and apart= allow the service on the node? Written apart from placement, which it checks. */
@@ -160,7 +161,7 @@ static bool has_relation(const struct rg_cluster *c, const struct rg_svc *s)
 	for (unsigned i = 0; i < c->rm->n_policies; i++)
 		if (is_rule_for(&c->rm->policies[i].apart, s))
 			return true;
-	return *s->policy->with.other || *s->policy->apart.other;
+	return *s->policy->with.other || *s->policy->apart.other || s->policy->node;
 }
 
 /* Is there a node that has room for it, and its agents? All nodes take part at rest. */
@@ -174,10 +175,12 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 		for (unsigned k = 0; k < rg->cluster.n_svcs && room; k++) {
 			const struct rg_policy *o = rg_rm_policy(rg->cluster.rm, rg->cluster.svcs[k]->name);
 
-			if (rg->cluster.svcs[k]->owner == rg->cluster.nodes[i].nodeid && (p->exclusive || (o && o->exclusive)))
+			if (rg->cluster.svcs[k]->owner == rg->cluster.nodes[i].nodeid && (p->exclusive || (o && o->exclusive)) && !p->node &&
+				!(o && o->node))
 				room = false;
 		}
-		if (room && colocation_allows(&rg->cluster, s, rg->cluster.nodes[i].nodeid))
+		if (room && colocation_allows(&rg->cluster, s, rg->cluster.nodes[i].nodeid) &&
+			sim_instances_leave_room(&rg->cluster, s, rg->cluster.nodes[i].nodeid))
 			return true;
 	}
 	return false;
@@ -215,7 +218,7 @@ static void s7_started_is_active(struct sim_world *w, const struct rg_svc *s, co
 	char missing[128];
 
 	if (s->state == RG_STARTED && !(s->flags & RG_FLAG_PARTIAL) && !(w->rm_changed && rg_lack_at(s, s->owner)) &&
-		!all_active(w, s->name, clu_node_parent(p->xml), p->xml, sim_node_index(w, s->owner), missing, sizeof(missing)))
+		!all_active(w, p->service, clu_node_parent(p->xml), p->xml, sim_node_index(w, s->owner), missing, sizeof(missing)))
 		sim_fail(w, "S7: %s is called started on node %u, and %s is not active there", s->name,
 			sim_node_index(w, s->owner), missing);
 }
@@ -242,6 +245,10 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	if (past.asked || past.start_failed || past.stop_failed || past.check_failed || any_exclusive(rg) || s->n_lacks ||
 		has_relation(&rg->cluster, s))
 		return;
+	/* Nor while a node of the domain lacks the instance that it depends on. */
+	for (unsigned i = 0; i < d->n_nodes; i++)
+		if (d->nodes[i].nodeid && !sim_instances_leave_room(&rg->cluster, s, d->nodes[i].nodeid))
+			return;
 	if (!me) {
 		sim_fail(w, "S7: %s runs outside of its failover domain, whose nodes are all there", s->name);
 		return;
@@ -263,7 +270,7 @@ static void s7_nothing_strays(struct sim_world *w, const struct resource *r, uns
 	char svc[RG_NAME_MAX];
 
 	snprintf(svc, sizeof(svc), "%s%.50s", in ? "service:" : "", in ? in + 1 : r->name);
-	s = rg_svc_find(&((struct rg *)w->node[node].d[SIM_RGM].core)->cluster, svc);
+	s = rg_svc_for_node(&((struct rg *)w->node[node].d[SIM_RGM].core)->cluster, svc, w->node[node].nodeid);
 	if (r->failed & SIM_FAILED_STOP || (s && (s->flags & RG_FLAG_FROZEN || s->owner == w->node[node].nodeid)))
 		return;
 	sim_fail(w, "S7: %s is active on node %u, and %s is %s", r->name, node, svc, s ? "not there" : "not configured");
@@ -404,6 +411,7 @@ void sim_promises_at_rest(struct sim_world *w)
 				continue;
 			s7_settled(w, s);
 			s7_colocated(w, rg, s);
+			sim_promise_instances_at_rest(w, &rg->cluster, s);
 			s7_what_can_run_runs(w, rg, s, p);
 			s7_started_is_active(w, s, p);
 			s7_runs_where_it_should(w, rg, s, p);

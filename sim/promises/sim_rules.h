@@ -25,7 +25,7 @@
 #define MAX_VERSIONS 512
 #define PREFIXES 1024		/* power of two */
 #define SIM_MAX_WAITS 32
-#define SIM_MAX_ASKED 32
+#define SIM_MAX_ASKED 64
 #define SIM_MAX_OPERATIONS 256
 #define SIM_SANE 8
 
@@ -42,6 +42,8 @@ struct resource {
 	sim_nodes owed;
 	uint64_t owed_us[SIM_MAX_NODES + 1];	/* when the machine that failed was started */
 	unsigned fell_with;	/* the node that failed while it was active there, until it is active again; 0 = none */
+	sim_nodes of_instance;	/* nodes where an instance began its last start */
+	unsigned instances;	/* the highest number that cluster.conf had at such a start */
 	unsigned failed;	/* SIM_FAILED_...: agents of it have, at some time */
 };
 
@@ -146,6 +148,17 @@ void sim_promise_s2_word_is_true(struct sim_world *w, unsigned by, unsigned vict
 void sim_promise_s2_reset_is_over(struct sim_world *w, unsigned victim);
 void sim_promise_s2_off_is_off(struct sim_world *w, unsigned by, unsigned victim);
 void sim_promise_s1_quorum_first(struct sim_world *w, const struct resource *s, unsigned on);
+
+/* sim_promise_instances.c */
+struct rg_cluster;
+struct rg_svc;
+bool sim_belongs_to(const char *resource, const char *service);
+bool sim_instances_allow(const struct resource *s);	/* that it is active on several nodes */
+void sim_promise_instance_starts(struct sim_world *w, struct resource *s, unsigned node, uint64_t child);
+void sim_promise_dependents_stop_first(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child);
+void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char *svc);
+void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s);
+bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
 /* sim_promise_fence.c */
 void sim_promise_s3_not_itself(struct sim_world *w, unsigned by, unsigned victim);

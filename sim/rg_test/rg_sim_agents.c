@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "clu_fence_plan.h"
+#include "clu_instances.h"
 #include "rg_core.h"
 #include "rg_sim.h"
 
@@ -260,7 +261,7 @@ static bool is_named(const char *service, const char *key, const char *name)
 {
 	const char *colon = strchr(key, ':');
 
-	return !strcmp(service, name) || !strcmp(key, name) || (colon && !strcmp(colon + 1, name));
+	return clu_instances_akin(service, name) || !strcmp(key, name) || (colon && !strcmp(colon + 1, name));
 }
 
 bool rgsim_resource_dies(struct rgsim *s, const char *name, unsigned node)
@@ -346,7 +347,7 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 	int at;
 
 	service = service ? service : "";
-	root = !strcmp(service, key) && !strncmp(key, "service:", 8);
+	root = clu_instances_akin(service, key) && !strncmp(key, "service:", 8);
 	at = active_find(s, service, key);
 	a = &s->active[at];
 	if (!strcmp(op, "start")) {

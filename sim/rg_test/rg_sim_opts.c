@@ -36,7 +36,7 @@ void rgsim_usage(FILE *f)
 		"  --unhealthy NODE           its health checks fail\n"
 		"  --healthy NODE             they pass again\n"
 		"  --enable SERVICE[:NODE]    clusvcadm -e\n"
-		"  --disable SERVICE          clusvcadm -d\n"
+		"  --disable SERVICE[:NODE]   clusvcadm -d; NODE picks one instance\n"
 		"  --relocate SERVICE[:NODE]  clusvcadm -r\n"
 		"  --update FILE              ccs_tool update\n"
 		"  --down NODE                it is off from the start\n"
@@ -178,14 +178,16 @@ static const struct rg_policy *find_service(const struct rgsim *s, const char *n
 static int read_service(const struct rgsim *s, const char *option, const char *text, struct rgsim_event *e)
 {
 	const char *colon = strrchr(text, ':');
+	const struct rg_policy *p;
 	char name[RG_NAME_MAX];
 
 	if (find_service(s, text, e->name, sizeof(e->name)))
 		return 0;
-	if (colon && e->kind != RGSIM_DISABLE && rgsim_node_find(s, colon + 1)) {
+	if (colon && rgsim_node_find(s, colon + 1)) {
 		e->node = rgsim_node_find(s, colon + 1);
 		cut_name(name, sizeof(name), text, colon);
-		if (find_service(s, name, e->name, sizeof(e->name)))
+		p = find_service(s, name, e->name, sizeof(e->name));
+		if (p && (e->kind != RGSIM_DISABLE || p->instances))
 			return 0;
 	}
 	for (unsigned i = 0; i < s->opt.n_events; i++)

@@ -6,6 +6,7 @@
 
 #include "clu_table.h"
 #include "rg_core.h"
+#include "clu_instances.h"
 #include "rg_sim.h"
 
 /* ---- the result for one service ---- */
@@ -33,13 +34,15 @@ static void place_of(const struct rgsim *s, const struct rgsim_service *v, struc
 /* Disabled by configuration or by an operator of this very simulation: nobody expects it to run. */
 static bool is_wanted(const struct rgsim *s, const char *name)
 {
-	const struct rg_policy *p = rg_rm_policy(s->rm, name);
-	bool wanted = !p || p->autostart;
+	bool wanted = true;
 
+	for (unsigned i = 0; i < s->rm->n_policies; i++)
+		if (clu_instances_akin(s->rm->policies[i].name, name))
+			wanted = s->rm->policies[i].autostart;
 	for (unsigned i = 0; i < s->opt.n_events; i++) {
 		const struct rgsim_event *e = &s->opt.events[i];
 
-		if (strcmp(e->name, name) != 0)
+		if (!clu_instances_akin(e->name, name))
 			continue;
 		if (e->kind == RGSIM_ENABLE)
 			wanted = true;
@@ -49,8 +52,12 @@ static bool is_wanted(const struct rgsim *s, const char *name)
 	return wanted;
 }
 
+/* A service with instances is up while one of them is. */
 static bool is_down(const struct rgsim *s, const struct rgsim_service *v)
 {
+	for (unsigned i = 0; i < s->after.n; i++)
+		if (s->after.svc[i].state == RG_STARTED && clu_instances_akin(s->after.svc[i].name, v->name))
+			return false;
 	return v->state != RG_STARTED && (is_wanted(s, v->name) || v->state != RG_DISABLED);
 }
 

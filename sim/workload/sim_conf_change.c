@@ -82,7 +82,7 @@ static bool alter(struct change *c, const char *line, size_t len)
 		if (strcmp(attrs[k].name, " name=\"") == 0 && !begins(line, len, "<script"))
 			continue;
 		if (strcmp(attrs[k].name, " depend=\"") == 0 && (begins(line, len, "<service name=\"s0\"") ||
-			begins(line, len, "<service name=\"s1\"")))
+			begins(line, len, "<service name=\"s1\"") || begins(line, len, "<service name=\"i")))
 			continue;
 		if (replace(c, line, len, attrs[k].name, attrs[k].value[which]))
 			return true;
@@ -96,6 +96,15 @@ static void leave_out(struct change *c, const char *line, size_t len)
 
 	if (!ends(line, len, "/>"))
 		snprintf(c->until, sizeof(c->until), "</%.*s>", name < 12 ? (int)name : 12, line + 1);
+}
+
+/* Another number of instances, or a single service. */
+static bool other_instances(struct change *c, const char *line, size_t len)
+{
+	static const char *const values[] = { "all", "1", "2", "3", "", "" };
+
+	return c->per_mille && memmem(line, len, " instances=", 11) && sim_dice_chance(&c->dice, 500) &&
+		replace(c, line, len, " instances=\"", values[sim_dice_below(&c->dice, sizeof(values) / sizeof(values[0]))]);
 }
 
 static void add_services(struct change *c)
@@ -191,7 +200,7 @@ static void one_line(struct change *c, const char *line, size_t len, const char 
 		if (sim_dice_chance(&c->dice, c->per_mille))
 			clu_buf_printf(c->ret, "<clusternode name=\"ghost\" nodeid=\"%u\" votes=\"0\"/>\n", SIM_CONF_GHOST);
 		clu_buf_append(c->ret, line, len);
-	} else {
+	} else if (!other_instances(c, line, len)) {
 		c->in_rm = (c->in_rm || begins(line, len, "<rm")) && !begins(line, len, "</rm>");
 		if (begins(line, len, "</rm>"))
 			add_services(c);

@@ -9,6 +9,7 @@
 #include "sim_deaf.h"
 #include "sim_dlm.h"
 #include "sim_gnbd.h"
+#include "sim_placement.h"
 #include "sim_qdisk.h"
 #include "sim_signs.h"
 #include "sim_watchdog.h"
@@ -113,6 +114,8 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	sim_watchdog_draw(ret, seed, (with & SIM_WITH_WATCHDOG) != 0);
 	if (with & SIM_WITH_GNBD)
 		sim_gnbd_draw(ret, seed);
+	if (with & SIM_WITH_RULES)
+		sim_placement_draw(ret, seed);
 }
 
 void sim_plan_free(struct sim_plan *p)

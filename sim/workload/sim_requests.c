@@ -9,7 +9,7 @@
 #include "sim_words.h"
 
 const char *const sim_clusvcadm_ops[] = { "enable", "disable", "stop", "relocate", "restart", "freeze", "unfreeze", "migrate",
-	"convalesce", "lock", "unlock", "drain", "undrain", NULL };
+	"convalesce", "lock", "unlock", "drain", "undrain", "failback", NULL };
 
 enum { ENABLE, RESTART = 4, MIGRATE = 7, LOCK = 9, UNLOCK, DRAIN, UNDRAIN };
 

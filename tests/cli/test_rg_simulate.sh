@@ -47,6 +47,8 @@ expect 0 "the services are managed again" shop.conf --update "$tmp/on.conf" --cr
 sed 's/<rm/& health_gateway="default"/' shop.conf >"$tmp/health.conf"
 expect 0 "alpha fails its health check" "$tmp/health.conf" --unhealthy alpha
 expect 0 "no health check fails there any more" "$tmp/health.conf" --unhealthy alpha --healthy alpha@100
+sed 's/ apart_mode="soft"//' "$src/conf/samples/mutual-takeover.conf" >"$tmp/apart.conf"
+expect 2 "n1 has service:ldap (apart=)" "$tmp/apart.conf" --crash n2
 expect 1 "simulate needs a cluster.conf"
 expect 1 "\"pair.conf\" is one more" shop.conf pair.conf
 expect 1 "unrecognized option" shop.conf --nonsense

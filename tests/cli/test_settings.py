@@ -163,6 +163,7 @@ def names_asked_for():
 
 def test_names():
     known = {name for attributes in ELEMENTS.values() for name in attributes}
+    known.add("activation_mode")  # a parameter of an agent: <ocf> takes any attribute
     asked = names_asked_for()
     assert len(asked) > 30
     for name, path in sorted(asked.items()):

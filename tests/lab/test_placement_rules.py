@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A health check, with= and clusvcadm --failback on real daemons."""
+"""A health check, with=, instances= and clusvcadm --failback on real daemons."""
+import json
 import os
 
 import pytest
-from hawserlab import lab_cluster, lab_conf, wait_for
+from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clusvcadm")
 SERVICES = """<service name="db" domain="routers"><script name="db" file="/etc/cluster/witness-db"/></service>
@@ -24,8 +25,56 @@ def test_services_leave_an_unhealthy_node_together_and_return_on_request():
         n1.write("/etc/cluster/sick", "")
         cluster.wait_service("service:web", owner="n2")
         assert "fails its health check" in n2.run("clusvcadm", "--why", "db").out
+        assert "does not run service:db (with=)" in n2.run("clusvcadm", "--why", "web").out
+        assert "n1 fails its health check" in n2.run("clusvcadm", "-r", "db", "-m", "n1", "--dry-run").out
         os.unlink(n1.path("/etc/cluster/sick"))
         wait_for(lambda: "could run it" in n2.run("clusvcadm", "--why", "db").out, "n1 to be healthy", timeout=60)
         assert "service:web" in n2.run("clusvcadm", "--failback", "db", "--dry-run", check=True).out
         assert "is now running on n1" in n2.run("clusvcadm", "--failback", "db", timeout=30, check=True).out
         cluster.wait_service("service:web", owner="n1")
+
+
+INSTANCES = """<service name="data" instances="2"><script name="data" file="/etc/cluster/witness-data"/></service>
+<service name="web" domain="routers" depend="service:data">
+<script name="web" file="/etc/cluster/witness-web"/></service>"""
+
+
+def test_two_instances_on_three_nodes_carry_a_dependent():
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=INSTANCES), scripts=["data", "web"], boot_delay=3600)
+
+    def running(name):
+        return sorted(lab_witness.current(cluster.lab, name))
+
+    def expect(data, web):
+        wait_for(lambda: (running("data"), running("web")) == (data, web), cluster.report)
+
+    def clusvcadm(*argv):
+        return n3.run("clusvcadm", *argv, timeout=30, check=True).out
+
+    with cluster.lab:
+        n1, _, n3 = cluster.lab.nodes
+        cluster.start()
+        cluster.wait_service("service:web")
+        clusvcadm("-d", "data")
+        assert (running("data"), running("web")) == ([], [])
+        ends = {name: max(r.end for r in lab_witness.runs(cluster.lab, name) if r.node == first.node)
+                for first in lab_witness.runs(cluster.lab, "web")[:1] for name in ("web", "data")}
+        assert ends["web"] < ends["data"]
+        assert "service:data is now running on n" in clusvcadm("-e", "data")
+        expect(["n1", "n2"], ["n1"])
+        assert "data has 2 of 2 instances started: n1, n2; spare: n3" in n3.run("clustat").out
+        assert 'instance_of="service:data" instance_node="n3" instances="2" spare="1"' in n3.run("clustat", "-x").out
+        rows = json.loads(n3.run("clustat", "--json", "-s", "data", check=True).out)["services"]
+        assert [row["instance"] for row in rows] == [
+            {"of": "service:data", "node": node, "wanted": 2, "spare": node == "n3"} for node in ("n1", "n2", "n3")]
+        assert "other nodes have enough instances" in clusvcadm("--why", "data")
+        predicted = clusvcadm("-d", "data", "-m", "n1", "--dry-run")
+        assert "service:data@3" in predicted and "service:web" in predicted
+        clusvcadm("-R", "data", "-m", "n2")
+        clusvcadm("-Z", "data")
+        clusvcadm("-U", "data")
+        before = [r for r in lab_witness.runs(cluster.lab, "data") if r.node == "n2"]
+        n1.crash()
+        expect(["n2", "n3"], ["n2"])
+        assert [r for r in lab_witness.runs(cluster.lab, "data") if r.node == "n2"] == before
+        lab_witness.check_never_twice(cluster.lab, "web")

@@ -22,7 +22,9 @@ from hawserlab.lab_state import in_cgroup, in_netns
 from hawserlab.lab_traffic import INSIDE_ROUTER
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "lvsd")
-SAMPLES = sorted(os.path.basename(p) for p in glob.glob(TOP + "/conf/samples/*.conf"))
+# The nodes of the lab share one kernel, so they cannot each mount a GFS2.
+SAMPLES = sorted(os.path.basename(p) for p in glob.glob(TOP + "/conf/samples/*.conf")
+                 if "<clusterfs " not in pathlib.Path(p).read_text("utf-8"))
 
 # Type -> the account that owns the data, and the program's configuration.
 SERVERS = {

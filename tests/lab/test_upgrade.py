@@ -85,13 +85,13 @@ def spares_other_nodes(cluster, node, action):
     assert elsewhere() == untouched, "%s of %s" % (action.__name__, node.name)
 
 
-def upgrade(cluster, node):
+def upgrade(cluster, node, stage=lab_cluster.STAGE):
     node.kill("rgmanager", signal.SIGTERM)
     wait_for(lambda: not node.pids_of("rgmanager"), "rgmanager to end")
     node.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
     node.run("cman_tool", "leave", "-w", "-t", "60", timeout=70, check=True)
     node.power_off()
-    install(node, os.path.realpath(lab_cluster.STAGE))
+    install(node, os.path.realpath(stage))
     cluster.lab.boot(node)
 
 
@@ -139,3 +139,31 @@ def test_node_by_node_under_faults(cluster):
     said = nodes[0].run("clusvcadm", "-d", "off", "--reason", "all nodes are new", timeout=30, check=True)
     assert not said.err, "the newest rules are in force"
     assert lab_witness.runs(cluster.lab, "off") == stopped
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_instances_wait_for_the_last_node_and_then_keep_the_release_out(release):
+    old, new = stage_of(release), os.path.realpath(lab_cluster.STAGE)
+    rm = lab_conf.script_service("a", "/etc/cluster/witness-a").replace("<service ", '<service instances="all" ')
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=rm, token=3000), scripts=["a"], stage=INSTALLED,
+                               show=[old, new], boot_delay=2)
+    with cluster.lab as lab:
+        n1, n2, n3 = lab.nodes
+        for node in lab.nodes:
+            install(node, old)
+        cluster.start()
+        for node in (n1, n2):
+            upgrade(cluster, node)
+            cluster.wait_members(timeout=120)
+            cluster.wait_service("service:a", node=node)
+        assert "runs as a single service" in n1.run("clustat").out
+        lab_witness.check_never_twice(lab, "a")
+        upgrade(cluster, n3)
+        wait_for(lambda: len(lab_witness.current(lab, "a")) == 3, cluster.report, timeout=120)
+        kept = [run for run in lab_witness.runs(lab, "a") if run.node != "n3"]
+        upgrade(cluster, n3, old)
+        wait_for(lambda: "update hawser on all nodes" in "".join(map(n3.log, n3.logs())), cluster.report, timeout=120)
+        wait_for(lambda: not n3.pids_of("rgmanager"), "the release's rgmanager to end")
+        assert [run for run in lab_witness.runs(lab, "a") if run.node != "n3"] == kept
+        assert sorted(lab_witness.current(lab, "a")) == ["n1", "n2"]
+        cluster.wait_service("service:a@2", owner="n2", node=n1)

@@ -16,6 +16,12 @@ else
 	echo "FAIL explore with gnbd_serv: look at one with: hasim seed N --gnbd --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --rules --seeds 1..100; then
+	echo "PASS explore with all placement rules"
+else
+	echo "FAIL explore with all placement rules: look at one with: hasim seed N --rules --trace"
+	bad=1
+fi
 one=$("$hasim" seed 7 --trace | cksum)
 two=$("$hasim" seed 7 --trace | cksum)
 if [ "$one" = "$two" ]; then

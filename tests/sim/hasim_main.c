@@ -26,6 +26,7 @@ static void usage(FILE *f)
 	      "  --cmand   with cmand (else some seeds have it)\n"
 	      "  --dlm     with dlmd and programs that take locks\n"
 	      "  --gnbd    with gnbd_serv and imports that write\n"
+	      "  --rules   with all placement rules, instances= among them, and commands that use them\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
 	      "  --trace   prints what happens, a line each\n"
@@ -119,6 +120,7 @@ int main(int argc, char **argv)
 		{ "watchdog", no_argument, NULL, 'W' },
 		{ "dlm", no_argument, NULL, 'l' },
 		{ "gnbd", no_argument, NULL, 'G' },
+		{ "rules", no_argument, NULL, 'R' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 }
 	};
@@ -180,6 +182,9 @@ int main(int argc, char **argv)
 			break;
 		case 'G':
 			o.with |= SIM_WITH_GNBD;
+			break;
+		case 'R':
+			o.with |= SIM_WITH_RULES;
 			break;
 		case 'l':
 			o.with |= SIM_WITH_DLM;

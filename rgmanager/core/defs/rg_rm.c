@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "clu_instances.h"
 #include "rg_meta.h"
 #include "rg_tree.h"
 
@@ -200,6 +201,18 @@ static void read_relation(const char *other, const char *mode, struct rg_relatio
 	ret->soft = mode && !strcmp(mode, "soft");
 }
 
+static unsigned read_instances(const struct clu_node *c, const struct clu_node *d, struct clu_buf *findings)
+{
+	unsigned n = strcmp(clu_node_name(c), "service") ? 0 : clu_instances_wanted(d);
+	const struct clu_node *obstacle = n ? clu_instances_obstacle(c) : NULL;
+
+	if (!obstacle)
+		return n;
+	finding(findings, obstacle, "resource type", clu_node_name(obstacle),
+		" is active on one node only, so instances= is ignored: move the resource to a service of its own");
+	return 0;
+}
+
 static int by_text(const void *a, const void *b)
 {
 	return strcmp(a, b);
@@ -240,6 +253,9 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	read_relation(clu_node_attr(d, "with"), clu_node_attr(d, "with_mode"), &p->with);
 	read_relation(clu_node_attr(d, "apart"), clu_node_attr(d, "apart_mode"), &p->apart);
 	rm->colocated = rm->colocated || *p->with.other || *p->apart.other;
+	memcpy(p->service, p->name, sizeof(p->service));
+	p->instances = read_instances(c, d, findings);
+	rm->instanced = rm->instanced || p->instances;
 	p->autostart = read_autostart(clu_node_attr(d, "autostart"));
 	p->exclusive = read_rank(clu_node_attr(d, "exclusive"));
 	rm->ranked = rm->ranked || p->exclusive > 1;
@@ -281,6 +297,13 @@ static int by_name(const void *a, const void *b)
 	return strcmp((*(const struct rg_policy *const *)a)->name, (*(const struct rg_policy *const *)b)->name);
 }
 
+void rg_rm_index(struct rg_rm *rm)
+{
+	for (unsigned i = 0; i < rm->n_policies; i++)
+		rm->by_name[i] = &rm->policies[i];
+	qsort(rm->by_name, rm->n_policies, sizeof(struct rg_policy *), by_name);
+}
+
 static int read_policies(struct rg_rm *rm, const struct clu_node *x, struct clu_buf *findings)
 {
 	unsigned n = elements(x, NULL);
@@ -297,9 +320,7 @@ static int read_policies(struct rg_rm *rm, const struct clu_node *x, struct clu_
 	for (unsigned i = 0; i < rm->n_policies; i++)
 		(void)tdelete(rm->policies[i].name, &names, by_text);
 	qsort(rm->policies, rm->n_policies, sizeof(*rm->policies), by_priority);
-	for (unsigned i = 0; i < rm->n_policies; i++)
-		rm->by_name[i] = &rm->policies[i];
-	qsort(rm->by_name, rm->n_policies, sizeof(struct rg_policy *), by_name);
+	rg_rm_index(rm);
 	return r;
 }
 

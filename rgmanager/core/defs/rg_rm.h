@@ -26,9 +26,13 @@ struct rg_relation {
 
 struct rg_policy {
 	char name[RG_NAME_MAX];
+	uint32_t node;			/* of an instance: the only one that runs it; 0: it is no instance */
+	unsigned instances;		/* so many run at most; 0: the service has no instances= */
+	char service[RG_NAME_MAX];	/* the name without an instance's node */
 	char domain[RG_NAME_MAX];	/* "" = none */
 	char depend[RG_NAME_MAX];	/* full name of the service that must be started, "" = none */
 	bool depend_soft;
+	bool depend_local;		/* on the instance of its own node */
 	struct rg_relation with, apart;
 	bool autostart;
 	bool has_guest;			/* it is a <vm>, or holds one */
@@ -60,6 +64,7 @@ struct rg_rm {
 	struct rg_defs *defs;
 	bool ranked;			/* a service has an exclusive rank above 1 */
 	bool colocated;			/* a service has with= or apart= */
+	bool instanced;			/* a service has instances= */
 	bool windows;			/* a failover domain has a failback window */
 	const char *health_program;	/* a shell command, in conf; "": none */
 	const char *health_gateway, *health_disks;	/* lists of words, in conf; "": none */
@@ -77,6 +82,15 @@ struct rg_rm {
 /* Faults are appended to findings (FILE:LINE: what: why; what to do) and the faulty thing left out. 0 or -ENOMEM. */
 int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findings);
 struct rg_rm *rg_rm_free(struct rg_rm *rm);	/* accepts NULL, returns NULL */
+
+/*
+ * Replaces each service that has instances= by one service for each node that may run it (rg_expand.c). Pointers to policies
+ * become invalid. 0 or -ENOMEM.
+ */
+int rg_rm_expand(struct rg_rm *rm, struct clu_buf *findings);
+/* How many instances the service has; they follow each other from *ret on. */
+unsigned rg_rm_instances(const struct rg_rm *rm, const char *service, const struct rg_policy **ret);
+void rg_rm_index(struct rg_rm *rm);	/* fills by_name */
 
 const struct rg_policy *rg_rm_policy(const struct rg_rm *rm, const char *name);
 const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name);	/* compared without case */

@@ -84,7 +84,7 @@ void rg_look_plan(struct rg *rg, struct rg_svc *s)
 	struct rg_plan all = { 0 };
 	struct rg_op *op = &s->local->op;
 
-	if (s->local->tree)
+	if (s->local->tree && !rg_is_foreign(rg, s))
 		rg_plan_order(&all, s->local->tree);
 	rg_op_begin(rg, s, RG_OP_LOOK, 0);
 	for (unsigned i = 0; i < all.n; i++)

@@ -34,6 +34,12 @@ void rg_op_abort(struct rg *rg, struct rg_svc *s);
 void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e);
 void rg_op_turn(struct rg *rg, struct rg_svc *s); /* runs the program that it waited for */
 
+/* rg_order.c */
+/* It is another node's instance: its agents would act on this node's. */
+bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s);
+/* Its next program waits: for the stop of its dependents, or for the service as it was defined before. */
+bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s);
+
 /* rg_prefetch.c */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 

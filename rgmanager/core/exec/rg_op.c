@@ -127,7 +127,7 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 	case RG_OP_STOP:
 		l->stop_failed = false;
 		/* Not in cluster.conf any more: a guest is then no business of ours. */
-		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)))
+		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)) && !rg_is_foreign(rg, s))
 			rg_plan_stop(&op->plan, l->tree);
 		else if (!l->tree && l->active)
 			clu_out_note(rg->out, CLU_WARNING, "rg.forgotten", s->name, "", "",

@@ -44,7 +44,7 @@ void rg_survey_cut_off(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (!s->gone && s->local->tree)
+		if (!s->gone && s->local->tree && !rg_is_foreign(rg, s))
 			s->local->active = true;
 	}
 }

@@ -112,8 +112,9 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	bool disable = m->code == RG_V_DISABLE;
 	enum rg_want want = disable ? RG_W_DISABLED : RG_W_STOPPED;
 	const char *why = disable ? "disabled by an operator" : "stopped by an operator";
-	const struct rg_node *last = rg_node_find(&rg->cluster, s->last_owner);
-	uint32_t where = last && last->present ? s->last_owner : from;
+	uint32_t own = rg_instance_node(&rg->cluster, s);
+	const struct rg_node *last = rg_node_find(&rg->cluster, own ? own : s->last_owner);
+	uint32_t where = last && last->present ? last->nodeid : from;
 
 	if (disable)
 		rg_decide(rg, s, &s->decision.disabled, true, m);
@@ -154,7 +155,8 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char t
 	rg_route_allow_all(s);
 	rating = rg_rate(&rg->cluster, s, target, &fit);
 	*why = node_fault(rg, s, target, fit, text);
-	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN || fit == RG_NOT_WITH || fit == RG_NOT_APART)
+	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN || fit == RG_NOT_WITH || fit == RG_NOT_APART || fit == RG_NO_INSTANCE ||
+		fit == RG_FORMER)
 		return RG_EDEPEND;
 	return rating == RG_ILLEGAL || fit == RG_NO_AGENT || fit == RG_UNHEALTHY ? RG_EDOMAIN : RG_ESUCCESS;
 }
@@ -322,38 +324,8 @@ static void op_convalesce(struct rg *rg, struct rg_svc *s, uint32_t from, const 
 	}
 }
 
-void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+static void op_service(struct rg *rg, struct rg_svc *s, enum rg_verb verb, uint32_t from, const Hawser__RgMessage *m)
 {
-	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
-	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
-	const char *why = "";
-	int code;
-
-	if (verb == RG_V_LOCK || verb == RG_V_UNLOCK) {
-		rg->cluster.locked = verb == RG_V_LOCK;
-		clu_out_note(rg->out, CLU_NOTICE, "rg.locked", "services", "", rg->cluster.locked ? "locked" : "unlocked",
-			"asked for by an operator", NULL);
-		done(rg, from, m, RG_ESUCCESS, 0, "");
-		return;
-	}
-	if (verb == RG_V_DRAIN || verb == RG_V_UNDRAIN) {
-		code = rg_apply_drain(rg, m->nodeid, verb == RG_V_DRAIN, &why);
-		done(rg, from, m, code, 0, why);
-		return;
-	}
-	/* One that was removed while it failed to stop is known until an operator has looked at it. */
-	if (!s || (s->gone ? s->state != RG_FAILED || verb != RG_V_DISABLE : !rg_rm_policy(rg->cluster.rm, s->name))) {
-		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");
-		return;
-	}
-	if (rg->cluster.maintenance) {
-		done(rg, from, m, RG_EFROZEN, s->owner, RG_WHY_MAINTENANCE);
-		return;
-	}
-	if (s->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
-		done(rg, from, m, RG_EFROZEN, s->owner, "");
-		return;
-	}
 	switch (verb) {
 	case RG_V_ENABLE:
 		op_enable(rg, s, from, m);
@@ -391,4 +363,150 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		done(rg, from, m, RG_EINVAL, 0, "no such operation");
 		break;
 	}
+}
+
+/* ---- instances ---- */
+
+static bool is_at_rest(const struct rg_svc *s)
+{
+	return !rg_state_active(s->state) && s->state != RG_FAILED;
+}
+
+/* An instance is enabled also if it cannot start now: its node may be off, or enough others may run. */
+static void enable_instances(struct rg *rg, struct rg_svc **list, unsigned n, uint32_t from, const Hawser__RgMessage *m)
+{
+	bool starts[RG_MAX_NODES], any = false;
+
+	for (unsigned i = 0; i < n; i++) {
+		if (!is_at_rest(list[i]))
+			continue;
+		rg_decide(rg, list[i], &list[i]->decision.disabled, false, m);
+		rg_route_begin(list[i], RG_W_RECOVER);
+		rg_route_aim(list[i], n == 1 ? list[i]->policy->node : 0);
+		if (list[i]->state == RG_DISABLED)
+			rg_svc_apply(rg, list[i], RG_E_ENABLE, 0, "enabled by an operator");
+		rg_svc_arm(list[i], true);
+	}
+	for (unsigned i = 0; i < n; i++) {
+		starts[i] = is_at_rest(list[i]) && rg_choose(&rg->cluster, list[i], NULL, NULL);
+		any = any || starts[i] || !is_at_rest(list[i]);
+	}
+	for (unsigned i = 0; i < n; i++) {
+		struct clu_buf why_not = CLU_BUF_INIT;
+		char why[RG_WHY_MAX];
+
+		if (starts[i]) {
+			hold(rg, list[i], from, m);
+		} else if (!is_at_rest(list[i])) {
+			op_enable(rg, list[i], from, m);
+		} else {
+			rg_route_clear(list[i]);
+			(void)rg_choose(&rg->cluster, list[i], NULL, &why_not);
+			snprintf(why, sizeof(why), "it is enabled, but does not start now: %s", clu_buf_text(&why_not));
+			done(rg, from, m, any ? RG_ERUN : RG_EWARNING, 0, any ? "" : why);
+			clu_buf_free(&why_not);
+		}
+	}
+}
+
+/* A command for instances is refused as a whole. */
+static int instances_refused(struct rg *rg, struct rg_svc **list, unsigned n, enum rg_verb verb, char why[RG_WHY_MAX])
+{
+	const char *text = "";
+	int code = RG_ESUCCESS;
+
+	if (verb == RG_V_NONE || verb == RG_V_RELOCATE || verb == RG_V_MIGRATE || verb == RG_V_FAILBACK) {
+		text = "an instance stays on its node; disable it there (clusvcadm -d NAME -m NODE), and a spare one takes over";
+		code = RG_EINVAL;
+	} else if (rg->cluster.maintenance) {
+		text = RG_WHY_MAINTENANCE;
+		code = RG_EFROZEN;
+	} else if (!n) {
+		text = verb == RG_V_RESTART || verb == RG_V_CONVALESCE ? "no such instance is started; clustat lists them" :
+			"that node has no such instance; clustat lists them";
+		code = RG_EINVAL;
+	}
+	for (unsigned i = 0; i < n && code == RG_ESUCCESS; i++) {
+		if (list[i]->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
+			snprintf(why, RG_WHY_MAX, "%s is frozen, so nothing was done", list[i]->name);
+			return RG_EFROZEN;
+		}
+		if (verb == RG_V_ENABLE)
+			code = start_refused(rg, list[i], &text);
+	}
+	snprintf(why, RG_WHY_MAX, "%s", text);
+	return code;
+}
+
+/* The command is for these instances; a node in the message picks one of them. */
+static void op_instances(struct rg *rg, const struct rg_policy *first, unsigned count, uint32_t from, const Hawser__RgMessage *m)
+{
+	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
+	bool started_only = verb == RG_V_RESTART || verb == RG_V_CONVALESCE;
+	struct rg_svc *list[RG_MAX_NODES];
+	char why[RG_WHY_MAX];
+	unsigned n = 0;
+	int code;
+
+	for (const struct rg_policy *p = first; p < first + count; p++) {
+		struct rg_svc *s = rg_svc_find(&rg->cluster, p->name);
+
+		if (s && (!m->nodeid || m->nodeid == p->node) && (!started_only || s->state == RG_STARTED))
+			list[n++] = s;
+	}
+	code = instances_refused(rg, list, n, verb, why);
+	if (code != RG_ESUCCESS) {
+		done(rg, from, m, code, 0, why);
+		return;
+	}
+	if (from == rg->self)
+		rg_ticket_split(rg, m->number, n);
+	if (verb == RG_V_ENABLE)
+		enable_instances(rg, list, n, from, m);
+	for (unsigned i = 0; i < n && verb != RG_V_ENABLE; i++)
+		op_service(rg, list[i], verb, from, m);
+}
+
+void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
+	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
+	const struct rg_policy *first = s && s->policy && s->policy->node ? s->policy : NULL;
+	unsigned n_instances = 1;
+	const char *why = "";
+	int code;
+
+	if (verb == RG_V_LOCK || verb == RG_V_UNLOCK) {
+		rg->cluster.locked = verb == RG_V_LOCK;
+		clu_out_note(rg->out, CLU_NOTICE, "rg.locked", "services", "", rg->cluster.locked ? "locked" : "unlocked",
+			"asked for by an operator", NULL);
+		done(rg, from, m, RG_ESUCCESS, 0, "");
+		return;
+	}
+	if (verb == RG_V_DRAIN || verb == RG_V_UNDRAIN) {
+		code = rg_apply_drain(rg, m->nodeid, verb == RG_V_DRAIN, &why);
+		done(rg, from, m, code, 0, why);
+		return;
+	}
+	/* The single service that instances have replaced may still have to be disabled. */
+	if (!first && !(s && s->state == RG_FAILED && verb == RG_V_DISABLE))
+		n_instances = rg_rm_instances(rg->cluster.rm, m->svc, &first);
+	if (first) {
+		op_instances(rg, first, n_instances, from, m);
+		return;
+	}
+	/* One that was removed while it failed to stop is known until an operator has looked at it. */
+	if (!s || (s->gone ? s->state != RG_FAILED || verb != RG_V_DISABLE : !rg_rm_policy(rg->cluster.rm, s->name))) {
+		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");
+		return;
+	}
+	if (rg->cluster.maintenance) {
+		done(rg, from, m, RG_EFROZEN, s->owner, RG_WHY_MAINTENANCE);
+		return;
+	}
+	if (s->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
+		done(rg, from, m, RG_EFROZEN, s->owner, "");
+		return;
+	}
+	op_service(rg, s, verb, from, m);
 }

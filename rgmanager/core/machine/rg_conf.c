@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_instances.h"
 #include "rg_machine_priv.h"
 
 static void remove_service(struct rg *rg, struct rg_svc *s)
@@ -40,6 +41,27 @@ static void renew_list(struct rg *rg)
 		k += rg_svc_reorder(rg, rg->cluster.rm->policies[want].name, k);
 }
 
+/* A new instance, or the single service that replaces instances, is disabled or enabled as the service was so far. */
+static void inherit_decision(struct rg *rg, struct rg_svc *s)
+{
+	const struct rg_decision *disabled = NULL;
+	bool all = true;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *o = rg->cluster.svcs[i];
+
+		if (o == s || o->gone || (o->policy && !(o->policy->node && s->policy->node)) || !clu_instances_akin(o->name, s->name))
+			continue;
+		rg_decision_derive(rg, o);
+		all = all && o->decision.disabled.on;
+		disabled = &o->decision;
+		if (rg_state_active(o->state))
+			s->transition_us = o->transition_us;
+	}
+	if (all && disabled)
+		s->decision = (struct rg_decision){ .stamp = disabled->stamp, .disabled = disabled->disabled };
+}
+
 /* Every member that takes part already must stop a new service once, before anyone starts it. */
 static void add_service(struct rg *rg, const char *name)
 {
@@ -58,6 +80,49 @@ static void add_service(struct rg *rg, const char *name)
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg_takes_part(&rg->cluster.nodes[i]))
 			rg_ids_add(&s->init_wait, rg->cluster.nodes[i].nodeid);
+	if (rg->cluster.instances)
+		inherit_decision(rg, s);
+}
+
+/* The list of services follows the policies. */
+static void renew_services(struct rg *rg)
+{
+	const struct rg_rm *rm = rg->cluster.rm;
+
+	rg_policies_renew(rg);
+	rg->decisions.stale = true;
+	rg_survey_again(rg);
+	for (unsigned i = 0; i < rm->n_policies; i++) {
+		struct rg_svc *s = rg_svc_find(&rg->cluster, rm->policies[i].name);
+
+		if (!s || rg_svc_is_over(s))
+			add_service(rg, rm->policies[i].name);
+		else
+			s->gone = false;
+	}
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg->cluster.svcs[i]->gone && !rg->cluster.svcs[i]->policy)
+			remove_service(rg, rg->cluster.svcs[i]);
+	renew_list(rg);
+	rg->trees_due = true;
+}
+
+/* A dry run shares the policies with the real state, and must not change them. */
+void rg_instances_advance(struct rg *rg)
+{
+	struct clu_buf findings = CLU_BUF_INIT;
+
+	if (rg->dry_run || rg_instances_due(&rg->cluster) == rg->cluster.instances)
+		return;
+	rg->cluster.instances = !rg->cluster.instances;
+	if (!rg->cluster.instances)
+		return;
+	if (rg_rm_expand(rg->cluster.rm, &findings) < 0)
+		rg->error = -ENOMEM;
+	rg_note_findings(rg, "cluster.conf", &findings);
+	clu_out_note(rg->out, CLU_NOTICE, "rg.config", "instances", "", "in force", "members of an earlier version cannot join any more",
+		NULL);
+	renew_services(rg);
 }
 
 /* Mostly it is the very document that this node's ccsd has given us. */
@@ -86,6 +151,10 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	r = read_document(rg, data, len, &conf, &findings);
 	if (r == 0)
 		r = rg_rm_read(conf, &rm, &findings);
+	if (r == 0 && rg->cluster.instances && rg_rm_expand(rm, &findings) < 0) {
+		rg_rm_free(rm);
+		r = -ENOMEM;
+	}
 	clu_conf_unref(conf);
 	rg_note_findings(rg, "cluster.conf", &findings);
 	if (r < 0) {
@@ -97,23 +166,8 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	rg_rm_free(rg->cluster.rm);
 	rg->cluster.rm = rm;
 	rg->cluster.version = version;
-	rg_policies_renew(rg);
-	rg->decisions.stale = true;
-	rg_survey_again(rg);
 	rg_event_config(rg);
 	clu_out_note(rg->out, CLU_INFO, "rg.config", "cluster.conf", old, now, "in force from now on", "services=%u",
 		rm->n_policies);
-	for (unsigned i = 0; i < rm->n_policies; i++) {
-		struct rg_svc *s = rg_svc_find(&rg->cluster, rm->policies[i].name);
-
-		if (!s || rg_svc_is_over(s))
-			add_service(rg, rm->policies[i].name);
-		else
-			s->gone = false;
-	}
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (!rg->cluster.svcs[i]->gone && !rg->cluster.svcs[i]->policy)
-			remove_service(rg, rg->cluster.svcs[i]);
-	renew_list(rg);
-	rg->trees_due = true;
+	renew_services(rg);
 }

@@ -20,10 +20,17 @@ void rg_arm_all(struct rg *rg)
 void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		const struct rg_policy *p = rg->cluster.svcs[i]->policy;
+		struct rg_svc *o = rg->cluster.svcs[i];
+		const struct rg_policy *p = o->policy;
 
-		if (p && !strcmp(p->depend, s->name) && rg->cluster.svcs[i]->state == RG_STOPPED)
-			rg_svc_arm(rg->cluster.svcs[i], true);
+		if (!p || strcmp(p->depend, s->policy ? s->policy->service : s->name) != 0 ||
+			(p->depend_local && p->node && p->node != s->owner))
+			continue;
+		/* For a dependent, a node returns when its instance is started. */
+		if (o->state == RG_STOPPED)
+			rg_svc_arm(o, true);
+		else if (p->depend_local && rg_state_active(o->state) && !o->req_verb && !(o->flags & RG_FLAG_FROZEN))
+			rg_ids_add(&o->late, s->owner);
 	}
 }
 
@@ -104,7 +111,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	if (node && !rg_reserved_for(&rg->cluster, s, node) && !rg_search_before_start(rg, s))
+	if (node && !rg_reserved_for(&rg->cluster, s, node) && !rg_instance_awaited(&rg->cluster, s) && !rg_search_before_start(rg, s))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));
@@ -233,7 +240,7 @@ static void stays(struct rg *rg, const struct rg_svc *s, uint32_t better)
 	const struct rg_domain *d = p ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
 	struct clu_buf why = CLU_BUF_INIT;
 
-	if (!d || !d->nofailback)
+	if (!d || !d->nofailback || p->node)
 		return;
 	clu_buf_str(&why, "its failover domain says nofailback, though ");
 	if (rg_better_explain(rg->cluster.rm, p, better, s->owner, &why)) {
@@ -365,6 +372,7 @@ void rg_evaluate(struct rg *rg)
 {
 	if (!rg->cluster.rm)
 		return;
+	rg_instances_advance(rg);
 	rg_maintenance_advance(rg);
 	/* An empty node goes to the best rank, or a displaced service would take its node back. */
 	for (unsigned rank = rg_next_rank(&rg->cluster, 0); rank; rank = rg_next_rank(&rg->cluster, rank))

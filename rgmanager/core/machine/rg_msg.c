@@ -101,6 +101,12 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			snap.n_services++;
 		}
+		/* COMPAT: an older member would decide otherwise than the rest. It ends when it reads a service without a name. */
+		if (rg->cluster.instances) {
+			svc_list[snap.n_services] = &svcs[snap.n_services];
+			hawser__rg_service_state__init(svc_list[snap.n_services++]);
+		}
+		snap.instances = rg->cluster.instances;
 		snap.services = svc_list;
 		snap.version = rg->cluster.version;
 		if (rg->cluster.rm)
@@ -205,7 +211,7 @@ static void forget(struct rg *rg)
 	rg_policies_renew(rg);
 	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = rg->cluster.survey = 0;
 	rg->cluster.maintenance = RG_MAINT_OFF;
-	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = false;
+	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = rg->cluster.instances = false;
 }
 
 static bool well_formed(const Hawser__RgSnapshot *snap)
@@ -227,6 +233,8 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	if (!len)
 		return 0;
 	snap = hawser__rg_snapshot__unpack(NULL, len, data);
+	if (snap && snap->instances && snap->n_services)
+		hawser__rg_service_state__free_unpacked(snap->services[--snap->n_services], NULL);
 	if (!snap || !well_formed(snap)) {
 		rg->stats.bad_messages++;
 		if (snap)
@@ -234,6 +242,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		return -EBADMSG;
 	}
 	rg_proto_load(rg, snap);
+	rg->cluster.instances = snap->instances;
 	for (size_t i = 0; i < snap->n_nodes; i++) {
 		struct rg_node *n = rg_node_get(rg, snap->nodes[i]->nodeid);
 

@@ -16,15 +16,19 @@ void rg_ticket_answer(struct rg *rg, struct rg_ticket *t, const char *why)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	const struct rg_svc *s = rg_svc_find(&rg->cluster, t->svc);
+	struct clu_buf owners = CLU_BUF_INIT;
 
+	for (unsigned i = 0; i < t->owners.n; i++)
+		clu_buf_printf(&owners, "%s%s", i ? ", " : "", rg_node_name(rg, t->owners.id[i]));
 	a.ticket = t->ticket;
 	a.done = t->done;
 	a.code = t->code;
 	a.owner = t->owner;
-	a.owner_name = (char *)rg_node_name(rg, t->owner);
+	a.owner_name = (char *)(owners.len ? clu_buf_text(&owners) : rg_node_name(rg, t->owner));
 	a.why = (char *)why;
 	a.state = s ? (char *)rg_state_name(s->state) : (char *)"";
 	clu_out_reply_pb(rg->out, t->client, 0, &a.base);
+	clu_buf_free(&owners);
 	t->client = 0;
 	t->wait_until_ms = 0;
 }
@@ -36,24 +40,46 @@ void rg_ticket_finish(struct rg *rg, struct rg_ticket *t)
 		rg_ticket_answer(rg, t, t->why);
 }
 
+void rg_ticket_split(struct rg *rg, uint64_t ticket, unsigned parts)
+{
+	struct rg_ticket *t = rg_ticket_find(rg, ticket);
+
+	if (!t || t->done)
+		return;
+	t->parts = parts;
+	t->code = RG_ERUN;
+}
+
 void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why)
 {
 	struct rg_ticket *t = rg_ticket_find(rg, ticket);
 
 	if (!t || t->done || t->storing)
 		return;
-	t->code = code;
-	t->owner = owner;
-	snprintf(t->why, sizeof(t->why), "%s", why);
-	t->storing = code == RG_ESUCCESS && t->decides;
+	if (t->parts && owner)
+		rg_ids_add(&t->owners, owner);
+	if (!t->parts || t->code == RG_ERUN || (t->code == RG_ESUCCESS && code != RG_ESUCCESS && code != RG_ERUN)) {
+		t->code = code;
+		t->owner = owner;
+		snprintf(t->why, sizeof(t->why), "%s", why);
+	}
+	if (t->parts && --t->parts)
+		return;
+	t->storing = t->code == RG_ESUCCESS && t->decides;
 	if (t->storing)
 		t->deadline_ms = rg->now_ms + RG_KEEP_MS;
 	else
 		rg_ticket_finish(rg, t);
 }
 
+void rg_ticket_abort(struct rg *rg, struct rg_ticket *t, int code, const char *why)
+{
+	t->parts = 0;
+	rg_ticket_end(rg, t->ticket, code, 0, why);
+}
+
 void rg_tickets_abort(struct rg *rg, int code, const char *why)
 {
 	for (unsigned i = 0; i < rg->n_tickets; i++)
-		rg_ticket_end(rg, rg->tickets[i].ticket, code, 0, why);
+		rg_ticket_abort(rg, &rg->tickets[i], code, why);
 }

@@ -17,6 +17,8 @@ struct rg_ticket {
 	bool done;
 	bool decides; /* the operation changes the record of rg_decision.c */
 	bool storing; /* it has succeeded, and the answer waits for the state file */
+	unsigned parts; /* results that are still to come, if the command is for several instances; else 0 */
+	struct rg_ids owners; /* of these instances */
 	int code;
 	uint32_t owner;
 	char why[RG_WHY_MAX];
@@ -25,7 +27,10 @@ struct rg_ticket {
 struct rg_ticket *rg_ticket_find(struct rg *rg, uint64_t ticket);
 void rg_ticket_answer(struct rg *rg, struct rg_ticket *t, const char *why); /* to the client that waits */
 void rg_ticket_finish(struct rg *rg, struct rg_ticket *t); /* with the result that it holds */
+/* The ticket ends with that many results, and the first failure counts. */
+void rg_ticket_split(struct rg *rg, uint64_t ticket, unsigned parts);
 void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why);
+void rg_ticket_abort(struct rg *rg, struct rg_ticket *t, int code, const char *why); /* whatever results are still to come */
 void rg_tickets_abort(struct rg *rg, int code, const char *why);
 
 #endif

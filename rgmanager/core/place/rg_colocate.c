@@ -12,11 +12,6 @@ static bool applies(const struct rg_cluster *c, const struct rg_svc *s)
 	return s->policy && c->rm->colocated && rg_has(c, RG_F_COLOCATION);
 }
 
-static bool may_be_active_on(const struct rg_svc *s, uint32_t nodeid)
-{
-	return (rg_state_active(s->state) && s->owner == nodeid) || s->moving == nodeid || rg_ids_has(&s->left_at, nodeid);
-}
-
 static bool is_started_on(const struct rg_svc *s, uint32_t nodeid)
 {
 	return s && s->state == RG_STARTED && s->owner == nodeid;
@@ -24,38 +19,30 @@ static bool is_started_on(const struct rg_svc *s, uint32_t nodeid)
 
 static bool avoids(const struct rg_svc *s, const struct rg_svc *other)
 {
-	return s != other && s->policy && !strcmp(s->policy->apart.other, other->name);
-}
-
-static void exclude(struct rg_place *q, enum rg_why_not why, const char *other)
-{
-	if (q->why != RG_FITS)
-		return;
-	q->why = why;
-	q->other = other;
+	return s != other && s->policy && !strcmp(s->policy->apart.other, other->policy ? other->policy->service : other->name);
 }
 
 static void keep_apart(const struct rg_svc *other, bool soft, struct rg_place *places, unsigned n)
 {
 	for (unsigned i = 0; i < n; i++) {
-		if (!may_be_active_on(other, places[i].nodeid))
+		if (!rg_may_be_active_on(other, places[i].nodeid))
 			continue;
 		if (soft)
 			places[i].affinity--;
 		else
-			exclude(&places[i], RG_NOT_APART, other->name);
+			rg_place_exclude(&places[i], RG_NOT_APART, other->name);
 	}
 }
 
 static void keep_with(const struct rg_cluster *c, const struct rg_relation *with, struct rg_place *places, unsigned n)
 {
-	const struct rg_svc *other = rg_svc_find(c, with->other);
-
 	for (unsigned i = 0; i < n; i++) {
+		const struct rg_svc *other = rg_svc_for_node(c, with->other, places[i].nodeid);
+
 		if (with->soft)
-			places[i].affinity += other && may_be_active_on(other, places[i].nodeid);
+			places[i].affinity += other && rg_may_be_active_on(other, places[i].nodeid);
 		else if (!is_started_on(other, places[i].nodeid))
-			exclude(&places[i], RG_NOT_WITH, with->other);
+			rg_place_exclude(&places[i], RG_NOT_WITH, with->other);
 	}
 }
 
@@ -80,9 +67,9 @@ bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s)
 	return applies(c, s) && *s->policy->with.other && !s->policy->with.soft;
 }
 
-bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	if (!rg_has_hard_with(c, s) || is_started_on(rg_svc_find(c, s->policy->with.other), s->owner))
+	if (!rg_has_hard_with(c, s) || is_started_on(rg_svc_for_node(c, s->policy->with.other, s->owner), s->owner))
 		return false;
 	clu_buf_printf(why, "it must run with %s, which is not started on %s", s->policy->with.other,
 		rg_cluster_node_name(c, s->owner));
@@ -91,7 +78,8 @@ bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu
 
 bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	const struct rg_svc *other = applies(c, s) && !s->policy->apart.soft ? rg_svc_find(c, s->policy->apart.other) : NULL;
+	bool is_rule = applies(c, s) && !s->policy->apart.soft;
+	const struct rg_svc *other = is_rule ? rg_svc_for_node(c, s->policy->apart.other, s->owner) : NULL;
 
 	if (other == s || !is_started_on(other, s->owner))
 		return false;

@@ -115,6 +115,10 @@ const char *rg_why_not_text(enum rg_why_not why)
 		[RG_UNHEALTHY] = "fails its health check",
 		[RG_NOT_WITH] = "does not run the service that it must run with",
 		[RG_NOT_APART] = "has a service that it must stay apart from",
+		[RG_OTHER_NODE] = "is not the node of this instance",
+		[RG_ENOUGH] = "is not needed: other nodes have enough instances (instances=)",
+		[RG_NO_INSTANCE] = "has no started instance of the service that it depends on",
+		[RG_FORMER] = "waits for the stop of the service as it was defined before",
 	};
 
 	return text[why];

@@ -25,6 +25,10 @@ enum rg_why_not {
 	RG_NOT_WITH,		/* the service that it must run with is not started there */
 	RG_NOT_APART,		/* a service that it must stay apart from may be active there */
 	RG_UNHEALTHY,		/* it fails its health check, and a healthy node fits */
+	RG_OTHER_NODE,		/* the service is the instance of another node */
+	RG_ENOUGH,		/* other nodes run as many instances as are wanted, or are about to */
+	RG_NO_INSTANCE,		/* the instance that it depends on is not started there */
+	RG_FORMER,		/* it may still be active as it was defined before: single, or as instances */
 	RG_NWHY
 };
 
@@ -35,7 +39,7 @@ struct rg_place {
 	unsigned active;	/* services that run or start there, without the one in question */
 	bool has_exclusive;
 	int affinity;		/* preferences that the node meets, less those that it breaks */
-	const char *other;	/* RG_NOT_WITH, RG_NOT_APART: that service */
+	const char *other;	/* RG_NOT_WITH, RG_NOT_APART, RG_NO_INSTANCE, RG_FORMER: that service */
 	enum rg_rating rating;
 };
 

@@ -46,12 +46,27 @@ bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s)
 	const struct rg_policy *p = s->policy;
 	const struct rg_svc *d = p && *p->depend ? rg_svc_find(c, p->depend) : NULL;
 
-	return !p || !*p->depend || !strchr(p->depend, ':') || (d && d->state == RG_STARTED);
+	return !p || !*p->depend || p->depend_local || !strchr(p->depend, ':') || (d && d->state == RG_STARTED);
+}
+
+bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid)
+{
+	return (rg_state_active(s->state) && s->owner == nodeid) || s->moving == nodeid || rg_ids_has(&s->left_at, nodeid);
+}
+
+void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other)
+{
+	if (q->why != RG_FITS)
+		return;
+	q->why = why;
+	q->other = other;
 }
 
 /* The first rule that keeps the service from the node, whatever else runs there. */
-static enum rg_why_not excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n)
+enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n)
 {
+	if (s->policy && s->policy->node && s->policy->node != n->nodeid)
+		return RG_OTHER_NODE;
 	if (n->lost)
 		return RG_UNFENCED;
 	if (n->present && n->leaving)
@@ -73,11 +88,12 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 		const struct rg_node *n = &c->nodes[i];
 		struct rg_place *q = &places[i];
 
-		*q = (struct rg_place){ .nodeid = n->nodeid, .why = excluded(c, s, n) };
+		*q = (struct rg_place){ .nodeid = n->nodeid, .why = rg_node_excluded(c, s, n) };
 		q->active = n->active - (active && s->owner == n->nodeid);
 		q->has_exclusive = n->exclusive > (active && exclusive && s->owner == n->nodeid);
 	}
 	rg_colocate(c, s, places, c->n_nodes);
+	rg_place_instances(c, s, places);
 	rg_avoid_unhealthy(c, s, places);
 	return c->n_nodes;
 }
@@ -90,6 +106,10 @@ void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct c
 		clu_buf_printf(ret, "does not run %s (with=)", q->other);
 	else if (q->why == RG_NOT_APART)
 		clu_buf_printf(ret, "has %s (apart=)", q->other);
+	else if (q->why == RG_NO_INSTANCE)
+		clu_buf_printf(ret, "has no started instance of %s (depend=)", q->other);
+	else if (q->why == RG_FORMER)
+		clu_buf_printf(ret, "waits for the stop of %s, as it was defined before", q->other);
 	else
 		clu_buf_str(ret, rg_why_not_text(q->why));
 }
@@ -101,10 +121,14 @@ uint32_t rg_choose(const struct rg_cluster *c, const struct rg_svc *s, struct cl
 	unsigned n = rg_fill_places(c, s, places);
 	uint32_t node = p ? rg_place(c->rm, p, places, n) : 0;
 
-	if (node && why)
+	if (node && why && p->node)
+		clu_buf_printf(why, "its instance of %s, of which %u may run", p->service, p->instances);
+	else if (node && why)
 		rg_place_explain(c->rm, p, places, n, node, why);
+	if (why_not && p && p->node && !rg_node_find(c, p->node))
+		clu_buf_printf(why_not, "%s %s", rg_cluster_node_name(c, p->node), rg_why_not_text(RG_NOT_MEMBER));
 	for (unsigned i = 0; i < n && why_not; i++) {
-		if (places[i].why == RG_FITS)
+		if (places[i].why == RG_FITS || places[i].why == RG_OTHER_NODE)
 			continue;
 		clu_buf_printf(why_not, "%s%s ", why_not->len ? ", " : "", rg_cluster_node_name(c, places[i].nodeid));
 		if (places[i].why == RG_TRIED && places[i].nodeid == s->home)
@@ -137,8 +161,10 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 	if (!p)
 		return RG_ILLEGAL;
 	rg_place(c->rm, p, places, n);
+	/* A node without the instance that the service needs is no better place than this one. */
 	for (unsigned i = 0; i < n; i++)
-		if (rg_takes_part(&c->nodes[i]) && !rg_is_drained(c, c->nodes[i].nodeid))
+		if (rg_takes_part(&c->nodes[i]) && !rg_is_drained(c, c->nodes[i].nodeid) &&
+			(places[i].why != RG_NO_INSTANCE || places[i].nodeid == nodeid))
 			online[n_online++] = c->nodes[i].nodeid;
 	for (unsigned i = 0; i < n; i++)
 		if (places[i].nodeid == nodeid) {
@@ -151,7 +177,21 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not)
 {
-	return rg_state_active(s->state) && rg_is_drained(c, s->owner) && !rg_choose(c, s, NULL, why_not);
+	const struct rg_svc *user;
+
+	if (!rg_state_active(s->state) || !rg_is_drained(c, s->owner))
+		return false;
+	if (!rg_instance_node(c, s))
+		return !rg_choose(c, s, NULL, why_not);
+	user = rg_instance_kept_by(c, s);
+	if (user)
+		clu_buf_printf(why_not, "it stops when %s has left", user->name);
+	return user != NULL;
+}
+
+bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	return rg_colocation_stops(c, s, why) || rg_instances_stop(c, s, why);
 }
 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)

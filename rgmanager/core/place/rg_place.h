@@ -30,8 +30,27 @@ uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, stru
 
 /* with= and apart= (rg_colocate.c) */
 void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
+bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
 bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
+/* For the rules in this folder. */
+bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid);
+void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other); /* the first reason stays */
+enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n);
+
+/* instances= (rg_instances.c) */
+bool rg_instances_due(const struct rg_cluster *c); /* what rg_cluster.instances is to be now */
+uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s); /* also of a removed one; 0: it is no instance */
+/* The service of this name, or else its instance of that node; NULL: there is neither. */
+struct rg_svc *rg_svc_for_node(const struct rg_cluster *c, const char *service, uint32_t nodeid);
+void rg_place_instances(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+bool rg_instances_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+bool rg_instance_is_spare(const struct rg_cluster *c, const struct rg_svc *s); /* stopped, and enough others run */
+/* A service that keeps the instance on its drained node; NULL: none. */
+const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struct rg_svc *s);
+/* The starting instance on whose node the service would be placed once it is started; NULL: none. */
+const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s);
 
 /* Health (rg_unhealthy.c) */
 void rg_avoid_unhealthy(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);

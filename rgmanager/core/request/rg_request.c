@@ -74,7 +74,7 @@ void rg_tickets_due(struct rg *rg)
 		if (t->storing)
 			finish_when_stored(rg, t);
 		if (!t->done && rg->now_ms >= t->deadline_ms)
-			rg_ticket_end(rg, t->ticket, RG_EAGAIN, 0, "it takes longer than ten minutes; clustat tells how it goes on");
+			rg_ticket_abort(rg, t, RG_EAGAIN, "it takes longer than ten minutes; clustat tells how it goes on");
 		if (t->client && rg->now_ms >= t->wait_until_ms)
 			answer_ticket(rg, t);
 	}

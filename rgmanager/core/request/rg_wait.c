@@ -109,6 +109,12 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
 		return true;
 	}
+	if (s->state == RG_STARTED && s->policy && s->policy->instances && !rg->cluster.instances &&
+		!rg_is_drained(&rg->cluster, s->owner)) {
+		clu_buf_printf(wait, "%s, and runs as a single service until then",
+			rg_has(&rg->cluster, RG_F_INSTANCES) ? "all services with instances= to be unfrozen" : "all members to have a version that knows instances=");
+		return true;
+	}
 	if (!waiting)
 		return false;
 	if (!rg->cluster.quorate) {
@@ -131,9 +137,12 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	} else {
 		uint32_t node = rg_choose(&rg->cluster, s, NULL, &why_not);
 		const struct rg_svc *first = node ? rg_reserved_for(&rg->cluster, s, node) : NULL;
+		const struct rg_svc *awaited = rg_instance_awaited(&rg->cluster, s);
 
 		if (first)
 			clu_buf_printf(wait, "%s to be placed, which has the better exclusive rank", first->name);
+		else if (node && awaited)
+			clu_buf_printf(wait, "%s to be started, whose node is its best place", awaited->name);
 		else if (node)
 			clu_buf_str(wait, "members that are getting ready");
 		else

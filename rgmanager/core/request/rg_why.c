@@ -50,7 +50,38 @@ static void fill_node(struct rg *rg, const struct rg_svc *s, const struct rg_pla
 	o->why = why.data ? why.data : (char *)"";
 }
 
-static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s)
+/* Of a service with instances, each node's own instance speaks for the node. */
+static void fill_instance(struct rg *rg, const char *service, Hawser__RgWhyNode *o)
+{
+	const struct rg_svc *s = rg_svc_for_node(&rg->cluster, service, o->nodeid);
+	struct rg_place places[RG_MAX_NODES];
+	struct clu_buf why = CLU_BUF_INIT;
+
+	if (s && s->policy && s->state != RG_DISABLED && s->state != RG_FAILED) {
+		fill_node(rg, s, place_of(places, rg_places(&rg->cluster, s, places), o->nodeid), o);
+		return;
+	}
+	if (s && s->policy)
+		clu_buf_printf(&why, "%s there: %s", rg_state_name(s->state), s->why);
+	else
+		clu_buf_str(&why, rg_why_not_text(RG_OUTSIDE));
+	rg->error = why.error ? why.error : rg->error;
+	o->why = why.data ? why.data : (char *)"";
+}
+
+/* A started instance stands for the whole service, else the first one. NULL: it has no instances. */
+static const struct rg_svc *some_instance(const struct rg_cluster *c, const char *service)
+{
+	const struct rg_policy *first = NULL;
+	const struct rg_svc *s = NULL;
+
+	for (unsigned i = rg_rm_instances(c->rm, service, &first); i-- && !(s && s->state == RG_STARTED);)
+		s = rg_svc_find(c, first[i].name);
+	return s;
+}
+
+/* whole: s stands for all instances of its service. */
+static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s, bool whole)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 	Hawser__RgWhy w = HAWSER__RG_WHY__INIT;
@@ -67,10 +98,13 @@ static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s)
 		hawser__rg_why_node__init(&nodes[i]);
 		nodes[i].nodeid = conf[i].nodeid;
 		nodes[i].name = (char *)conf[i].name;
-		fill_node(rg, s, place_of(places, n_places, conf[i].nodeid), &nodes[i]);
+		if (whole)
+			fill_instance(rg, s->policy->service, &nodes[i]);
+		else
+			fill_node(rg, s, place_of(places, n_places, conf[i].nodeid), &nodes[i]);
 	}
 	w.nodes = node_list;
-	for (; w.n_moves < s->local->n_moves; w.n_moves++) {
+	for (; !whole && w.n_moves < s->local->n_moves; w.n_moves++) {
 		const struct rg_move *m = &s->local->moves[w.n_moves];
 		Hawser__RgMove *o = move_list[w.n_moves] = &moves[w.n_moves];
 
@@ -83,6 +117,8 @@ static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s)
 	}
 	w.moves = move_list;
 	rg_service_info(rg, s, &info);
+	if (whole)
+		info.name = info.instance_of;
 	w.service = &info;
 	a.done = true;
 	a.why_of = &w;
@@ -96,10 +132,11 @@ static void reply(struct rg *rg, uint64_t client, const struct rg_svc *s)
 void rg_why(struct rg *rg, uint64_t client, const char *svc)
 {
 	const struct rg_svc *s = rg->cluster.rm ? rg_svc_find(&rg->cluster, svc) : NULL;
+	const struct rg_svc *instance = some_instance(&rg->cluster, svc);
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
 
-	if (s && rg_rm_policy(rg->cluster.rm, svc)) {
-		reply(rg, client, s);
+	if (instance || (s && rg_rm_policy(rg->cluster.rm, svc))) {
+		reply(rg, client, instance ? instance : s, instance != NULL);
 		return;
 	}
 	a.done = true;

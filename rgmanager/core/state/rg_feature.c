@@ -21,6 +21,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_FENCED_MEMBER] = 4,
 	[RG_F_RETRY] = 5,
 	[RG_F_MAINTENANCE] = 5,
+	[RG_F_INSTANCES] = 6,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

@@ -29,6 +29,8 @@ enum rg_feature {
 	/* version 5 */
 	RG_F_RETRY, /* a service that no node could start is tried again when a link or a node's health returns */
 	RG_F_MAINTENANCE, /* <rm maintenance="1"> */
+	/* version 6 */
+	RG_F_INSTANCES, /* instances=; the rules ask rg_cluster.instances, which outlasts an older member's visit */
 	RG_NFEATURES
 };
 

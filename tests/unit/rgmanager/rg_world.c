@@ -126,7 +126,7 @@ static void set_active(struct world *w, unsigned node, const char *key, bool on)
 	if (!on || w_active(w, node, key))
 		return;
 	snprintf(w->active[node][w->n_active[node]++], 96, "%s", key);
-	for (unsigned n = 1; n <= W_NODES; n++)
+	for (unsigned n = 1; n <= W_NODES && !(w->shared && strstr(key, w->shared)); n++)
 		if (n != node && w_active(w, n, key))
 			fail_msg("S1: %s is active on n%u and n%u\n%s", key, n, node, clu_buf_text(&w->log));
 }

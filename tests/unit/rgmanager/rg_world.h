@@ -85,6 +85,7 @@ struct world {
 	unsigned deaths_logged;
 	unsigned notices[W_NODES + 1];	/* to subscribers */
 	const char *conf_text;
+	const char *shared;		/* resources with this in their keys may be active on several nodes */
 };
 
 /* The agents of this world: service, ip, script, fs, vm. */

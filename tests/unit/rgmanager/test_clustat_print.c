@@ -16,11 +16,11 @@ static const struct clustat_node nodes[] = {
 };
 
 static const struct clustat_service services[] = {
-	{ "service:db", RG_STARTED, 1, 2, 0, RG_FLAG_FROZEN, 1700000000, "", "", "", NULL },
-	{ "service:mail", RG_DISABLED, 0, 0, 0, 0, 0, "", "", "", NULL },
-	{ "service:web", RG_STOPPED, 0, 2, 0, 0, 0, "", "a node", "", NULL },
-	{ "service:x", RG_RECOVERING, 0, 2, 0, 0, 0, "", "node3 to be fenced: no answer", "fence_ack_manual node3", NULL },
-	{ "vm:guest1", RG_STARTED, 2, 0, 3, RG_FLAG_FROZEN | RG_FLAG_PARTIAL, 0, "", "", "", NULL },
+	{ "service:db", RG_STARTED, 1, 2, 0, RG_FLAG_FROZEN, 1700000000, "", "", "", .decision = NULL },
+	{ "service:mail", RG_DISABLED, 0, 0, 0, 0, 0, "", "", "", .decision = NULL },
+	{ "service:web", RG_STOPPED, 0, 2, 0, 0, 0, "", "a node", "", .decision = NULL },
+	{ "service:x", RG_RECOVERING, 0, 2, 0, 0, 0, "", "node3 to be fenced: no answer", "fence_ack_manual node3", .decision = NULL },
+	{ "vm:guest1", RG_STARTED, 2, 0, 3, RG_FLAG_FROZEN | RG_FLAG_PARTIAL, 0, "", "", "", .decision = NULL },
 };
 
 static struct clustat_report report(void)
@@ -100,10 +100,10 @@ static void reasons(void **state)
 {
 	static const struct clustat_service down[] = {
 		{ "service:db", RG_FAILED, 0, 1, 0, 0, 0, "stop of script db failed: exit status 1", "an operator: stop of script db"
-			" failed: exit status 1", "clusvcadm -d service:db", NULL },
-		{ "service:web", RG_STOPPED, 0, 2, 0, 0, 0, "it does not start anywhere", "", "", NULL },
+			" failed: exit status 1", "clusvcadm -d service:db", .decision = NULL },
+		{ "service:web", RG_STOPPED, 0, 2, 0, 0, 0, "it does not start anywhere", "", "", .decision = NULL },
 		{ "vm:guest", RG_STOPPED, 0, 2, 0, RG_FLAG_FROZEN, 0, "", "it to be unfrozen", "clusvcadm -U vm:guest",
-			"frozen by ann on node1 at noon: backup" },
+			.decision = "frozen by ann on node1 at noon: backup" },
 	};
 	struct clustat_report r = report();
 
@@ -129,7 +129,7 @@ static void reasons(void **state)
 
 static void letters_of_several_bytes(void **state)
 {
-	static const struct clustat_service books = { "service:B\xc3\xbc" "cher", RG_STARTED, 1, 0, 0, 0, 0, "", "", "", NULL };
+	static const struct clustat_service books = { "service:B\xc3\xbc" "cher", RG_STARTED, 1, 0, 0, 0, 0, "", "", "", .decision = NULL };
 	struct clustat_report r = report();
 	struct clu_buf b = CLU_BUF_INIT;
 

@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * instances=. Each instance is a service that only its own node may run (rg_expand.c). The rules here choose the instances
+ * that run, and keep a dependent beside a started one. Instances count neither as load nor against an exclusive service.
+ */
+#include <string.h>
+
+#include "clu_instances.h"
+#include "rg_place.h"
+
+uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	if (s->policy)
+		return s->policy->node;
+	return c->instances ? clu_instance_node(s->name) : 0;
+}
+
+struct rg_svc *rg_svc_for_node(const struct rg_cluster *c, const char *service, uint32_t nodeid)
+{
+	char name[RG_NAME_MAX];
+	struct rg_svc *s = c->instances && clu_instance_name(service, nodeid, name, sizeof(name)) ? rg_svc_find(c, name) : NULL;
+
+	return s && s->policy && s->policy->node ? s : rg_svc_find(c, service);
+}
+
+/* The expansion stops a service that runs as a single one, so it waits while such a service is frozen. */
+bool rg_instances_due(const struct rg_cluster *c)
+{
+	bool frozen = false, removed = false;
+
+	if (!c->instances && (!c->rm->instanced || !rg_has(c, RG_F_INSTANCES)))
+		return false;
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *s = c->svcs[i];
+
+		frozen = frozen || (s->policy && s->policy->instances && s->flags & RG_FLAG_FROZEN && rg_state_active(s->state));
+		removed = removed || (s->gone && !rg_svc_is_over(s) && rg_instance_node(c, s));
+	}
+	return c->instances ? c->rm->instanced || removed : !frozen;
+}
+
+static bool may_be_active(const struct rg_svc *s)
+{
+	return rg_state_active(s->state) || s->state == RG_FAILED;
+}
+
+static bool is_sibling(const struct rg_svc *s, const struct rg_svc *other)
+{
+	return other->policy && other->policy->node && other->policy->xml == s->policy->xml;
+}
+
+/* A removed service of the same name: the single one that s replaces, or an instance. */
+static bool is_former(const struct rg_svc *s, const struct rg_svc *other)
+{
+	return other->gone && may_be_active(other) && clu_instances_akin(s->name, other->name);
+}
+
+static bool is_started(const struct rg_svc *s)
+{
+	return s && s->policy && s->state == RG_STARTED;
+}
+
+/* All rules of this file but the number. A single service and instances of the same name are never active at once. */
+static void restrict_place(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *q)
+{
+	const struct rg_policy *p = s->policy;
+
+	if (q->why == RG_FITS && p->depend_local && !is_started(rg_svc_for_node(c, p->depend, q->nodeid)))
+		rg_place_exclude(q, RG_NO_INSTANCE, p->depend);
+	for (unsigned i = 0; i < c->n_svcs && q->why == RG_FITS; i++) {
+		const struct rg_svc *o = c->svcs[i];
+
+		if (is_former(s, o) && (!p->node || !clu_instance_node(o->name)))
+			rg_place_exclude(q, RG_FORMER, o->name);
+	}
+}
+
+/* An instance as a candidate. */
+struct merit {
+	bool fits;
+	unsigned claim; /* 0: it restarts in place; 2: its recovery policy wants it elsewhere; else 1 */
+	bool unhealthy, unused;
+	int64_t rank;
+	int affinity;
+	uint32_t nodeid;
+};
+
+static int64_t domain_rank(const struct rg_cluster *c, const struct rg_policy *p)
+{
+	const struct rg_domain *d = *p->domain ? rg_rm_domain(c->rm, p->domain) : NULL;
+
+	for (unsigned i = 0; d && i < d->n_nodes; i++)
+		if (d->nodes[i].nodeid == p->node)
+			return rg_domain_rank(&d->nodes[i]);
+	return INT64_MAX;
+}
+
+static bool depends_on(const struct rg_svc *o, const struct rg_svc *instance)
+{
+	return o->policy && o->policy->depend_local && !o->policy->depend_soft &&
+	       !strcmp(o->policy->depend, instance->policy->service);
+}
+
+static const struct rg_svc *next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at)
+{
+	while (*at < c->n_svcs) {
+		const struct rg_svc *o = c->svcs[(*at)++];
+
+		if (rg_state_active(o->state) && o->owner == s->policy->node && depends_on(o, s))
+			return o;
+	}
+	return NULL;
+}
+
+static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_node *n = rg_node_find(c, s->policy->node);
+	struct rg_place q = { .nodeid = s->policy->node, .why = n ? rg_node_excluded(c, s, n) : RG_NOT_MEMBER };
+	struct merit m = { .nodeid = q.nodeid, .unhealthy = n && n->unhealthy, .rank = domain_rank(c, s->policy) };
+	unsigned at = 0;
+
+	rg_colocate(c, s, &q, 1);
+	restrict_place(c, s, &q);
+	m.fits = q.why == RG_FITS;
+	m.affinity = q.affinity;
+	m.claim = s->home ? 2 : !s->target;
+	m.unused = !rg_state_active(s->state) || !next_user(c, s, &at);
+	return m;
+}
+
+static bool is_better(const struct merit *a, const struct merit *b)
+{
+	if (a->unhealthy != b->unhealthy)
+		return b->unhealthy;
+	if (a->unused != b->unused)
+		return b->unused;
+	if (a->claim != b->claim)
+		return a->claim < b->claim;
+	if (a->rank != b->rank)
+		return a->rank < b->rank;
+	return a->affinity != b->affinity ? a->affinity > b->affinity : a->nodeid < b->nodeid;
+}
+
+static bool wants_to_start(const struct rg_svc *s)
+{
+	return (s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed)) && !(s->flags & RG_FLAG_FROZEN) &&
+	       !s->decision.disabled.on && !s->decision.frozen.on;
+}
+
+/* Other instances that may be active. */
+static unsigned count_active(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		n += c->svcs[i] != s && ((is_sibling(s, c->svcs[i]) && may_be_active(c->svcs[i])) || is_former(s, c->svcs[i]));
+	return n;
+}
+
+/* Do the active instances and the better candidates leave room for this one? */
+static bool has_turn(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_policy *first;
+	unsigned before = count_active(c, s);
+	struct merit mine;
+
+	if (before >= s->policy->instances)
+		return false;
+	if (rg_state_active(s->state) || rg_rm_instances(c->rm, s->policy->service, &first) == s->policy->instances)
+		return true;
+	mine = merit_of(c, s);
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (c->svcs[i] != s && is_sibling(s, c->svcs[i]) && wants_to_start(c->svcs[i])) {
+			struct merit other = merit_of(c, c->svcs[i]);
+
+			before += other.fits && is_better(&other, &mine);
+		}
+	return before < s->policy->instances;
+}
+
+void rg_place_instances(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
+{
+	if (!c->instances || !s->policy)
+		return;
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *o = c->svcs[i];
+		const struct rg_node *n =
+			o != s && rg_state_active(o->state) && rg_instance_node(c, o) ? rg_node_find(c, o->owner) : NULL;
+
+		if (n)
+			places[n - c->nodes].active--;
+	}
+	for (struct rg_place *q = places; q < places + c->n_nodes; q++) {
+		restrict_place(c, s, q);
+		q->has_exclusive = q->has_exclusive && !s->policy->node;
+		if (s->policy->node && q->why == RG_FITS && !has_turn(c, s))
+			q->why = RG_ENOUGH;
+	}
+}
+
+bool rg_instance_is_spare(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	unsigned started = 0;
+
+	if (s->state != RG_STOPPED || !s->policy || !s->policy->node)
+		return false;
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		started += is_sibling(s, c->svcs[i]) && c->svcs[i]->state == RG_STARTED;
+	return started >= s->policy->instances;
+}
+
+/* Frozen instances stay in any case, so they come first. */
+static bool is_surplus(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	unsigned started = 0, before = 0;
+	struct merit mine;
+
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		started += is_sibling(s, c->svcs[i]) && c->svcs[i]->state == RG_STARTED;
+	if (started <= s->policy->instances)
+		return false;
+	mine = merit_of(c, s);
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (c->svcs[i] != s && is_sibling(s, c->svcs[i]) && c->svcs[i]->state == RG_STARTED) {
+			struct merit other = merit_of(c, c->svcs[i]);
+
+			before += c->svcs[i]->flags & RG_FLAG_FROZEN || is_better(&other, &mine);
+		}
+	return before >= s->policy->instances;
+}
+
+/* A spare that failed to start does not count, or the instance would stop and start without end. */
+static bool has_healthy_spare(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	unsigned spares = 0;
+
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *o = c->svcs[i];
+
+		if (!is_sibling(s, o))
+			continue;
+		/* One at a time: the spares are counted again when that one has arrived. */
+		if (rg_state_active(o->state) && o->state != RG_STARTED)
+			return false;
+		if (wants_to_start(o) && !o->init_wait.n && !rg_start_failure_at(o, o->policy->node)) {
+			struct merit m = merit_of(c, o);
+
+			spares += m.fits && !m.unhealthy;
+		}
+	}
+	return spares && count_active(c, s) + 1 == s->policy->instances && rg_depend_met(c, s);
+}
+
+const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_svc *o;
+
+	for (unsigned at = 0; s->policy && (o = next_user(c, s, &at));) {
+		if (o->state != RG_STARTED)
+			continue;
+		if (o->flags & RG_FLAG_FROZEN ||
+			(o->policy->node ? rg_instance_kept_by(c, o) != NULL : !rg_choose(c, o, NULL, NULL)))
+			return o;
+	}
+	return NULL;
+}
+
+static bool leaves_its_node(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	const struct rg_node *n = rg_node_find(c, s->owner);
+	unsigned at = 0;
+
+	if (rg_is_drained(c, s->owner) && !next_user(c, s, &at))
+		clu_buf_printf(why, "%s is drained", rg_cluster_node_name(c, s->owner));
+	else if (is_surplus(c, s))
+		clu_buf_printf(why, "cluster.conf asks for %u instances, and other nodes have them", s->policy->instances);
+	else if (n && n->unhealthy && has_healthy_spare(c, s))
+		clu_buf_printf(why, "%s fails its health check", rg_cluster_node_name(c, s->owner));
+	else
+		return false;
+	return true;
+}
+
+bool rg_instances_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	const struct rg_policy *p = s->policy;
+
+	if (p->depend_local && !p->depend_soft && !is_started(rg_svc_for_node(c, p->depend, s->owner))) {
+		clu_buf_printf(why, "it depends on %s, whose instance on %s is not started", p->depend,
+			rg_cluster_node_name(c, s->owner));
+		return true;
+	}
+	return p->node && !s->req_verb && rg_may_start(c) && leaves_its_node(c, s, why);
+}
+
+const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	struct rg_place places[RG_MAX_NODES];
+	const struct rg_svc *best;
+	unsigned n;
+
+	if (!s->policy || !s->policy->depend_local || s->policy->node || s->target)
+		return NULL;
+	n = rg_fill_places(c, s, places);
+	for (unsigned i = 0; i < n; i++) {
+		const struct rg_svc *o = rg_svc_for_node(c, s->policy->depend, places[i].nodeid);
+
+		if (places[i].why == RG_NO_INSTANCE && o && o->state == RG_STARTING && !c->nodes[i].unhealthy)
+			places[i].why = RG_FITS;
+	}
+	best = rg_svc_for_node(c, s->policy->depend, rg_place(c->rm, s->policy, places, n));
+	return best && best->state == RG_STARTING ? best : NULL;
+}

@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* instances=. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_world.h"
+
+#define DATA "service:data"
+#define CONF(version, data, web) HEAD(version) DOMAINS "<service name='data' " data "><script name='data' file='/d'/></service>" \
+						       "<service name='web' depend='service:data' " web ">" RES "</service>" TAIL
+#define ALL(version) CONF(version, "instances='all'", "domain='d'")
+#define TWO(version) CONF(version, "instances='2'", "domain='d'")
+#define SINGLE(version) CONF(version, "", "domain='d'")
+
+static struct world *running(const char *conf, uint32_t proto)
+{
+	struct world *w = w_new(conf);
+
+	w->proto = proto;
+	w->shared = "data";
+	w_boot_all(w, 3);
+	w_log_reset(w);
+	return w;
+}
+
+/* nodes: where the script really runs, such as "13". */
+static void expect_data(struct world *w, const char *nodes)
+{
+	char found[4] = "";
+
+	for (unsigned n = 1; n <= 3; n++)
+		if (w->alive[n] && w_active(w, n, "script:data"))
+			found[strlen(found)] = (char)('0' + n);
+	assert_string_equal(found, nodes);
+	w_same(w);
+}
+
+static void expect_order(struct world *w, const char *first, const char *then)
+{
+	const char *a = strstr(clu_buf_text(&w->log), first), *b = strstr(clu_buf_text(&w->log), then);
+
+	if (!a || !b || b < a)
+		fail_msg("\"%s\" does not come before \"%s\":\n%s", first, then, clu_buf_text(&w->log));
+}
+
+static int command(struct world *w, const char *op, const char *svc, unsigned node)
+{
+	return w_result(w, w_op(w, 2, op, svc, node));
+}
+
+static void a_dependent_stops_first_and_follows_the_instances(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	expect_data(w, "123");
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_int_equal(command(w, "disable", DATA, 1), RG_ESUCCESS);
+	expect_order(w, "n1 stop ip:10.0.0.1", "n1 stop script:data");
+	w_expect(w, WEB, RG_STARTED, 2);
+	assert_string_equal(w_ask(w, 3, "why", WEB)->why_of->nodes[0]->why, "has no started instance of service:data (depend=)");
+	assert_string_equal(w_ask(w, 3, "why", DATA)->why_of->nodes[0]->why, "disabled there: disabled by an operator");
+	assert_int_equal(command(w, "relocate", WEB, 1), RG_EDEPEND);
+	assert_int_equal(command(w, "enable", DATA "@1", 0), RG_ESUCCESS);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_node_that_returns_stops_only_its_own_instance(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	w_ends(w, 1);
+	expect_order(w, "n1 stop ip:10.0.0.1", "n1 stop script:data");
+	w_log_reset(w);
+	w_up(w, 1);
+	expect_data(w, "123");
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_null(strstr(strstr(clu_buf_text(&w->log), "n1 stop script:data") + 1, "n1 stop script:data"));
+	w_free(w);
+}
+
+static void the_first_member_stops_its_instance_once(void **state)
+{
+	struct world *w = w_new(ALL("1"));
+
+	w_up(w, 1);
+	expect_order(w, "n1 stop script:data", "n1 start script:data");
+	w_free(w);
+}
+
+static void a_spare_takes_over(void **state)
+{
+	struct world *w = running(TWO("1"), RG_PROTO_MAX);
+
+	expect_data(w, "12");
+	assert_true(w_told(w, 1, DATA "@3")->spare);
+	assert_int_equal(command(w, "enable", DATA, 3), RG_EWARNING);
+	assert_int_equal(command(w, "restart", DATA, 0), RG_ESUCCESS);
+	expect_data(w, "12");
+	w_crash(w, 1);
+	expect_data(w, "2");
+	w_fenced(w, 1, "agent");
+	expect_data(w, "23");
+	w_up(w, 1);
+	expect_data(w, "23");
+	w_free(w);
+}
+
+static void commands_act_on_all_instances(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	assert_int_equal(command(w, "relocate", DATA "@1", 0), RG_EINVAL);
+	assert_int_equal(command(w, "freeze", DATA, 3), RG_ESUCCESS);
+	assert_int_equal(command(w, "disable", DATA, 0), RG_EFROZEN);
+	expect_data(w, "123");
+	assert_int_equal(command(w, "unfreeze", DATA, 0), RG_ESUCCESS);
+	assert_int_equal(command(w, "disable", DATA, 0), RG_ESUCCESS);
+	expect_data(w, "");
+	assert_false(w_logged(w, "n2 start script:web"));
+	w_ends(w, 3);
+	w_fail(w, "1 start script:data");
+	assert_int_equal(command(w, "enable", DATA, 0), RG_EFAIL);
+	w_unfail(w);
+	w_up(w, 3);
+	expect_data(w, "123");
+	assert_int_equal(command(w, "enable", DATA, 0), RG_ERUN);
+	w_free(w);
+}
+
+static void another_number_restarts_nothing(void **state)
+{
+	struct world *w = running(TWO("1"), RG_PROTO_MAX);
+
+	w_config(w, ALL("2"));
+	expect_data(w, "123");
+	assert_int_equal(command(w, "relocate", WEB, 3), RG_ESUCCESS);
+	w_config(w, CONF("3", "instances='1'", "domain='d'"));
+	expect_data(w, "3");
+	w_config(w, CONF("4", "instances='all' domain='only2'", "domain='d'"));
+	expect_data(w, "2");
+	expect_order(w, "n3 stop ip:10.0.0.1", "n3 stop script:data");
+	w_log_reset(w);
+	w_config(w, ALL("5"));
+	expect_data(w, "123");
+	assert_false(w_logged(w, "n2 stop script:data"));
+	w_free(w);
+}
+
+static void the_old_form_stops_before_the_new_one_starts(void **state)
+{
+	struct world *w = running(SINGLE("1"), RG_PROTO_MAX);
+
+	w->hold_nodes = 1u << 1;
+	w_config(w, ALL("2"));
+	assert_false(w_logged(w, "start script:data"));
+	assert_null(strstr(strstr(clu_buf_text(&w->log), "n1 stop script:data") + 1, "n1 stop script:data"));
+	w->hold_nodes = 0;
+	w_run(w);
+	expect_data(w, "123");
+	w_fail(w, "3 stop script:data");
+	w_config(w, SINGLE("3"));
+	expect_data(w, "3");
+	w_free(w);
+}
+
+static void a_disabled_service_stays_so_in_its_new_form(void **state)
+{
+	struct world *w = running(SINGLE("1"), RG_PROTO_MAX);
+
+	assert_int_equal(command(w, "disable", DATA, 0), RG_ESUCCESS);
+	w_config(w, CONF("2", "instances='all' domain='only2'", ""));
+	w_config(w, ALL("3"));
+	w_config(w, SINGLE("4"));
+	assert_false(w_logged(w, "start script:data"));
+	w_expect(w, DATA, RG_DISABLED, 0);
+	w_free(w);
+}
+
+static void a_drained_node_keeps_the_instance_while_it_is_needed(void **state)
+{
+	struct world *w = running(CONF("1", "instances='all'", "domain='only2' exclusive='1'"), RG_PROTO_MAX);
+
+	w_expect(w, WEB, RG_STARTED, 2);
+	assert_int_equal(command(w, "drain", "", 1), RG_ESUCCESS);
+	assert_int_equal(command(w, "drain", "", 2), RG_ESUCCESS);
+	expect_data(w, "23");
+	assert_non_null(strstr(w_told(w, 1, DATA "@2")->wait, "it stops when service:web has left"));
+	assert_int_equal(command(w, "undrain", "", 1), RG_ESUCCESS);
+	expect_data(w, "123");
+	w_free(w);
+}
+
+static void a_service_with_an_address_stays_single(void **state)
+{
+	struct world *w = running(ONE("instances='all'"), RG_PROTO_MAX);
+
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static bool older_member_can_join(struct world *w)
+{
+	struct clu_buf b = CLU_BUF_INIT;
+	Hawser__RgSnapshot *snap;
+	bool named = true;
+
+	assert_int_equal(rg_ops.snapshot(w->core[1], &b), 0);
+	snap = hawser__rg_snapshot__unpack(NULL, b.len, (const uint8_t *)b.data);
+	for (size_t i = 0; i < snap->n_services; i++)
+		named = named && *snap->services[i]->name;
+	hawser__rg_snapshot__free_unpacked(snap, NULL);
+	clu_buf_free(&b);
+	return named;
+}
+
+static void instances_wait_for_all_members_and_for_a_frozen_service(void **state)
+{
+	for (uint32_t proto = 1; proto < 6; proto++) {
+		struct world *w = running(ALL("1"), proto);
+
+		expect_data(w, "1");
+		assert_non_null(strstr(w_told(w, 2, DATA)->wait, "runs as a single service"));
+		assert_int_equal(command(w, "freeze", DATA, 0), RG_ESUCCESS);
+		w->proto = 6;
+		w_ends(w, 3);
+		expect_data(w, "1");
+		assert_true(older_member_can_join(w));
+		assert_int_equal(command(w, "unfreeze", DATA, 0), RG_ESUCCESS);
+		expect_data(w, "12");
+		assert_false(older_member_can_join(w));
+		w_config(w, SINGLE("2"));
+		assert_true(older_member_can_join(w));
+		w_free(w);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_dependent_stops_first_and_follows_the_instances),
+		cmocka_unit_test(a_node_that_returns_stops_only_its_own_instance),
+		cmocka_unit_test(the_first_member_stops_its_instance_once),
+		cmocka_unit_test(a_spare_takes_over),
+		cmocka_unit_test(commands_act_on_all_instances),
+		cmocka_unit_test(another_number_restarts_nothing),
+		cmocka_unit_test(the_old_form_stops_before_the_new_one_starts),
+		cmocka_unit_test(a_disabled_service_stays_so_in_its_new_form),
+		cmocka_unit_test(a_drained_node_keeps_the_instance_while_it_is_needed),
+		cmocka_unit_test(a_service_with_an_address_stays_single),
+		cmocka_unit_test(instances_wait_for_all_members_and_for_a_frozen_service),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -39,7 +39,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} is not a member of the cluster."
       - alert: HawserServiceDown
-        expr: max by (job, service) (hawser_service_state{state=~"started|disabled|migrating"}) == 0
+        expr: max by (job, service) (hawser_service_state{state=~"started|disabled|migrating|spare"}) == 0
         for: 2m
         labels:
           severity: critical

@@ -53,6 +53,9 @@ export const failedOn = ({ state_name: state, last_owner: node }) => (state === 
 export const isRunning = (service) => ["started", "checking"].includes(service.state_name);
 
 /** @param {Service} service */
+const isSpare = (service) => Boolean(service.instance?.spare);
+
+/** @param {Service} service */
 export const reasonOf = (service) =>
   (service.waits_for && service.state_name !== "failed" ? `waits for ${service.waits_for}` : service.decision || service.why);
 
@@ -63,6 +66,7 @@ export function serviceStatus(service) {
   if (service.frozen) return { tone: "warn", word: isRunning(service) ? "frozen" : `${word}, frozen` };
   if (isRunning(service)) return service.partial ? { tone: "warn", word: "partial" } : { tone: "ok", word: "running" };
   if (word === "disabled") return { tone: "off", word };
+  if (isSpare(service)) return { tone: "off", word: "spare" };
   if (service.waits_for) return { tone: "warn", word: "waiting" };
   return { tone: word === "stopped" ? "warn" : "busy", word };
 }
@@ -211,7 +215,7 @@ export function headline(state) {
   if (!state.quorum.quorate) return { tone: "bad", word: "The cluster has no quorum" };
   if (!state.cluster?.services) return { tone: "bad", word: `${state.node} does not know the state of the services` };
   if (state.cluster.maintenance) return { tone: "warn", word: "The cluster is in maintenance mode" };
-  const all = servicesOf(state);
+  const all = servicesOf(state).filter((s) => !isSpare(s));
   const running = all.filter(isRunning);
   const down = all.filter((s) => !isRunning(s) && s.state_name !== "disabled");
   if (down.length === 1) {

@@ -31,7 +31,7 @@ function actions(service, verdicts) {
   const offers = service.frozen ? [[true, "unfreeze"]] : [
     [isRunning(service) && service.partial, "convalesce"],
     [isRunning(service) && service.name.startsWith("vm:"), "migrate", { nodes }],
-    [isRunning(service), "relocate", { nodes }],
+    [isRunning(service) && !service.instance, "relocate", { nodes }],
     [["disabled", "stopped"].includes(service.state_name), "enable", { nodes }],
     [isRunning(service), "restart"],
     [isRunning(service), "freeze", { inputs: REASON }],

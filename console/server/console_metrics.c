@@ -149,18 +149,23 @@ static long long waiting_seconds(const json_t *service, json_int_t now)
 	return since && since < now ? now - since : 0;
 }
 
+/* A spare instance is stopped as it should be, so no alert may take it for a stopped service. */
+static const char *service_state(const json_t *service)
+{
+	return json_is_true(GET(GET(service, "instance"), "spare")) ? "spare" : console_string(service, "state_name");
+}
+
 static void services(struct out *o, const json_t *all, json_int_t now)
 {
 	static const char *const states[] = { "stopped", "starting", "started", "stopping", "failed", "uninitialized",
 		"checking", "recoverable", "recovering",
-		"disabled", "migrating" };
+		"disabled", "migrating", "spare" };
 	const json_t *s;
 
 	family(o, "service_state", "Whether the service is in this state.");
 	for (size_t at_s = 0; (s = json_array_get(all, at_s)); at_s++)
 		for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
-			sample(o, LABELS("service", NAME(s), "state", states[i]),
-				!strcmp(console_string(s, "state_name"), states[i]));
+			sample(o, LABELS("service", NAME(s), "state", states[i]), !strcmp(service_state(s), states[i]));
 	family(o, "service_owner", "The node that runs the service.");
 	for (size_t at_s = 0; (s = json_array_get(all, at_s)); at_s++)
 		if (!strcmp(console_string(s, "state_name"), "started"))

@@ -73,7 +73,7 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.flags = s->flags,
 			.transition = (time_t)(s->transition_us / 1000000),
 			.why = s->why,
-			.wait = s->wait,
+			.wait = s->spare ? "" : s->wait,
 			.remedy = s->remedy,
 			.decision = s->has_reason ? s->decision : NULL,
 			.instance_of = *s->instance_of ? s->instance_of : NULL,

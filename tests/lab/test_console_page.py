@@ -96,13 +96,16 @@ def test_each_screen_fits_a_phone_names_its_controls_and_shows_no_password(page)
 
 def test_the_headline_claims_no_more_than_is_known(page):
     def headline(*states, quorate=True, **more):
-        services = [{"name": "service:s%d" % k, "state_name": state, "owner": "n%d" % k, **more}
+        spare = {"state_name": "stopped", "instance": {"spare": True}}
+        services = [{"name": "service:s%d" % k, "state_name": state, "owner": "n%d" % k, **more,
+                     **(spare if state == "spare" else {})}
                     for k, state in enumerate(states)]
         return page.driver.execute_async_script(
             "import('/model.js').then((model) => arguments[1](Object.values(model.headline(arguments[0]))))",
             {"node": "n1", "quorum": {"quorate": quorate}, "cluster": {"services": services} if states else None})
     assert headline("started", "started") == ["ok", "All 2 services run on 2 nodes"]
     assert headline("started", "disabled") == ["ok", "s0 runs on n0; 1 disabled"]
+    assert headline("started", "started", "spare") == ["ok", "All 2 services run on 2 nodes"]
     assert headline("started", "starting") == ["busy", "s1 is starting"]
     assert headline("recovering", waits_for="the fencing of n2") == ["warn", "s0 waits for the fencing of n2"]
     assert headline("started", "failed", "stopped") == ["bad", "2 of 3 services do not run"]

@@ -25,6 +25,7 @@ static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
 	o->fence_seq = n->fence_seq;
 	o->drained = n->drained;
 	o->unhealthy = n->unhealthy;
+	o->wavers = n->wavers;
 	o->surveyed = n->surveyed;
 	o->known_off = n->known_off;
 }
@@ -156,6 +157,7 @@ static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
 		.lost = o->lost, .lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
 		.lost_us = o->lost_us, .fenced_here = o->fenced_here, .fence_seq = o->fence_seq, .left_behind = o->left_behind,
 		.told = o->told, .drained = o->drained, .unhealthy = o->unhealthy, .surveyed = o->surveyed, .known_off = o->known_off,
+		.wavers = o->wavers,
 	};
 }
 

@@ -57,12 +57,15 @@ void rg_health_view(struct rg *rg)
 	rg->health.sent = false;
 	for (unsigned i = 0; i < rg->cluster.n_nodes && !rg_has(&rg->cluster, RG_F_HEALTH); i++)
 		rg->cluster.nodes[i].unhealthy = false;
+	for (unsigned i = 0; i < rg->cluster.n_nodes && !rg_has(&rg->cluster, RG_F_WAVERING); i++)
+		rg->cluster.nodes[i].wavers = false;
 }
 
 void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
-	bool unhealthy = m->code != 0;
+	bool known = rg_has(&rg->cluster, RG_F_WAVERING), unhealthy = known ? m->code & RG_H_UNHEALTHY : m->code;
 
+	n->wavers = known && m->code & RG_H_WAVERS;
 	if (n->nodeid == rg->self)
 		rg->health.sent = false;
 	if (n->unhealthy == unhealthy)

@@ -30,11 +30,12 @@ bool rg_health_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct
 {
 	const struct rg_node *owner = rg_node_find(c, s->owner);
 	struct rg_place places[RG_MAX_NODES];
-	unsigned n = owner && owner->unhealthy ? rg_places(c, s, places) : 0;
+	unsigned n = owner && owner->unhealthy && !owner->wavers ? rg_places(c, s, places) : 0;
 
 	/* A node where its last start failed does not count, or the service would go back and forth without end. */
 	for (unsigned i = 0; i < n; i++)
-		if (places[i].why == RG_FITS && !c->nodes[i].unhealthy && !rg_start_failure_at(s, places[i].nodeid)) {
+		if (places[i].why == RG_FITS && !c->nodes[i].unhealthy && !c->nodes[i].wavers &&
+			!rg_start_failure_at(s, places[i].nodeid)) {
 			clu_buf_printf(why, "%s fails its health check", rg_cluster_node_name(c, s->owner));
 			return true;
 		}

@@ -2,6 +2,7 @@
 /*
  * The health of a node. Each node runs the checks of <rm>, and sends its verdict when that differs from the replicated
  * one. The first result is the verdict; after that it takes several results in a row, so one lost ping moves nothing.
+ * Meanwhile the node says that it wavers. Nodes check at different moments, and a fault of them all must move nothing.
  */
 #include <stdio.h>
 #include <string.h>
@@ -53,15 +54,17 @@ void rg_health_act(struct rg *rg)
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 	struct rg_health *h = &rg->health;
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	bool wavers;
 
 	if (!is_checked(rg))
 		h->known = h->unhealthy = false;
 	if (rg->now_ms >= rg_health_deadline(rg))
 		check(rg);
-	if (!me || !rg->admitted || rg->exiting || h->sent || me->unhealthy == h->unhealthy)
+	wavers = h->known && h->against && rg_has(&rg->cluster, RG_F_WAVERING);
+	if (!me || !rg->admitted || rg->exiting || h->sent || (me->unhealthy == h->unhealthy && me->wavers == wavers))
 		return;
 	m.kind = RG_M_HEALTH;
-	m.code = h->unhealthy;
+	m.code = (h->unhealthy ? RG_H_UNHEALTHY : 0) | (wavers ? RG_H_WAVERS : 0);
 	m.why = h->why;
 	h->sent = true;
 	rg_send(rg, &m);

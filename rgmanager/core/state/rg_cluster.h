@@ -71,6 +71,7 @@ struct rg_node {
 	uint64_t fence_seq; /* of its newest fencing that was delivered here */
 	bool drained; /* no service is to run there (rg_drain.c) */
 	bool unhealthy; /* it fails its health check (rg_health.c) */
+	bool wavers; /* its last health check contradicts that verdict */
 	bool surveyed; /* it has answered the present survey */
 	bool known_off; /* in maintenance mode: it was fenced, and has not joined since */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */

@@ -22,6 +22,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_RETRY] = 5,
 	[RG_F_MAINTENANCE] = 5,
 	[RG_F_INSTANCES] = 6,
+	[RG_F_WAVERING] = 6,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

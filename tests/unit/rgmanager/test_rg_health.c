@@ -204,6 +204,27 @@ static void a_link_brings_five_attempts(void **state)
 	}
 }
 
+/* n1 checks five seconds before n2, so each of its verdicts comes first. */
+static void nothing_moves_when_the_gateway_of_all_fails_and_returns(void **state)
+{
+	struct world *w = w_new(CONF);
+
+	w_up(w, 1);
+	w_time(w, 5000);
+	w_up(w, 2);
+	w_log_reset(w);
+	w_fail(w, "1 health ping");
+	w_fail(w, "2 health ping");
+	checks(w, 5);
+	assert_false(w_logged(w, " stop "));
+	w_time(w, 7000);
+	w_unfail(w);
+	checks(w, 5);
+	assert_false(w_logged(w, " stop "));
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -218,6 +239,7 @@ int main(void)
 		cmocka_unit_test(no_retry_after_an_operators_stop_or_with_an_older_member),
 		cmocka_unit_test(health_that_returns_brings_a_retry),
 		cmocka_unit_test(a_link_brings_five_attempts),
+		cmocka_unit_test(nothing_moves_when_the_gateway_of_all_fails_and_returns),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -168,6 +168,12 @@ sed 's#n3-b#n3-c#' "$tmp/link.conf" >"$tmp/address.conf"
 expect 0 '^Nothing has to be started again\.$' $t diff "$base" "$tmp/link.conf"
 expect 0 'altname/@name: "n3-b" -> "n3-c"' $t diff "$tmp/link.conf" "$tmp/address.conf"
 expect 0 '^The whole cluster must be started again' $t diff "$tmp/link.conf" "$tmp/address.conf"
+# Another number of instances restarts nothing; a service that gains or loses the attribute is replaced.
+sed 's#<service name="db"#& instances="2"#' "$base" >"$tmp/two.conf"
+sed 's#instances="2"#instances="all"#' "$tmp/two.conf" >"$tmp/all.conf"
+expect 0 '^Nothing has to be started again\.$' $t diff "$tmp/two.conf" "$tmp/all.conf"
+expect 0 '^Stopped and started.*: service:db$' $t diff "$base" "$tmp/two.conf"
+expect 0 '^Stopped and started.*: service:db$' $t diff "$tmp/two.conf" "$base"
 expect 0 '^Usage: ccs_tool diff' $t diff
 expect 1 'cannot be opened' $t diff "$base" "$tmp/nothing"
 expect 0 '^/cluster/totem/@token +5000 +file +line [0-9]+$' $t effective -c "$base"

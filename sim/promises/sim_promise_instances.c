@@ -71,7 +71,7 @@ void sim_promise_instance_starts(struct sim_world *w, struct resource *s, unsign
 			s->instances = root->instances;
 }
 
-/* S7: when an instance is stopped, the resources of its dependents on that node are down, unless they are frozen or failed. */
+/* S7: when an instance is stopped, the resources of its dependents on that node are down, unless their stop failed. */
 void sim_promise_dependents_stop_first(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child)
 {
 	const struct rules *r = w->rules;
@@ -84,7 +84,7 @@ void sim_promise_dependents_stop_first(struct sim_world *w, const struct resourc
 		const struct rg_svc *o = c->svcs[i];
 
 		if (!o->policy || o->policy->depend_soft || strcmp(o->policy->depend, by->policy->service) != 0 ||
-			o->flags & RG_FLAG_FROZEN || !o->local->active)
+			!o->local->active)
 			continue;
 		for (const struct resource *k = r->res; k < r->res + r->n_res; k++)
 			if (k->active & SIM_BIT(node) && !(k->failed & SIM_FAILED_STOP) &&

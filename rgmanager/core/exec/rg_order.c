@@ -31,14 +31,15 @@ static bool is_about_to_stop(const struct rg *rg, const struct rg_svc *o)
 
 bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s)
 {
-	bool stops = s->local->op.kind == RG_OP_STOP && rg_instance_node(&rg->cluster, s);
+	bool stops = s->local->op.kind == RG_OP_STOP, is_instance = rg_instance_node(&rg->cluster, s);
 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *o = rg->cluster.svcs[i];
+		bool is_replaced = s->gone && o->policy && o->policy->depend_local;
 
 		if (o->gone && !s->gone && o->local->op.kind && clu_instances_akin(o->name, s->name))
 			return true;
-		if (stops && o != s && is_about_to_stop(rg, o) && may_depend_on(o, s))
+		if (stops && (is_instance || is_replaced) && o != s && is_about_to_stop(rg, o) && may_depend_on(o, s))
 			return true;
 	}
 	return false;

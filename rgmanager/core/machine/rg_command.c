@@ -412,6 +412,7 @@ static void enable_instances(struct rg *rg, struct rg_svc **list, unsigned n, ui
 /* A command for instances is refused as a whole. */
 static int instances_refused(struct rg *rg, struct rg_svc **list, unsigned n, enum rg_verb verb, char why[RG_WHY_MAX])
 {
+	bool stops = verb == RG_V_DISABLE || verb == RG_V_STOP || verb == RG_V_RESTART;
 	const char *text = "";
 	int code = RG_ESUCCESS;
 
@@ -427,6 +428,12 @@ static int instances_refused(struct rg *rg, struct rg_svc **list, unsigned n, en
 		code = RG_EINVAL;
 	}
 	for (unsigned i = 0; i < n && code == RG_ESUCCESS; i++) {
+		const struct rg_svc *user = stops ? rg_frozen_dependent(&rg->cluster, list[i]) : NULL;
+
+		if (user) {
+			snprintf(why, RG_WHY_MAX, "%s is frozen and needs %s; unfreeze it first", user->name, list[i]->name);
+			return RG_EFROZEN;
+		}
 		if (list[i]->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
 			snprintf(why, RG_WHY_MAX, "%s is frozen, so nothing was done", list[i]->name);
 			return RG_EFROZEN;

@@ -198,12 +198,16 @@ static bool depend_lost(struct rg *rg, struct rg_svc *s)
 	const struct rg_policy *p = s->policy;
 	struct clu_buf why = CLU_BUF_INIT;
 
-	if (s->state != RG_STARTED || !p || s->flags & RG_FLAG_FROZEN)
+	if (s->state != RG_STARTED || !p)
 		return false;
-	if (!p->depend_soft && !rg_depend_met(&rg->cluster, s))
+	if (rg_is_left_alone(s)) {
+		if (!rg_loses_instance(&rg->cluster, s, &why))
+			return false;
+	} else if (!p->depend_soft && !rg_depend_met(&rg->cluster, s)) {
 		clu_buf_str(&why, "dependency missing");
-	else if (!rg_must_stop(&rg->cluster, s, &why))
+	} else if (!rg_must_stop(&rg->cluster, s, &why)) {
 		return false;
+	}
 	rg_svc_stop(rg, s, RG_W_LATER, clu_buf_text(&why));
 	clu_buf_free(&why);
 	return true;

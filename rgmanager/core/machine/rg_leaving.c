@@ -34,9 +34,25 @@ static void nobody_stays(struct rg *rg, const struct rg_node *last)
 				"without this node would start them elsewhere; start rgmanager there first");
 }
 
+/* A frozen service runs on, so the instance that it needs must run on too. */
+static void freeze_needed_instances(struct rg *rg, const struct rg_node *n)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_svc *user = s->owner == n->nodeid ? rg_frozen_dependent(&rg->cluster, s) : NULL;
+
+		if (!user || s->flags & RG_FLAG_FROZEN)
+			continue;
+		s->flags |= RG_FLAG_FROZEN;
+		clu_out_note(rg->out, CLU_WARNING, "rg.frozen", s->name, "", "frozen",
+			"its rgmanager ends, and a frozen service needs it; unfreeze it afterwards (clusvcadm -U)", "for=%s", user->name);
+	}
+}
+
 void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
 	n->leaving = true;
+	freeze_needed_instances(rg, n);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 

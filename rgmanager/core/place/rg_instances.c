@@ -3,6 +3,7 @@
  * instances=. Each instance is a service that only its own node may run (rg_expand.c). The rules here choose the instances
  * that run, and keep a dependent beside a started one. Instances count neither as load nor against an exclusive service.
  */
+#include <stdio.h>
 #include <string.h>
 
 #include "clu_instances.h"
@@ -23,7 +24,27 @@ struct rg_svc *rg_svc_for_node(const struct rg_cluster *c, const char *service, 
 	return s && s->policy && s->policy->node ? s : rg_svc_find(c, service);
 }
 
-/* The expansion stops a service that runs as a single one, so it waits while such a service is frozen. */
+/* Before the expansion: the service with instances= that s has a hard dependency on; NULL: none. */
+static const struct rg_svc *needed_single(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	char name[2 * RG_NAME_MAX];
+	const struct rg_svc *needed;
+
+	if (c->instances || !c->rm->instanced || !s->policy || !*s->policy->depend || s->policy->depend_soft)
+		return NULL;
+	snprintf(name, sizeof(name), "%s%s", strchr(s->policy->depend, ':') ? "" : "service:", s->policy->depend);
+	needed = rg_svc_find(c, name);
+	return needed && needed->policy && needed->policy->instances ? needed : NULL;
+}
+
+const struct rg_svc *rg_needed_elsewhere(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_svc *needed = needed_single(c, s);
+
+	return needed && needed->state == RG_STARTED && needed->owner != nodeid ? needed : NULL;
+}
+
+/* The expansion stops a service that runs as a single one, so it waits while that one or a dependent is frozen. */
 bool rg_instances_due(const struct rg_cluster *c)
 {
 	bool frozen = false, removed = false;
@@ -33,7 +54,8 @@ bool rg_instances_due(const struct rg_cluster *c)
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *s = c->svcs[i];
 
-		frozen = frozen || (s->policy && s->policy->instances && s->flags & RG_FLAG_FROZEN && rg_state_active(s->state));
+		frozen = frozen || (s->flags & RG_FLAG_FROZEN && rg_state_active(s->state) && s->policy &&
+					   (s->policy->instances || needed_single(c, s)));
 		removed = removed || (s->gone && !rg_svc_is_over(s) && rg_instance_node(c, s));
 	}
 	return c->instances ? c->rm->instanced || removed : !frozen;
@@ -110,6 +132,33 @@ static const struct rg_svc *next_user(const struct rg_cluster *c, const struct r
 			return o;
 	}
 	return NULL;
+}
+
+const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_svc *o, *found = NULL;
+
+	if (s->state != RG_STARTED || !s->policy || !s->policy->node)
+		return NULL;
+	for (unsigned at = 0; !found && (o = next_user(c, s, &at));)
+		found = rg_is_left_alone(o) ? o : rg_frozen_dependent(c, o);
+	return found;
+}
+
+bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	const struct rg_node *owner = c->instances && !s->policy->depend_soft ? rg_node_find(c, s->owner) : NULL;
+
+	for (unsigned i = 0; owner && owner->present && *s->policy->depend && i < c->n_svcs; i++) {
+		const struct rg_svc *o = c->svcs[i];
+
+		if (o->owner == s->owner && (o->state == RG_STOPPING || o->state == RG_RECOVERABLE) &&
+			(s->policy->depend_local || rg_instance_node(c, o)) && clu_instances_akin(o->name, s->policy->depend)) {
+			clu_buf_printf(why, "it cannot run without %s, which is being stopped", o->name);
+			return true;
+		}
+	}
+	return false;
 }
 
 static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
@@ -245,7 +294,7 @@ static bool has_healthy_spare(const struct rg_cluster *c, const struct rg_svc *s
 		if (wants_to_start(o) && !o->init_wait.n && !rg_start_failure_at(o, o->policy->node)) {
 			struct merit m = merit_of(c, o);
 
-			spares += m.fits && !m.unhealthy;
+			spares += m.fits && !m.unhealthy && !rg_node_find(c, m.nodeid)->wavers;
 		}
 	}
 	return spares && count_active(c, s) + 1 == s->policy->instances && rg_depend_met(c, s);
@@ -274,7 +323,7 @@ static bool leaves_its_node(const struct rg_cluster *c, const struct rg_svc *s, 
 		clu_buf_printf(why, "%s is drained", rg_cluster_node_name(c, s->owner));
 	else if (is_surplus(c, s))
 		clu_buf_printf(why, "cluster.conf asks for %u instances, and other nodes have them", s->policy->instances);
-	else if (n && n->unhealthy && has_healthy_spare(c, s))
+	else if (n && n->unhealthy && !n->wavers && !rg_frozen_dependent(c, s) && has_healthy_spare(c, s))
 		clu_buf_printf(why, "%s fails its health check", rg_cluster_node_name(c, s->owner));
 	else
 		return false;

@@ -49,6 +49,12 @@ bool rg_instances_stop(const struct rg_cluster *c, const struct rg_svc *s, struc
 bool rg_instance_is_spare(const struct rg_cluster *c, const struct rg_svc *s); /* stopped, and enough others run */
 /* A service that keeps the instance on its drained node; NULL: none. */
 const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struct rg_svc *s);
+/* A frozen service that runs on the instance, also through other instances; NULL: none. */
+const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s);
+/* The instance that the service runs on is being stopped. That stops even a frozen service. */
+bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+/* The service that it needs on its own node, while that one runs elsewhere as a single service; NULL: none. */
+const struct rg_svc *rg_needed_elsewhere(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 /* The starting instance on whose node the service would be placed once it is started; NULL: none. */
 const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s);
 

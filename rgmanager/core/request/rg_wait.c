@@ -112,7 +112,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	if (s->state == RG_STARTED && s->policy && s->policy->instances && !rg->cluster.instances &&
 		!rg_is_drained(&rg->cluster, s->owner)) {
 		clu_buf_printf(wait, "%s, and runs as a single service until then",
-			rg_has(&rg->cluster, RG_F_INSTANCES) ? "all services with instances= to be unfrozen" : "all members to have a version that knows instances=");
+			rg_has(&rg->cluster, RG_F_INSTANCES) ? "all services with instances= and their dependents to be unfrozen" : "all members to have a version that knows instances=");
 		return true;
 	}
 	if (!waiting)

@@ -2,6 +2,7 @@
 /* instances=. */
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -156,6 +157,10 @@ static void the_old_form_stops_before_the_new_one_starts(void **state)
 
 	w->hold_nodes = 1u << 1;
 	w_config(w, ALL("2"));
+	/* The resources of its dependent come first. */
+	for (unsigned i = 0; i < 8 && !w_logged(w, "n1 stop script:data"); i++)
+		w_end_child(w);
+	expect_order(w, "n1 stop ip:10.0.0.1", "n1 stop script:data");
 	assert_false(w_logged(w, "start script:data"));
 	assert_null(strstr(strstr(clu_buf_text(&w->log), "n1 stop script:data") + 1, "n1 stop script:data"));
 	w->hold_nodes = 0;
@@ -238,6 +243,147 @@ static void instances_wait_for_all_members_and_for_a_frozen_service(void **state
 	}
 }
 
+static struct world *with_frozen_dependent(const char *conf)
+{
+	struct world *w = running(conf, RG_PROTO_MAX);
+
+	assert_int_equal(command(w, "freeze", WEB, 0), RG_ESUCCESS);
+	return w;
+}
+
+static void no_command_stops_the_instance_of_a_frozen_dependent(void **state)
+{
+	struct world *w = with_frozen_dependent(ALL("1"));
+
+	assert_int_equal(command(w, "disable", DATA, 0), RG_EFROZEN);
+	assert_int_equal(command(w, "stop", DATA, 1), RG_EFROZEN);
+	assert_int_equal(command(w, "restart", DATA "@1", 0), RG_EFROZEN);
+	assert_int_equal(command(w, "disable", DATA, 2), RG_ESUCCESS);
+	expect_data(w, "13");
+	w_free(w);
+}
+
+static void a_frozen_dependent_keeps_its_instance_when_rgmanager_restarts(void **state)
+{
+	struct world *w = with_frozen_dependent(ALL("1"));
+
+	w_ends(w, 1);
+	w_up(w, 1);
+	assert_false(w_logged(w, "n1 stop"));
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_int_equal(command(w, "unfreeze", DATA, 0), RG_ESUCCESS);
+	expect_data(w, "123");
+	w_free(w);
+}
+
+static void a_frozen_dependent_stops_before_an_instance_that_has_failed(void **state)
+{
+	struct world *w = with_frozen_dependent(ALL("1"));
+
+	w_fail(w, "1 status script:data");
+	w_time(w, 60000);
+	expect_order(w, "n1 stop ip:10.0.0.1", "n1 stop script:data");
+	assert_false(w_logged(w, "start script:web"));
+	w_free(w);
+}
+
+static void instances_wait_for_a_frozen_dependent(void **state)
+{
+	struct world *w = with_frozen_dependent(SINGLE("1"));
+
+	w_config(w, ALL("2"));
+	assert_false(w_logged(w, " stop "));
+	w->hold_nodes = 1u << 1;
+	assert_int_equal(command(w, "unfreeze", WEB, 0), RG_ESUCCESS);
+	assert_false(w_logged(w, "n1 stop script:data"));
+	w->hold_nodes = 0;
+	w_run(w);
+	expect_order(w, "n1 stop ip:10.0.0.1", "n1 stop script:data");
+	expect_data(w, "123");
+	w_free(w);
+}
+
+static void no_dependent_starts_away_from_a_service_that_is_still_single(void **state)
+{
+	for (uint32_t proto = 1; proto < 6; proto++) {
+		struct world *w = running(CONF("1", "instances='all'", ""), proto);
+
+		expect_data(w, "1");
+		w_expect(w, WEB, RG_STARTED, 1);
+		assert_int_not_equal(command(w, "relocate", WEB, 2), RG_ESUCCESS);
+		assert_false(w_logged(w, "n2 start"));
+		w_free(w);
+	}
+}
+
+/* Puts conf in force, with attr added to its <rm>. */
+static void configure(struct world *w, const char *conf, const char *attr)
+{
+	static char text[4096];
+	const char *rm = strstr(conf, "<rm>");
+
+	snprintf(text, sizeof(text), "%.*s<rm %s%s", (int)(rm - conf), conf, attr, rm + strlen("<rm"));
+	w_config(w, text);
+}
+
+static void instances_outlast_maintenance_and_a_restart_of_all_daemons(void **state)
+{
+	struct world *w = running(TWO("1"), RG_PROTO_MAX);
+
+	configure(w, TWO("2"), "maintenance='1'");
+	for (unsigned n = 1; n <= 3; n++)
+		w_ends(w, n);
+	w_boot_all(w, 3);
+	w_config(w, TWO("3"));
+	expect_data(w, "12");
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_false(w_logged(w, " start "));
+	assert_false(w_logged(w, "n1 stop"));
+	assert_false(w_logged(w, "n2 stop script:data"));
+	w_free(w);
+}
+
+static void an_instance_that_was_removed_in_maintenance_stops_after_its_dependent(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	configure(w, CONF("2", "instances='all' domain='only2'", "domain='d'"), "maintenance='1'");
+	assert_false(w_logged(w, "n1 stop"));
+	w_config(w, CONF("3", "instances='all' domain='only2'", "domain='d'"));
+	expect_order(w, "n1 stop ip:10.0.0.1", "n1 stop script:data");
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void a_failure_of_one_instance_touches_no_other_node(void **state)
+{
+	struct world *w = running(CONF("1", "instances='all'", "domain='d'"), RG_PROTO_MAX);
+
+	w_fail(w, "2 status script:data");
+	w_time(w, 60000);
+	assert_true(w_logged(w, "n2 stop script:data"));
+	assert_false(w_logged(w, "n1 stop"));
+	assert_false(w_logged(w, "n3 stop"));
+	w_free(w);
+}
+
+static void a_spare_is_not_down(void **state)
+{
+	struct world *w = running(TWO("1"), RG_PROTO_MAX);
+	const Hawser__RgAnswer *a;
+
+	w_time(w, 20000);
+	w_crash(w, 1);
+	w_time(w, 10000);
+	w_fenced(w, 1, "agent");
+	w_time(w, 100000);
+	a = w_ask(w, 2, "availability", DATA "@1");
+	assert_in_range(a->availability[0]->uptime->down_ms, 10000, 15000);
+	assert_int_equal(a->availability[0]->uptime->repairs, 1);
+	assert_int_equal(w_ask(w, 2, "availability", DATA)->n_availability, 3);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -252,6 +398,15 @@ int main(void)
 		cmocka_unit_test(a_drained_node_keeps_the_instance_while_it_is_needed),
 		cmocka_unit_test(a_service_with_an_address_stays_single),
 		cmocka_unit_test(instances_wait_for_all_members_and_for_a_frozen_service),
+		cmocka_unit_test(no_command_stops_the_instance_of_a_frozen_dependent),
+		cmocka_unit_test(a_frozen_dependent_keeps_its_instance_when_rgmanager_restarts),
+		cmocka_unit_test(a_frozen_dependent_stops_before_an_instance_that_has_failed),
+		cmocka_unit_test(instances_wait_for_a_frozen_dependent),
+		cmocka_unit_test(no_dependent_starts_away_from_a_service_that_is_still_single),
+		cmocka_unit_test(instances_outlast_maintenance_and_a_restart_of_all_daemons),
+		cmocka_unit_test(an_instance_that_was_removed_in_maintenance_stops_after_its_dependent),
+		cmocka_unit_test(a_failure_of_one_instance_touches_no_other_node),
+		cmocka_unit_test(a_spare_is_not_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -153,10 +153,12 @@ export class Plan {
     });
   }
 
-  /** A second try leaves out those that have started. */
+  /** None starts unless all can: those that start fence the others. A second try leaves out those that have started. */
   start() {
     return this.advance("Start", async () => {
-      await this.onEach("start", this.machines.filter((node) => node.said.data?.step !== "start"));
+      const waiting = this.machines.filter((node) => node.said.data?.step !== "start");
+      await this.onEach("probe", waiting.map((node) => ({ ...node })));
+      await this.onEach("start", waiting);
       this.result = {};
       for (const node of this.machines) node.passwd = "";
     });

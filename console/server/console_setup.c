@@ -19,7 +19,9 @@
 #include "clu_table.h"
 #include "console_peer.h"
 
-#define MARK "console-setup" /* in the run directory, from the writing of cluster.conf until the start */
+/* In the run directory until the start. It lists the digests of the files that the assistant wrote, and so may replace. */
+#define MARK "console-setup"
+#define MAX_MARK 65536
 
 static const char *place(enum clu_path folder, const char *name)
 {
@@ -34,14 +36,39 @@ static bool exists(const char *path)
 	return !access(path, F_OK) || errno != ENOENT;
 }
 
+static bool digest_of(const char *path, char ret[CONSOLE_DIGEST_SIZE])
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	return clu_store_read(path, CONSOLE_MAX_DOCUMENT, &text) >= 0 && console_digest(clu_buf_text(&text), text.len, ret);
+}
+
+/* False for a file of somebody else, and for one that was edited since the assistant wrote it. */
+static bool may_replace(const char *path)
+{
+	struct clu_buf written = CLU_BUF_INIT;
+	char digest[CONSOLE_DIGEST_SIZE];
+
+	return !exists(path) || (digest_of(path, digest) && clu_store_read(place(CLU_PATH_RUN, MARK), MAX_MARK, &written) >= 0 &&
+					strstr(clu_buf_text(&written), digest));
+}
+
+static bool holds(const char *path, const gnutls_datum_t *data)
+{
+	char is[CONSOLE_DIGEST_SIZE], wanted[CONSOLE_DIGEST_SIZE];
+
+	return digest_of(path, is) && console_digest(data->data, data->size, wanted) && !strcmp(is, wanted);
+}
+
 const char *console_setup_obstacle(void)
 {
 	if (clu_running("ccsd") || clu_running("cmand"))
 		return "This node is in a cluster.";
 	if (exists(place(CLU_PATH_STATE, "ccsd.record")) || exists(place(CLU_PATH_STATE, "history")))
 		return "This node has been in a cluster. To use it anew, remove the files that ccsd(8) lists.";
-	if (exists(clu_path(CLU_PATH_CONF)) && !exists(place(CLU_PATH_RUN, MARK)))
-		return "This node has a cluster.conf. Start hawser.target, or remove that file.";
+	if (!may_replace(clu_path(CLU_PATH_CONF)))
+		return "This node has a cluster.conf that was written or edited by hand, or before a reboot. "
+		       "Start hawser.target, or remove that file.";
 	return NULL;
 }
 
@@ -86,29 +113,47 @@ static struct console_answer add_node(const struct console_call *c)
 	return console_error(400, "%s", clu_buf_text(&why));
 }
 
+/* The mark comes first, so that a second try can follow a failure at any point. */
+static struct console_answer write_marked(const char *path, const gnutls_datum_t *data, mode_t mode)
+{
+	const char *mark = place(CLU_PATH_RUN, MARK);
+	struct clu_buf written = CLU_BUF_INIT;
+	char digest[CONSOLE_DIGEST_SIZE];
+	int r = clu_store_read(mark, MAX_MARK, &written);
+
+	if (r < 0 && r != -ENOENT)
+		return failure("read", mark, r);
+	if (!console_digest(data->data, data->size, digest))
+		return failure("write", mark, -ENOMEM);
+	if (!strstr(clu_buf_text(&written), digest))
+		clu_buf_printf(&written, "%s\n", digest);
+	if ((r = clu_store_write(mark, written.data, written.len, 0600)) < 0)
+		return failure("write", mark, r);
+	r = console_write_file(path, data->data, data->size, mode);
+	return r < 0 ? failure("write", path, r) : console_ok(json_object());
+}
+
 /* key: NULL has one made, unless there is one. cluster.conf comes last, so that a node never has it without its key. */
 static struct console_answer install(const struct console_call *c, const gnutls_datum_t *text, const gnutls_datum_t *key)
 {
 	struct clu_buf out = CLU_BUF_INIT, why = CLU_BUF_INIT;
-	const char *file = clu_path(CLU_PATH_CONF);
+	struct console_answer a;
 	char key_file[PATH_MAX];
 	struct clu_conf *conf;
-	int r;
 
 	if (clu_conf_parse(text->data, text->size, "cluster.conf", &conf, &why) < 0)
 		return console_error(400, "%s", clu_buf_text(&why));
 	clu_key_path(conf, key_file, sizeof(key_file));
+	if (key && !may_replace(key_file) && !holds(key_file, key))
+		return console_error(409, "%s holds another key. Nothing was written. Move that file away, and try again.",
+			key_file);
 	console_audit(c, "setup", "write the key and cluster.conf", "started");
 	if (!key && !exists(key_file) && CONSOLE_RUN(&out, &why, "cman_tool", "keygen", key_file))
 		return console_error(500, "%s", clu_buf_text(&why));
-	if (key && (r = console_write_file(key_file, key->data, key->size, 0600)) < 0)
-		return failure("write", key_file, r);
-	if ((r = clu_store_write(place(CLU_PATH_RUN, MARK), "", 0, 0600)) < 0)
-		return failure("write", place(CLU_PATH_RUN, MARK), r);
-	if ((r = console_write_file(file, text->data, text->size, 0640)) < 0)
-		return failure("write", file, r);
-	console_audit(c, "setup", "write the key and cluster.conf", "ok");
-	return console_ok(json_object());
+	if (!key || (a = write_marked(key_file, key, 0600)).status == 200)
+		a = write_marked(clu_path(CLU_PATH_CONF), text, 0640);
+	console_audit(c, "setup", "write the key and cluster.conf", a.status == 200 ? "ok" : "failed");
+	return a;
 }
 
 static struct console_answer create(const struct console_call *c)

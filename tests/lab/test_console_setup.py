@@ -173,6 +173,11 @@ def test_a_cluster_is_set_up_from_two_empty_nodes(site):
     page.click("Review")
     page.click("Write and check")
     page.see("The check found no fault.")
+    n2.write("/var/lib/hawser/ccsd.record", "")
+    page.click("Start")
+    page.see("n2: This node has been in a cluster.")
+    assert "systemctl" not in n1.log("console-audit.log"), "alone, n1 would fence n2"
+    n2.run("rm", "/var/lib/hawser/ccsd.record", check=True)
     assert not n1.pids_of("ccsd")
     page.click("Start")
     page.see("The cluster shop runs.")

@@ -21,6 +21,7 @@
 
 #define DEFAULT_FILE "/etc/sysconfig/ha/lvs.cf"
 #define MAX_FILE (1u << 20)
+#define NOT_RUNNING 3 /* exit code of lvsd */
 
 struct router {
 	const char *name, *director;
@@ -43,12 +44,13 @@ static const struct clu_node *find_resource(const struct clu_node *parent, const
 	return NULL;
 }
 
-/* The file from which the router runs on this node, or "". */
-static const char *running_file(const char *name)
+/* The file from which the router runs on this node, or "". NULL: it does not answer, and so would not take a new file. */
+static const char *running_file(const char *name, struct clu_buf *why)
 {
-	const char *argv[] = { "lvsd", "--status", "--json", "--name", name, NULL };
+	struct clu_buf out = CLU_BUF_INIT;
+	int code = CONSOLE_RUN(&out, why, "lvsd", "--status", "--json", "--name", name);
 
-	return console_string(console_run_json(argv).body, "file");
+	return code && code != NOT_RUNNING ? NULL : console_string(json_loads(clu_buf_text(&out), 0, NULL), "file");
 }
 
 static bool is_name(const char *name)
@@ -78,7 +80,9 @@ static struct console_answer open_router(const struct console_call *c, struct ro
 			return console_error(409, "The router %s is described in cluster.conf, not in a file.", name);
 		file = clu_node_attr(resource, "file");
 	}
-	running = running_file(name);
+	running = running_file(name, &why);
+	if (!running)
+		return console_error(502, "%s", clu_buf_text(&why));
 	if (!resource && !*running && strcmp(name, "lvs"))
 		return console_error(404, "This node knows no router %s.", name);
 	if (!file)
@@ -147,9 +151,10 @@ static struct console_answer judge(const struct router *r, const char *text, boo
 /* ccsd checks the form of the elements; only lvsd knows whether they make a router. */
 static struct console_answer judge_elements(const char *name, const char *xml)
 {
-	struct clu_buf text = CLU_BUF_INIT;
+	struct clu_buf text = CLU_BUF_INIT, why = CLU_BUF_INIT;
 	struct router r = { .name = name };
 	const struct clu_node *resource;
+	const char *running;
 	struct clu_conf *conf;
 
 	if (clu_conf_parse(xml, strlen(xml), "cluster.conf", &conf, &text) < 0)
@@ -160,7 +165,8 @@ static struct console_answer judge_elements(const char *name, const char *xml)
 	clu_buf_free(&text);
 	rg_lvs_config(resource, &text);
 	r.director = clu_node_attr(resource, "director");
-	r.runs = *running_file(name);
+	running = running_file(name, &why);
+	r.runs = running && *running;
 	return judge(&r, clu_buf_text(&text), true);
 }
 
@@ -209,7 +215,8 @@ static struct console_answer replace(const struct router *r, const char *text)
 {
 	struct clu_buf said = CLU_BUF_INIT;
 	char digest[CONSOLE_DIGEST_SIZE];
-	int code = *r->digest ? write_like(r, ".old", clu_buf_text(&r->text), r->text.len) : 0;
+	bool differs = *r->digest && strcmp(text, clu_buf_text(&r->text)) != 0; /* a second try keeps the former file */
+	int code = differs ? write_like(r, ".old", clu_buf_text(&r->text), r->text.len) : 0;
 
 	if (code < 0 || (code = write_like(r, "", text, strlen(text))) < 0)
 		return console_error(500, "Cannot write %s: %s", r->file, strerror(-code));

@@ -4,7 +4,10 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "clu_conf.h"
+#include "clu_path.h"
 #include "console_verbs.h"
 #include "clu_table.h"
 
@@ -13,7 +16,7 @@
 enum preview {
 	SHOW_COMMAND, /* the tool has no dry run */
 	DRY_RUN,
-	LVM_TEST,
+	LVM_TEST, /* the last word is GROUP or GROUP/VOLUME */
 };
 
 /* The word "$key" is that argument. "?key" is too, but where it is missing, the option before it is left out as well. */
@@ -120,6 +123,72 @@ static struct console_answer carry_out(const struct console_call *c, const struc
 		clu_json_text(clu_buf_text(&out)), "result", result));
 }
 
+/* By the parameters of the agents lvm, LVM-activate and LVM. */
+static bool names_group(const struct clu_node *n, const char *group)
+{
+	static const char *const keys[] = { "vg_name", "vgname", "volgrpname" };
+
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+		if (clu_node_attr(n, keys[i]) && !strcmp(clu_node_attr(n, keys[i]), group))
+			return true;
+	for (n = clu_node_child(n, NULL); n; n = clu_node_next(n, NULL))
+		if (names_group(n, group))
+			return true;
+	return false;
+}
+
+static bool is_active_here(const json_t *volumes, const char *group)
+{
+	const json_t *v;
+
+	for (size_t i = 0; (v = json_array_get(volumes, i)); i++) {
+		const char *bits = console_string(v, "lv_attr");
+
+		if (!strcmp(console_string(v, "vg_name"), group) && strlen(bits) > 4 && bits[4] == 'a')
+			return true;
+	}
+	return false;
+}
+
+/* Nothing locks the metadata of a group that is not shared. So only the node that has a service's group may change it. */
+static struct console_answer judge_group(const struct console_call *c, const char *operand, bool *ret_shared)
+{
+	const char *group = strndup(operand, strcspn(operand, "/"));
+	const json_t *storage = console_storage(c).body, *errors = json_object_get(storage, "errors"), *row;
+	struct clu_buf why = CLU_BUF_INIT;
+	struct clu_conf *conf;
+
+	if (!group || !storage || json_object_size(errors))
+		return console_error(502, "LVM does not list its volumes. Nothing was done. %s%s", console_string(errors, "vgs"),
+			console_string(errors, "lvs"));
+	for (size_t i = 0; (row = json_array_get(json_object_get(storage, "groups"), i)); i++)
+		if (!strcmp(console_string(row, "vg_name"), group))
+			break;
+	if (!row)
+		return console_error(409, "This node has no volume group \"%s\". Write GROUP or GROUP/VOLUME.", group);
+	*ret_shared = *console_string(row, "vg_shared");
+	if (*ret_shared || is_active_here(json_object_get(storage, "volumes"), group) || access(clu_path(CLU_PATH_CONF), F_OK))
+		return (struct console_answer){ 200, NULL };
+	if (clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &why) < 0)
+		return console_error(502, "%s", clu_buf_text(&why));
+	if (names_group(clu_conf_root(conf), group))
+		return console_error(409, "%s belongs to a service and is not active on this node. Nothing was done. "
+					  "Use the console of the node that runs the service.",
+			group);
+	return (struct console_answer){ 200, NULL };
+}
+
+static struct console_answer change_volume(const struct console_call *c, struct action a, const char **argv, unsigned n, bool dry)
+{
+	bool shared = false;
+	struct console_answer verdict = judge_group(c, argv[n - 1], &shared);
+
+	/* LVM refuses --test in a shared group. */
+	if (shared)
+		a.preview = SHOW_COMMAND;
+	return verdict.status == 200 ? carry_out(c, &a, argv, n, dry) : verdict;
+}
+
 struct console_answer console_action(const struct console_call *c)
 {
 	const struct action *a = actions, *end = actions + sizeof(actions) / sizeof(actions[0]);
@@ -146,5 +215,7 @@ struct console_answer console_action(const struct console_call *c)
 	if (a->confirms && !json_is_true(dry) &&
 		strcmp(console_string(c->arguments, "confirm"), console_string(c->arguments, "node")))
 		return console_error(400, "Type the name of the node to confirm. Nothing was done.");
+	if (a->preview == LVM_TEST)
+		return change_volume(c, *a, argv, n, json_is_true(dry));
 	return carry_out(c, a, argv, n, json_is_true(dry));
 }

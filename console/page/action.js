@@ -74,7 +74,7 @@ class ActionDialog {
     if (this.running) return;
     this.running = true;
     this.draw();
-    this.result = await call("action", { ...this.body(), dry_run: false }).catch((error) => ({ ok: false,
+    this.result = await call("action", { ...this.body(), dry_run: false, once: crypto.randomUUID() }).catch((error) => ({ ok: false,
       output: error.status ? error.message : "No answer came. The command may have run: look at the state before you repeat it." }));
     refresh();
     this.draw();

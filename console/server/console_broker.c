@@ -26,6 +26,7 @@
 #define MAX_PENDING 512
 #define MAX_JOBS 24 /* of logged-in users */
 #define MAX_LOGINS 8
+#define MAX_ONCE 1024
 #define ANSWER_MS 30000
 #define ACTION_MS 3600000 /* a migration may take long */
 #define DAEMON_MS 1500 /* a screen says within 2 s that a daemon hangs */
@@ -57,6 +58,11 @@ static struct {
 	struct pending pending[MAX_PENDING];
 	struct console_group group;
 	uint64_t last_forward_id;
+	struct {
+		uint64_t session;
+		char name[CONSOLE_SECRET_SIZE];
+	} once[MAX_ONCE]; /* the last actions that had a name */
+	unsigned n_once;
 	unsigned logins_ok, logins_failed;
 	bool state_changed;
 } broker;
@@ -275,6 +281,23 @@ static struct pending *enqueue(const Hawser__ConsoleRequest *q, const struct con
 	return slot;
 }
 
+/* A browser sends even a POST again, unasked, if its connection is reset before the answer. */
+static bool is_repeated(const struct console_verdict *v)
+{
+	char name[CONSOLE_SECRET_SIZE];
+	unsigned at = broker.n_once % MAX_ONCE;
+
+	if (!snprintf(name, sizeof(name), "%s", console_string(v->arguments, "once")))
+		return false;
+	for (unsigned i = 0; i < MAX_ONCE; i++)
+		if (broker.once[i].session == v->session->id && !strcmp(broker.once[i].name, name))
+			return true;
+	broker.once[at].session = v->session->id;
+	memcpy(broker.once[at].name, name, sizeof(name));
+	broker.n_once++;
+	return false;
+}
+
 static void on_request(const Hawser__ConsoleRequest *q)
 {
 	struct console_verdict v = console_gate_judge(&broker.gate, q, console_now_ms());
@@ -288,6 +311,9 @@ static void on_request(const Hawser__ConsoleRequest *q)
 		reply(q->id, console_ok(session_json(v.session)));
 	} else if (q->verb == CONSOLE_SETTINGS) {
 		reply(q->id, console_ok(settings_json(broker.settings)));
+	} else if (q->verb == CONSOLE_ACTION && is_repeated(&v)) {
+		reply(q->id, console_error(409, "This request came twice, and the second was not run. The answer to the first "
+						"is lost: look at the state and at the audit log."));
 	} else if (enqueue(q, &v) && q->verb == CONSOLE_STREAM) {
 		v.session->streams = true;
 	}

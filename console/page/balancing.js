@@ -58,12 +58,28 @@ function serverStatus({ state, mode, open }) {
   return { tone: state === "up" && "ok" || state === "down" && "bad" || "busy", word: state };
 }
 
+/** @param {RealServer} server */
+const hostOf = ({ address }) => address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+
+/**
+ * lvsadm acts on every server of a name or address, and lvs.cf may repeat both.
+ * @param {Router} router @param {VirtualServer} virtual @param {RealServer} server
+ */
+function target(router, virtual, server) {
+  const rivals = (router.virtuals || []).filter(({ name }) => name === virtual.name).flatMap(({ servers }) => servers);
+  const hits = (/** @type {string} */ word) => rivals.filter((other) => other.name === word || hostOf(other) === word).length;
+  const word = hits(hostOf(server)) < hits(server.name) ? hostOf(server) : server.name;
+  return { operand: `${virtual.name}/${word}`,
+    warning: hits(word) > 1 ? `This acts on ${hits(word)} real servers, because lvs.cf repeats their names.` : "" };
+}
+
 /** @param {Router} router @param {VirtualServer} virtual @param {RealServer} server */
 function serverRow(router, virtual, server) {
+  const { operand, warning } = target(router, virtual, server);
   const share = (server.connections || 0) / (connections(virtual) || 1);
   const offer = (/** @type {string} */ verb, /** @type {string} */ action, more = {}) => actionButton({ verb, subject: server.name,
-    request: { action, router: router.name, server: `${virtual.name}/${server.name}`,
-      on: router.node === store.state?.node ? "" : router.node }, ...more });
+    request: { action, router: router.name, server: operand, on: router.node === store.state?.node ? "" : router.node },
+    warning, ...more });
   return { key: server.name, cells: [
     h("div", null, h("b.name", null, server.name), " ", h("code.dim", null, server.address)), badge(serverStatus(server)),
     server.weight_now === server.weight ? server.weight : `${server.weight_now} (configured: ${server.weight})`,

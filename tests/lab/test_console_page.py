@@ -292,6 +292,19 @@ def test_a_drained_real_server_gets_no_requests(site, page):
     page.see("3 of 3 serve")
 
 
+def test_of_two_real_servers_of_one_name_only_the_chosen_one_is_drained(site, page):
+    before = site.n1.read(LVS_CF)
+    site.n1.write(LVS_CF, re.sub("server web[12]", "server twin", before))
+    site.n1.run("lvsd", "--reload", check=True)
+    page.go("balancing")
+    page.click("Drain", "[data-key=twin]")
+    act(page, "Drain")
+    wait_for(lambda: served(site) == {"web2", "web3"}, "the other two to answer")
+    site.n1.run("lvsadm", "enable", "twin", check=True)
+    site.n1.write(LVS_CF, before)
+    site.n1.run("lvsd", "--reload", check=True)
+
+
 def test_another_console_shows_this_nodes_daemons_and_drains_its_real_server(site, page):
     with contextlib.closing(lab_console.start(site.lab.nodes[1])) as other:
         page.login(other.url, "admin", lab_console.PASSWORD)

@@ -23,7 +23,7 @@ let author = "";
 let applying = false;
 /**
  * The result of the last Apply or rollback.
- * @type {{version?: number, error?: string}}
+ * @type {{version?: number, warning?: string, error?: string}}
  */
 let outcome = {};
 
@@ -41,9 +41,9 @@ async function apply(draft) {
   applying = true;
   redraw();
   try {
-    const { version } = await call("config/apply", { xml: draft.text, base_version: draft.base });
+    const { version, warning } = await call("config/apply", { xml: draft.text, base_version: draft.base });
     discard();
-    outcome = { version };
+    outcome = { version, warning };
   } catch (error) {
     const { status, message } = /** @type {import("./api.js").ApiError} */ (error);
     outcome = { error: status ? message : "No answer came. Look at Versions to see whether the change was applied." };
@@ -130,6 +130,7 @@ function screen(state, config, tab) {
   return [
     outcome.error && notice("bad", outcome.error),
     justApplied && applied(state, justApplied),
+    outcome.warning && notice("warn", outcome.warning),
     draft.base !== config.version && !applying && conflict(draft, config),
     tab === "versions" && versions(draft, config) || (tab === "review" ? !justApplied && review(draft) : editor(draft, tab)),
     draft.changed && draftBar(draft, config, tab),

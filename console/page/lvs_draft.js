@@ -66,7 +66,7 @@ export class ElementDraft extends Draft {
   }
 
   async apply() {
-    const { version } = await call("config/apply", { xml: this.text, base_version: this.base });
-    return `Version ${version} of cluster.conf is applied. The router takes it over as a reload.`;
+    const { version, warning = "" } = await call("config/apply", { xml: this.text, base_version: this.base });
+    return `Version ${version} of cluster.conf is applied. The router takes it over as a reload. ${warning}`;
   }
 }

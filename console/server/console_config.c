@@ -14,6 +14,7 @@
 #include "ccsd.pb-c.h"
 #include "clu_client.h"
 #include "clu_secret.h"
+#include "clu_table.h"
 #include "console_verbs.h"
 
 #define ASK_MS 13000
@@ -146,7 +147,16 @@ struct console_answer console_config_history(const struct console_call *c)
 	return a.status == 200 ? console_ok(json_loads(said->json, 0, NULL)) : a;
 }
 
-/* False if the attribute holds a placeholder whose secret is not known. */
+static bool contains_placeholder(const char *value)
+{
+	int end = 0;
+
+	for (; !end && (value = strstr(value, CLU_SECRET_MASK)); value++)
+		(void)sscanf(value, CLU_SECRET_MASK "%*[0-9].%*[0-9]%n", &end);
+	return end;
+}
+
+/* False if the attribute holds a placeholder whose secret is not known, or one with more text around it. */
 static bool restore_secret(xmlAttr *attr)
 {
 	static struct secrets old;
@@ -157,7 +167,7 @@ static bool restore_secret(xmlAttr *attr)
 	int end = 0;
 
 	if (sscanf(value, CLU_SECRET_MASK "%10" SCNu64 ".%5u%n", &version, &i, &end) != 2 || value[end])
-		return strcmp(value, CLU_SECRET_MASK) != 0;
+		return strcmp(value, CLU_SECRET_MASK) != 0 && !contains_placeholder(value);
 	if (version != old.version) {
 		if (!version || fetch(version, false, &said).status != 200 ||
 			!secrets_of(parse(said->document.data, said->document.len, NULL), &old))
@@ -223,5 +233,8 @@ struct console_answer console_config_apply(const struct console_call *c)
 	console_audit(c, "configure", what, "started");
 	a = ask("replace", q, &said);
 	console_audit(c, "configure", what, a.status == 200 ? "ok" : "failed");
-	return a.status == 200 ? console_ok(json_pack("{s:I}", "version", (json_int_t)said->version)) : a;
+	if (a.status != 200)
+		return a;
+	return console_ok(json_pack("{s:I, s:o*}", "version", (json_int_t)said->version, "warning",
+		*said->why ? clu_json_text(said->why) : NULL));
 }

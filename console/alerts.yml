@@ -3,6 +3,13 @@
 groups:
   - name: hawser
     rules:
+      - alert: HawserConsoleDown
+        expr: up == 0 and on (job, instance) last_over_time(hawser_build_info[7d])
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} gives no metrics, so no other alert can come from it. See systemctl status hawser-console."
       - alert: HawserNoQuorum
         expr: hawser_quorate == 0
         for: 1m
@@ -53,14 +60,14 @@ groups:
         annotations:
           summary: "The nodes run different versions of cluster.conf."
       - alert: HawserVirtualServerEmpty
-        expr: max by (job, virtual) (hawser_lvs_server_up) == 0
+        expr: max by (job, router, virtual) (hawser_lvs_server_up) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "No real server of {{ $labels.virtual }} is up."
       - alert: HawserRealServerDown
-        expr: max by (job, virtual, server) (hawser_lvs_server_up) == 0
+        expr: max by (job, router, virtual, server) (hawser_lvs_server_up) == 0
         for: 5m
         labels:
           severity: warning

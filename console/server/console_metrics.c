@@ -7,6 +7,7 @@
 #include "console_job.h"
 #include "console_state.h"
 
+#define MAX_LABEL 512
 #define GET json_object_get
 #define LABELS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 #define NAME(item) console_string(item, "name")
@@ -219,14 +220,29 @@ static const json_t *is_up(const json_t *server)
 	return json_boolean(!strcmp(state, "up") || !strcmp(state, "trusted"));
 }
 
+/* lvs.cf may repeat a name, but no two series may have the same labels. So a repeated name gets "#2", "#3", and so on. */
+static const char *distinct_name(const json_t *all, size_t at, char ret[MAX_LABEL])
+{
+	const char *name = NAME(json_array_get(all, at));
+	unsigned n = 1;
+
+	for (size_t i = 0; i < at; i++)
+		n += !strcmp(NAME(json_array_get(all, i)), name);
+	snprintf(ret, MAX_LABEL, "%s#%u", name, n);
+	return n > 1 ? ret : name;
+}
+
 static void real_servers(struct out *o, const json_t *routers, const char *key)
 {
+	char virtual[MAX_LABEL], server[MAX_LABEL];
 	const json_t *r, *v, *s;
 
 	for (size_t at_r = 0; (r = json_array_get(routers, at_r)); at_r++)
 		for (size_t at_v = 0; (v = json_array_get(GET(r, "virtuals"), at_v)); at_v++)
 			for (size_t at_s = 0; (s = json_array_get(GET(v, "servers"), at_s)); at_s++)
-				measured(o, LABELS("router", NAME(r), "virtual", NAME(v), "server", NAME(s)),
+				measured(o,
+					LABELS("router", NAME(r), "virtual", distinct_name(GET(r, "virtuals"), at_v, virtual),
+						"server", distinct_name(GET(v, "servers"), at_s, server)),
 					key ? GET(s, key) : is_up(s));
 }
 

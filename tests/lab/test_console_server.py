@@ -209,6 +209,25 @@ def test_an_edit_keeps_secrets_and_the_second_editor_is_told(console):
     assert admin.ok("/api/config/history")["history"][0]["who"] == "admin (console)"
 
 
+def test_a_placeholder_that_was_typed_into_does_not_become_the_password(console):
+    admin = Client(console.port, "admin")
+    old = admin.ok("/api/config")
+    for typed in (r'passwd="\1new"', r'passwd="new\1"'):
+        xml = re.sub(r'passwd="(\*[^"]*)"', typed, old["xml"], count=1)
+        assert admin.call("POST", "/api/config/apply", {"xml": xml, "base_version": old["version"]})[0] == 400
+
+
+def test_apply_names_the_node_that_cannot_write_the_file(cluster, console):
+    admin, n3 = Client(console.port, "admin"), cluster.lab.node("n3")
+    old = admin.ok("/api/config")
+    n3.run("mkdir", "/etc/cluster/.cluster.conf.new", check=True)
+    try:
+        applied = admin.ok("/api/config/apply", xml=old["xml"], base_version=old["version"])
+    finally:
+        n3.run("rmdir", "/etc/cluster/.cluster.conf.new", check=True)
+    assert "cluster.conf" in applied["warning"]
+
+
 # bench/console --stopped measures how soon all views answer.
 VIEWS_OF = {"ccsd": ["config"], "cmand": [], "fenced": ["fence/history"], "rgmanager": ["service?name=web"]}
 SERIES_OF = {"fenced": "\nhawser_fence_victims", "rgmanager": "\nhawser_service_"}
@@ -244,6 +263,21 @@ def test_promtool_accepts_metrics_and_rules(console, tmp_path):
     rules = [{"record": f"panel_{p['id']}", "expr": target["expr"]} for p in panels for target in p["targets"]]
     (tmp_path / "rules").write_text(json.dumps({"groups": [{"name": "dashboard", "rules": rules}]}))
     subprocess.run(["promtool", "check", "rules", tmp_path / "rules"], check=True)
+
+
+@pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is in the package prometheus")
+def test_alerts_fire_for_a_silent_console_and_for_one_of_two_routers(tmp_path):
+    node = 'job="a",instance="n1"'
+    given = {f"up{{{node}}}": "1 0x10", f"hawser_build_info{{{node}}}": "1 stale", 'up{job="other"}': "0x11",
+             f'hawser_lvs_server_up{{{node},router="in",virtual="web",server="s"}}': "0x11",
+             f'hawser_lvs_server_up{{{node},router="out",virtual="web",server="s"}}': "1x11"}
+    firing = [{"expr": f'count(ALERTS{{alertstate="firing",alertname="Hawser{name}"}})', "eval_time": "10m",
+               "exp_samples": [{"labels": "{}", "value": 1}]}
+              for name in ("ConsoleDown", "VirtualServerEmpty", "RealServerDown")]
+    (tmp_path / "test").write_text(json.dumps({"rule_files": [lab_cluster.TOP + "/console/alerts.yml"], "tests": [{
+        "interval": "1m", "input_series": [{"series": s, "values": v} for s, v in given.items()],
+        "promql_expr_test": firing}]}))
+    subprocess.run(["promtool", "test", "rules", tmp_path / "test"], check=True)
 
 
 def test_a_move_and_a_failover_appear_in_the_stream(cluster, console):

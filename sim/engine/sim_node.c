@@ -314,10 +314,13 @@ void sim_corosync_dies(struct sim_world *w, unsigned node)
 		d->in_group = false;
 		d->told_count = 0;
 		sim_ring_forget(w, n->id, (enum sim_daemon_kind)k);
-		if (ends_with_corosync((enum sim_daemon_kind)k))
+		if (ends_with_corosync((enum sim_daemon_kind)k)) {
+			/* It never connects again: the next corosync does not list it, however long it hangs. */
+			d->wants_group = false;
 			sim_hang_drop(d);
-		else
+		} else {
 			sim_hang_forget(d);
+		}
 		clu_group_reset(d->group, sim_rnd(w, 0) | 1);
 		sim_tell_peer_gone(w, n, (enum sim_daemon_kind)k, 100 + sim_rnd(w, 1000), CLU_PEER_COROSYNC);
 	}

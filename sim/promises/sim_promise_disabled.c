@@ -56,7 +56,7 @@ void sim_promise_s7_disabled_stays(struct sim_world *w, unsigned node, const str
 		if (!strcmp(to, "disabled") && strcmp(a->u.note.why, "autostart is off") != 0)
 			s->disabled_at |= SIM_BIT(node);
 		else if (!strcmp(to, "starting") && s->disabled_at & SIM_BIT(node) && me && me->told &&
-			!start_was_asked_of_kin(r, s))
+			 !start_was_asked_of_kin(r, s))
 			sim_fail(w, "S7: %s starts, though node %u has shown it disabled and nobody has enabled it", s->svc, node);
 	}
 }

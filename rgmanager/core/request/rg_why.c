@@ -58,7 +58,9 @@ static void fill_instance(struct rg *rg, const char *service, Hawser__RgWhyNode 
 	struct clu_buf why = CLU_BUF_INIT;
 
 	if (s && s->policy && s->state != RG_DISABLED && s->state != RG_FAILED) {
-		fill_node(rg, s, place_of(places, rg_places(&rg->cluster, s, places), o->nodeid), o);
+		unsigned n = rg_places(&rg->cluster, s, places);
+
+		fill_node(rg, s, place_of(places, n, o->nodeid), o);
 		return;
 	}
 	if (s && s->policy)

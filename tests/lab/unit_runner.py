@@ -127,7 +127,7 @@ def is_alive(pid):
     try:
         with open("/proc/%d/stat" % pid, encoding="ascii") as f:
             return f.read().rsplit(")", 1)[1].split()[0] != "Z"
-    except FileNotFoundError:
+    except (FileNotFoundError, ProcessLookupError):  # reaped before the open, or before the read
         return False
 
 

@@ -72,8 +72,26 @@ int lvs_runner_init(struct lvs_runner *r, int wake_fd)
 	return r->children ? 0 : -ENOMEM;
 }
 
+static void on_jobs_done(void *ctx)
+{
+	struct lvs_runner *r = ctx;
+
+	r->draining = false;
+	qb_loop_stop(r->loop);
+}
+
+/* A check that ended as it was cancelled has left a job in the loop. libqb does not free a job that is deleted when it is due. */
+static void drain(struct lvs_runner *r)
+{
+	r->draining = !qb_loop_job_add(r->loop, QB_LOOP_LOW, r, on_jobs_done);
+	while (r->draining)
+		qb_loop_run(r->loop);
+}
+
 void lvs_runner_done(struct lvs_runner *r)
 {
+	if (r->loop)
+		drain(r);
 	r->checks = lvs_checks_free(r->checks);
 	r->children = clu_children_free(r->children);
 	if (r->loop)

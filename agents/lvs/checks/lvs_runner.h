@@ -12,6 +12,7 @@ struct lvs_runner {
 	struct clu_children *children;
 	int wake_fd;
 	int result;
+	bool draining;
 	char why[512]; /* of the last check or command */
 };
 

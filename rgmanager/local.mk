@@ -12,6 +12,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/place/rg_domain.c rgmanager/core/place/rg_domain.h rgmanager/core/place/rg_explain.c rgmanager/core/place/rg_place.c \
 	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c rgmanager/core/place/rg_instances.c rgmanager/core/defs/rg_expand.c \
 	rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c rgmanager/core/state/rg_phase.c \
+	rgmanager/core/place/rg_depend.c rgmanager/core/place/rg_form.c rgmanager/core/place/rg_names.c \
+	rgmanager/core/place/rg_rules_priv.h rgmanager/core/place/rg_verdict.c \
 	rgmanager/core/member/rg_code.c rgmanager/core/member/rg_code.h rgmanager/core/member/rg_event.c \
 	rgmanager/core/member/rg_event.h rgmanager/core/member/rg_history.c rgmanager/core/member/rg_history.h \
 	rgmanager/core/member/rg_local.h rgmanager/core/member/rg_member.c rgmanager/core/member/rg_member.h \

@@ -235,7 +235,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	if (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_QUORUM || ev->type == CLU_EV_STATE || ev->type == CLU_EV_PEER)
 		notify_changed(rg);
 	rg_survey_settle(rg);
-	/* An evaluation may have put instances in force. Their first stop needs their trees. */
+	/* An evaluation may have added services. Their first stop needs their trees. */
 	rg_trees_renew(rg);
 	/* In this order: this node's programs first, words to others after it; but nobody may take it for able when it is not. */
 	rg_look_again(rg);

@@ -110,7 +110,7 @@ static unsigned add_instances(const struct rg_rm *rm, const struct rg_policy *p,
 	return n;
 }
 
-int rg_rm_expand(struct rg_rm *rm, struct clu_buf *findings)
+static int expand(struct rg_rm *rm, struct clu_buf *findings)
 {
 	unsigned total = count_policies(rm, findings), n = 0;
 	struct rg_policy *policies = calloc(total + 1, sizeof(*policies));
@@ -135,6 +135,11 @@ int rg_rm_expand(struct rg_rm *rm, struct clu_buf *findings)
 	rm->n_policies = n;
 	rg_rm_index(rm);
 	return 0;
+}
+
+int rg_rm_upgrade(struct rg_rm *rm, uint32_t version, struct clu_buf *findings)
+{
+	return version >= RG_INSTANCES_SINCE ? expand(rm, findings) : 0;
 }
 
 unsigned rg_rm_instances(const struct rg_rm *rm, const char *service, const struct rg_policy **ret)

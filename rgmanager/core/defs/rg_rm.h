@@ -13,6 +13,7 @@
 
 #define RG_NAME_MAX 64		/* TYPE:NAME with its NUL */
 #define RG_MAX_SERVICES CLU_MAX_SERVICES
+#define RG_INSTANCES_SINCE 6	/* version of the protocol */
 
 enum rg_recovery { RG_RESTART, RG_RELOCATE, RG_DISABLE, RG_RESTART_DISABLE,
 	RG_MANUAL,		/* as RG_DISABLE, also when its node is lost */
@@ -84,10 +85,10 @@ int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findin
 struct rg_rm *rg_rm_free(struct rg_rm *rm);	/* accepts NULL, returns NULL */
 
 /*
- * Replaces each service that has instances= by one service for each node that may run it (rg_expand.c). Pointers to policies
- * become invalid. 0 or -ENOMEM.
+ * rg_rm_read() gives the services that every protocol version sees. This makes them those of the given version, once
+ * (rg_expand.c). Pointers to policies become invalid. 0 or -ENOMEM.
  */
-int rg_rm_expand(struct rg_rm *rm, struct clu_buf *findings);
+int rg_rm_upgrade(struct rg_rm *rm, uint32_t version, struct clu_buf *findings);
 /* How many instances the service has; they follow each other from *ret on. */
 unsigned rg_rm_instances(const struct rg_rm *rm, const char *service, const struct rg_policy **ret);
 void rg_rm_index(struct rg_rm *rm);	/* fills by_name */

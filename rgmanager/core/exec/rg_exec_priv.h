@@ -35,7 +35,7 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 void rg_op_turn(struct rg *rg, struct rg_svc *s); /* runs the program that it waited for */
 
 /* rg_order.c */
-/* It is another node's instance: its agents would act on this node's. */
+/* It does not belong on this node, and is not active here: no agent of it may run. */
 bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s);
 /* Its next program waits: for the stop of its dependents, or for the service as it was defined before. */
 bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s);

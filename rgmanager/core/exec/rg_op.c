@@ -88,17 +88,17 @@ static void plan_convalesce(struct rg_local *l)
 static void begin_start(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
-	const struct rg_svc *needed = rg_needed_elsewhere(&rg->cluster, s, rg->self);
+	struct clu_buf why = CLU_BUF_INIT;
+	bool unsafe = rg_start_is_unsafe(&rg->cluster, s, rg->self, &why);
 
-	l->active = l->tree && !needed && (!*l->lack || rg_may_start_incomplete(rg, s));
+	l->active = l->tree && !unsafe && (!*l->lack || rg_may_start_incomplete(rg, s));
 	l->runs_without = l->n_lacking;
 	l->retry.start_ms = rg->now_ms;
 	l->stop_failed = false;		/* of its former life, which an operator has looked after */
-	/* Placement must decide as an older member does. But a start here would write to an empty mount point. */
-	if (needed) {
+	if (unsafe) {
 		l->op.failed = true;
-		snprintf(l->op.why, sizeof(l->op.why), "it needs %s on its own node, which so far runs only on %.60s", needed->name,
-			rg_node_name(rg, needed->owner));
+		snprintf(l->op.why, sizeof(l->op.why), "%s", clu_buf_text(&why));
+		clu_buf_free(&why);
 		return;
 	}
 	if (!l->active) {

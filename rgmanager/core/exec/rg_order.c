@@ -1,23 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What an instance changes for the programs of this node. The instances of all nodes, and the single service, have one tree. */
-#include <string.h>
-
-#include "clu_instances.h"
+/* The order that placement asks for among the programs of this node. */
 #include "rg_exec_priv.h"
 
 bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s)
 {
-	uint32_t node = rg_instance_node(&rg->cluster, s);
-
-	return node && node != rg->self && !s->local->active;
-}
-
-/* What a removed service depended on is not known any more. */
-static bool may_depend_on(const struct rg_svc *o, const struct rg_svc *s)
-{
-	if (!o->policy)
-		return s->gone && !clu_instance_node(o->name) && !clu_instances_akin(o->name, s->name);
-	return !o->policy->depend_soft && (o->policy->depend_local || s->gone) && clu_instances_akin(o->policy->depend, s->name);
+	return !rg_belongs_on(&rg->cluster, s, rg->self) && !s->local->active;
 }
 
 /* One that starts is stopped when its start has ended. */
@@ -31,16 +18,15 @@ static bool is_about_to_stop(const struct rg *rg, const struct rg_svc *o)
 
 bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s)
 {
-	bool stops = s->local->op.kind == RG_OP_STOP, is_instance = rg_instance_node(&rg->cluster, s);
+	const struct rg_svc *o;
 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		const struct rg_svc *o = rg->cluster.svcs[i];
-		bool is_replaced = s->gone && o->policy && o->policy->depend_local;
-
-		if (o->gone && !s->gone && o->local->op.kind && clu_instances_akin(o->name, s->name))
-			return true;
-		if (stops && (is_instance || is_replaced) && o != s && is_about_to_stop(rg, o) && may_depend_on(o, s))
+		o = rg->cluster.svcs[i];
+		if (o->gone && o->local->op.kind && rg_replaces(s, o))
 			return true;
 	}
+	for (unsigned at = 0; s->local->op.kind == RG_OP_STOP && (o = rg_next_to_stop_first(&rg->cluster, s, &at));)
+		if (is_about_to_stop(rg, o))
+			return true;
 	return false;
 }

@@ -112,8 +112,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	bool disable = m->code == RG_V_DISABLE;
 	enum rg_want want = disable ? RG_W_DISABLED : RG_W_STOPPED;
 	const char *why = disable ? "disabled by an operator" : "stopped by an operator";
-	uint32_t own = rg_instance_node(&rg->cluster, s);
-	const struct rg_node *last = rg_node_find(&rg->cluster, own ? own : s->last_owner);
+	const struct rg_node *last = rg_node_find(&rg->cluster, rg_last_place(&rg->cluster, s));
 	uint32_t where = last && last->present ? last->nodeid : from;
 
 	if (disable)
@@ -155,10 +154,9 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char t
 	rg_route_allow_all(s);
 	rating = rg_rate(&rg->cluster, s, target, &fit);
 	*why = node_fault(rg, s, target, fit, text);
-	if (fit == RG_NOT_EMPTY || fit == RG_TAKEN || fit == RG_NOT_WITH || fit == RG_NOT_APART || fit == RG_NO_INSTANCE ||
-		fit == RG_FORMER)
+	if (rg_why_not_bar(fit) == RG_BAR_SERVICES)
 		return RG_EDEPEND;
-	return rating == RG_ILLEGAL || fit == RG_NO_AGENT || fit == RG_UNHEALTHY ? RG_EDOMAIN : RG_ESUCCESS;
+	return rating == RG_ILLEGAL || rg_why_not_bar(fit) == RG_BAR_NODE ? RG_EDOMAIN : RG_ESUCCESS;
 }
 
 /* On a drained node it runs on only as long as nobody stops it. */
@@ -365,33 +363,34 @@ static void op_service(struct rg *rg, struct rg_svc *s, enum rg_verb verb, uint3
 	}
 }
 
-/* ---- instances ---- */
+/* ---- the services that a name stands for ---- */
 
 static bool is_at_rest(const struct rg_svc *s)
 {
 	return !rg_state_active(s->state) && s->state != RG_FAILED;
 }
 
-/* An instance is enabled also if it cannot start now: its node may be off, or enough others may run. */
-static void enable_instances(struct rg *rg, struct rg_svc **list, unsigned n, uint32_t from, const Hawser__RgMessage *m)
+/* Each is enabled also if it cannot start now: its node may be off, or enough others may run. */
+static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from, const Hawser__RgMessage *m)
 {
+	struct rg_svc *const *list = t->svc;
 	bool starts[RG_MAX_NODES], any = false;
 
-	for (unsigned i = 0; i < n; i++) {
+	for (unsigned i = 0; i < t->n; i++) {
 		if (!is_at_rest(list[i]))
 			continue;
 		rg_decide(rg, list[i], &list[i]->decision.disabled, false, m);
 		rg_route_begin(list[i], RG_W_RECOVER);
-		rg_route_aim(list[i], n == 1 ? list[i]->policy->node : 0);
+		rg_route_aim(list[i], t->preferred);
 		if (list[i]->state == RG_DISABLED)
 			rg_svc_apply(rg, list[i], RG_E_ENABLE, 0, "enabled by an operator");
 		rg_svc_arm(list[i], true);
 	}
-	for (unsigned i = 0; i < n; i++) {
+	for (unsigned i = 0; i < t->n; i++) {
 		starts[i] = is_at_rest(list[i]) && rg_choose(&rg->cluster, list[i], NULL, NULL);
 		any = any || starts[i] || !is_at_rest(list[i]);
 	}
-	for (unsigned i = 0; i < n; i++) {
+	for (unsigned i = 0; i < t->n; i++) {
 		struct clu_buf why_not = CLU_BUF_INIT;
 		char why[RG_WHY_MAX];
 
@@ -409,77 +408,64 @@ static void enable_instances(struct rg *rg, struct rg_svc **list, unsigned n, ui
 	}
 }
 
-/* A command for instances is refused as a whole. */
-static int instances_refused(struct rg *rg, struct rg_svc **list, unsigned n, enum rg_verb verb, char why[RG_WHY_MAX])
+/* Of one service that the command is for. */
+static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg_verb verb, struct clu_buf *why)
 {
 	bool stops = verb == RG_V_DISABLE || verb == RG_V_STOP || verb == RG_V_RESTART;
+	const struct rg_svc *user = stops ? rg_frozen_dependent(&rg->cluster, s) : NULL;
 	const char *text = "";
 	int code = RG_ESUCCESS;
 
-	if (verb == RG_V_NONE || verb == RG_V_RELOCATE || verb == RG_V_MIGRATE || verb == RG_V_FAILBACK) {
-		text = "an instance stays on its node; disable it there (clusvcadm -d NAME -m NODE), and a spare one takes over";
-		code = RG_EINVAL;
-	} else if (rg->cluster.maintenance) {
-		text = RG_WHY_MAINTENANCE;
-		code = RG_EFROZEN;
-	} else if (!n) {
-		text = verb == RG_V_RESTART || verb == RG_V_CONVALESCE ? "no such instance is started; clustat lists them" :
-			"that node has no such instance; clustat lists them";
-		code = RG_EINVAL;
+	if (user) {
+		clu_buf_printf(why, "%s is frozen and needs %s; unfreeze it first", user->name, s->name);
+		return RG_EFROZEN;
 	}
-	for (unsigned i = 0; i < n && code == RG_ESUCCESS; i++) {
-		const struct rg_svc *user = stops ? rg_frozen_dependent(&rg->cluster, list[i]) : NULL;
-
-		if (user) {
-			snprintf(why, RG_WHY_MAX, "%s is frozen and needs %s; unfreeze it first", user->name, list[i]->name);
-			return RG_EFROZEN;
-		}
-		if (list[i]->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
-			snprintf(why, RG_WHY_MAX, "%s is frozen, so nothing was done", list[i]->name);
-			return RG_EFROZEN;
-		}
-		if (verb == RG_V_ENABLE)
-			code = start_refused(rg, list[i], &text);
+	if (s->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
+		if (in_pool)
+			clu_buf_printf(why, "%s is frozen, so nothing was done", s->name);
+		return RG_EFROZEN;
 	}
-	snprintf(why, RG_WHY_MAX, "%s", text);
+	if (in_pool && verb == RG_V_ENABLE)
+		code = start_refused(rg, s, &text);
+	clu_buf_str(why, text);
 	return code;
 }
 
-/* The command is for these instances; a node in the message picks one of them. */
-static void op_instances(struct rg *rg, const struct rg_policy *first, unsigned count, uint32_t from, const Hawser__RgMessage *m)
+/* A command is refused as a whole. */
+static int refused(struct rg *rg, const struct rg_targets *t, enum rg_verb verb, struct clu_buf *why)
 {
-	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
-	bool started_only = verb == RG_V_RESTART || verb == RG_V_CONVALESCE;
-	struct rg_svc *list[RG_MAX_NODES];
-	char why[RG_WHY_MAX];
-	unsigned n = 0;
-	int code;
+	int code = RG_ESUCCESS;
 
-	for (const struct rg_policy *p = first; p < first + count; p++) {
-		struct rg_svc *s = rg_svc_find(&rg->cluster, p->name);
+	if (t->invalid || rg->cluster.maintenance) {
+		clu_buf_str(why, t->invalid ? t->invalid : RG_WHY_MAINTENANCE);
+		return t->invalid ? RG_EINVAL : RG_EFROZEN;
+	}
+	for (unsigned i = 0; i < t->n && code == RG_ESUCCESS; i++)
+		code = target_refused(rg, t->svc[i], t->is_pool, verb, why);
+	return code;
+}
 
-		if (s && (!m->nodeid || m->nodeid == p->node) && (!started_only || s->state == RG_STARTED))
-			list[n++] = s;
-	}
-	code = instances_refused(rg, list, n, verb, why);
-	if (code != RG_ESUCCESS) {
-		done(rg, from, m, code, 0, why);
-		return;
-	}
-	if (from == rg->self)
-		rg_ticket_split(rg, m->number, n);
-	if (verb == RG_V_ENABLE)
-		enable_instances(rg, list, n, from, m);
-	for (unsigned i = 0; i < n && verb != RG_V_ENABLE; i++)
-		op_service(rg, list[i], verb, from, m);
+static void op_targets(struct rg *rg, const struct rg_targets *t, enum rg_verb verb, uint32_t from, const Hawser__RgMessage *m)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	int code = refused(rg, t, verb, &why);
+
+	if (code == RG_ESUCCESS && t->is_pool && from == rg->self)
+		rg_ticket_split(rg, m->number, t->n);
+	if (code != RG_ESUCCESS)
+		done(rg, from, m, code, t->is_pool ? 0 : t->svc[0]->owner, clu_buf_text(&why));
+	else if (t->is_pool && verb == RG_V_ENABLE)
+		enable_pool(rg, t, from, m);
+	else
+		for (unsigned i = 0; i < t->n; i++)
+			op_service(rg, t->svc[i], verb, from, m);
+	clu_buf_free(&why);
 }
 
 void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 {
-	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
 	enum rg_verb verb = m->code < RG_NVERBS ? (enum rg_verb)m->code : RG_V_NONE;
-	const struct rg_policy *first = s && s->policy && s->policy->node ? s->policy : NULL;
-	unsigned n_instances = 1;
+	struct rg_targets targets;
 	const char *why = "";
 	int code;
 
@@ -495,25 +481,8 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		done(rg, from, m, code, 0, why);
 		return;
 	}
-	/* The single service that instances have replaced may still have to be disabled. */
-	if (!first && !(s && s->state == RG_FAILED && verb == RG_V_DISABLE))
-		n_instances = rg_rm_instances(rg->cluster.rm, m->svc, &first);
-	if (first) {
-		op_instances(rg, first, n_instances, from, m);
-		return;
-	}
-	/* One that was removed while it failed to stop is known until an operator has looked at it. */
-	if (!s || (s->gone ? s->state != RG_FAILED || verb != RG_V_DISABLE : !rg_rm_policy(rg->cluster.rm, s->name))) {
+	if (rg_resolve(&rg->cluster, m->svc, verb, m->nodeid, &targets))
+		op_targets(rg, &targets, verb, from, m);
+	else
 		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");
-		return;
-	}
-	if (rg->cluster.maintenance) {
-		done(rg, from, m, RG_EFROZEN, s->owner, RG_WHY_MAINTENANCE);
-		return;
-	}
-	if (s->flags & RG_FLAG_FROZEN && verb != RG_V_FREEZE && verb != RG_V_UNFREEZE) {
-		done(rg, from, m, RG_EFROZEN, s->owner, "");
-		return;
-	}
-	op_service(rg, s, verb, from, m);
 }

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_instances.h"
 #include "rg_machine_priv.h"
 
 static void remove_service(struct rg *rg, struct rg_svc *s)
@@ -41,17 +40,14 @@ static void renew_list(struct rg *rg)
 		k += rg_svc_reorder(rg, rg->cluster.rm->policies[want].name, k);
 }
 
-/* A new instance, or the single service that replaces instances, is disabled or enabled as the service was so far. */
+/* A new service is disabled if all its forerunners are. */
 static void inherit_decision(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_decision *disabled = NULL;
+	struct rg_svc *o;
 	bool all = true;
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *o = rg->cluster.svcs[i];
-
-		if (o == s || o->gone || (o->policy && !(o->policy->node && s->policy->node)) || !clu_instances_akin(o->name, s->name))
-			continue;
+	for (unsigned at = 0; (o = rg_next_forerunner(&rg->cluster, s, &at));) {
 		rg_decision_derive(rg, o);
 		all = all && o->decision.disabled.on;
 		disabled = &o->decision;
@@ -80,8 +76,7 @@ static void add_service(struct rg *rg, const char *name)
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg_takes_part(&rg->cluster.nodes[i]))
 			rg_ids_add(&s->init_wait, rg->cluster.nodes[i].nodeid);
-	if (rg->cluster.instances)
-		inherit_decision(rg, s);
+	inherit_decision(rg, s);
 }
 
 /* The list of services follows the policies. */
@@ -108,20 +103,19 @@ static void renew_services(struct rg *rg)
 }
 
 /* A dry run shares the policies with the real state, and must not change them. */
-void rg_instances_advance(struct rg *rg)
+void rg_definitions_advance(struct rg *rg)
 {
 	struct clu_buf findings = CLU_BUF_INIT;
+	const char *rule = "";
+	uint32_t was = rg->cluster.required_version, due = rg->dry_run ? was : rg_version_due(&rg->cluster, &rule);
 
-	if (rg->dry_run || rg_instances_due(&rg->cluster) == rg->cluster.instances)
+	rg->cluster.required_version = due;
+	if (due <= was)
 		return;
-	rg->cluster.instances = !rg->cluster.instances;
-	if (!rg->cluster.instances)
-		return;
-	if (rg_rm_expand(rg->cluster.rm, &findings) < 0)
+	if (rg_rm_upgrade(rg->cluster.rm, due, &findings) < 0)
 		rg->error = -ENOMEM;
 	rg_note_findings(rg, "cluster.conf", &findings);
-	clu_out_note(rg->out, CLU_NOTICE, "rg.config", "instances", "", "in force", "members of an earlier version cannot join any more",
-		NULL);
+	clu_out_note(rg->out, CLU_NOTICE, "rg.config", rule, "", "in force", "members of an earlier version cannot join any more", NULL);
 	renew_services(rg);
 }
 
@@ -151,7 +145,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	r = read_document(rg, data, len, &conf, &findings);
 	if (r == 0)
 		r = rg_rm_read(conf, &rm, &findings);
-	if (r == 0 && rg->cluster.instances && rg_rm_expand(rm, &findings) < 0) {
+	if (r == 0 && rg_rm_upgrade(rm, rg->cluster.required_version, &findings) < 0) {
 		rg_rm_free(rm);
 		r = -ENOMEM;
 	}

@@ -21,15 +21,11 @@ void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *o = rg->cluster.svcs[i];
-		const struct rg_policy *p = o->policy;
+		enum rg_gain gain = rg_gain_from_start(o, s);
 
-		if (!p || strcmp(p->depend, s->policy ? s->policy->service : s->name) != 0 ||
-			(p->depend_local && p->node && p->node != s->owner))
-			continue;
-		/* For a dependent, a node returns when its instance is started. */
-		if (o->state == RG_STOPPED)
+		if (gain != RG_GAINS_NOTHING && o->state == RG_STOPPED)
 			rg_svc_arm(o, true);
-		else if (p->depend_local && rg_state_active(o->state) && !o->req_verb && !(o->flags & RG_FLAG_FROZEN))
+		else if (gain == RG_GAINS_NODE && rg_state_active(o->state) && !o->req_verb && !(o->flags & RG_FLAG_FROZEN))
 			rg_ids_add(&o->late, s->owner);
 	}
 }
@@ -111,7 +107,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	if (node && !rg_reserved_for(&rg->cluster, s, node) && !rg_instance_awaited(&rg->cluster, s) && !rg_search_before_start(rg, s))
+	if (node && !rg_start_waits(&rg->cluster, s, node, NULL) && !rg_search_before_start(rg, s))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));
@@ -192,22 +188,13 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	}
 }
 
-/* A started service that has lost a service which it needs: stopped, and started again with that one. */
-static bool depend_lost(struct rg *rg, struct rg_svc *s)
+/* A started service that a rule stops starts again as soon as the rules allow it. */
+static bool stopped_by_rule(struct rg *rg, struct rg_svc *s)
 {
-	const struct rg_policy *p = s->policy;
 	struct clu_buf why = CLU_BUF_INIT;
 
-	if (s->state != RG_STARTED || !p)
+	if (s->state != RG_STARTED || !s->policy || !rg_must_stop(&rg->cluster, s, &why))
 		return false;
-	if (rg_is_left_alone(s)) {
-		if (!rg_loses_instance(&rg->cluster, s, &why))
-			return false;
-	} else if (!p->depend_soft && !rg_depend_met(&rg->cluster, s)) {
-		clu_buf_str(&why, "dependency missing");
-	} else if (!rg_must_stop(&rg->cluster, s, &why)) {
-		return false;
-	}
 	rg_svc_stop(rg, s, RG_W_LATER, clu_buf_text(&why));
 	clu_buf_free(&why);
 	return true;
@@ -240,14 +227,9 @@ static bool forbidden(struct rg *rg, struct rg_svc *s)
 /* Says why a service does not move to a node that would be the better place. */
 static void stays(struct rg *rg, const struct rg_svc *s, uint32_t better)
 {
-	const struct rg_policy *p = s->policy;
-	const struct rg_domain *d = p ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
 	struct clu_buf why = CLU_BUF_INIT;
 
-	if (!d || !d->nofailback || p->node)
-		return;
-	clu_buf_str(&why, "its failover domain says nofailback, though ");
-	if (rg_better_explain(rg->cluster.rm, p, better, s->owner, &why)) {
+	if (rg_stays_back(&rg->cluster, s, better, &why)) {
 		clu_buf_printf(&why, "; \"clusvcadm -r %s -m %s\" would move it", s->name, rg_node_name(rg, better));
 		clu_out_note(rg->out, s->owner == rg->self ? CLU_INFO : CLU_DEBUG, "rg.stays", s->name, "",
 			rg_node_name(rg, s->owner), clu_buf_text(&why), NULL);
@@ -348,7 +330,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	if (s->state == RG_RECOVERING && s->want != RG_W_RECOVER && s->want != RG_W_RELOCATE && s->want != RG_W_RESTART &&
 		!rg_any_lost(&rg->cluster))
 		rg_svc_next(rg, s);
-	if (!p || s->gone || rg_decision_holds(rg, s) || depend_lost(rg, s) || switched_off(rg, s) || !rg_may_start(&rg->cluster) ||
+	if (!p || s->gone || rg_decision_holds(rg, s) || stopped_by_rule(rg, s) || switched_off(rg, s) || !rg_may_start(&rg->cluster) ||
 		forbidden(rg, s) || rg_drain_moves(rg, s))
 		return;
 	if (s->late.n)
@@ -376,7 +358,7 @@ void rg_evaluate(struct rg *rg)
 {
 	if (!rg->cluster.rm)
 		return;
-	rg_instances_advance(rg);
+	rg_definitions_advance(rg);
 	rg_maintenance_advance(rg);
 	/* An empty node goes to the best rank, or a displaced service would take its node back. */
 	for (unsigned rank = rg_next_rank(&rg->cluster, 0); rank; rank = rg_next_rank(&rg->cluster, rank))
@@ -389,7 +371,7 @@ void rg_evaluate(struct rg *rg)
 	for (bool any = true; any;) {
 		any = false;
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-			any = depend_lost(rg, rg->cluster.svcs[i]) || any;
+			any = stopped_by_rule(rg, rg->cluster.svcs[i]) || any;
 	}
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];

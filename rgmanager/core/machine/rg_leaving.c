@@ -34,8 +34,8 @@ static void nobody_stays(struct rg *rg, const struct rg_node *last)
 				"without this node would start them elsewhere; start rgmanager there first");
 }
 
-/* A frozen service runs on, so the instance that it needs must run on too. */
-static void freeze_needed_instances(struct rg *rg, const struct rg_node *n)
+/* A frozen service runs on, so what it needs must run on too. */
+static void freeze_needed(struct rg *rg, const struct rg_node *n)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
@@ -52,7 +52,7 @@ static void freeze_needed_instances(struct rg *rg, const struct rg_node *n)
 void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
 	n->leaving = true;
-	freeze_needed_instances(rg, n);
+	freeze_needed(rg, n);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 

@@ -19,7 +19,7 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 
 /* rg_conf.c */
 void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len);
-void rg_instances_advance(struct rg *rg); /* puts instances= in force when all members have it */
+void rg_definitions_advance(struct rg *rg); /* reads them for a later protocol version when that is due */
 
 /* rg_decision.c */
 void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on, const Hawser__RgMessage *m);

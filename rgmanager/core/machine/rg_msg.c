@@ -103,11 +103,11 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 			snap.n_services++;
 		}
 		/* COMPAT: an older member would decide otherwise than the rest. It ends when it reads a service without a name. */
-		if (rg->cluster.instances) {
+		if (rg->cluster.required_version) {
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			hawser__rg_service_state__init(svc_list[snap.n_services++]);
 		}
-		snap.instances = rg->cluster.instances;
+		snap.instances = rg->cluster.required_version != 0;
 		snap.services = svc_list;
 		snap.version = rg->cluster.version;
 		if (rg->cluster.rm)
@@ -213,7 +213,8 @@ static void forget(struct rg *rg)
 	rg_policies_renew(rg);
 	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = rg->cluster.survey = 0;
 	rg->cluster.maintenance = RG_MAINT_OFF;
-	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = rg->cluster.instances = false;
+	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = false;
+	rg->cluster.required_version = 0;
 }
 
 static bool well_formed(const Hawser__RgSnapshot *snap)
@@ -244,7 +245,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		return -EBADMSG;
 	}
 	rg_proto_load(rg, snap);
-	rg->cluster.instances = snap->instances;
+	rg->cluster.required_version = snap->instances ? RG_INSTANCES_SINCE : 0;
 	for (size_t i = 0; i < snap->n_nodes; i++) {
 		struct rg_node *n = rg_node_get(rg, snap->nodes[i]->nodeid);
 

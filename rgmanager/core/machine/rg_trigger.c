@@ -61,9 +61,19 @@ void rg_health_view(struct rg *rg)
 		rg->cluster.nodes[i].wavers = false;
 }
 
+/* Placement has stopped avoiding the node: services get the chance that they get when a node joins. */
+static void node_returns(struct rg *rg, const struct rg_node *n, const char *why)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg_has(&rg->cluster, RG_F_RETRY); i++)
+		rg_retry(rg, rg->cluster.svcs[i], n->nodeid, why);
+	if (rg_takes_part(n))
+		rg_failback(rg, n->nodeid);
+}
+
 void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
 	bool known = rg_has(&rg->cluster, RG_F_WAVERING), unhealthy = known ? m->code & RG_H_UNHEALTHY : m->code;
+	bool was_avoided = rg_is_avoided(n);
 
 	n->wavers = known && m->code & RG_H_WAVERS;
 	if (n->nodeid == rg->self)
@@ -73,8 +83,6 @@ void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *
 	n->unhealthy = unhealthy;
 	rg_note_node(rg, unhealthy ? CLU_WARNING : CLU_NOTICE, "rg.health", n->nodeid, unhealthy ? "healthy" : "unhealthy",
 		unhealthy ? "unhealthy" : "healthy", unhealthy ? m->why : "no health check fails there any more");
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !unhealthy && rg_has(&rg->cluster, RG_F_RETRY); i++)
-		rg_retry(rg, rg->cluster.svcs[i], n->nodeid, "a node is healthy again");
-	if (!unhealthy && rg_takes_part(n))
-		rg_failback(rg, n->nodeid);
+	if (was_avoided && !rg_is_avoided(n))
+		node_returns(rg, n, "a node is healthy again");
 }

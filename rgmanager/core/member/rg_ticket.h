@@ -17,8 +17,8 @@ struct rg_ticket {
 	bool done;
 	bool decides; /* the operation changes the record of rg_decision.c */
 	bool storing; /* it has succeeded, and the answer waits for the state file */
-	unsigned parts; /* results that are still to come, if the command is for several instances; else 0 */
-	struct rg_ids owners; /* of these instances */
+	unsigned parts; /* results that are still to come, if the command is for a pool of services; else 0 */
+	struct rg_ids owners; /* of these services */
 	int code;
 	uint32_t owner;
 	char why[RG_WHY_MAX];

@@ -17,7 +17,7 @@ static enum rg_time kind_of(const struct rg_uptime *u, const struct rg_cluster *
 		return RG_T_PLANNED;
 	if (s->state == RG_STARTED)
 		return RG_T_UP;
-	if (rg_instance_is_spare(c, s))
+	if (rg_is_spare(c, s))
 		return RG_T_PLANNED;
 	return is_wanted_off(u, s) || (!u->ms[RG_T_UP] && !u->failures) ? RG_T_PLANNED : RG_T_DOWN;
 }
@@ -33,7 +33,7 @@ void rg_uptime_count(struct rg_uptime *u, const struct rg_cluster *c, const stru
 	u->quorate_ms += at->quorate ? ms : 0;
 	u->outage_ms += u->failed && u->now == RG_T_DOWN ? ms : 0;
 	u->now = kind_of(u, c, s);
-	if (u->failed && (s->state == RG_STARTED || rg_instance_is_spare(c, s))) {
+	if (u->failed && (s->state == RG_STARTED || rg_is_spare(c, s))) {
 		u->repairs++;
 		u->repair_ms += u->outage_ms;
 		u->outage_ms = 0;

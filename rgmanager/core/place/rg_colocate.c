@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "rg_place.h"
+#include "rg_rules_priv.h"
 
 static bool applies(const struct rg_cluster *c, const struct rg_svc *s)
 {

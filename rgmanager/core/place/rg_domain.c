@@ -123,3 +123,19 @@ const char *rg_why_not_text(enum rg_why_not why)
 
 	return text[why];
 }
+
+enum rg_bar rg_why_not_bar(enum rg_why_not why)
+{
+	static const enum rg_bar bar[RG_NWHY] = {
+		[RG_NOT_EMPTY] = RG_BAR_SERVICES,
+		[RG_TAKEN] = RG_BAR_SERVICES,
+		[RG_NOT_WITH] = RG_BAR_SERVICES,
+		[RG_NOT_APART] = RG_BAR_SERVICES,
+		[RG_NO_INSTANCE] = RG_BAR_SERVICES,
+		[RG_FORMER] = RG_BAR_SERVICES,
+		[RG_NO_AGENT] = RG_BAR_NODE,
+		[RG_UNHEALTHY] = RG_BAR_NODE,
+	};
+
+	return bar[why];
+}

@@ -81,4 +81,11 @@ bool rg_better_explain(const struct rg_rm *rm, const struct rg_policy *p, uint32
 /* "n1 is not in its restricted failover domain", ... for people. */
 const char *rg_why_not_text(enum rg_why_not why);
 
+enum rg_bar { RG_BAR_OTHER,
+	RG_BAR_SERVICES, /* what runs on the node, or does not */
+	RG_BAR_NODE, /* what the node itself has or reports */
+};
+
+enum rg_bar rg_why_not_bar(enum rg_why_not why);	/* what kind of reason it is */
+
 #endif

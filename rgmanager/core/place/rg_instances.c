@@ -3,63 +3,8 @@
  * instances=. Each instance is a service that only its own node may run (rg_expand.c). The rules here choose the instances
  * that run, and keep a dependent beside a started one. Instances count neither as load nor against an exclusive service.
  */
-#include <stdio.h>
-#include <string.h>
-
 #include "clu_instances.h"
-#include "rg_place.h"
-
-uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	if (s->policy)
-		return s->policy->node;
-	return c->instances ? clu_instance_node(s->name) : 0;
-}
-
-struct rg_svc *rg_svc_for_node(const struct rg_cluster *c, const char *service, uint32_t nodeid)
-{
-	char name[RG_NAME_MAX];
-	struct rg_svc *s = c->instances && clu_instance_name(service, nodeid, name, sizeof(name)) ? rg_svc_find(c, name) : NULL;
-
-	return s && s->policy && s->policy->node ? s : rg_svc_find(c, service);
-}
-
-/* Before the expansion: the service with instances= that s has a hard dependency on; NULL: none. */
-static const struct rg_svc *needed_single(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	char name[2 * RG_NAME_MAX];
-	const struct rg_svc *needed;
-
-	if (c->instances || !c->rm->instanced || !s->policy || !*s->policy->depend || s->policy->depend_soft)
-		return NULL;
-	snprintf(name, sizeof(name), "%s%s", strchr(s->policy->depend, ':') ? "" : "service:", s->policy->depend);
-	needed = rg_svc_find(c, name);
-	return needed && needed->policy && needed->policy->instances ? needed : NULL;
-}
-
-const struct rg_svc *rg_needed_elsewhere(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
-{
-	const struct rg_svc *needed = needed_single(c, s);
-
-	return needed && needed->state == RG_STARTED && needed->owner != nodeid ? needed : NULL;
-}
-
-/* The expansion stops a service that runs as a single one, so it waits while that one or a dependent is frozen. */
-bool rg_instances_due(const struct rg_cluster *c)
-{
-	bool frozen = false, removed = false;
-
-	if (!c->instances && (!c->rm->instanced || !rg_has(c, RG_F_INSTANCES)))
-		return false;
-	for (unsigned i = 0; i < c->n_svcs; i++) {
-		const struct rg_svc *s = c->svcs[i];
-
-		frozen = frozen || (s->flags & RG_FLAG_FROZEN && rg_state_active(s->state) && s->policy &&
-					   (s->policy->instances || needed_single(c, s)));
-		removed = removed || (s->gone && !rg_svc_is_over(s) && rg_instance_node(c, s));
-	}
-	return c->instances ? c->rm->instanced || removed : !frozen;
-}
+#include "rg_rules_priv.h"
 
 static bool may_be_active(const struct rg_svc *s)
 {
@@ -117,50 +62,6 @@ static int64_t domain_rank(const struct rg_cluster *c, const struct rg_policy *p
 	return INT64_MAX;
 }
 
-static bool depends_on(const struct rg_svc *o, const struct rg_svc *instance)
-{
-	return o->policy && o->policy->depend_local && !o->policy->depend_soft &&
-	       !strcmp(o->policy->depend, instance->policy->service);
-}
-
-static const struct rg_svc *next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at)
-{
-	while (*at < c->n_svcs) {
-		const struct rg_svc *o = c->svcs[(*at)++];
-
-		if (rg_state_active(o->state) && o->owner == s->policy->node && depends_on(o, s))
-			return o;
-	}
-	return NULL;
-}
-
-const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	const struct rg_svc *o, *found = NULL;
-
-	if (s->state != RG_STARTED || !s->policy || !s->policy->node)
-		return NULL;
-	for (unsigned at = 0; !found && (o = next_user(c, s, &at));)
-		found = rg_is_left_alone(o) ? o : rg_frozen_dependent(c, o);
-	return found;
-}
-
-bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
-{
-	const struct rg_node *owner = c->instances && !s->policy->depend_soft ? rg_node_find(c, s->owner) : NULL;
-
-	for (unsigned i = 0; owner && owner->present && *s->policy->depend && i < c->n_svcs; i++) {
-		const struct rg_svc *o = c->svcs[i];
-
-		if (o->owner == s->owner && (o->state == RG_STOPPING || o->state == RG_RECOVERABLE) &&
-			(s->policy->depend_local || rg_instance_node(c, o)) && clu_instances_akin(o->name, s->policy->depend)) {
-			clu_buf_printf(why, "it cannot run without %s, which is being stopped", o->name);
-			return true;
-		}
-	}
-	return false;
-}
-
 static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_node *n = rg_node_find(c, s->policy->node);
@@ -173,7 +74,7 @@ static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
 	m.fits = q.why == RG_FITS;
 	m.affinity = q.affinity;
 	m.claim = s->home ? 2 : !s->target;
-	m.unused = !rg_state_active(s->state) || !next_user(c, s, &at);
+	m.unused = !rg_state_active(s->state) || !rg_next_user(c, s, &at);
 	return m;
 }
 
@@ -229,7 +130,7 @@ static bool has_turn(const struct rg_cluster *c, const struct rg_svc *s)
 
 void rg_place_instances(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
 {
-	if (!c->instances || !s->policy)
+	if (!rg_has_instances(c) || !s->policy)
 		return;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
@@ -247,7 +148,7 @@ void rg_place_instances(const struct rg_cluster *c, const struct rg_svc *s, stru
 	}
 }
 
-bool rg_instance_is_spare(const struct rg_cluster *c, const struct rg_svc *s)
+bool rg_is_spare(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	unsigned started = 0;
 
@@ -304,7 +205,7 @@ const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struc
 {
 	const struct rg_svc *o;
 
-	for (unsigned at = 0; s->policy && (o = next_user(c, s, &at));) {
+	for (unsigned at = 0; s->policy && (o = rg_next_user(c, s, &at));) {
 		if (o->state != RG_STARTED)
 			continue;
 		if (o->flags & RG_FLAG_FROZEN ||
@@ -319,7 +220,7 @@ static bool leaves_its_node(const struct rg_cluster *c, const struct rg_svc *s, 
 	const struct rg_node *n = rg_node_find(c, s->owner);
 	unsigned at = 0;
 
-	if (rg_is_drained(c, s->owner) && !next_user(c, s, &at))
+	if (rg_is_drained(c, s->owner) && !rg_next_user(c, s, &at))
 		clu_buf_printf(why, "%s is drained", rg_cluster_node_name(c, s->owner));
 	else if (is_surplus(c, s))
 		clu_buf_printf(why, "cluster.conf asks for %u instances, and other nodes have them", s->policy->instances);

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "rg_place.h"
-
-#include <string.h>
+#include "rg_rules_priv.h"
 
 bool rg_other_may_be_complete(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
@@ -39,14 +37,6 @@ bool rg_lacked_everywhere(const struct rg_cluster *c, const struct rg_svc *s)
 		any = true;
 	}
 	return any;
-}
-
-bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	const struct rg_policy *p = s->policy;
-	const struct rg_svc *d = p && *p->depend ? rg_svc_find(c, p->depend) : NULL;
-
-	return !p || !*p->depend || p->depend_local || !strchr(p->depend, ':') || (d && d->state == RG_STARTED);
 }
 
 bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid)
@@ -189,9 +179,50 @@ bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct c
 	return user != NULL;
 }
 
+bool rg_start_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what)
+{
+	const struct rg_svc *first = rg_reserved_for(c, s, nodeid), *awaited = first ? NULL : rg_instance_awaited(c, s);
+
+	if (first && what)
+		clu_buf_printf(what, "%s to be placed, which has the better exclusive rank", first->name);
+	if (awaited && what)
+		clu_buf_printf(what, "%s to be started, whose node is its best place", awaited->name);
+	return first || awaited;
+}
+
+bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	uint32_t own = rg_instance_node(c, s);
+
+	return !own || own == nodeid;
+}
+
+uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	uint32_t own = rg_instance_node(c, s);
+
+	return own ? own : s->last_owner;
+}
+
 bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	return rg_colocation_stops(c, s, why) || rg_instances_stop(c, s, why);
+	if (rg_is_left_alone(s))
+		return rg_loses_instance(c, s, why);
+	if (s->policy->depend_soft || rg_depend_met(c, s))
+		return rg_colocation_stops(c, s, why) || rg_instances_stop(c, s, why);
+	clu_buf_str(why, "dependency missing");
+	return true;
+}
+
+bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t better, struct clu_buf *why)
+{
+	const struct rg_policy *p = s->policy;
+	const struct rg_domain *d = p ? rg_rm_domain(c->rm, p->domain) : NULL;
+
+	if (!d || !d->nofailback || p->node)
+		return false;
+	clu_buf_str(why, "its failover domain says nofailback, though ");
+	return rg_better_explain(c->rm, p, better, s->owner, why);
 }
 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)

@@ -22,45 +22,68 @@ bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct c
 
 void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct clu_buf *ret); /* "is leaving" */
 
+/* Its start on that node waits for another service, which is appended to what. what may be NULL. */
+bool rg_start_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what);
+bool rg_is_spare(const struct rg_cluster *c, const struct rg_svc *s); /* stopped, and no rule wants it to run */
+/* May that node run its agents at all? Elsewhere they would act on the resources of another service. */
+bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s); /* where its stop is run again; 0: not known */
+
 /* Of a started service. Each appends its reason. */
 bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* even with nowhere to go */
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* once another node fits */
+bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t better, struct clu_buf *why); /* by nofailback */
 /* The best node that fits and that its failover domain prefers to its owner, in spite of nofailback; 0: none. why may be NULL. */
 uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
-/* with= and apart= (rg_colocate.c) */
-void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
-bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
-bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
-bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+/* Names and commands (rg_names.c) */
+struct rg_targets {
+	struct rg_svc *svc[RG_MAX_NODES];
+	unsigned n;
+	bool is_pool; /* placement chooses which of them run, so each can be enabled without a place */
+	uint32_t preferred; /* of a pool: the node that the command singles out; 0: none */
+	const char *invalid; /* why the command makes no sense for them; NULL: it does */
+};
 
-/* For the rules in this folder. */
-bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid);
-void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other); /* the first reason stays */
-enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n);
+/* The services that a command is for. nodeid: the node that it names, or 0. false: there is no such service. */
+bool rg_resolve(const struct rg_cluster *c, const char *name, enum rg_verb verb, uint32_t nodeid, struct rg_targets *ret);
+bool rg_answers_to(const struct rg_svc *s, const char *name);
+/* The service that speaks for the name, in the cluster or on one node; NULL: none. */
+const struct rg_svc *rg_svc_for_name(const struct rg_cluster *c, const char *name);
+struct rg_svc *rg_svc_for_node(const struct rg_cluster *c, const char *name, uint32_t nodeid);
 
-/* instances= (rg_instances.c) */
-bool rg_instances_due(const struct rg_cluster *c); /* what rg_cluster.instances is to be now */
-uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s); /* also of a removed one; 0: it is no instance */
-/* The service of this name, or else its instance of that node; NULL: there is neither. */
-struct rg_svc *rg_svc_for_node(const struct rg_cluster *c, const char *service, uint32_t nodeid);
-void rg_place_instances(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
-bool rg_instances_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
-bool rg_instance_is_spare(const struct rg_cluster *c, const struct rg_svc *s); /* stopped, and enough others run */
-/* A service that keeps the instance on its drained node; NULL: none. */
-const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struct rg_svc *s);
-/* A frozen service that runs on the instance, also through other instances; NULL: none. */
+/* clusvcadm --why (rg_verdict.c) */
+struct rg_verdict {
+	bool runs, fits;
+};
+
+/* What placement says of the name on one node. rg_svc_for_name() must know the name. */
+struct rg_verdict rg_verdict(const struct rg_cluster *c, const char *name, uint32_t nodeid, struct clu_buf *why);
+
+/* Services that need each other (rg_depend.c). An iterator begins with *at = 0, and ends with NULL. */
+enum rg_gain { RG_GAINS_NOTHING,
+	RG_GAINS_START, /* it may be able to start now */
+	RG_GAINS_NODE, /* also, the other one's node has become a place for it */
+};
+
+enum rg_gain rg_gain_from_start(const struct rg_svc *s, const struct rg_svc *started);
+/* A frozen service that cannot run without s, directly or through others; NULL: none. */
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s);
-/* The instance that the service runs on is being stopped. That stops even a frozen service. */
-bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
-/* The service that it needs on its own node, while that one runs elsewhere as a single service; NULL: none. */
-const struct rg_svc *rg_needed_elsewhere(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
-/* The starting instance on whose node the service would be placed once it is started; NULL: none. */
-const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s);
+/* The services that a node must have stopped before it stops s. */
+const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 
-/* Health (rg_unhealthy.c) */
-void rg_avoid_unhealthy(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
-bool rg_health_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+/* A service changes its form with cluster.conf or with the protocol version (rg_form.c) */
+/* What rg_cluster.required_version is to be now, and the rule that asks for it. */
+uint32_t rg_version_due(const struct rg_cluster *c, const char **ret_rule);
+/* Of a started service: what it waits for to take its form. */
+bool rg_form_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what);
+/* Placement had to choose this node as an older member does, but the node must not start the service. */
+bool rg_start_is_unsafe(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *why);
+/* The services whose decisions a new one inherits. */
+struct rg_svc *rg_next_forerunner(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
+bool rg_replaces(const struct rg_svc *s, const struct rg_svc *removed); /* on a node, both have the same resources */
+
+bool rg_is_avoided(const struct rg_node *n); /* for what it has reported of itself */
 
 /* Missing agents */
 bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* it is no candidate for that reason */
@@ -70,8 +93,6 @@ bool rg_other_may_be_complete(const struct rg_cluster *c, const struct rg_svc *s
 
 /* Exclusive ranks (rg_rank.c) */
 struct rg_svc *rg_outranked(const struct rg_cluster *c, const struct rg_svc *s); /* whose node it may take; NULL: nobody's */
-/* The guest of a better rank that will start on that node when its search ends; NULL: none. */
-const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 unsigned rg_next_rank(const struct rg_cluster *c, unsigned after); /* that a service has; 0: none, or ranks play no part */
 
 #endif

@@ -2,7 +2,12 @@
 /* A service avoids unhealthy nodes while a healthy one can run it. If none can, health plays no part. */
 #include <string.h>
 
-#include "rg_place.h"
+#include "rg_rules_priv.h"
+
+bool rg_is_avoided(const struct rg_node *n)
+{
+	return n->unhealthy;
+}
 
 /* Places are in the order of the cluster's nodes. false: no candidate is unhealthy. */
 static bool exclude_unhealthy(const struct rg_cluster *c, struct rg_place *places)

@@ -29,7 +29,7 @@ void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_
 		struct rg_svc *s = rg->cluster.svcs[k];
 		Hawser__RgAvailability *o = &room->items[a.n_availability];
 
-		if (s->gone || (*svc && strcmp(svc, s->name) != 0 && !(s->policy && !strcmp(svc, s->policy->service))))
+		if (s->gone || (*svc && !rg_answers_to(s, svc)))
 			continue;
 		hawser__rg_availability__init(o);
 		o->svc = s->name;

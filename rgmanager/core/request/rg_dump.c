@@ -158,7 +158,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 		o->instance_of = (char *)s->policy->service;
 		o->instance_node = s->policy->node;
 		o->instances = s->policy->instances;
-		o->spare = rg_instance_is_spare(&rg->cluster, s);
+		o->spare = rg_is_spare(&rg->cluster, s);
 	}
 	if (fill_frozen(rg, s, o))
 		return;

@@ -109,12 +109,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
 		return true;
 	}
-	if (s->state == RG_STARTED && s->policy && s->policy->instances && !rg->cluster.instances &&
-		!rg_is_drained(&rg->cluster, s->owner)) {
-		clu_buf_printf(wait, "%s, and runs as a single service until then",
-			rg_has(&rg->cluster, RG_F_INSTANCES) ? "all services with instances= and their dependents to be unfrozen" : "all members to have a version that knows instances=");
+	if (s->state == RG_STARTED && rg_form_waits(&rg->cluster, s, wait))
 		return true;
-	}
 	if (!waiting)
 		return false;
 	if (!rg->cluster.quorate) {
@@ -136,17 +132,11 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_printf(wait, "%s to stop it once", rg_node_name(rg, s->init_wait.id[0]));
 	} else {
 		uint32_t node = rg_choose(&rg->cluster, s, NULL, &why_not);
-		const struct rg_svc *first = node ? rg_reserved_for(&rg->cluster, s, node) : NULL;
-		const struct rg_svc *awaited = rg_instance_awaited(&rg->cluster, s);
 
-		if (first)
-			clu_buf_printf(wait, "%s to be placed, which has the better exclusive rank", first->name);
-		else if (node && awaited)
-			clu_buf_printf(wait, "%s to be started, whose node is its best place", awaited->name);
-		else if (node)
-			clu_buf_str(wait, "members that are getting ready");
-		else
+		if (!node)
 			clu_buf_printf(wait, "a node that may run it (%s)", clu_buf_text(&why_not));
+		else if (!rg_start_waits(&rg->cluster, s, node, wait))
+			clu_buf_str(wait, "members that are getting ready");
 		clu_buf_free(&why_not);
 	}
 	return true;

@@ -154,7 +154,7 @@ struct rg_cluster {
 	uint64_t drains; /* so often has the set of drained nodes changed */
 	bool quorate; /* the last that was said; see rg_may_start */
 	bool locked, go;
-	bool instances; /* rm is expanded, or a removed instance may be active: older versions cannot follow this state */
+	uint32_t required_version; /* of the protocol: rm is read for it, and older members cannot follow; 0: any */
 	uint64_t searches; /* number of the last one */
 	enum rg_maintenance maintenance;
 	uint64_t survey; /* number of the last one */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rg_feature.h"
 
+#include "rg_rm.h"
+
 static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_HEARTBEAT] = 2,
 	[RG_F_LACKS] = 2,
@@ -21,7 +23,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_FENCED_MEMBER] = 4,
 	[RG_F_RETRY] = 5,
 	[RG_F_MAINTENANCE] = 5,
-	[RG_F_INSTANCES] = 6,
+	[RG_F_INSTANCES] = RG_INSTANCES_SINCE,
 	[RG_F_WAVERING] = 6,
 };
 

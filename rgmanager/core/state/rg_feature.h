@@ -30,7 +30,7 @@ enum rg_feature {
 	RG_F_RETRY, /* a service that no node could start is tried again when a link or a node's health returns */
 	RG_F_MAINTENANCE, /* <rm maintenance="1"> */
 	/* version 6 */
-	RG_F_INSTANCES, /* instances=; the rules ask rg_cluster.instances, which outlasts an older member's visit */
+	RG_F_INSTANCES, /* instances=; the rules ask rg_cluster.required_version, which outlasts an older member's visit */
 	RG_F_WAVERING, /* a node says when its health is about to change, and nothing moves for health meanwhile */
 	RG_NFEATURES
 };

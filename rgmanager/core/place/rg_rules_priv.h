@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The single rules of placement. Other layers get their combined answers from rg_place.h. */
+#ifndef RG_RULES_PRIV_H
+#define RG_RULES_PRIV_H
+
+#include "rg_place.h"
+
+/* rg_place.c */
+bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid);
+void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other); /* the first reason stays */
+enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n);
+
+/* rg_colocate.c: with= and apart= */
+void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
+bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
+bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
+/* rg_depend.c */
+/* The active services that need the instance s on its node. */
+const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
+/* The instance that the service runs on is being stopped. That stops even a frozen service. */
+bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
+/* rg_form.c */
+bool rg_has_instances(const struct rg_cluster *c); /* rm is expanded, or a removed instance may be active */
+uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s); /* also of a removed one; 0: it is no instance */
+
+/* rg_instances.c */
+void rg_place_instances(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+bool rg_instances_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+/* A service that keeps the instance on its drained node; NULL: none. */
+const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struct rg_svc *s);
+/* The starting instance on whose node the service would be placed once it is started; NULL: none. */
+const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s);
+
+/* rg_rank.c */
+/* The guest of a better rank that will start on that node when its search ends; NULL: none. */
+const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+
+/* rg_unhealthy.c */
+void rg_avoid_unhealthy(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+bool rg_health_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
+#endif

@@ -42,7 +42,8 @@ static bool may_expand(const struct rg_cluster *c)
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *s = c->svcs[i];
 
-		if (s->flags & RG_FLAG_FROZEN && rg_state_active(s->state) && s->policy && (s->policy->instances || needed_single(c, s)))
+		if (s->flags & RG_FLAG_FROZEN && rg_state_active(s->state) && s->policy &&
+			(s->policy->instances || needed_single(c, s)))
 			return false;
 	}
 	return true;
@@ -92,7 +93,8 @@ struct rg_svc *rg_next_forerunner(const struct rg_cluster *c, const struct rg_sv
 	while (rg_has_instances(c) && *at < c->n_svcs) {
 		struct rg_svc *o = c->svcs[(*at)++];
 
-		if (o != s && !o->gone && (!o->policy || (o->policy->node && s->policy->node)) && clu_instances_akin(o->name, s->name))
+		if (o != s && !o->gone && (!o->policy || (o->policy->node && s->policy->node)) &&
+			clu_instances_akin(o->name, s->name))
 			return o;
 	}
 	return NULL;

@@ -291,6 +291,8 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 	}
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0)
 		sim_promise_s7_maintenance(w, node, a);
+	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.needed") == 0)
+		sim_promise_kept_for_dependent(w, a);
 	if (daemon == SIM_RGM)
 		sim_promise_s7_disabled_stays(w, node, a);
 	/* A guest goes on as started, and migrates. */

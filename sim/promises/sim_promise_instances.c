@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* instances=: at most that many, at most one on a node, and a dependent only beside a running one. */
+#include <stdio.h>
 #include <string.h>
 
 #include "clu_instances.h"
@@ -71,26 +72,49 @@ void sim_promise_instance_starts(struct sim_world *w, struct resource *s, unsign
 			s->instances = root->instances;
 }
 
-/* S7: when an instance is stopped, the resources of its dependents on that node are down, unless their stop failed. */
+/* S7: when an instance is stopped, the resources of its dependents on that node are down, unless an operator overrules that. */
 void sim_promise_dependents_stop_first(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child)
 {
 	const struct rules *r = w->rules;
 	const struct rg_cluster *c = cluster_of(w, node);
 	const struct rg_svc *by = s->active & s->of_instance & SIM_BIT(node) ? service_of_child(w, node, child) : NULL;
 
-	if (!by || !by->policy || !by->policy->node || by->local->op.kind != RG_OP_STOP || by->local->op.first_stop)
+	if (!by || !by->policy || !by->policy->node || by->local->op.kind != RG_OP_STOP || by->local->op.first_stop || by->lenient)
 		return;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
 		if (!o->policy || o->policy->depend_soft || strcmp(o->policy->depend, by->policy->service) != 0 ||
-			!o->local->active)
+			!o->local->active || o->local->excused)
 			continue;
 		for (const struct resource *k = r->res; k < r->res + r->n_res; k++)
-			if (k->active & SIM_BIT(node) && !(k->failed & SIM_FAILED_STOP) &&
-				sim_belongs_to(k->name, o->policy->service))
+			if (k->active & SIM_BIT(node) && sim_belongs_to(k->name, o->policy->service))
 				sim_fail(w, "S7: %s stops on node %u before %s, which depends on it", by->name, node, k->name);
 	}
+}
+
+/* The name of a service, or of an instance's service. */
+static void service_name(const char *name, char ret[RG_NAME_MAX])
+{
+	snprintf(ret, RG_NAME_MAX, "%.*s", (int)strcspn(name, "@"), name);
+}
+
+/* S7: a stop is given up only for a dependent whose stop has really failed. From then on it counts as a failed stop itself. */
+void sim_promise_kept_for_dependent(struct sim_world *w, const struct clu_action *a)
+{
+	struct rules *r = w->rules;
+	char kept[RG_NAME_MAX], user[RG_NAME_MAX];
+	bool has_failed = false;
+
+	service_name(a->u.note.object, kept);
+	service_name(a->u.note.fields + strlen("for="), user);
+	for (struct resource *k = r->res; k < r->res + r->n_res; k++) {
+		has_failed = has_failed || (k->failed & SIM_FAILED_STOP && sim_belongs_to(k->name, user));
+		if (sim_belongs_to(k->name, kept))
+			k->failed |= SIM_FAILED_STOP;
+	}
+	if (!has_failed)
+		sim_fail(w, "S7: %s is not stopped because of %s, of which no stop has failed", a->u.note.object, user);
 }
 
 /* S1 and S7, when a start is decided. The note is looked at after the step, in which the state may have moved on. */

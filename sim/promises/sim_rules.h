@@ -156,6 +156,7 @@ bool sim_belongs_to(const char *resource, const char *service);
 bool sim_instances_allow(const struct resource *s);	/* that it is active on several nodes */
 void sim_promise_instance_starts(struct sim_world *w, struct resource *s, unsigned node, uint64_t child);
 void sim_promise_dependents_stop_first(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child);
+void sim_promise_kept_for_dependent(struct sim_world *w, const struct clu_action *a);
 void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char *svc);
 void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s);
 bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);

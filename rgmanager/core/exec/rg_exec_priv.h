@@ -37,6 +37,8 @@ void rg_op_turn(struct rg *rg, struct rg_svc *s); /* runs the program that it wa
 /* rg_order.c */
 /* It does not belong on this node, and is not active here: no agent of it may run. */
 bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s);
+/* A service that had to stop before it, and could not; NULL: none, or an operator has taken the risk. */
+const struct rg_svc *rg_stop_held_by(const struct rg *rg, const struct rg_svc *s);
 /* Its next program waits: for the stop of its dependents, or for the service as it was defined before. */
 bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s);
 

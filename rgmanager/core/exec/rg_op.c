@@ -60,6 +60,22 @@ static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_st
 	return true;
 }
 
+/* A dependent that may still run would write to the empty mount point. true: the stop has failed, and is over. */
+static bool spare_needed(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_op *op = &s->local->op;
+	const struct rg_svc *user = op->kind == RG_OP_STOP ? rg_stop_held_by(rg, s) : NULL;
+
+	if (!user)
+		return false;
+	op->failed = true;
+	op->at = op->plan.n;
+	snprintf(op->why, sizeof(op->why), "%s needs it and could not be stopped; look at the node, then disable that service first",
+		user->name);
+	clu_out_note(rg->out, CLU_WARNING, "rg.needed", s->name, "", "left running", op->why, "for=%s", user->name);
+	return true;
+}
+
 void rg_op_turn(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_op *op = &s->local->op;
@@ -67,7 +83,7 @@ void rg_op_turn(struct rg *rg, struct rg_svc *s)
 	op->waits = false;
 	if (rg_disk_holds_start(rg, s, &op->plan.steps[op->at]))
 		return;
-	if (spare_mountpoint(rg, s, &op->plan.steps[op->at]))
+	if (spare_needed(rg, s) || spare_mountpoint(rg, s, &op->plan.steps[op->at]))
 		rg_op_run(rg, s);
 	else
 		run_step(rg, op, &op->plan.steps[op->at]);

@@ -30,3 +30,13 @@ bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s)
 			return true;
 	return false;
 }
+
+const struct rg_svc *rg_stop_held_by(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_svc *o;
+
+	for (unsigned at = 0; s->local->active && !s->lenient && (o = rg_next_to_stop_first(&rg->cluster, s, &at));)
+		if (o->local->active && o->local->stop_failed && !o->local->excused)
+			return o;
+	return NULL;
+}

@@ -413,6 +413,7 @@ static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg
 {
 	bool stops = verb == RG_V_DISABLE || verb == RG_V_STOP || verb == RG_V_RESTART;
 	const struct rg_svc *user = stops ? rg_frozen_dependent(&rg->cluster, s) : NULL;
+	const struct rg_svc *stuck = stops ? rg_failed_dependent(&rg->cluster, s) : NULL;
 	const char *text = "";
 	int code = RG_ESUCCESS;
 
@@ -424,6 +425,10 @@ static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg
 		if (in_pool)
 			clu_buf_printf(why, "%s is frozen, so nothing was done", s->name);
 		return RG_EFROZEN;
+	}
+	if (stuck) {
+		clu_buf_printf(why, "%s has failed to stop and needs %s; look at its node, then disable it first", stuck->name, s->name);
+		return RG_EDEPEND;
 	}
 	if (in_pool && verb == RG_V_ENABLE)
 		code = start_refused(rg, s, &text);

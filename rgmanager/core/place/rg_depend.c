@@ -90,3 +90,13 @@ const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const str
 	}
 	return NULL;
 }
+
+const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_svc *o;
+
+	for (unsigned at = 0; (rg_state_active(s->state) || s->state == RG_FAILED) && (o = rg_next_to_stop_first(c, s, &at));)
+		if (o->state == RG_FAILED && rg_ids_has(&o->left_at, rg_last_place(c, s)))
+			return o;
+	return NULL;
+}

@@ -355,6 +355,49 @@ static void an_instance_that_was_removed_in_maintenance_stops_after_its_dependen
 	w_free(w);
 }
 
+static void an_instance_stays_under_a_dependent_that_failed_to_stop(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(command(w, "disable", DATA, 1), RG_EABORT);
+	expect_data(w, "123");
+	w_expect(w, DATA "@1", RG_FAILED, 0);
+	assert_non_null(strstr(w_svc(w, 2, DATA "@1")->why, "service:web needs it and could not be stopped"));
+	assert_int_equal(command(w, "disable", DATA, 1), RG_EDEPEND);
+	assert_int_equal(command(w, "disable", DATA, 2), RG_ESUCCESS);
+	expect_data(w, "13");
+	assert_int_equal(command(w, "disable", WEB, 0), RG_EWARNING);
+	assert_int_equal(command(w, "disable", DATA, 1), RG_ESUCCESS);
+	expect_data(w, "3");
+	w_free(w);
+}
+
+static void an_instance_stays_under_a_failed_dependent_without_quorum(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:web");
+	for (unsigned n = 1; n <= 3; n++)
+		w_quorum(w, n, false);
+	w_run(w);
+	expect_data(w, "1");
+	w_free(w);
+}
+
+static void an_instance_stops_once_its_failed_dependent_is_disabled(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(command(w, "stop", WEB, 0), RG_EABORT);
+	assert_int_equal(command(w, "restart", DATA, 0), RG_EDEPEND);
+	assert_int_equal(command(w, "disable", WEB, 0), RG_EWARNING);
+	assert_int_equal(command(w, "stop", DATA, 0), RG_ESUCCESS);
+	expect_data(w, "");
+	w_free(w);
+}
+
 static void a_failure_of_one_instance_touches_no_other_node(void **state)
 {
 	struct world *w = running(CONF("1", "instances='all'", "domain='d'"), RG_PROTO_MAX);
@@ -405,6 +448,9 @@ int main(void)
 		cmocka_unit_test(no_dependent_starts_away_from_a_service_that_is_still_single),
 		cmocka_unit_test(instances_outlast_maintenance_and_a_restart_of_all_daemons),
 		cmocka_unit_test(an_instance_that_was_removed_in_maintenance_stops_after_its_dependent),
+		cmocka_unit_test(an_instance_stays_under_a_dependent_that_failed_to_stop),
+		cmocka_unit_test(an_instance_stays_under_a_failed_dependent_without_quorum),
+		cmocka_unit_test(an_instance_stops_once_its_failed_dependent_is_disabled),
 		cmocka_unit_test(a_failure_of_one_instance_touches_no_other_node),
 		cmocka_unit_test(a_spare_is_not_down),
 	};

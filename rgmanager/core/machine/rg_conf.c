@@ -40,24 +40,6 @@ static void renew_list(struct rg *rg)
 		k += rg_svc_reorder(rg, rg->cluster.rm->policies[want].name, k);
 }
 
-/* A new service is disabled if all its forerunners are. */
-static void inherit_decision(struct rg *rg, struct rg_svc *s)
-{
-	const struct rg_decision *disabled = NULL;
-	struct rg_svc *o;
-	bool all = true;
-
-	for (unsigned at = 0; (o = rg_next_forerunner(&rg->cluster, s, &at));) {
-		rg_decision_derive(rg, o);
-		all = all && o->decision.disabled.on;
-		disabled = &o->decision;
-		if (rg_state_active(o->state))
-			s->transition_us = o->transition_us;
-	}
-	if (all && disabled)
-		s->decision = (struct rg_decision){ .stamp = disabled->stamp, .disabled = disabled->disabled };
-}
-
 /* Every member that takes part already must stop a new service once, before anyone starts it. */
 static void add_service(struct rg *rg, const char *name)
 {
@@ -76,7 +58,7 @@ static void add_service(struct rg *rg, const char *name)
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg_takes_part(&rg->cluster.nodes[i]))
 			rg_ids_add(&s->init_wait, rg->cluster.nodes[i].nodeid);
-	inherit_decision(rg, s);
+	rg_decision_inherit(rg, s);
 }
 
 /* The list of services follows the policies. */

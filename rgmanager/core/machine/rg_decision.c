@@ -3,6 +3,7 @@
  * A service that was disabled or frozen stays so. Each service has one replicated record of that, which is checked before
  * every start. A member's state may be replaced by an older one when the sides of a split meet, so each member also keeps
  * a copy of the records and sends it when it joins (RG_M_LEFT). The record with the higher stamp counts.
+ * The copy also has a record for the name of each pool, since cluster.conf may have one service of that name when it is read.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -50,6 +51,30 @@ void rg_decision_derive(struct rg *rg, struct rg_svc *s)
 	}
 	d->frozen.on = d->frozen.on || frozen;
 	changed(rg, s, 0);
+}
+
+/* One record for several services: it is disabled if each is, and as new as the newest. *all begins as disabled. */
+static void join(struct rg_decision *all, const struct rg_decision *one)
+{
+	if (all->disabled.on)
+		all->disabled = one->disabled;
+	if (one->stamp > all->stamp)
+		all->stamp = one->stamp;
+}
+
+void rg_decision_inherit(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_decision all = { .disabled.on = true };
+	struct rg_svc *o;
+
+	for (unsigned at = 0; (o = rg_next_forerunner(&rg->cluster, s, &at));) {
+		rg_decision_derive(rg, o);
+		join(&all, &o->decision);
+		if (rg_state_active(o->state))
+			s->transition_us = o->transition_us;
+	}
+	if (all.stamp)
+		s->decision = all;
 }
 
 bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
@@ -109,27 +134,47 @@ static void put(const struct rg_decided *d, Hawser__RgDecided *room, Hawser__RgD
 	*ret = d->on ? room : NULL;
 }
 
+/* Packed lists can be joined by appending them. */
+static void pack(const char *name, const struct rg_decision *d, struct clu_buf *ret)
+{
+	Hawser__RgDecision one = HAWSER__RG_DECISION__INIT, *list = &one;
+	Hawser__RgDecisions all = HAWSER__RG_DECISIONS__INIT;
+	Hawser__RgDecided disabled, frozen;
+	void *room;
+
+	if (!d->stamp)
+		return;
+	one.svc = (char *)name;
+	one.stamp = d->stamp;
+	put(&d->disabled, &disabled, &one.disabled);
+	put(&d->frozen, &frozen, &one.frozen);
+	all.list = &list;
+	all.n_list = 1;
+	room = clu_buf_grow(ret, hawser__rg_decisions__get_packed_size(&all));
+	if (room)
+		hawser__rg_decisions__pack(&all, room);
+}
+
 int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		const struct rg_svc *s = rg->cluster.svcs[i];
-		Hawser__RgDecision one = HAWSER__RG_DECISION__INIT, *list = &one;
-		Hawser__RgDecisions all = HAWSER__RG_DECISIONS__INIT;
-		Hawser__RgDecided disabled, frozen;
-		void *room;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg_svc_is_over(rg->cluster.svcs[i]))
+			pack(rg->cluster.svcs[i]->name, &rg->cluster.svcs[i]->decision, ret);
+	return ret->error;
+}
 
-		if (!s->decision.stamp || rg_svc_is_over(s))
+int rg_decisions_pack_pools(const struct rg *rg, struct clu_buf *ret)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const char *name = rg_pool_name(rg->cluster.svcs[i]);
+		struct rg_decision all = { .disabled.on = true };
+		struct rg_targets pool;
+
+		if (!name || !rg_pool(&rg->cluster, name, &pool) || pool.svc[0] != rg->cluster.svcs[i])
 			continue;
-		one.svc = (char *)s->name;
-		one.stamp = s->decision.stamp;
-		put(&s->decision.disabled, &disabled, &one.disabled);
-		put(&s->decision.frozen, &frozen, &one.frozen);
-		/* Packed lists can be joined by appending them. */
-		all.list = &list;
-		all.n_list = 1;
-		room = clu_buf_grow(ret, hawser__rg_decisions__get_packed_size(&all));
-		if (room)
-			hawser__rg_decisions__pack(&all, room);
+		for (unsigned k = 0; k < pool.n; k++)
+			join(&all, &pool.svc[k]->decision);
+		pack(name, &all, ret);
 	}
 	return ret->error;
 }
@@ -168,6 +213,39 @@ static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled, bool w
 		rg_svc_fresh(rg, s, "enabled by an operator");
 }
 
+static void merge(struct rg *rg, struct rg_svc *s, const Hawser__RgDecision *o, bool from_snapshot)
+{
+	bool was_disabled = s->decision.disabled.on, was_frozen = s->decision.frozen.on;
+
+	if (o->stamp <= s->decision.stamp || rg_svc_is_over(s))
+		return;
+	s->decision.stamp = o->stamp;
+	take(o->disabled, &s->decision.disabled);
+	take(o->frozen, &s->decision.frozen);
+	if (!from_snapshot)
+		reconcile(rg, s, was_disabled, was_frozen);
+}
+
+static bool has_record_of_any(const Hawser__RgDecisions *all, const struct rg_targets *pool)
+{
+	for (size_t i = 0; i < all->n_list; i++)
+		for (unsigned k = 0; k < pool->n; k++)
+			if (!strcmp(all->list[i]->svc, pool->svc[k]->name))
+				return true;
+	return false;
+}
+
+/* If the sender knew the pool, its record of the name only disables the services that are new in it. */
+static void merge_into_pool(struct rg *rg, const Hawser__RgDecisions *all, const Hawser__RgDecision *o)
+{
+	struct rg_targets pool;
+	bool was_known = rg_pool(&rg->cluster, o->svc, &pool) && has_record_of_any(all, &pool);
+
+	for (unsigned k = 0; k < pool.n; k++)
+		if (!was_known || (o->disabled && !pool.svc[k]->decision.stamp))
+			merge(rg, pool.svc[k], o, false);
+}
+
 int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool from_snapshot)
 {
 	Hawser__RgDecisions *all = hawser__rg_decisions__unpack(NULL, bytes->len, bytes->data);
@@ -175,19 +253,12 @@ int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool fro
 	if (!all)
 		return -EBADMSG;
 	for (size_t i = 0; i < all->n_list; i++) {
-		const Hawser__RgDecision *o = all->list[i];
-		struct rg_svc *s = rg_svc_find(&rg->cluster, o->svc);
-		bool was_disabled, was_frozen;
+		struct rg_svc *s = rg_svc_find(&rg->cluster, all->list[i]->svc);
 
-		if (!s || o->stamp <= s->decision.stamp || rg_svc_is_over(s))
-			continue;
-		was_disabled = s->decision.disabled.on;
-		was_frozen = s->decision.frozen.on;
-		s->decision.stamp = o->stamp;
-		take(o->disabled, &s->decision.disabled);
-		take(o->frozen, &s->decision.frozen);
-		if (!from_snapshot)
-			reconcile(rg, s, was_disabled, was_frozen);
+		if (s)
+			merge(rg, s, all->list[i], from_snapshot);
+		if (!from_snapshot && (!s || s->gone))
+			merge_into_pool(rg, all, all->list[i]);
 	}
 	rg->decisions.stale = true;
 	hawser__rg_decisions__free_unpacked(all, NULL);

@@ -16,6 +16,7 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m); /* fals
 /* rg_decision.c */
 bool rg_decision_text(const struct rg_svc *s, struct clu_buf *ret); /* true: an operator gave a reason */
 int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret);
+int rg_decisions_pack_pools(const struct rg *rg, struct clu_buf *ret); /* behind those, in a member's copy */
 
 /* rg_eval.c */
 void rg_evaluate(struct rg *rg);

@@ -24,6 +24,7 @@ void rg_definitions_advance(struct rg *rg); /* reads them for a later protocol v
 /* rg_decision.c */
 void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on, const Hawser__RgMessage *m);
 void rg_decision_derive(struct rg *rg, struct rg_svc *s);
+void rg_decision_inherit(struct rg *rg, struct rg_svc *s); /* a new service is disabled if all its forerunners are */
 bool rg_decision_holds(struct rg *rg, struct rg_svc *s); /* true: it is, or was just made, disabled or frozen */
 void rg_decisions_trim(struct rg *rg); /* to what the group's protocol version has */
 int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool from_snapshot);

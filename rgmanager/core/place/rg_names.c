@@ -51,6 +51,22 @@ static void pick_instances(const struct rg_cluster *c, const struct rg_policy *f
 		ret->invalid = "that node has no such instance; clustat lists them";
 }
 
+const char *rg_pool_name(const struct rg_svc *s)
+{
+	return s->policy && s->policy->node ? s->policy->service : NULL;
+}
+
+bool rg_pool(const struct rg_cluster *c, const char *name, struct rg_targets *ret)
+{
+	const struct rg_policy *first = NULL;
+	unsigned count = rg_rm_instances(c->rm, name, &first);
+
+	*ret = (struct rg_targets){ .n = 0 };
+	if (count)
+		pick_instances(c, first, count, RG_V_DISABLE, 0, ret);
+	return ret->n;
+}
+
 bool rg_resolve(const struct rg_cluster *c, const char *name, enum rg_verb verb, uint32_t nodeid, struct rg_targets *ret)
 {
 	struct rg_svc *s = rg_svc_find(c, name);

@@ -47,6 +47,8 @@ struct rg_targets {
 
 /* The services that a command is for. nodeid: the node that it names, or 0. false: there is no such service. */
 bool rg_resolve(const struct rg_cluster *c, const char *name, enum rg_verb verb, uint32_t nodeid, struct rg_targets *ret);
+const char *rg_pool_name(const struct rg_svc *s); /* the name that it shares with others; NULL: none */
+bool rg_pool(const struct rg_cluster *c, const char *name, struct rg_targets *ret); /* all that share it; false: none does */
 bool rg_answers_to(const struct rg_svc *s, const char *name);
 /* The service that speaks for the name, in the cluster or on one node; NULL: none. */
 const struct rg_svc *rg_svc_for_name(const struct rg_cluster *c, const char *name);

@@ -79,7 +79,7 @@ void rg_decisions_keep(struct rg *rg)
 
 	if (k->stale) {
 		clu_buf_free(&k->copy);
-		if (rg_decisions_pack(rg, &k->copy) < 0)
+		if (rg_decisions_pack(rg, &k->copy) < 0 || rg_decisions_pack_pools(rg, &k->copy) < 0)
 			rg->error = -ENOMEM;
 		k->stale = k->from_disk = false;
 		k->unstored = rg->opt.decisions_path != NULL;

@@ -398,6 +398,64 @@ static void an_instance_stops_once_its_failed_dependent_is_disabled(void **state
 	w_free(w);
 }
 
+static void change_while_all_are_down(struct world *w, const char *conf)
+{
+	for (unsigned n = 1; n <= 3; n++)
+		if (w->alive[n])
+			w_ends(w, n);
+	configure(w, conf, "persistent_states='1'");
+	w_log_reset(w);
+	w_boot_all(w, 3);
+}
+
+static void a_disabled_service_stays_so_through_a_change_while_no_daemon_runs(void **state)
+{
+	static const char *const confs[] = { CONF("3", "instances='all' domain='only2'", ""), ALL("4"), SINGLE("5") };
+	struct world *w = running(SINGLE("1"), RG_PROTO_MAX);
+
+	configure(w, SINGLE("2"), "persistent_states='1'");
+	assert_int_equal(command(w, "disable", DATA, 0), RG_ESUCCESS);
+	for (unsigned i = 0; i < 3; i++) {
+		change_while_all_are_down(w, confs[i]);
+		assert_false(w_logged(w, "start script:data"));
+	}
+	w_expect(w, DATA, RG_DISABLED, 0);
+	w_free(w);
+}
+
+static void one_disabled_instance_does_not_disable_the_others(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	configure(w, ALL("2"), "persistent_states='1'");
+	assert_int_equal(command(w, "disable", DATA, 2), RG_ESUCCESS);
+	change_while_all_are_down(w, ALL("3"));
+	expect_data(w, "13");
+	change_while_all_are_down(w, SINGLE("4"));
+	w_expect(w, DATA, RG_STARTED, 1);
+	w_free(w);
+}
+
+/* n1 has missed the enable, and its file is read first. */
+static void an_outdated_file_does_not_disable_the_new_form(void **state)
+{
+	static const char *const confs[][3] = { { SINGLE("2"), ALL("3"), ALL("4") }, { ALL("2"), SINGLE("3"), SINGLE("4") } };
+
+	for (unsigned i = 0; i < 4; i++) {
+		struct world *w = running(SINGLE("1"), RG_PROTO_MAX);
+
+		configure(w, confs[i % 2][0], "persistent_states='1'");
+		assert_int_equal(command(w, "disable", DATA, 0), RG_ESUCCESS);
+		w_ends(w, 1);
+		assert_int_equal(command(w, "enable", DATA, 0), RG_ESUCCESS);
+		if (i >= 2)
+			configure(w, confs[i % 2][1], "persistent_states='1'");
+		change_while_all_are_down(w, confs[i % 2][2]);
+		assert_true(w_logged(w, "start script:web"));
+		w_free(w);
+	}
+}
+
 static void a_failure_of_one_instance_touches_no_other_node(void **state)
 {
 	struct world *w = running(CONF("1", "instances='all'", "domain='d'"), RG_PROTO_MAX);
@@ -451,6 +509,9 @@ int main(void)
 		cmocka_unit_test(an_instance_stays_under_a_dependent_that_failed_to_stop),
 		cmocka_unit_test(an_instance_stays_under_a_failed_dependent_without_quorum),
 		cmocka_unit_test(an_instance_stops_once_its_failed_dependent_is_disabled),
+		cmocka_unit_test(a_disabled_service_stays_so_through_a_change_while_no_daemon_runs),
+		cmocka_unit_test(one_disabled_instance_does_not_disable_the_others),
+		cmocka_unit_test(an_outdated_file_does_not_disable_the_new_form),
 		cmocka_unit_test(a_failure_of_one_instance_touches_no_other_node),
 		cmocka_unit_test(a_spare_is_not_down),
 	};

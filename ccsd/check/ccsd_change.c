@@ -43,8 +43,16 @@ static bool has_positional_key(const struct clu_node *node)
 	return false;
 }
 
-void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, const uint32_t *members,
-	unsigned n_members, struct ccsd_findings *f)
+bool ccsd_is_member(struct ccsd_members members, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < members.n; i++)
+		if (members.nodeid[i] == nodeid)
+			return true;
+	return false;
+}
+
+void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
+	struct ccsd_findings *f)
 {
 	static const char running[] = "which cannot change while the cluster runs";
 	struct clu_conf_node was[MAX_NODES], is[MAX_NODES];
@@ -57,38 +65,36 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, c
 		const struct clu_conf_node *same = by_name(was, n_was, is[i].name);
 		const struct clu_conf_node *holder = by_id(was, n_was, is[i].nodeid);
 		bool gone = holder && !by_name(is, n_is, holder->name) && !same;
-		bool member = false;
 
-		for (unsigned k = 0; holder && k < n_members; k++)
-			member = member || members[k] == holder->nodeid;
 		if (same && same->nodeid != is[i].nodeid)
 			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, "nodeid", "nodeid=\"%u\" of node \"%s\": its number is %u, %s; "
 				"keep it, or stop the cluster first", is[i].nodeid, is[i].name, same->nodeid, running);
-		else if (gone && member)
+		else if (gone && ccsd_is_member(members, holder->nodeid))
 			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, "name", "node \"%s\" has the number %u of \"%s\", %s; keep its "
 				"name, or give the new node another number", is[i].name, is[i].nodeid, holder->name, running);
-		else if (same && same != &was[i] && n_members && has_positional_key(same->xml) && has_positional_key(is[i].xml))
+		else if (same && same != &was[i] && members.n && has_positional_key(same->xml) && has_positional_key(is[i].xml))
 			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, NULL, "node \"%s\" moves in the node list, so fence_scsi would "
 				"remove a key that is not its own; first give its <device> elements the key in its "
 				"/run/cluster/fence_scsi.key as key=\"...\", or stop the cluster", is[i].name);
 	}
-	for (unsigned i = 0; i < n_members; i++) {
-		const struct clu_conf_node *m = by_id(was, n_was, members[i]);
+	for (unsigned i = 0; i < members.n; i++) {
+		const struct clu_conf_node *m = by_id(was, n_was, members.nodeid[i]);
 
 		if (!m || by_name(is, n_is, m->name) || by_id(is, n_is, m->nodeid))
 			continue;
 		ccsd_found(f, CCSD_ERROR, "change", all ? all : root, NULL, "node \"%s\" is missing: it is a member of the running "
 			"cluster; let it leave first (\"cman_tool leave\" there), then remove it", m->name);
 	}
+	ccsd_find_early_instances(old, new, members, f);
 }
 
-int ccsd_check_change(const struct clu_conf *old, const struct clu_conf *new, const uint32_t *members,
-	unsigned n_members, const char *file, struct clu_buf *findings)
+int ccsd_check_change(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
+	const char *file, struct clu_buf *findings)
 {
 	struct ccsd_findings f = { .max = CCSD_MAX_FINDINGS };
 	int r;
 
-	ccsd_find_changes(old, new, members, n_members, &f);
+	ccsd_find_changes(old, new, members, &f);
 	ccsd_findings_place(&f, new);
 	ccsd_findings_text(&f, file, CCSD_ERROR, findings);
 	r = f.error ? f.error : findings->error;

@@ -11,6 +11,7 @@
 #ifndef CCSD_VALIDATE_H
 #define CCSD_VALIDATE_H
 
+#include "ccsd_core.h"
 #include "ccsd_findings.h"
 #include "ccsd_schema.h"
 
@@ -55,10 +56,14 @@ bool ccsd_agent_installed(const char *kind, const char *name, const char *prefer
  * ccsd_change.c: may `old`, which is in force, become `new` while these nodes are members?
  * Both are valid. 0; -EINVAL with findings in the same form (lines of `new`).
  */
-int ccsd_check_change(const struct clu_conf *old, const struct clu_conf *new, const uint32_t *members,
-	unsigned n_members, const char *file, struct clu_buf *findings);
+int ccsd_check_change(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
+	const char *file, struct clu_buf *findings);
 /* The same findings, added to a list; the caller places them. */
-void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, const uint32_t *members,
-	unsigned n_members, struct ccsd_findings *f);
+void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
+	struct ccsd_findings *f);
+bool ccsd_is_member(struct ccsd_members members, uint32_t nodeid);
+/* ccsd_change_instances.c: a part of ccsd_find_changes(). */
+void ccsd_find_early_instances(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
+	struct ccsd_findings *f);
 
 #endif

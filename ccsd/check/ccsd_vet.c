@@ -54,8 +54,8 @@ int ccsd_vet_edit(void *ctx, const struct ccsd_doc *running, const void *data, s
 	return vet_next(ctx, running, data, len, CCSD_STRICT, findings);
 }
 
-int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,
-	unsigned n_members, struct clu_buf *findings)
+int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, struct ccsd_members members,
+	struct clu_buf *findings)
 {
 	struct clu_conf *was = NULL, *is = NULL;
 	struct clu_buf errs = CLU_BUF_INIT;
@@ -65,7 +65,7 @@ int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc
 	if (r == 0)
 		r = clu_conf_parse(new->data, new->len, FILE_NAME, &is, &errs);
 	if (r == 0)
-		r = ccsd_check_change(was, is, members, n_members, FILE_NAME, findings);
+		r = ccsd_check_change(was, is, members, FILE_NAME, findings);
 	clu_conf_unref(was);
 	clu_conf_unref(is);
 	clu_buf_free(&errs);

@@ -24,7 +24,7 @@ int ccsd_vet_edit(void *ctx, const struct ccsd_doc *running, const void *data, s
 int ccsd_vet_hide(void *ctx, const struct ccsd_doc *doc, struct clu_buf *ret);
 
 /* A ccsd_change_fn. ctx is not looked at. */
-int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,
-	unsigned n_members, struct clu_buf *findings);
+int ccsd_vet_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, struct ccsd_members members,
+	struct clu_buf *findings);
 
 #endif

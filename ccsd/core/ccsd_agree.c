@@ -222,6 +222,11 @@ static const char *propose_refusal(const struct ccsd_core *c, const Hawser__Ccsd
 	return NULL;
 }
 
+struct ccsd_members ccsd_members_of(const struct ccsd_core *c)
+{
+	return (struct ccsd_members){ c->members, c->n_members, c->proto };
+}
+
 static void check_here(struct ccsd_core *c, struct clu_out *out)
 {
 	const struct ccsd_prop *p = &c->g.prop;
@@ -235,7 +240,7 @@ static void check_here(struct ccsd_core *c, struct clu_out *out)
 		ccsd_send_nack(c, "the document is not valid there", &v.findings, out);
 	else if (v.version != p->doc->version)
 		ccsd_send_nack(c, "config_version is read differently there; do all nodes run the same release?", NULL, out);
-	else if (c->g.doc && c->change(c->check_ctx, c->g.doc, p->doc, c->members, c->n_members, &v.findings) < 0)
+	else if (c->g.doc && c->change(c->check_ctx, c->g.doc, p->doc, ccsd_members_of(c), &v.findings) < 0)
 		ccsd_send_nack(c, "a running cluster cannot be changed in this way", &v.findings, out);
 	clu_buf_free(&v.findings);
 }
@@ -378,6 +383,7 @@ void ccsd_on_view(struct ccsd_core *c, const struct clu_view *v, struct clu_out 
 	g->line = line_after(g, v);
 	g->established = false;
 	c->member = true;
+	c->proto = v->proto;
 	c->n_members = 0;
 	for (unsigned i = 0; i < v->n_members && i < CLU_MAX_NODES; i++)
 		c->members[c->n_members++] = v->members[i].nodeid;

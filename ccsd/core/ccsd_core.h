@@ -56,6 +56,10 @@
 #define CCSD_UPDATE_MS 8000	/* an update that is not committed by then is given up */
 #define CCSD_UPDATE_LAST_MS 11000	/* its client has an answer by then, whatever happens */
 
+/* Version 2 of the protocol changes no message. It tells that the node's release knows <service instances=>. */
+#define CCSD_PROTO_INSTANCES 2
+#define CCSD_PROTO_MAX 2
+
 enum ccsd_device {
 	CCSD_DEVICE_EDIT,	/* event: the content of cluster.conf after someone wrote it (ccsd_edit.c) */
 	CCSD_DEVICE_QUERY	/* action: a CcsdQuery; event: its result, with a CcsdAnswer if one was made. id: the client */
@@ -74,12 +78,18 @@ struct ccsd_verdict {
  */
 typedef int (*ccsd_check_fn)(void *ctx, const void *data, size_t len, struct ccsd_verdict *ret);
 
+struct ccsd_members {
+	const uint32_t *nodeid;
+	unsigned n;
+	uint32_t proto;	/* the highest version that all of them have */
+};
+
 /*
  * May the document `old`, which is in force, become `new` while these nodes are members? Pure as well.
  * 0; -EINVAL with findings.
  */
 typedef int (*ccsd_change_fn)(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new,
-	const uint32_t *members, unsigned n_members, struct clu_buf *findings);
+	struct ccsd_members members, struct clu_buf *findings);
 
 /*
  * A second verdict on a new version that ccsd_check_fn found invalid: errors that `running` has too do not count. Replaces

@@ -91,6 +91,7 @@ struct ccsd_core {
 	bool member;
 	uint32_t members[CLU_MAX_NODES];
 	unsigned n_members;
+	uint32_t proto;			/* of the view */
 	struct ccsd_group g;
 	uint64_t sync_round;	/* round in which we sent a sync */
 	bool status_due;	/* a status is owed as soon as the store in flight has ended */
@@ -139,6 +140,7 @@ void ccsd_found_valid(struct ccsd_core *c, struct ccsd_doc *d, const struct ccsd
 /* ccsd_agree.c: the replicated part */
 void ccsd_on_view(struct ccsd_core *c, const struct clu_view *v, struct clu_out *out);
 void ccsd_on_message(struct ccsd_core *c, const struct clu_message *m, struct clu_out *out);
+struct ccsd_members ccsd_members_of(const struct ccsd_core *c);
 void ccsd_group_reset(struct ccsd_core *c);
 
 /* ccsd_state.c: the snapshot */

@@ -315,7 +315,7 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 		doc = ccsd_doc_new(q->document.data, q->document.len, v.version, &origin);
 		if (doc)
 			ccsd_found_valid(c, doc, &v);
-		if (doc && c->in_force && c->change(c->check_ctx, c->in_force, doc, c->members, c->n_members, &v.findings) < 0) {
+		if (doc && c->in_force && c->change(c->check_ctx, c->in_force, doc, ccsd_members_of(c), &v.findings) < 0) {
 			refuse(c, r, -EINVAL, "a running cluster cannot be changed in this way", &v.findings, out);
 			ccsd_doc_unref(doc);
 		} else if (doc) {
@@ -351,6 +351,7 @@ static void query(struct ccsd_core *c, const struct clu_request *r, Hawser__Ccsd
 		m.in_force = (ProtobufCBinaryData){ c->in_force->len, (uint8_t *)c->in_force->data };
 	m.members = c->members;
 	m.n_members = c->n_members;
+	m.protocol = c->proto;
 	m.quorate = c->quorate;
 	if (!clu_buf_grow(&packed, hawser__ccsd_query__get_packed_size(&m))) {
 		answer(c, r->client, -ENOMEM, "out of memory", out);

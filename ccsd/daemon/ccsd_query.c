@@ -88,13 +88,14 @@ static int parse_version(struct query *x, uint64_t version, struct clu_conf **re
 static int check_succession(struct query *x, struct ccsd_report *report)
 {
 	const struct clu_node *root = clu_conf_root(report->conf);
+	struct ccsd_members members = { x->q->members, (unsigned)x->q->n_members, x->q->protocol };
 	struct ccsd_findings *f = &report->findings;
 	struct clu_conf *old = NULL;
 	int r = parse_version(x, 0, &old);
 
 	if (r < 0)
 		return r;
-	ccsd_find_changes(old, report->conf, x->q->members, (unsigned)x->q->n_members, f);
+	ccsd_find_changes(old, report->conf, members, f);
 	if (strcmp(clu_conf_cluster_name(old), clu_conf_cluster_name(report->conf)) != 0)
 		ccsd_found(f, CCSD_ERROR, "cluster-name", root, "name", "the name of a running cluster cannot change; keep \"%s\"",
 			clu_conf_cluster_name(old));

@@ -42,14 +42,13 @@ static int check_document(void *ctx, const void *data, size_t len, struct ccsd_v
 }
 
 /* What a running cluster may not change is validation, not agreement: all updates may pass here. */
-static int allow_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,
-	unsigned n_members, struct clu_buf *findings)
+static int allow_change(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, struct ccsd_members members,
+	struct clu_buf *findings)
 {
 	(void)ctx;
 	(void)old;
 	(void)new;
 	(void)members;
-	(void)n_members;
 	(void)findings;
 	return 0;
 }

@@ -79,7 +79,8 @@ void sim_promise_dependents_stop_first(struct sim_world *w, const struct resourc
 	const struct rg_cluster *c = cluster_of(w, node);
 	const struct rg_svc *by = s->active & s->of_instance & SIM_BIT(node) ? service_of_child(w, node, child) : NULL;
 
-	if (!by || !by->policy || !by->policy->node || by->local->op.kind != RG_OP_STOP || by->local->op.first_stop || by->lenient)
+	if (!by || !by->policy || !by->policy->node || by->local->op.kind != RG_OP_STOP || by->local->op.first_stop ||
+		by->lenient)
 		return;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];

@@ -141,6 +141,24 @@ def test_node_by_node_under_faults(cluster):
     assert lab_witness.runs(cluster.lab, "off") == stopped
 
 
+def test_an_update_brings_instances_only_when_all_nodes_are_upgraded(cluster):
+    def update(node):
+        script = ("sed -e 's/<service name=.b./& instances=\"all\"/' "
+                  "-e 's/config_version=.1./config_version=\"2\"/' "
+                  "/etc/cluster/cluster.conf >/tmp/next.conf && ccs_tool update --lax /tmp/next.conf")
+        return node.run("sh", "-c", script, timeout=30)
+
+    n1, n2, n3 = cluster.lab.nodes
+    for node in (n1, n2):
+        upgrade(cluster, node)
+        owners(cluster)
+    for node in (n1, n3):
+        assert "upgrade all nodes first" in update(node).err
+    upgrade(cluster, n3)
+    owners(cluster)
+    assert "Update complete" in update(n1).out
+
+
 @pytest.mark.parametrize("release", RELEASES)
 def test_instances_wait_for_the_last_node_and_then_keep_the_release_out(release):
     old, new = stage_of(release), os.path.realpath(lab_cluster.STAGE)

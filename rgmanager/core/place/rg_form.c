@@ -21,13 +21,13 @@ uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s)
 	return rg_has_instances(c) ? clu_instance_node(s->name) : 0;
 }
 
-/* Before the expansion: the service with instances= that s has a hard dependency on; NULL: none. */
+/* Before the expansion: the service with instances= that s depends on; NULL: none. */
 static const struct rg_svc *needed_single(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	char name[2 * RG_NAME_MAX];
 	const struct rg_svc *needed;
 
-	if (rg_has_instances(c) || !c->rm->instanced || !s->policy || !*s->policy->depend || s->policy->depend_soft)
+	if (rg_has_instances(c) || !c->rm->instanced || !s->policy || !*s->policy->depend)
 		return NULL;
 	snprintf(name, sizeof(name), "%s%s", strchr(s->policy->depend, ':') ? "" : "service:", s->policy->depend);
 	needed = rg_svc_find(c, name);
@@ -43,7 +43,7 @@ static bool may_expand(const struct rg_cluster *c)
 		const struct rg_svc *s = c->svcs[i];
 
 		if (s->flags & RG_FLAG_FROZEN && rg_state_active(s->state) && s->policy &&
-			(s->policy->instances || needed_single(c, s)))
+			(s->policy->instances || (!s->policy->depend_soft && needed_single(c, s))))
 			return false;
 	}
 	return true;
@@ -80,10 +80,13 @@ bool rg_start_is_unsafe(const struct rg_cluster *c, const struct rg_svc *s, uint
 {
 	const struct rg_svc *needed = needed_single(c, s);
 
-	if (!needed || needed->state != RG_STARTED || needed->owner == nodeid)
+	if (!needed || (needed->state == RG_STARTED && needed->owner == nodeid))
 		return false;
-	clu_buf_printf(why, "it needs %s on its own node, which so far runs only on %.60s", needed->name,
-		rg_cluster_node_name(c, needed->owner));
+	clu_buf_printf(why, "it needs %s on its own node, which ", needed->name);
+	if (needed->state == RG_STARTED)
+		clu_buf_printf(why, "so far runs only on %.60s", rg_cluster_node_name(c, needed->owner));
+	else
+		clu_buf_printf(why, "is %s", rg_state_name(needed->state));
 	return true;
 }
 

@@ -10,8 +10,8 @@ static void say_fits(const struct rg_cluster *c, const struct rg_svc *s, const s
 	const struct rg_policy *p = rg_rm_policy(c->rm, s->name);
 
 	clu_buf_str(ret, "could run it; ");
-	if (!s->owner ||
-		(!rg_better_explain(c->rm, p, s->owner, q->nodeid, ret) && !rg_better_explain(c->rm, p, q->nodeid, s->owner, ret)))
+	if (!s->owner || (!rg_better_explain(c->rm, p, s->owner, q->nodeid, ret) &&
+				 !rg_better_explain(c->rm, p, q->nodeid, s->owner, ret)))
 		clu_buf_printf(ret, "%u other services run there", q->active);
 	if (q->affinity)
 		clu_buf_printf(ret, "; a soft with= or apart= speaks %s it", q->affinity > 0 ? "for" : "against");

@@ -64,12 +64,12 @@ int cw_check(void *ctx, const void *data, size_t len, struct ccsd_verdict *ret)
 }
 
 /* FAULTY-ON 8: no change to it is allowed from version 1. */
-int cw_change_check(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,
-	unsigned n_members, struct clu_buf *findings)
+int cw_change_check(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, struct ccsd_members members,
+	struct clu_buf *findings)
 {
 	if (old->version != 1 || !strstr(new->data, " alpha 8 "))
 		return 0;
-	clu_buf_printf(findings, "cluster.conf:1: %u members\n", n_members);
+	clu_buf_printf(findings, "cluster.conf:1: %u members of protocol %u\n", members.n, members.proto);
 	return -EINVAL;
 }
 

@@ -75,8 +75,8 @@ void cw_clear(struct bytes *b);
 /* "VERSION CLUSTER FAULTY-ON TEXT": FAULTY-ON is 0 (valid), 9 (nowhere valid) or a node id. */
 int cw_check(void *ctx, const void *data, size_t len, struct ccsd_verdict *ret);
 /* FAULTY-ON 8: no change to it is allowed from version 1. */
-int cw_change_check(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, const uint32_t *members,
-	unsigned n_members, struct clu_buf *findings);
+int cw_change_check(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new, struct ccsd_members members,
+	struct clu_buf *findings);
 /* One event for its core, and all that it asks for. */
 void cw_step(struct node *n, struct clu_event *ev);
 /* The next message, quorum notice, end of a write of a node. */

@@ -40,7 +40,7 @@ static void refusals_say_why(void **state)
 	assert_string_equal(W->findings, "cluster.conf:1: faulty\n");
 	cw_update(1, "2 alpha 8 change not allowed");
 	assert_int_equal(W->error, -EINVAL);
-	assert_string_equal(W->findings, "cluster.conf:1: 3 members\n");
+	assert_string_equal(W->findings, "cluster.conf:1: 3 members of protocol 1\n");
 	cw_update(1, "nonsense");
 	assert_int_equal(W->error, -EBADMSG);
 	cw_update(1, "");

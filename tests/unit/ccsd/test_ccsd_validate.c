@@ -348,7 +348,7 @@ static void changes_of_a_running_cluster(void **state)
 		struct clu_conf *new = conf_of(t[i].nodes);
 		struct clu_buf got = CLU_BUF_INIT;
 
-		assert_int_equal(ccsd_check_change(old, new, members, 2, "new", &got), *t[i].want ? -EINVAL : 0);
+		assert_int_equal(ccsd_check_change(old, new, (struct ccsd_members){ members, 2, 1 }, "new", &got), *t[i].want ? -EINVAL : 0);
 		assert_string_equal(clu_buf_text(&got), t[i].want);
 		clu_buf_free(&got);
 		clu_conf_unref(new);
@@ -372,7 +372,7 @@ static int remove_in_front(const char *device, unsigned n_members)
 			gone ? "" : "<clusternode name='a' nodeid='1'/>", device);
 		assert_int_equal(clu_conf_parse(text, strlen(text), "x", &conf[gone], &errs), 0);
 	}
-	r = ccsd_check_change(conf[0], conf[1], members, n_members, "new", &errs);
+	r = ccsd_check_change(conf[0], conf[1], (struct ccsd_members){ members, n_members, 1 }, "new", &errs);
 	clu_buf_free(&errs);
 	clu_conf_unref(conf[0]);
 	clu_conf_unref(conf[1]);
@@ -387,6 +387,42 @@ static void a_node_with_a_positional_key_cannot_move(void **state)
 	assert_int_equal(remove_in_front("key_value='hash'", 1), 0);
 }
 
+static void the_first_instances_need_all_nodes_to_know_them(void **state)
+{
+	static const char single[] = "<service name='s'/>", many[] = "<service name='t'/><service name='s' instances='2'/>";
+	static const struct {
+		const char *rm[2];
+		unsigned n_members, proto;
+		const char *want;
+	} t[] = {
+		{ { single, many }, 2, CCSD_PROTO_MAX, "" },
+		{ { single, many }, 2, 1, "a member runs an earlier version" },
+		{ { single, many }, 1, CCSD_PROTO_MAX, "node \"b\" is no member" },
+		{ { "", "<resources><service name='s' instances='all'/></resources><service ref='s'/>" }, 2, 1, "upgrade all nodes" },
+		{ { many, many }, 1, 1, "" },
+		{ { many, single }, 1, 1, "" },
+	};
+	static const uint32_t members[] = { 1, 2 };
+
+	for (unsigned i = 0; i < sizeof(t) / sizeof(t[0]); i++) {
+		struct ccsd_members now = { members, t[i].n_members, t[i].proto };
+		struct clu_buf got = CLU_BUF_INIT;
+		struct clu_conf *conf[2];
+		char text[512];
+
+		for (unsigned k = 0; k < 2; k++) {
+			snprintf(text, sizeof(text), "<cluster><clusternodes><clusternode name='a' nodeid='1'/>"
+				"<clusternode name='b' nodeid='2'/></clusternodes><rm>%s</rm></cluster>", t[i].rm[k]);
+			assert_int_equal(clu_conf_parse(text, strlen(text), "x", &conf[k], &got), 0);
+		}
+		assert_int_equal(ccsd_check_change(conf[0], conf[1], now, "new", &got), *t[i].want ? -EINVAL : 0);
+		assert_non_null(strstr(clu_buf_text(&got), t[i].want));
+		clu_buf_free(&got);
+		clu_conf_unref(conf[0]);
+		clu_conf_unref(conf[1]);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -397,6 +433,7 @@ int main(void)
 		cmocka_unit_test(a_large_document),
 		cmocka_unit_test(changes_of_a_running_cluster),
 		cmocka_unit_test(a_node_with_a_positional_key_cannot_move),
+		cmocka_unit_test(the_first_instances_need_all_nodes_to_know_them),
 		cmocka_unit_test(a_damaged_schema_is_told),
 	};
 

@@ -355,6 +355,30 @@ static void an_instance_that_was_removed_in_maintenance_stops_after_its_dependen
 	w_free(w);
 }
 
+/* Without a type, depend= does not hold the start back while the service is single. */
+static void no_dependent_starts_while_the_single_service_is_down(void **state)
+{
+	static const char *const depends[] = { "depend='data'", "depend='data' depend_mode='soft'" };
+
+	for (unsigned i = 0; i < 2; i++) {
+		char conf[4096];
+		struct world *w;
+
+		snprintf(conf, sizeof(conf), HEAD("1") "<service name='data' instances='all' autostart='0'><script name='data' file='/d'/>"
+						       "</service><service name='web' %s>" RES "</service>" TAIL,
+			depends[i]);
+		w = w_new(conf);
+		w->proto = 2;
+		w_boot_all(w, 3);
+		assert_false(w_logged(w, "start script:web"));
+		assert_non_null(strstr(w_ask(w, 1, "why", WEB)->why_of->nodes[0]->why, "it needs service:data on its own node"));
+		assert_int_equal(command(w, "enable", DATA, 3), RG_ESUCCESS);
+		assert_int_equal(command(w, "enable", WEB, 0), RG_ESUCCESS);
+		w_expect(w, WEB, RG_STARTED, 3);
+		w_free(w);
+	}
+}
+
 static void an_instance_stays_under_a_dependent_that_failed_to_stop(void **state)
 {
 	struct world *w = running(ALL("1"), RG_PROTO_MAX);
@@ -506,6 +530,7 @@ int main(void)
 		cmocka_unit_test(no_dependent_starts_away_from_a_service_that_is_still_single),
 		cmocka_unit_test(instances_outlast_maintenance_and_a_restart_of_all_daemons),
 		cmocka_unit_test(an_instance_that_was_removed_in_maintenance_stops_after_its_dependent),
+		cmocka_unit_test(no_dependent_starts_while_the_single_service_is_down),
 		cmocka_unit_test(an_instance_stays_under_a_dependent_that_failed_to_stop),
 		cmocka_unit_test(an_instance_stays_under_a_failed_dependent_without_quorum),
 		cmocka_unit_test(an_instance_stops_once_its_failed_dependent_is_disabled),

@@ -105,7 +105,7 @@ dist_man_MANS += man/lvs.cf.5 man/lvs_convert.8 man/lvs_realserver.8 man/lvsadm.
 
 LVS_TEST_CFLAGS = $(LVS_CFLAGS) $(CMOCKA_CFLAGS)
 LVS_TESTS = test_lvs_check test_lvs_conntrack test_lvs_core test_lvs_ipvs_msg test_lvs_names test_lvs_table \
-	test_lvsd_ask test_lvsd_peers test_pulse_core
+	test_lvs_apply test_lvs_drain test_lvs_reload test_lvsd_ask test_lvsd_peers test_pulse_core
 check_PROGRAMS += $(LVS_TESTS)
 TESTS += $(LVS_TESTS) tests/cli/test_lvs_conf.sh tests/cli/test_lvs_convert.sh
 EXTRA_DIST += tests/cli/test_lvs_conf.sh tests/cli/test_lvs_convert.sh tests/golden/lvs
@@ -117,10 +117,23 @@ test_lvs_conntrack_SOURCES = tests/unit/agents/test_lvs_conntrack.c agents/lvs/d
 test_lvs_conntrack_CPPFLAGS = $(LVS_CPPFLAGS)
 test_lvs_conntrack_CFLAGS = $(LVS_TEST_CFLAGS)
 test_lvs_conntrack_LDADD = liblvscore.la $(CMOCKA_LIBS)
-test_lvs_core_SOURCES = tests/unit/agents/test_lvs_core.c
+LVS_WORLD = tests/unit/agents/lvs_world.h tests/unit/agents/lvs_world.c
+test_lvs_apply_SOURCES = tests/unit/agents/test_lvs_apply.c $(LVS_WORLD)
+test_lvs_apply_CPPFLAGS = $(LVS_CPPFLAGS)
+test_lvs_apply_CFLAGS = $(LVS_TEST_CFLAGS)
+test_lvs_apply_LDADD = liblvscore.la $(CMOCKA_LIBS)
+test_lvs_core_SOURCES = tests/unit/agents/test_lvs_core.c $(LVS_WORLD)
 test_lvs_core_CPPFLAGS = $(LVS_CPPFLAGS)
 test_lvs_core_CFLAGS = $(LVS_TEST_CFLAGS)
 test_lvs_core_LDADD = liblvscore.la $(CMOCKA_LIBS)
+test_lvs_drain_SOURCES = tests/unit/agents/test_lvs_drain.c $(LVS_WORLD)
+test_lvs_drain_CPPFLAGS = $(LVS_CPPFLAGS)
+test_lvs_drain_CFLAGS = $(LVS_TEST_CFLAGS)
+test_lvs_drain_LDADD = liblvscore.la $(CMOCKA_LIBS)
+test_lvs_reload_SOURCES = tests/unit/agents/test_lvs_reload.c $(LVS_WORLD)
+test_lvs_reload_CPPFLAGS = $(LVS_CPPFLAGS)
+test_lvs_reload_CFLAGS = $(LVS_TEST_CFLAGS)
+test_lvs_reload_LDADD = liblvscore.la $(CMOCKA_LIBS)
 test_lvs_ipvs_msg_SOURCES = tests/unit/agents/test_lvs_ipvs_msg.c
 test_lvs_ipvs_msg_CPPFLAGS = $(LVS_CPPFLAGS)
 test_lvs_ipvs_msg_CFLAGS = $(LVS_TEST_CFLAGS)

@@ -77,6 +77,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_TOO_MANY_INSTANCES, "case", "the number in instances= is not looked at"),
 	BUG(RGM_DEPENDENT_ANYWHERE, "case", "a dependent starts on a node without a started instance"),
 	BUG(RGM_INSTANCE_STOPS_FIRST, "case", "the stop of an instance does not wait for its dependents"),
+	BUG(RGM_INSTANCE_STOPS_UNDER_FAILED, "case", "an instance stops though its dependent has failed to"),
 	BUG(CMAND_GO_UNREADY, "cman", "corosync is asked while a node has not written its file"),
 	BUG(CMAND_WRITES_IN_RELOAD, "cman", "a node writes its file while corosync reads"),
 	BUG(CMAND_LOST_SNAPSHOT_ENTRY, "same cman", "a newcomer is not told that a reload is open"),

@@ -68,10 +68,22 @@ bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struc
 	return false;
 }
 
-/* What a removed service depended on is not known any more. A single service that instances replace counts as one of them. */
-static bool stops_first(const struct rg_svc *o, const struct rg_svc *s, bool is_instance)
+/* A removed service counts with the policy of its other form, or of another instance. NULL: cluster.conf has neither. */
+static const struct rg_policy *policy_of(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	const struct rg_policy *p = o->policy;
+	for (unsigned i = 0; !s->policy && c->rm && i < c->rm->n_policies; i++)
+		if (clu_instances_akin(c->rm->policies[i].name, s->name))
+			return &c->rm->policies[i];
+	return s->policy;
+}
+
+/*
+ * A single service that instances replace counts as one of them. Without a policy a service may have depended on any
+ * removed instance. Such a service waits for nobody itself, so the waits form no circle.
+ */
+static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, bool is_instance)
+{
+	const struct rg_policy *p = policy_of(c, o);
 
 	if (!p)
 		return is_instance && s->gone && !clu_instance_node(o->name) && !clu_instances_akin(o->name, s->name);
@@ -85,7 +97,7 @@ const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const str
 	while ((is_instance || s->gone) && *at < c->n_svcs) {
 		const struct rg_svc *o = c->svcs[(*at)++];
 
-		if (o != s && stops_first(o, s, is_instance))
+		if (o != s && stops_first(c, o, s, is_instance))
 			return o;
 	}
 	return NULL;

@@ -480,6 +480,24 @@ static void an_outdated_file_does_not_disable_the_new_form(void **state)
 	}
 }
 
+#define STACK(version, attr)                                                                              \
+	HEAD(version)                                                                                     \
+	DOMAINS "<service name='data' instances='all' " attr "><script name='data' file='/d'/></service>" \
+		"<service name='on-data' instances='all' depend='data' " attr "><script name='on-data' file='/t'/></service>" TAIL
+
+static void removed_instances_stop_in_the_order_of_their_services(void **state)
+{
+	struct world *w = running(STACK("1", ""), RG_PROTO_MAX);
+
+	w->hold_nodes = 1u << 1;
+	w_config(w, STACK("2", "domain='only2'"));
+	assert_false(w_logged(w, "n1 stop script:data"));
+	w->hold_nodes = 0;
+	w_run(w);
+	expect_order(w, "n1 stop script:on-data", "n1 stop script:data");
+	w_free(w);
+}
+
 static void a_failure_of_one_instance_touches_no_other_node(void **state)
 {
 	struct world *w = running(CONF("1", "instances='all'", "domain='d'"), RG_PROTO_MAX);
@@ -537,6 +555,7 @@ int main(void)
 		cmocka_unit_test(a_disabled_service_stays_so_through_a_change_while_no_daemon_runs),
 		cmocka_unit_test(one_disabled_instance_does_not_disable_the_others),
 		cmocka_unit_test(an_outdated_file_does_not_disable_the_new_form),
+		cmocka_unit_test(removed_instances_stop_in_the_order_of_their_services),
 		cmocka_unit_test(a_failure_of_one_instance_touches_no_other_node),
 		cmocka_unit_test(a_spare_is_not_down),
 	};

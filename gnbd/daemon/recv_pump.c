@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Each connection has two threads: `up` takes requests from the kernel's socket, `down` brings replies to it. The threads take
- * turns at that socket, and encrypt and decrypt side by side.
+ * turns at that socket, and encrypt and decrypt side by side. Among small requests `up` waits on both sockets and carries the
+ * replies too, while `down` stands by: a switch between threads costs more than such a request.
  */
 #include "config.h"
 
 #include <errno.h>
+#include <poll.h>
+#include <semaphore.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,15 +22,28 @@
 #define SIZE ((RECV_REQUEST_KIB + 64u) * 1024)
 #define SHARE (64u * 1024) /* less data is not worth waking the next connection's thread */
 #define SOCKET_BYTES (2 * 1024 * 1024)
-#define POLL_NS 50000u /* about what it costs to sleep and be woken */
+#define POLL_NS 100000u /* a server on a fast link answers a small request in this time */
+#define STAND_BY_NS 10000000 /* after this time `down` receives again: `up` may be stuck in a send */
+#define IDLE_MS 1000 /* so often an idle pump looks whether a flush is due */
 #define FLUSH_MS 5000u /* for so long an acknowledged write is at risk in the server's cache */
+
+/* Where a stream of messages stands in a buffer. */
+struct cursor {
+	size_t end; /* bytes in the buffer */
+	size_t next; /* start of the next header; beyond `end` while a message's data is still coming */
+};
 
 struct recv_pump {
 	struct recv_pumps *all;
 	struct nbd_link server; /* fd -1: none */
 	pthread_t up, down;
 	bool has_up, has_down;
-	bool kernel_prompt, server_prompt; /* the last wait for it was shorter than POLL_NS */
+	bool replied; /* the last wait of `up` ended with a reply, not with a request */
+	bool prompt[2]; /* by `replied`: the wait that followed was shorter than POLL_NS */
+	atomic_bool up_carries; /* `up` waits for replies too */
+	sem_t relieved; /* posted when up_carries ends */
+	pthread_mutex_t receiving; /* from the server, into `replies` */
+	struct cursor at; /* in `replies` */
 	uint8_t requests[SIZE + NBD_REQUEST_BYTES], replies[SIZE];
 };
 
@@ -46,23 +62,6 @@ static void *thread_ends(struct recv_pumps *p)
 	if (p->ended)
 		p->ended(p->ctx);
 	return NULL;
-}
-
-/*
- * Waits for data. It polls first if the last wait was short, so an idle or slow peer costs one round of polling. It does not poll
- * among large requests: they need the processor for their data.
- */
-static int64_t receive(struct recv_pumps *p, struct nbd_link *link, void *buf, size_t size, bool *prompt)
-{
-	const uint64_t until = clu_spin_now() + POLL_NS;
-	int64_t n = -EAGAIN;
-
-	while (*prompt && (n = nbd_link_recv(link, buf, size, false)) == -EAGAIN && clu_spin(until))
-		;
-	if (n == -EAGAIN)
-		n = nbd_link_recv(link, buf, size, true);
-	*prompt = atomic_load_explicit(&p->small, memory_order_relaxed) && clu_spin_now() < until;
-	return n;
 }
 
 static bool send_all(struct nbd_link *link, void *data, size_t len)
@@ -161,13 +160,160 @@ static bool may_leave(struct recv_pumps *p)
 	return safe;
 }
 
+/* ---- to the kernel ---- */
+
+/* Gives the replies the kernel's cookies. *ret_whole: the end of the last one that has all its data. False: a bad reply. */
+static bool take_replies(struct recv_pump *c, struct cursor *at, size_t *ret_whole)
+{
+	struct recv_slot slot;
+
+	while (at->next + NBD_SIMPLE_BYTES <= at->end) {
+		uint8_t *reply = c->replies + at->next;
+
+		*ret_whole = at->next;
+		if (!leave(c, reply, &slot))
+			return false;
+		if (slot.own) {
+			at->end -= NBD_SIMPLE_BYTES;
+			memmove(reply, reply + NBD_SIMPLE_BYTES, at->end - at->next);
+			continue;
+		}
+		memcpy(reply + 8, &slot.q.cookie, sizeof(slot.q.cookie));
+		at->next += NBD_SIMPLE_BYTES + (slot.q.type == NBD_READ && !nbd_get32(reply + 4) ? (size_t)slot.q.length : 0);
+	}
+	if (at->next <= at->end)
+		*ret_whole = at->next;
+	return true;
+}
+
+/*
+ * Passes the whole replies on that have arrived. It waits for the server only inside a reply that is larger than the buffer.
+ * False: the end of the connection.
+ */
+static bool carry_replies(struct recv_pump *c)
+{
+	struct recv_pumps *p = c->all;
+	struct nbd_link kernel = { .fd = p->kernel };
+	struct cursor *at = &c->at;
+	bool turn = false; /* kept while the kernel has a part of a reply */
+	bool ok;
+
+	(void)pthread_mutex_lock(&c->receiving);
+	ok = !atomic_load(&p->over);
+	while (ok) {
+		/* A reply that has begun is completed first, so that little has to be moved in the buffer. */
+		size_t room = SIZE - at->end, want = at->next > at->end ? at->next - at->end + NBD_SIMPLE_BYTES : 2 * SHARE;
+		int64_t n = nbd_link_recv(&c->server, c->replies + at->end, want < room ? want : room, turn);
+		size_t whole = 0;
+		bool part;
+
+		if (n == -EAGAIN && !turn)
+			break;
+		ok = n > 0;
+		if (!ok)
+			break;
+		atomic_fetch_add_explicit(&p->n_received, (uint64_t)n, memory_order_relaxed);
+		at->end += (size_t)n;
+		ok = take_replies(c, at, &whole);
+		part = !whole && at->end == SIZE; /* of a reply that is larger than the buffer */
+		if (part)
+			whole = SIZE;
+		if (ok && whole) {
+			if (!turn)
+				(void)pthread_mutex_lock(&p->writing);
+			turn = true;
+			ok = send_all(&kernel, c->replies, whole);
+			if (ok && !part) {
+				(void)pthread_mutex_unlock(&p->writing);
+				turn = false;
+			}
+			memmove(c->replies, c->replies + whole, at->end - whole);
+			*at = (struct cursor){ at->end - whole, at->next - whole };
+		}
+		/* No poll(2) tells of what TLS has taken from the socket already. */
+		if (!turn && !nbd_link_pending(&c->server))
+			break;
+	}
+	ok = ok && !may_leave(p);
+	if (!ok)
+		end_all(p); /* before another thread can add to a part of a reply */
+	if (turn)
+		(void)pthread_mutex_unlock(&p->writing);
+	(void)pthread_mutex_unlock(&c->receiving);
+	return ok;
+}
+
+static void stand_by(struct recv_pump *c)
+{
+	const uint64_t ns = clu_spin_now() + STAND_BY_NS;
+	const struct timespec until = { (time_t)(ns / 1000000000u), (long)(ns % 1000000000u) };
+
+	while (sem_trywait(&c->relieved) == 0)
+		;
+	if (atomic_load(&c->up_carries))
+		(void)sem_clockwait(&c->relieved, CLOCK_MONOTONIC, &until);
+}
+
+static void *down(void *data)
+{
+	struct recv_pump *c = data;
+
+	while (carry_replies(c)) {
+		stand_by(c);
+		(void)poll(&(struct pollfd){ .fd = c->server.fd, .events = POLLIN }, 1, -1);
+	}
+	return thread_ends(c->all);
+}
+
 /* ---- from the kernel ---- */
 
-/* Where a stream of messages stands in a buffer. */
-struct cursor {
-	size_t end; /* bytes in the buffer */
-	size_t next; /* start of the next header; beyond `end` while a message's data is still coming */
-};
+static void leave_replies_to_down(struct recv_pump *c)
+{
+	if (atomic_exchange(&c->up_carries, false))
+		(void)sem_post(&c->relieved);
+}
+
+/*
+ * Waits for the kernel's socket, and carries replies meanwhile. It polls first if the last wait was short, so an idle or slow
+ * peer costs one round of polling.
+ */
+static void await_request(struct recv_pump *c)
+{
+	struct pollfd fds[] = { { .fd = c->all->kernel, .events = POLLIN }, { .fd = c->server.fd, .events = POLLIN } };
+
+	atomic_store(&c->up_carries, true);
+	do {
+		const uint64_t until = clu_spin_now() + POLL_NS;
+		bool *prompt = &c->prompt[c->replied];
+		int n;
+
+		while ((n = poll(fds, 2, 0)) == 0 && *prompt && clu_spin(until))
+			;
+		if (!n)
+			n = poll(fds, 2, IDLE_MS);
+		*prompt = clu_spin_now() < until;
+		c->replied = n > 0 && fds[1].revents;
+	} while (c->replied && carry_replies(c) && !fds[0].revents);
+}
+
+/* -EAGAIN: the kernel has sent nothing for IDLE_MS. */
+static int64_t receive(struct recv_pump *c, void *buf, size_t size)
+{
+	struct nbd_link kernel = { .fd = c->all->kernel };
+	int64_t n;
+
+	if (atomic_load_explicit(&c->all->small, memory_order_relaxed)) {
+		await_request(c);
+	} else {
+		leave_replies_to_down(c);
+		n = nbd_link_recv(&kernel, buf, size, false);
+		if (n != -EAGAIN)
+			return n;
+		/* A blocking recv(2) on a Unix socket also wakes up whenever the peer reads. */
+		(void)poll(&(struct pollfd){ .fd = kernel.fd, .events = POLLIN }, 1, IDLE_MS);
+	}
+	return nbd_link_recv(&kernel, buf, size, false);
+}
 
 static bool take_request(struct recv_pump *c, uint8_t *bytes, struct nbd_request *ret)
 {
@@ -196,7 +342,6 @@ static bool take_request(struct recv_pump *c, uint8_t *bytes, struct nbd_request
  */
 static bool read_requests(struct recv_pump *c, size_t *ret_len, uint64_t *ret_data)
 {
-	struct nbd_link kernel = { .fd = c->all->kernel };
 	struct cursor at = { 0, 0 };
 	struct nbd_request q;
 
@@ -204,8 +349,7 @@ static bool read_requests(struct recv_pump *c, size_t *ret_len, uint64_t *ret_da
 		/* After the first look only what completes the last request: what follows it is another thread's. */
 		size_t want = !at.end && !at.next ? SHARE : at.next > at.end ? at.next - at.end
 									     : at.next + NBD_REQUEST_BYTES - at.end;
-		int64_t n = receive(c->all, &kernel, c->requests + at.end, want < SIZE - at.end ? want : SIZE - at.end,
-			&c->kernel_prompt);
+		int64_t n = receive(c, c->requests + at.end, want < SIZE - at.end ? want : SIZE - at.end);
 
 		if (n <= 0 && n != -EAGAIN)
 			return false;
@@ -241,6 +385,7 @@ static void *up(void *data)
 			moved = 0;
 			ok = read_requests(c, &len, &moved) && !atomic_load(&p->over);
 		} while (ok && moved < SHARE && (ok = send_all(&c->server, c->requests, len)));
+		leave_replies_to_down(c);
 		if (!ok) /* the next thread must not read from the middle of a request */
 			end_all(p);
 		(void)pthread_mutex_unlock(&p->reading);
@@ -249,85 +394,15 @@ static void *up(void *data)
 	return thread_ends(p);
 }
 
-/* ---- to the kernel ---- */
-
-/* Gives the replies the kernel's cookies. *ret_whole: the end of the last one that has all its data. False: a bad reply. */
-static bool take_replies(struct recv_pump *c, struct cursor *at, size_t *ret_whole)
-{
-	struct recv_slot slot;
-
-	while (at->next + NBD_SIMPLE_BYTES <= at->end) {
-		uint8_t *reply = c->replies + at->next;
-
-		*ret_whole = at->next;
-		if (!leave(c, reply, &slot))
-			return false;
-		if (slot.own) {
-			at->end -= NBD_SIMPLE_BYTES;
-			memmove(reply, reply + NBD_SIMPLE_BYTES, at->end - at->next);
-			continue;
-		}
-		memcpy(reply + 8, &slot.q.cookie, sizeof(slot.q.cookie));
-		at->next += NBD_SIMPLE_BYTES + (slot.q.type == NBD_READ && !nbd_get32(reply + 4) ? (size_t)slot.q.length : 0);
-	}
-	if (at->next <= at->end)
-		*ret_whole = at->next;
-	return true;
-}
-
-static void *down(void *data)
-{
-	struct recv_pump *c = data;
-	struct recv_pumps *p = c->all;
-	struct nbd_link kernel = { .fd = p->kernel };
-	struct cursor at = { 0, 0 };
-	bool turn = false; /* kept while the kernel has a part of a reply */
-
-	while (!may_leave(p)) {
-		/* A reply that has begun is completed first, so that little has to be moved in the buffer. */
-		size_t room = SIZE - at.end, want = at.next > at.end ? at.next - at.end + NBD_SIMPLE_BYTES : 2 * SHARE, whole = 0;
-		int64_t n = receive(p, &c->server, c->replies + at.end, want < room ? want : room, &c->server_prompt);
-		bool part;
-
-		if (n <= 0)
-			break;
-		atomic_fetch_add_explicit(&p->n_received, (uint64_t)n, memory_order_relaxed);
-		at.end += (size_t)n;
-		if (!take_replies(c, &at, &whole))
-			break;
-		part = !whole && at.end == SIZE; /* of a reply that is larger than the buffer */
-		if (part)
-			whole = SIZE;
-		if (!whole)
-			continue;
-		if (!turn)
-			(void)pthread_mutex_lock(&p->writing);
-		turn = true;
-		if (!send_all(&kernel, c->replies, whole))
-			break;
-		turn = part;
-		if (!turn)
-			(void)pthread_mutex_unlock(&p->writing);
-		memmove(c->replies, c->replies + whole, at.end - whole);
-		at = (struct cursor){ at.end - whole, at.next - whole };
-	}
-	end_all(p); /* before another thread can add to a part of a reply */
-	if (turn)
-		(void)pthread_mutex_unlock(&p->writing);
-	return thread_ends(p);
-}
-
 /* ---- start and end ---- */
 
 static int open_pair(struct recv_pumps *p)
 {
-	static const struct timeval idle = { .tv_sec = 1 }; /* so often an idle pump looks whether a flush is due */
 	static const int bytes = SOCKET_BYTES;
 	int fds[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
 		return -errno;
-	(void)setsockopt(fds[0], SOL_SOCKET, SO_RCVTIMEO, &idle, sizeof(idle));
 	for (unsigned i = 0; i < 2; i++)
 		(void)setsockopt(fds[i], SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes));
 	p->kernel = fds[0];
@@ -349,6 +424,8 @@ int recv_pump_add(struct recv_pumps *p, struct gnbd_remote *r)
 		return e;
 	}
 	c->all = p;
+	(void)pthread_mutex_init(&c->receiving, NULL);
+	(void)sem_init(&c->relieved, 0, 0);
 	c->server.fd = -1;
 	if (r) {
 		/* After a plain close TCP goes on sending: a write that has failed here would land when the link is back. */
@@ -402,6 +479,8 @@ void recv_pumps_end(struct recv_pumps *p)
 		nbd_tls_free(c->server.tls);
 		if (c->server.fd >= 0)
 			close(c->server.fd);
+		(void)pthread_mutex_destroy(&c->receiving);
+		(void)sem_destroy(&c->relieved);
 		free(c);
 	}
 	close(p->kernel);

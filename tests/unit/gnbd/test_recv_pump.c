@@ -291,6 +291,35 @@ static void test_write_that_was_given_up_is_not_delivered(void **state)
 	close(listener);
 }
 
+/* The thread that sends also carries the replies to small requests. A server may read no request until its replies are taken. */
+static void test_replies_arrive_while_a_send_is_stuck(void **state)
+{
+	struct nbd_request reads[3];
+	struct nbd_link server = { 0 };
+	uint8_t buf[NBD_REQUEST_BYTES];
+	int fds[2];
+
+	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
+	assert_int_equal(setsockopt(fds[0], SOL_SOCKET, SO_SNDBUF, &(int){ 1 }, sizeof(int)), 0);
+	server.fd = fds[1];
+	memset(&pumps, 0, sizeof(pumps));
+	kernel.fd = recv_pump_add(&pumps, &(struct gnbd_remote){ .link.fd = fds[0] });
+	assert_int_equal(recv_pumps_start(&pumps), 0);
+	for (unsigned i = 0; i < 3; i++) {
+		send_request((struct nbd_request){ .type = NBD_READ });
+		assert_int_equal(get(&server, buf, NBD_REQUEST_BYTES), 0);
+		assert_true(nbd_request_read(buf, &reads[i]));
+	}
+	send_request((struct nbd_request){ .type = NBD_WRITE, .length = 60 * 1024 });
+	assert_int_equal(get(&server, buf, 1), 0);
+	for (unsigned i = 0; i < 3; i++) {
+		assert_int_equal(put(&server, buf, nbd_simple_write(buf, reads[i].cookie, 0)), 0);
+		assert_int_equal(get(&kernel, buf, NBD_SIMPLE_BYTES), 0);
+	}
+	end();
+	close(server.fd);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -300,6 +329,7 @@ int main(void)
 		cmocka_unit_test(test_write_through),
 		cmocka_unit_test(test_refusal),
 		cmocka_unit_test(test_write_that_was_given_up_is_not_delivered),
+		cmocka_unit_test(test_replies_arrive_while_a_send_is_stuck),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

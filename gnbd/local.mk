@@ -107,7 +107,10 @@ test_nbd_ktls_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
 test_nbd_ktls_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
 test_nbd_ktls_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fopen,--wrap=setsockopt,--wrap=sendmsg
 
-noinst_PROGRAMS += gnbd_pump
+noinst_PROGRAMS += gnbd_bare gnbd_pump
+gnbd_bare_SOURCES = bench/gnbd_bare.c
+gnbd_bare_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
+gnbd_bare_LDADD = libgnbdcore.la libgnbd.la
 gnbd_pump_SOURCES = bench/gnbd_pump.c gnbd/daemon/recv.h gnbd/daemon/recv_pump.c
 gnbd_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
 gnbd_pump_LDADD = libgnbdcore.la libgnbd.la

@@ -12,6 +12,7 @@
 #define RECV_H
 
 #include <pthread.h>
+#include <semaphore.h>
 #include <stdatomic.h>
 
 #include "gnbd_remote.h"
@@ -53,7 +54,8 @@ struct recv_pumps {
 	int kernel, given; /* the ends of the socket pair: ours, and the kernel's */
 	struct recv_pump *all[NBD_KERNEL_SOCKETS];
 	unsigned n;
-	pthread_mutex_t reading, writing; /* the socket `kernel`, for whole messages */
+	pthread_mutex_t reading; /* the socket `kernel`, for whole messages */
+	sem_t writing; /* the same; one thread may begin a message and another end it */
 
 	pthread_mutex_t lock; /* of the following */
 	uint64_t n_written, n_flushed; /* writes without FUA that were acknowledged, and covered by a flush; kept at the end */

@@ -3,15 +3,18 @@
  * Each connection has two threads: `up` takes requests from the kernel's socket, `down` brings replies to it. The threads take
  * turns at that socket, and encrypt and decrypt side by side. Among small requests `up` waits on both sockets and carries the
  * replies too, while `down` stands by: a switch between threads costs more than such a request.
+ *
+ * `up` never waits for the kernel to take a reply. The kernel may read none until it has sent a request: its timeout handler
+ * holds the lock of a slow request, which the reply needs, while it waits for the sender.
  */
 #include "config.h"
 
 #include <errno.h>
 #include <poll.h>
-#include <semaphore.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -23,8 +26,9 @@
 #define SHARE (64u * 1024) /* less data is not worth waking the next connection's thread */
 #define SOCKET_BYTES (2 * 1024 * 1024)
 #define POLL_NS 100000u /* a server on a fast link answers a small request in this time */
-#define STAND_BY_NS 10000000 /* after this time `down` receives again: `up` may be stuck in a send */
+#define STAND_BY_MS 10 /* after this time `down` receives again: `up` may be stuck in a send */
 #define IDLE_MS 1000 /* so often an idle pump looks whether a flush is due */
+#define NS_PER_MS UINT64_C(1000000)
 #define FLUSH_MS 5000u /* for so long an acknowledged write is at risk in the server's cache */
 
 /* Where a stream of messages stands in a buffer. */
@@ -41,9 +45,12 @@ struct recv_pump {
 	bool replied; /* the last wait of `up` ended with a reply, not with a request */
 	bool prompt[2]; /* by `replied`: the wait that followed was shorter than POLL_NS */
 	atomic_bool up_carries; /* `up` waits for replies too */
-	sem_t relieved; /* posted when up_carries ends */
-	pthread_mutex_t receiving; /* from the server, into `replies` */
+	int call; /* eventfd: `down` is to carry replies now */
+	pthread_mutex_t receiving; /* from the server, into `replies`; and of the following */
 	struct cursor at; /* in `replies` */
+	size_t ready, passed; /* bytes of `replies` that are for the kernel now, and those of them that it has got */
+	bool part; /* `ready` ends inside a reply that is larger than the buffer */
+	bool turn; /* at the kernel's socket; kept while the kernel has a part of a reply */
 	uint8_t requests[SIZE + NBD_REQUEST_BYTES], replies[SIZE];
 };
 
@@ -186,81 +193,105 @@ static bool take_replies(struct recv_pump *c, struct cursor *at, size_t *ret_who
 	return true;
 }
 
-/*
- * Passes the whole replies on that have arrived. It waits for the server only inside a reply that is larger than the buffer.
- * False: the end of the connection.
- */
-static bool carry_replies(struct recv_pump *c)
+enum carried { CARRIED,
+	CARRY_WOULD_WAIT, /* the next call goes on from there */
+	CARRY_ENDED };
+
+/* One look at the server. It waits only inside a reply that is larger than the buffer. False: the end of the connection. */
+static bool fetch_replies(struct recv_pump *c)
 {
-	struct recv_pumps *p = c->all;
-	struct nbd_link kernel = { .fd = p->kernel };
 	struct cursor *at = &c->at;
-	bool turn = false; /* kept while the kernel has a part of a reply */
-	bool ok;
+	/* A reply that has begun is completed first, so that little has to be moved in the buffer. */
+	const size_t room = SIZE - at->end, want = at->next > at->end ? at->next - at->end + NBD_SIMPLE_BYTES : 2 * SHARE;
+	const int64_t n = nbd_link_recv(&c->server, c->replies + at->end, want < room ? want : room, c->turn);
 
-	(void)pthread_mutex_lock(&c->receiving);
-	ok = !atomic_load(&p->over);
-	while (ok) {
-		/* A reply that has begun is completed first, so that little has to be moved in the buffer. */
-		size_t room = SIZE - at->end, want = at->next > at->end ? at->next - at->end + NBD_SIMPLE_BYTES : 2 * SHARE;
-		int64_t n = nbd_link_recv(&c->server, c->replies + at->end, want < room ? want : room, turn);
-		size_t whole = 0;
-		bool part;
-
-		if (n == -EAGAIN && !turn)
-			break;
-		ok = n > 0;
-		if (!ok)
-			break;
-		atomic_fetch_add_explicit(&p->n_received, (uint64_t)n, memory_order_relaxed);
-		at->end += (size_t)n;
-		ok = take_replies(c, at, &whole);
-		part = !whole && at->end == SIZE; /* of a reply that is larger than the buffer */
-		if (part)
-			whole = SIZE;
-		if (ok && whole) {
-			if (!turn)
-				(void)pthread_mutex_lock(&p->writing);
-			turn = true;
-			ok = send_all(&kernel, c->replies, whole);
-			if (ok && !part) {
-				(void)pthread_mutex_unlock(&p->writing);
-				turn = false;
-			}
-			memmove(c->replies, c->replies + whole, at->end - whole);
-			*at = (struct cursor){ at->end - whole, at->next - whole };
-		}
-		/* No poll(2) tells of what TLS has taken from the socket already. */
-		if (!turn && !nbd_link_pending(&c->server))
-			break;
-	}
-	ok = ok && !may_leave(p);
-	if (!ok)
-		end_all(p); /* before another thread can add to a part of a reply */
-	if (turn)
-		(void)pthread_mutex_unlock(&p->writing);
-	(void)pthread_mutex_unlock(&c->receiving);
-	return ok;
+	if (n <= 0)
+		return n == -EAGAIN && !c->turn;
+	atomic_fetch_add_explicit(&c->all->n_received, (uint64_t)n, memory_order_relaxed);
+	at->end += (size_t)n;
+	if (!take_replies(c, at, &c->ready))
+		return false;
+	c->part = !c->ready && at->end == SIZE;
+	if (c->part)
+		c->ready = SIZE;
+	return true;
 }
 
-static void stand_by(struct recv_pump *c)
+static void end_turn(struct recv_pump *c)
 {
-	const uint64_t ns = clu_spin_now() + STAND_BY_NS;
-	const struct timespec until = { (time_t)(ns / 1000000000u), (long)(ns % 1000000000u) };
+	if (c->turn)
+		(void)sem_post(&c->all->writing);
+	c->turn = false;
+}
 
-	while (sem_trywait(&c->relieved) == 0)
-		;
-	if (atomic_load(&c->up_carries))
-		(void)sem_clockwait(&c->relieved, CLOCK_MONOTONIC, &until);
+static enum carried pass_replies(struct recv_pump *c, bool wait)
+{
+	const int flags = MSG_NOSIGNAL | (wait ? 0 : MSG_DONTWAIT);
+	struct recv_pumps *p = c->all;
+
+	while (!c->turn) {
+		c->turn = (wait ? sem_wait(&p->writing) : sem_trywait(&p->writing)) == 0;
+		if (!c->turn && !wait)
+			return CARRY_WOULD_WAIT;
+	}
+	while (c->passed < c->ready) {
+		ssize_t n = send(p->kernel, c->replies + c->passed, c->ready - c->passed, flags);
+
+		if (n < 0 && errno != EINTR)
+			return errno == EAGAIN && !wait ? CARRY_WOULD_WAIT : CARRY_ENDED;
+		c->passed += n > 0 ? (size_t)n : 0;
+	}
+	if (!c->part)
+		end_turn(c);
+	memmove(c->replies, c->replies + c->ready, c->at.end - c->ready);
+	c->at = (struct cursor){ c->at.end - c->ready, c->at.next - c->ready };
+	c->ready = c->passed = 0;
+	return CARRIED;
+}
+
+/* Passes the whole replies on that have arrived. */
+static enum carried carry_replies(struct recv_pump *c, bool wait)
+{
+	struct recv_pumps *p = c->all;
+	enum carried r;
+
+	if (wait ? pthread_mutex_lock(&c->receiving) : pthread_mutex_trylock(&c->receiving))
+		return CARRY_WOULD_WAIT;
+	r = atomic_load(&p->over) ? CARRY_ENDED : CARRIED;
+	while (r == CARRIED) {
+		if (c->turn && !wait)
+			r = CARRY_WOULD_WAIT;
+		else if (!c->ready && !fetch_replies(c))
+			r = CARRY_ENDED;
+		else if (c->ready)
+			r = pass_replies(c, wait);
+		/* No poll(2) tells of what TLS has taken from the socket already. */
+		if (!c->turn && !nbd_link_pending(&c->server))
+			break;
+	}
+	if (r == CARRIED && may_leave(p))
+		r = CARRY_ENDED;
+	if (r == CARRY_ENDED) {
+		end_all(p); /* before another thread can add to a part of a reply */
+		end_turn(c);
+	}
+	(void)pthread_mutex_unlock(&c->receiving);
+	return r;
 }
 
 static void *down(void *data)
 {
 	struct recv_pump *c = data;
 
-	while (carry_replies(c)) {
-		stand_by(c);
-		(void)poll(&(struct pollfd){ .fd = c->server.fd, .events = POLLIN }, 1, -1);
+	while (carry_replies(c, true) != CARRY_ENDED) {
+		struct pollfd fds[] = { { .fd = c->call, .events = POLLIN }, { .fd = c->server.fd, .events = POLLIN } };
+		eventfd_t calls;
+
+		/* `up` claims the replies again with its next wait. While it is stuck, they go on without further pauses. */
+		if (atomic_load(&c->up_carries) && poll(fds, 1, STAND_BY_MS) == 0)
+			atomic_store(&c->up_carries, false);
+		if (poll(fds, 2, -1) > 0 && fds[0].revents)
+			(void)eventfd_read(c->call, &calls);
 	}
 	return thread_ends(c->all);
 }
@@ -270,30 +301,39 @@ static void *down(void *data)
 static void leave_replies_to_down(struct recv_pump *c)
 {
 	if (atomic_exchange(&c->up_carries, false))
-		(void)sem_post(&c->relieved);
+		(void)eventfd_write(c->call, 1);
 }
 
 /*
- * Waits for the kernel's socket, and carries replies meanwhile. It polls first if the last wait was short, so an idle or slow
- * peer costs one round of polling.
+ * Waits for the kernel's socket, for IDLE_MS at most, and carries replies meanwhile. It polls first if the last wait was short,
+ * so an idle or slow peer costs one round of polling.
  */
 static void await_request(struct recv_pump *c)
 {
 	struct pollfd fds[] = { { .fd = c->all->kernel, .events = POLLIN }, { .fd = c->server.fd, .events = POLLIN } };
+	const uint64_t end = clu_spin_now() + IDLE_MS * NS_PER_MS;
 
 	atomic_store(&c->up_carries, true);
-	do {
-		const uint64_t until = clu_spin_now() + POLL_NS;
+	for (uint64_t now; !fds[0].revents && (now = clu_spin_now()) < end;) {
+		const uint64_t until = now + POLL_NS;
 		bool *prompt = &c->prompt[c->replied];
+		enum carried carried;
 		int n;
 
 		while ((n = poll(fds, 2, 0)) == 0 && *prompt && clu_spin(until))
 			;
 		if (!n)
-			n = poll(fds, 2, IDLE_MS);
+			n = poll(fds, 2, (int)((end - now) / NS_PER_MS));
 		*prompt = clu_spin_now() < until;
 		c->replied = n > 0 && fds[1].revents;
-	} while (c->replied && carry_replies(c) && !fds[0].revents);
+		if (!c->replied || (carried = carry_replies(c, false)) == CARRY_ENDED)
+			return;
+		if (carried == CARRY_WOULD_WAIT) {
+			fds[1].fd = -1;
+			atomic_store(&c->up_carries, false);
+			(void)eventfd_write(c->call, 1);
+		}
+	}
 }
 
 /* -EAGAIN: the kernel has sent nothing for IDLE_MS. */
@@ -408,7 +448,7 @@ static int open_pair(struct recv_pumps *p)
 	p->kernel = fds[0];
 	p->given = fds[1];
 	(void)pthread_mutex_init(&p->reading, NULL);
-	(void)pthread_mutex_init(&p->writing, NULL);
+	(void)sem_init(&p->writing, 0, 1);
 	(void)pthread_mutex_init(&p->lock, NULL);
 	return 0;
 }
@@ -416,16 +456,23 @@ static int open_pair(struct recv_pumps *p)
 int recv_pump_add(struct recv_pumps *p, struct gnbd_remote *r)
 {
 	struct recv_pump *c = p->n < NBD_KERNEL_SOCKETS ? calloc(1, sizeof(*c)) : NULL;
-	int e = !c ? -ENOMEM : p->n ? 0
-				    : open_pair(p);
+	int e = 0;
 
+	if (!c)
+		return -ENOMEM;
+	c->call = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (c->call < 0)
+		e = -errno;
+	else if (!p->n)
+		e = open_pair(p);
 	if (e < 0) {
+		if (c->call >= 0)
+			close(c->call);
 		free(c);
 		return e;
 	}
 	c->all = p;
 	(void)pthread_mutex_init(&c->receiving, NULL);
-	(void)sem_init(&c->relieved, 0, 0);
 	c->server.fd = -1;
 	if (r) {
 		/* After a plain close TCP goes on sending: a write that has failed here would land when the link is back. */
@@ -480,7 +527,7 @@ void recv_pumps_end(struct recv_pumps *p)
 		if (c->server.fd >= 0)
 			close(c->server.fd);
 		(void)pthread_mutex_destroy(&c->receiving);
-		(void)sem_destroy(&c->relieved);
+		close(c->call);
 		free(c);
 	}
 	close(p->kernel);

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
+#include <errno.h>
 #include <gnutls/gnutls.h>
 #include <linux/sockios.h>
 #include <netinet/in.h>
@@ -291,31 +292,142 @@ static void test_write_that_was_given_up_is_not_delivered(void **state)
 	close(listener);
 }
 
-/* The thread that sends also carries the replies to small requests. A server may read no request until its replies are taken. */
-static void test_replies_arrive_while_a_send_is_stuck(void **state)
+/* ---- one connection without TLS, whose server the test plays step by step ---- */
+
+static struct nbd_link begin_by_steps(void)
 {
-	struct nbd_request reads[3];
-	struct nbd_link server = { 0 };
-	uint8_t buf[NBD_REQUEST_BYTES];
 	int fds[2];
 
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
 	assert_int_equal(setsockopt(fds[0], SOL_SOCKET, SO_SNDBUF, &(int){ 1 }, sizeof(int)), 0);
-	server.fd = fds[1];
 	memset(&pumps, 0, sizeof(pumps));
+	pumps.track = true;
 	kernel.fd = recv_pump_add(&pumps, &(struct gnbd_remote){ .link.fd = fds[0] });
 	assert_int_equal(recv_pumps_start(&pumps), 0);
-	for (unsigned i = 0; i < 3; i++) {
-		send_request((struct nbd_request){ .type = NBD_READ });
-		assert_int_equal(get(&server, buf, NBD_REQUEST_BYTES), 0);
-		assert_true(nbd_request_read(buf, &reads[i]));
-	}
+	return (struct nbd_link){ .fd = fds[1] };
+}
+
+/* The request as the server gets it. */
+static struct nbd_request pass(struct nbd_link *server, uint16_t type, uint32_t length)
+{
+	uint8_t buf[NBD_REQUEST_BYTES];
+	struct nbd_request q;
+
+	send_request((struct nbd_request){ .type = type, .length = length });
+	assert_int_equal(get(server, buf, sizeof(buf)), 0);
+	assert_true(nbd_request_read(buf, &q));
+	return q;
+}
+
+/* A reply with `len` bytes of data, which have the low byte of `len`. */
+static void answer(struct nbd_link *server, struct nbd_request q, size_t len)
+{
+	static uint8_t buf[NBD_SIMPLE_BYTES + LARGEST];
+
+	memset(buf + NBD_SIMPLE_BYTES, (uint8_t)len, len);
+	assert_int_equal(put(server, buf, nbd_simple_write(buf, q.cookie, 0) + len), 0);
+}
+
+static void expect_reply(size_t len)
+{
+	static uint8_t buf[NBD_SIMPLE_BYTES + LARGEST];
+
+	assert_int_equal(get(&kernel, buf, NBD_SIMPLE_BYTES + len), 0);
+	assert_int_equal(nbd_get64(buf), (uint64_t)NBD_SIMPLE_MAGIC << 32);
+	assert_true(all_are(buf + NBD_SIMPLE_BYTES, len, (uint8_t)len));
+}
+
+static bool readable(const struct nbd_link *l, int ms)
+{
+	return poll(&(struct pollfd){ .fd = l->fd, .events = POLLIN }, 1, ms) > 0;
+}
+
+/* The thread that sends also carries the replies to small requests. A server may read no request until its replies are taken. */
+static void test_replies_arrive_while_a_send_is_stuck(void **state)
+{
+	struct nbd_link server = begin_by_steps();
+	struct nbd_request reads[3];
+	uint8_t buf[1];
+
+	for (unsigned i = 0; i < 3; i++)
+		reads[i] = pass(&server, NBD_READ, 0);
 	send_request((struct nbd_request){ .type = NBD_WRITE, .length = 60 * 1024 });
 	assert_int_equal(get(&server, buf, 1), 0);
 	for (unsigned i = 0; i < 3; i++) {
-		assert_int_equal(put(&server, buf, nbd_simple_write(buf, reads[i].cookie, 0)), 0);
-		assert_int_equal(get(&kernel, buf, NBD_SIMPLE_BYTES), 0);
+		answer(&server, reads[i], 0);
+		expect_reply(0);
 	}
+	end();
+	close(server.fd);
+}
+
+/* The kernel may read no reply until its request is taken. */
+static void test_requests_arrive_while_a_reply_is_stuck(void **state)
+{
+	struct nbd_link server = begin_by_steps();
+	const struct nbd_request first = pass(&server, NBD_READ, 60001), second = pass(&server, NBD_READ, 514);
+
+	assert_int_equal(setsockopt(pumps.kernel, SOL_SOCKET, SO_SNDBUF, &(int){ 1 }, sizeof(int)), 0);
+	answer(&server, first, first.length);
+	assert_true(readable(&kernel, WAIT_MS));
+	answer(&server, second, second.length);
+	for (unsigned i = 0; i < 3; i++)
+		(void)pass(&server, NBD_READ, 512);
+	expect_reply(first.length);
+	expect_reply(second.length);
+	end();
+	close(server.fd);
+}
+
+/* A slow disk works a queue off, and the kernel sends nothing new. */
+static void test_flush_is_sent_while_replies_trickle(void **state)
+{
+	struct nbd_link server = begin_by_steps();
+	struct nbd_request trims[128], q;
+	uint8_t buf[NBD_REQUEST_BYTES];
+
+	for (unsigned i = 0; i < 128; i++)
+		trims[i] = pass(&server, NBD_TRIM, 512);
+	answer(&server, (struct nbd_request){ .cookie = NBD_COOKIE_REMOVAL }, 0);
+	for (unsigned i = 0; !readable(&server, 100); i++) {
+		assert_true(i < 128);
+		answer(&server, trims[i], 0);
+		expect_reply(0);
+	}
+	assert_int_equal(get(&server, buf, sizeof(buf)), 0);
+	assert_true(nbd_request_read(buf, &q));
+	assert_int_equal(q.type, NBD_FLUSH);
+	end();
+	close(server.fd);
+}
+
+/* The server ends while one thread has begun a reply that the other must complete, and a second reply is half there. */
+static void test_server_ends_inside_a_reply(void **state)
+{
+	static uint8_t buf[LARGEST];
+	struct nbd_link server = begin_by_steps();
+	const struct nbd_request first = pass(&server, NBD_READ, 60001), second = pass(&server, NBD_READ, 4096);
+
+	assert_int_equal(setsockopt(pumps.kernel, SOL_SOCKET, SO_SNDBUF, &(int){ 1 }, sizeof(int)), 0);
+	answer(&server, first, first.length);
+	answer(&server, second, 100);
+	close(server.fd);
+	expect_reply(first.length);
+	assert_int_equal(get(&kernel, buf, 1), -EPIPE);
+	end();
+}
+
+static void test_disconnect_is_seen_while_a_reply_is_stuck(void **state)
+{
+	struct nbd_link server = begin_by_steps();
+	uint8_t buf[1];
+
+	assert_int_equal(setsockopt(pumps.kernel, SOL_SOCKET, SO_SNDBUF, &(int){ 1 }, sizeof(int)), 0);
+	answer(&server, pass(&server, NBD_READ, 60001), 60001);
+	assert_true(readable(&kernel, WAIT_MS));
+	send_request((struct nbd_request){ .type = NBD_DISC });
+	assert_int_equal(get(&server, buf, 1), -EPIPE);
+	assert_true(pumps.disconnected);
 	end();
 	close(server.fd);
 }
@@ -330,6 +442,10 @@ int main(void)
 		cmocka_unit_test(test_refusal),
 		cmocka_unit_test(test_write_that_was_given_up_is_not_delivered),
 		cmocka_unit_test(test_replies_arrive_while_a_send_is_stuck),
+		cmocka_unit_test(test_requests_arrive_while_a_reply_is_stuck),
+		cmocka_unit_test(test_flush_is_sent_while_replies_trickle),
+		cmocka_unit_test(test_server_ends_inside_a_reply),
+		cmocka_unit_test(test_disconnect_is_seen_while_a_reply_is_stuck),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -51,7 +51,9 @@ static unsigned find_key(void *ctx, const char *user, uint8_t key[NBD_TLS_KEY_MA
 
 static enum nbd_greet_found find_export(void *ctx, const char *name, struct nbd_greet_export *ret, struct clu_buf *why)
 {
-	*ret = (struct nbd_greet_export){ (uint64_t)lseek(disk, 0, SEEK_END), NBD_HAS_FLAGS | NBD_SEND_FUA, BLOCK, BLOCK, NULL };
+	const uint16_t flags = NBD_HAS_FLAGS | NBD_SEND_FLUSH | NBD_SEND_FUA;
+
+	*ret = (struct nbd_greet_export){ (uint64_t)lseek(disk, 0, SEEK_END), flags, BLOCK, BLOCK, NULL };
 	return NBD_FOUND;
 }
 
@@ -97,7 +99,10 @@ static bool carry_out(struct client *c, const struct nbd_request *q, const uint8
 	const struct iovec v = { c->block, q->length };
 	uint8_t *at = c->out + c->n_out;
 
-	if (q->type == NBD_WRITE) {
+	if (q->type == NBD_FLUSH) {
+		if (fdatasync(disk) < 0)
+			return false;
+	} else if (q->type == NBD_WRITE) {
 		memcpy(c->block, data, q->length);
 		if (pwritev2(disk, &v, 1, (off_t)q->offset, q->flags & NBD_FUA ? RWF_DSYNC : 0) != q->length)
 			return false;

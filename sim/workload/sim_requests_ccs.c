@@ -83,6 +83,21 @@ static void switch_maintenance(struct sim_world *w, const struct sim_fault *f, s
 	clu_buf_free(&old);
 }
 
+/* The node's present document under another number, without the machine that was never built. */
+static void remove_ghost(struct sim_world *w, const struct sim_fault *f, struct clu_buf *ret)
+{
+	struct clu_buf next = CLU_BUF_INIT;
+	const char *text, *ghost;
+
+	switch_maintenance(w, f, &next);
+	text = clu_buf_text(&next);
+	ghost = strstr(text, "<clusternode name=\"ghost\"");
+	clu_buf_append(ret, text, ghost ? (size_t)(ghost - text) : next.len);
+	if (ghost)
+		clu_buf_str(ret, ghost + strcspn(ghost, "\n"));
+	clu_buf_free(&next);
+}
+
 /* The first document again, under another number and changed; or one that must be refused. */
 static void make_document(struct sim_world *w, const struct sim_fault *f, struct clu_buf *ret)
 {
@@ -95,6 +110,8 @@ static void make_document(struct sim_world *w, const struct sim_fault *f, struct
 		clu_buf_str(ret, "<cluster");
 	else if (strcmp(f->text, "maintenance") == 0 || strcmp(f->text, "resume") == 0)
 		switch_maintenance(w, f, ret);
+	else if (strcmp(f->text, "no-ghost") == 0)
+		remove_ghost(w, f, ret);
 	else if (strcmp(f->text, "empty") != 0)
 		w->rm_changed |= sim_conf_change(w->conf, f->num[0], f->num[1], ret);
 }
@@ -149,7 +166,7 @@ static void fire_resume(struct sim_world *w, struct sim_event *e)
 	f.num[0] = rg->cluster.version + 1;
 	/* The end waits for the machine that was never built: it is removed from cluster.conf. */
 	if (!rg->cluster.rm->maintenance && clu_conf_node_name(rg->cluster.rm->conf, SIM_CONF_GHOST))
-		f.text[0] = '\0';
+		snprintf(f.text, sizeof(f.text), "no-ghost");
 	else if (!rg->cluster.rm->maintenance)
 		return;
 	update(w, &f);

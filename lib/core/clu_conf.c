@@ -359,10 +359,16 @@ const struct clu_node *clu_conf_root(const struct clu_conf *c)
 	return node_of(xmlDocGetRootElement(c->doc));
 }
 
+/* Most names differ in their first letter, and a large document is asked for many attributes that it does not have. */
+static bool is_named(const xmlChar *own, const char *name)
+{
+	return (char)*own == *name && !strcmp((const char *)own, name);
+}
+
 static const xmlNode *first_named(const xmlNode *x, const char *name)
 {
 	for (; x; x = x->next)
-		if (x->type == XML_ELEMENT_NODE && (!name || !strcmp((const char *)x->name, name)))
+		if (x->type == XML_ELEMENT_NODE && (!name || is_named(x->name, name)))
 			break;
 	return x;
 }
@@ -419,7 +425,7 @@ const char *clu_node_attr(const struct clu_node *n, const char *attr)
 	if (!n)
 		return NULL;
 	for (const xmlAttr *a = xml_of(n)->properties; a; a = a->next)
-		if (!strcmp((const char *)a->name, attr))
+		if (is_named(a->name, attr))
 			return attr_value(a);
 	return NULL;
 }

@@ -149,6 +149,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 			rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_local *l = rg->cluster.svcs[i]->local;
+		const char *lack = rg_lack_at(rg->cluster.svcs[i], rg->self);
 		bool left = rg_is_left_alone(rg->cluster.svcs[i]) && rg->cluster.svcs[i]->owner == rg->self;
 
 		/* A daemon takes over what its former life left running; of anything else nobody knows that it may run here. */
@@ -159,8 +160,9 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 		rg->cluster.svcs[i]->local->done_txn = rg->cluster.svcs[i]->local->failed_txn = l->search_done = 0;
 		/* What is under way here goes on or is ended, but the transition that asked for it is none of this state. */
 		rg->cluster.svcs[i]->local->op.txn = 0;
-		snprintf(rg->cluster.svcs[i]->local->lack_said, RG_WHY_MAX, "%s", rg_lack_at(rg->cluster.svcs[i], rg->self) ?
-			rg_lack_at(rg->cluster.svcs[i], rg->self) : "");
+		l->lack_said[0] = '\0';
+		if (lack)
+			snprintf(l->lack_said, sizeof(l->lack_said), "%s", lack);
 	}
 }
 

@@ -12,16 +12,29 @@
 
 struct entry {
 	const char *type, *attr, *value;
+	uint32_t hash; /* of these three */
 	unsigned at; /* in the order of reading */
 	const struct clu_node *node;
 };
 
 struct rg_defs {
-	struct entry *list; /* by type, attribute, value, then in the order of reading */
+	struct entry *list; /* by hash, type, attribute, value, then in the order of reading */
 	unsigned n, cap;
 	const struct clu_node *resources, *defaults;
 	bool nomem;
 };
+
+uint32_t rg_hash(uint32_t hash, const char *text)
+{
+	for (const char *c = text; *c; c++)
+		hash = (hash ^ (uint8_t)*c) * 0x01000193u;
+	return hash;
+}
+
+static struct entry entry_of(const char *type, const char *attr, const char *value)
+{
+	return (struct entry){ type, attr, value, .hash = rg_hash(rg_hash(rg_hash(RG_HASH_START, type), attr), value) };
+}
 
 static void add(struct rg_defs *d, const struct clu_node *x, const char *attr, const char *value)
 {
@@ -36,7 +49,9 @@ static void add(struct rg_defs *d, const struct clu_node *x, const char *attr, c
 		d->list = list;
 		d->cap = cap;
 	}
-	d->list[d->n] = (struct entry){ clu_node_name(x), attr, value, d->n, x };
+	d->list[d->n] = entry_of(clu_node_name(x), attr, value);
+	d->list[d->n].at = d->n;
+	d->list[d->n].node = x;
 	d->n++;
 }
 
@@ -54,11 +69,12 @@ static void collect(struct rg_defs *d, const struct clu_node *x, unsigned depth)
 		collect(d, c, depth + 1);
 }
 
-static int by_text(const void *x, const void *y)
+static int by_key(const void *x, const void *y)
 {
 	const struct entry *a = x, *b = y;
-	int r = strcmp(a->type, b->type);
+	int r = (a->hash > b->hash) - (a->hash < b->hash);
 
+	r = r ? r : strcmp(a->type, b->type);
 	r = r ? r : strcmp(a->attr, b->attr);
 	return r ? r : strcmp(a->value, b->value);
 }
@@ -66,7 +82,7 @@ static int by_text(const void *x, const void *y)
 static int in_order(const void *x, const void *y)
 {
 	const struct entry *a = x, *b = y;
-	int r = by_text(a, b);
+	int r = by_key(a, b);
 
 	return r ? r : (a->at > b->at) - (a->at < b->at);
 }
@@ -102,15 +118,15 @@ struct rg_defs *rg_defs_free(struct rg_defs *d)
 /* Where the entries with this value begin, or would stand. */
 static unsigned begin(const struct rg_defs *d, const struct entry *want)
 {
-	return clu_lower_bound(want, d->list, d->n, sizeof(*want), by_text);
+	return clu_lower_bound(want, d->list, d->n, sizeof(*want), by_key);
 }
 
 const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, const char *attr, const char *value)
 {
-	const struct entry want = { .type = type, .attr = attr, .value = value };
+	const struct entry want = entry_of(type, attr, value);
 	unsigned at = begin(d, &want);
 
-	return at < d->n && !by_text(&d->list[at], &want) ? d->list[at].node : NULL;
+	return at < d->n && !by_key(&d->list[at], &want) ? d->list[at].node : NULL;
 }
 
 static const char *text(const struct clu_node *x, const char *attr, const char *def)
@@ -142,9 +158,9 @@ static bool is_used(const struct rg_defs *d, const struct clu_node *x)
 
 const struct clu_node *rg_defs_same(const struct rg_defs *d, const struct clu_node *def, const char *attr)
 {
-	const struct entry want = { .type = clu_node_name(def), .attr = attr, .value = text(def, attr, "") };
+	const struct entry want = entry_of(clu_node_name(def), attr, text(def, attr, ""));
 
-	for (unsigned i = begin(d, &want); i < d->n && !by_text(&d->list[i], &want); i++)
+	for (unsigned i = begin(d, &want); i < d->n && !by_key(&d->list[i], &want); i++)
 		if (d->list[i].node == def || (one_agent(d->list[i].node, def) && is_used(d, d->list[i].node)))
 			return d->list[i].node;
 	return NULL;
@@ -152,9 +168,9 @@ const struct clu_node *rg_defs_same(const struct rg_defs *d, const struct clu_no
 
 bool rg_defs_has_other(const struct rg_defs *d, const struct clu_node *def, const char *attr)
 {
-	const struct entry want = { .type = clu_node_name(def), .attr = attr, .value = text(def, attr, "") };
+	const struct entry want = entry_of(clu_node_name(def), attr, text(def, attr, ""));
 
-	for (unsigned i = begin(d, &want); i < d->n && !by_text(&d->list[i], &want); i++)
+	for (unsigned i = begin(d, &want); i < d->n && !by_key(&d->list[i], &want); i++)
 		if (d->list[i].node != def && one_agent(d->list[i].node, def) && is_used(d, d->list[i].node))
 			return true;
 	return false;
@@ -162,9 +178,9 @@ bool rg_defs_has_other(const struct rg_defs *d, const struct clu_node *def, cons
 
 bool rg_defs_elsewhere(const struct rg_defs *d, const struct clu_node *x, const char *type, const char *attr, const char *value)
 {
-	const struct entry want = { .type = type, .attr = attr, .value = value };
+	const struct entry want = entry_of(type, attr, value);
 
-	for (unsigned i = begin(d, &want); i < d->n && !by_text(&d->list[i], &want); i++)
+	for (unsigned i = begin(d, &want); i < d->n && !by_key(&d->list[i], &want); i++)
 		if (d->list[i].node != x && clu_node_parent(d->list[i].node) != d->resources)
 			return true;
 	return false;

@@ -32,4 +32,8 @@ const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, 
 const struct clu_node *rg_defs_resources(const struct rg_defs *d);
 const struct clu_node *rg_defs_defaults(const struct rg_defs *d);
 
+/* FNV-1a: continues `hash` with the text. */
+#define RG_HASH_START 0x811c9dc5u
+uint32_t rg_hash(uint32_t hash, const char *text);
+
 #endif

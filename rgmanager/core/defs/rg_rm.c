@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
 #include "rg_rm.h"
 
 #include <errno.h>
@@ -191,7 +193,9 @@ static void copy_attr(char *ret, size_t size, const struct clu_node *n, const ch
 {
 	const char *v = clu_node_attr(n, attr);
 
-	snprintf(ret, size, "%s", v ? v : "");
+	*ret = '\0';
+	if (v)
+		snprintf(ret, size, "%s", v);
 }
 
 static void read_relation(const char *other, const char *mode, struct rg_relation *ret)
@@ -224,6 +228,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	const struct clu_node *d = definition(rm->defs, c);
 	struct rg_policy *p = &rm->policies[rm->n_policies];
 	const char *name = clu_node_attr(d, "name"), *v, **known;
+	const struct rg_domain *domain;
 
 	if (d && !name && !clu_node_attr_at(d, 0, &v, &name))
 		name = NULL;
@@ -245,7 +250,9 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 		return 0;
 	}
 	copy_attr(p->domain, sizeof(p->domain), d, "domain");
-	if (*p->domain && !rg_rm_domain(rm, p->domain))
+	domain = *p->domain ? rg_rm_domain(rm, p->domain) : NULL;
+	p->restricted = domain && domain->restricted;
+	if (*p->domain && !domain)
 		finding(findings, c, "failover domain", p->domain, " does not exist: the service may run everywhere");
 	copy_attr(p->depend, sizeof(p->depend), d, "depend");
 	v = clu_node_attr(d, "depend_mode");
@@ -256,6 +263,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	memcpy(p->service, p->name, sizeof(p->service));
 	p->instances = read_instances(c, d, findings);
 	rm->instanced = rm->instanced || p->instances;
+	p->related = *p->depend || *p->with.other || *p->apart.other || p->instances;
 	p->autostart = read_autostart(clu_node_attr(d, "autostart"));
 	p->exclusive = read_rank(clu_node_attr(d, "exclusive"));
 	rm->ranked = rm->ranked || p->exclusive > 1;
@@ -304,6 +312,10 @@ void rg_rm_index(struct rg_rm *rm)
 	qsort(rm->by_name, rm->n_policies, sizeof(struct rg_policy *), by_name);
 }
 
+static void keep_name(void *name)
+{
+}
+
 static int read_policies(struct rg_rm *rm, const struct clu_node *x, struct clu_buf *findings)
 {
 	unsigned n = elements(x, NULL);
@@ -317,8 +329,7 @@ static int read_policies(struct rg_rm *rm, const struct clu_node *x, struct clu_
 	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
 		if (is_service(c) && rm->n_policies < RG_MAX_SERVICES && !r)
 			r = read_policy(rm, &names, c, findings);
-	for (unsigned i = 0; i < rm->n_policies; i++)
-		(void)tdelete(rm->policies[i].name, &names, by_text);
+	tdestroy(names, keep_name);
 	qsort(rm->policies, rm->n_policies, sizeof(*rm->policies), by_priority);
 	rg_rm_index(rm);
 	return r;

@@ -27,6 +27,8 @@ struct rg_relation {
 
 struct rg_policy {
 	char name[RG_NAME_MAX];
+	bool related;			/* to another service: it has depend=, with=, apart= or instances= */
+	bool restricted;		/* its failover domain is */
 	uint32_t node;			/* of an instance: the only one that runs it; 0: it is no instance */
 	unsigned instances;		/* so many run at most; 0: the service has no instances= */
 	char service[RG_NAME_MAX];	/* the name without an instance's node */

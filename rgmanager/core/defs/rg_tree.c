@@ -71,10 +71,8 @@ static struct rg_inst *inst_free(struct rg_inst *i)
 {
 	if (!i)
 		return NULL;
-	for (unsigned k = 0; i->values && k < i->meta->n_params; k++) {
-		free(i->values[k].name);
+	for (unsigned k = 0; i->values && k < i->meta->n_params; k++)
 		free(i->values[k].value);
-	}
 	for (unsigned k = 0; k < i->n_actions; k++)
 		free(i->actions[k].name);
 	free(i->values);
@@ -165,9 +163,9 @@ static bool fill_values(struct build *b, struct rg_inst *i, const struct clu_nod
 		v->own = text != NULL;
 		if (!text && m->params[k].inherit)
 			text = inherited(i->parent, m->params[k].inherit);
-		v->name = strdup(m->params[k].name);
+		v->name = m->params[k].name;
 		v->value = parts.len ? parts.data : text ? strdup(text) : NULL;
-		if (!v->name || (text && !v->value))
+		if (text && !v->value)
 			goto nomem;
 		if (!text && (m->params[k].required || m->params[k].primary)) {
 			left_out(b, def, "attribute \"", m->params[k].name, "\" is missing; the resource is left out");
@@ -345,14 +343,15 @@ static bool too_many(const struct build *b, const struct rg_inst *i, const struc
 static bool name_it(struct build *b, struct rg_inst *i)
 {
 	const char *first = i->meta->n_params ? i->values[0].value : NULL;
-	struct clu_buf key = CLU_BUF_INIT;
 
-	clu_buf_printf(&key, "%s:%s", i->meta->type, first ? first : "");
-	b->nomem = b->nomem || key.error;
-	i->key = key.data;
-	i->key_hash = 0x811c9dc5u;
-	for (const char *c = i->key; c && *c; c++)
-		i->key_hash = (i->key_hash ^ (uint8_t)*c) * 0x01000193u;
+	if (!first)
+		first = "";
+	i->key = malloc(strlen(i->meta->type) + strlen(first) + sizeof(":"));
+	b->nomem = b->nomem || !i->key;
+	if (i->key) {
+		(void)stpcpy(stpcpy(stpcpy(i->key, i->meta->type), ":"), first);
+		i->key_hash = rg_hash(RG_HASH_START, i->key);
+	}
 	return !b->nomem;
 }
 

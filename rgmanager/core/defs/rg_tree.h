@@ -24,7 +24,7 @@ struct rg_window {
 };
 
 struct rg_value {
-	char *name;
+	const char *name;	/* in the metadata */
 	char *value;		/* after inheritance; NULL = none */
 	bool own;		/* given on the element or by default, not inherited */
 };

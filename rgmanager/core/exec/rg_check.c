@@ -28,6 +28,8 @@ uint64_t rg_check_deadline(const struct rg_svc *s)
 {
 	uint64_t t = CLU_NEVER;
 
+	if (s->local->next_check_ms)
+		return s->local->next_check_ms;
 	for (struct rg_inst *i = s->local->tree; i; i = rg_inst_walk(s->local->tree, i)) {
 		if (below_disabled(i))
 			continue;

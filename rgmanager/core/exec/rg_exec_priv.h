@@ -40,7 +40,7 @@ bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s);
 /* A service that had to stop before it, and could not; NULL: none, or an operator has taken the risk. */
 const struct rg_svc *rg_stop_held_by(const struct rg *rg, const struct rg_svc *s);
 /* Its next program waits: for the stop of its dependents, or for the service as it was defined before. */
-bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s);
+bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_gone); /* some service is removed */
 
 /* rg_prefetch.c */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
@@ -65,7 +65,9 @@ void rg_slots_no_room(struct rg *rg, struct rg_svc *s, const struct rg_inst *i, 
 
 /* rg_watch.c */
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output); /* of its agent; it runs */
-void rg_check_now(struct rg *rg, struct rg_inst *i); /* makes its shallowest check due */
+void rg_check_now(struct rg *rg, struct rg_local *l, struct rg_inst *i); /* makes its shallowest check due */
+void rg_tree_use(struct rg_local *l, struct rg_inst *tree); /* the caller keeps or frees the former tree */
+uint64_t rg_share_bits(struct rg_inst *tree); /* trees without a bit in common share no resource */
 uint64_t rg_watch_id(const struct rg_svc *s, const struct rg_inst *i);
 
 #endif

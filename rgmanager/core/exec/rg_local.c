@@ -63,7 +63,7 @@ static void compare_trees(struct rg *rg, struct rg_svc *s)
 	l->fresh_tree = false;
 	if (kind == RG_SAME) {
 		rg_tree_free(l->tree);
-		l->tree = l->next;
+		rg_tree_use(l, l->next);
 		l->next = NULL;
 		l->next_may_run = false;
 	} else if (kind == RG_WHOLE) {
@@ -104,6 +104,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		l->active = true;
 		for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 			i->state = RG_I_STARTED;
+		l->next_check_ms = 0;
 	}
 	if (s->req_verb == RG_V_MIGRATE && l->done_txn != s->txn) {
 		snprintf(l->op.target, sizeof(l->op.target), "%s", rg_node_name(rg, s->target));
@@ -116,8 +117,10 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		return;		/* left alone; a new configuration is looked at when it is unfrozen */
 	} else if (l->fresh_tree && l->next && l->tree) {
 		compare_trees(rg, s);
-	} else if (rg->now_ms >= rg_check_deadline(s) && rg_check_plan(rg, s)) {
-		rg_op_run(rg, s);
+	} else {
+		l->next_check_ms = rg_check_deadline(s);
+		if (rg->now_ms >= l->next_check_ms && rg_check_plan(rg, s))
+			rg_op_run(rg, s);
 	}
 }
 
@@ -175,12 +178,23 @@ static void act(struct rg *rg, struct rg_svc *s)
 	rg_op_run(rg, s);
 }
 
+/* Most services run elsewhere, and ask nothing of this node. */
+static bool concerns_us(const struct rg *rg, const struct rg_svc *s)
+{
+	return s->owner == rg->self || s->search || s->local->active || s->local->op.kind || !s->local->inited;
+}
+
 void rg_local_act(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		act(rg, rg->cluster.svcs[i]);
+	bool any_gone = false;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		if (concerns_us(rg, rg->cluster.svcs[i]))
+			act(rg, rg->cluster.svcs[i]);
+		any_gone |= rg->cluster.svcs[i]->gone;
+	}
 	rg_slots_fill(rg);
-	for (unsigned i = rg->cluster.n_svcs; i--;) {
+	for (unsigned i = rg->cluster.n_svcs; any_gone && i--;) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (rg_svc_is_over(s) && !s->local->op.kind && (!s->local->active || s->local->stop_failed))
@@ -209,13 +223,13 @@ uint64_t rg_local_deadline(const struct rg *rg)
 {
 	uint64_t t = rg_slots_deadline(rg), due;
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !emergency(rg); i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		due = s->local->op.kind || emergency(rg) ? CLU_NEVER : rg_search_deadline(rg, s);
+		due = !s->search || s->local->op.kind ? CLU_NEVER : rg_search_deadline(rg, s);
 		t = due && due < t ? due : t;
 		if (s->state != RG_STARTED || s->owner != rg->self || s->local->op.kind || s->flags & RG_FLAG_FROZEN ||
-			!s->local->active || s->local->failed_txn == s->txn || emergency(rg))
+			!s->local->active || s->local->failed_txn == s->txn)
 			continue;
 		due = rg_check_deadline(s);
 		t = due < t ? due : t;

@@ -140,10 +140,11 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 	struct rg_op *op = &l->op;
 	char target[sizeof(op->target)];
 
-	snprintf(target, sizeof(target), "%s", op->target);
+	memcpy(target, op->target, sizeof(target));
 	rg_plan_free(&op->plan);
+	l->next_check_ms = 0;
 	*op = (struct rg_op){ .kind = kind, .txn = txn, .begun_ms = rg->now_ms };
-	snprintf(op->target, sizeof(op->target), "%s", target);
+	memcpy(op->target, target, sizeof(target));
 	switch (kind) {
 	case RG_OP_START:
 		begin_start(rg, s);
@@ -202,7 +203,7 @@ static void swap_trees(struct rg_local *l)
 {
 	struct rg_inst *old = l->tree;
 
-	l->tree = l->next;
+	rg_tree_use(l, l->next);
 	l->next = old;
 	l->next_may_run = false;
 }
@@ -647,7 +648,7 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 		st.inst->check_ms[st.check] = rg->now_ms;
 		/* The check may have looked before the loss. */
 		if (st.inst->suspected)
-			rg_check_now(rg, st.inst);
+			rg_check_now(rg, s->local, st.inst);
 	}
 	if (op->kind == RG_OP_SEARCH)
 		search_step_ended(op, &st, e);

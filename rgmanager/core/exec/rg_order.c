@@ -16,11 +16,11 @@ static bool is_about_to_stop(const struct rg *rg, const struct rg_svc *o)
 	       (o->state == RG_STARTING && o->owner == rg->self && l->active && !l->stop_failed);
 }
 
-bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s)
+bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_gone)
 {
 	const struct rg_svc *o;
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+	for (unsigned i = 0; any_gone && i < rg->cluster.n_svcs; i++) {
 		o = rg->cluster.svcs[i];
 		if (o->gone && o->local->op.kind && rg_replaces(s, o))
 			return true;

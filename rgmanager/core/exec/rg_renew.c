@@ -17,7 +17,8 @@ static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *ga
 	struct rg_local *l = s->local;
 	bool optional = gaps->n_agents && !gaps->essential;
 
-	snprintf(l->lack, sizeof(l->lack), "%s", gaps->agent);
+	if (*l->lack || *gaps->agent)
+		snprintf(l->lack, sizeof(l->lack), "%s", gaps->agent);
 	if (*l->lack && optional != l->lack_optional)
 		l->lack_said[0] = '\0';
 	l->lack_optional = optional;
@@ -55,7 +56,8 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 	/* What is looked for again and again is told once. */
 	if (*l->lack && !strcmp(l->lack, gaps.agent) && !strcmp(l->fault, gaps.part))
 		clu_buf_free(&findings);
-	snprintf(l->fault, sizeof(l->fault), "%s", gaps.part);
+	if (*l->fault || *gaps.part)
+		snprintf(l->fault, sizeof(l->fault), "%s", gaps.part);
 	lack_found(rg, s, &gaps);
 	rg_note_findings(rg, s->name, &findings);
 	l->next = rg_tree_free(l->next);
@@ -65,13 +67,20 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		l->fresh_tree = false;
 	} else if (!l->active) {
 		rg_tree_free(l->tree);
-		l->tree = tree;
+		rg_tree_use(l, tree);
 		l->fresh_tree = false;
 	} else {
 		l->next = tree;
 		l->runs_without = gaps.n_agents;
 		l->fresh_tree = tree != NULL;
 	}
+}
+
+void rg_tree_use(struct rg_local *l, struct rg_inst *tree)
+{
+	l->tree = tree;
+	l->tree_bits = rg_share_bits(tree);
+	l->next_check_ms = 0;
 }
 
 void rg_trees_renew(struct rg *rg)

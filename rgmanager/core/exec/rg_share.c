@@ -43,15 +43,33 @@ static bool same_resource(const struct rg_inst *a, const struct rg_inst *b)
 	return a->key_hash == b->key_hash && !strcmp(a->key, b->key);
 }
 
+/* The same resources have a bit in common: one for the key, or the one for all mount points. */
+static uint64_t bits_of(const struct rg_inst *i)
+{
+	return UINT64_C(2) << i->key_hash % 63 | (i->mountpoint != NULL);
+}
+
+uint64_t rg_share_bits(struct rg_inst *tree)
+{
+	uint64_t bits = 0;
+
+	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
+		bits |= bits_of(i);
+	return bits;
+}
+
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
 {
+	const uint64_t bits = bits_of(i);
 	unsigned n = 0;
 
-	for (unsigned k = 0; k < rg->cluster.n_svcs; k++)
-		for (struct rg_inst *o = rg->cluster.svcs[k]->local->tree; o;
-			o = rg_inst_walk(rg->cluster.svcs[k]->local->tree, o))
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_local *l = rg->cluster.svcs[k]->local;
+
+		for (struct rg_inst *o = l->tree_bits & bits ? l->tree : NULL; o; o = rg_inst_walk(l->tree, o))
 			if (o != i && same_resource(o, i) && holds(rg->cluster.svcs[k], o))
 				n++;
+	}
 	return n;
 }
 

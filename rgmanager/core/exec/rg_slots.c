@@ -42,12 +42,14 @@ static unsigned checks_of_conf(const struct rg *rg)
 void rg_slots_fill(struct rg *rg)
 {
 	unsigned room[NTURNS] = { STOPS, STARTS, CHECKS }, busy[NTURNS] = { 0 }, running = 0, said;
+	bool any_gone = false;
 
 	if (!rg->waits)
 		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_op *op = &rg->cluster.svcs[i]->local->op;
 
+		any_gone |= rg->cluster.svcs[i]->gone;
 		if (!op->kind || !op->child)
 			continue;
 		busy[turn_of(op)] += rg->now_ms < op->ran_ms + YOUNG_MS;
@@ -65,7 +67,7 @@ void rg_slots_fill(struct rg *rg)
 		/* A step may end without a program, and the next one then waits. */
 		while (op->kind && op->waits && !rg->error) {
 			if (busy[turn_of(op)] >= room[turn_of(op)] || rg->now_ms < op->again_ms ||
-				rg_waits_for_others(rg, rg->cluster.svcs[i])) {
+				rg_waits_for_others(rg, rg->cluster.svcs[i], any_gone)) {
 				rg->waits = true;
 				break;
 			}

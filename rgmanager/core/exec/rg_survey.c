@@ -12,6 +12,7 @@ static void keep(struct rg_local *l)
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 		if (i->state != RG_I_DISABLED || !l->active)
 			i->state = RG_I_STARTED;
+	l->next_check_ms = 0;
 	l->active = true;
 }
 
@@ -28,7 +29,7 @@ static void settle(struct rg *rg, struct rg_local *l)
 		return;
 	keep(l);
 	for (struct rg_inst *i = l->tree; i && !l->runs_whole; i = rg_inst_walk(l->tree, i))
-		rg_check_now(rg, i);
+		rg_check_now(rg, l, i);
 }
 
 void rg_survey_settle(struct rg *rg)

@@ -52,7 +52,7 @@ void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, co
 	rg_cgroup_watch(rg, rg_watch_id(s, i), i, path);
 }
 
-void rg_check_now(struct rg *rg, struct rg_inst *i)
+void rg_check_now(struct rg *rg, struct rg_local *l, struct rg_inst *i)
 {
 	unsigned least = 0;
 
@@ -61,6 +61,7 @@ void rg_check_now(struct rg *rg, struct rg_inst *i)
 			least = k;
 	if (i->n_checks)
 		i->check_ms[least] = rg->now_ms - (uint64_t)i->actions[i->checks[least]].interval_s * 1000;
+	l->next_check_ms = 0;
 }
 
 /* Agents call their floating address "address" (ip) or "ip" (IPaddr2 and its kin). */
@@ -93,7 +94,7 @@ static void check_if_meant(struct rg *rg, const struct rg_svc *s, struct rg_inst
 		return;
 	}
 	i->suspected = true;
-	rg_check_now(rg, i);
+	rg_check_now(rg, s->local, i);
 }
 
 void rg_on_device(struct rg *rg, const struct clu_device *d)

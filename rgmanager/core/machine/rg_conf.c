@@ -41,10 +41,8 @@ static void renew_list(struct rg *rg)
 }
 
 /* Every member that takes part already must stop a new service once, before anyone starts it. */
-static void add_service(struct rg *rg, const char *name)
+static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 {
-	struct rg_svc *s = rg_svc_find(&rg->cluster, name);
-
 	/* One that was removed may still be on this node's list, and on others not: it begins anew everywhere. */
 	if (!s)
 		s = rg_svc_add(rg, name);
@@ -70,10 +68,10 @@ static void renew_services(struct rg *rg)
 	rg->decisions.stale = true;
 	rg_survey_again(rg);
 	for (unsigned i = 0; i < rm->n_policies; i++) {
-		struct rg_svc *s = rg_svc_find(&rg->cluster, rm->policies[i].name);
+		struct rg_svc *s = rg_svc_find_at(&rg->cluster, rm->policies[i].name, i);
 
 		if (!s || rg_svc_is_over(s))
-			add_service(rg, rm->policies[i].name);
+			add_service(rg, s, rm->policies[i].name);
 		else
 			s->gone = false;
 	}

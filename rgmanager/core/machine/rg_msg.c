@@ -255,7 +255,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	if (snap->version)
 		rg_apply_conf(rg, snap->version, snap->document.data, snap->document.len);
 	for (size_t i = 0; i < snap->n_services; i++) {
-		struct rg_svc *s = rg_svc_find(&rg->cluster, snap->services[i]->name);
+		struct rg_svc *s = rg_svc_find_at(&rg->cluster, snap->services[i]->name, (unsigned)i);
 
 		if (!s)
 			s = rg_svc_add(rg, snap->services[i]->name);

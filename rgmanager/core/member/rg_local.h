@@ -24,13 +24,13 @@ enum rg_op_kind { RG_OP_NONE,
 /* One operation on this node's agents: a list of steps, one program at a time. */
 struct rg_op {
 	enum rg_op_kind kind;
+	bool waits; /* its next program waits for its turn (rg_slots.c) ... */
+	uint64_t again_ms; /* ... and not before this time */
+	uint64_t child; /* id of the program that runs, 0 = none */
+	uint64_t ran_ms; /* since then */
 	uint64_t txn; /* of the transition that asked for it; 0 = nobody waits for the result */
 	struct rg_plan plan;
 	unsigned at;
-	uint64_t child; /* id of the program that runs, 0 = none */
-	uint64_t ran_ms; /* since then */
-	bool waits; /* its next program waits for its turn (rg_slots.c) ... */
-	uint64_t again_ms; /* ... and not before this time */
 	bool abort; /* ended at the next end of a program */
 	bool first_stop; /* the stop before taking part */
 	bool swapped; /* DELTA: the stops are done, and the new tree is the one that runs */
@@ -72,13 +72,18 @@ enum rg_settle {
 	RG_SETTLE_STOP
 };
 
+/* What every step looks at comes first, as in struct rg_svc. */
 struct rg_local {
-	struct rg_inst *tree; /* by which it was started */
 	bool fresh_tree; /* `next` has not been compared yet */
-	bool rebuild; /* a configuration came while an operation used the trees */
 	bool active; /* may be running here: from a start's begin to a stop that went well */
 	bool inited; /* was stopped here once */
-	bool init_failed; /* ... or that failed: it may be active here */
+	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
+	uint64_t tree_bits; /* rg_share_bits() of `tree` */
+	uint64_t next_check_ms; /* the last result of rg_check_deadline(); whatever may make a check due earlier sets 0 */
+	struct rg_op op;
+	struct rg_inst *tree; /* by which it was started; rg_tree_use() sets it */
+	bool rebuild; /* a configuration came while an operation used the trees */
+	bool init_failed; /* its first stop failed: it may be active here */
 	bool looked_in_vain; /* whether it runs could not be told: it is stopped */
 	bool found; /* ... or it was seen to run: a guest, which goes on; until the group knows */
 	bool stop_failed;
@@ -92,9 +97,7 @@ struct rg_local {
 	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
 	bool last_try; /* this node shuts down, and has begun to stop it once more */
 	uint64_t done_txn; /* the result of this transition's operation has been sent */
-	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
 	struct rg_inst *next; /* of the configuration in force, when that is another */
-	struct rg_op op;
 	uint64_t answered_txn, answered_ms; /* a check of this transition went well, the first at this time */
 	bool answered_due; /* the others have not been told */
 	struct rg_move *moves; /* the newest last, RG_MAX_MOVES of them; NULL: none yet */

@@ -17,7 +17,7 @@ enum rg_gain rg_gain_from_start(const struct rg_svc *s, const struct rg_svc *sta
 {
 	const struct rg_policy *p = s->policy;
 
-	if (!p || strcmp(p->depend, started->policy ? started->policy->service : started->name) != 0)
+	if (!p || !p->related || strcmp(p->depend, started->policy ? started->policy->service : started->name) != 0)
 		return RG_GAINS_NOTHING;
 	if (!p->depend_local)
 		return RG_GAINS_START;

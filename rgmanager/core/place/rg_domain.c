@@ -58,9 +58,7 @@ enum rg_rating rg_domain_rate(const struct rg_rm *rm, const struct rg_policy *p,
 
 bool rg_domain_forbids(const struct rg_rm *rm, const struct rg_policy *p, uint32_t nodeid)
 {
-	const struct rg_domain *d = *p->domain ? rg_rm_domain(rm, p->domain) : NULL;
-
-	return d && d->restricted && !domain_node(d, nodeid);
+	return p->restricted && !domain_node(rg_rm_domain(rm, p->domain), nodeid);
 }
 
 /* Of two equal places the lower node id: the one that was looked at before. */

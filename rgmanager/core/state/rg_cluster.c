@@ -100,14 +100,14 @@ struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name)
 	return found ? *(struct rg_svc **)found : NULL;
 }
 
+struct rg_svc *rg_svc_find_at(const struct rg_cluster *c, const char *name, unsigned likely)
+{
+	return likely < c->n_svcs && !strcmp(c->svcs[likely]->name, name) ? c->svcs[likely] : rg_svc_find(c, name);
+}
+
 bool rg_svc_is_over(const struct rg_svc *s)
 {
 	return s->gone && !rg_state_active(s->state) && s->state != RG_FAILED;
-}
-
-bool rg_is_left_alone(const struct rg_svc *s)
-{
-	return s->flags & RG_FLAG_FROZEN && s->state == RG_STARTED;
 }
 
 struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid)

@@ -106,12 +106,15 @@ struct rg_decision {
 struct rg_svc {
 	char name[RG_NAME_MAX]; /* first: rg_svc_find */
 	const struct rg_policy *policy; /* of the document in force; NULL: not in it */
+	struct rg_local *local; /* this node's own record; opaque here and in placement */
+	uint64_t search; /* number of the search for its guest that is under way; 0: none */
+	uint64_t txn; /* grows with every transition */
+	uint32_t flags;
+	bool gone; /* not in cluster.conf any more */
 	enum rg_state state;
 	uint32_t owner, last_owner;
 	uint32_t restarts;
 	uint64_t transition_us; /* 0 = none ever: fresh */
-	uint32_t flags;
-	uint64_t txn; /* grows with every transition */
 	enum rg_want want;
 	uint32_t target; /* where a relocation shall go, 0 = anywhere */
 	uint32_t moving; /* where a migration takes it whose end is not known: it may be active there; 0 = none */
@@ -121,13 +124,10 @@ struct rg_svc {
 	enum rg_verb req_verb;
 	bool armed; /* stopped, and to be considered for a start */
 	bool lenient; /* STOPPING: an error of this stop is only worth a warning */
-	bool gone; /* not in cluster.conf any more */
 	bool noted; /* known from disks only */
 	struct rg_lack *lacks; /* nodes that cannot run it */
 	unsigned n_lacks;
-	uint64_t search; /* number of the search for its guest that is under way; 0: none */
 	bool ran_complete; /* it has run with all its resources, and never starts with fewer */
-	struct rg_local *local; /* this node's own record; opaque here and in placement */
 	/* seldom read */
 	struct rg_lack *start_failures; /* by node */
 	unsigned n_start_failures;
@@ -180,10 +180,15 @@ const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c); /* a m
 void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret); /* for clustat; nothing when it is off */
 
 struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);
+struct rg_svc *rg_svc_find_at(const struct rg_cluster *c, const char *name, unsigned likely); /* tries that index first */
 /* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
 bool rg_svc_is_over(const struct rg_svc *s);
 /* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
-bool rg_is_left_alone(const struct rg_svc *s);
+static inline bool rg_is_left_alone(const struct rg_svc *s)
+{
+	return s->flags & RG_FLAG_FROZEN && s->state == RG_STARTED;
+}
+
 int rg_svc_compare(const void *a, const void *b); /* the order of by_name */
 
 struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid);

@@ -25,7 +25,7 @@ noinst_LTLIBRARIES += libcmantake.la
 libcmantake_la_SOURCES = cman/corosync/cman_start.h cman/corosync/cman_start.c cman/corosync/cman_doc.h cman/corosync/cman_doc.c cman/corosync/cman_take.h cman/corosync/cman_take.c \
 	cman/corosync/cman_version.h cman/corosync/cman_version.c cman/corosync/cman_peer.h cman/corosync/cman_peer.c cman/corosync/cman_peer_msg.c \
 	cman/corosync/cman_links.h cman/corosync/cman_links.c cman/corosync/cman_delay.h cman/corosync/cman_delay.c \
-	cman/corosync/cman_ring.h cman/corosync/cman_ring.c
+	cman/corosync/cman_ring.h cman/corosync/cman_ring.c cman/corosync/cman_in_force.h cman/corosync/cman_in_force.c
 libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS)
 libcmantake_la_LIBADD = libcmanbase.la libcmanknet.la libcluclient.la libproto.la $(CRYPTO_LIBS)
 

@@ -15,10 +15,10 @@
 #include "cman_check.h"
 #include "cman_debug.h"
 #include "cman_fenced.h"
+#include "cman_in_force.h"
 #include "cman_info.h"
 #include "cman_key.h"
 #include "cman_leave.h"
-#include "cman_outcome.h"
 #include "cman_print.h"
 #include "cman_reload.h"
 #include "cman_services.h"
@@ -55,39 +55,6 @@ static int look_at_nodes(const struct cman_args *a, const struct cman_info *info
 	return r;
 }
 
-static void take_versions(const struct cman_outcome *o, struct cman_info *info)
-{
-	for (unsigned i = 0; i < info->n_members; i++)
-		for (unsigned k = 0; k < o->n_nodes; k++)
-			if (o->nodes[k].nodeid == info->members[i].nodeid)
-				info->members[i].config_version = o->nodes[k].version;
-}
-
-/* The document in force is ccsd's; corosync may not have read it yet, and knows nothing of that of other nodes. */
-static const struct cman_info *with_version_in_force(const struct cman_info *info)
-{
-	static struct cman_info shown;
-	struct cman_outcome o;
-	uint64_t version = cman_doc_version();
-	int r;
-
-	shown = *info;
-	if (version)
-		shown.config_version = version;
-	/* What became of it: cmand's word, where it can be had at once. */
-	r = cman_outcome_ask("status", 0, &o);
-	if (!r) {
-		snprintf(shown.config_state, sizeof(shown.config_state), "%s", o.word);
-		snprintf(shown.config_why, sizeof(shown.config_why), "%s", clu_buf_text(&o.why));
-		take_versions(&o, &shown);
-	} else if (r == -ECONNREFUSED && cman_info_wants_cmand(info)) {
-		snprintf(shown.config_state, sizeof(shown.config_state), "waiting");
-		snprintf(shown.config_why, sizeof(shown.config_why), CMAN_NO_CMAND "\n");
-	}
-	cman_outcome_free(&o);
-	return &shown;
-}
-
 static int print_look(const struct cman_args *a)
 {
 	struct clu_buf b = CLU_BUF_INIT;
@@ -97,7 +64,7 @@ static int print_look(const struct cman_args *a)
 	int r = cman_info_get(&info);
 
 	if (!r && (a->op != CMAN_OP_NODES || a->json))
-		info = with_version_in_force(info);
+		info = cman_in_force(info);
 	if (r < 0) {
 		cman_call_explain(r, &b);
 	} else if (a->op == CMAN_OP_NODES) {

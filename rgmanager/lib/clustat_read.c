@@ -98,15 +98,11 @@ static const Hawser__RgStatus *ask_rgmanager(struct clustat_reading *r)
 	return r->rgmanager_error >= 0 && r->status ? r->status->status : NULL;
 }
 
-int clustat_read(struct clustat_reading *ret)
+void clustat_read_with(const struct cman_info *info, struct clustat_reading *ret)
 {
 	struct clustat_report *r = &ret->report;
-	const struct cman_info *info;
 	const Hawser__RgStatus *st;
-	int code = rg_members_get(&info);
 
-	if (code < 0)
-		return code;
 	*ret = (struct clustat_reading){ .report = { .with_nodes = true, .with_services = true } };
 	st = ask_rgmanager(ret);
 	if (st) {
@@ -124,6 +120,16 @@ int clustat_read(struct clustat_reading *ret)
 	r->qnetd_votes = info->device_alive;
 	r->nodes = ret->nodes;
 	r->n_nodes = fill_nodes(info, st, ret->nodes);
+}
+
+int clustat_read(struct clustat_reading *ret)
+{
+	const struct cman_info *info;
+	int code = rg_members_get(&info);
+
+	if (code < 0)
+		return code;
+	clustat_read_with(info, ret);
 	return 0;
 }
 

@@ -4,6 +4,7 @@
 #define CLUSTAT_READ_H
 
 #include "clustat_model.h"
+#include "cman_info.h"
 #include "fenced.pb-c.h"
 #include "rgmanager.pb-c.h"
 
@@ -18,6 +19,8 @@ struct clustat_reading {
 
 /* The report has all nodes and services. 0, or the error of rg_members_get(): then nothing needs freeing. */
 int clustat_read(struct clustat_reading *ret);
+/* The same from a look at corosync that the caller has taken. The report points into it. */
+void clustat_read_with(const struct cman_info *info, struct clustat_reading *ret);
 /* Asks fenced for the last fence_check. NULL: there is none, or fenced does not answer. */
 const Hawser__FencedCheck *clustat_read_check(struct clustat_reading *r);
 /* clustat_json(), with that check if it was read. */

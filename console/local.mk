@@ -23,17 +23,26 @@ hawser_console_SOURCES = console/server/console_main.c \
 	console/server/console_verbs.h console/server/console_login.c console/server/console_audit.c \
 	console/server/console_views.c console/server/console_actions.c console/server/console_config.c \
 	console/server/console_peer.h console/server/console_peer.c console/server/console_draft.c \
-	console/server/console_setup.c console/server/console_lvs.c \
+	console/server/console_setup.c console/server/console_lvs.c console/server/console_pulse.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
-hawser_console_LDADD = libconsolegate.la libclustat.la libcmanbase.la libcmanknet.la librgcore.la libfencedask.la \
+hawser_console_LDADD = libconsolegate.la libclustat.la libcmantake.la libcmanoutcome.la librgcore.la libfencedask.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 
-CONSOLE_PAGE = $(sort $(wildcard $(foreach e,html js css svg,$(srcdir)/console/page/*.$(e))))
+CONSOLE_PAGE = \
+	console/page/action.js console/page/api.js console/page/app.js console/page/balancing.js console/page/base.css \
+	console/page/config.js console/page/config_draft.js console/page/config_form.js console/page/config_review.js \
+	console/page/config_schema.js console/page/consent.js console/page/dom.js console/page/format.js \
+	console/page/history.js console/page/icon.svg console/page/index.html console/page/login.js console/page/lvs_blocks.js \
+	console/page/lvs_draft.js console/page/lvs_edit.js console/page/lvs_panels.js console/page/model.js \
+	console/page/moves.js console/page/node_crash.js console/page/nodes.js console/page/overview.js \
+	console/page/screens.css console/page/search.js console/page/service_panel.js console/page/services.js \
+	console/page/settings.js console/page/setup.js console/page/setup_plan.js console/page/storage.js \
+	console/page/store.js console/page/types.js console/page/widgets.js
 console/console_files.c: $(srcdir)/console/embed.sh $(CONSOLE_PAGE)
-	$(AM_V_GEN)$(MKDIR_P) console && $(srcdir)/console/embed.sh $(CONSOLE_PAGE) >$@.tmp && mv $@.tmp $@
+	$(AM_V_GEN)$(MKDIR_P) console && (cd $(srcdir) && console/embed.sh $(CONSOLE_PAGE)) >$@.tmp && mv $@.tmp $@
 CLEANFILES += console/console_files.c
 EXTRA_DIST += console/embed.sh $(CONSOLE_PAGE)
 

@@ -104,15 +104,37 @@ function virtualSection(router, virtual) {
 /** @param {string} name */
 const editButton = (name) => button("Edit", () => (location.hash = link("balancing", name)), { role: "admin" });
 
+/** @param {Record<string, string>} pulse */
+function restartWarning({ state, partner }) {
+  if (state !== "active") return "This router does not serve. Until pulse is back, it cannot take over.";
+  return partner.startsWith("standby") && !partner.endsWith("unable") ? "This router stops, and its partner takes over."
+    : "No partner can take over. Clients get no answer until pulse is back.";
+}
+
 /** @param {string} node @param {Record<string, string>} pulse */
-function pairCards(node, { role, state, health, failure, partner, heard_on: channels, file }) {
+function failoverSection(node, { state, partner, failover }) {
+  /** @type {import("./model.js").Status} */
+  let status = { tone: ["starting", "stopping"].includes(state) ? "busy" : "warn", word: state === "standby" ? "not running" : state };
+  if (state === "active") status = { tone: "ok", word: `running on ${node}` };
+  else if (partner.startsWith("active")) status = { tone: "ok", word: "running on the partner" };
+  const rows = [...failover.matchAll(/^(.*): (\S+) on (\S*)$/gm)].map(([, name, address, device]) =>
+    ({ key: name, cells: [h("b.name", null, name), badge(status), h("code", null, address), h("code.dim", null, device)] }));
+  return h("section", { "data-key": "failover" },
+    h("div.heading", null, h("h2", null, "Failover services"), editButton("lvs")),
+    rows.length ? table(["Service", "State", "Address", "Device"], rows)
+      : notice("bad", "fos cannot use lvs.cf. See ", h("code", null, "fos -t"), "."));
+}
+
+/** @param {string} node @param {Record<string, string>} pulse */
+function pairCards(node, pulse) {
+  const { role, state, health, failure, partner, heard_on: channels, file } = pulse;
   const tone = (/** @type {string} */ word) => word.startsWith("active") && "ok" || word.startsWith("standby") && "off" || "warn";
   return h("div.columns", null,
     h("div.card", { "data-key": "self" },
       h("div.line", null, h("h3.name.grow", null, `${node}, the ${role}`), badge({ tone: tone(state), word: `${state}, ${health}` })),
       failure && h("p", null, failure),
       h("div.buttons", null, actionButton({ verb: "Restart pulse", subject: `on ${node}`, request: { action: "pulse-restart" },
-        warning: "An active router stops, and its partner takes over." }, { role: "admin" }))),
+        warning: restartWarning(pulse) }, { role: "admin" }))),
     h(channels ? "div.card" : "div.card.absent", { "data-key": "partner" },
       h("div.line", null, h("h3.grow", null, "Partner"), badge({ tone: partner === "none" ? "off" : tone(partner), word: partner })),
       channels && h("p.dim", null, `Heartbeats: ${channels.replace(" ", " and ")}`),
@@ -125,7 +147,9 @@ const routerSection = (router) => [
     h("div.line", null, h("h2.grow", null, `Router ${router.name} on ${router.node}`),
       badge({ tone: router.state === "running" ? "ok" : "warn", word: router.state }), editButton(router.name)),
     router.network && h("p.dim", null, `Network ${router.network} · director ${router.director} · `,
-      h("code", null, router.addresses?.map(({ address }) => address).join(", ")))),
+      h("code", null, router.addresses?.map(({ address }) => address).join(", "))),
+    router.reload_error && notice("warn", h("b", null, "The last reload was refused. The earlier configuration goes on."),
+      h("p.lines", null, router.reload_error.trim()))),
   router.virtuals?.map((virtual) => virtualSection(router, virtual))];
 
 /** @param {import("./types.js").State} state @param {string} name @param {string[]} more */
@@ -134,18 +158,20 @@ export function view(state, name, more) {
   const routers = routersOf(state);
   /** @type {string[]} */
   const names = configuredRouters(state).data?.elements.map((/** @type {Element} */ e) => e.getAttribute("name")) || [];
-  const unseen = (state.quorum ? names : ["lvs"]).filter((other) => !routers.some((router) => router.name === other));
+  const fos = state.pulse?.failover !== undefined;
+  const unseen = (state.quorum && names || !fos && ["lvs"] || []).filter((other) => !routers.some((router) => router.name === other));
   return [
     heading("Balancing"),
     state.errors.routers && notice("bad", state.errors.routers),
     state.errors.pulse && notice("bad", state.errors.pulse),
     state.pulse && pairCards(state.node, state.pulse),
+    fos && state.pulse && failoverSection(state.node, state.pulse),
     routers.map(routerSection),
     unseen.map((other) => h("div.card.absent", { "data-key": other },
       h("div.line", null, h("h2.grow", null, `Router ${other}`), editButton(other)),
       h("p.dim", null, state.quorum ? "It does not run, or its node has no console." : `It does not run on ${state.node}.`,
         !state.quorum && !state.pulse && [" Start a pair with ", h("code", null, "systemctl enable --now pulse"), " on both machines."]))),
-    !routers.length && !unseen.length && empty("The cluster has no router. Add a service with an LVS router in ",
+    !routers.length && !unseen.length && !fos && empty("The cluster has no router. Add a service with an LVS router in ",
       h("a", { href: "#/configuration" }, "Configuration"), "."),
   ];
 }

@@ -3,6 +3,7 @@
 import { call } from "./api.js";
 import { Checked, Draft } from "./config_draft.js";
 import { ElementBlock, TextBlock } from "./lvs_blocks.js";
+import { store } from "./store.js";
 
 /** @typedef {FileDraft | ElementDraft} RouterDraft */
 
@@ -41,7 +42,8 @@ export class FileDraft extends Checked {
 
   async apply() {
     const { file, reloaded } = await call("lvs/apply", { router: this.router, text: this.text, digest: this.base });
-    return `${file} is written${reloaded ? ", and the router has taken it over" : ""}.`;
+    if (reloaded) return `${file} is written, and the router has taken it over.`;
+    return `${file} is written.${store.state?.pulse?.state === "active" ? " pulse reads it now: Balancing shows the result." : ""}`;
   }
 }
 

@@ -16,6 +16,8 @@ import { badge, button, empty, field, heading, loaded, notice, section, table, t
 
 const RECEIVE_WARNING = "Whoever enters the code in another console can replace this machine's lvs.cf once, and so run programs " +
   "on it as root.";
+const FOS_EFFECT = "If this machine serves, pulse stops each service that is removed, and restarts each one whose address, port or " +
+  "command changes. If a start fails, all services move to the partner.";
 
 /** @type {Map<string, RouterDraft>} by user, router and place */
 const drafts = new Map();
@@ -75,7 +77,8 @@ function review(draft) {
       ({ key: change.path, cells: [h("code", null, change.path), changeText(change)] })))
       : empty(changes ? "Only comments, order or layout differ." : "The forms cannot read this file, so there is no list of changes."),
     !draft.check.error && loaded(draft.check, ({ valid, effect }) => valid && section("Effect on the running router",
-      effect ? h("pre", null, effect) : h("p.dim", null, "No lvsd of this name runs on this node, so the change was not tried on one."))),
+      effect ? h("pre", null, effect) : h("p.dim", null, draft.top && kindOf(draft.top) === "failover" ? FOS_EFFECT
+        : "No lvsd of this name runs on this node, so the change was not tried on one."))),
   ];
 }
 

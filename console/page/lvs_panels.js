@@ -34,8 +34,8 @@ const FIELDS = {
   heartbeat: [["keepalive", "Interval", "2", "Seconds."], ["deadtime", "Assume dead after", "5", "Seconds."], ["heartbeat_port", "UDP port", "539"],
     ["monitor_links", "Watch the links", false], ["failback", "The primary takes the service back", false],
     ["active_cmd", "Command when active"], ["inactive_cmd", "Command when passive"]],
-  sync: [["syncdaemon", "Connections survive a move", false], ["syncd_iface", "Device", "eth0"], ["syncd_id", "Number of the pair", "0"],
-    ["heartbeat_key", "Key file", "", "A path. It authenticates the routers to each other."]],
+  sync: [["syncdaemon", "Connections survive a move", false], ["syncd_iface", "Device", "eth0"], ["syncd_id", "Number of the pair", "0"]],
+  key: [["heartbeat_key", "Key file", "", "A path. It authenticates the routers to each other."]],
   address: [["address/0", "Virtual address"], ["vip_nmask", "Netmask"], ["address/1", "Device", "", "Such as eth0:1."], ["port", "Port", "80"]],
   virtual: [["protocol", "Protocol", ["tcp", "udp"]],
     ["scheduler", "Scheduler", ["wlc", "rr", "wrr", "lc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "mh", "fo", "ovf", "twos"]],
@@ -43,7 +43,9 @@ const FIELDS = {
   rare: [["pmask", "Persistence netmask"], ["fwmark", "Firewall mark"], ["mark_ports", "Further ports with the mark"],
     ["sorry_server", "Sorry server", "", "Serves while no other does."], ["network", "Forwarding", ["", ...NETWORKS]],
     ["hash_port", "Hash the client's port too", false], ["one_packet", "Schedule each UDP packet", false]],
-  failover: [["start_cmd", "Start command"], ["stop_cmd", "Stop command"], ["timeout", "Seconds between checks", "10"]],
+  failover: [["start_cmd", "Start command", "", "Split at blanks, and run as root."],
+    ["stop_cmd", "Stop command", "", "It must succeed for a service that has crashed, too."],
+    ["timeout", "Time limit", "10", "Seconds for a check. A start or stop gets three times that."]],
   check: [["check", "Check", ["plain", "http", "https", "dns"]]],
   plain: [["send", "Send", "", "\\r, \\n and \\t are understood."], ["expect", "Expect", "", "How the answer begins; * is anything."],
     ["use_regex", "Expect is a regular expression", false], ["send_program", "Sending program", "", "Runs instead; %h is the server, %p its port."]],
@@ -92,15 +94,17 @@ export const kindOf = (top) => (top.get("service") === "fos" ? "failover" : "vir
 /** @param {Block} top */
 export const globalPanel = (top) => [
   top instanceof TextBlock && card("Router", fields(top, "machine")),
-  card("Network", fields(top, "network", Boolean(["", "nat"].includes(top.get("network")) || top.get("nat_router")) && "nat")),
-  card("Time-outs", fields(top, "timeouts"))];
+  kindOf(top) === "virtual" && [
+    card("Network", fields(top, "network", Boolean(["", "nat"].includes(top.get("network")) || top.get("nat_router")) && "nat")),
+    card("Time-outs", fields(top, "timeouts"))]];
 
 /** @param {Block} top */
 export const redundancyPanel = (top) => [
   h("p.dim", null, top instanceof TextBlock ? "Backup and heartbeat are for a pair without a cluster. They take effect when pulse restarts."
     : "The cluster moves this router, so it needs no heartbeat of its own."),
-  top instanceof TextBlock && [card("Backup", fields(top, "backup")), card("Heartbeat", fields(top, "heartbeat"))],
-  card("Connection sync", fields(top, "sync"))];
+  top instanceof TextBlock && [card("Backup", fields(top, "backup")),
+    card("Heartbeat", fields(top, "heartbeat", kindOf(top) === "failover" && "key"))],
+  kindOf(top) === "virtual" && card("Connection sync", fields(top, "sync", "key"))];
 
 /** @param {Block} parent @param {string} kind @param {string} stem */
 function addBlock(parent, kind, stem) {
@@ -118,13 +122,15 @@ const activeSwitch = (block) => h("label.line", null,
 /** @param {Block} top @param {string} base the address of this panel */
 export function virtualList(top, base) {
   const kind = kindOf(top);
-  const noun = kind === "virtual" ? "virtual server" : "failover service";
+  const balances = kind === "virtual";
+  const noun = balances ? "virtual server" : "failover service";
   const all = top.blocks(kind);
   return [
-    all.length ? table(["Name", "Address", "Port", "Real servers", "State", "Actions"], all.map((block, i) => ({ key: `${kind}${i}`, cells: [
-      h("a.name", { href: `${base}/${i}` }, block.name || "(no name)"), h("code", null, block.get("address")),
-      `${block.get("port") || 80}/${block.get("protocol") || "tcp"}`, kind === "virtual" && block.blocks("server").length, activeSwitch(block),
-      h("div.buttons", null, button("Edit", () => (location.hash = `${base}/${i}`)), button("Delete", () => top.remove(block)))] })))
+    all.length ? table(["Name", "Address", "Port", balances ? "Real servers" : "Start command", "State", "Actions"], all.map((block, i) => ({
+      key: `${kind}${i}`, cells: [h("a.name", { href: `${base}/${i}` }, block.name || "(no name)"), h("code", null, block.get("address")),
+        `${block.get("port") || 80}/${block.get("protocol") || "tcp"}`,
+        balances ? block.blocks("server").length : h("code", null, block.get("start_cmd")), activeSwitch(block),
+        h("div.buttons", null, button("Edit", () => (location.hash = `${base}/${i}`)), button("Delete", () => top.remove(block)))] })))
       : empty(`There is no ${noun} yet.`),
     h("div.buttons", null, button(`Add a ${noun}`, () => (location.hash = `${base}/${addBlock(top, kind, kind)}`)))];
 }
@@ -143,7 +149,7 @@ const serverList = (virtual) => section("Real servers",
 export function virtualPanel(top, block) {
   const name = field("Name", nameInput(block));
   if (kindOf(top) === "failover") {
-    return [card("Failover service", name, fields(block, "address")), card("Scripts", fields(block, "failover", "plain"))];
+    return [card("Failover service", name, fields(block, "address")), card("Commands and check", fields(block, "failover", "plain"))];
   }
   const check = { http: "http", https: "http", dns: "dns" }[block.get("check")] || "plain";
   // What belongs to another kind of check stays visible while it is set, since lvsd may refuse it.

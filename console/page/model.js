@@ -12,7 +12,7 @@ import { count, shortName } from "./format.js";
 // rgmanager's states in which a service has an owner that runs it.
 const PLACED = ["started", "starting", "stopping", "checking", "migrating"];
 // Every cluster needs these daemons; the others are optional.
-const NEEDED = ["ccsd", "cmand", "fenced", "rgmanager"];
+export const NEEDED = ["ccsd", "cmand", "fenced", "rgmanager"];
 
 /** @param {string} screen @param {string} name */
 export const link = (screen, name) => `#/${screen}/${encodeURIComponent(name)}`;
@@ -96,7 +96,7 @@ export function nodesOf(state) {
     if (victim) status = { tone: "bad", word: "awaits fencing" };
     else if (!online) status = { tone: "bad", word: "offline" };
     else if (node?.drained) status = { tone: "warn", word: "drained" };
-    else if (state.cluster?.services && !node?.rgmanager) status = { tone: "warn", word: "no rgmanager" };
+    else if (state.quorum?.quorate && state.cluster?.services && !node?.rgmanager) status = { tone: "warn", word: "no rgmanager" };
     return { name, member, victim, online, status, drained: Boolean(node?.drained),
       services: servicesOf(state).filter((s) => placeOf(s) === name),
       checks: fenceCheckOf(state)?.methods.filter((m) => m.node === name) || [] };
@@ -164,9 +164,15 @@ function serviceProblems(service) {
     remedy: service.remedy, since: service.last_transition, link: link("services", service.name) }];
 }
 
-/** @param {State} state @returns {Problem[]} */
-const silentRouters = (state) => routersOf(state).filter((router) => router.state === "silent").map(({ name }) =>
-  ({ tone: "bad", title: `The router ${name} does not answer`, cause: "The state of its servers is not known.", link: "#/balancing" }));
+/** @param {ReturnType<typeof routersOf>[0]} router @returns {Problem[]} */
+function routerProblems({ name, state, reload_error: refusal }) {
+  const to = "#/balancing";
+  if (state === "silent") {
+    return [{ tone: "bad", title: `The router ${name} does not answer`, cause: "The state of its servers is not known.", link: to }];
+  }
+  return refusal ? [{ tone: "warn", title: `The router ${name} has refused its configuration`, link: to,
+    cause: `It goes on with the earlier one, and its next start may fail. ${refusal}` }] : [];
+}
 
 /** @param {State} state @returns {Problem[]} */
 function balancerProblems(state) {
@@ -196,7 +202,8 @@ function pairProblems({ pulse, errors }) {
  */
 export function problemsOf(state) {
   const all = [...clusterProblems(state), ...nodesOf(state).flatMap(nodeProblems),
-    ...servicesOf(state).flatMap(serviceProblems), ...silentRouters(state), ...balancerProblems(state), ...pairProblems(state)];
+    ...servicesOf(state).flatMap(serviceProblems), ...routersOf(state).flatMap(routerProblems),
+    ...balancerProblems(state), ...pairProblems(state)];
   return [...all.filter((p) => p.tone === "bad"), ...all.filter((p) => p.tone !== "bad")];
 }
 
@@ -209,11 +216,14 @@ function pairHeadline({ node, pulse }) {
 }
 
 /** @param {State} state @returns {Status} */
-export function headline(state) {
+function servicesHeadline(state) {
   if (isPair(state)) return pairHeadline(state);
   if (!state.quorum) return { tone: "bad", word: `${state.node} does not see a cluster` };
   if (!state.quorum.quorate) return { tone: "bad", word: "The cluster has no quorum" };
-  if (!state.cluster?.services) return { tone: "bad", word: `${state.node} does not know the state of the services` };
+  // A list that rgmanager gave before it fell silent may be old.
+  if (!state.cluster?.services || state.daemons?.rgmanager === "silent") {
+    return { tone: "bad", word: `${state.node} does not know the state of the services` };
+  }
   if (state.cluster.maintenance) return { tone: "warn", word: "The cluster is in maintenance mode" };
   const all = servicesOf(state).filter((s) => !isSpare(s));
   const running = all.filter(isRunning);
@@ -234,6 +244,16 @@ export function headline(state) {
     : `${running.length === all.length ? "All " : ""}${count(running.length, "service")} run`;
   const disabled = all.length - running.length;
   return { tone: "ok", word: `${who} on ${where}${disabled ? `; ${disabled} disabled` : ""}` };
+}
+
+/**
+ * It is never green above a red problem.
+ * @param {State} state @returns {Status}
+ */
+export function headline(state) {
+  const status = servicesHeadline(state);
+  const worst = status.tone === "ok" && problemsOf(state).find(({ tone }) => tone === "bad");
+  return worst ? { tone: "warn", word: `${status.word}, but ${worst.title.replace(/^Th(?=(e|is) )/, "th")}` } : status;
 }
 
 /**

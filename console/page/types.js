@@ -19,14 +19,14 @@
  *   connections?: number, open?: number, last_check?: {ok: boolean, why: string}}} RealServer
  * @typedef {{name: string, service: string, scheduler: string, servers: RealServer[]}} VirtualServer
  * @typedef {{name: string, state: string, now_ms: number, network: string, director: string,
- *   addresses: {address: string}[], virtuals: VirtualServer[]}} Router
+ *   addresses: {address: string}[], reload_error?: string, virtuals: VirtualServer[]}} Router
  * @typedef {{nodeid: number, link: number, up: boolean}} Link
  * @typedef {{name: string, console: "up" | "silent" | "absent", version: string | null, daemons: Record<string, string> | null,
  *   links: Link[] | null, routers: Router[] | null, errors: Record<string, string>}} Peer
  * @typedef {{node: string, time: number, errors: Record<string, string>, daemons: Record<string, string>,
  *   quorum: Quorum | null, members: Member[] | null, routers: Router[] | null,
  *   cluster: {cluster: string, nodes: ClusterNode[], services?: Service[], fence_check?: FenceCheck, maintenance?: string} | null,
- *   pulse: Record<string, string> | null, links?: Link[] | null, peers?: Peer[],
+ *   pulse: Record<string, string> | null, links?: Link[] | null, peers?: Peer[], failover: Move | null,
  *   fence: {victims: Victim[], check?: FenceCheck} | null,
  *   locks: {spaces: Record<string, any>[]} | null, exports: {exports: Record<string, any>[]} | null}} State
  * @typedef {{stage: string, node: string, why: string, after_ms: number}} Stage

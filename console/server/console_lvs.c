@@ -3,8 +3,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <regex.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,8 +17,6 @@
 #include "console_peer.h"
 #include "rg_lvs.h"
 
-#define DEFAULT_FILE "/etc/sysconfig/ha/lvs.cf"
-#define MAX_FILE (1u << 20)
 #define NOT_RUNNING 3 /* exit code of lvsd */
 
 struct router {
@@ -86,12 +82,12 @@ static struct console_answer open_router(const struct console_call *c, struct ro
 	if (!resource && !*running && strcmp(name, "lvs"))
 		return console_error(404, "This node knows no router %s.", name);
 	if (!file)
-		file = !resource && *running ? running : DEFAULT_FILE;
+		file = !resource && *running ? running : console_pulse_file();
 	*ret = (struct router){ .name = name, .director = resource ? clu_node_attr(resource, "director") : NULL };
 	if (!realpath(file, ret->file))
 		snprintf(ret->file, sizeof(ret->file), "%s", file);
 	ret->runs = !strcmp(running, ret->file);
-	r = clu_store_read(ret->file, MAX_FILE, &ret->text);
+	r = clu_store_read(ret->file, CONSOLE_MAX_LVS_FILE, &ret->text);
 	if (r >= 0 && !console_digest(clu_buf_text(&ret->text), ret->text.len, ret->digest))
 		r = -ENOMEM;
 	if (r < 0 && r != -ENOENT)
@@ -116,25 +112,20 @@ struct console_answer console_lvs_get(const struct console_call *c)
 	return a.status == 200 ? describe(&r) : a;
 }
 
-static bool wants_fos(const char *text)
-{
-	regex_t line;
-
-	return !regcomp(&line, "^[ \t]*service[ \t]*=[ \t]*[\"']?fos", REG_EXTENDED | REG_NEWLINE | REG_NOSUB | REG_ICASE) &&
-	       !regexec(&line, text, 0, NULL, 0);
-}
-
 /* {valid, findings, effect}. The effect is null unless the router runs on this node. */
 static struct console_answer judge(const struct router *r, const char *text, bool is_inline)
 {
 	struct clu_buf unused = CLU_BUF_INIT, effect = CLU_BUF_INIT, said = CLU_BUF_INIT, findings = CLU_BUF_INIT;
 	const char *form = is_inline ? "--inline" : NULL, *director = r->director ? r->director : "auto";
-	bool fos = !is_inline && wants_fos(text);
+	bool fos = !is_inline && console_wants_fos(text);
 	char draft[PATH_MAX];
 	int code = console_draft_open(text, draft);
 
 	if (code < 0)
 		return console_error(500, "Cannot keep the draft: %s", strerror(-code));
+	if (!is_inline && *r->digest && fos != console_wants_fos(clu_buf_text(&r->text)) && (r->runs || clu_running("pulse")))
+		return console_ok(json_pack("{s:b, s:s, s:n}", "valid", false, "findings",
+			"A running router cannot change its kind of service. Stop pulse on both machines first.\n", "effect"));
 	if (fos)
 		code = CONSOLE_RUN(&unused, &said, "fos", "-t", "-c", draft);
 	else if (r->runs)
@@ -195,37 +186,46 @@ static int write_like(const struct router *r, const char *suffix, const char *te
 	return code >= 0 && chown(path, st.st_uid, st.st_gid) ? -errno : code;
 }
 
-static int signal_pulse(void)
+/* lvsd reports a refusal until its next reload. That is safe only if the file holds what runs. */
+static void clear_refusal(const struct router *r)
 {
-	struct clu_buf number = CLU_BUF_INIT;
-	char path[PATH_MAX];
-	long pid;
-	int r;
+	struct clu_buf effect = CLU_BUF_INIT, unused = CLU_BUF_INIT;
 
-	snprintf(path, sizeof(path), "%s/pulse.pid", clu_path(CLU_PATH_RUN));
-	r = clu_store_read(path, 32, &number);
-	pid = strtol(clu_buf_text(&number), NULL, 10);
-	if (r < 0 || pid < 2)
-		return r < 0 ? r : -ESRCH;
-	return kill((pid_t)pid, SIGHUP) ? -errno : 0;
+	if (!CONSOLE_RUN(&effect, &unused, "lvsd", "--dry-run", "--name", r->name, "-c", r->file) &&
+		!strcmp(clu_buf_text(&effect), "no change\n"))
+		CONSOLE_RUN(&unused, &unused, "lvsd", "--reload", "--name", r->name);
 }
 
-/* A file that the running router refuses is taken back: the next start would fail on it. */
+/* The next start would fail on a file that the running router refuses. older: the former content of FILE.old, or NULL. */
+static struct console_answer take_back(const struct router *r, const struct clu_buf *older, const char *refusal)
+{
+	int code = write_like(r, "", clu_buf_text(&r->text), r->text.len);
+
+	if (code < 0)
+		return console_error(502, "%sThe former file is not back: %s. It has the ending .old.", refusal, strerror(-code));
+	clear_refusal(r);
+	if (older && (code = write_like(r, ".old", clu_buf_text(older), older->len)) < 0)
+		return console_error(502, "%sThe former file is back, but its predecessor %s.old is not: %s.", refusal, r->file,
+			strerror(-code));
+	return console_error(502, "%sThe router has not taken the change over. The former file is back.", refusal);
+}
+
 static struct console_answer replace(const struct router *r, const char *text)
 {
-	struct clu_buf said = CLU_BUF_INIT;
-	char digest[CONSOLE_DIGEST_SIZE];
+	struct clu_buf said = CLU_BUF_INIT, older = CLU_BUF_INIT;
+	char digest[CONSOLE_DIGEST_SIZE], old_path[PATH_MAX + 8];
 	bool differs = *r->digest && strcmp(text, clu_buf_text(&r->text)) != 0; /* a second try keeps the former file */
-	int code = differs ? write_like(r, ".old", clu_buf_text(&r->text), r->text.len) : 0;
+	bool has_older;
+	int code;
 
+	snprintf(old_path, sizeof(old_path), "%s.old", r->file);
+	has_older = clu_store_read(old_path, CONSOLE_MAX_LVS_FILE, &older) >= 0;
+	code = differs ? write_like(r, ".old", clu_buf_text(&r->text), r->text.len) : 0;
 	if (code < 0 || (code = write_like(r, "", text, strlen(text))) < 0)
 		return console_error(500, "Cannot write %s: %s", r->file, strerror(-code));
-	if (r->runs && CONSOLE_RUN(&said, &said, "lvsd", "--reload", "--name", r->name)) {
-		code = write_like(r, "", clu_buf_text(&r->text), r->text.len);
-		return console_error(502, "%s%s", clu_buf_text(&said),
-			code < 0 ? "The former file is not back. It has the ending .old." : "The former file is back.");
-	}
-	if (!r->runs && clu_running("pulse") && (code = signal_pulse()) < 0)
+	if (r->runs && CONSOLE_RUN(&said, &said, "lvsd", "--reload", "--name", r->name))
+		return take_back(r, has_older ? &older : NULL, clu_buf_text(&said));
+	if (!r->runs && clu_running("pulse") && (code = console_pulse_reload()) < 0)
 		return console_error(502, "%s is written, but pulse cannot be told: %s. Reload it.", r->file, strerror(-code));
 	return console_ok(json_pack("{s:o, s:b, s:s?}", "file", clu_json_text(r->file), "reloaded", r->runs, "digest",
 		console_digest(text, strlen(text), digest) ? digest : NULL));
@@ -269,25 +269,4 @@ struct console_answer console_lvs_copy(const struct console_call *c)
 	clu_buf_printf(&what, "send %s to %s", r.file, console_string(c->arguments, "node"));
 	console_audit(c, "configure-lvs", clu_buf_text(&what), a.status == 200 ? "ok" : "failed");
 	return a;
-}
-
-struct console_answer console_pulse(void)
-{
-	struct clu_buf out = CLU_BUF_INIT, err = CLU_BUF_INIT;
-	json_t *all = json_object();
-	char *rest;
-
-	if (CONSOLE_RUN(&out, &err, "pulse", "--status") || !out.len)
-		return console_error(502, "%s", clu_buf_text(&err));
-	for (char *line = strtok_r(out.data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
-		static const char *const keys[][2] = { { "role", "role" }, { "state", "state" }, { "health", "health" },
-			{ "failure", "failure" }, { "stop", "stop" }, { "partner", "partner" }, { "heard on", "heard_on" },
-			{ "lvs.cf", "file" } };
-		const char *key = strsep(&line, ":");
-
-		for (size_t i = 0; line && i < sizeof(keys) / sizeof(keys[0]); i++)
-			if (!strcmp(key, keys[i][0]))
-				json_object_set_new(all, keys[i][1], clu_json_text(line + (*line == ' ')));
-	}
-	return console_ok(all);
 }

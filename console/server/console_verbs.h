@@ -53,8 +53,18 @@ struct console_answer console_lvs_get(const struct console_call *c);
 struct console_answer console_lvs_check(const struct console_call *c);
 struct console_answer console_lvs_apply(const struct console_call *c);
 struct console_answer console_lvs_copy(const struct console_call *c);
-/* The lines of "pulse --status", for the state. */
+
+/* console_pulse.c */
+#define CONSOLE_MAX_LVS_FILE (1u << 20)
+/* The lines of "pulse --status", for the state; with service = fos also those of "fos -t", in "failover". */
 struct console_answer console_pulse(void);
+/* The file that the running pulse was given with an absolute path, else the default one. */
+const char *console_pulse_file(void);
+/* 0 or a negative errno. pulse gives no verdict. */
+int console_pulse_reload(void);
+/* 200 if systemd runs pulse, and pulse would start again. */
+struct console_answer console_pulse_judge_restart(const struct console_call *c);
+bool console_wants_fos(const char *lvs_cf);
 
 /* console_draft.c. The functions that return int give 0 or a negative errno. */
 #define CONSOLE_DIGEST_SIZE 65

@@ -3,7 +3,7 @@
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
 import { count, date } from "./format.js";
-import { fenceCheckOf, link, nodesOf, spareNodes, viewsOf } from "./model.js";
+import { NEEDED, fenceCheckOf, isPair, link, nodesOf, spareNodes, viewsOf } from "./model.js";
 import { crashOutcome } from "./node_crash.js";
 import { query } from "./store.js";
 import { badge, button, facts, heading, loaded, notice, panel, section, table } from "./widgets.js";
@@ -68,6 +68,26 @@ function linkState(state, { name, member }) {
 }
 
 /** @param {State} state @param {Node} node */
+function leaveWarning({ quorum }, { name, member }) {
+  const rest = (quorum?.total_votes || 0) - (member?.votes || 0);
+  return quorum && rest >= quorum.quorum ? `${name} hands its services over, stops its cluster daemons, and is not fenced.`
+    : `Without ${name} the cluster has no quorum: all services stop.`;
+}
+
+/** @param {State} state @param {Node} node */
+function daemonSummary(state, { name, online }) {
+  const daemons = viewsOf(state).find((other) => other.name === name)?.daemons;
+  if (!daemons || !online) return h("span.dim", null, "not known");
+  const bad = Object.entries(daemons).filter(([daemon, word]) => word === "silent" || word !== "up" && NEEDED.includes(daemon));
+  return badge(bad.length ? { tone: "bad", word: bad.length > 1 ? `${bad.length} not up` : bad[0].join(" ") }
+    : { tone: "ok", word: `${Object.values(daemons).filter((word) => word === "up").length} up` });
+}
+
+/** @param {State} state */
+const joinButton = ({ node }) => actionButton({ verb: "Join", subject: `the cluster with ${node}`, request: { action: "join" },
+  warning: `Once ${node} has quorum, it fences each node that has not joined.` }, { kind: "primary", role: "admin" });
+
+/** @param {State} state @param {Node} node */
 function nodePanel(state, node) {
   const { name, victim, member } = node;
   const version = state.quorum?.config_version;
@@ -83,7 +103,9 @@ function nodePanel(state, node) {
     node.online && section("Daemons", daemonList(state, name)),
     section("Fence methods", loaded(query(`fence/plan?${argument}`, version), (plan) => fencePlan(plan, node))),
     node.online && section("What if this node crashes?", crashOutcome(state, node)),
-    section("By force", h("div.buttons", null,
+    section("Take out of the cluster", h("div.buttons", null,
+      actionButton({ verb: "Leave", ...forced("leave"), warning: leaveWarning(state, node) },
+        { kind: "danger", role: "admin", off: name !== state.node && `Use the console of ${name}.` }),
       actionButton({ verb: "Fence", ...forced("fence"), warning: `${name} is cut off at once. Its services are not stopped first.` },
         { kind: "danger", role: "admin" }),
       actionButton({ verb: "Confirm off", ...forced("confirm-off"),
@@ -98,18 +120,19 @@ export function view(state, name) {
   const check = fenceCheckOf(state);
   return [
     heading("Nodes", check && h("span.dim", null, `Last check: ${date(check.time)}`),
+      !state.quorum && !isPair(state) && state.daemons?.cmand === "down" && joinButton(state),
       button("Add a node", () => (location.hash = "#/setup/add"),
         { role: "admin", off: !state.quorum?.quorate && "This needs a cluster with quorum." }),
       actionButton({ verb: "Check fencing", subject: "of all nodes", request: { action: "fence-check" } })),
     state.quorum ? voteBar(state, state.quorum) : notice("bad", state.errors.quorum || "corosync does not answer."),
     state.errors.fence && notice("warn", state.errors.fence),
     h("div.split", null,
-      table(["Name", "State", "Services", "Fencing", "Links", "Votes", "Configuration", "Addresses"], nodes.map((node) => ({
+      table(["Name", "State", "Services", "Fencing", "Links", "Daemons", "Votes", "Configuration"], nodes.map((node) => ({
         key: node.name, current: node === chosen,
         cells: [h("a.name", { href: link("nodes", node.name) }, node.name), badge(node.status),
-          state.cluster?.services ? node.services.length : "unknown", readiness(node.checks), linkState(state, node), node.member?.votes,
-          node.member?.config_version ? `version ${node.member.config_version}` : "",
-          h("code.dim", null, node.member?.addresses.join(", "))],
+          state.cluster?.services ? node.services.length : "unknown",
+          node.victim ? badge({ tone: "warn", word: "pending" }) : readiness(node.checks), linkState(state, node),
+          daemonSummary(state, node), node.member?.votes, node.member?.config_version ? `version ${node.member.config_version}` : ""],
       }))),
       chosen && nodePanel(state, chosen)),
   ];

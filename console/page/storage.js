@@ -16,6 +16,7 @@ function volumeGroup({ vg_name: group, vg_size: size, vg_free: free, vg_shared: 
   return h("div.card", { "data-key": group },
     h("div.heading", null, h("h3", null, group, h("span.dim", null, shared && " · shared", ` · ${room}`)),
       actionButton({ verb: "Create volume", subject: `in ${group}`, request: { action: "volume-create", group },
+        warning: "The signature of a former file system in the new volume's space is wiped. In a service's group the volume stays inactive.",
         inputs: [{ name: "name", label: "Name", hint: "" }, { name: "size", label: "Size", hint: SIZE_HINT }] }, { role: "admin" })),
     meter(1 - Number(free) / Number(size), room),
     volumes.length > 0 && table(["Volume", "Size", "Attributes", "Actions"], volumes.map((volume) => ({ key: volume.lv_name,

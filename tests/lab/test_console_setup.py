@@ -216,3 +216,27 @@ def test_a_third_node_is_added_and_no_log_has_a_secret(site):
     logs = "".join(node.log("console-audit.log") + node.read(lab_console.LOG) for node in site.lab.nodes)
     for secret in (code.split(":")[-1], "mistyped", base64.b64encode(key_of(n1)).decode()[:40]):
         assert secret not in logs
+
+
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+def test_the_serving_node_leaves_without_being_fenced_and_joins_again(site):
+    n1, n2, _ = site.lab.nodes
+    other = {"action": "leave", "node": "n2", "confirm": "n2"}
+    assert Client(site.consoles[0].port, "admin").call("POST", "/api/action", other)[0] == 409
+    page = visit(site, 1)
+    page.go("nodes")
+    page.see("4 up", "tr[data-key=n2]")
+    page.go("nodes/n1")
+    page.click("Leave")
+    page.see("hands its services over", "dialog")
+    page.fill("[name=confirm]", "n1")
+    page.click("Leave")
+    page.see("Done.", "dialog")
+    page.click("Close")
+    wait_for(lambda: lab_cluster.parse_clustat(n2.run("clustat", "-x").out).members == ["n2", "n3"], "n1 to be gone")
+    for _ in range(2):
+        page.click("Join")
+    page.see("Done.", "dialog")
+    page.see("3 of 3 votes", "header")
+    wait_for(lambda: n1.pids_of("rgmanager"), "rgmanager to start")
+    assert not any(node.bmc.offs() for node in site.lab.nodes)

@@ -20,10 +20,14 @@ PASSWORD = "lab-console-password"
 ACCOUNTS = {"viewer": "hawser-viewer", "operator": "hawser-operator", "admin": "haclient"}
 LOG = "/var/log/cluster/console.out"
 UNITS = STAGE + "/lib/systemd/system"
-# The lab has no systemd. This stands in for the one command with which the console starts a cluster.
+# The lab has no systemd. This stands in for the commands with which the console starts and stops a node.
 SYSTEMCTL = f"""#!/bin/sh
-[ "$*" = "enable --now --no-block hawser.target" ] || exit 1
-setsid -f /usr/bin/python3 -B {HERE}/../unit_runner.py {UNITS} start >>/var/log/cluster/units.log 2>&1
+units="/usr/bin/python3 -B {HERE}/../unit_runner.py {UNITS}"
+case $* in
+"enable --now --no-block hawser.target" | "start --no-block hawser.target") setsid -f $units start ;;
+"stop hawser.target") $units stop ;;
+*) exit 1 ;;
+esac >>/var/log/cluster/units.log 2>&1
 """
 
 # $1: password; then USER:GROUP of each account.

@@ -5,7 +5,7 @@ import { count, date } from "./format.js";
 import { loginView, logout, resume } from "./login.js";
 import { headline, nodesOf } from "./model.js";
 import { search } from "./search.js";
-import { follow, redraw, refresh, store } from "./store.js";
+import { dropUnshown, follow, redraw, refresh, store } from "./store.js";
 import { badge, button, loaded, notice } from "./widgets.js";
 
 /** @typedef {import("./types.js").State} State @typedef {(state: State, name: string, more: string[]) => import("./types.js").Child} View */
@@ -90,6 +90,7 @@ function draw() {
   }
   const { screen, name, more } = route();
   const module = moduleOf(screen);
+  dropUnshown();
   document.title = `${SCREENS[screen].title} · ${state?.quorum?.cluster_name || "Hawser"}`;
   patch(root, [topBar(session), rail(screen), h("div.content", null,
     stale && lostNotice(session.node),

@@ -2,7 +2,7 @@
 // The login form, and the begin and end of a session.
 import { call, hasToken, setToken } from "./api.js";
 import { h } from "./dom.js";
-import { follow, redraw, store } from "./store.js";
+import { follow, isListening, listen, redraw, store } from "./store.js";
 import { field, notice } from "./widgets.js";
 
 let message = "";
@@ -20,7 +20,12 @@ function setSession(session, why = "") {
 /** Takes up the session of an earlier visit. */
 export async function resume() {
   addEventListener("session-ended", () => store.session && setSession(null, "The session has ended. Log in again."));
-  if (hasToken()) await call("session").then(setSession, (error) => setSession(null, error.status === 401 ? "" : error.message));
+  if (!hasToken()) return;
+  listen();
+  await call("session").then((session) => {
+    store.session = session;
+    if (!isListening()) follow();
+  }, (error) => setSession(null, error.status === 401 ? "" : error.message));
 }
 
 export async function logout() {

@@ -14,9 +14,6 @@ const outageStages = (move) => move.stages.filter((stage) => stage.stage !== "an
 /** @param {Move} move */
 export const moveTime = (move) => outageStages(move).pop()?.after_ms || 0;
 
-/** @param {Move} move */
-export const isFailover = (move) => move.stages[0]?.stage === "lost";
-
 /**
  * A move of a dry run has no time: it has not happened.
  * @param {Move} move

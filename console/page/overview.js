@@ -2,10 +2,10 @@
 // Overview: one sentence, the problems, what runs where, and the last failover.
 import { h } from "./dom.js";
 import { capital, count, duration, shortName } from "./format.js";
-import { headline, isPair, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf, servicesStamp } from "./model.js";
-import { isFailover, moveBar, moveSteps, moveTime, moveTitle } from "./moves.js";
+import { headline, isPair, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf } from "./model.js";
+import { moveBar, moveSteps, moveTime, moveTitle } from "./moves.js";
 import { query } from "./store.js";
-import { badge, empty, loaded, mark, meter, section, since, table } from "./widgets.js";
+import { badge, empty, mark, meter, notice, section, since, table } from "./widgets.js";
 
 /** @typedef {import("./types.js").State} State @typedef {import("./types.js").Service} Service */
 
@@ -63,9 +63,9 @@ function placement(state) {
     idle.length > 0 && h("div.card.absent", null, h("div.line", null, h("h3", null, "Not running")), chips(idle)));
 }
 
-/** @param {{history: import("./types.js").Move[]}} answer */
-function lastFailover({ history }) {
-  const move = history.filter(isFailover).pop();
+/** @param {State} state */
+function lastFailover({ failover: move, errors }) {
+  if (errors.failover) return notice("warn", errors.failover);
   if (!move) return empty("The recent history holds no failover.");
   return h("div.card.failover", null,
     h("div.line", null, h("h3.grow", null, moveTitle(move), move.state === "started" && ` in ${duration(moveTime(move))}`),
@@ -73,9 +73,13 @@ function lastFailover({ history }) {
     moveBar(move), moveSteps(move), h("small", null, "Times count from the detection of the loss."));
 }
 
-/** @param {State} state */
-const welcome = (state) => [
+/**
+ * An lvsd can run without a cluster and without pulse.
+ * @param {State} state @param {import("./model.js").Problem[]} ofRouters
+ */
+const welcome = (state, ofRouters) => [
   h("div.headline", null, h("h1", null, mark("off"), h("span", null, `${state.node} is in no cluster yet`))),
+  ofRouters.length > 0 && section("Problems", h("ul.problems", null, ofRouters.map(problemCard))),
   h("div.columns", null, [
     ["#/setup/new", "Set up a cluster", "Name the nodes and their fence devices. The assistant writes, checks and starts them all."],
     ["#/setup/join", "Join a cluster", "Make the code that lets the assistant on another node take this machine in."],
@@ -84,9 +88,11 @@ const welcome = (state) => [
 
 /** @param {State} state */
 export function view(state) {
-  if (!state.quorum && !isPair(state) && state.daemons?.ccsd === "down" && query("setup").data?.obstacle === null) return welcome(state);
-  const { tone, word } = headline(state);
   const problems = problemsOf(state);
+  if (!state.quorum && !isPair(state) && state.daemons?.ccsd === "down" && query("setup").data?.obstacle === null) {
+    return welcome(state, problems.filter((problem) => problem.link === "#/balancing"));
+  }
+  const { tone, word } = headline(state);
   const nodes = nodesOf(state);
   const cards = folded(problems);
   const more = cards.length - MOST_PROBLEMS;
@@ -100,6 +106,6 @@ export function view(state) {
         h("a", { href: "#/nodes" }, "Nodes"), ".")),
     isPair(state) && h("p", null, "This machine is a router without a cluster. See ", h("a", { href: "#/balancing" }, "Balancing"), "."),
     nodes.length > 0 && section("Placement", placement(state)),
-    state.cluster?.services && section("Last failover", loaded(query("history", servicesStamp(state)), lastFailover)),
+    state.cluster?.services && section("Last failover", lastFailover(state)),
   ];
 }

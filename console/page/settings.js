@@ -3,7 +3,7 @@
 import { h } from "./dom.js";
 import { age } from "./format.js";
 import { query, redraw, refresh, store } from "./store.js";
-import { badge, button, facts, heading, loaded, section, table } from "./widgets.js";
+import { badge, button, empty, facts, heading, loaded, section, table } from "./widgets.js";
 
 /** @type {Record<string, import("./types.js").Tone>} worst first */
 const TONES = { fault: "bad", warning: "warn", unknown: "off", ok: "ok" };
@@ -39,6 +39,9 @@ export function view(state) {
       ["Certificate", h("code", null, settings.fingerprint)],
       ["Sessions end", `after ${age(settings.idle_timeout)} without use, or ${age(settings.session_timeout)} in all`],
     ]), h("small", null, `To change these, edit ${settings.file} and restart hawser-console.`)))),
+    section("Other clusters", loaded(query("settings"), ({ clusters, file }) => (clusters.length
+      ? h("div.card", null, facts(clusters.map((/** @type {Record<string, string>} */ { name, url }) => [name, h("a", { href: url }, url)])))
+      : empty("To link to the console of another cluster, add ", h("code", null, "cluster = NAME https://NODE:3636/"), ` to ${file}.`)))),
     section("Check of this node",
       h("div.line", null, button("Run check", check, { role: "admin" }),
         h("span.dim", null, "Names, ports, keys, clocks and fence devices, as cman_tool check sees them.")),

@@ -20,7 +20,7 @@ let clockOffset = 0;
 let drawPending = false;
 /** @type {AbortController | null} */
 let stream = null;
-/** @type {Map<string, {data?: any, error?: string, stamp?: unknown, busy?: boolean}>} */
+/** @type {Map<string, {data?: any, error?: string, stamp?: unknown, busy?: boolean, shown?: boolean}>} */
 const answers = new Map();
 
 /** The server's time in seconds. The browser's clock may differ from it. */
@@ -51,6 +51,7 @@ export function refusal(role) {
 export function query(path, stamp = 0) {
   const entry = answers.get(path) || {};
   answers.set(path, entry);
+  entry.shown = true;
   if (!entry.busy && entry.stamp !== stamp && !store.stale) {
     Object.assign(entry, { busy: true, stamp });
     call(path)
@@ -60,7 +61,7 @@ export function query(path, stamp = 0) {
         redraw();
       });
   }
-  return entry;
+  return store.stale && !entry.data ? { data: undefined, error: "This is not known: the connection to the node is lost." } : entry;
 }
 
 /**
@@ -68,6 +69,14 @@ export function query(path, stamp = 0) {
  * @param {string} path
  */
 export const peek = (path) => answers.get(path)?.data;
+
+/** Before a draw. An answer that the last one did not show is dropped: it would come back later as if it were current. */
+export function dropUnshown() {
+  for (const [path, entry] of answers) {
+    if (!entry.shown) answers.delete(path);
+    entry.shown = false;
+  }
+}
 
 /** Every query() asks again at its next use. */
 export function refresh() {
@@ -97,6 +106,13 @@ export async function follow() {
     Object.assign(store, { state: null, stale: false });
     return;
   }
+  await listen();
+}
+
+export const isListening = () => stream !== null;
+
+/** Opens the stream. It needs the token, but not the answer that names the session. */
+export async function listen() {
   if (document.hidden) return;
   if (store.state && now() - store.heard > 10) store.stale = true;
   const mine = new AbortController();

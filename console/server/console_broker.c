@@ -116,6 +116,11 @@ static bool checks_password(enum console_verb verb)
 	return workers[verb] == console_login;
 }
 
+static bool may_change(enum console_verb verb)
+{
+	return !strcmp(console_routes[verb].method, "POST") && !checks_password(verb);
+}
+
 /* Frees the body. */
 static void send_text(uint64_t id, unsigned status, struct clu_buf *body, const char *cookie, uint64_t session)
 {
@@ -180,14 +185,16 @@ static json_t *session_json(const struct console_session *s)
 
 static json_t *settings_json(const struct console_settings *s)
 {
-	json_t *allow = json_array();
+	json_t *allow = json_array(), *clusters = json_array();
 
+	for (const struct console_cluster *c = s->clusters; c < s->clusters + s->n_clusters; c++)
+		json_array_append_new(clusters, json_pack("{s:s, s:s}", "name", c->name, "url", c->url));
 	for (unsigned i = 0; i < s->n_allow; i++)
 		json_array_append_new(allow, json_string(s->allow[i].text));
-	return json_pack("{s:o, s:s, s:i, s:o, s:s, s:i, s:i}", "file", clu_json_text(s->file), "listen", s->listen, "port",
+	return json_pack("{s:o, s:s, s:i, s:o, s:s, s:i, s:i, s:o}", "file", clu_json_text(s->file), "listen", s->listen, "port",
 		s->port,
 		"allow", allow, "fingerprint", s->fingerprint, "idle_timeout", s->idle_timeout, "session_timeout",
-		s->session_timeout);
+		s->session_timeout, "clusters", clusters);
 }
 
 static void open_session(const struct pending *p, enum console_role role)
@@ -229,6 +236,8 @@ static struct console_answer work(void *ctx)
 	if (needs[c->verb] && hangs(needs[c->verb]))
 		return console_error(504, "%s does not answer on this node. See its log, or use the console of another node.",
 			needs[c->verb]);
+	if (may_change(c->verb) || c->verb == CONSOLE_STORAGE)
+		console_priority_restore();
 	return workers[c->verb](c);
 }
 
@@ -322,13 +331,16 @@ static void on_request(const Hawser__ConsoleRequest *q)
 
 static void on_notice(const Hawser__ConsoleRequest *q)
 {
-	if (q->verb != CONSOLE_STREAM) {
+	if (q->verb != CONSOLE_STREAM && q->verb != CONSOLE_STATE) {
 		clu_notify("READY=1");
 		return;
 	}
+	if (q->verb == CONSOLE_STATE && !console_gate_knows(&broker.gate, q->cookie, console_now_ms()))
+		return;
 	console_state_watch(SHOWN);
 	console_group_watch(&broker.group, console_now_ms());
-	reply(0, (struct console_answer){ 204, json_object() });
+	if (q->verb == CONSOLE_STREAM)
+		reply(0, (struct console_answer){ 204, json_object() });
 }
 
 static void on_peer_call(const struct console_group_request *q)
@@ -412,7 +424,7 @@ static void on_job_end(struct pending *p, struct console_answer a)
 		return;
 	}
 	broker.logins_failed += checks_password(p->verb);
-	if (!strcmp(console_routes[p->verb].method, "POST") && !checks_password(p->verb))
+	if (may_change(p->verb))
 		console_state_refresh();
 	finish(p, a);
 	for (struct console_session *s = broker.gate.sessions; s < broker.gate.sessions + CONSOLE_MAX_SESSIONS; s++)
@@ -456,10 +468,8 @@ static void answer_with_state(struct pending *p)
 		console_metrics(state, broker.logins_ok, broker.logins_failed, &text);
 	else if (p->verb == CONSOLE_STATUS)
 		console_status(state, &text);
-	else if (p->verb == CONSOLE_STATE)
-		console_dump(state, &text);
 	else
-		broker.state_changed = true; /* the first line of the stream */
+		console_dump(state, &text);
 	json_decref(state);
 	send_text(p->id, 200, &text, "", p->session);
 	p->id = 0;

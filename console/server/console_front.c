@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "console_channel.h"
-#include "console_routes.h"
+#include "console_gate.h"
 
 #define COOKIE "__Host-hawser"
 #define JSON "application/json"
@@ -133,6 +133,18 @@ static struct MHD_Response *page_file(const char *name, bool gzip)
 	return r;
 }
 
+/* The broker reads the state while the browser loads the page. */
+static void announce_visit(struct MHD_Connection *c)
+{
+	const char *cookie = MHD_lookup_connection_value(c, MHD_COOKIE_KIND, COOKIE);
+	Hawser__ConsoleRequest q = HAWSER__CONSOLE_REQUEST__INIT;
+
+	q.verb = CONSOLE_STATE;
+	q.cookie = (char *)cookie;
+	if (cookie && strlen(cookie) < CONSOLE_SECRET_SIZE)
+		console_channel_send(&front.broker, &q.base);
+}
+
 static enum MHD_Result serve_file(struct MHD_Connection *c, const char *url)
 {
 	static const char *const types[][2] = { { ".html", "text/html; charset=utf-8" },
@@ -142,6 +154,8 @@ static enum MHD_Result serve_file(struct MHD_Connection *c, const char *url)
 	bool gzip = strstr(header(c, "Accept-Encoding"), "gzip");
 	struct MHD_Response *r;
 
+	if (!strcmp(url, "/"))
+		announce_visit(c);
 	for (size_t i = 0; ending && i < sizeof(types) / sizeof(types[0]); i++)
 		if (!strcmp(ending, types[i][0]) && (r = page_file(name, gzip)))
 			return respond(c, 200, types[i][1], r);
@@ -402,6 +416,15 @@ static void keep_streams_alive(void)
 	}
 }
 
+/* The reply stays as long as the stream, so it gives up its body. */
+static void begin_stream(struct exchange *x)
+{
+	x->next = line_new(&x->reply->body);
+	x->ended = !x->next;
+	free(x->reply->body.data);
+	x->reply->body = (ProtobufCBinaryData){ 0 };
+}
+
 static void on_reply(Hawser__ConsoleReply *a)
 {
 	if (!a->id && a->status == MHD_HTTP_NO_CONTENT)
@@ -411,6 +434,8 @@ static void on_reply(Hawser__ConsoleReply *a)
 	for (struct exchange *x = LIST_FIRST(&front.exchanges); x; x = LIST_NEXT(x, link)) {
 		if (a->id && x->id == a->id && !x->reply) {
 			x->reply = a;
+			if (is_stream(x))
+				begin_stream(x);
 			resume(x);
 			return;
 		}

@@ -35,6 +35,14 @@ static struct console_session *find_session(struct console_gate *g, const Hawser
 	return NULL;
 }
 
+bool console_gate_knows(const struct console_gate *g, const char *cookie, uint64_t now_ms)
+{
+	for (const struct console_session *s = g->sessions; s < g->sessions + CONSOLE_MAX_SESSIONS; s++)
+		if (s->id && same_secret(cookie, s->cookie))
+			return !console_gate_expired(g, s, now_ms);
+	return false;
+}
+
 struct console_session *console_gate_slot(struct console_gate *g)
 {
 	struct console_session *oldest = g->sessions;

@@ -49,6 +49,8 @@ struct console_verdict {
 };
 
 struct console_verdict console_gate_judge(struct console_gate *g, const Hawser__ConsoleRequest *q, uint64_t now_ms);
+/* Whether the cookie is that of a live session. That alone admits no request. */
+bool console_gate_knows(const struct console_gate *g, const char *cookie, uint64_t now_ms);
 /* Takes back the charge for one attempt to log in. Earlier failures stay. */
 void console_gate_refund(struct console_gate *g, const char *address);
 /* The slot for a new session: a free one, else the one that was unused longest, which the caller ends. */

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -19,6 +20,21 @@
 
 #define MAX_OUTPUT (CONSOLE_MAX_MESSAGE / 2)
 #define ANSWER_FD 3
+#define NICER_BY 10
+
+static int first_priority;
+
+/* Where the kernel refuses either, the console works at the priority that it has. */
+void console_priority_lower(void)
+{
+	first_priority = getpriority(PRIO_PROCESS, 0);
+	(void)setpriority(PRIO_PROCESS, 0, first_priority + NICER_BY);
+}
+
+void console_priority_restore(void)
+{
+	(void)setpriority(PRIO_PROCESS, 0, first_priority);
+}
 
 const char *console_string(const json_t *object, const char *key)
 {

@@ -40,4 +40,9 @@ int console_run(const char *const *argv, struct clu_buf *out, struct clu_buf *er
 /* What the tool prints as JSON, whatever its exit code; else 502 with its error message. */
 struct console_answer console_run_json(const char *const *argv);
 
+/* Runs this process, and those that it starts, below the daemons' priority: a failover goes first. */
+void console_priority_lower(void);
+/* In a job that changes something, and so may hold a lock for which a daemon waits. */
+void console_priority_restore(void);
+
 #endif

@@ -14,6 +14,7 @@
 #include "clu_path.h"
 #include "console_broker.h"
 #include "console_front.h"
+#include "console_job.h"
 #include "console_keys.h"
 
 static const char usage[] = "Usage: hawser-console [OPTION]...\n"
@@ -87,6 +88,7 @@ static int serve(struct console_settings *settings, const char *page)
 	if (console_keys_certificate(settings, &certificate, &key, &why) < 0)
 		return fail(&why);
 	signal(SIGPIPE, SIG_IGN);
+	console_priority_lower();
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) || (pid = fork()) < 0) {
 		clu_buf_printf(&why, "cannot start the front process: %s", strerror(errno));
 		return fail(&why);

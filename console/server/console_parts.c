@@ -8,13 +8,16 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #include "clu_client.h"
 #include "clu_path.h"
 #include "clu_table.h"
 #include "clustat_read.h"
 #include "cman_call.h"
+#include "cman_in_force.h"
 #include "cman_knet.h"
+#include "cman_print.h"
 #include "console_channel.h"
 
 #define PING_MS 1000
@@ -103,15 +106,64 @@ struct console_answer console_read_routers(void)
 	return console_ok(all);
 }
 
-struct console_answer console_read_cluster(void)
+static struct cman_info *shared_look; /* the job writes it, and the broker reads it */
+static struct cman_info look; /* the broker's copy, which later jobs inherit */
+
+int console_look_prepare(void)
 {
-	static struct clustat_reading reading;
-	int r = clustat_read(&reading);
+	void *shared = shared_look ? shared_look
+				   : mmap(NULL, sizeof(look), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+	if (shared == MAP_FAILED)
+		return -errno;
+	shared_look = shared;
+	return 0;
+}
+
+struct console_answer console_look(void)
+{
+	const struct cman_info *info;
+	int r = cman_info_get(&info);
 
 	if (r < 0)
 		return no_corosync(r);
+	*shared_look = *info;
+	return console_ok(json_null());
+}
+
+void console_look_keep(void)
+{
+	look = *shared_look;
+}
+
+struct console_answer console_read_quorum(void)
+{
+	return console_ok(cman_json_status(cman_in_force(&look)));
+}
+
+struct console_answer console_read_members(void)
+{
+	return console_ok(cman_json_nodes(cman_in_force(&look), &(struct cman_nodes_opts){ 0 }));
+}
+
+struct console_answer console_read_cluster(void)
+{
+	static struct clustat_reading reading;
+
+	clustat_read_with(&look, &reading);
 	clustat_read_check(&reading);
 	return console_ok(clustat_reading_json(&reading));
+}
+
+struct console_answer console_read_failover(void)
+{
+	struct console_answer a = console_run_json((const char *[]){ "clustat", "--history", "--json", NULL });
+	json_t *last = json_null(), *move;
+
+	for (size_t i = 0; (move = json_array_get(json_object_get(a.body, "history"), i)); i++)
+		if (!strcmp(console_string(json_array_get(json_object_get(move, "stages"), 0), "stage"), "lost"))
+			last = move;
+	return a.status == 200 ? console_ok(last) : a;
 }
 
 struct console_answer console_read_qdisk(void)

@@ -59,6 +59,18 @@ static char *trim(char *s)
 	return s;
 }
 
+static bool add_cluster(struct console_settings *s, const char *value)
+{
+	struct console_cluster *c = &s->clusters[s->n_clusters];
+	int end = 0;
+
+	if (s->n_clusters == CONSOLE_MAX_CLUSTERS || sscanf(value, "%63[!-~]%*[ \t]%255[!-~]%n", c->name, c->url, &end) != 2 ||
+		value[end] || strncmp(c->url, "https://", 8) != 0)
+		return false;
+	s->n_clusters++;
+	return true;
+}
+
 /* NULL, or what is wrong. */
 static const char *assign(struct console_settings *s, const char *key, char *value)
 {
@@ -80,6 +92,8 @@ static const char *assign(struct console_settings *s, const char *key, char *val
 		return *value == '/' && snprintf(*key == 'c' ? s->certificate : s->key, PATH_MAX, "%s", value) < PATH_MAX
 			       ? NULL
 			       : "must be a full path";
+	if (!strcmp(key, "cluster"))
+		return add_cluster(s, value) ? NULL : "must be NAME https://ADDRESS, in ASCII, on at most 64 lines";
 	if (strcmp(key, "allow"))
 		return "unknown setting; hawser-console(8) lists the settings";
 	for (char *rest, *word = strtok_r(value, " \t", &rest); word; word = strtok_r(NULL, " \t", &rest))

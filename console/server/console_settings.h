@@ -10,6 +10,7 @@
 #include "clu_buf.h"
 
 #define CONSOLE_MAX_ALLOW 64
+#define CONSOLE_MAX_CLUSTERS 64
 
 struct console_network {
 	struct in6_addr address; /* IPv4 is mapped */
@@ -24,6 +25,10 @@ struct console_settings {
 	char certificate[PATH_MAX], key[PATH_MAX]; /* "": the console makes its own */
 	struct console_network allow[CONSOLE_MAX_ALLOW];
 	unsigned n_allow;
+	struct console_cluster {
+		char name[64], url[256];
+	} clusters[CONSOLE_MAX_CLUSTERS]; /* others, to which the page links */
+	unsigned n_clusters;
 	char fingerprint[96]; /* of the certificate in use */
 };
 

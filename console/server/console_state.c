@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/resource.h>
 
 #include "clu_client.h"
 #include "clu_running.h"
@@ -18,6 +17,8 @@
 #define PERIOD_MS 2000 /* for what changes without a notice */
 #define NOTICED_PERIOD_MS 10000 /* for counters, and for daemons of a release that sends no notices */
 #define GAP_MS 100 /* between two readings of a part, however many notices come */
+#define SETTLE_MS 200 /* from a notice to the reading: the daemons act first, and their next notices need no reading */
+#define GATHER_MS 150 /* so long a change waits for the other parts that are being read, to leave in one state */
 #define FIRST_ANSWER_MS 1500
 #define LIMIT_MS 5000
 #define MAX_ROUTERS 8 /* whose notices are heard */
@@ -27,26 +28,31 @@
 static bool has_waiting_service(const json_t *cluster), has_victim(const json_t *fence);
 
 static struct part {
-	const char *name;
+	const char *name; /* NULL: it is not shown */
 	enum console_scope scope;
 	const char *argv[4];
 	struct console_answer (*read)(void); /* instead of argv */
 	const char *daemon; /* whose notices tell of its changes; NULL, or none of notifiers[]: the part is polled */
 	const char *also[3]; /* other daemons whose notices concern it, by the beginning of their names */
+	bool uses_look; /* it is made from LOOK, and read again after it */
 	bool optional; /* the part is null, without an error, where the daemon does not run */
 	bool (*counts_time)(const json_t *body); /* true: its texts hold seconds, so it is polled */
 
 	struct console_job job;
 	struct console_answer last;
 	uint64_t began_ms, until_ms, read_ms;
-	bool stale;
+	uint64_t stale_ms; /* when to read it because of a change; 0: none is known */
 } parts[] = {
+#define LOOK (&parts[0])
+	{ NULL, CONSOLE_CLUSTER, .read = console_look, .daemon = "cmand", .also = { "qdiskd" } },
+#define DAEMONS (&parts[1])
 	{ "daemons", CONSOLE_NODE, .read = console_read_daemons },
 	{ "links", CONSOLE_NODE, .read = console_read_links, .also = { "cmand" } },
-	{ "quorum", CONSOLE_CLUSTER, { "cman_tool", "status", "--json" }, .daemon = "cmand", .also = { "qdiskd" } },
-	{ "members", CONSOLE_CLUSTER, { "cman_tool", "nodes", "--json" }, .daemon = "cmand" },
-	{ "cluster", CONSOLE_CLUSTER, .read = console_read_cluster, .daemon = "rgmanager", .also = { "cmand", "fenced" },
+	{ "quorum", CONSOLE_CLUSTER, .read = console_read_quorum, .daemon = "cmand", .uses_look = true },
+	{ "members", CONSOLE_CLUSTER, .read = console_read_members, .daemon = "cmand", .uses_look = true },
+	{ "cluster", CONSOLE_CLUSTER, .read = console_read_cluster, .daemon = "rgmanager", .also = { "fenced" }, .uses_look = true,
 		.counts_time = has_waiting_service },
+	{ "failover", CONSOLE_CLUSTER, .read = console_read_failover, .daemon = "rgmanager", .optional = true },
 	{ "fence", CONSOLE_CLUSTER, { "fence_tool", "ls", "--json" }, .daemon = "fenced", .also = { "ccsd" },
 		.counts_time = has_victim },
 	{ "routers", CONSOLE_NODE, .read = console_read_routers, .also = { ROUTER, "rgmanager" } },
@@ -69,6 +75,10 @@ static struct notifier {
 _Static_assert(COUNT(parts) + COUNT(notifiers) <= CONSOLE_STATE_FDS, "one descriptor for each");
 
 static uint64_t watch_until_ms; /* of any part */
+static struct {
+	unsigned scopes;
+	uint64_t due_ms;
+} gathered; /* changes that the broker has not been told */
 
 static bool has_waiting_service(const json_t *cluster)
 {
@@ -90,11 +100,50 @@ static struct console_answer read_part(void *ctx)
 {
 	const struct part *p = ctx;
 
-	/* A failover goes first. */
-	setpriority(PRIO_PROCESS, 0, 5);
+	if (p->uses_look && LOOK->last.status != 200)
+		return LOOK->last;
 	if (p->optional && !clu_running(p->daemon))
 		return console_ok(json_null());
 	return p->read ? p->read() : console_run_json(p->argv);
+}
+
+static void mark_stale(struct part *p, uint64_t read_at_ms)
+{
+	if (!p->stale_ms || read_at_ms < p->stale_ms)
+		p->stale_ms = read_at_ms;
+}
+
+static void mark_all_stale(uint64_t read_at_ms)
+{
+	for (struct part *p = parts; p < parts + COUNT(parts); p++)
+		mark_stale(p, read_at_ms);
+}
+
+static bool is_silent(const char *daemon)
+{
+	return !strcmp(console_string(DAEMONS->last.body, daemon), "silent");
+}
+
+static uint64_t period_of(const struct part *p)
+{
+	if (!p->daemon || p->last.status != 200 || is_silent(p->daemon) || (p->counts_time && p->counts_time(p->last.body)))
+		return PERIOD_MS;
+	for (const struct notifier *d = notifiers; d < notifiers + N_DAEMONS; d++)
+		if (!strcmp(d->daemon, p->daemon) && (d->subscribed || (p->optional && json_is_null(p->last.body))))
+			return NOTICED_PERIOD_MS;
+	return PERIOD_MS;
+}
+
+/* When the part's next job starts; UINT64_MAX if it waits for a job. */
+static uint64_t due_ms(const struct part *p)
+{
+	uint64_t earliest = p->read_ms + GAP_MS;
+
+	if (p->job.pid || (p->uses_look && (LOOK->job.pid || !LOOK->last.status)))
+		return UINT64_MAX;
+	if (p->stale_ms)
+		return p->stale_ms > earliest ? p->stale_ms : earliest;
+	return p->read_ms + period_of(p);
 }
 
 void console_state_watch(unsigned scopes)
@@ -108,7 +157,7 @@ void console_state_watch(unsigned scopes)
 			json_decref(p->last.body);
 			p->last = console_error(0, "No answer yet. A daemon may hang.");
 			p->read_ms = 0;
-			p->stale = true;
+			p->stale_ms = now;
 			p->began_ms = now;
 		}
 		p->until_ms = watch_until_ms = now + WATCH_MS;
@@ -117,8 +166,7 @@ void console_state_watch(unsigned scopes)
 
 void console_state_refresh(void)
 {
-	for (struct part *p = parts; p < parts + COUNT(parts); p++)
-		p->stale = true;
+	mark_all_stale(console_now_ms());
 }
 
 bool console_state_ready(unsigned scopes)
@@ -131,16 +179,22 @@ bool console_state_ready(unsigned scopes)
 
 unsigned console_state_pollfds(struct pollfd *ret, int *wait_ms)
 {
+	uint64_t now = console_now_ms(), next_ms = gathered.scopes ? gathered.due_ms : UINT64_MAX;
 	unsigned n = 0;
 
-	for (const struct part *p = parts; p < parts + COUNT(parts); p++)
+	for (const struct part *p = parts; p < parts + COUNT(parts); p++) {
 		if (p->job.pid)
 			ret[n++] = (struct pollfd){ .fd = p->job.fd, .events = POLLIN };
+		if (now < p->until_ms && due_ms(p) < next_ms)
+			next_ms = due_ms(p);
+	}
 	for (const struct notifier *d = notifiers; d < notifiers + COUNT(notifiers); d++)
 		if (d->client)
 			ret[n++] = (struct pollfd){ .fd = clu_client_fd(d->client), .events = POLLIN };
-	if (console_now_ms() < watch_until_ms && *wait_ms > GAP_MS)
+	if (now<watch_until_ms && * wait_ms> GAP_MS)
 		*wait_ms = GAP_MS;
+	if (next_ms < now + (uint64_t)*wait_ms)
+		*wait_ms = next_ms > now ? (int)(next_ms - now) : 0;
 	return n;
 }
 
@@ -151,12 +205,15 @@ static void hang_up(struct notifier *d, uint64_t retry_ms)
 	d->retry_ms = retry_ms;
 }
 
-static void on_notice(const char *daemon)
+static void on_notice(const char *daemon, uint64_t now)
 {
 	for (struct part *p = parts; p < parts + COUNT(parts); p++) {
-		p->stale |= p->daemon && !strcmp(p->daemon, daemon);
+		bool concerned = (p->daemon && !strcmp(p->daemon, daemon)) || (p == DAEMONS && is_silent(daemon));
+
 		for (const char *const *other = p->also; *other; other++)
-			p->stale |= !strncmp(daemon, *other, strlen(*other));
+			concerned |= !strncmp(daemon, *other, strlen(*other));
+		if (concerned)
+			mark_stale(p, now + SETTLE_MS);
 	}
 }
 
@@ -175,12 +232,12 @@ static void listen_to(struct notifier *d, uint64_t now)
 	/* The answer to the subscription counts as a notice: a change just before it has none of its own. */
 	while (!r && !(r = clu_client_take(d->client, &said))) {
 		d->subscribed |= !said.error;
-		on_notice(d->daemon);
+		on_notice(d->daemon, now);
 	}
 	if (r == -EAGAIN)
 		return;
 	if (d->asked)
-		console_state_refresh();
+		mark_all_stale(now + SETTLE_MS);
 	hang_up(d, now + PERIOD_MS);
 }
 
@@ -198,38 +255,42 @@ static void follow_routers(const json_t *routers)
 	}
 }
 
-static uint64_t period_of(const struct part *p)
-{
-	if (p->stale)
-		return GAP_MS;
-	if (!p->daemon || p->last.status != 200 || (p->counts_time && p->counts_time(p->last.body)))
-		return PERIOD_MS;
-	for (const struct notifier *d = notifiers; d < notifiers + N_DAEMONS; d++)
-		if (!strcmp(d->daemon, p->daemon) && (d->subscribed || (p->optional && json_is_null(p->last.body))))
-			return NOTICED_PERIOD_MS;
-	return PERIOD_MS;
-}
-
-/* The part's scope if it has changed, else 0. */
-static unsigned store(struct part *p, struct console_answer a)
+static void store(struct part *p, struct console_answer a, uint64_t now)
 {
 	bool changed = a.status != p->last.status || !json_equal(a.body, p->last.body);
 
 	/* A daemon that hangs sends no notice, and neither does corosync. These two parts find them. */
-	if (changed && p->last.status && (p->read == console_read_daemons || p->read == console_read_links))
-		console_state_refresh();
+	if (changed && p->last.status && (p == DAEMONS || p->read == console_read_links))
+		mark_all_stale(now + SETTLE_MS);
 	if (p->read == console_read_routers)
 		follow_routers(a.body);
+	if (p == LOOK && a.status == 200)
+		console_look_keep();
+	for (struct part *user = parts; p == LOOK && user < parts + COUNT(parts); user++)
+		if (user->uses_look)
+			mark_stale(user, now);
 	json_decref(p->last.body);
 	p->last = a;
-	p->read_ms = console_now_ms();
-	return changed ? p->scope : 0;
+	p->read_ms = now;
+	if (changed && !gathered.scopes)
+		gathered.due_ms = now + GATHER_MS;
+	gathered.scopes |= changed ? p->scope : 0;
+}
+
+static void start(struct part *p, uint64_t now)
+{
+	int r = p == LOOK ? console_look_prepare() : 0;
+
+	p->stale_ms = 0;
+	if (r < 0 || (r = console_job_start(&p->job, read_part, p, LIMIT_MS)) < 0)
+		store(p, console_error(503, "The console cannot start a worker: %s", strerror(-r)), now);
 }
 
 unsigned console_state_step(void)
 {
 	uint64_t now = console_now_ms();
-	unsigned changed = 0;
+	bool reading = false;
+	unsigned changed;
 
 	for (struct notifier *d = notifiers; d < notifiers + COUNT(notifiers); d++) {
 		if (now < watch_until_ms && *d->daemon)
@@ -239,17 +300,15 @@ unsigned console_state_step(void)
 	}
 	for (struct part *p = parts; p < parts + COUNT(parts); p++) {
 		struct console_answer a;
-		int r;
 
 		if (p->job.pid && console_job_finished(&p->job, &a))
-			changed |= store(p, a);
-		if (p->job.pid || now >= p->until_ms || now < p->read_ms + period_of(p))
-			continue;
-		p->stale = false;
-		r = console_job_start(&p->job, read_part, p, LIMIT_MS);
-		if (r < 0)
-			changed |= store(p, console_error(503, "The console cannot start a worker: %s", strerror(-r)));
+			store(p, a, now);
+		if (now < p->until_ms && now >= due_ms(p))
+			start(p, now);
+		reading |= p->job.pid != 0;
 	}
+	changed = reading && now < gathered.due_ms ? 0 : gathered.scopes;
+	gathered.scopes &= ~changed;
 	return changed;
 }
 
@@ -258,7 +317,7 @@ json_t *console_state(unsigned scopes)
 	json_t *errors = json_object(), *state = json_pack("{s:o}", "errors", errors);
 
 	for (const struct part *p = parts; state && p < parts + COUNT(parts); p++) {
-		if (!(p->scope & scopes))
+		if (!(p->scope & scopes) || !p->name)
 			continue;
 		json_object_set(state, p->name, p->last.status == 200 ? p->last.body : json_null());
 		if (p->last.status != 200)

@@ -23,13 +23,13 @@ enum console_scope {
 
 /* Keeps these parts current for the next seconds. */
 void console_state_watch(unsigned scopes);
-/* Has every part read again soon, as after a notice. */
+/* Has every part read again at once. */
 void console_state_refresh(void);
 /* Whether each of these parts has been read, or has had its time, since its watch began. */
 bool console_state_ready(unsigned scopes);
 /* Fills at most CONSOLE_STATE_FDS, and returns how many. *wait_ms is lowered to when the next step is due. */
 unsigned console_state_pollfds(struct pollfd *ret, int *wait_ms);
-/* The scopes that have changed. */
+/* The scopes that have changed. Parts that are read side by side count as one change. */
 unsigned console_state_step(void);
 /* These parts, and "errors". A new reference. */
 json_t *console_state(unsigned scopes);

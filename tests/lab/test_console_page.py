@@ -95,14 +95,15 @@ def test_each_screen_fits_a_phone_names_its_controls_and_shows_no_password(page)
 
 
 def test_the_headline_claims_no_more_than_is_known(page):
-    def headline(*states, quorate=True, **more):
+    def headline(*states, quorate=True, daemons=None, **more):
         spare = {"state_name": "stopped", "instance": {"spare": True}}
         services = [{"name": "service:s%d" % k, "state_name": state, "owner": "n%d" % k, **more,
                      **(spare if state == "spare" else {})}
                     for k, state in enumerate(states)]
         return page.driver.execute_async_script(
             "import('/model.js').then((model) => arguments[1](Object.values(model.headline(arguments[0]))))",
-            {"node": "n1", "quorum": {"quorate": quorate}, "cluster": {"services": services} if states else None})
+            {"node": "n1", "quorum": {"quorate": quorate}, "errors": {}, "daemons": daemons,
+             "cluster": {"services": services} if states else None})
     assert headline("started", "started") == ["ok", "All 2 services run on 2 nodes"]
     assert headline("started", "disabled") == ["ok", "s0 runs on n0; 1 disabled"]
     assert headline("started", "started", "spare") == ["ok", "All 2 services run on 2 nodes"]
@@ -111,6 +112,16 @@ def test_the_headline_claims_no_more_than_is_known(page):
     assert headline("started", "failed", "stopped") == ["bad", "2 of 3 services do not run"]
     assert headline("started", quorate=False) == ["bad", "The cluster has no quorum"]
     assert headline() == ["bad", "n1 does not know the state of the services"]
+    assert headline("started", daemons={"rgmanager": "silent"}) == headline()
+    assert headline("started", daemons={"fenced": "down"}) == ["warn", "s0 runs on n0, but fenced does not run on n1"]
+
+
+def test_the_overview_lives_on_the_stream_alone(site, page):
+    """Else each open page would start a worker at each failover."""
+    page.driver.refresh()
+    page.see("no failover")
+    asked = page.script("return performance.getEntriesByType('resource').map((e) => new URL(e.name).pathname)")
+    assert {path for path in asked if path.startswith("/api/")} <= {"/api/session", "/api/stream"}
 
 
 def test_a_lost_link_is_called_harmless_only_while_another_one_is_up(page):
@@ -190,6 +201,15 @@ def test_a_service_shows_its_resources_its_availability_and_why_it_is_disabled(s
     page.click("Enable")
     act(page, "Enable")
     page.see("started", ".resources [data-key='script:db']")
+
+
+def test_a_panel_does_not_come_back_with_the_answers_of_its_last_visit(page):
+    page.go("services/service:db")
+    for screen in ("nodes", "overview"):
+        page.go(screen)
+    assert page.driver.execute_async_script("""const done = arguments[0];
+        addEventListener('hashchange', () => done(!document.querySelector('.resources')), { once: true });
+        location.hash = '#/services/service:db';""")
 
 
 def test_maintenance_mode_is_begun_shown_and_ended(site, page):

@@ -105,7 +105,7 @@ def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(cons
             told.append(answer)
     operator = Client(console.port, "operator")
     for action in ("fence", "confirm-off", "volume-create", "volume-grow", "maintenance-on",
-                   "maintenance-off", "pulse-restart"):
+                   "maintenance-off", "pulse-restart", "leave", "join"):
         assert operator.call("POST", "/api/action", {"action": action, "node": "n3", "confirm": "n3"})[0] == 403
     told += [operator.ok("/api/action", action="fence-check"), status_page(console), metrics(console),
              console.node.log("console-audit.log"), console.node.read(lab_console.LOG)]
@@ -158,6 +158,21 @@ def test_the_front_has_no_privileges_and_takes_only_allowed_addresses(console):
     assert refused.code == 1 and "/run/bad.conf:2: allow" in refused.err
 
 
+def test_only_https_addresses_become_links_to_other_clusters(console):
+    for value in ("shop javascript:alert(1)", "https://a/", "shop https://a/ more", "shop https://" + "a" * 300):
+        console.node.write("/run/bad.conf", f"cluster = {value}\n")
+        assert "/run/bad.conf:1: cluster" in console.node.run("hawser-console", "-t", "-c", "/run/bad.conf").err
+    restart(console, "cluster = shop  https://s1:3636/\n")
+    settings = Client(console.port, "viewer").ok("/api/settings")
+    assert settings["clusters"] == [{"name": "shop", "url": "https://s1:3636/"}]
+
+
+def test_the_console_runs_below_the_daemons(console):
+    def niceness(program):
+        return {os.getpriority(os.PRIO_PROCESS, pid) for pid in console.node.pids_of(program)}
+    assert min(niceness("hawser-console")) > max(niceness("rgmanager"))
+
+
 def test_foreign_pages_large_bodies_and_slow_clients_are_refused(console):
     client = Client(console.port, "operator")
     for header, value, status in (("Origin", "https://127.0.0.1:1", 403), ("Origin", "null", 403),
@@ -166,7 +181,7 @@ def test_foreign_pages_large_bodies_and_slow_clients_are_refused(console):
         assert client.call("POST", "/api/action", headers={header: value})[0] == status, header
     with client.open("GET", "/../../etc/passwd") as answer:
         assert answer.status == 404 and "frame-ancestors 'none'" in answer.headers["Content-Security-Policy"]
-    for path in glob.glob(lab_cluster.TOP + "/console/page/*.js"):
+    for path in glob.glob(lab_cluster.TOP + "/console/page/*.*"):
         with client.open("GET", "/" + os.path.basename(path), headers={"Accept-Encoding": "gzip"}) as answer:
             assert gzip.decompress(answer.read()).decode() == client.ok("/" + os.path.basename(path))
     idle = [socket.create_connection(("127.0.0.1", console.port)) for _ in range(100)]
@@ -277,6 +292,21 @@ def test_alerts_fire_for_a_silent_console_and_for_one_of_two_routers(tmp_path):
     (tmp_path / "test").write_text(json.dumps({"rule_files": [lab_cluster.TOP + "/console/alerts.yml"], "tests": [{
         "interval": "1m", "input_series": [{"series": s, "values": v} for s, v in given.items()],
         "promql_expr_test": firing}]}))
+    subprocess.run(["promtool", "test", "rules", tmp_path / "test"], check=True)
+
+
+@pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is in the package prometheus")
+def test_the_dashboard_keeps_routers_and_clusters_apart(tmp_path):
+    places = ('job="a",router="in"', 'job="a",router="out"', 'job="b",router="far"')
+    given = [{"series": f'hawser_lvs_{name}{{{place},virtual="web",server="s"}}', "values": "0+1x10"}
+             for name in ("server_up", "connections_total") for place in places]
+    targets = [target for panel in json.loads(read_file(lab_cluster.TOP + "/console/dashboard.json"))["panels"]
+               for target in panel["targets"]]
+    assert all(target["expr"].count("hawser_") == target["expr"].count('{job="$job"}') for target in targets)
+    lines = [{"expr": "count(%s)" % target["expr"].replace("$job", "a"), "eval_time": "10m",
+              "exp_samples": [{"labels": "{}", "value": 2}]} for target in targets if "_lvs_" in target["expr"]]
+    (tmp_path / "test").write_text(json.dumps({"tests": [
+        {"interval": "1m", "input_series": given, "promql_expr_test": lines}]}))
     subprocess.run(["promtool", "test", "rules", tmp_path / "test"], check=True)
 
 

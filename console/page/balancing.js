@@ -2,9 +2,10 @@
 // Balancing: the LVS routers, their virtual servers and real servers.
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
+import { age } from "./format.js";
 import { configuredRouters, editRouter } from "./lvs_edit.js";
 import { link, routersOf } from "./model.js";
-import { store } from "./store.js";
+import { now, store } from "./store.js";
 import { badge, button, empty, heading, meter, notice, table } from "./widgets.js";
 
 /**
@@ -127,7 +128,7 @@ function failoverSection(node, { state, partner, failover }) {
 
 /** @param {string} node @param {Record<string, string>} pulse */
 function pairCards(node, pulse) {
-  const { role, state, health, failure, partner, heard_on: channels, file } = pulse;
+  const { role, state, health, failure, partner, heard_on: channels, last_heartbeat: heard, file } = pulse;
   const tone = (/** @type {string} */ word) => word.startsWith("active") && "ok" || word.startsWith("standby") && "off" || "warn";
   return h("div.columns", null,
     h("div.card", { "data-key": "self" },
@@ -138,6 +139,7 @@ function pairCards(node, pulse) {
     h(channels ? "div.card" : "div.card.absent", { "data-key": "partner" },
       h("div.line", null, h("h3.grow", null, "Partner"), badge({ tone: partner === "none" ? "off" : tone(partner), word: partner })),
       channels && h("p.dim", null, `Heartbeats: ${channels.replace(" ", " and ")}`),
+      heard && h("p.dim", null, `Last heartbeat: ${age(now() - Date.parse(heard) / 1000)} ago`),
       file && badge({ tone: file === "equal" ? "ok" : "warn", word: `lvs.cf: ${file}` })));
 }
 

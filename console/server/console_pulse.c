@@ -113,7 +113,7 @@ struct console_answer console_pulse(void)
 	for (char *line = strtok_r(out.data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
 		static const char *const keys[][2] = { { "role", "role" }, { "state", "state" }, { "health", "health" },
 			{ "failure", "failure" }, { "stop", "stop" }, { "partner", "partner" }, { "heard on", "heard_on" },
-			{ "lvs.cf", "file" } };
+			{ "last heartbeat", "last_heartbeat" }, { "lvs.cf", "file" } };
 		const char *key = strsep(&line, ":");
 
 		for (size_t i = 0; line && i < sizeof(keys) / sizeof(keys[0]); i++)

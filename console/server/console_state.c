@@ -191,7 +191,7 @@ unsigned console_state_pollfds(struct pollfd *ret, int *wait_ms)
 	for (const struct notifier *d = notifiers; d < notifiers + COUNT(notifiers); d++)
 		if (d->client)
 			ret[n++] = (struct pollfd){ .fd = clu_client_fd(d->client), .events = POLLIN };
-	if (now<watch_until_ms && * wait_ms> GAP_MS)
+	if (*wait_ms > GAP_MS && now < watch_until_ms)
 		*wait_ms = GAP_MS;
 	if (next_ms < now + (uint64_t)*wait_ms)
 		*wait_ms = next_ms > now ? (int)(next_ms - now) : 0;

@@ -138,6 +138,7 @@ def test_a_pulse_pair_is_written_in_the_panels_and_copied_to_the_backup(site):
                  "both real servers to answer")
         page.go("balancing")
         page.see("lvs.cf: equal", "[data-key=partner]")
+        page.see(" s ago", "[data-key=partner]")
         page.go("balancing/lvs/virtual/0")
         page.click("Active", "[data-key=server0]")
         page.click("Review", ".draftbar")

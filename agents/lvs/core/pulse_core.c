@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "clu_out.h"
 
@@ -71,6 +72,7 @@ struct pulse {
 	bool both_active; /* neighbours may have learnt the partner's hardware address */
 	bool files_differ;
 	uint64_t heard_ms, channel_heard_ms[PULSE_CHANNELS];
+	time_t wall_s, heard_wall_s; /* time of day, for people: now, and at the last heartbeat (0: none yet) */
 };
 
 struct pulse *pulse_new(const struct pulse_setup *setup)
@@ -380,6 +382,7 @@ static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 	p->setup.force_active &= !p->setup.fos;
 	p->partner_alive = true;
 	p->heard_ms = p->channel_heard_ms[d->id] = p->now_ms;
+	p->heard_wall_s = p->wall_s;
 	p->sequence_floor = p->sent.sequence;
 	compare_files(p);
 }
@@ -519,6 +522,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 
 	p->out = out;
 	p->now_ms = ev->now_ms;
+	p->wall_s = (time_t)(ev->wall_us / 1000000);
 	if (ev->type == CLU_EV_START && !p->n_children) {
 		p->incarnation = ev->u.start.incarnation;
 		p->heard_ms = p->now_ms;
@@ -565,6 +569,8 @@ static void dump(const void *core, struct clu_buf *ret)
 {
 	static const char *const channels[PULSE_CHANNELS] = { "public", "private" };
 	const struct pulse *p = core;
+	char when[32];
+	struct tm tm;
 
 	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", state_names[p->state],
 		health_names[health(p)]);
@@ -572,6 +578,8 @@ static void dump(const void *core, struct clu_buf *ret)
 		clu_buf_printf(ret, "failure: %s\n", p->failure);
 	if (p->stop_failed)
 		clu_buf_str(ret, "stop: has failed and is repeated; the partner cannot take over; the log says why\n");
+	if (p->heard_wall_s && gmtime_r(&p->heard_wall_s, &tm) && strftime(when, sizeof(when), "%FT%TZ", &tm))
+		clu_buf_printf(ret, "last heartbeat: %s\n", when);
 	if (!p->partner_alive) {
 		clu_buf_printf(ret, "partner: %s\n", p->setup.alone ? "none" : "silent");
 		return;

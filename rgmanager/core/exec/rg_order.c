@@ -7,12 +7,19 @@ bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s)
 	return !rg_belongs_on(&rg->cluster, s, rg->self) && !s->local->active;
 }
 
-/* One that starts is stopped when its start has ended. */
+/* Without quorum nobody learns how a migration ends. */
+static bool may_arrive(const struct rg *rg, const struct rg_svc *o)
+{
+	return o->moving == rg->self && rg->local_quorate && o->state != RG_FAILED &&
+	       (o->state == RG_STARTED || !(o->flags & RG_FLAG_FROZEN));
+}
+
+/* One that starts here, or migrates to this node, is stopped when that has ended. */
 static bool is_about_to_stop(const struct rg *rg, const struct rg_svc *o)
 {
 	const struct rg_local *l = o->local;
 
-	return l->op.kind == RG_OP_STOP || (l->op.kind && l->op.abort) ||
+	return l->op.kind == RG_OP_STOP || (l->op.kind && l->op.abort) || may_arrive(rg, o) ||
 	       (o->state == RG_STARTING && o->owner == rg->self && l->active && !l->stop_failed);
 }
 
@@ -31,12 +38,23 @@ bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_g
 	return false;
 }
 
+/* Before its first stops a new daemon does not know what is active here, but the group knows what has failed to stop. */
+static bool may_run_on(const struct rg *rg, const struct rg_svc *o, const struct rg_svc *needed)
+{
+	const struct rg_local *l = o->local;
+
+	if (needed->local->active && l->active)
+		return l->stop_failed;
+	return needed->local->op.first_stop && needed->state == RG_FAILED && o->state == RG_FAILED &&
+	       rg_ids_has(&o->left_at, rg->self) && (!l->inited || l->init_failed);
+}
+
 const struct rg_svc *rg_stop_held_by(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_svc *o;
 
-	for (unsigned at = 0; s->local->active && !s->lenient && (o = rg_next_to_stop_first(&rg->cluster, s, &at));)
-		if (o->local->active && o->local->stop_failed && !o->local->excused)
+	for (unsigned at = 0; !s->lenient && (o = rg_next_to_stop_first(&rg->cluster, s, &at));)
+		if (may_run_on(rg, o, s) && !o->local->excused)
 			return o;
 	return NULL;
 }

@@ -409,6 +409,63 @@ static void an_instance_stays_under_a_failed_dependent_without_quorum(void **sta
 	w_free(w);
 }
 
+static void an_instance_stays_under_a_failed_dependent_through_a_restart_of_the_daemon(void **state)
+{
+	struct world *w = running(ALL("1"), RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:web");
+	w_ends(w, 1);
+	w_up(w, 1);
+	expect_data(w, "123");
+	w_unfail(w);
+	w_ends(w, 1);
+	w_up(w, 1);
+	expect_data(w, "23");
+	assert_int_equal(command(w, "disable", WEB, 0), RG_ESUCCESS);
+	assert_int_equal(command(w, "disable", DATA, 1), RG_ESUCCESS);
+	assert_int_equal(command(w, "enable", DATA, 1), RG_ESUCCESS);
+	expect_data(w, "123");
+	w_free(w);
+}
+
+/* The migration of a dependent guest from n1 to n2 is under way, and the instance of n2 has to stop. */
+static struct world *migrating_to_a_stopping_instance(void)
+{
+	struct world *w = running(HEAD("1") "<service name='data' instances='all'><script name='data' file='/d'/></service>"
+					    "<vm name='g' depend='service:data'/>" TAIL,
+		RG_PROTO_MAX);
+
+	w_expect(w, "vm:g", RG_STARTED, 1);
+	w->hold_nodes = 1u << 1;
+	(void)w_op(w, 3, "migrate", "vm:g", 2);
+	(void)w_op(w, 3, "disable", DATA, 2);
+	w_run(w);
+	expect_data(w, "123");
+	return w;
+}
+
+static void an_instance_waits_for_a_guest_that_migrates_to_its_node(void **state)
+{
+	struct world *w = migrating_to_a_stopping_instance();
+
+	w->hold_nodes = 0;
+	w_run(w);
+	expect_order(w, "n2 stop vm:g", "n2 stop script:data");
+	w_free(w);
+
+	w = migrating_to_a_stopping_instance();
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	expect_order(w, "n2 stop vm:g", "n2 stop script:data");
+	w_free(w);
+
+	w = migrating_to_a_stopping_instance();
+	w_quorum(w, 2, false);
+	w_run(w);
+	assert_false(w_active(w, 2, "script:data"));
+	w_free(w);
+}
+
 static void an_instance_stops_once_its_failed_dependent_is_disabled(void **state)
 {
 	struct world *w = running(ALL("1"), RG_PROTO_MAX);
@@ -551,6 +608,8 @@ int main(void)
 		cmocka_unit_test(no_dependent_starts_while_the_single_service_is_down),
 		cmocka_unit_test(an_instance_stays_under_a_dependent_that_failed_to_stop),
 		cmocka_unit_test(an_instance_stays_under_a_failed_dependent_without_quorum),
+		cmocka_unit_test(an_instance_stays_under_a_failed_dependent_through_a_restart_of_the_daemon),
+		cmocka_unit_test(an_instance_waits_for_a_guest_that_migrates_to_its_node),
 		cmocka_unit_test(an_instance_stops_once_its_failed_dependent_is_disabled),
 		cmocka_unit_test(a_disabled_service_stays_so_through_a_change_while_no_daemon_runs),
 		cmocka_unit_test(one_disabled_instance_does_not_disable_the_others),

@@ -138,6 +138,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 	rg_trees_renew(rg);
 	rg->said_quorum_view = 0;
 	rg->conf_sent = rg->survey_sent = 0;
+	rg->conf_donor = rg->cluster.go && rg->cluster.quorate && st->from != rg->self ? st->from : 0;
 	rg->alive_under_way = rg->health.sent = false;
 	rg->ready_sent = rg->leave_asked = rg->stop_asked = rg->left.said = false;
 	rg->kept.n = 0;

@@ -90,7 +90,8 @@ struct rg {
 	struct clu_ring loss_ring;
 	uint64_t said_quorum_view; /* view_no + 1 for which we have spoken */
 	bool said_quorate;
-	struct clu_conf *conf; /* newest committed one that we know */
+	struct clu_conf *conf; /* what ccsd gave last; before it has met the others, that is this node's own file */
+	uint32_t conf_donor; /* since `conf` came, this member gave us the state of a working group; 0: none did */
 	uint64_t conf_sent, conf_ms; /* conf_ms: when it came */
 	bool ready_sent, init_done;
 	uint64_t survey_sent, stop_again_ms;

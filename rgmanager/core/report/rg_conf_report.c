@@ -5,19 +5,27 @@
 /* The document may have hundreds of kilobytes: the others wait so long for the lowest member to send it. */
 #define CONF_WAIT_MS 1000u
 
+/* The version goes down when ccsd puts this node's own file aside. */
 void rg_on_config(struct rg *rg, const struct clu_config *c)
 {
-	if (rg->conf && clu_conf_version(rg->conf) >= c->version)
-		return;
 	clu_conf_unref(rg->conf);
 	rg->conf = clu_conf_ref((struct clu_conf *)c->conf);
 	rg->conf_ms = rg->now_ms;
+	rg->conf_donor = 0;
+}
+
+/* What a node brings to a working group may be a file that nobody agreed on. If it is agreed, the donor sends it. */
+static bool is_left_to_donor(const struct rg *rg)
+{
+	const struct rg_node *donor = rg->conf_donor ? rg_node_find(&rg->cluster, rg->conf_donor) : NULL;
+
+	return donor && donor->present;
 }
 
 static bool conf_is_due(const struct rg *rg)
 {
 	return rg->admitted && rg->conf && clu_conf_version(rg->conf) > rg->cluster.version &&
-	       clu_conf_version(rg->conf) != rg->conf_sent;
+	       clu_conf_version(rg->conf) != rg->conf_sent && !is_left_to_donor(rg);
 }
 
 uint64_t rg_conf_deadline(const struct rg *rg)

@@ -215,6 +215,44 @@ static void a_failed_stop_that_an_operator_accepted_does_not_reset(void **state)
 	w_free(w);
 }
 
+/* n3 joins with a cluster.conf of its own, which has a higher version and no services. */
+static struct world *joined_with_own_file(void)
+{
+	struct world *w = w_new(TWO);
+
+	w_boot_all(w, 2);
+	w_time(w, 60000);
+	w_log_reset(w);
+	w->conf_text = HEAD("30") TAIL;
+	w_up(w, 3);
+	w_time(w, 5000);
+	assert_int_equal(w->core[1]->cluster.version, 1);
+	return w;
+}
+
+static void a_file_that_ccsd_puts_aside_never_comes_into_force(void **state)
+{
+	struct world *w = joined_with_own_file();
+
+	w_config(w, TWO);
+	w_ends(w, 1);
+	w_time(w, 5000);
+	assert_int_equal(w->core[3]->cluster.version, 1);
+	w_config(w, HEAD("2") TAIL);
+	assert_int_equal(w->core[3]->cluster.version, 2);
+	w_free(w);
+}
+
+static void a_file_that_ccsd_keeps_is_sent_when_the_donor_has_left(void **state)
+{
+	struct world *w = joined_with_own_file();
+
+	w_ends(w, 1);
+	w_time(w, 5000);
+	assert_int_equal(w->core[2]->cluster.version, 30);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -228,6 +266,8 @@ int main(void)
 		cmocka_unit_test(removed_and_disabled_it_is_forgotten),
 		cmocka_unit_test(a_failed_stop_that_nobody_heard_resets),
 		cmocka_unit_test(a_failed_stop_that_an_operator_accepted_does_not_reset),
+		cmocka_unit_test(a_file_that_ccsd_puts_aside_never_comes_into_force),
+		cmocka_unit_test(a_file_that_ccsd_keeps_is_sent_when_the_donor_has_left),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -259,6 +259,18 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 				sim_node_index(w, s->owner), sim_node_index(w, d->nodes[i].nodeid));
 }
 
+/* It was removed from cluster.conf while no rgmanager ran on its node, and is shown as failed there. */
+static bool is_known_leftover(struct sim_world *w, const char *svc, unsigned node)
+{
+	const struct rg_cluster *c = &((struct rg *)w->node[node].d[SIM_RGM].core)->cluster;
+
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (c->svcs[i]->gone && c->svcs[i]->state == RG_FAILED && clu_instances_akin(c->svcs[i]->name, svc) &&
+			rg_ids_has(&c->svcs[i]->left_at, w->node[node].nodeid))
+			return true;
+	return false;
+}
+
 /*
  * S7: nothing runs that nobody manages: what is active belongs to a service that its node owns, or is frozen, or a stop
  * of it failed, of which all were told.
@@ -272,6 +284,8 @@ static void s7_nothing_strays(struct sim_world *w, const struct resource *r, uns
 	snprintf(svc, sizeof(svc), "%s%.50s", in ? "service:" : "", in ? in + 1 : r->name);
 	s = rg_svc_for_node(&((struct rg *)w->node[node].d[SIM_RGM].core)->cluster, svc, w->node[node].nodeid);
 	if (r->failed & SIM_FAILED_STOP || (s && (s->flags & RG_FLAG_FROZEN || s->owner == w->node[node].nodeid)))
+		return;
+	if (is_known_leftover(w, svc, node))
 		return;
 	sim_fail(w, "S7: %s is active on node %u, and %s is %s", r->name, node, svc, s ? "not there" : "not configured");
 }
@@ -322,11 +336,15 @@ void sim_promise_s7_no_failback(struct sim_world *w, unsigned node, const char *
 		sim_fail(w, "S7: %s moves to a better node, though its failover domain says nofailback", svc);
 }
 
-/* S7: while cluster.conf asks for maintenance mode, nothing starts, and only a loss of quorum stops a started service. */
+/*
+ * S7: while cluster.conf asks for maintenance mode, nothing starts, and only a loss of quorum stops a started service.
+ * A stop that was under way ends, and takes the dependents of its instance with it.
+ */
 void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct clu_action *a)
 {
 	const struct rg_cluster *c = &((struct rg *)w->node[node].d[SIM_RGM].core)->cluster;
-	bool ends = !strcmp(a->u.note.from, "started") && (!strcmp(a->u.note.to, "stopping") || !strcmp(a->u.note.to, "recoverable"));
+	bool ends = !strcmp(a->u.note.from, "started") && !strstr(a->u.note.why, "which is being stopped") &&
+		    (!strcmp(a->u.note.to, "stopping") || !strcmp(a->u.note.to, "recoverable"));
 
 	if (c->rm && c->rm->maintenance && rg_has(c, RG_F_MAINTENANCE) &&
 		(!strcmp(a->u.note.to, "starting") || (ends && !strstr(a->u.note.why, "quorum"))))

@@ -21,15 +21,28 @@ static bool stop_is_asked(const struct rg *rg, const struct rg_svc *s)
 	return s->owner == rg->self && (s->state == RG_STOPPING || s->state == RG_RECOVERABLE);
 }
 
+/* After a merge the group may have given up what a frozen service needs here. */
+static bool needs_a_stray(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_svc *o = rg_needed_on(&rg->cluster, s, rg->self);
+
+	for (unsigned i = 0; o && i < rg->cluster.n_svcs; i++, o = rg_needed_on(&rg->cluster, o, rg->self))
+		if (o->local->active && !o->local->stop_failed && (o->owner != rg->self || !rg_state_active(o->state)))
+			return true;
+	return false;
+}
+
 /* It may be active here and nobody says that it should be: the state was replaced, or the service handed on. */
 static bool is_stray(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_local *l = s->local;
 
-	if (!l->active || l->stop_failed || (s->flags & RG_FLAG_FROZEN && s->owner == rg->self && !emergency(rg)))
+	if (!l->active || l->stop_failed)
 		return false;
 	if (emergency(rg))
 		return !stop_is_asked(rg, s);
+	if (s->flags & RG_FLAG_FROZEN && s->owner == rg->self)
+		return rg_is_left_alone(s) && needs_a_stray(rg, s);
 	if (l->found)
 		return false;		/* the others are just told */
 	return s->owner != rg->self || !rg_state_active(s->state);

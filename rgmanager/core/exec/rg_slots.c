@@ -39,13 +39,12 @@ static unsigned checks_of_conf(const struct rg *rg)
 	return n > 0 && n < RG_MAX_SERVICES ? (unsigned)n : 0;
 }
 
-void rg_slots_fill(struct rg *rg)
+/* True: an operation has ended without a program. No event follows from that, and another one may have waited for it. */
+static bool fill_once(struct rg *rg)
 {
 	unsigned room[NTURNS] = { STOPS, STARTS, CHECKS }, busy[NTURNS] = { 0 }, running = 0, said;
-	bool any_gone = false;
+	bool any_gone = false, went_on = false;
 
-	if (!rg->waits)
-		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_op *op = &rg->cluster.svcs[i]->local->op;
 
@@ -73,8 +72,16 @@ void rg_slots_fill(struct rg *rg)
 			}
 			rg_op_turn(rg, rg->cluster.svcs[i]);
 			busy[turn_of(op)] += op->child != 0;
+			went_on |= !op->child && !op->waits;
 		}
 	}
+	return went_on;
+}
+
+void rg_slots_fill(struct rg *rg)
+{
+	while (rg->waits && fill_once(rg))
+		;
 }
 
 /* When somebody's turn comes without a program having ended. */

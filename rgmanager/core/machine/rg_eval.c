@@ -310,6 +310,18 @@ static void failback_late(struct rg *rg, struct rg_svc *s)
 		failback_one(rg, s, best);
 }
 
+/* A frozen service that was removed from cluster.conf, on a node whose rgmanager has ended. Nobody can stop it. */
+static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_node *owner)
+{
+	if (!s->gone || !owner || !owner->left_behind || !rg_has(&rg->cluster, RG_F_REMOVED_RUNS_ON))
+		return false;
+	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "it was removed from cluster.conf while it ran frozen on %s without rgmanager; "
+		"stop it there by hand, then disable it", rg_node_name(rg, owner->nodeid));
+	rg_ids_add(&s->left_at, owner->nodeid);
+	s->flags &= ~RG_FLAG_FROZEN;
+	return true;
+}
+
 static void evaluate_one(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
@@ -318,7 +330,8 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	rg_search_advance(rg, s);
 	if (s->flags & RG_FLAG_FROZEN) {
 		/* Frozen it was being stopped (no quorum, nobody who would know where it runs) when its node was lost. */
-		if (s->state == RG_STOPPING && !(owner && owner->present) && !rg_any_lost(&rg->cluster))
+		if (s->state == RG_STOPPING && !(owner && owner->present) && !rg_any_lost(&rg->cluster) &&
+			!runs_on_unmanaged(rg, s, owner))
 			rg_svc_next(rg, s);
 		return;
 	}

@@ -41,6 +41,13 @@ const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_sv
 	return NULL;
 }
 
+const struct rg_svc *rg_needed_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_policy *p = s->policy;
+
+	return p && p->related && p->depend_local && !p->depend_soft ? rg_svc_for_node(c, p->depend, nodeid) : NULL;
+}
+
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_svc *o, *found = NULL;

@@ -73,6 +73,7 @@ enum rg_gain rg_gain_from_start(const struct rg_svc *s, const struct rg_svc *sta
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s);
 /* A service that needs s, and may be active beside it because its stop has failed; NULL: none. */
 const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struct rg_svc *s);
+const struct rg_svc *rg_needed_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* NULL: none */
 /* The services that a node must have stopped before it stops s. */
 const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 

@@ -24,6 +24,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_RETRY] = 5,
 	[RG_F_MAINTENANCE] = 5,
 	[RG_F_INSTANCES] = RG_INSTANCES_SINCE,
+	[RG_F_REMOVED_RUNS_ON] = 6,
 	[RG_F_WAVERING] = 6,
 };
 

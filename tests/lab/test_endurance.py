@@ -6,7 +6,7 @@ HAWSER_CYCLES sets how often (default 3; 50 before a release).
 import os
 
 import pytest
-from hawserlab import lab_cluster, lab_conf, lab_witness
+from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "lvsd")
 CYCLES = int(os.environ.get("HAWSER_CYCLES", "3"))
@@ -23,6 +23,12 @@ def measure(node):
         found[program + " descriptors"] = sum(lab_cluster.fds_of(p) for p in pids)
         found[program + " KiB"] = sum(lab_cluster.pss_kib(p) for p in pids)
     return found
+
+
+def grown(before, after):
+    """The history ring and the log of a daemon may still be filling: half a MiB and a tenth."""
+    return ["%s %d -> %d" % (what, old, after[what]) for what, old in before.items()
+            if after[what] > (old * 1.1 + 512 if what.endswith("KiB") else old)]
 
 
 def test_crash_and_return(capsys):
@@ -43,12 +49,11 @@ def test_crash_and_return(capsys):
         before = measure(survivor)
         for _ in range(CYCLES):
             cycle()
+        # A client that is connected just now has files and descriptors too, but they go.
+        wait_for(lambda: not grown(before, measure(survivor)),
+                 lambda: "the sizes of %d cycles ago; now %s" % (CYCLES, grown(before, measure(survivor))))
         after = measure(survivor)
         with capsys.disabled():
             print("\n%d cycles: %s" % (CYCLES, ", ".join("%s %d -> %d" % (k, before[k], after[k]) for k in before)))
         assert all(before[p + " processes"] for p in PROGRAMS)
-        for what, old in before.items():
-            # The history ring and the log of a daemon may still be filling: half a MiB and a tenth.
-            allowed = old * 1.1 + 512 if what.endswith("KiB") else old
-            assert after[what] <= allowed, "%s grew from %d to %d in %d cycles" % (what, old, after[what], CYCLES)
         lab_witness.check_never_twice(lab, "w")

@@ -18,7 +18,7 @@ struct change {
 	uint64_t version;
 	struct clu_conf *conf;
 	bool in_rm;
-	char until[16];		/* what ends an element that is left out, "" = nothing is */
+	char until[64];		/* what ends an element that is left out, "" = nothing is */
 	struct clu_buf *ret;
 };
 
@@ -94,8 +94,10 @@ static void leave_out(struct change *c, const char *line, size_t len)
 {
 	size_t name = strcspn(line + 1, " >/");
 
-	if (!ends(line, len, "/>"))
-		snprintf(c->until, sizeof(c->until), "</%.*s>", name < 12 ? (int)name : 12, line + 1);
+	if (ends(line, len, "/>"))
+		return;
+	if ((size_t)snprintf(c->until, sizeof(c->until), "</%.*s>", (int)name, line + 1) >= sizeof(c->until))
+		abort();
 }
 
 /* Another number of instances, or a single service. */

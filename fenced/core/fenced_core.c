@@ -346,12 +346,15 @@ static void on_shutdown(struct fdom *d)
 	}
 }
 
-/* LEAVE goes out when no agent of ours runs any more, so that the next master never starts one beside it. */
+/*
+ * LEAVE goes out when no agent of ours runs any more, so that the next master never starts one beside it. After a merge it
+ * waits for the view, with which HISTORY goes out: without that the others would take this node for a victim.
+ */
 static void leave_progress(struct fdom *d)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
-	if (!d->leaving || d->leave_sent || fdom_runs_any(d))
+	if (!d->leaving || d->leave_sent || d->view_due || fdom_runs_any(d))
 		return;
 	if (!fdom_is_member(d)) {
 		d->leaving = false;

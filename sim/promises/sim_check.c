@@ -272,6 +272,8 @@ void sim_check_heard(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 	sim_promise_proto_heard(w, node, daemon, ev);
 	if (daemon == SIM_RGM)
 		sim_promise_s7_disabled_heard(w, node, ev);
+	if (daemon == SIM_RGM && ev->type == CLU_EV_TIMER)
+		sim_promise_s7_checks_on_time(w, node);
 	if (ev->type == CLU_EV_VIEW && !ev->u.view.self_left)
 		sim_promise_proto_view(w, node, daemon, &ev->u.view);
 	if (ev->type == CLU_EV_STATE && ev->u.state.len && daemon == SIM_FENCED)

@@ -9,7 +9,7 @@
 #include "clu_instances.h"
 #include "fenced_priv.h"
 #include "rg_core.h"
-#include "rg_machine.h"
+#include "rg_exec.h"
 #include "sim_requests.h"
 
 /* ---- what the world knows of a service ---- */
@@ -334,6 +334,19 @@ void sim_promise_s7_no_failback(struct sim_world *w, unsigned node, const char *
 
 	if (d && d->nofailback && in_domain(d, s->owner))
 		sim_fail(w, "S7: %s moves to a better node, though its failover domain says nofailback", svc);
+}
+
+/* S7: a failed resource is noticed. The cached time of a service's next check is the one that its resources say. */
+void sim_promise_s7_checks_on_time(struct sim_world *w, unsigned node)
+{
+	const struct rg_cluster *c = &((struct rg *)w->node[node].d[SIM_RGM].core)->cluster;
+
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_local *l = c->svcs[i]->local;
+
+		if (l->next_check_ms && l->next_check_ms != rg_first_check_due(l->tree))
+			sim_fail(w, "S7: node %u has a stale time for the next check of %s", node, c->svcs[i]->name);
+	}
 }
 
 /*

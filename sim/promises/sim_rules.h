@@ -187,6 +187,7 @@ void sim_promise_s7_disabled_heard(struct sim_world *w, unsigned node, const str
 void sim_promises_at_rest(struct sim_world *w);
 void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t child);
 void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const char *svc);
+void sim_promise_s7_checks_on_time(struct sim_world *w, unsigned node);
 void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct clu_action *a);
 void sim_promise_s7_no_failback(struct sim_world *w, unsigned node, const char *svc);
 

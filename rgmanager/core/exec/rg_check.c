@@ -24,13 +24,11 @@ static bool below_disabled(const struct rg_inst *i)
 	return false;
 }
 
-uint64_t rg_check_deadline(const struct rg_svc *s)
+uint64_t rg_first_check_due(struct rg_inst *tree)
 {
 	uint64_t t = CLU_NEVER;
 
-	if (s->local->next_check_ms)
-		return s->local->next_check_ms;
-	for (struct rg_inst *i = s->local->tree; i; i = rg_inst_walk(s->local->tree, i)) {
+	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i)) {
 		if (below_disabled(i))
 			continue;
 		for (unsigned k = 0; k < i->n_checks; k++)
@@ -38,6 +36,11 @@ uint64_t rg_check_deadline(const struct rg_svc *s)
 				t = check_due(i, k);
 	}
 	return t;
+}
+
+uint64_t rg_check_deadline(const struct rg_svc *s)
+{
+	return s->local->next_check_ms ? s->local->next_check_ms : rg_first_check_due(s->local->tree);
 }
 
 /* Of the checks that are due the deepest one; -1 when none is. */

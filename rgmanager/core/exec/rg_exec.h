@@ -6,6 +6,9 @@
 #include "rg_device.h"
 #include "rg_machine.h"
 
+/* rg_check.c */
+uint64_t rg_first_check_due(struct rg_inst *tree); /* from the tree itself; rg_local.next_check_ms caches it */
+
 /* rg_event_run.c */
 void rg_events_act(struct rg *rg);
 

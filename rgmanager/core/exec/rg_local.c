@@ -21,13 +21,19 @@ static bool stop_is_asked(const struct rg *rg, const struct rg_svc *s)
 	return s->owner == rg->self && (s->state == RG_STOPPING || s->state == RG_RECOVERABLE);
 }
 
+/* It may be active here, and the group does not have it here. */
+static bool is_disowned(const struct rg *rg, const struct rg_svc *s)
+{
+	return s->local->active && !s->local->stop_failed && (s->owner != rg->self || !rg_state_active(s->state));
+}
+
 /* After a merge the group may have given up what a frozen service needs here. */
 static bool needs_a_stray(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_svc *o = rg_needed_on(&rg->cluster, s, rg->self);
 
 	for (unsigned i = 0; o && i < rg->cluster.n_svcs; i++, o = rg_needed_on(&rg->cluster, o, rg->self))
-		if (o->local->active && !o->local->stop_failed && (o->owner != rg->self || !rg_state_active(o->state)))
+		if (is_disowned(rg, o))
 			return true;
 	return false;
 }
@@ -45,7 +51,7 @@ static bool is_stray(const struct rg *rg, const struct rg_svc *s)
 		return rg_is_left_alone(s) && needs_a_stray(rg, s);
 	if (l->found)
 		return false;		/* the others are just told */
-	return s->owner != rg->self || !rg_state_active(s->state);
+	return is_disowned(rg, s);
 }
 
 /* A running operation: goes on, changes its meaning, or is ended early. */

@@ -4,7 +4,7 @@ FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h \
 	fenced/core/fenced_run.c fenced/core/fenced_restore.c fenced/core/fenced_yield.c fenced/core/fenced_absent.c \
 	fenced/core/fenced_prepare.c fenced/core/fenced_silence.h fenced/core/fenced_silence.c \
 	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c
-FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c fenced/core/fenced_lease.c
+FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c fenced/core/fenced_lease.c fenced/core/fenced_services.c
 FDOM_SOURCES += fenced/core/fenced_check.c fenced/core/fenced_describe.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)

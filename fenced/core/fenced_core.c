@@ -217,7 +217,7 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	d->pair.on = is_two_node(clu_conf_root(d->conf));
 	d->pair.delay_s = v.two_node_delay;
 	d->pair.busy_wins = v.two_node_winner == WINNER_BUSY;
-	d->pair.services_due = true;
+	d->services.due |= d->pair.on;
 	fdom_pair_config(d);
 	fdom_lease_config(d);
 	d->alone = d->disk || d->pair.on;
@@ -499,6 +499,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	tell_gone(d);
 	fdom_victims_only(d);
 	fdom_expel_progress(d);
+	fdom_services_progress(d);
 	fdom_pair_progress(d);
 	fdom_lease_progress(d);
 	fdom_runs_check(d);

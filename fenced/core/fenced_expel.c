@@ -94,7 +94,7 @@ void fdom_expel_fenced(struct fdom *d, struct fdom_node *n)
 static void end_self(struct fdom *d)
 {
 	d->end_ms = CLU_NEVER;
-	if (d->services || fdom_is_held(d))
+	if (d->services.count || fdom_is_held(d))
 		clu_out_fatal(d->out, CLU_FATAL_RESET,
 			"a power device reported this node as switched off, and it still runs: the machine is reset; "
 			"check the cabling and the ports in cluster.conf");

@@ -38,21 +38,13 @@ bool fdom_is_held(const struct fdom *d)
 	return false;
 }
 
-/* The number outlives rgmanager, as frozen services do. */
-void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services)
-{
-	d->pair.services_due |= services != d->services;
-	d->services = services;
-	fdom_news_reply(d, client, 0, NULL);
-}
-
 const char *fdom_holder(const struct fdom *d)
 {
 	for (unsigned i = 0; i < FDOM_MAX_HOLDS && fdom_is_member(d); i++)
 		if (d->holds[i].client && !CLU_PLANTED(FENCED_LEAVES_HELD))
 			return d->holds[i].who;
 	/* Its watchdog is all that stands between a frozen service and that service's start elsewhere. */
-	if (fdom_is_member(d) && d->lease.state == FDOM_DOG_ARMED && d->services)
+	if (fdom_is_member(d) && d->lease.state == FDOM_DOG_ARMED && d->services.count)
 		return FDOM_HELD_BY_SERVICE;
 	return NULL;
 }

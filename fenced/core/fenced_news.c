@@ -167,6 +167,7 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 		return;
 	o->member = n->member;
 	o->present = n->present;
+	o->has_services = n->services != 0;
 	o->watchdog_ms = n->member || n->v.state != FDOM_V_NONE ? fdom_lease_wait(d, n) : 0;
 	o->attempts_ok = n->attempts_ok;
 	o->attempts_failed = n->attempts_failed;
@@ -277,7 +278,7 @@ void fdom_dump(const void *core, struct clu_buf *ret)
 			d->lease.expired, (long long)(d->lease.until_ms - d->now_ms));
 	if (d->pair.on)
 		clu_buf_printf(ret, "pair first=%u give=%d leads=%d services=%u\n", d->first, (int)d->pair.give, d->pair.leads,
-			d->services);
+			d->services.count);
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		if (d->nodes[i].expel.why)
 			clu_buf_printf(ret, "expel %u why=\"%s\"\n", d->nodes[i].nodeid, d->nodes[i].expel.why);

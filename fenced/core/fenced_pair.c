@@ -112,7 +112,7 @@ static void send_kind(struct fdom *d, Hawser__FdomKind kind, uint32_t nodeid)
 
 	m.kind = kind;
 	m.nodeid = nodeid;
-	m.services = d->services;
+	m.services = d->services.count;
 	fdom_send(d, &m);
 }
 
@@ -122,7 +122,7 @@ void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	bool given = m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->first && to && to->member;
 
 	if (sender)
-		sender->services = m->services;
+		fdom_services_set(d, sender, m->services);
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->self)
 		d->pair.give = given ? FDOM_GIVE_DELIVERED : FDOM_GIVE_NONE;
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_TAKEN && from != d->self && d->pair.give == FDOM_GIVE_DELIVERED) {
@@ -167,13 +167,10 @@ void fdom_pair_progress(struct fdom *d)
 		d->pair.leads = false;
 	if (!d->pair.on || !d->admitted)
 		return;
-	if (d->pair.services_due)
-		send_kind(d, HAWSER__FDOM_KIND__FDOM_SERVICES, 0);
-	d->pair.services_due = false;
 	peer = peer_of(d);
 	if (!peer || !peer->boot || d->first != d->self || d->pair.give != FDOM_GIVE_NONE)
 		return;
-	if (d->pair.busy_wins ? peer->services > d->services : peer->services < d->services) {
+	if (d->pair.busy_wins ? peer->services > d->services.count : peer->services < d->services.count) {
 		d->pair.give = FDOM_GIVE_SENT;
 		send_kind(d, HAWSER__FDOM_KIND__FDOM_GIVE, peer->nodeid);
 	}

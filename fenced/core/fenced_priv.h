@@ -95,7 +95,7 @@ struct fdom_node {
 	uint64_t boot;		/* from its last JOIN */
 	uint64_t off_boot;	/* the boot that a power device claims to have ended, until the node is heard again */
 	char alarm[320];
-	uint32_t services;	/* not replicated: active there, by its last message */
+	uint32_t services;	/* active there, by its last message; exact only in a pair */
 	uint32_t wait_ms;	/* what it has promised about its watchdog; 0 = nothing */
 	struct fdom_renewal {	/* not replicated */
 		uint64_t stamp_ms;	/* its newest one, for us to acknowledge */
@@ -180,7 +180,13 @@ struct fdom_pair {
 	uint64_t backup_ms;	/* the delays of the backup methods, of the node that has more */
 	enum { FDOM_GIVE_NONE, FDOM_GIVE_SENT, FDOM_GIVE_DELIVERED } give;
 	bool leads;		/* we lost the peer, and did not wait */
-	bool services_due;
+};
+
+/* The services that are active on this node (fenced_services.c). */
+struct fdom_services {
+	uint32_t count;
+	bool known;		/* rgmanager has reported the count, or the domain has remembered it */
+	bool due;		/* the others are to be told */
 };
 
 struct fdom_lease {
@@ -272,7 +278,7 @@ struct fdom {
 	struct fdom_storage storage;
 	struct fdom_pair pair;
 	struct fdom_lease lease;
-	uint32_t services;	/* active on this node, by rgmanager's last report */
+	struct fdom_services services;
 	uint64_t end_ms;	/* we outlived a power fencing, and end then; 0 = no, CLU_NEVER = done */
 	uint64_t ignored;	/* messages and requests that meant nothing in their state */
 
@@ -419,8 +425,14 @@ bool fdom_restore_ended(struct fdom *d, const struct clu_child_end *c, bool ok);
 void fdom_hold_add(struct fdom *d, uint64_t client, const char *who);
 void fdom_hold_gone(struct fdom *d, uint64_t client);
 bool fdom_is_held(const struct fdom *d);		/* also when this node is no member any more */
-void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services);
 const char *fdom_holder(const struct fdom *d);		/* NULL: this node may leave */
+
+/* fenced_services.c */
+void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services);
+uint32_t fdom_services_at_join(struct fdom *d);		/* the count that this node's JOIN carries */
+void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services);
+void fdom_services_view(struct fdom *d, const struct clu_view *v);
+void fdom_services_progress(struct fdom *d);
 
 /* fenced_storage.c */
 void fdom_storage_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q);

@@ -53,6 +53,7 @@ static void send_join(struct fdom *d, uint64_t token)
 	m.kind = HAWSER__FDOM_KIND__FDOM_JOIN;
 	m.token = token;
 	m.boot = d->opt.boot;
+	m.services = fdom_services_at_join(d);
 	m.wait_ms = fdom_lease_promise(d);
 	m.view_no = d->view_no;
 	m.absent = absent;

@@ -87,7 +87,6 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 	uint64_t pair_ms = how == CLU_LEFT_NODE && n->member && !n->external ? fdom_pair_lost(d, n) : 0;
 
 	n->present = n->yields = n->serves = false;
-	n->services = 0;
 	n->renewal = (struct fdom_renewal) { 0 };
 	fdom_expel_left(d, n, how);
 	d->changed = true;
@@ -268,7 +267,7 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 		merged = true;	/* a member a second time, without having left: the state was replaced */
 	d->admitted = true;
 	fdom_master_update(d);
-	d->pair.services_due |= v->n_joined > 0;
+	fdom_services_view(d, v);
 	if (merged)
 		came_from_split(d);
 }
@@ -285,6 +284,7 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->yields = n->yields;
 	s->serves = n->serves;
 	s->boot = n->boot;
+	s->services = n->services;
 	s->wait_ms = n->wait_ms;
 	s->off_boot = n->off_boot;
 	s->alarm = (char *)n->alarm;
@@ -339,7 +339,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 	*n = (struct fdom_node) {
 		.nodeid = s->nodeid, .incarnation = s->incarnation, .present = s->present,
 		.member = s->member, .external = s->external, .standing = s->standing, .serves = s->serves,
-		.boot = s->boot, .off_boot = s->off_boot, .wait_ms = s->wait_ms,
+		.boot = s->boot, .off_boot = s->off_boot, .wait_ms = s->wait_ms, .services = s->services,
 		.returned = fdom_is_up(d, s->nodeid),
 		.here_ms = d->now_ms, .yields = s->yields, .yield_ms = d->now_ms + FDOM_YIELD_MS,
 		.v = { .state = s->victim_state < FDOM_NVSTATES ? s->victim_state : FDOM_V_WAITING,

@@ -216,7 +216,7 @@ struct clu_core_ops {
 	 */
 	uint32_t (*weight)(const void *core);
 
-	/* How many services are active on this node; each change is reported to fenced. Optional. */
+	/* How many services are active on this node; each change is reported to fenced. UINT32_MAX: not known yet. Optional. */
 	uint32_t (*services)(const void *core);
 
 	/* Everything as text: for people, bug reports and `--load`. */

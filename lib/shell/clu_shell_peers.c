@@ -208,7 +208,7 @@ void clu_shell_report_services(struct clu_shell *s, uint32_t services)
 	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
 	uint8_t bytes[32];
 
-	if (s->services == (uint64_t)services + 1)
+	if (services == UINT32_MAX || s->services == (uint64_t)services + 1)
 		return;
 	s->services = (uint64_t)services + 1;
 	q.verb = (char *)"services";

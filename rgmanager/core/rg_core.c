@@ -316,9 +316,13 @@ static uint32_t rg_services(const void *core)
 	const struct rg *rg = core;
 	uint32_t n = 0;
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		n += rg->cluster.svcs[i]->local->active || rg->cluster.svcs[i]->local->inherited;
-	return n;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		n += s->local->active || s->local->inherited || (s->state == RG_FAILED && rg_is_left_at(rg, s, rg->self));
+	}
+	/* Until then fenced keeps the count of the daemon before this one. */
+	return n || rg->init_done ? n : UINT32_MAX;
 }
 
 const struct clu_core_ops rg_ops = {

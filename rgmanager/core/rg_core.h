@@ -23,7 +23,9 @@
  *   whatever it runs, before anything else;
  * - a node takes part only after it has stopped every configured service once;
  * - what runs on, or may, where no rgmanager looks after it stands on the disks of
- *   the others, and is said before anything is started.
+ *   the others, and is said before anything is started;
+ * - a new group that finds no such note waits for each node that has services by
+ *   the word of fenced.
  *
  * doc/rgmanager.md describes the layers and files.
  */

@@ -101,6 +101,7 @@ void sim_daemon_start(struct sim_world *w, unsigned node, enum sim_daemon_kind k
 	d->life = ++w->lives;
 	d->in_group = d->told_quorate = d->quorum_lost = d->ended = false;
 	d->told_count = d->conf_no = 0;
+	d->services_life = 0;
 	d->wants_group = w->type[k]->group;
 	d->core = w->type[k]->core_new(w, node);
 	d->out = clu_out_new();

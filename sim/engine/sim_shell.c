@@ -87,7 +87,7 @@ static void report_services(struct sim_world *w, struct sim_node *n, enum sim_da
 
 	q.verb = (char *)"services";
 	q.services = w->type[k]->ops->services(d->core);
-	if (d->services == q.services && (d->services_life == n->d[SIM_FENCED].life || !q.services))
+	if (q.services == UINT32_MAX || (d->services == q.services && d->services_life == n->d[SIM_FENCED].life))
 		return;
 	d->services = q.services;
 	d->services_life = n->d[SIM_FENCED].life;

@@ -55,6 +55,20 @@ def test_it_is_not_started_a_second_time(cluster):
     lab_witness.check_never_twice(cluster.lab, "w")
 
 
+def test_without_a_note_fenced_knows(cluster):
+    n1, n2 = cluster.lab.nodes
+    n1.run("clusvcadm", "-Z", "w", timeout=30, check=True)
+    end_rgmanager(n1)
+    end_rgmanager(n2)
+    n2.run("rm", NOTE, check=True)
+    n2.run("rgmanager", check=True)
+    wait_for(lambda: "rgmanager to be started on n1: services run there" in n2.run("clustat").out, "n2 to wait for n1")
+    n1.run("rgmanager", check=True)
+    cluster.wait_members()
+    cluster.wait_service(W)
+    lab_witness.check_never_twice(cluster.lab, "w")
+
+
 def test_a_damaged_note_is_looked_at_by_a_person(cluster):
     n2 = cluster.lab.nodes[1]
     end_rgmanager(n2)

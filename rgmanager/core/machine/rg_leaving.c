@@ -31,7 +31,7 @@ static void nobody_stays(struct rg *rg, const struct rg_node *last)
 			rg_note_node(rg, CLU_WARNING, "rg.forgotten", rg->cluster.nodes[i].nodeid, "", "",
 				"frozen services run on there, and with "
 				"this rgmanager the last one ends that knows it: it is written down here, but a cluster that begins anew "
-				"without this node would start them elsewhere; start rgmanager there first");
+				"without this node may have to wait for that one; start rgmanager there first");
 }
 
 /* A frozen service runs on, so what it needs must run on too. */

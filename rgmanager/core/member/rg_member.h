@@ -93,11 +93,14 @@ struct rg {
 	struct clu_conf *conf; /* what ccsd gave last; before it has met the others, that is this node's own file */
 	uint32_t conf_donor; /* since `conf` came, this member gave us the state of a working group; 0: none did */
 	uint64_t conf_sent, conf_ms; /* conf_ms: when it came */
-	bool ready_sent, init_done;
+	bool ready_sent;
+	bool init_done; /* this daemon has stopped or taken over every service once, so it knows what is active here */
+	bool saw_work; /* it has been in a group that places services; such a group knows where they run */
 	uint64_t survey_sent, stop_again_ms;
 	struct clu_lost tracker;
 	Hawser__FencedNews *fence; /* newest word */
 	const char *told_wait; /* why this node does not take part yet, as it was noted */
+	uint32_t told_unseen; /* the node of rg_unseen_services(), as it was noted */
 	uint64_t go_since_ms;
 	struct rg_keeper left;
 	struct rg_decisions decisions;

@@ -35,26 +35,69 @@ static bool fence_settled(struct rg *rg)
 	return !wait;
 }
 
+uint32_t rg_unseen_services(const struct rg *rg)
+{
+	/* Maintenance mode waits for every node by itself. */
+	if (rg->saw_work || !rg->fence || !rg->cluster.rm || rg->cluster.maintenance)
+		return 0;
+	for (size_t i = 0; i < rg->fence->n_nodes; i++) {
+		uint32_t id = rg->fence->nodes[i]->nodeid;
+		const struct rg_node *n = rg_node_find(&rg->cluster, id);
+		bool known = (n && (n->ready || n->lost || n->left_behind)) || rg_left_by(rg, id);
+
+		/* Without a fence method nothing could end the wait for a node that is gone for good. */
+		if (rg->fence->nodes[i]->has_services && id != rg->self && !known && rg_rm_has_fencing(rg->cluster.rm, id))
+			return id;
+	}
+	return 0;
+}
+
+static bool waits_for_unseen(struct rg *rg)
+{
+	uint32_t id = rg_unseen_services(rg);
+
+	if (id && id != rg->told_unseen)
+		rg_note_node(rg, CLU_WARNING, "rg.unseen", id, "", "",
+			"services run there that no rgmanager looks after, so none is started; start rgmanager there, or fence that node");
+	rg->told_unseen = id;
+	return id != 0;
+}
+
+static bool all_inited(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
+			return false;
+	return true;
+}
+
+static void note_progress(struct rg *rg)
+{
+	rg->init_done = rg->init_done || all_inited(rg);
+	for (unsigned i = 0; i < rg->cluster.n_nodes && rg->cluster.go && !rg->saw_work; i++)
+		rg->saw_work = rg->cluster.nodes[i].ready;
+}
+
 /*
  * This node takes part when it knows its configuration, belongs to a quorate
  * cluster and to the fence domain, nobody waits to be fenced (a daemon that is
- * new here would not know whose services that concerns), and everything was
- * stopped here once.
+ * new here would not know whose services that concerns), everything was
+ * stopped here once, and no services run where the group does not know of them.
  */
 void rg_say_ready(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 
-	if (!rg->admitted || !rg->cluster.rm || rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
+	if (!rg->admitted || !rg->cluster.rm)
+		return;
+	note_progress(rg);
+	if (rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
 	if (!me || me->quorum != 2 || me->ready || rg_health_pending(rg) || rg_hands_off(&rg->cluster) ||
-		rg_survey_holds_ready(rg))
+		rg_survey_holds_ready(rg) || !all_inited(rg) || waits_for_unseen(rg))
 		return;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
-			return;
 	m.kind = RG_M_READY;
 	m.version = rg->cluster.version;
 	m.number = rg->cluster.survey;

@@ -48,6 +48,8 @@ void rg_check_quorum_waits(struct rg *rg); /* has corosync's word of quorum caug
 void rg_say_quorum(struct rg *rg);
 
 /* rg_ready.c */
+/* A node that has services by the word of fenced, while this group knows of none there; 0: there is no such node. */
+uint32_t rg_unseen_services(const struct rg *rg);
 void rg_say_ready(struct rg *rg);
 void rg_say_go(struct rg *rg);
 uint64_t rg_go_deadline(const struct rg *rg);

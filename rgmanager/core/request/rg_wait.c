@@ -120,6 +120,11 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_str(remedy, "ccs_tool update, with a file without it");
 	} else if (rg_any_lost(&rg->cluster)) {
 		waits_for_fencing(rg, wait, remedy);
+	} else if (rg_unseen_services(rg)) {
+		const char *node = rg_node_name(rg, rg_unseen_services(rg));
+
+		clu_buf_printf(wait, "rgmanager to be started on %s: services run there, and this one may be among them", node);
+		clu_buf_printf(remedy, "fence_node %s", node);
 	} else if (rg->cluster.locked) {
 		clu_buf_str(wait, "the services to be unlocked");
 		clu_buf_str(remedy, "clusvcadm -u");

@@ -338,6 +338,60 @@ static void test_only_so_many_may_rely_on_it(void **state)
 	fw_done(&w);
 }
 
+static void report_services(uint32_t id, uint32_t services)
+{
+	w.services = services;
+	assert_int_equal(fw_ask(&w, id, "services", 0, true), 0);
+}
+
+static void end_in_order(uint32_t id)
+{
+	struct clu_event end = { .type = CLU_EV_SHUTDOWN };
+
+	fw_event(&w, id, &end);
+	fw_pump(&w);
+	assert_false(w.n[id].daemon);
+}
+
+static void start_and_join(uint32_t id)
+{
+	fw_start_daemon(&w, id);
+	assert_int_equal(fw_ask(&w, id, "join", 0, true), 0);
+}
+
+static bool has_services(uint32_t asked, uint32_t id)
+{
+	return w.n[asked].news->nodes[id - 1]->has_services;
+}
+
+static void test_services_are_known_until_they_are_gone(void **state)
+{
+	fw_three(&w, FW_DEFAULTS);
+	report_services(2, 3);
+	assert_true(has_services(1, 2) && !has_services(1, 3));
+	report_services(2, 0);
+	assert_false(has_services(1, 2));
+	report_services(2, 1);
+	/* Frozen services outlive their node's fenced, and the others' too. */
+	end_in_order(2);
+	end_in_order(3);
+	start_and_join(3);
+	assert_true(has_services(3, 2));
+	start_and_join(2);
+	assert_true(has_services(3, 2));
+	/* They do not outlive a boot, ... */
+	end_in_order(2);
+	w.n[2].boot += 100;
+	start_and_join(2);
+	assert_false(has_services(3, 2));
+	/* ... nor a fencing. */
+	report_services(2, 1);
+	end_in_order(2);
+	assert_int_equal(fw_ask(&w, 1, "external", 2, true), 0);
+	assert_false(has_services(3, 2));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -357,6 +411,7 @@ int main(void)
 		cmocka_unit_test(test_dump_tells_all),
 		cmocka_unit_test(test_nobody_leaves_while_rgmanager_runs_there),
 		cmocka_unit_test(test_only_so_many_may_rely_on_it),
+		cmocka_unit_test(test_services_are_known_until_they_are_gone),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * On which nodes services are active. rgmanager reports its count, and the count outlives rgmanager, as frozen services do.
+ * The domain keeps it until the node is fenced or reports another, also while that node's fenced restarts. An rgmanager
+ * that begins a new group learns from it where services run that nobody has told it of.
+ *
+ * The count is advice, and changes no decision of the domain. A member of an earlier release counts as having no services.
+ * A pair needs the exact number (fenced_pair.c). Other clusters send it only when it becomes or stops being 0.
+ */
+#include "fenced_priv.h"
+
+void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services)
+{
+	struct fdom_services *s = &d->services;
+	const struct fdom_node *self = fdom_find(d, d->self);
+
+	if (!s->known)
+		s->due |= services || (self && self->services);
+	s->due |= d->pair.on ? services != s->count : !services != !s->count;
+	s->count = services;
+	s->known = true;
+	fdom_news_reply(d, client, 0, NULL);
+}
+
+uint32_t fdom_services_at_join(struct fdom *d)
+{
+	const struct fdom_node *self = fdom_find(d, d->self);
+
+	if (!d->services.known && self && self->boot == d->opt.boot)
+		d->services.count = self->services;
+	d->services.known = true;
+	return d->services.count;
+}
+
+void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services)
+{
+	d->changed |= !services != !n->services;
+	n->services = services;
+}
+
+/* A snapshot may come from an earlier release, or from the other side of a split. */
+void fdom_services_view(struct fdom *d, const struct clu_view *v)
+{
+	const struct fdom_node *self = fdom_find(d, d->self);
+
+	if (v->n_joined && (d->pair.on || d->services.count || (self && self->services)))
+		d->services.due = true;
+}
+
+void fdom_services_progress(struct fdom *d)
+{
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
+
+	if (!d->services.due || !d->services.known || !d->admitted)
+		return;
+	d->services.due = false;
+	m.kind = HAWSER__FDOM_KIND__FDOM_SERVICES;
+	m.services = d->services.count;
+	fdom_send(d, &m);
+}

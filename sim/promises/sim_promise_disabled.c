@@ -53,7 +53,8 @@ void sim_promise_s7_disabled_stays(struct sim_world *w, unsigned node, const str
 			s->disabled_at &= ~SIM_BIT(node);
 		if (!meant || strcmp(a->u.note.event, "rg.state") != 0 || !rg_has(&rg->cluster, RG_F_DECISIONS))
 			continue;
-		if (!strcmp(to, "disabled") && strcmp(a->u.note.why, "autostart is off") != 0)
+		if (!strcmp(to, "disabled") && strcmp(a->u.note.why, "autostart is off") != 0 &&
+			rg_rm_policy(rg->cluster.rm, s->svc))
 			s->disabled_at |= SIM_BIT(node);
 		else if (!strcmp(to, "starting") && s->disabled_at & SIM_BIT(node) && me && me->told &&
 			 !start_was_asked_of_kin(r, s))

@@ -408,6 +408,26 @@ static void s7_no_victims(struct sim_world *w, unsigned node)
 	clu_buf_free(&b);
 }
 
+/* S1 and S7: fenced knows whether the node has services. A new group of rgmanager starts nothing, or all, by that word. */
+static void s7_fenced_knows_services(struct sim_world *w, unsigned node)
+{
+	const struct rg *rg = w->node[node].d[SIM_RGM].core;
+	bool has = false, may_have = false;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		has |= s->state == RG_STARTED && s->owner == rg->self;
+		may_have |= s->owner == rg->self || s->state == RG_FAILED || s->local->stop_failed;
+	}
+	for (unsigned i = 1; i <= w->n_nodes; i++) {
+		const struct fdom_node *n = fdom_find(w->node[i].d[SIM_FENCED].core, rg->self);
+
+		if (n && n->services ? !may_have : has)
+			sim_fail(w, "S7: fenced of node %u is wrong about whether node %u has services", i, node);
+	}
+}
+
 /* S6: no operation that an administrator asked for is without its final word. */
 static void s6_no_open_operation(struct sim_world *w)
 {
@@ -427,6 +447,7 @@ void sim_promises_at_rest(struct sim_world *w)
 		struct rg *rg = w->node[i].d[SIM_RGM].core;
 
 		s7_no_victims(w, i);
+		s7_fenced_knows_services(w, i);
 		if (rg->cluster.maintenance)
 			sim_fail(w, "S7: maintenance mode has not ended, says node %u", i);
 		for (unsigned k = 0; rg->cluster.rm && k < rg->cluster.rm->n_policies; k++) {

@@ -350,7 +350,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 	l->stop_failed = l->op.failed;
 	l->excused = s->lenient;
 	if (!l->op.failed)
-		l->active = false;
+		l->active = l->inherited = false;
 	l->rebuild = l->rebuild || (!l->active && l->next);
 	send_result(rg, s, l->op.failed ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
 }

@@ -70,6 +70,24 @@ static void it_is_not_started_a_second_time(void **state)
 	w_free(w);
 }
 
+/* fenced keeps the count: too high, it would hold up fenced's end here, and every new group. */
+static void what_was_taken_over_counts_until_it_stops(void **state)
+{
+	struct world *w = w_frozen(2);
+
+	(void)state;
+	w_ends(w, 1);
+	w_up(w, 1);
+	assert_int_equal(w_result(w, w_op(w, 2, "unfreeze", WEB, 0)), RG_ESUCCESS);
+	assert_true(w_active(w, 1, "script:web") && rg_ops.services(w->core[1]) > 0);
+	w_ends(w, 2);
+	w_quorum(w, 1, false);
+	w_run(w);
+	assert_false(w_active(w, 1, "script:web"));
+	assert_int_equal(rg_ops.services(w->core[1]), 0);
+	w_free(w);
+}
+
 static void the_last_one_ends_and_comes_back(void **state)
 {
 	struct world *w = w_frozen(2);
@@ -368,6 +386,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_what_rgmanager_wrote_is_read),
 		cmocka_unit_test(it_is_not_started_a_second_time),
+		cmocka_unit_test(what_was_taken_over_counts_until_it_stops),
 		cmocka_unit_test(the_last_one_ends_and_comes_back),
 		cmocka_unit_test(fencing_ends_it),
 		cmocka_unit_test(that_it_was_fenced_before_ends_it_as_well),

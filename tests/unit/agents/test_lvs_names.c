@@ -1,32 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Host names of an lvs.cf: what is looked up when, and what a configuration gets from it. */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-#include <string.h>
-
 #include "lvs_names.h"
-#include "lvs_parse.h"
+#include "lvs_world.h"
 
 #define BLOCK(name, port, more) \
 	"virtual " name " {\n active = 1\n address = 10.0.0.10 eth0:1\n port = " port "\n scheduler = rr\n" more "}\n"
 #define SERVER(name, address) " server " name " {\n address = " address "\n active = 1\n }\n"
-
-static struct lvs_conf *conf_of(const char *text)
-{
-	struct clu_buf errs = CLU_BUF_INIT, warns = CLU_BUF_INIT;
-	struct lvs_conf *c = NULL;
-
-	if (lvs_conf_parse("lvs.cf", text, strlen(text), false, &c, &errs, &warns) ||
-		lvs_conf_check("lvs.cf", c, &errs, &warns))
-		fail_msg("%s", clu_buf_text(&errs));
-	clu_buf_free(&errs);
-	clu_buf_free(&warns);
-	return c;
-}
 
 static uint64_t due(struct lvs_names *n, uint64_t now, const char *host)
 {
@@ -47,7 +26,7 @@ static struct lvs_addr addr(const char *text)
 
 static void a_name_is_looked_up_until_it_has_an_address(void **state)
 {
-	struct lvs_conf *c = conf_of(BLOCK("web", "80", SERVER("a", "10.1.0.1") SERVER("b", "b.shop")));
+	struct lvs_conf *c = lw_conf_of(BLOCK("web", "80", SERVER("a", "10.1.0.1") SERVER("b", "b.shop")));
 	struct lvs_addr b = addr("10.1.0.2");
 	struct lvs_names n = { NULL, 0, 0, 0 };
 	uint64_t id;
@@ -83,8 +62,8 @@ static void a_name_is_looked_up_until_it_has_an_address(void **state)
 
 static void an_answer_for_a_name_that_is_gone_is_dropped(void **state)
 {
-	struct lvs_conf *c = conf_of(BLOCK("web", "80", SERVER("b", "b.shop")));
-	struct lvs_conf *other = conf_of(BLOCK("web", "80", SERVER("c", "c.shop")));
+	struct lvs_conf *c = lw_conf_of(BLOCK("web", "80", SERVER("b", "b.shop")));
+	struct lvs_conf *other = lw_conf_of(BLOCK("web", "80", SERVER("c", "c.shop")));
 	struct lvs_addr b = addr("10.1.0.2");
 	struct lvs_names n = { NULL, 0, 0, 0 };
 	uint64_t id;
@@ -104,7 +83,8 @@ static void an_answer_for_a_name_that_is_gone_is_dropped(void **state)
 
 static void two_names_of_one_address_are_one_server(void **state)
 {
-	struct lvs_conf *c = conf_of(BLOCK("web", "80", SERVER("a", "a.shop") SERVER("b", "b.shop") SERVER("c", "10.1.0.3")));
+	struct lvs_conf *c = lw_conf_of(
+		BLOCK("web", "80", SERVER("a", "a.shop") SERVER("b", "b.shop") SERVER("c", "10.1.0.3")));
 	struct lvs_addr same = addr("10.1.0.1"), third = addr("10.1.0.3");
 	struct lvs_server *s = c->virtuals[0].servers;
 	struct lvs_names n = { NULL, 0, 0, 0 };
@@ -129,7 +109,7 @@ static void two_names_of_one_address_are_one_server(void **state)
 
 static void a_virtual_address_by_name_is_used_once_it_is_known(void **state)
 {
-	struct lvs_conf *c = conf_of("virtual web {\n active = 1\n address = shop.example eth0:1\n port = 80\n" SERVER("a",
+	struct lvs_conf *c = lw_conf_of("virtual web {\n active = 1\n address = shop.example eth0:1\n port = 80\n" SERVER("a",
 		"10.1.0.1") "}\n" BLOCK("other", "80", SERVER("a", "10.1.0.1")));
 	struct lvs_addr vip = addr("10.0.0.11"), taken = addr("10.0.0.10");
 	struct lvs_names n = { NULL, 0, 0, 0 };

@@ -52,6 +52,14 @@ def run(node, command):
     assert got.code == 0, "%s# %s\n%s%s" % (node.name, command, got.out, got.err)
 
 
+def state_of(lab):
+    """The lab is gone when the test has failed, so the message has to say why."""
+    look = ("exec 2>&1; ps -eo comm= | xargs; cman_tool status | grep -E 'votes|Quorum' | xargs; clustat | grep .; "
+            "grep -hE ' (warning|err|error|crit) |membership' /var/log/cluster/*.log | sort | tail -n 8 | cut -c -200")
+    return "".join("--- %s, boot %d\n%s" % (node.name, node.boots(), node.run("bash", "-c", look, timeout=60).out)
+                   for node in lab.nodes if node.is_up())
+
+
 def test_the_guides_commands_work():
     with Lab(4, stage=STAGE) as lab, concurrent.futures.ThreadPoolExecutor() as pool:
         for node in lab.nodes:
@@ -72,7 +80,9 @@ def test_the_guides_commands_work():
             if command.startswith("systemctl"):
                 names = {node.name for node in nodes}
                 running = running | names if re.search("start|enable", command) else running - names
-                wait_for(is_calm, "the cluster after: " + line, timeout=90, every=0.2)
+            if running:
+                wait_for(is_calm, lambda line=line: "the cluster after: %s\n%s" % (line, state_of(lab)),
+                         timeout=90, every=0.2)
         assert is_calm() and len(running) == 3
         assert not any(node.bmc.offs(0) for node in lab.nodes)
         assert all("second.key" in node.read("/run/hawser/corosync.conf.running") for node in lab.nodes[:3])

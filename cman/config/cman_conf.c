@@ -256,6 +256,19 @@ static void write_retransmits(struct writer *w, const struct clu_node *totem)
 		clu_buf_printf(w->out, "\ttoken_retransmits_before_loss_const: %u\n", fit);
 }
 
+/*
+ * corosync activates a new key, and drops the old one a rotation of the token later. A node that lacks a message of the
+ * change asks for it only at the fifth rotation by default. Nobody can decrypt its request by then, and it is fenced.
+ */
+static void write_miss_count(struct writer *w, const struct clu_node *totem)
+{
+	bool may_have_changed = clu_conf_keyfile(w->p->conf, NULL) || clu_node_attr(totem, "crypto_cipher") ||
+				clu_node_attr(totem, "crypto_hash");
+
+	if (w->p->crypto && may_have_changed && !clu_node_attr(totem, "miss_count_const"))
+		clu_buf_str(w->out, "\tmiss_count_const: 1\n");
+}
+
 static void write_totem(struct writer *w)
 {
 	static const char *const transports[] = { "knet", "udp", "udp", "udpu" };
@@ -272,6 +285,7 @@ static void write_totem(struct writer *w)
 			       word_attr(w, totem, "crypto_hash", "sha256"), p->keyfile);
 	write_link_mode(w, totem);
 	write_retransmits(w, totem);
+	write_miss_count(w, totem);
 	if (!clu_node_attr(totem, "token_coefficient"))
 		clu_buf_str(w->out, "\ttoken_coefficient: 0\n");
 	for (unsigned i = 0; totem && clu_node_attr_at(totem, i, &name, &value); i++) {

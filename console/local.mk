@@ -23,10 +23,13 @@ hawser_console_SOURCES = console/server/console_main.c \
 	console/server/console_verbs.h console/server/console_login.c console/server/console_audit.c \
 	console/server/console_views.c console/server/console_actions.c console/server/console_config.c \
 	console/server/console_peer.h console/server/console_peer.c console/server/console_draft.c \
+	console/server/console_effect.h console/server/console_effect.c console/server/console_membership.c \
+	console/server/console_volumes.h console/server/console_volumes.c \
 	console/server/console_setup.c console/server/console_lvs.c console/server/console_pulse.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
-hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
+hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
+	-I$(srcdir)/rgmanager/core/state
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
 hawser_console_LDADD = libconsolegate.la libclustat.la libcmantake.la libcmanoutcome.la librgcore.la libfencedask.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)

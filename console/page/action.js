@@ -22,8 +22,9 @@ const TYPING_MS = 300;
 const ANY_NODE = { name: "", fits: true, why: "the dry run below shows which" };
 
 /** @param {any} answer */
-function dryRun({ ok, command, output, result }) {
+function dryRun({ ok, command, output, result, warning }) {
   return [
+    warning && notice("warn", warning),
     !ok && notice("bad", result?.why || result?.answer || output),
     ok && result?.moves?.length === 0 && h("p", null, "No service would start, stop or move."),
     result?.moves?.map((/** @type {any} */ move) => [h("h3", null, moveTitle(move)), moveSteps(move)]),
@@ -39,7 +40,7 @@ class ActionDialog {
     this.request = { ...action.request };
     /** @type {{data?: any, error?: string}} */
     this.preview = {};
-    /** @type {{ok: boolean, output: string} | null} */
+    /** @type {{ok: boolean, output: string, effect?: string, warning?: string} | null} */
     this.result = null;
     this.running = false;
     this.typed = "";
@@ -107,8 +108,10 @@ class ActionDialog {
 
   outcome() {
     if (!this.result) return notice("busy", "The command runs. It goes on if you close this dialog.");
-    const { ok, output } = this.result;
-    return [notice(ok ? "ok" : "bad", ok ? "Done." : "The command did not succeed."), output && h("pre", null, output)];
+    const { ok, output, effect, warning } = this.result;
+    const failure = effect ? "The command has run, but has not had its full effect." : "The command did not succeed.";
+    return [notice(ok ? "ok" : "bad", ok ? "Done." : failure, effect && h("p.lines", null, effect.trim())),
+      warning && notice("warn", h("p.lines", null, warning.trim())), output && h("pre", null, output)];
   }
 
   draw() {

@@ -3,7 +3,6 @@
 import { call } from "./api.js";
 import { Checked, Draft } from "./config_draft.js";
 import { ElementBlock, TextBlock } from "./lvs_blocks.js";
-import { store } from "./store.js";
 
 /** @typedef {FileDraft | ElementDraft} RouterDraft */
 
@@ -41,9 +40,8 @@ export class FileDraft extends Checked {
   }
 
   async apply() {
-    const { file, reloaded } = await call("lvs/apply", { router: this.router, text: this.text, digest: this.base });
-    if (reloaded) return `${file} is written, and the router has taken it over.`;
-    return `${file} is written.${store.state?.pulse?.state === "active" ? " pulse reads it now: Balancing shows the result." : ""}`;
+    const { file, reloaded, warning } = await call("lvs/apply", { router: this.router, text: this.text, digest: this.base });
+    return { done: `${file} is written${reloaded ? ", and the router has taken it over" : ""}.`, warning };
   }
 }
 
@@ -69,6 +67,6 @@ export class ElementDraft extends Draft {
 
   async apply() {
     const { version, warning = "" } = await call("config/apply", { xml: this.text, base_version: this.base });
-    return `Version ${version} of cluster.conf is applied. The router takes it over as a reload. ${warning}`;
+    return { done: `Version ${version} of cluster.conf is applied. The router takes it over as a reload.`, warning };
   }
 }

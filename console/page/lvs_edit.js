@@ -21,7 +21,7 @@ const FOS_EFFECT = "If this machine serves, pulse stops each service that is rem
 
 /** @type {Map<string, RouterDraft>} by user, router and place */
 const drafts = new Map();
-/** @type {{busy?: boolean, done?: string, error?: string}} the last Apply or copy */
+/** @type {{busy?: boolean, done?: string, warning?: string, error?: string}} the last Apply or copy */
 let outcome = {};
 const partner = { name: "", code: "" };
 
@@ -42,12 +42,12 @@ export function configuredRouters(state) {
   return { error, data: config && { config, elements: parsed.get(config) } };
 }
 
-/** @param {() => Promise<string>} work */
+/** @param {() => Promise<{done: string, warning?: string}>} work */
 async function attempt(work) {
   if (outcome.busy) return;
   outcome = { busy: true };
   redraw();
-  outcome = await work().then((done) => ({ done }),
+  outcome = await work().catch(
     ({ status, message }) => ({ error: status ? message : "No answer came. The change may have been made: look before you repeat it." }));
   refresh();
 }
@@ -85,9 +85,9 @@ function review(draft) {
 /** @param {FileDraft} draft */
 function copy(draft) {
   const send = () => attempt(async () => {
-    const { file, reloaded } = await call("lvs/copy", { router: draft.router, node: partner.name, code: partner.code });
+    const { file, reloaded, warning } = await call("lvs/copy", { router: draft.router, node: partner.name, code: partner.code });
     partner.code = "";
-    return `${partner.name} has written ${file}${reloaded ? ", and its router has taken it over" : ""}.`;
+    return { done: `${partner.name} has written ${file}${reloaded ? ", and its router has taken it over" : ""}.`, warning };
   });
   const oninput = (/** @type {Event} */ event) => {
     partner.name = valueOf(event);
@@ -151,8 +151,10 @@ function editor(router, [tab, index], [place, version], begin) {
     tabs("Router", base, tab || "virtual", { virtual: draft.top && kindOf(draft.top) === "failover" ? "Failover services" : "Virtual servers",
       global: "Global settings", redundancy: "Redundancy", ...file && { text: "Text" }, review: "Review", ...file && { copy: "Copy" } }),
     outcome.error && notice("bad", h("p.lines", null, outcome.error)),
-    outcome.done && !draft.changed && notice("ok", outcome.done,
-      file && tab !== "copy" && [" Each machine that may be the router needs the same file: ", h("a", { href: `${base}/copy` }, "copy it"), "."]),
+    outcome.done && !draft.changed && notice(outcome.warning ? "warn" : "ok", outcome.done,
+      outcome.warning && h("p.lines", null, outcome.warning.trim()),
+      file && tab !== "copy" && !outcome.warning &&
+        [" Each machine that may be the router needs the same file: ", h("a", { href: `${base}/copy` }, "copy it"), "."]),
     overtaken && notice("warn", h("b", null, `${draft.place} was changed while you edited it. `),
       "Your draft would undo that. Discard it, and edit again."),
     h("div.stack", { "data-key": `${tab}/${index}` }, panel(draft, base, tab, index)),

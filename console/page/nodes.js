@@ -2,8 +2,8 @@
 // Nodes: the votes, the table, and the panel of one node.
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
-import { count, date } from "./format.js";
-import { NEEDED, fenceCheckOf, isPair, link, nodesOf, spareNodes, viewsOf } from "./model.js";
+import { count, date, shortName } from "./format.js";
+import { NEEDED, failedOn, fenceCheckOf, isPair, link, nodesOf, servicesOf, spareNodes, viewsOf } from "./model.js";
 import { crashOutcome } from "./node_crash.js";
 import { query } from "./store.js";
 import { badge, button, facts, heading, loaded, notice, panel, section, table } from "./widgets.js";
@@ -68,10 +68,20 @@ function linkState(state, { name, member }) {
 }
 
 /** @param {State} state @param {Node} node */
-function leaveWarning({ quorum }, { name, member }) {
+function leaveWarning(state, { name, member, services }) {
+  const { quorum, cluster } = state;
   const rest = (quorum?.total_votes || 0) - (member?.votes || 0);
-  return quorum && rest >= quorum.quorum ? `${name} hands its services over, stops its cluster daemons, and is not fenced.`
-    : `Without ${name} the cluster has no quorum: all services stop.`;
+  const last = !cluster?.nodes.some((other) => other.rgmanager && other.name !== name);
+  const names = (/** @type {typeof services} */ list) => list.map((service) => shortName(service.name)).join(", ");
+  const frozen = names(services.filter((service) => service.frozen));
+  const failed = names(servicesOf(state).filter((service) => failedOn(service) === name));
+  let first = `${name} hands its services over, stops its cluster daemons, and is not fenced.`;
+  if (!quorum || rest < quorum.quorum) first = `Without ${name} the cluster has no quorum: all services stop.`;
+  else if (cluster?.maintenance) return `In maintenance mode nothing is handed over: the services of ${name} run on there.`;
+  else if (last && cluster?.services) first = "No other node runs rgmanager: all services stop.";
+  return [first, frozen && !last && `What is frozen runs on there: ${frozen}.`,
+    failed && `What has failed may still hold resources there: ${failed}.`,
+    failed && last && `If it cannot be stopped, ${name} resets itself.`].filter(Boolean).join(" ");
 }
 
 /** @param {State} state @param {Node} node */
@@ -120,7 +130,7 @@ export function view(state, name) {
   const check = fenceCheckOf(state);
   return [
     heading("Nodes", check && h("span.dim", null, `Last check: ${date(check.time)}`),
-      !state.quorum && !isPair(state) && state.daemons?.cmand === "down" && joinButton(state),
+      !isPair(state) && NEEDED.some((daemon) => state.daemons?.[daemon] === "down") && joinButton(state),
       button("Add a node", () => (location.hash = "#/setup/add"),
         { role: "admin", off: !state.quorum?.quorate && "This needs a cluster with quorum." }),
       actionButton({ verb: "Check fencing", subject: "of all nodes", request: { action: "fence-check" } })),

@@ -14,6 +14,7 @@
 #include "clu_running.h"
 #include "clu_store.h"
 #include "clu_table.h"
+#include "console_effect.h"
 #include "console_peer.h"
 #include "rg_lvs.h"
 
@@ -210,12 +211,15 @@ static struct console_answer take_back(const struct router *r, const struct clu_
 	return console_error(502, "%sThe router has not taken the change over. The former file is back.", refusal);
 }
 
-static struct console_answer replace(const struct router *r, const char *text)
+static struct console_answer replace(const struct router *r, const json_t *arguments)
 {
+	const char *text = console_string(arguments, "text");
+	struct console_finding found = { .arguments = arguments };
 	struct clu_buf said = CLU_BUF_INIT, older = CLU_BUF_INIT;
 	char digest[CONSOLE_DIGEST_SIZE], old_path[PATH_MAX + 8];
 	bool differs = *r->digest && strcmp(text, clu_buf_text(&r->text)) != 0; /* a second try keeps the former file */
-	bool has_older;
+	bool has_older, tells_pulse = !r->runs && clu_running("pulse"), reloaded = r->runs;
+	bool reloads_fos = tells_pulse && console_fos_serves();
 	int code;
 
 	snprintf(old_path, sizeof(old_path), "%s.old", r->file);
@@ -225,10 +229,13 @@ static struct console_answer replace(const struct router *r, const char *text)
 		return console_error(500, "Cannot write %s: %s", r->file, strerror(-code));
 	if (r->runs && CONSOLE_RUN(&said, &said, "lvsd", "--reload", "--name", r->name))
 		return take_back(r, has_older ? &older : NULL, clu_buf_text(&said));
-	if (!r->runs && clu_running("pulse") && (code = console_pulse_reload()) < 0)
+	if (tells_pulse && (code = console_pulse_reload()) < 0)
 		return console_error(502, "%s is written, but pulse cannot be told: %s. Reload it.", r->file, strerror(-code));
-	return console_ok(json_pack("{s:o, s:b, s:s?}", "file", clu_json_text(r->file), "reloaded", r->runs, "digest",
-		console_digest(text, strlen(text), digest) ? digest : NULL));
+	if (reloads_fos)
+		reloaded = console_effect_await(&console_fos_reloaded, &found);
+	return console_ok(json_pack("{s:o, s:b, s:s?, s:o}", "file", clu_json_text(r->file), "reloaded", reloaded, "digest",
+		console_digest(text, strlen(text), digest) ? digest : NULL, "warning",
+		clu_json_text(clu_buf_text(&found.effect))));
 }
 
 /* Also for the file that a peer sends. That replaces whatever is here, since the aim is that both are equal. */
@@ -252,7 +259,7 @@ struct console_answer console_lvs_apply(const struct console_call *c)
 	if (!json_is_true(json_object_get(a.body, "valid")))
 		return console_error(400, "%sNothing was written.", console_string(a.body, "findings"));
 	console_audit(c, "configure-lvs", r.file, "started");
-	a = replace(&r, text);
+	a = replace(&r, c->arguments);
 	console_audit(c, "configure-lvs", r.file, a.status == 200 ? "ok" : "failed");
 	return a;
 }

@@ -65,6 +65,8 @@ int console_pulse_reload(void);
 /* 200 if systemd runs pulse, and pulse would start again. */
 struct console_answer console_pulse_judge_restart(const struct console_call *c);
 bool console_wants_fos(const char *lvs_cf);
+/* Whether failover services are started on this machine. */
+bool console_fos_serves(void);
 
 /* console_draft.c. The functions that return int give 0 or a negative errno. */
 #define CONSOLE_DIGEST_SIZE 65

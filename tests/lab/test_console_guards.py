@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What the console must not overwrite, run twice or report wrongly. Two nodes without a cluster, and no browser."""
 import contextlib
+import fcntl
 import json
 import os
 import signal
@@ -25,11 +26,13 @@ case $* in
 vgs* | lvs*) cat /run/$1.json ;;
 *pool*--test) echo "Test mode is not yet supported with lock type dlm." >&2; exit 5 ;;
 *--test) ;;
-*) echo "$*" >>/run/lvm.calls ;;
+*)  echo "$*" >>/run/lvm.calls
+    ! flock -n /run/hawser-resources/group+here.lock true || touch /run/lvm.unlocked
+    [ -e /run/lvm.idle ] || sed -i 's/"lv_size": "1/&0/g' /run/lvs.json ;;
 esac
 """
 GROUPS = {"pool": ("shared", "-wi-------"), "here": ("", "-wi-ao----"), "there": ("", "-wi-------"),
-          "local": ("", "-wi-------")}
+          "local": ("", "-wi-------"), "every-where": ("", "-wi-a-----")}
 
 
 @pytest.fixture(scope="module", name="lab")
@@ -145,11 +148,14 @@ def lvm_fixture(site):
     n1.write("/run/vgs.json", json.dumps({"report": [{"vg": [
         {"vg_name": name, "vg_shared": shared} for name, (shared, _) in GROUPS.items()]}]}))
     n1.write("/run/lvs.json", json.dumps({"report": [{"lv": [
-        {"vg_name": name, "lv_name": "data", "lv_attr": attr} for name, (_, attr) in GROUPS.items()]}]}))
+        {"vg_name": name, "lv_name": "data", "lv_attr": attr, "lv_size": "1048576"}
+        for name, (_, attr) in GROUPS.items()]}]}))
     n1.write("/run/lvm.calls", "")
     n1.write("/etc/hawser-lab/lvm", LVM, 0o755)
     n1.write(CLUSTER_CONF, cluster_conf(2, rm="".join(
-        f'<service name="{vg}"><lvm name="{vg}" vg_name="{vg}"/></service>' for vg in ("pool", "here", "there"))))
+        f'<service name="{vg}"><lvm name="{vg}" vg_name="{vg}"/></service>' for vg in ("pool", "here", "there"))
+        + '<service name="fs"><fs name="fs" device="/dev/mapper/every--where-data" mountpoint="/mnt"/></service>'))
+    n1.run("sh", "-ec", "mkdir -p /run/hawser-resources; rm -f /run/lvm.idle /run/lvm.unlocked", check=True)
     n1.run("mount", "-n", "--bind", "/etc/hawser-lab/lvm", "/sbin/lvm", check=True)
     yield lambda: n1.read("/run/lvm.calls").splitlines()
     n1.run("umount", "-n", "/sbin/lvm", check=True)
@@ -184,3 +190,31 @@ def test_the_preview_in_a_shared_group_succeeds_and_changes_nothing(site, lvm_ca
 def test_a_request_that_the_browser_sends_again_runs_once(site, lvm_calls):
     got = [site.one.call("POST", "/api/action", grow("here", once=name))[0] for name in ("a", "b", "a")]
     assert got == [200, 200, 409] and len(lvm_calls()) == 2
+
+
+@NEEDS_LVM
+def test_a_volume_counts_as_changed_when_lvm_lists_it_so(site, lvm_calls):
+    done = lab_schema.check("action", site.one.ok("/api/action", **grow("here")))
+    assert done["ok"] and "here/data has 10 MiB" in done["effect"]
+    site.n1.write("/run/lvm.idle", "")
+    for request in (grow("here"), {"action": "volume-create", "group": "local", "name": "new", "size": "1G"}):
+        done = site.one.ok("/api/action", **request)
+        assert (done["exit"], done["ok"]) == (0, False) and "LVM does not list" in done["effect"]
+
+
+@NEEDS_LVM
+def test_growing_a_volume_that_other_nodes_may_have_active_asks_for_their_refresh(site, lvm_calls):
+    for dry in (True, False):
+        warned = [group for group in ("pool", "here", "local", "every-where")
+                  if "--refresh" in site.one.ok("/api/action", **grow(group, dry_run=dry)).get("warning", "")]
+        assert warned == ["pool", "every-where"]
+
+
+@NEEDS_LVM
+def test_the_agent_and_the_console_take_turns_on_a_group(site, lvm_calls):
+    assert site.one.ok("/api/action", **grow("here"))["ok"]
+    assert not os.path.exists(site.n1.path("/run/lvm.unlocked"))
+    with open(site.n1.path("/run/hawser-resources/group+here.lock"), "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        assert site.one.call("POST", "/api/action", grow("here"))[0] == 409
+    assert len(lvm_calls()) == 1

@@ -20,6 +20,7 @@ SYSTEMCTL = """#!/bin/sh
 case $* in
 "is-active --quiet pulse.service") test -e /run/pulse.unit ;;
 "restart pulse.service")
+    [ ! -e /run/pulse.stays ] || exit 0
     kill $(cat /run/hawser/pulse.pid)
     while pulse --status >/dev/null 2>&1; do sleep 0.1; done
     until pulse $(cat /run/pulse.unit) >/dev/null 2>&1; do [ $? = 4 ] || exit 1; done ;;
@@ -115,7 +116,7 @@ def test_failover_services_are_written_in_the_panels_shown_and_changed_while_the
         page.click("Review", ".draftbar")
         page.see("restarts each one whose address, port or command changes")
         page.click("Apply")
-        page.see("pulse reads it now")
+        page.see("the router has taken it over")
         page.go("balancing")
         page.see(f"running on n1\t{VIP}:81/tcp", "[data-key=failover]")
         wait_for(lambda: site.n1.read("/run/service.calls").endswith("start 80\nstop\nstart 81\n"), "the restart")
@@ -166,6 +167,45 @@ def test_pulse_restarts_only_if_it_would_come_back_and_the_dialog_says_who_serve
         page.click("Cancel")
         page.go("balancing/lvs")
         page.see(OTHER_CF, ".heading")
+
+
+def restart(site):
+    done = Client(site.consoles[0].port, "admin").ok("/api/action", action="pulse-restart")
+    assert done["exit"] == 0
+    return done
+
+
+def test_a_restart_ends_when_a_router_serves_and_names_a_partner_with_another_file(site):
+    with pair(site, FOS):
+        site.n2.write("/etc/cluster/service", SERVICE.replace("setsid", "sleep 2; setsid"), 0o755)
+        site.n1.write(LVS_CF, FOS + "# changed\n")
+        done = restart(site)
+        site.n2.write("/etc/cluster/service", SERVICE, 0o755)
+        assert "active" in (state_of(site.n1), state_of(site.n2))
+        assert done["ok"] and "another lvs.cf" in done["warning"]
+
+
+@pytest.mark.parametrize("path, text, said", [
+    ("/run/pulse.stays", "", "The former pulse still runs"),
+    ("/run/pulse.unit", "-c " + OTHER_CF, "runs with " + OTHER_CF),
+    (LVS_CF, "heartbeat_port = 1539\n" + FOS, "no longer hears its partner")], ids=["old", "file", "deaf"])
+def test_a_restart_that_does_not_have_its_effect(site, path, text, said):
+    with pair(site, FOS):
+        site.n1.write(OTHER_CF, FOS)
+        site.n1.write(path, text)
+        done = restart(site)
+        site.n1.run("rm", "-f", "/run/pulse.stays", OTHER_CF, check=True)
+        assert not done["ok"] and said in done["effect"], done
+
+
+def test_a_file_by_which_the_failover_services_do_not_run_is_not_shown_as_a_success(site):
+    with pair(site, FOS):
+        page = visit(site, 1, "balancing/lvs/virtual/0")
+        page.fill("[name=start_cmd]", "/bin/false")
+        page.click("Review", ".draftbar")
+        page.click("Apply")
+        page.see("The failover services", ".notice.warn")
+        assert "copy it" not in page.text("main")
 
 
 @contextlib.contextmanager

@@ -21,11 +21,16 @@ ACCOUNTS = {"viewer": "hawser-viewer", "operator": "hawser-operator", "admin": "
 LOG = "/var/log/cluster/console.out"
 UNITS = STAGE + "/lib/systemd/system"
 # The lab has no systemd. This stands in for the commands with which the console starts and stops a node.
+# As with systemd, a stop ends with 0 also when a unit refuses it.
 SYSTEMCTL = f"""#!/bin/sh
 units="/usr/bin/python3 -B {HERE}/../unit_runner.py {UNITS}"
+[ "$1" != list-jobs ] || {{ cat /run/units.jobs 2>/dev/null; exit 0; }}
 case $* in
-"enable --now --no-block hawser.target" | "start --no-block hawser.target") setsid -f $units start ;;
-"stop hawser.target") $units stop ;;
+"enable --now --no-block hawser.target" | "start --no-block hawser.target")
+    echo "1 hawser.target start waiting" >/run/units.jobs
+    setsid -f sh -c "$units start && touch /run/units.active; rm /run/units.jobs" ;;
+"stop hawser.target") rm -f /run/units.active; $units stop || true ;;
+"is-active --quiet hawser.target") test -e /run/units.active ;;
 *) exit 1 ;;
 esac >>/var/log/cluster/units.log 2>&1
 """

@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The wait for an effect, and the effects that rgmanager reports. */
+#include "config.h"
+
+#include "console_effect.h"
+
+#include <string.h>
+
+#include "console_channel.h"
+
+#define LOOK_MS 500
+
+bool console_effect_await(const struct console_effect *e, struct console_finding *f)
+{
+	uint64_t until_ms = console_now_ms() + e->limit_s * 1000ull;
+
+	for (enum console_progress last = CONSOLE_PENDING, now;; last = now) {
+		clu_buf_free(&f->effect);
+		clu_buf_free(&f->warning);
+		now = e->look(f);
+		/* A state between two steps, such as "stopped" in a move, can look like a miss. */
+		if (now == CONSOLE_REACHED || (now == CONSOLE_MISSED && last == now))
+			return now == CONSOLE_REACHED;
+		if (now == CONSOLE_PENDING && console_now_ms() >= until_ms) {
+			clu_buf_printf(&f->effect, "The console has waited for %u seconds. The change may still take effect.\n",
+				e->limit_s);
+			return false;
+		}
+		poll(NULL, 0, LOOK_MS);
+	}
+}
+
+json_t *console_clustat(void)
+{
+	return console_run_json((const char *[]){ "clustat", "--json", NULL }).body;
+}
+
+const json_t *console_named(const json_t *list, const char *name)
+{
+	const json_t *member;
+
+	for (size_t i = 0; (member = json_array_get(list, i)); i++)
+		if (!strcmp(console_string(member, "name"), name))
+			break;
+	return member;
+}
+
+static enum console_progress with_services(struct console_finding *f,
+	enum console_progress (*look)(struct console_finding *f, const json_t *cluster))
+{
+	enum console_progress progress = CONSOLE_PENDING;
+	json_t *cluster = console_clustat();
+
+	if (json_object_get(cluster, "services"))
+		progress = look(f, cluster);
+	else
+		clu_buf_str(&f->effect, "rgmanager does not answer on this node, so the effect is not known. Look on another node.\n");
+	json_decref(cluster);
+	return progress;
+}
+
+/* clusvcadm ends with 0 wherever the service has started. */
+static enum console_progress placed_in(struct console_finding *f, const json_t *cluster)
+{
+	const char *name = console_string(f->arguments, "service"), *wanted = console_string(f->arguments, "node"), *owner;
+	struct clu_buf full = CLU_BUF_INIT;
+	const json_t *service;
+
+	clu_buf_printf(&full, "%s%s", strchr(name, ':') ? "" : "service:", name);
+	service = console_named(json_object_get(cluster, "services"), clu_buf_text(&full));
+	clu_buf_free(&full);
+	owner = console_string(service, "owner");
+	/* The name of several instances is not in the list. */
+	if (!service || !console_named(json_object_get(cluster, "nodes"), wanted) || !strcmp(owner, wanted))
+		return CONSOLE_REACHED;
+	clu_buf_printf(&f->effect, "%s does not run on %s. It is %s, and its owner is %s. See its past moves.\n", name, wanted,
+		console_string(service, "state_name"), owner);
+	return CONSOLE_MISSED;
+}
+
+static enum console_progress look_placed(struct console_finding *f)
+{
+	return with_services(f, placed_in);
+}
+
+const struct console_effect console_placed = { NULL, look_placed, 10 };
+
+static enum console_progress moved_off(struct console_finding *f, const json_t *service, const char *node)
+{
+	const char *name = console_string(service, "name"), *state = console_string(service, "state_name");
+	const char *owner = console_string(service, "owner"), *wait = console_string(service, "waits_for");
+	bool started = !strcmp(state, "started"), there = !strcmp(owner, node);
+	bool frozen = json_is_true(json_object_get(service, "frozen"));
+
+	if (started && there && (frozen || *wait)) {
+		clu_buf_printf(&f->effect, "%s stays on %s: %s%s.\n", name, node, frozen ? "it is frozen" : "it waits for ",
+			frozen ? "" : wait);
+		return CONSOLE_MISSED;
+	}
+	if (!strcmp(state, "failed")) {
+		clu_buf_printf(&f->effect, "%s has failed, and may still hold its resources on %s: %s.\n", name,
+			console_string(service, "last_owner"), console_string(service, "why"));
+		return CONSOLE_MISSED;
+	}
+	if (!strcmp(state, "stopped") && !json_object_get(service, "instance")) {
+		clu_buf_printf(&f->effect, "%s runs nowhere: %s.\n", name, console_string(service, "why"));
+		return CONSOLE_MISSED;
+	}
+	clu_buf_printf(&f->effect, "%s is %s%s%s.\n", name, state, strcmp(owner, "none") ? " on " : "",
+		strcmp(owner, "none") ? owner : "");
+	return (started && !there) || !strcmp(state, "stopped") || !strcmp(state, "disabled") ? CONSOLE_REACHED : CONSOLE_PENDING;
+}
+
+/* "clusvcadm --drain" ends before the moves. With --wait it takes a service that has failed to stop for gone. */
+static enum console_progress drained_in(struct console_finding *f, const json_t *cluster)
+{
+	const char *node = console_string(f->arguments, "node");
+	const json_t *earlier = json_object_get(f->before, "services"), *service;
+	bool pending = false, missed = false;
+
+	if (!json_is_true(json_object_get(console_named(json_object_get(cluster, "nodes"), node), "drained"))) {
+		clu_buf_printf(&f->effect, "%s is not drained. Somebody may have undrained it.\n", node);
+		return CONSOLE_MISSED;
+	}
+	for (size_t i = 0; (service = json_array_get(json_object_get(cluster, "services"), i)); i++) {
+		const json_t *was = console_named(earlier, console_string(service, "name"));
+		bool failed_there = !strcmp(console_string(service, "state_name"), "failed") &&
+				    !strcmp(console_string(service, "last_owner"), node);
+		enum console_progress progress;
+
+		if (strcmp(console_string(was, "owner"), node) && strcmp(console_string(service, "owner"), node) && !failed_there)
+			continue;
+		progress = moved_off(f, service, node);
+		pending |= progress == CONSOLE_PENDING;
+		missed |= progress == CONSOLE_MISSED;
+	}
+	clu_buf_printf(&f->effect, "%s is drained: no service starts there.\n", node);
+	if (pending)
+		return CONSOLE_PENDING;
+	return missed ? CONSOLE_MISSED : CONSOLE_REACHED;
+}
+
+static enum console_progress look_drained(struct console_finding *f)
+{
+	return with_services(f, drained_in);
+}
+
+const struct console_effect console_drained = { console_clustat, look_drained, 600 };
+
+static enum console_progress begun_in(struct console_finding *f, const json_t *cluster)
+{
+	const char *mode = console_string(cluster, "maintenance");
+
+	if (!strncmp(mode, "on;", strlen("on;")))
+		return CONSOLE_REACHED;
+	clu_buf_printf(&f->effect, "Maintenance mode is not on yet%s%s. Change no service by hand.\n", *mode ? ": " : "", mode);
+	return CONSOLE_PENDING;
+}
+
+static enum console_progress look_begun(struct console_finding *f)
+{
+	return with_services(f, begun_in);
+}
+
+const struct console_effect console_maintenance_begun = { NULL, look_begun, 60 };
+
+static enum console_progress ended_in(struct console_finding *f, const json_t *cluster)
+{
+	if (!json_object_get(cluster, "maintenance"))
+		return CONSOLE_REACHED;
+	clu_buf_printf(&f->effect, "No service fails over yet. Maintenance mode: %s.\n", console_string(cluster, "maintenance"));
+	return CONSOLE_PENDING;
+}
+
+static enum console_progress look_ended(struct console_finding *f)
+{
+	return with_services(f, ended_in);
+}
+
+const struct console_effect console_maintenance_ended = { NULL, look_ended, 60 };

@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""An action of the console succeeds only when it has had its effect. Two nodes, started by their units."""
+import concurrent.futures
+import contextlib
+import json
+import os
+import types
+
+import pytest
+
+from hawserlab import lab_cluster, lab_console, wait_for
+from hawserlab.lab_browser import Browser
+from hawserlab.lab_conf import cluster_conf, script_service
+from hawserlab.lab_console_client import Client
+
+pytestmark = pytest.mark.needs("hawser-console", "rgmanager", lab_console.UNITS)
+RELEASE = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+
+# /run/web.start and /run/web.stop hold commands that come first.
+WEB = """#!/bin/sh
+[ ! -e /run/web.$1 ] || . /run/web.$1
+case $1 in
+start) touch /run/web.runs ;;
+stop) rm -f /run/web.runs ;;
+status) test -e /run/web.runs ;;
+esac
+"""
+DEFAULTS = "/etc/default/hawser"
+LEAVE = {"action": "leave", "node": "n1", "confirm": "n1"}
+
+
+@pytest.fixture(scope="module", name="pair")
+def pair_fixture():
+    cluster = lab_cluster.make(2, cluster_conf(2, rm=script_service("web", "/etc/cluster/web"), post_join_delay=30,
+                                               cman='<cman two_node="1" expected_votes="1"/>'))
+    with cluster.lab as lab, contextlib.ExitStack() as ends:
+        for node in lab.nodes:
+            node.write("/etc/cluster/web", WEB, 0o755)
+        consoles = [ends.enter_context(contextlib.closing(c)) for c in lab_console.on_empty_nodes(lab)]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda console: Client(console.port, "admin").ok("/api/action", action="join"), consoles))
+        admin = Client(consoles[0].port, "admin")
+        yield types.SimpleNamespace(cluster=cluster, n1=lab.nodes[0], n2=lab.nodes[1], url=consoles[0].url,
+                                    act=lambda **request: admin.ok("/api/action", **request))
+        assert not any(node.bmc.offs() for node in lab.nodes)
+
+
+@pytest.fixture(name="site")
+def site_fixture(pair):
+    """Both are members, and web runs on n1."""
+    for node in (pair.n1, pair.n2):
+        node.run("rm", "-f", "/run/web.start", "/run/web.stop", DEFAULTS, check=True)
+    wait_for(lambda: not os.path.exists(pair.n1.path("/run/units.jobs")), "the units of n1")
+    if not pair.n1.pids_of("rgmanager"):
+        pair.n1.run("systemctl", "stop", "hawser.target", check=True)
+        pair.act(action="join")
+    pair.cluster.wait_members()
+    if web(pair.n1) != ("started", "n1"):
+        for words in ("--undrain n1", "-U web", "-d web", "-e web -m n1"):
+            pair.n1.run("clusvcadm", *words.split())
+    pair.cluster.wait_service("service:web", owner="n1")
+    yield pair
+    pair.n2.run("clusvcadm", "--undrain", "n1", check=True)
+    pair.n2.run("clusvcadm", "-U", "web")
+
+
+def clustat(node):
+    return json.loads(node.run("clustat", "--json", check=True).out)
+
+
+def web(node):
+    service = clustat(node)["services"][0]
+    return service["state_name"], service["owner"]
+
+
+def missed(done):
+    assert (done["exit"], done["ok"]) == (0, False), done
+    return done["effect"]
+
+
+def test_a_service_that_starts_on_another_node_than_the_chosen_one(site):
+    assert "web does not run on n2" in missed(site.act(action="enable", service="web", node="n2"))
+    assert json.loads(site.n1.log("console-audit.log").splitlines()[-1])["status"] == "failed"
+
+
+def test_a_drain_ends_when_the_services_run_elsewhere(site):
+    site.n2.write("/run/web.start", "sleep 2\n")
+    done = site.act(action="drain", node="n1")
+    assert web(site.n2) == ("started", "n2")
+    assert done["ok"] and "service:web is started on n2" in done["effect"]
+
+
+@pytest.mark.parametrize("fault, said", [("stop", "may still hold its resources on n1"), ("freeze", "stays on n1"),
+                                         ("start", "runs nowhere")])
+def test_a_drain_that_does_not_move_a_service(site, fault, said):
+    if fault == "freeze":
+        site.n1.run("clusvcadm", "-Z", "web", check=True)
+    else:
+        (site.n1 if fault == "stop" else site.n2).write("/run/web." + fault, "exit 1\n")
+    assert said in missed(site.act(action="drain", node="n1"))
+
+
+def test_maintenance_mode_is_on_only_after_a_start_that_is_under_way(site):
+    site.n1.write("/run/web.start", "sleep 3\n")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        pool.submit(site.n1.run, "clusvcadm", "-R", "web")
+        site.cluster.wait_service("service:web", state="starting")
+        done = site.act(action="maintenance-on")
+        mode = clustat(site.n1).get("maintenance")
+    site.n1.write("/run/web.status", "sleep 1\n")
+    assert site.act(action="maintenance-off")["ok"]
+    ended = clustat(site.n1).get("maintenance")
+    site.n1.run("rm", "/run/web.status", check=True)
+    assert (done["ok"], str(mode)[:3], ended) == (True, "on;", None)
+
+
+def test_leave_tells_where_a_service_went_and_join_ends_with_the_membership(site):
+    done = site.act(**LEAVE)
+    assert done["ok"] and "service:web has stopped here and went to n2" in done.get("effect", "")
+    assert site.act(action="join")["ok"]
+    assert all(node["rgmanager"] for node in clustat(site.n1)["nodes"])
+
+
+@RELEASE
+def test_leave_with_a_service_that_fails_to_stop(site):
+    site.n1.write("/run/web.stop", "exit 1\n")
+    effect = missed(site.act(**LEAVE))
+    assert "n1 has left" in effect and "service:web has failed, and may still hold its resources here" in effect
+
+
+@RELEASE
+def test_a_join_that_fails(site):
+    assert site.act(**LEAVE)["ok"]
+    site.n1.write(DEFAULTS, "CMAN_JOIN_OPTS=--nonsense\n")
+    assert "has not joined" in missed(site.act(action="join"))
+
+
+@RELEASE
+def test_the_page_warns_of_a_frozen_service_and_shows_a_refused_leave(site):
+    site.n1.run("clusvcadm", "-Z", "web", check=True)
+    site.n1.write(DEFAULTS, "CMAN_LEAVE_OPTS=--nonsense\n")
+    with contextlib.closing(Browser()) as page:
+        page.login(site.url, "admin", lab_console.PASSWORD)
+        page.see("admin on n1", "header")
+        page.go("nodes/n1")
+        page.click("Leave")
+        page.see("What is frozen runs on there: web.", "dialog")
+        page.fill("[name=confirm]", "n1")
+        page.click("Leave")
+        page.see("n1 has not left the cluster. These still run: corosync.", "dialog [role=alert]")
+        page.see("service:web is frozen, and still runs here", "dialog")
+        page.click("Close")
+        page.see("Join", ".heading")
+        assert page.errors() == []

@@ -129,6 +129,16 @@ def test_leave_with_a_service_that_fails_to_stop(site):
 
 
 @RELEASE
+def test_leave_on_a_full_disk_does_not_take_an_old_record_for_the_present(site):
+    site.n1.run("sh", "-ec", "cp /var/lib/hawser/rgmanager.history /run/old || touch /run/old;"
+                "mount -n -t tmpfs -o size=64k none /var/lib/hawser; cp /run/old /var/lib/hawser/rgmanager.history;"
+                "! cat /dev/zero >/var/lib/hawser/filler", check=True)
+    done = site.act(**LEAVE)
+    site.n1.run("umount", "-n", "/var/lib/hawser", check=True)
+    assert "rgmanager has not recorded what became of service:web" in missed(done)
+
+
+@RELEASE
 def test_a_join_that_fails(site):
     assert site.act(**LEAVE)["ok"]
     site.n1.write(DEFAULTS, "CMAN_JOIN_OPTS=--nonsense\n")

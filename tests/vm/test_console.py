@@ -13,7 +13,7 @@ def leave_and_join(one):
     assert call(one, "POST /api/action", action="leave", node="n1", confirm="n1")["ok"]
     one.sh("! pidof corosync")
     assert call(one, "POST /api/action", action="join")["ok"]
-    one.wait_for("systemctl is-active hawser.target")
+    one.sh("systemctl is-active hawser.target")
 
 
 def test_the_unit_serves_acts_restarts_and_stops(cluster):
@@ -44,6 +44,37 @@ def test_the_unit_serves_acts_restarts_and_stops(cluster):
     assert one.sh("systemctl show -p Result --value hawser-console").out == "success\n"
 
 
+def refused_leave(one):
+    """fence_tool takes this for a lock space of the kernel."""
+    one.sh("""cd /run/systemd/system; mkdir -p fenced.service.d cman.service.d
+printf '[Service]\\nTimeoutStopSec=15\\n' | tee fenced.service.d/short.conf >cman.service.d/short.conf
+systemctl daemon-reload; mount -t tmpfs none /sys/kernel; mkdir -p /sys/kernel/dlm/data""")
+    done = call(one, "POST /api/action", action="leave", node="n1", confirm="n1")
+    one.sh("umount /sys/kernel; pidof corosync fenced")
+    assert (done["exit"], done["ok"]) == (0, False) and "still run: fenced corosync" in done["effect"], done
+    # What the answer advises.
+    done = call(one, "POST /api/action", action="join")
+    assert done["ok"], done
+    leave_and_join(one)
+
+
+def failed_join(one):
+    assert call(one, "POST /api/action", action="leave", node="n1", confirm="n1")["ok"]
+    one.sh("echo CMAN_JOIN_OPTS=--nonsense >>/etc/default/hawser")
+    done = call(one, "POST /api/action", action="join")
+    one.sh("sed -i /nonsense/d /etc/default/hawser")
+    assert (done["exit"], done["ok"]) == (0, False) and "has not joined" in done["effect"], done
+    assert call(one, "POST /api/action", action="join")["ok"]
+
+
+@pytest.mark.parametrize("fault", [refused_leave, failed_join])
+def test_systemctl_ends_with_0_and_the_node_has_not_left_or_joined(cluster, fault):
+    one = cluster.machines[0]
+    one.sh("systemctl start hawser-console")
+    log_in(one)
+    cluster.nobody_fenced(lambda: fault(one))
+
+
 def test_pulse_restarts_under_systemd(cluster):
     one = cluster.machines[0]
     one.write("/etc/sysconfig/ha/lvs.cf", f"""primary = {one.address}
@@ -58,5 +89,5 @@ virtual web {{
     before = one.sh("systemctl show -p MainPID pulse").out
     assert call(one, "POST /api/action", action="pulse-restart")["ok"]
     assert one.sh("systemctl show -p MainPID pulse").out != before
-    one.wait_for("pulse --status | grep 'state: active'")
+    one.sh("pulse --status | grep 'state: active'")
     one.sh("systemctl stop pulse hawser-console")

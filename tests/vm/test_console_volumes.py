@@ -112,3 +112,24 @@ def test_a_new_volume_in_a_shared_group_does_not_keep_its_service_from_another_n
     two.sh("lvchange -aey vg", 400)
     refused = act(one, "volume-grow", volume="vg/data", size="64M")
     assert not refused["ok"] and "locked by other host" in refused["output"]
+
+
+@pytest.mark.skipif(not all(map(shutil.which, ("lvmlockd", "dlm_controld", "mkfs.gfs2"))),
+                    reason="needs the packages lvm2-lockd, dlm-controld and gfs2-utils")
+def test_other_nodes_need_a_refresh_when_a_volume_with_gfs2_has_grown(sharing):
+    one, two = sharing
+    for machine in sharing:
+        machine.write("/etc/lvm/lvm.conf", SHARED_LVM)
+    vm_light.form(sharing, vm_light.KERNEL_DLM + """mkdir -p /run/lvm /run/lock; modprobe dm_mod; lvmlockd -g dlm
+until lvmlockctl -i >/dev/null; do sleep 0.2; done""")
+    one.sh("""vgcreate --shared vg /dev/vda && lvcreate -an -Zn -Wn -L 128M -n data vg && lvchange -asy vg/data &&
+           mkfs.gfs2 -q -O -p lock_dlm -t shop:data -j 2 -J 16 /dev/vg/data""", 400)
+    vm_light.each(sharing, """vgchange --lock-start vg && lvchange -asy vg/data && modprobe gfs2 && mkdir /run/data &&
+                  mount -t gfs2 /dev/vg/data /run/data""")
+    one.sh(SERVE, 400)
+    log_in(one)
+    done = act(one, "volume-grow", volume="vg/data", size="256M")
+    assert done["ok"] and "lvchange --refresh" in done["warning"], done
+    size = "blockdev --getsize64 /dev/vg/data"
+    assert [int(machine.sh(size).out) >> 20 for machine in sharing] == [256, 128], done
+    assert int(two.sh("lvchange --refresh vg/data && " + size).out) >> 20 == 256

@@ -106,18 +106,22 @@ function virtualSection(router, virtual) {
 const editButton = (name) => button("Edit", () => (location.hash = link("balancing", name)), { role: "admin" });
 
 /** @param {Record<string, string>} pulse */
-function restartWarning({ state, partner }) {
+function restartWarning({ state, partner, file }) {
   if (state !== "active") return "This router does not serve. Until pulse is back, it cannot take over.";
-  return partner.startsWith("standby") && !partner.endsWith("unable") ? "This router stops, and its partner takes over."
+  return partner.startsWith("standby") && !partner.endsWith("unable")
+    ? `This router stops, and its partner takes over${file.startsWith("differs") ? " with its own, different lvs.cf" : ""}.`
     : "No partner can take over. Clients get no answer until pulse is back.";
 }
 
 /** @param {string} node @param {Record<string, string>} pulse */
-function failoverSection(node, { state, partner, failover }) {
+function failoverSection(node, { state, partner, failover, file }) {
   /** @type {import("./model.js").Status} */
   let status = { tone: ["starting", "stopping"].includes(state) ? "busy" : "warn", word: state === "standby" ? "not running" : state };
   if (state === "active") status = { tone: "ok", word: `running on ${node}` };
-  else if (partner.startsWith("active")) status = { tone: "ok", word: "running on the partner" };
+  else if (partner.startsWith("active")) {
+    // The rows come from this machine's file.
+    status = file === "equal" ? { tone: "ok", word: "running on the partner" } : { tone: "warn", word: "not known: the partner's file may differ" };
+  }
   const rows = [...failover.matchAll(/^(.*): (\S+) on (\S*)$/gm)].map(([, name, address, device]) =>
     ({ key: name, cells: [h("b.name", null, name), badge(status), h("code", null, address), h("code.dim", null, device)] }));
   return h("section", { "data-key": "failover" },

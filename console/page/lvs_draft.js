@@ -3,8 +3,13 @@
 import { call } from "./api.js";
 import { Checked, Draft } from "./config_draft.js";
 import { ElementBlock, TextBlock } from "./lvs_blocks.js";
+import { store } from "./store.js";
 
 /** @typedef {FileDraft | ElementDraft} RouterDraft */
+
+// pulse reads these at its start only.
+const PAIR_KEYS = ["primary", "primary_private", "backup", "backup_private", "backup_active", "keepalive", "deadtime", "heartbeat_port",
+  "heartbeat_key", "monitor_links", "failback", "active_cmd", "inactive_cmd"];
 
 /** @param {Element | null} root of cluster.conf */
 export const lvsElements = (root) => [...root?.querySelectorAll("rm lvs[name]") || []];
@@ -41,7 +46,9 @@ export class FileDraft extends Checked {
 
   async apply() {
     const { file, reloaded, warning } = await call("lvs/apply", { router: this.router, text: this.text, digest: this.base });
-    return { done: `${file} is written${reloaded ? ", and the router has taken it over" : ""}.`, warning };
+    const waiting = store.state?.pulse ? PAIR_KEYS.filter((key) => this.before?.get(key) !== this.top?.get(key)) : [];
+    const rest = waiting.length ? ` Not in force until pulse restarts on both machines: ${waiting.join(", ")}.` : "";
+    return { done: `${file} is written${reloaded ? ", and the router has taken it over" : ""}.${rest}`, warning };
   }
 }
 

@@ -120,7 +120,28 @@ def test_failover_services_are_written_in_the_panels_shown_and_changed_while_the
         page.go("balancing")
         page.see(f"running on n1\t{VIP}:81/tcp", "[data-key=failover]")
         wait_for(lambda: site.n1.read("/run/service.calls").endswith("start 80\nstop\nstart 81\n"), "the restart")
-        visit(site, 2, "balancing").see(f"running on the partner\t{VIP}:80/tcp", "[data-key=failover]")
+        page.see("lvs.cf: differs", "[data-key=partner]")
+        page.click("Restart pulse")
+        page.see("takes over with its own, different lvs.cf", "dialog")
+        page.click("Cancel")
+
+
+def test_a_standby_with_another_file_does_not_claim_that_its_services_run(site):
+    with pair(site, FOS):
+        site.n2.write(LVS_CF, FOS.replace("port = 80", "port = 82"))
+        page = visit(site, 2, "balancing")
+        page.see("lvs.cf: differs", "[data-key=partner]")
+        assert f"not known: the partner's file may differ\t{VIP}:82/tcp" in page.text("[data-key=failover]")
+
+
+def test_apply_names_the_keys_that_wait_for_a_restart(site):
+    with pair(site, FOS):
+        page = visit(site, 1, "balancing/lvs/redundancy")
+        page.fill("[name=deadtime]", "4")
+        page.click("Review", ".draftbar")
+        page.click("Apply")
+        page.see("is written")
+        assert "Not in force until pulse restarts on both machines: deadtime." in page.text("main")
 
 
 def test_a_running_pair_keeps_its_kind_of_service(site):

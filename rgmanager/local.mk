@@ -25,6 +25,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/machine/rg_decision.c rgmanager/core/machine/rg_drain.c rgmanager/core/machine/rg_eval.c \
 	rgmanager/core/machine/rg_lack.c rgmanager/core/machine/rg_leaving.c rgmanager/core/machine/rg_machine.h \
 	rgmanager/core/machine/rg_machine_priv.h rgmanager/core/machine/rg_maintenance.c rgmanager/core/machine/rg_migrate.c \
+	rgmanager/core/machine/rg_arena.c rgmanager/core/machine/rg_arena.h \
 	rgmanager/core/machine/rg_msg.c rgmanager/core/machine/rg_noted.c rgmanager/core/machine/rg_proto.c \
 	rgmanager/core/machine/rg_proto.h rgmanager/core/machine/rg_quorum.c rgmanager/core/machine/rg_search.c \
 	rgmanager/core/machine/rg_svc.c rgmanager/core/machine/rg_trigger.c rgmanager/core/machine/rg_view.c \

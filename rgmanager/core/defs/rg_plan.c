@@ -27,7 +27,7 @@ const char *rg_step_name(enum rg_step_kind kind)
 void rg_plan_add(struct rg_plan *p, struct rg_inst *i, enum rg_step_kind kind, const char *action)
 {
 	if (p->n == p->cap) {
-		unsigned cap = p->cap ? p->cap * 2 : 16;
+		unsigned cap = p->cap ? p->cap * 2 : 4;
 		struct rg_step *s = realloc(p->steps, cap * sizeof(*s));
 
 		if (!s) {

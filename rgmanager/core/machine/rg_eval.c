@@ -212,10 +212,11 @@ static bool switched_off(struct rg *rg, struct rg_svc *s)
 static bool forbidden(struct rg *rg, struct rg_svc *s)
 {
 	struct clu_buf why = CLU_BUF_INIT;
-	uint32_t node = 0;
+	uint32_t node;
 
-	if (s->state == RG_STARTED && !s->req_verb && rg_should_move(&rg->cluster, s, &why))
-		node = rg_choose(&rg->cluster, s, NULL, NULL);
+	if (s->state != RG_STARTED || s->req_verb || !rg_should_move(&rg->cluster, s, &why))
+		return false;
+	node = rg_choose(&rg->cluster, s, NULL, NULL);
 	if (node) {
 		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&why));
 		rg_route_aim(s, node);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rg_arena.h"
 #include "rg_machine_priv.h"
 
 static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
@@ -230,18 +231,19 @@ static bool well_formed(const Hawser__RgSnapshot *snap)
 int rg_load(struct rg *rg, const void *data, size_t len)
 {
 	Hawser__RgSnapshot *snap = NULL;
+	struct rg_arena arena;
 	int r;
 
 	forget(rg);
 	if (!len)
 		return 0;
-	snap = hawser__rg_snapshot__unpack(NULL, len, data);
+	rg_arena_init(&arena);
+	snap = hawser__rg_snapshot__unpack(&arena.allocator, len, data);
 	if (snap && snap->instances && snap->n_services)
-		hawser__rg_service_state__free_unpacked(snap->services[--snap->n_services], NULL);
+		snap->n_services--;
 	if (!snap || !well_formed(snap)) {
 		rg->stats.bad_messages++;
-		if (snap)
-			hawser__rg_snapshot__free_unpacked(snap, NULL);
+		rg_arena_free(&arena);
 		return -EBADMSG;
 	}
 	rg_proto_load(rg, snap);
@@ -292,6 +294,6 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	rg->cluster.survey = snap->survey;
 	rg->record.count_ms = 0;
 	r = rg_decisions_merge(rg, &snap->decisions, true);
-	hawser__rg_snapshot__free_unpacked(snap, NULL);
+	rg_arena_free(&arena);
 	return r;
 }

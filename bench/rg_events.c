@@ -262,7 +262,7 @@ static unsigned on(unsigned node)
 
 static void phase(const char *name, unsigned services, unsigned want, unsigned got)
 {
-	printf("%u %s %.3f %s %.1f %u %u %u %zu\n", services, name, worst, worst_event, sum, steps, got, sent, sent_bytes);
+	printf("%u %s %.4f %s %.3f %u %u %u %zu\n", services, name, worst, worst_event, sum, steps, got, sent, sent_bytes);
 	if (got != want) {
 		fprintf(stderr, "bench_rg: %s: %u services run where %u should\n", name, got, want);
 		exit(1);

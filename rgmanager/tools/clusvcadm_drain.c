@@ -45,6 +45,13 @@ static int look(const char *node, bool say, bool say_moving, unsigned *ret_stays
 		const Hawser__RgServiceInfo *s = a->status->services[i];
 		bool frozen = s->flags & RG_FLAG_FROZEN, stays = s->state == RG_STARTED && (frozen || *s->wait);
 
+		if (s->state == RG_FAILED && s->last_owner == nodeid) {
+			++*ret_stays;
+			if (say)
+				printf("  %s has failed, and may still run there: %s; end it by hand, then disable it\n", s->name,
+					s->why);
+			continue;
+		}
 		if (s->owner != nodeid)
 			continue;
 		*ret_stays += stays;

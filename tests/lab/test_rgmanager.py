@@ -101,6 +101,22 @@ def test_a_drained_node_is_left_and_the_history_tells_it(cluster):
     assert adm(n3, "--undrain", "n3") == "n3 takes services again\n"
 
 
+def test_a_drain_names_a_service_that_fails_to_stop(cluster):
+    n1, _, n3 = cluster.lab.nodes
+    script = n3.read("/etc/cluster/witness-w")
+    adm(n1, "-r", "w", "-m", "n3")
+    n3.write("/etc/cluster/witness-w", script.replace("\n", '\n[ "$1" != stop ] || exit 1\n', 1), 0o755)
+    try:
+        said = adm(n1, "--drain", "n3", "--wait", code=241)
+        assert "service:w has failed, and may still run there" in said and "No service runs" not in said
+    finally:
+        n3.write("/etc/cluster/witness-w", script, 0o755)
+        adm(n1, "-d", "w")
+        adm(n1, "--undrain", "n3")
+    assert lab_witness.current(cluster.lab, "w") == []
+    adm(n1, "-e", "w")
+
+
 def test_all_nodes_tell_the_same(cluster):
     seen = [json.loads(n.run("clustat", "--json", check=True).out)["services"] for n in cluster.lab.nodes]
     assert seen[0] == seen[1] == seen[2]

@@ -111,7 +111,7 @@ static enum console_progress moved_off(struct console_finding *f, const json_t *
 	return (started && !there) || !strcmp(state, "stopped") || !strcmp(state, "disabled") ? CONSOLE_REACHED : CONSOLE_PENDING;
 }
 
-/* "clusvcadm --drain" ends before the moves. With --wait it takes a service that has failed to stop for gone. */
+/* "clusvcadm --drain" ends before the moves, and with --wait before the starts on other nodes. */
 static enum console_progress drained_in(struct console_finding *f, const json_t *cluster)
 {
 	const char *node = console_string(f->arguments, "node");

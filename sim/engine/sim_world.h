@@ -242,6 +242,7 @@ struct sim_world {
 	bool ghost;		/* a machine was configured that does not exist: acknowledged when faults are over */
 	bool locked;		/* an administrator has locked the services: unlocked when faults are over */
 	sim_nodes drained;	/* nodes that an administrator has drained at some time: undrained when faults are over */
+	bool maintenance_asked;	/* by an administrator, ever */
 	bool rm_changed;	/* by a cluster.conf that somebody proposed: services and where they may run */
 	uint64_t quiet_until_us;	/* until then planned faults are left out */
 	bool calm;		/* no more faults */

@@ -5,6 +5,7 @@
 
 #include "ccsd.pb-c.h"
 #include "clu_conf.h"
+#include "fenced_priv.h"
 #include "rg_core.h"
 #include "rg_machine.h"
 #include "sim_clients.h"
@@ -137,13 +138,24 @@ static void fire_crash(struct sim_world *w, struct sim_event *e)
 	sim_node_crash(w, e->node);
 }
 
+/* Services run on the node, and no rgmanager has taken them over yet. */
+static bool is_unattended(const struct sim_node *n)
+{
+	const struct fdom *d = n->d[SIM_FENCED].core;
+	const struct rg *rg = n->d[SIM_RGM].core;
+
+	return n->d[SIM_FENCED].up && d->services.count && !(n->d[SIM_RGM].up && rg->init_done);
+}
+
+/* The mode is not over on a node before its rgmanager is back, even if cluster.conf says so. */
 static bool is_in_maintenance(const struct sim_world *w)
 {
 	for (unsigned i = 1; i <= w->n_nodes; i++) {
 		const struct sim_node *n = &w->node[i];
 
 		if ((n->conf_len && memmem(n->conf_bytes, n->conf_len, MAINTENANCE, strlen(MAINTENANCE))) ||
-			(n->d[SIM_RGM].up && ((const struct rg *)n->d[SIM_RGM].core)->cluster.maintenance))
+			(n->d[SIM_RGM].up && ((const struct rg *)n->d[SIM_RGM].core)->cluster.maintenance) ||
+			(w->maintenance_asked && is_unattended(n)))
 			return true;
 	}
 	return false;
@@ -208,6 +220,7 @@ bool sim_run_update(struct sim_world *w, const struct sim_fault *f)
 		update(w, &other);
 		return true;
 	}
+	w->maintenance_asked |= strcmp(f->text, "maintenance") == 0;
 	update(w, f);
 	if (strcmp(f->text, "race") == 0) {
 		/* Another administrator, on another node, with another document under the same number. */

@@ -2,7 +2,8 @@
 /*
  * A service that was disabled or frozen stays so. Each service has one replicated record of that, which is checked before
  * every start. A member's state may be replaced by an older one when the sides of a split meet, so each member also keeps
- * a copy of the records and sends it when it joins (RG_M_LEFT). The record with the higher stamp counts.
+ * a copy of the records and sends it when it joins (RG_M_LEFT). The higher stamp counts, for the disable and for the
+ * freeze each by itself: an unfreeze on a node that has missed a disable must not undo it.
  * The copy also has a record for the name of each pool, since cluster.conf may have one service of that name when it is read.
  */
 #include <errno.h>
@@ -14,9 +15,24 @@
 
 /* ---- records ---- */
 
-static void changed(struct rg *rg, struct rg_svc *s, uint64_t stamp)
+/* COMPAT: without RG_F_TWO_STAMPS a record counts as a whole. */
+static void level_stamps(const struct rg *rg, struct rg_decision *d)
 {
-	s->decision.stamp = stamp > s->decision.stamp ? stamp : s->decision.stamp + 1;
+	if (!rg_has(&rg->cluster, RG_F_TWO_STAMPS))
+		d->disabled.stamp = d->frozen.stamp = d->stamp;
+}
+
+/* `what` is the half that has changed; NULL: both have. */
+static void changed(struct rg *rg, struct rg_svc *s, struct rg_decided *what, uint64_t stamp)
+{
+	struct rg_decision *d = &s->decision;
+
+	d->stamp = stamp > d->stamp ? stamp : d->stamp + 1;
+	if (what)
+		what->stamp = d->stamp;
+	else
+		d->disabled.stamp = d->frozen.stamp = d->stamp;
+	level_stamps(rg, d);
 	rg->decisions.stale = true;
 }
 
@@ -33,7 +49,7 @@ void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on
 		clu_out_note(rg->out, *m->reason ? CLU_NOTICE : CLU_DEBUG, "rg.decision", s->name, "",
 			what == &s->decision.frozen ? "frozen" : "disabled", what->reason, "by=\"%s\"", what->who);
 	}
-	changed(rg, s, m->wall_us);
+	changed(rg, s, what, m->wall_us);
 }
 
 /* What a recovery policy has disabled, and what was decided under an older protocol version. */
@@ -50,16 +66,21 @@ void rg_decision_derive(struct rg *rg, struct rg_svc *s)
 		snprintf(d->disabled.reason, sizeof(d->disabled.reason), "%s", s->why);
 	}
 	d->frozen.on = d->frozen.on || frozen;
-	changed(rg, s, 0);
+	changed(rg, s, !frozen ? &d->disabled : !disabled ? &d->frozen
+							  : NULL,
+		0);
 }
 
 /* One record for several services: it is disabled if each is, and as new as the newest. *all begins as disabled. */
 static void join(struct rg_decision *all, const struct rg_decision *one)
 {
+	uint64_t newest = one->disabled.stamp > all->disabled.stamp ? one->disabled.stamp : all->disabled.stamp;
+
 	if (all->disabled.on)
 		all->disabled = one->disabled;
+	all->disabled.stamp = newest;
 	if (one->stamp > all->stamp)
-		all->stamp = one->stamp;
+		all->stamp = all->frozen.stamp = one->stamp;
 }
 
 void rg_decision_inherit(struct rg *rg, struct rg_svc *s)
@@ -96,8 +117,13 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 
 void rg_decisions_trim(struct rg *rg)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_DECISIONS); i++)
-		memset(&rg->cluster.svcs[i]->decision, 0, sizeof(struct rg_decision));
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_decision *d = &rg->cluster.svcs[i]->decision;
+
+		if (!rg_has(&rg->cluster, RG_F_DECISIONS))
+			memset(d, 0, sizeof(*d));
+		level_stamps(rg, d);
+	}
 	rg->decisions.stale = true;
 }
 
@@ -146,6 +172,8 @@ static void pack(const char *name, const struct rg_decision *d, struct clu_buf *
 		return;
 	one.svc = (char *)name;
 	one.stamp = d->stamp;
+	one.disabled_stamp = d->disabled.stamp;
+	one.frozen_stamp = d->frozen.stamp;
 	put(&d->disabled, &disabled, &one.disabled);
 	put(&d->frozen, &frozen, &one.frozen);
 	all.list = &list;
@@ -179,14 +207,18 @@ int rg_decisions_pack_pools(const struct rg *rg, struct clu_buf *ret)
 	return ret->error;
 }
 
-static void take(const Hawser__RgDecided *o, struct rg_decided *ret)
+/* false: ours is as new, and stays. */
+static bool take(const Hawser__RgDecided *o, uint64_t stamp, struct rg_decided *ret)
 {
-	*ret = (struct rg_decided){ .on = o != NULL };
+	if (stamp <= ret->stamp)
+		return false;
+	*ret = (struct rg_decided){ .on = o != NULL, .stamp = stamp };
 	if (!o)
-		return;
+		return true;
 	ret->when_us = o->when_us;
 	snprintf(ret->who, sizeof(ret->who), "%s", o->who);
 	snprintf(ret->reason, sizeof(ret->reason), "%s", o->reason);
+	return true;
 }
 
 /* The record is newer than what the state was built on. */
@@ -204,7 +236,7 @@ static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled, bool w
 			NULL);
 		d->disabled = d->frozen = (struct rg_decided){ .on = false };
 		d->frozen.on = frozen;
-		changed(rg, s, 0);
+		changed(rg, s, NULL, 0);
 		return;
 	}
 	if (!d->frozen.on && !rg_state_active(s->state))
@@ -216,13 +248,15 @@ static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled, bool w
 static void merge(struct rg *rg, struct rg_svc *s, const Hawser__RgDecision *o, bool from_snapshot)
 {
 	bool was_disabled = s->decision.disabled.on, was_frozen = s->decision.frozen.on;
+	bool two = (o->disabled_stamp || o->frozen_stamp) && (from_snapshot || rg_has(&rg->cluster, RG_F_TWO_STAMPS)), newer;
 
-	if (o->stamp <= s->decision.stamp || rg_svc_is_over(s))
+	if (rg_svc_is_over(s))
 		return;
-	s->decision.stamp = o->stamp;
-	take(o->disabled, &s->decision.disabled);
-	take(o->frozen, &s->decision.frozen);
-	if (!from_snapshot)
+	newer = take(o->disabled, two ? o->disabled_stamp : o->stamp, &s->decision.disabled);
+	newer |= take(o->frozen, two ? o->frozen_stamp : o->stamp, &s->decision.frozen);
+	if (o->stamp > s->decision.stamp)
+		s->decision.stamp = o->stamp;
+	if (newer && !from_snapshot)
 		reconcile(rg, s, was_disabled, was_frozen);
 }
 

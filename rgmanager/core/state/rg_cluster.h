@@ -91,6 +91,7 @@ struct rg_lack {
 
 struct rg_decided {
 	bool on;
+	uint64_t stamp; /* rg_decision.stamp at its last change; 0: there never was one */
 	uint64_t when_us;
 	char who[96]; /* "": not known, or a recovery policy */
 	char reason[RG_REASON_MAX + 1];

@@ -26,6 +26,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_INSTANCES] = RG_INSTANCES_SINCE,
 	[RG_F_REMOVED_RUNS_ON] = 6,
 	[RG_F_WAVERING] = 6,
+	[RG_F_TWO_STAMPS] = 6,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

@@ -23,9 +23,17 @@ void rg_on_fenced(struct rg *rg, const struct clu_peer *p)
 	rg->fence = news;
 }
 
+bool rg_fence_is_behind(const struct rg *rg)
+{
+	uint64_t seq = rg->fence->quorum_seq;
+
+	return rg->fence->counting || (seq && (seq < rg->quorum_ring.seq || seq < rg->view_ring.seq));
+}
+
 /*
  * A service known from a disk only was left by an rgmanager that had been in the fence domain. If its node has not been
- * there since its last fencing, that fencing came later, be it before this group began.
+ * there since its last fencing, that fencing came later, be it before this group began. Only current news can tell:
+ * the node may have been back on the other side of a split.
  */
 static void say_off(struct rg *rg, const Hawser__FencedDone *d)
 {
@@ -65,7 +73,7 @@ void rg_say_fenced(struct rg *rg)
 {
 	if (!rg->admitted || !rg->fence)
 		return;
-	for (size_t i = 0; i < rg->fence->n_done; i++)
+	for (size_t i = 0; i < rg->fence->n_done && !rg_fence_is_behind(rg); i++)
 		say_off(rg, rg->fence->done[i]);
 	clu_lost_feed(&rg->tracker, rg->fence, send_fencing, rg);
 }

@@ -17,9 +17,7 @@ static const char *fence_wait(const struct rg *rg)
 	if (rg->fence->counting && *rg->fence->watchdog)
 		return rg->fence->watchdog;
 	/* Also when it still speaks of an earlier ring: whoever was lost with that is no victim yet. */
-	if (rg->fence->counting || (rg->fence->quorum_seq &&
-					   (rg->fence->quorum_seq < rg->quorum_ring.seq ||
-						   rg->fence->quorum_seq < rg->view_ring.seq)))
+	if (rg_fence_is_behind(rg))
 		return "it waits until fenced knows who is missing since quorum came back";
 	return rg->fence->n_victims ? "it waits until nobody has to be fenced any more: fence_tool ls tells who" : NULL;
 }

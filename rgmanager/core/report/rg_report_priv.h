@@ -19,6 +19,8 @@ void rg_decisions_say(const struct rg *rg, Hawser__RgMessage *m);
 void rg_decisions_keep(struct rg *rg); /* brings the copy and the file up to date */
 
 /* rg_fence.c */
+/* The news of fenced are from before the present ring or without quorum, or it is still finding out who is missing. */
+bool rg_fence_is_behind(const struct rg *rg);
 /* The last member leaves: what only it knows is handed on to fenced, which the next rgmanager of the cluster asks. */
 void rg_ask_fence_last(struct rg *rg);
 

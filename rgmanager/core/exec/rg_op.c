@@ -466,7 +466,7 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 			send_result(rg, s, !op->failed ? RG_O_MIGRATED : !op->plan.n ? RG_O_RUN_REFUSED : RG_O_MIGRATE_FAILED,
 				op->plan.n ? op->why : "only services of one resource with a migrate action can migrate");
 		if (result && !op->failed)
-			l->active = false;
+			l->active = l->inherited = false;
 		break;
 	case RG_OP_FIND:
 		end_find(rg, s);

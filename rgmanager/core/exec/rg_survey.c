@@ -45,8 +45,12 @@ void rg_survey_cut_off(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (!s->gone && s->local->tree && !rg_is_foreign(rg, s))
-			s->local->active = true;
+		if (s->gone || !s->local->tree || s->local->active || rg_is_foreign(rg, s))
+			continue;
+		s->local->active = true;
+		/* The result of a stop that has just ended may never be delivered. The stop is run again. */
+		if (s->state == RG_STOPPING || s->state == RG_RECOVERABLE)
+			s->local->done_txn = 0;
 	}
 }
 

@@ -184,7 +184,7 @@ need()
 parameter()
 {
 	printf '    <parameter name="%s"%s>\n      <longdesc lang="en">%s</longdesc>\n      <shortdesc lang="en">%s</shortdesc>\n' \
-		"$1" "${2:+ $2}" "$3" "${3%%.*}"
+		"$1" "${2:+ $2}" "$3" "${3%%. *}"
 	printf '      <content type="string"%s/>\n    </parameter>\n' "${4:+ default=\"$4\"}"
 }
 

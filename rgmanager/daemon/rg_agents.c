@@ -23,6 +23,7 @@
 #include "rg_catalogue.h"
 
 #define DEADLINE_MS 5000
+#define END_POLL_US 200
 #define MAX_BYTES (1u << 20)
 #define RETRY_LEAST_MS 10000 /* an agent that failed is asked again after this time, and a hanging one ... */
 #define RETRY_TIMES 20 /* ... after so many times what it took: it holds the caller up */
@@ -103,10 +104,9 @@ static char **agent_environ(void)
 	return env;
 }
 
-/* The agent in its own process group, its standard output to fd. */
-static int spawn_agent(const char *path, int out, pid_t *ret)
+/* The agent in its own process group, reading from `in` and writing to `out`. */
+static int spawn_agent(const char *const *argv, int in, int out, pid_t *ret)
 {
-	char *argv[] = { (char *)path, (char *)"meta-data", NULL };
 	char **env = agent_environ();
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attr;
@@ -119,14 +119,14 @@ static int spawn_agent(const char *path, int out, pid_t *ret)
 	sigfillset(&all);
 	posix_spawn_file_actions_init(&files);
 	posix_spawnattr_init(&attr);
-	posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
+	posix_spawn_file_actions_adddup2(&files, in, 0);
 	posix_spawn_file_actions_adddup2(&files, out, 1);
 	posix_spawn_file_actions_addopen(&files, 2, "/dev/null", O_WRONLY, 0);
 	posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
 	posix_spawnattr_setpgroup(&attr, 0);
 	posix_spawnattr_setsigmask(&attr, &none);
 	posix_spawnattr_setsigdefault(&attr, &all);
-	r = posix_spawn(ret, path, &files, &attr, argv, env);
+	r = posix_spawn(ret, argv[0], &files, &attr, (char *const *)argv, env);
 	free(env);
 	posix_spawn_file_actions_destroy(&files);
 	posix_spawnattr_destroy(&attr);
@@ -134,10 +134,8 @@ static int spawn_agent(const char *path, int out, pid_t *ret)
 }
 
 /* Everything up to the end of the output. 0, -ETIMEDOUT, -EMSGSIZE, -ENOMEM. */
-static int read_all(int fd, struct clu_buf *ret)
+static int read_all(int fd, int64_t end, struct clu_buf *ret)
 {
-	int64_t end = now_ms() + DEADLINE_MS;
-
 	for (;;) {
 		struct pollfd p = { .fd = fd, .events = POLLIN };
 		int64_t left = end - now_ms();
@@ -158,17 +156,50 @@ static int read_all(int fd, struct clu_buf *ret)
 	}
 }
 
-static int run_agent(const char *path, struct clu_buf *ret)
+/* An agent may close its output and go on. 0 once it has ended, still to be reaped, or -ETIMEDOUT. */
+static int await_end(pid_t pid, int64_t end)
 {
-	int fds[2], status, r;
-	pid_t pid;
+	siginfo_t info = { .si_pid = 0 };
+
+	while (waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && !info.si_pid) {
+		if (now_ms() >= end)
+			return -ETIMEDOUT;
+		usleep(END_POLL_US);
+	}
+	return 0;
+}
+
+/* A descriptor from which the text is read, or a negative errno. */
+static int open_input(const char *text)
+{
+	int fds[2], r;
 
 	if (pipe2(fds, O_CLOEXEC) < 0)
 		return -errno;
-	r = spawn_agent(path, fds[1], &pid);
+	r = write(fds[1], text, strlen(text)) < 0 ? -errno : fds[0];
+	close(fds[1]);
+	if (r < 0)
+		close(fds[0]);
+	return r;
+}
+
+int rg_agents_run(const char *const *argv, const char *input, struct clu_buf *ret)
+{
+	int64_t end = now_ms() + DEADLINE_MS;
+	int fds[2], status, in, r;
+	pid_t pid = 0;
+
+	if (pipe2(fds, O_CLOEXEC) < 0)
+		return -errno;
+	in = open_input(input);
+	r = in < 0 ? in : spawn_agent(argv, in, fds[1], &pid);
+	if (in >= 0)
+		close(in);
 	close(fds[1]);
 	if (r == 0) {
-		r = read_all(fds[0], ret);
+		r = read_all(fds[0], end, ret);
+		if (r == 0)
+			r = await_end(pid, end);
 		if (r < 0)
 			kill(-pid, SIGKILL);
 		while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
@@ -178,6 +209,11 @@ static int run_agent(const char *path, struct clu_buf *ret)
 	}
 	close(fds[0]);
 	return r;
+}
+
+const char *rg_agents_failure(int error)
+{
+	return error == -EIO ? "exit code is not 0" : strerror(-error);
 }
 
 /* The agent as what the catalogue makes of it, called by way of the type's own program where it has one. */
@@ -243,12 +279,12 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 {
 	struct clu_buf xml = CLU_BUF_INIT, errs = CLU_BUF_INIT;
 	int64_t begun = now_ms(), took;
-	int r = run_agent(e->path, &xml);
+	int r = rg_agents_run((const char *[]){ e->path, "meta-data", NULL }, "", &xml);
 
 	*e->why = '\0';
 	if (r < 0)
 		snprintf(e->why, sizeof(e->why), "cannot use its resource agent: \"%.140s meta-data\" failed: %s", e->path,
-			r == -EIO ? "exit code is not 0" : strerror(-r));
+			rg_agents_failure(r));
 	else if (rg_meta_parse(xml.data ? xml.data : "", xml.len, e->path, &e->meta, &errs) < 0)
 		snprintf(e->why, sizeof(e->why), "cannot use its resource agent: %.*s", (int)strcspn(clu_buf_text(&errs), "\n"),
 			clu_buf_text(&errs));

@@ -19,4 +19,11 @@ struct rg_registry rg_agents_registry(struct rg_agents *a);
 /* Every type that this machine has an agent for, each once and sorted; what can be no agent is left out. */
 void rg_agents_types(struct rg_agents *a, void (*each)(void *ctx, const char *type), void *ctx);
 
+/*
+ * Runs a program that prints metadata, for at most 5 s and 1 MiB of output. input: at most PIPE_BUF bytes for its stdin.
+ * 0 and the output in ret, or a negative errno, which rg_agents_failure puts in words.
+ */
+int rg_agents_run(const char *const *argv, const char *input, struct clu_buf *ret);
+const char *rg_agents_failure(int error);
+
 #endif

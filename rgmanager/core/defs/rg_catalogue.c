@@ -147,6 +147,23 @@ static int add_checks(const char *list, struct rg_meta *m)
 	return r;
 }
 
+/* An attribute is described as the agent's parameter that it becomes. A setup program may give it another default. */
+static void take_descriptions(const struct clu_node *entry, struct rg_meta *type, struct rg_meta *agent)
+{
+	for (struct rg_meta_param *p = type->params; p < type->params + type->n_params; p++) {
+		const struct rg_meta_param *same = rg_meta_param(agent, p->as ? p->as : p->name);
+
+		if (!same)
+			continue;
+		p->about = same->about;
+		agent->params[same - agent->params].about = (struct rg_meta_about){ .help = NULL };
+		if (clu_node_attr(entry, "setup")) {
+			free(p->about.def);
+			p->about.def = NULL;
+		}
+	}
+}
+
 int rg_catalogue_apply(const struct clu_node *entry, struct rg_meta *m)
 {
 	struct rg_meta *n = calloc(1, sizeof(*n));
@@ -164,6 +181,7 @@ int rg_catalogue_apply(const struct clu_node *entry, struct rg_meta *m)
 		/* Only the actions and the program are the agent's: the rest is exchanged, and the agent's freed. */
 		struct rg_meta old = *m;
 
+		take_descriptions(entry, n, m);
 		*m = *n;
 		m->path = old.path;
 		m->programs = clu_node_attr(entry, "programs");

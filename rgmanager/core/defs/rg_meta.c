@@ -68,6 +68,12 @@ static void param_done(struct rg_meta_param *p)
 	free(p->def);
 	free(p->inherit);
 	free(p->as);
+	free(p->about.help);
+	free(p->about.def);
+	free(p->about.obsoletes);
+	for (unsigned i = 0; i < p->about.n_choices; i++)
+		free(p->about.choices[i]);
+	free(p->about.choices);
 }
 
 struct rg_meta *rg_meta_free(struct rg_meta *m)
@@ -129,7 +135,28 @@ static int fault(struct clu_buf *errs, const struct clu_node *n, const char *wha
 	return -EBADMSG;
 }
 
-static int read_params(struct rg_meta *m, const struct clu_node *list, struct clu_buf *errs)
+/* param: the <parameter> at this position, counted from 1. */
+static int read_about(const struct clu_conf *doc, const struct clu_node *param, unsigned position, struct rg_meta_about *a)
+{
+	const struct clu_node *content = clu_node_child(param, "content");
+	const char *type = clu_node_attr(content, "type");
+	unsigned n = count(content, "option");
+	char path[128];
+
+	a->boolean = type && !strcmp(type, "boolean");
+	a->deprecated = rg_meta_yes(clu_node_attr(param, "deprecated")) || clu_node_child(param, "deprecated");
+	a->choices = n ? calloc(n, sizeof(*a->choices)) : NULL;
+	if ((n && !a->choices) || copy(&a->def, clu_node_attr(content, "default")) < 0 ||
+		copy(&a->obsoletes, clu_node_attr(param, "obsoletes")) < 0)
+		return -ENOMEM;
+	for (const struct clu_node *o = clu_node_child(content, "option"); o && a->n_choices < n; o = clu_node_next(o, "option"))
+		if (clu_node_attr(o, "value") && copy(&a->choices[a->n_choices++], clu_node_attr(o, "value")) < 0)
+			return -ENOMEM;
+	snprintf(path, sizeof(path), "normalize-space(/*/parameters[1]/parameter[%u]/shortdesc)", position);
+	return clu_node_child(param, "shortdesc") && clu_conf_xpath(doc, path, &a->help) == -ENOMEM ? -ENOMEM : 0;
+}
+
+static int read_params(struct rg_meta *m, const struct clu_conf *doc, const struct clu_node *list, struct clu_buf *errs)
 {
 	unsigned n = count(list, "parameter");
 
@@ -150,7 +177,7 @@ static int read_params(struct rg_meta *m, const struct clu_node *list, struct cl
 		p->reconfig = rg_meta_yes(clu_node_attr(c, "reconfig"));
 		if (inherit && (p->primary || p->unique || p->required))
 			return fault(errs, c, "can not inherit and be primary, unique, or required");
-		if (copy(&p->name, name) < 0 || copy(&p->inherit, inherit) < 0 ||
+		if (copy(&p->name, name) < 0 || copy(&p->inherit, inherit) < 0 || read_about(doc, c, m->n_params, &p->about) < 0 ||
 			(!inherit && copy(&p->def, clu_node_attr(clu_node_child(c, "content"), "default")) < 0))
 			return -ENOMEM;
 		if (p->primary && p != m->params) {
@@ -380,7 +407,7 @@ int rg_meta_parse(const void *data, size_t len, const char *path, struct rg_meta
 	if (r == 0 && (copy(&m->type, clu_node_attr(root, "name")) < 0 || copy(&m->path, path) < 0))
 		r = -ENOMEM;
 	if (r == 0)
-		r = read_params(m, clu_node_child(root, "parameters"), errs);
+		r = read_params(m, doc, clu_node_child(root, "parameters"), errs);
 	if (r == 0)
 		r = read_actions(m, clu_node_child(root, "actions"));
 	if (r == 0)

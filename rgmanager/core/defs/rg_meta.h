@@ -2,6 +2,7 @@
 /*
  * What a resource agent says of itself (`AGENT meta-data`), read into plain
  * structs: rgmanager's own metadata with its `special` block, and plain OCF.
+ * A fence agent describes its parameters in the same form.
  * Pure: bytes in, struct out.
  */
 #ifndef RG_META_H
@@ -15,6 +16,16 @@
 
 #define RG_MAX_LEVEL 100
 
+/* What a form shows of a parameter. rgmanager acts on none of it. Each pointer may be NULL. */
+struct rg_meta_about {
+	char *help;		/* the short description */
+	char *def;		/* what the agent assumes where it is given nothing */
+	char *obsoletes;	/* an older name of this parameter */
+	char **choices;
+	unsigned n_choices;
+	bool boolean, deprecated;
+};
+
 struct rg_meta_param {
 	char *name;
 	char *def;		/* default, or NULL */
@@ -23,6 +34,7 @@ struct rg_meta_param {
 	bool primary, unique, required, reconfig;
 	bool single;		/* of a thing that only one resource may have, whatever its name: a disk, an address */
 	bool enables;		/* listed in only_with */
+	struct rg_meta_about about;
 };
 
 struct rg_meta_action {

@@ -21,7 +21,8 @@ hawser_console_SOURCES = console/server/console_main.c \
 	console/server/console_forward.h console/server/console_forward.c \
 	console/server/console_metrics.c console/server/console_status.c \
 	console/server/console_verbs.h console/server/console_login.c console/server/console_audit.c \
-	console/server/console_views.c console/server/console_actions.c console/server/console_config.c \
+	console/server/console_views.c console/server/console_forms.c \
+	console/server/console_actions.c console/server/console_config.c \
 	console/server/console_peer.h console/server/console_peer.c console/server/console_draft.c \
 	console/server/console_effect.h console/server/console_effect.c console/server/console_membership.c \
 	console/server/console_volumes.h console/server/console_volumes.c \
@@ -29,14 +30,16 @@ hawser_console_SOURCES = console/server/console_main.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
-	-I$(srcdir)/rgmanager/core/state
+	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
-hawser_console_LDADD = libconsolegate.la libclustat.la libcmantake.la libcmanoutcome.la librgcore.la libfencedask.la \
+hawser_console_LDADD = libconsolegate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
+	libfencedprogram.la libfencedask.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 
 CONSOLE_PAGE = \
 	console/page/action.js console/page/api.js console/page/app.js console/page/balancing.js console/page/base.css \
-	console/page/config.js console/page/config_draft.js console/page/config_form.js console/page/config_review.js \
+	console/page/config.js console/page/config_agent.js \
+	console/page/config_draft.js console/page/config_form.js console/page/config_review.js \
 	console/page/config_schema.js console/page/consent.js console/page/dom.js console/page/format.js \
 	console/page/history.js console/page/icon.svg console/page/index.html console/page/login.js console/page/lvs_blocks.js \
 	console/page/lvs_draft.js console/page/lvs_edit.js console/page/lvs_panels.js console/page/model.js \

@@ -93,8 +93,8 @@ function editor(draft, tab) {
       readonly: Boolean(refusal("admin")), oninput: (/** @type {Event} */ event) => draft.setText(valueOf(event)) }), findings(draft));
   }
   if (!root || !selected) return [notice("bad", "The draft is not well-formed XML. Correct it on the XML tab."), findings(draft)];
-  return loaded(query("config/schema"), ({ rng }) => {
-    schema = schema || new Schema(rng);
+  return loaded(query("config/schema"), (answer) => {
+    schema = schema || new Schema(answer);
     return h("div.editor", null, tree(draft, root), form(draft, schema, selected), findings(draft));
   });
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-// The tree of cluster.conf, and the form of the selected element, built from the schema.
+// The tree of cluster.conf, and the form of the selected element, built from the schema and its agent's metadata.
+import { attributesOf } from "./config_agent.js";
 import { h, valueOf } from "./dom.js";
 import { redraw, refusal, store } from "./store.js";
-import { button, field } from "./widgets.js";
+import { button, field, loaded, notice } from "./widgets.js";
 
 /**
  * @typedef {import("./config_draft.js").Draft} Draft
@@ -17,7 +18,7 @@ const TITLES = {
   failoverdomains: "Failover domains", failoverdomain: "Domain", failoverdomainnode: "Member", resources: "Shared resources",
   service: "Service", vm: "Virtual machine", cman: "Quorum", totem: "Membership timing", fence_daemon: "Fencing policy",
   quorumd: "Quorum disk", qdevice: "Quorum device", logging: "Logging", lvs: "LVS router", virtual: "Virtual server",
-  server: "Real server", ip: "IP address", fs: "File system", script: "Script", action: "Action",
+  server: "Real server", ip: "IP address", fs: "File system", script: "Script", ocf: "OCF resource", action: "Action",
 };
 /**
  * The elements whose names an attribute refers to.
@@ -32,22 +33,31 @@ const REFERENCES = {
  * @type {Record<string, string[]>}
  */
 const BASICS = {
-  fencedevice: ["ipaddr", "login", "passwd", "passwd_script"], device: ["port", "action"], service: ["domain", "recovery", "autostart"],
+  fencedevice: ["ipaddr", "login", "passwd", "passwd_script"], device: ["port", "action"], ocf: ["provider", "type"],
+  service: ["domain", "recovery", "autostart"],
   vm: ["domain", "recovery", "xmlfile"], ip: ["address"], fs: ["device", "mountpoint", "fstype"],
   clusterfs: ["device", "mountpoint", "fstype"], netfs: ["host", "export", "mountpoint"], lvm: ["vg_name", "lv_name"],
   totem: ["token", "consensus"], virtual: ["port", "protocol", "scheduler", "check"],
 };
+// Today's names of the basic parameters. They count only where the agent has named its own, or each would stand there twice.
+/** @type {Record<string, string[]>} */
+const AGENT_BASICS = { fencedevice: ["ip", "username", "password", "password_script"], device: ["plug"] };
 // A form with more attributes than this shows only those that are set, required or basic, and folds the others.
 const MOST_FIELDS = 9;
 // What the server sends an administrator in place of a secret. Other roles get "***".
 const MASKED = /^\*\*\*\d+\.\d+$/;
-const SECRET = /passw(or)?d$|secret|community|apikey|hexadecimal_kg/;
 
 /**
  * The attributes of each element that stand unfolded. A field keeps its place while the user types in it.
- * @type {WeakMap<Element, Set<string>>}
+ * They are chosen anew when an agent's parameters arrive.
+ * @type {WeakMap<Element, {agent: string, names: Set<string>}>}
  */
 const unfolded = new WeakMap();
+/**
+ * The password fields of each element. One stays so while the user replaces its placeholder.
+ * @type {WeakMap<Element, string[]>}
+ */
+const hidden = new WeakMap();
 
 /** @param {string} tag */
 const titleOf = (tag) => (Object.keys(TITLES).includes(tag) ? TITLES[tag] : tag);
@@ -89,9 +99,10 @@ function suggestions(schema, element, { name, values }) {
 
 /** @param {Draft} draft @param {Schema} schema @param {Element} element @param {Attribute} attribute */
 function attributeField(draft, schema, element, attribute) {
-  const { name, required, help, fallback } = attribute;
+  const { name, required, help, range, fallback } = attribute;
   const value = element.getAttribute(name) || "";
   const masked = MASKED.test(value) || value === "***" && store.session?.role !== "admin";
+  const secret = masked || attribute.secret;
   const fault = draft.check.data?.findings.findings.find((/** @type {import("./types.js").Finding} */ finding) =>
     finding.severity === "error" && finding.attribute === name && draft.elementOf(finding) === element);
   const offers = suggestions(schema, element, attribute);
@@ -102,26 +113,31 @@ function attributeField(draft, schema, element, attribute) {
   };
   return field(required ? `${name} (required)` : name, [
     h("input", { name, oninput, value: masked ? "" : value, placeholder: masked ? "set" : fallback, spellcheck: "false",
-      type: masked || SECRET.test(name) ? "password" : "text", autocomplete: masked || SECRET.test(name) ? "new-password" : "off",
+      type: secret ? "password" : "text", autocomplete: secret ? "new-password" : "off",
       list: offers.length > 0 && `values-${name}`, "aria-invalid": fault && "true",
       readonly: name === "config_version" || Boolean(refusal("admin")) }),
     offers.length > 0 && h("datalist", { id: `values-${name}` }, offers.map((offer) => h("option", null, offer))),
-  ], fault?.message || (name === "config_version" ? "Apply raises it." : help));
+  ], fault?.message || (name === "config_version" ? "Apply raises it." : help || range));
 }
 
 /** @param {Draft} draft @param {Schema} schema @param {Element} element */
 export function form(draft, schema, element) {
   const rule = schema.ruleOf(element);
-  const attributes = rule.attributes.filter(({ name, old }) => !old || element.hasAttribute(name));
+  const { attributes: offered, agent, waiting, problem } = attributesOf(schema, element);
+  const attributes = offered.filter(({ name, old }) => !old || element.hasAttribute(name));
   for (const name of element.getAttributeNames().filter((given) => !attributes.some((known) => known.name === given))) {
-    attributes.push({ name, required: false, old: false, help: "", fallback: "", values: [] });
+    // Neither the schema nor the agent knows it, so only its placeholder shows that it is a secret.
+    const secret = hidden.get(element)?.includes(name) || MASKED.test(element.getAttribute(name) || "");
+    attributes.push({ name, required: false, old: false, secret, help: "", range: "", fallback: "", values: [] });
   }
+  hidden.set(element, attributes.filter(({ secret }) => secret).map(({ name }) => name));
   const usual = attributes.filter(({ name }) => !name.startsWith("__"));
-  const basics = ["name"].concat(BASICS[element.tagName]);
-  const first = unfolded.get(element) || new Set(attributes.filter((a) => a.required || element.hasAttribute(a.name) ||
+  const basics = ["name"].concat(BASICS[element.tagName], agent ? AGENT_BASICS[element.tagName] : []);
+  const before = unfolded.get(element);
+  const first = before?.agent === agent ? before.names : new Set(attributes.filter((a) => a.required || element.hasAttribute(a.name) ||
     usual.length <= MOST_FIELDS && usual.includes(a) || basics.includes(a.name))
     .map(({ name }) => name));
-  unfolded.set(element, first);
+  unfolded.set(element, { agent, names: first });
   const fields = (/** @type {boolean} */ shown) => h("div.fields", null,
     attributes.filter(({ name }) => first.has(name) === shown).map((attribute) => attributeField(draft, schema, element, attribute)));
   const addable = rule.children.filter(({ name, many, old }) => !old && (many || ![...element.children].some((e) => e.tagName === name)));
@@ -132,6 +148,8 @@ export function form(draft, schema, element) {
   return h("div.card", { "data-key": element.tagName },
     h("div.heading", null, h("h2.name", null, `${titleOf(element.tagName)} ${nameOf(element)}`), h("code.dim", null, `<${element.tagName}>`)),
     first.size > 0 && fields(true),
+    waiting && loaded({}, () => null),
+    problem && notice("warn", h("b", null, "The agent's own parameters are not shown. "), problem),
     attributes.some(({ name }) => !first.has(name)) && h("details", null, h("summary", null, "More settings"), fields(false)),
     h("div.buttons", null,
       addable.length > 0 && !refusal("admin") && h("form.line", { onsubmit, "data-key": addable.map(({ name }) => name).join() },

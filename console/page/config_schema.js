@@ -2,29 +2,58 @@
 // Reads cluster.rng: which attributes and children each element of cluster.conf may have.
 
 /**
- * @typedef {{name: string, required: boolean, old: boolean, help: string, fallback: string, values: string[]}} Attribute
+ * @typedef {{name: string, required: boolean, old: boolean, secret: boolean, help: string, range: string, fallback: string,
+ *   values: string[]}} Attribute
  * @typedef {{attributes: Attribute[], children: {name: string, many: boolean, old: boolean, pattern: Element}[], loose: boolean}} Rule
  */
 
 export class Schema {
-  /** @param {string} text */
-  constructor(text) {
-    const grammar = new DOMParser().parseFromString(text, "application/xml");
+  /** @param {{rng: string, secrets: Record<string, string[]>, resource_types: string[]}} answer of /api/config/schema */
+  constructor({ rng, secrets, resource_types: installed }) {
+    const grammar = new DOMParser().parseFromString(rng, "application/xml");
+    const listed = [...grammar.querySelectorAll("element")].map((element) => element.getAttribute("name"));
+    this.secrets = secrets;
+    /** The resource types that only a site's own agents define. */
+    this.siteTypes = installed.filter((type) => !listed.includes(type) && /^[A-Za-z_][\w.-]*$/.test(type));
     this.defines = new Map([...grammar.querySelectorAll("define")].map((define) => [define.getAttribute("name"), define]));
   }
 
   /** @param {Element} pattern an <attribute> @param {boolean} required @returns {Attribute} */
   attribute(pattern, required) {
     const type = this.defines.get(pattern.querySelector("ref")?.getAttribute("name") || "") || pattern;
-    const [least, most] = ["minInclusive", "maxInclusive"].map((name) => type.querySelector(`param[name=${name}]`)?.textContent);
+    const [least, most] = ["minInclusive", "maxInclusive"].map((bound) => type.querySelector(`param[name=${bound}]`)?.textContent);
+    const name = pattern.getAttribute("name") || "";
     return {
-      name: pattern.getAttribute("name") || "",
+      name,
       required: required || pattern.hasAttribute("h:required"),
       old: pattern.hasAttribute("h:old") || pattern.hasAttribute("h:unused"),
-      help: type.getAttribute("h:say") || (least && most ? `${least} to ${most}` : ""),
+      secret: Boolean(this.secrets[pattern.closest("define")?.getAttribute("name") || ""]?.includes(name)),
+      help: pattern.getAttribute("h:help") || "",
+      range: type.getAttribute("h:say") || (least && most ? `${least} to ${most}` : ""),
       fallback: pattern.getAttribute("h:default") || "",
       values: [...type.querySelectorAll("value")].map((value) => value.textContent || ""),
     };
+  }
+
+  /**
+   * A site's resource has what all resources have. <ocf> has just that, and the names of its agent.
+   * @param {Rule} rule
+   */
+  addSiteTypes(rule) {
+    const pattern = this.defines.get("res-ocf")?.querySelector("element");
+    if (pattern) rule.children.push(...this.siteTypes.map((name) => ({ name, many: true, old: false, pattern })));
+  }
+
+  /** @param {Element} element */
+  isResource(element) {
+    return Boolean(this.patternOf(element)?.hasAttribute("h:primary"));
+  }
+
+  /** @param {Element} element @returns {Element | null | undefined} */
+  patternOf(element) {
+    return element.parentElement
+      ? this.ruleOf(element.parentElement).children.find(({ name }) => name === element.tagName)?.pattern
+      : this.defines.get("cluster")?.querySelector("element");
   }
 
   /** @param {Element} pattern @param {Rule} rule @param {boolean} required @param {boolean} many */
@@ -40,6 +69,7 @@ export class Schema {
       } else {
         this.collect(kind === "ref" && this.defines.get(name) || part, rule,
           required && !["optional", "zeroOrMore", "choice"].includes(kind), many || kind.endsWith("OrMore"));
+        if (kind === "ref" && name === "any-resource") this.addSiteTypes(rule);
       }
     }
     return rule;
@@ -51,11 +81,11 @@ export class Schema {
    * @returns {Rule}
    */
   ruleOf(element) {
-    const pattern = element.parentElement
-      ? this.ruleOf(element.parentElement).children.find(({ name }) => name === element.tagName)?.pattern
-      : this.defines.get("cluster")?.querySelector("element");
+    const pattern = this.patternOf(element);
     /** @type {Rule} */
     const rule = { attributes: [], children: [], loose: !pattern };
-    return pattern ? this.collect(pattern, rule, true, false) : rule;
+    if (pattern) this.collect(pattern, rule, true, false);
+    if (this.siteTypes.includes(element.tagName)) rule.attributes = rule.attributes.filter(({ name }) => /^(ref$|__)/.test(name));
+    return rule;
   }
 }

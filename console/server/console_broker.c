@@ -84,6 +84,7 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_CONFIG] = console_config_get,
 	[CONSOLE_CONFIG_HISTORY] = console_config_history,
 	[CONSOLE_CONFIG_SCHEMA] = console_schema,
+	[CONSOLE_CONFIG_AGENT] = console_agent,
 	[CONSOLE_CONFIG_CHECK] = console_config_check,
 	[CONSOLE_CONFIG_APPLY] = console_config_apply,
 	[CONSOLE_RESOURCES] = console_view,

@@ -24,6 +24,7 @@ const struct console_route console_routes[CONSOLE_NVERBS] = {
 	[CONSOLE_CONFIG] = { "GET", "/api/config", CONSOLE_VIEWER, SMALL },
 	[CONSOLE_CONFIG_HISTORY] = { "GET", "/api/config/history", CONSOLE_VIEWER, SMALL },
 	[CONSOLE_CONFIG_SCHEMA] = { "GET", "/api/config/schema", CONSOLE_VIEWER, SMALL },
+	[CONSOLE_CONFIG_AGENT] = { "GET", "/api/config/agent", CONSOLE_ADMIN, SMALL },
 	[CONSOLE_CONFIG_CHECK] = { "POST", "/api/config/check", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
 	[CONSOLE_CONFIG_APPLY] = { "POST", "/api/config/apply", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
 	[CONSOLE_RESOURCES] = { "GET", "/api/resources", CONSOLE_VIEWER, SMALL },

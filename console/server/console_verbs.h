@@ -26,9 +26,12 @@ struct console_answer console_audit_list(const struct console_call *c);
 /* console_views.c */
 struct console_answer console_view(const struct console_call *c);
 struct console_answer console_storage(const struct console_call *c);
-struct console_answer console_schema(const struct console_call *c);
 /* Whether a tool can take the text as an operand, and not as an option. */
 bool console_is_operand(const char *text);
+
+/* console_forms.c */
+struct console_answer console_schema(const struct console_call *c);
+struct console_answer console_agent(const struct console_call *c);
 
 /* console_actions.c */
 struct console_answer console_action(const struct console_call *c);

@@ -2,13 +2,11 @@
 /* Verbs that only look. Most are the --json output of a tool. */
 #include "config.h"
 
-#include <limits.h>
 #include <mntent.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "clu_path.h"
-#include "clu_store.h"
 #include "console_verbs.h"
 #include "clu_table.h"
 
@@ -80,17 +78,4 @@ struct console_answer console_storage(const struct console_call *c)
 		json_object_set_new(errors, "gfs2", json_string("Cannot read /proc/self/mounts."));
 	return console_ok(json_pack("{s:o, s:o, s:o, s:o}", "groups", groups, "volumes", volumes, "gfs2", gfs2, "errors",
 		errors));
-}
-
-struct console_answer console_schema(const struct console_call *c)
-{
-	struct clu_buf text = CLU_BUF_INIT;
-	char path[PATH_MAX];
-	int r;
-
-	snprintf(path, sizeof(path), "%s/cluster.rng", clu_path(CLU_PATH_DATA));
-	r = clu_store_read(path, CONSOLE_MAX_DOCUMENT, &text);
-	if (r < 0)
-		return console_error(500, "Cannot read %s: %s", path, strerror(-r));
-	return console_ok(json_pack("{s:s}", "rng", clu_buf_text(&text)));
 }

@@ -25,7 +25,7 @@ static bool is_secret(const char *given, char letter)
 /* Not from the table of routes, which it checks. */
 static enum console_role least_role(enum console_verb verb)
 {
-	if (verb == CONSOLE_AUDIT || verb == CONSOLE_CHECK || verb == CONSOLE_LVS)
+	if (verb == CONSOLE_AUDIT || verb == CONSOLE_CHECK || verb == CONSOLE_LVS || verb == CONSOLE_CONFIG_AGENT)
 		return CONSOLE_ADMIN;
 	if (verb == CONSOLE_LOGOUT || !strcmp(console_routes[verb].method, "GET"))
 		return CONSOLE_VIEWER;

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The web console in Chromium, on a cluster of three nodes. The tests share one lab and one browser."""
 import contextlib
+import html
 import re
 import signal
 import types
@@ -432,6 +433,55 @@ def test_a_service_is_added_with_the_forms(site, page):
     page.click("Apply")
     page.see("is applied.")
     site.cluster.wait_service("service:spare")
+
+
+SITE_AGENT = """#!/bin/sh
+cat <<'END'
+<resource-agent name="fence_site"><parameters>
+<parameter name="rack" required="1"><shortdesc>%s</shortdesc><content type="string"/></parameter>
+<parameter name="phase"><content type="select" default="L1">
+<option value="L1"/><option value="L2"/></content></parameter>
+<parameter name="door_passphrase"><content type="string"/></parameter>
+</parameters></resource-agent>
+END
+""" % html.escape(MARKUP)
+
+
+def test_a_form_has_the_parameters_of_its_agent_and_outlives_a_missing_one(site, page):
+    def control(name, what):
+        return page.script("const e = document.querySelector(`[name=${arguments[0]}]`); return e && e." + what, name)
+
+    site.n1.write("/etc/cluster/agents/fence_site", SITE_AGENT, 0o755)
+    update(site.n1, "<fence_daemon ", '<fence_daemon agent_path="/etc/cluster/agents" ')
+    page.go("configuration")
+    page.see("Version %d is in force" % version_of(site.n1))
+    page.click("Fence devices")
+    page.see("<fencedevices>", ".editor .card")
+    page.click("Add")
+    page.see("The program that operates the device", ".editor .card")
+    page.fill("[name=name]", "site")
+    page.fill("[name=agent]", "fence_none")
+    page.see('This node has no fence agent "fence_none"', ".editor .card")
+    assert control("passwd", "type") == "password" and control("secret_key", "type") == "password"
+    page.fill("[name=agent]", "fence_site")
+    page.see("rack (required)\n" + MARKUP, ".editor .card")
+    assert control("door_passphrase", "type") == "password" and control("ipaddr", "type") is None
+    assert control("phase", "placeholder") == "L1" and control("phase", "list.textContent") == "L1L2"
+    page.fill("[name=rack]", "r7")
+    page.click("Fence device bmc-n1")
+    page.see("User name on the BMC", ".editor .card")
+    page.fill("[name=login]", "")
+    page.until("an empty login", lambda: control("login", "value") == "")
+    page.fill("[name=login]", "other")
+    assert control("username", "type") is None
+    page.click("Service db")
+    page.choose("[name=kind]", "ocf")
+    page.click("Add")
+    page.fill("[name=type]", "Dummy")
+    page.see("State file", ".editor .card")
+    page.go("configuration/xml")
+    assert 'rack="r7"' in page.script("return document.querySelector('textarea').value")
+    page.click("Discard")
 
 
 def test_a_draft_stays_and_is_held_back_when_another_version_arrives(site, page):

@@ -14,7 +14,7 @@ import urllib.parse
 
 import pytest
 
-from hawserlab import lab_cluster, lab_conf, lab_console
+from hawserlab import lab_cluster, lab_conf, lab_console, lab_schema
 from hawserlab.lab_console import PASSWORD
 from hawserlab.lab_console_client import Client
 from hawserlab.lab_state import read_file, wait_for
@@ -36,6 +36,7 @@ def cluster():
     conf = lab_conf.cluster_conf(3, rm=lab_conf.script_service("web", "/etc/cluster/witness-web"),
                                  devices={"spare": lab_conf.device("spare", 3, passwd=PLANTED)},
                                  methods={3: ["bmc-n3", "spare"]})
+    conf = conf.replace("<fence_daemon ", '<fence_daemon agent_path="/etc/cluster/agents" ')
     made = lab_cluster.make(3, conf, scripts=["web"])
     with made.lab:
         made.start()
@@ -78,7 +79,7 @@ def test_a_viewer_gets_and_an_administrator_posts_unless_the_route_is_named_here
     usual = {"GET": "viewer", "POST": "admin"}
     assert {path: role for (method, path), role in ALL_ROUTES.items() if role != usual[method]} == {
         **dict.fromkeys(("/api/login", "/status", "/metrics", "/peer/join", "/peer/lvs"), "nobody"),
-        **dict.fromkeys(("/api/check", "/api/audit", "/api/lvs"), "admin"),
+        **dict.fromkeys(("/api/check", "/api/audit", "/api/lvs", "/api/config/agent"), "admin"),
         "/api/logout": "viewer", "/api/action": "operator"}
 
 
@@ -98,7 +99,7 @@ def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(cons
             if path == "/api/stream":
                 told.append(next(client.stream()))
                 continue
-            status, answer = client.call(method, path + "?name=web&node=n3&router=lvs",
+            status, answer = client.call(method, path + "?name=web&node=n3&router=lvs&resource=script",
                                          {} if method == "POST" else None)
             allowed = 200 if method == "GET" or path == "/api/logout" else 400
             assert status == (allowed if ROLES.index(role) >= ROLES.index(least) else 403), (role, path, answer)
@@ -203,6 +204,39 @@ def test_markup_and_shell_characters_stay_text(console):
     enabled = client.ok("/api/action", action="enable", service="web")
     assert enabled["ok"] and enabled["command"] == "clusvcadm -e web -F"
     assert not os.path.exists(console.node.path("/run/ran"))
+
+
+def test_only_an_installed_agent_is_asked_for_its_parameters_and_a_broken_one_is_explained(console):
+    admin = Client(console.port, "admin")
+
+    def parameters(query):
+        answer = lab_schema.check("config_agent", admin.ok("/api/config/agent?" + query))
+        return {p["name"]: p for p in answer["parameters"]}
+
+    console.node.write("/etc/cluster/site/helper", "#!/bin/sh\ntouch /run/ran\n", 0o755)
+    console.node.write("/etc/cluster/site/mine", "#!/bin/sh\n# meta-data\n", 0o755)
+    console.node.run("mount", "-n", "--bind", "/etc/cluster/site", "/usr/share/cluster", check=True)
+    schema = lab_schema.check("config_schema", admin.ok("/api/config/schema"))
+    assert "passwd" in schema["secrets"]["agent-parameters"]
+    assert {"ip", "fs", "mine", "helper"} - set(schema["resource_types"]) == {"helper"}
+    ipmi = parameters("fence=fence_ipmilan")
+    assert ipmi["password"]["secret"] and not ipmi["password_script"]["secret"] and "md5" in ipmi["auth"]["choices"]
+    assert parameters("fence=fence_apc")["ip"]["obsoletes"] == "ipaddr"
+    assert parameters("resource=fs")["device"]["help"] == "A block device, UUID=id or LABEL=name."
+    for name, body in (("plain", "touch /run/ran"), ("nonsense", "echo '<resource-agent'"),
+                       ("endless", "yes '<resource-agent'"), ("slow", "exec sleep 600 >&- # <resource-agent")):
+        console.node.write("/etc/cluster/agents/fence_" + name, "#!/bin/sh\n" + body + "\n", 0o755)
+    for query, status, why in (
+            ("", 400, "either"), ("fence=/etc/cluster/agents/fence_plain", 400, "path"),
+            ("resource=../fence/x", 400, "path"), ("resource=helper", 404, "is not run"),
+            ("resource=ocf:heartbeat:.ocf-shellfuncs", 400, "path"), ("fence=rgmanager", 400, "fence_"),
+            ("fence=fence_node", 400, "fence_"), ("fence=fence_none", 404, "no fence agent"),
+            ("resource=ocf:none:none", 404, "no resource agent"), ("fence=fence_plain", 404, "contains no metadata"),
+            ("fence=fence_nonsense", 502, "cannot be read"), ("fence=fence_endless", 502, "too long"),
+            ("fence=fence_slow", 502, "timed out")):
+        answer = admin.call("GET", "/api/config/agent?" + query)
+        assert answer[0] == status and why in answer[1]["error"], (query, answer)
+    assert console.node.run("test", "-e", "/run/ran").code != 0
 
 
 def test_an_edit_keeps_secrets_and_the_second_editor_is_told(console):

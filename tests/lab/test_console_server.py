@@ -233,7 +233,7 @@ def test_only_an_installed_agent_is_asked_for_its_parameters_and_a_broken_one_is
             ("fence=fence_node", 400, "fence_"), ("fence=fence_none", 404, "no fence agent"),
             ("resource=ocf:none:none", 404, "no resource agent"), ("fence=fence_plain", 404, "contains no metadata"),
             ("fence=fence_nonsense", 502, "cannot be read"), ("fence=fence_endless", 502, "too long"),
-            ("fence=fence_slow", 502, "timed out")):
+            ("resource=mine", 404, "printed no metadata"), ("fence=fence_slow", 502, "timed out")):
         answer = admin.call("GET", "/api/config/agent?" + query)
         assert answer[0] == status and why in answer[1]["error"], (query, answer)
     assert console.node.run("test", "-e", "/run/ran").code != 0

@@ -390,8 +390,13 @@ int rg_meta_parse(const void *data, size_t len, const char *path, struct rg_meta
 	struct clu_conf *doc = NULL;
 	const struct clu_node *root;
 	struct rg_meta *m;
-	int r = clu_conf_parse(data, len, path, &doc, errs);
+	int r;
 
+	if (!len) {
+		clu_buf_printf(errs, "%s: it printed no metadata; the agent must be corrected\n", path);
+		return -EBADMSG;
+	}
+	r = clu_conf_parse(data, len, path, &doc, errs);
 	if (r < 0)
 		return r;
 	m = calloc(1, sizeof(*m));

@@ -152,6 +152,17 @@ void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster 
 		}
 }
 
+/* rgmanager(8): a frozen service keeps its single form when it gets instances=, and a dependent starts only beside it. */
+static bool needs_frozen_single_elsewhere(const struct rg_cluster *c, const struct rg_policy *p, uint32_t nodeid)
+{
+	char name[2 * RG_NAME_MAX];
+	const struct rg_svc *o;
+
+	snprintf(name, sizeof(name), "%s%s", strchr(p->depend, ':') ? "" : "service:", p->depend);
+	o = rg_svc_find(c, name);
+	return o && o->policy && o->policy->instances && o->flags & RG_FLAG_FROZEN && o->owner != nodeid;
+}
+
 bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_policy *p = s->policy;
@@ -161,6 +172,8 @@ bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s
 			(!p->node || !clu_instance_node(c->svcs[i]->name)))
 			return false;
 	if (p->node && (p->node != nodeid || count_others(c, s, true) >= p->instances))
+		return false;
+	if (needs_frozen_single_elsewhere(c, p, nodeid))
 		return false;
 	return !p->depend_local || has_started_instance(c, p->depend, nodeid);
 }

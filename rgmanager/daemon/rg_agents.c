@@ -403,6 +403,7 @@ struct rg_registry rg_agents_registry(struct rg_agents *a)
 /* ---- all types ---- */
 
 #define MAX_TYPES 512
+#define FENCE_PREFIX "fence_"
 
 struct types {
 	char *names[MAX_TYPES];
@@ -428,6 +429,9 @@ static void add_folder(struct types *t, const char *path)
 	for (const struct dirent *e = d ? readdir(d) : NULL; e; e = readdir(d)) {
 		size_t len = strlen(e->d_name);
 
+		/* The watchdog checks of fence-agents lie among the resource agents. They ignore the action, and may reset the node. */
+		if (!strncmp(e->d_name, FENCE_PREFIX, strlen(FENCE_PREFIX)))
+			continue;
 		if (len > 1 && e->d_name[len - 1] != '~' && !fstatat(dirfd(d), e->d_name, &st, 0) && S_ISREG(st.st_mode) &&
 			(st.st_mode & 0111))
 			add_type(t, e->d_name, len > 3 && !strcmp(e->d_name + len - 3, ".sh") ? len - 3 : len);

@@ -83,6 +83,11 @@ expect 255 "Operation requires two arguments" ./rg_test delta "$tmp/one"
 expect 0 "Resource Rules for \"thing\"" ./rg_test "$tmp/agents" rules thing
 expect 1 "exit code is not 0" ./rg_test "$tmp/agents" rules broken
 expect 1 "no resource agent" ./rg_test "$tmp/agents" rules nothing
+mkdir "$tmp/mixed" && cp "$tmp/agents/thing"* "$tmp/mixed/"
+printf '#!/bin/sh\n: >"%s"\n' "$tmp/log/reset" >"$tmp/mixed/fence_scsi_check_hardreboot"
+chmod +x "$tmp/mixed/fence_scsi_check_hardreboot"
+./rg_test "$tmp/mixed" rules 2>&1 | grep -q 'Rules for "thing"' || { echo "FAILED: rules lists no agent"; status=1; }
+[ ! -e "$tmp/log/reset" ] || { echo "FAILED: rules has run a watchdog check of fence-agents"; status=1; }
 expect 0 "extra = \"b\";" ./rg_test "$tmp/agents" test "$tmp/one"
 expect 0 "this node has no resource agent \"other\"; the service cannot run on it" ./rg_test "$tmp/agents" test "$tmp/one"
 expect 0 "  Node n1 (id 1, priority 3)" ./rg_test "$tmp/agents" test "$tmp/one"

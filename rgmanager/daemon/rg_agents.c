@@ -429,7 +429,7 @@ static void add_folder(struct types *t, const char *path)
 	for (const struct dirent *e = d ? readdir(d) : NULL; e; e = readdir(d)) {
 		size_t len = strlen(e->d_name);
 
-		/* The watchdog checks of fence-agents lie among the resource agents. They ignore the action, and may reset the node. */
+		/* The watchdog checks of fence-agents lie here too. They ignore the action, and may reset the node. */
 		if (!strncmp(e->d_name, FENCE_PREFIX, strlen(FENCE_PREFIX)))
 			continue;
 		if (len > 1 && e->d_name[len - 1] != '~' && !fstatat(dirfd(d), e->d_name, &st, 0) && S_ISREG(st.st_mode) &&

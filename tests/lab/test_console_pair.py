@@ -11,6 +11,7 @@ from hawserlab import Lab, lab_cluster, lab_conf, lab_console, wait_for
 from hawserlab.lab_browser import Browser
 from hawserlab.lab_conf import LVS_CF, VIP
 from hawserlab.lab_console_client import Client
+from hawserlab.lab_state import read_file
 
 pytestmark = [pytest.mark.needs("hawser-console", "pulse", "fos"),
               pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")]
@@ -154,6 +155,13 @@ def test_a_running_pair_keeps_its_kind_of_service(site):
         assert site.n1.read(LVS_CF) == FOS
 
 
+def daemons_of(node):
+    """A child of pulse has its name too, until it has begun to run its program."""
+    pids = node.pids_of("pulse")
+    stats = {pid: read_file("/proc/%d/stat" % pid).rpartition(")")[2].split() for pid in pids}
+    return [pid for pid, fields in stats.items() if fields and int(fields[1]) not in pids]
+
+
 def test_pulse_restarts_only_if_it_would_come_back_and_the_dialog_says_who_serves(site):
     def refusal():
         status, answer = Client(site.consoles[0].port, "admin").call("POST", "/api/action", {"action": "pulse-restart"})
@@ -161,7 +169,7 @@ def test_pulse_restarts_only_if_it_would_come_back_and_the_dialog_says_who_serve
         return answer["error"]
     assert "does not run" in refusal()
     with pair(site, FOS, OTHER_CF):
-        before = site.n1.pids_of("pulse")
+        before = daemons_of(site.n1)
         site.n1.write(OTHER_CF, FOS + "nonsense = 1\n")
         page = visit(site, 1, "balancing")
         page.click("Restart pulse")
@@ -172,7 +180,7 @@ def test_pulse_restarts_only_if_it_would_come_back_and_the_dialog_says_who_serve
         site.n1.run("mv", "/run/pulse.unit", "/run/pulse.off", check=True)
         assert "not started by systemd" in refusal()
         site.n1.run("mv", "/run/pulse.off", "/run/pulse.unit", check=True)
-        assert site.n1.pids_of("pulse") == before
+        assert daemons_of(site.n1) == before
         page.see("standby, healthy", "[data-key=partner]")
         page.click("Restart pulse")
         page.see("its partner takes over", "dialog")
@@ -180,7 +188,7 @@ def test_pulse_restarts_only_if_it_would_come_back_and_the_dialog_says_who_serve
         page.see("Done.", "dialog")
         page.click("Close")
         page.see("running on the partner", "[data-key=failover]")
-        assert state_of(site.n2) == "active" and site.n1.pids_of("pulse") not in ([], before)
+        assert state_of(site.n2) == "active" and daemons_of(site.n1) not in ([], before)
         site.n1.kill("pulse", signal.SIGTERM)
         visit(site, 2, "balancing").see("silent", "[data-key=partner]")
         page.click("Restart pulse")

@@ -23,7 +23,7 @@
 #include "rg_catalogue.h"
 
 #define DEADLINE_MS 5000
-#define END_POLL_US 200
+#define END_POLL_NS 200000
 #define MAX_BYTES (1u << 20)
 #define RETRY_LEAST_MS 10000 /* an agent that failed is asked again after this time, and a hanging one ... */
 #define RETRY_TIMES 20 /* ... after so many times what it took: it holds the caller up */
@@ -164,7 +164,7 @@ static int await_end(pid_t pid, int64_t end)
 	while (waitid(P_PID, (id_t)pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 && !info.si_pid) {
 		if (now_ms() >= end)
 			return -ETIMEDOUT;
-		usleep(END_POLL_US);
+		(void)nanosleep(&(struct timespec){ .tv_nsec = END_POLL_NS }, NULL);
 	}
 	return 0;
 }

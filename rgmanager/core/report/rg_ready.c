@@ -35,14 +35,16 @@ static bool fence_settled(struct rg *rg)
 
 uint32_t rg_unseen_services(const struct rg *rg)
 {
-	/* Maintenance mode waits for every node by itself. */
-	if (rg->saw_work || !rg->fence || !rg->cluster.rm || rg->cluster.maintenance)
+	if (rg->saw_work || !rg->fence || !rg->cluster.rm)
 		return 0;
 	for (size_t i = 0; i < rg->fence->n_nodes; i++) {
 		uint32_t id = rg->fence->nodes[i]->nodeid;
 		const struct rg_node *n = rg_node_find(&rg->cluster, id);
 		bool known = (n && (n->ready || n->lost || n->left_behind)) || rg_left_by(rg, id);
 
+		/* The end of maintenance mode surveys every member, but passes over a drained node that seems to own nothing. */
+		if (rg->cluster.maintenance && n && n->present)
+			continue;
 		/* Without a fence method nothing could end the wait for a node that is gone for good. */
 		if (rg->fence->nodes[i]->has_services && id != rg->self && !known && rg_rm_has_fencing(rg->cluster.rm, id))
 			return id;

@@ -117,13 +117,11 @@ static const Hawser__RgRecord *last_record(json_int_t since)
 	struct clu_buf file = CLU_BUF_INIT;
 	const Hawser__RgRecord *record;
 	char path[PATH_MAX];
-	const char *head_end;
 
 	snprintf(path, sizeof(path), "%s/" RG_HISTORY_FILE, clu_path(CLU_PATH_STATE));
-	if (clu_store_read(path, RG_HISTORY_MAX, &file) < 0 || rg_record_check(clu_buf_text(&file), file.len) < 0)
+	if (clu_store_read(path, RG_HISTORY_MAX, &file) < 0)
 		return NULL;
-	head_end = strchr(file.data, '\n') + 1;
-	record = hawser__rg_record__unpack(NULL, file.len - (size_t)(head_end - file.data), (const uint8_t *)head_end);
+	record = rg_record_unpack(clu_buf_text(&file), file.len);
 	return record && record->saved_us / 1000000 >= (uint64_t)since ? record : NULL;
 }
 

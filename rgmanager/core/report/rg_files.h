@@ -4,6 +4,7 @@
 #define RG_FILES_H
 
 #include "clu_core.h"
+#include "rgmanager.pb-c.h"
 
 #define RG_LEFT_FILE "rgmanager.left"
 #define RG_LEFT_MAX (1024u * 1024) /* bytes of such a file */
@@ -19,6 +20,7 @@ int rg_decisions_check(const void *data, size_t len); /* 0 or -EBADMSG */
 #define RG_HISTORY_FILE "rgmanager.history"
 #define RG_HISTORY_MAX (1024u * 1024) /* bytes of such a file */
 
+Hawser__RgRecord *rg_record_unpack(const void *data, size_t len); /* NULL: not such a file */
 int rg_record_check(const void *data, size_t len); /* 0 or -EBADMSG */
 
 #endif

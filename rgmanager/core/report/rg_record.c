@@ -52,7 +52,7 @@ static int pack(const struct rg *rg, struct clu_buf *ret)
 	return good ? ret->error : -ENOMEM;
 }
 
-static Hawser__RgRecord *unpack(const void *data, size_t len)
+Hawser__RgRecord *rg_record_unpack(const void *data, size_t len)
 {
 	if (len < strlen(HEAD) || memcmp(data, HEAD, strlen(HEAD)) != 0)
 		return NULL;
@@ -61,7 +61,7 @@ static Hawser__RgRecord *unpack(const void *data, size_t len)
 
 int rg_record_check(const void *data, size_t len)
 {
-	Hawser__RgRecord *all = unpack(data, len);
+	Hawser__RgRecord *all = rg_record_unpack(data, len);
 
 	if (!all)
 		return -EBADMSG;
@@ -77,7 +77,7 @@ void rg_record_set_aside(struct rg *rg)
 
 static void merge_former(struct rg *rg)
 {
-	Hawser__RgRecord *all = unpack(rg->record.former.data, rg->record.former.len);
+	Hawser__RgRecord *all = rg_record_unpack(rg->record.former.data, rg->record.former.len);
 	uint64_t age_ms = all && rg->wall_us > all->saved_us ? (rg->wall_us - all->saved_us) / 1000 : 0;
 
 	for (size_t i = 0; all && i < all->n_services; i++) {

@@ -6,8 +6,9 @@ RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_defs.c rgmanager/core/defs/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
 	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
-	rgmanager/core/defs/rg_tree.h \
-	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h rgmanager/core/state/rg_feature.c rgmanager/core/state/rg_feature.h \
+	rgmanager/core/defs/rg_tree.h rgmanager/core/defs/rg_feature.c rgmanager/core/defs/rg_feature.h \
+	rgmanager/core/defs/rg_probe.c rgmanager/core/defs/rg_probe.h \
+	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h \
 	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h rgmanager/core/state/rg_route.c rgmanager/core/state/rg_route.h \
 	rgmanager/core/place/rg_domain.c rgmanager/core/place/rg_domain.h rgmanager/core/place/rg_explain.c rgmanager/core/place/rg_place.c \
 	rgmanager/core/place/rg_place.h rgmanager/core/place/rg_colocate.c rgmanager/core/place/rg_instances.c rgmanager/core/defs/rg_expand.c \
@@ -37,7 +38,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c \
 	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
 	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
-	rgmanager/core/report/rg_health.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
+	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
 	rgmanager/core/report/rg_ready.c rgmanager/core/report/rg_record.c rgmanager/core/report/rg_report.h \
 	rgmanager/core/report/rg_report_priv.h rgmanager/core/report/rg_resources.c rgmanager/core/report/rg_retry.c \
 	rgmanager/core/report/rg_shutdown.c rgmanager/core/report/rg_slow.c \

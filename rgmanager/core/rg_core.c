@@ -139,7 +139,8 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 	rg->said_quorum_view = 0;
 	rg->conf_sent = rg->survey_sent = 0;
 	rg->conf_donor = rg->cluster.go && rg->cluster.quorate && st->from != rg->self ? st->from : 0;
-	rg->alive_under_way = rg->health.sent = false;
+	rg->alive_under_way = false;
+	rg_probes_resend(rg);
 	rg->ready_sent = rg->leave_asked = rg->stop_asked = rg->left.said = false;
 	rg->kept.n = 0;
 	rg->quorum_waits.n = 0;
@@ -207,7 +208,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		rg_on_client_gone(rg, ev->u.client);
 		break;
 	case CLU_EV_CHILD:
-		if (!rg_health_ended(rg, &ev->u.child))
+		if (!rg_probe_ended(rg, &ev->u.child))
 			rg_on_child(rg, &ev->u.child);
 		break;
 	case CLU_EV_CONFIG:
@@ -251,7 +252,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_left_act(rg);
 	rg_say_quorum(rg);
 	rg_say_fenced(rg);
-	rg_health_act(rg);
+	rg_probes_act(rg);
 	rg_say_ready(rg);
 	rg_say_go(rg);
 	rg_say_leaving(rg);
@@ -277,7 +278,7 @@ static uint64_t rg_deadline(const void *core)
 
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
-	t = sooner(t, sooner(rg_health_deadline(rg), rg_record_deadline(rg)));
+	t = sooner(t, sooner(rg_probes_deadline(rg), rg_record_deadline(rg)));
 	return sooner(t, rg_go_deadline(rg));
 }
 

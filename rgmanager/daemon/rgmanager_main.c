@@ -155,7 +155,7 @@ static const char *find_cgroup_root(void)
 
 static void *core_new(void *opt_ctx, const char **why)
 {
-	static char prefetch[PATH_MAX], health[PATH_MAX];
+	static char prefetch[PATH_MAX];
 	struct rg *rg = NULL;
 
 	*why = "out of memory";
@@ -170,8 +170,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		options.event_ctx = events;
 		options.event_path = "PATH=" HAWSER_SBIN_DIR ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 		snprintf(prefetch, sizeof(prefetch), "%s/hawser-prefetch", clu_path(CLU_PATH_LIBEXEC));
-		snprintf(health, sizeof(health), "%s/hawser-health", clu_path(CLU_PATH_LIBEXEC));
-		options.health = health;
+		options.libexec = clu_path(CLU_PATH_LIBEXEC);
 		options.shell = "/bin/sh";
 		options.prefetch = prefetch;
 		options.cgroup_root = find_cgroup_root();

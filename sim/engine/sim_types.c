@@ -191,7 +191,7 @@ static void *rgm_new(void *world, unsigned node)
 		.left_path = LEFT_PATH };
 
 	opt.shell = "/bin/sh";
-	opt.health = "hawser-health";
+	opt.libexec = "/usr/libexec/hawser";
 	sim_disk_settle(w, node, LEFT_PATH);
 	opt.left = sim_file_get(w, node, LEFT_PATH, &opt.left_len);
 	if (opt.left && rg_left_check(opt.left, opt.left_len) < 0)

@@ -401,7 +401,7 @@ void rgsim_run(void *ctx, unsigned node, enum sim_daemon_kind k, const struct cl
 	rgsim_watch(s);
 	if (k == SIM_FENCED)
 		run_fence(s, c, run);
-	else if (run->name && !strcmp(run->name, RG_HEALTH_NAME))
+	else if (run->name && !strcmp(run->name, rg_probe_types[RG_PROBE_HEALTH].name))
 		run_health(s, c);
 	else
 		run_resource(s, c, run);

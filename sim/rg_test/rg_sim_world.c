@@ -63,7 +63,7 @@ static void fenced_free(void *core)
 static void *rgm_new(void *world, unsigned node)
 {
 	const struct rg_options opt = { .registry = { rgsim_lookup, of_world(world) }, .shell = "/bin/sh",
-		.health = "hawser-health" };
+		.libexec = "/usr/libexec/hawser" };
 
 	(void)node;
 	return rg_new(&opt);

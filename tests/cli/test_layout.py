@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Which room of the source may use which: a core is pure, a floor uses only floors below it. And whatever a comment or
 a page names exists."""
-import fnmatch
 import os
 import re
 
@@ -105,24 +104,16 @@ def rule_words(path):
     code = re.sub(r'/\*.*?\*/|(?<!#include )"(?:\\.|[^"\\\n])*"', " ", text(path), flags=re.S)
     policies = "|".join(["policy", *re.findall(r"struct rg_policy \*(\w+)", code)])
     settings = re.findall(r"\b(?:%s)(?:->|\[\w+\]\.)(node|service|with|depend_local)\b" % policies, code)
-    of_a_rule = re.compile(r"(?<!max)instance|colocat|apart|affinity|health|waver|rg_rules_priv"
+    of_a_rule = re.compile(r"(?<!max)instance|colocat|apart|affinity|health|rg_rules_priv"
                            r"|^RG_(NOT_WITH|FORMER|ENOUGH|OTHER_NODE)$", re.I)
     return {"policy->" + name for name in settings} | set(filter(of_a_rule.search, re.findall(r"\w+", code)))
 
 
 def test_the_rules_of_rgmanager_stay_in_definitions_and_placement():
-    """The table in the manual lists each exception with its reason."""
-    section = text("doc/rgmanager.md").split("## What a rule needs elsewhere")[1].split("\n## ")[0]
-    allowed = {}
-    for row in (line.split("|") for line in section.split("\n") if line.startswith("| `")):
-        for path in re.findall(r"`([^`]+)`", row[1]):
-            allowed.setdefault("rgmanager/core/" + path, []).extend(re.findall(r"`([^`]+)`", row[2]))
     others = set(RG_LAYERS) - {"rgmanager/core/defs", "rgmanager/core/place"}
-    found = {path: rule_words(path) for path in files(".c", ".h") if os.path.dirname(path) in others}
-    wrong = ["%s has %s" % (path, word) for path, words in found.items() for word in sorted(words)
-             if not any(fnmatch.fnmatch(word.lower(), name.lower()) for name in allowed.get(path, ()))]
+    wrong = ["%s has %s" % (path, word) for path in files(".c", ".h") if os.path.dirname(path) in others
+             for word in sorted(rule_words(path))]
     assert not wrong, "ask rg_place.h instead:\n" + "\n".join(wrong)
-    assert not [path for path in allowed if not found.get(path)], "these need no exception any more"
 
 
 def test_the_machine_of_rgmanager_runs_no_program_and_writes_no_file():

@@ -344,23 +344,6 @@ static void read_events(const struct clu_node *x, struct clu_buf *findings)
 			": S-Lang is not run; put a program that does the same into rgmanager-events.d beside cluster.conf, see rgmanager(8)");
 }
 
-static const char *attr_or_empty(const struct clu_node *x, const char *name)
-{
-	const char *value = clu_node_attr(x, name);
-
-	return value ? value : "";
-}
-
-static void read_health(struct rg_rm *rm, const struct clu_node *x)
-{
-	uint32_t interval_s = rg_meta_seconds(clu_node_attr(x, "health_interval"));
-
-	rm->health_program = attr_or_empty(x, "health_program");
-	rm->health_gateway = attr_or_empty(x, "health_gateway");
-	rm->health_disks = attr_or_empty(x, "health_disks");
-	rm->health_interval_s = interval_s && interval_s <= 3600 ? interval_s : 10;
-}
-
 int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findings)
 {
 	const struct clu_node *x = clu_node_child(clu_conf_root(conf), "rm");
@@ -372,7 +355,8 @@ int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findin
 	rm->disabled = rg_meta_yes(clu_node_attr(x, "disabled"));
 	rm->persistent_states = rg_meta_yes(clu_node_attr(x, "persistent_states"));
 	rm->maintenance = rg_meta_yes(clu_node_attr(x, "maintenance"));
-	read_health(rm, x);
+	for (unsigned id = 0; id < RG_NPROBES; id++)
+		rg_probe_types[id].read(x, &rm->probes[id]);
 	rm->defs = rg_defs_new(x);
 	if (!rm->defs || read_domains(rm, x, findings) < 0 || read_policies(rm, x, findings) < 0) {
 		rg_rm_free(rm);

@@ -10,6 +10,7 @@
 #include "clu_conf.h"
 #include "clu_core.h"
 #include "rg_defs.h"
+#include "rg_probe.h"
 
 #define RG_NAME_MAX 64		/* TYPE:NAME with its NUL */
 #define RG_MAX_SERVICES CLU_MAX_SERVICES
@@ -69,9 +70,7 @@ struct rg_rm {
 	bool colocated;			/* a service has with= or apart= */
 	bool instanced;			/* a service has instances= */
 	bool windows;			/* a failover domain has a failback window */
-	const char *health_program;	/* a shell command, in conf; "": none */
-	const char *health_gateway, *health_disks;	/* lists of words, in conf; "": none */
-	uint32_t health_interval_s;
+	struct rg_probe probes[RG_NPROBES];
 	bool persistent_states;		/* disabled and frozen services stay so through a restart of all nodes */
 	bool maintenance;
 	bool disabled;			/* <rm disabled="1">: no service runs */

@@ -272,8 +272,8 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	case RG_M_FAILBACK:
 		rg_apply_failback(rg, from, m);
 		break;
-	case RG_M_HEALTH:
-		rg_apply_health(rg, n, m);
+	case RG_M_PROBE:
+		rg_apply_probe(rg, n, m);
 		break;
 	case RG_M_RETRY:
 		rg_retry(rg, rg_svc_find(&rg->cluster, m->svc), from, "a link is back that was down when its start failed");

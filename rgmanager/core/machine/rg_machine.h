@@ -36,6 +36,7 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s);
 void rg_svcs_free(struct rg *rg);
 
 /* rg_trigger.c */
+void rg_probes_resend(struct rg *rg); /* verdicts on their way may be lost: those that still differ are sent again */
 bool rg_may_fail_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t owner);
 bool rg_failed_everywhere(const struct rg_svc *s);
 

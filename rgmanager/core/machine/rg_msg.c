@@ -25,8 +25,8 @@ static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
 	o->told = n->told;
 	o->fence_seq = n->fence_seq;
 	o->drained = n->drained;
-	o->unhealthy = n->unhealthy;
-	o->wavers = n->wavers;
+	o->failing = n->failing;
+	o->wavering = n->wavering;
 	o->surveyed = n->surveyed;
 	o->known_off = n->known_off;
 }
@@ -108,7 +108,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			hawser__rg_service_state__init(svc_list[snap.n_services++]);
 		}
-		snap.instances = rg->cluster.required_version != 0;
+		snap.required_version = rg->cluster.required_version;
 		snap.services = svc_list;
 		snap.version = rg->cluster.version;
 		if (rg->cluster.rm)
@@ -157,8 +157,8 @@ static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
 		.nodeid = o->nodeid, .present = o->present, .ready = o->ready, .leaving = o->leaving, .quorum = o->quorum, .confirmed = o->confirmed,
 		.lost = o->lost, .lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
 		.lost_us = o->lost_us, .fenced_here = o->fenced_here, .fence_seq = o->fence_seq, .left_behind = o->left_behind,
-		.told = o->told, .drained = o->drained, .unhealthy = o->unhealthy, .surveyed = o->surveyed, .known_off = o->known_off,
-		.wavers = o->wavers,
+		.told = o->told, .drained = o->drained, .failing = o->failing, .surveyed = o->surveyed, .known_off = o->known_off,
+		.wavering = o->wavering,
 	};
 }
 
@@ -220,7 +220,8 @@ static void forget(struct rg *rg)
 
 static bool well_formed(const Hawser__RgSnapshot *snap)
 {
-	if (snap->n_nodes > RG_MAX_NODES || snap->n_services > 2 * RG_MAX_SERVICES || snap->maintenance >= RG_NMAINT)
+	if (snap->n_nodes > RG_MAX_NODES || snap->n_services > 2 * RG_MAX_SERVICES || snap->maintenance >= RG_NMAINT ||
+		snap->required_version > RG_PROTO_MAX)
 		return false;
 	for (size_t i = 0; i < snap->n_services; i++)
 		if (!*snap->services[i]->name || strlen(snap->services[i]->name) >= RG_NAME_MAX)
@@ -239,7 +240,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		return 0;
 	rg_arena_init(&arena);
 	snap = hawser__rg_snapshot__unpack(&arena.allocator, len, data);
-	if (snap && snap->instances && snap->n_services)
+	if (snap && snap->required_version && snap->n_services)
 		snap->n_services--;
 	if (!snap || !well_formed(snap)) {
 		rg->stats.bad_messages++;
@@ -247,7 +248,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		return -EBADMSG;
 	}
 	rg_proto_load(rg, snap);
-	rg->cluster.required_version = snap->instances ? RG_INSTANCES_SINCE : 0;
+	rg->cluster.required_version = snap->required_version;
 	for (size_t i = 0; i < snap->n_nodes; i++) {
 		struct rg_node *n = rg_node_get(rg, snap->nodes[i]->nodeid);
 

@@ -22,7 +22,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_ALIVE] = 1, /* version 1 ignores it, and it changes no replicated state */
 	[RG_M_SEARCH] = 3,
 	[RG_M_FAILBACK] = 4,
-	[RG_M_HEALTH] = 4,
+	[RG_M_PROBE] = 4,
 	[RG_M_RETRY] = 5,
 	[RG_M_SURVEY] = 5,
 };
@@ -91,7 +91,7 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 	/* With every view: the state may just have come from a snapshot. */
 	rg_lacks_trim(rg);
 	rg_search_trim(rg);
-	rg_health_view(rg);
+	rg_probes_view(rg);
 	rg_maintenance_trim(rg);
 	rg_decisions_trim(rg);
 	if (!was || version <= was)

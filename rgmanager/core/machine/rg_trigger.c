@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What one node has seen makes all move or start services: a failback window, a change of health, a link that is back. */
+/* What one node has seen makes all move or start services: a failback window, the verdict of a probe, a link that is back. */
 #include "rg_machine_priv.h"
 
 #define MAX_PAUSE_MS 3600000u
@@ -52,13 +52,24 @@ void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 }
 
 /* A change of members may have lost or dropped the last verdict: it is sent again if the replicated one still differs. */
-void rg_health_view(struct rg *rg)
+void rg_probes_resend(struct rg *rg)
 {
-	rg->health.sent = false;
-	for (unsigned i = 0; i < rg->cluster.n_nodes && !rg_has(&rg->cluster, RG_F_HEALTH); i++)
-		rg->cluster.nodes[i].unhealthy = false;
-	for (unsigned i = 0; i < rg->cluster.n_nodes && !rg_has(&rg->cluster, RG_F_WAVERING); i++)
-		rg->cluster.nodes[i].wavers = false;
+	for (unsigned id = 0; id < RG_NPROBES; id++)
+		rg->probes[id].sent = false;
+}
+
+void rg_probes_view(struct rg *rg)
+{
+	struct rg_cluster *c = &rg->cluster;
+	uint32_t known = 0;
+
+	rg_probes_resend(rg);
+	for (unsigned id = 0; id < RG_NPROBES; id++)
+		known |= (uint32_t)rg_has(c, rg_probe_types[id].feature) << id;
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		c->nodes[i].failing &= known;
+		c->nodes[i].wavering &= rg_has(c, RG_F_WAVERING) ? known : 0;
+	}
 }
 
 /* Placement has stopped avoiding the node: services get the chance that they get when a node joins. */
@@ -70,19 +81,26 @@ static void node_returns(struct rg *rg, const struct rg_node *n, const char *why
 		rg_failback(rg, n->nodeid);
 }
 
-void rg_apply_health(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
+void rg_apply_probe(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
-	bool known = rg_has(&rg->cluster, RG_F_WAVERING), unhealthy = known ? m->code & RG_H_UNHEALTHY : m->code;
-	bool was_avoided = rg_is_avoided(n);
+	/* COMPAT: before version 6 there is one probe, and every code but 0 is its failure. */
+	uint32_t code = rg_has(&rg->cluster, RG_F_WAVERING) ? m->code : m->code != 0, id = code >> RG_P_ID_SHIFT;
+	bool fails = code & RG_P_FAILS, was_avoided = rg_is_avoided(n);
+	const struct rg_probe_type *type;
 
-	n->wavers = known && m->code & RG_H_WAVERS;
-	if (n->nodeid == rg->self)
-		rg->health.sent = false;
-	if (n->unhealthy == unhealthy)
+	if (id >= RG_NPROBES || !rg_has(&rg->cluster, rg_probe_types[id].feature))
 		return;
-	n->unhealthy = unhealthy;
-	rg_note_node(rg, unhealthy ? CLU_WARNING : CLU_NOTICE, "rg.health", n->nodeid, unhealthy ? "healthy" : "unhealthy",
-		unhealthy ? "unhealthy" : "healthy", unhealthy ? m->why : "no health check fails there any more");
+	type = &rg_probe_types[id];
+	n->wavering = code & RG_P_WAVERS ? n->wavering | 1u << id : n->wavering & ~(1u << id);
+	if (n->nodeid == rg->self)
+		rg->probes[id].sent = false;
+	if (rg_node_fails(n, id) == fails)
+		return;
+	n->failing ^= 1u << id;
+	if (fails)
+		rg_note_node(rg, CLU_WARNING, type->event, n->nodeid, type->passing, type->failing, m->why);
+	else
+		rg_note_node(rg, CLU_NOTICE, type->event, n->nodeid, type->failing, type->passing, type->passes_again);
 	if (was_avoided && !rg_is_avoided(n))
-		node_returns(rg, n, "a node is healthy again");
+		node_returns(rg, n, type->retry);
 }

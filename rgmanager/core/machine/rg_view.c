@@ -82,7 +82,8 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 	if (!n)
 		return;
 	was_here = n->present;
-	n->present = n->ready = n->leaving = n->confirmed = n->told = n->unhealthy = n->wavers = false;
+	n->present = n->ready = n->leaving = n->confirmed = n->told = false;
+	n->failing = n->wavering = 0;
 	n->quorum = 0;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		rg_ids_del(&rg->cluster.svcs[i]->init_wait, l->nodeid);

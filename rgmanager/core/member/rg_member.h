@@ -58,10 +58,10 @@ struct rg_peer {
 	unsigned silent; /* so often has our own word come back since we heard of it */
 };
 
-struct rg_health {
-	uint64_t child; /* the check that runs; 0: none */
+struct rg_probe_run {
+	uint64_t child; /* the program that runs; 0: none */
 	uint64_t due_ms;
-	bool known, unhealthy; /* the verdict */
+	bool known, fails; /* the verdict */
 	unsigned against; /* results in a row that contradict it */
 	bool sent; /* the verdict has not been delivered yet */
 	char why[RG_WHY_MAX];
@@ -119,7 +119,7 @@ struct rg {
 	unsigned n_tickets;
 	bool notice_due; /* the status was read since subscribers were last notified */
 	struct rg_events events;
-	struct rg_health health;
+	struct rg_probe_run probes[RG_NPROBES];
 	struct rg_stats stats;
 	/* of the step under way */
 	struct clu_out *out;

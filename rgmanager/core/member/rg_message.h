@@ -22,14 +22,16 @@ enum rg_msg_kind {
 	RG_M_ALIVE, /* the sender's loop goes round (rg_alive.c) */
 	RG_M_SEARCH, /* whether a guest runs on the sender (code: enum rg_search_answer) */
 	RG_M_FAILBACK, /* by the owner's clock the failback window of a service is open (rg_failback.c) */
-	RG_M_HEALTH, /* the sender tells its health; code: enum rg_health_bits (rg_health.c) */
+	RG_M_PROBE, /* the sender's verdict of a probe; code: enum rg_probe_code (rg_probe_run.c) */
 	RG_M_RETRY, /* a link is back that the sender lacked when it failed to start the service (rg_retry.c) */
 	RG_M_SURVEY, /* which services run whole on the sender (rg_survey.c) */
 	RG_NMSGS
 };
 
-enum rg_health_bits { RG_H_UNHEALTHY = 1,
-	RG_H_WAVERS = 2 };
+enum rg_probe_code { RG_P_FAILS = 1,
+	RG_P_WAVERS = 2,
+	RG_P_ID_SHIFT = 2, /* enum rg_probe_id is above the flags */
+};
 
 enum rg_search_answer { RG_SEARCH_ABSENT,
 	RG_SEARCH_FOUND,

@@ -25,12 +25,10 @@ struct rg_options {
 	void *event_ctx;
 	const char *event_path; /* "PATH=..." for them; NULL: the usual one. Not copied. */
 	const char *prefetch; /* the program of rg_prefetch.c; NULL: none is run. Not copied. */
-	const char *shell; /* runs health_program; NULL: this node counts as healthy. Not copied. */
-	const char *health; /* the program for health_gateway and health_disks, if there is a shell. Not copied. */
+	const char *shell; /* for probes; NULL: none is run, and this node passes them all. Not copied. */
+	const char *libexec; /* the folder with the helpers of probes. Not copied. */
 	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 	bool skip_idle_agents; /* an agent that has nothing to do is not run; rg_test shows every step */
 };
-
-#define RG_HEALTH_NAME "health" /* clu_run.name of the health check */
 
 #endif

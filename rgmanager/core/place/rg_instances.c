@@ -66,7 +66,7 @@ static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_node *n = rg_node_find(c, s->policy->node);
 	struct rg_place q = { .nodeid = s->policy->node, .why = n ? rg_node_excluded(c, s, n) : RG_NOT_MEMBER };
-	struct merit m = { .nodeid = q.nodeid, .unhealthy = n && n->unhealthy, .rank = domain_rank(c, s->policy) };
+	struct merit m = { .nodeid = q.nodeid, .unhealthy = rg_is_unhealthy(n), .rank = domain_rank(c, s->policy) };
 	unsigned at = 0;
 
 	rg_colocate(c, s, &q, 1);
@@ -195,7 +195,7 @@ static bool has_healthy_spare(const struct rg_cluster *c, const struct rg_svc *s
 		if (wants_to_start(o) && !o->init_wait.n && !rg_start_failure_at(o, o->policy->node)) {
 			struct merit m = merit_of(c, o);
 
-			spares += m.fits && !m.unhealthy && !rg_node_find(c, m.nodeid)->wavers;
+			spares += m.fits && rg_health_is_steady(rg_node_find(c, m.nodeid), true);
 		}
 	}
 	return spares && count_active(c, s) + 1 == s->policy->instances && rg_depend_met(c, s);
@@ -224,7 +224,7 @@ static bool leaves_its_node(const struct rg_cluster *c, const struct rg_svc *s, 
 		clu_buf_printf(why, "%s is drained", rg_cluster_node_name(c, s->owner));
 	else if (is_surplus(c, s))
 		clu_buf_printf(why, "cluster.conf asks for %u instances, and other nodes have them", s->policy->instances);
-	else if (n && n->unhealthy && !n->wavers && !rg_frozen_dependent(c, s) && has_healthy_spare(c, s))
+	else if (rg_health_is_steady(n, false) && !rg_frozen_dependent(c, s) && has_healthy_spare(c, s))
 		clu_buf_printf(why, "%s fails its health check", rg_cluster_node_name(c, s->owner));
 	else
 		return false;
@@ -255,7 +255,7 @@ const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struc
 	for (unsigned i = 0; i < n; i++) {
 		const struct rg_svc *o = rg_svc_for_node(c, s->policy->depend, places[i].nodeid);
 
-		if (places[i].why == RG_NO_INSTANCE && o && o->state == RG_STARTING && !c->nodes[i].unhealthy)
+		if (places[i].why == RG_NO_INSTANCE && o && o->state == RG_STARTING && !rg_is_unhealthy(&c->nodes[i]))
 			places[i].why = RG_FITS;
 	}
 	best = rg_svc_for_node(c, s->policy->depend, rg_place(c->rm, s->policy, places, n));

@@ -8,6 +8,7 @@
 
 #include "rg_cluster.h"
 #include "rg_domain.h"
+#include "rgmanager.pb-c.h"
 
 /* Where it would be placed now (0: nowhere) and why; why_not names the nodes that do not fit. Both may be NULL. */
 uint32_t rg_choose(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why, struct clu_buf *why_not);
@@ -54,13 +55,15 @@ bool rg_answers_to(const struct rg_svc *s, const char *name);
 const struct rg_svc *rg_svc_for_name(const struct rg_cluster *c, const char *name);
 struct rg_svc *rg_svc_for_node(const struct rg_cluster *c, const char *name, uint32_t nodeid);
 
-/* clusvcadm --why (rg_verdict.c) */
+/* What clients are told (rg_verdict.c) */
 struct rg_verdict {
 	bool runs, fits;
 };
 
 /* What placement says of the name on one node. rg_svc_for_name() must know the name. */
 struct rg_verdict rg_verdict(const struct rg_cluster *c, const char *name, uint32_t nodeid, struct clu_buf *why);
+/* The fields that rules add to the status of a service. They point into the state. */
+void rg_describe(const struct rg_cluster *c, const struct rg_svc *s, Hawser__RgServiceInfo *ret);
 
 /* Services that need each other (rg_depend.c). An iterator begins with *at = 0, and ends with NULL. */
 enum rg_gain { RG_GAINS_NOTHING,

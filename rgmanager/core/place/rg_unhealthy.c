@@ -4,9 +4,19 @@
 
 #include "rg_rules_priv.h"
 
+bool rg_is_unhealthy(const struct rg_node *n)
+{
+	return n && rg_node_fails(n, RG_PROBE_HEALTH);
+}
+
+bool rg_health_is_steady(const struct rg_node *n, bool healthy)
+{
+	return n && rg_is_unhealthy(n) != healthy && !rg_node_wavers(n, RG_PROBE_HEALTH);
+}
+
 bool rg_is_avoided(const struct rg_node *n)
 {
-	return n->unhealthy;
+	return rg_is_unhealthy(n);
 }
 
 /* Places are in the order of the cluster's nodes. false: no candidate is unhealthy. */
@@ -15,7 +25,7 @@ static bool exclude_unhealthy(const struct rg_cluster *c, struct rg_place *place
 	bool any = false;
 
 	for (unsigned i = 0; i < c->n_nodes; i++)
-		if (c->nodes[i].unhealthy && places[i].why == RG_FITS) {
+		if (rg_is_unhealthy(&c->nodes[i]) && places[i].why == RG_FITS) {
 			places[i].why = RG_UNHEALTHY;
 			any = true;
 		}
@@ -33,13 +43,12 @@ void rg_avoid_unhealthy(const struct rg_cluster *c, const struct rg_svc *s, stru
 
 bool rg_health_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	const struct rg_node *owner = rg_node_find(c, s->owner);
 	struct rg_place places[RG_MAX_NODES];
-	unsigned n = owner && owner->unhealthy && !owner->wavers ? rg_places(c, s, places) : 0;
+	unsigned n = rg_health_is_steady(rg_node_find(c, s->owner), false) ? rg_places(c, s, places) : 0;
 
 	/* A node where its last start failed does not count, or the service would go back and forth without end. */
 	for (unsigned i = 0; i < n; i++)
-		if (places[i].why == RG_FITS && !c->nodes[i].unhealthy && !c->nodes[i].wavers &&
+		if (places[i].why == RG_FITS && rg_health_is_steady(&c->nodes[i], true) &&
 			!rg_start_failure_at(s, places[i].nodeid)) {
 			clu_buf_printf(why, "%s fails its health check", rg_cluster_node_name(c, s->owner));
 			return true;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* clusvcadm --why: the rule that keeps a service on a node, or from it. */
+/* What placement tells clients: the rule that keeps a service on a node or from it, and the rules' part of its status. */
 #include <string.h>
 
 #include "rg_rules_priv.h"
@@ -54,4 +54,14 @@ struct rg_verdict rg_verdict(const struct rg_cluster *c, const char *name, uint3
 	else
 		return judge(c, s, nodeid, why);
 	return (struct rg_verdict){ .fits = false };
+}
+
+void rg_describe(const struct rg_cluster *c, const struct rg_svc *s, Hawser__RgServiceInfo *ret)
+{
+	if (!rg_pool_name(s))
+		return;
+	ret->instance_of = (char *)s->policy->service;
+	ret->instance_node = s->policy->node;
+	ret->instances = s->policy->instances;
+	ret->spare = rg_is_spare(c, s);
 }

@@ -32,10 +32,10 @@ void rg_say_fenced(struct rg *rg);
 void rg_ask_fence_due(struct rg *rg);
 uint64_t rg_ask_fence_deadline(const struct rg *rg);
 
-/* rg_health.c */
-void rg_health_act(struct rg *rg);
-uint64_t rg_health_deadline(const struct rg *rg);
-bool rg_health_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
+/* rg_probe_run.c */
+void rg_probes_act(struct rg *rg);
+uint64_t rg_probes_deadline(const struct rg *rg);
+bool rg_probe_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 
 /* rg_left.c */
 void rg_left_act(struct rg *rg); /* says what the disk holds, brings the disk up to date */

@@ -24,8 +24,8 @@ bool rg_fence_is_behind(const struct rg *rg);
 /* The last member leaves: what only it knows is handed on to fenced, which the next rgmanager of the cluster asks. */
 void rg_ask_fence_last(struct rg *rg);
 
-/* rg_health.c */
-bool rg_health_pending(const struct rg *rg); /* the first check has not ended */
+/* rg_probe_run.c */
+bool rg_probes_pending(const struct rg *rg); /* one of them has no result yet */
 
 /* rg_record.c */
 bool rg_record_flushed(struct rg *rg); /* begins the last write; true: the daemon may end */

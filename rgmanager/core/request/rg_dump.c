@@ -154,12 +154,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && *s->local->fault))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
-	if (s->policy && s->policy->node) {
-		o->instance_of = (char *)s->policy->service;
-		o->instance_node = s->policy->node;
-		o->instances = s->policy->instances;
-		o->spare = rg_is_spare(&rg->cluster, s);
-	}
+	rg_describe(&rg->cluster, s, o);
 	if (fill_frozen(rg, s, o))
 		return;
 	if (rg_svc_waits(rg, s, &wait, &remedy)) {

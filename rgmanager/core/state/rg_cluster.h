@@ -70,8 +70,8 @@ struct rg_node {
 	bool told; /* has said what its disk knows (RG_M_LEFT) */
 	uint64_t fence_seq; /* of its newest fencing that was delivered here */
 	bool drained; /* no service is to run there (rg_drain.c) */
-	bool unhealthy; /* it fails its health check (rg_health.c) */
-	bool wavers; /* its last health check contradicts that verdict */
+	uint32_t failing; /* a bit for each probe that it fails (rg_probe.h) */
+	uint32_t wavering; /* a bit for each probe whose last result contradicts that verdict */
 	bool surveyed; /* it has answered the present survey */
 	bool known_off; /* in maintenance mode: it was fenced, and has not joined since */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */
@@ -166,6 +166,8 @@ bool rg_has(const struct rg_cluster *c, enum rg_feature f); /* do all members ha
 const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid);
 struct rg_node *rg_node_find(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_takes_part(const struct rg_node *n); /* services may run there */
+bool rg_node_fails(const struct rg_node *n, enum rg_probe_id probe);
+bool rg_node_wavers(const struct rg_node *n, enum rg_probe_id probe);
 bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_any_lost(const struct rg_cluster *c);
 bool rg_switched_off(const struct rg_cluster *c); /* <rm disabled="1">: no service runs */

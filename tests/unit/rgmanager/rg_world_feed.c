@@ -126,6 +126,7 @@ void w_boot(struct world *w, unsigned node)
 	unsigned donor = 0;
 
 	opt.shell = "/bin/sh";
+	opt.libexec = "/usr/libexec/hawser";
 	opt.decisions_path = "/decisions";
 	opt.decisions = w->decisions[node].data;
 	opt.decisions_len = w->decisions[node].len;
@@ -400,7 +401,7 @@ static void shared_state(const struct rg *rg, struct clu_buf *ret)
 	assert_int_equal(rg_ops.snapshot(rg, &b), 0);
 	s = hawser__rg_snapshot__unpack(NULL, b.len, (const uint8_t *)b.data);
 	assert_non_null(s);
-	for (size_t i = 0; i < s->n_services - s->instances; i++) {
+	for (size_t i = 0; i < s->n_services - (s->required_version != 0); i++) {
 		for (size_t k = 0; k < s->services[i]->n_moves; k++)
 			hawser__rg_moved__free_unpacked(s->services[i]->moves[k], NULL);
 		s->services[i]->n_moves = 0;

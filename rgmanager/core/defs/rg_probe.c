@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "rg_probe.h"
+
+#include "rg_meta.h"
+
+_Static_assert(RG_NPROBES <= 32, "a node has one bit for each probe");
+
+static const char *attr_or_empty(const struct clu_node *x, const char *name)
+{
+	const char *value = clu_node_attr(x, name);
+
+	return value ? value : "";
+}
+
+static void read_health(const struct clu_node *rm, struct rg_probe *ret)
+{
+	const char *gateways = attr_or_empty(rm, "health_gateway"), *disks = attr_or_empty(rm, "health_disks");
+	const char *program = attr_or_empty(rm, "health_program");
+	uint32_t interval_s = rg_meta_seconds(clu_node_attr(rm, "health_interval"));
+
+	if (*gateways || *disks)
+		*ret = (struct rg_probe){ .helper = "hawser-health", .args = { gateways, disks, program } };
+	else if (*program)
+		*ret = (struct rg_probe){ .args = { "-c", program } };
+	ret->interval_s = interval_s && interval_s <= 3600 ? interval_s : 10;
+}
+
+const struct rg_probe_type rg_probe_types[RG_NPROBES] = {
+	[RG_PROBE_HEALTH] = {
+		.feature = RG_F_HEALTH,
+		.read = read_health,
+		.name = "health",
+		.title = "the health check",
+		.interval_attr = "health_interval",
+		.event = "rg.health",
+		.passing = "healthy",
+		.failing = "unhealthy",
+		.passes_again = "no health check fails there any more",
+		.retry = "a node is healthy again",
+	},
+};

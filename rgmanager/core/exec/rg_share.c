@@ -24,6 +24,17 @@ static bool holds(const struct rg_svc *s, const struct rg_inst *i)
 	return i->state == RG_I_STARTED || i->state == RG_I_FAILED;
 }
 
+/*
+ * A frozen service from this daemon's former life has not been checked yet, so the states of its resources say nothing. What
+ * was never started here must leave them alone. If that check fails, the frozen service's own first stop ends them.
+ */
+static bool may_hold(const struct rg_svc *s, const struct rg_inst *asker)
+{
+	const struct rg_local *l = s->local;
+
+	return asker->state == RG_I_STOPPED && l->look && !l->inited && !s->gone && l->op.kind != RG_OP_STOP;
+}
+
 static bool same_value(const struct rg_inst *a, const struct rg_inst *b, const char *param)
 {
 	const char *x = rg_inst_value(a, param), *y = rg_inst_value(b, param);
@@ -64,10 +75,11 @@ unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
 	unsigned n = 0;
 
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
-		const struct rg_local *l = rg->cluster.svcs[k]->local;
+		const struct rg_svc *s = rg->cluster.svcs[k];
+		const struct rg_local *l = s->local;
 
 		for (struct rg_inst *o = l->tree_bits & bits ? l->tree : NULL; o; o = rg_inst_walk(l->tree, o))
-			if (o != i && same_resource(o, i) && holds(rg->cluster.svcs[k], o))
+			if (o != i && same_resource(o, i) && (holds(s, o) || may_hold(s, i)))
 				n++;
 	}
 	return n;
@@ -77,9 +89,12 @@ const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_sv
 {
 	for (unsigned k = 0; k < rg->cluster.n_svcs && i->mountpoint; k++) {
 		const struct rg_svc *s = rg->cluster.svcs[k];
+		bool unchecked = may_hold(s, i);
 
-		for (struct rg_inst *o = s->local->tree; o && s != own && s->local->active; o = rg_inst_walk(s->local->tree, o))
-			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) && holds(s, o))
+		if (s == own || !(s->local->active || unchecked))
+			continue;
+		for (struct rg_inst *o = s->local->tree; o; o = rg_inst_walk(s->local->tree, o))
+			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) && (unchecked || holds(s, o)))
 				return s;
 	}
 	return NULL;

@@ -262,6 +262,55 @@ static void test_the_last_rgmanager_stops_what_is_frozen(void **state)
 	w_free(w);
 }
 
+/* n1 restarts beside frozen web. It has run nothing but the first program of each service. */
+static struct world *restarted_beside_frozen(const char *conf, bool no_init_stop)
+{
+	struct world *w = w_new(conf);
+
+	w_boot_all(w, 2);
+	assert_int_equal(w_result(w, w_op(w, 1, "freeze", WEB, 0)), RG_ESUCCESS);
+	w_ends(w, 1);
+	w_log_reset(w);
+	w->no_init_stop = no_init_stop;
+	w->hold_nodes = 1u << 1;
+	w_up(w, 1);
+	return w;
+}
+
+#define BESIDE(own, other) HEAD("1") DOMAINS "<resources><script name='x' file='/x'/></resources>" \
+	"<service name='b' autostart='0'>" other "</service><service name='web' domain='d'>" own "</service>" TAIL
+
+static void a_first_stop_counts_a_frozen_service_as_a_user(void **state)
+{
+	for (int no_init_stop = 0; no_init_stop < 2; no_init_stop++) {
+		struct world *w = restarted_beside_frozen(BESIDE("<script ref='x'/>", "<script ref='x'/>"), no_init_stop);
+		unsigned stops = 0;
+
+		for (unsigned i = 0; i < w->n_child; i++)
+			if (!strcmp(w->child[i].op, "stop") && !strcmp(w->child[i].key, "script:x")) {
+				assert_string_equal(w->child[i].others, "1");
+				stops++;
+			}
+		assert_int_equal(stops, 1);
+		w_free(w);
+	}
+}
+
+static void a_first_stop_spares_the_mount_point_of_a_frozen_service(void **state)
+{
+	for (int no_init_stop = 0; no_init_stop < 2; no_init_stop++) {
+		struct world *w = restarted_beside_frozen(BESIDE("<fs name='f' mountpoint='/m' device='/dev/a'/>",
+			"<clusterfs name='g' mountpoint='/m' device='/dev/b'/>"), no_init_stop);
+
+		w->hold_nodes = 0;
+		w_run(w);
+		assert_true(w_logged(w, "n1 stop service:b"));
+		assert_false(w_logged(w, "n1 stop clusterfs"));
+		w_expect(w, WEB, RG_STARTED, 1);
+		w_free(w);
+	}
+}
+
 /* -N is for what the others know to be frozen here: where nobody knows anything, all is stopped once. */
 static void test_without_others_all_is_stopped_once(void **state)
 {
@@ -291,6 +340,8 @@ int main(void)
 		cmocka_unit_test(test_fencing_ends_what_was_left_running),
 		cmocka_unit_test(test_it_is_not_unfrozen_while_its_rgmanager_ends),
 		cmocka_unit_test(test_the_last_rgmanager_stops_what_is_frozen),
+		cmocka_unit_test(a_first_stop_counts_a_frozen_service_as_a_user),
+		cmocka_unit_test(a_first_stop_spares_the_mount_point_of_a_frozen_service),
 		cmocka_unit_test(test_without_others_all_is_stopped_once),
 	};
 

@@ -99,7 +99,7 @@ struct rg {
 	uint64_t survey_sent, stop_again_ms;
 	struct clu_lost tracker;
 	Hawser__FencedNews *fence; /* newest word */
-	const char *told_wait; /* why this node does not take part yet, as it was noted */
+	char told_wait[RG_WHY_MAX]; /* why this node does not take part yet, as it was noted */
 	uint32_t told_unseen; /* the node of rg_unseen_services(), as it was noted */
 	uint64_t go_since_ms;
 	struct rg_keeper left;

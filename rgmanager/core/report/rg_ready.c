@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* When this node begins to take part, and when a new cluster begins to start services. */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "rg_report_priv.h"
 
@@ -27,9 +29,9 @@ static bool fence_settled(struct rg *rg)
 	const char *wait = fence_wait(rg);
 
 	/* Told once per reason: nothing starts here meanwhile, and whoever reads the log asks why. */
-	if (wait && wait != rg->told_wait)
+	if (wait && strncmp(wait, rg->told_wait, sizeof(rg->told_wait) - 1) != 0)
 		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", wait);
-	rg->told_wait = wait;
+	snprintf(rg->told_wait, sizeof(rg->told_wait), "%s", wait ? wait : "");
 	return !wait;
 }
 

@@ -241,6 +241,7 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 	case CLU_ACT_NOTE:
 		if (!strcmp(a->u.note.event, "rg.illegal"))
 			fail_msg("illegal move of %s: %s -> %s", a->u.note.object, a->u.note.from, a->u.note.to);
+		w->waits_logged += !strcmp(a->u.note.event, "rg.wait");
 		w->deaths_logged += !strcmp(a->u.note.event, "rg.process");
 		if (a->u.note.level > CLU_DEBUG && !strcmp(a->u.note.event, "rg.state"))
 			clu_buf_printf(&w->log, "%s: %s -> %s\n", a->u.note.object, a->u.note.from, a->u.note.to);

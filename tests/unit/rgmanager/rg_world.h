@@ -70,6 +70,8 @@ struct world {
 	uint64_t fence_seq, done_seq[W_NODES + 1];
 	char done_how[W_NODES + 1][16];
 	uint32_t victims;		/* a bit per node */
+	const char *watchdog;		/* why fenced has not armed it; NULL: there is none */
+	unsigned waits_logged;		/* reasons for not taking part */
 	bool outside;			/* fenced is not in the domain yet */
 	uint32_t strangers;		/* a bit per node: no member of the fence domain */
 	uint32_t back;			/* a bit per node: fenced, and has been back since */

@@ -19,6 +19,8 @@ static void fence_news(struct world *w, unsigned to)
 	uint8_t bytes[1024];
 
 	news.joined = !w->outside;
+	news.counting = w->watchdog != NULL;
+	news.watchdog = (char *)(w->watchdog ? w->watchdog : "");
 	news.members = members;
 	news.done = done_list;
 	news.victims = vic_list;

@@ -155,6 +155,22 @@ static void what_a_joining_fenced_takes_over_is_no_news(void **state)
 	w_free(w);
 }
 
+static void each_reason_of_fenced_for_a_wait_is_logged_once(void **state)
+{
+	struct world *w = w_new(ONE("domain=\"d\""));
+
+	w->watchdog = "first reason";
+	w_up(w, 1);
+	assert_int_equal(w->waits_logged, 1);
+	for (unsigned i = 0; i < 4; i++)
+		w_fenced(w, 5, "agent");
+	assert_int_equal(w->waits_logged, 1);
+	w->watchdog = "other reason";
+	w_fenced(w, 5, "agent");
+	assert_int_equal(w->waits_logged, 2);
+	w_free(w);
+}
+
 static void word_of_an_earlier_fencing_counts_for_nothing(void **state)
 {
 	struct world *w = w_new(ONE("domain=\"d\""));
@@ -675,6 +691,7 @@ int main(void)
 		cmocka_unit_test(an_old_fencing_settles_no_new_loss),
 		cmocka_unit_test(who_leaves_still_has_weight),
 		cmocka_unit_test(what_a_joining_fenced_takes_over_is_no_news),
+		cmocka_unit_test(each_reason_of_fenced_for_a_wait_is_logged_once),
 		cmocka_unit_test(word_of_an_earlier_fencing_counts_for_nothing),
 		cmocka_unit_test(late_word_of_the_last_fencing_counts_for_nothing),
 		cmocka_unit_test(late_results_count_for_nothing),

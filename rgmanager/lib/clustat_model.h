@@ -25,6 +25,8 @@ struct clustat_service {
 	const char *instance_of; /* the service of which it is an instance; NULL: it is none */
 	uint32_t instance_node, instances;
 	bool spare; /* stopped, since enough other instances run */
+	const uint32_t *left_at; /* nodes where it may be active although it has no owner */
+	size_t n_left_at;
 };
 
 struct clustat_report {

@@ -80,6 +80,8 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.instance_node = s->instance_node,
 			.instances = s->instances,
 			.spare = s->spare,
+			.left_at = s->left_at,
+			.n_left_at = s->n_left_at,
 		};
 	}
 	if (list)

@@ -25,59 +25,112 @@ static Hawser__RgAnswer *ask_status(void)
 	return r < 0 ? NULL : (Hawser__RgAnswer *)m;
 }
 
-/*
- * What is still on the drained node: returns how many services move away, or -1 when that cannot be told. say: names those
- * that stay; say_moving: the others, too.
- */
-static int look(const char *node, bool say, bool say_moving, unsigned *ret_stays)
+/* COMPAT: an older rgmanager tells only the last owner of a failed service. */
+static bool is_left_at(const Hawser__RgServiceInfo *s, uint32_t nodeid)
+{
+	for (size_t i = 0; i < s->n_left_at; i++)
+		if (s->left_at[i] == nodeid)
+			return true;
+	return !s->n_left_at && s->state == RG_FAILED && s->last_owner == nodeid;
+}
+
+/* Appends why a service does not leave its owner. false: it moves away. */
+static bool stays(const Hawser__RgStatus *st, const Hawser__RgServiceInfo *s, struct clu_buf *why)
+{
+	if (s->state != RG_STARTED)
+		return false;
+	if (s->flags & RG_FLAG_FROZEN)
+		clu_buf_str(why, "it is frozen");
+	else if (*s->wait)
+		clu_buf_printf(why, "it waits for %s", s->wait);
+	else if (st->locked)
+		clu_buf_str(why, "the services are locked; clusvcadm -u unlocks them");
+	else if (*st->maintenance)
+		clu_buf_str(why, "the cluster is in maintenance mode; ccs_tool maintenance off ends it");
+	else
+		return false;
+	return true;
+}
+
+/* What is still on the drained node, a line each. */
+struct remains {
+	struct clu_buf staying, moving;
+	struct clu_buf obstacles; /* what delays all moves */
+};
+
+static void add_service(struct remains *r, const Hawser__RgStatus *st, const Hawser__RgServiceInfo *s, uint32_t nodeid)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+
+	if (is_left_at(s, nodeid) && s->state == RG_FAILED)
+		clu_buf_printf(&r->staying, "  %s has failed, and may still run there: %s; end it by hand, then disable it\n", s->name,
+			s->why);
+	else if (is_left_at(s, nodeid))
+		clu_buf_printf(&r->staying, "  %s may still run there: %s\n", s->name, s->why);
+	else if (s->owner == nodeid && stays(st, s, &why))
+		clu_buf_printf(&r->staying, "  %s stays there: %s\n", s->name, clu_buf_text(&why));
+	else if (s->owner == nodeid)
+		clu_buf_printf(&r->moving, "  %s %s\n", s->name, *s->instance_of ? "stops" : "moves away");
+	clu_buf_free(&why);
+}
+
+static void remains_free(struct remains *r)
+{
+	clu_buf_free(&r->staying);
+	clu_buf_free(&r->moving);
+	clu_buf_free(&r->obstacles);
+}
+
+/* Fills r anew. false: rgmanager has not answered, and the user was told. */
+static bool look(const char *node, struct remains *r)
 {
 	Hawser__RgAnswer *a = ask_status();
 	uint32_t nodeid = 0;
-	int moving = 0;
 
+	remains_free(r);
 	if (!a)
-		return -1;
-	*ret_stays = 0;
-	for (size_t i = 0; i < a->status->n_nodes; i++)
-		if (!strcmp(a->status->nodes[i]->name, node))
-			nodeid = a->status->nodes[i]->nodeid;
-	for (size_t i = 0; i < a->status->n_services; i++) {
-		const Hawser__RgServiceInfo *s = a->status->services[i];
-		bool frozen = s->flags & RG_FLAG_FROZEN, stays = s->state == RG_STARTED && (frozen || *s->wait);
+		return false;
+	for (size_t i = 0; i < a->status->n_nodes; i++) {
+		const Hawser__RgNodeInfo *n = a->status->nodes[i];
+		bool drained = !strcmp(n->name, node);
 
-		if (s->state == RG_FAILED && s->last_owner == nodeid) {
-			++*ret_stays;
-			if (say)
-				printf("  %s has failed, and may still run there: %s; end it by hand, then disable it\n", s->name,
-					s->why);
-			continue;
-		}
-		if (s->owner != nodeid)
-			continue;
-		*ret_stays += stays;
-		moving += !stays;
-		if (stays && say)
-			printf("  %s stays there: %s%s\n", s->name, frozen ? "it is frozen" : "it waits for ",
-				frozen ? "" : s->wait);
-		else if (!stays && say_moving)
-			printf("  %s %s\n", s->name, *s->instance_of ? "stops" : "moves away");
+		nodeid = drained ? n->nodeid : nodeid;
+		if (n->lost && drained)
+			clu_buf_printf(&r->staying, "  %s is lost and not fenced yet, so its services may still run there\n", node);
+		else if (n->lost)
+			clu_buf_printf(&r->obstacles, "  Nothing moves until %s is fenced: fence_tool ls tells more\n", n->name);
 	}
+	for (size_t i = 0; i < a->status->n_services; i++)
+		add_service(r, a->status, a->status->services[i], nodeid);
 	hawser__rg_answer__free_unpacked(a, NULL);
-	return moving;
+	if (r->staying.error || r->moving.error) {
+		clusvcadm_explain(-ENOMEM);
+		return false;
+	}
+	return true;
 }
 
-static int wait_until_empty(const char *node)
+static int tell_remains(const char *node, bool wait)
 {
-	unsigned stays = 0;
-	int moving;
+	struct remains r = { CLU_BUF_INIT, CLU_BUF_INIT, CLU_BUF_INIT };
+	bool known, told = false;
+	int status;
 
-	while ((moving = look(node, false, false, &stays)) > 0)
+	while ((known = look(node, &r)) && r.moving.len) {
+		if (!told)
+			fputs(clu_buf_text(&r.obstacles), stdout);
+		told = told || r.obstacles.len;
+		fflush(stdout);
+		if (!wait)
+			break;
 		(void)poll(NULL, 0, LOOK_MS);
-	if (moving < 0 || look(node, true, false, &stays) < 0)
-		return 1;
-	if (!stays)
+	}
+	printf("%s%s", clu_buf_text(&r.moving), clu_buf_text(&r.staying));
+	if (known && wait && !r.staying.len)
 		printf("No service runs there any more\n");
-	return stays ? RG_EDOMAIN & 0xff : 0;
+	status = wait && r.staying.len ? RG_EDOMAIN & 0xff : 0;
+	remains_free(&r);
+	return known ? status : 1;
 }
 
 int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
@@ -85,7 +138,6 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	Hawser__RgAnswer *a = NULL;
 	struct clu_client *c = NULL;
-	unsigned stays;
 	int r;
 
 	q.verb = (char *)"op";
@@ -117,7 +169,5 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 		return r;
 	printf("%s %s\n", node, on ? "is drained: no service starts there" : "takes services again");
 	fflush(stdout);
-	if (on && opt->wait)
-		return wait_until_empty(node);
-	return on && look(node, true, true, &stays) < 0;
+	return on ? tell_remains(node, opt->wait) : 0;
 }

@@ -117,6 +117,52 @@ def test_a_drain_names_a_service_that_fails_to_stop(cluster):
     adm(n1, "-e", "w")
 
 
+def test_a_drain_names_a_service_whose_first_stop_has_failed_there(cluster):
+    n1, _, n3 = cluster.lab.nodes
+    script = n3.read("/etc/cluster/witness-w")
+    adm(n1, "-r", "w", "-m", "n2")
+    adm(n1, "-d", "w")
+    n3.kill("rgmanager", signal.SIGTERM)
+    wait_for(lambda: not n3.pids_of("rgmanager"), "the end of rgmanager on n3")
+    n3.write("/etc/cluster/witness-w", script.replace("\n", '\n[ "$1" != stop ] || exit 1\n', 1), 0o755)
+    try:
+        n3.run("rgmanager", check=True)
+        cluster.wait_service(W, state="failed")
+        assert "service:w has failed, and may still run there" in adm(n1, "--drain", "n3", "--wait", code=241)
+        services = json.loads(n1.run("clustat", "--json", check=True).out)["services"]
+        assert [s.get("may_be_active_on") for s in services] == [None, ["n3"]]
+    finally:
+        n3.write("/etc/cluster/witness-w", script, 0o755)
+        adm(n1, "-d", "w")
+        adm(n1, "--undrain", "n3")
+    cluster.wait_members()
+
+
+def test_a_drain_does_not_wait_for_locked_services(cluster):
+    n1 = cluster.lab.nodes[0]
+    owner = cluster.wait_service(W).owner
+    adm(n1, "-l")
+    try:
+        assert "service:w stays there: the services are locked" in adm(n1, "--drain", owner, "--wait", code=241)
+    finally:
+        adm(n1, "--undrain", owner)
+        adm(n1, "-u")
+
+
+def test_a_drain_does_not_call_a_lost_node_empty():
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(rm=RM), scripts=["v", "w"], boot_delay=1)
+    with cluster.lab as lab:
+        n1, _, n3 = lab.nodes
+        cluster.start()
+        cluster.wait_service(W)
+        n1.run("clusvcadm", "-r", "w", "-m", "n3")
+        cluster.wait_service(W, owner="n3")
+        n3.bmc.stop()
+        n3.crash()
+        cluster.wait_service(W, state="recovering", node=n1)
+        assert "n3 is lost and not fenced yet" in adm(n1, "--drain", "n3", "--wait", code=241)
+
+
 def test_all_nodes_tell_the_same(cluster):
     seen = [json.loads(n.run("clustat", "--json", check=True).out)["services"] for n in cluster.lab.nodes]
     assert seen[0] == seen[1] == seen[2]

@@ -105,6 +105,7 @@ static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgN
 		infos[i].online = rg_ids_has(&rg->up, infos[i].nodeid) && !rg->corosync_gone;
 		infos[i].rgmanager = infos[i].online && (rg_takes_part(node) || (rg->cluster.maintenance && node && node->present));
 		infos[i].drained = rg_is_drained(&rg->cluster, infos[i].nodeid);
+		infos[i].lost = node && node->lost;
 		list[i] = &infos[i];
 	}
 	return n;
@@ -154,6 +155,10 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && *s->local->fault))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
+	if (s->state == RG_FAILED || s->noted) {
+		o->left_at = (uint32_t *)s->left_at.id;
+		o->n_left_at = s->left_at.n;
+	}
 	rg_describe(&rg->cluster, s, o);
 	if (fill_frozen(rg, s, o))
 		return;

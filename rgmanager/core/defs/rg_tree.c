@@ -73,7 +73,8 @@ static struct rg_inst *inst_free(struct rg_inst *i)
 		return NULL;
 	for (unsigned k = 0; i->values && k < i->meta->n_params; k++)
 		free(i->values[k].value);
-	for (unsigned k = 0; k < i->n_actions; k++)
+	/* The agent's own actions come first, and their names belong to its metadata. */
+	for (unsigned k = i->meta->n_actions; k < i->n_actions; k++)
 		free(i->actions[k].name);
 	free(i->values);
 	free(i->actions);
@@ -191,15 +192,11 @@ static bool copy_actions(struct build *b, struct rg_inst *i, const struct clu_no
 
 	for (const struct clu_node *a = clu_node_child(def, "action"); a; a = clu_node_next(a, "action"))
 		extra++;
-	i->actions = calloc(m->n_actions + extra + 1, sizeof(*i->actions));
+	i->actions = calloc(m->n_actions + extra ? m->n_actions + extra : 1, sizeof(*i->actions));
 	if (!i->actions)
 		goto nomem;
-	for (; i->n_actions < m->n_actions; i->n_actions++) {
+	for (; i->n_actions < m->n_actions; i->n_actions++)
 		i->actions[i->n_actions] = m->actions[i->n_actions];
-		i->actions[i->n_actions].name = strdup(m->actions[i->n_actions].name);
-		if (!i->actions[i->n_actions].name)
-			goto nomem;
-	}
 	for (const struct clu_node *a = clu_node_child(def, "action"); a; a = clu_node_next(a, "action")) {
 		const char *name = action_name(m, clu_node_attr(a, "name")), *depth = clu_node_attr(a, "depth");
 		const char *timeout = clu_node_attr(a, "timeout"), *interval = clu_node_attr(a, "interval");

@@ -242,9 +242,11 @@ uint64_t rg_local_deadline(const struct rg *rg)
 {
 	uint64_t t = rg_slots_deadline(rg), due;
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !emergency(rg); i++) {
+	for (unsigned i = 0, n = emergency(rg) ? 0 : rg->cluster.n_svcs; i < n; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
+		if (!s->search && s->owner != rg->self)
+			continue;
 		due = !s->search || s->local->op.kind ? CLU_NEVER : rg_search_deadline(rg, s);
 		t = due && due < t ? due : t;
 		if (s->state != RG_STARTED || s->owner != rg->self || s->local->op.kind || s->flags & RG_FLAG_FROZEN ||

@@ -92,7 +92,7 @@ struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
 		}
 	}
 	if (s)
-		snprintf(s->name, sizeof(s->name), "%s", name);
+		memcpy(s->name, name, strnlen(name, sizeof(s->name) - 1));
 	if (!s || !list || !tsearch(s->name, &rg->cluster.by_name, rg_svc_compare)) {
 		free(both);
 		rg->error = -ENOMEM;

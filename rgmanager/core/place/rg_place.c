@@ -206,8 +206,6 @@ uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s)
 
 bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	if (!s->policy->related)
-		return false;
 	if (rg_is_left_alone(s))
 		return rg_loses_instance(c, s, why);
 	if (s->policy->depend_soft || rg_depend_met(c, s))

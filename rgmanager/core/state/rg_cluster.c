@@ -49,8 +49,8 @@ bool rg_may_start(const struct rg_cluster *c)
 {
 	bool yes = false;
 
-	for (unsigned i = 0; i < c->n_nodes; i++)
-		yes = yes || (c->nodes[i].present && c->nodes[i].quorum == 2);
+	for (unsigned i = 0; i < c->n_nodes && !yes; i++)
+		yes = c->nodes[i].present && c->nodes[i].quorum == 2;
 	return yes && !c->locked && !c->maintenance && !rg_switched_off(c) &&
 	       !rg_any_lost(c);
 }

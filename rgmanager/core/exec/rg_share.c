@@ -94,7 +94,8 @@ const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_sv
 		if (s == own || !(s->local->active || unchecked))
 			continue;
 		for (struct rg_inst *o = s->local->tree; o; o = rg_inst_walk(s->local->tree, o))
-			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) && (unchecked || holds(s, o)))
+			if (o->mountpoint && !strcmp(o->mountpoint, i->mountpoint) && !same_source(o, i) &&
+				(unchecked || holds(s, o)))
 				return s;
 	}
 	return NULL;

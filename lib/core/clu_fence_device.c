@@ -35,6 +35,13 @@ static const struct spelling {
 static const char *const selectors[] = { "ipaddr", "ipport", "switch", "port", "outlet", "key", "devices", "nodename",
 	"target", "systems_uri", "managed", "domain", "uuid", "ups", "status_file", "serial_port", NULL };
 
+/* Agents strip blanks and quotes. */
+static bool says(const char *value, const char *word)
+{
+	value += strspn(value, " \t\"");
+	return strcspn(value, " \t\"") == strlen(word) && !strncasecmp(value, word, strlen(word));
+}
+
 static enum fence_verb verb_of(const char *word)
 {
 	static const struct {
@@ -47,15 +54,11 @@ static enum fence_verb verb_of(const char *word)
 		{ "metadata", FENCE_VERB_QUERY }, { "meta-data", FENCE_VERB_QUERY }, { "manpage", FENCE_VERB_QUERY },
 		{ "validate-all", FENCE_VERB_QUERY }, { "null", FENCE_VERB_QUERY }, { "diag", FENCE_VERB_QUERY }
 	};
-	size_t len;
 
 	if (!word)
 		return FENCE_VERB_DEFAULT;
-	/* Agents strip blanks and quotes. */
-	word += strspn(word, " \t\"");
-	len = strcspn(word, " \t\"");
 	for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++)
-		if (strlen(verbs[i].word) == len && !strncasecmp(word, verbs[i].word, len))
+		if (says(word, verbs[i].word))
 			return verbs[i].verb;
 	return FENCE_VERB_OTHER;
 }
@@ -192,6 +195,29 @@ static bool only_prints(const struct fence_device *d, const char *written, const
 	return !strcmp(written, "help") || (!strcmp(written, "version") && is_flag);
 }
 
+static bool is_off(const char *value)
+{
+	return value && (says(value, "0") || says(value, "no") || says(value, "off") || says(value, "false"));
+}
+
+/*
+ * The distribution's agents take these flags as on whenever they are given, also as "0". Other flags are passed as written:
+ * lanplus="0" and ssl="0" can switch a default off.
+ */
+static bool is_unsafe_off(const struct fence_device *d, const char *written)
+{
+	static const char *const flags[] = { "missing_as_off", "ssl_insecure", "insecure", "notls", "tls1.0", NULL };
+	char name[32];
+
+	snprintf(name, sizeof(name), "%s", written);
+	for (char *c = name; (c = strchr(c, '-'));)
+		*c = '_';
+	for (const char *const *flag = flags; *flag; flag++)
+		if (!strcmp(name, *flag))
+			return is_off(fence_device_param(d, name));
+	return false;
+}
+
 static bool append_attrs(const struct fence_device *d, const struct clu_node *n, const char *action, struct clu_buf *b)
 {
 	const char *written, *value;
@@ -204,6 +230,8 @@ static bool append_attrs(const struct fence_device *d, const struct clu_node *n,
 			continue;
 		if (strpbrk(value, "\r\n"))
 			return false;
+		if (is_unsafe_off(d, written))
+			continue;
 		if (s.old ? d->traits.flags & FENCE_OLD_NAMES : !replaced)
 			clu_buf_printf(b, "%s=%s\n", written, replaced ? action : value);
 		if (s.old && !replaced && fence_device_param(d, s.name) == value)
@@ -223,6 +251,9 @@ bool fence_device_input(const struct fence_device *d, const char *node, const ch
 		clu_buf_printf(ret, "nodename=%s\n", node);
 	if (!append_attrs(d, d->def, action, ret))
 		return false;
+	/* ssl_insecure also selects TLS. Without it some agents would send the password in the clear. */
+	if (is_unsafe_off(d, "ssl_insecure"))
+		clu_buf_str(ret, "ssl_secure=1\n");
 	if (action)
 		clu_buf_printf(ret, "action=%s\n", action);
 	return true;

@@ -57,6 +57,29 @@ static void test_order_of_lines(void **state)
 	fence_plan_free(p);
 }
 
+static void test_a_dangerous_flag_that_is_off_is_left_out(void **state)
+{
+	static const char *const cases[][3] = {
+		{ "missing_as_off='0'", "", "nodename=n1\nagent=a\n" },
+		{ "missing-as-off='No '", "notls='&quot;off&quot;' insecure='FALSE'", "nodename=n1\nagent=a\n" },
+		{ "missing_as_off='1'", "missing_as_off='0'", "nodename=n1\nagent=a\n" },
+		{ "missing_as_off='0'", "missing_as_off='1'", "missing_as_off=0\nnodename=n1\nagent=a\nmissing_as_off=1\n" },
+		{ "ssl_insecure='1'", "ssl-insecure='0'", "nodename=n1\nagent=a\nssl_secure=1\n" },
+		{ "lanplus='0'", "ssl='0' ssl_insecure='on'", "lanplus=0\nnodename=n1\nagent=a\nssl=0\nssl_insecure=on\n" },
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char dev[200], def[200];
+		struct fence_plan *p;
+
+		snprintf(dev, sizeof(dev), "<fence><method name='1'><device name='d' %s/></method></fence>", cases[i][0]);
+		snprintf(def, sizeof(def), "<fencedevice name='d' agent='a' %s/>", cases[i][1]);
+		p = plan(dev, def, FENCE_PLAN_FENCE);
+		assert_string_equal(input(p, 0, 0), cases[i][2]);
+		fence_plan_free(p);
+	}
+}
+
 static void test_deadline_attribute(void **state)
 {
 	struct fence_plan *p = plan("<fence><method name='1'><device name='d' agent_timeout='5'/><device name='e'/>"
@@ -451,6 +474,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_order_of_lines),
+		cmocka_unit_test(test_a_dangerous_flag_that_is_off_is_left_out),
 		cmocka_unit_test(test_deadline_attribute),
 		cmocka_unit_test(test_deadline_counts_behind_waits),
 		cmocka_unit_test(test_off_on_only_for_power),

@@ -18,7 +18,8 @@ static bool ends_with(const char *name, const char *end)
 
 bool clu_secret_attr(const char *element, const char *attr)
 {
-	static const char *const sources[] = { "script", "file", "path", NULL };
+	/* Where a secret comes from, or a flag about it. */
+	static const char *const harmless_ends[] = { "script", "file", "path", "_use_empty", NULL };
 	static const char *const parts[] = { "passw", "passphrase", "secret", "community", "credential", "apikey",
 		"api_key", "access_key", "private_key", "_pwd", NULL };
 	static const char *const names[] = { "hexadecimal_kg", "commskey", "pass", "pwd", NULL };
@@ -29,7 +30,7 @@ bool clu_secret_attr(const char *element, const char *attr)
 		return true;
 	for (size_t i = 0; i <= len; i++)
 		name[i] = attr[i] == '-' ? '_' : (char)tolower((unsigned char)attr[i]);
-	for (const char *const *s = sources; *s; s++)
+	for (const char *const *s = harmless_ends; *s; s++)
 		if (ends_with(name, *s))
 			return false;
 	for (const char *const *s = parts; *s; s++)
@@ -38,6 +39,8 @@ bool clu_secret_attr(const char *element, const char *attr)
 	for (const char *const *s = names; *s; s++)
 		if (!strcmp(name, *s))
 			return true;
+	if (ends_with(name, "_pass"))
+		return true;
 	/* An API token for an agent; a time for corosync. */
 	return (!strcmp(name, "token") || ends_with(name, "_token")) && !(element && !strcmp(element, "totem"));
 }

@@ -12,7 +12,7 @@ static void test_secrets_are_masked(void **state)
 {
 	static const char *const names[] = { "passwd", "password", "PassWord", "snmp_priv_passwd", "snmp-priv-passwd",
 		"community", "hexadecimal_kg", "hexadecimal-kg", "secret_key", "access_key", "apikey", "token",
-		"auth_token", "db_password", NULL };
+		"auth_token", "db_password", "test_pass", NULL };
 
 	for (const char *const *n = names; *n; n++) {
 		assert_string_equal(clu_secret_shown("fencedevice", *n, "x"), "***");
@@ -23,7 +23,7 @@ static void test_secrets_are_masked(void **state)
 static void test_others_are_shown(void **state)
 {
 	static const char *const names[] = { "passwd_script", "password_file", "token_file", "key", "keyfile",
-		"login", "port", "auth", "", NULL };
+		"login", "port", "auth", "", "check_passwd_use_empty", "bypass", NULL };
 
 	for (const char *const *n = names; *n; n++)
 		assert_string_equal(clu_secret_shown("device", *n, "x"), "x");

@@ -8,7 +8,6 @@
 #include "clu_fence_traits.h"
 #include "clu_path.h"
 #include "clu_secret.h"
-#include "clu_store.h"
 #include "clu_table.h"
 #include "console_verbs.h"
 #include "fenced_program.h"
@@ -16,7 +15,6 @@
 
 #define MAX_NAME 128
 #define MAX_HELP 400
-#define MAX_PROGRAM (64u << 20)
 #define FENCE_PREFIX "fence_"
 
 /* Appends the attributes below `pattern` whose values the console masks. element: NULL where several share the pattern. */
@@ -30,28 +28,9 @@ static void list_secrets(const struct clu_node *pattern, const char *element, js
 		list_secrets(c, strcmp(kind, "element") ? element : name, ret);
 }
 
-/*
- * /usr/share/cluster also holds programs that are no agents, such as the watchdog checks of the package fence-agents, which may
- * reset the machine. An agent has the name of the action in its file.
- */
-static bool is_other_program(const char *type)
-{
-	static const char action[] = "meta-data";
-	struct clu_buf text = CLU_BUF_INIT;
-	char path[PATH_MAX];
-	bool other;
-
-	if (strchr(type, ':') || clu_path_agent("resource", type, NULL, path, sizeof(path)) < 0)
-		return false;
-	other = clu_store_read(path, MAX_PROGRAM, &text) < 0 || !memmem(clu_buf_text(&text), text.len, action, strlen(action));
-	clu_buf_free(&text);
-	return other;
-}
-
 static void add_type(void *list, const char *type)
 {
-	if (!is_other_program(type))
-		json_array_append_new(list, clu_json_text(type));
+	json_array_append_new(list, clu_json_text(type));
 }
 
 struct console_answer console_schema(const struct console_call *c)
@@ -175,8 +154,6 @@ static struct console_answer resource_agent(const char *type)
 
 	if (!agents)
 		return console_ok(NULL);
-	if (is_other_program(type))
-		return console_error(404, "The program %s is not run: it does not know the action meta-data.", type);
 	meta = rg_agents_registry(agents).lookup(agents, type, &why);
 	return meta ? parameters_of(meta) : console_error(404, "This node %s.", why);
 }

@@ -6,6 +6,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
@@ -29,6 +30,7 @@
 #define RETRY_TIMES 20 /* ... after so many times what it took: it holds the caller up */
 #define OCF_PREFIX "ocf:"
 #define OCF_ROOT "/usr/lib/ocf"
+#define SHARED_FOLDER "/usr/share/cluster"
 
 extern char **environ;
 
@@ -310,15 +312,35 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 	clu_buf_free(&errs);
 }
 
+/*
+ * The package fence-agents puts its watchdog checks into the shared folder. They ignore the action, and may reset the node.
+ * In other folders, only copies of today's checks count: a site's agent may be named fence_*.
+ */
+static bool is_watchdog_check(const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+	char folder[PATH_MAX];
+	struct stat its, shared;
+
+	if (fnmatch("fence_*", name, 0))
+		return false;
+	if (!fnmatch("fence_scsi_check*", name, 0) || !fnmatch("fence_mpath_check*", name, 0))
+		return true;
+	snprintf(folder, sizeof(folder), "%.*s.", (int)(name - path), path);
+	return !stat(folder, &its) && !stat(SHARED_FOLDER, &shared) && its.st_dev == shared.st_dev && its.st_ino == shared.st_ino;
+}
+
+/* -EPERM: the program at `path` must not be run. */
 static int find(struct rg_agents *a, const char *type, char *path, unsigned size)
 {
 	char with_suffix[256];
 	int r = clu_path_agent("resource", type, a->prefer, path, size);
 
-	if (r != -ENOENT)
-		return r;
-	snprintf(with_suffix, sizeof(with_suffix), "%.200s.sh", type);
-	return clu_path_agent("resource", with_suffix, a->prefer, path, size);
+	if (r == -ENOENT) {
+		snprintf(with_suffix, sizeof(with_suffix), "%.200s.sh", type);
+		r = clu_path_agent("resource", with_suffix, a->prefer, path, size);
+	}
+	return r == 0 && is_watchdog_check(path) ? -EPERM : r;
 }
 
 static void read_schema(struct rg_agents *a)
@@ -359,6 +381,13 @@ static const struct rg_meta *lookup(void *ctx, const char *type, const char **wh
 	if (r == -ENOENT && !strchr(type, ':')) {
 		of = a->schema ? rg_catalogue_find(a->schema, type) : NULL;
 		r = of ? find(a, clu_node_attr(of, "agent"), path, sizeof(path)) : -ENOENT;
+	}
+	if (r == -EPERM) {
+		snprintf(a->why, sizeof(a->why), "has no resource agent \"%.60s\". The program of that name is not run: it counts as a "
+						 "watchdog check of fence-agents, which may reset the node. If it is your agent, rename it",
+			type);
+		*why = a->why;
+		return NULL;
 	}
 	if (r < 0 || stat(path, &st) < 0) {
 		say_missing(a, type, of);
@@ -403,7 +432,6 @@ struct rg_registry rg_agents_registry(struct rg_agents *a)
 /* ---- all types ---- */
 
 #define MAX_TYPES 512
-#define FENCE_PREFIX "fence_"
 
 struct types {
 	char *names[MAX_TYPES];
@@ -429,9 +457,6 @@ static void add_folder(struct types *t, const char *path)
 	for (const struct dirent *e = d ? readdir(d) : NULL; e; e = readdir(d)) {
 		size_t len = strlen(e->d_name);
 
-		/* The watchdog checks of fence-agents lie here too. They ignore the action, and may reset the node. */
-		if (!strncmp(e->d_name, FENCE_PREFIX, strlen(FENCE_PREFIX)))
-			continue;
 		if (len > 1 && e->d_name[len - 1] != '~' && !fstatat(dirfd(d), e->d_name, &st, 0) && S_ISREG(st.st_mode) &&
 			(st.st_mode & 0111))
 			add_type(t, e->d_name, len > 3 && !strcmp(e->d_name + len - 3, ".sh") ? len - 3 : len);
@@ -472,11 +497,14 @@ void rg_agents_types(struct rg_agents *a, void (*each)(void *ctx, const char *ty
 		add_folder(&t, dir);
 	clu_buf_printf(&own, "%s/resource", clu_path(CLU_PATH_LIBEXEC));
 	add_folder(&t, clu_buf_text(&own));
-	add_folder(&t, "/usr/share/cluster");
+	add_folder(&t, SHARED_FOLDER);
 	add_catalogue(&t, a);
 	qsort(t.names, t.n, sizeof(t.names[0]), by_name);
 	for (unsigned i = 0; i < t.n; i++) {
-		each(ctx, t.names[i]);
+		char path[PATH_MAX];
+
+		if (find(a, t.names[i], path, sizeof(path)) != -EPERM)
+			each(ctx, t.names[i]);
 		free(t.names[i]);
 	}
 	clu_buf_free(&own);

@@ -87,6 +87,12 @@ mkdir "$tmp/mixed" && cp "$tmp/agents/thing"* "$tmp/mixed/"
 printf '#!/bin/sh\n: >"%s"\n' "$tmp/log/reset" >"$tmp/mixed/fence_scsi_check_hardreboot"
 chmod +x "$tmp/mixed/fence_scsi_check_hardreboot"
 ./rg_test "$tmp/mixed" rules 2>&1 | grep -q 'Rules for "thing"' || { echo "FAILED: rules lists no agent"; status=1; }
+expect 1 "may reset the node" ./rg_test "$tmp/mixed" rules fence_scsi_check_hardreboot
+printf '#!/bin/sh\necho "%s"\n' "<resource-agent name='fence_door'><parameters><parameter name='name' primary='1'/>
+</parameters></resource-agent>" >"$tmp/mixed/fence_door"
+chmod +x "$tmp/mixed/fence_door"
+expect 0 'Rules for "fence_door"' ./rg_test "$tmp/mixed" rules fence_door
+./rg_test "$tmp/mixed" rules 2>&1 | grep -q 'Rules for "fence_door"' || { echo "FAILED: rules lacks fence_door"; status=1; }
 [ ! -e "$tmp/log/reset" ] || { echo "FAILED: rules has run a watchdog check of fence-agents"; status=1; }
 expect 0 "extra = \"b\";" ./rg_test "$tmp/agents" test "$tmp/one"
 expect 0 "this node has no resource agent \"other\"; the service cannot run on it" ./rg_test "$tmp/agents" test "$tmp/one"

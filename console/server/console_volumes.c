@@ -139,7 +139,7 @@ static unsigned long long size_of(const json_t *storage, const char *volume)
 static enum console_progress look_changed(struct console_finding *f)
 {
 	bool grows = !strcmp(console_string(f->arguments, "action"), "volume-grow");
-	unsigned long long size;
+	unsigned long long size, old_size;
 	char volume[PATH_MAX];
 
 	if (grows)
@@ -148,7 +148,14 @@ static enum console_progress look_changed(struct console_finding *f)
 		snprintf(volume, sizeof(volume), "%s/%s", console_string(f->arguments, "group"),
 			console_string(f->arguments, "name"));
 	size = size_of(storage_now(), volume);
-	if (size <= size_of(f->before, volume)) {
+	old_size = size_of(f->before, volume);
+	if (grows && size && !old_size) {
+		clu_buf_printf(&f->effect, "%s has %.0f MiB. LVM did not list its old size, so it is not known whether it has grown. "
+					   "Compare the sizes before you repeat the command.\n",
+			volume, (double)size / MIB);
+		return CONSOLE_MISSED;
+	}
+	if (size <= old_size) {
 		clu_buf_printf(&f->effect, "LVM does not list %s%s. Look at \"lvs\" before you repeat the command.\n", volume,
 			size ? " with a larger size" : "");
 		return CONSOLE_MISSED;

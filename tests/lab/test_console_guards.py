@@ -23,7 +23,10 @@ SAMPLE = lab_conf.sample(lab_cluster.TOP, "lvs.cf.sample")
 # The lab has no device mapper. Like LVM, this has no test mode for a shared group.
 LVM = """#!/bin/sh
 case $* in
-vgs* | lvs*) cat /run/$1.json ;;
+lvs*) ! rm /run/lvs.fails 2>/dev/null || exit 5
+    mv /run/lvs.fails-next /run/lvs.fails 2>/dev/null
+    cat /run/lvs.json ;;
+vgs*) cat /run/vgs.json ;;
 *pool*--test) echo "Test mode is not yet supported with lock type dlm." >&2; exit 5 ;;
 *--test) ;;
 *)  echo "$*" >>/run/lvm.calls
@@ -200,6 +203,14 @@ def test_a_volume_counts_as_changed_when_lvm_lists_it_so(site, lvm_calls):
     for request in (grow("here"), {"action": "volume-create", "group": "local", "name": "new", "size": "1G"}):
         done = site.one.ok("/api/action", **request)
         assert (done["exit"], done["ok"]) == (0, False) and "LVM does not list" in done["effect"]
+
+
+@NEEDS_LVM
+def test_a_volume_whose_old_size_is_unknown_does_not_count_as_grown(site, lvm_calls):
+    for name in ("lvm.idle", "lvs.fails-next"):
+        site.n1.write("/run/" + name, "")
+    done = site.one.ok("/api/action", **grow("here"))
+    assert (done["exit"], done["ok"]) == (0, False) and "not known whether it has grown" in done["effect"]
 
 
 @NEEDS_LVM

@@ -4,6 +4,7 @@
 
 #include "console_effect.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "console_channel.h"
@@ -59,23 +60,74 @@ static enum console_progress with_services(struct console_finding *f,
 	return progress;
 }
 
-/* clusvcadm ends with 0 wherever the service has started. */
+/* The name of the node that has this name or id, or NULL. */
+static const char *node_name(const json_t *nodes, const char *given)
+{
+	char *end;
+	json_int_t id = strtoll(given, &end, 10);
+	const json_t *node;
+
+	if (console_named(nodes, given))
+		return given;
+	for (size_t i = 0; !*end && (node = json_array_get(nodes, i)); i++)
+		if (json_integer_value(json_object_get(node, "nodeid")) == id)
+			return console_string(node, "name");
+	return NULL;
+}
+
+/* node: "" for any. The name of several instances stands for that of the node. */
+static bool is_meant(const json_t *service, const char *name, const char *node)
+{
+	const json_t *instance = json_object_get(service, "instance");
+
+	return !strcmp(console_string(service, "name"), name) ||
+	       (!strcmp(console_string(instance, "of"), name) && (!*node || !strcmp(console_string(instance, "node"), node)));
+}
+
+static enum console_progress runs_on(const json_t *service, const char *node, struct clu_buf *why_not)
+{
+	const char *state = console_string(service, "state_name"), *owner = console_string(service, "owner");
+	bool started = !strcmp(state, "started");
+
+	if (started && (!*node || !strcmp(owner, node)))
+		return CONSOLE_REACHED;
+	clu_buf_printf(why_not, "%s does not run%s%s. It is %s, and its owner is %s. See its past moves.\n",
+		console_string(service, "name"), *node ? " on " : "", node, state, owner);
+	if (started || !strcmp(state, "stopped") || !strcmp(state, "disabled") || !strcmp(state, "failed"))
+		return CONSOLE_MISSED;
+	return CONSOLE_PENDING;
+}
+
+/* clusvcadm ends with 0 wherever the service has started, and for an instance that cannot start. One that runs is enough. */
 static enum console_progress placed_in(struct console_finding *f, const json_t *cluster)
 {
-	const char *name = console_string(f->arguments, "service"), *wanted = console_string(f->arguments, "node"), *owner;
+	const char *name = console_string(f->arguments, "service"), *given = console_string(f->arguments, "node");
+	const char *node = *given ? node_name(json_object_get(cluster, "nodes"), given) : "";
 	struct clu_buf full = CLU_BUF_INIT;
+	bool runs = false, pending = false;
 	const json_t *service;
 
+	if (!node) {
+		clu_buf_printf(&f->effect, "There is no node \"%s\". clusvcadm has chosen one with a similar name: see where %s runs.\n",
+			given, name);
+		return CONSOLE_MISSED;
+	}
 	clu_buf_printf(&full, "%s%s", strchr(name, ':') ? "" : "service:", name);
-	service = console_named(json_object_get(cluster, "services"), clu_buf_text(&full));
+	for (size_t i = 0; (service = json_array_get(json_object_get(cluster, "services"), i)); i++) {
+		enum console_progress progress;
+
+		if (!is_meant(service, clu_buf_text(&full), node))
+			continue;
+		progress = runs_on(service, node, &f->effect);
+		runs |= progress == CONSOLE_REACHED;
+		pending |= progress == CONSOLE_PENDING;
+	}
 	clu_buf_free(&full);
-	owner = console_string(service, "owner");
-	/* The name of several instances is not in the list. */
-	if (!service || !console_named(json_object_get(cluster, "nodes"), wanted) || !strcmp(owner, wanted))
+	if (runs)
 		return CONSOLE_REACHED;
-	clu_buf_printf(&f->effect, "%s does not run on %s. It is %s, and its owner is %s. See its past moves.\n", name, wanted,
-		console_string(service, "state_name"), owner);
-	return CONSOLE_MISSED;
+	if (!f->effect.len)
+		clu_buf_printf(&f->effect, "rgmanager does not list %s. It may have been removed from cluster.conf.\n", name);
+	return pending ? CONSOLE_PENDING : CONSOLE_MISSED;
 }
 
 static enum console_progress look_placed(struct console_finding *f)

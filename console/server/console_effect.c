@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clustat_read.h"
 #include "console_channel.h"
 
 #define LOOK_MS 500
@@ -44,6 +45,18 @@ const json_t *console_named(const json_t *list, const char *name)
 		if (!strcmp(console_string(member, "name"), name))
 			break;
 	return member;
+}
+
+/* COMPAT: an older rgmanager tells only the last owner of a failed service. */
+bool console_is_left_on(const json_t *service, const char *node)
+{
+	const json_t *nodes = json_object_get(service, "may_be_active_on"), *name;
+
+	for (size_t i = 0; (name = json_array_get(nodes, i)); i++)
+		if (json_is_string(name) && !strcmp(json_string_value(name), node))
+			return true;
+	return !nodes && !strcmp(console_string(service, "state_name"), "failed") &&
+	       !strcmp(console_string(service, "last_owner"), node);
 }
 
 static enum console_progress with_services(struct console_finding *f,
@@ -137,21 +150,52 @@ static enum console_progress look_placed(struct console_finding *f)
 
 const struct console_effect console_placed = { NULL, look_placed, 10 };
 
-static enum console_progress moved_off(struct console_finding *f, const json_t *service, const char *node)
+/* What "clustat --json" does not tell. */
+struct standstill {
+	bool known, lost; /* lost: the node is gone, and not fenced yet */
+	const char *why; /* why no service moves, or NULL */
+};
+
+static struct standstill standstill_of(const char *node)
+{
+	struct standstill s = { 0 };
+	struct clustat_reading reading;
+	const Hawser__RgStatus *status;
+
+	if (clustat_read(&reading) < 0)
+		return s;
+	s.known = reading.report.have_services;
+	status = s.known ? reading.status->status : NULL;
+	for (size_t i = 0; status && i < status->n_nodes; i++)
+		s.lost |= status->nodes[i]->lost && !strcmp(status->nodes[i]->name, node);
+	if (status && status->locked)
+		s.why = "the services are locked; \"clusvcadm -u\" unlocks them";
+	else if (reading.report.maintenance)
+		s.why = "the cluster is in maintenance mode";
+	clustat_reading_free(&reading);
+	return s;
+}
+
+static enum console_progress moved_off(struct console_finding *f, const json_t *service, const char *node, const char *standstill)
 {
 	const char *name = console_string(service, "name"), *state = console_string(service, "state_name");
 	const char *owner = console_string(service, "owner"), *wait = console_string(service, "waits_for");
 	bool started = !strcmp(state, "started"), there = !strcmp(owner, node);
 	bool frozen = json_is_true(json_object_get(service, "frozen"));
+	bool failed = !strcmp(state, "failed"), left = console_is_left_on(service, node);
 
 	if (started && there && (frozen || *wait)) {
 		clu_buf_printf(&f->effect, "%s stays on %s: %s%s.\n", name, node, frozen ? "it is frozen" : "it waits for ",
 			frozen ? "" : wait);
 		return CONSOLE_MISSED;
 	}
-	if (!strcmp(state, "failed")) {
-		clu_buf_printf(&f->effect, "%s has failed, and may still hold its resources on %s: %s.\n", name,
-			console_string(service, "last_owner"), console_string(service, "why"));
+	if (started && there && standstill) {
+		clu_buf_printf(&f->effect, "%s stays on %s: %s.\n", name, node, standstill);
+		return CONSOLE_MISSED;
+	}
+	if (left || failed) {
+		clu_buf_printf(&f->effect, "%s %smay still hold its resources on %s: %s.\n", name, failed ? "has failed, and " : "",
+			left ? node : console_string(service, "last_owner"), console_string(service, "why"));
 		return CONSOLE_MISSED;
 	}
 	if (!strcmp(state, "stopped") && !json_object_get(service, "instance")) {
@@ -168,21 +212,25 @@ static enum console_progress drained_in(struct console_finding *f, const json_t 
 {
 	const char *node = console_string(f->arguments, "node");
 	const json_t *earlier = json_object_get(f->before, "services"), *service;
-	bool pending = false, missed = false;
+	struct standstill standstill = standstill_of(node);
+	bool pending = !standstill.known, missed = false;
 
 	if (!json_is_true(json_object_get(console_named(json_object_get(cluster, "nodes"), node), "drained"))) {
 		clu_buf_printf(&f->effect, "%s is not drained. Somebody may have undrained it.\n", node);
 		return CONSOLE_MISSED;
 	}
+	if (standstill.lost) {
+		clu_buf_printf(&f->effect, "%s is lost and not fenced yet, so its services may still run there.\n", node);
+		return CONSOLE_MISSED;
+	}
 	for (size_t i = 0; (service = json_array_get(json_object_get(cluster, "services"), i)); i++) {
 		const json_t *was = console_named(earlier, console_string(service, "name"));
-		bool failed_there = !strcmp(console_string(service, "state_name"), "failed") &&
-				    !strcmp(console_string(service, "last_owner"), node);
 		enum console_progress progress;
 
-		if (strcmp(console_string(was, "owner"), node) && strcmp(console_string(service, "owner"), node) && !failed_there)
+		if (strcmp(console_string(was, "owner"), node) && strcmp(console_string(service, "owner"), node) &&
+			!console_is_left_on(service, node))
 			continue;
-		progress = moved_off(f, service, node);
+		progress = moved_off(f, service, node, standstill.why);
 		pending |= progress == CONSOLE_PENDING;
 		missed |= progress == CONSOLE_MISSED;
 	}

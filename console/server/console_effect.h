@@ -28,6 +28,8 @@ bool console_effect_await(const struct console_effect *e, struct console_finding
 json_t *console_clustat(void);
 /* The member of a list of objects that has this "name", or NULL. */
 const json_t *console_named(const json_t *list, const char *name);
+/* Whether the node could not stop this service of "clustat --json", or left it running. */
+bool console_is_left_on(const json_t *service, const char *node);
 
 /* console_effect.c */
 extern const struct console_effect console_placed, console_drained, console_maintenance_begun, console_maintenance_ended;

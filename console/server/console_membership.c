@@ -167,10 +167,15 @@ static bool tell_fates(struct console_finding *f, const char *node)
 	if (!json_object_get(f->before, "services"))
 		clu_buf_str(&f->warning, "rgmanager did not answer before the stop, so the state of the services is not known.\n");
 	for (size_t i = 0; (service = json_array_get(json_object_get(f->before, "services"), i)); i++) {
-		bool failed = !strcmp(console_string(service, "state_name"), "failed");
+		const char *name = console_string(service, "name");
 
-		if (!strcmp(console_string(service, failed ? "last_owner" : "owner"), node))
-			good &= tell_fate(f, service, last_move(record, console_string(service, "name")));
+		if (!strcmp(console_string(service, "owner"), node)) {
+			good &= tell_fate(f, service, last_move(record, name));
+		} else if (console_is_left_on(service, node)) {
+			clu_buf_printf(&f->effect, "%s is %s, and may still hold its resources here: %s.\n", name,
+				console_string(service, "state_name"), console_string(service, "why"));
+			good = false;
+		}
 	}
 	return good;
 }

@@ -25,17 +25,21 @@ stop) rm -f /run/web.runs ;;
 status) test -e /run/web.runs ;;
 esac
 """
+ZONES = ('<service name="zones" instances="1" autostart="0"><script name="zones" file="/etc/cluster/zones"/>'
+         '</service>')
 DEFAULTS = "/etc/default/hawser"
 LEAVE = {"action": "leave", "node": "n1", "confirm": "n1"}
 
 
 @pytest.fixture(scope="module", name="pair")
 def pair_fixture():
-    cluster = lab_cluster.make(2, cluster_conf(2, rm=script_service("web", "/etc/cluster/web"), post_join_delay=30,
+    services = script_service("web", "/etc/cluster/web") + ZONES
+    cluster = lab_cluster.make(2, cluster_conf(2, rm=services, post_join_delay=30,
                                                cman='<cman two_node="1" expected_votes="1"/>'))
     with cluster.lab as lab, contextlib.ExitStack() as ends:
         for node in lab.nodes:
             node.write("/etc/cluster/web", WEB, 0o755)
+            node.write("/etc/cluster/zones", WEB.replace("web", "zones"), 0o755)
         consoles = [ends.enter_context(contextlib.closing(c)) for c in lab_console.on_empty_nodes(lab)]
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda console: Client(console.port, "admin").ok("/api/action", action="join"), consoles))
@@ -83,6 +87,24 @@ def test_a_service_that_starts_on_another_node_than_the_chosen_one(site):
     assert json.loads(site.n1.log("console-audit.log").splitlines()[-1])["status"] == "failed"
 
 
+def test_a_node_that_is_not_named_exactly_is_no_proof_of_the_place(site):
+    assert "web does not run on n2" in missed(site.act(action="enable", service="web", node="2"))
+    assert 'no node "n2x"' in missed(site.act(action="enable", service="web", node="n2x"))
+    assert site.act(action="enable", service="web", node="1")["ok"]
+
+
+def test_an_instance_counts_as_enabled_when_it_is_started(site):
+    assert site.act(action="enable", service="zones", node="n1")["ok"]
+    tool = site.n1.run("sh", "-c", "command -v clusvcadm", check=True).out.strip()
+    site.n1.run("mount", "-n", "--bind", "/bin/true", tool, check=True)
+    try:
+        idle, removed = (site.act(action="enable", service=name, node="n2") for name in ("zones", "removed"))
+    finally:
+        site.n1.run("umount", "-n", tool, check=True)
+        site.n1.run("clusvcadm", "-d", "zones", check=True)
+    assert "zones@2 does not run on n2" in missed(idle) and "does not list removed" in missed(removed)
+
+
 def test_a_drain_ends_when_the_services_run_elsewhere(site):
     site.n2.write("/run/web.start", "sleep 2\n")
     done = site.act(action="drain", node="n1")
@@ -100,18 +122,69 @@ def test_a_drain_that_does_not_move_a_service(site, fault, said):
     assert said in missed(site.act(action="drain", node="n1"))
 
 
-def test_maintenance_mode_is_on_only_after_a_start_that_is_under_way(site):
-    site.n1.write("/run/web.start", "sleep 3\n")
+def test_a_drain_does_not_wait_for_locked_services(site):
+    site.n1.run("clusvcadm", "-l", check=True)
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        pool.submit(site.n1.run, "clusvcadm", "-R", "web")
-        site.cluster.wait_service("service:web", state="starting")
-        done = site.act(action="maintenance-on")
+        action = pool.submit(site.act, action="drain", node="n1")
+        try:
+            wait_for(action.done, "the drain to end", timeout=10)
+        finally:
+            site.n1.run("clusvcadm", "-u", check=True)
+    assert "stays on n1: the services are locked" in missed(action.result())
+
+
+@RELEASE
+def test_a_drain_does_not_call_a_lost_node_empty():
+    cluster = lab_cluster.make(3, cluster_conf(rm=script_service("web", "/etc/cluster/witness-web")), scripts=["web"])
+    with cluster.lab as lab:
+        n1, _, n3 = lab.nodes
+        cluster.start()
+        cluster.wait_service("service:web")
+        n1.run("clusvcadm", "-r", "web", "-m", "n3", check=True)
+        with contextlib.closing(lab_console.start(n1)) as console, concurrent.futures.ThreadPoolExecutor() as pool:
+            n3.bmc.stop()
+            n3.crash()
+            cluster.wait_service("service:web", state="recovering", node=n1)
+            action = pool.submit(Client(console.port, "admin").ok, "/api/action", action="drain", node="n3")
+            try:
+                wait_for(action.done, "the drain to end", timeout=10)
+            finally:
+                n1.run("clusvcadm", "--undrain", "n3")
+        assert "n3 is lost and not fenced yet" in missed(action.result())
+
+
+@RELEASE
+def test_drain_and_leave_name_a_service_whose_first_stop_has_failed(site):
+    for words in ("-r web -m n2", "-d web"):
+        site.n1.run("clusvcadm", *words.split(), check=True)
+    assert site.act(**LEAVE)["ok"]
+    site.n1.write("/run/web.stop", "exit 1\n")
+    site.act(action="join")
+    site.cluster.wait_service("service:web", state="failed")
+    drained, left = site.act(action="drain", node="n1"), site.act(**LEAVE)
+    assert (drained["ok"], left["ok"]) == (False, False)
+    assert "may still hold its resources on n1" in missed(drained)
+    assert "may still hold its resources here" in missed(left)
+
+
+def test_maintenance_mode_is_on_only_after_a_start_that_is_under_way(site):
+    site.n1.write("/run/web.start", "while [ -e /run/web.start ]; do sleep 0.1; done\n")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        try:
+            pool.submit(site.n1.run, "clusvcadm", "-R", "web")
+            site.cluster.wait_service("service:web", state="starting")
+            action = pool.submit(site.act, action="maintenance-on")
+            wait_for(lambda: clustat(site.n1).get("maintenance"), "maintenance mode to be asked for")
+            early = concurrent.futures.wait([action], timeout=1).done
+        finally:
+            site.n1.run("rm", "/run/web.start", check=True)
+        done = action.result()
         mode = clustat(site.n1).get("maintenance")
     site.n1.write("/run/web.status", "sleep 1\n")
     assert site.act(action="maintenance-off")["ok"]
     ended = clustat(site.n1).get("maintenance")
     site.n1.run("rm", "/run/web.status", check=True)
-    assert (done["ok"], str(mode)[:3], ended) == (True, "on;", None)
+    assert (bool(early), done["ok"], str(mode)[:3], ended) == (False, True, "on;", None)
 
 
 def test_leave_tells_where_a_service_went_and_join_ends_with_the_membership(site):

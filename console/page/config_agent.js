@@ -14,10 +14,17 @@ const FLAG_WORDS = [["1", "0"], ["true", "false"], ["yes", "no"], ["on", "off"]]
 const OF_A_NODE = ["plug", "port"];
 
 /**
- * The attributes that an element has had. A field with an old name stays while the user empties it.
+ * The attributes that an element has had. A field with an old or unknown name stays while the user empties it.
  * @type {WeakMap<Element, Set<string>>}
  */
 const everWritten = new WeakMap();
+
+/** @param {Element} element */
+export function namesEverWritten(element) {
+  const written = new Set([...everWritten.get(element) || [], ...element.getAttributeNames()]);
+  everWritten.set(element, written);
+  return written;
+}
 
 /**
  * The other half of a fence agent's arguments: the <fencedevice> of a <device>, or the <device>s of a <fencedevice>.
@@ -52,30 +59,62 @@ function agentOf(schema, element) {
  */
 function fenceParameters(element, parameters) {
   const partners = partnersOf(element);
-  const written = new Set([...everWritten.get(element) || [], ...element.getAttributeNames()]);
-  everWritten.set(element, written);
+  const written = namesEverWritten(element);
   const elsewhere = (/** @type {string} */ name) => partners.some((partner) => partner.hasAttribute(name));
   const used = (/** @type {string} */ name) => written.has(name) || elsewhere(name);
   return parameters.filter(({ name, deprecated, obsoletes }) => used(name) || !deprecated && !used(obsoletes)).map((parameter) => {
-    const { name, required, secret } = parameter;
-    const shared = element.tagName === "device" && partners[0]?.getAttribute(name);
-    return { ...parameter, default: shared ? `${secret ? "set" : shared} (from the fence device)` : parameter.default,
-      required: required && !elsewhere(name) && !(element.tagName === "fencedevice" && OF_A_NODE.includes(name)) };
+    const { name, required } = parameter;
+    return { ...parameter, required: required && !elsewhere(name) && !(element.tagName === "fencedevice" && OF_A_NODE.includes(name)) };
   });
+}
+
+/**
+ * Agents get the attributes of the <fencedevice> last, so its value wins over that of a <device>, under either name of a
+ * parameter. Only agent_timeout is fenced's own, and there the <device> wins.
+ * @param {Element} device @param {Attribute} attribute @param {Parameter[]} parameters @returns {Attribute}
+ */
+function withFenceDevice(device, attribute, parameters) {
+  const { name, secret } = attribute;
+  const [definition] = partnersOf(device);
+  const names = [name, ...parameters.map((p) => [p.name, p.obsoletes]).filter((pair) => pair.includes(name)).flat()];
+  const shared = names.find((spelling) => definition?.hasAttribute(spelling));
+  if (!shared || name === "name") return attribute;
+  const value = definition.getAttribute(shared) || "";
+  const shown = secret || value.startsWith("***") ? "***" : value;
+  const fallback = `${shown} (from the fence device)`;
+  if (name === "agent_timeout") return { ...attribute, fallback };
+  const own = device.hasAttribute(name);
+  return { ...attribute, fallback, required: false, locked: !own,
+    help: `${own ? "This value is ignored" : "A value here would be ignored"}: the fence device has ${shared}=${shown}. ` +
+      "Remove it there to set it for each node." };
+}
+
+/**
+ * The words for on and off that match the default. Shell agents know "yes" and "YES", but not "Yes".
+ * @param {string} fallback
+ */
+function flagWords(fallback) {
+  const words = FLAG_WORDS.find((pair) => pair.includes(fallback.toLowerCase())) || FLAG_WORDS[0];
+  return fallback === fallback.toUpperCase() ? words.map((word) => word.toUpperCase()) : words;
 }
 
 /** @param {Element} element @param {Parameter} parameter @param {Attribute | undefined} listed @returns {Attribute} */
 function joined(element, parameter, listed) {
-  const flags = parameter.boolean ? FLAG_WORDS.find((words) => words.includes(parameter.default)) || FLAG_WORDS[0] : [];
+  const flags = parameter.boolean ? flagWords(parameter.default) : [];
+  const help = listed?.help || parameter.help;
+  // Most fence agents take a flag as on whenever it is given. Only against a default of on is there a use for "0".
+  const onlyOn = parameter.boolean && isFencing(element) && !FLAG_WORDS.some(([on]) => on === parameter.default.toLowerCase());
   return {
     name: parameter.name,
     required: !element.hasAttribute("ref") && !element.closest("resource-defaults") && (parameter.required || Boolean(listed?.required)),
-    old: listed?.old || parameter.deprecated && !isFencing(element),
+    // rgmanager insists on a required parameter even if it is deprecated.
+    old: listed?.old || parameter.deprecated && !parameter.required && !isFencing(element),
     secret: parameter.secret,
-    help: listed?.help || parameter.help,
+    help: onlyOn ? `${help} (Leave it empty for off: the agent may take 0 as on.)` : help,
+    meansEmpty: onlyOn ? FLAG_WORDS.map(([, off]) => off) : [],
     range: listed?.range || "",
     fallback: listed?.fallback || parameter.default,
-    values: [listed?.values || [], parameter.choices.filter(Boolean)].find((values) => values.length) || flags,
+    values: [listed?.values || [], parameter.choices.filter(Boolean)].find((values) => values.length) || flags.slice(0, onlyOn ? 1 : 2),
   };
 }
 
@@ -88,7 +127,9 @@ export function attributesOf(schema, element) {
   const listed = schema.ruleOf(element).attributes;
   const agent = store.session?.role === "admin" ? agentOf(schema, element) : "";
   const { data, error } = agent ? query(`config/agent?${agent}`) : { data: undefined, error: undefined };
-  if (!data) return { attributes: listed, agent: "", waiting: Boolean(agent) && !error, problem: error };
+  const inForce = (/** @type {Attribute[]} */ all) =>
+    (element.tagName === "device" ? all.map((attribute) => withFenceDevice(element, attribute, data?.parameters || [])) : all);
+  if (!data) return { attributes: inForce(listed), agent: "", waiting: Boolean(agent) && !error, problem: error };
   /** @type {Parameter[]} */
   const parameters = isFencing(element) ? fenceParameters(element, data.parameters) : data.parameters;
   // The schema lists the parameters of all fence agents. Those that it explains are fenced's own.
@@ -98,5 +139,5 @@ export function attributesOf(schema, element) {
     const [parameter, attribute] = [parameters.find((p) => p.name === name), listed.find((a) => a.name === name)];
     return parameter ? joined(element, parameter, attribute) : attribute || [];
   });
-  return { attributes, agent, waiting: false };
+  return { attributes: inForce(attributes), agent, waiting: false };
 }

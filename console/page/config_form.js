@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // The tree of cluster.conf, and the form of the selected element, built from the schema and its agent's metadata.
-import { attributesOf } from "./config_agent.js";
+import { attributesOf, namesEverWritten } from "./config_agent.js";
 import { h, valueOf } from "./dom.js";
 import { redraw, refusal, store } from "./store.js";
 import { button, field, loaded, notice } from "./widgets.js";
@@ -107,7 +107,8 @@ function attributeField(draft, schema, element, attribute) {
     finding.severity === "error" && finding.attribute === name && draft.elementOf(finding) === element);
   const offers = suggestions(schema, element, attribute);
   const oninput = (/** @type {Event} */ event) => {
-    if (valueOf(event)) element.setAttribute(name, valueOf(event));
+    const typed = valueOf(event);
+    if (typed && !attribute.meansEmpty?.includes(typed.replace(/[\s"]/g, "").toLowerCase())) element.setAttribute(name, typed);
     else element.removeAttribute(name);
     draft.commit();
   };
@@ -115,9 +116,9 @@ function attributeField(draft, schema, element, attribute) {
     h("input", { name, oninput, value: masked ? "" : value, placeholder: masked ? "set" : fallback, spellcheck: "false",
       type: secret ? "password" : "text", autocomplete: secret ? "new-password" : "off",
       list: offers.length > 0 && `values-${name}`, "aria-invalid": fault && "true",
-      readonly: name === "config_version" || Boolean(refusal("admin")) }),
+      readonly: name === "config_version" || attribute.locked || Boolean(refusal("admin")) }),
     offers.length > 0 && h("datalist", { id: `values-${name}` }, offers.map((offer) => h("option", null, offer))),
-  ], fault?.message || (name === "config_version" ? "Apply raises it." : help || range));
+  ], fault?.message || (name === "config_version" ? "Apply raises it." : help || range), name);
 }
 
 /** @param {Draft} draft @param {Schema} schema @param {Element} element */
@@ -125,7 +126,7 @@ export function form(draft, schema, element) {
   const rule = schema.ruleOf(element);
   const { attributes: offered, agent, waiting, problem } = attributesOf(schema, element);
   const attributes = offered.filter(({ name, old }) => !old || element.hasAttribute(name));
-  for (const name of element.getAttributeNames().filter((given) => !attributes.some((known) => known.name === given))) {
+  for (const name of [...namesEverWritten(element)].filter((given) => !attributes.some((known) => known.name === given))) {
     // Neither the schema nor the agent knows it, so only its placeholder shows that it is a secret.
     const secret = hidden.get(element)?.includes(name) || MASKED.test(element.getAttribute(name) || "");
     attributes.push({ name, required: false, old: false, secret, help: "", range: "", fallback: "", values: [] });

@@ -3,7 +3,7 @@
 
 /**
  * @typedef {{name: string, required: boolean, old: boolean, secret: boolean, help: string, range: string, fallback: string,
- *   values: string[]}} Attribute
+ *   values: string[], locked?: boolean, meansEmpty?: string[]}} Attribute
  * @typedef {{attributes: Attribute[], children: {name: string, many: boolean, old: boolean, pattern: Element}[], loose: boolean}} Rule
  */
 

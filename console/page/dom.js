@@ -60,6 +60,16 @@ function identity(node) {
 }
 
 /**
+ * A node that is moved would lose the focus.
+ * @param {Node} node @param {Node} parent @param {Node | null} before
+ */
+function place(node, parent, before) {
+  const focused = document.activeElement;
+  parent.insertBefore(node, before);
+  if (focused instanceof HTMLElement && node.contains(focused)) focused.focus({ preventScroll: true });
+}
+
+/**
  * Makes the children of PARENT look like FRESH. Elements with the same tag and data-key are kept, and with them focus,
  * selection and scroll position. A <div> must also have the same first class. A field with data-free keeps what the user typed.
  * @param {Node} parent @param {Node[]} fresh
@@ -80,7 +90,7 @@ export function patch(parent, fresh) {
     if (old instanceof Element) patchElement(old, node);
     else if (old && old.nodeValue !== node.nodeValue) old.nodeValue = node.nodeValue;
     if (old && old === cursor) cursor = old.nextSibling;
-    else parent.insertBefore(old || node, cursor);
+    else place(old || node, parent, cursor);
   });
 }
 

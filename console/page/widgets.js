@@ -42,9 +42,9 @@ export const meter = (share, label) =>
 /** @param {[string, Child][]} pairs */
 export const facts = (pairs) => h("dl.facts", null, pairs.map(([term, value]) => [h("dt", null, term), h("dd", null, value)]));
 
-/** @param {string} label @param {Child} control @param {Child} [help] */
-export const field = (label, control, help) =>
-  h("label.field", { "data-key": label }, h("span", null, label), control, help && h("small", null, help));
+/** @param {string} label @param {Child} control @param {Child} [help] @param {string} [key] for a label that may change */
+export const field = (label, control, help, key = label) =>
+  h("label.field", { "data-key": key }, h("span", null, label), control, help && h("small", null, help));
 
 /**
  * A button that is off says why, and stays in the tab order so that the reason can be read.

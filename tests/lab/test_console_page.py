@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The web console in Chromium, on a cluster of three nodes. The tests share one lab and one browser."""
 import contextlib
+import functools
 import html
 import re
 import signal
@@ -447,10 +448,12 @@ END
 """ % html.escape(MARKUP)
 
 
-def test_a_form_has_the_parameters_of_its_agent_and_outlives_a_missing_one(site, page):
-    def control(name, what):
-        return page.script("const e = document.querySelector(`[name=${arguments[0]}]`); return e && e." + what, name)
+def property_of(page, name, what):
+    return page.script("const e = document.querySelector(`[name=${arguments[0]}]`); return e && e." + what, name)
 
+
+def test_a_form_has_the_parameters_of_its_agent_and_outlives_a_missing_one(site, page):
+    control = functools.partial(property_of, page)
     site.n1.write("/etc/cluster/agents/fence_site", SITE_AGENT, 0o755)
     update(site.n1, "<fence_daemon ", '<fence_daemon agent_path="/etc/cluster/agents" ')
     page.go("configuration")
@@ -482,6 +485,116 @@ def test_a_form_has_the_parameters_of_its_agent_and_outlives_a_missing_one(site,
     page.go("configuration/xml")
     assert 'rack="r7"' in page.script("return document.querySelector('textarea').value")
     page.click("Discard")
+
+
+def draft_text(page):
+    page.go("configuration/xml")
+    return page.script("return document.querySelector('textarea').value")
+
+
+def edit_draft(site, page, *changes):
+    """Begin a new draft with these replacements, and open its forms."""
+    page.login(site.url, "admin", lab_console.PASSWORD)
+    page.see("admin on n1", "header")
+    text = draft_text(page)
+    for old, new in changes:
+        assert old in text
+        text = text.replace(old, new, 1)
+    page.script("""const area = document.querySelector("textarea");
+        area.value = arguments[0];
+        area.dispatchEvent(new Event("input"));""", text)
+    page.go("configuration")
+
+
+@pytest.fixture(name="control")
+def control_fixture(page):
+    yield functools.partial(property_of, page)
+    page.click("Discard")
+
+
+def test_the_form_writes_no_off_for_a_fence_flag_that_is_off_by_default(site, page, control):
+    edit_draft(site, page, ("<fencedevices>", '<fencedevices><fencedevice name="vm" agent="fence_virsh" '
+                            'missing_as_off="1" ssh="1"/>'))
+    page.click("Fence devices")
+    page.click("Fence device vm")
+    page.see("Missing port returns OFF", ".editor .card")
+    offers = control("missing_as_off", "list.textContent"), control("ssh", "list.textContent")
+    page.fill("[name=missing_as_off]", "0")
+    page.fill("[name=ssh]", "0")
+    assert '"fence_virsh" ssh="0"/>' in draft_text(page) and offers == ("1", "10")
+
+
+@pytest.mark.parametrize("agent", ["fence_apc", "fence_none"])
+def test_the_form_of_a_device_says_that_the_fence_devices_value_wins(site, page, control, agent):
+    edit_draft(site, page,
+               ("<fence>", '<fence><method name="first"><device name="pdu" login="mine" ip="other"/></method>'),
+               ("<fencedevices>", f'<fencedevices><fencedevice name="pdu" agent="{agent}" ipaddr="pdu1" login="all" '
+                'delay="5" agent_timeout="9"/>'))
+    for label in ("Nodes", "Node n1", "Fencing", "Method first", "Device pdu"):
+        page.click(label, ".tree")
+    page.see("Physical plug" if agent == "fence_apc" else "no fence agent", ".editor .card")
+    page.see("This value is ignored: the fence device has login=all", ".editor .card")
+    assert ("the fence device has ipaddr=pdu1" in control("ip", "parentElement.textContent")) == (agent == "fence_apc")
+    assert [control(name, "readOnly") for name in ("delay", "login", "agent_timeout")] == [True, False, False]
+    assert control("agent_timeout", "placeholder") == "9 (from the fence device)"
+
+
+SITE_RESOURCE = """#!/bin/sh
+while [ -e /run/queue.slow ]; do sleep 0.1; done
+cat <<'END'
+<resource-agent name="queue"><parameters>
+<parameter name="name" primary="1"/>
+<parameter name="spool" required="1"><shortdesc>Holds the jobs</shortdesc></parameter>
+<parameter name="dir" required="1" deprecated="1"/><parameter name="mode" deprecated="1"/>
+<parameter name="purge"><content type="boolean" default="No"/></parameter>
+<parameter name="sync"><content type="boolean" default="YES"/></parameter>
+</parameters></resource-agent>
+END
+"""
+
+
+@pytest.fixture(name="queue_agent")
+def queue_agent_fixture(site):
+    site.n1.write("/etc/cluster/site/queue", SITE_RESOURCE, 0o755)
+    site.n1.run("mount", "-n", "--bind", "/etc/cluster/site", "/usr/share/cluster", check=True)
+    yield
+    site.n1.run("sh", "-c", "rm -f /run/queue.slow; umount -n -l /usr/share/cluster", check=True)
+
+
+def test_a_resource_of_a_sites_own_type_is_added_with_the_forms(site, page, control, queue_agent):
+    edit_draft(site, page, ('recovery="relocate"', 'recovery="restart"'))
+    page.click("Service db")
+    page.choose("[name=kind]", "queue")
+    page.click("Add")
+    page.see("spool (required)\nHolds the jobs", ".editor .card")
+    # rgmanager insists on a required parameter even if it is deprecated.
+    assert [control(name, "type") for name in ("dir", "mode", "provider")] == ["text", None, None]
+    assert [control(name, "list.textContent") for name in ("purge", "sync")] == ["yesno", "YESNO"]
+    page.fill("[name=name]", "jobs")
+    page.fill("[name=spool]", "/srv")
+    assert '<queue name="jobs" spool="/srv"/>' in draft_text(page)
+
+
+def test_a_field_keeps_the_focus_when_a_slow_agent_answers(site, page, control, queue_agent):
+    edit_draft(site, page, ('<script name="db"', '<queue spool="/srv" name="jobs"/><script name="db"'))
+    page.click("Service db")
+    page.until("the check of the draft", lambda: "not checked yet" not in page.text(".draftbar"))
+    site.n1.write("/run/queue.slow", "")
+    page.click("queue jobs")
+    page.see("<queue>", ".editor .card")
+    page.script("document.querySelector('[name=name]').focus()")
+    site.n1.run("rm", "/run/queue.slow", check=True)
+    page.see("name (required)", ".editor .card")
+    assert page.script("return document.activeElement.name") == "name"
+
+
+def test_an_emptied_field_stays_when_the_agent_is_missing(site, page, control):
+    edit_draft(site, page, ('<script name="db"', '<gone name="jobs" spool="/srv"/><script name="db"'))
+    page.click("Service db")
+    page.click("gone jobs")
+    page.fill("[name=spool]", "")
+    page.go("configuration")
+    assert control("spool", "value") == ""
 
 
 def test_a_draft_stays_and_is_held_back_when_another_version_arrives(site, page):

@@ -31,7 +31,7 @@ enum rg_feature {
 	RG_F_MAINTENANCE, /* <rm maintenance="1"> */
 	/* version 6 */
 	RG_F_INSTANCES, /* instances=; the rules ask rg_cluster.required_version, which outlasts an older member's visit */
-	RG_F_WAVERING, /* a node says when the verdict of a probe is about to change, and nothing moves for it meanwhile */
+	RG_F_WAVERING, /* a node says when the verdict of a probe is in doubt, and nothing moves for it meanwhile */
 	RG_F_REMOVED_RUNS_ON, /* a removed service that nobody can stop is failed, not stopped */
 	RG_F_TWO_STAMPS, /* the records of a disable and of a freeze are merged each by itself */
 	RG_NFEATURES

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rg_probe.h"
 
+#include <string.h>
+
 #include "rg_meta.h"
 
 _Static_assert(RG_NPROBES <= 32, "a node has one bit for each probe");
@@ -39,3 +41,16 @@ const struct rg_probe_type rg_probe_types[RG_NPROBES] = {
 		.retry = "a node is healthy again",
 	},
 };
+
+static bool same_text(const char *a, const char *b)
+{
+	return a && b ? !strcmp(a, b) : a == b;
+}
+
+bool rg_probe_same(const struct rg_probe *a, const struct rg_probe *b)
+{
+	for (unsigned i = 0; i < RG_PROBE_ARGS; i++)
+		if (!same_text(a->args[i], b->args[i]))
+			return false;
+	return same_text(a->helper, b->helper) && a->interval_s == b->interval_s;
+}

@@ -34,4 +34,6 @@ struct rg_probe_type {
 
 extern const struct rg_probe_type rg_probe_types[RG_NPROBES];
 
+bool rg_probe_same(const struct rg_probe *a, const struct rg_probe *b);
+
 #endif

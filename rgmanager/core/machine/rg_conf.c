@@ -137,6 +137,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	}
 	snprintf(old, sizeof(old), "%" PRIu64, rg->cluster.version);
 	snprintf(now, sizeof(now), "%" PRIu64, version);
+	rg_probes_renew(rg, rm);
 	rg_rm_free(rg->cluster.rm);
 	rg->cluster.rm = rm;
 	rg->cluster.version = version;

@@ -111,6 +111,7 @@ struct rg_node *rg_node_get(struct rg *rg, uint32_t nodeid); /* made if new; NUL
 void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* if no node could start it; accepts NULL */
 void rg_probes_view(struct rg *rg);
+void rg_probes_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 void rg_apply_probe(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 
 /* rg_view.c */

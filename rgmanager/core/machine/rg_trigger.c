@@ -72,6 +72,23 @@ void rg_probes_view(struct rg *rg)
 	}
 }
 
+/* A probe that comes or goes leaves every verdict in doubt. Else the first node to report would look unlike the others. */
+void rg_probes_renew(struct rg *rg, const struct rg_rm *next)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	for (unsigned id = 0; c->rm && id < RG_NPROBES; id++) {
+		const struct rg_probe *was = &c->rm->probes[id], *now = &next->probes[id];
+
+		if (!rg_probe_same(was, now))
+			rg->probes[id].outdated = true;
+		if (!was->args[0] == !now->args[0] || !rg_has(c, RG_F_WAVERING) || !rg_has(c, rg_probe_types[id].feature))
+			continue;
+		for (unsigned i = 0; i < c->n_nodes; i++)
+			c->nodes[i].wavering |= (uint32_t)c->nodes[i].present << id;
+	}
+}
+
 /* Placement has stopped avoiding the node: services get the chance that they get when a node joins. */
 static void node_returns(struct rg *rg, const struct rg_node *n, const char *why)
 {

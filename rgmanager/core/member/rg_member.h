@@ -61,6 +61,7 @@ struct rg_peer {
 struct rg_probe_run {
 	uint64_t child; /* the program that runs; 0: none */
 	uint64_t due_ms;
+	bool outdated; /* cluster.conf has changed the probe since its last run began */
 	bool known, fails; /* the verdict */
 	unsigned against; /* results in a row that contradict it */
 	bool sent; /* the verdict has not been delivered yet */

@@ -70,7 +70,8 @@ static void send_verdict(struct rg *rg, unsigned id)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 	struct rg_probe_run *p = &rg->probes[id];
-	bool wavers = p->known && p->against && rg_has(&rg->cluster, RG_F_WAVERING);
+	bool in_doubt = p->known ? p->against != 0 : me && me->ready && is_in_force(rg, id);
+	bool wavers = in_doubt && rg_has(&rg->cluster, RG_F_WAVERING);
 
 	if (me && rg->admitted && !rg->exiting && !p->sent &&
 		(rg_node_fails(me, id) != p->fails || rg_node_wavers(me, id) != wavers)) {
@@ -84,9 +85,20 @@ static void send_verdict(struct rg *rg, unsigned id)
 	}
 }
 
+/* The verdict stays. A result of the earlier definition does not count, and the new one runs at once. */
+static void drop_run(struct rg *rg, struct rg_probe_run *p)
+{
+	if (p->child)
+		clu_out_kill(rg->out, p->child);
+	p->child = p->due_ms = 0;
+	p->outdated = false;
+}
+
 void rg_probes_act(struct rg *rg)
 {
 	for (unsigned id = 0; id < RG_NPROBES; id++) {
+		if (rg->probes[id].outdated)
+			drop_run(rg, &rg->probes[id]);
 		if (!is_in_force(rg, id))
 			rg->probes[id].known = rg->probes[id].fails = false;
 		if (rg->now_ms >= next_run_ms(rg, id))

@@ -71,7 +71,7 @@ struct rg_node {
 	uint64_t fence_seq; /* of its newest fencing that was delivered here */
 	bool drained; /* no service is to run there (rg_drain.c) */
 	uint32_t failing; /* a bit for each probe that it fails (rg_probe.h) */
-	uint32_t wavering; /* a bit for each probe whose last result contradicts that verdict */
+	uint32_t wavering; /* a bit for each probe whose last result contradicts that verdict, or whose first is due */
 	bool surveyed; /* it has answered the present survey */
 	bool known_off; /* in maintenance mode: it was fenced, and has not joined since */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */

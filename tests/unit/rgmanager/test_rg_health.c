@@ -8,9 +8,13 @@
 
 #include "rg_world.h"
 
-#define CONF "<cluster name='alpha' config_version='1'><clusternodes><clusternode name='n1' nodeid='1'/>" \
-	     "<clusternode name='n2' nodeid='2'/><clusternode name='n3' nodeid='3'/></clusternodes>"      \
-	     "<rm health_program='ping' health_interval='10'>" DOMAINS "<service name='web' domain='d'>" RES "</service>" TAIL
+#define IN(domain, version, check)                                                                                    \
+	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'/>"        \
+	"<clusternode name='n2' nodeid='2'/><clusternode name='n3' nodeid='3'/></clusternodes><rm " check ">" DOMAINS \
+	"<service name='web' domain='" domain "'>" RES "</service>" TAIL
+#define WITH(version, check) IN("d", version, check)
+#define PING "health_program='ping' health_interval='10'"
+#define CONF WITH("1", PING)
 
 static struct world *running(uint32_t proto)
 {
@@ -57,6 +61,8 @@ static void nothing_moves_when_all_are_as_bad(void **state)
 	w_fail(w, "1 health ping");
 	checks(w, 5);
 	assert_false(w_logged(w, " stop "));
+	for (unsigned i = 0; i < 2; i++)
+		assert_non_null(strstr(w_ask(w, 2, "why", WEB)->why_of->nodes[i]->why, "; the node fails its health check"));
 	w_ends(w, 1);
 	w_expect(w, WEB, RG_STARTED, 2);
 	w_free(w);
@@ -225,6 +231,86 @@ static void nothing_moves_when_the_gateway_of_all_fails_and_returns(void **state
 	w_free(w);
 }
 
+static struct world *running_with(const char *conf)
+{
+	struct world *w = w_new(conf);
+
+	w_boot_all(w, 2);
+	w_log_reset(w);
+	return w;
+}
+
+static void a_new_check_waits_for_the_first_result_of_the_other_node(void **state)
+{
+	for (unsigned both_fail = 0; both_fail <= 1; both_fail++) {
+		struct world *w = running_with(WITH("1", ""));
+
+		w_fail(w, "1 health ping");
+		if (both_fail)
+			w_fail(w, "2 health ping");
+		w->hold_nodes = 1u << 2;
+		w_config(w, WITH("2", PING));
+		assert_false(w_logged(w, " stop "));
+		w->hold_nodes = 0;
+		w_run(w);
+		w_expect(w, WEB, RG_STARTED, both_fail ? 1 : 2);
+		w_free(w);
+	}
+}
+
+static void a_new_check_waits_for_a_node_that_has_not_read_it_yet(void **state)
+{
+	struct world *w = running_with(WITH("1", ""));
+
+	w_fail(w, "1 health ping");
+	w->hangs = 1u << 2;
+	w_config(w, WITH("2", PING));
+	assert_false(w_logged(w, " stop "));
+	w_free(w);
+}
+
+static void nothing_moves_when_a_check_that_all_fail_is_removed(void **state)
+{
+	for (unsigned owner = 1; owner <= 2; owner++) {
+		struct world *w = running_with(IN("nofb", "1", PING));
+
+		if (owner == 2)
+			assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+		w_fail(w, "1 health ping");
+		w_fail(w, "2 health ping");
+		checks(w, 3);
+		w_log_reset(w);
+		w_config(w, IN("nofb", "2", ""));
+		assert_false(w_logged(w, " stop "));
+		w_free(w);
+	}
+}
+
+static void the_result_of_a_replaced_check_does_not_count(void **state)
+{
+	struct world *w = running_with(WITH("1", ""));
+
+	w_fail(w, "1 health typo");
+	w->hold_nodes = 1u << 1;
+	w_config(w, WITH("2", "health_program='typo'"));
+	w_config(w, WITH("3", PING));
+	w->hold_nodes = 0;
+	w_run(w);
+	assert_false(w_logged(w, " stop "));
+	w_free(w);
+}
+
+static void a_shorter_interval_counts_at_once(void **state)
+{
+	struct world *w = running_with(WITH("1", "health_program='ping' health_interval='3600'"));
+
+	w_config(w, WITH("2", PING));
+	w_fail(w, "1 health ping");
+	checks(w, 3);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -240,6 +326,11 @@ int main(void)
 		cmocka_unit_test(health_that_returns_brings_a_retry),
 		cmocka_unit_test(a_link_brings_five_attempts),
 		cmocka_unit_test(nothing_moves_when_the_gateway_of_all_fails_and_returns),
+		cmocka_unit_test(a_new_check_waits_for_the_first_result_of_the_other_node),
+		cmocka_unit_test(a_new_check_waits_for_a_node_that_has_not_read_it_yet),
+		cmocka_unit_test(nothing_moves_when_a_check_that_all_fail_is_removed),
+		cmocka_unit_test(the_result_of_a_replaced_check_does_not_count),
+		cmocka_unit_test(a_shorter_interval_counts_at_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -350,7 +350,7 @@ void sim_run_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k,
 			end.victim = c->victim = sim_power_agent(w, node, run, &end, &took_us);
 			if (end.victim)
 				sim_check_fence_begin(w, node, end.victim);
-		} else if (run->name && !strcmp(run->name, rg_probe_types[RG_PROBE_HEALTH].name)) {
+		} else if (rg_probe_find(run->name) < RG_NPROBES) {
 			/* While faults last, each node is unhealthy for 20 s of every minute. */
 			end.exit_code = !w->calm && (w->now_us / (20000 * MS) + node) % 3 == 0;
 			took_us = 10 * MS;

@@ -386,9 +386,10 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 	end_in(s, c, &end, took_us);
 }
 
-static void run_health(struct rgsim *s, struct rgsim_child *c)
+/* Only health has an event that makes it fail. */
+static void run_probe(struct rgsim *s, struct rgsim_child *c, enum rg_probe_id id)
 {
-	struct ending end = { .exit_code = (s->unhealthy & SIM_BIT(c->node)) != 0 };
+	struct ending end = { .exit_code = id == RG_PROBE_HEALTH && s->unhealthy & SIM_BIT(c->node) };
 
 	end_in(s, c, &end, s->opt.status_ms * 1000);
 }
@@ -401,8 +402,8 @@ void rgsim_run(void *ctx, unsigned node, enum sim_daemon_kind k, const struct cl
 	rgsim_watch(s);
 	if (k == SIM_FENCED)
 		run_fence(s, c, run);
-	else if (run->name && !strcmp(run->name, rg_probe_types[RG_PROBE_HEALTH].name))
-		run_health(s, c);
+	else if (rg_probe_find(run->name) < RG_NPROBES)
+		run_probe(s, c, rg_probe_find(run->name));
 	else
 		run_resource(s, c, run);
 }

@@ -42,6 +42,14 @@ const struct rg_probe_type rg_probe_types[RG_NPROBES] = {
 	},
 };
 
+enum rg_probe_id rg_probe_find(const char *name)
+{
+	for (unsigned id = 0; name && id < RG_NPROBES; id++)
+		if (!strcmp(name, rg_probe_types[id].name))
+			return id;
+	return RG_NPROBES;
+}
+
 static bool same_text(const char *a, const char *b)
 {
 	return a && b ? !strcmp(a, b) : a == b;

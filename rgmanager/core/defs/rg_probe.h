@@ -34,6 +34,7 @@ struct rg_probe_type {
 
 extern const struct rg_probe_type rg_probe_types[RG_NPROBES];
 
+enum rg_probe_id rg_probe_find(const char *name); /* by clu_run.name, which may be NULL; RG_NPROBES: it is no probe */
 bool rg_probe_same(const struct rg_probe *a, const struct rg_probe *b);
 
 #endif

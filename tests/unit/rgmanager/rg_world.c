@@ -166,7 +166,7 @@ static void on_run(struct world *w, unsigned node, const struct clu_run *r)
 		on_event_program(w, c, r);
 		return;
 	}
-	if (!strcmp(r->name, rg_probe_types[RG_PROBE_HEALTH].name)) {
+	if (rg_probe_find(r->name) < RG_NPROBES) {
 		snprintf(c->op, sizeof(c->op), "%s", r->name);
 		snprintf(c->key, sizeof(c->key), "%s", r->argv[2]);
 		return;

@@ -16,6 +16,10 @@
 #include "cman_check.h"
 #include "cman_doc.h"
 
+/* The test for an attribute whose value fenced takes as off. */
+#define OFF "[contains(' 0 no off false ', concat(' ', translate(normalize-space(), 'NOFALSE', 'nofalse'), ' '))]"
+#define FENCE_FLAGS(test) "(//fencedevice | //device)/@*[" test "]" OFF
+
 /* Settings that earlier releases treat differently. A row stays while an upgrade from such a release is supported. */
 static const struct {
 	const char *xpath, *change;
@@ -42,6 +46,13 @@ static const struct {
 	{ "//device[@option or @blade or @fm]",
 		"Old spellings (option, blade, fm) now reach the fence agent as action and port: option=\"off\" leaves the "
 		"node off. See fence_tool plan NODE." },
+	{ FENCE_FLAGS("translate(name(), '-', '_')='ssl_insecure' or name()='insecure' or name()='notls' or name()='tls1.0'"),
+		"ssl_insecure, insecure, notls and tls1.0 are now off when set to 0; agents took that as on. Fencing fails if the "
+		"device needs them, as when its certificate is not trusted. Set them to 1 to keep the old behaviour, and run "
+		"fence_check." },
+	{ FENCE_FLAGS("translate(name(), '-', '_')='missing_as_off'"),
+		"missing_as_off is now off when set to 0; agents took that as on. A machine that its fence device does not know no "
+		"longer counts as fenced." },
 	{ "//clusternode[not(unfence)]/fence/method/device[@name=//fencedevice[@agent='fence_scsi' or "
 	  "@agent='fence_mpath' or @agent='fence_ifmib' or @agent='fence_brocade' or @agent='fence_cisco_mds' or "
 	  "@agent='fence_sanbox2']/@name]",

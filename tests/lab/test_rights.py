@@ -19,6 +19,7 @@ pytestmark = pytest.mark.needs("ccsd", "fenced", "rgmanager", "clustat", "clusvc
 
 SECRET = "planted-"
 SWITCH = ('<fencedevice name="switch" agent="/etc/cluster/fence_site" ipaddr="switch" passwd="planted-passwd" '
+          'ssl_insecure="No" '
           'community="planted-community" snmp_priv_passwd="planted-priv" hexadecimal_kg="planted-kg"/>')
 # Records every command line of the node while it runs. It fails, and repeats its input as a verbose agent does.
 AGENT = """#!/bin/sh
@@ -193,8 +194,10 @@ def test_check_upgrade_says_what_a_restart_changes(cluster):
     n1 = cluster.lab.nodes[0]
 
     def findings():
-        found = json.loads(n1.run("cman_tool", "check", "--upgrade", "--json", timeout=60).out)["findings"]
-        return {(f["part"], f["verdict"]): f["text"] for f in found}
+        texts = {}
+        for f in json.loads(n1.run("cman_tool", "check", "--upgrade", "--json", timeout=60).out)["findings"]:
+            texts[f["part"], f["verdict"]] = texts.get((f["part"], f["verdict"]), "") + f["text"]
+        return texts
     assert {("daemons", "ok"), ("corosync", "ok"), ("quorum", "ok")} <= set(findings())
     # An earlier release: another program for ccsd, and another default in corosync's file.
     n1.run("cp", os.path.join(STAGE, "sbin/ccsd"), "/var/lib/ccsd", check=True)
@@ -207,6 +210,7 @@ def test_check_upgrade_says_what_a_restart_changes(cluster):
     cluster.wait_members(["n1", "n2"])
     found = findings()
     assert ("changes", "warning") in found and ("changes", "unknown") not in found
+    assert "its certificate" in found["changes", "warning"] and "missing_as_off" not in found["changes", "warning"]
     assert found["daemons", "warning"].endswith(": ccsd")
     assert "totem.token: 2000 -> 3000" in found["corosync", "warning"]
     assert "all services stop" in found["quorum", "warning"]

@@ -312,22 +312,10 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 	clu_buf_free(&errs);
 }
 
-/*
- * The package fence-agents puts its watchdog checks into the shared folder. They ignore the action, and may reset the node.
- * In other folders, only copies of today's checks count: a site's agent may be named fence_*.
- */
+/* The package fence-agents puts its watchdog checks into the shared folder. They ignore the action, and may reset the node. */
 static bool is_watchdog_check(const char *path)
 {
-	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
-	char folder[PATH_MAX];
-	struct stat its, shared;
-
-	if (fnmatch("fence_*", name, 0))
-		return false;
-	if (!fnmatch("fence_scsi_check*", name, 0) || !fnmatch("fence_mpath_check*", name, 0))
-		return true;
-	snprintf(folder, sizeof(folder), "%.*s.", (int)(name - path), path);
-	return !stat(folder, &its) && !stat(SHARED_FOLDER, &shared) && its.st_dev == shared.st_dev && its.st_ino == shared.st_ino;
+	return !fnmatch("*/fence_scsi_check*", path, 0) || !fnmatch("*/fence_mpath_check*", path, 0);
 }
 
 /* -EPERM: the program at `path` must not be run. */

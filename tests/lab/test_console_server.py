@@ -213,12 +213,14 @@ def test_only_an_installed_agent_is_asked_for_its_parameters_and_a_broken_one_is
         answer = lab_schema.check("config_agent", admin.ok("/api/config/agent?" + query))
         return {p["name"]: p for p in answer["parameters"]}
 
-    console.node.write("/etc/cluster/site/fence_helper", "#!/bin/sh\ntouch /run/ran\n", 0o755)
-    console.node.write("/etc/cluster/site/mine", "#!/bin/sh\n", 0o755)
+    console.node.write("/etc/cluster/site/fence_mpath_check", "#!/bin/sh\ntouch /run/ran\n", 0o755)
+    for name in ("mine", "fence_door"):
+        console.node.write("/etc/cluster/site/" + name, "#!/bin/sh\n", 0o755)
     console.node.run("mount", "-n", "--bind", "/etc/cluster/site", "/usr/share/cluster", check=True)
     schema = lab_schema.check("config_schema", admin.ok("/api/config/schema"))
     assert "passwd" in schema["secrets"]["agent-parameters"]
-    assert {"ip", "fs", "mine", "fence_helper"} - set(schema["resource_types"]) == {"fence_helper"}
+    assert {"ip", "fs", "mine", "fence_door"} <= set(schema["resource_types"])
+    assert "fence_mpath_check" not in schema["resource_types"]
     ipmi = parameters("fence=fence_ipmilan")
     assert ipmi["password"]["secret"] and not ipmi["password_script"]["secret"] and "md5" in ipmi["auth"]["choices"]
     assert parameters("fence=fence_apc")["ip"]["obsoletes"] == "ipaddr"
@@ -228,7 +230,7 @@ def test_only_an_installed_agent_is_asked_for_its_parameters_and_a_broken_one_is
         console.node.write("/etc/cluster/agents/fence_" + name, "#!/bin/sh\n" + body + "\n", 0o755)
     for query, status, why in (
             ("", 400, "either"), ("fence=/etc/cluster/agents/fence_plain", 400, "path"),
-            ("resource=../fence/x", 400, "path"), ("resource=fence_helper", 404, "is not run"),
+            ("resource=../fence/x", 400, "path"), ("resource=fence_mpath_check", 404, "is not run"),
             ("resource=ocf:heartbeat:.ocf-shellfuncs", 400, "path"), ("fence=rgmanager", 400, "fence_"),
             ("fence=fence_node", 400, "fence_"), ("fence=fence_none", 404, "no fence agent"),
             ("resource=ocf:none:none", 404, "no resource agent"), ("fence=fence_plain", 404, "contains no metadata"),
@@ -236,7 +238,7 @@ def test_only_an_installed_agent_is_asked_for_its_parameters_and_a_broken_one_is
             ("resource=mine", 404, "printed no metadata"), ("fence=fence_slow", 502, "timed out")):
         answer = admin.call("GET", "/api/config/agent?" + query)
         assert answer[0] == status and why in answer[1]["error"], (query, answer)
-    assert "is not run" in console.node.run("rg_test", "/usr/share/../share/cluster/", "rules", "fence_helper").err
+    assert "is not run" in console.node.run("rg_test", "rules", "fence_mpath_check").err
     assert console.node.run("test", "-e", "/run/ran").code != 0
 
 

@@ -2,6 +2,7 @@
 """A pulse pair in Chromium: failover services, the restart of pulse, and a reload that lvsd refuses."""
 import contextlib
 import os
+import re
 import signal
 import types
 
@@ -156,10 +157,11 @@ def test_a_running_pair_keeps_its_kind_of_service(site):
 
 
 def daemons_of(node):
-    """A child of pulse has its name too, until it has begun to run its program."""
-    pids = node.pids_of("pulse")
-    stats = {pid: read_file("/proc/%d/stat" % pid).rpartition(")")[2].split() for pid in pids}
-    return [pid for pid, fields in stats.items() if fields and int(fields[1]) not in pids]
+    """The console's queries have pulse's name too, and so has a child until it runs its program."""
+    daemon = node.read("/run/hawser/pulse.pid").strip()
+    # The last number of NSpid is the one inside the node.
+    return [pid for pid in node.pids_of("pulse")
+            if re.search(r"^NSpid:.*\s%s$" % daemon, read_file("/proc/%d/status" % pid), re.M)]
 
 
 def test_pulse_restarts_only_if_it_would_come_back_and_the_dialog_says_who_serves(site):
@@ -170,6 +172,7 @@ def test_pulse_restarts_only_if_it_would_come_back_and_the_dialog_says_who_serve
     assert "does not run" in refusal()
     with pair(site, FOS, OTHER_CF):
         before = daemons_of(site.n1)
+        assert len(before) == 1
         site.n1.write(OTHER_CF, FOS + "nonsense = 1\n")
         page = visit(site, 1, "balancing")
         page.click("Restart pulse")

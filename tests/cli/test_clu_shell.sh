@@ -108,7 +108,12 @@ await says timer=1
 
 # The client of an unanswered request goes away; the core hears of it.
 expect 110 "deadline" ask hold 50
-await says gone=1
+# On a busy machine the deadline may pass before the request is sent. Then it is asked again.
+# shellcheck disable=SC2317
+heard_of_it() {
+	says 'gone=[1-9]' || { ask hold 50 >/dev/null 2>&1; false; }
+}
+await heard_of_it
 
 # A note: log line with an escaped reason, one history entry.
 expect 0 "" ask 'note it said "no" | ev=x'

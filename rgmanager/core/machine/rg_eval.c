@@ -189,21 +189,15 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 }
 
 /* A started service that a rule stops starts again as soon as the rules allow it. */
-static bool stop_by_rule(struct rg *rg, struct rg_svc *s)
+static inline bool stopped_by_rule(struct rg *rg, struct rg_svc *s)
 {
 	struct clu_buf why = CLU_BUF_INIT;
 
-	if (!rg_must_stop(&rg->cluster, s, &why))
+	if (s->state != RG_STARTED || !rg_must_stop(&rg->cluster, s, &why))
 		return false;
 	rg_svc_stop(rg, s, RG_W_LATER, clu_buf_text(&why));
 	clu_buf_free(&why);
 	return true;
-}
-
-/* Every evaluation asks this of every service, and most are related to no other. */
-static inline bool stopped_by_rule(struct rg *rg, struct rg_svc *s)
-{
-	return s->state == RG_STARTED && s->policy && s->policy->related && stop_by_rule(rg, s);
 }
 
 static bool switched_off(struct rg *rg, struct rg_svc *s)

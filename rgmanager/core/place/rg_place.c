@@ -204,7 +204,7 @@ uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s)
 	return own ? own : s->last_owner;
 }
 
-bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+bool rg_relation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
 	if (rg_is_left_alone(s))
 		return rg_loses_instance(c, s, why);

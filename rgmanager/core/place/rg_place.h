@@ -30,8 +30,15 @@ bool rg_is_spare(const struct rg_cluster *c, const struct rg_svc *s); /* stopped
 bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s); /* where its stop is run again; 0: not known */
 
-/* Of a started service. Each appends its reason. rg_must_stop() is asked only if its policy is `related`. */
-bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* even with nowhere to go */
+/* Of a started service. Each appends its reason. */
+bool rg_relation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* for rg_must_stop() */
+
+/* Even with nowhere to go. Inline, since every evaluation asks this of every service, and most are related to no other. */
+static inline bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	return s->policy && s->policy->related && rg_relation_stops(c, s, why);
+}
+
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* once another node fits */
 bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t better, struct clu_buf *why); /* by nofailback */
 /* The best node that fits and that its failover domain prefers to its owner, in spite of nofailback; 0: none. why may be NULL. */

@@ -34,6 +34,7 @@ enum rg_feature {
 	RG_F_WAVERING, /* a node says when the verdict of a probe is in doubt, and nothing moves for it meanwhile */
 	RG_F_REMOVED_RUNS_ON, /* a removed service that nobody can stop is failed, not stopped */
 	RG_F_TWO_STAMPS, /* the records of a disable and of a freeze are merged each by itself */
+	RG_F_FROZEN_ANSWERS, /* a request that a freeze holds up is answered */
 	RG_NFEATURES
 };
 

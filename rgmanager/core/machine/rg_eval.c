@@ -323,6 +323,19 @@ static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_n
 	return true;
 }
 
+static void evaluate_frozen(struct rg *rg, struct rg_svc *s, const struct rg_node *owner)
+{
+	if (rg_state_active(s->state) && owner && owner->present)
+		return;
+	/* Frozen it was being stopped (no quorum, nobody who would know where it runs) when its node was lost. */
+	if (s->state == RG_STOPPING && !rg_any_lost(&rg->cluster) && !runs_on_unmanaged(rg, s, owner))
+		rg_svc_next(rg, s);
+	/* No node works on a request that came before the freeze. */
+	if (s->req_verb && rg_has(&rg->cluster, RG_F_FROZEN_ANSWERS))
+		rg_svc_answer(rg, s, RG_EFROZEN, rg->cluster.maintenance ? RG_WHY_MAINTENANCE :
+			"it was frozen before the request was done; clustat shows its state, and clusvcadm -U unfreezes it");
+}
+
 static void evaluate_one(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
@@ -330,10 +343,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 
 	rg_search_advance(rg, s);
 	if (s->flags & RG_FLAG_FROZEN) {
-		/* Frozen it was being stopped (no quorum, nobody who would know where it runs) when its node was lost. */
-		if (s->state == RG_STOPPING && !(owner && owner->present) && !rg_any_lost(&rg->cluster) &&
-			!runs_on_unmanaged(rg, s, owner))
-			rg_svc_next(rg, s);
+		evaluate_frozen(rg, s, owner);
 		return;
 	}
 	if (rg_state_active(s->state) && !(owner && owner->present))

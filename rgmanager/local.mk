@@ -126,7 +126,8 @@ EXTRA_DIST += tests/cli/test_prefetch.sh tests/cli/test_health.sh
 # The model of clustat, which the console shares.
 noinst_LTLIBRARIES += libclustat.la
 libclustat_la_SOURCES = rgmanager/lib/clustat_model.h rgmanager/lib/clustat_model.c rgmanager/lib/clustat_read.h \
-	rgmanager/lib/clustat_read.c rgmanager/lib/rg_members.h rgmanager/lib/rg_members.c
+	rgmanager/lib/clustat_read.c rgmanager/lib/rg_members.h rgmanager/lib/rg_members.c \
+	rgmanager/lib/rg_remains.h rgmanager/lib/rg_remains.c
 
 sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \

@@ -9,8 +9,10 @@
 
 #include "clustat_read.h"
 #include "console_channel.h"
+#include "rg_remains.h"
 
 #define LOOK_MS 500
+#define NO_ANSWER "rgmanager does not answer on this node, so the effect is not known. Look on another node.\n"
 
 bool console_effect_await(const struct console_effect *e, struct console_finding *f)
 {
@@ -47,7 +49,6 @@ const json_t *console_named(const json_t *list, const char *name)
 	return member;
 }
 
-/* COMPAT: an older rgmanager tells only the last owner of a failed service. */
 bool console_is_left_on(const json_t *service, const char *node)
 {
 	const json_t *nodes = json_object_get(service, "may_be_active_on"), *name;
@@ -55,8 +56,7 @@ bool console_is_left_on(const json_t *service, const char *node)
 	for (size_t i = 0; (name = json_array_get(nodes, i)); i++)
 		if (json_is_string(name) && !strcmp(json_string_value(name), node))
 			return true;
-	return !nodes && !strcmp(console_string(service, "state_name"), "failed") &&
-	       !strcmp(console_string(service, "last_owner"), node);
+	return false;
 }
 
 static enum console_progress with_services(struct console_finding *f,
@@ -68,7 +68,7 @@ static enum console_progress with_services(struct console_finding *f,
 	if (json_object_get(cluster, "services"))
 		progress = look(f, cluster);
 	else
-		clu_buf_str(&f->effect, "rgmanager does not answer on this node, so the effect is not known. Look on another node.\n");
+		clu_buf_str(&f->effect, NO_ANSWER);
 	json_decref(cluster);
 	return progress;
 }
@@ -150,52 +150,30 @@ static enum console_progress look_placed(struct console_finding *f)
 
 const struct console_effect console_placed = { NULL, look_placed, 10 };
 
-/* What "clustat --json" does not tell. */
-struct standstill {
-	bool known, lost; /* lost: the node is gone, and not fenced yet */
-	const char *why; /* why no service moves, or NULL */
+struct drain {
+	struct console_finding *f;
+	bool pending, missed, lost;
 };
 
-static struct standstill standstill_of(const char *node)
+static void note_remains(void *context, enum rg_remains kind, const char *sentence)
 {
-	struct standstill s = { 0 };
-	struct clustat_reading reading;
-	const Hawser__RgStatus *status;
+	struct drain *d = context;
 
-	if (clustat_read(&reading) < 0)
-		return s;
-	s.known = reading.report.have_services;
-	status = s.known ? reading.status->status : NULL;
-	for (size_t i = 0; status && i < status->n_nodes; i++)
-		s.lost |= status->nodes[i]->lost && !strcmp(status->nodes[i]->name, node);
-	if (status && status->locked)
-		s.why = "the services are locked; \"clusvcadm -u\" unlocks them";
-	else if (reading.report.maintenance)
-		s.why = "the cluster is in maintenance mode";
-	clustat_reading_free(&reading);
-	return s;
+	clu_buf_printf(&d->f->effect, "%s.\n", sentence);
+	d->pending |= kind == RG_REMAINS_MOVING;
+	d->missed |= kind == RG_REMAINS_STAYING;
+	d->lost |= kind == RG_REMAINS_UNKNOWN;
 }
 
-static enum console_progress moved_off(struct console_finding *f, const json_t *service, const char *node, const char *standstill)
+/* Of a service that has left the drained node. */
+static enum console_progress arrived(struct console_finding *f, const json_t *service)
 {
 	const char *name = console_string(service, "name"), *state = console_string(service, "state_name");
-	const char *owner = console_string(service, "owner"), *wait = console_string(service, "waits_for");
-	bool started = !strcmp(state, "started"), there = !strcmp(owner, node);
-	bool frozen = json_is_true(json_object_get(service, "frozen"));
-	bool failed = !strcmp(state, "failed"), left = console_is_left_on(service, node);
+	const char *owner = console_string(service, "owner");
 
-	if (started && there && (frozen || *wait)) {
-		clu_buf_printf(&f->effect, "%s stays on %s: %s%s.\n", name, node, frozen ? "it is frozen" : "it waits for ",
-			frozen ? "" : wait);
-		return CONSOLE_MISSED;
-	}
-	if (started && there && standstill) {
-		clu_buf_printf(&f->effect, "%s stays on %s: %s.\n", name, node, standstill);
-		return CONSOLE_MISSED;
-	}
-	if (left || failed) {
-		clu_buf_printf(&f->effect, "%s %smay still hold its resources on %s: %s.\n", name, failed ? "has failed, and " : "",
-			left ? node : console_string(service, "last_owner"), console_string(service, "why"));
+	if (!strcmp(state, "failed")) {
+		clu_buf_printf(&f->effect, "%s has failed, and may still run on %s: %s.\n", name, console_string(service, "last_owner"),
+			console_string(service, "why"));
 		return CONSOLE_MISSED;
 	}
 	if (!strcmp(state, "stopped") && !json_object_get(service, "instance")) {
@@ -204,45 +182,59 @@ static enum console_progress moved_off(struct console_finding *f, const json_t *
 	}
 	clu_buf_printf(&f->effect, "%s is %s%s%s.\n", name, state, strcmp(owner, "none") ? " on " : "",
 		strcmp(owner, "none") ? owner : "");
-	return (started && !there) || !strcmp(state, "stopped") || !strcmp(state, "disabled") ? CONSOLE_REACHED : CONSOLE_PENDING;
+	return !strcmp(state, "started") || !strcmp(state, "stopped") || !strcmp(state, "disabled") ? CONSOLE_REACHED : CONSOLE_PENDING;
 }
 
 /* "clusvcadm --drain" ends before the moves, and with --wait before the starts on other nodes. */
-static enum console_progress drained_in(struct console_finding *f, const json_t *cluster)
+static enum console_progress drained_in(struct console_finding *f, const Hawser__RgStatus *status, const json_t *cluster)
 {
 	const char *node = console_string(f->arguments, "node");
 	const json_t *earlier = json_object_get(f->before, "services"), *service;
-	struct standstill standstill = standstill_of(node);
-	bool pending = !standstill.known, missed = false;
+	struct clu_buf place = CLU_BUF_INIT;
+	struct drain d = { .f = f };
 
 	if (!json_is_true(json_object_get(console_named(json_object_get(cluster, "nodes"), node), "drained"))) {
 		clu_buf_printf(&f->effect, "%s is not drained. Somebody may have undrained it.\n", node);
 		return CONSOLE_MISSED;
 	}
-	if (standstill.lost) {
-		clu_buf_printf(&f->effect, "%s is lost and not fenced yet, so its services may still run there.\n", node);
+	clu_buf_printf(&place, "on %s", node);
+	if (rg_remains_on(status, node, clu_buf_text(&place), note_remains, &d) < 0)
+		d.pending = true;
+	clu_buf_free(&place);
+	if (d.lost)
 		return CONSOLE_MISSED;
-	}
 	for (size_t i = 0; (service = json_array_get(json_object_get(cluster, "services"), i)); i++) {
 		const json_t *was = console_named(earlier, console_string(service, "name"));
 		enum console_progress progress;
 
-		if (strcmp(console_string(was, "owner"), node) && strcmp(console_string(service, "owner"), node) &&
-			!console_is_left_on(service, node))
+		if (strcmp(console_string(was, "owner"), node) || !strcmp(console_string(service, "owner"), node) ||
+			console_is_left_on(service, node))
 			continue;
-		progress = moved_off(f, service, node, standstill.why);
-		pending |= progress == CONSOLE_PENDING;
-		missed |= progress == CONSOLE_MISSED;
+		progress = arrived(f, service);
+		d.pending |= progress == CONSOLE_PENDING;
+		d.missed |= progress == CONSOLE_MISSED;
 	}
 	clu_buf_printf(&f->effect, "%s is drained: no service starts there.\n", node);
-	if (pending)
+	if (d.pending)
 		return CONSOLE_PENDING;
-	return missed ? CONSOLE_MISSED : CONSOLE_REACHED;
+	return d.missed ? CONSOLE_MISSED : CONSOLE_REACHED;
 }
 
 static enum console_progress look_drained(struct console_finding *f)
 {
-	return with_services(f, drained_in);
+	enum console_progress progress = CONSOLE_PENDING;
+	struct clustat_reading reading;
+	bool read = clustat_read(&reading) == 0;
+	json_t *cluster = read && reading.report.have_services ? clustat_json(&reading.report) : NULL;
+
+	if (cluster)
+		progress = drained_in(f, reading.status->status, cluster);
+	else
+		clu_buf_str(&f->effect, NO_ANSWER);
+	json_decref(cluster);
+	if (read)
+		clustat_reading_free(&reading);
+	return progress;
 }
 
 const struct console_effect console_drained = { console_clustat, look_drained, 600 };

@@ -10,6 +10,7 @@
 #include "fenced_ask.h"
 #include "fenced_report.h"
 #include "rg_members.h"
+#include "rg_remains.h"
 
 #define FENCED_MS 300 /* its report is an extra: a fenced that hangs does not hold up the rest */
 
@@ -80,9 +81,8 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.instance_node = s->instance_node,
 			.instances = s->instances,
 			.spare = s->spare,
-			.left_at = s->left_at,
-			.n_left_at = s->n_left_at,
 		};
+		list[i].left_at = rg_left_at(s, &list[i].n_left_at);
 	}
 	if (list)
 		qsort(list, st->n_services, sizeof(*list), service_cmp);

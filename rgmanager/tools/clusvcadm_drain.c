@@ -4,11 +4,11 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "clusvcadm_dry.h"
 #include "clusvcadm_run.h"
 #include "rg_core.h"
+#include "rg_remains.h"
 
 #define LOOK_MS 300 /* --wait: between two looks */
 
@@ -25,53 +25,18 @@ static Hawser__RgAnswer *ask_status(void)
 	return r < 0 ? NULL : (Hawser__RgAnswer *)m;
 }
 
-/* COMPAT: an older rgmanager tells only the last owner of a failed service. */
-static bool is_left_at(const Hawser__RgServiceInfo *s, uint32_t nodeid)
-{
-	for (size_t i = 0; i < s->n_left_at; i++)
-		if (s->left_at[i] == nodeid)
-			return true;
-	return !s->n_left_at && s->state == RG_FAILED && s->last_owner == nodeid;
-}
-
-/* Appends why a service does not leave its owner. false: it moves away. */
-static bool stays(const Hawser__RgStatus *st, const Hawser__RgServiceInfo *s, struct clu_buf *why)
-{
-	if (s->state != RG_STARTED)
-		return false;
-	if (s->flags & RG_FLAG_FROZEN)
-		clu_buf_str(why, "it is frozen");
-	else if (*s->wait)
-		clu_buf_printf(why, "it waits for %s", s->wait);
-	else if (st->locked)
-		clu_buf_str(why, "the services are locked; clusvcadm -u unlocks them");
-	else if (*st->maintenance)
-		clu_buf_str(why, "the cluster is in maintenance mode; ccs_tool maintenance off ends it");
-	else
-		return false;
-	return true;
-}
-
 /* What is still on the drained node, a line each. */
 struct remains {
 	struct clu_buf staying, moving;
 	struct clu_buf obstacles; /* what delays all moves */
 };
 
-static void add_service(struct remains *r, const Hawser__RgStatus *st, const Hawser__RgServiceInfo *s, uint32_t nodeid)
+static void add_line(void *context, enum rg_remains kind, const char *sentence)
 {
-	struct clu_buf why = CLU_BUF_INIT;
+	struct remains *r = context;
+	struct clu_buf *others = kind == RG_REMAINS_MOVING ? &r->moving : &r->staying;
 
-	if (is_left_at(s, nodeid) && s->state == RG_FAILED)
-		clu_buf_printf(&r->staying, "  %s has failed, and may still run there: %s; end it by hand, then disable it\n", s->name,
-			s->why);
-	else if (is_left_at(s, nodeid))
-		clu_buf_printf(&r->staying, "  %s may still run there: %s\n", s->name, s->why);
-	else if (s->owner == nodeid && stays(st, s, &why))
-		clu_buf_printf(&r->staying, "  %s stays there: %s\n", s->name, clu_buf_text(&why));
-	else if (s->owner == nodeid)
-		clu_buf_printf(&r->moving, "  %s %s\n", s->name, *s->instance_of ? "stops" : "moves away");
-	clu_buf_free(&why);
+	clu_buf_printf(kind == RG_REMAINS_OBSTACLE ? &r->obstacles : others, "  %s\n", sentence);
 }
 
 static void remains_free(struct remains *r)
@@ -85,25 +50,14 @@ static void remains_free(struct remains *r)
 static bool look(const char *node, struct remains *r)
 {
 	Hawser__RgAnswer *a = ask_status();
-	uint32_t nodeid = 0;
+	int code;
 
 	remains_free(r);
 	if (!a)
 		return false;
-	for (size_t i = 0; i < a->status->n_nodes; i++) {
-		const Hawser__RgNodeInfo *n = a->status->nodes[i];
-		bool drained = !strcmp(n->name, node);
-
-		nodeid = drained ? n->nodeid : nodeid;
-		if (n->lost && drained)
-			clu_buf_printf(&r->staying, "  %s is lost and not fenced yet, so its services may still run there\n", node);
-		else if (n->lost)
-			clu_buf_printf(&r->obstacles, "  Nothing moves until %s is fenced: fence_tool ls tells more\n", n->name);
-	}
-	for (size_t i = 0; i < a->status->n_services; i++)
-		add_service(r, a->status, a->status->services[i], nodeid);
+	code = rg_remains_on(a->status, node, "there", add_line, r);
 	hawser__rg_answer__free_unpacked(a, NULL);
-	if (r->staying.error || r->moving.error) {
+	if (code < 0 || r->staying.error || r->moving.error) {
 		clusvcadm_explain(-ENOMEM);
 		return false;
 	}

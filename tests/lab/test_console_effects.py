@@ -82,6 +82,21 @@ def missed(done):
     return done["effect"]
 
 
+@contextlib.contextmanager
+def counted_calls(node, name):
+    """Gives a function that tells how often the node has run the program since."""
+    tool = node.run("sh", "-c", f"command -v {name}", check=True).out.strip()
+    node.write("/run/counted.calls", "")
+    node.write("/run/counted.program", "")
+    node.write("/etc/cluster/counter", '#!/bin/sh\necho >>/run/counted.calls\nexec /run/counted.program "$@"\n', 0o755)
+    node.run("mount", "-n", "--bind", tool, "/run/counted.program", check=True)
+    node.run("mount", "-n", "--bind", "/etc/cluster/counter", tool, check=True)
+    try:
+        yield lambda: os.path.getsize(node.path("/run/counted.calls"))
+    finally:
+        node.run("umount", "-n", "--lazy", tool, check=True)
+
+
 def test_a_service_that_starts_on_another_node_than_the_chosen_one(site):
     assert "web does not run on n2" in missed(site.act(action="enable", service="web", node="n2"))
     assert json.loads(site.n1.log("console-audit.log").splitlines()[-1])["status"] == "failed"
@@ -112,7 +127,7 @@ def test_a_drain_ends_when_the_services_run_elsewhere(site):
     assert done["ok"] and "service:web is started on n2" in done["effect"]
 
 
-@pytest.mark.parametrize("fault, said", [("stop", "may still hold its resources on n1"), ("freeze", "stays on n1"),
+@pytest.mark.parametrize("fault, said", [("stop", "may still run on n1"), ("freeze", "stays on n1"),
                                          ("start", "runs nowhere")])
 def test_a_drain_that_does_not_move_a_service(site, fault, said):
     if fault == "freeze":
@@ -131,6 +146,17 @@ def test_a_drain_does_not_wait_for_locked_services(site):
         finally:
             site.n1.run("clusvcadm", "-u", check=True)
     assert "stays on n1: the services are locked" in missed(action.result())
+
+
+def test_a_drain_does_not_wait_in_maintenance_mode(site):
+    assert site.act(action="maintenance-on")["ok"]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        action = pool.submit(site.act, action="drain", node="n1")
+        try:
+            wait_for(action.done, "the drain to end", timeout=10)
+        finally:
+            assert site.act(action="maintenance-off")["ok"]
+    assert "stays on n1: the cluster is in maintenance mode" in missed(action.result())
 
 
 @RELEASE
@@ -163,7 +189,7 @@ def test_drain_and_leave_name_a_service_whose_first_stop_has_failed(site):
     site.cluster.wait_service("service:web", state="failed")
     drained, left = site.act(action="drain", node="n1"), site.act(**LEAVE)
     assert (drained["ok"], left["ok"]) == (False, False)
-    assert "may still hold its resources on n1" in missed(drained)
+    assert "may still run on n1" in missed(drained)
     assert "may still hold its resources here" in missed(left)
 
 
@@ -175,7 +201,9 @@ def test_maintenance_mode_is_on_only_after_a_start_that_is_under_way(site):
             site.cluster.wait_service("service:web", state="starting")
             action = pool.submit(site.act, action="maintenance-on")
             wait_for(lambda: clustat(site.n1).get("maintenance"), "maintenance mode to be asked for")
-            early = concurrent.futures.wait([action], timeout=1).done
+            with counted_calls(site.n1, "clustat") as calls:
+                wait_for(lambda: action.done() or calls() >= 2, "the console to look twice")
+            early = action.done()
         finally:
             site.n1.run("rm", "/run/web.start", check=True)
         done = action.result()
@@ -184,7 +212,7 @@ def test_maintenance_mode_is_on_only_after_a_start_that_is_under_way(site):
     assert site.act(action="maintenance-off")["ok"]
     ended = clustat(site.n1).get("maintenance")
     site.n1.run("rm", "/run/web.status", check=True)
-    assert (bool(early), done["ok"], str(mode)[:3], ended) == (False, True, "on;", None)
+    assert (early, done["ok"], str(mode)[:3], ended) == (False, True, "on;", None)
 
 
 def test_leave_tells_where_a_service_went_and_join_ends_with_the_membership(site):

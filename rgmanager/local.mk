@@ -190,7 +190,7 @@ bench_rg_LDADD = libclucore.la
 
 # For hasim_bugs: copies of the files that tests/sim/rg_bugs.mutations names, with its bugs.
 RG_PLANTED_SOURCES = \
-	planted/rg_quorum.c planted/rg_maintenance.c planted/rg_phase.c \
+	planted/rg_command.c planted/rg_quorum.c planted/rg_maintenance.c planted/rg_phase.c \
 	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
@@ -230,6 +230,12 @@ TESTS += test_rg_maintenance
 test_rg_maintenance_SOURCES = tests/unit/rgmanager/test_rg_maintenance.c $(RG_WORLD)
 test_rg_maintenance_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_maintenance_LDADD = librgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_rg_answers
+TESTS += test_rg_answers
+test_rg_answers_SOURCES = tests/unit/rgmanager/test_rg_answers.c $(RG_WORLD)
+test_rg_answers_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_answers_LDADD = libclustat.la librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_availability
 TESTS += test_rg_availability

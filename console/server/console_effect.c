@@ -152,7 +152,7 @@ const struct console_effect console_placed = { NULL, look_placed, 10 };
 
 struct drain {
 	struct console_finding *f;
-	bool pending, missed, lost;
+	bool pending, missed, unknown;
 };
 
 static void note_remains(void *context, enum rg_remains kind, const char *sentence)
@@ -162,7 +162,7 @@ static void note_remains(void *context, enum rg_remains kind, const char *senten
 	clu_buf_printf(&d->f->effect, "%s.\n", sentence);
 	d->pending |= kind == RG_REMAINS_MOVING;
 	d->missed |= kind == RG_REMAINS_STAYING;
-	d->lost |= kind == RG_REMAINS_UNKNOWN;
+	d->unknown |= kind == RG_REMAINS_UNKNOWN;
 }
 
 /* Of a service that has left the drained node. */
@@ -193,15 +193,11 @@ static enum console_progress drained_in(struct console_finding *f, const Hawser_
 	struct clu_buf place = CLU_BUF_INIT;
 	struct drain d = { .f = f };
 
-	if (!json_is_true(json_object_get(console_named(json_object_get(cluster, "nodes"), node), "drained"))) {
-		clu_buf_printf(&f->effect, "%s is not drained. Somebody may have undrained it.\n", node);
-		return CONSOLE_MISSED;
-	}
 	clu_buf_printf(&place, "on %s", node);
 	if (rg_remains_on(status, node, clu_buf_text(&place), note_remains, &d) < 0)
 		d.pending = true;
 	clu_buf_free(&place);
-	if (d.lost)
+	if (d.unknown)
 		return CONSOLE_MISSED;
 	for (size_t i = 0; (service = json_array_get(json_object_get(cluster, "services"), i)); i++) {
 		const json_t *was = console_named(earlier, console_string(service, "name"));

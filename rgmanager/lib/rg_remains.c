@@ -55,6 +55,11 @@ static enum rg_remains describe_service(const Hawser__RgStatus *st, const Hawser
 		clu_buf_printf(text, "%s has failed, and may still run %s: %s; end it by hand, then disable it", s->name, place, s->why);
 	} else if (is_left_at(s, nodeid)) {
 		clu_buf_printf(text, "%s may still run %s: %s", s->name, place, s->why);
+	} else if (s->migrates_to == nodeid && s->flags & RG_FLAG_FROZEN) {
+		clu_buf_printf(text, "%s may run %s: it was migrating to that node when it was frozen", s->name, place);
+	} else if (s->migrates_to == nodeid) {
+		clu_buf_printf(text, "%s is migrating to that node, and moves away afterwards", s->name);
+		return RG_REMAINS_MOVING;
 	} else if (s->owner == nodeid && why) {
 		clu_buf_printf(text, "%s stays %s: %s%s", s->name, place, why, awaited);
 	} else if (s->owner == nodeid) {
@@ -75,26 +80,36 @@ static bool hand_over(struct clu_buf *text, enum rg_remains kind, rg_remains_fn 
 	return whole;
 }
 
+static const Hawser__RgNodeInfo *node_named(const Hawser__RgStatus *st, const char *name)
+{
+	for (size_t i = 0; i < st->n_nodes; i++)
+		if (!strcmp(st->nodes[i]->name, name))
+			return st->nodes[i];
+	return NULL;
+}
+
 int rg_remains_on(const Hawser__RgStatus *st, const char *node, const char *place, rg_remains_fn *tell, void *context)
 {
-	uint32_t nodeid = 0;
-	bool whole = true;
+	const Hawser__RgNodeInfo *drained = node_named(st, node);
+	struct clu_buf text = CLU_BUF_INIT;
+	bool whole;
 
-	for (size_t i = 0; i < st->n_nodes; i++) {
-		const Hawser__RgNodeInfo *n = st->nodes[i];
-		struct clu_buf text = CLU_BUF_INIT;
-		bool drained = !strcmp(n->name, node);
-
-		nodeid = drained ? n->nodeid : nodeid;
-		if (n->lost && drained)
-			clu_buf_printf(&text, "%s is lost and not fenced yet, so its services may still run there", node);
-		else if (n->lost)
-			clu_buf_printf(&text, "Nothing moves until %s is fenced: fence_tool ls tells more", n->name);
-		whole &= hand_over(&text, drained ? RG_REMAINS_UNKNOWN : RG_REMAINS_OBSTACLE, tell, context);
+	if (!drained || !drained->drained) {
+		clu_buf_printf(&text, "%s is not drained. Somebody may have undrained it", node);
+		return hand_over(&text, RG_REMAINS_UNKNOWN, tell, context) ? 0 : -ENOMEM;
 	}
-	for (size_t i = 0; nodeid && i < st->n_services; i++) {
-		struct clu_buf text = CLU_BUF_INIT;
-		enum rg_remains kind = describe_service(st, st->services[i], nodeid, place, &text);
+	if (drained->lost)
+		clu_buf_printf(&text, "%s is lost and not fenced yet, so its services may still run there", node);
+	else if (*st->maintenance)
+		clu_buf_printf(&text, "In maintenance mode rgmanager does not check what runs %s", place);
+	whole = hand_over(&text, RG_REMAINS_UNKNOWN, tell, context);
+	for (size_t i = 0; i < st->n_nodes; i++) {
+		if (st->nodes[i]->lost && st->nodes[i] != drained)
+			clu_buf_printf(&text, "Nothing moves until %s is fenced: fence_tool ls tells more", st->nodes[i]->name);
+		whole &= hand_over(&text, RG_REMAINS_OBSTACLE, tell, context);
+	}
+	for (size_t i = 0; i < st->n_services; i++) {
+		enum rg_remains kind = describe_service(st, st->services[i], drained->nodeid, place, &text);
 
 		whole &= hand_over(&text, kind, tell, context);
 	}

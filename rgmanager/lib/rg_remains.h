@@ -11,7 +11,7 @@
 enum rg_remains {
 	RG_REMAINS_MOVING, /* a service that will leave the node */
 	RG_REMAINS_STAYING, /* a service that stays, or may still run there */
-	RG_REMAINS_UNKNOWN, /* the node is lost and not fenced */
+	RG_REMAINS_UNKNOWN, /* what runs there is not known, or the node is not drained: no wait helps */
 	RG_REMAINS_OBSTACLE, /* something that delays all moves */
 };
 

@@ -75,6 +75,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_FOLLOWER_STAYS, "case", "a service stays behind when the one that it must run with leaves"),
 	BUG(RGM_HEALTHY_STAYS_EMPTY, "case", "no service moves back to a node that is healthy again"),
 	BUG(RGM_FROZEN_UNANSWERED, "case", "a request that came before a freeze is not answered"),
+	BUG(RGM_FROZEN_IN_MIGRATION, "case", "a guest is frozen while it migrates"),
 	BUG(RGM_TOO_MANY_INSTANCES, "case", "the number in instances= is not looked at"),
 	BUG(RGM_DEPENDENT_ANYWHERE, "case", "a dependent starts on a node without a started instance"),
 	BUG(RGM_INSTANCE_STOPS_FIRST, "case", "the stop of an instance does not wait for its dependents"),

@@ -34,7 +34,9 @@ enum rg_feature {
 	RG_F_WAVERING, /* a node says when the verdict of a probe is in doubt, and nothing moves for it meanwhile */
 	RG_F_REMOVED_RUNS_ON, /* a removed service that nobody can stop is failed, not stopped */
 	RG_F_TWO_STAMPS, /* the records of a disable and of a freeze are merged each by itself */
-	RG_F_FROZEN_ANSWERS, /* a request that a freeze holds up is answered */
+	RG_F_HELD_UP_ANSWERS, /* a request that a freeze or a lock holds up is answered */
+	RG_F_MIGRATION_TRACKED, /* a guest that migrates cannot be frozen, and maintenance mode does not forget its target */
+	RG_F_LOST_OWNER_KEPT, /* a second disable runs no stop elsewhere while the last owner is not fenced */
 	RG_NFEATURES
 };
 

@@ -16,6 +16,10 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 	s->ran_complete = s->ran_complete || m->complete;
 	rg_start_failure_set(rg, s, s->owner, "");
 	s->local->retry = (struct rg_retry){ 0 };
+	if (s->req_verb == RG_V_MIGRATE) {
+		snprintf(why, sizeof(why), "it did not migrate: it was stopped, and started anew on %s", rg_node_name(rg, s->owner));
+		rg_svc_answer(rg, s, RG_EFAIL, why);
+	}
 	rg_svc_answer(rg, s, home ? RG_ERELO : RG_ESUCCESS, home ? "no other node could run it" : m->why);
 	rg_arm_dependents(rg, s);
 }
@@ -90,7 +94,7 @@ static void migrated(struct rg *rg, struct rg_svc *s)
 	if (rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
 		rg_route_set_home(s, 0);
 	rg_svc_answer(rg, s, RG_ESUCCESS, "");
-	if (n && n->leaving)
+	if (n && n->leaving && !(rg->cluster.maintenance && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED)))
 		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 }
 

@@ -130,8 +130,10 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		rg_svc_want(s, want);
 		rg_svc_apply(rg, s, disable ? RG_E_DISABLE : RG_E_HOLD, 0, "%s", why);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
-	} else if (!disable) {
-		done(rg, from, m, RG_ESUCCESS, 0, "");
+	} else if (!disable || (rg_unfenced_last_owner(&rg->cluster, s) && rg_has(&rg->cluster, RG_F_LOST_OWNER_KEPT))) {
+		char doubt[RG_WHY_MAX];
+
+		done(rg, from, m, rg_svc_outcome(rg, s, m->code, doubt), 0, doubt);
 	} else {
 		/* Disabled or failed: the stop is run again, where it may still be active. */
 		hold(rg, s, from, m);
@@ -245,6 +247,11 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	if (!freeze && rg_is_left_alone(s) && owner && (owner->leaving || owner->left_behind)) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "the rgmanager of its node has ended, or is about to, and leaves it running: "
 			"start that one first, or cut the node off (fence_node)");
+		return;
+	}
+	/* The target's rgmanager would end without it, and nobody would know that it runs there. */
+	if (freeze && s->moving && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED)) {
+		done(rg, from, m, RG_EAGAIN, s->owner, "it is migrating; freeze it when it has arrived");
 		return;
 	}
 	/* A frozen one that does not run any more waits for this. */

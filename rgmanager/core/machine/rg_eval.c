@@ -331,9 +331,26 @@ static void evaluate_frozen(struct rg *rg, struct rg_svc *s, const struct rg_nod
 	if (s->state == RG_STOPPING && !rg_any_lost(&rg->cluster) && !runs_on_unmanaged(rg, s, owner))
 		rg_svc_next(rg, s);
 	/* No node works on a request that came before the freeze. */
-	if (s->req_verb && rg_has(&rg->cluster, RG_F_FROZEN_ANSWERS))
-		rg_svc_answer(rg, s, RG_EFROZEN, rg->cluster.maintenance ? RG_WHY_MAINTENANCE :
-			"it was frozen before the request was done; clustat shows its state, and clusvcadm -U unfreezes it");
+	if (!s->req_verb || !rg_has(&rg->cluster, RG_F_HELD_UP_ANSWERS))
+		return;
+	if (rg->cluster.maintenance)
+		rg_svc_answer_held_up(rg, s, RG_EFROZEN, "maintenance mode began", "ccs_tool maintenance off");
+	else
+		rg_svc_answer_held_up(rg, s, RG_EFROZEN, "it was frozen", "clusvcadm -U");
+}
+
+/* A request waits for quorum and for a fencing, but not for another operator. */
+static bool may_start(struct rg *rg, struct rg_svc *s)
+{
+	if (rg_may_start(&rg->cluster))
+		return true;
+	if (!s->req_verb || rg_state_active(s->state) || s->moving || !rg_has(&rg->cluster, RG_F_HELD_UP_ANSWERS))
+		return false;
+	if (rg->cluster.locked)
+		rg_svc_answer_held_up(rg, s, RG_EAGAIN, "the services were locked", "clusvcadm -u");
+	else if (rg_switched_off(&rg->cluster))
+		rg_svc_answer_held_up(rg, s, RG_EAGAIN, "cluster.conf got <rm disabled=\"1\">", "the removal of that attribute");
+	return false;
 }
 
 static void evaluate_one(struct rg *rg, struct rg_svc *s)
@@ -354,7 +371,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	if (s->state == RG_RECOVERING && s->want != RG_W_RECOVER && s->want != RG_W_RELOCATE && s->want != RG_W_RESTART &&
 		!rg_any_lost(&rg->cluster))
 		rg_svc_next(rg, s);
-	if (!p || s->gone || rg_decision_holds(rg, s) || stopped_by_rule(rg, s) || switched_off(rg, s) || !rg_may_start(&rg->cluster) ||
+	if (!p || s->gone || rg_decision_holds(rg, s) || stopped_by_rule(rg, s) || switched_off(rg, s) || !may_start(rg, s) ||
 		forbidden(rg, s) || rg_drain_moves(rg, s))
 		return;
 	if (s->late.n)

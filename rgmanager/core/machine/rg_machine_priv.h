@@ -100,7 +100,11 @@ void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char 
 void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why);
 void rg_svc_unfreeze(struct rg_svc *s);
 /* Ends the request that waits on the service, if there is one. */
-void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why);
+/* The result of a request that has run its course, by the state of the service. Writes why it is no success, or "". */
+int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb verb, char why[RG_WHY_MAX]);
+void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why); /* rg_svc_outcome() checks a success */
+/* Of a request that was accepted and cannot go on. cause: "it was frozen"; remedy: "clusvcadm -U". */
+void rg_svc_answer_held_up(struct rg *rg, struct rg_svc *s, int code, const char *cause, const char *remedy);
 /* What is active on each node is counted again: services or their policies were exchanged. */
 void rg_recount(struct rg *rg);
 /* Every service gets its policy from the document in force. */

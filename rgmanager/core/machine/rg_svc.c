@@ -232,13 +232,46 @@ void rg_svc_unfreeze(struct rg_svc *s)
 	s->local->fresh_tree = s->local->fresh_tree || s->local->next;
 }
 
+int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb verb, char why[RG_WHY_MAX])
+{
+	const struct rg_node *lost = rg_unfenced_last_owner(&rg->cluster, s);
+	bool stops = verb == RG_V_DISABLE || verb == RG_V_STOP;
+
+	why[0] = '\0';
+	if (stops && lost) {
+		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, which is lost and not fenced yet "
+			"(fence_tool ls tells more)", rg_state_name(s->state), rg_node_name(rg, lost->nodeid));
+		return RG_EWARNING;
+	}
+	if (!stops && s->state != RG_STARTED) {
+		snprintf(why, RG_WHY_MAX, "it is %s: %.170s", rg_state_name(s->state), s->why);
+		return RG_EFAIL;
+	}
+	return RG_ESUCCESS;
+}
+
+void rg_svc_answer_held_up(struct rg *rg, struct rg_svc *s, int code, const char *cause, const char *remedy)
+{
+	bool starts = s->state == RG_STOPPED ? s->armed : s->state == RG_RECOVERING && !s->decision.disabled.on && s->want != RG_W_STOPPED;
+	char why[RG_WHY_MAX];
+
+	if (!s->req_verb)
+		return;
+	snprintf(why, sizeof(why), "%s before the request was done: it is %s, and %s after %s", cause, rg_state_name(s->state),
+		starts ? "starts" : "is managed again", remedy);
+	rg_svc_answer(rg, s, code, why);
+}
+
 void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why)
 {
 	uint64_t ticket = s->req_ticket;
 	uint32_t node = s->req_node;
+	char doubt[RG_WHY_MAX];
 
 	if (!s->req_verb)
 		return;
+	if (code == RG_ESUCCESS && (code = rg_svc_outcome(rg, s, s->req_verb, doubt)) != RG_ESUCCESS)
+		why = doubt;
 	s->req_verb = RG_V_NONE;
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;

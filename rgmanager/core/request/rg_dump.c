@@ -112,18 +112,27 @@ static unsigned fill_nodes(struct rg *rg, Hawser__RgNodeInfo *infos, Hawser__RgN
 }
 
 /*
- * Frozen, and its node is no member: it does not run, though the state that all share
- * says "started" until it is unfrozen. True: told as it is.
+ * Frozen, and its node is no member: it is shown as stopped, though the state that all share says "started" until it is
+ * unfrozen. A node that has left in order may still run it. True: told so.
  */
 static bool fill_frozen(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInfo *o)
 {
+	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
 
 	if (s->state != RG_STARTED || !(s->flags & RG_FLAG_FROZEN) || s->noted || rg->corosync_gone ||
 		rg->cluster.maintenance || rg_ids_has(&rg->up, s->owner))
 		return false;
-	clu_buf_printf(&wait, "it to be unfrozen: it ran on %s, which is no member any more", rg_node_name(rg, s->owner));
-	clu_buf_printf(&remedy, "clusvcadm -U %s", s->name);
+	if (owner && owner->left_behind) {
+		clu_buf_printf(&wait, "rgmanager to be started on %s: it may still run there", rg_node_name(rg, s->owner));
+		clu_buf_printf(&remedy, "fence_node %s", rg_node_name(rg, s->owner));
+		o->why = (char *)"it is frozen, and was left running on a node that has left the cluster";
+		o->left_at = (uint32_t *)&s->owner;
+		o->n_left_at = 1;
+	} else {
+		clu_buf_printf(&wait, "it to be unfrozen: it ran on %s, which is no member any more", rg_node_name(rg, s->owner));
+		clu_buf_printf(&remedy, "clusvcadm -U %s", s->name);
+	}
 	if (wait.error || remedy.error) {
 		clu_buf_free(&wait);
 		clu_buf_free(&remedy);
@@ -159,6 +168,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 		o->left_at = (uint32_t *)s->left_at.id;
 		o->n_left_at = s->left_at.n;
 	}
+	o->migrates_to = s->moving;
 	rg_describe(&rg->cluster, s, o);
 	if (fill_frozen(rg, s, o))
 		return;

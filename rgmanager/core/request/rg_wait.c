@@ -111,6 +111,10 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (s->state == RG_STARTED && rg_form_waits(&rg->cluster, s, wait))
 		return true;
+	if (!waiting && rg_unfenced_last_owner(&rg->cluster, s)) {
+		waits_for_fencing(rg, wait, remedy);
+		return true;
+	}
 	if (!waiting)
 		return false;
 	if (!rg->cluster.quorate) {

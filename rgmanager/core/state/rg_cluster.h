@@ -186,6 +186,8 @@ struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);
 struct rg_svc *rg_svc_find_at(const struct rg_cluster *c, const char *name, unsigned likely); /* tries that index first */
 /* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
 bool rg_svc_is_over(const struct rg_svc *s);
+/* The last owner of a service that counts as not running, while that node is lost and not fenced. Else NULL. */
+const struct rg_node *rg_unfenced_last_owner(const struct rg_cluster *c, const struct rg_svc *s);
 /* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
 static inline bool rg_is_left_alone(const struct rg_svc *s)
 {

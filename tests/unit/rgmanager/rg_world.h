@@ -115,6 +115,7 @@ void w_time(struct world *w, uint64_t ms);		/* moves the clock; TIMER where due 
 void w_run(struct world *w);				/* until nothing is pending */
 uint64_t w_op(struct world *w, unsigned node, const char *op, const char *svc, unsigned target);
 int w_result(struct world *w, uint64_t client);		/* code of the op once done; fails the test if it is not */
+const char *w_why(struct world *w, uint64_t client);	/* its reason; good until the world ends */
 bool w_pending(struct world *w, uint64_t client);
 void w_step(struct world *w, unsigned node, struct clu_event *ev);
 /* The answer to a question of anybody's about the service; good until the world ends. */

@@ -379,6 +379,11 @@ int w_result(struct world *w, uint64_t handle)
 	return a->code;
 }
 
+const char *w_why(struct world *w, uint64_t handle)
+{
+	return handle >> 63 ? "" : ask(w, handle)->why;
+}
+
 bool w_pending(struct world *w, uint64_t handle)
 {
 	return !(handle >> 63) && !ask(w, handle)->done;

@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A request that something interrupts gets a true answer, and a drain tells what may remain on its node. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_remains.h"
+#include "rg_world.h"
+
+#define GUEST "vm:g"
+#define GUEST_XML "<vm name='g'/>"
+#define WEB_XML "<service name='web'>" RES "</service>"
+#define FENCE "<fence><method name='a'><device name='x'/></method></fence>"
+#define CONF(version, attr, services)                                                                                    \
+	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'>" FENCE      \
+	"</clusternode><clusternode name='n2' nodeid='2'>" FENCE "</clusternode><clusternode name='n3' nodeid='3'>" FENCE \
+	"</clusternode></clusternodes><rm " attr ">" services TAIL
+
+static struct world *running(const char *conf, const char *service)
+{
+	struct world *w = w_new(conf);
+
+	w_boot_all(w, 3);
+	w_expect(w, service, RG_STARTED, 1);
+	return w;
+}
+
+static void release_agents(struct world *w)
+{
+	w->hold_nodes = 0;
+	w_run(w);
+}
+
+/* The guest has arrived on n2, and the agent on n1 has not ended. */
+static struct world *migrating(uint64_t *ret_request)
+{
+	struct world *w = running(CONF("1", "", GUEST_XML), GUEST);
+
+	w->hold_nodes = 1u << 1;
+	*ret_request = w_op(w, 3, "migrate", GUEST, 2);
+	w->n_active[1] = 0;
+	strcpy(w->active[2][w->n_active[2]++], GUEST);
+	w_log_reset(w);
+	return w;
+}
+
+/* The stop on n1 has not ended. */
+static struct world *restarting(uint64_t *ret_request)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w->hold_nodes = 1u << 1;
+	*ret_request = w_op(w, 3, "restart", WEB, 0);
+	return w;
+}
+
+static void assert_answer(struct world *w, uint64_t request, int code, const char *words)
+{
+	assert_int_equal(w_result(w, request), code);
+	if (!strstr(w_why(w, request), words))
+		fail_msg("the answer is \"%s\"", w_why(w, request));
+}
+
+static void add_line(void *text, enum rg_remains kind, const char *sentence)
+{
+	static const char *const kinds[] = { "moving", "staying", "unknown", "obstacle" };
+
+	clu_buf_printf(text, "%s: %s\n", kinds[kind], sentence);
+}
+
+/* words "": nothing remains. */
+static void assert_remains(struct world *w, const char *node, const char *words)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	assert_int_equal(rg_remains_on(w_ask(w, 3, "status", "")->status, node, "there", add_line, &text), 0);
+	if (*words ? !strstr(clu_buf_text(&text), words) : text.len != 0)
+		fail_msg("what remains is \"%s\"", clu_buf_text(&text));
+	clu_buf_free(&text);
+}
+
+static void drain(struct world *w, unsigned node)
+{
+	assert_int_equal(w_result(w, w_op(w, 3, "drain", "", node)), RG_ESUCCESS);
+}
+
+static void a_guest_that_migrates_cannot_be_frozen(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	assert_answer(w, w_op(w, 3, "freeze", GUEST, 0), RG_EAGAIN, "it is migrating");
+	release_agents(w);
+	assert_int_equal(w_result(w, request), RG_ESUCCESS);
+	assert_int_equal(w_result(w, w_op(w, 3, "freeze", GUEST, 0)), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void maintenance_waits_for_the_drained_target_of_a_migration(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_config(w, CONF("2", "maintenance='1'", GUEST_XML));
+	w_crash(w, 1);
+	assert_answer(w, request, RG_EFROZEN, "maintenance mode began");
+	w_fenced(w, 1, "power");
+	drain(w, 2);
+	assert_remains(w, "n2", "staying: vm:g may run there");
+	w_ends(w, 2);
+	w_config(w, CONF("3", "", GUEST_XML));
+	assert_non_null(strstr(w_ask(w, 3, "status", "")->status->maintenance, "waits for n2"));
+	assert_false(w_logged(w, " start "));
+	w_free(w);
+}
+
+static void a_guest_that_arrives_in_maintenance_mode_is_not_stopped(void **state)
+{
+	struct clu_event shutdown = { .type = CLU_EV_SHUTDOWN };
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_config(w, CONF("2", "maintenance='1'", GUEST_XML));
+	w_step(w, 2, &shutdown);
+	w_end_child(w);
+	release_agents(w);
+	assert_int_equal(w_result(w, request), RG_ESUCCESS);
+	assert_int_equal(w_svc(w, 3, GUEST)->state, RG_STARTED);
+	assert_int_equal(w_svc(w, 3, GUEST)->owner, 2);
+	w_free(w);
+}
+
+static void a_new_start_is_no_migration(void **state)
+{
+	struct clu_event shutdown = { .type = CLU_EV_SHUTDOWN };
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_step(w, 1, &shutdown);
+	w_run(w);
+	release_agents(w);
+	assert_answer(w, request, RG_EFAIL, "it did not migrate");
+	w_free(w);
+}
+
+static void a_disable_warns_until_the_lost_owner_is_fenced(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w_crash(w, 1);
+	for (unsigned i = 0; i < 2; i++)
+		assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "disabled, but may still be active on n1");
+	assert_non_null(strstr(w_told(w, 3, WEB)->wait, "n1 to be fenced"));
+	w_fenced(w, 1, "power");
+	w_expect(w, WEB, RG_DISABLED, 0);
+	assert_string_equal(w_told(w, 3, WEB)->wait, "");
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void a_restart_that_meets_maintenance_mode_says_that_the_service_is_down(void **state)
+{
+	uint64_t request;
+	struct world *w = restarting(&request);
+
+	w_config(w, CONF("2", "maintenance='1'", WEB_XML));
+	release_agents(w);
+	assert_answer(w, request, RG_EFROZEN, "it is stopped, and starts after ccs_tool maintenance off");
+	w_config(w, CONF("3", "", WEB_XML));
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_restart_that_meets_a_lock_is_answered(void **state)
+{
+	uint64_t request;
+	struct world *w = restarting(&request);
+
+	assert_int_equal(w_result(w, w_op(w, 2, "lock", "", 0)), RG_ESUCCESS);
+	release_agents(w);
+	assert_answer(w, request, RG_EAGAIN, "it is stopped, and starts after clusvcadm -u");
+	assert_int_equal(w_result(w, w_op(w, 2, "unlock", "", 0)), RG_ESUCCESS);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_drain_sees_a_guest_that_migrates_to_its_node(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	drain(w, 2);
+	assert_remains(w, "n2", "moving: vm:g is migrating to that node");
+	w_free(w);
+}
+
+static void a_drain_sees_a_frozen_service_on_a_node_that_has_left(void **state)
+{
+	struct world *w = w_frozen(3);
+
+	w_ends(w, 1);
+	w_quorum(w, 3, true);
+	drain(w, 1);
+	assert_remains(w, "n1", "staying: service:web may still run there");
+	assert_string_equal(w_told(w, 3, WEB)->remedy, "fence_node n1");
+	w_free(w);
+}
+
+static void a_drain_calls_only_a_drained_and_checked_node_empty(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	assert_remains(w, "n2", "unknown: n2 is not drained");
+	drain(w, 2);
+	assert_remains(w, "n2", "");
+	w_config(w, CONF("2", "maintenance='1'", WEB_XML));
+	assert_remains(w, "n2", "unknown: In maintenance mode");
+	w_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_guest_that_migrates_cannot_be_frozen),
+		cmocka_unit_test(maintenance_waits_for_the_drained_target_of_a_migration),
+		cmocka_unit_test(a_guest_that_arrives_in_maintenance_mode_is_not_stopped),
+		cmocka_unit_test(a_new_start_is_no_migration),
+		cmocka_unit_test(a_disable_warns_until_the_lost_owner_is_fenced),
+		cmocka_unit_test(a_restart_that_meets_maintenance_mode_says_that_the_service_is_down),
+		cmocka_unit_test(a_restart_that_meets_a_lock_is_answered),
+		cmocka_unit_test(a_drain_sees_a_guest_that_migrates_to_its_node),
+		cmocka_unit_test(a_drain_sees_a_frozen_service_on_a_node_that_has_left),
+		cmocka_unit_test(a_drain_calls_only_a_drained_and_checked_node_empty),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -134,6 +134,12 @@ static void command(const char *text, const char *name, struct clu_buf *ret)
 		clu_buf_str(ret, text);
 }
 
+static void end_of_wait(const char *remedy, struct clu_buf *ret)
+{
+	clu_buf_printf(ret, "   to end the wait: %s%s\n", remedy, strncmp(remedy, "fence_ack_manual", 16) ? "" :
+		" (only if you know that the machine is off)");
+}
+
 /* One that is not up and not on its way: why, and the command that changes that. */
 static void down(const struct clustat_service *s, struct clu_buf *ret)
 {
@@ -144,6 +150,11 @@ static void down(const struct clustat_service *s, struct clu_buf *ret)
 	/* Of a failed one it is the reason once more. */
 	if (*s->wait && s->state != RG_FAILED)
 		clu_buf_printf(ret, "   waits for %s\n", s->wait);
+	/* A fencing does not start it. */
+	if (!strncmp(s->remedy, "fence_", strlen("fence_")) && s->state != RG_FAILED) {
+		end_of_wait(s->remedy, ret);
+		return;
+	}
 	clu_buf_str(ret, "   to start it: ");
 	if (*s->remedy)
 		command(s->remedy, s->name, ret);
@@ -174,8 +185,7 @@ static void reasons(const struct clustat_report *r, struct clu_buf *ret)
 			continue;
 		clu_buf_printf(ret, " %s waits for %s\n", s->name, s->wait);
 		if (*s->remedy)
-			clu_buf_printf(ret, "   to end the wait: %s%s\n", s->remedy, strncmp(s->remedy, "fence_ack_manual", 16) ? "" :
-				" (only if you know that the machine is off)");
+			end_of_wait(s->remedy, ret);
 	}
 }
 

@@ -127,6 +127,25 @@ static void reasons(void **state)
 		" vm:guest was frozen by ann on node1 at noon: backup\n");
 }
 
+static void a_fencing_is_not_offered_as_the_start_of_a_service(void **state)
+{
+	static const struct clustat_service db = { "service:db", RG_DISABLED, 0, 2, 0, 0, 0, "", "node2 to be fenced",
+		"fence_ack_manual node2", .decision = NULL };
+	struct clustat_report r = report();
+
+	r.services = &db;
+	r.n_services = 1;
+	r.with_nodes = false;
+	r.only_node = "node1";
+	expect_text(&r, " Service Name                   Owner (Last)                   State         \n"
+		" ------- ----                   ----- ------                   -----         \n"
+		" service:db                     (node2)                        disabled      \n"
+		"\n"
+		" db is disabled\n"
+		"   waits for node2 to be fenced\n"
+		"   to end the wait: fence_ack_manual node2 (only if you know that the machine is off)\n");
+}
+
 static void letters_of_several_bytes(void **state)
 {
 	static const struct clustat_service books = { "service:B\xc3\xbc" "cher", RG_STARTED, 1, 0, 0, 0, 0, "", "", "", .decision = NULL };
@@ -260,6 +279,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(text), cmocka_unit_test(parts), cmocka_unit_test(reasons),
+		cmocka_unit_test(a_fencing_is_not_offered_as_the_start_of_a_service),
 		cmocka_unit_test(letters_of_several_bytes), cmocka_unit_test(long_form), cmocka_unit_test(xml),
 		cmocka_unit_test(exit_codes), cmocka_unit_test(json), cmocka_unit_test(a_drained_node_is_named),
 		cmocka_unit_test(a_reason_that_is_not_utf8_hides_no_service),

@@ -182,7 +182,9 @@ static enum console_progress arrived(struct console_finding *f, const json_t *se
 	}
 	clu_buf_printf(&f->effect, "%s is %s%s%s.\n", name, state, strcmp(owner, "none") ? " on " : "",
 		strcmp(owner, "none") ? owner : "");
-	return !strcmp(state, "started") || !strcmp(state, "stopped") || !strcmp(state, "disabled") ? CONSOLE_REACHED : CONSOLE_PENDING;
+	if (!strcmp(state, "started") || !strcmp(state, "stopped") || !strcmp(state, "disabled"))
+		return CONSOLE_REACHED;
+	return CONSOLE_PENDING;
 }
 
 /* "clusvcadm --drain" ends before the moves, and with --wait before the starts on other nodes. */

@@ -365,10 +365,12 @@ void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct
 }
 
 /* S7: no service is on its way for ever. */
-static void s7_settled(struct sim_world *w, const struct rg_svc *s)
+static void s7_settled(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s)
 {
 	if (s->state != RG_STARTED && s->state != RG_STOPPED && s->state != RG_DISABLED && s->state != RG_FAILED)
 		sim_fail(w, "S7: %s is still %s (%s)", s->name, rg_state_name(s->state), s->why);
+	else if (s->moving && s->state != RG_FAILED && rg_has(c, RG_F_MIGRATION_TRACKED))
+		sim_fail(w, "S7: %s is %s, and its migration has not ended", s->name, rg_state_name(s->state));
 }
 
 /* S7: at rest, with= and apart= hold. After a change of cluster.conf two services may have nowhere to part to. */
@@ -461,7 +463,7 @@ void sim_promises_at_rest(struct sim_world *w)
 			/* A frozen service stays as it is by an operator's wish. */
 			if (s->flags & RG_FLAG_FROZEN)
 				continue;
-			s7_settled(w, s);
+			s7_settled(w, &rg->cluster, s);
 			s7_colocated(w, rg, s);
 			sim_promise_instances_at_rest(w, &rg->cluster, s);
 			s7_what_can_run_runs(w, rg, s, p);

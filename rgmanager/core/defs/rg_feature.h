@@ -35,8 +35,7 @@ enum rg_feature {
 	RG_F_REMOVED_RUNS_ON, /* a removed service that nobody can stop is failed, not stopped */
 	RG_F_TWO_STAMPS, /* the records of a disable and of a freeze are merged each by itself */
 	RG_F_HELD_UP_ANSWERS, /* a request that a freeze or a lock holds up is answered */
-	RG_F_MIGRATION_TRACKED, /* a guest that migrates cannot be frozen, and maintenance mode does not forget its target */
-	RG_F_LOST_OWNER_KEPT, /* a second disable runs no stop elsewhere while the last owner is not fenced */
+	RG_F_MIGRATION_TRACKED, /* a guest that migrates cannot be frozen, and its target is tracked until the guest is found */
 	RG_NFEATURES
 };
 

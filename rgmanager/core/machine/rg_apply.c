@@ -38,7 +38,8 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 
 	/* An operator who disables a failed service has looked at it: errors are only worth a warning then. */
 	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->lenient) {
-		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "disabled although the stop failed: %s", m->why);
+		if (!rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED) || !rg_svc_follow(rg, s))
+			rg_svc_apply(rg, s, RG_E_DISABLE, 0, "disabled although the stop failed: %s", m->why);
 		rg_svc_answer(rg, s, RG_EWARNING, m->why);
 		return;
 	}

@@ -130,7 +130,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		rg_svc_want(s, want);
 		rg_svc_apply(rg, s, disable ? RG_E_DISABLE : RG_E_HOLD, 0, "%s", why);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
-	} else if (!disable || (rg_unfenced_last_owner(&rg->cluster, s) && rg_has(&rg->cluster, RG_F_LOST_OWNER_KEPT))) {
+	} else if (!disable) {
 		char doubt[RG_WHY_MAX];
 
 		done(rg, from, m, rg_svc_outcome(rg, s, m->code, doubt), 0, doubt);

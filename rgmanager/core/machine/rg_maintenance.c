@@ -121,6 +121,9 @@ static void take_over(struct rg *rg, struct rg_svc *s)
 		rg_route_clear(s);
 		rg_svc_apply(rg, s, RG_E_FOUND, keeper, "it was found running on %s after maintenance", rg_node_name(rg, keeper));
 	}
+	/* Every other node stops it, so no migration is left open. */
+	if (s->state != RG_FAILED && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
+		s->moving = 0;
 	s->init_wait.n = s->late.n = 0;
 	s->local->settle = keeper == rg->self ? RG_SETTLE_KEEP : RG_SETTLE_STOP;
 	rg->settle_due = true;

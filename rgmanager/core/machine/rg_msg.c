@@ -61,6 +61,8 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->n_late = s->late.n;
 	o->left_at = (uint32_t *)s->left_at.id;
 	o->n_left_at = s->left_at.n;
+	o->lost_at = (uint32_t *)s->lost_at.id;
+	o->n_lost_at = s->lost_at.n;
 	o->noted = s->noted;
 	o->search = s->search;
 	o->search_wait = (uint32_t *)s->search_wait.id;
@@ -186,6 +188,7 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	ids_load(&s->init_wait, o->init_wait, o->n_init_wait);
 	ids_load(&s->late, o->late, o->n_late);
 	ids_load(&s->left_at, o->left_at, o->n_left_at);
+	ids_load(&s->lost_at, o->lost_at, o->n_lost_at);
 	s->noted = o->noted;
 	s->search = o->search;
 	ids_load(&s->search_wait, o->search_wait, o->n_search_wait);

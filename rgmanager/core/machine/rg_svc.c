@@ -63,7 +63,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->transition_us = s->txn = 0;
 	rg_route_begin(s, RG_W_STOPPED);
 	s->moving = 0;
-	s->init_wait.n = s->late.n = s->left_at.n = s->found_at.n = s->n_lacks = 0;
+	s->init_wait.n = s->late.n = s->left_at.n = s->lost_at.n = s->found_at.n = s->n_lacks = 0;
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
 	s->req_verb = RG_V_NONE;
@@ -234,13 +234,12 @@ void rg_svc_unfreeze(struct rg_svc *s)
 
 int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb verb, char why[RG_WHY_MAX])
 {
-	const struct rg_node *lost = rg_unfenced_last_owner(&rg->cluster, s);
 	bool stops = verb == RG_V_DISABLE || verb == RG_V_STOP;
 
 	why[0] = '\0';
-	if (stops && lost) {
-		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, which is lost and not fenced yet "
-			"(fence_tool ls tells more)", rg_state_name(s->state), rg_node_name(rg, lost->nodeid));
+	if (stops && s->lost_at.n) {
+		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, which is lost and not fenced yet",
+			rg_state_name(s->state), rg_node_name(rg, s->lost_at.id[0]));
 		return RG_EWARNING;
 	}
 	if (!stops && s->state != RG_STARTED) {
@@ -252,12 +251,14 @@ int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb ver
 
 void rg_svc_answer_held_up(struct rg *rg, struct rg_svc *s, int code, const char *cause, const char *remedy)
 {
-	bool starts = s->state == RG_STOPPED ? s->armed : s->state == RG_RECOVERING && !s->decision.disabled.on && s->want != RG_W_STOPPED;
+	bool recovers = s->state == RG_RECOVERING && !s->decision.disabled.on && s->want != RG_W_STOPPED;
+	bool starts = recovers || (s->state == RG_STOPPED && s->armed);
 	char why[RG_WHY_MAX];
 
 	if (!s->req_verb)
 		return;
-	snprintf(why, sizeof(why), "%s before the request was done: it is %s, and %s after %s", cause, rg_state_name(s->state),
+	snprintf(why, sizeof(why), "%s before the request was done: it is %s, and %s after %s", cause,
+		rg_state_active(s->state) ? "on a node that is gone" : rg_state_name(s->state),
 		starts ? "starts" : "is managed again", remedy);
 	rg_svc_answer(rg, s, code, why);
 }

@@ -13,9 +13,22 @@ static bool owns_something(const struct rg *rg, uint32_t nodeid)
 	return false;
 }
 
+static void set_lost(struct rg *rg, struct rg_node *n, bool lost)
+{
+	n->lost = lost;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!lost)
+			rg_ids_del(&s->lost_at, n->nodeid);
+		else if (rg_may_be_active_on(s, n->nodeid))
+			rg_ids_add(&s->lost_at, n->nodeid);
+	}
+}
+
 static void settled(struct rg *rg, struct rg_node *n, const char *to, const char *why)
 {
-	n->lost = false;
+	set_lost(rg, n, false);
 	rg_peer(rg, n)->ask_ms = 0;
 	rg_move_settled(rg, n->nodeid);
 	if (!n->present)
@@ -63,7 +76,7 @@ static void lost(struct rg *rg, struct rg_node *n, enum clu_left how, bool was_h
 	}
 	if (n->lost || (how == CLU_LEFT_PROCESS ? !owner : !was_here && !owner))
 		return;
-	n->lost = true;
+	set_lost(rg, n, true);
 	n->lost_how = how;
 	n->lost_us = rg->wall_us;
 	/* What only this group knows is forgotten when its last member dies: fenced hears of it at once. */
@@ -155,7 +168,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 				"it came back from the other side of a split; nothing starts before it has stopped everything, or "
 				"is fenced");
 			if (!n->lost) {
-				n->lost = true;
+				set_lost(rg, n, true);
 				n->lost_how = CLU_LEFT_NODE;
 				n->lost_us = rg->wall_us;
 				rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;

@@ -50,6 +50,14 @@ void rg_ticket_split(struct rg *rg, uint64_t ticket, unsigned parts)
 	t->code = RG_ERUN;
 }
 
+/* Of the results for a pool of services, the first of the greatest weight is told. */
+static unsigned weight(int code)
+{
+	if (code == RG_ERUN || code == RG_ESUCCESS)
+		return code == RG_ESUCCESS;
+	return code == RG_EWARNING ? 2 : 3;
+}
+
 void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why)
 {
 	struct rg_ticket *t = rg_ticket_find(rg, ticket);
@@ -58,7 +66,7 @@ void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, con
 		return;
 	if (t->parts && owner)
 		rg_ids_add(&t->owners, owner);
-	if (!t->parts || t->code == RG_ERUN || (t->code == RG_ESUCCESS && code != RG_ESUCCESS && code != RG_ERUN)) {
+	if (!t->parts || t->code == RG_ERUN || weight(code) > weight(t->code)) {
 		t->code = code;
 		t->owner = owner;
 		snprintf(t->why, sizeof(t->why), "%s", why);

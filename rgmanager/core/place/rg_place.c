@@ -39,11 +39,6 @@ bool rg_lacked_everywhere(const struct rg_cluster *c, const struct rg_svc *s)
 	return any;
 }
 
-bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid)
-{
-	return (rg_state_active(s->state) && s->owner == nodeid) || s->moving == nodeid || rg_ids_has(&s->left_at, nodeid);
-}
-
 void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other)
 {
 	if (q->why != RG_FITS)

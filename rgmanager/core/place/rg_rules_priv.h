@@ -6,7 +6,6 @@
 #include "rg_place.h"
 
 /* rg_place.c */
-bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid);
 void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other); /* the first reason stays */
 enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n);
 

@@ -111,8 +111,9 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (s->state == RG_STARTED && rg_form_waits(&rg->cluster, s, wait))
 		return true;
-	if (!waiting && rg_unfenced_last_owner(&rg->cluster, s)) {
-		waits_for_fencing(rg, wait, remedy);
+	/* No remedy: clustat would offer it as the command that starts the service. */
+	if (!waiting && !rg_state_active(s->state) && s->lost_at.n) {
+		clu_buf_printf(wait, "%s to be fenced: it may still be active there", rg_node_name(rg, s->lost_at.id[0]));
 		return true;
 	}
 	if (!waiting)

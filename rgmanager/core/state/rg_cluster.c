@@ -120,13 +120,6 @@ bool rg_svc_is_over(const struct rg_svc *s)
 	return s->gone && !rg_state_active(s->state) && s->state != RG_FAILED;
 }
 
-const struct rg_node *rg_unfenced_last_owner(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	const struct rg_node *n = rg_state_active(s->state) || s->state == RG_FAILED ? NULL : rg_node_find(c, s->last_owner);
-
-	return n && n->lost ? n : NULL;
-}
-
 struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < n; i++)

@@ -135,6 +135,7 @@ struct rg_svc {
 	struct rg_ids tried;
 	struct rg_ids init_wait; /* members that have not stopped it once yet */
 	struct rg_ids left_at; /* where it may be active: of a failed one, and of one that is `noted` */
+	struct rg_ids lost_at; /* lost nodes where it may be active. Only answers use it: an older member's snapshot lacks it */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	struct rg_ids search_wait; /* members that have not answered the search */
 	struct rg_ids found_at; /* nodes whose last survey found it running whole */
@@ -186,8 +187,6 @@ struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);
 struct rg_svc *rg_svc_find_at(const struct rg_cluster *c, const char *name, unsigned likely); /* tries that index first */
 /* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
 bool rg_svc_is_over(const struct rg_svc *s);
-/* The last owner of a service that counts as not running, while that node is lost and not fenced. Else NULL. */
-const struct rg_node *rg_unfenced_last_owner(const struct rg_cluster *c, const struct rg_svc *s);
 /* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
 static inline bool rg_is_left_alone(const struct rg_svc *s)
 {
@@ -203,5 +202,10 @@ const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid); /* NUL
 bool rg_ids_has(const struct rg_ids *s, uint32_t id);
 void rg_ids_add(struct rg_ids *s, uint32_t id);
 void rg_ids_del(struct rg_ids *s, uint32_t id);
+
+static inline bool rg_may_be_active_on(const struct rg_svc *s, uint32_t nodeid)
+{
+	return (rg_state_active(s->state) && s->owner == nodeid) || s->moving == nodeid || rg_ids_has(&s->left_at, nodeid);
+}
 
 #endif

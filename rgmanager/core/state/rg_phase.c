@@ -22,7 +22,7 @@ bool rg_hands_off(const struct rg_cluster *c)
 static bool is_migration_target(const struct rg_cluster *c, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < c->n_svcs; i++)
-		if (c->svcs[i]->moving == nodeid)
+		if (c->svcs[i]->moving == nodeid && c->svcs[i]->state != RG_FAILED)
 			return rg_has(c, RG_F_MIGRATION_TRACKED);
 	return false;
 }
@@ -30,8 +30,8 @@ static bool is_migration_target(const struct rg_cluster *c, uint32_t nodeid)
 /* Draining a node that owns nothing is how an operator vouches for one that can be neither started nor fenced. */
 bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n)
 {
-	return c->maintenance && !n->present && !n->known_off && (!n->drained || n->active || is_migration_target(c, n->nodeid)) &&
-	       clu_conf_node_name(c->rm->conf, n->nodeid);
+	return c->maintenance && !n->present && !n->known_off &&
+	       (!n->drained || n->active || is_migration_target(c, n->nodeid)) && clu_conf_node_name(c->rm->conf, n->nodeid);
 }
 
 static const struct rg_node *missing_node(const struct rg_cluster *c)

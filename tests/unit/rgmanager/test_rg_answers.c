@@ -13,8 +13,8 @@
 #define GUEST_XML "<vm name='g'/>"
 #define WEB_XML "<service name='web'>" RES "</service>"
 #define FENCE "<fence><method name='a'><device name='x'/></method></fence>"
-#define CONF(version, attr, services)                                                                                    \
-	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'>" FENCE      \
+#define CONF(version, attr, services)                                                                                     \
+	"<cluster name='alpha' config_version='" version "'><clusternodes><clusternode name='n1' nodeid='1'>" FENCE       \
 	"</clusternode><clusternode name='n2' nodeid='2'>" FENCE "</clusternode><clusternode name='n3' nodeid='3'>" FENCE \
 	"</clusternode></clusternodes><rm " attr ">" services TAIL
 
@@ -160,6 +160,67 @@ static void a_disable_warns_until_the_lost_owner_is_fenced(void **state)
 	w_free(w);
 }
 
+static void a_disable_warns_of_a_lost_target_and_of_a_lost_failure(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_crash(w, 2);
+	request = w_op(w, 3, "disable", GUEST, 0);
+	release_agents(w);
+	assert_answer(w, request, RG_EWARNING, "may still be active on n2");
+	w_free(w);
+
+	w = running(CONF("1", "", WEB_XML), WEB);
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
+	w_crash(w, 1);
+	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "may still be active on n1");
+	w_free(w);
+}
+
+static void a_service_that_had_stopped_before_the_loss_gets_no_warning(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	w_crash(w, 1);
+	w_log_reset(w);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	assert_true(w_logged(w, "n3 stop script:web"));
+	assert_string_equal(w_told(w, 3, WEB)->wait, "");
+	w_free(w);
+}
+
+static void a_warning_hides_no_failed_stop_of_another_instance(void **state)
+{
+	struct world *w = w_new(CONF("1", "", "<service name='data' instances='all'><script name='data' file='/d'/></service>"));
+
+	w->shared = "data";
+	w_boot_all(w, 3);
+	w_crash(w, 1);
+	w_fail(w, "2 stop script:data");
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", "service:data", 0)), RG_EABORT);
+	w_free(w);
+}
+
+static void the_disable_of_a_failed_guest_ends_its_migration(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_fail(w, "1 stop vm:g");
+	request = w_op(w, 3, "disable", GUEST, 0);
+	release_agents(w);
+	assert_int_equal(w_result(w, request), RG_EABORT);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", GUEST, 0)), RG_EWARNING);
+	w_expect(w, GUEST, RG_DISABLED, 0);
+	assert_false(w_active(w, 2, GUEST));
+	drain(w, 2);
+	assert_remains(w, "n2", "");
+	w_free(w);
+}
+
 static void a_restart_that_meets_maintenance_mode_says_that_the_service_is_down(void **state)
 {
 	uint64_t request;
@@ -228,6 +289,10 @@ int main(void)
 		cmocka_unit_test(a_guest_that_arrives_in_maintenance_mode_is_not_stopped),
 		cmocka_unit_test(a_new_start_is_no_migration),
 		cmocka_unit_test(a_disable_warns_until_the_lost_owner_is_fenced),
+		cmocka_unit_test(a_disable_warns_of_a_lost_target_and_of_a_lost_failure),
+		cmocka_unit_test(a_service_that_had_stopped_before_the_loss_gets_no_warning),
+		cmocka_unit_test(a_warning_hides_no_failed_stop_of_another_instance),
+		cmocka_unit_test(the_disable_of_a_failed_guest_ends_its_migration),
 		cmocka_unit_test(a_restart_that_meets_maintenance_mode_says_that_the_service_is_down),
 		cmocka_unit_test(a_restart_that_meets_a_lock_is_answered),
 		cmocka_unit_test(a_drain_sees_a_guest_that_migrates_to_its_node),

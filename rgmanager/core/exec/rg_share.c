@@ -54,10 +54,19 @@ static bool same_resource(const struct rg_inst *a, const struct rg_inst *b)
 	return a->key_hash == b->key_hash && !strcmp(a->key, b->key);
 }
 
-/* The same resources have a bit in common: one for the key, or the one for all mount points. */
-static uint64_t bits_of(const struct rg_inst *i)
+/* A Bloom filter spares the walk through most trees: three bits for each key, and one for all mount points. */
+#define MOUNT_BIT UINT64_C(1)
+
+static uint64_t key_bits(const struct rg_inst *i)
 {
-	return UINT64_C(2) << i->key_hash % 63 | (i->mountpoint != NULL);
+	const uint64_t bit = MOUNT_BIT << 1;
+
+	return bit << i->key_hash % 63 | bit << i->key_hash / 63 % 63 | bit << i->key_hash / (63 * 63) % 63;
+}
+
+static uint64_t mount_bit(const struct rg_inst *i)
+{
+	return i->mountpoint ? MOUNT_BIT : 0;
 }
 
 uint64_t rg_share_bits(struct rg_inst *tree)
@@ -65,20 +74,22 @@ uint64_t rg_share_bits(struct rg_inst *tree)
 	uint64_t bits = 0;
 
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
-		bits |= bits_of(i);
+		bits |= key_bits(i) | mount_bit(i);
 	return bits;
 }
 
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i)
 {
-	const uint64_t bits = bits_of(i);
+	const uint64_t key = key_bits(i), mount = mount_bit(i);
 	unsigned n = 0;
 
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
 		const struct rg_svc *s = rg->cluster.svcs[k];
 		const struct rg_local *l = s->local;
 
-		for (struct rg_inst *o = l->tree_bits & bits ? l->tree : NULL; o; o = rg_inst_walk(l->tree, o))
+		if ((l->tree_bits & key) != key && !(l->tree_bits & mount))
+			continue;
+		for (struct rg_inst *o = l->tree; o; o = rg_inst_walk(l->tree, o))
 			if (o != i && same_resource(o, i) && (holds(s, o) || may_hold(s, i)))
 				n++;
 	}

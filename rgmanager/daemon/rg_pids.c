@@ -43,18 +43,29 @@ static void *pids_open(struct clu_shell *s, void *loop, void *ctx, const char **
 	return p;
 }
 
-static void forget(struct watched *w)
+static void unlist(struct watched *w)
 {
 	struct watched **at = &w->owner->list;
 
 	while (*at != w)
 		at = &(*at)->next;
 	*at = w->next;
+}
+
+static void watched_free(struct watched *w)
+{
 	(void)qb_loop_poll_del(w->owner->loop, w->fd);
 	close(w->fd);
 	free(w);
 }
 
+static void forget(struct watched *w)
+{
+	unlist(w);
+	watched_free(w);
+}
+
+/* The report comes first: the last close of a pidfd is slow. */
 static int on_end(int32_t fd, int32_t revents, void *data)
 {
 	struct watched *w = data;
@@ -63,8 +74,9 @@ static int on_end(int32_t fd, int32_t revents, void *data)
 
 	(void)fd;
 	(void)revents;
-	forget(w);
+	unlist(w);
 	clu_shell_device_said(s, &d);
+	watched_free(w);
 	return 0;
 }
 

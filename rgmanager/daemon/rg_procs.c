@@ -79,11 +79,10 @@ static struct watch **watch_of(struct rg_procs *p, uint64_t id)
 	return at;
 }
 
-static void drop_leader(struct watch *w, unsigned k)
+static void close_leader(struct rg_procs *p, int fd)
 {
-	(void)qb_loop_poll_del(w->owner->loop, w->leader[k]);
-	close(w->leader[k]);
-	w->leader[k] = w->leader[--w->n_leaders];
+	(void)qb_loop_poll_del(p->loop, fd);
+	close(fd);
 }
 
 static void watch_free(struct watch **at)
@@ -91,7 +90,7 @@ static void watch_free(struct watch **at)
 	struct watch *w = *at;
 
 	while (w->n_leaders)
-		drop_leader(w, 0);
+		close_leader(w->owner, w->leader[--w->n_leaders]);
 	*at = w->next;
 	free(w);
 }
@@ -103,14 +102,17 @@ static void report_death(const struct watch *w)
 	clu_shell_device_said(w->owner->shell, &d);
 }
 
+/* The report comes first: the last close of a pidfd is slow. The report may free the watch. */
 static int on_leader_end(int32_t fd, int32_t revents, void *data)
 {
 	struct watch *w = data;
+	struct rg_procs *p = w->owner;
 
 	for (unsigned k = w->n_leaders; k--;)
 		if (w->leader[k] == fd)
-			drop_leader(w, k);
+			w->leader[k] = w->leader[--w->n_leaders];
 	report_death(w);
+	close_leader(p, fd);
 	return 0;
 }
 

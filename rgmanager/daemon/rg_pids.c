@@ -65,7 +65,7 @@ static void forget(struct watched *w)
 	watched_free(w);
 }
 
-/* The report comes first: the last close of a pidfd is slow. */
+/* The report comes first, so that no cleanup delays the recovery. */
 static int on_end(int32_t fd, int32_t revents, void *data)
 {
 	struct watched *w = data;

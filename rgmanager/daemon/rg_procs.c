@@ -102,7 +102,7 @@ static void report_death(const struct watch *w)
 	clu_shell_device_said(w->owner->shell, &d);
 }
 
-/* The report comes first: the last close of a pidfd is slow. The report may free the watch. */
+/* The report comes first, so that no cleanup delays the recovery. The report may free the watch. */
 static int on_leader_end(int32_t fd, int32_t revents, void *data)
 {
 	struct watch *w = data;

@@ -333,10 +333,7 @@ static void evaluate_frozen(struct rg *rg, struct rg_svc *s, const struct rg_nod
 	/* No node works on a request that came before the freeze. */
 	if (!s->req_verb || !rg_has(&rg->cluster, RG_F_HELD_UP_ANSWERS))
 		return;
-	if (rg->cluster.maintenance)
-		rg_svc_answer_held_up(rg, s, RG_EFROZEN, "maintenance mode began", "ccs_tool maintenance off");
-	else
-		rg_svc_answer_held_up(rg, s, RG_EFROZEN, "it was frozen", "clusvcadm -U");
+	rg_svc_answer_frozen(rg, s);
 }
 
 /* A request waits for quorum and for a fencing, but not for another operator. */

@@ -105,6 +105,7 @@ int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb ver
 void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why); /* rg_svc_outcome() checks a success */
 /* Of a request that was accepted and cannot go on. cause: "it was frozen"; remedy: "clusvcadm -U". */
 void rg_svc_answer_held_up(struct rg *rg, struct rg_svc *s, int code, const char *cause, const char *remedy);
+void rg_svc_answer_frozen(struct rg *rg, struct rg_svc *s); /* held up by a freeze, or by maintenance mode */
 /* What is active on each node is counted again: services or their policies were exchanged. */
 void rg_recount(struct rg *rg);
 /* Every service gets its policy from the document in force. */

@@ -82,7 +82,7 @@ static void freeze(struct rg *rg, struct rg_svc *s)
 		(void)rg_decision_holds(rg, s);
 		s->flags |= RG_FLAG_FROZEN;
 		s->search = s->search_wait.n = 0;
-		rg_svc_answer_held_up(rg, s, RG_EFROZEN, "maintenance mode began", "ccs_tool maintenance off");
+		rg_svc_answer_frozen(rg, s);
 	}
 }
 

@@ -263,6 +263,14 @@ void rg_svc_answer_held_up(struct rg *rg, struct rg_svc *s, int code, const char
 	rg_svc_answer(rg, s, code, why);
 }
 
+void rg_svc_answer_frozen(struct rg *rg, struct rg_svc *s)
+{
+	if (rg->cluster.maintenance)
+		rg_svc_answer_held_up(rg, s, RG_EFROZEN, "maintenance mode began", "ccs_tool maintenance off");
+	else
+		rg_svc_answer_held_up(rg, s, RG_EFROZEN, "it was frozen", "clusvcadm -U");
+}
+
 void rg_svc_answer(struct rg *rg, struct rg_svc *s, int code, const char *why)
 {
 	uint64_t ticket = s->req_ticket;

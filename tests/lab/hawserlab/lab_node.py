@@ -13,7 +13,7 @@ import tempfile
 
 from .lab_net import NETWORKS, PRIVATE, PUBLIC, address
 from .lab_state import (PATIENCE, LabError, cgroup_pids, in_cgroup, make_cgroup, read_file, run_checked,
-                        wait_for, write_file)
+                        wait_for, walk_pids, write_file)
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 
@@ -96,7 +96,7 @@ class Node:
     def pid(self):
         """Pid of the node's pid 1 as seen here, or None. A recycled pid is not in the node's cgroup."""
         text = read_file(self.folder + "/up").strip()
-        if text and int(text) in cgroup_pids(self.cgroup):
+        if text and int(text) in walk_pids(self.cgroup):
             return int(text)
         return None
 

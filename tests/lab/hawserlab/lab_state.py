@@ -103,12 +103,15 @@ def make_cgroup(lab, name):
     return path
 
 
+def walk_pids(path):
+    """The pids in a cgroup and below it, from the top. A node has a cgroup for each resource: stop early if you can."""
+    for folder, _, _ in os.walk(path):
+        yield from map(int, read_file(folder + "/cgroup.procs").split())
+
+
 def cgroup_pids(path):
     """All pids in a cgroup and below it."""
-    pids = []
-    for folder, _, _ in os.walk(path):
-        pids += [int(p) for p in read_file(folder + "/cgroup.procs").split()]
-    return pids
+    return list(walk_pids(path))
 
 
 def in_cgroup(cgroup, argv):

@@ -11,7 +11,7 @@
 /* COMPAT: an older rgmanager tells only the last owner of a failed service. */
 const uint32_t *rg_left_at(const Hawser__RgServiceInfo *s, size_t *n)
 {
-	bool older = !s->n_left_at && s->state == RG_FAILED && s->last_owner;
+	bool older = !s->n_left_at && s->state == RG_FAILED && !s->cannot_start && s->last_owner;
 
 	*n = older ? 1 : s->n_left_at;
 	return older ? &s->last_owner : s->left_at;

@@ -73,7 +73,7 @@ void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, con
 	}
 	if (t->parts && --t->parts)
 		return;
-	t->storing = t->code == RG_ESUCCESS && t->decides;
+	t->storing = (t->code == RG_ESUCCESS || t->code == RG_EWARNING) && t->decides;
 	if (t->storing)
 		t->deadline_ms = rg->now_ms + RG_KEEP_MS;
 	else

@@ -16,7 +16,7 @@ struct rg_ticket {
 	char svc[RG_NAME_MAX];
 	bool done;
 	bool decides; /* the operation changes the record of rg_decision.c */
-	bool storing; /* it has succeeded, and the answer waits for the state file */
+	bool storing; /* it was carried out, and the answer waits for the state file */
 	unsigned parts; /* results that are still to come, if the command is for a pool of services; else 0 */
 	struct rg_ids owners; /* of these services */
 	int code;

@@ -51,14 +51,18 @@ static void answer_ticket(struct rg *rg, struct rg_ticket *t)
 	clu_buf_free(&slow);
 }
 
-/* Success promises that the decision outlives a power failure. */
+/* The answer promises that the decision outlives a power failure, unless it says otherwise. */
 static void finish_when_stored(struct rg *rg, struct rg_ticket *t)
 {
 	int r = rg_decisions_durable(rg);
 
 	if (r == -EINPROGRESS && rg->now_ms < t->deadline_ms)
 		return;
-	if (r < 0) {
+	if (r < 0 && t->code == RG_EWARNING) {
+		static const char also[] = "; this node could not write " RG_DECISIONS_FILE ": repair the file system";
+
+		memcpy(t->why + strnlen(t->why, sizeof(t->why) - sizeof(also)), also, sizeof(also));
+	} else if (r < 0) {
 		t->code = RG_EWARNING;
 		snprintf(t->why, sizeof(t->why), "the command was carried out, but this node could not write " RG_DECISIONS_FILE ": a restart of all nodes may undo it; repair the file system");
 	}

@@ -160,6 +160,40 @@ static void a_disable_warns_until_the_lost_owner_is_fenced(void **state)
 	w_free(w);
 }
 
+static void a_disable_that_warns_also_tells_of_a_failed_write(void **state)
+{
+	struct world *w = running(CONF("1", "persistent_states='1'", WEB_XML), WEB);
+	uint64_t request;
+
+	w_crash(w, 1);
+	w->full_disks = 1u << 3;
+	request = w_op(w, 3, "disable", WEB, 0);
+	assert_answer(w, request, RG_EWARNING, "may still be active on n1");
+	assert_answer(w, request, RG_EWARNING, "could not write rgmanager.decisions: repair the file system");
+	w_free(w);
+}
+
+static void a_service_that_no_node_can_start_is_active_nowhere(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+	const Hawser__RgServiceInfo *info;
+	size_t n;
+
+	for (unsigned node = 2; node <= 3; node++) {
+		w_ends(w, node);
+		strcpy(w->no_agent[node], "ip");
+		w_up(w, node);
+	}
+	w_crash(w, 1);
+	w_fenced(w, 1, "power");
+	info = w_told(w, 3, WEB);
+	assert_int_equal(info->state, RG_FAILED);
+	assert_int_equal(info->last_owner, 1);
+	(void)rg_left_at(info, &n);
+	assert_int_equal(n, 0);
+	w_free(w);
+}
+
 static void a_disable_warns_of_a_lost_target_and_of_a_lost_failure(void **state)
 {
 	uint64_t request;
@@ -289,6 +323,8 @@ int main(void)
 		cmocka_unit_test(a_guest_that_arrives_in_maintenance_mode_is_not_stopped),
 		cmocka_unit_test(a_new_start_is_no_migration),
 		cmocka_unit_test(a_disable_warns_until_the_lost_owner_is_fenced),
+		cmocka_unit_test(a_disable_that_warns_also_tells_of_a_failed_write),
+		cmocka_unit_test(a_service_that_no_node_can_start_is_active_nowhere),
 		cmocka_unit_test(a_disable_warns_of_a_lost_target_and_of_a_lost_failure),
 		cmocka_unit_test(a_service_that_had_stopped_before_the_loss_gets_no_warning),
 		cmocka_unit_test(a_warning_hides_no_failed_stop_of_another_instance),

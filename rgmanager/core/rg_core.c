@@ -162,9 +162,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 		rg->cluster.svcs[i]->local->done_txn = rg->cluster.svcs[i]->local->failed_txn = l->search_done = 0;
 		/* What is under way here goes on or is ended, but the transition that asked for it is none of this state. */
 		rg->cluster.svcs[i]->local->op.txn = 0;
-		l->lack_said[0] = '\0';
-		if (lack)
-			snprintf(l->lack_said, sizeof(l->lack_said), "%s", lack);
+		rg_text_set(rg, &l->lack_said, lack ? lack : "");
 	}
 }
 

@@ -106,7 +106,7 @@ void rg_cgroup_stopped(struct rg *rg, const struct clu_device *d)
 		if (!op->kind || op->child != d->id)
 			continue;
 		i = op->plan.steps[op->at].inst;
-		e.tail = op->agent_words;
+		e.tail = clu_buf_text(&s->local->agent_words);
 		if (!r.empty) {
 			if (!*op->why)
 				snprintf(op->why, sizeof(op->why), "stop of %.60s: %.120s", i->key, r.why);

@@ -119,7 +119,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	}
 	if (!l->active) {
 		l->op.failed = true;
-		snprintf(l->op.why, sizeof(l->op.why), "%s", *l->lack ? l->lack : *l->fault ? l->fault :
+		snprintf(l->op.why, sizeof(l->op.why), "%s", *l->lack ? l->lack : l->fault.len ? l->fault.data :
 			"it is not in this node's configuration");
 		return;
 	}
@@ -436,9 +436,9 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 		l->retry.start_ms = rg->now_ms;
 		l->restarts.max = s->policy ? s->policy->max_restarts : 0;
 		l->restarts.expire_s = s->policy ? s->policy->restart_expire_s : 0;
-		if (!op->failed && (*l->lack || *l->fault))
+		if (!op->failed && (*l->lack || l->fault.len))
 			snprintf(op->why, sizeof(op->why), "it runs without a resource: %s%.150s", *l->lack ? "its node " : "",
-				*l->lack ? l->lack : l->fault);
+				*l->lack ? l->lack : l->fault.data);
 		if (result)
 			send_result(rg, s, op->failed ? RG_O_START_FAILED : RG_O_STARTED, op->why);
 		break;
@@ -676,7 +676,7 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 			struct clu_buf words = CLU_BUF_INIT;
 
 			append_output(&words, op->plan.steps[op->at].inst, last_words(e->tail ? e->tail : ""));
-			snprintf(op->agent_words, sizeof(op->agent_words), "%s", clu_buf_text(&words));
+			rg_text_set(rg, &s->local->agent_words, clu_buf_text(&words));
 			clu_buf_free(&words);
 		} else {
 			rg_step_ended(rg, s, e);

@@ -20,10 +20,10 @@ static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *ga
 	if (*l->lack || *gaps->agent)
 		snprintf(l->lack, sizeof(l->lack), "%s", gaps->agent);
 	if (*l->lack && optional != l->lack_optional)
-		l->lack_said[0] = '\0';
+		clu_buf_free(&l->lack_said);
 	l->lack_optional = optional;
 	l->n_lacking = gaps->n_agents;
-	if (strcmp(l->lack, l->lack_said) != 0)
+	if (strcmp(l->lack, clu_buf_text(&l->lack_said)) != 0)
 		rg->lacks_due = true;
 	if (*l->lack && !rg->look_again_ms)
 		rg->look_again_ms = rg->now_ms + LOOK_AGAIN_MS;
@@ -54,10 +54,9 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 	if (r == -ENOMEM)
 		rg->error = r;
 	/* What is looked for again and again is told once. */
-	if (*l->lack && !strcmp(l->lack, gaps.agent) && !strcmp(l->fault, gaps.part))
+	if (*l->lack && !strcmp(l->lack, gaps.agent) && !strcmp(clu_buf_text(&l->fault), gaps.part))
 		clu_buf_free(&findings);
-	if (*l->fault || *gaps.part)
-		snprintf(l->fault, sizeof(l->fault), "%s", gaps.part);
+	rg_text_set(rg, &l->fault, gaps.part);
 	lack_found(rg, s, &gaps);
 	rg_note_findings(rg, s->name, &findings);
 	l->next = rg_tree_free(l->next);
@@ -127,9 +126,9 @@ void rg_say_lacks(struct rg *rg)
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			struct rg_local *l = rg->cluster.svcs[i]->local;
 
-			if (rg->cluster.svcs[i]->gone || !strcmp(l->lack, l->lack_said))
+			if (rg->cluster.svcs[i]->gone || !strcmp(l->lack, clu_buf_text(&l->lack_said)))
 				continue;
-			memcpy(l->lack_said, l->lack, sizeof(l->lack_said));
+			rg_text_set(rg, &l->lack_said, l->lack);
 			list[m.n_lacks] = &items[m.n_lacks];
 			hawser__rg_lack__init(list[m.n_lacks]);
 			list[m.n_lacks]->svc = rg->cluster.svcs[i]->name;

@@ -51,7 +51,7 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 	rg_svc_reset(s);
 	s->txn = rg->cluster.version << 20;
 	s->local->inited = s->local->looked_in_vain = false;
-	s->local->lack_said[0] = '\0';
+	clu_buf_free(&s->local->lack_said);
 	rg_svc_arm(s, true);
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg_takes_part(&rg->cluster.nodes[i]))

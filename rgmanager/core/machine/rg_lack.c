@@ -98,7 +98,7 @@ void rg_lacks_trim(struct rg *rg)
 			s->lacks[k].optional = false;
 		if (!rg_has(&rg->cluster, RG_F_LACKS)) {
 			s->n_lacks = 0;
-			s->local->lack_said[0] = '\0';
+			clu_buf_free(&s->local->lack_said);
 		}
 	}
 }
@@ -109,7 +109,7 @@ void rg_lacks_resend(struct rg *rg, bool were_known)
 		struct rg_svc *s = rg->cluster.svcs[i];
 
 		if (*s->local->lack)
-			s->local->lack_said[0] = '\0';
+			clu_buf_free(&s->local->lack_said);
 		if (were_known && s->state == RG_STARTED && !rg_lack_at(s, s->owner))
 			s->ran_complete = true;
 	}

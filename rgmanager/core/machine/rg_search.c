@@ -40,7 +40,7 @@ static bool begin(struct rg *rg, struct rg_svc *s)
 			rg_ids_add(&s->search_wait, id);
 	}
 	s->search = s->search_wait.n ? ++rg->cluster.searches : 0;
-	s->local->search_fault[0] = '\0';
+	clu_buf_free(&s->local->search_fault);
 	return s->search != 0;
 }
 
@@ -136,9 +136,11 @@ void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMes
 	} else if (m->code == RG_SEARCH_FOUND) {
 		found(rg, s, n);
 	} else if (m->code == RG_SEARCH_UNKNOWN && must_know(rg, s, n->nodeid)) {
-		snprintf(s->local->search_fault, sizeof(s->local->search_fault), "%s cannot tell whether the guest runs there: %s",
-			rg_node_name(rg, n->nodeid), m->why);
-		rg_svc_answer(rg, s, RG_EAGAIN, s->local->search_fault);
+		char why[RG_WHY_MAX];
+
+		snprintf(why, sizeof(why), "%s cannot tell whether the guest runs there: %s", rg_node_name(rg, n->nodeid), m->why);
+		rg_text_set(rg, &s->local->search_fault, why);
+		rg_svc_answer(rg, s, RG_EAGAIN, why);
 	} else {
 		rg_ids_del(&s->search_wait, n->nodeid);
 	}

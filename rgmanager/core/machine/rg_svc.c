@@ -133,6 +133,10 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	rg_plan_free(&s->local->op.plan);
 	rg_tree_free(s->local->tree);
 	rg_tree_free(s->local->next);
+	clu_buf_free(&s->local->search_fault);
+	clu_buf_free(&s->local->agent_words);
+	clu_buf_free(&s->local->fault);
+	clu_buf_free(&s->local->lack_said);
 	free(s->local->moves);
 	free(s->start_failures);
 	free(s->lacks);
@@ -163,7 +167,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 {
 	enum rg_state old = s->state, state;
 	uint32_t old_owner = s->owner;
-	struct clu_buf fields = CLU_BUF_INIT;
+	struct clu_buf stages = CLU_BUF_INIT;
 	va_list ap;
 
 	if (!rg_life_next(old, event, &state)) {
@@ -202,12 +206,11 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	rg_move_note(rg, s, old, old_owner);
 	rg_record_changed(rg, s);
 	rg_event_service(rg, s);
-	clu_buf_printf(&fields, "owner=%s txn=%" PRIu64, rg_node_name(rg, owner), s->txn);
 	if (state == RG_STARTED)
-		rg_move_stages(s, &fields);
+		rg_move_stages(s, &stages);
 	clu_out_note(rg->out, note_level(rg, s, old_owner), "rg.state", s->name, rg_state_name(old), rg_state_name(state),
-		s->why, "%s", clu_buf_text(&fields));
-	clu_buf_free(&fields);
+		s->why, "owner=%s txn=%" PRIu64 "%s", rg_node_name(rg, owner), s->txn, clu_buf_text(&stages));
+	clu_buf_free(&stages);
 }
 
 void rg_svc_stop(struct rg *rg, struct rg_svc *s, enum rg_want want, const char *why)

@@ -43,7 +43,7 @@ void rg_move_note(struct rg *rg, struct rg_svc *s, enum rg_state from, uint32_t 
 	m->from_node = from_node;
 	m->node = s->owner;
 	m->goes_on = s->state == RG_STOPPED && s->want != RG_W_STOPPED && s->want != RG_W_DISABLED && s->want != RG_W_REMOVE;
-	snprintf(m->why, sizeof(m->why), "%s", s->why);
+	memcpy(m->why, s->why, strnlen(s->why, sizeof(m->why) - 1));
 	rg_tally_move(rg, s);
 }
 

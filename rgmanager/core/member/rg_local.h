@@ -41,7 +41,6 @@ struct rg_op {
 	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
 	char why[RG_WHY_MAX];
 	struct clu_child_end agent_end; /* of a stop whose cgroup is being emptied; `child` is the id of that request */
-	char agent_words[RG_WHY_MAX]; /* its last line */
 	char target[64]; /* MIGRATE */
 	uint64_t begun_ms;
 };
@@ -77,6 +76,7 @@ struct rg_local {
 	bool fresh_tree; /* `next` has not been compared yet */
 	bool active; /* may be running here: from a start's begin to a stop that went well */
 	bool inited; /* was stopped here once */
+	bool answered_due; /* the others have not been told of answered_txn */
 	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
 	uint64_t tree_bits; /* rg_share_bits() of `tree` */
 	uint64_t next_check_ms; /* the last result of rg_check_deadline(); whatever may make a check due earlier sets 0 */
@@ -99,7 +99,6 @@ struct rg_local {
 	uint64_t done_txn; /* the result of this transition's operation has been sent */
 	struct rg_inst *next; /* of the configuration in force, when that is another */
 	uint64_t answered_txn, answered_ms; /* a check of this transition went well, the first at this time */
-	bool answered_due; /* the others have not been told */
 	struct rg_move *moves; /* the newest last, RG_MAX_MOVES of them; NULL: none yet */
 	unsigned n_moves;
 	struct rg_uptime uptime;
@@ -109,15 +108,17 @@ struct rg_local {
 	struct rg_retry retry;
 	uint64_t failback_window; /* number of the window in which this node last asked for a failback */
 	uint64_t search_done, search_again_ms; /* the last search that this node has answered; when it answers again */
-	char search_fault[RG_WHY_MAX]; /* why a member cannot answer the present one */
+	/* Texts that few services have are allocated: a node that joins makes all these records in one step. */
+	struct clu_buf search_fault; /* why a member cannot answer the present search */
+	struct clu_buf agent_words; /* the last line of op.agent_end */
 	struct {
 		uint32_t nodeid, ran_ms, limit_ms;
 		uint64_t heard_ms;
 		char what[112];
 	} slow; /* as its node said; rg_slow.c */
-	char fault[RG_WHY_MAX]; /* of cluster.conf, for which a part of the tree (or all of it) is left out */
+	struct clu_buf fault; /* of cluster.conf, for which a part of the tree (or all of it) is left out */
 	char lack[RG_WHY_MAX]; /* an agent that is missing here, "" when none is ... */
-	char lack_said[RG_WHY_MAX]; /* ... as the group knows it */
+	struct clu_buf lack_said; /* ... as the group knows it */
 	unsigned n_lacking; /* resources whose agents are missing here */
 	bool lack_optional; /* the rest can run without them */
 	unsigned runs_without; /* n_lacking at its start here */

@@ -54,3 +54,13 @@ void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b)
 		clu_out_note(rg->out, CLU_WARNING, "rg.config", object, "", "", line, NULL);
 	clu_buf_free(b);
 }
+
+void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value)
+{
+	if (!text->len && !*value)
+		return;
+	clu_buf_free(text);
+	clu_buf_append(text, value, strnlen(value, RG_WHY_MAX - 1));
+	if (text->error)
+		rg->error = text->error;
+}

@@ -135,6 +135,7 @@ void rg_send(struct rg *rg, Hawser__RgMessage *m);
 void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32_t nodeid, const char *from, const char *to,
 	const char *why);
 void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b); /* logs each line, and frees b */
+void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value); /* cut to RG_WHY_MAX; "" takes no memory */
 bool rg_hangs(const struct rg *rg, const struct rg_node *n); /* its heartbeats are missing (rg_alive.c) */
 
 #endif

@@ -165,10 +165,10 @@ bool rg_better_explain(const struct rg_rm *rm, const struct rg_policy *p, uint32
 	if (w) {
 		clu_buf_str(ret, " has ");
 		priority(b, ret);
-		clu_buf_printf(ret, " in ordered failover domain %s, ", s.d->name);
-	} else {
-		clu_buf_printf(ret, " is in failover domain %s, ", s.d->name);
 	}
+	clu_buf_str(ret, w ? " in ordered failover domain " : " is in failover domain ");
+	clu_buf_str(ret, s.d->name);
+	clu_buf_str(ret, ", ");
 	name(&s, worse, ret);
 	clu_buf_str(ret, w ? " has " : " is not");
 	if (w)

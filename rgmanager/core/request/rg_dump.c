@@ -35,7 +35,7 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 	dump_ids(b, s->noted ? "noted_at" : "left_at", &s->left_at);
 	clu_buf_printf(b, " why=\"%s\"\n", s->why);
 	clu_buf_printf(b, "local %s active=%d inited=%d stop_failed=%d op=%d step=%u/%u child=%" PRIu64 " fault=\"%s\"\n", s->name,
-		l->active, l->inited, l->stop_failed, l->op.kind, l->op.at, l->op.plan.n, l->op.child, l->fault);
+		l->active, l->inited, l->stop_failed, l->op.kind, l->op.at, l->op.plan.n, l->op.child, clu_buf_text(&l->fault));
 }
 
 void rg_dump(const void *core, struct clu_buf *ret)
@@ -162,7 +162,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	o->restarts = s->restarts;
 	o->transition_us = s->transition_us;
 	o->flags = s->flags;
-	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && *s->local->fault))
+	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && s->local->fault.len))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
 	if (s->state == RG_FAILED || s->noted) {

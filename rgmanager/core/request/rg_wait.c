@@ -16,8 +16,8 @@ static bool waits_for_search(const struct rg *rg, const struct rg_svc *s, struct
 	if (!s->search_wait.n)
 		return false;
 	clu_buf_printf(wait, "%s to check that the guest does not run there", rg_node_name(rg, s->search_wait.id[0]));
-	if (*s->local->search_fault)
-		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local->search_fault);
+	if (s->local->search_fault.len)
+		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local->search_fault.data);
 	return true;
 }
 
@@ -90,8 +90,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			rg_missing_part(rg, s));
 		return true;
 	}
-	if (s->state == RG_STARTED && *s->local->fault) {
-		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local->fault);
+	if (s->state == RG_STARTED && s->local->fault.len) {
+		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local->fault.data);
 		clu_buf_str(remedy, "ccs_tool update, with the corrected file");
 		return true;
 	}

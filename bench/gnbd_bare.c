@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * gnbd_bare FILE PORT PSK_FILE cached|uncached: the least that an NBD server with TLS can do, as a yardstick for bench/gnbd.
+ * gnbd_bare FILE PORT PSK_FILE cached|uncached|null: the least that an NBD server with TLS can do, as a yardstick for bench/gnbd.
  * It makes one system call for the storage of a request, checks nothing, and does not sleep while its client is active.
  * It carries one request out at a time, and takes only small ones. It listens on loopback.
+ * With "null" it has no storage: it drops what is written, and reads zeroes.
  */
 #include "config.h"
 
@@ -38,6 +39,7 @@ struct client {
 };
 
 static int disk;
+static bool has_storage;
 static const char *psk_file;
 
 static unsigned find_key(void *ctx, const char *user, uint8_t key[NBD_TLS_KEY_MAX])
@@ -94,21 +96,24 @@ static bool flush_replies(struct client *c)
 	return send_bytes(c, c->out, len);
 }
 
-static bool carry_out(struct client *c, const struct nbd_request *q, const uint8_t *data)
+static bool use_storage(struct client *c, const struct nbd_request *q, const uint8_t *data)
 {
 	const struct iovec v = { c->block, q->length };
+
+	if (q->type == NBD_FLUSH)
+		return fdatasync(disk) == 0;
+	if (q->type != NBD_WRITE)
+		return q->type == NBD_READ && pread(disk, c->block, q->length, (off_t)q->offset) == q->length;
+	memcpy(c->block, data, q->length);
+	return pwritev2(disk, &v, 1, (off_t)q->offset, q->flags & NBD_FUA ? RWF_DSYNC : 0) == q->length;
+}
+
+static bool carry_out(struct client *c, const struct nbd_request *q, const uint8_t *data)
+{
 	uint8_t *at = c->out + c->n_out;
 
-	if (q->type == NBD_FLUSH) {
-		if (fdatasync(disk) < 0)
-			return false;
-	} else if (q->type == NBD_WRITE) {
-		memcpy(c->block, data, q->length);
-		if (pwritev2(disk, &v, 1, (off_t)q->offset, q->flags & NBD_FUA ? RWF_DSYNC : 0) != q->length)
-			return false;
-	} else if (q->type != NBD_READ || pread(disk, c->block, q->length, (off_t)q->offset) != q->length) {
+	if (has_storage && !use_storage(c, q, data))
 		return false;
-	}
 	if (q->type == NBD_READ && c->greet.session.structured) {
 		at += nbd_chunk_write(at, q->cookie, NBD_CHUNK_DONE, NBD_CHUNK_DATA, q->length + 8);
 		nbd_put64(at, q->offset);
@@ -174,7 +179,8 @@ int main(int argc, char **argv)
 	}
 	address.sin_port = htons((uint16_t)atoi(argv[2]));
 	psk_file = argv[3];
-	disk = open(argv[1], O_RDWR | (strcmp(argv[4], "cached") ? O_DIRECT : 0));
+	has_storage = strcmp(argv[4], "null") != 0;
+	disk = open(argv[1], O_RDWR | (strcmp(argv[4], "uncached") ? 0 : O_DIRECT));
 	(void)signal(SIGPIPE, SIG_IGN);
 	if (disk >= 0 && bind(listener, (struct sockaddr *)&address, sizeof(address)) == 0 && listen(listener, 8) == 0)
 		while ((fd = accept(listener, NULL, NULL)) >= 0 &&

@@ -109,6 +109,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 
 	l->active = l->tree && !unsafe && (!*l->lack || rg_may_start_incomplete(rg, s));
 	l->runs_without = l->n_lacking;
+	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
 	l->stop_failed = false;		/* of its former life, which an operator has looked after */
 	if (unsafe) {
@@ -134,6 +135,15 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 		clu_out_note(rg->out, CLU_WARNING, "rg.agents", s->name, "", "partial", l->lack, "left_out=%u", l->n_lacking);
 }
 
+/* An earlier daemon has started it here, perhaps with a resource whose agent is missing now. */
+static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_local *l = s->local;
+	bool taken_over = s->owner == rg->self && (l->active || l->inherited || s->state == RG_STARTED);
+
+	return l->tree_has_gaps && !s->gone && (taken_over || rg_ids_has(&s->left_at, rg->self)) && !rg_may_start_incomplete(rg, s);
+}
+
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
 {
 	struct rg_local *l = s->local;
@@ -151,6 +161,9 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		break;
 	case RG_OP_STOP:
 		l->stop_failed = false;
+		op->failed = stop_lacks_agent(rg, s);
+		if (op->failed)
+			snprintf(op->why, sizeof(op->why), "a resource cannot be stopped: its node %.150s", l->lack);
 		/* Not in cluster.conf any more: a guest is then no business of ours. */
 		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)) && !rg_is_foreign(rg, s))
 			rg_plan_stop(&op->plan, l->tree);

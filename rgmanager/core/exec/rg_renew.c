@@ -64,10 +64,13 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
 		l->fresh_tree = false;
-	} else if (!l->active) {
+	} else if (!l->active || l->tree_has_gaps) {
 		rg_tree_free(l->tree);
 		rg_tree_use(l, tree);
 		l->fresh_tree = false;
+		l->tree_has_gaps = gaps.n_agents != 0;
+		for (struct rg_inst *i = tree; i && l->active; i = rg_inst_walk(tree, i))
+			i->state = RG_I_STARTED;
 	} else {
 		l->next = tree;
 		l->runs_without = gaps.n_agents;

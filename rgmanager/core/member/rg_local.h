@@ -120,6 +120,7 @@ struct rg_local {
 	char lack[RG_WHY_MAX]; /* an agent that is missing here, "" when none is ... */
 	struct clu_buf lack_said; /* ... as the group knows it */
 	unsigned n_lacking; /* resources whose agents are missing here */
+	bool tree_has_gaps; /* `tree` lacks such resources, and was not started here: a stop by it proves nothing */
 	bool lack_optional; /* the rest can run without them */
 	unsigned runs_without; /* n_lacking at its start here */
 };

@@ -315,6 +315,42 @@ static void a_drain_calls_only_a_drained_and_checked_node_empty(void **state)
 	w_free(w);
 }
 
+static void a_stop_fails_without_the_agent_of_what_was_taken_over(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w_config(w, CONF("2", "maintenance='1'", WEB_XML));
+	w_ends(w, 1);
+	strcpy(w->no_agent[1], "ip");
+	w_up(w, 1);
+	w_config(w, CONF("3", "", WEB_XML));
+	drain(w, 1);
+	w_expect(w, WEB, RG_FAILED, 0);
+	assert_remains(w, "n1", "may still run there: stop failed: a resource cannot be stopped: its node has no such agent");
+	w->no_agent[1][0] = '\0';
+	w_time(w, 10000);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	assert_int_equal(w->n_active[1], 0);
+	w_free(w);
+}
+
+static void a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back(void **state)
+{
+	struct world *w = running(CONF("1", "", GUEST_XML), GUEST);
+
+	assert_int_equal(w_result(w, w_op(w, 3, "freeze", GUEST, 0)), RG_ESUCCESS);
+	w_ends(w, 1);
+	strcpy(w->no_agent[1], "vm");
+	w_up(w, 1);
+	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", GUEST, 0)), RG_ESUCCESS);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", GUEST, 0)), RG_EABORT);
+	w->no_agent[1][0] = '\0';
+	w_time(w, 10000);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", GUEST, 0)), RG_ESUCCESS);
+	assert_false(w_active(w, 1, GUEST));
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -334,6 +370,8 @@ int main(void)
 		cmocka_unit_test(a_drain_sees_a_guest_that_migrates_to_its_node),
 		cmocka_unit_test(a_drain_sees_a_frozen_service_on_a_node_that_has_left),
 		cmocka_unit_test(a_drain_calls_only_a_drained_and_checked_node_empty),
+		cmocka_unit_test(a_stop_fails_without_the_agent_of_what_was_taken_over),
+		cmocka_unit_test(a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -577,6 +577,19 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 	clu_buf_free(&b);
 }
 
+/* An agent can fail after the handover, so a check says whether the guest has left. false: the agent has none. */
+static bool check_source(struct rg *rg, struct rg_op *op, struct rg_inst *i)
+{
+	const char *action = i->meta->ocf ? "monitor" : "status";
+
+	if (rg_inst_action(i, action) < 0)
+		return false;
+	rg_plan_add(&op->plan, i, RG_STEP_CHECK, action);
+	if (op->plan.error)
+		rg->error = op->plan.error;
+	return true;
+}
+
 static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e)
 {
 	struct rg_op *op = &s->local->op;
@@ -612,6 +625,8 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	op->at++;
+	if (st->kind == RG_STEP_MIGRATE && check_source(rg, op, i))
+		return;
 	/* A non-critical part that does not stop does not fail the service. */
 	if (op->kind == RG_OP_SUBTREE && i->state == RG_I_DISABLED)
 		return;
@@ -657,6 +672,12 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 	struct rg_step st = op->plan.steps[op->at];
 
 	op->child = 0;
+	if (st.kind == RG_STEP_CHECK && op->kind == RG_OP_MIGRATE) {
+		op->failed = e->exit_code != RG_NOT_RUNNING;
+		op->at++;
+		rg_op_run(rg, s);
+		return;
+	}
 	if (st.kind == RG_STEP_CHECK && !op->abort && op->kind != RG_OP_SEARCH) {
 		st.inst->check_ms[st.check] = rg->now_ms;
 		/* The check may have looked before the loss. */

@@ -82,7 +82,8 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 		rg_route_leave(s, 0);
 }
 
-static void migrated(struct rg *rg, struct rg_svc *s)
+/* With an error in m the guest has only left its source. The target owns it then, and checks it at once. */
+static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
 	uint32_t to = s->moving;
 	const struct rg_node *n = rg_node_find(&rg->cluster, to);
@@ -94,7 +95,11 @@ static void migrated(struct rg *rg, struct rg_svc *s)
 	rg_route_aim(s, 0);
 	if (rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
 		rg_route_set_home(s, 0);
-	rg_svc_answer(rg, s, RG_ESUCCESS, "");
+	if (*m->why)
+		snprintf(why, sizeof(why), "it has left its node, and may not have arrived: %.150s", m->why);
+	else
+		snprintf(why, sizeof(why), "%s", n && n->present ? "" : "it has left its node, and its target is gone");
+	rg_svc_answer(rg, s, *why ? RG_EFAIL : RG_ESUCCESS, why);
 	if (n && n->leaving && !(rg->cluster.maintenance && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED)))
 		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 }
@@ -126,7 +131,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		break;
 	case RG_O_MIGRATED:
 		if (s->moving)
-			migrated(rg, s);
+			migrated(rg, s, m);
 		break;
 	case RG_O_MIGRATE_FAILED:
 	case RG_O_RUN_REFUSED:

@@ -12,6 +12,8 @@ bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 		return false;
 	if (s->state == RG_FAILED || s->noted)
 		return rg_ids_has(&s->left_at, nodeid);
+	if (rg->cluster.maintenance && s->moving == nodeid)
+		return true;
 	return rg_is_left_alone(s) && s->owner == nodeid && n && (n->leaving || n->left_behind || rg->cluster.maintenance);
 }
 

@@ -128,7 +128,7 @@ int rg_left_check(const void *data, size_t len)
 static bool maybe_left(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (rg->cluster.svcs[i]->state == RG_FAILED || rg_is_left_alone(rg->cluster.svcs[i]))
+		if (rg->cluster.svcs[i]->state == RG_FAILED || rg->cluster.svcs[i]->flags & RG_FLAG_FROZEN)
 			return true;
 	return false;
 }

@@ -351,6 +351,53 @@ static void a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back(void *
 	w_free(w);
 }
 
+static void a_guest_that_has_left_belongs_to_its_target_despite_an_error(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_fail(w, "1 migrate vm:g");
+	release_agents(w);
+	assert_answer(w, request, RG_EFAIL, "it has left its node, and may not have arrived: migrate of vm:g returned 1");
+	w_expect(w, GUEST, RG_STARTED, 2);
+	w_ends(w, 2);
+	assert_false(w_active(w, 2, GUEST));
+	w_free(w);
+}
+
+static void a_migration_to_a_lost_target_is_no_success(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_crash(w, 2);
+	release_agents(w);
+	assert_answer(w, request, RG_EFAIL, "its target is gone");
+	w_free(w);
+}
+
+static void the_target_of_a_migration_outlasts_a_restart_of_all_in_maintenance_mode(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_config(w, CONF("2", "maintenance='1'", GUEST_XML));
+	w_crash(w, 1);
+	w_fenced(w, 1, "power");
+	drain(w, 2);
+	assert_int_equal(rg_ops.services(w->core[2]), 1);
+	w_ends(w, 2);
+	w_ends(w, 3);
+	w->hold_nodes = 0;
+	w_up(w, 3);
+	w_up(w, 1);
+	w_config(w, CONF("3", "", GUEST_XML));
+	assert_non_null(strstr(w_ask(w, 3, "status", "")->status->maintenance, "waits for n2"));
+	w_up(w, 2);
+	w_expect(w, GUEST, RG_STARTED, 2);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -372,6 +419,9 @@ int main(void)
 		cmocka_unit_test(a_drain_calls_only_a_drained_and_checked_node_empty),
 		cmocka_unit_test(a_stop_fails_without_the_agent_of_what_was_taken_over),
 		cmocka_unit_test(a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back),
+		cmocka_unit_test(a_guest_that_has_left_belongs_to_its_target_despite_an_error),
+		cmocka_unit_test(a_migration_to_a_lost_target_is_no_success),
+		cmocka_unit_test(the_target_of_a_migration_outlasts_a_restart_of_all_in_maintenance_mode),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -134,10 +134,14 @@ static void command(const char *text, const char *name, struct clu_buf *ret)
 		clu_buf_str(ret, text);
 }
 
+static bool is_manual_fencing(const char *remedy)
+{
+	return !strncmp(remedy, "fence_ack_manual", strlen("fence_ack_manual"));
+}
+
 static void end_of_wait(const char *remedy, struct clu_buf *ret)
 {
-	clu_buf_printf(ret, "   to end the wait: %s%s\n", remedy, strncmp(remedy, "fence_ack_manual", 16) ? "" :
-		" (only if you know that the machine is off)");
+	clu_buf_printf(ret, "   to end the wait: %s%s\n", remedy, is_manual_fencing(remedy) ? " (only if you know that the machine is off)" : "");
 }
 
 /* One that is not up and not on its way: why, and the command that changes that. */
@@ -151,7 +155,7 @@ static void down(const struct clustat_service *s, struct clu_buf *ret)
 	if (*s->wait && s->state != RG_FAILED)
 		clu_buf_printf(ret, "   waits for %s\n", s->wait);
 	/* A fencing does not start it. */
-	if (!strncmp(s->remedy, "fence_", strlen("fence_")) && s->state != RG_FAILED) {
+	if (is_manual_fencing(s->remedy) || (!strncmp(s->remedy, "fence_", strlen("fence_")) && s->state != RG_FAILED)) {
 		end_of_wait(s->remedy, ret);
 		return;
 	}

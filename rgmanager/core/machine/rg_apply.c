@@ -38,9 +38,12 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 
 	/* An operator who disables a failed service has looked at it: errors are only worth a warning then. */
 	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->lenient) {
-		if (!rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED) || !rg_svc_follow(rg, s))
-			rg_svc_apply(rg, s, RG_E_DISABLE, 0, "disabled although the stop failed: %s", m->why);
-		rg_svc_answer(rg, s, RG_EWARNING, m->why);
+		if (s->req_node == rg->self)
+			rg_ticket_warn(rg, s->req_ticket, *m->why ? m->why : "its stop failed");
+		if (rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE) && rg_svc_follow(rg, s))
+			return;
+		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "disabled although the stop failed: %s", m->why);
+		rg_svc_answer(rg, s, RG_ESUCCESS, "");
 		return;
 	}
 	snprintf(why, sizeof(why), "stop failed: %s", m->why);

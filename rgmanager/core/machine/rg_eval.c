@@ -135,19 +135,38 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 		rg_route_begin(s, RG_W_RECOVER);
 	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg_has(&rg->cluster, RG_F_RECOVERY_NAMES))
 		rg_svc_want(s, RG_W_DISABLED);
+	if ((s->req_verb == RG_V_DISABLE || s->req_verb == RG_V_STOP) && s->lost_at.n) {
+		char doubt[RG_WHY_MAX];
+
+		snprintf(doubt, sizeof(doubt), "%.100s: the service may still be active there until that node is fenced", why);
+		rg_svc_answer(rg, s, RG_EWARNING, doubt);
+	}
 	rg_svc_answer(rg, s, RG_ENODE, why);
 	rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "%s", why);
 }
 
+static bool is_member(const struct rg *rg, uint32_t nodeid)
+{
+	const struct rg_node *n = nodeid ? rg_node_find(&rg->cluster, nodeid) : NULL;
+
+	return n && n->present;
+}
+
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 {
-	const struct rg_node *n = s->moving ? rg_node_find(&rg->cluster, s->moving) : NULL;
+	bool everywhere = rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE), lenient = s->lenient && everywhere;
+	bool migrated = is_member(rg, s->moving);
+	uint32_t next = migrated ? s->moving : 0;
 
 	s->moving = 0;
-	if (!n || !n->present)
+	rg_ids_del(&s->left_at, s->owner);
+	for (unsigned i = 0; i < s->left_at.n && !next && everywhere; i++)
+		next = is_member(rg, s->left_at.id[i]) ? s->left_at.id[i] : 0;
+	if (!next)
 		return false;
-	rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, n->nodeid, "the migration that was under way may have taken it to %s",
-		rg_node_name(rg, n->nodeid));
+	rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, next, "%s %s",
+		migrated ? "the migration that was under way may have taken it to" : "it may also be active on", rg_node_name(rg, next));
+	s->lenient = lenient;
 	return true;
 }
 

@@ -55,6 +55,8 @@ static void note(struct rg *rg, struct rg_svc *s, const Hawser__RgLeft *e, const
 	if (first && e->failed)
 		s->last_owner = e->nodeid;
 	rg_ids_add(&s->left_at, e->nodeid);
+	if (e->failed)
+		rg_ids_add(&s->lost_at, e->nodeid);
 	rg_svc_answer(rg, s, e->failed ? RG_EABORT : RG_EFROZEN, s->why);
 }
 
@@ -116,6 +118,7 @@ void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
+		rg_ids_del(&s->lost_at, n->nodeid);
 		/* Members of an earlier version go on to call it started. */
 		if (!s->noted && rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING) && s->owner == n->nodeid &&
 			rg_is_left_alone(s) && !inherits(m, s)) {

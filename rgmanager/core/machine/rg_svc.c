@@ -184,9 +184,11 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	if (state == RG_STARTING) {
 		s->restarts = old == RG_RECOVERING ? s->restarts + 1 : 0;
 		s->flags &= ~RG_FLAG_PARTIAL;
+		s->lost_at.n = 0;
 	}
 	if (state != RG_FAILED && !(state == RG_STARTED && s->noted)) {
-		s->left_at.n = 0;
+		if (state != RG_STOPPING || (old != RG_FAILED && old != RG_STOPPING) || !rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE))
+			s->left_at.n = 0;
 		s->noted = false;
 	}
 	count(rg, s, -1);
@@ -241,8 +243,10 @@ int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb ver
 
 	why[0] = '\0';
 	if (stops && s->lost_at.n) {
-		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, which is lost and not fenced yet",
-			rg_state_name(s->state), rg_node_name(rg, s->lost_at.id[0]));
+		const struct rg_node *n = rg_node_find(&rg->cluster, s->lost_at.id[0]);
+
+		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, %s", rg_state_name(s->state),
+			rg_node_name(rg, s->lost_at.id[0]), n && n->lost ? "which is lost and not fenced yet" : "whose rgmanager has ended");
 		return RG_EWARNING;
 	}
 	if (!stops && s->state != RG_STARTED) {

@@ -98,8 +98,13 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 	n->present = n->ready = n->leaving = n->confirmed = n->told = false;
 	n->failing = n->wavering = 0;
 	n->quorum = 0;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		rg_ids_del(&rg->cluster.svcs[i]->init_wait, l->nodeid);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		rg_ids_del(&s->init_wait, l->nodeid);
+		if (s->moving == l->nodeid || rg_ids_has(&s->left_at, l->nodeid))
+			rg_ids_add(&s->lost_at, l->nodeid);
+	}
 	rg_event_node(rg, n->nodeid, false, l->how == CLU_LEFT_CLEAN ||
 		(l->how == CLU_LEFT_PROCESS && !owns_something(rg, n->nodeid)));
 	if (l->how == CLU_LEFT_CLEAN) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The commands that were given on this node. The machine ends a ticket; rg_request.c makes it and keeps its deadlines. */
 #include <stdio.h>
+#include <string.h>
 
 #include "rg_member.h"
 
@@ -58,6 +59,24 @@ static unsigned weight(int code)
 	return code == RG_EWARNING ? 2 : 3;
 }
 
+void rg_ticket_warn(struct rg *rg, uint64_t ticket, const char *why)
+{
+	struct rg_ticket *t = rg_ticket_find(rg, ticket);
+
+	if (t && !*t->warning)
+		snprintf(t->warning, sizeof(t->warning), "%s", why);
+}
+
+static void add_warning(struct rg_ticket *t)
+{
+	size_t at = t->code == RG_EWARNING ? strlen(t->why) : 0;
+
+	if (!*t->warning || (t->code != RG_ESUCCESS && t->code != RG_EWARNING))
+		return;
+	t->code = RG_EWARNING;
+	snprintf(t->why + at, sizeof(t->why) - at, "%s%.*s", at ? "; " : "", (int)strlen(t->warning), t->warning);
+}
+
 void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why)
 {
 	struct rg_ticket *t = rg_ticket_find(rg, ticket);
@@ -73,6 +92,7 @@ void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, con
 	}
 	if (t->parts && --t->parts)
 		return;
+	add_warning(t);
 	t->storing = (t->code == RG_ESUCCESS || t->code == RG_EWARNING) && t->decides;
 	if (t->storing)
 		t->deadline_ms = rg->now_ms + RG_KEEP_MS;

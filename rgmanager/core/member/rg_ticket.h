@@ -22,6 +22,7 @@ struct rg_ticket {
 	int code;
 	uint32_t owner;
 	char why[RG_WHY_MAX];
+	char warning[RG_WHY_MAX]; /* the first error that did not end the command */
 };
 
 struct rg_ticket *rg_ticket_find(struct rg *rg, uint64_t ticket);
@@ -29,6 +30,7 @@ void rg_ticket_answer(struct rg *rg, struct rg_ticket *t, const char *why); /* t
 void rg_ticket_finish(struct rg *rg, struct rg_ticket *t); /* with the result that it holds */
 /* The ticket ends with that many results, and the first failure counts. */
 void rg_ticket_split(struct rg *rg, uint64_t ticket, unsigned parts);
+void rg_ticket_warn(struct rg *rg, uint64_t ticket, const char *why); /* a later success counts as a warning */
 void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, const char *why);
 void rg_ticket_abort(struct rg *rg, struct rg_ticket *t, int code, const char *why); /* whatever results are still to come */
 void rg_tickets_abort(struct rg *rg, int code, const char *why);

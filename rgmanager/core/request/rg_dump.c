@@ -155,7 +155,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	o->decision = decision.data ? decision.data : (char *)"";
 	o->name = (char *)s->name;
 	/* Nobody can start it, and no rgmanager can do anything about that: whoever watches over states must see it. */
-	o->state = rg_lacked_everywhere(&rg->cluster, s) ? RG_FAILED : s->state;
+	o->state = rg_lacked_everywhere(&rg->cluster, s) && !s->lost_at.n ? RG_FAILED : s->state;
 	o->cannot_start = o->state != s->state;
 	o->owner = s->owner;
 	o->last_owner = s->last_owner;
@@ -168,6 +168,9 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	if (s->state == RG_FAILED || s->noted) {
 		o->left_at = (uint32_t *)s->left_at.id;
 		o->n_left_at = s->left_at.n;
+	} else if (s->state == RG_DISABLED || s->state == RG_STOPPED) {
+		o->left_at = (uint32_t *)s->lost_at.id;
+		o->n_left_at = s->lost_at.n;
 	}
 	/* COMPAT: with an older member the field can outlast the migration. */
 	if (s->state == RG_RECOVERING || s->state == RG_STOPPING || s->req_verb || rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))

@@ -185,6 +185,7 @@ static void a_service_that_no_node_can_start_is_active_nowhere(void **state)
 		w_up(w, node);
 	}
 	w_crash(w, 1);
+	assert_int_equal(w_told(w, 3, WEB)->state, RG_RECOVERING);
 	w_fenced(w, 1, "power");
 	info = w_told(w, 3, WEB);
 	assert_int_equal(info->state, RG_FAILED);
@@ -238,7 +239,8 @@ static void a_warning_hides_no_failed_stop_of_another_instance(void **state)
 	w_free(w);
 }
 
-static void the_disable_of_a_failed_guest_ends_its_migration(void **state)
+/* Its stop has failed on n1, and it runs on n2. */
+static struct world *failed_in_migration(void)
 {
 	uint64_t request;
 	struct world *w = migrating(&request);
@@ -247,6 +249,13 @@ static void the_disable_of_a_failed_guest_ends_its_migration(void **state)
 	request = w_op(w, 3, "disable", GUEST, 0);
 	release_agents(w);
 	assert_int_equal(w_result(w, request), RG_EABORT);
+	return w;
+}
+
+static void the_disable_of_a_failed_guest_ends_its_migration(void **state)
+{
+	struct world *w = failed_in_migration();
+
 	assert_int_equal(w_result(w, w_op(w, 3, "disable", GUEST, 0)), RG_EWARNING);
 	w_expect(w, GUEST, RG_DISABLED, 0);
 	assert_false(w_active(w, 2, GUEST));
@@ -398,6 +407,74 @@ static void the_target_of_a_migration_outlasts_a_restart_of_all_in_maintenance_m
 	w_free(w);
 }
 
+static void a_disable_stops_a_failed_service_where_it_was_left(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	w_ends(w, 2);
+	strcpy(w->active[2][w->n_active[2]++], "script:web");
+	w_fail(w, "2 stop script:web");
+	w_up(w, 2);
+	w_expect(w, WEB, RG_FAILED, 0);
+	w_unfail(w);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	assert_false(w_active(w, 2, "script:web"));
+	w_free(w);
+}
+
+static void a_disable_warns_of_a_node_that_has_left_with_a_failed_service(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
+	w_ends(w, 1);
+	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "may still be active on n1, whose rgmanager has ended");
+	drain(w, 1);
+	assert_remains(w, "n1", "staying: service:web may still run there");
+	w_unfail(w);
+	w_up(w, 1);
+	assert_remains(w, "n1", "");
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void the_disable_of_a_failed_guest_answers_after_its_last_stop(void **state)
+{
+	struct world *w = failed_in_migration();
+	uint64_t request;
+
+	w->hold_nodes = 1u << 2;
+	request = w_op(w, 3, "disable", GUEST, 0);
+	assert_true(w_pending(w, request));
+	release_agents(w);
+	assert_answer(w, request, RG_EWARNING, "stop of vm:g returned 1");
+	assert_false(w_active(w, 2, GUEST));
+	w_free(w);
+}
+
+static void the_error_of_a_stop_hides_no_lost_node(void **state)
+{
+	struct world *w = failed_in_migration();
+
+	w_crash(w, 2);
+	assert_answer(w, w_op(w, 3, "disable", GUEST, 0), RG_EWARNING, "n2, which is lost and not fenced yet; stop of vm:g returned 1");
+	w_free(w);
+}
+
+static void a_disable_warns_when_the_owner_is_lost_during_the_stop(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+	uint64_t request;
+
+	w->hold_nodes = 1u << 1;
+	request = w_op(w, 3, "disable", WEB, 0);
+	w_crash(w, 1);
+	assert_answer(w, request, RG_EWARNING, "n1 is gone: the service may still be active there");
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -422,6 +499,11 @@ int main(void)
 		cmocka_unit_test(a_guest_that_has_left_belongs_to_its_target_despite_an_error),
 		cmocka_unit_test(a_migration_to_a_lost_target_is_no_success),
 		cmocka_unit_test(the_target_of_a_migration_outlasts_a_restart_of_all_in_maintenance_mode),
+		cmocka_unit_test(a_disable_stops_a_failed_service_where_it_was_left),
+		cmocka_unit_test(a_disable_warns_of_a_node_that_has_left_with_a_failed_service),
+		cmocka_unit_test(the_disable_of_a_failed_guest_answers_after_its_last_stop),
+		cmocka_unit_test(the_error_of_a_stop_hides_no_lost_node),
+		cmocka_unit_test(a_disable_warns_when_the_owner_is_lost_during_the_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -92,7 +92,7 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	Hawser__RgAnswer *a = NULL;
 	struct clu_client *c = NULL;
-	int r;
+	int r, warning;
 
 	q.verb = (char *)"op";
 	q.op = (char *)(on ? "drain" : "undrain");
@@ -111,7 +111,10 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 		return 1;
 	}
 	r = a->done ? a->code & 0xff : RG_EAGAIN & 0xff;
-	if (r && a->done)
+	warning = r == (RG_EWARNING & 0xff) ? r : 0;
+	if (warning)
+		fprintf(stderr, "clusvcadm: warning: %s\n", a->why);
+	else if (r && a->done)
 		fprintf(stderr, "clusvcadm: %s is not %s: %s\n", node, on ? "drained" : "undrained", a->why);
 	else if (r)
 		fprintf(stderr,
@@ -119,9 +122,10 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 			"and clustat shows it; cman_tool status tells whether there is quorum\n",
 			node, on ? "drained" : "undrained");
 	hawser__rg_answer__free_unpacked(a, NULL);
-	if (r)
+	if (r && !warning)
 		return r;
 	printf("%s %s\n", node, on ? "is drained: no service starts there" : "takes services again");
 	fflush(stdout);
-	return on ? tell_remains(node, opt->wait) : 0;
+	r = on ? tell_remains(node, opt->wait) : 0;
+	return r ? r : warning;
 }

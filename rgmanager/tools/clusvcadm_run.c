@@ -61,7 +61,7 @@ int clusvcadm_run(struct clu_client *c, Hawser__RgRequest *q, unsigned looks, Ha
 	}
 	if (*q->reason && !(*ret)->done && !(*ret)->keeps_reasons)
 		fprintf(stderr, "\nclusvcadm: the reason is not recorded: a member runs an earlier version of rgmanager\n");
-	for (unsigned i = 0; !(*ret)->done && i < looks; i++) {
+	for (unsigned i = 0; !(*ret)->done && (i < looks || (*ret)->storing); i++) {
 		q->verb = (char *)"wait";
 		q->ticket = (*ret)->ticket;
 		if (progress && strcmp(state, (*ret)->state) != 0 && strcmp((*ret)->state, "asked") != 0) {

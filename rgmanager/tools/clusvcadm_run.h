@@ -11,6 +11,7 @@
  * bounded, so a daemon that stops answering is noticed within two seconds,
  * however long the operation itself may take. looks: give up after so many
  * questions for the end, a second each; the last answer is not `done` then.
+ * The write of a state file is always waited for.
  */
 int clusvcadm_run(struct clu_client *c, Hawser__RgRequest *q, unsigned looks, Hawser__RgAnswer **ret);
 #define CLUSVCADM_TO_THE_END UINT32_MAX

@@ -28,6 +28,7 @@ void rg_ticket_answer(struct rg *rg, struct rg_ticket *t, const char *why)
 	a.owner_name = (char *)(owners.len ? clu_buf_text(&owners) : rg_node_name(rg, t->owner));
 	a.why = (char *)why;
 	a.state = s ? (char *)rg_state_name(s->state) : (char *)"";
+	a.storing = t->storing;
 	clu_out_reply_pb(rg->out, t->client, 0, &a.base);
 	clu_buf_free(&owners);
 	t->client = 0;
@@ -93,7 +94,7 @@ void rg_ticket_end(struct rg *rg, uint64_t ticket, int code, uint32_t owner, con
 	if (t->parts && --t->parts)
 		return;
 	add_warning(t);
-	t->storing = (t->code == RG_ESUCCESS || t->code == RG_EWARNING) && t->decides;
+	t->storing = (t->code == RG_ESUCCESS || t->code == RG_EWARNING) && (t->decides || t->drains);
 	if (t->storing)
 		t->deadline_ms = rg->now_ms + RG_KEEP_MS;
 	else

@@ -229,6 +229,13 @@ void rg_left_stored(struct rg *rg, const struct clu_stored *st)
 		st->result, k->retry_ms - rg->now_ms);
 }
 
+int rg_left_durable(const struct rg *rg)
+{
+	if (rg->left.stored_gen == rg->left.gen)
+		return 0;
+	return rg->left.failures && !rg->left.storing ? -EIO : -EINPROGRESS;
+}
+
 /* Before its own word has come back the group may know less than the file. */
 static bool may_write(const struct rg *rg)
 {

@@ -21,6 +21,7 @@ uint64_t rg_conf_deadline(const struct rg *rg);
 /* rg_decision_file.c */
 int rg_decisions_init(struct rg *rg, const void *data, size_t len);
 int rg_decisions_durable(const struct rg *rg); /* 0: the file is up to date; -EINPROGRESS; -EIO: the last write failed */
+int rg_left_durable(const struct rg *rg); /* the same for RG_LEFT_FILE */
 bool rg_decisions_stored(struct rg *rg, const struct clu_stored *st); /* false: it was another file */
 
 /* rg_failback.c */

@@ -54,7 +54,7 @@ static void answer_ticket(struct rg *rg, struct rg_ticket *t)
 /* The answer promises that the decision outlives a power failure, unless it says otherwise. */
 static void finish_when_stored(struct rg *rg, struct rg_ticket *t)
 {
-	int r = rg_decisions_durable(rg);
+	int r = t->drains ? rg_left_durable(rg) : rg_decisions_durable(rg);
 
 	if (r == -EINPROGRESS && rg->now_ms < t->deadline_ms)
 		return;
@@ -64,7 +64,8 @@ static void finish_when_stored(struct rg *rg, struct rg_ticket *t)
 		memcpy(t->why + strnlen(t->why, sizeof(t->why) - sizeof(also)), also, sizeof(also));
 	} else if (r < 0) {
 		t->code = RG_EWARNING;
-		snprintf(t->why, sizeof(t->why), "the command was carried out, but this node could not write " RG_DECISIONS_FILE ": a restart of all nodes may undo it; repair the file system");
+		snprintf(t->why, sizeof(t->why), "the command was carried out, but this node could not write %s: a restart of all nodes may undo it; repair the file system",
+			t->drains ? RG_LEFT_FILE : RG_DECISIONS_FILE);
 	}
 	t->storing = false;
 	rg_ticket_finish(rg, t);
@@ -152,6 +153,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	snprintf(t->svc, sizeof(t->svc), "%s", q->svc);
 	t->decides = rg->cluster.rm && rg->cluster.rm->persistent_states && rg_has(&rg->cluster, RG_F_DECISIONS) &&
 		     (verb == RG_V_ENABLE || verb == RG_V_DISABLE || verb == RG_V_FREEZE || verb == RG_V_UNFREEZE);
+	t->drains = verb == RG_V_DRAIN || verb == RG_V_UNDRAIN;
 	m.number = t->ticket;
 	rg_send(rg, &m);
 	a.ticket = t->ticket;

@@ -475,6 +475,16 @@ static void a_disable_warns_when_the_owner_is_lost_during_the_stop(void **state)
 	w_free(w);
 }
 
+static void a_drain_warns_when_it_cannot_be_written(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w->full_disks = 1u << 3;
+	assert_answer(w, w_op(w, 3, "drain", "", 1), RG_EWARNING, "could not write rgmanager.left");
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -504,6 +514,7 @@ int main(void)
 		cmocka_unit_test(the_disable_of_a_failed_guest_answers_after_its_last_stop),
 		cmocka_unit_test(the_error_of_a_stop_hides_no_lost_node),
 		cmocka_unit_test(a_disable_warns_when_the_owner_is_lost_during_the_stop),
+		cmocka_unit_test(a_drain_warns_when_it_cannot_be_written),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -403,7 +403,8 @@ static void the_target_of_a_migration_outlasts_a_restart_of_all_in_maintenance_m
 	w_config(w, CONF("3", "", GUEST_XML));
 	assert_non_null(strstr(w_ask(w, 3, "status", "")->status->maintenance, "waits for n2"));
 	w_up(w, 2);
-	w_expect(w, GUEST, RG_STARTED, 2);
+	assert_false(w_logged(w, "start vm:g"));
+	assert_true(w_logged(w, "n2 migrate vm:g"));
 	w_free(w);
 }
 

@@ -9,7 +9,7 @@
 #include "rg_exec_priv.h"
 
 #define RG_NOT_INSTALLED 5
-#define RG_NOT_RUNNING 7	/* exit code of a check */
+#define RG_NOT_RUNNING 7 /* exit code of a check */
 
 static void op_end(struct rg *rg, struct rg_svc *s);
 
@@ -111,7 +111,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->runs_without = l->n_lacking;
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
-	l->stop_failed = false;		/* of its former life, which an operator has looked after */
+	l->stop_failed = false; /* of its former life, which an operator has looked after */
 	if (unsafe) {
 		l->op.failed = true;
 		snprintf(l->op.why, sizeof(l->op.why), "%s", clu_buf_text(&why));
@@ -120,8 +120,8 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	}
 	if (!l->active) {
 		l->op.failed = true;
-		snprintf(l->op.why, sizeof(l->op.why), "%s", *l->lack ? l->lack : l->fault.len ? l->fault.data :
-			"it is not in this node's configuration");
+		snprintf(l->op.why, sizeof(l->op.why), "%s", *l->lack ? l->lack : l->fault.len ? l->fault.data
+											       : "it is not in this node's configuration");
 		return;
 	}
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i)) {
@@ -141,7 +141,8 @@ static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
 	const struct rg_local *l = s->local;
 	bool taken_over = s->owner == rg->self && (l->active || l->inherited || s->state == RG_STARTED);
 
-	return l->tree_has_gaps && !s->gone && (taken_over || rg_ids_has(&s->left_at, rg->self)) && !rg_may_start_incomplete(rg, s);
+	return l->tree_has_gaps && !s->gone && (taken_over || rg_ids_has(&s->left_at, rg->self)) &&
+	       !rg_may_start_incomplete(rg, s);
 }
 
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
@@ -476,7 +477,8 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 		break;
 	case RG_OP_MIGRATE:
 		if (result)
-			send_result(rg, s, !op->failed ? RG_O_MIGRATED : !op->plan.n ? RG_O_RUN_REFUSED : RG_O_MIGRATE_FAILED,
+			send_result(rg, s, !op->failed ? RG_O_MIGRATED : !op->plan.n ? RG_O_RUN_REFUSED
+										     : RG_O_MIGRATE_FAILED,
 				op->plan.n ? op->why : "only services of one resource with a migrate action can migrate");
 		if (result && !op->failed)
 			l->active = l->inherited = false;
@@ -533,7 +535,8 @@ static void append_output(struct clu_buf *b, const struct rg_inst *i, const char
 	bool any = false;
 
 	for (unsigned k = 0; k < i->meta->n_params; k++)
-		any = any || (i->values[k].value && clu_secret_shown(NULL, i->values[k].name, i->values[k].value) != i->values[k].value);
+		any = any ||
+		      (i->values[k].value && clu_secret_shown(NULL, i->values[k].name, i->values[k].value) != i->values[k].value);
 	for (size_t at = 0; at < len && b->len < RG_WHY_MAX;) {
 		size_t secret = 0;
 
@@ -618,8 +621,8 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	describe(op, st, e);
-	clu_out_note(rg->out, op->first_stop && !rg->cluster.maintenance ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "", "failed",
-		op->why, "service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
+	clu_out_note(rg->out, op->first_stop && !rg->cluster.maintenance ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "",
+		"failed", op->why, "service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
 	if (st->kind == RG_STEP_CHECK || st->kind == RG_STEP_RECOVER) {
 		rg_check_failed(rg, s, i);
 		return;

@@ -67,7 +67,7 @@ static uint32_t by_wish(struct rg *rg, const struct rg_svc *s, struct clu_buf *w
 	else if (s->want == RG_W_RELOCATE && s->home)
 		(void)rg_better_explain(rg->cluster.rm, s->policy, s->target, s->home, why);
 	else if (s->target != s->last_owner)
-		clu_buf_str(why, s->why);	/* what it was stopped for: a drain, a new domain */
+		clu_buf_str(why, s->why); /* what it was stopped for: a drain, a new domain */
 	else
 		clu_buf_str(why, "restarted in place");
 	return s->target;
@@ -336,7 +336,8 @@ static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_n
 	if (!s->gone || !owner || !owner->left_behind || !rg_has(&rg->cluster, RG_F_REMOVED_RUNS_ON))
 		return false;
 	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "it was removed from cluster.conf while it ran frozen on %s without rgmanager; "
-		"stop it there by hand, then disable it", rg_node_name(rg, owner->nodeid));
+						 "stop it there by hand, then disable it",
+		rg_node_name(rg, owner->nodeid));
 	rg_ids_add(&s->left_at, owner->nodeid);
 	s->flags &= ~RG_FLAG_FROZEN;
 	return true;

@@ -40,7 +40,7 @@ void rg_arm_all(struct rg *rg);
 void rg_arm_dependents(struct rg *rg, const struct rg_svc *s); /* it has started */
 void rg_failback(struct rg *rg, uint32_t nodeid);
 void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* it returns if the start there fails */
-/* Where a migration may have taken it, or a failure has left it, it is stopped as well before anything else. true when that was begun. */
+/* Where a migration may have taken it, or a failure has left it, it is stopped next. true when that was begun. */
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
 /* Next step of a service whose stop (or failed start) has ended well. */
 void rg_svc_next(struct rg *rg, struct rg_svc *s);

@@ -187,7 +187,9 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 		s->lost_at.n = 0;
 	}
 	if (state != RG_FAILED && !(state == RG_STARTED && s->noted)) {
-		if (state != RG_STOPPING || (old != RG_FAILED && old != RG_STOPPING) || !rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE))
+		bool stops_on = state == RG_STOPPING && (old == RG_FAILED || old == RG_STOPPING);
+
+		if (!stops_on || !rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE))
 			s->left_at.n = 0;
 		s->noted = false;
 	}
@@ -246,7 +248,8 @@ int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb ver
 		const struct rg_node *n = rg_node_find(&rg->cluster, s->lost_at.id[0]);
 
 		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, %s", rg_state_name(s->state),
-			rg_node_name(rg, s->lost_at.id[0]), n && n->lost ? "which is lost and not fenced yet" : "whose rgmanager has ended");
+			rg_node_name(rg, s->lost_at.id[0]),
+			n && n->lost ? "which is lost and not fenced yet" : "whose rgmanager has ended");
 		return RG_EWARNING;
 	}
 	if (!stops && s->state != RG_STARTED) {

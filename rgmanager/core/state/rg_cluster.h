@@ -134,8 +134,8 @@ struct rg_svc {
 	unsigned n_start_failures;
 	struct rg_ids tried;
 	struct rg_ids init_wait; /* members that have not stopped it once yet */
-	struct rg_ids left_at; /* where it may be active: of a failed one until its disable has ended, and of one that is `noted` */
-	struct rg_ids lost_at; /* unfenced nodes that are gone, where it may be active. Only answers use it: an older member's snapshot lacks it */
+	struct rg_ids left_at; /* where it may be active: if it is `noted`, or has failed and is not disabled yet */
+	struct rg_ids lost_at; /* the same of unfenced nodes that are gone. Only answers use it: older snapshots lack it */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	struct rg_ids search_wait; /* members that have not answered the search */
 	struct rg_ids found_at; /* nodes whose last survey found it running whole */

@@ -30,6 +30,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_HELD_UP_ANSWERS] = 6,
 	[RG_F_MIGRATION_TRACKED] = 6,
 	[RG_F_STOP_EVERYWHERE] = 6,
+	[RG_F_UNFREEZE_FAILED] = 6,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

@@ -37,6 +37,7 @@ enum rg_feature {
 	RG_F_HELD_UP_ANSWERS, /* a request that a freeze or a lock holds up is answered */
 	RG_F_MIGRATION_TRACKED, /* a guest that migrates cannot be frozen, and its target is tracked until the guest is found */
 	RG_F_STOP_EVERYWHERE, /* the disable of a failed service stops it on each member where it may be active */
+	RG_F_UNFREEZE_FAILED, /* a failed service can be unfrozen */
 	RG_NFEATURES
 };
 

@@ -107,6 +107,12 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	struct clu_buf why = CLU_BUF_INIT;
 	bool unsafe = rg_start_is_unsafe(&rg->cluster, s, rg->self, &why);
 
+	if (l->tree_has_gaps && l->next) {
+		rg_tree_free(l->tree);
+		rg_tree_use(l, l->next);
+		l->next = NULL;
+		l->next_may_run = false;
+	}
 	l->active = l->tree && !unsafe && (!*l->lack || rg_may_start_incomplete(rg, s));
 	l->runs_without = l->n_lacking;
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
@@ -119,9 +125,10 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 		return;
 	}
 	if (!l->active) {
+		const char *cause = *l->lack ? l->lack : clu_buf_text(&l->fault);
+
 		l->op.failed = true;
-		snprintf(l->op.why, sizeof(l->op.why), "%s", *l->lack ? l->lack : l->fault.len ? l->fault.data
-											       : "it is not in this node's configuration");
+		snprintf(l->op.why, sizeof(l->op.why), "%s", *cause ? cause : "it is not in this node's configuration");
 		return;
 	}
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i)) {
@@ -139,9 +146,10 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_local *l = s->local;
-	bool taken_over = s->owner == rg->self && (l->active || l->inherited || s->state == RG_STARTED);
+	bool was_frozen_here = s->state == RG_STARTED && rg_has(&rg->cluster, RG_F_UNFREEZE_FAILED);
+	bool taken_over = s->owner == rg->self && (l->active || l->inherited || was_frozen_here);
 
-	return l->tree_has_gaps && !s->gone && (taken_over || rg_ids_has(&s->left_at, rg->self)) &&
+	return l->tree_has_gaps && *l->lack && !s->gone && (taken_over || rg_ids_has(&s->left_at, rg->self)) &&
 	       !rg_may_start_incomplete(rg, s);
 }
 
@@ -580,12 +588,13 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 	clu_buf_free(&b);
 }
 
-/* An agent can fail after the handover, so a check says whether the guest has left. false: the agent has none. */
+/* An agent can fail after the handover, so a check says whether the guest has left. false: none follows. */
 static bool check_source(struct rg *rg, struct rg_op *op, struct rg_inst *i)
 {
 	const char *action = i->meta->ocf ? "monitor" : "status";
 
-	if (rg_inst_action(i, action) < 0)
+	/* COMPAT: an older member would answer the migration with a success. */
+	if (rg_inst_action(i, action) < 0 || !rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
 		return false;
 	rg_plan_add(&op->plan, i, RG_STEP_CHECK, action);
 	if (op->plan.error)

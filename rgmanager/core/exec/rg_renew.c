@@ -64,7 +64,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
 		l->fresh_tree = false;
-	} else if (!l->active || l->tree_has_gaps) {
+	} else if (!l->active || (l->tree_has_gaps && !l->tree)) {
 		rg_tree_free(l->tree);
 		rg_tree_use(l, tree);
 		l->fresh_tree = false;
@@ -75,12 +75,14 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		l->next = tree;
 		l->runs_without = gaps.n_agents;
 		l->fresh_tree = tree != NULL;
+		l->next_may_run = l->next_may_run || l->tree_has_gaps;
 	}
 }
 
 void rg_tree_use(struct rg_local *l, struct rg_inst *tree)
 {
 	l->tree = tree;
+	l->tree_has_gaps = false;
 	l->tree_bits = rg_share_bits(tree);
 	l->next_check_ms = 0;
 }

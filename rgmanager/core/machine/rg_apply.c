@@ -85,7 +85,7 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 		rg_route_leave(s, 0);
 }
 
-/* With an error in m the guest has only left its source. The target owns it then, and checks it at once. */
+/* With an error in m the guest has only left its source. The target owns it then, and checks it. */
 static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
 	uint32_t to = s->moving;

@@ -239,6 +239,14 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 	}
 }
 
+/* A frozen service that does not run any more, or could not be stopped when its node joined. */
+static bool awaits_unfreeze(const struct rg *rg, const struct rg_svc *s)
+{
+	if (s->state == RG_FAILED)
+		return rg_has(&rg->cluster, RG_F_UNFREEZE_FAILED);
+	return s->state == RG_RECOVERING && rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING);
+}
+
 static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
 	bool freeze = m->code == RG_V_FREEZE;
@@ -254,9 +262,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		done(rg, from, m, RG_EAGAIN, s->owner, "it is migrating; freeze it when it has arrived");
 		return;
 	}
-	/* A frozen one that does not run any more waits for this. */
-	if (s->state != RG_STOPPED && s->state != RG_STARTED && s->state != RG_DISABLED &&
-		(freeze || s->state != RG_RECOVERING || !rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING))) {
+	if (s->state != RG_STOPPED && s->state != RG_STARTED && s->state != RG_DISABLED && (freeze || !awaits_unfreeze(rg, s))) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}

@@ -82,7 +82,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (s->state == RG_FAILED) {
 		clu_buf_printf(wait, "an operator: %s", s->why);
-		clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
+		clu_buf_printf(remedy, "clusvcadm %s %s", s->flags & RG_FLAG_FROZEN ? "-U" : "-d", s->name);
 		return true;
 	}
 	if (rg_missing_part(rg, s)) {

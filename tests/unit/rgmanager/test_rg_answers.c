@@ -486,6 +486,39 @@ static void a_drain_warns_when_it_cannot_be_written(void **state)
 	w_free(w);
 }
 
+static void a_frozen_service_that_has_failed_can_be_unfrozen(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	assert_int_equal(w_result(w, w_op(w, 3, "freeze", WEB, 0)), RG_ESUCCESS);
+	w_ends(w, 1);
+	w->n_active[1] = 0;
+	strcpy(w->no_agent[1], "ip");
+	w_up(w, 1);
+	w_expect(w, WEB, RG_FAILED, 0);
+	assert_string_equal(w_told(w, 3, WEB)->remedy, "clusvcadm -U " WEB);
+	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", WEB, 0)), RG_ESUCCESS);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_EWARNING);
+	assert_int_equal(w_result(w, w_op(w, 3, "enable", WEB, 2)), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void a_resource_that_was_removed_while_an_agent_was_missing_is_stopped(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	assert_int_equal(w_result(w, w_op(w, 3, "freeze", WEB, 0)), RG_ESUCCESS);
+	w_ends(w, 1);
+	strcpy(w->no_agent[1], "ip");
+	w_up(w, 1);
+	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", WEB, 0)), RG_ESUCCESS);
+	w_config(w, CONF("2", "", "<service name='web'><ip address='10.0.0.1'/></service>"));
+	w->no_agent[1][0] = '\0';
+	w_time(w, 10000);
+	assert_false(w_active(w, 1, "script:web"));
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -516,6 +549,8 @@ int main(void)
 		cmocka_unit_test(the_error_of_a_stop_hides_no_lost_node),
 		cmocka_unit_test(a_disable_warns_when_the_owner_is_lost_during_the_stop),
 		cmocka_unit_test(a_drain_warns_when_it_cannot_be_written),
+		cmocka_unit_test(a_frozen_service_that_has_failed_can_be_unfrozen),
+		cmocka_unit_test(a_resource_that_was_removed_while_an_agent_was_missing_is_stopped),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

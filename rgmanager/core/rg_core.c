@@ -319,7 +319,7 @@ static uint32_t rg_services(const void *core)
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
 		n += s->local->active || s->local->inherited || s->moving == rg->self ||
-		     (s->state == RG_FAILED && rg_is_left_at(rg, s, rg->self));
+		     (rg_is_failed(s) && rg_is_left_at(rg, s, rg->self));
 	}
 	/* Until then fenced keeps the count of the daemon before this one. */
 	return n || rg->init_done ? n : UINT32_MAX;

@@ -38,6 +38,7 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 
 	/* An operator who disables a failed service has looked at it: errors are only worth a warning then. */
 	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->lenient) {
+		rg_ids_del(&s->lost_at, owner);
 		if (s->req_node == rg->self)
 			rg_ticket_warn(rg, s->req_ticket, *m->why ? m->why : "its stop failed");
 		if (rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE) && rg_svc_follow(rg, s))
@@ -48,14 +49,15 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 	}
 	snprintf(why, sizeof(why), "stop failed: %s", m->why);
 	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "%s", why);
-	rg_ids_add(&s->left_at, owner);
+	rg_svc_left_at(s, owner);
 	if (s->moving)
-		rg_ids_add(&s->left_at, s->moving);
+		rg_svc_left_at(s, s->moving);
 	rg_svc_answer(rg, s, RG_EABORT, why);
 }
 
 static void stopped(struct rg *rg, struct rg_svc *s)
 {
+	rg_ids_del(&s->lost_at, s->owner);
 	if (!rg_svc_follow(rg, s) && !rg_search_after_stop(rg, s))
 		rg_svc_next(rg, s);
 }
@@ -188,7 +190,7 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 			continue;
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "%s could not stop it when it joined: it may be active there",
 			rg_node_name(rg, n->nodeid));
-		rg_ids_add(&s->left_at, n->nodeid);
+		rg_svc_left_at(s, n->nodeid);
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
 	}
 }

@@ -130,6 +130,9 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 	char why[RG_WHY_MAX];
 	bool on = s->state != RG_STOPPING || s->want == RG_W_RESTART || s->want == RG_W_RELOCATE;
 
+	/* The disable of a failed service goes on with the next node. */
+	if (s->state == RG_STOPPING && s->left_at.n && !s->moving && rg_svc_follow(rg, s))
+		return;
 	snprintf(why, sizeof(why), "%s is gone", rg_node_name(rg, s->owner));
 	if (on)
 		rg_route_begin(s, RG_W_RECOVER);
@@ -338,7 +341,7 @@ static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_n
 	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "it was removed from cluster.conf while it ran frozen on %s without rgmanager; "
 						 "stop it there by hand, then disable it",
 		rg_node_name(rg, owner->nodeid));
-	rg_ids_add(&s->left_at, owner->nodeid);
+	rg_svc_left_at(s, owner->nodeid);
 	s->flags &= ~RG_FLAG_FROZEN;
 	return true;
 }

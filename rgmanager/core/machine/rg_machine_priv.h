@@ -42,6 +42,7 @@ void rg_failback(struct rg *rg, uint32_t nodeid);
 void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* it returns if the start there fails */
 /* Where a migration may have taken it, or a failure has left it, it is stopped next. true when that was begun. */
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s);
+void rg_svc_left_at(struct rg_svc *s, uint32_t nodeid); /* it has failed, and may be active there */
 /* Next step of a service whose stop (or failed start) has ended well. */
 void rg_svc_next(struct rg *rg, struct rg_svc *s);
 

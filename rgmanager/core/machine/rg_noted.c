@@ -10,7 +10,7 @@ bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 
 	if (s->gone)
 		return false;
-	if (s->state == RG_FAILED || s->noted)
+	if (rg_is_failed(s) || s->noted)
 		return rg_ids_has(&s->left_at, nodeid);
 	if (rg->cluster.maintenance && s->moving == nodeid)
 		return true;

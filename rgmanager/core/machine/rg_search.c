@@ -112,7 +112,7 @@ static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 		/* The other resources of the service are not there, and the guest must not be ended for that. */
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its guest runs on %s, without the rest of the service", node);
 		s->last_owner = n->nodeid;
-		rg_ids_add(&s->left_at, n->nodeid);
+		rg_svc_left_at(s, n->nodeid);
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
 	}
 }

@@ -231,6 +231,12 @@ void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
 	rg_route_clear(s);
 }
 
+void rg_svc_left_at(struct rg_svc *s, uint32_t nodeid)
+{
+	rg_ids_add(&s->left_at, nodeid);
+	rg_ids_add(&s->lost_at, nodeid);
+}
+
 void rg_svc_unfreeze(struct rg_svc *s)
 {
 	s->flags &= ~RG_FLAG_FROZEN;
@@ -249,7 +255,7 @@ int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb ver
 
 		snprintf(why, RG_WHY_MAX, "it is %s, but may still be active on %.64s, %s", rg_state_name(s->state),
 			rg_node_name(rg, s->lost_at.id[0]),
-			n && n->lost ? "which is lost and not fenced yet" : "whose rgmanager has ended");
+			n && n->lost ? "which is lost and not fenced yet" : "where no stop has run");
 		return RG_EWARNING;
 	}
 	if (!stops && s->state != RG_STARTED) {

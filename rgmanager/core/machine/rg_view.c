@@ -102,7 +102,7 @@ static void member_left(struct rg *rg, const struct clu_member_left *l, const st
 		struct rg_svc *s = rg->cluster.svcs[i];
 
 		rg_ids_del(&s->init_wait, l->nodeid);
-		if (s->moving == l->nodeid || rg_ids_has(&s->left_at, l->nodeid))
+		if (s->moving == l->nodeid)
 			rg_ids_add(&s->lost_at, l->nodeid);
 	}
 	rg_event_node(rg, n->nodeid, false, l->how == CLU_LEFT_CLEAN ||

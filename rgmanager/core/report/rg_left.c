@@ -128,7 +128,7 @@ int rg_left_check(const void *data, size_t len)
 static bool maybe_left(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (rg->cluster.svcs[i]->state == RG_FAILED || rg->cluster.svcs[i]->flags & RG_FLAG_FROZEN)
+		if (rg_is_failed(rg->cluster.svcs[i]) || rg->cluster.svcs[i]->flags & RG_FLAG_FROZEN)
 			return true;
 	return false;
 }
@@ -145,7 +145,7 @@ static unsigned write_entries(const struct rg *rg, struct clu_buf *b)
 
 			if (id == rg->self || !rg_is_left_at(rg, s, id))
 				continue;
-			clu_buf_printf(b, "%s%u %s\n", kinds[s->state == RG_FAILED ? FAILED : FROZEN], id, s->name);
+			clu_buf_printf(b, "%s%u %s\n", kinds[rg_is_failed(s) ? FAILED : FROZEN], id, s->name);
 			n++;
 		}
 	return n;

@@ -165,7 +165,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	if (rg_missing_part(rg, s) || (s->state == RG_STARTED && s->local->fault.len))
 		o->flags |= RG_FLAG_PARTIAL;
 	o->why = (char *)s->why;
-	if (s->state == RG_FAILED || s->noted) {
+	if (rg_is_failed(s) || s->noted) {
 		o->left_at = (uint32_t *)s->left_at.id;
 		o->n_left_at = s->left_at.n;
 	} else if (s->state == RG_DISABLED || s->state == RG_STOPPED) {

@@ -113,7 +113,10 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		return true;
 	/* No remedy: clustat would offer it as the command that starts the service. */
 	if (!waiting && !rg_state_active(s->state) && s->lost_at.n) {
-		clu_buf_printf(wait, "%s to be fenced: it may still be active there", rg_node_name(rg, s->lost_at.id[0]));
+		const struct rg_node *n = rg_node_find(&rg->cluster, s->lost_at.id[0]);
+
+		clu_buf_printf(wait, "%s to be fenced%s: it may still be active there", rg_node_name(rg, s->lost_at.id[0]),
+			n && n->lost ? "" : ", or its rgmanager to start anew");
 		return true;
 	}
 	if (!waiting)

@@ -135,7 +135,8 @@ struct rg_svc {
 	struct rg_ids tried;
 	struct rg_ids init_wait; /* members that have not stopped it once yet */
 	struct rg_ids left_at; /* where it may be active: if it is `noted`, or has failed and is not disabled yet */
-	struct rg_ids lost_at; /* the same of unfenced nodes that are gone. Only answers use it: older snapshots lack it */
+	/* COMPAT: no decision may depend on the next one, since an older member's snapshot lacks it. */
+	struct rg_ids lost_at; /* lost nodes and those of left_at, until a stop or fencing there */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	struct rg_ids search_wait; /* members that have not answered the search */
 	struct rg_ids found_at; /* nodes whose last survey found it running whole */
@@ -187,6 +188,11 @@ struct rg_svc *rg_svc_find(const struct rg_cluster *c, const char *name);
 struct rg_svc *rg_svc_find_at(const struct rg_cluster *c, const char *name, unsigned likely); /* tries that index first */
 /* Removed from cluster.conf, and active nowhere. One that could not be stopped is remembered: it may come back. */
 bool rg_svc_is_over(const struct rg_svc *s);
+/* Failed, or on its way from there to disabled. */
+static inline bool rg_is_failed(const struct rg_svc *s)
+{
+	return s->state == RG_FAILED || (s->state == RG_STOPPING && s->left_at.n);
+}
 /* Frozen, and not on its way: it is left running also where rgmanager ends in order. */
 static inline bool rg_is_left_alone(const struct rg_svc *s)
 {

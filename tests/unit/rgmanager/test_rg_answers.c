@@ -431,7 +431,7 @@ static void a_disable_warns_of_a_node_that_has_left_with_a_failed_service(void *
 	w_fail(w, "1 stop script:web");
 	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
 	w_ends(w, 1);
-	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "may still be active on n1, whose rgmanager has ended");
+	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "may still be active on n1, where no stop has run");
 	drain(w, 1);
 	assert_remains(w, "n1", "staying: service:web may still run there");
 	w_unfail(w);
@@ -519,6 +519,44 @@ static void a_resource_that_was_removed_while_an_agent_was_missing_is_stopped(vo
 	w_free(w);
 }
 
+static void a_node_that_has_stopped_a_failed_service_since_gets_no_warning(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
+	w_unfail(w);
+	w_crash(w, 1);
+	w_fenced(w, 1, "power");
+	w_up(w, 1);
+	w_ends(w, 1);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void a_disable_goes_on_with_the_next_node_when_one_is_lost(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+	uint64_t request;
+
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
+	w_ends(w, 2);
+	strcpy(w->active[2][w->n_active[2]++], "ip:10.0.0.1");
+	w_fail(w, "2 stop ip:10.0.0.1");
+	w_up(w, 2);
+	w_unfail(w);
+	w->hold_nodes = 1u << 1;
+	request = w_op(w, 3, "disable", WEB, 0);
+	assert_true(w_noted(w, 3, "failed 2 " WEB));
+	drain(w, 2);
+	assert_remains(w, "n2", "may still run there");
+	w_crash(w, 1);
+	assert_answer(w, request, RG_EWARNING, "may still be active on n1");
+	assert_int_equal(w->n_active[2], 0);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -551,6 +589,8 @@ int main(void)
 		cmocka_unit_test(a_drain_warns_when_it_cannot_be_written),
 		cmocka_unit_test(a_frozen_service_that_has_failed_can_be_unfrozen),
 		cmocka_unit_test(a_resource_that_was_removed_while_an_agent_was_missing_is_stopped),
+		cmocka_unit_test(a_node_that_has_stopped_a_failed_service_since_gets_no_warning),
+		cmocka_unit_test(a_disable_goes_on_with_the_next_node_when_one_is_lost),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -270,7 +270,7 @@ static enum result drain_and_cut(struct drill *d)
 	if (r == DRILL_PASSED)
 		r = cut_and_restore(d);
 	if (undo && fence_tool_undrain(&d->l, d->node) < 0)
-		(void)conclude(d, r, "the node is still drained: run clusvcadm --undrain %s", d->node);
+		(void)conclude(d, r, "the node may still be drained: run clusvcadm --undrain %s", d->node);
 	return r;
 }
 

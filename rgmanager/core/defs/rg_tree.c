@@ -233,7 +233,7 @@ nomem:
 
 static void find_checks(struct rg_inst *i)
 {
-	const char *name = i->meta->ocf ? "monitor" : "status";
+	const char *name = rg_check_action(i);
 
 	for (unsigned k = 0; k < i->n_actions && i->n_checks < RG_MAX_CHECKS; k++)
 		if (!strcmp(i->actions[k].name, name))

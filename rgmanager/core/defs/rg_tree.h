@@ -87,6 +87,11 @@ int rg_collision(const struct rg_defs *defs, const struct rg_meta *m, const stru
 /* Next in document order (parent first), NULL at the end; root bounds the walk. */
 struct rg_inst *rg_inst_walk(struct rg_inst *root, struct rg_inst *i);
 
+static inline const char *rg_check_action(const struct rg_inst *i)
+{
+	return i->meta->ocf ? "monitor" : "status";
+}
+
 const char *rg_inst_value(const struct rg_inst *i, const char *param);
 
 /* Index of the action, -1 when the agent does not have it (it then counts as done). */

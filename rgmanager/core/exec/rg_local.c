@@ -158,7 +158,7 @@ static bool looks_first(struct rg *rg, const struct rg_svc *s)
 	const struct rg_inst *t = s->local->tree;
 
 	return t && rg_has(&rg->cluster, RG_F_ADOPT_NEW_GUEST) && rg_takes_part(rg_node_find(&rg->cluster, rg->self)) &&
-		!s->local->looked_in_vain && rg_outlives_conf(t) && rg_inst_action(t, t->meta->ocf ? "monitor" : "status") >= 0;
+		!s->local->looked_in_vain && rg_outlives_conf(t) && rg_inst_action(t, rg_check_action(t)) >= 0;
 }
 
 static void act(struct rg *rg, struct rg_svc *s)

@@ -181,7 +181,7 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 				"it was removed from cluster.conf before this rgmanager started, and may run on here; stop it by hand", NULL);
 		break;
 	case RG_OP_FIND:
-		rg_plan_add(&op->plan, l->tree, RG_STEP_CHECK, l->tree->meta->ocf ? "monitor" : "status");
+		rg_plan_add(&op->plan, l->tree, RG_STEP_CHECK, rg_check_action(l->tree));
 		break;
 	case RG_OP_SEARCH:
 		rg_search_plan(s);
@@ -591,7 +591,7 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 /* An agent can fail after the handover, so a check says whether the guest has left. false: none follows. */
 static bool check_source(struct rg *rg, struct rg_op *op, struct rg_inst *i)
 {
-	const char *action = i->meta->ocf ? "monitor" : "status";
+	const char *action = rg_check_action(i);
 
 	/* COMPAT: an older member would answer the migration with a success. */
 	if (rg_inst_action(i, action) < 0 || !rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))

@@ -19,7 +19,7 @@ void rg_search_plan(struct rg_svc *s)
 
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 		if (!strcmp(i->meta->type, "vm"))
-			rg_plan_add(&l->op.plan, i, RG_STEP_CHECK, i->meta->ocf ? "monitor" : "status");
+			rg_plan_add(&l->op.plan, i, RG_STEP_CHECK, rg_check_action(i));
 }
 
 void rg_search_end(struct rg *rg, struct rg_svc *s)

@@ -148,9 +148,14 @@ static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
 	const struct rg_local *l = s->local;
 	bool was_frozen_here = s->state == RG_STARTED && rg_has(&rg->cluster, RG_F_UNFREEZE_FAILED);
 	bool taken_over = s->owner == rg->self && (l->active || l->inherited || was_frozen_here);
+	bool failed_here = rg_ids_has(&s->left_at, rg->self);
 
-	return l->tree_has_gaps && *l->lack && !s->gone && (taken_over || rg_ids_has(&s->left_at, rg->self)) &&
-	       !rg_may_start_incomplete(rg, s);
+	if (!l->tree_has_gaps || !*l->lack || rg_may_start_incomplete(rg, s))
+		return false;
+	/* A removed service gets no new tree. It fails once, and the operator's disable ends that. */
+	if (s->gone)
+		return taken_over && !failed_here && l->tree && !rg_outlives_conf(l->tree);
+	return taken_over || failed_here || rg_ids_has(&s->lost_at, rg->self);
 }
 
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)

@@ -86,8 +86,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		return true;
 	}
 	if (rg_missing_part(rg, s)) {
-		clu_buf_printf(wait, "a resource agent, and runs without that resource: %s %s", rg_node_name(rg, s->owner),
-			rg_missing_part(rg, s));
+		clu_buf_printf(wait, "a resource agent, and that resource is not started, checked or stopped: %s %s",
+			rg_node_name(rg, s->owner), rg_missing_part(rg, s));
 		return true;
 	}
 	if (s->state == RG_STARTED && s->local->fault.len) {

@@ -343,6 +343,51 @@ static void a_stop_fails_without_the_agent_of_what_was_taken_over(void **state)
 	w_free(w);
 }
 
+static void a_removed_service_fails_once_without_the_agent_of_what_was_taken_over(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w_config(w, CONF("2", "maintenance='1'", WEB_XML));
+	w_ends(w, 1);
+	strcpy(w->no_agent[1], "ip");
+	w_up(w, 1);
+	w_config(w, CONF("3", "", WEB_XML));
+	assert_non_null(strstr(w_told(w, 3, WEB)->wait, "that resource is not started, checked or stopped"));
+	w_config(w, CONF("4", "", ""));
+	w_expect(w, WEB, RG_FAILED, 0);
+	assert_non_null(strstr(w_told(w, 3, WEB)->why, "a resource cannot be stopped"));
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void a_daemon_that_returns_unfenced_without_an_agent_does_not_release_its_service(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w_process_dies(w, 1);
+	strcpy(w->no_agent[1], "ip");
+	w_up(w, 1);
+	w_expect(w, WEB, RG_FAILED, 0);
+	assert_int_equal(w->n_active[2] + w->n_active[3], 0);
+	w->no_agent[1][0] = '\0';
+	w_time(w, 10000);
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	assert_int_equal(w->n_active[1], 0);
+	w_free(w);
+}
+
+static void a_node_that_was_fenced_needs_no_agent_to_join(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	w_crash(w, 1);
+	w_fenced(w, 1, "power");
+	strcpy(w->no_agent[1], "ip");
+	w_up(w, 1);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back(void **state)
 {
 	struct world *w = running(CONF("1", "", GUEST_XML), GUEST);
@@ -577,6 +622,9 @@ int main(void)
 		cmocka_unit_test(a_drain_sees_a_frozen_service_on_a_node_that_has_left),
 		cmocka_unit_test(a_drain_calls_only_a_drained_and_checked_node_empty),
 		cmocka_unit_test(a_stop_fails_without_the_agent_of_what_was_taken_over),
+		cmocka_unit_test(a_removed_service_fails_once_without_the_agent_of_what_was_taken_over),
+		cmocka_unit_test(a_daemon_that_returns_unfenced_without_an_agent_does_not_release_its_service),
+		cmocka_unit_test(a_node_that_was_fenced_needs_no_agent_to_join),
 		cmocka_unit_test(a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back),
 		cmocka_unit_test(a_guest_that_has_left_belongs_to_its_target_despite_an_error),
 		cmocka_unit_test(a_migration_to_a_lost_target_is_no_success),

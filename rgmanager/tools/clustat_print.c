@@ -162,6 +162,8 @@ static void down(const struct clustat_service *s, struct clu_buf *ret)
 	clu_buf_str(ret, "   to start it: ");
 	if (*s->remedy)
 		command(s->remedy, s->name, ret);
+	if (s->state == RG_FAILED && !strncmp(s->remedy, "clusvcadm -U ", strlen("clusvcadm -U ")))
+		clu_buf_printf(ret, ", then clusvcadm -d %s", name);
 	if (!*s->remedy || s->state == RG_FAILED)
 		clu_buf_printf(ret, "%sclusvcadm -e %s", *s->remedy ? ", then " : "", name);
 	clu_buf_str(ret, "\n");

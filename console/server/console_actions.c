@@ -10,6 +10,7 @@
 #include "console_volumes.h"
 
 #define MAX_WORDS 10
+#define CLUSVCADM_WARNING 237 /* the command was carried out, and its output says what is missing */
 
 enum preview {
 	SHOW_COMMAND, /* the tool has no dry run */
@@ -107,7 +108,7 @@ static struct console_answer carry_out(const struct console_call *c, const struc
 	struct console_finding found = { .arguments = c->arguments };
 	json_t *result;
 	int code = 0;
-	bool ok;
+	bool ok, warned;
 
 	quote(argv, &command);
 	if (then) {
@@ -130,9 +131,16 @@ static struct console_answer carry_out(const struct console_call *c, const struc
 		code = console_run(argv, &out, &err);
 	if (!dry && !code && then)
 		code = console_run(then, &out, &err);
-	ok = !code && (dry || !a->effect || console_effect_await(a->effect, &found));
-	if (!dry)
-		console_audit(c, a->name, clu_buf_text(&command), ok ? "ok" : "failed");
+	warned = !dry && code == CLUSVCADM_WARNING && !strcmp(argv[0], "clusvcadm");
+	ok = (!code || warned) && (dry || !a->effect || console_effect_await(a->effect, &found));
+	if (!dry && ok)
+		console_audit(c, a->name, clu_buf_text(&command), warned ? "ended with a warning" : "ok");
+	else if (!dry)
+		console_audit(c, a->name, clu_buf_text(&command), "failed");
+	if (warned) {
+		ok = false;
+		clu_buf_str(&found.effect, "The command is in force, but has ended with a warning. Its output says what to do.\n");
+	}
 	if (ok && a->warning)
 		clu_buf_str(&found.warning, a->warning);
 	result = json_loads(clu_buf_text(&out), 0, NULL);

@@ -5,7 +5,9 @@
 
 #include "fence_local.h"
 
-/* 0: no service runs on the node; else a negative errno and l->reason. *ret_undo: it was not drained before. */
+#define FENCE_DRAIN_NOT_STORED 1 /* done, but this node could not write it to its disk */
+
+/* 0 or the above: no service runs on the node; else a negative errno and l->reason. *ret_undo: it was not drained before. */
 int fence_tool_drain(struct fence_local *l, const char *node, bool *ret_undo);
 int fence_tool_undrain(struct fence_local *l, const char *node);
 

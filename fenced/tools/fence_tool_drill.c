@@ -256,6 +256,7 @@ static enum result drain_and_cut(struct drill *d)
 {
 	const struct sigaction note = { .sa_handler = on_signal };
 	enum result r;
+	int drained, undrained;
 	bool undo;
 
 	/* An outlet that is off comes on again, also when the terminal is gone. */
@@ -263,14 +264,18 @@ static enum result drain_and_cut(struct drill *d)
 	(void)sigaction(SIGTERM, &note, NULL);
 	(void)sigaction(SIGHUP, &note, NULL);
 	announce(d, "drain", d->node);
-	if (fence_tool_drain(&d->l, d->node, &undo) < 0)
+	drained = fence_tool_drain(&d->l, d->node, &undo);
+	if (drained < 0)
 		r = conclude(d, DRILL_REFUSED, "%s could not be drained: %s", d->node, d->l.reason);
 	else
 		r = interrupted ? conclude(d, DRILL_REFUSED, "it was interrupted") : check_cluster(d);
 	if (r == DRILL_PASSED)
 		r = cut_and_restore(d);
-	if (undo && fence_tool_undrain(&d->l, d->node) < 0)
+	undrained = undo ? fence_tool_undrain(&d->l, d->node) : drained;
+	if (undo && undrained < 0)
 		(void)conclude(d, r, "the node may still be drained: run clusvcadm --undrain %s", d->node);
+	if (undrained == FENCE_DRAIN_NOT_STORED)
+		(void)conclude(d, r, "this node could not store which nodes are drained: repair its file system");
 	return r;
 }
 

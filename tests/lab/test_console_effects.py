@@ -137,6 +137,14 @@ def test_a_drain_that_does_not_move_a_service(site, fault, said):
     assert said in missed(site.act(action="drain", node="n1"))
 
 
+def test_a_drain_that_cannot_be_stored_is_in_force(site):
+    site.n2.write("/run/web.start", "sleep 1\n")
+    with lab_cluster.unwritable(site.n1, "/var/lib/hawser/rgmanager.left"):
+        done = site.act(action="drain", node="n1")
+    assert (done["exit"], done["ok"]) == (237, False) and "could not write rgmanager.left" in done["output"]
+    assert "service:web is started on n2" in done["effect"] and "is in force" in done["effect"]
+
+
 def test_a_drain_does_not_wait_for_locked_services(site):
     site.n1.run("clusvcadm", "-l", check=True)
     with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -129,6 +129,15 @@ def test_a_drill_finds_a_wrong_outlet(c):
     assert c.fence_ls()["member count"] == "3" and "drained" not in c.said(None, "clustat")
 
 
+def test_a_drill_goes_on_when_its_drain_cannot_be_stored(c):
+    c.devices.wire({1: 1, 2: 9, 3: 3})
+    with lab_cluster.unwritable(c.lab.nodes[0], "/var/lib/hawser/rgmanager.left"):
+        why = drill(c, "n2", "-w", "1")[1]["why"]
+    c.devices.wire({1: 1, 2: 2, 3: 3})
+    assert "did not go down" in why and "could not store" in why and "may still be drained" not in why
+    assert c.devices.commands() and "drained" not in c.said(None, "clustat")
+
+
 def test_a_drill_moves_the_service_first(c):
     n3 = c.lab.nodes[2]
     code, report = drill(c, "n3")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A Lab with Hawser on it: writes cluster.conf to the nodes' disks, boots, waits for members and services."""
 import collections
+import contextlib
 import os
 import time
 import xml.etree.ElementTree as ElementTree
@@ -37,6 +38,16 @@ def pss_kib(pid):
     this machine has them mapped."""
     return sum(int(line.split()[1]) for line in read_file("/proc/%d/smaps_rollup" % pid).splitlines()
                if line.startswith(("Pss_Anon:", "Pss_Shmem:")))
+
+
+@contextlib.contextmanager
+def unwritable(node, path):
+    """The node cannot replace the file: rename(2) refuses a mount point."""
+    node.run("sh", "-c", 'touch "$0" && mount -n --bind "$0" "$0"', path, check=True)
+    try:
+        yield
+    finally:
+        node.run("umount", "-n", path, check=True)
 
 
 def parse_clustat(text):

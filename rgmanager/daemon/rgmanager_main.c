@@ -9,6 +9,7 @@
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
+#include "rg_active_dir.h"
 #include "rg_addresses.h"
 #include "rg_agents.h"
 #include "rg_cgroup.h"
@@ -164,7 +165,10 @@ static void *core_new(void *opt_ctx, const char **why)
 	read_history();
 	agents = rg_agents_new(agent_path);
 	events = rg_events_dir_new(clu_path(CLU_PATH_CONF));
-	if (agents && events) {
+	if (agents && rg_active_dir_open(agents, &fault) < 0) {
+		*why = clu_buf_text(&fault);
+	} else if (agents && events) {
+		options.is_recorded_active = rg_active_dir_has;
 		options.registry = rg_agents_registry(agents);
 		options.event_program = rg_events_dir_program;
 		options.event_ctx = events;
@@ -183,6 +187,7 @@ static void *core_new(void *opt_ctx, const char **why)
 static void core_free(void *core)
 {
 	rg_free(core);
+	rg_active_dir_close();
 	agents = rg_agents_free(agents);
 	events = rg_events_dir_free(events);
 }
@@ -208,6 +213,10 @@ static void device_act(void *pids, uint32_t what, uint64_t id, const void *data,
 {
 	if (what == RG_DEVICE_WATCH)
 		rg_pids_ops.act(pids, what, id, data, len);
+	else if (what == RG_DEVICE_ACTIVE)
+		rg_active_dir_add(agents, data);
+	else if (what == RG_DEVICE_INACTIVE)
+		rg_active_dir_remove(data);
 	else
 		rg_procs_act(procs, what, id, data, len);
 }

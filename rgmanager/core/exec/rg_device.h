@@ -18,6 +18,8 @@ enum rg_device {
 	RG_DEVICE_CGROUP_STOP, /* its agent's stop has ended */
 	RG_DEVICE_CGROUP_STOPPED, /* answers a STOP that has a reply_id; the data are a struct rg_cgroup_result */
 	RG_DEVICE_LINK_BACK, /* unasked: a link works again; the id is how many ms it was down */
+	RG_DEVICE_ACTIVE, /* record that the resource may be active here; the data are a struct rg_active_request */
+	RG_DEVICE_INACTIVE, /* remove that record */
 };
 
 #define RG_CGROUP_NAME_MAX 200
@@ -30,6 +32,11 @@ struct rg_cgroup_request {
 	bool shared; /* STOP: another service still uses the resource, and its processes are left alone */
 	uint64_t reply_id; /* STOP: end what is left, and answer with this id; 0: only warn of it */
 	uint32_t grace_ms; /* STOP: between SIGTERM and SIGKILL */
+};
+
+struct rg_active_request {
+	char name[RG_CGROUP_NAME_MAX]; /* of the resource, as a file name */
+	char agent[512]; /* path */
 };
 
 struct rg_cgroup_result {

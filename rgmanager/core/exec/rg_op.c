@@ -35,6 +35,8 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 	rg->error = cgroup.error ? cgroup.error : rg->error;
 	run.cgroup = cgroup.data;
 	st->inst->suspected = false;
+	if (st->kind == RG_STEP_START)
+		rg_active_set(rg, i, true);
 	clu_out_run(rg->out, &run);
 	clu_buf_free(&cgroup);
 	rg_agent_env_done(&env);
@@ -142,7 +144,10 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 		clu_out_note(rg->out, CLU_WARNING, "rg.agents", s->name, "", "partial", l->lack, "left_out=%u", l->n_lacking);
 }
 
-/* An earlier daemon has started it here, perhaps with a resource whose agent is missing now. */
+/*
+ * An earlier daemon has started it here, perhaps with a resource whose agent is missing now.
+ * COMPAT: one that records its active resources (rg_active.c) keeps this daemon from starting in that case.
+ */
 static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_local *l = s->local;
@@ -155,7 +160,7 @@ static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
 	/* A removed service gets no new tree. It fails once, and the operator's disable ends that. */
 	if (s->gone)
 		return taken_over && !failed_here && l->tree && !rg_outlives_conf(l->tree);
-	return taken_over || failed_here || rg_ids_has(&s->lost_at, rg->self);
+	return taken_over || failed_here;
 }
 
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
@@ -164,6 +169,9 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 	struct rg_op *op = &l->op;
 	char target[sizeof(op->target)];
 
+	/* The agent may have been installed a moment ago. */
+	if (kind == RG_OP_STOP && txn && l->tree_has_gaps && !s->gone)
+		rg_tree_renew(rg, s);
 	memcpy(target, op->target, sizeof(target));
 	rg_plan_free(&op->plan);
 	l->next_check_ms = 0;
@@ -178,6 +186,10 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		op->failed = stop_lacks_agent(rg, s);
 		if (op->failed)
 			snprintf(op->why, sizeof(op->why), "a resource cannot be stopped: its node %.150s", l->lack);
+		if (s->gone && !l->tree && s->lenient) {
+			op->failed = true;
+			snprintf(op->why, sizeof(op->why), "its node no longer knows its resources: stop them by hand");
+		}
 		/* Not in cluster.conf any more: a guest is then no business of ours. */
 		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)) && !rg_is_foreign(rg, s))
 			rg_plan_stop(&op->plan, l->tree);
@@ -219,8 +231,9 @@ static void mark_started(struct rg *rg, struct rg_inst *i)
 }
 
 /* What was switched off stays so until the service starts anew. */
-static void mark_stopped(struct rg_inst *i)
+static void mark_stopped(struct rg *rg, struct rg_inst *i)
 {
+	rg_active_stopped(rg, i);
 	if (i->state != RG_I_DISABLED)
 		i->state = RG_I_STOPPED;
 }
@@ -327,7 +340,7 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 		if (st->kind == RG_STEP_START)
 			mark_started(rg, st->inst);
 		else if (st->kind == RG_STEP_STOP)
-			mark_stopped(st->inst);
+			mark_stopped(rg, st->inst);
 		op->at++;
 	}
 	op_end(rg, s);
@@ -630,10 +643,14 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	/* Stopping what is not installed here is no failure, unless it was started. */
-	if (st->kind == RG_STEP_STOP && e->exit_code == 5 && i->state == RG_I_STOPPED) {
+	if (st->kind == RG_STEP_STOP && e->exit_code == RG_NOT_INSTALLED && i->state == RG_I_STOPPED &&
+		!rg_active_recorded(rg, i)) {
 		op->at++;
 		return;
 	}
+	/* An operator who disables a failed service has looked after the resource. */
+	if (st->kind == RG_STEP_STOP ? s->lenient && op->txn : st->kind == RG_STEP_START && e->exit_code == RG_NOT_INSTALLED)
+		rg_active_stopped(rg, i);
 	describe(op, st, e);
 	clu_out_note(rg->out, op->first_stop && !rg->cluster.maintenance ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "",
 		"failed", op->why, "service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
@@ -661,7 +678,9 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)
 		mark_started(rg, st->inst);
 	else if (st->kind == RG_STEP_STOP)
-		mark_stopped(st->inst);
+		mark_stopped(rg, st->inst);
+	if (st->kind != RG_STEP_STOP && st->kind != RG_STEP_START)
+		rg_active_set(rg, st->inst, st->kind != RG_STEP_MIGRATE);
 	if (st->kind != RG_STEP_STOP)
 		rg_watch(rg, s, st->inst, e->tail);
 	if (op->kind == RG_OP_FIND)
@@ -691,6 +710,7 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 	op->child = 0;
 	if (st.kind == RG_STEP_CHECK && op->kind == RG_OP_MIGRATE) {
 		op->failed = e->exit_code != RG_NOT_RUNNING;
+		rg_active_set(rg, st.inst, op->failed);
 		op->at++;
 		rg_op_run(rg, s);
 		return;

@@ -96,6 +96,7 @@ struct rg_local {
 	bool next_may_run; /* it was taken over after maintenance, and `next` has not been applied since */
 	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
 	bool last_try; /* this node shuts down, and has begun to stop it once more */
+	uint64_t arrival_txn; /* the migration to this node that was recorded (rg_active.c) */
 	uint64_t done_txn; /* the result of this transition's operation has been sent */
 	struct rg_inst *next; /* of the configuration in force, when that is another */
 	uint64_t answered_txn, answered_ms; /* a check of this transition went well, the first at this time */

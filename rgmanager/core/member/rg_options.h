@@ -28,6 +28,7 @@ struct rg_options {
 	const char *shell; /* for probes; NULL: none is run, and this node passes them all. Not copied. */
 	const char *libexec; /* the folder with the helpers of probes. Not copied. */
 	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
+	bool (*is_recorded_active)(const char *name); /* by RG_DEVICE_ACTIVE, since the boot; NULL: no records are kept */
 	bool skip_idle_agents; /* an agent that has nothing to do is not run; rg_test shows every step */
 };
 

@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A restarted rgmanager can stop what its predecessor left, or it does not start."""
+import os
+import signal
+
+import pytest
+
+from hawserlab import lab_cluster, lab_conf, wait_for
+
+pytestmark = pytest.mark.needs("rgmanager")
+
+SITE = "/etc/cluster/site"
+RECORDS = "/run/hawser/rgmanager.active"
+SCRIPT = "/etc/cluster/witness-w"
+AGENT = """#!/bin/sh
+case $1 in
+meta-data) echo '<resource-agent name="TYPE" version="1"><parameters><parameter name="name" primary="1"/></parameters>
+    <actions><action name="start"/><action name="stop"/><action name="status" interval="10"/><action name="migrate"/>
+    </actions></resource-agent>' ;;
+start) touch /run/TYPE.runs ;;
+stop) rm -f /run/TYPE.runs ;;
+migrate) while [ -e /run/hold ]; do sleep 0.1; done; rm /run/TYPE.runs ;;
+status) [ -e /run/TYPE.runs ] || exit 7 ;;
+esac
+"""
+SERVICES = ('<service name="q" autostart="0"><queue name="a/b"/></service><vm name="g" autostart="0"/>'
+            f'<service name="w" autostart="0"><script name="w" file="{SCRIPT}"/></service>')
+
+
+def install(node, kind):
+    node.write(f"{SITE}/{kind}", AGENT.replace("TYPE", kind), 0o755)
+
+
+def start(node):
+    return node.run("rgmanager", "-a", SITE, timeout=30)
+
+
+def end(node):
+    node.kill("rgmanager", signal.SIGTERM)
+    wait_for(lambda: not node.pids_of("rgmanager"), "rgmanager to end")
+
+
+def records(node):
+    return sorted(os.listdir(node.path(RECORDS)))
+
+
+def adm(node, words):
+    return node.run("clusvcadm", *words.split(), timeout=60).code
+
+
+@pytest.fixture(scope="module", name="c")
+def cluster_fixture():
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=SERVICES), scripts=["w"])
+    with cluster.lab as lab:
+        for node in lab.nodes:
+            install(node, "queue")
+            install(node, "vm")
+        cluster.start()
+        for node in lab.nodes:
+            end(node)
+            assert start(node).code == 0
+            cluster.wait_members()
+        yield cluster
+
+
+def test_a_missing_agent_of_an_active_resource_refuses_the_start(c):
+    n1, n2, _ = c.lab.nodes
+    assert (adm(n2, "-e q -m n1"), adm(n2, "-Z q")) == (0, 0)
+    assert records(n1) == ["queue:a%2fb"]
+    end(n1)
+    n1.run("rm", SITE + "/queue", check=True)
+    refused = start(n1)
+    assert refused.code and 'has no resource agent "queue"' in refused.err and f"{RECORDS}/queue:a%2fb" in refused.err
+    install(n1, "queue")
+    assert start(n1).code == 0
+    c.wait_members()
+    assert (adm(n2, "-U q"), adm(n2, "-d q")) == (0, 0)
+    assert not records(n1) and not os.path.exists(n1.path("/run/queue.runs"))
+
+
+def test_the_agent_of_a_stopped_resource_may_be_removed(c):
+    n1, n2, _ = c.lab.nodes
+    assert adm(n2, "-e q -m n1") == 0
+    end(n1)
+    n1.run("rm", SITE + "/queue", check=True)
+    n1.write(RECORDS + "/queue:half-written", "")
+    assert start(n1).code == 0
+    c.wait_members()
+    assert adm(n2, "-d q") == 0 and not records(n1)
+
+
+def test_a_script_that_went_missing_does_not_count_as_stopped(c):
+    n1, n2, _ = c.lab.nodes
+    assert (adm(n2, "-e w -m n1"), adm(n2, "-Z w")) == (0, 0)
+    end(n1)
+    n1.run("mv", SCRIPT, SCRIPT + ".away", check=True)
+    assert start(n1).code == 0
+    c.wait_service("service:w", state="failed")
+    assert (adm(n2, "-U w"), adm(n2, "-d w")) == (0, 237)
+    assert not records(n1)
+
+
+def test_a_start_without_its_script_leaves_no_record(c):
+    _, n2, n3 = c.lab.nodes
+    n3.run("rm", SCRIPT, check=True)
+    assert adm(n2, "-e w -m n3") == 0
+    assert not records(n3)
+    assert adm(n2, "-d w") == 0
+
+
+def test_the_record_of_a_guest_moves_with_it(c):
+    n1, n2, n3 = c.lab.nodes
+    assert adm(n3, "-e vm:g -m n1") == 0
+    n1.write("/run/hold", "")
+    n3.run("sh", "-c", "clusvcadm -M vm:g -m n2 >/dev/null 2>&1 &", check=True)
+    wait_for(lambda: "vm:g" in records(n2), "the target to record the guest")
+    assert "vm:g" in records(n1)
+    n2.write("/run/vm.runs", "")
+    n1.run("rm", "/run/hold", check=True)
+    c.wait_service("vm:g", owner="n2")
+    assert "vm:g" not in records(n1)

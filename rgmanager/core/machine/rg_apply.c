@@ -191,6 +191,8 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "%s could not stop it when it joined: it may be active there",
 			rg_node_name(rg, n->nodeid));
 		rg_svc_left_at(s, n->nodeid);
+		if (s->moving && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
+			rg_svc_left_at(s, s->moving);
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
 	}
 }

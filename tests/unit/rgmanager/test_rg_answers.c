@@ -324,7 +324,8 @@ static void a_drain_calls_only_a_drained_and_checked_node_empty(void **state)
 	w_free(w);
 }
 
-static void a_stop_fails_without_the_agent_of_what_was_taken_over(void **state)
+/* From a daemon that keeps no record of its active resources. */
+static struct world *taken_over_without_an_agent(void)
 {
 	struct world *w = running(CONF("1", "", WEB_XML), WEB);
 
@@ -333,6 +334,13 @@ static void a_stop_fails_without_the_agent_of_what_was_taken_over(void **state)
 	strcpy(w->no_agent[1], "ip");
 	w_up(w, 1);
 	w_config(w, CONF("3", "", WEB_XML));
+	return w;
+}
+
+static void a_stop_fails_without_the_agent_of_what_was_taken_over(void **state)
+{
+	struct world *w = taken_over_without_an_agent();
+
 	drain(w, 1);
 	w_expect(w, WEB, RG_FAILED, 0);
 	assert_remains(w, "n1", "may still run there: stop failed: a resource cannot be stopped: its node has no such agent");
@@ -345,13 +353,8 @@ static void a_stop_fails_without_the_agent_of_what_was_taken_over(void **state)
 
 static void a_removed_service_fails_once_without_the_agent_of_what_was_taken_over(void **state)
 {
-	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+	struct world *w = taken_over_without_an_agent();
 
-	w_config(w, CONF("2", "maintenance='1'", WEB_XML));
-	w_ends(w, 1);
-	strcpy(w->no_agent[1], "ip");
-	w_up(w, 1);
-	w_config(w, CONF("3", "", WEB_XML));
 	assert_non_null(strstr(w_told(w, 3, WEB)->wait, "that resource is not started, checked or stopped"));
 	w_config(w, CONF("4", "", ""));
 	w_expect(w, WEB, RG_FAILED, 0);
@@ -360,31 +363,41 @@ static void a_removed_service_fails_once_without_the_agent_of_what_was_taken_ove
 	w_free(w);
 }
 
-static void a_daemon_that_returns_unfenced_without_an_agent_does_not_release_its_service(void **state)
+static void a_disable_uses_an_agent_that_was_just_installed(void **state)
 {
-	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+	struct world *w = taken_over_without_an_agent();
 
-	w_process_dies(w, 1);
-	strcpy(w->no_agent[1], "ip");
-	w_up(w, 1);
-	w_expect(w, WEB, RG_FAILED, 0);
-	assert_int_equal(w->n_active[2] + w->n_active[3], 0);
+	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
 	w->no_agent[1][0] = '\0';
-	w_time(w, 10000);
 	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
 	assert_int_equal(w->n_active[1], 0);
 	w_free(w);
 }
 
-static void a_node_that_was_fenced_needs_no_agent_to_join(void **state)
+static void a_disable_warns_of_a_removed_service_that_its_node_has_forgotten(void **state)
 {
 	struct world *w = running(CONF("1", "", WEB_XML), WEB);
 
-	w_crash(w, 1);
-	w_fenced(w, 1, "power");
-	strcpy(w->no_agent[1], "ip");
+	w_fail(w, "1 stop script:web");
+	w_config(w, CONF("2", "", ""));
+	w_ends(w, 1);
 	w_up(w, 1);
-	w_expect(w, WEB, RG_STARTED, 2);
+	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "stop them by hand");
+	w_free(w);
+}
+
+static void a_drain_does_not_wait_for_the_migration_of_a_failed_guest(void **state)
+{
+	uint64_t request;
+	struct world *w = migrating(&request);
+
+	w_process_dies(w, 1);
+	w_fail(w, "1 stop vm:g");
+	w->hold_nodes = 0;
+	w_up(w, 1);
+	w_expect(w, GUEST, RG_FAILED, 0);
+	drain(w, 2);
+	assert_remains(w, "n2", "has failed, and may still run there");
 	w_free(w);
 }
 
@@ -528,6 +541,8 @@ static void a_drain_warns_when_it_cannot_be_written(void **state)
 	w->full_disks = 1u << 3;
 	assert_answer(w, w_op(w, 3, "drain", "", 1), RG_EWARNING, "could not write rgmanager.left");
 	w_expect(w, WEB, RG_STARTED, 2);
+	w->full_disks = 0;
+	drain(w, 1);
 	w_free(w);
 }
 
@@ -623,8 +638,9 @@ int main(void)
 		cmocka_unit_test(a_drain_calls_only_a_drained_and_checked_node_empty),
 		cmocka_unit_test(a_stop_fails_without_the_agent_of_what_was_taken_over),
 		cmocka_unit_test(a_removed_service_fails_once_without_the_agent_of_what_was_taken_over),
-		cmocka_unit_test(a_daemon_that_returns_unfenced_without_an_agent_does_not_release_its_service),
-		cmocka_unit_test(a_node_that_was_fenced_needs_no_agent_to_join),
+		cmocka_unit_test(a_disable_uses_an_agent_that_was_just_installed),
+		cmocka_unit_test(a_disable_warns_of_a_removed_service_that_its_node_has_forgotten),
+		cmocka_unit_test(a_drain_does_not_wait_for_the_migration_of_a_failed_guest),
 		cmocka_unit_test(a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back),
 		cmocka_unit_test(a_guest_that_has_left_belongs_to_its_target_despite_an_error),
 		cmocka_unit_test(a_migration_to_a_lost_target_is_no_success),

@@ -9,11 +9,11 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "clu_log.h"
 #include "clu_path.h"
-#include "clu_store.h"
 
 #define TYPE_MAX 512
 
@@ -21,44 +21,33 @@ static char folder[PATH_MAX];
 static DIR *dir;
 static int last_error; /* a full file system is logged once, not with every check */
 
-/* A file without a whole line was being written when its daemon died, and the start had not begun. */
 static int check_agent(struct rg_agents *agents, const char *name, struct clu_buf *why)
 {
 	const struct rg_registry registry = rg_agents_registry(agents);
-	struct clu_buf path = CLU_BUF_INIT, type = CLU_BUF_INIT;
 	const char *lack = "";
-	char *end;
-	int r;
+	char type[TYPE_MAX] = "";
 
-	clu_buf_printf(&path, "%s/%s", folder, name);
-	r = clu_store_read(clu_buf_text(&path), TYPE_MAX, &type);
-	end = type.len ? memchr(type.data, '\n', type.len) : NULL;
-	if (r < 0) {
-		clu_buf_printf(why, "%s cannot be read: %s. Make sure that this resource is stopped, then remove the file",
-			clu_buf_text(&path), strerror(-r));
-	} else if (!end) {
-		r = unlinkat(dirfd(dir), name, 0) < 0 ? -errno : 0;
-		if (r < 0)
-			clu_buf_printf(why, "%s cannot be removed: %s. Repair the file system", clu_buf_text(&path), strerror(-r));
-	} else {
-		*end = '\0';
-		r = registry.lookup(registry.ctx, type.data, &lack) ? 0 : -ENOENT;
-		if (r < 0)
-			clu_buf_printf(why,
-				"%s may be active on this node, and could not be stopped: this node %s. Install the agent, or "
-				"reboot, or stop the resource by hand and remove %s",
-				name, lack, clu_buf_text(&path));
+	if (readlinkat(dirfd(dir), name, type, sizeof(type) - 1) < 0) {
+		const int error = errno;
+
+		clu_buf_printf(why, "%s/%s is no readable link: %s. Make sure that this resource is stopped, then remove it",
+			folder, name, strerror(error));
+		return -error;
 	}
-	clu_buf_free(&path);
-	clu_buf_free(&type);
-	return r;
+	if (registry.lookup(registry.ctx, type, &lack))
+		return 0;
+	clu_buf_printf(why,
+		"a resource may be active on this node, and could not be stopped: this node %s. Install the agent, or reboot, "
+		"or stop the resource by hand and remove %s/%s",
+		lack, folder, name);
+	return -ENOENT;
 }
 
 int rg_active_dir_open(struct rg_agents *agents, struct clu_buf *why)
 {
 	int r;
 
-	snprintf(folder, sizeof(folder), "%s/rgmanager.active", clu_path(CLU_PATH_RUN));
+	snprintf(folder, sizeof(folder), "%s/" RG_ACTIVE_FOLDER, clu_path(CLU_PATH_RUN));
 	r = clu_path_mkdirs(folder, 0);
 	dir = r == 0 ? opendir(folder) : NULL;
 	if (!dir) {
@@ -81,36 +70,28 @@ void rg_active_dir_close(void)
 
 bool rg_active_dir_has(const char *name)
 {
-	return faccessat(dirfd(dir), name, F_OK, 0) == 0;
+	struct stat st;
+
+	return fstatat(dirfd(dir), name, &st, AT_SYMLINK_NOFOLLOW) == 0 || errno != ENOENT;
 }
 
 static void report(const char *name, int error)
 {
 	if (error && error != last_error)
-		clu_log(CLU_ERR, "%s/%s cannot be updated: %s. Repair the file system before rgmanager is restarted", folder, name,
-			strerror(error));
+		clu_log(CLU_ERR, "%s/%s cannot be updated: %s. Repair the file system, and let the service be checked before "
+				 "rgmanager is restarted",
+			folder, name, strerror(error));
 	last_error = error;
 }
 
 void rg_active_dir_add(const struct rg_agents *agents, const struct rg_active_request *q)
 {
-	const int fd = openat(dirfd(dir), q->name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-	const char *type;
-	int error;
+	const char *type = rg_agents_type_at(agents, q->agent);
 
-	if (fd < 0) {
-		if (errno != EEXIST)
-			report(q->name, errno);
-		return;
-	}
-	type = rg_agents_type_at(agents, q->agent);
-	error = !type ? ENOENT : 0;
-	if (type && dprintf(fd, "%s\n", type) < 0)
-		error = errno;
-	close(fd);
-	if (error)
-		(void)unlinkat(dirfd(dir), q->name, 0); /* the next check tries again */
-	report(q->name, error);
+	if (!type)
+		report(q->name, ENOENT);
+	else
+		report(q->name, symlinkat(type, dirfd(dir), q->name) < 0 && errno != EEXIST ? errno : 0);
 }
 
 void rg_active_dir_remove(const struct rg_active_request *q)

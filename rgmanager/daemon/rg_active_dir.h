@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * RUN/rgmanager.active: a file for each resource that may be active on this node. It holds the type of the resource's agent.
- * The folder ends with the boot, as the resources do.
+ * RUN/rgmanager.active: a symbolic link for each resource that may be active on this node. Its target is the type of the
+ * resource's agent. A link is made in one step, and also on a tmpfs that has no free block. A boot empties the folder.
  */
 #ifndef RG_ACTIVE_DIR_H
 #define RG_ACTIVE_DIR_H

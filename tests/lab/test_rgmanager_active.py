@@ -19,12 +19,13 @@ meta-data) echo '<resource-agent name="TYPE" version="1"><parameters><parameter 
     </actions></resource-agent>' ;;
 start) touch /run/TYPE.runs ;;
 stop) rm -f /run/TYPE.runs ;;
-migrate) while [ -e /run/hold ]; do sleep 0.1; done; rm /run/TYPE.runs ;;
+migrate) while [ -e /run/hold ]; do sleep 0.1; done; [ ! -e /run/fail ] && rm /run/TYPE.runs ;;
 status) [ -e /run/TYPE.runs ] || exit 7 ;;
 esac
 """
 SERVICES = ('<service name="q" autostart="0"><queue name="a/b"/></service><vm name="g" autostart="0"/>'
-            f'<service name="w" autostart="0"><script name="w" file="{SCRIPT}"/></service>')
+            f'<service name="w" autostart="0"><script name="w" file="{SCRIPT}"/></service>'
+            '<service name="other" autostart="0"><script name="w" file="/etc/cluster/witness-other"/></service>')
 
 
 def install(node, kind):
@@ -50,7 +51,7 @@ def adm(node, words):
 
 @pytest.fixture(scope="module", name="c")
 def cluster_fixture():
-    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=SERVICES), scripts=["w"])
+    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=SERVICES), scripts=["w", "other"])
     with cluster.lab as lab:
         for node in lab.nodes:
             install(node, "queue")
@@ -83,7 +84,6 @@ def test_the_agent_of_a_stopped_resource_may_be_removed(c):
     assert adm(n2, "-e q -m n1") == 0
     end(n1)
     n1.run("rm", SITE + "/queue", check=True)
-    n1.write(RECORDS + "/queue:half-written", "")
     assert start(n1).code == 0
     c.wait_members()
     assert adm(n2, "-d q") == 0 and not records(n1)
@@ -96,6 +96,8 @@ def test_a_script_that_went_missing_does_not_count_as_stopped(c):
     n1.run("mv", SCRIPT, SCRIPT + ".away", check=True)
     assert start(n1).code == 0
     c.wait_service("service:w", state="failed")
+    assert records(n1) == ["script:%2fetc%2fcluster%2fwitness-w"]
+    assert "remove its record" in n1.run("cat", "/var/log/cluster/rgmanager.log").out
     assert (adm(n2, "-U w"), adm(n2, "-d w")) == (0, 237)
     assert not records(n1)
 
@@ -103,15 +105,28 @@ def test_a_script_that_went_missing_does_not_count_as_stopped(c):
 def test_a_start_without_its_script_leaves_no_record(c):
     _, n2, n3 = c.lab.nodes
     n3.run("rm", SCRIPT, check=True)
-    assert adm(n2, "-e w -m n3") == 0
-    assert not records(n3)
-    assert adm(n2, "-d w") == 0
+    assert (adm(n2, "-e other -m n3"), adm(n2, "-e w -m n3")) == (0, 0)
+    assert records(n3) == ["script:%2fetc%2fcluster%2fwitness-other"]
+    assert (adm(n2, "-d w"), adm(n2, "-d other")) == (0, 0)
+
+
+def test_a_full_run_folder_takes_a_record(c):
+    _, n2, n3 = c.lab.nodes
+    n2.run("mount", "-n", "-o", "remount,size=8m", "/run", check=True)
+    try:
+        assert "No space" in n2.run("dd", "if=/dev/zero", "of=/run/fill", "bs=4k", "count=4096").err
+        assert adm(n3, "-e q -m n2") == 0 and records(n2) == ["queue:a%2fb"]
+    finally:
+        n2.run("rm", "/run/fill", check=True)
+    assert adm(n3, "-d q") == 0
 
 
 def test_the_record_of_a_guest_moves_with_it(c):
     n1, n2, n3 = c.lab.nodes
     assert adm(n3, "-e vm:g -m n1") == 0
-    n1.write("/run/hold", "")
+    n1.write("/run/fail", "")
+    assert adm(n2, "-M vm:g -m n2") and "vm:g" not in records(n2)
+    n1.run("mv", "/run/fail", "/run/hold", check=True)
     n3.run("sh", "-c", "clusvcadm -M vm:g -m n2 >/dev/null 2>&1 &", check=True)
     wait_for(lambda: "vm:g" in records(n2), "the target to record the guest")
     assert "vm:g" in records(n1)

@@ -34,6 +34,8 @@ struct rg_cgroup_request {
 	uint32_t grace_ms; /* STOP: between SIGTERM and SIGKILL */
 };
 
+#define RG_ACTIVE_FOLDER "rgmanager.active" /* in the run folder */
+
 struct rg_active_request {
 	char name[RG_CGROUP_NAME_MAX]; /* of the resource, as a file name */
 	char agent[512]; /* path */

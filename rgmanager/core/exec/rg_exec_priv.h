@@ -13,7 +13,7 @@ void rg_look_plan(struct rg *rg, struct rg_svc *s); /* does it run here? one che
 void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i);
 
 /* rg_contain.c */
-void rg_resource_file_name(const struct rg_inst *i, char ret[RG_CGROUP_NAME_MAX]);
+void rg_key_file_name(const char *key, char ret[RG_CGROUP_NAME_MAX]);
 void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_buf *ret); /* nothing: the step runs in none */
 void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file);
 /* An agent has ended. true: the step goes on until its cgroup is empty, and rg_cgroup_stopped() ends it. */
@@ -46,8 +46,8 @@ bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_g
 /* rg_active.c */
 void rg_active_set(struct rg *rg, const struct rg_inst *i, bool active);
 void rg_active_stopped(struct rg *rg, const struct rg_inst *i); /* the record stays while another service uses it */
-bool rg_active_recorded(const struct rg *rg, const struct rg_inst *i);
-void rg_active_arriving(struct rg *rg, struct rg_svc *s); /* a guest migrates to this node */
+bool rg_active_recorded(const struct rg *rg, const struct rg_inst *i, char ret_name[RG_CGROUP_NAME_MAX]);
+void rg_active_follow_migration(struct rg *rg, struct rg_svc *s); /* on its target */
 
 /* rg_prefetch.c */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */

@@ -208,8 +208,8 @@ void rg_local_act(struct rg *rg)
 	bool any_gone = false;
 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		if (rg->cluster.svcs[i]->moving == rg->self)
-			rg_active_arriving(rg, rg->cluster.svcs[i]);
+		if ((rg->cluster.svcs[i]->moving == rg->self) != rg->cluster.svcs[i]->local->arriving)
+			rg_active_follow_migration(rg, rg->cluster.svcs[i]);
 		if (concerns_us(rg, rg->cluster.svcs[i]))
 			act(rg, rg->cluster.svcs[i]);
 		any_gone |= rg->cluster.svcs[i]->gone;

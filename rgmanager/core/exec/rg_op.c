@@ -624,6 +624,8 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 {
 	struct rg_op *op = &s->local->op;
 	struct rg_inst *i = st->inst;
+	bool not_installed = st->kind == RG_STEP_STOP && e->exit_code == RG_NOT_INSTALLED && i->state == RG_I_STOPPED;
+	char record[RG_CGROUP_NAME_MAX];
 
 	if (op->kind == RG_OP_LOOK) {
 		describe(op, st, e);
@@ -643,8 +645,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	/* Stopping what is not installed here is no failure, unless it was started. */
-	if (st->kind == RG_STEP_STOP && e->exit_code == RG_NOT_INSTALLED && i->state == RG_I_STOPPED &&
-		!rg_active_recorded(rg, i)) {
+	if (not_installed && !rg_active_recorded(rg, i, record)) {
 		op->at++;
 		return;
 	}
@@ -652,6 +653,10 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 	if (st->kind == RG_STEP_STOP ? s->lenient && op->txn : st->kind == RG_STEP_START && e->exit_code == RG_NOT_INSTALLED)
 		rg_active_stopped(rg, i);
 	describe(op, st, e);
+	if (not_installed)
+		clu_out_note(rg->out, CLU_WARNING, "rg.active", i->key, "", "not installed",
+			"an earlier rgmanager has left it active; install it again, or stop it by hand and remove its record",
+			"record=" RG_ACTIVE_FOLDER "/%s", record);
 	clu_out_note(rg->out, op->first_stop && !rg->cluster.maintenance ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "",
 		"failed", op->why, "service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
 	if (st->kind == RG_STEP_CHECK || st->kind == RG_STEP_RECOVER) {
@@ -665,7 +670,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 	if (op->kind == RG_OP_SUBTREE && i->state == RG_I_DISABLED)
 		return;
 	op->failed = true;
-	if (st->kind != RG_STEP_MIGRATE)
+	if (st->kind != RG_STEP_MIGRATE && !not_installed)
 		i->state = st->kind == RG_STEP_START && e->exit_code == 5 ? RG_I_STOPPED : RG_I_FAILED;
 }
 

@@ -75,6 +75,7 @@ enum rg_settle {
 struct rg_local {
 	bool fresh_tree; /* `next` has not been compared yet */
 	bool active; /* may be running here: from a start's begin to a stop that went well */
+	bool arriving; /* it migrates to this node, and is recorded as active (rg_active.c) */
 	bool inited; /* was stopped here once */
 	bool answered_due; /* the others have not been told of answered_txn */
 	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
@@ -96,7 +97,6 @@ struct rg_local {
 	bool next_may_run; /* it was taken over after maintenance, and `next` has not been applied since */
 	uint32_t unstopped_at; /* a member that holds the end of maintenance mode up, since its stop fails; for people */
 	bool last_try; /* this node shuts down, and has begun to stop it once more */
-	uint64_t arrival_txn; /* the migration to this node that was recorded (rg_active.c) */
 	uint64_t done_txn; /* the result of this transition's operation has been sent */
 	struct rg_inst *next; /* of the configuration in force, when that is another */
 	uint64_t answered_txn, answered_ms; /* a check of this transition went well, the first at this time */

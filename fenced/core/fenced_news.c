@@ -39,6 +39,13 @@ static void lease_text(const struct fdom *d, const struct fdom_node *n, char *re
 			(unsigned long long)(end_ms > d->now_ms ? (end_ms - d->now_ms + 999) / 1000 : 1), last, text);
 }
 
+/* The node that creates the domain begins the delay for itself alone. Its message takes a moment more. */
+static bool master_may_delay(const struct fdom *d)
+{
+	return d->master != d->self && d->created_ms && d->post_join_s > 0 &&
+		d->now_ms < d->created_ms + ((uint64_t)d->post_join_s + 1) * 1000;
+}
+
 /* What a victim waits for, as far as this node knows. */
 static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret, size_t size)
 {
@@ -78,6 +85,8 @@ static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret
 	else if (ahead(d))
 		snprintf(ret, size, "%s fences %s first, with the same device", fdom_name(d, d->master),
 			fdom_name(d, ahead(d)->nodeid));
+	else if (master_may_delay(d))
+		snprintf(ret, size, "%s has just created the fence domain, and waits for post_join_delay", fdom_name(d, d->master));
 	else
 		snprintf(ret, size, "%s is about to run its fence agent", fdom_name(d, d->master));
 }

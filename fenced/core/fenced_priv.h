@@ -217,6 +217,7 @@ struct fdom {
 	struct fdom_node nodes[FDOM_MAX_NODES];		/* ascending node id */
 	unsigned n_nodes;
 	uint32_t master;	/* 0 = domain without members */
+	uint64_t created_ms;	/* when it got a master after it had none; for people */
 	uint32_t first;		/* of two members, the one that fences without waiting */
 	uint64_t seq;		/* last number given to a victim or a history entry */
 	uint32_t proto;		/* the version that the group speaks */

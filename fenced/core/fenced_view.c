@@ -74,6 +74,8 @@ void fdom_master_update(struct fdom *d)
 		"nodeid=%u", lowest);
 	if (old && old->present && old->v.state != FDOM_V_NONE)
 		fdom_yield_begin(d, old);
+	if (!d->master)
+		d->created_ms = d->now_ms;
 	d->master = lowest;
 	d->changed = true;
 	/* The next one starts anew, without what is left of the old one's pauses. */

@@ -16,10 +16,27 @@
 #include "clu_path.h"
 
 #define TYPE_MAX 512
+#define INCOMPLETE ".incomplete" /* in the folder: it was made after an earlier release had run */
 
 static char folder[PATH_MAX];
 static DIR *dir;
+static bool incomplete;
 static int last_error; /* a full file system is logged once, not with every check */
+
+static bool exists_in_run(const char *name)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "%s/%s", clu_path(CLU_PATH_RUN), name);
+	return lstat(path, &st) == 0;
+}
+
+bool rg_active_dir_incomplete(void)
+{
+	incomplete = exists_in_run(exists_in_run(RG_ACTIVE_FOLDER) ? RG_ACTIVE_FOLDER "/" INCOMPLETE : "rgmanager.pid");
+	return incomplete;
+}
 
 static int check_agent(struct rg_agents *agents, const char *name, struct clu_buf *why)
 {
@@ -50,13 +67,13 @@ int rg_active_dir_open(struct rg_agents *agents, struct clu_buf *why)
 	snprintf(folder, sizeof(folder), "%s/" RG_ACTIVE_FOLDER, clu_path(CLU_PATH_RUN));
 	r = clu_path_mkdirs(folder, 0);
 	dir = r == 0 ? opendir(folder) : NULL;
-	if (!dir) {
+	if (!dir || (incomplete && mkdirat(dirfd(dir), INCOMPLETE, 0755) < 0 && errno != EEXIST)) {
 		r = r < 0 ? r : -errno;
-		clu_buf_printf(why, "%s cannot be opened: %s. Repair the file system", folder, strerror(-r));
+		clu_buf_printf(why, "%s cannot be made: %s. Repair the file system", folder, strerror(-r));
 		return r;
 	}
 	for (const struct dirent *e; r == 0 && (e = readdir(dir));)
-		if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0)
+		if (*e->d_name != '.')
 			r = check_agent(agents, e->d_name, why);
 	return r;
 }

@@ -10,6 +10,12 @@
 #include "rg_agents.h"
 #include "rg_device.h"
 
+/*
+ * COMPAT: whether an rgmanager that kept no records has run since the boot. To be called before this one takes the pid file,
+ * which no rgmanager removes.
+ */
+bool rg_active_dir_incomplete(void);
+
 /* 0, or a negative errno and why rgmanager must not start: it could not stop a resource that may be active. */
 int rg_active_dir_open(struct rg_agents *agents, struct clu_buf *why);
 void rg_active_dir_close(void);

@@ -266,6 +266,7 @@ int main(int argc, char **argv)
 	int r;
 
 	old_letters(argc, argv);
+	options.after_earlier_release = rg_active_dir_incomplete();
 	r = clu_shell_main(&daemon_desc, argc, argv);
 	clu_buf_free(&left_path);
 	clu_buf_free(&left);

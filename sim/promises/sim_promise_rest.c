@@ -186,19 +186,12 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 	return false;
 }
 
-/* A restarted rgmanager cannot know whether a resource was started before its agent went missing. */
-static bool stop_lacked_agent(const struct rg_svc *s)
-{
-	return s->left_at.n && rg_lack_at(s, s->left_at.id[0]) && strstr(s->why, "a resource cannot be stopped");
-}
-
 /*
  * S7: every service that can run, runs.
  *
  * It may be down for one of these reasons only: cluster.conf does not start it, an
  * operator wanted it so, an agent of it failed in a way that its recovery policy
- * does not get over, its stop lacked an agent, what it depends on is down, or no
- * node has room for it.
+ * does not get over, what it depends on is down, or no node has room for it.
  */
 static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struct rg_svc *s, const struct rg_policy *p)
 {
@@ -211,7 +204,7 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 		excused = !p->autostart || was_asked(&past, "disable") || w->rm_changed ||
 			p->recovery == RG_MANUAL || (failed && (p->recovery == RG_DISABLE || p->recovery == RG_RESTART_DISABLE));
 	else if (s->state == RG_FAILED)
-		excused = past.stop_failed || stop_lacked_agent(s);
+		excused = past.stop_failed;
 	else if (s->state == RG_STOPPED)
 		excused = was_asked(&past, "stop") || past.start_failed || past.check_failed || !has_room(rg, p, d) ||
 			!rg_depend_met(&rg->cluster, s);

@@ -134,3 +134,17 @@ def test_the_record_of_a_guest_moves_with_it(c):
     n1.run("rm", "/run/hold", check=True)
     c.wait_service("vm:g", owner="n2")
     assert "vm:g" not in records(n1)
+
+
+def test_a_takeover_from_an_earlier_release_cannot_stop_without_the_agent(c):
+    _, n2, n3 = c.lab.nodes
+    assert (adm(n2, "-e q -m n3"), adm(n2, "-Z q")) == (0, 0)
+    end(n3)
+    n3.run("rm", "-r", RECORDS, SITE + "/queue", check=True)
+    assert start(n3).code == 0
+    c.wait_members()
+    end(n3)
+    assert start(n3).code == 0
+    c.wait_members()
+    assert adm(n2, "-U q") == 0
+    assert adm(n2, "-s q") == 254 and os.path.exists(n3.path("/run/queue.runs"))

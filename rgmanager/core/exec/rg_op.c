@@ -145,8 +145,8 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 }
 
 /*
- * An earlier daemon has started it here, perhaps with a resource whose agent is missing now.
- * COMPAT: one that records its active resources (rg_active.c) keeps this daemon from starting in that case.
+ * COMPAT: a daemon of an earlier release has started it here, perhaps with a resource whose agent is missing now.
+ * The records of a later one (rg_active.c) keep this daemon from starting in that case.
  */
 static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
 {
@@ -155,7 +155,7 @@ static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
 	bool taken_over = s->owner == rg->self && (l->active || l->inherited || was_frozen_here);
 	bool failed_here = rg_ids_has(&s->left_at, rg->self);
 
-	if (!l->tree_has_gaps || !*l->lack || rg_may_start_incomplete(rg, s))
+	if (!rg->opt.after_earlier_release || !l->tree_has_gaps || !*l->lack || rg_may_start_incomplete(rg, s))
 		return false;
 	/* A removed service gets no new tree. It fails once, and the operator's disable ends that. */
 	if (s->gone)

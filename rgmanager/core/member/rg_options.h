@@ -29,6 +29,7 @@ struct rg_options {
 	const char *libexec; /* the folder with the helpers of probes. Not copied. */
 	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 	bool (*is_recorded_active)(const char *name); /* by RG_DEVICE_ACTIVE, since the boot; NULL: no records are kept */
+	bool after_earlier_release; /* COMPAT: an rgmanager that kept no such records has run since the boot */
 	bool skip_idle_agents; /* an agent that has nothing to do is not run; rg_test shows every step */
 };
 

@@ -127,6 +127,7 @@ void w_boot(struct world *w, unsigned node)
 	char name[8];
 	unsigned donor = 0;
 
+	opt.after_earlier_release = true; /* no records of active resources are kept */
 	opt.shell = "/bin/sh";
 	opt.libexec = "/usr/libexec/hawser";
 	opt.decisions_path = "/decisions";

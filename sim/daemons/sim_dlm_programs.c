@@ -67,7 +67,7 @@ static void look_for_users(struct sim_world *w)
 
 static void fire_master_dies(struct sim_world *w, struct sim_event *e)
 {
-	if (!w->calm && w->node[e->node].power)
+	if (!w->calm && w->now_us >= w->quiet_until_us && w->node[e->node].power)
 		sim_node_reset(w, e->node);
 }
 

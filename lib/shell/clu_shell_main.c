@@ -25,6 +25,7 @@
 #include "clu_running.h"
 #include "clu_shell_priv.h"
 
+#define HOLDER_WAIT_MS 3000u
 #define EXIT_RUNNING 4
 #define START_WARNED 255	/* in place of an exit code: success, and a warning follows */
 #define BIG_BLOCK (256 * 1024)	/* blocks from this size go back to the system when they are freed */
@@ -88,6 +89,15 @@ static bool give_back(pid_t running)
 	return !clu_notify(text);
 }
 
+/* An empty pid file that is locked belongs to a daemon that is ending, or has not written its pid yet. */
+static void await_holder(int fd)
+{
+	char first;
+
+	for (unsigned ms = 0; ms < HOLDER_WAIT_MS && pread(fd, &first, 1, 0) == 0 && flock(fd, LOCK_EX | LOCK_NB) < 0; ms += 10)
+		(void)poll(NULL, 0, 10);
+}
+
 /* The descriptor holds the lock; the processes that are forked later share it. */
 static int lock(const char *name, int *ret_exit)
 {
@@ -106,6 +116,7 @@ static int lock(const char *name, int *ret_exit)
 			clu_path(CLU_PATH_RUN), strerror(-r));
 		return r;
 	}
+	await_holder(fd);
 	(void)!pread(fd, text, sizeof(text) - 1, 0);
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0 && give_back(atoi(text))) {
 		close(fd);

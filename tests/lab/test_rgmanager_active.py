@@ -89,6 +89,15 @@ def test_the_agent_of_a_stopped_resource_may_be_removed(c):
     assert adm(n2, "-d q") == 0 and not records(n1)
 
 
+def test_a_start_waits_for_the_lock_of_a_daemon_that_is_ending(c):
+    n1 = c.lab.nodes[0]
+    end(n1)
+    ending = "flock /run/hawser/rgmanager.pid sh -c 'touch /run/held; sleep 0.5' &"
+    got = n1.run("sh", "-c", f"{ending} until [ -e /run/held ]; do sleep 0.01; done; rgmanager -a {SITE}", timeout=30)
+    assert got.code == 0, got.err
+    c.wait_members()
+
+
 def test_a_script_that_went_missing_does_not_count_as_stopped(c):
     n1, n2, _ = c.lab.nodes
     assert (adm(n2, "-e w -m n1"), adm(n2, "-Z w")) == (0, 0)

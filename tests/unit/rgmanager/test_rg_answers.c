@@ -386,6 +386,20 @@ static void a_disable_warns_of_a_removed_service_that_its_node_has_forgotten(voi
 	w_free(w);
 }
 
+static void a_frozen_service_that_failed_at_its_removal_can_be_unfrozen(void **state)
+{
+	struct world *w = running(CONF("1", "", WEB_XML), WEB);
+
+	assert_int_equal(w_result(w, w_op(w, 3, "freeze", WEB, 0)), RG_ESUCCESS);
+	w_fail(w, "1 stop script:web");
+	w_config(w, CONF("2", "", ""));
+	assert_string_equal(w_told(w, 3, WEB)->remedy, "clusvcadm -U " WEB);
+	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", WEB, 0)), RG_ESUCCESS);
+	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "stop of script:web returned 1");
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ENOSERVICE);
+	w_free(w);
+}
+
 static void a_drain_does_not_wait_for_the_migration_of_a_failed_guest(void **state)
 {
 	uint64_t request;
@@ -640,6 +654,7 @@ int main(void)
 		cmocka_unit_test(a_removed_service_fails_once_without_the_agent_of_what_was_taken_over),
 		cmocka_unit_test(a_disable_uses_an_agent_that_was_just_installed),
 		cmocka_unit_test(a_disable_warns_of_a_removed_service_that_its_node_has_forgotten),
+		cmocka_unit_test(a_frozen_service_that_failed_at_its_removal_can_be_unfrozen),
 		cmocka_unit_test(a_drain_does_not_wait_for_the_migration_of_a_failed_guest),
 		cmocka_unit_test(a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back),
 		cmocka_unit_test(a_guest_that_has_left_belongs_to_its_target_despite_an_error),

@@ -36,6 +36,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
 	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
 	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c rgmanager/core/exec/rg_active.c \
+	rgmanager/core/exec/rg_takeover.c \
 	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
 	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
 	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \

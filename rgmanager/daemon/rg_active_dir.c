@@ -101,14 +101,22 @@ static void report(const char *name, int error)
 	last_error = error;
 }
 
+static void add(const char *name, const char *type)
+{
+	if (!type)
+		report(name, ENOENT);
+	else
+		report(name, symlinkat(type, dirfd(dir), name) < 0 && errno != EEXIST ? errno : 0);
+}
+
 void rg_active_dir_add(const struct rg_agents *agents, const struct rg_active_request *q)
 {
-	const char *type = rg_agents_type_at(agents, q->agent);
+	add(q->name, rg_agents_type_at(agents, q->agent));
+}
 
-	if (!type)
-		report(q->name, ENOENT);
-	else
-		report(q->name, symlinkat(type, dirfd(dir), q->name) < 0 && errno != EEXIST ? errno : 0);
+void rg_active_dir_add_type(const struct rg_active_request *q)
+{
+	add(q->name, q->agent);
 }
 
 void rg_active_dir_remove(const struct rg_active_request *q)

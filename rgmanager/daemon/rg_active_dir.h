@@ -22,6 +22,7 @@ void rg_active_dir_close(void);
 
 bool rg_active_dir_has(const char *name);
 void rg_active_dir_add(const struct rg_agents *agents, const struct rg_active_request *q);
+void rg_active_dir_add_type(const struct rg_active_request *q);
 void rg_active_dir_remove(const struct rg_active_request *q);
 
 #endif

@@ -215,6 +215,8 @@ static void device_act(void *pids, uint32_t what, uint64_t id, const void *data,
 		rg_pids_ops.act(pids, what, id, data, len);
 	else if (what == RG_DEVICE_ACTIVE)
 		rg_active_dir_add(agents, data);
+	else if (what == RG_DEVICE_ACTIVE_TYPE)
+		rg_active_dir_add_type(data);
 	else if (what == RG_DEVICE_INACTIVE)
 		rg_active_dir_remove(data);
 	else

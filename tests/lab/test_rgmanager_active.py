@@ -92,8 +92,11 @@ def test_the_agent_of_a_stopped_resource_may_be_removed(c):
 def test_a_start_waits_for_the_lock_of_a_daemon_that_is_ending(c):
     n1 = c.lab.nodes[0]
     end(n1)
-    ending = "flock /run/hawser/rgmanager.pid sh -c 'touch /run/held; sleep 0.5' &"
-    got = n1.run("sh", "-c", f"{ending} until [ -e /run/held ]; do sleep 0.01; done; rgmanager -a {SITE}", timeout=30)
+    # The lock is held until the new daemon has opened the file.
+    ending = ('flock /run/hawser/rgmanager.pid sh -c "touch /run/held; '
+              'while [ -e /proc/$$ ] && ! ls -l /proc/$$/fd | grep -q rgmanager.pid; do sleep 0.01; done" &')
+    got = n1.run("sh", "-c", f"{ending} until [ -e /run/held ]; do sleep 0.01; done; exec rgmanager -a {SITE}",
+                 timeout=30)
     assert got.code == 0, got.err
     c.wait_members()
 
@@ -145,15 +148,36 @@ def test_the_record_of_a_guest_moves_with_it(c):
     assert "vm:g" not in records(n1)
 
 
-def test_a_takeover_from_an_earlier_release_cannot_stop_without_the_agent(c):
+def take_over_without_the_agent(c, node):
+    """As from an earlier release, which keeps no records."""
+    assert (adm(node, "-e q -m " + node.name), adm(node, "-Z q")) == (0, 0)
+    end(node)
+    node.run("rm", "-r", RECORDS, SITE + "/queue", check=True)
+    assert start(node).code == 0
+    c.wait_members()
+
+
+def test_a_takeover_without_the_agent_refuses_the_next_start(c):
     _, n2, n3 = c.lab.nodes
-    assert (adm(n2, "-e q -m n3"), adm(n2, "-Z q")) == (0, 0)
+    take_over_without_the_agent(c, n3)
     end(n3)
-    n3.run("rm", "-r", RECORDS, SITE + "/queue", check=True)
+    refused = start(n3)
+    assert refused.code and f"{RECORDS}/takeover:service:q:queue" in refused.err
+    install(n3, "queue")
     assert start(n3).code == 0
     c.wait_members()
-    end(n3)
-    assert start(n3).code == 0
-    c.wait_members()
-    assert adm(n2, "-U q") == 0
-    assert adm(n2, "-s q") == 254 and os.path.exists(n3.path("/run/queue.runs"))
+    assert (adm(n2, "-U q"), adm(n2, "-d q")) == (0, 0) and not os.path.exists(n3.path("/run/queue.runs"))
+
+
+def test_a_takeover_without_the_agent_outlives_a_rename(c):
+    n1, n2, n3 = c.lab.nodes
+    take_over_without_the_agent(c, n3)
+    renamed = SERVICES.replace('name="q" autostart="0"', 'name="r"')
+    n1.write("/etc/cluster/new.conf", lab_conf.cluster_conf(3, version=2, rm=renamed))
+    n1.run("ccs_tool", "update", "--lax", "/etc/cluster/new.conf", timeout=60, check=True)
+    c.wait_service("service:r", state="failed")
+    assert [node for node in c.lab.nodes if os.path.exists(node.path("/run/queue.runs"))] == [n3]
+    install(n3, "queue")
+    assert adm(n2, "-d r") == 0 and not os.path.exists(n3.path("/run/queue.runs"))
+    assert (adm(n2, "-U q"), adm(n2, "-d q")) == (0, 237)
+    assert not [name for name in records(n3) if "queue" in name]

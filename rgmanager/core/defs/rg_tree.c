@@ -55,10 +55,12 @@ static bool is_essential(const char *type)
 }
 
 /* This node does not have the agent. */
-static void no_agent(struct build *b, const struct clu_node *x, const char *why)
+static void no_agent(struct build *b, const struct clu_node *x, const char *type, const char *why)
 {
 	bool essential = x == b->service || is_essential(clu_node_name(x));
 
+	if (b->gaps->types)
+		clu_buf_append(b->gaps->types, type, strlen(type) + 1);
 	b->gaps->n_agents++;
 	b->gaps->essential = b->gaps->essential || essential;
 	if (!*b->gaps->agent)
@@ -399,32 +401,30 @@ static bool collides(struct build *b, const struct rg_meta *m, const struct clu_
 	return true;
 }
 
-/* An <ocf> names its agent by attributes, also where it is only referred to. */
-static const struct rg_meta *find_ocf(const struct build *b, const struct clu_node *x, const char *ref, const char **why)
+/* An <ocf> names its agent by attributes, also where it is only referred to. NULL: it names none. */
+static const char *ocf_type(const struct build *b, const struct clu_node *x, const char *ref, char *ret, size_t size)
 {
 	const struct clu_node *d = ref ? rg_defs_first(b->defs, RG_OCF_ELEMENT, "name", ref) : x;
 	const char *provider = clu_node_attr(d, "provider"), *type = clu_node_attr(d, "type");
-	char name[256];
 
-	if (!d || !type) {
-		*why = NULL;
+	if (!d || !type)
 		return NULL;
-	}
-	snprintf(name, sizeof(name), "ocf:%s:%s", provider ? provider : RG_OCF_PROVIDER, type);
-	return b->reg->lookup(b->reg->ctx, name, why);
+	snprintf(ret, size, "ocf:%s:%s", provider ? provider : RG_OCF_PROVIDER, type);
+	return ret;
 }
 
 /* The agent's metadata; NULL, said why, when there is none. */
 static const struct rg_meta *find_meta(struct build *b, const struct clu_node *x, const char *ref)
 {
-	bool ocf = !strcmp(clu_node_name(x), RG_OCF_ELEMENT);
+	char name[256];
+	const char *type = strcmp(clu_node_name(x), RG_OCF_ELEMENT) ? clu_node_name(x) : ocf_type(b, x, ref, name, sizeof(name));
 	const char *why = "has no resource agent of this type";
-	const struct rg_meta *m = ocf ? find_ocf(b, x, ref, &why) : b->reg->lookup(b->reg->ctx, clu_node_name(x), &why);
+	const struct rg_meta *m = type ? b->reg->lookup(b->reg->ctx, type, &why) : NULL;
 
 	if (m)
 		return m;
-	if (why)
-		no_agent(b, x, why);
+	if (type)
+		no_agent(b, x, type, why);
 	else if (ref)
 		left_out(b, x, "reference to nonexistent resource \"", ref, "\"; define it in <resources>");
 	else
@@ -546,7 +546,7 @@ int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 		.gaps = gaps ? gaps : &unasked };
 	struct rg_inst *root;
 
-	*b.gaps = (struct rg_gaps){ .plain = gaps ? gaps->plain : NULL };
+	*b.gaps = (struct rg_gaps){ .plain = gaps ? gaps->plain : NULL, .types = gaps ? gaps->types : NULL };
 
 	root = build_one(&b, NULL, p->xml);
 	b.root = root;

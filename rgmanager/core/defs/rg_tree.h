@@ -64,6 +64,7 @@ struct rg_gaps {
 	bool essential;		/* one of them is the root, storage or an address: the rest must not run without it */
 	char part[200];		/* left out for a fault of the document, on all nodes alike */
 	struct clu_buf *plain;	/* NULL, or where the same is said in one line each, without its place, for rg_test */
+	struct clu_buf *types;	/* NULL, or where the types of all missing agents are listed, each with its NUL */
 };
 
 /*

@@ -20,6 +20,7 @@ enum rg_device {
 	RG_DEVICE_LINK_BACK, /* unasked: a link works again; the id is how many ms it was down */
 	RG_DEVICE_ACTIVE, /* record that the resource may be active here; the data are a struct rg_active_request */
 	RG_DEVICE_INACTIVE, /* remove that record */
+	RG_DEVICE_ACTIVE_TYPE, /* as ACTIVE, for a resource whose agent is missing */
 };
 
 #define RG_CGROUP_NAME_MAX 200
@@ -38,7 +39,7 @@ struct rg_cgroup_request {
 
 struct rg_active_request {
 	char name[RG_CGROUP_NAME_MAX]; /* of the resource, as a file name */
-	char agent[512]; /* path */
+	char agent[512]; /* its path; with ACTIVE_TYPE its type */
 };
 
 struct rg_cgroup_result {

@@ -49,6 +49,12 @@ void rg_active_stopped(struct rg *rg, const struct rg_inst *i); /* the record st
 bool rg_active_recorded(const struct rg *rg, const struct rg_inst *i, char ret_name[RG_CGROUP_NAME_MAX]);
 void rg_active_follow_migration(struct rg *rg, struct rg_svc *s); /* on its target */
 
+/* rg_takeover.c */
+void rg_takeover_set_missing(struct rg *rg, struct rg_svc *s, struct clu_buf *types); /* of its new tree; takes `types` over */
+void rg_takeover_follow(struct rg *rg, struct rg_svc *s); /* the cluster's state may have changed */
+const char *rg_takeover_lack(struct rg *rg, struct rg_svc *s); /* why its stop must fail, after "this node"; NULL: no reason */
+void rg_takeover_end(struct rg *rg, struct rg_svc *s); /* nothing of it is active here */
+
 /* rg_prefetch.c */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 

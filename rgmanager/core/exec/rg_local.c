@@ -165,6 +165,8 @@ static void act(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 
+	if (l->tree_has_gaps)
+		rg_takeover_follow(rg, s);
 	if (l->op.kind) {
 		steer(rg, s);
 		return;

@@ -144,30 +144,12 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 		clu_out_note(rg->out, CLU_WARNING, "rg.agents", s->name, "", "partial", l->lack, "left_out=%u", l->n_lacking);
 }
 
-/*
- * COMPAT: a daemon of an earlier release has started it here, perhaps with a resource whose agent is missing now.
- * The records of a later one (rg_active.c) keep this daemon from starting in that case.
- */
-static bool stop_lacks_agent(const struct rg *rg, const struct rg_svc *s)
-{
-	const struct rg_local *l = s->local;
-	bool was_frozen_here = s->state == RG_STARTED && rg_has(&rg->cluster, RG_F_UNFREEZE_FAILED);
-	bool taken_over = s->owner == rg->self && (l->active || l->inherited || was_frozen_here);
-	bool failed_here = rg_ids_has(&s->left_at, rg->self);
-
-	if (!rg->opt.after_earlier_release || !l->tree_has_gaps || !*l->lack || rg_may_start_incomplete(rg, s))
-		return false;
-	/* A removed service gets no new tree. It fails once, and the operator's disable ends that. */
-	if (s->gone)
-		return taken_over && !failed_here && l->tree && !rg_outlives_conf(l->tree);
-	return taken_over || failed_here;
-}
-
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
 {
 	struct rg_local *l = s->local;
 	struct rg_op *op = &l->op;
 	char target[sizeof(op->target)];
+	const char *lack;
 
 	/* The agent may have been installed a moment ago. */
 	if (kind == RG_OP_STOP && txn && l->tree_has_gaps && !s->gone)
@@ -183,9 +165,10 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		break;
 	case RG_OP_STOP:
 		l->stop_failed = false;
-		op->failed = stop_lacks_agent(rg, s);
-		if (op->failed)
-			snprintf(op->why, sizeof(op->why), "a resource cannot be stopped: its node %.150s", l->lack);
+		lack = rg_takeover_lack(rg, s);
+		op->failed = lack != NULL;
+		if (lack)
+			snprintf(op->why, sizeof(op->why), "a resource cannot be stopped: its node %.150s", lack);
 		if (s->gone && !l->tree && s->lenient) {
 			op->failed = true;
 			snprintf(op->why, sizeof(op->why), "its node no longer knows its resources: stop them by hand");
@@ -378,6 +361,9 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 
+	/* An operator who disables a failed service has looked after its resources. */
+	if (!l->op.failed || (s->lenient && l->op.txn))
+		rg_takeover_end(rg, s);
 	if (l->op.first_stop) {
 		rg->inits--;
 		if (l->op.failed)

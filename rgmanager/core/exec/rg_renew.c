@@ -38,9 +38,9 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
 	struct rg_local *l = s->local;
-	struct clu_buf findings = CLU_BUF_INIT;
+	struct clu_buf findings = CLU_BUF_INIT, types = CLU_BUF_INIT;
 	struct rg_inst *tree = NULL;
-	struct rg_gaps gaps = { .plain = NULL };
+	struct rg_gaps gaps = { .types = rg->opt.after_earlier_release ? &types : NULL };
 	int r;
 
 	if (l->op.kind) {
@@ -58,6 +58,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		clu_buf_free(&findings);
 	rg_text_set(rg, &l->fault, gaps.part);
 	lack_found(rg, s, &gaps);
+	rg_takeover_set_missing(rg, s, &types);
 	rg_note_findings(rg, s->name, &findings);
 	l->next = rg_tree_free(l->next);
 	if (l->active && gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) {

@@ -124,6 +124,9 @@ struct rg_local {
 	bool tree_has_gaps; /* `tree` lacks such resources, and was not started here: a stop by it proves nothing */
 	bool lack_optional; /* the rest can run without them */
 	unsigned runs_without; /* n_lacking at its start here */
+	/* COMPAT: lists of agents' types, each with its NUL; only after an earlier release (rg_takeover.c) */
+	struct clu_buf missing_types; /* that its newest tree lacks */
+	struct clu_buf unstoppable_types; /* that were missing while it may have been active here */
 };
 
 #endif

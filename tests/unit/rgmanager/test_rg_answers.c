@@ -359,7 +359,37 @@ static void a_removed_service_fails_once_without_the_agent_of_what_was_taken_ove
 	w_config(w, CONF("4", "", ""));
 	w_expect(w, WEB, RG_FAILED, 0);
 	assert_non_null(strstr(w_told(w, 3, WEB)->why, "a resource cannot be stopped"));
-	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ESUCCESS);
+	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "a resource cannot be stopped");
+	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ENOSERVICE);
+	w_free(w);
+}
+
+static void a_renamed_service_fails_without_the_agent_of_what_was_taken_over(void **state)
+{
+	for (unsigned in_maintenance = 0; in_maintenance < 2; in_maintenance++) {
+		struct world *w = taken_over_without_an_agent();
+
+		if (in_maintenance) {
+			w_config(w, CONF("4", "maintenance='1'", WEB_XML));
+			w_config(w, CONF("5", "maintenance='1'", "<service name='shop'>" RES "</service>"));
+		}
+		w_config(w, CONF("6", "", "<service name='shop'>" RES "</service>"));
+		w_expect(w, "service:shop", RG_FAILED, 0);
+		assert_int_equal(w->n_active[2] + w->n_active[3], 0);
+		w->no_agent[1][0] = '\0';
+		assert_int_equal(w_result(w, w_op(w, 3, "disable", "service:shop", 0)), RG_ESUCCESS);
+		assert_int_equal(w->n_active[1], 0);
+		w_free(w);
+	}
+}
+
+static void a_stop_fails_after_the_resource_without_an_agent_has_left_the_service(void **state)
+{
+	struct world *w = taken_over_without_an_agent();
+
+	w_config(w, CONF("4", "", "<service name='web'><script name='web' file='/w'/></service>"));
+	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
+	assert_non_null(strstr(w_told(w, 3, WEB)->why, "a resource cannot be stopped"));
 	w_free(w);
 }
 
@@ -652,6 +682,8 @@ int main(void)
 		cmocka_unit_test(a_drain_calls_only_a_drained_and_checked_node_empty),
 		cmocka_unit_test(a_stop_fails_without_the_agent_of_what_was_taken_over),
 		cmocka_unit_test(a_removed_service_fails_once_without_the_agent_of_what_was_taken_over),
+		cmocka_unit_test(a_renamed_service_fails_without_the_agent_of_what_was_taken_over),
+		cmocka_unit_test(a_stop_fails_after_the_resource_without_an_agent_has_left_the_service),
 		cmocka_unit_test(a_disable_uses_an_agent_that_was_just_installed),
 		cmocka_unit_test(a_disable_warns_of_a_removed_service_that_its_node_has_forgotten),
 		cmocka_unit_test(a_frozen_service_that_failed_at_its_removal_can_be_unfrozen),

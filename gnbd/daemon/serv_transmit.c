@@ -19,6 +19,7 @@
 
 #define IN_SIZE (256u * 1024)
 #define PIECE (128u * 1024) /* of a large WRITE: what is received is still in the processor's cache when it is written */
+#define TLS_BATCH (32u * 1024) /* of answers: the client decrypts these while the next ones are read */
 #define PIPE_SIZE (1024u * 1024)
 #define POLL_NS 100000u /* a client on a fast link sends its next request in this time, also through an import */
 #define IDLE_S 1 /* without a request: the connection gives its memory back */
@@ -301,6 +302,8 @@ static enum went all_there_is(struct reader *r)
 		if (r->w.error || atomic_load_explicit(r->w.t->cut, memory_order_acquire))
 			return WENT_END;
 		went = next(r);
+		if (r->w.t->link->tls && r->w.n_out >= TLS_BATCH)
+			serv_answer_flush(&r->w);
 	}
 	return went;
 }

@@ -225,6 +225,22 @@ def test_device_write_back_error_fails_a_large_read_with_tls():
         assert fails(h.pread, 2 * MIB, 5 * MIB), "a read returns old data"
 
 
+def test_queued_reads_with_tls_get_their_own_data():
+    data, path = os.urandom(8 * MIB), image("queue")
+    with open(path, "wb") as f:
+        f.write(data)
+    with server(*keys()):
+        export("x", path, "-c")
+        h = connect("x", "alice")
+        reads = [(n * 20011, nbd.Buffer((4096, 4096, 1, 32768, 4096, 65536, 70000)[n % 7])) for n in range(400)]
+        cookies = [h.aio_pread(buffer, at) for at, buffer in reads]
+        while h.aio_in_flight():
+            assert h.poll(60000), "a read has no reply"
+        for cookie, (at, buffer) in zip(cookies, reads):
+            assert h.aio_command_completed(cookie)
+            assert buffer.to_bytearray() == data[at:at + buffer.size()]
+
+
 def test_device_zeroes_and_trim():
     for sector in ("512", "4096"):
         path = image("blocks")

@@ -247,6 +247,7 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 		break;
 	}
 	ccsd_edit_progress(c, out);
+	ccsd_notify(c, NULL, out);
 	return err ? err : clu_out_error(out);
 }
 

@@ -136,6 +136,8 @@ struct ccsd_core;
 struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why);
 void ccsd_core_free(void *core);
 
+struct clu_agreement ccsd_agreement(const struct ccsd_core *c);
+
 extern const struct clu_core_ops ccsd_core_ops;
 
 #endif

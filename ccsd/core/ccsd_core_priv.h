@@ -97,6 +97,7 @@ struct ccsd_core {
 	bool status_due;	/* a status is owed as soon as the store in flight has ended */
 	struct ccsd_status said;
 	uint64_t said_round;
+	struct clu_agreement notified;	/* what the subscribers know */
 
 	/* quorum notice */
 	bool quorum_known, quorate;
@@ -157,6 +158,8 @@ void ccsd_send_propose(struct ccsd_core *c, const struct ccsd_doc *doc, bool syn
 void ccsd_send_abort(struct ccsd_core *c, uint64_t ballot, const char *why, struct clu_out *out);
 void ccsd_send_nack(struct ccsd_core *c, const char *why, const struct clu_buf *findings, struct clu_out *out);
 uint64_t ccsd_next_ballot(const struct ccsd_core *c);
+/* Tells the subscribers of a document that has come into force; NULL: of a change of ccsd_agreement(), if there is one. */
+void ccsd_notify(struct ccsd_core *c, const struct ccsd_doc *doc, struct clu_out *out);
 /* Why updates have to wait, for people; "" when they need not. */
 void ccsd_waits_for(const struct ccsd_core *c, char ret[CCSD_REASON_MAX]);
 

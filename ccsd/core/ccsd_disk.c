@@ -163,7 +163,6 @@ void ccsd_reconcile(struct ccsd_core *c, struct clu_out *out)
 
 void ccsd_put_in_force(struct ccsd_core *c, struct ccsd_doc *doc, const char *why, struct clu_out *out)
 {
-	Hawser__CcsdNews news = HAWSER__CCSD_NEWS__INIT;
 	struct ccsd_verdict v = { .findings = CLU_BUF_INIT };
 	char from[32], to[32];
 
@@ -181,10 +180,7 @@ void ccsd_put_in_force(struct ccsd_core *c, struct ccsd_doc *doc, const char *wh
 		ccsd_edit_refused(c, "another version came first and replaced the file; edit it again", "", out);
 	c->edited = ccsd_doc_unref(c->edited);
 	clu_out_config(out, doc->data, doc->len);
-	news.version = doc->version;
-	news.document.data = (uint8_t *)doc->data;
-	news.document.len = doc->len;
-	clu_out_notify_pb(out, &news.base);
+	ccsd_notify(c, doc, out);
 }
 
 static uint64_t retry_at(const struct ccsd_core *c, unsigned failures)

@@ -49,6 +49,8 @@ static void get(struct ccsd_core *c, const struct clu_request *r, const Hawser__
 	}
 	a.cluster = c->cluster;
 	a.quorate = c->quorate;
+	a.pending = c->notified.pending;
+	a.newest = c->notified.newest;
 	clu_out_reply_pb(out, r->client, err, &a.base);
 	clu_buf_free(&hidden);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What this node says: its messages to the group, and to people what it waits for. */
+/* What this node says: its messages to the group, its news to subscribers, and to people what it waits for. */
 #include "ccsd_core_priv.h"
 
 #include <stdio.h>
@@ -118,6 +118,38 @@ void ccsd_send_nack(struct ccsd_core *c, const char *why, const struct clu_buf *
 	m.findings = &one;
 	m.n_findings = one && *one;
 	send(&m, out);
+}
+
+struct clu_agreement ccsd_agreement(const struct ccsd_core *c)
+{
+	struct clu_agreement a = { .pending = c->g.line == CCSD_LINE_NONE };
+
+	a.newest = ccsd_doc_version(a.pending ? c->in_force : c->g.doc);
+	for (unsigned i = 0; i < c->n_members && a.pending; i++) {
+		const struct ccsd_status *s = &c->g.st[i];
+
+		if (s->file_version > a.newest)
+			a.newest = s->file_version;
+		if (s->rec_version > a.newest)
+			a.newest = s->rec_version;
+	}
+	return a;
+}
+
+void ccsd_notify(struct ccsd_core *c, const struct ccsd_doc *doc, struct clu_out *out)
+{
+	Hawser__CcsdNews news = HAWSER__CCSD_NEWS__INIT;
+	struct clu_agreement a = ccsd_agreement(c);
+
+	if (!doc && a.pending == c->notified.pending && a.newest == c->notified.newest)
+		return;
+	c->notified = a;
+	news.version = ccsd_doc_version(c->in_force);
+	if (doc)
+		news.document = (ProtobufCBinaryData){ doc->len, (uint8_t *)doc->data };
+	news.pending = a.pending;
+	news.newest = a.newest;
+	clu_out_notify_pb(out, &news.base);
 }
 
 void ccsd_waits_for(const struct ccsd_core *c, char ret[CCSD_REASON_MAX])

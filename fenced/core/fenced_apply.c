@@ -55,7 +55,7 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 		n->standing = false;
 	n->boot = m->boot;
 	n->wait_ms = m->wait_ms;
-	fdom_services_set(d, n, m->services);
+	fdom_services_set(d, n, m->services, m->left);
 	d->changed = true;
 	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "", "member",
 		d->master ? "joined the fence domain" : "created the fence domain", "nodeid=%u", from);

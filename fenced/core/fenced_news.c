@@ -177,6 +177,7 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 	o->member = n->member;
 	o->present = n->present;
 	o->has_services = n->services != 0;
+	o->left = n->left;
 	o->watchdog_ms = n->member || n->v.state != FDOM_V_NONE ? fdom_lease_wait(d, n) : 0;
 	o->attempts_ok = n->attempts_ok;
 	o->attempts_failed = n->attempts_failed;

@@ -113,6 +113,7 @@ static void send_kind(struct fdom *d, Hawser__FdomKind kind, uint32_t nodeid)
 	m.kind = kind;
 	m.nodeid = nodeid;
 	m.services = d->services.count;
+	m.left = d->services.left;
 	fdom_send(d, &m);
 }
 
@@ -122,7 +123,7 @@ void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	bool given = m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->first && to && to->member;
 
 	if (sender)
-		fdom_services_set(d, sender, m->services);
+		fdom_services_set(d, sender, m->services, m->left);
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->self)
 		d->pair.give = given ? FDOM_GIVE_DELIVERED : FDOM_GIVE_NONE;
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_TAKEN && from != d->self && d->pair.give == FDOM_GIVE_DELIVERED) {

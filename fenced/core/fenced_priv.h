@@ -96,6 +96,7 @@ struct fdom_node {
 	uint64_t off_boot;	/* the boot that a power device claims to have ended, until the node is heard again */
 	char alarm[320];
 	uint32_t services;	/* active there, by its last message; exact only in a pair */
+	uint64_t left;		/* beside it: struct clu_services */
 	uint32_t wait_ms;	/* what it has promised about its watchdog; 0 = nothing */
 	struct fdom_renewal {	/* not replicated */
 		uint64_t stamp_ms;	/* its newest one, for us to acknowledge */
@@ -185,6 +186,7 @@ struct fdom_pair {
 /* The services that are active on this node (fenced_services.c). */
 struct fdom_services {
 	uint32_t count;
+	uint64_t left;		/* struct clu_services */
 	bool known;		/* rgmanager has reported the count, or the domain has remembered it */
 	bool due;		/* the others are to be told */
 };
@@ -429,9 +431,9 @@ bool fdom_is_held(const struct fdom *d);		/* also when this node is no member an
 const char *fdom_holder(const struct fdom *d);		/* NULL: this node may leave */
 
 /* fenced_services.c */
-void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services);
-uint32_t fdom_services_at_join(struct fdom *d);		/* the count that this node's JOIN carries */
-void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services);
+void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services, uint64_t left);
+void fdom_services_at_join(struct fdom *d, Hawser__FdomMessage *join);
+void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services, uint64_t left);
 void fdom_services_view(struct fdom *d, const struct clu_view *v);
 void fdom_services_progress(struct fdom *d);
 

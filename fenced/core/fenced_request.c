@@ -53,7 +53,7 @@ static void send_join(struct fdom *d, uint64_t token)
 	m.kind = HAWSER__FDOM_KIND__FDOM_JOIN;
 	m.token = token;
 	m.boot = d->opt.boot;
-	m.services = fdom_services_at_join(d);
+	fdom_services_at_join(d, &m);
 	m.wait_ms = fdom_lease_promise(d);
 	m.view_no = d->view_no;
 	m.absent = absent;
@@ -200,7 +200,7 @@ void fdom_on_request(struct fdom *d, const struct clu_request *r)
 	else if (!strcmp(q->verb, "storage"))
 		fdom_storage_report(d, r->client, q);
 	else if (!strcmp(q->verb, "services"))
-		fdom_services_report(d, r->client, q->services);
+		fdom_services_report(d, r->client, q->services, q->left);
 	else if (!strcmp(q->verb, "check") || !strcmp(q->verb, "check-force"))
 		fdom_check_request(d, r->client, strcmp(q->verb, "check") != 0);
 	else if (!strcmp(q->verb, "victim"))

@@ -2,14 +2,15 @@
 /*
  * On which nodes services are active. rgmanager reports its count, and the count outlives rgmanager, as frozen services do.
  * The domain keeps it until the node is fenced or reports another, also while that node's fenced restarts. An rgmanager
- * that begins a new group learns from it where services run that nobody has told it of.
+ * that begins a new group learns from it where services run that nobody has told it of. A digest goes with the count, by
+ * which that rgmanager tells whether its state files name all of them.
  *
  * The count is advice, and changes no decision of the domain. A member of an earlier release counts as having no services.
  * A pair needs the exact number (fenced_pair.c). Other clusters send it only when it becomes or stops being 0.
  */
 #include "fenced_priv.h"
 
-void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services)
+void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services, uint64_t left)
 {
 	struct fdom_services *s = &d->services;
 	const struct fdom_node *self = fdom_find(d, d->self);
@@ -17,25 +18,31 @@ void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services)
 	if (!s->known)
 		s->due |= services || (self && self->services);
 	s->due |= d->pair.on ? services != s->count : !services != !s->count;
+	s->due |= left != s->left;
 	s->count = services;
+	s->left = left;
 	s->known = true;
 	fdom_news_reply(d, client, 0, NULL);
 }
 
-uint32_t fdom_services_at_join(struct fdom *d)
+void fdom_services_at_join(struct fdom *d, Hawser__FdomMessage *join)
 {
 	const struct fdom_node *self = fdom_find(d, d->self);
 
-	if (!d->services.known && self && self->boot == d->opt.boot)
+	if (!d->services.known && self && self->boot == d->opt.boot) {
 		d->services.count = self->services;
+		d->services.left = self->left;
+	}
 	d->services.known = true;
-	return d->services.count;
+	join->services = d->services.count;
+	join->left = d->services.left;
 }
 
-void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services)
+void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services, uint64_t left)
 {
-	d->changed |= !services != !n->services;
+	d->changed |= !services != !n->services || left != n->left;
 	n->services = services;
+	n->left = left;
 }
 
 /* A snapshot may come from an earlier release, or from the other side of a split. */
@@ -56,5 +63,6 @@ void fdom_services_progress(struct fdom *d)
 	d->services.due = false;
 	m.kind = HAWSER__FDOM_KIND__FDOM_SERVICES;
 	m.services = d->services.count;
+	m.left = d->services.left;
 	fdom_send(d, &m);
 }

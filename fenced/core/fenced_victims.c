@@ -186,7 +186,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	if (back)
 		memcpy(done->power, n->done.power, sizeof(done->power));
 	n->done = *done;
-	fdom_services_set(d, n, 0);
+	fdom_services_set(d, n, 0, 0);
 	n->v = (struct fdom_victim) { .state = FDOM_V_NONE };
 	n->standing = !is_back;
 	n->returned = n->returned && from != FDOM_V_NONE && fdom_is_up(d, n->nodeid);

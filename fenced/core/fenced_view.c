@@ -287,6 +287,7 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->serves = n->serves;
 	s->boot = n->boot;
 	s->services = n->services;
+	s->left = n->left;
 	s->wait_ms = n->wait_ms;
 	s->off_boot = n->off_boot;
 	s->alarm = (char *)n->alarm;
@@ -341,7 +342,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 	*n = (struct fdom_node) {
 		.nodeid = s->nodeid, .incarnation = s->incarnation, .present = s->present,
 		.member = s->member, .external = s->external, .standing = s->standing, .serves = s->serves,
-		.boot = s->boot, .off_boot = s->off_boot, .wait_ms = s->wait_ms, .services = s->services,
+		.boot = s->boot, .off_boot = s->off_boot, .wait_ms = s->wait_ms, .services = s->services, .left = s->left,
 		.returned = fdom_is_up(d, s->nodeid),
 		.here_ms = d->now_ms, .yields = s->yields, .yield_ms = d->now_ms + FDOM_YIELD_MS,
 		.v = { .state = s->victim_state < FDOM_NVSTATES ? s->victim_state : FDOM_V_WAITING,

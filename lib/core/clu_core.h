@@ -137,8 +137,14 @@ struct clu_config {
 enum clu_peer_kind {
 	CLU_PEER_COROSYNC,	/* up false: corosync has gone; we are no member of anything */
 	CLU_PEER_FENCED,	/* fence domain news: data is an encoded FencedNews (proto/fenced.proto) */
-	CLU_PEER_CCSD,		/* up/down of the ccsd connection */
+	CLU_PEER_CCSD,		/* up/down of the ccsd connection; while it is up, data is a struct clu_agreement */
 	CLU_NPEERS
+};
+
+/* What ccsd knows of the other nodes' cluster.conf. A ccsd of an earlier release leaves both 0. */
+struct clu_agreement {
+	bool pending;	/* the members have not agreed since this node got quorum */
+	uint64_t newest;	/* the agreed version; while that is pending, the highest that a member holds */
 };
 
 struct clu_peer {
@@ -189,6 +195,12 @@ struct clu_event {
 
 #define CLU_NEVER UINT64_MAX
 
+/* The services that are active on a node. */
+struct clu_services {
+	uint32_t count;	/* UINT32_MAX: not known yet */
+	uint64_t left;	/* digest of the entries for this node in the others' rgmanager.left; 0 unless those name all of them */
+};
+
 struct clu_core_ops {
 	const char *name;	/* daemon: log prefix, group "hawser:NAME", IPC name "hawser-NAME" */
 	uint32_t proto_min, proto_max;
@@ -216,8 +228,8 @@ struct clu_core_ops {
 	 */
 	uint32_t (*weight)(const void *core);
 
-	/* How many services are active on this node; each change is reported to fenced. UINT32_MAX: not known yet. Optional. */
-	uint32_t (*services)(const void *core);
+	/* The services of this node; each change is reported to fenced. Optional. */
+	struct clu_services (*services)(const void *core);
 
 	/* Everything as text: for people, bug reports and `--load`. */
 	void (*dump)(const void *core, struct clu_buf *ret);

@@ -140,25 +140,35 @@ static void got_document(struct clu_shell *s, const ProtobufCBinaryData *doc)
 	(void)clu_shell_config(s, doc->data, doc->len, true);
 }
 
+static void tell_agreement(struct clu_shell_peer *p, bool pending, uint64_t newest)
+{
+	struct clu_agreement a = { pending, newest };
+
+	tell(p, true, &a, sizeof(a));
+}
+
 static void from_ccsd(struct clu_shell_peer *p, const struct clu_client_said *m)
 {
 	if (m->notify) {
 		Hawser__CcsdNews *news = hawser__ccsd_news__unpack(NULL, m->len, m->data);
 
-		if (news)
-			got_document(p->s, &news->document);
-		else
+		if (!news) {
 			clu_log(CLU_ERR, "ccsd's news were not understood; install the same version of all parts");
-		if (news)
-			hawser__ccsd_news__free_unpacked(news, NULL);
+			return;
+		}
+		got_document(p->s, &news->document);
+		tell_agreement(p, news->pending, news->newest);
+		hawser__ccsd_news__free_unpacked(news, NULL);
 	} else if (m->tag == p->first_tag) {
 		Hawser__CcsdAnswer *a = hawser__ccsd_answer__unpack(NULL, m->len, m->data);
 
-		if (!m->error && a)
+		if (!m->error && a) {
 			got_document(p->s, &a->document);
-		else
+			tell_agreement(p, a->pending, a->newest);
+		} else {
 			clu_log(CLU_NOTICE, "ccsd has no configuration in force yet (%s); waiting for its news",
 				a && a->why[0] ? a->why : strerror(-m->error));
+		}
 		if (a)
 			hawser__ccsd_answer__free_unpacked(a, NULL);
 	}
@@ -203,16 +213,19 @@ void clu_shell_report_to_fenced(struct clu_shell *s, const void *data, size_t le
 		clu_log(CLU_WARNING, "a report could not be sent to fenced; if a fencing waits for it, restart this daemon");
 }
 
-void clu_shell_report_services(struct clu_shell *s, uint32_t services)
+void clu_shell_report_services(struct clu_shell *s, struct clu_services services)
 {
 	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
 	uint8_t bytes[32];
 
-	if (services == UINT32_MAX || s->services == (uint64_t)services + 1)
+	if (services.count == UINT32_MAX ||
+		(s->services_reported && s->services.count == services.count && s->services.left == services.left))
 		return;
-	s->services = (uint64_t)services + 1;
+	s->services_reported = true;
+	s->services = services;
 	q.verb = (char *)"services";
-	q.services = services;
+	q.services = services.count;
+	q.left = services.left;
 	clu_shell_report_to_fenced(s, bytes, hawser__fenced_request__pack(&q, bytes));
 }
 
@@ -348,7 +361,7 @@ static int greet(struct clu_shell_peer *p)
 
 		q.verb = (char *)"get";
 		q.force = 1;
-		tell(p, true, NULL, 0);
+		tell_agreement(p, true, 0);
 		return p->client ? post_pb(p, &q.base, &p->first_tag) : 0;
 	} else {
 		Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;

@@ -75,7 +75,8 @@ struct clu_shell_quorum {
 struct clu_shell {
 	const struct clu_daemon *d;
 	void *core, *device;
-	uint64_t services;	/* last reported to fenced, + 1 */
+	bool services_reported;
+	struct clu_services services;	/* last reported to fenced */
 	qb_loop_t *loop;
 	const char *instance;		/* names the admin socket */
 	bool foreground, to_stderr, debug, no_watchdog;
@@ -205,7 +206,7 @@ int clu_shell_store(struct clu_shell *s, uint64_t id, const char *path, const vo
 	uint32_t mode, bool tell);
 int clu_shell_kill_node(struct clu_shell *s, uint32_t nodeid, const char *why);
 
-void clu_shell_report_services(struct clu_shell *s, uint32_t services);
+void clu_shell_report_services(struct clu_shell *s, struct clu_services services);
 
 /* ---- the daemon's parent process ---- */
 

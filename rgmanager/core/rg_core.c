@@ -77,6 +77,8 @@ static void on_peer(struct rg *rg, const struct clu_peer *p)
 {
 	if (p->kind == CLU_PEER_FENCED) {
 		rg_on_fenced(rg, p);
+	} else if (p->kind == CLU_PEER_CCSD && p->len == sizeof(rg->agreement)) {
+		memcpy(&rg->agreement, p->data, p->len);
 	} else if (p->kind == CLU_PEER_COROSYNC && !p->up && !rg->corosync_gone) {
 		rg->corosync_gone = true;
 		rg->admitted = false;
@@ -277,7 +279,7 @@ static uint64_t rg_deadline(const void *core)
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
 	t = sooner(t, sooner(rg_probes_deadline(rg), rg_record_deadline(rg)));
-	return sooner(t, rg_go_deadline(rg));
+	return sooner(t, sooner(rg_agreement_deadline(rg), rg_go_deadline(rg)));
 }
 
 /*
@@ -310,19 +312,25 @@ static uint32_t rg_weight(const void *core)
 	return knows_where_services_are(rg);
 }
 
-static uint32_t rg_services(const void *core)
+static struct clu_services rg_services(const void *core)
 {
 	const struct rg *rg = core;
+	bool all_left = rg->init_done;
 	uint32_t n = 0;
 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		n += s->local->active || s->local->inherited || s->moving == rg->self ||
-		     (rg_is_failed(s) && rg_is_left_at(rg, s, rg->self));
+		if (s->local->active || s->local->inherited || s->moving == rg->self ||
+			(rg_is_failed(s) && rg_is_left_at(rg, s, rg->self))) {
+			n++;
+			all_left = all_left && rg_is_left_at(rg, s, rg->self);
+		}
 	}
-	/* Until then fenced keeps the count of the daemon before this one. */
-	return n || rg->init_done ? n : UINT32_MAX;
+	/* Until then fenced keeps the report of the daemon before this one. */
+	if (!n && !rg->init_done)
+		return (struct clu_services){ .count = UINT32_MAX };
+	return (struct clu_services){ n, n && all_left ? rg_left_digest(rg, rg->self) : 0 };
 }
 
 const struct clu_core_ops rg_ops = {

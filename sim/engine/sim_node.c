@@ -113,6 +113,8 @@ void sim_daemon_start(struct sim_world *w, unsigned node, enum sim_daemon_kind k
 	tell_start(w, n, k);
 	if (k != SIM_CCSD && n->has_conf && n->d[SIM_CCSD].up)
 		sim_tell_conf(w, n, k, 1000 + sim_rnd(w, 2000), n->conf_bytes, n->conf_len);
+	if (k == SIM_RGM)
+		sim_tell_agreement(w, n);
 	if ((k == SIM_RGM && n->d[SIM_FENCED].up) || (k == SIM_FENCED && n->d[SIM_RGM].up))
 		sim_news_subscribe(w, n, SIM_RGM);
 	if ((k == SIM_DLMD && n->d[SIM_FENCED].up) || (k == SIM_FENCED && n->d[SIM_DLMD].up))

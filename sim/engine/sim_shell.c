@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ccsd_core.h"
 #include "fenced.pb-c.h"
 #include "sim_disk.h"
 #include "sim_hang.h"
@@ -83,13 +84,16 @@ static void report_services(struct sim_world *w, struct sim_node *n, enum sim_da
 {
 	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
 	struct sim_daemon *d = &n->d[k];
+	struct clu_services now = w->type[k]->ops->services(d->core);
 	uint8_t bytes[32];
 
-	q.verb = (char *)"services";
-	q.services = w->type[k]->ops->services(d->core);
-	if (q.services == UINT32_MAX || (d->services == q.services && d->services_life == n->d[SIM_FENCED].life))
+	if (now.count == UINT32_MAX ||
+		(d->services.count == now.count && d->services.left == now.left && d->services_life == n->d[SIM_FENCED].life))
 		return;
-	d->services = q.services;
+	q.verb = (char *)"services";
+	q.services = now.count;
+	q.left = now.left;
+	d->services = now;
 	d->services_life = n->d[SIM_FENCED].life;
 	sim_for_daemon(w, 100, fire_request, n, SIM_FENCED, bytes, hawser__fenced_request__pack(&q, bytes))->id = SIM_UNANSWERED;
 }
@@ -248,6 +252,25 @@ void sim_tell_conf(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind
 	sim_for_daemon(w, in_us, fire_config, n, k, data, len)->id = ++n->conf_no;
 }
 
+static void fire_agreement(struct sim_world *w, struct sim_event *e)
+{
+	struct clu_event ev = { .type = CLU_EV_PEER };
+
+	ev.u.peer = (struct clu_peer){ .kind = CLU_PEER_CCSD, .up = true, .data = e->data, .len = e->len };
+	sim_deliver(w, e->node, e->daemon, &ev);
+}
+
+/* The delay is fixed, so that these events keep their order. */
+void sim_tell_agreement(struct sim_world *w, struct sim_node *n)
+{
+	struct clu_agreement a;
+
+	if (!n->d[SIM_CCSD].up || !n->d[SIM_RGM].up)
+		return;
+	a = ccsd_agreement(n->d[SIM_CCSD].core);
+	(void)sim_for_daemon(w, 300, fire_agreement, n, SIM_RGM, &a, sizeof(a));
+}
+
 static void fire_fence_word(struct sim_world *w, struct sim_event *e)
 {
 	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
@@ -313,6 +336,8 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 	case CLU_ACT_NOTIFY:
 		if (k == SIM_FENCED)
 			sim_news_send(w, n, a->u.bytes.data, a->u.bytes.len);
+		else if (k == SIM_CCSD)
+			sim_tell_agreement(w, n);
 		break;
 	case CLU_ACT_RUN:
 		if (k == SIM_QDISKD) {

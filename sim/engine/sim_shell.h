@@ -16,6 +16,8 @@ struct sim_event *sim_for_daemon(struct sim_world *w, uint64_t in_us, sim_fire_f
 /* A document is in force; without bytes the one that the cluster began with. */
 void sim_tell_conf(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k, uint64_t in_us, const void *data,
 	size_t len);
+/* ccsd tells rgmanager how far the members have agreed. */
+void sim_tell_agreement(struct sim_world *w, struct sim_node *n);
 void sim_tell_peer_gone(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k, uint64_t in_us,
 	enum clu_peer_kind peer);
 /* The group of a daemon that starts; NULL: out of memory. */

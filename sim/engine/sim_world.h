@@ -93,7 +93,8 @@ struct sim_daemon {
 	unsigned n_unsent;
 	uint64_t conf_no;	/* the last cluster.conf that it was told */
 	uint64_t news_us;	/* one connection's news do not overtake each other: when the last comes */
-	uint64_t services, services_life;	/* its last report to fenced, and which fenced got it */
+	struct clu_services services;	/* its last report to fenced */
+	uint64_t services_life;	/* which fenced got it */
 	uint64_t hold;		/* the request with which it holds fenced in the domain */
 	struct clu_buf news;	/* kept back until its group has merged (sim_news.h) */
 	bool hung;		/* it alone, see sim_hang.h */

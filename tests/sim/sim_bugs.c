@@ -61,6 +61,8 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_OTHER_VERSION_STOPS, "proto", "services are restarted when the group speaks another version"),
 	BUG(RGM_REMOVED_IS_STOPPED, "case", "a service that could not be stopped is forgotten when cluster.conf does not name it any more"),
 	BUG(RGM_NOTE_FORGOTTEN, "case", "the note of what runs on elsewhere is not read at the start"),
+	BUG(RGM_NOTE_TELLS_ALL, "case", "a state file that names one service of a node is believed to name all of them"),
+	BUG(RGM_OLD_CONF_COUNTS, "case", "a new group starts services before ccsd has the other nodes' cluster.conf"),
 	BUG(RGM_LEAVES_UNKEPT, "case", "nobody is waited for to write down what runs on"),
 	BUG(RGM_NOTE_STAYS, "case", "what a note says is never over"),
 	BUG(RGM_HANG_UNNOTICED, "S7", "nobody notices an rgmanager that hangs"),

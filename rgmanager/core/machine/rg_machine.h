@@ -27,6 +27,7 @@ int rg_load(struct rg *rg, const void *data, size_t len);
 
 /* rg_noted.c */
 bool rg_left_by(const struct rg *rg, uint32_t nodeid); /* would others have to write down something of this node? */
+uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid); /* of the names of those services, in any order; 0: none */
 bool rg_all_told(const struct rg *rg);
 bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Maintenance mode. It is a setting of cluster.conf, so a node that was off learns of it from ccsd. Nothing waits for that: until
- * then only rg_unseen_services() holds the node back, and an old entry in its state file defeats that check (rgmanager(8)).
+ * Maintenance mode. It is a setting of cluster.conf, and a node that was off waits for that file before it starts anything (rg_ready.c).
  *
  *     ON         <rm maintenance="1">: every service is frozen, and a member that joins stops nothing
  *     SURVEY     the attribute is gone: when each node is a member or is fenced, each member checks all services (rg_survey.c)

@@ -25,6 +25,24 @@ bool rg_left_by(const struct rg *rg, uint32_t nodeid)
 	return false;
 }
 
+/* The finalizer of SplitMix64: sums of the plain hashes of similar names would collide. */
+static uint64_t mix(uint64_t x)
+{
+	x = (x ^ x >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
+	x = (x ^ x >> 27) * UINT64_C(0x94d049bb133111eb);
+	return x ^ x >> 31;
+}
+
+uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
+{
+	uint64_t sum = 0;
+
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg_is_left_at(rg, rg->cluster.svcs[i], nodeid))
+			sum += mix(rg_hash(RG_HASH_START, rg->cluster.svcs[i]->name));
+	return sum;
+}
+
 bool rg_all_told(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)

@@ -64,3 +64,8 @@ void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value)
 	if (text->error)
 		rg->error = text->error;
 }
+
+uint64_t rg_missed_version(const struct rg *rg)
+{
+	return !rg->saw_work && rg->agreement.newest > rg->cluster.version ? rg->agreement.newest : 0;
+}

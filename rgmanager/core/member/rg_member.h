@@ -94,6 +94,10 @@ struct rg {
 	struct clu_conf *conf; /* what ccsd gave last; before it has met the others, that is this node's own file */
 	uint32_t conf_donor; /* since `conf` came, this member gave us the state of a working group; 0: none did */
 	uint64_t conf_sent, conf_ms; /* conf_ms: when it came */
+	struct clu_agreement agreement; /* ccsd's last word */
+	uint64_t agreement_ms; /* a pending agreement is waited for until then; 0: it is not being waited for */
+	bool agreement_overdue; /* that time has passed */
+	uint64_t told_newest; /* the version of rg_missed_version(), as it was noted */
 	bool ready_sent;
 	bool init_done; /* this daemon has stopped or taken over every service once, so it knows what is active here */
 	bool saw_work; /* it has been in a group that places services; such a group knows where they run */
@@ -137,5 +141,8 @@ void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32
 void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b); /* logs each line, and frees b */
 void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value); /* cut to RG_WHY_MAX; "" takes no memory */
 bool rg_hangs(const struct rg *rg, const struct rg_node *n); /* its heartbeats are missing (rg_alive.c) */
+
+/* A newer version of cluster.conf than a new group has, by the word of ccsd; 0: there is none. */
+uint64_t rg_missed_version(const struct rg *rg);
 
 #endif

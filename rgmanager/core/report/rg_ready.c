@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* When this node begins to take part, and when a new cluster begins to start services. */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -42,7 +43,9 @@ uint32_t rg_unseen_services(const struct rg *rg)
 	for (size_t i = 0; i < rg->fence->n_nodes; i++) {
 		uint32_t id = rg->fence->nodes[i]->nodeid;
 		const struct rg_node *n = rg_node_find(&rg->cluster, id);
-		bool known = (n && (n->ready || n->lost || n->left_behind)) || rg_left_by(rg, id);
+		uint64_t left = rg->fence->nodes[i]->left;
+		/* A state file may be old, or name only the failed one of a node's services. */
+		bool known = (n && (n->ready || n->lost)) || (left && left == rg_left_digest(rg, id));
 
 		/* The end of maintenance mode surveys every member, but passes over a drained node that seems to own nothing. */
 		if (rg->cluster.maintenance && n && n->present)
@@ -65,6 +68,41 @@ static bool waits_for_unseen(struct rg *rg)
 	return id != 0;
 }
 
+/*
+ * This node may have been off during a change of cluster.conf, such as the start of maintenance mode. The members cannot
+ * agree while a node has no ccsd; that wait has an end, unless a newer version is known to exist.
+ */
+static bool waits_for_conf(struct rg *rg)
+{
+	uint64_t missed = rg_missed_version(rg);
+	char why[RG_WHY_MAX];
+
+	if (missed && missed != rg->told_newest) {
+		snprintf(why, sizeof(why), "it waits for version %" PRIu64 " of cluster.conf, which another node has; if that lasts, "
+			"start ccsd on every node", missed);
+		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", why);
+	}
+	rg->told_newest = missed;
+	if (missed || rg->saw_work || !rg->agreement.pending) {
+		rg->agreement_ms = 0;
+		rg->agreement_overdue = false;
+		return missed != 0;
+	}
+	if (!rg->agreement_ms)
+		rg->agreement_ms = rg->now_ms + RG_AGREEMENT_MS;
+	if (rg->now_ms >= rg->agreement_ms && !rg->agreement_overdue) {
+		rg->agreement_overdue = true;
+		rg_note_node(rg, CLU_WARNING, "rg.wait", rg->self, "joining", "joining",
+			"the nodes have not agreed on cluster.conf within 10 s, so this node's version counts; start ccsd on every node");
+	}
+	return !rg->agreement_overdue;
+}
+
+uint64_t rg_agreement_deadline(const struct rg *rg)
+{
+	return rg->agreement_ms > rg->now_ms ? rg->agreement_ms : CLU_NEVER;
+}
+
 static bool all_inited(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
@@ -81,7 +119,7 @@ static void note_progress(struct rg *rg)
 }
 
 /*
- * This node takes part when it knows its configuration, belongs to a quorate
+ * This node takes part when it has the cluster's configuration, belongs to a quorate
  * cluster and to the fence domain, nobody waits to be fenced (a daemon that is
  * new here would not know whose services that concerns), everything was
  * stopped here once, and no services run where the group does not know of them.
@@ -94,11 +132,15 @@ void rg_say_ready(struct rg *rg)
 	if (!rg->admitted || !rg->cluster.rm)
 		return;
 	note_progress(rg);
+	if (!rg->local_quorate) {
+		rg->agreement_ms = 0;
+		rg->agreement_overdue = false;
+	}
 	if (rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
 	if (!me || me->quorum != 2 || me->ready || rg_probes_pending(rg) || rg_hands_off(&rg->cluster) ||
-		rg_survey_holds_ready(rg) || !all_inited(rg) || waits_for_unseen(rg))
+		rg_survey_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg))
 		return;
 	m.kind = RG_M_READY;
 	m.version = rg->cluster.version;

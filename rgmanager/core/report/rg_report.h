@@ -6,6 +6,7 @@
 #include "rg_exec.h"
 #include "rg_files.h"
 
+#define RG_AGREEMENT_MS 10000u /* at cluster start: how long the ccsd of every node is waited for */
 #define RG_SETTLE_MS 5000u /* at cluster start: how long members that are not ready yet are waited for */
 
 /* rg_alive.c */
@@ -49,8 +50,9 @@ void rg_check_quorum_waits(struct rg *rg); /* has corosync's word of quorum caug
 void rg_say_quorum(struct rg *rg);
 
 /* rg_ready.c */
-/* A node that has services by the word of fenced, while this group knows of none there; 0: there is no such node. */
+/* A node that has services by the word of fenced, while this group does not know of all of them; 0: there is no such node. */
 uint32_t rg_unseen_services(const struct rg *rg);
+uint64_t rg_agreement_deadline(const struct rg *rg);
 void rg_say_ready(struct rg *rg);
 void rg_say_go(struct rg *rg);
 uint64_t rg_go_deadline(const struct rg *rg);

@@ -86,6 +86,16 @@ void cw_step(struct node *n, struct clu_event *ev)
 	clu_out_free(out);
 }
 
+static void heard_news(struct node *n, const void *data, size_t len)
+{
+	Hawser__CcsdNews *news = hawser__ccsd_news__unpack(NULL, len, data);
+
+	assert_non_null(news);
+	n->news += news->document.len != 0;
+	n->agreement = (struct clu_agreement){ news->pending, news->newest };
+	hawser__ccsd_news__free_unpacked(news, NULL);
+}
+
 static void took_force(struct node *n, const void *data, size_t len)
 {
 	struct ccsd_verdict v = { .findings = CLU_BUF_INIT };
@@ -154,7 +164,7 @@ static void act(struct node *n)
 			took_force(n, a->u.bytes.data, a->u.bytes.len);
 			break;
 		case CLU_ACT_NOTIFY:
-			n->news++;
+			heard_news(n, a->u.bytes.data, a->u.bytes.len);
 			break;
 		case CLU_ACT_FATAL:
 			fail_msg("node %u: %s", n->id, a->u.fatal.why);

@@ -45,6 +45,7 @@ struct node {
 	/* what it says */
 	uint64_t force_version, force_digest;
 	unsigned news, fatals, exits;
+	struct clu_agreement agreement;	/* of its last news */
 };
 
 struct world {

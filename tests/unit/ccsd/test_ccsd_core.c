@@ -24,6 +24,8 @@ static void an_update_reaches_all(void **state)
 	assert_int_equal(W->version, 2);
 	cw_all_have(2, "2 alpha 0 second");
 	assert_int_equal(W->n[3].news, 2);
+	assert_false(W->n[3].agreement.pending);
+	assert_int_equal(W->n[3].agreement.newest, 2);
 }
 
 static void refusals_say_why(void **state)

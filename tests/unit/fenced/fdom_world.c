@@ -358,6 +358,7 @@ int fw_ask(struct fw_world *w, uint32_t id, const char *verb, uint32_t about, bo
 	q.at_ms = w->asked_ms;
 	q.power = (char *)w->power_devices;
 	q.services = w->services;
+	q.left = w->left;
 	if (about < sizeof(w->succeeded) / sizeof(w->succeeded[0]) &&
 		(!strcmp(verb, "ack") || !strcmp(verb, "external")))
 		w->succeeded[about]++;

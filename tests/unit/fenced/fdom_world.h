@@ -72,6 +72,7 @@ struct fw_world {
 	uint64_t asked_ms;			/* what clients say of when they asked; 0: nothing */
 	const char *power_devices;		/* ... of the devices that have fenced */
 	uint32_t services;			/* ... and of the services on their node */
+	uint64_t left;
 	unsigned deliveries;			/* n + 1: after n more messages each node hears only itself; 0: no such limit */
 	enum clu_left how[FW_NODES + 1];	/* how a node that vanishes now is reported */
 	unsigned votes_needed;

@@ -372,6 +372,8 @@ static void test_services_are_known_until_they_are_gone(void **state)
 	report_services(2, 0);
 	assert_false(has_services(1, 2));
 	report_services(2, 1);
+	w.left = 77;
+	report_services(2, 1);
 	/* Frozen services outlive their node's fenced, and the others' too. */
 	end_in_order(2);
 	end_in_order(3);
@@ -379,6 +381,7 @@ static void test_services_are_known_until_they_are_gone(void **state)
 	assert_true(has_services(3, 2));
 	start_and_join(2);
 	assert_true(has_services(3, 2));
+	assert_int_equal(w.n[3].news->nodes[1]->left, 77);
 	/* They do not outlive a boot, ... */
 	end_in_order(2);
 	w.n[2].boot += 100;

@@ -496,7 +496,7 @@ static void the_target_of_a_migration_outlasts_a_restart_of_all_in_maintenance_m
 	w_crash(w, 1);
 	w_fenced(w, 1, "power");
 	drain(w, 2);
-	assert_int_equal(rg_ops.services(w->core[2]), 1);
+	assert_int_equal(rg_ops.services(w->core[2]).count, 1);
 	w_ends(w, 2);
 	w_ends(w, 3);
 	w->hold_nodes = 0;

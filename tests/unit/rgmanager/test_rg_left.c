@@ -79,12 +79,12 @@ static void what_was_taken_over_counts_until_it_stops(void **state)
 	w_ends(w, 1);
 	w_up(w, 1);
 	assert_int_equal(w_result(w, w_op(w, 2, "unfreeze", WEB, 0)), RG_ESUCCESS);
-	assert_true(w_active(w, 1, "script:web") && rg_ops.services(w->core[1]) > 0);
+	assert_true(w_active(w, 1, "script:web") && rg_ops.services(w->core[1]).count > 0);
 	w_ends(w, 2);
 	w_quorum(w, 1, false);
 	w_run(w);
 	assert_false(w_active(w, 1, "script:web"));
-	assert_int_equal(rg_ops.services(w->core[1]), 0);
+	assert_int_equal(rg_ops.services(w->core[1]).count, 0);
 	w_free(w);
 }
 

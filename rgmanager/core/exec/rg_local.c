@@ -146,7 +146,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 /* The group may have been founded with a cluster.conf from before maintenance mode. ccsd's first answer tells. */
 static bool conf_may_be_old(const struct rg *rg)
 {
-	return rg_missed_version(rg) || (!rg->saw_work && rg->agreement.pending && !rg->agreement.newest);
+	return rg_missed_version(rg) || (!rg->saw_work && !rg->conf);
 }
 
 static bool may_init(const struct rg *rg, const struct rg_svc *s)

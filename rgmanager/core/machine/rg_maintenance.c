@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Maintenance mode. It is a setting of cluster.conf, and a node that was off waits for that file before it starts anything (rg_ready.c).
+ * Maintenance mode. It is a setting of cluster.conf, which a node that was off waits for (rg_conf_wait()).
  *
  *     ON         <rm maintenance="1">: every service is frozen, and a member that joins stops nothing
  *     SURVEY     the attribute is gone: when each node is a member or is fenced, each member checks all services (rg_survey.c)

@@ -67,5 +67,9 @@ void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value)
 
 uint64_t rg_missed_version(const struct rg *rg)
 {
-	return !rg->saw_work && rg->agreement.newest > rg->cluster.version ? rg->agreement.newest : 0;
+	/* A ccsd of an earlier release tells only its own. */
+	uint64_t own = rg->conf ? clu_conf_version(rg->conf) : 0;
+	uint64_t newest = own > rg->agreement.newest ? own : rg->agreement.newest;
+
+	return !rg->saw_work && newest > rg->cluster.version ? newest : 0;
 }

@@ -97,7 +97,7 @@ struct rg {
 	struct clu_agreement agreement; /* ccsd's last word */
 	uint64_t agreement_ms; /* a pending agreement is waited for until then; 0: it is not being waited for */
 	bool agreement_overdue; /* that time has passed */
-	uint64_t told_newest; /* the version of rg_missed_version(), as it was noted */
+	char told_conf_wait[RG_WHY_MAX]; /* the text of rg_conf_wait(), as it was noted */
 	bool ready_sent;
 	bool init_done; /* this daemon has stopped or taken over every service once, so it knows what is active here */
 	bool saw_work; /* it has been in a group that places services; such a group knows where they run */

@@ -68,34 +68,69 @@ static bool waits_for_unseen(struct rg *rg)
 	return id != 0;
 }
 
-/*
- * This node may have been off during a change of cluster.conf, such as the start of maintenance mode. The members cannot
- * agree while a node has no ccsd; that wait has an end, unless a newer version is known to exist.
- */
-static bool waits_for_conf(struct rg *rg)
+/* A node of the cluster whose cluster.conf the group has not seen through its rgmanager; 0: there is none. */
+static uint32_t node_without_member(const struct rg *rg)
 {
-	uint64_t missed = rg_missed_version(rg);
-	char why[RG_WHY_MAX];
+	for (unsigned i = 0; i < rg->up.n; i++) {
+		const struct rg_node *n = rg_node_find(&rg->cluster, rg->up.id[i]);
 
-	if (missed && missed != rg->told_newest) {
-		snprintf(why, sizeof(why), "it waits for version %" PRIu64 " of cluster.conf, which another node has; if that lasts, "
-			"start ccsd on every node", missed);
-		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", why);
+		if (!n || !n->present)
+			return rg->up.id[i];
 	}
-	rg->told_newest = missed;
-	if (missed || rg->saw_work || !rg->agreement.pending) {
+	return 0;
+}
+
+/*
+ * This node may have been off during a change of cluster.conf, such as the start of maintenance mode. The nodes cannot agree
+ * while one has no working ccsd. That wait ends only if every node has an rgmanager, which brings its own file to the group.
+ */
+bool rg_conf_wait(const struct rg *rg, char ret[RG_WHY_MAX])
+{
+	uint32_t id = node_without_member(rg);
+
+	if (rg->saw_work)
+		return false;
+	if (!rg->conf)
+		snprintf(ret, RG_WHY_MAX, "ccsd on this node to answer; start ccsd if it does not run");
+	else if (rg_missed_version(rg))
+		snprintf(ret, RG_WHY_MAX, "version %" PRIu64 " of cluster.conf; if that lasts, ccsd is missing or hangs on a node",
+			rg_missed_version(rg));
+	else if (rg->agreement.pending && id)
+		snprintf(ret, RG_WHY_MAX, "the nodes to agree on cluster.conf; if that lasts, ccsd is missing or hangs on a node: "
+					  "restart it, or start rgmanager on %s",
+			rg_node_name(rg, id));
+	else if (rg->agreement.pending && !rg->agreement_overdue)
+		snprintf(ret, RG_WHY_MAX, "the nodes to agree on cluster.conf, for 10 s at most");
+	else
+		return false;
+	return true;
+}
+
+static void time_agreement(struct rg *rg)
+{
+	if (rg->saw_work || !rg->local_quorate || !rg->agreement.pending || node_without_member(rg)) {
 		rg->agreement_ms = 0;
 		rg->agreement_overdue = false;
-		return missed != 0;
-	}
-	if (!rg->agreement_ms)
+	} else if (!rg->agreement_ms) {
 		rg->agreement_ms = rg->now_ms + RG_AGREEMENT_MS;
-	if (rg->now_ms >= rg->agreement_ms && !rg->agreement_overdue) {
+	} else if (rg->now_ms >= rg->agreement_ms && !rg->agreement_overdue) {
 		rg->agreement_overdue = true;
-		rg_note_node(rg, CLU_WARNING, "rg.wait", rg->self, "joining", "joining",
-			"the nodes have not agreed on cluster.conf within 10 s, so this node's version counts; start ccsd on every node");
+		rg_note_node(rg, CLU_WARNING, "rg.wait", rg->self, "joining", "joining", "the nodes have not agreed on cluster.conf "
+											 "within 10 s, so the newest version of an rgmanager counts; ccsd is missing or hangs on a node");
 	}
-	return !rg->agreement_overdue;
+}
+
+static bool waits_for_conf(struct rg *rg)
+{
+	char what[RG_WHY_MAX] = "", why[RG_WHY_MAX + 16];
+	bool waits = rg_conf_wait(rg, what);
+
+	if (waits && strcmp(what, rg->told_conf_wait) != 0) {
+		snprintf(why, sizeof(why), "it waits for %s", what);
+		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining", why);
+	}
+	memcpy(rg->told_conf_wait, what, sizeof(what));
+	return waits;
 }
 
 uint64_t rg_agreement_deadline(const struct rg *rg)
@@ -132,10 +167,7 @@ void rg_say_ready(struct rg *rg)
 	if (!rg->admitted || !rg->cluster.rm)
 		return;
 	note_progress(rg);
-	if (!rg->local_quorate) {
-		rg->agreement_ms = 0;
-		rg->agreement_overdue = false;
-	}
+	time_agreement(rg);
 	if (rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */

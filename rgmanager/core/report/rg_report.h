@@ -52,6 +52,8 @@ void rg_say_quorum(struct rg *rg);
 /* rg_ready.c */
 /* A node that has services by the word of fenced, while this group does not know of all of them; 0: there is no such node. */
 uint32_t rg_unseen_services(const struct rg *rg);
+/* Whether a new group waits for the cluster's cluster.conf; ret then says for what. */
+bool rg_conf_wait(const struct rg *rg, char ret[RG_WHY_MAX]);
 uint64_t rg_agreement_deadline(const struct rg *rg);
 void rg_say_ready(struct rg *rg);
 void rg_say_go(struct rg *rg);

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* What a service waits for, and the command that ends the wait. */
-#include <inttypes.h>
-
 #include "rg_request_priv.h"
 
 const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
@@ -70,6 +68,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 {
 	bool waiting = s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed);
 	struct clu_buf why_not = CLU_BUF_INIT;
+	char conf_wait[RG_WHY_MAX];
 
 	if (rg->cluster.maintenance && (waiting || s->noted)) {
 		if (!waiting)
@@ -130,9 +129,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_str(remedy, "ccs_tool update, with a file without it");
 	} else if (rg_any_lost(&rg->cluster)) {
 		waits_for_fencing(rg, wait, remedy);
-	} else if (rg_missed_version(rg)) {
-		clu_buf_printf(wait, "version %" PRIu64 " of cluster.conf, which another node has: ccsd has to run on every node",
-			rg_missed_version(rg));
+	} else if (rg_conf_wait(rg, conf_wait)) {
+		clu_buf_str(wait, conf_wait);
 	} else if (rg_unseen_services(rg)) {
 		const char *node = rg_node_name(rg, rg_unseen_services(rg));
 

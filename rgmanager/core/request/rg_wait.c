@@ -64,6 +64,23 @@ static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf
 	clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, s->left_at.id[0]));
 }
 
+/* A disable gives up a resource that cannot be stopped. So the agent comes first, or the next start would be a second one. */
+static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+{
+	bool frozen = s->flags & RG_FLAG_FROZEN;
+
+	for (unsigned i = 0; i < s->left_at.n; i++) {
+		if (!rg_lack_at(s, s->left_at.id[i]))
+			continue;
+		clu_buf_printf(remedy, "install the missing agent on %s, then ", rg_node_name(rg, s->left_at.id[i]));
+		if (frozen)
+			clu_buf_printf(remedy, "clusvcadm -U %s, then ", s->name);
+		clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
+		return;
+	}
+	clu_buf_printf(remedy, "clusvcadm %s %s", frozen ? "-U" : "-d", s->name);
+}
+
 bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
 {
 	bool waiting = s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed);
@@ -83,7 +100,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (s->state == RG_FAILED) {
 		clu_buf_printf(wait, "an operator: %s", s->why);
-		clu_buf_printf(remedy, "clusvcadm %s %s", s->flags & RG_FLAG_FROZEN ? "-U" : "-d", s->name);
+		remedy_of_failed(rg, s, remedy);
 		return true;
 	}
 	if (rg_missing_part(rg, s)) {

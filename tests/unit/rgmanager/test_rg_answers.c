@@ -376,6 +376,8 @@ static void a_renamed_service_fails_without_the_agent_of_what_was_taken_over(voi
 		w_config(w, CONF("6", "", "<service name='shop'>" RES "</service>"));
 		w_expect(w, "service:shop", RG_FAILED, 0);
 		assert_int_equal(w->n_active[2] + w->n_active[3], 0);
+		assert_string_equal(w_told(w, 3, "service:shop")->remedy,
+			"install the missing agent on n1, then clusvcadm -d service:shop");
 		w->no_agent[1][0] = '\0';
 		assert_int_equal(w_result(w, w_op(w, 3, "disable", "service:shop", 0)), RG_ESUCCESS);
 		assert_int_equal(w->n_active[1], 0);
@@ -600,7 +602,8 @@ static void a_frozen_service_that_has_failed_can_be_unfrozen(void **state)
 	strcpy(w->no_agent[1], "ip");
 	w_up(w, 1);
 	w_expect(w, WEB, RG_FAILED, 0);
-	assert_string_equal(w_told(w, 3, WEB)->remedy, "clusvcadm -U " WEB);
+	assert_string_equal(w_told(w, 3, WEB)->remedy,
+		"install the missing agent on n1, then clusvcadm -U " WEB ", then clusvcadm -d " WEB);
 	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", WEB, 0)), RG_ESUCCESS);
 	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_EWARNING);
 	assert_int_equal(w_result(w, w_op(w, 3, "enable", WEB, 2)), RG_ESUCCESS);

@@ -247,9 +247,14 @@ def test_kills_during_updates_lose_nothing(nodes):
 
 def test_ccsd_leaves_no_trace(nodes):
     n1 = nodes[0]
-    shm = n1.run("sh", "-c", "ls /dev/shm | wc -l").out
     for _ in range(30):
         assert version(n1) == "1"
-    assert n1.run("sh", "-c", "ls /dev/shm | wc -l").out == shm
+
+    def clients():
+        """By libqb's names, qb-SERVER-CLIENT-*. Other daemons may still be connecting, so a count would vary."""
+        names = n1.run("ls", "/dev/shm", check=True).out.split()
+        return {name.split("-")[2] for name in names if name.startswith("qb-%s-" % ccsd_pid(n1))}
+
+    wait_for(lambda: len(clients()) == 1, lambda: "cmand to be the only client: %s" % clients())
     n1.run("kill", "-%d" % signal.SIGTERM, ccsd_pid(n1), check=True)
     wait_for(lambda: not n1.pids_of("ccsd"), "ccsd to end")

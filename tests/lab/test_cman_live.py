@@ -82,7 +82,15 @@ def has_reloaded(node):
 
 
 def pid(node, program):
-    return node.pids_of(program)
+    """Waits for the end of a second process of that name, such as the "corosync -t" that checks a file."""
+    found = []
+
+    def at_most_one():
+        found[:] = node.pids_of(program)
+        return len(found) <= 1
+
+    wait_for(at_most_one, "one %s at most" % program)
+    return found
 
 
 def end_cmand(node):

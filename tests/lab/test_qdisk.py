@@ -21,12 +21,19 @@ ROUTER = "10.77.0.150"
 
 
 class Disk:
-    """The shared file, and each node's way to it."""
+    """The shared file, and each node's way to it.
+
+    The file is in memory. On the machine's own disk, other tests can hold a write up for half a second. With tko="3"
+    that ends the master's lease, and the other node rightly takes over.
+    """
 
     def __init__(self):
         self.folder = tempfile.mkdtemp(prefix="hawser-qdisk-")
-        os.chmod(self.folder, 0o755)
-        self.path = self.folder + "/disk"
+        self.memory = tempfile.mkdtemp(prefix="hawser-qdisk-", dir="/dev/shm")
+        self.folders = [self.folder, self.memory]
+        for folder in self.folders:
+            os.chmod(folder, 0o755)
+        self.path = self.memory + "/disk"
         self.preload = self.folder + "/fault.so"
         with open(self.path, "wb") as f:
             f.truncate(1 << 20)
@@ -76,7 +83,7 @@ def has_votes(node):
 
 
 def start(disk, text):
-    cluster = lab_cluster.make(2, text, scripts=["w"], boot_delay=3, show=[disk.folder])
+    cluster = lab_cluster.make(2, text, scripts=["w"], boot_delay=3, show=disk.folders)
     try:
         cluster.lab.add_client()
         for node in cluster.lab.nodes:
@@ -95,7 +102,8 @@ def start(disk, text):
 def shared_disk():
     disk = Disk()
     yield disk
-    shutil.rmtree(disk.folder)
+    for folder in disk.folders:
+        shutil.rmtree(folder)
 
 
 @pytest.fixture(name="cluster", scope="module")

@@ -178,7 +178,7 @@ class Cluster:
                 got = n.run(*argv, timeout=5)
                 parts.append("--- %s: %s (exit %s)\n%s%s" % (n.name, " ".join(argv), got.code, got.out, got.err))
             parts.append("--- %s: boot.log\n%s" % (n.name, n.log("boot.log")[-600:]))
-            for daemon in DAEMONS:
+            for daemon in DAEMONS + (("qdiskd",) if "qdiskd.log" in n.logs() else ()):
                 lines = n.log(daemon + ".log").splitlines()[-6:]
                 parts.append("--- %s: %s.log\n%s" % (n.name, daemon, "\n".join(lines)))
         return "\n".join(parts)

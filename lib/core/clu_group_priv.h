@@ -13,6 +13,7 @@
 
 #include "clu_frag.h"
 #include "clu_group.h"
+#include "clu_mix.h"
 
 struct peer {
 	uint32_t nodeid;
@@ -79,11 +80,8 @@ struct clu_group {
 
 static inline uint64_t group_mix(uint64_t h, uint64_t v)
 {
-	/* splitmix64's finalizer over the running value: equal inputs give equal ids on all members. */
-	h ^= v + 0x9e3779b97f4a7c15u + (h << 6) + (h >> 2);
-	h = (h ^ (h >> 30)) * 0xbf58476d1ce4e5b9u;
-	h = (h ^ (h >> 27)) * 0x94d049bb133111ebu;
-	return h ^ (h >> 31);
+	/* Equal inputs give equal ids on all members. */
+	return clu_mix64(h ^ (v + 0x9e3779b97f4a7c15u + (h << 6) + (h >> 2)));
 }
 
 static inline uint64_t group_non_zero(uint64_t h)

@@ -2,6 +2,7 @@
 /* Services that run, or may, where no rgmanager looks after them. rg_left.c keeps the file, and explains it. */
 #include <string.h>
 
+#include "clu_mix.h"
 #include "rg_machine_priv.h"
 
 bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
@@ -25,21 +26,14 @@ bool rg_left_by(const struct rg *rg, uint32_t nodeid)
 	return false;
 }
 
-/* The finalizer of SplitMix64: sums of the plain hashes of similar names would collide. */
-static uint64_t mix(uint64_t x)
-{
-	x = (x ^ x >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
-	x = (x ^ x >> 27) * UINT64_C(0x94d049bb133111eb);
-	return x ^ x >> 31;
-}
-
+/* The hashes are mixed: sums of the plain hashes of similar names would collide. */
 uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
 {
 	uint64_t sum = 0;
 
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (rg_is_left_at(rg, rg->cluster.svcs[i], nodeid))
-			sum += mix(rg_hash(RG_HASH_START, rg->cluster.svcs[i]->name));
+			sum += clu_mix64(rg_hash(RG_HASH_START, rg->cluster.svcs[i]->name));
 	return sum;
 }
 

@@ -143,16 +143,10 @@ static void tend(struct rg *rg, struct rg_svc *s)
 	}
 }
 
-/* The group may have been founded with a cluster.conf from before maintenance mode. ccsd's first answer tells. */
-static bool conf_may_be_old(const struct rg *rg)
-{
-	return rg_missed_version(rg) || (!rg->saw_work && !rg->conf);
-}
-
 static bool may_init(const struct rg *rg, const struct rg_svc *s)
 {
 	return !s->local->inited && !s->gone && rg->cluster.rm && rg->admitted && !emergency(rg) && !rg->shutdown &&
-		!rg_hands_off(&rg->cluster) && !conf_may_be_old(rg) && rg->inits < INIT_AT_ONCE;
+		!rg_hands_off(&rg->cluster) && !rg_conf_may_be_old(rg) && rg->inits < INIT_AT_ONCE;
 }
 
 /*

@@ -71,5 +71,10 @@ uint64_t rg_missed_version(const struct rg *rg)
 	uint64_t own = rg->conf ? clu_conf_version(rg->conf) : 0;
 	uint64_t newest = own > rg->agreement.newest ? own : rg->agreement.newest;
 
-	return !rg->saw_work && newest > rg->cluster.version ? newest : 0;
+	return newest > rg->cluster.version ? newest : 0;
+}
+
+bool rg_conf_may_be_old(const struct rg *rg)
+{
+	return !rg->saw_work && (!rg->conf || rg_missed_version(rg));
 }

@@ -96,7 +96,7 @@ struct rg {
 	uint64_t conf_sent, conf_ms; /* conf_ms: when it came */
 	struct clu_agreement agreement; /* ccsd's last word */
 	uint64_t agreement_ms; /* a pending agreement is waited for until then; 0: it is not being waited for */
-	bool agreement_overdue; /* that time has passed */
+	bool told_overdue; /* the end of that time was noted */
 	char told_conf_wait[RG_WHY_MAX]; /* the text of rg_conf_wait(), as it was noted */
 	bool ready_sent;
 	bool init_done; /* this daemon has stopped or taken over every service once, so it knows what is active here */
@@ -142,7 +142,9 @@ void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b); /* 
 void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value); /* cut to RG_WHY_MAX; "" takes no memory */
 bool rg_hangs(const struct rg *rg, const struct rg_node *n); /* its heartbeats are missing (rg_alive.c) */
 
-/* A newer version of cluster.conf than a new group has, by the word of ccsd; 0: there is none. */
+/* A newer version of cluster.conf than the group has, by the word of ccsd; 0: there is none. */
 uint64_t rg_missed_version(const struct rg *rg);
+/* A new group may have been founded with a cluster.conf from before maintenance mode. ccsd's first answer tells. */
+bool rg_conf_may_be_old(const struct rg *rg);
 
 #endif

@@ -80,6 +80,20 @@ static uint32_t node_without_member(const struct rg *rg)
 	return 0;
 }
 
+static bool agreement_overdue(const struct rg *rg)
+{
+	return rg->agreement_ms && rg->now_ms >= rg->agreement_ms;
+}
+
+static void explain_old_conf(const struct rg *rg, char ret[RG_WHY_MAX])
+{
+	if (rg->conf)
+		snprintf(ret, RG_WHY_MAX, "version %" PRIu64 " of cluster.conf; if that lasts, ccsd is missing or hangs on a node",
+			rg_missed_version(rg));
+	else
+		snprintf(ret, RG_WHY_MAX, "ccsd on this node to answer; start ccsd if it does not run");
+}
+
 /*
  * This node may have been off during a change of cluster.conf, such as the start of maintenance mode. The nodes cannot agree
  * while one has no working ccsd. That wait ends only if every node has an rgmanager, which brings its own file to the group.
@@ -87,19 +101,16 @@ static uint32_t node_without_member(const struct rg *rg)
 bool rg_conf_wait(const struct rg *rg, char ret[RG_WHY_MAX])
 {
 	uint32_t id = node_without_member(rg);
+	bool pending = !rg->saw_work && rg->agreement.pending;
 
-	if (rg->saw_work)
-		return false;
-	if (!rg->conf)
-		snprintf(ret, RG_WHY_MAX, "ccsd on this node to answer; start ccsd if it does not run");
-	else if (rg_missed_version(rg))
-		snprintf(ret, RG_WHY_MAX, "version %" PRIu64 " of cluster.conf; if that lasts, ccsd is missing or hangs on a node",
-			rg_missed_version(rg));
-	else if (rg->agreement.pending && id)
-		snprintf(ret, RG_WHY_MAX, "the nodes to agree on cluster.conf; if that lasts, ccsd is missing or hangs on a node: "
-					  "restart it, or start rgmanager on %s",
+	if (rg_conf_may_be_old(rg))
+		explain_old_conf(rg, ret);
+	else if (pending && id)
+		snprintf(ret, RG_WHY_MAX,
+			"the nodes to agree on cluster.conf; if that lasts, ccsd is missing or hangs on a node: "
+			"restart it, or start rgmanager on %s",
 			rg_node_name(rg, id));
-	else if (rg->agreement.pending && !rg->agreement_overdue)
+	else if (pending && !agreement_overdue(rg))
 		snprintf(ret, RG_WHY_MAX, "the nodes to agree on cluster.conf, for 10 s at most");
 	else
 		return false;
@@ -110,13 +121,14 @@ static void time_agreement(struct rg *rg)
 {
 	if (rg->saw_work || !rg->local_quorate || !rg->agreement.pending || node_without_member(rg)) {
 		rg->agreement_ms = 0;
-		rg->agreement_overdue = false;
+		rg->told_overdue = false;
 	} else if (!rg->agreement_ms) {
 		rg->agreement_ms = rg->now_ms + RG_AGREEMENT_MS;
-	} else if (rg->now_ms >= rg->agreement_ms && !rg->agreement_overdue) {
-		rg->agreement_overdue = true;
-		rg_note_node(rg, CLU_WARNING, "rg.wait", rg->self, "joining", "joining", "the nodes have not agreed on cluster.conf "
-											 "within 10 s, so the newest version of an rgmanager counts; ccsd is missing or hangs on a node");
+	} else if (agreement_overdue(rg) && !rg->told_overdue) {
+		rg->told_overdue = true;
+		rg_note_node(rg, CLU_WARNING, "rg.wait", rg->self, "joining", "joining",
+			"the nodes have not agreed on cluster.conf within 10 s, so the newest version of an rgmanager counts; "
+			"ccsd is missing or hangs on a node");
 	}
 }
 

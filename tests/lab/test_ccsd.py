@@ -247,14 +247,15 @@ def test_kills_during_updates_lose_nothing(nodes):
 
 def test_ccsd_leaves_no_trace(nodes):
     n1 = nodes[0]
+
+    def shm():
+        return set(n1.run("ls", "/dev/shm", check=True).out.split())
+
+    # cmand opens its connections after the node is a member.
+    wait_for(lambda: "new=applied" in n1.log("cmand.log").rpartition(" starts\n")[2], "cmand to have started")
+    before = shm()
     for _ in range(30):
         assert version(n1) == "1"
-
-    def clients():
-        """By libqb's names, qb-SERVER-CLIENT-*. Other daemons may still be connecting, so a count would vary."""
-        names = n1.run("ls", "/dev/shm", check=True).out.split()
-        return {name.split("-")[2] for name in names if name.startswith("qb-%s-" % ccsd_pid(n1))}
-
-    wait_for(lambda: len(clients()) == 1, lambda: "cmand to be the only client: %s" % clients())
+    wait_for(lambda: shm() <= before, lambda: "/dev/shm to lose %s" % sorted(shm() - before))
     n1.run("kill", "-%d" % signal.SIGTERM, ccsd_pid(n1), check=True)
     wait_for(lambda: not n1.pids_of("ccsd"), "ccsd to end")

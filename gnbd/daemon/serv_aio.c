@@ -50,9 +50,9 @@ void serv_aio_start(struct serv_aio *a, struct serv_op *op)
 	a->engine->start(a->e, op);
 }
 
-struct serv_op *serv_aio_wait(struct serv_aio *a, bool want_input, bool *ret_input)
+struct serv_op *serv_aio_wait(struct serv_aio *a, bool want_input, uint64_t poll_until_ns, bool *ret_input)
 {
-	return a->engine->wait(a->e, want_input, ret_input);
+	return a->engine->wait(a->e, want_input, poll_until_ns, ret_input);
 }
 
 bool serv_op_went(struct serv_op *op, int64_t result)

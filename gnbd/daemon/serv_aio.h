@@ -49,9 +49,9 @@ void serv_aio_start(struct serv_aio *a, struct serv_op *op);
 
 /*
  * Waits until an operation is done or, with want_input, the socket is readable (or has ended). The operations that are done
- * as a list.
+ * as a list. With io_uring the thread polls until poll_until_ns (clu_spin.h) before it sleeps; 0: it sleeps at once.
  */
-struct serv_op *serv_aio_wait(struct serv_aio *a, bool want_input, bool *ret_input);
+struct serv_op *serv_aio_wait(struct serv_aio *a, bool want_input, uint64_t poll_until_ns, bool *ret_input);
 
 /* Whether this system allows io_uring to us. */
 bool serv_aio_uring_works(void);

@@ -163,7 +163,7 @@ static void pool_start(void *e, struct serv_op *op)
 	(void)pthread_mutex_unlock(&pool.lock);
 }
 
-static struct serv_op *pool_wait(void *e, bool want_input, bool *ret_input)
+static struct serv_op *pool_wait(void *e, bool want_input, uint64_t poll_until_ns, bool *ret_input)
 {
 	struct user *u = e;
 	struct serv_op *done;

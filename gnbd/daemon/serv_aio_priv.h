@@ -12,7 +12,7 @@ struct serv_aio_engine {
 	void (*close)(void *e);
 	uint8_t *(*arena)(void *e, size_t *ret_size);
 	void (*start)(void *e, struct serv_op *op);
-	struct serv_op *(*wait)(void *e, bool want_input, bool *ret_input);
+	struct serv_op *(*wait)(void *e, bool want_input, uint64_t poll_until_ns, bool *ret_input);
 };
 
 extern const struct serv_aio_engine serv_aio_uring, serv_aio_pool;

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "clu_spin.h"
 #include "serv_aio_priv.h"
 
 #define ENTRIES 128
@@ -27,7 +28,8 @@ static const char poll_tag;
 static int ring_init(struct io_uring *ring, unsigned entries)
 {
 	/* The newer flags save wake-ups; a kernel that lacks them says EINVAL. */
-	static const unsigned flags[] = { IORING_SETUP_SINGLE_ISSUER | IORING_SETUP_DEFER_TASKRUN, IORING_SETUP_COOP_TASKRUN, 0 };
+	static const unsigned flags[] = { IORING_SETUP_SINGLE_ISSUER | IORING_SETUP_DEFER_TASKRUN | IORING_SETUP_TASKRUN_FLAG,
+		IORING_SETUP_COOP_TASKRUN | IORING_SETUP_TASKRUN_FLAG, 0 };
 	int r = -EINVAL;
 
 	for (unsigned i = 0; i < sizeof(flags) / sizeof(*flags) && r == -EINVAL; i++)
@@ -141,7 +143,21 @@ static void uring_start(void *e, struct serv_op *op)
 	io_uring_sqe_set_data(s, op);
 }
 
-static struct serv_op *uring_wait(void *e, bool want_input, bool *ret_input)
+static void submit_and_wait(struct uring *u, uint64_t poll_until_ns)
+{
+	struct io_uring_cqe *c;
+
+	if (poll_until_ns && io_uring_submit(&u->ring) >= 0) {
+		/* A peek sees a deferred completion only with IORING_SETUP_TASKRUN_FLAG. */
+		do {
+			if (io_uring_peek_cqe(&u->ring, &c) == 0)
+				return;
+		} while (clu_spin(poll_until_ns));
+	}
+	(void)io_uring_submit_and_wait(&u->ring, 1);
+}
+
+static struct serv_op *uring_wait(void *e, bool want_input, uint64_t poll_until_ns, bool *ret_input)
 {
 	struct uring *u = e;
 	struct serv_op *done = NULL;
@@ -159,7 +175,7 @@ static struct serv_op *uring_wait(void *e, bool want_input, bool *ret_input)
 			u->polling = true;
 		}
 		if (!u->input || !want_input)
-			(void)io_uring_submit_and_wait(&u->ring, 1);
+			submit_and_wait(u, poll_until_ns);
 		io_uring_for_each_cqe(&u->ring, head, c)
 		{
 			struct serv_op *op = io_uring_cqe_get_data(c);

@@ -250,10 +250,10 @@ static void answer(struct serv_work *w, struct serv_req *r)
 		serv_answer(w, &r->q, nbd_error(-r->op.error));
 }
 
-bool serv_requests_wait(struct serv_work *w, bool want_input)
+bool serv_requests_wait(struct serv_work *w, bool want_input, uint64_t poll_until_ns)
 {
 	bool input;
-	struct serv_op *op = serv_aio_wait(w->aio, want_input, &input), *next;
+	struct serv_op *op = serv_aio_wait(w->aio, want_input, poll_until_ns, &input), *next;
 
 	for (; op; op = next) {
 		struct serv_req *r = (struct serv_req *)op;

@@ -76,7 +76,7 @@ void serv_requests_release(struct serv_work *w);
 struct serv_req *serv_requests_new(struct serv_work *w, const struct nbd_request *q, size_t bytes);
 void serv_requests_drop(struct serv_work *w, struct serv_req *r); /* was not started */
 void serv_requests_start(struct serv_work *w, struct serv_req *r);
-/* Waits for the disk, or for the client; answers what is done. True: there is input. */
-bool serv_requests_wait(struct serv_work *w, bool want_input);
+/* Waits for the disk, or for the client, as serv_aio_wait() does; answers what is done. True: there is input. */
+bool serv_requests_wait(struct serv_work *w, bool want_input, uint64_t poll_until_ns);
 
 #endif

@@ -22,6 +22,8 @@
 #define TLS_BATCH (32u * 1024) /* of answers: the client decrypts these while the next ones are read */
 #define PIPE_SIZE (1024u * 1024)
 #define POLL_NS 100000u /* a client on a fast link sends its next request in this time, also through an import */
+#define DISK_POLL_NS 250000u /* a fast disk makes a small write durable in this time */
+#define SERIAL_ROUNDS 8u /* in a row without a second request: the client's queue depth is 1 */
 #define IDLE_S 1 /* without a request: the connection gives its memory back */
 #define STALLED_S 60 /* without a byte of the WRITE that holds memory: the connection ends */
 
@@ -41,9 +43,11 @@ struct reader {
 	struct incoming write;
 	struct serv_coalesce coalesce;
 	unsigned begun; /* requests since the last wait for input */
+	unsigned serial_rounds; /* up to SERIAL_ROUNDS; a round ends with a wait for input */
 	unsigned silent_s; /* since the last input */
 	bool small; /* the last request */
 	bool prompt; /* the last wait for input was shorter than POLL_NS */
+	bool disk_prompt; /* the last wait for the disk was shorter than DISK_POLL_NS */
 };
 
 enum went { WENT_ON,
@@ -354,28 +358,65 @@ static void idle(struct reader *r)
 		(void)madvise(r->in, IN_SIZE, MADV_DONTNEED);
 }
 
+/* The client waits for each answer before it sends the next request. */
+static bool serial(const struct reader *r)
+{
+	return r->serial_rounds == SERIAL_ROUNDS && r->begun <= 1;
+}
+
+/*
+ * A wake-up takes longer than a small request does. A client that is far away, or idle, is never polled for twice.
+ * True: input has come, or the connection has ended.
+ */
+static bool poll_input(struct reader *r, uint64_t until_ns)
+{
+	while (r->small && r->prompt && clu_spin(until_ns))
+		if (receive(r, false) || r->w.error)
+			return true;
+	return false;
+}
+
 /* The only request is a WRITE whose data is still coming. */
 static void await_data(struct reader *r)
 {
+	if (poll_input(r, clu_spin_now() + POLL_NS))
+		return;
+	r->prompt = false;
 	if (!receive(r, true) && !r->w.error && (r->silent_s += IDLE_S) >= STALLED_S)
 		r->w.error = -ETIMEDOUT;
 }
 
-/* A wake-up takes longer than a small request does. A client that is far away, or idle, is never polled for twice. */
 static void await_input(struct reader *r)
 {
 	uint64_t now = clu_spin_now(), until = now + POLL_NS;
 
 	serv_coalesce_round(&r->coalesce, now, r->begun);
+	if (r->begun > 1)
+		r->serial_rounds = 0;
+	else if (r->serial_rounds < SERIAL_ROUNDS)
+		r->serial_rounds += r->begun;
 	r->begun = 0;
 	if (r->small && r->coalesce.on)
 		(void)nanosleep(&(struct timespec){ .tv_nsec = SERV_COALESCE_NS }, NULL);
-	while (r->small && r->prompt && clu_spin(until))
-		if (receive(r, false) || r->w.error)
-			return;
+	if (poll_input(r, until))
+		return;
 	if (!receive(r, true) && !r->w.error)
 		idle(r);
 	r->prompt = clu_spin_now() < until;
+}
+
+/* Polling pays only where nothing hides the wake-up: at queue depth 1, with a fast client and a fast disk. */
+static void await_disk(struct reader *r, bool want_input)
+{
+	const uint64_t until = clu_spin_now() + DISK_POLL_NS;
+	const unsigned waiting = r->w.n_waiting;
+	const bool poll = serial(r) && r->small && r->prompt && r->disk_prompt;
+	const bool input = serv_requests_wait(&r->w, want_input, poll ? until : 0);
+
+	if (r->w.n_waiting < waiting)
+		r->disk_prompt = clu_spin_now() < until;
+	if (input && want_input)
+		(void)receive(r, false);
 }
 
 static void serve(struct reader *r)
@@ -386,7 +427,7 @@ static void serve(struct reader *r)
 		bool more = went == WENT_NEEDS_INPUT;
 
 		/* Answers go out together, for as long as requests are there already. */
-		if (more && r->w.n_out && !r->coalesce.on && receive(r, false))
+		if (more && r->w.n_out && !r->coalesce.on && !serial(r) && receive(r, false))
 			continue;
 		if (atomic_load_explicit(&r->w.t->announce_removal, memory_order_relaxed)) {
 			atomic_store(&r->w.t->announce_removal, false);
@@ -400,8 +441,8 @@ static void serve(struct reader *r)
 			await_data(r);
 		else if (more && nbd_link_pending(r->w.t->link))
 			(void)receive(r, false);
-		else if (serv_requests_wait(&r->w, more) && more)
-			(void)receive(r, false);
+		else
+			await_disk(r, more);
 	}
 }
 
@@ -425,7 +466,7 @@ void serv_transmit(struct serv_transmit *t)
 		if (r.write.on && r.write.req)
 			serv_requests_drop(&r.w, r.write.req);
 		while (r.w.n_waiting)
-			(void)serv_requests_wait(&r.w, false);
+			(void)serv_requests_wait(&r.w, false, 0);
 		serv_answer_flush(&r.w);
 		(void)munmap(r.in, IN_SIZE + SERV_OUT_SIZE);
 	}

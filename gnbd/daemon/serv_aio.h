@@ -20,6 +20,7 @@ struct serv_op {
 	enum serv_op_kind kind;
 	int fd;
 	bool durable; /* WRITE: on stable storage when it is done */
+	bool grouped; /* WRITE: part of a group commit (serv_commit.h) */
 	bool registered; /* buf lies in the engine's own memory (serv_aio_arena) */
 	int mode; /* ALLOCATE: of fallocate(2) */
 	uint8_t *buf;

@@ -189,6 +189,8 @@ void serv_requests_start(struct serv_work *w, struct serv_req *r)
 	case NBD_WRITE:
 		r->op.kind = SERV_WRITE;
 		r->op.durable = r->q.flags & NBD_FUA;
+		if (r->op.durable && w->t->disk->group_commit)
+			serv_commit_join(&w->commit, &r->op);
 		break;
 	case NBD_TRIM:
 		r->op.kind = SERV_ALLOCATE;
@@ -253,8 +255,11 @@ static void answer(struct serv_work *w, struct serv_req *r)
 bool serv_requests_wait(struct serv_work *w, bool want_input, uint64_t poll_until_ns)
 {
 	bool input;
-	struct serv_op *op = serv_aio_wait(w->aio, want_input, poll_until_ns, &input), *next;
+	struct serv_op *op = serv_commit_completed(&w->commit, serv_aio_wait(w->aio, want_input, poll_until_ns, &input));
+	struct serv_op *flush = serv_commit_next_flush(&w->commit), *next;
 
+	if (flush)
+		serv_aio_start(w->aio, flush);
 	for (; op; op = next) {
 		struct serv_req *r = (struct serv_req *)op;
 

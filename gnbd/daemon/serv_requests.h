@@ -10,6 +10,7 @@
 #define SERV_REQUESTS_H
 
 #include "serv_aio.h"
+#include "serv_commit.h"
 #include "serv_transmit.h"
 
 #define SERV_OUT_SIZE (256u * 1024)
@@ -43,6 +44,7 @@ struct serv_work {
 	/* requests */
 	struct serv_aio *aio; /* NULL until the first one waits, and again when the client is idle */
 	struct serv_req *reqs, *free;
+	struct serv_commit commit;
 	uint8_t *arena;
 	size_t slot; /* bytes of the arena for each request; 0: no arena */
 	unsigned n_waiting;

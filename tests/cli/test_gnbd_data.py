@@ -241,6 +241,27 @@ def test_queued_reads_with_tls_get_their_own_data():
             assert buffer.to_bytearray() == data[at:at + buffer.size()]
 
 
+def flushes(device):
+    with open("/sys/block/%s/stat" % os.path.basename(device), encoding="ascii") as f:
+        return int(f.read().split()[15])
+
+
+def test_device_is_flushed_for_fua_writes_at_any_depth():
+    for engine in ((), ("--no-io-uring",)):
+        with loop(image("fua")) as device, server(*keys(), *engine):
+            export("x", device)
+            h = connect("x", "alice")
+            for depth in ([1] * 30 + [2, 32, 300]) * 2:
+                blocks, before = [os.urandom(4096) for _ in range(depth)], flushes(device)
+                cookies = [h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(block)), n * 4096, flags=nbd.CMD_FLAG_FUA)
+                           for n, block in enumerate(blocks)]
+                while h.aio_in_flight():
+                    assert h.poll(60000), "a write has no reply"
+                assert all(h.aio_command_completed(cookie) for cookie in cookies)
+                assert flushes(device) > before, "acknowledged writes are still in the disk's cache"
+                assert h.pread(depth * 4096, 0) == b"".join(blocks)
+
+
 def test_device_zeroes_and_trim():
     for sector in ("512", "4096"):
         path = image("blocks")

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The transmission phase, as a client that sends anything and goes: the server's own loop on a small disk in memory. The
- * first byte says what was agreed in the handshake.
+ * first byte says what was agreed in the handshake, and what kind of disk it is.
  */
 #include "config.h"
 
@@ -19,6 +19,13 @@
 #define SIZE (1u << 20)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+bool __wrap_serv_disk_gone(const struct serv_disk *d);
+
+/* A memfd has no link, so the server would take it for a deleted file and fail every request. */
+bool __wrap_serv_disk_gone(const struct serv_disk *d)
+{
+	return false;
+}
 
 static void *serve(void *t)
 {
@@ -51,7 +58,9 @@ static void play(int fd, const uint8_t *data, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static struct serv_disk disk = { .fd = -1, .size = SIZE, .in_memory = true, .align = 1 };
+	static struct serv_disk disk = {
+		.fd = -1, .size = SIZE, .in_memory = true, .align = 1, .zero_align = 1, .zeroes_fast = true
+	};
 	static struct serv_cache cache = { .disk = &disk, .witness = -1 };
 	static const atomic_bool cut;
 	struct serv_transmit t = { .disk = &disk, .cache = &cache, .cut = &cut };
@@ -69,6 +78,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	link.fd = fds[0];
 	t.link = &link;
 	t.uring = data[0] & 8;
+	t.drain = disk.fd;
+	disk.direct = data[0] & 16;
+	disk.group_commit = disk.direct && (data[0] & 32);
 	t.session = (struct nbd_session){
 		.size = SIZE,
 		.flags = NBD_HAS_FLAGS | NBD_SEND_FLUSH | NBD_SEND_FUA | NBD_SEND_TRIM | NBD_SEND_WRITE_ZEROES | NBD_SEND_CACHE |
@@ -81,6 +93,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		abort();
 	play(fds[1], data + 1, size - 1);
 	(void)pthread_join(thread, NULL);
+	if (atomic_load(&cache.gone))
+		abort();
 	close(fds[0]);
 	close(fds[1]);
 	return 0;

@@ -97,7 +97,7 @@ fuzz_nbd_transmit_SOURCES = tests/fuzz/fuzz_nbd_transmit.c $(GNBD_TRANSMIT) $(FU
 fuzz_nbd_transmit_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
 fuzz_nbd_transmit_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 fuzz_nbd_transmit_LDADD = libgnbdcore.la libgnbd.la $(URING_LIBS)
-fuzz_nbd_transmit_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
+fuzz_nbd_transmit_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags) -Wl,--wrap=serv_disk_gone
 
 FUZZ_TARGETS += fuzz_dlm
 fuzz_dlm_SOURCES = tests/fuzz/fuzz_dlm.c $(DLM_WORLD) $(FUZZ_MAIN)

@@ -127,6 +127,12 @@ static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *o
 	case GNBD_SAID_ASKED:
 		gnbd_request_remote(g, d, out);
 		break;
+	case GNBD_SAID_LOST:
+		clu_out_note(out, CLU_ERR, "gnbd.export", (const char *)d->data, "", "",
+			"a flush or a write-back has failed, so unflushed writes may be lost. Clients get errors until they "
+			"connect again. Look for a full or failing disk in the kernel's log",
+			NULL);
+		break;
 	case GNBD_SAID_CAME:
 	case GNBD_SAID_WENT:
 		came_or_went(g, d, out);

@@ -88,6 +88,7 @@ enum gnbd_said {
 	GNBD_SAID_ASKED, /* another node's request: data: its name, NUL, a GnbdRequest */
 	GNBD_SAID_CAME, /* a client uses an export: data: a struct gnbd_seen */
 	GNBD_SAID_WENT, /* ... and has ended */
+	GNBD_SAID_LOST, /* a flush or a write-back has failed: data: the export's name */
 };
 
 struct gnbd_seen {

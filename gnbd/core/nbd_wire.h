@@ -59,6 +59,11 @@ struct nbd_request {
 	uint32_t length;
 };
 
+static inline bool nbd_changes_data(const struct nbd_request *q)
+{
+	return q->type == NBD_WRITE || q->type == NBD_TRIM || q->type == NBD_WRITE_ZEROES;
+}
+
 /* What was agreed for one connection. */
 struct nbd_session {
 	uint64_t size;

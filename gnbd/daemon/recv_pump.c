@@ -78,11 +78,6 @@ static bool send_all(struct nbd_link *link, void *data, size_t len)
 
 /* ---- requests under way ---- */
 
-static bool changes_data(const struct nbd_request *q)
-{
-	return q->type == NBD_WRITE || q->type == NBD_TRIM || q->type == NBD_WRITE_ZEROES;
-}
-
 /* Writes the request as the server is to see it. With the lock held. False: more requests than the kernel can have. */
 static bool enter(struct recv_pump *c, struct nbd_request q, bool own, uint8_t *ret)
 {
@@ -92,7 +87,7 @@ static bool enter(struct recv_pump *c, struct nbd_request q, bool own, uint8_t *
 		return false;
 	while (p->slots[p->next_slot].pump)
 		p->next_slot = (p->next_slot + 1) % RECV_SLOTS;
-	if (p->write_through && changes_data(&q))
+	if (p->write_through && nbd_changes_data(&q))
 		q.flags |= NBD_FUA;
 	p->slots[p->next_slot] = (struct recv_slot){ c, q, p->n_written, own };
 	p->n_busy++;
@@ -121,7 +116,7 @@ static bool leave(struct recv_pump *c, const uint8_t *reply, struct recv_slot *r
 		p->slots[number].pump = NULL;
 		p->n_busy--;
 		p->flushing &= !ret->own;
-		p->n_written += p->track && success && changes_data(&ret->q) && !(ret->q.flags & NBD_FUA);
+		p->n_written += p->track && success && nbd_changes_data(&ret->q) && !(ret->q.flags & NBD_FUA);
 		if (success && ret->q.type == NBD_FLUSH && ret->covers > p->n_flushed) {
 			p->n_flushed = ret->covers;
 			p->flush_ms = 0;
@@ -162,7 +157,7 @@ static bool may_leave(struct recv_pumps *p)
 	(void)pthread_mutex_lock(&p->lock);
 	safe = p->n_written == p->n_flushed;
 	for (unsigned i = 0; safe && i < RECV_SLOTS; i++)
-		safe = !p->slots[i].pump || !changes_data(&p->slots[i].q) || (p->slots[i].q.flags & NBD_FUA);
+		safe = !p->slots[i].pump || !nbd_changes_data(&p->slots[i].q) || (p->slots[i].q.flags & NBD_FUA);
 	(void)pthread_mutex_unlock(&p->lock);
 	return safe;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * File operations that may wait for a disk, many at a time, for one thread that also waits for its client's socket. Two
- * engines: io_uring, and a pool of threads for systems that do not allow it.
+ * File operations that may wait for a disk, many at a time, for one thread that also waits for its client's socket.
+ * Flushes go to the export's worker threads (serv_pool.h). The rest goes to an io_uring where the system allows that.
  */
 #ifndef SERV_AIO_H
 #define SERV_AIO_H
@@ -19,8 +19,7 @@ enum serv_op_kind { SERV_READ,
 struct serv_op {
 	enum serv_op_kind kind;
 	int fd;
-	bool durable; /* WRITE: on stable storage when it is done */
-	bool grouped; /* WRITE: part of a group commit (serv_commit.h) */
+	bool durable; /* WRITE: with FUA. serv_aio_start() clears it where it cannot do that */
 	bool registered; /* buf lies in the engine's own memory (serv_aio_arena) */
 	int mode; /* ALLOCATE: of fallocate(2) */
 	uint8_t *buf;
@@ -31,15 +30,17 @@ struct serv_op {
 	/* The engine's. */
 	uint64_t done;
 	struct serv_op *next;
+	struct serv_completions *completions;
 };
 
 struct serv_aio;
+struct serv_pool;
 
 /*
  * sock: of the client. uring false: with threads. drain: a file that stays open until every operation has ended, also when this
- * process is killed (serv_drain.h). NULL: out of memory, or no thread can be made.
+ * process is killed (serv_drain.h). NULL: out of memory or descriptors.
  */
-struct serv_aio *serv_aio_new(int sock, bool uring, int drain);
+struct serv_aio *serv_aio_new(int sock, bool uring, int drain, struct serv_pool *pool);
 /* Nothing may be under way. */
 void serv_aio_free(struct serv_aio *a);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* For the two engines. */
+/* For serv_aio.c, the io_uring and the worker threads. */
 #ifndef SERV_AIO_PRIV_H
 #define SERV_AIO_PRIV_H
 
@@ -7,15 +7,17 @@
 
 #define SERV_AIO_PIECE (1u << 30) /* one call to the kernel moves less than 2 GiB */
 
-struct serv_aio_engine {
-	void *(*open)(int sock, int drain);
-	void (*close)(void *e);
-	uint8_t *(*arena)(void *e, size_t *ret_size);
-	void (*start)(void *e, struct serv_op *op);
-	struct serv_op *(*wait)(void *e, bool want_input, uint64_t poll_until_ns, bool *ret_input);
+/* What a wait has found readable. */
+struct serv_ready {
+	bool sock, event;
 };
 
-extern const struct serv_aio_engine serv_aio_uring, serv_aio_pool;
+/* As in serv_aio.h, but without SERV_SYNC. A wait also ends when `event` is readable. */
+struct serv_uring *serv_uring_open(int sock, int event, int drain);
+void serv_uring_close(struct serv_uring *u);
+uint8_t *serv_uring_arena(struct serv_uring *u, size_t *ret_size);
+void serv_uring_start(struct serv_uring *u, struct serv_op *op);
+struct serv_op *serv_uring_wait(struct serv_uring *u, bool want_input, uint64_t poll_until_ns, struct serv_ready *ret);
 
 /* What the kernel said of a part of the operation: true when all of it is done, false when the rest is to be started. */
 bool serv_op_went(struct serv_op *op, int64_t result);

@@ -15,15 +15,17 @@
 #define ENTRIES 128
 #define ARENA (2u * 1024 * 1024)
 
-struct uring {
-	struct io_uring ring;
-	int sock;
-	bool polling; /* a POLL of the socket is under way */
-	bool input; /* ... has said that there is input, and nobody was told yet */
-	uint8_t *arena; /* NULL: not registered */
+struct watch {
+	int fd;
+	bool polling; /* a POLL is under way */
+	bool ready; /* ... has ended, and nobody was told yet */
 };
 
-static const char poll_tag;
+struct serv_uring {
+	struct io_uring ring;
+	struct watch sock, event;
+	uint8_t *arena; /* NULL: not registered */
+};
 
 static int ring_init(struct io_uring *ring, unsigned entries)
 {
@@ -47,15 +49,16 @@ bool serv_aio_uring_works(void)
 	return true;
 }
 
-static void *uring_open(int sock, int drain)
+struct serv_uring *serv_uring_open(int sock, int event, int drain)
 {
-	struct uring *u = calloc(1, sizeof(*u));
+	struct serv_uring *u = calloc(1, sizeof(*u));
 	struct iovec v = { .iov_len = ARENA };
 	void *arena;
 
 	if (!u)
 		return NULL;
-	u->sock = sock;
+	u->sock.fd = sock;
+	u->event.fd = event;
 	if (ring_init(&u->ring, ENTRIES) < 0) {
 		free(u);
 		return NULL;
@@ -75,10 +78,8 @@ static void *uring_open(int sock, int drain)
 	return u;
 }
 
-static void uring_close(void *e)
+void serv_uring_close(struct serv_uring *u)
 {
-	struct uring *u = e;
-
 	/* Nothing is under way. The kernel ends a ring later, and would hold these until then. */
 	(void)io_uring_unregister_files(&u->ring);
 	if (u->arena)
@@ -89,15 +90,13 @@ static void uring_close(void *e)
 	free(u);
 }
 
-static uint8_t *uring_arena(void *e, size_t *ret_size)
+uint8_t *serv_uring_arena(struct serv_uring *u, size_t *ret_size)
 {
-	struct uring *u = e;
-
 	*ret_size = u->arena ? ARENA : 0;
 	return u->arena;
 }
 
-static struct io_uring_sqe *sqe(struct uring *u)
+static struct io_uring_sqe *sqe(struct serv_uring *u)
 {
 	struct io_uring_sqe *s = io_uring_get_sqe(&u->ring);
 
@@ -108,9 +107,8 @@ static struct io_uring_sqe *sqe(struct uring *u)
 	return s;
 }
 
-static void uring_start(void *e, struct serv_op *op)
+void serv_uring_start(struct serv_uring *u, struct serv_op *op)
 {
-	struct uring *u = e;
 	struct io_uring_sqe *s = sqe(u);
 	uint64_t left = op->length - op->done;
 	unsigned len = left < SERV_AIO_PIECE ? (unsigned)left : SERV_AIO_PIECE;
@@ -130,8 +128,7 @@ static void uring_start(void *e, struct serv_op *op)
 		s->rw_flags = op->durable ? RWF_DSYNC : 0;
 		break;
 	case SERV_SYNC:
-		io_uring_prep_fsync(s, op->fd, IORING_FSYNC_DATASYNC);
-		break;
+		abort(); /* flushes take turns in serv_pool.c */
 	case SERV_ALLOCATE:
 		io_uring_prep_fallocate(s, op->fd, op->mode, (off_t)op->offset, (off_t)op->length);
 		break;
@@ -143,7 +140,7 @@ static void uring_start(void *e, struct serv_op *op)
 	io_uring_sqe_set_data(s, op);
 }
 
-static void submit_and_wait(struct uring *u, uint64_t poll_until_ns)
+static void submit_and_wait(struct serv_uring *u, uint64_t poll_until_ns)
 {
 	struct io_uring_cqe *c;
 
@@ -157,47 +154,63 @@ static void submit_and_wait(struct uring *u, uint64_t poll_until_ns)
 	(void)io_uring_submit_and_wait(&u->ring, 1);
 }
 
-static struct serv_op *uring_wait(void *e, bool want_input, uint64_t poll_until_ns, bool *ret_input)
+static void arm(struct serv_uring *u, struct watch *w)
 {
-	struct uring *u = e;
+	struct io_uring_sqe *s;
+
+	if (w->polling || w->ready)
+		return;
+	s = sqe(u);
+	io_uring_prep_poll_add(s, w->fd, POLLIN | POLLRDHUP);
+	io_uring_sqe_set_data(s, w);
+	w->polling = true;
+}
+
+static bool take_ready(struct watch *w)
+{
+	const bool ready = w->ready;
+
+	w->ready = false;
+	return ready;
+}
+
+static struct serv_op *reap(struct serv_uring *u)
+{
 	struct serv_op *done = NULL;
 	struct io_uring_cqe *c;
+	unsigned head, n = 0;
 
-	*ret_input = false;
-	while (!done && !*ret_input) {
-		unsigned head, n = 0;
+	io_uring_for_each_cqe(&u->ring, head, c)
+	{
+		struct serv_op *op = io_uring_cqe_get_data(c);
+		struct watch *w = io_uring_cqe_get_data(c);
 
-		if (want_input && !u->polling && !u->input) {
-			struct io_uring_sqe *s = sqe(u);
-
-			io_uring_prep_poll_add(s, u->sock, POLLIN | POLLRDHUP);
-			io_uring_sqe_set_data(s, (void *)&poll_tag);
-			u->polling = true;
-		}
-		if (!u->input || !want_input)
-			submit_and_wait(u, poll_until_ns);
-		io_uring_for_each_cqe(&u->ring, head, c)
-		{
-			struct serv_op *op = io_uring_cqe_get_data(c);
-
-			n++;
-			if (io_uring_cqe_get_data(c) == (void *)&poll_tag) {
-				u->polling = false;
-				u->input = true;
-			} else if (serv_op_went(op, c->res)) {
-				op->next = done;
-				done = op;
-			} else {
-				uring_start(u, op);
-			}
-		}
-		io_uring_cq_advance(&u->ring, n);
-		if (want_input && u->input) {
-			u->input = false;
-			*ret_input = true;
+		n++;
+		if (w == &u->sock || w == &u->event) {
+			w->polling = false;
+			w->ready = true;
+		} else if (serv_op_went(op, c->res)) {
+			op->next = done;
+			done = op;
+		} else {
+			serv_uring_start(u, op);
 		}
 	}
+	io_uring_cq_advance(&u->ring, n);
 	return done;
 }
 
-const struct serv_aio_engine serv_aio_uring = { uring_open, uring_close, uring_arena, uring_start, uring_wait };
+struct serv_op *serv_uring_wait(struct serv_uring *u, bool want_input, uint64_t poll_until_ns, struct serv_ready *ret)
+{
+	struct serv_op *done;
+
+	arm(u, &u->event);
+	if (want_input)
+		arm(u, &u->sock);
+	if (!want_input || !u->sock.ready)
+		submit_and_wait(u, poll_until_ns);
+	done = reap(u);
+	ret->sock = want_input && take_ready(&u->sock);
+	ret->event = take_ready(&u->event);
+	return done;
+}

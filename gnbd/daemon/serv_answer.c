@@ -17,7 +17,7 @@ static void send_now(struct serv_work *w, struct iovec *v, unsigned n, bool more
 	int r;
 
 	/* After a failed write-back, any reader on this machine can bring the disk's old data into the cache. */
-	if (w->from_cache && !serv_requests_intact(w, false))
+	if (w->from_cache && !serv_requests_intact(w))
 		w->error = -ESTALE;
 	w->from_cache = false;
 	r = w->error ? w->error : nbd_link_send(w->t->link, v, n, more);
@@ -126,7 +126,7 @@ bool serv_answer_splice(struct serv_work *w, const struct nbd_request *q)
 	/* A first page that is not whole takes a place of its own. */
 	if ((q->offset & 4095) + q->length > w->pipe_size)
 		return false;
-	if (!fill_pipe(w, q) || !serv_requests_intact(w, false)) {
+	if (!fill_pipe(w, q) || !serv_requests_intact(w)) {
 		drop_pipe(w);
 		return false;
 	}

@@ -49,12 +49,12 @@ static bool attribute_set(dev_t dev, const char *name)
 	return serv_disk_attribute(dev, name, text, sizeof(text)) && strcmp(text, "0");
 }
 
-static bool has_cache_without_fua(dev_t dev)
+static bool has_fua_or_no_cache(dev_t dev)
 {
 	char mode[32];
 
-	return serv_disk_attribute(dev, "queue/write_cache", mode, sizeof(mode)) && !strcmp(mode, "write back") &&
-	       !attribute_set(dev, "queue/fua");
+	return attribute_set(dev, "queue/fua") ||
+	       (serv_disk_attribute(dev, "queue/write_cache", mode, sizeof(mode)) && !strcmp(mode, "write through"));
 }
 
 /* What O_DIRECT asks for: the file system's word where the kernel has one, else the smallest step that reads. */
@@ -132,7 +132,7 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 				"to; export it "
 				"cached with -c, or use a block device");
 		d.direct = true;
-		d.group_commit = has_cache_without_fua(d.dev);
+		d.native_fua = d.block_device && has_fua_or_no_cache(d.dev);
 		d.align = direct_align(&d);
 		d.size -= d.size % d.align;
 		if (d.preferred < d.align)

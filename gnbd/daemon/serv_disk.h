@@ -16,7 +16,7 @@ struct serv_disk {
 	ino_t ino; /* ... and the file, 0 for a device */
 	bool block_device, readonly, rotational;
 	bool direct; /* past the page cache: buffers, offsets and lengths in steps of `align` */
-	bool group_commit; /* direct, and each durable write would flush the device's whole cache */
+	bool native_fua; /* an asynchronous write with RWF_DSYNC is durable without a flush */
 	bool in_memory; /* reading and writing never wait for a device */
 	uint32_t align;
 	uint32_t zero_align; /* of a range that the kernel zeroes or discards */

@@ -107,13 +107,20 @@ static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_
 	} else {
 		r = serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
 	}
+	if (!r && !(x->pool = serv_pool_new(&x->cache))) {
+		clu_buf_printf(why, "%s: no thread can be started for it; raise gnbd_serv's limit of tasks or memory",
+			x->spec.path);
+		r = -EAGAIN;
+	}
 	if (!r) {
 		serv_identity(&x->disk, &x->facts);
 		memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
 		r = serv_cache_open(&x->cache, &x->disk, &x->spec, &x->facts, why);
 	}
-	if (r < 0)
+	if (r < 0) {
+		serv_pool_free(x->pool);
 		serv_disk_close(&x->disk);
+	}
 	return r;
 }
 
@@ -168,6 +175,7 @@ static void unlist_export(struct serv_engine *e, struct serv_export *x)
 		at = &(*at)->next;
 	*at = x->next;
 	e->n_closing++;
+	serv_pool_free(x->pool); /* idle, since the export has no session */
 }
 
 /* Writing the cache back may take long, and no fencing must wait for that: it gets a thread. */

@@ -27,6 +27,8 @@ struct serv_export {
 	struct gnbd_spec spec;
 	struct serv_disk disk;
 	struct serv_cache cache;
+	unsigned losses_reported; /* to the core */
+	struct serv_pool *pool;
 	struct gnbd_disk_facts facts; /* without the epoch */
 	struct serv_engine *e;
 	uint64_t serial; /* no other export of this process has it */

@@ -21,7 +21,7 @@ static int init(struct serv_work *w)
 {
 	size_t size;
 
-	w->aio = serv_aio_new(w->t->link->fd, w->t->uring, w->t->drain);
+	w->aio = serv_aio_new(w->t->link->fd, w->t->uring, w->t->drain, w->t->pool);
 	w->reqs = calloc(SERV_OPS_MAX, sizeof(*w->reqs));
 	if (!w->aio || !w->reqs) {
 		serv_requests_release(w);
@@ -170,8 +170,7 @@ static bool goes_on(struct serv_work *w, struct serv_req *r)
 	/* Nothing was freed: what the client may find there is anything, so also what was there. */
 	if (r->q.type == NBD_TRIM && r->op.error == -EOPNOTSUPP)
 		r->op.error = 0;
-	if (!r->op.error && (r->q.flags & NBD_FUA) && (r->q.type == NBD_TRIM || r->q.type == NBD_WRITE_ZEROES) &&
-		r->op.kind != SERV_SYNC) {
+	if (!r->op.error && (r->q.flags & NBD_FUA) && nbd_changes_data(&r->q) && !r->op.durable && r->op.kind != SERV_SYNC) {
 		r->op.kind = SERV_SYNC;
 		return true;
 	}
@@ -188,9 +187,7 @@ void serv_requests_start(struct serv_work *w, struct serv_req *r)
 		break;
 	case NBD_WRITE:
 		r->op.kind = SERV_WRITE;
-		r->op.durable = r->q.flags & NBD_FUA;
-		if (r->op.durable && w->t->disk->group_commit)
-			serv_commit_join(&w->commit, &r->op);
+		r->op.durable = (r->q.flags & NBD_FUA) && w->t->disk->native_fua;
 		break;
 	case NBD_TRIM:
 		r->op.kind = SERV_ALLOCATE;
@@ -211,9 +208,11 @@ void serv_requests_start(struct serv_work *w, struct serv_req *r)
 	serv_aio_start(w->aio, &r->op);
 }
 
-bool serv_requests_intact(struct serv_work *w, bool flush_failed)
+bool serv_requests_intact(struct serv_work *w)
 {
-	if (serv_cache_losses(w->t->cache, flush_failed) != w->t->losses) {
+	if (serv_cache_losses(w->t->cache, false) != w->t->losses) {
+		if (!w->lost && w->t->on_loss)
+			w->t->on_loss(w->t->ctx);
 		w->lost = true;
 		if (w->t->knows_epoch && !w->error)
 			w->error = -ESTALE;
@@ -242,7 +241,7 @@ static void answer(struct serv_work *w, struct serv_req *r)
 
 	if (flush || r->op.error)
 		w->lost |= serv_cache_disk_gone(w->t->cache);
-	if (!serv_requests_intact(w, flush && r->op.error) && !(flush && r->op.error))
+	if (!serv_requests_intact(w) && !(flush && r->op.error))
 		r->op.error = -EIO;
 	if (failed && w->error == -ESTALE)
 		answer_before_end(w, r);
@@ -255,11 +254,8 @@ static void answer(struct serv_work *w, struct serv_req *r)
 bool serv_requests_wait(struct serv_work *w, bool want_input, uint64_t poll_until_ns)
 {
 	bool input;
-	struct serv_op *op = serv_commit_completed(&w->commit, serv_aio_wait(w->aio, want_input, poll_until_ns, &input));
-	struct serv_op *flush = serv_commit_next_flush(&w->commit), *next;
+	struct serv_op *op = serv_aio_wait(w->aio, want_input, poll_until_ns, &input), *next;
 
-	if (flush)
-		serv_aio_start(w->aio, flush);
 	for (; op; op = next) {
 		struct serv_req *r = (struct serv_req *)op;
 

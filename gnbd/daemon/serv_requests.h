@@ -10,7 +10,6 @@
 #define SERV_REQUESTS_H
 
 #include "serv_aio.h"
-#include "serv_commit.h"
 #include "serv_transmit.h"
 
 #define SERV_OUT_SIZE (256u * 1024)
@@ -44,7 +43,6 @@ struct serv_work {
 	/* requests */
 	struct serv_aio *aio; /* NULL until the first one waits, and again when the client is idle */
 	struct serv_req *reqs, *free;
-	struct serv_commit commit;
 	uint8_t *arena;
 	size_t slot; /* bytes of the arena for each request; 0: no arena */
 	unsigned n_waiting;
@@ -69,9 +67,9 @@ void serv_answer_status(struct serv_work *w, const struct nbd_request *q);
 
 /*
  * After a flush or a read from the disk: true when the export has lost no write since the client came. Else the request must
- * fail. flush_failed: the caller has seen such a loss.
+ * fail.
  */
-bool serv_requests_intact(struct serv_work *w, bool flush_failed);
+bool serv_requests_intact(struct serv_work *w);
 /* Gives all memory back; nothing may wait. The next request gets it again. */
 void serv_requests_release(struct serv_work *w);
 /* NULL: first some of those that wait must end. bytes: of memory for data. */

@@ -177,6 +177,20 @@ static int greet(struct greeting *g, const struct nbd_greet_world *world)
 
 /* ---- the thread ---- */
 
+static void report_loss(void *session)
+{
+	struct serv_session *s = session;
+	struct serv_export *x = s->export;
+	unsigned losses;
+
+	(void)pthread_mutex_lock(&s->e->lock);
+	losses = atomic_load(&x->cache.losses);
+	if (losses != x->losses_reported)
+		serv_say(s->e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
+	x->losses_reported = losses;
+	(void)pthread_mutex_unlock(&s->e->lock);
+}
+
 static void transmit(struct greeting *g)
 {
 	struct serv_session *s = g->s;
@@ -187,10 +201,13 @@ static void transmit(struct greeting *g)
 	s->transmit.link = &g->link;
 	s->transmit.session = g->g.session;
 	s->transmit.uring = s->e->cfg.uring;
+	s->transmit.on_loss = report_loss;
+	s->transmit.ctx = s;
 	s->transmit.cut = &s->cut;
 	(void)pthread_mutex_lock(&s->e->lock);
 	s->transmit.disk = &s->export->disk; /* stays while we use the export */
 	s->transmit.cache = &s->export->cache;
+	s->transmit.pool = s->export->pool;
 	s->transmit.drain = s->e->cfg.drain;
 	s->transmit.knows_epoch = s->knows_epoch;
 	/* COMPAT: an import of an earlier release reconnects without asking whether the cache has survived. */

@@ -189,7 +189,7 @@ static bool read_hole(struct reader *r, const struct nbd_request *q)
 
 	if (!t->session.structured || (q->flags & NBD_DF) || q->length < SERV_SMALL || t->disk->block_device)
 		return false;
-	if (!serv_disk_is_hole(t->disk, q->offset, q->offset + q->length) || !serv_requests_intact(&r->w, false))
+	if (!serv_disk_is_hole(t->disk, q->offset, q->offset + q->length) || !serv_requests_intact(&r->w))
 		return false;
 	serv_answer_hole(&r->w, q);
 	return true;
@@ -300,7 +300,7 @@ static enum went all_there_is(struct reader *r)
 	if (r->at < r->end || r->write.on) {
 		r->w.lost |= serv_cache_disk_gone(cache);
 		if (atomic_load_explicit(&cache->losses, memory_order_relaxed) != r->w.t->losses)
-			(void)serv_requests_intact(&r->w, false);
+			(void)serv_requests_intact(&r->w);
 	}
 	while (went == WENT_ON) {
 		if (r->w.error || atomic_load_explicit(r->w.t->cut, memory_order_acquire))

@@ -7,7 +7,7 @@
 
 #include "nbd_link.h"
 #include "nbd_wire.h"
-#include "serv_cache.h"
+#include "serv_pool.h"
 
 #define SERV_OPS_MAX 128u /* requests of one connection that wait for the disk */
 #define SERV_WAIT_BYTES (32u * 1024 * 1024) /* memory of these; a single larger one is carried out alone */
@@ -18,10 +18,13 @@ struct serv_transmit {
 	struct nbd_session session;
 	bool uring;
 	int drain; /* serv_drain.h */
+	struct serv_pool *pool;
 	struct serv_cache *cache;
 	/* Of the cache when the client came. After a further one every request fails, so that each client hears of it. */
 	unsigned losses;
 	bool knows_epoch; /* ... or the connection ends: this client finds out at its next login whether it has lost anything */
+	void (*on_loss)(void *ctx); /* the connection has noticed a further one; may be NULL */
+	void *ctx;
 	bool write_through; /* every write is durable before it is acknowledged */
 	/* Set by others, with shutdown(2) of the socket: no further request is carried out. */
 	const atomic_bool *cut;

@@ -3,6 +3,7 @@
 import contextlib
 import fcntl
 import glob
+import itertools
 import json
 import os
 import socket
@@ -75,6 +76,16 @@ def fails(call, *args):
     except nbd.Error:
         return True
     return False
+
+
+def drain(h):
+    while h.aio_in_flight():
+        assert h.poll(60000), "a request has no reply"
+
+
+def logged(text):
+    with open(os.environ["HAWSER_LOG_DIR"] + "/gnbd_serv.log", encoding="utf-8") as f:
+        return text in f.read()
 
 
 def fields(data):
@@ -225,6 +236,27 @@ def test_device_write_back_error_fails_a_large_read_with_tls():
         assert fails(h.pread, 2 * MIB, 5 * MIB), "a read returns old data"
 
 
+def test_device_that_fails_only_one_flush():
+    """The lower loop device is the cache of the upper one. It takes each write, and loses it at the next flush."""
+    for engine, options in itertools.product(((), ("--no-io-uring",)), ((), ("-c",))):
+        with disk_that_fills_up() as cache, loop(cache) as device, server(*engine):
+            image("small/filler", MIB)
+            name = "once" + "".join(engine + options)
+            export(name, device, *options)
+            writer, other = connect(name), connect(name)
+            writer.pwrite(b"A" * 4096, 0)
+            assert fails(other.pwrite, b"B" * 4096, MIB, nbd.CMD_FLAG_FUA)
+            assert fails(writer.flush), "another client's FUA write has consumed the error"
+            until(lambda: logged(name + ": a flush or a write-back has failed"), "a line in the log")
+            for _ in range(30):
+                writes = [(h, h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(4096)), (n * 8 + k) * 65536,
+                                           flags=nbd.CMD_FLAG_FUA))
+                          for n, h in enumerate([connect(name) for _ in range(4)]) for k in range(8)]
+                for h, cookie in writes:
+                    drain(h)
+                    assert fails(h.aio_command_completed, cookie), "a lost write was acknowledged"
+
+
 def test_queued_reads_with_tls_get_their_own_data():
     data, path = os.urandom(8 * MIB), image("queue")
     with open(path, "wb") as f:
@@ -234,8 +266,7 @@ def test_queued_reads_with_tls_get_their_own_data():
         h = connect("x", "alice")
         reads = [(n * 20011, nbd.Buffer((4096, 4096, 1, 32768, 4096, 65536, 70000)[n % 7])) for n in range(400)]
         cookies = [h.aio_pread(buffer, at) for at, buffer in reads]
-        while h.aio_in_flight():
-            assert h.poll(60000), "a read has no reply"
+        drain(h)
         for cookie, (at, buffer) in zip(cookies, reads):
             assert h.aio_command_completed(cookie)
             assert buffer.to_bytearray() == data[at:at + buffer.size()]
@@ -255,8 +286,7 @@ def test_device_is_flushed_for_fua_writes_at_any_depth():
                 blocks, before = [os.urandom(4096) for _ in range(depth)], flushes(device)
                 cookies = [h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(block)), n * 4096, flags=nbd.CMD_FLAG_FUA)
                            for n, block in enumerate(blocks)]
-                while h.aio_in_flight():
-                    assert h.poll(60000), "a write has no reply"
+                drain(h)
                 assert all(h.aio_command_completed(cookie) for cookie in cookies)
                 assert flushes(device) > before, "acknowledged writes are still in the disk's cache"
                 assert h.pread(depth * 4096, 0) == b"".join(blocks)

@@ -80,7 +80,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	t.uring = data[0] & 8;
 	t.drain = disk.fd;
 	disk.direct = data[0] & 16;
-	disk.group_commit = disk.direct && (data[0] & 32);
+	disk.native_fua = disk.direct && (data[0] & 32);
 	t.session = (struct nbd_session){
 		.size = SIZE,
 		.flags = NBD_HAS_FLAGS | NBD_SEND_FLUSH | NBD_SEND_FUA | NBD_SEND_TRIM | NBD_SEND_WRITE_ZEROES | NBD_SEND_CACHE |
@@ -89,10 +89,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		.structured = data[0] & 4,
 		.allocation = data[0] & 4,
 	};
-	if (pthread_create(&thread, NULL, serve, &t))
+	t.pool = serv_pool_new(&cache);
+	if (!t.pool || pthread_create(&thread, NULL, serve, &t))
 		abort();
 	play(fds[1], data + 1, size - 1);
 	(void)pthread_join(thread, NULL);
+	serv_pool_free(t.pool);
 	if (atomic_load(&cache.gone))
 		abort();
 	close(fds[0]);

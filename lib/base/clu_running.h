@@ -8,6 +8,9 @@
 
 bool clu_running(const char *daemon);
 
+/* The process is gone, or a zombie: its parent may be slow to reap it, or another of its threads may hang in the kernel. */
+bool clu_running_ended(pid_t pid);
+
 /*
  * Did the service manager start this process as a unit's main program, in which PID is left from before? A stop that was
  * refused leaves such a one: it is the unit's daemon still.

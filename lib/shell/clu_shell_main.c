@@ -124,7 +124,12 @@ static int lock(const char *name, int *ret_exit)
 		return -EBUSY;
 	}
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0) {
-		fprintf(stderr, "%s: runs already (process %d holds %s); end that one first\n", name, atoi(text), path);
+		const char *advice = "end that one first";
+
+		if (atoi(text) > 1 && clu_running_ended(atoi(text)))
+			advice = "that process has ended, but one of its threads or children has not. Try again; "
+				 "if it lasts, look for a disk that hangs";
+		fprintf(stderr, "%s: runs already (process %d holds %s); %s\n", name, atoi(text), path, advice);
 		close(fd);
 		*ret_exit = EXIT_RUNNING;
 		return -EBUSY;

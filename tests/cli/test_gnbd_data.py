@@ -190,6 +190,20 @@ def test_waits_for_writes_of_an_earlier_server():
             until(lambda: not fails(connect, "x"), "a client to be let in")
 
 
+def test_killed_server_that_still_holds_its_lock():
+    def refusal():
+        done = subprocess.run(["./gnbd_serv", "-n", "-f"], capture_output=True, text=True, check=False, timeout=60)
+        assert done.returncode == 4, done
+        return done.stderr
+
+    with server() as process, open(FOLDER + "/gnbd_serv.pid", encoding="ascii") as held:
+        assert "end that one first" in refusal()
+        process.kill()
+        os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+        fcntl.flock(held, fcntl.LOCK_EX)  # as a thread does that waits for a flush
+        assert "look for a disk that hangs" in refusal()
+
+
 @contextlib.contextmanager
 def disk_that_fills_up():
     """A device of 8 MiB with room for 1 MiB."""

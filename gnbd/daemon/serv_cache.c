@@ -123,6 +123,14 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 	return losses;
 }
 
+void serv_cache_drop_lost_pages(struct serv_cache *c)
+{
+	const unsigned losses = atomic_load(&c->losses);
+
+	if (c->witness >= 0 && losses != atomic_load(&c->losses_dropped) && !posix_fadvise(c->witness, 0, 0, POSIX_FADV_DONTNEED))
+		atomic_store(&c->losses_dropped, losses);
+}
+
 uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)
 {
 	return c->witness < 0 ? 0 : c->first_epoch + losses;

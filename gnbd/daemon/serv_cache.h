@@ -25,6 +25,7 @@ struct serv_cache {
 	int witness;
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
+	atomic_uint losses_dropped; /* ... of which no page is cached any more */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX];
@@ -38,6 +39,8 @@ int serv_cache_close(struct serv_cache *c);
 
 /* How many losses there were so far. flush_failed: the caller has seen one. */
 unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed);
+/* Before a new client reads: the kernel keeps a page that it could not write as if it were on the disk. May take long. */
+void serv_cache_drop_lost_pages(struct serv_cache *c);
 /* The epoch after so many losses; 0: the export has none. */
 uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses);
 /* Asks the kernel, in one system call. */

@@ -49,7 +49,7 @@ static bool attribute_set(dev_t dev, const char *name)
 	return serv_disk_attribute(dev, name, text, sizeof(text)) && strcmp(text, "0");
 }
 
-static bool has_fua_or_no_cache(dev_t dev)
+bool serv_disk_has_fua(dev_t dev)
 {
 	char mode[32];
 
@@ -132,7 +132,7 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 				"to; export it "
 				"cached with -c, or use a block device");
 		d.direct = true;
-		d.native_fua = d.block_device && has_fua_or_no_cache(d.dev);
+		d.native_fua = d.block_device && serv_disk_has_fua(d.dev);
 		d.align = direct_align(&d);
 		d.size -= d.size % d.align;
 		if (d.preferred < d.align)

@@ -33,6 +33,8 @@ int serv_disk_reopen(const struct serv_disk *d, int flags);
 bool serv_disk_gone(const struct serv_disk *d);
 /* The first line of a block device's file in sysfs; a partition has those of its disk too. False: there is none. */
 bool serv_disk_attribute(dev_t dev, const char *name, char *ret, size_t size);
+/* The device takes FUA writes, or has no write cache. An administrator can change that at any time. */
+bool serv_disk_has_fua(dev_t dev);
 /* Frees the blocks of a device that lie wholly in the range; waits for it. 0 or negative errno. */
 int serv_disk_discard(const struct serv_disk *d, uint64_t offset, uint64_t length);
 

@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_log.h"
 #include "gnbd_key.h"
 #include "serv_allow.h"
 #include "serv_claim.h"
@@ -203,6 +204,16 @@ static void drop_export(struct serv_engine *e, struct serv_export *x)
 	free(x);
 }
 
+unsigned serv_losses(struct serv_export *x)
+{
+	const unsigned losses = serv_cache_losses(&x->cache, false);
+
+	if (losses != x->losses_reported)
+		serv_say(x->e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
+	x->losses_reported = losses;
+	return losses;
+}
+
 void serv_cut(struct serv_session *s)
 {
 	atomic_store_explicit(&s->cut, true, memory_order_release);
@@ -343,7 +354,7 @@ static void describe(struct serv_session *s)
 		return;
 	}
 	s->login_serial = x->serial;
-	s->transmit.losses = serv_cache_losses(&x->cache, false);
+	s->transmit.losses = serv_losses(x);
 	facts = x->facts;
 	facts.epoch = serv_cache_epoch(&x->cache, s->transmit.losses);
 	serv_say(s->e, GNBD_SAID_TAKEN, s->take_id, 0, &facts, sizeof(facts));
@@ -484,7 +495,7 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 		s->export = x;
 		x->n_sessions++;
 		if (!s->knows_epoch)
-			s->transmit.losses = serv_cache_losses(&x->cache, false);
+			s->transmit.losses = serv_losses(x);
 	}
 	return NBD_FOUND;
 }
@@ -651,6 +662,24 @@ static bool all_gone(struct serv_engine *e)
 	return !e->sessions && !e->n_closing;
 }
 
+/* With the lock held, which it gives up meanwhile. */
+static void close_unused_exports(struct serv_engine *e)
+{
+	struct serv_export *x = e->exports;
+
+	while (x) {
+		if (x->n_sessions) {
+			x = x->next;
+			continue;
+		}
+		unlist_export(e, x);
+		(void)pthread_mutex_unlock(&e->lock);
+		(void)close_export(x);
+		(void)pthread_mutex_lock(&e->lock);
+		x = e->exports;
+	}
+}
+
 void serv_engine_free(struct serv_engine *e)
 {
 	struct serv_word *w;
@@ -661,15 +690,13 @@ void serv_engine_free(struct serv_engine *e)
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		serv_cut(s);
 	gone = all_gone(e);
+	close_unused_exports(e);
+	for (const struct serv_export *x = e->exports; x; x = x->next)
+		clu_log(CLU_ERR, "%s: not closed, since a request still waits for %s; see why that disk hangs", x->spec.name,
+			x->spec.path);
 	(void)pthread_mutex_unlock(&e->lock);
 	if (!gone)
 		return; /* a disk hangs: what its threads use stays for them */
-	while (e->exports) {
-		struct serv_export *x = e->exports;
-
-		unlist_export(e, x);
-		(void)close_export(x);
-	}
 	while (e->refused)
 		act_allow(e, e->refused->node);
 	while ((w = serv_engine_word(e)) != NULL)

@@ -109,7 +109,7 @@ struct serv_engine {
 };
 
 struct serv_engine *serv_engine_new(const struct serv_engine_cfg *cfg);
-/* Cuts all off and waits for them, 5 s at most. */
+/* Cuts all off and waits for them, 5 s at most. Then closes every export that nobody uses. From the loop's thread. */
 void serv_engine_free(struct serv_engine *e);
 
 /* Until this call no client is let in, and no fencing is confirmed. */
@@ -134,6 +134,8 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 /* With the lock held. take: the session uses the export from now on. */
 enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool take, struct nbd_greet_export *ret,
 	struct clu_buf *why);
+/* With the lock held. As serv_cache_losses(); the core hears of new ones. */
+unsigned serv_losses(struct serv_export *x);
 /* The i-th export that the session may see. */
 const char *serv_visible(struct serv_session *s, unsigned i);
 /* Whether the export of that name is open to the session's address. */

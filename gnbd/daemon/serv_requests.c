@@ -239,6 +239,9 @@ static void answer(struct serv_work *w, struct serv_req *r)
 {
 	const bool flush = r->op.kind == SERV_SYNC, failed = r->op.error;
 
+	/* The disk's write cache was turned on after the export, so the kernel has flushed for this write. */
+	if (failed && r->op.durable && !serv_disk_has_fua(w->t->disk->dev))
+		(void)serv_cache_losses(w->t->cache, true);
 	if (flush || r->op.error)
 		w->lost |= serv_cache_disk_gone(w->t->cache);
 	if (!serv_requests_intact(w) && !(flush && r->op.error))

@@ -180,14 +180,9 @@ static int greet(struct greeting *g, const struct nbd_greet_world *world)
 static void report_loss(void *session)
 {
 	struct serv_session *s = session;
-	struct serv_export *x = s->export;
-	unsigned losses;
 
 	(void)pthread_mutex_lock(&s->e->lock);
-	losses = atomic_load(&x->cache.losses);
-	if (losses != x->losses_reported)
-		serv_say(s->e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
-	x->losses_reported = losses;
+	(void)serv_losses(s->export);
 	(void)pthread_mutex_unlock(&s->e->lock);
 }
 
@@ -217,6 +212,7 @@ static void transmit(struct greeting *g)
 	serv_seen(s, &seen);
 	serv_say(s->e, GNBD_SAID_CAME, 0, 0, &seen, sizeof(seen));
 	(void)pthread_mutex_unlock(&s->e->lock);
+	serv_cache_drop_lost_pages(s->transmit.cache);
 	serv_transmit(&s->transmit);
 	(void)pthread_mutex_lock(&s->e->lock);
 	s->went = true;

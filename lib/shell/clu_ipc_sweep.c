@@ -7,9 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "clu_running.h"
-
 #include "clu_ipc_server.h"
+#include "clu_running.h"
 
 static void remove_tree(int dir, const char *name)
 {

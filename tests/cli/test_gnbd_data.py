@@ -6,6 +6,7 @@ import glob
 import itertools
 import json
 import os
+import pathlib
 import socket
 import struct
 import subprocess
@@ -269,6 +270,57 @@ def test_device_that_fails_only_one_flush():
                 for h, cookie in writes:
                     drain(h)
                     assert fails(h.aio_command_completed, cookie), "a lost write was acknowledged"
+
+
+def test_device_whose_cache_is_turned_on_later():
+    with disk_that_fills_up() as cache, loop(cache) as device, server():
+        image("small/filler", MIB)
+        mode = pathlib.Path("/sys/block", os.path.basename(device), "queue/write_cache")
+        try:
+            mode.write_text("write through", encoding="ascii")
+            export("x", device)
+        finally:
+            mode.write_text("write back", encoding="ascii")
+        writer = connect("x")
+        writer.pwrite(b"A" * 4096, 0)
+        assert fails(connect("x").pwrite, b"B" * 4096, MIB, nbd.CMD_FLAG_FUA) and fails(writer.flush)
+
+
+def test_device_loss_without_a_client_is_logged_and_not_read_back():
+    with disk_that_fills_up() as device, server():
+        export("unwatched", device, "-c")
+        connect("unwatched").pwrite(b"B" * 4 * MIB, 0)
+        with open(device, "rb", buffering=0) as f, contextlib.suppress(OSError):
+            os.fsync(f.fileno())
+        on_disk = pathlib.Path(FOLDER, "small/disk").read_bytes()
+        assert connect("unwatched").pread(8 * MIB, 0) == on_disk, "a new client reads what the disk does not have"
+        until(lambda: logged("unwatched: a flush or a write-back has failed"), "a line in the log")
+
+
+def test_device_that_hangs_keeps_no_other_export_open():
+    if "REAL_ROOT" not in os.environ:
+        print("skipped, since only root can mount ext4")
+        return
+    folder, path = FOLDER + "/frozen", image("fs", 32 * MIB, b"")
+    os.mkdir(folder)
+    run("mkfs.ext4", "-q", path)
+    run("mount", "-o", "loop", path, folder)
+    with contextlib.ExitStack() as stack:
+        stack.callback(run, "umount", "-l", folder)
+        device = stack.enter_context(loop(image("frozen/disk")))
+        process = stack.enter_context(server())
+        export("hung", device)
+        export("healthy", image("healthy"), "-c")
+        closed = "%d closed\n" % login("healthy")[1]
+        run("fsfreeze", "-f", folder)
+        stack.callback(run, "fsfreeze", "-u", folder)
+        h = connect("hung")
+        h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(4096)), 0)
+        in_flight = pathlib.Path("/sys/block", os.path.basename(device), "inflight")
+        until(lambda: int(in_flight.read_bytes().split()[1]), "a write at the disk")
+        process.terminate()
+        until(lambda: logged("hung: not closed"), "a line in the log")
+        assert closed.encode() in [record.read_bytes() for record in pathlib.Path(FOLDER, "gnbd").iterdir()]
 
 
 def test_queued_reads_with_tls_get_their_own_data():

@@ -33,10 +33,13 @@ except nbd.Error as error:
 """
 # Takes the server's lock file as the ring of a write at a slow disk has it, and kills the server.
 LAST_WRITE = """
-import ctypes, os, signal
+import contextlib, ctypes, os, signal
 pid = int(open("/run/hawser/gnbd_serv.pid").read())
 fds = "/proc/%d/fd/" % pid
-fd, = [int(n) for n in os.listdir(fds) if os.readlink(fds + n).endswith("gnbd_serv.writes")]
+for n in os.listdir(fds):
+    with contextlib.suppress(FileNotFoundError):
+        if os.readlink(fds + n).endswith("gnbd_serv.writes"):
+            fd = int(n)
 assert ctypes.CDLL(None).syscall(438, os.pidfd_open(pid), fd, 0) >= 0  # pidfd_getfd
 os.kill(pid, signal.SIGKILL)
 if not os.fork():

@@ -62,7 +62,7 @@ class Tally:
             if error is None:
                 self.passed += 1
             else:
-                self.failed.append(name)
+                self.failed.append("%s: %s" % (name, error.strip().partition("\n")[0][:300]))
                 print("FAILED %s: %s" % (name, error), flush=True)
 
     def skip(self, name, reason):

@@ -21,6 +21,7 @@ def test_a_check_of_style_counts_once(capsys):
     tally.add_tool("unused", [])
     assert counts(tally) == (1, 1, 0)
     assert capsys.readouterr().out == "FAILED unclean: \na.c: first\nc.c: second\n"
+    assert tally.failed == ["unclean: a.c: first"]
 
 
 def test_a_missing_package_fails_only_a_strict_run(monkeypatch):

@@ -87,7 +87,7 @@ int serv_cache_close(struct serv_cache *c)
 	if (c->witness < 0)
 		return 0;
 	r = fdatasync(c->disk->fd) < 0 ? -errno : 0;
-	if (serv_cache_losses(c, r < 0) != before && !r)
+	if ((serv_cache_losses(c, r < 0) != before || atomic_load(&c->fail_close)) && !r)
 		r = -EIO;
 	/* Without this record the next boot starts a new epoch, which is safe. */
 	if (serv_cache_disk_gone(c))
@@ -99,10 +99,10 @@ int serv_cache_close(struct serv_cache *c)
 	return r;
 }
 
-/* The range lies beyond the end of the disk, so the call waits for no page. */
-static bool write_back_failed(const struct serv_cache *c)
+/* Consumes the error for this descriptor. The range lies beyond the end of the disk, so the call waits for no page. */
+static bool write_back_failed(const struct serv_cache *c, int fd)
 {
-	return sync_file_range(c->witness, (off_t)c->disk->size + (1 << 30), 1, SYNC_FILE_RANGE_WAIT_BEFORE) < 0 &&
+	return sync_file_range(fd, (off_t)c->disk->size + (1 << 30), 1, SYNC_FILE_RANGE_WAIT_BEFORE) < 0 &&
 	       errno != ENOSYS && errno != EINVAL && errno != ESPIPE;
 }
 
@@ -113,7 +113,12 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 	if (c->witness < 0)
 		return flush_failed ? atomic_fetch_add(&c->losses, 1) + 1 : atomic_load(&c->losses);
 	(void)pthread_mutex_lock(&c->lock);
-	if (write_back_failed(c) || flush_failed) {
+	if (write_back_failed(c, c->witness) || flush_failed) {
+		/* Left to the next flush, the error would count twice, and fail imports that were made after the loss. */
+		if (write_back_failed(c, c->disk->fd)) {
+			atomic_store(&c->fail_flush, true);
+			atomic_store(&c->fail_close, true);
+		}
 		/* The file system of the record may be the one that is full: the old epoch goes first. */
 		(void)unlink(c->record);
 		(void)store(c, atomic_fetch_add(&c->losses, 1) + 1, c->attachment);
@@ -121,6 +126,12 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 	losses = atomic_load(&c->losses);
 	(void)pthread_mutex_unlock(&c->lock);
 	return losses;
+}
+
+bool serv_cache_flush_reports_loss(struct serv_cache *c, bool import)
+{
+	atomic_store(&c->fail_close, false);
+	return !import && atomic_exchange(&c->fail_flush, false);
 }
 
 void serv_cache_drop_lost_pages(struct serv_cache *c)

@@ -26,6 +26,8 @@ struct serv_cache {
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
 	atomic_uint losses_dropped; /* ... of which no page is cached any more */
+	atomic_bool fail_flush; /* a write-back has failed, and only imports have flushed since */
+	atomic_bool fail_close; /* ... and nobody has */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX];
@@ -39,6 +41,11 @@ int serv_cache_close(struct serv_cache *c);
 
 /* How many losses there were so far. flush_failed: the caller has seen one. */
 unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed);
+/*
+ * For each flush that is answered. True: it must fail, since its client may have written before a loss, and reconnected.
+ * An import needs no such error: it compares epochs, or writes through.
+ */
+bool serv_cache_flush_reports_loss(struct serv_cache *c, bool import);
 /* Before a new client reads: the kernel keeps a page that it could not write as if it were on the disk. May take long. */
 void serv_cache_drop_lost_pages(struct serv_cache *c);
 /* The epoch after so many losses; 0: the export has none. */

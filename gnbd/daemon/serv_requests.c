@@ -244,7 +244,10 @@ static void answer(struct serv_work *w, struct serv_req *r)
 		(void)serv_cache_losses(w->t->cache, true);
 	if (flush || r->op.error)
 		w->lost |= serv_cache_disk_gone(w->t->cache);
-	if (!serv_requests_intact(w) && !(flush && r->op.error))
+	(void)serv_requests_intact(w);
+	if (flush)
+		w->lost |= serv_cache_flush_reports_loss(w->t->cache, w->t->knows_epoch || w->t->write_through);
+	if (w->lost && !(flush && r->op.error))
 		r->op.error = -EIO;
 	if (failed && w->error == -ESTALE)
 		answer_before_end(w, r);

@@ -123,6 +123,20 @@ def login(name):
     return got[6], got.get(9, 0)
 
 
+@contextlib.contextmanager
+def import_that_has_flushed():
+    """A connection to the export x that knows the cache epoch. Yields the stream of its further replies."""
+    request = b"\x0a\x05login\x1a\x01x\x3a\x01i\x48\x01"
+    with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rb") as answer:
+        answer.read(18)
+        s.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", CONTROL, len(request)) + request)
+        answer.read(struct.unpack(">16xI", answer.read(20))[0] + 20)
+        s.sendall(struct.pack(">8sII1s", b"IHAVEOPT", 1, 1, b"x"))
+        s.sendall(struct.pack(">IHHQQI", 0x25609513, 0, 3, 1, 0, 0))  # FLUSH
+        assert answer.read(10 + 16)[10:] == struct.pack(">IIq", 0x67446698, 0, 1), "an import's flush has failed"
+        yield answer
+
+
 # ---- data ----
 
 def test_disk_that_shrinks_or_goes():
@@ -166,19 +180,11 @@ def test_identity_and_epoch():
 
 def test_removal_is_announced_to_an_import():
     """This one never ends its connection, and is cut off when its time is over."""
-    request = b"\x0a\x05login\x1a\x01x\x3a\x01i\x48\x01"
     with server():
         export("x", image("moved"), "-c")
-        with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rb") as answer:
-            answer.read(18)
-            s.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", CONTROL, len(request)) + request)
-            answer.read(struct.unpack(">16xI", answer.read(20))[0] + 20)
-            s.sendall(struct.pack(">8sII1s", b"IHAVEOPT", 1, 1, b"x"))
-            s.sendall(struct.pack(">IHHQQI", 0x25609513, 0, 3, 1, 0, 0))  # FLUSH
-            answer.read(10 + 16)
-            with subprocess.Popen(["./gnbd_export", "-q", "-O", "-r", "x"]) as removal:
-                assert answer.read(16) == struct.pack(">IIq", 0x67446698, 108, -1)
-                assert not answer.read(1) and removal.wait(60) == 0
+        with import_that_has_flushed() as answer, subprocess.Popen(["./gnbd_export", "-q", "-O", "-r", "x"]) as removal:
+            assert answer.read(16) == struct.pack(">IIq", 0x67446698, 108, -1)
+            assert not answer.read(1) and removal.wait(60) == 0
 
 
 def test_waits_for_writes_of_an_earlier_server():
@@ -241,6 +247,31 @@ def test_device_write_back_error_reaches_all():
         writer = connect("x")
         lose_a_write(writer, device)
         assert fails(writer.pread, 512, 7 * MIB - 512), "a read returns old data"
+
+
+def test_device_write_back_error_changes_the_epoch_once():
+    with disk_that_fills_up() as device, server():
+        export("x", device, "-c")
+        before = login("x")
+        lose_a_write(connect("x"), device)
+        after = login("x")
+        assert after != before
+        with import_that_has_flushed():
+            again = connect("x")
+            assert fails(again.flush) and fails(again.flush), "a client that knows no epoch never hears of the loss"
+            connect("x").flush()
+        assert login("x") == after
+
+
+def test_device_write_back_error_fails_the_removal_unless_a_client_has_heard():
+    for heard in (False, True):
+        with disk_that_fills_up() as device, server():
+            export("x", device, "-c")
+            lose_a_write(connect("x"), device)
+            with import_that_has_flushed() if heard else contextlib.nullcontext():
+                login("x")
+            done = subprocess.run(["./gnbd_export", "-O", "-r", "x"], capture_output=True, check=False, timeout=60)
+            assert (done.returncode == 0) == heard == (b"writes are lost" not in done.stderr), done
 
 
 def test_device_write_back_error_fails_a_large_read_with_tls():

@@ -101,6 +101,10 @@ serve""" % self.folder)
         assert not any(r.code for r in results), "\n".join(r.out + r.err for r in results)
         return {line.split()[1] for r in results for line in r.out.splitlines() if line.startswith("replaced")}
 
+    def logs(self):
+        return "".join("\n%s:\n%s" % (machine.address, machine.sh("tail -n 25 /var/log/cluster/gnbd*.log").out)
+                       for machine in [self.server] + self.clients)
+
     def last(self):
         time.sleep(self.dice.uniform(0.5, 4))
 
@@ -178,7 +182,7 @@ def test_no_acknowledged_write_is_lost(boot, tmp_path):
         for number, kind in enumerate(faults, 1):
             print("%s seed %d, fault %d: %s" % (time.strftime("%T"), seed, number, kind), flush=True)
             may_fail = getattr(site, "fault_" + kind)()
-            assert site.check() <= set(may_fail), "an import has failed without need"
+            assert site.check() <= set(may_fail), "an import has failed without need" + site.logs()
     finally:
         for machine in [site.server] + site.clients:
             machine.kill()

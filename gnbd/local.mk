@@ -135,4 +135,4 @@ test_serv_pool_SOURCES = tests/unit/gnbd/test_serv_pool.c $(GNBD_TRANSMIT)
 test_serv_pool_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
 test_serv_pool_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(URING_CFLAGS)
 test_serv_pool_LDADD = libgnbdcore.la libgnbd.la $(URING_LIBS) $(CMOCKA_LIBS)
-test_serv_pool_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync,--wrap=fallocate
+test_serv_pool_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync,--wrap=fallocate,--wrap=clock_gettime

@@ -11,6 +11,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "clu_spin.h"
 #include "serv_aio_priv.h"
 
 #define IDLE_S 1 /* without work: a worker ends, unless it is the last */
@@ -25,6 +26,7 @@ struct serv_pool {
 	unsigned n_ops; /* queued or at the disk, without flushes */
 	unsigned n_threads;
 	bool flushing, ending;
+	bool fast; /* the last flush took less than SERV_POOL_FAST_NS */
 };
 
 static int64_t carry_out(const struct serv_op *op)
@@ -74,14 +76,22 @@ static void complete(struct serv_op *op)
 		(void)eventfd_write(op->completions->event, 1);
 }
 
+static void flush_disk(struct serv_pool *p, struct serv_op *op)
+{
+	const uint64_t begun = clu_spin_now();
+
+	p->flushing = true;
+	run_unlocked(p, op);
+	p->flushing = false;
+	p->fast = clu_spin_now() - begun < SERV_POOL_FAST_NS;
+}
+
 static void run_flush(struct serv_pool *p)
 {
 	struct serv_op *const first = p->flushes;
 
 	p->flushes = NULL;
-	p->flushing = true;
-	run_unlocked(p, first);
-	p->flushing = false;
+	flush_disk(p, first);
 	for (struct serv_op *op = first, *next; op; op = next) {
 		next = op->next;
 		op->error = first->error;
@@ -215,6 +225,21 @@ void serv_pool_start(struct serv_pool *p, struct serv_op *op, struct serv_comple
 		(void)add_worker(p);
 	(void)pthread_mutex_unlock(&p->lock);
 	(void)pthread_cond_signal(&p->more);
+}
+
+bool serv_pool_try_flush(struct serv_pool *p, struct serv_op *op)
+{
+	bool run;
+
+	(void)pthread_mutex_lock(&p->lock);
+	run = p->fast && !p->flushing && !p->flushes;
+	if (run) {
+		flush_disk(p, op);
+		if (p->flushes)
+			(void)pthread_cond_signal(&p->more);
+	}
+	(void)pthread_mutex_unlock(&p->lock);
+	return run;
 }
 
 struct serv_op *serv_pool_take(struct serv_pool *p, struct serv_completions *from, struct serv_op *rest)

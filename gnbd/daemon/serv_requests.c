@@ -257,6 +257,13 @@ static void answer(struct serv_work *w, struct serv_req *r)
 		serv_answer(w, &r->q, nbd_error(-r->op.error));
 }
 
+/* A connection that has nothing else to do flushes for its FUA write itself. A page cache may hold too much for that. */
+static bool try_flush(struct serv_work *w, struct serv_op *op)
+{
+	return op->kind == SERV_SYNC && w->t->disk->direct && w->n_waiting == 1 && !w->n_out &&
+	       serv_pool_try_flush(w->t->pool, op);
+}
+
 bool serv_requests_wait(struct serv_work *w, bool want_input, uint64_t poll_until_ns)
 {
 	bool input;
@@ -266,7 +273,7 @@ bool serv_requests_wait(struct serv_work *w, bool want_input, uint64_t poll_unti
 		struct serv_req *r = (struct serv_req *)op;
 
 		next = op->next;
-		if (goes_on(w, r)) {
+		if (goes_on(w, r) && (input || !try_flush(w, op))) {
 			serv_aio_start(w->aio, op);
 			continue;
 		}

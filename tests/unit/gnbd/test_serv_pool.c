@@ -18,10 +18,11 @@
 
 int __wrap_fdatasync(int fd);
 int __wrap_fallocate(int fd, int mode, off_t offset, off_t length);
+int __wrap_clock_gettime(clockid_t clock, struct timespec *ret);
 
 static sem_t begun, may_end;
 static atomic_uint n_flushes, losses_at_begin;
-static atomic_int flush_error;
+static atomic_int flush_error, elapsed_s;
 static struct serv_cache cache;
 static struct serv_pool *pool;
 static struct serv_aio *a, *b; /* two connections */
@@ -45,6 +46,13 @@ int __wrap_fallocate(int fd, int mode, off_t offset, off_t length)
 {
 	if (fd == HUNG_FD)
 		hang();
+	return 0;
+}
+
+/* The clock stands still, far ahead of the real one, so no idle worker wakes by itself. */
+int __wrap_clock_gettime(clockid_t clock, struct timespec *ret)
+{
+	*ret = (struct timespec){ .tv_sec = INT32_MAX / 2 + elapsed_s };
 	return 0;
 }
 
@@ -124,6 +132,54 @@ static void failed_flush_is_counted_before_the_next_begins(void **state)
 	assert_int_equal(completed(b, 0), 1);
 }
 
+static void caller_flushes_only_an_idle_and_fast_disk(void **state)
+{
+	struct serv_op queued, own = { .kind = SERV_SYNC };
+
+	for (int seconds = 0; seconds < 2; seconds++) {
+		start(a, &queued, SERV_SYNC, -1);
+		await_begin();
+		assert_false(serv_pool_try_flush(pool, &own));
+		elapsed_s += seconds;
+		sem_post(&may_end);
+		assert_int_equal(completed(a, 0), 1);
+	}
+	sem_post(&may_end);
+	assert_false(serv_pool_try_flush(pool, &own));
+}
+
+static void *flush_in_caller(void *op)
+{
+	return serv_pool_try_flush(pool, op) ? op : NULL;
+}
+
+static void workers_wait_for_the_flush_of_a_caller(void **state)
+{
+	struct serv_op queued, other, own = { .kind = SERV_SYNC };
+	pthread_t caller;
+	void *flushed;
+
+	start(a, &queued, SERV_SYNC, -1);
+	await_begin();
+	sem_post(&may_end);
+	assert_int_equal(completed(a, 0), 1);
+	assert_int_equal(pthread_create(&caller, NULL, flush_in_caller, &own), 0);
+	await_begin();
+	start(b, &queued, SERV_SYNC, -1);
+	start(b, &other, SERV_ALLOCATE, -1);
+	assert_int_equal(completed(b, 0), 1);
+	assert_int_equal(n_flushes, 2);
+	flush_error = EIO;
+	sem_post(&may_end);
+	assert_int_equal(pthread_join(caller, &flushed), 0);
+	assert_ptr_equal(flushed, &own);
+	assert_int_equal(own.error, -EIO);
+	await_begin();
+	assert_int_equal(losses_at_begin, 1);
+	sem_post(&may_end);
+	assert_int_equal(completed(b, 0), 1);
+}
+
 static void hung_disk_stops_no_other_export(void **state)
 {
 	struct serv_pool *healthy = serv_pool_new(&cache);
@@ -149,6 +205,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(later_requests_share_the_next_flush, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(failed_flush_is_counted_before_the_next_begins, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(caller_flushes_only_an_idle_and_fast_disk, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(workers_wait_for_the_flush_of_a_caller, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(hung_disk_stops_no_other_export, set_up, tear_down),
 	};
 

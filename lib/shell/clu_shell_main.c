@@ -26,6 +26,7 @@
 #include "clu_shell_priv.h"
 
 #define HOLDER_WAIT_MS 3000u
+#define ENDED_WAIT_MS 10000u	/* for the threads and children of a daemon that was killed */
 #define EXIT_RUNNING 4
 #define START_WARNED 255	/* in place of an exit code: success, and a warning follows */
 #define BIG_BLOCK (256 * 1024)	/* blocks from this size go back to the system when they are freed */
@@ -90,11 +91,18 @@ static bool give_back(pid_t running)
 }
 
 /* An empty pid file that is locked belongs to a daemon that is ending, or has not written its pid yet. */
+static unsigned holder_wait_ms(int fd)
+{
+	char text[32] = "";
+
+	if (pread(fd, text, sizeof(text) - 1, 0) == 0)
+		return HOLDER_WAIT_MS;
+	return atoi(text) > 1 && clu_running_ended(atoi(text)) ? ENDED_WAIT_MS : 0;
+}
+
 static void await_holder(int fd)
 {
-	char first;
-
-	for (unsigned ms = 0; ms < HOLDER_WAIT_MS && pread(fd, &first, 1, 0) == 0 && flock(fd, LOCK_EX | LOCK_NB) < 0; ms += 10)
+	for (unsigned ms = 0; ms < holder_wait_ms(fd) && flock(fd, LOCK_EX | LOCK_NB) < 0; ms += 10)
 		(void)poll(NULL, 0, 10);
 }
 

@@ -21,6 +21,7 @@ libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $
 GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv_transmit.h gnbd/daemon/serv_transmit.c gnbd/daemon/serv_coalesce.h gnbd/daemon/serv_coalesce.c \
 	gnbd/daemon/serv_requests.h gnbd/daemon/serv_requests.c gnbd/daemon/serv_answer.c gnbd/daemon/serv_aio.h \
 	gnbd/daemon/serv_aio_priv.h gnbd/daemon/serv_aio.c gnbd/daemon/serv_aio_uring.c \
+	gnbd/daemon/serv_flush.h gnbd/daemon/serv_flush.c \
 	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
 	gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c gnbd/daemon/serv_pool.h gnbd/daemon/serv_pool.c
 sbin_PROGRAMS += gnbd_serv

@@ -8,14 +8,17 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/random.h>
 #include <unistd.h>
 
 #include "clu_path.h"
 #include "clu_store.h"
+#include "serv_flush.h"
 #include "serv_identity.h"
 
 #define CLOSED "closed"
+#define UNTRACKED "untracked" /* in place of the attachment: no status file has the current epoch */
 #define RECORD_MAX 128u
 
 /* ---- the record: "EPOCH ATTACHMENT" while the export is open, "EPOCH closed" when its cache is on the disk ---- */
@@ -36,9 +39,10 @@ static uint64_t surviving_epoch(const struct serv_cache *c)
 	uint64_t epoch = 0;
 
 	if (clu_store_read(c->record, RECORD_MAX, &text) < 0 ||
-		sscanf(clu_buf_text(&text), "%" SCNu64 " %127s", &epoch, state) != 2 ||
-		(strcmp(state, CLOSED) && strcmp(state, c->attachment)))
+		sscanf(clu_buf_text(&text), "%" SCNu64 " %127s", &epoch, state) != 2)
 		epoch = 0;
+	else if (strcmp(state, CLOSED))
+		epoch = strcmp(state, c->attachment) || c->opened_in_doubt ? 0 : atomic_load(&c->status->epoch);
 	clu_buf_free(&text);
 	return epoch;
 }
@@ -50,6 +54,21 @@ static uint64_t new_epoch(void)
 	while (getrandom(&n, sizeof(n), 0) < 0 && errno == EINTR)
 		;
 	return n >> 1 | 1;
+}
+
+static void map_status(struct serv_cache *c, const char *key)
+{
+	void *map = MAP_FAILED;
+	int fd;
+
+	snprintf(c->status_path, sizeof(c->status_path), "%s/gnbd_serv.cache-%s", clu_path(CLU_PATH_RUN), key);
+	fd = open(c->status_path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd >= 0) {
+		if (!posix_fallocate(fd, 0, sizeof(*c->status)))
+			map = mmap(NULL, sizeof(*c->status), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+		close(fd);
+	}
+	c->status = map == MAP_FAILED ? &c->unmapped : map;
 }
 
 int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
@@ -70,13 +89,47 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 	snprintf(c->record, sizeof(c->record), "%s/gnbd", clu_path(CLU_PATH_STATE));
 	(void)clu_path_mkdirs(c->record, 1);
 	snprintf(c->record, sizeof(c->record), "%s/gnbd/%s", clu_path(CLU_PATH_STATE), key);
+	map_status(c, key);
+	c->opened_in_doubt = atomic_load(&c->status->in_doubt);
+	if (c->opened_in_doubt) {
+		atomic_store(&c->status->lost_pages, true);
+		atomic_store(&c->fail_flush, true);
+	}
 	c->first_epoch = surviving_epoch(c);
 	if (!c->first_epoch)
 		c->first_epoch = new_epoch();
 	/* The old record may say "closed" still: an epoch that is stored nowhere cannot be taken for one that survived. */
-	if (store(c, 0, c->attachment) < 0)
+	if (store(c, 0, c->status == &c->unmapped ? UNTRACKED : c->attachment) < 0)
 		c->first_epoch = new_epoch();
+	atomic_store(&c->status->epoch, c->first_epoch);
+	atomic_store(&c->status->in_doubt, false);
 	return 0;
+}
+
+int serv_cache_flush(struct serv_cache *c, int fd)
+{
+	int r;
+
+	if (c->status)
+		r = serv_flush(fd, &c->status->in_doubt);
+	else
+		r = fdatasync(fd) < 0 ? -errno : 0;
+	if (r < 0)
+		(void)serv_cache_losses(c, true);
+	if (c->status)
+		atomic_store(&c->status->in_doubt, false);
+	return r;
+}
+
+void serv_cache_abandon(struct serv_cache *c)
+{
+	if (c->witness < 0)
+		return;
+	if (c->status != &c->unmapped)
+		(void)munmap(c->status, sizeof(*c->status));
+	c->status = NULL;
+	close(c->witness);
+	c->witness = -1;
 }
 
 int serv_cache_close(struct serv_cache *c)
@@ -86,16 +139,17 @@ int serv_cache_close(struct serv_cache *c)
 
 	if (c->witness < 0)
 		return 0;
-	r = fdatasync(c->disk->fd) < 0 ? -errno : 0;
-	if ((serv_cache_losses(c, r < 0) != before || atomic_load(&c->fail_close)) && !r)
+	r = serv_cache_flush(c, c->disk->fd);
+	if ((serv_cache_losses(c, false) != before || atomic_load(&c->fail_close)) && !r)
 		r = -EIO;
-	/* Without this record the next boot starts a new epoch, which is safe. */
+	serv_cache_drop_lost_pages(c);
+	/* Without this record the next export starts a new epoch, which is safe. */
 	if (serv_cache_disk_gone(c))
 		(void)unlink(c->record);
 	else
 		(void)store(c, atomic_load(&c->losses), CLOSED);
-	close(c->witness);
-	c->witness = -1;
+	(void)unlink(c->status_path);
+	serv_cache_abandon(c);
 	return r;
 }
 
@@ -114,14 +168,13 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 		return flush_failed ? atomic_fetch_add(&c->losses, 1) + 1 : atomic_load(&c->losses);
 	(void)pthread_mutex_lock(&c->lock);
 	if (write_back_failed(c, c->witness) || flush_failed) {
+		atomic_store(&c->status->epoch, serv_cache_epoch(c, atomic_fetch_add(&c->losses, 1) + 1));
+		atomic_store(&c->status->lost_pages, true);
 		/* Left to the next flush, the error would count twice, and fail imports that were made after the loss. */
 		if (write_back_failed(c, c->disk->fd)) {
 			atomic_store(&c->fail_flush, true);
 			atomic_store(&c->fail_close, true);
 		}
-		/* The file system of the record may be the one that is full: the old epoch goes first. */
-		(void)unlink(c->record);
-		(void)store(c, atomic_fetch_add(&c->losses, 1) + 1, c->attachment);
 	}
 	losses = atomic_load(&c->losses);
 	(void)pthread_mutex_unlock(&c->lock);
@@ -136,10 +189,9 @@ bool serv_cache_flush_reports_loss(struct serv_cache *c, bool import)
 
 void serv_cache_drop_lost_pages(struct serv_cache *c)
 {
-	const unsigned losses = atomic_load(&c->losses);
-
-	if (c->witness >= 0 && losses != atomic_load(&c->losses_dropped) && !posix_fadvise(c->witness, 0, 0, POSIX_FADV_DONTNEED))
-		atomic_store(&c->losses_dropped, losses);
+	/* Each time: the kernel skips a page that a reply still refers to, and does not say so. */
+	if (c->status && atomic_load(&c->status->lost_pages))
+		(void)posix_fadvise(c->witness, 0, 0, POSIX_FADV_DONTNEED);
 }
 
 uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)

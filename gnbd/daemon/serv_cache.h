@@ -3,7 +3,7 @@
  * Whether an export still has every write that it acknowledged (S8).
  *
  * The cache epoch is a number that changes whenever such a write may be lost: after a write-back error, and after the machine
- * went down with the export open. It is kept in STATE/gnbd, so neither a restart of gnbd_serv nor an orderly reboot changes it.
+ * went down with the export open. It is kept in files, so neither a restart of gnbd_serv nor an orderly reboot changes it.
  * Only a cached, writable export has one. Any thread may call the functions between open and close.
  */
 #ifndef SERV_CACHE_H
@@ -15,6 +15,13 @@
 #include "gnbd_core.h"
 #include "serv_disk.h"
 
+/* What a killed server leaves to the next: a mapped file in RUN, so that no update waits for a disk, or fails. */
+struct serv_cache_status {
+	_Atomic uint64_t epoch;
+	atomic_bool in_doubt; /* a flush has begun, and has neither succeeded nor been counted as a loss */
+	atomic_bool lost_pages; /* the page cache may hold data that did not reach the disk */
+};
+
 struct serv_cache {
 	const struct serv_disk *disk;
 	pthread_mutex_t lock;
@@ -25,19 +32,25 @@ struct serv_cache {
 	int witness;
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
-	atomic_uint losses_dropped; /* ... of which no page is cached any more */
 	atomic_bool fail_flush; /* a write-back has failed, and only imports have flushed since */
 	atomic_bool fail_close; /* ... and nobody has */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
-	char record[PATH_MAX];
+	char record[PATH_MAX], status_path[PATH_MAX];
+	struct serv_cache_status *status; /* with an epoch */
+	struct serv_cache_status unmapped; /* in place of a file that cannot be made */
+	bool opened_in_doubt; /* the last server ended during a flush that did not succeed */
 };
 
 /* 0, or negative errno and the reason in why. */
 int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
 	const struct gnbd_disk_facts *facts, struct clu_buf *why);
-/* Writes the cache back, which may take long. 0, or negative errno: acknowledged writes are lost. */
+/* Flushes the disk, and counts a failure. One call at a time, from a thread that blocks all signals. 0 or negative errno. */
+int serv_cache_flush(struct serv_cache *c, int fd);
+/* Flushes likewise, which may take long. 0, or negative errno: acknowledged writes are lost. */
 int serv_cache_close(struct serv_cache *c);
+/* Closes without a flush, and leaves the files as a killed server does. */
+void serv_cache_abandon(struct serv_cache *c);
 
 /* How many losses there were so far. flush_failed: the caller has seen one. */
 unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed);

@@ -143,6 +143,11 @@ static void act_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec 
 		free(x);
 		return;
 	}
+	if (x->cache.opened_in_doubt)
+		clu_log(CLU_ERR,
+			"%s: the last gnbd_serv ended during a flush, which failed or was killed. Imports with unflushed writes "
+			"fail; check the file system on it",
+			spec->name);
 	if (spec->cached)
 		snprintf(x->description, sizeof(x->description), "cached");
 	else
@@ -152,19 +157,49 @@ static void act_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec 
 	serv_say(e, GNBD_SAID_OPENED, id, 0, &x->disk.size, sizeof(x->disk.size));
 }
 
+static void *write_back(void *data)
+{
+	struct serv_export *x = data;
+
+	x->close_error = -serv_cache_close(&x->cache);
+	serv_disk_close(&x->disk);
+	return NULL;
+}
+
+/* Writing the cache back may take long, and nothing else must wait for that: it gets a thread. False: none can be made. */
+static bool start_closer(struct serv_export *x, void *(*run)(void *))
+{
+	sigset_t all, old;
+
+	sigfillset(&all);
+	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
+	x->has_closer = !pthread_create(&x->closer, NULL, run, x);
+	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
+	if (!x->has_closer) {
+		serv_cache_abandon(&x->cache);
+		serv_disk_close(&x->disk);
+	}
+	return x->has_closer;
+}
+
+/* With the lock held. */
+static void free_export(struct serv_engine *e, struct serv_export *x)
+{
+	serv_say(e, GNBD_SAID_CLOSED, x->close_id, x->close_error, NULL, 0);
+	e->n_closing--;
+	(void)pthread_cond_signal(&e->gone);
+	free(x);
+}
+
 static void *close_export(void *data)
 {
 	struct serv_export *x = data;
 	struct serv_engine *e = x->e;
-	int lost = -serv_cache_close(&x->cache);
 
-	serv_disk_close(&x->disk);
+	(void)write_back(x);
 	(void)pthread_mutex_lock(&e->lock);
-	serv_say(e, GNBD_SAID_CLOSED, x->close_id, lost, NULL, 0);
-	e->n_closing--;
-	(void)pthread_cond_signal(&e->gone);
+	free_export(e, x);
 	(void)pthread_mutex_unlock(&e->lock);
-	free(x);
 	return NULL;
 }
 
@@ -179,29 +214,13 @@ static void unlist_export(struct serv_engine *e, struct serv_export *x)
 	serv_pool_free(x->pool); /* idle, since the export has no session */
 }
 
-/* Writing the cache back may take long, and no fencing must wait for that: it gets a thread. */
 static void drop_export(struct serv_engine *e, struct serv_export *x)
 {
-	sigset_t all, old;
-	pthread_t thread;
-	int r;
-
 	unlist_export(e, x);
-	sigfillset(&all);
-	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
-	r = pthread_create(&thread, NULL, close_export, x);
-	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
-	if (!r) {
-		(void)pthread_detach(thread);
-		return;
-	}
-	/* The epoch's record stays as that of an open export, which is safe. */
-	if (x->cache.witness >= 0)
-		close(x->cache.witness);
-	serv_disk_close(&x->disk);
-	serv_say(e, GNBD_SAID_CLOSED, x->close_id, 0, NULL, 0);
-	e->n_closing--;
-	free(x);
+	if (start_closer(x, close_export))
+		(void)pthread_detach(x->closer);
+	else
+		free_export(e, x);
 }
 
 unsigned serv_losses(struct serv_export *x)
@@ -662,22 +681,61 @@ static bool all_gone(struct serv_engine *e)
 	return !e->sessions && !e->n_closing;
 }
 
-/* With the lock held, which it gives up meanwhile. */
-static void close_unused_exports(struct serv_engine *e)
+static void log_write_back(const struct serv_export *x)
 {
-	struct serv_export *x = e->exports;
+	if (!x->has_closer)
+		clu_log(CLU_ERR, "%s: not flushed, since no thread can be started; run: sync %s", x->spec.name, x->spec.path);
+	else if (x->close_error)
+		clu_log(CLU_ERR, "%s: its cache could not be written to %s (%s): writes are lost; check the file system on it",
+			x->spec.name, x->spec.path, strerror(x->close_error));
+}
 
-	while (x) {
-		if (x->n_sessions) {
-			x = x->next;
-			continue;
+/* Waits END_WAIT_S for the exports of the list, and frees those that are done. Returns the others. */
+static struct serv_export *await_write_back(struct serv_engine *e, struct serv_export *list)
+{
+	struct serv_export *late = NULL;
+	struct timespec until;
+
+	(void)clock_gettime(CLOCK_REALTIME, &until);
+	until.tv_sec += END_WAIT_S;
+	for (struct serv_export *x = list, *next; x; x = next) {
+		next = x->next;
+		if (x->has_closer && pthread_timedjoin_np(x->closer, NULL, &until)) {
+			clu_log(CLU_WARNING, "%s: its cache is still being written to %s; if this lasts, see why that disk hangs",
+				x->spec.name, x->spec.path);
+			x->next = late;
+			late = x;
+		} else {
+			log_write_back(x);
+			(void)pthread_mutex_lock(&e->lock);
+			free_export(e, x);
+			(void)pthread_mutex_unlock(&e->lock);
 		}
-		unlist_export(e, x);
-		(void)pthread_mutex_unlock(&e->lock);
-		(void)close_export(x);
-		(void)pthread_mutex_lock(&e->lock);
-		x = e->exports;
 	}
+	return late;
+}
+
+/* With the lock held, which it gives up meanwhile. In parallel, since a disk may hang. False: none is unused. */
+static bool close_unused_exports(struct serv_engine *e)
+{
+	struct serv_export *closing = NULL;
+
+	for (struct serv_export *x = e->exports, *next; x; x = next) {
+		next = x->next;
+		if (x->n_sessions)
+			continue;
+		unlist_export(e, x);
+		(void)start_closer(x, write_back);
+		x->next = closing;
+		closing = x;
+	}
+	if (!closing)
+		return false;
+	(void)pthread_mutex_unlock(&e->lock);
+	while (closing)
+		closing = await_write_back(e, closing);
+	(void)pthread_mutex_lock(&e->lock);
+	return true;
 }
 
 void serv_engine_free(struct serv_engine *e)
@@ -690,7 +748,8 @@ void serv_engine_free(struct serv_engine *e)
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		serv_cut(s);
 	gone = all_gone(e);
-	close_unused_exports(e);
+	while (close_unused_exports(e))
+		;
 	for (const struct serv_export *x = e->exports; x; x = x->next)
 		clu_log(CLU_ERR, "%s: not closed, since a request still waits for %s; see why that disk hangs", x->spec.name,
 			x->spec.path);

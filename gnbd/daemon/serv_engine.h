@@ -36,6 +36,9 @@ struct serv_export {
 	bool closing;
 	uint64_t cut_ms; /* closing: until then its imports may flush */
 	uint64_t close_id; /* of who waits for its last session, else 0 */
+	pthread_t closer; /* writes the cache back */
+	bool has_closer;
+	int close_error; /* its errno */
 	char description[64]; /* for clients: timeout and kind */
 };
 

@@ -29,7 +29,7 @@ struct serv_pool {
 	bool fast; /* the last flush took less than SERV_POOL_FAST_NS */
 };
 
-static int64_t carry_out(const struct serv_op *op)
+static int64_t carry_out(struct serv_pool *p, const struct serv_op *op)
 {
 	const uint64_t left = op->length - op->done;
 	const size_t len = left < SERV_AIO_PIECE ? left : SERV_AIO_PIECE;
@@ -44,8 +44,7 @@ static int64_t carry_out(const struct serv_op *op)
 		r = pwrite(op->fd, op->buf + op->done, len, at);
 		break;
 	case SERV_SYNC:
-		r = fdatasync(op->fd);
-		break;
+		return serv_cache_flush(p->cache, op->fd);
 	case SERV_ALLOCATE:
 		r = fallocate(op->fd, op->mode, (off_t)op->offset, (off_t)op->length);
 		break;
@@ -61,10 +60,8 @@ static int64_t carry_out(const struct serv_op *op)
 static void run_unlocked(struct serv_pool *p, struct serv_op *op)
 {
 	(void)pthread_mutex_unlock(&p->lock);
-	while (!serv_op_went(op, carry_out(op)))
+	while (!serv_op_went(op, carry_out(p, op)))
 		;
-	if (op->kind == SERV_SYNC && op->error)
-		(void)serv_cache_losses(p->cache, true);
 	(void)pthread_mutex_lock(&p->lock);
 }
 

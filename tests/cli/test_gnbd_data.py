@@ -5,12 +5,15 @@ import fcntl
 import glob
 import itertools
 import json
+import mmap
 import os
 import pathlib
+import signal
 import socket
 import struct
 import subprocess
 import sys
+import threading
 import time
 
 import nbd
@@ -209,6 +212,9 @@ def test_killed_server_that_still_holds_its_lock():
         os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
         fcntl.flock(held, fcntl.LOCK_EX)  # as a thread does that waits for a flush
         assert "look for a disk that hangs" in refusal()
+        threading.Timer(1, fcntl.flock, (held, fcntl.LOCK_UN)).start()
+        with server() as successor:
+            assert successor.poll() is None
 
 
 @contextlib.contextmanager
@@ -328,30 +334,124 @@ def test_device_loss_without_a_client_is_logged_and_not_read_back():
         until(lambda: logged("unwatched: a flush or a write-back has failed"), "a line in the log")
 
 
-def test_device_that_hangs_keeps_no_other_export_open():
-    if "REAL_ROOT" not in os.environ:
-        print("skipped, since only root can mount ext4")
-        return
-    folder, path = FOLDER + "/frozen", image("fs", 32 * MIB, b"")
-    os.mkdir(folder)
+def test_device_lost_pages_are_not_read_from_a_new_export():
+    for killed in (False, True):
+        # The last close of a device would drop its pages.
+        with disk_that_fills_up() as device, open(device, "rb"):
+            with server():
+                export("x", device, "-c")
+                h = connect("x")
+                h.pwrite(b"B" * 4 * MIB, 0)
+                assert fails(h.flush)
+                after_loss = login("x")
+                if not killed:
+                    run("./gnbd_export", "-O", "-r", "x")
+            with server():
+                export("x", device, "-c")
+                assert login("x") == after_loss
+                assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
+
+
+def test_device_lost_pages_that_were_in_use_are_dropped_later():
+    with disk_that_fills_up() as device, open(device, "rb") as f, server():
+        export("x", device, "-c")
+        h = connect("x")
+        h.pwrite(b"B" * 4 * MIB, 0)
+        with mmap.mmap(f.fileno(), 4 * MIB, mmap.MAP_SHARED | mmap.MAP_POPULATE, mmap.PROT_READ):
+            assert fails(h.flush)
+            connect("x").pread(1, 0)
+        assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
+
+
+def test_device_loss_at_a_stop_is_logged():
+    with disk_that_fills_up() as device, server() as process:
+        export("stopped", device, "-c")
+        connect("stopped").pwrite(b"B" * 4 * MIB, 0)
+        process.terminate()
+        process.wait(60)
+        assert logged("stopped: its cache could not be written")
+
+
+@contextlib.contextmanager
+def disk_that_can_hang():
+    """A device of 32 MiB with room for less than 16 MiB."""
+    folder, path = FOLDER + "/frozen", image("fs", 16 * MIB, b"")
+    os.makedirs(folder, exist_ok=True)
     run("mkfs.ext4", "-q", path)
     run("mount", "-o", "loop", path, folder)
-    with contextlib.ExitStack() as stack:
-        stack.callback(run, "umount", "-l", folder)
-        device = stack.enter_context(loop(image("frozen/disk")))
-        process = stack.enter_context(server())
-        export("hung", device)
-        export("healthy", image("healthy"), "-c")
-        closed = "%d closed\n" % login("healthy")[1]
-        run("fsfreeze", "-f", folder)
-        stack.callback(run, "fsfreeze", "-u", folder)
-        h = connect("hung")
-        h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(4096)), 0)
-        in_flight = pathlib.Path("/sys/block", os.path.basename(device), "inflight")
-        until(lambda: int(in_flight.read_bytes().split()[1]), "a write at the disk")
-        process.terminate()
-        until(lambda: logged("hung: not closed"), "a line in the log")
-        assert closed.encode() in [record.read_bytes() for record in pathlib.Path(FOLDER, "gnbd").iterdir()]
+    try:
+        with loop(image("frozen/disk", 32 * MIB, b"")) as device:
+            yield device
+    finally:
+        run("umount", "-l", folder)
+        os.unlink(path)
+
+
+@contextlib.contextmanager
+def hanging():
+    run("fsfreeze", "-f", FOLDER + "/frozen")
+    try:
+        yield
+    finally:
+        run("fsfreeze", "-u", FOLDER + "/frozen")
+
+
+def await_write(device):
+    in_flight = pathlib.Path("/sys/block", os.path.basename(device), "inflight")
+    until(lambda: int(in_flight.read_bytes().split()[1]), "a write at the disk")
+
+
+def records():
+    return [record.read_bytes() for record in pathlib.Path(FOLDER, "gnbd").glob("?" * 32)]
+
+
+def test_device_that_hangs_keeps_no_other_export_open():
+    for cached in (False, True):
+        with disk_that_can_hang() as device, server() as process:
+            export("healthy", image("healthy%d" % cached), "-c")
+            export("hung", device, *["-c"] * cached)
+            closed = b"%d closed\n" % login("healthy")[1]
+            with hanging():
+                h = connect("hung")
+                h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(4096)), 0)
+                if cached:
+                    drain(h)
+                else:
+                    await_write(device)
+                process.terminate()
+                line = "hung: its cache is still being written" if cached else "hung: not closed"
+                until(lambda line=line: logged(line), "a line in the log")
+                until(lambda closed=closed: closed in records(), "the healthy export to be closed")
+
+
+def flushers(process):
+    found = []
+    for folder in pathlib.Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            text = (folder / "status").read_bytes()
+            if b"\nPPid:\t%d\n" % process.pid in text and text.startswith(b"Name:\tgnbd_flush\n"):
+                found.append(int(folder.name))
+    return found
+
+
+def test_device_that_hangs_in_the_flush_of_a_killed_server():
+    for name, size in (("flushed", MIB), ("full", 24 * MIB), ("unknown", MIB)):
+        with disk_that_can_hang() as device:
+            with server() as process:
+                export(name, device, "-c")
+                before, h = login(name), connect(name)
+                h.pwrite(b"B" * size, 0)
+                with hanging():
+                    h.aio_flush()
+                    await_write(device)
+                    for pid in flushers(process) if name == "unknown" else ():
+                        os.kill(pid, signal.SIGKILL)
+                    process.kill()
+            with server():
+                export(name, device, "-c")
+                assert (login(name) != before) == fails(connect(name).flush) == (name != "flushed"), name
+                if name == "unknown":
+                    until(lambda: logged("unknown: the last gnbd_serv ended during a flush"), "a line in the log")
 
 
 def test_queued_reads_with_tls_get_their_own_data():
@@ -506,6 +606,9 @@ def test_listen():
 for test_name in sys.argv[2:] or [name for name in list(globals()) if name.startswith("test_")]:
     if test_name.startswith("test_device") and not os.access("/dev/loop-control", os.W_OK):
         print("skipped, since there are no loop devices:", test_name)
+        continue
+    if test_name.startswith("test_device_that_hangs") and "REAL_ROOT" not in os.environ:
+        print("skipped, since only root can mount ext4:", test_name)
         continue
     print(test_name, flush=True)
     globals()[test_name]()

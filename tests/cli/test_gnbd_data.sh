@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # gnbd_serv when its disks fail, and with clients that have no key or take too much.
 OWN_NET=1
-# In a user namespace, root could not mount the file system that one test freezes.
+# In a user namespace, root could not mount the file system that some tests freeze.
 if [ -z "${IN_OWN_NET:-}" ] && unshare -n true 2>/dev/null; then
 	REAL_ROOT=1 IN_OWN_NET=1 exec unshare -n "$0" "$@"
 fi

@@ -56,19 +56,31 @@ static uint64_t new_epoch(void)
 	return n >> 1 | 1;
 }
 
-static void map_status(struct serv_cache *c, const char *key)
+static struct serv_cache_status *map_status(struct serv_cache *c, int create)
 {
 	void *map = MAP_FAILED;
 	int fd;
 
-	snprintf(c->status_path, sizeof(c->status_path), "%s/gnbd_serv.cache-%s", clu_path(CLU_PATH_RUN), key);
-	fd = open(c->status_path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	fd = open(c->status_path, O_RDWR | create | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (fd >= 0) {
 		if (!posix_fallocate(fd, 0, sizeof(*c->status)))
 			map = mmap(NULL, sizeof(*c->status), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 		close(fd);
 	}
-	c->status = map == MAP_FAILED ? &c->unmapped : map;
+	return map == MAP_FAILED ? NULL : map;
+}
+
+/* An export without an epoch would consume a write-back error of a killed server's cache, and record nothing. */
+static void end_earlier_epoch(struct serv_cache *c)
+{
+	struct serv_cache_status *earlier = map_status(c, 0);
+
+	if (!earlier)
+		return;
+	atomic_store(&earlier->epoch, 0);
+	atomic_store(&earlier->lost_pages, true);
+	(void)munmap(earlier, sizeof(*earlier));
+	c->suspect_pages = true;
 }
 
 int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
@@ -77,23 +89,29 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 	char key[GNBD_ID_MAX + 1];
 
 	*c = (struct serv_cache){ .disk = d, .witness = -1, .lock = PTHREAD_MUTEX_INITIALIZER };
-	if (!spec->cached || spec->readonly)
+	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
+	snprintf(c->status_path, sizeof(c->status_path), "%s/gnbd_serv.cache-%s%s", clu_path(CLU_PATH_RUN), facts->attachment,
+		facts->disk_id);
+	if (!spec->cached || spec->readonly) {
+		end_earlier_epoch(c);
 		return 0;
+	}
 	c->witness = serv_disk_reopen(d, O_RDONLY);
 	if (c->witness < 0) {
 		clu_buf_printf(why, "%s: cannot be opened a second time (%s)", spec->path, strerror(-c->witness));
 		return c->witness;
 	}
-	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
 	serv_identity_digest(*facts->disk_id ? facts->disk_id : spec->name, key);
 	snprintf(c->record, sizeof(c->record), "%s/gnbd", clu_path(CLU_PATH_STATE));
 	(void)clu_path_mkdirs(c->record, 1);
 	snprintf(c->record, sizeof(c->record), "%s/gnbd/%s", clu_path(CLU_PATH_STATE), key);
-	map_status(c, key);
+	c->status = map_status(c, O_CREAT);
+	if (!c->status)
+		c->status = &c->unmapped;
 	c->opened_in_doubt = atomic_load(&c->status->in_doubt);
 	if (c->opened_in_doubt) {
 		atomic_store(&c->status->lost_pages, true);
-		atomic_store(&c->fail_flush, true);
+		atomic_store(&c->status->fail_flush, true);
 	}
 	c->first_epoch = surviving_epoch(c);
 	if (!c->first_epoch)
@@ -110,7 +128,7 @@ int serv_cache_flush(struct serv_cache *c, int fd)
 {
 	int r;
 
-	if (c->status)
+	if (c->status && !c->disk->in_memory)
 		r = serv_flush(fd, &c->status->in_doubt);
 	else
 		r = fdatasync(fd) < 0 ? -errno : 0;
@@ -143,12 +161,11 @@ int serv_cache_close(struct serv_cache *c)
 	if ((serv_cache_losses(c, false) != before || atomic_load(&c->fail_close)) && !r)
 		r = -EIO;
 	serv_cache_drop_lost_pages(c);
-	/* Without this record the next export starts a new epoch, which is safe. */
+	/* Without this record the next boot starts a new epoch, which is safe. */
 	if (serv_cache_disk_gone(c))
 		(void)unlink(c->record);
-	else
-		(void)store(c, atomic_load(&c->losses), CLOSED);
-	(void)unlink(c->status_path);
+	else if (store(c, atomic_load(&c->losses), CLOSED) >= 0 && !atomic_load(&c->status->lost_pages))
+		(void)unlink(c->status_path);
 	serv_cache_abandon(c);
 	return r;
 }
@@ -172,7 +189,7 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 		atomic_store(&c->status->lost_pages, true);
 		/* Left to the next flush, the error would count twice, and fail imports that were made after the loss. */
 		if (write_back_failed(c, c->disk->fd)) {
-			atomic_store(&c->fail_flush, true);
+			atomic_store(&c->status->fail_flush, true);
 			atomic_store(&c->fail_close, true);
 		}
 	}
@@ -184,14 +201,14 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 bool serv_cache_flush_reports_loss(struct serv_cache *c, bool import)
 {
 	atomic_store(&c->fail_close, false);
-	return !import && atomic_exchange(&c->fail_flush, false);
+	return !import && c->status && atomic_exchange(&c->status->fail_flush, false);
 }
 
 void serv_cache_drop_lost_pages(struct serv_cache *c)
 {
 	/* Each time: the kernel skips a page that a reply still refers to, and does not say so. */
-	if (c->status && atomic_load(&c->status->lost_pages))
-		(void)posix_fadvise(c->witness, 0, 0, POSIX_FADV_DONTNEED);
+	if (c->status ? atomic_load(&c->status->lost_pages) : c->suspect_pages)
+		(void)posix_fadvise(c->disk->fd, 0, 0, POSIX_FADV_DONTNEED);
 }
 
 uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)

@@ -20,6 +20,7 @@ struct serv_cache_status {
 	_Atomic uint64_t epoch;
 	atomic_bool in_doubt; /* a flush has begun, and has neither succeeded nor been counted as a loss */
 	atomic_bool lost_pages; /* the page cache may hold data that did not reach the disk */
+	atomic_bool fail_flush; /* a write-back has failed, and only imports have flushed since */
 };
 
 struct serv_cache {
@@ -32,13 +33,13 @@ struct serv_cache {
 	int witness;
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
-	atomic_bool fail_flush; /* a write-back has failed, and only imports have flushed since */
-	atomic_bool fail_close; /* ... and nobody has */
+	atomic_bool fail_close; /* a write-back has failed, and nobody has flushed since */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX], status_path[PATH_MAX];
 	struct serv_cache_status *status; /* with an epoch */
 	struct serv_cache_status unmapped; /* in place of a file that cannot be made */
+	bool suspect_pages; /* without an epoch: an earlier export may have left lost pages */
 	bool opened_in_doubt; /* the last server ended during a flush that did not succeed */
 };
 

@@ -143,6 +143,11 @@ static void act_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec 
 		free(x);
 		return;
 	}
+	if (x->cache.status == &x->cache.unmapped)
+		clu_log(CLU_WARNING,
+			"%s: %s cannot be made, so a kill of gnbd_serv fails imports with unflushed writes; make room there, and "
+			"export it again",
+			spec->name, x->cache.status_path);
 	if (x->cache.opened_in_doubt)
 		clu_log(CLU_ERR,
 			"%s: the last gnbd_serv ended during a flush, which failed or was killed. Imports with unflushed writes "
@@ -753,6 +758,8 @@ void serv_engine_free(struct serv_engine *e)
 	for (const struct serv_export *x = e->exports; x; x = x->next)
 		clu_log(CLU_ERR, "%s: not closed, since a request still waits for %s; see why that disk hangs", x->spec.name,
 			x->spec.path);
+	if (e->n_closing)
+		clu_log(CLU_ERR, "the cache of a removed export is not written back yet; see why its disk hangs");
 	(void)pthread_mutex_unlock(&e->lock);
 	if (!gone)
 		return; /* a disk hangs: what its threads use stays for them */

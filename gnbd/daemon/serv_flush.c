@@ -11,6 +11,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+/* Valgrind does not support this kind of clone(). */
+#if __has_include(<valgrind/valgrind.h>)
+#include <valgrind/valgrind.h>
+#else
+#define RUNNING_ON_VALGRIND 0
+#endif
+
 #define STACK_BYTES (64u * 1024)
 
 struct flush {
@@ -38,7 +45,7 @@ int serv_flush(int fd, atomic_bool *in_doubt)
 
 	(void)prctl(PR_SET_NAME, "gnbd_flush"); /* so that "killall gnbd_serv" spares the child */
 	/* This thread sleeps until the child ends, so the child may use its errno. The end raises no SIGCHLD. */
-	child = clone(run, stack + sizeof(stack), CLONE_VM | CLONE_FILES | CLONE_VFORK, &f);
+	child = RUNNING_ON_VALGRIND ? -1 : clone(run, stack + sizeof(stack), CLONE_VM | CLONE_FILES | CLONE_VFORK, &f);
 	if (child < 0)
 		(void)run(&f); /* a kill then leaves the result in doubt, which is safe */
 	else

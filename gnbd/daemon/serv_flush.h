@@ -3,7 +3,7 @@
  * A flush whose result outlives a server that is killed (S8).
  *
  * A killed thread completes its fdatasync() and consumes the error, but never returns to record it. So a child process makes the
- * call. It shares the server's descriptors, whose locks keep the next server out until the result is recorded.
+ * call. It shares the server's descriptors, so it holds the lock of serv_drain.h, and after a kill that of the pid file.
  */
 #ifndef SERV_FLUSH_H
 #define SERV_FLUSH_H

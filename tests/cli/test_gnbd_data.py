@@ -335,7 +335,7 @@ def test_device_loss_without_a_client_is_logged_and_not_read_back():
 
 
 def test_device_lost_pages_are_not_read_from_a_new_export():
-    for killed in (False, True):
+    for killed, options in itertools.product((False, True), ((), ("-o",))):
         # The last close of a device would drop its pages.
         with disk_that_fills_up() as device, open(device, "rb"):
             with server():
@@ -347,8 +347,8 @@ def test_device_lost_pages_are_not_read_from_a_new_export():
                 if not killed:
                     run("./gnbd_export", "-O", "-r", "x")
             with server():
-                export("x", device, "-c")
-                assert login("x") == after_loss
+                export("x", device, "-c", *options)
+                assert options or login("x") == after_loss
                 assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
 
 
@@ -359,8 +359,47 @@ def test_device_lost_pages_that_were_in_use_are_dropped_later():
         h.pwrite(b"B" * 4 * MIB, 0)
         with mmap.mmap(f.fileno(), 4 * MIB, mmap.MAP_SHARED | mmap.MAP_POPULATE, mmap.PROT_READ):
             assert fails(h.flush)
+            run("./gnbd_export", "-O", "-r", "x")
+            export("x", device, "-c")
             connect("x").pread(1, 0)
         assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
+
+
+def test_device_loss_fails_a_flush_at_the_next_server():
+    with disk_that_fills_up() as device:
+        with server():
+            export("x", device, "-c")
+            lose_a_write(connect("x"), device)
+            login("x")
+        with server():
+            export("x", device, "-c")
+            assert fails(connect("x").flush)
+
+
+def test_uncached_export_ends_the_epoch_of_a_killed_server():
+    path = image("between")
+    with server():
+        export("x", path, "-c")
+        before = login("x")
+    with server():
+        export("x", path)
+        run("./gnbd_export", "-r", "x")
+        export("x", path, "-c")
+        assert login("x") != before
+
+
+def test_epoch_outlives_a_removal_that_cannot_be_recorded():
+    path, state = image("unrecorded"), FOLDER + "/gnbd"
+    with server():
+        export("x", path, "-c")
+        before = login("x")
+        run("mount", "-t", "tmpfs", "-o", "ro", "none", state)
+        try:
+            run("./gnbd_export", "-r", "x")
+        finally:
+            run("umount", state)
+        export("x", path, "-c")
+        assert login("x") == before
 
 
 def test_device_loss_at_a_stop_is_logged():

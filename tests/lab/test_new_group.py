@@ -78,4 +78,6 @@ def test_services_start_without_one_ccsd_when_every_node_runs_rgmanager(cluster)
     assert not lab_witness.current(cluster.lab, "b")
     n3.run("rgmanager", timeout=30, check=True)
     wait_for(lambda: lab_witness.current(cluster.lab, "b"), "b to run", timeout=60)
-    assert "have not agreed on cluster.conf" in n1.log("rgmanager.log")
+    # The node whose timer ends first warns. Once it is ready, the other one waits no longer.
+    wait_for(lambda: any("have not agreed on cluster.conf" in node.log("rgmanager.log") for node in (n1, n2)),
+             "a warning in a log")

@@ -460,6 +460,7 @@ def test_device_that_hangs_keeps_no_other_export_open():
                 process.terminate()
                 line = "hung: its cache is still being written" if cached else "hung: not closed"
                 until(lambda line=line: logged(line), "a line in the log")
+                assert cached or closed in records()
                 until(lambda closed=closed: closed in records(), "the healthy export to be closed")
 
 

@@ -36,10 +36,12 @@ LAST_WRITE = """
 import contextlib, ctypes, os, signal
 pid = int(open("/run/hawser/gnbd_serv.pid").read())
 fds = "/proc/%d/fd/" % pid
+found = []
 for n in os.listdir(fds):
     with contextlib.suppress(FileNotFoundError):
         if os.readlink(fds + n).endswith("gnbd_serv.writes"):
-            fd = int(n)
+            found.append(int(n))
+fd, = found
 assert ctypes.CDLL(None).syscall(438, os.pidfd_open(pid), fd, 0) >= 0  # pidfd_getfd
 os.kill(pid, signal.SIGKILL)
 if not os.fork():

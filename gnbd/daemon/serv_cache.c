@@ -80,7 +80,7 @@ static void end_earlier_epoch(struct serv_cache *c)
 	atomic_store(&earlier->epoch, 0);
 	atomic_store(&earlier->lost_pages, true);
 	(void)munmap(earlier, sizeof(*earlier));
-	c->suspect_pages = true;
+	c->suspect_pages = !c->disk->direct;
 }
 
 int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,

@@ -180,10 +180,6 @@ static bool start_closer(struct serv_export *x, void *(*run)(void *))
 	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
 	x->has_closer = !pthread_create(&x->closer, NULL, run, x);
 	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
-	if (!x->has_closer) {
-		serv_cache_abandon(&x->cache);
-		serv_disk_close(&x->disk);
-	}
 	return x->has_closer;
 }
 
@@ -222,10 +218,14 @@ static void unlist_export(struct serv_engine *e, struct serv_export *x)
 static void drop_export(struct serv_engine *e, struct serv_export *x)
 {
 	unlist_export(e, x);
-	if (start_closer(x, close_export))
+	if (start_closer(x, close_export)) {
 		(void)pthread_detach(x->closer);
-	else
-		free_export(e, x);
+		return;
+	}
+	x->close_error = serv_cache_epoch(&x->cache, 0) ? EAGAIN : 0;
+	serv_cache_abandon(&x->cache);
+	serv_disk_close(&x->disk);
+	free_export(e, x);
 }
 
 unsigned serv_losses(struct serv_export *x)
@@ -686,11 +686,18 @@ static bool all_gone(struct serv_engine *e)
 	return !e->sessions && !e->n_closing;
 }
 
-static void log_write_back(const struct serv_export *x)
+/* The server is ending, so its own thread can stand in for one that could not be started. */
+static void finish_write_back(struct serv_export *x)
 {
-	if (!x->has_closer)
-		clu_log(CLU_ERR, "%s: not flushed, since no thread can be started; run: sync %s", x->spec.name, x->spec.path);
-	else if (x->close_error)
+	sigset_t all, old;
+
+	if (!x->has_closer) {
+		sigfillset(&all);
+		(void)pthread_sigmask(SIG_SETMASK, &all, &old);
+		(void)write_back(x);
+		(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
+	}
+	if (x->close_error)
 		clu_log(CLU_ERR, "%s: its cache could not be written to %s (%s): writes are lost; check the file system on it",
 			x->spec.name, x->spec.path, strerror(x->close_error));
 }
@@ -711,7 +718,7 @@ static struct serv_export *await_write_back(struct serv_engine *e, struct serv_e
 			x->next = late;
 			late = x;
 		} else {
-			log_write_back(x);
+			finish_write_back(x);
 			(void)pthread_mutex_lock(&e->lock);
 			free_export(e, x);
 			(void)pthread_mutex_unlock(&e->lock);

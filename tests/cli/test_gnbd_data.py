@@ -8,6 +8,7 @@ import json
 import mmap
 import os
 import pathlib
+import resource
 import signal
 import socket
 import struct
@@ -400,6 +401,26 @@ def test_epoch_outlives_a_removal_that_cannot_be_recorded():
             run("umount", state)
         export("x", path, "-c")
         assert login("x") == before
+
+
+def test_close_when_no_thread_can_start():
+    """A thread's default stack is larger than the address space that the server has left."""
+    with contextlib.ExitStack() as stack:
+        usual = resource.getrlimit(resource.RLIMIT_STACK)
+        stack.callback(resource.setrlimit, resource.RLIMIT_STACK, usual)
+        resource.setrlimit(resource.RLIMIT_STACK, (256 * MIB, usual[1]))
+        process = stack.enter_context(server())
+        for name, options in (("removed", ("-c",)), ("kept", ("-c",)), ("direct", ())):
+            export(name, image(name), *options)
+        closed = b"%d closed\n" % login("kept")[1]
+        used = int(pathlib.Path("/proc/%d/statm" % process.pid).read_bytes().split()[0]) * mmap.PAGESIZE
+        resource.prlimit(process.pid, resource.RLIMIT_AS, (used + 128 * MIB,) * 2)
+        run("./gnbd_export", "-r", "direct")
+        done = subprocess.run(["./gnbd_export", "-r", "removed"], capture_output=True, check=False, timeout=60)
+        process.terminate()
+        process.wait(60)
+        result = done.returncode != 0, b"no thread" in done.stderr, closed in records()
+        assert all(result), result
 
 
 def test_device_loss_at_a_stop_is_logged():

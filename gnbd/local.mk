@@ -21,7 +21,7 @@ libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $
 GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv_transmit.h gnbd/daemon/serv_transmit.c gnbd/daemon/serv_coalesce.h gnbd/daemon/serv_coalesce.c \
 	gnbd/daemon/serv_requests.h gnbd/daemon/serv_requests.c gnbd/daemon/serv_answer.c gnbd/daemon/serv_aio.h \
 	gnbd/daemon/serv_aio_priv.h gnbd/daemon/serv_aio.c gnbd/daemon/serv_aio_uring.c \
-	gnbd/daemon/serv_flush.h gnbd/daemon/serv_flush.c \
+	gnbd/daemon/serv_flush.h gnbd/daemon/serv_flush.c gnbd/daemon/serv_status.h gnbd/daemon/serv_status.c \
 	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
 	gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c gnbd/daemon/serv_pool.h gnbd/daemon/serv_pool.c
 sbin_PROGRAMS += gnbd_serv
@@ -31,6 +31,8 @@ gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemo
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)
+hawserlibexec_PROGRAMS += gnbd_flush
+gnbd_flush_SOURCES = gnbd/daemon/gnbd_flush.c gnbd/daemon/serv_status.c
 
 sbin_PROGRAMS += gnbd_export
 gnbd_export_SOURCES = gnbd/tools/gnbd_export.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c gnbd/tools/gnbd_uid.h \

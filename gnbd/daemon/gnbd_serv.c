@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <qb/qbutil.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,7 +26,7 @@
 #define MAX_ADDRESSES 16u
 #define DRAIN_START_MS 2000u /* the kernel needs a moment for an idle ring as well */
 #define DRAIN_RETRY_MS 100u
-#define CLOSE_LOOK_MS 500u
+#define POLL_MS 50u /* while an export is opening or closing */
 
 static struct serv_engine_cfg cfg = { .port = GNBD_DEFAULT_PORT };
 static bool no_uring;
@@ -37,8 +38,8 @@ struct device {
 	qb_loop_t *loop;
 	struct serv_engine *engine;
 	struct serv_listen *listen[MAX_ADDRESSES];
-	bool draining, closing; /* the timer is set */
-	qb_loop_timer_handle drain_timer, close_timer;
+	bool draining, polling; /* the timer is set */
+	qb_loop_timer_handle drain_timer, poll_timer;
 };
 
 /* ---- what the shell calls ---- */
@@ -75,14 +76,14 @@ static void on_drain_timer(void *data)
 	(void)qb_loop_timer_add(d->loop, QB_LOOP_MED, DRAIN_RETRY_MS * QB_TIME_NS_IN_MSEC, d, on_drain_timer, &d->drain_timer);
 }
 
-static void on_close_timer(void *data)
+static void on_poll_timer(void *data)
 {
 	struct device *d = data;
 
-	d->closing = serv_engine_cut_overdue(d->engine);
-	if (d->closing)
-		(void)qb_loop_timer_add(d->loop, QB_LOOP_MED, CLOSE_LOOK_MS * QB_TIME_NS_IN_MSEC, d, on_close_timer,
-			&d->close_timer);
+	d->polling = serv_engine_poll(d->engine);
+	if (d->polling)
+		(void)qb_loop_timer_add(d->loop, QB_LOOP_MED, POLL_MS * QB_TIME_NS_IN_MSEC, d, on_poll_timer,
+			&d->poll_timer);
 }
 
 /* The lock of cfg.drain goes with the process, whose threads may still be at a disk. */
@@ -92,8 +93,8 @@ static void device_close(void *device)
 
 	if (d->draining)
 		(void)qb_loop_timer_del(d->loop, d->drain_timer);
-	if (d->closing)
-		(void)qb_loop_timer_del(d->loop, d->close_timer);
+	if (d->polling)
+		(void)qb_loop_timer_del(d->loop, d->poll_timer);
 	for (unsigned i = 0; i < MAX_ADDRESSES; i++)
 		serv_listen_free(d->listen[i]);
 	(void)qb_loop_poll_del(d->loop, d->engine->event);
@@ -112,6 +113,7 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 		return NULL;
 	d->s = s;
 	d->loop = loop;
+	(void)signal(SIGCHLD, SIG_IGN); /* serv_flush.h */
 	cfg.uring = !no_uring && serv_aio_uring_works();
 	cfg.drain = serv_drain_open(!cfg.standalone, &text);
 	d->engine = serv_engine_new(&cfg);
@@ -147,8 +149,8 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 		clu_shell_report_to_fenced(d->s, data, len);
 	else
 		serv_engine_act(d->engine, what, id, data, len);
-	if (what == GNBD_ASK_CLOSE && !d->closing)
-		on_close_timer(d);
+	if ((what == GNBD_ASK_OPEN || what == GNBD_ASK_CLOSE) && !d->polling)
+		on_poll_timer(d);
 }
 
 static const struct clu_device_ops device_ops = { device_open, device_act, device_close };

@@ -8,13 +8,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <unistd.h>
 
 #include "clu_path.h"
 #include "clu_store.h"
-#include "serv_flush.h"
 #include "serv_identity.h"
 
 #define CLOSED "closed"
@@ -42,7 +42,7 @@ static uint64_t surviving_epoch(const struct serv_cache *c)
 		sscanf(clu_buf_text(&text), "%" SCNu64 " %127s", &epoch, state) != 2)
 		epoch = 0;
 	else if (strcmp(state, CLOSED))
-		epoch = strcmp(state, c->attachment) || c->opened_in_doubt ? 0 : atomic_load(&c->status->epoch);
+		epoch = !strcmp(state, c->attachment) && c->earlier == SERV_EARLIER_FLUSHED ? atomic_load(&c->status->epoch) : 0;
 	clu_buf_free(&text);
 	return epoch;
 }
@@ -56,31 +56,87 @@ static uint64_t new_epoch(void)
 	return n >> 1 | 1;
 }
 
-static struct serv_cache_status *map_status(struct serv_cache *c, int create)
-{
-	void *map = MAP_FAILED;
-	int fd;
+/* ---- the status file ---- */
 
-	fd = open(c->status_path, O_RDWR | create | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd >= 0) {
-		if (!posix_fallocate(fd, 0, sizeof(*c->status)))
-			map = mmap(NULL, sizeof(*c->status), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-		close(fd);
-	}
-	return map == MAP_FAILED ? NULL : map;
+static void status_path(const struct gnbd_disk_facts *facts, char ret[PATH_MAX])
+{
+	snprintf(ret, PATH_MAX, "%s/gnbd_serv.cache-%s%s", clu_path(CLU_PATH_RUN), facts->attachment, facts->disk_id);
 }
 
-/* An export without an epoch would consume a write-back error of a killed server's cache, and record nothing. */
-static void end_earlier_epoch(struct serv_cache *c)
+/* A descriptor or negative errno. */
+static int lock_status(const char *path, int create)
 {
-	struct serv_cache_status *earlier = map_status(c, 0);
+	int fd = open(path, O_RDWR | create | O_CLOEXEC | O_NOFOLLOW, 0600), r;
+
+	if (fd < 0)
+		return -errno;
+	r = flock(fd, LOCK_EX | LOCK_NB) < 0 ? -errno : fd;
+	if (r < 0)
+		close(fd);
+	return r;
+}
+
+/* Not by close() alone: a gnbd_flush that is just starting has a copy of every descriptor. */
+static void unlock_status(int fd)
+{
+	(void)flock(fd, LOCK_UN);
+	close(fd);
+}
+
+bool serv_cache_busy(const struct gnbd_disk_facts *facts)
+{
+	char path[PATH_MAX];
+	int fd;
+
+	status_path(facts, path);
+	fd = lock_status(path, 0);
+	if (fd >= 0)
+		unlock_status(fd);
+	return fd == -EWOULDBLOCK;
+}
+
+/* Takes over what the disk's last cached export has left. NULL: there is no status file. */
+static struct serv_status *open_status(struct serv_cache *c, int create)
+{
+	struct serv_status *s;
+
+	c->status_fd = lock_status(c->status_path, create);
+	if (c->status_fd < 0)
+		return NULL;
+	s = posix_fallocate(c->status_fd, 0, sizeof(*s)) ? NULL : serv_status_map(c->status_fd);
+	if (!s) {
+		unlock_status(c->status_fd);
+		return NULL;
+	}
+	if (atomic_load(&s->dirty) || atomic_load(&s->in_doubt)) {
+		c->earlier = atomic_load(&s->dirty) ? SERV_EARLIER_UNKNOWN : SERV_EARLIER_FAILED;
+		atomic_store(&s->lost_pages, true);
+		atomic_store(&s->fail_flush, true);
+	}
+	return s;
+}
+
+static void close_status(const struct serv_cache *c, struct serv_status *s)
+{
+	(void)munmap(s, sizeof(*s));
+	close(c->status_fd);
+}
+
+/* ---- the cache ---- */
+
+static bool has_flusher(const struct serv_cache *c)
+{
+	return c->status && c->status != &c->unmapped && !c->disk->in_memory;
+}
+
+static void open_without_epoch(struct serv_cache *c)
+{
+	struct serv_status *earlier = open_status(c, 0);
 
 	if (!earlier)
 		return;
-	atomic_store(&earlier->epoch, 0);
-	atomic_store(&earlier->lost_pages, true);
-	(void)munmap(earlier, sizeof(*earlier));
-	c->suspect_pages = !c->disk->direct;
+	c->suspect_pages = !c->disk->direct && atomic_load(&earlier->lost_pages);
+	close_status(c, earlier);
 }
 
 int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
@@ -90,10 +146,9 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 
 	*c = (struct serv_cache){ .disk = d, .witness = -1, .lock = PTHREAD_MUTEX_INITIALIZER };
 	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
-	snprintf(c->status_path, sizeof(c->status_path), "%s/gnbd_serv.cache-%s%s", clu_path(CLU_PATH_RUN), facts->attachment,
-		facts->disk_id);
+	status_path(facts, c->status_path);
 	if (!spec->cached || spec->readonly) {
-		end_earlier_epoch(c);
+		open_without_epoch(c);
 		return 0;
 	}
 	c->witness = serv_disk_reopen(d, O_RDONLY);
@@ -105,14 +160,9 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 	snprintf(c->record, sizeof(c->record), "%s/gnbd", clu_path(CLU_PATH_STATE));
 	(void)clu_path_mkdirs(c->record, 1);
 	snprintf(c->record, sizeof(c->record), "%s/gnbd/%s", clu_path(CLU_PATH_STATE), key);
-	c->status = map_status(c, O_CREAT);
+	c->status = open_status(c, O_CREAT);
 	if (!c->status)
 		c->status = &c->unmapped;
-	c->opened_in_doubt = atomic_load(&c->status->in_doubt);
-	if (c->opened_in_doubt) {
-		atomic_store(&c->status->lost_pages, true);
-		atomic_store(&c->status->fail_flush, true);
-	}
 	c->first_epoch = surviving_epoch(c);
 	if (!c->first_epoch)
 		c->first_epoch = new_epoch();
@@ -121,17 +171,22 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 		c->first_epoch = new_epoch();
 	atomic_store(&c->status->epoch, c->first_epoch);
 	atomic_store(&c->status->in_doubt, false);
+	if (has_flusher(c)) {
+		atomic_store(&c->status->dirty, true);
+		c->flusher = (struct serv_flusher){ .name = spec->name, .disk = d->fd, .status_fd = c->status_fd, .socket = -1 };
+		c->flusher_error = serv_flusher_start(&c->flusher);
+	}
 	return 0;
 }
 
-int serv_cache_flush(struct serv_cache *c, int fd)
+int serv_cache_flush(struct serv_cache *c)
 {
 	int r;
 
-	if (c->status && !c->disk->in_memory)
-		r = serv_flush(fd, &c->status->in_doubt);
+	if (has_flusher(c))
+		r = serv_flusher_flush(&c->flusher, c->status);
 	else
-		r = fdatasync(fd) < 0 ? -errno : 0;
+		r = fdatasync(c->disk->fd) < 0 ? -errno : 0;
 	if (r < 0)
 		(void)serv_cache_losses(c, true);
 	if (c->status)
@@ -143,8 +198,10 @@ void serv_cache_abandon(struct serv_cache *c)
 {
 	if (c->witness < 0)
 		return;
+	if (has_flusher(c))
+		serv_flusher_stop(&c->flusher, !atomic_load(&c->status->dirty));
 	if (c->status != &c->unmapped)
-		(void)munmap(c->status, sizeof(*c->status));
+		close_status(c, c->status);
 	c->status = NULL;
 	close(c->witness);
 	c->witness = -1;
@@ -157,9 +214,10 @@ int serv_cache_close(struct serv_cache *c)
 
 	if (c->witness < 0)
 		return 0;
-	r = serv_cache_flush(c, c->disk->fd);
+	r = serv_cache_flush(c);
 	if ((serv_cache_losses(c, false) != before || atomic_load(&c->fail_close)) && !r)
 		r = -EIO;
+	atomic_store(&c->status->dirty, false);
 	serv_cache_drop_lost_pages(c);
 	/* Without this record the next boot starts a new epoch, which is safe. */
 	if (serv_cache_disk_gone(c))

@@ -14,13 +14,13 @@
 
 #include "gnbd_core.h"
 #include "serv_disk.h"
+#include "serv_flush.h"
 
-/* What a killed server leaves to the next: a mapped file in RUN, so that no update waits for a disk, or fails. */
-struct serv_cache_status {
-	_Atomic uint64_t epoch;
-	atomic_bool in_doubt; /* a flush has begun, and has neither succeeded nor been counted as a loss */
-	atomic_bool lost_pages; /* the page cache may hold data that did not reach the disk */
-	atomic_bool fail_flush; /* a write-back has failed, and only imports have flushed since */
+/* How the disk's last cached export ended. */
+enum serv_earlier {
+	SERV_EARLIER_FLUSHED, /* or there was none */
+	SERV_EARLIER_FAILED, /* its server died, and a flush failed */
+	SERV_EARLIER_UNKNOWN, /* its server died, and no gnbd_flush has finished */
 };
 
 struct serv_cache {
@@ -37,20 +37,25 @@ struct serv_cache {
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX], status_path[PATH_MAX];
-	struct serv_cache_status *status; /* with an epoch */
-	struct serv_cache_status unmapped; /* in place of a file that cannot be made */
+	int status_fd; /* with a status file; holds its lock */
+	struct serv_status *status; /* with an epoch */
+	struct serv_status unmapped; /* in place of a file that cannot be made */
+	struct serv_flusher flusher; /* with a status file, unless the disk is in memory */
+	int flusher_error; /* negative errno: gnbd_flush did not start with the export */
 	bool suspect_pages; /* without an epoch: an earlier export may have left lost pages */
-	bool opened_in_doubt; /* the last server ended during a flush that did not succeed */
+	enum serv_earlier earlier;
 };
 
-/* 0, or negative errno and the reason in why. */
+/* An earlier export of the disk is still writing its cache back. The disk must not be exported until that has ended. */
+bool serv_cache_busy(const struct gnbd_disk_facts *facts);
+/* 0, or negative errno and the reason in why. spec must outlive the cache. */
 int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
 	const struct gnbd_disk_facts *facts, struct clu_buf *why);
-/* Flushes the disk, and counts a failure. One call at a time, from a thread that blocks all signals. 0 or negative errno. */
-int serv_cache_flush(struct serv_cache *c, int fd);
+/* Flushes the disk, and counts a failure. One call at a time. 0 or negative errno. */
+int serv_cache_flush(struct serv_cache *c);
 /* Flushes likewise, which may take long. 0, or negative errno: acknowledged writes are lost. */
 int serv_cache_close(struct serv_cache *c);
-/* Closes without a flush, and leaves the files as a killed server does. */
+/* Closes at once, and leaves the flush to gnbd_flush, as a killed server does. */
 void serv_cache_abandon(struct serv_cache *c);
 
 /* How many losses there were so far. flush_failed: the caller has seen one. */

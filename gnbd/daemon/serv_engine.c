@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "clu_log.h"
+#include "clu_path.h"
 #include "gnbd_key.h"
 #include "serv_allow.h"
 #include "serv_claim.h"
@@ -22,6 +23,7 @@
 
 #define END_WAIT_S 5
 #define FLUSH_WAIT_MS 5000u /* for the imports of an export that is removed */
+#define OPEN_WAIT_MS 45000u /* for an earlier export's write-back; gnbd_export waits longer */
 
 /* ---- words ---- */
 
@@ -92,74 +94,131 @@ static int check_allow(const struct gnbd_spec *s, struct clu_buf *why)
 	return 0;
 }
 
-static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
+/* -EINPROGRESS: try again later. */
+static int claim_disk(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
 {
-	const struct serv_export *other;
-	int r = check_allow(&x->spec, why);
+	const struct serv_export *other = same_disk(e, x);
 
-	if (!r)
-		r = serv_disk_open(x->spec.path, x->spec.readonly, !x->spec.cached, &x->disk, why);
-	if (r < 0)
-		return r;
-	other = same_disk(e, x);
 	if (other) {
 		clu_buf_printf(why, "%s is exported already, as %s; import that one", x->spec.path, other->spec.name);
-		r = -EBUSY;
-	} else {
-		r = serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
+		return -EBUSY;
 	}
+	if (!serv_cache_busy(&x->facts))
+		return serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
+	if (nbd_now_ms() < x->open_until_ms)
+		return -EINPROGRESS;
+	clu_buf_printf(why, "%s: gnbd_flush is still writing back the cache of its last export; try again, and if this lasts, see "
+			    "why the disk hangs",
+		x->spec.path);
+	return -EBUSY;
+}
+
+static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
+{
+	int r = claim_disk(e, x, why);
+
 	if (!r && !(x->pool = serv_pool_new(&x->cache))) {
 		clu_buf_printf(why, "%s: no thread can be started for it; raise gnbd_serv's limit of tasks or memory",
 			x->spec.path);
 		r = -EAGAIN;
 	}
-	if (!r) {
-		serv_identity(&x->disk, &x->facts);
-		memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
-		r = serv_cache_open(&x->cache, &x->disk, &x->spec, &x->facts, why);
+	return r ? r : serv_cache_open(&x->cache, &x->disk, &x->spec, &x->facts, why);
+}
+
+static void log_cache(const struct serv_export *x)
+{
+	const struct gnbd_spec *spec = &x->spec;
+
+	if (x->cache.status == &x->cache.unmapped)
+		clu_log(CLU_WARNING,
+			"%s: %s cannot be made, so a kill of gnbd_serv fails imports with unflushed writes; make room there, and "
+			"export it again",
+			spec->name, x->cache.status_path);
+	if (x->cache.flusher_error)
+		clu_log(CLU_WARNING,
+			"%s: %s/gnbd_flush cannot be started (%s), so a kill of gnbd_serv fails imports with unflushed writes; "
+			"check that file, and gnbd_serv's limits",
+			spec->name, clu_path(CLU_PATH_LIBEXEC), strerror(-x->cache.flusher_error));
+	if (x->cache.earlier != SERV_EARLIER_FLUSHED)
+		clu_log(CLU_ERR, "%s: the disk's last cached export was not closed, and %s. Imports with unflushed writes fail; check the "
+				 "file system on it",
+			spec->name,
+			x->cache.earlier == SERV_EARLIER_FAILED ? "its cache could not be written" : "its gnbd_flush was killed or missing");
+}
+
+static void refuse_export(struct serv_export *x, int error, struct clu_buf *why)
+{
+	say_text(x->e, GNBD_SAID_OPENED, x->open_id, error, why);
+	clu_buf_free(why);
+	serv_pool_free(x->pool);
+	serv_disk_close(&x->disk);
+	free(x);
+}
+
+/* The export goes on one of the engine's lists, or is refused and freed. */
+static void try_open(struct serv_engine *e, struct serv_export *x)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	const int r = open_export(e, x, &why);
+
+	if (r == -EINPROGRESS) {
+		x->next = e->opening;
+		e->opening = x;
+		return;
 	}
 	if (r < 0) {
-		serv_pool_free(x->pool);
-		serv_disk_close(&x->disk);
+		refuse_export(x, r, &why);
+		return;
 	}
-	return r;
+	log_cache(x);
+	if (x->spec.cached)
+		snprintf(x->description, sizeof(x->description), "cached");
+	else
+		snprintf(x->description, sizeof(x->description), "uncached, timeout %u s", x->spec.timeout);
+	x->next = e->exports;
+	e->exports = x;
+	serv_say(e, GNBD_SAID_OPENED, x->open_id, 0, &x->disk.size, sizeof(x->disk.size));
 }
 
 static void act_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec *spec)
 {
 	struct serv_export *x = calloc(1, sizeof(*x));
 	struct clu_buf why = CLU_BUF_INIT;
-	int r = -ENOMEM;
+	int r;
 
-	if (x) {
-		x->spec = *spec;
-		x->e = e;
-		x->serial = ++e->last_serial;
-		r = open_export(e, x, &why);
-	}
-	if (r < 0) {
-		say_text(e, GNBD_SAID_OPENED, id, r, &why);
-		clu_buf_free(&why);
-		free(x);
+	if (!x) {
+		say_text(e, GNBD_SAID_OPENED, id, -ENOMEM, &why);
 		return;
 	}
-	if (x->cache.status == &x->cache.unmapped)
-		clu_log(CLU_WARNING,
-			"%s: %s cannot be made, so a kill of gnbd_serv fails imports with unflushed writes; make room there, and "
-			"export it again",
-			spec->name, x->cache.status_path);
-	if (x->cache.opened_in_doubt)
-		clu_log(CLU_ERR,
-			"%s: the last gnbd_serv ended during a flush, which failed or was killed. Imports with unflushed writes "
-			"fail; check the file system on it",
-			spec->name);
-	if (spec->cached)
-		snprintf(x->description, sizeof(x->description), "cached");
-	else
-		snprintf(x->description, sizeof(x->description), "uncached, timeout %u s", spec->timeout);
-	x->next = e->exports;
-	e->exports = x;
-	serv_say(e, GNBD_SAID_OPENED, id, 0, &x->disk.size, sizeof(x->disk.size));
+	x->spec = *spec;
+	x->e = e;
+	x->disk.fd = -1;
+	x->serial = ++e->last_serial;
+	x->open_id = id;
+	x->open_until_ms = nbd_now_ms() + OPEN_WAIT_MS;
+	r = check_allow(spec, &why);
+	if (!r)
+		r = serv_disk_open(spec->path, spec->readonly, !spec->cached, &x->disk, &why);
+	if (r < 0) {
+		refuse_export(x, r, &why);
+		return;
+	}
+	serv_identity(&x->disk, &x->facts);
+	memcpy(x->facts.uid, spec->uid, sizeof(x->facts.uid));
+	try_open(e, x);
+	if (e->opening && e->opening->open_id == id)
+		clu_log(CLU_NOTICE, "%s: waits until the cache of the last export of %s is written back", spec->name, spec->path);
+}
+
+static void retry_opens(struct serv_engine *e)
+{
+	struct serv_export *x = e->opening;
+
+	e->opening = NULL;
+	for (struct serv_export *next; x; x = next) {
+		next = x->next;
+		try_open(e, x);
+	}
 }
 
 static void *write_back(void *data)
@@ -276,12 +335,14 @@ static void act_close(struct serv_engine *e, uint64_t id, const struct gnbd_clos
 		drop_export(e, x);
 }
 
-bool serv_engine_cut_overdue(struct serv_engine *e)
+bool serv_engine_poll(struct serv_engine *e)
 {
 	const uint64_t now = nbd_now_ms();
-	bool waits = false;
+	bool waits;
 
 	(void)pthread_mutex_lock(&e->lock);
+	retry_opens(e);
+	waits = e->opening;
 	for (struct serv_session *s = e->sessions; s; s = s->next) {
 		if (!s->export || !s->export->closing)
 			continue;
@@ -689,14 +750,8 @@ static bool all_gone(struct serv_engine *e)
 /* The server is ending, so its own thread can stand in for one that could not be started. */
 static void finish_write_back(struct serv_export *x)
 {
-	sigset_t all, old;
-
-	if (!x->has_closer) {
-		sigfillset(&all);
-		(void)pthread_sigmask(SIG_SETMASK, &all, &old);
+	if (!x->has_closer)
 		(void)write_back(x);
-		(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
-	}
 	if (x->close_error)
 		clu_log(CLU_ERR, "%s: its cache could not be written to %s (%s): writes are lost; check the file system on it",
 			x->spec.name, x->spec.path, strerror(x->close_error));
@@ -757,6 +812,10 @@ void serv_engine_free(struct serv_engine *e)
 
 	(void)pthread_mutex_lock(&e->lock);
 	e->ending = true;
+	for (struct serv_export *x; (x = e->opening) != NULL;) {
+		e->opening = x->next;
+		refuse_export(x, -ESHUTDOWN, &(struct clu_buf)CLU_BUF_INIT);
+	}
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		serv_cut(s);
 	gone = all_gone(e);

@@ -4,51 +4,100 @@
 #include "serv_flush.h"
 
 #include <errno.h>
-#include <sched.h>
-#include <stdalign.h>
-#include <stdbool.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
-/* Valgrind does not support this kind of clone(). */
-#if __has_include(<valgrind/valgrind.h>)
-#include <valgrind/valgrind.h>
-#else
-#define RUNNING_ON_VALGRIND 0
-#endif
+#include "clu_path.h"
 
-#define STACK_BYTES (64u * 1024)
-
-struct flush {
-	int fd;
-	atomic_bool *in_doubt;
-	int result;
-};
-
-static int run(void *flush)
+/* 0 or errno. A source may have the number of another's target, so all three pass through 0 to 2. */
+static int add_descriptors(const struct serv_flusher *f, int socket, posix_spawn_file_actions_t *files)
 {
-	struct flush *f = flush;
+	const int from[] = { socket, f->disk, f->status_fd }, to[] = { SERV_FLUSH_SOCKET, SERV_FLUSH_DISK, SERV_FLUSH_STATUS };
+	int r = 0;
 
-	atomic_store(f->in_doubt, true);
-	f->result = fdatasync(f->fd) < 0 ? -errno : 0;
-	if (!f->result)
-		atomic_store(f->in_doubt, false);
-	return 0;
+	for (int i = 0; !r && i < 3; i++)
+		r = posix_spawn_file_actions_adddup2(files, from[i], i);
+	for (int i = 0; !r && i < 3; i++) {
+		r = posix_spawn_file_actions_adddup2(files, i, to[i]);
+		if (!r)
+			r = posix_spawn_file_actions_addopen(files, i, "/dev/null", O_RDWR, 0);
+	}
+	return r;
 }
 
-int serv_flush(int fd, atomic_bool *in_doubt)
+static int spawn(const struct serv_flusher *f, int socket)
 {
-	struct flush f = { fd, in_doubt, -EIO }; /* the result of a child that is killed */
-	alignas(64) char stack[STACK_BYTES];
-	pid_t child;
+	char path[PATH_MAX];
+	char *argv[] = { (char *)"gnbd_flush", (char *)f->name, NULL };
+	posix_spawn_file_actions_t files;
+	posix_spawnattr_t attr;
+	sigset_t all;
+	int r;
 
-	(void)prctl(PR_SET_NAME, "gnbd_flush"); /* so that "killall gnbd_serv" spares the child */
-	/* This thread sleeps until the child ends, so the child may use its errno. The end raises no SIGCHLD. */
-	child = RUNNING_ON_VALGRIND ? -1 : clone(run, stack + sizeof(stack), CLONE_VM | CLONE_FILES | CLONE_VFORK, &f);
-	if (child < 0)
-		(void)run(&f); /* a kill then leaves the result in doubt, which is safe */
-	else
-		(void)waitpid(child, NULL, __WALL);
-	return f.result;
+	snprintf(path, sizeof(path), "%s/gnbd_flush", clu_path(CLU_PATH_LIBEXEC));
+	sigfillset(&all);
+	(void)posix_spawnattr_init(&attr);
+	/* It outlives a signal to the server's process group, and systemd's SIGTERM to what is left of the unit. */
+	(void)posix_spawnattr_setflags(&attr, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK);
+	(void)posix_spawnattr_setsigmask(&attr, &all);
+	(void)posix_spawn_file_actions_init(&files);
+	r = add_descriptors(f, socket, &files);
+	if (!r)
+		r = posix_spawn(&(pid_t){ 0 }, path, &files, &attr, argv, environ);
+	(void)posix_spawn_file_actions_destroy(&files);
+	(void)posix_spawnattr_destroy(&attr);
+	return -r;
+}
+
+int serv_flusher_start(struct serv_flusher *f)
+{
+	int pair[2], r;
+
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
+		return -errno;
+	r = spawn(f, pair[1]);
+	close(pair[1]);
+	f->socket = pair[0];
+	if (r < 0)
+		serv_flusher_stop(f, false);
+	return r;
+}
+
+/* False: the process has ended. There is no deadline, since a slow request waits while its server lives. */
+static bool await_reply(const struct serv_flusher *f, int *ret)
+{
+	return TEMP_FAILURE_RETRY(recv(f->socket, ret, sizeof(*ret), 0)) == sizeof(*ret);
+}
+
+int serv_flusher_flush(struct serv_flusher *f, struct serv_status *status)
+{
+	int result;
+
+	for (unsigned tries = 0; tries < 2 && (f->socket >= 0 || !serv_flusher_start(f)); tries++) {
+		/* The socket of a live process must stay open, or it would record a final flush. */
+		if (send(f->socket, "F", 1, MSG_NOSIGNAL) < 0 && errno != EPIPE && errno != ECONNRESET)
+			break;
+		if (await_reply(f, &result))
+			return result;
+		serv_flusher_stop(f, false);
+		if (atomic_load(&status->in_doubt))
+			return -EIO;
+	}
+	return serv_status_flush(status, f->disk);
+}
+
+void serv_flusher_stop(struct serv_flusher *f, bool wait)
+{
+	if (f->socket < 0)
+		return;
+	(void)shutdown(f->socket, SHUT_WR);
+	if (wait)
+		(void)await_reply(f, &(int){ 0 });
+	close(f->socket);
+	f->socket = -1;
 }

@@ -1,19 +1,35 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A flush whose result outlives a server that is killed (S8).
+ * The process gnbd_flush of a cached export, which sees the errors that a killed server would miss (S8).
  *
- * A killed thread completes its fdatasync() and consumes the error, but never returns to record it. So a child process makes the
- * call. It shares the server's descriptors, so it holds the lock of serv_drain.h, and after a kill that of the pid file.
+ * The kernel reliably reports a write-back error only to a file that was open when it happened. And a killed thread completes its
+ * fdatasync() and consumes the error, but never returns to record it. So gnbd_flush keeps the disk open and runs every flush.
+ * When the server has gone, it flushes once more, and leaves the result in the status file.
+ *
+ * A request on its socket is one byte. The reply is an int: 0 or negative errno.
  */
 #ifndef SERV_FLUSH_H
 #define SERV_FLUSH_H
 
-#include <stdatomic.h>
+#include "serv_status.h"
 
-/*
- * 0 or negative errno. *in_doubt is set before the flush, and cleared when it has succeeded.
- * The calling thread must have all signals blocked. It gets the child's name.
- */
-int serv_flush(int fd, atomic_bool *in_doubt);
+/* The descriptors that gnbd_flush is started with. */
+#define SERV_FLUSH_SOCKET 3
+#define SERV_FLUSH_DISK 4
+#define SERV_FLUSH_STATUS 5
+
+/* One call at a time. The server must ignore SIGCHLD, since nobody reaps the process. */
+struct serv_flusher {
+	const char *name; /* of the export */
+	int disk, status_fd; /* borrowed */
+	int socket; /* -1: no process runs */
+};
+
+/* 0 or negative errno. */
+int serv_flusher_start(struct serv_flusher *f);
+/* As serv_status_flush(). A process that has ended is replaced. Without one, the calling thread flushes. */
+int serv_flusher_flush(struct serv_flusher *f, struct serv_status *status);
+/* The process ends as if the server had died. wait: until it has closed the disk. */
+void serv_flusher_stop(struct serv_flusher *f, bool wait);
 
 #endif

@@ -44,7 +44,7 @@ static int64_t carry_out(struct serv_pool *p, const struct serv_op *op)
 		r = pwrite(op->fd, op->buf + op->done, len, at);
 		break;
 	case SERV_SYNC:
-		return serv_cache_flush(p->cache, op->fd);
+		return serv_cache_flush(p->cache);
 	case SERV_ALLOCATE:
 		r = fallocate(op->fd, op->mode, (off_t)op->offset, (off_t)op->length);
 		break;

@@ -16,6 +16,7 @@ import subprocess
 import sys
 import threading
 import time
+from unittest import mock
 
 import nbd
 
@@ -91,6 +92,10 @@ def drain(h):
 def logged(text):
     with open(os.environ["HAWSER_LOG_DIR"] + "/gnbd_serv.log", encoding="utf-8") as f:
         return text in f.read()
+
+
+def await_log(text):
+    until(lambda: logged(text), "a line in the log: " + text)
 
 
 def fields(data):
@@ -300,7 +305,7 @@ def test_device_that_fails_only_one_flush():
             writer.pwrite(b"A" * 4096, 0)
             assert fails(other.pwrite, b"B" * 4096, MIB, nbd.CMD_FLAG_FUA)
             assert fails(writer.flush), "another client's FUA write has consumed the error"
-            until(lambda: logged(name + ": a flush or a write-back has failed"), "a line in the log")
+            await_log(name + ": a flush or a write-back has failed")
             for _ in range(30):
                 writes = [(h, h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(4096)), (n * 8 + k) * 65536,
                                            flags=nbd.CMD_FLAG_FUA))
@@ -332,7 +337,7 @@ def test_device_loss_without_a_client_is_logged_and_not_read_back():
             os.fsync(f.fileno())
         on_disk = pathlib.Path(FOLDER, "small/disk").read_bytes()
         assert connect("unwatched").pread(8 * MIB, 0) == on_disk, "a new client reads what the disk does not have"
-        until(lambda: logged("unwatched: a flush or a write-back has failed"), "a line in the log")
+        await_log("unwatched: a flush or a write-back has failed")
 
 
 def test_device_lost_pages_are_not_read_from_a_new_export():
@@ -377,16 +382,61 @@ def test_device_loss_fails_a_flush_at_the_next_server():
             assert fails(connect("x").flush)
 
 
-def test_uncached_export_ends_the_epoch_of_a_killed_server():
-    path = image("between")
-    with server():
-        export("x", path, "-c")
-        before = login("x")
-    with server():
-        export("x", path)
-        run("./gnbd_export", "-r", "x")
-        export("x", path, "-c")
-        assert login("x") != before
+def test_device_loss_that_a_killed_server_has_not_seen():
+    """Another program's fsync has consumed the error, so no file that is opened later gets it."""
+    for uncached_first in (False, True):
+        with disk_that_fills_up() as device:
+            name = "unseen%d" % uncached_first
+            with server():
+                export(name, device, "-c")
+                before, h = login(name), connect(name)
+                lose_a_write(h, device)
+            with server():
+                if uncached_first:
+                    export(name, device)
+                    connect(name).flush()
+                    run("./gnbd_export", "-O", "-r", name)
+                export(name, device, "-c")
+                assert login(name) != before and fails(connect(name).flush)
+                await_log(name + ": the disk's last cached export was not closed, and its cache could not be written")
+
+
+def test_device_is_flushed_when_its_server_dies():
+    """The signal is the one that systemd sends to what is left of a unit. The last close of a device would flush it too."""
+    path = image("orphan")
+    with loop(path) as device, open(device, "rb"):
+        with server() as process:
+            export("x", device, "-c")
+            before = login("x")
+            connect("x").pwrite(b"B" * MIB, 0)
+            os.kill(flusher(process), signal.SIGTERM)
+        with server():
+            export("x", device, "-c")
+            assert login("x") == before and pathlib.Path(path).read_bytes()[:MIB] == b"B" * MIB
+
+
+def test_device_epoch_outlives_its_server_only_with_a_flusher():
+    for replaced in (False, True):
+        with loop(image("flusher")) as device:
+            with server() as process:
+                export("x", device, "-c")
+                before = login("x")
+                os.kill(flusher(process), signal.SIGKILL)
+                until(lambda process=process: not flushers(process), "the process to be reaped")
+                if replaced:
+                    connect("x").flush()
+            with server():
+                export("x", device, "-c")
+                assert (login("x") == before) == replaced
+
+
+def test_device_is_flushed_without_the_program_gnbd_flush():
+    path = image("alone")
+    with loop(path) as device, mock.patch.dict(os.environ, HAWSER_LIBEXEC_DIR=FOLDER), server():
+        export("x", device, "-c")
+        connect("x").pwrite(b"B", 0, nbd.CMD_FLAG_FUA)
+        assert pathlib.Path(path).read_bytes()[:2] == b"BD"
+        await_log("gnbd_flush cannot be started (No such file")
 
 
 def test_epoch_outlives_a_removal_that_cannot_be_recorded():
@@ -479,8 +529,7 @@ def test_device_that_hangs_keeps_no_other_export_open():
                 else:
                     await_write(device)
                 process.terminate()
-                line = "hung: its cache is still being written" if cached else "hung: not closed"
-                until(lambda line=line: logged(line), "a line in the log")
+                await_log("hung: its cache is still being written" if cached else "hung: not closed")
                 assert cached or closed in records()
                 until(lambda closed=closed: closed in records(), "the healthy export to be closed")
 
@@ -493,6 +542,43 @@ def flushers(process):
             if b"\nPPid:\t%d\n" % process.pid in text and text.startswith(b"Name:\tgnbd_flush\n"):
                 found.append(int(folder.name))
     return found
+
+
+def flusher(process):
+    until(lambda: flushers(process), "gnbd_flush to start")
+    return flushers(process)[0]
+
+
+def test_device_that_hangs_while_its_flusher_is_killed():
+    """The killed process may have consumed an error."""
+    with disk_that_can_hang() as device, server() as process:
+        export("x", device, "-c")
+        h = connect("x")
+        h.pwrite(b"B" * MIB, 0)
+        with hanging():
+            cookie = h.aio_flush()
+            await_write(device)
+            os.kill(flusher(process), signal.SIGKILL)
+        drain(h)
+        assert fails(h.aio_command_completed, cookie)
+
+
+def test_device_that_hangs_after_a_kill_holds_up_only_its_own_export():
+    with disk_that_can_hang() as device, contextlib.ExitStack() as stack:
+        first = stack.enter_context(server())
+        export("late", device, "-c")
+        before = login("late")
+        with hanging():
+            connect("late").pwrite(b"B" * MIB, 0)
+            first.kill()
+            first.wait(60)
+            stack.enter_context(server())
+            late = stack.enter_context(subprocess.Popen(["./gnbd_export", "-q", "-e", "late", "-d", device, "-c"]))
+            await_log("late: waits until the cache")
+            export("healthy", image("healthy"), "-c")
+            connect("healthy").flush()
+            assert late.poll() is None and fails(connect, "late")
+        assert late.wait(60) == 0 and login("late") == before
 
 
 def test_device_that_hangs_in_the_flush_of_a_killed_server():
@@ -512,7 +598,7 @@ def test_device_that_hangs_in_the_flush_of_a_killed_server():
                 export(name, device, "-c")
                 assert (login(name) != before) == fails(connect(name).flush) == (name != "flushed"), name
                 if name == "unknown":
-                    until(lambda: logged("unknown: the last gnbd_serv ended during a flush"), "a line in the log")
+                    await_log("unknown: the disk's last cached export was not closed, and its gnbd_flush was killed")
 
 
 def test_queued_reads_with_tls_get_their_own_data():

@@ -9,4 +9,4 @@ fi
 # shellcheck disable=SC1091
 . "${srcdir:-.}/tests/cli/expect.sh"
 ip link set lo up || exit 77
-unshare -m /usr/bin/python3 -B "$src/tests/cli/test_gnbd_data.py" "$tmp"
+HAWSER_LIBEXEC_DIR=$PWD unshare -m /usr/bin/python3 -B "$src/tests/cli/test_gnbd_data.py" "$tmp"

@@ -23,6 +23,7 @@ int __wrap_clock_gettime(clockid_t clock, struct timespec *ret);
 static sem_t begun, may_end;
 static atomic_uint n_flushes, losses_at_begin;
 static atomic_int flush_error, elapsed_s;
+static const struct serv_disk disk;
 static struct serv_cache cache;
 static struct serv_pool *pool;
 static struct serv_aio *a, *b; /* two connections */
@@ -80,7 +81,7 @@ static unsigned completed(struct serv_aio *aio, int error)
 
 static int set_up(void **state)
 {
-	cache = (struct serv_cache){ .witness = -1 };
+	cache = (struct serv_cache){ .disk = &disk, .witness = -1 };
 	n_flushes = 0;
 	pool = serv_pool_new(&cache);
 	a = serv_aio_new(-1, true, STDERR_FILENO, pool);

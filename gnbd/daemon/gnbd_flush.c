@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* gnbd_flush NAME: runs the flushes of one cached export, and a final one if its gnbd_serv dies. See serv_flush.h. */
+#include "config.h"
+
+#include <stdio.h>
+#include <sys/socket.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "serv_flush.h"
+
+static void serve(struct serv_status *status)
+{
+	char request;
+
+	while (recv(SERV_FLUSH_SOCKET, &request, 1, 0) == 1) {
+		const int result = serv_status_flush(status, SERV_FLUSH_DISK);
+
+		(void)send(SERV_FLUSH_SOCKET, &result, sizeof(result), MSG_NOSIGNAL);
+	}
+}
+
+int main(int argc, char **argv)
+{
+	struct serv_status *status = argc == 2 ? serv_status_map(SERV_FLUSH_STATUS) : NULL;
+	bool lost = false;
+
+	if (!status) {
+		fprintf(stderr, "gnbd_flush: only gnbd_serv starts this program; see gnbd_serv(8)\n");
+		return 2;
+	}
+	serve(status);
+	if (atomic_load(&status->dirty)) {
+		(void)serv_status_flush(status, SERV_FLUSH_DISK);
+		lost = atomic_load(&status->in_doubt);
+		atomic_store(&status->dirty, false);
+	}
+	close(SERV_FLUSH_DISK); /* before the status file's lock goes: the next export opens a device exclusively */
+	if (lost)
+		syslog(LOG_DAEMON | LOG_ERR, "%s: its cache could not be written: writes are lost; check the file system on it",
+			argv[1]);
+	return lost;
+}

@@ -110,7 +110,11 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		d.size = (uint64_t)st.st_size;
 		d.dev = st.st_dev;
 		d.ino = st.st_ino;
-		d.in_memory = fstatfs(d.fd, &fs) == 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC);
+		if (fstatfs(d.fd, &fs) == 0) {
+			d.in_memory = fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC;
+			/* The pages belong to the upper layer's file, which sync_file_range(2) does not reach. */
+			d.write_through = fs.f_type == OVERLAYFS_SUPER_MAGIC && !direct && !readonly;
+		}
 	}
 	d.size -= d.size % SECTOR;
 	if (!d.size)

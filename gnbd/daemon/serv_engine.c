@@ -134,6 +134,11 @@ static void log_cache(const struct serv_export *x)
 			"%s: %s cannot be made, so a kill of gnbd_serv fails imports with unflushed writes; make room there, and "
 			"export it again",
 			spec->name, x->cache.status_path);
+	if (x->disk.write_through)
+		clu_log(CLU_WARNING,
+			"%s: every write is flushed, since overlayfs hides write-back errors from reads; for speed, move %s to "
+			"another file system",
+			spec->name, spec->path);
 	if (x->cache.flusher_error)
 		clu_log(CLU_WARNING,
 			"%s: %s/gnbd_flush cannot be started (%s), so a kill of gnbd_serv fails imports with unflushed writes; "

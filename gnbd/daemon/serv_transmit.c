@@ -278,7 +278,7 @@ static enum went next(struct reader *r)
 	error = nbd_request_check(&r->w.t->session, &q);
 	if (!error && r->w.lost)
 		error = NBD_EIO;
-	if (r->w.t->write_through)
+	if (r->w.t->write_through || r->w.t->disk->write_through)
 		q.flags |= NBD_FUA;
 	if (q.type == NBD_WRITE)
 		went = write_begins(r, &q, error);

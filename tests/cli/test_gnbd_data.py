@@ -601,6 +601,20 @@ def test_device_that_hangs_in_the_flush_of_a_killed_server():
                     await_log("unknown: the disk's last cached export was not closed, and its gnbd_flush was killed")
 
 
+def test_device_under_overlayfs_has_each_acknowledged_write():
+    top, data = FOLDER + "/frozen/", os.urandom(512)
+    with disk_that_can_hang(), contextlib.ExitStack() as stack:
+        for name in ("lower", "upper", "work", "merged"):
+            os.mkdir(top + name)
+        run("mount", "-t", "overlay", "-o", f"lowerdir={top}lower,upperdir={top}upper,workdir={top}work", "none",
+            top + "merged")
+        stack.callback(run, "umount", "-l", top + "merged")
+        with server():
+            export("x", image("frozen/merged/file", MIB), "-c")
+            connect("x").pwrite(data, 0)
+            assert data in pathlib.Path(FOLDER, "fs").read_bytes()
+
+
 def test_queued_reads_with_tls_get_their_own_data():
     data, path = os.urandom(8 * MIB), image("queue")
     with open(path, "wb") as f:
@@ -754,7 +768,7 @@ for test_name in sys.argv[2:] or [name for name in list(globals()) if name.start
     if test_name.startswith("test_device") and not os.access("/dev/loop-control", os.W_OK):
         print("skipped, since there are no loop devices:", test_name)
         continue
-    if test_name.startswith("test_device_that_hangs") and "REAL_ROOT" not in os.environ:
+    if test_name.startswith(("test_device_that_hangs", "test_device_under")) and "REAL_ROOT" not in os.environ:
         print("skipped, since only root can mount ext4:", test_name)
         continue
     print(test_name, flush=True)

@@ -23,6 +23,7 @@
 #include "serv_listen.h"
 
 #define FENCE_FILE_MAX (2u * 1024 * 1024) /* the history with the most imports of earlier releases */
+#define EXIT_NOT_CLOSED 8 /* also in gnbd_serv.service; systemd has other names for 2 to 7 */
 #define MAX_ADDRESSES 16u
 #define DRAIN_START_MS 2000u /* the kernel needs a moment for an idle ring as well */
 #define DRAIN_RETRY_MS 100u
@@ -98,7 +99,8 @@ static void device_close(void *device)
 	for (unsigned i = 0; i < MAX_ADDRESSES; i++)
 		serv_listen_free(d->listen[i]);
 	(void)qb_loop_poll_del(d->loop, d->engine->event);
-	serv_engine_free(d->engine);
+	if (!serv_engine_free(d->engine))
+		clu_shell_close_failed(d->s, EXIT_NOT_CLOSED);
 	free(d);
 }
 

@@ -251,6 +251,7 @@ static bool start_closer(struct serv_export *x, void *(*run)(void *))
 static void free_export(struct serv_engine *e, struct serv_export *x)
 {
 	serv_say(e, GNBD_SAID_CLOSED, x->close_id, x->close_error, NULL, 0);
+	e->close_failed |= e->ending && x->close_error;
 	e->n_closing--;
 	(void)pthread_cond_signal(&e->gone);
 	free(x);
@@ -810,10 +811,10 @@ static bool close_unused_exports(struct serv_engine *e)
 	return true;
 }
 
-void serv_engine_free(struct serv_engine *e)
+bool serv_engine_free(struct serv_engine *e)
 {
 	struct serv_word *w;
-	bool gone;
+	bool gone, closed;
 
 	(void)pthread_mutex_lock(&e->lock);
 	e->ending = true;
@@ -831,9 +832,10 @@ void serv_engine_free(struct serv_engine *e)
 			x->spec.path);
 	if (e->n_closing)
 		clu_log(CLU_ERR, "the cache of a removed export is not written back yet; see why its disk hangs");
+	closed = !e->close_failed && !e->exports && !e->n_closing;
 	(void)pthread_mutex_unlock(&e->lock);
 	if (!gone)
-		return; /* a disk hangs: what its threads use stays for them */
+		return closed; /* a disk hangs: what its threads use stays for them */
 	while (e->refused)
 		act_allow(e, e->refused->node);
 	while ((w = serv_engine_word(e)) != NULL)
@@ -842,4 +844,5 @@ void serv_engine_free(struct serv_engine *e)
 	(void)pthread_mutex_destroy(&e->lock);
 	(void)pthread_cond_destroy(&e->gone);
 	free(e);
+	return closed;
 }

@@ -110,13 +110,17 @@ struct serv_engine {
 	struct serv_refused *refused;
 	struct gnbd_nodes nodes;
 	bool admits, ending;
+	bool close_failed; /* of an export, while ending */
 	bool drained; /* no write of an earlier server can land any more */
 	uint64_t last_asked, last_serial;
 };
 
 struct serv_engine *serv_engine_new(const struct serv_engine_cfg *cfg);
-/* Cuts all off and waits for them, 5 s at most. Then closes every export that nobody uses. From the loop's thread. */
-void serv_engine_free(struct serv_engine *e);
+/*
+ * Cuts all off and waits for them, 5 s at most. Then closes every export that nobody uses. From the loop's thread.
+ * False: an export has lost writes, or its disk hangs.
+ */
+bool serv_engine_free(struct serv_engine *e);
 
 /* Until this call no client is let in, and no fencing is confirmed. */
 void serv_engine_drained(struct serv_engine *e);

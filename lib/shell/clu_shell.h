@@ -75,6 +75,9 @@ void clu_shell_changed(struct clu_shell *s);
 /* From a device's open(): a warning that the caller of a successful start sees on its standard error. */
 void clu_shell_start_warning(struct clu_shell *s, const char *text);
 
+/* From a device's close(): the daemon exits with this code in place of 0. */
+void clu_shell_close_failed(struct clu_shell *s, int code);
+
 /* From now on somebody relies on this daemon: its sudden end resets the machine. */
 void clu_shell_arm(struct clu_shell *s);
 

@@ -59,6 +59,12 @@ start_failed(const struct start_end *e, int code, const char *fmt, ...)
 	clu_buf_free(&b);
 }
 
+void clu_shell_close_failed(struct clu_shell *s, int code)
+{
+	if (!s->code)
+		s->code = code;
+}
+
 void clu_shell_start_warning(struct clu_shell *s, const char *text)
 {
 	clu_buf_printf(&s->start_warning, "warning: %s", text);

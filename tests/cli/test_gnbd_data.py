@@ -171,7 +171,7 @@ def test_identity_and_epoch():
         export("x", path, "-c")
         assert login("x") == first, "the cache outlives a server that is killed"
         process.terminate()
-        process.wait(60)
+        assert process.wait(60) == 0
     record, = [p for p in glob.glob(FOLDER + "/gnbd/*") if run("cat", p) == "%d closed" % first[1]]
     with server():
         export("x", path, "-c")
@@ -478,7 +478,7 @@ def test_device_loss_at_a_stop_is_logged():
         export("stopped", device, "-c")
         connect("stopped").pwrite(b"B" * 4 * MIB, 0)
         process.terminate()
-        process.wait(60)
+        assert process.wait(60) == 8
         assert logged("stopped: its cache could not be written")
 
 
@@ -532,6 +532,7 @@ def test_device_that_hangs_keeps_no_other_export_open():
                 await_log("hung: its cache is still being written" if cached else "hung: not closed")
                 assert cached or closed in records()
                 until(lambda closed=closed: closed in records(), "the healthy export to be closed")
+            assert process.wait(60) == (0 if cached else 8)
 
 
 def flushers(process):

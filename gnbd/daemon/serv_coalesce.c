@@ -5,6 +5,17 @@
 #define WINDOWS_BETWEEN_TRIALS 16
 #define LEAST_REQUESTS 40 /* in a window: a slower client has nothing to gain */
 #define WORTH 1.1 /* coalescing halves the processor time, so polling must win by this much */
+#define BYTES_PER_NS 3u /* more than one thread encrypts and sends */
+#define DATA_MAX_NS 200000u
+
+uint32_t serv_coalesce_data_ns(uint64_t missing)
+{
+	const uint64_t ns = missing / BYTES_PER_NS;
+
+	if (missing <= UINT64_C(2) * SERV_COALESCE_BYTES)
+		return 0;
+	return ns < DATA_MAX_NS ? (uint32_t)ns : DATA_MAX_NS;
+}
 
 void serv_coalesce_round(struct serv_coalesce *c, uint64_t now_ns, unsigned requests)
 {

@@ -23,4 +23,9 @@ struct serv_coalesce {
 /* A round ends with its answers being sent. */
 void serv_coalesce_round(struct serv_coalesce *c, uint64_t now_ns, unsigned requests);
 
+#define SERV_COALESCE_BYTES (64 * 1024) /* of a WRITE's data in the socket: worth receiving at once */
+
+/* How long to sleep while so many bytes of a WRITE are still to come. Less than the fastest sender needs for them. */
+uint32_t serv_coalesce_data_ns(uint64_t missing);
+
 #endif

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -419,6 +420,17 @@ static void await_disk(struct reader *r, bool want_input)
 		(void)receive(r, false);
 }
 
+/* A TLS client may send a large WRITE record by record. A wake-up for each record slows both sides. */
+static void let_data_gather(const struct reader *r)
+{
+	const struct nbd_link *link = r->w.t->link;
+	const uint32_t ns = r->write.on ? serv_coalesce_data_ns(r->write.q.length - r->write.done - (r->end - r->at)) : 0;
+	int queued;
+
+	if (ns && link->tls && !nbd_link_pending(link) && ioctl(link->fd, FIONREAD, &queued) == 0 && queued < SERV_COALESCE_BYTES)
+		(void)nanosleep(&(struct timespec){ .tv_nsec = ns }, NULL);
+}
+
 static void serve(struct reader *r)
 {
 	enum went went;
@@ -435,6 +447,7 @@ static void serve(struct reader *r)
 				NBD_ESHUTDOWN);
 		}
 		serv_answer_flush(&r->w);
+		let_data_gather(r);
 		if (!r->w.n_waiting)
 			await_input(r);
 		else if (r->w.n_waiting == 1 && r->write.on && r->write.req)

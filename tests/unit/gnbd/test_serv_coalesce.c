@@ -35,9 +35,18 @@ static void it_follows_the_depth_of_the_client(void **state)
 	assert_in_range(coalesced_ms(1), 0, 4);
 }
 
+static void only_a_large_write_is_slept_for_and_briefly(void **state)
+{
+	assert_int_equal(serv_coalesce_data_ns(4096), 0);
+	assert_int_equal(serv_coalesce_data_ns(1 << 17), 0);
+	assert_in_range(serv_coalesce_data_ns(1 << 18), 1, 100000);
+	assert_in_range(serv_coalesce_data_ns(1 << 25), 100000, 200000);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(it_follows_the_depth_of_the_client) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(it_follows_the_depth_of_the_client),
+		cmocka_unit_test(only_a_large_write_is_slept_for_and_briefly) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -151,3 +151,20 @@ systemd-run -p WorkingDirectory=/mnt sh -c 'trap "sleep 3; seq 100000 >last; exi
     one.sh("""gnbd_export -r disk && e2fsck -fn /srv/disk && ! dumpe2fs -h /srv/disk | grep needs_recovery &&
 [ "$(debugfs -R 'cat /file' /srv/disk)" = "$(seq 200000)" ] &&
 [ "$(debugfs -R 'cat /last' /srv/disk)" = "$(seq 100000)" ]""")
+
+
+@BY_HAND
+@pytest.mark.parametrize("whom", ("main", "all"))
+def test_unflushed_write_when_gnbd_serv_is_killed(cluster, whom):
+    """gnbd_flush outlives the unit's main process. Without it, nobody can vouch for the write."""
+    one, two = cluster.machines
+    one.sh(f"truncate -s 8M /srv/{whom} && systemctl start gnbd_serv && gnbd_export -e {whom} -d /srv/{whom} -c")
+    two.sh("modprobe nbd && gnbd_import -i n1")
+    if whom == "all":  # it would race with the signal
+        one.sh("kill -STOP $(pidof gnbd_flush)")
+    two.sh(f"yes | dd of=/dev/gnbd/{whom} bs=4k count=1 iflag=fullblock oflag=direct")
+    one.sh(f"systemctl kill -s KILL --kill-whom={whom} gnbd_serv")
+    one.wait_for(f"gnbd_export -e {whom} -d /srv/{whom} -c")
+    assert (two.sh(f"sync /dev/gnbd/{whom}", check=False).code == 0) == (whom == "main")
+    two.sh(f"gnbd_import -O -r {whom}")
+    one.sh(f"gnbd_export -O -r {whom} && systemctl stop gnbd_serv && ! pidof gnbd_flush")

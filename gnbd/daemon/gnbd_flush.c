@@ -32,12 +32,14 @@ int main(int argc, char **argv)
 	serve(status);
 	if (atomic_load(&status->dirty)) {
 		(void)serv_status_flush(status, SERV_FLUSH_DISK);
-		lost = atomic_load(&status->in_doubt);
+		if (lseek(SERV_FLUSH_DISK, 0, SEEK_END) < (off_t)atomic_load(&status->size))
+			atomic_store(&status->gone, true);
+		lost = atomic_load(&status->in_doubt) || atomic_load(&status->gone);
 		atomic_store(&status->dirty, false);
 	}
 	close(SERV_FLUSH_DISK); /* before the status file's lock goes: the next export opens a device exclusively */
 	if (lost)
-		syslog(LOG_DAEMON | LOG_ERR, "%s: its cache could not be written: writes are lost; check the file system on it",
+		syslog(LOG_DAEMON | LOG_ERR, "%s: its cache could not be written: writes may be lost; check the file system on it",
 			argv[1]);
 	return lost;
 }

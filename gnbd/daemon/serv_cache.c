@@ -108,7 +108,7 @@ static struct serv_status *open_status(struct serv_cache *c, int create)
 		unlock_status(c->status_fd);
 		return NULL;
 	}
-	if (atomic_load(&s->dirty) || atomic_load(&s->in_doubt)) {
+	if (atomic_load(&s->dirty) || atomic_load(&s->in_doubt) || atomic_load(&s->gone)) {
 		c->earlier = atomic_load(&s->dirty) ? SERV_EARLIER_UNKNOWN : SERV_EARLIER_FAILED;
 		atomic_store(&s->lost_pages, true);
 		atomic_store(&s->fail_flush, true);
@@ -171,6 +171,8 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 		c->first_epoch = new_epoch();
 	atomic_store(&c->status->epoch, c->first_epoch);
 	atomic_store(&c->status->in_doubt, false);
+	atomic_store(&c->status->gone, false);
+	atomic_store(&c->status->size, d->size);
 	if (has_flusher(c)) {
 		atomic_store(&c->status->dirty, true);
 		c->flusher = (struct serv_flusher){ .name = spec->name, .disk = d->fd, .status_fd = c->status_fd, .socket = -1 };
@@ -183,6 +185,7 @@ int serv_cache_flush(struct serv_cache *c)
 {
 	int r;
 
+	atomic_store(&c->unflushed, false);
 	if (has_flusher(c))
 		r = serv_flusher_flush(&c->flusher, c->status);
 	else
@@ -210,6 +213,7 @@ void serv_cache_abandon(struct serv_cache *c)
 int serv_cache_close(struct serv_cache *c)
 {
 	unsigned before = atomic_load(&c->losses);
+	const bool unflushed = atomic_load(&c->unflushed);
 	int r;
 
 	if (c->witness < 0)
@@ -220,10 +224,15 @@ int serv_cache_close(struct serv_cache *c)
 	atomic_store(&c->status->dirty, false);
 	serv_cache_drop_lost_pages(c);
 	/* Without this record the next boot starts a new epoch, which is safe. */
-	if (serv_cache_disk_gone(c))
+	if (serv_cache_disk_gone(c)) {
 		(void)unlink(c->record);
-	else if (store(c, atomic_load(&c->losses), CLOSED) >= 0 && !atomic_load(&c->status->lost_pages))
+		atomic_store(&c->status->epoch, 0);
+		atomic_store(&c->status->gone, false);
+		if (unflushed && !r)
+			r = -ENXIO;
+	} else if (store(c, atomic_load(&c->losses), CLOSED) >= 0 && !atomic_load(&c->status->lost_pages)) {
 		(void)unlink(c->status_path);
+	}
 	serv_cache_abandon(c);
 	return r;
 }
@@ -276,7 +285,10 @@ uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)
 
 bool serv_cache_disk_gone(struct serv_cache *c)
 {
-	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && serv_disk_gone(c->disk))
+	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && serv_disk_gone(c->disk)) {
+		if (c->status)
+			atomic_store(&c->status->gone, true);
 		atomic_store(&c->gone, true);
+	}
 	return atomic_load_explicit(&c->gone, memory_order_relaxed);
 }

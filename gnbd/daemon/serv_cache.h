@@ -19,7 +19,7 @@
 /* How the disk's last cached export ended. */
 enum serv_earlier {
 	SERV_EARLIER_FLUSHED, /* or there was none */
-	SERV_EARLIER_FAILED, /* its server died, and a flush failed */
+	SERV_EARLIER_FAILED, /* its server died, and a flush failed or the disk shrank */
 	SERV_EARLIER_UNKNOWN, /* its server died, and no gnbd_flush has finished */
 };
 
@@ -34,6 +34,7 @@ struct serv_cache {
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
 	atomic_bool fail_close; /* a write-back has failed, and nobody has flushed since */
+	atomic_bool unflushed; /* a WRITE has gone to the cache since the last flush began */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX], status_path[PATH_MAX];

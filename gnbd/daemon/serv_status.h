@@ -18,6 +18,8 @@ struct serv_status {
 	atomic_bool lost_pages; /* the page cache may hold data that did not reach the disk */
 	atomic_bool fail_flush; /* a write-back has failed, and only imports have flushed since */
 	atomic_bool dirty; /* the export was opened, and its final flush has not ended */
+	atomic_bool gone; /* the disk has vanished or shrunk, which drops dirty pages without an error */
+	_Atomic uint64_t size; /* of the export */
 };
 
 /* NULL: it cannot be mapped. */

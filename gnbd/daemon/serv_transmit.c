@@ -78,6 +78,7 @@ static int write_now(struct serv_transmit *t, const uint8_t *data, size_t len, u
 			offset += (uint64_t)n;
 		}
 	}
+	atomic_store_explicit(&t->cache->unflushed, true, memory_order_relaxed);
 	return 0;
 }
 

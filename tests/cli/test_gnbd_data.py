@@ -616,6 +616,40 @@ def test_device_under_overlayfs_has_each_acknowledged_write():
             assert data in pathlib.Path(FOLDER, "fs").read_bytes()
 
 
+def test_device_that_shrank_ends_the_epoch_of_a_killed_server():
+    for noticed in (True, False):
+        path = image("shrunk")
+        with loop(path) as device:
+            def resize(size, path=path, device=device):
+                os.truncate(path, size)
+                run("losetup", "-c", device)
+            with server() as process:
+                export("x", device, "-c")
+                before, h, pid = login("x"), connect("x"), flusher(process)
+                resize(MIB)
+                if noticed:
+                    assert fails(h.pread, 512, 0)
+                    resize(8 * MIB)
+            until(lambda pid=pid: not os.path.exists("/proc/%d/exe" % pid), "gnbd_flush to end")
+            resize(8 * MIB)
+            with server():
+                export("x", device, "-c")
+                assert login("x") != before
+
+
+def test_disk_that_shrank_fails_a_stop_with_unflushed_writes():
+    for flushed in (False, True):
+        with server() as process:
+            export("x", image("cut"), "-c")
+            h = connect("x")
+            h.pwrite(b"B", 6 * MIB)
+            if flushed:
+                h.flush()
+            os.truncate(FOLDER + "/cut", MIB)
+            process.terminate()
+            assert process.wait(60) == (0 if flushed else 8)
+
+
 def test_queued_reads_with_tls_get_their_own_data():
     data, path = os.urandom(8 * MIB), image("queue")
     with open(path, "wb") as f:

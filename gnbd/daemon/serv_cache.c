@@ -255,7 +255,7 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 		atomic_store(&c->status->epoch, serv_cache_epoch(c, atomic_fetch_add(&c->losses, 1) + 1));
 		atomic_store(&c->status->lost_pages, true);
 		/* Left to the next flush, the error would count twice, and fail imports that were made after the loss. */
-		if (write_back_failed(c, c->disk->fd)) {
+		if (write_back_failed(c, c->disk->fd) || flush_failed) {
 			atomic_store(&c->status->fail_flush, true);
 			atomic_store(&c->fail_close, true);
 		}

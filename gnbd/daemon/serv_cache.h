@@ -33,7 +33,7 @@ struct serv_cache {
 	int witness;
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
-	atomic_bool fail_close; /* a write-back has failed, and nobody has flushed since */
+	atomic_bool fail_close; /* a write-back or a flush has failed, and no flush was answered since */
 	atomic_bool unflushed; /* a WRITE has gone to the cache since the last flush began */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];

@@ -811,6 +811,33 @@ static bool close_unused_exports(struct serv_engine *e)
 	return true;
 }
 
+/* With the lock held. A slow request must not keep a cache from being written back and recorded. */
+static bool cache_in_use(const struct serv_engine *e)
+{
+	bool any = false;
+
+	for (const struct serv_export *x = e->exports; x; x = x->next) {
+		if (!serv_cache_epoch(&x->cache, 0))
+			continue;
+		clu_log(CLU_WARNING, "%s: a request still waits for %s; if this lasts, see why that disk hangs", x->spec.name,
+			x->spec.path);
+		any = true;
+	}
+	return any;
+}
+
+/* With the lock held. The core has ended, and logs these no more. */
+static void log_late_losses(struct serv_engine *e)
+{
+	for (const struct serv_word *w = e->words; w; w = w->next) {
+		if (w->what != GNBD_SAID_LOST)
+			continue;
+		clu_log(CLU_ERR, "%s: a flush failed during the stop, so writes may be lost; check the file system on it",
+			(const char *)w->data);
+		e->close_failed = true;
+	}
+}
+
 bool serv_engine_free(struct serv_engine *e)
 {
 	struct serv_word *w;
@@ -824,9 +851,12 @@ bool serv_engine_free(struct serv_engine *e)
 	}
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		serv_cut(s);
-	gone = all_gone(e);
-	while (close_unused_exports(e))
-		;
+	do {
+		gone = all_gone(e);
+		while (close_unused_exports(e))
+			;
+	} while (cache_in_use(e));
+	log_late_losses(e);
 	for (const struct serv_export *x = e->exports; x; x = x->next)
 		clu_log(CLU_ERR, "%s: not closed, since a request still waits for %s; see why that disk hangs", x->spec.name,
 			x->spec.path);

@@ -235,6 +235,11 @@ static void answer_before_end(struct serv_work *w, const struct serv_req *r)
 		w->error = -ESTALE;
 }
 
+static bool client_listens(const struct serv_work *w)
+{
+	return !atomic_load(w->t->cut) && (!w->error || w->error == -ESTALE);
+}
+
 static void answer(struct serv_work *w, struct serv_req *r)
 {
 	const bool flush = r->op.kind == SERV_SYNC, failed = r->op.error;
@@ -245,7 +250,7 @@ static void answer(struct serv_work *w, struct serv_req *r)
 	if (flush || r->op.error)
 		w->lost |= serv_cache_disk_gone(w->t->cache);
 	(void)serv_requests_intact(w);
-	if (flush)
+	if (flush && client_listens(w))
 		w->lost |= serv_cache_flush_reports_loss(w->t->cache, w->t->knows_epoch || w->t->write_through);
 	if (w->lost && !(flush && r->op.error))
 		r->op.error = -EIO;

@@ -650,6 +650,28 @@ def test_disk_that_shrank_fails_a_stop_with_unflushed_writes():
             assert process.wait(60) == (0 if flushed else 8)
 
 
+def test_device_that_hangs_in_a_flush_at_a_stop():
+    """The client is cut off before it hears the result."""
+    for name, size in (("failing", 24 * MIB), ("slow", MIB)):
+        with disk_that_can_hang() as device:
+            with server() as process:
+                export(name, device, "-c")
+                h = connect(name)
+                h.pwrite(b"B" * size, 0)
+                with hanging():
+                    h.aio_flush()
+                    await_write(device)
+                    process.terminate()
+                    with contextlib.suppress(nbd.Error):
+                        drain(h)
+                    if name == "slow":
+                        await_log("slow: a request still waits")
+                assert process.wait(60) == (8 if name == "failing" else 0)
+            with server():
+                export(name, device, "-c")
+                assert fails(connect(name).flush) == (name == "failing") == logged(name + ": a flush failed during")
+
+
 def test_queued_reads_with_tls_get_their_own_data():
     data, path = os.urandom(8 * MIB), image("queue")
     with open(path, "wb") as f:

@@ -132,13 +132,9 @@ void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_o
 	if (d->result > 0) {
 		static const char lost[] = "the export is removed, but its cache could not be written to the disk: acknowledged "
 					   "writes are lost; check the disk and the file system on it";
-		static const char unflushed[] =
-			"the export is removed, but no thread could be started to flush its cache; raise "
-			"gnbd_serv's limit of tasks or memory, then export and remove it again";
-		const char *why = d->result == EAGAIN ? unflushed : lost;
 
-		clu_out_note(out, CLU_ERR, "gnbd.export", e->spec.name, "", "", why, "error=%d", d->result);
-		tell(g, d->id, -EIO, why, out);
+		clu_out_note(out, CLU_ERR, "gnbd.export", e->spec.name, "", "", lost, "error=%d", d->result);
+		tell(g, d->id, -EIO, lost, out);
 	}
 	tell(g, d->id, d->result, d->result < 0 && d->len ? d->data : "", out);
 	if (d->result < 0) {

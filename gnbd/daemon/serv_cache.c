@@ -197,12 +197,10 @@ int serv_cache_flush(struct serv_cache *c)
 	return r;
 }
 
-void serv_cache_abandon(struct serv_cache *c)
+static void release(struct serv_cache *c)
 {
-	if (c->witness < 0)
-		return;
 	if (has_flusher(c))
-		serv_flusher_stop(&c->flusher, !atomic_load(&c->status->dirty));
+		serv_flusher_stop(&c->flusher);
 	if (c->status != &c->unmapped)
 		close_status(c, c->status);
 	c->status = NULL;
@@ -233,7 +231,7 @@ int serv_cache_close(struct serv_cache *c)
 	} else if (store(c, atomic_load(&c->losses), CLOSED) >= 0 && !atomic_load(&c->status->lost_pages)) {
 		(void)unlink(c->status_path);
 	}
-	serv_cache_abandon(c);
+	release(c);
 	return r;
 }
 

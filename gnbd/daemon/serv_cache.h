@@ -56,8 +56,6 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 int serv_cache_flush(struct serv_cache *c);
 /* Flushes likewise, which may take long. 0, or negative errno: acknowledged writes are lost. */
 int serv_cache_close(struct serv_cache *c);
-/* Closes at once, and leaves the flush to gnbd_flush, as a killed server does. */
-void serv_cache_abandon(struct serv_cache *c);
 
 /* How many losses there were so far. flush_failed: the caller has seen one. */
 unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed);

@@ -282,15 +282,21 @@ static void unlist_export(struct serv_engine *e, struct serv_export *x)
 
 static void drop_export(struct serv_engine *e, struct serv_export *x)
 {
-	unlist_export(e, x);
-	if (start_closer(x, close_export)) {
-		(void)pthread_detach(x->closer);
+	static const char no_thread[] = "no thread can be started to flush its cache; raise gnbd_serv's limit of tasks or "
+					"memory, and try again";
+
+	if (!start_closer(x, close_export) && serv_cache_epoch(&x->cache, 0)) {
+		x->closing = false;
+		serv_say(e, GNBD_SAID_CLOSED, x->close_id, -EAGAIN, no_thread, sizeof(no_thread));
 		return;
 	}
-	x->close_error = serv_cache_epoch(&x->cache, 0) ? EAGAIN : 0;
-	serv_cache_abandon(&x->cache);
-	serv_disk_close(&x->disk);
-	free_export(e, x);
+	unlist_export(e, x);
+	if (x->has_closer) {
+		(void)pthread_detach(x->closer);
+	} else {
+		serv_disk_close(&x->disk);
+		free_export(e, x);
+	}
 }
 
 unsigned serv_losses(struct serv_export *x)

@@ -40,7 +40,7 @@ struct serv_export {
 	uint64_t close_id; /* of who waits for its last session, else 0 */
 	pthread_t closer; /* writes the cache back */
 	bool has_closer;
-	int close_error; /* its errno; EAGAIN: it could not be started */
+	int close_error; /* its errno */
 	char description[64]; /* for clients: timeout and kind */
 };
 

@@ -62,9 +62,10 @@ int serv_flusher_start(struct serv_flusher *f)
 		return -errno;
 	r = spawn(f, pair[1]);
 	close(pair[1]);
-	f->socket = pair[0];
 	if (r < 0)
-		serv_flusher_stop(f, false);
+		close(pair[0]);
+	else
+		f->socket = pair[0];
 	return r;
 }
 
@@ -84,20 +85,19 @@ int serv_flusher_flush(struct serv_flusher *f, struct serv_status *status)
 			break;
 		if (await_reply(f, &result))
 			return result;
-		serv_flusher_stop(f, false);
+		serv_flusher_stop(f);
 		if (atomic_load(&status->in_doubt))
 			return -EIO;
 	}
 	return serv_status_flush(status, f->disk);
 }
 
-void serv_flusher_stop(struct serv_flusher *f, bool wait)
+void serv_flusher_stop(struct serv_flusher *f)
 {
 	if (f->socket < 0)
 		return;
 	(void)shutdown(f->socket, SHUT_WR);
-	if (wait)
-		(void)await_reply(f, &(int){ 0 });
+	(void)await_reply(f, &(int){ 0 });
 	close(f->socket);
 	f->socket = -1;
 }

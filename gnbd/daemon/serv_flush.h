@@ -29,7 +29,7 @@ struct serv_flusher {
 int serv_flusher_start(struct serv_flusher *f);
 /* As serv_status_flush(). A process that has ended is replaced. Without one, the calling thread flushes. */
 int serv_flusher_flush(struct serv_flusher *f, struct serv_status *status);
-/* The process ends as if the server had died. wait: until it has closed the disk. */
-void serv_flusher_stop(struct serv_flusher *f, bool wait);
+/* After the final flush. Waits until the process has closed the disk. */
+void serv_flusher_stop(struct serv_flusher *f);
 
 #endif

@@ -467,6 +467,7 @@ def test_close_when_no_thread_can_start():
         resource.prlimit(process.pid, resource.RLIMIT_AS, (used + 128 * MIB,) * 2)
         run("./gnbd_export", "-r", "direct")
         done = subprocess.run(["./gnbd_export", "-r", "removed"], capture_output=True, check=False, timeout=60)
+        assert "removed" in run("./gnbd_export")
         process.terminate()
         process.wait(60)
         result = done.returncode != 0, b"no thread" in done.stderr, closed in records()

@@ -203,6 +203,11 @@ void serv_answer_status(struct serv_work *w, const struct nbd_request *q)
 		nbd_put32(item - 8, (uint32_t)(pos - begin));
 		nbd_put32(item - 4, status);
 	}
+	/* A lost write may look like a hole. */
+	if (!serv_requests_intact(w)) {
+		serv_answer(w, q, NBD_EIO);
+		return;
+	}
 	(void)nbd_chunk_write(at, q->cookie, NBD_CHUNK_DONE, NBD_CHUNK_STATUS, 4 + 8 * n);
 	nbd_put32(at + NBD_CHUNK_BYTES, NBD_BASE_ALLOCATION_ID);
 	w->n_out += (size_t)(item - at);

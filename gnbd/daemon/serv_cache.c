@@ -31,11 +31,18 @@ static int store(const struct serv_cache *c, unsigned losses, const char *state)
 	return clu_store_write(c->record, text, (size_t)len, 0600);
 }
 
+static void inherit_loss(struct serv_cache *c, struct serv_status *s, enum serv_earlier how)
+{
+	c->earlier = how;
+	atomic_store(&s->lost_pages, true);
+	atomic_store(&s->fail_flush, true);
+}
+
 /* 0: the record is missing or damaged, or the cache that it speaks of has gone. */
-static uint64_t surviving_epoch(const struct serv_cache *c)
+static uint64_t inherit_epoch(struct serv_cache *c)
 {
 	struct clu_buf text = CLU_BUF_INIT;
-	char state[RECORD_MAX];
+	char state[RECORD_MAX] = "";
 	uint64_t epoch = 0;
 
 	if (clu_store_read(c->record, RECORD_MAX, &text) < 0 ||
@@ -43,6 +50,8 @@ static uint64_t surviving_epoch(const struct serv_cache *c)
 		epoch = 0;
 	else if (strcmp(state, CLOSED))
 		epoch = !strcmp(state, c->attachment) && c->earlier == SERV_EARLIER_FLUSHED ? atomic_load(&c->status->epoch) : 0;
+	if (!strcmp(state, UNTRACKED))
+		inherit_loss(c, c->status, SERV_EARLIER_UNKNOWN);
 	clu_buf_free(&text);
 	return epoch;
 }
@@ -108,11 +117,10 @@ static struct serv_status *open_status(struct serv_cache *c, int create)
 		unlock_status(c->status_fd);
 		return NULL;
 	}
-	if (atomic_load(&s->dirty) || atomic_load(&s->in_doubt) || atomic_load(&s->gone)) {
-		c->earlier = atomic_load(&s->dirty) ? SERV_EARLIER_UNKNOWN : SERV_EARLIER_FAILED;
-		atomic_store(&s->lost_pages, true);
-		atomic_store(&s->fail_flush, true);
-	}
+	if (atomic_load(&s->dirty))
+		inherit_loss(c, s, SERV_EARLIER_UNKNOWN);
+	else if (atomic_load(&s->in_doubt) || atomic_load(&s->gone))
+		inherit_loss(c, s, SERV_EARLIER_FAILED);
 	return s;
 }
 
@@ -163,7 +171,7 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 	c->status = open_status(c, O_CREAT);
 	if (!c->status)
 		c->status = &c->unmapped;
-	c->first_epoch = surviving_epoch(c);
+	c->first_epoch = inherit_epoch(c);
 	if (!c->first_epoch)
 		c->first_epoch = new_epoch();
 	/* The old record may say "closed" still: an epoch that is stored nowhere cannot be taken for one that survived. */

@@ -673,6 +673,35 @@ def test_device_that_hangs_in_a_flush_at_a_stop():
                 assert fails(connect(name).flush) == (name == "failing") == logged(name + ": a flush failed during")
 
 
+def test_device_lost_pages_are_dropped_after_a_server_without_a_status_file():
+    with disk_that_fills_up() as device, open(device, "rb"):
+        with server():
+            others = set(glob.glob(FOLDER + "/gnbd_serv.cache-*"))
+            export("x", device, "-c")
+            status, = set(glob.glob(FOLDER + "/gnbd_serv.cache-*")) - others
+            run("./gnbd_export", "-r", "x")
+            os.mkdir(status)
+            export("x", device, "-c")
+            h = connect("x")
+            h.pwrite(b"B" * 4 * MIB, 0)
+            assert fails(h.flush)
+        os.rmdir(status)
+        with server():
+            export("x", device, "-c")
+            assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
+
+
+def test_device_write_back_error_fails_block_status():
+    with disk_that_fills_up() as device, server():
+        export("x", device, "-c")
+        h = nbd.NBD()
+        h.add_meta_context("base:allocation")
+        h.connect_uri("nbd://127.0.0.1:%d/x" % PORT)
+        h.block_status(MIB, 0, lambda *_: 0)
+        lose_a_write(h, device)
+        assert fails(h.block_status, MIB, 0, lambda *_: 0)
+
+
 def test_queued_reads_with_tls_get_their_own_data():
     data, path = os.urandom(8 * MIB), image("queue")
     with open(path, "wb") as f:

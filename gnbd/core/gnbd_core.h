@@ -75,6 +75,7 @@ struct gnbd_take {
 /* An export as a login describes it: see GnbdLogin in gnbd.proto. */
 struct gnbd_disk_facts {
 	char uid[GNBD_UID_MAX + 1], disk_id[GNBD_ID_MAX + 1], attachment[GNBD_ID_MAX + 1], boot[GNBD_BOOT_MAX + 1];
+	char volume[GNBD_ID_MAX + 1];
 	uint64_t epoch;
 };
 

@@ -303,6 +303,7 @@ void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 	login.uid = facts.uid;
 	login.disk_id = facts.disk_id;
 	login.attachment = facts.attachment;
+	login.volume = facts.volume;
 	login.boot = facts.boot;
 	login.epoch = facts.epoch;
 	while ((w = gnbd_waiter(g, d->id)) != NULL) {

@@ -11,11 +11,20 @@ static bool was_fenced(const struct recv_origin *was, const struct recv_origin *
 	return strcmp(was->server, now->server) ? now->fenced_us > was->since_us : now->fenced_us != was->fenced_us;
 }
 
+/* A file has the same id in a snapshot of its file system. Two servers may know one volume by different ids. */
+static bool other_volume(const struct recv_origin *was, const struct recv_origin *now)
+{
+	const struct gnbd_disk_facts *a = &was->disk, *b = &now->disk;
+	const bool same_server = !strcmp(a->boot, b->boot) || (*was->server && !strcmp(was->server, now->server));
+
+	return same_server && *a->volume && *b->volume && strcmp(a->volume, b->volume);
+}
+
 static bool same_disk(const struct recv_origin *was, const struct recv_origin *now)
 {
 	const struct gnbd_disk_facts *a = &was->disk, *b = &now->disk;
 
-	if (was->size != now->size)
+	if (was->size != now->size || other_volume(was, now))
 		return false;
 	if (!*b->attachment) /* the server does not tell */
 		return true;

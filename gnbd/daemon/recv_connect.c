@@ -24,6 +24,7 @@ static void read_login(const Hawser__GnbdAnswer *answer, struct recv_offer *ret)
 	snprintf(o->disk.uid, sizeof(o->disk.uid), "%s", l->uid);
 	snprintf(o->disk.disk_id, sizeof(o->disk.disk_id), "%s", l->disk_id);
 	snprintf(o->disk.attachment, sizeof(o->disk.attachment), "%s", l->attachment);
+	snprintf(o->disk.volume, sizeof(o->disk.volume), "%s", l->volume);
 	snprintf(o->disk.boot, sizeof(o->disk.boot), "%s", l->boot);
 	o->disk.epoch = l->epoch;
 	o->fenced_us = l->fenced_us;

@@ -58,6 +58,7 @@ static void load(const struct gnbd_state *s, struct recv_record *ret)
 	memcpy(o->disk.uid, s->uid, sizeof(o->disk.uid));
 	memcpy(o->disk.disk_id, s->disk_id, sizeof(o->disk.disk_id));
 	memcpy(o->disk.attachment, s->attachment, sizeof(o->disk.attachment));
+	memcpy(o->disk.volume, s->volume, sizeof(o->disk.volume));
 	memcpy(o->disk.boot, s->server_boot, sizeof(o->disk.boot));
 	o->disk.epoch = s->epoch;
 	o->size = s->bytes ? s->bytes : s->sectors * 512;
@@ -93,6 +94,7 @@ static int save(struct recv_device *d, const struct recv_record *record)
 		memcpy(s->uid, o->disk.uid, sizeof(s->uid));
 	memcpy(s->disk_id, o->disk.disk_id, sizeof(s->disk_id));
 	memcpy(s->attachment, o->disk.attachment, sizeof(s->attachment));
+	memcpy(s->volume, o->disk.volume, sizeof(s->volume));
 	memcpy(s->server_boot, o->disk.boot, sizeof(s->server_boot));
 	s->epoch = o->disk.epoch;
 	s->bytes = o->size;

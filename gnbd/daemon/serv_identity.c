@@ -81,6 +81,10 @@ void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
 		/* The kernel reuses device numbers, but not this number. */
 		(void)serv_disk_attribute(d->dev, "diskseq", sequence, sizeof(sequence));
 	} else {
+		device_id(d->dev, &id);
+		if (id.len)
+			serv_identity_digest(clu_buf_text(&id), ret->volume);
+		clu_buf_free(&id);
 		file_id(d->fd, &id);
 	}
 	if (id.len)

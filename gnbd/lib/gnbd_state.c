@@ -57,6 +57,7 @@ static const struct field {
 	FIELD(version, NUMBER),
 	FIELD(disk_id, TEXT),
 	FIELD(attachment, TEXT),
+	FIELD(volume, TEXT),
 	FIELD(server_boot, TEXT),
 	FIELD(bytes, LARGE),
 	FIELD(epoch, LARGE),

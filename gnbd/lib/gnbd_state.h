@@ -26,7 +26,7 @@ struct gnbd_state {
 	char state[24]; /* normal, reconnecting, timed out, fenced, failed */
 	uint32_t version;
 	/* What is behind the device: see struct recv_origin. */
-	char disk_id[33], attachment[33], server_boot[64];
+	char disk_id[33], attachment[33], volume[33], server_boot[64];
 	uint64_t bytes, epoch, fenced_us, since_us;
 };
 

@@ -126,9 +126,14 @@ def control(request):
         return answer.read(struct.unpack(">16xI", answer.read(20))[0])
 
 
+def disk_facts(name):
+    """GnbdLogin of gnbd.proto."""
+    return fields(fields(control(b"\x0a\x05login\x1a%c%s\x3a\x01i\x48\x01" % (len(name), name.encode())))[8])
+
+
 def login(name):
     """The disk's id and the cache epoch, as an import is told them."""
-    got = fields(fields(control(b"\x0a\x05login\x1a%c%s\x3a\x01i\x48\x01" % (len(name), name.encode())))[8])
+    got = disk_facts(name)
     return got[6], got.get(9, 0)
 
 
@@ -700,6 +705,21 @@ def test_device_write_back_error_fails_block_status():
         h.block_status(MIB, 0, lambda *_: 0)
         lose_a_write(h, device)
         assert fails(h.block_status, MIB, 0, lambda *_: 0)
+
+
+def test_device_under_a_file_tells_it_from_its_snapshot():
+    folder, volumes = FOLDER + "/volume", []
+    os.mkdir(folder)
+    image("volume/file", MIB)
+    run("mkfs.ext4", "-q", "-d", folder, image("original", byte=b""))
+    run("cp", FOLDER + "/original", FOLDER + "/snapshot")
+    for name in ("original", "snapshot", "original"):
+        with contextlib.ExitStack() as stack, server():
+            run("mount", "-o", "loop", FOLDER + "/" + name, folder)
+            stack.callback(run, "umount", "-l", folder)
+            export("x", folder + "/file")
+            volumes.append(disk_facts("x").get(10))
+    assert volumes[0] == volumes[2] != volumes[1]
 
 
 def test_queued_reads_with_tls_get_their_own_data():

@@ -282,9 +282,25 @@ static void test_end(void **state)
 	end(&w);
 }
 
+static void test_file_in_a_snapshot(void **state)
+{
+	struct recv_origin was = first;
+	struct recv_offer o = same();
+
+	strcpy(o.origin.disk.volume, "copy");
+	assert_int_equal(judge(was, o, false), RECV_RESUME);
+	strcpy(was.disk.volume, "original");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	strcpy(o.origin.disk.boot, "boot2");
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
+	strcpy(o.origin.server, "n2");
+	assert_int_equal(judge(was, o, false), RECV_RESUME);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_file_in_a_snapshot),
 		cmocka_unit_test(test_lost_cache),
 		cmocka_unit_test(test_other_disk),
 		cmocka_unit_test(test_fence_that_was_lifted),

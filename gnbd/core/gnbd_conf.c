@@ -90,9 +90,10 @@ void gnbd_conf_apply(struct gnbd *g, struct clu_out *out)
 	g->retry_ms = CLU_NEVER;
 	/* One that clients use stays until they have gone: its removal is refused, and tried again. */
 	for (struct gnbd_export *e = g->exports; e; e = e->next) {
-		if (!e->declared || e->state != GNBD_UP || stands(g, e, out))
+		if (!e->declared || e->state == GNBD_CLOSING || stands(g, e, out))
 			continue;
-		gnbd_export_close(g, e, false, out);
+		if (e->state == GNBD_UP)
+			gnbd_export_close(g, e, false, out);
 		g->retry_ms = g->now_ms + RETRY_MS;
 	}
 	for (const struct clu_node *n = first_export(g); n; n = clu_node_next(n, "export")) {

@@ -161,7 +161,7 @@ static void list_export(struct gnbd_export *e, struct listed_export *ret, const 
 	o->readonly = e->spec.readonly;
 	o->timeout = e->spec.timeout;
 	o->sectors = e->size / 512;
-	o->invalid = e->state == GNBD_CLOSING;
+	o->invalid = e->state != GNBD_UP;
 	o->declared = e->declared;
 	o->n_allow = e->spec.n_allow;
 	o->allow = ret->allow;
@@ -196,8 +196,6 @@ static void list_all(struct gnbd *g, const struct gnbd_seen *seen, size_t n_seen
 
 	a->exports = (Hawser__GnbdExport **)at;
 	for (struct gnbd_export *e = g->exports; e; e = e->next) {
-		if (e->state == GNBD_OPENING)
-			continue;
 		list_export(e, &l->exports[a->n_exports], seen, n_seen);
 		*at++ = &l->exports[a->n_exports++].e;
 	}

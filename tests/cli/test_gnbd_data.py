@@ -584,7 +584,7 @@ def test_device_that_hangs_after_a_kill_holds_up_only_its_own_export():
             await_log("late: waits until the cache")
             export("healthy", image("healthy"), "-c")
             connect("healthy").flush()
-            assert late.poll() is None and fails(connect, "late")
+            assert late.poll() is None and fails(connect, "late") and "late (invalid)" in run("./gnbd_export")
         assert late.wait(60) == 0 and login("late") == before
 
 

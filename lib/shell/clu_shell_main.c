@@ -511,6 +511,23 @@ out:
 	return s->code;
 }
 
+/* A caller may have closed descriptors 0 to 2. The lock must not have one of them, and nothing later either. */
+static bool reserve_stdio(int *lock_fd)
+{
+	if (*lock_fd >= 0 && *lock_fd <= STDERR_FILENO) {
+		const int moved = fcntl(*lock_fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+
+		if (moved < 0)
+			return false;
+		close(*lock_fd);
+		*lock_fd = moved;
+	}
+	for (int fd = 0; fd <= STDERR_FILENO; fd++)
+		if (fcntl(fd, F_GETFD) < 0 && open("/dev/null", O_RDWR) != fd)
+			return false;
+	return true;
+}
+
 static int launch(struct clu_shell *s, int lock_fd)
 {
 	const struct clu_daemon *d = s->d;
@@ -523,6 +540,11 @@ static int launch(struct clu_shell *s, int lock_fd)
 	 */
 	(void)mallopt(M_MMAP_THRESHOLD, BIG_BLOCK);
 	clu_child_more_files();
+	if (!reserve_stdio(&lock_fd)) {
+		start_failed(&e, 1, "a standard descriptor is closed, and cannot be replaced (%s); start it with all three open",
+			strerror(errno));
+		return 1;
+	}
 	sweep(d->ops->name, lock_fd);
 	if (!s->foreground && go_background(d->ops->name, &e) < 0)
 		return 1;

@@ -37,11 +37,15 @@ def until(condition, what):
         time.sleep(0.02)
 
 
+def await_start():
+    until(lambda: not subprocess.run(["./gnbd_export"], capture_output=True, check=False).returncode, "a start")
+
+
 @contextlib.contextmanager
 def server(*options):
     with subprocess.Popen(["./gnbd_serv", "-n", "-f", *options], stderr=subprocess.DEVNULL) as process:
         try:
-            until(lambda: not subprocess.run(["./gnbd_export"], capture_output=True, check=False).returncode, "a start")
+            await_start()
             yield process
         finally:
             process.kill()
@@ -226,6 +230,16 @@ def test_killed_server_that_still_holds_its_lock():
         threading.Timer(1, fcntl.flock, (held, fcntl.LOCK_UN)).start()
         with server() as successor:
             assert successor.poll() is None
+
+
+def test_start_with_closed_standard_descriptors():
+    try:
+        run("sh", "-c", "./gnbd_serv -n <&- >&- 2>&-")
+        assert subprocess.run(["flock", "-n", FOLDER + "/gnbd_serv.pid", "true"], check=False).returncode == 1
+    finally:
+        await_start()
+        run("./gnbd_serv", "-K")
+        run("flock", FOLDER + "/gnbd_serv.pid", "true")
 
 
 @contextlib.contextmanager

@@ -128,6 +128,7 @@ static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_
 static void log_cache(const struct serv_export *x)
 {
 	const struct gnbd_spec *spec = &x->spec;
+	const bool failed = x->cache.earlier == SERV_EARLIER_FAILED;
 
 	if (x->cache.status == &x->cache.unmapped)
 		clu_log(CLU_WARNING,
@@ -145,10 +146,10 @@ static void log_cache(const struct serv_export *x)
 			"check that file, and gnbd_serv's limits",
 			spec->name, clu_path(CLU_PATH_LIBEXEC), strerror(-x->cache.flusher_error));
 	if (x->cache.earlier != SERV_EARLIER_FLUSHED)
-		clu_log(CLU_ERR, "%s: the disk's last cached export was not closed, and %s. Imports with unflushed writes fail; check the "
-				 "file system on it",
-			spec->name,
-			x->cache.earlier == SERV_EARLIER_FAILED ? "its cache could not be written" : "its gnbd_flush was killed or missing");
+		clu_log(CLU_ERR,
+			"%s: the disk's last cached export was not closed, and its %s. Imports with unflushed writes fail; "
+			"check the file system on it",
+			spec->name, failed ? "cache could not be written" : "gnbd_flush was killed or missing");
 }
 
 static void refuse_export(struct serv_export *x, int error, struct clu_buf *why)

@@ -117,8 +117,8 @@ struct serv_engine {
 
 struct serv_engine *serv_engine_new(const struct serv_engine_cfg *cfg);
 /*
- * Cuts all off, and closes every export. One without a cache epoch stays open if a request takes over 5 s. From the loop's thread.
- * False: an export has lost writes, or its disk hangs.
+ * Cuts all off, and closes every export. One without a cache epoch stays open if a request takes over 5 s.
+ * From the loop's thread. False: an export has lost writes, or its disk hangs.
  */
 bool serv_engine_free(struct serv_engine *e);
 

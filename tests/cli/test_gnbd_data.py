@@ -417,7 +417,7 @@ def test_device_loss_that_a_killed_server_has_not_seen():
                     run("./gnbd_export", "-O", "-r", name)
                 export(name, device, "-c")
                 assert login(name) != before and fails(connect(name).flush)
-                await_log(name + ": the disk's last cached export was not closed, and its cache could not be written")
+                await_log(name + ": the disk's last cached export was not closed, and its cache could not")
 
 
 def test_device_is_flushed_when_its_server_dies():

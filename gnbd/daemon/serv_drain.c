@@ -23,7 +23,8 @@ int serv_drain_open(bool cluster, struct clu_buf *why)
 
 	snprintf(path, sizeof(path), "%s/gnbd_serv.writes", clu_path(CLU_PATH_RUN));
 	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd >= 0 && (!cluster || fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_RDLCK }) == 0))
+	if (fd >= 0 && ftruncate(fd, 1) == 0 &&
+		(!cluster || fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_RDLCK }) == 0))
 		return fd;
 	error = errno;
 	if (fd >= 0)
@@ -39,5 +40,5 @@ bool serv_drain_try(int fd, unsigned wait_ms)
 			return false;
 		(void)poll(NULL, 0, RETRY_MS);
 	}
-	return true;
+	return ftruncate(fd, 0) == 0;
 }

@@ -215,6 +215,26 @@ def test_waits_for_writes_of_an_earlier_server():
             until(lambda: not fails(connect, "x"), "a client to be let in")
 
 
+def test_resource_does_not_stop_while_an_earlier_server_can_write():
+    os.mkdir(FOLDER + "/bin")
+    os.symlink("/bin/true", FOLDER + "/bin/sleep")
+    env = dict(os.environ, PATH=FOLDER + "/bin:" + os.environ["PATH"], GNBD_EXPORT="./gnbd_export",
+               OCF_RESKEY_name="x", OCF_RESKEY_device="/dev/x")
+    agent = pathlib.Path(__file__).parents[2] / "agents/resource/gnbd_export.in"
+
+    def stop():
+        return subprocess.run(["sh", agent, "stop"], env=env, capture_output=True, check=False, timeout=120).returncode
+
+    with open(FOLDER + "/gnbd_serv.writes", "a", encoding="ascii") as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        assert stop() == 1
+        with server():
+            assert stop() == 1
+            fcntl.flock(held, fcntl.LOCK_UN)
+            until(lambda: stop() == 0, "a stop with a server")
+    until(lambda: stop() == 0, "a stop without a server")
+
+
 def test_killed_server_that_still_holds_its_lock():
     def refusal():
         done = subprocess.run(["./gnbd_serv", "-n", "-f"], capture_output=True, text=True, check=False, timeout=60)

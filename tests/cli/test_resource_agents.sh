@@ -104,13 +104,13 @@ check_gnbd_export()
 	cd "${0%/*}/exports" || exit 1
 	echo "$*" >>../gnbd
 	case $* in
-	'') for e in *; do [ ! -e "$e" ] || { echo "Server[1] : $e $(cat "$e")"; : >"$e"; }; done ;;
+	'') for e in *; do [ ! -e "$e" ] || { echo "Server[1] : $e $(head -n 1 "$e")"; sed -i 1d "$e"; }; done ;;
 	*-e*) [ ! -e ../refuse ] || { echo "in use" >&2; exit 1; }; : >"$3" ;;
 	*-r*) rm "$4" ;;
 	esac
 	END
 	chmod +x "$scratch/gnbd_export"
-	set -- GNBD_EXPORT="$scratch/gnbd_export" OCF_RESKEY_name=data OCF_RESKEY_device=/dev/vg/data
+	set -- HAWSER_RUN_DIR="$scratch" GNBD_EXPORT="$scratch/gnbd_export" OCF_RESKEY_name=data OCF_RESKEY_device=/dev/vg/data
 	expect 7 "$@" "$gnbd_agent" status
 	: >"$scratch/refuse"
 	expect 1 "$@" "$gnbd_agent" start
@@ -124,7 +124,7 @@ check_gnbd_export()
 	expect 7 "$@" "$gnbd_agent" monitor
 	grep -qx -- '-q -e data -d /dev/vg/data -t 600 -o --allow 10.0.0.0/24 --allow 10.1.0.1' "$scratch/gnbd" &&
 		[ "$(grep -c -- '-O -r data' "$scratch/gnbd")" = 1 ] || bad "gnbd_export was called: $(cat "$scratch/gnbd")"
-	echo "(invalid)" >"$scratch/exports/data" # it goes live after the next listing
+	yes "(invalid)" | head -n 3 >"$scratch/exports/data" # it goes live after three listings
 	expect 0 "$@" "$gnbd_agent" stop
 	expect 7 "$@" "$gnbd_agent" status
 	expect 2 OCF_RESKEY_name=data "$gnbd_agent" start

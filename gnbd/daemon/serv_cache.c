@@ -216,6 +216,13 @@ static void release(struct serv_cache *c)
 	c->witness = -1;
 }
 
+static void leave_loss_to_report(struct serv_cache *c)
+{
+	atomic_store(&c->fail_close, true);
+	if (atomic_load(&c->had_other_client))
+		atomic_store(&c->status->fail_flush, true);
+}
+
 int serv_cache_close(struct serv_cache *c)
 {
 	unsigned before = atomic_load(&c->losses);
@@ -234,8 +241,13 @@ int serv_cache_close(struct serv_cache *c)
 		(void)unlink(c->record);
 		atomic_store(&c->status->epoch, 0);
 		atomic_store(&c->status->gone, false);
-		if (unflushed && !r)
+		/* A file that was only deleted has taken the flush. */
+		if (unflushed && !r && lseek(c->disk->fd, 0, SEEK_END) < (off_t)c->disk->size) {
+			leave_loss_to_report(c);
 			r = -ENXIO;
+		}
+	} else if (c->status == &c->unmapped && atomic_load(&c->status->lost_pages)) {
+		/* The record stays UNTRACKED, which tells the next export of the loss. */
 	} else if (store(c, atomic_load(&c->losses), CLOSED) >= 0 && !atomic_load(&c->status->lost_pages)) {
 		(void)unlink(c->status_path);
 	}
@@ -261,10 +273,8 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 		atomic_store(&c->status->epoch, serv_cache_epoch(c, atomic_fetch_add(&c->losses, 1) + 1));
 		atomic_store(&c->status->lost_pages, true);
 		/* Left to the next flush, the error would count twice, and fail imports that were made after the loss. */
-		if (write_back_failed(c, c->disk->fd) || flush_failed) {
-			atomic_store(&c->status->fail_flush, true);
-			atomic_store(&c->fail_close, true);
-		}
+		if (write_back_failed(c, c->disk->fd) || flush_failed)
+			leave_loss_to_report(c);
 	}
 	losses = atomic_load(&c->losses);
 	(void)pthread_mutex_unlock(&c->lock);

@@ -34,6 +34,7 @@ struct serv_cache {
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
 	atomic_bool fail_close; /* a write-back or a flush has failed, and no flush was answered since */
+	atomic_bool had_other_client; /* one that is no import has connected */
 	atomic_bool unflushed; /* a WRITE has gone to the cache since the last flush began */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];

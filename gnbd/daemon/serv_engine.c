@@ -264,7 +264,12 @@ static void *close_export(void *data)
 	struct serv_engine *e = x->e;
 
 	(void)write_back(x);
+	/* The flush that the removal asks of an import has failed. */
+	if (!x->close_error && x->spec.cached && atomic_load(&x->cache.losses) != x->losses_before)
+		x->close_error = EIO;
 	(void)pthread_mutex_lock(&e->lock);
+	if (x->close_error && e->ending)
+		serv_say(e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
 	free_export(e, x);
 	(void)pthread_mutex_unlock(&e->lock);
 	return NULL;
@@ -333,6 +338,7 @@ static void act_close(struct serv_engine *e, uint64_t id, const struct gnbd_clos
 		return;
 	}
 	x->closing = true;
+	x->losses_before = atomic_load(&x->cache.losses);
 	x->close_id = id;
 	x->cut_ms = nbd_now_ms() + FLUSH_WAIT_MS;
 	for (struct serv_session *s = e->sessions; s; s = s->next) {

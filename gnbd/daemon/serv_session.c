@@ -207,6 +207,8 @@ static void transmit(struct greeting *g)
 	s->transmit.knows_epoch = s->knows_epoch;
 	/* COMPAT: an import of an earlier release reconnects without asking whether the cache has survived. */
 	s->transmit.write_through = *s->import && !s->knows_epoch;
+	if (!s->knows_epoch && !s->transmit.write_through)
+		atomic_store(&s->export->cache.had_other_client, true);
 	leave_greeting(s);
 	s->came = true;
 	serv_seen(s, &seen);

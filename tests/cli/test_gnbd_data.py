@@ -143,9 +143,9 @@ def login(name):
 
 @contextlib.contextmanager
 def import_that_has_flushed():
-    """A connection to the export x that knows the cache epoch. Yields the stream of its further replies."""
+    """A connection to the export x that knows the cache epoch. Yields its stream."""
     request = b"\x0a\x05login\x1a\x01x\x3a\x01i\x48\x01"
-    with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rb") as answer:
+    with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rwb") as answer:
         answer.read(18)
         s.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", CONTROL, len(request)) + request)
         answer.read(struct.unpack(">16xI", answer.read(20))[0] + 20)
@@ -688,6 +688,34 @@ def test_disk_that_shrank_fails_a_stop_with_unflushed_writes():
             os.truncate(FOLDER + "/cut", MIB)
             process.terminate()
             assert process.wait(60) == (0 if flushed else 8)
+        with server():
+            export("x", image("cut"), "-c")
+            assert fails(connect("x").flush) != flushed
+
+
+def test_removal_of_a_deleted_file_succeeds():
+    with server():
+        export("x", image("deleted"), "-c")
+        connect("x").pwrite(b"B", 0)
+        os.unlink(FOLDER + "/deleted")
+        run("./gnbd_export", "-O", "-r", "x")
+
+
+def test_device_loss_of_an_import_fails_the_removal_and_no_later_client():
+    def error_of(link, kind, data=b""):
+        link.write(struct.pack(">IHHQQI", 0x25609513, 0, kind, 2, 0, len(data)) + data)
+        link.flush()
+        return struct.unpack(">4xI8x", link.read(16))[0]
+
+    with disk_that_fills_up() as device, server():
+        export("x", device, "-c")
+        with import_that_has_flushed() as link:
+            assert not error_of(link, 1, b"B" * 4 * MIB)
+            with subprocess.Popen(["./gnbd_export", "-O", "-r", "x"], stderr=subprocess.DEVNULL) as removal:
+                link.read(16)
+                assert error_of(link, 3) and removal.wait(60) == 1
+        export("x", device, "-c")
+        connect("x").flush()
 
 
 def test_device_that_hangs_in_a_flush_at_a_stop():
@@ -712,22 +740,26 @@ def test_device_that_hangs_in_a_flush_at_a_stop():
                 assert fails(connect(name).flush) == (name == "failing") == logged(name + ": a flush failed during")
 
 
-def test_device_lost_pages_are_dropped_after_a_server_without_a_status_file():
-    with disk_that_fills_up() as device, open(device, "rb"):
-        with server():
-            others = set(glob.glob(FOLDER + "/gnbd_serv.cache-*"))
-            export("x", device, "-c")
-            status, = set(glob.glob(FOLDER + "/gnbd_serv.cache-*")) - others
-            run("./gnbd_export", "-r", "x")
-            os.mkdir(status)
-            export("x", device, "-c")
-            h = connect("x")
-            h.pwrite(b"B" * 4 * MIB, 0)
-            assert fails(h.flush)
-        os.rmdir(status)
-        with server():
-            export("x", device, "-c")
-            assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
+def test_device_loss_outlives_a_server_without_a_status_file():
+    for end in (signal.SIGKILL, signal.SIGTERM):
+        with disk_that_fills_up() as device, open(device, "rb"):
+            with server() as process:
+                others = set(glob.glob(FOLDER + "/gnbd_serv.cache-*"))
+                export("x", device, "-c")
+                status, = set(glob.glob(FOLDER + "/gnbd_serv.cache-*")) - others
+                run("./gnbd_export", "-r", "x")
+                os.mkdir(status)
+                export("x", device, "-c")
+                h = connect("x")
+                h.pwrite(b"B" * 4 * MIB, 0)
+                assert end == signal.SIGTERM or fails(h.flush)
+                process.send_signal(end)
+                process.wait(60)
+            os.rmdir(status)
+            with server():
+                export("x", device, "-c")
+                assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
+                assert fails(connect("x").flush)
 
 
 def test_device_write_back_error_fails_block_status():

@@ -150,7 +150,7 @@ static void open_without_epoch(struct serv_cache *c)
 int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
 	const struct gnbd_disk_facts *facts, struct clu_buf *why)
 {
-	char key[GNBD_ID_MAX + 1];
+	char key[GNBD_ID_MAX + 1], ids[2 * GNBD_ID_MAX + 1];
 
 	*c = (struct serv_cache){ .disk = d, .witness = -1, .lock = PTHREAD_MUTEX_INITIALIZER };
 	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
@@ -164,7 +164,8 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 		clu_buf_printf(why, "%s: cannot be opened a second time (%s)", spec->path, strerror(-c->witness));
 		return c->witness;
 	}
-	serv_identity_digest(*facts->disk_id ? facts->disk_id : spec->name, key);
+	snprintf(ids, sizeof(ids), "%s%s", facts->disk_id, facts->volume);
+	serv_identity_digest(*facts->disk_id ? ids : spec->name, key);
 	snprintf(c->record, sizeof(c->record), "%s/gnbd", clu_path(CLU_PATH_STATE));
 	(void)clu_path_mkdirs(c->record, 1);
 	snprintf(c->record, sizeof(c->record), "%s/gnbd/%s", clu_path(CLU_PATH_STATE), key);

@@ -39,13 +39,19 @@ static void file_id(int fd, struct clu_buf *ret)
 		clu_buf_printf(ret, " generation %ld", generation);
 }
 
+static bool backing_file(dev_t dev, char ret_path[PATH_MAX], struct stat *ret)
+{
+	return serv_disk_attribute(dev, "loop/backing_file", ret_path, PATH_MAX) && stat(ret_path, ret) == 0 &&
+	       S_ISREG(ret->st_mode);
+}
+
 static void loop_id(dev_t dev, struct clu_buf *ret)
 {
 	char text[PATH_MAX];
 	struct stat st;
 	int fd;
 
-	if (!serv_disk_attribute(dev, "loop/backing_file", text, sizeof(text)) || stat(text, &st) < 0 || !S_ISREG(st.st_mode))
+	if (!backing_file(dev, text, &st))
 		return;
 	fd = open(text, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	if (fd < 0)
@@ -70,21 +76,32 @@ static void device_id(dev_t dev, struct clu_buf *ret)
 		clu_buf_printf(ret, " partition at %s", text);
 }
 
+/* The device under a file, or under the file of a loop device. */
+static void volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
+{
+	struct stat st = { .st_dev = d->dev };
+	struct clu_buf id = CLU_BUF_INIT;
+	char path[PATH_MAX];
+
+	if (!d->block_device || backing_file(d->dev, path, &st))
+		device_id(st.st_dev, &id);
+	if (id.len)
+		serv_identity_digest(clu_buf_text(&id), ret);
+	clu_buf_free(&id);
+}
+
 void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
 {
 	struct clu_buf id = CLU_BUF_INIT;
 	char sequence[32] = "", text[256];
 
 	gnbd_self_boot(ret->boot, sizeof(ret->boot));
+	volume_id(d, ret->volume);
 	if (d->block_device) {
 		device_id(d->dev, &id);
 		/* The kernel reuses device numbers, but not this number. */
 		(void)serv_disk_attribute(d->dev, "diskseq", sequence, sizeof(sequence));
 	} else {
-		device_id(d->dev, &id);
-		if (id.len)
-			serv_identity_digest(clu_buf_text(&id), ret->volume);
-		clu_buf_free(&id);
 		file_id(d->fd, &id);
 	}
 	if (id.len)

@@ -774,7 +774,7 @@ def test_device_write_back_error_fails_block_status():
 
 
 def test_device_under_a_file_tells_it_from_its_snapshot():
-    folder, volumes = FOLDER + "/volume", []
+    folder, seen = FOLDER + "/volume", []
     os.mkdir(folder)
     image("volume/file", MIB)
     run("mkfs.ext4", "-q", "-d", folder, image("original", byte=b""))
@@ -783,9 +783,12 @@ def test_device_under_a_file_tells_it_from_its_snapshot():
         with contextlib.ExitStack() as stack, server():
             run("mount", "-o", "loop", FOLDER + "/" + name, folder)
             stack.callback(run, "umount", "-l", folder)
-            export("x", folder + "/file")
-            volumes.append(disk_facts("x").get(10))
-    assert volumes[0] == volumes[2] != volumes[1]
+            export("x", folder + "/file", "-c")
+            facts = disk_facts("x")
+            run("./gnbd_export", "-r", "x")
+            export("x", stack.enter_context(loop(folder + "/file")))
+            seen.append((facts[9], facts.get(10), disk_facts("x").get(10)))  # the epoch, and both volumes
+    assert all(original == again != snapshot for original, snapshot, again in zip(*seen)), seen
 
 
 def test_queued_reads_with_tls_get_their_own_data():

@@ -437,11 +437,11 @@ def test_device_loss_that_a_killed_server_has_not_seen():
                     run("./gnbd_export", "-O", "-r", name)
                 export(name, device, "-c")
                 assert login(name) != before and fails(connect(name).flush)
-                await_log(name + ": the disk's last cached export was not closed, and its cache could not")
+                await_log(name + ": the disk's last cached export was not closed, and its cache could not be written")
 
 
 def test_device_is_flushed_when_its_server_dies():
-    """The signal is the one that systemd sends to what is left of a unit. The last close of a device would flush it too."""
+    """systemd sends that signal to what is left of a unit. The last close of a device would flush it too."""
     path = image("orphan")
     with loop(path) as device, open(device, "rb"):
         with server() as process:

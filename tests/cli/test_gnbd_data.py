@@ -232,6 +232,14 @@ def test_resource_does_not_stop_while_an_earlier_server_can_write():
             assert stop() == 1
             fcntl.flock(held, fcntl.LOCK_UN)
             until(lambda: stop() == 0, "a stop with a server")
+            tool = pathlib.Path(FOLDER, "bin/unreliable")
+            env["GNBD_EXPORT"] = str(tool)
+            for n in range(1, 5):  # the n-th listing fails
+                tool.write_text(f'#!/bin/sh\necho >>"$0.{n}"\n[ $# = 0 ] && [ $(wc -l <"$0.{n}") = {n} ] && exit 1\n'
+                                'exec ./gnbd_export "$@"\n', encoding="ascii")
+                tool.chmod(0o755)
+                export("x", image("resource"))
+                assert stop() == 0 and fails(connect, "x"), n
     until(lambda: stop() == 0, "a stop without a server")
 
 

@@ -235,7 +235,6 @@ int serv_cache_close(struct serv_cache *c)
 	r = serv_cache_flush(c);
 	if ((serv_cache_losses(c, false) != before || atomic_load(&c->fail_close)) && !r)
 		r = -EIO;
-	atomic_store(&c->status->dirty, false);
 	serv_cache_drop_lost_pages(c);
 	/* Without this record the next boot starts a new epoch, which is safe. */
 	if (serv_cache_disk_gone(c)) {
@@ -252,6 +251,7 @@ int serv_cache_close(struct serv_cache *c)
 	} else if (store(c, atomic_load(&c->losses), CLOSED) >= 0 && !atomic_load(&c->status->lost_pages)) {
 		(void)unlink(c->status_path);
 	}
+	atomic_store(&c->status->dirty, false); /* last: until here gnbd_flush stands in for a killed server */
 	release(c);
 	return r;
 }

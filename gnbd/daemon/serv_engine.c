@@ -5,25 +5,15 @@
 
 #include <errno.h>
 #include <netinet/tcp.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
-#include "clu_log.h"
-#include "clu_path.h"
 #include "gnbd_key.h"
 #include "serv_allow.h"
-#include "serv_claim.h"
-#include "serv_identity.h"
-
-#define END_WAIT_S 5
-#define FLUSH_WAIT_MS 5000u /* for the imports of an export that is removed */
-#define OPEN_WAIT_MS 45000u /* for an earlier export's write-back; gnbd_export waits longer */
 
 /* ---- words ---- */
 
@@ -59,261 +49,7 @@ struct serv_word *serv_engine_word(struct serv_engine *e)
 	return w;
 }
 
-static void say_text(struct serv_engine *e, uint32_t what, uint64_t id, int32_t result, const struct clu_buf *text)
-{
-	serv_say(e, what, id, result, clu_buf_text(text), text->len + 1);
-}
-
-/* ---- exports ---- */
-
-static struct serv_export *find(struct serv_engine *e, const char *name)
-{
-	for (struct serv_export *x = e->exports; x; x = x->next)
-		if (!strcmp(x->spec.name, name))
-			return x;
-	return NULL;
-}
-
-/* The same disk under two names: what clients of one have in their caches the others change. */
-static const struct serv_export *same_disk(const struct serv_engine *e, const struct serv_export *x)
-{
-	for (const struct serv_export *o = e->exports; o; o = o->next)
-		if (o->disk.dev == x->disk.dev && o->disk.ino == x->disk.ino && o->disk.block_device == x->disk.block_device)
-			return o;
-	return NULL;
-}
-
-static int check_allow(const struct gnbd_spec *s, struct clu_buf *why)
-{
-	for (unsigned i = 0; i < s->n_allow; i++) {
-		if (serv_allow_valid(s->allow[i]))
-			continue;
-		clu_buf_printf(why, "\"%s\" is no address; write one such as 10.0.0.7, 10.0.0.0/24 or fd00::/8", s->allow[i]);
-		return -EINVAL;
-	}
-	return 0;
-}
-
-/* -EINPROGRESS: try again later. */
-static int claim_disk(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
-{
-	const struct serv_export *other = same_disk(e, x);
-
-	if (other) {
-		clu_buf_printf(why, "%s is exported already, as %s; import that one", x->spec.path, other->spec.name);
-		return -EBUSY;
-	}
-	if (!serv_cache_busy(&x->facts))
-		return serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
-	if (nbd_now_ms() < x->open_until_ms)
-		return -EINPROGRESS;
-	clu_buf_printf(why, "%s: gnbd_flush is still writing back the cache of its last export; try again, and if this lasts, see "
-			    "why the disk hangs",
-		x->spec.path);
-	return -EBUSY;
-}
-
-static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
-{
-	int r = claim_disk(e, x, why);
-
-	if (!r && !(x->pool = serv_pool_new(&x->cache))) {
-		clu_buf_printf(why, "%s: no thread can be started for it; raise gnbd_serv's limit of tasks or memory",
-			x->spec.path);
-		r = -EAGAIN;
-	}
-	return r ? r : serv_cache_open(&x->cache, &x->disk, &x->spec, &x->facts, why);
-}
-
-static void log_cache(const struct serv_export *x)
-{
-	const struct gnbd_spec *spec = &x->spec;
-	const bool failed = x->cache.earlier == SERV_EARLIER_FAILED;
-
-	if (x->cache.status == &x->cache.unmapped)
-		clu_log(CLU_WARNING,
-			"%s: %s cannot be made, so a kill of gnbd_serv fails imports with unflushed writes; make room there, and "
-			"export it again",
-			spec->name, x->cache.status_path);
-	if (x->disk.write_through)
-		clu_log(CLU_WARNING,
-			"%s: every write is flushed, since overlayfs hides write-back errors from reads; for speed, move %s to "
-			"another file system",
-			spec->name, spec->path);
-	if (x->cache.flusher_error)
-		clu_log(CLU_WARNING,
-			"%s: %s/gnbd_flush cannot be started (%s), so a kill of gnbd_serv fails imports with unflushed writes; "
-			"check that file, and gnbd_serv's limits",
-			spec->name, clu_path(CLU_PATH_LIBEXEC), strerror(-x->cache.flusher_error));
-	if (x->cache.earlier != SERV_EARLIER_FLUSHED)
-		clu_log(CLU_ERR,
-			"%s: the disk's last cached export was not closed, and its %s. Imports with unflushed writes fail; "
-			"check the file system on it",
-			spec->name, failed ? "cache could not be written" : "gnbd_flush was killed or missing");
-}
-
-static void refuse_export(struct serv_export *x, int error, struct clu_buf *why)
-{
-	say_text(x->e, GNBD_SAID_OPENED, x->open_id, error, why);
-	clu_buf_free(why);
-	serv_pool_free(x->pool);
-	serv_disk_close(&x->disk);
-	free(x);
-}
-
-/* The export goes on one of the engine's lists, or is refused and freed. */
-static void try_open(struct serv_engine *e, struct serv_export *x)
-{
-	struct clu_buf why = CLU_BUF_INIT;
-	const int r = open_export(e, x, &why);
-
-	if (r == -EINPROGRESS) {
-		x->next = e->opening;
-		e->opening = x;
-		return;
-	}
-	if (r < 0) {
-		refuse_export(x, r, &why);
-		return;
-	}
-	log_cache(x);
-	if (x->spec.cached)
-		snprintf(x->description, sizeof(x->description), "cached");
-	else
-		snprintf(x->description, sizeof(x->description), "uncached, timeout %u s", x->spec.timeout);
-	x->next = e->exports;
-	e->exports = x;
-	serv_say(e, GNBD_SAID_OPENED, x->open_id, 0, &x->disk.size, sizeof(x->disk.size));
-}
-
-static void act_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec *spec)
-{
-	struct serv_export *x = calloc(1, sizeof(*x));
-	struct clu_buf why = CLU_BUF_INIT;
-	int r;
-
-	if (!x) {
-		say_text(e, GNBD_SAID_OPENED, id, -ENOMEM, &why);
-		return;
-	}
-	x->spec = *spec;
-	x->e = e;
-	x->disk.fd = -1;
-	x->serial = ++e->last_serial;
-	x->open_id = id;
-	x->open_until_ms = nbd_now_ms() + OPEN_WAIT_MS;
-	r = check_allow(spec, &why);
-	if (!r)
-		r = serv_disk_open(spec->path, spec->readonly, !spec->cached, &x->disk, &why);
-	if (r < 0) {
-		refuse_export(x, r, &why);
-		return;
-	}
-	serv_identity(&x->disk, &x->facts);
-	memcpy(x->facts.uid, spec->uid, sizeof(x->facts.uid));
-	try_open(e, x);
-	if (e->opening && e->opening->open_id == id)
-		clu_log(CLU_NOTICE, "%s: waits until the cache of the last export of %s is written back", spec->name, spec->path);
-}
-
-static void retry_opens(struct serv_engine *e)
-{
-	struct serv_export *x = e->opening;
-
-	e->opening = NULL;
-	for (struct serv_export *next; x; x = next) {
-		next = x->next;
-		try_open(e, x);
-	}
-}
-
-static void *write_back(void *data)
-{
-	struct serv_export *x = data;
-
-	x->close_error = -serv_cache_close(&x->cache);
-	serv_disk_close(&x->disk);
-	return NULL;
-}
-
-/* Writing the cache back may take long, and nothing else must wait for that: it gets a thread. False: none can be made. */
-static bool start_closer(struct serv_export *x, void *(*run)(void *))
-{
-	sigset_t all, old;
-
-	sigfillset(&all);
-	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
-	x->has_closer = !pthread_create(&x->closer, NULL, run, x);
-	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
-	return x->has_closer;
-}
-
-/* With the lock held. */
-static void free_export(struct serv_engine *e, struct serv_export *x)
-{
-	serv_say(e, GNBD_SAID_CLOSED, x->close_id, x->close_error, NULL, 0);
-	e->close_failed |= e->ending && x->close_error;
-	e->n_closing--;
-	(void)pthread_cond_signal(&e->gone);
-	free(x);
-}
-
-static void *close_export(void *data)
-{
-	struct serv_export *x = data;
-	struct serv_engine *e = x->e;
-
-	(void)write_back(x);
-	/* The flush that the removal asks of an import has failed. */
-	if (!x->close_error && x->spec.cached && atomic_load(&x->cache.losses) != x->losses_before)
-		x->close_error = EIO;
-	(void)pthread_mutex_lock(&e->lock);
-	if (x->close_error && e->ending)
-		serv_say(e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
-	free_export(e, x);
-	(void)pthread_mutex_unlock(&e->lock);
-	return NULL;
-}
-
-static void unlist_export(struct serv_engine *e, struct serv_export *x)
-{
-	struct serv_export **at = &e->exports;
-
-	while (*at != x)
-		at = &(*at)->next;
-	*at = x->next;
-	e->n_closing++;
-	serv_pool_free(x->pool); /* idle, since the export has no session */
-}
-
-static void drop_export(struct serv_engine *e, struct serv_export *x)
-{
-	static const char no_thread[] = "no thread can be started to flush its cache; raise gnbd_serv's limit of tasks or "
-					"memory, and try again";
-
-	if (!start_closer(x, close_export) && serv_cache_epoch(&x->cache, 0)) {
-		x->closing = false;
-		serv_say(e, GNBD_SAID_CLOSED, x->close_id, -EAGAIN, no_thread, sizeof(no_thread));
-		return;
-	}
-	unlist_export(e, x);
-	if (x->has_closer) {
-		(void)pthread_detach(x->closer);
-	} else {
-		serv_disk_close(&x->disk);
-		free_export(e, x);
-	}
-}
-
-unsigned serv_losses(struct serv_export *x)
-{
-	const unsigned losses = serv_cache_losses(&x->cache, false);
-
-	if (losses != x->losses_reported)
-		serv_say(x->e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
-	x->losses_reported = losses;
-	return losses;
-}
+/* ---- cutting nodes off ---- */
 
 void serv_cut(struct serv_session *s)
 {
@@ -321,60 +57,6 @@ void serv_cut(struct serv_session *s)
 	(void)shutdown(s->fd, SHUT_RDWR);
 	(void)pthread_cond_signal(&s->answered);
 }
-
-static void act_close(struct serv_engine *e, uint64_t id, const struct gnbd_close *c)
-{
-	struct serv_export *x = find(e, c->name);
-	struct clu_buf why = CLU_BUF_INIT;
-
-	if (!x) {
-		serv_say(e, GNBD_SAID_CLOSED, id, 0, NULL, 0);
-		return;
-	}
-	if (x->n_sessions && !c->cut) {
-		clu_buf_printf(&why, "%u connections use it; disconnect the clients, or cut them off with -O", x->n_sessions);
-		say_text(e, GNBD_SAID_CLOSED, id, -EBUSY, &why);
-		clu_buf_free(&why);
-		return;
-	}
-	x->closing = true;
-	x->losses_before = atomic_load(&x->cache.losses);
-	x->close_id = id;
-	x->cut_ms = nbd_now_ms() + FLUSH_WAIT_MS;
-	for (struct serv_session *s = e->sessions; s; s = s->next) {
-		if (s->export != x)
-			continue;
-		/* An import with unflushed writes could go on with this cache only, and not at another server. */
-		if (s->came && s->knows_epoch && serv_cache_epoch(&x->cache, 0))
-			atomic_store(&s->transmit.announce_removal, true);
-		else
-			serv_cut(s);
-	}
-	if (!x->n_sessions)
-		drop_export(e, x);
-}
-
-bool serv_engine_poll(struct serv_engine *e)
-{
-	const uint64_t now = nbd_now_ms();
-	bool waits;
-
-	(void)pthread_mutex_lock(&e->lock);
-	retry_opens(e);
-	waits = e->opening;
-	for (struct serv_session *s = e->sessions; s; s = s->next) {
-		if (!s->export || !s->export->closing)
-			continue;
-		if (now >= s->export->cut_ms)
-			serv_cut(s);
-		else
-			waits = true;
-	}
-	(void)pthread_mutex_unlock(&e->lock);
-	return waits;
-}
-
-/* ---- cutting nodes off ---- */
 
 static struct serv_refused *refused(struct serv_engine *e, const char *node)
 {
@@ -450,7 +132,7 @@ static struct serv_session *earlier(const struct serv_session *s)
 /* The session may go on with the export that it is told of here, and with no other of that name. */
 static void describe(struct serv_session *s)
 {
-	struct serv_export *x = serv_may_know(s, s->login_name) ? find(s->e, s->login_name) : NULL;
+	struct serv_export *x = serv_may_know(s, s->login_name) ? serv_export_find(s->e, s->login_name) : NULL;
 	struct gnbd_disk_facts facts;
 
 	if (!x) {
@@ -509,7 +191,7 @@ void serv_leave(struct serv_session *s)
 
 	s->export = NULL;
 	if (x && !--x->n_sessions && x->closing)
-		drop_export(e, x);
+		serv_export_drop(e, x);
 	confirm_cuts(e);
 	if (x)
 		tell_takers(e);
@@ -528,7 +210,7 @@ static bool from_allowed(const struct serv_session *s, const struct serv_export 
 
 bool serv_may_know(struct serv_session *s, const char *name)
 {
-	const struct serv_export *x = find(s->e, name);
+	const struct serv_export *x = serv_export_find(s->e, name);
 
 	return x && from_allowed(s, x);
 }
@@ -564,7 +246,7 @@ static enum nbd_greet_found may_enter(const struct serv_session *s, const struct
 enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool take, struct nbd_greet_export *ret,
 	struct clu_buf *why)
 {
-	struct serv_export *x = find(s->e, name);
+	struct serv_export *x = serv_export_find(s->e, name);
 	const struct serv_disk *d;
 	enum nbd_greet_found f;
 
@@ -698,10 +380,10 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 	(void)pthread_mutex_lock(&e->lock);
 	switch ((enum gnbd_ask)what) {
 	case GNBD_ASK_OPEN:
-		act_open(e, id, data);
+		serv_export_open(e, id, data);
 		break;
 	case GNBD_ASK_CLOSE:
-		act_close(e, id, data);
+		serv_export_close(e, id, data);
 		break;
 	case GNBD_ASK_CUT:
 		act_cut(e, id, data);
@@ -753,104 +435,6 @@ struct serv_engine *serv_engine_new(const struct serv_engine_cfg *cfg)
 	return e;
 }
 
-/* With the lock held. */
-static bool all_gone(struct serv_engine *e)
-{
-	struct timespec until;
-
-	(void)clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += END_WAIT_S;
-	while (e->sessions || e->n_closing)
-		if (pthread_cond_timedwait(&e->gone, &e->lock, &until))
-			break;
-	return !e->sessions && !e->n_closing;
-}
-
-/* The server is ending, so its own thread can stand in for one that could not be started. */
-static void finish_write_back(struct serv_export *x)
-{
-	if (!x->has_closer)
-		(void)write_back(x);
-	if (x->close_error)
-		clu_log(CLU_ERR, "%s: its cache could not be written to %s (%s): writes are lost; check the file system on it",
-			x->spec.name, x->spec.path, strerror(x->close_error));
-}
-
-/* Waits END_WAIT_S for the exports of the list, and frees those that are done. Returns the others. */
-static struct serv_export *await_write_back(struct serv_engine *e, struct serv_export *list)
-{
-	struct serv_export *late = NULL;
-	struct timespec until;
-
-	(void)clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += END_WAIT_S;
-	for (struct serv_export *x = list, *next; x; x = next) {
-		next = x->next;
-		if (x->has_closer && pthread_timedjoin_np(x->closer, NULL, &until)) {
-			clu_log(CLU_WARNING, "%s: its cache is still being written to %s; if this lasts, see why that disk hangs",
-				x->spec.name, x->spec.path);
-			x->next = late;
-			late = x;
-		} else {
-			finish_write_back(x);
-			(void)pthread_mutex_lock(&e->lock);
-			free_export(e, x);
-			(void)pthread_mutex_unlock(&e->lock);
-		}
-	}
-	return late;
-}
-
-/* With the lock held, which it gives up meanwhile. In parallel, since a disk may hang. False: none is unused. */
-static bool close_unused_exports(struct serv_engine *e)
-{
-	struct serv_export *closing = NULL;
-
-	for (struct serv_export *x = e->exports, *next; x; x = next) {
-		next = x->next;
-		if (x->n_sessions)
-			continue;
-		unlist_export(e, x);
-		(void)start_closer(x, write_back);
-		x->next = closing;
-		closing = x;
-	}
-	if (!closing)
-		return false;
-	(void)pthread_mutex_unlock(&e->lock);
-	while (closing)
-		closing = await_write_back(e, closing);
-	(void)pthread_mutex_lock(&e->lock);
-	return true;
-}
-
-/* With the lock held. A slow request must not keep a cache from being written back and recorded. */
-static bool cache_in_use(const struct serv_engine *e)
-{
-	bool any = false;
-
-	for (const struct serv_export *x = e->exports; x; x = x->next) {
-		if (!serv_cache_epoch(&x->cache, 0))
-			continue;
-		clu_log(CLU_WARNING, "%s: a request still waits for %s; if this lasts, see why that disk hangs", x->spec.name,
-			x->spec.path);
-		any = true;
-	}
-	return any;
-}
-
-/* With the lock held. The core has ended, and logs these no more. */
-static void log_late_losses(struct serv_engine *e)
-{
-	for (const struct serv_word *w = e->words; w; w = w->next) {
-		if (w->what != GNBD_SAID_LOST)
-			continue;
-		clu_log(CLU_ERR, "%s: a flush failed during the stop, so writes may be lost; check the file system on it",
-			(const char *)w->data);
-		e->close_failed = true;
-	}
-}
-
 bool serv_engine_free(struct serv_engine *e)
 {
 	struct serv_word *w;
@@ -858,24 +442,7 @@ bool serv_engine_free(struct serv_engine *e)
 
 	(void)pthread_mutex_lock(&e->lock);
 	e->ending = true;
-	for (struct serv_export *x; (x = e->opening) != NULL;) {
-		e->opening = x->next;
-		refuse_export(x, -ESHUTDOWN, &(struct clu_buf)CLU_BUF_INIT);
-	}
-	for (struct serv_session *s = e->sessions; s; s = s->next)
-		serv_cut(s);
-	do {
-		gone = all_gone(e);
-		while (close_unused_exports(e))
-			;
-	} while (cache_in_use(e));
-	log_late_losses(e);
-	for (const struct serv_export *x = e->exports; x; x = x->next)
-		clu_log(CLU_ERR, "%s: not closed, since a request still waits for %s; see why that disk hangs", x->spec.name,
-			x->spec.path);
-	if (e->n_closing)
-		clu_log(CLU_ERR, "the cache of a removed export is not written back yet; see why its disk hangs");
-	closed = !e->close_failed && !e->exports && !e->n_closing;
+	closed = serv_exports_stop(e, &gone);
 	(void)pthread_mutex_unlock(&e->lock);
 	if (!gone)
 		return closed; /* a disk hangs: what its threads use stays for them */

@@ -3,7 +3,8 @@
  * What gnbd_serv has beside the shell: exports with their disks, and one thread for each connection. One lock guards who
  * may do what, so that a connection is either let in before a node is cut off, and then ended with it, or not at all.
  *
- *   engine    the lock, exports, who is let in, cutting off
+ *   engine    the lock, who is let in, cutting off
+ *   exports   opening and closing them
  *   session   one connection: handshake, then serv_transmit()
  *   listen    the sockets, in the daemon's loop
  */
@@ -138,6 +139,18 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 struct serv_word *serv_engine_word(struct serv_engine *e);
 void serv_say(struct serv_engine *e, uint32_t what, uint64_t id, int32_t result, const void *data, size_t len); /* locked */
 
+/* ---- exports: with the lock held ---- */
+
+struct serv_export *serv_export_find(struct serv_engine *e, const char *name);
+void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec *spec); /* GNBD_ASK_OPEN */
+void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_close *c); /* GNBD_ASK_CLOSE */
+/* The last session of a closing export has left. */
+void serv_export_drop(struct serv_engine *e, struct serv_export *x);
+/* For serv_engine_free(), and with its result. Gives the lock up meanwhile. *ret_gone: no other thread uses the engine. */
+bool serv_exports_stop(struct serv_engine *e, bool *ret_gone);
+/* As serv_cache_losses(); the core hears of new ones. */
+unsigned serv_losses(struct serv_export *x);
+
 /* ---- session ---- */
 
 /* Takes the socket over. 0 or negative errno: the socket is closed then. */
@@ -148,8 +161,6 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 /* With the lock held. take: the session uses the export from now on. */
 enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool take, struct nbd_greet_export *ret,
 	struct clu_buf *why);
-/* With the lock held. As serv_cache_losses(); the core hears of new ones. */
-unsigned serv_losses(struct serv_export *x);
 /* The i-th export that the session may see. */
 const char *serv_visible(struct serv_session *s, unsigned i);
 /* Whether the export of that name is open to the session's address. */

@@ -9,4 +9,6 @@ fi
 # shellcheck disable=SC1091
 . "${srcdir:-.}/tests/cli/expect.sh"
 ip link set lo up || exit 77
-HAWSER_LIBEXEC_DIR=$PWD unshare -m /usr/bin/python3 -B "$src/tests/cli/test_gnbd_data.py" "$tmp"
+for part in data identity restart access; do
+	HAWSER_LIBEXEC_DIR=$PWD unshare -m /usr/bin/python3 -B "$src/tests/cli/test_gnbd_$part.py" "$tmp" || exit
+done

@@ -1,0 +1,326 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""S8 when an export is removed, or its server stops or is killed."""
+import contextlib
+import fcntl
+import glob
+import mmap
+import os
+import pathlib
+import resource
+import signal
+import struct
+import subprocess
+import threading
+from unittest import mock
+
+import nbd
+
+from gnbd_server import (FOLDER, MIB, await_log, await_start, await_write, connect, disk_that_can_hang,
+                         disk_that_fills_up, drain, export, fails, flusher, flushers, hanging, image,
+                         import_that_has_flushed, logged, login, loop, lose_a_write, records, run, run_tests, server,
+                         until)
+
+
+def test_removal_is_announced_to_an_import():
+    """This one never ends its connection, and is cut off when its time is over."""
+    with server():
+        export("x", image("moved"), "-c")
+        with import_that_has_flushed() as answer, subprocess.Popen(["./gnbd_export", "-q", "-O", "-r", "x"]) as removal:
+            assert answer.read(16) == struct.pack(">IIq", 0x67446698, 108, -1)
+            assert not answer.read(1) and removal.wait(60) == 0
+
+
+def test_waits_for_writes_of_an_earlier_server():
+    with open(FOLDER + "/gnbd_serv.writes", "a", encoding="ascii") as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        with server():
+            export("x", image("drain"))
+            assert fails(connect, "x")
+            fcntl.flock(held, fcntl.LOCK_UN)
+            until(lambda: not fails(connect, "x"), "a client to be let in")
+
+
+def test_resource_does_not_stop_while_an_earlier_server_can_write():
+    os.mkdir(FOLDER + "/bin")
+    os.symlink("/bin/true", FOLDER + "/bin/sleep")
+    env = dict(os.environ, PATH=FOLDER + "/bin:" + os.environ["PATH"], GNBD_EXPORT="./gnbd_export",
+               OCF_RESKEY_name="x", OCF_RESKEY_device="/dev/x")
+    agent = pathlib.Path(__file__).parents[2] / "agents/resource/gnbd_export.in"
+
+    def stop():
+        return subprocess.run(["sh", agent, "stop"], env=env, capture_output=True, check=False, timeout=120).returncode
+
+    with open(FOLDER + "/gnbd_serv.writes", "a", encoding="ascii") as held:
+        fcntl.flock(held, fcntl.LOCK_EX)
+        assert stop() == 1
+        with server():
+            assert stop() == 1
+            fcntl.flock(held, fcntl.LOCK_UN)
+            until(lambda: stop() == 0, "a stop with a server")
+            tool = pathlib.Path(FOLDER, "bin/unreliable")
+            env["GNBD_EXPORT"] = str(tool)
+            for n in range(1, 5):  # the n-th listing fails
+                tool.write_text(f'#!/bin/sh\necho >>"$0.{n}"\n[ $# = 0 ] && [ $(wc -l <"$0.{n}") = {n} ] && exit 1\n'
+                                'exec ./gnbd_export "$@"\n', encoding="ascii")
+                tool.chmod(0o755)
+                export("x", image("resource"))
+                assert stop() == 0 and fails(connect, "x"), n
+    until(lambda: stop() == 0, "a stop without a server")
+
+
+def test_killed_server_that_still_holds_its_lock():
+    def refusal():
+        done = subprocess.run(["./gnbd_serv", "-n", "-f"], capture_output=True, text=True, check=False, timeout=60)
+        assert done.returncode == 4, done
+        return done.stderr
+
+    with server() as process, open(FOLDER + "/gnbd_serv.pid", encoding="ascii") as held:
+        assert "end that one first" in refusal()
+        process.kill()
+        os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+        fcntl.flock(held, fcntl.LOCK_EX)  # as a thread does that waits for a flush
+        assert "look for a disk that hangs" in refusal()
+        threading.Timer(1, fcntl.flock, (held, fcntl.LOCK_UN)).start()
+        with server() as successor:
+            assert successor.poll() is None
+
+
+def test_start_with_closed_standard_descriptors():
+    try:
+        run("sh", "-c", "./gnbd_serv -n <&- >&- 2>&-")
+        assert subprocess.run(["flock", "-n", FOLDER + "/gnbd_serv.pid", "true"], check=False).returncode == 1
+    finally:
+        await_start()
+        run("./gnbd_serv", "-K")
+        run("flock", FOLDER + "/gnbd_serv.pid", "true")
+
+
+def test_device_loss_fails_a_flush_at_the_next_server():
+    with disk_that_fills_up() as device:
+        with server():
+            export("x", device, "-c")
+            lose_a_write(connect("x"), device)
+            login("x")
+        with server():
+            export("x", device, "-c")
+            assert fails(connect("x").flush)
+
+
+def test_device_loss_that_a_killed_server_has_not_seen():
+    """Another program's fsync has consumed the error, so no file that is opened later gets it."""
+    for uncached_first in (False, True):
+        with disk_that_fills_up() as device:
+            name = "unseen%d" % uncached_first
+            with server():
+                export(name, device, "-c")
+                before, h = login(name), connect(name)
+                lose_a_write(h, device)
+            with server():
+                if uncached_first:
+                    export(name, device)
+                    connect(name).flush()
+                    run("./gnbd_export", "-O", "-r", name)
+                export(name, device, "-c")
+                assert login(name) != before and fails(connect(name).flush)
+                await_log(name + ": the disk's last cached export was not closed, and its cache could not be written")
+
+
+def test_device_is_flushed_when_its_server_dies():
+    """systemd sends that signal to what is left of a unit. The last close of a device would flush it too."""
+    path = image("orphan")
+    with loop(path) as device, open(device, "rb"):
+        with server() as process:
+            export("x", device, "-c")
+            before = login("x")
+            connect("x").pwrite(b"B" * MIB, 0)
+            os.kill(flusher(process), signal.SIGTERM)
+        with server():
+            export("x", device, "-c")
+            assert login("x") == before and pathlib.Path(path).read_bytes()[:MIB] == b"B" * MIB
+
+
+def test_device_epoch_outlives_its_server_only_with_a_flusher():
+    for replaced in (False, True):
+        with loop(image("flusher")) as device:
+            with server() as process:
+                export("x", device, "-c")
+                before = login("x")
+                os.kill(flusher(process), signal.SIGKILL)
+                until(lambda process=process: not flushers(process), "the process to be reaped")
+                if replaced:
+                    connect("x").flush()
+            with server():
+                export("x", device, "-c")
+                assert (login("x") == before) == replaced
+
+
+def test_device_is_flushed_without_the_program_gnbd_flush():
+    path = image("alone")
+    with loop(path) as device, mock.patch.dict(os.environ, HAWSER_LIBEXEC_DIR=FOLDER), server():
+        export("x", device, "-c")
+        connect("x").pwrite(b"B", 0, nbd.CMD_FLAG_FUA)
+        assert pathlib.Path(path).read_bytes()[:2] == b"BD"
+        await_log("gnbd_flush cannot be started (No such file")
+
+
+def test_epoch_outlives_a_removal_that_cannot_be_recorded():
+    path, state = image("unrecorded"), FOLDER + "/gnbd"
+    with server():
+        export("x", path, "-c")
+        before = login("x")
+        run("mount", "-t", "tmpfs", "-o", "ro", "none", state)
+        try:
+            run("./gnbd_export", "-r", "x")
+        finally:
+            run("umount", state)
+        export("x", path, "-c")
+        assert login("x") == before
+
+
+def test_close_when_no_thread_can_start():
+    """A thread's default stack is larger than the address space that the server has left."""
+    with contextlib.ExitStack() as stack:
+        usual = resource.getrlimit(resource.RLIMIT_STACK)
+        stack.callback(resource.setrlimit, resource.RLIMIT_STACK, usual)
+        resource.setrlimit(resource.RLIMIT_STACK, (256 * MIB, usual[1]))
+        process = stack.enter_context(server())
+        for name, options in (("removed", ("-c",)), ("kept", ("-c",)), ("direct", ())):
+            export(name, image(name), *options)
+        closed = b"%d closed\n" % login("kept")[1]
+        used = int(pathlib.Path("/proc/%d/statm" % process.pid).read_bytes().split()[0]) * mmap.PAGESIZE
+        resource.prlimit(process.pid, resource.RLIMIT_AS, (used + 128 * MIB,) * 2)
+        run("./gnbd_export", "-r", "direct")
+        done = subprocess.run(["./gnbd_export", "-r", "removed"], capture_output=True, check=False, timeout=60)
+        assert "removed" in run("./gnbd_export")
+        process.terminate()
+        process.wait(60)
+        result = done.returncode != 0, b"no thread" in done.stderr, closed in records()
+        assert all(result), result
+
+
+def test_device_loss_at_a_stop_is_logged():
+    with disk_that_fills_up() as device, server() as process:
+        export("stopped", device, "-c")
+        connect("stopped").pwrite(b"B" * 4 * MIB, 0)
+        process.terminate()
+        assert process.wait(60) == 8
+        assert logged("stopped: its cache could not be written")
+
+
+def test_device_that_hangs_keeps_no_other_export_open():
+    for cached in (False, True):
+        with disk_that_can_hang() as device, server() as process:
+            export("healthy", image("healthy%d" % cached), "-c")
+            export("hung", device, *["-c"] * cached)
+            closed = b"%d closed\n" % login("healthy")[1]
+            with hanging():
+                h = connect("hung")
+                h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(4096)), 0)
+                if cached:
+                    drain(h)
+                else:
+                    await_write(device)
+                process.terminate()
+                await_log("hung: its cache is still being written" if cached else "hung: not closed")
+                assert cached or closed in records()
+                until(lambda closed=closed: closed in records(), "the healthy export to be closed")
+            assert process.wait(60) == (0 if cached else 8)
+
+
+def test_device_that_hangs_while_its_flusher_is_killed():
+    """The killed process may have consumed an error."""
+    with disk_that_can_hang() as device, server() as process:
+        export("x", device, "-c")
+        h = connect("x")
+        h.pwrite(b"B" * MIB, 0)
+        with hanging():
+            cookie = h.aio_flush()
+            await_write(device)
+            os.kill(flusher(process), signal.SIGKILL)
+        drain(h)
+        assert fails(h.aio_command_completed, cookie)
+
+
+def test_device_that_hangs_after_a_kill_holds_up_only_its_own_export():
+    with disk_that_can_hang() as device, contextlib.ExitStack() as stack:
+        first = stack.enter_context(server())
+        export("late", device, "-c")
+        before = login("late")
+        with hanging():
+            connect("late").pwrite(b"B" * MIB, 0)
+            first.kill()
+            first.wait(60)
+            stack.enter_context(server())
+            late = stack.enter_context(subprocess.Popen(["./gnbd_export", "-q", "-e", "late", "-d", device, "-c"]))
+            await_log("late: waits until the cache")
+            export("healthy", image("healthy"), "-c")
+            connect("healthy").flush()
+            assert late.poll() is None and fails(connect, "late") and "late (invalid)" in run("./gnbd_export")
+        assert late.wait(60) == 0 and login("late") == before
+
+
+def test_device_that_hangs_in_the_flush_of_a_killed_server():
+    for name, size in (("flushed", MIB), ("full", 24 * MIB), ("unknown", MIB)):
+        with disk_that_can_hang() as device:
+            with server() as process:
+                export(name, device, "-c")
+                before, h = login(name), connect(name)
+                h.pwrite(b"B" * size, 0)
+                with hanging():
+                    h.aio_flush()
+                    await_write(device)
+                    for pid in flushers(process) if name == "unknown" else ():
+                        os.kill(pid, signal.SIGKILL)
+                    process.kill()
+            with server():
+                export(name, device, "-c")
+                assert (login(name) != before) == fails(connect(name).flush) == (name != "flushed"), name
+                if name == "unknown":
+                    await_log("unknown: the disk's last cached export was not closed, and its gnbd_flush was killed")
+
+
+def test_device_that_hangs_in_a_flush_at_a_stop():
+    """The client is cut off before it hears the result."""
+    for name, size in (("failing", 24 * MIB), ("slow", MIB)):
+        with disk_that_can_hang() as device:
+            with server() as process:
+                export(name, device, "-c")
+                h = connect(name)
+                h.pwrite(b"B" * size, 0)
+                with hanging():
+                    h.aio_flush()
+                    await_write(device)
+                    process.terminate()
+                    with contextlib.suppress(nbd.Error):
+                        drain(h)
+                    if name == "slow":
+                        await_log("slow: a request still waits")
+                assert process.wait(60) == (8 if name == "failing" else 0)
+            with server():
+                export(name, device, "-c")
+                assert fails(connect(name).flush) == (name == "failing") == logged(name + ": a flush failed during")
+
+
+def test_device_loss_outlives_a_server_without_a_status_file():
+    for end in (signal.SIGKILL, signal.SIGTERM):
+        with disk_that_fills_up() as device, open(device, "rb"):
+            with server() as process:
+                others = set(glob.glob(FOLDER + "/gnbd_serv.cache-*"))
+                export("x", device, "-c")
+                status, = set(glob.glob(FOLDER + "/gnbd_serv.cache-*")) - others
+                run("./gnbd_export", "-r", "x")
+                os.mkdir(status)
+                export("x", device, "-c")
+                h = connect("x")
+                h.pwrite(b"B" * 4 * MIB, 0)
+                assert end == signal.SIGTERM or fails(h.flush)
+                process.send_signal(end)
+                process.wait(60)
+            os.rmdir(status)
+            with server():
+                export("x", device, "-c")
+                assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
+                assert fails(connect("x").flush)
+
+
+run_tests(globals())

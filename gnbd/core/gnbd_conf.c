@@ -89,11 +89,14 @@ void gnbd_conf_apply(struct gnbd *g, struct clu_out *out)
 {
 	g->retry_ms = CLU_NEVER;
 	/* One that clients use stays until they have gone: its removal is refused, and tried again. */
-	for (struct gnbd_export *e = g->exports; e; e = e->next) {
+	for (struct gnbd_export *e = g->exports, *next; e; e = next) {
+		next = e->next;
 		if (!e->declared || e->state == GNBD_CLOSING || stands(g, e, out))
 			continue;
 		if (e->state == GNBD_UP)
 			gnbd_export_close(g, e, false, out);
+		else if (e->state == GNBD_WAITING)
+			gnbd_export_cancel(g, e, out);
 		g->retry_ms = g->now_ms + RETRY_MS;
 	}
 	for (const struct clu_node *n = first_export(g); n; n = clu_node_next(n, "export")) {

@@ -179,6 +179,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_TIMER:
 		if (g->now_ms >= g->retry_ms)
 			gnbd_conf_apply(g, out);
+		gnbd_exports_retry(g, out);
 		break;
 	case CLU_EV_VIEW:
 	case CLU_EV_QUORUM:
@@ -196,13 +197,14 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 static uint64_t deadline(const void *core)
 {
 	const struct gnbd *g = core;
+	const uint64_t open_ms = gnbd_exports_deadline(g), retry_ms = open_ms < g->retry_ms ? open_ms : g->retry_ms;
 
-	return !g->n_storing && g->store_ms < g->retry_ms ? g->store_ms : g->retry_ms;
+	return !g->n_storing && g->store_ms < retry_ms ? g->store_ms : retry_ms;
 }
 
 static void dump(const void *core, struct clu_buf *ret)
 {
-	static const char *const states[] = { "opening", "up", "closing" };
+	static const char *const states[] = { "opening", "waiting", "up", "closing" };
 	const struct gnbd *g = core;
 
 	clu_buf_printf(ret, "node %s\nstandalone %d\nadmits %d\n", g->node_name, g->cfg.standalone, g->admits);

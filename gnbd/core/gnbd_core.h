@@ -81,7 +81,7 @@ struct gnbd_disk_facts {
 
 /* Each with the id of what was asked. */
 enum gnbd_said {
-	GNBD_SAID_OPENED, /* result; data: the size in bytes (uint64_t), or the reason as text */
+	GNBD_SAID_OPENED, /* result; data: the size in bytes (uint64_t), or the reason as text. -EINPROGRESS: ask again */
 	GNBD_SAID_CLOSED, /* result; data: the reason. A positive result: closed, but the write-back failed with that errno */
 	GNBD_SAID_CUT, /* result: how many connections there were */
 	GNBD_SAID_LOOKED, /* data: an array of struct gnbd_seen */

@@ -5,6 +5,10 @@
 
 #include "gnbd_priv.h"
 
+#define OPEN_WAIT_MS 45000u /* gnbd_export waits longer */
+#define RETRY_FIRST_MS 25u
+#define RETRY_MAX_MS 800u
+
 struct gnbd_export *gnbd_export_find(struct gnbd *g, const char *name)
 {
 	for (struct gnbd_export *e = g->exports; e; e = e->next)
@@ -73,6 +77,7 @@ int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, st
 		return -ENOMEM;
 	e->spec = *s;
 	e->declared = declared;
+	e->give_up_ms = g->now_ms + OPEN_WAIT_MS;
 	while (*end)
 		end = &(*end)->next;
 	*end = e;
@@ -100,6 +105,46 @@ static void tell(struct gnbd *g, uint64_t id, int error, const char *why, struct
 	}
 }
 
+static void wait_for_disk(struct gnbd *g, struct gnbd_export *e, struct clu_out *out)
+{
+	if (!e->pause_ms) {
+		clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "", "",
+			"waits until the cache of the disk's last export is written back", NULL);
+		e->pause_ms = RETRY_FIRST_MS;
+	} else if (e->pause_ms < RETRY_MAX_MS) {
+		e->pause_ms *= 2;
+	}
+	e->state = GNBD_WAITING;
+	e->retry_ms = g->now_ms + e->pause_ms;
+}
+
+void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *out)
+{
+	tell(g, e->id, -ECANCELED, "the export was removed while it waited for its disk", out);
+	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "waiting", "removed", e->spec.path, NULL);
+	forget(g, e);
+}
+
+void gnbd_exports_retry(struct gnbd *g, struct clu_out *out)
+{
+	for (struct gnbd_export *e = g->exports; e; e = e->next) {
+		if (e->state != GNBD_WAITING || g->now_ms < e->retry_ms)
+			continue;
+		e->state = GNBD_OPENING;
+		clu_out_device(out, GNBD_ASK_OPEN, e->id, &e->spec, sizeof(e->spec));
+	}
+}
+
+uint64_t gnbd_exports_deadline(const struct gnbd *g)
+{
+	uint64_t first = CLU_NEVER;
+
+	for (const struct gnbd_export *e = g->exports; e; e = e->next)
+		if (e->state == GNBD_WAITING && e->retry_ms < first)
+			first = e->retry_ms;
+	return first;
+}
+
 void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
 	struct gnbd_export *e = by_id(g, d->id);
@@ -107,7 +152,11 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 
 	if (!e)
 		return;
-	tell(g, d->id, d->result, why, out);
+	if (d->result == -EINPROGRESS && g->now_ms < e->give_up_ms) {
+		wait_for_disk(g, e, out);
+		return;
+	}
+	tell(g, d->id, d->result == -EINPROGRESS ? -EBUSY : d->result, why, out);
 	if (d->result < 0) {
 		clu_out_note(out, e->declared ? CLU_ERR : CLU_INFO, "gnbd.export", e->spec.name, "opening", "refused", why, NULL);
 		if (e->declared)

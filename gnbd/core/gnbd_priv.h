@@ -18,6 +18,7 @@
 #include "gnbd_core.h"
 
 enum gnbd_export_state { GNBD_OPENING,
+	GNBD_WAITING, /* for the write-back of the disk's last export */
 	GNBD_UP,
 	GNBD_CLOSING };
 
@@ -28,6 +29,8 @@ struct gnbd_export {
 	uint64_t size;
 	uint64_t read, written; /* bytes, of connections that have ended */
 	bool declared; /* by cluster.conf */
+	uint64_t retry_ms, give_up_ms; /* of the opening */
+	uint32_t pause_ms; /* before that retry; 0: it has not had to wait */
 	uint64_t id; /* of what the device was asked for */
 };
 
@@ -115,6 +118,10 @@ struct gnbd_export *gnbd_export_find(struct gnbd *g, const char *name);
 int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, struct clu_out *out, uint64_t *ret_id,
 	struct clu_buf *why);
 void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct clu_out *out);
+/* Ends an export that is GNBD_WAITING, and frees it. */
+void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *out);
+void gnbd_exports_retry(struct gnbd *g, struct clu_out *out);
+uint64_t gnbd_exports_deadline(const struct gnbd *g);
 void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
 void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
 

@@ -67,6 +67,11 @@ static void do_remove(struct gnbd *g, const struct asker *a, const Hawser__GnbdR
 {
 	struct gnbd_export *e = gnbd_export_find(g, q->name);
 
+	if (e && e->state == GNBD_WAITING) {
+		gnbd_export_cancel(g, e, out);
+		refuse(g, a, 0, "", out);
+		return;
+	}
 	if (!e || e->state != GNBD_UP) {
 		refuse(g, a, e ? -EAGAIN : -ENODEV,
 			e ? "it is being opened or closed; try again" : "there is no such export", out);

@@ -27,7 +27,7 @@
 #define MAX_ADDRESSES 16u
 #define DRAIN_START_MS 2000u /* the kernel needs a moment for an idle ring as well */
 #define DRAIN_RETRY_MS 100u
-#define POLL_MS 50u /* while an export is opening or closing */
+#define POLL_MS 50u /* while an export is closing */
 
 static struct serv_engine_cfg cfg = { .port = GNBD_DEFAULT_PORT };
 static bool no_uring;
@@ -151,7 +151,7 @@ static void device_act(void *device, uint32_t what, uint64_t id, const void *dat
 		clu_shell_report_to_fenced(d->s, data, len);
 	else
 		serv_engine_act(d->engine, what, id, data, len);
-	if ((what == GNBD_ASK_OPEN || what == GNBD_ASK_CLOSE) && !d->polling)
+	if (what == GNBD_ASK_CLOSE && !d->polling)
 		on_poll_timer(d);
 }
 

@@ -18,7 +18,6 @@
 #include "serv_identity.h"
 
 #define CLOSED "closed"
-#define UNTRACKED "untracked" /* in place of the attachment: no status file has the current epoch */
 #define RECORD_MAX 128u
 
 /* ---- the record: "EPOCH ATTACHMENT" while the export is open, "EPOCH closed" when its cache is on the disk ---- */
@@ -29,13 +28,6 @@ static int store(const struct serv_cache *c, unsigned losses, const char *state)
 	int len = snprintf(text, sizeof(text), "%" PRIu64 " %s\n", serv_cache_epoch(c, losses), state);
 
 	return clu_store_write(c->record, text, (size_t)len, 0600);
-}
-
-static void inherit_loss(struct serv_cache *c, struct serv_status *s, enum serv_earlier how)
-{
-	c->earlier = how;
-	atomic_store(&s->lost_pages, true);
-	atomic_store(&s->fail_flush, true);
 }
 
 /* 0: the record is missing or damaged, or the cache that it speaks of has gone. */
@@ -49,9 +41,7 @@ static uint64_t inherit_epoch(struct serv_cache *c)
 		sscanf(clu_buf_text(&text), "%" SCNu64 " %127s", &epoch, state) != 2)
 		epoch = 0;
 	else if (strcmp(state, CLOSED))
-		epoch = !strcmp(state, c->attachment) && c->earlier == SERV_EARLIER_FLUSHED ? atomic_load(&c->status->epoch) : 0;
-	if (!strcmp(state, UNTRACKED))
-		inherit_loss(c, c->status, SERV_EARLIER_UNKNOWN);
+		epoch = !strcmp(state, c->attachment) ? atomic_load(&c->status->epoch) : 0;
 	clu_buf_free(&text);
 	return epoch;
 }
@@ -67,98 +57,111 @@ static uint64_t new_epoch(void)
 
 /* ---- the status file ---- */
 
-static void status_path(const struct gnbd_disk_facts *facts, char ret[PATH_MAX])
+static bool needs_epoch(const struct gnbd_spec *spec)
 {
-	snprintf(ret, PATH_MAX, "%s/gnbd_serv.cache-%s%s", clu_path(CLU_PATH_RUN), facts->attachment, facts->disk_id);
+	return spec->cached && !spec->readonly;
 }
 
-/* A descriptor or negative errno. */
-static int lock_status(const char *path, int create)
+/* 0 or negative errno. */
+static int map_status(struct serv_cache *c, bool create)
 {
-	int fd = open(path, O_RDWR | create | O_CLOEXEC | O_NOFOLLOW, 0600), r;
+	struct serv_status *s;
+	int r;
 
-	if (fd < 0)
+	c->status_fd = open(c->status_path, O_RDWR | (create ? O_CREAT : 0) | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (c->status_fd < 0)
+		return errno == ENOENT && !create ? 0 : -errno;
+	if (flock(c->status_fd, LOCK_EX | LOCK_NB) < 0)
+		return errno == EWOULDBLOCK ? -EINPROGRESS : -errno;
+	if (access(c->status_path, F_OK) < 0) /* its last holder has just removed it */
+		return -EINPROGRESS;
+	r = -posix_fallocate(c->status_fd, 0, sizeof(*s));
+	if (r < 0) {
+		if (lseek(c->status_fd, 0, SEEK_END) == 0) /* it would keep an uncached export out */
+			(void)unlink(c->status_path);
+		return r;
+	}
+	s = serv_status_map(c->status_fd);
+	if (!s)
 		return -errno;
-	r = flock(fd, LOCK_EX | LOCK_NB) < 0 ? -errno : fd;
-	if (r < 0)
-		close(fd);
+	c->status = s;
+	return 0;
+}
+
+/* Ends the epoch of an export that was not closed, unless its gnbd_flush has written everything back. */
+static void inherit_loss(struct serv_cache *c)
+{
+	struct serv_status *s = c->status;
+
+	if (atomic_load(&s->dirty))
+		c->earlier = SERV_EARLIER_UNKNOWN;
+	else if (atomic_load(&s->in_doubt) || atomic_load(&s->gone))
+		c->earlier = SERV_EARLIER_FAILED;
+	else
+		return;
+	atomic_store(&s->epoch, 0);
+	atomic_store(&s->lost_pages, true);
+	atomic_store(&s->fail_flush, true);
+	atomic_store(&s->in_doubt, false);
+	atomic_store(&s->gone, false);
+	atomic_store(&s->dirty, false);
+}
+
+int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why)
+{
+	int r;
+
+	snprintf(c->status_path, sizeof(c->status_path), "%s/gnbd_serv.cache-%s%s", clu_path(CLU_PATH_RUN), facts->attachment,
+		facts->disk_id);
+	r = map_status(c, needs_epoch(spec));
+	if (r == -EINPROGRESS)
+		clu_buf_printf(why, "%s: its last export is still writing back; try again, and if this lasts, see why the disk hangs",
+			spec->path);
+	else if (r < 0)
+		clu_buf_printf(why, "%s cannot be used (%s), so lost writes could go unnoticed; check the room in that folder, "
+				    "and gnbd_serv's limits",
+			c->status_path, strerror(-r));
 	return r;
 }
 
-/* Not by close() alone: a gnbd_flush that is just starting has a copy of every descriptor. */
-static void unlock_status(int fd)
+void serv_cache_unlock(struct serv_cache *c)
 {
-	(void)flock(fd, LOCK_UN);
-	close(fd);
-}
-
-bool serv_cache_busy(const struct gnbd_disk_facts *facts)
-{
-	char path[PATH_MAX];
-	int fd;
-
-	status_path(facts, path);
-	fd = lock_status(path, 0);
-	if (fd >= 0)
-		unlock_status(fd);
-	return fd == -EWOULDBLOCK;
-}
-
-/* Takes over what the disk's last cached export has left. NULL: there is no status file. */
-static struct serv_status *open_status(struct serv_cache *c, int create)
-{
-	struct serv_status *s;
-
-	c->status_fd = lock_status(c->status_path, create);
-	if (c->status_fd < 0)
-		return NULL;
-	s = posix_fallocate(c->status_fd, 0, sizeof(*s)) ? NULL : serv_status_map(c->status_fd);
-	if (!s) {
-		unlock_status(c->status_fd);
-		return NULL;
+	if (c->status != &c->own_status) {
+		if (!atomic_load(&c->status->epoch) && !atomic_load(&c->status->lost_pages))
+			(void)unlink(c->status_path);
+		(void)munmap(c->status, sizeof(*c->status));
 	}
-	if (atomic_load(&s->dirty))
-		inherit_loss(c, s, SERV_EARLIER_UNKNOWN);
-	else if (atomic_load(&s->in_doubt) || atomic_load(&s->gone))
-		inherit_loss(c, s, SERV_EARLIER_FAILED);
-	return s;
-}
-
-static void close_status(const struct serv_cache *c, struct serv_status *s)
-{
-	(void)munmap(s, sizeof(*s));
+	c->status = &c->own_status;
+	if (c->status_fd < 0)
+		return;
+	/* Not by close() alone: a gnbd_flush that is just starting has a copy of every descriptor. */
+	(void)flock(c->status_fd, LOCK_UN);
 	close(c->status_fd);
+	c->status_fd = -1;
 }
 
 /* ---- the cache ---- */
 
 static bool has_flusher(const struct serv_cache *c)
 {
-	return c->status && c->status != &c->unmapped && !c->disk->in_memory;
+	return c->witness >= 0 && !c->disk->in_memory;
 }
 
-static void open_without_epoch(struct serv_cache *c)
+void serv_cache_init(struct serv_cache *c, const struct serv_disk *d)
 {
-	struct serv_status *earlier = open_status(c, 0);
-
-	if (!earlier)
-		return;
-	c->suspect_pages = !c->disk->direct && atomic_load(&earlier->lost_pages);
-	close_status(c, earlier);
+	*c = (struct serv_cache){ .disk = d, .witness = -1, .status_fd = -1, .lock = PTHREAD_MUTEX_INITIALIZER };
+	c->status = &c->own_status;
 }
 
-int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
-	const struct gnbd_disk_facts *facts, struct clu_buf *why)
+int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why)
 {
+	const struct serv_disk *d = c->disk;
 	char key[GNBD_ID_MAX + 1], ids[2 * GNBD_ID_MAX + 1];
 
-	*c = (struct serv_cache){ .disk = d, .witness = -1, .lock = PTHREAD_MUTEX_INITIALIZER };
 	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
-	status_path(facts, c->status_path);
-	if (!spec->cached || spec->readonly) {
-		open_without_epoch(c);
+	inherit_loss(c);
+	if (!needs_epoch(spec))
 		return 0;
-	}
 	c->witness = serv_disk_reopen(d, O_RDONLY);
 	if (c->witness < 0) {
 		clu_buf_printf(why, "%s: cannot be opened a second time (%s)", spec->path, strerror(-c->witness));
@@ -169,18 +172,13 @@ int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struc
 	snprintf(c->record, sizeof(c->record), "%s/gnbd", clu_path(CLU_PATH_STATE));
 	(void)clu_path_mkdirs(c->record, 1);
 	snprintf(c->record, sizeof(c->record), "%s/gnbd/%s", clu_path(CLU_PATH_STATE), key);
-	c->status = open_status(c, O_CREAT);
-	if (!c->status)
-		c->status = &c->unmapped;
 	c->first_epoch = inherit_epoch(c);
 	if (!c->first_epoch)
 		c->first_epoch = new_epoch();
 	/* The old record may say "closed" still: an epoch that is stored nowhere cannot be taken for one that survived. */
-	if (store(c, 0, c->status == &c->unmapped ? UNTRACKED : c->attachment) < 0)
+	if (store(c, 0, c->attachment) < 0)
 		c->first_epoch = new_epoch();
 	atomic_store(&c->status->epoch, c->first_epoch);
-	atomic_store(&c->status->in_doubt, false);
-	atomic_store(&c->status->gone, false);
 	atomic_store(&c->status->size, d->size);
 	if (has_flusher(c)) {
 		atomic_store(&c->status->dirty, true);
@@ -201,8 +199,7 @@ int serv_cache_flush(struct serv_cache *c)
 		r = fdatasync(c->disk->fd) < 0 ? -errno : 0;
 	if (r < 0)
 		(void)serv_cache_losses(c, true);
-	if (c->status)
-		atomic_store(&c->status->in_doubt, false);
+	atomic_store(&c->status->in_doubt, false);
 	return r;
 }
 
@@ -210,15 +207,13 @@ static void release(struct serv_cache *c)
 {
 	if (has_flusher(c))
 		serv_flusher_stop(&c->flusher);
-	if (c->status != &c->unmapped)
-		close_status(c, c->status);
-	c->status = NULL;
 	close(c->witness);
 	c->witness = -1;
 }
 
 static void leave_loss_to_report(struct serv_cache *c)
 {
+	atomic_store(&c->status->lost_pages, true);
 	atomic_store(&c->fail_close, true);
 	if (atomic_load(&c->had_other_client))
 		atomic_store(&c->status->fail_flush, true);
@@ -246,10 +241,8 @@ int serv_cache_close(struct serv_cache *c)
 			leave_loss_to_report(c);
 			r = -ENXIO;
 		}
-	} else if (c->status == &c->unmapped && atomic_load(&c->status->lost_pages)) {
-		/* The record stays UNTRACKED, which tells the next export of the loss. */
-	} else if (store(c, atomic_load(&c->losses), CLOSED) >= 0 && !atomic_load(&c->status->lost_pages)) {
-		(void)unlink(c->status_path);
+	} else if (store(c, atomic_load(&c->losses), CLOSED) >= 0) {
+		atomic_store(&c->status->epoch, 0);
 	}
 	atomic_store(&c->status->dirty, false); /* last: until here gnbd_flush stands in for a killed server */
 	release(c);
@@ -285,13 +278,13 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 bool serv_cache_flush_reports_loss(struct serv_cache *c, bool import)
 {
 	atomic_store(&c->fail_close, false);
-	return !import && c->status && atomic_exchange(&c->status->fail_flush, false);
+	return !import && atomic_exchange(&c->status->fail_flush, false);
 }
 
 void serv_cache_drop_lost_pages(struct serv_cache *c)
 {
 	/* Each time: the kernel skips a page that a reply still refers to, and does not say so. */
-	if (c->status ? atomic_load(&c->status->lost_pages) : c->suspect_pages)
+	if (!c->disk->direct && atomic_load(&c->status->lost_pages))
 		(void)posix_fadvise(c->disk->fd, 0, 0, POSIX_FADV_DONTNEED);
 }
 
@@ -303,7 +296,7 @@ uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)
 bool serv_cache_disk_gone(struct serv_cache *c)
 {
 	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && serv_disk_gone(c->disk)) {
-		if (c->status)
+		if (c->witness >= 0)
 			atomic_store(&c->status->gone, true);
 		atomic_store(&c->gone, true);
 	}

@@ -39,20 +39,24 @@ struct serv_cache {
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX], status_path[PATH_MAX];
-	int status_fd; /* with a status file; holds its lock */
-	struct serv_status *status; /* with an epoch */
-	struct serv_status unmapped; /* in place of a file that cannot be made */
-	struct serv_flusher flusher; /* with a status file, unless the disk is in memory */
+	int status_fd; /* holds the status file's lock; -1: there is no such file */
+	struct serv_status *status; /* that file, or own_status */
+	struct serv_status own_status;
+	struct serv_flusher flusher; /* with an epoch, unless the disk is in memory */
 	int flusher_error; /* negative errno: gnbd_flush did not start with the export */
-	bool suspect_pages; /* without an epoch: an earlier export may have left lost pages */
 	enum serv_earlier earlier;
 };
 
-/* An earlier export of the disk is still writing its cache back. The disk must not be exported until that has ended. */
-bool serv_cache_busy(const struct gnbd_disk_facts *facts);
-/* 0, or negative errno and the reason in why. spec must outlive the cache. */
-int serv_cache_open(struct serv_cache *c, const struct serv_disk *d, const struct gnbd_spec *spec,
-	const struct gnbd_disk_facts *facts, struct clu_buf *why);
+void serv_cache_init(struct serv_cache *c, const struct serv_disk *d);
+/*
+ * Takes over the disk's status file; an export with an epoch makes one. 0, or negative errno and the reason in why.
+ * -EINPROGRESS: an earlier export is still writing its cache back.
+ */
+int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why);
+/* After the disk is closed, or any step has failed. */
+void serv_cache_unlock(struct serv_cache *c);
+/* After the lock. 0, or negative errno and the reason in why. spec must outlive the cache. */
+int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why);
 /* Flushes the disk, and counts a failure. One call at a time. 0 or negative errno. */
 int serv_cache_flush(struct serv_cache *c);
 /* Flushes likewise, which may take long. 0, or negative errno: acknowledged writes are lost. */

@@ -33,8 +33,6 @@ struct serv_export {
 	struct gnbd_disk_facts facts; /* without the epoch */
 	struct serv_engine *e;
 	uint64_t serial; /* no other export of this process has it */
-	uint64_t open_id; /* of who waits for it to open */
-	uint64_t open_until_ms; /* ... and is refused if the disk is still busy then */
 	unsigned n_sessions;
 	bool closing;
 	unsigned losses_before; /* closing: of its cache when the removal began */
@@ -106,7 +104,6 @@ struct serv_engine {
 	int event; /* readable while there are words */
 	struct serv_word *words, **words_end;
 	struct serv_export *exports;
-	struct serv_export *opening; /* these wait while serv_cache_busy() */
 	struct serv_session *sessions;
 	unsigned n_sessions, n_greeting, n_closing;
 	struct serv_refused *refused;
@@ -127,10 +124,7 @@ bool serv_engine_free(struct serv_engine *e);
 /* Until this call no client is let in, and no fencing is confirmed. */
 void serv_engine_drained(struct serv_engine *e);
 
-/*
- * Opens the exports whose disks have become free, and cuts off the imports of closing exports that have had their time to flush.
- * True: call again soon.
- */
+/* Cuts off the imports of closing exports that have had their time to flush. True: call again soon. */
 bool serv_engine_poll(struct serv_engine *e);
 
 /* Carries out one DEVICE action. From the loop's thread. */

@@ -18,7 +18,6 @@
 
 #define END_WAIT_S 5
 #define FLUSH_WAIT_MS 5000u /* for the imports of an export that is removed */
-#define OPEN_WAIT_MS 45000u /* for an earlier export's write-back; gnbd_export waits longer */
 
 static void say_text(struct serv_engine *e, uint32_t what, uint64_t id, int32_t result, const struct clu_buf *text)
 {
@@ -65,35 +64,35 @@ static int check_allow(const struct gnbd_spec *s, struct clu_buf *why)
 	return 0;
 }
 
-/* -EINPROGRESS: try again later. */
 static int claim_disk(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
 {
 	const struct serv_export *other = same_disk(e, x);
+	int r;
 
 	if (other) {
 		clu_buf_printf(why, "%s is exported already, as %s; import that one", x->spec.path, other->spec.name);
 		return -EBUSY;
 	}
-	if (!serv_cache_busy(&x->facts))
-		return serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
-	if (nbd_now_ms() < x->open_until_ms)
-		return -EINPROGRESS;
-	clu_buf_printf(why, "%s: gnbd_flush is still writing back the cache of its last export; try again, and if this lasts, see "
-			    "why the disk hangs",
-		x->spec.path);
-	return -EBUSY;
+	serv_identity(&x->disk, &x->facts);
+	memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
+	r = serv_cache_lock(&x->cache, &x->spec, &x->facts, why);
+	return r ? r : serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
 }
 
 static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
 {
-	int r = claim_disk(e, x, why);
+	int r = check_allow(&x->spec, why);
 
+	if (!r)
+		r = serv_disk_open(x->spec.path, x->spec.readonly, !x->spec.cached, &x->disk, why);
+	if (!r)
+		r = claim_disk(e, x, why);
 	if (!r && !(x->pool = serv_pool_new(&x->cache))) {
 		clu_buf_printf(why, "%s: no thread can be started for it; raise gnbd_serv's limit of tasks or memory",
 			x->spec.path);
 		r = -EAGAIN;
 	}
-	return r ? r : serv_cache_open(&x->cache, &x->disk, &x->spec, &x->facts, why);
+	return r ? r : serv_cache_open(&x->cache, &x->spec, &x->facts, why);
 }
 
 static void log_cache(const struct serv_export *x)
@@ -101,11 +100,6 @@ static void log_cache(const struct serv_export *x)
 	const struct gnbd_spec *spec = &x->spec;
 	const bool failed = x->cache.earlier == SERV_EARLIER_FAILED;
 
-	if (x->cache.status == &x->cache.unmapped)
-		clu_log(CLU_WARNING,
-			"%s: %s cannot be made, so a kill of gnbd_serv fails imports with unflushed writes; make room there, and "
-			"export it again",
-			spec->name, x->cache.status_path);
 	if (x->disk.write_through)
 		clu_log(CLU_WARNING,
 			"%s: every write is flushed, since overlayfs hides write-back errors from reads; for speed, move %s to "
@@ -123,38 +117,10 @@ static void log_cache(const struct serv_export *x)
 			spec->name, failed ? "cache could not be written" : "gnbd_flush was killed or missing");
 }
 
-static void refuse_export(struct serv_export *x, int error, struct clu_buf *why)
+static void close_disk(struct serv_export *x)
 {
-	say_text(x->e, GNBD_SAID_OPENED, x->open_id, error, why);
-	clu_buf_free(why);
-	serv_pool_free(x->pool);
 	serv_disk_close(&x->disk);
-	free(x);
-}
-
-/* The export goes on one of the engine's lists, or is refused and freed. */
-static void try_open(struct serv_engine *e, struct serv_export *x)
-{
-	struct clu_buf why = CLU_BUF_INIT;
-	const int r = open_export(e, x, &why);
-
-	if (r == -EINPROGRESS) {
-		x->next = e->opening;
-		e->opening = x;
-		return;
-	}
-	if (r < 0) {
-		refuse_export(x, r, &why);
-		return;
-	}
-	log_cache(x);
-	if (x->spec.cached)
-		snprintf(x->description, sizeof(x->description), "cached");
-	else
-		snprintf(x->description, sizeof(x->description), "uncached, timeout %u s", x->spec.timeout);
-	x->next = e->exports;
-	e->exports = x;
-	serv_say(e, GNBD_SAID_OPENED, x->open_id, 0, &x->disk.size, sizeof(x->disk.size));
+	serv_cache_unlock(&x->cache);
 }
 
 void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec *spec)
@@ -171,31 +137,24 @@ void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec
 	x->e = e;
 	x->disk.fd = -1;
 	x->serial = ++e->last_serial;
-	x->open_id = id;
-	x->open_until_ms = nbd_now_ms() + OPEN_WAIT_MS;
-	r = check_allow(spec, &why);
-	if (!r)
-		r = serv_disk_open(spec->path, spec->readonly, !spec->cached, &x->disk, &why);
+	serv_cache_init(&x->cache, &x->disk);
+	r = open_export(e, x, &why);
 	if (r < 0) {
-		refuse_export(x, r, &why);
+		say_text(e, GNBD_SAID_OPENED, id, r, &why);
+		clu_buf_free(&why);
+		serv_pool_free(x->pool);
+		close_disk(x);
+		free(x);
 		return;
 	}
-	serv_identity(&x->disk, &x->facts);
-	memcpy(x->facts.uid, spec->uid, sizeof(x->facts.uid));
-	try_open(e, x);
-	if (e->opening && e->opening->open_id == id)
-		clu_log(CLU_NOTICE, "%s: waits until the cache of the last export of %s is written back", spec->name, spec->path);
-}
-
-static void retry_opens(struct serv_engine *e)
-{
-	struct serv_export *x = e->opening;
-
-	e->opening = NULL;
-	for (struct serv_export *next; x; x = next) {
-		next = x->next;
-		try_open(e, x);
-	}
+	log_cache(x);
+	if (x->spec.cached)
+		snprintf(x->description, sizeof(x->description), "cached");
+	else
+		snprintf(x->description, sizeof(x->description), "uncached, timeout %u s", x->spec.timeout);
+	x->next = e->exports;
+	e->exports = x;
+	serv_say(e, GNBD_SAID_OPENED, id, 0, &x->disk.size, sizeof(x->disk.size));
 }
 
 /* ---- close ---- */
@@ -205,7 +164,7 @@ static void *write_back(void *data)
 	struct serv_export *x = data;
 
 	x->close_error = -serv_cache_close(&x->cache);
-	serv_disk_close(&x->disk);
+	close_disk(x);
 	return NULL;
 }
 
@@ -273,7 +232,7 @@ void serv_export_drop(struct serv_engine *e, struct serv_export *x)
 	if (x->has_closer) {
 		(void)pthread_detach(x->closer);
 	} else {
-		serv_disk_close(&x->disk);
+		close_disk(x);
 		free_export(e, x);
 	}
 }
@@ -313,11 +272,9 @@ void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_clo
 bool serv_engine_poll(struct serv_engine *e)
 {
 	const uint64_t now = nbd_now_ms();
-	bool waits;
+	bool waits = false;
 
 	(void)pthread_mutex_lock(&e->lock);
-	retry_opens(e);
-	waits = e->opening;
 	for (struct serv_session *s = e->sessions; s; s = s->next) {
 		if (!s->export || !s->export->closing)
 			continue;
@@ -432,10 +389,6 @@ static void log_late_losses(struct serv_engine *e)
 
 bool serv_exports_stop(struct serv_engine *e, bool *ret_gone)
 {
-	for (struct serv_export *x; (x = e->opening) != NULL;) {
-		e->opening = x->next;
-		refuse_export(x, -ESHUTDOWN, &(struct clu_buf)CLU_BUF_INIT);
-	}
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		serv_cut(s);
 	do {

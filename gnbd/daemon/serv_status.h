@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 struct serv_status {
-	_Atomic uint64_t epoch;
+	_Atomic uint64_t epoch; /* 0: it has ended, or the record in STATE has it */
 	atomic_bool in_doubt; /* a flush has begun, and has neither succeeded nor been counted as a loss */
 	atomic_bool lost_pages; /* the page cache may hold data that did not reach the disk */
 	atomic_bool fail_flush; /* a write-back or a flush has failed, and since then only imports had a flush answered */

@@ -118,10 +118,10 @@ def test_device_loss_that_a_killed_server_has_not_seen():
             with server():
                 if uncached_first:
                     export(name, device)
-                    connect(name).flush()
+                    assert fails(connect(name).flush)
                     run("./gnbd_export", "-O", "-r", name)
                 export(name, device, "-c")
-                assert login(name) != before and fails(connect(name).flush)
+                assert login(name) != before and fails(connect(name).flush) != uncached_first
                 await_log(name + ": the disk's last cached export was not closed, and its cache could not be written")
 
 
@@ -301,26 +301,18 @@ def test_device_that_hangs_in_a_flush_at_a_stop():
                 assert fails(connect(name).flush) == (name == "failing") == logged(name + ": a flush failed during")
 
 
-def test_device_loss_outlives_a_server_without_a_status_file():
-    for end in (signal.SIGKILL, signal.SIGTERM):
-        with disk_that_fills_up() as device, open(device, "rb"):
-            with server() as process:
-                others = set(glob.glob(FOLDER + "/gnbd_serv.cache-*"))
-                export("x", device, "-c")
-                status, = set(glob.glob(FOLDER + "/gnbd_serv.cache-*")) - others
-                run("./gnbd_export", "-r", "x")
-                os.mkdir(status)
-                export("x", device, "-c")
-                h = connect("x")
-                h.pwrite(b"B" * 4 * MIB, 0)
-                assert end == signal.SIGTERM or fails(h.flush)
-                process.send_signal(end)
-                process.wait(60)
-            os.rmdir(status)
-            with server():
-                export("x", device, "-c")
-                assert connect("x").pread(8 * MIB, 0) == pathlib.Path(FOLDER, "small/disk").read_bytes()
-                assert fails(connect("x").flush)
+def test_export_is_refused_without_its_status_file():
+    path = image("untracked")
+    with server():
+        others = set(glob.glob(FOLDER + "/gnbd_serv.cache-*"))
+        export("x", path, "-c")
+        status, = set(glob.glob(FOLDER + "/gnbd_serv.cache-*")) - others
+        run("./gnbd_export", "-r", "x")
+        os.mkdir(status)
+        for options in (("-c",), ("-c", "-o"), ()):
+            done = subprocess.run(["./gnbd_export", "-e", "x", "-d", path, *options], capture_output=True, text=True,
+                                  check=False, timeout=60)
+            assert done.returncode == 1 and status + " cannot be used" in done.stderr, done
 
 
 run_tests(globals())

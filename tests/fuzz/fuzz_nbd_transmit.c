@@ -61,7 +61,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	static struct serv_disk disk = {
 		.fd = -1, .size = SIZE, .in_memory = true, .align = 1, .zero_align = 1, .zeroes_fast = true
 	};
-	static struct serv_cache cache = { .disk = &disk, .witness = -1 };
+	static struct serv_cache cache;
 	static const atomic_bool cut;
 	struct serv_transmit t = { .disk = &disk, .cache = &cache, .cut = &cut };
 	struct nbd_link link = { 0 };
@@ -89,6 +89,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		.structured = data[0] & 4,
 		.allocation = data[0] & 4,
 	};
+	serv_cache_init(&cache, &disk);
 	t.pool = serv_pool_new(&cache);
 	if (!t.pool || pthread_create(&thread, NULL, serve, &t))
 		abort();

@@ -23,7 +23,7 @@ static const char conf_text[] = "<cluster name=\"c\" config_version=\"1\"><clust
 struct world {
 	void *core;
 	struct clu_out *out;
-	uint64_t client;
+	uint64_t client, now_ms;
 };
 
 static const char *history; /* of the next core */
@@ -32,6 +32,7 @@ static void step(struct world *w, struct clu_event *ev)
 {
 	clu_out_reset(w->out);
 	ev->wall_us = 1000;
+	ev->now_ms = w->now_ms = ev->now_ms > w->now_ms ? ev->now_ms : w->now_ms;
 	assert_int_equal(gnbd_ops.step(w->core, ev, w->out), 0);
 }
 
@@ -55,26 +56,31 @@ static const struct clu_action *act(struct world *w, enum clu_action_type type)
 	return NULL;
 }
 
+static void configure(struct world *w, const char *text)
+{
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_conf *conf;
+
+	assert_int_equal(clu_conf_parse(text, strlen(text), "c", &conf, &errs), 0);
+	step(w, &(struct clu_event){ .type = CLU_EV_CONFIG, .u.config = { conf, 1 } });
+	clu_conf_unref(conf);
+}
+
 static void begin(struct world *w, const char *fenced, bool standalone)
 {
 	const struct gnbd_cfg cfg = { standalone, "/state/fenced", fenced, "/keys/key", history };
 	struct clu_event ev = { .type = CLU_EV_START, .u.start = { .nodeid = 1, .node_name = "n1" } };
-	struct clu_conf *conf;
-	struct clu_buf errs = CLU_BUF_INIT;
 
 	w->core = gnbd_core_new(&cfg);
 	w->out = clu_out_new();
-	w->client = 0;
+	w->client = w->now_ms = 0;
 	step(w, &ev);
 	assert_int_equal(asked(w, GNBD_ASK_ADMIT) != NULL, standalone);
 	if (standalone)
 		return;
 	assert_int_equal(asked(w, GNBD_ASK_CUT) != NULL, fenced != NULL);
-	assert_int_equal(clu_conf_parse(conf_text, sizeof(conf_text) - 1, "c", &conf, &errs), 0);
-	ev = (struct clu_event){ .type = CLU_EV_CONFIG, .u.config = { conf, 1 } };
-	step(w, &ev);
+	configure(w, conf_text);
 	assert_int_equal(((const struct gnbd_nodes *)asked(w, GNBD_ASK_NODES)->u.device.data)->n, 2);
-	clu_conf_unref(conf);
 }
 
 static void end(struct world *w)
@@ -521,6 +527,57 @@ static void test_exports(void **state)
 	end(&w);
 }
 
+static void disk_is_busy(struct world *w)
+{
+	assert_non_null(asked(w, GNBD_ASK_OPEN));
+	said(w, GNBD_SAID_OPENED, asked(w, GNBD_ASK_OPEN)->u.device.id, -EINPROGRESS, "busy", 5);
+}
+
+static void next_timer(struct world *w)
+{
+	step(w, &(struct clu_event){ .type = CLU_EV_TIMER, .now_ms = gnbd_ops.deadline(w->core) });
+}
+
+static void test_export_waits_for_its_disk(void **state)
+{
+	struct world w;
+
+	begin(&w, NULL, true);
+	add(&w, "disk", true, "");
+	for (disk_is_busy(&w); w.now_ms < 45000; disk_is_busy(&w)) {
+		assert_null(act(&w, CLU_ACT_REPLY));
+		assert_in_range(gnbd_ops.deadline(w.core), w.now_ms + 1, w.now_ms + 1000);
+		next_timer(&w);
+	}
+	refused(&w, -EBUSY);
+	add(&w, "disk", true, "");
+	disk_is_busy(&w);
+	next_timer(&w);
+	said(&w, GNBD_SAID_OPENED, asked(&w, GNBD_ASK_OPEN)->u.device.id, 0, &(uint64_t){ 512 }, sizeof(uint64_t));
+	refused(&w, 0);
+	end(&w);
+}
+
+static void test_waiting_export_is_removed(void **state)
+{
+	struct world w;
+
+	begin(&w, NULL, false);
+	add(&w, "disk", true, "");
+	disk_is_busy(&w);
+	verb(&w, "remove", "disk", NULL);
+	refused(&w, 0);
+	assert_int_equal(clu_out_get(w.out, 0)->u.reply.error, -ECANCELED);
+	configure(&w, "<cluster name='c' config_version='2'><gnbd><export name='d' server='n1' device='/d'/></gnbd></cluster>");
+	disk_is_busy(&w);
+	configure(&w, conf_text);
+	next_timer(&w);
+	assert_null(asked(&w, GNBD_ASK_OPEN));
+	verb(&w, "shutdown", "", NULL);
+	refused(&w, 0);
+	end(&w);
+}
+
 static void test_what_others_may_ask(void **state)
 {
 	struct world w;
@@ -554,6 +611,8 @@ int main(void)
 		cmocka_unit_test(test_fence_that_is_not_stored_fails),
 		cmocka_unit_test(test_damaged_list),
 		cmocka_unit_test(test_exports),
+		cmocka_unit_test(test_export_waits_for_its_disk),
+		cmocka_unit_test(test_waiting_export_is_removed),
 		cmocka_unit_test(test_what_others_may_ask),
 	};
 

@@ -81,7 +81,7 @@ static unsigned completed(struct serv_aio *aio, int error)
 
 static int set_up(void **state)
 {
-	cache = (struct serv_cache){ .disk = &disk, .witness = -1 };
+	serv_cache_init(&cache, &disk);
 	n_flushes = 0;
 	pool = serv_pool_new(&cache);
 	a = serv_aio_new(-1, true, STDERR_FILENO, pool);

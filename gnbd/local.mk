@@ -5,6 +5,7 @@ noinst_LTLIBRARIES += libgnbdcore.la
 libgnbdcore_la_SOURCES = gnbd/core/nbd_proto.h gnbd/core/nbd_wire.h gnbd/core/nbd_wire.c gnbd/core/nbd_greet.h \
 	gnbd/core/nbd_greet.c gnbd/core/gnbd_core.h gnbd/core/gnbd_priv.h gnbd/core/gnbd_core.c gnbd/core/gnbd_exports.c \
 	gnbd/core/gnbd_fence.c gnbd/core/gnbd_history.c gnbd/core/gnbd_request.c gnbd/core/gnbd_conf.c \
+	gnbd/core/gnbd_writers.h gnbd/core/gnbd_writers.c \
 	gnbd/core/recv_core.h gnbd/core/recv_core.c gnbd/core/recv_resume.h gnbd/core/recv_resume.c
 libgnbdcore_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdcore_la_LIBADD = libclucore.la libproto.la
@@ -34,6 +35,7 @@ gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)
 hawserlibexec_PROGRAMS += gnbd_flush
 gnbd_flush_SOURCES = gnbd/daemon/gnbd_flush.c gnbd/daemon/serv_status.c
+gnbd_flush_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 
 sbin_PROGRAMS += gnbd_export
 gnbd_export_SOURCES = gnbd/tools/gnbd_export.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c gnbd/tools/gnbd_uid.h \
@@ -103,6 +105,13 @@ test_recv_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemo
 test_recv_pump_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
 test_recv_pump_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
 test_recv_pump_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnutls_record_send
+
+check_PROGRAMS += test_gnbd_writers
+TESTS += test_gnbd_writers
+test_gnbd_writers_SOURCES = tests/unit/gnbd/test_gnbd_writers.c
+test_gnbd_writers_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
+test_gnbd_writers_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_gnbd_writers_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_nbd_ktls
 TESTS += test_nbd_ktls

@@ -45,6 +45,8 @@ void serv_answer(struct serv_work *w, const struct nbd_request *q, uint32_t erro
 {
 	uint8_t *at = room(w, NBD_ANSWER_MAX);
 
+	if (!error && nbd_changes_data(q) && !(q->flags & NBD_FUA))
+		serv_cache_wrote(w->t->cache, w->t->writer, w->t->losses, &w->write_generation);
 	w->n_out += nbd_answer_write(at, &w->t->session, q, error);
 }
 

@@ -93,15 +93,12 @@ static void inherit_loss(struct serv_cache *c)
 {
 	struct serv_status *s = c->status;
 
-	if (atomic_load(&s->dirty))
-		c->earlier = SERV_EARLIER_UNKNOWN;
-	else if (atomic_load(&s->in_doubt) || atomic_load(&s->gone))
-		c->earlier = SERV_EARLIER_FAILED;
-	else
+	if (!atomic_load(&s->dirty) && !atomic_load(&s->in_doubt) && !atomic_load(&s->gone))
 		return;
+	c->earlier = atomic_load(&s->dirty) ? SERV_EARLIER_UNKNOWN : SERV_EARLIER_FAILED;
 	atomic_store(&s->epoch, 0);
 	atomic_store(&s->lost_pages, true);
-	atomic_store(&s->fail_flush, true);
+	gnbd_writers_loss(&s->writers);
 	atomic_store(&s->in_doubt, false);
 	atomic_store(&s->gone, false);
 	atomic_store(&s->dirty, false);
@@ -149,7 +146,7 @@ static bool has_flusher(const struct serv_cache *c)
 
 void serv_cache_init(struct serv_cache *c, const struct serv_disk *d)
 {
-	*c = (struct serv_cache){ .disk = d, .witness = -1, .status_fd = -1, .lock = PTHREAD_MUTEX_INITIALIZER };
+	*c = (struct serv_cache){ .disk = d, .witness = -1, .status_fd = -1, .generation = 1, .lock = PTHREAD_MUTEX_INITIALIZER };
 	c->status = &c->own_status;
 }
 
@@ -160,6 +157,7 @@ int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const st
 
 	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
 	inherit_loss(c);
+	gnbd_writers_open(&c->status->writers);
 	if (!needs_epoch(spec))
 		return 0;
 	c->witness = serv_disk_reopen(d, O_RDONLY);
@@ -188,17 +186,27 @@ int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const st
 	return 0;
 }
 
+static void update_writers(struct serv_cache *c, void (*event)(struct gnbd_writers *t))
+{
+	(void)pthread_mutex_lock(&c->lock);
+	event(&c->status->writers);
+	atomic_fetch_add(&c->generation, 1);
+	(void)pthread_mutex_unlock(&c->lock);
+}
+
 int serv_cache_flush(struct serv_cache *c)
 {
 	int r;
 
-	atomic_store(&c->unflushed, false);
+	update_writers(c, gnbd_writers_flush_begins);
 	if (has_flusher(c))
 		r = serv_flusher_flush(&c->flusher, c->status);
 	else
 		r = fdatasync(c->disk->fd) < 0 ? -errno : 0;
 	if (r < 0)
 		(void)serv_cache_losses(c, true);
+	else if (!serv_cache_disk_gone(c))
+		update_writers(c, gnbd_writers_flushed);
 	atomic_store(&c->status->in_doubt, false);
 	return r;
 }
@@ -211,24 +219,18 @@ static void release(struct serv_cache *c)
 	c->witness = -1;
 }
 
-static void leave_loss_to_report(struct serv_cache *c)
-{
-	atomic_store(&c->status->lost_pages, true);
-	atomic_store(&c->fail_close, true);
-	if (atomic_load(&c->had_other_client))
-		atomic_store(&c->status->fail_flush, true);
-}
-
 int serv_cache_close(struct serv_cache *c)
 {
-	unsigned before = atomic_load(&c->losses);
-	const bool unflushed = atomic_load(&c->unflushed);
 	int r;
 
 	if (c->witness < 0)
 		return 0;
 	r = serv_cache_flush(c);
-	if ((serv_cache_losses(c, false) != before || atomic_load(&c->fail_close)) && !r)
+	/* A file that was only deleted has taken the flush. */
+	if (!r && gnbd_writers_unflushed(&c->status->writers) && lseek(c->disk->fd, 0, SEEK_END) < (off_t)c->disk->size)
+		r = -ENXIO;
+	(void)serv_cache_losses(c, r == -ENXIO);
+	if (!r && gnbd_writers_close_fails(&c->status->writers))
 		r = -EIO;
 	serv_cache_drop_lost_pages(c);
 	/* Without this record the next boot starts a new epoch, which is safe. */
@@ -236,11 +238,6 @@ int serv_cache_close(struct serv_cache *c)
 		(void)unlink(c->record);
 		atomic_store(&c->status->epoch, 0);
 		atomic_store(&c->status->gone, false);
-		/* A file that was only deleted has taken the flush. */
-		if (unflushed && !r && lseek(c->disk->fd, 0, SEEK_END) < (off_t)c->disk->size) {
-			leave_loss_to_report(c);
-			r = -ENXIO;
-		}
 	} else if (store(c, atomic_load(&c->losses), CLOSED) >= 0) {
 		atomic_store(&c->status->epoch, 0);
 	}
@@ -256,29 +253,60 @@ static bool write_back_failed(const struct serv_cache *c, int fd)
 	       errno != ENOSYS && errno != EINVAL && errno != ESPIPE;
 }
 
+/* With the lock held. */
+static void count_loss(struct serv_cache *c)
+{
+	unsigned losses;
+
+	gnbd_writers_loss(&c->status->writers);
+	atomic_fetch_add(&c->generation, 1);
+	losses = atomic_fetch_add(&c->losses, 1) + 1;
+	atomic_store(&c->status->epoch, serv_cache_epoch(c, losses));
+	atomic_store(&c->status->lost_pages, true);
+	/* Left to the next flush, the error would count twice, and fail imports that were made after the loss. */
+	if (c->witness >= 0)
+		(void)write_back_failed(c, c->disk->fd);
+}
+
 unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed)
 {
 	unsigned losses;
 
-	if (c->witness < 0)
-		return flush_failed ? atomic_fetch_add(&c->losses, 1) + 1 : atomic_load(&c->losses);
+	if (c->witness < 0 && !flush_failed)
+		return atomic_load(&c->losses);
 	(void)pthread_mutex_lock(&c->lock);
-	if (write_back_failed(c, c->witness) || flush_failed) {
-		atomic_store(&c->status->epoch, serv_cache_epoch(c, atomic_fetch_add(&c->losses, 1) + 1));
-		atomic_store(&c->status->lost_pages, true);
-		/* Left to the next flush, the error would count twice, and fail imports that were made after the loss. */
-		if (write_back_failed(c, c->disk->fd) || flush_failed)
-			leave_loss_to_report(c);
-	}
+	if ((c->witness >= 0 && write_back_failed(c, c->witness)) || flush_failed)
+		count_loss(c);
 	losses = atomic_load(&c->losses);
 	(void)pthread_mutex_unlock(&c->lock);
 	return losses;
 }
 
-bool serv_cache_flush_reports_loss(struct serv_cache *c, bool import)
+void serv_cache_wrote(struct serv_cache *c, uint64_t client, unsigned losses, uint64_t *generation)
 {
-	atomic_store(&c->fail_close, false);
-	return !import && atomic_exchange(&c->status->fail_flush, false);
+	if (*generation == atomic_load(&c->generation))
+		return;
+	(void)pthread_mutex_lock(&c->lock);
+	gnbd_writers_wrote(&c->status->writers, client, losses != atomic_load(&c->losses));
+	*generation = atomic_load(&c->generation);
+	(void)pthread_mutex_unlock(&c->lock);
+}
+
+bool serv_cache_flush_fails(struct serv_cache *c, uint64_t client)
+{
+	bool fails;
+
+	(void)pthread_mutex_lock(&c->lock);
+	fails = gnbd_writers_flush_fails(&c->status->writers, client);
+	(void)pthread_mutex_unlock(&c->lock);
+	return fails;
+}
+
+void serv_cache_closing(struct serv_cache *c, bool closing)
+{
+	(void)pthread_mutex_lock(&c->lock);
+	gnbd_writers_closing(&c->status->writers, closing);
+	(void)pthread_mutex_unlock(&c->lock);
 }
 
 void serv_cache_drop_lost_pages(struct serv_cache *c)

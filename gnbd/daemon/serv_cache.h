@@ -33,9 +33,7 @@ struct serv_cache {
 	int witness;
 	uint64_t first_epoch;
 	atomic_uint losses; /* since the export was opened */
-	atomic_bool fail_close; /* a write-back or a flush has failed, and no flush was answered since */
-	atomic_bool had_other_client; /* one that is no import has connected */
-	atomic_bool unflushed; /* a WRITE has gone to the cache since the last flush began */
+	_Atomic uint64_t generation; /* changes with each flush and each loss; never 0 */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX], status_path[PATH_MAX];
@@ -65,10 +63,13 @@ int serv_cache_close(struct serv_cache *c);
 /* How many losses there were so far. flush_failed: the caller has seen one. */
 unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed);
 /*
- * For each flush that is answered. True: it must fail, since its client may have written before a loss, and reconnected.
- * An import needs no such error: it compares epochs, or writes through.
+ * As gnbd_writers_wrote(), for a connection that came after so many losses. *generation belongs to the connection, and is 0 until
+ * its first write. It spares all but one write between two flushes the lock.
  */
-bool serv_cache_flush_reports_loss(struct serv_cache *c, bool import);
+void serv_cache_wrote(struct serv_cache *c, uint64_t client, unsigned losses, uint64_t *generation);
+/* As gnbd_writers_flush_fails() and gnbd_writers_closing(). */
+bool serv_cache_flush_fails(struct serv_cache *c, uint64_t client);
+void serv_cache_closing(struct serv_cache *c, bool closing);
 /* Before a new client reads: the kernel keeps a page that it could not write as if it were on the disk. May take long. */
 void serv_cache_drop_lost_pages(struct serv_cache *c);
 /* The epoch after so many losses; 0: the export has none. */

@@ -35,7 +35,6 @@ struct serv_export {
 	uint64_t serial; /* no other export of this process has it */
 	unsigned n_sessions;
 	bool closing;
-	unsigned losses_before; /* closing: of its cache when the removal began */
 	uint64_t cut_ms; /* closing: until then its imports may flush */
 	uint64_t close_id; /* of who waits for its last session, else 0 */
 	pthread_t closer; /* writes the cache back */

@@ -196,9 +196,6 @@ static void *close_export(void *data)
 	struct serv_engine *e = x->e;
 
 	(void)write_back(x);
-	/* The flush that the removal asks of an import has failed. */
-	if (!x->close_error && x->spec.cached && atomic_load(&x->cache.losses) != x->losses_before)
-		x->close_error = EIO;
 	(void)pthread_mutex_lock(&e->lock);
 	if (x->close_error && e->ending)
 		serv_say(e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
@@ -225,6 +222,7 @@ void serv_export_drop(struct serv_engine *e, struct serv_export *x)
 
 	if (!start_closer(x, close_export) && serv_cache_epoch(&x->cache, 0)) {
 		x->closing = false;
+		serv_cache_closing(&x->cache, false);
 		serv_say(e, GNBD_SAID_CLOSED, x->close_id, -EAGAIN, no_thread, sizeof(no_thread));
 		return;
 	}
@@ -253,7 +251,7 @@ void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_clo
 		return;
 	}
 	x->closing = true;
-	x->losses_before = atomic_load(&x->cache.losses);
+	serv_cache_closing(&x->cache, true);
 	x->close_id = id;
 	x->cut_ms = nbd_now_ms() + FLUSH_WAIT_MS;
 	for (struct serv_session *s = e->sessions; s; s = s->next) {

@@ -251,7 +251,7 @@ static void answer(struct serv_work *w, struct serv_req *r)
 		w->lost |= serv_cache_disk_gone(w->t->cache);
 	(void)serv_requests_intact(w);
 	if (flush && client_listens(w))
-		w->lost |= serv_cache_flush_reports_loss(w->t->cache, w->t->knows_epoch || w->t->write_through);
+		w->lost |= serv_cache_flush_fails(w->t->cache, w->t->writer);
 	if (w->lost && !(flush && r->op.error))
 		r->op.error = -EIO;
 	if (failed && w->error == -ESTALE)

@@ -15,6 +15,7 @@
 #include "gnbd.pb-c.h"
 #include "nbd_tls.h"
 #include "serv_engine.h"
+#include "serv_identity.h"
 
 #define CONTROL_WAIT_S 60 /* cutting a node off takes as long as its last requests */
 
@@ -186,6 +187,19 @@ static void report_loss(void *session)
 	(void)pthread_mutex_unlock(&s->e->lock);
 }
 
+/* NBD has no client id, so the TLS user and the address stand in for one. */
+static uint64_t writer_id(const struct serv_session *s)
+{
+	char text[sizeof(s->address) + sizeof(s->client)], digest[GNBD_ID_MAX + 1];
+
+	if (*s->import)
+		return GNBD_WRITER_IMPORT;
+	snprintf(text, sizeof(text), "%s %s", s->address, s->client);
+	serv_identity_digest(text, digest);
+	digest[16] = '\0';
+	return strtoull(digest, NULL, 16) | 1;
+}
+
 static void transmit(struct greeting *g)
 {
 	struct serv_session *s = g->s;
@@ -207,8 +221,7 @@ static void transmit(struct greeting *g)
 	s->transmit.knows_epoch = s->knows_epoch;
 	/* COMPAT: an import of an earlier release reconnects without asking whether the cache has survived. */
 	s->transmit.write_through = *s->import && !s->knows_epoch;
-	if (!s->knows_epoch && !s->transmit.write_through)
-		atomic_store(&s->export->cache.had_other_client, true);
+	s->transmit.writer = writer_id(s);
 	leave_greeting(s);
 	s->came = true;
 	serv_seen(s, &seen);

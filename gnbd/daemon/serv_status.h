@@ -12,14 +12,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "gnbd_writers.h"
+
 struct serv_status {
 	_Atomic uint64_t epoch; /* 0: it has ended, or the record in STATE has it */
 	atomic_bool in_doubt; /* a flush has begun, and has neither succeeded nor been counted as a loss */
 	atomic_bool lost_pages; /* the page cache may hold data that did not reach the disk */
-	atomic_bool fail_flush; /* a write-back or a flush has failed, and since then only imports had a flush answered */
 	atomic_bool dirty; /* the export was opened, and its final flush has not ended */
 	atomic_bool gone; /* the disk has vanished or shrunk, which drops dirty pages without an error */
 	_Atomic uint64_t size; /* of the export */
+	struct gnbd_writers writers; /* under the lock of struct serv_cache */
 };
 
 /* NULL: it cannot be mapped. */

@@ -78,7 +78,6 @@ static int write_now(struct serv_transmit *t, const uint8_t *data, size_t len, u
 			offset += (uint64_t)n;
 		}
 	}
-	atomic_store_explicit(&t->cache->unflushed, true, memory_order_relaxed);
 	return 0;
 }
 
@@ -278,8 +277,11 @@ static enum went next(struct reader *r)
 		return WENT_END;
 	r->small = q.length <= SERV_SMALL;
 	error = nbd_request_check(&r->w.t->session, &q);
-	if (!error && r->w.lost)
+	if (!error && r->w.lost) {
 		error = NBD_EIO;
+		if (q.type == NBD_FLUSH && r->w.write_generation) /* this tells the writer, who needs no second error */
+			(void)serv_cache_flush_fails(r->w.t->cache, r->w.t->writer);
+	}
 	if (r->w.t->write_through || r->w.t->disk->write_through)
 		q.flags |= NBD_FUA;
 	if (q.type == NBD_WRITE)

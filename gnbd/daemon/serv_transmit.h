@@ -25,6 +25,7 @@ struct serv_transmit {
 	bool knows_epoch; /* ... or the connection ends: this client finds out at its next login whether it has lost anything */
 	void (*on_loss)(void *ctx); /* the connection has noticed a further one; may be NULL */
 	void *ctx;
+	uint64_t writer; /* the client's id for gnbd_writers.h */
 	bool write_through; /* every write is durable before it is acknowledged */
 	/* Set by others, with shutdown(2) of the socket: no further request is carried out. */
 	const atomic_bool *cut;

@@ -71,6 +71,13 @@ def connect(name, user=""):
     return h
 
 
+def connect_from(address, name):
+    h = nbd.NBD()
+    h.set_export_name(name)
+    h.connect_socket(socket.create_connection(("127.0.0.1", PORT), 60, (address, 0)).detach())
+    return h
+
+
 def fails(call, *args):
     try:
         call(*args)

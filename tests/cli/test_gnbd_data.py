@@ -10,8 +10,9 @@ import subprocess
 
 import nbd
 
-from gnbd_server import (FOLDER, MIB, PORT, await_log, connect, disk_that_can_hang, disk_that_fills_up, drain, export,
-                         fails, image, import_that_has_flushed, keys, login, loop, lose_a_write, run, run_tests, server)
+from gnbd_server import (FOLDER, MIB, PORT, await_log, connect, connect_from, disk_that_can_hang, disk_that_fills_up,
+                         drain, export, fails, image, import_that_has_flushed, keys, login, loop, lose_a_write, run,
+                         run_tests, server)
 
 
 def test_device_write_back_error_reaches_all():
@@ -27,6 +28,28 @@ def test_device_write_back_error_reaches_all():
         writer = connect("x")
         lose_a_write(writer, device)
         assert fails(writer.pread, 512, 7 * MIB - 512), "a read returns old data"
+
+
+def test_device_loss_reaches_each_writer_that_reconnects():
+    for options, killed in ((("-c",), False), (("-c",), True), ((), False)):
+        with disk_that_fills_up() as cache, loop(cache) as device, contextlib.ExitStack() as stack:
+            first = stack.enter_context(server())
+            export("x", device, *options)
+            flushed, stayed = connect_from("127.0.0.2", "x"), connect_from("127.0.0.3", "x")
+            flushed.pwrite(b"A" * 4096, 0)
+            flushed.flush()
+            connect_from("127.0.0.4", "x").zero(4096, 7 * MIB)
+            connect_from("127.0.0.5", "x").pwrite(b"B" * 2 * MIB, MIB)
+            stayed.pwrite(b"C" * 2 * MIB, 4 * MIB)
+            assert fails(connect("x").flush) and fails(stayed.flush)
+            if killed:
+                first.kill()
+                first.wait(60)
+                stack.enter_context(server())
+                export("x", device, *options)
+            os.truncate(FOLDER + "/small/disk", 0)  # makes room
+            told = [n for n in (2, 3, 4, 5) * 2 if fails(connect_from("127.0.0.%d" % n, "x").flush)]
+            assert told == [4, 5], (options, killed, told)
 
 
 def test_device_write_back_error_changes_the_epoch_once():

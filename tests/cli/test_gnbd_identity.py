@@ -2,6 +2,7 @@
 """S8 when a disk shrinks, vanishes or is replaced."""
 import contextlib
 import glob
+import itertools
 import os
 
 from gnbd_server import (FOLDER, MIB, connect, disk_facts, export, fails, flusher, image, login, loop, run, run_tests,
@@ -69,11 +70,14 @@ def test_device_that_shrank_ends_the_epoch_of_a_killed_server():
 
 
 def test_disk_that_shrank_fails_a_stop_with_unflushed_writes():
-    for flushed in (False, True):
+    for flushed, zeroes in itertools.product((False, True), repeat=2):
         with server() as process:
             export("x", image("cut"), "-c")
             h = connect("x")
-            h.pwrite(b"B", 6 * MIB)
+            if zeroes:
+                h.zero(512, 6 * MIB)
+            else:
+                h.pwrite(b"B", 6 * MIB)
             if flushed:
                 h.flush()
             os.truncate(FOLDER + "/cut", MIB)

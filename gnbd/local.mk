@@ -5,7 +5,7 @@ noinst_LTLIBRARIES += libgnbdcore.la
 libgnbdcore_la_SOURCES = gnbd/core/nbd_proto.h gnbd/core/nbd_wire.h gnbd/core/nbd_wire.c gnbd/core/nbd_greet.h \
 	gnbd/core/nbd_greet.c gnbd/core/gnbd_core.h gnbd/core/gnbd_priv.h gnbd/core/gnbd_core.c gnbd/core/gnbd_exports.c \
 	gnbd/core/gnbd_fence.c gnbd/core/gnbd_history.c gnbd/core/gnbd_request.c gnbd/core/gnbd_conf.c \
-	gnbd/core/gnbd_writers.h gnbd/core/gnbd_writers.c \
+	gnbd/core/gnbd_writers.h gnbd/core/gnbd_writers.c gnbd/core/gnbd_stamp.h gnbd/core/gnbd_stamp.c \
 	gnbd/core/recv_core.h gnbd/core/recv_core.c gnbd/core/recv_resume.h gnbd/core/recv_resume.c
 libgnbdcore_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdcore_la_LIBADD = libclucore.la libproto.la
@@ -24,10 +24,11 @@ GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv
 	gnbd/daemon/serv_aio_priv.h gnbd/daemon/serv_aio.c gnbd/daemon/serv_aio_uring.c \
 	gnbd/daemon/serv_flush.h gnbd/daemon/serv_flush.c gnbd/daemon/serv_status.h gnbd/daemon/serv_status.c \
 	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
+	gnbd/daemon/serv_canary.h gnbd/daemon/serv_canary.c \
 	gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c gnbd/daemon/serv_pool.h gnbd/daemon/serv_pool.c
 sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemon/serv_engine.c gnbd/daemon/serv_session.c \
-	gnbd/daemon/serv_exports.c \
+	gnbd/daemon/serv_exports.c gnbd/daemon/serv_file.h gnbd/daemon/serv_file.c \
 	gnbd/daemon/serv_listen.h gnbd/daemon/serv_listen.c gnbd/daemon/serv_allow.h gnbd/daemon/serv_allow.c \
 	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c gnbd/daemon/serv_drain.h gnbd/daemon/serv_drain.c $(GNBD_TRANSMIT)
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
@@ -112,6 +113,13 @@ test_gnbd_writers_SOURCES = tests/unit/gnbd/test_gnbd_writers.c
 test_gnbd_writers_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 test_gnbd_writers_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_gnbd_writers_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_gnbd_stamp
+TESTS += test_gnbd_stamp
+test_gnbd_stamp_SOURCES = tests/unit/gnbd/test_gnbd_stamp.c
+test_gnbd_stamp_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
+test_gnbd_stamp_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_gnbd_stamp_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_nbd_ktls
 TESTS += test_nbd_ktls

@@ -106,6 +106,14 @@ static void came_or_went(struct gnbd *g, const struct clu_device *d, struct clu_
 		s->written);
 }
 
+static void note_disk(const struct clu_device *d, enum clu_level level, struct clu_out *out, const char *text)
+{
+	if (d->result)
+		clu_out_note(out, level, "gnbd.export", (const char *)d->data, "", "", text, "error=%d", -d->result);
+	else
+		clu_out_note(out, level, "gnbd.export", (const char *)d->data, "", "", text, NULL);
+}
+
 static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
 	switch ((enum gnbd_said)d->what) {
@@ -128,10 +136,28 @@ static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *o
 		gnbd_request_remote(g, d, out);
 		break;
 	case GNBD_SAID_LOST:
-		clu_out_note(out, CLU_ERR, "gnbd.export", (const char *)d->data, "", "",
+		note_disk(d, CLU_ERR, out,
 			"a flush or a write-back has failed, so unflushed writes may be lost. Clients get errors until they "
-			"connect again. Look for a full or failing disk in the kernel's log",
-			NULL);
+			"connect again. Look for a full or failing disk in the kernel's log");
+		break;
+	case GNBD_SAID_GONE:
+		note_disk(d, CLU_ERR, out,
+			"its disk is gone or was truncated, so every request fails. Remove the export, and export the disk again");
+		break;
+	case GNBD_SAID_CHANGED:
+		note_disk(d, CLU_NOTICE, out,
+			"its file has changed since this server last used it. An import that last saw it here fails, and must be "
+			"imported again");
+		break;
+	case GNBD_SAID_UNWATCHED:
+		note_disk(d, CLU_WARNING, out,
+			"the last page of its file cannot be mapped, so a copy over the file may go unnoticed. Look for a full or "
+			"failing disk");
+		break;
+	case GNBD_SAID_UNRECORDED:
+		note_disk(d, CLU_WARNING, out,
+			"the record of its file cannot be stored, so the next export cannot tell whether the file has changed. "
+			"Check that the state directory is writable and has room");
 		break;
 	case GNBD_SAID_CAME:
 	case GNBD_SAID_WENT:

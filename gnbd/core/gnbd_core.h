@@ -76,7 +76,7 @@ struct gnbd_take {
 struct gnbd_disk_facts {
 	char uid[GNBD_UID_MAX + 1], disk_id[GNBD_ID_MAX + 1], attachment[GNBD_ID_MAX + 1], boot[GNBD_BOOT_MAX + 1];
 	char volume[GNBD_ID_MAX + 1];
-	uint64_t epoch;
+	uint64_t epoch, file_record, file_changes;
 };
 
 /* Each with the id of what was asked. */
@@ -89,7 +89,11 @@ enum gnbd_said {
 	GNBD_SAID_ASKED, /* another node's request: data: its name, NUL, a GnbdRequest */
 	GNBD_SAID_CAME, /* a client uses an export: data: a struct gnbd_seen */
 	GNBD_SAID_WENT, /* ... and has ended */
-	GNBD_SAID_LOST, /* a flush or a write-back has failed: data: the export's name */
+	GNBD_SAID_LOST, /* a flush or a write-back has failed: data: the export's name, as with the following */
+	GNBD_SAID_GONE, /* its disk has vanished or shrunk */
+	GNBD_SAID_CHANGED, /* another program has changed its file */
+	GNBD_SAID_UNWATCHED, /* result: why a connection cannot watch its file for truncation */
+	GNBD_SAID_UNRECORDED, /* result: why the count of its file's changes cannot be stored */
 };
 
 struct gnbd_seen {

@@ -309,6 +309,8 @@ void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 	login.volume = facts.volume;
 	login.boot = facts.boot;
 	login.epoch = facts.epoch;
+	login.file_record = facts.file_record;
+	login.file_changes = facts.file_changes;
 	while ((w = gnbd_waiter(g, d->id)) != NULL) {
 		login.fenced_us = w->fenced_us;
 		answer_login(g, w->client, &login, out);

@@ -150,6 +150,12 @@ static void offered(struct recv *r, const struct recv_offer *offer, bool dirty, 
 	case RECV_FENCED:
 		enter(r, RECV_S_FENCED, "this node was fenced, so every request fails; unmount the device, and import it again", out);
 		break;
+	case RECV_FILE_CHANGED:
+		enter(r, RECV_S_FAILED,
+			"another program has changed the server's file, so every request fails; unmount the device, and import it "
+			"again",
+			out);
+		break;
 	case RECV_CACHE_LOST:
 		enter(r, RECV_S_FAILED,
 			"the server has lost writes that were not flushed yet, so every request fails; unmount the device, import it "

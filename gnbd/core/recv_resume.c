@@ -42,6 +42,12 @@ static bool same_disk(const struct recv_origin *was, const struct recv_origin *n
 	return strcmp(a->boot, b->boot) || !strcmp(a->attachment, b->attachment);
 }
 
+/* To a server, the writes through another server are changes too. So only the count of the import's last server matters. */
+static bool file_changed(const struct gnbd_disk_facts *was, const struct gnbd_disk_facts *now)
+{
+	return was->file_record && was->file_record == now->file_record && was->file_changes != now->file_changes;
+}
+
 enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offer *offer, bool dirty)
 {
 	const uint64_t since_us = origin->since_us;
@@ -50,6 +56,8 @@ enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offe
 		return RECV_FENCED;
 	if (!offer->exported)
 		return RECV_NOT_EXPORTED;
+	if (file_changed(&origin->disk, &offer->origin.disk))
+		return RECV_FILE_CHANGED;
 	if (!same_disk(origin, &offer->origin))
 		return RECV_OTHER_DISK;
 	if (dirty && origin->disk.epoch != offer->origin.disk.epoch)
@@ -57,6 +65,7 @@ enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offe
 	if (*offer->origin.disk.attachment)
 		*origin = offer->origin;
 	origin->disk.epoch = offer->origin.disk.epoch;
+	origin->disk.file_record = offer->origin.disk.file_record;
 	if (since_us)
 		origin->since_us = since_us;
 	return RECV_RESUME;

@@ -26,6 +26,7 @@ enum recv_verdict {
 	RECV_OTHER_DISK, /* try again: the right one may come back */
 	RECV_FENCED, /* final */
 	RECV_CACHE_LOST, /* final */
+	RECV_FILE_CHANGED, /* final */
 };
 
 /* dirty: a write was acknowledged that no flush has covered. With RECV_RESUME, *origin follows the offer. */

@@ -27,6 +27,8 @@ static void read_login(const Hawser__GnbdAnswer *answer, struct recv_offer *ret)
 	snprintf(o->disk.volume, sizeof(o->disk.volume), "%s", l->volume);
 	snprintf(o->disk.boot, sizeof(o->disk.boot), "%s", l->boot);
 	o->disk.epoch = l->epoch;
+	o->disk.file_record = l->file_record;
+	o->disk.file_changes = l->file_changes;
 	o->fenced_us = l->fenced_us;
 	o->since_us = l->now_us;
 	ret->fenced = l->fenced;
@@ -107,7 +109,7 @@ static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_
 static bool same_origin(const struct recv_origin *a, const struct recv_origin *b)
 {
 	return !strcmp(a->server, b->server) && !strcmp(a->disk.attachment, b->disk.attachment) && a->size == b->size &&
-	       a->disk.epoch == b->disk.epoch && a->fenced_us == b->fenced_us;
+	       a->disk.epoch == b->disk.epoch && a->disk.file_changes == b->disk.file_changes && a->fenced_us == b->fenced_us;
 }
 
 void recv_connect(struct recv_attempt *a)

@@ -61,6 +61,8 @@ static void load(const struct gnbd_state *s, struct recv_record *ret)
 	memcpy(o->disk.volume, s->volume, sizeof(o->disk.volume));
 	memcpy(o->disk.boot, s->server_boot, sizeof(o->disk.boot));
 	o->disk.epoch = s->epoch;
+	o->disk.file_record = s->file_record;
+	o->disk.file_changes = s->file_changes;
 	o->size = s->bytes ? s->bytes : s->sectors * 512;
 	o->fenced_us = s->fenced_us;
 	o->since_us = s->since_us;
@@ -97,6 +99,8 @@ static int save(struct recv_device *d, const struct recv_record *record)
 	memcpy(s->volume, o->disk.volume, sizeof(s->volume));
 	memcpy(s->server_boot, o->disk.boot, sizeof(s->server_boot));
 	s->epoch = o->disk.epoch;
+	s->file_record = o->disk.file_record;
+	s->file_changes = o->disk.file_changes;
 	s->bytes = o->size;
 	s->sectors = o->size / 512;
 	s->fenced_us = o->fenced_us;

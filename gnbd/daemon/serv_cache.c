@@ -10,7 +10,6 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/mman.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 #include "clu_path.h"
@@ -44,15 +43,6 @@ static uint64_t inherit_epoch(struct serv_cache *c)
 		epoch = !strcmp(state, c->attachment) ? atomic_load(&c->status->epoch) : 0;
 	clu_buf_free(&text);
 	return epoch;
-}
-
-static uint64_t new_epoch(void)
-{
-	uint64_t n = 0;
-
-	while (getrandom(&n, sizeof(n), 0) < 0 && errno == EINTR)
-		;
-	return n >> 1 | 1;
 }
 
 /* ---- the status file ---- */
@@ -153,7 +143,6 @@ void serv_cache_init(struct serv_cache *c, const struct serv_disk *d)
 int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why)
 {
 	const struct serv_disk *d = c->disk;
-	char key[GNBD_ID_MAX + 1], ids[2 * GNBD_ID_MAX + 1];
 
 	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
 	inherit_loss(c);
@@ -165,17 +154,13 @@ int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const st
 		clu_buf_printf(why, "%s: cannot be opened a second time (%s)", spec->path, strerror(-c->witness));
 		return c->witness;
 	}
-	snprintf(ids, sizeof(ids), "%s%s", facts->disk_id, facts->volume);
-	serv_identity_digest(*facts->disk_id ? ids : spec->name, key);
-	snprintf(c->record, sizeof(c->record), "%s/gnbd", clu_path(CLU_PATH_STATE));
-	(void)clu_path_mkdirs(c->record, 1);
-	snprintf(c->record, sizeof(c->record), "%s/gnbd/%s", clu_path(CLU_PATH_STATE), key);
+	serv_identity_record(facts, spec->name, "", c->record);
 	c->first_epoch = inherit_epoch(c);
 	if (!c->first_epoch)
-		c->first_epoch = new_epoch();
+		c->first_epoch = serv_identity_random();
 	/* The old record may say "closed" still: an epoch that is stored nowhere cannot be taken for one that survived. */
 	if (store(c, 0, c->attachment) < 0)
-		c->first_epoch = new_epoch();
+		c->first_epoch = serv_identity_random();
 	atomic_store(&c->status->epoch, c->first_epoch);
 	atomic_store(&c->status->size, d->size);
 	if (has_flusher(c)) {
@@ -219,6 +204,12 @@ static void release(struct serv_cache *c)
 	c->witness = -1;
 }
 
+/* That drops dirty pages without an error. A file that was only deleted still takes a flush. */
+static bool shrank(const struct serv_cache *c)
+{
+	return atomic_load(&c->truncated) || lseek(c->disk->fd, 0, SEEK_END) < (off_t)c->disk->size;
+}
+
 int serv_cache_close(struct serv_cache *c)
 {
 	int r;
@@ -226,8 +217,7 @@ int serv_cache_close(struct serv_cache *c)
 	if (c->witness < 0)
 		return 0;
 	r = serv_cache_flush(c);
-	/* A file that was only deleted has taken the flush. */
-	if (!r && gnbd_writers_unflushed(&c->status->writers) && lseek(c->disk->fd, 0, SEEK_END) < (off_t)c->disk->size)
+	if (!r && gnbd_writers_unflushed(&c->status->writers) && shrank(c))
 		r = -ENXIO;
 	(void)serv_cache_losses(c, r == -ENXIO);
 	if (!r && gnbd_writers_close_fails(&c->status->writers))
@@ -323,7 +313,7 @@ uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)
 
 bool serv_cache_disk_gone(struct serv_cache *c)
 {
-	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && serv_disk_gone(c->disk)) {
+	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && (atomic_load(&c->truncated) || serv_disk_gone(c->disk))) {
 		if (c->witness >= 0)
 			atomic_store(&c->status->gone, true);
 		atomic_store(&c->gone, true);

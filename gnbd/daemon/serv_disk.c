@@ -75,6 +75,12 @@ static uint32_t direct_align(const struct serv_disk *d)
 	return d->size >= SECTOR && pread(d->fd, probe, SECTOR, 0) == (ssize_t)SECTOR ? SECTOR : 4096;
 }
 
+static bool is_local(uint32_t type)
+{
+	return type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC || type == BTRFS_SUPER_MAGIC || type == TMPFS_MAGIC ||
+	       type == OVERLAYFS_SUPER_MAGIC;
+}
+
 static int fail(struct serv_disk *d, int error, struct clu_buf *why, const char *path, const char *what)
 {
 	clu_buf_printf(why, "%s: %s", path, what);
@@ -112,6 +118,7 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		d.ino = st.st_ino;
 		if (fstatfs(d.fd, &fs) == 0) {
 			d.in_memory = fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC;
+			d.local_file = is_local((uint32_t)fs.f_type);
 			/* The pages belong to the upper layer's file, which sync_file_range(2) does not reach. */
 			d.write_through = fs.f_type == OVERLAYFS_SUPER_MAGIC && !direct && !readonly;
 		}

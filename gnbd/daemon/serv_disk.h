@@ -18,6 +18,7 @@ struct serv_disk {
 	bool direct; /* past the page cache: buffers, offsets and lengths in steps of `align` */
 	bool native_fua; /* an asynchronous write with RWF_DSYNC is durable without a flush */
 	bool in_memory; /* reading and writing never wait for a device */
+	bool local_file; /* on a file system that no other machine changes, and on which serv_canary.h works */
 	bool write_through; /* cached, but only a flush would show a write-back error: every write gets one */
 	uint32_t align;
 	uint32_t zero_align; /* of a range that the kernel zeroes or discards */

@@ -141,7 +141,10 @@ static void describe(struct serv_session *s)
 	}
 	s->login_serial = x->serial;
 	s->transmit.losses = serv_losses(x);
+	serv_export_check(x);
 	facts = x->facts;
+	facts.file_record = x->file.record_id;
+	facts.file_changes = x->file.changes;
 	facts.epoch = serv_cache_epoch(&x->cache, s->transmit.losses);
 	serv_say(s->e, GNBD_SAID_TAKEN, s->take_id, 0, &facts, sizeof(facts));
 }
@@ -179,6 +182,8 @@ void serv_engine_drained(struct serv_engine *e)
 {
 	(void)pthread_mutex_lock(&e->lock);
 	e->drained = true;
+	for (struct serv_export *x = e->exports; x; x = x->next)
+		serv_file_in_use(&x->file, false);
 	confirm_cuts(e);
 	tell_takers(e);
 	(void)pthread_mutex_unlock(&e->lock);
@@ -190,8 +195,11 @@ void serv_leave(struct serv_session *s)
 	struct serv_export *x = s->export;
 
 	s->export = NULL;
-	if (x && !--x->n_sessions && x->closing)
-		serv_export_drop(e, x);
+	if (x && !--x->n_sessions) {
+		serv_file_in_use(&x->file, false);
+		if (x->closing)
+			serv_export_drop(e, x);
+	}
 	confirm_cuts(e);
 	if (x)
 		tell_takers(e);
@@ -258,7 +266,7 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 		return f;
 	d = &x->disk;
 	if (serv_cache_disk_gone(&x->cache)) {
-		clu_buf_printf(why, "%s is gone, or smaller than it was when it was exported: remove the export, and export it again",
+		clu_buf_printf(why, "%s is gone, or has shrunk since it was exported: remove the export, and export it again",
 			x->spec.path);
 		return NBD_FOUND_REFUSED;
 	}
@@ -280,6 +288,8 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 			serv_leave(s);
 		s->export = x;
 		x->n_sessions++;
+		serv_export_check(x);
+		serv_file_in_use(&x->file, true);
 		if (!s->knows_epoch)
 			s->transmit.losses = serv_losses(x);
 	}

@@ -17,6 +17,7 @@
 
 #include "gnbd_core.h"
 #include "nbd_greet.h"
+#include "serv_file.h"
 #include "serv_transmit.h"
 
 #define SERV_MAX_SESSIONS 2048u
@@ -28,9 +29,11 @@ struct serv_export {
 	struct gnbd_spec spec;
 	struct serv_disk disk;
 	struct serv_cache cache;
+	struct serv_file file;
 	unsigned losses_reported; /* to the core */
+	bool gone_reported, truncation_counted;
 	struct serv_pool *pool;
-	struct gnbd_disk_facts facts; /* without the epoch */
+	struct gnbd_disk_facts facts; /* without the epoch and the file's changes */
 	struct serv_engine *e;
 	uint64_t serial; /* no other export of this process has it */
 	unsigned n_sessions;
@@ -141,6 +144,10 @@ void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_clo
 void serv_export_drop(struct serv_engine *e, struct serv_export *x);
 /* For serv_engine_free(), and with its result. Gives the lock up meanwhile. *ret_gone: no other thread uses the engine. */
 bool serv_exports_stop(struct serv_engine *e, bool *ret_gone);
+/* Counts another program's change to the file. The core hears of that, and of a disk that is gone. */
+void serv_export_check(struct serv_export *x);
+/* With the export's name as data. */
+void serv_export_say(struct serv_export *x, enum gnbd_said what, int result);
 /* As serv_cache_losses(); the core hears of new ones. */
 unsigned serv_losses(struct serv_export *x);
 

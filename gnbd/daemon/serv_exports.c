@@ -32,12 +32,39 @@ struct serv_export *serv_export_find(struct serv_engine *e, const char *name)
 	return NULL;
 }
 
+void serv_export_say(struct serv_export *x, enum gnbd_said what, int result)
+{
+	serv_say(x->e, what, 0, result, x->spec.name, strlen(x->spec.name) + 1);
+}
+
+static void report_record_error(struct serv_export *x)
+{
+	if (x->file.error)
+		serv_export_say(x, GNBD_SAID_UNRECORDED, x->file.error);
+	x->file.error = 0;
+}
+
+void serv_export_check(struct serv_export *x)
+{
+	if (atomic_load(&x->cache.truncated) && !x->truncation_counted) {
+		x->truncation_counted = true;
+		serv_file_count_change(&x->file);
+	}
+	if (atomic_load(&x->cache.gone) && !x->gone_reported) {
+		x->gone_reported = true;
+		serv_export_say(x, GNBD_SAID_GONE, 0);
+	}
+	if (serv_file_check(&x->file))
+		serv_export_say(x, GNBD_SAID_CHANGED, 0);
+	report_record_error(x);
+}
+
 unsigned serv_losses(struct serv_export *x)
 {
 	const unsigned losses = serv_cache_losses(&x->cache, false);
 
 	if (losses != x->losses_reported)
-		serv_say(x->e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
+		serv_export_say(x, GNBD_SAID_LOST, 0);
 	x->losses_reported = losses;
 	return losses;
 }
@@ -119,6 +146,7 @@ static void log_cache(const struct serv_export *x)
 
 static void close_disk(struct serv_export *x)
 {
+	serv_file_close(&x->file);
 	serv_disk_close(&x->disk);
 	serv_cache_unlock(&x->cache);
 }
@@ -148,6 +176,11 @@ void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec
 		return;
 	}
 	log_cache(x);
+	if (serv_file_open(&x->file, &x->disk, &x->facts))
+		serv_export_say(x, GNBD_SAID_CHANGED, 0);
+	report_record_error(x);
+	if (!e->drained) /* an earlier server may still write */
+		serv_file_in_use(&x->file, true);
 	if (x->spec.cached)
 		snprintf(x->description, sizeof(x->description), "cached");
 	else
@@ -183,6 +216,7 @@ static bool start_closer(struct serv_export *x, void *(*run)(void *))
 /* With the lock held. */
 static void free_export(struct serv_engine *e, struct serv_export *x)
 {
+	report_record_error(x);
 	serv_say(e, GNBD_SAID_CLOSED, x->close_id, x->close_error, NULL, 0);
 	e->close_failed |= e->ending && x->close_error;
 	e->n_closing--;
@@ -198,7 +232,7 @@ static void *close_export(void *data)
 	(void)write_back(x);
 	(void)pthread_mutex_lock(&e->lock);
 	if (x->close_error && e->ending)
-		serv_say(e, GNBD_SAID_LOST, 0, 0, x->spec.name, strlen(x->spec.name) + 1);
+		serv_export_say(x, GNBD_SAID_LOST, 0);
 	free_export(e, x);
 	(void)pthread_mutex_unlock(&e->lock);
 	return NULL;

@@ -3,16 +3,19 @@
 
 #include "serv_identity.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <linux/fs.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/random.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "clu_path.h"
 #include "gnbd_self.h"
 
 void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1])
@@ -22,6 +25,26 @@ void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1])
 	(void)gnutls_hash_fast(GNUTLS_DIG_SHA256, text, strlen(text), hash);
 	for (size_t i = 0; i < GNBD_ID_MAX / 2; i++)
 		snprintf(ret + 2 * i, 3, "%02x", hash[i]);
+}
+
+uint64_t serv_identity_random(void)
+{
+	uint64_t n = 0;
+
+	while (getrandom(&n, sizeof(n), 0) < 0 && errno == EINTR)
+		;
+	return n >> 1 | 1;
+}
+
+void serv_identity_record(const struct gnbd_disk_facts *facts, const char *name, const char *suffix, char ret[PATH_MAX])
+{
+	char key[GNBD_ID_MAX + 1], ids[2 * GNBD_ID_MAX + 1];
+
+	snprintf(ids, sizeof(ids), "%s%s", facts->disk_id, facts->volume);
+	serv_identity_digest(*facts->disk_id ? ids : name, key);
+	snprintf(ret, PATH_MAX, "%s/gnbd", clu_path(CLU_PATH_STATE));
+	(void)clu_path_mkdirs(ret, 1);
+	snprintf(ret, PATH_MAX, "%s/gnbd/%s%s", clu_path(CLU_PATH_STATE), key, suffix);
 }
 
 /* A file system reuses inode numbers, but not with the same birth time and generation. */

@@ -11,5 +11,9 @@ void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret);
 
 /* A digest of the text, as GNBD_ID_MAX hexadecimal digits. */
 void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1]);
+/* Never 0, and far from overflow. */
+uint64_t serv_identity_random(void);
+/* The path of a record about the disk in STATE; makes its folder. name stands in for a disk without an id. */
+void serv_identity_record(const struct gnbd_disk_facts *facts, const char *name, const char *suffix, char ret[PATH_MAX]);
 
 #endif

@@ -208,6 +208,21 @@ void serv_requests_start(struct serv_work *w, struct serv_req *r)
 	serv_aio_start(w->aio, &r->op);
 }
 
+void serv_requests_check_disk(struct serv_work *w)
+{
+	const bool truncated = serv_canary_lost(&w->t->canary);
+
+	if (truncated) {
+		atomic_store(&w->t->cache->truncated, true);
+		serv_canary_free(&w->t->canary);
+	}
+	if (!serv_cache_disk_gone(w->t->cache))
+		return;
+	if ((truncated || !w->lost) && w->t->on_loss)
+		w->t->on_loss(w->t->ctx);
+	w->lost = true;
+}
+
 bool serv_requests_intact(struct serv_work *w)
 {
 	if (serv_cache_losses(w->t->cache, false) != w->t->losses) {
@@ -248,7 +263,7 @@ static void answer(struct serv_work *w, struct serv_req *r)
 	if (failed && r->op.durable && !serv_disk_has_fua(w->t->disk->dev))
 		(void)serv_cache_losses(w->t->cache, true);
 	if (flush || r->op.error)
-		w->lost |= serv_cache_disk_gone(w->t->cache);
+		serv_requests_check_disk(w);
 	(void)serv_requests_intact(w);
 	if (flush && client_listens(w))
 		w->lost |= serv_cache_flush_fails(w->t->cache, w->t->writer);

@@ -71,6 +71,8 @@ void serv_answer_status(struct serv_work *w, const struct nbd_request *q);
  * fail.
  */
 bool serv_requests_intact(struct serv_work *w);
+/* If the disk has vanished or shrunk, every request fails from now on. */
+void serv_requests_check_disk(struct serv_work *w);
 /* Gives all memory back; nothing may wait. The next request gets it again. */
 void serv_requests_release(struct serv_work *w);
 /* NULL: first some of those that wait must end. bytes: of memory for data. */

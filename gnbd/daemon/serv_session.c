@@ -35,6 +35,21 @@ static void leave_greeting(struct serv_session *s)
 
 /* ---- what the handshake asks ---- */
 
+/* Before the client is told that it has the export. */
+static void watch_disk(struct serv_session *s)
+{
+	struct serv_export *x = s->export;
+	int r;
+
+	serv_canary_free(&s->transmit.canary);
+	r = serv_canary_set(&s->transmit.canary, &x->disk);
+	if (!r)
+		return;
+	(void)pthread_mutex_lock(&s->e->lock);
+	serv_export_say(x, GNBD_SAID_UNWATCHED, r);
+	(void)pthread_mutex_unlock(&s->e->lock);
+}
+
 static enum nbd_greet_found greet_find(void *ctx, const char *name, struct nbd_greet_export *ret, struct clu_buf *why)
 {
 	struct greeting *g = ctx;
@@ -44,6 +59,8 @@ static enum nbd_greet_found greet_find(void *ctx, const char *name, struct nbd_g
 	(void)pthread_mutex_lock(&g->s->e->lock);
 	f = serv_admit(g->s, name, take, ret, why);
 	(void)pthread_mutex_unlock(&g->s->e->lock);
+	if (take && f == NBD_FOUND)
+		watch_disk(g->s);
 	return f;
 }
 
@@ -183,6 +200,7 @@ static void report_loss(void *session)
 	struct serv_session *s = session;
 
 	(void)pthread_mutex_lock(&s->e->lock);
+	serv_export_check(s->export);
 	(void)serv_losses(s->export);
 	(void)pthread_mutex_unlock(&s->e->lock);
 }
@@ -273,6 +291,7 @@ static void *session_main(void *data)
 	s->tid = gettid();
 	if (greet(&g, &world) == 0)
 		transmit(&g);
+	serv_canary_free(&s->transmit.canary);
 	nbd_tls_free(g.link.tls);
 	session_end(s);
 	return NULL;

@@ -302,7 +302,7 @@ static enum went all_there_is(struct reader *r)
 
 	/* Before the requests: a write would make a truncated file long again, with zeroes in the gap. */
 	if (r->at < r->end || r->write.on) {
-		r->w.lost |= serv_cache_disk_gone(cache);
+		serv_requests_check_disk(&r->w);
 		if (atomic_load_explicit(&cache->losses, memory_order_relaxed) != r->w.t->losses)
 			(void)serv_requests_intact(&r->w);
 	}
@@ -350,9 +350,17 @@ static bool receive(struct reader *r, bool wait)
 	return n > 0;
 }
 
+/* Also without a request: a client that connects after a truncation cannot notice it. */
+static void check_canary(struct reader *r)
+{
+	if (serv_canary_lost(&r->w.t->canary))
+		serv_requests_check_disk(&r->w);
+}
+
 /* Nothing is at the disk, and the client has sent nothing for IDLE_S. */
 static void idle(struct reader *r)
 {
+	check_canary(r);
 	if (r->silent_s)
 		return;
 	r->silent_s = IDLE_S;
@@ -483,6 +491,7 @@ void serv_transmit(struct serv_transmit *t)
 			serv_requests_drop(&r.w, r.write.req);
 		while (r.w.n_waiting)
 			(void)serv_requests_wait(&r.w, false, 0);
+		check_canary(&r);
 		serv_answer_flush(&r.w);
 		(void)munmap(r.in, IN_SIZE + SERV_OUT_SIZE);
 	}

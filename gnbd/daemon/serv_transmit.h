@@ -7,6 +7,7 @@
 
 #include "nbd_link.h"
 #include "nbd_wire.h"
+#include "serv_canary.h"
 #include "serv_pool.h"
 
 #define SERV_OPS_MAX 128u /* requests of one connection that wait for the disk */
@@ -15,6 +16,7 @@
 struct serv_transmit {
 	struct nbd_link *link;
 	const struct serv_disk *disk;
+	struct serv_canary canary;
 	struct nbd_session session;
 	bool uring;
 	int drain; /* serv_drain.h */
@@ -23,7 +25,7 @@ struct serv_transmit {
 	/* Of the cache when the client came. After a further one every request fails, so that each client hears of it. */
 	unsigned losses;
 	bool knows_epoch; /* ... or the connection ends: this client finds out at its next login whether it has lost anything */
-	void (*on_loss)(void *ctx); /* the connection has noticed a further one; may be NULL */
+	void (*on_loss)(void *ctx); /* the connection has noticed a further one, or that the disk is gone; may be NULL */
 	void *ctx;
 	uint64_t writer; /* the client's id for gnbd_writers.h */
 	bool write_through; /* every write is durable before it is acknowledged */

@@ -61,6 +61,8 @@ static const struct field {
 	FIELD(server_boot, TEXT),
 	FIELD(bytes, LARGE),
 	FIELD(epoch, LARGE),
+	FIELD(file_record, LARGE),
+	FIELD(file_changes, LARGE),
 	FIELD(fenced_us, LARGE),
 	FIELD(since_us, LARGE),
 #undef FIELD

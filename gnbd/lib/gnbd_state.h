@@ -27,7 +27,7 @@ struct gnbd_state {
 	uint32_t version;
 	/* What is behind the device: see struct recv_origin. */
 	char disk_id[33], attachment[33], volume[33], server_boot[64];
-	uint64_t bytes, epoch, fenced_us, since_us;
+	uint64_t bytes, epoch, file_record, file_changes, fenced_us, since_us;
 };
 
 /* Below RUN; the path of one import's file. */

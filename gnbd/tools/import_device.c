@@ -81,7 +81,7 @@ static const char *failure(const struct gnbd_state *s)
 {
 	if (!strcmp(s->state, recv_state_name(RECV_S_FENCED)))
 		return "this node was fenced";
-	return strcmp(s->state, recv_state_name(RECV_S_FAILED)) ? NULL : "the server has lost writes";
+	return strcmp(s->state, recv_state_name(RECV_S_FAILED)) ? NULL : "the server has lost writes, or its file was changed";
 }
 
 /* ---- list ---- */

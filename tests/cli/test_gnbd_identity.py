@@ -3,10 +3,13 @@
 import contextlib
 import glob
 import itertools
+import json
 import os
 
-from gnbd_server import (FOLDER, MIB, connect, disk_facts, export, fails, flusher, image, login, loop, run, run_tests,
-                         server, until)
+import nbd
+
+from gnbd_server import (FOLDER, MIB, await_log, connect, disk_facts, export, fails, flusher, image, login, loop, run,
+                         run_tests, server, until)
 
 
 def test_disk_that_shrinks_or_goes():
@@ -20,6 +23,72 @@ def test_disk_that_shrinks_or_goes():
                 assert fails(h.pwrite, bytes(4096), 8 * MIB - 4096), "a write has made the file long again"
                 assert fails(h.pread, 4096, 4 * MIB) and fails(h.pread, MIB, 4 * MIB) and fails(h.flush)
                 assert fails(connect, name)
+
+
+def changes(name):
+    """The id of the file's record, and its count."""
+    facts = disk_facts(name)
+    return facts.get(11), facts.get(12, 0)
+
+
+def await_no_client():
+    until(lambda: not json.loads(run("./gnbd_export", "--json"))["exports"][0]["connections"], "the client to leave")
+
+
+def test_file_that_is_copied_over_while_in_use():
+    for n, (options, idle) in enumerate(itertools.product((("-c",), ()), (False, True))):
+        name = "copied%d" % n
+        with server():
+            export(name, image(name), *options)
+            (record, count), h = changes(name), connect(name)
+            path = image(name, byte=b"")
+            assert idle or (fails(h.pread, 512, 0) and fails(h.pwrite, b"B" * 512, 0))
+            await_log(name + ": its disk is gone or was truncated")
+            assert fails(connect, name)
+        with server():
+            export(name, path, *options)
+            assert changes(name) == (record, count + 1) and connect(name).pread(512, 0) == bytes(512)
+
+
+def test_file_that_is_changed_while_no_client_is_connected():
+    def restore(mtime):
+        os.utime(image("restored", byte=b"R"), (mtime, mtime))
+
+    path = image("restored")
+    with server() as process:
+        export("x", path)
+        record, count = changes("x")
+        restore(1)
+        assert changes("x") == (record, count + 1)
+        restore(2)
+        assert connect("x").pread(512, 0) == b"R" * 512 and changes("x") == (record, count + 2)
+        process.terminate()
+        process.wait(60)
+    restore(3)
+    with server():
+        export("x", path, "-c")
+        assert changes("x") == (record, count + 3)
+
+
+def test_clients_and_backups_do_not_count_as_a_change():
+    path, seen = image("own"), set()
+    for options, killed in itertools.product((("-c",), ()), (True, False)):
+        with server():
+            export("x", path, *options)
+            h = connect("x")
+            h.trim(8 * MIB, 0)
+            h.zero(8 * MIB, 0, nbd.CMD_FLAG_NO_HOLE)
+            h.pwrite(b"B" * 8 * MIB, 0)
+            h.flush()
+            run("dd", "if=" + path, "of=/dev/null", "bs=1M", "iflag=nocache", "status=none")
+            assert h.pread(MIB, 7 * MIB) == b"B" * MIB
+            h.shutdown()
+            await_no_client()
+            os.chmod(path, 0o600)
+            seen.add(changes("x"))
+            if not killed:
+                run("./gnbd_export", "-r", "x")
+    assert len(seen) == 1 and seen.pop()[0]
 
 
 def test_identity_and_epoch():

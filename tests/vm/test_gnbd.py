@@ -174,6 +174,21 @@ gnbd_import -q -r disk && gnbd_serv -q -K
 """)
 
 
+def test_file_that_was_copied_over_fails_its_import(sh):
+    sh("""
+serve
+gnbd_import -q -n -i 127.0.0.1 || fail "import"
+exec 5</dev/gnbd/disk
+gnbd_export -q -O -r disk && head -c 16M /dev/urandom >disk.img || fail "the copy"
+gnbd_export -q -e disk -d /run/disk.img -c || fail "the new export"
+dd if=/dev/gnbd/disk of=/dev/null bs=4k count=1 iflag=direct status=none && fail "a read of the other data"
+until_true 'grep -q "another program has changed" /var/log/cluster/gnbd_recvd-disk.log'
+exec 5<&-
+gnbd_import -q -n -i 127.0.0.1 && cmp disk.img /dev/gnbd/disk || fail "the new import"
+gnbd_import -q -r disk && gnbd_serv -q -K
+""")
+
+
 @BY_HAND
 def test_cached_export_is_handed_over(sh):
     """The next export knows nothing of this one's cache, as on another server. Writes that nobody flushes go on."""

@@ -73,6 +73,25 @@ static void test_other_disk(void **state)
 	assert_int_equal(judge(was, o, false), RECV_RESUME);
 }
 
+static void test_file_that_was_changed(void **state)
+{
+	/* The export moves to a server of an earlier release, or of this one, and back. */
+	struct recv_offer away[] = { { .origin.size = 4096, .exported = true }, same() }, o = same();
+
+	o.origin.disk.file_record = 5;
+	o.origin.disk.file_changes = away[1].origin.disk.file_changes = 1;
+	away[1].origin.disk.file_record = 6;
+	for (unsigned i = 0; i < 2; i++) {
+		struct recv_origin was = first;
+
+		was.disk.file_record = 5;
+		assert_int_equal(judge(was, o, false), RECV_FILE_CHANGED);
+		assert_int_equal(recv_resume(&was, &away[i], false), RECV_RESUME);
+		assert_int_equal(recv_resume(&was, &o, false), RECV_RESUME);
+		assert_int_equal(judge(was, o, false), RECV_RESUME);
+	}
+}
+
 static void test_fence_that_was_lifted(void **state)
 {
 	struct recv_origin was = first;
@@ -303,6 +322,7 @@ int main(void)
 		cmocka_unit_test(test_file_in_a_snapshot),
 		cmocka_unit_test(test_lost_cache),
 		cmocka_unit_test(test_other_disk),
+		cmocka_unit_test(test_file_that_was_changed),
 		cmocka_unit_test(test_fence_that_was_lifted),
 		cmocka_unit_test(test_requests_wait_while_the_server_lives),
 		cmocka_unit_test(test_timeout),

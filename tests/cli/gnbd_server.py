@@ -8,6 +8,7 @@ import struct
 import subprocess
 import sys
 import time
+from typing import Any, Callable, Iterator
 
 import nbd
 
@@ -17,23 +18,23 @@ MIB = 1 << 20
 CONTROL = 0x474E4244
 
 
-def run(*argv):
+def run(*argv: str) -> str:
     return subprocess.run(argv, check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout.strip()
 
 
-def until(condition, what):
+def until(condition: Callable[[], object], what: str) -> None:
     end = time.monotonic() + 60
     while not condition():
         assert time.monotonic() < end, "in vain: " + what
         time.sleep(0.02)
 
 
-def await_start():
+def await_start() -> None:
     until(lambda: not subprocess.run(["./gnbd_export"], capture_output=True, check=False).returncode, "a start")
 
 
 @contextlib.contextmanager
-def server(*options):
+def server(*options: str) -> Iterator[subprocess.Popen]:
     with subprocess.Popen(["./gnbd_serv", "-n", "-f", *options], stderr=subprocess.DEVNULL) as process:
         try:
             await_start()
@@ -43,7 +44,7 @@ def server(*options):
 
 
 @contextlib.contextmanager
-def loop(path, *options):
+def loop(path: str, *options: str) -> Iterator[str]:
     device = run("losetup", "-f", "--show", *options, path)
     try:
         yield device
@@ -51,7 +52,7 @@ def loop(path, *options):
         run("losetup", "-d", device)
 
 
-def image(name, size=8 * MIB, byte=b"D"):
+def image(name: str, size: int = 8 * MIB, byte: bytes = b"D") -> str:
     path = FOLDER + "/" + name
     with open(path, "wb") as f:
         f.write(byte * size)
@@ -59,11 +60,11 @@ def image(name, size=8 * MIB, byte=b"D"):
     return path
 
 
-def export(name, path, *options):
+def export(name: str, path: str, *options: str) -> None:
     run("./gnbd_export", "-e", name, "-d", path, *options)
 
 
-def connect(name, user=""):
+def connect(name: str, user: str = "") -> nbd.NBD:
     h = nbd.NBD()
     h.set_uri_allow_local_file(True)
     uri = "127.0.0.1:%d/%s" % (PORT, name)
@@ -71,14 +72,14 @@ def connect(name, user=""):
     return h
 
 
-def connect_from(address, name):
+def connect_from(address: str, name: str) -> nbd.NBD:
     h = nbd.NBD()
     h.set_export_name(name)
     h.connect_socket(socket.create_connection(("127.0.0.1", PORT), 60, (address, 0)).detach())
     return h
 
 
-def fails(call, *args):
+def fails(call: Callable[..., object], *args: object) -> bool:
     try:
         call(*args)
     except nbd.Error:
@@ -86,25 +87,26 @@ def fails(call, *args):
     return False
 
 
-def drain(h):
+def drain(h: nbd.NBD) -> None:
     while h.aio_in_flight():
         assert h.poll(60000), "a request has no reply"
 
 
-def logged(text):
+def logged(text: str) -> bool:
     with open(os.environ["HAWSER_LOG_DIR"] + "/gnbd_serv.log", encoding="utf-8") as f:
         return text in f.read()
 
 
-def await_log(text):
+def await_log(text: str) -> None:
     until(lambda: logged(text), "a line in the log: " + text)
 
 
-def fields(data):
+def fields(data: bytes) -> dict[int, Any]:
     """A protobuf message as {number: value}."""
-    found, at = {}, 0
+    found: dict[int, Any] = {}
+    at = 0
 
-    def number():
+    def number() -> int:
         nonlocal at
         value = shift = 0
         while True:
@@ -116,31 +118,32 @@ def fields(data):
     while at < len(data):
         key, value = number(), number()
         if key & 7 == 2:
-            value, at = data[at:at + value], at + value
-        found[key >> 3] = value
+            found[key >> 3], at = data[at:at + value], at + value
+        else:
+            found[key >> 3] = value
     return found
 
 
-def control(request):
+def control(request: bytes) -> bytes:
     with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rb") as answer:
         answer.read(18)
         s.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", CONTROL, len(request)) + request)
         return answer.read(struct.unpack(">16xI", answer.read(20))[0])
 
 
-def disk_facts(name):
+def disk_facts(name: str) -> dict[int, Any]:
     """GnbdLogin of gnbd.proto."""
     return fields(fields(control(b"\x0a\x05login\x1a%c%s\x3a\x01i\x48\x01" % (len(name), name.encode())))[8])
 
 
-def login(name):
+def login(name: str) -> tuple[bytes, int]:
     """The disk's id and the cache epoch, as an import is told them."""
     got = disk_facts(name)
     return got[6], got.get(9, 0)
 
 
 @contextlib.contextmanager
-def import_that_has_flushed():
+def import_that_has_flushed() -> Iterator[Any]:
     """A connection to the export x that knows the cache epoch. Yields its stream."""
     request = b"\x0a\x05login\x1a\x01x\x3a\x01i\x48\x01"
     with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rwb") as answer:
@@ -154,7 +157,7 @@ def import_that_has_flushed():
 
 
 @contextlib.contextmanager
-def disk_that_fills_up():
+def disk_that_fills_up() -> Iterator[str]:
     """A device of 8 MiB with room for 1 MiB."""
     small = FOLDER + "/small"
     os.makedirs(small, exist_ok=True)
@@ -166,7 +169,7 @@ def disk_that_fills_up():
         run("umount", "-l", small)
 
 
-def lose_a_write(h, device):
+def lose_a_write(h: nbd.NBD, device: str) -> None:
     """The kernel writes back by itself, and another program reads the disk."""
     h.pwrite(b"B" * 2 * MIB, 5 * MIB)
     with open(device, "rb", buffering=0) as f:
@@ -177,7 +180,7 @@ def lose_a_write(h, device):
 
 
 @contextlib.contextmanager
-def disk_that_can_hang():
+def disk_that_can_hang() -> Iterator[str]:
     """A device of 32 MiB with room for less than 16 MiB."""
     folder, path = FOLDER + "/frozen", image("fs", 16 * MIB, b"")
     os.makedirs(folder, exist_ok=True)
@@ -192,7 +195,7 @@ def disk_that_can_hang():
 
 
 @contextlib.contextmanager
-def hanging():
+def hanging() -> Iterator[None]:
     run("fsfreeze", "-f", FOLDER + "/frozen")
     try:
         yield
@@ -200,16 +203,16 @@ def hanging():
         run("fsfreeze", "-u", FOLDER + "/frozen")
 
 
-def await_write(device):
+def await_write(device: str) -> None:
     in_flight = pathlib.Path("/sys/block", os.path.basename(device), "inflight")
     until(lambda: int(in_flight.read_bytes().split()[1]), "a write at the disk")
 
 
-def records():
+def records() -> list[bytes]:
     return [record.read_bytes() for record in pathlib.Path(FOLDER, "gnbd").glob("?" * 32)]
 
 
-def flushers(process):
+def flushers(process: subprocess.Popen) -> list[int]:
     found = []
     for folder in pathlib.Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
@@ -219,18 +222,18 @@ def flushers(process):
     return found
 
 
-def flusher(process):
+def flusher(process: subprocess.Popen) -> int:
     until(lambda: flushers(process), "gnbd_flush to start")
     return flushers(process)[0]
 
 
-def keys():
+def keys() -> tuple[str, str]:
     with open(FOLDER + "/keys", "w", encoding="ascii") as f:
         f.write("alice:%064d\n" % 7)
     return "--psk-file", FOLDER + "/keys"
 
 
-def run_tests(tests):
+def run_tests(tests: dict[str, Any]) -> None:
     for test_name in sys.argv[2:] or [name for name in tests if name.startswith("test_")]:
         if test_name.startswith("test_device") and not os.access("/dev/loop-control", os.W_OK):
             print("skipped, since there are no loop devices:", test_name)

@@ -4,8 +4,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 
 #include "serv_aio_priv.h"
 #include "serv_pool.h"
@@ -17,7 +15,7 @@ struct serv_aio {
 	struct serv_completions completions;
 };
 
-struct serv_aio *serv_aio_new(int sock, bool uring, int drain, struct serv_pool *pool)
+struct serv_aio *serv_aio_new(int sock, int event, bool uring, int drain, struct serv_pool *pool)
 {
 	struct serv_aio *a = calloc(1, sizeof(*a));
 
@@ -25,11 +23,7 @@ struct serv_aio *serv_aio_new(int sock, bool uring, int drain, struct serv_pool 
 		return NULL;
 	a->sock = sock;
 	a->pool = pool;
-	a->completions.event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (a->completions.event < 0) {
-		free(a);
-		return NULL;
-	}
+	a->completions.event = event;
 	if (uring) /* may be allowed, but not to one more: locked memory, descriptors */
 		a->uring = serv_uring_open(sock, a->completions.event, drain);
 	return a;
@@ -41,7 +35,6 @@ void serv_aio_free(struct serv_aio *a)
 		return;
 	if (a->uring)
 		serv_uring_close(a->uring);
-	close(a->completions.event);
 	free(a);
 }
 

@@ -38,9 +38,9 @@ struct serv_pool;
 
 /*
  * sock: of the client. uring false: with threads. drain: a file that stays open until every operation has ended, also when this
- * process is killed (serv_drain.h). NULL: out of memory or descriptors.
+ * process is killed (serv_drain.h). event: a non-blocking eventfd, borrowed. NULL: out of memory.
  */
-struct serv_aio *serv_aio_new(int sock, bool uring, int drain, struct serv_pool *pool);
+struct serv_aio *serv_aio_new(int sock, int event, bool uring, int drain, struct serv_pool *pool);
 /* Nothing may be under way. */
 void serv_aio_free(struct serv_aio *a);
 

@@ -52,9 +52,12 @@ static int on_connection(int32_t fd, int32_t revents, void *data)
 	if (client < 0)
 		return 0;
 	r = serv_session_start(l->e, client, &from);
-	if (r < 0)
+	if (r == -EBUSY)
 		clu_log(CLU_WARNING, "a client was sent away (%s): at most %u connections at a time", strerror(-r),
 			SERV_MAX_SESSIONS);
+	else if (r < 0)
+		clu_log(CLU_WARNING, "a client was sent away (%s); raise gnbd_serv's limit of files, tasks or memory",
+			strerror(-r));
 	return 0;
 }
 

@@ -21,7 +21,7 @@ static int init(struct serv_work *w)
 {
 	size_t size;
 
-	w->aio = serv_aio_new(w->t->link->fd, w->t->uring, w->t->drain, w->t->pool);
+	w->aio = serv_aio_new(w->t->link->fd, w->t->event, w->t->uring, w->t->drain, w->t->pool);
 	w->reqs = calloc(SERV_OPS_MAX, sizeof(*w->reqs));
 	if (!w->aio || !w->reqs) {
 		serv_requests_release(w);

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
@@ -267,6 +268,7 @@ static void session_end(struct serv_session *s)
 	*at = s->next;
 	e->n_sessions--;
 	close(s->fd);
+	close(s->transmit.event);
 	if (!e->sessions)
 		(void)pthread_cond_signal(&e->gone);
 	(void)pthread_mutex_unlock(&e->lock);
@@ -362,6 +364,8 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 	(void)pthread_mutex_lock(&e->lock);
 	if (!r && (e->n_sessions >= SERV_MAX_SESSIONS || e->ending))
 		r = -EBUSY;
+	if (!r && (s->transmit.event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0)
+		r = -errno;
 	if (!r && e->n_greeting >= SERV_MAX_GREETING)
 		displace(e);
 	if (!r) {

@@ -19,6 +19,7 @@ struct serv_transmit {
 	struct serv_canary canary;
 	struct nbd_session session;
 	bool uring;
+	int event; /* for serv_aio_new(); made beforehand, so that no request fails for want of a descriptor */
 	int drain; /* serv_drain.h */
 	struct serv_pool *pool;
 	struct serv_cache *cache;

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import resource
 import socket
 import struct
 import subprocess
@@ -59,6 +60,15 @@ def test_memory_is_bounded_and_given_back():
         assert all(h.aio_command_completed(1) for h in clients)
         until(lambda: mib(process, "VmRSS") < before * 2 + 24, "the memory to be given back")
         assert mib(process, "VmHWM") < before * 2 + 660
+
+
+def test_client_goes_on_when_descriptors_run_out():
+    with server() as process:
+        export("x", image("descriptors"))
+        h = connect("x")
+        resource.prlimit(process.pid, resource.RLIMIT_NOFILE, (3, 3))
+        h.pwrite(b"B" * 4096, 0, nbd.CMD_FLAG_FUA)
+        assert h.pread(4096, 0) == b"B" * 4096
 
 
 def test_nothing_without_a_key():

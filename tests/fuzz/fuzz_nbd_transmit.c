@@ -10,6 +10,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -91,13 +92,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	};
 	serv_cache_init(&cache, &disk);
 	t.pool = serv_pool_new(&cache);
-	if (!t.pool || pthread_create(&thread, NULL, serve, &t))
+	t.event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (!t.pool || t.event < 0 || pthread_create(&thread, NULL, serve, &t))
 		abort();
 	play(fds[1], data + 1, size - 1);
 	(void)pthread_join(thread, NULL);
 	serv_pool_free(t.pool);
 	if (atomic_load(&cache.gone))
 		abort();
+	close(t.event);
 	close(fds[0]);
 	close(fds[1]);
 	return 0;

@@ -7,6 +7,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -25,6 +26,7 @@ static atomic_uint n_flushes, losses_at_begin;
 static atomic_int flush_error, elapsed_s;
 static const struct serv_disk disk;
 static struct serv_cache cache;
+static int events[3];
 static struct serv_pool *pool;
 static struct serv_aio *a, *b; /* two connections */
 
@@ -84,8 +86,10 @@ static int set_up(void **state)
 	serv_cache_init(&cache, &disk);
 	n_flushes = 0;
 	pool = serv_pool_new(&cache);
-	a = serv_aio_new(-1, true, STDERR_FILENO, pool);
-	b = serv_aio_new(-1, false, -1, pool);
+	for (unsigned i = 0; i < 3; i++)
+		events[i] = eventfd(0, EFD_NONBLOCK);
+	a = serv_aio_new(-1, events[0], true, STDERR_FILENO, pool);
+	b = serv_aio_new(-1, events[1], false, -1, pool);
 	return !pool || !a || !b || sem_init(&begun, 0, 0) || sem_init(&may_end, 0, 0);
 }
 
@@ -94,6 +98,8 @@ static int tear_down(void **state)
 	serv_aio_free(a);
 	serv_aio_free(b);
 	serv_pool_free(pool);
+	for (unsigned i = 0; i < 3; i++)
+		close(events[i]);
 	return 0;
 }
 
@@ -184,7 +190,7 @@ static void workers_wait_for_the_flush_of_a_caller(void **state)
 static void hung_disk_stops_no_other_export(void **state)
 {
 	struct serv_pool *healthy = serv_pool_new(&cache);
-	struct serv_aio *c = serv_aio_new(-1, false, -1, healthy);
+	struct serv_aio *c = serv_aio_new(-1, events[2], false, -1, healthy);
 	struct serv_op ops[2 * SERV_POOL_THREADS], op;
 
 	for (unsigned i = 0; i < 2 * SERV_POOL_THREADS; i++)

@@ -76,6 +76,7 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.why = s->why,
 			.wait = s->spare ? "" : s->wait,
 			.remedy = s->remedy,
+			.removed = s->removed,
 			.decision = s->has_reason ? s->decision : NULL,
 			.instance_of = *s->instance_of ? s->instance_of : NULL,
 			.instance_node = s->instance_node,

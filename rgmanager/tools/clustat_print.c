@@ -159,12 +159,14 @@ static void down(const struct clustat_service *s, struct clu_buf *ret)
 		end_of_wait(s->remedy, ret);
 		return;
 	}
-	clu_buf_str(ret, "   to start it: ");
+	if (s->removed && !*s->remedy)
+		return;
+	clu_buf_str(ret, s->removed ? "   to clear it: " : "   to start it: ");
 	if (*s->remedy)
 		command(s->remedy, s->name, ret);
 	if (s->state == RG_FAILED && !strncmp(s->remedy, "clusvcadm -U ", strlen("clusvcadm -U ")))
 		clu_buf_printf(ret, ", then clusvcadm -d %s", name);
-	if (!*s->remedy || s->state == RG_FAILED)
+	if (!s->removed && (!*s->remedy || s->state == RG_FAILED))
 		clu_buf_printf(ret, "%sclusvcadm -e %s", *s->remedy ? ", then " : "", name);
 	clu_buf_str(ret, "\n");
 }

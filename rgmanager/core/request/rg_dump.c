@@ -157,6 +157,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	/* Nobody can start it, and no rgmanager can do anything about that: whoever watches over states must see it. */
 	o->state = rg_lacked_everywhere(&rg->cluster, s) && !s->lost_at.n ? RG_FAILED : s->state;
 	o->cannot_start = o->state != s->state;
+	o->removed = s->gone;
 	o->owner = s->owner;
 	o->last_owner = s->last_owner;
 	o->restarts = s->restarts;

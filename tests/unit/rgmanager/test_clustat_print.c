@@ -160,6 +160,20 @@ static void a_failed_service_that_is_frozen_needs_three_commands(void **state)
 	clu_buf_free(&b);
 }
 
+static void a_removed_service_cannot_be_started(void **state)
+{
+	static const struct clustat_service db = { "service:db", RG_FAILED, 0, 2, 0, 0, 0, "", "", "clusvcadm -d service:db",
+		.removed = true };
+	struct clustat_report r = report();
+	struct clu_buf b = CLU_BUF_INIT;
+
+	r.services = &db;
+	r.n_services = 1;
+	clustat_text(&r, 0, 80, &b);
+	assert_non_null(strstr(clu_buf_text(&b), "to clear it: clusvcadm -d db\n"));
+	clu_buf_free(&b);
+}
+
 static void letters_of_several_bytes(void **state)
 {
 	static const struct clustat_service books = { "service:B\xc3\xbc" "cher", RG_STARTED, 1, 0, 0, 0, 0, "", "", "", .decision = NULL };
@@ -295,6 +309,7 @@ int main(void)
 		cmocka_unit_test(text), cmocka_unit_test(parts), cmocka_unit_test(reasons),
 		cmocka_unit_test(a_fencing_is_not_offered_as_the_start_of_a_service),
 		cmocka_unit_test(a_failed_service_that_is_frozen_needs_three_commands),
+		cmocka_unit_test(a_removed_service_cannot_be_started),
 		cmocka_unit_test(letters_of_several_bytes), cmocka_unit_test(long_form), cmocka_unit_test(xml),
 		cmocka_unit_test(exit_codes), cmocka_unit_test(json), cmocka_unit_test(a_drained_node_is_named),
 		cmocka_unit_test(a_reason_that_is_not_utf8_hides_no_service),

@@ -7,11 +7,10 @@ build/releases); what is missing there is built from git. SEED chooses the fault
 import os
 import random
 import signal
-import subprocess
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
-from hawserlab.lab_lab import TOP
+from hawserlab.lab_release import stage_of
 
 pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clusvcadm"),
               pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="long: set HAWSER_VM_ROUNDS")]
@@ -20,18 +19,6 @@ pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clu
 RELEASES = {"885a946": '<oradg name="x"/>', "cbf176f": ""}
 INSTALLED = "/etc/hawser-installed"  # on each node's disk: a link to the installation that it boots
 RUNNING = ("a", "b", "c")
-BUILD = """git -C "$0" archive "$1" | tar x && autoreconf -fi && mkdir -p build && cd build &&
-../configure --prefix="$PWD/stage" --sysconfdir=/etc --localstatedir=/var --runstatedir=/run && make -j2 install"""
-
-
-def stage_of(commit):
-    tree = os.path.join(os.environ.get("HAWSER_RELEASES", TOP + "/build/releases"), commit)
-    if not os.path.exists(tree + "/build/stage/sbin/rgmanager"):
-        if subprocess.run(["git", "-C", TOP, "cat-file", "-e", commit], check=False).returncode:
-            pytest.skip("the git history lacks " + commit)
-        os.makedirs(tree, exist_ok=True)
-        subprocess.run(["sh", "-c", BUILD, TOP, commit], cwd=tree, check=True, timeout=1800, stdout=subprocess.DEVNULL)
-    return os.path.realpath(tree + "/build/stage")
 
 
 def install(node, stage):

@@ -9,6 +9,7 @@ import tempfile
 import pytest
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+sys.path.append(os.path.dirname(sys.path[0]) + "/lab")
 
 # pylint: disable=wrong-import-position
 from hawservm import Machine, Missing, Network, Root, vm_cluster, vm_debian, vm_kernel, vm_packages  # noqa: E402

@@ -4,6 +4,7 @@ import os
 import subprocess
 
 import pytest
+from hawserlab.lab_release import stage_of
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 STAGE = os.environ.get("HAWSER_STAGE", TOP + "/build/stage")
@@ -186,6 +187,28 @@ until_true 'grep -q "another program has changed" /var/log/cluster/gnbd_recvd-di
 exec 5<&-
 gnbd_import -q -n -i 127.0.0.1 && cmp disk.img /dev/gnbd/disk || fail "the new import"
 gnbd_import -q -r disk && gnbd_serv -q -K
+""")
+
+
+@BY_HAND
+@pytest.mark.parametrize("importer", ["old", "new"])
+def test_server_is_upgraded_and_rolled_back(sh, importer):
+    """The old server keeps no records, so to the new one its writes look like another program's."""
+    sh("old=%s/sbin new=%s/sbin; importer=$%s" % (stage_of("cbf176f"), STAGE, importer) + """
+round=0
+for release in $old $new $old $new; do
+    (PATH=$release:$PATH; serve) || exit 1
+    [ $round != 0 ] || $importer/gnbd_import -q -n -i 127.0.0.1 || fail "import"
+    head -c 4k /dev/urandom | tee -a written |
+        dd of=/dev/gnbd/disk bs=4k seek=$round oflag=direct conv=fsync status=none || fail "a write in round $round"
+    round=$((round + 1))
+    dd if=/dev/gnbd/disk bs=4k count=$round iflag=direct status=none | cmp - written || fail "its content"
+    [ $round != 4 ] || gnbd_import -q -r disk || fail "remove"
+    p=$(pid_of gnbd_serv)
+    kill $p
+    until_true '[ ! -e /proc/$p/exe ]'
+done
+rm written
 """)
 
 

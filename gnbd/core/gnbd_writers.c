@@ -24,6 +24,11 @@ static struct gnbd_writer *find(struct gnbd_writers *t, uint64_t client, bool ad
 	return unused;
 }
 
+static void lose(struct gnbd_writers *t, struct gnbd_writer *w)
+{
+	w->lost = w->untold = t->unseen = true;
+}
+
 void gnbd_writers_open(struct gnbd_writers *t)
 {
 	t->unreported = t->closing = false;
@@ -38,8 +43,8 @@ void gnbd_writers_wrote(struct gnbd_writers *t, uint64_t client, bool lost)
 		return;
 	w = find(t, client, true);
 	w->flush = t->needed;
-	w->lost |= lost;
-	t->unseen |= lost;
+	if (lost)
+		lose(t, w);
 }
 
 void gnbd_writers_flush_begins(struct gnbd_writers *t)
@@ -56,7 +61,7 @@ void gnbd_writers_loss(struct gnbd_writers *t)
 {
 	for (unsigned i = 0; i <= GNBD_MAX_WRITERS; i++)
 		if (t->writers[i].flush > t->ended)
-			t->writers[i].lost = t->unseen = true;
+			lose(t, &t->writers[i]);
 	t->unreported = true;
 	t->ended = ++t->begun;
 }
@@ -64,6 +69,17 @@ void gnbd_writers_loss(struct gnbd_writers *t)
 bool gnbd_writers_unflushed(const struct gnbd_writers *t)
 {
 	return t->needed > t->ended;
+}
+
+bool gnbd_writers_untold(struct gnbd_writers *t, uint64_t client)
+{
+	return client != GNBD_WRITER_IMPORT && find(t, client, false)->untold;
+}
+
+void gnbd_writers_told(struct gnbd_writers *t, uint64_t client)
+{
+	if (client != GNBD_WRITER_IMPORT)
+		find(t, client, false)->untold = false;
 }
 
 bool gnbd_writers_flush_fails(struct gnbd_writers *t, uint64_t client)
@@ -77,7 +93,7 @@ bool gnbd_writers_flush_fails(struct gnbd_writers *t, uint64_t client)
 		return false;
 	w = find(t, client, false);
 	fails = w->lost || t->unseen;
-	w->lost = t->unseen = false;
+	w->lost = w->untold = t->unseen = false;
 	return fails;
 }
 

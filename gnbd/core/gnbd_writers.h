@@ -18,6 +18,7 @@ struct gnbd_writer {
 	uint64_t client;
 	uint64_t flush; /* the number of the first flush that covers its writes */
 	bool lost; /* its next flush fails */
+	bool untold; /* ... and none of its requests has failed yet */
 };
 
 struct gnbd_writers {
@@ -40,6 +41,10 @@ void gnbd_writers_flushed(struct gnbd_writers *t);
 /* Any unflushed write may be lost. */
 void gnbd_writers_loss(struct gnbd_writers *t);
 bool gnbd_writers_unflushed(const struct gnbd_writers *t);
+/* True: every request of a new connection of this client must fail, or it would read old data without a warning. */
+bool gnbd_writers_untold(struct gnbd_writers *t, uint64_t client);
+/* A request of the client has failed because of a loss. */
+void gnbd_writers_told(struct gnbd_writers *t, uint64_t client);
 /* For each flush that is answered. True: it must fail. */
 bool gnbd_writers_flush_fails(struct gnbd_writers *t, uint64_t client);
 /* A removal begins, or is given up. Meanwhile a loss is for the administrator, whoever else is told. */

@@ -282,6 +282,23 @@ void serv_cache_wrote(struct serv_cache *c, uint64_t client, unsigned losses, ui
 	(void)pthread_mutex_unlock(&c->lock);
 }
 
+bool serv_cache_untold(struct serv_cache *c, uint64_t client)
+{
+	bool untold;
+
+	(void)pthread_mutex_lock(&c->lock);
+	untold = gnbd_writers_untold(&c->status->writers, client);
+	(void)pthread_mutex_unlock(&c->lock);
+	return untold;
+}
+
+void serv_cache_told(struct serv_cache *c, uint64_t client)
+{
+	(void)pthread_mutex_lock(&c->lock);
+	gnbd_writers_told(&c->status->writers, client);
+	(void)pthread_mutex_unlock(&c->lock);
+}
+
 bool serv_cache_flush_fails(struct serv_cache *c, uint64_t client)
 {
 	bool fails;

@@ -68,7 +68,9 @@ unsigned serv_cache_losses(struct serv_cache *c, bool flush_failed);
  * its first write. It spares all but one write between two flushes the lock.
  */
 void serv_cache_wrote(struct serv_cache *c, uint64_t client, unsigned losses, uint64_t *generation);
-/* As gnbd_writers_flush_fails() and gnbd_writers_closing(). */
+/* As their namesakes in gnbd_writers.h. */
+bool serv_cache_untold(struct serv_cache *c, uint64_t client);
+void serv_cache_told(struct serv_cache *c, uint64_t client);
 bool serv_cache_flush_fails(struct serv_cache *c, uint64_t client);
 void serv_cache_closing(struct serv_cache *c, bool closing);
 /* Before a new client reads: the kernel keeps a page that it could not write as if it were on the disk. May take long. */

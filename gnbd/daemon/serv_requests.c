@@ -265,8 +265,8 @@ static void answer(struct serv_work *w, struct serv_req *r)
 	if (flush || r->op.error)
 		serv_requests_check_disk(w);
 	(void)serv_requests_intact(w);
-	if (flush && client_listens(w))
-		w->lost |= serv_cache_flush_fails(w->t->cache, w->t->writer);
+	if (flush && client_listens(w) && serv_cache_flush_fails(w->t->cache, w->t->writer) && !failed)
+		r->op.error = -EIO;
 	if (w->lost && !(flush && r->op.error))
 		r->op.error = -EIO;
 	if (failed && w->error == -ESTALE)

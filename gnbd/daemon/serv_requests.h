@@ -30,6 +30,7 @@ struct serv_work {
 	struct serv_transmit *t;
 	int error; /* the connection has failed */
 	bool lost; /* the disk has gone, or has lost acknowledged writes: every request fails */
+	bool returned; /* an earlier connection of this client has lost writes */
 	uint64_t write_generation; /* for serv_cache_wrote() */
 
 	/* answer */

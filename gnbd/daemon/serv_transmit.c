@@ -263,6 +263,17 @@ static enum went start(struct reader *r, const struct nbd_request *q, uint32_t e
 	return WENT_ON;
 }
 
+/* The request fails because of a loss. A writer that learns of it this way needs no second error. */
+static void tell_writer(const struct serv_work *w, const struct nbd_request *q)
+{
+	if (!w->write_generation && !w->returned)
+		return;
+	if (q->type == NBD_FLUSH || (q->flags & NBD_FUA))
+		(void)serv_cache_flush_fails(w->t->cache, w->t->writer);
+	else
+		serv_cache_told(w->t->cache, w->t->writer);
+}
+
 static enum went next(struct reader *r)
 {
 	struct nbd_request q;
@@ -279,8 +290,7 @@ static enum went next(struct reader *r)
 	error = nbd_request_check(&r->w.t->session, &q);
 	if (!error && r->w.lost) {
 		error = NBD_EIO;
-		if (q.type == NBD_FLUSH && r->w.write_generation) /* this tells the writer, who needs no second error */
-			(void)serv_cache_flush_fails(r->w.t->cache, r->w.t->writer);
+		tell_writer(&r->w, &q);
 	}
 	if (r->w.t->write_through || r->w.t->disk->write_through)
 		q.flags |= NBD_FUA;
@@ -474,6 +484,7 @@ void serv_transmit(struct serv_transmit *t)
 {
 	struct reader r = { .w = { .t = t, .pipe = { -1, -1 } } };
 
+	r.w.lost = r.w.returned = serv_cache_untold(t->cache, t->writer);
 	(void)prctl(PR_SET_TIMERSLACK, 1000); /* the usual 50 us would double SERV_COALESCE_NS */
 	(void)setsockopt(t->link->fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){ .tv_sec = IDLE_S }, sizeof(struct timeval));
 	r.in = mmap(NULL, IN_SIZE + SERV_OUT_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);

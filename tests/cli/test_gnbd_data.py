@@ -127,7 +127,12 @@ def test_device_loss_without_a_client_is_logged_and_not_read_back():
         with open(device, "rb", buffering=0) as f, contextlib.suppress(OSError):
             os.fsync(f.fileno())
         on_disk = pathlib.Path(FOLDER, "small/disk").read_bytes()
-        assert connect("unwatched").pread(8 * MIB, 0) == on_disk, "a new client reads what the disk does not have"
+        new = connect_from("127.0.0.2", "unwatched")
+        assert new.pread(8 * MIB, 0) == on_disk, "a new client reads what the disk does not have"
+        assert fails(new.flush) and not fails(new.flush), "a client that has lost nothing stays failed"
+        assert fails(connect("unwatched").pread, 512, 3 * MIB), "the writer reads old data without a warning"
+        again = connect("unwatched")
+        assert again.pread(8 * MIB, 0) == on_disk and fails(again.flush)
         await_log("unwatched: a flush or a write-back has failed")
 
 

@@ -71,6 +71,30 @@ bool gnbd_writers_unflushed(const struct gnbd_writers *t)
 	return t->needed > t->ended;
 }
 
+bool gnbd_writers_any_lost(const struct gnbd_writers *t)
+{
+	for (unsigned i = 0; i <= GNBD_MAX_WRITERS; i++)
+		if (t->writers[i].lost)
+			return true;
+	return false;
+}
+
+void gnbd_writers_move_lost(struct gnbd_writers *to, struct gnbd_writers *from)
+{
+	for (unsigned i = 0; i <= GNBD_MAX_WRITERS; i++) {
+		struct gnbd_writer *old = &from->writers[i], *w;
+
+		if (!old->lost)
+			continue;
+		w = i < GNBD_MAX_WRITERS ? find(to, old->client, true) : &to->writers[i];
+		w->lost = true;
+		w->untold |= old->untold;
+		old->lost = old->untold = false;
+	}
+	to->unseen |= from->unseen;
+	from->unseen = false;
+}
+
 bool gnbd_writers_untold(struct gnbd_writers *t, uint64_t client)
 {
 	return client != GNBD_WRITER_IMPORT && find(t, client, false)->untold;

@@ -41,6 +41,8 @@ void gnbd_writers_flushed(struct gnbd_writers *t);
 /* Any unflushed write may be lost. */
 void gnbd_writers_loss(struct gnbd_writers *t);
 bool gnbd_writers_unflushed(const struct gnbd_writers *t);
+bool gnbd_writers_any_lost(const struct gnbd_writers *t);
+void gnbd_writers_move_lost(struct gnbd_writers *to, struct gnbd_writers *from);
 /* True: every request of a new connection of this client must fail, or it would read old data without a warning. */
 bool gnbd_writers_untold(struct gnbd_writers *t, uint64_t client);
 /* A request of the client has failed because of a loss. */

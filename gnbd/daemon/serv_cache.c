@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -29,8 +30,8 @@ static int store(const struct serv_cache *c, unsigned losses, const char *state)
 	return clu_store_write(c->record, text, (size_t)len, 0600);
 }
 
-/* 0: the record is missing or damaged, or the cache that it speaks of has gone. */
-static uint64_t inherit_epoch(struct serv_cache *c)
+/* 0: the record is missing or damaged, or the cache that it speaks of has gone. *ret_open: it names this attachment. */
+static uint64_t inherit_epoch(struct serv_cache *c, bool *ret_open)
 {
 	struct clu_buf text = CLU_BUF_INIT;
 	char state[RECORD_MAX] = "";
@@ -41,6 +42,7 @@ static uint64_t inherit_epoch(struct serv_cache *c)
 		epoch = 0;
 	else if (strcmp(state, CLOSED))
 		epoch = !strcmp(state, c->attachment) ? atomic_load(&c->status->epoch) : 0;
+	*ret_open = *state && !strcmp(state, c->attachment);
 	clu_buf_free(&text);
 	return epoch;
 }
@@ -50,6 +52,11 @@ static uint64_t inherit_epoch(struct serv_cache *c)
 static bool needs_epoch(const struct gnbd_spec *spec)
 {
 	return spec->cached && !spec->readonly;
+}
+
+static void status_path(const struct gnbd_disk_facts *facts, const char *attachment, char ret[PATH_MAX])
+{
+	snprintf(ret, PATH_MAX, "%s/gnbd_serv.cache-%s%s%s", clu_path(CLU_PATH_RUN), attachment, facts->disk_id, facts->volume);
 }
 
 /* 0 or negative errno. */
@@ -94,12 +101,34 @@ static void inherit_loss(struct serv_cache *c)
 	atomic_store(&s->dirty, false);
 }
 
+/* A disk that was attached anew, as by lvchange -an and -ay, has another status file, but the same clients. */
+static void inherit_writers(struct serv_cache *c, const struct gnbd_disk_facts *facts)
+{
+	char pattern[PATH_MAX];
+	glob_t found = { 0 };
+
+	status_path(facts, "*", pattern);
+	if (*facts->disk_id)
+		(void)glob(pattern, GLOB_NOSORT, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		struct serv_cache old;
+
+		serv_cache_init(&old, c->disk);
+		snprintf(old.status_path, sizeof(old.status_path), "%s", found.gl_pathv[i]);
+		if (!map_status(&old, false)) { /* that of an open export is locked */
+			inherit_loss(&old);
+			gnbd_writers_move_lost(&c->status->writers, &old.status->writers);
+		}
+		serv_cache_unlock(&old);
+	}
+	globfree(&found);
+}
+
 int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why)
 {
 	int r;
 
-	snprintf(c->status_path, sizeof(c->status_path), "%s/gnbd_serv.cache-%s%s", clu_path(CLU_PATH_RUN), facts->attachment,
-		facts->disk_id);
+	status_path(facts, facts->attachment, c->status_path);
 	r = map_status(c, needs_epoch(spec));
 	if (r == -EINPROGRESS)
 		clu_buf_printf(why, "%s: its last export is still writing back; try again, and if this lasts, see why the disk hangs",
@@ -114,7 +143,8 @@ int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const st
 void serv_cache_unlock(struct serv_cache *c)
 {
 	if (c->status != &c->own_status) {
-		if (!atomic_load(&c->status->epoch) && !atomic_load(&c->status->lost_pages))
+		if (!atomic_load(&c->status->epoch) && !atomic_load(&c->status->lost_pages) &&
+			!gnbd_writers_any_lost(&c->status->writers))
 			(void)unlink(c->status_path);
 		(void)munmap(c->status, sizeof(*c->status));
 	}
@@ -143,9 +173,12 @@ void serv_cache_init(struct serv_cache *c, const struct serv_disk *d)
 int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why)
 {
 	const struct serv_disk *d = c->disk;
+	bool recorded;
 
 	memcpy(c->attachment, facts->attachment, sizeof(c->attachment));
 	inherit_loss(c);
+	if (!spec->readonly)
+		inherit_writers(c, facts);
 	gnbd_writers_open(&c->status->writers);
 	if (!needs_epoch(spec))
 		return 0;
@@ -155,11 +188,12 @@ int serv_cache_open(struct serv_cache *c, const struct gnbd_spec *spec, const st
 		return c->witness;
 	}
 	serv_identity_record(facts, spec->name, "", c->record);
-	c->first_epoch = inherit_epoch(c);
+	c->first_epoch = inherit_epoch(c, &recorded);
 	if (!c->first_epoch)
 		c->first_epoch = serv_identity_random();
 	/* The old record may say "closed" still: an epoch that is stored nowhere cannot be taken for one that survived. */
-	if (store(c, 0, c->attachment) < 0)
+	c->record_error = store(c, 0, c->attachment);
+	if (c->record_error && !recorded)
 		c->first_epoch = serv_identity_random();
 	atomic_store(&c->status->epoch, c->first_epoch);
 	atomic_store(&c->status->size, d->size);
@@ -207,7 +241,8 @@ static void release(struct serv_cache *c)
 /* That drops dirty pages without an error. A file that was only deleted still takes a flush. */
 static bool shrank(const struct serv_cache *c)
 {
-	return atomic_load(&c->truncated) || lseek(c->disk->fd, 0, SEEK_END) < (off_t)c->disk->size;
+	return atomic_load(&c->truncated) || (c->disk->block_device && atomic_load(&c->gone)) ||
+	       lseek(c->disk->fd, 0, SEEK_END) < (off_t)c->disk->size;
 }
 
 int serv_cache_close(struct serv_cache *c)

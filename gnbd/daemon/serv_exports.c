@@ -127,6 +127,11 @@ static void log_cache(const struct serv_export *x)
 	const struct gnbd_spec *spec = &x->spec;
 	const bool failed = x->cache.earlier == SERV_EARLIER_FAILED;
 
+	if (x->cache.record_error)
+		clu_log(CLU_WARNING,
+			"%s: %s cannot be stored (%s), so imports with unflushed writes may fail, now or at a restart; make room "
+			"there",
+			spec->name, x->cache.record, strerror(-x->cache.record_error));
 	if (x->disk.write_through)
 		clu_log(CLU_WARNING,
 			"%s: every write is flushed, since overlayfs hides write-back errors from reads; for speed, move %s to "

@@ -22,6 +22,13 @@ def run(*argv: str) -> str:
     return subprocess.run(argv, check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout.strip()
 
 
+def refusal(*argv: str) -> str:
+    """What a command prints that must exit with 1."""
+    done = subprocess.run(argv, check=False, capture_output=True, text=True, timeout=120)
+    assert done.returncode == 1, done
+    return done.stdout + done.stderr
+
+
 def until(condition: Callable[[], object], what: str) -> None:
     end = time.monotonic() + 60
     while not condition():

@@ -8,8 +8,8 @@ import os
 
 import nbd
 
-from gnbd_server import (FOLDER, MIB, await_log, connect, disk_facts, export, fails, flusher, image, login, loop, run,
-                         run_tests, server, until)
+from gnbd_server import (FOLDER, MIB, await_log, connect, disk_facts, export, fails, flusher, image, login, loop,
+                         refusal, run, run_tests, server, until)
 
 
 def test_disk_that_shrinks_or_goes():
@@ -155,6 +155,24 @@ def test_disk_that_shrank_fails_a_stop_with_unflushed_writes():
         with server():
             export("x", image("cut"), "-c")
             assert fails(connect("x").flush) != flushed
+
+
+def test_device_that_shrank_reports_its_loss_after_a_repair():
+    path = image("repaired")
+    with server():
+        with loop(path) as device:
+            export("x", device, "-c")
+            connect("x").pwrite(b"B" * 4096, 6 * MIB)
+            for size in (MIB, 8 * MIB):
+                os.truncate(path, size)
+                run("losetup", "-c", device)
+                assert fails(connect, "x")
+            assert "writes are lost" in refusal("./gnbd_export", "-O", "-r", "x")
+        for told in (False, True):
+            with loop(path) as device:  # attached anew
+                export("x", device, "-c")
+                assert fails(connect("x").flush) != told
+                run("./gnbd_export", "-O", "-r", "x")
 
 
 def test_removal_of_a_deleted_file_succeeds():

@@ -17,8 +17,8 @@ import nbd
 
 from gnbd_server import (FOLDER, MIB, await_log, await_start, await_write, connect, disk_that_can_hang,
                          disk_that_fills_up, drain, export, fails, flusher, flushers, hanging, image,
-                         import_that_has_flushed, logged, login, loop, lose_a_write, records, run, run_tests, server,
-                         until)
+                         import_that_has_flushed, logged, login, loop, lose_a_write, records, refusal, run, run_tests,
+                         server, until)
 
 
 def test_removal_is_announced_to_an_import():
@@ -69,17 +69,17 @@ def test_resource_does_not_stop_while_an_earlier_server_can_write():
 
 
 def test_killed_server_that_still_holds_its_lock():
-    def refusal():
+    def second_start():
         done = subprocess.run(["./gnbd_serv", "-n", "-f"], capture_output=True, text=True, check=False, timeout=60)
         assert done.returncode == 4, done
         return done.stderr
 
     with server() as process, open(FOLDER + "/gnbd_serv.pid", encoding="ascii") as held:
-        assert "end that one first" in refusal()
+        assert "end that one first" in second_start()
         process.kill()
         os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
         fcntl.flock(held, fcntl.LOCK_EX)  # as a thread does that waits for a flush
-        assert "look for a disk that hangs" in refusal()
+        assert "look for a disk that hangs" in second_start()
         threading.Timer(1, fcntl.flock, (held, fcntl.LOCK_UN)).start()
         with server() as successor:
             assert successor.poll() is None
@@ -168,8 +168,12 @@ def test_epoch_outlives_a_removal_that_cannot_be_recorded():
     with server():
         export("x", path, "-c")
         before = login("x")
-        run("mount", "-t", "tmpfs", "-o", "ro", "none", state)
+        run("mount", "-o", "bind,ro", state, state)
         try:
+            run("./gnbd_export", "-r", "x")
+            export("x", path, "-c")
+            assert login("x") == before
+            await_log("cannot be stored (Read-only")
             run("./gnbd_export", "-r", "x")
         finally:
             run("umount", state)
@@ -310,9 +314,7 @@ def test_export_is_refused_without_its_status_file():
         run("./gnbd_export", "-r", "x")
         os.mkdir(status)
         for options in (("-c",), ("-c", "-o"), ()):
-            done = subprocess.run(["./gnbd_export", "-e", "x", "-d", path, *options], capture_output=True, text=True,
-                                  check=False, timeout=60)
-            assert done.returncode == 1 and status + " cannot be used" in done.stderr, done
+            assert status + " cannot be used" in refusal("./gnbd_export", "-e", "x", "-d", path, *options)
 
 
 run_tests(globals())

@@ -265,7 +265,7 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 	if (f != NBD_FOUND)
 		return f;
 	d = &x->disk;
-	if (serv_cache_disk_gone(&x->cache)) {
+	if (atomic_load(&x->cache.gone)) {
 		clu_buf_printf(why, "%s is gone, or has shrunk since it was exported: remove the export, and export it again",
 			x->spec.path);
 		return NBD_FOUND_REFUSED;

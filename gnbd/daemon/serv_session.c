@@ -36,19 +36,23 @@ static void leave_greeting(struct serv_session *s)
 
 /* ---- what the handshake asks ---- */
 
-/* Before the client is told that it has the export. */
-static void watch_disk(struct serv_session *s)
+/* Before the client is told that it has the export. Gives the lock up meanwhile, since the disk may hang. False: it is gone. */
+static bool watch_disk(struct serv_session *s)
 {
 	struct serv_export *x = s->export;
+	bool gone;
 	int r;
 
+	(void)pthread_mutex_unlock(&s->e->lock);
 	serv_canary_free(&s->transmit.canary);
 	r = serv_canary_set(&s->transmit.canary, &x->disk);
-	if (!r)
-		return;
+	gone = serv_cache_disk_gone(&x->cache);
 	(void)pthread_mutex_lock(&s->e->lock);
-	serv_export_say(x, GNBD_SAID_UNWATCHED, r);
-	(void)pthread_mutex_unlock(&s->e->lock);
+	if (gone)
+		serv_export_check(x);
+	else if (r < 0)
+		serv_export_say(x, GNBD_SAID_UNWATCHED, r);
+	return !gone;
 }
 
 static enum nbd_greet_found greet_find(void *ctx, const char *name, struct nbd_greet_export *ret, struct clu_buf *why)
@@ -59,9 +63,11 @@ static enum nbd_greet_found greet_find(void *ctx, const char *name, struct nbd_g
 
 	(void)pthread_mutex_lock(&g->s->e->lock);
 	f = serv_admit(g->s, name, take, ret, why);
+	if (take && f == NBD_FOUND && !watch_disk(g->s)) {
+		f = serv_admit(g->s, name, false, ret, why); /* refuses it now */
+		serv_leave(g->s);
+	}
 	(void)pthread_mutex_unlock(&g->s->e->lock);
-	if (take && f == NBD_FOUND)
-		watch_disk(g->s);
 	return f;
 }
 

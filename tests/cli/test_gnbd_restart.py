@@ -15,7 +15,7 @@ from unittest import mock
 
 import nbd
 
-from gnbd_server import (FOLDER, MIB, await_log, await_start, await_write, connect, disk_that_can_hang,
+from gnbd_server import (FOLDER, MIB, PORT, await_log, await_start, await_write, connect, disk_that_can_hang,
                          disk_that_fills_up, drain, export, fails, flusher, flushers, hanging, image,
                          import_that_has_flushed, logged, login, loop, lose_a_write, records, refusal, run, run_tests,
                          server, until)
@@ -229,6 +229,33 @@ def test_device_that_hangs_keeps_no_other_export_open():
                 assert cached or closed in records()
                 until(lambda closed=closed: closed in records(), "the healthy export to be closed")
             assert process.wait(60) == (0 if cached else 8)
+
+
+def test_device_that_hangs_in_a_stat_holds_up_only_its_own_clients():
+    def waits_for_fuse(process):
+        with contextlib.suppress(OSError):
+            return any(b"request_wait" in f.read_bytes()
+                       for f in pathlib.Path("/proc/%d/task" % process.pid).glob("*/wchan"))
+        return False
+
+    if not os.access("/dev/fuse", os.W_OK):
+        print("skipped, since there is no FUSE")
+        return
+    path = FOLDER + "/fuse/disk"
+    os.mkdir(FOLDER + "/fuse")
+    with contextlib.ExitStack() as stack, server() as process:
+        fuse = stack.enter_context(subprocess.Popen(["nbdfuse", path, "--command", "nbdkit", "-s", "memory", "8M"]))
+        stack.callback(run, "umount", "-l", FOLDER + "/fuse")
+        until(lambda: os.path.exists(path), "the mount")
+        export("healthy", image("healthy"), "-c")
+        export("hung", path, "-c", "-o")
+        fuse.send_signal(signal.SIGSTOP)
+        try:
+            probe = ["timeout", "1", "nbdinfo", "--size", "nbd://127.0.0.1:%d/hung" % PORT]
+            until(lambda: subprocess.run(probe, capture_output=True, check=False) and waits_for_fuse(process), "a hang")
+            run("nbdinfo", "--size", "nbd://127.0.0.1:%d/healthy" % PORT)
+        finally:
+            fuse.send_signal(signal.SIGCONT)
 
 
 def test_device_that_hangs_while_its_flusher_is_killed():

@@ -116,6 +116,8 @@ static void note_disk(const struct clu_device *d, enum clu_level level, struct c
 
 static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
+	struct gnbd_export *e;
+
 	switch ((enum gnbd_said)d->what) {
 	case GNBD_SAID_OPENED:
 		gnbd_export_opened(g, d, out);
@@ -141,6 +143,9 @@ static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *o
 			"connect again. Look for a full or failing disk in the kernel's log");
 		break;
 	case GNBD_SAID_GONE:
+		e = gnbd_export_find(g, d->data);
+		if (e)
+			e->gone = true;
 		note_disk(d, CLU_ERR, out,
 			"its disk is gone or was truncated, so every request fails. Remove the export, and export the disk again");
 		break;

@@ -29,6 +29,7 @@ struct gnbd_export {
 	uint64_t size;
 	uint64_t read, written; /* bytes, of connections that have ended */
 	bool declared; /* by cluster.conf */
+	bool gone; /* its disk */
 	uint64_t retry_ms, give_up_ms; /* of the opening */
 	uint32_t pause_ms; /* before that retry; 0: it has not had to wait */
 	uint64_t id; /* of what the device was asked for */

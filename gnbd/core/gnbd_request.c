@@ -167,6 +167,7 @@ static void list_export(struct gnbd_export *e, struct listed_export *ret, const 
 	o->timeout = e->spec.timeout;
 	o->sectors = e->size / 512;
 	o->invalid = e->state != GNBD_UP;
+	o->gone = e->gone;
 	o->declared = e->declared;
 	o->n_allow = e->spec.n_allow;
 	o->allow = ret->allow;

@@ -15,7 +15,7 @@
 
 /* The descriptors that gnbd_flush is started with. */
 #define SERV_FLUSH_SOCKET 3
-#define SERV_FLUSH_DISK 4
+#define SERV_FLUSH_DISK 4 /* also in agents/resource/gnbd_export.in */
 #define SERV_FLUSH_STATUS 5
 
 /* One call at a time. The server must ignore SIGCHLD, since nobody reaps the process. */

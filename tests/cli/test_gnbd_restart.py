@@ -40,32 +40,54 @@ def test_waits_for_writes_of_an_earlier_server():
             until(lambda: not fails(connect, "x"), "a client to be let in")
 
 
+def agent(action, device="/dev/x", tool="./gnbd_export"):
+    """The exit code of the resource x, which does not sleep."""
+    if not os.path.exists(FOLDER + "/bin"):
+        os.mkdir(FOLDER + "/bin")
+        os.symlink("/bin/true", FOLDER + "/bin/sleep")
+    env = dict(os.environ, PATH=FOLDER + "/bin:" + os.environ["PATH"], GNBD_EXPORT=str(tool),
+               OCF_RESKEY_name="x", OCF_RESKEY_device=device)
+    script = pathlib.Path(__file__).parents[2] / "agents/resource/gnbd_export.in"
+    return subprocess.run(["sh", script, action], env=env, capture_output=True, check=False, timeout=120).returncode
+
+
+def test_resource_needs_its_own_working_disk():
+    path = image("its disk")
+    with server():
+        assert [agent(action, path) for action in ("start", "start", "status")] == [0, 0, 0]
+        assert agent("start", image("another")) == 1
+        os.unlink(path)
+        assert fails(connect, "x")
+        assert [agent(action, path) for action in ("start", "status", "stop", "status")] == [1, 1, 0, 7]
+
+
+def test_device_that_hangs_in_a_final_flush_fails_the_stop_of_its_resource():
+    with disk_that_can_hang() as device:
+        with hanging():
+            with server():
+                export("x", device, "-c")
+                connect("x").pwrite(b"B" * MIB, 0)
+            until(lambda: agent("stop") == 0, "the stop of another disk")
+            assert agent("stop", device) == 1
+        until(lambda: agent("stop", device) == 0, "a stop")
+
+
 def test_resource_does_not_stop_while_an_earlier_server_can_write():
-    os.mkdir(FOLDER + "/bin")
-    os.symlink("/bin/true", FOLDER + "/bin/sleep")
-    env = dict(os.environ, PATH=FOLDER + "/bin:" + os.environ["PATH"], GNBD_EXPORT="./gnbd_export",
-               OCF_RESKEY_name="x", OCF_RESKEY_device="/dev/x")
-    agent = pathlib.Path(__file__).parents[2] / "agents/resource/gnbd_export.in"
-
-    def stop():
-        return subprocess.run(["sh", agent, "stop"], env=env, capture_output=True, check=False, timeout=120).returncode
-
     with open(FOLDER + "/gnbd_serv.writes", "a", encoding="ascii") as held:
         fcntl.flock(held, fcntl.LOCK_EX)
-        assert stop() == 1
+        assert agent("stop") == 1
         with server():
-            assert stop() == 1
+            assert agent("stop") == 1
             fcntl.flock(held, fcntl.LOCK_UN)
-            until(lambda: stop() == 0, "a stop with a server")
+            until(lambda: agent("stop") == 0, "a stop with a server")
             tool = pathlib.Path(FOLDER, "bin/unreliable")
-            env["GNBD_EXPORT"] = str(tool)
             for n in range(1, 5):  # the n-th listing fails
                 tool.write_text(f'#!/bin/sh\necho >>"$0.{n}"\n[ $# = 0 ] && [ $(wc -l <"$0.{n}") = {n} ] && exit 1\n'
                                 'exec ./gnbd_export "$@"\n', encoding="ascii")
                 tool.chmod(0o755)
                 export("x", image("resource"))
-                assert stop() == 0 and fails(connect, "x"), n
-    until(lambda: stop() == 0, "a stop without a server")
+                assert agent("stop", tool=tool) == 0 and fails(connect, "x"), n
+    until(lambda: agent("stop") == 0, "a stop without a server")
 
 
 def test_killed_server_that_still_holds_its_lock():

@@ -10,7 +10,8 @@ import subprocess
 
 import nbd
 
-from gnbd_server import (FOLDER, MIB, PORT, connect, control, export, fails, image, keys, run, run_tests, server, until)
+from gnbd_server import (FOLDER, MIB, PORT, connect, control, export, fails, image, keys, logged, run, run_tests,
+                         server, until)
 
 
 def test_read_of_no_bytes():
@@ -69,6 +70,16 @@ def test_client_goes_on_when_descriptors_run_out():
         resource.prlimit(process.pid, resource.RLIMIT_NOFILE, (3, 3))
         h.pwrite(b"B" * 4096, 0, nbd.CMD_FLAG_FUA)
         assert h.pread(4096, 0) == b"B" * 4096
+
+
+def test_tool_waits_quietly_for_a_free_descriptor():
+    with server() as process:
+        usual = resource.prlimit(process.pid, resource.RLIMIT_NOFILE)
+        resource.prlimit(process.pid, resource.RLIMIT_NOFILE, (3, usual[1]))
+        with subprocess.Popen(["./gnbd_export", "-q"]) as tool:
+            until(lambda: logged("local clients must wait") or logged("Could not accept"), "the server to notice")
+            resource.prlimit(process.pid, resource.RLIMIT_NOFILE, usual)
+            assert tool.wait(60) == 0 and not logged("Could not accept")
 
 
 def test_nothing_without_a_key():

@@ -366,6 +366,8 @@ uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)
 bool serv_cache_disk_gone(struct serv_cache *c)
 {
 	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && (atomic_load(&c->truncated) || serv_disk_gone(c->disk))) {
+		if (!c->disk->block_device && (uint64_t)lseek(c->disk->fd, 0, SEEK_END) < c->disk->size)
+			atomic_store(&c->truncated, true);
 		if (c->witness >= 0)
 			atomic_store(&c->status->gone, true);
 		atomic_store(&c->gone, true);

@@ -35,7 +35,7 @@ struct serv_cache {
 	atomic_uint losses; /* since the export was opened */
 	_Atomic uint64_t generation; /* changes with each flush and each loss; never 0 */
 	atomic_bool gone; /* the disk has vanished or shrunk; final */
-	atomic_bool truncated; /* set by a connection that has lost its canary; the disk counts as gone */
+	atomic_bool truncated; /* the file was too short, or a connection has lost its canary; it counts as gone */
 	char attachment[GNBD_ID_MAX + 1];
 	char record[PATH_MAX], status_path[PATH_MAX];
 	int status_fd; /* holds the status file's lock; -1: there is no such file */

@@ -23,6 +23,8 @@ int serv_canary_set(struct serv_canary *c, const struct serv_disk *d)
 
 	if (!d->local_file)
 		return 0;
+	/* Waits here for a hole that is being punched. The page fault would do so with the address space locked. */
+	(void)posix_fadvise(d->fd, at, (off_t)size, POSIX_FADV_WILLNEED);
 	to.iov_base = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE, d->fd, at);
 	if (to.iov_base == MAP_FAILED)
 		return -errno;

@@ -118,7 +118,8 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		d.ino = st.st_ino;
 		if (fstatfs(d.fd, &fs) == 0) {
 			d.in_memory = fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC;
-			d.local_file = is_local((uint32_t)fs.f_type);
+			/* mmap(2) would update the access time, and wait for the disk with every other thread locked out. */
+			d.local_file = is_local((uint32_t)fs.f_type) && fcntl(d.fd, F_SETFL, O_NOATIME) == 0;
 			/* The pages belong to the upper layer's file, which sync_file_range(2) does not reach. */
 			d.write_through = fs.f_type == OVERLAYFS_SUPER_MAGIC && !direct && !readonly;
 		}

@@ -36,23 +36,16 @@ static void leave_greeting(struct serv_session *s)
 
 /* ---- what the handshake asks ---- */
 
-/* Before the client is told that it has the export. Gives the lock up meanwhile, since the disk may hang. False: it is gone. */
-static bool watch_disk(struct serv_session *s)
+/* With the lock held, which it gives up meanwhile, since a network file system may hang. */
+static bool disk_gone(struct serv_session *s)
 {
-	struct serv_export *x = s->export;
 	bool gone;
-	int r;
 
 	(void)pthread_mutex_unlock(&s->e->lock);
-	serv_canary_free(&s->transmit.canary);
-	r = serv_canary_set(&s->transmit.canary, &x->disk);
-	gone = serv_cache_disk_gone(&x->cache);
+	gone = serv_cache_disk_gone(&s->export->cache);
 	(void)pthread_mutex_lock(&s->e->lock);
-	if (gone)
-		serv_export_check(x);
-	else if (r < 0)
-		serv_export_say(x, GNBD_SAID_UNWATCHED, r);
-	return !gone;
+	serv_export_check(s->export);
+	return gone;
 }
 
 static enum nbd_greet_found greet_find(void *ctx, const char *name, struct nbd_greet_export *ret, struct clu_buf *why)
@@ -63,7 +56,7 @@ static enum nbd_greet_found greet_find(void *ctx, const char *name, struct nbd_g
 
 	(void)pthread_mutex_lock(&g->s->e->lock);
 	f = serv_admit(g->s, name, take, ret, why);
-	if (take && f == NBD_FOUND && !watch_disk(g->s)) {
+	if (take && f == NBD_FOUND && disk_gone(g->s)) {
 		f = serv_admit(g->s, name, false, ret, why); /* refuses it now */
 		serv_leave(g->s);
 	}
@@ -212,6 +205,19 @@ static void report_loss(void *session)
 	(void)pthread_mutex_unlock(&s->e->lock);
 }
 
+/* After the handshake, whose deadline a slow disk would miss. */
+static void watch_disk(struct serv_session *s)
+{
+	const int r = serv_canary_set(&s->transmit.canary, s->transmit.disk);
+
+	if (!r)
+		return;
+	(void)pthread_mutex_lock(&s->e->lock);
+	if (!disk_gone(s))
+		serv_export_say(s->export, GNBD_SAID_UNWATCHED, r);
+	(void)pthread_mutex_unlock(&s->e->lock);
+}
+
 /* NBD has no client id, so the TLS user and the address stand in for one. */
 static uint64_t writer_id(const struct serv_session *s)
 {
@@ -253,7 +259,9 @@ static void transmit(struct greeting *g)
 	serv_say(s->e, GNBD_SAID_CAME, 0, 0, &seen, sizeof(seen));
 	(void)pthread_mutex_unlock(&s->e->lock);
 	serv_cache_drop_lost_pages(s->transmit.cache);
+	watch_disk(s);
 	serv_transmit(&s->transmit);
+	serv_canary_free(&s->transmit.canary);
 	(void)pthread_mutex_lock(&s->e->lock);
 	s->went = true;
 	serv_seen(s, &seen);
@@ -299,7 +307,6 @@ static void *session_main(void *data)
 	s->tid = gettid();
 	if (greet(&g, &world) == 0)
 		transmit(&g);
-	serv_canary_free(&s->transmit.canary);
 	nbd_tls_free(g.link.tls);
 	session_end(s);
 	return NULL;

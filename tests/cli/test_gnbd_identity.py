@@ -41,6 +41,7 @@ def test_file_that_is_copied_over_while_in_use():
         with server():
             export(name, image(name), *options)
             (record, count), h = changes(name), connect(name)
+            h.pread(512, 0)
             path = image(name, byte=b"")
             assert idle or (fails(h.pread, 512, 0) and fails(h.pwrite, b"B" * 512, 0))
             await_log(name + ": its disk is gone or was truncated")

@@ -151,6 +151,30 @@ until_true 'dmsetup remove --noudevsync slow'; losetup -d $loop; rm slow.img oth
 """)
 
 
+def test_file_on_a_hung_disk_holds_up_no_handshake(sh):
+    """The journal's commit hangs, and the file's access time is due."""
+    sh("""
+modprobe -a loop dm-mod ext4 && truncate -s 32M fs.img && mkfs.ext4 -q fs.img && loop=$(losetup -f --show fs.img) &&
+    echo "0 65536 linear $loop 0" | dmsetup create --noudevsync hung && dmsetup mknodes || fail "a disk"
+mkdir hung && mount /dev/mapper/hung hung && dd if=/dev/zero of=hung/file bs=1M count=1 oflag=direct || fail "a file"
+serve
+gnbd_export -q -e hung -d /run/hung/file && touch -m hung/file || fail "export"
+dmsetup suspend --noudevsync --nolockfs hung
+sync hung/file &
+until_true 'grep -qs wait_on_buffer /proc/[0-9]*/wchan'
+timeout 60 /usr/bin/python3 -c 'import nbd
+for name in ("hung", "disk", "disk"):
+    h = nbd.NBD()
+    h.connect_uri("nbd://127.0.0.1:14567/" + name)
+h.pread(512, 0)'
+held_up=$?
+dmsetup resume --noudevsync hung; wait
+gnbd_serv -q -K
+until_true 'umount hung'; until_true 'dmsetup remove --noudevsync hung'; losetup -d $loop; rm -r fs.img hung
+[ $held_up = 0 ] || fail "a client was held up"
+""")
+
+
 def test_lost_cache_fails_for_good(sh):
     """The server finds no record that its cache has survived. Importing again is the way out."""
     sh("""

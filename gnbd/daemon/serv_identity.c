@@ -7,12 +7,14 @@
 #include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <linux/fs.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "clu_path.h"
@@ -99,14 +101,19 @@ static void device_id(dev_t dev, struct clu_buf *ret)
 		clu_buf_printf(ret, " partition at %s", text);
 }
 
-/* The device under a file, or under the file of a loop device. */
+/* The device or the btrfs subvolume under a file, or under the file of a loop device. */
 static void volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
 {
 	struct stat st = { .st_dev = d->dev };
 	struct clu_buf id = CLU_BUF_INIT;
 	char path[PATH_MAX];
+	struct statfs fs;
 
-	if (!d->block_device || backing_file(d->dev, path, &st))
+	if (d->block_device && !backing_file(d->dev, path, &st))
+		return;
+	if ((d->block_device ? statfs(path, &fs) : fstatfs(d->fd, &fs)) == 0 && (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC)
+		clu_buf_printf(&id, "btrfs %d %d", fs.f_fsid.__val[0], fs.f_fsid.__val[1]);
+	else
 		device_id(st.st_dev, &id);
 	if (id.len)
 		serv_identity_digest(clu_buf_text(&id), ret);

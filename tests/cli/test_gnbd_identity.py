@@ -5,6 +5,7 @@ import glob
 import itertools
 import json
 import os
+import shutil
 
 import nbd
 
@@ -199,6 +200,26 @@ def test_device_under_a_file_tells_it_from_its_snapshot():
             run("./gnbd_export", "-r", "x")
             export("x", stack.enter_context(loop(folder + "/file")))
             seen.append((facts[9], facts.get(10), disk_facts("x").get(10)))  # the epoch, and both volumes
+    assert all(original == again != snapshot for original, snapshot, again in zip(*seen)), seen
+
+
+def test_device_under_btrfs_tells_a_file_from_its_snapshot():
+    folder, seen = FOLDER + "/btrfs", []
+    if not shutil.which("mkfs.btrfs") or "btrfs" not in run("cat", "/proc/filesystems"):
+        print("skipped, since there is no btrfs")
+        return
+    os.mkdir(folder)
+    run("mkfs.btrfs", "-q", image("btrfs.img", 128 * MIB, b""))
+    for path in ("/file", "/snapshot/file", "/file"):
+        with contextlib.ExitStack() as stack, server():
+            run("mount", "-o", "loop", folder + ".img", folder)
+            stack.callback(run, "umount", "-l", folder)
+            if not seen:
+                image("btrfs/file", MIB)
+                run("btrfs", "subvolume", "snapshot", folder, folder + "/snapshot")
+            export("x", folder + path, "-c")
+            seen.append((disk_facts("x").get(10), changes("x")))
+            run("./gnbd_export", "-r", "x")
     assert all(original == again != snapshot for original, snapshot, again in zip(*seen)), seen
 
 

@@ -24,7 +24,10 @@ static bool same_disk(const struct recv_origin *was, const struct recv_origin *n
 {
 	const struct gnbd_disk_facts *a = &was->disk, *b = &now->disk;
 
-	if (was->size != now->size || other_volume(was, now))
+	/* A disk may have grown. Without an id, though, the size is what tells it from another. */
+	if (now->size < was->size || (now->size > was->size && !(*a->disk_id && *b->disk_id) && !(*a->uid && *b->uid)))
+		return false;
+	if (other_volume(was, now))
 		return false;
 	if (!*b->attachment) /* the server does not tell */
 		return true;
@@ -50,7 +53,7 @@ static bool file_changed(const struct gnbd_disk_facts *was, const struct gnbd_di
 
 enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offer *offer, bool dirty)
 {
-	const uint64_t since_us = origin->since_us;
+	const uint64_t since_us = origin->since_us, size = origin->size;
 
 	if (offer->fenced || was_fenced(origin, &offer->origin))
 		return RECV_FENCED;
@@ -66,6 +69,7 @@ enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offe
 		*origin = offer->origin;
 	origin->disk.epoch = offer->origin.disk.epoch;
 	origin->disk.file_record = offer->origin.disk.file_record;
+	origin->size = size; /* of the kernel's device */
 	if (since_us)
 		origin->since_us = since_us;
 	return RECV_RESUME;

@@ -50,7 +50,12 @@ static void test_other_disk(void **state)
 	struct recv_origin was = first;
 	struct recv_offer o = same();
 
+	o.origin.size = 2048;
+	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
 	o.origin.size = 8192;
+	assert_int_equal(recv_resume(&was, &o, false), RECV_RESUME);
+	assert_int_equal(was.size, 4096);
+	o.origin.disk = (struct gnbd_disk_facts){ 0 };
 	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
 	o = same();
 	strcpy(o.origin.disk.disk_id, "B");

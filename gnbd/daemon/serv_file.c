@@ -4,6 +4,8 @@
 
 #include "serv_file.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -46,6 +48,17 @@ static bool changed_since(struct serv_file *f, struct gnbd_stamp was)
 	return gnbd_stamp_changed(&was, &f->stamp, now_ns - clock_ns(CLOCK_BOOTTIME), now_ns);
 }
 
+/* For a full file system. Anything behind the first line is ignored. */
+static bool overwrite(const char *path, const char *text, int len)
+{
+	const int fd = open(path, O_WRONLY | O_DSYNC | O_CLOEXEC | O_NOFOLLOW);
+	const bool done = fd >= 0 && write(fd, text, (size_t)len) == len;
+
+	if (fd >= 0)
+		close(fd);
+	return done;
+}
+
 static void store(struct serv_file *f, bool closed)
 {
 	char text[RECORD_MAX];
@@ -53,8 +66,10 @@ static void store(struct serv_file *f, bool closed)
 		closed ? f->stamp.mtime_ns : 0, closed ? f->stamp.ctime_ns : 0, f->stamp.boot);
 
 	f->error = clu_store_write(f->record, text, (size_t)len, 0600);
-	if (f->error) /* by an outdated record, the clients' writes would look like another program's */
-		(void)unlink(f->record);
+	if (f->error && overwrite(f->record, text, len))
+		f->error = 0;
+	/* By an outdated record, the clients' writes would look like another program's. */
+	f->outdated = f->error && unlink(f->record) < 0 && errno != ENOENT;
 }
 
 static struct gnbd_stamp load(struct serv_file *f)
@@ -83,6 +98,8 @@ bool serv_file_open(struct serv_file *f, const struct serv_disk *d, const struct
 	changed = changed_since(f, load(f));
 	f->changes += changed;
 	store(f, false);
+	if (f->outdated && !changed)
+		f->record_id = serv_identity_random();
 	return changed;
 }
 

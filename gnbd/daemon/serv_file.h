@@ -19,6 +19,7 @@ struct serv_file {
 	bool shared; /* the export has a unique id, so other servers may write */
 	char record[PATH_MAX];
 	int error; /* negative errno: the last update of the record has failed */
+	bool outdated; /* ... and the old record is still there */
 };
 
 /* True, here and below: a change was counted. */

@@ -360,17 +360,17 @@ static bool receive(struct reader *r, bool wait)
 	return n > 0;
 }
 
-/* Also without a request: a client that connects after a truncation cannot notice it. */
-static void check_canary(struct reader *r)
+/* Also without a request: a disk may shrink and grow again. Not on a network file system, which may hang. */
+static void check_idle_disk(struct reader *r)
 {
-	if (serv_canary_lost(&r->w.t->canary))
+	if (r->w.t->disk->block_device || r->w.t->disk->local_file)
 		serv_requests_check_disk(&r->w);
 }
 
 /* Nothing is at the disk, and the client has sent nothing for IDLE_S. */
 static void idle(struct reader *r)
 {
-	check_canary(r);
+	check_idle_disk(r);
 	if (r->silent_s)
 		return;
 	r->silent_s = IDLE_S;
@@ -502,7 +502,7 @@ void serv_transmit(struct serv_transmit *t)
 			serv_requests_drop(&r.w, r.write.req);
 		while (r.w.n_waiting)
 			(void)serv_requests_wait(&r.w, false, 0);
-		check_canary(&r);
+		check_idle_disk(&r);
 		serv_answer_flush(&r.w);
 		(void)munmap(r.in, IN_SIZE + SERV_OUT_SIZE);
 	}

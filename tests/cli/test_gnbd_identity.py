@@ -72,6 +72,36 @@ def test_file_that_is_changed_while_no_client_is_connected():
         assert changes("x") == (record, count + 3)
 
 
+def test_changes_with_a_full_or_read_only_state_directory():
+    path, state = image("stateless"), FOLDER + "/gnbd"
+    os.makedirs(state, exist_ok=True)
+    with contextlib.ExitStack() as stack, server():
+        def exported():
+            export("x", path)
+            seen = changes("x")
+            connect("x").pwrite(b"B" * 4096, 0)
+            run("./gnbd_export", "-O", "-r", "x")
+            return seen
+        run("mount", "-t", "tmpfs", "-o", "nr_blocks=1", "none", state)
+        stack.callback(run, "umount", state)
+        record, count = exported()
+        os.utime(path, (1, 1))
+        assert exported() == (record, count + 1)
+        run("mount", "-o", "remount,bind,ro", state)
+        assert exported()[0] != exported()[0], "a client's own write would fail its import"
+
+
+def test_device_that_shrinks_under_an_idle_client():
+    with loop(image("idle")) as device, server():
+        export("idle", device)
+        h = connect("idle")
+        for size in (MIB, 8 * MIB):
+            os.truncate(FOLDER + "/idle", size)
+            run("losetup", "-c", device)
+            await_log("idle: its disk is gone")
+        assert fails(h.pread, 512, 4 * MIB)
+
+
 def test_clients_and_backups_do_not_count_as_a_change():
     path, seen = image("own"), set()
     for options, killed in itertools.product((("-c",), ()), (True, False)):

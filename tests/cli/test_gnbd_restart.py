@@ -266,7 +266,8 @@ def test_device_that_hangs_in_a_stat_holds_up_only_its_own_clients():
     path = FOLDER + "/fuse/disk"
     os.mkdir(FOLDER + "/fuse")
     with contextlib.ExitStack() as stack, server() as process:
-        fuse = stack.enter_context(subprocess.Popen(["nbdfuse", path, "--command", "nbdkit", "-s", "memory", "8M"]))
+        fuse = stack.enter_context(subprocess.Popen(["nbdfuse", path, "--socket-activation", "qemu-nbd", "-f", "raw",
+                                                     image("fused")]))
         stack.callback(run, "umount", "-l", FOLDER + "/fuse")
         until(lambda: os.path.exists(path), "the mount")
         export("healthy", image("healthy"), "-c")

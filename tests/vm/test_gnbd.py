@@ -158,10 +158,10 @@ modprobe -a loop dm-mod ext4 && truncate -s 32M fs.img && mkfs.ext4 -q fs.img &&
     echo "0 65536 linear $loop 0" | dmsetup create --noudevsync hung && dmsetup mknodes || fail "a disk"
 mkdir hung && mount /dev/mapper/hung hung && dd if=/dev/zero of=hung/file bs=1M count=1 oflag=direct || fail "a file"
 serve
-gnbd_export -q -e hung -d /run/hung/file && touch -m hung/file || fail "export"
+gnbd_export -q -e hung -d /run/hung/file && sync -f hung && touch -m hung/file || fail "export"
 dmsetup suspend --noudevsync --nolockfs hung
 sync hung/file &
-until_true 'grep -qs wait_on_buffer /proc/[0-9]*/wchan'
+until_true 'grep -qs "(jbd2/dm.*) D" /proc/[0-9]*/stat'
 timeout 60 /usr/bin/python3 -c 'import nbd
 for name in ("hung", "disk", "disk"):
     h = nbd.NBD()

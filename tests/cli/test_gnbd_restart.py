@@ -55,9 +55,11 @@ def test_resource_needs_its_own_working_disk():
     path = image("its disk")
     with server():
         assert [agent(action, path) for action in ("start", "start", "status")] == [0, 0, 0]
-        assert agent("start", image("another")) == 1
-        os.unlink(path)
+        assert agent("start", image("another")) == agent("stop", image("another")) == 1 and connect("x")
+        os.truncate(path, MIB)
         assert fails(connect, "x")
+        assert agent("status", path) == 0, "a recovery would export the truncated file"
+        os.unlink(path)
         assert [agent(action, path) for action in ("start", "status", "stop", "status")] == [1, 1, 0, 7]
 
 

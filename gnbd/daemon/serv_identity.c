@@ -129,6 +129,10 @@ void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
 	volume_id(d, ret->volume);
 	if (d->block_device) {
 		device_id(d->dev, &id);
+		/* A partition has no id of its own, so a larger one at the same start may be a new one. */
+		if (id.len && serv_disk_attribute(d->dev, "partition", text, sizeof(text)) &&
+			serv_disk_attribute(d->dev, "size", text, sizeof(text)))
+			clu_buf_printf(&id, " size %s", text);
 		/* The kernel reuses device numbers, but not this number. */
 		(void)serv_disk_attribute(d->dev, "diskseq", sequence, sizeof(sequence));
 	} else {

@@ -253,4 +253,19 @@ def test_device_under_btrfs_tells_a_file_from_its_snapshot():
     assert all(original == again != snapshot for original, snapshot, again in zip(*seen)), seen
 
 
+def test_device_under_a_new_partition_has_another_id():
+    ids = []
+    with loop(image("parted"), "-P") as device, server():
+        for sectors in ("2048", "4096"):
+            run("addpart", device, "1", "2048", sectors)
+            if not os.path.exists(device + "p1"):
+                print("skipped, since /dev shows no partitions")
+                return
+            export("x", device + "p1", "-o")
+            ids.append(login("x")[0])
+            run("./gnbd_export", "-r", "x")
+            until(lambda: not subprocess.run(["delpart", device, "1"], check=False).returncode, "its removal")
+    assert ids[0] != ids[1]
+
+
 run_tests(globals())

@@ -17,7 +17,7 @@
 #define PAUSE_MS 100u
 
 /* Out of descriptors, libqb would retry accept(2) without a pause, and log each failure. */
-static struct listener {
+struct listener {
 	struct listener *next;
 	enum qb_loop_priority priority;
 	int32_t fd, events;
@@ -25,7 +25,9 @@ static struct listener {
 	qb_ipcs_dispatch_fn_t accept;
 	bool paused, logged;
 	qb_loop_timer_handle pause;
-} *listeners;
+};
+
+static struct listener *listeners;
 
 static int32_t on_connection(int32_t fd, int32_t revents, void *data);
 
@@ -101,5 +103,8 @@ static int32_t dispatch_del(int32_t fd)
 }
 
 struct qb_ipcs_poll_handlers clu_ipc_loop = {
-	.job_add = job_add, .dispatch_add = dispatch_add, .dispatch_mod = dispatch_mod, .dispatch_del = dispatch_del,
+	.job_add = job_add,
+	.dispatch_add = dispatch_add,
+	.dispatch_mod = dispatch_mod,
+	.dispatch_del = dispatch_del,
 };

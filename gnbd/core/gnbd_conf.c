@@ -97,6 +97,8 @@ void gnbd_conf_apply(struct gnbd *g, struct clu_out *out)
 			gnbd_export_close(g, e, false, out);
 		else if (e->state == GNBD_WAITING)
 			gnbd_export_cancel(g, e, out);
+		else
+			e->abandoned = true;
 		g->retry_ms = g->now_ms + RETRY_MS;
 	}
 	for (const struct clu_node *n = first_export(g); n; n = clu_node_next(n, "export")) {

@@ -210,7 +210,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_TIMER:
 		if (g->now_ms >= g->retry_ms)
 			gnbd_conf_apply(g, out);
-		gnbd_exports_retry(g, out);
+		gnbd_exports_timer(g, out);
 		break;
 	case CLU_EV_VIEW:
 	case CLU_EV_QUORUM:

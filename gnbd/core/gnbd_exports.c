@@ -5,7 +5,8 @@
 
 #include "gnbd_priv.h"
 
-#define OPEN_WAIT_MS 45000u /* gnbd_export waits longer */
+#define OPEN_WAIT_MS 45000u
+#define OPEN_HUNG_MS 50000u /* gnbd_export waits longer */
 #define RETRY_FIRST_MS 25u
 #define RETRY_MAX_MS 800u
 
@@ -78,6 +79,7 @@ int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, st
 	e->spec = *s;
 	e->declared = declared;
 	e->give_up_ms = g->now_ms + OPEN_WAIT_MS;
+	e->hung_ms = g->now_ms + OPEN_HUNG_MS;
 	while (*end)
 		end = &(*end)->next;
 	*end = e;
@@ -125,9 +127,28 @@ void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *o
 	forget(g, e);
 }
 
-void gnbd_exports_retry(struct gnbd *g, struct clu_out *out)
+void gnbd_export_abandon(struct gnbd *g, struct gnbd_export *e, int error, const char *why, struct clu_out *out)
+{
+	e->abandoned = true;
+	tell(g, e->id, error, why, out);
+}
+
+static void open_hangs(struct gnbd *g, struct gnbd_export *e, struct clu_out *out)
+{
+	static const char why[] = "opening it takes too long, so it is not exported; see whether its disk, the file of a loop "
+				  "device or the state directory hangs";
+
+	e->hung_ms = CLU_NEVER;
+	clu_out_note(out, CLU_ERR, "gnbd.export", e->spec.name, "", "", why, NULL);
+	if (!e->declared)
+		gnbd_export_abandon(g, e, -EBUSY, why, out);
+}
+
+void gnbd_exports_timer(struct gnbd *g, struct clu_out *out)
 {
 	for (struct gnbd_export *e = g->exports; e; e = e->next) {
+		if (e->state == GNBD_OPENING && g->now_ms >= e->hung_ms)
+			open_hangs(g, e, out);
 		if (e->state != GNBD_WAITING || g->now_ms < e->retry_ms)
 			continue;
 		e->state = GNBD_OPENING;
@@ -139,9 +160,12 @@ uint64_t gnbd_exports_deadline(const struct gnbd *g)
 {
 	uint64_t first = CLU_NEVER;
 
-	for (const struct gnbd_export *e = g->exports; e; e = e->next)
+	for (const struct gnbd_export *e = g->exports; e; e = e->next) {
 		if (e->state == GNBD_WAITING && e->retry_ms < first)
 			first = e->retry_ms;
+		if (e->state == GNBD_OPENING && e->hung_ms < first)
+			first = e->hung_ms;
+	}
 	return first;
 }
 
@@ -152,7 +176,7 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 
 	if (!e)
 		return;
-	if (d->result == -EINPROGRESS && g->now_ms < e->give_up_ms) {
+	if (d->result == -EINPROGRESS && g->now_ms < e->give_up_ms && !e->abandoned) {
 		wait_for_disk(g, e, out);
 		return;
 	}
@@ -165,6 +189,10 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 		return;
 	}
 	memcpy(&e->size, d->data, sizeof(e->size));
+	if (e->abandoned) {
+		gnbd_export_close(g, e, true, out);
+		return;
+	}
 	e->state = GNBD_UP;
 	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "", "exported", e->spec.path,
 		"bytes=%llu cached=%d readonly=%d",

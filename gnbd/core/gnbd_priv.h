@@ -30,7 +30,8 @@ struct gnbd_export {
 	uint64_t read, written; /* bytes, of connections that have ended */
 	bool declared; /* by cluster.conf */
 	bool gone; /* its disk */
-	uint64_t retry_ms, give_up_ms; /* of the opening */
+	bool abandoned; /* it is closed as soon as it has opened */
+	uint64_t retry_ms, give_up_ms, hung_ms; /* of the opening */
 	uint32_t pause_ms; /* before that retry; 0: it has not had to wait */
 	uint64_t id; /* of what the device was asked for */
 };
@@ -121,7 +122,9 @@ int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, st
 void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct clu_out *out);
 /* Ends an export that is GNBD_WAITING, and frees it. */
 void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *out);
-void gnbd_exports_retry(struct gnbd *g, struct clu_out *out);
+/* An export that is GNBD_OPENING cannot be interrupted. Its caller gets the error, and it keeps its name until the disk answers. */
+void gnbd_export_abandon(struct gnbd *g, struct gnbd_export *e, int error, const char *why, struct clu_out *out);
+void gnbd_exports_timer(struct gnbd *g, struct clu_out *out);
 uint64_t gnbd_exports_deadline(const struct gnbd *g);
 void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
 void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_out *out);

@@ -72,9 +72,14 @@ static void do_remove(struct gnbd *g, const struct asker *a, const Hawser__GnbdR
 		refuse(g, a, 0, "", out);
 		return;
 	}
+	if (e && e->state == GNBD_OPENING) {
+		gnbd_export_abandon(g, e, -ECANCELED, "the export was removed while it was being opened", out);
+		refuse(g, a, -EAGAIN, "it is still being opened, and is removed after that; if this lasts, see why its disk hangs",
+			out);
+		return;
+	}
 	if (!e || e->state != GNBD_UP) {
-		refuse(g, a, e ? -EAGAIN : -ENODEV,
-			e ? "it is being opened or closed; try again" : "there is no such export", out);
+		refuse(g, a, e ? -EAGAIN : -ENODEV, e ? "it is being closed; try again" : "there is no such export", out);
 		return;
 	}
 	gnbd_export_close(g, e, q->override, out);

@@ -4,7 +4,8 @@
  * may do what, so that a connection is either let in before a node is cut off, and then ended with it, or not at all.
  *
  *   engine    the lock, who is let in, cutting off
- *   exports   opening and closing them
+ *   open      opening an export
+ *   exports   checking and closing them
  *   session   one connection: handshake, then serv_transmit()
  *   listen    the sockets, in the daemon's loop
  */
@@ -24,10 +25,21 @@
 #define SERV_MAX_GREETING 128u /* connections in the handshake that have shown no key */
 #define SERV_GREET_MS 10000u /* for each step of the handshake */
 
+struct serv_opening {
+	uint64_t id; /* of GNBD_ASK_OPEN */
+	bool before_drain; /* it began while an earlier server could still write */
+	bool done; /* under the lock; until then the export belongs to its thread */
+	bool file_changed;
+	int result;
+	struct clu_buf why;
+};
+
 struct serv_export {
 	struct serv_export *next;
 	struct gnbd_spec spec;
+	struct serv_opening open;
 	struct serv_disk disk;
+	bool reserved; /* no other export may have its disk */
 	struct serv_cache cache;
 	struct serv_file file;
 	unsigned losses_reported; /* to the core */
@@ -49,7 +61,6 @@ struct serv_export {
 struct serv_session {
 	struct serv_session *next;
 	struct serv_engine *e;
-	pthread_t thread;
 	pid_t tid;
 	int fd;
 	char client[GNBD_NAME_MAX + 1]; /* node, or user of TLS; "" */
@@ -102,10 +113,10 @@ struct serv_engine_cfg {
 struct serv_engine {
 	struct serv_engine_cfg cfg;
 	pthread_mutex_t lock;
-	pthread_cond_t gone; /* no session and no closing export is left */
+	pthread_cond_t gone; /* the last session has ended, or an export has opened or closed */
 	int event; /* readable while there are words */
 	struct serv_word *words, **words_end;
-	struct serv_export *exports;
+	struct serv_export *exports, *opening;
 	struct serv_session *sessions;
 	unsigned n_sessions, n_greeting, n_closing;
 	struct serv_refused *refused;
@@ -134,11 +145,17 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 /* The next word, or NULL; free() it. */
 struct serv_word *serv_engine_word(struct serv_engine *e);
 void serv_say(struct serv_engine *e, uint32_t what, uint64_t id, int32_t result, const void *data, size_t len); /* locked */
+/* A detached thread that takes no signals. 0 or negative errno. */
+int serv_thread_start(void *(*run)(void *), void *data);
+/* Of an export that no other thread uses. May wait for the disk. */
+void serv_export_close_disk(struct serv_export *x);
 
 /* ---- exports: with the lock held ---- */
 
 struct serv_export *serv_export_find(struct serv_engine *e, const char *name);
 void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec *spec); /* GNBD_ASK_OPEN */
+/* Lists or refuses each export whose thread is done. From the loop's thread. True: others are still being opened. */
+bool serv_open_finish(struct serv_engine *e);
 void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_close *c); /* GNBD_ASK_CLOSE */
 /* The last session of a closing export has left. */
 void serv_export_drop(struct serv_engine *e, struct serv_export *x);

@@ -1,28 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Opens and closes the engine's exports. */
+/* Looks after the engine's open exports, and closes them. */
 #include "config.h"
 
 #include <errno.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "clu_log.h"
-#include "clu_path.h"
-#include "serv_allow.h"
-#include "serv_claim.h"
 #include "serv_engine.h"
-#include "serv_identity.h"
 
 #define END_WAIT_S 5
 #define FLUSH_WAIT_MS 5000u /* for the imports of an export that is removed */
-
-static void say_text(struct serv_engine *e, uint32_t what, uint64_t id, int32_t result, const struct clu_buf *text)
-{
-	serv_say(e, what, id, result, clu_buf_text(text), text->len + 1);
-}
 
 struct serv_export *serv_export_find(struct serv_engine *e, const char *name)
 {
@@ -69,140 +59,21 @@ unsigned serv_losses(struct serv_export *x)
 	return losses;
 }
 
-/* ---- open ---- */
+/* ---- close ---- */
 
-/* The same disk under two names: what clients of one have in their caches the others change. */
-static const struct serv_export *same_disk(const struct serv_engine *e, const struct serv_export *x)
-{
-	for (const struct serv_export *o = e->exports; o; o = o->next)
-		if (o->disk.dev == x->disk.dev && o->disk.ino == x->disk.ino && o->disk.block_device == x->disk.block_device)
-			return o;
-	return NULL;
-}
-
-static int check_allow(const struct gnbd_spec *s, struct clu_buf *why)
-{
-	for (unsigned i = 0; i < s->n_allow; i++) {
-		if (serv_allow_valid(s->allow[i]))
-			continue;
-		clu_buf_printf(why, "\"%s\" is no address; write one such as 10.0.0.7, 10.0.0.0/24 or fd00::/8", s->allow[i]);
-		return -EINVAL;
-	}
-	return 0;
-}
-
-static int claim_disk(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
-{
-	const struct serv_export *other = same_disk(e, x);
-	int r;
-
-	if (other) {
-		clu_buf_printf(why, "%s is exported already, as %s; import that one", x->spec.path, other->spec.name);
-		return -EBUSY;
-	}
-	serv_identity(&x->disk, &x->facts);
-	memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
-	r = serv_cache_lock(&x->cache, &x->spec, &x->facts, why);
-	return r ? r : serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
-}
-
-static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
-{
-	int r = check_allow(&x->spec, why);
-
-	if (!r)
-		r = serv_disk_open(x->spec.path, x->spec.readonly, !x->spec.cached, &x->disk, why);
-	if (!r)
-		r = claim_disk(e, x, why);
-	if (!r && !(x->pool = serv_pool_new(&x->cache))) {
-		clu_buf_printf(why, "%s: no thread can be started for it; raise gnbd_serv's limit of tasks or memory",
-			x->spec.path);
-		r = -EAGAIN;
-	}
-	return r ? r : serv_cache_open(&x->cache, &x->spec, &x->facts, why);
-}
-
-static void log_cache(const struct serv_export *x)
-{
-	const struct gnbd_spec *spec = &x->spec;
-	const bool failed = x->cache.earlier == SERV_EARLIER_FAILED;
-
-	if (x->cache.record_error)
-		clu_log(CLU_WARNING,
-			"%s: %s cannot be stored (%s), so imports with unflushed writes may fail, now or at a restart; make room "
-			"there",
-			spec->name, x->cache.record, strerror(-x->cache.record_error));
-	if (x->disk.write_through)
-		clu_log(CLU_WARNING,
-			"%s: every write is flushed, since overlayfs hides write-back errors from reads; for speed, move %s to "
-			"another file system",
-			spec->name, spec->path);
-	if (x->cache.flusher_error)
-		clu_log(CLU_WARNING,
-			"%s: %s/gnbd_flush cannot be started (%s), so a kill of gnbd_serv fails imports with unflushed writes; "
-			"check that file, and gnbd_serv's limits",
-			spec->name, clu_path(CLU_PATH_LIBEXEC), strerror(-x->cache.flusher_error));
-	if (x->cache.earlier != SERV_EARLIER_FLUSHED)
-		clu_log(CLU_ERR,
-			"%s: the disk's last cached export was not closed, and its %s. Imports with unflushed writes fail; "
-			"check the file system on it",
-			spec->name, failed ? "cache could not be written" : "gnbd_flush was killed or missing");
-}
-
-static void close_disk(struct serv_export *x)
+void serv_export_close_disk(struct serv_export *x)
 {
 	serv_file_close(&x->file);
 	serv_disk_close(&x->disk);
 	serv_cache_unlock(&x->cache);
 }
 
-void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec *spec)
-{
-	struct serv_export *x = calloc(1, sizeof(*x));
-	struct clu_buf why = CLU_BUF_INIT;
-	int r;
-
-	if (!x) {
-		say_text(e, GNBD_SAID_OPENED, id, -ENOMEM, &why);
-		return;
-	}
-	x->spec = *spec;
-	x->e = e;
-	x->disk.fd = -1;
-	x->serial = ++e->last_serial;
-	serv_cache_init(&x->cache, &x->disk);
-	r = open_export(e, x, &why);
-	if (r < 0) {
-		say_text(e, GNBD_SAID_OPENED, id, r, &why);
-		clu_buf_free(&why);
-		serv_pool_free(x->pool);
-		close_disk(x);
-		free(x);
-		return;
-	}
-	log_cache(x);
-	if (serv_file_open(&x->file, &x->disk, &x->facts))
-		serv_export_say(x, GNBD_SAID_CHANGED, 0);
-	report_record_error(x);
-	if (!e->drained) /* an earlier server may still write */
-		serv_file_in_use(&x->file, true);
-	if (x->spec.cached)
-		snprintf(x->description, sizeof(x->description), "cached");
-	else
-		snprintf(x->description, sizeof(x->description), "uncached, timeout %u s", x->spec.timeout);
-	x->next = e->exports;
-	e->exports = x;
-	serv_say(e, GNBD_SAID_OPENED, id, 0, &x->disk.size, sizeof(x->disk.size));
-}
-
-/* ---- close ---- */
-
 static void *write_back(void *data)
 {
 	struct serv_export *x = data;
 
 	x->close_error = -serv_cache_close(&x->cache);
-	close_disk(x);
+	serv_export_close_disk(x);
 	return NULL;
 }
 
@@ -269,7 +140,7 @@ void serv_export_drop(struct serv_engine *e, struct serv_export *x)
 	if (x->has_closer) {
 		(void)pthread_detach(x->closer);
 	} else {
-		close_disk(x);
+		serv_export_close_disk(x);
 		free_export(e, x);
 	}
 }
@@ -285,7 +156,7 @@ void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_clo
 	}
 	if (x->n_sessions && !c->cut) {
 		clu_buf_printf(&why, "%u connections use it; disconnect the clients, or cut them off with -O", x->n_sessions);
-		say_text(e, GNBD_SAID_CLOSED, id, -EBUSY, &why);
+		serv_say(e, GNBD_SAID_CLOSED, id, -EBUSY, clu_buf_text(&why), why.len + 1);
 		clu_buf_free(&why);
 		return;
 	}
@@ -333,10 +204,10 @@ static bool all_gone(struct serv_engine *e)
 
 	(void)clock_gettime(CLOCK_REALTIME, &until);
 	until.tv_sec += END_WAIT_S;
-	while (e->sessions || e->n_closing)
+	while (serv_open_finish(e) || e->sessions || e->n_closing)
 		if (pthread_cond_timedwait(&e->gone, &e->lock, &until))
 			break;
-	return !e->sessions && !e->n_closing;
+	return !e->opening && !e->sessions && !e->n_closing;
 }
 
 /* The server is ending, so its own thread can stand in for one that could not be started. */
@@ -437,7 +308,9 @@ bool serv_exports_stop(struct serv_engine *e, bool *ret_gone)
 	for (const struct serv_export *x = e->exports; x; x = x->next)
 		clu_log(CLU_ERR, "%s: not closed, since a request still waits for %s; see why that disk hangs", x->spec.name,
 			x->spec.path);
+	for (const struct serv_export *x = e->opening; x; x = x->next)
+		clu_log(CLU_ERR, "%s: %s is still being opened; see why that disk hangs", x->spec.name, x->spec.path);
 	if (e->n_closing)
 		clu_log(CLU_ERR, "the cache of a removed export is not written back yet; see why its disk hangs");
-	return !e->close_failed && !e->exports && !e->n_closing;
+	return !e->close_failed && !e->exports && !e->opening && !e->n_closing;
 }

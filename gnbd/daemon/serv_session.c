@@ -4,7 +4,6 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -370,8 +369,6 @@ static void displace(struct serv_engine *e)
 int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_storage *from)
 {
 	struct serv_session *s = calloc(1, sizeof(*s));
-	pthread_attr_t attr;
-	sigset_t all, old;
 	int r = s ? 0 : -ENOMEM;
 
 	(void)pthread_mutex_lock(&e->lock);
@@ -400,15 +397,7 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 		free(s);
 		return r;
 	}
-	(void)pthread_attr_init(&attr);
-	(void)pthread_attr_setdetachstate(&attr, PTHREAD_CREATE_DETACHED);
-	(void)pthread_attr_setstacksize(&attr, 512 * 1024);
-	/* Signals are the loop's business. */
-	sigfillset(&all);
-	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
-	r = -pthread_create(&s->thread, &attr, session_main, s);
-	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
-	(void)pthread_attr_destroy(&attr);
+	r = serv_thread_start(session_main, s);
 	if (r < 0)
 		session_end(s);
 	return r;

@@ -283,6 +283,21 @@ def test_device_that_hangs_in_a_stat_holds_up_only_its_own_clients():
             fuse.send_signal(signal.SIGCONT)
 
 
+def test_device_that_hangs_under_the_state_directory_holds_up_only_a_new_export():
+    state = FOLDER + "/gnbd"
+    with disk_that_can_hang(), contextlib.ExitStack() as stack, server():
+        export("healthy", image("healthy"))
+        run("mount", "--bind", FOLDER + "/frozen", state)
+        stack.callback(run, "umount", "-l", state)
+        with hanging():
+            tool = stack.enter_context(subprocess.Popen(["./gnbd_export", "-c", "-e", "x", "-d", image("slow")]))
+            until(lambda: "x (invalid)" in run("./gnbd_export"), "the export to begin")
+            assert connect("healthy").pread(512, 0) == b"D" * 512
+            assert "still being opened" in refusal("./gnbd_export", "-r", "x") and tool.wait(60) == 1
+        until(lambda: "/slow" not in run("./gnbd_export"), "its removal")
+        export("x", FOLDER + "/slow", "-c")
+
+
 def test_device_that_hangs_while_its_flusher_is_killed():
     """The killed process may have consumed an error."""
     with disk_that_can_hang() as device, server() as process:

@@ -578,6 +578,27 @@ static void test_waiting_export_is_removed(void **state)
 	end(&w);
 }
 
+static void test_export_that_opens_too_late_is_closed(void **state)
+{
+	for (int removed = 0; removed < 2; removed++) {
+		struct world w;
+		uint64_t id;
+
+		begin(&w, NULL, true);
+		add(&w, "disk", true, "");
+		id = asked(&w, GNBD_ASK_OPEN)->u.device.id;
+		if (removed)
+			verb(&w, "remove", "disk", NULL);
+		else
+			next_timer(&w);
+		refused(&w, removed ? -EAGAIN : -EBUSY);
+		said(&w, GNBD_SAID_OPENED, id, 0, &(uint64_t){ 512 }, sizeof(uint64_t));
+		assert_non_null(asked(&w, GNBD_ASK_CLOSE));
+		assert_null(act(&w, CLU_ACT_REPLY));
+		end(&w);
+	}
+}
+
 static void test_what_others_may_ask(void **state)
 {
 	struct world w;
@@ -613,6 +634,7 @@ int main(void)
 		cmocka_unit_test(test_exports),
 		cmocka_unit_test(test_export_waits_for_its_disk),
 		cmocka_unit_test(test_waiting_export_is_removed),
+		cmocka_unit_test(test_export_that_opens_too_late_is_closed),
 		cmocka_unit_test(test_what_others_may_ask),
 	};
 

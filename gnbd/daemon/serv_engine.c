@@ -146,7 +146,7 @@ static void describe(struct serv_session *s)
 	serv_export_check(x);
 	facts = x->facts;
 	facts.file_record = x->file.record_id;
-	facts.file_changes = x->file.changes;
+	facts.file_changes = s->login_changes = x->file.changes;
 	facts.epoch = serv_cache_epoch(&x->cache, s->transmit.losses);
 	serv_say(s->e, GNBD_SAID_TAKEN, s->take_id, 0, &facts, sizeof(facts));
 }
@@ -197,11 +197,8 @@ void serv_leave(struct serv_session *s)
 	struct serv_export *x = s->export;
 
 	s->export = NULL;
-	if (x && !--x->n_sessions) {
-		serv_file_in_use(&x->file, false);
-		if (x->closing)
-			serv_export_drop(e, x);
-	}
+	if (x && !--x->n_sessions && x->closing)
+		serv_export_drop(e, x);
 	confirm_cuts(e);
 	if (x)
 		tell_takers(e);
@@ -290,8 +287,6 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 			serv_leave(s);
 		s->export = x;
 		x->n_sessions++;
-		serv_export_check(x);
-		serv_file_in_use(&x->file, true);
 		if (!s->knows_epoch)
 			s->transmit.losses = serv_losses(x);
 	}

@@ -6,6 +6,7 @@
  *   engine    the lock, who is let in, cutting off
  *   open      opening an export
  *   exports   checking and closing them
+ *   watch     changes of an exported file by other programs
  *   session   one connection: handshake, then serv_transmit()
  *   listen    the sockets, in the daemon's loop
  */
@@ -34,6 +35,12 @@ struct serv_opening {
 	struct clu_buf why;
 };
 
+struct serv_watch {
+	pthread_mutex_t lock;
+	struct serv_canary canary;
+	unsigned n_sessions; /* that have a copy of it */
+};
+
 struct serv_export {
 	struct serv_export *next;
 	struct gnbd_spec spec;
@@ -42,6 +49,7 @@ struct serv_export {
 	bool reserved; /* no other export may have its disk */
 	struct serv_cache cache;
 	struct serv_file file;
+	struct serv_watch watch;
 	unsigned losses_reported; /* to the core */
 	bool gone_reported, truncation_counted;
 	struct serv_pool *pool;
@@ -72,6 +80,7 @@ struct serv_session {
 	uint64_t take_id; /* it waits for the end of the device's earlier connections */
 	char login_name[GNBD_NAME_MAX + 1]; /* of the export that its login asked about */
 	uint64_t login_serial; /* of the export that the answer described; 0: none */
+	uint64_t login_changes; /* of its file, by that answer */
 	bool knows_epoch;
 	atomic_bool cut;
 	bool greeting; /* counts in n_greeting; under the lock */
@@ -167,6 +176,13 @@ void serv_export_check(struct serv_export *x);
 void serv_export_say(struct serv_export *x, enum gnbd_said what, int result);
 /* As serv_cache_losses(); the core hears of new ones. */
 unsigned serv_losses(struct serv_export *x);
+
+/* ---- watch: in the session's thread, without the lock ---- */
+
+/* Before the first request. False: the file has changed since the import's login, which it must repeat. */
+bool serv_watch_begin(struct serv_session *s);
+/* After either result. */
+void serv_watch_end(struct serv_session *s);
 
 /* ---- session ---- */
 

@@ -200,6 +200,7 @@ void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec
 	x->disk.fd = -1;
 	x->serial = ++e->last_serial;
 	x->open = (struct serv_opening){ .id = id, .before_drain = !e->drained, .why = CLU_BUF_INIT };
+	(void)pthread_mutex_init(&x->watch.lock, NULL);
 	serv_cache_init(&x->cache, &x->disk);
 	if (serv_thread_start(open_main, x) < 0) {
 		x->open.result = no_thread(x, &x->open.why);

@@ -214,7 +214,7 @@ void serv_requests_check_disk(struct serv_work *w)
 
 	if (truncated) {
 		atomic_store(&w->t->cache->truncated, true);
-		serv_canary_free(&w->t->canary);
+		w->t->canary.page = NULL;
 	}
 	if (!serv_cache_disk_gone(w->t->cache))
 		return;

@@ -204,19 +204,6 @@ static void report_loss(void *session)
 	(void)pthread_mutex_unlock(&s->e->lock);
 }
 
-/* After the handshake, whose deadline a slow disk would miss. */
-static void watch_disk(struct serv_session *s)
-{
-	const int r = serv_canary_set(&s->transmit.canary, s->transmit.disk);
-
-	if (!r)
-		return;
-	(void)pthread_mutex_lock(&s->e->lock);
-	if (!disk_gone(s))
-		serv_export_say(s->export, GNBD_SAID_UNWATCHED, r);
-	(void)pthread_mutex_unlock(&s->e->lock);
-}
-
 /* NBD has no client id, so the TLS user and the address stand in for one. */
 static uint64_t writer_id(const struct serv_session *s)
 {
@@ -258,9 +245,9 @@ static void transmit(struct greeting *g)
 	serv_say(s->e, GNBD_SAID_CAME, 0, 0, &seen, sizeof(seen));
 	(void)pthread_mutex_unlock(&s->e->lock);
 	serv_cache_drop_lost_pages(s->transmit.cache);
-	watch_disk(s);
-	serv_transmit(&s->transmit);
-	serv_canary_free(&s->transmit.canary);
+	if (serv_watch_begin(s)) /* after the handshake, whose deadline a slow disk would miss */
+		serv_transmit(&s->transmit);
+	serv_watch_end(s);
 	(void)pthread_mutex_lock(&s->e->lock);
 	s->went = true;
 	serv_seen(s, &seen);

@@ -16,7 +16,7 @@
 struct serv_transmit {
 	struct nbd_link *link;
 	const struct serv_disk *disk;
-	struct serv_canary canary;
+	struct serv_canary canary; /* borrowed */
 	struct nbd_session session;
 	bool uring;
 	int event; /* for serv_aio_new(); made beforehand, so that no request fails for want of a descriptor */

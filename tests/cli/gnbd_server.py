@@ -150,17 +150,31 @@ def login(name: str) -> tuple[bytes, int]:
 
 
 @contextlib.contextmanager
-def import_that_has_flushed() -> Iterator[Any]:
-    """A connection to the export x that knows the cache epoch. Yields its stream."""
+def import_that_has_logged_in() -> Iterator[Any]:
+    """A connection that knows the cache epoch of the export x, still in the handshake. Yields its stream."""
     request = b"\x0a\x05login\x1a\x01x\x3a\x01i\x48\x01"
     with socket.create_connection(("127.0.0.1", PORT), 60) as s, s.makefile("rwb") as answer:
         answer.read(18)
         s.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", CONTROL, len(request)) + request)
         answer.read(struct.unpack(">16xI", answer.read(20))[0] + 20)
-        s.sendall(struct.pack(">8sII1s", b"IHAVEOPT", 1, 1, b"x"))
-        s.sendall(struct.pack(">IHHQQI", 0x25609513, 0, 3, 1, 0, 0))  # FLUSH
-        assert answer.read(10 + 16)[10:] == struct.pack(">IIq", 0x67446698, 0, 1), "an import's flush has failed"
         yield answer
+
+
+def first_flush_succeeds(stream: Any) -> bool:
+    """Ends that handshake."""
+    stream.write(struct.pack(">8sII1s", b"IHAVEOPT", 1, 1, b"x"))
+    stream.write(struct.pack(">IHHQQI", 0x25609513, 0, 3, 1, 0, 0))  # FLUSH
+    stream.flush()
+    with contextlib.suppress(ConnectionResetError):
+        return bytes(stream.read(10 + 16)[10:]) == struct.pack(">IIq", 0x67446698, 0, 1)
+    return False
+
+
+@contextlib.contextmanager
+def import_that_has_flushed() -> Iterator[Any]:
+    with import_that_has_logged_in() as stream:
+        assert first_flush_succeeds(stream), "an import's flush has failed"
+        yield stream
 
 
 @contextlib.contextmanager

@@ -10,8 +10,9 @@ import subprocess
 
 import nbd
 
-from gnbd_server import (FOLDER, MIB, await_log, connect, disk_facts, export, fails, flusher, image, login, loop,
-                         refusal, run, run_tests, server, until)
+from gnbd_server import (FOLDER, MIB, await_log, connect, disk_facts, export, fails, first_flush_succeeds, flusher,
+                         image, import_that_has_flushed, import_that_has_logged_in, login, loop, refusal, run,
+                         run_tests, server, until)
 
 
 def test_disk_that_shrinks_or_goes():
@@ -71,6 +72,27 @@ def test_file_that_is_changed_while_no_client_is_connected():
     with server():
         export("x", path, "-c")
         assert changes("x") == (record, count + 3)
+
+
+def test_file_that_is_copied_over_while_an_import_connects():
+    for others in (0, 1):
+        with server():
+            export("x", image("connecting"))
+            clients = [connect("x") for _ in range(others)]
+            assert all(h.pread(512, 0) for h in clients)
+            with import_that_has_logged_in() as stream:
+                os.utime(image("connecting", byte=b""), (1, 1))
+                assert not first_flush_succeeds(stream)
+
+
+def test_file_that_is_copied_over_just_before_a_link_fails():
+    with server():
+        export("x", image("leaving"))
+        before = changes("x")
+        with import_that_has_flushed():
+            image("leaving", byte=b"")
+        await_no_client()
+        assert changes("x") != before
 
 
 def test_changes_with_a_full_or_read_only_state_directory():

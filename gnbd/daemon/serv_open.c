@@ -135,9 +135,19 @@ static void log_cache(const struct serv_export *x)
 			spec->name, failed ? "cache could not be written" : "gnbd_flush was killed or missing");
 }
 
+static void log_unwatched(const struct serv_export *x)
+{
+	if (!x->disk.block_device && !x->disk.local_file)
+		clu_log(CLU_WARNING,
+			"%s: a copy over %s would go unnoticed. That check needs ext4, XFS, btrfs, tmpfs or overlayfs, and "
+			"CAP_FOWNER for another user's file; remove the imports before you change the file",
+			x->spec.name, x->spec.path);
+}
+
 static void list_export(struct serv_engine *e, struct serv_export *x)
 {
 	log_cache(x);
+	log_unwatched(x);
 	if (x->open.file_changed)
 		serv_export_say(x, GNBD_SAID_CHANGED, 0);
 	if (x->open.before_drain) /* an earlier server's writes are no change */

@@ -274,6 +274,7 @@ def test_device_that_hangs_in_a_stat_holds_up_only_its_own_clients():
         until(lambda: os.path.exists(path), "the mount")
         export("healthy", image("healthy"), "-c")
         export("hung", path, "-c", "-o")
+        assert logged("hung: a copy over")
         fuse.send_signal(signal.SIGSTOP)
         try:
             probe = ["timeout", "1", "nbdinfo", "--size", "nbd://127.0.0.1:%d/hung" % PORT]

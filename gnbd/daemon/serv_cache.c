@@ -129,7 +129,11 @@ int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const st
 	int r;
 
 	status_path(facts, facts->attachment, c->status_path);
-	r = map_status(c, needs_epoch(spec));
+	r = map_status(c, !spec->readonly);
+	if (r < 0 && r != -EINPROGRESS && !spec->cached) { /* a full RUN must not stop a failover */
+		serv_cache_unlock(c);
+		r = map_status(c, false);
+	}
 	if (r == -EINPROGRESS)
 		clu_buf_printf(why, "%s: its last export is still writing back; try again, and if this lasts, see why the disk hangs",
 			spec->path);

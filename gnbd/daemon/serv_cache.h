@@ -49,7 +49,7 @@ struct serv_cache {
 
 void serv_cache_init(struct serv_cache *c, const struct serv_disk *d);
 /*
- * Takes over the disk's status file; an export with an epoch makes one. 0, or negative errno and the reason in why.
+ * Takes over the disk's status file; a writable export makes one. 0, or negative errno and the reason in why.
  * -EINPROGRESS: an earlier export is still writing its cache back.
  */
 int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The status file of a cached export: what a killed server and its gnbd_flush leave to the next server (S8).
+ * The status file of a writable export: what a killed server and its gnbd_flush leave to the next server (S8).
  *
  * It lies in RUN and is mapped, so no update waits for a disk, or fails. Its flock(2) is held until both processes are done with
  * the disk. During an upgrade two releases share the file, so fields may only be appended.

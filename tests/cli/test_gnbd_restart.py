@@ -15,10 +15,10 @@ from unittest import mock
 
 import nbd
 
-from gnbd_server import (FOLDER, MIB, PORT, await_log, await_start, await_write, connect, disk_that_can_hang,
-                         disk_that_fills_up, drain, export, fails, flusher, flushers, hanging, image,
-                         import_that_has_flushed, logged, login, loop, lose_a_write, records, refusal, run, run_tests,
-                         server, until)
+from gnbd_server import (FOLDER, MIB, PORT, await_log, await_start, await_write, connect, connect_from,
+                         disk_that_can_hang, disk_that_fills_up, drain, export, fails, flusher, flushers, hanging,
+                         image, import_that_has_flushed, logged, login, loop, lose_a_write, records, refusal, run,
+                         run_tests, server, until)
 
 
 def test_removal_is_announced_to_an_import():
@@ -128,6 +128,22 @@ def test_device_loss_fails_a_flush_at_the_next_server():
         with server():
             export("x", device, "-c")
             assert fails(connect("x").flush)
+
+
+def test_device_loss_of_an_uncached_export_outlives_it():
+    for killed in (False, True):
+        with disk_that_fills_up() as cache, loop(cache) as device:
+            filler = image("small/filler", MIB)
+            with server():
+                export("x", device)
+                connect("x").pwrite(b"A" * 4096, 0)
+                assert fails(connect_from("127.0.0.2", "x").flush)
+                os.unlink(filler)
+                if not killed:
+                    run("./gnbd_export", "-O", "-r", "x")
+            with server():
+                export("x", device)
+                assert fails(connect("x").flush) and not fails(connect("x").flush)
 
 
 def test_device_loss_that_a_killed_server_has_not_seen():

@@ -221,6 +221,8 @@ int serv_cache_flush(struct serv_cache *c)
 {
 	int r;
 
+	if (c->disk->loop.end) /* the write-back could make its truncated file long again */
+		(void)serv_cache_disk_gone(c);
 	update_writers(c, gnbd_writers_flush_begins);
 	if (has_flusher(c))
 		r = serv_flusher_flush(&c->flusher, c->status);

@@ -78,7 +78,7 @@ void serv_cache_closing(struct serv_cache *c, bool closing);
 void serv_cache_drop_lost_pages(struct serv_cache *c);
 /* The epoch after so many losses; 0: the export has none. */
 uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses);
-/* Asks the kernel, in one system call. */
+/* Asks the kernel. */
 bool serv_cache_disk_gone(struct serv_cache *c);
 
 #endif

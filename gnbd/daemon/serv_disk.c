@@ -150,12 +150,18 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		if (d.preferred < d.align)
 			d.preferred = d.align;
 	}
+	if (d.block_device)
+		serv_loop_open(&d.loop, &d);
+	if (serv_loop_truncated(&d.loop))
+		return fail(&d, -ENXIO, why, path,
+			"its backing file was truncated, so it would read zeroes; restore the file, or run 'losetup -c'");
 	*ret = d;
 	return 0;
 }
 
 void serv_disk_close(struct serv_disk *d)
 {
+	serv_loop_close(&d->loop);
 	if (d->fd >= 0)
 		close(d->fd);
 	d->fd = -1;
@@ -177,7 +183,7 @@ bool serv_disk_gone(const struct serv_disk *d)
 	struct statx sx;
 
 	if (d->block_device)
-		return ioctl(d->fd, BLKGETSIZE64, &size) < 0 || size < d->size;
+		return ioctl(d->fd, BLKGETSIZE64, &size) < 0 || size < d->size || serv_loop_truncated(&d->loop);
 	/* Not fstat(): once a file's times were asked for, the next write has to update its inode (Linux 6.13). */
 	return statx(d->fd, "", AT_EMPTY_PATH, STATX_SIZE | STATX_NLINK, &sx) < 0 || sx.stx_size < d->size || !sx.stx_nlink;
 }

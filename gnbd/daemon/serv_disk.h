@@ -8,12 +8,14 @@
 #include <sys/types.h>
 
 #include "clu_buf.h"
+#include "serv_loop.h"
 
 struct serv_disk {
 	int fd;
 	uint64_t size; /* whole sectors of 512 bytes */
 	dev_t dev; /* which disk it is: of the device itself, or of the file's file system ... */
 	ino_t ino; /* ... and the file, 0 for a device */
+	struct serv_loop loop;
 	bool block_device, readonly, rotational;
 	bool direct; /* past the page cache: buffers, offsets and lengths in steps of `align` */
 	bool native_fua; /* an asynchronous write with RWF_DSYNC is durable without a flush */

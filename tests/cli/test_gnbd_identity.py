@@ -125,6 +125,20 @@ def test_device_that_shrinks_under_an_idle_client():
         assert fails(h.pread, 512, 4 * MIB)
 
 
+def test_device_whose_backing_file_is_truncated():
+    for options in (("-c",), ()):
+        path = image("backing")
+        with loop(path, "--offset", "1M", "--sizelimit", "4M") as device, server():
+            export("x", device, *options)
+            h = connect("x")
+            os.truncate(path, 5 * MIB)
+            assert h.pread(512, 0) == b"D" * 512
+            os.truncate(path, 5 * MIB - 512)
+            assert fails(h.pread, 512, 4 * MIB - 512)
+            run("./gnbd_export", "-O", "-r", "x")
+            assert "backing file was truncated" in refusal("./gnbd_export", "-e", "x", "-d", device, *options)
+
+
 def test_clients_and_backups_do_not_count_as_a_change():
     path, seen = image("own"), set()
     for options, killed in itertools.product((("-c",), ()), (True, False)):

@@ -6,6 +6,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <gnutls/crypto.h>
+#include <linux/btrfs.h>
+#include <linux/btrfs_tree.h>
 #include <linux/fs.h>
 #include <linux/magic.h>
 #include <stdio.h>
@@ -64,21 +66,22 @@ static void file_id(int fd, struct clu_buf *ret)
 		clu_buf_printf(ret, " generation %ld", generation);
 }
 
-static bool backing_file(dev_t dev, char ret_path[PATH_MAX], struct stat *ret)
+/* The regular file of a loop device, or -1. */
+static int open_backing_file(dev_t dev)
 {
-	return serv_disk_attribute(dev, "loop/backing_file", ret_path, PATH_MAX) && stat(ret_path, ret) == 0 &&
-	       S_ISREG(ret->st_mode);
+	char path[PATH_MAX];
+	struct stat st;
+
+	if (!serv_disk_attribute(dev, "loop/backing_file", path, sizeof(path)) || stat(path, &st) < 0 || !S_ISREG(st.st_mode))
+		return -1;
+	return open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 }
 
 static void loop_id(dev_t dev, struct clu_buf *ret)
 {
-	char text[PATH_MAX];
-	struct stat st;
-	int fd;
+	const int fd = open_backing_file(dev);
+	char text[32];
 
-	if (!backing_file(dev, text, &st))
-		return;
-	fd = open(text, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	if (fd < 0)
 		return;
 	file_id(fd, ret);
@@ -101,20 +104,35 @@ static void device_id(dev_t dev, struct clu_buf *ret)
 		clu_buf_printf(ret, " partition at %s", text);
 }
 
+/* By what is on the disk. The f_fsid of statfs(2) may depend on the device number. */
+static void subvolume_id(int fd, struct clu_buf *ret)
+{
+	struct btrfs_ioctl_ino_lookup_args root = { .objectid = BTRFS_FIRST_FREE_OBJECTID };
+	struct btrfs_ioctl_fs_info_args info = { 0 };
+
+	if (ioctl(fd, BTRFS_IOC_FS_INFO, &info) < 0 || ioctl(fd, BTRFS_IOC_INO_LOOKUP, &root) < 0)
+		return;
+	clu_buf_printf(ret, "btrfs %llu ", (unsigned long long)root.treeid);
+	for (size_t i = 0; i < sizeof(info.fsid); i++)
+		clu_buf_printf(ret, "%02x", info.fsid[i]);
+}
+
 /* The device or the btrfs subvolume under a file, or under the file of a loop device. */
 static void volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
 {
-	struct stat st = { .st_dev = d->dev };
+	const int fd = d->block_device ? open_backing_file(d->dev) : d->fd;
 	struct clu_buf id = CLU_BUF_INIT;
-	char path[PATH_MAX];
 	struct statfs fs;
+	struct stat st;
 
-	if (d->block_device && !backing_file(d->dev, path, &st))
+	if (fd < 0)
 		return;
-	if ((d->block_device ? statfs(path, &fs) : fstatfs(d->fd, &fs)) == 0 && (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC)
-		clu_buf_printf(&id, "btrfs %d %d", fs.f_fsid.__val[0], fs.f_fsid.__val[1]);
-	else
+	if (fstatfs(fd, &fs) == 0 && (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC)
+		subvolume_id(fd, &id);
+	else if (fstat(fd, &st) == 0)
 		device_id(st.st_dev, &id);
+	if (d->block_device)
+		close(fd);
 	if (id.len)
 		serv_identity_digest(clu_buf_text(&id), ret);
 	clu_buf_free(&id);

@@ -3,7 +3,6 @@
 
 #include "serv_identity.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <linux/btrfs.h>
@@ -13,13 +12,13 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
 #include "clu_path.h"
+#include "clu_random.h"
 #include "gnbd_self.h"
 
 void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1])
@@ -33,11 +32,7 @@ void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1])
 
 uint64_t serv_identity_random(void)
 {
-	uint64_t n = 0;
-
-	while (getrandom(&n, sizeof(n), 0) < 0 && errno == EINTR)
-		;
-	return n >> 1 | 1;
+	return clu_random() >> 1 | 1;
 }
 
 void serv_identity_record(const struct gnbd_disk_facts *facts, const char *name, const char *suffix, char ret[PATH_MAX])

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "clu_log.h"
+#include "clu_random.h"
 #include "clu_shell_priv.h"
 
 #define START_WAIT_MS 10000	/* a corosync that is starting refuses clients until it has its first ring */
@@ -94,7 +95,7 @@ static void feed_start(struct clu_shell *s)
 	ev.u.start.nodeid = s->nodeid;
 	ev.u.start.node_name = s->node_name;
 	ev.u.start.incarnation = s->incarnation;
-	ev.u.start.seed = clu_shell_random();
+	ev.u.start.seed = clu_random();
 	clu_shell_feed(s, &ev);
 }
 
@@ -139,7 +140,7 @@ static void on_reconnect(void *data)
 	struct clu_shell *s = data;
 
 	s->reconnect.set = false;
-	s->incarnation = clu_shell_random();
+	s->incarnation = clu_random();
 	if (attempt(s) != CS_OK && !s->ended)
 		clu_shell_timer_set(s, &s->reconnect, RECONNECT_MS, s, on_reconnect);
 }
@@ -149,7 +150,7 @@ int clu_shell_corosync_start(struct clu_shell *s, struct clu_buf *why)
 	uint64_t begin = clu_shell_now_ms();
 	cs_error_t e = CS_ERR_LIBRARY;
 
-	s->incarnation = clu_shell_random();
+	s->incarnation = clu_random();
 	while (clu_shell_wants_corosync(s)) {
 		uint64_t waited;
 

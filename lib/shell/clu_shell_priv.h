@@ -135,8 +135,6 @@ void clu_shell_timer_set(struct clu_shell *s, struct clu_shell_timer *t, uint64_
 	qb_loop_timer_dispatch_fn fn);
 void clu_shell_timer_drop(struct clu_shell *s, struct clu_shell_timer *t);
 uint64_t clu_shell_now_ms(void);
-/* Random bytes; never fails. */
-uint64_t clu_shell_random(void);
 
 /* ---- corosync ---- */
 

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <time.h>
 
 #include "clu_log.h"
@@ -34,16 +33,6 @@ static uint64_t wall_us(void)
 
 	clock_gettime(CLOCK_REALTIME, &ts);
 	return (uint64_t)ts.tv_sec * 1000000 + (uint64_t)ts.tv_nsec / 1000;
-}
-
-uint64_t clu_shell_random(void)
-{
-	uint64_t v = 0;
-
-	/* Fails only before the kernel's pool is filled, and then it waits. */
-	while (getrandom(&v, sizeof(v), 0) != (ssize_t)sizeof(v) || !v)
-		;
-	return v;
 }
 
 /* ---- timers ---- */

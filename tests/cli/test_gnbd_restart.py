@@ -55,12 +55,25 @@ def test_resource_needs_its_own_working_disk():
     path = image("its disk")
     with server():
         assert [agent(action, path) for action in ("start", "start", "status")] == [0, 0, 0]
-        assert agent("start", image("another")) == agent("stop", image("another")) == 1 and connect("x")
+        for other in (image("another"), "/dev/missing"):
+            assert [agent(action, other) for action in ("start", "status", "stop")] == [1, 1, 1] and connect("x")
         os.truncate(path, MIB)
         assert fails(connect, "x")
         assert agent("status", path) == 0, "a recovery would export the truncated file"
         os.unlink(path)
         assert [agent(action, path) for action in ("start", "status", "stop", "status")] == [1, 1, 0, 7]
+
+
+def test_resource_outlives_the_link_to_its_disk():
+    link = FOLDER + "/link"
+    with server():
+        for moved in (False, True):
+            os.symlink(image("linked"), link)
+            assert agent("start", link) == 0
+            os.unlink(link)
+            if moved:
+                os.symlink(image("another"), link)
+            assert [agent(action, link) for action in ("status", "stop", "status")] == [0, 0, 7]
 
 
 def test_device_that_hangs_in_a_final_flush_fails_the_stop_of_its_resource():
@@ -88,7 +101,7 @@ def test_resource_does_not_stop_while_an_earlier_server_can_write():
                                 'exec ./gnbd_export "$@"\n', encoding="ascii")
                 tool.chmod(0o755)
                 export("x", image("resource"))
-                assert agent("stop", tool=tool) == 0 and fails(connect, "x"), n
+                assert agent("stop", FOLDER + "/resource", tool) == 0 and fails(connect, "x"), n
     until(lambda: agent("stop") == 0, "a stop without a server")
 
 

@@ -122,7 +122,7 @@ int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, st
 void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct clu_out *out);
 /* Ends an export that is GNBD_WAITING, and frees it. */
 void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *out);
-/* An export that is GNBD_OPENING cannot be interrupted. Its caller gets the error, and it keeps its name until the disk answers. */
+/* GNBD_OPENING cannot be interrupted. The caller gets the error, and the export keeps its name until the disk answers. */
 void gnbd_export_abandon(struct gnbd *g, struct gnbd_export *e, int error, const char *why, struct clu_out *out);
 void gnbd_exports_timer(struct gnbd *g, struct clu_out *out);
 uint64_t gnbd_exports_deadline(const struct gnbd *g);

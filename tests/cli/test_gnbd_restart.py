@@ -42,13 +42,10 @@ def test_waits_for_writes_of_an_earlier_server():
 
 def agent(action, device="/dev/x", tool="./gnbd_export"):
     """The exit code of the resource x, which does not sleep."""
-    if not os.path.exists(FOLDER + "/bin"):
-        os.mkdir(FOLDER + "/bin")
-        os.symlink("/bin/true", FOLDER + "/bin/sleep")
-    env = dict(os.environ, PATH=FOLDER + "/bin:" + os.environ["PATH"], GNBD_EXPORT=str(tool),
-               OCF_RESKEY_name="x", OCF_RESKEY_device=device)
+    env = dict(os.environ, GNBD_EXPORT=str(tool), OCF_RESKEY_name="x", OCF_RESKEY_device=device)
     script = pathlib.Path(__file__).parents[2] / "agents/resource/gnbd_export.in"
-    return subprocess.run(["sh", script, action], env=env, capture_output=True, check=False, timeout=120).returncode
+    return subprocess.run(["sh", "-c", 'sleep() { :; }; . "$0"', script, action], env=env, capture_output=True,
+                          check=False, timeout=120).returncode
 
 
 def test_resource_needs_its_own_working_disk():
@@ -95,7 +92,7 @@ def test_resource_does_not_stop_while_an_earlier_server_can_write():
             assert agent("stop") == 1
             fcntl.flock(held, fcntl.LOCK_UN)
             until(lambda: agent("stop") == 0, "a stop with a server")
-            tool = pathlib.Path(FOLDER, "bin/unreliable")
+            tool = pathlib.Path(FOLDER, "unreliable")
             for n in range(1, 5):  # the n-th listing fails
                 tool.write_text(f'#!/bin/sh\necho >>"$0.{n}"\n[ $# = 0 ] && [ $(wc -l <"$0.{n}") = {n} ] && exit 1\n'
                                 'exec ./gnbd_export "$@"\n', encoding="ascii")

@@ -108,7 +108,7 @@ void gnbd_conf_apply(struct gnbd *g, struct clu_out *out)
 
 		if (!read_export(g, n, &s, out) || gnbd_export_find(g, s.name))
 			continue;
-		if (gnbd_export_add(g, &s, true, out, &id, &why) < 0)
+		if (gnbd_export_add(g, &s, true, &id, &why) < 0)
 			clu_out_note(out, CLU_ERR, "gnbd.export", s.name, "", "refused", clu_buf_text(&why), NULL);
 		clu_buf_free(&why);
 	}

@@ -221,6 +221,8 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	default:
 		break;
 	}
+	gnbd_exports_open(g, out);
+	gnbd_lists_start(g, out);
 	gnbd_fence_store(g, out);
 	return clu_out_error(out);
 }

@@ -51,6 +51,7 @@ enum gnbd_ask {
 	GNBD_ASK_PROBE, /* find out which clients are gone */
 	GNBD_ASK_ANSWER, /* bytes for the client that SAID_ASKED */
 	GNBD_ASK_REPORT, /* a FencedRequest for fenced: which victims are cut off */
+	GNBD_ASK_PUBLISH, /* the name of an export that has opened: clients may use it */
 };
 
 struct gnbd_close {

@@ -5,6 +5,7 @@
 
 #include "gnbd_priv.h"
 
+#define OPEN_TURN_MS 250u
 #define OPEN_WAIT_MS 45000u
 #define OPEN_HUNG_MS 50000u /* gnbd_export waits longer */
 #define RETRY_FIRST_MS 25u
@@ -48,8 +49,7 @@ static bool good_name(const char *name)
 	return true;
 }
 
-int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, struct clu_out *out, uint64_t *ret_id,
-	struct clu_buf *why)
+int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, uint64_t *ret_id, struct clu_buf *why)
 {
 	struct gnbd_export *e, **end = &g->exports;
 
@@ -78,14 +78,42 @@ int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, st
 		return -ENOMEM;
 	e->spec = *s;
 	e->declared = declared;
+	e->state = GNBD_WAITING;
+	e->retry_ms = CLU_NEVER;
 	e->give_up_ms = g->now_ms + OPEN_WAIT_MS;
 	e->hung_ms = g->now_ms + OPEN_HUNG_MS;
 	while (*end)
 		end = &(*end)->next;
 	*end = e;
 	g->n_exports++;
-	e->id = *ret_id = gnbd_ask(g, out, GNBD_ASK_OPEN, s, sizeof(*s));
+	e->id = *ret_id = ++g->id;
 	return 0;
+}
+
+static void open_export(struct gnbd_export *e, struct clu_out *out)
+{
+	e->state = GNBD_OPENING;
+	e->retry_ms = CLU_NEVER;
+	clu_out_device(out, GNBD_ASK_OPEN, e->id, &e->spec, sizeof(e->spec));
+}
+
+/*
+ * Exports open one by one, so that the first of two with the same disk gets it. When one is late, all that wait open at once:
+ * many hung disks then cost no more time than one.
+ */
+void gnbd_exports_open(struct gnbd *g, struct clu_out *out)
+{
+	const bool late = g->turn_id && g->now_ms >= g->turn_end_ms;
+
+	if (late)
+		g->turn_id = 0;
+	for (struct gnbd_export *e = g->exports; e && !g->turn_id && !g->ending; e = e->next) {
+		if (e->state != GNBD_WAITING || e->retry_ms != CLU_NEVER)
+			continue;
+		open_export(e, out);
+		g->turn_id = late ? 0 : e->id;
+		g->turn_end_ms = g->now_ms + OPEN_TURN_MS;
+	}
 }
 
 void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct clu_out *out)
@@ -94,6 +122,7 @@ void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct c
 
 	gnbd_copy(c.name, sizeof(c.name), e->spec.name);
 	e->state = GNBD_CLOSING;
+	e->retry_ms = CLU_NEVER;
 	e->id = gnbd_ask(g, out, GNBD_ASK_CLOSE, &c, sizeof(c));
 }
 
@@ -149,19 +178,21 @@ void gnbd_exports_timer(struct gnbd *g, struct clu_out *out)
 	for (struct gnbd_export *e = g->exports; e; e = e->next) {
 		if (e->state == GNBD_OPENING && g->now_ms >= e->hung_ms)
 			open_hangs(g, e, out);
-		if (e->state != GNBD_WAITING || g->now_ms < e->retry_ms)
+		if (g->now_ms < e->retry_ms)
 			continue;
-		e->state = GNBD_OPENING;
-		clu_out_device(out, GNBD_ASK_OPEN, e->id, &e->spec, sizeof(e->spec));
+		if (e->state == GNBD_CLOSING)
+			gnbd_export_close(g, e, true, out);
+		else
+			open_export(e, out);
 	}
 }
 
 uint64_t gnbd_exports_deadline(const struct gnbd *g)
 {
-	uint64_t first = CLU_NEVER;
+	uint64_t first = g->turn_id ? g->turn_end_ms : CLU_NEVER;
 
 	for (const struct gnbd_export *e = g->exports; e; e = e->next) {
-		if (e->state == GNBD_WAITING && e->retry_ms < first)
+		if (e->retry_ms < first)
 			first = e->retry_ms;
 		if (e->state == GNBD_OPENING && e->hung_ms < first)
 			first = e->hung_ms;
@@ -176,12 +207,14 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 
 	if (!e)
 		return;
+	if (g->turn_id == e->id)
+		g->turn_id = 0;
 	if (d->result == -EINPROGRESS && g->now_ms < e->give_up_ms && !e->abandoned) {
 		wait_for_disk(g, e, out);
 		return;
 	}
-	tell(g, d->id, d->result == -EINPROGRESS ? -EBUSY : d->result, why, out);
 	if (d->result < 0) {
+		tell(g, d->id, d->result == -EINPROGRESS ? -EBUSY : d->result, why, out);
 		clu_out_note(out, e->declared ? CLU_ERR : CLU_INFO, "gnbd.export", e->spec.name, "opening", "refused", why, NULL);
 		if (e->declared)
 			gnbd_conf_missing(g);
@@ -194,6 +227,8 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 		return;
 	}
 	e->state = GNBD_UP;
+	(void)gnbd_ask(g, out, GNBD_ASK_PUBLISH, e->spec.name, strlen(e->spec.name) + 1);
+	tell(g, d->id, 0, "", out);
 	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "", "exported", e->spec.path,
 		"bytes=%llu cached=%d readonly=%d",
 		(unsigned long long)e->size, e->spec.cached, e->spec.readonly);
@@ -215,7 +250,10 @@ void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_o
 	}
 	tell(g, d->id, d->result, d->result < 0 && d->len ? d->data : "", out);
 	if (d->result < 0) {
-		e->state = GNBD_UP;
+		if (e->abandoned)
+			e->retry_ms = g->now_ms + RETRY_MAX_MS;
+		else
+			e->state = GNBD_UP;
 		return;
 	}
 	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "exported", "removed", e->spec.path, NULL);

@@ -18,7 +18,7 @@
 #include "gnbd_core.h"
 
 enum gnbd_export_state { GNBD_OPENING,
-	GNBD_WAITING, /* for the write-back of the disk's last export */
+	GNBD_WAITING, /* until retry_ms for the write-back of the disk's last export; with CLU_NEVER for its turn */
 	GNBD_UP,
 	GNBD_CLOSING };
 
@@ -30,8 +30,9 @@ struct gnbd_export {
 	uint64_t read, written; /* bytes, of connections that have ended */
 	bool declared; /* by cluster.conf */
 	bool gone; /* its disk */
-	bool abandoned; /* it is closed as soon as it has opened */
-	uint64_t retry_ms, give_up_ms, hung_ms; /* of the opening */
+	bool abandoned; /* it gets no client, and is closed as soon as it has opened */
+	uint64_t give_up_ms, hung_ms; /* of the opening */
+	uint64_t retry_ms; /* of the opening, or of an abandoned export's close; else CLU_NEVER */
 	uint32_t pause_ms; /* before that retry; 0: it has not had to wait */
 	uint64_t id; /* of what the device was asked for */
 };
@@ -73,6 +74,7 @@ struct gnbd_waiter {
 	uint64_t id; /* of what the device was asked for */
 	uint64_t client; /* of an admin request, ... */
 	bool remote; /* ... or of another node's */
+	bool deferred; /* a list that waits for exports to open; the device has not been asked yet */
 	uint64_t fenced_us; /* a login: the last fence of its node */
 };
 
@@ -82,6 +84,8 @@ struct gnbd {
 	char node_name[GNBD_NAME_MAX + 1];
 	struct gnbd_export *exports;
 	unsigned n_exports;
+	uint64_t turn_id; /* of the open that later opens and lists wait for; 0: none */
+	uint64_t turn_end_ms; /* they wait no longer than this */
 	struct gnbd_fence *fences;
 	struct gnbd_last_fence *history;
 	struct gnbd_old_import *old_imports; /* the latest login first */
@@ -117,8 +121,9 @@ void gnbd_copy(char *ret, size_t size, const char *text);
 
 struct gnbd_export *gnbd_export_find(struct gnbd *g, const char *name);
 /* 0 and the device's answer is awaited (*ret_id), or negative errno and the reason. */
-int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, struct clu_out *out, uint64_t *ret_id,
-	struct clu_buf *why);
+int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, uint64_t *ret_id, struct clu_buf *why);
+/* Opens the exports whose turn has come. After each event. */
+void gnbd_exports_open(struct gnbd *g, struct clu_out *out);
 void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct clu_out *out);
 /* Ends an export that is GNBD_WAITING, and frees it. */
 void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *out);
@@ -164,6 +169,8 @@ void gnbd_history_free(struct gnbd *g);
 void gnbd_request(struct gnbd *g, const struct clu_request *r, struct clu_out *out);
 void gnbd_request_remote(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
 void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
+/* Starts the lists that wait for no export any more. After each event. */
+void gnbd_lists_start(struct gnbd *g, struct clu_out *out);
 void gnbd_looked(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
 
 /* ---- conf ---- */

@@ -55,7 +55,7 @@ static void do_export(struct gnbd *g, const struct asker *a, const Hawser__GnbdR
 		refuse(g, a, -EINVAL, "the export's name, path, unique id or list of addresses is too long", out);
 		return;
 	}
-	r = gnbd_export_add(g, &s, false, out, &id, &why);
+	r = gnbd_export_add(g, &s, false, &id, &why);
 	if (r < 0)
 		refuse(g, a, r, clu_buf_text(&why), out);
 	else
@@ -228,6 +228,26 @@ static void list_all(struct gnbd *g, const struct gnbd_seen *seen, size_t n_seen
 	}
 }
 
+static void do_list(struct gnbd *g, const struct asker *a, struct clu_out *out)
+{
+	if (gnbd_wait(g, ++g->id, a->client, a->node) < 0)
+		refuse(g, a, -ENOMEM, "out of memory", out);
+	else
+		g->waiters->deferred = true;
+}
+
+/* A gnbd_import that comes right after the server's start thus gets every export of cluster.conf. */
+void gnbd_lists_start(struct gnbd *g, struct clu_out *out)
+{
+	if (g->turn_id)
+		return;
+	for (struct gnbd_waiter *w = g->waiters; w; w = w->next) {
+		if (w->deferred)
+			clu_out_device(out, GNBD_ASK_LOOK, w->id, NULL, 0);
+		w->deferred = false;
+	}
+}
+
 void gnbd_looked(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
 	size_t n_seen = d->len / sizeof(struct gnbd_seen), n_fences = 0;
@@ -368,7 +388,7 @@ static void take(struct gnbd *g, const struct asker *a, const void *data, size_t
 		goto done;
 	}
 	if (!strcmp(q->verb, "list")) {
-		wait_for(g, a, gnbd_ask(g, out, GNBD_ASK_LOOK, NULL, 0), out);
+		do_list(g, a, out);
 	} else if (!strcmp(q->verb, "probe") && a->admin && !a->node) {
 		(void)gnbd_ask(g, out, GNBD_ASK_PROBE, NULL, 0);
 		refuse(g, a, 0, "", out);

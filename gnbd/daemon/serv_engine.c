@@ -219,7 +219,7 @@ bool serv_may_know(struct serv_session *s, const char *name)
 {
 	const struct serv_export *x = serv_export_find(s->e, name);
 
-	return x && from_allowed(s, x);
+	return x && x->published && from_allowed(s, x);
 }
 
 static enum nbd_greet_found may_enter(const struct serv_session *s, const struct serv_export *x, struct clu_buf *why)
@@ -242,7 +242,7 @@ static enum nbd_greet_found may_enter(const struct serv_session *s, const struct
 			s->client, s->client);
 		return NBD_FOUND_REFUSED;
 	}
-	if (!x || x->closing)
+	if (!x || !x->published || x->closing)
 		return NBD_FOUND_NOTHING;
 	if (from_allowed(s, x))
 		return NBD_FOUND;
@@ -333,6 +333,14 @@ unsigned serv_key(void *session, const char *user, uint8_t key[64])
 
 /* ---- what the core asks for ---- */
 
+static void act_publish(struct serv_engine *e, const char *name)
+{
+	struct serv_export *x = serv_export_find(e, name);
+
+	if (x)
+		x->published = true;
+}
+
 static void act_look(struct serv_engine *e, uint64_t id)
 {
 	struct gnbd_seen *seen = calloc(e->n_sessions + 1, sizeof(*seen));
@@ -388,6 +396,9 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 	switch ((enum gnbd_ask)what) {
 	case GNBD_ASK_OPEN:
 		serv_export_open(e, id, data);
+		break;
+	case GNBD_ASK_PUBLISH:
+		act_publish(e, data);
 		break;
 	case GNBD_ASK_CLOSE:
 		serv_export_close(e, id, data);

@@ -57,6 +57,7 @@ struct serv_export {
 	struct serv_engine *e;
 	uint64_t serial; /* no other export of this process has it */
 	unsigned n_sessions;
+	bool published; /* by GNBD_ASK_PUBLISH */
 	bool closing;
 	uint64_t cut_ms; /* closing: until then its imports may flush */
 	uint64_t close_id; /* of who waits for its last session, else 0 */

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <time.h>
 
 #include "clu_log.h"
 #include "clu_path.h"
@@ -15,9 +14,6 @@
 #include "serv_claim.h"
 #include "serv_engine.h"
 #include "serv_identity.h"
-
-#define QUICK_OPEN_NS 100000000
-#define NS_PER_S 1000000000
 
 /* ---- the export's thread ---- */
 
@@ -185,18 +181,6 @@ bool serv_open_finish(struct serv_engine *e)
 	return e->opening;
 }
 
-/* With healthy disks, exports thus appear in the order of cluster.conf, and before the next request is answered. */
-static void await_quick_open(struct serv_engine *e)
-{
-	struct timespec until;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &until);
-	until.tv_sec += (until.tv_nsec + QUICK_OPEN_NS) / NS_PER_S;
-	until.tv_nsec = (until.tv_nsec + QUICK_OPEN_NS) % NS_PER_S;
-	while (serv_open_finish(e) && !pthread_cond_clockwait(&e->gone, &e->lock, CLOCK_MONOTONIC, &until))
-		;
-}
-
 void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec *spec)
 {
 	struct serv_export *x = calloc(1, sizeof(*x));
@@ -219,6 +203,4 @@ void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec
 	}
 	x->next = e->opening;
 	e->opening = x;
-	if (!x->next) /* many hung disks delay the loop only once */
-		await_quick_open(e);
 }

@@ -587,6 +587,7 @@ static void test_export_that_opens_too_late_is_closed(void **state)
 		begin(&w, NULL, true);
 		add(&w, "disk", true, "");
 		id = asked(&w, GNBD_ASK_OPEN)->u.device.id;
+		next_timer(&w); /* its turn ends */
 		if (removed)
 			verb(&w, "remove", "disk", NULL);
 		else
@@ -595,8 +596,52 @@ static void test_export_that_opens_too_late_is_closed(void **state)
 		said(&w, GNBD_SAID_OPENED, id, 0, &(uint64_t){ 512 }, sizeof(uint64_t));
 		assert_non_null(asked(&w, GNBD_ASK_CLOSE));
 		assert_null(act(&w, CLU_ACT_REPLY));
+		assert_null(asked(&w, GNBD_ASK_PUBLISH));
+		said(&w, GNBD_SAID_CLOSED, asked(&w, GNBD_ASK_CLOSE)->u.device.id, -EAGAIN, NULL, 0);
+		next_timer(&w);
+		assert_non_null(asked(&w, GNBD_ASK_CLOSE));
 		end(&w);
 	}
+}
+
+/* The names of the exports that the last step opens, one letter each. */
+static const char *opens(struct world *w)
+{
+	static char names[8];
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < clu_out_count(w->out); i++) {
+		const struct clu_action *a = clu_out_get(w->out, i);
+
+		if (a->type == CLU_ACT_DEVICE && a->u.device.what == GNBD_ASK_OPEN)
+			names[n++] = *((const struct gnbd_spec *)a->u.device.data)->name;
+	}
+	names[n] = '\0';
+	return names;
+}
+
+static void test_exports_open_in_order_until_one_is_late(void **state)
+{
+	struct world w;
+
+	begin(&w, NULL, false);
+	configure(&w, "<cluster name='c' config_version='2'><clusternodes><clusternode name='n2' nodeid='2'/></clusternodes>"
+		      "<gnbd><export name='a' server='n1' device='/a'/><export name='b' server='n1' device='/b'/>"
+		      "<export name='c' server='n1' device='/c'/><export name='d' server='n1' device='/d'/></gnbd></cluster>");
+	assert_string_equal(opens(&w), "a");
+	said(&w, GNBD_SAID_OPENED, asked(&w, GNBD_ASK_OPEN)->u.device.id, 0, &(uint64_t){ 512 }, sizeof(uint64_t));
+	assert_non_null(asked(&w, GNBD_ASK_PUBLISH));
+	assert_string_equal(opens(&w), "b");
+	verb(&w, "list", "", NULL);
+	assert_null(asked(&w, GNBD_ASK_LOOK));
+	verb(&w, "fence", "n2", NULL);
+	assert_non_null(asked(&w, GNBD_ASK_CUT));
+	next_timer(&w);
+	assert_string_equal(opens(&w), "cd");
+	assert_non_null(asked(&w, GNBD_ASK_LOOK));
+	said(&w, GNBD_SAID_LOOKED, asked(&w, GNBD_ASK_LOOK)->u.device.id, 0, NULL, 0);
+	refused(&w, 0);
+	end(&w);
 }
 
 static void test_what_others_may_ask(void **state)
@@ -635,6 +680,7 @@ int main(void)
 		cmocka_unit_test(test_export_waits_for_its_disk),
 		cmocka_unit_test(test_waiting_export_is_removed),
 		cmocka_unit_test(test_export_that_opens_too_late_is_closed),
+		cmocka_unit_test(test_exports_open_in_order_until_one_is_late),
 		cmocka_unit_test(test_what_others_may_ask),
 	};
 

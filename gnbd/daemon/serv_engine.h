@@ -155,8 +155,6 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 /* The next word, or NULL; free() it. */
 struct serv_word *serv_engine_word(struct serv_engine *e);
 void serv_say(struct serv_engine *e, uint32_t what, uint64_t id, int32_t result, const void *data, size_t len); /* locked */
-/* A detached thread that takes no signals. 0 or negative errno. */
-int serv_thread_start(void *(*run)(void *), void *data);
 /* Of an export that no other thread uses. May wait for the disk. */
 void serv_export_close_disk(struct serv_export *x);
 

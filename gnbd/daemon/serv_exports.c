@@ -3,13 +3,13 @@
 #include "config.h"
 
 #include <errno.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "clu_log.h"
 #include "serv_engine.h"
+#include "serv_thread.h"
 
 #define END_WAIT_S 5
 #define FLUSH_WAIT_MS 5000u /* for the imports of an export that is removed */
@@ -80,12 +80,7 @@ static void *write_back(void *data)
 /* Writing the cache back may take long, and nothing else must wait for that: it gets a thread. False: none can be made. */
 static bool start_closer(struct serv_export *x, void *(*run)(void *))
 {
-	sigset_t all, old;
-
-	sigfillset(&all);
-	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
-	x->has_closer = !pthread_create(&x->closer, NULL, run, x);
-	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
+	x->has_closer = !serv_thread_start(run, x, &x->closer);
 	return x->has_closer;
 }
 

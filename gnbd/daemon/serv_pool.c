@@ -6,16 +6,15 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "clu_spin.h"
 #include "serv_aio_priv.h"
+#include "serv_thread.h"
 
 #define IDLE_S 1 /* without work: a worker ends, unless it is the last */
-#define STACK_BYTES (256u * 1024)
 
 struct serv_pool {
 	struct serv_cache *cache;
@@ -152,17 +151,8 @@ static void *work(void *pool)
 /* With the lock held. */
 static bool add_worker(struct serv_pool *p)
 {
-	pthread_attr_t attr;
-	pthread_t thread;
-	sigset_t all;
-	bool started;
+	const bool started = !serv_thread_start(work, p, NULL);
 
-	sigfillset(&all);
-	(void)pthread_attr_init(&attr);
-	(void)pthread_attr_setdetachstate(&attr, PTHREAD_CREATE_DETACHED);
-	(void)pthread_attr_setstacksize(&attr, STACK_BYTES);
-	started = !pthread_attr_setsigmask_np(&attr, &all) && !pthread_create(&thread, &attr, work, p);
-	(void)pthread_attr_destroy(&attr);
 	p->n_threads += started;
 	return started;
 }

@@ -16,6 +16,7 @@
 #include "nbd_tls.h"
 #include "serv_engine.h"
 #include "serv_identity.h"
+#include "serv_thread.h"
 
 #define CONTROL_WAIT_S 60 /* cutting a node off takes as long as its last requests */
 
@@ -384,7 +385,7 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 		free(s);
 		return r;
 	}
-	r = serv_thread_start(session_main, s);
+	r = serv_thread_start(session_main, s, NULL);
 	if (r < 0)
 		session_end(s);
 	return r;

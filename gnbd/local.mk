@@ -25,7 +25,7 @@ GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv
 	gnbd/daemon/serv_flush.h gnbd/daemon/serv_flush.c gnbd/daemon/serv_status.h gnbd/daemon/serv_status.c \
 	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
 	gnbd/daemon/serv_canary.h gnbd/daemon/serv_canary.c gnbd/daemon/serv_loop.h gnbd/daemon/serv_loop.c \
-	gnbd/daemon/serv_thread.h gnbd/daemon/serv_thread.c \
+	gnbd/daemon/serv_thread.h gnbd/daemon/serv_thread.c gnbd/daemon/serv_sysfs.h gnbd/daemon/serv_sysfs.c \
 	gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c gnbd/daemon/serv_pool.h gnbd/daemon/serv_pool.c
 sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemon/serv_engine.c gnbd/daemon/serv_session.c \
@@ -36,7 +36,7 @@ gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)
 hawserlibexec_PROGRAMS += gnbd_flush
-gnbd_flush_SOURCES = gnbd/daemon/gnbd_flush.c gnbd/daemon/serv_status.c
+gnbd_flush_SOURCES = gnbd/daemon/gnbd_flush.c gnbd/daemon/serv_status.c gnbd/daemon/serv_loop.c gnbd/daemon/serv_sysfs.c
 gnbd_flush_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 
 sbin_PROGRAMS += gnbd_export

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "serv_flush.h"
+#include "serv_loop.h"
 
 static void serve(struct serv_status *status)
 {
@@ -18,6 +19,20 @@ static void serve(struct serv_status *status)
 
 		(void)send(SERV_FLUSH_SOCKET, &result, sizeof(result), MSG_NOSIGNAL);
 	}
+}
+
+static void final_flush(struct serv_status *status)
+{
+	const uint64_t size = atomic_load(&status->size);
+	struct serv_loop loop;
+	bool truncated;
+
+	serv_loop_open(&loop, SERV_FLUSH_DISK, size);
+	truncated = serv_loop_truncated(&loop); /* the write-back could make the file long again */
+	(void)serv_status_flush(status, SERV_FLUSH_DISK);
+	if (truncated || serv_loop_truncated(&loop) || lseek(SERV_FLUSH_DISK, 0, SEEK_END) < (off_t)size)
+		atomic_store(&status->gone, true);
+	serv_loop_close(&loop);
 }
 
 int main(int argc, char **argv)
@@ -31,9 +46,7 @@ int main(int argc, char **argv)
 	}
 	serve(status);
 	if (atomic_load(&status->dirty)) {
-		(void)serv_status_flush(status, SERV_FLUSH_DISK);
-		if (lseek(SERV_FLUSH_DISK, 0, SEEK_END) < (off_t)atomic_load(&status->size))
-			atomic_store(&status->gone, true);
+		final_flush(status);
 		lost = atomic_load(&status->in_doubt) || atomic_load(&status->gone);
 		atomic_store(&status->dirty, false);
 	}

@@ -11,42 +11,19 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "serv_sysfs.h"
+
 #define SECTOR 512u
 #define PREFERRED 4096u
-
-static bool read_attribute(dev_t dev, const char *folder, const char *name, char *ret, size_t size)
-{
-	char path[128];
-	ssize_t n;
-	int fd;
-
-	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s%s", major(dev), minor(dev), folder, name);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	n = fd < 0 ? 0 : read(fd, ret, size - 1);
-	if (fd >= 0)
-		close(fd);
-	ret[n > 0 ? n : 0] = '\0';
-	ret[strcspn(ret, "\n")] = '\0';
-	return *ret;
-}
-
-bool serv_disk_attribute(dev_t dev, const char *name, char *ret, size_t size)
-{
-	char number[16];
-
-	return read_attribute(dev, "", name, ret, size) ||
-	       (read_attribute(dev, "", "partition", number, sizeof(number)) && read_attribute(dev, "../", name, ret, size));
-}
 
 static bool attribute_set(dev_t dev, const char *name)
 {
 	char text[32];
 
-	return serv_disk_attribute(dev, name, text, sizeof(text)) && strcmp(text, "0");
+	return serv_sysfs_read(dev, name, text, sizeof(text)) && strcmp(text, "0");
 }
 
 bool serv_disk_has_fua(dev_t dev)
@@ -54,7 +31,7 @@ bool serv_disk_has_fua(dev_t dev)
 	char mode[32];
 
 	return attribute_set(dev, "queue/fua") ||
-	       (serv_disk_attribute(dev, "queue/write_cache", mode, sizeof(mode)) && !strcmp(mode, "write through"));
+	       (serv_sysfs_read(dev, "queue/write_cache", mode, sizeof(mode)) && !strcmp(mode, "write through"));
 }
 
 /* What O_DIRECT asks for: the file system's word where the kernel has one, else the smallest step that reads. */
@@ -150,8 +127,7 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		if (d.preferred < d.align)
 			d.preferred = d.align;
 	}
-	if (d.block_device)
-		serv_loop_open(&d.loop, &d);
+	serv_loop_open(&d.loop, d.fd, d.size);
 	if (serv_loop_truncated(&d.loop))
 		return fail(&d, -ENXIO, why, path,
 			"its backing file was truncated, so it would read zeroes; restore the file, or run 'losetup -c'");

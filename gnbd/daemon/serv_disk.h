@@ -35,8 +35,6 @@ void serv_disk_close(struct serv_disk *d);
 int serv_disk_reopen(const struct serv_disk *d, int flags);
 /* It is smaller than it was, or the device was removed, or the file deleted. */
 bool serv_disk_gone(const struct serv_disk *d);
-/* The first line of a block device's file in sysfs; a partition has those of its disk too. False: there is none. */
-bool serv_disk_attribute(dev_t dev, const char *name, char *ret, size_t size);
 /* The device takes FUA writes, or has no write cache. An administrator can change that at any time. */
 bool serv_disk_has_fua(dev_t dev);
 /* Frees the blocks of a device that lie wholly in the range; waits for it. 0 or negative errno. */

@@ -20,6 +20,7 @@
 #include "clu_path.h"
 #include "clu_random.h"
 #include "gnbd_self.h"
+#include "serv_sysfs.h"
 
 void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1])
 {
@@ -61,41 +62,31 @@ static void file_id(int fd, struct clu_buf *ret)
 		clu_buf_printf(ret, " generation %ld", generation);
 }
 
-/* The regular file of a loop device, or -1. */
-static int open_backing_file(dev_t dev)
+static void loop_id(dev_t dev, int device_fd, struct clu_buf *ret)
 {
-	char path[PATH_MAX];
-	struct stat st;
-
-	if (!serv_disk_attribute(dev, "loop/backing_file", path, sizeof(path)) || stat(path, &st) < 0 || !S_ISREG(st.st_mode))
-		return -1;
-	return open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-}
-
-static void loop_id(dev_t dev, struct clu_buf *ret)
-{
-	const int fd = open_backing_file(dev);
+	const int fd = serv_loop_open_file(dev, device_fd, O_RDONLY);
 	char text[32];
 
 	if (fd < 0)
 		return;
 	file_id(fd, ret);
 	close(fd);
-	if (ret->len && serv_disk_attribute(dev, "loop/offset", text, sizeof(text)))
+	if (ret->len && serv_sysfs_read(dev, "loop/offset", text, sizeof(text)))
 		clu_buf_printf(ret, " offset %s", text);
 }
 
-static void device_id(dev_t dev, struct clu_buf *ret)
+/* device_fd may be -1. */
+static void device_id(dev_t dev, int device_fd, struct clu_buf *ret)
 {
 	static const char *const names[] = { "dm/uuid", "md/uuid", "wwid", "device/wwid", "serial", "device/serial" };
 	char text[512];
 
 	for (unsigned i = 0; i < sizeof(names) / sizeof(*names) && !ret->len; i++)
-		if (serv_disk_attribute(dev, names[i], text, sizeof(text)))
+		if (serv_sysfs_read(dev, names[i], text, sizeof(text)))
 			clu_buf_printf(ret, "%s %s", names[i], text);
 	if (!ret->len)
-		loop_id(dev, ret);
-	if (ret->len && serv_disk_attribute(dev, "start", text, sizeof(text)))
+		loop_id(dev, device_fd, ret);
+	if (ret->len && serv_sysfs_read(dev, "start", text, sizeof(text)))
 		clu_buf_printf(ret, " partition at %s", text);
 }
 
@@ -115,7 +106,7 @@ static void subvolume_id(int fd, struct clu_buf *ret)
 /* The device or the btrfs subvolume under a file, or under the file of a loop device. */
 static void volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
 {
-	const int fd = d->block_device ? open_backing_file(d->dev) : d->fd;
+	const int fd = d->block_device ? serv_loop_open_file(d->dev, d->fd, O_RDONLY) : d->fd;
 	struct clu_buf id = CLU_BUF_INIT;
 	struct statfs fs;
 	struct stat st;
@@ -125,7 +116,7 @@ static void volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
 	if (fstatfs(fd, &fs) == 0 && (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC)
 		subvolume_id(fd, &id);
 	else if (fstat(fd, &st) == 0)
-		device_id(st.st_dev, &id);
+		device_id(st.st_dev, -1, &id);
 	if (d->block_device)
 		close(fd);
 	if (id.len)
@@ -141,13 +132,13 @@ void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
 	gnbd_self_boot(ret->boot, sizeof(ret->boot));
 	volume_id(d, ret->volume);
 	if (d->block_device) {
-		device_id(d->dev, &id);
+		device_id(d->dev, d->fd, &id);
 		/* A partition has no id of its own, so a larger one at the same start may be a new one. */
-		if (id.len && serv_disk_attribute(d->dev, "partition", text, sizeof(text)) &&
-			serv_disk_attribute(d->dev, "size", text, sizeof(text)))
+		if (id.len && serv_sysfs_read(d->dev, "partition", text, sizeof(text)) &&
+			serv_sysfs_read(d->dev, "size", text, sizeof(text)))
 			clu_buf_printf(&id, " size %s", text);
 		/* The kernel reuses device numbers, but not this number. */
-		(void)serv_disk_attribute(d->dev, "diskseq", sequence, sizeof(sequence));
+		(void)serv_sysfs_read(d->dev, "diskseq", sequence, sizeof(sequence));
 	} else {
 		file_id(d->fd, &id);
 	}

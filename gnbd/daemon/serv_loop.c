@@ -11,28 +11,48 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "serv_disk.h"
+#include "serv_sysfs.h"
 
 #define SECTOR 512u
 
-void serv_loop_open(struct serv_loop *l, const struct serv_disk *d)
+static bool is_backing_file(int device_fd, const struct stat *st)
 {
-	char path[PATH_MAX], start[32];
 	struct loop_info64 info;
+
+	if (!S_ISREG(st->st_mode))
+		return false;
+	return device_fd < 0 ||
+	       (ioctl(device_fd, LOOP_GET_STATUS64, &info) == 0 && st->st_dev == info.lo_device && st->st_ino == info.lo_inode);
+}
+
+int serv_loop_open_file(dev_t dev, int device_fd, int flags)
+{
+	char path[PATH_MAX];
 	struct stat st;
 
-	if (!serv_disk_attribute(d->dev, "loop/backing_file", path, sizeof(path)) || ioctl(d->fd, LOOP_GET_STATUS64, &info) < 0)
+	if (!serv_sysfs_read(dev, "loop/backing_file", path, sizeof(path)) || stat(path, &st) < 0 ||
+		!is_backing_file(device_fd, &st))
+		return -1;
+	return open(path, flags | O_CLOEXEC | O_NONBLOCK);
+}
+
+static uint64_t read_number(dev_t dev, const char *name)
+{
+	char text[32];
+
+	return serv_sysfs_read(dev, name, text, sizeof(text)) ? strtoull(text, NULL, 10) : 0;
+}
+
+void serv_loop_open(struct serv_loop *l, int disk_fd, uint64_t size)
+{
+	struct stat st;
+
+	*l = (struct serv_loop){ .fd = -1 };
+	if (fstat(disk_fd, &st) < 0 || !S_ISBLK(st.st_mode))
 		return;
-	l->fd = open(path, O_PATH | O_CLOEXEC);
-	if (l->fd < 0)
-		return;
-	if (fstat(l->fd, &st) < 0 || !S_ISREG(st.st_mode) || st.st_dev != info.lo_device || st.st_ino != info.lo_inode) {
-		close(l->fd);
-		return;
-	}
-	l->end = info.lo_offset + d->size;
-	if (serv_disk_attribute(d->dev, "start", start, sizeof(start))) /* of a partition */
-		l->end += strtoull(start, NULL, 10) * SECTOR;
+	l->fd = serv_loop_open_file(st.st_rdev, disk_fd, O_PATH);
+	if (l->fd >= 0) /* a partition has a start */
+		l->end = read_number(st.st_rdev, "loop/offset") + read_number(st.st_rdev, "start") * SECTOR + size;
 }
 
 /* By the cached size, so a network file system is not asked. */

@@ -139,6 +139,32 @@ def test_device_whose_backing_file_is_truncated():
             assert "backing file was truncated" in refusal("./gnbd_export", "-e", "x", "-d", device, *options)
 
 
+def test_device_whose_backing_file_is_truncated_before_a_final_flush():
+    """That flush gives the file its old size again."""
+    path = image("refilled")
+    with loop(path) as device:
+        with server() as process:
+            export("x", device, "-c")
+            before, pid = login("x"), flusher(process)
+            connect("x").pwrite(b"B" * 4096, 8 * MIB - 4096)
+            await_no_client()
+            os.truncate(path, MIB)
+        until(lambda: not os.path.exists("/proc/%d/exe" % pid), "gnbd_flush to end")
+        os.truncate(path, 8 * MIB)  # in case the kernel has written the page back earlier
+        with server():
+            export("x", device, "-c")
+            assert login("x") != before
+
+
+def test_device_does_not_take_the_id_of_a_file_that_hides_its_own():
+    with loop(image("hidden")) as first, loop(image("cover")) as second, contextlib.ExitStack() as stack, server():
+        run("mount", "--bind", FOLDER + "/cover", FOLDER + "/hidden")
+        stack.callback(run, "umount", "-l", FOLDER + "/hidden")
+        export("x", first)
+        export("y", second)
+        assert disk_facts("x").get(6) != login("y")[0]
+
+
 def test_clients_and_backups_do_not_count_as_a_change():
     path, seen = image("own"), set()
     for options, killed in itertools.product((("-c",), ()), (True, False)):

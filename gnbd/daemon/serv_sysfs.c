@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "serv_sysfs.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+static bool read_attribute(dev_t dev, const char *folder, const char *name, char *ret, size_t size)
+{
+	char path[128];
+	ssize_t n;
+	int fd;
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s%s", major(dev), minor(dev), folder, name);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	n = fd < 0 ? 0 : read(fd, ret, size - 1);
+	if (fd >= 0)
+		close(fd);
+	ret[n > 0 ? n : 0] = '\0';
+	ret[strcspn(ret, "\n")] = '\0';
+	return *ret;
+}
+
+bool serv_sysfs_read(dev_t dev, const char *name, char *ret, size_t size)
+{
+	char number[16];
+
+	return read_attribute(dev, "", name, ret, size) ||
+	       (read_attribute(dev, "", "partition", number, sizeof(number)) && read_attribute(dev, "../", name, ret, size));
+}

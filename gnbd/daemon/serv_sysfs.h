@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The attributes of block devices. */
+#ifndef SERV_SYSFS_H
+#define SERV_SYSFS_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+/* The first line of a block device's file in sysfs; a partition has those of its disk too. False: there is none. */
+bool serv_sysfs_read(dev_t dev, const char *name, char *ret, size_t size);
+
+#endif

@@ -131,6 +131,7 @@ int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const st
 	status_path(facts, facts->attachment, c->status_path);
 	r = map_status(c, !spec->readonly);
 	if (r < 0 && r != -EINPROGRESS && !spec->cached) { /* a full RUN must not stop a failover */
+		c->status_error = r;
 		serv_cache_unlock(c);
 		r = map_status(c, false);
 	}

@@ -43,6 +43,7 @@ struct serv_cache {
 	struct serv_status own_status;
 	struct serv_flusher flusher; /* with an epoch, unless the disk is in memory */
 	int record_error; /* negative errno: the record was not stored when the export opened */
+	int status_error; /* negative errno: an uncached export runs without its status file */
 	int flusher_error; /* negative errno: gnbd_flush did not start with the export */
 	enum serv_earlier earlier;
 };

@@ -31,6 +31,7 @@ struct serv_opening {
 	bool before_drain; /* it began while an earlier server could still write */
 	bool done; /* under the lock; until then the export belongs to its thread */
 	bool file_changed;
+	int volume_error; /* of serv_identity() */
 	int result;
 	struct clu_buf why;
 };

@@ -3,6 +3,7 @@
 
 #include "serv_identity.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <linux/btrfs.h>
@@ -91,30 +92,32 @@ static void device_id(dev_t dev, int device_fd, struct clu_buf *ret)
 }
 
 /* By what is on the disk. The f_fsid of statfs(2) may depend on the device number. */
-static void subvolume_id(int fd, struct clu_buf *ret)
+static int subvolume_id(int fd, struct clu_buf *ret)
 {
 	struct btrfs_ioctl_ino_lookup_args root = { .objectid = BTRFS_FIRST_FREE_OBJECTID };
 	struct btrfs_ioctl_fs_info_args info = { 0 };
 
 	if (ioctl(fd, BTRFS_IOC_FS_INFO, &info) < 0 || ioctl(fd, BTRFS_IOC_INO_LOOKUP, &root) < 0)
-		return;
+		return -errno;
 	clu_buf_printf(ret, "btrfs %llu ", (unsigned long long)root.treeid);
 	for (size_t i = 0; i < sizeof(info.fsid); i++)
 		clu_buf_printf(ret, "%02x", info.fsid[i]);
+	return 0;
 }
 
 /* The device or the btrfs subvolume under a file, or under the file of a loop device. */
-static void volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
+static int volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
 {
 	const int fd = d->block_device ? serv_loop_open_file(d->dev, d->fd, O_RDONLY) : d->fd;
 	struct clu_buf id = CLU_BUF_INIT;
 	struct statfs fs;
 	struct stat st;
+	int r = 0;
 
 	if (fd < 0)
-		return;
+		return 0;
 	if (fstatfs(fd, &fs) == 0 && (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC)
-		subvolume_id(fd, &id);
+		r = subvolume_id(fd, &id);
 	else if (fstat(fd, &st) == 0)
 		device_id(st.st_dev, -1, &id);
 	if (d->block_device)
@@ -122,15 +125,15 @@ static void volume_id(const struct serv_disk *d, char ret[GNBD_ID_MAX + 1])
 	if (id.len)
 		serv_identity_digest(clu_buf_text(&id), ret);
 	clu_buf_free(&id);
+	return r;
 }
 
-void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
+int serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
 {
 	struct clu_buf id = CLU_BUF_INIT;
 	char sequence[32] = "", text[256];
 
 	gnbd_self_boot(ret->boot, sizeof(ret->boot));
-	volume_id(d, ret->volume);
 	if (d->block_device) {
 		device_id(d->dev, d->fd, &id);
 		/* A partition has no id of its own, so a larger one at the same start may be a new one. */
@@ -148,4 +151,5 @@ void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret)
 	snprintf(text, sizeof(text), "%s %u:%u %llu %s", ret->boot, major(d->dev), minor(d->dev), (unsigned long long)d->ino,
 		sequence);
 	serv_identity_digest(text, ret->attachment);
+	return volume_id(d, ret->volume);
 }

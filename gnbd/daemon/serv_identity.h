@@ -6,8 +6,11 @@
 #include "gnbd_core.h"
 #include "serv_disk.h"
 
-/* Fills disk_id, attachment and boot. A value that the system does not offer stays "". */
-void serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret);
+/*
+ * Fills disk_id, volume, attachment and boot. A value that the system does not offer stays "".
+ * 0, or negative errno: volume stays "" since btrfs has refused to tell it.
+ */
+int serv_identity(const struct serv_disk *d, struct gnbd_disk_facts *ret);
 
 /* A digest of the text, as GNBD_ID_MAX hexadecimal digits. */
 void serv_identity_digest(const char *text, char ret[GNBD_ID_MAX + 1]);

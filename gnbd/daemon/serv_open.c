@@ -64,7 +64,7 @@ static int claim_disk(struct serv_engine *e, struct serv_export *x, struct clu_b
 
 	if (!reserve_disk(e, x, why))
 		return -EBUSY;
-	serv_identity(&x->disk, &x->facts);
+	x->open.volume_error = serv_identity(&x->disk, &x->facts);
 	memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
 	r = serv_cache_lock(&x->cache, &x->spec, &x->facts, why);
 	return r ? r : serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
@@ -115,6 +115,11 @@ static void log_cache(const struct serv_export *x)
 			"%s: %s cannot be stored (%s), so imports with unflushed writes may fail, now or at a restart; make room "
 			"there",
 			spec->name, x->cache.record, strerror(-x->cache.record_error));
+	if (x->cache.status_error)
+		clu_log(CLU_WARNING,
+			"%s: %s cannot be created (%s), so a client may miss a write error if the export ends; make room "
+			"there, and export the disk again",
+			spec->name, x->cache.status_path, strerror(-x->cache.status_error));
 	if (x->disk.write_through)
 		clu_log(CLU_WARNING,
 			"%s: every write is flushed, since overlayfs hides write-back errors from reads; for speed, move %s to "
@@ -134,6 +139,11 @@ static void log_cache(const struct serv_export *x)
 
 static void log_unwatched(const struct serv_export *x)
 {
+	if (x->open.volume_error)
+		clu_log(CLU_WARNING,
+			"%s: the btrfs subvolume of %s cannot be identified (%s), so a snapshot would pass as the same disk; "
+			"remove the imports before you export one",
+			x->spec.name, x->spec.path, strerror(-x->open.volume_error));
 	if (!x->disk.block_device && !x->disk.local_file)
 		clu_log(CLU_WARNING,
 			"%s: a copy over %s would go unnoticed. That check needs ext4, XFS, btrfs, tmpfs or overlayfs, and "

@@ -411,4 +411,17 @@ def test_export_is_refused_without_its_status_file():
             assert status + " cannot be used" in refusal("./gnbd_export", "-e", "x", "-d", path, *options)
 
 
+def test_uncached_export_warns_of_a_full_run_directory():
+    folder, path = FOLDER + "/run", image("unrecorded")
+    os.mkdir(folder)
+    with contextlib.ExitStack() as stack, mock.patch.dict(os.environ, HAWSER_RUN_DIR=folder):
+        run("mount", "-t", "tmpfs", "-o", "size=1M", "none", folder)
+        stack.callback(run, "umount", "-l", folder)
+        stack.enter_context(server())
+        with contextlib.suppress(OSError):
+            image("run/filler")
+        export("x", path)
+        assert logged("so a client may miss a write error") and connect("x").pread(512, 0) == b"D" * 512
+
+
 run_tests(globals())

@@ -4,7 +4,7 @@ import { actionButton } from "./action.js";
 import { h } from "./dom.js";
 import { bytes } from "./format.js";
 import { query, refresh } from "./store.js";
-import { button, empty, heading, loaded, meter, notice, section, table } from "./widgets.js";
+import { badge, button, empty, heading, loaded, meter, notice, section, table } from "./widgets.js";
 
 /** @typedef {Record<string, string>} Row */
 
@@ -29,6 +29,13 @@ function volumeGroup({ vg_name: group, vg_size: size, vg_free: free, vg_shared: 
 const list = (rows, none, columns) => (rows?.length ? table(Object.keys(columns),
   rows.map((row) => ({ key: row.name, cells: Object.values(columns).map((cell) => cell(row)) }))) : empty(none));
 
+/** @param {{gone?: boolean, invalid?: boolean}} disk */
+function exportState({ gone, invalid }) {
+  if (invalid) return badge({ tone: "busy", word: "opening or closing" });
+  if (!gone) return badge({ tone: "ok", word: "exported" });
+  return [badge({ tone: "bad", word: "failed" }), " Its disk is gone or was truncated. Check the data, then export it again."];
+}
+
 /** @param {import("./types.js").State} state */
 export function view(state) {
   const storage = query("storage");
@@ -43,7 +50,8 @@ export function view(state) {
       { Device: (mount) => mount.device, "Mount point": (mount) => mount.mountpoint }))),
     section("GNBD exports", list(state.exports?.exports,
       state.exports ? "Nothing is exported." : state.errors.exports || "gnbd_serv does not run on this node.",
-      { Name: (e) => e.name, Device: (e) => e.path, Size: (e) => bytes(e.sectors * 512), Access: (e) => (e.readonly ? "read" : "read, write") })),
+      { Name: (e) => e.name, State: exportState, Device: (e) => e.path, Size: (e) => bytes(e.sectors * 512),
+        Access: (e) => (e.readonly ? "read" : "read, write") })),
     section("Lock spaces", list(state.locks?.spaces,
       state.locks ? "No lock space is in use." : state.errors.locks || "dlmd does not run on this node.",
       { Name: (s) => s.name, State: (s) => s.state, Members: (s) => String(s.members), Locks: (s) => s.locks, "Waits for": (s) => s.waits_for })),

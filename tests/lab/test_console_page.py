@@ -18,7 +18,7 @@ from hawserlab.lab_conf import (CLUSTER_CONF, LVS_CF, LVS_SERVICE, URL, cluster_
                                 script_service)
 from hawserlab.lab_traffic import count_by_server
 
-pytestmark = pytest.mark.needs("hawser-console", "rgmanager", "lvsd")
+pytestmark = pytest.mark.needs("hawser-console", "rgmanager", "lvsd", "gnbd_serv")
 
 MARKUP = "<img src=x onerror=alert(1)>$(id)"
 SCREENS = ("overview", "services", "services/service:db", "nodes", "nodes/n2", "balancing", "storage", "configuration",
@@ -227,6 +227,19 @@ def test_maintenance_mode_is_begun_shown_and_ended(site, page):
     act(page, "End maintenance")
     page.until("maintenance to end", lambda: "maintenance" not in page.text("header"))
     assert "Maintenance:" not in site.n1.run("clustat").out
+
+
+def test_an_export_whose_disk_is_gone_shows_as_failed(site, page):
+    site.n1.run("gnbd_serv", "-n", check=True)
+    try:
+        site.n1.run("sh", "-ec", "truncate -s 1M /var/lib/disk; gnbd_export -c -e disk -d /var/lib/disk", check=True)
+        page.go("storage")
+        page.see("exported", "[data-key=disk]")
+        assert site.n1.run("sh", "-c", "rm /var/lib/disk; nbdinfo nbd://127.0.0.1:14567/disk || echo refused",
+                           check=True).out.endswith("refused\n")
+        page.see("Its disk is gone", "[data-key=disk]")
+    finally:
+        site.n1.run("gnbd_serv", "-K", check=True)
 
 
 def test_a_volume_is_created_and_grown_after_a_preview_that_changes_nothing(site, page, tmp_path):

@@ -31,6 +31,7 @@ sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemon/serv_engine.c gnbd/daemon/serv_session.c \
 	gnbd/daemon/serv_exports.c gnbd/daemon/serv_open.c gnbd/daemon/serv_watch.c gnbd/daemon/serv_file.h gnbd/daemon/serv_file.c \
 	gnbd/daemon/serv_listen.h gnbd/daemon/serv_listen.c gnbd/daemon/serv_allow.h gnbd/daemon/serv_allow.c \
+	gnbd/daemon/serv_range.h gnbd/daemon/serv_range.c \
 	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c gnbd/daemon/serv_drain.h gnbd/daemon/serv_drain.c $(GNBD_TRANSMIT)
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)

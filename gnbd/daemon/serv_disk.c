@@ -19,18 +19,11 @@
 #define SECTOR 512u
 #define PREFERRED 4096u
 
-static bool attribute_set(dev_t dev, const char *name)
-{
-	char text[32];
-
-	return serv_sysfs_read(dev, name, text, sizeof(text)) && strcmp(text, "0");
-}
-
 bool serv_disk_has_fua(dev_t dev)
 {
 	char mode[32];
 
-	return attribute_set(dev, "queue/fua") ||
+	return serv_sysfs_number(dev, "queue/fua") ||
 	       (serv_sysfs_read(dev, "queue/write_cache", mode, sizeof(mode)) && !strcmp(mode, "write through"));
 }
 
@@ -104,8 +97,8 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 	d.size -= d.size % SECTOR;
 	if (!d.size)
 		return fail(&d, -EINVAL, why, path, "is smaller than 512 bytes");
-	d.rotational = !d.in_memory && attribute_set(d.dev, "queue/rotational");
-	d.zeroes_fast = !d.block_device || attribute_set(d.dev, "queue/write_zeroes_max_bytes");
+	d.rotational = !d.in_memory && serv_sysfs_number(d.dev, "queue/rotational");
+	d.zeroes_fast = !d.block_device || serv_sysfs_number(d.dev, "queue/write_zeroes_max_bytes");
 	d.zero_align = 1;
 	if (d.block_device) {
 		/* The kernel drops the cached pages of such a range, so with a cache it must consist of whole ones. */

@@ -20,6 +20,7 @@
 #include "gnbd_core.h"
 #include "nbd_greet.h"
 #include "serv_file.h"
+#include "serv_range.h"
 #include "serv_transmit.h"
 
 #define SERV_MAX_SESSIONS 2048u
@@ -47,6 +48,7 @@ struct serv_export {
 	struct gnbd_spec spec;
 	struct serv_opening open;
 	struct serv_disk disk;
+	struct serv_range range;
 	bool reserved; /* no other export may have its disk */
 	struct serv_cache cache;
 	struct serv_file file;

@@ -6,14 +6,11 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/loop.h>
-#include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "serv_sysfs.h"
-
-#define SECTOR 512u
 
 static bool is_backing_file(int device_fd, const struct stat *st)
 {
@@ -36,13 +33,6 @@ int serv_loop_open_file(dev_t dev, int device_fd, int flags)
 	return open(path, flags | O_CLOEXEC | O_NONBLOCK);
 }
 
-static uint64_t read_number(dev_t dev, const char *name)
-{
-	char text[32];
-
-	return serv_sysfs_read(dev, name, text, sizeof(text)) ? strtoull(text, NULL, 10) : 0;
-}
-
 void serv_loop_open(struct serv_loop *l, int disk_fd, uint64_t size)
 {
 	struct stat st;
@@ -51,8 +41,8 @@ void serv_loop_open(struct serv_loop *l, int disk_fd, uint64_t size)
 	if (fstat(disk_fd, &st) < 0 || !S_ISBLK(st.st_mode))
 		return;
 	l->fd = serv_loop_open_file(st.st_rdev, disk_fd, O_PATH);
-	if (l->fd >= 0) /* a partition has a start */
-		l->end = read_number(st.st_rdev, "loop/offset") + read_number(st.st_rdev, "start") * SECTOR + size;
+	if (l->fd >= 0)
+		l->end = serv_sysfs_number(st.st_rdev, "loop/offset") + serv_sysfs_start(st.st_rdev) + size;
 }
 
 /* By the cached size, so a network file system is not asked. */

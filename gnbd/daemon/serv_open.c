@@ -26,16 +26,30 @@ static const struct serv_export *same_disk(const struct serv_export *list, const
 	return NULL;
 }
 
+/* Each device has a page cache of its own. A stale page would be read, and its write-back would undo the other's writes. */
+static const struct serv_export *overlapping(const struct serv_export *list, const struct serv_export *x)
+{
+	for (const struct serv_export *o = list; o; o = o->next)
+		if (o->reserved && serv_range_overlap(&o->range, &x->range) &&
+			(o->spec.cached || x->spec.cached) && !(o->spec.readonly && x->spec.readonly))
+			return o;
+	return NULL;
+}
+
 /* The same disk under two names: what clients of one have in their caches the others change. */
 static bool reserve_disk(struct serv_engine *e, struct serv_export *x, struct clu_buf *why)
 {
 	const struct serv_export *other;
 
+	x->range = serv_range_of(&x->disk);
 	(void)pthread_mutex_lock(&e->lock);
 	if ((other = same_disk(e->exports, &x->disk)) != NULL)
 		clu_buf_printf(why, "%s is exported already, as %s; import that one", x->spec.path, other->spec.name);
 	else if ((other = same_disk(e->opening, &x->disk)) != NULL)
 		clu_buf_printf(why, "%s is being opened for the export %s; wait for that one", x->spec.path, other->spec.name);
+	else if ((other = overlapping(e->exports, x)) != NULL || (other = overlapping(e->opening, x)) != NULL)
+		clu_buf_printf(why, "%s overlaps the export %s (%s), so a cache would hide writes; remove that export first",
+			x->spec.path, other->spec.name, other->spec.path);
 	x->reserved = !other;
 	(void)pthread_mutex_unlock(&e->lock);
 	return x->reserved;

@@ -5,9 +5,12 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
+
+#define SECTOR 512u
 
 static bool read_attribute(dev_t dev, const char *folder, const char *name, char *ret, size_t size)
 {
@@ -31,4 +34,16 @@ bool serv_sysfs_read(dev_t dev, const char *name, char *ret, size_t size)
 
 	return read_attribute(dev, "", name, ret, size) ||
 	       (read_attribute(dev, "", "partition", number, sizeof(number)) && read_attribute(dev, "../", name, ret, size));
+}
+
+uint64_t serv_sysfs_number(dev_t dev, const char *name)
+{
+	char text[32];
+
+	return serv_sysfs_read(dev, name, text, sizeof(text)) ? strtoull(text, NULL, 10) : 0;
+}
+
+uint64_t serv_sysfs_start(dev_t dev)
+{
+	return serv_sysfs_number(dev, "start") * SECTOR;
 }

@@ -331,4 +331,23 @@ def test_device_under_a_new_partition_has_another_id():
     assert ids[0] != ids[1]
 
 
+def test_device_under_two_exports_has_no_cache():
+    path = image("twice")
+    with server(), contextlib.ExitStack() as stack:
+        def overlaps(disk, *options):
+            return "overlaps the export x" in refusal("./gnbd_export", "-e", "y", "-d", disk, *options)
+        export("x", path, "-c")
+        whole, low, high = [stack.enter_context(loop(path, option)) for option in ("-P", "--sizelimit=4M", "-o4M")]
+        run("addpart", whole, "1", "8192", "2048")
+        assert overlaps(whole) and overlaps(whole + "p1", "-o")
+        run("./gnbd_export", "-R")
+        export("x", whole + "p1")
+        assert overlaps(high, "-c") and overlaps(whole, "-c")
+        export("beside", low, "-c")
+        export("uncached", high)
+        run("./gnbd_export", "-R")
+        export("x", whole, "-c", "-o")
+        export("y", low, "-c", "-o")
+
+
 run_tests(globals())

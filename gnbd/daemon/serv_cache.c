@@ -218,6 +218,13 @@ static void update_writers(struct serv_cache *c, void (*event)(struct gnbd_write
 	(void)pthread_mutex_unlock(&c->lock);
 }
 
+static void mark_gone(struct serv_cache *c)
+{
+	if (c->witness >= 0)
+		atomic_store(&c->status->gone, true);
+	atomic_store(&c->gone, true);
+}
+
 int serv_cache_flush(struct serv_cache *c)
 {
 	int r;
@@ -229,6 +236,8 @@ int serv_cache_flush(struct serv_cache *c)
 		r = serv_flusher_flush(&c->flusher, c->status);
 	else
 		r = fdatasync(c->disk->fd) < 0 ? -errno : 0;
+	if (serv_disk_subvolume_deleted(c->disk))
+		mark_gone(c);
 	if (r < 0)
 		(void)serv_cache_losses(c, true);
 	else if (!serv_cache_disk_gone(c))
@@ -375,9 +384,7 @@ bool serv_cache_disk_gone(struct serv_cache *c)
 	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && (atomic_load(&c->truncated) || serv_disk_gone(c->disk))) {
 		if (!c->disk->block_device && (uint64_t)lseek(c->disk->fd, 0, SEEK_END) < c->disk->size)
 			atomic_store(&c->truncated, true);
-		if (c->witness >= 0)
-			atomic_store(&c->status->gone, true);
-		atomic_store(&c->gone, true);
+		mark_gone(c);
 	}
 	return atomic_load_explicit(&c->gone, memory_order_relaxed);
 }

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/btrfs.h>
 #include <linux/fs.h>
 #include <linux/magic.h>
 #include <stdio.h>
@@ -88,6 +89,7 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		d.ino = st.st_ino;
 		if (fstatfs(d.fd, &fs) == 0) {
 			d.in_memory = fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC;
+			d.on_btrfs = (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC;
 			/* mmap(2) would update the access time, and wait for the disk with every other thread locked out. */
 			d.local_file = is_local((uint32_t)fs.f_type) && fcntl(d.fd, F_SETFL, O_NOATIME) == 0;
 			/* The pages belong to the upper layer's file, which sync_file_range(2) does not reach. */
@@ -155,6 +157,21 @@ bool serv_disk_gone(const struct serv_disk *d)
 		return ioctl(d->fd, BLKGETSIZE64, &size) < 0 || size < d->size || serv_loop_truncated(&d->loop);
 	/* Not fstat(): once a file's times were asked for, the next write has to update its inode (Linux 6.13). */
 	return statx(d->fd, "", AT_EMPTY_PATH, STATX_SIZE | STATX_NLINK, &sx) < 0 || sx.stx_size < d->size || !sx.stx_nlink;
+}
+
+static bool subvolume_has_name(int fd)
+{
+	struct btrfs_ioctl_get_subvol_info_args info;
+
+	return ioctl(fd, BTRFS_IOC_GET_SUBVOL_INFO, &info) == 0 || errno != ENOENT;
+}
+
+bool serv_disk_subvolume_deleted(const struct serv_disk *d)
+{
+	if (!d->on_btrfs || subvolume_has_name(d->fd))
+		return false;
+	(void)syncfs(d->fd); /* waits for the end of a rename, during which it has no name either */
+	return !subvolume_has_name(d->fd);
 }
 
 int serv_disk_discard(const struct serv_disk *d, uint64_t offset, uint64_t length)

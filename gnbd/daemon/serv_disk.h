@@ -21,6 +21,7 @@ struct serv_disk {
 	bool native_fua; /* an asynchronous write with RWF_DSYNC is durable without a flush */
 	bool in_memory; /* reading and writing never wait for a device */
 	bool local_file; /* on a file system that no other machine changes, and on which serv_canary.h works */
+	bool on_btrfs;
 	bool write_through; /* cached, but only a flush would show a write-back error: every write gets one */
 	uint32_t align;
 	uint32_t zero_align; /* of a range that the kernel zeroes or discards */
@@ -35,6 +36,8 @@ void serv_disk_close(struct serv_disk *d);
 int serv_disk_reopen(const struct serv_disk *d, int flags);
 /* It is smaller than it was, or the device was removed, or the file deleted. */
 bool serv_disk_gone(const struct serv_disk *d);
+/* The file was deleted with its btrfs subvolume, which serv_disk_gone() does not see. May wait for the disk. */
+bool serv_disk_subvolume_deleted(const struct serv_disk *d);
 /* The device takes FUA writes, or has no write cache. An administrator can change that at any time. */
 bool serv_disk_has_fua(dev_t dev);
 /* Frees the blocks of a device that lie wholly in the range; waits for it. 0 or negative errno. */

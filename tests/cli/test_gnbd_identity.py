@@ -296,13 +296,38 @@ def test_device_under_a_file_tells_it_from_its_snapshot():
     assert all(original == again != snapshot for original, snapshot, again in zip(*seen)), seen
 
 
-def test_device_under_btrfs_tells_a_file_from_its_snapshot():
-    folder, seen = FOLDER + "/btrfs", []
+def make_btrfs(name):
+    """Makes NAME.img, and returns its mount point, or None."""
     if not shutil.which("mkfs.btrfs") or "btrfs" not in run("cat", "/proc/filesystems"):
         print("skipped, since there is no btrfs")
+        return None
+    os.mkdir(FOLDER + "/" + name)
+    run("mkfs.btrfs", "-q", image(name + ".img", 128 * MIB, b""))
+    return FOLDER + "/" + name
+
+
+def test_device_under_btrfs_fails_a_file_whose_subvolume_is_deleted():
+    folder = make_btrfs("volumes")
+    if not folder:
         return
-    os.mkdir(folder)
-    run("mkfs.btrfs", "-q", image("btrfs.img", 128 * MIB, b""))
+    with contextlib.ExitStack() as stack, server():
+        run("mount", "-o", "loop", folder + ".img", folder)
+        stack.callback(run, "umount", "-l", folder)
+        for name, *options in (("x", "-c"), ("y",)):
+            run("btrfs", "subvolume", "create", folder + "/old")
+            export(name, image("volumes/old/file", MIB), *options)
+            h = connect(name)
+            os.rename(folder + "/old", folder + "/new")
+            h.flush()
+            run("btrfs", "subvolume", "delete", folder + "/new")
+            assert fails(h.pwrite, b"B" * 4096, 0, nbd.CMD_FLAG_FUA) and fails(connect, name)
+            run("./gnbd_export", "-O", "-r", name)
+
+
+def test_device_under_btrfs_tells_a_file_from_its_snapshot():
+    folder, seen = make_btrfs("btrfs"), []
+    if not folder:
+        return
     for path in ("/file", "/snapshot/file", "/file"):
         with contextlib.ExitStack() as stack, server():
             run("mount", "-o", "loop", folder + ".img", folder)
@@ -339,6 +364,9 @@ def test_device_under_two_exports_has_no_cache():
         export("x", path, "-c")
         whole, low, high = [stack.enter_context(loop(path, option)) for option in ("-P", "--sizelimit=4M", "-o4M")]
         run("addpart", whole, "1", "8192", "2048")
+        if not os.path.exists(whole + "p1"):
+            print("skipped, since /dev shows no partitions")
+            return
         assert overlaps(whole) and overlaps(whole + "p1", "-o")
         run("./gnbd_export", "-R")
         export("x", whole + "p1")

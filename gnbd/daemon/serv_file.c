@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -86,6 +87,17 @@ static struct gnbd_stamp load(struct serv_file *f)
 	return was;
 }
 
+/* On devices without an id, only the device number tells a file from its clone. */
+static void name_record(struct serv_file *f, const struct gnbd_disk_facts *facts)
+{
+	const dev_t dev = f->disk->dev;
+	char suffix[32] = ".file";
+
+	if (!*facts->volume && !f->disk->block_device && major(dev))
+		snprintf(suffix, sizeof(suffix), "-%u:%u.file", major(dev), minor(dev));
+	serv_identity_record(facts, "", suffix, f->record);
+}
+
 bool serv_file_open(struct serv_file *f, const struct serv_disk *d, const struct gnbd_disk_facts *facts)
 {
 	bool changed;
@@ -94,7 +106,7 @@ bool serv_file_open(struct serv_file *f, const struct serv_disk *d, const struct
 	if (!d->local_file || !*facts->disk_id)
 		return false;
 	snprintf(f->stamp.boot, sizeof(f->stamp.boot), "%s", facts->boot);
-	serv_identity_record(facts, "", ".file", f->record);
+	name_record(f, facts);
 	changed = changed_since(f, load(f));
 	f->changes += changed;
 	store(f, false);

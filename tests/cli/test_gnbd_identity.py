@@ -378,4 +378,24 @@ def test_device_under_two_exports_has_no_cache():
         export("y", low, "-c", "-o")
 
 
+def test_device_under_a_clone_leaves_the_original_unchanged():
+    """A loop device on another has no id."""
+    for name in ("first", "clone"):
+        os.mkdir(FOLDER + "/" + name)
+    image("first/file", MIB)
+    run("mkfs.ext4", "-q", "-d", FOLDER + "/first", image("first.img", byte=b""))
+    run("cp", FOLDER + "/first.img", FOLDER + "/clone.img")
+    with contextlib.ExitStack() as stack, server():
+        for name in ("first", "clone"):
+            folder = FOLDER + "/" + name
+            run("mount", stack.enter_context(loop(stack.enter_context(loop(folder + ".img")))), folder)
+            stack.callback(run, "umount", "-l", folder)
+            export(name, folder + "/file", "-c")
+        before = changes("first")
+        connect("first").pwrite(b"B" * 4096, 0)
+        run("./gnbd_export", "-O", "-r", "first", "clone")
+        export("first", FOLDER + "/first/file", "-c")
+        assert changes("first") == before
+
+
 run_tests(globals())

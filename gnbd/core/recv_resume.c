@@ -46,9 +46,9 @@ static bool same_disk(const struct recv_origin *was, const struct recv_origin *n
 }
 
 /* To a server, the writes through another server are changes too. So only the count of the import's last server matters. */
-static bool file_changed(const struct gnbd_disk_facts *was, const struct gnbd_disk_facts *now)
+bool recv_file_changed(uint64_t record, uint64_t changes, const struct gnbd_disk_facts *now)
 {
-	return was->file_record && was->file_record == now->file_record && was->file_changes != now->file_changes;
+	return record && record == now->file_record && changes != now->file_changes;
 }
 
 enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offer *offer, bool dirty)
@@ -57,10 +57,10 @@ enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offe
 
 	if (offer->fenced || was_fenced(origin, &offer->origin))
 		return RECV_FENCED;
+	if (recv_file_changed(origin->disk.file_record, origin->disk.file_changes, &offer->origin.disk))
+		return RECV_FILE_CHANGED;
 	if (!offer->exported)
 		return RECV_NOT_EXPORTED;
-	if (file_changed(&origin->disk, &offer->origin.disk))
-		return RECV_FILE_CHANGED;
 	if (!same_disk(origin, &offer->origin))
 		return RECV_OTHER_DISK;
 	if (dirty && origin->disk.epoch != offer->origin.disk.epoch)

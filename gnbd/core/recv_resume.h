@@ -17,7 +17,7 @@ struct recv_origin {
 struct recv_offer {
 	struct recv_origin origin; /* since_us: this login */
 	bool fenced; /* the server refuses this node as fenced */
-	bool exported; /* else only the fence is known */
+	bool exported; /* else only the fence and a change to the file are known */
 };
 
 enum recv_verdict {
@@ -29,6 +29,8 @@ enum recv_verdict {
 	RECV_FILE_CHANGED, /* final */
 };
 
+/* record, changes: as the import last knew them. */
+bool recv_file_changed(uint64_t record, uint64_t changes, const struct gnbd_disk_facts *now);
 /* dirty: a write was acknowledged that no flush has covered. With RECV_RESUME, *origin follows the offer. */
 enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offer *offer, bool dirty);
 

@@ -92,6 +92,8 @@ static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_
 	watch_socket(r->link.fd);
 	r->until_ms = nbd_now_ms() + LOGIN_MS;
 	e = log_in(a, r, generation, ret);
+	if (recv_file_changed(a->s.file_record, a->s.file_changes, &ret->origin.disk))
+		ret->exported = false; /* the server would refuse a truncated file, and the core would not hear why */
 	if (e < 0 || !ret->exported)
 		return e;
 	r->until_ms = nbd_now_ms() + RECV_CONNECT_MS;

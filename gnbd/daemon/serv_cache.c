@@ -379,10 +379,15 @@ uint64_t serv_cache_epoch(const struct serv_cache *c, unsigned losses)
 	return c->witness < 0 ? 0 : c->first_epoch + losses;
 }
 
+static bool file_too_short(const struct serv_disk *d)
+{
+	return d->block_device ? serv_loop_truncated(&d->loop) : (uint64_t)lseek(d->fd, 0, SEEK_END) < d->size;
+}
+
 bool serv_cache_disk_gone(struct serv_cache *c)
 {
 	if (!atomic_load_explicit(&c->gone, memory_order_relaxed) && (atomic_load(&c->truncated) || serv_disk_gone(c->disk))) {
-		if (!c->disk->block_device && (uint64_t)lseek(c->disk->fd, 0, SEEK_END) < c->disk->size)
+		if (file_too_short(c->disk))
 			atomic_store(&c->truncated, true);
 		mark_gone(c);
 	}

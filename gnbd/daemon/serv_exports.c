@@ -34,11 +34,21 @@ static void report_record_error(struct serv_export *x)
 	x->file.error = 0;
 }
 
+/* They log in again, and learn of a change to the file. The export's next server might not know of it. */
+static void cut_imports(struct serv_export *x)
+{
+	for (struct serv_session *s = x->e->sessions; s; s = s->next)
+		if (s->export == x && s->knows_epoch)
+			serv_cut(s);
+}
+
 void serv_export_check(struct serv_export *x)
 {
 	if (atomic_load(&x->cache.truncated) && !x->truncation_counted) {
 		x->truncation_counted = true;
 		serv_file_count_change(&x->file);
+		if (x->file.record_id)
+			cut_imports(x);
 	}
 	if (atomic_load(&x->cache.gone) && !x->gone_reported) {
 		x->gone_reported = true;

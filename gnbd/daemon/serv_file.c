@@ -34,7 +34,7 @@ static uint64_t clock_ns(clockid_t clock)
 static void take_stamp(struct serv_file *f)
 {
 	struct stat st;
-	const bool known = f->record_id && !f->shared && fstat(f->disk->fd, &st) == 0;
+	const bool known = f->record_id && f->disk->local_file && !f->shared && fstat(f->disk->fd, &st) == 0;
 
 	f->stamp.mtime_ns = known ? nanoseconds(st.st_mtim) : 0;
 	f->stamp.ctime_ns = known ? nanoseconds(st.st_ctim) : 0;
@@ -103,7 +103,7 @@ bool serv_file_open(struct serv_file *f, const struct serv_disk *d, const struct
 	bool changed;
 
 	*f = (struct serv_file){ .disk = d, .shared = *facts->uid };
-	if (!d->local_file || !*facts->disk_id)
+	if ((d->block_device && !d->loop.end) || !*facts->disk_id)
 		return false;
 	snprintf(f->stamp.boot, sizeof(f->stamp.boot), "%s", facts->boot);
 	name_record(f, facts);

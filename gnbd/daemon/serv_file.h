@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Counts how often another program has changed an exported local file. An import that knew another count fails (S8).
+ * Counts how often another program has changed an exported file. An import that knew another count fails (S8).
  *
  * While no client is connected, the file's timestamps show a change. Otherwise serv_canary.h shows a truncation.
+ * For a file that is not local, and for that of a loop device, only a size that is too small counts.
  * The count is kept in STATE. One call at a time.
  */
 #ifndef SERV_FILE_H

@@ -199,6 +199,19 @@ gnbd_import -q -r disk && gnbd_serv -q -K
 """)
 
 
+@pytest.mark.parametrize("disk", ["/run/short", "$(modprobe loop; losetup -f --show short)"], ids=["file", "loop"])
+def test_truncation_fails_an_import_before_the_next_export(sh, disk):
+    """The next server might not know of it."""
+    sh("""
+truncate -s 4M short; disk=%s
+gnbd_serv -n && gnbd_export -q -c -e short -d $disk && gnbd_import -q -n -i 127.0.0.1 || fail "import"
+: >short
+until_true 'grep -q state=failed /run/hawser/gnbd/short'
+gnbd_import -q -r short && gnbd_export -q -r short && gnbd_serv -q -K || fail "the end"
+[ -f $disk ] || losetup -d $disk
+""" % disk)
+
+
 def test_file_that_was_copied_over_fails_its_import(sh):
     sh("""
 serve

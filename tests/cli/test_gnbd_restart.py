@@ -40,12 +40,35 @@ def test_waits_for_writes_of_an_earlier_server():
             until(lambda: not fails(connect, "x"), "a client to be let in")
 
 
-def agent(action, device="/dev/x", tool="./gnbd_export"):
-    """The exit code of the resource x, which does not sleep."""
+def run_agent(action, device="/dev/x", tool="./gnbd_export", **parameters):
+    """The resource x, which does not sleep."""
     env = dict(os.environ, GNBD_EXPORT=str(tool), OCF_RESKEY_name="x", OCF_RESKEY_device=device)
+    env.update(("OCF_RESKEY_" + name, value) for name, value in parameters.items())
     script = pathlib.Path(__file__).parents[2] / "agents/resource/gnbd_export.in"
     return subprocess.run(["sh", "-c", 'sleep() { :; }; . "$0"', script, action], env=env, capture_output=True,
-                          check=False, timeout=120).returncode
+                          check=False, timeout=120)
+
+
+def agent(*args, **parameters):
+    return run_agent(*args, **parameters).returncode
+
+
+def test_resource_takes_over_only_an_export_with_its_access():
+    path = image("adopted")
+    with server():
+        export("x", path, "-o", "--allow", "::1", "--allow", "127.0.0.9")
+        assert agent("start", path, readonly="1", allow="127.0.0.9 ::1") == 0
+        assert agent("start", path, readonly="1", allow="::1") == 1 and agent("start", path, allow="127.0.0.9 ::1") == 1
+
+
+def test_resource_warns_of_a_replaced_file():
+    path = image("replaced")
+    with server():
+        assert agent("start", path) == 0 and not run_agent("status", path).stderr
+        os.rename(path, path + ".old")
+        done = run_agent("status", image("replaced"))
+        assert done.returncode == 0 and b"has replaced" in done.stderr
+        assert agent("stop", path) == 0
 
 
 def test_resource_needs_its_own_working_disk():
@@ -317,10 +340,12 @@ def test_device_that_hangs_under_the_state_directory_holds_up_only_a_new_export(
         run("mount", "--bind", FOLDER + "/frozen", state)
         stack.callback(run, "umount", "-l", state)
         with hanging():
-            tool = stack.enter_context(subprocess.Popen(["./gnbd_export", "-c", "-e", "x", "-d", image("slow")]))
+            tool = stack.enter_context(subprocess.Popen(["./gnbd_export", "-c", "-e", "x", "-d", image("slow")],
+                                                        stderr=subprocess.PIPE))
             until(lambda: "x (invalid)" in run("./gnbd_export"), "the export to begin")
             assert connect("healthy").pread(512, 0) == b"D" * 512
-            assert "still being opened" in refusal("./gnbd_export", "-r", "x") and tool.wait(60) == 1
+            assert agent("stop", FOLDER + "/slow") == 1 and b"was removed" in tool.communicate(timeout=60)[1]
+            assert "still being opened" in refusal("./gnbd_export", "-r", "x") and tool.returncode == 1
         until(lambda: "/slow" not in run("./gnbd_export"), "its removal")
         export("x", FOLDER + "/slow", "-c")
 

@@ -67,18 +67,18 @@ static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf
 /* A disable gives up a resource that cannot be stopped. So the agent comes first, or the next start would be a second one. */
 static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
 {
-	bool frozen = s->flags & RG_FLAG_FROZEN;
+	bool frozen = s->flags & RG_FLAG_FROZEN, lacks = false;
 
 	for (unsigned i = 0; i < s->left_at.n; i++) {
 		if (!rg_lack_at(s, s->left_at.id[i]))
 			continue;
-		clu_buf_printf(remedy, "install the missing agent on %s, then ", rg_node_name(rg, s->left_at.id[i]));
-		if (frozen)
-			clu_buf_printf(remedy, "clusvcadm -U %s, then ", s->name);
-		clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
-		return;
+		clu_buf_printf(remedy, "%s %s", lacks ? " and" : "install the missing agent on",
+			rg_node_name(rg, s->left_at.id[i]));
+		lacks = true;
 	}
-	clu_buf_printf(remedy, "clusvcadm %s %s", frozen ? "-U" : "-d", s->name);
+	clu_buf_printf(remedy, "%sclusvcadm %s %s", lacks ? ", then " : "", frozen ? "-U" : "-d", s->name);
+	if (lacks && frozen)
+		clu_buf_printf(remedy, ", then clusvcadm -d %s", s->name);
 }
 
 bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)

@@ -6,7 +6,8 @@ libgnbdcore_la_SOURCES = gnbd/core/nbd_proto.h gnbd/core/nbd_wire.h gnbd/core/nb
 	gnbd/core/nbd_greet.c gnbd/core/gnbd_core.h gnbd/core/gnbd_priv.h gnbd/core/gnbd_core.c gnbd/core/gnbd_exports.c \
 	gnbd/core/gnbd_fence.c gnbd/core/gnbd_history.c gnbd/core/gnbd_request.c gnbd/core/gnbd_conf.c \
 	gnbd/core/gnbd_writers.h gnbd/core/gnbd_writers.c gnbd/core/gnbd_stamp.h gnbd/core/gnbd_stamp.c \
-	gnbd/core/recv_core.h gnbd/core/recv_core.c gnbd/core/recv_resume.h gnbd/core/recv_resume.c
+	gnbd/core/recv_core.h gnbd/core/recv_core.c gnbd/core/recv_resume.h gnbd/core/recv_resume.c \
+	gnbd/core/recv_multipath.h gnbd/core/recv_multipath.c gnbd/core/gnbd_stop.c
 libgnbdcore_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdcore_la_LIBADD = libclucore.la libproto.la
 
@@ -63,9 +64,9 @@ libgnbdimport_la_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 libgnbdimport_la_LIBADD = libcluclient.la $(NL_LIBS)
 hawserlibexec_PROGRAMS += gnbd_recvd
 gnbd_recvd_SOURCES = gnbd/daemon/gnbd_recvd.c gnbd/daemon/recv.h gnbd/daemon/recv_device.c gnbd/daemon/recv_pump.c \
-	gnbd/daemon/recv_connect.c gnbd/daemon/recv_process.c
+	gnbd/daemon/recv_connect.c gnbd/daemon/recv_process.c gnbd/daemon/recv_survey.c
 gnbd_recvd_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-gnbd_recvd_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la libclushell.la
+gnbd_recvd_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la libfencedask.la libclushell.la
 
 sbin_SCRIPTS += gnbd/tools/gnbd_get_uid
 CLEANFILES += gnbd/tools/gnbd_get_uid

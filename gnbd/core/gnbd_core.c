@@ -203,9 +203,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 		gnbd_fence_stored(g, &ev->u.stored, out);
 		break;
 	case CLU_EV_SHUTDOWN:
-		/* The device cuts all connections off and lets their requests end. */
-		g->ending = true;
-		clu_out_exit(out);
+		(void)gnbd_stop_begin(g, out);
 		break;
 	case CLU_EV_TIMER:
 		if (g->now_ms >= g->retry_ms)
@@ -224,15 +222,20 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	gnbd_exports_open(g, out);
 	gnbd_lists_start(g, out);
 	gnbd_fence_store(g, out);
+	gnbd_stop_finish(g, out);
 	return clu_out_error(out);
 }
 
 static uint64_t deadline(const void *core)
 {
 	const struct gnbd *g = core;
-	const uint64_t open_ms = gnbd_exports_deadline(g), retry_ms = open_ms < g->retry_ms ? open_ms : g->retry_ms;
+	uint64_t first = gnbd_exports_deadline(g);
 
-	return !g->n_storing && g->store_ms < retry_ms ? g->store_ms : retry_ms;
+	if (g->retry_ms < first)
+		first = g->retry_ms;
+	if (g->ending && g->linger_ms < first)
+		first = g->linger_ms;
+	return !g->n_storing && g->store_ms < first ? g->store_ms : first;
 }
 
 static void dump(const void *core, struct clu_buf *ret)

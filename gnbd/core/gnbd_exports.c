@@ -53,6 +53,10 @@ int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, ui
 {
 	struct gnbd_export *e, **end = &g->exports;
 
+	if (g->ending) {
+		clu_buf_str(why, "gnbd_serv is stopping; start it again first");
+		return -ESHUTDOWN;
+	}
 	if (!good_name(s->name)) {
 		clu_buf_printf(why, "\"%s\" cannot be a name: it becomes a file in /dev/gnbd, so it is one word without "
 				    "\"/\"",
@@ -257,7 +261,8 @@ void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_o
 		return;
 	}
 	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "exported", "removed", e->spec.path, NULL);
-	declared = e->declared;
+	gnbd_stop_linger(g, e);
+	declared = e->declared && !g->ending;
 	forget(g, e);
 	if (declared) /* perhaps to be exported in another way */
 		gnbd_conf_apply(g, out);

@@ -8,6 +8,7 @@
  *   history   when each node was last fenced, and which imports that has ended
  *   request   admin requests, and those of other nodes
  *   conf      what cluster.conf says
+ *   stop      the orderly stop
  */
 #ifndef GNBD_PRIV_H
 #define GNBD_PRIV_H
@@ -102,6 +103,8 @@ struct gnbd {
 	int store_error;
 	uint64_t store_ms; /* when the next pair is due, or CLU_NEVER */
 	bool ending;
+	uint64_t stop_id; /* for those who wait for the exit */
+	uint64_t linger_ms; /* no exit before this time */
 	uint64_t now_ms, now_us;
 	uint64_t retry_ms; /* when declared exports are looked at again, or CLU_NEVER */
 	struct clu_conf *conf;
@@ -172,6 +175,15 @@ void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 /* Starts the lists that wait for no export any more. After each event. */
 void gnbd_lists_start(struct gnbd *g, struct clu_out *out);
 void gnbd_looked(struct gnbd *g, const struct clu_device *d, struct clu_out *out);
+
+/* ---- stop ---- */
+
+/* The export's imports lose their connections now, and need time to log in. */
+void gnbd_stop_linger(struct gnbd *g, const struct gnbd_export *e);
+/* The id by which to wait for the exit. */
+uint64_t gnbd_stop_begin(struct gnbd *g, struct clu_out *out);
+/* Exits if that is due. After each event. */
+void gnbd_stop_finish(struct gnbd *g, struct clu_out *out);
 
 /* ---- conf ---- */
 

@@ -352,9 +352,7 @@ static void do_shutdown(struct gnbd *g, const struct asker *a, const Hawser__Gnb
 		refuse(g, a, -EBUSY, "there are exports; remove them first with gnbd_export -R, or use -K", out);
 		return;
 	}
-	refuse(g, a, 0, "", out);
-	g->ending = true;
-	clu_out_exit(out);
+	wait_for(g, a, gnbd_stop_begin(g, out), out);
 }
 
 static void take(struct gnbd *g, const struct asker *a, const void *data, size_t len, struct clu_out *out)

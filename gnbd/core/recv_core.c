@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,7 +22,9 @@ struct recv {
 	char name[GNBD_NAME_MAX + 1];
 	struct recv_record record;
 	bool attached; /* the kernel has a socket of ours */
-	bool busy; /* with a CONNECT or a PROBE */
+	bool busy; /* with a job that takes time */
+	const char *held; /* why requests wait beyond the timeout; NULL: they do not */
+	bool fence_due; /* by the last survey */
 	uint32_t pause_ms;
 	uint64_t now_ms, look_ms, retry_ms;
 	uint64_t wall_us;
@@ -89,6 +92,8 @@ static void enter(struct recv *r, enum recv_state state, const char *why, struct
 	const enum recv_state old = r->record.state;
 
 	r->record.state = state;
+	r->held = NULL;
+	r->fence_due = false;
 	r->attached = state != RECV_S_RECONNECTING;
 	save(r, out);
 	ask(out, refuses(r) ? RECV_ASK_REFUSE : r->attached ? RECV_ASK_ATTACH
@@ -108,10 +113,44 @@ static void start_job(struct recv *r, enum recv_ask what, struct clu_out *out)
 	const uint64_t end = give_up_ms(r);
 	uint32_t ms = RECV_CONNECT_MS;
 
-	if (!refuses(r))
+	if (!refuses(r) && !r->held)
 		ms = (uint32_t)least(ms, end > r->now_ms + LOOK_MS ? end - r->now_ms : LOOK_MS);
 	r->busy = true;
 	clu_out_device(out, what, 0, &ms, sizeof(ms));
+}
+
+static void time_out(struct recv *r, struct clu_out *out)
+{
+	enter(r, RECV_S_TIMED_OUT, "requests fail until the server is back", out);
+}
+
+/* COMPAT: a server of an earlier release has no attachment. It would be fenced for an orderly stop (gnbd_stop.c). */
+static bool may_be_multipath(const struct recv_origin *o)
+{
+	return *o->disk.uid && *o->disk.attachment && *o->server;
+}
+
+/* A fencing needs two surveys with a failed connect between them: this node's own link may just have come back. */
+static void surveyed(struct recv *r, const struct recv_survey *s, struct clu_out *out)
+{
+	const char *server = r->record.origin.server, *why = NULL;
+	const enum recv_give_up verdict = recv_multipath_judge(s, server, r->wall_us - (r->now_ms - r->alive_ms) * 1000, &why);
+	char text[2 * GNBD_NAME_MAX];
+
+	if (r->now_ms < give_up_ms(r)) /* the timeout was raised meanwhile */
+		return;
+	if (verdict == RECV_FAIL_REQUESTS) {
+		time_out(r, out);
+		return;
+	}
+	if (r->held != why) {
+		snprintf(text, sizeof(text), "%s may still write, so requests wait until it answers or is fenced: %s", server, why);
+		clu_out_note(out, CLU_ERR, "gnbd.multipath", r->name, "", "", text, NULL);
+	}
+	r->held = why;
+	if (verdict == RECV_FENCE_SERVER && r->fence_due)
+		start_job(r, RECV_ASK_FENCE, out);
+	r->fence_due = verdict == RECV_FENCE_SERVER;
 }
 
 static void attempt_failed(struct recv *r, const char *why, struct clu_out *out)
@@ -123,10 +162,14 @@ static void attempt_failed(struct recv *r, const char *why, struct clu_out *out)
 	r->retry_ms = r->now_ms + r->pause_ms;
 	if (r->record.state != RECV_S_RECONNECTING)
 		return;
-	if (r->now_ms >= give_up_ms(r))
-		enter(r, RECV_S_TIMED_OUT, "requests fail until the server is back", out);
-	else
+	if (r->now_ms < give_up_ms(r)) {
 		r->retry_ms = least(r->retry_ms, give_up_ms(r));
+		r->fence_due = false;
+	} else if (may_be_multipath(&r->record.origin)) {
+		start_job(r, RECV_ASK_SURVEY, out);
+	} else {
+		time_out(r, out);
+	}
 }
 
 static void offered(struct recv *r, const struct recv_offer *offer, bool dirty, struct clu_out *out)
@@ -201,6 +244,15 @@ static void device(struct recv *r, const struct clu_device *d, struct clu_out *o
 			r->alive_ms = r->now_ms;
 		else if (r->record.state == RECV_S_NORMAL && r->now_ms >= least(r->alive_ms + SILENT_MS, give_up_ms(r)))
 			reconnect(r, "the server does not answer", out);
+		break;
+	case RECV_SAID_SURVEYED:
+		r->busy = false;
+		surveyed(r, d->data, out);
+		break;
+	case RECV_SAID_FENCE_ASKED:
+		r->busy = false;
+		if (d->result < 0)
+			clu_out_note(out, CLU_ERR, "gnbd.multipath", r->name, "", "", d->data, NULL);
 		break;
 	case RECV_SAID_DETACHED:
 		r->attached = false;

@@ -13,10 +13,12 @@
  *   fenced, failed fail       none: the import has to be removed
  *
  * A request may take any time while its server lives: a write that was given up could land after a newer one (S8).
+ * For the same reason the timeout may wait for a fencing (recv_multipath.h).
  */
 #ifndef RECV_CORE_H
 #define RECV_CORE_H
 
+#include "recv_multipath.h"
 #include "recv_resume.h"
 
 #define RECV_CONNECT_MS 5000u
@@ -41,7 +43,7 @@ struct recv_record {
 	struct recv_origin origin;
 };
 
-/* CONNECT and PROBE take time; one of them is under way at most. */
+/* CONNECT, PROBE, SURVEY and FENCE take time; one of them is under way at most. */
 enum recv_ask {
 	RECV_ASK_CONNECT, /* a uint32_t, ms to reach the server: SAID_OFFER or SAID_NO_OFFER */
 	RECV_ASK_PROBE, /* the same: SAID_PROBED */
@@ -53,6 +55,8 @@ enum recv_ask {
 	RECV_ASK_SAVE, /* a struct recv_record */
 	RECV_ASK_END_ON_CLOSE, /* the device goes when nobody has it open: SAID_GONE */
 	RECV_ASK_REMOVE, /* the device goes now */
+	RECV_ASK_SURVEY, /* a uint32_t, ms for each step: SAID_SURVEYED */
+	RECV_ASK_FENCE, /* the same; fenced is to fence the server: SAID_FENCE_ASKED */
 };
 
 enum recv_said {
@@ -62,6 +66,8 @@ enum recv_said {
 	RECV_SAID_DETACHED, /* what ATTACH or REFUSE set up has ended, or could not be set up */
 	RECV_SAID_LOOKED, /* result: 1 when requests wait, and no reply has come since the last look */
 	RECV_SAID_GONE, /* the kernel has ended the device */
+	RECV_SAID_SURVEYED, /* data: a struct recv_survey */
+	RECV_SAID_FENCE_ASKED, /* result: 0, or negative errno with the reason as data */
 };
 
 /* attached: the first connection stands; else the device is taken over from a receiver that died. NULL: out of memory. */

@@ -6,6 +6,7 @@
  *   process   what lets the process outlast its login and a shortage of memory
  *   device    carries out what the core asks for
  *   connect   login and handshake of all connections
+ *   survey    the other paths to the disk, and fenced
  *   pump      requests and replies between the kernel and the server
  */
 #ifndef RECV_H
@@ -54,6 +55,7 @@ struct recv_pumps {
 	int kernel, given; /* the ends of the socket pair: ours, and the kernel's */
 	struct recv_pump *all[NBD_KERNEL_SOCKETS];
 	unsigned n;
+	bool writes_pending; /* set by recv_pumps_end() if a write has had no reply; the caller clears it */
 	pthread_mutex_t reading; /* the socket `kernel`, for whole messages */
 	sem_t writing; /* the same; one thread may begin a message and another end it */
 
@@ -92,6 +94,7 @@ struct recv_attempt {
 	struct clu_buf why;
 	bool alive; /* the server has answered, although there is no offer */
 	struct recv_offer offer;
+	struct recv_survey survey;
 	struct nbd_session session;
 	struct gnbd_remote remotes[NBD_KERNEL_SOCKETS];
 	unsigned n; /* not 0 when the offer has an export */
@@ -100,8 +103,15 @@ struct recv_attempt {
 /* Both wait for the network. A probe fills `alive` only. */
 void recv_connect(struct recv_attempt *a);
 void recv_probe(struct recv_attempt *a);
-/* Closes the connections that no pump has taken, and frees `why`. */
+/* Closes the connections that no pump has taken, and frees `why` and the survey. */
 void recv_attempt_clear(struct recv_attempt *a);
+
+/* ---- survey: both wait, as a connect does ---- */
+
+/* Completes a->survey, if its writes_pending is set. */
+void recv_survey(struct recv_attempt *a);
+/* Asks fenced to fence the server, and does not wait for that. Fills `error` and `why`. */
+void recv_fence_server(struct recv_attempt *a);
 
 /* ---- device ---- */
 

@@ -124,6 +124,7 @@ void recv_connect(struct recv_attempt *a)
 	(void)clock_gettime(CLOCK_BOOTTIME, &t);
 	generation = (uint64_t)t.tv_sec * 1000000000 + (uint64_t)t.tv_nsec;
 	a->alive = false;
+	memset(&a->offer, 0, sizeof(a->offer));
 	a->error = connect_one(a, generation, &a->offer);
 	while (!a->error && a->offer.exported && (a->session.flags & NBD_CAN_MULTI_CONN) && a->n < want) {
 		a->error = connect_one(a, generation, &other);
@@ -145,5 +146,7 @@ void recv_attempt_clear(struct recv_attempt *a)
 {
 	while (a->n)
 		gnbd_remote_close(&a->remotes[--a->n]);
+	hawser__fenced_news__free_unpacked(a->survey.news, NULL);
+	a->survey = (struct recv_survey){ 0 };
 	clu_buf_free(&a->why);
 }

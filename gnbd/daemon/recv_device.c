@@ -141,6 +141,7 @@ static int attach(struct recv_device *d, bool refuse, bool first)
 
 	recv_pumps_end(&d->pumps);
 	if (!refuse) {
+		d->pumps.writes_pending = false;
 		/* A server without an epoch cannot tell whether its cache has survived, so nothing may be at risk in it. */
 		d->pumps.track = a->offer.origin.disk.epoch;
 		d->pumps.write_through = !d->pumps.track && (a->session.flags & NBD_SEND_FUA);
@@ -221,6 +222,10 @@ static void *run_job(void *data)
 
 	if (d->job == RECV_ASK_CONNECT)
 		recv_connect(&d->attempt);
+	else if (d->job == RECV_ASK_SURVEY)
+		recv_survey(&d->attempt);
+	else if (d->job == RECV_ASK_FENCE)
+		recv_fence_server(&d->attempt);
 	else
 		recv_probe(&d->attempt);
 	atomic_store(&d->job_done, true);
@@ -233,6 +238,7 @@ static void start_job(struct recv_device *d, enum recv_ask job, const void *dead
 	recv_attempt_clear(&d->attempt);
 	d->job = job;
 	d->attempt.s = d->s;
+	d->attempt.survey.writes_pending = d->pumps.writes_pending;
 	memcpy(&d->attempt.deadline_ms, deadline_ms, sizeof(d->attempt.deadline_ms));
 	if (start_thread(run_job, d) < 0)
 		(void)run_job(d);
@@ -250,7 +256,14 @@ void recv_device_poll(struct recv_device *d)
 	}
 	if (!atomic_exchange(&d->job_done, false))
 		return;
-	if (d->job == RECV_ASK_PROBE)
+	/* A server answers a login only when nothing of the old connections can reach the disk. */
+	if (d->job == RECV_ASK_CONNECT && !strcmp(a->offer.origin.server, d->s.node))
+		d->pumps.writes_pending = false;
+	if (d->job == RECV_ASK_SURVEY)
+		say(d, RECV_SAID_SURVEYED, 0, &a->survey, sizeof(a->survey));
+	else if (d->job == RECV_ASK_FENCE)
+		say(d, RECV_SAID_FENCE_ASKED, a->error, clu_buf_text(&a->why), a->why.len + 1);
+	else if (d->job == RECV_ASK_PROBE)
 		say(d, RECV_SAID_PROBED, a->alive, NULL, 0);
 	else if (a->error)
 		say(d, RECV_SAID_NO_OFFER, a->alive, clu_buf_text(&a->why), a->why.len + 1);
@@ -276,6 +289,8 @@ void recv_device_act(struct recv_device *d, enum recv_ask what, const void *data
 	switch (what) {
 	case RECV_ASK_CONNECT:
 	case RECV_ASK_PROBE:
+	case RECV_ASK_SURVEY:
+	case RECV_ASK_FENCE:
 		start_job(d, what, data);
 		break;
 	case RECV_ASK_ATTACH:
@@ -358,6 +373,7 @@ static int adopt_device(struct recv_device *d, struct recv_record *ret, struct c
 	load(&d->s, ret);
 	/* What the last receiver knew of unflushed writes has died with it. */
 	d->pumps.n_written = d->s.epoch != 0;
+	d->pumps.writes_pending = !d->s.readonly;
 	gnbd_state_backend(&d->s, backend);
 	r = nbd_kernel_change(d->kernel, &k);
 	if (r < 0)

@@ -526,6 +526,8 @@ void recv_pumps_end(struct recv_pumps *p)
 		free(c);
 	}
 	close(p->kernel);
+	for (unsigned i = 0; i < RECV_SLOTS; i++)
+		p->writes_pending |= p->slots[i].pump && nbd_changes_data(&p->slots[i].q);
 	memset(p->slots, 0, sizeof(p->slots));
 	p->n = p->n_busy = 0;
 	p->flushing = false;

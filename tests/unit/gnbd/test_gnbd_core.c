@@ -644,6 +644,32 @@ static void test_exports_open_in_order_until_one_is_late(void **state)
 	end(&w);
 }
 
+static void test_stop_lets_multipath_imports_log_in(void **state)
+{
+	for (int removed = 0; removed < 2; removed++) {
+		struct world w;
+
+		begin(&w, NULL, false);
+		add(&w, "disk", false, "id");
+		said(&w, GNBD_SAID_OPENED, asked(&w, GNBD_ASK_OPEN)->u.device.id, 0, &(uint64_t){ 512 }, sizeof(uint64_t));
+		if (removed)
+			verb(&w, "remove", "disk", NULL);
+		else
+			step(&w, &(struct clu_event){ .type = CLU_EV_SHUTDOWN });
+		assert_null(act(&w, CLU_ACT_EXIT));
+		said(&w, GNBD_SAID_CLOSED, asked(&w, GNBD_ASK_CLOSE)->u.device.id, 0, NULL, 0);
+		verb(&w, "shutdown", "", NULL);
+		assert_null(act(&w, CLU_ACT_EXIT));
+		add(&w, "late", false, "");
+		refused(&w, -ESHUTDOWN);
+		next_timer(&w);
+		refused(&w, 0);
+		assert_non_null(act(&w, CLU_ACT_EXIT));
+		assert_int_equal(w.now_ms, 3000);
+		end(&w);
+	}
+}
+
 static void test_what_others_may_ask(void **state)
 {
 	struct world w;
@@ -681,6 +707,7 @@ int main(void)
 		cmocka_unit_test(test_waiting_export_is_removed),
 		cmocka_unit_test(test_export_that_opens_too_late_is_closed),
 		cmocka_unit_test(test_exports_open_in_order_until_one_is_late),
+		cmocka_unit_test(test_stop_lets_multipath_imports_log_in),
 		cmocka_unit_test(test_what_others_may_ask),
 	};
 

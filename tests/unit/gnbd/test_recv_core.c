@@ -120,6 +120,8 @@ struct world {
 	uint64_t now;
 	bool stalled, alive, draining, offers;
 	struct recv_offer offer;
+	struct recv_survey survey;
+	unsigned n_surveys, n_fencings;
 	enum recv_state saved;
 	enum recv_ask kernel; /* the last of ATTACH, DETACH, REFUSE */
 	unsigned job; /* 1 + what is under way */
@@ -138,7 +140,7 @@ static void step(struct world *w, struct clu_event ev)
 
 		if (a->type != CLU_ACT_DEVICE)
 			continue;
-		if (what == RECV_ASK_CONNECT || what == RECV_ASK_PROBE) {
+		if (what == RECV_ASK_CONNECT || what == RECV_ASK_PROBE || what == RECV_ASK_SURVEY || what == RECV_ASK_FENCE) {
 			assert_int_equal(w->job, 0);
 			w->job = 1 + what;
 		} else if (what == RECV_ASK_SAVE) {
@@ -146,6 +148,8 @@ static void step(struct world *w, struct clu_event ev)
 		} else if (what == RECV_ASK_ATTACH || what == RECV_ASK_DETACH || what == RECV_ASK_REFUSE) {
 			w->kernel = what;
 		}
+		w->n_surveys += what == RECV_ASK_SURVEY;
+		w->n_fencings += what == RECV_ASK_FENCE;
 		w->look |= what == RECV_ASK_LOOK;
 		w->removed |= what == RECV_ASK_REMOVE;
 		w->end_on_close |= what == RECV_ASK_END_ON_CLOSE;
@@ -172,6 +176,10 @@ static void run(struct world *w, unsigned seconds)
 		w->job = 0;
 		if (job == 1 + RECV_ASK_PROBE)
 			said(w, RECV_SAID_PROBED, w->alive, NULL);
+		else if (job == 1 + RECV_ASK_SURVEY)
+			said(w, RECV_SAID_SURVEYED, 0, &w->survey);
+		else if (job == 1 + RECV_ASK_FENCE)
+			said(w, RECV_SAID_FENCE_ASKED, 0, "");
 		else if (job && w->offers)
 			said(w, RECV_SAID_OFFER, true, &w->offer);
 		else if (job)
@@ -321,6 +329,90 @@ static void test_file_in_a_snapshot(void **state)
 	assert_int_equal(judge(was, o, false), RECV_RESUME);
 }
 
+/* ---- multipath: the server is n1, and was fenced once before the import ---- */
+
+static Hawser__FencedDone done;
+static Hawser__FencedNews news;
+
+static struct recv_survey hung_server(void)
+{
+	static Hawser__FencedNode node = { .nodeid = 1, .name = (char *)"n1" }, *nodes = &node;
+	static Hawser__FencedVictim victim = { .nodeid = 1 }, *victims = &victim;
+	static Hawser__FencedDone *dones = &done;
+	static uint32_t members[] = { 2, 1 };
+
+	done = (Hawser__FencedDone){ .nodeid = 1, .how = (char *)"agent", .wall_us = 5 };
+	news = (Hawser__FencedNews){ .members = members, .nodes = &nodes, .victims = &victims, .done = &dones };
+	news.joined = news.quorate = true;
+	news.n_members = news.nodeid = 2;
+	news.n_nodes = news.n_done = 1;
+	return (struct recv_survey){ true, true, true, &news };
+}
+
+static void expect_and_reset(struct recv_survey *s, enum recv_give_up verdict)
+{
+	const char *why = NULL;
+
+	assert_int_equal(recv_multipath_judge(s, "n1", 100, &why), verdict);
+	assert_true(why || verdict == RECV_FAIL_REQUESTS);
+	*s = hung_server();
+}
+
+static void test_multipath_verdicts(void **state)
+{
+	struct recv_survey s = hung_server();
+
+	expect_and_reset(&s, RECV_FENCE_SERVER);
+	done.how = (char *)"member";
+	done.wall_us = 200;
+	expect_and_reset(&s, RECV_FENCE_SERVER);
+
+	s.writes_pending = false;
+	expect_and_reset(&s, RECV_FAIL_REQUESTS);
+	s.other_path = false;
+	expect_and_reset(&s, RECV_FAIL_REQUESTS);
+	done.standing = true;
+	expect_and_reset(&s, RECV_FAIL_REQUESTS);
+	done.wall_us = 200;
+	expect_and_reset(&s, RECV_FAIL_REQUESTS);
+
+	s.other_path_works = false;
+	expect_and_reset(&s, RECV_KEEP_WAITING);
+	s.news = NULL;
+	expect_and_reset(&s, RECV_KEEP_WAITING);
+	news.quorate = false;
+	expect_and_reset(&s, RECV_KEEP_WAITING);
+	news.n_victims = 1;
+	expect_and_reset(&s, RECV_KEEP_WAITING);
+	news.n_members = 1;
+	expect_and_reset(&s, RECV_KEEP_WAITING);
+	news.nodeid = 1;
+	expect_and_reset(&s, RECV_KEEP_WAITING);
+}
+
+static void test_multipath_timeout_waits_for_the_fencing(void **state)
+{
+	struct world w;
+
+	begin(&w, 60, RECV_S_NORMAL, false);
+	strcpy(w.offer.origin.disk.uid, "U");
+	w.offers = true;
+	run(&w, 1);
+	w.offers = false;
+	w.stalled = true;
+	w.survey = hung_server();
+	run(&w, 50);
+	assert_int_equal(w.n_surveys, 0);
+	run(&w, 100);
+	assert_in_range(w.n_fencings, 1, w.n_surveys - 1);
+	assert_in_range(w.n_surveys, 2, 100);
+	assert_int_equal(w.kernel, RECV_ASK_DETACH);
+	done.standing = true;
+	run(&w, 5);
+	assert_int_equal(w.saved, RECV_S_TIMED_OUT);
+	end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -333,6 +425,8 @@ int main(void)
 		cmocka_unit_test(test_timeout),
 		cmocka_unit_test(test_failure_is_final),
 		cmocka_unit_test(test_fence_after_the_upgrade_of_the_server),
+		cmocka_unit_test(test_multipath_verdicts),
+		cmocka_unit_test(test_multipath_timeout_waits_for_the_fencing),
 		cmocka_unit_test(test_end),
 	};
 

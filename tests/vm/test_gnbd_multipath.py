@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""S8 with two servers of one disk, under dm-multipath."""
+import pytest
+
+from test_gnbd_faults import BEGIN, NODE
+
+CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/><totem token="30000"/>
+<fence_daemon clean_start="1"/><clusternodes><clusternode name="10.78.0.4" nodeid="3"/>
+<clusternode name="10.78.0.5" nodeid="2"><fence><method name="1"><device name="power"/></method></fence></clusternode>
+<clusternode name="10.78.0.9" nodeid="1" votes="3"/>
+</clusternodes><fencedevices><fencedevice name="power" agent="/run/power"/></fencedevices><rm/></cluster>
+"""
+# The test cuts the power, and then creates /run/off.
+AGENT = """#!/bin/sh
+[ $# = 0 ] && ! grep -q "=status\\|=monitor\\|=metadata" || exit 0
+: >/run/asked
+until [ -e /run/off ]; do sleep 1; done
+"""
+JOIN = "ccsd && cman_tool join -w -t 200 && fenced && fence_tool join -w -t 200 || fail 'the cluster'\n"
+SERVE = "until_true gnbd_serv; gnbd_export -q -e %s -d /dev/vda -u shared -t 600 || fail export\n"
+WRITE = """
+rm -f rc
+(yes %s | dd of=/dev/mapper/both bs=4k count=1 iflag=fullblock oflag=direct; echo $? >rc) >/dev/null 2>&1 &
+until_true '[ $(awk "{ print \\$2 }" /sys/block/nbd0/inflight) = 1 ]'
+"""
+WRITTEN = """
+until_true '[ -s rc ]'
+[ "$(cat rc)" = 0 ] && dd if=/dev/gnbd/near bs=4k count=1 iflag=direct | grep -q %s || fail "the other path"
+"""
+
+
+@pytest.fixture(name="client")
+def a_third_machine(boot):
+    machine = boot(9)
+    yield machine
+    machine.kill()
+
+
+def test_write_changes_its_path_after_a_stop_or_a_fencing(sharing, client):
+    def run(machine, script):
+        return machine.sh(BEGIN + script, timeout=600).out
+
+    other, server = sharing
+    for machine, script in ((client, ""), (other, SERVE % "near"), (server, SERVE % "far")):
+        machine.write("/run/power", AGENT, 0o755)
+        run(machine, NODE % (machine.address, CONF) + JOIN + script)
+    run(client, """
+modprobe -a nbd dm-round-robin || fail modules
+until_true 'gnbd_import -q -i 10.78.0.5 --connections 1 && gnbd_import -q -i 10.78.0.4 --connections 1'
+path="round-robin 0 1 0 /dev/gnbd"
+dmsetup create --noudevsync both --table "0 8192 multipath 0 0 2 1 $path/far $path/near" && dmsetup mknodes
+""")
+
+    # The server stops in order, and has not read the write.
+    run(server, """modprobe nf_tables; nft 'table ip t { chain c {
+type filter hook input priority 0; tcp dport 14567 meta length > 1200 drop; }; }'""")
+    run(client, WRITE % "first")
+    run(server, "gnbd_serv -K && nft flush ruleset")
+    run(client, "gnbd_monitor 0 2" + WRITTEN % "first" + "[ ! -e asked ] || fail 'a fencing after an orderly stop'")
+
+    run(server, SERVE % "far")
+    run(client, """until_true 'grep -q state=normal hawser/gnbd/far'
+dmsetup message both 0 reinstate_path /dev/gnbd/far && dmsetup message both 0 switch_group 1""")
+    run(server, "kill -STOP $(cat hawser/gnbd_serv.pid)")
+    run(client, WRITE % "second" + """
+until_true '[ -s rc ] || grep -q "fencing is under way" /var/log/cluster/gnbd_recvd-far.log'
+[ ! -s rc ] || fail "the write has changed its path, while the hung server still has it"
+until_true '[ -e asked ]'
+""")
+    server.kill()
+    run(client, ": >off" + WRITTEN % "second")

@@ -86,6 +86,7 @@ struct fdom_node {
 	 * said that it runs none any more, nobody but it is fenced.
 	 */
 	bool yields;
+	bool stopped_serving;	/* by its last report; outlasts its leave, and is in no snapshot */
 	bool serves;		/* disks to other nodes, ... */
 	uint64_t cut_seq;	/* ... which no victim up to this number can reach; told again for each newcomer */
 	bool returned;		/* not replicated: its corosync has been back since its last fencing */

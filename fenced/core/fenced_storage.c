@@ -61,6 +61,7 @@ void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 	if (!n)
 		return;
 	n->serves = m->serves;
+	n->stopped_serving = !m->serves;
 	n->cut_seq = m->victim_seq;
 	d->changed = true;
 }

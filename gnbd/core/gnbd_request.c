@@ -298,6 +298,7 @@ static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 {
 	struct gnbd_take t = { .client = a->client, .generation = q->generation, .knows_epoch = q->version >= 1 };
 	Hawser__GnbdLogin login = HAWSER__GNBD_LOGIN__INIT;
+	const struct gnbd_fence *f;
 
 	if (*a->node)
 		gnbd_fence_login(g, a->node, q->boot, out);
@@ -311,21 +312,26 @@ static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 		refuse(g, a, -EACCES, "the node was fenced, which has ended this import; remove it, and import it again", out);
 		return;
 	}
-	login.fenced = gnbd_fence_find(g, a->node) != NULL || gnbd_history_revoked(g, a->node, t.import);
-	if (login.fenced)
+	f = gnbd_fence_find(g, a->node);
+	login.fenced = f || gnbd_history_revoked(g, a->node, t.import);
+	/* A fenced import fails its writes, and multipath sends them again. So it too waits until they have ended. */
+	if (f ? f->cut : login.fenced) {
 		answer_login(g, a->client, &login, out);
-	else if (gnbd_wait(g, gnbd_ask(g, out, GNBD_ASK_TAKE, &t, sizeof(t)), a->client, true) < 0)
+	} else if (gnbd_wait(g, gnbd_ask(g, out, GNBD_ASK_TAKE, &t, sizeof(t)), a->client, true) < 0) {
 		refuse(g, a, -ENOMEM, "out of memory", out);
-	else
+	} else {
+		g->waiters->fenced = login.fenced;
 		g->waiters->fenced_us = gnbd_history_last(g, a->node);
+	}
 }
 
 void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
-	Hawser__GnbdLogin login = HAWSER__GNBD_LOGIN__INIT;
+	Hawser__GnbdLogin login = HAWSER__GNBD_LOGIN__INIT, fenced = HAWSER__GNBD_LOGIN__INIT;
 	struct gnbd_disk_facts facts = { 0 };
 	struct gnbd_waiter *w;
 
+	fenced.fenced = true;
 	login.exported = d->len == sizeof(facts);
 	if (login.exported)
 		memcpy(&facts, d->data, sizeof(facts));
@@ -339,7 +345,7 @@ void gnbd_taken(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 	login.file_changes = facts.file_changes;
 	while ((w = gnbd_waiter(g, d->id)) != NULL) {
 		login.fenced_us = w->fenced_us;
-		answer_login(g, w->client, &login, out);
+		answer_login(g, w->client, w->fenced ? &fenced : &login, out);
 		free(w);
 	}
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The orderly stop. A multipath import has its server fenced unless a login shows that its writes have ended (recv_multipath.h).
- * So the server removes such exports first, and answers logins for a little longer.
+ * The orderly stop. A multipath import has its server fenced unless it learns that its writes have ended (recv_multipath.h).
+ * At a shutdown fenced may leave too soon to tell. So the server removes such exports first, and answers logins a little longer.
  */
 #include <stdlib.h>
 

@@ -134,7 +134,7 @@ static bool may_be_multipath(const struct recv_origin *o)
 static void surveyed(struct recv *r, const struct recv_survey *s, struct clu_out *out)
 {
 	const char *server = r->record.origin.server, *why = NULL;
-	const enum recv_give_up verdict = recv_multipath_judge(s, server, r->wall_us - (r->now_ms - r->alive_ms) * 1000, &why);
+	const enum recv_give_up verdict = recv_multipath_judge(s, server, &why);
 	char text[2 * GNBD_NAME_MAX];
 
 	if (r->now_ms < give_up_ms(r)) /* the timeout was raised meanwhile */

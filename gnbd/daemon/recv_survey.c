@@ -2,6 +2,7 @@
 /* The facts for recv_multipath.h, and the request that may follow. */
 #include "config.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,16 +10,32 @@
 #include "fenced_ask.h"
 #include "recv.h"
 
+/* The reply's header has the result. Its data is left unread. */
+static bool read_succeeds(struct gnbd_remote *r, const char *name, struct clu_buf *why)
+{
+	uint8_t request[NBD_REQUEST_BYTES], reply[NBD_SIMPLE_BYTES];
+	struct nbd_session session;
+
+	if (gnbd_remote_go(r, name, &session, why) < 0)
+		return false;
+	nbd_request_write(request, &(struct nbd_request){ .type = NBD_READ, .length = session.min_block });
+	return !nbd_link_send(&r->link, &(struct iovec){ request, sizeof(request) }, 1, false) &&
+	       !nbd_link_recv_all(&r->link, reply, sizeof(reply), r->until_ms) && nbd_get32(reply) == NBD_SIMPLE_MAGIC &&
+	       !nbd_get32(reply + 4);
+}
+
 /* The state alone would not do: an idle import finds out late that its server is out of reach. */
 static bool path_works(struct recv_attempt *a, const struct gnbd_state *path)
 {
 	struct gnbd_remote remote;
+	bool works;
 
 	if (strcmp(path->state, recv_state_name(RECV_S_NORMAL)) ||
 		gnbd_remote_open(&remote, path->server, (uint16_t)path->port, a->id, a->deadline_ms, &a->why) < 0)
 		return false;
+	works = read_succeeds(&remote, path->name, &a->why);
 	gnbd_remote_close(&remote);
-	return true;
+	return works;
 }
 
 static void find_other_paths(struct recv_attempt *a)
@@ -42,7 +59,7 @@ void recv_survey(struct recv_attempt *a)
 		return;
 	find_other_paths(a);
 	if (a->survey.other_path) /* the core reports a lack of news */
-		(void)fenced_ask("info", NULL, 0, a->deadline_ms, &a->survey.news, NULL);
+		a->survey.no_fenced = fenced_ask("info", NULL, 0, a->deadline_ms, &a->survey.news, NULL) == -ECONNREFUSED;
 }
 
 void recv_fence_server(struct recv_attempt *a)

@@ -17,7 +17,9 @@ AGENT = """#!/bin/sh
 until [ -e /run/off ]; do sleep 1; done
 """
 JOIN = "ccsd && cman_tool join -w -t 200 && fenced && fence_tool join -w -t 200 || fail 'the cluster'\n"
-SERVE = "until_true gnbd_serv; gnbd_export -q -e %s -d /dev/vda -u shared -t 600 || fail export\n"
+SERVE = "until_true gnbd_serv; gnbd_export -q -e %s -d /dev/mapper/d -u shared -t 600 || fail export\n"
+DISK = "modprobe dm-mod; dmsetup create --noudevsync d --table '0 8192 linear /dev/vda 0' && dmsetup mknodes\n"
+TABLE = "dmsetup reload d --table '0 8192 %s' && dmsetup resume --noudevsync d"
 WRITE = """
 rm -f rc
 (yes %s | dd of=/dev/mapper/both bs=4k count=1 iflag=fullblock oflag=direct; echo $? >rc) >/dev/null 2>&1 &
@@ -41,19 +43,20 @@ def test_write_changes_its_path_after_a_stop_or_a_fencing(sharing, client):
         return machine.sh(BEGIN + script, timeout=600).out
 
     other, server = sharing
-    for machine, script in ((client, ""), (other, SERVE % "near"), (server, SERVE % "far")):
+    for machine, script in ((client, ""), (other, DISK + SERVE % "near"), (server, DISK + SERVE % "far")):
         machine.write("/run/power", AGENT, 0o755)
         run(machine, NODE % (machine.address, CONF) + JOIN + script)
     run(client, """
 modprobe -a nbd dm-round-robin || fail modules
+until_true 'fence_tool ls | grep -q "member count  3"'
 until_true 'gnbd_import -q -i 10.78.0.5 --connections 1 && gnbd_import -q -i 10.78.0.4 --connections 1'
 path="round-robin 0 1 0 /dev/gnbd"
 dmsetup create --noudevsync both --table "0 8192 multipath 0 0 2 1 $path/far $path/near" && dmsetup mknodes
 """)
 
-    # The server stops in order, and has not read the write.
+    # The server stops in order, and the client hears of that only from fenced.
     run(server, """modprobe nf_tables; nft 'table ip t { chain c {
-type filter hook input priority 0; tcp dport 14567 meta length > 1200 drop; }; }'""")
+type filter hook input priority 0; tcp dport 14567 drop; }; }'""")
     run(client, WRITE % "first")
     run(server, "gnbd_serv -K && nft flush ruleset")
     run(client, "gnbd_monitor 0 2" + WRITTEN % "first" + "[ ! -e asked ] || fail 'a fencing after an orderly stop'")
@@ -62,7 +65,12 @@ type filter hook input priority 0; tcp dport 14567 meta length > 1200 drop; }; }
     run(client, """until_true 'grep -q state=normal hawser/gnbd/far'
 dmsetup message both 0 reinstate_path /dev/gnbd/far && dmsetup message both 0 switch_group 1""")
     run(server, "kill -STOP $(cat hawser/gnbd_serv.pid)")
+    run(other, TABLE % "error")
     run(client, WRITE % "second" + """
+until_true '[ -s rc ] || grep -q "no other path works" /var/log/cluster/gnbd_recvd-far.log'
+""")
+    run(other, TABLE % "linear /dev/vda 0")
+    run(client, """
 until_true '[ -s rc ] || grep -q "fencing is under way" /var/log/cluster/gnbd_recvd-far.log'
 [ ! -s rc ] || fail "the write has changed its path, while the hung server still has it"
 until_true '[ -e asked ]'

@@ -670,6 +670,28 @@ static void test_stop_lets_multipath_imports_log_in(void **state)
 	}
 }
 
+static void test_fenced_import_is_told_when_its_writes_have_ended(void **state)
+{
+	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
+	const struct clu_action *a;
+	Hawser__GnbdAnswer *told;
+	struct world w;
+
+	begin(&w, NULL, false);
+	verb(&w, "fence", "n2", NULL);
+	q.verb = (char *)"login";
+	q.import = (char *)"i";
+	q.version = 1;
+	request(&w, &q, "n2");
+	assert_null(asked(&w, GNBD_ASK_ANSWER));
+	said(&w, GNBD_SAID_TAKEN, asked(&w, GNBD_ASK_TAKE)->u.device.id, 0, NULL, 0);
+	a = asked(&w, GNBD_ASK_ANSWER);
+	told = hawser__gnbd_answer__unpack(NULL, a->u.device.len, a->u.device.data);
+	assert_true(told->login->fenced);
+	hawser__gnbd_answer__free_unpacked(told, NULL);
+	end(&w);
+}
+
 static void test_what_others_may_ask(void **state)
 {
 	struct world w;
@@ -708,6 +730,7 @@ int main(void)
 		cmocka_unit_test(test_export_that_opens_too_late_is_closed),
 		cmocka_unit_test(test_exports_open_in_order_until_one_is_late),
 		cmocka_unit_test(test_stop_lets_multipath_imports_log_in),
+		cmocka_unit_test(test_fenced_import_is_told_when_its_writes_have_ended),
 		cmocka_unit_test(test_what_others_may_ask),
 	};
 

@@ -332,28 +332,27 @@ static void test_file_in_a_snapshot(void **state)
 /* ---- multipath: the server is n1, and was fenced once before the import ---- */
 
 static Hawser__FencedDone done;
+static Hawser__FencedNode node;
 static Hawser__FencedNews news;
 
 static struct recv_survey hung_server(void)
 {
-	static Hawser__FencedNode node = { .nodeid = 1, .name = (char *)"n1" }, *nodes = &node;
-	static Hawser__FencedVictim victim = { .nodeid = 1 }, *victims = &victim;
+	static Hawser__FencedNode *nodes = &node;
 	static Hawser__FencedDone *dones = &done;
-	static uint32_t members[] = { 2, 1 };
 
-	done = (Hawser__FencedDone){ .nodeid = 1, .how = (char *)"agent", .wall_us = 5 };
-	news = (Hawser__FencedNews){ .members = members, .nodes = &nodes, .victims = &victims, .done = &dones };
+	node = (Hawser__FencedNode){ .nodeid = 1, .name = (char *)"n1" };
+	done = (Hawser__FencedDone){ .nodeid = 1, .how = (char *)"agent", .wall_us = UINT64_MAX }; /* by a wrong clock */
+	news = (Hawser__FencedNews){ .nodeid = 2, .nodes = &nodes, .done = &dones };
 	news.joined = news.quorate = true;
-	news.n_members = news.nodeid = 2;
 	news.n_nodes = news.n_done = 1;
-	return (struct recv_survey){ true, true, true, &news };
+	return (struct recv_survey){ true, true, true, false, &news };
 }
 
 static void expect_and_reset(struct recv_survey *s, enum recv_give_up verdict)
 {
 	const char *why = NULL;
 
-	assert_int_equal(recv_multipath_judge(s, "n1", 100, &why), verdict);
+	assert_int_equal(recv_multipath_judge(s, "n1", &why), verdict);
 	assert_true(why || verdict == RECV_FAIL_REQUESTS);
 	*s = hung_server();
 }
@@ -364,7 +363,7 @@ static void test_multipath_verdicts(void **state)
 
 	expect_and_reset(&s, RECV_FENCE_SERVER);
 	done.how = (char *)"member";
-	done.wall_us = 200;
+	done.standing = true;
 	expect_and_reset(&s, RECV_FENCE_SERVER);
 
 	s.writes_pending = false;
@@ -373,7 +372,10 @@ static void test_multipath_verdicts(void **state)
 	expect_and_reset(&s, RECV_FAIL_REQUESTS);
 	done.standing = true;
 	expect_and_reset(&s, RECV_FAIL_REQUESTS);
-	done.wall_us = 200;
+	node.drained = true;
+	news.joined = false;
+	expect_and_reset(&s, RECV_FAIL_REQUESTS);
+	s.no_fenced = true;
 	expect_and_reset(&s, RECV_FAIL_REQUESTS);
 
 	s.other_path_works = false;
@@ -382,9 +384,9 @@ static void test_multipath_verdicts(void **state)
 	expect_and_reset(&s, RECV_KEEP_WAITING);
 	news.quorate = false;
 	expect_and_reset(&s, RECV_KEEP_WAITING);
-	news.n_victims = 1;
+	node.victim = node.drained = true;
 	expect_and_reset(&s, RECV_KEEP_WAITING);
-	news.n_members = 1;
+	news.joined = false;
 	expect_and_reset(&s, RECV_KEEP_WAITING);
 	news.nodeid = 1;
 	expect_and_reset(&s, RECV_KEEP_WAITING);

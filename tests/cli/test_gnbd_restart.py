@@ -56,8 +56,9 @@ def agent(*args, **parameters):
 def test_resource_takes_over_only_an_export_with_its_access():
     path = image("adopted")
     with server():
-        export("x", path, "-o", "--allow", "::1", "--allow", "127.0.0.9")
-        assert agent("start", path, readonly="1", allow="127.0.0.9 ::1") == 0
+        export("x", path, "-c", "-o", "--allow", "::1", "--allow", "127.0.0.9")
+        done = run_agent("start", path, readonly="1", allow="127.0.0.9 ::1")
+        assert done.returncode == 0 and b"is cached" in done.stderr
         assert agent("start", path, readonly="1", allow="::1") == 1 and agent("start", path, allow="127.0.0.9 ::1") == 1
 
 

@@ -27,12 +27,12 @@ GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv
 	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
 	gnbd/daemon/serv_canary.h gnbd/daemon/serv_canary.c gnbd/daemon/serv_loop.h gnbd/daemon/serv_loop.c \
 	gnbd/daemon/serv_thread.h gnbd/daemon/serv_thread.c gnbd/daemon/serv_sysfs.h gnbd/daemon/serv_sysfs.c \
+	gnbd/daemon/serv_range.h gnbd/daemon/serv_range.c \
 	gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c gnbd/daemon/serv_pool.h gnbd/daemon/serv_pool.c
 sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemon/serv_engine.c gnbd/daemon/serv_session.c \
 	gnbd/daemon/serv_exports.c gnbd/daemon/serv_open.c gnbd/daemon/serv_watch.c gnbd/daemon/serv_file.h gnbd/daemon/serv_file.c \
 	gnbd/daemon/serv_listen.h gnbd/daemon/serv_listen.c gnbd/daemon/serv_allow.h gnbd/daemon/serv_allow.c \
-	gnbd/daemon/serv_range.h gnbd/daemon/serv_range.c \
 	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c gnbd/daemon/serv_drain.h gnbd/daemon/serv_drain.c $(GNBD_TRANSMIT)
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)

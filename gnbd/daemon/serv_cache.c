@@ -145,6 +145,38 @@ int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const st
 	return r;
 }
 
+static bool writes_back_to(const char *status_file, const struct serv_range *range)
+{
+	const int fd = open(status_file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	struct serv_status s;
+	bool writes;
+
+	if (fd < 0)
+		return errno != ENOENT;
+	writes = read(fd, &s, sizeof(s)) == sizeof(s) && atomic_load(&s.dirty) && serv_range_overlap(&s.range, range) &&
+		 flock(fd, LOCK_SH | LOCK_NB) < 0;
+	close(fd);
+	return writes;
+}
+
+int serv_cache_claim_range(struct serv_cache *c, const struct serv_range *range, const char *path, struct clu_buf *why)
+{
+	char pattern[PATH_MAX];
+	glob_t found = { 0 };
+	bool busy;
+
+	c->status->range = *range;
+	status_path(&(struct gnbd_disk_facts){ 0 }, "*", pattern);
+	busy = glob(pattern, GLOB_NOSORT, NULL, &found) == GLOB_NOSPACE;
+	for (size_t i = 0; i < found.gl_pathc && !busy; i++)
+		busy = strcmp(found.gl_pathv[i], c->status_path) && writes_back_to(found.gl_pathv[i], range);
+	globfree(&found);
+	if (busy)
+		clu_buf_printf(why, "%s: an export that overlaps it may still be writing back; if this lasts, see why the disk hangs",
+			path);
+	return busy ? -EINPROGRESS : 0;
+}
+
 void serv_cache_unlock(struct serv_cache *c)
 {
 	if (c->status != &c->own_status) {

@@ -54,6 +54,8 @@ void serv_cache_init(struct serv_cache *c, const struct serv_disk *d);
  * -EINPROGRESS: an earlier export is still writing its cache back.
  */
 int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const struct gnbd_disk_facts *facts, struct clu_buf *why);
+/* After the lock. -EINPROGRESS: the cache of another device is still being written to a part of the range. */
+int serv_cache_claim_range(struct serv_cache *c, const struct serv_range *range, const char *path, struct clu_buf *why);
 /* After the disk is closed, or any step has failed. */
 void serv_cache_unlock(struct serv_cache *c);
 /* After the lock. 0, or negative errno and the reason in why. spec must outlive the cache. */

@@ -81,6 +81,8 @@ static int claim_disk(struct serv_engine *e, struct serv_export *x, struct clu_b
 	x->open.volume_error = serv_identity(&x->disk, &x->facts);
 	memcpy(x->facts.uid, x->spec.uid, sizeof(x->facts.uid));
 	r = serv_cache_lock(&x->cache, &x->spec, &x->facts, why);
+	if (!r)
+		r = serv_cache_claim_range(&x->cache, &x->range, x->spec.path, why);
 	return r ? r : serv_claim(&x->disk, x->spec.path, x->spec.cached, why);
 }
 

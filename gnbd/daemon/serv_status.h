@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "gnbd_writers.h"
+#include "serv_range.h"
 
 struct serv_status {
 	_Atomic uint64_t epoch; /* 0: it has ended, or the record in STATE has it */
@@ -22,6 +23,7 @@ struct serv_status {
 	atomic_bool gone; /* the disk has vanished or shrunk, which drops dirty pages without an error */
 	_Atomic uint64_t size; /* of the export */
 	struct gnbd_writers writers; /* under the lock of struct serv_cache */
+	struct serv_range range; /* set before dirty */
 };
 
 /* NULL: it cannot be mapped. */

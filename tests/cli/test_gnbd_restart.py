@@ -450,4 +450,21 @@ def test_uncached_export_warns_of_a_full_run_directory():
         assert logged("so a client may miss a write error") and connect("x").pread(512, 0) == b"D" * 512
 
 
+def test_device_that_still_writes_back_holds_up_an_overlapping_export():
+    path = image("overlapped")
+    with loop(path) as first, loop(path) as second, contextlib.ExitStack() as stack:
+        with contextlib.ExitStack() as paused:
+            with server() as process:
+                export("x", first, "-c")
+                connect("x").pwrite(b"B" * 4096, 0)
+                pid = flusher(process)
+                os.kill(pid, signal.SIGSTOP)
+                paused.callback(os.kill, pid, signal.SIGCONT)
+            stack.enter_context(server())
+            tool = stack.enter_context(subprocess.Popen(["./gnbd_export", "-e", "overlap", "-d", second]))
+            until(lambda: logged("overlap: waits") or tool.poll() is not None, "the export to begin")
+            assert tool.poll() is None
+        assert tool.wait(60) == 0 and connect("overlap").pread(512, 0) == b"B" * 512
+
+
 run_tests(globals())

@@ -104,9 +104,10 @@ check_gnbd_export()
 	cd "${0%/*}/exports" || exit 1
 	echo "$*" >>../gnbd
 	case $* in
-	'') for e in *; do [ ! -e "$e" ] || { echo "Server[1] : $e $(head -n 1 "$e")"; sed -i 1d "$e"; }; done ;;
+	'') for e in *; do [ ! -e "$e" ] || { echo "Server[1] : $e $(head -n 1 "$e")"; sed -i 1d "$e"; }; done
+		[ ! -e data ] || printf '%s\n' 'readonly : yes' 'cached : no' 'allow : 10.0.0.0/24' 'allow : 10.1.0.1' ;;
 	*-e*) [ ! -e ../refuse ] || { echo "in use" >&2; exit 1; }; : >"$3" ;;
-	*-r*) rm "$4" ;;
+	*-r*) [ ! -s "$4" ] && rm "$4" ;;
 	esac
 	END
 	chmod +x "$scratch/gnbd_export"
@@ -117,7 +118,8 @@ check_gnbd_export()
 	expect_word 'in use'
 	rm "$scratch/refuse"
 	expect 0 "$@" OCF_RESKEY_readonly=1 OCF_RESKEY_allow='10.0.0.0/24 10.1.0.1' "$gnbd_agent" start
-	expect 0 "$@" "$gnbd_agent" start
+	expect 0 "$@" OCF_RESKEY_readonly=1 OCF_RESKEY_allow='10.1.0.1 10.0.0.0/24' "$gnbd_agent" start
+	expect 1 "$@" "$gnbd_agent" start
 	expect 0 "$@" "$gnbd_agent" status
 	expect 0 "$@" "$gnbd_agent" stop
 	expect 0 "$@" "$gnbd_agent" stop

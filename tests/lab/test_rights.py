@@ -38,7 +38,7 @@ RM = lab_conf.script_service("w", "/etc/cluster/witness-w") + """
     <service name="off" autostart="0">
       <netfs name="share" host="h" export="/e" mountpoint="/var/lib/m" fstype="cifs"
              options="user=u,password=planted-option,ro"/>
-      <script name="s" file="/etc/cluster/witness-w" pin="planted-unknown"/>
+      <script name="s" file="/etc/cluster/witness-off" pin="planted-unknown"/>
     </service>"""
 READS = (("clustat",), ("clustat", "-x"), ("clustat", "--json"), ("clustat", "--history"), ("clusvcadm", "--why", "w"),
          ("clusvcadm", "--why", "off"), ("clustat", "-l"), ("fence_tool", "history"),
@@ -53,7 +53,7 @@ useradd -M -U -G haclient ha; useradd -M -U other"""
 def cluster_fixture():
     conf = lab_conf.cluster_conf(3, rm=RM, token=3000, devices={"switch": SWITCH}, methods={3: ["switch", "bmc-n3"]},
                                  cman='<logging debug="on"/>')
-    cluster = lab_cluster.make(3, conf, scripts=("w",))
+    cluster = lab_cluster.make(3, conf, scripts=("w", "off"))
     with cluster.lab:
         for node in cluster.lab.nodes:
             node.write("/etc/cluster/fence_site", AGENT, 0o755)

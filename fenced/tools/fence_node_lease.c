@@ -25,11 +25,9 @@ static Hawser__FencedNews *ask(const char *verb, const char *node)
 static const Hawser__FencedNode *find(const Hawser__FencedNews *news, const char *node)
 {
 	static const Hawser__FencedNode unknown = HAWSER__FENCED_NODE__INIT;
+	const Hawser__FencedNode *found = clu_lost_find_node(news, node);
 
-	for (size_t i = 0; i < news->n_nodes; i++)
-		if (!strcmp(news->nodes[i]->name, node))
-			return news->nodes[i];
-	return &unknown;
+	return found ? found : &unknown;
 }
 
 /* A member without an armed watchdog would become a victim that this method cannot release. */

@@ -1,17 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "recv_multipath.h"
 
-#include <string.h>
-
 #include "clu_lost.h"
-
-static const Hawser__FencedNode *find_node(const Hawser__FencedNews *news, const char *name)
-{
-	for (size_t i = 0; i < news->n_nodes; i++)
-		if (!strcmp(news->nodes[i]->name, name))
-			return news->nodes[i];
-	return NULL;
-}
 
 /* NULL: nothing speaks against a request to fence it. */
 static const char *why_not_fence(const struct recv_survey *s, const Hawser__FencedNode *server)
@@ -35,7 +25,7 @@ enum recv_give_up recv_multipath_judge(const struct recv_survey *s, const char *
 		*ret_why = "this node has no quorum, or its fenced does not answer; see 'fence_tool ls'";
 		return RECV_KEEP_WAITING;
 	}
-	node = find_node(s->news, server);
+	node = clu_lost_find_node(s->news, server);
 	if (!node) /* nobody can fence it */
 		return RECV_FAIL_REQUESTS;
 	if (!node->victim && (node->drained || clu_lost_is_off(s->news, node->nodeid)))

@@ -3,6 +3,14 @@
 
 #include <string.h>
 
+const Hawser__FencedNode *clu_lost_find_node(const Hawser__FencedNews *news, const char *name)
+{
+	for (size_t i = 0; news && i < news->n_nodes; i++)
+		if (!strcmp(news->nodes[i]->name, name))
+			return news->nodes[i];
+	return NULL;
+}
+
 const Hawser__FencedVictim *clu_lost_victim(const Hawser__FencedNews *news, uint32_t nodeid)
 {
 	for (size_t i = 0; news && i < news->n_victims; i++)

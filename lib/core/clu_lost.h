@@ -16,6 +16,9 @@
 
 /* ---- questions to the news of fenced; `news` may be NULL ---- */
 
+/* The node of that name, or NULL. */
+const Hawser__FencedNode *clu_lost_find_node(const Hawser__FencedNews *news, const char *name);
+
 /* The node's entry while it waits to be fenced, else NULL. */
 const Hawser__FencedVictim *clu_lost_victim(const Hawser__FencedNews *news, uint32_t nodeid);
 

@@ -5,6 +5,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -21,6 +23,7 @@
 #define IN_SIZE (256u * 1024)
 #define PIECE (128u * 1024) /* of a large WRITE: what is received is still in the processor's cache when it is written */
 #define TLS_BATCH (32u * 1024) /* of answers: the client decrypts these while the next ones are read */
+#define TLS_UNSENT (48 * 1024) /* bytes in the socket: with a longer queue, large reads are a tenth slower */
 #define PIPE_SIZE (1024u * 1024)
 #define POLL_NS 100000u /* a client on a fast link sends its next request in this time, also through an import */
 #define DISK_POLL_NS 250000u /* a fast disk makes a small write durable in this time */
@@ -487,6 +490,8 @@ void serv_transmit(struct serv_transmit *t)
 	r.w.lost = r.w.returned = serv_cache_untold(t->cache, t->writer);
 	(void)prctl(PR_SET_TIMERSLACK, 1000); /* the usual 50 us would double SERV_COALESCE_NS */
 	(void)setsockopt(t->link->fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){ .tv_sec = IDLE_S }, sizeof(struct timeval));
+	if (t->link->tls)
+		(void)setsockopt(t->link->fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &(int){ TLS_UNSENT }, sizeof(int));
 	r.in = mmap(NULL, IN_SIZE + SERV_OUT_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	if (r.in != MAP_FAILED) {
 		r.w.out = r.in + IN_SIZE;

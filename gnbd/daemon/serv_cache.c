@@ -150,13 +150,21 @@ static bool writes_back_to(const char *status_file, const struct serv_range *ran
 	const int fd = open(status_file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 	struct serv_status s;
 	bool writes;
+	ssize_t n;
 
 	if (fd < 0)
 		return errno != ENOENT;
-	writes = read(fd, &s, sizeof(s)) == sizeof(s) && atomic_load(&s.dirty) && serv_range_overlap(&s.range, range) &&
+	/* A short file is just being made. One that cannot be read may name any range. */
+	n = read(fd, &s, sizeof(s));
+	writes = (n < 0 || (n == sizeof(s) && atomic_load(&s.dirty) && serv_range_overlap(&s.range, range))) &&
 		 flock(fd, LOCK_SH | LOCK_NB) < 0;
 	close(fd);
 	return writes;
+}
+
+static int folder_is_unreadable(const char *path, int error)
+{
+	return error != ENOENT;
 }
 
 int serv_cache_claim_range(struct serv_cache *c, const struct serv_range *range, const char *path, struct clu_buf *why)
@@ -164,10 +172,12 @@ int serv_cache_claim_range(struct serv_cache *c, const struct serv_range *range,
 	char pattern[PATH_MAX];
 	glob_t found = { 0 };
 	bool busy;
+	int r;
 
 	c->status->range = *range;
 	status_path(&(struct gnbd_disk_facts){ 0 }, "*", pattern);
-	busy = glob(pattern, GLOB_NOSORT, NULL, &found) == GLOB_NOSPACE;
+	r = glob(pattern, GLOB_NOSORT, folder_is_unreadable, &found);
+	busy = r && r != GLOB_NOMATCH;
 	for (size_t i = 0; i < found.gl_pathc && !busy; i++)
 		busy = strcmp(found.gl_pathv[i], c->status_path) && writes_back_to(found.gl_pathv[i], range);
 	globfree(&found);

@@ -53,6 +53,7 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	/* Its fenced may have started before the fencing ended, after a reboot that nobody saw. */
 	if (d->proto >= 2)
 		n->standing = false;
+	n->heard_ms = d->now_ms;
 	n->boot = m->boot;
 	n->wait_ms = m->wait_ms;
 	fdom_services_set(d, n, m->services, m->left);

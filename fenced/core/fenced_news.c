@@ -178,7 +178,8 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 	o->present = n->present;
 	o->has_services = n->services != 0;
 	o->left = n->left;
-	o->drained = n->stopped_serving || (n->member && n->present && !n->serves);
+	o->storage_stopped = n->stopped_serving || (n->member && n->present && !n->serves);
+	o->heard_ms = n->heard_ms;
 	o->watchdog_ms = n->member || n->v.state != FDOM_V_NONE ? fdom_lease_wait(d, n) : 0;
 	o->attempts_ok = n->attempts_ok;
 	o->attempts_failed = n->attempts_failed;

@@ -62,6 +62,7 @@ void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 		return;
 	n->serves = m->serves;
 	n->stopped_serving = !m->serves;
+	n->heard_ms = d->now_ms;
 	n->cut_seq = m->victim_seq;
 	d->changed = true;
 }

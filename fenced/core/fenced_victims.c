@@ -189,6 +189,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	fdom_services_set(d, n, 0, 0);
 	n->v = (struct fdom_victim) { .state = FDOM_V_NONE };
 	n->standing = !is_back;
+	n->heard_ms = d->now_ms;
 	n->returned = n->returned && from != FDOM_V_NONE && fdom_is_up(d, n->nodeid);
 	/* The loss that follows an external fencing is no second fencing. */
 	if (!back && !(n->external && from != FDOM_V_NONE)) {

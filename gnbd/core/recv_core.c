@@ -28,6 +28,7 @@ struct recv {
 	uint32_t pause_ms;
 	uint64_t now_ms, look_ms, retry_ms;
 	uint64_t wall_us;
+	uint64_t job_ms; /* when the last job began */
 	uint64_t alive_ms; /* when the server was last known to live */
 	char why[256]; /* the last attempt has failed; logged once */
 };
@@ -116,6 +117,7 @@ static void start_job(struct recv *r, enum recv_ask what, struct clu_out *out)
 	if (!refuses(r) && !r->held)
 		ms = (uint32_t)least(ms, end > r->now_ms + LOOK_MS ? end - r->now_ms : LOOK_MS);
 	r->busy = true;
+	r->job_ms = r->now_ms;
 	clu_out_device(out, what, 0, &ms, sizeof(ms));
 }
 
@@ -130,16 +132,25 @@ static bool may_be_multipath(const struct recv_origin *o)
 	return *o->disk.uid && *o->disk.attachment && *o->server;
 }
 
+static void set_writes_pending(struct recv *r, bool pending, struct clu_out *out)
+{
+	if (r->record.writes_pending == pending)
+		return;
+	r->record.writes_pending = pending;
+	save(r, out);
+}
+
 /* A fencing needs two surveys with a failed connect between them: this node's own link may just have come back. */
 static void surveyed(struct recv *r, const struct recv_survey *s, struct clu_out *out)
 {
 	const char *server = r->record.origin.server, *why = NULL;
-	const enum recv_give_up verdict = recv_multipath_judge(s, server, &why);
+	const enum recv_give_up verdict = recv_multipath_judge(s, server, r->record.login_ms, &why);
 	char text[2 * GNBD_NAME_MAX];
 
 	if (r->now_ms < give_up_ms(r)) /* the timeout was raised meanwhile */
 		return;
 	if (verdict == RECV_FAIL_REQUESTS) {
+		r->record.writes_pending &= !recv_multipath_server_ended(s->news, server, r->record.login_ms);
 		time_out(r, out);
 		return;
 	}
@@ -165,7 +176,7 @@ static void attempt_failed(struct recv *r, const char *why, struct clu_out *out)
 	if (r->now_ms < give_up_ms(r)) {
 		r->retry_ms = least(r->retry_ms, give_up_ms(r));
 		r->fence_due = false;
-	} else if (may_be_multipath(&r->record.origin)) {
+	} else if (r->record.writes_pending && may_be_multipath(&r->record.origin)) {
 		start_job(r, RECV_ASK_SURVEY, out);
 	} else {
 		time_out(r, out);
@@ -181,6 +192,8 @@ static void offered(struct recv *r, const struct recv_offer *offer, bool dirty, 
 	switch (verdict) {
 	case RECV_RESUME:
 		r->alive_ms = r->now_ms;
+		r->record.login_ms = r->job_ms;
+		r->record.writes_pending = false;
 		r->why[0] = '\0';
 		enter(r, RECV_S_NORMAL, "the server is back", out);
 		break;
@@ -237,6 +250,14 @@ static void device(struct recv *r, const struct clu_device *d, struct clu_out *o
 		if (d->result)
 			r->alive_ms = r->now_ms;
 		attempt_failed(r, d->data, out);
+		break;
+	case RECV_SAID_LOGGED_IN:
+		/* A server answers a login only when nothing of the old connections can reach the disk. */
+		if (!strcmp(d->data, r->record.origin.server))
+			set_writes_pending(r, false, out);
+		break;
+	case RECV_SAID_UNANSWERED:
+		set_writes_pending(r, true, out);
 		break;
 	case RECV_SAID_PROBED:
 		r->busy = false;

@@ -41,6 +41,8 @@ struct recv_record {
 	enum recv_state state;
 	uint32_t timeout_s; /* 0: requests wait for ever */
 	struct recv_origin origin;
+	uint64_t login_ms; /* when the last successful connect began */
+	bool writes_pending; /* the server may still carry out writes that it has not answered */
 };
 
 /* CONNECT, PROBE, SURVEY and FENCE take time; one of them is under way at most. */
@@ -62,6 +64,8 @@ enum recv_ask {
 enum recv_said {
 	RECV_SAID_OFFER, /* data: a struct recv_offer; result: 1 when a write is acknowledged and not flushed */
 	RECV_SAID_NO_OFFER, /* data: the reason; result: 1 when the server lives, and waits for an earlier write */
+	RECV_SAID_LOGGED_IN, /* before either of them; data: the name of the server that has answered the login */
+	RECV_SAID_UNANSWERED, /* connections have ended with a write that had no reply */
 	RECV_SAID_PROBED, /* result: 1 when the server lives */
 	RECV_SAID_DETACHED, /* what ATTACH or REFUSE set up has ended, or could not be set up */
 	RECV_SAID_LOOKED, /* result: 1 when requests wait, and no reply has come since the last look */

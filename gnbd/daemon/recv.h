@@ -55,7 +55,6 @@ struct recv_pumps {
 	int kernel, given; /* the ends of the socket pair: ours, and the kernel's */
 	struct recv_pump *all[NBD_KERNEL_SOCKETS];
 	unsigned n;
-	bool writes_pending; /* set by recv_pumps_end() if a write has had no reply; the caller clears it */
 	pthread_mutex_t reading; /* the socket `kernel`, for whole messages */
 	sem_t writing; /* the same; one thread may begin a message and another end it */
 
@@ -75,8 +74,8 @@ struct recv_pumps {
 int recv_pump_add(struct recv_pumps *p, struct gnbd_remote *r);
 /* Threads begin to carry data. */
 int recv_pumps_start(struct recv_pumps *p);
-/* Ends all connections and waits for the threads. */
-void recv_pumps_end(struct recv_pumps *p);
+/* Ends all connections and waits for the threads. True: a write has had no reply. */
+bool recv_pumps_end(struct recv_pumps *p);
 /* A write was acknowledged that no flush has covered. */
 bool recv_pumps_dirty(struct recv_pumps *p);
 /* A request waits for its reply. */
@@ -106,10 +105,12 @@ void recv_probe(struct recv_attempt *a);
 /* Closes the connections that no pump has taken, and frees `why` and the survey. */
 void recv_attempt_clear(struct recv_attempt *a);
 
-/* ---- survey: both wait, as a connect does ---- */
+/* ---- survey: these wait, as a connect does ---- */
 
-/* Completes a->survey, if its writes_pending is set. */
+/* Fills a->survey. */
 void recv_survey(struct recv_attempt *a);
+/* Whether a new import may write beside the paths that this node has to its disk. 0, or negative errno and why. */
+int recv_survey_new_path(const struct gnbd_state *s, struct clu_buf *why);
 /* Asks fenced to fence the server, and does not wait for that. Fills `error` and `why`. */
 void recv_fence_server(struct recv_attempt *a);
 

@@ -50,7 +50,7 @@ static void load(const struct gnbd_state *s, struct recv_record *ret)
 {
 	struct recv_origin *o = &ret->origin;
 
-	*ret = (struct recv_record){ .timeout_s = s->timeout };
+	*ret = (struct recv_record){ .timeout_s = s->timeout, .login_ms = s->login_ms, .writes_pending = s->writes_pending };
 	for (enum recv_state state = 0; state < RECV_NSTATES; state++)
 		if (!strcmp(s->state, recv_state_name(state)))
 			ret->state = state;
@@ -90,6 +90,8 @@ static int save(struct recv_device *d, const struct recv_record *record)
 		set_queue(d, "io_timeout", recv_resend_s(record->timeout_s) * 1000);
 	snprintf(s->state, sizeof(s->state), "%s", recv_state_name(record->state));
 	s->timeout = record->timeout_s;
+	s->login_ms = record->login_ms;
+	s->writes_pending = record->writes_pending;
 	if (*o->server)
 		memcpy(s->node, o->server, sizeof(s->node));
 	if (*o->disk.uid)
@@ -109,6 +111,12 @@ static int save(struct recv_device *d, const struct recv_record *record)
 }
 
 /* ---- the kernel's socket ---- */
+
+static void end_pumps(struct recv_device *d)
+{
+	if (recv_pumps_end(&d->pumps))
+		say(d, RECV_SAID_UNANSWERED, 0, NULL, 0);
+}
 
 /* A new socket only takes the place of one that the kernel has called dead. We have ended ours, so it will. */
 static void wait_for_death(struct recv_device *d)
@@ -141,7 +149,6 @@ static int attach(struct recv_device *d, bool refuse, bool first)
 
 	recv_pumps_end(&d->pumps);
 	if (!refuse) {
-		d->pumps.writes_pending = false;
 		/* A server without an epoch cannot tell whether its cache has survived, so nothing may be at risk in it. */
 		d->pumps.track = a->offer.origin.disk.epoch;
 		d->pumps.write_through = !d->pumps.track && (a->session.flags & NBD_SEND_FUA);
@@ -238,7 +245,6 @@ static void start_job(struct recv_device *d, enum recv_ask job, const void *dead
 	recv_attempt_clear(&d->attempt);
 	d->job = job;
 	d->attempt.s = d->s;
-	d->attempt.survey.writes_pending = d->pumps.writes_pending;
 	memcpy(&d->attempt.deadline_ms, deadline_ms, sizeof(d->attempt.deadline_ms));
 	if (start_thread(run_job, d) < 0)
 		(void)run_job(d);
@@ -251,14 +257,13 @@ void recv_device_poll(struct recv_device *d)
 
 	(void)eventfd_read(d->event, &n);
 	if (atomic_load(&d->pumps.over)) {
-		recv_pumps_end(&d->pumps);
+		end_pumps(d);
 		say(d, gone(d) ? RECV_SAID_GONE : RECV_SAID_DETACHED, 0, NULL, 0);
 	}
 	if (!atomic_exchange(&d->job_done, false))
 		return;
-	/* A server answers a login only when nothing of the old connections can reach the disk. */
-	if (d->job == RECV_ASK_CONNECT && !strcmp(a->offer.origin.server, d->s.node))
-		d->pumps.writes_pending = false;
+	if (d->job == RECV_ASK_CONNECT && *a->offer.origin.server)
+		say(d, RECV_SAID_LOGGED_IN, 0, a->offer.origin.server, sizeof(a->offer.origin.server));
 	if (d->job == RECV_ASK_SURVEY)
 		say(d, RECV_SAID_SURVEYED, 0, &a->survey, sizeof(a->survey));
 	else if (d->job == RECV_ASK_FENCE)
@@ -305,7 +310,7 @@ void recv_device_act(struct recv_device *d, enum recv_ask what, const void *data
 		recv_attempt_clear(&d->attempt);
 		break;
 	case RECV_ASK_DETACH:
-		recv_pumps_end(&d->pumps);
+		end_pumps(d);
 		break;
 	case RECV_ASK_LOOK:
 		look(d);
@@ -329,6 +334,7 @@ void recv_device_act(struct recv_device *d, enum recv_ask what, const void *data
 static int make_device(struct recv_device *d, struct recv_record *ret, struct clu_buf *why)
 {
 	struct recv_attempt *a = &d->attempt;
+	const uint64_t login_ms = nbd_now_ms();
 	int r;
 
 	a->s = d->s;
@@ -344,9 +350,12 @@ static int make_device(struct recv_device *d, struct recv_record *ret, struct cl
 			clu_buf_str(why, "the server has no such export for this machine");
 		return a->error ? a->error : -EACCES;
 	}
-	*ret = (struct recv_record){ .timeout_s = d->s.timeout, .origin = a->offer.origin };
+	*ret = (struct recv_record){ .timeout_s = d->s.timeout, .origin = a->offer.origin, .login_ms = login_ms };
 	d->s.connections = a->n;
 	d->s.readonly = a->session.flags & NBD_READ_ONLY;
+	r = recv_survey_new_path(&d->s, why);
+	if (r < 0)
+		return r;
 	r = attach(d, false, true);
 	if (r < 0) {
 		clu_buf_printf(why, "the kernel does not make a device (%s)", strerror(-r));
@@ -371,9 +380,9 @@ static int adopt_device(struct recv_device *d, struct recv_record *ret, struct c
 	int r;
 
 	load(&d->s, ret);
-	/* What the last receiver knew of unflushed writes has died with it. */
+	/* What the last receiver knew of unflushed and unanswered writes has died with it. */
 	d->pumps.n_written = d->s.epoch != 0;
-	d->pumps.writes_pending = !d->s.readonly;
+	ret->writes_pending |= !d->s.readonly && (ret->state == RECV_S_NORMAL || ret->state == RECV_S_RECONNECTING);
 	gnbd_state_backend(&d->s, backend);
 	r = nbd_kernel_change(d->kernel, &k);
 	if (r < 0)

@@ -502,10 +502,12 @@ int recv_pumps_start(struct recv_pumps *p)
 	return -r;
 }
 
-void recv_pumps_end(struct recv_pumps *p)
+bool recv_pumps_end(struct recv_pumps *p)
 {
+	bool unanswered = false;
+
 	if (!p->n)
-		return;
+		return false;
 	end_all(p);
 	for (unsigned i = 0; i < p->n; i++) {
 		struct recv_pump *c = p->all[i];
@@ -527,12 +529,13 @@ void recv_pumps_end(struct recv_pumps *p)
 	}
 	close(p->kernel);
 	for (unsigned i = 0; i < RECV_SLOTS; i++)
-		p->writes_pending |= p->slots[i].pump && nbd_changes_data(&p->slots[i].q);
+		unanswered |= p->slots[i].pump && nbd_changes_data(&p->slots[i].q);
 	memset(p->slots, 0, sizeof(p->slots));
 	p->n = p->n_busy = 0;
 	p->flushing = false;
 	atomic_store(&p->leaving, false);
 	atomic_store(&p->over, false);
+	return unanswered;
 }
 
 bool recv_pumps_dirty(struct recv_pumps *p)

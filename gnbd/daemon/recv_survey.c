@@ -38,28 +38,74 @@ static bool path_works(struct recv_attempt *a, const struct gnbd_state *path)
 	return works;
 }
 
-static void find_other_paths(struct recv_attempt *a)
+/* The writable imports of the same disk from other servers; free() them. NULL: out of memory. */
+static struct gnbd_state *other_paths(const struct gnbd_state *s, unsigned *ret_n, unsigned *ret_all)
 {
-	struct gnbd_state *all = calloc(GNBD_MAX_IMPORTS, sizeof(*all));
-	const unsigned n = all ? gnbd_state_all(all, GNBD_MAX_IMPORTS) : 0;
+	struct gnbd_state *paths = calloc(GNBD_MAX_IMPORTS, sizeof(*paths));
 
-	a->survey.other_path = !n; /* not even this import could be read, so there may be one */
-	for (unsigned i = 0; i < n && !a->survey.other_path_works; i++) {
-		if (strcmp(all[i].uid, a->s.uid) || !strcmp(all[i].node, a->s.node) || all[i].readonly)
-			continue;
-		a->survey.other_path = true;
-		a->survey.other_path_works = path_works(a, &all[i]);
-	}
-	free(all);
+	*ret_n = 0;
+	*ret_all = paths ? gnbd_state_all(paths, GNBD_MAX_IMPORTS) : 0;
+	for (unsigned i = 0; i < *ret_all; i++)
+		if (!strcmp(paths[i].uid, s->uid) && strcmp(paths[i].node, s->node) && !paths[i].readonly)
+			paths[(*ret_n)++] = paths[i];
+	return paths;
+}
+
+/* The core reports a lack of news. */
+static void ask_fenced(struct recv_survey *s, uint32_t deadline_ms)
+{
+	hawser__fenced_news__free_unpacked(s->news, NULL);
+	s->news = NULL;
+	s->no_fenced = fenced_ask("info", NULL, 0, deadline_ms, &s->news, NULL) == -ECONNREFUSED;
 }
 
 void recv_survey(struct recv_attempt *a)
 {
-	if (!a->survey.writes_pending || a->s.standalone)
-		return;
-	find_other_paths(a);
-	if (a->survey.other_path) /* the core reports a lack of news */
-		a->survey.no_fenced = fenced_ask("info", NULL, 0, a->deadline_ms, &a->survey.news, NULL) == -ECONNREFUSED;
+	struct recv_survey *s = &a->survey;
+	unsigned n, n_all;
+	struct gnbd_state *paths = other_paths(&a->s, &n, &n_all);
+
+	/* If not even this import could be read, there may be another path. */
+	s->other_path = !a->s.standalone && (n || !n_all);
+	if (s->other_path)
+		ask_fenced(s, a->deadline_ms);
+	/* A slow path must not hold up a failover that is safe already. It would outdate the news, though. */
+	if (s->news && !recv_multipath_server_ended(s->news, a->s.node, a->s.login_ms)) {
+		for (unsigned i = 0; i < n && !s->other_path_works; i++)
+			s->other_path_works = path_works(a, &paths[i]);
+		ask_fenced(s, a->deadline_ms);
+	}
+	free(paths);
+}
+
+int recv_survey_new_path(const struct gnbd_state *s, struct clu_buf *why)
+{
+	struct recv_survey survey = { 0 };
+	struct gnbd_state *paths;
+	unsigned n, n_all;
+	int r = 0;
+
+	if (!*s->uid || s->readonly)
+		return 0;
+	paths = other_paths(s, &n, &n_all);
+	if (!paths) {
+		clu_buf_str(why, "out of memory; free memory on this node");
+		return -ENOMEM;
+	}
+	for (const struct gnbd_state *p = paths; p < paths + n && !r; p++) {
+		if (!p->writes_pending)
+			continue;
+		ask_fenced(&survey, RECV_CONNECT_MS);
+		if (recv_multipath_server_ended(survey.news, p->node, p->login_ms))
+			continue;
+		clu_buf_printf(why, "%s has not answered writes to the same disk through %s, and they could still overwrite newer "
+				    "data; wait until it answers, or run 'fence_node %s'",
+			p->node, p->name, p->node);
+		r = -EBUSY;
+	}
+	hawser__fenced_news__free_unpacked(survey.news, NULL);
+	free(paths);
+	return r;
 }
 
 void recv_fence_server(struct recv_attempt *a)

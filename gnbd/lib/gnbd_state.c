@@ -65,6 +65,8 @@ static const struct field {
 	FIELD(file_changes, LARGE),
 	FIELD(fenced_us, LARGE),
 	FIELD(since_us, LARGE),
+	FIELD(login_ms, LARGE),
+	FIELD(writes_pending, FLAG),
 #undef FIELD
 };
 #define N_FIELDS (sizeof(fields) / sizeof(*fields))

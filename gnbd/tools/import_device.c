@@ -297,6 +297,10 @@ static int remove_state(const struct gnbd_state *s, bool override)
 			s->name, s->index);
 		return 1;
 	}
+	if (s->writes_pending && *s->uid)
+		fprintf(stderr, "%s: WARNING %s may still carry out writes to %s that it has not answered; unless it was fenced or "
+				"restarted, run 'fence_node %s' before the disk is used through another server\n",
+			gnbd_program, s->node, s->name, s->node);
 	for (struct gnbd_state now = *s; gnbd_state_alive(&now); waited += LOOK_MS) {
 		if (waited > END_MS) {
 			gnbd_error("cannot remove %s: its receiver (process %u) does not end", s->name, now.pid);

@@ -49,7 +49,21 @@ def test_write_changes_its_path_after_a_stop_or_a_fencing(sharing, client):
     run(client, """
 modprobe -a nbd dm-round-robin || fail modules
 until_true 'fence_tool ls | grep -q "member count  3"'
-until_true 'gnbd_import -q -i 10.78.0.5 --connections 1 && gnbd_import -q -i 10.78.0.4 --connections 1'
+until_true 'gnbd_import -q -i 10.78.0.5 --connections 1'
+: </dev/gnbd/far   # the first open reads the partition table
+""")
+
+    # The only path fails a write at its timeout. No other path is added while the hung server has that write.
+    run(server, "kill -STOP $(cat hawser/gnbd_serv.pid)")
+    run(client, """
+gnbd_monitor 0 2
+! dd if=/dev/zero of=/dev/gnbd/far bs=4k count=1 oflag=direct || fail "a write without a server"
+gnbd_import -i 10.78.0.4 2>&1 | grep "fence_node 10.78.0.5" && [ ! -e /dev/gnbd/near ] || fail "a second path"
+""")
+    run(server, "kill -CONT $(cat hawser/gnbd_serv.pid)")
+    run(client, """
+until_true 'grep -q state=normal hawser/gnbd/far'
+gnbd_monitor 0 600 && gnbd_import -q -i 10.78.0.4 --connections 1 || fail "the second path, after the server's answer"
 path="round-robin 0 1 0 /dev/gnbd"
 dmsetup create --noudevsync both --table "0 8192 multipath 0 0 2 1 $path/far $path/near" && dmsetup mknodes
 """)

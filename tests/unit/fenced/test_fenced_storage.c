@@ -108,15 +108,18 @@ static void a_dead_servers_last_write_is_waited_for(void **state)
 	power_is_off_and_the_server_is_waited_for();
 	fw_advance(&w, 5000);
 	assert_non_null(fw_victim(&w, 3, VICTIM));
-	assert_false(w.n[3].news->nodes[SERVER - 1]->drained);
-	assert_false(w.n[3].news->nodes[VICTIM - 1]->drained);
-	assert_true(w.n[3].news->nodes[0]->drained);
+	assert_false(w.n[3].news->nodes[SERVER - 1]->storage_stopped);
+	assert_false(w.n[3].news->nodes[VICTIM - 1]->storage_stopped);
+	assert_true(w.n[3].news->nodes[0]->storage_stopped);
 	at_the_disk = false;
 	fw_advance(&w, 100);
 	assert_null(fw_victim(&w, 3, VICTIM));
+	assert_in_range(w.n[3].news->nodes[SERVER - 1]->heard_ms, w.now_ms - 100, w.now_ms);
+	assert_in_range(w.n[3].news->nodes[VICTIM - 1]->heard_ms, w.now_ms - 100, w.now_ms);
+	assert_in_range(w.n[3].news->nodes[3]->heard_ms, 1, w.now_ms - 5000);
 	assert_int_equal(fw_ask(&w, SERVER, "leave", 0, true), 0);
 	fw_crash(&w, SERVER);
-	assert_true(w.n[3].news->nodes[SERVER - 1]->drained);
+	assert_true(w.n[3].news->nodes[SERVER - 1]->storage_stopped);
 }
 
 static void the_servers_machine_fails(void **state)

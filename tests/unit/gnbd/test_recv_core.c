@@ -123,6 +123,7 @@ struct world {
 	struct recv_survey survey;
 	unsigned n_surveys, n_fencings;
 	enum recv_state saved;
+	bool writes_pending; /* as saved */
 	enum recv_ask kernel; /* the last of ATTACH, DETACH, REFUSE */
 	unsigned job; /* 1 + what is under way */
 	bool look, removed, end_on_close;
@@ -145,6 +146,7 @@ static void step(struct world *w, struct clu_event ev)
 			w->job = 1 + what;
 		} else if (what == RECV_ASK_SAVE) {
 			w->saved = ((const struct recv_record *)a->u.device.data)->state;
+			w->writes_pending = ((const struct recv_record *)a->u.device.data)->writes_pending;
 		} else if (what == RECV_ASK_ATTACH || what == RECV_ASK_DETACH || what == RECV_ASK_REFUSE) {
 			w->kernel = what;
 		}
@@ -189,7 +191,7 @@ static void run(struct world *w, unsigned seconds)
 
 static void begin(struct world *w, uint32_t timeout_s, enum recv_state state, bool attached)
 {
-	const struct recv_record record = { state, timeout_s, first };
+	const struct recv_record record = { .state = state, .timeout_s = timeout_s, .origin = first };
 
 	*w = (struct world){ .core = recv_core_new("disk", &record, attached), .out = clu_out_new(), .now = 1000 };
 	w->offer = same();
@@ -345,14 +347,16 @@ static struct recv_survey hung_server(void)
 	news = (Hawser__FencedNews){ .nodeid = 2, .nodes = &nodes, .done = &dones };
 	news.joined = news.quorate = true;
 	news.n_nodes = news.n_done = 1;
-	return (struct recv_survey){ true, true, true, false, &news };
+	return (struct recv_survey){ .other_path = true, .other_path_works = true, .news = &news };
 }
+
+#define LOGIN_MS 500u
 
 static void expect_and_reset(struct recv_survey *s, enum recv_give_up verdict)
 {
 	const char *why = NULL;
 
-	assert_int_equal(recv_multipath_judge(s, "n1", &why), verdict);
+	assert_int_equal(recv_multipath_judge(s, "n1", LOGIN_MS, &why), verdict);
 	assert_true(why || verdict == RECV_FAIL_REQUESTS);
 	*s = hung_server();
 }
@@ -366,13 +370,11 @@ static void test_multipath_verdicts(void **state)
 	done.standing = true;
 	expect_and_reset(&s, RECV_FENCE_SERVER);
 
-	s.writes_pending = false;
-	expect_and_reset(&s, RECV_FAIL_REQUESTS);
 	s.other_path = false;
 	expect_and_reset(&s, RECV_FAIL_REQUESTS);
 	done.standing = true;
 	expect_and_reset(&s, RECV_FAIL_REQUESTS);
-	node.drained = true;
+	node.storage_stopped = true;
 	news.joined = false;
 	expect_and_reset(&s, RECV_FAIL_REQUESTS);
 	s.no_fenced = true;
@@ -384,7 +386,7 @@ static void test_multipath_verdicts(void **state)
 	expect_and_reset(&s, RECV_KEEP_WAITING);
 	news.quorate = false;
 	expect_and_reset(&s, RECV_KEEP_WAITING);
-	node.victim = node.drained = true;
+	node.victim = node.storage_stopped = true;
 	expect_and_reset(&s, RECV_KEEP_WAITING);
 	news.joined = false;
 	expect_and_reset(&s, RECV_KEEP_WAITING);
@@ -392,17 +394,65 @@ static void test_multipath_verdicts(void **state)
 	expect_and_reset(&s, RECV_KEEP_WAITING);
 }
 
+static void test_multipath_ignores_what_fenced_heard_before_the_login(void **state)
+{
+	struct recv_survey s = hung_server();
+
+	for (unsigned i = 0; i < 4; i++) {
+		const bool fenced = i & 1, after = i & 2;
+
+		done.standing = fenced;
+		node.storage_stopped = !fenced;
+		node.heard_ms = after ? LOGIN_MS + 1 : LOGIN_MS - 1;
+		expect_and_reset(&s, after ? RECV_FAIL_REQUESTS : RECV_KEEP_WAITING);
+	}
+}
+
+/* The login is at 1000 ms. */
+static void server_hangs(struct world *w, bool with_a_write)
+{
+	begin(w, 60, RECV_S_NORMAL, false);
+	strcpy(w->offer.origin.disk.uid, "U");
+	w->offers = true;
+	run(w, 1);
+	w->offers = false;
+	w->stalled = true;
+	w->survey = hung_server();
+	if (with_a_write)
+		said(w, RECV_SAID_UNANSWERED, 0, NULL);
+}
+
+static void test_multipath_without_writes_times_out(void **state)
+{
+	struct world w;
+
+	server_hangs(&w, false);
+	run(&w, 60);
+	assert_int_equal(w.saved, RECV_S_TIMED_OUT);
+	assert_int_equal(w.n_surveys, 0);
+	end(&w);
+}
+
+static void test_only_path_remembers_its_writes_until_their_server_answers(void **state)
+{
+	struct world w;
+
+	server_hangs(&w, true);
+	w.survey = (struct recv_survey){ 0 };
+	run(&w, 60);
+	said(&w, RECV_SAID_LOGGED_IN, 0, "n2");
+	assert_int_equal(w.saved, RECV_S_TIMED_OUT);
+	assert_true(w.writes_pending);
+	said(&w, RECV_SAID_LOGGED_IN, 0, "n1");
+	assert_false(w.writes_pending);
+	end(&w);
+}
+
 static void test_multipath_timeout_waits_for_the_fencing(void **state)
 {
 	struct world w;
 
-	begin(&w, 60, RECV_S_NORMAL, false);
-	strcpy(w.offer.origin.disk.uid, "U");
-	w.offers = true;
-	run(&w, 1);
-	w.offers = false;
-	w.stalled = true;
-	w.survey = hung_server();
+	server_hangs(&w, true);
 	run(&w, 50);
 	assert_int_equal(w.n_surveys, 0);
 	run(&w, 100);
@@ -410,8 +460,13 @@ static void test_multipath_timeout_waits_for_the_fencing(void **state)
 	assert_in_range(w.n_surveys, 2, 100);
 	assert_int_equal(w.kernel, RECV_ASK_DETACH);
 	done.standing = true;
+	node.heard_ms = 999;
+	run(&w, 5);
+	assert_int_equal(w.kernel, RECV_ASK_DETACH);
+	node.heard_ms = w.now;
 	run(&w, 5);
 	assert_int_equal(w.saved, RECV_S_TIMED_OUT);
+	assert_false(w.writes_pending);
 	end(&w);
 }
 
@@ -428,6 +483,9 @@ int main(void)
 		cmocka_unit_test(test_failure_is_final),
 		cmocka_unit_test(test_fence_after_the_upgrade_of_the_server),
 		cmocka_unit_test(test_multipath_verdicts),
+		cmocka_unit_test(test_multipath_ignores_what_fenced_heard_before_the_login),
+		cmocka_unit_test(test_multipath_without_writes_times_out),
+		cmocka_unit_test(test_only_path_remembers_its_writes_until_their_server_answers),
 		cmocka_unit_test(test_multipath_timeout_waits_for_the_fencing),
 		cmocka_unit_test(test_end),
 	};

@@ -6,10 +6,12 @@
  *
  * `up` never waits for the kernel to take a reply. The kernel may read none until it has sent a request: its timeout handler
  * holds the lock of a slow request, which the reply needs, while it waits for the sender.
+ * Nor may `down` wait for long: the server reads no request while it waits to send. So the kernel's socket has room for all replies.
  */
 #include "config.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -24,7 +26,8 @@
 
 #define SIZE ((RECV_REQUEST_KIB + 64u) * 1024)
 #define SHARE (64u * 1024) /* less data is not worth waking the next connection's thread */
-#define SOCKET_BYTES (2 * 1024 * 1024)
+#define REQUESTS_ROOM (2 * 1024 * 1024) /* in the kernel's socket */
+#define REPLIES_ROOM (INT_MAX / 2) /* the most there is; only the kernel's unanswered reads can fill it */
 #define POLL_NS 100000u /* a server on a fast link answers a small request in this time */
 #define STAND_BY_MS 10 /* after this time `down` receives again: `up` may be stuck in a send */
 #define IDLE_MS 1000 /* so often an idle pump looks whether a flush is due */
@@ -433,15 +436,14 @@ static void *up(void *data)
 
 static int open_pair(struct recv_pumps *p)
 {
-	static const int bytes = SOCKET_BYTES;
 	int fds[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
 		return -errno;
-	for (unsigned i = 0; i < 2; i++)
-		(void)setsockopt(fds[i], SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes));
 	p->kernel = fds[0];
 	p->given = fds[1];
+	(void)setsockopt(p->kernel, SOL_SOCKET, SO_SNDBUFFORCE, &(int){ REPLIES_ROOM }, sizeof(int));
+	(void)setsockopt(p->given, SOL_SOCKET, SO_SNDBUFFORCE, &(int){ REQUESTS_ROOM }, sizeof(int));
 	(void)pthread_mutex_init(&p->reading, NULL);
 	(void)sem_init(&p->writing, 0, 1);
 	(void)pthread_mutex_init(&p->lock, NULL);

@@ -193,6 +193,28 @@ static void test_every_byte_arrives_while_keys_change(void **state)
 	end();
 }
 
+/* The kernel reads no reply until it has sent its writes, and the server reads no request while it waits to send. */
+static void test_writes_pass_while_the_kernel_reads_no_reply(void **state)
+{
+	static uint8_t buf[NBD_SIMPLE_BYTES + LARGEST];
+	const unsigned reads = 32, writes = 8;
+
+	begin(1, false);
+	if (setsockopt(kernel.fd, SOL_SOCKET, SO_SNDBUFFORCE, &(int){ 4096 }, sizeof(int)) < 0) { /* needs CAP_NET_ADMIN */
+		end();
+		skip();
+	}
+	assert_int_equal(setsockopt(kernel.fd, SOL_SOCKET, SO_SNDTIMEO, &(struct timeval){ .tv_sec = WAIT_MS / 1000 },
+				 sizeof(struct timeval)),
+		0);
+	for (unsigned i = 0; i < reads + writes && !n_bad; i++)
+		send_request((struct nbd_request){ .type = i < reads ? NBD_READ : NBD_WRITE, .length = LARGEST });
+	assert_int_equal(n_bad, 0);
+	for (unsigned i = 0; i < reads + writes; i++)
+		assert_int_equal(get(&kernel, buf, NBD_SIMPLE_BYTES + (i < reads ? LARGEST : 0)), 0);
+	end();
+}
+
 static void test_unflushed_writes_are_known(void **state)
 {
 	begin(2, true);
@@ -436,6 +458,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_every_byte_arrives_while_keys_change),
+		cmocka_unit_test(test_writes_pass_while_the_kernel_reads_no_reply),
 		cmocka_unit_test(test_unflushed_writes_are_known),
 		cmocka_unit_test(test_removal_leaves_nothing_unflushed),
 		cmocka_unit_test(test_write_through),

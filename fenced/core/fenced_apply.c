@@ -53,7 +53,6 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	/* Its fenced may have started before the fencing ended, after a reboot that nobody saw. */
 	if (d->proto >= 2)
 		n->standing = false;
-	n->heard_ms = d->now_ms;
 	n->boot = m->boot;
 	n->wait_ms = m->wait_ms;
 	fdom_services_set(d, n, m->services, m->left);
@@ -198,8 +197,11 @@ static int on_external(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 
 	if (!n)
 		return -ENOSPC;
-	/* The sender hung, and the node was started again meanwhile; or its loss was dealt with already. */
-	if ((m->incarnation && m->incarnation != n->incarnation) || is_dealt_with(d, n, m))
+	/* The sender hung, and the node was started again meanwhile. */
+	if (m->incarnation && m->incarnation != n->incarnation)
+		return 0;
+	n->heard_ms = d->now_ms;
+	if (is_dealt_with(d, n, m))
 		return 0;
 	/* Not lost yet: its coming loss is the one that this fencing answers. */
 	n->external = n->v.state == FDOM_V_NONE && n->present;

@@ -179,7 +179,7 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 	o->has_services = n->services != 0;
 	o->left = n->left;
 	o->storage_stopped = n->stopped_serving || (n->member && n->present && !n->serves);
-	o->heard_ms = n->heard_ms;
+	o->heard_ms = n->heard_ms ? n->heard_ms : 1;
 	o->watchdog_ms = n->member || n->v.state != FDOM_V_NONE ? fdom_lease_wait(d, n) : 0;
 	o->attempts_ok = n->attempts_ok;
 	o->attempts_failed = n->attempts_failed;

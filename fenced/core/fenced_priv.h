@@ -91,7 +91,7 @@ struct fdom_node {
 	uint64_t cut_seq;	/* ... which no victim up to this number can reach; told again for each newcomer */
 	bool returned;		/* not replicated: its corosync has been back since its last fencing */
 	uint32_t attempts_ok, attempts_failed;	/* not replicated: to fence it; for metrics */
-	uint64_t heard_ms;	/* not replicated: when its last storage report, join or fencing arrived */
+	uint64_t heard_ms;	/* not replicated: when its last storage report or fencing arrived */
 	uint64_t here_ms;	/* not replicated: since when it is present */
 	uint64_t yield_ms;	/* not replicated: when the master's patience with that ends */
 	uint64_t boot;		/* from its last JOIN */

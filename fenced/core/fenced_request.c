@@ -174,7 +174,7 @@ static void about_node(struct fdom *d, const struct clu_request *r, const Hawser
 	snprintf(why, sizeof(why), "%s (asked for on %s)", *q->why ? q->why : "no reason given", fdom_name(d, d->self));
 	m.why = kind == HAWSER__FDOM_KIND__FDOM_VICTIM ? why : q->why;
 	m.power = q->power;
-	m.returned = n && n->returned;
+	m.returned = n && (n->returned || q->seen_ms > n->heard_ms);
 	m.done_us = d->wall_us;
 	fdom_send(d, &m);
 }

@@ -123,6 +123,11 @@ static void start_job(struct recv *r, enum recv_ask what, struct clu_out *out)
 
 static void time_out(struct recv *r, struct clu_out *out)
 {
+	if (r->record.writes_pending && *r->record.origin.disk.uid)
+		clu_out_note(out, CLU_WARNING, "gnbd.multipath", r->name, "", "",
+			"its server may still carry out the writes that fail now; unless it was fenced or restarted, fence it "
+			"before the disk is used through another server",
+			NULL);
 	enter(r, RECV_S_TIMED_OUT, "requests fail until the server is back", out);
 }
 

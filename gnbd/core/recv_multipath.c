@@ -3,17 +3,14 @@
 
 #include "clu_lost.h"
 
-static bool stopped_or_fenced(const Hawser__FencedNews *news, const Hawser__FencedNode *node)
-{
-	return !node->victim && (node->storage_stopped || clu_lost_is_off(news, node->nodeid));
-}
-
-/* What fenced heard before the login is out of date: the server has started again where fenced does not hear it. */
 bool recv_multipath_server_ended(const Hawser__FencedNews *news, const char *server, uint64_t login_ms)
 {
 	const Hawser__FencedNode *node = news && news->quorate ? clu_lost_find_node(news, server) : NULL;
 
-	return node && stopped_or_fenced(news, node) && (!node->heard_ms || node->heard_ms >= login_ms);
+	if (!node || node->victim || !(node->storage_stopped || clu_lost_is_off(news, node->nodeid)))
+		return false;
+	/* A server may have started again outside of the cluster. COMPAT: a fenced of an earlier release tells no time. */
+	return node->present || node->heard_ms >= login_ms || !node->heard_ms;
 }
 
 /* NULL: nothing speaks against a request to fence it. */
@@ -23,8 +20,6 @@ static const char *why_not_fence(const struct recv_survey *s, const Hawser__Fenc
 		return "its fencing is under way; see 'fence_tool ls'";
 	if (server->nodeid == s->news->nodeid)
 		return "it is this node; start its gnbd_serv again";
-	if (stopped_or_fenced(s->news, server))
-		return "it has served without this node's fenced hearing of it; check its cluster network, or run fence_node";
 	if (!s->news->joined)
 		return "this node is not in the fence domain; run 'fence_tool join', or fence_node";
 	return s->other_path_works ? NULL : "no other path works either; check this node's network, and the other servers";
@@ -37,7 +32,7 @@ enum recv_give_up recv_multipath_judge(const struct recv_survey *s, const char *
 	if (!s->other_path || s->no_fenced || recv_multipath_server_ended(s->news, server, login_ms))
 		return RECV_FAIL_REQUESTS;
 	if (!s->news || !s->news->quorate) {
-		*ret_why = "this node has no quorum, or its fenced does not answer; see 'fence_tool ls'";
+		*ret_why = "this node has no quorum, or its fenced is down or does not answer; see 'fence_tool ls'";
 		return RECV_KEEP_WAITING;
 	}
 	node = clu_lost_find_node(s->news, server);

@@ -16,7 +16,7 @@
 struct recv_survey {
 	bool other_path; /* this node imports the disk from another server too */
 	bool other_path_works;
-	bool no_fenced; /* runs on this node */
+	bool no_fenced; /* has run on this node since it booted */
 	Hawser__FencedNews *news; /* NULL: fenced does not answer, or was not asked */
 };
 

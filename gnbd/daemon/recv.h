@@ -126,6 +126,7 @@ struct recv_device {
 	struct nbd_kernel *kernel;
 	int event; /* when it is readable, call recv_device_poll() */
 	bool named; /* the kernel shows the device's backend */
+	bool unsaved; /* the state file is behind `s` */
 	bool kernel_has_socket; /* and has not called it dead yet */
 	struct recv_pumps pumps;
 	uint64_t n_received; /* at the last look */

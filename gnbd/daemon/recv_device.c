@@ -281,10 +281,13 @@ static void look(struct recv_device *d)
 	const uint64_t before = d->n_received;
 
 	d->n_received = atomic_load(&d->pumps.n_received);
-	if (gone(d))
+	if (gone(d)) {
 		say(d, RECV_SAID_GONE, 0, NULL, 0);
-	else
-		say(d, RECV_SAID_LOOKED, d->n_received == before && recv_pumps_busy(&d->pumps), NULL, 0);
+		return;
+	}
+	if (d->unsaved)
+		d->unsaved = gnbd_state_write(&d->s) < 0;
+	say(d, RECV_SAID_LOOKED, d->n_received == before && recv_pumps_busy(&d->pumps), NULL, 0);
 }
 
 void recv_device_act(struct recv_device *d, enum recv_ask what, const void *data)
@@ -317,6 +320,7 @@ void recv_device_act(struct recv_device *d, enum recv_ask what, const void *data
 		break;
 	case RECV_ASK_SAVE:
 		r = save(d, data);
+		d->unsaved = r < 0;
 		if (r < 0)
 			clu_log(CLU_ERR, "%s: its state file cannot be written (%s); make room in /run", d->s.name, strerror(-r));
 		break;

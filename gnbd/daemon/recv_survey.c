@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_running.h"
 #include "fenced_ask.h"
 #include "recv.h"
 
@@ -56,7 +57,7 @@ static void ask_fenced(struct recv_survey *s, uint32_t deadline_ms)
 {
 	hawser__fenced_news__free_unpacked(s->news, NULL);
 	s->news = NULL;
-	s->no_fenced = fenced_ask("info", NULL, 0, deadline_ms, &s->news, NULL) == -ECONNREFUSED;
+	s->no_fenced = fenced_ask("info", NULL, 0, deadline_ms, &s->news, NULL) == -ECONNREFUSED && !clu_running_ever("fenced");
 }
 
 void recv_survey(struct recv_attempt *a)
@@ -118,6 +119,7 @@ void recv_fence_server(struct recv_attempt *a)
 	q.verb = (char *)"victim";
 	q.node = a->s.node;
 	q.why = why;
+	q.seen_ms = a->s.login_ms;
 	a->error = clu_client_connect("fenced", a->deadline_ms, 0, &c);
 	if (a->error)
 		clu_client_explain("fenced", a->error, &a->why);

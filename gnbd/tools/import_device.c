@@ -64,15 +64,22 @@ static bool is_open(const struct gnbd_state *s)
 	return found;
 }
 
-void import_look(const struct gnbd_state *s, struct import_seen *ret)
+static void in_flight(const struct gnbd_state *s, unsigned *ret_reads, unsigned *ret_writes)
 {
 	char text[64];
-	unsigned reads = 0, writes = 0;
+
+	*ret_reads = *ret_writes = 0;
+	if (gnbd_state_sysfs(s, "inflight", text, sizeof(text)))
+		(void)sscanf(text, "%u %u", ret_reads, ret_writes);
+}
+
+void import_look(const struct gnbd_state *s, struct import_seen *ret)
+{
+	unsigned reads, writes;
 
 	ret->open = is_open(s);
 	ret->connected = gnbd_state_alive(s) && !strcmp(s->state, "normal") && gnbd_state_has_device(s);
-	if (gnbd_state_sysfs(s, "inflight", text, sizeof(text)))
-		(void)sscanf(text, "%u %u", &reads, &writes);
+	in_flight(s, &reads, &writes);
 	ret->pending = reads + writes > 0;
 }
 
@@ -289,7 +296,7 @@ static int remove_orphan(const struct gnbd_state *s)
 static int remove_state(const struct gnbd_state *s, bool override)
 {
 	struct gnbd_state left;
-	unsigned waited = 0;
+	unsigned waited = 0, reads, writes;
 
 	if (!override && is_open(s)) {
 		gnbd_error("cannot remove %s : Device or resource busy; unmount it and end what uses it ('fuser -v "
@@ -297,7 +304,8 @@ static int remove_state(const struct gnbd_state *s, bool override)
 			s->name, s->index);
 		return 1;
 	}
-	if (s->writes_pending && *s->uid)
+	in_flight(s, &reads, &writes);
+	if ((s->writes_pending || writes) && *s->uid)
 		fprintf(stderr, "%s: WARNING %s may still carry out writes to %s that it has not answered; unless it was fenced or "
 				"restarted, run 'fence_node %s' before the disk is used through another server\n",
 			gnbd_program, s->node, s->name, s->node);

@@ -15,13 +15,25 @@
 
 #include "clu_path.h"
 
+static bool lock_path(const char *daemon, char ret[PATH_MAX])
+{
+	return snprintf(ret, PATH_MAX, "%s/%s.pid", clu_path(CLU_PATH_RUN), daemon) < PATH_MAX;
+}
+
+bool clu_running_ever(const char *daemon)
+{
+	char path[PATH_MAX];
+
+	return lock_path(daemon, path) && (access(path, F_OK) == 0 || errno != ENOENT);
+}
+
 bool clu_running(const char *daemon)
 {
 	char path[PATH_MAX];
 	bool held;
 	int fd;
 
-	if ((size_t)snprintf(path, sizeof(path), "%s/%s.pid", clu_path(CLU_PATH_RUN), daemon) >= sizeof(path))
+	if (!lock_path(daemon, path))
 		return false;
 	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)

@@ -7,6 +7,8 @@
 #include <sys/types.h>
 
 bool clu_running(const char *daemon);
+/* It has been started since this node booted: no daemon removes its lock file. */
+bool clu_running_ever(const char *daemon);
 
 /* The process is gone, or a zombie: its parent may be slow to reap it, or another of its threads may hang in the kernel. */
 bool clu_running_ended(pid_t pid);

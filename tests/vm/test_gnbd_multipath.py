@@ -56,8 +56,9 @@ until_true 'gnbd_import -q -i 10.78.0.5 --connections 1'
     # The only path fails a write at its timeout. No other path is added while the hung server has that write.
     run(server, "kill -STOP $(cat hawser/gnbd_serv.pid)")
     run(client, """
-gnbd_monitor 0 2
+gnbd_monitor 0 2 && mount --bind -r hawser/gnbd hawser/gnbd || fail "a state file that cannot be written"
 ! dd if=/dev/zero of=/dev/gnbd/far bs=4k count=1 oflag=direct || fail "a write without a server"
+umount hawser/gnbd; until_true 'grep -q "state=timed out" hawser/gnbd/far'
 gnbd_import -i 10.78.0.4 2>&1 | grep "fence_node 10.78.0.5" && [ ! -e /dev/gnbd/near ] || fail "a second path"
 """)
     run(server, "kill -CONT $(cat hawser/gnbd_serv.pid)")
@@ -73,7 +74,13 @@ dmsetup create --noudevsync both --table "0 8192 multipath 0 0 2 1 $path/far $pa
 type filter hook input priority 0; tcp dport 14567 drop; }; }'""")
     run(client, WRITE % "first")
     run(server, "gnbd_serv -K && nft flush ruleset")
-    run(client, "gnbd_monitor 0 2" + WRITTEN % "first" + "[ ! -e asked ] || fail 'a fencing after an orderly stop'")
+    run(client, """
+fence_tool leave && kill $(cat hawser/fenced.pid) && flock hawser/fenced.pid gnbd_monitor 0 2 || fail "fenced's stop"
+until_true '[ -s rc ] || grep -q "its fenced is down" /var/log/cluster/gnbd_recvd-far.log'
+[ ! -s rc ] || fail "the write has changed its path while fenced was down"
+fenced && fence_tool join -w -t 200 || fail "fenced's start"
+""")
+    run(client, WRITTEN % "first" + "[ ! -e asked ] || fail 'a fencing after an orderly stop'")
 
     run(server, SERVE % "far")
     run(client, """until_true 'grep -q state=normal hawser/gnbd/far'
@@ -91,3 +98,6 @@ until_true '[ -e asked ]'
 """)
     server.kill()
     run(client, ": >off" + WRITTEN % "second")
+
+    run(other, "dmsetup suspend --noudevsync d")
+    assert "fence_node 10.78.0.4" in run(client, WRITE.replace("nbd0", "nbd1") % "third" + "gnbd_import -O -r near 2>&1")

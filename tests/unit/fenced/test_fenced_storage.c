@@ -10,20 +10,28 @@
 static struct fw_world w;
 static uint64_t open_request;
 
+/* Returns its client. */
+static uint64_t request(uint32_t node, const Hawser__FencedRequest *q)
+{
+	const uint64_t client = ++w.next_client;
+	struct clu_event ev = { .type = CLU_EV_REQUEST };
+	uint8_t bytes[64];
+
+	ev.u.request = (struct clu_request){ .client = client, .admin = true, .data = bytes };
+	ev.u.request.len = hawser__fenced_request__pack(q, bytes);
+	fw_feed(&w.n[node], &ev);
+	fw_pump(&w);
+	return client;
+}
+
 static void report(uint64_t cut_seq, uint64_t origin)
 {
 	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
-	struct clu_event ev = { .type = CLU_EV_REQUEST };
-	uint8_t bytes[64];
 
 	q.verb = (char *)"storage";
 	q.cut_seq = cut_seq;
 	q.origin = origin;
-	open_request = ++w.next_client;
-	ev.u.request = (struct clu_request){ .client = open_request, .admin = true, .data = bytes };
-	ev.u.request.len = hawser__fenced_request__pack(&q, bytes);
-	fw_feed(&w.n[SERVER], &ev);
-	fw_pump(&w);
+	open_request = request(SERVER, &q);
 }
 
 static void cut_off(uint32_t victim)
@@ -116,10 +124,38 @@ static void a_dead_servers_last_write_is_waited_for(void **state)
 	assert_null(fw_victim(&w, 3, VICTIM));
 	assert_in_range(w.n[3].news->nodes[SERVER - 1]->heard_ms, w.now_ms - 100, w.now_ms);
 	assert_in_range(w.n[3].news->nodes[VICTIM - 1]->heard_ms, w.now_ms - 100, w.now_ms);
-	assert_in_range(w.n[3].news->nodes[3]->heard_ms, 1, w.now_ms - 5000);
+	assert_int_equal(w.n[3].news->nodes[3]->heard_ms, 1);
 	assert_int_equal(fw_ask(&w, SERVER, "leave", 0, true), 0);
 	fw_crash(&w, SERVER);
 	assert_true(w.n[3].news->nodes[SERVER - 1]->storage_stopped);
+}
+
+static void ask_to_fence(uint64_t seen_ms)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+
+	q.verb = (char *)"victim";
+	q.nodeid = VICTIM;
+	q.seen_ms = seen_ms;
+	(void)request(3, &q);
+}
+
+static void a_node_that_was_seen_after_its_fencing_is_fenced_again(void **state)
+{
+	uint64_t fenced_ms;
+
+	power_is_off_and_the_server_is_waited_for();
+	cut_off(VICTIM);
+	fenced_ms = w.now_ms;
+	fw_advance(&w, 5000);
+	ask_to_fence(fenced_ms - 1);
+	assert_null(fw_victim(&w, 3, VICTIM));
+	assert_int_equal(fw_ask(&w, 1, "external", VICTIM, true), 0);
+	assert_int_equal(fw_ask(&w, 3, "info", 0, true), 0);
+	assert_int_equal(w.n[3].news->nodes[VICTIM - 1]->heard_ms, w.now_ms);
+	fw_advance(&w, 5000);
+	ask_to_fence(w.now_ms);
+	assert_non_null(fw_victim(&w, 3, VICTIM));
 }
 
 static void the_servers_machine_fails(void **state)
@@ -157,6 +193,7 @@ int main(void)
 		CASE(numbers_of_another_state_do_not_count),
 		CASE(the_server_ends),
 		CASE(a_dead_servers_last_write_is_waited_for),
+		CASE(a_node_that_was_seen_after_its_fencing_is_fenced_again),
 		CASE(the_servers_machine_fails),
 		CASE(the_next_master_waits_too),
 		CASE(an_operator_ends_the_wait),

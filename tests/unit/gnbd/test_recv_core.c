@@ -404,8 +404,11 @@ static void test_multipath_ignores_what_fenced_heard_before_the_login(void **sta
 		done.standing = fenced;
 		node.storage_stopped = !fenced;
 		node.heard_ms = after ? LOGIN_MS + 1 : LOGIN_MS - 1;
-		expect_and_reset(&s, after ? RECV_FAIL_REQUESTS : RECV_KEEP_WAITING);
+		expect_and_reset(&s, after ? RECV_FAIL_REQUESTS : RECV_FENCE_SERVER);
 	}
+	node.heard_ms = 1;
+	node.present = node.storage_stopped = true;
+	expect_and_reset(&s, RECV_FAIL_REQUESTS);
 }
 
 /* The login is at 1000 ms. */

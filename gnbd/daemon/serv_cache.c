@@ -16,6 +16,7 @@
 #include "clu_path.h"
 #include "clu_store.h"
 #include "serv_identity.h"
+#include "serv_sysfs.h"
 
 #define CLOSED "closed"
 #define RECORD_MAX 128u
@@ -145,21 +146,33 @@ int serv_cache_lock(struct serv_cache *c, const struct gnbd_spec *spec, const st
 	return r;
 }
 
+/* Its server and its gnbd_flush were killed. The kernel keeps the dirty pages while another program has the device open. */
+static bool flush_abandoned_device(dev_t device)
+{
+	const int fd = serv_sysfs_open(device);
+
+	if (fd < 0)
+		return fd == -ENXIO;
+	(void)fsync(fd); /* a page that fails is not written again, and that export counts as lost already */
+	close(fd);
+	return true;
+}
+
 static bool writes_back_to(const char *status_file, const struct serv_range *range)
 {
 	const int fd = open(status_file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 	struct serv_status s;
-	bool writes;
+	bool overlaps, writes;
 	ssize_t n;
 
 	if (fd < 0)
 		return errno != ENOENT;
 	/* A short file is just being made. One that cannot be read may name any range. */
 	n = read(fd, &s, sizeof(s));
-	writes = (n < 0 || (n == sizeof(s) && atomic_load(&s.dirty) && serv_range_overlap(&s.range, range))) &&
-		 flock(fd, LOCK_SH | LOCK_NB) < 0;
+	overlaps = n == sizeof(s) && atomic_load(&s.dirty) && serv_range_overlap(&s.range, range);
+	writes = (n < 0 || overlaps) && flock(fd, LOCK_SH | LOCK_NB) < 0;
 	close(fd);
-	return writes;
+	return writes || (overlaps && s.device && !flush_abandoned_device(s.device));
 }
 
 static int folder_is_unreadable(const char *path, int error)
@@ -175,6 +188,7 @@ int serv_cache_claim_range(struct serv_cache *c, const struct serv_range *range,
 	int r;
 
 	c->status->range = *range;
+	c->status->device = c->disk->block_device ? c->disk->dev : 0;
 	status_path(&(struct gnbd_disk_facts){ 0 }, "*", pattern);
 	r = glob(pattern, GLOB_NOSORT, folder_is_unreadable, &found);
 	busy = r && r != GLOB_NOMATCH;

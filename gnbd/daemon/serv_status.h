@@ -24,6 +24,7 @@ struct serv_status {
 	_Atomic uint64_t size; /* of the export */
 	struct gnbd_writers writers; /* under the lock of struct serv_cache */
 	struct serv_range range; /* set before dirty */
+	dev_t device; /* likewise; 0: the disk is a file */
 };
 
 /* NULL: it cannot be mapped. */

@@ -3,7 +3,9 @@
 
 #include "serv_sysfs.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,4 +48,19 @@ uint64_t serv_sysfs_number(dev_t dev, const char *name)
 uint64_t serv_sysfs_start(dev_t dev)
 {
 	return serv_sysfs_number(dev, "start") * SECTOR;
+}
+
+int serv_sysfs_open(dev_t dev)
+{
+	char path[PATH_MAX], folder[PATH_MAX];
+	int fd;
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u", major(dev), minor(dev));
+	if (!realpath(path, folder))
+		return errno == ENOENT ? -ENXIO : -errno;
+	snprintf(path, sizeof(path), "/dev%s", strrchr(folder, '/'));
+	for (char *slash = path; (slash = strchr(slash, '!')) != NULL;) /* as in cciss!c0d0 */
+		*slash = '/';
+	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	return fd < 0 ? -errno : fd;
 }

@@ -13,5 +13,7 @@ bool serv_sysfs_read(dev_t dev, const char *name, char *ret, size_t size);
 uint64_t serv_sysfs_number(dev_t dev, const char *name);
 /* The first byte of a partition on its disk; 0 for any other device. */
 uint64_t serv_sysfs_start(dev_t dev);
+/* Opens a block device for reading, by its name in sysfs. A descriptor or negative errno; -ENXIO: the device is gone. */
+int serv_sysfs_open(dev_t dev);
 
 #endif

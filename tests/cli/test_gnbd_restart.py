@@ -467,4 +467,16 @@ def test_device_that_still_writes_back_holds_up_an_overlapping_export():
         assert tool.wait(60) == 0 and connect("overlap").pread(512, 0) == b"B" * 512
 
 
+def test_device_without_a_flusher_is_written_back_before_an_overlapping_export():
+    path = image("abandoned")
+    with loop(path) as first, loop(path) as second, open(first, "rb"):
+        with server() as process:
+            export("x", first, "-c")
+            connect("x").pwrite(b"B" * 4096, 0)
+            os.kill(flusher(process), signal.SIGKILL)
+        with server():
+            export("overlap", second)
+            assert connect_from("127.0.0.2", "overlap").pread(512, 0) == b"B" * 512
+
+
 run_tests(globals())

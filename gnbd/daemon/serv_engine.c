@@ -121,11 +121,21 @@ static void act_allow(struct serv_engine *e, const char *node)
 
 /* ---- clients that connect again ---- */
 
+/* A node has one import of each name. One with another id was removed, or belongs to an earlier boot. */
+static bool replaces(const struct serv_session *s, const struct serv_session *old)
+{
+	if (!old->export || strcmp(old->client, s->client))
+		return false;
+	if (!strcmp(old->import, s->import))
+		return old->generation < s->generation;
+	return !s->e->cfg.standalone && *old->import && !strcmp(old->export->spec.name, s->login_name);
+}
+
 /* What the client sends again must not be overtaken by what its dead connection has left here. */
 static struct serv_session *earlier(const struct serv_session *s)
 {
 	for (struct serv_session *o = s->e->sessions; o; o = o->next)
-		if (o->export && !strcmp(o->import, s->import) && o->generation < s->generation && !strcmp(o->client, s->client))
+		if (replaces(s, o))
 			return o;
 	return NULL;
 }
@@ -173,7 +183,7 @@ static void act_take(struct serv_engine *e, uint64_t id, const struct gnbd_take 
 	s->generation = t->generation;
 	s->knows_epoch = t->knows_epoch;
 	for (struct serv_session *o = e->sessions; o; o = o->next)
-		if (o->export && !strcmp(o->import, s->import) && o->generation < s->generation && !strcmp(o->client, s->client))
+		if (replaces(s, o))
 			serv_cut(o);
 	s->take_id = id;
 	tell_takers(e);

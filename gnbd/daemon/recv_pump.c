@@ -6,7 +6,7 @@
  *
  * `up` never waits for the kernel to take a reply. The kernel may read none until it has sent a request: its timeout handler
  * holds the lock of a slow request, which the reply needs, while it waits for the sender.
- * Nor may `down` wait for long: the server reads no request while it waits to send. So the kernel's socket has room for all replies.
+ * Nor may `down` wait for long: the server reads no request while it waits to send. So all replies fit in the kernel's socket.
  */
 #include "config.h"
 

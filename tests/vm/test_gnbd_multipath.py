@@ -100,7 +100,8 @@ until_true '[ -e asked ]'
     run(client, ": >off" + WRITTEN % "second")
 
     run(other, "dmsetup suspend --noudevsync d")
-    assert "fence_node 10.78.0.4" in run(client, WRITE.replace("nbd0", "nbd1") % "third" + "gnbd_import -O -r near 2>&1")
+    run(client, WRITE.replace("nbd0", "nbd1") % "third")
+    assert "fence_node 10.78.0.4" in run(client, "gnbd_import -O -r near 2>&1")
     # A new import from the same server waits for that write too.
     assert "waits for an earlier write" in run(client, "! gnbd_import -i 10.78.0.4 2>&1")
     run(other, "dmsetup resume --noudevsync d")

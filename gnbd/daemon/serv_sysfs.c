@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
@@ -53,6 +54,7 @@ uint64_t serv_sysfs_start(dev_t dev)
 int serv_sysfs_open(dev_t dev)
 {
 	char path[PATH_MAX], folder[PATH_MAX];
+	struct stat st;
 	int fd;
 
 	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u", major(dev), minor(dev));
@@ -62,5 +64,10 @@ int serv_sysfs_open(dev_t dev)
 	for (char *slash = path; (slash = strchr(slash, '!')) != NULL;) /* as in cciss!c0d0 */
 		*slash = '/';
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	return fd < 0 ? -errno : fd;
+	if (fd < 0)
+		return -errno;
+	if (fstat(fd, &st) == 0 && S_ISBLK(st.st_mode) && st.st_rdev == dev)
+		return fd;
+	close(fd);
+	return -ENODEV;
 }

@@ -185,6 +185,19 @@ def test_cut_partition_and_one_way(lab, nodes):
     lab.heal()
 
 
+def test_a_deaf_node_is_still_heard(lab, nodes):
+    def echo_requests(node):
+        return node.run("awk", '/^Icmp: [0-9]/ { print $c } /^Icmp: I/ { while ($++c != "InEchos"); }',
+                        "/proc/net/snmp", check=True).out
+
+    n1, n2, n3 = nodes
+    assert pings(n1, n2.address()) and pings(n2, n1.address())  # both now know the other's MAC address
+    before = echo_requests(n1), echo_requests(n2)
+    lab.deafen(n1)
+    assert not pings(n1, n2.address()) and not pings(n2, n1.address()) and pings(n2, n3.address())
+    assert echo_requests(n1) == before[0] and echo_requests(n2) != before[1]
+
+
 def test_corosync_forms_loses_and_regains_a_member(lab, nodes):
     def members(node):
         out = node.run("corosync-quorumtool", "-l").out

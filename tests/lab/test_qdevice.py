@@ -2,24 +2,16 @@
 """A pair with corosync-qnetd as its third vote survives the loss of each of the three machines."""
 import json
 import os
-import subprocess
 import time
 
 import pytest
-from hawserlab import lab_cluster, lab_conf, lab_state, lab_witness, wait_for
+from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
+from hawserlab.lab_qnetd import QDEVICE, start_qnetd
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager")
 W = "service:w"
 LONG = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")), reason="release tier: HAWSER_VM_ROUNDS=1")
-QDEVICE = '<qdevice host="10.77.2.101" tls="off"/>'  # in the namespace of the BMCs
 TWO_NODE = '<cman two_node="1" expected_votes="1"/>'
-
-
-def start_qnetd(lab):
-    argv = ["corosync-qnetd", "-f", "-s", "off", "-l", "10.77.2.101", "-S",
-            "lock_file={0}/qnetd.pid,local_socket_file={0}/qnetd.sock".format(lab.folder)]
-    return subprocess.Popen(lab_state.in_cgroup(lab.helper_cgroup, lab_state.in_netns(lab.bmc_ns, argv)),
-                            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 
 def wait_status(cluster, *lines):

@@ -10,20 +10,14 @@ import signal
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
-from hawserlab.lab_release import stage_of
+from hawserlab.lab_release import INSTALLED, install, stage_of
 
 pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clusvcadm"),
               pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="long: set HAWSER_VM_ROUNDS")]
 
 # Per release: a resource whose agent is on no node, if that release ran the rest of such a service.
 RELEASES = {"885a946": '<oradg name="x"/>', "cbf176f": ""}
-INSTALLED = "/etc/hawser-installed"  # on each node's disk: a link to the installation that it boots
 RUNNING = ("a", "b", "c")
-
-
-def install(node, stage):
-    os.symlink(stage, node.path(INSTALLED + ".new"))
-    os.replace(node.path(INSTALLED + ".new"), node.path(INSTALLED))
 
 
 @pytest.fixture(name="cluster", params=RELEASES)

@@ -6,6 +6,7 @@ import os
 import time
 import xml.etree.ElementTree as ElementTree
 
+from . import lab_systemd
 from .lab_bmc import PASSWORD
 from .lab_conf import CLUSTER_CONF, LVS_CF, WITNESS
 from .lab_lab import TOP, Lab
@@ -86,6 +87,8 @@ class Cluster:
         node.write("/etc/cluster/keys/corosync.key", key, 0o400)
         for k in range(1, len(node.lab.nodes) + 1):
             node.write("/etc/cluster/bmc-pw-n%d" % k, "#!/bin/sh\necho %s\n" % PASSWORD, 0o700)
+        if node.lab.systemd:
+            lab_systemd.enable(node, "hawser.target")
         if lvs:
             node.write(LVS_CF, lvs)
         for name in scripts:

@@ -2,12 +2,14 @@
 """Shared storage: a loop device of the machine, which all nodes see. The nodes share the kernel's cache too, so a
 crash loses what a program holds in its own memory, and nothing that the program has written."""
 import contextlib
+import glob
 import os
 import pathlib
 import subprocess
 from typing import Iterator
 
 from .lab_node import Node
+from .lab_state import LabError
 
 MY_CNF = """[mysqld]
 datadir=%s/data
@@ -73,3 +75,23 @@ def make_mysql(content: str, mountpoint: str) -> None:
     run("mariadb-install-db", *options, "--skip-test-db", "--auth-root-authentication-method=normal")
     run("mariadbd", *options, "--bootstrap", text=SCHEMA)
     run("chown", "-R", "mysql:mysql", content + "/data")
+
+
+def postgres_program(name: str) -> str:
+    programs = max(glob.glob("/usr/lib/postgresql/*/bin"), default="")
+    if not programs:
+        raise LabError("PostgreSQL is not installed: apt-get install postgresql")
+    return programs + "/" + name
+
+
+def make_postgres(content: str) -> None:
+    """A data folder with the table sold, open to the public network."""
+    data = content + "/data"
+    run("install", "-d", "-o", "postgres", data)
+    run("runuser", "-u", "postgres", "--", postgres_program("initdb"), "-N", "-A", "trust", "--no-locale", data)
+    with open(data + "/postgresql.conf", "a", encoding="ascii") as f:
+        f.write("shared_buffers=8MB\nmax_wal_size=64MB\nmin_wal_size=32MB\n")
+    with open(data + "/pg_hba.conf", "a", encoding="ascii") as f:
+        f.write("host all all 10.77.0.0/24 trust\n")
+    run("runuser", "-u", "postgres", "--", postgres_program("postgres"), "--single", "-D", data, "postgres",
+        text="CREATE TABLE sold (n INT PRIMARY KEY);\n")

@@ -5,7 +5,7 @@ import os
 import shutil
 import sys
 
-from . import lab_state
+from . import lab_state, lab_systemd
 from .lab_bmc import Bmc
 from .lab_net import MANAGEMENT, PRIVATE, PUBLIC, Switch, address
 from .lab_node import HERE, Node
@@ -22,9 +22,10 @@ class Lab:
     stage       folder of a staged installation: its sbin and bin come first in every node's PATH
     show        further folders the nodes must see although they lie below /tmp, /run or /dev/shm
     boot_delay  seconds between power-on by a BMC and boot; who presses the button need not wait
+    systemd     pid 1 of each node is systemd, and the units of STAGE are installed; else a boot script runs
     """
 
-    def __init__(self, nodes=3, name=None, stage=None, show=(), boot_delay=0.0):
+    def __init__(self, nodes=3, name=None, stage=None, show=(), boot_delay=0.0, systemd=False):
         if os.geteuid() != 0:
             raise LabError("the lab makes namespaces and needs root: run it with sudo")
         for program in ("ipmi_sim", "nft", "ip", "unshare", "nsenter"):
@@ -35,6 +36,7 @@ class Lab:
         self.name = name or "t%d-%d" % (os.getpid(), next(_serial))
         self.folder = os.path.join(lab_state.BASE, self.name)
         self.stage = stage
+        self.systemd = systemd
         self._claim()
         lab_state.guard(self.name)
         try:
@@ -68,6 +70,8 @@ class Lab:
         show = [d for d in dict.fromkeys(os.path.realpath(s) for s in show) if _is_volatile(d)]
         for node in self.nodes:
             node.create(self.stage, show, boot_delay)
+            if self.systemd and self.stage and os.path.isdir(self.stage):
+                lab_systemd.install_units(node, self.stage)
             node.bmc = Bmc(self, node)
             node.bmc.start()
 
@@ -80,6 +84,7 @@ class Lab:
         if not os.path.exists(self.folder + "/count"):
             raise LabError("no lab named %s is running: ./demo --keep starts one" % name)
         self.stage = read_file(self.folder + "/stage") or None
+        self.systemd = 'SYSTEMD="yes"' in read_file(self.folder + "/n1/node.env")
         self.helper_cgroup = make_cgroup(name, "lab")
         self.switch = Switch(self.folder)
         self.nodes = [Node(self, k + 1) for k in range(int(read_file(self.folder + "/count")))]
@@ -124,6 +129,10 @@ class Lab:
         """partition([n1], [n2, n3]): those groups no longer hear each other, public and private."""
         self.switch.partition([[getattr(n, "name", n) for n in g] for g in groups])
 
+    def deafen(self, node):
+        """NODE no longer hears the others, public and private; they still hear it."""
+        self.switch.drop([(other.name, node.name) for other in self.nodes if other is not node])
+
     def heal(self):
         self.switch.heal()
 
@@ -135,6 +144,8 @@ class Lab:
             for name in ("console", "power.log"):
                 write_file(os.path.join(to, name), read_file(os.path.join(node.folder, name)))
             shutil.copytree(node.disk + "/var/log/cluster", to, dirs_exist_ok=True)
+            if self.systemd:
+                lab_systemd.save_journal(node, os.path.join(to, "journal"))
 
     def keep(self):
         """The lab outlives this process; whoever calls remove_lab() ends it."""

@@ -11,6 +11,7 @@ import signal
 import subprocess
 import tempfile
 
+from . import lab_systemd
 from .lab_net import NETWORKS, PRIVATE, PUBLIC, address
 from .lab_state import (PATIENCE, LabError, cgroup_pids, in_cgroup, make_cgroup, read_file, run_checked,
                         wait_for, walk_pids, write_file)
@@ -41,20 +42,23 @@ class Node:
         for d in ("etc", "var", "work-etc", "work-var"):
             os.makedirs(self.disk + "/" + d)
         for d in OPAQUE:
-            os.makedirs(self.disk + "/" + d)
-            os.setxattr(self.disk + "/" + d, "trusted.overlay.opaque", b"y")
+            lab_systemd.make_opaque(self.disk + "/" + d)
         os.makedirs(self.disk + "/etc/hawser-lab")
         self.write("/etc/hostname", self.name + "\n")
         self.write("/etc/hosts", self.lab.hosts())
         self.write("/etc/resolv.conf", "")
-        shutil.copy(HERE + "/node_boot.sh", self.disk + "/etc/rc.local")
+        if self.lab.systemd:
+            lab_systemd.prepare(self)
+        else:
+            shutil.copy(HERE + "/node_boot.sh", self.disk + "/etc/rc.local")
         values = {"NAME": self.name, "ID": self.number, "SWITCH_NS": self.lab.switch.ns, "CGROUP": self.cgroup,
                   "HELPER_CGROUP": self.lab.helper_cgroup, "LIB": HERE, "RINGS": " ".join(map(str, NETWORKS)),
-                  "STAGE": stage or "", "SHOW": " ".join(show)}
+                  "STAGE": stage or "", "SHOW": " ".join(show), "SYSTEMD": "yes" if self.lab.systemd else ""}
         write_file(self.folder + "/node.env", "".join('%s="%s"\n' % pair for pair in values.items()))
         write_file(self.folder + "/generation", "0\n")
         write_file(self.folder + "/power", "0\n")
         self.set_boot_delay(boot_delay)
+        self.set_off_delay(0)
 
     def attach(self):
         """Take control of a node that another process made."""
@@ -90,6 +94,10 @@ class Node:
         """Firmware self-test: time between power-on by the BMC and boot."""
         write_file(self.folder + "/boot_delay", "%g\n" % seconds)
 
+    def set_off_delay(self, seconds):
+        """A slow BMC: it accepts the command at once, and cuts the power so much later."""
+        write_file(self.folder + "/off_delay", "%g\n" % seconds)
+
     def bmc_says_on(self):
         return read_file(self.folder + "/power").strip() == "1"
 
@@ -101,7 +109,9 @@ class Node:
         return None
 
     def is_up(self):
-        return self.pid() is not None
+        """It runs, and under systemd it takes commands."""
+        pid = self.pid()
+        return bool(pid) and (not self.lab.systemd or os.path.exists("/proc/%d/root/run/systemd/private" % pid))
 
     def boots(self):
         return int(read_file(self.disk + "/var/lib/boot-count", "0"))
@@ -155,7 +165,7 @@ class Node:
         path = "/usr/sbin:/usr/bin:/sbin:/bin"
         if self.lab.stage:
             path = "%s/sbin:%s/bin:%s" % (self.lab.stage, self.lab.stage, path)
-        return in_cgroup(self.cgroup, ["nsenter", "-t", str(pid), "-m", "-u", "-i", "-n", "-p", "-r", "-w", "--",
+        return in_cgroup(self.cgroup, ["nsenter", "-t", str(pid), "-m", "-u", "-i", "-n", "-p", "-C", "-r", "-w", "--",
                                        "env", "PATH=" + path, "LANG=C.UTF-8", "HOME=/root"] + list(argv))
 
     def run(self, *argv, timeout=10.0, text=None, check=False):

@@ -38,6 +38,14 @@ for d in etc var; do
 	mount -n -t overlay overlay -o "lowerdir=/$d,upperdir=$dir/disk/$d,workdir=$dir/disk/work-$d" "/$d" ||
 		fail "no overlay on /$d"
 done
+if [ -n "$SYSTEMD" ]; then
+	d=/lib/systemd/system
+	mount -n -t overlay overlay -o "lowerdir=$d,upperdir=$dir/disk$d,workdir=$dir/disk/work-units" $d ||
+		fail "no overlay on $d"
+	# systemd makes links such as /dev/log, which must not appear on the machine.
+	mount -n -t overlay overlay -o "lowerdir=/dev,upperdir=$dir/disk/dev,workdir=$dir/disk/work-dev" /mnt &&
+		mount -n --bind /dev/pts /mnt/pts && mount -n --move /mnt /dev || fail "no overlay on /dev"
+fi
 
 # Volatile folders. What must stay visible below them (source and build tree) is bound into the new tmpfs before it
 # is moved into place.
@@ -75,6 +83,7 @@ count=0
 [ -e /var/lib/boot-count ] && read -r count </var/lib/boot-count
 # In one move: others read it at any moment.
 echo $((count + 1)) >/var/lib/boot-count.new && mv /var/lib/boot-count.new /var/lib/boot-count
+[ -z "$SYSTEMD" ] || exec unshare --cgroup "$BASH" "$LIB/node_systemd.sh" "$pid"
 echo "$pid" >&8
 exec 8>&-
 if [ -x /etc/rc.local ]; then

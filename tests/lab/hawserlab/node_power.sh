@@ -6,8 +6,10 @@
 #	node_power.sh NODEDIR get power | get boot
 #	node_power.sh NODEDIR set power 0|1 | set reset 1 | set shutdown 1 | set boot X | set identify X
 #	node_power.sh NODEDIR crash		current gone, BMC still says on; prints when the cables went
+#	node_power.sh NODEDIR watchdog		a reset by the node's own watchdog
 #	node_power.sh NODEDIR start		somebody presses the button: on, whatever the BMC said, without a self-test
 #	node_power.sh NODEDIR run GENERATION [DELAY]	(internal) the machine itself, from power-on to power-off
+#	node_power.sh NODEDIR off-after SECONDS	(internal) a slow BMC: NODEDIR/off_delay is not 0
 #
 # NODEDIR/power	0 or 1, the BMC's own word; NODEDIR/power.log its record; NODEDIR/generation counts power changes: a
 # machine whose generation has passed must not come up any more.
@@ -56,18 +58,31 @@ power_off() {
 	rm -f "$dir/pid" "$dir/up"
 }
 
-# The machine must not inherit the BMC's sockets nor our lock: everything above stderr is closed.
-power_on() { # [DELAY]: in place of that of the self-test
-	local g fd
-	new_generation
-	read -r g <"$dir/generation"
+# Runs this program again in the background. It must not inherit the BMC's sockets nor our lock: everything above stderr
+# is closed.
+detach() {
+	local fd
 	(
 		for fd in /proc/self/fd/*; do
 			fd=${fd##*/}
 			[ "$fd" -gt 2 ] && eval "exec $fd>&-"
 		done
-		exec setsid "$BASH" "$0" "$dir" run "$g" "$@" </dev/null >>"$dir/console" 2>&1
+		exec setsid "$BASH" "$0" "$dir" "$@" </dev/null >>"$dir/console" 2>&1
 	) &
+}
+
+power_on() { # [DELAY]: in place of that of the self-test
+	local g
+	new_generation
+	read -r g <"$dir/generation"
+	detach run "$g" "$@"
+}
+
+switch_off() {
+	locked
+	power_off || exit 1
+	echo 0 >"$dir/power"
+	say "power off done"
 }
 
 run_machine() {
@@ -93,6 +108,13 @@ run_machine() {
 			say "machine does not boot, see $dir/console"
 			exit 1
 		fi
+		# The kernel reports a power-off or halt of a pid namespace as SIGINT, and a restart as SIGHUP.
+		if [ "$rc" = 130 ]; then
+			say "machine switched itself off"
+			power_off
+			echo 0 >"$dir/power"
+			exit 0
+		fi
 		say "machine reset itself"
 		cut_power
 		rm -f "$dir/pid" "$dir/up"
@@ -108,10 +130,17 @@ case "$1${2:+ $2}${3:+ $3}" in
 "get boot") echo boot:default ;;
 "set power 0" | "set shutdown 1")
 	say "power off requested"
-	locked
-	power_off || exit 1
-	echo 0 >"$dir/power"
-	say "power off done"
+	read -r delay <"$dir/off_delay"
+	if [ "$delay" = 0 ]; then
+		switch_off
+	else
+		detach off-after "$delay"
+	fi
+	;;
+"off-after "*)
+	echo 0 >"$HELPER_CGROUP/cgroup.procs" || exit 1
+	sleep "$2"
+	switch_off
 	;;
 "set power 1")
 	locked
@@ -122,8 +151,8 @@ case "$1${2:+ $2}${3:+ $3}" in
 		power_on
 	fi
 	;;
-"set reset 1")
-	say "reset requested"
+"set reset 1" | watchdog)
+	[ "$1" = watchdog ] && say "watchdog expired" || say "reset requested"
 	locked
 	power_off || exit 1
 	echo 1 >"$dir/power"

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A pair boots under systemd with the units that we ship, and keeps a router through a crash, a reboot and a halt."""
+import os
+import time
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, wait_for
+from hawserlab.lab_lab import TOP
+
+pytestmark = pytest.mark.needs("rgmanager", "lvsd", "lib/systemd/system/hawser.target")
+
+
+@pytest.fixture(name="cluster", scope="module")
+def pair():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', token=3000, post_join_delay=60,
+                                 rm=lab_conf.LVS_SERVICE.replace('autostart="1"', 'autostart="0"'))
+    cluster = lab_cluster.make(2, conf, lvs=lab_conf.sample(TOP, "lvs.cf.sample"), web=3, clients=1, systemd=True)
+    with cluster.lab:
+        cluster.start()
+        cluster.lab.nodes[1].run("clusvcadm", "-e", "lvs", timeout=30, check=True)
+        cluster.watch = cluster.lab.clients[0].watch(lab_conf.URL, interval=0.1)
+        yield cluster
+
+
+def owner_and_standby(cluster):
+    cluster.wait_members()
+    owner = cluster.lab.node(cluster.wait_service().owner)
+    cluster.watch.first_good_after(time.time())
+    return owner, cluster.lab.node(3 - owner.number)
+
+
+def test_the_daemons_run_in_their_units(cluster):
+    for node in cluster.lab.nodes:
+        assert node.run("cat", "/proc/1/comm").out == "systemd\n"
+        assert node.run("systemctl", "is-system-running", "--wait", timeout=120).out == "running\n"
+        assert "/rgmanager.service" in node.run("sh", "-c", "cat /proc/$(pidof -s rgmanager)/cgroup").out
+        assert "Started" in node.run("journalctl", "-u", "fenced").out
+        node.run("touch", "/dev/of-a-node", check=True)
+    assert not os.path.exists("/dev/of-a-node")
+
+
+def test_a_crash_with_a_slow_bmc(cluster):
+    owner, standby = owner_and_standby(cluster)
+    owner.set_off_delay(2)
+    crashed = owner.crash()
+    answer = cluster.watch.first_good_after(crashed)
+    times = {text: when for when, text in owner.bmc.record()}
+    assert times["power off requested"] + 2 <= times["power off done"] < answer.end
+    assert not standby.bmc.offs()
+    owner.set_off_delay(0)
+
+
+@pytest.mark.parametrize("verb", ["reboot", "poweroff"])
+def test_an_orderly_end_moves_the_router_and_fences_nobody(cluster, verb):
+    owner, standby = owner_and_standby(cluster)
+    begun, boots = time.time(), owner.boots()
+    owner.run("systemctl", "--no-block", verb, check=True)
+    cluster.wait_service(owner=standby.name, node=standby)
+    wait_for(lambda: owner.boots() > boots if verb == "reboot" else not owner.bmc_says_on(), "the " + verb, timeout=60)
+    cluster.watch.first_good_after(time.time())
+    assert not owner.bmc.offs(begun) and not standby.bmc.offs(begun)

@@ -26,6 +26,7 @@ libsim_la_SOURCES = \
 	sim/machines/sim_agents.c sim/machines/sim_agents.h \
 	sim/machines/sim_disk.c sim/machines/sim_disk.h \
 	sim/machines/sim_hang.c sim/machines/sim_hang.h \
+	sim/machines/sim_identity.c sim/machines/sim_identity.h \
 	sim/machines/sim_machines.c sim/machines/sim_machines.h \
 	sim/machines/sim_machines_soft.c sim/machines/sim_machines_soft.h \
 	sim/machines/sim_meta.c sim/machines/sim_meta.h \
@@ -43,6 +44,9 @@ libsim_la_SOURCES = \
 	sim/workload/sim_conf_change.c \
 	sim/workload/sim_conf_qdisk.c \
 	sim/workload/sim_conf_rm.c \
+	sim/workload/sim_edit.c sim/workload/sim_edit.h \
+	sim/workload/sim_edit_draw.c \
+	sim/workload/sim_edit_vet.c \
 	sim/workload/sim_faults.c sim/workload/sim_faults.h \
 	sim/workload/sim_placement.c sim/workload/sim_placement.h \
 	sim/workload/sim_plan.c sim/workload/sim_plan.h \
@@ -66,6 +70,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_fence.c \
 	sim/promises/sim_promise_instances.c \
 	sim/promises/sim_promise_request.c \
+	sim/promises/sim_promise_resources.c \
 	sim/promises/sim_promise_rest.c \
 	sim/promises/sim_promise_same.c \
 	sim/promises/sim_promise_version.c \

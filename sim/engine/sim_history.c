@@ -109,6 +109,7 @@ int sim_history_run(const struct sim_plan *p, FILE *trace, struct sim_result *re
 
 	*ret = (struct sim_result){ .why = "" };
 	w->steady = p->no_luck;
+	w->identities = p->identities;
 	c = w->conf = parse_conf(w, p);
 	if (c) {
 		sim_quorum_setup(w);

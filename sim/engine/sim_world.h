@@ -247,6 +247,7 @@ struct sim_world {
 	bool rm_changed;	/* by a cluster.conf that somebody proposed: services and where they may run */
 	uint64_t quiet_until_us;	/* until then planned faults are left out */
 	bool calm;		/* no more faults */
+	bool identities;	/* machines know a resource by what it is (sim_identity.h) */
 	bool steady;		/* no luck: every number by chance is the middle one, nothing happens by chance */
 	uint64_t detect_us;	/* token + consensus: how long a loss goes unnoticed */
 	const struct sim_hooks *hooks;	/* NULL: chance decides */

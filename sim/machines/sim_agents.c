@@ -7,16 +7,20 @@
 #include <string.h>
 
 #include "rg_core.h"
+#include "sim_identity.h"
 #include "sim_power.h"
 
 #define MS 1000u
 #define DEFAULT_GRACE_MS 5000
+#define BAD_ARGUMENTS 2
+#define NOT_INSTALLED 5
 #define LEFTOVER_MS 8000	/* what a start left behind becomes active within this time, or never */
 
 /* A resource on one node. */
 struct sim_res {
 	struct sim_res *next;
 	char name[128];
+	uint64_t busy_us;	/* until then no stop ends it */
 	uint64_t downs;		/* counts what ended it: an activation from before that is void */
 };
 
@@ -106,6 +110,25 @@ bool sim_resource_dies(struct sim_world *w, const char *name)
 		any = true;
 	}
 	return any;
+}
+
+bool sim_resource_is_kept_busy(struct sim_world *w, const char *name, uint64_t for_us)
+{
+	bool any = false;
+
+	for (unsigned i = 1; i <= w->n_nodes; i++) {
+		if (!sim_resource_active(w, i, name))
+			continue;
+		sim_trace(w, "n%u %s is busy", i, name);
+		res_get(&w->node[i], name)->busy_us = w->now_us + for_us;
+		any = true;
+	}
+	return any;
+}
+
+static bool is_busy(struct sim_world *w, unsigned node, const char *name)
+{
+	return !w->calm && w->now_us < res_get(&w->node[node], name)->busy_us && sim_resource_active(w, node, name);
 }
 
 /* ---- the end of a program ---- */
@@ -212,6 +235,40 @@ static const char *env_value(const struct clu_run *run, const char *name)
 	return NULL;
 }
 
+static const char *env_param(const void *run, const char *param)
+{
+	char name[64];
+
+	snprintf(name, sizeof(name), "OCF_RESKEY_%s", param);
+	return env_value(run, name);
+}
+
+/* What a mistake in cluster.conf, or a busy resource, makes an agent return at once; -1: neither is in its way. */
+static int fixed_result(struct sim_world *w, unsigned node, const struct clu_run *run, const char *name, const char *op)
+{
+	bool stop = strcmp(op, "stop") == 0, applies = strcmp(op, "start") == 0 || strcmp(op, "reconfig") == 0;
+
+	if (!sim_resource_exists(&w->node[node], name))
+		return strncmp(name, "script:", 7) == 0 ? NOT_INSTALLED : stop ? 0 : 1;
+	for (unsigned i = 0; applies && run->env[i]; i++)
+		if (strstr(run->env[i], "=typo"))
+			return BAD_ARGUMENTS;
+	return stop && is_busy(w, node, name) ? 1 : -1;
+}
+
+/* A resource with an identity does not say whose it is, so the failure is remembered for the service too. */
+static void has_failed(struct sim_world *w, const struct clu_run *run, const char *name, const char *op)
+{
+	const char *service = env_param(run, "service");
+	char root[SIM_RESOURCE_NAME_MAX];
+
+	sim_check_agent_failed(w, name, op);
+	if (!w->identities || !service)
+		return;
+	snprintf(root, sizeof(root), "service:%s", service);
+	sim_check_agent_failed(w, root, op);
+}
+
 enum luck { LUCK_GOOD, LUCK_FAILS, LUCK_HANGS };
 
 static enum luck luck_of(struct sim_world *w, const struct sim_node *n, unsigned fails_per_mille)
@@ -268,23 +325,24 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 	uint64_t *took_us)
 {
 	const char *op = run->argv[1] ? run->argv[1] : "";
-	const char *type = env_value(run, "OCF_RESOURCE_TYPE"), *name = env_value(run, "OCF_RESKEY_name");
-	const char *service = env_value(run, "OCF_RESKEY_service");
+	const char *type = env_value(run, "OCF_RESOURCE_TYPE");
 	const struct sim_node *n = &w->node[node];
 	bool start = strcmp(op, "start") == 0, stop = strcmp(op, "stop") == 0;
 	enum luck luck = luck_of(w, n, start ? 40 : stop ? 10 : 3);
+	int fixed;
 
-	if (!name)
-		name = env_value(run, "OCF_RESKEY_address");
-	/* What may stand in several services is told apart by them. */
-	if (service)
-		snprintf(end->resource, sizeof(end->resource), "%s:%.40s@%.40s", type ? type : "?", name ? name : "?", service);
-	else
-		snprintf(end->resource, sizeof(end->resource), "%s:%s", type ? type : "?", name ? name : "?");
+	sim_resource_name(w, type ? type : "?", env_param, run, end->resource);
 	*took_us = 1000 + sim_rnd(w, start || stop ? 200000 : 50000);
 	if (n->agents == SIM_AGENTS_NO_ROOM) {
 		end->exit_code = -1;
 		end->start_error = -EMFILE;
+		return;
+	}
+	fixed = fixed_result(w, node, run, end->resource, op);
+	if (fixed >= 0) {
+		end->exit_code = fixed;
+		if (fixed && !(stop && fixed == NOT_INSTALLED))
+			has_failed(w, run, end->resource, op);
 		return;
 	}
 	if (n->agents == SIM_AGENTS_SLOW)
@@ -316,7 +374,7 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 		end->exit_code = sim_resource_active(w, node, end->resource) ? 0 : 7;
 	}
 	if (end->exit_code != 0)
-		sim_check_agent_failed(w, end->resource, op);
+		has_failed(w, run, end->resource, op);
 }
 
 /* ---- programs ---- */
@@ -390,7 +448,7 @@ void sim_kill_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k
 		sim_check_fence_end(w, node, c->victim, false);
 	if (c->res)
 		snprintf(end.resource, sizeof(end.resource), "%s", c->res->name);
-	end.goes_down = c->stops && sim_chance(w, 500);
+	end.goes_down = c->stops && sim_chance(w, 500) && !is_busy(w, node, end.resource);
 	sim_ended_by_signal(w, c->grace_ms, &end, &took_us, 0);
 	end_in(w, node, k, id, took_us, &end);
 }

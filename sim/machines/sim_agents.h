@@ -44,6 +44,8 @@ void sim_ended_by_signal(struct sim_world *w, uint32_t grace_ms, struct sim_endi
 	uint64_t at_us);
 /* A resource ends without anybody having asked: its next status has to find it. false when it runs nowhere. */
 bool sim_resource_dies(struct sim_world *w, const char *resource);
+/* A process uses it, so that its stops fail for so long. false when it runs nowhere. */
+bool sim_resource_is_kept_busy(struct sim_world *w, const char *resource, uint64_t for_us);
 /* Does this program run, and has nobody ended it? */
 bool sim_program_runs(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, uint64_t id);
 void sim_agents_free(struct sim_node *n);

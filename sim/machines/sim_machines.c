@@ -129,3 +129,8 @@ bool sim_run_resource_dies(struct sim_world *w, const struct sim_fault *f)
 {
 	return sim_resource_dies(w, f->text);
 }
+
+bool sim_run_resource_busy(struct sim_world *w, const struct sim_fault *f)
+{
+	return sim_resource_is_kept_busy(w, f->text, f->num[0]);
+}

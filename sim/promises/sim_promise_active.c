@@ -3,7 +3,7 @@
 #include "sim_rules.h"
 
 /*
- * S1: no service is ever active on two nodes, or on more than its instances= says.
+ * S1: no resource is ever active on two nodes, or on more than the instances= of its service says.
  *
  * Looked at on the resources themselves, whoever believes what: also on a node
  * that the others take for dead.

@@ -285,7 +285,7 @@ static void s7_nothing_strays(struct sim_world *w, const struct resource *r, uns
 	s = rg_svc_for_node(&((struct rg *)w->node[node].d[SIM_RGM].core)->cluster, svc, w->node[node].nodeid);
 	if (r->failed & SIM_FAILED_STOP || (s && (s->flags & RG_FLAG_FROZEN || s->owner == w->node[node].nodeid)))
 		return;
-	if (is_known_leftover(w, svc, node))
+	if (is_known_leftover(w, svc, node) || (w->identities && sim_is_managed(w, node, r->name)))
 		return;
 	sim_fail(w, "S7: %s is active on node %u, and %s is %s", r->name, node, svc, s ? "not there" : "not configured");
 }
@@ -467,7 +467,10 @@ void sim_promises_at_rest(struct sim_world *w)
 			s7_colocated(w, rg, s);
 			sim_promise_instances_at_rest(w, &rg->cluster, s);
 			s7_what_can_run_runs(w, rg, s, p);
-			s7_started_is_active(w, s, p);
+			if (w->identities)
+				sim_promise_s7_all_defined_is_active(w, i, s);
+			else
+				s7_started_is_active(w, s, p);
 			s7_runs_where_it_should(w, rg, s, p);
 		}
 		for (unsigned k = 0; k < r->n_res && !w->failure[0]; k++)

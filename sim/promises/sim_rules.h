@@ -161,6 +161,10 @@ void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char
 void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s);
 bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
+/* sim_promise_resources.c */
+void sim_promise_s7_all_defined_is_active(struct sim_world *w, unsigned node, const struct rg_svc *s);
+bool sim_is_managed(struct sim_world *w, unsigned node, const char *resource);	/* as a part of a service on that node */
+
 /* sim_promise_fence.c */
 void sim_promise_s3_not_itself(struct sim_world *w, unsigned by, unsigned victim);
 void sim_promise_s3_victims_only(struct sim_world *w, unsigned by, unsigned victim);

@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim_edit.h"
+
 /* ---- sides of a cut ---- */
 
 static void write_side(sim_nodes mask, bool second, unsigned n_nodes, struct clu_buf *ret)
@@ -93,6 +95,9 @@ static void write_arg(const struct sim_fault *f, enum sim_arg a, unsigned n_node
 		if (f->text[0])
 			clu_buf_printf(ret, " %s", f->text);
 		break;
+	case SIM_ARG_EDITS:
+		clu_buf_printf(ret, " %s", f->line);
+		break;
 	case SIM_ARG_FLAG:
 		if (f->num[1])
 			clu_buf_printf(ret, " %s", k->flag);
@@ -121,7 +126,7 @@ static void usage_of_arg(const struct sim_fault_kind *k, enum sim_arg a, struct 
 		[SIM_ARG_NODE] = " NODE", [SIM_ARG_NODE2] = " NODE", [SIM_ARG_NODE2_OPT] = " [NODE]",
 		[SIM_ARG_SECONDS] = " SECONDS", [SIM_ARG_SECONDS2] = " SECONDS", [SIM_ARG_NUMBER] = " NUMBER",
 		[SIM_ARG_NUMBER2] = " NUMBER", [SIM_ARG_SIDES] = " NODES | NODES", [SIM_ARG_WORD] = " WORD",
-		[SIM_ARG_WORD_OPT] = " [WORD]",
+		[SIM_ARG_WORD_OPT] = " [WORD]", [SIM_ARG_EDITS] = " add|remove|move|set|rename ELEMENT ... [and ...]",
 	};
 
 	if (a == SIM_ARG_CHOICE)
@@ -169,6 +174,15 @@ static bool read_optional(struct sim_words *words, enum sim_arg a, unsigned n_no
 	return true;
 }
 
+static bool read_edits(struct sim_words *words, struct sim_fault *f)
+{
+	size_t used = 0;
+
+	for (const char *word; used < sizeof(f->line) && (word = sim_words_take(words));)
+		used += (size_t)snprintf(f->line + used, sizeof(f->line) - used, "%s%s", used ? " " : "", word);
+	return used < sizeof(f->line) && sim_edit_is_well_formed(f->line);
+}
+
 static bool read_arg(struct sim_words *words, enum sim_arg a, unsigned n_nodes, struct sim_fault *f)
 {
 	const char *word;
@@ -177,6 +191,8 @@ static bool read_arg(struct sim_words *words, enum sim_arg a, unsigned n_nodes, 
 		return true;
 	if (a == SIM_ARG_FLAG || a == SIM_ARG_NODE2_OPT || a == SIM_ARG_WORD_OPT)
 		return read_optional(words, a, n_nodes, f);
+	if (a == SIM_ARG_EDITS)
+		return read_edits(words, f);
 	if (a == SIM_ARG_SIDES)
 		return read_sides(words, n_nodes, &f->num[0]);
 	word = sim_words_take(words);
@@ -202,6 +218,7 @@ static bool read_arg(struct sim_words *words, enum sim_arg a, unsigned n_nodes, 
 	case SIM_ARG_NODE2_OPT:
 	case SIM_ARG_SIDES:
 	case SIM_ARG_WORD_OPT:
+	case SIM_ARG_EDITS:
 	case SIM_ARG_FLAG:
 	default:
 		return false;

@@ -228,6 +228,12 @@ static void read_no_luck(struct reader *r, struct sim_words *w)
 	r->plan->no_luck = true;
 }
 
+static void read_identities(struct reader *r, struct sim_words *w)
+{
+	(void)w;
+	r->plan->identities = true;
+}
+
 static void read_dlm(struct reader *r, struct sim_words *w)
 {
 	(void)w;
@@ -256,6 +262,7 @@ static void read_line(struct reader *r, char *line)
 		{ "nodes", false, read_nodes },
 		{ "seed", false, read_seed },
 		{ "no-luck", false, read_no_luck },
+		{ "identities", false, read_identities },
 		{ "cmand", false, read_cmand },
 		{ "dlm", false, read_dlm },
 		{ "gnbd", false, read_gnbd },
@@ -289,8 +296,8 @@ static void read_line(struct reader *r, char *line)
 			complain(r, "there is more than %s takes: \"%s\"", word, w.w[w.at]);
 		return;
 	}
-	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, cmand, dlm, gnbd, off, conf, at, expect, until, calm",
-		word);
+	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, identities, cmand, dlm, gnbd, "
+		"off, conf, at, expect, until, calm", word);
 }
 
 /* ---- the whole ---- */
@@ -403,6 +410,8 @@ void sim_script_write(const struct sim_plan *p, const char *comment, struct clu_
 	clu_buf_printf(ret, "seed %" PRIu64 "\nnodes %u\n", p->seed, p->n_nodes);
 	if (p->no_luck)
 		clu_buf_str(ret, "no-luck\n");
+	if (p->identities)
+		clu_buf_str(ret, "identities\n");
 	if (p->cmand)
 		clu_buf_str(ret, "cmand\n");
 	if (p->dlm)

@@ -94,6 +94,38 @@ static bool take_out_faults(struct shrink *s)
 	return any;
 }
 
+/* The edit at `from`, which is `len` long with the "and" that joins it to another one. */
+static bool take_out_edit(struct shrink *s, unsigned fault, size_t from, size_t len)
+{
+	struct sim_plan p;
+	char *line;
+
+	sim_plan_copy(&p, &s->best);
+	line = p.fault[fault].line;
+	memmove(line + from, line + from + len, strlen(line + from + len) + 1);
+	return try_with_seeds(s, &p);
+}
+
+/* Single edits of an update that has several. */
+static bool take_out_edits(struct shrink *s)
+{
+	static const char joint[] = " and ";
+	const size_t n = strlen(joint);
+	bool any = false;
+
+	for (unsigned i = 0; i < s->best.n_faults; i++)
+		for (size_t at = 0; strstr(s->best.fault[i].line, joint) && at < strlen(s->best.fault[i].line);) {
+			const char *edit = s->best.fault[i].line + at, *next = strstr(edit, joint);
+			size_t len = (next ? (size_t)(next - edit) : strlen(edit)) + n;
+
+			if (take_out_edit(s, i, next ? at : at - n, len))
+				any = true;
+			else
+				at += len;
+		}
+	return any;
+}
+
 static bool take_out_chance(struct shrink *s)
 {
 	struct sim_plan p;
@@ -281,6 +313,7 @@ bool sim_shrink(const struct sim_plan *p, struct sim_plan *ret, struct sim_resul
 	sim_failure_class(&s.result, s.class, sizeof(s.class));
 	for (unsigned round = 0; any && round < MAX_ROUNDS; round++) {
 		any = take_out_faults(&s);
+		any |= take_out_edits(&s);
 		any |= take_out_chance(&s);
 		while (take_out_node(&s))
 			any = true;

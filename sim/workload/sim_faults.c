@@ -270,6 +270,9 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "router", .args = { SIM_ARG_NODE, SIM_ARG_CHOICE }, .choices = sim_router_states, .run = sim_run_router },
 	{ .name = "drift", .args = { SIM_ARG_NODE, SIM_ARG_NUMBER }, .run = sim_run_drift },
 	{ .name = "sign", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_sign },
+	/* Drawn for the histories with edits. */
+	{ .name = "edit", .args = { SIM_ARG_ON, SIM_ARG_EDITS }, .run = sim_run_edit },
+	{ .name = "resource-busy", .args = { SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_resource_busy },
 };
 
 const unsigned sim_n_fault_kinds = sizeof(sim_fault_kinds) / sizeof(sim_fault_kinds[0]);

@@ -18,12 +18,15 @@
 #include "sim_dice.h"
 #include "sim_world.h"
 
+#define SIM_MAX_LINE 256
+
 struct sim_fault {
 	uint64_t at_us;
 	unsigned kind;		/* index into sim_fault_kinds */
 	unsigned node, node2;	/* 0: none */
 	uint64_t num[2];
 	char text[64];
+	char line[SIM_MAX_LINE];
 };
 
 enum sim_arg {
@@ -40,6 +43,7 @@ enum sim_arg {
 	SIM_ARG_SIDES,		/* num[0]: the nodes of side 1, a bit per node; written "n1,n2 | n3" */
 	SIM_ARG_WORD,		/* text, without a blank */
 	SIM_ARG_WORD_OPT,	/* text, may be absent */
+	SIM_ARG_EDITS,		/* line: all further words (sim_edit.h) */
 	SIM_ARG_FLAG		/* num[1]: 1 when the kind's flag word is there */
 };
 

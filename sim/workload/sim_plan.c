@@ -8,6 +8,7 @@
 #include "sim_cmand.h"
 #include "sim_deaf.h"
 #include "sim_dlm.h"
+#include "sim_edit.h"
 #include "sim_gnbd.h"
 #include "sim_placement.h"
 #include "sim_qdisk.h"
@@ -116,6 +117,8 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 		sim_gnbd_draw(ret, seed);
 	if (with & SIM_WITH_RULES)
 		sim_placement_draw(ret, seed);
+	if (with & SIM_WITH_EDITS)
+		sim_edit_draw(ret, seed);
 }
 
 void sim_plan_free(struct sim_plan *p)

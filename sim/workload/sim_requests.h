@@ -27,10 +27,12 @@ void sim_requests_answered(struct sim_world *w, unsigned node, enum sim_daemon_k
  * num[0]: the new version; num[1]: what makes this document another one (0: nothing but the version); text: "", or what
  * is wrong with it, or "race": another node gets another document under this number at once, or "crash": this node loses
  * its power while the others are asked. "maintenance" and "resume" change only that mode in the node's present document;
- * with an odd num[1] every rgmanager is restarted in the mode.
+ * with an odd num[1] every rgmanager is restarted in the mode. Version 0 is the one after that document's.
  */
 void sim_draw_update(struct sim_draw *d, struct sim_fault *f);
 bool sim_run_update(struct sim_world *w, const struct sim_fault *f);
+/* The node's present document, with the edits of sim_edit.h and the next version. */
+bool sim_run_edit(struct sim_world *w, const struct sim_fault *f);
 /* Maintenance mode is ended. */
 void sim_calm_update(struct sim_world *w);
 extern const char *const sim_ccs_verbs[];

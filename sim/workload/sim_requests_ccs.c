@@ -10,7 +10,9 @@
 #include "rg_machine.h"
 #include "sim_clients.h"
 #include "sim_conf.h"
+#include "sim_edit.h"
 #include "sim_requests.h"
+#include "sim_rules.h"
 
 #define MAINTENANCE " maintenance=\"1\""
 #define RESUMES 20u
@@ -92,7 +94,7 @@ static void remove_ghost(struct sim_world *w, const struct sim_fault *f, struct 
 
 	switch_maintenance(w, f, &next);
 	text = clu_buf_text(&next);
-	ghost = strstr(text, "<clusternode name=\"ghost\"");
+	ghost = strstr(text, "<clusternode name=\"ghost");
 	clu_buf_append(ret, text, ghost ? (size_t)(ghost - text) : next.len);
 	if (ghost)
 		clu_buf_str(ret, ghost + strcspn(ghost, "\n"));
@@ -117,19 +119,33 @@ static void make_document(struct sim_world *w, const struct sim_fault *f, struct
 		w->rm_changed |= sim_conf_change(w->conf, f->num[0], f->num[1], ret);
 }
 
-static void update(struct sim_world *w, const struct sim_fault *f)
+static void propose(struct sim_world *w, const struct sim_fault *f, struct clu_buf *doc)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
-	struct clu_buf doc = CLU_BUF_INIT;
 
-	make_document(w, f, &doc);
-	w->ghost = w->ghost || strstr(clu_buf_text(&doc), "\"ghost\"");
+	w->ghost = w->ghost || strstr(clu_buf_text(doc), "\"ghost");
 	q.verb = (char *)"update";
-	q.document.data = (uint8_t *)doc.data;
-	q.document.len = doc.len;
+	q.document.data = (uint8_t *)doc->data;
+	q.document.len = doc->len;
 	q.who = (char *)(f->num[1] % 2 ? "root@simulator" : "");
 	sim_trace(w, "n%u ccs_tool update to version %" PRIu64 " %s", f->node, f->num[0], f->text);
 	ask(w, f->node, &q);
+}
+
+static uint64_t next_version(const struct sim_node *n)
+{
+	return n->conf_len ? sim_document(n->conf_bytes, n->conf_len).version + 1 : 1;
+}
+
+static void update(struct sim_world *w, const struct sim_fault *f)
+{
+	struct sim_fault numbered = *f;
+	struct clu_buf doc = CLU_BUF_INIT;
+
+	if (!f->num[0])
+		numbered.num[0] = next_version(&w->node[f->node]);
+	make_document(w, &numbered, &doc);
+	propose(w, &numbered, &doc);
 	clu_buf_free(&doc);
 }
 
@@ -237,4 +253,43 @@ bool sim_run_update(struct sim_world *w, const struct sim_fault *f)
 			(void)sim_at(w, 1000000 + sim_rnd(w, 1000000), fire_restart, i, NULL, 0);
 	}
 	return true;
+}
+
+static void set_version(struct clu_buf *conf, uint64_t version)
+{
+	xmlDoc *doc = sim_edit_open(conf->data, conf->len);
+	char number[24];
+
+	snprintf(number, sizeof(number), "%" PRIu64, version);
+	(void)xmlSetProp(xmlDocGetRootElement(doc), (const xmlChar *)"config_version", (const xmlChar *)number);
+	clu_buf_free(conf);
+	sim_edit_close(doc, conf);
+}
+
+bool sim_run_edit(struct sim_world *w, const struct sim_fault *f)
+{
+	const struct sim_node *n = &w->node[f->node];
+	struct sim_fault next = { .node = f->node, .num = { next_version(n) } };
+	struct clu_buf before = CLU_BUF_INIT, after = CLU_BUF_INIT;
+	const char *refusal = "an element is not there";
+
+	if (!n->d[SIM_CCSD].up || !n->conf_len)
+		return false;
+	if (is_in_maintenance(w)) {
+		(void)sim_run_update(w, &next);
+		return false;
+	}
+	clu_buf_append(&before, n->conf_bytes, n->conf_len);
+	if (sim_edit_apply(before.data, before.len, f->line, &after))
+		refusal = sim_edit_refusal(&before, &after, w->n_nodes);
+	if (refusal) {
+		sim_trace(w, "n%u: the edit is not made: %s", f->node, refusal);
+	} else {
+		w->rm_changed = true;
+		set_version(&after, next.num[0]);
+		propose(w, &next, &after);
+	}
+	clu_buf_free(&before);
+	clu_buf_free(&after);
+	return !refusal;
 }

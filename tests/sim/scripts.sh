@@ -12,11 +12,17 @@ fail()
 	bad=1
 }
 
-for seed in $(seq 1 50); do
+for seed in $(seq 1 47); do
 	"$hasim" seed "$seed" --script -o "$dir/seed.sim" || fail "seed $seed cannot be written as a script"
 	one=$("$hasim" seed "$seed" --trace | sed '$d' | cksum)
 	two=$("$hasim" run "$dir/seed.sim" --trace | sed '$d' | cksum)
 	[ "$one" = "$two" ] || fail "seed $seed and its script give two histories"
+done
+for seed in 1 2 3; do
+	"$hasim" seed "$seed" --edits --script -o "$dir/seed.sim" || fail "seed $seed with edits cannot be written as a script"
+	one=$("$hasim" seed "$seed" --edits --trace | sed '$d' | cksum)
+	two=$("$hasim" run "$dir/seed.sim" --trace | sed '$d' | cksum)
+	[ "$one" = "$two" ] || fail "seed $seed with edits and its script give two histories"
 done
 [ $bad = 0 ] && echo "PASS scripts of 50 seeds"
 
@@ -62,6 +68,10 @@ refuses node-on-no-side '6: partition is not given' "$head
 at 3 partition n1 | -"
 refuses node-on-both-sides '6: partition is not given' "$head
 at 3 partition n1,n2 | n2"
+refuses edit-unknown '6: edit is not given as it should be: write "on NODE edit add|remove|move|set|rename' "$head
+at 3 on n1 edit copy fs:data service:b"
+refuses edit-half '6: edit is not given as it should be' "$head
+at 3 on n1 edit remove fs:data and set fs:data options"
 refuses time-not-a-number '6: "soon" is no time: write seconds' "$head
 at soon crash n1"
 refuses time-too-fine '6: "1.1234567" is no time' "$head
@@ -138,5 +148,20 @@ elif ! "$hasim" run "$dir/short.sim" >"$dir/said" 2>&1; then
 	fail "shrink: fails without the bug, too: $(cat "$dir/said")"
 else
 	echo "PASS shrink"
+fi
+# Of an update with several edits, only those are left that the failure needs.
+cat >"$dir/edits.sim" <<END
+no-luck
+identities
+nodes 3
+conf $(cd "$HAWSER_SRCDIR" && pwd)/tests/sim/cases/disks.conf
+at 9 on n1 edit set service:a priority=1 and move fs:data service:b and set service:b priority=2
+until 12
+END
+"$hasim" shrink "$dir/edits.sim" -o "$dir/short.sim" 2>"$dir/said"
+if grep -q '^at .* edit move fs:data service:b$' "$dir/short.sim"; then
+	echo "PASS shrink edits"
+else
+	fail "shrink edits: $(cat "$dir/said") $(grep '^at ' "$dir/short.sim")"
 fi
 exit $bad

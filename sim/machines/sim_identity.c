@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "sim_identity.h"
+
+#include <string.h>
+
+#include "rg_tree.h"
+
+#define NOT_ON "not-on-"
+
+const char *sim_identity_attr(const char *type)
+{
+	if (!strcmp(type, "fs"))
+		return "device";
+	if (!strcmp(type, "ip"))
+		return "address";
+	return strcmp(type, "script") ? NULL : "file";
+}
+
+/* The length of its prefix makes no other address. */
+void sim_identity_name(const char *type, const char *value, char ret[SIM_RESOURCE_NAME_MAX])
+{
+	snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:%.*s", type, (int)strcspn(value, strcmp(type, "ip") ? "" : "/"), value);
+}
+
+void sim_resource_name(const struct sim_world *w, const char *type, sim_param_fn *param, const void *ctx,
+	char ret[SIM_RESOURCE_NAME_MAX])
+{
+	const char *attr = w->identities ? sim_identity_attr(type) : NULL, *identity = attr ? param(ctx, attr) : NULL;
+	const char *name = param(ctx, "name"), *service = param(ctx, "service");
+
+	if (!name)
+		name = param(ctx, "address");
+	if (identity)
+		sim_identity_name(type, identity, ret);
+	else if (service)
+		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:%.40s@%.40s", type, name ? name : "?", service);
+	else
+		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:%s", type, name ? name : "?");
+}
+
+static const char *inst_param(const void *inst, const char *param)
+{
+	return rg_inst_value(inst, param);
+}
+
+/* A plain OCF agent is told its file as its type. */
+void sim_inst_name(const struct sim_world *w, const struct rg_inst *i, char ret[SIM_RESOURCE_NAME_MAX])
+{
+	sim_resource_name(w, i->meta->ocf ? strrchr(i->meta->path, '/') + 1 : i->meta->type, inst_param, i, ret);
+}
+
+bool sim_resource_exists(const struct sim_node *n, const char *name)
+{
+	const char *lacking = strstr(name, NOT_ON);
+
+	return !strstr(name, "typo") && !(lacking && !strcmp(lacking + strlen(NOT_ON), n->name));
+}

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Updates that no history makes: the validator refuses them, or no promise could hold after them. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "clu_conf.h"
+#include "clu_fence_plan.h"
+#include "sim_edit.h"
+#include "sim_identity.h"
+
+#define MAX_DEFINITIONS 256
+
+struct definitions {
+	char name[MAX_DEFINITIONS][SIM_RESOURCE_NAME_MAX];
+	unsigned n, repeated;
+};
+
+static void collect(const struct clu_node *x, struct definitions *d)
+{
+	const char *attr = sim_identity_attr(clu_node_name(x)), *value = attr ? clu_node_attr(x, attr) : NULL;
+
+	if (value && d->n < MAX_DEFINITIONS) {
+		sim_identity_name(clu_node_name(x), value, d->name[d->n]);
+		for (unsigned i = 0; i < d->n; i++)
+			d->repeated += !strcmp(d->name[i], d->name[d->n]);
+		d->n++;
+	}
+	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
+		collect(c, d);
+}
+
+/* A script that two services name may run twice: the file asks for that. */
+static unsigned repeated_resources(const struct clu_conf *conf)
+{
+	struct definitions d = { .n = 0 };
+
+	collect(clu_conf_root(conf), &d);
+	return d.repeated;
+}
+
+static bool method_works(const struct fence_method *m)
+{
+	for (unsigned i = 0; i < m->n_steps; i++)
+		if (m->steps[i].error || !strcmp(m->steps[i].agent, "fence_absent"))
+			return false;
+	return !m->error && m->cuts & FENCE_CUTS_POWER;
+}
+
+static bool can_be_fenced(struct clu_conf *conf, const char *node)
+{
+	struct fence_plan *plan = NULL;
+	bool can = false;
+
+	if (fence_plan_build(conf, node, FENCE_PLAN_FENCE, 1, &plan) < 0)
+		return false;
+	for (unsigned i = 0; i < plan->n_methods; i++)
+		can = can || method_works(&plan->methods[i]);
+	fence_plan_free(plan);
+	return can;
+}
+
+static const char *refusal(struct clu_conf *before, struct clu_conf *after, unsigned n_nodes)
+{
+	struct clu_conf_node nodes[SIM_MAX_NODES + 1];
+	unsigned n = clu_conf_nodes(after, nodes, SIM_MAX_NODES + 1);
+
+	for (unsigned i = 0; i < n; i++)
+		for (unsigned k = 0; k < i; k++)
+			if (nodes[i].nodeid == nodes[k].nodeid || !strcmp(nodes[i].name, nodes[k].name))
+				return "a node is there twice";
+	for (unsigned id = 1; id <= n_nodes; id++) {
+		const char *name = clu_conf_node_name(before, id);
+
+		if (name && clu_conf_node_id(after, name) != id)
+			return "a member is removed, or gets another name or number";
+		if (name && can_be_fenced(before, name) && !can_be_fenced(after, name))
+			return "a node loses its last power switch";
+	}
+	return repeated_resources(after) > repeated_resources(before) ? "a resource is defined twice" : NULL;
+}
+
+const char *sim_edit_refusal(const struct clu_buf *before, const struct clu_buf *after, unsigned n_nodes)
+{
+	struct clu_conf *old = NULL, *now = NULL;
+	struct clu_buf errs = CLU_BUF_INIT;
+	const char *why = "the document cannot be read";
+
+	if (clu_conf_parse(before->data, before->len, "cluster.conf", &old, &errs) == 0 &&
+		clu_conf_parse(after->data, after->len, "cluster.conf", &now, &errs) == 0)
+		why = refusal(old, now, n_nodes);
+	clu_conf_unref(old);
+	clu_conf_unref(now);
+	clu_buf_free(&errs);
+	return why;
+}

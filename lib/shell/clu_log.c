@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <time.h>
 
@@ -48,6 +49,7 @@ static struct {
 	int file;		/* qb log target, negative: none */
 	char own_path[PATH_MAX];	/* where it is when nobody says anything else ... */
 	char path[PATH_MAX];	/* ... and where it is */
+	struct stat opened;	/* the file that path named before it was last opened; st_nlink 0: none */
 	struct entry history[HISTORY];
 	unsigned first, count;
 	struct repeat repeats[REPEAT_SLOTS];
@@ -73,8 +75,26 @@ static void flatten(char *s)
 			*s = ' ';
 }
 
+/*
+ * Log rotation needs no signal: the file is opened again when its path names another file, or none. The path is looked up
+ * before the open, so a rotation between the two is noticed at the next line. So is an open that failed.
+ */
+static void follow_rotation(void)
+{
+	struct stat now;
+
+	if (stat(the_log.path, &now) < 0)
+		now = (struct stat){ 0 };
+	else if (the_log.opened.st_nlink && now.st_dev == the_log.opened.st_dev && now.st_ino == the_log.opened.st_ino)
+		return;
+	if (clu_log_reopen() == 0)
+		the_log.opened = now;
+}
+
 static void put(enum clu_level level, const char *line)
 {
+	if (the_log.file >= 0)
+		follow_rotation();
 	if (the_log.open)
 		qb_log_from_external_source(__func__, OURS, "%s", (uint8_t)syslog_of[level], __LINE__, 0, line);
 	else if (level > CLU_DEBUG)
@@ -384,6 +404,7 @@ int clu_log_set(const struct clu_log_conf *conf)
 
 int clu_log_reopen(void)
 {
+	the_log.opened.st_nlink = 0;
 	return the_log.file < 0 ? 0 : qb_log_file_reopen(the_log.file, NULL);
 }
 

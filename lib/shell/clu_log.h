@@ -7,6 +7,7 @@
  * in LOG/NAME.log and syslog, and an entry of the history ring (last 512). A value
  * with blanks is quoted, " and \ in it are escaped by \. Equal lines are written 5 times
  * in 10 s, the rest is counted. The history joins equal neighbours ("times", "last").
+ * A log file that was moved or removed is opened again before the next line.
  * One thread. Before clu_log_open() lines go to stderr.
  */
 #ifndef CLU_LOG_H
@@ -29,7 +30,7 @@ void clu_log(enum clu_level level, const char *fmt, ...) __attribute__((format(p
 void clu_log_note(const struct clu_action *note, uint64_t wall_us);
 /* The history as a JSON array, oldest first. */
 void clu_log_history(struct clu_buf *ret);
-/* After the log file was moved away. 0 or negative errno. */
+/* Opens the log file again now, as SIGHUP asks. 0 or negative errno. */
 int clu_log_reopen(void);
 /*
  * For a daemon, once per process and after its last fork: syslog gets a thread of its

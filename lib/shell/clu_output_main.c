@@ -30,7 +30,7 @@
 #define WINDOW_S 10u
 #define LINES_PER_WINDOW 500 /* of one program; who writes more has a log of its own */
 #define LAST_LINES_S 5
-#define REOPEN_S 30 /* logrotate may have moved the log file away: nobody holds it longer than this */
+#define IDLE_S 30 /* without a line for so long, the log file is closed */
 
 struct line {
 	struct line *next;
@@ -78,7 +78,7 @@ static void wait_for_line(bool *is_open)
 			continue;
 		}
 		clock_gettime(CLOCK_MONOTONIC, &until);
-		until.tv_sec += REOPEN_S;
+		until.tv_sec += IDLE_S;
 		if (pthread_cond_clockwait(&more, &mutex, CLOCK_MONOTONIC, &until) == ETIMEDOUT && !first) {
 			(void)pthread_mutex_unlock(&mutex);
 			clu_log_close();
@@ -90,7 +90,6 @@ static void wait_for_line(bool *is_open)
 
 static void *write_lines(void *ctx)
 {
-	time_t opened = 0;
 	bool is_open = false;
 
 	for (;;) {
@@ -106,11 +105,9 @@ static void *write_lines(void *ctx)
 		n = dropped;
 		dropped = 0;
 		(void)pthread_mutex_unlock(&mutex);
-		if (!is_open || now_s() - opened >= REOPEN_S) {
-			(void)(is_open ? clu_log_reopen() : clu_log_open(ctx, false, false));
-			is_open = true;
-			opened = now_s();
-		}
+		if (!is_open)
+			(void)clu_log_open(ctx, false, false);
+		is_open = true;
 		if (n)
 			clu_log(CLU_WARNING, "%u lines of output were left out: the log did not take them in time", n);
 		clu_log(CLU_INFO, "%s", l->text);

@@ -193,6 +193,22 @@ static void test_reopen(void **state)
 	unlink(moved);
 }
 
+static void test_a_rotated_log_is_noticed(void **state)
+{
+	char moved[160];
+
+	snprintf(moved, sizeof(moved), "%s.1", file);
+	for (int round = 0; round < 4; round++) {
+		assert_int_equal(rename(file, moved), 0);
+		/* logrotate's "create" */
+		if (round % 2)
+			assert_int_equal(mknod(file, S_IFREG | 0600, 0), 0);
+		clu_log(CLU_INFO, "round %d", round);
+		assert_int_equal(count("round"), 1);
+		unlink(moved);
+	}
+}
+
 /* What a daemon of this name takes from a file. */
 static void test_what_cluster_conf_says(void **state)
 {
@@ -285,6 +301,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_repeats_are_counted, start, end),
 		cmocka_unit_test_setup_teardown(test_history, start, end),
 		cmocka_unit_test_setup_teardown(test_reopen, start, end),
+		cmocka_unit_test_setup_teardown(test_a_rotated_log_is_noticed, start, end),
 		cmocka_unit_test(test_what_cluster_conf_says),
 		cmocka_unit_test_setup_teardown(test_the_log_follows_cluster_conf, start, end),
 	};

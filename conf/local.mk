@@ -34,22 +34,38 @@ uninstall-hook:
 # systemd. The lab starts the same programs without it.
 UNITS = conf/systemd/ccsd.service conf/systemd/cman.service conf/systemd/qdiskd.service conf/systemd/cmannotifyd.service \
 	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service conf/systemd/gnbd_serv.service \
-	conf/systemd/pulse.service
-UNITS_AS_THEY_ARE = conf/systemd/hawser.target conf/systemd/hawser-start.service conf/systemd/hawser-stop.service
+	conf/systemd/pulse.service conf/systemd/hawser-stop.service conf/systemd/hawser-stop@.service
+UNITS_AS_THEY_ARE = conf/systemd/hawser.target conf/systemd/hawser-start.service
+UNIT_HELPERS = conf/systemd/hawser-unit-start conf/systemd/hawser-unit-stop
+# Drop-ins for the units of other packages.
 COROSYNC_UNIT = conf/systemd/corosync-hawser.conf
+DLM_UNIT = conf/systemd/dlm-hawser.conf
+LVMLOCKD_UNIT = conf/systemd/lvmlockd-hawser.conf
 if SYSTEMD_UNITS
 nodist_systemdsystemunit_DATA = $(UNITS)
 dist_systemdsystemunit_DATA = $(UNITS_AS_THEY_ARE)
+unitscriptdir = $(hawserlibexecdir)
+nodist_unitscript_SCRIPTS = $(UNIT_HELPERS)
 corosyncunitdir = $(systemdsystemunitdir)/corosync.service.d
 dist_corosyncunit_DATA = $(COROSYNC_UNIT)
+qdeviceunitdir = $(systemdsystemunitdir)/corosync-qdevice.service.d
+dist_qdeviceunit_DATA = $(COROSYNC_UNIT)
+pacemakerunitdir = $(systemdsystemunitdir)/pacemaker.service.d
+dist_pacemakerunit_DATA = $(COROSYNC_UNIT)
+dlmunitdir = $(systemdsystemunitdir)/dlm.service.d
+nodist_dlmunit_DATA = $(DLM_UNIT)
+lvmlockdunitdir = $(systemdsystemunitdir)/lvmlockd.service.d
+nodist_lvmlockdunit_DATA = $(LVMLOCKD_UNIT)
 else
 EXTRA_DIST += $(UNITS_AS_THEY_ARE) $(COROSYNC_UNIT)
 endif
-check_DATA = $(UNITS)
-CLEANFILES += $(UNITS)
-EXTRA_DIST += $(UNITS:.service=.service.in) tests/cli/test_units.sh
-$(UNITS): conf/systemd/%.service: $(srcdir)/conf/systemd/%.service.in Makefile
-	$(AM_V_GEN)$(MKDIR_P) conf/systemd && sed $(SUBST) $< >$@.tmp && mv $@.tmp $@
+UNIT_FILES_MADE = $(UNITS) $(UNIT_HELPERS) $(DLM_UNIT) $(LVMLOCKD_UNIT)
+check_DATA = $(UNIT_FILES_MADE)
+CLEANFILES += $(UNIT_FILES_MADE)
+EXTRA_DIST += $(UNIT_FILES_MADE:=.in) tests/cli/test_units.sh
+$(UNIT_FILES_MADE): conf/systemd/%: $(srcdir)/conf/systemd/%.in Makefile
+	$(AM_V_GEN)$(MKDIR_P) conf/systemd && sed $(SUBST) -e 's|@hawserlibexecdir[@]|$(hawserlibexecdir)|g' \
+		-e 's|@libdir[@]|$(libdir)|g' $< >$@.tmp && mv $@.tmp $@
 nodist_hawserdata_DATA = conf/hawser.logrotate
 CLEANFILES += conf/hawser.logrotate
 EXTRA_DIST += conf/hawser.logrotate.in

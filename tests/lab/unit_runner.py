@@ -54,6 +54,8 @@ class Unit:
         """All commands of a key; False at the first that fails."""
         env = dict(self.environment(), **more)
         for command in self.get(key):
+            if "hawser-unit-start" in command:  # it only talks to systemd
+                continue
             argv = list(self.words(command.lstrip("+"), env))
             done = subprocess.run(argv, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True,
                                   timeout=LIMIT, check=False)

@@ -20,7 +20,7 @@ activation { udev_sync = 0
 START = """
 mkdir -p /run/lvm /run/lock
 modprobe dm_mod && dlmd -N || exit 1
-# As the drop-in of libdlm(3) has it.
+# As conf/systemd/lvmlockd-hawser.conf.in has it.
 mkdir -p /sys/kernel/config; modprobe configfs
 export LD_LIBRARY_PATH=%s/lib/hawser
 unshare -m sh -c 'mount --bind /run/hawser/config /sys/kernel/config && lvmlockd -g dlm' || exit 2

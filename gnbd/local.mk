@@ -94,7 +94,8 @@ tests_unit_gnbd_test_serv_allow_LDADD = $(CMOCKA_LIBS)
 
 dist_man_MANS += man/gnbd_serv.8 man/gnbd_export.8 man/gnbd_import.8 man/gnbd_monitor.8 man/gnbd_get_uid.8
 
-TESTS += tests/cli/test_gnbd.sh tests/cli/test_gnbd_data.sh
+TESTS += tests/cli/test_gnbd.sh tests/cli/test_gnbd_clients.sh tests/cli/test_gnbd_data.sh
+EXTRA_DIST += tests/cli/test_gnbd_clients.sh
 EXTRA_DIST += tests/cli/test_gnbd.sh tests/cli/gnbd_protocol.py tests/cli/test_gnbd_data.sh tests/cli/test_gnbd_data.py \
 	tests/cli/gnbd_server.py tests/cli/test_gnbd_access.py tests/cli/test_gnbd_identity.py tests/cli/test_gnbd_restart.py
 

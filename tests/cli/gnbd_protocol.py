@@ -212,8 +212,10 @@ def test_errors(name: str, structured: bool) -> None:
     assert c.do(WRITE, 0, 512, bytes(512), NO_HOLE)[0] == EINVAL
     assert c.do(READ, 0, 512, flags=DF)[0] == (0 if structured else EINVAL)
     if name == "direct":
-        assert c.do(READ, 1, 512)[0] == EINVAL
-        assert c.do(WRITE, 0, 100, bytes(100))[0] == EINVAL
+        # Without O_DIRECT, as on tmpfs, a request needs no alignment.
+        unaligned = 0 if subprocess.check_output(["stat", "-f", "-c", "%T", FOLDER]) == b"tmpfs\n" else EINVAL
+        assert c.do(READ, 1, 512)[0] == unaligned
+        assert c.do(WRITE, 0, 100, bytes(100))[0] == unaligned
     assert c.do(READ, 0, 512)[0] == 0
 
 
@@ -285,7 +287,11 @@ def test_block_status() -> None:
         f.write(b"x" * 65536)
     c = Client()
     c.go("sparse", structured=True, meta=True)
-    assert c.do(STATUS, 0, SIZE)[1] == [(MIB, 3), (65536, 0), (SIZE - MIB - 65536, 3)]
+    extents = c.do(STATUS, 0, SIZE)[1]
+    # tmpfs allocates the last page, which the server maps to notice a truncation.
+    rest, page = SIZE - MIB - 65536, os.sysconf("SC_PAGESIZE")
+    assert extents[:2] == [(MIB, 3), (65536, 0)], extents
+    assert extents[2:] in ([(rest, 3)], [(rest - page, 3), (page, 0)]), extents
     assert c.do(STATUS, 0, SIZE, flags=REQ_ONE)[1] == [(MIB, 3)]
     assert c.do(STATUS, MIB + 4096, 8192)[1] == [(8192, 0)]
     assert c.do(STATUS, 0, 0)[0] == EINVAL

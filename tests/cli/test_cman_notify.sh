@@ -67,8 +67,10 @@ program both 'mkdir "$TRACE.inside" || { echo overlap >>"$TRACE"; exit; }
 cman/notifyd/cman_notify &
 wait_for test -d "$TRACE.inside"
 cman/notifyd/cman_notify &
+second=$!
+# Not /proc/locks: in a container it hides a lock whose flock(1) has ended, and who waits for it.
 waits_or_is_in() {
-	grep -q -- "-> FLOCK .*:$(stat -c %i "$tmp/run/cman_notify.lock") 0 EOF" /proc/locks || grep -q overlap "$TRACE"
+	pgrep -P $second -r S -x flock >/dev/null || grep -q overlap "$TRACE"
 }
 wait_for waits_or_is_in
 : >"$TRACE.go"

@@ -57,7 +57,7 @@ expect 0 "Usage: cman_tool" join --help
 expect 0 "cman_tool 0." -V
 
 # Options stand before or after the word; those of the old start script are taken.
-expect 1 "cluster.conf: cannot be opened" -z -w -t 1 join -Dnone
+expect 1 "cluster.conf: cannot be opened" -z -w -t 1 join -Dnone --print-conf
 cat >"$HAWSER_CONF" <<'END'
 <cluster name="alpha" config_version="3">
   <cman transport="udpu"/>

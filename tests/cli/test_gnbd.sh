@@ -67,7 +67,8 @@ expect 1 'No such file' ./gnbd_export -e a -d "$tmp/nothing"
 expect 1 'is no address' ./gnbd_export -e a -d "$tmp/list" -c --allow somewhere
 expect 1 'it becomes a file in /dev/gnbd' ./gnbd_export -e a/b -d "$tmp/list" -c
 truncate -s 4M "$tmp/sparse"
-expect 1 'policy' nbdinfo --size $uri:$port/sparse
+# Not nbdinfo --size: that of libnbd 1.22 only asks about the export, and does not print why that is refused.
+expect 1 'policy' nbdcopy $uri:$port/sparse null:
 
 # A client in the middle: removed only with -O.
 /usr/bin/python3 -c 'import nbd, sys; h = nbd.NBD(); h.connect_uri(sys.argv[1]); print("there", flush=True); h.poll(-1)' \
@@ -79,7 +80,7 @@ expect 1 '1 connections use it' ./gnbd_export -r file
 expect 0 'removed GNBD file' ./gnbd_export -O -r file
 wait $client
 
-# Clients that nobody here wrote.
+# The clients of libnbd.
 expect 0 'created' ./gnbd_export -e file -d "$tmp/file" -c
 expect 0 'export-size: 8388608' nbdinfo $uri:$port/file
 expect 0 '^8388608 512$' env PATH=/usr/bin:/bin nbdsh -u $uri:$port/file -c 'print(h.get_size(), len(h.pread(512, 0)))'
@@ -88,13 +89,6 @@ expect 0 '^$' nbdcopy $uri:$port/file "$tmp/copy"
 cmp "$tmp/file" "$tmp/copy" || failed=1
 expect 0 '^$' nbdcopy "$tmp/ro" $uri:$port/direct
 cmp "$tmp/ro" "$tmp/direct" || failed=1
-expect 0 'virtual size: 8 MiB' qemu-img info $uri:$port/file
-expect 0 'Images are identical' qemu-img compare -f raw -F raw "$tmp/ro" $uri:$port/ro
-expect 0 'read 65536/65536' qemu-io -f raw -c 'write -P 7 4k 64k' -c 'read -P 7 4k 64k' -c 'write -z 0 64k' -c 'read -P 0 0 64k' \
-	-c 'discard 1M 1M' -c flush $uri:$port/file
-expect 0 'err= 0' fio --name=t --thread --rw=randrw --bs=4k --iodepth=32 --size=4m --verify=crc32c --verify_fatal=1 \
-	--ioengine=nbd --uri=$uri:$port/direct
-expect 0 'file' nbd-client -l 127.0.0.1 $port
 
 expect 0 'removed GNBD ro' ./gnbd_export -R
 expect 0 'shutting down' ./gnbd_serv -k
@@ -105,9 +99,9 @@ server=
 printf 'alice:%s\n' "$(printf '%064d' 7)" >"$tmp/keys"
 start --psk-file "$tmp/keys"
 expect 0 'created' ./gnbd_export -e file -d "$tmp/file" -c --allow 10.0.0.1
-expect 1 'TLS' nbdinfo --size $uri:$port/file
-expect 1 '' nbdinfo --size "nbds://bob@127.0.0.1:$port/file?tls-psk-file=$tmp/keys"
-expect 1 'policy' nbdinfo --size "nbds://alice@127.0.0.1:$port/file?tls-psk-file=$tmp/keys"
+expect 1 'TLS' nbdcopy $uri:$port/file null:
+expect 1 '' nbdcopy "nbds://bob@127.0.0.1:$port/file?tls-psk-file=$tmp/keys" null:
+expect 1 'policy' nbdcopy "nbds://alice@127.0.0.1:$port/file?tls-psk-file=$tmp/keys" null:
 expect 0 'removed' ./gnbd_export -r file
 expect 0 'created' ./gnbd_export -e file -d "$tmp/file" -c
 expect 0 '^8388608$' nbdinfo --size "nbds://alice@127.0.0.1:$port/file?tls-psk-file=$tmp/keys"

@@ -234,7 +234,9 @@ def test_device_that_shrank_ends_the_epoch_of_a_killed_server():
 
 
 def test_disk_that_shrank_fails_a_stop_with_unflushed_writes():
-    for flushed, zeroes in itertools.product((False, True), repeat=2):
+    on_overlayfs = run("stat", "-f", "-c", "%T", FOLDER) == "overlayfs"  # where the server flushes every write
+    for asked, zeroes in itertools.product((False, True), repeat=2):
+        flushed = asked or on_overlayfs
         with server() as process:
             export("x", image("cut"), "-c")
             h = connect("x")
@@ -242,7 +244,7 @@ def test_disk_that_shrank_fails_a_stop_with_unflushed_writes():
                 h.zero(512, 6 * MIB)
             else:
                 h.pwrite(b"B", 6 * MIB)
-            if flushed:
+            if asked:
                 h.flush()
             os.truncate(FOLDER + "/cut", MIB)
             process.terminate()

@@ -7,6 +7,7 @@ import mmap
 import os
 import pathlib
 import resource
+import shutil
 import signal
 import struct
 import subprocess
@@ -312,8 +313,17 @@ def test_device_that_hangs_in_a_stat_holds_up_only_its_own_clients():
                        for f in pathlib.Path("/proc/%d/task" % process.pid).glob("*/wchan"))
         return False
 
-    if not os.access("/dev/fuse", os.W_OK):
-        print("skipped, since there is no FUSE")
+    def handshake_hangs():
+        """Not by nbdinfo --size: that of libnbd 1.22 only asks about the export, and does not open it."""
+        h = nbd.NBD()
+        h.aio_connect_uri("nbd://127.0.0.1:%d/hung" % PORT)
+        while h.aio_is_connecting():
+            if not h.poll(1000):
+                return True
+        return False
+
+    if not os.access("/dev/fuse", os.W_OK) or not shutil.which("qemu-nbd"):
+        print("skipped, since there is no FUSE or no qemu-nbd")
         return
     path = FOLDER + "/fuse/disk"
     os.mkdir(FOLDER + "/fuse")
@@ -327,9 +337,8 @@ def test_device_that_hangs_in_a_stat_holds_up_only_its_own_clients():
         assert logged("hung: a copy over")
         fuse.send_signal(signal.SIGSTOP)
         try:
-            probe = ["timeout", "1", "nbdinfo", "--size", "nbd://127.0.0.1:%d/hung" % PORT]
-            until(lambda: subprocess.run(probe, capture_output=True, check=False) and waits_for_fuse(process), "a hang")
-            run("nbdinfo", "--size", "nbd://127.0.0.1:%d/healthy" % PORT)
+            until(lambda: handshake_hangs() and waits_for_fuse(process), "a hang")
+            run("nbdcopy", "nbd://127.0.0.1:%d/healthy" % PORT, "null:")
         finally:
             fuse.send_signal(signal.SIGCONT)
 

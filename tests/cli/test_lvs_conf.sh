@@ -12,6 +12,10 @@ failed=0
 
 for case in "$folder"/*.cf "$folder"/*.icf; do
 	name=${case##*/}
+	if [ "$name" = by_name.cf ] && ! getent ahostsv4 localhost >/dev/null; then
+		echo "skipped, since a machine without an IPv4 address does not resolve localhost: $name"
+		continue
+	fi
 	form=
 	[ "${name##*.}" = icf ] && form=--inline
 	# shellcheck disable=SC2086

@@ -78,6 +78,7 @@ include sim/local.mk
 include tests/sim/local.mk
 include tests/fuzz/local.mk
 include console/local.mk
+include tests/demo.mk
 
 # "check" is a target of make as well, so it cannot stand in EXTRA_DIST.
 dist-hook:

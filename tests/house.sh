@@ -5,9 +5,9 @@
 
 # house_packages SET: packages named in debian/control, one per line; alternatives stay on one line. Our own packages
 # and debhelper-compat (no real package) are left out. SET is one of:
-#   build   what the build needs
+#   build   what the build needs, without what only its tests need (<!nocheck>)
 #   demo    that, what the product needs, and what the lab needs (hawser-lab)
-#   tests   that, and what tests outside the VM tier need (hawser-tests)
+#   tests   that, and what tests outside the VM tier need (<!nocheck>, hawser-tests)
 #   vm      what the VM tier and the console's tests need besides (Suggests of hawser-tests)
 house_packages() {
 	awk -v set="$1" '
@@ -24,6 +24,8 @@ house_packages() {
 		END {
 			n = split(text, item, ",")
 			for (i = 1; i <= n; i++) {
+				if (set != "tests" && item[i] ~ /<!nocheck>/)
+					continue
 				gsub(/\([^)]*\)|\[[^]]*\]|<[^>]*>|\$\{[^}]*\}/, "", item[i])
 				gsub(/^[ \t]+|[ \t]+$/, "", item[i])
 				if (item[i] != "" && item[i] != "debhelper-compat" && !(item[i] in own) && !seen[item[i]]++)
@@ -160,9 +162,9 @@ house_install() {
 }
 
 house_build_steps() {
-	local build=$1
-	shift
-	if [ ! -e "$TOP/configure" ] || [ -n "$(find "$TOP/configure.ac" "$TOP/Makefile.am" "$TOP"/*/local.mk \
+	local build=$1 target=$2
+	shift 2
+	if [ ! -e "$TOP/configure" ] || [ ! -e "$TOP/Makefile.in" ] || [ -n "$(find "$TOP/configure.ac" "$TOP/Makefile.am" "$TOP"/*/local.mk \
 		"$TOP"/*/*/local.mk -newer "$TOP/configure" 2>/dev/null)" ]; then
 		echo "# 0 autoreconf"
 		(cd "$TOP" && autoreconf -fi) || return 1
@@ -173,8 +175,8 @@ house_build_steps() {
 		(cd "$build" && CONFIG_SHELL=/bin/dash /bin/dash "$TOP/configure" -q --prefix="$build/stage" --sysconfdir=/etc --localstatedir=/var \
 			--runstatedir=/run "$@") || return 1
 	fi
-	echo "# steps $(make -n -C "$build" 2>/dev/null | grep -c 'echo "  [A-Z]')"
-	make -s -C "$build" -j"$(nproc)" && make -s -C "$build" install
+	echo "# steps $(make -n -C "$build" "${target/install/all}" 2>/dev/null | grep -c 'echo "  [A-Z]')"
+	make -s -C "$build" -j"$(nproc)" "${target/install/all}" && make -s -C "$build" "$target"
 }
 
 # What house_build_steps prints, for house_meter: most lines are a command of make, such as "  CC       lib/core/clu_group.lo".
@@ -189,24 +191,31 @@ house_build_meter() {
 	done | house_meter "$1"
 }
 
-# house_build FOLDER [CONFIGURE OPTION...]: build out of tree in FOLDER and install into FOLDER/stage, each step only
-# if something it reads is newer than its result.
-house_build() {
-	local build=$1 log=$1/build.log newer
-	shift
+# house_is_current STAMP: the file exists, and no source of the build is newer.
+house_is_current() {
+	[ -e "$1" ] && [ -z "$(find "$TOP" -path "$TOP/build*" -prune -o -path "$TOP/.git" -prune -o -path "$TOP/tests/lab" -prune \
+		-o -path "$TOP/tests/vm" -prune -o -name autom4te.cache -prune -o -type f -newer "$1" -print -quit 2>&1)" ]
+}
+
+# house_make FOLDER TARGET [CONFIGURE OPTION...]: build out of tree in FOLDER and install into FOLDER/stage with
+# TARGET (install, or one of tests/demo.mk), each step only if something it reads is newer than its result.
+house_make() {
+	local build=$1 log=$1/build.log stamp=$1/.staged${2#install}
 	mkdir -p "$build"
-	newer=$(find "$TOP" -path "$TOP/build*" -prune -o -path "$TOP/.git" -prune -o -path "$TOP/tests/lab" -prune \
-		-o -path "$TOP/tests/vm" -prune \
-		-o -name autom4te.cache -prune -o -type f -newer "$build/.staged" -print -quit 2>&1)
-	[ -e "$build/.staged" ] && [ -z "$newer" ] && return 0
+	house_is_current "$stamp" && return 0
 	: >"$build/.begun"
-	house_build_steps "$build" "$@" 2>&1 | tee "$log" | house_build_meter "${0##*/}: building in $build"
+	house_build_steps "$@" 2>&1 | tee "$log" | house_build_meter "${0##*/}: building in $build"
 	if [ "${PIPESTATUS[0]}" != 0 ]; then
 		tail -30 "$log" >&2
 		echo "${0##*/}: the build failed (end of $log above)" >&2
 		return 1
 	fi
-	mv "$build/.begun" "$build/.staged"
+	mv "$build/.begun" "$stamp"
+}
+
+# house_build FOLDER [CONFIGURE OPTION...]: the whole tree.
+house_build() {
+	house_make "$1" install "${@:2}"
 }
 
 # house_stage SET: the packages and the staged installation that the lab needs. One that HAWSER_STAGE names is taken as it
@@ -214,4 +223,19 @@ house_build() {
 house_stage() {
 	house_install "$1" || return 1
 	[ -n "${HAWSER_STAGE:-}" ] || house_build "$TOP/build" --enable-maintainer-mode
+}
+
+# house_demo_stage TARGET: the same for ./demo, with a target of tests/demo.mk; exports HAWSER_STAGE. A whole build that is
+# current serves as it is. The demo's own build is not optimised, which saves most of the compiler's time, so it has a
+# folder that no test or benchmark uses.
+house_demo_stage() {
+	house_install demo || return 1
+	if [ -n "${HAWSER_STAGE:-}" ]; then
+		return 0
+	elif house_is_current "$TOP/build/.staged"; then
+		export HAWSER_STAGE=$TOP/build/stage
+	else
+		export HAWSER_STAGE=$TOP/build/demo/stage
+		house_make "$TOP/build/demo" "$1" CFLAGS=-O0
+	fi
 }

@@ -18,6 +18,9 @@ servers='^(mariadb|postgresql|apache2|nginx|bind9|samba|slapd|tomcat|nfs-|snmpd)
 house_packages demo | grep -E "$servers" && bad "the demo installs a server"
 house_packages demo | grep -qx openipmi || bad "the demo lacks its BMC simulator"
 house_packages build | grep -qx corosync && bad "the build installs corosync"
+house_packages demo | grep -x python3-libnbd && bad "the demo installs what only the tests of the package build need"
+house_packages demo | grep -qx python3 || bad "the demo lacks Python"
+house_packages tests | grep -qx python3-libnbd || bad "the tests lack their NBD client"
 house_packages tests | grep -qx mariadb-server || bad "the tests lack their database"
 house_packages vm | grep -qx qemu-system-x86 || bad "the VM tier lacks QEMU"
 for set in build demo tests vm; do

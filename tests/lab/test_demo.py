@@ -4,6 +4,7 @@ import itertools
 import json
 import os
 import re
+import shutil
 import subprocess
 
 import pytest
@@ -13,9 +14,27 @@ from hawserlab.lab_console_client import Client
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "lvsd", "clustat")
 
 
-def run(*argv, timeout=150):
-    return subprocess.run([os.path.join(lab_cluster.TOP, argv[0])] + list(argv[1:]), capture_output=True, text=True,
-                          stdin=subprocess.DEVNULL, timeout=timeout, check=False)
+def run(*argv, timeout=150, within=()):
+    return subprocess.run([*within, os.path.join(lab_cluster.TOP, argv[0]), *argv[1:]], capture_output=True, text=True,
+                          env=dict(os.environ, HAWSER_STAGE=lab_cluster.STAGE), stdin=subprocess.DEVNULL,
+                          timeout=timeout, check=False)
+
+
+@pytest.fixture(name="run_reduced")
+def with_the_demo_programs_alone(tmp_path):
+    """run() in a mount namespace where the stage holds what `make install-demo` installs, the console and lvsadm."""
+    stage = os.path.realpath(lab_cluster.STAGE)
+    reduced = str(tmp_path) + stage
+    make = ["make", "-s", "-C", os.path.dirname(stage)]
+    subprocess.run([*make, "install-demo", "DESTDIR=%s" % tmp_path], check=True, timeout=600)
+    subprocess.run([*make, "-n", "all-demo-console"], check=True, timeout=600)
+    assert not os.path.exists(reduced + "/sbin/gnbd_serv")
+    for name in ("hawser-console", "lvsadm"):
+        shutil.copy("%s/sbin/%s" % (stage, name), reduced + "/sbin")
+    with subprocess.Popen(["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" "$1"; echo ready; exec cat', reduced,
+                           stage], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
+        assert holder.stdout.readline() == "ready\n"
+        yield lambda *argv: run(*argv, within=("nsenter", "--target", str(holder.pid), "--mount", "--"))
 
 
 def traces():
@@ -43,23 +62,23 @@ def drain_by_console(printed):
                for s in itertools.islice(console.stream(), 30))
 
 
-def test_demo_keep_enter_stop():
+def test_demo_keep_enter_stop(run_reduced):
     if traces():
         pytest.skip("a kept demo is up")
     try:
-        done = run("demo", "--keep")
+        done = run_reduced("demo", "--keep")
         assert done.returncode == 0, done.stdout[-1500:] + done.stderr
         for words in ("detected", "fenced", "decided", "started", "answered", "power off done", "0 failed"):
             assert words in done.stdout or (words == "0 failed" and "1 failed" in done.stdout), done.stdout
         drain_by_console(done.stdout)
-        status = run("demo", "enter", "n2", "clustat")
+        status = run_reduced("demo", "enter", "n2", "clustat")
         assert status.returncode == 0 and "service:lvs" in status.stdout and "Online, Local, rgmanager" in status.stdout
-        assert run("demo", "enter", "client", "ping", "-c1", "10.77.0.200").returncode == 0
-        again = run("demo")
+        assert run_reduced("demo", "enter", "client", "ping", "-c1", "10.77.0.200").returncode == 0
+        again = run_reduced("demo")
         assert again.returncode == 1 and "./demo stop" in again.stderr
-        assert run("demo", "enter", "n9", "true").returncode == 1
+        assert run_reduced("demo", "enter", "n9", "true").returncode == 1
     finally:
-        stop = run("demo", "stop")
+        stop = run_reduced("demo", "stop")
     assert stop.returncode == 0 and traces() == []
 
 

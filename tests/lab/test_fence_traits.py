@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The table in lib/core/clu_fence_traits.c says of the distribution's agents what their own metadata say."""
-import glob
 import os
 import re
 import subprocess
@@ -9,8 +8,10 @@ from xml.etree import ElementTree
 import pytest
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-OURS = ("ack_manual", "check", "node", "tool")
-AGENTS = sorted({path.split("fence_", 1)[1] for path in glob.glob("/usr/sbin/fence_*")} - set(OURS))
+OURS = ("ack_manual",)
+# By their package: Pacemaker and Hawser have programs of such names too.
+OWNERS = subprocess.run(["dpkg-query", "-S", "/usr/sbin/fence_*"], capture_output=True, text=True, check=False).stdout
+AGENTS = sorted(set(re.findall(r"^fence-\S+(?:, \S+)*: /usr/sbin/fence_(\w+)$", OWNERS, re.M)) - set(OURS))
 ALWAYS = ("apc_snmp", "brocade", "heuristics_ping", "ifmib", "ilo4", "kdump", "mpath", "redfish", "sbd", "scsi")
 
 

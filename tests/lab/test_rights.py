@@ -44,6 +44,9 @@ READS = (("clustat",), ("clustat", "-x"), ("clustat", "--json"), ("clustat", "--
          ("clusvcadm", "--why", "off"), ("clustat", "-l"), ("fence_tool", "history"),
          ("clusvcadm", "-r", "w", "--dry-run"), ("fence_tool", "ls"), ("fence_tool", "dump"), ("ccs_config_dump", "-r"),
          ("ccs_tool", "query", "//fencedevice[@name='switch']/@community"))
+# A source tree below /tmp is mounted into the node, with this file in it: -xdev does not enter it.
+FIND_SECRETS = ("find", "/etc/cluster", "/var/lib/hawser", "/run", "/dev/shm", "/tmp", "-xdev", "-type", "f",
+                "-exec", "grep", "-ls", SECRET, "{}", "+")
 ADD_USERS = """groupadd -f -r hawser-viewer; groupadd -f -r hawser-operator; groupadd -f -r haclient
 useradd -M -U -G hawser-viewer viewer; useradd -M -U -G hawser-operator op
 useradd -M -U -G haclient ha; useradd -M -U other"""
@@ -149,8 +152,8 @@ def test_no_secret_reaches_a_log_a_command_line_or_a_reader(cluster):
             assert got.code == 0 and got.out and not leaks(got.out + got.err), (user, argv, got)
             assert not shows_key(cluster, got.out + got.err), (user, argv)
         assert run_as(cluster, user, "cat", "/etc/cluster/keys/corosync.key").code
-        assert not run_as(cluster, user, "grep", "-rls", "-D", "skip", SECRET, "/etc/cluster", "/var/lib/hawser",
-                          "/run", "/dev/shm", "/tmp").out
+        assert not run_as(cluster, user, *FIND_SECRETS).out
+    assert CLUSTER_CONF in n1.run(*FIND_SECRETS).out.split()
     assert shows_key(cluster, n1.run("base64", "/etc/cluster/keys/corosync.key").out)
     for node in cluster.running():
         for path in glob.glob(node.path("/var/log/cluster") + "/*"):

@@ -37,7 +37,7 @@ HW_PKG([GNUTLS], [gnutls >= 3.7], [libgnutls28-dev])
 HW_PKG([URING], [liburing >= 2.3], [liburing-dev])
 HW_PKG([SSL], [libssl >= 3.0], [libssl-dev])
 HW_PKG([MHD], [libmicrohttpd >= 0.9.71], [libmicrohttpd-dev])
-HW_PKG([PAM], [pam], [libpam0g-dev])
+HW_PKG([PAM], [pam], [libpam0g-dev libaudit-dev])
 HW_PKG([SECCOMP], [libseccomp], [libseccomp-dev])
 HW_PKG([CMOCKA], [cmocka], [libcmocka-dev])
 

@@ -14,15 +14,24 @@ if [ -f "$lower" ]; then
 	mount -o loop,ro "$lower" disk
 	lower=disk
 fi
-mount -t overlay -o "lowerdir=$lower,upperdir=upper,workdir=work" overlay root
+# xino: all files have one device number, as on a disk.
+mount -t overlay -o "xino=on,lowerdir=$lower,upperdir=upper,workdir=work" overlay root
 mount -t proc proc root/proc
 mount -t tmpfs tmpfs root/run
+mount -t sysfs -o ro sysfs root/sys
 mount --rbind /dev root/dev
+mount -t tmpfs tmpfs root/dev/shm
 while [ $# -gt 0 ]; do
 	mkdir -p "root$2"
 	mount --bind "$1" "root$2"
 	shift 2
 done
 ip link set lo up
+# Not chroot: a process in a chroot may make no user namespace, and leaves it when it enters a mount namespace.
+cd root
+pivot_root . mnt
+umount -l /mnt
 echo ready
-exec sleep infinity
+# As process 1 it reaps the daemons that end: the shell does so while it waits.
+sleep infinity &
+wait

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from hawservm import vm_cluster, vm_packages
+from hawservm import vm_cluster, vm_kernel, vm_packages
 
 BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                              reason="by hand: HAWSER_VM_ROUNDS=1 (builds the packages of a released commit)")
@@ -33,6 +33,16 @@ def test_beside_packages_of_the_distribution(root):
     assert owner() != theirs
     root.sh("apt-get -y remove hawser")
     assert owner() == theirs
+
+
+def test_no_file_belongs_to_another_cluster_package(debs):
+    """dpkg would refuse to install the second of the two. test_releases.py installs them."""
+    with vm_kernel.cached("cluster-packages") as cache:
+        done = subprocess.run([vm_kernel.HERE + "/file_conflicts.sh", cache, *debs], capture_output=True, text=True,
+                              timeout=900, check=False)
+    if done.returncode == 77:
+        pytest.skip("Debian's cluster packages cannot be downloaded: " + done.stderr)
+    assert (done.returncode, done.stdout) == (0, ""), done.stderr
 
 
 def test_configuration_outlives_the_package(root):

@@ -36,25 +36,25 @@ def _install_files(root: str, guest: str) -> None:
             pass
 
 
-def _unpack(root: str, names: Sequence[str]) -> None:
-    """Debian 12 with these packages."""
+def _unpack(root: str, names: Sequence[str], release: str = "bookworm") -> None:
+    """Debian with these packages."""
     vm_kernel.need("mmdebstrap")
     try:
         vm_kernel.command(["mmdebstrap", "--mode=root", "--variant=minbase", "--include=" + ",".join(names),
                            "--dpkgopt=path-exclude=/usr/share/doc/*", "--dpkgopt=force-unsafe-io",
-                           "--dpkgopt=path-exclude=/usr/share/locale/*", "bookworm", root], timeout=2400)
+                           "--dpkgopt=path-exclude=/usr/share/locale/*", release, root], timeout=2400)
     except RuntimeError as error:
         raise vm_kernel.Missing("Debian's packages cannot be downloaded or unpacked: %s" % error) from error
 
 
-def tree(name: str, names: Sequence[str]) -> str:
+def tree(name: str, names: Sequence[str], release: str = "bookworm") -> str:
     """A folder with Debian and these packages, for Root."""
-    with vm_kernel.cached("debian-" + name) as home:
+    with vm_kernel.cached("debian-%s-%s" % (name, release)) as home:
         mark = "%s/%s" % (home, digest(_name_file(home, names)))
         if not os.path.exists(mark):
             shutil.rmtree(home, ignore_errors=True)
             os.makedirs(home)
-            _unpack(home + "/root", names)
+            _unpack(home + "/root", names, release)
             with open(mark, "w", encoding="ascii"):
                 pass
     return home + "/root"

@@ -93,5 +93,5 @@ def make_postgres(content: str) -> None:
         f.write("shared_buffers=8MB\nmax_wal_size=64MB\nmin_wal_size=32MB\n")
     with open(data + "/pg_hba.conf", "a", encoding="ascii") as f:
         f.write("host all all 10.77.0.0/24 trust\n")
-    run("runuser", "-u", "postgres", "--", postgres_program("postgres"), "--single", "-D", data, "postgres",
-        text="CREATE TABLE sold (n INT PRIMARY KEY);\n")
+    run("runuser", "-u", "postgres", "--", postgres_program("postgres"), "--single", "-D", data,
+        "-c", "log_checkpoints=off", "postgres", text="CREATE TABLE sold (n INT PRIMARY KEY);\n")

@@ -57,10 +57,13 @@ class Switch:
         self.batch(["link set %sr%d down" % (node, r) for r in networks])
 
     def mend(self, node, networks):
+        self.set_cables(node, networks, "up")
+
+    def set_cables(self, node, networks, state):
         """Cables of a node without power are none: it boots with new ones, and may lose it at any time."""
         for cable in ["%sr%d" % (node, r) for r in networks]:
             try:
-                self.batch(["link set %s up" % cable])
+                self.batch(["link set %s %s" % (cable, state)])
             except LabError:
                 if self.has(cable):
                     raise

@@ -152,6 +152,13 @@ class Node:
     def mend(self, *networks):
         self.lab.switch.mend(self.name, networks or (PUBLIC, PRIVATE))
 
+    def unplug(self, networks):
+        """The cables of NETWORKS are out, also after a boot, and all others are in."""
+        before = read_file(self.folder + "/unplugged").split()
+        write_file(self.folder + "/unplugged", " ".join(map(str, networks)))
+        self.lab.switch.set_cables(self.name, networks, "down")
+        self.lab.switch.set_cables(self.name, [r for r in map(int, before) if r not in networks], "up")
+
     def address(self, network=PUBLIC):
         return address(network, self.number)
 

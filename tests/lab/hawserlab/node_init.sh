@@ -24,7 +24,8 @@ for r in $RINGS; do
 	ip addr add "10.77.$r.$ID/24" dev "eth$r" && ip link set "eth$r" up || fail "eth$r does not come up"
 done
 for r in $RINGS; do
-	printf 'link set dev %sr%s master br%s up\n' "$NAME" "$r" "$r"
+	grep -qsw "$r" "$dir/unplugged" && state=down || state=up
+	printf 'link set dev %sr%s master br%s %s\n' "$NAME" "$r" "$r" $state
 done | nsenter --net="$SWITCH_NS" ip -batch - || fail "the switch takes no port"
 hostname "$NAME"
 

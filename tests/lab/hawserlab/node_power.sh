@@ -131,7 +131,8 @@ case "$1${2:+ $2}${3:+ $3}" in
 "set power 0" | "set shutdown 1")
 	say "power off requested"
 	read -r delay <"$dir/off_delay"
-	if [ "$delay" = 0 ]; then
+	read -r p <"$dir/power"
+	if [ "$delay" = 0 ] || [ "$p" = 0 ]; then
 		switch_off
 	else
 		detach off-after "$delay"

@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The administrator: a terminal on each node, and a memory of what is to be undone. Steps are functions of an Admin."""
+import inspect
+import json
+import re
+import shlex
+import shutil
+import time
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any, Callable, Iterable
+
+from hawserlab import LabError, lab_conf
+from hawserlab.lab_node import Result
+
+from . import life_edits, life_file, life_kernel
+from .life_judge import Judge
+from .life_site import Site
+
+STEPS: dict[str, Callable[..., None]] = {}
+# A parameter of a step with one of these names must match.
+PARAMETERS = {"role": r"n[1-6]|@(db|app|lvs|idle)", "workload": "db|app|lvs", "seconds": r"\d{1,3}",
+              "network": "public|private|management|inside|cluster", "verb": "reboot|poweroff",
+              "order": "together|in-turn", "work": "none|stop-app|restart-app|restart-db"}
+COMMAND_SECONDS = 120
+MOVING = ("starting", "stopping", "recovering", "recoverable", "migrating")
+
+
+class Skipped(Exception):
+    """The step does not apply to the cluster as it is now."""
+
+
+def step(function: Callable[..., None]) -> Callable[..., None]:
+    """Registers a step under its name, with "-" for "_". Its arguments are the words of a story."""
+    STEPS[function.__name__.replace("_", "-")] = function
+    return function
+
+
+def check_step(words: tuple[str, ...]) -> None:
+    if words[0] not in STEPS:
+        raise ValueError("there is no step %r, only %s" % (words[0], ", ".join(sorted(STEPS))))
+    try:
+        arguments = inspect.signature(STEPS[words[0]]).bind(None, *words[1:]).arguments
+    except TypeError as error:
+        raise ValueError("%s: %s" % (words[0], error)) from None
+    life_edits.split(arguments.get("edits", ()))
+    for name, given in arguments.items():
+        pattern = PARAMETERS.get(name, PARAMETERS.get(name.removesuffix("s")))
+        for word in given if isinstance(given, tuple) else [given]:
+            if pattern and not re.fullmatch(pattern, word):
+                raise ValueError("%s: %s must match %s, and %r does not" % (words[0], name, pattern, word))
+
+
+def within(seconds: float, condition: Callable[[], object], every: float = 0.3) -> bool:
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            return False
+        time.sleep(every)
+    return True
+
+
+class Admin:
+    def __init__(self, site: Site, judge: Judge, pool: ThreadPoolExecutor) -> None:
+        self.site, self.judge, self.pool, self.log = site, judge, pool, judge.log
+        self.logins = 0
+        self.right_conf = site.conf  # the last version that was no mistake
+        self.before_edit: str | None = None  # the version to which a rollback goes
+        self.begin_round()
+
+    def begin_round(self) -> None:
+        self.quiet = True  # no fault and no other step can explain a missing effect
+        self.faults: list[Future[None]] = []
+        self.undos: list[Callable[[], object]] = []
+        self.stopped: set[Any] = set()
+        self.dead: set[Any] = set()
+        self.drained: set[str] = set()
+        self.mistaken = False  # a wrong file may be in force
+        self.unsure = False  # an update may or may not have been committed
+
+    def after(self, seconds: float, end: Callable[[], object]) -> None:
+        """A fault has begun. END ends it."""
+        def run() -> None:
+            time.sleep(seconds)
+            end()
+
+        self.quiet = False
+        self.faults.append(self.pool.submit(run))
+
+    def later(self, undo: Callable[[], object]) -> None:
+        """UNDO runs at the end of the round, when the nodes are back."""
+        self.undos.append(undo)
+
+    # Nodes.
+
+    def awake(self, nodes: Iterable[Any]) -> list[Any]:
+        return [node for node in nodes if node.is_up() and not life_kernel.is_stalled(node)]
+
+    def running(self) -> list[Any]:
+        seen = self.judge.look()
+        return [n for n in self.awake(self.site.members) if n.name in seen and "rgmanager" in seen[n.name].daemons]
+
+    def terminal(self, but: Any = None) -> Any:
+        """A node of the running cluster; they take turns."""
+        nodes = [node for node in self.running() if node is not but]
+        if not nodes:
+            raise Skipped("no node runs the cluster")
+        self.logins += 1
+        return nodes[self.logins % len(nodes)]
+
+    def member(self, role: str) -> Any:
+        """n2 is that node, @db the one that has the database's address, and @idle the one that holds least."""
+        seen = self.judge.look()
+        if role == "@idle":
+            found = sorted(reversed(self.running()), key=lambda n: len(seen[n.name].things) if n.name in seen else 99)
+        elif role.startswith("@"):
+            names = life_kernel.holders(seen, "address " + life_file.WORKLOADS[role[1:]].address)
+            found = [node for node in self.site.members if node.name in names]
+        else:
+            found = [node for node in self.site.members if node.name == role]
+        if not found:
+            raise Skipped("no member is " + role)
+        return found[0]
+
+    def service(self, workload: str) -> str:
+        found = life_file.service_of(self.site.conf, workload)
+        if found is None:
+            raise Skipped("no service has " + workload)
+        return found.attrib["name"]
+
+    # The terminal.
+
+    def ask(self, node: Any, *argv: str, text: str = "", timeout: float = 20) -> Result:
+        """A command that changes nothing. Its code is None if it did not end, or if the node has no power."""
+        try:
+            result: Result = node.run(*argv, text=text, timeout=timeout)
+        except LabError as error:
+            return Result(None, "", str(error))
+        return result
+
+    def ask_json(self, node: Any, *argv: str) -> Any:
+        """None: the tool printed no JSON."""
+        try:
+            return json.loads(self.ask(node, *argv, "--json").out)
+        except ValueError:
+            return None
+
+    def type(self, node: Any, *argv: str, text: str = "") -> Result:
+        self.log("%s# %s" % (node.name, shlex.join(argv)))
+        result = self.ask(node, *argv, text=text, timeout=COMMAND_SECONDS)
+        if result.code != 0 or result.err or "Warning" in result.out:
+            self.log("  %s: exit %s: %s" % (argv[0], result.code, " ".join((result.out + result.err).split())[:400]))
+        self.expect(result.code is not None, "no answer",
+                    "%s did not end in %d s" % (shlex.join(argv), COMMAND_SECONDS))
+        return result
+
+    def must(self, node: Any, *argv: str) -> Result:
+        """A command without which the rest of a task makes no sense."""
+        result = self.type(node, *argv)
+        if result.code != 0:
+            raise Skipped("%s failed" % argv[0])
+        return result
+
+    def everywhere(self, nodes: Iterable[Any], *argv: str) -> list[Result]:
+        return list(self.pool.map(lambda node: self.type(node, *argv), nodes))
+
+    def copy(self, source: Any, target: Any, path: str) -> None:
+        """As `scp -rp`, or by hand to a node that is off."""
+        self.log("%s# scp -rp %s %s:" % (source.name, path, target.name))
+        try:
+            shutil.copytree(source.path(path), target.path(path), dirs_exist_ok=True)
+        except OSError as error:
+            raise Skipped("the copy failed: %s" % error) from None
+
+    def read_conf(self, node: Any) -> None:
+        """A tool has changed the file."""
+        text = node.read(lab_conf.CLUSTER_CONF)
+        if text:
+            self.site.conf = life_file.parse(text)
+            if self.site.file_is_right():
+                self.right_conf = self.site.conf
+
+    # Rule 4.
+
+    def is_at_rest(self, seconds: float) -> bool:
+        nodes = self.running()
+        status = self.ask_json(nodes[0], "clustat") if nodes and self.judge.still_for() > seconds else None
+        return status is not None and not any(s["state_name"] in MOVING for s in status.get("services", ()))
+
+    def rest(self, since: float = 0) -> None:
+        """Waits until nothing has changed for 2 s, and not before SINCE. Effects are judged only from such a state."""
+        if self.quiet and not within(30, lambda: time.time() > since + 2 and self.is_at_rest(2)):
+            self.quiet = False
+
+    def expect(self, effect: object, kind: str, text: str) -> None:
+        if self.quiet and not self.mistaken and not effect:
+            self.judge.report(4, kind, text)

@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What the tools show, and the commands that they advise."""
+import re
+import time
+from typing import Any, Iterable
+
+from .life_admin import Admin
+
+Command = tuple[str, ...]
+TOOLS = r"\b(?:clusvcadm|ccs_tool|cman_tool|fence_tool|fence_node|fence_ack_manual|systemctl)\b"
+# A command ends at the first word that is none of these, no option, no number and no name of the cluster.
+WORDS = {"start", "stop", "restart", "enable", "join", "leave", "expected", "maintenance", "off", "rgmanager", "fenced",
+         "cman", "ccsd", "dlmd", "hawser.target"}
+# The administrator promises that a node is off.
+NEEDS_NODE_OFF = ("fence_ack_manual", "expected")
+WALK_SECONDS = 30  # to the machine, to make sure of that
+AGAIN_SECONDS = 20
+
+
+def commands_in(text: str, names: Iterable[str]) -> list[Command]:
+    """The commands in TEXT that can be typed as they stand. One that lacks its last argument cannot."""
+    known = WORDS | set(names)
+    found = []
+    for match in re.finditer(TOOLS + r"(?=((?: [\w:@.-]*\w)+))", text):
+        words = [match.group(0)]
+        for word in match.group(1).split():
+            if word not in known and not re.fullmatch(r"--?[a-zA-Z][\w-]*|\d+", word):
+                break
+            words.append(word)
+        if len(words) > 1 and (not words[-1].startswith("-") or words[1:] == ["-u"]):
+            found.append(tuple(words))
+    return list(dict.fromkeys(found))
+
+
+def problems(status: Any) -> list[str]:
+    """What `clustat --json` shows that is not in order."""
+    if not status or not status["quorate"] or not status["rgmanager"]:
+        return ["no quorum or no rgmanager"]
+    found = ["%s is away" % n["name"] for n in status["nodes"] if not (n["online"] and n["rgmanager"])]
+    found += ["maintenance"] * bool(status.get("maintenance"))
+    return found + ["%s is %s" % (s["name"], s["state_name"]) for s in status["services"]
+                    if s["state_name"] != "started" or s["frozen"] or s["partial"] or s["waits_for"]]
+
+
+def check_findings(admin: Admin, node: Any) -> dict[str, str] | None:
+    """Faults and warnings of `cman_tool check`, each with its remedy. None: it gave no report."""
+    report = admin.ask_json(node, "cman_tool", "check")
+    return report and {f["text"]: f["remedy"] for f in report["findings"] if f["verdict"] in ("fault", "warning")}
+
+
+class Advice:
+    """Reads the tools on each node, and types what they advise: each command twice at most in a round."""
+
+    def __init__(self, admin: Admin) -> None:
+        self.admin = admin
+        self.first_shown: dict[Command, float] = {}
+        self.typed: dict[Command, list[float]] = {}
+
+    def shown(self, node: Any) -> str:
+        results = [self.admin.ask(node, *argv) for argv in (["clustat"], ["fence_tool", "ls"])]
+        return "".join(result.out + result.err for result in results)
+
+    def follow(self) -> bool:
+        """True: something was typed."""
+        admin = self.admin
+        for node in admin.awake(admin.site.members):
+            text = self.shown(node)
+            services = re.findall(r"\bservice:[\w@-]+", text)
+            names = [n.name for n in admin.site.lab.nodes] + services + [s.partition(":")[2] for s in services]
+            commands = [c for c in commands_in(text, names) if self.is_due(c)]
+            for command in commands:
+                self.type(node, command)
+            if commands:
+                return True
+        return False
+
+    def is_due(self, command: Command) -> bool:
+        shown, times = self.first_shown.setdefault(command, time.time()), self.typed.get(command, [])
+        if set(command) & set(NEEDS_NODE_OFF) and time.time() < shown + WALK_SECONDS:
+            return False
+        return len(times) < 2 and all(time.time() > when + AGAIN_SECONDS for when in times)
+
+    def note(self, command: Command) -> None:
+        self.typed.setdefault(command, []).append(time.time())
+
+    def type(self, node: Any, command: Command) -> None:
+        admin = self.admin
+        self.note(command)
+        admin.log("a tool on %s advises: %s" % (node.name, " ".join(command)))
+        if set(command) & set(NEEDS_NODE_OFF):
+            for other in admin.site.members:
+                if other.name in command or "expected" in command and not self.sees(node, other):
+                    admin.log("makes sure that %s is off" % other.name)
+                    other.crash()
+        admin.type(node, *command, text="absolutely\n")
+
+    def sees(self, node: Any, other: Any) -> bool:
+        status = self.admin.ask_json(node, "clustat") or {}
+        return other is node or any(n["name"] == other.name and n["online"] for n in status.get("nodes", ()))

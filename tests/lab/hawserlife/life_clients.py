@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Clients that never pause, and their logs: when each was last answered, and which writes were acknowledged."""
+import contextlib
+import itertools
+import os
+import select
+import subprocess
+import threading
+import time
+from typing import Any
+
+from hawserlab import lab_disk, lab_state, lab_traffic
+
+from .life_file import DB
+
+INTERVAL = 0.2
+TIMEOUT = 2
+
+
+class Log:
+    def __init__(self) -> None:
+        self.answers: list[tuple[float, str]] = []  # the good ones: when they were asked for, and their text
+
+    def read(self) -> list[tuple[float, str]]:
+        return list(self.answers)
+
+    def last_answer(self) -> float:
+        return max((when for when, _ in self.read()[-20:]), default=0)
+
+
+class WebClient(Log):
+    def __init__(self, client: Any, url: str) -> None:
+        super().__init__()
+        self.watch = client.watch(url, INTERVAL, TIMEOUT)
+        self.offset = 0
+        self.lock = threading.Lock()
+
+    def read(self) -> list[tuple[float, str]]:
+        with self.lock, contextlib.suppress(FileNotFoundError), open(self.watch.path, "rb") as f:
+            f.seek(self.offset)
+            text = f.read().rpartition(b"\n")[0]
+            self.offset += len(text)
+            self.answers += [(a.begin, a.text) for a in lab_traffic.parse_answers(text.decode()) if a.ok]
+        return super().read()
+
+    def stop(self) -> None:
+        self.watch.stop()
+
+
+class DatabaseClient(Log):
+    """Inserts rows through psql, and connects again after each error."""
+
+    def __init__(self, client: Any) -> None:
+        super().__init__()
+        self.argv = lab_state.in_cgroup(client.lab.helper_cgroup, lab_state.in_netns(client.ns, [
+            "env", "PGCONNECT_TIMEOUT=%d" % TIMEOUT, lab_disk.postgres_program("psql"), "-XAtq", "-v",
+            "ON_ERROR_STOP=1", "-U", "postgres", "-h", DB.address]))
+        self.rows = itertools.count(1)
+        self.over = threading.Event()
+        self.thread = threading.Thread(target=self.run)
+        self.thread.start()
+
+    def run(self) -> None:
+        while not self.over.wait(2 * INTERVAL):
+            with subprocess.Popen(self.argv, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                  stderr=subprocess.DEVNULL) as psql:
+                with contextlib.suppress(BrokenPipeError):
+                    while self.insert(psql) and not self.over.wait(INTERVAL):
+                        pass
+                psql.kill()
+
+    def insert(self, psql: Any) -> bool:
+        """psql ends at the first error, so it prints the number only after the INSERT was committed."""
+        row, begun = next(self.rows), time.time()
+        psql.stdin.write(b"INSERT INTO sold VALUES (%d);\nSELECT %d;\n" % (row, row))
+        readable = select.select([psql.stdout], [], [], 2 * TIMEOUT)[0]
+        if not readable or os.read(psql.stdout.fileno(), 99) != b"%d\n" % row:
+            return False
+        self.answers.append((begun, str(row)))
+        return True
+
+    def stored(self) -> set[str] | None:
+        """All rows. None: the server does not answer."""
+        try:
+            done = subprocess.run(self.argv, input="SELECT n FROM sold;\n", text=True, capture_output=True, timeout=20,
+                                  check=False)
+        except subprocess.TimeoutExpired:
+            return None
+        return None if done.returncode else set(done.stdout.split())
+
+    def stop(self) -> None:
+        self.over.set()
+        self.thread.join()

@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Steps with clusvcadm. Each command has a dry run first, and its effect is looked up in the kernel."""
+import functools
+import time
+from typing import Any, Callable
+
+from . import life_file, life_kernel
+from .life_admin import Admin, Skipped, step, within
+
+# A check of an address is due within this time.
+NOTICE_SECONDS = 7
+
+
+def nodes_with(admin: Admin, workload: str) -> set[str]:
+    """The nodes that hold any part of it."""
+    seen = admin.judge.look()
+    return {name for thing in life_file.things_for(workload) for name in life_kernel.holders(seen, thing)}
+
+
+def runs_on(admin: Admin, workload: str) -> str | None:
+    return life_kernel.node_of(admin.judge.look(), workload)
+
+
+def check_dry_run(admin: Admin, typed: str, predicted: Any, code: int, before: dict[str, str | None]) -> None:
+    admin.expect(predicted["code"] % 256 == code, "wrong dry run", "the dry run of %s predicted exit %s (%s), and it "
+                 "was %s" % (typed, predicted["code"], predicted["why"], code))
+    moves = {move["service"]: move["to"] if move["state"] == "started" else None for move in predicted["moves"]}
+    for workload, node in before.items():
+        wanted, now = moves.get("service:" + admin.service(workload), node), runs_on(admin, workload)
+        admin.expect(wanted == now, "wrong dry run",
+                     "by the dry run of %s, %s runs on %s, but it runs on %s" % (typed, workload, wanted, now))
+
+
+def clusvcadm(admin: Admin, words: list[str], effect: Callable[[], object]) -> None:
+    """EFFECT must hold after a success without a warning."""
+    admin.rest()
+    node, typed = admin.terminal(), "clusvcadm " + " ".join(words)
+    before = {workload: runs_on(admin, workload) for workload in life_file.WORKLOADS}
+    predicted = admin.ask_json(node, "clusvcadm", *(w for w in words if w != "--wait"), "--dry-run")
+    result = admin.type(node, "clusvcadm", *words)
+    if result.code == 0 and not result.err and "Warning" not in result.out:
+        admin.expect(effect(), "success without effect", "%s reported success without its effect" % typed)
+    admin.rest(time.time() - 1)
+    if predicted and admin.quiet and not admin.mistaken:
+        # The dry run does not wait, and so has no exit code for a service that stays.
+        check_dry_run(admin, typed, predicted, 0 if "--wait" in words and result.code == 241 else result.code, before)
+
+
+def services(admin: Admin, workloads: tuple[str, ...]) -> list[str]:
+    return list(dict.fromkeys(admin.service(workload) for workload in workloads))
+
+
+@step
+def relocate(admin: Admin, workload: str, role: str | None = None) -> None:
+    admin.rest()
+    source, target = runs_on(admin, workload), role and admin.member(role).name
+
+    def has_moved() -> bool:
+        now = runs_on(admin, workload)
+        return nodes_with(admin, workload) == {now} and (now == target if target else now != source)
+
+    clusvcadm(admin, ["-r", admin.service(workload)] + (["-m", target] if target else []), has_moved)
+
+
+@step
+def restart(admin: Admin, workload: str) -> None:
+    admin.rest()
+    begun = time.time()
+
+    def has_restarted() -> bool:
+        # A router may be back between two samples.
+        return bool(runs_on(admin, workload)) and (
+            workload == "lvs" or within(2, lambda: "server " + workload in admin.judge.changed_since(begun)))
+
+    clusvcadm(admin, ["-R", admin.service(workload)], has_restarted)
+
+
+def enable(admin: Admin, workload: str) -> None:
+    if not runs_on(admin, workload):
+        clusvcadm(admin, ["-e", admin.service(workload)], lambda: runs_on(admin, workload))
+
+
+def take_down(admin: Admin, option: str, workloads: tuple[str, ...]) -> None:
+    for workload in workloads:
+        admin.later(functools.partial(enable, admin, workload))
+    clusvcadm(admin, [option, *services(admin, workloads)], lambda: not any(nodes_with(admin, w) for w in workloads))
+
+
+@step
+def disable(admin: Admin, *workloads: str) -> None:
+    take_down(admin, "-d", workloads)
+
+
+@step
+def stop(admin: Admin, *workloads: str) -> None:
+    take_down(admin, "-s", workloads)
+
+
+def is_left_alone(admin: Admin, workloads: tuple[str, ...]) -> bool:
+    """Work by hand: an address is taken off for a while. The cluster must not act on that."""
+    holders = {life_file.WORKLOADS[w].address: admin.member("@" + w) for w in workloads if runs_on(admin, w)}
+    begun = time.time()
+    for address, node in holders.items():
+        admin.type(node, "ip", "address", "del", address + "/24", "dev", "eth0")
+    within(NOTICE_SECONDS, lambda: any(runs_on(admin, w) for w in workloads))
+    untouched = admin.judge.changed_since(begun) <= {"address " + a for a in holders}
+    return untouched and not any(runs_on(admin, w) for w in workloads)
+
+
+@step
+def freeze(admin: Admin, *workloads: str) -> None:
+    def unfreeze() -> None:
+        for name in services(admin, workloads):
+            admin.type(admin.terminal(), "clusvcadm", "-U", name)
+
+    admin.rest()
+    admin.later(unfreeze)
+    words = ["clusvcadm", "-Z", *services(admin, workloads)]
+    result = admin.type(admin.terminal(), *words)
+    if result.code != 0 or result.err:
+        raise Skipped("it is not frozen")
+    # A router takes its address back by itself.
+    by_hand = tuple(w for w in workloads if w != "lvs")
+    if admin.quiet and by_hand:
+        admin.expect(is_left_alone(admin, by_hand), "success without effect",
+                     "%s reported success, but the cluster acted on work by hand" % " ".join(words))
+        admin.quiet = False  # the next steps find a service without its address
+
+
+def drain_node(admin: Admin, node: Any) -> None:
+    def is_empty() -> bool:
+        found = admin.judge.look().get(node.name)
+        if found and not found.things:
+            admin.drained.add(node.name)
+        return node.name in admin.drained
+
+    clusvcadm(admin, ["--drain", node.name, "--wait"], is_empty)
+
+
+def undrain_node(admin: Admin, node: Any) -> None:
+    admin.drained.discard(node.name)
+    clusvcadm(admin, ["--undrain", node.name], lambda: True)
+
+
+@step
+def drain(admin: Admin, role: str) -> None:
+    node = admin.member(role)
+    admin.later(lambda: undrain_node(admin, node))
+    drain_node(admin, node)

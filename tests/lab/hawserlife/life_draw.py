@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Shapes and rounds from a seed. No I/O."""
+import random
+from typing import Callable
+from xml.etree.ElementTree import Element
+
+from . import life_file
+from .life_edits import Editor
+from .life_schema import Schema
+from .life_story import Round, Shape, Step
+
+Words = tuple[str, ...]
+Table = list[tuple[float, Callable[[], Words]]]
+
+
+def draw_shape(dice: random.Random) -> Shape:
+    nodes, quorum = dice.choices([(2, "two_node"), (2, "qnetd"), (3, "majority"), (5, "majority")], [5, 1.5, 2.5, 1])[0]
+    return Shape(nodes=nodes, quorum=quorum, fencing="watchdog" if nodes > 2 and dice.random() < 0.35 else "bmc",
+                 off_delay=dice.choice([0, 2, 2, 5]), links=dice.choice([1, 2]), token=dice.choice([1000, 3000]),
+                 join_delay=dice.choice([6, 60]), nested=dice.randrange(2), spread=dice.randrange(2),
+                 released=int(dice.random() < 0.15))
+
+
+class Drawing:
+    """One round: a state that lasts, then changes, then faults. Most of its steps share one node and one workload,
+    so that they meet."""
+
+    def __init__(self, dice: random.Random, schema: Schema, conf: Element) -> None:
+        self.dice, self.editor = dice, Editor(schema, dice, conf)
+        self.nodes = [node.attrib["name"] for node in conf.iter("clusternode")]
+        self.focus = dice.choice(list(life_file.WORKLOADS))
+        self.focus_role = dice.choice(["@" + self.focus, "@idle"])
+
+    def one(self, *words: str) -> str:
+        return self.dice.choice(words)
+
+    def workload(self) -> str:
+        return self.focus if self.dice.random() < 0.7 else self.one(*life_file.WORKLOADS)
+
+    def workloads(self) -> Words:
+        first = self.workload()
+        return tuple(dict.fromkeys([first, *self.dice.sample(list(life_file.WORKLOADS), self.dice.randrange(2))]))
+
+    def role(self) -> str:
+        return self.focus_role if self.dice.random() < 0.7 else self.one("@" + self.workload(), *self.nodes)
+
+    def seconds(self) -> str:
+        return self.one("2", "6", "12", "12", "25", "40")
+
+    def edits(self) -> Words:
+        return tuple(word for _ in range(self.dice.choice([1, 1, 1, 2, 3])) for word in self.editor.draw())
+
+    def states(self) -> Table:
+        return [(4, lambda: ("drain", self.role())), (2, lambda: ("stop-node", self.role())),
+                (2, lambda: ("dies", self.role())), (1, lambda: ("shut-down", self.role(), "poweroff")),
+                (2, lambda: (self.one("disable", "disable", "stop"), *self.workloads())),
+                (1.5, lambda: ("freeze", *self.workloads())), (1, lambda: ("draft", self.role(), *self.edits())),
+                (2.5, lambda: ("maintenance", self.one("none", "stop-app", "stop-app", "restart-app", "restart-db"))),
+                (2, lambda: ("busy", "db" if self.focus == "db" else "app", self.one("25", "40")))]
+
+    def changes(self) -> Table:
+        return [(14, lambda: ("edit", *self.edits())), (2, lambda: ("rollback",)),
+                (2, lambda: ("relocate", self.workload())), (2, lambda: ("relocate", self.workload(), self.role())),
+                (1, lambda: ("restart", self.workload())), (1.5, lambda: ("shut-down", self.role(), "reboot")),
+                (1, lambda: ("stop-cluster", self.one("together", "in-turn"))), (1.5, lambda: ("add-node",)),
+                (1.5, lambda: ("remove-node", self.role())), (0.5, lambda: ("replace-device", self.role())),
+                (1, lambda: ("change-key", *[self.role()][:self.dice.random() < 0.3])),
+                (0.5, lambda: ("restore-node", self.role())), (0.7, lambda: ("restore-cluster", *self.edits())),
+                (1, lambda: ("rotate-logs", self.role())), (0.5, lambda: ("drill", self.role())),
+                (0.5, lambda: ("inspect", self.role()))]
+
+    def faults(self) -> Table:
+        return [(3, lambda: ("crash", self.role())), (3, lambda: ("stall", self.role(), self.seconds())),
+                (3, lambda: ("cable", self.role(), self.one("cluster", "cluster", "public", "private", "management",
+                                                            "inside"), self.seconds())),
+                (3, lambda: ("split", self.seconds(), self.role(),
+                             *self.dice.sample(self.nodes, len(self.nodes) // 5))),
+                (1, lambda: ("deaf", self.role(), self.seconds())),
+                (1, lambda: ("bad-path", self.role(), self.seconds())),
+                (1, lambda: ("switch-reboot", self.seconds())), (1, lambda: ("blackout", self.one("0", "2", "12"))),
+                (0.5, lambda: ("bmc-hangs", self.role(), self.seconds())),
+                (1, lambda: ("kill", *self.dice.choice([("@db", "postgres"), ("@app", "life-app"), ("@lvs", "lvsd")]))),
+                (1, lambda: ("kill", self.role(), self.one("ccsd", "corosync", "fenced", "rgmanager")))]
+
+    def steps(self, table: Table, counts: list[int]) -> list[Step]:
+        """So many steps as one of COUNTS says; some begin while the step before them still runs."""
+        found = []
+        for _ in range(self.dice.choice(counts)):
+            words = self.dice.choices([draw for _, draw in table], [weight for weight, _ in table])[0]()
+            found.append(Step(words, round(self.dice.uniform(0, 2), 1) if self.dice.random() < 0.2 else None))
+        return found
+
+
+def draw_round(dice: random.Random, schema: Schema, conf: Element) -> Round:
+    drawing = Drawing(dice, schema, conf)
+    steps = (drawing.steps(drawing.states(), [0, 1]) + drawing.steps(drawing.changes(), [0, 1, 1, 1, 2])
+             + drawing.steps(drawing.faults(), [0, 0, 0, 1, 1, 1, 2]))
+    return (steps[0]._replace(after=None), *steps[1:]) if steps else draw_round(dice, schema, conf)
+
+
+def upgrade_rounds(dice: random.Random, schema: Schema, shape: Shape) -> list[Round]:
+    """One node in each round, and sometimes a fault while the versions are mixed."""
+    rounds = []
+    for number in dice.sample(range(1, shape.nodes + 1), shape.nodes):
+        drawing = Drawing(dice, schema, life_file.first_version(shape, range(1, shape.nodes + 1)))
+        faults = [step._replace(after=None) for step in drawing.steps(drawing.faults(), [0, 1])]
+        rounds.append((Step(("upgrade", "n%d" % number)), *faults))
+    return rounds

@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Steps that are faults. Each tells the judge which nodes it concerns, and ends after its SECONDS."""
+import functools
+import time
+from typing import Any, Callable
+
+from hawserlab import lab_net
+
+from . import life_commands, life_file, life_kernel, life_power
+from .life_admin import Admin, Skipped, step, within
+from .life_network import Cable, Path
+from .life_site import BOOT_SECONDS
+
+NETWORKS = {"public": lab_net.PUBLIC, "private": lab_net.PRIVATE, "management": lab_net.MANAGEMENT,
+            "inside": lab_net.INSIDE}
+
+
+def concern_the_split(admin: Admin) -> None:
+    """A node that does not hear the others may be fenced. With a single fault, a drained half must be the loser."""
+    nodes = {node.get("name"): node for node in admin.site.conf.iter("clusternode")}
+    votes = {n.name: int(nodes[n.name].get("votes", 1)) if n.name in nodes else 0 for n in admin.site.members}
+    unfit = admin.drained if len(admin.faults) == 1 else set()
+    admin.judge.concern(*life_power.losing_sides(votes, admin.site.network.broken(votes), unfit))
+
+
+def begin(admin: Admin, seconds: str, text: str, end: Callable[[], object]) -> None:
+    def logged_end() -> None:
+        end()
+        admin.log("ended: " + text)
+
+    admin.log("FAULT: " + text)
+    admin.after(float(seconds), logged_end)
+    concern_the_split(admin)
+
+
+def fail_network(admin: Admin, seconds: str, text: str, cables: list[Cable], paths: list[Path]) -> None:
+    admin.site.network.fail(cables, paths)
+    begin(admin, seconds, text, lambda: admin.site.network.repair(cables, paths))
+
+
+@step
+def crash(admin: Admin, role: str) -> None:
+    node = admin.member(role)
+    admin.log("FAULT: %s crashes" % node.name)
+    admin.after(0, lambda: None)
+    node.crash()
+
+
+@step
+def dies(admin: Admin, role: str) -> None:
+    """The machine stays off until the end of the round. The next step begins when the others have taken over."""
+    node, was_quiet, faults = admin.member(role), admin.quiet, len(admin.faults)
+    running = [workload for workload in life_file.WORKLOADS if life_commands.runs_on(admin, workload)]
+    admin.log("FAULT: %s dies" % node.name)
+    admin.quiet = False
+    node.set_boot_delay(3600)
+    died = node.crash()
+    admin.dead.add(node)
+
+    def has_recovered() -> bool:
+        return (bool(node.bmc.offs(died) or admin.site.shape.fencing == "watchdog" and time.time() > died + 40)
+                and all(life_commands.runs_on(admin, workload) for workload in running) and admin.is_at_rest(2))
+
+    admin.quiet = within(45, has_recovered) and was_quiet and len(admin.faults) == faults
+
+
+def power_returns(node: Any) -> None:
+    if not node.pid():
+        node.boot(wait=False)
+
+
+@step
+def blackout(admin: Admin, seconds: str) -> None:
+    """All machines lose their power. It returns to one after the other, within SECONDS."""
+    nodes = list(admin.site.members)
+    admin.log("FAULT: all machines lose their power")
+    list(admin.pool.map(lambda node: node.crash(), nodes))
+    for k, node in enumerate(nodes):
+        admin.after(BOOT_SECONDS + int(seconds) * k / (len(nodes) - 1), functools.partial(power_returns, node))
+
+
+@step
+def stall(admin: Admin, role: str, seconds: str) -> None:
+    node = admin.member(role)
+    if not node.is_up():
+        raise Skipped(node.name + " is off")
+    admin.judge.concern({node.name})
+    node.pause()
+    begin(admin, seconds, "%s stands still" % node.name, node.resume)
+
+
+@step
+def cable(admin: Admin, role: str, network: str, seconds: str) -> None:
+    """NETWORK is one of NETWORKS, or "cluster" for all that corosync uses."""
+    name = admin.member(role).name
+    networks = admin.site.network.rings if network == "cluster" else [NETWORKS[network]]
+    fail_network(admin, seconds, "%s has no %s cable" % (name, network), [(name, n) for n in networks], [])
+
+
+@step
+def switch_reboot(admin: Admin, seconds: str) -> None:
+    fail_network(admin, seconds, "the switch is down",
+                 [(node.name, network) for node in admin.site.lab.nodes for network in NETWORKS.values()], [])
+
+
+@step
+def deaf(admin: Admin, role: str, seconds: str) -> None:
+    node = admin.member(role)
+    fail_network(admin, seconds, "%s hears nobody" % node.name, [],
+                 [(other.name, node.name) for other in admin.site.lab.nodes if other is not node])
+
+
+def separate(admin: Admin, seconds: str, one: set[str], other: set[str]) -> None:
+    if not other or one & other:
+        raise Skipped("there are no two sides")
+    paths = [(a, b) for a in sorted(one) for b in sorted(other)]
+    fail_network(admin, seconds, "%s and %s do not hear each other" % ("+".join(sorted(one)), "+".join(sorted(other))),
+                 [], paths + [(b, a) for a, b in paths])
+
+
+@step
+def split(admin: Admin, seconds: str, *roles: str) -> None:
+    """The nodes ROLES are cut off from the others; all keep their carrier."""
+    side = {admin.member(role).name for role in roles}
+    separate(admin, seconds, side, {node.name for node in admin.site.members} - side)
+
+
+@step
+def bad_path(admin: Admin, role: str, seconds: str) -> None:
+    """One node and the next do not hear each other."""
+    members, node = admin.site.members, admin.member(role)
+    separate(admin, seconds, {node.name}, {members[(members.index(node) + 1) % len(members)].name})
+
+
+@step
+def bmc_hangs(admin: Admin, role: str, seconds: str) -> None:
+    node = admin.member(role)
+    node.bmc.hang()
+    begin(admin, seconds, "the BMC of %s does not answer" % node.name, node.bmc.wake)
+
+
+@step
+def kill(admin: Admin, role: str, program: str) -> None:
+    node = admin.member(role)
+    if program in life_kernel.DAEMONS - {"ccsd"}:
+        admin.judge.concern({node.name})
+    admin.log("FAULT: %s on %s is killed" % (program, node.name))
+    admin.after(2, lambda: None)
+    if not node.kill(program):
+        raise Skipped("it does not run there")
+
+
+@step
+def busy(admin: Admin, workload: str, seconds: str) -> None:
+    """A forgotten shell keeps the file system busy. A node that cannot unmount it may reset itself."""
+    node = admin.member("@" + workload)
+    admin.judge.concern({node.name})
+    admin.ask(node, "setsid", "-f", "env", "-C", life_file.MOUNTPOINT % workload, "sleep", seconds)
+    begin(admin, seconds, "a shell on %s has the disk of %s in use" % (node.name, workload), lambda: None)

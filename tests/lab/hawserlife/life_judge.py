@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The judge. It reads the kernel, the BMCs' records and the clients' logs, and collects what breaks a rule.
+
+Rules 1 and 2 need nothing else, and stand here. Rules 3 to 5 compare with what the tools say: life_run.py and the
+steps check those, and report here.
+"""
+import threading
+import time
+from typing import Callable, NamedTuple
+
+from hawserlab.lab_state import read_file
+
+from . import life_file, life_kernel, life_power
+from .life_kernel import Picture
+from .life_power import Concern, Outage
+from .life_site import Site
+
+SAMPLE_SECONDS = 0.1
+SERVED_SECONDS = 5  # a node served if it held something so shortly before it went down
+
+
+class Finding(NamedTuple):
+    rule: int
+    kind: str  # the same when the failure repeats
+    text: str
+
+    def __str__(self) -> str:
+        return "rule %d, %s: %s" % self
+
+
+class Judge:
+    def __init__(self, site: Site, log: Callable[[str], None]) -> None:
+        self.site, self.log = site, log
+        self.lock = threading.Lock()
+        self.history: list[tuple[float, set[tuple[str, str, int]]]] = [(time.time(), set())]
+        self.unverified: dict[str, int] = {"db": 0, "app": 0}  # from this answer on, no write was looked for yet
+        self.must_exist: dict[str, set[str]] = {"db": set(), "app": set()}
+        self.begin_round()
+
+    def begin_round(self) -> None:
+        self.begun = time.time()
+        self.findings: list[Finding] = []
+        self.concerns: list[Concern] = []
+        self.lost_majority: dict[str, float] = {}
+        self.app_untied = life_power.FOREVER  # since then the file lets the application run without its disk
+
+    def report(self, rule: int, kind: str, text: str) -> None:
+        """Only the first finding of a kind counts in a round."""
+        with self.lock:
+            if all(found[:2] != (rule, kind) for found in self.findings):
+                self.findings.append(Finding(rule, kind, text))
+                self.log("JUDGE: %s" % (self.findings[-1],))
+
+    def concern(self, *sides: set[str]) -> None:
+        self.concerns.append(Concern(time.time(), list(sides)))
+
+    def look(self) -> Picture:
+        return life_kernel.picture(self.site.lab.nodes, self.site.devices)
+
+    def watch(self, over: threading.Event) -> None:
+        before: Picture = {}
+        while not over.wait(SAMPLE_SECONDS):
+            seen = self.look()
+            self.narrate(before, seen)
+            before = seen
+            places = life_kernel.places(seen)
+            if places != self.history[-1][1]:
+                self.history.append((time.time(), places))
+            self.check_one_holder(seen)
+            self.note_majorities(seen)
+
+    def narrate(self, before: Picture, now: Picture) -> None:
+        for name in sorted(before.keys() ^ now.keys()):
+            self.log("SEEN: %s %s" % (name, "boots" if name in now else "is down"))
+        for workload in life_file.WORKLOADS:
+            was, node = life_kernel.node_of(before, workload), life_kernel.node_of(now, workload)
+            if node != was:
+                self.log("SEEN: %s runs %s" % (workload, "on " + node if node else "nowhere"))
+
+    def still_for(self) -> float:
+        """Seconds since anything has started, stopped or moved."""
+        return time.time() - self.history[-1][0]
+
+    def changed_since(self, when: float) -> set[str]:
+        history = list(self.history)
+        return {thing for (_, before), (moment, after) in zip(history, history[1:]) if moment >= when
+                for thing, _, _ in before ^ after}
+
+    # Rule 1.
+
+    def check_one_holder(self, seen: Picture) -> None:
+        for thing in sorted({thing for found in seen.values() for thing in found.things}):
+            nodes = life_kernel.holders(seen, thing)
+            # The nodes are not read at one instant, so a move may look like two holders once.
+            if len(nodes) > 1 and len(set(nodes) & set(life_kernel.holders(self.look(), thing))) > 1:
+                self.report(1, "two holders", "%s is on %s" % (thing, " and ".join(nodes)))
+
+    def check_writes(self) -> None:
+        """To be called while all workloads run."""
+        for name, read_stored in (("db", self.site.database.stored), ("app", self.stored_by_app)):
+            answers = self.site.clients[name].read()
+            self.must_exist[name] |= {row for when, row in answers[self.unverified[name]:]
+                                      if name == "db" or when < self.app_untied - 2}
+            self.unverified[name] = len(answers)
+            stored = read_stored()
+            if stored is None:
+                self.report(1, "unreadable data", "the rows of %s cannot be read although it answers" % name)
+            elif lost := self.must_exist[name] - stored:
+                self.report(1, "lost writes",
+                            "%s has lost %d acknowledged writes, such as %s" % (name, len(lost), min(lost)))
+                self.must_exist[name] -= lost
+
+    def stored_by_app(self) -> set[str] | None:
+        for name in life_kernel.holders(self.look(), "disk app"):
+            return set(read_file(self.site.lab.node(name).path(life_file.MOUNTPOINT % "app" + "/rows")).split())
+        return None
+
+    # Rule 2.
+
+    def note_majorities(self, seen: Picture) -> None:
+        members = list(self.site.members)
+        voting = [n.name for n in members
+                  if n.name in seen and "corosync" in seen[n.name].daemons and not life_kernel.is_stalled(n)]
+        for name in voting:
+            heard = [other for other in voting if other == name or not self.site.network.is_broken(name, other)]
+            if 2 * len(heard) <= len(members):
+                self.lost_majority.setdefault(name, time.time())
+
+    def served(self, outage: Outage) -> bool:
+        ends = [when for when, _ in self.history[1:]] + [life_power.FOREVER]
+        return any(node == outage.node for (begin, places), end in zip(self.history, ends)
+                   if begin <= outage.begin and end >= outage.begin - SERVED_SECONDS for _, node, _ in places)
+
+    def check_power(self) -> None:
+        everything = [o for node in self.site.lab.nodes for o in life_power.outages(node.name, node.bmc.record())]
+        for outage in sorted((o for o in everything if o.cause and o.begin >= self.begun), key=lambda o: o.begin):
+            # A watchdog takes seconds, so a majority that was lost in the last moment is not its reason.
+            if life_power.is_excused(outage, everything, self.concerns) or (
+                    outage.cause == life_power.BY_WATCHDOG
+                    and self.lost_majority.get(outage.node, life_power.FOREVER) < outage.begin - 2):
+                continue
+            if life_power.all_were_off(outage, everything, (node.name for node in self.site.members)):
+                self.report(2, "all nodes off", "%s %s, and then no node had power" % (outage.node, outage.cause))
+            elif self.served(outage):
+                self.report(2, "serving node off", "%s %s, although it served and no fault concerned it"
+                            % (outage.node, outage.cause))

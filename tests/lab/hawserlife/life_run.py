@@ -1,0 +1,255 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Plays rounds on one site. After its steps and faults, a round ends when the cluster is sound again.
+
+Rule 3 is judged in that wait, and rule 5 all the time.
+"""
+import contextlib
+import threading
+import time
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from typing import Any, Callable, Iterator, NamedTuple
+
+from . import life_advice, life_faults, life_power, life_tasks, life_updates
+from .life_admin import STEPS, Admin, Skipped, within
+from .life_advice import Advice
+from .life_judge import Finding, Judge
+from .life_site import BOOT_SECONDS, Site
+from .life_story import Round, Shape, Step
+
+__all__ = ["Life", "Limits", "Outcome", "life_faults", "living"]
+
+
+class Limits(NamedTuple):
+    """In seconds."""
+    down: float = 60  # rule 3
+    silence: float = 30  # rule 5: longer than each check interval and token timeout
+    look: float = 8  # an outage after which the administrator reads the tools
+    remedy: float = 30  # what a typed remedy may take
+
+
+class Outcome(NamedTuple):
+    findings: list[Finding]
+    lines: list[str]  # what happened
+    is_sound: bool  # another round can follow
+
+
+class Life:
+    def __init__(self, site: Site, pool: ThreadPoolExecutor, limits: Limits, echo: Callable[[str], None]) -> None:
+        self.site, self.pool, self.limits, self.echo = site, pool, limits, echo
+        self.lines: list[str] = []
+        self.judge = Judge(site, self.log)
+        self.admin = Admin(site, self.judge, pool)
+        self.advice = Advice(self.admin)
+        self.usual: set[str] = set()  # what `cman_tool check` finds in the sound cluster
+        self.watchers: list[Future[None]] = []
+
+    def log(self, text: str) -> None:
+        self.lines.append("%6.1f %s" % (time.time() - self.judge.begun, text))
+        self.echo(self.lines[-1])
+
+    def silent(self, seconds: float) -> list[str]:
+        """The workloads whose client has had no answer for so long in this round."""
+        return [name for name, log in self.site.clients.items()
+                if time.time() - max(log.last_answer(), self.judge.begun) > seconds]
+
+    def attempt(self, action: Callable[[], object]) -> None:
+        try:
+            action()
+        except Skipped as reason:
+            self.log("  skipped: %s" % reason)
+        except OSError as error:
+            if self.admin.quiet:
+                raise
+            self.log("  broken off, since a node went down: %s" % error)
+
+    def run_step(self, step: Step) -> None:
+        self.log(str(step))
+        self.attempt(lambda: STEPS[step.words[0]](self.admin, *step.words[1:]))
+
+    def run_steps(self, steps: Round) -> None:
+        running: list[Future[None]] = []
+        for step in steps:
+            if step.after is None:
+                wait(running)
+            elif wait(running, step.after).not_done:
+                self.admin.quiet = False
+            running.append(self.pool.submit(self.run_step, step))
+        for future in running:
+            future.result()
+        while wait(self.admin.faults, 2).not_done:
+            if self.silent(self.limits.look):
+                self.advice.follow()
+        for future in self.admin.faults:
+            future.result()
+
+    def boot(self) -> Outcome:
+        self.site.lab.boot(*self.site.members)
+        outcome = self.play(())
+        for found in self.pool.map(lambda node: life_advice.check_findings(self.admin, node), self.admin.running()):
+            self.usual |= set(found or ())
+        return outcome
+
+    def play(self, steps: Round) -> Outcome:
+        self.lines, self.advice = [], Advice(self.admin)
+        self.judge.begin_round()
+        self.admin.begin_round()
+        self.run_steps(steps)
+        is_sound = self.settle()
+        self.judge.check_power()
+        if is_sound:
+            self.judge.check_writes()
+        for watcher in self.watchers:
+            if watcher.done():
+                watcher.result()
+        return Outcome(self.judge.findings, self.lines, is_sound)
+
+    # Rule 3.
+
+    def switch_on(self, off_for: float) -> bool:
+        """Presses the button of each member that has been off for so long."""
+        off = [node for node in self.site.members if not node.pid() and any(
+            o.end == life_power.FOREVER and time.time() > o.begin + off_for
+            for o in life_power.outages(node.name, node.bmc.record()))]
+        for node in off:
+            self.log("switches %s on" % node.name)
+            node.boot(wait=False)
+        return bool(off)
+
+    def away(self) -> list[str]:
+        """The members that are not in the cluster, or whose power is about to go."""
+        running = self.admin.running()
+        status = running and self.admin.ask_json(running[0], "clustat") or {}
+        present = {n["name"] for n in status.get("nodes", ()) if n["rgmanager"]} & {node.name for node in running}
+        return [node.name for node in self.site.members
+                if node.name not in present or node.bmc.record()[-1][1] == "power off requested"]
+
+    def all_are_back(self) -> bool:
+        self.switch_on(self.limits.look)
+        return not self.away()
+
+    def start_again(self) -> bool:
+        """Starts the suite where its start has failed or a daemon has ended. True: it was typed somewhere.
+
+        While a service is down, only a mistake of one's own is a reason for that. Else a tool has to advise it.
+        """
+        admin, command = self.admin, ("systemctl", "start", life_tasks.TARGET)
+        if self.silent(self.limits.look) and not admin.mistaken:
+            return False
+        nodes = [node for node in admin.awake(self.site.members) if node not in admin.running()
+                 and self.advice.is_due((node.name, *command))
+                 and not admin.ask(node, "systemctl", "--no-legend", "list-jobs").out]
+        for node in nodes:
+            self.advice.note((node.name, *command))
+        admin.everywhere(nodes, *command)
+        return bool(nodes)
+
+    def tidy(self) -> bool:
+        """Ends drains, freezes and maintenance whose planned end was refused. True: there were some."""
+        node = self.admin.terminal()
+        status = self.admin.ask_json(node, "clustat") or {}
+        commands = [("clusvcadm", "--undrain", n["name"]) for n in status.get("nodes", ()) if n["drained"]]
+        if self.site.conf.find("rm[@maintenance]") is not None:
+            commands.append(("ccs_tool", "maintenance", "off"))
+        else:
+            commands += [("clusvcadm", "-U", s["name"]) for s in status.get("services", ()) if s["frozen"]]
+        for command in filter(self.advice.is_due, commands):
+            self.advice.note(command)
+            if command[0] == "ccs_tool":
+                life_updates.change(self.admin, node, *command)
+            else:
+                self.admin.type(node, *command)
+        return bool(commands)
+
+    def unsound(self, since: float) -> tuple[int, str, str] | None:
+        """The first thing that keeps the round from ending, as a finding."""
+        admin = self.admin
+        down = [name for name, log in self.site.clients.items() if log.last_answer() < max(since, time.time() - 3)]
+        if down:
+            return 3, "service down", "%s is down" % " and ".join(down)
+        if away := self.away():
+            return 3, "node away", "%s has not returned" % " and ".join(away)
+        if not self.site.file_is_right():
+            return 3, "mistake stays", "the corrected file is refused"
+        if differing := life_updates.differing(admin, self.site.members):
+            return 4, "other file", "%s has another file than the one that was sent last" % " and ".join(differing)
+        if self.tidy() or not admin.is_at_rest(2):
+            return 3, "no rest", "the cluster does not come to rest"
+        return None
+
+    def bring_back(self) -> None:
+        """Ends what keeps nodes away, waits for them, and undoes the round's mistakes and lasting commands."""
+        admin = self.admin
+        for node in admin.dead:
+            node.set_boot_delay(BOOT_SECONDS)
+            node.boot(wait=False)
+        if admin.quiet:
+            self.switch_on(0)
+        starting = self.pool.submit(life_tasks.start_nodes, admin, admin.awake(admin.stopped))
+        if self.away() and (admin.undos or admin.mistaken or admin.unsure):
+            within(self.limits.down, self.all_are_back, every=1)
+            admin.quiet = admin.quiet and not self.away()
+        self.attempt(lambda: life_updates.correct(admin))
+        for undo in reversed(admin.undos):
+            self.attempt(undo)
+        self.watchers.append(starting)
+
+    def settle(self) -> bool:
+        self.bring_back()
+        self.admin.quiet = False
+        begun = time.time()
+        deadline = begun + self.limits.down
+        while problem := self.unsound(begun):
+            if time.time() > deadline:
+                self.report_unsound(*problem)
+                return False
+            time.sleep(1)
+            if time.time() > begun + self.limits.look:
+                if self.switch_on(self.limits.look) or self.advice.follow() or self.start_again():
+                    deadline = max(deadline, time.time() + self.limits.remedy)
+                if not self.away():
+                    self.attempt(lambda: life_updates.correct(self.admin))
+        return True
+
+    def report_unsound(self, rule: int, kind: str, text: str) -> None:
+        seen: set[str] = set()
+        for node in self.admin.awake(self.site.members):
+            lines = [" ".join(line.replace(", Local", "").split()) for line in self.advice.shown(node).splitlines()]
+            new = [line for line in lines if line.strip(" -") and line not in seen and "Cluster Status" not in line]
+            if new:
+                self.log("the tools on %s %s:\n         %s" % (node.name, "also show" if seen else "show",
+                                                               "\n         ".join(new)))
+            seen.update(lines)
+        self.judge.report(rule, kind, "%s %g s after the faults ended, and no tool names a remedy that works"
+                          % (text, self.limits.down))
+
+    # Rule 5.
+
+    def shows_no_problem(self, node: Any) -> bool:
+        if life_advice.problems(self.admin.ask_json(node, "clustat")):
+            return False
+        found = life_advice.check_findings(self.admin, node)
+        return found is not None and set(found) <= self.usual
+
+    def watch_tools(self, over: threading.Event) -> None:
+        while not over.wait(2):
+            silent = self.silent(self.limits.silence)
+            for node in self.admin.running() if silent and not self.admin.mistaken else ():
+                # The second look excludes the moment in which a service has just started.
+                if (self.shows_no_problem(node) and not over.wait(3) and self.shows_no_problem(node)
+                        and (still := set(silent) & set(self.silent(self.limits.silence)))):
+                    self.judge.report(5, "no problem shown", "%s has not answered for %g s, and clustat and cman_tool "
+                                      "check on %s show no problem" % (min(still), self.limits.silence, node.name))
+
+
+@contextlib.contextmanager
+def living(shape: Shape, limits: Limits, echo: Callable[[str], None], logs: str | None = None) -> Iterator[Life]:
+    """A cluster whose machines are still off. LOGS gets their logs at the end."""
+    over = threading.Event()
+    with ThreadPoolExecutor(32) as pool, contextlib.ExitStack() as stack:
+        site = Site(stack, shape)
+        if logs:
+            stack.callback(site.lab.collect, logs)
+        stack.callback(over.set)
+        life = Life(site, pool, limits, echo)
+        life.watchers += [pool.submit(life.judge.watch, over), pool.submit(life.watch_tools, over)]
+        yield life

@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Everything that one life runs on: a lab under systemd with one spare machine, disks, programs and clients."""
+import contextlib
+import functools
+import os
+import tempfile
+from typing import Any
+
+from hawserlab import Lab, lab_cluster, lab_conf, lab_disk, lab_qnetd, lab_release, lab_watchdog
+from hawserlab.lab_lab import TOP
+from hawserlab.lab_state import read_file, write_file
+
+from . import life_file
+from .life_clients import DatabaseClient, Log, WebClient
+from .life_network import Network
+from .life_story import Shape
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+BOOT_SECONDS = 3  # a machine's self-test
+APP_SCRIPT = """#!/bin/sh
+case $1 in
+start) pgrep -x life-app >/dev/null || /etc/life/life_app.py %s ;;
+stop)
+    pkill -x life-app
+    while pgrep -x life-app >/dev/null; do sleep 0.2; done
+    ;;
+status) pgrep -x life-app >/dev/null ;;
+esac
+""" % (life_file.MOUNTPOINT % "app")
+
+
+class Site:
+    """The machines are off when it is made. STACK removes it."""
+
+    def __init__(self, stack: contextlib.ExitStack, shape: Shape) -> None:
+        self.shape = shape
+        self.stage = os.path.realpath(lab_cluster.STAGE)
+        self.first_stage = lab_release.stage_of(lab_release.RELEASES[-1]) if shape.released else self.stage
+        self.devices = {name: stack.enter_context(lab_disk.disk(contents().name + "/" + name))
+                        for name in life_file.DISKS}
+        self.lab = stack.enter_context(Lab(shape.nodes + 1, stage=lab_release.INSTALLED, systemd=True,
+                                           show=[self.stage, self.first_stage], boot_delay=BOOT_SECONDS))
+        self.network = Network(self.lab, shape.links)
+        self.members = self.lab.nodes[:shape.nodes]
+        self.conf = life_file.first_version(shape, self.numbers())  # what the administrator has sent last
+        key = os.urandom(256)
+        for node in self.lab.nodes:
+            self.install(node, self.first_stage if node in self.members else self.stage)
+        for node in self.members:
+            lab_cluster.Cluster.prepare(node, life_file.text_of(self.conf), key)
+        if shape.fencing == "watchdog":
+            stack.enter_context(lab_watchdog.watchdogs(self.lab))
+        if shape.quorum == "qnetd":
+            qnetd = stack.enter_context(lab_qnetd.start_qnetd(self.lab))
+            stack.callback(qnetd.kill)
+        self.lab.add_web(3)
+        client = self.lab.add_client()
+        self.database = DatabaseClient(client)
+        stack.callback(self.database.stop)
+        self.clients: dict[str, Log] = {"db": self.database}
+        for name, url in (("app", "http://%s:8080/" % life_file.APP.address), ("lvs", lab_conf.URL)):
+            self.clients[name] = web = WebClient(client, url)
+            stack.callback(web.stop)
+
+    def install(self, node: Any, stage: str) -> None:
+        lab_release.install(node, stage)
+        node.set_off_delay(self.shape.off_delay)
+        node.write(lab_conf.LVS_CF, lab_conf.sample(TOP, "lvs.cf.sample"))
+        node.write("/etc/life/life_app.py", read_file(HERE + "/life_app.py"), 0o755)
+        node.write(life_file.APP_SCRIPT, APP_SCRIPT, 0o755)
+        for script in [life_file.TOOL_SCRIPT] + ([life_file.LOCAL_SCRIPT] if node.number > 1 else []):
+            node.write(script, "#!/bin/sh\n", 0o755)
+        os.makedirs(node.path(os.path.dirname(life_file.DEVICE)))
+        for name, device in self.devices.items():
+            os.symlink(device, node.path(life_file.DEVICE % name))
+            os.makedirs(node.path(life_file.MOUNTPOINT % name))
+
+    def numbers(self) -> list[int]:
+        return [node.number for node in self.members]
+
+    def file_is_right(self) -> bool:
+        return life_file.is_right(self.conf, self.shape, self.numbers())
+
+
+@functools.cache
+def contents() -> "tempfile.TemporaryDirectory[str]":
+    """A folder for each disk. They are made once for all lives of a process."""
+    folder = tempfile.TemporaryDirectory(prefix="hawser-life.")
+    os.chmod(folder.name, 0o755)
+    for name in life_file.DISKS:
+        os.mkdir(folder.name + "/" + name)
+        write_file("%s/%s/is-%s-data" % (folder.name, name, name), "")
+    lab_disk.make_postgres(folder.name + "/db")
+    return folder

@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The parts of bench/life that need no cluster: stories, edits, the reading of power records and of advice."""
+import collections
+import copy
+import random
+import subprocess
+
+import pytest
+from hawserlab.lab_cluster import STAGE
+from hawserlab.lab_lab import TOP
+from hawserlife import life_advice, life_draw, life_edits, life_file, life_known, life_power, life_run, life_story
+from hawserlife.life_admin import STEPS, check_step
+from hawserlife.life_judge import Finding
+from hawserlife.life_power import FOREVER, Concern, Outage
+from hawserlife.life_schema import Schema
+from hawserlife.life_story import Shape, Step, Story
+
+SCHEMA = Schema(TOP + "/conf/cluster.rng")
+APP, DB = "rm/service[@name='app']", "rm/service[@name='db']"
+assert life_run  # it registers all steps
+
+
+def drawn(seed, count):
+    dice = random.Random(seed)
+    shape = life_draw.draw_shape(dice)
+    conf = life_file.first_version(shape, range(1, shape.nodes + 1))
+    return Story(shape, (*life_draw.upgrade_rounds(dice, SCHEMA, shape),
+                         *(life_draw.draw_round(dice, SCHEMA, conf) for _ in range(count))))
+
+
+def test_a_seed_gives_one_story_whose_text_can_be_replayed():
+    stories = [drawn(seed, 25) for seed in range(20)]
+    assert stories[0] == drawn(0, 25) != stories[1]
+    for story in stories:
+        assert life_story.parse(str(story), "story", check_step) == story
+    assert {step.words[0] for story in stories for steps in story.rounds for step in steps} == set(STEPS)
+
+
+def test_half_of_the_clusters_are_pairs():
+    shapes = [life_draw.draw_shape(random.Random(seed)) for seed in range(1000)]
+    kinds = collections.Counter((shape.nodes, shape.quorum, shape.fencing) for shape in shapes)
+    assert 450 < kinds.pop((2, "two_node", "bmc")) < 550
+    assert set(kinds) == {(2, "qnetd", "bmc"), (3, "majority", "bmc"), (3, "majority", "watchdog"),
+                          (5, "majority", "bmc"), (5, "majority", "watchdog")}
+
+
+@pytest.mark.parametrize("text, error", [
+    ("round\n", "story:1: expected one line"),
+    ("cluster nodes=40\n", "story:1: nodes must be one of"),
+    ("cluster\nround\n  then explode n1\n", "story:3: there is no step 'explode'"),
+    ("cluster\nround\n  then stall n1\n", "story:3: stall: missing"),
+    ("cluster\nround\n  then disable db web\n", "story:3: disable: workloads must match"),
+    ("cluster\nround\n  then edit set rm log_level\n", "story:3: 'set rm log_level' is no edit"),
+    ("# nothing\n", 'story:1: the line "cluster" is missing')])
+def test_a_wrong_story_is_refused_with_its_line(text, error):
+    with pytest.raises(life_story.StoryError, match=error):
+        life_story.parse(text, "story", check_step)
+
+
+def test_shrinking_keeps_only_what_the_failure_needs():
+    def repeats(story):
+        return [step for steps in story.rounds for step in steps if step in (cause, trigger)] == [cause, trigger]
+
+    cause, trigger, noise = Step(("drain", "n2")), Step(("crash", "n1")), Step(("inspect", "n1"))
+    story = Story(Shape(), ((noise,), (noise, cause), (noise,), (noise,), (trigger, noise)))
+    assert life_story.shrink(story, repeats, lambda: True).rounds == ((cause,), (trigger,))
+    assert life_story.shrink(story, repeats, lambda: False) == story
+    assert life_story.shrink(story, lambda _: False, lambda: True) is None
+
+
+def test_edits_reach_every_part_of_the_file_and_some_are_mistakes():
+    shape, dice, seen, right = Shape(nodes=3, quorum="majority"), random.Random(1), set(), []
+    for _ in range(800):
+        editor = life_edits.Editor(SCHEMA, dice, life_file.first_version(shape, (1, 2, 3)))
+        verb, path, *rest = editor.draw()
+        seen.add((verb, life_file.parse(rest[0]).tag if verb == "add" else path.split("/")[-1].split("[")[0]))
+        right.append(life_file.is_right(editor.conf, shape, (1, 2, 3)))
+    assert not {(verb, tag) for verb in ("add", "remove", "rename", "set")
+                for tag in ("service", "fs", "script", "failoverdomain", "clusternode", "fencedevice")} - seen
+    assert seen >= {("move", "fs"), ("move", "ip"), ("move", "script")}
+    assert 0.2 < sum(right) / len(right) < 0.6
+
+
+def test_a_new_attribute_of_the_schema_is_drawn(tmp_path):
+    with open(TOP + "/conf/cluster.rng", encoding="utf-8") as f:
+        (tmp_path / "rng").write_text(f.read().replace('<attribute name="force_fsck">', '<attribute name="novel">'))
+    conf = life_file.first_version(Shape(), (1, 2))
+    editor = life_edits.Editor(Schema(str(tmp_path / "rng")), random.Random(1), conf)
+    assert editor.possible(("rm", "service", "fs"))["novel"] == ["0", "1"]
+
+
+@pytest.mark.parametrize("right, edit", [
+    (True, ("rename", APP, "shop")),
+    (True, ("rename", "fencedevices/fencedevice[@name='bmc-n1']", "old")),
+    (True, ("set", APP + "/fs", "options", "noatime")),
+    (True, ("move", "rm/service[@name='lvs']/lvs", DB)),
+    (True, ("move", APP + "/script", APP + "/fs")),
+    (True, ("add", DB, "<script name='t' file='%s'/>" % life_file.TOOL_SCRIPT)),
+    (False, ("add", DB, "<script name='t' file='%s'/>" % life_file.LOCAL_SCRIPT)),
+    (False, ("move", APP + "/fs", DB)),
+    (False, ("move", APP + "/fs", APP + "/script")),
+    (False, ("set", APP + "/fs", "device", "/etc/disks/ap")),
+    (False, ("set", "fencedevices/fencedevice[@name='bmc-n1']", "passwd", "typo")),
+    (False, ("remove", "clusternodes/clusternode[@name='n2']/fence")),
+    (False, ("set", DB, "exclusive", "1"))])
+def test_which_edits_are_mistakes(right, edit):
+    conf = life_file.first_version(Shape(), (1, 2))
+    before = copy.deepcopy(conf)
+    assert life_edits.apply(conf, edit) and life_file.text_of(conf) != life_file.text_of(before)
+    assert life_file.is_right(conf, Shape(), (1, 2)) == right
+
+
+@pytest.mark.needs("ccs_config_validate")
+@pytest.mark.parametrize("shape", [Shape(), Shape(quorum="qnetd", nested=1, spread=1, links=1),
+                                   Shape(nodes=5, quorum="majority", fencing="watchdog")])
+def test_the_first_file_is_valid(shape, tmp_path):
+    (tmp_path / "conf").write_text(life_file.text_of(life_file.first_version(shape, range(1, shape.nodes + 1))))
+    done = subprocess.run([STAGE + "/sbin/ccs_config_validate", str(tmp_path / "conf")], capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_a_node_that_is_off_already_is_not_switched_off():
+    record = [(1, "button pressed"), (2, "machine starts"), (5, "current lost"), (7, "power off done"),
+              (9, "machine starts"), (20, "watchdog expired"), (21, "reset done")]
+    assert life_power.outages("n1", record) == [Outage("n1", 1, 2, ""), Outage("n1", 5, 9, ""),
+                                                Outage("n1", 20, FOREVER, life_power.BY_WATCHDOG)]
+
+
+def test_the_sides_that_may_lose_a_split():
+    pair, three = {"n1": 1, "n2": 1}, {"n1": 1, "n2": 1, "n3": 1}
+    assert life_power.losing_sides(pair, [], set()) == [set()]
+    assert life_power.losing_sides(pair, [("n1", "n2")], set()) == [{"n1"}, {"n2"}]
+    assert life_power.losing_sides(pair, [("n1", "n2")], {"n2"}) == [{"n2"}]
+    assert life_power.losing_sides(three, [("n1", "n2")], {"n2"}) == [{"n1"}, {"n2"}]
+    assert life_power.losing_sides(three, [("n1", "n3"), ("n2", "n3")], set()) == [{"n3"}]
+    assert life_power.losing_sides({**three, "n3": 5}, [("n1", "n3"), ("n2", "n3")], set()) == [{"n1", "n2"}]
+
+
+def test_a_split_excuses_one_side_only():
+    first, second, again = Outage("n2", 10, 15, "off"), Outage("n1", 12, 17, "off"), Outage("n2", 30, 35, "off")
+    split = [Concern(5, [{"n1"}, {"n2"}])]
+    assert life_power.is_excused(first, [first, second], split) and life_power.is_excused(again, [first, again], split)
+    assert not life_power.is_excused(second, [first, second], split)
+    assert not life_power.is_excused(first, [first], [Concern(11, [{"n2"}])])
+    assert life_power.all_were_off(second, [first, second], ["n1", "n2"])
+    assert not life_power.all_were_off(again, [second, again], ["n1", "n2"])
+
+
+def test_advice_is_read_as_a_person_would():
+    text = ("service:db failed; clusvcadm -d service:db, then clusvcadm -e db. It is drained (clusvcadm --undrain ends "
+            'that). Run "fence_ack_manual n2" once n2 is off, or fence_node NODE. ccs_tool maintenance off ends it; '
+            "ccs_tool update, with the corrected file")
+    assert life_advice.commands_in(text, ["n2", "db", "service:db"]) == [
+        ("clusvcadm", "-d", "service:db"), ("clusvcadm", "-e", "db"), ("fence_ack_manual", "n2"),
+        ("ccs_tool", "maintenance", "off")]
+
+
+def test_a_known_fault_needs_its_finding_and_its_story():
+    fault = life_known.KnownFault("name", 1, "what", "rule 2, serving node off", ["nodes=2", "stands still"])
+    finding = Finding(2, "serving node off", "n1")
+    assert fault.explains(finding, "cluster nodes=2\nn2 stands still")
+    assert not fault.explains(finding, "cluster nodes=3\nn2 stands still")
+    assert not fault.explains(Finding(1, "two holders", "disk"), "cluster nodes=2\nn2 stands still")
+
+
+def test_no_known_fault_hides_a_whole_rule():
+    for fault in life_known.load(life_known.DEFAULT):
+        assert fault.what and (fault.after or not fault.finding), fault.name

@@ -5,7 +5,8 @@ Stages: build (maintainer mode), style (forbidden calls and SPDX, headers alone,
 and type checker on files that are newer than these checks), tarball (`make dist` is complete), unit (`make check`),
 python (pytest outside the lab), lab (its files side by side), vm (virtual machines), asan (`make check` again with ASan
 and UBSan), bench (with --release). The lab and the machines wait much of the time. That time goes to work without
-deadlines: the packages and the machines' disk, the sanitizers' build, and the long tests of the simulator.
+deadlines: the last release, the packages and the machines' disk, the sanitizers' build, and the long tests of the
+simulator.
 """
 import argparse
 import concurrent.futures
@@ -31,7 +32,8 @@ MODULES = ("libqb libcpg libquorum libvotequorum libcmap libcfg libxml-2.0 libpr
            "liburing cmocka").split()
 
 # Of the lab: what begins first, and what keeps all processors busy, so that others would wait for it.
-LAB_LONGEST = "test_qdisk test_ccsd test_cman_live test_cman test_libcman test_failover test_ccsd_updates".split()
+LAB_LONGEST = ("test_qdisk test_life test_life_judge test_ccsd test_cman_live test_cman test_libcman test_failover "
+               "test_ccsd_updates").split()
 LAB_ALONE = ("test_ccsd_many test_distribution_agents test_dlm_chaos test_partial_partition test_samples "
              "test_upgrade").split()
 
@@ -44,7 +46,7 @@ WHEN_IDLE = ["sh", "-c", '[ ! -e /proc/self/autogroup ] || echo 19 >/proc/self/a
              "sh"]
 # A test of the release tier names this variable in the reason why it is skipped.
 RELEASE_TIER = "HAWSER_VM_ROUNDS"
-BENCH_ARGUMENTS = {"token": ["--tune", "60", "--seconds", "300"]}
+BENCH_ARGUMENTS = {"token": ["--tune", "60", "--seconds", "300"], "life": ["--minutes", "30"]}
 
 
 class Tally:
@@ -255,6 +257,12 @@ def asan_build(tally):
                  first=WHEN_IDLE)
 
 
+def release_build():
+    """The last release, for the upgrade in the lab. If this fails, that test tries again and reports why."""
+    run([*WHEN_IDLE, "/usr/bin/python3", "-B", "-c", "from hawserlab import lab_release; "
+         "lab_release.stage_of(lab_release.RELEASES[-1])"], BUILD + "/release-build.log", 3000, TOP + "/tests/lab")
+
+
 def vm_build():
     """Packages and the machines' disk, beside the lab as well. The VM tier makes what is still missing, and reports why
     that fails."""
@@ -437,6 +445,8 @@ def slow_stages(tally, args, stage):
     only = args.only
     with concurrent.futures.ThreadPoolExecutor(1) as beside:
         try:
+            if not only and not args.no_lab:
+                beside.submit(release_build)
             made = beside.submit((lambda: None) if only or args.no_lab else vm_build)
             asan = None
             if not only or any(re.search(only, p) for p in programs_of(BUILD)):

@@ -6,6 +6,7 @@ Files from before then were written without these checks and stay as they are. A
 import os
 import re
 import subprocess
+import threading
 from collections.abc import Callable, Iterator
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -16,7 +17,7 @@ FORMAT = ["clang-format", "--dry-run", "-Werror"]
 CPPCHECK = ["cppcheck", "-q", "--error-exitcode=1", "--inline-suppr", "--std=c11", "--enable=warning,portability",
             "--suppress=missingInclude", "--suppress=unknownMacro", "--suppress=ctuuninitvar"]
 FLAKE8 = ["flake8", "--max-line-length=120", "--extend-ignore=E203,W503"]
-MYPY = ["mypy", "--disallow-untyped-defs", "--disallow-incomplete-defs", "--ignore-missing-imports", "--no-incremental",
+MYPY = ["mypy", "--disallow-untyped-defs", "--disallow-incomplete-defs", "--ignore-missing-imports",
         "--follow-imports=silent", "--scripts-are-modules"]
 # A node that is not Debian's does not look for Debian's modules by itself.
 NODE = ["env", "NODE_PATH=/usr/share/nodejs:/usr/lib/nodejs"]
@@ -73,7 +74,8 @@ def commands(path: str) -> Iterator[tuple[str, list[str]]]:
     if is_python(path):
         yield "flake8", FLAKE8 + [path]
         if not is_test(path):
-            yield "mypy", MYPY + [path]
+            # Without a cache, most of mypy's time goes to the standard library. Two at once must not share one.
+            yield "mypy", MYPY + ["--cache-dir", "build/mypy/" + threading.current_thread().name, path]
 
 
 def look(path: str) -> dict[str, str | None]:

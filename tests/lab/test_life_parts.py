@@ -24,6 +24,7 @@ def drawn(seed, count):
     dice = random.Random(seed)
     shape = life_draw.draw_shape(dice)
     conf = life_file.first_version(shape, range(1, shape.nodes + 1))
+    conf.set("config_version", "2")
     return Story(shape, (*life_draw.upgrade_rounds(dice, SCHEMA, shape),
                          *(life_draw.draw_round(dice, SCHEMA, conf) for _ in range(count))))
 
@@ -33,7 +34,7 @@ def test_a_seed_gives_one_story_whose_text_can_be_replayed():
     assert stories[0] == drawn(0, 25) != stories[1]
     for story in stories:
         assert life_story.parse(str(story), "story", check_step) == story
-    assert {step.words[0] for story in stories for steps in story.rounds for step in steps} == set(STEPS)
+    assert {step.words[0] for story in stories for steps in story.rounds for step in steps} == set(STEPS) - {"run"}
 
 
 def test_half_of_the_clusters_are_pairs():

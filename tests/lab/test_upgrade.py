@@ -10,13 +10,15 @@ import signal
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
-from hawserlab.lab_release import INSTALLED, install, stage_of
+from hawserlab.lab_release import INSTALLED, install, is_in_history, stage_of
 
 pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clusvcadm"),
-              pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="long: set HAWSER_VM_ROUNDS")]
+              pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="long: set HAWSER_VM_ROUNDS"),
+              pytest.mark.skipif(not is_in_history("885a946"), reason="the git history lacks the releases")]
 
 # Per release: a resource whose agent is on no node, if that release ran the rest of such a service.
-RELEASES = {"885a946": '<oradg name="x"/>', "cbf176f": ""}
+RELEASES = {"885a946": '<oradg name="x"/>', "cbf176f": "", "d35b0212": ""}
+BEFORE_INSTANCES = ("885a946", "cbf176f")
 RUNNING = ("a", "b", "c")
 
 
@@ -122,6 +124,7 @@ def test_node_by_node_under_faults(cluster):
     assert lab_witness.runs(cluster.lab, "off") == stopped
 
 
+@pytest.mark.parametrize("cluster", BEFORE_INSTANCES, indirect=True)
 def test_an_update_brings_instances_only_when_all_nodes_are_upgraded(cluster):
     def update(node):
         script = ("sed -e 's/<service name=.b./& instances=\"all\"/' "
@@ -140,7 +143,7 @@ def test_an_update_brings_instances_only_when_all_nodes_are_upgraded(cluster):
     assert "Update complete" in update(n1).out
 
 
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize("release", BEFORE_INSTANCES)
 def test_instances_wait_for_the_last_node_and_then_keep_the_release_out(release):
     old, new = stage_of(release), os.path.realpath(lab_cluster.STAGE)
     rm = lab_conf.script_service("a", "/etc/cluster/witness-a").replace("<service ", '<service instances="all" ')

@@ -3,6 +3,10 @@
 # A seed is one history, whatever compiler built the simulator: byte for byte the same trace. What differs was read
 # before it was set, or decided by the order in which a compiler evaluates arguments.
 set -u
+if [ -z "${HAWSER_VM_ROUNDS:-}" ]; then
+	echo "SKIP compilers: release tier: HAWSER_VM_ROUNDS=1"
+	exit 77
+fi
 seeds=40
 other=
 if grep -q '^CC = .*clang' "$HAWSER_BUILDDIR/Makefile"; then

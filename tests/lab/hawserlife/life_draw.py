@@ -28,6 +28,8 @@ class Drawing:
     def __init__(self, dice: random.Random, schema: Schema, conf: Element) -> None:
         self.dice, self.editor = dice, Editor(schema, dice, conf)
         self.nodes = [node.attrib["name"] for node in conf.iter("clusternode")]
+        self.is_edited = conf.get("config_version") != "1"
+        self.must_stay_a_pair = conf.find("qdevice") is not None
         self.focus = dice.choice(list(life_file.WORKLOADS))
         self.focus_role = dice.choice(["@" + self.focus, "@idle"])
 
@@ -59,11 +61,13 @@ class Drawing:
                 (2, lambda: ("busy", "db" if self.focus == "db" else "app", self.one("25", "40")))]
 
     def changes(self) -> Table:
-        return [(14, lambda: ("edit", *self.edits())), (2, lambda: ("rollback",)),
+        return [(14, lambda: ("edit", *self.edits())), (2 * self.is_edited, lambda: ("rollback",)),
                 (2, lambda: ("relocate", self.workload())), (2, lambda: ("relocate", self.workload(), self.role())),
                 (1, lambda: ("restart", self.workload())), (1.5, lambda: ("shut-down", self.role(), "reboot")),
-                (1, lambda: ("stop-cluster", self.one("together", "in-turn"))), (1.5, lambda: ("add-node",)),
-                (1.5, lambda: ("remove-node", self.role())), (0.5, lambda: ("replace-device", self.role())),
+                (1, lambda: ("stop-cluster", self.one("together", "in-turn"))),
+                (1.5 * (not self.must_stay_a_pair), lambda: ("add-node",)),
+                (1.5 * (len(self.nodes) > 2), lambda: ("remove-node", self.role())),
+                (0.5, lambda: ("replace-device", self.role())),
                 (1, lambda: ("change-key", *[self.role()][:self.dice.random() < 0.3])),
                 (0.5, lambda: ("restore-node", self.role())), (0.7, lambda: ("restore-cluster", *self.edits())),
                 (1, lambda: ("rotate-logs", self.role())), (0.5, lambda: ("drill", self.role())),

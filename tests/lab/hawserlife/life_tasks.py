@@ -283,6 +283,13 @@ def inspect(admin: Admin, role: str) -> None:
 
 
 @step
+def run(admin: Admin, role: str, program: str, *arguments: str) -> None:
+    """Any command, for a story that is written by hand. No seed draws it, and its effect is not judged."""
+    admin.type(admin.member(role), program, *arguments)
+    admin.quiet = False
+
+
+@step
 def upgrade(admin: Admin, role: str) -> None:
     node, stage = admin.member(role), admin.site.stage
     admin.log("%s# apt install ./hawser_*.deb" % node.name)
@@ -296,5 +303,6 @@ def upgrade(admin: Admin, role: str) -> None:
     life_commands.undrain_node(admin, node)
     programs = [admin.ask(node, "readlink", "/proc/%d/exe" % pid).out
                 for name, pid in daemons(admin, node).items() if name != "corosync"]
-    admin.expect(programs and all(program.startswith(stage + "/") for program in programs), "success without effect",
-                 "after its upgrade %s runs %s" % (node.name, "".join(programs).split()))
+    is_new = bool(programs) and all(program.startswith(stage + "/") for program in programs)
+    admin.log("SEEN: %s runs %s" % (node.name, "the new release" if is_new else "".join(programs).split()))
+    admin.expect(is_new, "success without effect", "after its upgrade %s does not run the new release" % node.name)

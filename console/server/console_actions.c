@@ -133,6 +133,9 @@ static struct console_answer carry_out(const struct console_call *c, const struc
 		code = console_run(then, &out, &err);
 	warned = !dry && code == CLUSVCADM_WARNING && !strcmp(argv[0], "clusvcadm");
 	ok = (!code || warned) && (dry || !a->effect || console_effect_await(a->effect, &found));
+	/* Of a refused stop, systemctl says only that its job was canceled. */
+	if (!dry && code && a->effect == &console_left)
+		(void)console_effect_await(a->effect, &found);
 	if (!dry && ok)
 		console_audit(c, a->name, clu_buf_text(&command), warned ? "ended with a warning" : "ok");
 	else if (!dry)

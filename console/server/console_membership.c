@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Leave and Join of the serving node. systemctl's exit code proves neither: a stop that a daemon refuses ends with 0, and a
+ * Leave and Join of the serving node. systemctl's exit code proves neither: a stop ends with 0 when a service has failed, and a
  * start is only queued.
  */
 #include "config.h"
@@ -199,7 +199,7 @@ static enum console_progress look_left(struct console_finding *f)
 		clu_buf_printf(&f->effect,
 			"%s has not left the cluster. These still run:%s.\n"
 			"A mounted GFS2 file system or a lock space keeps a node in; \"journalctl -xe\" has the reason. "
-			"Remove the cause, then Join, then Leave again.\n",
+			"Remove the cause, then Leave again; or Join.\n",
 			node, running.data);
 	else
 		clu_buf_printf(&f->effect, "%s has left the cluster.\n", node);

@@ -51,7 +51,7 @@ printf '[Service]\\nTimeoutStopSec=15\\n' | tee fenced.service.d/short.conf >cma
 systemctl daemon-reload; mount -t tmpfs none /sys/kernel; mkdir -p /sys/kernel/dlm/data""")
     done = call(one, "POST /api/action", action="leave", node="n1", confirm="n1")
     one.sh("umount /sys/kernel; pidof corosync fenced")
-    assert (done["exit"], done["ok"]) == (0, False) and "still run: fenced corosync" in done["effect"], done
+    assert (done["exit"], done["ok"]) == (1, False) and "still run: fenced corosync" in done["effect"], done
     # What the answer advises.
     done = call(one, "POST /api/action", action="join")
     assert done["ok"], done

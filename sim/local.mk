@@ -97,6 +97,7 @@ rg_test_SOURCES = \
 	sim/rg_test/rg_sim_world.c \
 	sim/rg_test/rg_simulate.c sim/rg_test/rg_simulate.h \
 	sim/rg_test/rg_test.c \
+	sim/rg_test/rg_test_agents.c sim/rg_test/rg_test_agents.h \
 	sim/rg_test/rg_test_list.c sim/rg_test/rg_test_list.h \
 	sim/rg_test/rg_test_run.c sim/rg_test/rg_test_run.h
 rg_test_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS)

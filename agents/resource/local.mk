@@ -40,7 +40,7 @@ agents/resource/hawser/lvm: $(srcdir)/agents/resource/hawser/lvm.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) agents/resource/hawser && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_server.sh agents/resource/apache_listen.awk \
 	agents/resource/conf_tokens.awk agents/resource/named_listen.awk agents/resource/nginx_listen.awk \
-	agents/resource/tomcat_listen.awk
+	agents/resource/tomcat_listen.awk agents/resource/agent_inspect.sh agents/resource/ocf-shellfuncs
 hawserlibexec_PROGRAMS += hawser-mounts
 hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table.h agents/resource/mount_table.c \
 	agents/resource/mount_users.h agents/resource/mount_users.c
@@ -57,7 +57,7 @@ EXTRA_DIST += agents/resource/setup/released
 $(RELEASED_SETUP): $(srcdir)/agents/resource/setup/released
 	$(AM_V_GEN)$(MKDIR_P) agents/resource/setup && rm -f $@ && cp $< $@
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
-	tests/cli/test_agents_with_fakes.sh
+	tests/cli/test_agents_with_fakes.sh tests/cli/test_agent_lookup.sh
 
 resourceagent_SCRIPTS += agents/resource/gnbd_export
 CLEANFILES += agents/resource/gnbd_export
@@ -66,7 +66,8 @@ agents/resource/gnbd_export: $(srcdir)/agents/resource/gnbd_export.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) agents/resource && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 
 check_PROGRAMS += tests/unit/agents/test_ip_params
-TESTS += tests/unit/agents/test_ip_params tests/cli/test_resource_agents.sh tests/cli/test_agents_with_fakes.sh
+TESTS += tests/unit/agents/test_ip_params tests/cli/test_resource_agents.sh tests/cli/test_agents_with_fakes.sh \
+	tests/cli/test_agent_lookup.sh
 tests_unit_agents_test_ip_params_SOURCES = tests/unit/agents/test_ip_params.c agents/resource/ip_params.c
 tests_unit_agents_test_ip_params_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/agents/resource
 tests_unit_agents_test_ip_params_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)

@@ -41,10 +41,20 @@ struct entry {
 	struct timespec changed;
 	struct rg_meta *meta; /* NULL: it could not be read, `why` tells */
 	int64_t retry_ms; /* and when to try again */
-	char why[256];
+	char why[640];
+};
+
+/* Who has installed one version of a program. */
+struct owner {
+	struct owner *next;
+	struct timespec changed;
+	char package[128]; /* "": the site */
+	char path[];
 };
 
 struct rg_agents {
+	struct owner *owners;
+	void (*report)(const char *type, const struct rg_agent_choice *choice);
 	char *prefer;
 	struct clu_conf *schema; /* with the catalogue; read when it is first asked for */
 	bool schema_read;
@@ -74,6 +84,10 @@ struct rg_agents *rg_agents_free(struct rg_agents *a)
 		free(e->type);
 		free(e->path);
 		free(e);
+	}
+	for (struct owner *o = a->owners, *next; o; o = next) {
+		next = o->next;
+		free(o);
 	}
 	clu_conf_unref(a->schema);
 	free(a->prefer);
@@ -276,9 +290,44 @@ static bool is_shipped(const char *path)
 	return !strncmp(path, libexec, strlen(libexec)) && path[strlen(libexec)] == '/';
 }
 
-/* of: the type's entry in the catalogue, NULL when the agent speaks for itself. */
-static void read_entry(const struct rg_agents *a, struct entry *e, const struct clu_node *of)
+/* Asks agent_inspect.sh. ret gets the first line of its answer, or "". 0 or a negative errno. */
+static int inspect(const char *question, const char *path, const char *ocf_root, char *ret, size_t size)
 {
+	struct clu_buf out = CLU_BUF_INIT;
+	char script[PATH_MAX];
+	int r = 0;
+
+	snprintf(script, sizeof(script), "%s/resource/agent_inspect.sh", clu_path(CLU_PATH_LIBEXEC));
+	/* rg_test also runs from a build tree, where nothing is installed. */
+	if (access(script, F_OK) == 0)
+		r = rg_agents_run((const char *[]){ "/bin/sh", script, question, path, ocf_root, NULL }, "", &out);
+	snprintf(ret, size, "%.*s", r < 0 ? 0 : (int)strcspn(clu_buf_text(&out), "\n"), clu_buf_text(&out));
+	clu_buf_free(&out);
+	return r;
+}
+
+/* Refuses a script that lacks its shell library: it would report failures as success. */
+static void check_library(struct entry *e)
+{
+	char missing[160], own[PATH_MAX];
+	int r = inspect("library", e->path, e->meta && e->meta->ocf ? OCF_ROOT : SHARED_FOLDER, missing, sizeof(missing));
+	const char *name = strrchr(missing, '/');
+
+	snprintf(own, sizeof(own), "%s/resource/ocf-shellfuncs", clu_path(CLU_PATH_LIBEXEC));
+	if (r < 0 && !*e->why)
+		snprintf(e->why, sizeof(e->why), "cannot use its resource agent %.140s: the check of its shell libraries failed: %s",
+			e->path, rg_agents_failure(r));
+	else if (name && !strcmp(name, "/ocf-shellfuncs") && !strstr(missing, "/heartbeat/"))
+		snprintf(e->why, sizeof(e->why), "cannot use its resource agent %.140s: a file that it sources is missing. Run: ln -sf %.140s %s",
+			e->path, own, missing);
+	else if (name)
+		snprintf(e->why, sizeof(e->why), "cannot use its resource agent %.140s: it sources %s, which is missing. Install that file, or correct the agent",
+			e->path, missing);
+}
+
+static void read_entry(const struct rg_agents *a, struct entry *e, const struct rg_agent_choice *choice)
+{
+	const struct clu_node *of = choice->entry;
 	struct clu_buf xml = CLU_BUF_INIT, errs = CLU_BUF_INIT;
 	int64_t begun = now_ms(), took;
 	int r = rg_agents_run((const char *[]){ e->path, "meta-data", NULL }, "", &xml);
@@ -302,8 +351,12 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 		rg_catalogue_single(a->schema, e->meta);
 	if (r == -ENOMEM)
 		snprintf(e->why, sizeof(e->why), "cannot use its resource agent: out of memory");
+	if (choice->origin == RG_AGENT_SITE && r != -ETIMEDOUT)
+		check_library(e);
 	if (*e->why)
 		e->meta = rg_meta_free(e->meta);
+	else if (a->report)
+		a->report(e->type, choice);
 	if (e->meta && e->meta->processes == RG_PROCESSES_UNKNOWN && !strchr(e->type, ':') && (of || is_shipped(e->path)))
 		e->meta->processes = processes_of(e->type);
 	took = now_ms() - begun;
@@ -354,21 +407,96 @@ static void say_missing(struct rg_agents *a, const char *type, const struct clu_
 		of ? agent : "", of ? " here" : "", strncmp(agent, OCF_PREFIX RG_OCF_PROVIDER ":", n) ? "" : " (package resource-agents)");
 }
 
+static bool same_time(struct timespec a, struct timespec b)
+{
+	return a.tv_sec == b.tv_sec && a.tv_nsec == b.tv_nsec;
+}
+
+/* 1 if a package has installed the program that was found, and it is noted as ignored; 0 if not; or a negative errno. */
+static int ignore_packaged(struct rg_agents *a, struct rg_agent_choice *c)
+{
+	struct owner *o = a->owners;
+	struct stat st;
+
+	if (stat(c->path, &st) < 0)
+		return -ENOENT;
+	while (o && (strcmp(o->path, c->path) != 0 || !same_time(o->changed, st.st_mtim)))
+		o = o->next;
+	if (!o) {
+		o = calloc(1, sizeof(*o) + strlen(c->path) + 1);
+		if (!o)
+			return -ENOMEM;
+		memcpy(o->path, c->path, strlen(c->path));
+		o->changed = st.st_mtim;
+		/* Without an answer the program counts as the site's, and stays so: an agent must not change by itself. */
+		(void)inspect("package", o->path, NULL, o->package, sizeof(o->package));
+		o->next = a->owners;
+		a->owners = o;
+	}
+	if (!*o->package)
+		return 0;
+	c->ignored = o->path;
+	c->package = o->package;
+	return 1;
+}
+
+/* The site's agent for a type of the catalogue: TYPE or TYPE.sh, whichever no package has installed. */
+static int find_replacement(struct rg_agents *a, const char *type, struct rg_agent_choice *c)
+{
+	char with_suffix[256];
+	int r = 1;
+
+	snprintf(with_suffix, sizeof(with_suffix), "%.200s.sh", type);
+	for (unsigned i = 0; i < 2 && r == 1; i++) {
+		r = find(a, i ? with_suffix : type, c->path, sizeof(c->path));
+		if (r == 0)
+			r = ignore_packaged(a, c);
+	}
+	return r == 1 ? -ENOENT : r;
+}
+
+int rg_agents_choose(struct rg_agents *a, const char *type, struct rg_agent_choice *ret)
+{
+	const struct clu_node *of = NULL;
+	bool ocf = strchr(type, ':') != NULL;
+	int r;
+
+	*ret = (struct rg_agent_choice){ .entry = NULL };
+	if (!ocf) {
+		read_schema(a);
+		of = a->schema ? rg_catalogue_find(a->schema, type) : NULL;
+	}
+	r = of ? find_replacement(a, type, ret) : find(a, type, ret->path, sizeof(ret->path));
+	if (r == -ENOENT && of) {
+		ret->entry = of;
+		r = find(a, clu_node_attr(of, "agent"), ret->path, sizeof(ret->path));
+	}
+	if (r < 0)
+		*ret->path = '\0';
+	else if (is_shipped(ret->path))
+		ret->origin = RG_AGENT_HAWSER;
+	else
+		ret->origin = ocf || ret->entry ? RG_AGENT_OCF : RG_AGENT_SITE;
+	return r;
+}
+
+void rg_agents_report_to(struct rg_agents *a, void (*report)(const char *type, const struct rg_agent_choice *choice))
+{
+	a->report = report;
+}
+
 static const struct rg_meta *lookup(void *ctx, const char *type, const char **why)
 {
 	struct rg_agents *a = ctx;
-	const struct clu_node *of = NULL;
-	int r;
-	char path[PATH_MAX];
+	struct rg_agent_choice choice;
+	int r = rg_agents_choose(a, type, &choice);
+	const char *path = choice.path;
 	struct entry *e;
 	struct stat st;
 
-	r = find(a, type, path, sizeof(path));
-	if (!strchr(type, ':'))
-		read_schema(a);
-	if (r == -ENOENT && !strchr(type, ':')) {
-		of = a->schema ? rg_catalogue_find(a->schema, type) : NULL;
-		r = of ? find(a, clu_node_attr(of, "agent"), path, sizeof(path)) : -ENOENT;
+	if (r == -ENOMEM) {
+		*why = "out of memory";
+		return NULL;
 	}
 	if (r == -EPERM) {
 		snprintf(a->why, sizeof(a->why), "has no resource agent \"%.60s\". The program of that name is not run: it counts as a "
@@ -378,13 +506,12 @@ static const struct rg_meta *lookup(void *ctx, const char *type, const char **wh
 		return NULL;
 	}
 	if (r < 0 || stat(path, &st) < 0) {
-		say_missing(a, type, of);
+		say_missing(a, type, choice.entry);
 		*why = a->why;
 		return NULL;
 	}
 	for (e = a->entries; e; e = e->next)
-		if (!strcmp(e->type, type) && !strcmp(e->path, path) && e->changed.tv_sec == st.st_mtim.tv_sec &&
-			e->changed.tv_nsec == st.st_mtim.tv_nsec)
+		if (!strcmp(e->type, type) && !strcmp(e->path, path) && same_time(e->changed, st.st_mtim))
 			break;
 	if (!e) {
 		e = calloc(1, sizeof(*e));
@@ -402,12 +529,12 @@ static const struct rg_meta *lookup(void *ctx, const char *type, const char **wh
 			return NULL;
 		}
 		e->changed = st.st_mtim;
-		read_entry(a, e, of);
+		read_entry(a, e, &choice);
 		e->next = a->entries;
 		a->entries = e;
 	}
 	if (!e->meta && now_ms() >= e->retry_ms)
-		read_entry(a, e, of);
+		read_entry(a, e, &choice);
 	*why = e->why;
 	return e->meta;
 }

@@ -7,6 +7,8 @@
 #ifndef RG_AGENTS_H
 #define RG_AGENTS_H
 
+#include <limits.h>
+
 #include "rg_meta.h"
 
 struct rg_agents;
@@ -17,6 +19,29 @@ struct rg_agents *rg_agents_free(struct rg_agents *a);	/* accepts NULL, returns 
 struct rg_registry rg_agents_registry(struct rg_agents *a);
 /* A type that was looked up and is served by this program; NULL: none. */
 const char *rg_agents_type_at(const struct rg_agents *a, const char *path);
+
+enum rg_agent_origin {
+	RG_AGENT_HAWSER,
+	RG_AGENT_OCF,	/* an OCF agent of another provider */
+	RG_AGENT_SITE,	/* a program that has the name of its type */
+};
+
+/* The program that serves a type. */
+struct rg_agent_choice {
+	char path[PATH_MAX];
+	enum rg_agent_origin origin;
+	const struct clu_node *entry;	/* of the catalogue; NULL: the agent's own metadata describes the type */
+	const char *ignored, *package;	/* NULL, or a program with the type's name that this package has installed */
+};
+
+/*
+ * A program that has the name of a type replaces the agent of the catalogue, unless a package of the distribution has
+ * installed it. Runs no agent. 0, -ENOENT, -EPERM (a program that must not be run), -ENOMEM.
+ */
+int rg_agents_choose(struct rg_agents *a, const char *type, struct rg_agent_choice *ret);
+
+/* `report` is called once for each version of an agent that a lookup has read and accepted. */
+void rg_agents_report_to(struct rg_agents *a, void (*report)(const char *type, const struct rg_agent_choice *choice));
 
 /* Every type that this machine has an agent for, each once and sorted; what can be no agent is left out. */
 void rg_agents_types(struct rg_agents *a, void (*each)(void *ctx, const char *type), void *ctx);

@@ -154,6 +154,15 @@ static const char *find_cgroup_root(void)
 	return cgroup_root.data;
 }
 
+static void log_agent(const char *type, const struct rg_agent_choice *c)
+{
+	if (c->ignored)
+		clu_log(CLU_NOTICE, "<%s> is served by %s; %s is ignored, because the package %s has installed it", type, c->path,
+			c->ignored, c->package);
+	else if (c->origin == RG_AGENT_SITE)
+		clu_log(CLU_NOTICE, "<%s> is served by the site's agent %s", type, c->path);
+}
+
 static void *core_new(void *opt_ctx, const char **why)
 {
 	static char prefetch[PATH_MAX];
@@ -164,6 +173,8 @@ static void *core_new(void *opt_ctx, const char **why)
 		return NULL;
 	read_history();
 	agents = rg_agents_new(agent_path);
+	if (agents)
+		rg_agents_report_to(agents, log_agent);
 	events = rg_events_dir_new(clu_path(CLU_PATH_CONF));
 	if (agents && rg_active_dir_open(agents, &fault) < 0) {
 		*why = clu_buf_text(&fault);

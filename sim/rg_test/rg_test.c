@@ -17,6 +17,7 @@
 #include "rg_agents.h"
 #include "rg_delta.h"
 #include "rg_simulate.h"
+#include "rg_test_agents.h"
 #include "rg_test_list.h"
 #include "rg_test_run.h"
 
@@ -47,6 +48,7 @@ static const struct rg_meta *load_rule(void *ctx, const char *type, const char *
 static int usage(FILE *f, int code)
 {
 	fprintf(f, "Usage: rg_test [AGENTDIR] COMMAND\n"
+		"  agents [--json] [TYPE...]        which program serves each type, and whether it can be used\n"
 		"  rules [TYPE...]                  what these agents say of themselves, or all\n"
 		"  test CONF                        resources, services as trees, failover domains, events\n"
 		"  test CONF start|stop|status TYPE NAME   run the agents of that resource and below\n"
@@ -384,6 +386,8 @@ static int command(int argc, char **argv)
 {
 	if (argc < 1)
 		return usage(stderr, 1);
+	if (!strcmp(argv[0], "agents"))
+		return rg_test_agents(agents, argc - 1, argv + 1);
 	if (!strcmp(argv[0], "rules"))
 		return rules(argc - 1, argv + 1);
 	if (!strcmp(argv[0], "test"))
@@ -395,6 +399,19 @@ static int command(int argc, char **argv)
 	if (!strcmp(argv[0], "delta"))
 		return delta(argc - 1, argv + 1);
 	return usage(stderr, 1);
+}
+
+/* A folder may be called "agents" too. The word is that folder if a command follows. */
+static bool is_agents_command(char **words)
+{
+	static const char *const commands[] = { "agents", "rules", "test", "noop", "simulate", "delta" };
+
+	if (strcmp(words[0], "agents") != 0)
+		return false;
+	for (unsigned i = 0; words[1] && i < sizeof(commands) / sizeof(commands[0]); i++)
+		if (!strcmp(words[1], commands[i]))
+			return false;
+	return true;
 }
 
 int main(int argc, char **argv)
@@ -414,7 +431,7 @@ int main(int argc, char **argv)
 		}
 		return c == 'h' ? usage(stdout, 0) : usage(stderr, 1);
 	}
-	while (optind < argc && stat(argv[optind], &st) == 0 && S_ISDIR(st.st_mode))
+	while (optind < argc && !is_agents_command(argv + optind) && stat(argv[optind], &st) == 0 && S_ISDIR(st.st_mode))
 		dir = argv[optind++];
 	agents = rg_agents_new(dir);
 	if (!agents) {

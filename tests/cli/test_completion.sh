@@ -32,7 +32,7 @@ offers dlm_tool "" "" ls status why holders join leave lockdump lockdebug deadlo
 offers dlm_tool ls - -n --json
 offers clustat "" - -i -x -l --json
 offers clusvcadm "" - -e -d -r -s -R -F -Z -U
-offers rg_test "" "" rules test noop delta simulate
+offers rg_test "" "" agents rules test noop delta simulate
 offers rg_test "simulate x.conf" -- --crash --partition --fail-stop --boot-time --json
 offers rg_test "simulate $HAWSER_SRCDIR/conf/cluster.conf.sample --crash" "" n1 n2 n3
 offers rg_test "simulate $HAWSER_SRCDIR/conf/cluster.conf.sample --disable" "" lvs

@@ -134,7 +134,7 @@ static int do_start(struct hwip *h, const struct ip_params *p)
 	if (r == 0)
 		r = hwip_probe(&a, &link, p->duplicate_wait_ms, why, sizeof(why));
 	if (r == 0)
-		r = hwip_add(h, &a, link.ifindex, NULL, why, sizeof(why));
+		r = hwip_add_secondary(h, &a, link.ifindex, why, sizeof(why));
 	if (r == 0)
 		r = hwip_announce(&a, &link, why, sizeof(why));
 	if (r < 0)

@@ -357,8 +357,7 @@ static int already(struct hwip *h, const struct hwip_addr *a, int ifindex, char 
 		"%s: is on device %s already; remove it there first (\"ip address del\")", text, link.name);
 }
 
-int hwip_add(
-	struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, char *why, size_t size)
+static int add(struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, bool deprecated, char *why, size_t size)
 {
 	char text[HWIP_TEXT_MAX];
 	struct rtnl_addr *ra;
@@ -377,6 +376,10 @@ int hwip_add(
 	ra = addr_make(a, ifindex, label);
 	if (!ra)
 		return fail(-ENOMEM, why, size, "%s: out of memory; free some", text);
+	if (deprecated) {
+		rtnl_addr_set_preferred_lifetime(ra, 0);
+		rtnl_addr_set_valid_lifetime(ra, UINT32_MAX);
+	}
 	r = rtnl_addr_add(h->sock, ra, NLM_F_EXCL);
 	rtnl_addr_put(ra);
 	if (r == 0 || r == -NLE_EXIST)
@@ -387,6 +390,17 @@ int hwip_add(
 			" by sysctl, or use an IPv4 address", text);
 	return fail(errno_of(r), why, size, "%s: cannot add it to device number %d: %s; %s", text, ifindex,
 		nl_geterror(r), next_step(errno_of(r)));
+}
+
+int hwip_add(
+	struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, char *why, size_t size)
+{
+	return add(h, a, ifindex, label, false, why, size);
+}
+
+int hwip_add_secondary(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size)
+{
+	return add(h, a, ifindex, NULL, a->family == AF_INET6, why, size);
 }
 
 /*

@@ -100,6 +100,12 @@ int hwip_add(
 	struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, char *why, size_t size);
 
 /*
+ * The same for a device that has an address of this network. The new one is not chosen as the source of connections:
+ * IPv4 keeps to the first address by itself, and an IPv6 address is added as deprecated.
+ */
+int hwip_add_secondary(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size);
+
+/*
  * Takes it away from the device (ifindex 0: from all), with whatever prefix; other
  * addresses of its network stay (promote_secondaries of the device is set for
  * that). Not there: 0.

@@ -164,6 +164,10 @@ check_ip_device()
 		expect 0 "$@" start
 		expect 0 "$@" status
 		expect 0 OCF_CHECK_LEVEL=10 "$@" monitor
+		# The longest common prefix would choose the floating address for ::8.
+		for peer in 10.77.0.8 fd77::8; do
+			ip route get $peer | grep -qE 'src (10.77.0.1|fd77::1) ' || bad "ip: $address is the source towards $peer"
+		done
 		ip link set eth0peer down
 		expect 7 "$@" status
 		expect_word 'has no link'

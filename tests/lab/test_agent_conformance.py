@@ -636,6 +636,19 @@ def test_lvm_tags_in_real_metadata(node, tmp_path):
         assert tags() == ["backup|", "backup|"]
 
 
+def test_deep_check_of_lvm_reads_no_missing_leg(node):
+    legs = ["my--vg-data_rimage_0-missing_0_0", "my--vg-data_rimage_0", "my--vg-data_rmeta_0"]
+    node.write("/var/fake/dmsetup", "#!/bin/sh\nprintf '%%s\\n' my--vg-data my--vg-a--b %s\n" % " ".join(legs), 0o755)
+    sh(node, """mount -t tmpfs fakes /usr/local/sbin; cd /usr/local/sbin; cp /var/fake/dmsetup .; ln -s /bin/true lvm
+        printf '#!/bin/sh\\n[ "$3" = /proc/misc ] || exec /bin/grep "$@"\\n' >grep
+        printf '#!/bin/sh\\n[ -e "/run/${1##*/}" ]\\n' >dd; chmod +x grep dd
+        touch /run/my--vg-data /run/my--vg-a--b""")
+    group = Resource(node, "lvm", "l", dict(vg_name="my-vg"))
+    group.do("monitor", OCF_CHECK_LEVEL=10)
+    sh(node, "rm /run/my--vg-a--b")
+    group.do("monitor", 1, "my--vg-a--b cannot be read", OCF_CHECK_LEVEL=10)
+
+
 def test_nfsclient_refuses_a_path_with_a_blank(node):
     sh(node, "mkdir '/run/a b'")
     client = Resource(node, "nfsclient", "c", dict(clientspec="10.77.0.0/24", directory="/run/a b"))

@@ -3,7 +3,8 @@
 #
 # Neither pid files nor configuration files tell which processes belong to a resource: both can be missing or stale. The server
 # inherits descriptor 9, open and locked on the file "mark" in the resource's folder, and so do its children. It is stopped
-# when no process has that descriptor. Servers that close it, and those that an earlier release started, are found by `unmarked`.
+# when no process has that descriptor. Servers that close it, and those that an earlier release or an operator started,
+# are found by `unmarked`: a server with a data folder by that folder.
 #
 # The agent sets
 #   programs       the names that the server's processes have in /proc/PID/comm
@@ -33,15 +34,6 @@ read_process()
 	parent=$2 session=$4 born=${20}
 	# The first thread is a zombie while the others still run.
 	[ "$1" != Z ] || [ "${18}" -gt 1 ]
-}
-
-# among WORD LIST
-among()
-{
-	case " $2 " in
-	*" $1 "*) return 0 ;;
-	esac
-	return 1
 }
 
 # has_entry PID cmdline|environ TEXT: is TEXT one whole argument, or one whole variable?
@@ -105,7 +97,21 @@ recorded_main()
 
 record_main()
 {
-	read_process $main && mkdir -p "$run" && echo "$main $born" >"$run/main.pid"
+	read_process $main && mkdir -p "$run" && echo "$main $born" >"$run/main.pid" && record_unit
+}
+
+# A server may have been started by systemctl. Its unit is recorded before rgmanager moves it into the resource's cgroup.
+record_unit()
+{
+	while IFS= read -r line; do
+		case $line in
+		0::*.service)
+			[ "$(timeout 10 systemctl show --value -p MainPID -- "${line##*/}")" != "$main" ] ||
+				printf '%s\n' "${line##*/}" >"$run/unit"
+			;;
+		esac
+	done 2>/dev/null <"/proc/$main/cgroup"
+	return 0
 }
 
 # ---- What servers of one node share ----
@@ -325,6 +331,17 @@ read_patience()
 	fi
 }
 
+# systemd would restart a server that has crashed or is killed.
+stop_unit()
+{
+	[ -d /run/systemd/system ] || return 0
+	find_processes
+	[ -z "$main" ] || record_main
+	{ IFS= read -r unit <"$run/unit"; } 2>/dev/null || return 0
+	said=$(timeout 10 systemctl stop --no-block -- "$unit" 2>&1) || [ $? = 5 ] || # 5: the unit is gone
+		fail "$OCF_ERR_GENERIC" "$unit has started the server and may restart it, and cannot be stopped: $said"
+}
+
 # Signals are repeated every second: a server that is still starting may lose one.
 stop()
 {
@@ -332,6 +349,7 @@ stop()
 	read_clock
 	deadline=$((now + patience + 1))
 	known='' overdue=''
+	stop_unit
 	before_stop
 	while :; do
 		find_processes

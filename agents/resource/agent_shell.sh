@@ -45,6 +45,15 @@ is_true()
 	return 1
 }
 
+# among WORD LIST
+among()
+{
+	case " $2 " in
+	*" $1 "*) return 0 ;;
+	esac
+	return 1
+}
+
 # Sets $now to the seconds since boot.
 read_clock()
 {
@@ -130,6 +139,26 @@ stop_or_reset()
 	finishes_in $flush sync
 	reboot -fn
 	exit "$OCF_ERR_GENERIC"
+}
+
+# keeping_sessions COMMAND...: runs a start that may use su. pam_systemd moves a server that is started so into a login
+# session, which a shutdown of the node would end at once. Such a session is made to outlast rgmanager.
+keeping_sessions()
+{
+	sessions_before=$(echo /run/systemd/sessions/*)
+	"$@" || return
+	scopes=
+	for entry in /run/systemd/sessions/*; do
+		[ -f "$entry" ] && ! among "$entry" "$sessions_before" || continue
+		case $(timeout 10 loginctl show-session --value -p Service "${entry##*/}" 2>/dev/null) in
+		su | su-l | runuser-l | sudo | sudo-i) scopes="$scopes session-${entry##*/}.scope" ;;
+		esac
+	done
+	for scope in $scopes; do
+		mkdir -p "/run/systemd/system/$scope.d" &&
+			printf '[Unit]\nBefore=rgmanager.service\n' >"/run/systemd/system/$scope.d/50-hawser.conf" && systemctl daemon-reload ||
+			say warning "the server runs in $scope, which a shutdown of this node ends early: start it with setpriv in place of su"
+	done
 }
 
 # watch_pid FILE: rgmanager checks the resource at once when the process in FILE ends. To be said at the end of a start.

@@ -288,6 +288,60 @@ def test_server_of_an_earlier_release_is_found_and_stopped(node, templates, kind
     assert not node.pids_of(SERVERS[kind].program) and not node.pids_of("mysqld_safe")
 
 
+BY_HAND = {
+    "mysql": "cd /; setsid -f mariadbd --defaults-file={dir}/conf --user=mysql",
+    "mysql-safe": "cd /; setsid -f mariadbd-safe --defaults-file={dir}/conf --user=mysql",
+    "openldap": "slapd -u openldap -f {dir}/conf -h ldap://127.0.0.1/",
+}
+
+
+@pytest.mark.parametrize("way", BY_HAND)
+def test_server_that_an_operator_has_started_is_known_by_its_data(node, templates, way):
+    kind = way.split("-")[0]
+    program, folder = SERVERS[kind].program, "/var/hand-" + way
+    resource = make_server(node, templates, kind, "a", "a", folder)
+    other = make_server(node, templates, kind, "b", "b", folder + "2")
+    for place in (folder, folder + "2") if kind == "openldap" else ():
+        sh(node, "install -d -o openldap {0}/data; printf 'moduleload /usr/lib/ldap/back_mdb\\ndatabase mdb\\n"
+           "suffix o=shop\\ndirectory {0}/data\\n' >>{0}/conf".format(place))
+    sh(node, "install -d -o mysql /run/mysqld /var/log/mysql; install -d -o openldap /run/slapd; (%s) >/dev/null 2>&1"
+       % BY_HAND[way].format(dir=folder))
+    wait_for(lambda: program in sh(node, "ss -Hltp"), "the server to listen", timeout=SLOW)
+    before = node.pids_of(program)
+    other.stop_twice()
+    resource.do("monitor", OCF_CHECK_LEVEL=10)
+    resource.do("start")
+    assert node.pids_of(program) == before
+    # A server that hangs is killed, and mariadbd-safe would start it again.
+    if way == "mysql-safe":
+        sh(node, "kill -STOP $(pidof mariadbd)")
+    resource.do("stop", OCF_RESKEY_shutdown_wait=1 if way == "mysql-safe" else 60)
+    assert not node.pids_of(program) and not node.pids_of("mariadbd-safe")
+
+
+def test_own_database_of_a_node_is_not_taken_for_one_whose_configuration_is_away(node):
+    sh(node, "mkdir -p /var/lib/mysql; cp /bin/sleep /run/mariadbd; cd /var/lib/mysql; "
+       "setsid -f /run/mariadbd 1000 >/dev/null 2>&1")
+    wait_for(lambda: node.pids_of("mariadbd"), "the node's own server")
+    node.write("/etc/including.cnf", "!include /srv/away/my.cnf\n")
+    node.write("/etc/whole.cnf", "[mysqld]\n")
+    for file in ("/srv/away/my.cnf", "/etc/including.cnf"):
+        Resource(node, "mysql", "m", dict(config_file=file)).stop_twice()
+    Resource(node, "mysql", "m", dict(config_file="/etc/whole.cnf")).do("monitor")
+
+
+def test_database_without_a_free_connection_passes_its_check(node, templates):
+    resource = make_server(node, templates, "mysql", "a", "busy", "/var/busy")
+    resource.do("start", OCF_RESKEY_mysqld_options="--max-connections=10 --connect-timeout=600")
+    sh(node, "/usr/bin/python3 -c %s >/dev/null" % shlex.quote("""import os, socket, time
+held = []
+while len(held) < 50 and (not held or b"Too many" not in held[-1].recv(200)):
+    held.append(socket.create_connection(("%s", 3306)))
+assert len(held) < 50
+os.fork() or time.sleep(600)""" % IPS["a"]))
+    resource.do("monitor", OCF_CHECK_LEVEL=10)
+
+
 def test_reload_renews_the_copy_of_the_configuration(node, templates):
     resource = make_server(node, templates, "nginx", "a", "n", "/var/reloaded")
     resource.do("start")

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Resource agents on a node whose pid 1 is systemd: umbrella units, servers that systemctl has started, and su."""
+import os
+
+import pytest
+from hawserlab import Lab, lab_cluster, wait_for
+
+AGENTS = lab_cluster.STAGE + "/libexec/hawser/resource/"
+UNITS = "/etc/systemd/system/"
+PART = "[Unit]\nPartOf=db.service\n%s\n[Service]\n%s\n"
+
+
+@pytest.fixture(name="node", scope="module")
+def one_node():
+    with Lab(1, systemd=True) as lab:
+        lab.boot()
+        node = lab.nodes[0]
+        wait_for(lambda: node.run("systemctl", "is-active", "multi-user.target").code == 0, "the boot", timeout=90)
+        yield node
+
+
+def sh(node, script):
+    return node.run("sh", "-ec", script, timeout=90, check=True).out.strip()
+
+
+def agent(node, program, **params):
+    def do(action, code=0, says=""):
+        done = node.run("env", *("OCF_RESKEY_%s=%s" % pair for pair in dict(params, name="r").items()),
+                        AGENTS + program, action, timeout=90)
+        assert done.code == code and says in done.err, (action, done)
+        return done.out
+    return do
+
+
+def test_unit_includes_its_parts(node):
+    units = {
+        # Built like Debian's postgresql.service.
+        "db.service": "[Unit]\nWants=db@a\\x2db.service job.service skipped.service\n"
+                      "[Service]\nType=oneshot\nExecStart=/bin/true\nRemainAfterExit=on\n",
+        "db@.service": PART % ("Before=db.service", "ExecStartPre=/bin/test ! -e /run/broken\nRestart=always\n"
+                               "ExecStart=/run/server 1000\nExecStop=/bin/sleep 0.5"),
+        "job.service": PART % ("", "Type=oneshot\nExecStart=/bin/true"),
+        "skipped.service": PART % ("ConditionPathExists=/none", "ExecStart=/run/server 1000"),
+    }
+    for name, text in units.items():
+        node.write(UNITS + name, text)
+    sh(node, "ln -s /bin/sleep /run/server")
+    do = agent(node, "hawser/systemd", unit="db")
+    do("stop")
+    watched = do("start").split()[-1]
+    assert node.read(watched).strip() == sh(node, "pidof server")
+    do("monitor")
+    # A part that an operator has started is stopped too.
+    sh(node, "systemctl start db@extra")
+    do("stop")
+    assert not node.pids_of("server") and not sh(node, "find /run/systemd/system -name '*hawser*'")
+    do("monitor", 7)
+
+    do("start")
+    sh(node, "kill $(pidof server); while systemctl is-active 'db@a\\x2db'; do sleep 0.1; done")
+    do("monitor", 1, "db@a\\x2db.service, a part of db.service, is ")
+    do("stop")
+    node.write("/run/broken", "")
+    do("start", 1, "a part of db.service, is failed")
+    do("stop")
+    agent(node, "hawser/systemd", unit="not-installed")("stop")
+
+
+def test_stop_of_a_server_ends_the_unit_that_would_restart_it(node):
+    node.write("/etc/db.cnf", "[mysqld]\ndatadir=/run/data\n")
+    node.write(UNITS + "own.service", "[Service]\nWorkingDirectory=/run/data\nExecStart=/run/mariadbd 1000\n"
+               "Type=exec\nRestart=always\nRestartSec=1h\n")
+    sh(node, "mkdir /run/data; ln -s /bin/sleep /run/mariadbd; systemctl start own")
+    do = agent(node, "hawser/mysql", config_file="/etc/db.cnf")
+    do("monitor")
+    sh(node, "kill -9 $(pidof mariadbd); until systemctl is-active own | grep -x activating; do sleep 0.1; done")
+    do("stop")
+    wait_for(lambda: node.run("systemctl", "is-active", "own").out.strip() in ("inactive", "failed"), "its end")
+
+
+@pytest.mark.skipif(not os.path.exists("/usr/share/pam-configs/systemd"), reason="needs the package libpam-systemd")
+def test_server_started_through_su_outlasts_rgmanager_at_a_shutdown(node):
+    node.write("/etc/app", "#!/bin/sh\nsu -s /bin/sh nobody -c 'setsid -f /run/app 1000' >/dev/null 2>&1\n", 0o755)
+    node.write("/run/order", "", 0o666)
+    # It stands in for rgmanager, whose stop takes its time.
+    node.write(UNITS + "rgmanager.service", "[Service]\nType=oneshot\nRemainAfterExit=on\nExecStart=/bin/true\n"
+               "ExecStop=/bin/sh -c 'sleep 0.5; pidof app >/run/order'\n")
+    sh(node, "ln -s /bin/sleep /run/app; systemctl daemon-reload; systemctl start dbus systemd-logind rgmanager")
+    agent(node, "script", file="/etc/app")("start")
+    wait_for(lambda: node.pids_of("app"), "the server")
+    scope = sh(node, "sed -n 's,^0::.*/,,p' /proc/$(pidof app)/cgroup")
+    assert scope.startswith("session-")
+    # One transaction for both, as at a shutdown.
+    node.write(UNITS + "down.target", "[Unit]\nConflicts={0}\nAfter={0}\n".format(scope + " rgmanager.service"))
+    sh(node, "systemctl start down.target")
+    assert node.read("/run/order").strip() and not node.pids_of("app")

@@ -40,10 +40,11 @@ agents/resource/hawser/lvm: $(srcdir)/agents/resource/hawser/lvm.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) agents/resource/hawser && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_server.sh agents/resource/apache_listen.awk \
 	agents/resource/conf_tokens.awk agents/resource/named_listen.awk agents/resource/nginx_listen.awk \
-	agents/resource/tomcat_listen.awk agents/resource/agent_inspect.sh agents/resource/ocf-shellfuncs
+	agents/resource/tomcat_listen.awk agents/resource/agent_inspect.sh agents/resource/ocf-shellfuncs \
+	agents/resource/agent_nfsd.sh agents/resource/agent_tpm.sh
 hawserlibexec_PROGRAMS += hawser-mounts
 hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table.h agents/resource/mount_table.c \
-	agents/resource/mount_users.h agents/resource/mount_users.c
+	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
 	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid
@@ -73,3 +74,5 @@ tests_unit_agents_test_ip_params_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/agents/re
 tests_unit_agents_test_ip_params_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_agents_test_ip_params_LDADD = libhwip.la $(CMOCKA_LIBS)
 dist_man_MANS += man/hawser-resource-agents.7
+typesamplesdir = $(samplesdir)/types
+dist_typesamples_DATA = conf/samples/types/container.conf conf/samples/types/nfs-server.conf

@@ -8,6 +8,8 @@
  *   record   after a mount: 0 if there is a mount on DIR, which is then known as SOURCE's
  *   inside   prints the mount points below DIR that are no resource's, deepest first
  *   users    prints a process that uses the mount; "term" and "kill" also signal all of them
+ *   copies-term, copies-kill
+ *            unmounts the device in other mount namespaces, and signals the processes that prevent it; prints what it has done
  *   unused   0: the device is not mounted or open anywhere on this node; 1: it is
  *
  * RECORD is a file that identifies the mount when SOURCE no longer can: the device has gone, or its name has passed to another.
@@ -28,6 +30,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "mount_foreign.h"
 #include "mount_table.h"
 #include "mount_users.h"
 
@@ -350,6 +353,47 @@ static bool mounted_by_other_resource(const struct resource *r)
 	return false;
 }
 
+struct eviction {
+	const struct resource *r;
+	int sig;
+};
+
+static void evict_copy(void *ctx, const struct mount_entry *e, pid_t pid)
+{
+	const struct eviction *v = ctx;
+	pid_t user;
+	int error;
+
+	if (!on_device(v->r, e) || is_cluster_type(e->type))
+		return;
+	user = mount_signal_users_of(e, v->sig);
+	if (user > 0) {
+		printf("process %s uses %s in its mount namespace, and is signalled\n", mount_process_text(user), e->dir);
+		return;
+	}
+	error = user < 0 ? user : mount_remove_foreign(pid, e);
+	if (error == 0)
+		printf("%s is unmounted in the mount namespace of process %s\n", e->dir, mount_process_text(pid));
+	else if (error == -EPERM && mount_signal_namespace(pid, v->sig) == 0)
+		printf("%s cannot be unmounted in the mount namespace of process %s, so all processes there are signalled\n",
+			e->dir, mount_process_text(pid));
+	else
+		printf("%s cannot be unmounted in the mount namespace of process %s: %s\n", e->dir, mount_process_text(pid),
+			strerror(-error));
+}
+
+/* A mount of the device in this namespace is not the resource's. Its copies stay, and an unmount could propagate to it. */
+static int evict_copies(const struct resource *r, int sig)
+{
+	int error;
+
+	for (size_t i = 0; i < r->table.n; i++)
+		if (on_device(r, &r->table.entries[i]))
+			return 0;
+	error = mount_each_foreign(evict_copy, &(struct eviction){ r, sig });
+	return error < 0 ? refuse("the mount tables of other processes cannot be read: %s", strerror(-error)) : 0;
+}
+
 /*
  * A lazy unmount leaves no line in any table. The kernel refuses an exclusive open as long as the file system is alive. In a
  * container that may be another node's mount, so there only the open files of this node's processes count.
@@ -396,6 +440,10 @@ static int run(const char *verb, const struct resource *r)
 		return signal_users(r, SIGTERM);
 	if (!strcmp(verb, "kill"))
 		return signal_users(r, SIGKILL);
+	if (!strcmp(verb, "copies-term"))
+		return evict_copies(r, SIGTERM);
+	if (!strcmp(verb, "copies-kill"))
+		return evict_copies(r, SIGKILL);
 	if (!strcmp(verb, "unused"))
 		return unused(r);
 	return refuse("hawser-mounts has no verb \"%s\"", verb);
@@ -417,7 +465,7 @@ int main(int argc, char **argv)
 	int code;
 
 	if (argc != 5 || strlen(argv[3]) >= sizeof(r.dir)) {
-		fputs("usage: hawser-mounts find|vacant|record|inside|users|term|kill|unused SOURCE DIR RECORD\n", stderr);
+		fputs("usage: hawser-mounts find|vacant|record|inside|users|term|kill|copies-term|copies-kill|unused SOURCE DIR RECORD\n", stderr);
 		return 2;
 	}
 	r.source = argv[2];

@@ -230,6 +230,42 @@ pid_t mount_signal_users(const struct mount_entry *e, int sig)
 	return r;
 }
 
+pid_t mount_signal_users_of(const struct mount_entry *e, int sig)
+{
+	uint64_t id = e->id;
+
+	return scan(&(struct wanted){ .mount = e, .ids = { .list = &id, .n = 1 } }, sig);
+}
+
+int mount_signal_namespace(pid_t pid, int sig)
+{
+	struct stat wanted, st;
+	char path[32];
+	DIR *proc;
+
+	snprintf(path, sizeof(path), "/proc/%d/ns/mnt", pid);
+	if (stat(path, &wanted) < 0)
+		return errno == ENOENT ? 0 : -errno;
+	if (stat("/proc/1/ns/mnt", &st) == 0 && st.st_ino == wanted.st_ino)
+		return -EPERM;
+	proc = opendir("/proc");
+	if (!proc)
+		return -errno;
+	while ((pid = next_pid(proc))) {
+		int fd;
+
+		snprintf(path, sizeof(path), "/proc/%d", pid);
+		fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+		if (fd < 0)
+			continue;
+		if (fstatat(fd, "ns/mnt", &st, 0) == 0 && st.st_ino == wanted.st_ino)
+			(void)pidfd_send_signal(fd, sig, NULL, 0);
+		close(fd);
+	}
+	closedir(proc);
+	return 0;
+}
+
 pid_t mount_device_user(dev_t dev)
 {
 	return scan(&(struct wanted){ .dev = dev }, 0);

@@ -14,6 +14,12 @@ int mount_each_foreign(void (*fn)(void *ctx, const struct mount_entry *e, pid_t 
  */
 pid_t mount_signal_users(const struct mount_entry *e, int sig);
 
+/* The same for this mount alone, which may be one of another namespace. */
+pid_t mount_signal_users_of(const struct mount_entry *e, int sig);
+
+/* Sends sig to each process that shares the mount namespace of pid, unless that is pid 1's. 0 or a negative errno. */
+int mount_signal_namespace(pid_t pid, int sig);
+
 /* A process that has a file of this device's file system open, even after a lazy unmount; 0; or a negative errno. */
 pid_t mount_device_user(dev_t dev);
 

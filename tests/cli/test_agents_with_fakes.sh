@@ -11,7 +11,7 @@ export tmp
 
 # The agents set their own PATH; here it begins with the fakes.
 sed "s|^PATH=|PATH=$tmp/bin:|" "$agents/agent_shell.sh" >"$tmp/resource/agent_shell.sh"
-cp "$agents/agent_server.sh" "$tmp/resource/"
+cp "$agents/agent_server.sh" "$agents/agent_nfsd.sh" "$agents/agent_tpm.sh" "$tmp/resource/"
 cp "$agents"/hawser/* "$tmp/resource/hawser/"
 
 # fake NAME: a program; its text comes on standard input, after a line that notes the call.
@@ -57,6 +57,7 @@ start) [ -e "$tmp/refuse" ] && exit 1; echo active >$state; [ "$2" != nfs-server
 stop) rm -f $state ;;
 is-active) cat $state 2>/dev/null || { echo inactive; exit 3; } ;;
 is-enabled) cat "$tmp/enabled" ;;
+show) [ "$2" = --value ] || echo "ActiveState=$(cat $state 2>/dev/null || echo inactive)" ;;
 esac
 END
 echo disabled >"$tmp/enabled"

@@ -9,7 +9,7 @@ trap 'rm -rf "$tmp"' EXIT
 export HAWSER_DATA_DIR=$src/conf HAWSER_LIBEXEC_DIR=$tmp HAWSER_RUN_DIR=$tmp
 failed=0
 
-for conf in "$src"/conf/samples/*.conf; do
+for conf in "$src"/conf/samples/*.conf "$src"/conf/samples/types/*.conf; do
 	sample=${conf##*/}
 	./ccs_config_validate -f "$conf" >"$tmp/out" 2>&1 || { echo "FAILED: $sample:"; cat "$tmp/out"; failed=1; }
 	while read -r node; do

@@ -529,6 +529,7 @@ def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):
     a.do("start")
     sh(node, "unshare -m tail -f /dev/null &")
     wait_for(lambda: node.pids_of("tail"), "a second mount namespace")
+    a.env["OCF_RESKEY_force_unmount"] = "0"
     # With self_fence, the node flushes its caches and reboots.
     sh(node, "mount -t tmpfs fakes /usr/local/sbin; cd /usr/local/sbin; for p in sync reboot; do "
        "printf '#!/bin/sh\\necho %s >>/run/called\\n' $p >$p; chmod +x $p; done")
@@ -541,6 +542,29 @@ def test_stop_fails_while_the_device_is_in_use_anywhere(node, disks):
     assert not node.read("/run/called")
     node.kill("tail")
     a.stop_twice()
+
+
+def test_force_unmount_reaches_copies_in_other_mount_namespaces(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a", force_unmount="1")
+    a.do("start")
+    containers = {
+        "idle": "unshare -m",
+        # Elsewhere, with a mount inside it.
+        "moved": """unshare -m sh -c 'mkdir -p /run/view "$0/in"; mount --move "$0" /run/view
+                 mount -t tmpfs in /run/view/in; exec "$@"' """ + at_a,
+        "working": """unshare -m sh -c 'mount --move "$0" /run/view; cd /run/view; exec "$@"' """ + at_a,
+        # The kernel locks the mounts that a user namespace inherits.
+        "locked": "unshare -Urm",
+    }
+    for name, enter in containers.items():
+        sh(node, "cd /; ln -s /bin/sleep /run/{0}; setsid -f {1} /run/{0} 1000 >/dev/null 2>&1".format(name, enter))
+        wait_for(lambda name=name: node.pids_of(name), name)
+    a.do("stop", says="is unmounted in the mount namespace of process")
+    assert [name for name in containers if node.pids_of(name)] == ["idle", "moved"]
+    assert not sh(node, "grep -l ' ext4 /run/disk\\| /run/view' /proc/[0-9]*/mountinfo || :")
+    # A device that the cluster has not mounted is left to its container.
+    sh(node, "cd /; unshare -m sh -c \"mount '/run/disk 1' /run/view; setsid -f sleep 1000\" >/dev/null 2>&1")
+    a.do("stop", 1, "in the mount namespace of process", **QUICK)
 
 
 def test_two_resources_share_a_device_only_if_rgmanager_says_so(node, disks):
@@ -784,3 +808,36 @@ def test_guest(node):
     b.do("monitor")
     b.do("stop", 1, "start libvirtd")
     a.stop_twice()
+
+
+@pytest.mark.skipif(not all(map(shutil.which, ("libvirtd", "virsh", "qemu-system-x86_64", "swtpm_setup"))),
+                    reason="needs the packages libvirt-daemon, libvirt-clients, qemu-system-x86 and swtpm-tools")
+@pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")), reason="release tier: HAWSER_VM_ROUNDS=1")
+def test_guest_keeps_its_tpm_state(node):
+    tpm = '<devices><!-- <tpm> --><tpm model="tpm-tis"><backend\ntype="emulator" version="2.0"/></tpm></devices>'
+    node.write("/etc/g.xml", (GUEST % "g").replace("</domain>", tpm + "</domain>"))
+    # Keys and certificates take seconds to make, and swtpm starts without them.
+    node.write("/run/setup", '#!/bin/sh\n[ "$1" != --print-capabilities ] || exec /run/swtpm_setup "$@"\n', 0o755)
+    sh(node, "cp /usr/bin/swtpm_setup /run; mount --bind /run/setup /usr/bin/swtpm_setup")
+    sh(node, LIBVIRT.replace("'namespaces=[]'", """'namespaces=[]' 'swtpm_user="root"' 'swtpm_group="root"'"""))
+    guest = Resource(node, "vm", "g", dict(xmlfile="/etc/g.xml", CRM_meta_timeout="2000"))
+    guest.do("start", says="put that folder on shared storage")
+    uuid = sh(node, "virsh domuuid g")
+    key = "/var/lib/libvirt/swtpm/%s/tpm2/key" % uuid
+    node.write(key, "secret")
+    guest.do("stop")
+    guest.do("start")
+    assert sh(node, "virsh domuuid g") == uuid and node.read(key) == "secret"
+    guest.do("stop")
+    # As an earlier release starts it. The guest is stopped, or powers itself off.
+    sh(node, "sed -i 's,</domain>,<uuid>%s</uuid>&,' /etc/g.xml" % uuid)
+    for by_itself in (False, True):
+        sh(node, "virsh create /etc/g.xml")
+        if by_itself:
+            guest.do("monitor")
+            sh(node, "virsh destroy g")
+            assert not node.read(key)
+        guest.do("stop")
+        guest.do("start")
+        assert node.read(key) == "secret"
+        guest.do("stop")

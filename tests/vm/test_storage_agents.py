@@ -67,3 +67,16 @@ def test_fs_stop_fails_while_the_kernel_has_the_file_system(sh):
         refused 'still in use' fs_agent stop /dev/vg/data
         refused 'cannot be deactivated' lvm_agent stop data
         losetup -d /dev/loop1; fs_agent stop /dev/vg/data; lvm_agent stop data""")
+
+
+def test_fs_stops_while_an_nfs4_client_has_a_file_open(sh):
+    sh("""modprobe -a nfsd nfs nfsv4; mount -t nfsd nfsd /proc/fs/nfsd; echo 10 >/proc/fs/nfsd/nfsv4gracetime
+        echo 10 >/proc/sys/fs/nfs/nlm_grace_period; export OCF_RESKEY_CRM_meta_timeout=20000
+        lvm_agent start data; mkfs.ext4 -qF /dev/vg/data; fs_agent start /dev/vg/data; $agents/nfsexport start
+        mkdir /run/far /run/other; exportfs -o rw,no_root_squash,fsid=0 10.78.0.6:/run/data
+        mount -o vers=4.2 10.78.0.6:/ /run/far; touch /run/far/log; setsid -f sleep 900 3>>/run/far/log >/dev/null 2>&1
+        until grep -q 'type: open' /proc/fs/nfsd/clients/*/states; do sleep 1; done
+        refused 'still exported' fs_agent stop /dev/vg/data
+        exportfs -u 10.78.0.6:/run/data; exportfs -o fsid=9 10.78.0.6:/run/other
+        OCF_RESKEY_force_unmount=1 fs_agent stop /dev/vg/data; lvm_agent stop data
+        $agents/nfsexport monitor; exportfs -s | grep /run/other""")

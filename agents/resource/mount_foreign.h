@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Unmounts in the mount namespace of another process, such as a container. */
+#ifndef MOUNT_FOREIGN_H
+#define MOUNT_FOREIGN_H
+
+#include "mount_table.h"
+
+/*
+ * Unmounts e, an entry of pid's mount table, and detaches what is mounted inside it. 0, also if it is gone;
+ * -EBUSY: it is in use; -EPERM: the kernel has locked it to a user namespace, or no path leads to it; another negative errno.
+ */
+int mount_remove_foreign(pid_t pid, const struct mount_entry *e);
+
+#endif

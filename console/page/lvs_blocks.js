@@ -96,7 +96,8 @@ export class TextBlock {
    * @param {string} key @param {string} value
    */
   set(key, value) {
-    const old = this.lines().filter((line) => line.key === key);
+    // A file may have a gateway for each address family. The panel shows the last one.
+    const old = this.lines().filter((line) => line.key === key).slice(/^nat_(router|nmask)$/.test(key) ? -1 : 0);
     const line = { key, value, text: `${this.indent}${key} = ${TEXT_KEYS.test(key) ? quote(value) : value.trim()}` };
     const end = this.items.findIndex((item) => item instanceof TextBlock);
     const above = this.lines().filter((other) => end < 0 || this.items.indexOf(other) < end).pop();

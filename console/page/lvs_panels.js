@@ -65,7 +65,7 @@ function control(block, [name, , fallback = ""], more) {
   const value = part ? words[Number(part)] : block.get(key);
   const set = (/** @type {string} */ text) => {
     if (part) words[Number(part)] = text.trim();
-    block.set(key, part ? `${words[0]} ${words[1]}`.trimEnd() : text);
+    block.set(key, part ? words.join(" ").trimEnd() : text);
   };
   const oninput = (/** @type {Event} */ event) => set(valueOf(event));
   if (typeof fallback === "boolean") {

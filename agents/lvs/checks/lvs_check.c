@@ -163,6 +163,8 @@ static void expire(struct lvs_check *k)
 {
 	if (!k->phase)
 		lvs_check_connect_begin(k);
+	else if (k->repeats && !k->via)
+		lvs_check_dialogue_repeat(k);
 	else if (k->answer.len && !k->via)
 		lvs_check_result(k, false, "answer does not match within %u s", k->spec.timeout_s);
 	else
@@ -188,11 +190,16 @@ static void on_deadline(void *data)
 	gather_end(c, queued);
 }
 
-void lvs_check_arm(struct lvs_check *k, const char *phase)
+void lvs_check_arm_part(struct lvs_check *k, const char *phase, unsigned parts)
 {
 	k->phase = phase;
-	k->deadline_ms = lvs_now_ms() + (phase ? (uint64_t)k->spec.timeout_s * 1000 : POSTPONE_MS);
+	k->deadline_ms = lvs_now_ms() + (phase ? (uint64_t)k->spec.timeout_s * 1000 / parts : POSTPONE_MS);
 	wake_at(k->owner, k->deadline_ms);
+}
+
+void lvs_check_arm(struct lvs_check *k, const char *phase)
+{
+	lvs_check_arm_part(k, phase, 1);
 }
 
 void lvs_check_postpone(struct lvs_check *k)

@@ -12,6 +12,7 @@
 
 #define PLAIN_MAX 1024 /* bytes of an answer that are looked at */
 #define HTTP_MAX (128u * 1024)
+#define DNS_QUERIES 3 /* over UDP, within one timeout: a datagram may be lost (RFC 1035, 4.2.1) */
 
 static enum lvs_match judge(const struct lvs_check *k, bool complete, char why[LVS_WHY_MAX])
 {
@@ -73,7 +74,6 @@ static bool send_request(struct lvs_check *k)
 
 	if (k->spec.kind == LVS_CHECK_PLAIN)
 		return !k->spec.has_send || send_all(k, k->spec.send, k->spec.send_len);
-	k->token = arc4random();
 	if (k->spec.kind != LVS_CHECK_DNS)
 		lvs_http_request(&k->spec, &k->addr, k->port, &request);
 	else if (!lvs_dns_request(&k->spec, (uint16_t)k->token, &request))
@@ -83,14 +83,25 @@ static bool send_request(struct lvs_check *k)
 	return sent;
 }
 
+void lvs_check_dialogue_repeat(struct lvs_check *k)
+{
+	k->repeats--;
+	if (send_request(k))
+		lvs_check_arm_part(k, "answer", DNS_QUERIES);
+}
+
 void lvs_check_dialogue_begin(struct lvs_check *k)
 {
+	if (k->spec.kind == LVS_CHECK_DNS) {
+		k->token = arc4random();
+		k->repeats = k->spec.udp ? DNS_QUERIES - 1 : 0;
+	}
 	if (!send_request(k))
 		return;
 	if (k->spec.kind == LVS_CHECK_PLAIN && !k->spec.has_expect) {
 		lvs_check_result(k, true, "sent in %llu ms", (unsigned long long)lvs_check_ms(k));
 		return;
 	}
-	lvs_check_arm(k, "answer");
+	lvs_check_arm_part(k, "answer", k->repeats + 1);
 	lvs_check_watch(k, EPOLLIN, on_answer);
 }

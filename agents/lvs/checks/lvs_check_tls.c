@@ -23,6 +23,7 @@ static void shake(struct lvs_check *k, uint32_t events)
 void lvs_check_tls_begin(struct lvs_check *k)
 {
 	struct lvs_checks *c = k->owner;
+	size_t name_len = lvs_tls_name_len(k->spec.host);
 	int r = c->tls ? 0 : gnutls_certificate_allocate_credentials(&c->tls);
 
 	if (r >= 0 && (r = gnutls_init(&k->tls, GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL | GNUTLS_NO_TICKETS)) < 0)
@@ -31,8 +32,8 @@ void lvs_check_tls_begin(struct lvs_check *k)
 		r = gnutls_set_default_priority(k->tls);
 	if (r >= 0)
 		r = gnutls_credentials_set(k->tls, GNUTLS_CRD_CERTIFICATE, c->tls);
-	if (r >= 0 && k->spec.host[0])
-		r = gnutls_server_name_set(k->tls, GNUTLS_NAME_DNS, k->spec.host, strcspn(k->spec.host, ":"));
+	if (r >= 0 && name_len)
+		r = gnutls_server_name_set(k->tls, GNUTLS_NAME_DNS, k->spec.host, name_len);
 	if (r < 0) {
 		lvs_check_result(k, false, "TLS cannot be set up on the router: %s", gnutls_strerror(r));
 		return;

@@ -52,6 +52,16 @@ enum lvs_match lvs_expect_match(const struct lvs_check_spec *spec, const unsigne
 	return complete ? LVS_MATCH_NO : LVS_MATCH_MORE;
 }
 
+size_t lvs_tls_name_len(const char *host)
+{
+	size_t len = strcspn(host, ":");
+	struct lvs_addr address;
+
+	if (*host == '[' || strspn(host, "0123456789.") == len || lvs_addr_parse(host, &address) == 0)
+		return 0;
+	return len - (host[len - 1] == '.');
+}
+
 void lvs_http_request(const struct lvs_check_spec *spec, const struct lvs_addr *addr, uint16_t port, struct clu_buf *ret)
 {
 	char text[LVS_ADDR_TEXT];

@@ -26,4 +26,7 @@ enum lvs_match lvs_dns_match(const struct lvs_check_spec *spec, uint16_t id, con
 /* The 1-minute load average in the output of uptime, rup or ruptime. */
 bool lvs_load_parse(const char *output, double *ret);
 
+/* How much of a Host header is the TLS server name: no port, no final dot, and nothing of an address (RFC 6066, 3). */
+size_t lvs_tls_name_len(const char *host);
+
 #endif

@@ -27,7 +27,7 @@ static void select_blocks(struct lvs_conf *c)
 	}
 	c->failovers = NULL;
 	c->n_failover = 0;
-	c->nat_router = (struct lvs_float){ .addr.family = AF_UNSPEC };
+	memset(c->nat_routers, 0, sizeof(c->nat_routers));
 }
 
 /* Addresses and checks follow the rules of virtual blocks. */

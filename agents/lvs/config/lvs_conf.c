@@ -56,6 +56,7 @@ static void open_virtual(struct lvs_parser *p, const struct lvs_stmt *s)
 	p->virt = v;
 	p->failover = !strcmp(s->tok[0].text, "failover");
 	p->told_active = false;
+	memset(p->seen_virtual, 0, sizeof(p->seen_virtual));
 }
 
 static void open_server(struct lvs_parser *p, const struct lvs_stmt *s)
@@ -81,6 +82,17 @@ static void open_server(struct lvs_parser *p, const struct lvs_stmt *s)
 	(void)opening(p, s, r->name);
 	p->server = r;
 	p->told_server_active = false;
+	memset(p->seen_server, 0, sizeof(p->seen_server));
+}
+
+/* HTTP needs TCP. So does a check that only connects, which a UDP block gets by naming a port for it. */
+static bool checks_by_udp(const struct lvs_virtual *v)
+{
+	const struct lvs_check_spec *c = &v->check;
+
+	if (c->kind == LVS_CHECK_PLAIN)
+		return v->udp && (!v->check_port || c->send_len || c->has_expect || c->program[0]);
+	return v->udp && c->kind == LVS_CHECK_DNS;
 }
 
 /* COMPAT: nothing said about a service on port 80 means a web server (doc/original/lvs.md 7). */
@@ -89,10 +101,10 @@ static void finish_check(struct lvs_virtual *v)
 	static const char get[] = "GET / HTTP/1.0\r\n\r\n";
 	struct lvs_check_spec *c = &v->check;
 
-	c->udp = v->udp;
+	c->udp = checks_by_udp(v);
 	if (c->kind != LVS_CHECK_PLAIN || (v->check_port && v->check_port != 80))
 		return;
-	if (v->port != 80 || c->udp || c->has_send || c->has_expect || c->program[0])
+	if (v->port != 80 || v->udp || c->has_send || c->has_expect || c->program[0])
 		return;
 	c->send_len = sizeof(get) - 1;
 	memcpy(c->send, get, sizeof(get) - 1);
@@ -307,7 +319,7 @@ static bool tell_foreign(const char *file, const char *text, size_t len, struct 
 int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inline, struct lvs_conf **ret,
 	struct clu_buf *errs, struct clu_buf *warns)
 {
-	struct lvs_parser p = { .file = file, .errs = errs, .warns = warns };
+	struct lvs_parser p = { .file = file, .errs = errs, .warns = warns, .is_inline = is_inline };
 	struct clu_buf copy = CLU_BUF_INIT, plain = CLU_BUF_INIT;
 	size_t errs_before = errs->len, warns_before = warns->len;
 
@@ -327,6 +339,7 @@ int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inlin
 	if (!p.error) {
 		set_defaults(p.conf);
 		read_statements(&p, copy.data);
+		lvs_conf_mask_gateways(&p);
 		find_mapped_marks(p.conf);
 		split_marks(p.conf);
 	}

@@ -98,7 +98,7 @@ static void check_checks(struct judge *j, const struct lvs_virtual *v)
 		say(j, false, v->line, "virtual \"%s\": send has no effect beside send_program", v->name);
 	if (c->udp && c->kind == LVS_CHECK_PLAIN && !c->program[0] && !c->has_expect)
 		say(j, true, v->line, "virtual \"%s\": protocol = udp without expect: nothing tells whether a server"
-			" answers; add send and expect, or a send_program", v->name);
+			" answers; add send and expect, a send_program, or a TCP port as check_port", v->name);
 	if (!c->use_regex)
 		return;
 	if (c->program[0] || !c->has_expect) {
@@ -254,8 +254,10 @@ unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_b
 	}
 	if (c->n_failover)
 		say(&j, false, 0, "failover blocks are not used with service = lvs");
-	if (c->nat_router.addr.family != AF_UNSPEC && c->method != LVS_NAT && !lvs_conf_uses_nat(c, c->nat_router.addr.family))
-		say(&j, false, 0, "nat_router has no effect with network = %s", lvs_method_names[c->method]);
+	for (const struct lvs_float *g = c->nat_routers; g < c->nat_routers + LVS_MAX_GATEWAYS; g++) {
+		if (g->addr.family != AF_UNSPEC && c->method != LVS_NAT && !lvs_conf_uses_nat(c, g->addr.family))
+			say(&j, false, 0, "nat_router has no effect with network = %s", lvs_method_names[c->method]);
+	}
 	for (unsigned i = 0; i < c->n_virtuals; i++) {
 		if (!c->virtuals[i].active)
 			continue;

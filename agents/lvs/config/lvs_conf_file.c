@@ -88,6 +88,25 @@ static void put_float(struct clu_buf *b, const char *indent, const char *key, co
 		clu_buf_printf(b, "%s%s = %u\n", indent, mask, f->prefix);
 }
 
+/* One statement, since an element has each attribute once. */
+static void put_gateways(struct clu_buf *b, const struct lvs_conf *c)
+{
+	char text[LVS_ADDR_TEXT];
+
+	if (!lvs_float_given(&c->nat_routers[1])) {
+		put_float(b, "", "nat_router", "nat_nmask", &c->nat_routers[0]);
+		return;
+	}
+	clu_buf_str(b, "nat_router =");
+	for (const struct lvs_float *g = c->nat_routers; g < c->nat_routers + LVS_MAX_GATEWAYS; g++) {
+		clu_buf_printf(b, " %s", addr_or_host(&g->addr, g->host, text));
+		if (g->has_prefix)
+			clu_buf_printf(b, "/%u", g->prefix);
+		clu_buf_printf(b, " %s", g->label);
+	}
+	clu_buf_str(b, "\n");
+}
+
 /* Keys that Piranha does not know are printed only when they are set. */
 static void put_number(struct clu_buf *b, const char *key, unsigned n)
 {
@@ -189,7 +208,7 @@ void lvs_conf_dump(const struct lvs_conf *c, struct clu_buf *ret)
 {
 	clu_buf_printf(ret, "serial_no = %ld\nservice = %s\nnetwork = %s\n", c->serial_no, c->service,
 		lvs_method_names[c->method]);
-	put_float(ret, "", "nat_router", "nat_nmask", &c->nat_router);
+	put_gateways(ret, c);
 	clu_buf_printf(ret, "tcp_timeout = %u\ntcpfin_timeout = %u\nudp_timeout = %u\n", c->tcp_timeout_s,
 		c->tcpfin_timeout_s, c->udp_timeout_s);
 	if (c->syncdaemon)

@@ -25,6 +25,8 @@ enum kind {
 	K_DOTTED,	/* struct lvs_addr; address only */
 	K_FLOAT,	/* struct lvs_float; address and device */
 	K_MASK,		/* of the struct lvs_float at off */
+	K_GATEWAYS,	/* nat_router: one or two of K_FLOAT */
+	K_GATEWAY_MASK,
 	K_PMASK,	/* unsigned prefix */
 	K_SCHED, K_METHOD, K_SERVICE, K_PROTOCOL,
 	K_NAME,		/* char[LVS_NAME_MAX] */
@@ -68,8 +70,8 @@ static const struct row global_rows[] = {
 	{ "rsh_command", K_STRING, G(rsh_command), 0, LVS_TEXT_MAX, NULL },
 	{ "service", K_SERVICE, G(service), 0, 0, NULL },
 	{ "network", K_METHOD, G(method), 0, 0, NULL },
-	{ "nat_router", K_FLOAT, G(nat_router), 0, 0, NULL },
-	{ "nat_nmask", K_MASK, G(nat_router), 0, 0, NULL },
+	{ "nat_router", K_GATEWAYS, 0, 0, 0, NULL },
+	{ "nat_nmask", K_GATEWAY_MASK, 0, 0, 0, NULL },
 	{ "reservation_conflict_action", K_SKIP_WORD, 0, 0, 0, NULL },
 	{ "debug_level", K_SKIP_WORD, 0, 0, 0, NULL },
 	{ "monitor_links", K_UINT, G(pair.monitor_links), 0, 1, NULL },
@@ -270,14 +272,22 @@ static void set_addr(struct lvs_parser *p, const struct row *r, const char *text
 			host ? " and no host name" : "");
 }
 
-static void set_float(struct lvs_parser *p, const struct row *r, const struct lvs_stmt *s, struct lvs_float *ret)
+/* words: ADDRESS[/LENGTH] and the device. */
+static void set_float(struct lvs_parser *p, const struct row *r, const struct lvs_token *words, struct lvs_float *ret)
 {
-	const char *dev = s->tok[3].text;
+	const char *dev = words[1].text;
+	char *length = strchr(words[0].text, '/');
 	size_t len = strcspn(dev, ":");
 
-	if (!read_addr(s->tok[2].text, &ret->addr, ret->host)) {
+	if (length) {
+		*length++ = '\0';
+		ret->has_prefix = lvs_addr_parse_mask(length, strchr(words[0].text, ':') ? 128 : 32, &ret->prefix) == 0 && ret->prefix;
+		if (!ret->has_prefix)
+			lvs_conf_fault(p, "Bad subnet mask specified: %s: \"/%.80s\"; write a prefix length such as /24", r->key, length);
+	}
+	if (!read_addr(words[0].text, &ret->addr, ret->host)) {
 		lvs_conf_fault(p, "invalid argument: %s = \"%.80s\" is no address; write ADDRESS DEVICE, for example \"%s ="
-			" 192.0.2.10 eth0:1\"", r->key, s->tok[2].text, r->key);
+			" 192.0.2.10 eth0:1\"", r->key, words[0].text, r->key);
 		return;
 	}
 	if (!len || len >= LVS_DEV_MAX || strspn(dev, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -339,6 +349,56 @@ static void set_mask(struct lvs_parser *p, const struct row *r, const char *text
 	else
 		/* COMPAT: 0.0.0.0, which the panels write, is none; the device's network decides. */
 		f->has_prefix = f->prefix > 0;
+}
+
+/* A host name stands for an IPv4 address. */
+static bool is_ipv6(const struct lvs_float *f)
+{
+	return f->addr.family == AF_INET6;
+}
+
+static void set_gateways(struct lvs_parser *p, const struct row *r, const struct lvs_stmt *s)
+{
+	struct lvs_float *all = p->conf->nat_routers;
+
+	for (unsigned i = 2; i + 1 < s->n; i += 2) {
+		struct lvs_float f = { .addr.family = AF_UNSPEC }, *place;
+
+		set_float(p, r, &s->tok[i], &f);
+		place = lvs_float_given(&all[0]) && is_ipv6(&all[0]) != is_ipv6(&f) ? &all[1] : &all[0];
+		if (lvs_float_given(place) && lvs_float_given(&f) && memcmp(place, &f, sizeof(f)))
+			lvs_conf_warn(p, "%s replaces an earlier one of the same address family; remove one of them", r->key);
+		*place = f;
+	}
+}
+
+static void set_gateway_mask(struct lvs_parser *p, const struct row *r, const char *text)
+{
+	struct lvs_float mask = { .prefix = 0 }, *place;
+
+	set_mask(p, r, text, &mask);
+	p->last_nat_mask = mask.prefix > 32;
+	place = &p->nat_masks[p->last_nat_mask];
+	if (place->has_prefix && place->prefix != mask.prefix)
+		lvs_conf_warn(p, "%s replaces an earlier one; remove one of them", r->key);
+	*place = mask;
+}
+
+void lvs_conf_mask_gateways(struct lvs_parser *p)
+{
+	struct lvs_float *all = p->conf->nat_routers;
+	bool two = lvs_float_given(&all[1]);
+
+	if (!two && p->nat_masks[0].has_prefix && p->nat_masks[1].has_prefix)
+		lvs_conf_warn(p, "nat_nmask is set twice for one nat_router, and the last one counts; remove the other");
+	for (struct lvs_float *g = all; g <= all + two; g++) {
+		const struct lvs_float *mask = &p->nat_masks[two ? is_ipv6(g) : p->last_nat_mask];
+
+		if (mask->has_prefix && !g->has_prefix) {
+			g->prefix = mask->prefix;
+			g->has_prefix = true;
+		}
+	}
 }
 
 static void set_string(struct lvs_parser *p, const struct row *r, const char *text, char *ret, size_t size)
@@ -420,7 +480,13 @@ static void set_value(struct lvs_parser *p, const struct row *r, const struct lv
 		set_addr(p, r, text, (struct lvs_addr *)(void *)at, r->kind == K_ADDR ? ((struct lvs_server *)target)->host : NULL);
 		break;
 	case K_FLOAT:
-		set_float(p, r, s, (struct lvs_float *)(void *)at);
+		set_float(p, r, &s->tok[2], (struct lvs_float *)(void *)at);
+		break;
+	case K_GATEWAYS:
+		set_gateways(p, r, s);
+		break;
+	case K_GATEWAY_MASK:
+		set_gateway_mask(p, r, text);
 		break;
 	case K_MASK:
 		set_mask(p, r, text, (struct lvs_float *)(void *)at);
@@ -492,17 +558,34 @@ static void set_value(struct lvs_parser *p, const struct row *r, const struct lv
 		lvs_conf_warn(p, "%s: %s", r->key, r->told);
 }
 
-/* address = "192.0.2.10 eth0:1": both words were put into one pair of quotes. */
+/* address = "192.0.2.10 eth0:1": all words were put into one pair of quotes. */
 static void split_quoted(struct lvs_stmt *s)
 {
-	char *text = s->n == 3 && s->tok[2].quoted ? s->tok[2].text : NULL;
-	size_t len = text ? strcspn(text, " \t") : 0;
-	char *dev = text ? text + len + strspn(text + len, " \t") : NULL;
+	char *rest, *word;
 
-	if (!len || !*dev || strpbrk(dev, " \t"))
+	if (s->n != 3 || !s->tok[2].quoted || !strtok_r(s->tok[2].text, " \t", &rest))
 		return;
-	text[len] = '\0';
-	s->tok[s->n++] = (struct lvs_token){ dev, true };
+	while (s->n < LVS_MAX_TOKENS && (word = strtok_r(NULL, " \t", &rest)) != NULL)
+		s->tok[s->n++] = (struct lvs_token){ word, true };
+}
+
+/* Warns when a key of one block gets a second, different value. */
+static void note_key(struct lvs_parser *p, const struct row *r, const struct lvs_stmt *s, struct lvs_seen *seen)
+{
+	uint32_t value = 2166136261u;
+
+	_Static_assert(sizeof(global_rows) <= LVS_MAX_KEYS * sizeof(*r) && sizeof(virtual_rows) <= LVS_MAX_KEYS * sizeof(*r),
+		"LVS_MAX_KEYS is too small");
+	/* Gateways count for each family. rgmanager begins the block of each element with "active = 1". */
+	if (r->kind == K_GATEWAYS || r->kind == K_GATEWAY_MASK || (p->is_inline && !strcmp(r->key, "active")))
+		return;
+	for (unsigned i = 2; i < s->n; i++) {
+		for (const char *c = s->tok[i].text; *c; c++)
+			value = (value ^ (uint8_t)*c) * 16777619u;
+	}
+	if (seen->line && seen->value != value)
+		lvs_conf_warn(p, "%s is set again, and replaces the value of line %u; remove one of them", r->key, seen->line);
+	*seen = (struct lvs_seen){ p->line, value };
 }
 
 static void assignment(struct lvs_parser *p, struct lvs_stmt *s, const struct row *rows, unsigned n, void *target,
@@ -510,20 +593,22 @@ static void assignment(struct lvs_parser *p, struct lvs_stmt *s, const struct ro
 {
 	const char *key = s->tok[0].text;
 	unsigned want;
+	bool floating;
 
 	for (unsigned i = 0; i < n; i++) {
 		const struct row *r = &rows[i];
 
 		if (strcmp(r->key, key))
 			continue;
-		want = r->kind == K_FLOAT ? 4 : 3;
-		if (r->kind == K_FLOAT)
+		floating = r->kind == K_FLOAT || r->kind == K_GATEWAYS;
+		if (floating)
 			split_quoted(s);
+		want = r->kind == K_GATEWAYS && s->n >= 6 ? 6 : floating ? 4 : 3;
 		if (s->n > 1 && strcmp(s->tok[1].text, "=")) {
 			lvs_conf_fault(p, "equal (=) expected after command: \"%s\"; write \"%s = VALUE\"", key, key);
 		} else if (s->n < want) {
 			lvs_conf_fault(p, "missing arguments: %s takes %s", key,
-				r->kind == K_FLOAT ? "an address and a device (\"192.0.2.10 eth0:1\")" : "a value");
+				floating ? "an address and a device (\"192.0.2.10 eth0:1\")" : "a value");
 		} else if (s->n > want && r->kind != K_SKIP_LIST) {
 			lvs_conf_fault(p, "unexpected arguments: \"%.80s\" after %s; quote a value that holds blanks",
 				s->tok[want].text, key);
@@ -534,6 +619,7 @@ static void assignment(struct lvs_parser *p, struct lvs_stmt *s, const struct ro
 				p->told_server_active = true;
 			if (target == p->virt && !strcmp(key, "port") && p->virt->n_servers)
 				lvs_conf_warn(p, "port stands behind a server block: the servers above keep port %u", p->virt->port);
+			note_key(p, r, s, &(p->server ? p->seen_server : p->virt ? p->seen_virtual : p->seen_global)[i]);
 			set_value(p, r, s, target);
 		}
 		return;

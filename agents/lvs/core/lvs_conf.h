@@ -18,6 +18,7 @@
 #define LVS_MAX_TEXT (1u << 20)
 #define LVS_MAX_VIRTUALS 256
 #define LVS_MAX_SERVERS 256
+#define LVS_MAX_GATEWAYS 2 /* nat_router, for IPv4 and IPv6 */
 #define LVS_NAME_MAX 64 /* longest block name, with the NUL */
 #define LVS_DEV_MAX 16 /* IFNAMSIZ: longest device or label, with the NUL */
 #define LVS_HOST_MAX 254 /* longest host name, with the NUL */
@@ -166,7 +167,7 @@ struct lvs_conf {
 	bool set_marks;
 	char service[8]; /* "lvs" or "fos" */
 	enum lvs_method method;
-	struct lvs_float nat_router;
+	struct lvs_float nat_routers[LVS_MAX_GATEWAYS]; /* in the order of the file; of different families */
 	unsigned tcp_timeout_s, tcpfin_timeout_s, udp_timeout_s; /* 0 = leave the kernel's */
 	long serial_no;
 	struct lvs_virtual *virtuals;
@@ -190,6 +191,8 @@ enum lvs_method lvs_method_of(const struct lvs_conf *c, const struct lvs_virtual
 bool lvs_same_mark(const struct lvs_virtual *a, const struct lvs_virtual *b);
 /* A server of b whose port differs from that of a server of a, though one mark can map to one port only; or NULL. */
 const struct lvs_server *lvs_port_conflict(const struct lvs_virtual *a, const struct lvs_virtual *b);
+/* Does the file name an address or a host? */
+bool lvs_float_given(const struct lvs_float *f);
 /* Does an active block forward anything of this address family by NAT? */
 bool lvs_conf_uses_nat(const struct lvs_conf *c, int family);
 

@@ -29,7 +29,8 @@ static const struct lvs_float *float_at(const struct lvs_conf *c, unsigned i)
 {
 	if (i < c->n_virtuals)
 		return lvs_virtual_used(&c->virtuals[i]) ? &c->virtuals[i].vip : NULL;
-	return c->nat_router.addr.family != AF_UNSPEC ? &c->nat_router : NULL;
+	i -= c->n_virtuals;
+	return c->nat_routers[i].addr.family != AF_UNSPEC ? &c->nat_routers[i] : NULL;
 }
 
 static bool has_float(const struct lvs_conf *c, unsigned below, const struct lvs_float *f)
@@ -47,10 +48,10 @@ static void put_floats(const char *verb, const struct lvs_conf *in, const struct
 {
 	char text[LVS_ADDR_TEXT];
 
-	for (unsigned i = 0; i <= in->n_virtuals; i++) {
+	for (unsigned i = 0; i < in->n_virtuals + LVS_MAX_GATEWAYS; i++) {
 		const struct lvs_float *f = float_at(in, i);
 
-		if (f && !has_float(in, i, f) && !has_float(not_in, not_in->n_virtuals + 1, f))
+		if (f && !has_float(in, i, f) && !has_float(not_in, not_in->n_virtuals + LVS_MAX_GATEWAYS, f))
 			clu_buf_printf(ret, "%s address %s on %s\n", verb, lvs_addr_text(&f->addr, text), f->dev);
 	}
 }

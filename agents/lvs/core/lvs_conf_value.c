@@ -55,6 +55,11 @@ bool lvs_conf_uses_nat(const struct lvs_conf *c, int family)
 	return false;
 }
 
+bool lvs_float_given(const struct lvs_float *f)
+{
+	return f->addr.family != AF_UNSPEC || f->host[0];
+}
+
 bool lvs_virtual_used(const struct lvs_virtual *v)
 {
 	return v->active && v->vip.addr.family != AF_UNSPEC;

@@ -62,11 +62,12 @@ static void drop_unwanted(struct lvs_names *n)
 
 int lvs_names_want(struct lvs_names *n, const struct lvs_conf *conf, uint64_t now_ms)
 {
-	int r;
+	int r = 0;
 
 	for (unsigned i = 0; i < n->n; i++)
 		n->list[i].wanted = false;
-	r = want(n, conf->nat_router.host, AF_INET, now_ms);
+	for (unsigned i = 0; i < LVS_MAX_GATEWAYS && r >= 0; i++)
+		r = want(n, conf->nat_routers[i].host, AF_INET, now_ms);
 	for (unsigned i = 0; i < conf->n_virtuals; i++) {
 		const struct lvs_virtual *v = &conf->virtuals[i];
 
@@ -193,8 +194,10 @@ static void fill_server(const struct lvs_names *n, struct lvs_virtual *v, unsign
 
 void lvs_names_fill(const struct lvs_names *n, struct lvs_conf *conf)
 {
-	if (conf->nat_router.host[0])
-		conf->nat_router.addr = known(n, conf->nat_router.host, AF_INET, conf->nat_router.no_addr);
+	for (struct lvs_float *g = conf->nat_routers; g < conf->nat_routers + LVS_MAX_GATEWAYS; g++) {
+		if (g->host[0])
+			g->addr = known(n, g->host, AF_INET, g->no_addr);
+	}
 	for (unsigned i = 0; i < conf->n_virtuals; i++) {
 		struct lvs_virtual *v = &conf->virtuals[i];
 

@@ -96,8 +96,10 @@ unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_
 	unsigned n = 0;
 
 	/* The inside address first: the real servers' way back must be there before the first request. */
-	if (conf->method == LVS_NAT || lvs_conf_uses_nat(conf, conf->nat_router.addr.family))
-		add_float(&conf->nat_router, ret, &n);
+	for (const struct lvs_float *g = conf->nat_routers; g < conf->nat_routers + LVS_MAX_GATEWAYS; g++) {
+		if (conf->method == LVS_NAT || lvs_conf_uses_nat(conf, g->addr.family))
+			add_float(g, ret, &n);
+	}
 	for (unsigned i = 0; i < conf->n_virtuals; i++) {
 		if (conf->virtuals[i].active)
 			add_float(&conf->virtuals[i].vip, ret, &n);
@@ -168,6 +170,42 @@ static bool has_carrier(struct lvsd_addrs *a, const struct hwip_link *link)
 	return (flags & (CARRIER | DORMANT)) == CARRIER;
 }
 
+/*
+ * Where an address is. A router that is also a real server has the virtual address on lo or on a tunnel device as well.
+ * Those answer no neighbour, so they do not hold the address.
+ */
+enum place { NOWHERE, ON_SILENT_DEVICE, ON_OTHER_DEVICE, ON_ITS_DEVICE };
+
+static enum place place_of(struct lvsd_addrs *a, const struct hwip_addr *h, int ifindex)
+{
+	enum place place = NOWHERE;
+	struct nl_cache *all;
+	struct hwip_link link;
+
+	if (hwip_find(a->hwip, h, &link, NULL, NULL, 0) < 0)
+		return NOWHERE;
+	if (link.ifindex == ifindex)
+		return ON_ITS_DEVICE;
+	if (rtnl_addr_alloc_cache(a->sock, &all) < 0)
+		return ON_OTHER_DEVICE;
+	for (struct nl_object *o = nl_cache_get_first(all); o && place != ON_ITS_DEVICE; o = nl_cache_get_next(o)) {
+		struct rtnl_addr *ra = (struct rtnl_addr *)o;
+		struct nl_addr *local = rtnl_addr_get_local(ra);
+
+		if (!local || nl_addr_get_family(local) != h->family ||
+			memcmp(nl_addr_get_binary_addr(local), h->bytes, h->family == AF_INET ? 4 : 16))
+			continue;
+		if (rtnl_addr_get_ifindex(ra) == ifindex)
+			place = ON_ITS_DEVICE;
+		else if (hwip_link_get(a->hwip, NULL, rtnl_addr_get_ifindex(ra), &link, NULL, 0) < 0 || link.has_arp)
+			place = ON_OTHER_DEVICE;
+		else if (place == NOWHERE)
+			place = ON_SILENT_DEVICE;
+	}
+	nl_cache_free(all);
+	return place;
+}
+
 static void *probe_main(void *arg)
 {
 	struct probe *p = arg;
@@ -213,7 +251,7 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bo
 		}
 		r = r ? r : one;
 		/* What is on this machine already answers for itself. */
-		if (one < 0 || hwip_find(a->hwip, &p->addr, NULL, NULL, NULL, 0) != -EADDRNOTAVAIL)
+		if (one < 0 || place_of(a, &p->addr, p->link.ifindex) >= ON_OTHER_DEVICE)
 			continue;
 		a->n_probes += !pthread_create(&p->thread, NULL, probe_main, p);
 	}
@@ -334,21 +372,26 @@ void lvsd_addrs_announce(struct lvsd_addrs *a)
 }
 
 /*
+ * Adds an address or changes it, whichever other device has it too. 0 or an error of libnl.
  * The kernel would choose the newest IPv6 address as the source of checks. Real servers of direct routing have that
  * address too, and would answer themselves. A deprecated address is served as before, but is no source.
  */
-static int deprecate(struct lvsd_addrs *a, const struct held *h)
+static int put_deprecated(struct lvsd_addrs *a, const struct held *h)
 {
-	struct nl_addr *local = nl_addr_build(AF_INET6, h->addr.bytes, 16);
+	struct nl_addr *local = nl_addr_build(h->addr.family, h->addr.bytes, h->addr.family == AF_INET ? 4 : 16);
 	struct rtnl_addr *ra = rtnl_addr_alloc();
 	int r = local && ra ? rtnl_addr_set_local(ra, local) : -NLE_NOMEM;
 
 	if (r >= 0) {
 		rtnl_addr_set_ifindex(ra, h->link.ifindex);
 		rtnl_addr_set_prefixlen(ra, (int)h->addr.prefix);
-		rtnl_addr_set_flags(ra, IFA_F_NODAD);
-		rtnl_addr_set_preferred_lifetime(ra, 0);
-		rtnl_addr_set_valid_lifetime(ra, UINT32_MAX);
+		if (h->addr.family == AF_INET6) {
+			rtnl_addr_set_flags(ra, IFA_F_NODAD);
+			rtnl_addr_set_preferred_lifetime(ra, 0);
+			rtnl_addr_set_valid_lifetime(ra, UINT32_MAX);
+		} else if (strcmp(h->label, h->link.name)) {
+			(void)rtnl_addr_set_label(ra, h->label); /* the parser has bounded its length */
+		}
 		r = rtnl_addr_add(a->sock, ra, NLM_F_REPLACE);
 	}
 	rtnl_addr_put(ra);
@@ -374,6 +417,35 @@ static int take_away(struct lvsd_addrs *a, unsigned i, struct clu_buf *why)
 	return 0;
 }
 
+static int add(struct lvsd_addrs *a, const struct held *h, char why[WHY_MAX])
+{
+	const char *label = strcmp(h->label, h->link.name) ? h->label : NULL;
+	char text[HWIP_TEXT_MAX];
+	int r = hwip_add(a->hwip, &h->addr, h->link.ifindex, label, why, WHY_MAX);
+	enum place place = r == -EADDRINUSE ? place_of(a, &h->addr, h->link.ifindex) : NOWHERE;
+
+	if (place != ON_SILENT_DEVICE)
+		return place == ON_ITS_DEVICE ? 0 : r;
+	r = put_deprecated(a, h);
+	if (r >= 0)
+		return 0;
+	hwip_format(&h->addr, text);
+	snprintf(why, WHY_MAX, "%s: cannot add it to %s: %s; check the device", text, h->link.name, nl_geterror(r));
+	return -EIO;
+}
+
+int lvsd_addrs_remove_stray(struct lvsd_addrs *a, const struct lvs_float *f, char *why, size_t size)
+{
+	struct hwip_addr h = to_hwip(f);
+	struct hwip_link link;
+	int r;
+
+	if (hwip_link_get(a->hwip, f->dev, 0, &link, NULL, 0) < 0 || place_of(a, &h, link.ifindex) != ON_ITS_DEVICE)
+		return 0;
+	r = hwip_del(a->hwip, &h, link.ifindex, why, size);
+	return r < 0 ? r : 1;
+}
+
 static int put_on(struct lvsd_addrs *a, const struct lvs_float *f, bool is_vip, struct clu_buf *why)
 {
 	struct held h = { .wanted = true };
@@ -392,16 +464,17 @@ static int put_on(struct lvsd_addrs *a, const struct lvs_float *f, bool is_vip, 
 	old = find_held(a, &h.addr, f->dev);
 	if (old) {
 		old->wanted = true;
+		old->link = h.link; /* the device may have been made anew */
 		h = *old;
 	}
 	snprintf(h.label, sizeof(h.label), "%s", f->label);
 	/* Also for one that is ours already: somebody may have taken it away. */
-	r = hwip_add(a->hwip, &h.addr, h.link.ifindex, strcmp(f->label, f->dev) ? f->label : NULL, said, sizeof(said));
+	r = add(a, &h, said);
 	if (r < 0) {
 		clu_buf_printf(why, "%s\n", said);
 		return r;
 	}
-	if (is_vip && h.addr.family == AF_INET6 && (r = deprecate(a, &h)) < 0)
+	if (is_vip && h.addr.family == AF_INET6 && (r = put_deprecated(a, &h)) < 0)
 		clu_buf_printf(why, "checks may leave from the virtual address on %s: %s; set its preferred_lft to 0\n", f->dev,
 			nl_geterror(r));
 	if (old || a->n == LVSD_MAX_FLOATS)
@@ -421,7 +494,9 @@ int lvsd_addrs_apply(struct lvsd_addrs *a, const struct lvs_conf *conf, struct c
 	for (unsigned i = 0; i < a->n; i++)
 		a->held[i].wanted = false;
 	for (unsigned i = 0; i < n; i++) {
-		int r = put_on(a, &floats[i], lvs_addr_cmp(&floats[i].addr, &conf->nat_router.addr) != 0, why);
+		bool is_vip = lvs_addr_cmp(&floats[i].addr, &conf->nat_routers[0].addr) &&
+			lvs_addr_cmp(&floats[i].addr, &conf->nat_routers[1].addr);
+		int r = put_on(a, &floats[i], is_vip, why);
 
 		first = first ? first : r;
 	}
@@ -458,6 +533,8 @@ int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why)
 			clu_buf_printf(why, "%s", said);
 			return r;
 		}
+		if (link.ifindex != a->held[i].link.ifindex && place_of(a, &a->held[i].addr, a->held[i].link.ifindex) == ON_ITS_DEVICE)
+			link = a->held[i].link;
 		if (strcmp(link.name, a->held[i].link.name)) {
 			clu_buf_printf(why, "address %s is on %s, not on %s", text, link.name, a->held[i].link.name);
 			return -EADDRNOTAVAIL;

@@ -8,7 +8,7 @@
 
 #include "lvs_conf.h"
 
-#define LVSD_MAX_FLOATS (LVS_MAX_VIRTUALS + 1)
+#define LVSD_MAX_FLOATS (LVS_MAX_VIRTUALS + LVS_MAX_GATEWAYS)
 
 struct lvsd_addrs;
 
@@ -18,7 +18,7 @@ struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a);	/* touches no address;
 
 /*
  * Which addresses the configuration wants: the virtual addresses of active
- * blocks, each once, and the NAT router address. The count.
+ * blocks, each once, and the NAT router addresses. The count.
  */
 unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_FLOATS]);
 
@@ -36,6 +36,8 @@ int lvsd_addrs_probe_end(struct lvsd_addrs *a, const struct lvs_conf *conf, stru
  * apart (doc/original/lvs.md 5). 0 or the first negative errno; the rest is done all the same.
  */
 int lvsd_addrs_apply(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why);
+/* Takes this address off its device, if it is there, though it is not ours. 1: it was there; 0; negative errno with why. */
+int lvsd_addrs_remove_stray(struct lvsd_addrs *a, const struct lvs_float *f, char *why, size_t size);
 /* Announces all of them again. */
 void lvsd_addrs_announce(struct lvsd_addrs *a);
 /* Takes away all that is ours. */

@@ -30,8 +30,10 @@ static unsigned put_tuple(struct nl_msg *m, bool reply, const struct lvs_svc *s,
 {
 	struct nlattr *tuple = nla_nest_start(m, reply ? CTA_TUPLE_REPLY : CTA_TUPLE_ORIG);
 	struct nlattr *nest = tuple ? nla_nest_start(m, CTA_TUPLE_IP) : NULL;
-	unsigned flags = (reply ? F_IP_SRC : F_IP_DST) | F_PROTO_NUM;
 	bool v6 = a->family == AF_INET6;
+	/* Kernels before late 2026 invert the comparison of IPv6 addresses. lvs_conntrack_del_msg() compares them anyway. */
+	unsigned flags = F_PROTO_NUM | (v6 ? 0 : reply ? F_IP_SRC
+						       : F_IP_DST);
 
 	if (!nest) {
 		*error = -ENOMEM;

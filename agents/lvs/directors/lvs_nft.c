@@ -80,21 +80,38 @@ static bool serves(const struct lvs_svc *s, const struct lvs_dest *key)
 	return d && d->weight;
 }
 
+/* The map of ports as an object whose keys are the clients. */
+static json_t *remembered_ports(struct nft_director *n, const char *map)
+{
+	json_t *elements = lvs_nft_table_map(&n->table, map), *ports = json_object(), *pair;
+	size_t i;
+
+	json_array_foreach(elements, i, pair)
+	{
+		json_object_set(ports, json_string_value(elem_value(json_array_get(pair, 0))), json_array_get(pair, 1));
+	}
+	json_decref(elements);
+	return ports;
+}
+
 /* One command for each remembered client of a persistent service whose server still serves, or no longer does. */
 static void each_client(struct nft_director *n, const struct lvs_svc *s, bool serving, const char *verb, struct clu_buf *ret)
 {
-	char stick[LVS_NFT_NAME];
-	json_t *elements, *pair;
+	char stick[LVS_NFT_NAME], port_map[LVS_NFT_NAME];
+	json_t *elements, *ports, *pair;
 	size_t i;
 
 	lvs_nft_name("stick", s, NULL, stick);
+	lvs_nft_name("port", s, NULL, port_map);
 	elements = lvs_nft_table_map(&n->table, stick);
+	ports = lvs_nft_has_port_map(s) ? remembered_ports(n, port_map) : NULL;
 	json_array_foreach(elements, i, pair)
 	{
 		const char *client = json_string_value(elem_value(json_array_get(pair, 0)));
 		const json_t *data = elem_value(json_array_get(pair, 1)), *concat = json_object_get(data, "concat");
 		const char *to = json_string_value(concat ? json_array_get(concat, 0) : data);
-		struct lvs_dest key = { .port = (uint16_t)json_integer_value(json_array_get(concat, 1)) };
+		const json_t *port = concat ? json_array_get(concat, 1) : json_object_get(ports, client);
+		struct lvs_dest key = { .port = (uint16_t)json_integer_value(port) };
 
 		if (!to || !client || lvs_addr_parse(to, &key.addr) < 0 || serves(s, &key) != serving)
 			continue;
@@ -102,8 +119,12 @@ static void each_client(struct nft_director *n, const struct lvs_svc *s, bool se
 		if (concat)
 			clu_buf_printf(ret, " . %u", key.port);
 		clu_buf_str(ret, " }\n");
+		if (port && !concat)
+			clu_buf_printf(ret, "%s element inet %s %s { %s : %u }\n", verb, n->table.name, port_map, client,
+				key.port);
 	}
 	json_decref(elements);
+	json_decref(ports);
 }
 
 /* A client that is not carried over or not forgotten is scheduled anew or expires; the table is right all the same. */

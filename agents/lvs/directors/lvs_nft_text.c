@@ -78,6 +78,11 @@ static bool keeps_port(const struct lvs_svc *s)
 	return s->fwmark ? !s->n_dests || !s->dests[0].port : !s->port;
 }
 
+bool lvs_nft_has_port_map(const struct lvs_svc *s)
+{
+	return is6(s) && !keeps_port(s);
+}
+
 static void put_base(struct batch *b)
 {
 	const char *t = b->table;
@@ -166,14 +171,18 @@ static void mask_text(const struct lvs_svc *s, char ret[LVS_ADDR_TEXT + 4])
 /* Rules of svc-X, into an empty chain. */
 static void put_rules(struct batch *b, const struct lvs_svc *s, unsigned size)
 {
-	char svc[LVS_NFT_NAME], wheel[LVS_NFT_NAME], stick[LVS_NFT_NAME], mask[LVS_ADDR_TEXT + 4];
+	char svc[LVS_NFT_NAME], wheel[LVS_NFT_NAME], stick[LVS_NFT_NAME], ports[LVS_NFT_NAME], mask[LVS_ADDR_TEXT + 4];
 	const char *ip = is6(s) ? "ip6" : "ip";
 
 	lvs_nft_name("svc", s, NULL, svc);
 	lvs_nft_name("wheel", s, NULL, wheel);
 	lvs_nft_name("stick", s, NULL, stick);
+	lvs_nft_name("port", s, NULL, ports);
 	mask_text(s, mask);
-	if (s->persistent_s)
+	if (s->persistent_s && lvs_nft_has_port_map(s))
+		put(b, "add rule inet %s %s meta l4proto %s counter dnat ip6 to ip6 saddr%s map @%s : ip6 saddr%s map @%s",
+			b->table, svc, proto(s), mask, stick, mask, ports);
+	else if (s->persistent_s)
 		put(b, "add rule inet %s %s meta l4proto %s counter dnat %s to %s saddr%s map @%s", b->table, svc,
 			proto(s), ip, ip, mask, stick);
 	/* lblc is refused in lvs.cf; the core uses it in place of dh. */
@@ -188,7 +197,8 @@ static void put_stick(struct batch *b, const struct lvs_svc *s)
 {
 	char svc_learn[LVS_NFT_NAME], stick[LVS_NFT_NAME], mask[LVS_ADDR_TEXT + 4], addr[LVS_ADDR_TEXT];
 	const char *ip = is6(s) ? "ip6" : "ip";
-	char data[64], match[160] = "";
+	char data[64], match[160] = "", ports[LVS_NFT_NAME], learn_port[2 * LVS_NFT_NAME] = "";
+	bool address_only = keeps_port(s) || lvs_nft_has_port_map(s);
 	int n = 0;
 
 	if (!s->persistent_s)
@@ -196,10 +206,16 @@ static void put_stick(struct batch *b, const struct lvs_svc *s)
 	lvs_nft_name("learn", s, NULL, svc_learn);
 	lvs_nft_name("stick", s, NULL, stick);
 	mask_text(s, mask);
-	snprintf(data, sizeof(data), "%s daddr%s%s%s", ip, keeps_port(s) ? "" : " . ", keeps_port(s) ? "" : proto(s),
-		keeps_port(s) ? "" : " dport");
+	snprintf(data, sizeof(data), "%s daddr%s%s%s", ip, address_only ? "" : " . ", address_only ? "" : proto(s),
+		address_only ? "" : " dport");
 	put(b, "add map inet %s %s { typeof %s saddr : %s; flags dynamic,timeout; timeout %us; size %u; }", b->table,
 		stick, ip, data, s->persistent_s, STICK_SIZE);
+	if (lvs_nft_has_port_map(s)) {
+		lvs_nft_name("port", s, NULL, ports);
+		put(b, "add map inet %s %s { typeof ip6 saddr : %s dport; flags dynamic,timeout; timeout %us; size %u; }",
+			b->table, ports, proto(s), s->persistent_s, STICK_SIZE);
+		snprintf(learn_port, sizeof(learn_port), " update @%s { ip6 saddr%s : %s dport }", ports, mask, proto(s));
+	}
 	if (s->fwmark)
 		n = snprintf(match, sizeof(match), "meta mark %u ", s->fwmark);
 	else
@@ -207,8 +223,8 @@ static void put_stick(struct batch *b, const struct lvs_svc *s)
 	if (!s->fwmark && s->port)
 		snprintf(match + n, sizeof(match) - (size_t)n, "ct original proto-dst %u ", s->port);
 	put(b, "add chain inet %s %s", b->table, svc_learn);
-	put(b, "add rule inet %s %s meta l4proto %s %sct status dnat update @%s { %s saddr%s : %s }", b->table,
-		svc_learn, proto(s), match, stick, ip, mask, data);
+	put(b, "add rule inet %s %s meta l4proto %s %sct status dnat update @%s { %s saddr%s : %s }%s", b->table,
+		svc_learn, proto(s), match, stick, ip, mask, data, learn_port);
 }
 
 static void drop_stick(struct batch *b, const struct lvs_svc *s)
@@ -221,6 +237,9 @@ static void drop_stick(struct batch *b, const struct lvs_svc *s)
 	put(b, "flush chain inet %s %s\ndelete chain inet %s %s", b->table, name, b->table, name);
 	lvs_nft_name("stick", s, NULL, name);
 	put(b, "delete map inet %s %s", b->table, name);
+	lvs_nft_name("port", s, NULL, name);
+	if (lvs_nft_has_port_map(s))
+		put(b, "delete map inet %s %s", b->table, name);
 }
 
 static void put_dest(struct batch *b, const struct lvs_svc *s, const struct lvs_dest *d)

@@ -10,6 +10,7 @@
  *   map wheel-X     slot -> goto to-X-Y
  *   chain to-X-Y    counter count-X-Y, dnat to ADDRESS:PORT
  *   chain learn-X   remembers a new connection's server in stick-X (persistent)
+ *   map port-X      IPv6: the port of that server
  *   set guard4      what is refused when no server took it, instead of reaching a
  *                   program on the director itself
  *
@@ -32,6 +33,8 @@ int lvs_nft_table_name(const char *instance, char ret[LVS_NFT_NAME]);
 int lvs_nft_batch(const char *table, const struct lvs_table *have, const struct lvs_table *want, struct clu_buf *ret);
 /* Names of a service's parts: "stick-10.0.0.10-tcp-80". */
 void lvs_nft_name(const char *part, const struct lvs_svc *s, const struct lvs_dest *d, char ret[LVS_NFT_NAME]);
+/* Are the ports of remembered servers in a map of their own? libnftables 1.0.6 aborts at map data of more than 16 bytes. */
+bool lvs_nft_has_port_map(const struct lvs_svc *s);
 /* What the nft back end cannot do; as lvs_director_ops.check. */
 int lvs_nft_check(const char *file, const struct lvs_conf *conf, struct clu_buf *why);
 

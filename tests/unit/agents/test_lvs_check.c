@@ -282,6 +282,45 @@ static void test_no_answer(void **state)
 	assert_string_equal(w->why, "no answer within 1 s");
 }
 
+static int32_t on_second_query(int32_t fd, int32_t revents, void *data)
+{
+	unsigned *queries = data;
+	struct sockaddr_in from;
+	socklen_t from_len = sizeof(from);
+	unsigned char m[512];
+	ssize_t n = recvfrom(fd, m, sizeof(m), 0, (struct sockaddr *)&from, &from_len);
+
+	m[2] |= 0x80;
+	if (++*queries == 2)
+		assert_int_equal(sendto(fd, m, (size_t)n, 0, (struct sockaddr *)&from, from_len), n);
+	return 0;
+}
+
+static void test_lost_dns_query_is_repeated(void **state)
+{
+	struct world *w = *state;
+	struct lvs_check_spec s = { .kind = LVS_CHECK_DNS, .udp = true, .timeout_s = 3 };
+	struct sockaddr_in in = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	socklen_t len = sizeof(in);
+	unsigned queries = 0;
+
+	w->peer = socket(AF_INET, SOCK_DGRAM, 0);
+	assert_int_equal(bind(w->peer, (struct sockaddr *)&in, len), 0);
+	assert_int_equal(getsockname(w->peer, (struct sockaddr *)&in, &len), 0);
+	qb_loop_poll_add(w->loop, QB_LOOP_MED, w->peer, POLLIN, &queries, on_second_query);
+	run(w, &s, ntohs(in.sin_port));
+	assert_int_equal(w->ended, 1);
+}
+
+static void test_tls_server_name_is_no_address(void **state)
+{
+	static const char *const none[] = { "", "192.0.2.1", "192.0.2.1:443", "[fd00::1]:443", "fd00::1", "::1" };
+
+	for (unsigned i = 0; i < sizeof(none) / sizeof(*none); i++)
+		assert_int_equal(lvs_tls_name_len(none[i]), 0);
+	assert_int_equal(lvs_tls_name_len("1.example.:8443"), strlen("1.example"));
+}
+
 static void program(void **state, const char *command, const char *expect, int ok, const char *why)
 {
 	struct world *w = *state;
@@ -357,6 +396,8 @@ int main(void)
 		T(test_other_answer),
 		T(test_short_answer),
 		T(test_no_answer),
+		T(test_lost_dns_query_is_repeated),
+		cmocka_unit_test(test_tls_server_name_is_no_address),
 		T(test_program_says_ok),
 		T(test_program_says_else),
 		T(test_program_fails),

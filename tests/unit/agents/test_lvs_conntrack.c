@@ -96,11 +96,29 @@ static void a_deletion_names_the_whole_tuple_and_no_filter(void **state)
 	nlmsg_free(m);
 }
 
+static void the_kernel_compares_no_ipv6_addresses(void **state)
+{
+	struct lvs_svc s = { .addr = addr("fd00::10"), .port = 80 };
+	struct lvs_dest d = { .addr = addr("fd01::1"), .port = 8080 };
+	struct nl_msg *m = lvs_conntrack_list_msg(&s, &d);
+	struct nlattr *filter = nlmsg_find_attr(nlmsg_hdr(m), sizeof(struct nfgenmsg), CTA_FILTER), *flags;
+	const unsigned source_and_destination = 3;
+	int left;
+
+	assert_non_null(filter);
+	nla_for_each_nested(flags, filter, left)
+	{
+		assert_int_equal(nla_get_u32(flags) & source_and_destination, 0);
+	}
+	nlmsg_free(m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_connections_to_the_dead_server_are_deleted),
 		cmocka_unit_test(a_deletion_names_the_whole_tuple_and_no_filter),
+		cmocka_unit_test(the_kernel_compares_no_ipv6_addresses),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,7 +12,9 @@ liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h ag
 	agents/lvs/core/lvs_core_real.c agents/lvs/core/lvs_core_table.c agents/lvs/core/lvs_names.c agents/lvs/core/lvs_names.h \
 	agents/lvs/core/lvs_probes.c agents/lvs/core/lvs_probes.h agents/lvs/core/lvs_table.c agents/lvs/core/lvs_table.h \
 	agents/lvs/core/lvs_weight.h agents/lvs/core/nanny_core.c agents/lvs/core/nanny_core.h agents/lvs/config/fos_conf.c \
-	agents/lvs/config/fos_conf.h agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_heartbeat.c agents/lvs/config/lvs_conf.c \
+	agents/lvs/config/fos_conf.h agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_heartbeat.c \
+	agents/lvs/core/pulse_fitness.c agents/lvs/core/pulse_fitness.h agents/lvs/core/pulse_survey.c agents/lvs/core/pulse_survey.h \
+	agents/lvs/config/lvs_conf.c \
 	agents/lvs/config/lvs_conf_check.c agents/lvs/config/lvs_conf_file.c agents/lvs/config/lvs_conf_keys.c \
 	agents/lvs/config/lvs_conf_priv.h agents/lvs/config/lvs_convert.h agents/lvs/config/lvs_foreign.c \
 	agents/lvs/config/lvs_foreign.h agents/lvs/config/lvs_keepalived.c agents/lvs/config/lvs_lex.c agents/lvs/config/lvs_lex.h \
@@ -68,6 +70,7 @@ lvs_convert_LDADD = liblvscore.la libclubase.la
 
 sbin_PROGRAMS += pulse
 pulse_SOURCES = agents/lvs/daemon/pulse_main.c agents/lvs/daemon/pulse_net.c agents/lvs/daemon/pulse_net.h \
+	agents/lvs/daemon/pulse_neigh.c agents/lvs/daemon/pulse_neigh.h \
 	agents/lvs/daemon/pulse_leftovers.c agents/lvs/daemon/pulse_leftovers.h agents/lvs/daemon/lvsd_addr.c
 pulse_CPPFLAGS = $(LVS_CPPFLAGS)
 pulse_CFLAGS = $(LVS_CFLAGS) -pthread

@@ -12,6 +12,8 @@
 #include "clu_out.h"
 
 #define NOT_RUNNING 3
+#define CHECK_ROUNDS 6 /* of the survey, until lvsd's checks have failed */
+#define SHORT_HEARTBEAT 48
 #define STEPS_AT_ONE_TIME 1000
 
 static unsigned chance(struct sim_pair *w, unsigned below)
@@ -40,13 +42,104 @@ void sim_pair_status(const struct sim_pair *w, unsigned n, struct clu_buf *ret)
 		pulse_ops.dump(w->r[n].core, ret);
 }
 
+/* ---- the networks ---- */
+
+static bool connected(const struct sim_pair *w, unsigned channel)
+{
+	return w->r[0].ports[channel] == SIM_PORT_WORKS && w->r[1].ports[channel] == SIM_PORT_WORKS;
+}
+
+static const char *unplugged(const struct sim_router *r)
+{
+	if (r->ports[0] == SIM_PORT_UNPLUGGED)
+		return "public";
+	return r->ports[1] == SIM_PORT_UNPLUGGED ? "inside" : "";
+}
+
+static bool reaches_a_server(const struct sim_pair *w, unsigned n)
+{
+	for (unsigned i = 0; i < SIM_PAIR_SERVERS; i++) {
+		if (!w->dead_servers[i])
+			return w->r[n].ports[1] == SIM_PORT_WORKS;
+	}
+	return false;
+}
+
+bool sim_pair_could_serve(const struct sim_pair *w, unsigned n)
+{
+	return w->r[n].core && w->r[n].ports[0] == SIM_PORT_WORKS && reaches_a_server(w, n);
+}
+
+/* Does the other router answer for one of the floating addresses? */
+static bool address_in_use(const struct sim_pair *w, unsigned n)
+{
+	return w->network && w->r[!n].serving && (connected(w, 0) || connected(w, 1));
+}
+
+bool sim_pair_served(const struct sim_pair *w)
+{
+	for (unsigned n = 0; n < 2; n++) {
+		if (w->r[n].serving && !w->r[n].stale && sim_pair_could_serve(w, n) && !address_in_use(w, n))
+			return true;
+	}
+	return false;
+}
+
+static struct lvs_addr host_address(enum pulse_host_kind kind, unsigned number)
+{
+	return (struct lvs_addr){ AF_INET, { 10, (uint8_t)kind, 0, (uint8_t)number } };
+}
+
+static void begin_survey(struct sim_pair *w, unsigned n)
+{
+	struct lvs_server servers[SIM_PAIR_SERVERS];
+	struct lvs_virtual web = { .active = true, .vip.dev = "public", .servers = servers, .n_servers = SIM_PAIR_SERVERS };
+	struct lvs_conf conf = { .pair = w->setup.pair, .nat_routers[0].dev = "inside", .virtuals = &web, .n_virtuals = 1 };
+	struct lvs_addr partner = host_address(PULSE_HOST_PARTNER, !n), gateway = host_address(PULSE_HOST_GATEWAY, 0);
+
+	for (unsigned i = 0; i < SIM_PAIR_SERVERS; i++)
+		servers[i] = (struct lvs_server){ .active = true, .addr = host_address(PULSE_HOST_SERVER, i) };
+	pulse_survey_init(&w->r[n].survey, &conf, "public", &partner);
+	pulse_survey_add(&w->r[n].survey, 0, PULSE_HOST_GATEWAY, &gateway);
+	w->r[n].round_ms = w->now_ms;
+}
+
+static bool host_answers(const struct sim_pair *w, unsigned n, const struct pulse_host *h)
+{
+	if (w->r[n].ports[h->network] != SIM_PORT_WORKS)
+		return false;
+	if (h->kind == PULSE_HOST_PARTNER)
+		return w->r[!n].core && connected(w, 0);
+	return h->kind != PULSE_HOST_SERVER || !w->dead_servers[h->addr.a[3]];
+}
+
+static void survey_round(struct sim_pair *w, unsigned n)
+{
+	struct sim_router *r = &w->r[n];
+	struct pulse_findings found;
+	struct clu_device d = { .what = PULSE_DEVICE_FINDINGS, .data = &found, .len = sizeof(found) };
+
+	r->survey.networks[0].no_carrier = r->ports[0] == SIM_PORT_UNPLUGGED;
+	found = pulse_survey_round(&r->survey, unplugged(r));
+	for (const struct pulse_host *h = r->survey.hosts; h < r->survey.hosts + r->survey.n_hosts; h++) {
+		if (host_answers(w, n, h))
+			pulse_survey_answered(&r->survey, h->network, &h->addr, h->addr.a);
+	}
+	r->blind_rounds = r->serving && !reaches_a_server(w, n) ? r->blind_rounds + 1 : 0;
+	r->stale |= r->blind_rounds >= CHECK_ROUNDS;
+	r->round_ms = w->now_ms + r->survey.round_ms;
+	sim_pair_feed(w, n, (struct clu_event){ .type = CLU_EV_DEVICE, .u.device = d });
+}
+
+/* ---- the routers ---- */
+
 static void transmit(struct sim_pair *w, unsigned from, const struct clu_action *a)
 {
 	struct sim_packet p = { .to = !from };
 	struct clu_buf bytes = CLU_BUF_INIT;
 	unsigned before = w->n_wire;
 
-	clu_buf_append(&bytes, a->u.device.data, a->u.device.len);
+	clu_buf_append(&bytes, a->u.device.data, w->short_heartbeats ? SHORT_HEARTBEAT : a->u.device.len);
 	lvs_key_sign(&w->key, &bytes);
 	p.len = bytes.len;
 	memcpy(p.bytes, bytes.data, p.len);
@@ -54,7 +147,7 @@ static void transmit(struct sim_pair *w, unsigned from, const struct clu_action 
 	w->r[from].last_sent = p;
 	sim_pair_promise(w, w->n_wire + PULSE_CHANNELS <= SIM_PAIR_PACKETS, "core: heartbeats flood the links");
 	for (; p.channel < PULSE_CHANNELS && w->n_wire < SIM_PAIR_PACKETS; p.channel++) {
-		if (w->cut[p.channel] || w->deaf[p.to] || chance(w, 100) < w->loss_percent)
+		if (w->cut[p.channel] || !connected(w, p.channel) || w->deaf[p.to] || chance(w, 100) < w->loss_percent)
 			continue;
 		p.at_ms = w->now_ms + 1 + chance(w, SIM_PAIR_DELAY_MS);
 		w->wire[w->n_wire++] = p;
@@ -80,6 +173,10 @@ static void begin_command(struct sim_pair *w, unsigned n, const struct clu_run *
 {
 	struct sim_router *r = &w->r[n];
 
+	if (strcmp(run->argv[0], w->setup.program)) {
+		r->active_cmds++; /* it never ends */
+		return;
+	}
 	sim_pair_promise(w, !r->child, "core: two commands run at one time");
 	r->child = run->id;
 	r->child_ends_ms = w->now_ms + 10 + chance(w, SIM_PAIR_COMMAND_MS - 10);
@@ -91,7 +188,8 @@ static void begin_command(struct sim_pair *w, unsigned n, const struct clu_run *
 	/* The active router that repairs its service starts nothing new. */
 	sim_pair_promise(w, before == PULSE_ACTIVE || !w->r[!n].serving || !hears_partner(w, n),
 		"exclusive: a router starts beside a partner that it hears");
-	r->serving = !r->broken;
+	r->serving = !r->broken && !*unplugged(r) && !address_in_use(w, n);
+	r->stale = false;
 	r->starts++;
 	r->fault = NULL;
 }
@@ -157,6 +255,7 @@ static void end_command(struct sim_pair *w, unsigned n)
 		e.exit_code = PULSE_FOS_RUNS_HERE;
 	}
 	r->announcements += !strcmp(r->job, "--announce");
+	r->stale &= strcmp(r->job, "--announce") != 0;
 	r->child = 0;
 	sim_pair_feed(w, n, (struct clu_event){ .type = CLU_EV_CHILD, .u.child = e });
 }
@@ -188,12 +287,16 @@ static bool step(struct sim_pair *w, uint64_t *next_ms)
 		const struct sim_router *r = &w->r[n];
 		uint64_t timer_ms = r->core ? pulse_ops.deadline(r->core) : CLU_NEVER;
 		uint64_t end_ms = r->child ? r->child_ends_ms : CLU_NEVER;
+		uint64_t round_ms = r->core && r->round_ms ? r->round_ms : CLU_NEVER;
 		uint64_t first_ms = timer_ms < end_ms ? timer_ms : end_ms;
 
+		first_ms = round_ms < first_ms ? round_ms : first_ms;
 		if (end_ms <= w->now_ms)
 			end_command(w, n);
 		else if (timer_ms <= w->now_ms)
 			sim_pair_feed(w, n, (struct clu_event){ .type = CLU_EV_TIMER });
+		else if (round_ms <= w->now_ms)
+			survey_round(w, n);
 		if (first_ms <= w->now_ms)
 			return true;
 		*next_ms = first_ms < *next_ms ? first_ms : *next_ms;
@@ -232,6 +335,8 @@ void sim_pair_start(struct sim_pair *w, unsigned n)
 	w->r[n].core = pulse_new(&w->setup);
 	w->r[n].core_since_ms = w->now_ms;
 	sim_pair_feed(w, n, (struct clu_event){ .type = CLU_EV_START, .u.start.incarnation = ++w->incarnations });
+	if (w->network)
+		begin_survey(w, n);
 }
 
 void sim_pair_kill(struct sim_pair *w, unsigned n, bool with_its_machine)
@@ -257,6 +362,7 @@ void sim_pair_init(struct sim_pair *w, uint64_t seed, unsigned flags)
 		.setup = { .program = "lvsd", .file = "lvs.cf", .director = "auto" },
 	};
 	w->setup.authenticated = w->key.set;
+	w->network = flags & SIM_PAIR_NETWORK;
 	w->setup.fos = flags & SIM_PAIR_FOS;
 	w->setup.pair.failback = flags & SIM_PAIR_FAILBACK;
 	w->setup.pair.keepalive_ms = SIM_PAIR_KEEPALIVE_MS;

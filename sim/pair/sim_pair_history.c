@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A history of a pair: random faults, their end, then a crash of the active router. With a key, replays go on throughout. */
+/*
+ * The histories of a seed. The first has random faults of the routers, their end, and a crash of the active router. The second
+ * has faults of the networks. With a key, replays go on throughout.
+ */
 #include "config.h"
 
 #include "sim_pair.h"
@@ -7,6 +10,7 @@
 #include <string.h>
 
 #define FAULTS 30
+#define NETWORK_FAULTS 12
 #define RECORDED 64
 #define SLICE_MS 100 /* between replays */
 #define SETTLE_MS 12000
@@ -164,7 +168,7 @@ static void crash(struct history *h)
 	sim_pair_promise(w, w->r[!active].serving, "takeover: the standby has not started within deadtime");
 }
 
-const char *sim_pair_history(uint64_t seed, bool trace)
+static const char *router_history(uint64_t seed, bool trace)
 {
 	struct history h = { .n_recorded = 0 };
 
@@ -184,4 +188,95 @@ const char *sim_pair_history(uint64_t seed, bool trace)
 	crash(&h);
 	sim_pair_done(&h.w);
 	return h.w.broken_promise;
+}
+
+static const char *change_port(struct history *h, unsigned n, unsigned channel)
+{
+	static const char *const texts[PULSE_CHANNELS][3] = {
+		{ "its public port works", "its public port is dead", "its public cable is pulled" },
+		{ "its inside port works", "its inside port is dead", "its inside cable is pulled" },
+	};
+	enum sim_port *port = &h->w.r[n].ports[channel];
+
+	*port = *port == SIM_PORT_WORKS ? SIM_PORT_DEAD + chance(h, 2) : SIM_PORT_WORKS;
+	return texts[channel][*port];
+}
+
+static void change_network(struct history *h, unsigned n)
+{
+	struct sim_pair *w = &h->w;
+	unsigned kind = chance(h, 8), channel = chance(h, PULSE_CHANNELS);
+
+	if (!w->r[n].core) {
+		sim_pair_trace(w, n, "fault", "the machine boots");
+		sim_pair_start(w, n);
+	} else if (kind == 0) {
+		sim_pair_trace(w, n, "fault", "the machine crashes");
+		sim_pair_kill(w, n, true);
+	} else if (kind == 1) {
+		for (unsigned i = 0; i < 2; i++)
+			sim_pair_trace(w, i, "fault", change_port(h, i, channel));
+	} else if (kind == 2) {
+		for (unsigned i = 0; i < PULSE_CHANNELS; i++)
+			sim_pair_trace(w, n, "fault", change_port(h, n, i));
+	} else {
+		/* Mostly a repair, so that a router often could serve. */
+		channel = w->r[n].ports[!channel] != SIM_PORT_WORKS ? !channel : channel;
+		sim_pair_trace(w, n, "fault", change_port(h, n, channel));
+	}
+}
+
+static void expect_service(struct history *h)
+{
+	const struct sim_pair *w = &h->w;
+
+	(void)pass(h, 2 * SIM_PAIR_DEADTIME_MS);
+	sim_pair_promise(&h->w, sim_pair_served(w) || (!sim_pair_could_serve(w, 0) && !sim_pair_could_serve(w, 1)),
+		"served: a router could serve, but clients get no answer");
+	/* Failback may follow. */
+	(void)pass(h, 2 * SIM_PAIR_DEADTIME_MS + chance(h, SIM_PAIR_DEADTIME_MS));
+}
+
+static void change_server(struct history *h)
+{
+	struct sim_pair *w = &h->w;
+	unsigned starts = w->r[0].starts + w->r[1].starts;
+	bool equal = !memcmp(w->r[0].ports, w->r[1].ports, sizeof(w->r[0].ports)) && sim_pair_served(w);
+
+	sim_pair_trace(w, 0, "fault", toggle(&w->dead_servers[chance(h, SIM_PAIR_SERVERS)], "a server dies", "a server returns"));
+	expect_service(h);
+	sim_pair_promise(w, !equal || w->r[0].starts + w->r[1].starts == starts, "steady: a real server has moved the service");
+}
+
+static const char *network_history(uint64_t seed, bool trace)
+{
+	struct history h = { .n_recorded = 0 };
+
+	sim_pair_init(&h.w, seed, SIM_PAIR_NETWORK | seed % 4);
+	sim_dice_seed(&h.dice, seed, 2);
+	h.w.trace = trace;
+	h.w.cut[1] = seed & 4;
+	sim_pair_trace(&h.w, 0, "networks", h.w.cut[1] ? "one heartbeat channel" : "two heartbeat channels");
+	for (unsigned n = 0; n < 2; n++) {
+		sim_pair_start(&h.w, n);
+		(void)pass(&h, chance(&h, SIM_PAIR_DEADTIME_MS));
+	}
+	expect_service(&h);
+	for (unsigned i = 0; i < NETWORK_FAULTS && !h.w.broken_promise; i++) {
+		if (chance(&h, 4) == 0) {
+			change_server(&h);
+			continue;
+		}
+		change_network(&h, chance(&h, 2));
+		expect_service(&h);
+	}
+	sim_pair_done(&h.w);
+	return h.w.broken_promise;
+}
+
+const char *sim_pair_history(uint64_t seed, bool trace)
+{
+	const char *broken = router_history(seed, trace);
+
+	return broken ? broken : network_history(seed, trace);
 }

@@ -16,6 +16,10 @@ OLD_CONSENT exclusive
 FAILED_STOP_IGNORED exclusive
 BOTH_STAY converges
 NO_DEAD_TIMER takeover
+ISOLATED_STAYS served
+NO_YIELD served
+STALE_CHECKS served
+HASTY_YIELD steady
 OLD_SEQUENCE replay
 OLD_INCARNATION replay
 OWN_HEARTBEAT replay

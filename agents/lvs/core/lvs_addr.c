@@ -108,6 +108,19 @@ struct lvs_addr lvs_addr_masked(const struct lvs_addr *a, unsigned prefix)
 	return m;
 }
 
+struct lvs_addr lvs_addr_of(const struct sockaddr *sa)
+{
+	struct lvs_addr a = { .family = sa ? sa->sa_family : AF_UNSPEC };
+
+	if (a.family == AF_INET)
+		memcpy(a.a, &((const struct sockaddr_in *)(const void *)sa)->sin_addr, 4);
+	else if (a.family == AF_INET6)
+		memcpy(a.a, &((const struct sockaddr_in6 *)(const void *)sa)->sin6_addr, 16);
+	else
+		a.family = AF_UNSPEC;
+	return a;
+}
+
 socklen_t lvs_addr_sockaddr(const struct lvs_addr *a, uint16_t port, struct sockaddr_storage *ret)
 {
 	struct sockaddr_in *in = (struct sockaddr_in *)ret;

@@ -28,6 +28,8 @@ bool lvs_addr_is_loopback(const struct lvs_addr *a);	/* 127.0.0.0/8 or ::1 */
 bool lvs_addr_is_link_local(const struct lvs_addr *a);	/* fe80::/10: good on one link only */
 /* a with all bits behind the prefix cleared. */
 struct lvs_addr lvs_addr_masked(const struct lvs_addr *a, unsigned prefix);
+/* The address of a socket address; none for NULL and for other families. */
+struct lvs_addr lvs_addr_of(const struct sockaddr *sa);
 /* Fills a socket address; returns its length. */
 socklen_t lvs_addr_sockaddr(const struct lvs_addr *a, uint16_t port, struct sockaddr_storage *ret);
 

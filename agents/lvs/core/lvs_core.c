@@ -485,6 +485,9 @@ int lvs_core_step(struct lvs_core *c, const struct lvs_event *ev, struct lvs_act
 	case LVS_EV_INHERIT:
 		r = on_inherit(c, ev);
 		break;
+	case LVS_EV_RECONNECTED:
+		lvs_real_excuse(c, ev->now_ms);
+		break;
 	case LVS_EV_TIMER:
 	case LVS_NEVENTS:
 		break;

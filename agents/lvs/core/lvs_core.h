@@ -16,6 +16,8 @@
  * that a reload adds, or that the previous router knew to be dead, start NEW. A host name without an
  * address is DOWN and is not checked.
  *
+ * After RECONNECTED, the servers of a block that has none UP are checked at once, and for a while need one good check only.
+ *
  * Ramp: a server that comes (back) starts with weight/32, at least 1, doubled about every 20 s.
  *
  * What is in the kernel is `have`; it changes only by an APPLIED or KERNEL event.
@@ -26,59 +28,78 @@
 #include "clu_out.h"
 #include "lvs_table.h"
 
-#define LVS_MAX_RUNNING 8192	/* network checks at one time */
-#define LVS_MAX_PROGRAMS 256	/* external programs at one time */
-#define LVS_MAX_STARTS 64	/* checks started by one step: a router that is behind with them must still answer its tools */
+#define LVS_MAX_RUNNING 8192 /* network checks at one time */
+#define LVS_MAX_PROGRAMS 256 /* external programs at one time */
+#define LVS_MAX_STARTS 64 /* checks started by one step: a router that is behind with them must still answer its tools */
 #define LVS_TRUST_MS 1000
 
-enum lvs_rs_state { LVS_RS_TRUSTED, LVS_RS_NEW, LVS_RS_UP, LVS_RS_DOWN, LVS_NRSSTATES };
+enum lvs_rs_state { LVS_RS_TRUSTED,
+	LVS_RS_NEW,
+	LVS_RS_UP,
+	LVS_RS_DOWN,
+	LVS_NRSSTATES };
 
 /* What the administrator has set. DRAINED: weight 0 in every state. DISABLED: out of the table. */
-enum lvs_mode { LVS_ENABLED, LVS_DRAINED, LVS_DISABLED, LVS_NMODES };
+enum lvs_mode { LVS_ENABLED,
+	LVS_DRAINED,
+	LVS_DISABLED,
+	LVS_NMODES };
 extern const char *const lvs_mode_names[];
 
-#define LVS_KEEP (-1)		/* of a command: leave it as it is */
-#define LVS_CONFIGURED (-2)	/* of a command's weight: back to that of lvs.cf */
+#define LVS_KEEP (-1) /* of a command: leave it as it is */
+#define LVS_CONFIGURED (-2) /* of a command's weight: back to that of lvs.cf */
 
 struct lvs_command {
-	const char *virtual;	/* NULL = every block */
-	const char *server;	/* name or address */
-	int mode;		/* enum lvs_mode, or LVS_KEEP */
-	int weight;		/* 0..65535, LVS_KEEP or LVS_CONFIGURED */
+	const char *virtual; /* NULL = every block */
+	const char *server; /* name or address */
+	int mode; /* enum lvs_mode, or LVS_KEEP */
+	int weight; /* 0..65535, LVS_KEEP or LVS_CONFIGURED */
 };
 
 enum lvs_event_type {
-	LVS_EV_CONFIG,		/* u.conf: ownership passes to the core, also on failure */
-	LVS_EV_NAMES,		/* the same, when only the addresses of host names have changed */
-	LVS_EV_CHECK,		/* the check u.check.id ended */
-	LVS_EV_APPLIED,		/* the director carried out APPLY: u.applied */
+	LVS_EV_CONFIG, /* u.conf: ownership passes to the core, also on failure */
+	LVS_EV_NAMES, /* the same, when only the addresses of host names have changed */
+	LVS_EV_CHECK, /* the check u.check.id ended */
+	LVS_EV_APPLIED, /* the director carried out APPLY: u.applied */
 	LVS_EV_TIMER,
-	LVS_EV_KERNEL,		/* u.kernel was read from the director; before the first CONFIG it is adopted */
-	LVS_EV_COMMAND,		/* u.command; the step returns -ENOENT if it names no server */
-	LVS_EV_INHERIT,		/* before the first CONFIG: u.states is lvs_core_states() of the previous router */
+	LVS_EV_KERNEL, /* u.kernel was read from the director; before the first CONFIG it is adopted */
+	LVS_EV_COMMAND, /* u.command; the step returns -ENOENT if it names no server */
+	LVS_EV_INHERIT, /* before the first CONFIG: u.states is lvs_core_states() of the previous router */
+	LVS_EV_RECONNECTED, /* the router may have been cut off until now */
 	LVS_NEVENTS
 };
 
 struct lvs_event {
 	enum lvs_event_type type;
-	uint64_t now_ms;	/* monotonic */
-	uint64_t wall_ms;	/* for display only */
+	uint64_t now_ms; /* monotonic */
+	uint64_t wall_ms; /* for display only */
 	union {
 		struct lvs_conf *conf;
 		/* more: another event follows at once, and the table is computed then. */
-		struct { uint64_t id; bool ok; const char *why; bool more; } check;
+		struct {
+			uint64_t id;
+			bool ok;
+			const char *why;
+			bool more;
+		} check;
 		const struct lvs_table *kernel;
 		struct lvs_command command;
-		struct { const char *text; bool health; } states;	/* health: recent enough to say who is dead */
-		struct { int error; const char *why; } applied;
+		struct {
+			const char *text;
+			bool health;
+		} states; /* health: recent enough to say who is dead */
+		struct {
+			int error;
+			const char *why;
+		} applied;
 	} u;
 };
 
 enum lvs_action_type {
-	LVS_ACT_APPLY,		/* bring the kernel from lvs_core_have() to lvs_core_want(), then say APPLIED */
-	LVS_ACT_CHECK,		/* start a check and say CHECK at its end */
-	LVS_ACT_FORGET,		/* `dest` of `svc` failed and is out of the table: drop what is bound to it */
-	LVS_ACT_CANCEL,		/* end the check `id`; no CHECK event may follow */
+	LVS_ACT_APPLY, /* bring the kernel from lvs_core_have() to lvs_core_want(), then say APPLIED */
+	LVS_ACT_CHECK, /* start a check and say CHECK at its end */
+	LVS_ACT_FORGET, /* `dest` of `svc` failed and is out of the table: drop what is bound to it */
+	LVS_ACT_CANCEL, /* end the check `id`; no CHECK event may follow */
 	LVS_NACTIONS
 };
 
@@ -102,7 +123,7 @@ struct lvs_actions {
 struct lvs_core;
 
 struct lvs_core *lvs_core_new(void);
-struct lvs_core *lvs_core_free(struct lvs_core *c);	/* accepts NULL, returns NULL */
+struct lvs_core *lvs_core_free(struct lvs_core *c); /* accepts NULL, returns NULL */
 
 /*
  * One step. Actions are appended to ret, notes to notes. 0; -ENOMEM: the step
@@ -112,7 +133,7 @@ int lvs_core_step(struct lvs_core *c, const struct lvs_event *ev, struct lvs_act
 /* When TIMER is due; UINT64_MAX = never. */
 uint64_t lvs_core_deadline(const struct lvs_core *c);
 
-const struct lvs_conf *lvs_core_conf(const struct lvs_core *c);	/* NULL before the first CONFIG */
+const struct lvs_conf *lvs_core_conf(const struct lvs_core *c); /* NULL before the first CONFIG */
 const struct lvs_table *lvs_core_have(const struct lvs_core *c);
 const struct lvs_table *lvs_core_want(const struct lvs_core *c);
 
@@ -120,16 +141,16 @@ const struct lvs_table *lvs_core_want(const struct lvs_core *c);
 struct lvs_real_info {
 	enum lvs_rs_state state;
 	const char *state_name;
-	bool in_table;		/* in `have` with a weight above 0 */
-	uint32_t weight_now;	/* in `have`; 0 when not there */
-	uint64_t since_wall_ms;	/* of the state */
-	bool checked;		/* a check has ended */
+	bool in_table; /* in `have` with a weight above 0 */
+	uint32_t weight_now; /* in `have`; 0 when not there */
+	uint64_t since_wall_ms; /* of the state */
+	bool checked; /* a check has ended */
 	bool last_ok;
 	uint64_t last_wall_ms;
 	const char *last_why;
 	enum lvs_mode mode;
-	int set_weight;		/* by a command, or LVS_CONFIGURED */
-	struct lvs_svc svc;	/* identities in the table */
+	int set_weight; /* by a command, or LVS_CONFIGURED */
+	struct lvs_svc svc; /* identities in the table */
 	struct lvs_dest dest;
 };
 /* v, s: indices into lvs_core_conf(). False: that virtual or server is not active. */
@@ -137,11 +158,11 @@ bool lvs_core_real(const struct lvs_core *c, unsigned v, unsigned s, struct lvs_
 
 /* Servers that have left the configuration and are still in the table. */
 struct lvs_leaver {
-	struct lvs_svc svc;	/* without destinations */
-	struct lvs_dest dest;	/* with the weight and counts that it had last */
-	bool holding;		/* still serves, since none of its successors is up */
-	uint64_t since_ms;	/* drains since */
-	uint64_t quiet_ms;	/* its counts are unchanged since */
+	struct lvs_svc svc; /* without destinations */
+	struct lvs_dest dest; /* with the weight and counts that it had last */
+	bool holding; /* still serves, since none of its successors is up */
+	uint64_t since_ms; /* drains since */
+	uint64_t quiet_ms; /* its counts are unchanged since */
 };
 /* The count. While it is not 0, KERNEL events with counts are wanted about once a second. */
 unsigned lvs_core_leavers(const struct lvs_core *c, const struct lvs_leaver **ret);

@@ -19,6 +19,7 @@ struct lvs_real {
 	unsigned okcount, failcount;
 	uint32_t weight; /* of the ramp or by load */
 	uint64_t since_wall_ms;
+	uint64_t excused_until_ms; /* its failures may be the router's own: one good check brings it back */
 	enum lvs_mode mode;
 	int set_weight; /* or LVS_CONFIGURED */
 };
@@ -70,6 +71,8 @@ void lvs_real_set_state(struct lvs_core *c, struct lvs_real *r, enum lvs_rs_stat
 void lvs_real_checked(struct lvs_core *c, struct lvs_real *r, const struct lvs_event *ev, struct clu_out *notes);
 /* Its load_monitor has a new result. */
 void lvs_real_loaded(struct lvs_core *c, struct lvs_real *r, struct clu_out *notes);
+/* See LVS_EV_RECONNECTED. */
+void lvs_real_excuse(struct lvs_core *c, uint64_t now_ms);
 /* Marks TRUSTED servers whose first check is overdue, and sets trust_ms. */
 void lvs_real_find_silent(struct lvs_core *c, uint64_t now_ms);
 

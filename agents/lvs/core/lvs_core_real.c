@@ -11,6 +11,8 @@
 
 #include "lvs_weight.h"
 
+#define EXCUSED_INTERVALS 4 /* a check that began in the outage ends, the next may still fail, and the third counts */
+
 const char *const lvs_real_state_names[LVS_NRSSTATES] = { "trusted", "new", "up", "down" };
 
 /* Bit n: may move to state n. */
@@ -88,7 +90,7 @@ void lvs_real_checked(struct lvs_core *c, struct lvs_real *r, const struct lvs_e
 		lvs_real_set_state(c, r, LVS_RS_UP, ev, r->probe->last_why, notes);
 	} else if (r->state == LVS_RS_UP) {
 		ramp(c, r, notes);
-	} else if (r->state == LVS_RS_NEW || r->okcount >= rise) {
+	} else if (r->state == LVS_RS_NEW || r->okcount >= rise || ev->now_ms < r->excused_until_ms) {
 		r->weight = lvs_weight_first(full);
 		lvs_real_set_state(c, r, LVS_RS_UP, ev, r->probe->last_why, notes);
 	}
@@ -105,6 +107,25 @@ void lvs_real_loaded(struct lvs_core *c, struct lvs_real *r, struct clu_out *not
 	weight = lvs_weight_for_load(r->weight, r->server->weight, LVS_LOAD_SCALE, strtod(number, NULL));
 	if (weight != r->weight)
 		set_weight(c, r, weight, r->load->last_why, notes);
+}
+
+void lvs_real_excuse(struct lvs_core *c, uint64_t now_ms)
+{
+	for (unsigned block = 0; block < c->conf->n_virtuals; block++) {
+		struct lvs_real *first = c->reals + c->first[block], *end = c->reals + c->first[block + 1];
+		bool any_up = false;
+
+		for (const struct lvs_real *r = first; r < end; r++)
+			any_up |= r->virt && r->state == LVS_RS_UP && !r->probe->running;
+		for (struct lvs_real *r = first; r < end && !any_up; r++) {
+			if (!r->virt || !r->probe)
+				continue;
+			r->excused_until_ms = now_ms + (uint64_t)r->virt->check.timeout_s * 1000 * EXCUSED_INTERVALS;
+			if (!r->probe->running && r->probe->at_ms > now_ms)
+				r->probe->at_ms = now_ms;
+		}
+	}
+	lvs_probes_reorder(&c->probes);
 }
 
 void lvs_real_find_silent(struct lvs_core *c, uint64_t now_ms)

@@ -174,6 +174,15 @@ void lvs_probes_schedule(struct lvs_probes *p, struct lvs_probes *old, uint64_t 
 	qsort(p->by_id, p->n, sizeof(*p->by_id), id_cmp);
 }
 
+void lvs_probes_reorder(struct lvs_probes *p)
+{
+	p->queues[0].n = p->queues[1].n = 0;
+	for (struct lvs_probe *k = p->list; k < p->list + p->n; k++) {
+		if (!k->running)
+			push(queue_of(p, k), k);
+	}
+}
+
 static uint64_t queue_deadline(const struct lvs_probes *p, unsigned q)
 {
 	return p->queues[q].n && p->queues[q].running < limits[q] ? p->queues[q].heap[0]->at_ms : UINT64_MAX;

@@ -64,5 +64,7 @@ struct lvs_probe *lvs_probes_ended(struct lvs_probes *p, uint64_t id, bool ok, c
 	uint64_t wall_ms);
 /* When lvs_probes_next() has something to give; UINT64_MAX = never. */
 uint64_t lvs_probes_deadline(const struct lvs_probes *p);
+/* After at_ms of waiting probes has changed. */
+void lvs_probes_reorder(struct lvs_probes *p);
 
 #endif

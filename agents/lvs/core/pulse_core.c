@@ -23,6 +23,7 @@
 #define LVSD_NOT_RUNNING 3
 #define FAILED_CHECKS 3 /* in a row: a busy lvsd may miss one */
 #define LVSD_NO_LINK "has no link" /* in the words of "lvsd --check" */
+#define LVSD_WARNING "lvsd: warning: "
 #define LVSD_NOT_STOPPED "lvsd cannot be stopped; run \"lvsd --stop\" and look at its log"
 #define FOS_NOT_STOPPED "the services cannot be stopped; run \"fos --stop\" and look at its log"
 
@@ -49,10 +50,13 @@ struct pulse {
 	struct clu_out *out; /* of this step */
 	uint64_t now_ms;
 	enum pulse_state state;
-	enum pulse_health links;
+	enum pulse_health links; /* by monitor_links */
+	struct pulse_findings found;
+	uint64_t cut_off_until_ms;
 	bool shutting_down, reload_due;
 	bool failed; /* the service has failed here, and its stop has not ended yet */
 	bool stop_failed;
+	char warning[256]; /* of the last good check */
 	char failure[256]; /* what the last failed start or check said */
 	bool serving; /* active_cmd is due or ran last, not inactive_cmd */
 	bool told_serving; /* active_cmd ran last */
@@ -63,13 +67,14 @@ struct pulse {
 	uint64_t next_job_ms; /* of the next check, or attempt to stop */
 	uint64_t unable_until_ms, no_failback_until_ms;
 	uint64_t yield_ms; /* 0, or when to leave the service to a partner that stands by */
+	uint64_t outranked_ms; /* when yield_ms was set */
 
 	struct pulse_heartbeat sent, partner;
 	uint64_t claim_sequence; /* of the first heartbeat that carries the claim */
 	uint64_t sent_ms, next_send_ms;
 	uint64_t sequence_floor; /* a new partner proves that it is no replay by echoing a later heartbeat */
 	bool partner_alive;
-	bool both_active; /* neighbours may have learnt the partner's hardware address */
+	bool announce_due; /* neighbours may have learnt the partner's hardware address, or this router was cut off */
 	bool files_differ;
 	uint64_t heard_ms, channel_heard_ms[PULSE_CHANNELS];
 	time_t wall_s, heard_wall_s; /* time of day, for people: now, and at the last heartbeat (0: none yet) */
@@ -102,12 +107,51 @@ static bool has_failed(const struct pulse *p)
 
 static enum pulse_health health(const struct pulse *p)
 {
-	return p->shutting_down || has_failed(p) ? PULSE_UNABLE : p->links;
+	if (p->shutting_down || has_failed(p) || p->found.no_link[0])
+		return PULSE_UNABLE;
+	return p->found.isolated && p->links == PULSE_HEALTHY ? PULSE_DEGRADED : p->links;
+}
+
+static bool has_lost_a_network(const struct pulse_findings *f)
+{
+	return f->no_link[0] || f->isolated || f->reach.lost_networks;
+}
+
+static struct pulse_fitness fitness(const struct pulse *p)
+{
+	bool was_cut_off = has_lost_a_network(&p->found) || p->now_ms < p->cut_off_until_ms;
+
+	return (struct pulse_fitness){ health(p), p->found.reach, was_cut_off };
+}
+
+/* Above 0: this router is the fitter one. */
+static int compare_with_partner(const struct pulse *p)
+{
+	struct pulse_fitness own = fitness(p);
+	bool both_serve = p->state == PULSE_ACTIVE && p->partner.state == PULSE_ACTIVE;
+
+	return (both_serve ? pulse_fitness_compare_active : pulse_fitness_compare)(&own, &p->partner.fitness);
 }
 
 static bool outranks_partner(const struct pulse *p)
 {
-	return health(p) != p->partner.health ? health(p) > p->partner.health : p->setup.primary;
+	int order = compare_with_partner(p);
+
+	return order ? order > 0 : p->setup.primary;
+}
+
+/* Well before deadtime, so that the addresses are free when the partner starts. */
+static uint64_t heartbeat_overdue_ms(const struct pulse *p)
+{
+	uint64_t half = p->setup.pair.deadtime_ms / 2, late = p->setup.pair.keepalive_ms * 5 / 4;
+
+	return p->heard_ms + (half > late ? half : late);
+}
+
+/* An isolated router cannot learn whether its partner is fitter, and must assume it. */
+static bool is_cut_off(const struct pulse *p)
+{
+	return p->found.isolated && (!p->partner_alive || p->now_ms >= heartbeat_overdue_ms(p));
 }
 
 static bool partner_is(const struct pulse *p, enum pulse_state state)
@@ -170,11 +214,13 @@ static void move(struct pulse *p, enum pulse_state to, const char *why)
 	p->yield_ms = 0;
 	p->failed_checks = 0;
 	p->next_job_ms = p->now_ms + (p->announcements_due ? ANNOUNCE_MS : CHECK_MS);
-	if (to == PULSE_STARTING || to == PULSE_STOPPING) {
-		p->serving = to == PULSE_STARTING;
+	p->warning[0] = '\0';
+	if (to == PULSE_ACTIVE || to == PULSE_STOPPING) {
+		p->serving = to == PULSE_ACTIVE;
 		run_command_if_due(p);
-		run_lvsd(p, p->serving ? JOB_START : JOB_STOP);
 	}
+	if (to == PULSE_STARTING || to == PULSE_STOPPING)
+		run_lvsd(p, to == PULSE_STARTING ? JOB_START : JOB_STOP);
 	if (to == PULSE_STANDBY && !p->shutting_down && !p->setup.alone && !p->setup.fos)
 		run_lvsd(p, JOB_STANDBY);
 }
@@ -199,7 +245,7 @@ static void on_probed(struct pulse *p, int code)
 
 static void on_checked(struct pulse *p, int code, bool link_lost)
 {
-	bool partner_could = partner_is(p, PULSE_STANDBY) && p->partner.health != PULSE_UNABLE;
+	bool partner_could = partner_is(p, PULSE_STANDBY) && p->partner.fitness.health != PULSE_UNABLE;
 
 	p->next_job_ms = p->now_ms + CHECK_MS;
 	p->failed_checks = code ? p->failed_checks + 1 : 0;
@@ -232,6 +278,13 @@ static void keep_failure(struct pulse *p, enum job job, const struct clu_child_e
 		last_line ? last_line + 1 : text);
 }
 
+static void keep_warning(struct pulse *p, const char *output)
+{
+	const char *found = strstr(output, LVSD_WARNING), *text = found ? found + strlen(LVSD_WARNING) : "";
+
+	snprintf(p->warning, sizeof(p->warning), "%.*s", (int)strcspn(text, "\n"), text);
+}
+
 static void on_child(struct pulse *p, const struct clu_child_end *e)
 {
 	enum job job = (enum job)(e->id & 0xff);
@@ -249,6 +302,8 @@ static void on_child(struct pulse *p, const struct clu_child_end *e)
 	p->child = 0;
 	if (code && (job == JOB_START || job == JOB_CHECK))
 		keep_failure(p, job, e);
+	if (!code && job == JOB_CHECK)
+		keep_warning(p, e->tail);
 	if (job == JOB_CHECK) {
 		on_checked(p, code, code > 0 && strstr(e->tail, LVSD_NO_LINK));
 	} else if (job == JOB_START && code) {
@@ -272,7 +327,7 @@ static void send_heartbeat(struct pulse *p, const struct pulse_heartbeat *echo)
 {
 	struct pulse_heartbeat h = {
 		.state = p->state,
-		.health = health(p),
+		.fitness = fitness(p),
 		.primary = p->setup.primary,
 		.wants_failback = p->setup.pair.failback && p->setup.primary && p->now_ms >= p->no_failback_until_ms,
 		.ending = p->shutting_down,
@@ -299,9 +354,10 @@ static void send_heartbeat(struct pulse *p, const struct pulse_heartbeat *echo)
 
 static void send_if_due(struct pulse *p)
 {
+	struct pulse_fitness own = fitness(p);
 	bool hurry = p->state == PULSE_CLAIMING && p->setup.pair.keepalive_ms > ANSWER_PAUSE_MS;
 
-	if (p->now_ms < p->next_send_ms && p->state == p->sent.state && health(p) == p->sent.health)
+	if (p->now_ms < p->next_send_ms && p->state == p->sent.state && pulse_fitness_equal(&own, &p->sent.fitness))
 		return;
 	p->sent_ms = p->now_ms;
 	p->next_send_ms = p->now_ms + (hurry ? ANSWER_PAUSE_MS : p->setup.pair.keepalive_ms);
@@ -369,15 +425,16 @@ static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 		clu_out_note(p->out, CLU_ERR, "pulse.heartbeat", "partner", "", "conflict",
 			"both routers have the same role; write the same primary and backup into both files", NULL);
 	}
-	if (h.incarnation != p->partner.incarnation || h.piranha != p->partner.piranha || !p->partner_alive)
+	if (h.incarnation != p->partner.incarnation || h.piranha != p->partner.piranha || !p->partner_alive ||
+		!pulse_fitness_equal(&h.fitness, &p->partner.fitness))
 		answer_soon(p);
 	if (h.state == PULSE_CLAIMING)
 		p->next_send_ms = p->now_ms;
 	if (!p->partner_alive || h.state != p->partner.state)
 		clu_out_note(p->out, CLU_NOTICE, "pulse.partner", "partner", p->partner_alive ? state_names[p->partner.state] : "silent",
-			state_names[h.state], "its heartbeat says so", "health=%s", health_names[h.health]);
+			state_names[h.state], "its heartbeat says so", "health=%s", health_names[h.fitness.health]);
 	/* It may have served while it was silent. */
-	p->both_active |= p->state == PULSE_ACTIVE && (h.state == PULSE_ACTIVE || !p->partner_alive);
+	p->announce_due |= p->state == PULSE_ACTIVE && (h.state == PULSE_ACTIVE || !p->partner_alive);
 	p->partner = h;
 	p->setup.force_active &= !p->setup.fos;
 	p->partner_alive = true;
@@ -391,7 +448,7 @@ static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 
 static const char *why_start(const struct pulse *p)
 {
-	if (health(p) == PULSE_UNABLE)
+	if (health(p) == PULSE_UNABLE || (is_cut_off(p) && !p->setup.force_active))
 		return NULL;
 	/* fos waits for one keepalive, in which a partner that serves answers. */
 	if (p->setup.force_active &&
@@ -432,27 +489,58 @@ static void decide_inactive(struct pulse *p)
 	}
 }
 
+static const char *why_fitter(const struct pulse *p)
+{
+	if (p->found.no_link[0])
+		return "local link failure";
+	if (p->found.isolated || p->found.reach.lost_networks > p->partner.fitness.reach.lost_networks)
+		return "nothing answers on the public network";
+	return p->links == PULSE_HEALTHY ? "the partner reaches more real servers" : "private link failure";
+}
+
+/* How long a partner that stands by must stay the better one. */
+static uint64_t steady_ms(const struct pulse *p, bool fitter)
+{
+	uint64_t half = p->setup.pair.deadtime_ms / 2;
+
+	/* Failback waits until the primary has received the connections. */
+	if (!fitter)
+		return p->setup.pair.deadtime_ms;
+	/* Both routers notice a dead server, but not in the same round. */
+	return p->found.no_link[0] || p->links != PULSE_HEALTHY || half < YIELD_MS ? YIELD_MS : half;
+}
+
+static const char *why_yield(struct pulse *p)
+{
+	bool standing_by = partner_is(p, PULSE_STANDBY), fitter = standing_by && compare_with_partner(p) < 0;
+
+	if (!fitter && !(standing_by && p->partner.wants_failback && health(p) != PULSE_UNABLE && !outranks_partner(p))) {
+		p->yield_ms = 0;
+		return NULL;
+	}
+	if (!p->yield_ms || p->now_ms + steady_ms(p, fitter) < p->yield_ms) {
+		p->outranked_ms = p->now_ms;
+		p->yield_ms = p->now_ms + steady_ms(p, fitter);
+	}
+	/* An older heartbeat does not tell whether the same fault has hit the partner. */
+	if (p->now_ms < p->yield_ms || p->heard_ms < p->outranked_ms)
+		return NULL;
+	return fitter ? why_fitter(p) : "failback to the primary";
+}
+
 static const char *why_stop(struct pulse *p)
 {
-	bool standing_by = partner_is(p, PULSE_STANDBY), healthier = standing_by && p->partner.health > health(p);
 	bool piranha_wins = !p->setup.primary || p->partner.takes_control;
 
 	if (p->shutting_down)
 		return "pulse ends";
-	if (health(p) == PULSE_UNABLE)
+	if (p->links == PULSE_UNABLE)
 		return "local link failure";
+	if (is_cut_off(p) && p->now_ms >= heartbeat_overdue_ms(p))
+		return why_fitter(p);
 	if (partner_is(p, PULSE_ACTIVE) && (p->partner.piranha ? piranha_wins : !outranks_partner(p)))
 		return "partner active";
-	if (!healthier && !(standing_by && p->partner.wants_failback && !outranks_partner(p))) {
-		p->yield_ms = 0;
-		return NULL;
-	}
-	/* Failback waits until the primary has been steady for deadtime, and has received the connections. */
-	if (!p->yield_ms)
-		p->yield_ms = p->now_ms + (healthier ? YIELD_MS : p->setup.pair.deadtime_ms);
-	if (p->now_ms < p->yield_ms)
-		return NULL;
-	return healthier ? "private link failure" : "failback to the primary";
+	return why_yield(p);
 }
 
 static void decide_active(struct pulse *p)
@@ -465,8 +553,8 @@ static void decide_active(struct pulse *p)
 	} else if (p->reload_due) {
 		p->reload_due = false;
 		run_lvsd(p, JOB_RELOAD);
-	} else if (p->both_active && !partner_is(p, PULSE_ACTIVE)) {
-		p->both_active = false;
+	} else if (p->announce_due && !partner_is(p, PULSE_ACTIVE)) {
+		p->announce_due = false;
 		run_lvsd(p, JOB_ANNOUNCE);
 	} else if (p->now_ms >= p->next_job_ms && p->announcements_due) {
 		p->next_job_ms = p->now_ms + ANNOUNCE_MS;
@@ -498,6 +586,38 @@ static void decide(struct pulse *p)
 	}
 }
 
+static void note_findings(struct pulse *p, const struct pulse_findings *f)
+{
+	const struct pulse_findings *old = &p->found;
+
+	if (strcmp(f->no_link, old->no_link))
+		clu_out_note(p->out, f->no_link[0] ? CLU_WARNING : CLU_NOTICE, "pulse.link",
+			f->no_link[0] ? f->no_link : old->no_link, "", f->no_link[0] ? "down" : "up",
+			f->no_link[0] ? "a device of a floating address has no link; check cable and switch" : "the link is back", NULL);
+	if (f->reach.plan && f->reach.lost_networks != old->reach.lost_networks)
+		clu_out_note(p->out, f->reach.lost_networks ? CLU_WARNING : CLU_NOTICE, "pulse.network", "public network", "",
+			f->reach.lost_networks ? "silent" : "answers",
+			f->reach.lost_networks ? "no gateway or neighbour answers; check the switch port and its VLAN"
+					       : "a gateway or neighbour answers again",
+			"silent=%u", f->reach.lost_networks);
+}
+
+static void on_findings(struct pulse *p, const struct pulse_findings *f)
+{
+	bool recovered = has_lost_a_network(&p->found) && !has_lost_a_network(f);
+	bool servers_are_back = p->found.reach.plan && !p->found.reach.servers && f->reach.servers;
+
+	note_findings(p, f);
+	/* lvsd then discards what its checks have seen meanwhile. */
+	p->announce_due |= (p->state == PULSE_ACTIVE || p->state == PULSE_STARTING) && (recovered || servers_are_back);
+	if (recovered)
+		p->cut_off_until_ms = p->now_ms + p->setup.pair.deadtime_ms;
+	/* What was not heard in isolation says nothing of the partner. */
+	if (!p->partner_alive && f->isolated != p->found.isolated)
+		p->heard_ms = p->now_ms;
+	p->found = *f;
+}
+
 static void on_device(struct pulse *p, const struct clu_device *d)
 {
 	if (d->what == PULSE_DEVICE_HEARTBEAT) {
@@ -509,6 +629,10 @@ static void on_device(struct pulse *p, const struct clu_device *d)
 		/* What was not heard without a link says nothing of the partner. */
 		if (!p->partner_alive)
 			p->heard_ms = p->now_ms;
+	} else if (d->what == PULSE_DEVICE_FINDINGS) {
+		struct pulse_findings found;
+
+		on_findings(p, memcpy(&found, d->data, sizeof(found)));
 	} else if (d->what == PULSE_DEVICE_DIGEST) {
 		p->digest = d->id;
 	} else if (d->what == PULSE_DEVICE_RELOAD) {
@@ -554,7 +678,7 @@ static uint64_t deadline(const void *core)
 	const struct pulse *p = core;
 	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING || p->state == PULSE_PROBING || p->setup.fos;
 	const uint64_t times[] = { p->setup.alone ? 0 : p->next_send_ms, p->heard_ms + p->setup.pair.deadtime_ms, p->yield_ms,
-		p->unable_until_ms, has_jobs ? p->next_job_ms : 0 };
+		p->unable_until_ms, has_jobs ? p->next_job_ms : 0, p->found.isolated ? heartbeat_overdue_ms(p) : 0 };
 	uint64_t first = CLU_NEVER;
 
 	/* A time that has passed waits for the child that runs. */
@@ -565,17 +689,34 @@ static uint64_t deadline(const void *core)
 	return first;
 }
 
+static void put_reach(const char *label, const struct pulse_reach *reach, struct clu_buf *ret)
+{
+	if (reach->plan)
+		clu_buf_printf(ret, "%s: real servers %u, silent public networks %u\n", label, reach->servers, reach->lost_networks);
+}
+
 static void dump(const void *core, struct clu_buf *ret)
 {
 	static const char *const channels[PULSE_CHANNELS] = { "public", "private" };
 	const struct pulse *p = core;
+	/* A warning is no reason to move: the partner would have to start with the same file. */
+	enum pulse_health shown = p->warning[0] && health(p) == PULSE_HEALTHY ? PULSE_DEGRADED : health(p);
 	char when[32];
 	struct tm tm;
 
 	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", state_names[p->state],
-		health_names[health(p)]);
+		health_names[shown]);
 	if (has_failed(p))
 		clu_buf_printf(ret, "failure: %s\n", p->failure);
+	else if (p->found.no_link[0])
+		clu_buf_printf(ret, "failure: device %s has no link\n", p->found.no_link);
+	else if (p->found.isolated)
+		clu_buf_str(ret, "failure: no gateway or neighbour answers on the public network\n");
+	if (p->warning[0])
+		clu_buf_printf(ret, "warning: %s\n", p->warning);
+	put_reach("reach", &p->found.reach, ret);
+	if (p->partner_alive)
+		put_reach("partner's reach", &p->partner.fitness.reach, ret);
 	if (p->stop_failed)
 		clu_buf_str(ret, "stop: has failed and is repeated; the partner cannot take over; the log says why\n");
 	if (p->heard_wall_s && gmtime_r(&p->heard_wall_s, &tm) && strftime(when, sizeof(when), "%FT%TZ", &tm))
@@ -585,7 +726,7 @@ static void dump(const void *core, struct clu_buf *ret)
 		return;
 	}
 	clu_buf_printf(ret, "partner: %s, %s\nheard on:", state_names[p->partner.state],
-		p->partner.piranha ? "Piranha" : health_names[p->partner.health]);
+		p->partner.piranha ? "Piranha" : health_names[p->partner.fitness.health]);
 	for (unsigned i = 0; i < PULSE_CHANNELS; i++) {
 		if (p->channel_heard_ms[i] && p->now_ms < p->channel_heard_ms[i] + p->setup.pair.deadtime_ms)
 			clu_buf_printf(ret, " %s", channels[i]);

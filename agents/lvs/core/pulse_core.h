@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Which router of a pair runs lvsd, or fos. Both send heartbeats with their state and health.
+ * Which router of a pair runs lvsd, or fos. Both send heartbeats with their state and fitness.
  *
  *   state      next       when
  *   PROBING    ACTIVE     an lvsd serves already (pulse was restarted)
@@ -12,18 +12,19 @@
  *              STANDBY    it no longer stands by, or ranks higher
  *   STARTING   ACTIVE     lvsd has started
  *              STOPPING   it has failed; the router is UNABLE for a while
- *   ACTIVE     STOPPING   UNABLE; or the partner is ACTIVE and ranks higher; or it stands by and is healthier; or failback
+ *   ACTIVE     STOPPING   the partner is ACTIVE and ranks higher; or it stands by and stays fitter; or failback;
+ *                         or this router is isolated and a heartbeat is overdue; or monitor_links finds no public link
  *              STARTING   lvsd has failed its check; fos: STOPPING, if the partner can serve
  *   STOPPING   STANDBY    lvsd has stopped; a stop that fails is repeated
  *
- * The healthier router ranks higher; of two equally healthy ones, the primary.
+ * The fitter router ranks higher (pulse_fitness.h); of two equally fit ones, the primary.
  * Heartbeats may cross, so each router may believe that it ranks higher. The claim lets only one of them start.
  */
 #ifndef PULSE_CORE_H
 #define PULSE_CORE_H
 
 #include "clu_core.h"
-#include "lvs_conf.h"
+#include "pulse_fitness.h"
 
 enum pulse_state { PULSE_STANDBY,
 	PULSE_PROBING,
@@ -32,17 +33,13 @@ enum pulse_state { PULSE_STANDBY,
 	PULSE_STOPPING,
 	PULSE_CLAIMING,
 	PULSE_NSTATES };
-/* DEGRADED: the private link is down. That also happens when the partner at the other end of a cable loses its power. */
-enum pulse_health { PULSE_UNABLE,
-	PULSE_DEGRADED,
-	PULSE_HEALTHY,
-	PULSE_NHEALTHS };
 
 enum pulse_device {
 	PULSE_DEVICE_HEARTBEAT, /* action: send on every channel; event: came from the partner on channel `id`, MAC verified */
 	PULSE_DEVICE_LINKS, /* event: `result` is the enum pulse_health that the links allow */
 	PULSE_DEVICE_DIGEST, /* event: `id` is the digest of lvs.cf */
 	PULSE_DEVICE_RELOAD, /* event: SIGHUP */
+	PULSE_DEVICE_FINDINGS, /* event: `data` is a struct pulse_findings */
 };
 
 #define PULSE_FOS_RUNS_HERE 4 /* exit code of "fos --standby" */
@@ -50,7 +47,7 @@ enum pulse_device {
 
 struct pulse_heartbeat {
 	enum pulse_state state;
-	enum pulse_health health;
+	struct pulse_fitness fitness;
 	bool primary;
 	bool wants_failback;
 	bool ending; /* this incarnation will start nothing any more */

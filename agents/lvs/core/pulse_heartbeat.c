@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The bytes of a heartbeat: "HWP1", state, health, flags, a spare byte, five numbers of 64 bits. Bytes behind are ignored. */
+/*
+ * The bytes of a heartbeat: "HWP1", state, health, flags, a spare byte, five numbers of 64 bits. Then the router's reach, which
+ * older releases neither send nor read. Bytes behind are ignored.
+ */
 #include "config.h"
 
 #include "pulse_core.h"
 
 #include <endian.h>
 #include <errno.h>
+#include <stddef.h>
 #include <string.h>
 
 #define MAGIC "HWP1"
@@ -24,6 +28,8 @@ struct wire {
 	char magic[4];
 	uint8_t state, health, flags, spare;
 	uint64_t incarnation, sequence, echo_incarnation, echo_sequence, digest;
+	uint32_t plan;
+	uint8_t lost_networks, servers, was_cut_off, spare2;
 };
 
 void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
@@ -32,11 +38,13 @@ void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
 		{ PIRANHA_RUNNING, PIRANHA_STOPPED },
 		{ PIRANHA_FOS_RUNNING, PIRANHA_FOS_STOPPED },
 	};
+	const struct pulse_reach *reach = &h->fitness.reach;
 	uint32_t word = words[h->fos][h->state == PULSE_STANDBY];
 	uint8_t flags = (h->primary ? FLAG_PRIMARY : 0) | (h->wants_failback ? FLAG_FAILBACK : 0) |
 			(h->ending ? FLAG_ENDING : 0) | (h->fos ? FLAG_FOS : 0);
-	struct wire w = { MAGIC, (uint8_t)h->state, (uint8_t)h->health, flags, 0, htobe64(h->incarnation),
-		htobe64(h->sequence), htobe64(h->echo_incarnation), htobe64(h->echo_sequence), htobe64(h->digest) };
+	struct wire w = { MAGIC, (uint8_t)h->state, (uint8_t)h->fitness.health, flags, 0, htobe64(h->incarnation),
+		htobe64(h->sequence), htobe64(h->echo_incarnation), htobe64(h->echo_sequence), htobe64(h->digest),
+		htobe32(reach->plan), reach->lost_networks, reach->servers, h->fitness.was_cut_off, 0 };
 
 	if (h->piranha)
 		clu_buf_append(ret, &word, sizeof(word));
@@ -59,25 +67,25 @@ static int read_piranha(const void *data, struct pulse_heartbeat *ret)
 		.fos = fos,
 		.takes_control = word == PIRANHA_FOS_TAKES_CONTROL,
 		.state = stopped ? PULSE_STANDBY : PULSE_ACTIVE,
-		.health = stopped ? PULSE_UNABLE : PULSE_HEALTHY,
+		.fitness.health = stopped ? PULSE_UNABLE : PULSE_HEALTHY,
 	};
 	return 0;
 }
 
 int pulse_heartbeat_read(const void *data, size_t len, struct pulse_heartbeat *ret)
 {
-	struct wire w;
+	struct wire w = { .plan = 0 };
 
 	if (len == sizeof(uint32_t))
 		return read_piranha(data, ret);
-	if (len < sizeof(w))
+	if (len < offsetof(struct wire, plan))
 		return -EBADMSG;
-	memcpy(&w, data, sizeof(w));
+	memcpy(&w, data, len < sizeof(w) ? offsetof(struct wire, plan) : sizeof(w));
 	if (memcmp(w.magic, MAGIC, sizeof(w.magic)) || w.state >= PULSE_NSTATES || w.health >= PULSE_NHEALTHS)
 		return -EBADMSG;
 	*ret = (struct pulse_heartbeat){
 		.state = w.state,
-		.health = w.health,
+		.fitness = { w.health, { be32toh(w.plan), w.lost_networks, w.servers }, w.was_cut_off },
 		.primary = w.flags & FLAG_PRIMARY,
 		.wants_failback = w.flags & FLAG_FAILBACK,
 		.ending = w.flags & FLAG_ENDING,

@@ -118,6 +118,8 @@ static int do_check(const struct lvsd_opts *o, bool quiet)
 	if (!ok && !quiet)
 		fprintf(stderr, "lvsd: \"%s\" runs, but: %s; restart it to put things right\n", o->name,
 			json_string_value(json_object_get(said, "why")));
+	else if (!quiet && json_is_string(json_object_get(said, "warning")))
+		fprintf(stderr, "lvsd: warning: %s\n", json_string_value(json_object_get(said, "warning")));
 	json_decref(said);
 	return ok ? LVSD_OK : LVSD_FAILED;
 }

@@ -112,6 +112,8 @@ void lvsd_watch_end(struct lvsd *l);
  * counts. 0, or negative errno with why: the table is not right.
  */
 int lvsd_audit(struct lvsd *l, struct lvs_table *ret, struct clu_buf *why);
+/* The router may have been cut off: announces its addresses, and checks failed servers anew. */
+void lvsd_reconnected(struct lvsd *l);
 /* Are the addresses on devices with a carrier? 0 or negative errno with why. */
 int lvsd_watch_links(struct lvsd *l, struct clu_buf *why);
 

@@ -49,6 +49,8 @@ static json_t *verify(struct lvsd *l)
 	if (r >= 0)
 		r = lvsd_watch_links(l, &why);
 	root = verdict(r, clu_buf_text(&why));
+	if (l->reload_error)
+		json_object_set_new(root, "warning", json_string("the last reload was refused; \"lvsd --status\" says why"));
 	clu_buf_free(&why);
 	return root;
 }
@@ -119,7 +121,7 @@ static json_t *answer(struct lvsd *l, const char *name, json_t *request)
 	if (!strcmp(name, "verify"))
 		return verify(l);
 	if (!strcmp(name, "announce")) {
-		lvsd_addrs_announce(l->addrs);
+		lvsd_reconnected(l);
 		return verdict(0, "");
 	}
 	if (!strcmp(name, "file"))

@@ -80,6 +80,12 @@ static void begin_sentinel(struct lvsd *l)
 	clu_buf_free(&text);
 }
 
+void lvsd_reconnected(struct lvsd *l)
+{
+	lvsd_addrs_announce(l->addrs);
+	(void)lvsd_feed(l, &(struct lvs_event){ .type = LVS_EV_RECONNECTED }, NULL);
+}
+
 int lvsd_watch_links(struct lvsd *l, struct clu_buf *why)
 {
 	size_t before = why->len;
@@ -89,7 +95,7 @@ int lvsd_watch_links(struct lvsd *l, struct clu_buf *why)
 		clu_log(CLU_ERR, "%s", clu_buf_text(why) + before);
 	if (r >= 0 && l->link_lost) {
 		clu_log(CLU_NOTICE, "all addresses are on devices with a link again");
-		lvsd_addrs_announce(l->addrs);
+		lvsd_reconnected(l);
 	}
 	if (l->link_lost != (r < 0))
 		lvsd_changed(l);

@@ -18,6 +18,7 @@
 #include "clu_log.h"
 #include "lvs_parse.h"
 #include "pulse_leftovers.h"
+#include "pulse_neigh.h"
 
 #define LINKS_MS 200
 #define DIGEST_TICKS 10
@@ -33,24 +34,15 @@ struct net {
 	qb_loop_timer_handle timer;
 	qb_loop_signal_handle hangup;
 	unsigned ticks;
+	uint64_t digest;
+	struct pulse_neigh *neigh; /* of a pair that runs lvsd */
 };
-
-static struct lvs_addr addr_of(const struct sockaddr *sa)
-{
-	struct lvs_addr a = { .family = sa ? sa->sa_family : AF_UNSPEC };
-
-	if (a.family == AF_INET)
-		memcpy(a.a, &((const struct sockaddr_in *)(const void *)sa)->sin_addr, 4);
-	else if (a.family == AF_INET6)
-		memcpy(a.a, &((const struct sockaddr_in6 *)(const void *)sa)->sin6_addr, 16);
-	return a;
-}
 
 /* The flags of the device that has the address; 0: none has it. */
 static unsigned flags_of(const struct ifaddrs *all, const struct lvs_addr *a)
 {
 	for (; all; all = all->ifa_next) {
-		struct lvs_addr its = addr_of(all->ifa_addr);
+		struct lvs_addr its = lvs_addr_of(all->ifa_addr);
 
 		if (a->family != AF_UNSPEC && !lvs_addr_cmp(&its, a))
 			return all->ifa_flags | IFF_DEBUG; /* never 0 */
@@ -71,7 +63,7 @@ static int resolve(const char *file, const char *key, const char *host, struct l
 			clu_buf_printf(why, "%s: %s = %s: %s; write an address\n", file, key, host, gai_strerror(r));
 			return -ENXIO;
 		}
-		*ret = addr_of(found->ai_addr);
+		*ret = lvs_addr_of(found->ai_addr);
 		freeaddrinfo(found);
 	}
 	if (lvs_addr_is_any(ret))
@@ -153,6 +145,26 @@ static void tell_links(struct net *n)
 	tell(n, PULSE_DEVICE_LINKS, 0, health);
 }
 
+static void tell_findings(void *ctx, const struct pulse_findings *f)
+{
+	struct net *n = ctx;
+
+	clu_shell_device_said(n->shell, &(struct clu_device){ .what = PULSE_DEVICE_FINDINGS, .data = f, .len = sizeof(*f) });
+}
+
+/* A faulty file leaves the survey as it is; lvsd reports the fault. */
+static void follow_file(struct net *n, const struct clu_buf *text)
+{
+	struct clu_buf ignored = CLU_BUF_INIT;
+	struct lvs_conf *conf;
+
+	if (lvs_conf_parse(n->setup->core.file, clu_buf_text(text), text->len, false, &conf, &ignored, &ignored) == 0) {
+		conf->pair = n->setup->core.pair;
+		pulse_neigh_configure(n->neigh, conf);
+	}
+	clu_buf_free(&ignored);
+}
+
 /* FNV-1a; a file that cannot be read counts as empty, and so differs. */
 static void tell_digest(struct net *n)
 {
@@ -162,6 +174,9 @@ static void tell_digest(struct net *n)
 	(void)lvs_conf_read_file(n->setup->core.file, &text, &errs);
 	for (size_t i = 0; i < text.len; i++)
 		digest = (digest ^ (uint8_t)text.data[i]) * 0x100000001b3u;
+	if (n->neigh && digest != n->digest)
+		follow_file(n, &text);
+	n->digest = digest;
 	clu_buf_free(&text);
 	clu_buf_free(&errs);
 	tell(n, PULSE_DEVICE_DIGEST, digest, 0);
@@ -193,7 +208,7 @@ static int32_t on_heartbeats(int32_t fd, int32_t revents, void *data)
 		struct sockaddr_storage from = { .ss_family = AF_UNSPEC };
 		socklen_t from_len = sizeof(from);
 		ssize_t len = recvfrom(fd, bytes, sizeof(bytes), 0, (struct sockaddr *)&from, &from_len);
-		struct lvs_addr sender = addr_of((struct sockaddr *)&from);
+		struct lvs_addr sender = lvs_addr_of((struct sockaddr *)&from);
 		unsigned channel = fd != n->fds[0];
 
 		if (len < 0)
@@ -239,6 +254,7 @@ static void net_close(void *device)
 	}
 	if (n->timer)
 		(void)qb_loop_timer_del(n->loop, n->timer);
+	pulse_neigh_free(n->neigh);
 	free(n);
 }
 
@@ -277,6 +293,11 @@ static void *net_open(struct clu_shell *shell, void *loop, void *opt_ctx, const 
 	/* After the bind, which fails while Piranha's pulse still serves. */
 	if (pulse_leftovers_remove(n->setup, fault, sizeof(fault)) < 0) {
 		*why = fault;
+		net_close(n);
+		return NULL;
+	}
+	if (n->setup->n_channels && !n->setup->core.fos &&
+		!(n->neigh = pulse_neigh_new(loop, &n->setup->own[0], &n->setup->partner[0], tell_findings, n))) {
 		net_close(n);
 		return NULL;
 	}

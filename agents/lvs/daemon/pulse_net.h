@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* pulse's device for lib/shell: the heartbeat sockets, the links that carry them, the digest of lvs.cf, and SIGHUP. */
+/* pulse's device for lib/shell: the heartbeat sockets, the links, the survey, the digest of lvs.cf, and SIGHUP. */
 #ifndef PULSE_NET_H
 #define PULSE_NET_H
 

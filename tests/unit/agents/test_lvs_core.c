@@ -76,6 +76,23 @@ static void test_returns_after_reentry_with_a_ramp(void **state)
 	assert_int_equal(lw_weight(w, "10.1.0.1"), 96);
 }
 
+static void test_reconnected_router_discards_failures_only_if_no_server_is_up(void **state)
+{
+	struct world *w = *state;
+
+	lw_configure(w, TWO("1", "1", ""));
+	lw_check_ends(w, "10.1.0.1", false);
+	lw_check_ends(w, "10.1.0.2", true);
+	lw_step(w, (struct lvs_event){ .type = LVS_EV_RECONNECTED });
+	lw_next_round(w);
+	lw_check_ends(w, "10.1.0.1", true);
+	assert_int_equal(lw_weight(w, "10.1.0.1"), -1);
+	lw_check_ends(w, "10.1.0.2", false);
+	lw_step(w, (struct lvs_event){ .type = LVS_EV_RECONNECTED });
+	lw_check_ends(w, "10.1.0.2", true);
+	assert_int_equal(lw_weight(w, "10.1.0.2"), 1);
+}
+
 static void test_a_failure_starts_the_count_anew(void **state)
 {
 	struct world *w = *state;
@@ -257,6 +274,7 @@ int main(void)
 		T(test_first_good_check_keeps_the_weight),
 		T(test_one_failure_takes_out),
 		T(test_returns_after_reentry_with_a_ramp),
+		T(test_reconnected_router_discards_failures_only_if_no_server_is_up),
 		T(test_a_failure_starts_the_count_anew),
 		T(test_quiesced_server_stays_with_weight_zero),
 		T(test_sorry_server_only_while_none_serves),

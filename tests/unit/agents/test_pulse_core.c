@@ -268,6 +268,102 @@ static void test_files_that_differ(void **state)
 	end(&w);
 }
 
+static void test_active_cmd_does_not_run_for_a_start_that_fails(void **state)
+{
+	struct sim_pair w;
+
+	sim_pair_init(&w, 14, 0);
+	strcpy(w.setup.pair.active_cmd, "true");
+	w.r[1].broken = true;
+	sim_pair_start(&w, 1);
+	sim_pair_pass(&w, 5000);
+	assert_true(w.r[1].starts > 1);
+	assert_int_equal(w.r[1].active_cmds, 0);
+	w.r[1].broken = false;
+	sim_pair_pass(&w, 3000);
+	assert_int_equal(w.r[1].active_cmds, 1);
+	end(&w);
+}
+
+static void test_fault_of_both_routers_moves_nothing(void **state)
+{
+	struct sim_pair w;
+
+	begin(&w, 15, SIM_PAIR_NETWORK);
+	for (unsigned i = 0; i < 4; i++) {
+		w.r[0].ports[i % 2] = w.r[1].ports[i % 2] = i < 2 ? SIM_PORT_DEAD : SIM_PORT_UNPLUGGED;
+		sim_pair_pass(&w, 5000);
+		w.r[0].ports[i % 2] = w.r[1].ports[i % 2] = SIM_PORT_WORKS;
+		sim_pair_pass(&w, 2000);
+		assert_true(sim_pair_served(&w));
+		assert_int_equal(w.r[0].starts + w.r[1].starts, 1);
+	}
+	end(&w);
+}
+
+static void test_heartbeats_of_an_older_release_still_tell_the_health(void **state)
+{
+	struct sim_pair w;
+
+	begin(&w, 16, SIM_PAIR_NETWORK | SIM_PAIR_KEY);
+	w.short_heartbeats = true;
+	sim_pair_pass(&w, 3000);
+	assert_true(status_has(&w, 0, "partner: standby, healthy") && !status_has(&w, 0, "partner's reach"));
+	w.r[0].ports[0] = SIM_PORT_DEAD;
+	assert_int_equal(sim_pair_pass(&w, 2000), 0);
+	assert_serves(w, 1);
+	end(&w);
+}
+
+static void test_of_two_active_routers_the_one_that_was_cut_off_stops(void **state)
+{
+	struct sim_pair w;
+	struct pulse_findings found = { .reach = { .plan = 1 } };
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { .what = PULSE_DEVICE_FINDINGS, .data = &found } };
+
+	begin(&w, 17, 0);
+	sim_pair_feed(&w, 1, ev);
+	w.cut[0] = w.cut[1] = true;
+	found.reach.lost_networks = 1;
+	sim_pair_feed(&w, 0, ev);
+	assert_true(sim_pair_pass(&w, 3000) > 0);
+	found.reach.lost_networks = 0;
+	sim_pair_feed(&w, 0, ev);
+	w.cut[0] = w.cut[1] = false;
+	sim_pair_pass(&w, 3000);
+	assert_serves(w, 1);
+	assert_int_equal(w.r[1].starts, 1);
+	end(&w);
+}
+
+static struct pulse_findings after_rounds(struct pulse_survey *s, unsigned rounds)
+{
+	while (--rounds)
+		(void)pulse_survey_round(s, "");
+	return pulse_survey_round(s, "");
+}
+
+static void test_silence_isolates_only_where_another_host_than_the_partner_should_answer(void **state)
+{
+	static const uint8_t macs[2][PULSE_MAC_LEN] = { { 2 }, { 4 } };
+	const struct lvs_addr partner = { AF_INET, { 10, 0, 0, 2 } }, other = { AF_INET, { 10, 0, 0, 3 } };
+	struct lvs_virtual web = { .active = true, .vip.dev = "eth0" };
+	struct lvs_conf conf = { .pair.deadtime_ms = 8000, .virtuals = &web, .n_virtuals = 1 };
+	struct pulse_survey s;
+
+	for (unsigned is_stranger = 0; is_stranger < 2; is_stranger++) {
+		pulse_survey_init(&s, &conf, "eth0", &partner);
+		pulse_survey_add(&s, 0, PULSE_HOST_NEIGHBOUR, &other);
+		pulse_survey_answered(&s, 0, &partner, macs[0]);
+		pulse_survey_answered(&s, 0, &other, macs[is_stranger]);
+		assert_false(after_rounds(&s, 3).isolated);
+		assert_int_equal(after_rounds(&s, 1).isolated, is_stranger);
+		assert_false(after_rounds(&s, 60).isolated);
+	}
+	pulse_survey_add(&s, 0, PULSE_HOST_GATEWAY, &other);
+	assert_true(after_rounds(&s, 1000).isolated);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -284,6 +380,11 @@ int main(void)
 		cmocka_unit_test(test_failed_service_of_fos_moves_after_its_stop),
 		cmocka_unit_test(test_standby_of_fos_stops_a_stray_service_and_is_not_forced),
 		cmocka_unit_test(test_files_that_differ),
+		cmocka_unit_test(test_active_cmd_does_not_run_for_a_start_that_fails),
+		cmocka_unit_test(test_fault_of_both_routers_moves_nothing),
+		cmocka_unit_test(test_heartbeats_of_an_older_release_still_tell_the_health),
+		cmocka_unit_test(test_of_two_active_routers_the_one_that_was_cut_off_stops),
+		cmocka_unit_test(test_silence_isolates_only_where_another_host_than_the_partner_should_answer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "pulse_fitness.h"
+
+static bool comparable(const struct pulse_fitness *a, const struct pulse_fitness *b)
+{
+	return a->reach.plan && a->reach.plan == b->reach.plan;
+}
+
+int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitness *b)
+{
+	if (a->health != PULSE_UNABLE && b->health != PULSE_UNABLE && comparable(a, b)) {
+		if (a->reach.lost_networks != b->reach.lost_networks)
+			return b->reach.lost_networks - a->reach.lost_networks;
+		if (a->reach.servers != b->reach.servers)
+			return a->reach.servers - b->reach.servers;
+	}
+	return (int)a->health - (int)b->health;
+}
+
+int pulse_fitness_compare_active(const struct pulse_fitness *a, const struct pulse_fitness *b)
+{
+	int order = pulse_fitness_compare(a, b);
+
+	return order || !comparable(a, b) ? order : b->was_cut_off - a->was_cut_off;
+}
+
+bool pulse_fitness_equal(const struct pulse_fitness *a, const struct pulse_fitness *b)
+{
+	return a->health == b->health && a->was_cut_off == b->was_cut_off && a->reach.plan == b->reach.plan &&
+	       a->reach.lost_networks == b->reach.lost_networks && a->reach.servers == b->reach.servers;
+}

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* How well a router can serve, and which of two is the fitter one. Pure. */
+#ifndef PULSE_FITNESS_H
+#define PULSE_FITNESS_H
+
+#include "lvs_conf.h"
+
+/*
+ * DEGRADED: the private link is down, or the router is isolated.
+ * The link also goes down when the partner at the other end of a cable loses its power.
+ */
+enum pulse_health { PULSE_UNABLE,
+	PULSE_DEGRADED,
+	PULSE_HEALTHY,
+	PULSE_NHEALTHS };
+
+/* What answers a router's ARP requests and neighbour solicitations. */
+struct pulse_reach {
+	uint32_t plan; /* hash of what is asked; counts of different plans are not compared. 0: nothing is known */
+	uint8_t lost_networks; /* public networks on which nothing answers */
+	uint8_t servers; /* real servers that answer */
+};
+
+/* What a router finds out about its networks. */
+struct pulse_findings {
+	char no_link[LVS_DEV_MAX]; /* a device of a floating address that is missing or has no carrier; "" = none */
+	bool isolated; /* the partner's silence is this router's own fault, and it cannot serve all clients */
+	struct pulse_reach reach;
+};
+
+/* What a heartbeat tells. Older releases send and compare the health alone. */
+struct pulse_fitness {
+	enum pulse_health health;
+	struct pulse_reach reach;
+	bool was_cut_off; /* now or within the last deadtime */
+};
+
+/* Above 0: a is fitter than b. 0: neither is. */
+int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitness *b);
+/* The same for two routers that both serve: of equally fit ones, the one that clients have reached all along stays. */
+int pulse_fitness_compare_active(const struct pulse_fitness *a, const struct pulse_fitness *b);
+bool pulse_fitness_equal(const struct pulse_fitness *a, const struct pulse_fitness *b);
+
+#endif

@@ -46,9 +46,11 @@ int lvsd_run(const struct lvsd_opts *o, int lock_fd, bool foreground);
 /* Takes away what an lvsd that was killed has left. 0 or negative errno with why. */
 int lvsd_clean(const struct lvsd_opts *o, struct clu_buf *why);
 
+/* lvsd_peers_settings() of the options' file, or with by_cluster of the resource in cluster.conf if there is one. */
+int lvsd_standby_settings(const struct lvsd_opts *o, bool by_cluster, json_t **ret, struct clu_buf *why);
 /*
- * Starts the standby process, unless one runs. settings: lvsd_peers_settings(). stopped_here: the router has just stopped
- * on this machine. 0 or negative errno with why.
+ * Starts the standby process, unless one runs. settings: lvsd_peers_settings(), or NULL. stopped_here: the router has just
+ * stopped on this machine. 0 or negative errno with why.
  */
 int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here, struct clu_buf *why);
 

@@ -71,8 +71,11 @@ static int32_t on_peers(int32_t fd, int32_t revents, void *data)
 {
 	struct lvsd *l = data;
 	struct clu_buf states = CLU_BUF_INIT;
+	bool asked = lvsd_peers_receive(&l->peers, &states) == LVSD_MSG_ASK;
 
-	if (lvsd_peers_receive(&l->peers, &states) == LVSD_MSG_ASK && !l->replay_timer.at_ms)
+	if (asked)
+		l->standby_wall_ms = lvs_wall_ms();
+	if (asked && !l->replay_timer.at_ms)
 		lvsd_timer_set(l, &l->replay_timer, l->replayed_ms + REPLAY_PAUSE_MS, replay);
 	clu_buf_free(&states);
 	return 0;
@@ -119,11 +122,12 @@ static bool same_setting(const json_t *a, const json_t *b, const char *key)
 void lvsd_handover_configure(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *warns)
 {
 	json_t *settings = lvsd_peers_settings(conf), *old = l->peers.settings;
+	bool new_device = lvsd_peers_device_changed(&l->peers);
 
-	if (!json_equal(settings, old) || lvsd_peers_key_changed(&l->peers)) {
+	if (new_device || !json_equal(settings, old) || lvsd_peers_key_changed(&l->peers)) {
 		if (settings && l->peers.fd >= 0)
 			lvsd_peers_send_settings(&l->peers, settings);
-		close_peers(l, !same_setting(settings, old, "device") || !same_setting(settings, old, "id"));
+		close_peers(l, new_device || !same_setting(settings, old, "device") || !same_setting(settings, old, "id"));
 		if (settings)
 			open_peers(l, settings, warns);
 	}
@@ -163,6 +167,43 @@ void lvsd_handover_inherit(struct lvsd *l, const struct lvs_conf *conf, bool ado
 	clu_buf_free(&ignored);
 }
 
+static void set_sync_fault(struct lvsd *l, const char *text)
+{
+	char line[sizeof(l->sync_fault)];
+
+	snprintf(line, sizeof(line), "%.*s", (int)strcspn(text, "\n"), text);
+	if (!strcmp(line, l->sync_fault))
+		return;
+	clu_log(*line ? CLU_WARNING : CLU_NOTICE, "%s", *line ? line : "syncdaemon has no fault any more");
+	memcpy(l->sync_fault, line, sizeof(line));
+	lvsd_changed(l);
+}
+
+/* Follows a device that was missing or is made anew. */
+static void send_states(struct lvsd *l, const struct clu_buf *states)
+{
+	const struct lvs_conf *conf = lvs_core_conf(l->core);
+	struct clu_buf why = CLU_BUF_INIT;
+	int r;
+
+	if (conf->syncdaemon && !l->ended_by && (l->peers.fd < 0 || lvsd_peers_device_changed(&l->peers))) {
+		lvsd_handover_configure(l, conf, &why);
+		if (l->peers.fd >= 0)
+			lvsd_record(l);
+	}
+	if (l->peers.fd >= 0) {
+		clu_buf_free(&why);
+		r = lvsd_peers_send(&l->peers, LVSD_MSG_ACTIVE, clu_buf_text(states));
+		if (r < 0)
+			clu_buf_printf(&why, "syncd_iface = %s: %s; check the device\n", l->peers.iface, strerror(-r));
+		/* Routers of one machine share the kernel's daemons, and another one may have stopped them. */
+		if (l->director->ops->sync)
+			(void)start_sync(l, &why);
+	}
+	set_sync_fault(l, clu_buf_text(&why));
+	clu_buf_free(&why);
+}
+
 void lvsd_handover_publish(struct lvsd *l)
 {
 	struct clu_buf states = CLU_BUF_INIT;
@@ -178,13 +219,8 @@ void lvsd_handover_publish(struct lvsd *l)
 		l->states_unsaved = r < 0;
 	}
 	l->states_version = lvs_core_states_version(l->core);
-	if (l->peers.fd >= 0) {
-		lvsd_peers_send(&l->peers, LVSD_MSG_ACTIVE, clu_buf_text(&states));
-		/* Routers of one machine share the kernel's daemons, and another one may have stopped them. */
-		if (l->director->ops->sync)
-			(void)start_sync(l, NULL);
-	}
-	if (l->peers.fd >= 0 || l->states_unsaved)
+	send_states(l, &states);
+	if (lvs_core_conf(l->core)->syncdaemon || l->states_unsaved)
 		lvsd_timer_set(l, &l->states_timer, lvs_now_ms() + PUBLISH_MS, lvsd_handover_publish);
 	clu_buf_free(&states);
 }

@@ -228,25 +228,21 @@ static int do_run(const struct lvsd_opts *o, bool foreground, bool ensure)
 	return lvsd_run(o, lock, foreground);
 }
 
-static int do_standby(const struct lvsd_opts *o)
+static int do_standby(const struct lvsd_opts *o, bool file_given)
 {
-	struct clu_buf why = CLU_BUF_INIT, warns = CLU_BUF_INIT;
-	struct lvs_conf *conf = NULL;
-	json_t *settings = NULL;
-	int r = lvsd_load(o, &conf, &why, &warns);
+	struct clu_buf why = CLU_BUF_INIT;
+	json_t *settings;
+	int r = lvsd_standby_settings(o, !file_given, &settings, &why);
 
-	if (r >= 0 && lvsd_run_holder(o->pidfile) == -ESRCH)
-		settings = lvsd_peers_settings(conf);
-	if (settings) {
+	if (lvsd_run_holder(o->pidfile) == -ESRCH) {
 		(void)clu_path_mkdirs(clu_path(CLU_PATH_RUN), 0);
-		r = lvsd_standby(o, settings, false, &why);
+		if (lvsd_standby(o, settings, false, &why) < 0)
+			r = -EIO;
 	}
 	if (r < 0)
 		fprintf(stderr, "lvsd: %s", clu_buf_text(&why));
 	json_decref(settings);
-	lvs_conf_free(conf);
 	clu_buf_free(&why);
-	clu_buf_free(&warns);
 	return r < 0 ? LVSD_FAILED : LVSD_OK;
 }
 
@@ -438,7 +434,7 @@ int main(int argc, char **argv)
 		return do_dry_run(&o, file_given);
 	switch (mode) {
 	case MODE_ANNOUNCE: return do_announce(&o);
-	case MODE_STANDBY: return do_standby(&o);
+	case MODE_STANDBY: return do_standby(&o, file_given);
 	case MODE_TEST: return do_test(&o);
 	case MODE_STATUS: return do_status(&o, json);
 	case MODE_CHECK: return do_check(&o, false);

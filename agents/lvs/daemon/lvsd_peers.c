@@ -81,6 +81,7 @@ static int join(struct lvsd_peers *p)
 
 	if (!member.imr_ifindex)
 		return -ENODEV;
+	p->ifindex = (unsigned)member.imr_ifindex;
 	p->fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (p->fd < 0 || setsockopt(p->fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one)) < 0 ||
 		setsockopt(p->fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience)) < 0 ||
@@ -137,19 +138,21 @@ void lvsd_peers_close(struct lvsd_peers *p)
 	*p = (struct lvsd_peers){ .fd = -1 };
 }
 
-void lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const char *states)
+int lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const char *states)
 {
 	struct sockaddr_in to = group_at(PORT);
 	struct clu_buf m = CLU_BUF_INIT;
 	size_t len = states ? strnlen(states, STATES_MAX) : 0;
+	int r = -ENOMEM;
 
 	while (len && states[len - 1] != '\n')
 		len--;
 	clu_buf_printf(&m, MAGIC " %s %u %s\n%.*s", message_names[type], p->id, setting(p, "addresses"), (int)len, len ? states : "");
 	lvs_key_sign(&p->key, &m);
 	if (!m.error)
-		(void)sendto(p->out, m.data, m.len, MSG_DONTWAIT, (struct sockaddr *)&to, sizeof(to));
+		r = sendto(p->out, m.data, m.len, MSG_DONTWAIT, (struct sockaddr *)&to, sizeof(to)) < 0 ? -errno : 0;
 	clu_buf_free(&m);
+	return r;
 }
 
 bool lvsd_peers_key_changed(const struct lvsd_peers *p)
@@ -160,6 +163,11 @@ bool lvsd_peers_key_changed(const struct lvsd_peers *p)
 
 	clu_buf_free(&ignored);
 	return r == 0 && memcmp(key.bytes, p->key.bytes, sizeof(key.bytes)) != 0;
+}
+
+bool lvsd_peers_device_changed(const struct lvsd_peers *p)
+{
+	return p->fd >= 0 && if_nametoindex(p->iface) != p->ifindex;
 }
 
 void lvsd_peers_send_settings(const struct lvsd_peers *p, const json_t *settings)

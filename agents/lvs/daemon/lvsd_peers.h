@@ -27,6 +27,7 @@ struct lvsd_peers {
 	int out; /* while fd is open: sends our messages, from a privileged port */
 	json_t *settings; /* lvsd_peers_settings() */
 	const char *iface;
+	unsigned ifindex; /* of iface at the opening */
 	unsigned id;
 	struct lvs_key key;
 };
@@ -38,11 +39,13 @@ int lvsd_peers_open(struct lvsd_peers *p, json_t *settings, struct clu_buf *why)
 void lvsd_peers_close(struct lvsd_peers *p);
 /* Has the key file other content now than at the opening? */
 bool lvsd_peers_key_changed(const struct lvsd_peers *p);
+/* Was the device deleted or made anew? The sockets, and the kernel's sync daemons, are then bound to nothing. */
+bool lvsd_peers_device_changed(const struct lvsd_peers *p);
 /* Sends the settings that replace those of p to the standby processes. */
 void lvsd_peers_send_settings(const struct lvsd_peers *p, const json_t *settings);
 
-/* states: lvs_core_states(), or NULL. A lost message is made good by the next one. */
-void lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const char *states);
+/* states: lvs_core_states(), or NULL. 0 or negative errno. A lost message is made good by the next one. */
+int lvsd_peers_send(const struct lvsd_peers *p, enum lvsd_message type, const char *states);
 /* The type of the next message that concerns us, whose states replace those in ret. -EAGAIN: none is waiting. */
 int lvsd_peers_receive(const struct lvsd_peers *p, struct clu_buf *ret);
 /* Asks, and waits for the answer. False: no router has answered. */

@@ -96,6 +96,12 @@ static json_t *virtual_json(const struct lvsd_facts *f, unsigned vi)
 	return o;
 }
 
+static json_t *sync_json(const struct lvsd_facts *f, const struct lvs_conf *conf)
+{
+	return json_pack("{s:o, s:b, s:o, s:I}", "device", clu_json_text(conf->syncd_iface), "ok", !*f->sync_fault, "why",
+		clu_json_text(f->sync_fault), "standby_at_ms", (json_int_t)f->standby_wall_ms);
+}
+
 json_t *lvsd_report(const struct lvsd_facts *f)
 {
 	const struct lvs_conf *conf = lvs_core_conf(f->core);
@@ -112,6 +118,8 @@ json_t *lvsd_report(const struct lvsd_facts *f)
 		(json_int_t)conf->serial_no, "now_ms", (json_int_t)f->wall_ms, "addresses", lvsd_addrs_json(f->addrs),
 		"virtuals", virtuals);
 	json_object_set_new(root, "removed", leavers_json(f));
+	if (conf->syncdaemon)
+		json_object_set_new(root, "sync", sync_json(f, conf));
 	if (f->reload_error)
 		json_object_set_new(root, "reload_error", clu_json_text(f->reload_error));
 	return root;

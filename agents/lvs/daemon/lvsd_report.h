@@ -18,6 +18,8 @@ struct lvsd_facts {
 	bool table_ok;
 	const struct lvsd_addrs *addrs;
 	const char *reload_error;	/* NULL = the last reading was fine */
+	const char *sync_fault;	/* "" = none */
+	uint64_t standby_wall_ms;	/* of a standby's last request, 0 = none */
 	uint64_t wall_ms;
 };
 

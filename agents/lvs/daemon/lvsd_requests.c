@@ -29,6 +29,8 @@ static json_t *status(struct lvsd *l)
 		.kernel = &kernel,
 		.addrs = l->addrs,
 		.reload_error = l->reload_error,
+		.sync_fault = l->sync_fault,
+		.standby_wall_ms = l->standby_wall_ms,
 		.wall_ms = lvs_wall_ms(),
 	};
 	json_t *root;
@@ -51,6 +53,8 @@ static json_t *verify(struct lvsd *l)
 	root = verdict(r, clu_buf_text(&why));
 	if (l->reload_error)
 		json_object_set_new(root, "warning", json_string("the last reload was refused; \"lvsd --status\" says why"));
+	else if (l->sync_fault[0])
+		json_object_set_new(root, "warning", clu_json_text(l->sync_fault));
 	clu_buf_free(&why);
 	return root;
 }

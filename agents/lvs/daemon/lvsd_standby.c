@@ -2,6 +2,7 @@
 /*
  * The process "lvs-standby" on a machine that may become the router. It keeps the kernel's backup sync daemon running and
  * stores the server states that the router sends. After a stop it also holds that router's connections for its successor.
+ * Under rgmanager or pulse it also runs while the configuration has no syncdaemon, and waits for that.
  */
 #include "config.h"
 
@@ -16,10 +17,12 @@
 
 #include "clu_running.h"
 #include "lvs_clock.h"
+#include "lvs_cluster.h"
+#include "lvs_parse.h"
 #include "lvsd_peers.h"
 #include "lvsd_run.h"
 
-#define TICK_MS 5000
+#define TICK_MS 2000
 #define ANSWER_PAUSE_MS 200
 #define SILENCE_MS 3000 /* the router sends every 2 s */
 #define ASK_PAUSE_FIRST_MS 1000
@@ -27,9 +30,10 @@
 #define SNAPSHOT_MAX (128u << 20)
 
 struct standby {
+	const struct lvsd_opts *opts;
 	const char *name;
 	struct lvsd_peers peers;
-	json_t *wanted; /* settings; those of peers differ while these cannot be opened */
+	json_t *wanted; /* settings, NULL = none yet; those of peers differ while these cannot be opened */
 	struct lvs_director *director; /* NULL without connection sync */
 	struct clu_buf connections; /* of the router that stopped here */
 	struct clu_buf states;
@@ -53,21 +57,62 @@ static void answer(struct standby *s)
 
 static int set_sync(const struct standby *s, bool on, struct clu_buf *why)
 {
-	if (!s->director)
+	if (!s->director || s->peers.fd < 0)
 		return 0;
 	return s->director->ops->sync(s->director, LVS_SYNC_BACKUP, on ? s->peers.iface : NULL, s->peers.id, why);
 }
 
-/* Changes to the wanted settings and the key file's present content. A missing key file or device leaves all as it is. */
+static bool is_managed(void)
+{
+	return clu_running("rgmanager") || clu_running("pulse");
+}
+
+int lvsd_standby_settings(const struct lvsd_opts *o, bool by_cluster, json_t **ret, struct clu_buf *why)
+{
+	struct clu_buf warns = CLU_BUF_INIT;
+	struct lvs_conf *conf = NULL;
+	int r = by_cluster && clu_running("rgmanager") ? lvs_cluster_load(o->name, LVSD_DEFAULT_CONF, &conf, why, &warns) : 0;
+
+	if (r == 0)
+		r = lvsd_load(o, &conf, why, &warns);
+	*ret = r < 0 ? NULL : lvsd_peers_settings(conf);
+	lvs_conf_free(conf);
+	clu_buf_free(&warns);
+	return r < 0 ? r : 0;
+}
+
+/* Without ip_vs the server states are still worth keeping. Asking for it loads the module, so that waits for syncdaemon. */
+static void open_director(struct standby *s)
+{
+	struct clu_buf ignored = CLU_BUF_INIT;
+
+	if (strcmp(s->opts->director, "nft") && lvs_director_open("ipvs", s->name, &s->director, &ignored) < 0)
+		s->director = NULL;
+	clu_buf_free(&ignored);
+}
+
+/* A faulty configuration is reported by the router that is to use it. */
+static void await_syncdaemon(struct standby *s)
+{
+	struct clu_buf ignored = CLU_BUF_INIT;
+
+	(void)lvsd_standby_settings(s->opts, true, &s->wanted, &ignored);
+	if (s->wanted)
+		open_director(s);
+	clu_buf_free(&ignored);
+}
+
+/* Follows the wanted settings, the key file's content and the device. A missing key file or device leaves all as it is. */
 static void follow_settings(struct standby *s)
 {
 	struct clu_buf ignored = CLU_BUF_INIT;
 	struct lvsd_peers next;
 
-	if (json_equal(s->wanted, s->peers.settings) && !lvsd_peers_key_changed(&s->peers))
+	if (!s->wanted || (json_equal(s->wanted, s->peers.settings) && !lvsd_peers_key_changed(&s->peers) &&
+				  !lvsd_peers_device_changed(&s->peers)))
 		return;
 	if (lvsd_peers_open(&next, s->wanted, &ignored) >= 0) {
-		if (next.id != s->peers.id || strcmp(next.iface, s->peers.iface))
+		if (next.id != s->peers.id || next.ifindex != s->peers.ifindex)
 			(void)set_sync(s, false, NULL);
 		lvsd_peers_close(&s->peers);
 		s->peers = next;
@@ -134,20 +179,23 @@ static void serve(struct standby *s)
 {
 	uint64_t tick = s->begin_ms + TICK_MS;
 
-	if (!s->last_router)
+	if (!s->last_router && s->peers.fd >= 0)
 		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
 	for (;;) {
-		struct pollfd in = { .fd = s->peers.fd, .events = POLLIN };
+		struct pollfd in = { .events = POLLIN };
 		uint64_t now = lvs_now_ms();
 
 		if (now >= tick) {
-			if (now - s->begin_ms > LVSD_HANDOVER_MS && !clu_running("rgmanager") && !clu_running("pulse"))
+			if ((!s->wanted || now - s->begin_ms > LVSD_HANDOVER_MS) && !is_managed())
 				break;
+			if (!s->wanted)
+				await_syncdaemon(s);
 			follow_settings(s);
 			/* Routers of one machine share the kernel's daemon, and another one may have stopped it. */
 			(void)set_sync(s, true, NULL);
 			tick = now + TICK_MS;
 		}
+		in.fd = s->peers.fd;
 		if (poll(&in, 1, (int)(tick - now)) > 0)
 			receive(s);
 	}
@@ -174,12 +222,15 @@ static pid_t go_background(struct standby *s)
 
 int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here, struct clu_buf *why)
 {
-	struct standby s = { .name = o->name, .last_router = stopped_here, .begin_ms = lvs_now_ms() };
-	struct clu_buf ignored = CLU_BUF_INIT;
+	struct standby s = { .opts = o, .name = o->name, .peers.fd = -1, .last_router = stopped_here, .begin_ms = lvs_now_ms() };
 	char path[PATH_MAX];
-	pid_t other;
-	int r = lvsd_run_path(o->name, LVSD_STANDBY, path), lock = r < 0 ? r : lvsd_run_lock(path, &other);
+	pid_t other, child;
+	int r, lock;
 
+	if (!settings && !is_managed())
+		return 0;
+	r = lvsd_run_path(o->name, LVSD_STANDBY, path);
+	lock = r < 0 ? r : lvsd_run_lock(path, &other);
 	if (lock == -EWOULDBLOCK)
 		return 0;
 	if (lock < 0) {
@@ -191,22 +242,25 @@ int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here,
 		(void)lvsd_file_read(o->name, LVSD_SERVERS, SNAPSHOT_MAX, &s.states, NULL);
 	}
 	lvsd_file_remove(o->name, LVSD_CONNECTIONS);
-	/* Without ip_vs the server states are still worth keeping. */
-	if (strcmp(o->director, "nft") && lvs_director_open("ipvs", o->name, &s.director, &ignored) < 0)
-		s.director = NULL;
 	s.wanted = json_incref(settings);
-	r = lvsd_peers_open(&s.peers, settings, why);
+	if (settings) {
+		open_director(&s);
+		r = lvsd_peers_open(&s.peers, settings, why);
+	}
 	if (r >= 0 && (r = set_sync(&s, true, why)) < 0)
 		clu_buf_str(why, "\n");
-	if (r >= 0 && ((r = go_background(&s)) < 0 || (r = lvsd_run_write_pid(lock, r)) < 0))
+	/* Also after an error: the process tries again, and a device or key file may come later. */
+	child = go_background(&s);
+	if (child < 0 || (child = lvsd_run_write_pid(lock, child)) < 0) {
+		r = child;
 		clu_buf_printf(why, "the standby process cannot be started: %s\n", strerror(-r));
+	}
 	lvsd_peers_close(&s.peers);
 	json_decref(s.wanted);
 	if (s.director)
 		s.director->ops->close(s.director);
 	clu_buf_free(&s.connections);
 	clu_buf_free(&s.states);
-	clu_buf_free(&ignored);
 	close(lock);
 	return r;
 }

@@ -169,6 +169,19 @@ static json_t *server_row(const json_t *v, const json_t *s, json_int_t now)
 		json_object_get(s, "connections") ? conns : "-", "since", since, "check", check);
 }
 
+static void print_sync(FILE *f, const json_t *sync, json_int_t now)
+{
+	char ago[32];
+
+	age(ago, sizeof(ago), num(sync, "standby_at_ms"), now);
+	if (!json_is_true(json_object_get(sync, "ok")))
+		fprintf(f, "sync fails: %s\n", str(sync, "why"));
+	else if (num(sync, "standby_at_ms"))
+		fprintf(f, "sync on %s: a standby was heard %s ago\n", str(sync, "device"), ago);
+	else
+		fprintf(f, "sync on %s: no standby was heard yet\n", str(sync, "device"));
+}
+
 void lvsd_status_print(FILE *f, const json_t *status)
 {
 	static const struct clu_column virt_cols[] = {
@@ -191,6 +204,8 @@ void lvsd_status_print(FILE *f, const json_t *status)
 		(long long)num(status, "serial_no"));
 	if (json_object_get(status, "reload_error"))
 		fprintf(f, "last re-reading failed, the earlier configuration goes on:\n%s\n", str(status, "reload_error"));
+	if (json_object_get(status, "sync"))
+		print_sync(f, json_object_get(status, "sync"), now);
 	json_array_foreach(json_object_get(status, "addresses"), i, a)
 		fprintf(f, "address %s on %s\n", str(a, "address"), str(a, "label"));
 	json_array_foreach(json_object_get(status, "virtuals"), i, v) {

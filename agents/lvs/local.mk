@@ -17,7 +17,9 @@ liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h ag
 	agents/lvs/config/lvs_conf.c \
 	agents/lvs/config/lvs_conf_check.c agents/lvs/config/lvs_conf_file.c agents/lvs/config/lvs_conf_keys.c \
 	agents/lvs/config/lvs_conf_priv.h agents/lvs/config/lvs_convert.h agents/lvs/config/lvs_foreign.c \
-	agents/lvs/config/lvs_foreign.h agents/lvs/config/lvs_keepalived.c agents/lvs/config/lvs_lex.c agents/lvs/config/lvs_lex.h \
+	agents/lvs/config/lvs_foreign.h agents/lvs/config/lvs_keepalived.c agents/lvs/config/lvs_keepalived_read.c \
+	agents/lvs/config/lvs_ldirectord.c agents/lvs/config/lvs_source.c agents/lvs/config/lvs_source.h \
+	agents/lvs/config/lvs_lex.c agents/lvs/config/lvs_lex.h \
 	agents/lvs/config/lvs_parse.h agents/lvs/config/lvs_text.c agents/lvs/config/lvs_text.h agents/lvs/config/lvs_xml.c \
 	agents/lvs/directors/lvs_wheel.c agents/lvs/directors/lvs_wheel.h agents/lvs/directors/lvs_nft_text.c \
 	agents/lvs/directors/lvs_nft_text.h agents/lvs/directors/lvs_ipvs_msg.c agents/lvs/directors/lvs_ipvs_msg.h \

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# lvs_convert on a keepalived.conf and on an lvs.cf, and the limits of lvs.cf.
+# lvs_convert on files of keepalived and ldirectord and on an lvs.cf, and the limits of lvs.cf.
 # With GOLDEN_UPDATE=1 the expected file is written anew: read the difference before you keep it.
 set -u
 top=$(cd "${srcdir:-$(dirname "$0")/../..}" && pwd)
@@ -18,7 +18,7 @@ refused() { # TEXT COMMAND...
 	failed=1
 }
 
-for file in "$folder/keepalived.conf" "$top/conf/lvs.cf.sample"; do
+for file in "$folder/keepalived.conf" "$top/conf/lvs.cf.sample" "$folder/groups.conf" "$folder/ldirectord.conf"; do
 	./lvs_convert "$file" 2>&1
 	echo "exit $?"
 done | sed "s|$folder/||" >"$work/got"
@@ -31,7 +31,8 @@ diff -u "$folder/keepalived.conf.expected" "$work/got" || failed=1
 mkdir "$work/agents"
 cp agents/lvs/lvs "$top/agents/resource/service" "$top/agents/resource/agent_shell.sh" "$work/agents/"
 # What rgmanager hands to the agent for the elements is the configuration that they were made from.
-for file in "$work/lvs.cf" "$top/conf/lvs.cf.sample"; do
+./lvs_convert --to=lvs.cf "$folder/groups.conf" >"$work/groups.cf" 2>/dev/null
+for file in "$work/lvs.cf" "$work/groups.cf" "$top/conf/lvs.cf.sample"; do
 	./lvs_convert "$file" >"$work/element" 2>/dev/null
 	sed -e "/<lvs name/{r $work/element" -e 'd}' "$top/conf/cluster.conf.sample" >"$work/cluster.conf"
 	HAWSER_DATA_DIR=$top/conf ./ccs_config_validate "$work/cluster.conf" 2>&1 | grep -E '<(router|virtual|server)>' && failed=1
@@ -45,6 +46,13 @@ printf 'virtual_server fwmark 1 {\n}\n' >"$work/in"
 refused "in:1: .*fwmark" ./lvs_convert "$work/in"
 printf 'virtual_server 10.0.0.1 80 {\n' >"$work/in"
 refused "in:1: .*not closed" ./lvs_convert "$work/in"
+printf 'virtual_server 10.0.0.1 80 {\n\nlb_algo fair\n}\n' >"$work/part"
+echo "include pa*" >"$work/in"
+refused "part:3: .*scheduler" ./lvs_convert "$work/in"
+echo "include in" >"$work/in"
+refused "in:1: .*remove the loop" ./lvs_convert "$work/in"
+printf 'virtual=10.0.0.1:80\n\treal=10.1.0.1->10.2.0.1:80 gate\n' >"$work/in"
+refused "in:2: a range" ./lvs_convert "$work/in"
 
 seq -f 'virtual v%g { }' 300 >"$work/in"
 refused "at most 256" ./lvsd -t --inline -c "$work/in"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* send_program: an external check. Its output must equal `expect` and its exit code be 0. */
+/* send_program: an external check. Its output must equal `expect`, unless that is "*", and its exit code be 0. */
 #include "config.h"
 
 #include "lvs_check_priv.h"
@@ -85,6 +85,7 @@ static void load_end(struct lvs_check *k, const struct clu_child_end *e)
 void lvs_check_program_end(struct lvs_checks *c, const struct clu_child_end *e)
 {
 	struct lvs_check *k = c->list;
+	bool any;
 	size_t got = trimmed(e->tail, strlen(e->tail)), want;
 
 	while (k && k->run_id != e->id)
@@ -93,6 +94,7 @@ void lvs_check_program_end(struct lvs_checks *c, const struct clu_child_end *e)
 		return;		/* its check was cancelled */
 	k->run_id = 0;
 	want = trimmed((const char *)k->spec.expect, k->spec.expect_len);
+	any = k->spec.expect_len == 1 && k->spec.expect[0] == '*';
 	if (k->spec.kind == LVS_CHECK_LOAD)
 		load_end(k, e);
 	else if (e->start_error)
@@ -102,7 +104,7 @@ void lvs_check_program_end(struct lvs_checks *c, const struct clu_child_end *e)
 	else if (e->exit_code)
 		lvs_check_result(k, false, e->exit_code < 0 ? "send_program: ended by signal %d" : "send_program: exit code %d",
 			e->exit_code < 0 ? e->term_signal : e->exit_code);
-	else if (got != want || memcmp(e->tail, k->spec.expect, want))
+	else if (!any && (got != want || memcmp(e->tail, k->spec.expect, want)))
 		lvs_check_result(k, false, "send_program: printed \"%.*s\"", (int)(got < 80 ? got : 80), e->tail);
 	else
 		lvs_check_result(k, true, "send_program: as expected in %u ms", e->ran_ms);

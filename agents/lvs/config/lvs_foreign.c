@@ -3,21 +3,29 @@
 
 #include "lvs_foreign.h"
 
+#include <stdbool.h>
 #include <string.h>
 
 #define BY_HAND "lvsd has a format of its own: write the virtual and real servers as lvs.cf(5) shows"
-#define KEEPALIVED "a configuration of keepalived; convert it with \"lvs_convert --to=lvs.cf FILE\""
+#define CONVERT "convert it with \"lvs_convert --to=lvs.cf FILE\""
+
+static const char keepalived[] = "a configuration of keepalived; " CONVERT;
+static const char ldirectord[] = "a configuration of ldirectord; " CONVERT;
 
 /* What a line of such a file begins with, and no line of an lvs.cf. */
 static const struct {
 	const char *begin, *format;
 } signs[] = {
-	{ "global_defs", KEEPALIVED },
-	{ "virtual_server", KEEPALIVED },
-	{ "vrrp_", KEEPALIVED },
-	{ "checktimeout", "a configuration of ldirectord; " BY_HAND },
-	{ "checkinterval", "a configuration of ldirectord; " BY_HAND },
-	{ "quiescent", "a configuration of ldirectord; " BY_HAND },
+	{ "global_defs", keepalived },
+	{ "virtual_server", keepalived },
+	{ "vrrp_", keepalived },
+	{ "include ", keepalived },
+	{ "virtual=", ldirectord },
+	{ "virtual =", ldirectord },
+	{ "virtual6", ldirectord },
+	{ "checktimeout", ldirectord },
+	{ "checkinterval", ldirectord },
+	{ "quiescent", ldirectord },
 	{ "frontend ", "a configuration of HAProxy; " BY_HAND },
 	{ "backend ", "a configuration of HAProxy; " BY_HAND },
 	{ "listen ", "a configuration of HAProxy; " BY_HAND },
@@ -33,7 +41,7 @@ static const struct {
 	{ "{\\rtf", "a document in rich text format; save the lvs.cf as plain text" },
 };
 
-const char *lvs_foreign(const char *text, size_t len, unsigned *ret_line)
+static const char *find_sign(const char *text, size_t len, bool convertible, unsigned *ret_line)
 {
 	const char *end = text + len;
 
@@ -46,6 +54,8 @@ const char *lvs_foreign(const char *text, size_t len, unsigned *ret_line)
 		for (unsigned i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
 			size_t n = strlen(signs[i].begin);
 
+			if (convertible && signs[i].format != keepalived && signs[i].format != ldirectord)
+				continue;
 			if ((size_t)(end - text) >= n && !memcmp(text, signs[i].begin, n))
 				return signs[i].format;
 		}
@@ -53,4 +63,19 @@ const char *lvs_foreign(const char *text, size_t len, unsigned *ret_line)
 		++*ret_line;
 	}
 	return NULL;
+}
+
+const char *lvs_foreign(const char *text, size_t len, unsigned *ret_line)
+{
+	return find_sign(text, len, false, ret_line);
+}
+
+enum lvs_format lvs_format_of(const char *text, size_t len)
+{
+	unsigned line;
+	const char *format = find_sign(text, len, true, &line);
+
+	if (!format)
+		return LVS_FORMAT_OTHER;
+	return format == keepalived ? LVS_FORMAT_KEEPALIVED : LVS_FORMAT_LDIRECTORD;
 }

@@ -12,4 +12,11 @@
  */
 const char *lvs_foreign(const char *text, size_t len, unsigned *ret_line);
 
+enum lvs_format { LVS_FORMAT_OTHER,
+	LVS_FORMAT_KEEPALIVED,
+	LVS_FORMAT_LDIRECTORD };
+
+/* Which of the formats that lvs_convert reads beside lvs.cf is this? */
+enum lvs_format lvs_format_of(const char *text, size_t len);
+
 #endif

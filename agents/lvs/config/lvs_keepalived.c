@@ -1,202 +1,242 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* keepalived.conf is read into a tree of statements. Each statement that is converted is marked; the others get a warning. */
+/* The meaning of keepalived.conf: virtual servers, their groups and checks, and the addresses of VRRP instances. */
 #include "config.h"
 
-#include "lvs_convert.h"
+#include "lvs_source.h"
 
-#include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#define MAX_WORDS 16
-#define MAX_DEPTH 8
-#define BLANKS " \t\r"
+#define BY_THE_CLUSTER "Hawser does not speak VRRP: a failover domain or pulse(8) chooses the router"
+#define ONE_TIME "delay_loop is both the interval and the limit of a check"
 
-struct stmt {
-	struct stmt *parent, *child, *last_child, *next;
-	struct stmt *older; /* all statements, for freeing */
-	unsigned line, n;
-	char *word[MAX_WORDS];
-	bool used;
+static const struct lvs_source_hint hints[] = {
+	{ "state", BY_THE_CLUSTER },
+	{ "priority", BY_THE_CLUSTER },
+	{ "nopreempt", BY_THE_CLUSTER },
+	{ "vrrp_sync_group", "all addresses of a router move together" },
+	{ "authentication", "see heartbeat_key in lvs.cf(5)" },
+	{ "unicast_peer", "see primary and backup in lvs.cf(5)" },
+	{ "track_script", "write a <script> whose status action fails" },
+	{ "notify_master", "see active_cmd in lvs.cf(5)" },
+	{ "notify_backup", "see inactive_cmd in lvs.cf(5)" },
+	{ "connect_timeout", ONE_TIME },
+	{ "delay_before_retry", ONE_TIME },
+	{ "misc_timeout", ONE_TIME },
+	{ "digest", "only the status is checked; see check_body in lvs.cf(5)" },
+	{ "url", "only the first one is checked" },
+	{ NULL, NULL },
 };
 
-struct reader {
-	const char *file, *device;
-	struct stmt root, *newest;
-	struct clu_buf *out, *errs, *warns;
-	int error;
+/* One address and port, or one mark, of a virtual_server or of its group. */
+struct service {
+	struct stmt *at;
+	const char *address, *port, *mark;
+	bool udp;
 };
 
-static void fault(struct reader *r, unsigned line, const char *text)
-{
-	clu_buf_printf(r->errs, "%s:%u: %s\n", r->file, line, text);
-	r->error = -EINVAL;
-}
-
-static struct stmt *add_stmt(struct reader *r, struct stmt *parent, unsigned line)
-{
-	struct stmt *s = calloc(1, sizeof(*s));
-
-	if (!s)
-		return NULL;
-	*s = (struct stmt){ .parent = parent, .older = r->newest, .line = line };
-	r->newest = s;
-	*(parent->last_child ? &parent->last_child->next : &parent->child) = s;
-	parent->last_child = s;
-	return s;
-}
-
-/* Returns the length of the word in the text. */
-static size_t add_word(struct reader *r, struct stmt *s, const char *p)
-{
-	bool quoted = *p == '"';
-	size_t len = quoted ? strcspn(p + 1, "\"\n") : strcspn(p, BLANKS "\n{}");
-
-	if (s && s->n == MAX_WORDS)
-		fault(r, s->line, "the line holds too many words; put a command between quotes");
-	else if (!s || !(s->word[s->n++] = strndup(p + quoted, len)))
-		r->error = -ENOMEM;
-	return len + quoted + (quoted && p[len + 1] == '"');
-}
-
-static void read_tree(struct reader *r, const char *p)
-{
-	struct stmt *block = &r->root, *s = NULL;
-	unsigned line = 1, depth = 0;
-
-	while (!r->error && *(p += strspn(p, BLANKS))) {
-		if (*p == '#' || *p == '!') {
-			p += strcspn(p, "\n");
-		} else if (!strchr("\n{}", *p)) {
-			s = s ? s : add_stmt(r, block, line);
-			p += add_word(r, s, p);
-		} else if (*p == '{' ? !block->last_child || depth == MAX_DEPTH : *p == '}' && !depth) {
-			fault(r, line, "this brace belongs to no block; correct the braces");
-		} else {
-			if (*p == '{') {
-				block = block->last_child;
-				depth++;
-			} else if (*p == '}') {
-				block = block->parent;
-				depth--;
-			}
-			line += *p++ == '\n';
-			s = NULL;
-		}
-	}
-	if (!r->error && depth)
-		fault(r, block->line, "this block is not closed; add \"}\"");
-}
-
-static const char *word(const struct stmt *s, unsigned i)
-{
-	return s && i < s->n ? s->word[i] : "";
-}
-
-static bool is(const struct stmt *s, const char *key)
-{
-	return !strcmp(word(s, 0), key);
-}
-
-/* The first statement of this name in a block, which counts as converted from now on. */
-static struct stmt *take(const struct stmt *block, const char *key)
+static struct stmt *first(const struct stmt *block, const char *key)
 {
 	struct stmt *s = block ? block->child : NULL;
 
-	while (s && !is(s, key))
+	while (s && !stmt_is(s, key))
 		s = s->next;
-	if (s)
-		s->used = true;
 	return s;
 }
 
 static struct stmt *take_either(const struct stmt *block, const char *key, const char *other)
 {
-	struct stmt *s = take(block, key);
+	struct stmt *s = stmt_take(block, key);
 
-	return s ? s : take(block, other);
+	return s ? s : stmt_take(block, other);
 }
 
-static void put(struct reader *r, const char *key, const struct stmt *s)
+static void put_method(struct lvs_source *src, const struct stmt *block)
 {
-	if (s)
-		clu_buf_printf(r->out, "%s = \"%s\"\n", key, word(s, 1));
-}
-
-static void put_method(struct reader *r, const struct stmt *block)
-{
-	const char *kind = word(take_either(block, "lb_kind", "lvs_method"), 1);
+	const struct stmt *s = take_either(block, "lb_kind", "lvs_method");
+	const char *kind = stmt_word(s, 1);
 
 	if (!strcasecmp(kind, "DR"))
 		kind = "direct";
 	else if (!strcasecmp(kind, "TUN"))
 		kind = "tunnel";
-	if (*kind)
-		clu_buf_printf(r->out, "network = \"%s\"\n", kind);
+	if (s)
+		lvs_source_put_text(src, s, "network", kind);
 }
 
-/* Device and prefix length as a vrrp_instance has them. */
-static bool put_floating(struct reader *r, const struct stmt *instance, const char *address)
-{
-	const struct stmt *list = take(instance, "virtual_ipaddress");
-	const char *device = word(take(instance, "interface"), 1);
-	size_t len = strlen(address);
+/* ---- floating addresses ---- */
 
-	for (const struct stmt *a = list ? list->child : NULL; a; a = a->next) {
-		if (strncmp(word(a, 0), address, len) || (word(a, 0)[len] && word(a, 0)[len] != '/'))
-			continue;
-		for (unsigned i = 1; i + 1 < a->n; i++) {
-			if (!strcmp(a->word[i], "label") || (!strcmp(a->word[i], "dev") && !strchr(device, ':')))
-				device = a->word[i + 1];
+static bool is_address_list(const struct stmt *s)
+{
+	return stmt_is(s, "virtual_ipaddress") || stmt_is(s, "virtual_ipaddress_excluded");
+}
+
+/* The address of any vrrp_instance that follows this one; after NULL, the first. */
+static struct stmt *next_floating(const struct lvs_source *src, const struct stmt *a)
+{
+	const struct stmt *instance = a ? a->parent->parent : src->root.child, *list = a ? a->parent->next : NULL;
+
+	if (a && a->next)
+		return a->next;
+	for (bool resume = a; instance; instance = instance->next, resume = false) {
+		for (list = resume ? list : instance->child; list && stmt_is(instance, "vrrp_instance"); list = list->next) {
+			if (is_address_list(list) && list->child)
+				return list->child;
 		}
-		clu_buf_printf(r->out, "address = \"%s\" \"%s\"\n", address, device);
-		if (word(a, 0)[len])
-			clu_buf_printf(r->out, "vip_nmask = \"%s\"\n", word(a, 0) + len + 1);
-		return true;
+	}
+	return NULL;
+}
+
+/* "ADDRESS[/LENGTH]". AF_UNSPEC: it is none. */
+static struct lvs_addr address_of(const char *text)
+{
+	struct lvs_addr a = { .family = AF_UNSPEC };
+	char plain[LVS_ADDR_TEXT];
+
+	snprintf(plain, sizeof(plain), "%.*s", (int)strcspn(text, "/"), text);
+	(void)lvs_addr_parse(plain, &a);
+	return a;
+}
+
+/* Without a prefix length keepalived adds a host address. */
+static void put_floating(struct lvs_source *src, struct stmt *a, const char *key)
+{
+	struct stmt *instance = stmt_use(a->parent->parent, 2);
+	const char *device = stmt_word(stmt_take(instance, "interface"), 1), *host = strchr(a->word[0], ':') ? "/128" : "/32";
+	unsigned used = 1;
+
+	stmt_use(a->parent, 1);
+	for (unsigned i = 1; i + 1 < a->n; i++) {
+		bool is_label = !strcmp(a->word[i], "label");
+
+		if (!is_label && strcmp(a->word[i], "dev"))
+			continue;
+		if (is_label ? strchr(a->word[i + 1], ':') != NULL : !strchr(device, ':'))
+			device = a->word[i + 1];
+		used += used == i ? 2 : 0;
+	}
+	stmt_use(a, used);
+	lvs_source_put(src, a, "%s = \"%s%s\" \"%s\"\n", key, a->word[0], strchr(a->word[0], '/') ? "" : host,
+		*device ? device : src->opts->device);
+}
+
+static void put_address(struct lvs_source *src, const struct service *service)
+{
+	struct lvs_addr wanted = address_of(service->address);
+
+	for (struct stmt *a = next_floating(src, NULL); a && wanted.family != AF_UNSPEC; a = next_floating(src, a)) {
+		struct lvs_addr its = address_of(stmt_word(a, 0));
+
+		if (!lvs_addr_cmp(&its, &wanted)) {
+			put_floating(src, a, "address");
+			return;
+		}
+	}
+	lvs_source_put_address(src, service->at, service->address);
+}
+
+static bool uses_nat(const struct stmt *v, const struct stmt *server)
+{
+	const struct stmt *own = take_either(server, "lb_kind", "lvs_method");
+	const struct stmt *method = own ? own : take_either(v, "lb_kind", "lvs_method");
+
+	return !method || !strcasecmp(stmt_word(method, 1), "NAT");
+}
+
+/* A host address is taken to lie in a network of the usual size. */
+static bool has_nat_server_beside(const struct lvs_source *src, const char *floating)
+{
+	struct lvs_addr gateway = address_of(floating);
+	unsigned full = gateway.family == AF_INET ? 32 : 128, prefix = full;
+
+	if (strchr(floating, '/'))
+		(void)lvs_addr_parse_mask(strchr(floating, '/'), full, &prefix);
+	if (prefix == full)
+		prefix = full == 32 ? 24 : 64;
+	gateway = lvs_addr_masked(&gateway, prefix);
+	for (const struct stmt *v = src->root.child; v; v = v->next) {
+		for (const struct stmt *s = stmt_is(v, "virtual_server") ? v->child : NULL; s; s = s->next) {
+			struct lvs_addr server = address_of(stmt_word(s, 1));
+
+			server = lvs_addr_masked(&server, prefix);
+			if (stmt_is(s, "real_server") && !lvs_addr_cmp(&server, &gateway) && uses_nat(v, s))
+				return true;
+		}
 	}
 	return false;
 }
 
-static void put_address(struct reader *r, const struct stmt *v)
+/* Of the addresses that no virtual server has, the first of each family beside real servers is their gateway. */
+static void put_other_addresses(struct lvs_source *src)
 {
-	for (const struct stmt *s = r->root.child; s; s = s->next) {
-		if (is(s, "vrrp_instance") && put_floating(r, s, word(v, 1)))
-			return;
+	bool has_gateway[2] = { false, false };
+
+	for (struct stmt *a = next_floating(src, NULL); a; a = next_floating(src, a)) {
+		int family = address_of(stmt_word(a, 0)).family;
+
+		if (a->used)
+			continue;
+		if (family != AF_UNSPEC && !has_gateway[family == AF_INET6] && has_nat_server_beside(src, stmt_word(a, 0))) {
+			has_gateway[family == AF_INET6] = true;
+			put_floating(src, a, "nat_router");
+		} else {
+			stmt_use(a, a->n);
+			lvs_source_warn(src, a, "%.80s is not converted: no virtual server has it; write an <ip> resource", stmt_word(a, 0));
+		}
 	}
-	clu_buf_printf(r->warns, "%s:%u: warning: no vrrp_instance has %s; it is put on %s (see --device)\n", r->file, v->line,
-		word(v, 1), r->device);
-	clu_buf_printf(r->out, "address = \"%s\" \"%s\"\n", word(v, 1), r->device);
 }
 
-static void put_http(struct reader *r, const struct stmt *v, const struct stmt *check)
+/* ---- checks ---- */
+
+static void put_http(struct lvs_source *src, const struct stmt *v, const struct stmt *check)
 {
-	const struct stmt *url = take(check, "url"), *status = take(url, "status_code");
+	const struct stmt *url = stmt_use(first(check, "url"), 1), *host = NULL;
 	const struct stmt *const levels[] = { v, check->parent, check, url };
+	struct stmt *status = stmt_use(stmt_take(url, "status_code"), LVS_SOURCE_WORDS);
 
-	clu_buf_printf(r->out, "check = %s\n", is(check, "SSL_GET") ? "https" : "http");
-	put(r, "check_path", take(url, "path"));
-	for (unsigned i = 0; i < sizeof(levels) / sizeof(*levels); i++)
-		put(r, "check_host", take(levels[i], "virtualhost"));
+	lvs_source_put(src, check, "check = %s\n", stmt_is(check, "SSL_GET") ? "https" : "http");
+	lvs_source_put_value(src, stmt_take(url, "path"), "check_path");
+	for (unsigned i = 0; i < sizeof(levels) / sizeof(*levels); i++) {
+		const struct stmt *own = stmt_take(levels[i], "virtualhost");
+
+		host = own ? own : host;
+	}
+	lvs_source_put_value(src, host, "check_host");
 	for (unsigned i = 1; status && i < status->n; i++)
-		clu_buf_printf(r->out, "%s%s%s", i == 1 ? "check_status = " : ",", status->word[i], i + 1 == status->n ? "\n" : "");
+		lvs_source_put(src, status, "%s%s%s", i == 1 ? "check_status = " : ",", status->word[i], i + 1 == status->n ? "\n" : "");
 }
 
-static void put_program(struct reader *r, const struct stmt *check)
+static void put_program(struct lvs_source *src, const struct stmt *check)
 {
-	const struct stmt *path = take(check, "misc_path");
-	const char *address = word(check->parent, 1);
+	const struct stmt *path = stmt_use(stmt_take(check, "misc_path"), LVS_SOURCE_WORDS);
+	const char *address = stmt_word(check->parent, 1);
+	struct clu_buf command = CLU_BUF_INIT;
 
-	clu_buf_str(r->out, "expect = \"\"\nsend_program = \"");
 	for (unsigned i = 1; path && i < path->n; i++) {
 		for (const char *p = path->word[i]; *(p += strspn(p, " ")); p += strcspn(p, " ")) {
 			int len = (int)strcspn(p, " ");
 			bool own = (size_t)len == strlen(address) && !strncmp(p, address, (size_t)len);
 
-			clu_buf_printf(r->out, "%s%.*s", i > 1 || p > path->word[i] ? " " : "", own ? 2 : len, own ? "%h" : p);
+			clu_buf_printf(&command, "%s%.*s", command.len ? " " : "", own ? 2 : len, own ? "%h" : p);
 		}
 	}
-	clu_buf_str(r->out, "\"\n");
+	if (strpbrk(clu_buf_text(&command), "'\\|&;<>$"))
+		lvs_source_warn(src, path, "the command is split at blanks, and no shell reads it; put it into a script");
+	lvs_source_put(src, check, "expect = \"*\"\n");
+	lvs_source_put_text(src, path ? path : check, "send_program", clu_buf_text(&command));
+	clu_buf_free(&command);
+}
+
+/* The port that a server is checked on; "0": it has none. */
+static const char *checked_port(const struct service *service, const struct stmt *server, const struct stmt *check)
+{
+	const struct stmt *port = stmt_take(check, "connect_port");
+
+	if (port)
+		return stmt_word(port, 1);
+	return server->n > 2 ? server->word[2] : service->port;
 }
 
 static struct stmt *take_check(const struct stmt *server)
@@ -205,147 +245,264 @@ static struct stmt *take_check(const struct stmt *server)
 	struct stmt *check = NULL;
 
 	for (unsigned i = 0; !check && i < sizeof(kinds) / sizeof(*kinds); i++)
-		check = take(server, kinds[i]);
+		check = stmt_use(first(server, kinds[i]), 1);
 	return check;
 }
 
-/* The keys of the virtual block that mean this server's check. */
-static void put_check(struct reader *r, const struct stmt *v, const struct stmt *server)
+static void put_fall(struct lvs_source *src, const struct stmt *v, const struct stmt *server, const struct stmt *check)
 {
-	const struct stmt *check = take_check(server), *retry = take_either(check, "retry", "nb_get_retry");
+	const struct stmt *retry = take_either(check, "retry", "nb_get_retry");
+	unsigned long retries = stmt_is(check, "DNS_CHECK") ? 3 : !stmt_is(check, "MISC_CHECK");
 
-	retry = retry ? retry : take(v, "retry");
-	if (is(check, "HTTP_GET") || is(check, "SSL_GET")) {
-		put_http(r, v, check);
-	} else if (is(check, "DNS_CHECK")) {
-		clu_buf_str(r->out, "check = dns\n");
-		put(r, "check_host", take(check, "name"));
-	} else if (is(check, "MISC_CHECK")) {
-		put_program(r, check);
-	} else {
-		/* Sending nothing keeps port 80 from getting the default request. */
-		clu_buf_str(r->out, is(check, "SMTP_CHECK") ? "expect = 220\n" : "send = \"\"\n");
-	}
+	retry = retry ? retry : stmt_take(server, "retry");
+	retry = retry ? retry : stmt_take(v, "retry");
 	if (retry)
-		clu_buf_printf(r->out, "fall = %u\n", (unsigned)strtoul(word(retry, 1), NULL, 10) + 1);
-	else
-		clu_buf_printf(r->out, "fall = %d\n", is(check, "MISC_CHECK") ? 1 : 2);
-	if (take(v, "inhibit_on_failure") || take(server, "inhibit_on_failure"))
-		clu_buf_str(r->out, "quiesce_server = 1\n");
+		retries = strtoul(stmt_word(retry, 1), NULL, 10);
+	lvs_source_put(src, retry ? retry : server, "fall = %lu\n", retries + 1);
 }
 
-static void put_checks(struct reader *r, const struct stmt *v)
+/* The keys of the virtual block that mean this server's check. */
+static void put_check(struct lvs_source *src, const struct stmt *v, const struct service *service, const struct stmt *server)
 {
-	struct clu_buf first = CLU_BUF_INIT, *out = r->out;
+	const struct stmt *check = take_check(server);
+	const char *port = checked_port(service, server, check);
+	bool has_port = strcmp(port, "0") != 0;
 
-	for (const struct stmt *s = v->child; s; s = s->next) {
-		struct clu_buf own = CLU_BUF_INIT;
-		const char *warning = NULL;
-
-		if (!is(s, "real_server"))
-			continue;
-		r->out = first.len ? &own : &first;
-		put_check(r, v, s);
-		if (own.len && strcmp(own.data, clu_buf_text(&first)))
-			warning = "this server's check differs from that of the first server, which it gets instead";
-		else if (!take_check(s))
-			warning = "this server has no check; lvsd checks that it accepts connections";
-		else if (!own.len && is(take_check(s), "MISC_CHECK"))
-			warning = "the program must print nothing; else write its output as expect";
-		if (warning)
-			clu_buf_printf(r->warns, "%s:%u: warning: %s\n", r->file, s->line, warning);
-		clu_buf_free(&own);
+	if (stmt_is(check, "MISC_CHECK")) {
+		put_program(src, check);
+	} else if (!check || !has_port) {
+		lvs_source_put_no_check(src, server, has_port && !service->udp);
+	} else if (stmt_is(check, "HTTP_GET") || stmt_is(check, "SSL_GET")) {
+		put_http(src, v, check);
+	} else if (stmt_is(check, "DNS_CHECK")) {
+		lvs_source_put(src, check, "check = dns\n");
+		lvs_source_put_value(src, stmt_take(check, "name"), "check_host");
+		if (!service->udp)
+			lvs_source_warn(src, check, "the query is sent over TCP, the protocol of the virtual server");
+	} else if (service->udp) {
+		lvs_source_put_text(src, check, "check_port", port);
+		if (stmt_is(check, "SMTP_CHECK"))
+			lvs_source_warn(src, check, "only the connection is checked");
+	} else {
+		lvs_source_put(src, check, "%s", stmt_is(check, "SMTP_CHECK") ? "expect = 220\n" : "send = \"\"\n");
 	}
-	r->out = out;
-	clu_buf_str(out, clu_buf_text(&first));
-	clu_buf_free(&first);
+	put_fall(src, v, server, check);
+	if (stmt_take(v, "inhibit_on_failure") || stmt_take(server, "inhibit_on_failure"))
+		lvs_source_put(src, server, "quiesce_server = 1\n");
 }
 
-static void put_server(struct reader *r, struct stmt *s, const char *virtual_port)
+/* The check of each further server is written too, compared, and taken back. */
+static void put_checks(struct lvs_source *src, const struct stmt *v, const struct service *service)
 {
-	const struct stmt *port = take(take_check(s), "connect_port");
-	const char *own_port = s->n > 2 ? s->word[2] : virtual_port;
+	size_t begin = src->text.len;
 
-	s->used = true;
-	clu_buf_printf(r->out, "server \"%s-%s\" {\nactive = 1\naddress = \"%s\"\nport = \"%s\"\n", word(s, 1), own_port, word(s, 1),
+	for (const struct stmt *s = v->child; s && !src->error; s = s->next) {
+		size_t end = src->text.len, origins = src->origins.len;
+
+		if (!stmt_is(s, "real_server"))
+			continue;
+		put_check(src, v, service, s);
+		if (end == begin || src->text.error)
+			continue;
+		if (src->text.len - end != end - begin || memcmp(src->text.data + begin, src->text.data + end, end - begin))
+			lvs_source_warn(src, s, "this server's check differs from that of the first server, which it gets instead");
+		src->text.len = end;
+		src->text.data[end] = '\0';
+		src->origins.len = origins;
+	}
+	if (src->text.len == begin)
+		lvs_source_put_no_check(src, v, !service->udp);
+}
+
+/* ---- virtual servers ---- */
+
+static void put_server(struct lvs_source *src, struct stmt *s, const struct service *service)
+{
+	const char *own_port = s->n > 2 ? s->word[2] : service->port, *checked = checked_port(service, s, take_check(s));
+
+	stmt_use(s, 3);
+	lvs_source_put(src, s, "server \"%s-%s\" {\nactive = 1\naddress = \"%s\"\nport = \"%s\"\n", stmt_word(s, 1), own_port, stmt_word(s, 1),
 		own_port);
-	put(r, "weight", take(s, "weight"));
-	put_method(r, s);
-	if (strcmp(word(port, 1), own_port))
-		put(r, "check_port", port);
-	clu_buf_str(r->out, "}\n");
+	lvs_source_put_value(src, stmt_take(s, "weight"), "weight");
+	put_method(src, s);
+	/* A UDP block may have got the first server's check_port. */
+	if (strcmp(checked, own_port) || (service->udp && take_check(s) && !stmt_is(take_check(s), "MISC_CHECK")))
+		lvs_source_put_text(src, s, "check_port", checked);
+	lvs_source_put(src, s, "}\n");
 }
 
-static void put_virtual(struct reader *r, struct stmt *v)
+static void put_scheduler(struct lvs_source *src, const struct stmt *v)
 {
-	const struct stmt *persistence = take(v, "persistence_timeout"), *interval = take(v, "delay_loop");
-	struct stmt *sorry = take(v, "sorry_server");
-	const char *port = v->n > 2 ? v->word[2] : "0";
-	bool udp = !strcasecmp(word(take(v, "protocol"), 1), "udp");
-	unsigned seconds = interval ? (unsigned)strtoul(word(interval, 1), NULL, 10) : 60;
+	const struct stmt *s = take_either(v, "lb_algo", "lvs_sched"), *port = take_either(v, "sh-port", "mh-port");
+	const struct stmt *one_packet = stmt_take(v, "ops");
+	bool hashes = !strcmp(stmt_word(s, 1), "sh") || !strcmp(stmt_word(s, 1), "mh");
 
-	v->used = true;
-	clu_buf_printf(r->out, "virtual \"%s-%s%s\" {\nactive = 1\nport = \"%s\"\nrise = 1\ntimeout = %u\n", word(v, 1), port,
-		udp ? "-udp" : "", port, seconds ? seconds : 1);
-	put_address(r, v);
-	put(r, "protocol", take(v, "protocol"));
-	put(r, "scheduler", take_either(v, "lb_algo", "lvs_sched"));
-	put_method(r, v);
+	lvs_source_put_value(src, s, "scheduler");
+	if (port)
+		lvs_source_put(src, port, "hash_port = 1\n");
+	if (one_packet)
+		lvs_source_put(src, one_packet, "one_packet = 1\n");
+	if (!take_either(v, "sh-fallback", "mh-fallback") && hashes)
+		lvs_source_warn(src, s, "the clients of a server with weight 0 go to the others, as with %s-fallback", stmt_word(s, 1));
+}
+
+static void put_interval(struct lvs_source *src, const struct stmt *v)
+{
+	const struct stmt *interval = stmt_take(v, "delay_loop");
+	char *rest = NULL;
+	unsigned long seconds = interval ? strtoul(stmt_word(interval, 1), &rest, 10) : 60;
+
+	seconds += !seconds;
+	if (rest && *rest)
+		lvs_source_warn(src, interval, "checks run at whole seconds: every %lu", seconds);
+	lvs_source_put(src, interval ? interval : v, "timeout = %lu\n", seconds);
+}
+
+static void put_virtual(struct lvs_source *src, const struct stmt *v, const struct service *service)
+{
+	const struct stmt *persistence = stmt_take(v, "persistence_timeout"), *sorry = stmt_use(stmt_take(v, "sorry_server"), 3);
+	char name[LVS_NAME_MAX];
+
+	snprintf(name, sizeof(name), "%s%s", service->mark ? "mark" : "", service->mark ? service->mark : service->address);
+	if (!lvs_source_open_virtual(src, service->at, name, service->port, service->udp))
+		return;
+	put_address(src, service);
+	put_interval(src, v);
+	lvs_source_put_value(src, stmt_take(v, "protocol"), "protocol");
+	put_scheduler(src, v);
+	put_method(src, v);
+	if (service->mark)
+		lvs_source_put_text(src, service->at, "fwmark", service->mark);
 	if (persistence)
-		clu_buf_printf(r->out, "persistent = \"%s\"\n", persistence->n > 1 ? persistence->word[1] : "360");
-	put(r, "pmask", take(v, "persistence_granularity"));
-	put(r, "sorry_server", sorry);
-	if (sorry && sorry->n > 2 && strcmp(sorry->word[2], port))
-		clu_buf_printf(r->warns, "%s:%u: warning: the sorry server is used on port %s\n", r->file, sorry->line, port);
-	clu_buf_str(r->out, take_either(v, "sh-port", "mh-port") ? "hash_port = 1\n" : "");
-	clu_buf_str(r->out, take(v, "ops") ? "one_packet = 1\n" : "");
-	(void)take_either(v, "sh-fallback", "mh-fallback"); /* always on */
-	put_checks(r, v);
-	for (struct stmt *s = v->child; s; s = s->next) {
-		if (is(s, "real_server"))
-			put_server(r, s, port);
+		lvs_source_put_text(src, persistence, "persistent", persistence->n > 1 ? persistence->word[1] : "360");
+	lvs_source_put_value(src, stmt_take(v, "persistence_granularity"), "pmask");
+	lvs_source_put_value(src, sorry, "sorry_server");
+	if (sorry && sorry->n > 2 && strcmp(sorry->word[2], service->port))
+		lvs_source_warn(src, sorry, "the sorry server is used on the port of the virtual server");
+	put_checks(src, v, service);
+	for (struct stmt *s = v->child; s && !src->error; s = s->next) {
+		if (stmt_is(s, "real_server"))
+			put_server(src, s, service);
 	}
-	clu_buf_str(r->out, "}\n");
+	lvs_source_put(src, v, "}\n");
 }
 
-static void warn_unused(struct reader *r, const struct stmt *block)
+/* A block of lvs.cf has an address. That of a mark only keeps the address up: the administrator's own rules mark the packets. */
+static void put_mark(struct lvs_source *src, const struct stmt *v, struct service service)
 {
-	for (const struct stmt *s = block->child; s; s = s->next) {
-		if (s->used)
-			warn_unused(r, s);
-		else
-			clu_buf_printf(r->warns, "%s:%u: warning: %.80s is not converted\n", r->file, s->line, word(s, 0));
+	int family = address_of(stmt_word(first(v, "real_server"), 1)).family;
+	const struct stmt *a = next_floating(src, NULL);
+
+	while (a && address_of(stmt_word(a, 0)).family != family)
+		a = next_floating(src, a);
+	if (!a) {
+		lvs_source_fault(src, service.at, "a virtual server by fwmark needs an address; add a vrrp_instance that has it");
+		return;
+	}
+	lvs_source_warn(src, service.at, "the block gets the address %.80s; keep the rules that set mark %.20s", stmt_word(a, 0), service.mark);
+	lvs_source_put(src, service.at, "set_marks = 0\n");
+	service.address = stmt_word(a, 0);
+	service.port = "0";
+	put_virtual(src, v, &service);
+}
+
+/* "192.0.2.10-19" and "fd00::a-f" count in the last part of the address. */
+static void put_range(struct lvs_source *src, const struct stmt *v, struct service service)
+{
+	const char *text = service.address, *dash = strchr(text, '-'), *last = dash;
+	bool v6 = strchr(text, ':');
+	char address[LVS_ADDR_TEXT], *end;
+	unsigned long from, to;
+
+	while (last > text && !strchr(".:", last[-1]))
+		last--;
+	from = strtoul(last, NULL, v6 ? 16 : 10);
+	to = strtoul(dash + 1, &end, v6 ? 16 : 10);
+	if (*end || to < from || to > 0xffff)
+		lvs_source_fault(src, service.at, "this range cannot be converted; write it as 192.0.2.10-19");
+	service.address = address;
+	for (; from <= to && !src->error; from++) {
+		snprintf(address, sizeof(address), v6 ? "%.*s%lx" : "%.*s%lu", (int)(last - text), text, from);
+		put_virtual(src, v, &service);
 	}
 }
 
-int lvs_from_keepalived(const char *file, const char *text, const char *device, struct clu_buf *ret, struct clu_buf *errs,
-	struct clu_buf *warns)
+/* at: "ADDRESS [PORT]" or "fwmark NUMBER", from word number i on. */
+static void put_entry(struct lvs_source *src, const struct stmt *v, struct stmt *at, unsigned i)
 {
-	struct reader r = { .file = file, .device = device, .out = ret, .errs = errs, .warns = warns };
-	unsigned n = 0;
+	struct service service = { at, stmt_word(at, i), at->n > i + 1 ? at->word[i + 1] : "0", NULL, false };
 
-	read_tree(&r, text);
-	for (struct stmt *s = r.root.child; s && !r.error; s = s->next) {
-		if (!is(s, "virtual_server"))
-			continue;
-		if (!strcmp(word(s, 1), "fwmark") || !strcmp(word(s, 1), "group"))
-			fault(&r, s->line, "a virtual server by fwmark or group names no address; write one for each address and port");
-		else if (++n > LVS_MAX_VIRTUALS)
-			fault(&r, s->line, "too many virtual servers: at most 256 are possible; split the file");
-		else
-			put_virtual(&r, s);
+	service.udp = !strcasecmp(stmt_word(stmt_take(v, "protocol"), 1), "udp");
+	stmt_use(at, i + 2);
+	if (!strcmp(service.address, "fwmark")) {
+		service.mark = service.port;
+		put_mark(src, v, service);
+	} else if (strchr(service.address, '/')) {
+		lvs_source_fault(src, at, "a whole network cannot be converted; write a range such as 192.0.2.10-19");
+	} else if (at != v && strchr(service.address, '-')) {
+		put_range(src, v, service);
+	} else {
+		put_virtual(src, v, &service);
 	}
-	if (!r.error && !n)
-		fault(&r, 1, "the file has no virtual_server block; name the file that holds them");
-	if (!r.error)
-		warn_unused(&r, &r.root);
-	while (r.newest) {
-		struct stmt *s = r.newest;
+}
 
-		r.newest = s->older;
-		while (s->n)
-			free(s->word[--s->n]);
-		free(s);
+static void put_group(struct lvs_source *src, struct stmt *v)
+{
+	struct stmt *group = src->root.child;
+
+	while (group && (!stmt_is(group, "virtual_server_group") || strcmp(stmt_word(group, 1), stmt_word(v, 2))))
+		group = group->next;
+	if (!stmt_use(group, 2))
+		lvs_source_fault(src, v, "there is no virtual_server_group \"%.80s\"; add it, or include its file", stmt_word(v, 2));
+	stmt_use(v, 3);
+	for (struct stmt *entry = group ? group->child : NULL; entry && !src->error; entry = entry->next)
+		put_entry(src, v, entry, 0);
+}
+
+/* ---- the whole file ---- */
+
+static void put_sync(struct lvs_source *src, struct stmt *s)
+{
+	if (!s)
+		return;
+	stmt_use(s->parent, 2);
+	lvs_source_put(src, s, "syncdaemon = 1\n");
+	lvs_source_put_value(src, s, "syncd_iface");
+	/* The name of an instance comes next. Sync follows the router. */
+	stmt_use(s, strcmp(stmt_word(s, 2), "inst") ? 3 : 4);
+	if (s->used + 1 < s->n && !strcmp(s->word[s->used], "id")) {
+		lvs_source_put_text(src, s, "syncd_id", s->word[s->used + 1]);
+		s->used += 2;
 	}
-	return r.error ? r.error : ret->error;
+}
+
+static void put_timeouts(struct lvs_source *src, struct stmt *s)
+{
+	if (!s)
+		return;
+	stmt_use(s->parent, 1);
+	stmt_use(s, LVS_SOURCE_WORDS);
+	for (unsigned i = 1; i < s->n; i += 2)
+		lvs_source_put(src, s, "\"%s_timeout\" = \"%s\"\n", s->word[i], stmt_word(s, i + 1));
+}
+
+void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *text)
+{
+	lvs_keepalived_read(src, file, text);
+	for (struct stmt *s = src->root.child; s && !src->error; s = s->next) {
+		if (stmt_is(s, "global_defs")) {
+			put_sync(src, stmt_take(s, "lvs_sync_daemon"));
+			put_timeouts(src, stmt_take(s, "lvs_timeouts"));
+		} else if (stmt_is(s, "vrrp_instance")) {
+			put_sync(src, stmt_take(s, "lvs_sync_daemon_interface"));
+		} else if (stmt_is(s, "virtual_server") && !strcmp(stmt_word(s, 1), "group")) {
+			put_group(src, s);
+		} else if (stmt_is(s, "virtual_server")) {
+			put_entry(src, s, s, 1);
+		}
+	}
+	if (src->error || !src->n_virtuals)
+		return;
+	put_other_addresses(src);
+	lvs_source_warn_unused(src, &src->root, hints);
 }

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* lvs_convert: an lvs.cf or a keepalived.conf as an <lvs> element, or as an lvs.cf. */
+/* lvs_convert: an lvs.cf, a keepalived.conf or an ldirectord.cf as an <lvs> element, or as an lvs.cf. */
 #include "config.h"
 
 #include <errno.h>
 #include <getopt.h>
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "clu_stdout.h"
 #include "lvs_convert.h"
-#include "lvs_foreign.h"
 #include "lvs_parse.h"
 #include "lvsd.h"
 
@@ -17,35 +17,50 @@
 
 static const char help[] =
 	"usage: lvs_convert [OPTION]... FILE\n"
-	"Prints an lvs.cf, or the virtual_server blocks of a keepalived.conf, as an <lvs> element for cluster.conf.\n"
+	"Prints an lvs.cf, a keepalived.conf or an ldirectord.cf as an <lvs> element for cluster.conf.\n"
 	"\n"
 	"      --to=FORM        xml (default) or lvs.cf\n"
 	"      --name=NAME      name of the resource, default " LVSD_DEFAULT_NAME "\n"
-	"      --device=DEVICE  keepalived: for addresses that no vrrp_instance names, default eth0\n"
+	"      --device=DEVICE  for addresses whose device the file does not name, default eth0\n"
 	"  -h, --help           this text\n"
 	"  -V, --version        version\n"
 	"\n"
 	"Exit code: 0 success, 1 the file cannot be converted, 2 wrong usage. See lvs_convert(8).\n";
 
+static int include(const char *including, const char *pattern, void (*read)(void *ctx, const char *file, const char *text),
+	void *ctx, struct clu_buf *errs)
+{
+	const char *slash = strrchr(including, '/');
+	struct clu_buf path = CLU_BUF_INIT;
+	glob_t found = { .gl_pathc = 0 };
+	int n = 0, r;
+
+	clu_buf_printf(&path, "%.*s%s", slash && *pattern != '/' ? (int)(slash + 1 - including) : 0, including, pattern);
+	r = glob(clu_buf_text(&path), GLOB_BRACE | GLOB_MARK, NULL, &found) == GLOB_NOSPACE ? -ENOMEM : 0;
+	for (size_t i = 0; r >= 0 && i < found.gl_pathc; i++) {
+		const char *file = found.gl_pathv[i];
+		struct clu_buf text = CLU_BUF_INIT;
+
+		if (file[strlen(file) - 1] != '/' && (r = lvs_conf_read_file(file, &text, errs)) >= 0) {
+			read(ctx, file, clu_buf_text(&text));
+			n++;
+		}
+		clu_buf_free(&text);
+	}
+	globfree(&found);
+	clu_buf_free(&path);
+	return r < 0 ? r : n;
+}
+
 static int load(const char *file, const char *device, struct lvs_conf **ret, struct clu_buf *errs, struct clu_buf *warns)
 {
-	struct clu_buf text = CLU_BUF_INIT, converted = CLU_BUF_INIT;
-	const struct clu_buf *lvs_cf = &text;
+	const struct lvs_convert_opts opts = { device, include };
+	struct clu_buf text = CLU_BUF_INIT;
 	int r = lvs_conf_read_file(file, &text, errs);
-	unsigned line;
-	const char *format = lvs_foreign(clu_buf_text(&text), text.len, &line);
 
-	if (r >= 0 && format && strstr(format, "keepalived")) {
-		r = lvs_from_keepalived(file, clu_buf_text(&text), device, &converted, errs, warns);
-		file = "converted text";
-		lvs_cf = &converted;
-	}
 	if (r >= 0)
-		r = lvs_conf_parse(file, clu_buf_text(lvs_cf), lvs_cf->len, false, ret, errs, warns);
-	if (r >= 0 && lvs_conf_check(file, *ret, errs, warns))
-		r = -EINVAL;
+		r = lvs_convert_read(file, &text, &opts, ret, errs, warns);
 	clu_buf_free(&text);
-	clu_buf_free(&converted);
 	return r;
 }
 

@@ -343,6 +343,11 @@ static void test_program_says_else(void **state)
 	program(state, "echo FAIL", "OK", 0, "printed \"FAIL\"");
 }
 
+static void test_program_may_say_anything(void **state)
+{
+	program(state, "echo 1 packet received", "*", 1, "as expected");
+}
+
 static void test_program_fails(void **state)
 {
 	program(state, "false", "", 0, "exit code 1");
@@ -400,6 +405,7 @@ int main(void)
 		cmocka_unit_test(test_tls_server_name_is_no_address),
 		T(test_program_says_ok),
 		T(test_program_says_else),
+		T(test_program_may_say_anything),
 		T(test_program_fails),
 		T(test_program_hangs),
 		T(test_program_is_missing),

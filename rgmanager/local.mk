@@ -46,6 +46,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/request/rg_availability.c rgmanager/core/request/rg_dry.c rgmanager/core/request/rg_dump.c \
 	rgmanager/core/request/rg_request.c rgmanager/core/request/rg_request.h rgmanager/core/request/rg_request_priv.h \
 	rgmanager/core/request/rg_trip.c rgmanager/core/request/rg_wait.c rgmanager/core/request/rg_why.c \
+	rgmanager/core/defs/rg_identity.c rgmanager/core/defs/rg_identity.h rgmanager/core/place/rg_claimed.c \
+	rgmanager/core/machine/rg_claims.c rgmanager/core/report/rg_claims_report.c rgmanager/core/exec/rg_change.c \
 	rgmanager/core/rg_core.c rgmanager/core/rg_core.h
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
@@ -196,12 +198,19 @@ RG_PLANTED_SOURCES = \
 	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
-	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c
+	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c \
+	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
 		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@
 CLEANFILES += $(RG_PLANTED_SOURCES)
 EXTRA_DIST += tests/sim/mutate.awk tests/sim/rg_bugs.mutations
+
+check_PROGRAMS += test_rg_edits
+TESTS += test_rg_edits
+test_rg_edits_SOURCES = tests/unit/rgmanager/test_rg_edits.c $(RG_WORLD)
+test_rg_edits_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_edits_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_instances
 TESTS += test_rg_instances

@@ -69,6 +69,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_dlm.c \
 	sim/promises/sim_promise_fence.c \
 	sim/promises/sim_promise_instances.c \
+	sim/promises/sim_promise_order.c \
 	sim/promises/sim_promise_request.c \
 	sim/promises/sim_promise_resources.c \
 	sim/promises/sim_promise_rest.c \

@@ -253,6 +253,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_say_quorum(rg);
 	rg_say_fenced(rg);
 	rg_probes_act(rg);
+	rg_say_claims(rg);
 	rg_say_ready(rg);
 	rg_say_go(rg);
 	rg_say_leaving(rg);

@@ -24,6 +24,7 @@
  * - a node takes part only after it has stopped every configured service once;
  * - what runs on, or may, where no rgmanager looks after it stands on the disks of
  *   the others, and is said before anything is started;
+ * - a resource that an update takes from a service is claimed until its node has stopped it;
  * - a new group that finds no such note waits for each node that has services by
  *   the word of fenced.
  *

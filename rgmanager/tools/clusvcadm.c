@@ -43,6 +43,7 @@ static int usage(FILE *f, int code)
 		"  -R GROUP                 restart on its owner\n"
 		"  -s GROUP                 stop until the next event\n"
 		"  -Z GROUP, -U GROUP       freeze, unfreeze: leave it alone, whatever happens\n"
+		"  --force                  with -d: disable a failed service even if its stop fails again; stop it by hand first\n"
 		"  --reason TEXT            with -d or -Z: record why, beside who and when\n"
 		"  -c GROUP                 convalesce: start what was switched off as non-critical\n"
 		"  --failback GROUP         move it to the node that its failover domain prefers\n"
@@ -135,6 +136,9 @@ static int finish(const Hawser__RgAnswer *a, const struct verb *v, const char *s
 		fprintf(stderr, "clusvcadm: %s\n", a->why);
 	else if (a->code == RG_ESUCCESS && *a->why && (moved || v->letter == 'R'))
 		fprintf(stderr, "clusvcadm: warning: %s\n", a->why);
+	if (a->code == RG_EABORT && v->letter == 'd')
+		fprintf(stderr, "clusvcadm: %s stays failed. Remove the cause and disable it again; or stop its resources by hand, "
+			"then add --force\n", svc);
 	return a->code == RG_ERUN ? 0 : a->code & 0xff;
 }
 
@@ -159,7 +163,7 @@ static const char *operator_name(void)
 	return strlen(name) <= 32 && is_utf8(name) ? name : "";
 }
 
-static int operate(const struct verb *v, const char *svc, const char *node, const char *reason)
+static int operate(const struct verb *v, const char *svc, const char *node, const char *reason, bool force)
 {
 	const struct cman_info *info;
 	const struct cman_member *target = NULL;
@@ -176,6 +180,7 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 	q.op = (char *)v->op;
 	q.svc = (char *)svc;
 	q.by_domain = opt.by_domain;
+	q.force = force;
 	q.reason = (char *)(reason ? reason : "");
 	q.user = (char *)operator_name();
 	if (opt.dry) {
@@ -269,11 +274,12 @@ int main(int argc, char **argv)
 		{ "why", required_argument, NULL, 'W' }, { "json", no_argument, NULL, 'j' },
 		{ "dry-run", no_argument, NULL, 'D' }, { "drain", required_argument, NULL, 'N' },
 		{ "undrain", required_argument, NULL, 'O' }, { "wait", no_argument, NULL, 'w' },
-		{ "reason", required_argument, NULL, 'Y' }, { "failback", required_argument, NULL, 'B' }, { NULL, 0, NULL, 0 },
+		{ "reason", required_argument, NULL, 'Y' }, { "failback", required_argument, NULL, 'B' },
+		{ "force", no_argument, NULL, 'X' }, { NULL, 0, NULL, 0 },
 	};
 	const struct verb *v = NULL;
 	const char *node = NULL, *drained = NULL, *reason = NULL;
-	bool why = false, on = false;
+	bool why = false, on = false, force = false;
 	char svc[128] = "";
 	int c, lock = 0;
 
@@ -292,6 +298,9 @@ int main(int argc, char **argv)
 			break;
 		case 'Y':
 			reason = optarg;
+			break;
+		case 'X':
+			force = true;
 			break;
 		case 'j':
 			opt.json = true;
@@ -334,6 +343,10 @@ int main(int argc, char **argv)
 		fprintf(stderr, "clusvcadm: --reason goes with -d or -Z only\n");
 		return 1;
 	}
+	if (force && (lock || !v || v->letter != 'd')) {
+		fprintf(stderr, "clusvcadm: --force goes with -d only\n");
+		return 1;
+	}
 	if (reason && (strlen(reason) > RG_REASON_MAX || !is_utf8(reason))) {
 		fprintf(stderr, "clusvcadm: --reason takes one line of UTF-8, of %d bytes at most; nothing was done\n", RG_REASON_MAX);
 		return 1;
@@ -354,5 +367,5 @@ int main(int argc, char **argv)
 		fprintf(stderr, "Cannot use '-F' with '-n' or '-m'\n");
 		return 1;
 	}
-	return operate(v, svc, node, reason);
+	return operate(v, svc, node, reason, force);
 }

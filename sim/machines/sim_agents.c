@@ -248,6 +248,7 @@ static int fixed_result(struct sim_world *w, unsigned node, const struct clu_run
 {
 	bool stop = strcmp(op, "stop") == 0, applies = strcmp(op, "start") == 0 || strcmp(op, "reconfig") == 0;
 
+	applies = applies || strcmp(op, "validate-all") == 0;
 	if (!sim_resource_exists(&w->node[node], name))
 		return strncmp(name, "script:", 7) == 0 ? NOT_INSTALLED : stop ? 0 : 1;
 	for (unsigned i = 0; applies && run->env[i]; i++)
@@ -341,6 +342,10 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 	fixed = fixed_result(w, node, run, end->resource, op);
 	if (fixed >= 0) {
 		end->exit_code = fixed;
+		if (stop)
+			sim_check_stop(w, node, end->resource, run->id);
+		if (fixed > 1 && (strcmp(op, "validate-all") == 0 || strcmp(op, "reconfig") == 0))
+			return;
 		if (fixed && !(stop && fixed == NOT_INSTALLED))
 			has_failed(w, run, end->resource, op);
 		return;

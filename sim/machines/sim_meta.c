@@ -12,6 +12,7 @@
  * `service` tells the simulator whose a resource is. One that stands in several services
  * is then several: that it is active twice is the configuration's wish.
  */
+#define VALIDATE "<action name=\"validate-all\" timeout=\"5\"/>"
 #define SERVICE "<parameter name=\"service\" inherit=\"service%name\"/>"
 
 static const char *const metadata[] = {
@@ -27,7 +28,7 @@ static const char *const metadata[] = {
 
 	"<resource-agent name=\"script\"><parameters><parameter name=\"name\" primary=\"1\" unique=\"1\"/>"
 	"<parameter name=\"file\"/>" SERVICE "</parameters>"
-	"<actions><action name=\"start\" timeout=\"20\"/><action name=\"stop\" timeout=\"20\"/>"
+	"<actions>" VALIDATE "<action name=\"start\" timeout=\"20\"/><action name=\"stop\" timeout=\"20\"/>"
 	"<action name=\"status\" interval=\"30s\" timeout=\"10\"/></actions></resource-agent>",
 
 	"<resource-agent name=\"ip\"><parameters><parameter name=\"address\" primary=\"1\" unique=\"1\" required=\"1\"/>"
@@ -40,7 +41,7 @@ static const char *const metadata[] = {
 	"<parameter name=\"device\" unique=\"1\" required=\"1\"/><parameter name=\"options\" reconfig=\"1\"/>"
 	"<parameter name=\"mountpoint\" inherit=\"mountpoint\" default=\"/mnt\"/>"
 	SERVICE "</parameters>"
-	"<actions><action name=\"start\" timeout=\"30\"/><action name=\"stop\" timeout=\"30\"/>"
+	"<actions>" VALIDATE "<action name=\"start\" timeout=\"30\"/><action name=\"stop\" timeout=\"30\"/>"
 	"<action name=\"recover\" timeout=\"20\"/><action name=\"status\" interval=\"45s\" timeout=\"10\"/></actions>"
 	"<special tag=\"rgmanager\"><attributes maxinstances=\"1\"/>"
 	"<child type=\"fs\" start=\"1\" stop=\"3\"/><child type=\"clusterfs\"/>"

@@ -46,6 +46,11 @@ static struct resource *resource_find(struct rules *r, const char *name, bool ma
 	return &r->res[r->n_res++];
 }
 
+const struct resource *sim_resource(const struct sim_world *w, const char *name)
+{
+	return resource_find(w->rules, name, false);
+}
+
 bool sim_resource_active(struct sim_world *w, unsigned node, const char *name)
 {
 	struct resource *s = resource_find(w->rules, name, false);
@@ -81,19 +86,24 @@ void sim_check_start(struct sim_world *w, unsigned node, const char *name, uint6
 {
 	struct resource *s = resource_find(w->rules, name, true);
 
-	if (s)
+	if (s) {
+		s->start_no[node] = ++((struct rules *)w->rules)->starts;
+		s->stop_tried &= ~SIM_BIT(node);
 		sim_promise_s1_quorum_first(w, s, node);
-	if (s)
 		sim_promise_instance_starts(w, s, node, child);
+	}
 	sim_promise_s7_frozen_stays(w, node, child);
 }
 
 void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64_t child)
 {
-	const struct resource *s = resource_find(w->rules, name, false);
+	struct resource *s = resource_find(w->rules, name, false);
 
-	if (s)
-		sim_promise_dependents_stop_first(w, s, node, child);
+	if (!s)
+		return;
+	sim_promise_dependents_stop_first(w, s, node, child);
+	sim_promise_order(w, s, node, child);
+	s->stop_tried |= SIM_BIT(node);
 }
 
 void sim_check_agent_failed(struct sim_world *w, const char *name, const char *op)

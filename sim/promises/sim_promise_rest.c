@@ -186,12 +186,23 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 	return false;
 }
 
+/* The claim is a true one: the resource is active there, or a stop of it has failed, or its service is left as it is. */
+static bool waits_for_claim(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_claim *e = rg_claim_against(&rg->cluster, s, 0);
+	const struct rg_svc *holder = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
+	const struct resource *r = e ? sim_resource(w, e->identity) : NULL;
+
+	return (holder && rg_may_be_active_on(holder, e->nodeid)) || (r && r->failed & SIM_FAILED_STOP);
+}
+
 /*
  * S7: every service that can run, runs.
  *
  * It may be down for one of these reasons only: cluster.conf does not start it, an
  * operator wanted it so, an agent of it failed in a way that its recovery policy
- * does not get over, what it depends on is down, or no node has room for it.
+ * does not get over, what it depends on is down, another service holds a resource of it, or no
+ * node has room for it.
  */
 static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struct rg_svc *s, const struct rg_policy *p)
 {
@@ -207,7 +218,7 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 		excused = past.stop_failed;
 	else if (s->state == RG_STOPPED)
 		excused = was_asked(&past, "stop") || past.start_failed || past.check_failed || !has_room(rg, p, d) ||
-			!rg_depend_met(&rg->cluster, s);
+			!rg_depend_met(&rg->cluster, s) || waits_for_claim(w, rg, s);
 	if (s->state != RG_STARTED && !excused)
 		sim_fail(w, "S7: %s could run and is %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
@@ -462,6 +473,8 @@ void sim_promises_at_rest(struct sim_world *w)
 			}
 			/* A frozen service stays as it is by an operator's wish. */
 			if (s->flags & RG_FLAG_FROZEN)
+				continue;
+			if (s->state == RG_RECOVERING && waits_for_claim(w, rg, s))
 				continue;
 			s7_settled(w, &rg->cluster, s);
 			s7_colocated(w, rg, s);

@@ -5,6 +5,7 @@
  * sim_fail("NAME: ..."), where NAME is S1 to S7 or one of the words below.
  *
  *     same    members that have seen the same prefix of the order hold the same state (section 2, rule 2)
+ *     order   nothing stops before what runs on top of it (S1)
  *     sane    no core says of itself what cannot be
  *     view    a core hears only from members of its view, and views follow from one another (clu_core.h)
  *     bound   nothing grows without bound
@@ -44,6 +45,8 @@ struct resource {
 	unsigned fell_with;	/* the node that failed while it was active there, until it is active again; 0 = none */
 	sim_nodes of_instance;	/* nodes where an instance began its last start */
 	unsigned instances;	/* the highest number that cluster.conf had at such a start */
+	uint32_t start_no[SIM_MAX_NODES + 1];	/* rules.starts at its last start on each node */
+	sim_nodes stop_tried;	/* nodes where a stop of it has begun since then */
 	unsigned failed;	/* SIM_FAILED_...: agents of it have, at some time */
 };
 
@@ -114,6 +117,7 @@ struct waits {
 struct rules {
 	struct resource res[MAX_RESOURCES];
 	unsigned n_res;
+	uint32_t starts;
 	struct request req[MAX_REQUESTS];
 	unsigned n_req;
 	struct committed ver[MAX_VERSIONS];
@@ -160,6 +164,12 @@ void sim_promise_kept_for_dependent(struct sim_world *w, const struct clu_action
 void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char *svc);
 void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s);
 bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+
+/* sim_promise_order.c */
+void sim_promise_order(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child);
+
+/* sim_check.c */
+const struct resource *sim_resource(const struct sim_world *w, const char *name);	/* NULL: it was never heard of */
 
 /* sim_promise_resources.c */
 void sim_promise_s7_all_defined_is_active(struct sim_world *w, unsigned node, const struct rg_svc *s);

@@ -38,6 +38,22 @@ static unsigned repeated_resources(const struct clu_conf *conf)
 	return d.repeated;
 }
 
+static unsigned undefined_services(const struct clu_conf *conf)
+{
+	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
+	unsigned n = 0;
+
+	for (const struct clu_node *s = clu_node_child(rm, "service"); s; s = clu_node_next(s, "service")) {
+		const struct clu_node *def = clu_node_path(rm, "resources/service");
+		const char *ref = clu_node_attr(s, "ref");
+
+		while (ref && def && !(clu_node_attr(def, "name") && !strcmp(clu_node_attr(def, "name"), ref)))
+			def = clu_node_next(def, "service");
+		n += ref && !def;
+	}
+	return n;
+}
+
 static bool method_works(const struct fence_method *m)
 {
 	for (unsigned i = 0; i < m->n_steps; i++)
@@ -76,6 +92,8 @@ static const char *refusal(struct clu_conf *before, struct clu_conf *after, unsi
 		if (name && can_be_fenced(before, name) && !can_be_fenced(after, name))
 			return "a node loses its last power switch";
 	}
+	if (undefined_services(after) > undefined_services(before))
+		return "a service refers to nothing";
 	return repeated_resources(after) > repeated_resources(before) ? "a resource is defined twice" : NULL;
 }
 

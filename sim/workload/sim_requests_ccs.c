@@ -186,7 +186,7 @@ static bool is_changing(const struct sim_world *w)
 		for (unsigned k = 0; w->node[i].d[SIM_RGM].up && k < rg->cluster.n_svcs; k++) {
 			const struct rg_svc *s = rg->cluster.svcs[k];
 
-			if (!(s->flags & RG_FLAG_FROZEN) && (s->local->fresh_tree || s->local->rebuild))
+			if (!(s->flags & RG_FLAG_FROZEN) && (s->local->change || s->local->rebuild))
 				return true;
 		}
 	}

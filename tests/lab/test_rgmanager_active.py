@@ -110,7 +110,7 @@ def test_a_script_that_went_missing_does_not_count_as_stopped(c):
     c.wait_service("service:w", state="failed")
     assert records(n1) == ["script:%2fetc%2fcluster%2fwitness-w"]
     assert "remove its record" in n1.run("cat", "/var/log/cluster/rgmanager.log").out
-    assert (adm(n2, "-U w"), adm(n2, "-d w")) == (0, 237)
+    assert (adm(n2, "-U w"), adm(n2, "-d w"), adm(n2, "-d w --force")) == (0, 254, 237)
     assert not records(n1)
 
 
@@ -179,5 +179,5 @@ def test_a_takeover_without_the_agent_outlives_a_rename(c):
     assert [node for node in c.lab.nodes if os.path.exists(node.path("/run/queue.runs"))] == [n3]
     install(n3, "queue")
     assert adm(n2, "-d r") == 0 and not os.path.exists(n3.path("/run/queue.runs"))
-    assert (adm(n2, "-U q"), adm(n2, "-d q")) == (0, 237)
+    assert (adm(n2, "-U q"), adm(n2, "-d q --force")) == (0, 237)
     assert not [name for name in records(n3) if "queue" in name]

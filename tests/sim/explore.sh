@@ -4,7 +4,9 @@
 set -u
 hasim=$HAWSER_BUILDDIR/hasim
 bad=0
-if "$hasim" explore --jobs 2 --seeds "1..${SIM_SEEDS:-5000}"; then
+seeds=${SIM_SEEDS:-5000}
+with_edits=$((seeds / 20 + 1))
+if "$hasim" explore --jobs 2 --seeds "1..$((seeds - seeds / 20))"; then
 	echo "PASS explore"
 else
 	echo "FAIL explore: look at one with: hasim seed N --trace"
@@ -20,6 +22,12 @@ if "$hasim" explore --jobs 2 --rules --seeds 1..100; then
 	echo "PASS explore with all placement rules"
 else
 	echo "FAIL explore with all placement rules: look at one with: hasim seed N --rules --trace"
+	bad=1
+fi
+if "$hasim" explore --jobs 2 --edits --seeds "1..$with_edits"; then
+	echo "PASS explore with edits"
+else
+	echo "FAIL explore with edits: look at one with: hasim seed N --edits --trace"
 	bad=1
 fi
 one=$("$hasim" seed 7 --trace | cksum)

@@ -11,7 +11,7 @@ FILENAME == ARGV[1] {
 		to[n] = substr($0, 3)
 	next
 }
-FNR == 1 { printf "#include \"clu_planted.h\"\n#line 1 \"%s\"\n", FILENAME }
+FNR == 1 { printf "#include \"%s\"\n#line 1 \"%s\"\n", base ~ /^rg_/ ? "rg_bugs.h" : "clu_planted.h", FILENAME }
 {
 	for (i = 1; i <= n; i++)
 		if ((k = index($0, from[i])) > 0) {

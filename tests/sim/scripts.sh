@@ -158,7 +158,7 @@ conf $(cd "$HAWSER_SRCDIR" && pwd)/tests/sim/cases/disks.conf
 at 9 on n1 edit set service:a priority=1 and move fs:data service:b and set service:b priority=2
 until 12
 END
-"$hasim" shrink "$dir/edits.sim" -o "$dir/short.sim" 2>"$dir/said"
+"$HAWSER_BUILDDIR/hasim_bugs" shrink "$dir/edits.sim" --bug RGM_CLAIM_NOT_KEPT -o "$dir/short.sim" 2>"$dir/said"
 if grep -q '^at .* edit move fs:data service:b$' "$dir/short.sim"; then
 	echo "PASS shrink edits"
 else

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "sim_bugs.h"
 
-#include "clu_planted.h"
+#include "rg_bugs.h"
 
 #define BUG(name, promise, slip) { #name, CLU_BUG_##name, promise, slip }
 
@@ -82,6 +82,12 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_DEPENDENT_ANYWHERE, "case", "a dependent starts on a node without a started instance"),
 	BUG(RGM_INSTANCE_STOPS_FIRST, "case", "the stop of an instance does not wait for its dependents"),
 	BUG(RGM_INSTANCE_STOPS_UNDER_FAILED, "case", "an instance stops though its dependent has failed to"),
+	BUG(RGM_CLAIM_NOT_KEPT, "case", "a node releases a claim before it has stopped the resource"),
+	BUG(RGM_DISABLE_RELEASES, "case", "a failed service is disabled though its stop fails again"),
+	BUG(RGM_STOPS_UNDER_LATER, "case", "a changed resource restarts under what was started after it"),
+	BUG(RGM_CHANGES_UNDER_DEPENDENT, "case", "a changed resource restarts under a service that needs it"),
+	BUG(RGM_DEPENDENT_ELSEWHERE, "case", "a stop does not wait for a dependent on another node"),
+	BUG(RGM_REFUSAL_IGNORED, "case", "a definition is applied though a resource has refused it"),
 	BUG(CMAND_GO_UNREADY, "cman", "corosync is asked while a node has not written its file"),
 	BUG(CMAND_WRITES_IN_RELOAD, "cman", "a node writes its file while corosync reads"),
 	BUG(CMAND_LOST_SNAPSHOT_ENTRY, "same cman", "a newcomer is not told that a reload is open"),
@@ -112,4 +118,4 @@ const struct sim_bug sim_bugs[] = {
 
 const unsigned sim_n_bugs = sizeof(sim_bugs) / sizeof(sim_bugs[0]);
 
-_Static_assert(sizeof(sim_bugs) / sizeof(sim_bugs[0]) == CLU_NBUGS - 1, "each planted bug is listed");
+_Static_assert(sizeof(sim_bugs) / sizeof(sim_bugs[0]) == RG_BUGS_END - 1, "each planted bug is listed");

@@ -10,7 +10,7 @@ static bool same_text(const char *a, const char *b)
 	return a == b || (a && b && !strcmp(a, b));
 }
 
-/* A parameter that came, went or changed; reconfigurable ones do not need a restart. Inherited values do not count. */
+/* A parameter that came, went or changed; reconfigurable ones do not need a restart. */
 static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 {
 	enum difference d = EQUAL;
@@ -22,7 +22,7 @@ static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 		for (unsigned j = 0; j < a->meta->n_params; j++)
 			if (a->values[j].own && !strcmp(a->values[j].name, new->name))
 				old = a->values[j].value;
-		if (same_text(old, new->own ? new->value : NULL))
+		if (same_text(old, new->own ? new->value : NULL) && same_text(rg_inst_value(a, new->name), new->value))
 			continue;
 		if (!b->meta->params[k].reconfig)
 			return DIFFERENT;
@@ -84,12 +84,61 @@ static void stay_off(struct rg_inst *now)
 		i->state = RG_I_DISABLED;
 }
 
-static void walk(struct rg_inst *old, struct rg_inst *now, bool *any)
+static bool has_addresses_of(struct rg_inst *tree, struct rg_inst *other)
+{
+	for (struct rg_inst *i = other; i; i = rg_inst_walk(other, i))
+		if (!strcmp(i->meta->type, "ip") && i->identity && !rg_tree_find_identity(tree, i->identity))
+			return false;
+	return true;
+}
+
+/* Marks what is removed or changed, and nothing below that. A server listens on its service's addresses. */
+static void mark_changed(struct rg_inst *old, struct rg_inst *now, bool other_addresses)
 {
 	pair_children(old, now);
-	for (struct rg_inst *o = old->child; o; o = o->next)
-		if (!o->twin || compare(o, o->twin) == DIFFERENT)
-			o->need_stop = *any = true;
+	for (struct rg_inst *o = old->child; o; o = o->next) {
+		o->need_stop = !o->twin || compare(o, o->twin) == DIFFERENT ||
+			       (other_addresses && o->meta->processes == RG_PROCESSES_SERVER);
+		if (!o->need_stop)
+			mark_changed(o, o->twin, other_addresses);
+	}
+}
+
+static bool is_below(const struct rg_inst *i, const struct rg_inst *top)
+{
+	while (i && i != top)
+		i = i->parent;
+	return i != NULL;
+}
+
+static bool stops_with_parent(const struct rg_inst *i)
+{
+	for (i = i->parent; i; i = i->parent)
+		if (i->need_stop)
+			return true;
+	return false;
+}
+
+/* What starts after a resource may run on top of it, and stops with it. That ends with its independent subtree. */
+static void mark_later(struct rg_inst *root, const struct rg_plan *order)
+{
+	const struct rg_inst *stopping = NULL;
+
+	for (unsigned k = 0; k < order->n; k++) {
+		struct rg_inst *i = order->steps[k].inst;
+
+		if (stops_with_parent(i))
+			i->need_stop = false;
+		else if (stopping && is_below(i, stopping))
+			i->need_stop = i->need_stop || i->state != RG_I_DISABLED;
+		else if (i->need_stop && i->state != RG_I_DISABLED)
+			stopping = rg_independent_part(i) ? rg_independent_part(i) : root;
+	}
+}
+
+/* Marks the new tree by the marks of the old one. */
+static void walk(struct rg_inst *now, bool *any)
+{
 	for (struct rg_inst *n = now->child; n; n = n->next) {
 		struct rg_inst *was = n->twin, *o = was && !was->need_stop ? was : NULL;
 
@@ -105,13 +154,13 @@ static void walk(struct rg_inst *old, struct rg_inst *now, bool *any)
 		if (compare(o, n) == RECONFIG_ONLY)
 			n->reconfig = *any = true;
 		keep_state(o, n);
-		walk(o, n, any);
+		walk(n, any);
 	}
 }
 
 static void plan_down(struct rg_plan *p, const struct rg_plan *order)
 {
-	/* Backwards in start order: what was started last goes first. walk() marks nothing below what it marks. */
+	/* Backwards in start order: what was started last goes first. Nothing is marked below a mark. */
 	for (unsigned k = order->n; k--;)
 		if (order->steps[k].inst->need_stop)
 			rg_plan_stop(p, order->steps[k].inst);
@@ -163,8 +212,10 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	}
 	now->reconfig = d == RECONFIG_ONLY;
 	keep_state(old, now);
-	walk(old, now, &any);
+	mark_changed(old, now, !has_addresses_of(old, now) || !has_addresses_of(now, old));
 	rg_plan_order(&order, old);
+	mark_later(old, &order);
+	walk(now, &any);
 	plan_down(ret_down, &order);
 	ret_down->error = ret_down->error ? ret_down->error : order.error;
 	rg_plan_free(&order);
@@ -172,5 +223,33 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	plan_up(ret_up, &order);
 	ret_up->error = ret_up->error ? ret_up->error : order.error;
 	rg_plan_free(&order);
-	return any ? RG_PARTS : RG_SAME;
+	return any || ret_down->n ? RG_PARTS : RG_SAME;
+}
+
+static enum difference least_difference(struct rg_inst *old, const struct rg_inst *i)
+{
+	enum difference least = DIFFERENT;
+
+	for (struct rg_inst *o = old; o; o = rg_inst_walk(old, o))
+		if (!strcmp(o->key, i->key) && compare(o, i) < least)
+			least = compare(o, i);
+	return least;
+}
+
+void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *now)
+{
+	struct rg_plan order = { 0 };
+	enum difference d = EQUAL;
+
+	rg_plan_order(&order, now);
+	for (unsigned k = 1; k < order.n && d != DIFFERENT; k++) {
+		struct rg_inst *i = order.steps[k].inst;
+
+		d = least_difference(old, i);
+		if (d != EQUAL)
+			rg_plan_add(p, i, RG_STEP_VALIDATE,
+				d == RECONFIG_ONLY && rg_inst_action(i, "validate-all") < 0 ? "reconfig" : "validate-all");
+	}
+	p->error = p->error ? p->error : order.error;
+	rg_plan_free(&order);
 }

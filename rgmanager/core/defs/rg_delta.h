@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What a new configuration changes in a running service: only changed resources are stopped and started. Pure. */
+/* What a new configuration changes in a running service: the changed resources, and what runs on top of them. Pure. */
 #ifndef RG_DELTA_H
 #define RG_DELTA_H
 
@@ -23,5 +23,11 @@ enum rg_delta_kind {
 bool rg_outlives_conf(const struct rg_inst *root);
 
 enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_plan *ret_down, struct rg_plan *ret_up);
+
+/*
+ * Appends the steps that ask the new and changed resources of `now` whether they accept their definitions. The list ends with
+ * the first one that has to be started: later ones may need it for their answer.
+ */
+void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *now);
 
 #endif

@@ -31,6 +31,10 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_MIGRATION_TRACKED] = 6,
 	[RG_F_STOP_EVERYWHERE] = 6,
 	[RG_F_UNFREEZE_FAILED] = 6,
+	[RG_F_STOP_ORDER] = 7,
+	[RG_F_REFUSALS] = 7,
+	[RG_F_CLAIMS] = 7,
+	[RG_F_PROVEN_STOP] = 7,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

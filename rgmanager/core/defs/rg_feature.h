@@ -38,6 +38,11 @@ enum rg_feature {
 	RG_F_MIGRATION_TRACKED, /* a guest that migrates cannot be frozen, and its target is tracked until the guest is found */
 	RG_F_STOP_EVERYWHERE, /* the disable of a failed service stops it on each member where it may be active */
 	RG_F_UNFREEZE_FAILED, /* a failed service can be unfrozen */
+	/* version 7 */
+	RG_F_STOP_ORDER, /* a service stops after all that have a hard depend= or with= on it */
+	RG_F_REFUSALS, /* the group is told when a resource refuses a new definition */
+	RG_F_CLAIMS, /* a resource that has left its service starts nowhere before it is stopped */
+	RG_F_PROVEN_STOP, /* a failed service is disabled only by a stop that succeeds, or by force */
 	RG_NFEATURES
 };
 

@@ -18,7 +18,7 @@ const char *rg_step_name(enum rg_step_kind kind)
 {
 	static const char *const names[] = {
 		[RG_STEP_START] = "start", [RG_STEP_STOP] = "stop", [RG_STEP_CHECK] = "status", [RG_STEP_RECONFIG] = "reconfig",
-		[RG_STEP_RECOVER] = "recover", [RG_STEP_MIGRATE] = "migrate",
+		[RG_STEP_RECOVER] = "recover", [RG_STEP_MIGRATE] = "migrate", [RG_STEP_VALIDATE] = "validate-all",
 	};
 
 	return names[kind];

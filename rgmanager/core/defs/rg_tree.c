@@ -6,9 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rg_identity.h"
 #include "rg_lvs.h"
 
 struct build {
+	const struct rg_policy *policy;
 	const struct clu_node *rm, *service;
 	const struct rg_defs *defs;
 	const struct rg_registry *reg;
@@ -81,6 +83,7 @@ static struct rg_inst *inst_free(struct rg_inst *i)
 	free(i->values);
 	free(i->actions);
 	free(i->key);
+	free(i->identity);
 	free(i);
 	return NULL;
 }
@@ -104,6 +107,22 @@ struct rg_inst *rg_inst_walk(struct rg_inst *root, struct rg_inst *i)
 		if (i->next)
 			return i->next;
 	return NULL;
+}
+
+struct rg_inst *rg_independent_part(struct rg_inst *i)
+{
+	while (i && i->independent == RG_DEPENDENT)
+		i = i->parent;
+	return i;
+}
+
+struct rg_inst *rg_tree_find_identity(struct rg_inst *root, const char *identity)
+{
+	struct rg_inst *i = root;
+
+	while (i && !(i->identity && !strcmp(i->identity, identity)))
+		i = rg_inst_walk(root, i);
+	return i;
 }
 
 const char *rg_inst_value(const struct rg_inst *i, const char *param)
@@ -354,6 +373,15 @@ static bool name_it(struct build *b, struct rg_inst *i)
 	return !b->nomem;
 }
 
+static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *x)
+{
+	char identity[RG_IDENTITY_MAX];
+
+	if (rg_identity(b->policy, x, identity) && !(i->identity = strdup(identity)))
+		b->nomem = true;
+	return !b->nomem;
+}
+
 static bool is_fs_device(const struct rg_meta *m, const char *param)
 {
 	const struct rg_meta_param *p = rg_meta_param(m, param);
@@ -471,7 +499,7 @@ static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const 
 	i->parent = parent;
 	i->is_inline = !ref;
 	read_place_attrs(i, x);
-	if (!fill_values(b, i, def) || !copy_actions(b, i, def) || !name_it(b, i))
+	if (!fill_values(b, i, def) || !copy_actions(b, i, def) || !name_it(b, i) || !identify(b, i, x))
 		return inst_free(i);
 	find_checks(i);
 	i->mountpoint = own_mountpoint(i);
@@ -543,7 +571,7 @@ int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 {
 	struct rg_gaps unasked;
 	struct build b = { .rm = clu_node_parent(p->xml), .service = p->xml, .defs = p->defs, .reg = reg, .findings = findings,
-		.gaps = gaps ? gaps : &unasked };
+		.gaps = gaps ? gaps : &unasked, .policy = p };
 	struct rg_inst *root;
 
 	*b.gaps = (struct rg_gaps){ .plain = gaps ? gaps->plain : NULL, .types = gaps ? gaps->types : NULL };

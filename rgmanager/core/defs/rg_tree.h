@@ -33,6 +33,7 @@ struct rg_inst {
 	const struct rg_meta *meta;
 	struct rg_inst *parent, *child, *next;	/* children in tree order */
 	char *key;		/* TYPE:FIRST-PARAMETER: identity, and what agents and people see */
+	char *identity;		/* rg_identity.h; NULL: it has none */
 	const char *mountpoint;	/* of a file system; else NULL */
 	uint32_t key_hash;	/* most keys differ in it: they are compared for all resources with each program that runs */
 	struct rg_value *values;	/* one per parameter of meta, in its order */
@@ -93,6 +94,8 @@ static inline const char *rg_check_action(const struct rg_inst *i)
 	return i->meta->ocf ? "monitor" : "status";
 }
 
+struct rg_inst *rg_independent_part(struct rg_inst *i);	/* the nearest independent subtree around it; NULL: none */
+struct rg_inst *rg_tree_find_identity(struct rg_inst *root, const char *identity);	/* NULL: none; root may be NULL */
 const char *rg_inst_value(const struct rg_inst *i, const char *param);
 
 /* Index of the action, -1 when the agent does not have it (it then counts as done). */
@@ -106,7 +109,8 @@ void rg_tree_print(const struct rg_inst *root, struct clu_buf *ret);
 
 /* ---- rg_plan.c: order of operations (doc/original/rgmanager.md 9) ---- */
 
-enum rg_step_kind { RG_STEP_START, RG_STEP_STOP, RG_STEP_CHECK, RG_STEP_RECONFIG, RG_STEP_RECOVER, RG_STEP_MIGRATE };
+enum rg_step_kind { RG_STEP_START, RG_STEP_STOP, RG_STEP_CHECK, RG_STEP_RECONFIG, RG_STEP_RECOVER, RG_STEP_MIGRATE,
+	RG_STEP_VALIDATE };
 
 struct rg_step {
 	struct rg_inst *inst;

@@ -104,13 +104,6 @@ void rg_look_plan(struct rg *rg, struct rg_svc *s)
 	rg_plan_free(&all);
 }
 
-static struct rg_inst *independent_part(struct rg_inst *i)
-{
-	while (i && i->independent == RG_DEPENDENT)
-		i = i->parent;
-	return i;
-}
-
 static void switch_off(struct rg_inst *part)
 {
 	for (struct rg_inst *i = part; i; i = rg_inst_walk(part, i))
@@ -139,7 +132,7 @@ static void recover_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, 
 void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 {
 	struct rg_op *op = &s->local->op;
-	struct rg_inst *part = independent_part(i);
+	struct rg_inst *part = rg_independent_part(i);
 	bool exceeded;
 
 	/* It was frozen after this check had begun: nothing follows from it. */

@@ -10,14 +10,9 @@
 #include <string.h>
 
 #include "rg_exec_priv.h"
+#include "rg_identity.h"
 
 #define AGAIN_MS 100
-
-/* tmpfs and the like take any word as their device. */
-static bool is_disk(const char *device)
-{
-	return device && strpbrk(device, "/=-");
-}
 
 static bool is_read_only(const char *options)
 {
@@ -33,25 +28,10 @@ static bool is_read_only(const char *options)
 	return ro;
 }
 
-/* A reference names the resource, its mount point or its device. */
-static const struct clu_node *definition(const struct rg_defs *defs, const struct clu_node *x)
-{
-	static const char *const attrs[] = { "name", "mountpoint", "device" };
-	const char *ref = clu_node_attr(x, "ref");
-
-	for (unsigned k = 0; ref && k < sizeof(attrs) / sizeof(attrs[0]); k++) {
-		const struct clu_node *def = rg_defs_first(defs, "fs", attrs[k], ref);
-
-		if (def && clu_node_parent(def) == rg_defs_resources(defs))
-			return def;
-	}
-	return x;
-}
-
 /* The document is read, since this node's tree of the other service lacks what is below a missing agent. */
 static bool conflicts(const struct rg_defs *defs, const struct clu_node *x, const struct rg_inst *i)
 {
-	const struct clu_node *def = strcmp(clu_node_name(x), "fs") ? NULL : definition(defs, x);
+	const struct clu_node *def = strcmp(clu_node_name(x), "fs") ? NULL : rg_definition(defs, x);
 	const char *device = clu_node_attr(def, "device");
 
 	if (device && !strcmp(device, rg_inst_value(i, "device")) &&
@@ -86,7 +66,7 @@ bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *
 	struct rg_op *op = &s->local->op;
 	bool later = false;
 
-	if (st->kind != RG_STEP_START || !st->inst->shares_device || !is_disk(rg_inst_value(st->inst, "device")))
+	if (st->kind != RG_STEP_START || !st->inst->shares_device || !rg_is_disk(rg_inst_value(st->inst, "device")))
 		return false;
 	/* The services of a lost node have no owner, but its mounts last until it is fenced. */
 	if (rg_any_lost(&rg->cluster))

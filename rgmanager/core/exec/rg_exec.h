@@ -21,6 +21,10 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 void rg_op_run(struct rg *rg, struct rg_svc *s);
 void rg_on_child(struct rg *rg, const struct clu_child_end *e);
 
+/* rg_order.c */
+/* The dependent whose stop the service's stop on this node waits for; NULL: none. */
+const struct rg_svc *rg_stop_waits_for(const struct rg *rg, const struct rg_svc *s);
+
 /* rg_prefetch.c */
 void rg_prefetch(struct rg *rg, const Hawser__FencedNews *news); /* before the news become rg->fence */
 
@@ -31,6 +35,8 @@ void rg_say_lacks(struct rg *rg);
 void rg_trees_renew(struct rg *rg); /* if another cluster.conf has come into force */
 
 /* rg_share.c */
+/* The claim is one of s on this node, where its first stop has failed. */
+bool rg_never_stopped(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e);
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other instances of the resource that are up here */
 
 /* rg_slots.c */

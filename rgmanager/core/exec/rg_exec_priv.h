@@ -6,6 +6,10 @@
 #include "rg_delta.h"
 #include "rg_exec.h"
 
+/* rg_change.c */
+bool rg_change_act(struct rg *rg, struct rg_svc *s); /* false: it has no new definition to take now */
+void rg_change_validated(struct rg *rg, struct rg_svc *s);
+
 /* rg_check.c */
 uint64_t rg_check_deadline(const struct rg_svc *s);
 bool rg_check_plan(struct rg *rg, struct rg_svc *s);
@@ -59,6 +63,7 @@ void rg_takeover_end(struct rg *rg, struct rg_svc *s); /* nothing of it is activ
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 
 /* rg_renew.c */
+void rg_look_later(struct rg *rg); /* for missing agents, and whether refused definitions are accepted */
 bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s); /* here, where an agent is missing */
 void rg_tree_renew(struct rg *rg, struct rg_svc *s); /* reads the service's tree from the document in force */
 
@@ -68,6 +73,7 @@ void rg_search_plan(struct rg_svc *s);
 void rg_search_end(struct rg *rg, struct rg_svc *s);
 
 /* rg_share.c */
+bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i); /* service, on this node */
 /* The other service that has something else mounted on the instance's mount point here; NULL: none. */
 const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i);
 

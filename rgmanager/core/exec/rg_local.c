@@ -72,42 +72,6 @@ static void steer(struct rg *rg, struct rg_svc *s)
 		rg_op_abort(rg, s);
 }
 
-static void compare_trees(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_local *l = s->local;
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	struct rg_plan down = { 0 }, up = { 0 };
-	enum rg_delta_kind kind = rg_delta(l->tree, l->next, &down, &up);
-
-	l->fresh_tree = false;
-	if (kind == RG_SAME) {
-		rg_tree_free(l->tree);
-		rg_tree_use(l, l->next);
-		l->next = NULL;
-		l->next_may_run = false;
-	} else if (kind == RG_WHOLE) {
-		m.kind = RG_M_RESULT;
-		m.svc = s->name;
-		m.txn = s->txn;
-		m.code = RG_O_CONF_RESTART;
-		l->failed_txn = s->txn;
-		rg_send(rg, &m);
-	} else {
-		rg_op_begin(rg, s, RG_OP_DELTA, s->txn);
-		l->op.plan = down;
-		l->op.n_down = down.n;
-		for (unsigned i = 0; i < up.n; i++)
-			rg_plan_add(&l->op.plan, up.steps[i].inst, up.steps[i].kind,
-				up.steps[i].kind == RG_STEP_RECONFIG ? "reconfig" : "start");
-		rg->error = l->op.plan.error ? l->op.plan.error : rg->error;
-		rg_plan_free(&up);
-		rg_op_run(rg, s);
-		return;
-	}
-	rg_plan_free(&down);
-	rg_plan_free(&up);
-}
-
 /* A started service of ours: what an operator asked for, a new configuration, checks that are due. */
 static void tend(struct rg *rg, struct rg_svc *s)
 {
@@ -134,9 +98,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		rg_op_run(rg, s);
 	} else if (s->flags & RG_FLAG_FROZEN) {
 		return;		/* left alone; a new configuration is looked at when it is unfrozen */
-	} else if (l->fresh_tree && l->next && l->tree) {
-		compare_trees(rg, s);
-	} else {
+	} else if (!rg_change_act(rg, s)) {
 		l->next_check_ms = rg_check_deadline(s);
 		if (rg->now_ms >= l->next_check_ms && rg_check_plan(rg, s))
 			rg_op_run(rg, s);
@@ -188,7 +150,8 @@ static void act(struct rg *rg, struct rg_svc *s)
 	} else if (emergency(rg) || s->owner != rg->self) {
 		return;
 	} else if (s->state == RG_STARTING) {
-		if (l->done_txn == s->txn)
+		/* cluster.conf may have changed since the start was decided. */
+		if (l->done_txn == s->txn || rg_claim_against(&rg->cluster, s, rg->self))
 			return;
 		rg_op_begin(rg, s, RG_OP_START, s->txn);
 	} else {

@@ -8,7 +8,9 @@
 #include "rg_agent_env.h"
 #include "rg_exec_priv.h"
 
+#define RG_BAD_ARGUMENTS 2
 #define RG_NOT_INSTALLED 5
+#define RG_NOT_CONFIGURED 6
 #define RG_NOT_RUNNING 7 /* exit code of a check */
 
 static void op_end(struct rg *rg, struct rg_svc *s);
@@ -62,6 +64,15 @@ static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_st
 	return true;
 }
 
+/* It was never started as a part of this service, and its former service stops it in the right order. true: the step is over. */
+static bool spare_moved(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+{
+	if (st->kind != RG_STEP_STOP || st->inst->state != RG_I_STOPPED || !rg_is_held_by_former(rg, s, st->inst))
+		return false;
+	s->local->op.at++;
+	return true;
+}
+
 /* A dependent that may still run would write to the empty mount point. true: the stop has failed, and is over. */
 static bool spare_needed(struct rg *rg, struct rg_svc *s)
 {
@@ -85,7 +96,8 @@ void rg_op_turn(struct rg *rg, struct rg_svc *s)
 	op->waits = false;
 	if (rg_disk_holds_start(rg, s, &op->plan.steps[op->at]))
 		return;
-	if (spare_needed(rg, s) || spare_mountpoint(rg, s, &op->plan.steps[op->at]))
+	if (spare_needed(rg, s) || spare_mountpoint(rg, s, &op->plan.steps[op->at]) ||
+		spare_moved(rg, s, &op->plan.steps[op->at]))
 		rg_op_run(rg, s);
 	else
 		run_step(rg, op, &op->plan.steps[op->at]);
@@ -119,6 +131,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->runs_without = l->n_lacking;
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
+	clu_buf_free(&l->refusal);
 	l->stop_failed = false; /* of its former life, which an operator has looked after */
 	if (unsafe) {
 		l->op.failed = true;
@@ -142,6 +155,19 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	clu_out_note(rg->out, CLU_INFO, "rg.start", s->name, "", "", "start begins", "resources=%u", l->op.plan.n);
 	if (*l->lack)
 		clu_out_note(rg->out, CLU_WARNING, "rg.agents", s->name, "", "partial", l->lack, "left_out=%u", l->n_lacking);
+}
+
+static void fail_for_lost_resources(const struct rg *rg, struct rg_svc *s)
+{
+	const struct rg_claims *claims = &rg->cluster.claims;
+
+	for (unsigned k = 0; k < claims->n; k++) {
+		if (!rg_never_stopped(rg, s, &claims->list[k]) || rg_tree_find_identity(s->local->tree, claims->list[k].identity))
+			continue;
+		s->local->op.failed = true;
+		snprintf(s->local->op.why, RG_WHY_MAX, "%.120s has left the service before it was stopped: stop it by hand",
+			claims->list[k].identity);
+	}
 }
 
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
@@ -169,10 +195,12 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		op->failed = lack != NULL;
 		if (lack)
 			snprintf(op->why, sizeof(op->why), "a resource cannot be stopped: its node %.150s", lack);
-		if (s->gone && !l->tree && s->lenient) {
+		if (s->gone && !l->tree && (s->lenient || rg_ids_has(&s->left_at, rg->self))) {
 			op->failed = true;
 			snprintf(op->why, sizeof(op->why), "its node no longer knows its resources: stop them by hand");
 		}
+		if (txn)
+			fail_for_lost_resources(rg, s);
 		/* Not in cluster.conf any more: a guest is then no business of ours. */
 		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)) && !rg_is_foreign(rg, s))
 			rg_plan_stop(&op->plan, l->tree);
@@ -185,6 +213,9 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		break;
 	case RG_OP_SEARCH:
 		rg_search_plan(s);
+		break;
+	case RG_OP_VALIDATE:
+		rg_plan_validation(&op->plan, l->tree, l->next);
 		break;
 	case RG_OP_CONVALESCE:
 		plan_convalesce(l);
@@ -290,7 +321,7 @@ static void stop_next_tree(struct rg *rg, struct rg_local *l)
 	l->op.at = 0;
 	swap_trees(l);
 	l->next = rg_tree_free(l->next);
-	l->fresh_tree = false;
+	l->change = RG_CHANGE_NONE;
 	if (differs)
 		rg_plan_stop(&l->op.plan, l->tree);
 	if (l->op.plan.error)
@@ -361,7 +392,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 
-	/* An operator who disables a failed service has looked after its resources. */
+	/* An operator who forces the disable of a failed service has looked after its resources. */
 	if (!l->op.failed || (s->lenient && l->op.txn))
 		rg_takeover_end(rg, s);
 	if (l->op.first_stop) {
@@ -376,8 +407,8 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 	l->stop_failed = l->op.failed;
 	l->excused = s->lenient;
 	if (!l->op.failed)
-		l->active = l->inherited = false;
-	l->rebuild = l->rebuild || (!l->active && l->next);
+		l->active = l->inherited = l->init_failed = false;
+	l->rebuild = l->rebuild || ((!l->active || l->excused) && l->next);
 	send_result(rg, s, l->op.failed ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
 }
 
@@ -494,6 +525,9 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 				op->plan.n ? op->why : "only services of one resource with a migrate action can migrate");
 		if (result && !op->failed)
 			l->active = l->inherited = false;
+		break;
+	case RG_OP_VALIDATE:
+		rg_change_validated(rg, s);
 		break;
 	case RG_OP_FIND:
 		end_find(rg, s);
@@ -635,7 +669,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		op->at++;
 		return;
 	}
-	/* An operator who disables a failed service has looked after the resource. */
+	/* An operator who forces the disable of a failed service has looked after the resource. */
 	if (st->kind == RG_STEP_STOP ? s->lenient && op->txn : st->kind == RG_STEP_START && e->exit_code == RG_NOT_INSTALLED)
 		rg_active_stopped(rg, i);
 	describe(op, st, e);
@@ -693,6 +727,16 @@ static void search_step_ended(struct rg_op *op, const struct rg_step *st, const 
 	op->at++;
 }
 
+/* Any other failure says nothing about the definition: many agents do not know the action. */
+static void validation_ended(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
+{
+	if (e->exit_code == RG_BAD_ARGUMENTS || e->exit_code == RG_NOT_INSTALLED || e->exit_code == RG_NOT_CONFIGURED) {
+		describe(op, st, e);
+		op->failed = true;
+	}
+	op->at++;
+}
+
 void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e)
 {
 	struct rg_op *op = &s->local->op;
@@ -714,6 +758,8 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 	}
 	if (op->kind == RG_OP_SEARCH)
 		search_step_ended(op, &st, e);
+	else if (op->kind == RG_OP_VALIDATE)
+		validation_ended(op, &st, e);
 	else if (e->exit_code == 0)
 		step_done(rg, s, &st, e);
 	else

@@ -23,6 +23,18 @@ static bool is_about_to_stop(const struct rg *rg, const struct rg_svc *o)
 	       (o->state == RG_STARTING && o->owner == rg->self && l->active && !l->stop_failed);
 }
 
+/* Without quorum nothing waits for another node. Nor does a stop that the group has not asked for. */
+const struct rg_svc *rg_stop_waits_for(const struct rg *rg, const struct rg_svc *s)
+{
+	bool in_group = s->local->op.txn && rg->local_quorate;
+	const struct rg_svc *o;
+
+	for (unsigned at = 0; s->local->op.kind == RG_OP_STOP && (o = rg_next_to_stop_first(&rg->cluster, s, &at));)
+		if (is_about_to_stop(rg, o) || (in_group && rg_stops_first_elsewhere(&rg->cluster, o, s)))
+			return o;
+	return NULL;
+}
+
 bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_gone)
 {
 	const struct rg_svc *o;
@@ -32,10 +44,7 @@ bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_g
 		if (o->gone && o->local->op.kind && rg_replaces(s, o))
 			return true;
 	}
-	for (unsigned at = 0; s->local->op.kind == RG_OP_STOP && (o = rg_next_to_stop_first(&rg->cluster, s, &at));)
-		if (is_about_to_stop(rg, o))
-			return true;
-	return false;
+	return rg_stop_waits_for(rg, s);
 }
 
 /* Before its first stops a new daemon does not know what is active here, but the group knows what has failed to stop. */

@@ -12,6 +12,12 @@
 
 #define LOOK_AGAIN_MS 10000u
 
+void rg_look_later(struct rg *rg)
+{
+	if (!rg->look_again_ms)
+		rg->look_again_ms = rg->now_ms + LOOK_AGAIN_MS;
+}
+
 static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *gaps)
 {
 	struct rg_local *l = s->local;
@@ -25,8 +31,8 @@ static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *ga
 	l->n_lacking = gaps->n_agents;
 	if (strcmp(l->lack, clu_buf_text(&l->lack_said)) != 0)
 		rg->lacks_due = true;
-	if (*l->lack && !rg->look_again_ms)
-		rg->look_again_ms = rg->now_ms + LOOK_AGAIN_MS;
+	if (*l->lack)
+		rg_look_later(rg);
 }
 
 /*
@@ -61,21 +67,24 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 	rg_takeover_set_missing(rg, s, &types);
 	rg_note_findings(rg, s->name, &findings);
 	l->next = rg_tree_free(l->next);
+	/* An operator has vouched for the old resources. Another service may have them by now. */
+	if (l->stop_failed && l->excused && rg_has(&rg->cluster, RG_F_CLAIMS))
+		l->active = l->inherited = false;
 	if (l->active && gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) {
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
-		l->fresh_tree = false;
+		l->change = RG_CHANGE_NONE;
 	} else if (!l->active || (l->tree_has_gaps && !l->tree)) {
 		rg_tree_free(l->tree);
 		rg_tree_use(l, tree);
-		l->fresh_tree = false;
+		l->change = RG_CHANGE_NONE;
 		l->tree_has_gaps = gaps.n_agents != 0;
 		for (struct rg_inst *i = tree; i && l->active; i = rg_inst_walk(tree, i))
 			i->state = RG_I_STARTED;
 	} else {
 		l->next = tree;
 		l->runs_without = gaps.n_agents;
-		l->fresh_tree = tree != NULL;
+		l->change = tree ? RG_CHANGE_NEW : RG_CHANGE_NONE;
 		l->next_may_run = l->next_may_run || l->tree_has_gaps;
 	}
 }
@@ -107,9 +116,14 @@ void rg_look_again(struct rg *rg)
 	if (!rg->look_again_ms || rg->now_ms < rg->look_again_ms)
 		return;
 	rg->look_again_ms = 0;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (*rg->cluster.svcs[i]->local->lack && !rg->cluster.svcs[i]->gone)
-			rg_tree_renew(rg, rg->cluster.svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (*s->local->lack && !s->gone)
+			rg_tree_renew(rg, s);
+		else if (s->local->refusal.len && s->local->next && !s->local->change)
+			s->local->change = RG_CHANGE_NEW;
+	}
 }
 
 uint64_t rg_look_deadline(const struct rg *rg)

@@ -111,3 +111,34 @@ const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_sv
 	}
 	return NULL;
 }
+
+static bool has_same(struct rg_inst *tree, const struct rg_inst *i)
+{
+	struct rg_inst *o = tree;
+
+	while (o && !same_resource(o, i))
+		o = rg_inst_walk(tree, o);
+	return o;
+}
+
+/* What has no identity, such as an iSCSI session, may lie under a claimed resource. */
+bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
+{
+	for (unsigned k = 0; k < rg->cluster.claims.n; k++) {
+		const struct rg_claim *e = &rg->cluster.claims.list[k];
+		const struct rg_svc *o = e->nodeid == rg->self ? rg_svc_find(&rg->cluster, e->svc) : NULL;
+
+		if (!o || o == own || !o->local->active || (o->local->stop_failed && o->local->excused) ||
+			!rg_tree_find_identity(own->local->tree, e->identity) || !rg_tree_find_identity(o->local->tree, e->identity))
+			continue;
+		if (i->identity ? !strcmp(i->identity, e->identity) : has_same(o->local->tree, i))
+			return true;
+	}
+	return false;
+}
+
+bool rg_never_stopped(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e)
+{
+	return s->local->init_failed && !s->local->active && rg_ids_has(&s->left_at, rg->self) && e->nodeid == rg->self &&
+	       !strcmp(e->svc, s->name);
+}

@@ -36,7 +36,7 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 	uint32_t owner = s->owner;
 	char why[RG_WHY_MAX];
 
-	/* An operator who disables a failed service has looked at it: errors are only worth a warning then. */
+	/* An operator who forces the disable of a failed service has looked at it: errors are only worth a warning then. */
 	if (s->want == RG_W_DISABLED && s->req_verb == RG_V_DISABLE && s->lenient) {
 		rg_ids_del(&s->lost_at, owner);
 		if (s->req_node == rg->self)
@@ -129,6 +129,10 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 		s->flags &= ~RG_FLAG_PARTIAL;
 		if (verb == RG_V_CONVALESCE)
 			rg_svc_answer(rg, s, RG_ESUCCESS, "");
+		break;
+	case RG_O_REFUSED:
+		if (rg_has(&rg->cluster, RG_F_REFUSALS))
+			rg_start_failure_set(rg, s, s->owner, m->why);
 		break;
 	case RG_O_CONF_RESTART:
 		rg_svc_stop(rg, s, RG_W_RESTART, "its configuration changed");
@@ -297,6 +301,9 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		break;
 	case RG_M_SURVEY:
 		rg_apply_survey(rg, n, m);
+		break;
+	case RG_M_CLAIMS:
+		rg_apply_claims(rg, n, m);
 		break;
 	case RG_M_ALIVE: /* changes no replicated state */
 	case RG_NMSGS:

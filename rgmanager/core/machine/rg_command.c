@@ -49,6 +49,10 @@ static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
 		*why = "the service that it depends on is not started";
 		return RG_EDEPEND;
 	}
+	if (rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, s->owner))) {
+		*why = RG_WHY_CLAIMED;
+		return RG_EAGAIN;
+	}
 	return RG_ESUCCESS;
 }
 
@@ -136,10 +140,16 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		done(rg, from, m, rg_svc_outcome(rg, s, m->code, doubt), 0, doubt);
 	} else {
 		/* Disabled or failed: the stop is run again, where it may still be active. */
+		bool forced = m->force || s->state == RG_DISABLED || !rg_has(&rg->cluster, RG_F_PROVEN_STOP);
+
 		hold(rg, s, from, m);
 		rg_route_begin(s, want);
 		rg_svc_apply(rg, s, RG_E_STOP_AGAIN, where, "%s", why);
-		s->lenient = s->local->excused = true;
+		s->lenient = s->local->excused = forced;
+		/* A member releases its own claims, after the stop. */
+		for (unsigned i = 0; i < rg->cluster.n_nodes && m->force; i++)
+			if (!rg->cluster.nodes[i].present)
+				rg_claims_release(&rg->cluster.claims, s->name, rg->cluster.nodes[i].nodeid);
 	}
 }
 

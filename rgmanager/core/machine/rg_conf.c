@@ -49,6 +49,7 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 	if (!s)
 		return;
 	rg_svc_reset(s);
+	memset(s->needed, 0, sizeof(s->needed));
 	s->txn = rg->cluster.version << 20;
 	s->local->inited = s->local->looked_in_vain = false;
 	clu_buf_free(&s->local->lack_said);
@@ -138,6 +139,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	snprintf(old, sizeof(old), "%" PRIu64, rg->cluster.version);
 	snprintf(now, sizeof(now), "%" PRIu64, version);
 	rg_probes_renew(rg, rm);
+	rg_claims_renew(rg, rm);
 	rg_rm_free(rg->cluster.rm);
 	rg->cluster.rm = rm;
 	rg->cluster.version = version;

@@ -107,6 +107,8 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
+	if (node && s->req_verb && rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, node)))
+		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
 	if (node && !rg_start_waits(&rg->cluster, s, node, NULL) && !rg_search_before_start(rg, s))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
@@ -155,6 +157,21 @@ static bool is_member(const struct rg *rg, uint32_t nodeid)
 	return n && n->present;
 }
 
+/* No stop could run on a node without rgmanager. true: the service may be active on one, and has failed again. */
+static bool stays_failed(struct rg *rg, struct rg_svc *s)
+{
+	for (unsigned i = 0; i < s->left_at.n && !s->lenient && rg_has(&rg->cluster, RG_F_PROVEN_STOP); i++) {
+		if (!rg_ids_has(&s->lost_at, s->left_at.id[i]))
+			continue;
+		rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0,
+			"it may still be active on %s, where no rgmanager runs; start that, or fence the node",
+			rg_node_name(rg, s->left_at.id[i]));
+		rg_svc_answer(rg, s, RG_EABORT, s->why);
+		return true;
+	}
+	return false;
+}
+
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 {
 	bool everywhere = rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE), lenient = s->lenient && everywhere;
@@ -166,7 +183,7 @@ bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 	for (unsigned i = 0; i < s->left_at.n && !next && everywhere; i++)
 		next = is_member(rg, s->left_at.id[i]) ? s->left_at.id[i] : 0;
 	if (!next)
-		return false;
+		return stays_failed(rg, s);
 	rg_svc_apply(rg, s, RG_E_STOP_ELSEWHERE, next, "%s %s",
 		migrated ? "the migration that was under way may have taken it to" : "it may also be active on", rg_node_name(rg, next));
 	s->lenient = lenient;
@@ -339,7 +356,7 @@ static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_n
 	if (!s->gone || !owner || !owner->left_behind || !rg_has(&rg->cluster, RG_F_REMOVED_RUNS_ON))
 		return false;
 	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "it was removed from cluster.conf while it ran frozen on %s without rgmanager; "
-						 "stop it there by hand, then disable it",
+						 "stop it there by hand, then disable it with --force",
 		rg_node_name(rg, owner->nodeid));
 	rg_svc_left_at(s, owner->nodeid);
 	s->flags &= ~RG_FLAG_FROZEN;

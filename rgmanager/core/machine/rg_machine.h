@@ -13,6 +13,9 @@
 /* rg_apply.c */
 bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m); /* false: the sender is no member */
 
+/* rg_claims.c */
+Hawser__RgClaim **rg_claims_pack(const struct rg_claims *claims); /* one block for free(), which points into them; or NULL */
+
 /* rg_decision.c */
 bool rg_decision_text(const struct rg_svc *s, struct clu_buf *ret); /* true: an operator gave a reason */
 int rg_decisions_pack(const struct rg *rg, struct clu_buf *ret);
@@ -27,7 +30,8 @@ int rg_load(struct rg *rg, const void *data, size_t len);
 
 /* rg_noted.c */
 bool rg_left_by(const struct rg *rg, uint32_t nodeid); /* would others have to write down something of this node? */
-uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid); /* of the names of those services, in any order; 0: none */
+uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid); /* of those services, in any order; 0: none */
+bool rg_left_is_known(const struct rg *rg, uint32_t nodeid, uint64_t digest); /* as that node has told fenced */
 bool rg_all_told(const struct rg *rg);
 bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
 

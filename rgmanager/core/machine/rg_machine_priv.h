@@ -7,12 +7,20 @@
 #include "rg_route.h"
 
 #define RG_WHY_NO_AUTOSTART "autostart is off"
+#define RG_WHY_CLAIMED "a resource of it may still be active as a part of another service; clusvcadm --why names it"
 #define RG_WHY_MAINTENANCE "the cluster is in maintenance mode; clustat tells how that ends"
 
 struct rg_lack_list {
 	Hawser__RgLack *items, **list;
 	unsigned n;
 };
+
+/* rg_claims.c */
+void rg_claims_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
+void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+void rg_claims_trim(struct rg *rg); /* to what the group's protocol version has */
+void rg_claims_forget(struct rg *rg); /* this node reports its own again */
+void rg_claims_load(struct rg *rg, const Hawser__RgSnapshot *snap);
 
 /* rg_command.c */
 void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);

@@ -71,6 +71,8 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->found_at = (uint32_t *)s->found_at.id;
 	o->n_found_at = s->found_at.n;
 	o->in_doubt = s->in_doubt;
+	o->needed_depend = (char *)s->needed[RG_NEED_DEPEND];
+	o->needed_with = (char *)s->needed[RG_NEED_WITH];
 }
 
 int rg_snapshot(const void *core, struct clu_buf *ret)
@@ -92,8 +94,10 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	}
 	snap.n_nodes = rg->cluster.n_nodes;
 	snap.nodes = node_list;
-	if (svcs && svc_list && uptimes && rg_lacks_save(rg, false, &lacks) && rg_lacks_save(rg, true, &failures) &&
-		rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
+	snap.n_claims = rg->cluster.claims.n;
+	snap.claims = rg_claims_pack(&rg->cluster.claims);
+	if (svcs && svc_list && uptimes && snap.claims && rg_lacks_save(rg, false, &lacks) &&
+		rg_lacks_save(rg, true, &failures) && rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
 			if (rg_svc_is_over(rg->cluster.svcs[i]))
@@ -133,6 +137,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	}
 	if (room)
 		hawser__rg_snapshot__pack(&snap, room);
+	free(snap.claims);
 	free(lacks.items);
 	free(lacks.list);
 	free(failures.items);
@@ -195,6 +200,8 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->ran_complete = o->ran_complete;
 	ids_load(&s->found_at, o->found_at, o->n_found_at);
 	s->in_doubt = o->in_doubt;
+	snprintf(s->needed[RG_NEED_DEPEND], RG_NAME_MAX, "%s", o->needed_depend);
+	snprintf(s->needed[RG_NEED_WITH], RG_NAME_MAX, "%s", o->needed_with);
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
@@ -211,6 +218,7 @@ static void forget(struct rg *rg)
 		s->gone = true;
 		i++;
 	}
+	rg_claims_forget(rg);
 	rg->cluster.n_nodes = 0;
 	rg->cluster.version = 0;
 	rg->cluster.rm = rg_rm_free(rg->cluster.rm);
@@ -287,6 +295,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 		if (s)
 			rg_start_failure_set(rg, s, snap->start_failures[i]->nodeid, snap->start_failures[i]->why);
 	}
+	rg_claims_load(rg, snap);
 	rg_recount(rg);
 	rg->cluster.view_no = snap->view_no;
 	rg->cluster.quorate = snap->quorate;

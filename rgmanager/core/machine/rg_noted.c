@@ -26,15 +26,44 @@ bool rg_left_by(const struct rg *rg, uint32_t nodeid)
 	return false;
 }
 
-/* The hashes are mixed: sums of the plain hashes of similar names would collide. */
-uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
+static bool add_hash(void *sum, const char *identity, enum rg_sharing sharing)
 {
+	(void)sharing;
+	*(uint64_t *)sum += clu_mix64(rg_hash(RG_HASH_START, identity));
+	return false;
+}
+
+/* The hashes are mixed: sums of the plain hashes of similar names would collide. */
+static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resources)
+{
+	const struct rg_claims *claims = &rg->cluster.claims;
 	uint64_t sum = 0;
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (rg_is_left_at(rg, rg->cluster.svcs[i], nodeid))
-			sum += clu_mix64(rg_hash(RG_HASH_START, rg->cluster.svcs[i]->name));
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!rg_is_left_at(rg, s, nodeid))
+			continue;
+		sum += clu_mix64(rg_hash(RG_HASH_START, s->name));
+		if (with_resources)
+			(void)rg_identities(s->policy, add_hash, &sum);
+	}
+	for (unsigned i = 0; sum && with_resources && i < claims->n; i++)
+		if (claims->list[i].nodeid == nodeid)
+			(void)add_hash(&sum, claims->list[i].identity, RG_UNIQUE);
 	return sum;
+}
+
+/* The state file has no claims. So a new group must not take its word if the node's services had other resources than now. */
+uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
+{
+	return digest_of(rg, nodeid, rg_has(&rg->cluster, RG_F_CLAIMS));
+}
+
+/* COMPAT: an earlier version has told only the names of the services. */
+bool rg_left_is_known(const struct rg *rg, uint32_t nodeid, uint64_t digest)
+{
+	return digest == digest_of(rg, nodeid, true) || digest == digest_of(rg, nodeid, false);
 }
 
 bool rg_all_told(const struct rg *rg)
@@ -127,6 +156,8 @@ static void over(struct rg *rg, struct rg_svc *s)
 void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
 	n->known_off = rg->cluster.maintenance && !n->present;
+	if (!m)
+		rg_claims_release(&rg->cluster.claims, NULL, n->nodeid);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 

@@ -25,6 +25,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_PROBE] = 4,
 	[RG_M_RETRY] = 5,
 	[RG_M_SURVEY] = 5,
+	[RG_M_CLAIMS] = 7,
 };
 
 /* Fields of RgMessage by number. */
@@ -39,6 +40,7 @@ static const struct {
 	{ 29, 29, 1 }, /* part of ALIVE */
 	{ 30, 33, 3 }, /* complete, who, reason, decisions */
 	{ 34, 34, 1 }, /* part of ALIVE */
+	{ 35, 36, 7 }, /* claims, force */
 };
 
 static bool reached(uint32_t version, uint32_t since)
@@ -94,6 +96,7 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 	rg_probes_view(rg);
 	rg_maintenance_trim(rg);
 	rg_decisions_trim(rg);
+	rg_claims_trim(rg);
 	if (!was || version <= was)
 		return;
 	rg_lacks_resend(rg, reached(was, rg_feature_since(RG_F_LACKS)));

@@ -15,7 +15,7 @@
 #include "rgmanager.pb-c.h"
 
 #define RG_PROTO_MIN 1
-#define RG_PROTO_MAX 6
+#define RG_PROTO_MAX 7
 
 struct rg;
 

@@ -134,6 +134,7 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	rg_tree_free(s->local->tree);
 	rg_tree_free(s->local->next);
 	clu_buf_free(&s->local->search_fault);
+	clu_buf_free(&s->local->refusal);
 	clu_buf_free(&s->local->agent_words);
 	clu_buf_free(&s->local->fault);
 	clu_buf_free(&s->local->lack_said);
@@ -150,6 +151,7 @@ void rg_svcs_free(struct rg *rg)
 	while (rg->cluster.n_svcs)
 		rg_svc_drop(rg, rg->cluster.svcs[rg->cluster.n_svcs - 1]);
 	free(rg->cluster.svcs);
+	rg_claims_release(&rg->cluster.claims, NULL, 0);
 }
 
 /* The owner speaks; where there is none, the lowest member. The others only for the debug log. */
@@ -187,6 +189,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 		s->restarts = old == RG_RECOVERING ? s->restarts + 1 : 0;
 		s->flags &= ~RG_FLAG_PARTIAL;
 		s->lost_at.n = 0;
+		memset(s->needed, 0, sizeof(s->needed));
 	}
 	if (state != RG_FAILED && !(state == RG_STARTED && s->noted)) {
 		bool stops_on = state == RG_STOPPING && (old == RG_FAILED || old == RG_STOPPING);
@@ -195,6 +198,9 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 			s->left_at.n = 0;
 		s->noted = false;
 	}
+	/* The text of an earlier failure there would pass for a refusal. */
+	if (state == RG_STARTED && (owner != old_owner || old != RG_STARTED) && rg_has(&rg->cluster, RG_F_REFUSALS))
+		rg_start_failure_set(rg, s, owner, "");
 	count(rg, s, -1);
 	s->state = state;
 	s->owner = owner;
@@ -244,7 +250,8 @@ void rg_svc_unfreeze(struct rg_svc *s)
 	s->flags &= ~RG_FLAG_FROZEN;
 	/* What its owner said of it meanwhile counted for nothing. */
 	s->local->failed_txn = 0;
-	s->local->fresh_tree = s->local->fresh_tree || s->local->next;
+	if (s->local->next)
+		s->local->change = RG_CHANGE_NEW;
 }
 
 int rg_svc_outcome(const struct rg *rg, const struct rg_svc *s, enum rg_verb verb, char why[RG_WHY_MAX])

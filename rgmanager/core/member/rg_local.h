@@ -17,6 +17,7 @@ enum rg_op_kind { RG_OP_NONE,
 	RG_OP_MIGRATE,
 	RG_OP_CONVALESCE,
 	RG_OP_LOOK,
+	RG_OP_VALIDATE, /* do the resources of `next` accept their definitions? */
 	RG_OP_FIND, /* in place of the first stop: does the guest run here? */
 	RG_OP_SEARCH, /* the same question, for rg_search.c; txn is the number of the search */
 };
@@ -71,9 +72,16 @@ enum rg_settle {
 	RG_SETTLE_STOP
 };
 
+/* How far `next` has come on its way to be the running tree (rg_change.c). */
+enum rg_change {
+	RG_CHANGE_NONE, /* there is none, or it was refused */
+	RG_CHANGE_NEW,
+	RG_CHANGE_VALID
+};
+
 /* What every step looks at comes first, as in struct rg_svc. */
 struct rg_local {
-	bool fresh_tree; /* `next` has not been compared yet */
+	enum rg_change change;
 	bool active; /* may be running here: from a start's begin to a stop that went well */
 	bool arriving; /* it migrates to this node, and is recorded as active (rg_active.c) */
 	bool inited; /* was stopped here once */
@@ -111,6 +119,7 @@ struct rg_local {
 	uint64_t search_done, search_again_ms; /* the last search that this node has answered; when it answers again */
 	/* Texts that few services have are allocated: a node that joins makes all these records in one step. */
 	struct clu_buf search_fault; /* why a member cannot answer the present search */
+	struct clu_buf refusal; /* why a resource does not accept `next` */
 	struct clu_buf agent_words; /* the last line of op.agent_end */
 	struct {
 		uint32_t nodeid, ran_ms, limit_ms;

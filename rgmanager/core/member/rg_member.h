@@ -99,6 +99,8 @@ struct rg {
 	bool told_overdue; /* the end of that time was noted */
 	char told_conf_wait[RG_WHY_MAX]; /* the text of rg_conf_wait(), as it was noted */
 	bool ready_sent;
+	uint64_t claims_checked; /* the cluster.conf by which this node's claims were last compared; 0: none */
+	bool claims_under_way;
 	bool init_done; /* this daemon has stopped or taken over every service once, so it knows what is active here */
 	bool saw_work; /* it has been in a group that places services; such a group knows where they run */
 	uint64_t survey_sent, stop_again_ms;

@@ -25,6 +25,7 @@ enum rg_msg_kind {
 	RG_M_PROBE, /* the sender's verdict of a probe; code: enum rg_probe_code (rg_probe_run.c) */
 	RG_M_RETRY, /* a link is back that the sender lacked when it failed to start the service (rg_retry.c) */
 	RG_M_SURVEY, /* which services run whole on the sender (rg_survey.c) */
+	RG_M_CLAIMS, /* what the sender may have active by an earlier cluster.conf (rg_claims_report.c) */
 	RG_NMSGS
 };
 
@@ -49,6 +50,7 @@ enum rg_outcome {
 	RG_O_MIGRATED,
 	RG_O_MIGRATE_FAILED,
 	RG_O_RUN_REFUSED,
+	RG_O_REFUSED, /* a resource refuses the new definition; without a reason: not any more */
 	RG_NOUTCOMES
 };
 

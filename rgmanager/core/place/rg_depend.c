@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* depend=. A dependency on a service with instances is one on the instance of the dependent's own node. */
+/* depend=, and the order of stops. A dependency on a service with instances is on the instance of the dependent's node. */
 #include <string.h>
 
 #include "clu_instances.h"
@@ -85,10 +85,11 @@ static const struct rg_policy *policy_of(const struct rg_cluster *c, const struc
 }
 
 /*
+ * COMPAT: the order before RG_F_STOP_ORDER, which binds instances only.
  * A single service that instances replace counts as one of them. Without a policy a service may have depended on any
  * removed instance. Such a service waits for nobody itself, so the waits form no circle.
  */
-static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, bool is_instance)
+static bool stops_before_instance(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, bool is_instance)
 {
 	const struct rg_policy *p = policy_of(c, o);
 
@@ -97,25 +98,95 @@ static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, cons
 	return !p->depend_soft && (p->depend_local || (is_instance && s->gone)) && clu_instances_akin(p->depend, s->name);
 }
 
+const char *rg_need(const struct rg_svc *s, enum rg_need need)
+{
+	const struct rg_policy *p = s->policy;
+
+	if (!p || !p->related)
+		return "";
+	if (need == RG_NEED_WITH)
+		return p->with.soft ? "" : p->with.other;
+	return !p->depend_soft && strchr(p->depend, ':') ? p->depend : "";
+}
+
+/* What it needs now, then what it needed before. "": nothing, or the same again. */
+static const char *nth_need(const struct rg_svc *s, unsigned n)
+{
+	const char *all[] = { rg_need(s, RG_NEED_DEPEND), rg_need(s, RG_NEED_WITH), s->needed[RG_NEED_DEPEND],
+		s->needed[RG_NEED_WITH] };
+
+	for (unsigned k = 0; k < n && *all[n]; k++)
+		if (!strcmp(all[k], all[n]))
+			return "";
+	return all[n];
+}
+
+static bool needs(const struct rg_svc *s, const struct rg_svc *other)
+{
+	for (unsigned n = 0; n < 2 * RG_NNEEDS; n++)
+		if (*nth_need(s, n) && clu_instances_akin(nth_need(s, n), other->name))
+			return true;
+	return false;
+}
+
+/* Also through others. A search that does not end has met a loop, and counts as a yes. */
+static bool needs_at_all(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other, unsigned *steps)
+{
+	if (needs(s, other) || ++*steps > RG_MAX_SERVICES)
+		return true;
+	for (unsigned n = 0; n < 2 * RG_NNEEDS; n++) {
+		const char *name = nth_need(s, n);
+		const struct rg_svc *next = *name ? rg_svc_find(c, name) : NULL, *now = *name ? rg_svc_for_name(c, name) : NULL;
+
+		if (next && rg_svc_is_over(next))
+			next = NULL;
+		if ((next && needs_at_all(c, next, other, steps)) || (now && now != next && needs_at_all(c, now, other, steps)))
+			return true;
+	}
+	return false;
+}
+
+/* In a loop the stops would wait for each other, so only dependencies on instances count there. Those form no loop. */
+static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
+{
+	bool has_needs = (o->policy && o->policy->related) || *o->needed[RG_NEED_DEPEND] || *o->needed[RG_NEED_WITH];
+	unsigned steps = 0;
+
+	if (!has_needs || !needs(o, s))
+		return false;
+	return (s->policy && depends_on(o, s)) || !needs_at_all(c, s, o, &steps);
+}
+
 const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at)
 {
-	bool is_instance = rg_instance_node(c, s);
+	bool is_instance = rg_instance_node(c, s), ordered = rg_has(c, RG_F_STOP_ORDER);
 
-	while ((is_instance || s->gone) && *at < c->n_svcs) {
+	while ((ordered || is_instance || s->gone) && *at < c->n_svcs) {
 		const struct rg_svc *o = c->svcs[(*at)++];
 
-		if (o != s && stops_first(c, o, s, is_instance))
+		if (o != s && (ordered ? stops_first(c, o, s) : stops_before_instance(c, o, s, is_instance)))
 			return o;
 	}
 	return NULL;
 }
 
+/* One that is starting is stopped when that has ended, unless it waits for a claim. */
+bool rg_stops_first_elsewhere(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
+{
+	const struct rg_node *n = rg_node_find(c, o->owner);
+
+	return rg_has(c, RG_F_STOP_ORDER) && !rg_instance_node(c, s) && o->owner != s->owner && n && n->present && n->ready &&
+	       rg_state_active(o->state) && o->state != RG_STARTED &&
+	       !(o->state == RG_STARTING && rg_claim_against(c, o, o->owner));
+}
+
 const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struct rg_svc *s)
 {
+	uint32_t nodeid = s->owner && rg_has(c, RG_F_STOP_ORDER) ? s->owner : rg_last_place(c, s);
 	const struct rg_svc *o;
 
 	for (unsigned at = 0; (rg_state_active(s->state) || s->state == RG_FAILED) && (o = rg_next_to_stop_first(c, s, &at));)
-		if (o->state == RG_FAILED && rg_ids_has(&o->left_at, rg_last_place(c, s)))
+		if (o->state == RG_FAILED && rg_ids_has(&o->left_at, nodeid))
 			return o;
 	return NULL;
 }

@@ -177,12 +177,15 @@ bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct c
 bool rg_start_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what)
 {
 	const struct rg_svc *first = rg_reserved_for(c, s, nodeid), *awaited = first ? NULL : rg_instance_awaited(c, s);
+	const struct rg_claim *claim = first || awaited ? NULL : rg_claim_against(c, s, nodeid);
 
 	if (first && what)
 		clu_buf_printf(what, "%s to be placed, which has the better exclusive rank", first->name);
 	if (awaited && what)
 		clu_buf_printf(what, "%s to be started, whose node is its best place", awaited->name);
-	return first || awaited;
+	if (claim && what)
+		rg_claim_text(c, claim, what);
+	return first || awaited || claim;
 }
 
 bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)

@@ -84,6 +84,9 @@ const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struc
 /* A service that needs s, and may be active beside it because its stop has failed; NULL: none. */
 const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struct rg_svc *s);
 const struct rg_svc *rg_needed_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* NULL: none */
+const char *rg_need(const struct rg_svc *s, enum rg_need need); /* the service that it cannot run without; "": none */
+/* Does the stop of s on its owner wait for o, one of the following, on another node? */
+bool rg_stops_first_elsewhere(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s);
 /* The services that a node must have stopped before it stops s. */
 const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 
@@ -99,6 +102,14 @@ struct rg_svc *rg_next_forerunner(const struct rg_cluster *c, const struct rg_sv
 bool rg_replaces(const struct rg_svc *s, const struct rg_svc *removed); /* on a node, both have the same resources */
 
 bool rg_is_avoided(const struct rg_node *n); /* for what it has reported of itself */
+
+/* Claims (rg_claimed.c) */
+/* A claim on a resource of the service that keeps it from starting that on the node; NULL: none. */
+const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e); /* no stop is to be expected; accepts NULL */
+bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s); /* started services wait in a circle with it */
+void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct clu_buf *ret); /* what is waited for */
+const char *rg_refusal(const struct rg_svc *s); /* why a started service keeps its former definition; NULL: it does not */
 
 /* Missing agents */
 bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* it is no candidate for that reason */

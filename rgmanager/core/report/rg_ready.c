@@ -45,7 +45,7 @@ uint32_t rg_unseen_services(const struct rg *rg)
 		const struct rg_node *n = rg_node_find(&rg->cluster, id);
 		uint64_t left = rg->fence->nodes[i]->left;
 		/* A state file may be old, or name only the failed one of a node's services. */
-		bool known = (n && (n->ready || n->lost)) || (left && left == rg_left_digest(rg, id));
+		bool known = (n && (n->ready || n->lost)) || (left && rg_left_is_known(rg, id, left));
 
 		/* The end of maintenance mode surveys every member, but passes over a drained node that seems to own nothing. */
 		if (rg->cluster.maintenance && n && n->present)

@@ -14,6 +14,9 @@ void rg_say_alive(struct rg *rg);
 uint64_t rg_alive_deadline(const struct rg *rg);
 void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage *m);
 
+/* rg_claims_report.c */
+void rg_say_claims(struct rg *rg);
+
 /* rg_conf_report.c */
 void rg_on_config(struct rg *rg, const struct clu_config *c);
 void rg_say_conf(struct rg *rg);

@@ -54,6 +54,7 @@ static struct rg *copy_new(const struct rg *rg)
 	c->cluster.svcs = NULL;
 	c->cluster.n_svcs = c->cluster.room_svcs = 0;
 	c->cluster.by_name = NULL;
+	c->cluster.claims = (struct rg_claims){ 0 };
 	c->conf = NULL;
 	c->fence = NULL;
 	memset(&c->left, 0, sizeof(c->left));
@@ -66,6 +67,11 @@ static struct rg *copy_new(const struct rg *rg)
 	c->out = clu_out_new();
 	for (unsigned i = 0; i < rg->cluster.n_svcs && c->out && !c->error; i++)
 		(void)copy_service(c, rg->cluster.svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.claims.n && !c->error; i++) {
+		const struct rg_claim *e = &rg->cluster.claims.list[i];
+
+		c->error = rg_claims_add(&c->cluster.claims, e->identity, e->svc, e->nodeid);
+	}
 	return c->out && !c->error ? c : copy_free(c);
 }
 
@@ -106,6 +112,8 @@ static bool all_end_well(struct rg *rg, struct rg *c)
 		m.txn = s->txn;
 		if (m.code == RG_O_RUN_REFUSED)
 			m.why = (char *)"only services of one resource with a migrate action can migrate";
+		if (m.code == RG_O_STOPPED)
+			rg_claims_release(&c->cluster.claims, s->name, s->owner);
 		rg_apply(c, s->owner, &m);
 		any = true;
 	}

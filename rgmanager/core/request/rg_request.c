@@ -120,6 +120,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	m.nodeid = q->target ? q->target : *q->node && rg->cluster.rm ? clu_conf_node_id(rg->cluster.rm->conf, q->node)
 								      : 0;
 	m.by_domain = q->by_domain;
+	m.force = q->force;
 	/* The name is the client's claim. Only root may act for another user, so the uid of any other one is recorded too. */
 	if (*q->user && is_one_line(q->user, MAX_USER) && r->uid)
 		snprintf(who, sizeof(who), "%s (uid %u) on %.40s", q->user, r->uid, rg_node_name(rg, rg->self));

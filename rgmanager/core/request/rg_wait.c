@@ -64,7 +64,7 @@ static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf
 	clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, s->left_at.id[0]));
 }
 
-/* A disable gives up a resource that cannot be stopped. So the agent comes first, or the next start would be a second one. */
+/* A disable runs the stop again, so the agent comes first. */
 static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
 {
 	bool frozen = s->flags & RG_FLAG_FROZEN, lacks = false;
@@ -79,6 +79,37 @@ static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct
 	clu_buf_printf(remedy, "%sclusvcadm %s %s", lacks ? ", then " : "", frozen ? "-U" : "-d", s->name);
 	if (lacks && frozen)
 		clu_buf_printf(remedy, ", then clusvcadm -d %s", s->name);
+}
+
+/* The command that lets the claim's holder stop the resource. */
+static void remedy_of_claim(const struct rg *rg, const struct rg_claim *e, struct clu_buf *remedy)
+{
+	const struct rg_svc *o = rg_svc_find(&rg->cluster, e->svc);
+	const struct rg_node *n = rg_node_find(&rg->cluster, e->nodeid);
+
+	if (!rg_claim_lasts(&rg->cluster, e))
+		return;
+	if (!o || !n || !n->present || !rg_may_be_active_on(o, e->nodeid))
+		clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, e->nodeid));
+	else if (o->state == RG_FAILED)
+		remedy_of_failed(rg, o, remedy);
+	else
+		clu_buf_printf(remedy, "clusvcadm %s %s", o->flags & RG_FLAG_FROZEN ? "-U" : "-d", o->name);
+}
+
+static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+{
+	bool has_owner = s->state == RG_STARTED || s->state == RG_STARTING;
+	const struct rg_claim *claim = has_owner ? rg_claim_against(&rg->cluster, s, s->owner) : NULL;
+
+	if (claim) {
+		rg_claim_text(&rg->cluster, claim, wait);
+		remedy_of_claim(rg, claim, remedy);
+	} else if (rg_refusal(s)) {
+		clu_buf_printf(wait, "a correction of cluster.conf, and runs as it was defined before: %s", rg_refusal(s));
+		clu_buf_str(remedy, "ccs_tool update, with the corrected file");
+	}
+	return claim || rg_refusal(s);
 }
 
 bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
@@ -108,6 +139,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			rg_node_name(rg, s->owner), rg_missing_part(rg, s));
 		return true;
 	}
+	if (waits_to_change(rg, s, wait, remedy))
+		return true;
 	if (s->state == RG_STARTED && s->local->fault.len) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local->fault.data);
 		clu_buf_str(remedy, "ccs_tool update, with the corrected file");
@@ -125,6 +158,10 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	if (rg_slow_text(rg, s, wait)) {
 		if (s->state == RG_STARTING)
 			clu_buf_printf(remedy, "clusvcadm -d %s", s->name);
+		return true;
+	}
+	if (s->local->op.waits && rg_stop_waits_for(rg, s)) {
+		clu_buf_printf(wait, "%s to be stopped first", rg_stop_waits_for(rg, s)->name);
 		return true;
 	}
 	if (s->state == RG_STARTED && rg_form_waits(&rg->cluster, s, wait))
@@ -170,6 +207,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			clu_buf_printf(wait, "a node that may run it (%s)", clu_buf_text(&why_not));
 		else if (!rg_start_waits(&rg->cluster, s, node, wait))
 			clu_buf_str(wait, "members that are getting ready");
+		else if (rg_claim_against(&rg->cluster, s, node))
+			remedy_of_claim(rg, rg_claim_against(&rg->cluster, s, node), remedy);
 		clu_buf_free(&why_not);
 	}
 	return true;

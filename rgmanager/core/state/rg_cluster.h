@@ -7,6 +7,7 @@
 #define RG_CLUSTER_H
 
 #include "rg_feature.h"
+#include "rg_identity.h"
 #include "rg_life.h"
 #include "rg_rm.h"
 
@@ -89,6 +90,22 @@ struct rg_lack {
 	char why[RG_WHY_MAX];
 };
 
+/* A resource that a node may have active by an earlier definition of a service (rg_claims.c). */
+struct rg_claim {
+	char identity[RG_IDENTITY_MAX];
+	char svc[RG_NAME_MAX];
+	uint32_t nodeid;
+};
+
+struct rg_claims {
+	struct rg_claim *list;
+	unsigned n;
+};
+
+enum rg_need { RG_NEED_DEPEND,
+	RG_NEED_WITH,
+	RG_NNEEDS };
+
 struct rg_decided {
 	bool on;
 	uint64_t stamp; /* rg_decision.stamp at its last change; 0: there never was one */
@@ -141,6 +158,7 @@ struct rg_svc {
 	struct rg_ids search_wait; /* members that have not answered the search */
 	struct rg_ids found_at; /* nodes whose last survey found it running whole */
 	bool in_doubt; /* its owner's last survey found a part of it, or a check timed out */
+	char needed[RG_NNEEDS][RG_NAME_MAX]; /* by an earlier cluster.conf, since its start; "": nothing */
 	struct rg_decision decision;
 	char why[RG_WHY_MAX];
 };
@@ -153,6 +171,7 @@ struct rg_cluster {
 	struct rg_svc **svcs;
 	unsigned n_svcs, room_svcs;
 	void *by_name; /* of them, for tfind(3) */
+	struct rg_claims claims;
 	uint64_t view_no;
 	uint64_t drains; /* so often has the set of drained nodes changed */
 	bool quorate; /* the last that was said; see rg_may_start */
@@ -204,6 +223,10 @@ int rg_svc_compare(const void *a, const void *b); /* the order of by_name */
 struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid);
 const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: that node has all its agents */
 const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: its last start there did not fail */
+
+bool rg_claims_has(const struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid);
+int rg_claims_add(struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid); /* 0 or -ENOMEM */
+void rg_claims_release(struct rg_claims *claims, const char *svc, uint32_t nodeid); /* NULL and 0 stand for all */
 
 bool rg_ids_has(const struct rg_ids *s, uint32_t id);
 void rg_ids_add(struct rg_ids *s, uint32_t id);

@@ -60,6 +60,7 @@ struct world {
 	struct clu_buf history[W_NODES + 1];
 	uint64_t history_id[W_NODES + 1];	/* ... and wait for this answer; 0: for none */
 	const char *reason;		/* of the operations that are asked for; NULL: none */
+	bool force;			/* they are forced */
 	uint32_t hold_disks, full_disks;	/* a bit per node: writes do not end, or fail */
 	uint32_t proto;			/* which all members speak */
 	char no_agent[W_NODES + 1][16];	/* the type of agent that is missing there */

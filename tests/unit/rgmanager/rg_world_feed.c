@@ -309,6 +309,7 @@ uint64_t w_op(struct world *w, unsigned node, const char *op, const char *svc, u
 	q.op = (char *)op;
 	q.svc = (char *)svc;
 	q.target = target;
+	q.force = w->force;
 	q.reason = (char *)(w->reason ? w->reason : "");
 	at = request(w, node, &q, w->next_client++);
 	assert_true(at >= 0);

@@ -210,6 +210,7 @@ static void a_disable_warns_of_a_lost_target_and_of_a_lost_failure(void **state)
 	w_fail(w, "1 stop script:web");
 	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
 	w_crash(w, 1);
+	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "may still be active on n1");
 	w_free(w);
 }
@@ -256,6 +257,7 @@ static void the_disable_of_a_failed_guest_ends_its_migration(void **state)
 {
 	struct world *w = failed_in_migration();
 
+	w->force = true;
 	assert_int_equal(w_result(w, w_op(w, 3, "disable", GUEST, 0)), RG_EWARNING);
 	w_expect(w, GUEST, RG_DISABLED, 0);
 	assert_false(w_active(w, 2, GUEST));
@@ -359,6 +361,7 @@ static void a_removed_service_fails_once_without_the_agent_of_what_was_taken_ove
 	w_config(w, CONF("4", "", ""));
 	w_expect(w, WEB, RG_FAILED, 0);
 	assert_non_null(strstr(w_told(w, 3, WEB)->why, "a resource cannot be stopped"));
+	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "a resource cannot be stopped");
 	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ENOSERVICE);
 	w_free(w);
@@ -414,6 +417,7 @@ static void a_disable_warns_of_a_removed_service_that_its_node_has_forgotten(voi
 	w_config(w, CONF("2", "", ""));
 	w_ends(w, 1);
 	w_up(w, 1);
+	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "stop them by hand");
 	w_free(w);
 }
@@ -427,6 +431,7 @@ static void a_frozen_service_that_failed_at_its_removal_can_be_unfrozen(void **s
 	w_config(w, CONF("2", "", ""));
 	assert_string_equal(w_told(w, 3, WEB)->remedy, "clusvcadm -U " WEB);
 	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", WEB, 0)), RG_ESUCCESS);
+	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "stop of script:web returned 1");
 	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_ENOSERVICE);
 	w_free(w);
@@ -535,6 +540,7 @@ static void a_disable_warns_of_a_node_that_has_left_with_a_failed_service(void *
 	w_fail(w, "1 stop script:web");
 	assert_int_equal(w_result(w, w_op(w, 3, "stop", WEB, 0)), RG_EABORT);
 	w_ends(w, 1);
+	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "may still be active on n1, where no stop has run");
 	drain(w, 1);
 	assert_remains(w, "n1", "staying: service:web may still run there");
@@ -551,6 +557,7 @@ static void the_disable_of_a_failed_guest_answers_after_its_last_stop(void **sta
 	uint64_t request;
 
 	w->hold_nodes = 1u << 2;
+	w->force = true;
 	request = w_op(w, 3, "disable", GUEST, 0);
 	assert_true(w_pending(w, request));
 	release_agents(w);
@@ -564,6 +571,7 @@ static void the_error_of_a_stop_hides_no_lost_node(void **state)
 	struct world *w = failed_in_migration();
 
 	w_crash(w, 2);
+	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", GUEST, 0), RG_EWARNING, "n2, which is lost and not fenced yet; stop of vm:g returned 1");
 	w_free(w);
 }
@@ -605,6 +613,7 @@ static void a_frozen_service_that_has_failed_can_be_unfrozen(void **state)
 	assert_string_equal(w_told(w, 3, WEB)->remedy,
 		"install the missing agent on n1, then clusvcadm -U " WEB ", then clusvcadm -d " WEB);
 	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", WEB, 0)), RG_ESUCCESS);
+	w->force = true;
 	assert_int_equal(w_result(w, w_op(w, 3, "disable", WEB, 0)), RG_EWARNING);
 	assert_int_equal(w_result(w, w_op(w, 3, "enable", WEB, 2)), RG_ESUCCESS);
 	w_free(w);

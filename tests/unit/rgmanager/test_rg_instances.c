@@ -391,6 +391,7 @@ static void an_instance_stays_under_a_dependent_that_failed_to_stop(void **state
 	assert_int_equal(command(w, "disable", DATA, 1), RG_EDEPEND);
 	assert_int_equal(command(w, "disable", DATA, 2), RG_ESUCCESS);
 	expect_data(w, "13");
+	w->force = true;
 	assert_int_equal(command(w, "disable", WEB, 0), RG_EWARNING);
 	assert_int_equal(command(w, "disable", DATA, 1), RG_ESUCCESS);
 	expect_data(w, "3");
@@ -473,6 +474,7 @@ static void an_instance_stops_once_its_failed_dependent_is_disabled(void **state
 	w_fail(w, "1 stop script:web");
 	assert_int_equal(command(w, "stop", WEB, 0), RG_EABORT);
 	assert_int_equal(command(w, "restart", DATA, 0), RG_EDEPEND);
+	w->force = true;
 	assert_int_equal(command(w, "disable", WEB, 0), RG_EWARNING);
 	assert_int_equal(command(w, "stop", DATA, 0), RG_ESUCCESS);
 	expect_data(w, "");

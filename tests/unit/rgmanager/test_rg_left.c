@@ -285,6 +285,7 @@ static void an_operator_may_end_what_failed(void **state)
 	w_up(w, 2);
 	w_time(w, 6000);
 	w_expect(w, WEB, RG_FAILED, 0);
+	w->force = true;
 	assert_int_equal(w_result(w, w_op(w, 2, "disable", WEB, 0)), RG_EWARNING); /* no stop has run on n1 */
 	w_expect(w, WEB, RG_DISABLED, 0);
 	assert_true(w_noted(w, 2, "end 0"));

@@ -44,6 +44,7 @@ static void failed_stop_is_failed_until_disabled(void **state)
 	assert_non_null(strstr(w_svc(w, 2, WEB)->why, "returned 1: told to fail"));
 	assert_int_equal(w_result(w, w_op(w, 2, "enable", WEB, 0)), RG_EABORT);
 	assert_int_equal(w_result(w, w_op(w, 2, "relocate", WEB, 0)), RG_EABORT);
+	w->force = true;
 	assert_int_equal(w_result(w, w_op(w, 2, "disable", WEB, 0)), RG_EWARNING);
 	w_expect(w, WEB, RG_DISABLED, 0);
 	w_unfail(w);

@@ -101,6 +101,7 @@ static void test_a_new_start_forgets_the_stop_that_failed(void **state)
 	w_boot_all(w, 3);
 	w_fail(w, "1 stop ip:10.0.0.1");
 	(void)w_result(w, w_op(w, 2, "disable", WEB, 0));
+	w->force = true;
 	(void)w_result(w, w_op(w, 2, "disable", WEB, 0));
 	w_unfail(w);
 	assert_int_equal(w_result(w, w_op(w, 2, "enable", WEB, 1)), RG_ESUCCESS);

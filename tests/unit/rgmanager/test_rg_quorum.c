@@ -208,6 +208,7 @@ static void a_failed_stop_that_an_operator_accepted_does_not_reset(void **state)
 	w_boot_all(w, 1);
 	w_fail(w, "1 stop script:web");
 	assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_EABORT);
+	w->force = true;
 	assert_int_equal(w_result(w, w_op(w, 1, "disable", WEB, 0)), RG_EWARNING);
 	merge_and_end(w, "disable", NULL);
 	assert_false(w->fatal[1]);

@@ -196,7 +196,7 @@ static void a_second_change_stops_what_it_takes_away(void **state)
 #define E_B "<script ref=\"e\"><script name=\"b\" file=\"/b\"/></script>"
 #define TWICE(inside) RM("<resources><script name=\"e\" file=\"/e\"/></resources><service name=\"s\">" inside "</service>")
 
-static void only_what_changed_is_touched(void **state)
+static void a_change_restarts_what_starts_later(void **state)
 {
 	static const struct { const char *old, *now; enum rg_delta_kind kind; const char *plan; } cases[] = {
 		{ RM("<service name=\"s\"/>"), RM("<service name=\"s\"/>"), RG_SAME, "down:\nup:\n" },
@@ -213,14 +213,16 @@ static void only_what_changed_is_touched(void **state)
 		{ RM("<service name=\"s\">" FS "<script name=\"x\" file=\"/x\"/></fs><ip address=\"1\"/></service>"),
 			RM("<service name=\"s\"><fs name=\"f\" mountpoint=\"/g\"><script name=\"x\" file=\"/x\"/></fs>"
 				"<ip address=\"1\"/></service>"), RG_PARTS,
-			"down: stop:script:x stop:fs:f\nup: start:fs:f start:script:x\n" },
+			"down: stop:ip:1 stop:script:x stop:fs:f\nup: start:fs:f start:script:x start:ip:1\n" },
 		{ RM("<service name=\"s\"><ip address=\"1\"/><script name=\"x\" file=\"/x\"/></service>"),
 			RM("<service name=\"s\"><ip address=\"2\"/><script name=\"x\" file=\"/x\"/></service>"), RG_PARTS,
-			"down: stop:ip:1\nup: start:ip:2\n" },
+			"down: stop:script:x stop:ip:1\nup: start:ip:2 start:script:x\n" },
 		/* One resource in two places: what stands below tells them apart. */
 		{ TWICE(E_A E_B), TWICE(E_A E_B), RG_SAME, "down:\nup:\n" },
 		{ TWICE(E_A E_B), TWICE(E_B E_A), RG_SAME, "down:\nup:\n" },
-		{ TWICE(E_A E_B), TWICE(E_B), RG_PARTS, "down: stop:script:a stop:script:e\nup:\n" },
+		{ TWICE(E_A E_B), TWICE(E_A), RG_PARTS, "down: stop:script:b stop:script:e\nup:\n" },
+		{ TWICE(E_A E_B), TWICE(E_B), RG_PARTS,
+			"down: stop:script:b stop:script:e stop:script:a stop:script:e\nup: start:script:e start:script:b\n" },
 		{ TWICE(E_B), TWICE(E_A E_B), RG_PARTS, "down:\nup: start:script:e start:script:a\n" },
 	};
 
@@ -367,7 +369,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(golden),
-		cmocka_unit_test(a_second_change_stops_what_it_takes_away), cmocka_unit_test(only_what_changed_is_touched),
+		cmocka_unit_test(a_second_change_stops_what_it_takes_away), cmocka_unit_test(a_change_restarts_what_starts_later),
 		cmocka_unit_test(a_changed_guest_runs_on), cmocka_unit_test(what_must_be_unique_is_there_once),
 		cmocka_unit_test(resources_of_one_name_run_side_by_side),
 		cmocka_unit_test(windows_forget),

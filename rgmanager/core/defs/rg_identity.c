@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "rg_identity.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_defs.h"
+#include "rg_lvs.h"
+#include "rg_tree.h"
+
+/* The first row that fits counts, and any other type goes by its name. */
+static const struct kind {
+	const char *type, *agent; /* agent: of an <ocf> */
+	const char *prefix; /* NULL: many nodes may use it at once */
+	const char *attr, *part;
+	bool one_node; /* whatever cluster.conf says */
+} kinds[] = {
+	{ "fs", NULL, "fs", "device", NULL, true },
+	{ "ip", NULL, "ip", "address", NULL, true },
+	{ "lvm", NULL, "lvm", "vg_name", "lv_name", true },
+	{ "drbd", NULL, "drbd", "resource", NULL, true },
+	{ "mdraid", NULL, "mdraid", "md_dev", NULL, true },
+	{ "vm", NULL, "vm", "name", NULL, true },
+	{ "script", NULL, "script", "file", NULL, false },
+	{ "systemd", NULL, "systemd", "unit", NULL, false },
+	{ "SAPInstance", NULL, "SAPInstance", "InstanceName", NULL, false },
+	{ "SAPDatabase", NULL, "SAPDatabase", "SID", NULL, false },
+	{ "db2", NULL, "db2", "instance", NULL, false },
+	{ RG_OCF_ELEMENT, "Filesystem", "fs", "device", NULL, false },
+	{ RG_OCF_ELEMENT, "IPaddr2", "ip", "ip", NULL, false },
+	{ RG_OCF_ELEMENT, "LVM-activate", "lvm", "vgname", "lvname", false },
+	{ .type = "service" },
+	{ .type = "action" },
+	{ .type = "clusterfs" },
+	{ .type = "netfs" },
+	{ .type = "bind-mount" },
+	{ .type = "nfsexport" },
+	{ .type = "nfsclient" },
+	{ .type = "gnbd_export" },
+	{ .type = "iscsi" },
+};
+
+const struct clu_node *rg_definition(const struct rg_defs *defs, const struct clu_node *x)
+{
+	static const char *const attrs[] = { "name", "address", "mountpoint", "device", "resource", "md_dev", "file",
+		"InstanceName", "SID", "instance" };
+	const char *ref = clu_node_attr(x, "ref");
+
+	for (size_t k = 0; ref && k < sizeof(attrs) / sizeof(attrs[0]); k++) {
+		const struct clu_node *def = rg_defs_first(defs, clu_node_name(x), attrs[k], ref);
+
+		if (def && clu_node_parent(def) == rg_defs_resources(defs))
+			return def;
+	}
+	return x;
+}
+
+bool rg_is_disk(const char *device)
+{
+	return device && strpbrk(device, "/=-");
+}
+
+static struct kind kind_of(const struct clu_node *def)
+{
+	const char *type = clu_node_name(def);
+
+	for (const struct kind *k = kinds; k < kinds + sizeof(kinds) / sizeof(kinds[0]); k++) {
+		const char *agent = k->agent ? clu_node_attr(def, "type") : NULL;
+
+		if (!strcmp(k->type, type) && (!k->agent || (agent && !strcmp(agent, k->agent))))
+			return *k;
+	}
+	return (struct kind){ .type = type, .prefix = type, .attr = "name" };
+}
+
+static bool write_identity(const struct clu_node *def, const struct kind *k, char ret[RG_IDENTITY_MAX])
+{
+	const char *value = k->prefix ? clu_node_attr(def, k->attr) : NULL, *part = k->part ? clu_node_attr(def, k->part) : NULL;
+	size_t len;
+
+	if (!value || !*value || (!strcmp(k->prefix, "fs") && !rg_is_disk(value)))
+		return false;
+	/* The length of its prefix makes no other address. */
+	len = strcspn(value, strcmp(k->prefix, "ip") ? "" : "/");
+	if (snprintf(ret, RG_IDENTITY_MAX, "%s:%.*s%s%s", k->prefix, (int)len, value, part ? "/" : "", part ? part : "") >=
+		RG_IDENTITY_MAX)
+		snprintf(ret, RG_IDENTITY_MAX, "%.40s:#%08" PRIx32, k->prefix, rg_hash(RG_HASH_START, value));
+	return true;
+}
+
+bool rg_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX])
+{
+	const struct clu_node *def = rg_definition(p->defs, x);
+	struct kind k = kind_of(def);
+
+	return write_identity(def, &k, ret);
+}
+
+static enum rg_sharing sharing_of(const struct rg_policy *p, const struct clu_node *x, const struct clu_node *def,
+	const struct kind *k)
+{
+	const char *ref = clu_node_attr(x, "ref");
+
+	if (!p->instances && !rg_defs_has_other(p->defs, def, k->attr) &&
+		!(ref && rg_defs_elsewhere(p->defs, x, k->type, "ref", ref)))
+		return RG_UNIQUE;
+	return k->one_node ? RG_CONTESTED : RG_SHARED;
+}
+
+static bool visit(const struct rg_policy *p, const struct clu_node *x, unsigned depth, rg_identity_fn *fn, void *ctx)
+{
+	const struct clu_node *def = rg_definition(p->defs, x);
+	struct kind k = kind_of(def);
+	char identity[RG_IDENTITY_MAX];
+
+	if (write_identity(def, &k, identity) && fn(ctx, identity, sharing_of(p, x, def, &k)))
+		return true;
+	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < RG_MAX_DEPTH; c = clu_node_next(c, NULL))
+		if (!rg_lvs_is_part(c) && visit(p, c, depth + 1, fn, ctx))
+			return true;
+	return false;
+}
+
+bool rg_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx)
+{
+	return p && visit(p, p->xml, 0, fn, ctx);
+}
+
+struct wanted {
+	const char *identity;
+	enum rg_sharing *sharing;
+};
+
+static bool is_wanted(void *ctx, const char *identity, enum rg_sharing sharing)
+{
+	const struct wanted *w = ctx;
+
+	if (strcmp(identity, w->identity) != 0)
+		return false;
+	if (w->sharing)
+		*w->sharing = sharing;
+	return true;
+}
+
+bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_sharing *ret_sharing)
+{
+	return rg_identities(p, is_wanted, &(struct wanted){ identity, ret_sharing });
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What a resource is, wherever it stands in cluster.conf: "fs:/dev/sdb1", "ip:10.0.0.1", "script:/etc/init.d/shop".
+ * It is read from the document alone, so all members agree on it, whichever agents they have. Pure.
+ */
+#ifndef RG_IDENTITY_H
+#define RG_IDENTITY_H
+
+#include "rg_rm.h"
+
+#define RG_IDENTITY_MAX 256
+
+enum rg_sharing {
+	RG_UNIQUE, /* cluster.conf names it once */
+	RG_CONTESTED, /* it can be active on one node only, and cluster.conf names it twice */
+	RG_SHARED, /* a program that cluster.conf lets run in several places */
+};
+
+/* Of the element x below the service p. false: it has none, as a cluster file system, which many nodes may use at once. */
+bool rg_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX]);
+
+/* Calls fn for each resource of the service that has an identity, until that returns true. Returns whether it did. */
+typedef bool rg_identity_fn(void *ctx, const char *identity, enum rg_sharing sharing);
+bool rg_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx);
+/* Does the service name the resource? p and ret_sharing may be NULL. */
+bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_sharing *ret_sharing);
+
+/* The entry of <resources> that x refers to; x itself if there is none. */
+const struct clu_node *rg_definition(const struct rg_defs *defs, const struct clu_node *x);
+bool rg_is_disk(const char *device); /* tmpfs and the like take any word as their device */
+
+#endif

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * A running service takes a new definition:
+ *
+ *     wait       until no other service has a claim on a resource that it gains
+ *     validate   its new and changed resources may refuse; it then runs on as it is, and they are asked again later
+ *     apply      what has changed restarts in place (rg_delta.h); or all of it does, after the services that need it
+ */
+#include <string.h>
+
+#include "rg_exec_priv.h"
+
+static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, const char *why)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	m.kind = RG_M_RESULT;
+	m.svc = s->name;
+	m.txn = s->txn;
+	m.code = code;
+	m.why = (char *)why;
+	rg_send(rg, &m);
+}
+
+static void restart(struct rg *rg, struct rg_svc *s)
+{
+	s->local->change = RG_CHANGE_NONE;
+	s->local->failed_txn = s->txn;
+	send_result(rg, s, RG_O_CONF_RESTART, "");
+}
+
+/* "": nothing refuses. */
+static void set_refusal(struct rg *rg, struct rg_svc *s, const char *why)
+{
+	bool is_new = strcmp(why, clu_buf_text(&s->local->refusal)) != 0;
+
+	if (is_new && *why)
+		clu_out_note(rg->out, CLU_WARNING, "rg.refused", s->name, "", "runs on as it was", why, NULL);
+	if (rg_has(&rg->cluster, RG_F_REFUSALS) && (is_new || !*why != !rg_refusal(s)))
+		send_result(rg, s, RG_O_REFUSED, why);
+	rg_text_set(rg, &s->local->refusal, why);
+}
+
+void rg_change_validated(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	if (l->op.abort)
+		return;
+	set_refusal(rg, s, l->op.why);
+	l->change = l->op.failed ? RG_CHANGE_NONE : RG_CHANGE_VALID;
+	if (l->op.failed)
+		rg_look_later(rg);
+}
+
+static bool gains_resources(const struct rg_local *l)
+{
+	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i))
+		if (i->identity && !rg_tree_find_identity(l->tree, i->identity))
+			return true;
+	return false;
+}
+
+/* A lost node may have seen a start that no survivor saw. */
+static bool must_wait(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_cluster *c = &rg->cluster;
+
+	return rg_has(c, RG_F_CLAIMS) && (rg_any_lost(c) || rg_claim_against(c, s, rg->self)) && gains_resources(s->local);
+}
+
+/* Other services may run on top of anything but an independent subtree. */
+static bool stops_under_others(const struct rg *rg, const struct rg_svc *s, const struct rg_plan *down)
+{
+	unsigned at = 0;
+
+	for (unsigned k = 0; k < down->n; k++)
+		if (!rg_independent_part(down->steps[k].inst))
+			return rg_has(&rg->cluster, RG_F_STOP_ORDER) && rg_next_to_stop_first(&rg->cluster, s, &at);
+	return false;
+}
+
+static void apply(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	struct rg_plan down = { 0 }, up = { 0 };
+	enum rg_delta_kind kind = rg_delta(l->tree, l->next, &down, &up);
+
+	l->change = RG_CHANGE_NONE;
+	if (kind == RG_SAME) {
+		rg_tree_free(l->tree);
+		rg_tree_use(l, l->next);
+		l->next = NULL;
+		l->next_may_run = false;
+	} else if (kind == RG_WHOLE || stops_under_others(rg, s, &down)) {
+		restart(rg, s);
+	} else {
+		rg_op_begin(rg, s, RG_OP_DELTA, s->txn);
+		l->op.plan = down;
+		l->op.n_down = down.n;
+		down = (struct rg_plan){ 0 };
+		for (unsigned i = 0; i < up.n; i++)
+			rg_plan_add(&l->op.plan, up.steps[i].inst, up.steps[i].kind, rg_step_name(up.steps[i].kind));
+		rg->error = l->op.plan.error ? l->op.plan.error : rg->error;
+		rg_op_run(rg, s);
+	}
+	rg_plan_free(&down);
+	rg_plan_free(&up);
+}
+
+bool rg_change_act(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	if (!l->change || !l->next || !l->tree)
+		return false;
+	if (must_wait(rg, s)) {
+		if (l->refusal.len)
+			set_refusal(rg, s, "");
+		/* Services exchange their resources. A stopped one has no claims. */
+		if (!rg_claims_deadlock(&rg->cluster, s))
+			return false;
+		restart(rg, s);
+	} else if (l->change == RG_CHANGE_NEW) {
+		rg_op_begin(rg, s, RG_OP_VALIDATE, s->txn);
+		rg_op_run(rg, s);
+	} else {
+		apply(rg, s);
+	}
+	return true;
+}

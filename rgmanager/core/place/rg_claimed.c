@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Who has to wait for a claim (rg_claims.c). */
+#include <string.h>
+
+#include "rg_rules_priv.h"
+
+struct search {
+	const struct rg_claims *claims;
+	const char *svc;
+	uint32_t nodeid;
+	const struct rg_claim *found;
+};
+
+static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
+{
+	struct search *q = ctx;
+
+	for (unsigned i = 0; i < q->claims->n && sharing != RG_SHARED && !q->found; i++) {
+		const struct rg_claim *e = &q->claims->list[i];
+
+		if (!strcmp(e->identity, identity) && (e->nodeid != q->nodeid || strcmp(e->svc, q->svc) != 0))
+			q->found = e;
+	}
+	return q->found;
+}
+
+const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	struct search q = { &c->claims, s->name, nodeid, NULL };
+
+	if (c->claims.n)
+		(void)rg_identities(s->policy, is_claimed, &q);
+	return q.found;
+}
+
+bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
+{
+	const struct rg_svc *o = e ? rg_svc_find(c, e->svc) : NULL;
+
+	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_refusal(o));
+}
+
+bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_svc *o = s;
+
+	for (unsigned i = 0; i < c->claims.n; i++) {
+		const struct rg_claim *e = rg_claim_against(c, o, o->owner);
+
+		if (!e || rg_claim_lasts(c, e))
+			return false;
+		o = rg_svc_find(c, e->svc);
+		if (o == s || o->state != RG_STARTED)
+			return o == s;
+	}
+	return false;
+}
+
+void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct clu_buf *ret)
+{
+	clu_buf_printf(ret, "%s to be stopped on %s, where it was a part of %s", e->identity, rg_cluster_node_name(c, e->nodeid),
+		e->svc);
+}
+
+const char *rg_refusal(const struct rg_svc *s)
+{
+	return s->state == RG_STARTED ? rg_start_failure_at(s, s->owner) : NULL;
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* This node's claims (rg_claims.c) follow what it may really have active: the group is told whenever the two differ. */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "rg_report_priv.h"
+
+static bool is_given_up(const struct rg_local *l)
+{
+	return l->stop_failed && l->excused;
+}
+
+/* A change that is under way may have started a part of the next tree, or not yet stopped a part of the last one. */
+static bool may_run_next(const struct rg_local *l)
+{
+	return l->op.kind == RG_OP_DELTA || l->next_may_run;
+}
+
+/* Is the resource not in the service's definition in force? Until its trees are rebuilt, a claim counts as it stands. */
+static bool has_left(const struct rg *rg, const struct rg_svc *s, const char *identity)
+{
+	const struct rg_local *l = s->local;
+
+	if (!rg_names_identity(s->policy, identity, NULL))
+		return true;
+	if (l->rebuild)
+		return rg_claims_has(&rg->cluster.claims, identity, s->name, rg->self);
+	return l->next && !rg_tree_find_identity(l->op.kind == RG_OP_DELTA && l->op.swapped ? l->tree : l->next, identity);
+}
+
+static void add(struct rg *rg, struct rg_claims *own, const char *identity, const char *svc)
+{
+	if (rg_claims_add(own, identity, svc, rg->self) < 0)
+		rg->error = -ENOMEM;
+}
+
+static void add_tree(struct rg *rg, const struct rg_svc *s, struct rg_inst *tree, struct rg_claims *own)
+{
+	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
+		if (i->identity && has_left(rg, s, i->identity))
+			add(rg, own, i->identity, s->name);
+}
+
+/*
+ * A service whose first stop has failed keeps no former tree, so its claims stay as they are. And a restarted daemon has lost all
+ * former trees: its proof is the first stop of the service that has the resource now.
+ */
+static void add_unstopped(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
+{
+	for (unsigned k = 0; k < rg->cluster.claims.n; k++) {
+		const struct rg_claim *e = &rg->cluster.claims.list[k];
+		const struct rg_inst *i = rg_tree_find_identity(s->local->tree, e->identity);
+
+		if (e->nodeid == rg->self && (rg_never_stopped(rg, s, e) || (i && i->state == RG_I_FAILED && !s->local->excused)))
+			add(rg, own, e->identity, e->svc);
+	}
+}
+
+static void find_own(struct rg *rg, struct rg_claims *own)
+{
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *s = rg->cluster.svcs[k];
+		const struct rg_local *l = s->local;
+
+		if (l->init_failed)
+			add_unstopped(rg, s, own);
+		if (!l->active || is_given_up(l) || !(s->gone || l->next || l->rebuild || *l->lack || l->fault.len))
+			continue;
+		add_tree(rg, s, l->tree, own);
+		if (may_run_next(l))
+			add_tree(rg, s, l->next, own);
+	}
+}
+
+static unsigned count_known(const struct rg *rg)
+{
+	unsigned n = 0;
+
+	for (unsigned k = 0; k < rg->cluster.claims.n; k++)
+		n += rg->cluster.claims.list[k].nodeid == rg->self;
+	return n;
+}
+
+void rg_say_claims(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	struct rg_claims own = { 0 };
+	unsigned known = count_known(rg);
+	bool same;
+
+	if (!rg->admitted || !rg->init_done || rg->exiting || rg->claims_under_way || !rg_has(&rg->cluster, RG_F_CLAIMS) ||
+		(!known && rg->claims_checked == rg->cluster.version))
+		return;
+	rg->claims_checked = rg->cluster.version;
+	find_own(rg, &own);
+	same = own.n == known;
+	for (unsigned k = 0; k < own.n && same; k++)
+		same = rg_claims_has(&rg->cluster.claims, own.list[k].identity, own.list[k].svc, rg->self);
+	m.kind = RG_M_CLAIMS;
+	m.version = rg->cluster.version;
+	m.n_claims = own.n;
+	m.claims = rg_claims_pack(&own);
+	if (!m.claims)
+		rg->error = -ENOMEM;
+	rg->claims_under_way = !same && !rg->error;
+	if (rg->claims_under_way)
+		rg_send(rg, &m);
+	free(m.claims);
+	rg_claims_release(&own, NULL, 0);
+}

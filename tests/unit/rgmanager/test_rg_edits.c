@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Updates of running services: claims, and the order of stops. The world fails a test whose resource is active twice. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_world.h"
+
+#define A "service:a"
+#define B "service:b"
+#define DISK "<fs name='data' device='/dev/data' mountpoint='/data'/>"
+#define LOGS "<fs name='logs' device='/dev/logs' mountpoint='/logs'/>"
+#define APP "<script name='app' file='/app'/>"
+#define CONF(version, services) HEAD(version) DOMAINS services TAIL
+#define ON_1(resources) "<service name='a' domain='nofb'>" resources "</service>"
+#define ON_2(resources) "<service name='b' domain='only2'>" resources "</service>"
+#define BEFORE CONF("1", ON_1(DISK) ON_2(""))
+#define MOVED CONF("2", ON_1("") ON_2(DISK))
+
+static struct world *running(const char *conf, uint32_t proto)
+{
+	struct world *w = w_new(conf);
+
+	w->proto = proto;
+	w_boot_all(w, 3);
+	w_expect(w, A, RG_STARTED, 1);
+	w_log_reset(w);
+	return w;
+}
+
+static int ask(struct world *w, const char *op, const char *svc)
+{
+	return w_result(w, w_op(w, 2, op, svc, 0));
+}
+
+static void assert_order(const struct world *w, const char *first, const char *then)
+{
+	const char *at = strstr(clu_buf_text(&w->log), first);
+
+	if (!at || strstr(clu_buf_text(&w->log), then) < at)
+		fail_msg("no \"%s\" before \"%s\" in:\n%s", first, then, clu_buf_text(&w->log));
+}
+
+static void a_claim_outlives_a_failed_stop_and_a_new_member(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+
+	w_fail(w, "1 stop fs:data");
+	w_config(w, MOVED);
+	w_expect(w, A, RG_FAILED, 0);
+	w_ends(w, 3);
+	w_up(w, 3);
+	assert_string_equal(w_told(w, 3, B)->wait, "fs:/dev/data to be stopped on n1, where it was a part of service:a");
+	assert_string_equal(w_told(w, 3, B)->remedy, "clusvcadm -d service:a");
+	assert_int_equal(ask(w, "restart", B), RG_EAGAIN);
+	assert_int_equal(ask(w, "disable", A), RG_EABORT);
+	w_unfail(w);
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
+static void a_claim_of_a_node_without_rgmanager_ends_with_its_fencing(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_ends(w, 1);
+	w_config(w, MOVED);
+	assert_false(w_active(w, 2, "fs:data"));
+	assert_string_equal(w_told(w, 2, B)->remedy, "fence_node n1");
+	w->n_active[1] = 0;
+	w_fenced(w, 1, "agent");
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
+static void a_restarted_rgmanager_proves_the_stop(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_ends(w, 1);
+	w_config(w, MOVED);
+	w_up(w, 1);
+	assert_order(w, "n1 stop fs:data", "n2 start fs:data");
+	w_free(w);
+}
+
+static void a_new_group_does_not_trust_a_state_file_of_other_resources(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+	uint64_t told;
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_ends(w, 1);
+	told = rg_left_digest(w->core[2], 1);
+	assert_true(rg_left_is_known(w->core[2], 1, told));
+	w_config(w, MOVED);
+	w_process_dies(w, 2);
+	w_process_dies(w, 3);
+	w_up(w, 3);
+	assert_true(rg_left_by(w->core[3], 1));
+	assert_false(rg_left_is_known(w->core[3], 1, told));
+	w_free(w);
+}
+
+static void two_services_exchange_their_disks(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) ON_2(LOGS)), RG_PROTO_MAX);
+
+	w_config(w, CONF("2", ON_1(LOGS) ON_2(DISK)));
+	assert_true(w_active(w, 1, "fs:logs"));
+	assert_true(w_active(w, 2, "fs:data"));
+	assert_int_equal(w->core[3]->cluster.claims.n, 0);
+	w_free(w);
+}
+
+static void a_script_that_the_file_names_twice_waits_for_no_claim(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(APP) ON_2("")), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_config(w, CONF("2", ON_1("") ON_2("<script name='b' file='/app'/>") "<service name='c' domain='only2'>"
+									      "<script name='c' file='/app'/></service>"));
+	assert_true(w_active(w, 2, "script:b"));
+	w_free(w);
+}
+
+static void only_force_disables_a_service_whose_stop_fails_again(void **state)
+{
+	for (uint32_t proto = 6; proto <= 7; proto++) {
+		struct world *w = running(BEFORE, proto);
+
+		w_fail(w, "1 stop fs:data");
+		assert_int_equal(ask(w, "stop", A), RG_EABORT);
+		assert_int_equal(ask(w, "disable", A), proto == 7 ? RG_EABORT : RG_EWARNING);
+		w_expect(w, A, proto == 7 ? RG_FAILED : RG_DISABLED, 0);
+		w->force = true;
+		assert_int_equal(ask(w, "disable", A), RG_EWARNING);
+		w_expect(w, A, RG_DISABLED, 0);
+		w_free(w);
+	}
+}
+
+static void a_failed_service_stays_so_while_its_node_cannot_stop_it(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+
+	w_fail(w, "1 stop fs:data");
+	assert_int_equal(ask(w, "stop", A), RG_EABORT);
+	w_ends(w, 1);
+	assert_int_equal(ask(w, "disable", A), RG_EABORT);
+	w_expect(w, A, RG_FAILED, 0);
+	w_fenced(w, 1, "agent");
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void a_follower_stops_first_when_all_members_know_that(void **state)
+{
+	for (uint32_t proto = 6; proto <= 7; proto++) {
+		struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), proto);
+
+		assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+		if (proto == 7)
+			assert_order(w, "n1 stop service:b", "n1 stop fs:data");
+		else
+			assert_order(w, "n1 stop fs:data", "n1 stop service:b");
+		w_free(w);
+	}
+}
+
+static void a_disk_stays_under_a_follower_that_cannot_stop(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:app");
+	assert_int_equal(ask(w, "disable", A), RG_EABORT);
+	assert_true(w_active(w, 1, "fs:data"));
+	w_unfail(w);
+	assert_int_equal(ask(w, "disable", A), RG_EDEPEND);
+	assert_int_equal(ask(w, "disable", B), RG_ESUCCESS);
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	assert_false(w_active(w, 1, "fs:data"));
+	w_free(w);
+}
+
+static void a_changed_independent_subtree_restarts_alone(void **state)
+{
+	struct world *w = running(CONF("1", ON_1("<fs name='x' mountpoint='/x' __independent_subtree='1'/>" APP)), RG_PROTO_MAX);
+
+	w_config(w, CONF("2", ON_1("<fs name='x' mountpoint='/y' __independent_subtree='1'/>" APP)));
+	assert_order(w, "n1 stop fs:x", "n1 start fs:x");
+	assert_false(w_logged(w, "stop script:app"));
+	w_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_claim_outlives_a_failed_stop_and_a_new_member),
+		cmocka_unit_test(a_claim_of_a_node_without_rgmanager_ends_with_its_fencing),
+		cmocka_unit_test(a_restarted_rgmanager_proves_the_stop),
+		cmocka_unit_test(a_new_group_does_not_trust_a_state_file_of_other_resources),
+		cmocka_unit_test(two_services_exchange_their_disks),
+		cmocka_unit_test(a_script_that_the_file_names_twice_waits_for_no_claim),
+		cmocka_unit_test(only_force_disables_a_service_whose_stop_fails_again),
+		cmocka_unit_test(a_failed_service_stays_so_while_its_node_cannot_stop_it),
+		cmocka_unit_test(a_follower_stops_first_when_all_members_know_that),
+		cmocka_unit_test(a_disk_stays_under_a_follower_that_cannot_stop),
+		cmocka_unit_test(a_changed_independent_subtree_restarts_alone),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

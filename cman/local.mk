@@ -36,7 +36,7 @@ cman_tool_SOURCES = cman/tools/cman_tool.c cman/tools/cman_args.h cman/tools/cma
 	cman/tools/cman_fenced.h cman/tools/cman_fenced.c cman/tools/cman_debug.h cman/tools/cman_debug.c cman/tools/cman_check.h cman/tools/cman_check.c \
 	cman/tools/cman_check_names.c cman/tools/cman_check_ports.c cman/tools/cman_check_peers.c cman/tools/cman_check_firewall.c \
 	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c \
-	cman/tools/cman_check_upgrade.c \
+	cman/tools/cman_check_agents.c cman/tools/cman_check_upgrade.c \
 	cman/tools/cman_nft_walk.h cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.h cman/tools/cman_unfinished.c \
 	cman/tools/cman_tune.h cman/tools/cman_tune.c cman/tools/cman_tune_sum.h cman/tools/cman_tune_sum.c \
 	cman/tools/cman_tune_ring.c cman/tools/cman_tune_apply.c

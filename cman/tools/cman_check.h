@@ -44,6 +44,9 @@ void cman_check_watchdog(const struct clu_conf *conf, struct cman_findings *ret)
 /* cman_check_conf.c: the validator's warnings, agents that are missing, and times that cost nodes. */
 void cman_check_conf(const struct clu_conf *conf, struct cman_findings *ret);
 
+/* cman_check_agents.c: rgmanager accepts the site's own resource agents; at most 20 s. */
+void cman_check_agents(const struct clu_conf *conf, struct cman_findings *ret);
+
 /* cman_check_fence.c: asks the fence devices of each node for its state, at most 20 s. */
 void cman_check_fence(const struct cman_plan *plan, struct cman_findings *ret);
 

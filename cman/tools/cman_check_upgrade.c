@@ -91,6 +91,10 @@ static const struct {
 	{ "/cluster/rm[not(@persistent_states)][service or vm]",
 		"A disabled service now stays disabled through a loss of quorum. <rm persistent_states=\"1\"> keeps it so "
 		"through a restart of all nodes." },
+	{ "//rm//systemd",
+		"A <systemd> resource now includes the units that are part of its unit. A part that exits after its work must have Type=oneshot." },
+	{ "//rm/*[@depend or @with]",
+		"Once all nodes are upgraded, a service stops only after those that have a hard depend= or with= on it." },
 	{ "//rm//lvs[not(@ref)]",
 		"Run \"lvsd -t\" of the new release on its lvs.cf: blocks of one fwmark that map their ports differently are"
 		" served by address and port. lvsd now marks packets for fwmark blocks (set_marks = 0 turns that off), acts on load_monitor "
@@ -245,6 +249,7 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		cman_check_names(&plan, &found);
 		cman_check_peers(&plan, &found);
 		cman_check_conf(conf, &found);
+		cman_check_agents(conf, &found);
 		check_behaviour(conf, pending || r < 0 ? CMAN_DOUBT : CMAN_FINE, &found);
 		if (r == 0) {
 			check_corosync(info, conf, &found);

@@ -318,8 +318,8 @@ static void check_library(struct entry *e)
 		snprintf(e->why, sizeof(e->why), "cannot use its resource agent %.140s: the check of its shell libraries failed: %s",
 			e->path, rg_agents_failure(r));
 	else if (name && !strcmp(name, "/ocf-shellfuncs") && !strstr(missing, "/heartbeat/"))
-		snprintf(e->why, sizeof(e->why), "cannot use its resource agent %.140s: a file that it sources is missing. Run: ln -sf %.140s %s",
-			e->path, own, missing);
+		/* Short, because a service's reason keeps only RG_WHY_MAX bytes. */
+		snprintf(e->why, sizeof(e->why), "its agent lacks a library. Run: ln -sf %.140s %s", own, missing);
 	else if (name)
 		snprintf(e->why, sizeof(e->why), "cannot use its resource agent %.140s: it sources %s, which is missing. Install that file, or correct the agent",
 			e->path, missing);

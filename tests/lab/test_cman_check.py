@@ -237,3 +237,23 @@ def test_what_the_others_say(nodes, n1):
     expect(n1, "unknown", "peers", "n2 does not answer")
     n2.run("cmand", check=True)
     wait_for(lambda: n2.pids_of("cman_apply"), "n2 to answer again", timeout=20)
+
+
+@pytest.mark.parametrize("options", [(), ("--upgrade",)])
+def test_a_refused_agent_of_the_site(n1, options):
+    def about_agents():
+        report = json.loads(n1.run("cman_tool", "check", "--json", *options, timeout=120).out)
+        return [(f["verdict"], f["remedy"].split(": ")[-1]) for f in report["findings"] if f["part"] == "agents"]
+
+    agent = ('#!/bin/bash\n. $(dirname $0)/ocf-shellfuncs\necho \'<resource-agent name="queue"><parameters>'
+             '<parameter name="name" primary="1"/></parameters></resource-agent>\'\n')
+    n1.write(CLUSTER_CONF, conf().replace("</cluster>", '<rm><service name="s"><queue name="q"/></service></rm></cluster>'))
+    n1.run("mount", "-t", "tmpfs", "site", "/usr/share/cluster", check=True)
+    try:
+        n1.write("/usr/share/cluster/queue.sh", agent, 0o755)
+        assert about_agents() == [("fault", "rg_test agents queue")]
+        advice = n1.run("rg_test", "agents", "queue", timeout=60).out.split("Run: ")[1]
+        n1.run("sh", "-c", advice, check=True)
+        assert about_agents() == []
+    finally:
+        n1.run("umount", "/usr/share/cluster", check=True)

@@ -62,6 +62,17 @@ static void a_claim_outlives_a_failed_stop_and_a_new_member(void **state)
 	w_free(w);
 }
 
+static void beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand(void **state)
+{
+	struct world *w = running(BEFORE, 6);
+
+	w_fail(w, "1 stop fs:data");
+	assert_int_not_equal(ask(w, "stop", A), RG_ESUCCESS);
+	w_expect(w, A, RG_FAILED, 0);
+	assert_string_equal(w_told(w, 3, A)->remedy, "stop its resources by hand where its stop failed, then clusvcadm -d " A);
+	w_free(w);
+}
+
 static void a_claim_of_a_node_without_rgmanager_ends_with_its_fencing(void **state)
 {
 	struct world *w = running(BEFORE, RG_PROTO_MAX);
@@ -202,6 +213,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_claim_outlives_a_failed_stop_and_a_new_member),
+		cmocka_unit_test(beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand),
 		cmocka_unit_test(a_claim_of_a_node_without_rgmanager_ends_with_its_fencing),
 		cmocka_unit_test(a_restarted_rgmanager_proves_the_stop),
 		cmocka_unit_test(a_new_group_does_not_trust_a_state_file_of_other_resources),

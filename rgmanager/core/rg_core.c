@@ -55,6 +55,16 @@ const char *rg_run_service(const struct rg *rg, uint64_t id)
 	return NULL;
 }
 
+void rg_unstopped_services(const struct rg *rg, struct clu_buf *ret)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->local->active && s->local->stop_failed && !s->local->excused)
+			clu_buf_printf(ret, "%s\n", s->name);
+	}
+}
+
 static void corosync_gone(struct rg *rg)
 {
 	if (!rg->corosync_gone || rg->exiting || !rg_nothing_here(rg))

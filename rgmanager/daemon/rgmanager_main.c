@@ -195,8 +195,26 @@ static void *core_new(void *opt_ctx, const char **why)
 	return rg;
 }
 
+/* hawser-unit-stop reads this file, and then fails the stop of hawser.target. */
+static void write_unstopped(const struct rg *rg)
+{
+	struct clu_buf names = CLU_BUF_INIT;
+	char path[PATH_MAX];
+	int r;
+
+	snprintf(path, sizeof(path), "%s/rgmanager.unstopped", clu_path(CLU_PATH_RUN));
+	rg_unstopped_services(rg, &names);
+	r = names.error ? names.error : clu_store_write(path, clu_buf_text(&names), names.len, 0644);
+	if (r < 0)
+		clu_log(CLU_WARNING, "%s cannot be written (%s): systemctl will not report a service that failed to stop", path,
+			strerror(-r));
+	clu_buf_free(&names);
+}
+
 static void core_free(void *core)
 {
+	if (core)
+		write_unstopped(core);
 	rg_free(core);
 	rg_active_dir_close();
 	agents = rg_agents_free(agents);

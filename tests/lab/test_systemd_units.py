@@ -122,6 +122,11 @@ def test_lvmlockd_takes_the_lock_manager_of_the_other_node(pair, nodes):
     assert "members       1 2" in sh(nodes[0], "dlm_tool ls lvm_data")
 
 
+def test_a_restart_of_lvmlockd_alone_starts_the_groups_again(nodes):
+    sh(nodes[0], "systemctl restart lvmlockd")
+    assert "members       1 2" in sh(nodes[0], "dlm_tool ls lvm_data")
+
+
 @pytest.mark.parametrize("number", [0, pytest.param(1, marks=RELEASE)])
 def test_a_stop_ends_everything(nodes, number):
     node = nodes[number]
@@ -169,6 +174,19 @@ def test_an_active_shared_volume_fails_the_stop(nodes):
     assert "locked by other host" in nodes[1].run("lvchange", "-aey", "data/lv", timeout=60).err
     sh(node, "lvchange -an data; systemctl stop hawser.target")
     assert not pids(node)
+
+
+def test_a_service_that_cannot_be_stopped_fails_the_stop(pair, nodes):
+    node, script = pair.lab.node(pair.wait_service("service:w").owner), "/etc/cluster/witness-w"
+    sound = node.read(script)
+    node.write(script, sound.replace("stop)", "stop) exit 1"), 0o755)
+    refused(node, "stop", "hawser.target", "the stop of service:w has failed")
+    assert node.read("/run/witness-w")
+    node.write(script, sound, 0o755)
+    sh(node, "systemctl start hawser.target")
+    pair.wait_members()
+    sh(node, "clusvcadm -d w; clusvcadm -e w; systemctl stop hawser.target")
+    assert not node.read("/run/witness-w")
 
 
 @RELEASE

@@ -20,7 +20,7 @@ for u in $units; do
 	grep -q '@[a-z]*@' "conf/systemd/$u.service" && bad "$u: something was not filled in"
 	[ "$(value $u.service PartOf)" = hawser.target ] || bad "$u does not stop with the target"
 	grep -q "^Wants=.*\b$u\.service" "$src/conf/systemd/hawser.target" || bad "hawser.target does not want $u"
-	grep -q "^After=.*\b$u\.service" "$src/conf/systemd/hawser-start.service" || bad "a start does not wait for $u"
+	grep -q "^After=.*\b$u\.service" "$src/conf/systemd/hawser-start.service.in" || bad "a start does not wait for $u"
 	grep -q "^UNITS=.*[( ]${u}[) ]" conf/systemd/hawser-unit-stop || bad "a stop does not wait for $u"
 	[ -n "$(value $u.service ExecReload)" ] || bad "$u cannot be reloaded"
 	[ "$(value $u.service ConditionKernelCommandLine)" = '!nocluster' ] || bad "$u starts with nocluster"

@@ -110,6 +110,7 @@ def refused(node, verb, unit, reason):
     done = node.run("systemctl", verb, unit, timeout=80)
     assert done.code == 1 and "canceled" in done.err, done.err
     wait_for(lambda: reason in sh(node, "journalctl -u 'hawser-stop*' --after-cursor='%s'" % cursor), reason)
+    settle(node)  # systemctl returns before the guards have started again
 
 
 def test_every_enabled_unit_runs_after_the_boot(pair):
@@ -122,8 +123,10 @@ def test_lvmlockd_takes_the_lock_manager_of_the_other_node(pair, nodes):
     assert "members       1 2" in sh(nodes[0], "dlm_tool ls lvm_data")
 
 
-def test_a_restart_of_lvmlockd_alone_starts_the_groups_again(nodes):
-    sh(nodes[0], "systemctl restart lvmlockd")
+@pytest.mark.parametrize("command", ["systemctl restart lvmlockd",
+                                     "lvmlockctl --stop-lockspaces --wait 1; systemctl start hawser.target"])
+def test_lock_spaces_that_were_left_are_started_again(nodes, command):
+    sh(nodes[0], command)
     assert "members       1 2" in sh(nodes[0], "dlm_tool ls lvm_data")
 
 
@@ -149,7 +152,7 @@ def test_a_lock_space_of_the_kernel_fails_every_stop(nodes, number):
     sh(node, "mkdir /sys/kernel/dlm/gfs")
     for verb, unit in ("stop", "hawser.target"), ("stop", "hawser.target"), ("stop", "cman"), ("restart", "fenced"):
         refused(node, verb, unit, "in use: gfs")
-        assert states(node, "cman fenced dlm") == {"active"} and pids(node, "corosync fenced") == before
+        assert states(node, "ccsd cman fenced dlm") == {"active"} and pids(node, "corosync fenced") == before
 
 
 def test_a_program_with_a_lock_fails_a_restart_and_the_node_serves_on(nodes):

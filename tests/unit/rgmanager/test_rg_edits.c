@@ -62,6 +62,24 @@ static void a_claim_outlives_a_failed_stop_and_a_new_member(void **state)
 	w_free(w);
 }
 
+static void a_claim_of_a_member_is_no_reason_to_fence_it(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+
+	w_fail(w, "1 stop fs:data");
+	w_config(w, MOVED);
+	w_ends(w, 1);
+	w_up(w, 1);
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	assert_false(w_active(w, 2, "fs:data"));
+	assert_string_equal(w_told(w, 3, B)->remedy, "stop it by hand on n1, then there: systemctl restart rgmanager");
+	w_unfail(w);
+	w_ends(w, 1);
+	w_up(w, 1);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
 static void beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand(void **state)
 {
 	struct world *w = running(BEFORE, 6);
@@ -213,6 +231,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_claim_outlives_a_failed_stop_and_a_new_member),
+		cmocka_unit_test(a_claim_of_a_member_is_no_reason_to_fence_it),
 		cmocka_unit_test(beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand),
 		cmocka_unit_test(a_claim_of_a_node_without_rgmanager_ends_with_its_fencing),
 		cmocka_unit_test(a_restarted_rgmanager_proves_the_stop),

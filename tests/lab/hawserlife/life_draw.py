@@ -58,7 +58,7 @@ class Drawing:
                 (2, lambda: (self.one("disable", "disable", "stop"), *self.workloads())),
                 (1.5, lambda: ("freeze", *self.workloads())), (1, lambda: ("draft", self.role(), *self.edits())),
                 (2.5, lambda: ("maintenance", self.one("none", "stop-app", "stop-app", "restart-app", "restart-db"))),
-                (2, lambda: ("busy", "db" if self.focus == "db" else "app", self.one("25", "40")))]
+                (2, lambda: ("busy", "db" if self.focus == "db" else "app", self.one("40", "70")))]
 
     def changes(self) -> Table:
         return [(14, lambda: ("edit", *self.edits())), (2 * self.is_edited, lambda: ("rollback",)),

@@ -41,6 +41,7 @@ class Judge:
         self.begun = time.time()
         self.findings: list[Finding] = []
         self.concerns: list[Concern] = []
+        self.shut_down: set[str] = set()  # these may go down by themselves, but are not to be fenced
         self.lost_majority: dict[str, float] = {}
         self.app_untied = life_power.FOREVER  # since then the file lets the application run without its disk
 
@@ -133,6 +134,8 @@ class Judge:
 
     def check_power(self) -> None:
         everything = [o for node in self.site.lab.nodes for o in life_power.outages(node.name, node.bmc.record())]
+        everything = [o._replace(cause="") if o.node in self.shut_down and o.cause in life_power.BY_ITSELF else o
+                      for o in everything]
         for outage in sorted((o for o in everything if o.cause and o.begin >= self.begun), key=lambda o: o.begin):
             # A watchdog takes seconds, so a majority that was lost in the last moment is not its reason.
             if life_power.is_excused(outage, everything, self.concerns) or (

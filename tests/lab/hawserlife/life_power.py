@@ -8,6 +8,7 @@ FOREVER = float("inf")
 CAUSES = {"power off done": "was switched off by its BMC", "reset done": "was reset by its BMC",
           "watchdog expired": "was reset by its watchdog", "machine reset itself": "reset itself",
           "machine switched itself off": "switched itself off", "current lost": "", "button pressed": ""}
+BY_ITSELF = (CAUSES["machine reset itself"], CAUSES["machine switched itself off"])
 BY_WATCHDOG = CAUSES["watchdog expired"]
 
 

@@ -57,7 +57,7 @@ def stop_node(admin: Admin, role: str) -> None:
 def shut_down(admin: Admin, role: str, verb: str) -> None:
     node = admin.member(role)
     boots = node.boots()
-    admin.judge.concern({node.name})
+    admin.judge.shut_down.add(node.name)
     admin.type(node, "systemctl", "--no-block", verb)
     admin.expect(within(120, lambda: node.boots() > boots or not node.pid()), "success without effect",
                  "systemctl %s reported success, but %s has not gone down" % (verb, node.name))

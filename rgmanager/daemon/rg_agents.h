@@ -15,23 +15,23 @@ struct rg_agents;
 
 /* prefer: colon-separated folders that are searched first, or NULL; copied. NULL when out of memory. */
 struct rg_agents *rg_agents_new(const char *prefer);
-struct rg_agents *rg_agents_free(struct rg_agents *a);	/* accepts NULL, returns NULL */
+struct rg_agents *rg_agents_free(struct rg_agents *a); /* accepts NULL, returns NULL */
 struct rg_registry rg_agents_registry(struct rg_agents *a);
 /* A type that was looked up and is served by this program; NULL: none. */
 const char *rg_agents_type_at(const struct rg_agents *a, const char *path);
 
 enum rg_agent_origin {
 	RG_AGENT_HAWSER,
-	RG_AGENT_OCF,	/* an OCF agent of another provider */
-	RG_AGENT_SITE,	/* a program that has the name of its type */
+	RG_AGENT_OCF, /* an OCF agent of another provider */
+	RG_AGENT_SITE, /* a program that has the name of its type */
 };
 
 /* The program that serves a type. */
 struct rg_agent_choice {
 	char path[PATH_MAX];
 	enum rg_agent_origin origin;
-	const struct clu_node *entry;	/* of the catalogue; NULL: the agent's own metadata describes the type */
-	const char *ignored, *package;	/* NULL, or a program with the type's name that this package has installed */
+	const struct clu_node *entry; /* of the catalogue; NULL: the agent's own metadata describes the type */
+	const char *ignored, *package; /* NULL, or a program with the type's name that this package has installed */
 };
 
 /*

@@ -20,7 +20,10 @@
 
 const char *const sim_ccs_verbs[] = { "get", "get-force", "get-known", "status", NULL };
 
-enum { GET, GET_FORCE, GET_KNOWN, STATUS };
+enum { GET,
+	GET_FORCE,
+	GET_KNOWN,
+	STATUS };
 
 static void ask(struct sim_world *w, unsigned node, Hawser__CcsdRequest *q)
 {
@@ -56,11 +59,11 @@ void sim_draw_update(struct sim_draw *d, struct sim_fault *f)
 	unsigned how = (unsigned)sim_dice_below(&d->dice, 100), which = (unsigned)sim_dice_below(&d->dice, 4);
 
 	/* Mostly the next number; sometimes an old one, or one that two nodes use at once. */
-	f->num[0] = sim_dice_chance(&d->dice, 800) ? ++d->config_version :
-		d->config_version + sim_dice_below(&d->dice, 2);
+	f->num[0] = sim_dice_chance(&d->dice, 800) ? ++d->config_version : d->config_version + sim_dice_below(&d->dice, 2);
 	f->num[1] = sim_dice_below(&d->dice, 1000000000);
 	if (how < 30)
-		snprintf(f->text, sizeof(f->text), "%s", how < 10 ? faults[which] : how < 20 ? "race" : "crash");
+		snprintf(f->text, sizeof(f->text), "%s", how < 10 ? faults[which] : how < 20 ? "race"
+											     : "crash");
 	else if (how >= 88)
 		snprintf(f->text, sizeof(f->text), "maintenance");
 }
@@ -79,8 +82,9 @@ static void switch_maintenance(struct sim_world *w, const struct sim_fault *f, s
 	rm = rest ? strstr(rest, "<rm") : NULL;
 	if (rm) {
 		rm += strlen("<rm");
-		clu_buf_printf(ret, "%.*s%s%" PRIu64 "%.*s%s%s", (int)(number - old.data), old.data, version, f->num[0], (int)(rm - rest),
-			rest, strcmp(f->text, "maintenance") ? "" : attr, rm + (strncmp(rm, attr, strlen(attr)) ? 0 : strlen(attr)));
+		clu_buf_printf(ret, "%.*s%s%" PRIu64 "%.*s%s%s", (int)(number - old.data), old.data, version, f->num[0],
+			(int)(rm - rest), rest, strcmp(f->text, "maintenance") ? "" : attr,
+			rm + (strncmp(rm, attr, strlen(attr)) ? 0 : strlen(attr)));
 		w->rm_changed = true;
 	}
 	clu_buf_free(&old);

@@ -290,8 +290,8 @@ def test_block_status() -> None:
     extents = c.do(STATUS, 0, SIZE)[1]
     # tmpfs allocates the last page, which the server maps to notice a truncation.
     rest, page = SIZE - MIB - 65536, os.sysconf("SC_PAGESIZE")
-    assert extents[:2] == [(MIB, 3), (65536, 0)], extents
-    assert extents[2:] in ([(rest, 3)], [(rest - page, 3), (page, 0)]), extents
+    first = [(MIB, 3), (65536, 0)]
+    assert extents in (first + [(rest, 3)], first + [(rest - page, 3), (page, 0)]), extents
     assert c.do(STATUS, 0, SIZE, flags=REQ_ONE)[1] == [(MIB, 3)]
     assert c.do(STATUS, MIB + 4096, 8192)[1] == [(8192, 0)]
     assert c.do(STATUS, 0, 0)[0] == EINVAL

@@ -129,7 +129,8 @@ bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const s
 		const struct rg_svc *o = e->nodeid == rg->self ? rg_svc_find(&rg->cluster, e->svc) : NULL;
 
 		if (!o || o == own || !o->local->active || (o->local->stop_failed && o->local->excused) ||
-			!rg_tree_find_identity(own->local->tree, e->identity) || !rg_tree_find_identity(o->local->tree, e->identity))
+			!rg_tree_find_identity(own->local->tree, e->identity) ||
+			!rg_tree_find_identity(o->local->tree, e->identity))
 			continue;
 		if (i->identity ? !strcmp(i->identity, e->identity) : has_same(o->local->tree, i))
 			return true;

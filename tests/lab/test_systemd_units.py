@@ -88,7 +88,10 @@ def booted_pair(tmp_path_factory):
             settle(n1)
             settle(n2)
             cluster.after_boot = [(states(node), sh(node, "systemctl is-system-running || :")) for node in (n1, n2)]
-            cluster.first_choice = sh(n1, "journalctl -u lvmlockd -o cat")
+            # At the boot, n2 may or may not have a lock space when n1 chooses.
+            sh(n2, "systemctl stop lvmlocks lvmlockd")
+            cluster.first_choice = sh(n1, "systemctl restart lvmlockd; grep -m1 libdlm /proc/$(pidof lvmlockd)/maps")
+            sh(n2, "systemctl start lvmlockd lvmlocks")
             sh(n2, "vgcreate -y --shared data " + device)
             sh(n1, "systemctl restart lvmlockd lvmlocks")
             yield cluster
@@ -119,7 +122,7 @@ def test_every_enabled_unit_runs_after_the_boot(pair):
 
 
 def test_lvmlockd_takes_the_lock_manager_of_the_other_node(pair, nodes):
-    assert "from the kernel's lock manager" in pair.first_choice
+    assert lab_dlm.LIB not in pair.first_choice, "alone, it takes the kernel's"
     assert "members       1 2" in sh(nodes[0], "dlm_tool ls lvm_data")
 
 

@@ -166,4 +166,4 @@ def test_a_known_fault_needs_its_finding_and_its_story():
 
 def test_no_known_fault_hides_a_whole_rule():
     for fault in life_known.load(life_known.DEFAULT):
-        assert fault.what and (fault.after or not fault.finding), fault.name
+        assert fault.what and fault.finding.startswith("rule ") and fault.after, fault.name

@@ -14,12 +14,11 @@ class KnownFault(NamedTuple):
     name: str
     issue: int
     what: str
-    finding: str  # a regular expression for the finding; empty for a fault that only the simulator shows
-    after: list[str] = []  # regular expressions that must all match the round's story before the finding
+    finding: str  # a regular expression for its start
+    after: list[str]  # regular expressions that must all match the round's story before the finding
 
     def explains(self, finding: Finding, story: str) -> bool:
-        return bool(self.finding and re.match(self.finding, str(finding))
-                    and all(re.search(pattern, story) for pattern in self.after))
+        return bool(re.match(self.finding, str(finding))) and all(re.search(pattern, story) for pattern in self.after)
 
 
 def load(path: str) -> list[KnownFault]:

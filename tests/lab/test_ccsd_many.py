@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """ccsd with many nodes."""
+import os
+
 import pytest
 from hawserlab import lab_ccsd
 from hawserlab.lab_ccsd import CONF, wait_version
 
-pytestmark = pytest.mark.needs("ccsd", "cman_tool", "ccs_tool")
+pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "ccs_tool"),
+              pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")]
 # Many corosyncs on few processors: nobody is to be called lost because it had to wait for one.
 TOKEN = 20000
 

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """ccsd under many updates that meet crashes."""
+import os
+
 import pytest
 from hawserlab import lab_ccsd, lab_chance, wait_for
 from hawserlab.lab_ccsd import CONF, ccsd_pid, on_disk, propose, version, wait_version
 
-pytestmark = pytest.mark.needs("ccsd", "cman_tool", "ccs_tool")
+pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "ccs_tool"),
+              pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")]
 
 
 def restart_later(node, rng):

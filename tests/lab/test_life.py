@@ -19,10 +19,10 @@ def life(*argv):
     pytest.param(26, "nodes=3 quorum=majority fencing=watchdog", marks=LONG)])
 def test_a_short_life_has_no_unknown_fault(seed, cluster):
     logs = os.environ.get("HAWSER_LAB_LOGS")
-    done = life("--seed", str(seed), "--rounds", "3", "--shrink", "0",
+    done = life("--seed", str(seed), "--rounds", "2", "--shrink", "0",
                 *(["--logs", "%s/life-%d" % (logs, seed)] if logs else []))
     assert done.returncode == 0, done.stdout + done.stderr[-4000:]
-    assert "cluster " + cluster in done.stderr and " 3 rounds" in done.stdout
+    assert "cluster " + cluster in done.stderr and " 2 rounds" in done.stdout
 
 
 @LONG

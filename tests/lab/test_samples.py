@@ -22,6 +22,7 @@ from hawserlab.lab_state import in_cgroup, in_netns
 from hawserlab.lab_traffic import INSIDE_ROUTER
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "lvsd")
+RELEASE = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 # The nodes of the lab share one kernel, so they cannot each mount a GFS2.
 SAMPLES = sorted(os.path.basename(p) for p in glob.glob(TOP + "/conf/samples/*.conf")
                  if "<clusterfs " not in pathlib.Path(p).read_text("utf-8"))
@@ -161,7 +162,8 @@ def with_disks(conf):
     return ElementTree.fromstring(conf).findall("rm/service[fs]")
 
 
-@pytest.fixture(name="cluster", params=SAMPLES)
+@pytest.fixture(name="cluster", params=[pytest.param(name, marks=() if name == "web-and-database.conf" else RELEASE)
+                                        for name in SAMPLES])
 def sample_cluster(request):
     conf = for_the_lab(lab_conf.sample(TOP, "samples/" + request.param))
     with contextlib.ExitStack() as stack:

@@ -280,9 +280,10 @@ def long_simulations(tally, only):
 def asan_check(tally, only):
     # The simulator is several times slower here: fewer seeds, and no second proof of the planted bugs; what
     # compilers.sh compares it builds by itself.
+    seeds = "500" if RELEASE_TIER in os.environ else "60"
     make_check(tally, "asan", ASAN, only,
                {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=0",
-                "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1", "SIM_SEEDS": "500"},
+                "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1", "SIM_SEEDS": seeds},
                NOT_QUICK)
 
 

@@ -28,6 +28,7 @@ def the_end_of_all(pair):
 gnbd_import -q -R -O; gnbd_serv -q -K; rm -f *.img""", check=False, timeout=200)
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_mirror_over_two_servers(pair, ends):
     """One server dies under verified writes, comes back, is filled anew, and then serves alone."""
     one, two = pair

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """S8 with two servers of one disk, under dm-multipath."""
+import os
+
 import pytest
 
 from test_gnbd_faults import BEGIN, NODE
@@ -38,6 +40,7 @@ def a_third_machine(boot):
     machine.kill()
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_write_changes_its_path_after_a_stop_or_a_fencing(sharing, client):
     def run(machine, script):
         return machine.sh(BEGIN + script, timeout=600).out

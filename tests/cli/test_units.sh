@@ -71,12 +71,12 @@ done < <(sed -n 's/^#\([A-Z_]*=\)/\1/p' "$src/conf/hawser.default")
 
 if type systemd-analyze >/dev/null 2>&1; then
 	# Our programs need not be installed for this; their options are not looked at.
-	for u in $units hawser-stop hawser-stop@; do
+	for u in $units hawser-start hawser-stop hawser-stop@; do
 		sed -E 's#^(Exec[A-Za-z]*)=[^ ]*/(hawser-unit-[a-z]*|ccsd|cman_tool|cmannotifyd|qdiskd|fence[a-z_]*|dlmd|rgmanager|ccs_tool) #\1=/bin/true #' \
 			"conf/systemd/$u.service" >"$tmp/$u.service"
 	done
 	sed 's#^ExecStart=.*#ExecStart=/bin/true#' console/hawser-console.service >"$tmp/hawser-console.service" || bad "no unit of the console"
-	cp "$src"/conf/systemd/hawser{.target,-start.service} "$tmp"
+	cp "$src/conf/systemd/hawser.target" "$tmp"
 	SYSTEMD_LOG_LEVEL=warning systemd-analyze verify --man=no "$tmp"/*.service "$tmp/hawser.target" >"$tmp/said" 2>&1 ||
 		bad "systemd-analyze: exit $?"
 	grep -E 'ccsd|cman|qdiskd|fenced|dlmd|rgmanager|hawser' "$tmp/said" && bad "systemd-analyze has found something"

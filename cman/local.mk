@@ -100,7 +100,7 @@ test_cman_over_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_over_LDADD = libcmanplan.la $(CMOCKA_LIBS)
 test_cman_check_SOURCES = tests/unit/cman/test_cman_check.c cman/tools/cman_check.c cman/tools/cman_check_names.c cman/tools/cman_check_ports.c \
 	cman/tools/cman_check_peers.c cman/tools/cman_check_firewall.c cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.c \
-	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c
+	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c cman/tools/cman_check_agents.c
 test_cman_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(NFT_CFLAGS)
 test_cman_check_LDADD = libccsdvalidate.la libcmantake.la libcmand.la $(NFT_LIBS) $(CMOCKA_LIBS)
 test_cman_nft_SOURCES = tests/unit/cman/test_cman_nft.c cman/tools/cman_nft_walk.c

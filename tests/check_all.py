@@ -253,7 +253,7 @@ ASAN = BUILD + "/asan"
 
 def asan_build(tally):
     """Beside the lab, in the time that it leaves over: its clusters have deadlines."""
-    return build(tally, ASAN, "--enable-maintainer-mode", "--enable-sanitizers=address,undefined",
+    return build(tally, ASAN, "--enable-maintainer-mode", "--enable-sanitizers=address,undefined", "CFLAGS=-g -O1",
                  first=WHEN_IDLE)
 
 
@@ -272,7 +272,7 @@ def vm_build():
 
 
 def long_simulations(tally, only):
-    seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "2000")
+    seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "1000")
     make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": seeds}, set(programs_of(BUILD)) - set(LONG_SIMULATIONS),
                WHEN_IDLE)
 

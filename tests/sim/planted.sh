@@ -1,9 +1,12 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Every planted bug is found within 2,000 histories, by the promise it breaks; and nothing of them is in what is shipped.
+# No planted bug is in what is shipped. In the release tier, each is found within 2,000 histories, by the promise it breaks.
 set -u
 bad=0
-"$HAWSER_BUILDDIR/hasim_bugs" prove --within "${WITHIN:-2000}" --jobs 2 || bad=1
+# The search takes minutes and tests the simulator, not the product. cases.sh replays the recorded histories in every check.
+if [ -n "${HAWSER_VM_ROUNDS:-}" ]; then
+	"$HAWSER_BUILDDIR/hasim_bugs" prove --within "${WITHIN:-2000}" --jobs 2 || bad=1
+fi
 if strings -a "$HAWSER_BUILDDIR/hasim_bugs" | grep -q clu_planted; then
 	echo "PASS planted bugs can be told from a program's symbols"
 else

@@ -60,6 +60,7 @@ def test_upgrade_leaves_the_services_alone(cluster):
     cluster.nobody_fenced(upgrade)
 
 
+@BY_HAND
 @ROUNDS
 def test_reboot_of_both(cluster, number):
     def boot():

@@ -12,7 +12,7 @@ from hawservm import vm_light
 
 BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                              reason="by hand: HAWSER_VM_ROUNDS=1 (10 minutes)")
-IN_CI = ("fs", "bind-mount", "lvm-tag", "mdraid", "iscsi", "clusterfs", "netfs")
+IN_CI = ("fs", "bind-mount", "lvm-tag")
 CHECK = '<action name="status" depth="*" interval="5"/>'
 # An emulated corosync may take longer to answer than a tool waits.
 SHELL = """set -e; PATH=%s:$PATH

@@ -36,7 +36,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
 	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
 	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c rgmanager/core/exec/rg_active.c \
-	rgmanager/core/exec/rg_takeover.c \
+	rgmanager/core/exec/rg_takeover.c rgmanager/core/exec/rg_resume.c \
+	rgmanager/core/defs/rg_rename.c rgmanager/core/defs/rg_rename.h rgmanager/core/machine/rg_renamed.c \
 	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
 	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
 	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
@@ -119,7 +120,8 @@ sbin_PROGRAMS += rgmanager/rgmanager
 rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon/rg_pids.h rgmanager/daemon/rg_pids.c \
 	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c \
 	rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c rgmanager/daemon/rg_procs.h rgmanager/daemon/rg_procs.c \
-	rgmanager/daemon/rg_active_dir.h rgmanager/daemon/rg_active_dir.c
+	rgmanager/daemon/rg_active_dir.h rgmanager/daemon/rg_active_dir.c \
+	rgmanager/daemon/rg_definitions_dir.h rgmanager/daemon/rg_definitions_dir.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 
@@ -199,7 +201,7 @@ RG_PLANTED_SOURCES = \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
 	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c \
-	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c
+	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
 		"$$(find $(srcdir)/rgmanager/core -name $(@F))" >$@.new && mv $@.new $@

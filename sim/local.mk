@@ -24,6 +24,7 @@ libsim_la_SOURCES = \
 	sim/corosync/sim_signs.c sim/corosync/sim_signs.h \
 	sim/machines/sim_watchdog.c sim/machines/sim_watchdog.h \
 	sim/machines/sim_agents.c sim/machines/sim_agents.h \
+	sim/machines/sim_definitions.c sim/machines/sim_definitions.h \
 	sim/machines/sim_disk.c sim/machines/sim_disk.h \
 	sim/machines/sim_hang.c sim/machines/sim_hang.h \
 	sim/machines/sim_identity.c sim/machines/sim_identity.h \
@@ -69,6 +70,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_dlm.c \
 	sim/promises/sim_promise_fence.c \
 	sim/promises/sim_promise_instances.c \
+	sim/promises/sim_renames.c \
 	sim/promises/sim_promise_order.c \
 	sim/promises/sim_promise_request.c \
 	sim/promises/sim_promise_resources.c \

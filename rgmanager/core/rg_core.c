@@ -36,6 +36,7 @@ struct rg *rg_free(struct rg *rg)
 	rg_svcs_free(rg);
 	rg_rm_free(rg->cluster.rm);
 	clu_conf_unref(rg->conf);
+	clu_conf_unref(rg->recorded_conf);
 	clu_buf_free(&rg->left.text);
 	clu_buf_free(&rg->record.former);
 	clu_buf_free(&rg->decisions.copy);
@@ -183,6 +184,7 @@ static void on_start(struct rg *rg, const struct clu_start *s)
 	rg->self = s->nodeid;
 	rg->seed = s->seed;
 	snprintf(rg->self_name, sizeof(rg->self_name), "%s", s->node_name ? s->node_name : "");
+	rg_resume(rg);
 }
 
 static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
@@ -332,7 +334,7 @@ static struct clu_services rg_services(const void *core)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->local->active || s->local->inherited || s->moving == rg->self ||
+		if (s->local->active || s->local->inherited || s->local->resumed || s->moving == rg->self ||
 			(rg_is_failed(s) && rg_is_left_at(rg, s, rg->self))) {
 			n++;
 			all_left = all_left && rg_is_left_at(rg, s, rg->self);

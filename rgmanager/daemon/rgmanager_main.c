@@ -14,6 +14,7 @@
 #include "rg_agents.h"
 #include "rg_cgroup.h"
 #include "rg_core.h"
+#include "rg_definitions_dir.h"
 #include "rg_events_dir.h"
 #include "rg_pids.h"
 #include "rg_procs.h"
@@ -176,7 +177,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	if (agents)
 		rg_agents_report_to(agents, log_agent);
 	events = rg_events_dir_new(clu_path(CLU_PATH_CONF));
-	if (agents && rg_active_dir_open(agents, &fault) < 0) {
+	if (agents && (rg_active_dir_open(agents, &fault) < 0 || rg_definitions_dir_open(&options, &fault) < 0)) {
 		*why = clu_buf_text(&fault);
 	} else if (agents && events) {
 		options.is_recorded_active = rg_active_dir_has;
@@ -217,6 +218,7 @@ static void core_free(void *core)
 		write_unstopped(core);
 	rg_free(core);
 	rg_active_dir_close();
+	rg_definitions_dir_close();
 	agents = rg_agents_free(agents);
 	events = rg_events_dir_free(events);
 }
@@ -248,6 +250,12 @@ static void device_act(void *pids, uint32_t what, uint64_t id, const void *data,
 		rg_active_dir_add_type(data);
 	else if (what == RG_DEVICE_INACTIVE)
 		rg_active_dir_remove(data);
+	else if (what == RG_DEVICE_DOCUMENT)
+		rg_definitions_dir_use(data, len);
+	else if (what == RG_DEVICE_DEFINED)
+		rg_definitions_dir_add(data);
+	else if (what == RG_DEVICE_UNDEFINED)
+		rg_definitions_dir_remove(data);
 	else
 		rg_procs_act(procs, what, id, data, len);
 }

@@ -8,6 +8,7 @@
 
 #include "ccsd_core.h"
 #include "fenced.pb-c.h"
+#include "sim_definitions.h"
 #include "sim_disk.h"
 #include "sim_hang.h"
 #include "sim_news.h"
@@ -428,6 +429,8 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		else if (k == SIM_GNBD)
 			sim_gnbd_act(w, n->id, a);
 		/* The processes that rgmanager watches are not played: its checks find what has died. */
+		else if (k == SIM_RGM)
+			sim_definitions_act(n, a);
 		else if (k == SIM_QDISKD)
 			sim_qdisk_act(w, n->id, a);
 		else if (k == SIM_FENCED)

@@ -11,6 +11,7 @@
 #include "fenced_core.h"
 #include "fenced_priv.h"
 #include "rg_core.h"
+#include "sim_definitions.h"
 #include "sim_disk.h"
 #include "sim_dlm.h"
 #include "sim_gnbd.h"
@@ -192,6 +193,7 @@ static void *rgm_new(void *world, unsigned node)
 
 	opt.shell = "/bin/sh";
 	opt.libexec = "/usr/libexec/hawser";
+	sim_definitions_open(&w->node[node], &opt);
 	sim_disk_settle(w, node, LEFT_PATH);
 	opt.left = sim_file_get(w, node, LEFT_PATH, &opt.left_len);
 	if (opt.left && rg_left_check(opt.left, opt.left_len) < 0)

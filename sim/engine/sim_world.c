@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim_agents.h"
+#include "sim_definitions.h"
 #include "sim_disk.h"
 #include "sim_parse.h"
 #include "sim_cmand.h"
@@ -101,6 +102,7 @@ struct sim_world *sim_world_free(struct sim_world *w)
 		free(w->node[i].conf_bytes);
 		sim_disk_free(&w->node[i]);
 		sim_agents_free(&w->node[i]);
+		sim_definitions_free(&w->node[i]);
 	}
 	for (unsigned i = 0; i < w->n_heap; i++)
 		event_done(w, w->heap[i]);

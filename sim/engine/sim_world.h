@@ -177,6 +177,7 @@ struct sim_node {
 	uint64_t watchdog_us, watchdog_timeout_us;	/* when it fires; 0: not armed */
 	unsigned agents;	/* enum sim_agents_state */
 	struct sim_res *res;
+	struct sim_definitions *definitions;
 	bool has_conf;		/* its ccsd has put a document in force */
 	void *conf_bytes;
 	size_t conf_len;

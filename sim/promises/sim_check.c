@@ -296,6 +296,8 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 		strcmp(a->u.note.object, w->node[node].name) == 0)
 		settle_stopped(w, node);
 	if (daemon == SIM_RGM)
+		sim_renames_noted(w, node, a);
+	if (daemon == SIM_RGM)
 		sim_promise_upgrade_stops_nothing(w, node, a);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.to, "starting") == 0) {
 		sim_promise_s7_drained_is_left(w, node, a->u.note.object);

@@ -71,20 +71,26 @@ static bool all_active(struct sim_world *w, const char *service, const struct cl
 	return true;
 }
 
-static struct past past_of(struct sim_world *w, const struct rg_policy *p)
+static void add_past(const struct rules *r, const char *service, struct past *past)
 {
-	const struct rules *r = w->rules;
-	struct past past = { false, false, false, 0 };
-
 	for (unsigned i = 0; i < r->n_res; i++)
-		if (sim_belongs_to(r->res[i].name, p->service)) {
-			past.start_failed |= r->res[i].failed & SIM_FAILED_START;
-			past.stop_failed |= r->res[i].failed & SIM_FAILED_STOP;
-			past.check_failed |= r->res[i].failed & SIM_FAILED_CHECK;
+		if (sim_belongs_to(r->res[i].name, service)) {
+			past->start_failed |= r->res[i].failed & SIM_FAILED_START;
+			past->stop_failed |= r->res[i].failed & SIM_FAILED_STOP;
+			past->check_failed |= r->res[i].failed & SIM_FAILED_CHECK;
 		}
 	for (unsigned i = 0; i < r->n_asked; i++)
-		if (clu_instances_akin(r->asked[i].svc, p->name))
-			past.asked |= r->asked[i].ops;
+		if (clu_instances_akin(r->asked[i].svc, service))
+			past->asked |= r->asked[i].ops;
+}
+
+static struct past past_of(struct sim_world *w, const struct rg_policy *p)
+{
+	struct past past = { false, false, false, 0 };
+	const char *names[SIM_MAX_RENAMES + 1];
+
+	for (unsigned n = sim_names_of(w->rules, p->service, names); n--;)
+		add_past(w->rules, names[n], &past);
 	return past;
 }
 
@@ -270,18 +276,6 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 				sim_node_index(w, s->owner), sim_node_index(w, d->nodes[i].nodeid));
 }
 
-/* It was removed from cluster.conf while no rgmanager ran on its node, and is shown as failed there. */
-static bool is_known_leftover(struct sim_world *w, const char *svc, unsigned node)
-{
-	const struct rg_cluster *c = &((struct rg *)w->node[node].d[SIM_RGM].core)->cluster;
-
-	for (unsigned i = 0; i < c->n_svcs; i++)
-		if (c->svcs[i]->gone && c->svcs[i]->state == RG_FAILED && clu_instances_akin(c->svcs[i]->name, svc) &&
-			rg_ids_has(&c->svcs[i]->left_at, w->node[node].nodeid))
-			return true;
-	return false;
-}
-
 /*
  * S7: nothing runs that nobody manages: what is active belongs to a service that its node owns, or is frozen, or a stop
  * of it failed, of which all were told.
@@ -296,7 +290,7 @@ static void s7_nothing_strays(struct sim_world *w, const struct resource *r, uns
 	s = rg_svc_for_node(&((struct rg *)w->node[node].d[SIM_RGM].core)->cluster, svc, w->node[node].nodeid);
 	if (r->failed & SIM_FAILED_STOP || (s && (s->flags & RG_FLAG_FROZEN || s->owner == w->node[node].nodeid)))
 		return;
-	if (is_known_leftover(w, svc, node) || (w->identities && sim_is_managed(w, node, r->name)))
+	if (w->identities && sim_is_managed(w, node, r->name))
 		return;
 	sim_fail(w, "S7: %s is active on node %u, and %s is %s", r->name, node, svc, s ? "not there" : "not configured");
 }

@@ -28,6 +28,7 @@
 #define SIM_MAX_WAITS 32
 #define SIM_MAX_ASKED 64
 #define SIM_MAX_OPERATIONS 256
+#define SIM_MAX_RENAMES 32
 #define SIM_SANE 8
 
 enum { SIM_FAILED_START = 1, SIM_FAILED_STOP = 2, SIM_FAILED_CHECK = 4 };
@@ -132,6 +133,8 @@ struct rules {
 	unsigned sent[SIM_MAX_NODES + 1][SIM_NDAEMONS];
 	struct asked asked[SIM_MAX_ASKED];
 	unsigned n_asked;
+	struct { char old[64], now[64]; } renames[SIM_MAX_RENAMES];
+	unsigned n_renames;
 	struct operation op[SIM_MAX_OPERATIONS];
 	unsigned n_ops;
 	uint64_t next_look_us;
@@ -224,5 +227,9 @@ void sim_promise_bound_unsent(struct sim_world *w, unsigned node, enum sim_daemo
 void sim_promise_bound_world(struct sim_world *w);
 void sim_promise_heavier_stays(struct sim_world *w, unsigned node, uint32_t from);
 void sim_promise_bound(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, size_t len);
+
+/* sim_renames.c */
+void sim_renames_noted(struct sim_world *w, unsigned node, const struct clu_action *a);
+unsigned sim_names_of(const struct rules *r, const char *service, const char *ret[SIM_MAX_RENAMES + 1]);	/* and former ones */
 
 #endif

@@ -181,22 +181,6 @@ static bool is_in_maintenance(const struct sim_world *w)
 	return false;
 }
 
-/* A service is being changed to a new definition, and maintenance mode would interrupt that. */
-static bool is_changing(const struct sim_world *w)
-{
-	for (unsigned i = 1; i <= w->n_nodes; i++) {
-		const struct rg *rg = w->node[i].d[SIM_RGM].core;
-
-		for (unsigned k = 0; w->node[i].d[SIM_RGM].up && k < rg->cluster.n_svcs; k++) {
-			const struct rg_svc *s = rg->cluster.svcs[k];
-
-			if (!(s->flags & RG_FLAG_FROZEN) && (s->local->change || s->local->rebuild))
-				return true;
-		}
-	}
-	return false;
-}
-
 static void fire_restart(struct sim_world *w, struct sim_event *e)
 {
 	if (w->node[e->node].d[SIM_RGM].up && !w->calm)
@@ -231,9 +215,6 @@ bool sim_run_update(struct sim_world *w, const struct sim_fault *f)
 	struct sim_fault other = *f;
 
 	if (!w->node[f->node].d[SIM_CCSD].up)
-		return false;
-	/* A resource that is removed in maintenance mode may be left running, as rgmanager(8) says: no history does that. */
-	if (strcmp(f->text, "maintenance") == 0 && is_changing(w))
 		return false;
 	if (strcmp(f->text, "maintenance") != 0 && is_in_maintenance(w)) {
 		snprintf(other.text, sizeof(other.text), "resume");
@@ -279,10 +260,6 @@ bool sim_run_edit(struct sim_world *w, const struct sim_fault *f)
 
 	if (!n->d[SIM_CCSD].up || !n->conf_len)
 		return false;
-	if (is_in_maintenance(w)) {
-		(void)sim_run_update(w, &next);
-		return false;
-	}
 	clu_buf_append(&before, n->conf_bytes, n->conf_len);
 	if (sim_edit_apply(before.data, before.len, f->line, &after))
 		refusal = sim_edit_refusal(&before, &after, w->n_nodes);

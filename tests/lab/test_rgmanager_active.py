@@ -11,6 +11,7 @@ pytestmark = pytest.mark.needs("rgmanager")
 
 SITE = "/etc/cluster/site"
 RECORDS = "/run/hawser/rgmanager.active"
+DEFINITIONS = "/run/hawser/rgmanager.definitions"
 SCRIPT = "/etc/cluster/witness-w"
 AGENT = """#!/bin/sh
 case $1 in
@@ -148,11 +149,48 @@ def test_the_record_of_a_guest_moves_with_it(c):
     assert "vm:g" not in records(n1)
 
 
+def update(node, version, services):
+    node.write("/etc/cluster/new.conf", lab_conf.cluster_conf(3, version=version, rm=services))
+    node.run("ccs_tool", "update", "--lax", "/etc/cluster/new.conf", timeout=60, check=True)
+
+
+def test_a_resource_that_left_the_file_is_stopped_by_the_next_daemon(c):
+    _, n2, n3 = c.lab.nodes
+    assert (adm(n3, "-e q -m n2"), adm(n3, "-Z q")) == (0, 0)
+    assert os.stat(n2.path(DEFINITIONS + "/service:q")).st_mode & 0o777 == 0o600
+    end(n2)
+    update(n3, 2, SERVICES.replace('<queue name="a/b"/>', ""))
+    assert start(n2).code == 0
+    c.wait_members()
+    assert os.path.exists(n2.path("/run/queue.runs"))
+    assert adm(n3, "-U q") == 0
+    wait_for(lambda: not os.path.exists(n2.path("/run/queue.runs")), "the removed resource to stop")
+    assert adm(n3, "-d q") == 0 and not os.path.exists(n2.path(DEFINITIONS + "/service:q"))
+    update(n3, 3, SERVICES)
+
+
+def test_a_renamed_service_is_not_restarted(c):
+    _, n2, n3 = c.lab.nodes
+    assert adm(n3, "-e q -m n2") == 0
+    n2.write("/run/queue.runs", "first start")
+    update(n3, 4, SERVICES.replace('name="q"', 'name="a/queue"'))
+    wait_for(lambda: not os.path.exists(n2.path(DEFINITIONS + "/service:q")), "the record to follow the name")
+    assert adm(n3, "-Z a/queue") == 0
+    end(n2)
+    assert start(n2).code == 0
+    c.wait_members()
+    update(n3, 5, SERVICES)
+    wait_for(lambda: adm(n3, "-U q") == 0, "the old name")
+    c.wait_service("service:q", owner="n2")
+    assert n2.run("cat", "/run/queue.runs").out == "first start"
+    assert adm(n3, "-d q") == 0 and not records(n2)
+
+
 def take_over_without_the_agent(c, node):
     """As from an earlier release, which keeps no records."""
     assert (adm(node, "-e q -m " + node.name), adm(node, "-Z q")) == (0, 0)
     end(node)
-    node.run("rm", "-r", RECORDS, SITE + "/queue", check=True)
+    node.run("rm", "-r", RECORDS, DEFINITIONS, SITE + "/queue", check=True)
     assert start(node).code == 0
     c.wait_members()
 
@@ -173,7 +211,7 @@ def test_a_takeover_without_the_agent_outlives_a_rename(c):
     n1, n2, n3 = c.lab.nodes
     take_over_without_the_agent(c, n3)
     renamed = SERVICES.replace('name="q" autostart="0"', 'name="r"')
-    n1.write("/etc/cluster/new.conf", lab_conf.cluster_conf(3, version=2, rm=renamed))
+    n1.write("/etc/cluster/new.conf", lab_conf.cluster_conf(3, version=6, rm=renamed))
     n1.run("ccs_tool", "update", "--lax", "/etc/cluster/new.conf", timeout=60, check=True)
     c.wait_service("service:r", state="failed")
     assert [node for node in c.lab.nodes if os.path.exists(node.path("/run/queue.runs"))] == [n3]

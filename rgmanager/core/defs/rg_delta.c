@@ -10,6 +10,16 @@ static bool same_text(const char *a, const char *b)
 	return a == b || (a && b && !strcmp(a, b));
 }
 
+/* A renamed service runs on. */
+static bool is_service_name(const struct rg_inst *i, unsigned k)
+{
+	const struct rg_meta_param *p = &i->meta->params[k];
+
+	if (!i->parent)
+		return p->primary && !strcmp(i->meta->type, "service");
+	return !i->values[k].own && same_text(p->inherit, "service%name");
+}
+
 /* A parameter that came, went or changed; reconfigurable ones do not need a restart. */
 static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 {
@@ -23,6 +33,8 @@ static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 			if (a->values[j].own && !strcmp(a->values[j].name, new->name))
 				old = a->values[j].value;
 		if (same_text(old, new->own ? new->value : NULL) && same_text(rg_inst_value(a, new->name), new->value))
+			continue;
+		if (is_service_name(b, k) && (!old || !b->parent))
 			continue;
 		if (!b->meta->params[k].reconfig)
 			return DIFFERENT;

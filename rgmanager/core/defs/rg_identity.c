@@ -24,6 +24,14 @@ static const struct kind {
 	{ "vm", NULL, "vm", "name", NULL, true },
 	{ "script", NULL, "script", "file", NULL, false },
 	{ "systemd", NULL, "systemd", "unit", NULL, false },
+	/* The configuration file names the data folder. Without one, a server has the distribution's. */
+	{ "mysql", NULL, "mysql", "config_file", NULL, false },
+	{ "mariadb", NULL, "mysql", "config_file", NULL, false },
+	{ "postgres-8", NULL, "postgresql", "config_file", NULL, false },
+	{ "postgresql", NULL, "postgresql", "config_file", NULL, false },
+	{ "openldap", NULL, "openldap", "config_file", NULL, false },
+	{ "tomcat-5", NULL, "tomcat", "name", NULL, false },
+	{ "tomcat-6", NULL, "tomcat", "name", NULL, false },
 	{ "SAPInstance", NULL, "SAPInstance", "InstanceName", NULL, false },
 	{ "SAPDatabase", NULL, "SAPDatabase", "SID", NULL, false },
 	{ "db2", NULL, "db2", "instance", NULL, false },
@@ -79,6 +87,8 @@ static bool write_identity(const struct clu_node *def, const struct kind *k, cha
 	const char *value = k->prefix ? clu_node_attr(def, k->attr) : NULL, *part = k->part ? clu_node_attr(def, k->part) : NULL;
 	size_t len;
 
+	if (k->prefix && !value && !strcmp(k->attr, "config_file"))
+		value = "default";
 	if (!value || !*value || (!strcmp(k->prefix, "fs") && !rg_is_disk(value)))
 		return false;
 	/* The length of its prefix makes no other address. */

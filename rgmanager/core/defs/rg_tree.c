@@ -84,8 +84,15 @@ static struct rg_inst *inst_free(struct rg_inst *i)
 	free(i->actions);
 	free(i->key);
 	free(i->identity);
+	clu_conf_unref(i->conf);
 	free(i);
 	return NULL;
+}
+
+void rg_tree_set_origin(struct rg_inst *root, struct clu_conf *conf, const char *service)
+{
+	root->conf = clu_conf_ref(conf);
+	snprintf(root->service, sizeof(root->service), "%s", service);
 }
 
 struct rg_inst *rg_tree_free(struct rg_inst *root)

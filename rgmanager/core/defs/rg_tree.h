@@ -47,6 +47,10 @@ struct rg_inst {
 	bool kill_leftovers;	/* its stop has ended only when its cgroup is empty */
 	struct rg_window failures, restarts;
 
+	/* Of a root: where it was read from (rg_tree_set_origin). */
+	struct clu_conf *conf;	/* held */
+	char service[RG_NAME_MAX];
+
 	/* Run state on this node. */
 	enum rg_inst_state state;
 	bool suspected;		/* a process or address of it was lost since its last agent began */
@@ -76,6 +80,7 @@ struct rg_gaps {
  */
 int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 	struct rg_inst **ret, struct clu_buf *findings, struct rg_gaps *gaps);
+void rg_tree_set_origin(struct rg_inst *root, struct clu_conf *conf, const char *service);
 struct rg_inst *rg_tree_free(struct rg_inst *root);	/* accepts NULL, returns NULL */
 
 /*

@@ -88,10 +88,8 @@ static void apply(struct rg *rg, struct rg_svc *s)
 
 	l->change = RG_CHANGE_NONE;
 	if (kind == RG_SAME) {
-		rg_tree_free(l->tree);
-		rg_tree_use(l, l->next);
-		l->next = NULL;
-		l->next_may_run = false;
+		rg_tree_advance(rg, s);
+		l->next = rg_tree_free(l->next);
 	} else if (kind == RG_WHOLE || stops_under_others(rg, s, &down)) {
 		restart(rg, s);
 	} else {

@@ -21,6 +21,9 @@ enum rg_device {
 	RG_DEVICE_ACTIVE, /* record that the resource may be active here; the data are a struct rg_active_request */
 	RG_DEVICE_INACTIVE, /* remove that record */
 	RG_DEVICE_ACTIVE_TYPE, /* as ACTIVE, for a resource whose agent is missing */
+	RG_DEVICE_DOCUMENT, /* the data are the cluster.conf that later DEFINED refer to */
+	RG_DEVICE_DEFINED, /* record that a service may be active here by that document; the data are its name, with its NUL */
+	RG_DEVICE_UNDEFINED, /* remove that record */
 };
 
 #define RG_CGROUP_NAME_MAX 200

@@ -13,6 +13,7 @@ uint64_t rg_first_check_due(struct rg_inst *tree); /* from the tree itself; rg_l
 void rg_events_act(struct rg *rg);
 
 /* rg_local.c */
+bool rg_first_stop_is_due(const struct rg_svc *s);
 void rg_local_act(struct rg *rg); /* brings this node's operations in line with the state */
 uint64_t rg_local_deadline(const struct rg *rg);
 
@@ -34,9 +35,13 @@ uint64_t rg_look_deadline(const struct rg *rg);
 void rg_say_lacks(struct rg *rg);
 void rg_trees_renew(struct rg *rg); /* if another cluster.conf has come into force */
 
+/* rg_resume.c */
+void rg_resume(struct rg *rg); /* at the START event */
+
 /* rg_share.c */
-/* The claim is one of s on this node, where its first stop has failed. */
-bool rg_never_stopped(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e);
+bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity); /* the service's definition in force */
+/* The claim is this node's, and the first stop of s has failed at that resource. */
+bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e);
 unsigned rg_other_users(const struct rg *rg, const struct rg_inst *i); /* other instances of the resource that are up here */
 
 /* rg_slots.c */

@@ -65,7 +65,12 @@ bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: 
 /* rg_renew.c */
 void rg_look_later(struct rg *rg); /* for missing agents, and whether refused definitions are accepted */
 bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s); /* here, where an agent is missing */
+void rg_tree_advance(struct rg *rg, struct rg_svc *s); /* what runs is `next` from now on; the two trees change places */
 void rg_tree_renew(struct rg *rg, struct rg_svc *s); /* reads the service's tree from the document in force */
+
+/* rg_resume.c */
+void rg_resume_record(struct rg *rg, struct rg_svc *s); /* before any of its programs runs */
+void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed);
 
 /* rg_search_run.c */
 uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s); /* when this node has to check */
@@ -73,6 +78,7 @@ void rg_search_plan(struct rg_svc *s);
 void rg_search_end(struct rg *rg, struct rg_svc *s);
 
 /* rg_share.c */
+bool rg_trees_overlap(struct rg_inst *a, struct rg_inst *b); /* below their roots; each may be NULL */
 bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i); /* service, on this node */
 /* The other service that has something else mounted on the instance's mount point here; NULL: none. */
 const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i);
@@ -81,6 +87,9 @@ const struct rg_svc *rg_mountpoint_taken(const struct rg *rg, const struct rg_sv
 uint64_t rg_slots_deadline(const struct rg *rg);
 /* This machine was short of something, and the program was not run. */
 void rg_slots_no_room(struct rg *rg, struct rg_svc *s, const struct rg_inst *i, const struct clu_child_end *e);
+
+/* rg_survey.c */
+bool rg_survey_fears_second_copy(const struct rg *rg, const struct rg_svc *s); /* its first stop here has failed */
 
 /* rg_watch.c */
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output); /* of its agent; it runs */

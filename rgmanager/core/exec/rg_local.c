@@ -8,7 +8,8 @@
 
 #include "rg_exec_priv.h"
 
-#define INIT_AT_ONCE 16		/* services that are stopped side by side before this node takes part */
+#define INIT_AT_ONCE 16 /* services that are stopped side by side before this node takes part */
+#define STOP_AGAIN_MS 10000u
 
 /* Without quorum nothing may run here, whatever the replicated state says. */
 static bool emergency(const struct rg *rg)
@@ -50,7 +51,7 @@ static bool is_stray(const struct rg *rg, const struct rg_svc *s)
 	if (s->flags & RG_FLAG_FROZEN && s->owner == rg->self)
 		return rg_is_left_alone(s) && needs_a_stray(rg, s);
 	if (l->found)
-		return false;		/* the others are just told */
+		return false; /* the others are just told */
 	return is_disowned(rg, s);
 }
 
@@ -79,11 +80,11 @@ static void tend(struct rg *rg, struct rg_svc *s)
 	struct rg_local *l = s->local;
 
 	if (l->failed_txn == s->txn || (!l->active && l->done_txn == s->txn))
-		return;		/* all were told about it, and what follows is not delivered yet */
+		return; /* all were told about it, and what follows is not delivered yet */
 	/* Known from a disk only, or from before this daemon, which does not take it over: it is stopped once, as all is. */
 	if (!l->active && !l->inherited && (s->noted || !me || !me->ready))
 		return;
-	if (!l->active) {	/* it migrated to us */
+	if (!l->active) { /* it migrated to us */
 		l->active = true;
 		for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 			i->state = RG_I_STARTED;
@@ -97,7 +98,7 @@ static void tend(struct rg *rg, struct rg_svc *s)
 		rg_op_begin(rg, s, RG_OP_CONVALESCE, s->txn);
 		rg_op_run(rg, s);
 	} else if (s->flags & RG_FLAG_FROZEN) {
-		return;		/* left alone; a new configuration is looked at when it is unfrozen */
+		return; /* left alone; a new configuration is looked at when it is unfrozen */
 	} else if (!rg_change_act(rg, s)) {
 		l->next_check_ms = rg_check_deadline(s);
 		if (rg->now_ms >= l->next_check_ms && rg_check_plan(rg, s))
@@ -105,10 +106,40 @@ static void tend(struct rg *rg, struct rg_svc *s)
 	}
 }
 
+bool rg_first_stop_is_due(const struct rg_svc *s)
+{
+	return !s->local->inited && (!s->gone || (s->local->resumed && !rg_state_active(s->state)));
+}
+
+/* A removed service is stopped before the survey at the end of maintenance mode. */
 static bool may_init(const struct rg *rg, const struct rg_svc *s)
 {
-	return !s->local->inited && !s->gone && rg->cluster.rm && rg->admitted && !emergency(rg) && !rg->shutdown &&
-		!rg_hands_off(&rg->cluster) && !rg_conf_may_be_old(rg) && rg->inits < INIT_AT_ONCE;
+	const struct rg_cluster *c = &rg->cluster;
+
+	return rg_first_stop_is_due(s) && c->rm && rg->admitted && !emergency(rg) && !rg->shutdown &&
+	       (!rg_hands_off(c) || (s->gone && c->maintenance == RG_MAINT_SURVEY)) && !rg_conf_may_be_old(rg) &&
+	       rg->inits < INIT_AT_ONCE;
+}
+
+/* Its first stop has failed, and no command would repeat that: the group does not have the service on this node. */
+static bool must_stop_again(const struct rg *rg, const struct rg_svc *s)
+{
+	bool holds = s->local->resumed;
+
+	for (unsigned k = 0; k < rg->cluster.claims.n && !holds; k++)
+		holds = rg_first_stop_missed(rg, s, &rg->cluster.claims.list[k]);
+	return (holds && !rg_may_be_active_on(s, rg->self)) || rg_survey_fears_second_copy(rg, s);
+}
+
+/* Heartbeats wake the core often enough. */
+static void stop_again(struct rg *rg)
+{
+	if (rg->now_ms < rg->stop_again_ms)
+		return;
+	rg->stop_again_ms = rg->now_ms + STOP_AGAIN_MS;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->local->init_failed && must_stop_again(rg, rg->cluster.svcs[i]))
+			rg->cluster.svcs[i]->local->inited = false;
 }
 
 /*
@@ -120,7 +151,7 @@ static bool looks_first(struct rg *rg, const struct rg_svc *s)
 	const struct rg_inst *t = s->local->tree;
 
 	return t && rg_has(&rg->cluster, RG_F_ADOPT_NEW_GUEST) && rg_takes_part(rg_node_find(&rg->cluster, rg->self)) &&
-		!s->local->looked_in_vain && rg_outlives_conf(t) && rg_inst_action(t, rg_check_action(t)) >= 0;
+	       !s->local->looked_in_vain && rg_outlives_conf(t) && rg_inst_action(t, rg_check_action(t)) >= 0;
 }
 
 static void act(struct rg *rg, struct rg_svc *s)
@@ -172,18 +203,22 @@ void rg_local_act(struct rg *rg)
 {
 	bool any_gone = false;
 
+	stop_again(rg);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		if ((rg->cluster.svcs[i]->moving == rg->self) != rg->cluster.svcs[i]->local->arriving)
 			rg_active_follow_migration(rg, rg->cluster.svcs[i]);
 		if (concerns_us(rg, rg->cluster.svcs[i]))
 			act(rg, rg->cluster.svcs[i]);
+		if (rg->cluster.svcs[i]->local->active || rg->cluster.svcs[i]->local->recorded_conf)
+			rg_resume_record(rg, rg->cluster.svcs[i]);
 		any_gone |= rg->cluster.svcs[i]->gone;
 	}
 	rg_slots_fill(rg);
 	for (unsigned i = rg->cluster.n_svcs; any_gone && i--;) {
 		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_local *l = s->local;
 
-		if (rg_svc_is_over(s) && !s->local->op.kind && (!s->local->active || s->local->stop_failed))
+		if (rg_svc_is_over(s) && !l->op.kind && (!rg_may_hold_tree(l) || (l->active && l->stop_failed)))
 			rg_svc_drop(rg, s);
 	}
 }
@@ -203,6 +238,7 @@ void rg_local_ended(struct rg *rg, struct rg_svc *s)
 		rg_send(rg, &m);
 	}
 	act(rg, s);
+	rg_resume_record(rg, s);
 }
 
 uint64_t rg_local_deadline(const struct rg *rg)

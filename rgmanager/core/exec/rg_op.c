@@ -157,19 +157,6 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 		clu_out_note(rg->out, CLU_WARNING, "rg.agents", s->name, "", "partial", l->lack, "left_out=%u", l->n_lacking);
 }
 
-static void fail_for_lost_resources(const struct rg *rg, struct rg_svc *s)
-{
-	const struct rg_claims *claims = &rg->cluster.claims;
-
-	for (unsigned k = 0; k < claims->n; k++) {
-		if (!rg_never_stopped(rg, s, &claims->list[k]) || rg_tree_find_identity(s->local->tree, claims->list[k].identity))
-			continue;
-		s->local->op.failed = true;
-		snprintf(s->local->op.why, RG_WHY_MAX, "%.120s has left the service before it was stopped: stop it by hand",
-			claims->list[k].identity);
-	}
-}
-
 void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t txn)
 {
 	struct rg_local *l = s->local;
@@ -199,8 +186,6 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 			op->failed = true;
 			snprintf(op->why, sizeof(op->why), "its node no longer knows its resources: stop them by hand");
 		}
-		if (txn)
-			fail_for_lost_resources(rg, s);
 		/* Not in cluster.conf any more: a guest is then no business of ours. */
 		if (l->tree && !(s->gone && rg_outlives_conf(l->tree)) && !rg_is_foreign(rg, s))
 			rg_plan_stop(&op->plan, l->tree);
@@ -252,16 +237,6 @@ static void mark_stopped(struct rg *rg, struct rg_inst *i)
 		i->state = RG_I_STOPPED;
 }
 
-/* After the down phase the new tree is the one that runs; the old one stays until the end, for its steps. */
-static void swap_trees(struct rg_local *l)
-{
-	struct rg_inst *old = l->tree;
-
-	rg_tree_use(l, l->next);
-	l->next = old;
-	l->next_may_run = false;
-}
-
 static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, const char *why)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
@@ -306,11 +281,12 @@ static bool agent_is_idle(const struct rg *rg, const struct rg_step *st)
 }
 
 /*
- * The service was stopped as it had been started. In maintenance mode an operator may have started what only the new tree has,
- * so the stop goes on with that tree.
+ * The service was stopped as it had been started. In maintenance mode, or while no rgmanager ran, an operator may have started
+ * what only the new tree has. So the stop goes on with that tree.
  */
-static void stop_next_tree(struct rg *rg, struct rg_local *l)
+static void stop_next_tree(struct rg *rg, struct rg_svc *s)
 {
+	struct rg_local *l = s->local;
 	struct rg_plan down = { 0 }, up = { 0 };
 	bool differs = rg_delta(l->tree, l->next, &down, &up) != RG_SAME;
 
@@ -319,7 +295,8 @@ static void stop_next_tree(struct rg *rg, struct rg_local *l)
 	rg_plan_free(&l->op.plan);
 	l->op.plan = (struct rg_plan){ 0 };
 	l->op.at = 0;
-	swap_trees(l);
+	rg_tree_advance(rg, s);
+	l->resumed = false;
 	l->next = rg_tree_free(l->next);
 	l->change = RG_CHANGE_NONE;
 	if (differs)
@@ -338,12 +315,12 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 		const struct rg_step *st;
 
 		if (op->kind == RG_OP_DELTA && op->at == op->n_down && !op->failed && !op->swapped) {
-			swap_trees(l);
+			rg_tree_advance(rg, s);
 			op->swapped = true;
 		}
 		if (op->kind == RG_OP_STOP && op->at >= op->plan.n && !op->failed && l->tree && l->next &&
-			(rg->cluster.maintenance || l->next_may_run))
-			stop_next_tree(rg, l);
+			(rg->cluster.maintenance || l->next_may_run || l->resumed))
+			stop_next_tree(rg, s);
 		if (op->at >= op->plan.n || (op->failed && op->kind != RG_OP_STOP))
 			break;
 		st = &op->plan.steps[op->at];
@@ -395,6 +372,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 	/* An operator who forces the disable of a failed service has looked after its resources. */
 	if (!l->op.failed || (s->lenient && l->op.txn))
 		rg_takeover_end(rg, s);
+	l->resumed = l->resumed && l->op.failed;
 	if (l->op.first_stop) {
 		rg->inits--;
 		if (l->op.failed)

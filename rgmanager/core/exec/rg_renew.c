@@ -35,6 +35,25 @@ static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *ga
 		rg_look_later(rg);
 }
 
+/* Its first stop has failed, and the new tree would not stop all of that. A corrected definition replaces the old one. */
+static bool loses_unstopped(const struct rg *rg, const struct rg_svc *s, struct rg_inst *next)
+{
+	const struct rg_local *l = s->local;
+
+	if (!l->init_failed || l->active || l->excused || l->tree_has_gaps || !rg_has(&rg->cluster, RG_F_CLAIMS) ||
+		!rg_ids_has(&s->left_at, rg->self))
+		return false;
+	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
+		if (i->identity && !rg_tree_find_identity(next, i->identity))
+			return true;
+	return false;
+}
+
+static void renew_resumed(const struct rg *rg, struct rg_svc *s, struct rg_inst *next)
+{
+	s->local->resumed = s->local->resumed ? rg_may_hold_tree(s->local) : loses_unstopped(rg, s, next);
+}
+
 /*
  * A service that runs keeps the tree by which it was started until the new one
  * was compared with it. While an operation walks through the trees nothing is
@@ -47,6 +66,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 	struct clu_buf findings = CLU_BUF_INIT, types = CLU_BUF_INIT;
 	struct rg_inst *tree = NULL;
 	struct rg_gaps gaps = { .types = rg->opt.after_earlier_release ? &types : NULL };
+	bool held;
 	int r;
 
 	if (l->op.kind) {
@@ -54,11 +74,15 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		return;
 	}
 	l->rebuild = false;
-	if (!p)
+	if (!p) {
+		renew_resumed(rg, s, NULL);
 		return;
+	}
 	r = rg_tree_build(p, &rg->opt.registry, &tree, &findings, &gaps);
 	if (r == -ENOMEM)
 		rg->error = r;
+	if (tree)
+		rg_tree_set_origin(tree, rg->cluster.rm->conf, s->name);
 	/* What is looked for again and again is told once. */
 	if (*l->lack && !strcmp(l->lack, gaps.agent) && !strcmp(clu_buf_text(&l->fault), gaps.part))
 		clu_buf_free(&findings);
@@ -70,11 +94,13 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 	/* An operator has vouched for the old resources. Another service may have them by now. */
 	if (l->stop_failed && l->excused && rg_has(&rg->cluster, RG_F_CLAIMS))
 		l->active = l->inherited = false;
-	if (l->active && gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) {
+	renew_resumed(rg, s, tree);
+	held = l->active || l->resumed;
+	if (held && gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) {
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
 		l->change = RG_CHANGE_NONE;
-	} else if (!l->active || (l->tree_has_gaps && !l->tree)) {
+	} else if (!held || (l->tree_has_gaps && !l->tree)) {
 		rg_tree_free(l->tree);
 		rg_tree_use(l, tree);
 		l->change = RG_CHANGE_NONE;
@@ -97,10 +123,28 @@ void rg_tree_use(struct rg_local *l, struct rg_inst *tree)
 	l->next_check_ms = 0;
 }
 
+void rg_tree_advance(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+	struct rg_inst *old = l->tree;
+
+	if (strcmp(old->key, l->next->key) != 0) {
+		rg_active_set(rg, old, false);
+		clu_out_note(rg->out, CLU_INFO, "rg.new_name", s->name, old->key, l->next->key, "its agents get the new name",
+			NULL);
+	}
+	rg_tree_use(l, l->next);
+	l->next = old;
+	l->next_may_run = false;
+}
+
 void rg_trees_renew(struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->trees_due; i++)
 		rg_tree_renew(rg, rg->cluster.svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->trees_due; i++)
+		if (rg_svc_is_over(rg->cluster.svcs[i]))
+			rg_resume_hand_over(rg, rg->cluster.svcs[i]);
 	rg->trees_due = false;
 }
 

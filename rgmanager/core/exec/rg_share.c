@@ -121,25 +121,55 @@ static bool has_same(struct rg_inst *tree, const struct rg_inst *i)
 	return o;
 }
 
-/* What has no identity, such as an iSCSI session, may lie under a claimed resource. */
+bool rg_trees_overlap(struct rg_inst *a, struct rg_inst *b)
+{
+	for (struct rg_inst *i = a ? a->child : NULL; i; i = rg_inst_walk(a, i))
+		if (i->identity ? rg_tree_find_identity(b, i->identity) != NULL : has_same(b, i))
+			return true;
+	return false;
+}
+
+/* Until its trees are rebuilt, a claim counts as it stands. */
+bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity)
+{
+	const struct rg_local *l = s->local;
+
+	if (!rg_names_identity(s->policy, identity, NULL))
+		return true;
+	if (l->rebuild)
+		return rg_claims_has(&rg->cluster.claims, identity, s->name, rg->self);
+	return l->next && !rg_tree_find_identity(l->op.kind == RG_OP_DELTA && l->op.swapped ? l->tree : l->next, identity);
+}
+
+/* What has no identity, such as an iSCSI session, may lie under a resource that has moved. */
+static bool holds_as_former(const struct rg *rg, const struct rg_svc *o, const struct rg_svc *own, const struct rg_inst *i)
+{
+	struct rg_inst *tree = o->local->tree;
+
+	for (struct rg_inst *held = tree; held; held = rg_inst_walk(tree, held))
+		if (held->identity && (i->identity ? !strcmp(i->identity, held->identity) : has_same(tree, i)) &&
+			rg_tree_find_identity(own->local->tree, held->identity) && rg_has_left(rg, o, held->identity))
+			return true;
+	return false;
+}
+
+/* What this node holds counts, not the claims: a new group may not have heard of them yet. */
 bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
-	for (unsigned k = 0; k < rg->cluster.claims.n; k++) {
-		const struct rg_claim *e = &rg->cluster.claims.list[k];
-		const struct rg_svc *o = e->nodeid == rg->self ? rg_svc_find(&rg->cluster, e->svc) : NULL;
+	for (unsigned k = 0; k < rg->cluster.n_svcs && rg_has(&rg->cluster, RG_F_CLAIMS) && !own->gone; k++) {
+		const struct rg_svc *o = rg->cluster.svcs[k];
 
-		if (!o || o == own || !o->local->active || (o->local->stop_failed && o->local->excused) ||
-			!rg_tree_find_identity(own->local->tree, e->identity) ||
-			!rg_tree_find_identity(o->local->tree, e->identity))
-			continue;
-		if (i->identity ? !strcmp(i->identity, e->identity) : has_same(o->local->tree, i))
-			return true;
+		if (o != own && rg_may_hold_tree(o->local) && rg_tree_may_be_former(o) && holds_as_former(rg, o, own, i))
+			return !i->identity || !rg_has_left(rg, own, i->identity);
 	}
 	return false;
 }
 
-bool rg_never_stopped(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e)
+/* COMPAT: an earlier release has left no definitions. The proof is then the first stop of the resource's new service. */
+bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e)
 {
-	return s->local->init_failed && !s->local->active && rg_ids_has(&s->left_at, rg->self) && e->nodeid == rg->self &&
-	       !strcmp(e->svc, s->name);
+	const struct rg_local *l = s->local;
+	const struct rg_inst *i = l->init_failed && e->nodeid == rg->self ? rg_tree_find_identity(l->tree, e->identity) : NULL;
+
+	return i && i->state == RG_I_FAILED && !l->excused;
 }

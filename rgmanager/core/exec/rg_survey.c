@@ -5,8 +5,6 @@
 
 #include "rg_exec_priv.h"
 
-#define STOP_AGAIN_MS 10000u
-
 static void keep(struct rg_local *l)
 {
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
@@ -45,7 +43,7 @@ void rg_survey_cut_off(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (s->gone || !s->local->tree || s->local->active || rg_is_foreign(rg, s))
+		if ((s->gone && !s->local->resumed) || !s->local->tree || s->local->active || rg_is_foreign(rg, s))
 			continue;
 		s->local->active = true;
 		/* The result of a stop that has just ended may never be delivered. The stop is run again. */
@@ -55,7 +53,7 @@ void rg_survey_cut_off(struct rg *rg)
 }
 
 /* The table of states has no place for a service that is started on one node, and may be active on another. */
-static bool may_run_twice(const struct rg *rg, const struct rg_svc *s)
+bool rg_survey_fears_second_copy(const struct rg *rg, const struct rg_svc *s)
 {
 	return rg->cluster.maintenance == RG_MAINT_TAKEOVER && s->local->init_failed && !s->gone && rg_state_active(s->state) &&
 	       s->owner != rg->self;
@@ -64,20 +62,9 @@ static bool may_run_twice(const struct rg *rg, const struct rg_svc *s)
 bool rg_survey_holds_ready(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->cluster.maintenance; i++)
-		if (may_run_twice(rg, rg->cluster.svcs[i]))
+		if (rg_survey_fears_second_copy(rg, rg->cluster.svcs[i]))
 			return true;
 	return false;
-}
-
-/* Heartbeats wake the core often enough. */
-static void stop_again(struct rg *rg)
-{
-	if (rg->now_ms < rg->stop_again_ms)
-		return;
-	rg->stop_again_ms = rg->now_ms + STOP_AGAIN_MS;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (may_run_twice(rg, rg->cluster.svcs[i]))
-			rg->cluster.svcs[i]->local->inited = false;
 }
 
 /* A node that was fenced, and is in corosync's ring again without rgmanager; NULL: none. */
@@ -134,6 +121,15 @@ static void check(struct rg *rg, struct rg_svc *s)
 	rg_op_run(rg, s);
 }
 
+/* Another service may have its resources now. */
+static bool stops_removed(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (c->svcs[i]->gone && rg_first_stop_is_due(c->svcs[i]))
+			return true;
+	return false;
+}
+
 static void report(struct rg *rg)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
@@ -163,13 +159,11 @@ void rg_survey_act(struct rg *rg)
 	const struct rg_cluster *c = &rg->cluster;
 	bool done = true;
 
-	if (c->maintenance == RG_MAINT_TAKEOVER)
-		stop_again(rg);
 	if (!rg_hands_off(c) || !rg->admitted || !rg->local_quorate)
 		return;
 	keep_own(rg);
 	if (c->maintenance != RG_MAINT_SURVEY || rg->shutdown || rg->survey_sent == c->survey || !rg_survey_may_run(c) ||
-		up_again(rg))
+		up_again(rg) || stops_removed(c))
 		return;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		struct rg_svc *s = c->svcs[i];

@@ -31,7 +31,7 @@ static void renew_list(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs;) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (rg_svc_is_over(s) && !s->local->op.kind && !s->local->active)
+		if (rg_svc_is_over(s) && rg_local_is_idle(s->local))
 			rg_svc_drop(rg, s);
 		else
 			i++;
@@ -139,6 +139,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	snprintf(old, sizeof(old), "%" PRIu64, rg->cluster.version);
 	snprintf(now, sizeof(now), "%" PRIu64, version);
 	rg_probes_renew(rg, rm);
+	rg_rename_services(rg, rm);
 	rg_claims_renew(rg, rm);
 	rg_rm_free(rg->cluster.rm);
 	rg->cluster.rm = rm;

@@ -88,6 +88,9 @@ void rg_apply_quorum(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *
 /* The cluster has quorum when a member says so; it is lost when none does, and none is still to say. */
 void rg_count_quorum(struct rg *rg);
 
+/* rg_renamed.c */
+void rg_rename_services(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
+
 /* rg_search.c */
 bool rg_search_before_start(struct rg *rg, struct rg_svc *s); /* true: the start waits for a search */
 bool rg_search_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of the stop does */
@@ -98,6 +101,7 @@ void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMes
 /* rg_svc.c */
 /* Moves a service forward to an index of the list. false: the service is not at or behind that index. */
 bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to);
+void rg_svc_rename(struct rg *rg, struct rg_svc *s, const char *name); /* a service of that name gets the old one */
 void rg_svc_reset(struct rg_svc *s); /* all that is replicated, as of a new one; what is local stays */
 /*
  * The one writer of a service's state. A node in `owner` stays owner in active states; in others

@@ -210,7 +210,7 @@ static void forget(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs;) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (!s->local->op.kind && !s->local->active) {
+		if (rg_local_is_idle(s->local)) {
 			rg_svc_drop(rg, s);
 			continue;
 		}

@@ -105,6 +105,25 @@ struct rg_svc *rg_svc_add(struct rg *rg, const char *name)
 	return s;
 }
 
+static void set_name(struct rg *rg, struct rg_svc *s, const char *name)
+{
+	snprintf(s->name, sizeof(s->name), "%s", name);
+	if (!tsearch(s->name, &rg->cluster.by_name, rg_svc_compare))
+		rg->error = -ENOMEM;
+}
+
+void rg_svc_rename(struct rg *rg, struct rg_svc *s, const char *name)
+{
+	struct rg_svc *namesake = rg_svc_find(&rg->cluster, name);
+
+	(void)tdelete(s->name, &rg->cluster.by_name, rg_svc_compare);
+	if (namesake) {
+		(void)tdelete(name, &rg->cluster.by_name, rg_svc_compare);
+		set_name(rg, namesake, s->name);
+	}
+	set_name(rg, s, name);
+}
+
 bool rg_svc_reorder(struct rg *rg, const char *name, unsigned to)
 {
 	for (unsigned i = to; i < rg->cluster.n_svcs; i++) {
@@ -133,6 +152,7 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	rg_plan_free(&s->local->op.plan);
 	rg_tree_free(s->local->tree);
 	rg_tree_free(s->local->next);
+	clu_conf_unref(s->local->recorded_conf);
 	clu_buf_free(&s->local->search_fault);
 	clu_buf_free(&s->local->refusal);
 	clu_buf_free(&s->local->agent_words);

@@ -83,6 +83,8 @@ enum rg_change {
 struct rg_local {
 	enum rg_change change;
 	bool active; /* may be running here: from a start's begin to a stop that went well */
+	bool resumed; /* not active, but `tree` may have resources here until a stop proves otherwise (rg_resume.c) */
+	struct clu_conf *recorded_conf; /* by which it is recorded, under the name recorded_as; held. NULL: it has no record */
 	bool arriving; /* it migrates to this node, and is recorded as active (rg_active.c) */
 	bool inited; /* was stopped here once */
 	bool answered_due; /* the others have not been told of answered_txn */
@@ -132,10 +134,31 @@ struct rg_local {
 	unsigned n_lacking; /* resources whose agents are missing here */
 	bool tree_has_gaps; /* `tree` lacks such resources, and was not started here: a stop by it proves nothing */
 	bool lack_optional; /* the rest can run without them */
+	char recorded_as[RG_NAME_MAX];
 	unsigned runs_without; /* n_lacking at its start here */
 	/* COMPAT: lists of agents' types, each with its NUL; only after an earlier release (rg_takeover.c) */
 	struct clu_buf missing_types; /* that its newest tree lacks */
 	struct clu_buf unstoppable_types; /* that were missing while it may have been active here */
 };
+
+/* Resources of `tree` may be active on this node. A forced disable ends that, also if the stop has failed. */
+static inline bool rg_may_hold_tree(const struct rg_local *l)
+{
+	return (l->active || l->resumed) && !(l->stop_failed && l->excused);
+}
+
+/* `tree` may have resources that the service's definition in force has not. */
+static inline bool rg_tree_may_be_former(const struct rg_svc *s)
+{
+	const struct rg_local *l = s->local;
+
+	return s->gone || l->next || l->rebuild || *l->lack || l->fault.len;
+}
+
+/* This node has nothing to do about a removed service any more. */
+static inline bool rg_local_is_idle(const struct rg_local *l)
+{
+	return !l->op.kind && !l->active && !l->resumed;
+}
 
 #endif

@@ -101,6 +101,7 @@ struct rg {
 	bool ready_sent;
 	uint64_t claims_checked; /* the cluster.conf by which this node's claims were last compared; 0: none */
 	bool claims_under_way;
+	struct clu_conf *recorded_conf; /* the last one given to RG_DEVICE_DOCUMENT; held */
 	bool init_done; /* this daemon has stopped or taken over every service once, so it knows what is active here */
 	bool saw_work; /* it has been in a group that places services; such a group knows where they run */
 	uint64_t survey_sent, stop_again_ms;

@@ -5,6 +5,13 @@
 
 #include "rg_meta.h"
 
+/* A service that may be active on this node, and the cluster.conf that it runs by (rg_resume.c). */
+struct rg_definition_record {
+	const char *service;
+	const void *document; /* neighbours in a list may point to the same bytes */
+	size_t len;
+};
+
 struct rg_options {
 	bool no_init_stop; /* -N: do not stop at the start what the others know as frozen here */
 	const char *left_path; /* note of services left alone elsewhere; NULL: none is kept. Not copied. */
@@ -29,6 +36,9 @@ struct rg_options {
 	const char *libexec; /* the folder with the helpers of probes. Not copied. */
 	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 	bool (*is_recorded_active)(const char *name); /* by RG_DEVICE_ACTIVE, since the boot; NULL: no records are kept */
+	bool keeps_definitions; /* by RG_DEVICE_DEFINED */
+	const struct rg_definition_record *definitions; /* that earlier daemons of this boot have left; read at the START event */
+	unsigned n_definitions;
 	bool after_earlier_release; /* COMPAT: an rgmanager that kept no such records has run since the boot */
 	bool skip_idle_agents; /* an agent that has nothing to do is not run; rg_test shows every step */
 };

@@ -15,10 +15,12 @@ static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
 {
 	struct search *q = ctx;
 
-	for (unsigned i = 0; i < q->claims->n && sharing != RG_SHARED && !q->found; i++) {
+	for (unsigned i = 0; i < q->claims->n && !q->found; i++) {
 		const struct rg_claim *e = &q->claims->list[i];
+		/* What may run on several nodes is claimed for one node only. */
+		bool counts = e->nodeid == q->nodeid ? strcmp(e->svc, q->svc) != 0 : sharing != RG_SHARED;
 
-		if (!strcmp(e->identity, identity) && (e->nodeid != q->nodeid || strcmp(e->svc, q->svc) != 0))
+		if (counts && !strcmp(e->identity, identity))
 			q->found = e;
 	}
 	return q->found;

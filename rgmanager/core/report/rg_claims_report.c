@@ -5,27 +5,10 @@
 
 #include "rg_report_priv.h"
 
-static bool is_given_up(const struct rg_local *l)
-{
-	return l->stop_failed && l->excused;
-}
-
 /* A change that is under way may have started a part of the next tree, or not yet stopped a part of the last one. */
 static bool may_run_next(const struct rg_local *l)
 {
 	return l->op.kind == RG_OP_DELTA || l->next_may_run;
-}
-
-/* Is the resource not in the service's definition in force? Until its trees are rebuilt, a claim counts as it stands. */
-static bool has_left(const struct rg *rg, const struct rg_svc *s, const char *identity)
-{
-	const struct rg_local *l = s->local;
-
-	if (!rg_names_identity(s->policy, identity, NULL))
-		return true;
-	if (l->rebuild)
-		return rg_claims_has(&rg->cluster.claims, identity, s->name, rg->self);
-	return l->next && !rg_tree_find_identity(l->op.kind == RG_OP_DELTA && l->op.swapped ? l->tree : l->next, identity);
 }
 
 static void add(struct rg *rg, struct rg_claims *own, const char *identity, const char *svc)
@@ -37,21 +20,16 @@ static void add(struct rg *rg, struct rg_claims *own, const char *identity, cons
 static void add_tree(struct rg *rg, const struct rg_svc *s, struct rg_inst *tree, struct rg_claims *own)
 {
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i))
-		if (i->identity && has_left(rg, s, i->identity))
+		if (i->identity && rg_has_left(rg, s, i->identity))
 			add(rg, own, i->identity, s->name);
 }
 
-/*
- * A service whose first stop has failed keeps no former tree, so its claims stay as they are. And a restarted daemon has lost all
- * former trees: its proof is the first stop of the service that has the resource now.
- */
-static void add_unstopped(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
+static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
 {
 	for (unsigned k = 0; k < rg->cluster.claims.n; k++) {
 		const struct rg_claim *e = &rg->cluster.claims.list[k];
-		const struct rg_inst *i = rg_tree_find_identity(s->local->tree, e->identity);
 
-		if (e->nodeid == rg->self && (rg_never_stopped(rg, s, e) || (i && i->state == RG_I_FAILED && !s->local->excused)))
+		if (rg_first_stop_missed(rg, s, e))
 			add(rg, own, e->identity, e->svc);
 	}
 }
@@ -62,9 +40,8 @@ static void find_own(struct rg *rg, struct rg_claims *own)
 		const struct rg_svc *s = rg->cluster.svcs[k];
 		const struct rg_local *l = s->local;
 
-		if (l->init_failed)
-			add_unstopped(rg, s, own);
-		if (!l->active || is_given_up(l) || !(s->gone || l->next || l->rebuild || *l->lack || l->fault.len))
+		add_missed(rg, s, own);
+		if (!rg_may_hold_tree(l) || !rg_tree_may_be_former(s))
 			continue;
 		add_tree(rg, s, l->tree, own);
 		if (may_run_next(l))
@@ -88,16 +65,17 @@ void rg_say_claims(struct rg *rg)
 	unsigned known = count_known(rg);
 	bool same;
 
-	if (!rg->admitted || !rg->init_done || rg->exiting || rg->claims_under_way || !rg_has(&rg->cluster, RG_F_CLAIMS) ||
+	if (!rg->admitted || !rg->cluster.rm || rg->exiting || rg->claims_under_way || !rg_has(&rg->cluster, RG_F_CLAIMS) ||
 		(!known && rg->claims_checked == rg->cluster.version))
 		return;
 	rg->claims_checked = rg->cluster.version;
 	find_own(rg, &own);
-	same = own.n == known;
+	/* Before its first stops this node releases nothing. */
+	same = own.n == known || !rg->init_done;
 	for (unsigned k = 0; k < own.n && same; k++)
 		same = rg_claims_has(&rg->cluster.claims, own.list[k].identity, own.list[k].svc, rg->self);
 	m.kind = RG_M_CLAIMS;
-	m.version = rg->cluster.version;
+	m.version = rg->init_done ? rg->cluster.version : 0;
 	m.n_claims = own.n;
 	m.claims = rg_claims_pack(&own);
 	if (!m.claims)

@@ -153,7 +153,7 @@ uint64_t rg_agreement_deadline(const struct rg *rg)
 static bool all_inited(const struct rg *rg)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (!rg->cluster.svcs[i]->local->inited && !rg->cluster.svcs[i]->gone)
+		if (rg_first_stop_is_due(rg->cluster.svcs[i]))
 			return false;
 	return true;
 }

@@ -95,8 +95,8 @@ static void remedy_of_claim(const struct rg *rg, const struct rg_claim *e, struc
 	if (!n || !n->present)
 		clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, e->nodeid));
 	else if (!o || !rg_may_be_active_on(o, e->nodeid))
-		/* Its first stop there has failed, and only a new rgmanager repeats that. */
-		clu_buf_printf(remedy, "stop it by hand on %s, then there: systemctl restart rgmanager", rg_node_name(rg, e->nodeid));
+		clu_buf_printf(remedy, "remove the cause that the log of %s names; its rgmanager repeats the stop",
+			rg_node_name(rg, e->nodeid));
 	else if (o->state == RG_FAILED)
 		remedy_of_failed(rg, o, remedy);
 	else

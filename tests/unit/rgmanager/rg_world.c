@@ -97,6 +97,8 @@ void w_free(struct world *w)
 	for (unsigned i = w->q_head; i != w->q_tail; i = (i + 1) % 512)
 		free(w->queue[i].data);
 	for (unsigned i = 0; i <= W_NODES; i++) {
+		w_forget_definitions(w, i);
+		clu_buf_free(&w->document[i]);
 		clu_buf_free(&w->left[i]);
 		clu_buf_free(&w->decisions[i]);
 		clu_buf_free(&w->history[i]);
@@ -206,6 +208,40 @@ static void store_decisions(struct world *w, unsigned node, const struct clu_act
 	clu_buf_append(&w->decisions[node], a->u.store.data, a->u.store.len);
 }
 
+void w_forget_definitions(struct world *w, unsigned node)
+{
+	for (unsigned i = 0; i < W_DEFINED; i++)
+		clu_buf_free(&w->defined[node][i].text);
+}
+
+static void define(struct world *w, unsigned node, const char *service, bool on)
+{
+	unsigned at = 0;
+
+	for (unsigned i = 0; i < W_DEFINED; i++)
+		if (!strcmp(w->defined[node][i].service, service))
+			clu_buf_free(&w->defined[node][i].text);
+	while (at < W_DEFINED && w->defined[node][at].text.len)
+		at++;
+	if (!on || at == W_DEFINED)
+		return;
+	snprintf(w->defined[node][at].service, RG_NAME_MAX, "%s", service);
+	clu_buf_append(&w->defined[node][at].text, w->document[node].data, w->document[node].len);
+}
+
+static void on_device(struct world *w, unsigned node, const struct clu_action *a)
+{
+	if (a->u.device.what == RG_DEVICE_WATCH) {
+		w->watched = a->u.device.id;
+	} else if (a->u.device.what == RG_DEVICE_DOCUMENT) {
+		clu_buf_free(&w->document[node]);
+		clu_buf_append(&w->document[node], a->u.device.data, a->u.device.len);
+	} else {
+		assert_in_range(a->u.device.what, RG_DEVICE_DEFINED, RG_DEVICE_UNDEFINED);
+		define(w, node, a->u.device.data, a->u.device.what == RG_DEVICE_DEFINED);
+	}
+}
+
 static void on_action(struct world *w, unsigned node, const struct clu_action *a)
 {
 	switch (a->type) {
@@ -265,8 +301,7 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 		clu_buf_append(&w->store[node].text, a->u.store.data, a->u.store.len);
 		break;
 	case CLU_ACT_DEVICE:
-		assert_int_equal(a->u.device.what, RG_DEVICE_WATCH);
-		w->watched = a->u.device.id;
+		on_device(w, node, a);
 		break;
 	case CLU_ACT_NOTIFY:
 		w->notices[node]++;

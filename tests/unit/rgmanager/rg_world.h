@@ -11,6 +11,7 @@
 #include "rg_request.h"
 
 #define W_NODES 5
+#define W_DEFINED 64
 
 /* Pieces of a cluster.conf: three nodes, domains "d", "nofb" and "only2", one service. */
 #define HEAD(version) "<cluster name=\"alpha\" config_version=\"" version "\"><clusternodes>" \
@@ -56,6 +57,8 @@ struct world {
 	struct clu_buf decisions[W_NODES + 1];	/* rgmanager.decisions there */
 	bool decisions_due[W_NODES + 1];	/* its write has not been answered */
 	uint64_t decisions_id;
+	struct { char service[RG_NAME_MAX]; struct clu_buf text; } defined[W_NODES + 1][W_DEFINED];	/* rgmanager.definitions */
+	struct clu_buf document[W_NODES + 1];
 	bool keep_history;		/* cores that start from now on write rgmanager.history, ... */
 	struct clu_buf history[W_NODES + 1];
 	uint64_t history_id[W_NODES + 1];	/* ... and wait for this answer; 0: for none */
@@ -99,6 +102,7 @@ void w_free(struct world *w);
 
 /* Boots a node: START, configuration, quorum of the nodes that are up, VIEW; then all comes to rest. */
 void w_boot(struct world *w, unsigned node);
+void w_forget_definitions(struct world *w, unsigned node);	/* as a boot, or an earlier release, does */
 void w_up(struct world *w, unsigned node);	/* boots, has quorum, and all that follows */
 void w_boot_all(struct world *w, unsigned n);
 /* The node is gone; the others hear of it (VIEW, quorum). */

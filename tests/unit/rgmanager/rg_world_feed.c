@@ -124,9 +124,16 @@ void w_boot(struct world *w, unsigned node)
 		.left = w->left[node].data, .left_len = w->left[node].len, .event_program = event_program, .event_ctx = w,
 		.skip_idle_agents = w->skip_idle_agents };
 	struct clu_event ev = { .type = CLU_EV_START };
+	struct rg_definition_record definitions[W_DEFINED];
 	char name[8];
 	unsigned donor = 0;
 
+	for (unsigned i = 0; i < W_DEFINED; i++)
+		if (w->defined[node][i].text.len)
+			definitions[opt.n_definitions++] = (struct rg_definition_record){ w->defined[node][i].service,
+				w->defined[node][i].text.data, w->defined[node][i].text.len };
+	opt.definitions = definitions;
+	opt.keeps_definitions = true;
 	opt.after_earlier_release = true; /* no records of active resources are kept */
 	opt.shell = "/bin/sh";
 	opt.libexec = "/usr/libexec/hawser";
@@ -229,6 +236,7 @@ void w_ends(struct world *w, unsigned node)
 void w_fenced(struct world *w, unsigned node, const char *how)
 {
 	w->n_active[node] = 0;
+	w_forget_definitions(w, node);
 	w->done_seq[node] = ++w->fence_seq;
 	snprintf(w->done_how[node], sizeof(w->done_how[0]), "%s", how);
 	w->victims &= ~(1u << node);

@@ -416,6 +416,7 @@ static void a_disable_warns_of_a_removed_service_that_its_node_has_forgotten(voi
 	w_fail(w, "1 stop script:web");
 	w_config(w, CONF("2", "", ""));
 	w_ends(w, 1);
+	w_forget_definitions(w, 1);
 	w_up(w, 1);
 	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "stop them by hand");

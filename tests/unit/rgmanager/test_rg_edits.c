@@ -62,7 +62,7 @@ static void a_claim_outlives_a_failed_stop_and_a_new_member(void **state)
 	w_free(w);
 }
 
-static void a_claim_of_a_member_is_no_reason_to_fence_it(void **state)
+static void a_restarted_rgmanager_stops_a_failed_service_by_its_old_definition(void **state)
 {
 	struct world *w = running(BEFORE, RG_PROTO_MAX);
 
@@ -70,12 +70,28 @@ static void a_claim_of_a_member_is_no_reason_to_fence_it(void **state)
 	w_config(w, MOVED);
 	w_ends(w, 1);
 	w_up(w, 1);
+	assert_int_equal(ask(w, "disable", A), RG_EABORT);
+	assert_string_equal(w_told(w, 3, B)->remedy, "clusvcadm -d service:a");
+	w_unfail(w);
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
+static void a_first_stop_that_holds_a_claim_is_repeated(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+
+	w_fail(w, "1 stop fs:data");
+	w_config(w, MOVED);
+	w_ends(w, 1);
+	w_forget_definitions(w, 1);
+	w_up(w, 1);
 	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
 	assert_false(w_active(w, 2, "fs:data"));
-	assert_string_equal(w_told(w, 3, B)->remedy, "stop it by hand on n1, then there: systemctl restart rgmanager");
+	assert_string_equal(w_told(w, 3, B)->remedy, "remove the cause that the log of n1 names; its rgmanager repeats the stop");
 	w_unfail(w);
-	w_ends(w, 1);
-	w_up(w, 1);
+	w_time(w, 15000);
 	assert_true(w_active(w, 2, "fs:data"));
 	w_free(w);
 }
@@ -106,15 +122,125 @@ static void a_claim_of_a_node_without_rgmanager_ends_with_its_fencing(void **sta
 	w_free(w);
 }
 
-static void a_restarted_rgmanager_proves_the_stop(void **state)
+static void restart_all(struct world *w, const char *conf)
+{
+	for (unsigned n = 1; n <= 3; n++)
+		w_ends(w, n);
+	w->conf_text = conf;
+	w_boot_all(w, 3);
+}
+
+static void a_frozen_service_keeps_a_moved_disk_through_a_restart(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK APP) ON_2("")), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_ends(w, 1);
+	w_config(w, CONF("2", ON_1(APP) ON_2(DISK)));
+	w_up(w, 1);
+	assert_false(w_logged(w, "n1 stop fs:data"));
+	assert_string_equal(w_told(w, 3, B)->remedy, "clusvcadm -U service:a");
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_order(w, "n1 stop script:app", "n1 stop fs:data");
+	assert_order(w, "n1 stop fs:data", "n2 start fs:data");
+	w_free(w);
+}
+
+static void a_disk_that_left_the_file_is_still_claimed_after_a_restart(void **state)
 {
 	struct world *w = running(BEFORE, RG_PROTO_MAX);
 
 	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
 	w_ends(w, 1);
-	w_config(w, MOVED);
+	w_config(w, CONF("2", ON_1("") ON_2("")));
 	w_up(w, 1);
-	assert_order(w, "n1 stop fs:data", "n2 start fs:data");
+	w_config(w, CONF("3", ON_1("") ON_2(DISK)));
+	assert_true(w_active(w, 1, "fs:data"));
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
+static void a_service_that_was_removed_while_no_rgmanager_ran_is_stopped(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK APP) ON_2("")), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_fail(w, "1 stop fs:data");
+	restart_all(w, CONF("2", ON_2("")));
+	assert_order(w, "n1 stop script:app", "n1 stop fs:data");
+	w_config(w, CONF("3", ON_2(DISK)));
+	assert_false(w_active(w, 2, "fs:data"));
+	w_unfail(w);
+	w_time(w, 15000);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
+#define NAMED(name, resources) "<service name='" name "' domain='nofb'>" resources "</service>"
+#define C "service:c"
+
+static void a_renamed_service_runs_on(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK APP)), RG_PROTO_MAX);
+
+	assert_int_equal(w_result(w, w_op(w, 2, "relocate", A, 2)), RG_ESUCCESS);
+	w_log_reset(w);
+	w_config(w, CONF("2", NAMED("c", DISK APP)));
+	w_expect(w, C, RG_STARTED, 2);
+	assert_false(w_logged(w, "stop"));
+	assert_int_equal(ask(w, "disable", A), RG_ENOSERVICE);
+	assert_int_equal(ask(w, "disable", C), RG_ESUCCESS);
+	assert_false(w_active(w, 2, "fs:data"));
+	w_config(w, CONF("3", NAMED("a", DISK)));
+	w_expect(w, A, RG_DISABLED, 0);
+	w_free(w);
+}
+
+static void beside_an_earlier_release_a_renamed_service_is_a_new_one(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK)), 6);
+
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	w_config(w, CONF("2", NAMED("c", DISK)));
+	w_expect(w, C, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_service_that_is_split_is_not_renamed(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK APP)), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	w_config(w, CONF("2", NAMED("b", DISK) NAMED("c", APP)));
+	w_expect(w, B, RG_STARTED, 1);
+	w_expect(w, C, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_frozen_service_runs_on_through_a_rename_and_a_restart(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK APP)), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_config(w, CONF("2", NAMED("c", DISK APP)));
+	w_ends(w, 1);
+	w_up(w, 1);
+	assert_int_equal(ask(w, "unfreeze", C), RG_ESUCCESS);
+	w_expect(w, C, RG_STARTED, 1);
+	assert_false(w_logged(w, "n1 stop"));
+	w_free(w);
+}
+
+static void a_shared_script_is_claimed_for_its_node(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(APP)), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_config(w, CONF("2", ON_1("") ON_2("<script name='b' file='/app'/>") NAMED("c", "<script name='c' file='/app'/>")));
+	assert_false(w_active(w, 1, "script:c"));
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_order(w, "n1 stop script:app", "n1 start script:c");
 	w_free(w);
 }
 
@@ -231,10 +357,18 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_claim_outlives_a_failed_stop_and_a_new_member),
-		cmocka_unit_test(a_claim_of_a_member_is_no_reason_to_fence_it),
+		cmocka_unit_test(a_restarted_rgmanager_stops_a_failed_service_by_its_old_definition),
+		cmocka_unit_test(a_first_stop_that_holds_a_claim_is_repeated),
 		cmocka_unit_test(beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand),
 		cmocka_unit_test(a_claim_of_a_node_without_rgmanager_ends_with_its_fencing),
-		cmocka_unit_test(a_restarted_rgmanager_proves_the_stop),
+		cmocka_unit_test(a_frozen_service_keeps_a_moved_disk_through_a_restart),
+		cmocka_unit_test(a_disk_that_left_the_file_is_still_claimed_after_a_restart),
+		cmocka_unit_test(a_service_that_was_removed_while_no_rgmanager_ran_is_stopped),
+		cmocka_unit_test(a_renamed_service_runs_on),
+		cmocka_unit_test(beside_an_earlier_release_a_renamed_service_is_a_new_one),
+		cmocka_unit_test(a_service_that_is_split_is_not_renamed),
+		cmocka_unit_test(a_frozen_service_runs_on_through_a_rename_and_a_restart),
+		cmocka_unit_test(a_shared_script_is_claimed_for_its_node),
 		cmocka_unit_test(a_new_group_does_not_trust_a_state_file_of_other_resources),
 		cmocka_unit_test(two_services_exchange_their_disks),
 		cmocka_unit_test(a_script_that_the_file_names_twice_waits_for_no_claim),

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "rg_rename.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_identity.h"
+#include "rg_tree.h"
+
+#define SEVERAL (-1)
+
+/* A removed or an added service. */
+struct candidate {
+	const struct rg_policy *policy;
+	bool added;
+	int partner; /* 0: none yet; else its index + 1, or SEVERAL */
+};
+
+struct resource {
+	char key[RG_IDENTITY_MAX];
+	unsigned candidate;
+};
+
+struct search {
+	struct candidate *candidates;
+	unsigned n_candidates;
+	struct resource *resources;
+	unsigned n_resources, room;
+	bool nomem;
+};
+
+static void add_key(struct search *q, const char *key)
+{
+	struct resource *list = q->resources;
+
+	if (q->n_resources == q->room) {
+		list = realloc(list, (2 * q->room + 16) * sizeof(*list));
+		q->nomem = q->nomem || !list;
+		if (!list)
+			return;
+		q->resources = list;
+		q->room = 2 * q->room + 16;
+	}
+	snprintf(list[q->n_resources].key, RG_IDENTITY_MAX, "%s", key);
+	list[q->n_resources++].candidate = q->n_candidates;
+}
+
+static bool add_identity(void *search, const char *identity, enum rg_sharing sharing)
+{
+	if (sharing != RG_SHARED)
+		add_key(search, identity);
+	return false;
+}
+
+static void describe(const struct clu_node *parent, unsigned depth, struct clu_buf *ret)
+{
+	for (const struct clu_node *x = clu_node_child(parent, NULL); x && depth < RG_MAX_DEPTH; x = clu_node_next(x, NULL)) {
+		const char *name = clu_node_attr(x, clu_node_attr(x, "ref") ? "ref" : "name");
+
+		clu_buf_printf(ret, "<%s %s>", clu_node_name(x), name ? name : "");
+		describe(x, depth + 1, ret);
+	}
+}
+
+/* A service without an exclusive resource goes by the types and names of all that it has. */
+static void add_candidate(struct search *q, const struct rg_policy *p, bool added)
+{
+	unsigned before = q->n_resources;
+	struct clu_buf all = CLU_BUF_INIT;
+
+	(void)rg_identities(p, add_identity, q);
+	if (q->n_resources == before)
+		describe(p->xml, 0, &all);
+	if (all.len)
+		add_key(q, clu_buf_text(&all));
+	q->nomem = q->nomem || all.error;
+	clu_buf_free(&all);
+	q->candidates[q->n_candidates++] = (struct candidate){ p, added, 0 };
+}
+
+static void add_candidates(struct search *q, const struct rg_rm *rm, const struct rg_rm *other, bool added)
+{
+	for (const struct rg_policy *p = rm->policies; p < rm->policies + rm->n_policies; p++)
+		if (!rg_rm_policy(other, p->name))
+			add_candidate(q, p, added);
+}
+
+static int compare_keys(const void *a, const void *b)
+{
+	return strcmp(((const struct resource *)a)->key, ((const struct resource *)b)->key);
+}
+
+static void set_partner(struct candidate *c, unsigned other)
+{
+	c->partner = !c->partner || c->partner == (int)other + 1 ? (int)other + 1 : SEVERAL;
+}
+
+static void find_partners(struct search *q)
+{
+	const struct resource *list = q->resources;
+
+	if (q->n_resources)
+		qsort(q->resources, q->n_resources, sizeof(*list), compare_keys);
+	for (unsigned i = 0; i < q->n_resources; i++)
+		for (unsigned k = i + 1; k < q->n_resources && !strcmp(list[i].key, list[k].key); k++) {
+			struct candidate *a = &q->candidates[list[i].candidate], *b = &q->candidates[list[k].candidate];
+
+			if (a->added == b->added)
+				continue;
+			set_partner(a, list[k].candidate);
+			set_partner(b, list[i].candidate);
+		}
+}
+
+static bool is_single_service(const struct rg_policy *p)
+{
+	return !p->instances && !strcmp(clu_node_name(p->xml), "service");
+}
+
+int rg_renames(const struct rg_rm *old, const struct rg_rm *now, rg_rename_fn *fn, void *ctx)
+{
+	struct search q = { .candidates = calloc(old->n_policies + now->n_policies + 1, sizeof(*q.candidates)) };
+
+	if (!q.candidates)
+		return -ENOMEM;
+	add_candidates(&q, old, now, false);
+	if (q.n_candidates)
+		add_candidates(&q, now, old, true);
+	find_partners(&q);
+	for (const struct candidate *c = q.candidates; c < q.candidates + q.n_candidates && !q.nomem; c++) {
+		const struct candidate *other = !c->added && c->partner > 0 ? &q.candidates[c->partner - 1] : NULL;
+
+		if (other && other->partner != SEVERAL && is_single_service(c->policy) && is_single_service(other->policy))
+			fn(ctx, c->policy, other->policy);
+	}
+	free(q.resources);
+	free(q.candidates);
+	return q.nomem ? -ENOMEM : 0;
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The machines know some resources by their service's name (sim_identity.h), so the promises follow a renamed service. */
+#include <string.h>
+
+#include "sim_identity.h"
+#include "sim_rules.h"
+
+static void remember(struct rules *r, const char *old, const char *now)
+{
+	for (unsigned i = 0; i < r->n_renames; i++)
+		if (!strcmp(r->renames[i].old, old) && !strcmp(r->renames[i].now, now))
+			return;
+	if (r->n_renames == SIM_MAX_RENAMES)
+		return;
+	snprintf(r->renames[r->n_renames].old, sizeof(r->renames[0].old), "%s", old);
+	snprintf(r->renames[r->n_renames++].now, sizeof(r->renames[0].now), "%s", now);
+}
+
+static void rename_active(struct sim_world *w, unsigned node, const char *old, const char *now)
+{
+	struct rules *r = w->rules;
+
+	for (unsigned i = 0; i < r->n_res; i++) {
+		const char *was = r->res[i].name;
+		char name[SIM_RESOURCE_NAME_MAX];
+
+		if (!(r->res[i].active & SIM_BIT(node)) || !sim_belongs_to(was, old))
+			continue;
+		if (strchr(was, '@'))
+			snprintf(name, sizeof(name), "%.*s@%.40s", (int)strcspn(was, "@"), was, strchr(now, ':') + 1);
+		else
+			snprintf(name, sizeof(name), "%s", now);
+		sim_check_resource(w, node, was, false);
+		sim_check_resource(w, node, name, true);
+		for (unsigned k = 0; k < r->n_res; k++)
+			if (!strcmp(r->res[k].name, name))
+				r->res[k].start_no[node] = r->res[i].start_no[node];
+	}
+}
+
+void sim_renames_noted(struct sim_world *w, unsigned node, const struct clu_action *a)
+{
+	if (!strcmp(a->u.note.event, "rg.renamed"))
+		remember(w->rules, a->u.note.from, a->u.note.to);
+	else if (!strcmp(a->u.note.event, "rg.new_name"))
+		rename_active(w, node, a->u.note.from, a->u.note.to);
+}
+
+unsigned sim_names_of(const struct rules *r, const char *service, const char *ret[SIM_MAX_RENAMES + 1])
+{
+	unsigned n = 1;
+
+	ret[0] = service;
+	for (unsigned i = r->n_renames; i--;) {
+		bool is_its = false;
+
+		for (unsigned k = 0; k < n; k++)
+			is_its = is_its || !strcmp(ret[k], r->renames[i].now);
+		if (is_its)
+			ret[n++] = r->renames[i].old;
+	}
+	return n;
+}

@@ -67,11 +67,11 @@ read_timeout()
 	timeout=$((${OCF_RESKEY_CRM_meta_timeout:-60000} / 1000))
 }
 
-# Sets $id, a file name that only this resource has, and $run, the resource's folder for run-time files.
+# identify [INSTANCE]: sets $id, a file name that only this resource has, and $run, its folder for run-time files.
 identify()
 {
 	resources=${HAWSER_RESOURCE_RUN:-/run/hawser-resources}
-	instance=${OCF_RESOURCE_INSTANCE:-${0##*/}-$OCF_RESKEY_name}
+	instance=${1:-${OCF_RESOURCE_INSTANCE:-${0##*/}-$OCF_RESKEY_name}}
 	id=$instance
 	case $((${#id} > 50))$id$OCF_RESKEY_name in
 	1* | *[!A-Za-z0-9._-]*)
@@ -141,24 +141,11 @@ stop_or_reset()
 	exit "$OCF_ERR_GENERIC"
 }
 
-# keeping_sessions COMMAND...: runs a start that may use su. pam_systemd moves a server that is started so into a login
-# session, which a shutdown of the node would end at once. Such a session is made to outlast rgmanager.
-keeping_sessions()
+# exec_with_sessions AGENT ARGUMENT...: ends with a start that may use su, whose server must stay in the resource's cgroup.
+exec_with_sessions()
 {
-	sessions_before=$(echo /run/systemd/sessions/*)
-	"$@" || return
-	scopes=
-	for entry in /run/systemd/sessions/*; do
-		[ -f "$entry" ] && ! among "$entry" "$sessions_before" || continue
-		case $(timeout 10 loginctl show-session --value -p Service "${entry##*/}" 2>/dev/null) in
-		su | su-l | runuser-l | sudo | sudo-i) scopes="$scopes session-${entry##*/}.scope" ;;
-		esac
-	done
-	for scope in $scopes; do
-		mkdir -p "/run/systemd/system/$scope.d" &&
-			printf '[Unit]\nBefore=rgmanager.service\n' >"/run/systemd/system/$scope.d/50-hawser.conf" && systemctl daemon-reload ||
-			say warning "the server runs in $scope, which a shutdown of this node ends early: start it with setpriv in place of su"
-	done
+	[ ! -d /run/systemd/system ] || [ ! -x "${0%/*}/../hawser-sessions" ] || exec "${0%/*}/../hawser-sessions" "$@"
+	exec "$@"
 }
 
 # watch_pid FILE: rgmanager checks the resource at once when the process in FILE ends. To be said at the end of a start.
@@ -173,6 +160,12 @@ check_version()
 	1) ;;
 	*) fail "$OCF_ERR_UNIMPLEMENTED" "agent interface $OCF_RA_VERSION_MAJOR is asked for: only version 1 is spoken here; use an agent made for it" ;;
 	esac
+}
+
+# An agent may define it again, with checks that must not hinder a stop.
+validate_all()
+{
+	:
 }
 
 # agent_main ACTION...: for an agent that has the functions meta_data, validate, start, stop and status. Each returns 0 or
@@ -196,7 +189,7 @@ agent_main()
 	validate
 	case $1 in
 	monitor) status ;;
-	validate-all | verify-all) ;;
+	validate-all | verify-all) validate_all ;;
 	*) "$@" ;;
 	esac
 	exit "$OCF_SUCCESS"

@@ -257,8 +257,10 @@ static enum rg_processes processes_of(const char *type)
 		"nginx",
 		"openldap",
 		"postgres-8",
+		"postgresql",
 		"samba",
 		"smb",
+		"tomcat",
 		"tomcat-5",
 		"tomcat-6",
 	};
@@ -288,6 +290,21 @@ static bool is_shipped(const char *path)
 	const char *libexec = clu_path(CLU_PATH_LIBEXEC);
 
 	return !strncmp(path, libexec, strlen(libexec)) && path[strlen(libexec)] == '/';
+}
+
+/* Under systemd, an agent that may use su is called by way of hawser-sessions. Our own servers start without a session. */
+static void contain_sessions(struct rg_meta *m)
+{
+	struct clu_buf path = CLU_BUF_INIT;
+
+	if (m->setup || m->processes == RG_PROCESSES_SHARED || (m->processes == RG_PROCESSES_SERVER && is_shipped(m->path)) ||
+		access("/run/systemd/system", F_OK) < 0)
+		return;
+	clu_buf_printf(&path, "%s/hawser-sessions", clu_path(CLU_PATH_LIBEXEC));
+	if (!path.error && access(path.data, X_OK) == 0)
+		m->setup = path.data;
+	else
+		clu_buf_free(&path);
 }
 
 /* Asks agent_inspect.sh. ret gets the first line of its answer, or "". 0 or a negative errno. */
@@ -359,6 +376,8 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 		a->report(e->type, choice);
 	if (e->meta && e->meta->processes == RG_PROCESSES_UNKNOWN && !strchr(e->type, ':') && (of || is_shipped(e->path)))
 		e->meta->processes = processes_of(e->type);
+	if (e->meta)
+		contain_sessions(e->meta);
 	took = now_ms() - begun;
 	e->retry_ms = now_ms() + (took * RETRY_TIMES > RETRY_LEAST_MS ? took * RETRY_TIMES : RETRY_LEAST_MS);
 	clu_buf_free(&xml);

@@ -15,7 +15,7 @@
 
 #include "clu_store.h"
 
-#define FOLDER "hawser-resources"
+#define PF_FORKNOEXEC 0x40u /* among the flags of /proc/PID/stat */
 #define MAX_DEPTH 16 /* of cgroups below a resource's, and of a server's process tree */
 
 static FILE *open_in(const char *dir, const char *name)
@@ -40,6 +40,7 @@ bool rg_process_read(pid_t pid, struct rg_process *ret)
 {
 	FILE *f = open_proc(pid, "stat");
 	char text[256] = "", *name, *end;
+	unsigned flags = 0;
 
 	if (!f)
 		return false;
@@ -51,6 +52,8 @@ bool rg_process_read(pid_t pid, struct rg_process *ret)
 	if (!name || !end || end < name || strlen(end) < 5 || end[2] == 'Z')
 		return false;
 	ret->parent = (pid_t)strtol(end + 4, NULL, 10);
+	ret->busy = end[2] == 'R' || end[2] == 'D';
+	ret->before_exec = sscanf(end + 4, "%*d %*d %*d %*d %*d %u", &flags) == 1 && (flags & PF_FORKNOEXEC);
 	snprintf(ret->name, sizeof(ret->name), "%.*s", (int)(end - name - 1), name + 1);
 	return true;
 }
@@ -145,8 +148,7 @@ void rg_cgroup_remove(const char *cgroup)
 		walk(cgroup, 0, visit_remove, NULL);
 }
 
-/* Its place in the v2 tree, such as "/system.slice/rgmanager.service". */
-static bool cgroup_of(pid_t pid, char ret[PATH_MAX])
+bool rg_cgroup_of(pid_t pid, char ret[PATH_MAX])
 {
 	FILE *f = open_proc(pid, "cgroup");
 	bool found = false;
@@ -171,33 +173,66 @@ static bool descends_from(pid_t pid, pid_t ancestor)
 	return pid == ancestor;
 }
 
-int rg_cgroup_adopt(const char *cgroup, pid_t pid)
+void rg_process_descendants(pid_t ancestor, void (*each)(void *ctx, pid_t pid), void *ctx)
 {
-	char its[PATH_MAX], ours[PATH_MAX], procs[PATH_MAX];
-	DIR *all;
-	int fd, r;
+	DIR *all = opendir("/proc");
 
-	if (!cgroup_of(pid, its) || !cgroup_of(getpid(), ours))
-		return -ESRCH;
-	if (descends_from(getpid(), pid) || strstr(its, "/" FOLDER "/") || (strstr(its, ".service") && strcmp(its, ours) != 0))
-		return -EPERM;
-	snprintf(procs, sizeof(procs), "%s/cgroup.procs", cgroup);
-	fd = mkdir(cgroup, 0755) == 0 || errno == EEXIST ? open(procs, O_WRONLY | O_CLOEXEC) : -1;
-	if (fd < 0)
-		return -errno;
-	/* The parent first: what it forks from now on is born in the cgroup. */
-	r = dprintf(fd, "%d", (int)pid) < 0 ? -errno : 0;
-	all = r == 0 ? opendir("/proc") : NULL;
 	for (const struct dirent *e = all ? readdir(all) : NULL; e; e = readdir(all)) {
-		pid_t other = (pid_t)strtol(e->d_name, NULL, 10);
+		pid_t pid = (pid_t)strtol(e->d_name, NULL, 10);
 
-		if (other > 1 && other != pid && descends_from(other, pid) && dprintf(fd, "%d", (int)other) < 0 && errno != ESRCH)
-			r = -errno;
+		if (pid > 1 && pid != ancestor && descends_from(pid, ancestor))
+			each(ctx, pid);
 	}
 	if (all)
 		closedir(all);
+}
+
+int rg_cgroup_move(const char *cgroup, pid_t pid)
+{
+	char procs[PATH_MAX];
+	int fd, r;
+
+	if ((size_t)snprintf(procs, sizeof(procs), "%s/cgroup.procs", cgroup) >= sizeof(procs))
+		return -ENAMETOOLONG;
+	fd = open(procs, O_WRONLY | O_CLOEXEC);
+	if (fd < 0)
+		return -errno;
+	r = dprintf(fd, "%d", (int)pid) < 0 ? -errno : 0;
 	close(fd);
 	return r;
+}
+
+struct adoption {
+	const char *cgroup;
+	int error;
+};
+
+static void adopt_child(void *ctx, pid_t pid)
+{
+	struct adoption *a = ctx;
+	int r = rg_cgroup_move(a->cgroup, pid);
+
+	if (r < 0 && r != -ESRCH)
+		a->error = r;
+}
+
+int rg_cgroup_adopt(const char *cgroup, pid_t pid)
+{
+	struct adoption a = { .cgroup = cgroup };
+	char its[PATH_MAX], ours[PATH_MAX];
+
+	if (!rg_cgroup_of(pid, its) || !rg_cgroup_of(getpid(), ours))
+		return -ESRCH;
+	if (descends_from(getpid(), pid) || strstr(its, "/" RG_CGROUP_FOLDER "/") ||
+		(strstr(its, ".service") && strcmp(its, ours) != 0))
+		return -EPERM;
+	if (mkdir(cgroup, 0755) < 0 && errno != EEXIST)
+		return -errno;
+	/* The parent first: what it forks from now on is born in the cgroup. */
+	a.error = rg_cgroup_move(cgroup, pid);
+	if (a.error == 0)
+		rg_process_descendants(pid, adopt_child, &a);
+	return a.error;
 }
 
 /* mountinfo may list mounts that others hide, so a folder counts only if it lists this process. */
@@ -210,10 +245,10 @@ static bool is_own_cgroup(const char *dir)
 	return !wanted;
 }
 
-static int own_cgroup(struct clu_buf *ret)
+int rg_cgroup_own(struct clu_buf *ret)
 {
 	char own[PATH_MAX], *line = NULL;
-	FILE *f = cgroup_of(getpid(), own) ? fopen("/proc/self/mountinfo", "re") : NULL;
+	FILE *f = rg_cgroup_of(getpid(), own) ? fopen("/proc/self/mountinfo", "re") : NULL;
 	size_t size = 0;
 	int r = -ENOENT;
 
@@ -243,14 +278,14 @@ int rg_cgroup_root(const char *record, struct clu_buf *ret)
 	int r;
 
 	/* An earlier rgmanager that was started from another login session has left services running there. */
-	if (clu_store_read(record, PATH_MAX, ret) == 0 && strstr(clu_buf_text(ret), "/" FOLDER) &&
+	if (clu_store_read(record, PATH_MAX, ret) == 0 && strstr(clu_buf_text(ret), "/" RG_CGROUP_FOLDER) &&
 		rg_cgroup_populated(clu_buf_text(ret)) > 0)
 		return 0;
 	clu_buf_free(ret);
-	r = own_cgroup(ret);
+	r = rg_cgroup_own(ret);
 	if (r < 0)
 		return r;
-	clu_buf_str(ret, "/" FOLDER);
+	clu_buf_str(ret, "/" RG_CGROUP_FOLDER);
 	if (ret->error)
 		return ret->error;
 	if ((mkdir(ret->data, 0755) < 0 && errno != EEXIST) || access(ret->data, W_OK) < 0)

@@ -3,10 +3,19 @@
 #ifndef RG_CGROUP_H
 #define RG_CGROUP_H
 
+#include <limits.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
 #include "clu_buf.h"
+
+#define RG_CGROUP_FOLDER "hawser-resources"
+
+/* The place of a process in the v2 tree, such as "/system.slice/rgmanager.service". false: there is none. */
+bool rg_cgroup_of(pid_t pid, char ret[PATH_MAX]);
+
+/* The cgroup of this process. 0 or a negative errno. */
+int rg_cgroup_own(struct clu_buf *ret);
 
 /*
  * The folder for the cgroups of resources: "hawser-resources" below this process's cgroup, or the folder named in the file
@@ -24,15 +33,23 @@ bool rg_cgroup_has(const char *cgroup, pid_t pid);
 /* Removes it, with the cgroups below it, if it is empty. */
 void rg_cgroup_remove(const char *cgroup);
 
+/* Moves one process into it. 0 or a negative errno. */
+int rg_cgroup_move(const char *cgroup, pid_t pid);
+
 /* Moves a process and its descendants into it. -EPERM: the process belongs to another systemd service or resource. */
 int rg_cgroup_adopt(const char *cgroup, pid_t pid);
 
 struct rg_process {
 	pid_t parent;
 	char name[16];
+	bool busy; /* it runs, or waits for a disk */
+	bool before_exec; /* it still runs its parent's program */
 };
 
 /* false: there is no such process, or it is a zombie. */
 bool rg_process_read(pid_t pid, struct rg_process *ret);
+
+/* Calls `each` for the children of a process, their children, and so on. */
+void rg_process_descendants(pid_t ancestor, void (*each)(void *ctx, pid_t pid), void *ctx);
 
 #endif

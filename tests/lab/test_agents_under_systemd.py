@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Resource agents on a node whose pid 1 is systemd: umbrella units, servers that systemctl has started, and su."""
-import os
-
+"""Resource agents on a node whose pid 1 is systemd: umbrella units, and servers that systemctl has started."""
 import pytest
 from hawserlab import Lab, lab_cluster, wait_for
 
@@ -76,21 +74,3 @@ def test_stop_of_a_server_ends_the_unit_that_would_restart_it(node):
     sh(node, "kill -9 $(pidof mariadbd); until systemctl is-active own | grep -x activating; do sleep 0.1; done")
     do("stop")
     wait_for(lambda: node.run("systemctl", "is-active", "own").out.strip() in ("inactive", "failed"), "its end")
-
-
-@pytest.mark.skipif(not os.path.exists("/usr/share/pam-configs/systemd"), reason="needs the package libpam-systemd")
-def test_server_started_through_su_outlasts_rgmanager_at_a_shutdown(node):
-    node.write("/etc/app", "#!/bin/sh\nsu -s /bin/sh nobody -c 'setsid -f /run/app 1000' >/dev/null 2>&1\n", 0o755)
-    node.write("/run/order", "", 0o666)
-    # It stands in for rgmanager, whose stop takes its time.
-    node.write(UNITS + "rgmanager.service", "[Service]\nType=oneshot\nRemainAfterExit=on\nExecStart=/bin/true\n"
-               "ExecStop=/bin/sh -c 'sleep 0.5; pidof app >/run/order'\n")
-    sh(node, "ln -s /bin/sleep /run/app; systemctl daemon-reload; systemctl start dbus systemd-logind rgmanager")
-    agent(node, "script", file="/etc/app")("start")
-    wait_for(lambda: node.pids_of("app"), "the server")
-    scope = sh(node, "sed -n 's,^0::.*/,,p' /proc/$(pidof app)/cgroup")
-    assert scope.startswith("session-")
-    # One transaction for both, as at a shutdown.
-    node.write(UNITS + "down.target", "[Unit]\nConflicts={0}\nAfter={0}\n".format(scope + " rgmanager.service"))
-    sh(node, "systemctl start down.target")
-    assert node.read("/run/order").strip() and not node.pids_of("app")

@@ -12,13 +12,21 @@
 # and defines
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
+# If its type has several names, it lists them in $type_names, and defines has_our_data PID.
 # It may define again: unmarked, is_main, is_ready, check_others, last_error, before_stop, clean_up.
 # shellcheck shell=sh disable=SC2034,SC2154,SC2086
 
 deep_check='<action name="monitor" depth="10" timeout="30"/>'
 
+# A server that was started under another name of its type is the resource, and keeps its folder until its stop.
 validate()
 {
+	identify
+	[ -n "${type_names:-}" ] && [ ! -e "$run" ] || return 0
+	for type in $type_names; do
+		identify "$type-$(printf %s "$OCF_RESKEY_name" | tr /: --)"
+		recorded_main && has_our_data "$main" && return
+	done
 	identify
 }
 

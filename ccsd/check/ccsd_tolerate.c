@@ -36,7 +36,7 @@ static bool stops_start(const char *id)
 static bool is_about_new_name(const struct ccsd_finding *p)
 {
 	static const char *const elements[] = { "ccsd", "gnbd", "gnbd_export", "iscsi", "mariadb", "mdraid", "nginx", "ocf",
-		"qdevice", "router", "systemd", "virtual", NULL };
+		"postgresql", "qdevice", "router", "systemd", "tomcat", "virtual", NULL };
 	static const char *const attrs[] = { "__kill_leftovers", "apart_mode", "check_interval", "guard", "health_disks",
 		"health_gateway", "health_interval", "instances", "maintenance", "persistent_states",
 		"two_node_delay", "two_node_winner", "with_mode", NULL };

@@ -57,8 +57,8 @@ static bool needs_one_node(const struct clu_node *x)
 	if (!strcmp(type, "clusterfs"))
 		return fstype && !is_listed(fstype, shared);
 	if (strcmp(type, "ocf") != 0)
-		return is_listed(type, " ip lvs fs lvm drbd mdraid nfsserver vm mysql mariadb postgres-8 oracledb oradg orainstance "
-				       "SAPInstance SAPDatabase ASEHAagent db2 ");
+		return is_listed(type, " ip lvs fs lvm drbd mdraid nfsserver vm mysql mariadb postgresql postgres-8 oracledb oradg "
+				       "orainstance SAPInstance SAPDatabase ASEHAagent db2 ");
 	if (is_listed(agent, " Filesystem "))
 		return !is_listed(fstype, shared);
 	if (is_listed(agent, " LVM-activate "))

@@ -22,11 +22,11 @@ SLOW = 180  # Tomcat on a busy machine
 # Types of the original with Debian's programs and configurations: element, process.
 TYPES = {
     "apache": ('<apache name="a" config_file="/etc/apache2/apache2.conf">%s</apache>', "apache2"),
-    "postgres": ('<postgres-8 name="p">%s</postgres-8>', "postgres"),
+    "postgres": ('<postgresql name="p">%s</postgresql>', "postgres"),
     "named": ('<named name="n">%s</named>', "named"),
     "openldap": ('<openldap name="l" url_list="ldap:///">%s</openldap>', "slapd"),
     "samba": ('<samba name="s">%s</samba>', "smbd"),
-    "tomcat": ('<tomcat-6 name="t">%s</tomcat-6>', "java"),
+    "tomcat": ('<tomcat name="t">%s</tomcat>', "java"),
 }
 # The same programs by other elements.
 OLDER = {"smb": ('<smb name="o">%s</smb>', "smbd"), "tomcat5": ('<tomcat-5 name="u">%s</tomcat-5>', "java")}

@@ -63,7 +63,7 @@ rootdn "o=shop"
 rootpw app
 directory {mount}/data
 """),
-    "postgres-8": ("postgres", "data_directory = '{mount}/data'\nhba_file = '{mount}/data/pg_hba.conf'\n"
+    "postgresql": ("postgres", "data_directory = '{mount}/data'\nhba_file = '{mount}/data/pg_hba.conf'\n"
                    "listen_addresses = '*'\nshared_buffers = 8MB\n"),
 }
 # Type -> shell commands of a client: write order {n}, and list all orders.
@@ -77,7 +77,7 @@ CLIENTS = {
     "openldap": (r"printf 'dn: o=order{n},o=shop\nobjectClass: organization\n' | ldapadd " + LDAP,
                  "ldapsearch -b o=shop " + LDAP),
     "mysql": (SQL + " 'INSERT INTO shop.sold VALUES ({n})'", SQL + " 'SELECT CONCAT(\"order\", n) FROM shop.sold'"),
-    "postgres-8": (PUT.replace("{ip}", lab_conf.VIP), "%s %sorders" % (CURL, lab_conf.URL)),
+    "postgresql": (PUT.replace("{ip}", lab_conf.VIP), "%s %sorders" % (CURL, lab_conf.URL)),
 }
 # The middle tier, behind the router: python -c SHOP DATABASE-ADDRESS
 SHOP = """import http.server, subprocess, sys
@@ -115,13 +115,13 @@ def fill(content, server, mount):
         return
     account, text = SERVERS[server.tag]
     conf, data = content / os.path.basename(server.get("config_file")), content / "data"
-    data.mkdir(0o700 if server.tag == "postgres-8" else 0o755)
+    data.mkdir(0o700 if server.tag == "postgresql" else 0o755)
     if server.tag == "openldap":
         conf.write_text(text.format(mount=content))
         run("slapadd", "-f", str(conf), text="dn: o=shop\nobjectClass: organization\n")
     conf.write_text(text.format(mount=mount))
     run("chown", "-R", account + ":", str(data))
-    if server.tag == "postgres-8":
+    if server.tag == "postgresql":
         tools = max(glob.glob("/usr/lib/postgresql/*/bin"))
         run("runuser", "-u", account, "--", tools + "/initdb", "--no-sync", "--no-locale", "-A", "trust", str(data))
         run("runuser", "-u", account, "--", tools + "/postgres", "--single", "-D", str(data), "postgres",

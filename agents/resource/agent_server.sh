@@ -30,6 +30,13 @@ validate()
 	identify
 }
 
+validate_all()
+{
+	case ${OCF_RESKEY_config_file:-} in
+	/*) need_file "$OCF_RESKEY_config_file" ;;
+	esac
+}
+
 # ---- Processes ----
 
 # read_process PID: sets $comm, $parent, $session and $born (its start time). Fails if the process has ended.

@@ -139,6 +139,8 @@ def test_server(node, templates, kind):
     a, b = (make_server(node, templates, kind, who, NAMES[who], folders[who]) for who in "ab")
     other = bystander(node)
     a.stop_twice()
+    a.do("validate-all")
+    a.do("validate-all", 0 if kind in ("tomcat", "smb") else 5, OCF_RESKEY_config_file="/var/typo")
 
     # Two of a kind, each on its own address.
     a.do("start")

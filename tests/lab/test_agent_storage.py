@@ -105,6 +105,10 @@ def test_lvm_tags_in_real_metadata(node, tmp_path):
         return sh(node, "lvs --noheadings --separator '|' -o vg_tags,lv_tags vg").split()
 
     with lab_disk.volume_group(node, tmp_path) as (first, _):
+        a.do("validate-all")
+        a.do("validate-all", OCF_RESKEY_lv_name="")
+        a.do("validate-all", 5, "does not exist", OCF_RESKEY_lv_name="data2")
+        a.do("validate-all", 5, "does not exist", OCF_RESKEY_vg_name="gv", OCF_RESKEY_lv_name="")
         sh(node, "lvchange --addtag n2 vg/data10")
         a.do("start", 1, "belongs to n2")
         sh(node, "lvchange --deltag n2 --addtag n3 vg/data10; vgchange --addtag n3 --addtag backup vg; "
@@ -131,6 +135,15 @@ def test_deep_check_of_lvm_reads_no_missing_leg(node):
     group.do("monitor", OCF_CHECK_LEVEL=10)
     sh(node, "rm /run/my--vg-a--b")
     group.do("monitor", 1, "my--vg-a--b cannot be read", OCF_CHECK_LEVEL=10)
+
+
+@pytest.mark.skipif(not os.path.exists("/sbin/drbdadm"), reason="needs the package drbd-utils")
+def test_drbd_refuses_an_unknown_resource(node):
+    node.write("/etc/drbd.conf", "global { usage-count no; }\n" + "".join(
+        "resource r%d { device minor %d; disk /dev/none%d; meta-disk internal;\n"
+        "on n1 { address 10.77.0.1:778%d; } on n2 { address 10.77.0.2:778%d; } }\n" % ((n,) * 5) for n in (1, 2)))
+    for name, code in (("r1", 0), ("r2", 0), ("r", 6)):
+        Resource(node, "drbd", "d", dict(resource=name)).do("validate-all", code)
 
 
 def test_nfsclient_refuses_a_path_with_a_blank(node):

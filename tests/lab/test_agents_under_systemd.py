@@ -62,6 +62,8 @@ def test_unit_includes_its_parts(node):
     do("start", 1, "a part of db.service, is failed")
     do("stop")
     agent(node, "hawser/systemd", unit="not-installed")("stop")
+    agent(node, "hawser/systemd", unit="not-installed")("validate-all", 5, "does not exist")
+    do("validate-all")
 
 
 def test_stop_of_a_server_ends_the_unit_that_would_restart_it(node):

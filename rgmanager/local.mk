@@ -15,6 +15,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/place/rg_unhealthy.c rgmanager/core/place/rg_rank.c rgmanager/core/state/rg_phase.c \
 	rgmanager/core/place/rg_depend.c rgmanager/core/place/rg_form.c rgmanager/core/place/rg_names.c \
 	rgmanager/core/place/rg_rules_priv.h rgmanager/core/place/rg_verdict.c \
+	rgmanager/core/defs/rg_relation.c rgmanager/core/place/rg_apart.c rgmanager/core/place/rg_standby.c \
+	rgmanager/core/machine/rg_pause.c rgmanager/core/machine/rg_stop_failure.c rgmanager/core/report/rg_recovery_report.c \
 	rgmanager/core/member/rg_code.c rgmanager/core/member/rg_code.h rgmanager/core/member/rg_event.c \
 	rgmanager/core/member/rg_event.h rgmanager/core/member/rg_history.c rgmanager/core/member/rg_history.h \
 	rgmanager/core/member/rg_local.h rgmanager/core/member/rg_member.c rgmanager/core/member/rg_member.h \
@@ -204,7 +206,7 @@ RG_PLANTED_SOURCES = \
 	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
-	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c \
+	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c \
 	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
@@ -229,6 +231,11 @@ TESTS += test_rg_colocate
 test_rg_colocate_SOURCES = tests/unit/rgmanager/test_rg_colocate.c $(RG_WORLD)
 test_rg_colocate_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_colocate_LDADD = librgcore.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_rg_recovery
+TESTS += test_rg_recovery
+test_rg_recovery_SOURCES = tests/unit/rgmanager/test_rg_recovery.c $(RG_WORLD)
+test_rg_recovery_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_recovery_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_failback
 TESTS += test_rg_failback

@@ -55,9 +55,9 @@ static const struct rule {
 	{ "cluster/rm/service", "", CCS_SERVICE, NULL },
 	{ "cluster/rm/vm", "", CCS_SERVICE, NULL },
 	{ "cluster/rm/service", " domain autostart exclusive recovery depend depend_mode with with_mode apart apart_mode max_restarts restart_expire_time "
-		"priority hardrecovery instances ", CCS_LIVE, services },
+		"on_stop_failure priority hardrecovery instances ", CCS_LIVE, services },
 	{ "cluster/rm/vm", " domain autostart exclusive recovery depend depend_mode with with_mode apart apart_mode max_restarts restart_expire_time "
-		"migrate migrate_options migration_mapping tunnelled no_kill status_program ", CCS_LIVE, services },
+		"on_stop_failure migrate migrate_options migration_mapping tunnelled no_kill status_program ", CCS_LIVE, services },
 	{ "cluster/rm/*", "*", CCS_SERVICE, NULL },
 };
 

@@ -59,6 +59,7 @@ uint64_t ccsd_number(const struct clu_node *n, const char *attr, uint64_t def);
 /* One part each; nodes first: it fills names and counts. */
 void ccsd_refs_nodes(struct ccsd_refs *r);	/* clusternodes, clusternode, altname */
 void ccsd_refs_fence(struct ccsd_refs *r);	/* fencedevices, fence, unfence */
+void ccsd_refs_related(struct ccsd_refs *r, const struct clu_node *n);	/* depend=, with= and apart= of a service */
 void ccsd_refs_plans(struct ccsd_refs *r);	/* what the methods would do; part of the above */
 void ccsd_refs_cman(struct ccsd_refs *r);	/* what corosync will not take, or takes in another way */
 void ccsd_refs_times(struct ccsd_refs *r);	/* token, quorum disk, watchdog */

@@ -13,7 +13,6 @@
 #define SERVICE_NAME_BYTES 63	/* TYPE:NAME, as rgmanager and clustat hold it */
 #define DOMAIN_NAME_BYTES 63
 #define MAX_NESTING 24		/* levels of resources below a service; rgmanager reads no deeper */
-#define MAX_CHAIN 64		/* of services that depend on each other */
 
 static bool is_service(const struct clu_node *n)
 {
@@ -307,74 +306,6 @@ static void check_unused(struct ccsd_refs *r, const struct ccsd_elem *grammar)
 
 /* ---- services ---- */
 
-/* The attribute is "TYPE:NAME", or NAME of a service. */
-static const struct clu_node *named_service(const struct ccsd_refs *r, const struct clu_node *n, const char *attr)
-{
-	const char *depend = ccsd_text(n, attr), *colon = strchr(depend, ':');
-	char type[16];
-
-	snprintf(type, sizeof(type), "%.*s", colon ? (int)(colon - depend < 15 ? colon - depend : 15) : 7,
-		colon ? depend : "service");
-	return ccsd_names_find(r, !strcmp(type, "vm") ? "top vm" : "top service", colon ? colon + 1 : depend);
-}
-
-static void check_depend(struct ccsd_refs *r, const struct clu_node *n)
-{
-	const struct clu_node *on = named_service(r, n, "depend");
-	unsigned steps = 0;
-
-	if (!ccsd_text(n, "depend")[0])
-		return;
-	if (!on) {
-		struct ccsd_near near = CCSD_NEAR_INIT;
-		const char *colon = strchr(ccsd_text(n, "depend"), ':');
-		unsigned looked = 0;
-
-		for (const struct clu_node *c = clu_node_child(r->rm, NULL); c && looked++ < CLU_MAX_SERVICES; c = clu_node_next(c, NULL))
-			if (is_service(c))
-				ccsd_near(&near, colon ? colon + 1 : ccsd_text(n, "depend"), ccsd_text(c, "name"));
-		ccsd_found(r->f, CCSD_ERROR, "dangling", n, "depend", "depend=\"%.80s\" in <%s>: there is no service of this name; %s%.80s%s",
-			ccsd_text(n, "depend"), clu_node_name(n), near.best ? "did you mean \"" : "write it as service:NAME or vm:NAME, or "
-			"remove the attribute", near.best ? near.best : "", near.best ? "\"?" : "");
-		return;
-	}
-	for (const struct clu_node *k = on; k && steps++ < MAX_CHAIN; k = named_service(r, k, "depend"))
-		if (k == n) {
-			ccsd_found(r->f, CCSD_ERROR, "depend-loop", n, "depend", "depend=\"%.80s\" in <%s>: %s, so that it could never start; "
-				"remove one of the attributes", ccsd_text(n, "depend"), clu_node_name(n),
-				on == n ? "it waits for itself" : "the services wait for each other");
-			return;
-		}
-}
-
-static const struct clu_node *hard_relation(const struct ccsd_refs *r, const struct clu_node *n, const char *attr, const char *mode)
-{
-	return strcmp(ccsd_text(n, mode), "soft") != 0 ? named_service(r, n, attr) : NULL;
-}
-
-static void check_colocation(struct ccsd_refs *r, const struct clu_node *n)
-{
-	static const char *const attrs[] = { "with", "apart" };
-	const struct clu_node *with = hard_relation(r, n, "with", "with_mode");
-	const char *why = NULL;
-	unsigned steps = 0;
-
-	for (unsigned i = 0; i < 2; i++)
-		if (*ccsd_text(n, attrs[i]) && !named_service(r, n, attrs[i]))
-			ccsd_found(r->f, CCSD_ERROR, "colocation", n, attrs[i], "%s=\"%.80s\" in <%s>: there is no service of this name; write it "
-				"as service:NAME or vm:NAME, or remove the attribute", attrs[i], ccsd_text(n, attrs[i]), clu_node_name(n));
-	for (const struct clu_node *k = with; k && !why && steps++ < MAX_CHAIN; k = hard_relation(r, k, "with", "with_mode"))
-		if (k == n)
-			why = "the services wait for each other";
-		else if (hard_relation(r, n, "apart", "apart_mode") == k || hard_relation(r, k, "apart", "apart_mode") == n)
-			why = "apart= forbids the same node";
-		else if ((ccsd_is_on(n, "exclusive") || ccsd_is_on(k, "exclusive")) && !clu_instances_wanted(n) && !clu_instances_wanted(k))
-			why = "an exclusive service shares no node";
-	if (why)
-		ccsd_found(r->f, CCSD_ERROR, "colocation", n, "with", "with=\"%.80s\" in <%s>: %s, so it could never start; remove one of "
-			"the attributes", ccsd_text(n, "with"), clu_node_name(n), why);
-}
-
 static void check_nesting(struct ccsd_refs *r, const struct clu_node *parent, unsigned level)
 {
 	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL))
@@ -405,8 +336,7 @@ static void check_service(struct ccsd_refs *r, const struct clu_node *n)
 		ccsd_found(r->f, CCSD_WARNING, "case", n, "recovery", "recovery=\"%.40s\" in <%s>: taken as \"%.40s\"; write it like that",
 			recovery, clu_node_name(n), folded);
 	}
-	check_depend(r, n);
-	check_colocation(r, n);
+	ccsd_refs_related(r, n);
 	check_nesting(r, n, 1);
 }
 

@@ -190,11 +190,13 @@ const struct ccs_default ccs_defaults[] = {
 	{ "rm/service", "autostart", "1", NULL },
 	{ "rm/service", "exclusive", "0", NULL },
 	{ "rm/service", "recovery", "restart", NULL },
+	{ "rm/service", "on_stop_failure", "block", NULL },
 	{ "rm/service", "max_restarts", "0", NULL },
 	{ "rm/service", "restart_expire_time", "0", NULL },
 	{ "rm/vm", "autostart", "1", NULL },
 	{ "rm/vm", "exclusive", "0", NULL },
 	{ "rm/vm", "recovery", "restart", NULL },
+	{ "rm/vm", "on_stop_failure", "block", NULL },
 	{ "rm/vm", "max_restarts", "0", NULL },
 	{ "rm/vm", "restart_expire_time", "0", NULL },
 };

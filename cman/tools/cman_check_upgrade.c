@@ -93,6 +93,13 @@ static const struct {
 		"through a restart of all nodes." },
 	{ "//rm//systemd",
 		"A <systemd> resource now includes the units that are part of its unit. A part that exits after its work must have Type=oneshot." },
+	{ "//rm/*[@with][not(@with_mode='soft')]",
+		"Once all nodes are upgraded, a service that with= names prefers a node where both services may run." },
+	{ "//rm[*/@priority]/*[@apart][not(@apart_mode='soft')]",
+		"Once all nodes are upgraded, the service with the higher priority number stops under apart= when the other one has "
+		"no node." },
+	{ "/cluster/rm[service or vm]",
+		"Once all nodes are upgraded, a service that fails again within a minute is restarted after a pause of 1 to 30 s." },
 	{ "//rm/*[@depend or @with]",
 		"Once all nodes are upgraded, a service stops only after those that have a hard depend= or with= on it." },
 	{ "//rm//lvs[not(@ref)]",

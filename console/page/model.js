@@ -56,14 +56,18 @@ export const isRunning = (service) => ["started", "checking"].includes(service.s
 const isSpare = (service) => Boolean(service.instance?.spare);
 
 /** @param {Service} service */
-export const reasonOf = (service) =>
-  (service.waits_for && service.state_name !== "failed" ? `waits for ${service.waits_for}` : service.decision || service.why);
+export function reasonOf(service) {
+  if (service.waits_for && service.state_name !== "failed") return `waits for ${service.waits_for}`;
+  if (service.failures_in_a_row && isRunning(service)) return `has failed ${service.failures_in_a_row} times in a row`;
+  return service.decision || service.why;
+}
 
 /** @param {Service} service @returns {Status} */
 export function serviceStatus(service) {
   const word = service.state_name;
   if (word === "failed") return { tone: "bad", word };
   if (service.frozen) return { tone: "warn", word: isRunning(service) ? "frozen" : `${word}, frozen` };
+  if (isRunning(service) && service.failures_in_a_row) return { tone: "warn", word: "unstable" };
   if (isRunning(service)) return service.partial ? { tone: "warn", word: "partial" } : { tone: "ok", word: "running" };
   if (word === "disabled") return { tone: "off", word };
   if (isSpare(service)) return { tone: "off", word: "spare" };

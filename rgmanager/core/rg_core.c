@@ -271,6 +271,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_say_leaving(rg);
 	rg_say_failback(rg);
 	rg_say_retry(rg);
+	rg_say_recoveries(rg);
 	rg_say_alive(rg);
 	corosync_gone(rg);
 	rg_ask_fence_due(rg);
@@ -291,6 +292,7 @@ static uint64_t rg_deadline(const void *core)
 
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
+	t = sooner(t, rg_recovery_deadline(rg));
 	t = sooner(t, sooner(rg_probes_deadline(rg), rg_record_deadline(rg)));
 	return sooner(t, sooner(rg_agreement_deadline(rg), rg_go_deadline(rg)));
 }

@@ -27,6 +27,7 @@ struct clustat_service {
 	bool spare; /* stopped, since enough other instances run */
 	const uint32_t *left_at; /* nodes where it may be active although it has no owner */
 	size_t n_left_at;
+	uint32_t failures_in_a_row; /* 0: it does not keep failing */
 	bool removed; /* from cluster.conf */
 };
 

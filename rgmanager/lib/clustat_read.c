@@ -77,6 +77,7 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.wait = s->spare ? "" : s->wait,
 			.remedy = s->remedy,
 			.removed = s->removed,
+			.failures_in_a_row = s->failures_in_a_row,
 			.decision = s->has_reason ? s->decision : NULL,
 			.instance_of = *s->instance_of ? s->instance_of : NULL,
 			.instance_node = s->instance_node,

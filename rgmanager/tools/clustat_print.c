@@ -179,14 +179,18 @@ static void reasons(const struct clustat_report *r, struct clu_buf *ret)
 	for (unsigned i = 0; i < r->n_services; i++) {
 		const struct clustat_service *s = &r->services[i];
 		bool moves = s->state == RG_RECOVERING || s->state == RG_STARTED || s->state == RG_STARTING || s->state == RG_STOPPING;
+		bool unstable = s->failures_in_a_row && s->state != RG_RECOVERING && !r->terse;
 
-		if (!clustat_service_shown(r, s) || s->spare || (moves ? !*s->wait && !s->decision : r->terse))
+		if (!clustat_service_shown(r, s) || s->spare || (moves ? !*s->wait && !s->decision && !unstable : r->terse))
 			continue;
 		if (!any)
 			clu_buf_str(ret, "\n");
 		any = true;
 		if (!moves)
 			down(s, ret);
+		if (unstable)
+			clu_buf_printf(ret, " %s is unstable: it has failed %u times in a row; clusvcadm --why %s shows the causes\n",
+				short_name(s->name), s->failures_in_a_row, short_name(s->name));
 		if (s->decision)
 			clu_buf_printf(ret, " %s was %s\n", short_name(s->name), s->decision);
 		if (!moves || !*s->wait)

@@ -35,6 +35,8 @@ static void print_text(const Hawser__RgWhy *w)
 
 	printf("%s is %s%s%s%s%s\n", s->name, rg_state_name(s->state), s->flags & RG_FLAG_FROZEN ? " (frozen)" : "",
 		s->flags & RG_FLAG_PARTIAL ? " (partial)" : "", *s->why ? ": " : "", s->why);
+	if (s->failures_in_a_row)
+		printf("It is unstable: it has failed %u times in a row\n", s->failures_in_a_row);
 	if (*s->decision)
 		printf("It was %s\n", s->decision);
 	if (*s->wait)
@@ -68,6 +70,8 @@ static int print_json(const Hawser__RgWhy *w)
 		clu_json_text(s->why), "waits_for", clu_json_text(s->wait), "remedy", s->remedy, "nodes", nodes, "moves", moves);
 	if (all && *s->decision)
 		json_object_set_new(all, "decision", clu_json_text(s->decision));
+	if (all && s->failures_in_a_row)
+		json_object_set_new(all, "failures_in_a_row", json_integer(s->failures_in_a_row));
 	r = all ? json_dumpf(all, stdout, JSON_INDENT(2)) : -1;
 	printf("\n");
 	json_decref(all);

@@ -305,6 +305,8 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 	}
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0)
 		sim_promise_s7_maintenance(w, node, a);
+	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.stop_failure") == 0 && strcmp(a->u.note.to, "fencing") == 0)
+		sim_promise_s3_stop_failure(w, node, a);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.needed") == 0)
 		sim_promise_kept_for_dependent(w, a);
 	if (daemon == SIM_RGM)

@@ -31,6 +31,15 @@ static bool has_started_instance(const struct rg_cluster *c, const char *service
 	return false;
 }
 
+/* A service with instances that it depends on, and that has no started one on the node; NULL: none. */
+static const char *lacking_instance(const struct rg_cluster *c, const struct rg_policy *p, uint32_t nodeid)
+{
+	for (const struct rg_ref *ref = p->depend.first; ref; ref = ref->next)
+		if (ref->local && !has_started_instance(c, ref->name, nodeid))
+			return ref->name;
+	return NULL;
+}
+
 /* Services of the same name, other than s, that are active; with_failed: or may be. */
 static unsigned count_others(const struct rg_cluster *c, const struct rg_svc *s, bool with_failed)
 {
@@ -85,7 +94,7 @@ void sim_promise_dependents_stop_first(struct sim_world *w, const struct resourc
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
-		if (!o->policy || o->policy->depend_soft || strcmp(o->policy->depend, by->policy->service) != 0 ||
+		if (!o->policy || !sim_is_rule_for(&o->policy->depend, by->policy->service) ||
 			!o->local->active || o->local->excused)
 			continue;
 		for (const struct resource *k = r->res; k < r->res + r->n_res; k++)
@@ -123,14 +132,17 @@ void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char
 {
 	const struct rg_cluster *c = cluster_of(w, node);
 	const struct rg_svc *s = rg_svc_find(c, svc);
-	const struct rg_svc *needed = s && s->policy ? rg_svc_for_node(c, s->policy->depend, s->owner) : NULL;
 
 	if (!s || !s->policy || s->state != RG_STARTING)
 		return;
 	if (s->policy->node && count_others(c, s, false) >= s->policy->instances)
 		sim_fail(w, "S1: %s starts, and %u instances are active already", svc, count_others(c, s, false));
-	if (s->policy->depend_local && (!needed || (needed->state != RG_STARTED && needed->state != RG_STOPPING)))
-		sim_fail(w, "S7: %s starts on node %u without an instance of %s", svc, sim_node_index(w, s->owner), s->policy->depend);
+	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next) {
+		const struct rg_svc *needed = rg_svc_for_node(c, ref->name, s->owner);
+
+		if (ref->local && (!needed || (needed->state != RG_STARTED && needed->state != RG_STOPPING)))
+			sim_fail(w, "S7: %s starts on node %u without an instance of %s", svc, sim_node_index(w, s->owner), ref->name);
+	}
 }
 
 void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s)
@@ -141,8 +153,9 @@ void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster 
 		return;
 	if (p->node && count_others(c, s, false) >= p->instances)
 		sim_fail(w, "S7: %s runs, and %u other instances do", s->name, count_others(c, s, false));
-	if (p->depend_local && !p->depend_soft && !has_started_instance(c, p->depend, s->owner))
-		sim_fail(w, "S7: %s runs on node %u without an instance of %s", s->name, sim_node_index(w, s->owner), p->depend);
+	if (!p->depend.soft && lacking_instance(c, p, s->owner))
+		sim_fail(w, "S7: %s runs on node %u without an instance of %s", s->name, sim_node_index(w, s->owner),
+			lacking_instance(c, p, s->owner));
 	if (p->instances && !p->node)
 		for (unsigned i = 0; i <= c->n_svcs; i++) {
 			if (i == c->n_svcs)
@@ -155,12 +168,16 @@ void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster 
 /* rgmanager(8): a frozen service keeps its single form when it gets instances=, and a dependent starts only beside it. */
 static bool needs_frozen_single_elsewhere(const struct rg_cluster *c, const struct rg_policy *p, uint32_t nodeid)
 {
-	char name[2 * RG_NAME_MAX];
-	const struct rg_svc *o;
+	for (const struct rg_ref *ref = p->depend.first; ref; ref = ref->next) {
+		char name[2 * RG_NAME_MAX];
+		const struct rg_svc *o;
 
-	snprintf(name, sizeof(name), "%s%s", strchr(p->depend, ':') ? "" : "service:", p->depend);
-	o = rg_svc_find(c, name);
-	return o && o->policy && o->policy->instances && o->flags & RG_FLAG_FROZEN && o->owner != nodeid;
+		snprintf(name, sizeof(name), "%s%s", strchr(ref->name, ':') ? "" : "service:", ref->name);
+		o = rg_svc_find(c, name);
+		if (o && o->policy && o->policy->instances && o->flags & RG_FLAG_FROZEN && o->owner != nodeid)
+			return true;
+	}
+	return false;
 }
 
 bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
@@ -175,5 +192,5 @@ bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s
 		return false;
 	if (needs_frozen_single_elsewhere(c, p, nodeid))
 		return false;
-	return !p->depend_local || has_started_instance(c, p->depend, nodeid);
+	return !lacking_instance(c, p, nodeid);
 }

@@ -45,7 +45,7 @@ static bool needs(const struct rg_svc *o, const char *name)
 {
 	const struct rg_policy *p = o->policy;
 
-	return p && ((!p->depend_soft && !strcmp(p->depend, name)) || (!p->with.soft && !strcmp(p->with.other, name)));
+	return p && (sim_is_rule_for(&p->depend, name) || sim_is_rule_for(&p->with, name));
 }
 
 /* Edits can make services need each other, also by what they needed before. */
@@ -54,8 +54,10 @@ static bool leads_to_loop(const struct rg_cluster *c, const struct rg_svc *s, un
 	for (unsigned i = 0; i < c->n_svcs && depth < LONGEST_CHAIN; i++) {
 		const struct rg_svc *o = c->svcs[i];
 		const char *name = o->policy ? o->policy->service : o->name;
-		bool needed = !strcmp(s->needed[RG_NEED_DEPEND], name) || !strcmp(s->needed[RG_NEED_WITH], name);
+		bool needed = false;
 
+		for (unsigned k = 0; k < RG_NNEEDS; k++)
+			needed = needed || !strcmp(s->needed[k], name);
 		if ((needed || needs(s, name)) && leads_to_loop(c, o, depth + 1))
 			return true;
 	}

@@ -15,8 +15,8 @@
 /* ---- what the world knows of a service ---- */
 
 struct past {
-	bool start_failed, stop_failed, check_failed;	/* an agent of it, ever */
-	uint32_t asked;		/* what operators asked for, ever: a bit per sim_clusvcadm_ops[] */
+	bool start_failed, stop_failed, check_failed; /* an agent of it, ever */
+	uint32_t asked; /* what operators asked for, ever: a bit per sim_clusvcadm_ops[] */
 };
 
 /* "service:s1" itself, or a resource of it: those are known as "TYPE:NAME@s1" (sim_agents.c). */
@@ -130,9 +130,29 @@ static bool any_exclusive(const struct rg *rg)
 	return false;
 }
 
+bool sim_is_rule_for(const struct rg_relation *r, const char *service)
+{
+	for (const struct rg_ref *ref = r->soft ? NULL : r->first; ref; ref = ref->next)
+		if (!strcmp(ref->name, service))
+			return true;
+	return false;
+}
+
 static bool is_rule_for(const struct rg_relation *r, const struct rg_svc *other)
 {
-	return !r->soft && !strcmp(r->other, other->policy ? other->policy->service : other->name);
+	return sim_is_rule_for(r, other->policy ? other->policy->service : other->name);
+}
+
+/* Only the plain case: o is an ordinary started service that nobody needs. */
+static bool must_give_way(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
+{
+	if (s->state != RG_STOPPED || o->state != RG_STARTED || o->flags & RG_FLAG_FROZEN || !o->policy || o->policy->node ||
+		s->policy->node || s->policy->priority >= o->policy->priority)
+		return false;
+	for (const struct rg_policy *p = c->rm->policies; p < c->rm->policies + c->rm->n_policies; p++)
+		if (is_rule_for(&p->with, o) || sim_is_rule_for(&(struct rg_relation){ .first = p->depend.first }, o->name))
+			return false;
+	return true;
 }
 
 /* Do with= and apart= allow the service on the node? Written apart from placement, which it checks. */
@@ -144,30 +164,32 @@ static bool failed_after_start_of(const struct rg_svc *o, const struct rg_svc *s
 
 static bool colocation_allows(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
-	bool accompanied;
-
 	if (!s->policy || !rg_has(c, RG_F_COLOCATION))
 		return true;
-	accompanied = !*s->policy->with.other || s->policy->with.soft;
+	for (const struct rg_ref *ref = s->policy->with.soft ? NULL : s->policy->with.first; ref; ref = ref->next) {
+		const struct rg_svc *leader = rg_svc_for_node(c, ref->name, nodeid);
+
+		if (!leader || leader->state != RG_STARTED || leader->owner != nodeid)
+			return false;
+	}
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
 		if (o == s || (o->owner != nodeid && o->moving != nodeid && !rg_ids_has(&o->left_at, nodeid)) ||
-			failed_after_start_of(o, s))
+			failed_after_start_of(o, s) || must_give_way(c, o, s))
 			continue;
 		if (is_rule_for(&s->policy->apart, o) || (o->policy && is_rule_for(&o->policy->apart, s)))
 			return false;
-		accompanied = accompanied || (is_rule_for(&s->policy->with, o) && o->state == RG_STARTED && o->owner == nodeid);
 	}
-	return accompanied;
+	return true;
 }
 
 static bool has_relation(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	for (unsigned i = 0; i < c->rm->n_policies; i++)
-		if (is_rule_for(&c->rm->policies[i].apart, s))
+		if (is_rule_for(&c->rm->policies[i].apart, s) || is_rule_for(&c->rm->policies[i].with, s))
 			return true;
-	return *s->policy->with.other || *s->policy->apart.other || s->policy->node;
+	return s->policy->with.first || s->policy->apart.first || s->policy->node;
 }
 
 /* Is there a node that has room for it, and its agents? All nodes take part at rest. */
@@ -176,13 +198,14 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 	const struct rg_svc *s = rg_svc_find(&rg->cluster, p->name);
 
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
-		bool room = is_allowed(d, rg->cluster.nodes[i].nodeid) && rg->cluster.nodes[i].ready && !rg_lack_at(s, rg->cluster.nodes[i].nodeid);
+		bool room = is_allowed(d, rg->cluster.nodes[i].nodeid) && rg->cluster.nodes[i].ready &&
+			    !rg_lack_at(s, rg->cluster.nodes[i].nodeid);
 
 		for (unsigned k = 0; k < rg->cluster.n_svcs && room; k++) {
 			const struct rg_policy *o = rg_rm_policy(rg->cluster.rm, rg->cluster.svcs[k]->name);
 
-			if (rg->cluster.svcs[k]->owner == rg->cluster.nodes[i].nodeid && (p->exclusive || (o && o->exclusive)) && !p->node &&
-				!(o && o->node))
+			if (rg->cluster.svcs[k]->owner == rg->cluster.nodes[i].nodeid &&
+				(p->exclusive || (o && o->exclusive)) && !p->node && !(o && o->node))
 				room = false;
 		}
 		if (room && colocation_allows(&rg->cluster, s, rg->cluster.nodes[i].nodeid) &&
@@ -219,12 +242,13 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 
 	if (s->state == RG_DISABLED)
 		excused = !p->autostart || was_asked(&past, "disable") || w->rm_changed ||
-			p->recovery == RG_MANUAL || (failed && (p->recovery == RG_DISABLE || p->recovery == RG_RESTART_DISABLE));
+			  p->recovery == RG_MANUAL ||
+			  (failed && (p->recovery == RG_DISABLE || p->recovery == RG_RESTART_DISABLE));
 	else if (s->state == RG_FAILED)
 		excused = past.stop_failed;
 	else if (s->state == RG_STOPPED)
 		excused = was_asked(&past, "stop") || past.start_failed || past.check_failed || !has_room(rg, p, d) ||
-			!rg_depend_met(&rg->cluster, s) || waits_for_claim(w, rg, s);
+			  !rg_depend_met(&rg->cluster, s) || waits_for_claim(w, rg, s);
 	if (s->state != RG_STARTED && !excused)
 		sim_fail(w, "S7: %s could run and is %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
@@ -235,7 +259,8 @@ static void s7_started_is_active(struct sim_world *w, const struct rg_svc *s, co
 	char missing[128];
 
 	if (s->state == RG_STARTED && !(s->flags & RG_FLAG_PARTIAL) && !(w->rm_changed && rg_lack_at(s, s->owner)) &&
-		!all_active(w, p->service, clu_node_parent(p->xml), p->xml, sim_node_index(w, s->owner), missing, sizeof(missing)))
+		!all_active(w, p->service, clu_node_parent(p->xml), p->xml, sim_node_index(w, s->owner), missing,
+			sizeof(missing)))
 		sim_fail(w, "S7: %s is called started on node %u, and %s is not active there", s->name,
 			sim_node_index(w, s->owner), missing);
 }
@@ -367,6 +392,21 @@ void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct
 	if (c->rm && c->rm->maintenance && rg_has(c, RG_F_MAINTENANCE) &&
 		(!strcmp(a->u.note.to, "starting") || (ends && !strstr(a->u.note.why, "quorum"))))
 		sim_fail(w, "S7: %s is %s in maintenance mode (%s)", a->u.note.object, a->u.note.to, a->u.note.why);
+}
+
+/* S3: a failed stop gets a node fenced only if cluster.conf asks for that, and the service is to run on another member. */
+void sim_promise_s3_stop_failure(struct sim_world *w, unsigned node, const struct clu_action *a)
+{
+	const struct rg_cluster *c = &((struct rg *)w->node[node].d[SIM_RGM].core)->cluster;
+	const struct rg_svc *s = rg_svc_find(c, a->u.note.object);
+	unsigned others = 0;
+
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		others += rg_takes_part(&c->nodes[i]) && !c->nodes[i].drained && !rg_ids_has(&s->left_at, c->nodes[i].nodeid);
+	if (!s->policy->stop_failure_fences || !past_of(w, s->policy).stop_failed)
+		sim_fail(w, "S3: a node is to be fenced for %s, which has no failed stop or no on_stop_failure", s->name);
+	if (c->maintenance || s->decision.disabled.on || !others)
+		sim_fail(w, "S3: a node is to be fenced for %s, and no other one would run it", s->name);
 }
 
 /* S7: no service is on its way for ever. */

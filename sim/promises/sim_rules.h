@@ -168,6 +168,9 @@ void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char
 void sim_promise_instances_at_rest(struct sim_world *w, const struct rg_cluster *c, const struct rg_svc *s);
 bool sim_instances_leave_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
+struct rg_relation;
+bool sim_is_rule_for(const struct rg_relation *r, const char *service);	/* it is hard, and names the service */
+
 /* sim_promise_order.c */
 void sim_promise_order(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child);
 
@@ -206,6 +209,7 @@ void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t ch
 void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const char *svc);
 void sim_promise_s7_checks_on_time(struct sim_world *w, unsigned node);
 void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct clu_action *a);
+void sim_promise_s3_stop_failure(struct sim_world *w, unsigned node, const struct clu_action *a);
 void sim_promise_s7_no_failback(struct sim_world *w, unsigned node, const char *svc);
 
 /* sim_promise_wait.c: now and then. */

@@ -33,13 +33,21 @@ static void add_relations(struct sim_dice *d, const char *line, struct clu_buf *
 {
 	unsigned i = (unsigned)(line[strlen("<service name=\"s")] - '0'), which = (unsigned)sim_dice_below(d, 2);
 	const char *attr = sim_dice_chance(d, 500) ? "with" : "apart";
+	const char *depend = which ? "service:i1" : "service:i0";
 
+	if (sim_dice_chance(d, 250))
+		depend = i ? "s0 i1" : "i0,i1";
 	if (!strstr(line, " depend") && sim_dice_chance(d, 500))
-		clu_buf_printf(ret, " depend=\"service:i%u\" depend_mode=\"%s\"", which,
-			sim_dice_chance(d, 800) ? "hard" : "soft");
-	if (strstr(line, " with") || strstr(line, " apart") || !sim_dice_chance(d, 300))
+		clu_buf_printf(ret, " depend=\"%s\" depend_mode=\"%s\"", depend, sim_dice_chance(d, 800) ? "hard" : "soft");
+	if (!strstr(line, " priority") && sim_dice_chance(d, 600))
+		clu_buf_printf(ret, " priority=\"%u\"", (unsigned)sim_dice_below(d, 4));
+	if (sim_dice_chance(d, 400))
+		clu_buf_str(ret, " on_stop_failure=\"fence\"");
+	if (strstr(line, " with") || strstr(line, " apart") || !sim_dice_chance(d, 450))
 		return;
-	if (i && sim_dice_chance(d, 700))
+	if (i > 1 && sim_dice_chance(d, 400))
+		clu_buf_printf(ret, " %s=\"s%u s%u\"", attr, i - 2, i - 1);
+	else if (i && sim_dice_chance(d, 700))
 		clu_buf_printf(ret, " %s=\"s%u\"", attr, i - 1);
 	else
 		clu_buf_printf(ret, " %s=\"i%u\"", attr, which);

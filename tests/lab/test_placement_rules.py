@@ -78,3 +78,29 @@ def test_two_instances_on_three_nodes_carry_a_dependent():
         expect(["n2", "n3"], ["n2"])
         assert [r for r in lab_witness.runs(cluster.lab, "data") if r.node == "n2"] == before
         lab_witness.check_never_twice(cluster.lab, "web")
+
+
+STUCK = """<service name="db" on_stop_failure="fence"><script name="db" file="/etc/cluster/witness-db"/></service>"""
+
+
+def test_a_failed_stop_gets_its_node_fenced_unless_the_service_is_disabled():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', rm=STUCK)
+    cluster = lab_cluster.make(2, conf, scripts=["db"], boot_delay=3600)
+    with cluster.lab:
+        cluster.start()
+        stuck = cluster.lab.node(cluster.wait_service("service:db").owner)
+        other = next(node for node in cluster.lab.nodes if node is not stuck)
+        script = stuck.read("/etc/cluster/witness-db")
+        broken = script.replace("\n", '\n[ "$1" != stop ] || exit 1\n', 1)
+        stuck.write("/etc/cluster/witness-db", broken, 0o755)
+        assert other.run("clusvcadm", "-d", "db", timeout=30).code != 0
+        wait_for(lambda: "the service was to stay stopped" in other.log("rgmanager.log"), "the reason in the log")
+        stuck.write("/etc/cluster/witness-db", script, 0o755)
+        other.run("clusvcadm", "-d", "db", timeout=30, check=True)
+        other.run("clusvcadm", "-e", "db", "-m", stuck.name, timeout=30, check=True)
+        assert not stuck.bmc.offs()
+        stuck.write("/etc/cluster/witness-db", broken, 0o755)
+        assert "%s is fenced" % stuck.name in other.run("clusvcadm", "-r", "db", timeout=30).err
+        cluster.wait_service("service:db", owner=other.name, node=other)
+        assert len(stuck.bmc.offs()) == 1 and not other.bmc.offs()
+        assert stuck.bmc.offs()[0] < float(other.read("/run/witness-db"))

@@ -74,6 +74,8 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_MAINTENANCE_ENDS_EARLY, "case", "maintenance mode ends though a node has not told what runs there"),
 	BUG(RGM_DRAINED_TAKES_SERVICES, "S7", "services are placed on a drained node"),
 	BUG(RGM_APART_ONE_WAY, "case", "apart= binds only the service that has the attribute"),
+	BUG(RGM_NOBODY_GIVES_WAY, "case", "under apart= the service that runs keeps its node, whatever its priority"),
+	BUG(RGM_FENCING_NOT_AWAITED, "case", "a service that failed to stop is recovered before its node is fenced"),
 	BUG(RGM_FOLLOWER_STAYS, "case", "a service stays behind when the one that it must run with leaves"),
 	BUG(RGM_HEALTHY_STAYS_EMPTY, "case", "no service moves back to a node that is healthy again"),
 	BUG(RGM_FROZEN_UNANSWERED, "case", "a request that came before a freeze is not answered"),

@@ -72,27 +72,42 @@ static unsigned count_policies(struct rg_rm *rm, struct clu_buf *findings)
 }
 
 /* COMPAT: depend= without a type has no effect on a single service. */
-static const struct rg_policy *needed_instances(const struct rg_rm *rm, const struct rg_policy *p)
+static const struct rg_policy *needed_instances(const struct rg_rm *rm, const struct rg_ref *ref)
 {
 	char name[2 * RG_NAME_MAX];
 	const struct rg_policy *needed;
 
-	snprintf(name, sizeof(name), "%s%s", strchr(p->depend, ':') ? "" : "service:", p->depend);
+	snprintf(name, sizeof(name), "%s%s", strchr(ref->name, ':') ? "" : "service:", ref->name);
 	needed = rg_rm_policy(rm, name);
 	return needed && needed->instances ? needed : NULL;
 }
 
-/* Services in a loop never start. They get no local dependency, or their stops would wait for each other. */
-static void resolve_depend(const struct rg_rm *rm, struct rg_policy *p)
+/* Through services with instances. seen: a flag for each policy. */
+static bool leads_to(const struct rg_rm *rm, const struct rg_policy *from, const struct rg_policy *to, bool *seen)
 {
-	const struct rg_policy *needed = needed_instances(rm, p), *k = needed;
+	if (from == to)
+		return true;
+	if (!from || seen[from - rm->policies])
+		return false;
+	seen[from - rm->policies] = true;
+	for (const struct rg_ref *ref = from->depend.first; ref; ref = ref->next)
+		if (leads_to(rm, needed_instances(rm, ref), to, seen))
+			return true;
+	return false;
+}
 
-	for (unsigned steps = 0; k && k != p && steps < rm->n_policies; steps++)
-		k = needed_instances(rm, k);
-	if (!needed)
-		return;
-	memcpy(p->depend, needed->name, sizeof(p->depend));
-	p->depend_local = k != p;
+/* Services in a loop never start. They get no local dependency, or their stops would wait for each other. */
+static void resolve_depend(const struct rg_rm *rm, const struct rg_policy *p)
+{
+	for (struct rg_ref *ref = p->depend.first; ref; ref = ref->next) {
+		const struct rg_policy *needed = needed_instances(rm, ref);
+		bool seen[RG_MAX_SERVICES] = { false };
+
+		if (!needed)
+			continue;
+		memcpy(ref->name, needed->name, sizeof(ref->name));
+		ref->local = !leads_to(rm, needed, p, seen);
+	}
 }
 
 static unsigned add_instances(const struct rg_rm *rm, const struct rg_policy *p, struct rg_policy *ret)

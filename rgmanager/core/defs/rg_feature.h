@@ -39,6 +39,11 @@ enum rg_feature {
 	RG_F_STOP_EVERYWHERE, /* the disable of a failed service stops it on each member where it may be active */
 	RG_F_UNFREEZE_FAILED, /* a failed service can be unfrozen */
 	/* version 7 */
+	RG_F_LISTS, /* depend=, with= and apart= may name several services */
+	RG_F_FOLLOWERS, /* a service prefers a node where those with a hard with= on it may run too */
+	RG_F_GIVE_WAY, /* under a hard apart= the worse priority gives way */
+	RG_F_PAUSES, /* a service that keeps failing is restarted after growing pauses */
+	RG_F_STOP_FAILURE_FENCES, /* on_stop_failure="fence" */
 	RG_F_STOP_ORDER, /* a service stops after all that have a hard depend= or with= on it */
 	RG_F_REFUSALS, /* the group is told when a resource refuses a new definition */
 	RG_F_CLAIMS, /* a resource that has left its service starts nowhere before it is stopped */

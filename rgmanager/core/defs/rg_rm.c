@@ -198,13 +198,6 @@ static void copy_attr(char *ret, size_t size, const struct clu_node *n, const ch
 		snprintf(ret, size, "%s", v);
 }
 
-static void read_relation(const char *other, const char *mode, struct rg_relation *ret)
-{
-	if (other && *other)
-		snprintf(ret->other, sizeof(ret->other), "%s%s", strchr(other, ':') ? "" : "service:", other);
-	ret->soft = mode && !strcmp(mode, "soft");
-}
-
 static unsigned read_instances(const struct clu_node *c, const struct clu_node *d, struct clu_buf *findings)
 {
 	unsigned n = strcmp(clu_node_name(c), "service") ? 0 : clu_instances_wanted(d);
@@ -254,18 +247,14 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	p->restricted = domain && domain->restricted;
 	if (*p->domain && !domain)
 		finding(findings, c, "failover domain", p->domain, " does not exist: the service may run everywhere");
-	copy_attr(p->depend, sizeof(p->depend), d, "depend");
-	v = clu_node_attr(d, "depend_mode");
-	p->depend_soft = v && !strcmp(v, "soft");
-	read_relation(clu_node_attr(d, "with"), clu_node_attr(d, "with_mode"), &p->with);
-	read_relation(clu_node_attr(d, "apart"), clu_node_attr(d, "apart_mode"), &p->apart);
-	rm->colocated = rm->colocated || *p->with.other || *p->apart.other;
+	v = clu_node_attr(d, "on_stop_failure");
+	p->stop_failure_fences = v && !strcmp(v, "fence");
 	memcpy(p->service, p->name, sizeof(p->service));
 	p->instances = read_instances(c, d, findings);
 	rm->instanced = rm->instanced || p->instances;
-	p->related = *p->depend || *p->with.other || *p->apart.other || p->instances;
 	p->autostart = read_autostart(clu_node_attr(d, "autostart"));
 	p->exclusive = read_rank(clu_node_attr(d, "exclusive"));
+	rm->exclusive = rm->exclusive || p->exclusive;
 	rm->ranked = rm->ranked || p->exclusive > 1;
 	p->recovery = read_recovery(clu_node_attr(d, "recovery"));
 	p->recovery_v1 = read_recovery_v1(clu_node_attr(d, "recovery"));
@@ -332,6 +321,8 @@ static int read_policies(struct rg_rm *rm, const struct clu_node *x, struct clu_
 	tdestroy(names, keep_name);
 	qsort(rm->policies, rm->n_policies, sizeof(*rm->policies), by_priority);
 	rg_rm_index(rm);
+	for (struct rg_policy *p = rm->policies; p < rm->policies + rm->n_policies && !r; p++)
+		r = rg_relations_read(rm, p, definition(rm->defs, p->xml), findings);
 	return r;
 }
 
@@ -372,6 +363,10 @@ struct rg_rm *rg_rm_free(struct rg_rm *rm)
 	if (!rm)
 		return NULL;
 	rg_defs_free(rm->defs);
+	for (struct rg_ref *next; rm->refs; rm->refs = next) {
+		next = rm->refs->next_of_rm;
+		free(rm->refs);
+	}
 	free(rm->policies);
 	free(rm->by_name);
 	free(rm->domains);
@@ -425,4 +420,38 @@ bool rg_rm_has_fencing(const struct rg_rm *rm, uint32_t nodeid)
 		if (nodes[i].nodeid == nodeid && has_device(nodes[i].xml))
 			return true;
 	return false;
+}
+
+static unsigned long number(const struct clu_node *x, const char *attr, unsigned long otherwise)
+{
+	const char *v = clu_node_attr(x, attr);
+
+	return v && *v != '-' ? strtoul(v, NULL, 10) : otherwise;
+}
+
+static unsigned long device_votes(const struct clu_node *root, unsigned n_nodes)
+{
+	const struct clu_node *disk = clu_node_child(root, "quorumd"), *device = clu_node_child(root, "qdevice");
+	const char *algorithm = clu_node_attr(device, "algorithm");
+
+	if (device)
+		return algorithm && !strcmp(algorithm, "lms") ? n_nodes - 1 : 1;
+	return disk ? number(disk, "votes", n_nodes - 1) : 0;
+}
+
+bool rg_rm_has_quorum(const struct rg_rm *rm, const uint32_t *nodeids, unsigned n)
+{
+	const struct clu_node *root = clu_conf_root(rm->conf), *cman = clu_node_child(root, "cman");
+	struct clu_conf_node nodes[CLU_MAX_NODES];
+	unsigned n_nodes = clu_conf_nodes(rm->conf, nodes, CLU_MAX_NODES);
+	unsigned long votes = device_votes(root, n_nodes), all = votes;
+
+	if (rg_meta_yes(clu_node_attr(cman, "two_node")))
+		return n > 0;
+	for (unsigned i = 0; i < n_nodes; i++) {
+		all += nodes[i].votes;
+		for (unsigned k = 0; k < n; k++)
+			votes += nodeids[k] == nodes[i].nodeid ? nodes[i].votes : 0;
+	}
+	return n > 0 && 2 * votes > all && 2 * votes > number(cman, "expected_votes", 0);
 }

@@ -9,81 +9,95 @@
 
 #include "clu_conf.h"
 #include "clu_core.h"
+#include "clu_related.h"
 #include "rg_defs.h"
 #include "rg_probe.h"
 
-#define RG_NAME_MAX 64		/* TYPE:NAME with its NUL */
+#define RG_NAME_MAX 64 /* TYPE:NAME with its NUL */
 #define RG_MAX_SERVICES CLU_MAX_SERVICES
-#define RG_INSTANCES_SINCE 6	/* version of the protocol */
+#define RG_INSTANCES_SINCE 6 /* version of the protocol */
 
-enum rg_recovery { RG_RESTART, RG_RELOCATE, RG_DISABLE, RG_RESTART_DISABLE,
-	RG_MANUAL,		/* as RG_DISABLE, also when its node is lost */
+enum rg_recovery { RG_RESTART,
+	RG_RELOCATE,
+	RG_DISABLE,
+	RG_RESTART_DISABLE,
+	RG_MANUAL, /* as RG_DISABLE, also when its node is lost */
 };
 
-/* with= or apart= */
+/* One name in depend=, with= or apart=. */
+struct rg_ref {
+	struct rg_ref *next; /* in the attribute */
+	struct rg_ref *next_of_rm;
+	bool local; /* depend=: on the instance of the dependent's own node */
+	char name[RG_NAME_MAX]; /* TYPE:NAME; a single depend= may lack the type, and has no effect then */
+};
+
+/* depend=, with= or apart=. Rules read it with rg_refs(). */
 struct rg_relation {
-	char other[RG_NAME_MAX];	/* full name of a service, "" = none */
-	bool soft;			/* a preference, not a rule */
+	struct rg_ref *first; /* NULL: the attribute is absent */
+	struct rg_ref *unsplit; /* COMPAT: a list, read as one name; NULL: it is no list */
+	bool soft; /* a preference; of depend=: needed for the start only */
 };
 
 struct rg_policy {
 	char name[RG_NAME_MAX];
-	bool related;			/* to another service: it has depend=, with=, apart= or instances= */
-	bool restricted;		/* its failover domain is */
-	uint32_t node;			/* of an instance: the only one that runs it; 0: it is no instance */
-	unsigned instances;		/* so many run at most; 0: the service has no instances= */
-	char service[RG_NAME_MAX];	/* the name without an instance's node */
-	char domain[RG_NAME_MAX];	/* "" = none */
-	char depend[RG_NAME_MAX];	/* full name of the service that must be started, "" = none */
-	bool depend_soft;
-	bool depend_local;		/* on the instance of its own node */
-	struct rg_relation with, apart;
+	bool related; /* to another service: it has depend=, with=, apart= or instances= */
+	bool restricted; /* its failover domain is */
+	uint32_t node; /* of an instance: the only one that runs it; 0: it is no instance */
+	unsigned instances; /* so many run at most; 0: the service has no instances= */
+	char service[RG_NAME_MAX]; /* the name without an instance's node */
+	char domain[RG_NAME_MAX]; /* "" = none */
+	struct rg_relation depend, with, apart;
+	bool followed, avoided; /* another service has a hard with= on it; a hard apart= */
+	bool stop_failure_fences; /* on_stop_failure="fence" */
 	bool autostart;
-	bool has_guest;			/* it is a <vm>, or holds one */
-	unsigned exclusive;		/* its rank, 1 the best; 0: it shares its node */
+	bool has_guest; /* it is a <vm>, or holds one */
+	unsigned exclusive; /* its rank, 1 the best; 0: it shares its node */
 	enum rg_recovery recovery;
-	enum rg_recovery recovery_v1;	/* as version 1 of the protocol reads the attribute */
+	enum rg_recovery recovery_v1; /* as version 1 of the protocol reads the attribute */
 	uint32_t max_restarts, restart_expire_s;
 	int priority;
-	unsigned place;		/* in the document */
-	const struct clu_node *xml;	/* the element below <rm> */
-	const struct rg_defs *defs;	/* of the whole document */
+	unsigned place; /* in the document */
+	const struct clu_node *xml; /* the element below <rm> */
+	const struct rg_defs *defs; /* of the whole document */
 };
 
 struct rg_domain_node {
-	uint32_t nodeid;	/* 0: named, but no cluster node */
-	int priority;		/* 1 to 100; 0 = none given */
+	uint32_t nodeid; /* 0: named, but no cluster node */
+	int priority; /* 1 to 100; 0 = none given */
 };
 
 struct rg_domain {
 	char name[RG_NAME_MAX];
 	bool ordered, restricted, nofailback;
-	uint32_t window_from_s, window_s;	/* failback_window: its start after midnight UTC, and its length; 0 = none */
+	uint32_t window_from_s, window_s; /* failback_window: its start after midnight UTC, and its length; 0 = none */
 	struct rg_domain_node nodes[CLU_MAX_NODES];
 	unsigned n_nodes;
 };
 
 struct rg_rm {
-	struct clu_conf *conf;		/* held */
+	struct clu_conf *conf; /* held */
 	struct rg_defs *defs;
-	bool ranked;			/* a service has an exclusive rank above 1 */
-	bool colocated;			/* a service has with= or apart= */
-	bool instanced;			/* a service has instances= */
-	bool windows;			/* a failover domain has a failback window */
+	struct rg_ref *refs; /* of all policies */
+	bool exclusive; /* a service is */
+	bool ranked; /* a service has an exclusive rank above 1 */
+	bool colocated; /* a service has with= or apart= */
+	bool instanced; /* a service has instances= */
+	bool windows; /* a failover domain has a failback window */
 	struct rg_probe probes[RG_NPROBES];
-	bool persistent_states;		/* disabled and frozen services stay so through a restart of all nodes */
+	bool persistent_states; /* disabled and frozen services stay so through a restart of all nodes */
 	bool maintenance;
-	bool disabled;			/* <rm disabled="1">: no service runs */
-	struct rg_policy *policies;	/* by priority, then in document order */
+	bool disabled; /* <rm disabled="1">: no service runs */
+	struct rg_policy *policies; /* by priority, then in document order */
 	unsigned n_policies;
-	const struct rg_policy **by_name;	/* the same, for rg_rm_policy */
+	const struct rg_policy **by_name; /* the same, for rg_rm_policy */
 	struct rg_domain *domains;
 	unsigned n_domains;
 };
 
 /* Faults are appended to findings (FILE:LINE: what: why; what to do) and the faulty thing left out. 0 or -ENOMEM. */
 int rg_rm_read(struct clu_conf *conf, struct rg_rm **ret, struct clu_buf *findings);
-struct rg_rm *rg_rm_free(struct rg_rm *rm);	/* accepts NULL, returns NULL */
+struct rg_rm *rg_rm_free(struct rg_rm *rm); /* accepts NULL, returns NULL */
 
 /*
  * rg_rm_read() gives the services that every protocol version sees. This makes them those of the given version, once
@@ -92,12 +106,16 @@ struct rg_rm *rg_rm_free(struct rg_rm *rm);	/* accepts NULL, returns NULL */
 int rg_rm_upgrade(struct rg_rm *rm, uint32_t version, struct clu_buf *findings);
 /* How many instances the service has; they follow each other from *ret on. */
 unsigned rg_rm_instances(const struct rg_rm *rm, const char *service, const struct rg_policy **ret);
-void rg_rm_index(struct rg_rm *rm);	/* fills by_name */
+void rg_rm_index(struct rg_rm *rm); /* fills by_name */
+/* Reads depend=, with= and apart= of a policy from its defining element, once all are indexed (rg_relation.c). 0 or -ENOMEM. */
+int rg_relations_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node *x, struct clu_buf *findings);
 
 const struct rg_policy *rg_rm_policy(const struct rg_rm *rm, const char *name);
-const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name);	/* compared without case */
+const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name); /* compared without case */
 
 /* Does cluster.conf name a fence device for this node? */
 bool rg_rm_has_fencing(const struct rg_rm *rm, uint32_t nodeid);
+/* Do these nodes have quorum by the votes in cluster.conf? A quorum disk or device is taken to vote for them. */
+bool rg_rm_has_quorum(const struct rg_rm *rm, const uint32_t *nodeids, unsigned n);
 
 #endif

@@ -31,10 +31,10 @@ static bool is_disowned(const struct rg *rg, const struct rg_svc *s)
 /* After a merge the group may have given up what a frozen service needs here. */
 static bool needs_a_stray(const struct rg *rg, const struct rg_svc *s)
 {
-	const struct rg_svc *o = rg_needed_on(&rg->cluster, s, rg->self);
+	const struct rg_svc *o;
 
-	for (unsigned i = 0; o && i < rg->cluster.n_svcs; i++, o = rg_needed_on(&rg->cluster, o, rg->self))
-		if (is_disowned(rg, o))
+	for (unsigned at = 0; (o = rg_next_needed_on(&rg->cluster, s, rg->self, &at));)
+		if (is_disowned(rg, o) || (o->policy && needs_a_stray(rg, o)))
 			return true;
 	return false;
 }

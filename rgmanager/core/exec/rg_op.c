@@ -131,6 +131,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	l->runs_without = l->n_lacking;
 	l->tree_has_gaps = l->tree_has_gaps && !l->active;
 	l->retry.start_ms = rg->now_ms;
+	l->never_started = false;
 	clu_buf_free(&l->refusal);
 	l->stop_failed = false; /* of its former life, which an operator has looked after */
 	if (unsafe) {
@@ -249,6 +250,7 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.code = code;
 	m.why = (char *)why;
 	m.complete = code == RG_O_STARTED && !s->local->runs_without;
+	m.stuck = code == RG_O_STOP_FAILED && s->local->op.stuck && !s->local->never_started;
 	m.took_ms = (uint32_t)(rg->now_ms - s->local->op.begun_ms);
 	if (code == RG_O_CHECK_FAILED) {
 		s->local->failed_txn = s->local->op.txn;
@@ -385,7 +387,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 	l->stop_failed = l->op.failed;
 	l->excused = s->lenient;
 	if (!l->op.failed)
-		l->active = l->inherited = l->init_failed = false;
+		l->active = l->inherited = l->init_failed = l->never_started = false;
 	l->rebuild = l->rebuild || ((!l->active || l->excused) && l->next);
 	send_result(rg, s, l->op.failed ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
 }
@@ -638,6 +640,7 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		op->at++;
 		return;
 	}
+	s->local->never_started |= st->kind == RG_STEP_START;
 	if (op->abort && st->kind != RG_STEP_STOP) {
 		i->state = RG_I_FAILED;
 		return;
@@ -647,6 +650,8 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		op->at++;
 		return;
 	}
+	s->local->never_started |= st->kind == RG_STEP_STOP && i->state == RG_I_STOPPED;
+	op->stuck |= st->kind == RG_STEP_STOP;
 	/* An operator who forces the disable of a failed service has looked after the resource. */
 	if (st->kind == RG_STEP_STOP ? s->lenient && op->txn : st->kind == RG_STEP_START && e->exit_code == RG_NOT_INSTALLED)
 		rg_active_stopped(rg, i);

@@ -52,6 +52,10 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 	rg_svc_left_at(s, owner);
 	if (s->moving)
 		rg_svc_left_at(s, s->moving);
+	rg_stop_failure_begin(rg, s, owner, m->stuck);
+	if (s->fence_at)
+		snprintf(why, sizeof(why), "stop failed, so %.40s is fenced and the service is recovered: %.100s",
+			rg_node_name(rg, owner), m->why);
 	rg_svc_answer(rg, s, RG_EABORT, why);
 }
 
@@ -81,6 +85,7 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	snprintf(why, sizeof(why), "%s%s", m->why, m->restarts_exceeded ? "; restart threshold exceeded" : "");
 	rg_route_begin(s, want);
 	rg_svc_apply(rg, s, RG_E_CHECK_FAILED, owner, "%s", why);
+	rg_pause_count(rg, s);
 	if (want == RG_W_RESTART)
 		rg_route_aim(s, owner);
 	if (want == RG_W_RELOCATE)
@@ -301,6 +306,9 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		break;
 	case RG_M_SURVEY:
 		rg_apply_survey(rg, n, m);
+		break;
+	case RG_M_ELAPSED:
+		rg_apply_elapsed(rg, m);
 		break;
 	case RG_M_CLAIMS:
 		rg_apply_claims(rg, n, m);

@@ -21,7 +21,7 @@ void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *o = rg->cluster.svcs[i];
-		enum rg_gain gain = rg_gain_from_start(o, s);
+		enum rg_gain gain = rg_gain_from_start(&rg->cluster, o, s);
 
 		if (gain != RG_GAINS_NOTHING && o->state == RG_STOPPED)
 			rg_svc_arm(o, true);
@@ -58,9 +58,7 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 /* A wish (an operator's, a restart in place, a move to a better node) is followed where it can be. */
 static uint32_t by_wish(struct rg *rg, const struct rg_svc *s, struct clu_buf *why)
 {
-	enum rg_why_not fit;
-
-	if (!s->target || rg_rate(&rg->cluster, s, s->target, &fit) == RG_ILLEGAL || fit != RG_FITS)
+	if (!rg_target_fits(&rg->cluster, s))
 		return 0;
 	if (s->req_verb)
 		clu_buf_str(why, "asked for");
@@ -87,6 +85,19 @@ static bool make_room(struct rg *rg, const struct rg_svc *s)
 	return o != NULL;
 }
 
+static void clear_the_way(struct rg *rg, const struct rg_svc *s, uint32_t node)
+{
+	char why[RG_WHY_MAX];
+	struct rg_svc *o;
+
+	for (unsigned at = 0; (o = rg_next_in_the_way(&rg->cluster, s, node, &at));) {
+		if ((o->state != RG_STARTED && o->state != RG_STARTING) || o->req_verb)
+			continue;
+		snprintf(why, sizeof(why), "it gives way to %s, which must stay apart from it and has the better priority", s->name);
+		rg_svc_stop(rg, o, RG_W_LATER, why);
+	}
+}
+
 /* Where a service goes that may be started now: the wish, the best node, home as the last resort. */
 static void place(struct rg *rg, struct rg_svc *s)
 {
@@ -109,6 +120,8 @@ static void place(struct rg *rg, struct rg_svc *s)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
 	if (node && s->req_verb && rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, node)))
 		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
+	if (node)
+		clear_the_way(rg, s, node);
 	if (node && !rg_start_waits(&rg->cluster, s, node, NULL) && !rg_search_before_start(rg, s))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
@@ -219,6 +232,7 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	case RG_NWANTS:
 		if (s->state == RG_RECOVERABLE) {
 			rg_svc_apply(rg, s, RG_E_CLEANED_UP, 0, "%s", text);
+			rg_pause_begin(s);
 		} else {
 			rg_svc_apply(rg, s, RG_E_STOP_DONE, 0, "%s", text);
 			rg_svc_arm(s, true);
@@ -295,6 +309,11 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 	/* It leaves in any case, for the best of all nodes. */
 	if (rg_is_drained(&rg->cluster, s->owner))
 		return;
+	if (rg_helps_follower(&rg->cluster, s, nodeid, &text)) {
+		rg_move_back(rg, s, nodeid, clu_buf_text(&text));
+		clu_buf_free(&text);
+		return;
+	}
 	if (rg_rate(&rg->cluster, s, nodeid, &why) <= rg_rate(&rg->cluster, s, s->owner, &why_owner) || why != RG_FITS) {
 		stays(rg, s, nodeid);
 		return;
@@ -396,6 +415,8 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 
 	rg_search_advance(rg, s);
+	if (s->fence_due)
+		rg_stop_failure_review(rg, s);
 	if (s->flags & RG_FLAG_FROZEN) {
 		evaluate_frozen(rg, s, owner);
 		return;
@@ -429,7 +450,8 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 		rg_svc_answer(rg, s, RG_EDEPEND, "dependency missing");
 		return;
 	}
-	place(rg, s);
+	if (!rg_is_paused(&rg->cluster, s))
+		place(rg, s);
 }
 
 void rg_evaluate(struct rg *rg)

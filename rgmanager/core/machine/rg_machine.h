@@ -35,6 +35,10 @@ bool rg_left_is_known(const struct rg *rg, uint32_t nodeid, uint64_t digest); /*
 bool rg_all_told(const struct rg *rg);
 bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
 
+/* rg_pause.c */
+#define RG_STABLE_MS 60000u /* a run of this length ends a series of failures */
+uint32_t rg_pause_ms(const struct rg_svc *s); /* before its next restart */
+
 /* rg_svc.c */
 struct rg_svc *rg_svc_add(struct rg *rg, const char *name);
 void rg_svc_drop(struct rg *rg, struct rg_svc *s);

@@ -83,6 +83,12 @@ void rg_apply_left(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 /* Nothing is left at the node, but for what it inherits itself (m, may be NULL). */
 void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 
+/* rg_pause.c */
+void rg_pause_count(struct rg *rg, struct rg_svc *s); /* its check has failed */
+void rg_pause_begin(struct rg_svc *s); /* it has become RG_RECOVERING after its stop */
+void rg_apply_elapsed(struct rg *rg, const Hawser__RgMessage *m);
+void rg_pauses_trim(struct rg *rg); /* to what the group's protocol version has */
+
 /* rg_quorum.c */
 void rg_apply_quorum(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 /* The cluster has quorum when a member says so; it is lost when none does, and none is still to say. */
@@ -97,6 +103,12 @@ bool rg_search_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of 
 void rg_search_advance(struct rg *rg, struct rg_svc *s);
 void rg_search_trim(struct rg *rg); /* to what the group's protocol version has */
 void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
+
+/* rg_stop_failure.c */
+void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, bool stuck); /* it has just failed there */
+void rg_stop_failure_review(struct rg *rg, struct rg_svc *s); /* of one with fence_due */
+void rg_stop_failures_end(struct rg *rg, uint32_t nodeid, bool recover); /* recover: nothing is active on that node */
+void rg_stop_failures_trim(struct rg *rg); /* to what the group's protocol version has */
 
 /* rg_svc.c */
 /* Moves a service forward to an index of the list. false: the service is not at or behind that index. */

@@ -31,7 +31,17 @@ static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
 	o->known_off = n->known_off;
 }
 
-static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
+/* Returns the number of names. They are taken from *room. */
+static size_t needs_save(const struct rg_svc *s, enum rg_need first, char ***room)
+{
+	size_t n = 0;
+
+	for (; n < CLU_MAX_RELATED && *s->needed[first + n]; n++)
+		*(*room)++ = (char *)s->needed[first + n];
+	return n;
+}
+
+static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o, char **room)
 {
 	hawser__rg_service_state__init(o);
 	o->name = (char *)s->name;
@@ -71,8 +81,14 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o)
 	o->found_at = (uint32_t *)s->found_at.id;
 	o->n_found_at = s->found_at.n;
 	o->in_doubt = s->in_doubt;
-	o->needed_depend = (char *)s->needed[RG_NEED_DEPEND];
-	o->needed_with = (char *)s->needed[RG_NEED_WITH];
+	o->needed_depend = room;
+	o->n_needed_depend = needs_save(s, RG_NEED_DEPEND, &room);
+	o->needed_with = room;
+	o->n_needed_with = needs_save(s, RG_NEED_WITH, &room);
+	o->failures = s->failures;
+	o->paused = s->paused;
+	o->fence_at = s->fence_at;
+	o->fence_due = s->fence_due;
 }
 
 int rg_snapshot(const void *core, struct clu_buf *ret)
@@ -83,6 +99,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	Hawser__RgServiceState *svcs = calloc(rg->cluster.n_svcs + 1, sizeof(*svcs));
 	Hawser__RgServiceState **svc_list = calloc(rg->cluster.n_svcs + 1, sizeof(*svc_list));
 	Hawser__RgUptime *uptimes = calloc(rg->cluster.n_svcs + 1, sizeof(*uptimes));
+	char *(*needs)[RG_NNEEDS] = calloc(rg->cluster.n_svcs + 1, sizeof(*needs));
 	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
 	struct clu_buf decisions = CLU_BUF_INIT;
@@ -96,13 +113,13 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	snap.nodes = node_list;
 	snap.n_claims = rg->cluster.claims.n;
 	snap.claims = rg_claims_pack(&rg->cluster.claims);
-	if (svcs && svc_list && uptimes && snap.claims && rg_lacks_save(rg, false, &lacks) &&
+	if (svcs && svc_list && uptimes && needs && snap.claims && rg_lacks_save(rg, false, &lacks) &&
 		rg_lacks_save(rg, true, &failures) && rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
 			if (rg_svc_is_over(rg->cluster.svcs[i]))
 				continue;
-			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services]);
+			svc_save(rg->cluster.svcs[i], &svcs[snap.n_services], needs[i]);
 			rg_moves_put(rg, rg->cluster.svcs[i], &moves, &svcs[snap.n_services]);
 			rg_record_uptime(rg, rg->cluster.svcs[i], &uptimes[i]);
 			svcs[snap.n_services].uptime = &uptimes[i];
@@ -146,6 +163,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	free(moves.list);
 	clu_buf_free(&decisions);
 	free(uptimes);
+	free(needs);
 	free(svcs);
 	free(svc_list);
 	return room ? 0 : -ENOMEM;
@@ -156,6 +174,15 @@ static void ids_load(struct rg_ids *ids, const uint32_t *from, size_t n)
 	ids->n = 0;
 	for (size_t i = 0; i < n; i++)
 		rg_ids_add(ids, from[i]);
+}
+
+static void needs_load(struct rg_svc *s, enum rg_need first, char *const *names, size_t n)
+{
+	for (size_t i = 0; i < CLU_MAX_RELATED; i++)
+		if (i < n)
+			snprintf(s->needed[first + i], RG_NAME_MAX, "%s", names[i]);
+		else
+			*s->needed[first + i] = '\0';
 }
 
 static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
@@ -200,8 +227,12 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->ran_complete = o->ran_complete;
 	ids_load(&s->found_at, o->found_at, o->n_found_at);
 	s->in_doubt = o->in_doubt;
-	snprintf(s->needed[RG_NEED_DEPEND], RG_NAME_MAX, "%s", o->needed_depend);
-	snprintf(s->needed[RG_NEED_WITH], RG_NAME_MAX, "%s", o->needed_with);
+	needs_load(s, RG_NEED_DEPEND, o->needed_depend, o->n_needed_depend);
+	needs_load(s, RG_NEED_WITH, o->needed_with, o->n_needed_with);
+	s->failures = o->failures;
+	s->paused = o->paused;
+	s->fence_at = o->fence_at;
+	s->fence_due = o->fence_due;
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
@@ -306,6 +337,7 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	rg->cluster.maintenance = rg->cluster.rm ? (enum rg_maintenance)snap->maintenance : RG_MAINT_OFF;
 	rg->cluster.survey = snap->survey;
 	rg->record.count_ms = 0;
+	rg->recoveries_due = true;
 	r = rg_decisions_merge(rg, &snap->decisions, true);
 	rg_arena_free(&arena);
 	return r;

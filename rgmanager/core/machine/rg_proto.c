@@ -25,6 +25,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_PROBE] = 4,
 	[RG_M_RETRY] = 5,
 	[RG_M_SURVEY] = 5,
+	[RG_M_ELAPSED] = 7,
 	[RG_M_CLAIMS] = 7,
 };
 
@@ -41,6 +42,7 @@ static const struct {
 	{ 30, 33, 3 }, /* complete, who, reason, decisions */
 	{ 34, 34, 1 }, /* part of ALIVE */
 	{ 35, 36, 7 }, /* claims, force */
+	{ 50, 50, 7 }, /* stuck */
 };
 
 static bool reached(uint32_t version, uint32_t since)
@@ -96,6 +98,8 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 	rg_probes_view(rg);
 	rg_maintenance_trim(rg);
 	rg_decisions_trim(rg);
+	rg_pauses_trim(rg);
+	rg_stop_failures_trim(rg);
 	rg_claims_trim(rg);
 	if (!was || version <= was)
 		return;

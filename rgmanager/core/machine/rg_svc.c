@@ -70,6 +70,9 @@ void rg_svc_reset(struct rg_svc *s)
 	rg_svc_arm(s, false);
 	s->gone = s->noted = s->lenient = s->ran_complete = s->in_doubt = false;
 	s->n_start_failures = 0;
+	s->failures = s->fence_at = 0;
+	s->paused = s->fence_due = false;
+	s->local->timed_txn = 0;
 	s->search = s->search_wait.n = 0;
 	memset(&s->decision, 0, sizeof(s->decision));
 	s->why[0] = '\0';
@@ -226,6 +229,10 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	s->owner = owner;
 	rg_svc_arm(s, false);
 	s->lenient = false;
+	s->paused = s->fence_due = false;
+	s->fence_at = 0;
+	if (s->req_verb || state == RG_DISABLED)
+		s->failures = 0;
 	s->search = s->search_wait.n = 0;
 	count(rg, s, 1);
 	s->txn++;

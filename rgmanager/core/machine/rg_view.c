@@ -34,6 +34,7 @@ static void settled(struct rg *rg, struct rg_node *n, const char *to, const char
 	if (!n->present)
 		rg_event_node(rg, n->nodeid, false, true);
 	rg_note_node(rg, CLU_NOTICE, "rg.fenced", n->nodeid, "lost", to, why);
+	rg_stop_failures_end(rg, n->nodeid, true);
 }
 
 static void fenced(struct rg *rg, struct rg_node *n, const char *how)
@@ -52,6 +53,7 @@ void rg_came_back_stopped(struct rg *rg, struct rg_node *n, const Hawser__RgMess
 	rg_left_over(rg, n, m);
 	if (n->lost)
 		settled(rg, n, "ready", "its rgmanager came back and has stopped every service there");
+	rg_stop_failures_end(rg, n->nodeid, false);
 }
 
 /* By itself it deals with the members of its domain only, with any other node when it is asked. */
@@ -246,6 +248,7 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 		n->fenced_here = true;
 		break;
 	case CLU_LOST_ABSENT:
+		rg_stop_failures_end(rg, n->nodeid, true);
 		n->left_behind = false;
 		rg_left_over(rg, n, NULL);
 		break;

@@ -38,6 +38,7 @@ struct rg_op {
 	bool failed;
 	bool found; /* SEARCH; LOOK: a check has passed, or timed out */
 	uint64_t survey; /* LOOK: the survey that it belongs to; 0: none */
+	bool stuck; /* STOP: a resource that had been started did not stop */
 	bool recovering; /* CHECK: the program that runs is `recover` */
 	unsigned n_down; /* DELTA, SUBTREE: so many steps are stops */
 	char why[RG_WHY_MAX];
@@ -117,6 +118,8 @@ struct rg_local {
 	struct rg_heard_resources heard;
 	struct rg_window restarts;
 	struct rg_retry retry;
+	bool never_started; /* since its last start began here, a resource has failed to start, or to stop without a start */
+	uint64_t timed_txn, timer_ms; /* the transition that rg_recovery_report.c times, and when that time is over */
 	uint64_t failback_window; /* number of the window in which this node last asked for a failback */
 	uint64_t search_done, search_again_ms; /* the last search that this node has answered; when it answers again */
 	/* Texts that few services have are allocated: a node that joins makes all these records in one step. */

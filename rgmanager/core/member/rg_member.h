@@ -77,6 +77,8 @@ struct rg {
 	bool settle_due; /* a service has a `settle` */
 	bool lacks_due; /* a service's `lack` may not be what the group knows */
 	bool retries_due; /* a service's retry may be */
+	bool recoveries_due; /* a service may have `failures` or `fence_due` */
+	uint64_t recovery_ms; /* when rg_say_recoveries() has work; 0: never */
 	uint64_t look_again_ms; /* for agents that are missing here */
 	struct rg_stage_times failover[RG_NSTAGES];
 	char self_name[256];

@@ -5,29 +5,73 @@
 #include "clu_instances.h"
 #include "rg_rules_priv.h"
 
+/* The first name in its depend=; NULL: none. */
+static const struct rg_ref *dependencies(const struct rg_cluster *c, const struct rg_policy *p)
+{
+	return p && p->related ? rg_refs(c, &p->depend) : NULL;
+}
+
+static const struct rg_ref *hard_dependencies(const struct rg_cluster *c, const struct rg_policy *p)
+{
+	return p && p->related && !p->depend.soft ? rg_refs(c, &p->depend) : NULL;
+}
+
+const char *rg_missing_dependency(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	for (const struct rg_ref *ref = dependencies(c, s->policy); ref; ref = ref->next) {
+		const struct rg_svc *d = rg_svc_find(c, ref->name);
+
+		if (!ref->local && strchr(ref->name, ':') && !(d && d->state == RG_STARTED))
+			return ref->name;
+	}
+	return NULL;
+}
+
 bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	const struct rg_policy *p = s->policy;
-	const struct rg_svc *d = p && *p->depend ? rg_svc_find(c, p->depend) : NULL;
-
-	return !p || !*p->depend || p->depend_local || !strchr(p->depend, ':') || (d && d->state == RG_STARTED);
+	return !rg_missing_dependency(c, s);
 }
 
-enum rg_gain rg_gain_from_start(const struct rg_svc *s, const struct rg_svc *started)
+enum rg_gain rg_gain_from_start(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *started)
 {
-	const struct rg_policy *p = s->policy;
-
-	if (!p || !p->related || strcmp(p->depend, started->policy ? started->policy->service : started->name) != 0)
-		return RG_GAINS_NOTHING;
-	if (!p->depend_local)
-		return RG_GAINS_START;
-	return !p->node || p->node == started->owner ? RG_GAINS_NODE : RG_GAINS_NOTHING;
+	for (const struct rg_ref *ref = dependencies(c, s->policy); ref; ref = ref->next) {
+		if (strcmp(ref->name, started->policy ? started->policy->service : started->name) != 0)
+			continue;
+		if (!ref->local)
+			return RG_GAINS_START;
+		return !s->policy->node || s->policy->node == started->owner ? RG_GAINS_NODE : RG_GAINS_NOTHING;
+	}
+	return RG_GAINS_NOTHING;
 }
 
-static bool depends_on(const struct rg_svc *o, const struct rg_svc *instance)
+static bool depends_on(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *instance)
 {
-	return o->policy && o->policy->depend_local && !o->policy->depend_soft &&
-	       !strcmp(o->policy->depend, instance->policy->service);
+	for (const struct rg_ref *ref = hard_dependencies(c, o->policy); ref; ref = ref->next)
+		if (ref->local && !strcmp(ref->name, instance->policy->service))
+			return true;
+	return false;
+}
+
+/* A search that does not end has met a loop, and counts as a yes. */
+static bool any_leads_to(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other, unsigned *steps)
+{
+	const struct rg_ref *lists[] = { dependencies(c, s->policy),
+		rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL };
+
+	for (unsigned i = 0; i < sizeof(lists) / sizeof(lists[0]); i++)
+		for (const struct rg_ref *ref = lists[i]; ref; ref = ref->next) {
+			const struct rg_svc *next = rg_svc_for_name(c, ref->name);
+
+			if (clu_instances_akin(ref->name, other->name) || ++*steps > RG_MAX_SERVICES ||
+				(next && any_leads_to(c, next, other, steps)))
+				return true;
+		}
+	return false;
+}
+
+bool rg_relies_on(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
+{
+	return any_leads_to(c, s, other, &(unsigned){ 0 });
 }
 
 const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at)
@@ -35,17 +79,25 @@ const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_sv
 	while (*at < c->n_svcs) {
 		const struct rg_svc *o = c->svcs[(*at)++];
 
-		if (rg_state_active(o->state) && o->owner == s->policy->node && depends_on(o, s))
+		if (rg_state_active(o->state) && o->owner == s->policy->node && depends_on(c, o, s))
 			return o;
 	}
 	return NULL;
 }
 
-const struct rg_svc *rg_needed_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+const struct rg_svc *rg_next_needed_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at)
 {
-	const struct rg_policy *p = s->policy;
+	unsigned n = 0;
 
-	return p && p->related && p->depend_local && !p->depend_soft ? rg_svc_for_node(c, p->depend, nodeid) : NULL;
+	for (const struct rg_ref *ref = hard_dependencies(c, s->policy); ref; ref = ref->next) {
+		const struct rg_svc *o = ++n > *at && ref->local ? rg_svc_for_node(c, ref->name, nodeid) : NULL;
+
+		if (o) {
+			*at = n;
+			return o;
+		}
+	}
+	return NULL;
 }
 
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s)
@@ -59,15 +111,24 @@ const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struc
 	return found;
 }
 
+/* A hard depend= names the service in one of its forms. is_instance: it counts as one, whatever cluster.conf says now. */
+static bool names_instance(const struct rg_cluster *c, const struct rg_policy *p, const struct rg_svc *s, bool is_instance)
+{
+	for (const struct rg_ref *ref = hard_dependencies(c, p); ref; ref = ref->next)
+		if ((ref->local || is_instance) && clu_instances_akin(ref->name, s->name))
+			return true;
+	return false;
+}
+
 bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	const struct rg_node *owner = rg_has_instances(c) && !s->policy->depend_soft ? rg_node_find(c, s->owner) : NULL;
+	const struct rg_node *owner = rg_has_instances(c) && hard_dependencies(c, s->policy) ? rg_node_find(c, s->owner) : NULL;
 
-	for (unsigned i = 0; owner && owner->present && *s->policy->depend && i < c->n_svcs; i++) {
+	for (unsigned i = 0; owner && owner->present && i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
 		if (o->owner == s->owner && (o->state == RG_STOPPING || o->state == RG_RECOVERABLE) &&
-			(s->policy->depend_local || rg_instance_node(c, o)) && clu_instances_akin(o->name, s->policy->depend)) {
+			names_instance(c, s->policy, o, rg_instance_node(c, o))) {
 			clu_buf_printf(why, "it cannot run without %s, which is being stopped", o->name);
 			return true;
 		}
@@ -95,36 +156,61 @@ static bool stops_before_instance(const struct rg_cluster *c, const struct rg_sv
 
 	if (!p)
 		return is_instance && s->gone && !clu_instance_node(o->name) && !clu_instances_akin(o->name, s->name);
-	return !p->depend_soft && (p->depend_local || (is_instance && s->gone)) && clu_instances_akin(p->depend, s->name);
+	return names_instance(c, p, s, is_instance && s->gone);
 }
 
+/* Only the order of stops asks this, and all versions that have that order read lists. */
 const char *rg_need(const struct rg_svc *s, enum rg_need need)
 {
-	const struct rg_policy *p = s->policy;
+	const struct rg_relation *r;
+	const struct rg_ref *ref;
 
-	if (!p || !p->related)
+	if (!s->policy || !s->policy->related)
 		return "";
-	if (need == RG_NEED_WITH)
-		return p->with.soft ? "" : p->with.other;
-	return !p->depend_soft && strchr(p->depend, ':') ? p->depend : "";
+	r = need < RG_NEED_WITH ? &s->policy->depend : &s->policy->with;
+	ref = r->soft ? NULL : r->first;
+	for (unsigned n = need % CLU_MAX_RELATED; ref && n; n--)
+		ref = ref->next;
+	return ref && strchr(ref->name, ':') ? ref->name : "";
 }
 
-/* What it needs now, then what it needed before. "": nothing, or the same again. */
-static const char *nth_need(const struct rg_svc *s, unsigned n)
-{
-	const char *all[] = { rg_need(s, RG_NEED_DEPEND), rg_need(s, RG_NEED_WITH), s->needed[RG_NEED_DEPEND],
-		s->needed[RG_NEED_WITH] };
+struct needs {
+	const char *name[2 * RG_NNEEDS];
+	unsigned n;
+};
 
-	for (unsigned k = 0; k < n && *all[n]; k++)
-		if (!strcmp(all[k], all[n]))
-			return "";
-	return all[n];
+/* false: the list has ended. */
+static bool add_need(struct needs *all, const char *name)
+{
+	bool known = !*name;
+
+	for (unsigned i = 0; i < all->n && !known; i++)
+		known = !strcmp(all->name[i], name);
+	if (!known)
+		all->name[all->n++] = name;
+	return *name;
+}
+
+/* What it needs now, and what it needed before. */
+static void list_needs(const struct rg_svc *s, struct needs *ret)
+{
+	ret->n = 0;
+	for (unsigned first = 0; first < RG_NNEEDS; first += CLU_MAX_RELATED)
+		for (unsigned slot = first; slot < first + CLU_MAX_RELATED; slot++) {
+			bool now = add_need(ret, rg_need(s, slot)), before = add_need(ret, s->needed[slot]);
+
+			if (!now && !before)
+				break;
+		}
 }
 
 static bool needs(const struct rg_svc *s, const struct rg_svc *other)
 {
-	for (unsigned n = 0; n < 2 * RG_NNEEDS; n++)
-		if (*nth_need(s, n) && clu_instances_akin(nth_need(s, n), other->name))
+	struct needs all;
+
+	list_needs(s, &all);
+	for (unsigned i = 0; i < all.n; i++)
+		if (clu_instances_akin(all.name[i], other->name))
 			return true;
 	return false;
 }
@@ -132,11 +218,13 @@ static bool needs(const struct rg_svc *s, const struct rg_svc *other)
 /* Also through others. A search that does not end has met a loop, and counts as a yes. */
 static bool needs_at_all(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other, unsigned *steps)
 {
+	struct needs all;
+
 	if (needs(s, other) || ++*steps > RG_MAX_SERVICES)
 		return true;
-	for (unsigned n = 0; n < 2 * RG_NNEEDS; n++) {
-		const char *name = nth_need(s, n);
-		const struct rg_svc *next = *name ? rg_svc_find(c, name) : NULL, *now = *name ? rg_svc_for_name(c, name) : NULL;
+	list_needs(s, &all);
+	for (unsigned i = 0; i < all.n; i++) {
+		const struct rg_svc *next = rg_svc_find(c, all.name[i]), *now = rg_svc_for_name(c, all.name[i]);
 
 		if (next && rg_svc_is_over(next))
 			next = NULL;
@@ -154,7 +242,7 @@ static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, cons
 
 	if (!has_needs || !needs(o, s))
 		return false;
-	return (s->policy && depends_on(o, s)) || !needs_at_all(c, s, o, &steps);
+	return (s->policy && depends_on(c, o, s)) || !needs_at_all(c, s, o, &steps);
 }
 
 const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at)

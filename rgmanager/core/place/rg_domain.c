@@ -117,6 +117,8 @@ const char *rg_why_not_text(enum rg_why_not why)
 		[RG_ENOUGH] = "is not needed: other nodes have enough instances (instances=)",
 		[RG_NO_INSTANCE] = "has no started instance of the service that it depends on",
 		[RG_FORMER] = "waits for the stop of the service as it was defined before",
+		[RG_DISPLACES] = "has a service that would have to give way",
+		[RG_NO_FOLLOWER] = "cannot run a service that must run with it",
 	};
 
 	return text[why];
@@ -133,6 +135,8 @@ enum rg_bar rg_why_not_bar(enum rg_why_not why)
 		[RG_FORMER] = RG_BAR_SERVICES,
 		[RG_NO_AGENT] = RG_BAR_NODE,
 		[RG_UNHEALTHY] = RG_BAR_NODE,
+		[RG_DISPLACES] = RG_BAR_PREFERENCE,
+		[RG_NO_FOLLOWER] = RG_BAR_PREFERENCE,
 	};
 
 	return bar[why];

@@ -29,6 +29,8 @@ enum rg_why_not {
 	RG_ENOUGH,		/* other nodes run as many instances as are wanted, or are about to */
 	RG_NO_INSTANCE,		/* the instance that it depends on is not started there */
 	RG_FORMER,		/* it may still be active as it was defined before: single, or as instances */
+	RG_DISPLACES,		/* a service would have to give way there, and on another node none has to */
+	RG_NO_FOLLOWER,		/* a service that must run with it cannot run there, but on another node */
 	RG_NWHY
 };
 
@@ -39,7 +41,8 @@ struct rg_place {
 	unsigned active;	/* services that run or start there, without the one in question */
 	bool has_exclusive;
 	int affinity;		/* preferences that the node meets, less those that it breaks */
-	const char *other;	/* RG_NOT_WITH, RG_NOT_APART, RG_NO_INSTANCE, RG_FORMER: that service */
+	const char *other;	/* the service that the reason speaks of */
+	const char *displaced;	/* a service that has to give way before a start there; NULL: none */
 	enum rg_rating rating;
 };
 
@@ -84,6 +87,7 @@ const char *rg_why_not_text(enum rg_why_not why);
 enum rg_bar { RG_BAR_OTHER,
 	RG_BAR_SERVICES, /* what runs on the node, or does not */
 	RG_BAR_NODE, /* what the node itself has or reports */
+	RG_BAR_PREFERENCE, /* it can run there, if that node is asked for */
 };
 
 enum rg_bar rg_why_not_bar(enum rg_why_not why);	/* what kind of reason it is */

@@ -21,17 +21,22 @@ uint32_t rg_instance_node(const struct rg_cluster *c, const struct rg_svc *s)
 	return rg_has_instances(c) ? clu_instance_node(s->name) : 0;
 }
 
-/* Before the expansion: the service with instances= that s depends on; NULL: none. */
-static const struct rg_svc *needed_single(const struct rg_cluster *c, const struct rg_svc *s)
+/* Before the expansion: a service with instances= that s depends on, and that is not started on `except`; NULL: none. */
+static const struct rg_svc *needed_single(const struct rg_cluster *c, const struct rg_svc *s, uint32_t except)
 {
-	char name[2 * RG_NAME_MAX];
-	const struct rg_svc *needed;
-
-	if (rg_has_instances(c) || !c->rm->instanced || !s->policy || !*s->policy->depend)
+	if (rg_has_instances(c) || !c->rm->instanced || !s->policy)
 		return NULL;
-	snprintf(name, sizeof(name), "%s%s", strchr(s->policy->depend, ':') ? "" : "service:", s->policy->depend);
-	needed = rg_svc_find(c, name);
-	return needed && needed->policy && needed->policy->instances ? needed : NULL;
+	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next) {
+		char name[2 * RG_NAME_MAX];
+		const struct rg_svc *needed;
+
+		snprintf(name, sizeof(name), "%s%s", strchr(ref->name, ':') ? "" : "service:", ref->name);
+		needed = rg_svc_find(c, name);
+		if (needed && needed->policy && needed->policy->instances &&
+			(needed->state != RG_STARTED || needed->owner != except))
+			return needed;
+	}
+	return NULL;
 }
 
 /* The expansion stops a service that runs as a single one, so it waits while that one or a dependent is frozen. */
@@ -43,7 +48,7 @@ static bool may_expand(const struct rg_cluster *c)
 		const struct rg_svc *s = c->svcs[i];
 
 		if (s->flags & RG_FLAG_FROZEN && rg_state_active(s->state) && s->policy &&
-			(s->policy->instances || (!s->policy->depend_soft && needed_single(c, s))))
+			(s->policy->instances || (!s->policy->depend.soft && needed_single(c, s, 0))))
 			return false;
 	}
 	return true;
@@ -78,9 +83,9 @@ bool rg_form_waits(const struct rg_cluster *c, const struct rg_svc *s, struct cl
 /* The dependent would write to an empty mount point. */
 bool rg_start_is_unsafe(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *why)
 {
-	const struct rg_svc *needed = needed_single(c, s);
+	const struct rg_svc *needed = needed_single(c, s, nodeid);
 
-	if (!needed || (needed->state == RG_STARTED && needed->owner == nodeid))
+	if (!needed)
 		return false;
 	clu_buf_printf(why, "it needs %s on its own node, which ", needed->name);
 	if (needed->state == RG_STARTED)

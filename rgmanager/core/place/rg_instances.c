@@ -27,13 +27,26 @@ static bool is_started(const struct rg_svc *s)
 	return s && s->policy && s->state == RG_STARTED;
 }
 
+/* A service that s depends on, whose instance on that node is not started; NULL: none. or_starting: that is enough. */
+static const char *missing_instance(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, bool or_starting)
+{
+	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next) {
+		const struct rg_svc *o = ref->local ? rg_svc_for_node(c, ref->name, nodeid) : NULL;
+
+		if (ref->local && !is_started(o) && !(or_starting && o && o->state == RG_STARTING))
+			return ref->name;
+	}
+	return NULL;
+}
+
 /* All rules of this file but the number. A single service and instances of the same name are never active at once. */
 static void restrict_place(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *q)
 {
 	const struct rg_policy *p = s->policy;
+	const char *missing = q->why == RG_FITS ? missing_instance(c, s, q->nodeid, false) : NULL;
 
-	if (q->why == RG_FITS && p->depend_local && !is_started(rg_svc_for_node(c, p->depend, q->nodeid)))
-		rg_place_exclude(q, RG_NO_INSTANCE, p->depend);
+	if (missing)
+		rg_place_exclude(q, RG_NO_INSTANCE, missing);
 	for (unsigned i = 0; i < c->n_svcs && q->why == RG_FITS; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
@@ -91,12 +104,6 @@ static bool is_better(const struct merit *a, const struct merit *b)
 	return a->affinity != b->affinity ? a->affinity > b->affinity : a->nodeid < b->nodeid;
 }
 
-static bool wants_to_start(const struct rg_svc *s)
-{
-	return (s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed)) && !(s->flags & RG_FLAG_FROZEN) &&
-	       !s->decision.disabled.on && !s->decision.frozen.on;
-}
-
 /* Other instances that may be active. */
 static unsigned count_active(const struct rg_cluster *c, const struct rg_svc *s)
 {
@@ -120,7 +127,7 @@ static bool has_turn(const struct rg_cluster *c, const struct rg_svc *s)
 		return true;
 	mine = merit_of(c, s);
 	for (unsigned i = 0; i < c->n_svcs; i++)
-		if (c->svcs[i] != s && is_sibling(s, c->svcs[i]) && wants_to_start(c->svcs[i])) {
+		if (c->svcs[i] != s && is_sibling(s, c->svcs[i]) && rg_wants_to_start(c->svcs[i])) {
 			struct merit other = merit_of(c, c->svcs[i]);
 
 			before += other.fits && is_better(&other, &mine);
@@ -192,7 +199,7 @@ static bool has_healthy_spare(const struct rg_cluster *c, const struct rg_svc *s
 		/* One at a time: the spares are counted again when that one has arrived. */
 		if (rg_state_active(o->state) && o->state != RG_STARTED)
 			return false;
-		if (wants_to_start(o) && !o->init_wait.n && !rg_start_failure_at(o, o->policy->node)) {
+		if (rg_wants_to_start(o) && !o->init_wait.n && !rg_start_failure_at(o, o->policy->node)) {
 			struct merit m = merit_of(c, o);
 
 			spares += m.fits && rg_health_is_steady(rg_node_find(c, m.nodeid), true);
@@ -234,9 +241,10 @@ static bool leaves_its_node(const struct rg_cluster *c, const struct rg_svc *s, 
 bool rg_instances_stop(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
 	const struct rg_policy *p = s->policy;
+	const char *missing = p->depend.soft ? NULL : missing_instance(c, s, s->owner, false);
 
-	if (p->depend_local && !p->depend_soft && !is_started(rg_svc_for_node(c, p->depend, s->owner))) {
-		clu_buf_printf(why, "it depends on %s, whose instance on %s is not started", p->depend,
+	if (missing) {
+		clu_buf_printf(why, "it depends on %s, whose instance on %s is not started", missing,
 			rg_cluster_node_name(c, s->owner));
 		return true;
 	}
@@ -246,18 +254,18 @@ bool rg_instances_stop(const struct rg_cluster *c, const struct rg_svc *s, struc
 const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	struct rg_place places[RG_MAX_NODES];
-	const struct rg_svc *best;
+	const char *missing;
+	uint32_t best;
 	unsigned n;
 
-	if (!s->policy || !s->policy->depend_local || s->policy->node || s->target)
+	if (!s->policy || !s->policy->depend.first || !rg_has_instances(c) || s->policy->node || s->target)
 		return NULL;
 	n = rg_fill_places(c, s, places);
-	for (unsigned i = 0; i < n; i++) {
-		const struct rg_svc *o = rg_svc_for_node(c, s->policy->depend, places[i].nodeid);
-
-		if (places[i].why == RG_NO_INSTANCE && o && o->state == RG_STARTING && !rg_is_unhealthy(&c->nodes[i]))
+	for (unsigned i = 0; i < n; i++)
+		if (places[i].why == RG_NO_INSTANCE && !missing_instance(c, s, places[i].nodeid, true) &&
+			!rg_is_unhealthy(&c->nodes[i]))
 			places[i].why = RG_FITS;
-	}
-	best = rg_svc_for_node(c, s->policy->depend, rg_place(c->rm, s->policy, places, n));
-	return best && best->state == RG_STARTING ? best : NULL;
+	best = rg_place(c->rm, s->policy, places, n);
+	missing = best ? missing_instance(c, s, best, false) : NULL;
+	return missing ? rg_svc_for_node(c, missing, best) : NULL;
 }

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+#include <string.h>
+
 #include "rg_rules_priv.h"
 
 bool rg_other_may_be_complete(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
@@ -47,6 +49,75 @@ void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other
 	q->other = other;
 }
 
+bool rg_place_avoid(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, enum rg_why_not why,
+	const char *const *other)
+{
+	struct rg_place judged[RG_MAX_NODES];
+	bool any_left = false;
+
+	memcpy(judged, places, c->n_nodes * sizeof(*places));
+	(void)rg_place(c->rm, s->policy, judged, c->n_nodes);
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		any_left = any_left || (judged[i].why == RG_FITS && !other[i]);
+	for (unsigned i = 0; i < c->n_nodes && any_left; i++)
+		if (judged[i].why == RG_FITS && other[i])
+			rg_place_exclude(&places[i], why, other[i]);
+	return any_left;
+}
+
+static bool is_held_by_operator(const struct rg_svc *s)
+{
+	return s->flags & RG_FLAG_FROZEN || s->decision.disabled.on || s->decision.frozen.on;
+}
+
+bool rg_wants_to_start(const struct rg_svc *s)
+{
+	return (s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed)) && !is_held_by_operator(s);
+}
+
+bool rg_is_wanted(const struct rg_svc *s)
+{
+	if (!s->policy || is_held_by_operator(s) || s->state == RG_DISABLED || s->state == RG_FAILED)
+		return false;
+	if (s->state == RG_STOPPED)
+		return s->armed && (s->policy->autostart || s->transition_us || s->req_verb);
+	return s->state == RG_STARTED || s->state == RG_STARTING || (s->want != RG_W_STOPPED && s->want != RG_W_DISABLED);
+}
+
+bool rg_names(const struct rg_cluster *c, const struct rg_relation *r, const struct rg_svc *other)
+{
+	for (const struct rg_ref *ref = r->first ? rg_refs(c, r) : NULL; ref; ref = ref->next)
+		if (!strcmp(ref->name, other->policy ? other->policy->service : other->name))
+			return true;
+	return false;
+}
+
+bool rg_could_run(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_node *n = rg_node_find(c, nodeid);
+	enum rg_why_not why = n ? rg_node_excluded(c, s, n) : RG_NOT_MEMBER;
+	struct rg_place q = { .nodeid = nodeid };
+
+	if ((why != RG_FITS && why != RG_TRIED) || rg_domain_forbids(c->rm, s->policy, nodeid))
+		return false;
+	rg_keep_apart(c, s, &q, 1);
+	return q.why == RG_FITS;
+}
+
+/* A service keeps its node through the pause before a restart. */
+static void count_paused(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
+{
+	for (unsigned i = 0; i < c->n_svcs && s->policy && c->rm->exclusive; i++) {
+		const struct rg_svc *o = c->svcs[i];
+		const struct rg_node *n = o->paused && o != s && rg_is_paused(c, o) ? rg_node_find(c, o->target) : NULL;
+
+		if (!n || !o->policy || o->policy->node)
+			continue;
+		places[n - c->nodes].active++;
+		places[n - c->nodes].has_exclusive |= o->policy->exclusive != 0;
+	}
+}
+
 /* The first rule that keeps the service from the node, whatever else runs there. */
 enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n)
 {
@@ -77,9 +148,12 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 		q->active = n->active - (active && s->owner == n->nodeid);
 		q->has_exclusive = n->exclusive > (active && exclusive && s->owner == n->nodeid);
 	}
+	count_paused(c, s, places);
 	rg_colocate(c, s, places, c->n_nodes);
 	rg_place_instances(c, s, places);
 	rg_avoid_unhealthy(c, s, places);
+	rg_avoid_displacing(c, s, places);
+	rg_keep_followers(c, s, places);
 	return c->n_nodes;
 }
 
@@ -91,6 +165,10 @@ void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct c
 		clu_buf_printf(ret, "does not run %s (with=)", q->other);
 	else if (q->why == RG_NOT_APART)
 		clu_buf_printf(ret, "has %s (apart=)", q->other);
+	else if (q->why == RG_DISPLACES)
+		clu_buf_printf(ret, "has %s, which would have to give way (apart=)", q->other);
+	else if (q->why == RG_NO_FOLLOWER)
+		clu_buf_printf(ret, "cannot run %s, which must run with it (with=)", q->other);
 	else if (q->why == RG_NO_INSTANCE)
 		clu_buf_printf(ret, "has no started instance of %s (depend=)", q->other);
 	else if (q->why == RG_FORMER)
@@ -160,6 +238,17 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 	return RG_ILLEGAL;
 }
 
+/* What placement only prefers yields to a node that an operator names, and to a restart in place. */
+bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	bool insists = (s->req_verb && s->req_asked == s->target) || s->want == RG_W_RESTART;
+	enum rg_why_not fit;
+
+	if (!s->target || rg_rate(c, s, s->target, &fit) == RG_ILLEGAL)
+		return false;
+	return fit == RG_FITS || (insists && rg_why_not_bar(fit) == RG_BAR_PREFERENCE);
+}
+
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not)
 {
 	const struct rg_svc *user;
@@ -185,7 +274,7 @@ bool rg_start_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t
 		clu_buf_printf(what, "%s to be started, whose node is its best place", awaited->name);
 	if (claim && what)
 		rg_claim_text(c, claim, what);
-	return first || awaited || claim;
+	return first || awaited || claim || rg_apart_waits(c, s, nodeid, what);
 }
 
 bool rg_belongs_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
@@ -206,7 +295,7 @@ bool rg_relation_stops(const struct rg_cluster *c, const struct rg_svc *s, struc
 {
 	if (rg_is_left_alone(s))
 		return rg_loses_instance(c, s, why);
-	if (s->policy->depend_soft || rg_depend_met(c, s))
+	if (s->policy->depend.soft || rg_depend_met(c, s))
 		return rg_colocation_stops(c, s, why) || rg_instances_stop(c, s, why);
 	clu_buf_str(why, "dependency missing");
 	return true;
@@ -226,7 +315,7 @@ bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
 	if (!rg_has(c, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(c->rm, s->policy, s->owner))
-		return rg_colocation_evicts(c, s, why) || rg_health_evicts(c, s, why);
+		return rg_apart_evicts(c, s, why) || rg_health_evicts(c, s, why);
 	clu_buf_printf(why, "its restricted failover domain %s does not have %s", s->policy->domain, rg_cluster_node_name(c, s->owner));
 	return true;
 }

@@ -18,6 +18,12 @@ unsigned rg_places(const struct rg_cluster *c, const struct rg_svc *s, struct rg
 unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not *why);
 bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s);
+const char *rg_missing_dependency(const struct rg_cluster *c, const struct rg_svc *s); /* the first one; NULL: none */
+bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s); /* its next start goes to s->target */
+/* The services that have to leave the node before s starts there. It begins with *at = 0, and ends with NULL. */
+struct rg_svc *rg_next_in_the_way(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at);
+/* Why no other node would run the service if this one were fenced; NULL: one would. */
+const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 /* Its node is drained, and no other one can run it (why_not). */
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not);
 
@@ -41,6 +47,8 @@ static inline bool rg_must_stop(const struct rg_cluster *c, const struct rg_svc 
 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why); /* once another node fits */
 bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t better, struct clu_buf *why); /* by nofailback */
+/* A service that must run with it can do so on that node, and not on its owner. */
+bool rg_helps_follower(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *why);
 /* The best node that fits and that its failover domain prefers to its owner, in spite of nofailback; 0: none. why may be NULL. */
 uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
@@ -78,13 +86,14 @@ enum rg_gain { RG_GAINS_NOTHING,
 	RG_GAINS_NODE, /* also, the other one's node has become a place for it */
 };
 
-enum rg_gain rg_gain_from_start(const struct rg_svc *s, const struct rg_svc *started);
+enum rg_gain rg_gain_from_start(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *started);
 /* A frozen service that cannot run without s, directly or through others; NULL: none. */
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s);
 /* A service that needs s, and may be active beside it because its stop has failed; NULL: none. */
 const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struct rg_svc *s);
-const struct rg_svc *rg_needed_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* NULL: none */
-const char *rg_need(const struct rg_svc *s, enum rg_need need); /* the service that it cannot run without; "": none */
+/* What it needs on its own node. These needs form no loop. */
+const struct rg_svc *rg_next_needed_on(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at);
+const char *rg_need(const struct rg_svc *s, enum rg_need need); /* a service that it cannot run without; "": none */
 /* Does the stop of s on its owner wait for o, one of the following, on another node? */
 bool rg_stops_first_elsewhere(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s);
 /* The services that a node must have stopped before it stops s. */

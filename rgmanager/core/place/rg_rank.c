@@ -16,8 +16,9 @@ static unsigned rank_of(const struct rg_svc *s)
 static bool is_needed(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	for (unsigned i = 0; i < c->rm->n_policies; i++)
-		if (!strcmp(c->rm->policies[i].depend, s->name))
-			return true;
+		for (const struct rg_ref *ref = rg_refs(c, &c->rm->policies[i].depend); ref; ref = ref->next)
+			if (!strcmp(ref->name, s->name))
+				return true;
 	return false;
 }
 

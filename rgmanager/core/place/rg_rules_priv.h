@@ -8,14 +8,32 @@
 /* rg_place.c */
 void rg_place_exclude(struct rg_place *q, enum rg_why_not why, const char *other); /* the first reason stays */
 enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_node *n);
+/* Gives the reason to the nodes for which `other` names a service, unless no node would be left. true: one is left. */
+bool rg_place_avoid(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, enum rg_why_not why,
+	const char *const *other);
+bool rg_wants_to_start(const struct rg_svc *s); /* as soon as it has a place */
+bool rg_is_wanted(const struct rg_svc *s); /* it runs, or will run again by itself */
+bool rg_names(const struct rg_cluster *c, const struct rg_relation *r, const struct rg_svc *other);
+/* The node could run it, if it ran what the service needs. */
+bool rg_could_run(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
-/* rg_colocate.c: with= and apart= */
+/* rg_apart.c */
+void rg_keep_apart(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
+void rg_avoid_displacing(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+bool rg_apart_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+/* The start of s on that node waits for a service to give way, or for one with a better priority that is on its way there. */
+bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what);
+
+/* rg_colocate.c */
+bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s); /* with= and apart= may concern it */
+void rg_keep_followers(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
 bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s);
-bool rg_colocation_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
 /* rg_depend.c */
+/* Does the start of s need other, directly or through others? */
+bool rg_relies_on(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other);
 /* The active services that need the instance s on its node. */
 const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 /* The instance that the service runs on is being stopped. That stops even a frozen service. */

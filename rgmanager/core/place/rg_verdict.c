@@ -13,6 +13,8 @@ static void say_fits(const struct rg_cluster *c, const struct rg_svc *s, const s
 	if (!s->owner || (!rg_better_explain(c->rm, p, s->owner, q->nodeid, ret) &&
 				 !rg_better_explain(c->rm, p, q->nodeid, s->owner, ret)))
 		clu_buf_printf(ret, "%u other services run there", q->active);
+	if (q->displaced)
+		clu_buf_printf(ret, "; %s would give way (apart=)", q->displaced);
 	if (q->affinity)
 		clu_buf_printf(ret, "; a soft with= or apart= speaks %s it", q->affinity > 0 ? "for" : "against");
 }
@@ -25,7 +27,7 @@ static struct rg_verdict judge(const struct rg_cluster *c, const struct rg_svc *
 
 	for (unsigned i = rg_places(c, s, places); i--;)
 		q = places[i].nodeid == nodeid ? &places[i] : q;
-	v.fits = q && q->why == RG_FITS;
+	v.fits = q && (q->why == RG_FITS || rg_why_not_bar(q->why) == RG_BAR_PREFERENCE);
 	if (v.runs)
 		clu_buf_printf(why, "%s there: %s", rg_state_name(s->state), s->why);
 	else if (!q)

@@ -27,6 +27,10 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 	dump_ids(b, "found_at", &s->found_at);
 	dump_ids(b, "late", &s->late);
 	dump_ids(b, "search_wait", &s->search_wait);
+	if (s->failures)
+		clu_buf_printf(b, " failures=%u paused=%d", s->failures, s->paused);
+	if (s->fence_at)
+		clu_buf_printf(b, " fence_at=%u fence_due=%d", s->fence_at, s->fence_due);
 	if (s->decision.stamp)
 		clu_buf_printf(b, " decision=%" PRIu64 "%s%s", s->decision.stamp, s->decision.disabled.on ? ",disabled" : "",
 			s->decision.frozen.on ? ",frozen" : "");
@@ -158,6 +162,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 	o->state = rg_lacked_everywhere(&rg->cluster, s) && !s->lost_at.n ? RG_FAILED : s->state;
 	o->cannot_start = o->state != s->state;
 	o->removed = s->gone;
+	o->failures_in_a_row = rg_pause_ms(s) ? s->failures : 0;
 	o->owner = s->owner;
 	o->last_owner = s->last_owner;
 	o->restarts = s->restarts;

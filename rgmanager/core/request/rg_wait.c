@@ -29,6 +29,21 @@ static const Hawser__FencedVictim *victim(const struct rg *rg, uint32_t nodeid)
 	return NULL;
 }
 
+static void waits_for_victim(struct rg *rg, uint32_t nodeid, struct clu_buf *wait, struct clu_buf *remedy)
+{
+	const Hawser__FencedVictim *v = victim(rg, nodeid);
+
+	clu_buf_printf(wait, "%s%s to be fenced", wait->len ? "; " : "", rg_node_name(rg, nodeid));
+	if (v && *v->why)
+		clu_buf_printf(wait, ": %s", v->why);
+	if (remedy->len)
+		return;
+	if (v && *v->remedy)
+		clu_buf_str(remedy, v->remedy);
+	else
+		clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, nodeid));
+}
+
 static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_buf *remedy)
 {
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
@@ -43,15 +58,7 @@ static void waits_for_fencing(struct rg *rg, struct clu_buf *wait, struct clu_bu
 				rg_node_name(rg, n->nodeid));
 			continue;
 		}
-		clu_buf_printf(wait, "%s%s to be fenced", wait->len ? "; " : "", rg_node_name(rg, n->nodeid));
-		if (v && *v->why)
-			clu_buf_printf(wait, ": %s", v->why);
-		if (remedy->len)
-			continue;
-		if (v && *v->remedy)
-			clu_buf_str(remedy, v->remedy);
-		else
-			clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, n->nodeid));
+		waits_for_victim(rg, n->nodeid, wait, remedy);
 	}
 }
 
@@ -135,6 +142,10 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		waits_for_word(rg, s, wait, remedy);
 		return true;
 	}
+	if (s->fence_at && (rg_is_to_be_fenced(&rg->cluster, s->fence_at) || victim(rg, s->fence_at))) {
+		waits_for_victim(rg, s->fence_at, wait, remedy);
+		return true;
+	}
 	if (s->state == RG_FAILED) {
 		clu_buf_printf(wait, "an operator: %s", s->why);
 		remedy_of_failed(rg, s, remedy);
@@ -203,7 +214,11 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_str(wait, "it to be unfrozen");
 		clu_buf_printf(remedy, "clusvcadm -U %s", s->name);
 	} else if (!rg_depend_met(&rg->cluster, s)) {
-		clu_buf_printf(wait, "%s to be started", s->policy->depend);
+		clu_buf_printf(wait, "%s to be started", rg_missing_dependency(&rg->cluster, s));
+	} else if (rg_is_paused(&rg->cluster, s)) {
+		clu_buf_printf(wait, "the end of a pause of %u s, since it has failed %u times in a row", rg_pause_ms(s) / 1000,
+			s->failures);
+		clu_buf_printf(remedy, "clusvcadm -e %s", s->name);
 	} else if (s->init_wait.n) {
 		clu_buf_printf(wait, "%s to stop it once", rg_node_name(rg, s->init_wait.id[0]));
 	} else {

@@ -13,6 +13,25 @@ bool rg_has(const struct rg_cluster *c, enum rg_feature f)
 	return rg_feature_since(f) && c->group_version >= rg_feature_since(f);
 }
 
+const struct rg_ref *rg_refs(const struct rg_cluster *c, const struct rg_relation *r)
+{
+	return r->unsplit && !rg_has(c, RG_F_LISTS) ? r->unsplit : r->first;
+}
+
+/* An operator's command ends the pause, and so does the end of the node that it waits on. */
+bool rg_is_paused(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return s->paused && !s->req_verb && (!s->target || rg_takes_part(rg_node_find(c, s->target)));
+}
+
+bool rg_is_to_be_fenced(const struct rg_cluster *c, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (c->svcs[i]->fence_due && c->svcs[i]->fence_at == nodeid)
+			return true;
+	return false;
+}
+
 const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid)
 {
 	const char *name = nodeid && c->rm ? clu_conf_node_name(c->rm->conf, nodeid) : NULL;

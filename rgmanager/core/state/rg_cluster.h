@@ -102,9 +102,10 @@ struct rg_claims {
 	unsigned n;
 };
 
+/* Slots for the names in a hard depend= and a hard with=. Each list is filled from its first slot on. */
 enum rg_need { RG_NEED_DEPEND,
-	RG_NEED_WITH,
-	RG_NNEEDS };
+	RG_NEED_WITH = CLU_MAX_RELATED,
+	RG_NNEEDS = 2 * CLU_MAX_RELATED };
 
 struct rg_decided {
 	bool on;
@@ -146,6 +147,10 @@ struct rg_svc {
 	struct rg_lack *lacks; /* nodes that cannot run it */
 	unsigned n_lacks;
 	bool ran_complete; /* it has run with all its resources, and never starts with fewer */
+	uint32_t failures; /* checks that have failed with no stable run in between (rg_pause.c) */
+	bool paused; /* RECOVERING: its start waits for the end of a pause */
+	uint32_t fence_at; /* FAILED: it is recovered when this node is fenced (rg_stop_failure.c); 0: by no fencing */
+	bool fence_due; /* ... and fenced is asked to do that */
 	/* seldom read */
 	struct rg_lack *start_failures; /* by node */
 	unsigned n_start_failures;
@@ -184,6 +189,10 @@ struct rg_cluster {
 };
 
 bool rg_has(const struct rg_cluster *c, enum rg_feature f); /* do all members have this rule? */
+/* The first name of the attribute, as all members read it; NULL: it has none. */
+const struct rg_ref *rg_refs(const struct rg_cluster *c, const struct rg_relation *r);
+bool rg_is_paused(const struct rg_cluster *c, const struct rg_svc *s); /* before its restart */
+bool rg_is_to_be_fenced(const struct rg_cluster *c, uint32_t nodeid); /* for a stop that has failed there */
 const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid);
 struct rg_node *rg_node_find(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_takes_part(const struct rg_node *n); /* services may run there */

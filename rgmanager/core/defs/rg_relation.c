@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Reads depend=, with= and apart= of a service. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "rg_rm.h"
+
+static const char *missing_type(const char *name, size_t len)
+{
+	return memchr(name, ':', len) ? "" : "service:";
+}
+
+/* NULL: out of memory. */
+static struct rg_ref *ref_new(struct rg_rm *rm, const char *type, const char *name, size_t len)
+{
+	struct rg_ref *ref = calloc(1, sizeof(*ref));
+
+	if (!ref)
+		return NULL;
+	snprintf(ref->name, sizeof(ref->name), "%s%.*s", type, (int)len, name);
+	ref->next_of_rm = rm->refs;
+	rm->refs = ref;
+	return ref;
+}
+
+static bool is_a_name(const struct rg_rm *rm, const char *value)
+{
+	char name[2 * RG_NAME_MAX];
+
+	snprintf(name, sizeof(name), "%s%s", missing_type(value, strlen(value)), value);
+	return rg_rm_policy(rm, name);
+}
+
+static int split(struct rg_rm *rm, const char *list, struct rg_ref **ret)
+{
+	for (size_t len; (len = clu_related_next(&list)); list += len) {
+		*ret = ref_new(rm, missing_type(list, len), list, len);
+		if (!*ret)
+			return -ENOMEM;
+		ret = &(*ret)->next;
+	}
+	return 0;
+}
+
+static int read_relation(struct rg_rm *rm, const struct clu_node *x, const char *attr, struct rg_relation *ret,
+	struct clu_buf *findings)
+{
+	const char *value = clu_node_attr(x, attr);
+	unsigned count;
+
+	if (!value || !*value)
+		return 0;
+	/* COMPAT: a single depend= gets no type. */
+	ret->first = ref_new(rm, strcmp(attr, "depend") ? missing_type(value, strlen(value)) : "", value, strlen(value));
+	if (!ret->first)
+		return -ENOMEM;
+	count = is_a_name(rm, value) ? 0 : clu_related_count(value);
+	if (count > CLU_MAX_RELATED)
+		clu_buf_printf(findings, "%s:%d: %s= names more than %d services, and is read as one name: shorten the list\n",
+			clu_node_file(x), clu_node_line(x), attr, CLU_MAX_RELATED);
+	if (!count || count > CLU_MAX_RELATED)
+		return 0;
+	ret->unsplit = ret->first;
+	return split(rm, value, &ret->first);
+}
+
+static bool is_soft(const char *mode)
+{
+	return mode && !strcmp(mode, "soft");
+}
+
+static void mark_others(struct rg_rm *rm, const struct rg_relation *r, bool follows)
+{
+	for (const struct rg_ref *ref = r->soft ? NULL : r->first; ref; ref = ref->next) {
+		const struct rg_policy *found = rg_rm_policy(rm, ref->name);
+		struct rg_policy *other = found ? &rm->policies[found - rm->policies] : NULL;
+
+		if (other && follows)
+			other->followed = true;
+		else if (other)
+			other->avoided = true;
+	}
+}
+
+int rg_relations_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node *x, struct clu_buf *findings)
+{
+	if (read_relation(rm, x, "depend", &p->depend, findings) < 0 || read_relation(rm, x, "with", &p->with, findings) < 0 ||
+		read_relation(rm, x, "apart", &p->apart, findings) < 0)
+		return -ENOMEM;
+	p->depend.soft = is_soft(clu_node_attr(x, "depend_mode"));
+	p->with.soft = is_soft(clu_node_attr(x, "with_mode"));
+	p->apart.soft = is_soft(clu_node_attr(x, "apart_mode"));
+	p->related = p->depend.first || p->with.first || p->apart.first || p->instances;
+	rm->colocated = rm->colocated || p->with.first || p->apart.first;
+	mark_others(rm, &p->with, true);
+	mark_others(rm, &p->apart, false);
+	return 0;
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * on_stop_failure="fence". The service is failed as after any failed stop, and another member asks fenced for the node
+ * (rg_recovery_report.c). Only the confirmed fencing recovers the service. A fencing that was ruled out once stays so, since an
+ * operator may be at work on that node.
+ */
+#include "rg_machine_priv.h"
+
+static bool was_to_start_again(const struct rg_svc *s)
+{
+	return s->policy && !s->decision.disabled.on && !(s->flags & RG_FLAG_FROZEN) &&
+	       (s->want == RG_W_RESTART || s->want == RG_W_RELOCATE || s->want == RG_W_RECOVER || s->want == RG_W_LATER);
+}
+
+static bool runs_frozen_service(const struct rg_cluster *c, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		if (rg_is_left_alone(c->svcs[i]) && c->svcs[i]->owner == nodeid)
+			return true;
+	return false;
+}
+
+/* NULL: the node is to be fenced. */
+static const char *why_not_fenced(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	if (!rg_has(c, RG_F_STOP_FAILURE_FENCES))
+		return "a member runs an earlier version";
+	if (c->maintenance || rg_maintenance_asked(c))
+		return "the cluster is in maintenance mode";
+	if (!was_to_start_again(s) || !s->policy->stop_failure_fences)
+		return "the service was to stay stopped";
+	if (!c->quorate || c->locked || rg_switched_off(c))
+		return "no service may start now";
+	if (s->left_at.n != 1)
+		return "it may be active on another node too";
+	if (!rg_rm_has_fencing(c->rm, nodeid))
+		return "the node has no fence device";
+	if (runs_frozen_service(c, nodeid))
+		return "a frozen service runs there";
+	return rg_why_no_standby(c, s, nodeid);
+}
+
+static void note(struct rg *rg, const struct rg_svc *s, uint32_t nodeid, const char *to, const char *why)
+{
+	clu_out_note(rg->out, CLU_WARNING, "rg.stop_failure", s->name, "", to, why, "node=%s", rg_node_name(rg, nodeid));
+}
+
+void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, bool stuck)
+{
+	const char *why_not;
+
+	/* The fencing that another service has asked for ends this one too. */
+	if (rg_is_to_be_fenced(&rg->cluster, nodeid) && was_to_start_again(s) && s->left_at.n == 1)
+		s->fence_at = nodeid;
+	if (s->fence_at || !s->policy || !s->policy->stop_failure_fences)
+		return;
+	why_not = why_not_fenced(&rg->cluster, s, nodeid);
+	if (!why_not && !stuck)
+		why_not = "no resource that had started well has failed to stop";
+	if (why_not) {
+		note(rg, s, nodeid, "not fenced", why_not);
+		return;
+	}
+	s->fence_at = nodeid;
+	s->fence_due = rg->recoveries_due = true;
+	note(rg, s, nodeid, "fencing", "its stop has failed, and cluster.conf says on_stop_failure=\"fence\"");
+}
+
+/* fenced may have been asked already, so fence_at stays. */
+void rg_stop_failure_review(struct rg *rg, struct rg_svc *s)
+{
+	const char *why_not = why_not_fenced(&rg->cluster, s, s->fence_at);
+
+	if (!why_not)
+		return;
+	s->fence_due = false;
+	note(rg, s, s->fence_at, "not asked for again", why_not);
+}
+
+void rg_stop_failures_end(struct rg *rg, uint32_t nodeid, bool recover)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->fence_at != nodeid)
+			continue;
+		s->fence_at = 0;
+		s->fence_due = false;
+		if (!recover || s->gone)
+			continue;
+		rg_route_begin(s, RG_W_RECOVER);
+		rg_svc_apply(rg, s, RG_E_RESET, 0, "it had failed to stop on %s, where it is known to be down now",
+			rg_node_name(rg, nodeid));
+		rg_svc_arm(s, true);
+	}
+}
+
+void rg_stop_failures_trim(struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_STOP_FAILURE_FENCES); i++) {
+		rg->cluster.svcs[i]->fence_at = 0;
+		rg->cluster.svcs[i]->fence_due = false;
+	}
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Would another node run a service if the node where it has failed to stop were fenced? */
+#include "rg_rules_priv.h"
+
+static bool has_room(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < c->n_svcs && c->rm->exclusive && !s->policy->node; i++) {
+		const struct rg_svc *o = c->svcs[i];
+
+		if (rg_state_active(o->state) && o->owner == nodeid && o->policy && !o->policy->node &&
+			(o->policy->exclusive || s->policy->exclusive))
+			return false;
+	}
+	return true;
+}
+
+static bool will_run(const struct rg_svc *s)
+{
+	return s && s->policy && (s->state == RG_STARTED || s->fence_at || rg_is_wanted(s));
+}
+
+static bool has_its_needs(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next)
+		if (strchr(ref->name, ':') && !will_run(rg_svc_for_node(c, ref->name, nodeid)))
+			return false;
+	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL; ref; ref = ref->next) {
+		const struct rg_svc *leader = rg_svc_for_node(c, ref->name, nodeid);
+
+		if (!will_run(leader) || !rg_could_run(c, leader, nodeid))
+			return false;
+	}
+	return true;
+}
+
+/* A spare takes over from an instance that has failed. One that a rule has stopped leaves no gap. */
+static bool is_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_svc *heir = rg_svc_for_node(c, s->policy->service, nodeid);
+
+	if (!heir || !heir->policy || (heir != s && (s->want == RG_W_LATER || !rg_wants_to_start(heir))))
+		return false;
+	if (rg_ids_has(&heir->tried, nodeid) && rg_start_failure_at(heir, nodeid))
+		return false;
+	return rg_could_run(c, heir, nodeid) && has_room(c, heir, nodeid) && has_its_needs(c, heir, nodeid);
+}
+
+const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	struct rg_ids others = { 0 };
+	bool any = false;
+
+	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++) {
+		if (n->nodeid == nodeid || !n->present || n->leaving || n->lost || rg_is_to_be_fenced(c, n->nodeid))
+			continue;
+		rg_ids_add(&others, n->nodeid);
+		any = any || is_standby(c, s, n->nodeid);
+	}
+	if (!any)
+		return "no other node could take over";
+	return rg_rm_has_quorum(c->rm, others.id, others.n) ? NULL : "the other nodes would lose quorum";
+}

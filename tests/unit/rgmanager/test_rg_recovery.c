@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Pauses between restarts, and on_stop_failure="fence". */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_world.h"
+
+#define DB "service:db"
+#define CHECKED "<script name='web' file='/w'><action name='status' interval='1'/></script>"
+#define WITH(attrs, others) HEAD("1") DOMAINS "<service name='web' domain='d' " attrs ">" CHECKED "</service>" others TAIL
+#define FENCES "on_stop_failure='fence'"
+#define NODE(n) "<clusternode name='n" n "' nodeid='" n "'><fence><method name='a'><device name='x'/></method></fence></clusternode>"
+#define TWO(version, rm) "<cluster name='alpha' config_version='" version "'><cman two_node='1' expected_votes='1'/><clusternodes>" NODE("1") NODE("2") "</clusternodes>" rm TAIL
+#define SVC(name, attrs) "<service name='" name "' " attrs "><script name='" name "' file='/" name "'/></service>"
+
+static struct world *running(const char *conf, unsigned nodes, uint32_t proto)
+{
+	struct world *w = w_new(conf);
+
+	w->proto = proto;
+	w_boot_all(w, nodes);
+	return w;
+}
+
+static unsigned starts(const struct world *w)
+{
+	unsigned n = 0;
+
+	for (const char *at = clu_buf_text(&w->log); (at = strstr(at, " start script:web")); at++)
+		n++;
+	return n;
+}
+
+static struct world *crashing(const char *conf, unsigned nodes, uint32_t proto)
+{
+	struct world *w = running(conf, nodes, proto);
+
+	w_fail(w, "1 status script:web");
+	w_log_reset(w);
+	return w;
+}
+
+static void pauses_double_up_to_half_a_minute(void **state)
+{
+	static const unsigned pauses[] = { 0, 1, 2, 4, 8, 16, 30, 30 };
+	struct world *w = crashing(WITH("", ""), 2, RG_PROTO_MAX);
+
+	for (unsigned i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++) {
+		w_time(w, 1000 + pauses[i] * 1000 - 1);
+		assert_int_equal(starts(w), i);
+		w_time(w, 1);
+		assert_int_equal(starts(w), i + 1);
+		w_expect(w, WEB, RG_STARTED, 1);
+		assert_int_equal(w_told(w, 2, WEB)->failures_in_a_row, i ? i + 1 : 0);
+	}
+	w_unfail(w);
+	w_time(w, RG_STABLE_MS);
+	assert_int_equal(w_told(w, 2, WEB)->failures_in_a_row, 0);
+	w_fail(w, "1 status script:web");
+	w_time(w, 1000);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void there_is_no_pause_beside_an_older_member(void **state)
+{
+	struct world *w = crashing(WITH("", ""), 2, 6);
+
+	w_time(w, 10000);
+	assert_int_equal(starts(w), 10);
+	w_free(w);
+}
+
+static void a_service_that_fails_everywhere_pauses_between_its_moves(void **state)
+{
+	struct world *w = crashing(WITH("recovery='relocate'", ""), 2, RG_PROTO_MAX);
+
+	w_fail(w, "2 status script:web");
+	w_time(w, 12000);
+	assert_int_equal(starts(w), 4);
+	w_free(w);
+}
+
+static void an_operator_or_the_end_of_its_node_ends_the_pause(void **state)
+{
+	struct world *w = crashing(WITH("", ""), 2, RG_PROTO_MAX);
+
+	w_time(w, 12000);
+	w_up(w, 3);
+	w_expect(w, WEB, RG_RECOVERING, 0);
+	assert_string_equal(w_told(w, 3, WEB)->wait, "the end of a pause of 8 s, since it has failed 5 times in a row");
+	assert_int_equal(w_result(w, w_op(w, 1, "enable", WEB, 0)), RG_ESUCCESS);
+	assert_int_equal(w_told(w, 3, WEB)->failures_in_a_row, 0);
+	w_time(w, 12000);
+	w_expect(w, WEB, RG_RECOVERING, 0);
+	w_ends(w, 1);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void pauses_do_not_let_restarts_expire(void **state)
+{
+	struct world *w = crashing(WITH("max_restarts='5' restart_expire_time='8'", ""), 2, RG_PROTO_MAX);
+
+	w_time(w, 6000 + 15000);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void a_service_keeps_its_node_through_a_pause(void **state)
+{
+	static const char *const confs[] = { WITH("apart='db'", SVC("db", "")), WITH("exclusive='1'", SVC("db", "")) };
+
+	for (unsigned i = 0; i < sizeof(confs) / sizeof(confs[0]); i++) {
+		struct world *w = crashing(confs[i], 1, RG_PROTO_MAX);
+
+		w_time(w, 12000);
+		w_expect(w, WEB, RG_RECOVERING, 0);
+		w_expect(w, DB, RG_STOPPED, 0);
+		w_free(w);
+	}
+}
+
+static void fail_to_stop(struct world *w, const char *op)
+{
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(w_result(w, w_op(w, 1, op, WEB, 0)), RG_EABORT);
+	w_expect(w, WEB, RG_FAILED, 0);
+}
+
+static void only_the_confirmed_fencing_recovers_the_service(void **state)
+{
+	struct world *w = running(TWO("1", "<rm>" SVC("web", FENCES " autostart='0'")), 2, RG_PROTO_MAX);
+
+	assert_int_equal(w_result(w, w_op(w, 1, "enable", WEB, 1)), RG_ESUCCESS);
+	fail_to_stop(w, "relocate");
+	assert_int_equal(w->fence_asked, 1u << 1);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "n1 to be fenced");
+	w->fence_asked = 0;
+	w_time(w, RG_ASK_FENCE_MS);
+	assert_int_equal(w->fence_asked, 1u << 1);
+	w_crash(w, 1);
+	w_expect(w, WEB, RG_FAILED, 0);
+	w_fenced(w, 1, "agent");
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void what_the_stuck_service_held_up_is_recovered_too(void **state)
+{
+	struct world *w = running(WITH(FENCES " with='db'", SVC("db", "domain='d'")), 3, RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:web");
+	assert_int_equal(w_result(w, w_op(w, 2, "relocate", DB, 2)), RG_EABORT);
+	assert_int_equal(w->fence_asked, 1u << 1);
+	w_fenced(w, 1, "agent");
+	w_crash(w, 1);
+	w_expect(w, DB, RG_STARTED, 2);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void nodes_of_a_pair_do_not_fence_each_other(void **state)
+{
+	struct world *w = running(TWO("1", "<rm>" SVC("web", FENCES) SVC("db", FENCES)), 2, RG_PROTO_MAX);
+
+	fail_to_stop(w, "restart");
+	w_fail(w, "2 stop script:db");
+	assert_int_equal(w_result(w, w_op(w, 2, "restart", DB, 0)), RG_EABORT);
+	w_time(w, RG_ASK_FENCE_MS);
+	assert_int_equal(w->fence_asked, 1u << 1);
+	w_free(w);
+}
+
+static void assert_not_fenced(struct world *w)
+{
+	w_time(w, 2 * RG_ASK_FENCE_MS);
+	w_expect(w, WEB, RG_FAILED, 0);
+	assert_int_equal(w->fence_asked, 0);
+	w_free(w);
+}
+
+static void no_fencing_without_a_takeover(void **state)
+{
+	static const struct {
+		const char *conf, *op;
+		unsigned nodes, proto;
+	} cases[] = {
+		{ WITH("", ""), "relocate", 3, 7 },
+		{ WITH(FENCES, ""), "relocate", 3, 6 },
+		{ WITH(FENCES, ""), "disable", 3, 7 },
+		{ WITH(FENCES, ""), "stop", 3, 7 },
+		{ WITH(FENCES, ""), "relocate", 2, 7 }, /* one of three has no quorum */
+		{ TWO("1", "<rm>" SVC("web", FENCES)), "restart", 1, 7 },
+		{ TWO("1", "<rm>" SVC("web", FENCES) SVC("db", "exclusive='1'")), "restart", 2, 7 },
+		{ TWO("1", "<rm>" SVC("web", FENCES) SVC("db", "apart='web'")), "restart", 2, 7 },
+	};
+
+	for (unsigned i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world *w = running(cases[i].conf, cases[i].nodes, cases[i].proto);
+
+		fail_to_stop(w, cases[i].op);
+		assert_not_fenced(w);
+	}
+}
+
+static void no_fencing_against_what_an_operator_has_said(void **state)
+{
+	static const struct {
+		const char *op, *svc;
+		unsigned node;
+	} before[] = { { "drain", "", 2 }, { "freeze", DB, 0 } };
+
+	for (unsigned i = 0; i < sizeof(before) / sizeof(before[0]); i++) {
+		struct world *w = running(TWO("1", "<rm>" SVC("db", "") SVC("web", FENCES " with='db'")), 2, RG_PROTO_MAX);
+
+		assert_int_equal(w_result(w, w_op(w, 1, before[i].op, before[i].svc, before[i].node)), RG_ESUCCESS);
+		fail_to_stop(w, "restart");
+		assert_not_fenced(w);
+	}
+}
+
+static void no_fencing_when_the_needed_service_is_disabled(void **state)
+{
+	struct world *w = running(WITH(FENCES " depend='service:db'", SVC("db", "domain='only2'")), 3, RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:web");
+	(void)w_result(w, w_op(w, 1, "disable", DB, 0));
+	assert_not_fenced(w);
+}
+
+static void no_fencing_after_a_failed_start(void **state)
+{
+	struct world *w = running(WITH(FENCES " autostart='0'", ""), 3, RG_PROTO_MAX);
+
+	w_fail(w, "1 start script:web");
+	fail_to_stop(w, "enable");
+	assert_not_fenced(w);
+}
+
+static void no_fencing_in_maintenance_mode(void **state)
+{
+	struct world *w = running(TWO("1", "<rm>" SVC("web", FENCES)), 2, RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:web");
+	w->hold_children = true;
+	(void)w_op(w, 1, "relocate", WEB, 2);
+	w_config(w, TWO("2", "<rm maintenance='1'>" SVC("web", FENCES)));
+	w->hold_children = false;
+	w_end_children(w);
+	assert_not_fenced(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(pauses_double_up_to_half_a_minute),
+		cmocka_unit_test(there_is_no_pause_beside_an_older_member),
+		cmocka_unit_test(a_service_that_fails_everywhere_pauses_between_its_moves),
+		cmocka_unit_test(an_operator_or_the_end_of_its_node_ends_the_pause),
+		cmocka_unit_test(pauses_do_not_let_restarts_expire),
+		cmocka_unit_test(a_service_keeps_its_node_through_a_pause),
+		cmocka_unit_test(only_the_confirmed_fencing_recovers_the_service),
+		cmocka_unit_test(what_the_stuck_service_held_up_is_recovered_too),
+		cmocka_unit_test(nodes_of_a_pair_do_not_fence_each_other),
+		cmocka_unit_test(no_fencing_without_a_takeover),
+		cmocka_unit_test(no_fencing_against_what_an_operator_has_said),
+		cmocka_unit_test(no_fencing_when_the_needed_service_is_disabled),
+		cmocka_unit_test(no_fencing_after_a_failed_start),
+		cmocka_unit_test(no_fencing_in_maintenance_mode),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -14,6 +14,7 @@
 
 #include "ccs_config_validate.h"
 #include "ccs_running.h"
+#include "clu_args.h"
 #include "clu_path.h"
 #include "clu_stdout.h"
 #include "clu_store.h"
@@ -206,7 +207,7 @@ static int read_args(int argc, char **argv, struct args *a, bool *done)
 	};
 	int c;
 
-	while ((c = getopt_long(argc, argv, "f:l:rC:LIR:vjqt:onus:hV", options, NULL)) >= 0) {
+	while ((c = clu_getopt(argc, argv, "f:l:rC:LIR:vjqt:onus:hV", options, "ts", EXIT_OTHER)) >= 0) {
 		switch (c) {
 		case 'f':
 		case 'l':

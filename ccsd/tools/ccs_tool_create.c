@@ -16,6 +16,7 @@
 
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "clu_args.h"
 #include "clu_conf.h"
 #include "clu_path.h"
 #include "clu_store.h"
@@ -52,7 +53,7 @@ static bool create_options(struct create *o, int argc, char **argv)
 	char *end = NULL;
 	int c;
 
-	while ((c = getopt_long(argc, argv, "2n:f:pc:h", longs, NULL)) >= 0) {
+	while ((c = clu_getopt(argc, argv, "2n:f:pc:h", longs, "cfn", 1)) >= 0) {
 		switch (c) {
 		case '2':
 			o->two_node = true;
@@ -78,7 +79,8 @@ static bool create_options(struct create *o, int argc, char **argv)
 			return false;
 		}
 	}
-	if (optind + 1 != argc) {
+	clu_args_end(argc, argv, optind + 1);
+	if (optind == argc) {
 		create_usage();
 		return false;
 	}
@@ -226,7 +228,7 @@ static bool ids_options(struct ids *o, int argc, char **argv)
 	char *end = (char *)"";
 	int c;
 
-	while ((c = getopt_long(argc, argv, "n:m:vc:o:h", longs, NULL)) >= 0) {
+	while ((c = clu_getopt(argc, argv, "n:m:vc:o:h", longs, "comn", 1)) >= 0) {
 		switch (c) {
 		case 'n':
 			o->first = strtoul(optarg, &end, 10);
@@ -248,7 +250,8 @@ static bool ids_options(struct ids *o, int argc, char **argv)
 			return false;
 		}
 	}
-	if (*end || !o->first || o->first > 4294967295u - MAX_NODES || optind < argc) {
+	clu_args_end(argc, argv, optind);
+	if (*end || !o->first || o->first > 4294967295u - MAX_NODES) {
 		ids_usage();
 		return false;
 	}

@@ -9,6 +9,7 @@
 #include "ccs_effective.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "clu_args.h"
 #include "clu_table.h"
 
 static const char *const origins[] = {
@@ -42,7 +43,7 @@ int ccs_tool_effective(int argc, char **argv)
 	json_t *rows;
 	int c, r;
 
-	while ((c = getopt_long(argc, argv, "c:h", longs, NULL)) >= 0) {
+	while ((c = clu_getopt(argc, argv, "c:h", longs, "c", 1)) >= 0) {
 		if (c == 'c') {
 			file = optarg;
 		} else if (c == 'j') {
@@ -53,6 +54,7 @@ int ccs_tool_effective(int argc, char **argv)
 			return 0;
 		}
 	}
+	clu_args_end(argc, argv, optind);
 	r = file ? ccs_tool_load(file, &conf) : ccs_tool_in_force(&conf);
 	if (r < 0)
 		return 1;

@@ -12,6 +12,7 @@
 #include "ccs_diff.h"
 #include "ccs_tool.h"
 #include "ccs_tool_list.h"
+#include "clu_args.h"
 #include "clu_cell.h"
 #include "clu_conf.h"
 #include "clu_path.h"
@@ -27,7 +28,7 @@ bool ccs_list_options(int argc, char **argv, struct ccs_list_opts *ret)
 	int c;
 
 	ret->file = clu_path(CLU_PATH_CONF);
-	while ((c = getopt_long(argc, argv, "c:vh", longs, NULL)) >= 0) {
+	while ((c = clu_getopt(argc, argv, "c:vh", longs, "c", 1)) >= 0) {
 		switch (c) {
 		case 'c':
 			ret->file = optarg;
@@ -47,6 +48,7 @@ bool ccs_list_options(int argc, char **argv, struct ccs_list_opts *ret)
 			return false;
 		}
 	}
+	clu_args_end(argc, argv, optind);
 	return true;
 }
 

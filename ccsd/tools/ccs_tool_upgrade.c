@@ -12,6 +12,7 @@
 #include "ccs_old.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "clu_args.h"
 
 /* A key that can stand as an attribute; what cannot is said. */
 static void set_attr(xmlNode *n, const struct ccs_old *o)
@@ -144,6 +145,7 @@ int ccs_tool_upgrade(int argc, char **argv)
 		fputs("Too few arguments.\nTry 'ccs_tool help' for help.\n", stderr);
 		return 1;
 	}
+	clu_args_end(argc, argv, 2);
 	r = read_archive(argv[1], &archive);
 	for (unsigned i = 0; i < 3 && r == 0; i++) {
 		r = ccs_old_parse(&archive, names[i], &part[i], &why);

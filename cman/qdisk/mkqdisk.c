@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
 #include "qdisk_dev.h"
@@ -208,7 +209,7 @@ int main(int argc, char **argv)
 	int c;
 
 	clu_stdout_watch("mkqdisk");
-	while ((c = getopt_long(argc, argv, "Lf:c:l:dh", longs, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "Lf:c:l:dh", longs, "fcl", 1)) != -1) {
 		switch (c) {
 		case 'L':
 			all = true;
@@ -247,6 +248,8 @@ int main(int argc, char **argv)
 		usage(stderr);
 		return 1;
 	}
+	clu_args_one_of("Lfc");
+	clu_args_only(all || find ? "a listing" : "-c", all || find ? "Lfd" : "cld");
 	if (all || find)
 		return list_disks(optind < argc ? argv[optind] : NULL, all ? NULL : find, debug, json);
 	if (!device && !label) {

@@ -11,16 +11,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_args.h"
 #include "cman_debug.h"
 
 enum long_only { OPT_MAKE_KEY = 256, OPT_PRINT_CONF, OPT_APPLY, OPT_WATCH, OPT_MARGIN, OPT_WAIT_LINK, OPT_UPGRADE };
 
-static const struct { const char *name; enum cman_op op; } ops[] = {
-	{ "join", CMAN_OP_JOIN }, { "leave", CMAN_OP_LEAVE }, { "kill", CMAN_OP_KILL }, { "expected", CMAN_OP_EXPECTED },
-	{ "votes", CMAN_OP_VOTES }, { "nodes", CMAN_OP_NODES }, { "services", CMAN_OP_SERVICES },
-	{ "status", CMAN_OP_STATUS }, { "wait", CMAN_OP_WAIT }, { "version", CMAN_OP_VERSION },
-	{ "debug", CMAN_OP_DEBUG }, { "keygen", CMAN_OP_KEYGEN }, { "reload", CMAN_OP_RELOAD }, { "check", CMAN_OP_CHECK },
-	{ "tune", CMAN_OP_TUNE },
+/* options: those that it uses; NULL: all. */
+static const struct { const char *name; enum cman_op op; const char *options; } ops[] = {
+	{ "join", CMAN_OP_JOIN, NULL }, { "leave", CMAN_OP_LEAVE, "wt" }, { "kill", CMAN_OP_KILL, "n" },
+	{ "expected", CMAN_OP_EXPECTED, "e" }, { "votes", CMAN_OP_VOTES, "vn" }, { "nodes", CMAN_OP_NODES, "afFnj" },
+	{ "services", CMAN_OP_SERVICES, "j" }, { "status", CMAN_OP_STATUS, "j" }, { "wait", CMAN_OP_WAIT, "wqt" },
+	{ "version", CMAN_OP_VERSION, "rSDj" }, { "debug", CMAN_OP_DEBUG, "d" }, { "keygen", CMAN_OP_KEYGEN, "" },
+	{ "reload", CMAN_OP_RELOAD, "D" }, { "check", CMAN_OP_CHECK, "npkmcNve2Pdj" }, { "tune", CMAN_OP_TUNE, "tj" },
 };
 
 /* Per operation, so that -h behind a word can show its part alone. */
@@ -304,6 +306,17 @@ static int check_args(const struct cman_args *a)
 		return fail("--upgrade is only appropriate with check");
 	if (a->json && a->tune.watch)
 		return fail("--watch prints lines for people: leave --json out");
+	if (a->op != CMAN_OP_JOIN && (a->join.make_key || a->join.check_only || a->join.wait_link))
+		return fail("--make-key, --print-conf and --wait-link are only appropriate with join");
+	if (a->n_names > 1 && (a->op == CMAN_OP_JOIN || a->op == CMAN_OP_CHECK))
+		return fail("-n is given twice: this machine is one node");
+	for (unsigned i = 0; i < sizeof(ops) / sizeof(ops[0]); i++) {
+		if (ops[i].op != a->op || !ops[i].options)
+			continue;
+		if (a->n_names && !strchr(ops[i].options, 'n'))
+			return fail("-n %s does not go with %s, which acts on this node; nothing was done", a->names[0], ops[i].name);
+		clu_args_only(ops[i].name, ops[i].options);
+	}
 	return 0;
 }
 
@@ -339,7 +352,7 @@ int cman_args_read(int argc, char **argv, struct cman_args *ret)
 
 	*ret = (struct cman_args){ .timeout_s = -1, .debug_mask = -1, .reload_version = -1,
 				   .join = { .over = CMAN_NO_OVERRIDES, .validate = CMAN_VALIDATE_FAIL } };
-	while ((letter = getopt_long(argc, argv, "m:v:e:2p:n:o:c:N:C:k:wqt:PXAD::zafF:r::Sd::jhV", longs, NULL)) != -1) {
+	while ((letter = clu_getopt(argc, argv, "m:v:e:2p:n:o:c:N:C:k:wqt:PXAD::zafF:r::Sd::jhV", longs, "evk", 1)) != -1) {
 		if (letter == 'h') {
 			print_usage(op_of(argc, argv));
 			return 1;

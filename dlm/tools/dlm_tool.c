@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_client.h"
 #include "clu_spin.h"
 #include "dlm_handle.h"
@@ -470,21 +471,22 @@ static const struct {
 	const char *name;
 	int (*run)(const struct options *o);
 	bool needs_name;
+	int max_words; /* behind the command */
 	const char *missing;
 } commands[] = {
-	{ "ls", cmd_ls, false, NULL },
-	{ "status", cmd_status, false, NULL },
-	{ "why", cmd_why, false, NULL },
-	{ "holders", cmd_holders, true, "name of a resource required" },
-	{ "join", join, true, NULL },
-	{ "leave", leave, true, NULL },
-	{ "joinleave", joinleave, true, NULL },
-	{ "lockdump", cmd_locks, true, NULL },
-	{ "lockdebug", cmd_locks, true, NULL },
-	{ "deadlock_check", cmd_deadlock, true, NULL },
-	{ "fence_ack", cmd_fence_ack, true, "name or id of a node required" },
-	{ "plocks", cmd_plocks, true, NULL },
-	{ "dump", cmd_dump, false, NULL },
+	{ "ls", cmd_ls, false, 1, NULL },
+	{ "status", cmd_status, false, 0, NULL },
+	{ "why", cmd_why, false, 1, NULL },
+	{ "holders", cmd_holders, true, 2, "name of a resource required" },
+	{ "join", join, true, 1, NULL },
+	{ "leave", leave, true, 1, NULL },
+	{ "joinleave", joinleave, true, 1, NULL },
+	{ "lockdump", cmd_locks, true, 1, NULL },
+	{ "lockdebug", cmd_locks, true, 1, NULL },
+	{ "deadlock_check", cmd_deadlock, true, 1, NULL },
+	{ "fence_ack", cmd_fence_ack, true, 1, "name or id of a node required" },
+	{ "plocks", cmd_plocks, true, 1, NULL },
+	{ "dump", cmd_dump, false, 0, NULL },
 };
 
 static bool number(const char *text, int base, unsigned long max, const char *needs, unsigned *ret)
@@ -562,6 +564,7 @@ static int parse(int argc, char **argv, struct options *o)
 			return 1;
 		}
 	}
+	clu_args_end(argc, argv, optind);
 	return 0;
 }
 
@@ -582,6 +585,7 @@ int main(int argc, char **argv)
 			fprintf(stderr, "%s\n", commands[i].missing ? commands[i].missing : "lockspace name required");
 			return 1;
 		}
+		clu_args_end((int)o.n, o.word, 1 + commands[i].max_words);
 		return commands[i].run(&o);
 	}
 	fprintf(stderr, "dlm_tool: unknown command %s; dlm_tool -h lists them\n", o.word[0]);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "fenced_ask.h"
 
@@ -52,7 +53,7 @@ int main(int argc, char **argv)
 	int c, r;
 
 	clu_stdout_watch("fence_ack_manual");
-	while ((c = getopt_long(argc, argv, "n:OqhV", longopts, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "n:OqhV", longopts, "n", 1)) != -1) {
 		switch (c) {
 		case 'n':
 			node = optarg;

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
 #include "gnbd_ask.h"
@@ -373,7 +374,7 @@ int main(int argc, char **argv)
 
 	gnbd_program = "gnbd_export";
 	clu_stdout_watch(gnbd_program);
-	while ((c = getopt_long(argc, argv, "ace:d:hlLoOqrRt:u:U::vV", longs, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "ace:d:hlLoOqrRt:u:U::vV", longs, "eduU", 1)) != -1) {
 		code = take(&o, c);
 		if (code >= 0)
 			return code;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "gnbd_say.h"
 #include "import_device.h"
@@ -216,7 +217,7 @@ int main(int argc, char **argv)
 
 	gnbd_program = "gnbd_import";
 	clu_stdout_watch(gnbd_program);
-	while ((c = getopt_long(argc, argv, "ac:e:hi:k:lnOp:qRrs:t:U:u:Vv", longs, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "ac:e:hi:k:lnOp:qRrs:t:U:u:Vv", longs, "ceistUu", 1)) != -1) {
 		code = take(&o, c);
 		if (code >= 0)
 			return code;

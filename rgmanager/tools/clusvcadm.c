@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_client.h"
 #include "clu_stdout.h"
 #include "clusvcadm_drain.h"
@@ -284,14 +285,13 @@ int main(int argc, char **argv)
 	int c, lock = 0;
 
 	clu_stdout_watch("clusvcadm");
-	while ((c = getopt_long(argc, argv, "lSue:M:d:r:n:c:m:FvVR:s:Z:U:qh", longs, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "lSue:M:d:r:n:c:m:FvVR:s:Z:U:qh", longs, "eMdrncmRsZUWNOBY", 1)) != -1) {
 		switch (c) {
 		case 'l':
 		case 'u':
+		case 'S':
 			lock = c;
 			break;
-		case 'S':
-			return lock_state();
 		case 'm':
 		case 'n':
 			node = optarg;
@@ -339,6 +339,11 @@ int main(int argc, char **argv)
 			snprintf(svc, sizeof(svc), "%s%.100s", strchr(optarg, ':') ? "" : "service:", optarg);
 		}
 	}
+	if (optind < argc && v)
+		fputs("clusvcadm: a command takes one service, and a node is named with -m\n", stderr);
+	clu_args_end(argc, argv, optind);
+	clu_args_one_of("lSueMdrcRsZUWNOB");
+	clu_args_one_of("mn");
 	if (reason && (lock || !v || (v->letter != 'd' && v->letter != 'Z'))) {
 		fprintf(stderr, "clusvcadm: --reason goes with -d or -Z only\n");
 		return 1;
@@ -351,10 +356,14 @@ int main(int argc, char **argv)
 		fprintf(stderr, "clusvcadm: --reason takes one line of UTF-8, of %d bytes at most; nothing was done\n", RG_REASON_MAX);
 		return 1;
 	}
-	if (lock)
-		return locking(lock == 'l');
-	if (why)
+	if (lock) {
+		clu_args_only("a lock command", lock == 'S' ? "Sq" : opt.dry ? "luqDj" : "luq");
+		return lock == 'S' ? lock_state() : locking(lock == 'l');
+	}
+	if (why) {
+		clu_args_only("--why", "Wjq");
 		return clusvcadm_why(svc, opt.json);
+	}
 	if (drained && !v && !node && (!opt.json || opt.dry))
 		return clusvcadm_drain(drained, on, &opt);
 	if (!v || drained || opt.wait || (opt.json && !opt.dry))

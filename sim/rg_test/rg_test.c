@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "rg_agents.h"
 #include "rg_delta.h"
@@ -431,8 +432,11 @@ int main(int argc, char **argv)
 		}
 		return c == 'h' ? usage(stdout, 0) : usage(stderr, 1);
 	}
-	while (optind < argc && !is_agents_command(argv + optind) && stat(argv[optind], &st) == 0 && S_ISDIR(st.st_mode))
+	while (optind < argc && !is_agents_command(argv + optind) && stat(argv[optind], &st) == 0 && S_ISDIR(st.st_mode)) {
+		if (dir)
+			clu_args_end(argc, argv, optind);
 		dir = argv[optind++];
+	}
 	agents = rg_agents_new(dir);
 	if (!agents) {
 		fprintf(stderr, "rg_test: out of memory\n");

@@ -67,7 +67,7 @@ expect 1 "Query operation failed" ./clusvcadm -S
 expect 1 "rgmanager: not running on this node" ./clusvcadm -l --dry-run
 expect 1 "rgmanager: not running on this node" ./clusvcadm -r web -m n1 --dry-run
 expect 1 "Resource Group Control Commands:" ./clusvcadm --dry-run
-expect 1 "Resource Group Control Commands:" ./clusvcadm --drain n1 -e web
+expect 1 "exclude each other" ./clusvcadm --drain n1 -e web
 expect 1 "rgmanager: not running on this node" ./clusvcadm --drain n1
 expect 1 "rgmanager: not running on this node" ./clustat --history
 expect 1 "rgmanager: not running on this node" ./clustat --history web --json

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_stdout.h"
@@ -243,7 +244,7 @@ int main(int argc, char **argv)
 	int c, mode = 0, n_modes = 0, lock = -1;
 
 	clu_stdout_watch("fos");
-	while ((c = getopt_long(argc, argv, "Fftc:nvhV", options, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "Fftc:nvhV", options, "c", LVSD_USAGE)) != -1) {
 		if (!given[c] && (c == ACTIVE || c == MONITOR || c >= ENSURE)) {
 			mode = c;
 			n_modes++;

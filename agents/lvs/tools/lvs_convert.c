@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "lvs_convert.h"
 #include "lvs_parse.h"
@@ -104,7 +105,7 @@ int main(int argc, char **argv)
 	int c;
 
 	clu_stdout_watch("lvs_convert");
-	while ((c = getopt_long(argc, argv, "hV", options, NULL)) != -1 && c != '?') {
+	while ((c = clu_getopt(argc, argv, "hV", options, "tnd", LVSD_USAGE)) != -1 && c != '?') {
 		if (c == 'h' || c == 'V') {
 			fputs(c == 'h' ? help : "lvs_convert (hawser) " PACKAGE_VERSION "\n", stdout);
 			return LVSD_OK;

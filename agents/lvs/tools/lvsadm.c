@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
 #include "lvs_clock.h"
@@ -346,7 +347,7 @@ int main(int argc, char **argv)
 	int c;
 
 	clu_stdout_watch("lvsadm");
-	while ((c = getopt_long(argc, argv, "hV", options, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "hV", options, "n", LVSD_USAGE)) != -1) {
 		if (c == 'h' || c == 'V') {
 			fputs(c == 'h' ? help : "lvsadm (hawser) " PACKAGE_VERSION "\n", stdout);
 			return LVSD_OK;

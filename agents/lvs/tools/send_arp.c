@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_stdout.h"
 #include "ip_packet.h"
 #include "lvsd.h"
@@ -110,7 +111,7 @@ int main(int argc, char **argv)
 	int c, r;
 
 	clu_stdout_watch("send_arp");
-	while ((c = getopt_long(argc, argv, "i:hV", options, NULL)) == 'i') {
+	while ((c = clu_getopt(argc, argv, "i:hV", options, "i", LVSD_USAGE)) == 'i') {
 		optarg[strcspn(optarg, ":")] = '\0'; /* eth0:1 is an alias on eth0 */
 		name = optarg;
 	}

@@ -18,8 +18,7 @@ static bool is_shown(const xmlNode *n, const struct ccsd_elem *e, const xmlAttr 
 
 	if (!strcmp(name, "name") || !strcmp(name, "ref"))
 		return true;
-	/* Command lines, lists of options and URLs carry passwords under any name. */
-	return e && ccsd_elem_attr(e, name) && !clu_secret_attr((const char *)n->name, name) && !strpbrk(value, "=@ \t\n");
+	return e && ccsd_elem_attr(e, name) && !clu_secret_attr((const char *)n->name, name) && !clu_secret_free_form(value);
 }
 
 static int hide(xmlNode *n, const struct ccsd_elem *e)

@@ -21,6 +21,16 @@ bool console_is_operand(const char *text)
 	return *text && *text != '-' && strlen(text) <= MAX_OPERAND;
 }
 
+/* The simulation needs the whole file, and its result has only names. Its errors quote values. */
+static struct console_answer what_if(const struct console_call *c, const char *node)
+{
+	struct console_answer a = RUN("rg_test", "simulate", clu_path(CLU_PATH_CONF), "--crash", node, "--json");
+
+	if (a.status == 200 || c->role == CONSOLE_ADMIN)
+		return a;
+	return console_error(a.status, "The crash of %s cannot be simulated. An administrator is shown why.", node);
+}
+
 struct console_answer console_view(const struct console_call *c)
 {
 	const char *key = c->verb == CONSOLE_FENCE_PLAN || c->verb == CONSOLE_WHATIF ? "node" : "name";
@@ -41,8 +51,8 @@ struct console_answer console_view(const struct console_call *c)
 	if (c->verb == CONSOLE_SERVICE)
 		return RUN("clusvcadm", "--why", name, "--json");
 	if (c->verb == CONSOLE_FENCE_PLAN)
-		return RUN("fence_tool", "plan", name, "--json");
-	return RUN("rg_test", "simulate", clu_path(CLU_PATH_CONF), "--crash", name, "--json");
+		return RUN("fence_tool", "plan", name, "--json", c->role < CONSOLE_ADMIN ? "--masked" : NULL);
+	return what_if(c, name);
 }
 
 static json_t *lvm_report(const char *command, const char *columns, const char *key, json_t *errors)

@@ -20,20 +20,22 @@ static const struct clu_opt agents_opts[] = {
 		"directories, separated by colons, that are searched first for fence agents" },
 };
 
-/* The configuration in force, else (ccsd does not answer) the file of this node. */
-static int load_conf(const char *tool, struct clu_conf **ret, struct clu_buf *errs)
+/* The configuration in force, else (ccsd does not answer) the file of this node. Only ccsd makes a reader's copy. */
+static int load_conf(const char *tool, bool as_reader, struct clu_conf **ret, struct clu_buf *errs)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	ProtobufCMessage *ans = NULL;
 	int r;
 
-	q.verb = (char *)"get";
+	q.verb = (char *)(as_reader ? "view" : "get");
 	q.force = true;
 	r = clu_client_once_pb("ccsd", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__ccsd_answer__descriptor, &ans);
 	if (r == 0 && ans) {
 		const Hawser__CcsdAnswer *a = (const Hawser__CcsdAnswer *)ans;
 
 		r = clu_conf_parse(a->document.data, a->document.len, "cluster.conf", ret, errs);
+	} else if (as_reader) {
+		r = r < 0 ? r : -EBADMSG;
 	} else {
 		r = clu_conf_load(clu_path(CLU_PATH_CONF), ret, errs);
 		if (r == 0)
@@ -58,13 +60,13 @@ static void on_end(void *ctx, const struct clu_child_end *e)
 	qb_loop_stop(l->loop);
 }
 
-int fence_local_open(struct fence_local *l, const char *tool)
+static int open_as(struct fence_local *l, const char *tool, bool reader)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
 	int r;
 
 	*l = (struct fence_local){ .tool = tool };
-	r = load_conf(tool, &l->conf, &errs);
+	r = load_conf(tool, reader, &l->conf, &errs);
 	if (r < 0)
 		fprintf(stderr, "%s: no usable cluster.conf; start ccsd, or fix %s\n%s", tool, clu_path(CLU_PATH_CONF),
 			clu_buf_text(&errs));
@@ -80,6 +82,16 @@ int fence_local_open(struct fence_local *l, const char *tool)
 	if (!l->children)
 		fprintf(stderr, "%s: out of memory\n", tool);
 	return l->children ? 0 : -ENOMEM;
+}
+
+int fence_local_open(struct fence_local *l, const char *tool)
+{
+	return open_as(l, tool, false);
+}
+
+int fence_local_open_masked(struct fence_local *l, const char *tool)
+{
+	return open_as(l, tool, true);
 }
 
 void fence_local_close(struct fence_local *l)

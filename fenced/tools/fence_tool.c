@@ -12,9 +12,11 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_args.h"
 #include "clu_fence_plan.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
+#include "fence_local.h"
 #include "fence_tool_ls.h"
 #include "fence_tool_verbs.h"
 #include "fenced_ask.h"
@@ -25,7 +27,7 @@
 #define OLD_TIMEOUT_S 300
 
 struct options {
-	bool all_nodes, json, why, force;
+	bool all_nodes, json, why, force, masked;
 	unsigned method;
 	bool old_wait;		/* -w without a number: -t is the timeout of all, default 300 s */
 	long connect_s, quorum_s, members_s, wait_s;
@@ -214,6 +216,34 @@ static int do_leave(const struct options *o)
 	return 0;
 }
 
+/* fenced remembers a node that was removed, and calls it "nodeID". A configured node may have that name too. */
+static bool is_removed(const Hawser__FencedNode *n)
+{
+	struct fence_local l;
+	char name[24];
+	bool removed;
+
+	snprintf(name, sizeof(name), "node%u", n->nodeid);
+	if (n->member || n->present || n->victim || strcmp(n->name, name) != 0)
+		return false;
+	removed = fence_local_open(&l, "fence_tool") == 0 && !clu_conf_node_name(l.conf, n->nodeid);
+	fence_local_close(&l);
+	return removed;
+}
+
+static void drop_removed_nodes(Hawser__FencedNews *news)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < news->n_nodes; i++) {
+		if (is_removed(news->nodes[i]))
+			protobuf_c_message_free_unpacked(&news->nodes[i]->base, NULL);
+		else
+			news->nodes[kept++] = news->nodes[i];
+	}
+	news->n_nodes = kept;
+}
+
 static int do_ls(const struct options *o)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
@@ -223,6 +253,8 @@ static int do_ls(const struct options *o)
 
 	if (r < 0)
 		return fail(&errs);
+	if (o->all_nodes || o->json)
+		drop_removed_nodes(news);
 	clock_gettime(CLOCK_REALTIME, &t);
 	if (o->json) {
 		json_t *j = fence_tool_json(news);
@@ -269,6 +301,7 @@ static const struct option longopts[] = {
 	{ "why", no_argument, NULL, 'y' },
 	{ "method", required_argument, NULL, 'M' },
 	{ "force", no_argument, NULL, 'F' },
+	{ "masked", no_argument, NULL, 'K' },
 	{ "connect", required_argument, NULL, 't' },
 	{ "quorum", required_argument, NULL, 'q' },
 	{ "members", required_argument, NULL, 'm' },
@@ -291,6 +324,7 @@ static void usage(void)
 		"  -n, --nodes        ls: also list all known nodes\n"
 		"      --why          ls: also who was fenced last, when and by what\n"
 		"      --json         ls, plan, history, drill: as JSON\n"
+		"      --masked       plan: from a reader's copy of cluster.conf, which has no secrets\n"
 		"      --method N     drill: the N-th method, from 1 (the first that switches something)\n"
 		"      --force        drill: also if the other nodes need a quorum device for their quorum\n"
 		"  -t, --connect S    join, leave: wait up to S seconds for fenced to run (0; -1 = for ever)\n"
@@ -325,8 +359,18 @@ static int about_node(const struct options *o, const char *verb, int argc, char 
 	else if (!argc)
 		fprintf(stderr, "fence_tool: %s needs the name of a node; see cman_tool nodes\n", verb);
 	else
-		return !strcmp(verb, "plan") ? fence_tool_plan(argv[0], o->json) : fence_tool_drill(argv[0], &drill);
+		return !strcmp(verb, "plan") ? fence_tool_plan(argv[0], o->json, o->masked) : fence_tool_drill(argv[0], &drill);
 	return 1;
+}
+
+static void check_options(const char *verb)
+{
+	static const char *const uses[][2] = { { "ls", "nyj" }, { "join", "tqmw" }, { "leave", "tw" }, { "dump", "" },
+		{ "plan", "jK" }, { "history", "j" }, { "drill", "MFwj" } };
+
+	for (unsigned i = 0; i < sizeof(uses) / sizeof(uses[0]); i++)
+		if (!strcmp(verb, uses[i][0]))
+			clu_args_only(verb, uses[i][1]);
 }
 
 int main(int argc, char **argv)
@@ -336,7 +380,7 @@ int main(int argc, char **argv)
 	int c;
 
 	clu_stdout_watch("fence_tool");
-	while ((c = getopt_long(argc, argv, ":nt:q:m:w:hV", longopts, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, ":nt:q:m:w:hV", longopts, "M", 1)) != -1) {
 		bool ok = true;
 
 		switch (c) {
@@ -357,6 +401,9 @@ int main(int argc, char **argv)
 			break;
 		case 'F':
 			o.force = true;
+			break;
+		case 'K':
+			o.masked = true;
 			break;
 		case 't':
 			ok = seconds(optarg, &o.connect_s);
@@ -401,6 +448,7 @@ int main(int argc, char **argv)
 	if (o.old_wait)
 		o.wait_s = o.connect_s ? o.connect_s : OLD_TIMEOUT_S;
 	verb = optind < argc ? argv[optind] : "";
+	check_options(verb);
 	if (!strcmp(verb, "plan") || !strcmp(verb, "history") || !strcmp(verb, "drill"))
 		return about_node(&o, verb, argc - optind - 1, argv + optind + 1);
 	if (optind + 1 < argc)

@@ -15,12 +15,12 @@ static json_t *parameters(const struct fence_step *s)
 
 	for (const char *line = s->error ? "" : s->input; *line; line += strcspn(line, "\n") + 1) {
 		size_t len = strcspn(line, "=");
-		const char *value = line + len + 1;
+		json_t *value = json_stringn(line + len + 1, strcspn(line + len + 1, "\n"));
 		char name[256];
 
 		snprintf(name, sizeof(name), "%.*s", (int)len, line);
-		json_object_set_new(o, name,
-			clu_secret_attr(NULL, name) ? json_string(CLU_SECRET_MASK) : json_stringn(value, strcspn(value, "\n")));
+		json_object_set_new(o, name, json_string(clu_secret_shown(NULL, name, json_string_value(value))));
+		json_decref(value);
 	}
 	return o;
 }
@@ -126,13 +126,13 @@ static int show(struct fence_local *l, const char *node, const struct fence_plan
 	return !usable;
 }
 
-int fence_tool_plan(const char *node, bool json)
+int fence_tool_plan(const char *node, bool json, bool masked)
 {
 	struct fence_plan *fence = NULL, *unfence = NULL;
 	struct fence_local l;
-	int code = 1;
+	int code = 1, r = masked ? fence_local_open_masked(&l, "fence_tool") : fence_local_open(&l, "fence_tool");
 
-	if (fence_local_open(&l, "fence_tool") == 0 && (node = fence_local_node(&l, node)) &&
+	if (r == 0 && (node = fence_local_node(&l, node)) &&
 		fence_local_plan(&l, node, FENCE_PLAN_RECOVER, &fence) == 0 &&
 		fence_local_plan(&l, node, FENCE_PLAN_UNFENCE, &unfence) == 0)
 		code = show(&l, node, fence, unfence, json);

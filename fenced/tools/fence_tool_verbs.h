@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-int fence_tool_plan(const char *node, bool json);
+int fence_tool_plan(const char *node, bool json, bool masked);
 
 /* node: NULL for all. */
 int fence_tool_history(const char *node, bool json);

@@ -10,6 +10,7 @@
 #include "clu_secret.h"
 
 #define MAX_LINE 400
+#define MIN_HIDDEN 4
 
 struct line {
 	const char *text;
@@ -71,6 +72,25 @@ static void last_lines(const char *output, struct line *before, struct line *las
 		*last = other;
 }
 
+/* Readers get what an agent has printed. So it loses the values that their copy of cluster.conf lacks. */
+static bool is_hidden_from_readers(const struct fence_step *s, const char *name, const char *value)
+{
+	static const char *const common[] = { "agent", "action", "option", "ipaddr", "ip", "ipport", "port", "plug", "login",
+		"username", "nodename", "delay", "agent_timeout", NULL };
+
+	if (!strcmp(name, "name"))
+		return false;
+	if (clu_secret_free_form(value))
+		return true;
+	/* Only a site's own agent has parameters that the schema does not know. Small numbers occur in any text. */
+	if (!s->agent || fence_traits_of(NULL, s->agent).kind != FENCE_AGENT_UNKNOWN || strlen(value) < MIN_HIDDEN)
+		return false;
+	for (const char *const *known = common; *known; known++)
+		if (!strcmp(name, *known))
+			return false;
+	return true;
+}
+
 /* The length of the longest secret of s that stands at `at` in l; 0: none. */
 static size_t secret_at(const struct fence_step *s, struct line l, size_t at)
 {
@@ -80,8 +100,10 @@ static size_t secret_at(const struct fence_step *s, struct line l, size_t at)
 
 	for (unsigned e = 0; e < 2; e++) {
 		for (unsigned i = 0; elements[e] && clu_node_attr_at(elements[e], i, &name, &value); i++) {
-			size_t len = clu_secret_at(name, value, l.text, l.len, at);
+			size_t len = clu_secret_value_at(value, l.text, l.len, at);
 
+			if (!len || !is_hidden_from_readers(s, name, value))
+				len = clu_secret_at(name, value, l.text, l.len, at);
 			if (len > longest)
 				longest = len;
 		}

@@ -45,6 +45,11 @@ bool clu_secret_attr(const char *element, const char *attr)
 	return (!strcmp(name, "token") || ends_with(name, "_token")) && !(element && !strcmp(element, "totem"));
 }
 
+bool clu_secret_free_form(const char *value)
+{
+	return strpbrk(value, "=@ \t\n") != NULL;
+}
+
 /* The first x of "password=x" or "--password x" with the name of a secret, or of "user=name%x" as mount.cifs takes it. */
 static const char *secret_option(const char *value, size_t *ret_len)
 {
@@ -105,6 +110,11 @@ static bool stands_at(const char *secret, size_t n, const char *text, size_t len
 		return false;
 	return n >= SHORT_SECRET ||
 	       ((!at || !isalnum((unsigned char)text[at - 1])) && (at + n == len || !isalnum((unsigned char)text[at + n])));
+}
+
+size_t clu_secret_value_at(const char *value, const char *text, size_t len, size_t at)
+{
+	return stands_at(value, strlen(value), text, len, at) ? strlen(value) : 0;
 }
 
 size_t clu_secret_at(const char *attr, const char *value, const char *text, size_t len, size_t at)

@@ -14,6 +14,9 @@
  */
 bool clu_secret_attr(const char *element, const char *attr);
 
+/* Command lines, lists of options and URLs carry passwords under any name. A reader sees no such value. */
+bool clu_secret_free_form(const char *value);
+
 /* The value; CLU_SECRET_MASK for a secret, and for a list of options, a command line or a URL that holds one. */
 const char *clu_secret_shown(const char *element, const char *attr, const char *value);
 
@@ -22,5 +25,7 @@ const char *clu_secret_shown(const char *element, const char *attr, const char *
  * text[at]; 0: none. `text` has `len` bytes.
  */
 size_t clu_secret_at(const char *attr, const char *value, const char *text, size_t len, size_t at);
+/* The same for a value that is hidden as a whole. */
+size_t clu_secret_value_at(const char *value, const char *text, size_t len, size_t at);
 
 #endif

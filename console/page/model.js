@@ -93,11 +93,14 @@ export function nodesOf(state) {
   return [...names].map((name) => {
     const member = state.members?.find((m) => m.name === name);
     const node = state.cluster?.nodes.find((n) => n.name === name);
-    const victim = state.fence?.victims.find((v) => v.name === name);
     const online = Boolean(member ? member.member : node?.online);
+    // Without quorum, this node may be the one that is cut off.
+    const unknown = !online && !state.quorum?.quorate;
+    const victim = state.quorum?.quorate ? state.fence?.victims.find((v) => v.name === name) : undefined;
     /** @type {Status} */
     let status = { tone: "ok", word: "online" };
     if (victim) status = { tone: "bad", word: "awaits fencing" };
+    else if (unknown) status = { tone: "off", word: "unknown" };
     else if (!online) status = { tone: "bad", word: "offline" };
     else if (node?.drained) status = { tone: "warn", word: "drained" };
     else if (state.quorum?.quorate && state.cluster?.services && !node?.rgmanager) status = { tone: "warn", word: "no rgmanager" };
@@ -118,7 +121,8 @@ function clusterProblems(state) {
       cause: state.errors.quorum || "corosync does not answer." });
   } else if (!quorum.quorate) {
     found.push({ tone: "bad", title: "The cluster has no quorum", link: "#/nodes",
-      cause: `${state.node} sees ${count(quorum.total_votes, "vote")} and needs ${quorum.quorum}. Start the missing nodes.` });
+      cause: `${state.node} sees ${count(quorum.total_votes, "vote")} and needs ${quorum.quorum}. ` +
+        "The state of the other nodes is unknown: they may have quorum and run the services. Look at their consoles." });
   }
   for (const { name: node, daemons, errors, links } of viewsOf(state)) {
     for (const name of NEEDED.filter((daemon) => daemons?.[daemon] && daemons[daemon] !== "up")) {
@@ -144,6 +148,7 @@ function clusterProblems(state) {
 /** @param {ReturnType<typeof nodesOf>[0]} node @returns {Problem[]} */
 function nodeProblems({ name, victim, online, status, checks }) {
   const to = link("nodes", name);
+  if (status.word === "unknown") return [];
   if (victim) {
     return [{ tone: "bad", title: `${name} must be fenced`, cause: victim.why, remedy: victim.remedy, link: to,
       since: victim.since_us / 1e6 }];

@@ -117,7 +117,7 @@ function nodePanel(state, node) {
       actionButton({ verb: "Leave", ...forced("leave"), warning: leaveWarning(state, node) },
         { kind: "danger", role: "admin", off: name !== state.node && `Use the console of ${name}.` }),
       actionButton({ verb: "Fence", ...forced("fence"), warning: `${name} is cut off at once. Its services are not stopped first.` },
-        { kind: "danger", role: "admin" }),
+        { kind: "danger", role: "admin", off: !state.quorum?.quorate && `${state.node} has no quorum. Use the console of a node that has.` }),
       actionButton({ verb: "Confirm off", ...forced("confirm-off"),
         warning: `Confirm only if you know that ${name} is off. If it still runs, its services run twice and can destroy data.` },
       { kind: "danger", role: "admin", off: !victim && `${name} does not await fencing.` }))));

@@ -47,7 +47,7 @@ static const struct action {
 	{ OPERATE("server-disable", SHOW_COMMAND, "lvsadm", "disable", "$server", "--name", "?router") },
 	{ OPERATE("server-weight", SHOW_COMMAND, "lvsadm", "weight", "$server", "$weight", "--name", "?router") },
 	{ OPERATE("fence-check", SHOW_COMMAND, "fence_check", "--json") },
-	{ ADMINISTER("fence", SHOW_COMMAND, "fence_node", "$node"), .confirms = true },
+	{ ADMINISTER("fence", SHOW_COMMAND, "fence_node", "$node"), .confirms = true, .judge = console_judge_fence },
 	{ ADMINISTER("confirm-off", SHOW_COMMAND, "fence_ack_manual", "-O", "$node"), .confirms = true },
 	{ ADMINISTER("maintenance-on", SHOW_COMMAND, "ccs_tool", "maintenance", "on"), .effect = &console_maintenance_begun },
 	{ ADMINISTER("maintenance-off", SHOW_COMMAND, "ccs_tool", "maintenance", "off"), .effect = &console_maintenance_ended },

@@ -36,6 +36,7 @@ extern const struct console_effect console_placed, console_drained, console_main
 /* console_membership.c */
 extern const struct console_effect console_left, console_joined;
 struct console_answer console_judge_leave(const struct console_call *c);
+struct console_answer console_judge_fence(const struct console_call *c);
 struct console_answer console_judge_join(const struct console_call *c);
 /* console_pulse.c. The second takes the new lvs.cf as the argument "text". */
 extern const struct console_effect console_pulse_restarted, console_fos_reloaded;

@@ -32,6 +32,16 @@ struct console_answer console_judge_leave(const struct console_call *c)
 	return (struct console_answer){ 200, NULL };
 }
 
+struct console_answer console_judge_fence(const struct console_call *c)
+{
+	const struct cman_info *info;
+
+	if (cman_info_get(&info) < 0 || !info->quorate)
+		return console_error(409, "This node has no quorum, so the other nodes may be the ones that run the services. "
+					  "Use the console of a node with quorum. Nothing was done.");
+	return (struct console_answer){ 200, NULL };
+}
+
 struct console_answer console_judge_join(const struct console_call *c)
 {
 	if (access(clu_path(CLU_PATH_CONF), F_OK))

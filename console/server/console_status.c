@@ -108,7 +108,11 @@ void console_status(const json_t *state, struct clu_buf *ret)
 	json_decref(quorum);
 	TABLE("Nodes", GET(state, "members"), "name", "Node", "id", "ID", "member", "Member", "votes", "Votes", "config_version",
 		"Configuration");
-	TABLE("Waiting to be fenced", GET(GET(state, "fence"), "victims"), "name", "Node", "why", "Why", "remedy", "Remedy");
+	if (json_is_false(GET(GET(state, "quorum"), "quorate")))
+		clu_buf_str(ret,
+			"<p><strong>Unknown (other nodes):</strong> this node has no quorum. They may run the services.</p>\n");
+	else
+		TABLE("Waiting to be fenced", GET(GET(state, "fence"), "victims"), "name", "Node", "why", "Why", "remedy", "Remedy");
 	if (json_is_false(GET(GET(state, "cluster"), "rgmanager")))
 		clu_buf_str(ret, "<p><strong>Unknown (services):</strong> rgmanager gives no status on this node.</p>\n");
 	TABLE("Services", GET(GET(state, "cluster"), "services"), "name", "Service", "state_name", "State", "owner", "Node",

@@ -13,6 +13,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_secret.h"
 #include "clu_stdout.h"
 #include "fence_local.h"
@@ -41,10 +42,11 @@ static void say_args(const struct fence_step *s)
 {
 	fprintf(stderr, "agent args: ");
 	for (const char *line = s->input; *line; line += strcspn(line, "\n") + 1) {
-		char name[256];
+		char name[256], whole[FENCE_MAX_INPUT];
 
 		snprintf(name, sizeof(name), "%.*s", (int)strcspn(line, "="), line);
-		if (clu_secret_attr(NULL, name))
+		snprintf(whole, sizeof(whole), "%.*s", (int)strcspn(line, "\n"), line);
+		if (clu_secret_shown(NULL, name, whole) != whole)
 			fprintf(stderr, "%s=" CLU_SECRET_MASK " ", name);
 		else
 			fprintf(stderr, "%.*s ", (int)strcspn(line, "\n"), line);
@@ -265,6 +267,8 @@ static int act(struct fence_node *f, const struct fence_plan *p)
 	switch (f->kind) {
 	case FENCE_PLAN_FENCE:
 	case FENCE_PLAN_RECOVER:
+		if (fence_node_lacks_quorum())
+			fprintf(stderr, "fence_node: warning: this node has no quorum, so %s may be healthy and run the services\n", f->node);
 		r = do_fence(f, p);
 		verdict(f, r ? LOG_ERR : LOG_NOTICE, "%s", r ? "failed" : "success");
 		if (r == 0 && f->tell)
@@ -378,7 +382,7 @@ int main(int argc, char **argv)
 	int c;
 
 	clu_stdout_watch("fence_node");
-	while ((c = getopt_long(argc, argv, "USve:m:w:hV", longopts, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "USve:m:w:hV", longopts, "m", 1)) != -1) {
 		switch (c) {
 		case 'U':
 			f.kind = FENCE_PLAN_UNFENCE;
@@ -432,6 +436,8 @@ int main(int argc, char **argv)
 		fprintf(stderr, "fence_node: \"%s\" is one argument too many; see fence_node -h\n", argv[optind]);
 		return 1;
 	}
+	clu_args_one_of("US");
+	clu_args_only(f.word, f.kind == FENCE_PLAN_UNFENCE ? "UvewF" : "Svem");
 	openlog("fence_node", LOG_PID, LOG_DAEMON);
 	return run(&f, node);
 }

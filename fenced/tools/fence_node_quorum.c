@@ -7,6 +7,7 @@
 #include "fenced_ask.h"
 
 #define POLL_MS 200 /* nothing announces a daemon that starts */
+#define GLANCE_MS 500 /* a fenced that hangs must not hold up a fencing by hand */
 
 static const char *obstacle(const Hawser__FencedNews *news, uint32_t nodeid)
 {
@@ -56,4 +57,16 @@ int fence_node_await_quorum(uint32_t nodeid, long wait_s, struct clu_buf *why)
 int fence_node_own_id(long wait_s, uint32_t *ret, struct clu_buf *why)
 {
 	return await(0, wait_s, ret, why);
+}
+
+bool fence_node_lacks_quorum(void)
+{
+	Hawser__FencedNews *news;
+	bool lacks;
+
+	if (fenced_ask("info", NULL, 0, GLANCE_MS, &news, NULL) < 0)
+		return false;
+	lacks = !news->quorate;
+	hawser__fenced_news__free_unpacked(news, NULL);
+	return lacks;
 }

@@ -3,6 +3,8 @@
 #ifndef FENCE_NODE_QUORUM_H
 #define FENCE_NODE_QUORUM_H
 
+#include <stdbool.h>
+
 #include "clu_buf.h"
 
 /*
@@ -13,5 +15,8 @@ int fence_node_await_quorum(uint32_t nodeid, long wait_s, struct clu_buf *why);
 
 /* The node id that fenced runs with; waits for fenced like the above. 0, -ECONNREFUSED, ... */
 int fence_node_own_id(long wait_s, uint32_t *ret, struct clu_buf *why);
+
+/* fenced says so within a moment. */
+bool fence_node_lacks_quorum(void);
 
 #endif

@@ -12,6 +12,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "clu_args.h"
 #include "clu_client.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
@@ -51,6 +52,17 @@ static int no_cluster(int r)
 	return 1;
 }
 
+/* COMPAT: the table says "Offline" of every node that is no member here. */
+static void explain_offline(const struct clustat_report *r, struct clu_buf *ret)
+{
+	for (unsigned i = 0; i < r->n_nodes && !r->quorate && r->with_nodes && !r->only_node; i++) {
+		if (r->nodes[i].online)
+			continue;
+		clu_buf_str(ret, " Without quorum the state of the other nodes is unknown: they may run the services.\n");
+		break;
+	}
+}
+
 static void print(struct clustat_reading *reading)
 {
 	const struct clustat_report *r = &reading->report;
@@ -67,6 +79,7 @@ static void print(struct clustat_reading *reading)
 		clustat_xml(r, &b);
 	} else {
 		clustat_text(r, time(NULL), columns(), &b);
+		explain_offline(r, &b);
 		fenced_report_failures(check, &b);
 	}
 	fputs(clu_buf_text(&b), stdout);
@@ -185,15 +198,15 @@ int main(int argc, char **argv)
 		{ "availability", no_argument, NULL, 'A' }, { "resources", no_argument, NULL, 'R' }, { NULL, 0, NULL, 0 },
 	};
 	struct clustat_view view = { NULL, NULL };
-	int c;
+	int c, question = 0;
 
 	clu_stdout_watch("clustat");
-	while ((c = getopt_long(argc, argv, "fIls:m:i:xvVQh", longs, NULL)) != -1) {
+	while ((c = clu_getopt(argc, argv, "fIls:m:i:xvVQh", longs, "sm", 2)) != -1) {
 		switch (c) {
 		case 'I':
-			return local_id();
 		case 'Q':
-			return quorum();
+			question = c;
+			break;
 		case 'f':
 			break;
 		case 'l':
@@ -239,9 +252,17 @@ int main(int argc, char **argv)
 			return usage(stderr, 2);
 		}
 	}
+	if (view.verb && !*opt.service && optind < argc)
+		name_service(argv[optind++]);
+	clu_args_end(argc, argv, optind);
+	clu_args_one_of("IQHAR");
+	clu_args_one_of("xJ");
+	if (question) {
+		clu_args_only(question == 'I' ? "-I" : "-Q", "IQf");
+		return question == 'I' ? local_id() : quorum();
+	}
 	if (view.verb) {
-		if (optind < argc)
-			name_service(argv[optind]);
+		clu_args_only(view.verb, "HARsJf");
 		return clustat_ask(&view, opt.service, opt.json);
 	}
 	return opt.interval ? repeat() : report();

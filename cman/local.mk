@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += libcmanplan.la
 libcmanplan_la_SOURCES = cman/config/cman_plan.h cman/config/cman_plan.c cman/config/cman_id.c cman/config/cman_conf.h cman/config/cman_conf.c \
 	cman/qdisk/qdisk_conf.h cman/qdisk/qdisk_conf.c cman/qdisk/qdisk_format.h cman/qdisk/qdisk_format.c \
 	cman/config/cman_over.h cman/config/cman_over.c cman/config/cman_change.h cman/config/cman_change.c cman/config/cman_bare.h cman/config/cman_bare.c
+libcmanplan_la_SOURCES += cman/config/cman_runtime.h cman/config/cman_runtime.c
 libcmanplan_la_CFLAGS = $(AM_CFLAGS) $(ZLIB_CFLAGS)
 libcmanplan_la_LIBADD = libclucore.la $(ZLIB_LIBS)
 

@@ -106,11 +106,23 @@ static void read_configured(cmap_handle_t h, struct cman_info *info)
 	}
 }
 
+/* corosync remembers every node that it has seen, also one that was removed from the configuration since. */
+static void forget_removed(struct cman_info *info, unsigned n_configured)
+{
+	unsigned n = n_configured;
+
+	for (unsigned i = n_configured; i < info->n_members; i++)
+		if (info->members[i].member)
+			info->members[n++] = info->members[i];
+	info->n_members = n;
+}
+
 static void read_runtime(cmap_handle_t h, struct cman_info *info)
 {
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	cmap_iter_handle_t it;
 	cmap_value_types_t type;
+	unsigned n_configured = info->n_members;
 	size_t len;
 
 	if (cmap_iter_init(h, "runtime.members.", &it) != CS_OK)
@@ -136,6 +148,7 @@ static void read_runtime(cmap_handle_t h, struct cman_info *info)
 		}
 	}
 	(void)cmap_iter_finalize(h, it);
+	forget_removed(info, n_configured);
 }
 
 uint64_t cman_info_version(uint64_t h)

@@ -123,14 +123,33 @@ static bool says_deaf(const struct cman_peer *p, uint32_t nodeid)
 	return false;
 }
 
+/* Their answers arrive, so the network is sound. */
+static unsigned name_other_keys(const struct cman_plan *plan, const struct cman_peer *peers, struct clu_buf *lines)
+{
+	unsigned n = 0;
+
+	for (unsigned i = 0; plan->crypto && i < plan->n_nodes; i++) {
+		if (!peers[i].answered || !peers[i].facts.crypto || peers[i].key_equal)
+			continue;
+		clu_buf_printf(lines, "%s has another key than %s: copy the key of the running cluster (here %s) to the node that "
+				      "is left out, and restart that node\n",
+			plan->nodes[i].name, plan->nodes[plan->own].name, plan->keyfile);
+		n++;
+	}
+	return n;
+}
+
 unsigned cman_links_pairs(const struct cman_plan *plan, const struct cmand_hears *own, struct clu_buf *lines)
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
 	bool blind = !own->n, runs[CMAN_MAX_NODES] = { false }, deaf[CMAN_MAX_NODES] = { false };
-	unsigned pairs = 0;
+	unsigned pairs;
 
 	if (plan->transport != CMAN_KNET || cman_peer_ask(plan, ASK_MS, peers) < 0)
 		return 0;
+	pairs = name_other_keys(plan, peers, lines);
+	if (pairs)
+		return pairs;
 	for (unsigned i = 0; i < plan->n_nodes; i++)
 		runs[i] = i == plan->own || peers[i].answered;
 	for (unsigned i = 0; i < own->n; i++) {

@@ -24,6 +24,7 @@
 #include "cman_info.h"
 #include "cman_key.h"
 #include "cman_peer.h"
+#include "cman_runtime.h"
 #include "cman_start.h"
 
 #define RELOAD_MS 15000		/* corosync answers when every member has read its file */
@@ -130,6 +131,22 @@ static int write_tested(const struct cman_plan *plan, const struct clu_buf *text
 	return r;
 }
 
+static int stage(const struct former *f, const struct cman_plan *plan, const struct clu_buf *text, struct clu_buf *lines)
+{
+	struct clu_buf kept = CLU_BUF_INIT;
+	const struct cman_info *live;
+	int r = cman_info_get(&live);
+
+	if (r < 0)
+		cman_call_explain(r, lines);
+	else
+		r = cman_runtime_keep(plan, clu_buf_text(&f->running), clu_buf_text(text), live->expected, live->own_votes, &kept, lines);
+	if (!r)
+		r = write_tested(plan, &kept, lines);
+	clu_buf_free(&kept);
+	return r;
+}
+
 /* *ret_version is set when corosync runs with these settings already. */
 static int take_plan(const struct cman_info *info, const struct cman_plan *plan, const struct clu_buf *text,
 		     uint64_t *ret_version, struct clu_buf *lines)
@@ -144,7 +161,7 @@ static int take_plan(const struct cman_info *info, const struct cman_plan *plan,
 	if (r == CMAN_CLUSTER_RESTART) {
 		r = CMAN_TAKE_HELD;
 	} else if (r >= 0 && strcmp(digest, info->digest)) {
-		r = write_tested(plan, text, lines);
+		r = stage(&f, plan, text, lines);
 		if (!r)
 			r = CMAN_TAKE_STAGED;
 	} else if (r >= 0) {

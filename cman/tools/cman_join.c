@@ -28,6 +28,19 @@
 #define LINK_MS 30000	/* for an address and a link, where a person waits */
 #define LEFT_MS 30000	/* for an answer of a corosync that a busy machine holds up */
 
+/* A node that runs with encryption already; NULL: none answers. */
+static const char *key_holder(const struct cman_plan *p)
+{
+	static struct cman_peer peers[CMAN_MAX_NODES];
+
+	if (p->n_nodes < 2 || cman_peer_ask_at_join(p, peers) < 0)
+		return NULL;
+	for (unsigned i = 0; i < p->n_nodes; i++)
+		if (peers[i].answered && peers[i].facts.crypto)
+			return p->nodes[i].name;
+	return NULL;
+}
+
 /*
  * A key made here is known to no other node. A node that needs others for quorum
  * is safe with it: it waits until one has a copy. One that is quorate by itself
@@ -37,6 +50,7 @@
 static int ready_key(const struct cman_plan *p, const struct cman_join_opts *o, struct clu_buf *errs)
 {
 	struct clu_buf others = CLU_BUF_INIT;
+	const char *holder;
 	int r;
 
 	if (!p->crypto)
@@ -44,6 +58,12 @@ static int ready_key(const struct cman_plan *p, const struct cman_join_opts *o, 
 	r = cman_key_check(p->keyfile, errs);
 	if (r != -ENOENT)
 		return r;
+	holder = o->make_key ? NULL : key_holder(p);
+	if (holder) {
+		clu_buf_printf(errs, "no key %s: %s runs with one, and would not hear this node with a new one; copy it from there "
+			       "with \"scp -p\"\n", p->keyfile, holder);
+		return r;
+	}
 	for (unsigned i = 0; i < p->n_nodes; i++)
 		if (i != p->own)
 			clu_buf_printf(&others, " %s", p->nodes[i].name);

@@ -14,6 +14,25 @@ uint64_t fenced_ask_now_ms(void)
 	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
+/* The last check may be older than the removal of a node. */
+static void drop_checks_of_removed_nodes(Hawser__FencedNews *news)
+{
+	Hawser__FencedCheck *check = news->check;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < check->n_methods; i++) {
+		size_t k = 0;
+
+		while (k < news->n_nodes && strcmp(news->nodes[k]->name, check->methods[i]->node) != 0)
+			k++;
+		if (k < news->n_nodes)
+			check->methods[kept++] = check->methods[i];
+		else
+			protobuf_c_message_free_unpacked(&check->methods[i]->base, NULL);
+	}
+	check->n_methods = kept;
+}
+
 int fenced_ask_request(struct clu_client *c, const Hawser__FencedRequest *q, uint32_t deadline_ms,
 	Hawser__FencedNews **ret, struct clu_buf *errs)
 {
@@ -30,6 +49,8 @@ int fenced_ask_request(struct clu_client *c, const Hawser__FencedRequest *q, uin
 	if (ans.len)
 		news = hawser__fenced_news__unpack(NULL, ans.len, (const uint8_t *)ans.data);
 	clu_buf_free(&ans);
+	if (news && news->check)
+		drop_checks_of_removed_nodes(news);
 	if (r == 0 && !news)
 		r = -EBADMSG;
 	if (r < 0 && errs) {

@@ -10,7 +10,7 @@ libccsdvalidate_la_SOURCES = ccsd/check/ccsd_schema.h ccsd/check/ccsd_schema_pri
 	ccsd/check/ccsd_refs_priv.h ccsd/check/ccsd_refs.c ccsd/check/ccsd_refs_names.c ccsd/check/ccsd_refs_fence.c ccsd/check/ccsd_refs_cman.c \
 	ccsd/check/ccsd_refs_times.c ccsd/check/ccsd_refs_rm.c ccsd/check/ccsd_refs_instances.c ccsd/check/ccsd_refs_related.c ccsd/check/ccsd_change.c ccsd/check/ccsd_change_instances.c ccsd/check/ccsd_agents.c ccsd/check/ccsd_vet.h ccsd/check/ccsd_vet.c \
 	ccsd/check/ccsd_tolerate.h ccsd/check/ccsd_tolerate.c ccsd/check/ccsd_hide.c
-libccsdvalidate_la_SOURCES += ccsd/check/ccsd_refs_plan.c
+libccsdvalidate_la_SOURCES += ccsd/check/ccsd_refs_plan.c ccsd/check/ccsd_refs_risks.c ccsd/check/ccs_rehearsal.h ccsd/check/ccs_rehearsal.c
 libccsdvalidate_la_LIBADD = libclucore.la $(XML_LIBS)
 libccsquery_la_SOURCES = ccsd/lib/ccs_query.h ccsd/lib/ccs_query.c ccsd/lib/ccs_address.c
 libccsquery_la_LIBADD = $(XML_LIBS)
@@ -32,13 +32,14 @@ libccs_la_LDFLAGS = $(AM_LDFLAGS) -version-info 3:0:0
 
 sbin_PROGRAMS += ccsd/ccsd ccs_tool ccs_config_validate ccs_config_dump ccs_test
 ccsd_ccsd_SOURCES = ccsd/daemon/ccsd_main.c ccsd/daemon/ccsd_watch.h ccsd/daemon/ccsd_watch.c ccsd/daemon/ccsd_history_read.c \
-	ccsd/daemon/ccsd_query.h ccsd/daemon/ccsd_query.c ccsd/daemon/ccsd_query_run.c
-ccsd_ccsd_LDADD = libccsmodel.la libccstext.la $(JANSSON_LIBS) libccsdcore.la libccsdvalidate.la libclushell.la
+	ccsd/daemon/ccsd_query.h ccsd/daemon/ccsd_query.c ccsd/daemon/ccsd_query_run.c ccsd/daemon/ccsd_key.h ccsd/daemon/ccsd_key.c
+ccsd_ccsd_LDADD = libclukey.la libccsmodel.la libccstext.la $(JANSSON_LIBS) libccsdcore.la libccsdvalidate.la libclushell.la
 ccs_tool_SOURCES = ccsd/tools/ccs_tool.h ccsd/tools/ccs_tool.c ccsd/tools/ccs_tool_update.c ccsd/tools/ccs_tool_list.h \
 	ccsd/tools/ccs_tool_list.c ccsd/tools/ccs_tool_rmlist.c ccsd/tools/ccs_tool_doc.h ccsd/tools/ccs_tool_doc.c ccsd/tools/ccs_tool_edit.h \
 	ccsd/tools/ccs_tool_edit.c ccsd/tools/ccs_tool_nodes.c ccsd/tools/ccs_tool_rm.c ccsd/tools/ccs_tool_create.c ccsd/tools/ccs_tool_upgrade.c \
 	ccsd/tools/ccs_tool_diff.c ccsd/tools/ccs_tool_effective.c ccsd/tools/ccs_tool_change.c ccsd/tools/ccs_tool_check.c ccsd/tools/ccs_tool_history.c ccsd/tools/ccs_tool_editor.c \
 	ccsd/tools/ccs_tool_dry.c ccsd/daemon/ccsd_history_read.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
+ccs_tool_SOURCES += ccsd/tools/ccs_tool_rehearse.c ccsd/tools/ccs_tool_desk.h ccsd/tools/ccs_tool_desk.c ccsd/tools/ccs_tool_backup.c
 ccs_tool_LDADD = libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 ccs_config_validate_SOURCES = ccsd/tools/ccs_config_validate.h ccsd/tools/ccs_config_validate.c ccsd/tools/ccs_config_validate_say.c \
 	ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
@@ -73,6 +74,13 @@ TESTS += tests/cli/test_ccs_tool.sh tests/cli/test_ccs_tool_more.sh tests/cli/te
 	tests/cli/test_ccs_config_validate.sh
 EXTRA_DIST += tests/golden/ccs tests/golden/ccs-diff tests/cli/expect.sh tests/cli/test_ccs_tool.sh \
 	tests/cli/test_ccs_tool_more.sh tests/cli/test_ccs_tool_edits.sh tests/cli/test_ccs_config_validate.sh
+
+check_PROGRAMS += test_ccs_rehearsal
+TESTS += test_ccs_rehearsal tests/cli/test_ccs_tool_backup.sh
+EXTRA_DIST += tests/cli/test_ccs_tool_backup.sh
+test_ccs_rehearsal_SOURCES = tests/unit/ccsd/test_ccs_rehearsal.c
+test_ccs_rehearsal_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_ccs_rehearsal_LDADD = libccsdvalidate.la libcmanplan.la libclubase.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += ccsd_ask
 ccsd_ask_SOURCES = tests/cli/ccsd_ask.c

@@ -174,12 +174,12 @@ static void compare_attrs(struct differ *d, const struct place *p, const struct 
 {
 	const char *name, *value, *other;
 
-	for (unsigned i = 0; clu_node_attr_at(old, i, &name, &value); i++) {
+	for (unsigned i = 0; old && clu_node_attr_at(old, i, &name, &value); i++) {
 		other = clu_node_attr(new, name);
 		if (!other || strcmp(other, value) != 0)
 			add(d, other ? '~' : '-', p, name, value, other);
 	}
-	for (unsigned i = 0; clu_node_attr_at(new, i, &name, &value); i++)
+	for (unsigned i = 0; new && clu_node_attr_at(new, i, &name, &value); i++)
 		if (!clu_node_attr(old, name))
 			add(d, '+', p, name, NULL, value);
 }
@@ -206,24 +206,40 @@ static bool order_changed(const struct clu_node *old, const struct clu_node *new
 	return false;
 }
 
+/* A section that means the same when it is empty as when it is absent: only its content has an effect. */
+static bool is_section(const struct place *p)
+{
+	static const char *const sections[] = { "cman", "totem", "fence_daemon", "ccsd", "dlm", "logging", "rm" };
+
+	for (unsigned i = 0; i < sizeof(sections) / sizeof(sections[0]); i++)
+		if (!p->up->up && !strcmp(clu_node_name(p->node), sections[i]))
+			return true;
+	return false;
+}
+
+/* For a section, old or new may be NULL. */
 static void compare(struct differ *d, const struct place *up, const struct clu_node *old, const struct clu_node *new)
 {
-	struct place here = { up, new, number_of(new) };
+	struct place here = { up, new ? new : old, number_of(new ? new : old) };
 
 	compare_attrs(d, &here, old, new);
-	if (order_changed(old, new))
+	if (old && new && order_changed(old, new))
 		add(d, '~', &here, NULL, NULL, NULL);
 	for (const struct clu_node *c = clu_node_child(old, NULL); c; c = clu_node_next(c, NULL)) {
 		struct place gone = { &here, c, number_of(c) };
 
-		if (!counterpart(new, c))
+		if (counterpart(new, c))
+			continue;
+		if (is_section(&gone))
+			compare(d, &here, c, NULL);
+		else
 			add(d, '-', &gone, NULL, NULL, NULL);
 	}
 	for (const struct clu_node *c = clu_node_child(new, NULL); c; c = clu_node_next(c, NULL)) {
 		const struct clu_node *o = counterpart(old, c);
 		struct place fresh = { &here, c, number_of(c) };
 
-		if (o)
+		if (o || is_section(&fresh))
 			compare(d, &here, o, c);
 		else
 			add(d, '+', &fresh, NULL, NULL, NULL);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "ccs_rehearsal.h"
 #include "config.h"
 
 #include "ccs_model.h"
@@ -66,7 +67,28 @@ static json_t *keys_as_array(json_t *names)
 	return list;
 }
 
-json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b)
+/* null if the votes stay. */
+static json_t *quorum_model(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	struct ccs_rehearsal r;
+	json_t *vital, *o;
+
+	ccs_rehearse(a, b, members, &r);
+	if (!r.changes_votes)
+		return json_null();
+	vital = json_array();
+	for (unsigned i = 0; i < r.after.n_vital; i++)
+		json_array_append_new(vital, json_string(r.after.vital[i]));
+	ccs_rehearsal_text(&r, &text);
+	o = json_pack("{s:i, s:i, s:i, s:b, s:o, s:s}", "expected_votes", (int)r.after.expected,
+		"total_votes", (int)r.after.present, "quorum", (int)r.after.quorum, "quorate", r.after.quorate,
+		"depends_on", vital, "text", clu_buf_text(&text));
+	clu_buf_free(&text);
+	return o;
+}
+
+json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
 {
 	json_t *list = json_array(), *all;
 	bool cluster = false;
@@ -81,9 +103,10 @@ json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b)
 		json_array_append_new(list, json_pack("{s:s, s:s, s:s*, s:s*, s:s, s:s}", "kind", kind, "path", c->path, "was",
 						    c->was, "is", c->is, "effect", keys[c->effect], "who", c->who));
 	}
-	all = json_pack("{s:I, s:I, s:o, s:o, s:o, s:b}", "from", (json_int_t)clu_conf_version(a), "to",
+	all = json_pack("{s:I, s:I, s:o, s:o, s:o, s:b, s:o}", "from", (json_int_t)clu_conf_version(a), "to",
 		(json_int_t)clu_conf_version(b), "changes", list, "services", keys_as_array(ccs_model_affected(&d, CCS_SERVICE)),
-		"daemons", keys_as_array(ccs_model_affected(&d, CCS_DAEMON)), "cluster_restart", cluster);
+		"daemons", keys_as_array(ccs_model_affected(&d, CCS_DAEMON)), "cluster_restart", cluster,
+		"quorum", quorum_model(a, b, members));
 	if (d.error) {
 		json_decref(all);
 		all = NULL;

@@ -11,7 +11,7 @@
 
 /* These return NULL when out of memory. */
 json_t *ccs_model_findings(const char *file, const struct ccsd_report *r, bool valid);
-json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b);
+json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members);
 json_t *ccs_model_history(const struct ccsd_history_list *f);
 
 /* The services or daemons of all changes with this effect, as the keys of an object. */

@@ -2,13 +2,14 @@
 /*
  * What cannot change while a cluster runs (doc/original/ccs.md 9): the number of a node, and the
  * presence of a node that is a member. Each daemon knows nodes by these numbers. The position of a node cannot
- * change either where fence_scsi derives its key from it.
+ * change either where fence_scsi derives its key from it. And the members must keep their quorum.
  */
 #include "ccsd_validate.h"
 
 #include <errno.h>
 #include <string.h>
 
+#include "ccs_rehearsal.h"
 #include "clu_fence_device.h"
 
 #define MAX_NODES 1024
@@ -51,6 +52,20 @@ bool ccsd_is_member(struct ccsd_members members, uint32_t nodeid)
 	return false;
 }
 
+static void find_lost_quorum(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
+	const struct clu_node *at, struct ccsd_findings *f)
+{
+	struct ccs_rehearsal r;
+
+	if (!members.n || members.forced)
+		return;
+	ccs_rehearse(old, new, members, &r);
+	if (ccs_rehearsal_ends_quorum(&r))
+		ccsd_found(f, CCSD_ERROR, "quorum", at, NULL, "the members would lose quorum, and every service would stop: they have "
+			"%u of %u votes and need %u; first start the absent nodes or remove them, or add a node with 0 votes and raise "
+			"them when it has joined (the option --force of ccs_tool overrides this)", r.after.present, r.after.expected, r.after.quorum);
+}
+
 void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
 	struct ccsd_findings *f)
 {
@@ -58,6 +73,7 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, s
 	struct clu_conf_node was[MAX_NODES], is[MAX_NODES];
 	unsigned n_was = clu_conf_nodes(old, was, MAX_NODES), n_is = clu_conf_nodes(new, is, MAX_NODES);
 	const struct clu_node *root = clu_conf_root(new), *all = clu_node_path(root, "clusternodes");
+	unsigned errors = f->n_by[CCSD_ERROR];
 
 	n_was = n_was < MAX_NODES ? n_was : MAX_NODES;
 	n_is = n_is < MAX_NODES ? n_is : MAX_NODES;
@@ -85,6 +101,9 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, s
 		ccsd_found(f, CCSD_ERROR, "change", all ? all : root, NULL, "node \"%s\" is missing: it is a member of the running "
 			"cluster; let it leave first (\"cman_tool leave\" there), then remove it", m->name);
 	}
+	/* Votes can be counted only if the members are the same nodes in both versions. */
+	if (f->n_by[CCSD_ERROR] == errors)
+		find_lost_quorum(old, new, members, all ? all : root, f);
 	ccsd_find_early_instances(old, new, members, f);
 }
 

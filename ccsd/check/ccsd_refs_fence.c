@@ -133,6 +133,7 @@ void ccsd_refs_fence(struct ccsd_refs *r)
 	for (const struct clu_node *n = clu_node_child(r->nodes, "clusternode"); n; n = clu_node_next(n, "clusternode"))
 		check_node(r, n);
 	ccsd_refs_plans(r);
+	ccsd_refs_risks(r);
 	for (const struct clu_node *d = clu_node_child(r->devices, "fencedevice"); d; d = clu_node_next(d, "fencedevice"))
 		if (clu_node_attr(d, "name") && !ccsd_names_find(r, "used fence device", ccsd_text(d, "name")))
 			ccsd_found(r->f, CCSD_WARNING, "unused", d, "name", "fence device \"%.80s\": no node uses it; add it to a <method>, or "

@@ -7,8 +7,6 @@
 #include "ccsd_refs_priv.h"
 #include "clu_fence_plan.h"
 
-#define MAX_PLANS 128 /* no fence domain has more nodes */
-
 static void found(struct ccsd_refs *r, enum ccsd_severity severity, const char *id, const struct fence_method *m,
 	const struct clu_node *at, const char *text)
 {
@@ -218,6 +216,6 @@ void ccsd_refs_plans(struct ccsd_refs *r)
 {
 	const struct clu_node *node = clu_node_child(r->nodes, "clusternode");
 
-	for (unsigned i = 0; node && i < MAX_PLANS; i++, node = clu_node_next(node, "clusternode"))
+	for (unsigned i = 0; node && i < CCSD_MAX_PLANS; i++, node = clu_node_next(node, "clusternode"))
 		check_node(r, node);
 }

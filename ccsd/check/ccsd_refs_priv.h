@@ -8,6 +8,8 @@
 
 #include "ccsd_refs.h"
 
+#define CCSD_MAX_PLANS 128 /* no fence domain has more nodes */
+
 /* An index over names: documents have thousands of them, and each is looked for. Names and nodes stay the caller's. */
 struct ccsd_names;
 
@@ -61,6 +63,7 @@ void ccsd_refs_nodes(struct ccsd_refs *r);	/* clusternodes, clusternode, altname
 void ccsd_refs_fence(struct ccsd_refs *r);	/* fencedevices, fence, unfence */
 void ccsd_refs_related(struct ccsd_refs *r, const struct clu_node *n);	/* depend=, with= and apart= of a service */
 void ccsd_refs_plans(struct ccsd_refs *r);	/* what the methods would do; part of the above */
+void ccsd_refs_risks(struct ccsd_refs *r);	/* safeguards that are switched off; part of ccsd_refs_fence() */
 void ccsd_refs_cman(struct ccsd_refs *r);	/* what corosync will not take, or takes in another way */
 void ccsd_refs_times(struct ccsd_refs *r);	/* token, quorum disk, watchdog */
 void ccsd_refs_rm(struct ccsd_refs *r);		/* failover domains, resources, services */

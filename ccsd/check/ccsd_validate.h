@@ -49,7 +49,7 @@ void ccsd_report_free(struct ccsd_report *r);
 int ccsd_validate(const struct ccsd_schema *s, const void *data, size_t len, const char *file, enum ccsd_leniency how,
 	struct clu_conf **ret, struct clu_buf *findings);
 
-/* ccsd_agents.c: looks where the daemons do; for ccsd_schema_agents(). */
+/* ccsd_agents.c: looks where the daemons do; for ccsd_schema_agents(). The kind "file" asks for any path. */
 bool ccsd_agent_installed(const char *kind, const char *name, const char *prefer);
 
 /*

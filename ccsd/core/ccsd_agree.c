@@ -222,15 +222,32 @@ static const char *propose_refusal(const struct ccsd_core *c, const Hawser__Ccsd
 	return NULL;
 }
 
-struct ccsd_members ccsd_members_of(const struct ccsd_core *c)
+const char *ccsd_change_refusal(struct ccsd_core *c, const struct ccsd_doc *old, const struct ccsd_doc *new,
+	struct ccsd_terms *terms, struct clu_buf *findings)
 {
-	return (struct ccsd_members){ c->members, c->n_members, c->proto };
+	const struct ccsd_members members = { c->members, c->n_members, c->proto, terms->forced };
+	uint64_t mark = 0;
+
+	if (!old)
+		return NULL;
+	if (c->change(c->check_ctx, old, new, members, findings) < 0)
+		return "a running cluster cannot be changed in this way";
+	if (terms->forced || !c->key)
+		return NULL;
+	if (c->key(old, new, &mark, findings) < 0)
+		return "the new key is missing or unusable: copy it to every node with \"scp -p\", and repeat";
+	if (mark && terms->key_mark && mark != terms->key_mark)
+		return "the new key file holds another key there: copy the same one to every node with \"scp -p\", and repeat";
+	terms->key_mark = mark;
+	return NULL;
 }
 
 static void check_here(struct ccsd_core *c, struct clu_out *out)
 {
 	const struct ccsd_prop *p = &c->g.prop;
 	struct ccsd_verdict v = { .findings = CLU_BUF_INIT };
+	struct ccsd_terms terms = p->terms;
+	const char *why;
 	int r;
 
 	if (p->sync || p->refused || !p->doc)
@@ -240,8 +257,8 @@ static void check_here(struct ccsd_core *c, struct clu_out *out)
 		ccsd_send_nack(c, "the document is not valid there", &v.findings, out);
 	else if (v.version != p->doc->version)
 		ccsd_send_nack(c, "config_version is read differently there; do all nodes run the same release?", NULL, out);
-	else if (c->g.doc && c->change(c->check_ctx, c->g.doc, p->doc, ccsd_members_of(c), &v.findings) < 0)
-		ccsd_send_nack(c, "a running cluster cannot be changed in this way", &v.findings, out);
+	else if ((why = ccsd_change_refusal(c, c->g.doc, p->doc, &terms, &v.findings)) != NULL)
+		ccsd_send_nack(c, why, &v.findings, out);
 	clu_buf_free(&v.findings);
 }
 
@@ -282,6 +299,7 @@ static void on_propose(struct ccsd_core *c, uint32_t from, const Hawser__CcsdMes
 	p->ballot = m->ballot;
 	p->from = from;
 	p->tag = m->tag;
+	p->terms = (struct ccsd_terms){ m->forced, m->key_mark };
 	p->opened_ms = c->now_ms;
 	snprintf(p->who, sizeof(p->who), "%s", m->who);
 	clu_out_note(out, CLU_INFO, "conf.proposed", "cluster.conf", "", "proposed", p->who,

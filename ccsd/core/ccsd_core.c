@@ -30,6 +30,7 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 	c->hide = cfg->hide;
 	c->user = cfg->user;
 	c->change = cfg->change;
+	c->key = cfg->key;
 	c->check_ctx = cfg->check_ctx;
 	c->conf_path = strdup(cfg->conf_path);
 	c->record_path = strdup(cfg->record_path);
@@ -111,6 +112,7 @@ void ccsd_core_free(void *core)
 	ccsd_doc_unref(c->req.doc);
 	ccsd_doc_unref(c->checked);
 	ccsd_doc_unref(c->edited);
+	ccsd_doc_unref(c->unsent);
 	free(c->conf_path);
 	free(c->record_path);
 	free(c->history_path);
@@ -237,6 +239,8 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 	case CLU_EV_DEVICE:
 		if (ev->u.device.what == CCSD_DEVICE_QUERY)
 			ccsd_on_query_end(c, &ev->u.device, out);
+		else if (ev->u.device.what == CCSD_DEVICE_WRITTEN)
+			ccsd_on_written(c, ev->u.device.data, ev->u.device.len);
 		else
 			ccsd_on_edit(c, ev->u.device.data, ev->u.device.len, out);
 		break;

@@ -62,7 +62,8 @@
 
 enum ccsd_device {
 	CCSD_DEVICE_EDIT,	/* event: the content of cluster.conf after someone wrote it (ccsd_edit.c) */
-	CCSD_DEVICE_QUERY	/* action: a CcsdQuery; event: its result, with a CcsdAnswer if one was made. id: the client */
+	CCSD_DEVICE_QUERY,	/* action: a CcsdQuery; event: its result, with a CcsdAnswer if one was made. id: the client */
+	CCSD_DEVICE_WRITTEN	/* event: as EDIT, but at once after each write */
 };
 
 /* What is to say about one document. */
@@ -82,6 +83,7 @@ struct ccsd_members {
 	const uint32_t *nodeid;
 	unsigned n;
 	uint32_t proto;	/* the highest version that all of them have */
+	bool forced;	/* the user accepts that they lose quorum */
 };
 
 /*
@@ -90,6 +92,12 @@ struct ccsd_members {
  */
 typedef int (*ccsd_change_fn)(void *ctx, const struct ccsd_doc *old, const struct ccsd_doc *new,
 	struct ccsd_members members, struct clu_buf *findings);
+
+/*
+ * If `new` names another key file than `old`: reads it on this node. *ret_mark is the same on nodes with the same key, and 0 if
+ * the key stays. 0, or a negative errno with the reason in findings.
+ */
+typedef int (*ccsd_key_fn)(const struct ccsd_doc *old, const struct ccsd_doc *new, uint64_t *ret_mark, struct clu_buf *findings);
 
 /*
  * A second verdict on a new version that ccsd_check_fn found invalid: errors that `running` has too do not count. Replaces
@@ -124,6 +132,7 @@ struct ccsd_cfg {
 	ccsd_recheck_fn check_edit;	/* the only verdict on an edited file; NULL: edits are ignored */
 	ccsd_hide_fn hide;		/* NULL: readers get no document */
 	ccsd_change_fn change;
+	ccsd_key_fn key;		/* NULL: keys are not looked at */
 	ccsd_user_fn user;		/* NULL: users are named by their uid */
 	void *check_ctx;
 	const char *history_path;	/* folder; NULL: no history is kept */

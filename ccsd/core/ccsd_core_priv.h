@@ -24,6 +24,12 @@ struct ccsd_status {
 	char trouble[CCSD_TROUBLE_MAX];	/* what could not be written there, and why; "" since the last write that went well */
 };
 
+/* What an update is checked with, beside its document. */
+struct ccsd_terms {
+	bool forced;
+	uint64_t key_mark;	/* at the proposer: see ccsd_key_fn */
+};
+
 struct ccsd_prop {
 	bool open;
 	bool sync;
@@ -32,6 +38,7 @@ struct ccsd_prop {
 	uint32_t from;
 	uint64_t tag;
 	char who[CCSD_WHO_MAX];
+	struct ccsd_terms terms;
 	uint64_t opened_ms;	/* local: when we saw it */
 	bool refused;		/* local: we have said NACK */
 };
@@ -64,6 +71,7 @@ struct ccsd_req {
 	uint64_t start_ms;
 	uint64_t old_version;
 	uint64_t base_version;	/* it may follow only this version; 0: any */
+	struct ccsd_terms terms;
 	struct ccsd_doc *doc;
 	char who[CCSD_WHO_MAX];
 };
@@ -76,6 +84,7 @@ struct ccsd_core {
 	ccsd_recheck_fn recheck, check_edit;
 	ccsd_hide_fn hide;
 	ccsd_change_fn change;
+	ccsd_key_fn key;
 	ccsd_user_fn user;
 	void *check_ctx;
 	struct ccsd_doc *checked;	/* the last one that was found valid here */
@@ -127,6 +136,7 @@ struct ccsd_core {
 	uint64_t next_tag;
 	struct ccsd_req req;
 	struct ccsd_doc *edited;	/* an edited file that waits to be sent */
+	struct ccsd_doc *unsent;	/* what someone else has written to cluster.conf; kept aside before it is replaced */
 };
 
 /*
@@ -141,7 +151,9 @@ void ccsd_found_valid(struct ccsd_core *c, struct ccsd_doc *d, const struct ccsd
 /* ccsd_agree.c: the replicated part */
 void ccsd_on_view(struct ccsd_core *c, const struct clu_view *v, struct clu_out *out);
 void ccsd_on_message(struct ccsd_core *c, const struct clu_message *m, struct clu_out *out);
-struct ccsd_members ccsd_members_of(const struct ccsd_core *c);
+/* Why this node refuses `new` as the successor of `old`, with findings; NULL: it does not. Sets a key_mark that is 0. */
+const char *ccsd_change_refusal(struct ccsd_core *c, const struct ccsd_doc *old, const struct ccsd_doc *new,
+	struct ccsd_terms *terms, struct clu_buf *findings);
 void ccsd_group_reset(struct ccsd_core *c);
 
 /* ccsd_state.c: the snapshot */
@@ -175,6 +187,7 @@ void ccsd_put_in_force(struct ccsd_core *c, struct ccsd_doc *doc, const char *wh
 /* ccsd_edit.c: an edited cluster.conf */
 #define CCSD_EDIT_CLIENT UINT64_MAX	/* stands for the client of the update that sends it */
 void ccsd_on_edit(struct ccsd_core *c, const void *data, size_t len, struct clu_out *out);
+void ccsd_on_written(struct ccsd_core *c, const void *data, size_t len);
 void ccsd_edit_progress(struct ccsd_core *c, struct clu_out *out);
 void ccsd_edit_refused(const struct ccsd_core *c, const char *why, const char *findings, struct clu_out *out);
 bool ccsd_edit_is_watched(const struct ccsd_core *c);

@@ -53,6 +53,17 @@ static bool would_be_lost(const struct ccsd_core *c, const struct ccsd_doc *old,
 	return old && !ccsd_doc_same(old, c->aside) && old->version >= ccsd_doc_version(new) && !ccsd_doc_same(old, new);
 }
 
+/* An edit of this node's file that `new` does not hold. A later version from this node continues one of "ccs_tool -C". */
+static bool loses_edit(const struct ccsd_core *c, const struct ccsd_doc *new)
+{
+	const struct ccsd_doc *edit = c->unsent;
+
+	if (!edit || ccsd_doc_same(edit, new))
+		return false;
+	return strcmp(new->origin.node, c->node_name) != 0 || edit->version >= new->version ||
+	       edit->version <= ccsd_doc_version(c->file);
+}
+
 static void start_aside(struct ccsd_core *c, struct ccsd_doc *doc, struct clu_out *out)
 {
 	struct clu_buf path = CLU_BUF_INIT;
@@ -157,6 +168,8 @@ void ccsd_reconcile(struct ccsd_core *c, struct clu_out *out)
 	}
 	if (would_be_lost(c, c->file, g->doc))
 		start_aside(c, c->file, out);
+	else if (loses_edit(c, g->doc))
+		start_aside(c, c->unsent, out);
 	else
 		start(c, CCSD_STORE_FILE, c->conf_path, g->doc->data, g->doc->len, CONF_MODE, g->doc, 0, out);
 }
@@ -231,6 +244,9 @@ void ccsd_on_stored(struct ccsd_core *c, const struct clu_stored *s, struct clu_
 	if (!what || s->id != c->store_id)
 		return;
 	c->storing = CCSD_STORE_NONE;
+	/* One try: an edit that cannot be kept must not hold back the agreed version. */
+	if (c->store_doc == c->unsent || (what == CCSD_STORE_FILE && s->result == 0))
+		c->unsent = ccsd_doc_unref(c->unsent);
 	if (s->result < 0 && what == CCSD_STORE_HISTORY) {
 		history_failed(c, s->result, out);
 	} else if (s->result < 0) {

@@ -56,6 +56,8 @@ void ccsd_origin_get(const struct Hawser__CcsdOrigin *m, struct ccsd_origin *ret
 #define CCSD_HASH_INIT 0xcbf29ce484222325u
 uint64_t ccsd_hash(uint64_t h, const void *data, size_t len);
 
+#define CCSD_RECORD_FILE "ccsd.record"	/* in the state folder */
+
 /* The record as bytes of its file. 0 or -ENOMEM. */
 int ccsd_record_pack(uint64_t ballot, const struct ccsd_doc *doc, struct clu_buf *ret);
 /* -EBADMSG when the bytes are no record or damaged; outputs untouched then. *ret_doc may become NULL. */

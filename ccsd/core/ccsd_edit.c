@@ -60,6 +60,17 @@ bool ccsd_doc_has_bytes(const struct ccsd_doc *d, const void *data, size_t len)
 	return d && d->len == len && !memcmp(d->data, data, len);
 }
 
+void ccsd_on_written(struct ccsd_core *c, const void *data, size_t len)
+{
+	uint64_t version;
+
+	c->unsent = ccsd_doc_unref(c->unsent);
+	if (!len || ccsd_doc_has_bytes(c->file, data, len) || ccsd_doc_has_bytes(c->store_doc, data, len))
+		return;
+	(void)asks_for_watch(data, len, &version);
+	c->unsent = ccsd_doc_new(data, len, version, NULL);
+}
+
 void ccsd_on_edit(struct ccsd_core *c, const void *data, size_t len, struct clu_out *out)
 {
 	struct clu_buf findings = CLU_BUF_INIT;

@@ -71,6 +71,9 @@ static void status(struct ccsd_core *c, const struct clu_request *r, struct clu_
 	a.cluster = c->cluster;
 	a.quorate = c->quorate;
 	a.state = state;
+	a.members = c->members;
+	a.n_members = c->n_members;
+	a.protocol = c->proto;
 	if (c->g.prop.open)
 		a.under_way = ccsd_doc_version(c->g.prop.doc);
 	clu_out_reply_pb(out, r->client, 0, &a.base);
@@ -263,7 +266,9 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 	char wait[CCSD_REASON_MAX], why[CCSD_REASON_MAX];
 	Hawser__CcsdOrigin from = HAWSER__CCSD_ORIGIN__INIT;
 	struct clu_buf who = CLU_BUF_INIT;
+	struct ccsd_terms terms = { .forced = q->forced };
 	struct ccsd_origin origin;
+	const char *refusal;
 	struct ccsd_doc *doc;
 	int err;
 
@@ -317,8 +322,9 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 		doc = ccsd_doc_new(q->document.data, q->document.len, v.version, &origin);
 		if (doc)
 			ccsd_found_valid(c, doc, &v);
-		if (doc && c->in_force && c->change(c->check_ctx, c->in_force, doc, ccsd_members_of(c), &v.findings) < 0) {
-			refuse(c, r, -EINVAL, "a running cluster cannot be changed in this way", &v.findings, out);
+		refusal = doc ? ccsd_change_refusal(c, c->in_force, doc, &terms, &v.findings) : NULL;
+		if (refusal) {
+			refuse(c, r, -EINVAL, refusal, &v.findings, out);
 			ccsd_doc_unref(doc);
 		} else if (doc) {
 			c->req.state = CCSD_REQ_QUEUED;
@@ -326,6 +332,7 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 			c->req.start_ms = c->now_ms;
 			c->req.old_version = ccsd_doc_version(c->in_force);
 			c->req.base_version = q->base_version;
+			c->req.terms = terms;
 			c->req.doc = doc;
 			snprintf(c->req.who, sizeof(c->req.who), "%.60s on %.60s", origin.who, origin.node);
 			ccsd_req_established(c, out);

@@ -88,6 +88,8 @@ void ccsd_send_propose(struct ccsd_core *c, const struct ccsd_doc *doc, bool syn
 	}
 	m.sync = sync;
 	m.tag = tag;
+	m.forced = !sync && c->req.terms.forced;
+	m.key_mark = sync ? 0 : c->req.terms.key_mark;
 	m.who = (char *)who;
 	ccsd_origin_put(doc, &origin);
 	m.origin = &origin;

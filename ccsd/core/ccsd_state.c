@@ -54,6 +54,7 @@ int ccsd_on_state(struct ccsd_core *c, const struct clu_message *m, struct clu_o
 	g->prop.doc = state_doc(&s->prop_doc, s->prop_version, s->prop_origin, &err);
 	g->prop.from = s->prop_from;
 	g->prop.tag = s->prop_tag;
+	g->prop.terms = (struct ccsd_terms){ s->prop_forced, s->prop_key_mark };
 	snprintf(g->prop.who, sizeof(g->prop.who), "%s", s->prop_who);
 	hawser__ccsd_state__free_unpacked(s, NULL);
 	if (err == -EBADMSG) {
@@ -92,6 +93,8 @@ int ccsd_snapshot(const void *core, struct clu_buf *ret)
 	put_doc(g->prop.doc, &s.prop_doc, &s.prop_version);
 	s.prop_from = g->prop.from;
 	s.prop_tag = g->prop.tag;
+	s.prop_forced = g->prop.terms.forced;
+	s.prop_key_mark = g->prop.terms.key_mark;
 	s.prop_who = (char *)g->prop.who;
 	ccsd_origin_put(g->doc, &doc_origin);
 	ccsd_origin_put(g->prop.doc, &prop_origin);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "ccsd_core.h"
+#include "ccsd_key.h"
 #include "ccsd_query.h"
 #include "ccsd_validate.h"
 #include "ccsd_vet.h"
@@ -48,7 +49,7 @@ static void explain(struct ccsd *d, const char *path, const struct clu_buf *file
 }
 
 /* It starts all the same, as the suites did that this file may come from; a misspelt setting would have no effect, unseen. */
-static void warn_of_unread(const struct ccsd *d, const char *path, const struct clu_buf *file)
+static void warn_of_file(const struct ccsd *d, const char *path, const struct clu_buf *file, uint64_t agreed)
 {
 	struct ccsd_report report;
 	struct clu_buf text = CLU_BUF_INIT;
@@ -59,6 +60,10 @@ static void warn_of_unread(const struct ccsd *d, const char *path, const struct 
 		     line = strtok_r(NULL, "\n", &save))
 			clu_log(CLU_WARNING, "%s", line);
 	}
+	if (file->len && report.conf && clu_conf_version(report.conf) < agreed)
+		clu_log(CLU_WARNING, "%s has version %llu, and will be replaced by version %llu, which the cluster has agreed on; to "
+			"go back, use \"ccs_tool rollback\" or \"ccs_tool restore\"", path,
+			(unsigned long long)clu_conf_version(report.conf), (unsigned long long)agreed);
 	if (file->len)
 		ccsd_report_free(&report);
 	clu_buf_free(&text);
@@ -101,7 +106,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	const char *conf_path = clu_path(CLU_PATH_CONF), *reason;
 	struct ccsd_cfg cfg = { .conf_path = conf_path, .check = ccsd_vet_document,
 		.check_file = ccsd_vet_file, .recheck = ccsd_vet_again, .check_edit = ccsd_vet_edit, .hide = ccsd_vet_hide,
-		.change = ccsd_vet_change, .user = user_name };
+		.change = ccsd_vet_change, .key = ccsd_key_look, .user = user_name };
 	int r;
 
 	clu_buf_printf(&path, "%s/cluster.rng", clu_path(CLU_PATH_DATA));
@@ -122,7 +127,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		goto out;
 	}
 	clu_buf_free(&path);
-	clu_buf_printf(&path, "%s/ccsd.record", clu_path(CLU_PATH_STATE));
+	clu_buf_printf(&path, "%s/" CCSD_RECORD_FILE, clu_path(CLU_PATH_STATE));
 	r = read_file(clu_buf_text(&path), CCSD_DOC_MAX + 4096, &record);
 	if (r < 0) {
 		clu_buf_printf(&d->why, "%s: cannot be read: %s; mend the file system", clu_buf_text(&path), strerror(-r));
@@ -142,7 +147,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	cfg.record_len = record.len;
 	d->core = ccsd_core_new(&cfg, &reason);
 	if (d->core)
-		warn_of_unread(d, conf_path, &file);
+		warn_of_file(d, conf_path, &file, cfg.newest.version);
 	else
 		explain(d, conf_path, &file, reason);
 out:

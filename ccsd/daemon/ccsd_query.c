@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "ccs_model.h"
+#include "ccs_rehearsal.h"
 #include "ccsd_vet.h"
 #include "clu_path.h"
 
@@ -84,18 +85,22 @@ static int parse_version(struct query *x, uint64_t version, struct clu_conf **re
 	return r;
 }
 
+static struct ccsd_members members_of(const struct query *x)
+{
+	return (struct ccsd_members){ x->q->members, (unsigned)x->q->n_members, x->q->protocol, false };
+}
+
 /* Adds what the running cluster would refuse in a document that is valid by itself. */
 static int check_succession(struct query *x, struct ccsd_report *report)
 {
 	const struct clu_node *root = clu_conf_root(report->conf);
-	struct ccsd_members members = { x->q->members, (unsigned)x->q->n_members, x->q->protocol };
 	struct ccsd_findings *f = &report->findings;
 	struct clu_conf *old = NULL;
 	int r = parse_version(x, 0, &old);
 
 	if (r < 0)
 		return r;
-	ccsd_find_changes(old, report->conf, members, f);
+	ccsd_find_changes(old, report->conf, members_of(x), f);
 	if (strcmp(clu_conf_cluster_name(old), clu_conf_cluster_name(report->conf)) != 0)
 		ccsd_found(f, CCSD_ERROR, "cluster-name", root, "name", "the name of a running cluster cannot change; keep \"%s\"",
 			clu_conf_cluster_name(old));
@@ -131,7 +136,7 @@ static int diff(struct query *x, const Hawser__CcsdRequest *q)
 	if (r == 0)
 		r = q->document.len ? parse(x, q->document.data, q->document.len, &b) : parse_version(x, q->version, &b);
 	if (r == 0)
-		x->json = ccs_model_diff(a, b);
+		x->json = ccs_model_diff(a, b, q->base_version ? ccs_no_members : members_of(x));
 	clu_conf_unref(a);
 	clu_conf_unref(b);
 	return r;

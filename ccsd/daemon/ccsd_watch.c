@@ -14,7 +14,7 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
-#include "ccsd_doc.h"
+#include "ccsd_core.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_store.h"
@@ -30,21 +30,28 @@ struct ccsd_watch {
 	bool timed;
 };
 
-static void on_quiet(void *data)
+static void tell(struct ccsd_watch *w, enum ccsd_device what)
 {
-	struct ccsd_watch *w = data;
 	struct clu_buf file = CLU_BUF_INIT;
 	int r = clu_store_read(clu_path(CLU_PATH_CONF), CCSD_DOC_MAX, &file);
 
-	w->timed = false;
 	if (r == 0)
-		clu_shell_device_said(w->shell, &(struct clu_device){ .data = clu_buf_text(&file), .len = file.len });
-	else if (r != -ENOENT)
+		clu_shell_device_said(w->shell,
+			&(struct clu_device){ .what = what, .data = clu_buf_text(&file), .len = file.len });
+	else if (r != -ENOENT && what == CCSD_DEVICE_EDIT)
 		clu_log(CLU_WARNING, "%s was changed and cannot be read: %s; ccsd would not start with it",
 			clu_path(CLU_PATH_CONF), r == -EFBIG ? "larger than " CCSD_DOC_MAX_TEXT : strerror(-r));
 	if (file.data)
 		explicit_bzero(file.data, file.len);
 	clu_buf_free(&file);
+}
+
+static void on_quiet(void *data)
+{
+	struct ccsd_watch *w = data;
+
+	w->timed = false;
+	tell(w, CCSD_DEVICE_EDIT);
 }
 
 static int on_events(int32_t fd, int32_t revents, void *data)
@@ -62,6 +69,7 @@ static int on_events(int32_t fd, int32_t revents, void *data)
 	}
 	if (!ours)
 		return 0;
+	tell(w, CCSD_DEVICE_WRITTEN);
 	if (w->timed)
 		(void)qb_loop_timer_del(w->loop, w->timer);
 	w->timed = qb_loop_timer_add(w->loop, QB_LOOP_LOW, QUIET_NS, w, on_quiet, &w->timer) == 0;

@@ -19,6 +19,8 @@ static const struct command {
 	{ "diff", ccs_tool_diff, "[--json] [OLD] NEW", "what changes, and what restarts" },
 	{ "history", ccs_tool_history, "[--json] [VERSION]", "list the versions kept here, or print one" },
 	{ "rollback", ccs_tool_rollback, "[-y] VERSION", "spread a version of the history again" },
+	{ "backup", ccs_tool_backup, "FILE", "save the configuration, the keys and the history" },
+	{ "restore", ccs_tool_restore, "[-y] FILE", "put a backup in force" },
 	{ "addnode", ccs_tool_nodes, "-n ID NAME [k=v]...", "add a node" },
 	{ "delnode", ccs_tool_nodes, "NAME", "remove a node" },
 	{ "addfence", ccs_tool_nodes, "NAME AGENT [k=v]...", "add a fence device" },
@@ -55,6 +57,8 @@ static void usage(FILE *f)
 	fputs("\nOptions:\n"
 		"  -verbose      update: say what is done\n"
 		"  -L, --lax     behind update: what has no effect is only warned of\n"
+		"  --dry-run     behind update: show what it would do, and change nothing\n"
+		"  --force       behind a command that spreads a version: even if the members lose quorum, or one lacks the key\n"
 		"  -h, --help    this text\n"
 		"  -V, --version the version\n", f);
 }

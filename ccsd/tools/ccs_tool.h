@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "ccsd_core.h"
 #include "clu_conf.h"
 
 int ccs_tool_update(int argc, char **argv, bool verbose);
@@ -23,7 +24,11 @@ int ccs_tool_history(int argc, char **argv);
 int ccs_tool_rollback(int argc, char **argv);
 int ccs_tool_effective(int argc, char **argv);
 int ccs_tool_edit(int argc, char **argv);
+int ccs_tool_backup(int argc, char **argv);
+int ccs_tool_restore(int argc, char **argv);
 int ccs_tool_dry_maintenance(bool on);		/* the exit code */
+/* 0, or a negative errno, printed: an rgmanager of an earlier release would ignore maintenance mode. */
+int ccs_tool_check_maintenance(void);
 
 /*
  * ccs_tool_check.c. What is wrong with a new version, with the name that its user knows it by: printed. 0 or a negative
@@ -43,16 +48,24 @@ int ccs_tool_check_edit(const struct clu_buf *before, const struct clu_buf *afte
 /*
  * ccs_tool_update.c. Proposes a document to all nodes; prints the outcome. 0 or a negative errno; -ECONNREFUSED: no ccsd
  * runs here. note: what the history shows behind the user's name, NULL: nothing. base_version: the version that the
- * document replaces, -ESTALE if another is in force; 0: any.
+ * document replaces, -ESTALE if another is in force; 0: any. force: even if the members lose quorum, or one lacks the key.
  */
-int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version);
+int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, bool force);
 int ccs_tool_check_base(uint64_t in_force, uint64_t base_version);	/* 0, or -ESTALE, which is printed */
 /* The document in force on this node, from ccsd, else the file. Prints what is wrong. */
 int ccs_tool_in_force(struct clu_conf **ret);
 int ccs_tool_load(const char *file, struct clu_conf **ret);	/* the same of a file */
 
-/* ccs_tool_diff.c. What b changes, and what restarts. 0 or -ENOMEM. */
-int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b);
+/* ccs_tool_diff.c. What b changes, what restarts, and what becomes of the members' quorum. 0 or -ENOMEM. */
+int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members);
+
+/* ccs_tool_rehearse.c. The members as ccsd has them now; none if it does not tell. Valid until the next call. */
+struct ccsd_members ccs_tool_members(void);
+/* Prints what `new` would do, and what ccsd would refuse. 0, or a negative errno: it would. */
+int ccs_tool_rehearse(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, bool force);
+/* Warns if quorum would depend on more members than before. */
+void ccs_tool_warn_of_quorum(const struct clu_buf *before, const struct clu_buf *after);
+bool ccs_tool_ends_maintenance(const struct clu_conf *a, const struct clu_conf *b);
 
 /* ccs_tool_change.c. */
 struct ccs_tool_change {
@@ -63,7 +76,14 @@ struct ccs_tool_change {
 	uint64_t base_version;	/* that the edit began from; 0: any may be in force */
 	bool yes;		/* without a question */
 	bool lax;		/* as in ccs_tool_check */
+	bool force;		/* as in ccs_tool_propose */
+	bool earlier;		/* an earlier version, which gets today's maintenance mode */
 };
+
+/* The options of edit, rollback and restore. Leaves optind at the first other word. false: the usage is wanted. */
+bool ccs_tool_change_options(int argc, char **argv, struct ccs_tool_change *ret);
+/* The text to send, with a number above `newest`. in_force may be NULL. 0 or a negative errno. */
+int ccs_tool_change_text(const struct ccs_tool_change *c, const struct clu_conf *in_force, uint64_t newest, struct clu_buf *ret);
 
 /* Validates, shows what changes, asks, spreads. 0, 1: the user does not want to, or a negative errno; it is said. */
 int ccs_tool_change(const struct ccs_tool_change *c);

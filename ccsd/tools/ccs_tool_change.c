@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +20,21 @@ bool ccs_tool_ask(const char *question)
 	printf("%s [y/N] ", question);
 	fflush(stdout);
 	return fgets(line, sizeof(line), stdin) && (line[0] == 'y' || line[0] == 'Y');
+}
+
+bool ccs_tool_change_options(int argc, char **argv, struct ccs_tool_change *ret)
+{
+	static const struct option longs[] = {
+		{ "yes", no_argument, NULL, 'y' }, { "force", no_argument, NULL, 'F' }, { "help", no_argument, NULL, 'h' },
+		{ NULL, 0, NULL, 0 }
+	};
+	int c;
+
+	while ((c = getopt_long(argc, argv, "yh", longs, NULL)) == 'y' || c == 'F') {
+		ret->yes |= c == 'y';
+		ret->force |= c == 'F';
+	}
+	return c < 0;
 }
 
 static uint64_t number_of(const void *data, size_t len, const char *file)
@@ -58,9 +74,9 @@ static bool put_number(const struct ccs_tool_change *c, uint64_t number, struct 
 }
 
 /* Whoever edits a file forgets its number most easily. */
-static int set_number(const struct ccs_tool_change *c, const struct clu_conf *in_force, struct clu_buf *ret)
+static int set_number(const struct ccs_tool_change *c, uint64_t now, struct clu_buf *ret)
 {
-	uint64_t now = clu_conf_version(in_force), number = number_of(c->data, c->len, c->file);
+	uint64_t number = number_of(c->data, c->len, c->file);
 	struct ccs_doc d = CCS_DOC_INIT;
 	int r;
 
@@ -80,6 +96,42 @@ static int set_number(const struct ccs_tool_change *c, const struct clu_conf *in
 	return r;
 }
 
+/* Leaves ret empty if the document has this mode already, so that its layout stays. */
+static int set_maintenance(const struct ccs_tool_change *c, const char *mode, struct clu_buf *ret)
+{
+	struct ccs_doc d = CCS_DOC_INIT;
+	int r = ccs_doc_parse(&d, c->data, c->len, c->file);
+
+	if (r == 0 && strcmp(ccs_doc_attr(ccs_doc_section(&d, "rm"), "maintenance"), mode ? mode : "") != 0) {
+		if (mode)
+			ccs_doc_set(ccs_doc_section(&d, "rm"), "maintenance", mode);
+		else
+			(void)xmlUnsetProp(ccs_doc_section(&d, "rm"), BAD_CAST "maintenance");
+		r = ccs_doc_text(&d, ret);
+	}
+	ccs_doc_free(&d);
+	return r;
+}
+
+int ccs_tool_change_text(const struct ccs_tool_change *c, const struct clu_conf *in_force, uint64_t newest, struct clu_buf *ret)
+{
+	const struct clu_node *rm = in_force ? clu_node_child(clu_conf_root(in_force), "rm") : NULL;
+	struct ccs_tool_change next = *c;
+	struct clu_buf text = CLU_BUF_INIT;
+	int r = c->earlier ? set_maintenance(c, clu_node_attr(rm, "maintenance"), &text) : 0;
+
+	if (text.len) {
+		next.data = text.data;
+		next.len = text.len;
+	}
+	if (r == 0)
+		r = set_number(&next, newest, ret);
+	if (text.data)
+		explicit_bzero(text.data, text.len);
+	clu_buf_free(&text);
+	return r;
+}
+
 int ccs_tool_change(const struct ccs_tool_change *c)
 {
 	struct clu_buf text = CLU_BUF_INIT, errs = CLU_BUF_INIT;
@@ -89,19 +141,19 @@ int ccs_tool_change(const struct ccs_tool_change *c)
 	if (r == 0)
 		r = ccs_tool_check_base(clu_conf_version(in_force), c->base_version);
 	if (r == 0)
-		r = set_number(c, in_force, &text);
+		r = ccs_tool_change_text(c, in_force, clu_conf_version(in_force), &text);
 	if (r == 0)
 		r = ccs_tool_check(text.data, text.len, c->file, in_force, c->lax);
 	if (r == 0)
 		r = clu_conf_parse(text.data, text.len, c->file, &new, &errs);
 	if (r == 0)
-		r = ccs_tool_print_diff(in_force, new);
+		r = ccs_tool_rehearse(in_force, new, c->file, c->force);
 	if (r == 0 && !c->yes && !ccs_tool_ask("Spread this version to all nodes?")) {
 		puts("Nothing was changed.");
 		r = 1;
 	}
 	if (r == 0)
-		r = ccs_tool_propose(text.data, text.len, c->file, c->note, clu_conf_version(in_force));
+		r = ccs_tool_propose(text.data, text.len, c->file, c->note, clu_conf_version(in_force), c->force);
 	if (text.data)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);

@@ -11,8 +11,10 @@
 #include <string.h>
 
 #include "ccs_model.h"
+#include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "clu_args.h"
 #include "clu_table.h"
 
 static const char *const words[CCS_NEFFECTS] = {
@@ -54,10 +56,24 @@ static bool print_names(const char *what, json_t *names)
 	return any;
 }
 
-static void print_summary(const struct ccs_diff *d)
+/* true: services may stop or start by it. */
+static bool print_cluster_effects(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
 {
-	bool any = print_names("Stopped and started, as far as it differs", ccs_model_affected(d, CCS_SERVICE));
+	struct clu_buf text = CLU_BUF_INIT;
+	struct ccs_rehearsal r;
 
+	ccs_rehearse(a, b, members, &r);
+	ccs_rehearsal_text(&r, &text);
+	fputs(clu_buf_text(&text), stdout);
+	clu_buf_free(&text);
+	if (ccs_tool_ends_maintenance(a, b))
+		puts("Maintenance mode ends: rgmanager starts each service that does not run.");
+	return ccs_rehearsal_ends_quorum(&r) || ccs_tool_ends_maintenance(a, b);
+}
+
+static void print_summary(const struct ccs_diff *d, bool any)
+{
+	any |= print_names("Stopped and started, as far as it differs", ccs_model_affected(d, CCS_SERVICE));
 	any |= print_names("Taken over at the next start of", ccs_model_affected(d, CCS_DAEMON));
 	for (unsigned i = 0; i < d->n; i++) {
 		if (d->list[i].effect != CCS_CLUSTER)
@@ -70,7 +86,7 @@ static void print_summary(const struct ccs_diff *d)
 		puts("Nothing has to be started again.");
 }
 
-int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b)
+int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
 {
 	struct ccs_diff d;
 	int r;
@@ -84,15 +100,15 @@ int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b)
 		for (unsigned i = 0; i < d.n; i++)
 			if (strcmp(d.list[i].path, "/cluster/@config_version") != 0)
 				print_change(&d.list[i]);
-		print_summary(&d);
+		print_summary(&d, print_cluster_effects(a, b, members));
 	}
 	ccs_diff_free(&d);
 	return r;
 }
 
-static int print_json(const struct clu_conf *a, const struct clu_conf *b)
+static int print_json(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
 {
-	json_t *all = ccs_model_diff(a, b);
+	json_t *all = ccs_model_diff(a, b, members);
 
 	if (!all)
 		return ccs_fail("out of memory: free some and repeat");
@@ -114,7 +130,8 @@ int ccs_tool_diff(int argc, char **argv)
 		json |= c == 'j';
 		help |= c != 'j';
 	}
-	if (help || argc - optind < 1 || argc - optind > 2) {
+	clu_args_end(argc, argv, optind + 2);
+	if (help || optind == argc) {
 		fputs("Usage: ccs_tool diff [--json] [OLD] NEW\n"
 			"What differs, and what restarts when NEW takes the place of OLD (default: what is in force).\n", stdout);
 		return 0;
@@ -123,7 +140,7 @@ int ccs_tool_diff(int argc, char **argv)
 	if (r == 0)
 		r = ccs_tool_load(argv[argc - 1], &b);
 	if (r == 0)
-		r = json ? print_json(a, b) : ccs_tool_print_diff(a, b);
+		r = (json ? print_json : ccs_tool_print_diff)(a, b, argc - optind == 2 ? ccs_no_members : ccs_tool_members());
 	clu_conf_unref(a);
 	clu_conf_unref(b);
 	return r < 0;

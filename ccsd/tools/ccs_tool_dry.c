@@ -2,6 +2,7 @@
 /* ccs_tool maintenance --dry-run: rgmanager says what the switch would do. No file is read or written. */
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
@@ -25,16 +26,38 @@ static void print(const Hawser__RgAnswer *a, bool on)
 	}
 }
 
-int ccs_tool_dry_maintenance(bool on)
+/* -EINVAL: this node's rgmanager has no maintenance mode. */
+static int ask(bool on, ProtobufCMessage **ret)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
-	struct clu_buf text = CLU_BUF_INIT;
-	ProtobufCMessage *m = NULL;
-	int r;
 
 	q.verb = (char *)"dry_run";
 	q.op = (char *)(on ? "maintenance_on" : "maintenance_off");
-	r = clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, &m);
+	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, ret);
+}
+
+int ccs_tool_check_maintenance(void)
+{
+	ProtobufCMessage *m = NULL;
+	int r = ask(true, &m);
+	/* The answer has no field for this; the words are those of rg_maintenance_text(). */
+	bool ignored = r == -EINVAL || (r == 0 && m && strstr(((const Hawser__RgAnswer *)m)->why, "NOT in force"));
+
+	if (m)
+		protobuf_c_message_free_unpacked(m, NULL);
+	if (!ignored)
+		return 0;
+	return ccs_fail("maintenance mode stays off: %s runs an rgmanager of an earlier release, which would ignore it; finish the "
+			"upgrade first, or freeze services with \"clusvcadm -Z\"",
+		r < 0 ? "this node" : "a member");
+}
+
+int ccs_tool_dry_maintenance(bool on)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	ProtobufCMessage *m = NULL;
+	int r = ask(on, &m);
+
 	if (r == -EINVAL)
 		return ccs_fail("the rgmanager of this node is older and cannot tell what would happen; restart it") < 0;
 	if (r < 0) {

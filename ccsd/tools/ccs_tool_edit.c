@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "ccs_tool.h"
+#include "clu_args.h"
 #include "clu_path.h"
 
 static void usage(const struct ccs_edit_spec *s)
@@ -19,6 +20,7 @@ static void usage(const struct ccs_edit_spec *s)
 		"  -o, --outputfile=FILE  write to this file, - for the standard output\n"
 		"  -C, --no_ccs           do not run \"ccs_tool update\" afterwards\n"
 		"  -F, --force_ccs        run it also when the result is in another file\n"
+		"      --force            even if the members lose quorum\n"
 		"  -h, --help             this text\n", s->name, s->usage, s->help, clu_path(CLU_PATH_CONF));
 }
 
@@ -30,20 +32,22 @@ static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc,
 		{ "no_ccs", no_argument, NULL, 'C' }, { "force_ccs", no_argument, NULL, 'F' },
 		{ "nodeid", required_argument, NULL, 'n' }, { "votes", required_argument, NULL, 'v' },
 		{ "altname", required_argument, NULL, 'a' }, { "fence_type", required_argument, NULL, 'f' },
-		{ "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
+		{ "force", no_argument, NULL, 'Q' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
 	};
 	char letters[64];
 	int c;
 
 	snprintf(letters, sizeof(letters), "c:o:CFh%s", s->letters);
 	e->in = clu_path(CLU_PATH_CONF);
-	while ((c = getopt_long(argc, argv, letters, longs, NULL)) >= 0) {
+	while ((c = clu_getopt(argc, argv, letters, longs, "conafdistpvxr", 1)) >= 0) {
 		if (c == 'c') {
 			e->in = optarg;
 		} else if (c == 'o') {
 			e->out = optarg;
 		} else if (c == 'C') {
 			e->no_ccs = true;
+		} else if (c == 'Q') {
+			e->force = true;
 		} else if (c == 'F') {
 			e->force_ccs = true;
 		} else if (c != 'h' && c != '?' && strchr(s->letters, c)) {
@@ -57,7 +61,8 @@ static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc,
 	e->n_words = argc - optind;
 	if (!e->out)
 		e->out = e->in;
-	if (e->n_words < s->min_words || e->n_words > s->max_words) {
+	clu_args_end(e->n_words, e->words, s->max_words);
+	if (e->n_words < s->min_words) {
 		usage(s);
 		return false;
 	}
@@ -71,7 +76,8 @@ static int spread(const struct ccs_edit *e, const struct clu_buf *text)
 
 	puts("running ccs_tool update...");
 	fflush(stdout);
-	r = ccs_tool_propose(text->data, text->len, e->out, NULL, 0);
+	ccs_tool_warn_of_quorum(&e->d.before, text);
+	r = ccs_tool_propose(text->data, text->len, e->out, NULL, 0, e->force);
 	if (r == -ECONNREFUSED) {
 		fprintf(stderr, "ccs_tool: %s alone is changed: the other nodes get it when ccsd runs here, or when it is copied there\n",
 			e->out);

@@ -4,7 +4,7 @@
  *
  * COMPAT: config_version is raised by one, the former file stays as FILE.old, the
  * result is indented XML of mode 0640. If the file was changed in place, the update is
- * run. A wrong option or a missing name prints the usage and is no failure.
+ * run. A wrong option or a missing name prints the usage and is no failure. A word too many is one.
  *
  * An edit is done as a whole or not at all: what would not be valid, or what the cluster refuses, is written nowhere.
  * A local edit (-C, -o) may leave the file incomplete, with a warning: scripts replace an entry by deleting and adding it.
@@ -18,7 +18,7 @@
 
 struct ccs_edit {
 	const char *in, *out;
-	bool no_ccs, force_ccs;
+	bool no_ccs, force_ccs, force;
 	bool update;		/* the result goes to the cluster */
 	const char *opt[26];	/* by letter: the argument, "" of one without, NULL: not given */
 	char **words;		/* what is no option */

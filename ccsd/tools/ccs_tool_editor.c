@@ -2,9 +2,7 @@
 /* ccs_tool edit: the configuration in force in the user's editor, then what ccs_tool_change does. */
 #include "config.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,43 +12,10 @@
 #include <unistd.h>
 
 #include "ccs_tool.h"
+#include "ccs_tool_desk.h"
 #include "ccs_tool_doc.h"
-#include "clu_path.h"
+#include "clu_args.h"
 #include "clu_store.h"
-
-/* A folder of our own: the editor may leave copies and swap files, and all of them hold passwords. */
-struct desk {
-	char folder[PATH_MAX - 32];
-	char file[PATH_MAX];
-};
-
-static int desk_make(struct desk *d)
-{
-	int r = clu_path_mkdirs(clu_path(CLU_PATH_RUN), 0);
-
-	if (r == 0 && (size_t)snprintf(d->folder, sizeof(d->folder), "%s/edit.XXXXXX", clu_path(CLU_PATH_RUN)) >=
-	    sizeof(d->folder))
-		r = -ENAMETOOLONG;
-	if (r == 0 && !mkdtemp(d->folder))
-		r = -errno;
-	if (r < 0)
-		return ccs_fail("no folder can be made in %s: %s; run this as root", clu_path(CLU_PATH_RUN), strerror(-r));
-	snprintf(d->file, sizeof(d->file), "%s/cluster.conf", d->folder);
-	return 0;
-}
-
-static void desk_remove(const struct desk *d)
-{
-	DIR *dir = opendir(d->folder);
-	struct dirent *e;
-
-	while (dir && (e = readdir(dir)) != NULL)
-		if (strcmp(e->d_name, ".") && strcmp(e->d_name, ".."))
-			(void)unlinkat(dirfd(dir), e->d_name, 0);
-	if (dir)
-		closedir(dir);
-	(void)rmdir(d->folder);
-}
 
 /* The variable may hold options as well: a shell takes it apart, as everywhere. */
 static int run_editor(const char *file)
@@ -86,7 +51,7 @@ static int run_editor(const char *file)
 }
 
 /* One round: 0 spread, 1 done without a change or given up by the user, else faulty: another round may mend it. */
-static int round_of(const struct desk *d, const struct clu_conf *before, struct ccs_tool_change *change)
+static int round_of(const struct ccs_desk *d, const struct clu_conf *before, struct ccs_tool_change *change)
 {
 	struct clu_buf text = CLU_BUF_INIT;
 	const void *old;
@@ -118,21 +83,21 @@ int ccs_tool_edit(int argc, char **argv)
 	struct ccs_tool_change change = { .file = "cluster.conf" };
 	struct clu_conf *before = NULL;
 	bool keep = false;
-	struct desk d;
+	struct ccs_desk d;
 	const void *bytes;
 	size_t len;
 	int r;
 
-	change.yes = argc == 2 && (!strcmp(argv[1], "-y") || !strcmp(argv[1], "--yes"));
-	if (argc > 2 || (argc == 2 && !change.yes)) {
-		fputs("Usage: ccs_tool edit [-y]\n"
+	if (!ccs_tool_change_options(argc, argv, &change)) {
+		fputs("Usage: ccs_tool edit [-y] [--force]\n"
 			"Opens the configuration in force in $VISUAL or $EDITOR (vi), validates it, shows what changes, and spreads\n"
-			"it. -y, --yes: without a question.\n", stdout);
+			"it. -y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n", stdout);
 		return 0;
 	}
+	clu_args_end(argc, argv, optind);
 	r = ccs_tool_in_force(&before);
 	if (r == 0)
-		r = desk_make(&d);
+		r = ccs_desk_make(&d, "edit", "cluster.conf");
 	if (r < 0) {
 		clu_conf_unref(before);
 		return 1;
@@ -152,7 +117,7 @@ int ccs_tool_edit(int argc, char **argv)
 	if (keep)
 		printf("What you wrote stays in %s until this machine starts anew.\n", d.file);
 	else
-		desk_remove(&d);
+		ccs_desk_remove(&d);
 	clu_conf_unref(before);
 	return r < 0;
 }

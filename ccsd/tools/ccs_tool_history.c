@@ -14,6 +14,7 @@
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
 #include "ccsd_history.h"
+#include "clu_args.h"
 #include "clu_path.h"
 #include "clu_table.h"
 
@@ -75,12 +76,13 @@ int ccs_tool_history(int argc, char **argv)
 
 	while ((c = getopt_long(argc, argv, "h", longs, NULL)) >= 0) {
 		json = c == 'j';
-		if (c != 'j' || argc - optind > 1) {
+		if (c != 'j') {
 			fputs("Usage: ccs_tool history [--json] [VERSION]\n"
 				"Lists the versions that this node has kept, the newest first; prints one if it is named.\n", stdout);
 			return 0;
 		}
 	}
+	clu_args_end(argc, argv, optind + 1);
 	r = look(&f);
 	if (r == 0 && optind < argc) {
 		doc = of_version(&f, argv[optind]);
@@ -95,23 +97,21 @@ int ccs_tool_history(int argc, char **argv)
 int ccs_tool_rollback(int argc, char **argv)
 {
 	/* It was in force once: what has no effect in it does not keep it from being so again. */
-	struct ccs_tool_change change = { .file = "cluster.conf", .lax = true };
+	struct ccs_tool_change change = { .file = "cluster.conf", .lax = true, .earlier = true };
 	char note[64];
 	struct ccsd_history_list f = { .n = 0 };
 	const struct ccsd_doc *doc;
-	int r, n = 1;
+	int r;
 
-	if (argc > 1 && (!strcmp(argv[1], "-y") || !strcmp(argv[1], "--yes"))) {
-		change.yes = true;
-		n = 2;
-	}
-	if (argc != n + 1 || argv[n][0] == '-') {
-		fputs("Usage: ccs_tool rollback [-y] VERSION\n"
-			"Spreads a version of the history again, under a new number. -y, --yes: without a question.\n", stdout);
+	if (!ccs_tool_change_options(argc, argv, &change) || optind == argc) {
+		fputs("Usage: ccs_tool rollback [-y] [--force] VERSION\n"
+			"Spreads a version of the history again, under a new number. Maintenance mode stays as it is.\n"
+			"-y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n", stdout);
 		return 0;
 	}
+	clu_args_end(argc, argv, optind + 1);
 	r = look(&f);
-	doc = r == 0 ? of_version(&f, argv[n]) : NULL;
+	doc = r == 0 ? of_version(&f, argv[optind]) : NULL;
 	if (doc) {
 		snprintf(note, sizeof(note), "rollback to %" PRIu64, doc->version);
 		change.note = note;

@@ -9,6 +9,8 @@
 
 #include "ccs_tool.h"
 #include "ccs_tool_edit.h"
+#include "clu_fence_traits.h"
+#include "clu_running.h"
 
 /* At most this many words: k=v behind a name. */
 #define MAX_WORDS 256
@@ -43,12 +45,13 @@ static bool number(const char *s, unsigned long min, unsigned long max)
 
 struct votes {
 	unsigned long nodes, all;	/* all: with those of the quorum disk */
+	unsigned long voters;		/* nodes with a vote */
 };
 
 static struct votes count_votes(const struct ccs_edit *e)
 {
 	const xmlNode *root = xmlDocGetRootElement(e->d.xml), *disk = ccs_doc_child(root, "quorumd");
-	struct votes v = { 0, 0 };
+	struct votes v = { 0, 0, 0 };
 
 	for (const xmlNode *n = ccs_doc_child(ccs_doc_child(root, "clusternodes"), "clusternode"); n; n = n->next) {
 		const char *votes = ccs_doc_attr(n, "votes");
@@ -56,6 +59,7 @@ static struct votes count_votes(const struct ccs_edit *e)
 		if (n->type != XML_ELEMENT_NODE)
 			continue;
 		v.nodes++;
+		v.voters += !*votes || strtoul(votes, NULL, 10);
 		v.all += *votes ? strtoul(votes, NULL, 10) : 1;
 	}
 	if (disk && *ccs_doc_attr(disk, "votes"))
@@ -83,12 +87,28 @@ static xmlNode *two_node_mark(const xmlNode *cman)
 	return NULL;
 }
 
-/* Whether the administrator has chosen other rules for quorum, which exclude two_node. */
-static bool has_quorum_rules(const xmlNode *cman)
+/* Whether the administrator has chosen other rules for quorum, which exclude two_node. A watchdog needs a majority. */
+static bool has_quorum_rules(const xmlNode *root, struct votes before)
 {
-	return ccs_doc_child(cman->parent, "quorumd") || ccs_doc_child(cman->parent, "quorum") ||
-	       ccs_doc_child(cman->parent, "qdevice") ||
-	       *ccs_doc_attr(cman, "two_node") || *ccs_doc_attr(cman, "expected_votes") || *ccs_doc_attr(cman, "auto_tie_breaker");
+	const xmlNode *cman = ccs_doc_child(root, "cman");
+	const char *expected = ccs_doc_attr(cman, "expected_votes");
+
+	for (const xmlNode *n = ccs_doc_child(ccs_doc_child(root, "fencedevices"), "fencedevice"); n; n = n->next)
+		if (n->type == XML_ELEMENT_NODE && fence_traits_of(NULL, ccs_doc_attr(n, "agent")).kind == FENCE_AGENT_WATCHDOG)
+			return true;
+	return ccs_doc_child(root, "quorumd") || ccs_doc_child(root, "quorum") || ccs_doc_child(root, "qdevice") ||
+	       *ccs_doc_attr(cman, "two_node") || (*expected && strtoul(expected, NULL, 10) != before.all) ||
+	       *ccs_doc_attr(cman, "auto_tie_breaker");
+}
+
+/* A cluster that has become a pair survives the loss of a node only with two_node. A file that is being built is left alone. */
+static bool needs_two_node(const struct ccs_edit *e, struct votes before, struct votes now)
+{
+	const xmlNode *root = xmlDocGetRootElement(e->d.xml);
+
+	if (now.nodes != 2 || now.all != 2 || now.voters != 2 || has_quorum_rules(root, before))
+		return false;
+	return two_node_mark(ccs_doc_child(root, "cman")) || (e->update && (before.nodes > 2 || clu_running("ccsd")));
 }
 
 /* Settings of cman that were right for the nodes of before are made right for those of now. */
@@ -106,12 +126,14 @@ static void fit_votes(struct ccs_edit *e, struct votes before)
 		if (!mark)
 			xmlAddChild(cman, xmlNewComment((const xmlChar *)TWO_NODE_MARK));
 		fprintf(stderr, "ccs_tool: two_node and expected_votes are removed from <cman>: they are for exactly two nodes\n");
-	} else if (mark && now.nodes == 2 && now.all == 2 && !has_quorum_rules(cman)) {
+	} else if (needs_two_node(e, before, now)) {
+		fprintf(stderr, "ccs_tool: two_node and expected_votes are %s in <cman>: each of the two nodes has quorum alone\n",
+			mark ? "restored" : "set");
 		xmlUnlinkNode(mark);
 		xmlFreeNode(mark);
+		cman = ccs_doc_section(&e->d, "cman");
 		ccs_doc_set(cman, "two_node", "1");
 		ccs_doc_set(cman, "expected_votes", "1");
-		fprintf(stderr, "ccs_tool: two_node and expected_votes are restored in <cman>: the cluster has two nodes again\n");
 	} else if (!is_two && *expected && before.all != now.all && strtoul(expected, NULL, 10) == before.all) {
 		snprintf(text, sizeof(text), "%lu", now.all);
 		ccs_doc_set(cman, "expected_votes", text);
@@ -248,9 +270,9 @@ static const struct ccs_edit_spec specs[] = {
 		"  -v, --votes=N          its votes (default: 1)\n"
 		"  -a, --altname=NAME     its name on a second network\n"
 		"  -f, --fence_type=NAME  the fence device of the list in the file; parameters are for this node\n", add_node },
-	{ "delnode", "NAME", 1, MAX_WORDS, "", "", del_node },
+	{ "delnode", "NAME", 1, 1, "", "", del_node },
 	{ "addfence", "NAME AGENT [parameter=value]...", 2, MAX_WORDS, "", "", add_fence },
-	{ "delfence", "NAME", 1, MAX_WORDS, "", "", del_fence },
+	{ "delfence", "NAME", 1, 1, "", "", del_fence },
 };
 
 int ccs_tool_nodes(int argc, char **argv)

@@ -207,7 +207,7 @@ static int maintenance(struct ccs_edit *e)
 
 	if (!strcmp(e->words[0], "on")) {
 		ccs_doc_set(rm, "maintenance", "1");
-		return 0;
+		return e->update ? ccs_tool_check_maintenance() : 0;
 	}
 	if (strcmp(e->words[0], "off") != 0)
 		return ccs_fail("maintenance takes on or off, not %s", e->words[0]);

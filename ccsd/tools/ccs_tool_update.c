@@ -3,6 +3,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <getopt.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,8 +11,10 @@
 #include <unistd.h>
 
 #include "ccs.h"
+#include "ccs_diff.h"
 #include "ccs_running.h"
 #include "ccs_tool.h"
+#include "ccs_tool_doc.h"
 #include "ccsd.pb-c.h"
 #include "ccsd_core.h"
 #include "clu_client.h"
@@ -109,7 +112,7 @@ static bool is_unknown_verb(int error, const Hawser__CcsdAnswer *a)
 	return error == -EINVAL && a && !strncmp(a->why, why, sizeof(why) - 1);
 }
 
-int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version)
+int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, bool force)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	Hawser__CcsdAnswer *a = NULL;
@@ -119,6 +122,7 @@ int ccs_tool_propose(const void *data, size_t len, const char *file, const char 
 	snprintf(who, sizeof(who), note ? "%s (%s)" : "%s", user_name(), note);
 	q.verb = (char *)(base_version ? "replace" : "update");
 	q.base_version = base_version;
+	q.forced = force;
 	q.who = who;
 	q.document.data = (uint8_t *)data;
 	q.document.len = len;
@@ -187,40 +191,102 @@ int ccs_tool_in_force(struct clu_conf **ret)
 	return r;
 }
 
-static int spread(const char *file, bool verbose, bool lax)
+struct update {
+	const char *file;
+	bool verbose, lax, force, dry;
+};
+
+/* A copy that was made before maintenance mode began would end it, unnoticed among the changes that were meant. */
+static int check_maintenance(const struct update *u, const struct clu_conf *in_force, const struct clu_conf *new)
+{
+	struct ccs_diff d;
+	bool others = false;
+
+	if (u->force || !ccs_tool_ends_maintenance(in_force, new))
+		return 0;
+	ccs_diff_make(in_force, new, &d);
+	for (unsigned i = 0; i < d.n; i++)
+		others |= strcmp(d.list[i].path, "/cluster/@config_version") && strcmp(d.list[i].path, "/cluster/rm/@maintenance");
+	others |= d.error != 0;
+	ccs_diff_free(&d);
+	if (!others)
+		return 0;
+	return ccs_fail("%s would also end maintenance mode: add maintenance=\"1\" to its <rm>, or run \"ccs_tool maintenance off\" "
+		"first, or add --force", u->file);
+}
+
+/* What the version in force has to say about a valid file. */
+static int compare(const struct update *u, const struct clu_conf *in_force, const struct clu_buf *data)
+{
+	struct clu_buf before = CLU_BUF_INIT, errs = CLU_BUF_INIT;
+	struct clu_conf *new = NULL;
+	int r = clu_conf_parse(data->data, data->len, u->file, &new, &errs);
+
+	if (r == 0 && u->dry)
+		r = ccs_tool_rehearse(in_force, new, u->file, u->force);
+	if (r == 0)
+		r = check_maintenance(u, in_force, new);
+	before.data = (char *)clu_conf_bytes(in_force, &before.len);
+	if (r == 0 && !u->dry)
+		ccs_tool_warn_of_quorum(&before, data);
+	clu_conf_unref(new);
+	clu_buf_free(&errs);
+	return r;
+}
+
+static int spread(const struct update *u)
 {
 	struct clu_buf data = CLU_BUF_INIT, unsaid = CLU_BUF_INIT;
 	struct clu_conf *in_force = NULL;
-	int r = clu_store_read(file, CCSD_DOC_MAX, &data);
+	int r = clu_store_read(u->file, CCSD_DOC_MAX, &data);
 
 	/* What keeps us from asking ccsd for it keeps us from proposing as well, and is said then. */
 	(void)running(&in_force, &unsaid);
 	clu_buf_free(&unsaid);
 	if (r < 0)
-		fprintf(stderr, "ccs_tool: %s cannot be read: %s; name the new configuration\n", file,
+		fprintf(stderr, "ccs_tool: %s cannot be read: %s; name the new configuration\n", u->file,
 			r == -EFBIG ? "it is larger than " CCSD_DOC_MAX_TEXT : strerror(-r));
-	else
-		r = ccs_tool_check(data.data, data.len, file, in_force, lax);
-	if (r == 0 && verbose)
-		printf("Proposing %s to all members\n", file);
+	else if (u->dry && !in_force)
+		r = ccs_tool_in_force(&in_force);
 	if (r == 0)
-		r = ccs_tool_propose(data.data, data.len, file, NULL, 0);
+		r = ccs_tool_check(data.data, data.len, u->file, in_force, u->lax);
+	if (r == 0 && in_force)
+		r = compare(u, in_force, &data);
+	if (r == 0 && u->verbose && !u->dry)
+		printf("Proposing %s to all members\n", u->file);
+	if (r == 0 && !u->dry)
+		r = ccs_tool_propose(data.data, data.len, u->file, NULL, 0, u->force);
 	if (data.data)
 		explicit_bzero(data.data, data.len);
 	clu_buf_free(&data);
 	clu_conf_unref(in_force);
-	return r < 0 ? failed() : 0;
+	if (u->dry)
+		puts(r < 0 ? "Nothing was changed. The update would be refused." : "Nothing was changed.");
+	return r < 0 && !u->dry ? failed() : r < 0;
 }
 
 int ccs_tool_update(int argc, char **argv, bool verbose)
 {
-	bool lax = argc > 1 && (!strcmp(argv[1], "-L") || !strcmp(argv[1], "--lax"));
+	static const struct option longs[] = {
+		{ "lax", no_argument, NULL, 'L' }, { "force", no_argument, NULL, 'F' }, { "dry-run", no_argument, NULL, 'n' },
+		{ NULL, 0, NULL, 0 }
+	};
+	struct update u = { .verbose = verbose };
+	int c;
 
-	if (argc != 2 + lax) {
-		fprintf(stderr, "Too %s arguments.\nTry 'ccs_tool help' for help.\n", argc > 2 ? "many" : "few");
-		return 1;
+	while ((c = getopt_long(argc, argv, "L", longs, NULL)) >= 0 && c != '?') {
+		u.lax |= c == 'L';
+		u.force |= c == 'F';
+		u.dry |= c == 'n';
 	}
-	return spread(argv[1 + lax], verbose, lax);
+	if (c != '?' && argc - optind == 1) {
+		u.file = argv[optind];
+		return spread(&u);
+	}
+	if (c != '?')
+		fprintf(stderr, "Too %s arguments.\n", optind < argc ? "many" : "few");
+	fputs("Try 'ccs_tool help' for help.\n", stderr);
+	return 1;
 }
 
 int ccs_tool_query(int argc, char **argv)

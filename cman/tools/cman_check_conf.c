@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ccs_rehearsal.h"
 #include "ccsd_validate.h"
 #include "clu_path.h"
 
@@ -65,6 +66,17 @@ static void check_delays(const struct clu_conf *conf, struct cman_findings *ret)
 			"post_join_delay is %.10s s: when all machines get power at once, a slow one is fenced while it boots", join);
 }
 
+static void check_quorum(const struct clu_conf *conf, struct cman_findings *ret)
+{
+	struct ccs_rehearsal r;
+
+	ccs_rehearse(conf, conf, ccs_no_members, &r);
+	if (r.after.n_members > 1 && r.after.n_vital == r.after.n_members)
+		cman_check_add(ret, "config", CMAN_DOUBT,
+			"ccs_tool edit: add a quorum device; or, for two nodes with power fencing, <cman two_node=\"1\" expected_votes=\"1\"/>",
+			"quorum needs %u of %u votes: the loss of any node stops every service", r.after.quorum, r.after.expected);
+}
+
 void cman_check_conf(const struct clu_conf *conf, struct cman_findings *ret)
 {
 	struct clu_buf path = CLU_BUF_INIT, why = CLU_BUF_INIT;
@@ -90,6 +102,7 @@ void cman_check_conf(const struct clu_conf *conf, struct cman_findings *ret)
 	check_delays(conf, ret);
 	if (ret->n == begin)
 		cman_check_add(ret, "times", CMAN_FINE, NULL, "the times fit together");
+	check_quorum(conf, ret);
 	ccsd_schema_free(schema);
 	clu_buf_free(&path);
 	clu_buf_free(&why);

@@ -55,7 +55,9 @@ async function apply(draft) {
 /** @param {Draft} draft @param {number} version */
 async function rollBack(draft, version) {
   try {
+    const maintenance = draft.root?.querySelector(":scope > rm")?.getAttribute("maintenance");
     draft.setText((await call(`config?version=${version}`)).xml);
+    draft.setMaintenance(maintenance ?? null);
     outcome = {};
     location.hash = "#/configuration/review";
   } catch (error) {

@@ -81,6 +81,18 @@ export class Draft extends Checked {
     this.askCheck();
   }
 
+  /**
+   * Maintenance mode is no part of a rollback.
+   * @param {string | null} value of the attribute
+   */
+  setMaintenance(value) {
+    const rm = this.root?.querySelector(":scope > rm");
+    if (!this.root || (rm?.getAttribute("maintenance") ?? null) === value) return;
+    if (value === null) rm?.removeAttribute("maintenance");
+    else (rm || this.append(this.root, "rm")).setAttribute("maintenance", value);
+    this.commit();
+  }
+
   ask() {
     return call("config/check", { xml: this.text, base_version: this.base });
   }

@@ -46,12 +46,21 @@ function effectOf({ effect, who }) {
 }
 
 /** @param {Draft} draft */
+const endsMaintenance = (draft) =>
+  changesOf(draft)?.some(({ path, was }) => path === "/cluster/rm/@maintenance" && /^(1|yes|true|on)$/i.test(was || ""));
+
+/** @param {import("./types.js").Difference} difference */
+const quorumNotice = ({ quorum }) => quorum && notice(!quorum.quorate && "bad" || quorum.depends_on.length && "warn" || "ok", quorum.text);
+
+/** @param {Draft} draft */
 export function review(draft) {
   if (!draft.changed) return empty("The draft is the same as the version in force.");
   return [loaded(draft.check, (/** @type {Check} */ { difference }) => difference && [
+    quorumNotice(difference),
     difference.services.length
       ? notice("warn", "These services are stopped, started or restarted, in whole or in part: ", difference.services.map(shortName).join(", "))
-      : notice("ok", "No service restarts."),
+      : difference.quorum?.quorate !== false && !endsMaintenance(draft) && notice("ok", "No service restarts."),
+    endsMaintenance(draft) && notice("warn", "Maintenance mode ends: rgmanager starts each service that does not run."),
     changesOf(draft)?.length ? table(["Where", "Change", "Effect"], (changesOf(draft) || []).map((change) => ({ key: change.path, cells: [
       h("code", null, change.path.replace("/cluster/", "")),
       changeText(change),

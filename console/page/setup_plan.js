@@ -66,6 +66,18 @@ function addFencing(draft, element, node) {
 /** @param {Element} root */
 const nodeElements = (root) => [...root.querySelectorAll("clusternodes > clusternode")];
 
+/**
+ * A single node would lose quorum when a second one is added, and the two would survive no loss.
+ * @param {Draft} draft
+ */
+function makePair(draft) {
+  const root = /** @type {Element} */ (draft.root);
+  if (nodeElements(root).length !== 2 || root.querySelector("quorumd, qdevice, cman[auto_tie_breaker]")) return;
+  const cman = root.querySelector(":scope > cman") || draft.append(root, "cman");
+  cman.setAttribute("two_node", "1");
+  cman.setAttribute("expected_votes", "1");
+}
+
 export class Plan {
   /** @param {Machine[]} machines */
   constructor(machines) {
@@ -129,6 +141,7 @@ export class Plan {
     const nodeid = `${Math.max(...nodeElements(/** @type {Element} */ (change.root)).map((e) => Number(e.getAttribute("nodeid")))) + 1}`;
     change.setText((await call("setup/step", { step: "addnode", xml: change.text, node: node.name, nodeid })).xml);
     addFencing(change, /** @type {Element} */ (find()), node);
+    makePair(change);
     change.commit();
     return { change };
   }

@@ -33,6 +33,7 @@
  * @typedef {{service: string, from: string, to: string, state: string, time: number, stages: Stage[]}} Move
  * @typedef {{line: number, severity: string, message: string, element?: string, attribute?: string}} Finding
  * @typedef {{kind: string, path: string, was?: string, is?: string, effect: string, who: string}} Change
- * @typedef {{changes: Change[], services: string[], daemons: string[], cluster_restart: boolean}} Difference
+ * @typedef {{changes: Change[], services: string[], daemons: string[], cluster_restart: boolean,
+ *   quorum?: {quorate: boolean, depends_on: string[], text: string} | null}} Difference
  */
 export {};

@@ -59,11 +59,18 @@ refused '"ip6.addr' $t addnodeids -m '"ip6.addr'
 expect 0 'node n3 is taken out of failover domain Web as well' $t delnode n3
 expect 0 '^Configuration validates$' ./ccs_config_validate
 grep -q '"n3"' "$HAWSER_CONF" && { echo "FAIL: n3 is still there"; failed=1; }
-has "$HAWSER_CONF" 'expected_votes="2"' 'config_version="8"' '<master name="n1"/>'
+has "$HAWSER_CONF" 'two_node="1"' 'expected_votes="1"' 'config_version="8"' '<master name="n1"/>'
 has "$HAWSER_CONF.old" 'config_version="7"'
 # No ccsd runs here: the file alone is changed, and that is said.
 expect 0 'cluster.conf alone is changed' $t addnode -n 3 -f apc n3 port=3
-has "$HAWSER_CONF" 'expected_votes="3"' 'name="n3"'
+has "$HAWSER_CONF" '<cman>' 'name="n3"'
+sed -i 's/<cman>/<cman expected_votes="3">/; /<!-- ccs_tool restores/d' "$HAWSER_CONF"
+# A watchdog cannot fence in a pair. A tie-breaker is the administrator's choice: it stays, and its limit is named.
+sed 's/agent="fence_apc" ipaddr="10.9.0.1"[^/]*/agent="fence_watchdog"/; s/ port="[0-9]"//' "$HAWSER_CONF" >"$tmp/dogs.conf"
+expect 1 'lease needs a majority' $t delnode -c "$tmp/dogs.conf" n3
+sed 's/<cman /&auto_tie_breaker="1" wait_for_all="1" /' "$HAWSER_CONF" >"$tmp/ties.conf"
+expect 0 'Quorum would not survive the loss of n1\.' $t delnode -c "$tmp/ties.conf" n3
+has "$tmp/ties.conf" 'expected_votes="2"'
 
 # A local edit may be incomplete: an entry is replaced by deleting and adding it, and what refers to it stays.
 expect 0 'warning: the result is incomplete' $t delfence -C apc

@@ -31,7 +31,7 @@ cat >"$HAWSER_CONF" <<'X'
   </clusternodes>
 </cluster>
 X
-expect 0 '^Usage: ccs_tool addnodeids' $t addnodeids x
+expect 0 '^Usage: ccs_tool addnodeids' $t addnodeids -h
 expect 0 '^Node n3 now has id 3$' $t addnodeids -v -o -
 expect 0 'config_version="5"' $t addnodeids -o -
 expect 0 '<multicast addr="239.1.1.1"/>' $t addnodeids -m 239.1.1.1 -o -
@@ -174,6 +174,13 @@ sed 's#instances="2"#instances="all"#' "$tmp/two.conf" >"$tmp/all.conf"
 expect 0 '^Nothing has to be started again\.$' $t diff "$tmp/two.conf" "$tmp/all.conf"
 expect 0 '^Stopped and started.*: service:db$' $t diff "$base" "$tmp/two.conf"
 expect 0 '^Stopped and started.*: service:db$' $t diff "$tmp/two.conf" "$base"
+# A setting has the same effect whether or not its element was there before.
+sed '/<cman/d; /<totem/d' "$base" >"$tmp/bare.conf"
+sed 's#<clusternodes>#<cman keyfile="/key"/>&#' "$tmp/bare.conf" >"$tmp/key.conf"
+sed 's#<clusternodes>#<totem secauth="off"/>&#' "$tmp/bare.conf" >"$tmp/open.conf"
+expect 0 '^Nothing has to be started again\.$' $t diff "$tmp/bare.conf" "$tmp/key.conf"
+expect 0 '^The whole cluster must be started again' $t diff "$tmp/bare.conf" "$tmp/open.conf"
+expect 0 '^The whole cluster must be started again' $t diff "$tmp/open.conf" "$tmp/bare.conf"
 expect 0 '^Usage: ccs_tool diff' $t diff
 expect 1 'cannot be opened' $t diff "$base" "$tmp/nothing"
 expect 0 '^/cluster/totem/@token +5000 +file +line [0-9]+$' $t effective -c "$base"
@@ -211,7 +218,7 @@ EDITOR="sed -i s/post_join_delay=.20./post_join_delay=.21./" expect 1 'not a val
 EDITOR="sed -i s/post_join_delay=.20./post_join_delay=\\\"21\\\"/" expect 0 'post_join_delay: "20" -> "21"' $t edit <<<n
 EDITOR="sed -i s/post_join_delay=.20./post_join_delay=\\\"21\\\"/" expect 0 '^From version 4 to 5:$' $t edit <<<n
 EDITOR="sed -i s/post_join_delay=.20./post_join_delay=\\\"21\\\"/" expect 1 'ccsd: not running' $t edit -y </dev/null
-expect 0 '^Usage: ccs_tool edit' $t edit x
+expect 0 '^Usage: ccs_tool edit' $t edit -h
 # What was typed and could not be spread is not lost; what needs no keeping leaves no passwords behind.
 kept=$(find "$tmp" -maxdepth 1 -name 'edit.*' | wc -l)
 [ "$kept" = 2 ] || { echo "FAIL: $kept edited texts were kept, 2 expected"; failed=1; }

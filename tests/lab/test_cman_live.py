@@ -66,9 +66,9 @@ def wait_status(node, timeout=40, **wanted):
              timeout=timeout, every=0.1)
 
 
-def update(node, text, tool="ccs_tool"):
+def update(node, text, *options):
     node.write(NEW, text)
-    return node.run(tool, "update", NEW, timeout=40)
+    return node.run("ccs_tool", "update", *options, NEW, timeout=40)
 
 
 def cmap(node, key):
@@ -166,7 +166,7 @@ def test_a_new_key_without_an_outage(nodes):
     put = "umask 77; base64 -d >" + path
     n2.run("sh", "-c", put, text=text, check=True)
     n3.run("sh", "-c", put, text="x" * 400, check=True)
-    done = update(n1, conf(3, 2, cman='keyfile="%s"' % path))
+    done = update(n1, conf(3, 2, cman='keyfile="%s"' % path), "--force")
     assert done.code == 0 and "n3 has another key than the other nodes" in done.err, done
     assert all(status(n)["config_state"] == "failed" and status(n)["nodes"] == 3 for n in nodes[:3])
     n3.run("sh", "-c", put, text=text, check=True)
@@ -258,7 +258,8 @@ def test_a_node_that_was_away_learns_of_a_new_one_before_it_joins(nodes):
     n1, n2, n3, n4 = nodes
     n3.crash()
     wait_status(n1, nodes=2)
-    wait_for(lambda: update(n1, conf(4, 2)).code == 0, "the update among two", timeout=20)
+    wait_for(lambda: "would lose quorum" in update(n1, conf(4, 2)).err, "the refusal", timeout=20)
+    wait_for(lambda: update(n1, conf(4, 2), "--force").code == 0, "the update among two", timeout=20)
     wait_status(n2, config_state="applied", config_version=2)
     n4.write(CLUSTER_CONF, conf(4, 2))
     n4.boot()
@@ -281,6 +282,32 @@ def test_values_of_the_command_line_stay(nodes):
         wait_status(node, config_state="applied", config_version=2)
     assert status(n3)["node_votes"] == 3
     assert cmap(n3, "runtime.config.totem.token") == "900"
+
+
+def test_votes_that_were_set_at_run_time_stay(nodes):
+    n1, n2, n3, _ = nodes
+    assert n1.run("cman_tool", "votes", "-v", "2").code == 0
+    for node in (n2, n3):
+        node.run("cman_tool", "leave", "-w", timeout=30, check=True)
+    wait_status(n1, nodes=1, quorate=False)
+    assert n1.run("cman_tool", "expected", "-e", "2").code == 0
+    wait_for(lambda: update(n1, conf(3, 2, token=900)).code == 0, "the update on the last node", timeout=20)
+    wait_status(n1, config_state="applied", config_version=2, quorate=True, expected_votes=2, node_votes=2)
+    assert cmap(n1, "runtime.config.totem.token") == "900"
+    assert "would lose quorum" in update(n1, conf(2, 3)).err
+    assert update(n1, conf(1, 3)).code == 0
+    wait_status(n1, config_state="applied", config_version=3, quorate=True, expected_votes=1, node_votes=1)
+
+
+def test_a_missing_key_is_named_and_not_made_anew(nodes):
+    n3, key = nodes[2], "/etc/cluster/keys/corosync.key"
+    n3.run("cman_tool", "leave", "-w", timeout=30, check=True)
+    n3.run("rm", key, check=True)
+    done = n3.run("cman_tool", "join", "-w", timeout=60)
+    assert done.code == 1 and "no key %s: n1 runs with one" % key in done.err, done
+    n3.run("cman_tool", "join", "--make-key", "-w", timeout=60, check=True)
+    said = n3.run("cman_tool", "status", timeout=30).err
+    assert "n1 has another key than n3" in said and "network" not in said, said
 
 
 def test_version_r_spreads_the_file_of_this_node(nodes):

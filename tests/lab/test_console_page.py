@@ -118,6 +118,17 @@ def test_the_headline_claims_no_more_than_is_known(page):
     assert headline("started", daemons={"fenced": "down"}) == ["warn", "s0 runs on n0, but fenced does not run on n1"]
 
 
+def test_without_quorum_the_other_nodes_are_unknown(page):
+    def shown(quorate):
+        return page.driver.execute_async_script(
+            "import('/model.js').then((m) => arguments[1]([m.nodesOf(arguments[0])[0].status.word,"
+            " ...m.problemsOf(arguments[0]).map((p) => p.title)]))",
+            {"node": "n1", "quorum": {"quorate": quorate, "total_votes": 1}, "errors": {},
+             "members": [{"name": "n2", "member": False}], "fence": {"victims": [{"name": "n2"}]}})
+    assert shown(True) == ["awaits fencing", "n2 must be fenced"]
+    assert shown(False) == ["unknown", "The cluster has no quorum"]
+
+
 def test_the_overview_lives_on_the_stream_alone(site, page):
     """Else each open page would start a worker at each failover."""
     page.driver.refresh()
@@ -402,6 +413,21 @@ def test_a_change_is_checked_applied_and_rolled_back(site, page):
     page.see("Version %d is applied." % (before + 2))
     text = site.n1.read(CLUSTER_CONF)
     assert 'recovery="restart"' not in text and 'passwd="%s"' % BMC_PASSWORD in text
+
+
+def test_a_rollback_keeps_maintenance_mode(site, page):
+    before = version_of(site.n1)
+    site.n1.run("ccs_tool", "addip", "10.77.0.99", check=True)
+    site.n1.run("ccs_tool", "maintenance", "on", check=True)
+    page.go("configuration/versions")
+    page.see("Version %d is in force." % (before + 2))
+    page.click("Roll back to %d" % before)
+    page.see("No service restarts.")
+    page.click("Apply")
+    page.see("Version %d is applied." % (before + 3))
+    assert 'maintenance="1"' in site.n1.read(CLUSTER_CONF) and "10.77.0.99" not in site.n1.read(CLUSTER_CONF)
+    site.n1.run("ccs_tool", "maintenance", "off", check=True)
+    wait_for(lambda: "Maintenance" not in site.n1.run("clustat").out, "the end of maintenance mode")
 
 
 def test_a_node_is_fenced_and_confirmed_off_only_after_its_name_is_typed(site, page):

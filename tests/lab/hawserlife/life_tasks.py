@@ -242,10 +242,11 @@ def restore_cluster(admin: Admin, *edits: str) -> None:
     """A backup, then EDITS, and then the backup is restored on all nodes."""
     with editing:
         nodes, saved = whole_cluster(admin), admin.site.conf
-        admin.everywhere(nodes, "tar", "-C", "/", "-czf", BACKUP, "etc/cluster", "var/lib/hawser")
+        if any(result.code != 0 for result in admin.everywhere(nodes, "ccs_tool", "backup", BACKUP)):
+            raise Skipped("a node has made no backup")
         life_updates.send(admin, life_updates.edited(admin, edits))
         stop_nodes(admin, nodes)
-        unpacked = admin.everywhere(nodes, "tar", "-C", "/", "-xzf", BACKUP, "etc/cluster")
+        unpacked = admin.everywhere(nodes, "ccs_tool", "restore", "-y", BACKUP)
         start_nodes(admin, nodes)
         admin.site.conf, admin.before_edit, admin.unsure = saved, None, True
         admin.rest(time.time())

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What a new version would do to the votes and the quorum of a running cluster. Pure. ccsd refuses by it, and ccs_tool and the
+ * console print it.
+ *
+ * A quorum device that both versions have is assumed to vote. A new one votes only later.
+ */
+#ifndef CCS_REHEARSAL_H
+#define CCS_REHEARSAL_H
+
+#include "ccsd_core.h"
+
+/* Of one version, for the members. */
+struct ccs_votes {
+	unsigned expected, quorum;
+	unsigned present, of_device; /* of_device is a part of present */
+	bool quorate;
+	unsigned n_members;
+	const char *vital[CLU_MAX_NODES]; /* members whose loss would end quorum; the names point into the document */
+	unsigned n_vital;
+};
+
+struct ccs_rehearsal {
+	/* Votes are set anew. Otherwise corosync keeps its own, also those that cman_tool has set (cman_runtime.h). */
+	bool changes_votes;
+	struct ccs_votes before, after;
+};
+
+extern const struct ccsd_members ccs_no_members;
+
+/* Without members (ccs_no_members), all nodes of each version count as members. */
+void ccs_rehearse(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members, struct ccs_rehearsal *ret);
+
+bool ccs_rehearsal_ends_quorum(const struct ccs_rehearsal *r);
+/* Quorum stays, but depends on a member on which it did not before. */
+bool ccs_rehearsal_weakens(const struct ccs_rehearsal *r);
+/* Appends whole lines; none if the votes stay. */
+void ccs_rehearsal_text(const struct ccs_rehearsal *r, struct clu_buf *ret);
+
+#endif

@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""An administrator's slips on one running cluster: each is refused, or loses nothing. The tests run in order."""
+import contextlib
+import json
+import os
+import types
+
+import pytest
+from hawserlab import lab_cluster, lab_conf, lab_console, wait_for
+from hawserlab.lab_conf import CLUSTER_CONF
+from hawserlab.lab_console_client import Client
+
+pytestmark = pytest.mark.needs("ccs_tool", "hawser-console")
+NEXT = "/etc/cluster/next.conf"
+BACKUP = "/var/lib/backup.tar.gz"
+SITE = ('<fencedevice name="site" agent="/etc/cluster/fence_site" passwd="PLANT1" proxy="http://u:PLANT2@127.0.0.1:1"'
+        ' ssh_options="-p PLANT3" pin="PLANT4"/>')
+
+
+@pytest.fixture(name="site", scope="module")
+def site_fixture():
+    conf = lab_conf.cluster_conf(rm=lab_conf.script_service("db", "/etc/cluster/witness-db"), post_join_delay=60,
+                                 methods={3: ["bmc-n3", "site"]}, devices={"site": SITE})
+    cluster = lab_cluster.make(3, conf, scripts=["db"], boot_delay=600)
+    with cluster.lab as lab:
+        n1, n2, n3 = lab.nodes
+        for node in lab.nodes:
+            node.write("/etc/cluster/fence_site", "#!/bin/sh\necho \"refused: $(tr '\\n' ' ')\"\nexit 1\n", 0o755)
+        cluster.start()
+        cluster.wait_service("service:db")
+        with contextlib.closing(lab_console.start(n1)) as console:
+            yield types.SimpleNamespace(cluster=cluster, lab=lab, n1=n1, n2=n2, n3=n3, port=console.port)
+
+
+def tool(node, *words):
+    return node.run("ccs_tool", *words, timeout=60)
+
+
+def changed(node, old, new):
+    assert old in node.read(CLUSTER_CONF)
+    return lab_conf.raise_version(node.read(CLUSTER_CONF)).replace(old, new, 1)
+
+
+def update(node, text, *options):
+    node.write(NEXT, text, 0o600)
+    return tool(node, "update", *options, NEXT)
+
+
+def votes(node):
+    status = json.loads(node.run("cman_tool", "status", "--json").out)
+    return status["total_votes"], status["expected_votes"], status["quorum"]
+
+
+def test_a_viewer_reads_no_value_that_the_masked_copy_lacks(site):
+    Client(site.port, "operator").call("POST", "/api/action", {"action": "fence-check"})
+    viewer = Client(site.port, "viewer")
+    wait_for(lambda: "refused: " in json.dumps(viewer.ok("/api/state")), "the site's agent to be quoted")
+    assert viewer.ok("/api/fence/plan?node=n3")["methods"][1]["steps"][0]["parameters"]["pin"] == "***"
+    for path in ("config", "fence/plan?node=n3", "fence/history", "whatif?node=n3", "state"):
+        assert "PLANT" not in json.dumps(viewer.ok("/api/" + path)), path
+
+
+def test_a_key_that_a_member_lacks_is_refused(site):
+    path, key = "/etc/cluster/keys/second.key", os.urandom(256)
+    text = changed(site.n1, "<totem", '<cman keyfile="%s"/><totem' % path)
+    for node in (site.n1, site.n2):
+        node.write(path, key, 0o600)
+    done = update(site.n1, text)
+    assert done.code == 1 and "refused by node 3: the new key is missing" in done.err and path in done.err, done
+    for content, mode, said in ((os.urandom(256), 0o600, "holds another key"), (key, 0o644, "needs mode 600")):
+        site.n3.write(path, content, mode)
+        site.n3.run("chmod", "%o" % mode, path, check=True)
+        done = update(site.n1, text)
+        assert done.code == 1 and said in done.err, done
+    assert path not in site.n2.read(CLUSTER_CONF)
+
+
+def test_of_two_edits_at_once_the_loser_is_kept(site):
+    loser = changed(site.n2, 'post_fail_delay="0"', 'post_fail_delay="2"')
+    site.n2.write(CLUSTER_CONF, loser, 0o640)
+    assert tool(site.n1, "backup", BACKUP).code == 0
+    assert update(site.n1, changed(site.n1, 'post_fail_delay="0"', 'post_fail_delay="1"')).code == 0
+    assert site.n2.read(CLUSTER_CONF) == site.n1.read(CLUSTER_CONF)
+    assert site.n2.read(CLUSTER_CONF + ".unknown-v2") == loser
+
+
+def test_no_earlier_version_ends_maintenance_mode(site):
+    assert tool(site.n1, "maintenance", "on").code == 0
+    done = update(site.n1, changed(site.n1, ' maintenance="1"', "").replace('delay="1"', 'delay="3"'))
+    assert done.code == 1 and "would also end maintenance mode" in done.err, done
+    for words, delay in ((("restore", "-y", BACKUP), 0), (("rollback", "-y", "2"), 1), (("rollback", "-y", "1"), 0)):
+        done = tool(site.n1, *words)
+        text = site.n2.read(CLUSTER_CONF)
+        assert done.code == 0 and 'post_fail_delay="%d"' % delay in text and 'maintenance="1"' in text, done
+    assert tool(site.n1, "maintenance", "off").code == 0
+    wait_for(lambda: "Maintenance" not in site.n1.run("clustat").out, "the end of maintenance mode")
+
+
+def test_a_dead_node_is_replaced_without_a_loss_of_quorum(site):
+    n1, n2, n3 = site.lab.nodes
+    starts = n1.log("witness-db").count("start")
+    assert n1.run("clusvcadm", "--drain", "n3").code == 0
+    n3.crash()
+    wait_for(lambda: any("ev=fdom.fenced" in n.log("fenced.log") for n in (n1, n2)), "n3 to be fenced", timeout=60)
+    add = ("addnode", "-n", "4", "-a", "n4-priv", "n4")
+    assert tool(n1, *add, "-o", NEXT).code == 0
+    done = tool(n1, "update", "--dry-run", NEXT)
+    assert done.code == 1 and "Votes: 2 of 4 present, and quorum needs 3" in done.out, done
+    assert not json.loads(tool(n1, "diff", "--json", NEXT).out)["quorum"]["quorate"]
+    done = tool(n1, *add)
+    assert done.code == 1 and "the members would lose quorum" in done.err, done
+
+    assert tool(n1, "delnode", "n3").code == 0
+    wait_for(lambda: votes(n2) == (2, 2, 1), lambda: "two_node: %s" % (votes(n2),))
+    for command in ("cman_tool nodes", "clustat", "clustat -x", "clustat --json", "fence_tool ls -n"):
+        wait_for(lambda c=command: not any(w in n2.run(*c.split()).out for w in ("n3", "Node3", "nodeid 3")),
+                 lambda c=command: "n3 to leave %s: %s" % (c, n2.run(*c.split()).out), timeout=10)
+    done = tool(n1, "addnode", "-n", "3", "-a", "n3-priv", "-f", "bmc-n3", "n3")
+    assert done.code == 0 and "Quorum would not survive the loss of n1 or n2" in done.err, done
+    wait_for(lambda: votes(n2) == (2, 3, 2), lambda: "three nodes again: %s" % (votes(n2),))
+    assert n1.log("witness-db").count("start") == starts
+
+
+def test_a_node_without_quorum_advises_no_fencing(site):
+    n1, n2, _ = site.lab.nodes
+    n1.bmc.stop()
+    site.lab.partition([n1], [n2])
+    wait_for(lambda: "the state of n2 is unknown" in n1.run("fence_tool", "ls").out, "n1 to miss n2", timeout=30)
+    assert "fence_ack_manual" not in n1.run("fence_tool", "ls").out
+    assert "the state of the other nodes is unknown" in n1.run("clustat").out
+    request = {"action": "fence", "node": "n2", "confirm": "n2"}
+    status, said = Client(site.port, "admin").call("POST", "/api/action", request)
+    assert status == 409 and "no quorum" in said["error"] and not n2.bmc.offs()
+    done = n1.run("fence_node", "n2", timeout=60)
+    assert done.code == 0 and "warning: this node has no quorum" in done.err, done

@@ -167,6 +167,23 @@ def test_the_minority_commits_nothing(lab, nodes):
     assert len({node.read(CONF) for node in nodes}) == 1
 
 
+def test_a_backup_that_is_restored_on_stopped_nodes_stays_in_force(nodes):
+    for node in nodes:
+        node.run("ccs_tool", "backup", "/var/lib/backup.tar.gz", timeout=25, check=True)
+    saved = nodes[0].read(CONF)
+    assert propose(nodes[0], 2, token=700).code == 0
+    for node in nodes:
+        node.run("kill", ccsd_pid(node), check=True)
+        wait_for(lambda n=node: not n.pids_of("ccsd"), "ccsd to end")
+    # n3 is forgotten, and starts with the later version.
+    for node in nodes[:2]:
+        node.run("ccs_tool", "restore", "-y", "/var/lib/backup.tar.gz", timeout=25, check=True)
+    for node in reversed(nodes):
+        node.run("ccsd", check=True)
+    wait_version(nodes, 3)
+    assert {node.read(CONF) for node in nodes} == {saved.replace('config_version="1"', 'config_version="3"')}
+
+
 def test_history_rollback_and_edit(nodes):
     n1, n2, n3 = nodes
     conf = lab_conf.cluster_conf(version=2, rm="", token=600, post_join_delay=22)

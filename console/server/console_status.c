@@ -110,7 +110,7 @@ void console_status(const json_t *state, struct clu_buf *ret)
 		"Configuration");
 	if (json_is_false(GET(GET(state, "quorum"), "quorate")))
 		clu_buf_str(ret,
-			"<p><strong>Unknown (other nodes):</strong> this node has no quorum. They may run the services.</p>\n");
+			"<p><strong>Unknown (other nodes):</strong> no quorum here. They may run the services.</p>\n");
 	else
 		TABLE("Waiting to be fenced", GET(GET(state, "fence"), "victims"), "name", "Node", "why", "Why", "remedy", "Remedy");
 	if (json_is_false(GET(GET(state, "cluster"), "rgmanager")))

@@ -303,6 +303,26 @@ static void a_reason_that_is_not_utf8_hides_no_service(void **state)
 	json_decref(j);
 }
 
+static void a_service_that_keeps_failing_is_called_unstable(void **state)
+{
+	const struct clustat_service db = { "service:db", RG_STARTED, 1, .why = "", .wait = "", .remedy = "",
+		.failures_in_a_row = 4 };
+	struct clustat_report r = report();
+	struct clu_buf b = CLU_BUF_INIT;
+	json_t *j;
+	int failures;
+
+	r.services = &db;
+	r.n_services = 1;
+	clustat_text(&r, 0, 80, &b);
+	assert_non_null(strstr(clu_buf_text(&b), "started       \n\n db is unstable: it has failed 4 times in a row"));
+	j = clustat_json(&r);
+	assert_int_equal(json_unpack(j, "{s:[{s:i}]}", "services", "failures_in_a_row", &failures), 0);
+	assert_int_equal(failures, 4);
+	json_decref(j);
+	clu_buf_free(&b);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -310,6 +330,7 @@ int main(void)
 		cmocka_unit_test(a_fencing_is_not_offered_as_the_start_of_a_service),
 		cmocka_unit_test(a_failed_service_that_is_frozen_needs_three_commands),
 		cmocka_unit_test(a_removed_service_cannot_be_started),
+		cmocka_unit_test(a_service_that_keeps_failing_is_called_unstable),
 		cmocka_unit_test(letters_of_several_bytes), cmocka_unit_test(long_form), cmocka_unit_test(xml),
 		cmocka_unit_test(exit_codes), cmocka_unit_test(json), cmocka_unit_test(a_drained_node_is_named),
 		cmocka_unit_test(a_reason_that_is_not_utf8_hides_no_service),

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The agents of a simulated cluster: they take the time they are said to take, and fail where they are said to fail. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -335,6 +336,15 @@ static const char *env_value(const struct clu_run *run, const char *name)
 	return "";
 }
 
+/* The promises know an instance by the name of its service. */
+static void tell_failed_stop(struct rgsim *s, const char *service)
+{
+	char name[RG_NAME_MAX];
+
+	snprintf(name, sizeof(name), "%.*s", (int)strcspn(service, "@"), service);
+	sim_check_agent_failed(s->w, name, "stop");
+}
+
 static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct clu_run *run)
 {
 	const char *op = run->argv[1] ? run->argv[1] : "", *key = env_value(run, "OCF_RESOURCE_INSTANCE");
@@ -354,13 +364,15 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 		took_us = s->opt.start_ms * 1000;
 		a->on |= bit;
 		a->died &= ~bit;
-		end.exit_code = !root && fails(s, RGSIM_FAIL_START, service, key, c->node) ? 1 : 0;
+		end.exit_code = !root && fails(s, RGSIM_FAIL_START, service, run->name, c->node) ? 1 : 0;
 		if (!root)
 			rgsim_say(s, RGSIM_W_AGENT, c->node, service, "%s starts %s", rgsim_node_name(s, c->node), key);
 		check_once(s, service);
 	} else if (!strcmp(op, "stop")) {
 		end.stops = at + 1;
-		end.exit_code = !root && a->on & bit && fails(s, RGSIM_FAIL_STOP, service, key, c->node) ? 1 : 0;
+		end.exit_code = !root && a->on & bit && fails(s, RGSIM_FAIL_STOP, service, run->name, c->node) ? 1 : 0;
+		if (end.exit_code)
+			tell_failed_stop(s, service);
 		if (a->on & bit) {
 			took_us = s->opt.stop_ms * 1000;
 			if (!root)
@@ -368,7 +380,7 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 		}
 	} else if (!strcmp(op, "recover")) {
 		took_us = s->opt.start_ms * 1000;
-		end.exit_code = !root && fails(s, RGSIM_FAIL_START, service, key, c->node) ? 1 : 0;
+		end.exit_code = !root && fails(s, RGSIM_FAIL_START, service, run->name, c->node) ? 1 : 0;
 		if (end.exit_code == 0)
 			a->died &= ~bit;
 	} else if (!strcmp(op, "status") || !strcmp(op, "monitor")) {

@@ -49,6 +49,8 @@ expect 0 "alpha fails its health check" "$tmp/health.conf" --unhealthy alpha
 expect 0 "no health check fails there any more" "$tmp/health.conf" --unhealthy alpha --healthy alpha@100
 sed 's/ apart_mode="soft"//' "$src/conf/samples/mutual-takeover.conf" >"$tmp/apart.conf"
 expect 2 "n1 has service:ldap (apart=)" "$tmp/apart.conf" --crash n2
+expect 0 "service:db: started on n2" "$src/conf/samples/active-standby.conf" --fail-stop fs:data@n1 --relocate db
+expect 2 "not fenced: the service was to stay stopped" "$src/conf/samples/active-standby.conf" --fail-stop fs:data --disable db
 expect 1 "simulate needs a cluster.conf"
 expect 1 "\"pair.conf\" is one more" shop.conf pair.conf
 expect 1 "unrecognized option" shop.conf --nonsense

@@ -27,6 +27,18 @@ nfs4_has_files()
 	grep -qsF "superblock: \"$(printf %02x:%02x "${number%:*}" "${number#*:}"):" $nfsd/clients/*/states
 }
 
+# The kernel takes the server's scope from the host name. The agent of an <nfsserver> has recorded another one.
+start_threads()
+{
+	scope=$(sed -n 's/^NFS_SERVER_SCOPE=//p' /run/sysconfig/nfs-server-scope 2>/dev/null)
+	if [ -n "$scope" ]; then
+		# shellcheck disable=SC2016 # expanded by the inner shell
+		unshare --uts sh -c 'hostname "$0" && exec rpc.nfsd "$1"' "$scope" "$threads"
+	else
+		rpc.nfsd "$threads"
+	fi
+}
+
 # Sets $nfs_obstacle if files stay open.
 release_from_nfsd()
 {
@@ -48,5 +60,5 @@ release_from_nfsd()
 		return
 	fi
 	say notice "NFSv4 clients have files open on $dir: the NFS server is restarted"
-	rpc.nfsd 0 && rpc.nfsd "$threads" || say warning "the NFS server has not restarted: run rpc.nfsd $threads"
+	rpc.nfsd 0 && start_threads || say warning "the NFS server has not restarted: run rpc.nfsd $threads"
 }

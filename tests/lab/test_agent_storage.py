@@ -174,6 +174,17 @@ def test_nfsexport_leaves_the_server_to_its_neighbour(node):
         resource.do(action)
 
 
+def test_settings_that_keep_the_locks_of_nfs_clients(node):
+    node.write("/run/agent", '#!/bin/sh\necho "$OCF_RESKEY_nfs_server_scope$OCF_RESKEY_unlock_on_stop"\n', 0o755)
+    server = Resource(node, "nfsserver", "s", dict(path="/run"), "fd00:: 10.77.0.9")
+    client = Resource(node, "nfsclient", "c", dict(clientspec="10.77.0.0/24", directory="/run"))
+    server.command[-1] = client.command[-1] = "/run/agent"
+    node.run("hostname", server.do("monitor").strip(), check=True)
+    assert [client.do(action).split() for action in ("stop", "recover")] == [[], ["0", "0"]]
+    sh(node, "mkdir -p /run/state/sm.ha /var/lib/nfs; mount --bind /run/state /var/lib/nfs")
+    assert client.do("stop").split() == ["0"]
+
+
 def test_nfsserver(node):
     """A node has one NFS server, so a second resource only gets a warning."""
     install_fakes(node)

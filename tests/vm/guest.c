@@ -12,6 +12,7 @@
  *   up        written by the guest when it takes commands: its uptime
  *   q/N.sh    a command, N = 1, 2, ...; run by /bin/sh at once, beside the others; N.out, N.err, and at last N.rc
  *   halt      light machines: power off
+ *   systemd   light machines: process 1 becomes systemd, with default.target; its child goes on with the commands
  * One byte into the second serial port says that something new is there.
  */
 #include <errno.h>
@@ -149,6 +150,17 @@ static void woken(int number)
 	(void)number;
 }
 
+/* Returns in the child. */
+static void become_systemd(const sigset_t *mask)
+{
+	if (fork() == 0)
+		return;
+	sigprocmask(SIG_SETMASK, mask, NULL);
+	execl("/lib/systemd/systemd", "/lib/systemd/systemd", (char *)NULL);
+	say("/lib/systemd/systemd: %s", strerror(errno));
+	exit(1);
+}
+
 static void serve(void)
 {
 	char text[80] = "";
@@ -175,6 +187,8 @@ static void serve(void)
 	close(fd);
 	for (;;) {
 		reap_jobs();
+		if (getpid() == 1 && !n_kids && access(in(RUN, "systemd"), F_OK) == 0)
+			become_systemd(&none);
 		if (n_kids < MAX_KIDS && access(job(next, "sh"), R_OK) == 0) {
 			start_job(next++);
 			continue;

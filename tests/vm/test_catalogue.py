@@ -14,12 +14,6 @@ BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                              reason="by hand: HAWSER_VM_ROUNDS=1 (10 minutes)")
 IN_CI = ("fs", "bind-mount", "lvm-tag")
 CHECK = '<action name="status" depth="*" interval="5"/>'
-# An emulated corosync may take longer to answer than a tool waits.
-SHELL = """set -e; PATH=%s:$PATH
-clusvcadm() {
-    until command clusvcadm "$@" >/run/said; do cat /run/said; grep -q 'Could not connect' /run/said || return; done
-}
-""" % vm_light.SBIN
 VIP = "10.78.0.100"
 # The first run of an agent under emulation may take longer than rgmanager allows for its metadata.
 WARM = "OCF_ROOT=/usr/lib/ocf /usr/lib/ocf/resource.d/heartbeat/nfsserver meta-data\n"
@@ -122,7 +116,7 @@ TYPES = {
 
 
 def sh(node, script):
-    done = node.sh(SHELL + script, 200, check=False)
+    done = node.sh(vm_light.SHELL + script, 200, check=False)
     assert done.code == 0, "%s\n%s\n%s" % (script, done, node.sh("tail -n 12 /var/log/cluster/rgmanager.log").out)
     return done.out
 
@@ -140,7 +134,7 @@ def two_nodes_with_one_disk(boot, tmp_path_factory):
 
 
 def on_both(nodes, script):
-    vm_light.each(nodes, SHELL + script)
+    vm_light.each(nodes, vm_light.SHELL + script)
 
 
 def configure(node, services):

@@ -4,7 +4,7 @@ import os
 from typing import Sequence
 
 from . import vm_kernel
-from .vm_machine import Machine
+from .vm_machine import INSIDE, Machine
 
 STAGE = os.environ.get("HAWSER_STAGE", vm_kernel.BUILD + "/stage")
 SBIN = STAGE + "/sbin"
@@ -37,6 +37,18 @@ ln -s . /dev/misc
 modprobe -a configfs dlm && mount -t configfs configfs /sys/kernel/config && dlm_controld || exit 2
 until /usr/sbin/dlm_tool status 2>/dev/null | grep -c '^node . M' | grep -qx 2; do sleep 0.3; done
 """ % SBIN
+# An emulated corosync may take longer to answer than a tool waits.
+SHELL = """set -e; PATH=%s:$PATH
+clusvcadm() {
+    until command clusvcadm "$@" >/run/said; do cat /run/said; grep -q 'Could not connect' /run/said || return; done
+}
+""" % SBIN
+# None of the units that the host has enabled is started.
+SYSTEMD = """
+mount -t tmpfs -o mode=755 units /etc/systemd/system && rm -f /.dockerenv || exit
+printf '[Unit]\\nWants=systemd-journald.service\\n' >/etc/systemd/system/default.target
+touch %s/systemd
+""" % INSIDE
 
 
 def each(nodes: Sequence[Machine], script: str) -> None:
@@ -44,6 +56,12 @@ def each(nodes: Sequence[Machine], script: str) -> None:
     for node, number in [(node, node.begin(script)) for node in nodes]:
         result = node.result(number, 400)
         assert result.code == 0, "%s%s" % (result, node.sh("tail -n 20 /var/log/cluster/*.log; dmesg | tail").out)
+
+
+def start_systemd(nodes: Sequence[Machine]) -> None:
+    """systemd becomes process 1. Debian's units are there, and only the journal runs."""
+    each(nodes, SYSTEMD)
+    each(nodes, "until systemctl is-active default.target; do sleep 1; done")
 
 
 def form(nodes: Sequence[Machine], then: str) -> None:

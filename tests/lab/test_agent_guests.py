@@ -8,6 +8,7 @@ import pytest
 from hawserlab import Lab, wait_for
 from hawserlab.lab_agents import SLOW, Resource, fresh_node, sh
 
+pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 LIBVIRT = """getent passwd libvirt-qemu || useradd -r libvirt-qemu; mkdir -p /var/log/libvirt /etc/libvirt
 printf '%s\\n' 'user="root"' 'group="root"' 'security_driver="none"' 'stdio_handler="file"' 'namespaces=[]' \\
     'cgroup_controllers=[]' >/etc/libvirt/qemu.conf
@@ -58,7 +59,6 @@ def test_guest(node):
 
 @pytest.mark.skipif(not all(map(shutil.which, ("libvirtd", "virsh", "qemu-system-x86_64", "swtpm_setup"))),
                     reason="needs the packages libvirt-daemon, libvirt-clients, qemu-system-x86 and swtpm-tools")
-@pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_guest_keeps_its_tpm_state(node):
     tpm = '<devices><!-- <tpm> --><tpm model="tpm-tis"><backend\ntype="emulator" version="2.0"/></tpm></devices>'
     node.write("/etc/g.xml", (GUEST % "g").replace("</domain>", tpm + "</domain>"))

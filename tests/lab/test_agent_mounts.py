@@ -46,7 +46,7 @@ def make_mount(node, disks, kind, who, **more):
     return Resource(node, "fs", NAMES[who], dict(params, mountpoint=folder + "/", **more)), shlex.quote(folder)
 
 
-@pytest.mark.parametrize("kind", cases(MOUNTS, ["fs", "netfs", "bind-mount"]))
+@pytest.mark.parametrize("kind", cases(MOUNTS, ["fs", "bind-mount"]))
 def test_mount(node, disks, kind):
     (a, at_a), (b, at_b) = (make_mount(node, disks, kind, who, force_unmount="1") for who in "ab")
     a.stop_twice()

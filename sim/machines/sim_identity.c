@@ -19,7 +19,10 @@ const char *sim_identity_attr(const char *type)
 /* The length of its prefix makes no other address. */
 void sim_identity_name(const char *type, const char *value, char ret[SIM_RESOURCE_NAME_MAX])
 {
-	snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:%.*s", type, (int)strcspn(value, strcmp(type, "ip") ? "" : "/"), value);
+	if (!strncmp(value, "UUID=", strlen("UUID=")))
+		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:/dev/%s", type, value + strlen("UUID="));
+	else
+		snprintf(ret, SIM_RESOURCE_NAME_MAX, "%s:%.*s", type, (int)strcspn(value, strcmp(type, "ip") ? "" : "/"), value);
 }
 
 void sim_resource_name(const struct sim_world *w, const char *type, sim_param_fn *param, const void *ctx,

@@ -3,6 +3,7 @@
  * What the simulated machines call a resource. In a world with identities a disk is its device ("fs:/dev/d1"), an address is
  * that address, and a script is its file, wherever they stand in cluster.conf. All else is "TYPE:NAME@SERVICE".
  *
+ * "UUID=d1" is another name of "/dev/d1".
  * No node has a resource whose identity holds "typo". Node 2 lacks one whose identity ends in "not-on-n2".
  */
 #ifndef SIM_IDENTITY_H

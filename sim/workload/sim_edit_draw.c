@@ -55,7 +55,7 @@ static const struct attr {
 	{ "service", "with", "s?", false },
 	{ "service", "with_mode", "hard soft", false },
 	{ "service", "apart", "s?", false },
-	{ "fs", "device", "/dev/d? /dev/d? /dev/d? /dev/d?? /dev/d?? /dev/typo?", false },
+	{ "fs", "device", "/dev/d? /dev/d? UUID=d? /dev/d?? /dev/d?? /dev/typo?", false },
 	{ "fs", "options", "ro rw noatime typo", false },
 	{ "fs", "mountpoint", "/m?", false },
 	{ "ip", "monitor_link", "0 1 1 typo", false },

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rg_identity.h"
 
+#include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -82,18 +83,33 @@ static struct kind kind_of(const struct clu_node *def)
 	return (struct kind){ .type = type, .prefix = type, .attr = "name" };
 }
 
+/* An address without the length of its prefix, in its shortest form; a unit without ".service". */
+static const char *usual_spelling(const char *prefix, const char *value, char ret[RG_IDENTITY_MAX])
+{
+	const char *suffix = strrchr(value, '.');
+	struct in6_addr address;
+
+	if (!strcmp(prefix, "systemd") && suffix && !strcmp(suffix, ".service")) {
+		snprintf(ret, RG_IDENTITY_MAX, "%.*s", (int)(suffix - value), value);
+		return ret;
+	}
+	if (strcmp(prefix, "ip") != 0)
+		return value;
+	snprintf(ret, RG_IDENTITY_MAX, "%.*s", (int)strcspn(value, "/"), value);
+	return inet_pton(AF_INET6, ret, &address) == 1 ? inet_ntop(AF_INET6, &address, ret, RG_IDENTITY_MAX) : ret;
+}
+
 static bool write_identity(const struct clu_node *def, const struct kind *k, char ret[RG_IDENTITY_MAX])
 {
 	const char *value = k->prefix ? clu_node_attr(def, k->attr) : NULL, *part = k->part ? clu_node_attr(def, k->part) : NULL;
-	size_t len;
+	char spelling[RG_IDENTITY_MAX];
 
 	if (k->prefix && !value && !strcmp(k->attr, "config_file"))
 		value = "default";
 	if (!value || !*value || (!strcmp(k->prefix, "fs") && !rg_is_disk(value)))
 		return false;
-	/* The length of its prefix makes no other address. */
-	len = strcspn(value, strcmp(k->prefix, "ip") ? "" : "/");
-	if (snprintf(ret, RG_IDENTITY_MAX, "%s:%.*s%s%s", k->prefix, (int)len, value, part ? "/" : "", part ? part : "") >=
+	value = usual_spelling(k->prefix, value, spelling);
+	if (snprintf(ret, RG_IDENTITY_MAX, "%s:%s%s%s", k->prefix, value, part ? "/" : "", part ? part : "") >=
 		RG_IDENTITY_MAX)
 		snprintf(ret, RG_IDENTITY_MAX, "%.40s:#%08" PRIx32, k->prefix, rg_hash(RG_HASH_START, value));
 	return true;
@@ -156,4 +172,33 @@ static bool is_wanted(void *ctx, const char *identity, enum rg_sharing sharing)
 bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_sharing *ret_sharing)
 {
 	return rg_identities(p, is_wanted, &(struct wanted){ identity, ret_sharing });
+}
+
+bool rg_is_disk_identity(const char *identity)
+{
+	return identity && !strncmp(identity, "fs:", strlen("fs:"));
+}
+
+static bool is_new_disk(void *old, const char *identity, enum rg_sharing sharing)
+{
+	return rg_is_disk_identity(identity) && !rg_names_identity(old, identity, &sharing);
+}
+
+bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now)
+{
+	return rg_identities(now, is_new_disk, (void *)old);
+}
+
+bool rg_is_unlisted_disk(const struct rg_rm *rm, const char *identity)
+{
+	const char *device, *name;
+	const struct clu_node *def;
+
+	if (!rg_is_disk_identity(identity))
+		return false;
+	device = identity + strlen("fs:");
+	def = rg_defs_first(rm->defs, "fs", "device", device);
+	name = clu_node_attr(def, "name");
+	return !rg_defs_elsewhere(rm->defs, NULL, "fs", "device", device) &&
+	       !(name && rg_defs_elsewhere(rm->defs, def, "fs", "ref", name));
 }

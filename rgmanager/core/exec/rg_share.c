@@ -137,7 +137,7 @@ bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identi
 	if (!rg_names_identity(s->policy, identity, NULL))
 		return true;
 	if (l->rebuild)
-		return rg_claims_has(&rg->cluster.claims, identity, s->name, rg->self);
+		return rg_claims_find(&rg->cluster.claims, identity, s->name, rg->self);
 	return l->next && !rg_tree_find_identity(l->op.kind == RG_OP_DELTA && l->op.swapped ? l->tree : l->next, identity);
 }
 
@@ -153,6 +153,14 @@ static bool holds_as_former(const struct rg *rg, const struct rg_svc *o, const s
 	return false;
 }
 
+static bool may_be_claimed_disk(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
+{
+	const struct rg_claim *e = rg_is_disk_identity(i->identity) ? rg_claim_against(&rg->cluster, own, rg->self) : NULL;
+	const struct rg_svc *o = e && e->nodeid == rg->self ? rg_svc_find(&rg->cluster, e->svc) : NULL;
+
+	return o && rg_may_hold_tree(o->local) && rg_is_unlisted_disk(rg->cluster.rm, e->identity);
+}
+
 /* What this node holds counts, not the claims: a new group may not have heard of them yet. */
 bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
@@ -162,7 +170,7 @@ bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const s
 		if (o != own && rg_may_hold_tree(o->local) && rg_tree_may_be_former(o) && holds_as_former(rg, o, own, i))
 			return !i->identity || !rg_has_left(rg, own, i->identity);
 	}
-	return false;
+	return may_be_claimed_disk(rg, own, i);
 }
 
 /* COMPAT: an earlier release has left no definitions. The proof is then the first stop of the resource's new service. */

@@ -12,9 +12,9 @@
 
 #include "rg_machine_priv.h"
 
-static void claim(struct rg *rg, const char *identity, const char *svc, uint32_t nodeid)
+static void claim(struct rg *rg, const char *identity, const char *svc, uint32_t nodeid, uint64_t since)
 {
-	if (rg_claims_add(&rg->cluster.claims, identity, svc, nodeid) < 0)
+	if (rg_claims_add(&rg->cluster.claims, identity, svc, nodeid, since) < 0)
 		rg->error = -ENOMEM;
 }
 
@@ -30,6 +30,7 @@ struct former {
 	struct rg *rg;
 	const struct rg_svc *s;
 	const struct rg_policy *next;
+	uint64_t version; /* of that */
 };
 
 /* Of a resource that is named twice, only the node knows whether the service keeps it. */
@@ -42,18 +43,21 @@ static bool claim_if_taken(void *ctx, const char *identity, enum rg_sharing shar
 		return false;
 	for (unsigned i = 0; i < c->n_nodes; i++)
 		if (may_hold_on(f->s, &c->nodes[i]))
-			claim(f->rg, identity, f->s->name, c->nodes[i].nodeid);
+			claim(f->rg, identity, f->s->name, c->nodes[i].nodeid, f->version);
 	return false;
 }
 
-void rg_claims_renew(struct rg *rg, const struct rg_rm *next)
+void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg_has(&rg->cluster, RG_F_CLAIMS); i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_policy *p = rg_rm_policy(next, s->name);
 
+		if (rg_gains_disk(s->policy, p))
+			s->disk_since = version;
 		if (!rg_state_active(s->state) && !s->moving && !s->left_at.n && !s->lost_at.n)
 			continue;
-		(void)rg_identities(s->policy, claim_if_taken, &(struct former){ rg, s, rg_rm_policy(next, s->name) });
+		(void)rg_identities(s->policy, claim_if_taken, &(struct former){ rg, s, p, version });
 		for (enum rg_need need = 0; need < RG_NNEEDS; need++)
 			if (*rg_need(s, need))
 				memcpy(s->needed[need], rg_need(s, need), RG_NAME_MAX);
@@ -63,12 +67,20 @@ void rg_claims_renew(struct rg *rg, const struct rg_rm *next)
 /* A report that was made by an earlier cluster.conf releases nothing. */
 void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
+	struct rg_claims before = rg->cluster.claims;
+
 	if (n->nodeid == rg->self)
 		rg->claims_under_way = false;
-	if (m->version == rg->cluster.version)
-		rg_claims_release(&rg->cluster.claims, NULL, n->nodeid);
-	for (size_t i = 0; i < m->n_claims; i++)
-		claim(rg, m->claims[i]->name, m->claims[i]->svc, n->nodeid);
+	rg->cluster.claims = (struct rg_claims){ 0 };
+	for (unsigned i = 0; i < before.n; i++)
+		if (before.list[i].nodeid != n->nodeid || m->version != rg->cluster.version)
+			claim(rg, before.list[i].identity, before.list[i].svc, before.list[i].nodeid, before.list[i].since);
+	for (size_t i = 0; i < m->n_claims; i++) {
+		const struct rg_claim *known = rg_claims_find(&before, m->claims[i]->name, m->claims[i]->svc, n->nodeid);
+
+		claim(rg, m->claims[i]->name, m->claims[i]->svc, n->nodeid, known ? known->since : rg->cluster.version);
+	}
+	rg_claims_release(&before, NULL, 0);
 }
 
 void rg_claims_trim(struct rg *rg)
@@ -76,6 +88,8 @@ void rg_claims_trim(struct rg *rg)
 	if (rg_has(&rg->cluster, RG_F_CLAIMS))
 		return;
 	rg_claims_forget(rg);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		rg->cluster.svcs[i]->disk_since = 0;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		memset(rg->cluster.svcs[i]->needed, 0, sizeof(rg->cluster.svcs[i]->needed));
 }
@@ -97,6 +111,7 @@ Hawser__RgClaim **rg_claims_pack(const struct rg_claims *claims)
 		list[i]->name = claims->list[i].identity;
 		list[i]->svc = claims->list[i].svc;
 		list[i]->nodeid = claims->list[i].nodeid;
+		list[i]->since = claims->list[i].since;
 	}
 	return list;
 }
@@ -104,5 +119,5 @@ Hawser__RgClaim **rg_claims_pack(const struct rg_claims *claims)
 void rg_claims_load(struct rg *rg, const Hawser__RgSnapshot *snap)
 {
 	for (size_t i = 0; i < snap->n_claims; i++)
-		claim(rg, snap->claims[i]->name, snap->claims[i]->svc, snap->claims[i]->nodeid);
+		claim(rg, snap->claims[i]->name, snap->claims[i]->svc, snap->claims[i]->nodeid, snap->claims[i]->since);
 }

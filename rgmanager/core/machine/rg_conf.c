@@ -41,7 +41,7 @@ static void renew_list(struct rg *rg)
 }
 
 /* Every member that takes part already must stop a new service once, before anyone starts it. */
-static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
+static void add_service(struct rg *rg, struct rg_svc *s, const char *name, bool by_update)
 {
 	/* One that was removed may still be on this node's list, and on others not: it begins anew everywhere. */
 	if (!s)
@@ -51,6 +51,8 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 	rg_svc_reset(s);
 	memset(s->needed, 0, sizeof(s->needed));
 	s->txn = rg->cluster.version << 20;
+	if (by_update && rg_has(&rg->cluster, RG_F_CLAIMS) && rg_gains_disk(NULL, s->policy))
+		s->disk_since = rg->cluster.version;
 	s->local->inited = s->local->looked_in_vain = false;
 	clu_buf_free(&s->local->lack_said);
 	rg_svc_arm(s, true);
@@ -61,7 +63,7 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 }
 
 /* The list of services follows the policies. */
-static void renew_services(struct rg *rg)
+static void renew_services(struct rg *rg, bool by_update)
 {
 	const struct rg_rm *rm = rg->cluster.rm;
 
@@ -72,7 +74,7 @@ static void renew_services(struct rg *rg)
 		struct rg_svc *s = rg_svc_find_at(&rg->cluster, rm->policies[i].name, i);
 
 		if (!s || rg_svc_is_over(s))
-			add_service(rg, s, rm->policies[i].name);
+			add_service(rg, s, rm->policies[i].name, by_update);
 		else
 			s->gone = false;
 	}
@@ -97,7 +99,7 @@ void rg_definitions_advance(struct rg *rg)
 		rg->error = -ENOMEM;
 	rg_note_findings(rg, "cluster.conf", &findings);
 	clu_out_note(rg->out, CLU_NOTICE, "rg.config", rule, "", "in force", "members of an earlier version cannot join any more", NULL);
-	renew_services(rg);
+	renew_services(rg, false);
 }
 
 /* Mostly it is the very document that this node's ccsd has given us. */
@@ -118,6 +120,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	struct clu_buf findings = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
 	struct rg_rm *rm = NULL;
+	bool is_update = rg->cluster.rm != NULL;
 	char old[24], now[24];
 	int r;
 
@@ -140,12 +143,12 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	snprintf(now, sizeof(now), "%" PRIu64, version);
 	rg_probes_renew(rg, rm);
 	rg_rename_services(rg, rm);
-	rg_claims_renew(rg, rm);
+	rg_claims_renew(rg, rm, version);
 	rg_rm_free(rg->cluster.rm);
 	rg->cluster.rm = rm;
 	rg->cluster.version = version;
 	rg_event_config(rg);
 	clu_out_note(rg->out, CLU_INFO, "rg.config", "cluster.conf", old, now, "in force from now on", "services=%u",
 		rm->n_policies);
-	renew_services(rg);
+	renew_services(rg, is_update);
 }

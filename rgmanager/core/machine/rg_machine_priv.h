@@ -16,7 +16,7 @@ struct rg_lack_list {
 };
 
 /* rg_claims.c */
-void rg_claims_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
+void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version); /* before `next` comes into force */
 void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
 void rg_claims_trim(struct rg *rg); /* to what the group's protocol version has */
 void rg_claims_forget(struct rg *rg); /* this node reports its own again */

@@ -26,13 +26,26 @@ static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
 	return q->found;
 }
 
+/* A disk that has left cluster.conf may have come back under another name, such as UUID=..., in the same update or a later one. */
+static const struct rg_claim *may_be_new_disk(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < c->claims.n; i++) {
+		const struct rg_claim *e = &c->claims.list[i];
+
+		if (s->disk_since >= e->since && (e->nodeid != nodeid || strcmp(e->svc, s->name) != 0) &&
+			rg_is_unlisted_disk(c->rm, e->identity))
+			return e;
+	}
+	return NULL;
+}
+
 const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	struct search q = { &c->claims, s->name, nodeid, NULL };
 
 	if (c->claims.n)
 		(void)rg_identities(s->policy, is_claimed, &q);
-	return q.found;
+	return q.found || !s->disk_since || !s->policy ? q.found : may_be_new_disk(c, s, nodeid);
 }
 
 bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
@@ -62,6 +75,8 @@ void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct 
 {
 	clu_buf_printf(ret, "%s to be stopped on %s, where it was a part of %s", e->identity, rg_cluster_node_name(c, e->nodeid),
 		e->svc);
+	if (rg_is_unlisted_disk(c->rm, e->identity))
+		clu_buf_str(ret, "; a new device of this service may be the same disk");
 }
 
 const char *rg_refusal(const struct rg_svc *s)

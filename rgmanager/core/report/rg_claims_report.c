@@ -13,7 +13,7 @@ static bool may_run_next(const struct rg_local *l)
 
 static void add(struct rg *rg, struct rg_claims *own, const char *identity, const char *svc)
 {
-	if (rg_claims_add(own, identity, svc, rg->self) < 0)
+	if (rg_claims_add(own, identity, svc, rg->self, 0) < 0)
 		rg->error = -ENOMEM;
 }
 
@@ -73,7 +73,7 @@ void rg_say_claims(struct rg *rg)
 	/* Before its first stops this node releases nothing. */
 	same = own.n == known || !rg->init_done;
 	for (unsigned k = 0; k < own.n && same; k++)
-		same = rg_claims_has(&rg->cluster.claims, own.list[k].identity, own.list[k].svc, rg->self);
+		same = rg_claims_find(&rg->cluster.claims, own.list[k].identity, own.list[k].svc, rg->self);
 	m.kind = RG_M_CLAIMS;
 	m.version = rg->init_done ? rg->cluster.version : 0;
 	m.n_claims = own.n;

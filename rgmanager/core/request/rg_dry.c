@@ -70,7 +70,7 @@ static struct rg *copy_new(const struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.claims.n && !c->error; i++) {
 		const struct rg_claim *e = &rg->cluster.claims.list[i];
 
-		c->error = rg_claims_add(&c->cluster.claims, e->identity, e->svc, e->nodeid);
+		c->error = rg_claims_add(&c->cluster.claims, e->identity, e->svc, e->nodeid, e->since);
 	}
 	return c->out && !c->error ? c : copy_free(c);
 }

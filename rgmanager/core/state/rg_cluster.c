@@ -164,22 +164,22 @@ const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid)
 	return e ? e->why : NULL;
 }
 
-bool rg_claims_has(const struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid)
+const struct rg_claim *rg_claims_find(const struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < claims->n; i++) {
 		const struct rg_claim *e = &claims->list[i];
 
 		if (e->nodeid == nodeid && !strcmp(e->svc, svc) && !strcmp(e->identity, identity))
-			return true;
+			return e;
 	}
-	return false;
+	return NULL;
 }
 
-int rg_claims_add(struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid)
+int rg_claims_add(struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid, uint64_t since)
 {
 	struct rg_claim *e;
 
-	if (rg_claims_has(claims, identity, svc, nodeid))
+	if (rg_claims_find(claims, identity, svc, nodeid))
 		return 0;
 	e = realloc(claims->list, (claims->n + 1) * sizeof(*e));
 	if (!e)
@@ -189,6 +189,7 @@ int rg_claims_add(struct rg_claims *claims, const char *identity, const char *sv
 	snprintf(e->identity, sizeof(e->identity), "%s", identity);
 	snprintf(e->svc, sizeof(e->svc), "%s", svc);
 	e->nodeid = nodeid;
+	e->since = since;
 	return 0;
 }
 

@@ -95,6 +95,7 @@ struct rg_claim {
 	char identity[RG_IDENTITY_MAX];
 	char svc[RG_NAME_MAX];
 	uint32_t nodeid;
+	uint64_t since; /* the version of cluster.conf at which it was made */
 };
 
 struct rg_claims {
@@ -164,6 +165,7 @@ struct rg_svc {
 	struct rg_ids found_at; /* nodes whose last survey found it running whole */
 	bool in_doubt; /* its owner's last survey found a part of it, or a check timed out */
 	char needed[RG_NNEEDS][RG_NAME_MAX]; /* by an earlier cluster.conf, since its start; "": nothing */
+	uint64_t disk_since; /* the last update that gave it a disk; 0: none did */
 	struct rg_decision decision;
 	char why[RG_WHY_MAX];
 };
@@ -233,8 +235,9 @@ struct rg_lack *rg_lack_find(struct rg_lack *list, unsigned n, uint32_t nodeid);
 const char *rg_lack_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: that node has all its agents */
 const char *rg_start_failure_at(const struct rg_svc *s, uint32_t nodeid); /* NULL: its last start there did not fail */
 
-bool rg_claims_has(const struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid);
-int rg_claims_add(struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid); /* 0 or -ENOMEM */
+const struct rg_claim *rg_claims_find(const struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid);
+/* A claim that exists stays as it is. 0 or -ENOMEM. */
+int rg_claims_add(struct rg_claims *claims, const char *identity, const char *svc, uint32_t nodeid, uint64_t since);
 void rg_claims_release(struct rg_claims *claims, const char *svc, uint32_t nodeid); /* NULL and 0 stand for all */
 
 bool rg_ids_has(const struct rg_ids *s, uint32_t id);

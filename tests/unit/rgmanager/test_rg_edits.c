@@ -232,6 +232,38 @@ static void a_frozen_service_runs_on_through_a_rename_and_a_restart(void **state
 	w_free(w);
 }
 
+#define BY_UUID "<fs name='data' device='UUID=17' mountpoint='/data'/>"
+
+static void a_new_device_waits_for_one_that_has_left_the_file(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) ON_2(LOGS)), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_config(w, CONF("2", ON_1("") ON_2(LOGS)));
+	w_config(w, CONF("3", ON_1("") ON_2(LOGS) "<service name='c' domain='only2'>" BY_UUID "</service>"));
+	w_ends(w, 3);
+	w_up(w, 3);
+	assert_string_equal(w_told(w, 3, C)->wait, "fs:/dev/data to be stopped on n1, where it was a part of service:a; "
+						   "a new device of this service may be the same disk");
+	assert_false(w_logged(w, "n1 stop fs:data"));
+	assert_int_equal(ask(w, "restart", B), RG_ESUCCESS);
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
+static void an_address_is_claimed_in_any_spelling(void **state)
+{
+	struct world *w = running(CONF("1", ON_1("<ip address='FD00:0::1/64'/>") ON_2("")), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_config(w, CONF("2", ON_1("") ON_2("<ip address='fd00::1'/>")));
+	assert_false(w_active(w, 2, "ip:fd00::1"));
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_true(w_active(w, 2, "ip:fd00::1"));
+	w_free(w);
+}
+
 static void a_shared_script_is_claimed_for_its_node(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(APP)), RG_PROTO_MAX);
@@ -368,6 +400,8 @@ int main(void)
 		cmocka_unit_test(beside_an_earlier_release_a_renamed_service_is_a_new_one),
 		cmocka_unit_test(a_service_that_is_split_is_not_renamed),
 		cmocka_unit_test(a_frozen_service_runs_on_through_a_rename_and_a_restart),
+		cmocka_unit_test(a_new_device_waits_for_one_that_has_left_the_file),
+		cmocka_unit_test(an_address_is_claimed_in_any_spelling),
 		cmocka_unit_test(a_shared_script_is_claimed_for_its_node),
 		cmocka_unit_test(a_new_group_does_not_trust_a_state_file_of_other_resources),
 		cmocka_unit_test(two_services_exchange_their_disks),

@@ -20,6 +20,7 @@ static const char *const metadata[] = {
 	"<parameter name=\"name\" primary=\"1\" required=\"1\" unique=\"1\"/><parameter name=\"domain\" reconfig=\"1\"/>"
 	"<parameter name=\"autostart\" reconfig=\"1\"/><parameter name=\"recovery\" reconfig=\"1\"/>"
 	"<parameter name=\"exclusive\" reconfig=\"1\"/><parameter name=\"depend\"/>"
+	"<parameter name=\"nfslock\"/>"
 	"</parameters><actions><action name=\"start\" timeout=\"5\"/><action name=\"stop\" timeout=\"5\"/></actions>"
 	"<special tag=\"rgmanager\"><attributes maxinstances=\"1\"/>"
 	"<child type=\"fs\" start=\"2\" stop=\"8\"/><child type=\"clusterfs\" start=\"2\"/>"

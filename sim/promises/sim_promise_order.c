@@ -64,7 +64,7 @@ static bool leads_to_loop(const struct rg_cluster *c, const struct rg_svc *s, un
 	return depth == LONGEST_CHAIN;
 }
 
-/* The root of a service is started first and stopped last. An operator who freezes a dependent wants it left alone. */
+/* The root of a service is started first and stopped last. A frozen dependent is left alone, unless it would lose storage. */
 static void dependents_are_down(struct sim_world *w, const struct rg *rg, const struct rg_svc *by, unsigned node)
 {
 	const struct rg_cluster *c = &rg->cluster;
@@ -73,8 +73,9 @@ static void dependents_are_down(struct sim_world *w, const struct rg *rg, const 
 		const struct rg_svc *o = c->svcs[i];
 		const struct rg_node *owner = rg_node_find(c, o->owner);
 		unsigned at = sim_node_index(w, o->owner);
+		bool left_alone = o->flags & RG_FLAG_FROZEN && !(at == node && by->policy && by->policy->has_storage);
 
-		if (!needs(o, by->name) || !owner || o->flags & RG_FLAG_FROZEN || !runs_untouched(sim_resource(w, o->name), at))
+		if (!needs(o, by->name) || !owner || left_alone || !runs_untouched(sim_resource(w, o->name), at))
 			continue;
 		if (at != node && !(rg->local_quorate && owner->present && owner->ready))
 			continue;

@@ -34,7 +34,7 @@ static bool has_resource(const struct sim_world *w, struct rg_inst *tree, const 
 /* It runs by an earlier definition, and the tools say so. */
 static bool is_behind(const struct rg *rg, const struct rg_svc *s)
 {
-	return s->flags & RG_FLAG_FROZEN || rg_lack_at(s, rg->self) || rg_refusal(s) ||
+	return s->flags & RG_FLAG_FROZEN || rg_lack_at(s, rg->self) || rg_refusal(s) || rg_frozen_dependent(&rg->cluster, s) ||
 	       rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, rg->self));
 }
 

@@ -49,6 +49,7 @@ static const struct attr {
 	{ "service vm", "autostart", "0 1 1", false },
 	{ "service vm", "priority", "?", false },
 	{ "service", "exclusive", "0 0 1", false },
+	{ "service", "nfslock", "0 1", false },
 	{ "service", "max_restarts", "?", false },
 	{ "service vm", "depend", "service:s?", false },
 	{ "service", "depend_mode", "hard soft", false },

@@ -10,14 +10,19 @@ static bool same_text(const char *a, const char *b)
 	return a == b || (a && b && !strcmp(a, b));
 }
 
-/* A renamed service runs on. */
-static bool is_service_name(const struct rg_inst *i, unsigned k)
+/* No resource needs a restart for these: the service's name, and the attributes that only rgmanager reads. */
+static bool is_live(const struct rg_inst *i, unsigned k, bool was_set)
 {
+	static const char *const of_service[] = { "name", "depend", "depend_mode", "max_restarts", "restart_expire_time",
+		"priority" };
 	const struct rg_meta_param *p = &i->meta->params[k];
 
-	if (!i->parent)
-		return p->primary && !strcmp(i->meta->type, "service");
-	return !i->values[k].own && same_text(p->inherit, "service%name");
+	if (i->parent)
+		return !was_set && !i->values[k].own && same_text(p->inherit, "service%name");
+	for (size_t n = 0; n < sizeof(of_service) / sizeof(*of_service) && !strcmp(i->meta->type, "service"); n++)
+		if (!strcmp(p->name, of_service[n]))
+			return true;
+	return false;
 }
 
 /* A parameter that came, went or changed; reconfigurable ones do not need a restart. */
@@ -34,7 +39,7 @@ static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 				old = a->values[j].value;
 		if (same_text(old, new->own ? new->value : NULL) && same_text(rg_inst_value(a, new->name), new->value))
 			continue;
-		if (is_service_name(b, k) && (!old || !b->parent))
+		if (is_live(b, k, old != NULL))
 			continue;
 		if (!b->meta->params[k].reconfig)
 			return DIFFERENT;

@@ -52,6 +52,7 @@ struct rg_policy {
 	bool stop_failure_fences; /* on_stop_failure="fence" */
 	bool autostart;
 	bool has_guest; /* it is a <vm>, or holds one */
+	bool has_storage;
 	unsigned exclusive; /* its rank, 1 the best; 0: it shares its node */
 	enum rg_recovery recovery;
 	enum rg_recovery recovery_v1; /* as version 1 of the protocol reads the attribute */

@@ -112,6 +112,9 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 
 	if (!l->change || !l->next || !l->tree)
 		return false;
+	/* It waits for the unfreeze, as the frozen service's own new definition does. */
+	if (rg_has(&rg->cluster, RG_F_STOP_ORDER) && rg_frozen_dependent(&rg->cluster, s))
+		return false;
 	if (must_wait(rg, s)) {
 		if (l->refusal.len)
 			set_refusal(rg, s, "");

@@ -254,6 +254,8 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.took_ms = (uint32_t)(rg->now_ms - s->local->op.begun_ms);
 	if (code == RG_O_CHECK_FAILED) {
 		s->local->failed_txn = s->local->op.txn;
+		s->local->restarts.max = s->policy ? s->policy->max_restarts : 0;
+		s->local->restarts.expire_s = s->policy ? s->policy->restart_expire_s : 0;
 		m.restarts_exceeded = rg_window_exceeded(&s->local->restarts, rg->now_ms);
 		if (m.restarts_exceeded)
 			s->local->restarts.n = 0;
@@ -471,8 +473,6 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 	switch (kind) {
 	case RG_OP_START:
 		l->retry.start_ms = rg->now_ms;
-		l->restarts.max = s->policy ? s->policy->max_restarts : 0;
-		l->restarts.expire_s = s->policy ? s->policy->restart_expire_s : 0;
 		if (!op->failed && (*l->lack || l->fault.len))
 			snprintf(op->why, sizeof(op->why), "it runs without a resource: %s%.150s", *l->lack ? "its node " : "",
 				*l->lack ? l->lack : l->fault.data);

@@ -435,7 +435,8 @@ static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from
 static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg_verb verb, struct clu_buf *why)
 {
 	bool stops = verb == RG_V_DISABLE || verb == RG_V_STOP || verb == RG_V_RESTART;
-	const struct rg_svc *user = stops ? rg_frozen_dependent(&rg->cluster, s) : NULL;
+	bool moves = verb == RG_V_RELOCATE || verb == RG_V_FAILBACK;
+	const struct rg_svc *user = stops || moves ? rg_frozen_dependent(&rg->cluster, s) : NULL;
 	const struct rg_svc *stuck = stops ? rg_failed_dependent(&rg->cluster, s) : NULL;
 	const char *text = "";
 	int code = RG_ESUCCESS;

@@ -269,7 +269,7 @@ static bool forbidden(struct rg *rg, struct rg_svc *s)
 
 	if (s->state != RG_STARTED || s->req_verb || !rg_should_move(&rg->cluster, s, &why))
 		return false;
-	node = rg_choose(&rg->cluster, s, NULL, NULL);
+	node = rg_frozen_dependent(&rg->cluster, s) ? 0 : rg_choose(&rg->cluster, s, NULL, NULL);
 	if (node) {
 		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&why));
 		rg_route_aim(s, node);
@@ -293,7 +293,7 @@ static void stays(struct rg *rg, const struct rg_svc *s, uint32_t better)
 
 void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 {
-	if (rg_migrate(rg, s, nodeid, why))
+	if (rg_frozen_dependent(&rg->cluster, s) || rg_migrate(rg, s, nodeid, why))
 		return;
 	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
 	rg_route_leave(s, nodeid);

@@ -26,7 +26,7 @@ static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
 	return q->found;
 }
 
-/* A disk that has left cluster.conf may have come back under another name, such as UUID=..., in the same update or a later one. */
+/* A disk that has left cluster.conf may have come back under another name, in the same update or a later one. */
 static const struct rg_claim *may_be_new_disk(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < c->claims.n; i++) {
@@ -52,7 +52,7 @@ bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
 {
 	const struct rg_svc *o = e ? rg_svc_find(c, e->svc) : NULL;
 
-	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_refusal(o));
+	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_refusal(o) || rg_frozen_dependent(c, o));
 }
 
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)

@@ -100,14 +100,26 @@ const struct rg_svc *rg_next_needed_on(const struct rg_cluster *c, const struct 
 	return NULL;
 }
 
+static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s);
+
+/* A frozen service is left alone by the services that it needs, except by one that has its storage. */
+static bool uses_storage_of(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
+{
+	return o != s && o->owner == s->owner && (!s->policy || s->policy->has_storage) && rg_has(c, RG_F_STOP_ORDER) &&
+	       stops_first(c, o, s);
+}
+
 const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_svc *o, *found = NULL;
 
-	if (s->state != RG_STARTED || !s->policy || !s->policy->node)
+	if (s->state != RG_STARTED || !s->policy)
 		return NULL;
-	for (unsigned at = 0; !found && (o = rg_next_user(c, s, &at));)
+	for (unsigned at = 0; s->policy->node && !found && (o = rg_next_user(c, s, &at));)
 		found = rg_is_left_alone(o) ? o : rg_frozen_dependent(c, o);
+	for (unsigned i = 0; s->policy->has_storage && !found && i < c->n_svcs; i++)
+		if (rg_is_left_alone(c->svcs[i]) && uses_storage_of(c, c->svcs[i], s))
+			found = c->svcs[i];
 	return found;
 }
 
@@ -120,15 +132,16 @@ static bool names_instance(const struct rg_cluster *c, const struct rg_policy *p
 	return false;
 }
 
-bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+bool rg_loses_needed(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	const struct rg_node *owner = rg_has_instances(c) && hard_dependencies(c, s->policy) ? rg_node_find(c, s->owner) : NULL;
+	const struct rg_node *owner = rg_node_find(c, s->owner);
 
 	for (unsigned i = 0; owner && owner->present && i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 
 		if (o->owner == s->owner && (o->state == RG_STOPPING || o->state == RG_RECOVERABLE) &&
-			names_instance(c, s->policy, o, rg_instance_node(c, o))) {
+			((rg_has_instances(c) && names_instance(c, s->policy, o, rg_instance_node(c, o))) ||
+				uses_storage_of(c, s, o))) {
 			clu_buf_printf(why, "it cannot run without %s, which is being stopped", o->name);
 			return true;
 		}

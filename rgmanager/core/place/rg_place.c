@@ -255,9 +255,9 @@ bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct c
 
 	if (!rg_state_active(s->state) || !rg_is_drained(c, s->owner))
 		return false;
-	if (!rg_instance_node(c, s))
+	user = rg_instance_node(c, s) ? rg_instance_kept_by(c, s) : rg_frozen_dependent(c, s);
+	if (!user && !rg_instance_node(c, s))
 		return !rg_choose(c, s, NULL, why_not);
-	user = rg_instance_kept_by(c, s);
 	if (user)
 		clu_buf_printf(why_not, "it stops when %s has left", user->name);
 	return user != NULL;
@@ -294,7 +294,7 @@ uint32_t rg_last_place(const struct rg_cluster *c, const struct rg_svc *s)
 bool rg_relation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
 	if (rg_is_left_alone(s))
-		return rg_loses_instance(c, s, why);
+		return rg_loses_needed(c, s, why);
 	if (s->policy->depend.soft || rg_depend_met(c, s))
 		return rg_colocation_stops(c, s, why) || rg_instances_stop(c, s, why);
 	clu_buf_str(why, "dependency missing");

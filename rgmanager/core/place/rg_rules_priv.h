@@ -37,7 +37,7 @@ bool rg_relies_on(const struct rg_cluster *c, const struct rg_svc *s, const stru
 /* The active services that need the instance s on its node. */
 const struct rg_svc *rg_next_user(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at);
 /* The instance that the service runs on is being stopped. That stops even a frozen service. */
-bool rg_loses_instance(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+bool rg_loses_needed(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
 /* rg_form.c */
 bool rg_has_instances(const struct rg_cluster *c); /* rm is expanded, or a removed instance may be active */

@@ -106,6 +106,8 @@ static void remedy_of_claim(const struct rg *rg, const struct rg_claim *e, struc
 			rg_node_name(rg, e->nodeid));
 	else if (o->state == RG_FAILED)
 		remedy_of_failed(rg, o, remedy);
+	else if (rg_frozen_dependent(&rg->cluster, o))
+		clu_buf_printf(remedy, "clusvcadm -U %s", rg_frozen_dependent(&rg->cluster, o)->name);
 	else
 		clu_buf_printf(remedy, "clusvcadm %s %s", o->flags & RG_FLAG_FROZEN ? "-U" : "-d", o->name);
 }

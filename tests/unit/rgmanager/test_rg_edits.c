@@ -197,6 +197,15 @@ static void a_renamed_service_runs_on(void **state)
 	w_free(w);
 }
 
+static void the_dependent_of_a_renamed_service_runs_on(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' depend='service:a'>" APP "</service>"), RG_PROTO_MAX);
+
+	w_config(w, CONF("2", NAMED("c", DISK) "<service name='b' depend='service:c'>" APP "</service>"));
+	assert_false(w_logged(w, "stop"));
+	w_free(w);
+}
+
 static void beside_an_earlier_release_a_renamed_service_is_a_new_one(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(DISK)), 6);
@@ -375,6 +384,32 @@ static void a_disk_stays_under_a_follower_that_cannot_stop(void **state)
 	w_free(w);
 }
 
+static void a_disk_stays_under_a_frozen_follower(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", B), RG_ESUCCESS);
+	assert_int_equal(ask(w, "disable", A), RG_EFROZEN);
+	assert_int_equal(ask(w, "relocate", A), RG_EFROZEN);
+	w_config(w, CONF("2", ON_1(LOGS) "<service name='b' with='a'>" APP "</service>"));
+	assert_false(w_logged(w, "stop"));
+	w_fail(w, "1 status fs:data");
+	w_fail(w, "1 recover fs:data");
+	w_time(w, 61000);
+	assert_order(w, "n1 stop script:app", "n1 stop fs:data");
+	w_free(w);
+}
+
+static void a_service_without_storage_stops_beside_a_frozen_follower(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(RES) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", B), RG_ESUCCESS);
+	assert_int_equal(ask(w, "restart", A), RG_ESUCCESS);
+	assert_false(w_logged(w, "stop script:app"));
+	w_free(w);
+}
+
 static void a_changed_independent_subtree_restarts_alone(void **state)
 {
 	struct world *w = running(CONF("1", ON_1("<fs name='x' mountpoint='/x' __independent_subtree='1'/>" APP)), RG_PROTO_MAX);
@@ -397,6 +432,7 @@ int main(void)
 		cmocka_unit_test(a_disk_that_left_the_file_is_still_claimed_after_a_restart),
 		cmocka_unit_test(a_service_that_was_removed_while_no_rgmanager_ran_is_stopped),
 		cmocka_unit_test(a_renamed_service_runs_on),
+		cmocka_unit_test(the_dependent_of_a_renamed_service_runs_on),
 		cmocka_unit_test(beside_an_earlier_release_a_renamed_service_is_a_new_one),
 		cmocka_unit_test(a_service_that_is_split_is_not_renamed),
 		cmocka_unit_test(a_frozen_service_runs_on_through_a_rename_and_a_restart),
@@ -410,6 +446,8 @@ int main(void)
 		cmocka_unit_test(a_failed_service_stays_so_while_its_node_cannot_stop_it),
 		cmocka_unit_test(a_follower_stops_first_when_all_members_know_that),
 		cmocka_unit_test(a_disk_stays_under_a_follower_that_cannot_stop),
+		cmocka_unit_test(a_disk_stays_under_a_frozen_follower),
+		cmocka_unit_test(a_service_without_storage_stops_beside_a_frozen_follower),
 		cmocka_unit_test(a_changed_independent_subtree_restarts_alone),
 	};
 

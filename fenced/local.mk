@@ -6,6 +6,8 @@ FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h \
 	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c
 FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c fenced/core/fenced_lease.c fenced/core/fenced_services.c
 FDOM_SOURCES += fenced/core/fenced_check.c fenced/core/fenced_describe.c
+FDOM_SOURCES += fenced/core/fenced_decide.h fenced/core/fenced_decide.c fenced/core/fenced_wait_text.c
+FDOM_SOURCES += fenced/core/fenced_evidence.c fenced/core/fenced_probe.c fenced/core/fenced_reports.c
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
 libfdom_la_LIBADD = libclucore.la libproto.la
@@ -133,6 +135,9 @@ fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h
 fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c
 dist_man_MANS += man/fence_watchdog.8
 fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la
+
+hawserlibexec_PROGRAMS += fenced_ping
+fenced_ping_SOURCES = fenced/daemon/fenced_ping.c
 
 check_PROGRAMS += test_libfenced
 TESTS += test_libfenced

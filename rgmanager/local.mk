@@ -43,6 +43,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
 	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
 	rgmanager/core/report/rg_probe_run.c rgmanager/core/report/rg_left.c rgmanager/core/report/rg_quorum_report.c \
+	rgmanager/core/report/rg_fitness.c \
 	rgmanager/core/report/rg_ready.c rgmanager/core/report/rg_record.c rgmanager/core/report/rg_report.h \
 	rgmanager/core/report/rg_report_priv.h rgmanager/core/report/rg_resources.c rgmanager/core/report/rg_retry.c \
 	rgmanager/core/report/rg_shutdown.c rgmanager/core/report/rg_slow.c \

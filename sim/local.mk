@@ -49,6 +49,7 @@ libsim_la_SOURCES = \
 	sim/workload/sim_edit_draw.c \
 	sim/workload/sim_edit_vet.c \
 	sim/workload/sim_faults.c sim/workload/sim_faults.h \
+	sim/workload/sim_pair_faults.c sim/workload/sim_pair_faults.h \
 	sim/workload/sim_placement.c sim/workload/sim_placement.h \
 	sim/workload/sim_plan.c sim/workload/sim_plan.h \
 	sim/workload/sim_requests.c sim/workload/sim_requests.h \
@@ -72,6 +73,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_instances.c \
 	sim/promises/sim_renames.c \
 	sim/promises/sim_promise_order.c \
+	sim/promises/sim_promise_pair.c \
 	sim/promises/sim_promise_request.c \
 	sim/promises/sim_promise_resources.c \
 	sim/promises/sim_promise_rest.c \

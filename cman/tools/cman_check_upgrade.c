@@ -65,6 +65,18 @@ static const struct {
 	{ "/cluster/cman[@two_node='1']",
 		"Unless the two nodes have different fence delays, one of them now waits 20 s (two_node_delay) before it "
 		"fences the other; during the upgrade that is the upgraded node." },
+	{ "/cluster/cman[@two_node='1']",
+		"A node that is drained, unhealthy or has just stalled now fences its peer 80 to 180 s later, and repeated "
+		"attempts of the two nodes take turns." },
+	{ "/cluster[not(fence_daemon/@two_node_boot_wait)]/cman[@two_node='1'][not(@wait_for_all)]",
+		"A node that starts without its peer now waits for it, unless the peer's fence device says that it is off. After "
+		"10 minutes (two_node_boot_wait) it fences a peer whose addresses are silent, and leaves it off." },
+	{ "/cluster/qdevice[not(@algorithm='lms')]",
+		"In an even split, corosync-qnetd now prefers nodes that are neither drained nor unhealthy; during the upgrade, "
+		"the upgraded ones." },
+	{ "//clusternode/fence/method/device",
+		"A node that its fence device finds off is no longer switched on. Once all nodes are upgraded, each of them checks "
+		"the fence devices, and the next one tries when an attempt has failed." },
 	{ "//rm//service[.//ip]//*[self::apache or self::nginx or self::named or self::openldap or self::tomcat-5 or"
 	  " self::tomcat-6 or self::postgres-8]",
 		"From its next start, this server listens on its service's addresses in place of a wildcard. Name other "

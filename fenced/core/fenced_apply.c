@@ -63,6 +63,14 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	return 0;
 }
 
+/* In a pair, the node that was missing when the domain was created may be serving. */
+static void wait_for_unmet(struct fdom *d)
+{
+	for (struct fdom_node *n = d->nodes; n < d->nodes + d->n_nodes; n++)
+		if (n->v.state != FDOM_V_NONE && n->v.reason == FDOM_R_STARTUP && n->v.race.kind == FDOM_RACE_NONE)
+			fdom_pair_race(d, n, fdom_pair_unmet(d, n));
+}
+
 static void on_leave(struct fdom *d, uint32_t from)
 {
 	struct fdom_node *n = fdom_find(d, from);
@@ -146,20 +154,24 @@ static void on_fail(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 		return;
 	if (from == d->self)
 		n->v.begun = false;
+	for (size_t i = 0; i < m->n_switched; i++)
+		fdom_targets_add(&n->v.switched, m->switched[i]);
+	if (n->v.race.kind != FDOM_RACE_NONE)
+		fdom_probe_reset(d, n->nodeid);
 	if (n->v.state != FDOM_V_FENCING || n->v.fencer != from) {
 		d->ignored++;
 		return;
 	}
 	if (m->aborted) {
 		fdom_victim_move(d, n, FDOM_V_WAITING, m->why);
-		n->v.due_ms = d->now_ms;
+		n->v.delay.kind = FDOM_DELAY_NONE;
 		return;
 	}
 	n->v.attempts++;
 	n->attempts_failed++;
 	snprintf(n->v.text, sizeof(n->v.text), "%s", m->why);
 	fdom_victim_move(d, n, FDOM_V_FAILED, n->v.text);
-	n->v.due_ms = d->now_ms + fdom_retry_pause(n->v.attempts);
+	n->v.delay = (struct fdom_delay){ FDOM_DELAY_RETRY, d->now_ms };
 }
 
 static void on_done(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
@@ -340,6 +352,8 @@ void fdom_on_message(struct fdom *d, const struct clu_message *msg)
 		break;
 	}
 	fdom_master_update(d);
+	if (m->kind == HAWSER__FDOM_KIND__FDOM_JOIN)
+		wait_for_unmet(d);
 	if (msg->from == d->self && r == -ESTALE)
 		fdom_send_join(d, m->token);
 	else if (msg->from == d->self)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * fence_check: every device of every method is asked for its status, one at a time. The master does so on a schedule, any
- * member on request. A check ends at once when a node fails or is suspected, so that it never holds a device's only session.
+ * fence_check: every device of every method is asked for its status, one at a time. Any member does so on request. The master
+ * does so on a schedule, and then each other member in turn.
+ * A check ends at once when a node fails or is suspected, so that it never holds a device's only session.
  * The report is advice, not replicated state: it is sent to all, and each member keeps the last one.
  */
 #include <errno.h>
@@ -15,11 +16,11 @@
 
 #define SOON_MS 300000u /* after a start, a new cluster.conf, a failure or an interruption */
 #define GRACE_MS 200u
-#define STATUS_OFF 2
 
 struct result {
 	Hawser__FencedCheckedMethod m;
 	char why[FDOM_TEXT];
+	Hawser__FdomEvidence evidence; /* key 0: none */
 };
 
 struct fdom_check_run {
@@ -55,17 +56,10 @@ static void run_free(struct fdom *d)
 	d->check.run = NULL;
 }
 
-static void keep_report(struct fdom *d, Hawser__FencedCheck *report)
-{
-	if (d->check.report)
-		hawser__fenced_check__free_unpacked(d->check.report, NULL);
-	d->check.report = report;
-}
-
 void fdom_check_free(struct fdom *d)
 {
 	run_free(d);
-	keep_report(d, NULL);
+	fdom_reports_free(d);
 }
 
 static void schedule(struct fdom *d, bool soon)
@@ -77,67 +71,62 @@ static void schedule(struct fdom *d, bool soon)
 
 /* ---- the report ---- */
 
-static void take_report(struct fdom *d, const Hawser__FencedCheck *report)
+static void take_report(struct fdom *d, uint32_t from, const Hawser__FencedCheck *report)
 {
-	struct clu_buf bytes = CLU_BUF_INIT;
-	void *room = clu_buf_grow(&bytes, hawser__fenced_check__get_packed_size(report));
 	bool failed = false;
 
-	if (room)
-		keep_report(d, hawser__fenced_check__unpack(NULL, hawser__fenced_check__pack(report, room), room));
-	if (bytes.error)
-		d->error = bytes.error;
-	clu_buf_free(&bytes);
-	for (size_t i = 0; i < report->n_methods; i++)
-		failed |= report->methods[i]->failed;
+	fdom_reports_take(d, from, report);
+	for (size_t i = 0; d->check.report && i < d->check.report->n_methods; i++)
+		failed |= d->check.report->methods[i]->failed;
 	schedule(d, failed);
 }
 
-static void send_report(struct fdom *d)
+void fdom_check_view(struct fdom *d, const struct clu_view *v)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
 	m.kind = HAWSER__FDOM_KIND__FDOM_CHECK;
 	m.check = d->check.report;
-	if (m.check && d->admitted)
+	if (m.check && v->n_joined && fdom_is_master(d))
 		fdom_send(d, &m);
 }
 
-void fdom_on_check(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
+static void publish(struct fdom *d, struct fdom_check_run *r, Hawser__FdomMessage *m)
 {
-	/* One that is repeated for a newcomer does not move the schedule. */
-	if (m->check && from != d->self && !(d->check.report && d->check.report->wall_us == m->check->wall_us))
-		take_report(d, m->check);
-}
-
-void fdom_check_view(struct fdom *d, const struct clu_view *v)
-{
-	if (v->n_joined && fdom_is_master(d))
-		send_report(d);
+	for (struct result *o = r->results; o < r->results + r->n_results; o++) {
+		o->m.why = o->why;
+		m->check->methods[m->check->n_methods++] = &o->m;
+		if (o->evidence.key)
+			m->evidence[m->n_evidence++] = &o->evidence;
+		if (o->m.failed)
+			clu_out_note(d->out, CLU_WARNING, "fdom.check", o->m.node, "", "would fail", o->why, "method=%u",
+				o->m.number);
+	}
+	take_report(d, d->self, m->check);
+	if (d->admitted)
+		fdom_send(d, m);
+	if (r->client)
+		fdom_news_reply_check(d, r->client, m->check);
 }
 
 static void finish(struct fdom *d, struct fdom_check_run *r)
 {
 	Hawser__FencedCheck report = HAWSER__FENCED_CHECK__INIT;
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
-	report.methods = calloc(r->n_results + 1, sizeof(*report.methods));
-	for (struct result *o = r->results; report.methods && o < r->results + r->n_results; o++) {
-		o->m.why = o->why;
-		report.methods[report.n_methods++] = &o->m;
-		if (o->m.failed)
-			clu_out_note(d->out, CLU_WARNING, "fdom.check", o->m.node, "", "would fail", o->why, "method=%u",
-				o->m.number);
-	}
 	report.by = (char *)fdom_name(d, d->self);
 	report.wall_us = d->wall_us;
-	if (report.methods)
-		take_report(d, &report);
+	report.methods = calloc(r->n_results + 1, sizeof(*report.methods));
+	m.kind = HAWSER__FDOM_KIND__FDOM_CHECK;
+	m.check = &report;
+	m.scheduled = !r->asked && d->proto >= FDOM_PROTO_SHARED;
+	m.evidence = calloc(r->n_results + 1, sizeof(*m.evidence));
+	if (report.methods && m.evidence)
+		publish(d, r, &m);
 	else
 		d->error = -ENOMEM;
 	free(report.methods);
-	send_report(d);
-	if (r->client)
-		fdom_news_reply(d, r->client, 0, NULL);
+	free(m.evidence);
 	run_free(d);
 }
 
@@ -188,22 +177,35 @@ static void method_begin(struct fdom *d, struct fdom_check_run *r)
 	}
 }
 
+bool fdom_cuts_with(const struct fence_method *m, const struct fence_step *status)
+{
+	for (unsigned i = 0; i < m->n_steps; i++)
+		if (m->steps[i].cuts && m->steps[i].xml == status->xml)
+			return true;
+	return false;
+}
+
 /* Only what the method cuts, and each target once. */
 static bool is_worth_asking(const struct fdom_check_run *r, const struct fence_step *s)
 {
-	const struct fence_method *m = &r->fence->methods[r->method];
-	bool cut = false;
+	return fdom_cuts_with(&r->fence->methods[r->method], s) && !s->error && s->traits.kind != FENCE_AGENT_WATCHDOG;
+}
 
-	for (unsigned i = 0; i < m->n_steps; i++)
-		cut |= m->steps[i].cuts && m->steps[i].xml == s->xml;
-	return cut && !s->error && s->traits.kind != FENCE_AGENT_WATCHDOG;
+uint64_t fdom_status_agent(struct fdom *d, const struct fence_step *s, const char *path)
+{
+	const char *argv[] = { path, NULL }, *env[] = { NULL };
+	struct clu_run run = { .argv = argv, .env = env, .input = s->input, .input_len = s->input_len };
+
+	run.id = d->next_child++;
+	run.deadline_ms = s->deadline_ms;
+	run.grace_ms = GRACE_MS;
+	clu_out_run(d->out, &run);
+	return run.id;
 }
 
 static void ask(struct fdom *d, struct fdom_check_run *r, const struct fence_step *s)
 {
 	char path[PATH_MAX];
-	const char *argv[] = { path, NULL }, *env[] = { NULL };
-	struct clu_run run = { .argv = argv, .env = env, .input = s->input, .input_len = s->input_len };
 	bool try_anyway = s->traits.kind == FENCE_AGENT_KDUMP || (s->traits.kind == FENCE_AGENT_UNKNOWN && r->asked);
 
 	if (s->traits.flags & FENCE_NO_STATUS && !try_anyway) {
@@ -213,10 +215,7 @@ static void ask(struct fdom *d, struct fdom_check_run *r, const struct fence_ste
 	} else if (d->opt.find_agent(s->agent, d->agent_path, path, sizeof(path)) < 0) {
 		fail(present(r), s, "its agent is not installed");
 	} else {
-		r->child = run.id = d->next_child++;
-		run.deadline_ms = s->deadline_ms;
-		run.grace_ms = GRACE_MS;
-		clu_out_run(d->out, &run);
+		r->child = fdom_status_agent(d, s, path);
 	}
 }
 
@@ -226,8 +225,8 @@ static void judge(struct fdom *d, struct fdom_check_run *r, const struct fence_s
 	char why[FDOM_TEXT];
 
 	if (fence_exited_with(c, 0)) {
-		r->n_on += s->traits.kind != FENCE_AGENT_FABRIC && s->traits.kind != FENCE_AGENT_KDUMP;
-	} else if (!fence_exited_with(c, STATUS_OFF) || strcmp(s->action, "status")) {
+		r->n_on += n && n->member && s->traits.kind != FENCE_AGENT_FABRIC && s->traits.kind != FENCE_AGENT_KDUMP;
+	} else if (!fence_exited_with(c, FDOM_STATUS_OFF) || strcmp(s->action, "status")) {
 		fence_reason(s, c, why, sizeof(why));
 		fail(present(r), s, why);
 	} else if (n && n->member && s->traits.kind == FENCE_AGENT_FABRIC) {
@@ -237,6 +236,16 @@ static void judge(struct fdom *d, struct fdom_check_run *r, const struct fence_s
 		snprintf(present(r)->why, FDOM_TEXT, "device %s: it is off while the node runs; check its port, and the cable",
 			s->label);
 	}
+}
+
+static void note_evidence(struct fdom_check_run *r)
+{
+	Hawser__FdomEvidence *e = &present(r)->evidence;
+
+	hawser__fdom_evidence__init(e);
+	e->nodeid = r->nodes[r->node].nodeid;
+	e->key = fdom_evidence_key(e->nodeid, &r->fence->methods[r->method]);
+	e->on = r->n_on != 0;
 }
 
 /* Starts the method's next agent, if it has one. */
@@ -251,7 +260,8 @@ static void method_go_on(struct fdom *d, struct fdom_check_run *r)
 			ask(d, r, &m->steps[r->step]);
 	if (r->child)
 		return;
-	/* "Already off" would count as a fencing. */
+	if (!present(r)->m.failed && (r->n_on || r->n_off))
+		note_evidence(r);
 	present(r)->m.failed |= r->n_off && !r->n_on;
 	r->method++;
 	r->step = 0;
@@ -321,6 +331,18 @@ static const char *obstacle(const struct fdom *d)
 	return NULL;
 }
 
+void fdom_on_check(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
+{
+	fdom_evidence_learn(d, m);
+	if (!m->check || from == d->self)
+		return;
+	/* One that is repeated for a newcomer does not move the schedule. */
+	if (m->scheduled || !d->check.report || d->check.report->wall_us != m->check->wall_us)
+		take_report(d, from, m->check);
+	if (m->scheduled && from < d->self && fdom_next_member(d, from) == d->self && !d->check.run && !obstacle(d))
+		begin(d, false, 0);
+}
+
 void fdom_check_request(struct fdom *d, uint64_t client, bool force)
 {
 	if (d->check.run)
@@ -344,6 +366,7 @@ void fdom_check_client_gone(struct fdom *d, uint64_t client)
 void fdom_check_config(struct fdom *d, uint32_t interval_s)
 {
 	d->check.interval_s = d->opt.no_scheduled_check ? 0 : interval_s;
+	fdom_reports_outdate(d);
 	schedule(d, true);
 }
 

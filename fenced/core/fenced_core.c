@@ -28,14 +28,19 @@ struct fdom *fdom_new(const struct fdom_options *opt)
 	if (!d)
 		return NULL;
 	d->opt = *opt;
-	d->post_join_s = opt->post_join_delay_s == FDOM_UNSET ? POST_JOIN_DELAY_S : opt->post_join_delay_s;
-	d->post_fail_s = opt->post_fail_delay_s == FDOM_UNSET ? 0 : opt->post_fail_delay_s;
-	d->agent_timeout_s = FENCE_AGENT_TIMEOUT_S;
+	d->timing.post_join_s = opt->post_join_delay_s == FDOM_UNSET ? POST_JOIN_DELAY_S : opt->post_join_delay_s;
+	d->timing.post_fail_s = opt->post_fail_delay_s == FDOM_UNSET ? 0 : opt->post_fail_delay_s;
+	d->timing.agent_timeout_s = FENCE_AGENT_TIMEOUT_S;
 	d->clean_start = opt->clean_start;
 	d->skip_undefined = opt->skip_undefined;
 	d->next_child = 1;
 	d->next_token = 1;
 	return d;
+}
+
+bool fdom_remember(struct fdom *d, const char *text)
+{
+	return fdom_evidence_load(&d->evidence, text);
 }
 
 struct fdom *fdom_free(struct fdom *d)
@@ -44,6 +49,7 @@ struct fdom *fdom_free(struct fdom *d)
 		return NULL;
 	fdom_runs_free(d);
 	fdom_check_free(d);
+	fdom_probe_free(&d->probe);
 	clu_conf_unref(d->conf);
 	free(d);
 	return NULL;
@@ -143,6 +149,7 @@ struct daemon_conf {
 	bool clean_start, skip_undefined;
 	const char *agent_path;
 	uint32_t two_node_delay;
+	int64_t two_node_boot_wait;
 	int two_node_winner;
 };
 
@@ -172,6 +179,9 @@ static const struct clu_opt daemon_opts[] = {
 	{ "two_node_delay", CLU_OPT_UINT, 0, MAX_DELAY_S, "20", NULL,
 		offsetof(struct daemon_conf, two_node_delay), true,
 		"seconds that the second of two nodes waits before it fences the first" },
+	{ "two_node_boot_wait", CLU_OPT_INT, -1, MAX_DELAY_S, "600", NULL,
+		offsetof(struct daemon_conf, two_node_boot_wait), true,
+		"seconds that a node of a pair waits at its start for a peer that may be serving; -1 for ever" },
 	{ "two_node_winner", CLU_OPT_ENUM, 0, 0, "idle", winners,
 		offsetof(struct daemon_conf, two_node_winner), true,
 		"which of two nodes fences first: the one with fewer services (idle) or with more (busy)" },
@@ -192,22 +202,45 @@ static bool is_two_node(const struct clu_node *root)
 	return two;
 }
 
+/* wait_for_all="0" asks for a start without the peer. */
+static int64_t boot_wait_s(const struct clu_node *root, const struct daemon_conf *v)
+{
+	const char *wait_for_all = clu_node_attr(clu_node_child(root, "cman"), "wait_for_all");
+
+	if (wait_for_all && !strcmp(wait_for_all, "0") && !clu_node_attr(clu_node_child(root, "fence_daemon"), "two_node_boot_wait"))
+		return 0;
+	return v->two_node_boot_wait;
+}
+
+/* The change may be the repair: what failed is tried again at once, and what waits begins its delay anew. */
+static void restart_delays(struct fdom *d)
+{
+	for (struct fdom_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
+		if (n->v.state == FDOM_V_WAITING && fdom_delay_runs(d, &n->v))
+			n->v.delay.since_ms = d->now_ms;
+		else
+			n->v.delay.kind = FDOM_DELAY_NONE;
+	}
+}
+
 static void on_config(struct fdom *d, const struct clu_config *c)
 {
 	struct clu_conf *old = d->conf;
 	struct daemon_conf v = { 0 };
 	struct clu_buf errs = CLU_BUF_INIT;
 
-	fdom_prepared_dismiss(d, true);
+	fdom_prepared_dismiss(d, "cluster.conf has changed");
+	restart_delays(d);
 	d->conf = clu_conf_ref((struct clu_conf *)c->conf);
 	clu_conf_unref(old);
 	if (clu_opt_read(clu_node_child(clu_conf_root(d->conf), "fence_daemon"), daemon_opts,
 			sizeof(daemon_opts) / sizeof(daemon_opts[0]), &v, &errs))
 		clu_out_note(d->out, CLU_ERR, "fdom.config", "fence_daemon", "", "", clu_buf_text(&errs), NULL);
 	clu_buf_free(&errs);
-	d->post_join_s = d->opt.post_join_delay_s == FDOM_UNSET ? v.post_join_delay : d->opt.post_join_delay_s;
-	d->post_fail_s = d->opt.post_fail_delay_s == FDOM_UNSET ? v.post_fail_delay : d->opt.post_fail_delay_s;
-	d->agent_timeout_s = v.agent_timeout;
+	d->timing.post_join_s = d->opt.post_join_delay_s == FDOM_UNSET ? v.post_join_delay : d->opt.post_join_delay_s;
+	d->timing.post_fail_s = d->opt.post_fail_delay_s == FDOM_UNSET ? v.post_fail_delay : d->opt.post_fail_delay_s;
+	d->timing.agent_timeout_s = v.agent_timeout;
+	d->timing.boot_wait_s = boot_wait_s(clu_conf_root(d->conf), &v);
 	d->clean_start = d->opt.clean_start || v.clean_start;
 	d->skip_undefined = d->opt.skip_undefined || v.skip_undefined;
 	d->agent_path = *v.agent_path ? v.agent_path : NULL;
@@ -221,15 +254,6 @@ static void on_config(struct fdom *d, const struct clu_config *c)
 	fdom_pair_config(d);
 	fdom_lease_config(d);
 	d->alone = d->disk || d->pair.on;
-	/* The change may be the repair: what failed is tried again at once, what waits gets the new delays. */
-	for (unsigned i = 0; i < d->n_nodes; i++) {
-		struct fdom_node *n = &d->nodes[i];
-
-		if (n->v.state == FDOM_V_FAILED)
-			n->v.due_ms = d->now_ms;
-		else if (n->v.state == FDOM_V_WAITING && n->v.due_ms > d->now_ms)
-			fdom_delay_begin(d, n, n->v.joindelay);
-	}
 	d->changed = true;
 }
 
@@ -394,14 +418,16 @@ static uint64_t fdom_deadline(const void *core)
 		first = fdom_expel_deadline(d);
 	for (unsigned i = 0; i < d->n_nodes && master && fdom_gate(d); i++) {
 		const struct fdom_node *n = &d->nodes[i];
-		uint64_t due = fdom_victim_due(&n->v), yield = fdom_yield_due(d, n);
+		uint64_t due, yield = fdom_yield_due(d, n);
 
 		pulse |= yield != CLU_NEVER;
 		if (yield < first)
 			first = yield;
+		if (n->v.state != FDOM_V_WAITING && n->v.state != FDOM_V_FAILED)
+			continue;
+		due = fdom_verdict(d, n, FDOM_STAGE_ATTEMPT).at_ms;
 		/* A victim that is due and not begun waits for an event (a device in use), not for time. */
-		if ((n->v.state == FDOM_V_WAITING || n->v.state == FDOM_V_FAILED) &&
-		    (due > d->now_ms || CLU_PLANTED(FENCED_SPINS)) &&
+		if ((due > d->now_ms || CLU_PLANTED(FENCED_SPINS)) &&
 		    due < first && !n->v.begun && !fdom_run_of((struct fdom *)d, n->nodeid))
 			first = due;
 	}
@@ -431,12 +457,14 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 		d->overtaken = ev->now_ms > due_ms + OVERTAKEN_MS;
 	}
 	d->now_ms = ev->now_ms;
+	if (due_ms != CLU_NEVER && ev->now_ms > due_ms + FDOM_HUNG_MS)
+		fdom_pair_hung(d, ev->now_ms - due_ms + PULSE_MS);
 	d->wall_us = ev->wall_us;
 	d->changed = false;
 	d->error = 0;
 	if (d->overtaken)
 		fdom_runs_check(d);	/* before anything that has waited for us */
-	fdom_prepared_dismiss(d, false);
+	fdom_prepared_dismiss(d, NULL);
 	switch (ev->type) {
 	case CLU_EV_START:
 		d->self = ev->u.start.nodeid;
@@ -488,6 +516,9 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 			fdom_on_silent(d, &ev->u.device);
 		break;
 	case CLU_EV_STORED:
+		if (ev->u.stored.id == FDOM_STORE_EVIDENCE)
+			fdom_evidence_stored(d, ev->u.stored.result);
+		break;
 	case CLU_NEVENTS:
 		d->ignored++;
 		break;
@@ -505,6 +536,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	fdom_runs_check(d);
 	d->overtaken = false;
 	fdom_runs_start(d);
+	fdom_probe_progress(d);
 	fdom_storage_progress(d);
 	fdom_join_progress(d);
 	fdom_absent_progress(d);
@@ -516,18 +548,18 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 	return d->error;
 }
 
-/* Members of a domain that is being founded have done nothing yet. The first of a pair may have sent its "off" already. */
+/* Members of a domain that is being founded have done nothing yet. */
 static uint32_t fdom_weight(const void *core)
 {
 	const struct fdom *d = core;
 
-	return d->stateful ? 1 + d->pair.leads : 0;
+	return d->stateful ? fdom_pair_weight(d) : 0;
 }
 
 const struct clu_core_ops fdom_ops = {
 	.name = "fenced",
 	.proto_min = 1,
-	.proto_max = 2,
+	.proto_max = FDOM_PROTO_SHARED,
 	.step = fdom_step,
 	.deadline = fdom_deadline,
 	.snapshot = fdom_snapshot,

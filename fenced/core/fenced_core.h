@@ -11,7 +11,7 @@
  *
  * Master: the lowest node id of the domain. While there are victims it stays
  * who it is as long as it is a member, so that a joining node never starts an
- * agent beside one that already runs.
+ * agent beside one that already runs. A master whose attempts have failed hands over to the next member.
  *
  * Files: fenced_core.c (events), fenced_view.c (membership, snapshot),
  * fenced_apply.c (messages), fenced_victims.c, fenced_run.c (agents), fenced_restore.c, fenced_yield.c, fenced_absent.c,
@@ -46,7 +46,10 @@ struct fdom_options {
 	/* Does a gnbd_serv of this cluster node run, or has a dead one left a write at a disk? NULL: never. */
 	bool (*storage_busy)(void *ctx);
 	void *storage_ctx;
-	bool no_scheduled_check;	/* for rg_test, which shows failures only */
+	const char *ping_program;	/* fenced_ping; NULL: no address is ever known to be silent */
+	const char *evidence_file;	/* keeps what the fence methods said (fenced_evidence.c); may be NULL */
+	bool no_scheduled_check;	/* for rg_test, which shows failures only ... */
+	bool devices_are_proven;	/* ... and assumes that a check has succeeded */
 };
 
 enum fdom_device {
@@ -61,6 +64,8 @@ struct fdom;
 
 /* Copies the options. NULL when out of memory. */
 struct fdom *fdom_new(const struct fdom_options *opt);
+/* text: the content of evidence_file. false: it is damaged, and was left out. */
+bool fdom_remember(struct fdom *d, const char *text);
 struct fdom *fdom_free(struct fdom *d);		/* accepts NULL, returns NULL */
 
 extern const struct clu_core_ops fdom_ops;

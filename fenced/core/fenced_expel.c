@@ -183,7 +183,7 @@ static bool is_fenced_first(const struct fdom *d, const struct fdom_node *n)
 		return false;
 	if (n->v.state == FDOM_V_FENCING || n->v.begun)
 		return true;
-	return n->v.state == FDOM_V_WAITING && fdom_victim_due(&n->v) <= d->now_ms;
+	return n->v.state == FDOM_V_WAITING && fdom_verdict(d, n, FDOM_STAGE_ATTEMPT).at_ms <= d->now_ms;
 }
 
 /* A node that hung may not have read the latest ring yet. */
@@ -206,8 +206,8 @@ void fdom_expel_progress(struct fdom *d)
 			continue;
 		clu_out_kill_node(d->out, n->nodeid, n->expel.why);
 		n->expel.due_ms = d->now_ms + REPEAT_MS;
-		if (n->v.state != FDOM_V_NONE && n->v.due_ms < d->now_ms + DELIVERY_MS)
-			n->v.due_ms = d->now_ms + DELIVERY_MS;
+		if (n->v.state != FDOM_V_NONE)
+			n->v.expelled_ms = d->now_ms + DELIVERY_MS;
 	}
 }
 

@@ -42,7 +42,7 @@ static bool find_watchdog(const struct fdom *d, const char *node, struct fence_l
 	struct fence_plan *plan = NULL;
 	bool found = false;
 
-	if (fence_plan_build(d->conf, node, FENCE_PLAN_FENCE, d->agent_timeout_s, &plan) < 0)
+	if (fence_plan_build(d->conf, node, FENCE_PLAN_FENCE, d->timing.agent_timeout_s, &plan) < 0)
 		return false;
 	for (const struct fence_method *m = plan->methods; !found && m < plan->methods + plan->n_methods; m++) {
 		struct fence_device device;

@@ -6,91 +6,6 @@
 
 #define MAX_REMEDY 300
 
-static void delay_text(const struct fdom *d, const struct fdom_victim *v, char *ret, size_t size)
-{
-	const char *name = v->joindelay ? "post_join_delay" : "post_fail_delay";
-
-	if (v->due_ms == CLU_NEVER)
-		snprintf(ret, size, "%s is -1: it is not fenced before it returns or an operator confirms that it is "
-			"off", name);
-	else
-		snprintf(ret, size, "%s: it is fenced within %llu s unless it returns first", name,
-			(unsigned long long)((v->due_ms - d->now_ms + 999) / 1000));
-}
-
-/* One whose agents run now, while this one's turn has come: they share a device, which serves one at a time. */
-static const struct fdom_node *ahead(const struct fdom *d)
-{
-	for (unsigned i = 0; i < d->n_nodes; i++)
-		if (d->nodes[i].v.state == FDOM_V_FENCING)
-			return &d->nodes[i];
-	return NULL;
-}
-
-static void lease_text(const struct fdom *d, const struct fdom_node *n, char *ret, size_t size)
-{
-	uint64_t start_ms = fdom_lease_start(d, n), end_ms = start_ms + fdom_lease_wait(d, n);
-	const char *last = n->v.attempts ? "; last attempt of the other methods: " : "", *text = n->v.attempts ? n->v.text : "";
-
-	if (start_ms == CLU_NEVER)
-		snprintf(ret, size, "its watchdog counts only while fenced runs on a majority of the nodes%s%s", last, text);
-	else
-		snprintf(ret, size, "its watchdog has reset it within %llu s%s%s",
-			(unsigned long long)(end_ms > d->now_ms ? (end_ms - d->now_ms + 999) / 1000 : 1), last, text);
-}
-
-/* The node that creates the domain begins the delay for itself alone. Its message takes a moment more. */
-static bool master_may_delay(const struct fdom *d)
-{
-	return d->master != d->self && d->created_ms && d->post_join_s > 0 &&
-		d->now_ms < d->created_ms + ((uint64_t)d->post_join_s + 1) * 1000;
-}
-
-/* What a victim waits for, as far as this node knows. */
-static void wait_text(const struct fdom *d, const struct fdom_node *n, char *ret, size_t size)
-{
-	const struct fdom_victim *v = &n->v;
-	uint32_t server = fdom_storage_reachable(d, n);
-
-	if (!d->master)
-		snprintf(ret, size, "no node is a member of the fence domain; join one with: fence_tool join");
-	else if (d->quorate && !fdom_gate(d) && v->state != FDOM_V_FENCING)
-		snprintf(ret, size, "nodes were just lost; it is not known yet whether the rest has quorum");
-	else if (!d->quorate && v->state != FDOM_V_FENCING)
-		snprintf(ret, size, "this partition has no quorum, so it may fence nobody%s%s",
-			v->state == FDOM_V_FAILED ? "; last attempt: " : "", v->state == FDOM_V_FAILED ? v->text : "");
-	else if (v->state == FDOM_V_FENCING && server)
-		snprintf(ret, size, "gnbd_serv on %s may still have writes of it; look there with gnbd_export -L, and if the "
-			"server or its disk hangs: fence_node %s", fdom_name(d, server), fdom_name(d, server));
-	else if (v->state != FDOM_V_WAITING && fdom_lease_wait(d, n))
-		lease_text(d, n, ret, size);
-	else if (v->state == FDOM_V_FENCING)
-		snprintf(ret, size, "%s runs its fence agent%s%s", fdom_name(d, v->fencer),
-			v->attempts ? "; last attempt: " : "", v->attempts ? v->text : "");
-	else if (v->state == FDOM_V_FAILED)
-		snprintf(ret, size, "%s could not fence it (attempt %u, it tries again for ever): %s",
-			fdom_name(d, v->fencer), v->attempts, v->text);
-	else if (v->history_ms > d->now_ms)
-		snprintf(ret, size, "it is back, and its fenced has not reported yet whether the node was restarted");
-	else if (v->pair_ms > d->now_ms && v->pair_ms > v->due_ms)
-		snprintf(ret, size, "two_node_delay: in a split that node fences first; it is fenced within %llu s",
-			(unsigned long long)((v->pair_ms - d->now_ms + 999) / 1000));
-	else if (v->due_ms > d->now_ms)
-		delay_text(d, v, ret, size);
-	else if (fdom_yielding(d, n))
-		snprintf(ret, size, "%s, which may have fenced before and no longer may, has not stopped yet",
-			fdom_name(d, fdom_yielding(d, n)));
-	else if (!d->conf)
-		snprintf(ret, size, "fenced has no cluster.conf yet; see that ccsd runs");
-	else if (ahead(d))
-		snprintf(ret, size, "%s fences %s first, with the same device", fdom_name(d, d->master),
-			fdom_name(d, ahead(d)->nodeid));
-	else if (master_may_delay(d))
-		snprintf(ret, size, "%s has just created the fence domain, and waits for post_join_delay", fdom_name(d, d->master));
-	else
-		snprintf(ret, size, "%s is about to run its fence agent", fdom_name(d, d->master));
-}
-
 static const char *wait_state(const struct fdom *d)
 {
 	if (d->want_member && !fdom_is_member(d))
@@ -121,9 +36,12 @@ static void news_victim(const struct fdom *d, struct news *w, const struct fdom_
 {
 	size_t i = w->n.n_victims++;
 	Hawser__FencedVictim *v = w->victims[i] = &w->victim[i];
+	struct clu_buf why = CLU_BUF_INIT;
 
 	hawser__fenced_victim__init(v);
-	wait_text(d, n, w->why[i], sizeof(w->why[i]));
+	fdom_wait_text(d, n, &why);
+	snprintf(w->why[i], sizeof(w->why[i]), "%s", clu_buf_text(&why));
+	clu_buf_free(&why);
 	snprintf(w->remedy[i], sizeof(w->remedy[i]), "fence_ack_manual %s", name);
 	v->nodeid = n->nodeid;
 	v->name = name;
@@ -228,6 +146,7 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 	w->n.joined = fdom_is_member(d);
 	w->n.master = d->master;
 	w->n.first = fdom_pair_first(d);
+	w->n.fitness = !d->services.fitness && d->now_ms < d->pair.stalled_until_ms ? CLU_IMPAIRED : d->services.fitness;
 	w->n.wait_state = (char *)wait_state(d);
 	w->n.quorate = d->quorate;
 	w->n.quorum_seq = d->quorum_ring.seq;
@@ -254,6 +173,23 @@ void fdom_news_reply(struct fdom *d, uint64_t client, int error, const char *why
 	news_fill(d, &w, why);
 	w.n.check = d->check.report;
 	clu_out_reply_pb(d->out, client, error, &w.n.base);
+}
+
+void fdom_news_reply_check(struct fdom *d, uint64_t client, Hawser__FencedCheck *report)
+{
+	struct news w;
+
+	news_fill(d, &w, NULL);
+	w.n.check = report;
+	clu_out_reply_pb(d->out, client, 0, &w.n.base);
+}
+
+static void dump_verdict(const struct fdom *d, const struct fdom_node *n, struct clu_buf *ret)
+{
+	const struct fdom_verdict v = fdom_verdict(d, n, FDOM_STAGE_ATTEMPT);
+
+	clu_buf_printf(ret, "due %u in_ms=%lld begun=%d wait=%d\n", n->nodeid,
+		v.at_ms == CLU_NEVER ? -1LL : (long long)(v.at_ms - d->now_ms), n->v.begun, (int)v.wait);
 }
 
 static void dump_node(const struct fdom_node *n, struct clu_buf *ret)
@@ -283,14 +219,14 @@ void fdom_dump(const void *core, struct clu_buf *ret)
 		"stateful=%d leaving=%d shutdown=%d post_join_delay=%lld post_fail_delay=%lld agent_timeout=%u conf=%d "
 		"ignored=%llu\n", d->self, d->admitted, d->quorate, d->view_ring.rep,
 		(unsigned long long)d->view_ring.seq, d->quorum_ring.rep, (unsigned long long)d->quorum_ring.seq,
-		d->want_member, d->stateful, d->leaving, d->shutdown, (long long)d->post_join_s,
-		(long long)d->post_fail_s, d->agent_timeout_s, d->conf != NULL, (unsigned long long)d->ignored);
+		d->want_member, d->stateful, d->leaving, d->shutdown, (long long)d->timing.post_join_s,
+		(long long)d->timing.post_fail_s, d->timing.agent_timeout_s, d->conf != NULL, (unsigned long long)d->ignored);
 	if (d->lease.bound)
 		clu_buf_printf(ret, "lease state=%d wanted=%d expired=%d left_ms=%lld\n", (int)d->lease.state, d->lease.wanted,
 			d->lease.expired, (long long)(d->lease.until_ms - d->now_ms));
 	if (d->pair.on)
-		clu_buf_printf(ret, "pair first=%u give=%d leads=%d services=%u\n", d->first, (int)d->pair.give, d->pair.leads,
-			d->services.count);
+		clu_buf_printf(ret, "pair first=%u give=%d services=%u fitness=%d\n", d->first, (int)d->pair.give,
+			d->services.count, (int)d->services.fitness);
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		if (d->nodes[i].expel.why)
 			clu_buf_printf(ret, "expel %u why=\"%s\"\n", d->nodes[i].nodeid, d->nodes[i].expel.why);
@@ -298,9 +234,7 @@ void fdom_dump(const void *core, struct clu_buf *ret)
 		clu_buf_printf(ret, "name %u %s\n", d->nodes[i].nodeid, fdom_name(d, d->nodes[i].nodeid));
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		if (d->nodes[i].v.state != FDOM_V_NONE)
-			clu_buf_printf(ret, "due %u in_ms=%lld begun=%d\n", d->nodes[i].nodeid,
-				d->nodes[i].v.due_ms == CLU_NEVER ? -1LL :
-				(long long)(d->nodes[i].v.due_ms - d->now_ms), d->nodes[i].v.begun);
+			dump_verdict(d, &d->nodes[i], ret);
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		if (d->nodes[i].serves)
 			clu_buf_printf(ret, "storage %u cut_seq=%llu\n", d->nodes[i].nodeid,

@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The fence race of a two_node cluster. Both sides of a split have quorum, so one node fences at once and the other waits.
+ * The order of the two nodes of a two_node cluster, from which fenced_decide.c makes their turns.
  *
- * Which node goes first is agreed before the split, and follows the number of services. The right is handed over in two
- * messages, GIVE and TAKEN. A split may hide either from one node, so the two waits differ in every case:
+ * Which node goes first is agreed before a split: the fitter one, and of equally fit nodes the one that two_node_winner names.
+ * The right is handed over in two messages, GIVE and TAKEN. A split may hide either from one node, so the two places differ in
+ * every case:
  *
- *   this node                                  waits
- *   is first, and has sent no GIVE             not at all
- *   is second                                  the delay
- *   has sent GIVE, and not received TAKEN      twice the delay; the higher node id three times
+ *   this node                                  place
+ *   is first, and has sent no GIVE             0
+ *   is second                                  1
+ *   has sent GIVE, and not received TAKEN      2; the higher node id 3
  */
+#include "clu_opt.h"
 #include "clu_planted.h"
 #include "fenced_priv.h"
+
+#define NEWS_MS 5000 /* for corosync's news to reach a daemon on a busy machine */
 
 /* The other member of a domain of two, else NULL. */
 static struct fdom_node *peer_of(struct fdom *d)
@@ -40,7 +44,7 @@ static struct delays configured_delays(const struct fdom *d, uint32_t nodeid)
 	struct delays delays = { 0 };
 	uint64_t *sum_ms = &delays.first_ms;
 
-	if (fence_plan_build(d->conf, fdom_name(d, nodeid), FENCE_PLAN_FENCE, d->agent_timeout_s, &plan) < 0)
+	if (fence_plan_build(d->conf, fdom_name(d, nodeid), FENCE_PLAN_FENCE, d->timing.agent_timeout_s, &plan) < 0)
 		return delays;
 	for (const struct fence_method *m = plan->methods; m < plan->methods + plan->n_methods; m++) {
 		for (unsigned i = 0; !m->error && i < m->n_steps && !m->steps[i].restore; i++) {
@@ -56,40 +60,101 @@ static struct delays configured_delays(const struct fdom *d, uint32_t nodeid)
 	return delays;
 }
 
-/* The peer needs this long to switch this node off. A device that was slower the last time gets twice that time. */
-static uint64_t delay_ms(struct fdom *d)
+/* A device that was slow the last time gets twice that time. Both nodes know of both fencings, so they get the same number. */
+static uint64_t lead_ms(struct fdom *d, const struct fdom_node *peer)
 {
 	const struct fdom_node *self = fdom_find(d, d->self);
-	uint64_t configured = (uint64_t)d->pair.delay_s * 1000, seen = 2 * (uint64_t)self->done.took_ms;
+	uint64_t configured = (uint64_t)d->pair.delay_s * 1000;
+	uint64_t seen = 2 * (uint64_t)(self->done.took_ms > peer->done.took_ms ? self->done.took_ms : peer->done.took_ms);
 
-	if (seen > (uint64_t)d->agent_timeout_s * 1000)
-		seen = (uint64_t)d->agent_timeout_s * 1000;
-	if (!configured)
-		return 0;
-	/* If the first methods fail, the delay of a backup method must not use up the peer's lead. */
-	configured += d->pair.backup_ms;
-	return seen > configured ? seen : configured;
+	if (seen > (uint64_t)d->timing.agent_timeout_s * 1000)
+		seen = (uint64_t)d->timing.agent_timeout_s * 1000;
+	return configured && seen > configured ? seen : configured;
 }
 
-uint64_t fdom_pair_lost(struct fdom *d, const struct fdom_node *n)
+static unsigned order(const struct fdom *d, const struct fdom_node *peer)
 {
-	uint64_t wait_ms;
+	if (d->pair.favoured)
+		return d->pair.favoured != d->self;
+	/* A peer of the first release reports no boot, and always fences at once. */
+	if (!peer->boot)
+		return 1;
+	if (d->pair.give != FDOM_GIVE_NONE)
+		return d->self < peer->nodeid ? 2 : 3;
+	return d->first != d->self && !CLU_PLANTED(FENCED_PAIR_BOTH_FIRST);
+}
 
-	if (!d->pair.on || peer_of(d) != n || d->pair.by_file)
-		return 0;
-	wait_ms = delay_ms(d);
-	/* A peer of an earlier release reports no boot, and always fences at once. */
-	if (n->boot && d->pair.give != FDOM_GIVE_NONE)
-		wait_ms *= d->self < n->nodeid ? 2 : 3;
-	else if (n->boot && (d->first == d->self || CLU_PLANTED(FENCED_PAIR_BOTH_FIRST)))
-		wait_ms = 0;
-	d->pair.leads = !wait_ms;
-	if (!wait_ms)
-		return 0;
-	clu_out_note(d->out, CLU_NOTICE, "fdom.pair", fdom_name(d, n->nodeid), "", "",
-		"if this is a split, that node fences first; this node waits for it", "wait_ms=%llu",
-		(unsigned long long)wait_ms);
-	return d->now_ms + wait_ms;
+struct fdom_race fdom_pair_lost(struct fdom *d, const struct fdom_node *n)
+{
+	if (!d->pair.on || peer_of(d) != n)
+		return (struct fdom_race){ .kind = FDOM_RACE_NONE };
+	return (struct fdom_race){
+		.kind = FDOM_RACE_SPLIT,
+		.since_ms = d->now_ms,
+		.order = order(d, n),
+		.by_file = d->pair.favoured != 0,
+		.stalled = d->now_ms < d->pair.stalled_until_ms,
+		.lead_ms = lead_ms(d, n),
+		.agent_delays_ms = d->pair.agent_delays_ms,
+	};
+}
+
+struct fdom_race fdom_pair_unmet(const struct fdom *d, const struct fdom_node *n)
+{
+	if (!d->pair.on || n->nodeid == d->self)
+		return (struct fdom_race){ .kind = FDOM_RACE_NONE };
+	return (struct fdom_race){
+		.kind = FDOM_RACE_BOOT,
+		.since_ms = d->now_ms,
+		.order = d->self > n->nodeid,
+		.lead_ms = (uint64_t)d->pair.delay_s * 1000,
+		.agent_delays_ms = d->pair.agent_delays_ms,
+	};
+}
+
+void fdom_pair_race(struct fdom *d, struct fdom_node *n, struct fdom_race race)
+{
+	unsigned turn = fdom_first_turn(&race, d->services.fitness);
+
+	if (race.kind == FDOM_RACE_NONE)
+		return;
+	n->v.race = race;
+	fdom_probe_reset(d, n->nodeid);
+	if (race.kind == FDOM_RACE_BOOT)
+		clu_out_note(d->out, CLU_WARNING, "fdom.unmet", fdom_name(d, n->nodeid), "", "",
+			"it may be serving, so this node waits for it; fence_tool ls tells how to go on alone", "boot_wait_s=%lld",
+			(long long)d->timing.boot_wait_s);
+	else if (race.lead_ms && turn >= (race.by_file ? FDOM_ORDERS : 1))
+		clu_out_note(d->out, CLU_NOTICE, "fdom.pair", fdom_name(d, n->nodeid), "", "",
+			"if this is a split, that node fences first; this node waits for it", "wait_ms=%llu fitness=%d stalled=%d",
+			(unsigned long long)(turn * (race.lead_ms + race.agent_delays_ms)), (int)d->services.fitness,
+			race.stalled);
+}
+
+/* A stall that is shorter than the token splits nothing. After a longer one, corosync needs up to token and consensus. */
+void fdom_pair_hung(struct fdom *d, uint64_t hung_ms)
+{
+	if (hung_ms >= d->pair.token_ms)
+		d->pair.stalled_until_ms = d->now_ms + 3 * (uint64_t)d->pair.token_ms + NEWS_MS;
+}
+
+/*
+ * The side that loses a merge is fenced. So a node whose "off" may be on its way must win, and else the node with the earlier
+ * turn. Earlier releases know two weights: 2 for the node that does not wait, and 1.
+ */
+uint32_t fdom_pair_weight(const struct fdom *d)
+{
+	const struct fdom_node *n = fdom_find((struct fdom *)d, d->probe.nodeid);
+	bool racing = n && n->v.race.kind == FDOM_RACE_SPLIT;
+	unsigned turn = racing ? fdom_first_turn(&n->v.race, d->services.fitness) : 0;
+
+	if (!d->pair.on)
+		return 1;
+	if (d->pair.old_peer)
+		return 1 + (racing && !turn && !n->v.race.by_file);
+	if (!racing || (n->v.shot_ms && d->now_ms < n->v.shot_ms + n->v.race.lead_ms / 2))
+		return FDOM_TURNS + 1;
+	return FDOM_TURNS - turn;
 }
 
 void fdom_pair_members(struct fdom *d, uint32_t lowest)
@@ -114,6 +179,7 @@ static void send_kind(struct fdom *d, Hawser__FdomKind kind, uint32_t nodeid)
 	m.nodeid = nodeid;
 	m.services = d->services.count;
 	m.left = d->services.left;
+	m.fitness = d->services.fitness;
 	fdom_send(d, &m);
 }
 
@@ -122,8 +188,10 @@ void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	struct fdom_node *sender = fdom_find(d, from), *to = fdom_find(d, m->nodeid);
 	bool given = m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->first && to && to->member;
 
-	if (sender)
+	if (sender) {
 		fdom_services_set(d, sender, m->services, m->left);
+		sender->fitness = m->fitness < CLU_UNAVAILABLE ? m->fitness : CLU_UNAVAILABLE;
+	}
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_GIVE && from == d->self)
 		d->pair.give = given ? FDOM_GIVE_DELIVERED : FDOM_GIVE_NONE;
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_TAKEN && from != d->self && d->pair.give == FDOM_GIVE_DELIVERED) {
@@ -142,36 +210,51 @@ uint32_t fdom_pair_first(const struct fdom *d)
 {
 	const struct fdom_node *peer = d->pair.on ? peer_of((struct fdom *)d) : NULL;
 
-	if (!peer || d->pair.by_file || !d->pair.delay_s)
+	if (!peer || d->pair.favoured || !d->pair.delay_s)
 		return 0;
 	return peer->boot ? d->first : peer->nodeid;
 }
 
 void fdom_pair_config(struct fdom *d)
 {
+	static const struct clu_opt token = { "token", CLU_OPT_UINT, 1, INT32_MAX, "3000", NULL, 0, true, "of corosync, in ms" };
+	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf_node nodes[2];
-	struct delays a = { 0 }, b = { 0 };
+	struct delays a, b;
+	uint64_t sum_a, sum_b;
 
-	if (d->pair.on && clu_conf_nodes(d->conf, nodes, 2) == 2) {
-		a = configured_delays(d, nodes[0].nodeid);
-		b = configured_delays(d, nodes[1].nodeid);
-	}
-	d->pair.by_file = a.first_ms != b.first_ms;
-	d->pair.backup_ms = a.backup_ms > b.backup_ms ? a.backup_ms : b.backup_ms;
+	/* What is wrong with it is the validator's to say. */
+	clu_opt_read(clu_node_child(clu_conf_root(d->conf), "totem"), &token, 1, &d->pair.token_ms, &errs);
+	clu_buf_free(&errs);
+	d->pair.favoured = 0;
+	d->pair.agent_delays_ms = 0;
+	if (!d->pair.on || clu_conf_nodes(d->conf, nodes, 2) != 2)
+		return;
+	a = configured_delays(d, nodes[0].nodeid);
+	b = configured_delays(d, nodes[1].nodeid);
+	if (a.first_ms != b.first_ms)
+		d->pair.favoured = nodes[b.first_ms > a.first_ms].nodeid;
+	sum_a = a.first_ms + a.backup_ms;
+	sum_b = b.first_ms + b.backup_ms;
+	d->pair.agent_delays_ms = sum_a > sum_b ? sum_a : sum_b;
+}
+
+/* A peer of an earlier release would hand the right back. */
+static bool peer_should_lead(const struct fdom *d, const struct fdom_node *peer)
+{
+	if (!d->pair.old_peer && peer->fitness != d->services.fitness)
+		return peer->fitness < d->services.fitness;
+	return d->pair.busy_wins ? peer->services > d->services.count : peer->services < d->services.count;
 }
 
 void fdom_pair_progress(struct fdom *d)
 {
-	const struct fdom_node *peer;
+	const struct fdom_node *peer = d->pair.on && d->admitted ? peer_of(d) : NULL;
 
-	if (!fdom_victim_count(d))
-		d->pair.leads = false;
-	if (!d->pair.on || !d->admitted)
+	if (!peer)
 		return;
-	peer = peer_of(d);
-	if (!peer || !peer->boot || d->first != d->self || d->pair.give != FDOM_GIVE_NONE)
-		return;
-	if (d->pair.busy_wins ? peer->services > d->services.count : peer->services < d->services.count) {
+	d->pair.old_peer = d->proto < FDOM_PROTO_SHARED;
+	if (peer->boot && d->first == d->self && d->pair.give == FDOM_GIVE_NONE && peer_should_lead(d, peer)) {
 		d->pair.give = FDOM_GIVE_SENT;
 		send_kind(d, HAWSER__FDOM_KIND__FDOM_GIVE, peer->nodeid);
 	}

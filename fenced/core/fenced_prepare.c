@@ -99,7 +99,7 @@ void fdom_on_silent(struct fdom *d, const struct clu_device *sign)
 	for (struct fdom_prepared *p = d->prepared; p < d->prepared + d->n_prepared; p++)
 		if (!is_silent(d, p->nodeid) && p->until_ms != CLU_NEVER && p->until_ms > d->now_ms + LINGER_MS)
 			p->until_ms = d->now_ms + LINGER_MS;
-	if (!d->opt.can_prepare || !d->conf || !d->quorate || d->leaving || d->post_fail_s || !would_be_master(d))
+	if (!d->opt.can_prepare || !d->conf || !d->quorate || d->leaving || d->timing.post_fail_s || !would_be_master(d))
 		return;
 	for (unsigned i = 0; i < d->n_silent; i++)
 		prepare(d, d->silent[i]);
@@ -137,15 +137,15 @@ bool fdom_prepared_ended(struct fdom *d, const struct clu_child_end *c)
 	return false;
 }
 
-void fdom_prepared_dismiss(struct fdom *d, bool all)
+void fdom_prepared_dismiss(struct fdom *d, const char *why)
 {
 	for (struct fdom_prepared *p = d->prepared; p < d->prepared + d->n_prepared; p++) {
-		if (p->until_ms == CLU_NEVER || (!all && p->until_ms > d->now_ms))
+		if (p->until_ms == CLU_NEVER || (!why && p->until_ms > d->now_ms))
 			continue;
 		p->until_ms = CLU_NEVER;
 		clu_out_gate(d->out, p->child, CLU_PLANTED(FENCED_ACTS_ON_SIGN));
 		clu_out_note(d->out, CLU_INFO, "fdom.prepare", fdom_name(d, p->nodeid), "prepared", "dismissed",
-			all ? "cluster.conf has changed" : "no fencing was decided", NULL);
+			why ? why : "no fencing was decided", NULL);
 	}
 }
 

@@ -9,14 +9,17 @@
 #include "clu_out.h"
 #include "fenced.pb-c.h"
 #include "fenced_core.h"
+#include "fenced_decide.h"
 
 #define FDOM_MAX_NODES 128	/* nodes ever seen or configured; a fence domain's historical limit */
 #define FDOM_TEXT 512
 #define FDOM_MAX_PENDING 64
 #define FDOM_MAX_HOLDS 8
 #define FDOM_HELD_BY_SERVICE "a-frozen-or-failed-service"
-#define FDOM_RETRY_FIRST_MS 1000
-#define FDOM_RETRY_MAX_MS 30000
+#define FDOM_MAX_EVIDENCE 256	/* fence methods */
+#define FDOM_STORE_EVIDENCE 1	/* id of the STORE action */
+#define FDOM_STATUS_OFF 2	/* exit code of an agent's "status" */
+#define FDOM_PROTO_SHARED 3	/* from this version on, any member fences and checks, and a pair compares its fitness */
 #define FDOM_YIELD_MS 15000	/* an agent has ended by then: TERM, 5 s, KILL */
 #define FDOM_HUNG_MS 500	/* what comes this late says that we hung */
 #define FDOM_HISTORY_MS 5000	/* for a node that is back to say what it did meanwhile */
@@ -43,6 +46,12 @@ struct fdom_done {
 	char power[128];	/* the devices that switched the node off; "" after any other kind of fencing */
 };
 
+/* A set of fence_step.target. */
+struct fdom_targets {
+	unsigned n;
+	uint64_t target[2 * FENCE_MAX_DEVICES];
+};
+
 struct fdom_victim {
 	enum fdom_vstate state;		/* written by fdom_victim_move() only */
 	enum fdom_reason reason;
@@ -53,12 +62,14 @@ struct fdom_victim {
 	uint64_t since_us, started_us;	/* for people; the only fields that may differ between members */
 	char text[FDOM_TEXT];		/* last failure, or the reason given with the request */
 	/* Not replicated. */
-	uint64_t due_ms;		/* not before; CLU_NEVER with an unbounded delay */
+	struct fdom_delay delay;
+	struct fdom_race race;
 	uint64_t history_ms;		/* it is back, new or from another side of a split: until then its word is waited for */
-	uint64_t pair_ms;		/* two_node: until then it may be fencing us */
+	uint64_t expelled_ms;		/* until then a kill request may be under way */
+	uint64_t shot_ms;		/* when an agent of ours last worked at it */
+	struct fdom_targets switched;	/* off, by attempts that failed later */
 	uint64_t seen_ms;		/* since when we know it as a victim */
 	bool lease_over;		/* we have confirmed its reset */
-	bool joindelay;			/* due_ms comes from post_join_delay, or was lengthened by it */
 	bool gone_sent;
 	bool begun;			/* we sent START, its outcome is not delivered yet */
 	struct fdom_done success;	/* of our agents, until DONE is sent (fenced_storage.c); how = NONE: there is none */
@@ -99,6 +110,7 @@ struct fdom_node {
 	char alarm[320];
 	uint32_t services;	/* active there, by its last message; exact only in a pair */
 	uint64_t left;		/* beside it: struct clu_services */
+	enum clu_fitness fitness;	/* not replicated: by its last message; known only in a pair */
 	uint32_t wait_ms;	/* what it has promised about its watchdog; 0 = nothing */
 	struct fdom_renewal {	/* not replicated */
 		uint64_t stamp_ms;	/* its newest one, for us to acknowledge */
@@ -132,6 +144,7 @@ struct fdom_run {
 	bool early;		/* ... where it does not count: it is said again with the next view, or after a while */
 	bool by_lease;		/* the victim has a watchdog method: if nothing else has failed, the run waits for its end */
 	bool restoring;		/* the victim is off and reported; outlets are switched on again */
+	struct fdom_targets found_off;	/* not by us, so they are not switched on */
 	struct fdom_outlet outlets[FENCE_MAX_DEVICES];
 	uint64_t begun_ms, begun_us;
 	char log[FDOM_TEXT];	/* what failed so far */
@@ -155,7 +168,39 @@ struct fdom_check {
 	uint32_t interval_s;
 	uint64_t due_ms;		/* 0 = never */
 	struct fdom_check_run *run;	/* NULL: none is under way */
-	Hawser__FencedCheck *report;	/* the last one, of any member; NULL: none yet */
+	Hawser__FencedCheck *report;	/* the summary of all members' reports; NULL: none yet */
+	struct fdom_member_report {
+		uint32_t nodeid;
+		Hawser__FencedCheck *report;	/* NULL: free */
+	} of_member[CLU_MAX_NODES];
+};
+
+enum fdom_said { FDOM_SAID_NOTHING, FDOM_SAID_ON, FDOM_SAID_OFF };
+
+struct fdom_evidence {
+	struct {
+		uint64_t key;
+		bool on;
+	} methods[FDOM_MAX_EVIDENCE];
+	unsigned n;
+	bool unsaved, storing;
+};
+
+/* The questions about the peer of a pair. */
+struct fdom_probe {
+	uint32_t nodeid;
+	struct fdom_peer_signs signs;
+	/* A round asks the methods in their order, until one gives a clear answer. */
+	struct fence_plan *fence, *status;
+	unsigned method, step;
+	uint64_t child, round_ms, next_round_ms;
+	bool method_on;		/* a device of the present method is on */
+	bool answered, failed;	/* a method of this round has */
+	bool dismissed;		/* the child was told to end, and its answer does not count */
+	char device_error[320];
+	uint64_t ping, next_ping_ms;
+	bool ping_dismissed;
+	char ping_text[200];
 };
 
 struct fdom_pending {
@@ -177,18 +222,21 @@ struct fdom_storage {
 
 struct fdom_pair {
 	bool on;		/* two_node */
-	bool by_file;		/* the delay attributes of cluster.conf decide the race */
+	uint32_t favoured;	/* the node that the delay attributes of cluster.conf let win; 0 = none */
 	bool busy_wins;
 	uint32_t delay_s;
-	uint64_t backup_ms;	/* the delays of the backup methods, of the node that has more */
+	uint64_t agent_delays_ms;	/* of the node that has more */
+	uint32_t token_ms;
+	uint64_t stalled_until_ms;	/* a loss before then may come from our own stall */
 	enum { FDOM_GIVE_NONE, FDOM_GIVE_SENT, FDOM_GIVE_DELIVERED } give;
-	bool leads;		/* we lost the peer, and did not wait */
+	bool old_peer;		/* the last peer spoke a protocol below FDOM_PROTO_SHARED */
 };
 
 /* The services that are active on this node (fenced_services.c). */
 struct fdom_services {
 	uint32_t count;
 	uint64_t left;		/* struct clu_services */
+	enum clu_fitness fitness;
 	bool known;		/* rgmanager has reported the count, or the domain has remembered it */
 	bool due;		/* the others are to be told */
 };
@@ -261,12 +309,13 @@ struct fdom {
 	bool end_waits;		/* we were told to end, and go on for who holds us */
 	uint64_t leave_token;
 	struct clu_conf *conf;
-	int64_t post_join_s, post_fail_s;
-	uint32_t agent_timeout_s;
+	struct fdom_timing timing;
 	const char *agent_path;	/* in conf */
 	struct fence_catalog catalog;
 	struct fdom_describe describe;
 	struct fdom_check check;
+	struct fdom_evidence evidence;
+	struct fdom_probe probe;
 	bool clean_start, skip_undefined;
 	struct fdom_run runs[FDOM_MAX_NODES];
 	uint32_t silent[CLU_MAX_NODES];		/* a sign, never a reason to fence */
@@ -315,10 +364,15 @@ void fdom_victim_add(struct fdom *d, struct fdom_node *n, enum fdom_reason reaso
 void fdom_victim_move(struct fdom *d, struct fdom_node *n, enum fdom_vstate to, const char *why);
 /* Ends a victim, or (not a victim) only notes the fencing; done.seq is given here. */
 void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *done);
-uint64_t fdom_victim_due(const struct fdom_victim *v);
+/* Gathers the facts about the victim for fdom_decide(). */
+struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n, enum fdom_stage stage);
+bool fdom_delay_runs(const struct fdom *d, const struct fdom_victim *v);	/* post_join_delay or post_fail_delay */
+uint32_t fdom_next_member(const struct fdom *d, uint32_t nodeid);	/* by node id, in a circle; 0 = there is no other */
+bool fdom_passes_on(const struct fdom *d, const struct fdom_node *n);	/* the master has failed at n, and another is to try */
+bool fdom_targets_have(const struct fdom_targets *set, uint64_t target);
+void fdom_targets_add(struct fdom_targets *set, uint64_t target);
 void fdom_delay_restart(struct fdom *d);	/* a node came: waiting victims get post_join_delay anew */
 void fdom_delay_begin(struct fdom *d, struct fdom_node *n, bool join);
-uint64_t fdom_retry_pause(uint32_t attempts);
 
 /* fenced_view.c */
 void fdom_on_view(struct fdom *d, const struct clu_view *v);
@@ -352,7 +406,11 @@ uint64_t fdom_expel_deadline(const struct fdom *d);
 /* fenced_pair.c */
 void fdom_pair_config(struct fdom *d);
 void fdom_pair_members(struct fdom *d, uint32_t lowest);	/* after each replicated change */
-uint64_t fdom_pair_lost(struct fdom *d, const struct fdom_node *n);	/* n: still a member. When it may be fenced */
+struct fdom_race fdom_pair_lost(struct fdom *d, const struct fdom_node *n);	/* n: still a member */
+struct fdom_race fdom_pair_unmet(const struct fdom *d, const struct fdom_node *n);	/* n: missing when the domain is created */
+void fdom_pair_race(struct fdom *d, struct fdom_node *n, struct fdom_race race);	/* n has become a victim */
+void fdom_pair_hung(struct fdom *d, uint64_t hung_ms);
+uint32_t fdom_pair_weight(const struct fdom *d);	/* of a state that has been at work */
 uint32_t fdom_pair_first(const struct fdom *d);			/* for the news */
 void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
 void fdom_pair_progress(struct fdom *d);
@@ -397,11 +455,33 @@ int fdom_plan(const struct fdom *d, uint32_t nodeid, enum fence_plan_kind kind, 
 bool fdom_device_in_use(const struct fdom *d, const struct fence_step *s);	/* an agent of a run is logged in to it */
 bool fdom_device_awaited(struct fdom *d, const struct fence_step *s);	/* by the first attempt at a victim */
 
+/* fenced_evidence.c. m: a method of a plan that fences. */
+uint64_t fdom_evidence_key(uint32_t nodeid, const struct fence_method *m);	/* 0: it switches no power */
+enum fdom_said fdom_evidence_of(const struct fdom *d, uint32_t nodeid, const struct fence_method *m);
+bool fdom_evidence_load(struct fdom_evidence *e, const char *text);
+void fdom_evidence_learn(struct fdom *d, const Hawser__FdomMessage *m);
+void fdom_evidence_stored(struct fdom *d, int result);
+
+/* fenced_probe.c */
+void fdom_probe_reset(struct fdom *d, uint32_t nodeid);	/* forgets all answers */
+bool fdom_probe_ended(struct fdom *d, const struct clu_child_end *c);	/* false: none of ours */
+bool fdom_probe_uses(const struct fdom *d, const struct fence_step *s);	/* the device of s, at this moment */
+void fdom_probe_progress(struct fdom *d);
+void fdom_probe_free(struct fdom_probe *p);
+
+/* fenced_reports.c */
+void fdom_reports_take(struct fdom *d, uint32_t from, const Hawser__FencedCheck *report);
+void fdom_reports_outdate(struct fdom *d);	/* the next summary begins anew */
+void fdom_reports_free(struct fdom *d);
+
+/* fenced_wait_text.c */
+void fdom_wait_text(const struct fdom *d, const struct fdom_node *n, struct clu_buf *ret);
+
 /* fenced_prepare.c */
 void fdom_on_silent(struct fdom *d, const struct clu_device *sign);
 uint64_t fdom_prepared_open(struct fdom *d, const struct fdom_run *r);	/* the id of the agent that now acts; 0: none waits */
 bool fdom_prepared_ended(struct fdom *d, const struct clu_child_end *c);	/* false: none of ours */
-void fdom_prepared_dismiss(struct fdom *d, bool all);	/* all, or those whose time is over */
+void fdom_prepared_dismiss(struct fdom *d, const char *why);	/* all; without a reason, those whose time is over */
 uint64_t fdom_prepared_deadline(const struct fdom *d);
 
 /* fenced_describe.c */
@@ -419,9 +499,11 @@ bool fdom_check_ended(struct fdom *d, const struct clu_child_end *c);	/* false: 
 bool fdom_check_uses(const struct fdom *d, const struct fence_step *s);	/* the device of s, at this moment */
 void fdom_check_progress(struct fdom *d);
 void fdom_check_free(struct fdom *d);
+bool fdom_cuts_with(const struct fence_method *m, const struct fence_step *status);	/* the device that `status` asks */
+uint64_t fdom_status_agent(struct fdom *d, const struct fence_step *s, const char *path);	/* the program's id */
 
 /* fenced_restore.c */
-void fdom_restore_begin(struct fdom_run *r);	/* r->method has fenced the victim */
+void fdom_restore_begin(struct fdom *d, struct fdom_run *r, bool leave_off);	/* r->method has fenced the victim */
 void fdom_restore_progress(struct fdom *d);
 bool fdom_restore_uses(const struct fdom_run *r, const struct fence_step *s);	/* the device of s, at this moment */
 bool fdom_restore_ended(struct fdom *d, const struct clu_child_end *c, bool ok);	/* false: none of ours */
@@ -433,7 +515,7 @@ bool fdom_is_held(const struct fdom *d);		/* also when this node is no member an
 const char *fdom_holder(const struct fdom *d);		/* NULL: this node may leave */
 
 /* fenced_services.c */
-void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services, uint64_t left);
+void fdom_services_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q);
 void fdom_services_at_join(struct fdom *d, Hawser__FdomMessage *join);
 void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services, uint64_t left);
 void fdom_services_view(struct fdom *d, const struct clu_view *v);
@@ -461,6 +543,7 @@ void fdom_join_drop(struct fdom *d);
 /* fenced_news.c */
 void fdom_news_notify(struct fdom *d);
 void fdom_news_reply(struct fdom *d, uint64_t client, int error, const char *why);
+void fdom_news_reply_check(struct fdom *d, uint64_t client, Hawser__FencedCheck *report);
 void fdom_dump(const void *core, struct clu_buf *ret);
 
 #endif

@@ -200,7 +200,7 @@ void fdom_on_request(struct fdom *d, const struct clu_request *r)
 	else if (!strcmp(q->verb, "storage"))
 		fdom_storage_report(d, r->client, q);
 	else if (!strcmp(q->verb, "services"))
-		fdom_services_report(d, r->client, q->services, q->left);
+		fdom_services_report(d, r->client, q);
 	else if (!strcmp(q->verb, "check") || !strcmp(q->verb, "check-force"))
 		fdom_check_request(d, r->client, strcmp(q->verb, "check") != 0);
 	else if (!strcmp(q->verb, "victim"))

@@ -58,14 +58,26 @@ void fdom_restore_progress(struct fdom *d)
 			go_on(d, r);
 }
 
-void fdom_restore_begin(struct fdom_run *r)
+/* What we found off may be a suspended guest, or another machine. A peer that was never met would fence us in turn. */
+void fdom_restore_begin(struct fdom *d, struct fdom_run *r, bool leave_off)
 {
 	const struct fence_step *steps[FENCE_MAX_DEVICES];
 	unsigned n = fence_plan_restores(r->plan, r->method, steps);
 
 	r->restoring = true;
-	for (unsigned i = 0; i < n; i++)
-		r->outlets[i] = (struct fdom_outlet){ .step = steps[i] };
+	for (unsigned i = 0; i < n; i++) {
+		const char *why = NULL;
+
+		if (fdom_targets_have(&r->found_off, steps[i]->target))
+			why = "it was off already, so it is not switched on; a suspended guest must be ended, not resumed";
+		else if (leave_off)
+			why = "it stays off, so that the nodes do not fence each other in turn; repair the network first";
+		if (why)
+			clu_out_note(d->out, CLU_WARNING, "fdom.left_off", fdom_name(d, r->nodeid), "", "", why, "devices=\"%s\"",
+				steps[i]->label);
+		else
+			r->outlets[i] = (struct fdom_outlet){ .step = steps[i] };
+	}
 	free_if_over(r);
 }
 

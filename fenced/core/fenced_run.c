@@ -122,7 +122,7 @@ bool fdom_device_in_use(const struct fdom *d, const struct fence_step *s)
 	for (const struct fdom_run *r = d->runs; s->channel && r < d->runs + FDOM_MAX_NODES; r++)
 		if (r->used && (r->restoring ? fdom_restore_uses(r, s) : r->child && run_step(r)->channel == s->channel))
 			return true;
-	return fdom_check_uses(d, s);
+	return fdom_check_uses(d, s) || fdom_probe_uses(d, s);
 }
 
 static bool run_is_blocked(const struct fdom *d, const struct fdom_run *r)
@@ -188,6 +188,8 @@ static void send_fail(struct fdom *d, struct fdom_run *r, const char *text, bool
 	m.victim_seq = r->victim_seq;
 	m.why = (char *)text;
 	m.aborted = aborted;
+	m.switched = run_victim(d, r)->v.switched.target;
+	m.n_switched = run_victim(d, r)->v.switched.n;
 	m.started_us = r->begun_us;
 	m.done_us = d->wall_us;
 	m.took_ms = (uint32_t)(d->now_ms - r->begun_ms);
@@ -239,16 +241,9 @@ static void run_stopped(struct fdom *d, struct fdom_run *r)
 	r->outlets[0] = (struct fdom_outlet){ .step = on };
 }
 
-/*
- * Agents are begun by a master with quorum of the present ring. In a ring of one node its own word (below) proves nothing:
- * it comes back at once, maybe before the news that a quorum disk has taken its votes away while we hung. So where a node
- * can be quorate alone, that news gets the time to come.
- */
-static bool may_begin(const struct fdom *d)
+static bool is_ours(const struct fdom *d, const struct fdom_verdict *v)
 {
-	if (d->alone && d->now_ms < d->distrust_until_ms)
-		return false;
-	return fdom_is_master(d) && fdom_gate(d) && !d->leaving && d->conf;
+	return v->by == d->self && fdom_is_member(d) && !d->leaving;
 }
 
 static void run_begin(struct fdom *d, struct fdom_run *r)
@@ -300,15 +295,31 @@ void fdom_runs_again(struct fdom *d)
 		d->runs[i].early = false;
 }
 
-/* Since the word was said the victim, or another node, may have come from another side of a split. */
-static bool turn_is_over(struct fdom *d, const struct fdom_run *r)
+/* Begins the next program if its START was heard in this step, or sends that (again). */
+static void run_proceed(struct fdom *d, struct fdom_run *r, bool heard)
 {
 	const struct fdom_node *n = run_victim(d, r);
+	struct fdom_verdict v;
 
-	return !n || fdom_victim_due(&n->v) > d->now_ms || fdom_yielding(d, n);
+	if (!n) {
+		run_failed(d, r, "it is no victim any more", true);
+		return;
+	}
+	v = fdom_verdict(d, n, r->step ? FDOM_STAGE_DEVICE : FDOM_STAGE_METHOD);
+	/* With no method left, the run only has to report its failure. */
+	if (v.wait == FDOM_WAIT_TURN && r->method == r->plan->n_methods)
+		v.wait = FDOM_WAIT_NONE;
+	if (!is_ours(d, &v) || fdom_wait_pauses(v.wait) || run_is_blocked(d, r))
+		return;
+	/* Since the START was sent the victim, or another node, may have come from another side of a split. */
+	if (heard && v.wait != FDOM_WAIT_NONE)
+		run_failed(d, r, "it has to wait again: a node came back from another side of a split", true);
+	else if (heard)
+		run_begin(d, r);
+	else if (!r->word && !r->early)
+		run_say(d, r);
 }
 
-/* The runs without a program: each begins its next one if its word was heard in this step, or says it (again). */
 static void runs_proceed(struct fdom *d)
 {
 	for (unsigned i = 0; i < FDOM_MAX_NODES; i++) {
@@ -316,14 +327,10 @@ static void runs_proceed(struct fdom *d)
 		bool heard = r->heard;
 
 		r->heard = false;
-		if (!r->used || !r->held || !may_begin(d) || run_is_blocked(d, r))
-			continue;
-		if (heard && turn_is_over(d, r))
-			run_failed(d, r, "it has to wait again: a node came back from another side of a split", true);
-		else if (heard)
-			run_begin(d, r);
-		else if (!r->word && !r->early)
-			run_say(d, r);
+		if (r->used && r->held)
+			run_proceed(d, r, heard);
+		if (r->used && r->child && run_victim(d, r))
+			run_victim(d, r)->v.shot_ms = d->now_ms;
 	}
 }
 
@@ -343,16 +350,58 @@ static struct fdom_run *run_of_child(struct fdom *d, uint64_t child)
 	return NULL;
 }
 
+/* A cut has succeeded. An outlet that an earlier attempt has switched off is ours, although this agent found it off. */
+static void note_cut(struct fdom *d, struct fdom_run *r, const struct clu_child_end *c)
+{
+	struct fdom_node *n = run_victim(d, r);
+	uint64_t target = run_step(r)->target;
+
+	if (fence_found_off(c) && !(n && fdom_targets_have(&n->v.switched, target)))
+		fdom_targets_add(&r->found_off, target);
+	else if (n && run_step(r)->leaves_off)
+		fdom_targets_add(&n->v.switched, target);
+}
+
+/* The method has switched nothing off, and its devices said "off" before, while the node ran. */
+static bool proves_nothing(const struct fdom *d, const struct fdom_run *r)
+{
+	const struct fence_method *m = &r->plan->methods[r->method];
+
+	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++)
+		if (s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && !fdom_targets_have(&r->found_off, s->target))
+			return false;
+	return fdom_evidence_of(d, r->nodeid, m) == FDOM_SAID_OFF && !CLU_PLANTED(FENCED_FALSE_OFF_COUNTS);
+}
+
+static void method_failed(struct fdom *d, struct fdom_run *r, const char *why)
+{
+	run_log(r, run_step(r), run_step(r)->agent, why);
+	r->method++;
+	r->step = 0;
+	run_next(d, r);
+}
+
+/* All that cuts the node off has succeeded: that is a fact, also when we had asked for the agent's end. */
+static void method_ended(struct fdom *d, struct fdom_run *r)
+{
+	struct fdom_node *n = run_victim(d, r);
+
+	if (n)
+		run_succeeded(d, r, n);
+	fdom_restore_begin(d, r, n && fdom_verdict(d, n, FDOM_STAGE_DEVICE).leave_off);
+}
+
 void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 {
 	struct fdom_run *r = run_of_child(d, c->id);
 	struct fence_method *m;
 	bool ok = CLU_PLANTED(FENCED_BELIEVES_FAILED_AGENT) ? !c->start_error : fence_exited_with(c, 0);
 	char text[FDOM_TEXT];
+	bool last;
 
 	if (!r) {
 		if (!fdom_restore_ended(d, c, ok) && !fdom_prepared_ended(d, c) && !fdom_check_ended(d, c) &&
-		    !fdom_describe_ended(d, c))
+		    !fdom_describe_ended(d, c) && !fdom_probe_ended(d, c))
 			d->ignored++;
 		return;
 	}
@@ -365,23 +414,27 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 	}
 	if (!ok) {
 		fence_reason(run_step(r), c, text, sizeof(text));
-		run_log(r, run_step(r), run_step(r)->agent, text);
-		r->method++;
-		r->step = 0;
-		run_next(d, r);
+		method_failed(d, r, text);
+		return;
+	}
+	if (run_step(r)->cuts)
+		note_cut(d, r, c);
+	last = r->step + 1 == m->n_steps || m->steps[r->step + 1].restore;
+	if (last && proves_nothing(d, r)) {
+		m->n_done = 0;
+		if (r->killed)
+			run_failed(d, r, "the fence agent was stopped", true);
+		else
+			method_failed(d, r, "it was off already, but also while the node ran; correct the device, and run fence_check");
 		return;
 	}
 	m->n_done = ++r->step;
-	/* All that cuts the node off has succeeded: that is a fact, also when we had asked for the agent's end. */
-	if (r->step == m->n_steps || m->steps[r->step].restore) {
-		if (run_victim(d, r))
-			run_succeeded(d, r, run_victim(d, r));
-		fdom_restore_begin(r);
-	} else if (r->killed) {
+	if (last)
+		method_ended(d, r);
+	else if (r->killed)
 		run_failed(d, r, "the fence agent was stopped", true);
-	} else {
+	else
 		run_next(d, r);
-	}
 }
 
 /* A new cluster.conf has taken away the watchdog that the run waits for. */
@@ -420,7 +473,7 @@ static bool device_busy(struct fdom *d, const struct fence_plan *p)
 
 int fdom_plan(const struct fdom *d, uint32_t nodeid, enum fence_plan_kind kind, struct fence_plan **ret)
 {
-	const struct fence_plan_options o = { .kind = kind, .timeout_s = d->agent_timeout_s, .catalog = &d->catalog,
+	const struct fence_plan_options o = { .kind = kind, .timeout_s = d->timing.agent_timeout_s, .catalog = &d->catalog,
 		.self = clu_conf_node_name(d->conf, d->self) };
 
 	return fence_plan_make(d->conf, fdom_name(d, nodeid), &o, ret);
@@ -464,8 +517,12 @@ static void run_start(struct fdom *d, struct fdom_node *n)
 
 static bool may_run(struct fdom *d, struct fdom_node *n)
 {
-	return (n->v.state == FDOM_V_WAITING || n->v.state == FDOM_V_FAILED) && fdom_victim_due(&n->v) <= d->now_ms &&
-		!n->v.begun && !fdom_run_of(d, n->nodeid) && !fdom_yielding(d, n);
+	struct fdom_verdict v;
+
+	if ((n->v.state != FDOM_V_WAITING && n->v.state != FDOM_V_FAILED) || n->v.begun)
+		return false;
+	v = fdom_verdict(d, n, FDOM_STAGE_ATTEMPT);
+	return is_ours(d, &v) && v.wait == FDOM_WAIT_NONE && !fdom_run_of(d, n->nodeid);
 }
 
 /*
@@ -476,8 +533,6 @@ static void runs_start_due(struct fdom *d)
 {
 	bool looked_at[FDOM_MAX_NODES] = { false };
 
-	if (!may_begin(d))
-		return;
 	for (;;) {
 		unsigned next = FDOM_MAX_NODES;
 

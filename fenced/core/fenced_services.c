@@ -10,8 +10,11 @@
  */
 #include "fenced_priv.h"
 
-void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services, uint64_t left)
+void fdom_services_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q)
 {
+	const uint32_t services = q->services;
+	const uint64_t left = q->left;
+	const enum clu_fitness fitness = q->fitness < CLU_UNAVAILABLE ? q->fitness : CLU_UNAVAILABLE;
 	struct fdom_services *s = &d->services;
 	const struct fdom_node *self = fdom_find(d, d->self);
 
@@ -19,6 +22,9 @@ void fdom_services_report(struct fdom *d, uint64_t client, uint32_t services, ui
 		s->due |= services || (self && self->services);
 	s->due |= d->pair.on ? services != s->count : !services != !s->count;
 	s->due |= left != s->left;
+	s->due |= d->pair.on && fitness != s->fitness;
+	d->changed |= fitness != s->fitness;
+	s->fitness = fitness;
 	s->count = services;
 	s->left = left;
 	s->known = true;
@@ -64,5 +70,6 @@ void fdom_services_progress(struct fdom *d)
 	m.kind = HAWSER__FDOM_KIND__FDOM_SERVICES;
 	m.services = d->services.count;
 	m.left = d->services.left;
+	m.fitness = d->services.fitness;
 	fdom_send(d, &m);
 }

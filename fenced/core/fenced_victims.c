@@ -92,17 +92,12 @@ void fdom_victim_move(struct fdom *d, struct fdom_node *n, enum fdom_vstate to, 
 
 void fdom_delay_begin(struct fdom *d, struct fdom_node *n, bool join)
 {
-	int64_t s = join ? d->post_join_s : d->post_fail_s;
-
-	n->v.joindelay = join;
-	n->v.due_ms = s < 0 ? CLU_NEVER : d->now_ms + (uint64_t)s * 1000;
+	n->v.delay = (struct fdom_delay){ join ? FDOM_DELAY_JOIN : FDOM_DELAY_FAIL, d->now_ms };
 }
 
-uint64_t fdom_victim_due(const struct fdom_victim *v)
+bool fdom_delay_runs(const struct fdom *d, const struct fdom_victim *v)
 {
-	uint64_t due_ms = v->due_ms > v->history_ms ? v->due_ms : v->history_ms;
-
-	return due_ms > v->pair_ms ? due_ms : v->pair_ms;
+	return fdom_delay_end(&d->timing, v->delay) > d->now_ms;
 }
 
 void fdom_delay_restart(struct fdom *d)
@@ -110,18 +105,70 @@ void fdom_delay_restart(struct fdom *d)
 	for (unsigned i = 0; i < d->n_nodes; i++) {
 		struct fdom_node *n = &d->nodes[i];
 
-		if (n->v.state == FDOM_V_WAITING && n->v.due_ms > d->now_ms && n->v.due_ms != CLU_NEVER)
-			fdom_delay_begin(d, n, n->v.joindelay || d->post_join_s > d->post_fail_s);
+		if (n->v.state == FDOM_V_WAITING && fdom_delay_runs(d, &n->v) && fdom_delay_end(&d->timing, n->v.delay) != CLU_NEVER)
+			fdom_delay_begin(d, n, n->v.delay.kind == FDOM_DELAY_JOIN || d->timing.post_join_s > d->timing.post_fail_s);
 	}
 }
 
-uint64_t fdom_retry_pause(uint32_t attempts)
+uint32_t fdom_next_member(const struct fdom *d, uint32_t nodeid)
 {
-	uint64_t pause = FDOM_RETRY_FIRST_MS;
+	uint32_t lowest = 0;
 
-	while (attempts-- > 1 && pause < FDOM_RETRY_MAX_MS)
-		pause *= 2;
-	return pause < FDOM_RETRY_MAX_MS ? pause : FDOM_RETRY_MAX_MS;
+	for (const struct fdom_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
+		if (n->member && n->nodeid > nodeid)
+			return n->nodeid;
+		if (n->member && n->nodeid < nodeid && !lowest)
+			lowest = n->nodeid;
+	}
+	return lowest;
+}
+
+bool fdom_passes_on(const struct fdom *d, const struct fdom_node *n)
+{
+	return d->proto >= FDOM_PROTO_SHARED && n->v.state == FDOM_V_FAILED && n->v.fencer == d->master &&
+		fdom_next_member(d, d->master);
+}
+
+struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n, enum fdom_stage stage)
+{
+	struct fdom_facts f = {
+		.now_ms = d->now_ms,
+		.wall_ms = d->wall_us / 1000,
+		.timing = d->timing,
+		.master = d->master,
+		.quorum = fdom_gate(d),
+		.configured = d->conf != NULL,
+		.other_fencer = fdom_yielding(d, n) != 0,
+		/* In a ring of one node, a START comes back at once: maybe before the news that a quorum disk has taken its votes. */
+		.hung_until_ms = d->alone ? d->distrust_until_ms : 0,
+		.fitness = d->services.fitness,
+		.stage = stage,
+		.attempts = n->v.attempts,
+		.delay = n->v.delay,
+		.passes_on = fdom_passes_on(d, n),
+		.history_until_ms = n->v.history_ms,
+		.expelled_until_ms = n->v.expelled_ms,
+	};
+
+	if (d->pair.on) {
+		f.race = n->v.race;
+		f.peer = d->probe.signs;
+	}
+	return fdom_decide(&f);
+}
+
+bool fdom_targets_have(const struct fdom_targets *set, uint64_t target)
+{
+	for (unsigned i = 0; i < set->n; i++)
+		if (set->target[i] == target)
+			return true;
+	return false;
+}
+
+void fdom_targets_add(struct fdom_targets *set, uint64_t target)
+{
+	if (!fdom_targets_have(set, target) && set->n < sizeof(set->target) / sizeof(set->target[0]))
+		set->target[set->n++] = target;
 }
 
 void fdom_victim_add(struct fdom *d, struct fdom_node *n, enum fdom_reason reason, const char *text)

@@ -17,7 +17,7 @@ static void orphans(struct fdom *d)
 		if (n->v.state != FDOM_V_FENCING || (f && f->member) || CLU_PLANTED(FENCED_VICTIM_FORGOTTEN))
 			continue;
 		fdom_victim_move(d, n, FDOM_V_WAITING, "the member that ran its fence agent is none any more");
-		n->v.due_ms = d->now_ms;
+		n->v.delay.kind = FDOM_DELAY_NONE;
 		n->v.begun = false;
 		n->v.success.how = FDOM_H_NONE;
 	}
@@ -49,6 +49,25 @@ static void complete_update(struct fdom *d, bool has_members)
 	d->complete = complete;
 }
 
+/* The master may be the one member that cannot reach a device. It hands over when it has failed at each victim that it tried. */
+static void pass_on(struct fdom *d)
+{
+	uint32_t next = 0;
+
+	for (const struct fdom_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
+		if (fdom_passes_on(d, n))
+			next = fdom_next_member(d, d->master);
+		else if (n->v.state == FDOM_V_FENCING || n->v.state == FDOM_V_FAILED)
+			return;
+	}
+	if (!next)
+		return;
+	clu_out_note(d->out, CLU_DEBUG, "fdom.master", "domain", fdom_name(d, d->master), fdom_name(d, next),
+		"the attempts have failed; the next member tries", "nodeid=%u", next);
+	d->master = next;
+	d->changed = true;
+}
+
 /*
  * Pure function of the replicated state, evaluated after each replicated
  * change. While there are victims a master that is still a member stays: a
@@ -67,7 +86,11 @@ void fdom_master_update(struct fdom *d)
 			lowest = d->nodes[i].nodeid;
 	complete_update(d, lowest != 0);
 	fdom_pair_members(d, lowest);
-	if (lowest == d->master || (old && old->member && fdom_victim_count(d)))
+	if (old && old->member && fdom_victim_count(d)) {
+		pass_on(d);
+		return;
+	}
+	if (lowest == d->master)
 		return;
 	clu_out_note(d->out, CLU_INFO, "fdom.master", "domain", d->master ? fdom_name(d, d->master) : "none",
 		lowest ? fdom_name(d, lowest) : "none", "lowest node id of the fence domain",
@@ -81,13 +104,15 @@ void fdom_master_update(struct fdom *d)
 	/* The next one starts anew, without what is left of the old one's pauses. */
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		if (d->nodes[i].v.state == FDOM_V_FAILED)
-			d->nodes[i].v.due_ms = d->now_ms;
+			d->nodes[i].v.delay.kind = FDOM_DELAY_NONE;
 }
 
 static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, bool joiners)
 {
-	uint64_t pair_ms = how == CLU_LEFT_NODE && n->member && !n->external ? fdom_pair_lost(d, n) : 0;
+	struct fdom_race race = { .kind = FDOM_RACE_NONE };
 
+	if (how == CLU_LEFT_NODE && n->member && !n->external)
+		race = fdom_pair_lost(d, n);
 	n->present = n->yields = n->serves = false;
 	n->renewal = (struct fdom_renewal) { 0 };
 	fdom_expel_left(d, n, how);
@@ -108,7 +133,7 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 		return;
 	fdom_victim_add(d, n, how == CLU_LEFT_NODE ? FDOM_R_NODE : FDOM_R_PROCESS, NULL);
 	fdom_delay_begin(d, n, joiners);
-	n->v.pair_ms = pair_ms;
+	fdom_pair_race(d, n, race);
 	if (how == CLU_LEFT_PROCESS) {
 		n->expel.aimed = true;
 		fdom_expel(d, n, "its fenced died; the node has to be restarted");
@@ -133,6 +158,7 @@ static void member_joined(struct fdom *d, const struct clu_member *m)
 	n->present = true;
 	n->here_ms = d->now_ms;
 	n->incarnation = m->incarnation;
+	n->fitness = CLU_FIT;
 	n->standing = false;
 	n->external = false;
 	d->changed = true;
@@ -391,7 +417,7 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m)
 	d->master = s->master;
 	d->first = s->first;
 	d->pair.give = FDOM_GIVE_NONE;
-	d->pair.leads = d->lease.under_way = false;
+	d->lease.under_way = false;
 	d->complete = s->complete;
 	d->view_no = s->view_no;
 	d->count_no = s->count_no;

@@ -11,14 +11,17 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_log.h"
 #include "clu_path.h"
 #include "clu_shell.h"
+#include "clu_store.h"
 #include "fenced_core.h"
 #include "fenced_program.h"
 #include "fenced_watch.h"
 #include "fenced_watchdog.h"
 
 #define MAX_DELAY_S 86400
+#define MAX_EVIDENCE_BYTES 65536
 
 static struct fdom_options options = {
 	.post_join_delay_s = FDOM_UNSET,
@@ -128,10 +131,27 @@ static uint64_t read_boot(void)
 	return (strtoull(id, NULL, 16) << 32 ^ started) | UINT64_C(1) << 63;
 }
 
+static void read_evidence(struct fdom *d)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	int r = clu_path_mkdirs(clu_path(CLU_PATH_STATE), 0);
+
+	r = r < 0 ? r : clu_store_read(options.evidence_file, MAX_EVIDENCE_BYTES, &text);
+	if (r != -ENOENT && (r < 0 || !fdom_remember(d, clu_buf_text(&text))))
+		clu_log(CLU_WARNING, "%s is not used: %s; fence_check writes it anew while all nodes run", options.evidence_file,
+			r < 0 ? strerror(-r) : "it is damaged");
+	clu_buf_free(&text);
+}
+
 static void *core_new(void *opt_ctx, const char **why)
 {
+	static char evidence_file[PATH_MAX], ping_program[PATH_MAX];
 	struct fdom *d;
 
+	snprintf(evidence_file, sizeof(evidence_file), "%s/fenced.devices", clu_path(CLU_PATH_STATE));
+	snprintf(ping_program, sizeof(ping_program), "%s/fenced_ping", clu_path(CLU_PATH_LIBEXEC));
+	options.evidence_file = evidence_file;
+	options.ping_program = ping_program;
 	options.reset_file = fenced_watchdog_reset_file();
 	options.boot = read_boot();
 	options.find_agent = find_agent;
@@ -139,7 +159,9 @@ static void *core_new(void *opt_ctx, const char **why)
 	options.has_metadata = fenced_program_has_metadata;
 	options.storage_busy = storage_busy;
 	d = fdom_new(&options);
-	if (!d)
+	if (d)
+		read_evidence(d);
+	else
 		*why = "out of memory";
 	return d;
 }

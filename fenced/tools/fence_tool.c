@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "clu_args.h"
+#include "clu_core.h"
 #include "clu_fence_plan.h"
 #include "clu_stdout.h"
 #include "clu_table.h"
@@ -295,6 +296,23 @@ static int do_dump(void)
 	return 0;
 }
 
+/* corosync-qdevice runs this at each change of the membership. */
+static int do_fitness(void)
+{
+	static const char *const words[] = { [CLU_FIT] = "fit", [CLU_IMPAIRED] = "unhealthy, or has just stalled",
+		[CLU_UNAVAILABLE] = "drained, or its rgmanager was stopped" };
+	struct clu_buf errs = CLU_BUF_INIT;
+	Hawser__FencedNews *news;
+	uint32_t fitness;
+
+	if (fenced_ask("info", NULL, 0, CLU_CLIENT_DEADLINE_MS, &news, &errs) < 0)
+		return fail(&errs);
+	fitness = news->fitness < CLU_UNAVAILABLE ? news->fitness : CLU_UNAVAILABLE;
+	hawser__fenced_news__free_unpacked(news, NULL);
+	puts(words[fitness]);
+	return fitness != CLU_FIT;
+}
+
 static const struct option longopts[] = {
 	{ "nodes", no_argument, NULL, 'n' },
 	{ "json", no_argument, NULL, 'j' },
@@ -313,11 +331,12 @@ static const struct option longopts[] = {
 
 static void usage(void)
 {
-	printf("Usage: fence_tool ls|join|leave|dump|plan|history|drill [NODE] [options]\n\n"
+	printf("Usage: fence_tool ls|join|leave|dump|fitness|plan|history|drill [NODE] [options]\n\n"
 		"  ls                 show the fence domain; exit 1 when this node is not in it\n"
 		"  join               make this node a member of the domain\n"
 		"  leave              leave it in order\n"
 		"  dump               state and history of fenced as text\n"
+		"  fitness            whether this node should win an even split; exit 1 when not\n"
 		"  plan NODE          the steps of each fence method of NODE\n"
 		"  history [NODE]     losses, failed attempts and fencings\n"
 		"  drill NODE         drain NODE, really switch it off, and report whether that very node went down\n\n"
@@ -461,8 +480,10 @@ int main(int argc, char **argv)
 		return do_leave(&o);
 	else if (!strcmp(verb, "dump"))
 		return do_dump();
+	else if (!strcmp(verb, "fitness"))
+		return do_fitness();
 	else
-		fprintf(stderr, "fence_tool: %s%s; give one of ls, join, leave, dump, plan, history, drill\n",
+		fprintf(stderr, "fence_tool: %s%s; give one of ls, join, leave, dump, fitness, plan, history, drill\n",
 			*verb ? "no such operation: " : "no operation", verb);
 	return 1;
 }

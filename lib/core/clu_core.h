@@ -195,10 +195,18 @@ struct clu_event {
 
 #define CLU_NEVER UINT64_MAX
 
+/* How well a node can serve. The numbers are sent between nodes. */
+enum clu_fitness {
+	CLU_FIT,
+	CLU_IMPAIRED,		/* it fails its health check */
+	CLU_UNAVAILABLE,	/* it is drained, or its rgmanager was stopped */
+};
+
 /* The services that are active on a node. */
 struct clu_services {
 	uint32_t count;	/* UINT32_MAX: not known yet */
 	uint64_t left;	/* digest of the entries for this node in the others' rgmanager.left; 0 unless those name all of them */
+	enum clu_fitness fitness;
 };
 
 struct clu_core_ops {

@@ -17,6 +17,11 @@ struct line {
 	size_t len;
 };
 
+bool fence_found_off(const struct clu_child_end *c)
+{
+	return c->tail && strstr(c->tail, "Success: Already OFF");
+}
+
 bool fence_exited_with(const struct clu_child_end *c, int code)
 {
 	return c->exit_code == code && !c->timed_out && !c->term_signal && !c->start_error;

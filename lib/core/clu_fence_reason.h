@@ -8,6 +8,8 @@
 
 /* Did the agent end by itself with this exit code? */
 bool fence_exited_with(const struct clu_child_end *c, int code);
+/* Did the agent find its target off, and so switch nothing? Hawser's agents and the distribution's say that in the same words. */
+bool fence_found_off(const struct clu_child_end *c);
 
 /*
  * The agent's error line, without its usage hint, warnings and time stamp; "" when there is none. The secrets among the

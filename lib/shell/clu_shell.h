@@ -53,6 +53,8 @@ enum clu_want {
 	CLU_WANT_NOTICES = 1 << 13,
 	/* ... and at each MESSAGE. */
 	CLU_WANT_MESSAGE_NOTICES = 1 << 14,
+	/* With CLU_WANT_FENCED: the daemon only listens, and does not keep this node in the fence domain. */
+	CLU_WANT_NO_HOLD = 1 << 15,
 };
 
 /*

@@ -219,13 +219,15 @@ void clu_shell_report_services(struct clu_shell *s, struct clu_services services
 	uint8_t bytes[32];
 
 	if (services.count == UINT32_MAX ||
-		(s->services_reported && s->services.count == services.count && s->services.left == services.left))
+		(s->services_reported && s->services.count == services.count && s->services.left == services.left &&
+			s->services.fitness == services.fitness))
 		return;
 	s->services_reported = true;
 	s->services = services;
 	q.verb = (char *)"services";
 	q.services = services.count;
 	q.left = services.left;
+	q.fitness = services.fitness;
 	clu_shell_report_to_fenced(s, bytes, hawser__fenced_request__pack(&q, bytes));
 }
 
@@ -368,7 +370,7 @@ static int greet(struct clu_shell_peer *p)
 
 		q.verb = (char *)"hold";
 		q.why = (char *)p->s->d->ops->name;
-		r = post_pb(p, &q.base, &tag);
+		r = p->s->d->want & CLU_WANT_NO_HOLD ? 0 : post_pb(p, &q.base, &tag);
 		if (r < 0)
 			return r;
 		q.verb = (char *)"info";

@@ -109,6 +109,7 @@ int sim_history_run(const struct sim_plan *p, FILE *trace, struct sim_result *re
 
 	*ret = (struct sim_result){ .why = "" };
 	w->steady = p->no_luck;
+	w->pair_promise = p->pair_promise;
 	w->identities = p->identities;
 	c = w->conf = parse_conf(w, p);
 	if (c) {

@@ -89,11 +89,13 @@ static void report_services(struct sim_world *w, struct sim_node *n, enum sim_da
 	uint8_t bytes[32];
 
 	if (now.count == UINT32_MAX ||
-		(d->services.count == now.count && d->services.left == now.left && d->services_life == n->d[SIM_FENCED].life))
+		(d->services.count == now.count && d->services.left == now.left && d->services.fitness == now.fitness &&
+			d->services_life == n->d[SIM_FENCED].life))
 		return;
 	q.verb = (char *)"services";
 	q.services = now.count;
 	q.left = now.left;
+	q.fitness = now.fitness;
 	d->services = now;
 	d->services_life = n->d[SIM_FENCED].life;
 	sim_for_daemon(w, 100, fire_request, n, SIM_FENCED, bytes, hawser__fenced_request__pack(&q, bytes))->id = SIM_UNANSWERED;

@@ -18,6 +18,7 @@
 #include "sim_kept.h"
 #include "sim_meta.h"
 #include "sim_parse.h"
+#include "sim_power.h"
 #include "sim_qdisk.h"
 #include "sim_requests.h"
 #include "sim_rules.h"
@@ -112,6 +113,8 @@ static bool can_prepare(const char *path)
 	return strcmp(path, "/sim/fence/fence_ipmilan") == 0;
 }
 
+#define EVIDENCE_PATH "/var/lib/hawser/fenced.devices"
+
 static void *fenced_new(void *world, unsigned node)
 {
 	struct fdom_options opt = {
@@ -120,9 +123,20 @@ static void *fenced_new(void *world, unsigned node)
 		.find_agent = find_agent,
 		.can_prepare = can_prepare,
 		.boot = ((struct sim_world *)world)->node[node].boot,
+		.ping_program = SIM_PING,
+		.evidence_file = EVIDENCE_PATH,
 	};
+	struct fdom *d = fdom_new(&opt);
+	struct clu_buf text = CLU_BUF_INIT;
+	size_t len = 0;
+	const void *evidence = sim_file_get(world, node, EVIDENCE_PATH, &len);
 
-	return fdom_new(&opt);
+	if (d && evidence) {
+		clu_buf_append(&text, evidence, len);
+		(void)fdom_remember(d, clu_buf_text(&text));
+	}
+	clu_buf_free(&text);
+	return d;
 }
 
 static void fenced_free(void *core)

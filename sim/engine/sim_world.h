@@ -114,6 +114,8 @@ enum sim_switch_state {
 	SIM_SWITCH_LATE,	/* does what it was asked seconds after its agent was given up */
 	/* Says off, and the node runs on: nothing can keep S1 then. Only scripts have it. */
 	SIM_SWITCH_LIES,
+	SIM_SWITCH_FOREIGN,	/* belongs to another machine, which is off. Only scripts have it */
+	SIM_SWITCH_SLUGGISH,	/* never fails, and switches within 5 s */
 	SIM_NSWITCH_STATES
 };
 
@@ -126,6 +128,7 @@ struct sim_power {
 	bool no_mains;
 	bool bmc_local;		/* its BMC is reached from the node's own side of the network only */
 	enum sim_switch_state bmc, strips;	/* the BMC, and the strips that it hangs on */
+	uint64_t bmc_since_us;	/* in its present state */
 	struct sim_outlet outlet[SIM_MAX_OUTLETS];
 	unsigned n_outlets;
 };
@@ -247,6 +250,8 @@ struct sim_world {
 	bool maintenance_asked;	/* by an administrator, ever */
 	bool rm_changed;	/* by a cluster.conf that somebody proposed: services and where they may run */
 	uint64_t quiet_until_us;	/* until then planned faults are left out */
+	uint64_t split_us;	/* the last partition */
+	bool pair_promise;	/* sim_promise_pair.c applies */
 	bool calm;		/* no more faults */
 	bool identities;	/* machines know a resource by what it is (sim_identity.h) */
 	bool steady;		/* no luck: every number by chance is the middle one, nothing happens by chance */
@@ -361,6 +366,8 @@ void sim_check_rest(struct sim_world *w);	/* faults have been over for a while *
 void sim_check_daemon_dead(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon);
 void sim_check_fence_begin(struct sim_world *w, unsigned by, unsigned victim);
 void sim_check_fence_end(struct sim_world *w, unsigned by, unsigned victim, bool success);
+/* A BMC is about to cut the power, as the boot by_boot of node `by` has asked. */
+void sim_check_power_cut(struct sim_world *w, unsigned by, uint64_t by_boot, unsigned victim);
 void sim_check_acked(struct sim_world *w, unsigned node);	/* an operator said that it is off */
 /* A core asked for a message to its group; a core is about to hear this; bytes go out; an entry was delivered. */
 void sim_check_sent(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const void *data, size_t len);

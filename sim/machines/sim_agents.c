@@ -138,7 +138,7 @@ static bool was_cut(const struct sim_world *w, const struct sim_ending *end)
 {
 	const struct sim_node *v = &w->node[end->victim];
 
-	return !end->is_outlet || !v->power || v->boot != end->victim_boot;
+	return (!end->is_outlet && !end->found_off) || !v->power || v->boot != end->victim_boot;
 }
 
 /* A migration needs both machines until its very end; one that fails leaves the resource where it was. */
@@ -195,7 +195,7 @@ static void fire_child_end(struct sim_world *w, struct sim_event *e)
 	ev.u.child.timed_out = end->timed_out;
 	ev.u.child.start_error = end->start_error;
 	ev.u.child.ran_ms = end->ran_ms;
-	ev.u.child.tail = end->exit_code == 0 ? "" : "simulated failure";
+	ev.u.child.tail = end->exit_code != 0 ? "simulated failure" : end->found_off ? "Success: Already OFF" : "";
 	sim_deliver(w, e->node, e->daemon, &ev);
 }
 
@@ -409,7 +409,9 @@ void sim_run_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k,
 			continue;
 		end.gen = ++w->seq;
 		*c = (struct sim_child){ .used = true, .id = run->id, .gen = end.gen, .daemon = k, .grace_ms = run->grace_ms };
-		if (k == SIM_FENCED) {
+		if (k == SIM_FENCED && !strcmp(run->argv[0], SIM_PING)) {
+			end.exit_code = sim_power_ping(w, node, &took_us);
+		} else if (k == SIM_FENCED) {
 			end.victim = c->victim = sim_power_agent(w, node, run, &end, &took_us);
 			if (end.victim)
 				sim_check_fence_begin(w, node, end.victim);

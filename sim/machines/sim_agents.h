@@ -29,6 +29,7 @@ struct sim_ending {
 	uint32_t ran_ms;
 	unsigned victim;	/* fence agents */
 	bool is_outlet;
+	bool found_off;		/* it says "Already OFF" */
 	uint64_t victim_boot;	/* when it began */
 	uint64_t gen;
 	char resource[128];	/* resource agents */

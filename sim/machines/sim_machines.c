@@ -10,7 +10,8 @@
 
 const char *const sim_switch_states[] = {
 	[SIM_SWITCH_WORKS] = "works", [SIM_SWITCH_DEAD] = "dead", [SIM_SWITCH_SLOW] = "slow", [SIM_SWITCH_FLAKY] = "flaky",
-	[SIM_SWITCH_LATE] = "late", [SIM_SWITCH_LIES] = "lies", NULL
+	[SIM_SWITCH_LATE] = "late", [SIM_SWITCH_LIES] = "lies", [SIM_SWITCH_FOREIGN] = "foreign",
+	[SIM_SWITCH_SLUGGISH] = "sluggish", NULL
 };
 
 /* Not one that lies: no promise could hold. */

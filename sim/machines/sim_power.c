@@ -113,13 +113,15 @@ void sim_power_mains(struct sim_world *w, unsigned node, bool on)
 	feed_changed(w, node, had);
 }
 
-static const char *const state_names[SIM_NSWITCH_STATES] = { "works", "is dead", "is slow", "is flaky", "is late", "lies" };
+static const char *const state_names[SIM_NSWITCH_STATES] = { "works", "is dead", "is slow", "is flaky", "is late", "lies",
+	"is another machine's", "is sluggish" };
 
 void sim_power_set_bmc(struct sim_world *w, unsigned node, enum sim_switch_state state)
 {
 	if (w->node[node].pw.bmc == state)
 		return;
 	w->node[node].pw.bmc = state;
+	w->node[node].pw.bmc_since_us = w->now_us;
 	sim_trace(w, "BMC of n%u %s", node, state_names[state]);
 }
 
@@ -175,7 +177,8 @@ static bool line_value(const struct clu_run *run, const char *name, char *ret, s
 }
 
 struct order {
-	unsigned victim;
+	unsigned victim, by;
+	uint64_t by_boot;
 	int outlet;		/* index, or -1: the BMC */
 	bool off, on;
 	uint64_t on_after_us;
@@ -188,8 +191,10 @@ static void switch_off(struct sim_world *w, const struct order *o)
 	bool had = sim_power_has_feed(n);
 
 	if (o->outlet < 0) {
-		if (had)	/* a BMC that has lost its own feed does nothing any more */
-			sim_node_crash(w, o->victim);
+		if (!had)	/* a BMC that has lost its own feed does nothing any more */
+			return;
+		sim_check_power_cut(w, o->by, o->by_boot, o->victim);
+		sim_node_crash(w, o->victim);
 		return;
 	}
 	n->pw.outlet[o->outlet].off = true;
@@ -261,7 +266,7 @@ static int status_of(const struct sim_node *v, int outlet)
 {
 	if (outlet >= 0)
 		return v->pw.outlet[outlet].off ? 2 : 0;
-	return v->power ? 0 : 2;
+	return v->power && v->pw.bmc != SIM_SWITCH_FOREIGN ? 0 : 2;
 }
 
 static bool reached(const struct sim_world *w, unsigned by, const struct sim_node *v, int outlet)
@@ -277,6 +282,15 @@ static void given_up(struct sim_world *w, const struct clu_run *run, struct sim_
 {
 	end->timed_out = true;
 	sim_ended_by_signal(w, run->grace_ms, end, took_us, (uint64_t)run->deadline_ms * MS);
+}
+
+int sim_power_ping(const struct sim_world *w, unsigned node, uint64_t *ret_took_us)
+{
+	const struct sim_node *peer = &w->node[node == 1 ? 2 : 1];
+	bool answers = peer->power && !peer->hung && peer->side == w->node[node].side;
+
+	*ret_took_us = answers ? MS : 3000 * MS;
+	return answers ? 0 : 2;
 }
 
 unsigned sim_power_agent(struct sim_world *w, unsigned node, const struct clu_run *run, struct sim_ending *end,
@@ -302,6 +316,8 @@ unsigned sim_power_agent(struct sim_world *w, unsigned node, const struct clu_ru
 		return 0;
 	}
 	o.victim = v->id;
+	o.by = node;
+	o.by_boot = w->node[node].boot;
 	end->victim_boot = v->boot;
 	delay_us = strtoul(delay, NULL, 10) * UINT64_C(1000) * MS;
 	*took_us = (20 + sim_rnd(w, 400)) * MS + delay_us;
@@ -324,13 +340,18 @@ unsigned sim_power_agent(struct sim_world *w, unsigned node, const struct clu_ru
 		w->stats.fencings++;
 	if (state == SIM_SWITCH_SLOW)
 		*took_us += sim_rnd(w, run->deadline_ms) * MS;
+	if (state == SIM_SWITCH_SLUGGISH || (state == SIM_SWITCH_DEAD && w->pair_promise)) {
+		*took_us += o.off ? sim_rnd(w, 4500) * MS : 0;
+		luck = 500;
+	}
+	end->found_off = state == SIM_SWITCH_FOREIGN && o.off;
 	answers = works = reached(w, node, v, o.outlet);
 	if (!w->calm && (luck < 100 || (state == SIM_SWITCH_FLAKY && luck < 500)))
 		answers = works = false;
 	/* The command went through, the answer was lost. */
 	if (!answers && reached(w, node, v, o.outlet) && sim_chance(w, 300))
 		works = true;
-	effect_us = delay_us + (*took_us - delay_us) / 2;
+	effect_us = state == SIM_SWITCH_SLUGGISH ? *took_us - MS : delay_us + (*took_us - delay_us) / 2;
 	if ((state == SIM_SWITCH_LATE && works) || (!w->calm && luck >= 970) || *took_us >= deadline_us) {
 		/*
 		 * It hangs, and is given up; the switch may still do it, seconds later. Not an
@@ -348,7 +369,7 @@ unsigned sim_power_agent(struct sim_world *w, unsigned node, const struct clu_ru
 	sim_trace(w, "n%u fence agent: %s n%u%s%s (%s in %" PRIu64 " ms)", node, action, v->id, o.outlet < 0 ? "" :
 		" outlet ", o.outlet < 0 ? "" : v->pw.outlet[o.outlet].key, end->exit_code == 0 ? "will work" :
 		end->timed_out ? "will hang" : "will fail", *took_us / MS);
-	if (works && state != SIM_SWITCH_LIES && (o.off || o.on))
+	if (works && state != SIM_SWITCH_LIES && state != SIM_SWITCH_FOREIGN && (o.off || o.on))
 		begin(w, node, run->id, delay_us, effect_us, &o);
 	return o.off ? v->id : 0;
 }

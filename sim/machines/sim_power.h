@@ -22,6 +22,9 @@ void sim_power_set_bmc(struct sim_world *w, unsigned node, enum sim_switch_state
 void sim_power_set_strips(struct sim_world *w, enum sim_switch_state state);
 /* An administrator sees to it that a node has power: outlets are on, mains are back. */
 void sim_power_restore(struct sim_world *w, unsigned node);
+/* fenced_ping of a node in a pair: its exit code. */
+#define SIM_PING "/sim/fenced_ping"
+int sim_power_ping(const struct sim_world *w, unsigned node, uint64_t *ret_took_us);
 /* Runs a fence agent. Returns its victim, 0 when it has none. */
 unsigned sim_power_agent(struct sim_world *w, unsigned node, const struct clu_run *run, struct sim_ending *end,
 	uint64_t *ret_took_us);

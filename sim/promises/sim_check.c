@@ -224,6 +224,11 @@ void sim_check_fence_end(struct sim_world *w, unsigned by, unsigned victim, bool
 	}
 }
 
+void sim_check_power_cut(struct sim_world *w, unsigned by, uint64_t by_boot, unsigned victim)
+{
+	sim_promise_pair(w, by, by_boot, victim);
+}
+
 static void fenced_sent(struct sim_world *w, unsigned node, const void *data, size_t len)
 {
 	Hawser__FdomMessage *m = hawser__fdom_message__unpack(NULL, len, data);

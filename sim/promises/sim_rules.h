@@ -146,6 +146,7 @@ struct rules {
 	uint64_t sane[SIM_NDAEMONS][SIM_SANE];	/* hashes of states that were looked at lately */
 	struct waits disk_waits;
 	uint64_t next_disk_us;
+	unsigned pair_offs;
 };
 
 /* sim_promise_active.c */
@@ -186,6 +187,9 @@ void sim_promise_s3_not_itself(struct sim_world *w, unsigned by, unsigned victim
 void sim_promise_s3_victims_only(struct sim_world *w, unsigned by, unsigned victim);
 void sim_promise_s3_quorum_first(struct sim_world *w, unsigned by, unsigned victim);
 void sim_promise_s3_one_at_a_time(struct sim_world *w, unsigned by, unsigned victim);
+
+/* sim_promise_pair.c */
+void sim_promise_pair(struct sim_world *w, unsigned by, uint64_t by_boot, unsigned victim);
 
 /* sim_promise_conf.c */
 void sim_promise_s5_one_content(struct sim_world *w, unsigned node, const struct committed *c);

@@ -8,6 +8,7 @@
 #include "clu_instances.h"
 #include "rg_core.h"
 #include "rg_sim.h"
+#include "sim_power.h"
 
 #define SAID_ATTEMPTS 3
 #define ROOT_MS 10		/* the agent "service" has nothing to do */
@@ -167,13 +168,13 @@ static const struct fence_step *find_step(const struct fence_plan *p, const stru
 }
 
 static const struct fence_step *find_victim(struct rgsim *s, unsigned node, const struct clu_run *run,
-	struct fence_plan **ret, unsigned *ret_victim, unsigned *ret_method)
+	enum fence_plan_kind kind, struct fence_plan **ret, unsigned *ret_victim, unsigned *ret_method)
 {
 	const struct sim_node *n = &s->w->node[node];
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
 	const struct fence_step *st = NULL;
-	const struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = FENCE_AGENT_TIMEOUT_S,
+	const struct fence_plan_options o = { .kind = kind, .timeout_s = FENCE_AGENT_TIMEOUT_S,
 		.self = rgsim_node_name(s, node) };
 
 	if (n->conf_bytes && clu_conf_parse(n->conf_bytes, n->conf_len, "cluster.conf", &conf, &errs) < 0)
@@ -199,17 +200,47 @@ static bool device_is_dead(const struct rgsim *s, unsigned victim, const char *d
 	return false;
 }
 
+/* A node that has never run is off. One that has crashed is on, as far as its fence device knows. */
+static bool run_status(struct rgsim *s, struct rgsim_child *c, const struct clu_run *run)
+{
+	struct ending end = { 0 };
+	struct fence_plan *plan = NULL;
+	unsigned victim, method;
+	const struct fence_step *st = find_victim(s, c->node, run, FENCE_PLAN_STATUS, &plan, &victim, &method);
+
+	if (!st)
+		return false;
+	end.exit_code = s->w->node[victim].boot ? 0 : 2;
+	if (device_is_dead(s, victim, st->device)) {
+		end.exit_code = 1;
+		snprintf(end.tail, sizeof(end.tail), "%s does not answer", st->device);
+	}
+	end_in(s, c, &end, s->opt.status_ms * 1000);
+	fence_plan_free(plan);
+	return true;
+}
+
+static void run_ping(struct rgsim *s, struct rgsim_child *c)
+{
+	uint64_t took_us;
+	struct ending end = { .exit_code = sim_power_ping(s->w, c->node, &took_us) };
+
+	snprintf(end.tail, sizeof(end.tail), "%s answers", end.exit_code ? "no address" : "its address");
+	end_in(s, c, &end, took_us);
+}
+
 static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_run *run)
 {
 	struct ending end = { 0 };
 	struct fence_plan *plan = NULL;
 	uint64_t took_us = s->opt.fence_ms * 1000, bound_us = (uint64_t)run->deadline_ms * 1000;
 	unsigned method = 0;
-	const struct fence_step *st = find_victim(s, c->node, run, &plan, &end.victim, &method);
+	const struct fence_step *st = find_victim(s, c->node, run, FENCE_PLAN_RECOVER, &plan, &end.victim, &method);
 	const struct fence_method *m;
 
 	if (!st) {
-		sim_fail(s->w, "%s runs a fence agent that is no part of its cluster.conf", rgsim_node_name(s, c->node));
+		if (!run_status(s, c, run))
+			sim_fail(s->w, "%s runs a fence agent that is no part of its cluster.conf", rgsim_node_name(s, c->node));
 		return;
 	}
 	m = &plan->methods[method];
@@ -226,6 +257,8 @@ static void run_fence(struct rgsim *s, struct rgsim_child *c, const struct clu_r
 	} else if (device_is_dead(s, end.victim, st->device)) {
 		end.exit_code = 1;
 		snprintf(end.tail, sizeof(end.tail), "%s does not answer", st->device);
+	} else if (st->leaves_off && !s->w->node[end.victim].boot) {
+		snprintf(end.tail, sizeof(end.tail), "Success: Already OFF");
 	}
 	c->victim = end.victim;
 	/* An "on" may wait for a shared device until its node is no victim any more. */
@@ -412,7 +445,9 @@ void rgsim_run(void *ctx, unsigned node, enum sim_daemon_kind k, const struct cl
 	struct rgsim_child *c = child_new(s, node, k, run->id);
 
 	rgsim_watch(s);
-	if (k == SIM_FENCED)
+	if (k == SIM_FENCED && !strcmp(run->argv[0], SIM_PING))
+		run_ping(s, c);
+	else if (k == SIM_FENCED)
 		run_fence(s, c, run);
 	else if (rg_probe_find(run->name) < RG_NPROBES)
 		run_probe(s, c, rg_probe_find(run->name));

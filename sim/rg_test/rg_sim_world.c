@@ -8,6 +8,7 @@
 #include "fenced_core.h"
 #include "rg_core.h"
 #include "rg_sim.h"
+#include "sim_power.h"
 #include "sim_disk.h"
 #include "sim_quorum.h"
 
@@ -48,10 +49,9 @@ static int find_agent(const char *name, const char *prefer, char *ret, unsigned 
 static void *fenced_new(void *world, unsigned node)
 {
 	const struct fdom_options opt = { .post_join_delay_s = FDOM_UNSET, .post_fail_delay_s = FDOM_UNSET,
-		.find_agent = find_agent, .no_scheduled_check = true };
+		.find_agent = find_agent, .no_scheduled_check = true, .devices_are_proven = true, .ping_program = SIM_PING,
+		.boot = ((struct sim_world *)world)->node[node].boot };
 
-	(void)world;
-	(void)node;
 	return fdom_new(&opt);
 }
 

@@ -234,6 +234,12 @@ static void read_identities(struct reader *r, struct sim_words *w)
 	r->plan->identities = true;
 }
 
+static void read_pair_promise(struct reader *r, struct sim_words *w)
+{
+	(void)w;
+	r->plan->pair_promise = true;
+}
+
 static void read_dlm(struct reader *r, struct sim_words *w)
 {
 	(void)w;
@@ -263,6 +269,7 @@ static void read_line(struct reader *r, char *line)
 		{ "seed", false, read_seed },
 		{ "no-luck", false, read_no_luck },
 		{ "identities", false, read_identities },
+		{ "pair-promise", false, read_pair_promise },
 		{ "cmand", false, read_cmand },
 		{ "dlm", false, read_dlm },
 		{ "gnbd", false, read_gnbd },
@@ -297,7 +304,7 @@ static void read_line(struct reader *r, char *line)
 		return;
 	}
 	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, identities, cmand, dlm, gnbd, "
-		"off, conf, at, expect, until, calm", word);
+		"pair-promise, off, conf, at, expect, until, calm", word);
 }
 
 /* ---- the whole ---- */
@@ -412,6 +419,8 @@ void sim_script_write(const struct sim_plan *p, const char *comment, struct clu_
 		clu_buf_str(ret, "no-luck\n");
 	if (p->identities)
 		clu_buf_str(ret, "identities\n");
+	if (p->pair_promise)
+		clu_buf_str(ret, "pair-promise\n");
 	if (p->cmand)
 		clu_buf_str(ret, "cmand\n");
 	if (p->dlm)

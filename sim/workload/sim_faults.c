@@ -154,6 +154,7 @@ static bool run_partition(struct sim_world *w, const struct sim_fault *f)
 {
 	for (unsigned i = 1; i <= w->n_nodes; i++)
 		w->node[i].side = (int)(f->num[0] >> i & 1);
+	w->split_us = w->now_us;
 	sim_ring_cut(w);
 	return true;
 }

@@ -10,6 +10,7 @@
 #include "sim_dlm.h"
 #include "sim_edit.h"
 #include "sim_gnbd.h"
+#include "sim_pair_faults.h"
 #include "sim_placement.h"
 #include "sim_qdisk.h"
 #include "sim_signs.h"
@@ -91,6 +92,10 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	uint64_t at_us;
 
 	*ret = (struct sim_plan){ .seed = seed };
+	if (with & SIM_WITH_PAIR) {
+		sim_pair_faults_draw(ret, seed);
+		return;
+	}
 	sim_dice_seed(&d.dice, seed, SALT_OF_PLANS);
 	ret->n_nodes = n_nodes ? n_nodes : 2 + (unsigned)sim_dice_below(&d.dice, 7);
 	d.n_nodes = ret->n_nodes;

@@ -12,6 +12,8 @@ t=./ccs_tool
 expect 0 '^Usage: ccs_tool create' $t create
 expect 0 '^Usage: ccs_tool create' $t create -n 0 alpha
 expect 1 'has two nodes, not 3' $t create -2 -n 3 alpha
+expect 0 '' $t create -2 -n 2 -c "$tmp/pair.conf" alpha
+has "$tmp/pair.conf" '<fence_daemon two_node_boot_wait="-1"/>'
 expect 0 '^$' $t create -n 3 -f fence_apc alpha
 has "$HAWSER_CONF" '<clusternode name="NEEDNAME-01" votes="1" nodeid="1">' 'NEEDNAME-03' \
 	'<fencedevice name="fence1" agent="fence_apc" ADDARGS=""/>' '<device name="fence1" ADDARGS=""/>' '<rm persistent_states="1">'

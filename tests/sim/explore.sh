@@ -30,6 +30,12 @@ else
 	echo "FAIL explore with edits: look at one with: hasim seed N --edits --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --pair --seeds 1..300; then
+	echo "PASS explore of pairs"
+else
+	echo "FAIL explore of pairs: look at one with: hasim seed N --pair --trace"
+	bad=1
+fi
 one=$("$hasim" seed 7 --trace | cksum)
 two=$("$hasim" seed 7 --trace | cksum)
 if [ "$one" = "$two" ]; then

@@ -39,6 +39,8 @@ static const struct sim_bug *bug_find(const char *name)
 /* What only few histories have, and the bug is in. */
 static unsigned with(const struct sim_bug *b)
 {
+	if (!strcmp(b->promise, "pair"))
+		return SIM_WITH_PAIR;
 	return !strncmp(b->name, "CMAND_", 6) ? SIM_WITH_CMAND : !strncmp(b->name, "DLM_", 4) ? SIM_WITH_DLM : 0;
 }
 

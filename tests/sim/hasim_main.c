@@ -28,6 +28,7 @@ static void usage(FILE *f)
 	      "  --gnbd    with gnbd_serv and imports that write\n"
 	      "  --rules   with all placement rules, instances= among them, and commands that use them\n"
 	      "  --edits   with random edits of cluster.conf; a resource is known by its device, address or file\n"
+	      "  --pair    another kind of history: splits, stalls, drains and boots of a pair with slow BMCs\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
 	      "  --trace   prints what happens, a line each\n"
@@ -122,6 +123,7 @@ int main(int argc, char **argv)
 		{ "dlm", no_argument, NULL, 'l' },
 		{ "gnbd", no_argument, NULL, 'G' },
 		{ "rules", no_argument, NULL, 'R' },
+		{ "pair", no_argument, NULL, 'P' },
 		{ "edits", no_argument, NULL, 'E' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 }
@@ -187,6 +189,9 @@ int main(int argc, char **argv)
 			break;
 		case 'R':
 			o.with |= SIM_WITH_RULES;
+			break;
+		case 'P':
+			o.with |= SIM_WITH_PAIR;
 			break;
 		case 'E':
 			o.with |= SIM_WITH_EDITS;

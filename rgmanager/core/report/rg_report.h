@@ -37,6 +37,9 @@ void rg_say_fenced(struct rg *rg);
 void rg_ask_fence_due(struct rg *rg);
 uint64_t rg_ask_fence_deadline(const struct rg *rg);
 
+/* rg_fitness.c */
+enum clu_fitness rg_fitness(const struct rg *rg, uint32_t services); /* services: how many are active here */
+
 /* rg_probe_run.c */
 void rg_probes_act(struct rg *rg);
 uint64_t rg_probes_deadline(const struct rg *rg);

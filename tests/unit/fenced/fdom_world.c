@@ -270,7 +270,7 @@ void fw_start_daemon(struct fw_world *w, uint32_t id)
 	n->incarnation = ++w->next_incarnation;
 	w->opt.boot = n->boot;
 	n->d = fdom_new(&w->opt);
-	n->g = clu_group_new(&host, id, n->incarnation, 1, 1);
+	n->g = clu_group_new(&host, id, n->incarnation, 1, w->proto ? w->proto : 1);
 	ev.u.start = (struct clu_start){ .nodeid = id, .node_name = "x", .incarnation = n->incarnation };
 	fw_feed(n, &ev);
 	if (w->conf) {
@@ -359,6 +359,7 @@ int fw_ask(struct fw_world *w, uint32_t id, const char *verb, uint32_t about, bo
 	q.power = (char *)w->power_devices;
 	q.services = w->services;
 	q.left = w->left;
+	q.fitness = w->fitness;
 	if (about < sizeof(w->succeeded) / sizeof(w->succeeded[0]) &&
 		(!strcmp(verb, "ack") || !strcmp(verb, "external")))
 		w->succeeded[about]++;

@@ -18,6 +18,7 @@
 
 #define FW_NODES 5
 #define FW_CHILDREN 256
+#define FW_PING "/fenced_ping"	/* as a child it has no victim, and its arguments for input */
 
 enum fw_agent { FW_HANG, FW_OK, FW_FAIL };	/* what every newly started agent does at the next pump */
 
@@ -60,6 +61,7 @@ struct fw_node {
 	char reply_why[256];
 	Hawser__FencedNews *news;
 	uint32_t killed_node;
+	char stored[1024];	/* the last file that it wrote */
 	bool armed;		/* its watchdog */
 	uint64_t fed_ms;
 	bool fatal, exited;
@@ -73,6 +75,8 @@ struct fw_world {
 	const char *power_devices;		/* ... of the devices that have fenced */
 	uint32_t services;			/* ... and of the services on their node */
 	uint64_t left;
+	enum clu_fitness fitness;
+	uint32_t proto;				/* the highest version of daemons that start now; 0 = 1 */
 	unsigned deliveries;			/* n + 1: after n more messages each node hears only itself; 0: no such limit */
 	enum clu_left how[FW_NODES + 1];	/* how a node that vanishes now is reported */
 	unsigned votes_needed;

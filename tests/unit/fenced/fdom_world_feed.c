@@ -58,8 +58,10 @@ static void on_run(struct fw_node *n, const struct clu_run *run)
 	assert_true(run->deadline_ms > 0);
 	*c = (struct fw_child){ .id = run->id, .alive = !run->gated, .gated = run->gated };
 	snprintf(c->agent, sizeof(c->agent), "%s", run->argv[0]);
-	snprintf(c->input, sizeof(c->input), "%.*s", (int)run->input_len, (const char *)run->input);
-	if (!strcmp(c->input, FENCE_METADATA_INPUT))
+	snprintf(c->input, sizeof(c->input), "%.*s", (int)run->input_len, run->input ? (const char *)run->input : "");
+	for (unsigned i = 1; !strcmp(c->agent, FW_PING) && run->argv[i]; i++)
+		snprintf(c->input + strlen(c->input), sizeof(c->input) - strlen(c->input), " %s", run->argv[i]);
+	if (!strcmp(c->input, FENCE_METADATA_INPUT) || !strcmp(c->agent, FW_PING))
 		return;
 	c->victim = victim_in(c->input);
 	assert_null(run->argv[1 + run->gated]);	/* secrets are on stdin only */
@@ -127,6 +129,8 @@ static void carry_out(struct fw_node *n, const struct clu_action *a)
 		n->exited = true;
 		break;
 	case CLU_ACT_STORE:
+		snprintf(n->stored, sizeof(n->stored), "%.*s", (int)a->u.store.len, (const char *)a->u.store.data);
+		break;
 	case CLU_ACT_JOIN:
 	case CLU_ACT_FENCE:
 	case CLU_ACT_CONFIG:

@@ -6,6 +6,7 @@
 #include <string.h>
 
 static struct fw_world w;
+static uint32_t proto;
 
 static bool has_metadata(const char *path)
 {
@@ -28,6 +29,7 @@ static void start(const char *devices, const char *agent)
 		agent);
 	assert_int_equal(clu_conf_parse(xml.data, xml.len, "t", &w.conf, &errs), 0);
 	clu_buf_free(&xml);
+	w.proto = proto;
 	w.opt.has_metadata = has_metadata;
 	fw_all_join(&w);
 }
@@ -125,6 +127,79 @@ static void test_a_fencing_waits_for_the_metadata(void **state)
 	fw_done(&w);
 }
 
+static int with_the_newest_protocol(void **state)
+{
+	proto = FDOM_PROTO_SHARED;
+	return 0;
+}
+
+static void answer_check(uint32_t at, int code_of_n3)
+{
+	for (uint32_t id = 1; id <= 3; id++)
+		fw_child_end(&w, at, id, id == 3 ? code_of_n3 : 0, "no route");
+}
+
+static void test_each_member_checks_in_turn(void **state)
+{
+	start("<device name='d' port='3'/>", "fence_apc");
+	fw_advance(&w, 300000);
+	assert_int_equal(w.n[2].n_child, 0);
+	answer_check(1, 0);
+	answer_check(2, 1);
+	answer_check(3, 0);
+	assert_null(fw_child(&w, 1, 1));
+	assert_string_equal(of_n3(1)->why, "from n2: device d port 3: exit code 1: no route");
+	fw_advance(&w, 300000);
+	answer_check(1, 0);
+	answer_check(2, 0);
+	/* n3 never has to fence itself. */
+	answer_check(3, 1);
+	assert_false(of_n3(1)->failed);
+	fw_done(&w);
+}
+
+static void test_the_next_member_tries_when_the_master_fails(void **state)
+{
+	start("<device name='d' port='3'/><device name='d' port='4'/>", "fence_apc");
+	fw_crash(&w, 3);
+	fw_child_end(&w, 1, 3, 0, "Success: Powered OFF");
+	fw_child_end(&w, 1, 3, 1, "no route");
+	fw_advance(&w, FDOM_RETRY_FIRST_MS);
+	assert_null(fw_child(&w, 1, 3));
+	fw_child_end(&w, 2, 3, 0, "Success: Already OFF");
+	fw_child_end(&w, 2, 3, 0, "Success: Powered OFF");
+	assert_int_equal(fw_last(&w, 1, 3)->master, 2);
+	assert_int_equal(w.n[1].news->master, 1);
+	/* Also the outlet that n1 has switched off comes on again. */
+	fw_child_end(&w, 2, 3, 0, "");
+	fw_child_end(&w, 2, 3, 0, "");
+	fw_done(&w);
+}
+
+static void test_what_was_off_is_not_switched_on(void **state)
+{
+	start("<device name='d' port='3'/>", "fence_vmware_rest");
+	fw_crash(&w, 3);
+	fw_child_end(&w, 1, 3, 0, "Success: Already OFF");
+	assert_non_null(fw_last(&w, 1, 3));
+	assert_null(fw_child(&w, 1, 3));
+	fw_done(&w);
+}
+
+static void test_a_device_that_called_the_running_node_off_has_to_switch(void **state)
+{
+	start("<device name='d' port='3'/>", "fence_apc");
+	fw_ask(&w, 2, "check", 0, true);
+	answer_check(2, 2);
+	fw_crash(&w, 3);
+	fw_child_end(&w, 1, 3, 0, "Success: Already OFF");
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "also while the node ran"));
+	fw_advance(&w, FDOM_RETRY_FIRST_MS);
+	fw_child_end(&w, 2, 3, 0, "Success: Powered OFF");
+	assert_null(fw_victim(&w, 1, 3));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -134,6 +209,10 @@ int main(void)
 		cmocka_unit_test(test_a_watchdog_that_is_not_armed),
 		cmocka_unit_test(test_a_fencing_ends_the_check),
 		cmocka_unit_test(test_a_fencing_waits_for_the_metadata),
+		cmocka_unit_test_setup(test_each_member_checks_in_turn, with_the_newest_protocol),
+		cmocka_unit_test_setup(test_the_next_member_tries_when_the_master_fails, with_the_newest_protocol),
+		cmocka_unit_test_setup(test_what_was_off_is_not_switched_on, with_the_newest_protocol),
+		cmocka_unit_test_setup(test_a_device_that_called_the_running_node_off_has_to_switch, with_the_newest_protocol),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
 /* Who fences first in a two_node cluster. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "fdom_world.h"
 
@@ -26,6 +27,8 @@ static void init_behind(const char *before, const char *daemon, const char *devi
 	fw_configure(&w, xml);
 	w.votes_needed = 1;
 	w.lax = true;
+	w.proto = FDOM_PROTO_SHARED;
+	w.opt.ping_program = FW_PING;
 }
 
 static void init(const char *daemon, const char *device1, const char *device2)
@@ -91,7 +94,7 @@ static void test_a_delay_in_the_file_decides_unless_both_are_equal(void **state)
 	expect_split(0, 0);
 	init("", "delay='4'", "delay='4'");
 	fw_all_join(&w);
-	expect_split(0, DELAY_MS);
+	expect_split(0, DELAY_MS + 4000);
 }
 
 /* A wait of n2 would cancel the delay with which n1 switches it off. */
@@ -162,6 +165,198 @@ static void test_the_first_keeps_its_state_when_the_split_heals(void **state)
 	fw_done(&w);
 }
 
+static void report(uint32_t id, enum clu_fitness fitness, uint32_t services)
+{
+	w.fitness = fitness;
+	w.services = services;
+	assert_int_equal(fw_ask(&w, id, "services", 0, true), 0);
+}
+
+static void test_an_unfit_node_fences_later_but_does(void **state)
+{
+	for (enum clu_fitness fitness = CLU_IMPAIRED; fitness <= CLU_UNAVAILABLE; fitness++) {
+		pair("", 0, 1);
+		report(1, fitness, 0);
+		assert_int_equal(w.n[1].news->first, 2);
+		fw_side(&w, 2, 1);
+		fw_change(&w);
+		assert_non_null(fw_child(&w, 2, 1));
+		assert_non_null(strstr(fw_victim(&w, 1, 2)->why, fitness == CLU_IMPAIRED ? "unhealthy" : "drained"));
+		fw_advance(&w, (1 + 4 * fitness) * DELAY_MS - 1);
+		assert_int_equal(fw_started(&w, 1, 2), 0);
+		fw_advance(&w, 1);
+		assert_non_null(fw_child(&w, 1, 2));
+		fw_done(&w);
+	}
+}
+
+/* The two would hand the right back and forth for ever. */
+static void test_fitness_moves_no_right_to_an_earlier_release(void **state)
+{
+	init("", "", "");
+	w.proto = 2;
+	fw_all_join(&w);
+	report(2, CLU_FIT, 1);
+	report(1, CLU_UNAVAILABLE, 0);
+	assert_int_equal(w.n[1].news->first, 1);
+	expect_split(CLU_NEVER, DELAY_MS);
+}
+
+static void test_a_node_that_stalled_loses_the_merge(void **state)
+{
+	pair("", 0, 1);
+	w.now_ms += 12000;
+	w.n[2].d->now_ms = w.now_ms; /* only n1 has missed its timer */
+	fw_side(&w, 2, 1);
+	fw_change(&w);
+	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "stalled"));
+	fw_side(&w, 2, 0);
+	fw_change(&w);
+	fw_advance(&w, DELAY_MS);
+	assert_non_null(fw_child(&w, 2, 1));
+	assert_int_equal(fw_started(&w, 1, 2), 0);
+	fw_done(&w);
+}
+
+static void test_retries_stay_in_their_turns(void **state)
+{
+	unsigned before[3] = { 0 };
+
+	pair("post_fail_delay='25'", 0, 1);
+	w.agent = FW_FAIL;
+	fw_side(&w, 2, 1);
+	fw_change(&w);
+	fw_advance(&w, 25000 - 1);
+	for (unsigned half = 0; half < 24; half++) {
+		fw_advance(&w, DELAY_MS / 2);
+		for (uint32_t id = 1; id <= 2; id++) {
+			unsigned now = fw_started(&w, id, 3 - id);
+
+			if (half % 4 != 2 * (id - 1))
+				assert_int_equal(now, before[id]);
+			else if (id == 1 || half == 2)
+				assert_true(now > before[id]);
+			before[id] = now;
+		}
+	}
+	assert_true(before[2] > 1);
+	fw_done(&w);
+}
+
+/* Both nodes have a BMC that can be asked. */
+static void init_with_bmcs(const char *cman, const char *daemon)
+{
+	char xml[1024];
+
+	init("", "", "");
+	snprintf(xml, sizeof(xml),
+		"<cluster name='t' config_version='1'><cman two_node='1' expected_votes='1' %s/><fence_daemon %s/><clusternodes>"
+		"<clusternode name='n1' nodeid='1'><fence><method name='1'><device name='d1'/></method></fence></clusternode>"
+		"<clusternode name='n2' nodeid='2'><altname name='other'/><fence><method name='1'><device name='d2'/></method>"
+		"</fence></clusternode></clusternodes><fencedevices><fencedevice name='d1' agent='fence_ilo'/>"
+		"<fencedevice name='d2' agent='fence_ilo'/></fencedevices>"
+		"<rm><service name='s'><ip address='192.0.2.1/24'/></service></rm></cluster>",
+		cman, daemon);
+	fw_configure(&w, xml);
+}
+
+static bool runs(uint32_t id, const char *action)
+{
+	const struct fw_child *c = fw_child(&w, id, 3 - id);
+
+	return c && strstr(c->input, action);
+}
+
+/* Every probe of the device ends with this exit code. */
+static void pass(uint32_t id, unsigned seconds, int status)
+{
+	for (unsigned i = 0; i < seconds; i++) {
+		if (runs(id, "action=status"))
+			fw_child_end(&w, id, 3 - id, status, "no route");
+		fw_advance(&w, 1000);
+	}
+}
+
+static void test_an_outage_of_the_devices_does_not_use_up_the_lead(void **state)
+{
+	init_with_bmcs("", "");
+	fw_all_join(&w);
+	fw_side(&w, 2, 1);
+	fw_change(&w);
+	pass(2, 58, 1);
+	assert_non_null(strstr(fw_victim(&w, 2, 1)->why, "none of its fence methods answers: device d1"));
+	pass(2, 41, 0);
+	assert_false(runs(2, "action=off"));
+	pass(2, 2, 0);
+	assert_true(runs(2, "action=off"));
+	fw_done(&w);
+}
+
+static void boot_alone(const char *cman, const char *daemon)
+{
+	init_with_bmcs(cman, daemon);
+	fw_start(&w, 1);
+	assert_int_equal(fw_ask(&w, 1, "join", 0, true), 0);
+}
+
+static void test_a_node_that_boots_fences_only_a_silent_peer_and_leaves_it_off(void **state)
+{
+	boot_alone("", "");
+	pass(1, 599, 2);
+	assert_true(!runs(1, "action=off") && !fw_child(&w, 1, 0));
+	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "may be serving"));
+	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "fence_node n2"));
+	pass(1, 2, 0);
+	assert_string_equal(fw_child(&w, 1, 0)->input, " n2 other 192.0.2.1/24");
+	fw_child_end(&w, 1, 0, 0, "other answers\n");
+	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "while other answers"));
+	pass(1, 50, 0);
+	fw_child_end(&w, 1, 0, 1, "n2 cannot be resolved");
+	pass(1, 50, 0);
+	assert_false(runs(1, "action=off"));
+	fw_child_end(&w, 1, 0, 2, "no address answers\n");
+	pass(1, 40, 0);
+	assert_true(runs(1, "action=off"));
+	fw_child_end(&w, 1, 2, 0, "");
+	assert_true(fw_last(&w, 1, 2)->standing && !runs(1, "action=on") && fw_noted(&w, 1, "fdom.left_off"));
+	fw_done(&w);
+}
+
+static void test_the_file_sets_the_boot_wait(void **state)
+{
+	boot_alone("", "two_node_boot_wait='-1'");
+	pass(1, 900, 0);
+	assert_true(!runs(1, "action=off") && !fw_child(&w, 1, 0));
+	assert_int_equal(fw_ask(&w, 1, "leave", 0, true), 0);
+	fw_advance(&w, 900000);
+	assert_null(fw_child(&w, 1, 2));
+	fw_done(&w);
+	boot_alone("wait_for_all='0'", "");
+	assert_non_null(fw_child(&w, 1, 0));
+	fw_done(&w);
+}
+
+static void test_a_node_starts_alone_if_a_proven_device_says_off(void **state)
+{
+	init_with_bmcs("", "");
+	w.opt.evidence_file = "/devices";
+	fw_all_join(&w);
+	fw_ask(&w, 2, "check", 0, true);
+	fw_child_end(&w, 2, 1, 0, "");
+	fw_child_end(&w, 2, 2, 0, "");
+	fw_crash(&w, 1);
+	fw_crash(&w, 2);
+	fw_start(&w, 1);
+	assert_true(fdom_remember(w.n[1].d, w.n[1].stored));
+	assert_int_equal(fw_ask(&w, 1, "join", 0, true), 0);
+	pass(1, 20, 0);
+	assert_false(runs(1, "action=off"));
+	pass(1, 6, 2);
+	assert_true(runs(1, "action=off"));
+	assert_false(fdom_remember(w.n[1].d, "hawser devices 1\n12 o"));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -173,6 +368,14 @@ int main(void)
 		cmocka_unit_test(test_a_peer_of_an_earlier_release_fences_first),
 		cmocka_unit_test(test_a_split_within_a_handover_has_one_winner),
 		cmocka_unit_test(test_the_first_keeps_its_state_when_the_split_heals),
+		cmocka_unit_test(test_an_unfit_node_fences_later_but_does),
+		cmocka_unit_test(test_fitness_moves_no_right_to_an_earlier_release),
+		cmocka_unit_test(test_a_node_that_stalled_loses_the_merge),
+		cmocka_unit_test(test_retries_stay_in_their_turns),
+		cmocka_unit_test(test_an_outage_of_the_devices_does_not_use_up_the_lead),
+		cmocka_unit_test(test_a_node_that_boots_fences_only_a_silent_peer_and_leaves_it_off),
+		cmocka_unit_test(test_the_file_sets_the_boot_wait),
+		cmocka_unit_test(test_a_node_starts_alone_if_a_proven_device_says_off),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

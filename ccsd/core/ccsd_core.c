@@ -61,6 +61,7 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 		if (r == 0)
 			ccsd_found_valid(c, c->file, &v);
 	}
+	ccsd_draft_find(c);
 	clu_buf_free(&v.findings);
 	return c;
 fail:
@@ -250,6 +251,7 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 	default:
 		break;
 	}
+	ccsd_draft_progress(c, ev, out);
 	ccsd_edit_progress(c, out);
 	ccsd_notify(c, NULL, out);
 	return err ? err : clu_out_error(out);

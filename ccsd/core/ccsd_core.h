@@ -145,6 +145,9 @@ struct ccsd_core;
 struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why);
 void ccsd_core_free(void *core);
 
+/* It holds its own file back, and needs the news of fenced to end that. */
+bool ccsd_has_draft(const struct ccsd_core *c);
+
 struct clu_agreement ccsd_agreement(const struct ccsd_core *c);
 
 extern const struct clu_core_ops ccsd_core_ops;

@@ -118,6 +118,7 @@ struct ccsd_core {
 	struct ccsd_doc *file;
 	uint64_t rec_ballot;
 	struct ccsd_doc *rec;
+	bool draft;			/* the file was never sent, and is held back (ccsd_draft.c) */
 	bool rec_found;			/* at the start: nobody here knows what became of it */
 	struct ccsd_doc *aside;		/* kept beside already */
 	struct ccsd_doc *in_force;	/* on this node */
@@ -155,6 +156,11 @@ void ccsd_on_message(struct ccsd_core *c, const struct clu_message *m, struct cl
 const char *ccsd_change_refusal(struct ccsd_core *c, const struct ccsd_doc *old, const struct ccsd_doc *new,
 	struct ccsd_terms *terms, struct clu_buf *findings);
 void ccsd_group_reset(struct ccsd_core *c);
+
+/* ccsd_draft.c */
+void ccsd_draft_find(struct ccsd_core *c);
+bool ccsd_draft_is_held(const struct ccsd_core *c);
+void ccsd_draft_progress(struct ccsd_core *c, const struct clu_event *ev, struct clu_out *out);
 
 /* ccsd_state.c: the snapshot */
 int ccsd_on_state(struct ccsd_core *c, const struct clu_message *m, struct clu_out *out);

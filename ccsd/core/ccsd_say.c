@@ -15,7 +15,7 @@ int ccsd_member_index(const struct ccsd_core *c, uint32_t nodeid)
 
 enum ccsd_quorum ccsd_my_quorum(const struct ccsd_core *c)
 {
-	if (!c->quorum_known || c->n_q_nodes != c->n_members)
+	if (!c->quorum_known || c->n_q_nodes != c->n_members || ccsd_draft_is_held(c))
 		return CCSD_Q_UNKNOWN;
 	if (memcmp(c->q_nodes, c->members, c->n_members * sizeof(c->members[0])) != 0)
 		return CCSD_Q_UNKNOWN;
@@ -176,6 +176,11 @@ void ccsd_waits_for(const struct ccsd_core *c, char ret[CCSD_REASON_MAX])
 				"there", c->q_nodes[i]);
 			return;
 		}
+	if (ccsd_draft_is_held(c)) {
+		snprintf(ret, CCSD_REASON_MAX, "this node's cluster.conf was edited and never sent; it is held back until the "
+			"other node joins or is fenced: see \"fence_tool ls\"");
+		return;
+	}
 	if (c->g.established && !c->g.prop.open)
 		return;
 	if (c->g.prop.open)

@@ -21,6 +21,7 @@
 #define MAX_MESSAGE (CCSD_DOC_MAX + 64u * 1024)
 
 struct ccsd {
+	struct clu_daemon *daemon;
 	struct ccsd_schema *schema;
 	struct ccsd_core *core;
 	struct ccsd_watch *watch;
@@ -146,6 +147,8 @@ static void *core_new(void *opt_ctx, const char **why)
 	cfg.record = record.data;
 	cfg.record_len = record.len;
 	d->core = ccsd_core_new(&cfg, &reason);
+	if (d->core && ccsd_has_draft(d->core))
+		d->daemon->want |= CLU_WANT_FENCED | CLU_WANT_NO_HOLD;
 	if (d->core)
 		warn_of_file(d, conf_path, &file, cfg.newest.version);
 	else
@@ -193,7 +196,7 @@ static const struct clu_device_ops device_ops = { device_open, device_act, devic
 int main(int argc, char **argv)
 {
 	struct ccsd state = { .why = CLU_BUF_INIT };
-	const struct clu_daemon d = {
+	struct clu_daemon d = {
 		.ops = &ccsd_core_ops,
 		.summary = "keeps cluster.conf the same on all nodes of a cluster",
 		.want = CLU_WANT_GROUP | CLU_WANT_QUORUM | CLU_WANT_NO_COROSYNC | CLU_WANT_PRIVATE_NEWS,
@@ -203,8 +206,10 @@ int main(int argc, char **argv)
 		.core_free = ccsd_core_free,
 		.device = &device_ops,
 	};
-	int r = clu_shell_main(&d, argc, argv);
+	int r;
 
+	state.daemon = &d;
+	r = clu_shell_main(&d, argc, argv);
 	ccsd_schema_free(state.schema);
 	clu_buf_free(&state.why);
 	return r;

@@ -31,8 +31,31 @@ def test_the_idle_node_survives_a_split(agent):
             when = time.time()
             cluster.lab.partition([busy], [idle])
             cluster.wait_service(W, owner=idle.name, node=idle)
-            # Before the victim boots again: at its start it would fence a peer that it cannot see.
             cluster.lab.heal()
             assert busy.bmc.offs(when) and not idle.bmc.offs(when)
         assert sum(len(n.bmc.offs()) for n in cluster.lab.nodes) == SPLITS
         lab_witness.check_never_twice(cluster.lab, "w")
+
+
+def test_a_drained_node_loses_and_waits_after_its_boot():
+    """It comes back with an edit that was never sent, while a firewall still drops corosync's packets."""
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1" wait_for_all="0"/>', token=1000,
+                                 post_join_delay=1, rm=lab_conf.script_service("w", "/etc/cluster/witness-w"))
+    cluster = lab_cluster.make(2, conf, scripts=["w"], boot_delay=0)
+    with cluster.lab as lab:
+        n1, n2 = lab.nodes
+        cluster.start()
+        cluster.wait_service(W)
+        n2.run("clusvcadm", "--drain", "n1", "--wait", timeout=60, check=True)
+        wait_for(lambda: "fences first  2" in cluster.said(n1, "fence_tool", "ls"), "n2 to be first")
+        assert [n.run("fence_tool", "fitness").code for n in (n1, n2)] == [1, 0]
+        n1.write(lab_conf.CLUSTER_CONF, lab_conf.raise_version(conf), 0o640)
+        lab.switch.nft("table bridge lab {\n chain forward {\n type filter hook forward priority 0\n"
+                       " udp dport 5405 drop\n }\n}\n")
+        wait_for(lambda: n1.is_up() and "not fenced while n2 answers" in cluster.said(n1, "fence_tool", "ls"),
+                 lambda: cluster.report(n1), timeout=60)
+        lab.heal()
+        cluster.wait_members()
+        wait_for(lambda: n1.read(lab_conf.CLUSTER_CONF) == conf, "n1 to take the cluster's file")
+        assert n1.bmc.offs() and not n2.bmc.offs() and n2.read(lab_conf.CLUSTER_CONF) == conf
+        assert lab_witness.current(lab, "w") == ["n2"]

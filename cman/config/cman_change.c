@@ -48,6 +48,7 @@ static const struct rule {
 	{ "quorum.device.model", CMAN_CLUSTER_RESTART, NULL },
 	{ "quorum.device.net.tls", CMAN_NODE_RESTART, NULL },
 	{ "quorum.device.net.*", CMAN_CLUSTER_RESTART, NULL },
+	{ "quorum.device.heuristics.*", CMAN_NODE_RESTART, NULL },
 	{ "quorum.auto_tie_breaker", CMAN_NODE_RESTART, "0" },
 	{ "quorum.auto_tie_breaker_node", CMAN_NODE_RESTART, "lowest" },
 	{ "system.sched_rr", CMAN_NODE_RESTART, "yes" },

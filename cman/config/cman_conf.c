@@ -329,10 +329,14 @@ static void write_device(struct writer *w)
 	if (w->p->device)
 		clu_buf_printf(w->out, "\tdevice {\n\t\tmodel: disk\n\t\tvotes: %u\n\t\ttimeout: %u\n\t\tsync_timeout: %u\n\t}\n",
 			       q->votes, q->device_timeout_ms, q->sync_timeout_ms);
-	if (net->host)
-		clu_buf_printf(w->out, "\tdevice {\n\t\tmodel: net\n\t\tvotes: %u\n\t\tnet {\n\t\t\thost: %s\n\t\t\tport: %u\n"
-			       "\t\t\talgorithm: %s\n\t\t\ttls: %s\n\t\t\ttie_breaker: %s\n\t\t}\n\t}\n", net->votes, net->host,
-			       net->port, net->algorithm, net->tls, net->tie_breaker);
+	if (!net->host)
+		return;
+	clu_buf_printf(w->out, "\tdevice {\n\t\tmodel: net\n\t\tvotes: %u\n\t\tnet {\n\t\t\thost: %s\n\t\t\tport: %u\n"
+		       "\t\t\talgorithm: %s\n\t\t\ttls: %s\n\t\t\ttie_breaker: %s\n\t\t}\n", net->votes, net->host,
+		       net->port, net->algorithm, net->tls, net->tie_breaker);
+	if (net->fitness_command)
+		clu_buf_printf(w->out, "\t\theuristics {\n\t\t\tmode: sync\n\t\t\texec_fitness: %s\n\t\t}\n", net->fitness_command);
+	clu_buf_str(w->out, "\t}\n");
 }
 
 /* lowest, highest, or numbers of nodes with blanks between. */

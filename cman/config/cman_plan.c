@@ -534,6 +534,8 @@ static void plan_qdevice(struct maker *m, int64_t expected)
 	p->qdevice.tls = choice(m, qd, "tls", tls);
 	p->qdevice.tie_breaker = clu_node_attr(qd, "tie_breaker") ? clu_node_attr(qd, "tie_breaker") : "lowest";
 	p->qdevice.votes = strcmp(p->qdevice.algorithm, "lms") ? 1 : p->n_nodes - 1;
+	/* With lms, heuristics could outweigh a majority. */
+	p->qdevice.fitness_command = strcmp(p->qdevice.algorithm, "lms") ? m->in->fitness_command : NULL;
 	p->expected_votes = p->n_nodes + p->qdevice.votes;
 	check_qdevice(m, qd, expected);
 }

@@ -49,6 +49,7 @@ struct cman_plan_in {
 	struct cman_overrides over;
 	const char *default_keyfile;
 	const char *default_logfile;
+	const char *fitness_command;	/* tells corosync-qnetd which side of an even split can serve; may be NULL */
 	/*
 	 * Host name to numeric address in ret (size bytes): 0 or -ENOENT. NULL: names
 	 * are written as they stand and corosync resolves them.
@@ -75,6 +76,7 @@ struct cman_plan_link {
 struct cman_plan_qdevice {
 	const char *host;		/* NULL: there is none */
 	const char *algorithm, *tls, *tie_breaker;
+	const char *fitness_command;	/* NULL: no heuristics */
 	uint32_t port, votes;
 };
 

@@ -155,6 +155,7 @@ int cman_doc_plan(const struct clu_conf *conf, const char *node_name, const stru
 	in.own_name = cman_name_own(conf, node_name, errs);
 	if (!in.own_name)
 		return -ENOENT;
+	in.fitness_command = HAWSER_SBIN_DIR "/fence_tool fitness";
 	faults = cman_plan_make(&in, plan, errs, warns);
 	if (!faults)
 		faults = cman_conf_write(plan, text, errs, warns);

@@ -85,6 +85,7 @@ static int golden(const char *dir, const char *name, size_t stem)
 	clu_conf_nodes(c, &first, 1);
 	in.conf = c;
 	in.own_name = first.name;
+	in.fitness_command = "/usr/sbin/fence_tool fitness";
 	faults = cman_plan_make(&in, &plan, &errs, &warns);
 	if (!faults)
 		faults = cman_conf_write(&plan, &out, &errs, &warns);

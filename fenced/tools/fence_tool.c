@@ -385,7 +385,7 @@ static int about_node(const struct options *o, const char *verb, int argc, char 
 static void check_options(const char *verb)
 {
 	static const char *const uses[][2] = { { "ls", "nyj" }, { "join", "tqmw" }, { "leave", "tw" }, { "dump", "" },
-		{ "plan", "jK" }, { "history", "j" }, { "drill", "MFwj" } };
+		{ "fitness", "" }, { "plan", "jK" }, { "history", "j" }, { "drill", "MFwj" } };
 
 	for (unsigned i = 0; i < sizeof(uses) / sizeof(uses[0]); i++)
 		if (!strcmp(verb, uses[i][0]))

@@ -18,6 +18,7 @@
 
 /* The test for an attribute whose value fenced takes as off. */
 #define OFF "[contains(' 0 no off false ', concat(' ', translate(normalize-space(), 'NOFALSE', 'nofalse'), ' '))]"
+#define ON "[contains(' 1 yes on true ', concat(' ', normalize-space(), ' '))]"
 #define FENCE_FLAGS(test) "(//fencedevice | //device)/@*[" test "]" OFF
 
 /* Settings that earlier releases treat differently. A row stays while an upgrade from such a release is supported. */
@@ -87,6 +88,9 @@ static const struct {
 	{ "//rm//fs",
 		"A stop now fails while the device is mounted elsewhere on the node, and unmounts what is mounted inside "
 		"only with force_unmount. A start on a write-protected device fails without options=\"ro\"." },
+	{ "//rm//*[self::netfs or self::clusterfs or self::bind-mount][not(@ref)][not(@force_unmount" ON ")]",
+		"A stop unmounts what is mounted inside this mount only with force_unmount. Without it the stop fails, and the "
+		"service does not move: set force_unmount=\"1\" first if there are such mounts." },
 	{ "//rm//lvm",
 		"From its next start the volume is tagged with its node's name, not \"pacemaker\"; a volume tagged by "
 		"another member is refused." },

@@ -114,4 +114,12 @@ expect 1 "there is a key already" keygen
 expect 0 "Made the key $tmp/other" keygen "$tmp/other"
 [ "$(stat -c '%s %a' "$tmp/keys/corosync.key")" = "256 600" ] || { echo "FAILED: size or mode of the key"; status=1; }
 cmp -s "$tmp/keys/corosync.key" "$tmp/other" && { echo "FAILED: two keys are the same"; status=1; }
+
+# mount_warnings ATTRIBUTE: how often check --upgrade warns of a <bind-mount> that has it.
+mount_warnings() {
+	echo "<cluster name='c' config_version='1'><clusternodes><clusternode name='10.9.9.1' nodeid='1'/></clusternodes><rm>" \
+		"<service name='s'><bind-mount name='m' source='/a' mountpoint='/b' $1/></service></rm></cluster>" >"$HAWSER_CONF"
+	"$tool" check --upgrade -n 10.9.9.1 2>&1 | grep -c "mounted inside this mount"
+}
+[ "$(mount_warnings '') $(mount_warnings 'force_unmount="1"')" = "1 0" ] || { echo "FAILED: the warning of mounts"; status=1; }
 exit $status

@@ -58,6 +58,7 @@ static void usage(FILE *f)
 		"  -verbose      update: say what is done\n"
 		"  -L, --lax     behind update: what has no effect is only warned of\n"
 		"  --dry-run     behind update: show what it would do, and change nothing\n"
+		"  --wait        behind update: exit with 2 unless the disk and corosync of every member have the version\n"
 		"  --force       behind a command that spreads a version: even if the members lose quorum, or one lacks the key\n"
 		"  -h, --help    this text\n"
 		"  -V, --version the version\n", f);

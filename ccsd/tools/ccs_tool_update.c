@@ -24,6 +24,7 @@
 
 /* ccsd answers within CCSD_UPDATE_LAST_MS; a little more for the way. */
 #define UPDATE_DEADLINE_MS (CCSD_UPDATE_LAST_MS + 2000)
+#define EXIT_NOT_CONFIRMED 2
 
 static int failed(void)
 {
@@ -68,8 +69,8 @@ static const char *user_name(void)
 	return pw ? pw->pw_name : "unknown user";
 }
 
-/* What corosync makes of the version that is in force now: cmand knows, where it runs. */
-static void say_outcome(uint64_t version)
+/* What corosync makes of the version that is in force now: cmand knows, where it runs. true: every member has all of it. */
+static bool say_outcome(uint64_t version)
 {
 	static const char *const texts[] = {
 		[CMAN_OUTCOME_APPLIED] = "corosync has taken it over; some of it only when a node starts anew",
@@ -79,6 +80,7 @@ static void say_outcome(uint64_t version)
 		[CMAN_OUTCOME_FAILED] = "it is in force, but corosync could not take it over",
 	};
 	struct cman_outcome o;
+	bool applied;
 	int r;
 
 	fflush(stdout);
@@ -87,7 +89,9 @@ static void say_outcome(uint64_t version)
 		fputs("ccs_tool: it is in force, but " CMAN_NO_CMAND "\n", stderr);
 	else if (!r && o.why.len)
 		fprintf(stderr, "ccs_tool: %s:\n%s", texts[o.state], clu_buf_text(&o.why));
+	applied = !r && o.state == CMAN_OUTCOME_APPLIED && !o.why.len;
 	cman_outcome_free(&o);
+	return applied;
 }
 
 int ccs_tool_check_base(uint64_t in_force, uint64_t base_version)
@@ -112,7 +116,8 @@ static bool is_unknown_verb(int error, const Hawser__CcsdAnswer *a)
 	return error == -EINVAL && a && !strncmp(a->why, why, sizeof(why) - 1);
 }
 
-int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, bool force)
+/* As ccs_tool_propose(), but 1 if the version is agreed, and a member's disk or corosync is not known to have it. */
+static int propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, bool force)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	Hawser__CcsdAnswer *a = NULL;
@@ -147,10 +152,17 @@ int ccs_tool_propose(const void *data, size_t len, const char *file, const char 
 		printf("Config file updated from version %llu to %llu\n\nUpdate complete.\n",
 			(unsigned long long)a->old_version, (unsigned long long)a->version);
 	if (r == 0)
-		say_outcome(a->version);
+		r = !say_outcome(a->version) || (a->why[0] && a->version != a->old_version);
 	if (a)
 		hawser__ccsd_answer__free_unpacked(a, NULL);
 	return r;
+}
+
+int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, bool force)
+{
+	int r = propose(data, len, file, note, base_version, force);
+
+	return r < 0 ? r : 0;
 }
 
 int ccs_tool_load(const char *file, struct clu_conf **ret)
@@ -193,7 +205,7 @@ int ccs_tool_in_force(struct clu_conf **ret)
 
 struct update {
 	const char *file;
-	bool verbose, lax, force, dry;
+	bool verbose, lax, force, dry, wait;
 };
 
 /* A copy that was made before maintenance mode began would end it, unnoticed among the changes that were meant. */
@@ -255,13 +267,17 @@ static int spread(const struct update *u)
 	if (r == 0 && u->verbose && !u->dry)
 		printf("Proposing %s to all members\n", u->file);
 	if (r == 0 && !u->dry)
-		r = ccs_tool_propose(data.data, data.len, u->file, NULL, 0, u->force);
+		r = propose(data.data, data.len, u->file, NULL, 0, u->force);
 	if (data.data)
 		explicit_bzero(data.data, data.len);
 	clu_buf_free(&data);
 	clu_conf_unref(in_force);
 	if (u->dry)
 		puts(r < 0 ? "Nothing was changed. The update would be refused." : "Nothing was changed.");
+	if (r > 0 && u->wait) {
+		fputs("ccs_tool: the version is agreed, but not confirmed on every member; see \"cman_tool status\"\n", stderr);
+		return EXIT_NOT_CONFIRMED;
+	}
 	return r < 0 && !u->dry ? failed() : r < 0;
 }
 
@@ -269,7 +285,7 @@ int ccs_tool_update(int argc, char **argv, bool verbose)
 {
 	static const struct option longs[] = {
 		{ "lax", no_argument, NULL, 'L' }, { "force", no_argument, NULL, 'F' }, { "dry-run", no_argument, NULL, 'n' },
-		{ NULL, 0, NULL, 0 }
+		{ "wait", no_argument, NULL, 'w' }, { NULL, 0, NULL, 0 }
 	};
 	struct update u = { .verbose = verbose };
 	int c;
@@ -278,7 +294,10 @@ int ccs_tool_update(int argc, char **argv, bool verbose)
 		u.lax |= c == 'L';
 		u.force |= c == 'F';
 		u.dry |= c == 'n';
+		u.wait |= c == 'w';
 	}
+	if (u.dry && u.wait)
+		return ccs_fail("--dry-run and --wait exclude each other; nothing was done") < 0;
 	if (c != '?' && argc - optind == 1) {
 		u.file = argv[optind];
 		return spread(&u);

@@ -63,6 +63,7 @@ done <<X
 1|$many|ccs_tool edit b
 1|$many|ccs_tool backup $tmp/a b
 1|$many|ccs_tool restore $tmp/a b
+1|$both|ccs_tool update --wait --dry-run $f
 1|Too many|ccs_tool update $f b
 1|Usage|ccs_tool query a b
 255|not understood|ccs_config_validate $f b

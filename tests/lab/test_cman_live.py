@@ -141,7 +141,7 @@ def test_a_node_that_was_removed_and_joined_out_of_sight_is_told(nodes, lab):
 def test_votes_token_and_links_live(nodes):
     n1 = nodes[0]
     corosync = {n: pid(n, "corosync") for n in nodes[:3]}
-    assert update(n1, conf(3, 2, token=900, votes={2: 3})).code == 0
+    assert update(n1, conf(3, 2, token=900, votes={2: 3}), "--wait").code == 0
     for node in nodes[:3]:
         wait_status(node, config_state="applied", config_version=2, total_votes=5, quorum=3)
         assert cmap(node, "runtime.config.totem.token") == "900"
@@ -217,7 +217,7 @@ def test_a_change_that_needs_a_new_start_is_named(nodes):
     done = n1.run("cman_tool", "reload", timeout=30)
     assert done.code == 1 and "knet -> udpu" in done.err
     # what each node takes over by itself: said, and the rest is in force
-    assert update(n1, conf(3, 3, token=900, totem='netmtu="1400"')).code == 0
+    assert update(n1, conf(3, 3, token=900, totem='netmtu="1400"'), "--wait").code == 2
     for node in nodes[:3]:
         wait_status(node, config_state="applied", config_version=3)
         assert cmap(node, "runtime.config.totem.token") == "900"

@@ -112,7 +112,8 @@ void console_status(const json_t *state, struct clu_buf *ret)
 		clu_buf_str(ret,
 			"<p><strong>Unknown (other nodes):</strong> no quorum here. They may run the services.</p>\n");
 	else
-		TABLE("Waiting to be fenced", GET(GET(state, "fence"), "victims"), "name", "Node", "why", "Why", "remedy", "Remedy");
+		TABLE("Waiting to be fenced", GET(GET(state, "fence"), "victims"), "name", "Node", "why", "Why",
+			"remedy", "Remedy");
 	if (json_is_false(GET(GET(state, "cluster"), "rgmanager")))
 		clu_buf_str(ret, "<p><strong>Unknown (services):</strong> rgmanager gives no status on this node.</p>\n");
 	TABLE("Services", GET(GET(state, "cluster"), "services"), "name", "Service", "state_name", "State", "owner", "Node",

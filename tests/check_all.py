@@ -32,7 +32,7 @@ MODULES = ("libqb libcpg libquorum libvotequorum libcmap libcfg libxml-2.0 libpr
            "liburing cmocka").split()
 
 # Of the lab: what begins first, and what keeps all processors busy, so that others would wait for it.
-LAB_LONGEST = ("test_agent_conformance test_life test_console_page test_cman_live test_qdisk test_ccsd test_cman "
+LAB_LONGEST = ("test_life test_console_page test_cman_live test_agent_servers test_qdisk test_ccsd test_cman "
                "test_libcman test_systemd_units test_life_judge").split()
 LAB_ALONE = ("test_ccsd_many test_distribution_agents test_dlm_chaos test_partial_partition test_samples "
              "test_upgrade").split()

@@ -23,9 +23,10 @@ static const char *unfitness(const struct sim_world *w, unsigned node)
 {
 	const struct sim_node *n = &w->node[node];
 
-	if (n->booted_us >= w->split_us && w->split_us && w->now_us < n->booted_us + BOOT_WAIT_US)
-		return "has just booted";
-	if (w->drained & SIM_BIT(node) && n->booted_us < w->split_us)
+	/* A stall or a drain belongs to the boot before the split. */
+	if (w->split_us && n->booted_us >= w->split_us)
+		return w->now_us < n->booted_us + BOOT_WAIT_US ? "has just booted" : NULL;
+	if (w->drained & SIM_BIT(node))
 		return "is drained";
 	return n->hung_until > n->booted_us ? "has stalled" : NULL;
 }

@@ -199,7 +199,7 @@ void fdom_on_request(struct fdom *d, const struct clu_request *r)
 		fdom_hold_add(d, r->client, q->why);
 	else if (!strcmp(q->verb, "storage"))
 		fdom_storage_report(d, r->client, q);
-	else if (!strcmp(q->verb, "services"))
+	else if (!strcmp(q->verb, "services") || !strcmp(q->verb, "fitness"))
 		fdom_services_report(d, r->client, q);
 	else if (!strcmp(q->verb, "check") || !strcmp(q->verb, "check-force"))
 		fdom_check_request(d, r->client, strcmp(q->verb, "check") != 0);

@@ -8,13 +8,12 @@
  * The count is advice, and changes no decision of the domain. A member of an earlier release counts as having no services.
  * A pair needs the exact number (fenced_pair.c). Other clusters send it only when it becomes or stops being 0.
  */
+#include <string.h>
+
 #include "fenced_priv.h"
 
-void fdom_services_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q)
+static void take_count(struct fdom *d, uint32_t services, uint64_t left)
 {
-	const uint32_t services = q->services;
-	const uint64_t left = q->left;
-	const enum clu_fitness fitness = q->fitness < CLU_UNAVAILABLE ? q->fitness : CLU_UNAVAILABLE;
 	struct fdom_services *s = &d->services;
 	const struct fdom_node *self = fdom_find(d, d->self);
 
@@ -22,12 +21,22 @@ void fdom_services_report(struct fdom *d, uint64_t client, const Hawser__FencedR
 		s->due |= services || (self && self->services);
 	s->due |= d->pair.on ? services != s->count : !services != !s->count;
 	s->due |= left != s->left;
-	s->due |= d->pair.on && fitness != s->fitness;
-	d->changed |= fitness != s->fitness;
-	s->fitness = fitness;
 	s->count = services;
 	s->left = left;
 	s->known = true;
+}
+
+/* The verb "fitness" comes from an rgmanager that does not know its count yet. */
+void fdom_services_report(struct fdom *d, uint64_t client, const Hawser__FencedRequest *q)
+{
+	const enum clu_fitness fitness = q->fitness < CLU_UNAVAILABLE ? q->fitness : CLU_UNAVAILABLE;
+	struct fdom_services *s = &d->services;
+
+	if (!strcmp(q->verb, "services"))
+		take_count(d, q->services, q->left);
+	s->due |= d->pair.on && fitness != s->fitness;
+	d->changed |= fitness != s->fitness;
+	s->fitness = fitness;
 	fdom_news_reply(d, client, 0, NULL);
 }
 

@@ -218,13 +218,13 @@ void clu_shell_report_services(struct clu_shell *s, struct clu_services services
 	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
 	uint8_t bytes[32];
 
-	if (services.count == UINT32_MAX ||
+	if ((services.count == UINT32_MAX && services.fitness == s->services.fitness) ||
 		(s->services_reported && s->services.count == services.count && s->services.left == services.left &&
 			s->services.fitness == services.fitness))
 		return;
 	s->services_reported = true;
 	s->services = services;
-	q.verb = (char *)"services";
+	q.verb = (char *)(services.count == UINT32_MAX ? "fitness" : "services");
 	q.services = services.count;
 	q.left = services.left;
 	q.fitness = services.fitness;

@@ -344,7 +344,7 @@ static struct clu_services rg_services(const void *core)
 	}
 	/* Until then fenced keeps the report of the daemon before this one. */
 	if (!n && !rg->init_done)
-		return (struct clu_services){ .count = UINT32_MAX };
+		return (struct clu_services){ .count = UINT32_MAX, .fitness = rg_fitness(rg, 0) };
 	return (struct clu_services){ n, n && all_left ? rg_left_digest(rg, rg->self) : 0, rg_fitness(rg, n) };
 }
 

@@ -88,11 +88,11 @@ static void report_services(struct sim_world *w, struct sim_node *n, enum sim_da
 	struct clu_services now = w->type[k]->ops->services(d->core);
 	uint8_t bytes[32];
 
-	if (now.count == UINT32_MAX ||
+	if ((now.count == UINT32_MAX && now.fitness == d->services.fitness) ||
 		(d->services.count == now.count && d->services.left == now.left && d->services.fitness == now.fitness &&
 			d->services_life == n->d[SIM_FENCED].life))
 		return;
-	q.verb = (char *)"services";
+	q.verb = (char *)(now.count == UINT32_MAX ? "fitness" : "services");
 	q.services = now.count;
 	q.left = now.left;
 	q.fitness = now.fitness;

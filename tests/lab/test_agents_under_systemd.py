@@ -66,6 +66,18 @@ def test_unit_includes_its_parts(node):
     do("validate-all")
 
 
+def test_unit_stops_within_the_stop_of_rgmanager(node):
+    run = "/usr/bin/env OCF_RESKEY_name=r OCF_RESKEY_unit=app %shawser/systemd" % AGENTS
+    node.write(UNITS + "app.service", "[Service]\nExecStart=/bin/sleep 1000\n")
+    node.write("/run/systemd/system.control/rgmanager.service",
+               "[Service]\nType=oneshot\nRemainAfterExit=on\nExecStart=/bin/true\nExecStop=%s stop\n" % run)
+    sh(node, "systemctl daemon-reload")
+    # A shutdown queues the stops of both.
+    for stopped in ("rgmanager", "rgmanager app"):
+        sh(node, "systemctl start rgmanager; %s start; timeout 60 systemctl stop %s" % (run, stopped))
+        assert sh(node, "systemctl is-active app rgmanager || :").split() == ["inactive", "inactive"]
+
+
 def test_stop_of_a_server_ends_the_unit_that_would_restart_it(node):
     node.write("/etc/db.cnf", "[mysqld]\ndatadir=/run/data\n")
     node.write(UNITS + "own.service", "[Service]\nWorkingDirectory=/run/data\nExecStart=/run/mariadbd 1000\n"

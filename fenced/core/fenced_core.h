@@ -33,6 +33,7 @@ struct fdom_options {
 	int64_t post_fail_delay_s;
 	const char *reset_file;		/* takes the reason of a reset by the watchdog; may be NULL */
 	uint64_t boot;			/* not 0, and another one after each boot of this machine */
+	uint32_t services_left;		/* by rgmanager's records, so many services may be active here at the start */
 	/*
 	 * Finds the program of an agent, as clu_path_agent("fence", ...) does. The
 	 * one question a core asks outside of its events, so that argv[0] is final;

@@ -48,6 +48,9 @@ void fdom_services_at_join(struct fdom *d, Hawser__FdomMessage *join)
 		d->services.count = self->services;
 		d->services.left = self->left;
 	}
+	/* A domain that begins anew remembers nothing. */
+	if (!d->services.known && !d->services.count)
+		d->services.count = d->opt.services_left;
 	d->services.known = true;
 	join->services = d->services.count;
 	join->left = d->services.left;

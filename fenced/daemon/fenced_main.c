@@ -2,6 +2,7 @@
 /* fenced: the fence domain's core on the shell. */
 #include "config.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -113,6 +114,23 @@ static void read_line(const char *path, char *ret, int size)
 		fclose(f);
 }
 
+/* rgmanager keeps a file for each service that may be active on this node, also after its end. */
+static uint32_t count_services_left(void)
+{
+	char path[PATH_MAX];
+	uint32_t n = 0;
+	DIR *dir;
+
+	snprintf(path, sizeof(path), "%s/rgmanager.definitions", clu_path(CLU_PATH_RUN));
+	dir = opendir(path);
+	if (!dir)
+		return errno != ENOENT;
+	for (const struct dirent *e; (e = readdir(dir));)
+		n += *e->d_name != '.';
+	closedir(dir);
+	return n;
+}
+
 /* Containers share the kernel's boot id, so the start time of process 1 is added. Without both, every start counts as a boot. */
 static uint64_t read_boot(void)
 {
@@ -154,6 +172,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	options.ping_program = ping_program;
 	options.reset_file = fenced_watchdog_reset_file();
 	options.boot = read_boot();
+	options.services_left = count_services_left();
 	options.find_agent = find_agent;
 	options.can_prepare = can_prepare;
 	options.has_metadata = fenced_program_has_metadata;

@@ -123,6 +123,7 @@ static void *fenced_new(void *world, unsigned node)
 		.find_agent = find_agent,
 		.can_prepare = can_prepare,
 		.boot = ((struct sim_world *)world)->node[node].boot,
+		.services_left = sim_definitions_count(&((struct sim_world *)world)->node[node]),
 		.ping_program = SIM_PING,
 		.evidence_file = EVIDENCE_PATH,
 	};

@@ -54,6 +54,11 @@ void sim_definitions_open(struct sim_node *n, struct rg_options *ret)
 	ret->n_definitions = n->definitions->n;
 }
 
+unsigned sim_definitions_count(const struct sim_node *n)
+{
+	return n->definitions && n->definitions->boot == n->boot ? n->definitions->n : 0;
+}
+
 static void remove_record(struct sim_definitions *d, const char *service)
 {
 	for (unsigned i = d->n; i--;)

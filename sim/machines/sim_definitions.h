@@ -8,6 +8,7 @@
 
 void sim_definitions_open(struct sim_node *n, struct rg_options *ret); /* for an rgmanager that starts */
 void sim_definitions_act(struct sim_node *n, const struct clu_action *a); /* passes over rgmanager's other device actions */
+unsigned sim_definitions_count(const struct sim_node *n);
 void sim_definitions_free(struct sim_node *n);
 
 #endif

@@ -12,6 +12,7 @@
 #include "rg_active_dir.h"
 #include "rg_addresses.h"
 #include "rg_agents.h"
+#include "rg_block_device.h"
 #include "rg_cgroup.h"
 #include "rg_core.h"
 #include "rg_definitions_dir.h"
@@ -181,6 +182,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		*why = clu_buf_text(&fault);
 	} else if (agents && events) {
 		options.is_recorded_active = rg_active_dir_has;
+		options.device_number = rg_block_device_number;
 		options.registry = rg_agents_registry(agents);
 		options.event_program = rg_events_dir_program;
 		options.event_ctx = events;

@@ -35,6 +35,7 @@ static bool has_resource(const struct sim_world *w, struct rg_inst *tree, const 
 static bool is_behind(const struct rg *rg, const struct rg_svc *s)
 {
 	return s->flags & RG_FLAG_FROZEN || rg_lack_at(s, rg->self) || rg_refusal(s) || rg_frozen_dependent(&rg->cluster, s) ||
+	       (s->local->tree && s->local->tree->has_old_name) ||
 	       rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, rg->self));
 }
 

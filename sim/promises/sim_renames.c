@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The machines know some resources by their service's name (sim_identity.h), so the promises follow a renamed service. */
+#include <stdio.h>
 #include <string.h>
 
-#include "sim_identity.h"
 #include "sim_rules.h"
 
 static void remember(struct rules *r, const char *old, const char *now)
@@ -16,26 +16,13 @@ static void remember(struct rules *r, const char *old, const char *now)
 	snprintf(r->renames[r->n_renames++].now, sizeof(r->renames[0].now), "%s", now);
 }
 
+/* Only the root: the resources below it keep the name that they were started with. */
 static void rename_active(struct sim_world *w, unsigned node, const char *old, const char *now)
 {
-	struct rules *r = w->rules;
-
-	for (unsigned i = 0; i < r->n_res; i++) {
-		const char *was = r->res[i].name;
-		char name[SIM_RESOURCE_NAME_MAX];
-
-		if (!(r->res[i].active & SIM_BIT(node)) || !sim_belongs_to(was, old))
-			continue;
-		if (strchr(was, '@'))
-			snprintf(name, sizeof(name), "%.*s@%.40s", (int)strcspn(was, "@"), was, strchr(now, ':') + 1);
-		else
-			snprintf(name, sizeof(name), "%s", now);
-		sim_check_resource(w, node, was, false);
-		sim_check_resource(w, node, name, true);
-		for (unsigned k = 0; k < r->n_res; k++)
-			if (!strcmp(r->res[k].name, name))
-				r->res[k].start_no[node] = r->res[i].start_no[node];
-	}
+	if (!sim_resource_active(w, node, old))
+		return;
+	sim_check_resource(w, node, old, false);
+	sim_check_resource(w, node, now, true);
 }
 
 void sim_renames_noted(struct sim_world *w, unsigned node, const struct clu_action *a)

@@ -3,7 +3,9 @@
 
 #include <string.h>
 
-enum difference { EQUAL, RECONFIG_ONLY, DIFFERENT };
+enum difference { EQUAL,
+	RECONFIG_ONLY,
+	DIFFERENT };
 
 static bool same_text(const char *a, const char *b)
 {
@@ -241,6 +243,26 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	ret_up->error = ret_up->error ? ret_up->error : order.error;
 	rg_plan_free(&order);
 	return any || ret_down->n ? RG_PARTS : RG_SAME;
+}
+
+bool rg_delta_keep_names(struct rg_inst *now)
+{
+	bool any = false;
+
+	for (struct rg_inst *i = now->child; i; i = rg_inst_walk(now, i)) {
+		struct rg_inst *was = i->state == RG_I_STARTED ? i->twin : NULL;
+
+		for (unsigned k = 0; was && was->meta == i->meta && k < i->meta->n_params; k++) {
+			char *name = was->values[k].value;
+
+			if (!is_live(i, k, was->values[k].own) || same_text(name, i->values[k].value))
+				continue;
+			was->values[k].value = i->values[k].value;
+			i->values[k].value = name;
+			any = true;
+		}
+	}
+	return any;
 }
 
 static enum difference least_difference(struct rg_inst *old, const struct rg_inst *i)

@@ -25,6 +25,12 @@ bool rg_outlives_conf(const struct rg_inst *root);
 enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_plan *ret_down, struct rg_plan *ret_up);
 
 /*
+ * After the down phase. A resource that runs on keeps the service's name that it was started with: a script may find its process
+ * by that. Returns whether any such name is a former one.
+ */
+bool rg_delta_keep_names(struct rg_inst *now);
+
+/*
  * Appends the steps that ask the new and changed resources of `now` whether they accept their definitions. The list ends with
  * the first one that has to be started: later ones may need it for their answer.
  */

@@ -174,6 +174,16 @@ bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_
 	return rg_identities(p, is_wanted, &(struct wanted){ identity, ret_sharing });
 }
 
+static bool is_volume_of(const char *volume, const char *group)
+{
+	return !strncmp(group, "lvm:", strlen("lvm:")) && !strncmp(volume, group, strlen(group)) && volume[strlen(group)] == '/';
+}
+
+bool rg_identities_overlap(const char *a, const char *b)
+{
+	return !strcmp(a, b) || is_volume_of(a, b) || is_volume_of(b, a);
+}
+
 bool rg_is_disk_identity(const char *identity)
 {
 	return identity && !strncmp(identity, "fs:", strlen("fs:"));

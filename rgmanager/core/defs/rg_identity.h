@@ -25,6 +25,7 @@ bool rg_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx);
 /* Does the service name the resource? p and ret_sharing may be NULL. */
 bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_sharing *ret_sharing);
 
+bool rg_identities_overlap(const char *a, const char *b); /* they are equal, or a volume and its group */
 bool rg_is_disk_identity(const char *identity); /* a device has many names, so two of these may be one */
 bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now); /* each may be NULL */
 bool rg_is_unlisted_disk(const struct rg_rm *rm, const char *identity); /* no service has an <fs> with this device */

@@ -180,16 +180,27 @@ static unsigned read_rank(const char *v)
 	return rank > 1 && rank <= INT32_MAX ? (unsigned)rank : rg_meta_yes(v);
 }
 
-/* types: names with a blank before and behind each. */
-static bool has_element(const struct clu_node *x, const char *types, unsigned depth)
+bool rg_is_storage(const char *type)
 {
-	const char *name = clu_node_name(x), *at = strstr(types, name);
-	bool any = false;
+	static const char *const types[] = { "fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid", "iscsi" };
 
-	for (; at && !any; at = strstr(at + 1, name))
-		any = at[-1] == ' ' && at[strlen(name)] == ' ';
+	for (unsigned k = 0; k < sizeof(types) / sizeof(types[0]); k++)
+		if (!strcmp(type, types[k]))
+			return true;
+	return false;
+}
+
+static bool is_guest(const char *type)
+{
+	return !strcmp(type, "vm");
+}
+
+static bool has_element(const struct clu_node *x, bool (*fits)(const char *type), unsigned depth)
+{
+	bool any = fits(clu_node_name(x));
+
 	for (const struct clu_node *c = clu_node_child(x, NULL); c && !any && depth; c = clu_node_next(c, NULL))
-		any = has_element(c, types, depth - 1);
+		any = has_element(c, fits, depth - 1);
 	return any;
 }
 
@@ -266,8 +277,8 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	p->restart_expire_s = rg_meta_seconds(clu_node_attr(d, "restart_expire_time"));
 	v = clu_node_attr(d, "priority");
 	p->priority = v ? (int)strtol(v, NULL, 10) : 0;
-	p->has_guest = has_element(c, " vm ", RG_MAX_DEPTH);
-	p->has_storage = has_element(c, " fs clusterfs netfs bind-mount lvm drbd mdraid iscsi ", RG_MAX_DEPTH);
+	p->has_guest = has_element(c, is_guest, RG_MAX_DEPTH);
+	p->has_storage = has_element(c, rg_is_storage, RG_MAX_DEPTH);
 	p->xml = c;
 	p->defs = rm->defs;
 	p->place = rm->n_policies;

@@ -46,14 +46,7 @@ static void plain(const struct build *b, const char *what, const char *value, co
 /* Without storage the other resources would write to the node's own disk. An <ocf> may be storage. */
 static bool is_essential(const char *type)
 {
-	static const char *const types[] = {
-		"fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid", "iscsi", "ip", RG_OCF_ELEMENT,
-	};
-
-	for (unsigned k = 0; k < sizeof(types) / sizeof(types[0]); k++)
-		if (!strcmp(type, types[k]))
-			return true;
-	return false;
+	return rg_is_storage(type) || !strcmp(type, "ip") || !strcmp(type, RG_OCF_ELEMENT);
 }
 
 /* This node does not have the agent. */
@@ -91,6 +84,7 @@ static struct rg_inst *inst_free(struct rg_inst *i)
 
 void rg_tree_set_origin(struct rg_inst *root, struct clu_conf *conf, const char *service)
 {
+	clu_conf_unref(root->conf);
 	root->conf = clu_conf_ref(conf);
 	snprintf(root->service, sizeof(root->service), "%s", service);
 }

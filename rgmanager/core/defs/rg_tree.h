@@ -50,6 +50,7 @@ struct rg_inst {
 	/* Of a root: where it was read from (rg_tree_set_origin). */
 	struct clu_conf *conf;	/* held */
 	char service[RG_NAME_MAX];
+	bool has_old_name;	/* a resource still runs with the service's former name (rg_delta_keep_names) */
 
 	/* Run state on this node. */
 	enum rg_inst_state state;

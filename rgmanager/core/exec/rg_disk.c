@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * One device that several <fs> name. A new version of cluster.conf may not add that, but a file in place has to run on. The
+ * One device that several <fs> name, by one name or by several. The validator can refuse only the first, in an update. The
  * device is mounted on one node at a time: a start is refused while another service that names it may be active elsewhere.
  *
  * All members see the services' states in one order, so of two starts the later one sees the earlier one. The check is local
@@ -28,19 +28,43 @@ static bool is_read_only(const char *options)
 	return ro;
 }
 
+/* number: of the instance's device on this node; 0: only the names are compared. */
+static bool is_same_device(const struct rg *rg, const char *device, const struct rg_inst *i, uint64_t number)
+{
+	return !strcmp(device, rg_inst_value(i, "device")) || (number && rg->opt.device_number(device) == number);
+}
+
 /* The document is read, since this node's tree of the other service lacks what is below a missing agent. */
-static bool conflicts(const struct rg_defs *defs, const struct clu_node *x, const struct rg_inst *i)
+static bool conflicts(const struct rg *rg, const struct rg_defs *defs, const struct clu_node *x, const struct rg_inst *i,
+	uint64_t number)
 {
 	const struct clu_node *def = strcmp(clu_node_name(x), "fs") ? NULL : rg_definition(defs, x);
 	const char *device = clu_node_attr(def, "device");
 
-	if (device && !strcmp(device, rg_inst_value(i, "device")) &&
+	if (device && is_same_device(rg, device, i, number) &&
 		!(is_read_only(clu_node_attr(def, "options")) && is_read_only(rg_inst_value(i, "options"))))
 		return true;
 	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
-		if (conflicts(defs, c, i))
+		if (conflicts(rg, defs, c, i, number))
 			return true;
 	return false;
+}
+
+/* A name means something on this node only if its service may run here. Else it may be a local disk of another node. */
+static bool names_device(const struct rg *rg, const struct rg_svc *o, const struct rg_inst *i, uint64_t number)
+{
+	const struct rg_policy *p = o->policy;
+
+	return p && p->has_storage &&
+	       conflicts(rg, p->defs, p->xml, i, rg_domain_forbids(rg->cluster.rm, p, rg->self) ? 0 : number);
+}
+
+static bool is_named_by_other(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, uint64_t number)
+{
+	for (unsigned k = 0; k < rg->cluster.n_svcs && number && !i->shares_device; k++)
+		if (rg->cluster.svcs[k] != s && names_device(rg, rg->cluster.svcs[k], i, number))
+			return true;
+	return i->shares_device;
 }
 
 /* Another node where the service may be active; 0: none. */
@@ -64,9 +88,14 @@ static bool try_later(struct rg *rg, struct rg_op *op)
 bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
 	struct rg_op *op = &s->local->op;
+	const char *device = strcmp(st->inst->meta->type, "fs") ? NULL : rg_inst_value(st->inst, "device");
+	uint64_t number;
 	bool later = false;
 
-	if (st->kind != RG_STEP_START || !st->inst->shares_device || !rg_is_disk(rg_inst_value(st->inst, "device")))
+	if (st->kind != RG_STEP_START || !rg_is_disk(device))
+		return false;
+	number = rg->opt.device_number ? rg->opt.device_number(device) : 0;
+	if (!is_named_by_other(rg, s, st->inst, number))
 		return false;
 	/* The services of a lost node have no owner, but its mounts last until it is fenced. */
 	if (rg_any_lost(&rg->cluster))
@@ -76,14 +105,14 @@ bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *
 		uint32_t node = o == s || !o->policy ? 0 : other_node(rg, o);
 
 		later = later || o == s;
-		if (!node || !conflicts(o->policy->defs, o->policy->xml, st->inst))
+		if (!node || !names_device(rg, o, st->inst, number))
 			continue;
 		/* Of two services that start at once, the first in the list keeps its node and the other one looks for it. */
 		if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE || (o->state == RG_STARTING && later))
 			return try_later(rg, op);
 		op->failed = true;
 		snprintf(op->why, sizeof(op->why), "start of %s: %s may have %s mounted on %s; run both services on one node",
-			st->inst->key, o->name, rg_inst_value(st->inst, "device"), rg_node_name(rg, node));
+			st->inst->key, o->name, device, rg_node_name(rg, node));
 		op->at++;
 		rg_op_run(rg, s);
 		return true;

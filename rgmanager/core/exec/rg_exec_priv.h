@@ -78,6 +78,8 @@ void rg_search_plan(struct rg_svc *s);
 void rg_search_end(struct rg *rg, struct rg_svc *s);
 
 /* rg_share.c */
+/* Another service runs the same program here, under another name. */
+bool rg_runs_for_other(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i);
 bool rg_trees_overlap(struct rg_inst *a, struct rg_inst *b); /* below their roots; each may be NULL */
 bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i); /* service, on this node */
 /* The other service that has something else mounted on the instance's mount point here; NULL: none. */

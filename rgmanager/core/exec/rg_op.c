@@ -64,10 +64,13 @@ static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_st
 	return true;
 }
 
-/* It was never started as a part of this service, and its former service stops it in the right order. true: the step is over. */
+/* It was never started as a part of this service, and another one stops it in the right order. true: the step is over. */
 static bool spare_moved(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
-	if (st->kind != RG_STEP_STOP || st->inst->state != RG_I_STOPPED || !rg_is_held_by_former(rg, s, st->inst))
+	bool is_new_here = s->local->op.first_stop && !rg_may_hold_tree(s->local);
+
+	if (st->kind != RG_STEP_STOP || st->inst->state != RG_I_STOPPED ||
+		!(rg_is_held_by_former(rg, s, st->inst) || (is_new_here && rg_runs_for_other(rg, s, st->inst))))
 		return false;
 	s->local->op.at++;
 	return true;
@@ -89,6 +92,20 @@ static bool spare_needed(struct rg *rg, struct rg_svc *s)
 	return true;
 }
 
+/* The same inside a service: a resource that has failed to stop keeps the storage below it. true: the stop is over. */
+static bool spare_storage(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+{
+	struct rg_op *op = &s->local->op;
+
+	if (op->kind != RG_OP_STOP || !op->stuck || s->lenient || !rg_may_hold_tree(s->local) ||
+		!rg_is_storage(st->inst->meta->type))
+		return false;
+	op->at = op->plan.n;
+	clu_out_note(rg->out, CLU_WARNING, "rg.storage", st->inst->key, "", "left running",
+		"a resource on top of it has failed to stop, and may still write", "service=%s", s->name);
+	return true;
+}
+
 void rg_op_turn(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_op *op = &s->local->op;
@@ -96,7 +113,8 @@ void rg_op_turn(struct rg *rg, struct rg_svc *s)
 	op->waits = false;
 	if (rg_disk_holds_start(rg, s, &op->plan.steps[op->at]))
 		return;
-	if (spare_needed(rg, s) || spare_mountpoint(rg, s, &op->plan.steps[op->at]) ||
+	if (spare_needed(rg, s) || spare_storage(rg, s, &op->plan.steps[op->at]) ||
+		spare_mountpoint(rg, s, &op->plan.steps[op->at]) ||
 		spare_moved(rg, s, &op->plan.steps[op->at]))
 		rg_op_run(rg, s);
 	else
@@ -390,7 +408,7 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 	l->excused = s->lenient;
 	if (!l->op.failed)
 		l->active = l->inherited = l->init_failed = l->never_started = false;
-	l->rebuild = l->rebuild || ((!l->active || l->excused) && l->next);
+	l->rebuild = l->rebuild || ((!l->active || l->excused) && (l->next || (l->tree && l->tree->has_old_name)));
 	send_result(rg, s, l->op.failed ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
 }
 

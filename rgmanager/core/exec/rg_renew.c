@@ -130,9 +130,13 @@ void rg_tree_advance(struct rg *rg, struct rg_svc *s)
 
 	if (strcmp(old->key, l->next->key) != 0) {
 		rg_active_set(rg, old, false);
-		clu_out_note(rg->out, CLU_INFO, "rg.new_name", s->name, old->key, l->next->key, "its agents get the new name",
+		clu_out_note(rg->out, CLU_INFO, "rg.new_name", s->name, old->key, l->next->key, "it runs on under the new name",
 			NULL);
 	}
+	/* The next rgmanager needs the former name too. */
+	l->next->has_old_name = rg_delta_keep_names(l->next);
+	if (l->next->has_old_name)
+		rg_tree_set_origin(l->next, old->conf, old->service);
 	rg_tree_use(l, l->next);
 	l->next = old;
 	l->next_may_run = false;

@@ -153,6 +153,19 @@ static bool holds_as_former(const struct rg *rg, const struct rg_svc *o, const s
 	return false;
 }
 
+bool rg_runs_for_other(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
+{
+	for (unsigned k = 0; k < rg->cluster.n_svcs && i->identity && !i->mountpoint; k++) {
+		const struct rg_svc *o = rg->cluster.svcs[k];
+		struct rg_inst *tree = o != own && o->local->active ? o->local->tree : NULL;
+		const struct rg_inst *same = rg_tree_find_identity(tree, i->identity);
+
+		if (same && same->state == RG_I_STARTED && !same_resource(same, i) && !rg_has_left(rg, o, i->identity))
+			return true;
+	}
+	return false;
+}
+
 static bool may_be_claimed_disk(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
 	const struct rg_claim *e = rg_is_disk_identity(i->identity) ? rg_claim_against(&rg->cluster, own, rg->self) : NULL;

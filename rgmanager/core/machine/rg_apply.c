@@ -197,7 +197,7 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 			s->local->unstopped_at = n->nodeid;
 		if (!s || s->gone || rg_state_active(s->state))
 			continue;
-		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "%s could not stop it when it joined: it may be active there",
+		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its first stop on %s failed, as the log there explains: it may be active there",
 			rg_node_name(rg, n->nodeid));
 		rg_svc_left_at(s, n->nodeid);
 		if (s->moving && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))

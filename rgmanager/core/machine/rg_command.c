@@ -450,6 +450,11 @@ static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg
 			clu_buf_printf(why, "%s is frozen, so nothing was done", s->name);
 		return RG_EFROZEN;
 	}
+	if ((moves || verb == RG_V_RESTART) && rg_has(&rg->cluster, RG_F_REFUSALS) && rg_refusal(s)) {
+		clu_buf_str(why, "it would start by a definition that a resource has refused (clusvcadm --why); correct cluster.conf, "
+				 "or disable the service and enable it");
+		return RG_EINVAL;
+	}
 	if (stuck) {
 		clu_buf_printf(why, "%s has failed to stop and needs %s; look at its node, then disable it first", stuck->name, s->name);
 		return RG_EDEPEND;

@@ -78,9 +78,14 @@ static void renew_services(struct rg *rg, bool by_update)
 		else
 			s->gone = false;
 	}
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (!rg->cluster.svcs[i]->gone && !rg->cluster.svcs[i]->policy)
-			remove_service(rg, rg->cluster.svcs[i]);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!s->gone && !s->policy)
+			remove_service(rg, s);
+		else if (by_update && rg_has(&rg->cluster, RG_F_REFUSALS) && rg_failed_everywhere(s))
+			rg_svc_arm(s, true);
+	}
 	renew_list(rg);
 	rg->trees_due = true;
 }

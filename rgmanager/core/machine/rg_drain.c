@@ -79,7 +79,7 @@ bool rg_drain_moves(struct rg *rg, struct rg_svc *s)
 	if (s->state != RG_STARTED || s->req_verb || !rg_is_drained(&rg->cluster, s->owner))
 		return false;
 	node = rg_choose(&rg->cluster, s, NULL, NULL);
-	if (!node || rg_frozen_dependent(&rg->cluster, s))
+	if (!node || rg_is_pinned(&rg->cluster, s))
 		return false;
 	snprintf(why, sizeof(why), "%s is drained", rg_node_name(rg, s->owner));
 	if (rg_migrate(rg, s, node, why))

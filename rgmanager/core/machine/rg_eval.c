@@ -103,6 +103,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 {
 	struct clu_buf why = CLU_BUF_INIT, why_not = CLU_BUF_INIT;
 	uint32_t node = by_wish(rg, s, &why);
+	const struct rg_claim *claim;
 	enum rg_why_not fit;
 
 	if (!node)
@@ -118,7 +119,9 @@ static void place(struct rg *rg, struct rg_svc *s)
 	}
 	if (node && why_not.len)
 		clu_buf_printf(&why, "; %s", clu_buf_text(&why_not));
-	if (node && s->req_verb && rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, node)))
+	claim = node && s->req_verb ? rg_claim_against(&rg->cluster, s, node) : NULL;
+	/* Its own claims end with the stop that has just been reported. */
+	if (claim && strcmp(claim->svc, s->name) != 0 && rg_claim_lasts(&rg->cluster, claim))
 		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
 	if (node)
 		clear_the_way(rg, s, node);
@@ -269,7 +272,7 @@ static bool forbidden(struct rg *rg, struct rg_svc *s)
 
 	if (s->state != RG_STARTED || s->req_verb || !rg_should_move(&rg->cluster, s, &why))
 		return false;
-	node = rg_frozen_dependent(&rg->cluster, s) ? 0 : rg_choose(&rg->cluster, s, NULL, NULL);
+	node = rg_is_pinned(&rg->cluster, s) ? 0 : rg_choose(&rg->cluster, s, NULL, NULL);
 	if (node) {
 		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&why));
 		rg_route_aim(s, node);
@@ -293,7 +296,7 @@ static void stays(struct rg *rg, const struct rg_svc *s, uint32_t better)
 
 void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 {
-	if (rg_frozen_dependent(&rg->cluster, s) || rg_migrate(rg, s, nodeid, why))
+	if (rg_is_pinned(&rg->cluster, s) || rg_migrate(rg, s, nodeid, why))
 		return;
 	rg_svc_stop(rg, s, RG_W_RELOCATE, why);
 	rg_route_leave(s, nodeid);

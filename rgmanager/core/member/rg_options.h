@@ -36,6 +36,7 @@ struct rg_options {
 	const char *libexec; /* the folder with the helpers of probes. Not copied. */
 	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 	bool (*is_recorded_active)(const char *name); /* by RG_DEVICE_ACTIVE, since the boot; NULL: no records are kept */
+	uint64_t (*device_number)(const char *device); /* of an <fs>, on this node; 0: no block device. NULL: unknown */
 	bool keeps_definitions; /* by RG_DEVICE_DEFINED */
 	const struct rg_definition_record *definitions; /* that earlier daemons of this boot have left; read at the START event */
 	unsigned n_definitions;

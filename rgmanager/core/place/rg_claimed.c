@@ -20,7 +20,7 @@ static bool is_claimed(void *ctx, const char *identity, enum rg_sharing sharing)
 		/* What may run on several nodes is claimed for one node only. */
 		bool counts = e->nodeid == q->nodeid ? strcmp(e->svc, q->svc) != 0 : sharing != RG_SHARED;
 
-		if (counts && !strcmp(e->identity, identity))
+		if (counts && rg_identities_overlap(e->identity, identity))
 			q->found = e;
 	}
 	return q->found;
@@ -52,7 +52,7 @@ bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
 {
 	const struct rg_svc *o = e ? rg_svc_find(c, e->svc) : NULL;
 
-	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_refusal(o) || rg_frozen_dependent(c, o));
+	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o));
 }
 
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
@@ -82,4 +82,10 @@ void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct 
 const char *rg_refusal(const struct rg_svc *s)
 {
 	return s->state == RG_STARTED ? rg_start_failure_at(s, s->owner) : NULL;
+}
+
+/* A start elsewhere would use the definition that was refused. */
+bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return (rg_has(c, RG_F_REFUSALS) && rg_refusal(s)) || rg_frozen_dependent(c, s);
 }

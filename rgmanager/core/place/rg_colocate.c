@@ -115,3 +115,21 @@ bool rg_helps_follower(const struct rg_cluster *c, const struct rg_svc *s, uint3
 		rg_cluster_node_name(c, nodeid));
 	return true;
 }
+
+bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *ret)
+{
+	const struct rg_svc *first = NULL;
+
+	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL; ref; ref = ref->next) {
+		const struct rg_svc *o = rg_svc_find(c, ref->name);
+
+		if (!o || o->state != RG_STARTED)
+			continue;
+		if (first && first->owner != o->owner) {
+			clu_buf_printf(ret, "clusvcadm -r %s -m %s", o->name, rg_cluster_node_name(c, first->owner));
+			return true;
+		}
+		first = first ? first : o;
+	}
+	return false;
+}

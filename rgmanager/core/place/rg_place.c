@@ -255,6 +255,10 @@ bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct c
 
 	if (!rg_state_active(s->state) || !rg_is_drained(c, s->owner))
 		return false;
+	if (!rg_instance_node(c, s) && rg_has(c, RG_F_REFUSALS) && rg_refusal(s)) {
+		clu_buf_str(why_not, "its new definition was refused; correct cluster.conf");
+		return true;
+	}
 	user = rg_instance_node(c, s) ? rg_instance_kept_by(c, s) : rg_frozen_dependent(c, s);
 	if (!user && !rg_instance_node(c, s))
 		return !rg_choose(c, s, NULL, why_not);

@@ -27,6 +27,8 @@ const char *rg_why_no_standby(const struct rg_cluster *c, const struct rg_svc *s
 /* Its node is drained, and no other one can run it (why_not). */
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not);
 
+/* Appends the command that gives a node to a service that has none. false: no command is known. */
+bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *ret);
 void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct clu_buf *ret); /* "is leaving" */
 
 /* Its start on that node waits for another service, which is appended to what. what may be NULL. */
@@ -118,6 +120,7 @@ const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct
 bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e); /* no stop is to be expected; accepts NULL */
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s); /* started services wait in a circle with it */
 void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct clu_buf *ret); /* what is waited for */
+bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s); /* no rule moves it: that would do harm */
 const char *rg_refusal(const struct rg_svc *s); /* why a started service keeps its former definition; NULL: it does not */
 
 /* Missing agents */

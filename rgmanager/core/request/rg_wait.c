@@ -106,6 +106,8 @@ static void remedy_of_claim(const struct rg *rg, const struct rg_claim *e, struc
 			rg_node_name(rg, e->nodeid));
 	else if (o->state == RG_FAILED)
 		remedy_of_failed(rg, o, remedy);
+	else if (rg_refusal(o))
+		clu_buf_printf(remedy, "ccs_tool update, with a corrected definition of %s", o->name);
 	else if (rg_frozen_dependent(&rg->cluster, o))
 		clu_buf_printf(remedy, "clusvcadm -U %s", rg_frozen_dependent(&rg->cluster, o)->name);
 	else
@@ -226,6 +228,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	} else {
 		uint32_t node = rg_choose(&rg->cluster, s, NULL, &why_not);
 
+		if (!node)
+			(void)rg_placement_remedy(&rg->cluster, s, remedy);
 		if (!node)
 			clu_buf_printf(wait, "a node that may run it (%s)", clu_buf_text(&why_not));
 		else if (!rg_start_waits(&rg->cluster, s, node, wait))

@@ -118,6 +118,12 @@ static const char *event_program(void *ctx, unsigned i)
 	return i < sizeof(w->programs) / sizeof(w->programs[0]) ? w->programs[i] : NULL;
 }
 
+/* "/dev/data" and "UUID=data" are one device. */
+static uint64_t device_number(const char *device)
+{
+	return strcmp(device, "/dev/data") == 0 || strcmp(device, "UUID=data") == 0;
+}
+
 void w_boot(struct world *w, unsigned node)
 {
 	struct rg_options opt = { .no_init_stop = w->no_init_stop, .registry = w_registry(), .left_path = "/left",
@@ -134,6 +140,7 @@ void w_boot(struct world *w, unsigned node)
 				w->defined[node][i].text.data, w->defined[node][i].text.len };
 	opt.definitions = definitions;
 	opt.keeps_definitions = true;
+	opt.device_number = device_number;
 	opt.after_earlier_release = true; /* no records of active resources are kept */
 	opt.shell = "/bin/sh";
 	opt.libexec = "/usr/libexec/hawser";

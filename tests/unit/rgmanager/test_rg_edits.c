@@ -261,6 +261,13 @@ static void a_new_device_waits_for_one_that_has_left_the_file(void **state)
 	w_free(w);
 }
 
+static void a_volume_overlaps_its_group_only(void **state)
+{
+	assert_true(rg_identities_overlap("lvm:vg", "lvm:vg/data") && rg_identities_overlap("lvm:vg/data", "lvm:vg"));
+	assert_false(rg_identities_overlap("lvm:vg/logs", "lvm:vg/data") || rg_identities_overlap("lvm:vg", "lvm:vg2/data"));
+	assert_false(rg_identities_overlap("fs:/dev/md", "fs:/dev/md/1"));
+}
+
 static void an_address_is_claimed_in_any_spelling(void **state)
 {
 	struct world *w = running(CONF("1", ON_1("<ip address='FD00:0::1/64'/>") ON_2("")), RG_PROTO_MAX);
@@ -270,6 +277,85 @@ static void an_address_is_claimed_in_any_spelling(void **state)
 	assert_false(w_active(w, 2, "ip:fd00::1"));
 	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
 	assert_true(w_active(w, 2, "ip:fd00::1"));
+	w_free(w);
+}
+
+static void a_disk_with_two_names_is_mounted_on_one_node(void **state)
+{
+	struct world *w = running(BEFORE, RG_PROTO_MAX);
+
+	w_config(w, CONF("2", ON_1(DISK) ON_2("<fs name='alias' device='UUID=data' mountpoint='/alias'/>")));
+	assert_false(w_logged(w, "n2 start fs:alias"));
+	assert_true(w_active(w, 1, "fs:data"));
+	w_free(w);
+}
+
+static void a_refused_definition_is_not_started_by_a_move(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MAX);
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	m.kind = RG_M_RESULT;
+	m.svc = (char *)A;
+	m.txn = w_svc(w, 1, A)->txn;
+	m.code = RG_O_REFUSED;
+	m.why = (char *)"no such device";
+	w_say(w, 1, &m);
+	w_run(w);
+	assert_int_equal(ask(w, "relocate", A), RG_EINVAL);
+	assert_int_equal(ask(w, "restart", A), RG_EINVAL);
+	assert_false(w_logged(w, "stop"));
+	w_free(w);
+}
+
+static void a_corrected_update_starts_what_no_node_could_start(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MAX);
+
+	w_fail(w, "1 start fs:logs");
+	w_fail(w, "2 start fs:logs");
+	w_fail(w, "3 start fs:logs");
+	w_config(w, CONF("2", ON_1(LOGS)));
+	w_expect(w, A, RG_STOPPED, 0);
+	w_config(w, CONF("3", ON_1(DISK)));
+	w_expect(w, A, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_script_is_stopped_with_the_name_that_started_it(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(APP)), RG_PROTO_MAX);
+
+	w_config(w, CONF("2", NAMED("c", APP)));
+	w_config(w, CONF("3", NAMED("c", APP) ON_2("")));
+	assert_string_equal(rg_inst_value(w_svc(w, 1, C)->local->tree->child, "service_name"), "a");
+	assert_int_equal(ask(w, "freeze", C), RG_ESUCCESS);
+	w_ends(w, 1);
+	w_up(w, 1);
+	assert_int_equal(ask(w, "unfreeze", C), RG_ESUCCESS);
+	assert_string_equal(rg_inst_value(w_svc(w, 1, C)->local->tree->child, "service_name"), "a");
+	assert_int_equal(ask(w, "restart", C), RG_ESUCCESS);
+	assert_string_equal(rg_inst_value(w_svc(w, 1, C)->local->tree->child, "service_name"), "c");
+	w_free(w);
+}
+
+static void the_first_stop_of_a_copy_spares_the_original(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(APP)), RG_PROTO_MAX);
+
+	w_config(w, CONF("2", ON_1(APP) "<service name='c' autostart='0'><script name='copy' file='/app'/></service>"));
+	assert_false(w_logged(w, "n1 stop script"));
+	assert_true(w_logged(w, "n2 stop script:copy"));
+	w_free(w);
+}
+
+static void a_follower_of_two_names_the_move_that_joins_them(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) NAMED("b", LOGS) "<service name='c' with='a b'>" APP "</service>"),
+		RG_PROTO_MAX);
+
+	assert_int_equal(w_result(w, w_op(w, 2, "relocate", A, 2)), RG_ESUCCESS);
+	assert_string_equal(w_told(w, 3, C)->remedy, "clusvcadm -r service:b -m n2");
 	w_free(w);
 }
 
@@ -384,6 +470,20 @@ static void a_disk_stays_under_a_follower_that_cannot_stop(void **state)
 	w_free(w);
 }
 
+static void a_disk_stays_under_an_application_that_cannot_stop(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK APP)), RG_PROTO_MAX);
+
+	w_fail(w, "1 stop script:app");
+	assert_int_equal(ask(w, "stop", A), RG_EABORT);
+	assert_int_equal(ask(w, "disable", A), RG_EABORT);
+	assert_true(w_active(w, 1, "fs:data"));
+	w->force = true;
+	assert_int_equal(ask(w, "disable", A), RG_EWARNING);
+	assert_false(w_active(w, 1, "fs:data"));
+	w_free(w);
+}
+
 static void a_disk_stays_under_a_frozen_follower(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
@@ -437,7 +537,14 @@ int main(void)
 		cmocka_unit_test(a_service_that_is_split_is_not_renamed),
 		cmocka_unit_test(a_frozen_service_runs_on_through_a_rename_and_a_restart),
 		cmocka_unit_test(a_new_device_waits_for_one_that_has_left_the_file),
+		cmocka_unit_test(a_volume_overlaps_its_group_only),
 		cmocka_unit_test(an_address_is_claimed_in_any_spelling),
+		cmocka_unit_test(a_disk_with_two_names_is_mounted_on_one_node),
+		cmocka_unit_test(a_refused_definition_is_not_started_by_a_move),
+		cmocka_unit_test(a_corrected_update_starts_what_no_node_could_start),
+		cmocka_unit_test(a_script_is_stopped_with_the_name_that_started_it),
+		cmocka_unit_test(the_first_stop_of_a_copy_spares_the_original),
+		cmocka_unit_test(a_follower_of_two_names_the_move_that_joins_them),
 		cmocka_unit_test(a_shared_script_is_claimed_for_its_node),
 		cmocka_unit_test(a_new_group_does_not_trust_a_state_file_of_other_resources),
 		cmocka_unit_test(two_services_exchange_their_disks),
@@ -446,6 +553,7 @@ int main(void)
 		cmocka_unit_test(a_failed_service_stays_so_while_its_node_cannot_stop_it),
 		cmocka_unit_test(a_follower_stops_first_when_all_members_know_that),
 		cmocka_unit_test(a_disk_stays_under_a_follower_that_cannot_stop),
+		cmocka_unit_test(a_disk_stays_under_an_application_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_a_frozen_follower),
 		cmocka_unit_test(a_service_without_storage_stops_beside_a_frozen_follower),
 		cmocka_unit_test(a_changed_independent_subtree_restarts_alone),

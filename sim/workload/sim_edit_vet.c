@@ -75,6 +75,30 @@ static bool can_be_fenced(struct clu_conf *conf, const char *node)
 	return can;
 }
 
+static bool has_named(const struct clu_node *x, const char *type, const char *name, const char *ipaddr)
+{
+	const char *is = clu_node_attr(x, "name"), *at = clu_node_attr(x, "ipaddr");
+	bool found = !strcmp(clu_node_name(x), type) && is && !strcmp(is, name) && (!ipaddr || (at && !strcmp(at, ipaddr)));
+
+	for (const struct clu_node *c = clu_node_child(x, NULL); c && !found; c = clu_node_next(c, NULL))
+		found = has_named(c, type, name, ipaddr);
+	return found;
+}
+
+/* A power strip that takes a name which a method uses would switch the wrong outlet for it. */
+static bool redirects_method(const struct clu_node *before, const struct clu_node *after)
+{
+	const struct clu_node *d = clu_node_path(after, "fencedevices/fencedevice");
+
+	for (; d; d = clu_node_next(d, "fencedevice")) {
+		const char *name = clu_node_attr(d, "name"), *ipaddr = clu_node_attr(d, "ipaddr");
+
+		if (name && ipaddr && has_named(before, "device", name, NULL) && !has_named(before, "fencedevice", name, ipaddr))
+			return true;
+	}
+	return false;
+}
+
 static const char *refusal(struct clu_conf *before, struct clu_conf *after, unsigned n_nodes)
 {
 	struct clu_conf_node nodes[SIM_MAX_NODES + 1];
@@ -92,6 +116,8 @@ static const char *refusal(struct clu_conf *before, struct clu_conf *after, unsi
 		if (name && can_be_fenced(before, name) && !can_be_fenced(after, name))
 			return "a node loses its last power switch";
 	}
+	if (redirects_method(clu_conf_root(before), clu_conf_root(after)))
+		return "a fence method gets the outlet of another node";
 	if (undefined_services(after) > undefined_services(before))
 		return "a service refers to nothing";
 	return repeated_resources(after) > repeated_resources(before) ? "a resource is defined twice" : NULL;

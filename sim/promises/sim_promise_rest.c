@@ -315,6 +315,9 @@ static void s7_nothing_strays(struct sim_world *w, const struct resource *r, uns
 	s = rg_svc_for_node(&((struct rg *)w->node[node].d[SIM_RGM].core)->cluster, svc, w->node[node].nodeid);
 	if (r->failed & SIM_FAILED_STOP || (s && (s->flags & RG_FLAG_FROZEN || s->owner == w->node[node].nodeid)))
 		return;
+	/* Storage stays under a resource that has failed to stop. */
+	if (s && s->state == RG_FAILED && rg_ids_has(&s->left_at, w->node[node].nodeid))
+		return;
 	if (w->identities && sim_is_managed(w, node, r->name))
 		return;
 	sim_fail(w, "S7: %s is active on node %u, and %s is %s", r->name, node, svc, s ? "not there" : "not configured");

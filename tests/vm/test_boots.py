@@ -31,7 +31,7 @@ def test_systemd_leaves_a_resource_its_cgroup(cluster):
 def test_logs_are_rotated(cluster):
     one = cluster.machines[0]
     one.sh("logrotate -f /etc/logrotate.d/hawser")
-    one.sh("cman_tool debug -d255; cman_tool debug -d0")
+    one.sh("cman_tool status")
     for name in ("corosync", "ccsd", "fenced", "rgmanager"):
         one.sh("[ -e /var/log/cluster/%s.log.1 ]" % name)
         one.wait_for("! ls -l /proc/[0-9]*/fd 2>/dev/null | grep '/%s.log.1$'" % name)

@@ -4,9 +4,9 @@
 Stages: build (maintainer mode), style (forbidden calls and SPDX, headers alone, mandoc, shellcheck; formatter, linters
 and type checker on files that are newer than these checks), tarball (`make dist` is complete), unit (`make check`),
 python (pytest outside the lab), lab (its files side by side), vm (virtual machines), asan (`make check` again with ASan
-and UBSan), bench (with --release). The lab and the machines wait much of the time. That time goes to work without
-deadlines: the last release, the packages and the machines' disk, the sanitizers' build, and the long tests of the
-simulator.
+and UBSan; with --release, --no-lab or --only), bench (with --release). The lab and the machines wait much of the time.
+That time goes to work without deadlines: the last release, the packages and the machines' disk, the sanitizers' build,
+and the long tests of the simulator.
 """
 import argparse
 import concurrent.futures
@@ -214,7 +214,9 @@ def count_log(tally, name, result, log):
     for one in sorted(set(re.findall(r"^\[  SKIPPED \] ([A-Za-z_]\w*)$", text, re.M))):
         tally.skipped.append(("%s: %s" % (name, one), "this kernel or user lacks what it needs"))
     if result == "SKIP":
-        tally.skip(name, (text.strip().splitlines() or ["no reason given"])[-1])
+        # automake appends a line of its own.
+        said = re.sub(r"(?m)^SKIP \S+ \(exit status: 77\)$", "", text)
+        tally.skip(name, (said.strip().splitlines() or ["no reason given"])[-1])
     elif result in ("PASS", "XFAIL") and not bad:
         for _ in good or [name]:
             tally.add(name)
@@ -253,7 +255,7 @@ ASAN = BUILD + "/asan"
 
 def asan_build(tally):
     """Beside the lab, in the time that it leaves over: its clusters have deadlines."""
-    return build(tally, ASAN, "--enable-maintainer-mode", "--enable-sanitizers=address,undefined", "CFLAGS=-g -O1",
+    return build(tally, ASAN, "--enable-maintainer-mode", "--enable-sanitizers=address,undefined",
                  first=WHEN_IDLE)
 
 
@@ -450,7 +452,8 @@ def slow_stages(tally, args, stage):
                 beside.submit(release_build)
             made = beside.submit((lambda: None) if only or args.no_lab else vm_build)
             asan = None
-            if not only or any(re.search(only, p) for p in programs_of(BUILD)):
+            # Beside the lab and the machines, the sanitizers would take the check past 50 minutes on two cores.
+            if any(re.search(only, p) for p in programs_of(BUILD)) if only else args.release or args.no_lab:
                 asan = beside.submit(asan_build, tally)
             simulated = beside.submit(long_simulations, tally, only)
             if not args.no_lab:
@@ -477,9 +480,10 @@ def main():
     tier = parser.add_mutually_exclusive_group()
     tier.add_argument("--quick", action="store_true", help="unit, golden and command tests, and 300 simulated "
                       "histories; no checks of style, lab, virtual machines or sanitizers")
-    tier.add_argument("--release", action="store_true", help="also the long tests, and the benchmarks: hours")
+    tier.add_argument("--release", action="store_true", help="also the sanitizers, the long tests and the benchmarks: "
+                      "hours")
     tier.add_argument("--no-lab", action="store_true", help="leave out the lab and the virtual machines (they need "
-                      "root and most of the time)")
+                      "root and most of the time), and run the sanitizers instead")
     parser.add_argument("--only", metavar="PATTERN", help="only tests whose name matches; the sanitizer build and "
                         "the lab run only if something in them does")
     parser.add_argument("--lanes", type=int, default=os.cpu_count() + 1, metavar="N", help="so many files of the lab "

@@ -12,7 +12,7 @@ from hawservm import vm_light
 
 BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                              reason="by hand: HAWSER_VM_ROUNDS=1 (10 minutes)")
-IN_CI = ("fs", "bind-mount", "lvm-tag")
+IN_CI = ("fs",)
 CHECK = '<action name="status" depth="*" interval="5"/>'
 VIP = "10.78.0.100"
 # The first run of an agent under emulation may take longer than rgmanager allows for its metadata.

@@ -12,6 +12,8 @@ hawserdatadir = $(datadir)/hawser
 # An include line names the file alone; in which room it lies is said here.
 ROOMS = lib/core lib/base lib/shell lib/ask ccsd/core ccsd/check ccsd/daemon ccsd/lib ccsd/tools cman/core cman/config \
 	cman/corosync cman/lib cman/tools cman/qdisk cman/notifyd fenced/core fenced/lib fenced/tools rgmanager/core \
+	fenced/core/state fenced/core/decide fenced/core/member fenced/core/lease fenced/core/status fenced/core/machine \
+	fenced/core/exec fenced/core/request \
 	rgmanager/core/defs rgmanager/core/state rgmanager/core/place rgmanager/core/member rgmanager/core/machine \
 	rgmanager/core/exec rgmanager/core/report rgmanager/core/request rgmanager/daemon rgmanager/lib rgmanager/tools dlm/core dlm/daemon dlm/lib dlm/tools
 AM_CPPFLAGS = $(ROOMS:%=-I$(srcdir)/%) -I$(builddir)/proto \

@@ -1,16 +1,42 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-FDOM_SOURCES = fenced/core/fenced_core.h fenced/core/fenced_priv.h \
-	fenced/core/fenced_core.c fenced/core/fenced_view.c fenced/core/fenced_apply.c fenced/core/fenced_victims.c \
-	fenced/core/fenced_run.c fenced/core/fenced_restore.c fenced/core/fenced_yield.c fenced/core/fenced_absent.c \
-	fenced/core/fenced_prepare.c fenced/core/fenced_silence.h fenced/core/fenced_silence.c \
-	fenced/core/fenced_hold.c fenced/core/fenced_storage.c fenced/core/fenced_request.c fenced/core/fenced_news.c
-FDOM_SOURCES += fenced/core/fenced_expel.c fenced/core/fenced_pair.c fenced/core/fenced_lease.c fenced/core/fenced_services.c
-FDOM_SOURCES += fenced/core/fenced_check.c fenced/core/fenced_describe.c
-FDOM_SOURCES += fenced/core/fenced_decide.h fenced/core/fenced_decide.c fenced/core/fenced_wait_text.c
-FDOM_SOURCES += fenced/core/fenced_evidence.c fenced/core/fenced_probe.c fenced/core/fenced_reports.c
+FDOM_SOURCES = \
+	fenced/core/state/fenced_domain.c fenced/core/state/fenced_domain.h fenced/core/state/fenced_life.c \
+	fenced/core/state/fenced_life.h \
+	fenced/core/decide/fenced_decide.c fenced/core/decide/fenced_decide.h fenced/core/decide/fenced_evidence.c \
+	fenced/core/decide/fenced_evidence.h fenced/core/decide/fenced_silence.c fenced/core/decide/fenced_silence.h \
+	fenced/core/member/fenced_confirm.c fenced/core/member/fenced_hold.c fenced/core/member/fenced_local.h \
+	fenced/core/member/fenced_member.c fenced/core/member/fenced_member.h fenced/core/member/fenced_options.h \
+	fenced/core/member/fenced_race.c fenced/core/member/fenced_verdict.c \
+	fenced/core/lease/fenced_lease.c fenced/core/lease/fenced_lease.h \
+	fenced/core/status/fenced_news.c fenced/core/status/fenced_pending.c fenced/core/status/fenced_status.h \
+	fenced/core/status/fenced_wait_text.c \
+	fenced/core/machine/fenced_absent.c fenced/core/machine/fenced_apply.c fenced/core/machine/fenced_expel.c \
+	fenced/core/machine/fenced_join.c fenced/core/machine/fenced_machine.h fenced/core/machine/fenced_machine_priv.h \
+	fenced/core/machine/fenced_master.c fenced/core/machine/fenced_nodes.c fenced/core/machine/fenced_pair.c \
+	fenced/core/machine/fenced_quorum.c fenced/core/machine/fenced_services.c fenced/core/machine/fenced_snapshot.c \
+	fenced/core/machine/fenced_storage.c fenced/core/machine/fenced_victims.c fenced/core/machine/fenced_view.c \
+	fenced/core/machine/fenced_yield.c \
+	fenced/core/exec/fenced_agent.c fenced/core/exec/fenced_check.c fenced/core/exec/fenced_describe.c \
+	fenced/core/exec/fenced_exec.h fenced/core/exec/fenced_exec_priv.h fenced/core/exec/fenced_learn.c \
+	fenced/core/exec/fenced_prepare.c fenced/core/exec/fenced_probe.c fenced/core/exec/fenced_reports.c \
+	fenced/core/exec/fenced_restore.c fenced/core/exec/fenced_run.c fenced/core/exec/fenced_session.c \
+	fenced/core/request/fenced_dump.c fenced/core/request/fenced_request.c fenced/core/request/fenced_request.h \
+	fenced/core/fenced_config.c fenced/core/fenced_config.h fenced/core/fenced_core.c \
+	fenced/core/fenced_core.h
 noinst_LTLIBRARIES += libfdom.la
 libfdom_la_SOURCES = $(FDOM_SOURCES)
 libfdom_la_LIBADD = libclucore.la libproto.la
+
+# For hasim_bugs: copies of the files that tests/sim/fenced_bugs.mutations names, with its bugs.
+FDOM_PLANTED_SOURCES = \
+	planted/fenced_decide.c planted/fenced_member.c planted/fenced_race.c planted/fenced_hold.c planted/fenced_lease.c \
+	planted/fenced_pending.c planted/fenced_apply.c planted/fenced_master.c planted/fenced_snapshot.c planted/fenced_expel.c \
+	planted/fenced_absent.c planted/fenced_run.c planted/fenced_prepare.c planted/fenced_core.c planted/clu_fence_plan.c
+$(FDOM_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/fenced_bugs.mutations $(FDOM_SOURCES) $(FENCE_PLAN_SOURCES)
+	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/fenced_bugs.mutations \
+		"$$(find $(srcdir)/fenced/core $(srcdir)/lib/core -name $(@F))" >$@.new && mv $@.new $@
+CLEANFILES += $(FDOM_PLANTED_SOURCES)
+EXTRA_DIST += tests/sim/fenced_bugs.mutations
 
 check_PROGRAMS += test_fenced_core test_fenced_merge test_fenced_ops
 TESTS += test_fenced_core test_fenced_merge test_fenced_ops

@@ -9,7 +9,7 @@ static const char members[] = "corosync", fencing[] = "fenced", services[] = "rg
 
 /*
  * The first row that fits counts. attrs: names between blanks, "*" any, "" the element itself.
- * Sources: doc/original/ccs.md (column rt, and 9); cman_change.c, fenced_core.c and rg_delta.c of ours.
+ * Sources: doc/original/ccs.md (column rt, and 9); cman_change.c, fenced_config.c and rg_delta.c of ours.
  */
 static const struct rule {
 	const char *elements, *attrs;

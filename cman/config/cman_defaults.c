@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Defaults, as the programs of ours have them: cman_plan.c and corosync, fenced_core.c, rg_rm.c, and
+ * Defaults, as the programs of ours have them: cman_plan.c and corosync, fenced_config.c, rg_rm.c, and
  * doc/original/ccs.md for what other daemons read.
  */
 #include "config.h"

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "clu_planted.h"
 #include "clu_fence_lease.h"
 
 #define STEPS_PER_DEVICE 2 /* a cut and its restore, or a condition and its cut */
@@ -217,7 +216,7 @@ static void add_reservation_check(struct builder *b, unsigned i)
 static void add_cut(struct builder *b, unsigned i)
 {
 	const struct fence_device *d = &b->devices[i];
-	bool split = is_split(b, d) && !CLU_PLANTED(FENCED_REBOOTS_IN_TURN);
+	bool split = is_split(b, d);
 	struct fence_step *s;
 
 	if (d->traits.flags & FENCE_RESERVATION)

@@ -9,7 +9,7 @@
 #include "ccsd_doc.h"
 #include "clu_conf.h"
 #include "fenced_core.h"
-#include "fenced_priv.h"
+#include "fenced_exec.h"
 #include "rg_core.h"
 #include "sim_definitions.h"
 #include "sim_disk.h"
@@ -181,7 +181,7 @@ unsigned sim_types_fencer(const struct sim_world *w)
 		const struct sim_node *n = &w->node[i];
 
 		if (n->power && !n->hung && n->d[SIM_FENCED].up && fdom_is_master(n->d[SIM_FENCED].core) &&
-			fdom_victim_count(n->d[SIM_FENCED].core))
+			fdom_victim_count(&((const struct fdom *)n->d[SIM_FENCED].core)->domain))
 			return i;
 	}
 	return 0;

@@ -7,7 +7,7 @@
 
 #include "clu_conf.h"
 #include "clu_instances.h"
-#include "fenced_priv.h"
+#include "fenced_request.h"
 #include "rg_core.h"
 #include "rg_exec.h"
 #include "sim_requests.h"
@@ -451,7 +451,7 @@ static void s7_no_victims(struct sim_world *w, unsigned node)
 	const struct fdom *d = w->node[node].d[SIM_FENCED].core;
 	struct clu_buf b = CLU_BUF_INIT;
 
-	if (!fdom_victim_count(d))
+	if (!fdom_victim_count(&d->domain))
 		return;
 	fdom_dump(d, &b);
 	sim_fail(w, "S7: node %u still has a victim:\n%s", node, clu_buf_text(&b));

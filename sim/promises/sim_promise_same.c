@@ -9,7 +9,7 @@
 #include "ccsd.pb-c.h"
 #include "clu_conf.h"
 #include "fenced.pb-c.h"
-#include "fenced_priv.h"
+#include "fenced_member.h"
 #include "rg_core.h"
 #include "rg_machine.h"
 #include "rgmanager.pb-c.h"

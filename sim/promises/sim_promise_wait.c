@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "ccsd_core_priv.h"
-#include "fenced_priv.h"
+#include "fenced_status.h"
 #include "rg_core.h"
 #include "rg_request.h"
 
@@ -52,9 +52,9 @@ static void s7_victims_say_why(struct sim_world *w, unsigned node, struct fdom *
 	struct rules *r = w->rules;
 	struct clu_out *out = NULL;
 
-	for (unsigned i = 0; i < d->n_nodes; i++) {
-		const struct fdom_victim *v = &d->nodes[i].v;
-		unsigned victim = sim_node_index(w, d->nodes[i].nodeid);
+	for (unsigned i = 0; i < d->domain.n_nodes; i++) {
+		const struct fdom_victim *v = &d->domain.nodes[i].v;
+		unsigned victim = sim_node_index(w, d->domain.nodes[i].nodeid);
 		Hawser__FencedNews *news;
 
 		if (!is_quorum_shared(w, node))
@@ -70,7 +70,7 @@ static void s7_victims_say_why(struct sim_world *w, unsigned node, struct fdom *
 		d->out = NULL;
 		news = hawser__fenced_news__unpack(NULL, clu_out_get(out, 0)->u.reply.len, clu_out_get(out, 0)->u.reply.data);
 		for (size_t k = 0; news && k < news->n_victims; k++)
-			if (news->victims[k]->nodeid == d->nodes[i].nodeid &&
+			if (news->victims[k]->nodeid == d->domain.nodes[i].nodeid &&
 				(!*news->victims[k]->why || strstr(news->victims[k]->why, "is about to run")))
 				sim_fail(w, "S7: node %u waits to be fenced and node %u names no reason (\"%s\")", victim, node,
 					news->victims[k]->why);
@@ -141,7 +141,7 @@ static void s7_hang_is_noticed(struct sim_world *w, unsigned node)
 	/* Whoever notices counts from when he came. */
 	if (!seen || !seen->present)
 		r->hang_waits[node].since_us = 0;
-	else if (since(w, &r->hang_waits[node], by->d[SIM_RGM].life, d) >= HANG_US && !fdom_victim_count(f))
+	else if (since(w, &r->hang_waits[node], by->d[SIM_RGM].life, d) >= HANG_US && !fdom_victim_count(&f->domain))
 		sim_fail(w, "S7: rgmanager of node %u hangs, and node %u does not notice", node, by->id);
 }
 

@@ -5,7 +5,7 @@
 
 #include "ccsd.pb-c.h"
 #include "clu_conf.h"
-#include "fenced_priv.h"
+#include "fenced_member.h"
 #include "rg_core.h"
 #include "rg_machine.h"
 #include "sim_clients.h"
@@ -164,7 +164,7 @@ static bool is_unattended(const struct sim_node *n)
 	const struct fdom *d = n->d[SIM_FENCED].core;
 	const struct rg *rg = n->d[SIM_RGM].core;
 
-	return n->d[SIM_FENCED].up && d->services.count && !(n->d[SIM_RGM].up && rg->init_done);
+	return n->d[SIM_FENCED].up && d->local.services.count && !(n->d[SIM_RGM].up && rg->init_done);
 }
 
 /* The mode is not over on a node before its rgmanager is back, even if cluster.conf says so. */

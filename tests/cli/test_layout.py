@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Which room of the source may use which: a core is pure, a floor uses only floors below it. And whatever a comment or
 a page names exists."""
+import graphlib
 import os
 import re
+
+import pytest
 
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 # Bottom to top. A folder that is not named here stands above all of them.
@@ -11,6 +14,8 @@ FLOORS = ("proto", "lib", "ccsd", "cman", "fenced", "dlm", "rgmanager", "gnbd", 
 READ = FLOORS + ("conf", "man", "doc", "bench", "tests", ".ci")
 RG_LAYERS = tuple("rgmanager/core" + folder for folder in (  # bottom to top
     "/defs", "/state", "/place", "/member", "/machine", "/exec", "/report", "/request", ""))
+FENCED_LAYERS = tuple("fenced/core" + folder for folder in (
+    "/state", "/decide", "/member", "/lease", "/status", "/machine", "/exec", "/request", ""))
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.M)
 OF_A_TEST = ("lib/resource/ip.sh",)  # below a folder that test_clu_path makes
 # A path below one of the folders that ends in a known ending, as prose and code name it.
@@ -76,27 +81,60 @@ def test_a_core_beside_its_daemon_knows_only_cores():
     assert not wrong, "a core may use lib/core, proto and its own files:\n" + "\n".join(wrong)
 
 
-def test_a_layer_of_rgmanager_uses_none_above_it():
-    rows = [row for row in includes() if row[1].startswith("rgmanager/core") and row[3].startswith("rgmanager/core")]
-    assert {own for _, own, _, _ in rows} == set(RG_LAYERS)
-    wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in rows
-             if RG_LAYERS.index(room) > RG_LAYERS.index(own)]
-    sources = {path: text(path) for path in files(".c") if os.path.dirname(path) in RG_LAYERS}
-    layer = {path: RG_LAYERS.index(os.path.dirname(path)) for path in sources}
+def calls(layers, prefix):
+    """(file, function, the file that defines it) for each use of another file's function."""
+    sources = {path: text(path) for path in files(".c") if os.path.dirname(path) in layers}
     home = {name: path for path, code in sources.items()
-            for name in re.findall(r"^(?!static)[a-z][^\n(]*\b(rg_\w+)\([^;{]*\n\{", code, re.M)}
+            for name in re.findall(r"^(?!static)[a-z][^\n(]*\b(%s\w+)\([^;{]*\n\{" % prefix, code, re.M)}
     # Any mention counts, so a pointer to the function does too. A type may have a function's name.
-    mention = re.compile(r"(?<!struct )(?<!enum )\brg_\w+\b(?!\.h)")
-    wrong += ["%s uses %s of %s" % (path, name, home[name]) for path, code in sources.items()
-              for name in set(mention.findall(re.sub(r"/\*.*?\*/", "", code, flags=re.S)))
-              if name in home and layer[home[name]] > layer[path]]
-    assert not wrong, "bottom to top: %s\n%s" % (" ".join(RG_LAYERS), "\n".join(wrong))
+    mention = re.compile(r"(?<!struct )(?<!enum )\b%s\w+\b(?!\.h)" % prefix)
+    return [(path, name, home[name]) for path, code in sources.items()
+            for name in sorted(set(mention.findall(re.sub(r"/\*.*?\*/", "", code, flags=re.S))))
+            if home.get(name, path) != path]
 
 
-def test_a_layer_of_rgmanager_keeps_its_private_header():
+@pytest.mark.parametrize("layers, prefix", [(RG_LAYERS, "rg_"), (FENCED_LAYERS, "fdom_")], ids=["rgmanager", "fenced"])
+def test_a_layer_uses_none_above_it(layers, prefix):
+    rows = [row for row in includes() if row[1].startswith(layers[-1]) and row[3].startswith(layers[-1])]
+    assert {own for _, own, _, _ in rows} == set(layers)
+    wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in rows
+             if layers.index(room) > layers.index(own)]
+    wrong += ["%s uses %s of %s" % (path, name, home) for path, name, home in calls(layers, prefix)
+              if layers.index(os.path.dirname(home)) > layers.index(os.path.dirname(path))]
+    assert not wrong, "bottom to top: %s\n%s" % (" ".join(layers), "\n".join(wrong))
+
+
+def test_a_layer_keeps_its_private_header():
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
-             if room in RG_LAYERS and name.endswith("_priv.h") and own != room]
+             if room in RG_LAYERS + FENCED_LAYERS and name.endswith("_priv.h") and own != room]
     assert not wrong, "\n".join(wrong)
+
+
+def test_the_files_of_fenced_form_no_circle_of_calls():
+    graph = graphlib.TopologicalSorter()
+    for path, _, home in calls(FENCED_LAYERS, "fdom_"):
+        graph.add(path, home)
+    assert list(graph.static_order())  # a CycleError names the files
+
+
+def files_of_fenced_with(pattern):
+    return {path for path in files(".c", ".h") if path.startswith("fenced/") and re.search(pattern, text(path))}
+
+
+def test_only_the_machine_of_fenced_writes_the_replicated_state():
+    writers = files_of_fenced_with(r"(?<!const )struct fdom_(node|domain|victim) \*"
+                                   r"|domain\.[\w.\[\]]+( [-+|&]?= |\+\+|--)|(\+\+|--)d->domain")
+    assert {os.path.dirname(path) for path in writers} == {"fenced/core/machine"}
+
+
+def test_the_state_of_a_victim_has_one_writer():
+    writers = {os.path.basename(path) for path in files_of_fenced_with(r"(\bv(\.|->)|\{ \.)state = (?!\(char)")}
+    assert writers == {"fenced_victims.c", "fenced_snapshot.c"}, "use fdom_victim_apply()"
+
+
+def test_only_the_executor_of_fenced_runs_programs():
+    runners = files_of_fenced_with(r"\bclu_out_(run|kill|gate)\(")
+    assert {os.path.dirname(path) for path in runners} == {"fenced/core/exec"}
 
 
 def rule_words(path):
@@ -122,26 +160,29 @@ def test_the_machine_of_rgmanager_runs_no_program_and_writes_no_file():
     assert not [path for path in files(".c") if os.path.dirname(path) in below and acts.search(text(path))]
 
 
-def test_rgmanager_holds_no_planted_bug():
-    assert not [path for path in files(".c", ".h") if path.startswith("rgmanager/") and "CLU_PLANTED" in text(path)]
+def test_rgmanager_and_fenced_hold_no_planted_bug():
+    assert not [path for path in files(".c", ".h")
+                if path.startswith(("rgmanager/", "fenced/", "lib/core/clu_fence")) and "CLU_PLANTED" in text(path)]
 
 
-def test_the_diagram_of_service_states_is_the_table():
+@pytest.mark.parametrize("source, row, page", [
+    ("rgmanager/core/state/rg_life.c", r"\[RG_E_(\w+)\] = \{ (.*), RG_(\w+) \}", "doc/rgmanager.md"),
+    ("fenced/core/state/fenced_life.c", r"\[FDOM_E_(\w+)\] = \{ (.*), FDOM_V_(\w+) \}", "doc/fencing.md"),
+], ids=["service", "victim"])
+def test_the_diagram_of_states_is_the_table(source, row, page):
     """UPDATE=1 writes the diagram anew."""
     arrows = {}
-    table = text("rgmanager/core/state/rg_life.c")
-    for event, states, to in re.findall(r"\[RG_E_(\w+)\] = \{ (.*), RG_(\w+) \}", table):
+    for event, states, to in re.findall(row, text(source)):
         for state in re.findall(r"IN\((\w+)\)", states):
             arrows.setdefault((state, to), []).append(event)
     diagram = "".join(("    %s --> %s: %s\n" % (*arrow, ", ".join(events))).lower()
                       for arrow, events in sorted(arrows.items()))
-    page = text("doc/rgmanager.md")
-    new, n = re.subn(r"(?<=stateDiagram-v2\n)[^`]*", diagram, page)
+    new, n = re.subn(r"(?<=stateDiagram-v2\n)[^`]*", diagram, text(page))
     assert arrows and n == 1
     if os.environ.get("UPDATE"):
-        with open(os.path.join(TOP, "doc/rgmanager.md"), "w", encoding="utf-8") as f:
+        with open(os.path.join(TOP, page), "w", encoding="utf-8") as f:
             f.write(new)
-    assert text("doc/rgmanager.md") == new
+    assert text(page) == new
 
 
 def test_the_simulator_runs_cores_and_no_shell():

@@ -18,10 +18,10 @@ branches:
 # The cores a second time, with the planted bugs: they stand before the library that holds those without.
 noinst_PROGRAMS += hasim_bugs
 hasim_bugs_SOURCES = tests/sim/hasim_bugs_main.c tests/sim/hasim_script.c tests/sim/hasim_script.h \
-	tests/sim/sim_bugs.h tests/sim/sim_bugs.c tests/sim/rg_bugs.h \
-	$(GROUP_SOURCES) $(CCSDCORE_SOURCES) $(FDOM_SOURCES) $(QDISKCORE_SOURCES) $(CMANDCORE_SOURCES) \
-	$(DLMCORE_SOURCES) $(FENCE_PLAN_SOURCES)
-nodist_hasim_bugs_SOURCES = $(RG_PLANTED_SOURCES)
+	tests/sim/sim_bugs.h tests/sim/sim_bugs.c tests/sim/rg_bugs.h tests/sim/fenced_bugs.h \
+	$(GROUP_SOURCES) $(CCSDCORE_SOURCES) $(QDISKCORE_SOURCES) $(CMANDCORE_SOURCES) \
+	$(DLMCORE_SOURCES)
+nodist_hasim_bugs_SOURCES = $(RG_PLANTED_SOURCES) $(FDOM_PLANTED_SOURCES)
 hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -I$(srcdir)/tests/sim -DCLU_PLANTED_BUGS
 hasim_bugs_LDADD = libsim.la
 TESTS += tests/sim/planted.sh

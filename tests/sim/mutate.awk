@@ -11,7 +11,10 @@ FILENAME == ARGV[1] {
 		to[n] = substr($0, 3)
 	next
 }
-FNR == 1 { printf "#include \"%s\"\n#line 1 \"%s\"\n", base ~ /^rg_/ ? "rg_bugs.h" : "clu_planted.h", FILENAME }
+FNR == 1 {
+	header = base ~ /^rg_/ ? "rg_bugs.h" : base ~ /fence/ ? "fenced_bugs.h" : "clu_planted.h"
+	printf "#include \"%s\"\n#line 1 \"%s\"\n", header, FILENAME
+}
 {
 	for (i = 1; i <= n; i++)
 		if ((k = index($0, from[i])) > 0) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "sim_bugs.h"
 
-#include "rg_bugs.h"
+#include "fenced_bugs.h"
 
 #define BUG(name, promise, slip) { #name, CLU_BUG_##name, promise, slip }
 
@@ -125,4 +125,4 @@ const struct sim_bug sim_bugs[] = {
 
 const unsigned sim_n_bugs = sizeof(sim_bugs) / sizeof(sim_bugs[0]);
 
-_Static_assert(sizeof(sim_bugs) / sizeof(sim_bugs[0]) == RG_BUGS_END - 1, "each planted bug is listed");
+_Static_assert(sizeof(sim_bugs) / sizeof(sim_bugs[0]) == FENCED_BUGS_END - 1, "each planted bug is listed");

@@ -14,7 +14,8 @@
 #include <cmocka.h>
 
 #include "clu_group.h"
-#include "fenced_priv.h"
+#include "fenced_core.h"
+#include "fenced_exec.h"
 
 #define FW_NODES 5
 #define FW_CHILDREN 256

@@ -45,8 +45,8 @@ static void check_up_to_n3(void)
 
 static const Hawser__FencedCheckedMethod *of_n3(uint32_t at)
 {
-	assert_non_null(w.n[at].d->check.report);
-	return w.n[at].d->check.report->methods[2];
+	assert_non_null(w.n[at].d->local.check_report);
+	return w.n[at].d->local.check_report->methods[2];
 }
 
 static void test_a_failure_reaches_all_and_ends_with_the_repair(void **state)
@@ -110,7 +110,7 @@ static void test_a_fencing_ends_the_check(void **state)
 	fw_crash(&w, 3);
 	assert_non_null(strstr(fw_child(&w, 1, 3)->input, "action=off\n"));
 	assert_true(w.n[1].child[2].killed && !w.n[1].child[2].alive);
-	assert_null(w.n[1].d->check.report);
+	assert_null(w.n[1].d->local.check_report);
 	assert_int_equal(fw_ask(&w, 2, "check", 0, true), -EBUSY);
 	fw_done(&w);
 }

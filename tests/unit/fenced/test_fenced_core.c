@@ -278,14 +278,14 @@ static void test_word_that_took_long_is_said_again(void **state)
 	uint64_t token;
 
 	fw_three(&w, FW_DEFAULTS);
-	token = w.n[1].d->next_token;
+	token = w.n[1].d->local.next_token;
 	w.no_quorum_event = true;
 	fw_crash(&w, 3);
 	fw_quorum(&w);
-	assert_int_equal(w.n[1].d->next_token, token + 1);
+	assert_int_equal(w.n[1].d->local.next_token, token + 1);
 	w.now_ms += FDOM_HUNG_MS + 1;
 	fw_pump(&w);
-	assert_int_equal(w.n[1].d->next_token, token + 2);
+	assert_int_equal(w.n[1].d->local.next_token, token + 2);
 	assert_int_equal(fw_started(&w, 1, 3), 1);
 	fw_done(&w);
 }

@@ -118,7 +118,7 @@ static void test_a_node_that_joins_after_a_quick_reboot_is_back(void **state)
 		fw_change(&w);
 		fw_start_daemon(&w, 3);
 		for (unsigned i = 1; i <= 3; i++)
-			w.n[i].d->proto = proto;
+			w.n[i].d->domain.proto = proto;
 		assert_int_equal(fw_ask(&w, 1, "ack", 3, true), 0);
 		assert_true(fw_last(&w, 2, 3)->standing);
 		assert_int_equal(fw_ask(&w, 3, "join", 0, true), 0);

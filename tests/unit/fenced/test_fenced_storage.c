@@ -145,7 +145,7 @@ static void a_node_that_was_seen_after_its_fencing_is_fenced_again(void **state)
 	uint64_t fenced_ms;
 
 	for (uint32_t i = 1; i < VICTIM; i++)
-		w.n[i].d->proto = 2;
+		w.n[i].d->domain.proto = 2;
 	power_is_off_and_the_server_is_waited_for();
 	cut_off(VICTIM);
 	fenced_ms = w.now_ms;

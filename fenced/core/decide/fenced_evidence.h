@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What each fence method said of its node while that node ran. "Off" from a method proves something only if the method has
+ * said "on" then. The record as text:
+ *
+ *   hawser devices 1
+ *   METHOD on|off      one line for each method; METHOD is its key, in hexadecimal
+ */
+#ifndef FENCED_EVIDENCE_H
+#define FENCED_EVIDENCE_H
+
+#include "clu_buf.h"
+#include "clu_fence_plan.h"
+
+#define FDOM_MAX_EVIDENCE 256 /* fence methods */
+
+enum fdom_said {
+	FDOM_SAID_NOTHING,
+	FDOM_SAID_ON,
+	FDOM_SAID_OFF
+};
+
+struct fdom_evidence {
+	struct {
+		uint64_t key;
+		bool on;
+	} methods[FDOM_MAX_EVIDENCE];
+	unsigned n;
+};
+
+/* m: a method of a plan that fences. */
+uint64_t fdom_evidence_key(uint32_t nodeid, const struct fence_method *m); /* 0: it switches no power */
+enum fdom_said fdom_evidence_find(const struct fdom_evidence *e, uint32_t nodeid, const struct fence_method *m);
+/* Returns whether the record has changed. */
+bool fdom_evidence_put(struct fdom_evidence *e, uint64_t key, bool on);
+bool fdom_evidence_load(struct fdom_evidence *e, const char *text); /* false: it is damaged, and e is empty */
+void fdom_evidence_text(const struct fdom_evidence *e, struct clu_buf *ret);
+
+#endif

@@ -1,0 +1,381 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Fencing by watchdog. fence_watchdog(8) has the timing argument.
+ *
+ * Every fenced sends a RENEW message each period. It carries the sender's clock, and acknowledges the newest such stamp of
+ * each node that is no victim. A node feeds its watchdog until one lease after a stamp that a majority has acknowledged.
+ * A victim is fenced when a majority has been in this group, and thus acknowledged nothing to it, for the whole wait.
+ *
+ * Majorities are counted here, from the votes in cluster.conf: corosync's quorum can be lowered by hand.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "fenced_lease.h"
+
+#define ARM_AGAIN_MS 5000
+
+static const struct fdom_voter *voter(const struct fdom *d, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < d->local.lease.n_voters; i++)
+		if (d->local.lease.voters[i].nodeid == nodeid)
+			return &d->local.lease.voters[i];
+	return NULL;
+}
+
+/* Do the nodes that were here by `since_ms`, and have acknowledged our stamp `stamp_ms` or a later one, have a majority? */
+static bool majority(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
+{
+	uint32_t votes = 0;
+
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
+		if (n->present && n->local->here_ms <= since_ms && n->local->renewal.acked_ms >= stamp_ms && voter(d, n->nodeid))
+			votes += voter(d, n->nodeid)->votes;
+	return 2 * votes > d->local.lease.votes;
+}
+
+/* ---- cluster.conf ---- */
+
+static bool find_watchdog(const struct fdom *d, const char *node, struct fence_lease *ret)
+{
+	struct fence_plan *plan = NULL;
+	bool found = false;
+
+	if (fence_plan_build(d->conf, node, FENCE_PLAN_FENCE, d->settings.timing.agent_timeout_s, &plan) < 0)
+		return false;
+	for (const struct fence_method *m = plan->methods; !found && m < plan->methods + plan->n_methods; m++) {
+		struct fence_device device;
+		char flaw[sizeof(m->flaw)];
+
+		if (m->error || m->cuts != FENCE_CUTS_WATCHDOG)
+			continue;
+		fence_device_read(&device, m->steps[0].xml, NULL);
+		found = fence_lease_read(&device, ret, flaw, sizeof(flaw));
+	}
+	fence_plan_free(plan);
+	return found;
+}
+
+static bool has_watchdog_device(const struct clu_conf *conf)
+{
+	for (const struct clu_node *n = clu_node_path(clu_conf_root(conf), "fencedevices/fencedevice"); n;
+		n = clu_node_next(n, "fencedevice"))
+		if (clu_node_attr(n, "agent") && fence_traits_of(NULL, clu_node_attr(n, "agent")).kind == FENCE_AGENT_WATCHDOG)
+			return true;
+	return false;
+}
+
+/* An open watchdog keeps its device and time-out. Only stamps from now on count for the new lease. */
+static void take_own(struct fdom *d, const struct fence_lease *own)
+{
+	struct fdom_lease *l = &d->local.lease;
+
+	if (l->wanted != (own != NULL) || (own && own->lease_ms != l->own.lease_ms))
+		l->changed_ms = d->now_ms + 1;
+	l->wanted = own != NULL;
+	if (!own)
+		return;
+	l->own.lease_ms = own->lease_ms;
+	l->arm_ms = 0;
+	if (l->state != FDOM_DOG_OFF)
+		return;
+	l->own.timeout_ms = own->timeout_ms;
+	snprintf(l->device, sizeof(l->device), "%s", own->device);
+}
+
+void fdom_lease_config(struct fdom *d)
+{
+	struct fdom_lease *l = &d->local.lease;
+	struct clu_conf_node nodes[CLU_MAX_NODES];
+	unsigned n = clu_conf_nodes(d->conf, nodes, CLU_MAX_NODES);
+	bool look = has_watchdog_device(d->conf), own = false;
+
+	l->n_voters = n < CLU_MAX_NODES ? n : CLU_MAX_NODES;
+	l->votes = l->period_ms = 0;
+	for (unsigned i = 0; i < l->n_voters; i++) {
+		struct fence_lease found;
+		bool has = look && find_watchdog(d, nodes[i].name, &found);
+
+		l->voters[i] = (struct fdom_voter){ nodes[i].nodeid, nodes[i].votes, has ? fence_lease_wait_ms(&found) : 0 };
+		l->votes += nodes[i].votes;
+		if (has && (!l->period_ms || fence_lease_period_ms(&found) < l->period_ms))
+			l->period_ms = fence_lease_period_ms(&found);
+		if (has && nodes[i].nodeid == d->self) {
+			take_own(d, &found);
+			own = true;
+		}
+	}
+	if (!own)
+		take_own(d, NULL);
+}
+
+/* ---- this node's lease ---- */
+
+uint32_t fdom_lease_promise(const struct fdom *d)
+{
+	return d->local.lease.wanted && d->local.lease.bound ? fence_lease_wait_ms(&d->local.lease.own) : 0;
+}
+
+const char *fdom_lease_obstacle(const struct fdom *d)
+{
+	const struct fdom_lease *l = &d->local.lease;
+
+	if (!l->bound || (l->state == FDOM_DOG_ARMED && !l->expired))
+		return NULL;
+	if (*l->error)
+		return l->error;
+	return l->expired ? "this node's lease has ended, and its watchdog resets it" : "this node's watchdog is not armed yet: fenced has to run on a majority of the nodes, in this release";
+}
+
+static void store_reason(struct fdom *d, const char *text)
+{
+	if (d->opt.reset_file)
+		clu_out_store(d->out, 0, d->opt.reset_file, text, strlen(text), 0644);
+}
+
+static void disarm(struct fdom *d, const char *why)
+{
+	struct fdom_lease *l = &d->local.lease;
+
+	if (l->state != FDOM_DOG_OFF) {
+		clu_out_device(d->out, FDOM_DEVICE_DISARM, 0, NULL, 0);
+		clu_out_note(d->out, CLU_NOTICE, "fdom.watchdog", l->device, "armed", "disarmed", why, NULL);
+	}
+	if (l->expired)
+		store_reason(d, "");
+	l->state = FDOM_DOG_OFF;
+	l->bound = l->expired = false;
+	l->error[0] = '\0';
+	d->changed = true;
+	if (d->conf)
+		fdom_lease_config(d);
+}
+
+void fdom_lease_left(struct fdom *d)
+{
+	disarm(d, "this node has left the fence domain");
+}
+
+void fdom_on_armed(struct fdom *d, const struct clu_device *said)
+{
+	struct fdom_lease *l = &d->local.lease;
+	char error[sizeof(l->error)];
+
+	if (l->state != FDOM_DOG_ARMING)
+		return;
+	d->changed = true;
+	if (said->result == 0) {
+		l->state = FDOM_DOG_ARMED;
+		l->bound = true;
+		l->error[0] = '\0';
+		clu_out_note(d->out, CLU_NOTICE, "fdom.watchdog", l->device, "", "armed",
+			"this node resets itself when its lease ends", "lease_ms=%u timeout_ms=%u", l->own.lease_ms,
+			l->own.timeout_ms);
+		return;
+	}
+	l->state = FDOM_DOG_OFF;
+	l->arm_ms = d->now_ms + ARM_AGAIN_MS;
+	snprintf(error, sizeof(error), "the watchdog %.80s cannot be armed: %.*s", l->device, (int)(said->len < 200 ? said->len : 200),
+		(const char *)said->data);
+	if (strcmp(error, l->error) != 0)
+		clu_out_note(d->out, CLU_ERR, "fdom.watchdog", l->device, "", "", error, NULL);
+	memcpy(l->error, error, sizeof(error));
+}
+
+/* The newest of our stamps that a majority has acknowledged; 0: none since the last change of the lease. */
+static uint64_t granted(const struct fdom *d)
+{
+	uint64_t newest = 0;
+
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
+		if (n->local->renewal.acked_ms > newest && majority(d, CLU_NEVER, n->local->renewal.acked_ms))
+			newest = n->local->renewal.acked_ms;
+	return newest >= d->local.lease.changed_ms ? newest : 0;
+}
+
+static void watch_expiry(struct fdom *d)
+{
+	struct fdom_lease *l = &d->local.lease;
+	const struct fdom_node *self = fdom_find(d, d->self);
+	bool expired = l->state == FDOM_DOG_ARMED && d->now_ms >= l->until_ms;
+	const char *why = !expired ? "a majority has renewed this node's lease before the watchdog fired" : self && self->v.state != FDOM_V_NONE ? "this node is a victim, and its lease has ended"
+																		 : "no majority has renewed this node's lease";
+
+	if (expired == l->expired)
+		return;
+	l->expired = expired;
+	d->changed = true;
+	store_reason(d, expired ? why : "");
+	clu_out_note(d->out, expired ? CLU_CRIT : CLU_WARNING, "fdom.watchdog", l->device, expired ? "armed" : "starving",
+		expired ? "starving" : "armed", why, "timeout_ms=%u", l->own.timeout_ms);
+}
+
+static void own_progress(struct fdom *d)
+{
+	struct fdom_lease *l = &d->local.lease;
+	bool member = fdom_is_member(d);
+
+	/* A node that joins with a watchdog in cluster.conf runs nothing before it is armed. A member is bound when it is. */
+	if (!member && !d->local.stateful && l->state == FDOM_DOG_OFF && l->bound != l->wanted) {
+		l->bound = l->wanted;
+		d->changed = true;
+	}
+	if (l->wanted && member && l->state == FDOM_DOG_OFF && d->now_ms < l->until_ms && d->now_ms >= l->arm_ms) {
+		l->state = FDOM_DOG_ARMING;
+		clu_out_device(d->out, FDOM_DEVICE_ARM, l->own.timeout_ms, l->device, strlen(l->device) + 1);
+	}
+	watch_expiry(d);
+}
+
+/* ---- renewals ---- */
+
+static void send_renewal(struct fdom *d)
+{
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
+	Hawser__FdomAck acks[FDOM_MAX_NODES], *list[FDOM_MAX_NODES];
+
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
+		if (!n->local->renewal.stamp_ms || n->v.state != FDOM_V_NONE)
+			continue;
+		list[m.n_acks] = &acks[m.n_acks];
+		hawser__fdom_ack__init(&acks[m.n_acks]);
+		acks[m.n_acks].incarnation = n->incarnation;
+		acks[m.n_acks++].stamp_ms = n->local->renewal.stamp_ms;
+	}
+	m.kind = HAWSER__FDOM_KIND__FDOM_RENEW;
+	m.acks = list;
+	m.stamp_ms = d->now_ms;
+	m.wait_ms = fdom_lease_promise(d);
+	m.bound = d->local.lease.bound;
+	fdom_send(d, &m);
+	d->local.lease.under_way = true;
+}
+
+void fdom_on_renew(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
+{
+	struct fdom_lease *l = &d->local.lease;
+	const struct fdom_node *n = fdom_find(d, from);
+	const struct fdom_node *self = fdom_find(d, d->self);
+	uint64_t stamp_ms;
+
+	if (from == d->self)
+		l->under_way = false;
+	if (!n || !self)
+		return;
+	n->local->renewal.bound = m->bound;
+	if (n->v.state == FDOM_V_NONE)
+		n->local->renewal.stamp_ms = m->stamp_ms;
+	for (size_t i = 0; i < m->n_acks; i++)
+		if (m->acks[i]->incarnation == self->incarnation && m->acks[i]->stamp_ms <= d->now_ms)
+			n->local->renewal.acked_ms = m->acks[i]->stamp_ms;
+	stamp_ms = l->wanted || l->bound ? granted(d) : 0;
+	if (stamp_ms && !l->wanted)
+		disarm(d, "cluster.conf has no watchdog method for this node any more");
+	else if (stamp_ms && stamp_ms + l->own.lease_ms > l->until_ms)
+		l->until_ms = stamp_ms + l->own.lease_ms;
+}
+
+/* 0: no node needs renewals. */
+static uint32_t period_ms(const struct fdom *d)
+{
+	const struct fdom_lease *l = &d->local.lease;
+	uint32_t ms = l->bound ? fence_lease_period_ms(&l->own) : 0;
+
+	if (l->period_ms && (!ms || l->period_ms < ms))
+		ms = l->period_ms;
+	for (unsigned i = 0; !ms && i < d->domain.n_nodes; i++)
+		if (d->domain.nodes[i].local->renewal.bound)
+			ms = FDOM_HUNG_MS / 4;
+	return ms;
+}
+
+/* ---- victims ---- */
+
+uint32_t fdom_lease_wait(const struct fdom *d, const struct fdom_node *n)
+{
+	const struct fdom_voter *v = voter(d, n->nodeid);
+
+	/* A node that this domain has never seen is bound by cluster.conf. */
+	if (!v || !v->wait_ms || (n->incarnation && !n->wait_ms))
+		return 0;
+	return n->wait_ms > v->wait_ms ? n->wait_ms : v->wait_ms;
+}
+
+uint64_t fdom_lease_start(const struct fdom *d, const struct fdom_node *victim)
+{
+	uint64_t first = CLU_NEVER;
+
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
+		uint64_t since_ms = n->local->here_ms > victim->local->v.seen_ms ? n->local->here_ms : victim->local->v.seen_ms;
+
+		if (since_ms < first && majority(d, since_ms, 0))
+			first = since_ms;
+	}
+	return first;
+}
+
+static bool has_reset(const struct fdom *d, const struct fdom_node *victim)
+{
+	uint64_t wait_ms = fdom_lease_wait(d, victim);
+
+	for (const struct fdom_node *n = d->domain.nodes; wait_ms && n < d->domain.nodes + d->domain.n_nodes; n++) {
+		uint64_t since_ms = n->local->here_ms > victim->local->v.seen_ms ? n->local->here_ms : victim->local->v.seen_ms;
+
+		if (since_ms + wait_ms <= d->now_ms && majority(d, since_ms, since_ms + wait_ms))
+			return true;
+	}
+	return false;
+}
+
+/* The wait runs beside the other methods, and ends a run that hangs at a dead BMC. */
+static void confirm_resets(struct fdom *d)
+{
+	bool master = fdom_is_master(d) && fdom_gate(d);
+
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
+		if (!master)
+			n->local->v.lease_over = false;
+		if (!master || (n->v.state != FDOM_V_FENCING && n->v.state != FDOM_V_FAILED) || n->local->v.lease_over ||
+			n->local->v.success.how != FDOM_H_NONE || !has_reset(d, n))
+			continue;
+		n->local->v.lease_over = true;
+		n->local->v.success = (struct fdom_done){ .how = FDOM_H_AGENT,
+			.agent = "fence_watchdog",
+			.started_us = n->v.started_us,
+			.took_ms = (uint32_t)(d->now_ms - n->local->v.seen_ms) };
+		fdom_confirm(d, n);
+	}
+}
+
+void fdom_lease_progress(struct fdom *d)
+{
+	struct fdom_lease *l = &d->local.lease;
+	uint32_t period;
+
+	own_progress(d);
+	period = period_ms(d);
+	if (!period || !d->local.admitted)
+		return;
+	if (l->state == FDOM_DOG_ARMED && !l->expired && d->now_ms >= l->feed_ms) {
+		clu_out_device(d->out, FDOM_DEVICE_FEED, l->until_ms, NULL, 0);
+		l->feed_ms = d->now_ms + period;
+	}
+	if (!l->under_way && d->now_ms >= l->renew_ms) {
+		send_renewal(d);
+		l->renew_ms = d->now_ms + period;
+	}
+	confirm_resets(d);
+}
+
+uint64_t fdom_lease_deadline(const struct fdom *d)
+{
+	const struct fdom_lease *l = &d->local.lease;
+	uint64_t first;
+
+	if (!d->local.admitted || !period_ms(d))
+		return CLU_NEVER;
+	first = l->under_way ? CLU_NEVER : l->renew_ms;
+	if (l->state == FDOM_DOG_ARMED && !l->expired && l->feed_ms < first)
+		first = l->feed_ms;
+	return first;
+}

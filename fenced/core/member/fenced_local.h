@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What only this node knows. No snapshot holds it, and its times are of this node's clock. */
+#ifndef FENCED_LOCAL_H
+#define FENCED_LOCAL_H
+
+#include "clu_fence_lease.h"
+#include "clu_fence_plan.h"
+#include "fenced.pb-c.h"
+#include "fenced_decide.h"
+#include "fenced_domain.h"
+
+#define FDOM_MAX_PENDING 64
+#define FDOM_MAX_HOLDS 8
+
+/* A set of fence_step.target. */
+struct fdom_targets {
+	unsigned n;
+	uint64_t target[2 * FENCE_MAX_DEVICES];
+};
+
+struct fdom_victim_local {
+	struct fdom_delay delay;
+	struct fdom_race race;
+	uint64_t history_ms; /* it is back, new or from another side of a split: until then its word is waited for */
+	uint64_t expelled_ms; /* until then a kill request may be under way */
+	uint64_t shot_ms; /* when an agent of ours last worked at it */
+	struct fdom_targets switched; /* off, by attempts that failed later */
+	uint64_t seen_ms; /* since when we know it as a victim */
+	bool lease_over; /* we have confirmed its reset */
+	bool gone_sent;
+	bool begun; /* we sent START, its outcome is not delivered yet */
+	struct fdom_done success; /* of our agents, until DONE is sent (fenced_confirm.c); how = NONE: there is none */
+};
+
+struct fdom_expulsion {
+	bool aimed; /* the corosync that the fencing is meant for still runs there */
+	uint64_t ring_seq; /* ... as known in this ring */
+	const char *why; /* NULL: it is not to be expelled */
+	bool sent; /* our EXPEL message */
+	uint64_t due_ms; /* of the kill request */
+};
+
+struct fdom_node_local {
+	bool stopped_serving; /* by its last storage report; outlasts its leave */
+	uint64_t cut_seq; /* no victim up to this number can reach its disks; sent again for each newcomer */
+	bool returned; /* its corosync has been back since its last fencing */
+	uint32_t attempts_ok, attempts_failed; /* to fence it; for metrics */
+	uint64_t heard_ms; /* when its last storage report or fencing arrived */
+	uint64_t here_ms; /* since when it is present */
+	uint64_t yield_ms; /* when the master stops waiting for its YIELD */
+	enum clu_fitness fitness; /* by its last message; known only in a pair */
+	struct fdom_renewal {
+		uint64_t stamp_ms; /* its newest one, for us to acknowledge */
+		uint64_t acked_ms; /* our newest one that it has acknowledged */
+		bool bound;
+	} renewal;
+	struct fdom_expulsion expel;
+	struct fdom_victim_local v;
+};
+
+/* corosync's membership and quorum. */
+struct fdom_ring {
+	struct clu_ring view, quorum; /* of the last VIEW and the last QUORUM */
+	bool quorate;
+	uint32_t up[CLU_MAX_NODES]; /* nodes up in the cluster, from QUORUM */
+	unsigned n_up;
+	bool up_known;
+	bool view_due; /* a state was taken, and its view has not come: `up` may be of a former ring */
+};
+
+/* fenced_absent.c */
+struct fdom_absent {
+	bool count_sent; /* we have said it; not heard yet */
+	bool counting; /* quorum came back to this member, and nobody has said since who is missing */
+	bool lost_since; /* ... quorum was lost since somebody has */
+	uint64_t lost_seq; /* ... first in this ring */
+	uint64_t counted_seq; /* ... the ring he said it in */
+};
+
+struct fdom_join {
+	bool wanted; /* an operator joined this node */
+	bool due; /* JOIN goes out as soon as it is known who is up */
+	uint64_t token;
+};
+
+struct fdom_leave {
+	bool wanted; /* LEAVE is due as soon as no agent of ours runs */
+	bool sent;
+	uint64_t token;
+};
+
+/* What fenced_probe.c has found out about the peer of a pair. */
+struct fdom_peer {
+	uint32_t nodeid;
+	struct fdom_peer_signs signs;
+	char device_error[320];
+	char ping_text[200];
+	bool forgotten; /* in this step: probes that are under way do not count */
+};
+
+struct fdom_pending {
+	uint64_t token, client;
+};
+
+struct fdom_hold {
+	uint64_t client; /* 0 = free */
+	char who[64];
+};
+
+/* The storage server of this node. */
+struct fdom_storage {
+	uint64_t client; /* its open request; 0 = no server is connected */
+	uint64_t look_ms; /* none is, but writes may still land: when to look again; else 0 */
+	uint64_t cut_seq, origin;
+	bool due; /* the group has to be told */
+};
+
+struct fdom_pair {
+	bool on; /* two_node */
+	uint32_t favoured; /* the node that the delay attributes of cluster.conf let win; 0 = none */
+	bool busy_wins;
+	uint32_t delay_s;
+	uint64_t agent_delays_ms; /* of the node that has more */
+	uint32_t token_ms;
+	uint64_t stalled_until_ms; /* a loss before then may come from our own stall */
+	enum { FDOM_GIVE_NONE,
+		FDOM_GIVE_SENT,
+		FDOM_GIVE_DELIVERED } give;
+	bool old_peer; /* the last peer spoke a protocol below FDOM_PROTO_SHARED */
+};
+
+/* The services that are active on this node (fenced_services.c). */
+struct fdom_services {
+	uint32_t count;
+	uint64_t left; /* struct clu_services */
+	enum clu_fitness fitness;
+	bool known; /* rgmanager has reported the count, or the domain has remembered it */
+	bool due; /* the others are to be told */
+};
+
+struct fdom_lease {
+	/* From cluster.conf. */
+	struct fdom_voter {
+		uint32_t nodeid, votes;
+		uint32_t wait_ms; /* 0: it has no watchdog method */
+	} voters[CLU_MAX_NODES];
+	unsigned n_voters;
+	uint32_t votes;
+	uint32_t period_ms; /* the shortest that a node needs; 0: no node has a watchdog method */
+	bool wanted; /* this node has one */
+	struct fence_lease own; /* without its device, ... */
+	char device[256]; /* ... which outlives the document */
+	/* This node. */
+	enum { FDOM_DOG_OFF,
+		FDOM_DOG_ARMING,
+		FDOM_DOG_ARMED } state;
+	bool bound; /* the others may rely on its watchdog */
+	bool expired;
+	bool under_way; /* our RENEW */
+	uint64_t changed_ms; /* earlier stamps were sent under other settings */
+	uint64_t until_ms; /* the end of the lease */
+	uint64_t renew_ms, feed_ms, arm_ms; /* when each is due */
+	char error[320]; /* why the watchdog could not be armed */
+};
+
+struct fdom_local {
+	uint64_t origin; /* another one with each start and each state that was taken from a member */
+	bool admitted; /* to the group */
+	bool stateful; /* has been a member of a complete domain with quorum */
+	bool yield_sent;
+	bool shutdown;
+	bool end_waits; /* we were told to end, and go on for who holds us */
+	uint64_t end_ms; /* we outlived a power fencing, and end then; 0 = no, CLU_NEVER = done */
+	uint64_t distrust_until_ms; /* we hung: nobody counts as silent before; where `alone`, no agent begins */
+	bool overtaken; /* ... for so long that none of ours may go on */
+	uint64_t created_ms; /* when the domain got a master after it had none; for people */
+	uint64_t next_token;
+	uint64_t ignored; /* messages and requests that meant nothing in their state */
+	uint32_t silent[CLU_MAX_NODES]; /* a suspicion, never a reason to fence */
+	unsigned n_silent;
+	Hawser__FencedCheck *check_report; /* the summary of all members' checks; NULL: none yet */
+	struct fdom_ring ring;
+	struct fdom_absent absent;
+	struct fdom_join join;
+	struct fdom_leave leave;
+	struct fdom_peer peer;
+	struct fdom_pending pending[FDOM_MAX_PENDING];
+	struct fdom_hold holds[FDOM_MAX_HOLDS];
+	struct fdom_storage storage;
+	struct fdom_pair pair;
+	struct fdom_lease lease;
+	struct fdom_services services;
+	struct fdom_node_local nodes[FDOM_MAX_NODES]; /* in no order; reached through fdom_node.local */
+};
+
+#endif

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The facts about a victim that fdom_decide() needs, by this node's clock and knowledge. */
+#include "fenced_member.h"
+
+void fdom_delay_begin(struct fdom *d, const struct fdom_node *n, bool join)
+{
+	n->local->v.delay = (struct fdom_delay){ join ? FDOM_DELAY_JOIN : FDOM_DELAY_FAIL, d->now_ms };
+}
+
+bool fdom_delay_runs(const struct fdom *d, const struct fdom_node *n)
+{
+	return fdom_delay_end(&d->settings.timing, n->local->v.delay) > d->now_ms;
+}
+
+void fdom_delay_restart(struct fdom *d)
+{
+	const struct fdom_timing *t = &d->settings.timing;
+
+	for (unsigned i = 0; i < d->domain.n_nodes; i++) {
+		const struct fdom_node *n = &d->domain.nodes[i];
+
+		if (n->v.state == FDOM_V_WAITING && fdom_delay_runs(d, n) && fdom_delay_end(t, n->local->v.delay) != CLU_NEVER)
+			fdom_delay_begin(d, n, n->local->v.delay.kind == FDOM_DELAY_JOIN || t->post_join_s > t->post_fail_s);
+	}
+}
+
+void fdom_peer_forget(struct fdom *d, uint32_t nodeid)
+{
+	d->local.peer = (struct fdom_peer){ .nodeid = nodeid, .signs.since_ms = d->now_ms, .forgotten = true };
+}
+
+struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n, enum fdom_stage stage)
+{
+	struct fdom_facts f = {
+		.now_ms = d->now_ms,
+		.wall_ms = d->wall_us / 1000,
+		.timing = d->settings.timing,
+		.master = d->domain.master,
+		.quorum = fdom_gate(d),
+		.configured = d->conf != NULL,
+		.other_fencer = fdom_yielding(&d->domain, n) != 0,
+		/* In a ring of one node, a START comes back at once: maybe before a quorum disk has taken its votes. */
+		.hung_until_ms = d->settings.alone ? d->local.distrust_until_ms : 0,
+		.fitness = d->local.services.fitness,
+		.stage = stage,
+		.attempts = n->v.attempts,
+		.delay = n->local->v.delay,
+		.passes_on = fdom_passes_on(&d->domain, n),
+		.history_until_ms = n->local->v.history_ms,
+		.expelled_until_ms = n->local->v.expelled_ms,
+	};
+
+	if (d->local.pair.on) {
+		f.race = n->local->v.race;
+		f.peer = d->local.peer.signs;
+	}
+	return fdom_decide(&f);
+}

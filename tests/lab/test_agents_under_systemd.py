@@ -78,6 +78,18 @@ def test_unit_stops_within_the_stop_of_rgmanager(node):
         assert sh(node, "systemctl is-active app rgmanager || :").split() == ["inactive", "inactive"]
 
 
+def test_the_state_of_a_unit_decides_its_stop(node):
+    drop_in = "/run/systemd/system/app.service.d/50-hawser.conf"
+    node.write(UNITS + "app.service", "[Service]\nExecStart=/bin/sleep 1000\n")
+    node.write("/run/fake/systemctl", '#!/bin/sh\n[ "$1" != "$REFUSED" ] && exec /bin/systemctl "$@"\n', 0o755)
+    run = ("unshare -m sh -c 'mount --bind /run/fake /usr/local/sbin && exec env OCF_RESKEY_name=r OCF_RESKEY_unit=app "
+           "%shawser/systemd $0'" % AGENTS)
+    sh(node, run + " start")
+    assert node.run("sh", "-c", "REFUSED=stop %s stop" % run).code == 1 and "Restart=no" in node.read(drop_in)
+    sh(node, "REFUSED=daemon-reload %s stop" % run)
+    assert sh(node, "systemctl is-active app || :") == "inactive"
+
+
 def test_stop_of_a_server_ends_the_unit_that_would_restart_it(node):
     node.write("/etc/db.cnf", "[mysqld]\ndatadir=/run/data\n")
     node.write(UNITS + "own.service", "[Service]\nWorkingDirectory=/run/data\nExecStart=/run/mariadbd 1000\n"

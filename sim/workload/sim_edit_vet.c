@@ -54,6 +54,27 @@ static unsigned undefined_services(const struct clu_conf *conf)
 	return n;
 }
 
+static unsigned count_services(const struct clu_node *x, const char *name)
+{
+	const char *is = clu_node_attr(x, "name");
+	unsigned n = !strcmp(clu_node_name(x), "service") && is && !strcmp(is, name);
+
+	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
+		n += count_services(c, name);
+	return n;
+}
+
+/* Services that have the name of a nested one. rgmanager cannot build them. */
+static unsigned repeated_services(const struct clu_conf *conf)
+{
+	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
+	unsigned n = 0;
+
+	for (const struct clu_node *s = clu_node_child(rm, "service"); s; s = clu_node_next(s, "service"))
+		n += clu_node_attr(s, "name") && count_services(rm, clu_node_attr(s, "name")) > 1;
+	return n;
+}
+
 static bool method_works(const struct fence_method *m)
 {
 	for (unsigned i = 0; i < m->n_steps; i++)
@@ -120,6 +141,8 @@ static const char *refusal(struct clu_conf *before, struct clu_conf *after, unsi
 		return "a fence method gets the outlet of another node";
 	if (undefined_services(after) > undefined_services(before))
 		return "a service refers to nothing";
+	if (repeated_services(after) > repeated_services(before))
+		return "a service is defined twice";
 	return repeated_resources(after) > repeated_resources(before) ? "a resource is defined twice" : NULL;
 }
 

@@ -339,7 +339,7 @@ static struct clu_services rg_services(const void *core)
 		if (s->local->active || s->local->inherited || s->local->resumed || s->moving == rg->self ||
 			(rg_is_failed(s) && rg_is_left_at(rg, s, rg->self))) {
 			n++;
-			all_left = all_left && rg_is_left_at(rg, s, rg->self);
+			all_left = all_left && rg_is_in_left_digest(rg, s, rg->self);
 		}
 	}
 	/* Until then fenced keeps the report of the daemon before this one. */

@@ -127,13 +127,6 @@ void rg_definitions_dir_close(void)
 	dir = NULL;
 }
 
-void rg_definitions_dir_use(const void *bytes, size_t len)
-{
-	clu_buf_free(&document);
-	clu_buf_append(&document, bytes, len);
-	is_written = false;
-}
-
 /* cluster.conf holds passwords. The file need not outlive the power, so nothing waits for a disk. */
 static int write_document(void)
 {
@@ -173,6 +166,14 @@ static void report(const char *name, int error)
 		clu_log(CLU_ERR, "%s/%s cannot be updated: %s. Repair the file system, and restart the service before rgmanager",
 			folder, name, strerror(-error));
 	last_error = error;
+}
+
+void rg_definitions_dir_use(const void *bytes, size_t len)
+{
+	clu_buf_free(&document);
+	clu_buf_append(&document, bytes, len);
+	is_written = false;
+	report(DOCUMENT, write_document());
 }
 
 void rg_definitions_dir_add(const char *service)

@@ -180,9 +180,10 @@ static unsigned read_rank(const char *v)
 	return rank > 1 && rank <= INT32_MAX ? (unsigned)rank : rg_meta_yes(v);
 }
 
-bool rg_is_storage(const char *type)
+bool rg_may_be_storage(const char *type)
 {
-	static const char *const types[] = { "fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid", "iscsi" };
+	static const char *const types[] = { "fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid", "iscsi",
+		RG_OCF_ELEMENT };
 
 	for (unsigned k = 0; k < sizeof(types) / sizeof(types[0]); k++)
 		if (!strcmp(type, types[k]))
@@ -278,7 +279,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	v = clu_node_attr(d, "priority");
 	p->priority = v ? (int)strtol(v, NULL, 10) : 0;
 	p->has_guest = has_element(c, is_guest, RG_MAX_DEPTH);
-	p->has_storage = has_element(c, rg_is_storage, RG_MAX_DEPTH);
+	p->has_storage = has_element(c, rg_may_be_storage, RG_MAX_DEPTH);
 	p->xml = c;
 	p->defs = rm->defs;
 	p->place = rm->n_policies;

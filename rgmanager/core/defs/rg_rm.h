@@ -115,7 +115,7 @@ const struct rg_policy *rg_rm_policy(const struct rg_rm *rm, const char *name);
 const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name); /* compared without case */
 
 /* Does cluster.conf name a fence device for this node? */
-bool rg_is_storage(const char *type); /* of a resource */
+bool rg_may_be_storage(const char *type); /* of a resource; any <ocf> may be */
 bool rg_rm_has_fencing(const struct rg_rm *rm, uint32_t nodeid);
 /* Do these nodes have quorum by the votes in cluster.conf? A quorum disk or device is taken to vote for them. */
 bool rg_rm_has_quorum(const struct rg_rm *rm, const uint32_t *nodeids, unsigned n);

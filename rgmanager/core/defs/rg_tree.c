@@ -43,10 +43,10 @@ static void plain(const struct build *b, const char *what, const char *value, co
 		clu_buf_printf(b->gaps->plain, "%s %s (type %s)%s\n", what, value, type, rest);
 }
 
-/* Without storage the other resources would write to the node's own disk. An <ocf> may be storage. */
+/* Without storage the other resources would write to the node's own disk. */
 static bool is_essential(const char *type)
 {
-	return rg_is_storage(type) || !strcmp(type, "ip") || !strcmp(type, RG_OCF_ELEMENT);
+	return rg_may_be_storage(type) || !strcmp(type, "ip");
 }
 
 /* This node does not have the agent. */

@@ -57,6 +57,8 @@ struct rg_inst {
 	bool suspected;		/* a process or address of it was lost since its last agent began */
 	bool death_logged;	/* the end of its process was logged, and no agent of it has succeeded since */
 	uint64_t check_ms[RG_MAX_CHECKS];	/* last end of each check, in the order of `actions`; 0 = never */
+	uint32_t restarts_in_a_row;	/* of an independent subtree ... */
+	uint64_t restarted_ms;	/* ... and the time of the last one */
 
 	/* Marks of a comparison (rg_delta.h). */
 	struct rg_inst *twin;	/* in the other tree; NULL: none there */

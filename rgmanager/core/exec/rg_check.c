@@ -128,6 +128,27 @@ static void recover_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, 
 		rg->error = op->plan.error;
 }
 
+/* Nothing else bounds the restarts of a subtree without __max_restarts. true: i is checked again after a pause. */
+static bool pause_part(struct rg *rg, struct rg_svc *s, struct rg_inst *part, struct rg_inst *i)
+{
+	uint64_t end_ms = part->restarted_ms + rg_pause_after_ms(part->restarts_in_a_row + 1);
+
+	if (rg->now_ms < end_ms && !part->restarts.max) {
+		rg_check_at(s->local, i, end_ms);
+		return true;
+	}
+	part->restarts_in_a_row = rg->now_ms < part->restarted_ms + RG_STABLE_MS ? part->restarts_in_a_row + 1 : 1;
+	part->restarted_ms = rg->now_ms;
+	return false;
+}
+
+static void ignore_failure(struct rg_op *op)
+{
+	op->recovering = false;
+	op->why[0] = '\0';
+	op->at++;
+}
+
 /* The check of i failed (or its `recover` did). What remains of this round of checks is left to the next one. */
 void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 {
@@ -137,15 +158,12 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 
 	/* It was frozen after this check had begun: nothing follows from it. */
 	if (s->flags & RG_FLAG_FROZEN) {
-		op->recovering = false;
-		op->why[0] = '\0';
-		op->at++;
+		ignore_failure(op);
 		return;
 	}
 	if (i->failures.max && !op->recovering && !rg_window_exceeded(&i->failures, rg->now_ms)) {
 		rg_window_add(&i->failures, rg->now_ms);
-		op->why[0] = '\0';
-		op->at++;
+		ignore_failure(op);
 		return;
 	}
 	if (!op->recovering && rg_inst_action(i, "recover") >= 0) {
@@ -171,5 +189,8 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 		switch_off(part);
 		return;
 	}
-	recover_part(rg, s, part, true);
+	if (pause_part(rg, s, part, i))
+		ignore_failure(op);
+	else
+		recover_part(rg, s, part, true);
 }

@@ -12,8 +12,6 @@
 #include "rg_exec_priv.h"
 #include "rg_identity.h"
 
-#define AGAIN_MS 100
-
 static bool is_read_only(const char *options)
 {
 	bool ro = false;
@@ -78,14 +76,7 @@ static uint32_t other_node(const struct rg *rg, const struct rg_svc *s)
 	return 0;
 }
 
-static bool try_later(struct rg *rg, struct rg_op *op)
-{
-	op->waits = rg->waits = true;
-	op->again_ms = rg->now_ms + AGAIN_MS;
-	return true;
-}
-
-bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+enum rg_ruling rg_protect_disk(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
 	struct rg_op *op = &s->local->op;
 	const char *device = strcmp(st->inst->meta->type, "fs") ? NULL : rg_inst_value(st->inst, "device");
@@ -93,13 +84,13 @@ bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *
 	bool later = false;
 
 	if (st->kind != RG_STEP_START || !rg_is_disk(device))
-		return false;
+		return RG_STEP_RUNS;
 	number = rg->opt.device_number ? rg->opt.device_number(device) : 0;
 	if (!is_named_by_other(rg, s, st->inst, number))
-		return false;
+		return RG_STEP_RUNS;
 	/* The services of a lost node have no owner, but its mounts last until it is fenced. */
 	if (rg_any_lost(&rg->cluster))
-		return try_later(rg, op);
+		return RG_STEP_WAITS;
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
 		const struct rg_svc *o = rg->cluster.svcs[k];
 		uint32_t node = o == s || !o->policy ? 0 : other_node(rg, o);
@@ -109,13 +100,10 @@ bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *
 			continue;
 		/* Of two services that start at once, the first in the list keeps its node and the other one looks for it. */
 		if (o->state == RG_STOPPING || o->state == RG_RECOVERABLE || (o->state == RG_STARTING && later))
-			return try_later(rg, op);
-		op->failed = true;
+			return RG_STEP_WAITS;
 		snprintf(op->why, sizeof(op->why), "start of %s: %s may have %s mounted on %s; run both services on one node",
 			st->inst->key, o->name, device, rg_node_name(rg, node));
-		op->at++;
-		rg_op_run(rg, s);
-		return true;
+		return RG_STEP_FAILS;
 	}
-	return false;
+	return RG_STEP_RUNS;
 }

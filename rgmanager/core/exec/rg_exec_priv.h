@@ -24,9 +24,16 @@ void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const 
 bool rg_cgroup_stop(struct rg *rg, struct rg_svc *s, const struct rg_step *st, const struct clu_child_end *e);
 void rg_cgroup_stopped(struct rg *rg, const struct clu_device *d);
 
-/* rg_disk.c */
-/* true: another node may have the step's device mounted, so the step has failed or waits. */
-bool rg_disk_holds_start(struct rg *rg, struct rg_svc *s, const struct rg_step *st);
+/* rg_guard.c, rg_disk.c */
+enum rg_ruling {
+	RG_STEP_RUNS,
+	RG_STEP_WAITS,
+	RG_STEP_IS_SKIPPED,
+	RG_STEP_FAILS, /* and ends its operation; op.why has the reason */
+};
+typedef enum rg_ruling rg_guard_fn(struct rg *rg, struct rg_svc *s, const struct rg_step *st);
+rg_guard_fn rg_guard_step;
+rg_guard_fn rg_protect_disk; /* another node may have the step's device mounted */
 
 /* rg_event_run.c */
 bool rg_event_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was none of these programs */
@@ -69,6 +76,7 @@ void rg_tree_advance(struct rg *rg, struct rg_svc *s); /* what runs is `next` fr
 void rg_tree_renew(struct rg *rg, struct rg_svc *s); /* reads the service's tree from the document in force */
 
 /* rg_resume.c */
+void rg_resume_prepare(struct rg *rg); /* a new cluster.conf is in force */
 void rg_resume_record(struct rg *rg, struct rg_svc *s); /* before any of its programs runs */
 void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed);
 
@@ -95,7 +103,7 @@ bool rg_survey_fears_second_copy(const struct rg *rg, const struct rg_svc *s); /
 
 /* rg_watch.c */
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output); /* of its agent; it runs */
-void rg_check_now(struct rg *rg, struct rg_local *l, struct rg_inst *i); /* makes its shallowest check due */
+void rg_check_at(struct rg_local *l, struct rg_inst *i, uint64_t due_ms); /* sets the time of its shallowest check */
 void rg_tree_use(struct rg_local *l, struct rg_inst *tree); /* the caller keeps or frees the former tree */
 uint64_t rg_share_bits(struct rg_inst *tree); /* trees without a bit in common share no resource */
 uint64_t rg_watch_id(const struct rg_svc *s, const struct rg_inst *i);

@@ -12,6 +12,7 @@
 #define RG_NOT_INSTALLED 5
 #define RG_NOT_CONFIGURED 6
 #define RG_NOT_RUNNING 7 /* exit code of a check */
+#define AGAIN_MS 100 /* a step that has to wait is judged again after this time */
 
 static void op_end(struct rg *rg, struct rg_svc *s);
 
@@ -44,66 +45,9 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 	rg_agent_env_done(&env);
 }
 
-/*
- * Another service has something else on the step's mount point. A start would hide it, and a stop of what was never started
- * would unmount it. true: the step is over.
- */
-static bool spare_mountpoint(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+static void wait_for_turn(struct rg *rg, struct rg_op *op)
 {
-	const struct rg_svc *other = rg_mountpoint_taken(rg, s, st->inst);
-	struct rg_op *op = &s->local->op;
-
-	if (!other || st->inst->state != RG_I_STOPPED || (st->kind != RG_STEP_START && st->kind != RG_STEP_STOP))
-		return false;
-	if (st->kind == RG_STEP_START) {
-		op->failed = true;
-		snprintf(op->why, sizeof(op->why), "start of %s: %s has another file system on %s here", st->inst->key, other->name,
-			st->inst->mountpoint);
-	}
-	op->at++;
-	return true;
-}
-
-/* It was never started as a part of this service, and another one stops it in the right order. true: the step is over. */
-static bool spare_moved(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
-{
-	bool is_new_here = s->local->op.first_stop && !rg_may_hold_tree(s->local);
-
-	if (st->kind != RG_STEP_STOP || st->inst->state != RG_I_STOPPED ||
-		!(rg_is_held_by_former(rg, s, st->inst) || (is_new_here && rg_runs_for_other(rg, s, st->inst))))
-		return false;
-	s->local->op.at++;
-	return true;
-}
-
-/* A dependent that may still run would write to the empty mount point. true: the stop has failed, and is over. */
-static bool spare_needed(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_op *op = &s->local->op;
-	const struct rg_svc *user = op->kind == RG_OP_STOP ? rg_stop_held_by(rg, s) : NULL;
-
-	if (!user)
-		return false;
-	op->failed = true;
-	op->at = op->plan.n;
-	snprintf(op->why, sizeof(op->why), "%s needs it and could not be stopped; look at the node, then disable that service first",
-		user->name);
-	clu_out_note(rg->out, CLU_WARNING, "rg.needed", s->name, "", "left running", op->why, "for=%s", user->name);
-	return true;
-}
-
-/* The same inside a service: a resource that has failed to stop keeps the storage below it. true: the stop is over. */
-static bool spare_storage(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
-{
-	struct rg_op *op = &s->local->op;
-
-	if (op->kind != RG_OP_STOP || !op->stuck || s->lenient || !rg_may_hold_tree(s->local) ||
-		!rg_is_storage(st->inst->meta->type))
-		return false;
-	op->at = op->plan.n;
-	clu_out_note(rg->out, CLU_WARNING, "rg.storage", st->inst->key, "", "left running",
-		"a resource on top of it has failed to stop, and may still write", "service=%s", s->name);
-	return true;
+	op->waits = rg->waits = true;
 }
 
 void rg_op_turn(struct rg *rg, struct rg_svc *s)
@@ -111,14 +55,23 @@ void rg_op_turn(struct rg *rg, struct rg_svc *s)
 	struct rg_op *op = &s->local->op;
 
 	op->waits = false;
-	if (rg_disk_holds_start(rg, s, &op->plan.steps[op->at]))
-		return;
-	if (spare_needed(rg, s) || spare_storage(rg, s, &op->plan.steps[op->at]) ||
-		spare_mountpoint(rg, s, &op->plan.steps[op->at]) ||
-		spare_moved(rg, s, &op->plan.steps[op->at]))
-		rg_op_run(rg, s);
-	else
+	switch (rg_guard_step(rg, s, &op->plan.steps[op->at])) {
+	case RG_STEP_RUNS:
 		run_step(rg, op, &op->plan.steps[op->at]);
+		return;
+	case RG_STEP_WAITS:
+		wait_for_turn(rg, op);
+		op->again_ms = rg->now_ms + AGAIN_MS;
+		return;
+	case RG_STEP_IS_SKIPPED:
+		op->at++;
+		break;
+	case RG_STEP_FAILS:
+		op->failed = true;
+		op->at = op->plan.n;
+		break;
+	}
+	rg_op_run(rg, s);
 }
 
 static void plan_convalesce(struct rg_local *l)
@@ -347,7 +300,7 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 			break;
 		st = &op->plan.steps[op->at];
 		if (st->action >= 0 && !agent_is_idle(rg, st)) {
-			op->waits = rg->waits = true;
+			wait_for_turn(rg, op);
 			return;
 		}
 		if (st->kind == RG_STEP_START)
@@ -755,7 +708,7 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 		st.inst->check_ms[st.check] = rg->now_ms;
 		/* The check may have looked before the loss. */
 		if (st.inst->suspected)
-			rg_check_now(rg, s->local, st.inst);
+			rg_check_at(s->local, st.inst, rg->now_ms);
 	}
 	if (op->kind == RG_OP_SEARCH)
 		search_step_ended(op, &st, e);

@@ -144,6 +144,8 @@ void rg_tree_advance(struct rg *rg, struct rg_svc *s)
 
 void rg_trees_renew(struct rg *rg)
 {
+	if (rg->trees_due)
+		rg_resume_prepare(rg);
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->trees_due; i++)
 		rg_tree_renew(rg, rg->cluster.svcs[i]);
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->trees_due; i++)

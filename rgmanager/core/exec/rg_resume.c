@@ -19,16 +19,28 @@ static void send_name(struct rg *rg, enum rg_device what, const char *service)
 	clu_out_device(rg->out, what, 0, service, strlen(service) + 1);
 }
 
-static void record(struct rg *rg, const struct rg_inst *tree)
+static void use_document(struct rg *rg, struct clu_conf *conf)
 {
 	size_t len;
-	const void *bytes = clu_conf_bytes(tree->conf, &len);
+	const void *bytes = clu_conf_bytes(conf, &len);
 
-	if (tree->conf != rg->recorded_conf) {
-		clu_conf_unref(rg->recorded_conf);
-		rg->recorded_conf = clu_conf_ref(tree->conf);
-		clu_out_device(rg->out, RG_DEVICE_DOCUMENT, 0, bytes, len);
-	}
+	if (conf == rg->recorded_conf)
+		return;
+	clu_conf_unref(rg->recorded_conf);
+	rg->recorded_conf = clu_conf_ref(conf);
+	clu_out_device(rg->out, RG_DEVICE_DOCUMENT, 0, bytes, len);
+}
+
+/* A start then needs only a link: a failover writes no file, and a file system that has filled up since does no harm. */
+void rg_resume_prepare(struct rg *rg)
+{
+	if (rg->opt.keeps_definitions && rg->cluster.rm)
+		use_document(rg, rg->cluster.rm->conf);
+}
+
+static void record(struct rg *rg, const struct rg_inst *tree)
+{
+	use_document(rg, tree->conf);
 	send_name(rg, RG_DEVICE_DEFINED, tree->service);
 }
 

@@ -27,7 +27,7 @@ static void settle(struct rg *rg, struct rg_local *l)
 		return;
 	keep(l);
 	for (struct rg_inst *i = l->tree; i && !l->runs_whole; i = rg_inst_walk(l->tree, i))
-		rg_check_now(rg, l, i);
+		rg_check_at(l, i, rg->now_ms);
 }
 
 void rg_survey_settle(struct rg *rg)
@@ -96,6 +96,17 @@ void rg_survey_text(const struct rg *rg, struct clu_buf *ret)
 	}
 }
 
+/* Has an earlier daemon of this boot left it running? COMPAT: earlier releases keep fewer records. */
+static bool was_left_running(const struct rg *rg, const struct rg_local *l)
+{
+	char name[RG_CGROUP_NAME_MAX];
+	bool left = l->resumed || !rg->opt.keeps_definitions || rg->opt.after_earlier_release;
+
+	for (struct rg_inst *i = l->tree; i && !left; i = rg_inst_walk(l->tree, i))
+		left = rg_active_recorded(rg, i, name);
+	return left;
+}
+
 /* A daemon that was restarted stops its former life's services when quorum is lost, as that one would have. */
 static void keep_own(struct rg *rg)
 {
@@ -104,10 +115,16 @@ static void keep_own(struct rg *rg)
 		struct rg_local *l = s->local;
 
 		if (s->owner == rg->self && rg_is_left_alone(s) && !l->active && !l->inited && !l->op.kind) {
-			keep(l);
-			l->look = true;
+			if (was_left_running(rg, l))
+				keep(l);
+			l->active = l->look = true;
 		}
 	}
+}
+
+static bool is_started_here(const struct rg_local *l)
+{
+	return l->active && (!l->tree || l->tree->state != RG_I_STOPPED);
 }
 
 static void check(struct rg *rg, struct rg_svc *s)
@@ -116,8 +133,8 @@ static void check(struct rg *rg, struct rg_svc *s)
 
 	rg_look_plan(rg, s);
 	l->op.survey = rg->cluster.survey;
-	/* Without a check, or without an agent, only its owner can know that it runs. */
-	l->op.failed = !l->active && (!l->op.plan.n || *l->lack);
+	/* Without a check, or without an agent, only the node that has started it can know that it runs. */
+	l->op.failed = !is_started_here(l) && (!l->op.plan.n || *l->lack);
 	rg_op_run(rg, s);
 }
 

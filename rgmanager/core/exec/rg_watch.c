@@ -52,7 +52,7 @@ void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, co
 	rg_cgroup_watch(rg, rg_watch_id(s, i), i, path);
 }
 
-void rg_check_now(struct rg *rg, struct rg_local *l, struct rg_inst *i)
+void rg_check_at(struct rg_local *l, struct rg_inst *i, uint64_t due_ms)
 {
 	unsigned least = 0;
 
@@ -60,7 +60,7 @@ void rg_check_now(struct rg *rg, struct rg_local *l, struct rg_inst *i)
 		if (i->actions[i->checks[k]].depth < i->actions[i->checks[least]].depth)
 			least = k;
 	if (i->n_checks)
-		i->check_ms[least] = rg->now_ms - (uint64_t)i->actions[i->checks[least]].interval_s * 1000;
+		i->check_ms[least] = due_ms - (uint64_t)i->actions[i->checks[least]].interval_s * 1000;
 	l->next_check_ms = 0;
 }
 
@@ -94,7 +94,7 @@ static void check_if_meant(struct rg *rg, const struct rg_svc *s, struct rg_inst
 		return;
 	}
 	i->suspected = true;
-	rg_check_now(rg, s->local, i);
+	rg_check_at(s->local, i, rg->now_ms);
 }
 
 void rg_on_device(struct rg *rg, const struct clu_device *d)

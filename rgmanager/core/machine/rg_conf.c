@@ -41,7 +41,7 @@ static void renew_list(struct rg *rg)
 }
 
 /* Every member that takes part already must stop a new service once, before anyone starts it. */
-static void add_service(struct rg *rg, struct rg_svc *s, const char *name, bool by_update)
+static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 {
 	/* One that was removed may still be on this node's list, and on others not: it begins anew everywhere. */
 	if (!s)
@@ -51,7 +51,8 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name, bool 
 	rg_svc_reset(s);
 	memset(s->needed, 0, sizeof(s->needed));
 	s->txn = rg->cluster.version << 20;
-	if (by_update && rg_has(&rg->cluster, RG_F_CLAIMS) && rg_gains_disk(NULL, s->policy))
+	/* A new group cannot know since when a service has its disks. */
+	if (rg_has(&rg->cluster, RG_F_CLAIMS) && rg_gains_disk(NULL, s->policy))
 		s->disk_since = rg->cluster.version;
 	s->local->inited = s->local->looked_in_vain = false;
 	clu_buf_free(&s->local->lack_said);
@@ -74,7 +75,7 @@ static void renew_services(struct rg *rg, bool by_update)
 		struct rg_svc *s = rg_svc_find_at(&rg->cluster, rm->policies[i].name, i);
 
 		if (!s || rg_svc_is_over(s))
-			add_service(rg, s, rm->policies[i].name, by_update);
+			add_service(rg, s, rm->policies[i].name);
 		else
 			s->gone = false;
 	}

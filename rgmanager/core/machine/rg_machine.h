@@ -34,9 +34,12 @@ uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid); /* of those servi
 bool rg_left_is_known(const struct rg *rg, uint32_t nodeid, uint64_t digest); /* as that node has told fenced */
 bool rg_all_told(const struct rg *rg);
 bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
+/* It is left there, or it was removed from cluster.conf after its stop had failed there. */
+bool rg_is_in_left_digest(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid);
 
 /* rg_pause.c */
 #define RG_STABLE_MS 60000u /* a run of this length ends a series of failures */
+uint32_t rg_pause_after_ms(uint32_t failures); /* in a row */
 uint32_t rg_pause_ms(const struct rg_svc *s); /* before its next restart */
 
 /* rg_svc.c */

@@ -18,6 +18,11 @@ bool rg_is_left_at(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
 	return rg_is_left_alone(s) && s->owner == nodeid && n && (n->leaving || n->left_behind || rg->cluster.maintenance);
 }
 
+bool rg_is_in_left_digest(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid)
+{
+	return rg_is_left_at(rg, s, nodeid) || (rg_is_failed(s) && rg_ids_has(&s->left_at, nodeid));
+}
+
 bool rg_left_by(const struct rg *rg, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
@@ -42,7 +47,7 @@ static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resour
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		if (!rg_is_left_at(rg, s, nodeid))
+		if (!rg_is_in_left_digest(rg, s, nodeid))
 			continue;
 		sum += clu_mix64(rg_hash(RG_HASH_START, s->name));
 		if (with_resources)

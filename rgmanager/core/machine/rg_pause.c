@@ -8,13 +8,18 @@
 #define FIRST_PAUSE_MS 1000u
 #define LONGEST_PAUSE_MS 30000u
 
-uint32_t rg_pause_ms(const struct rg_svc *s)
+uint32_t rg_pause_after_ms(uint32_t failures)
 {
-	uint32_t ms = s->failures < 2 ? 0 : FIRST_PAUSE_MS;
+	uint32_t ms = failures < 2 ? 0 : FIRST_PAUSE_MS;
 
-	for (uint32_t n = 2; n < s->failures && ms < LONGEST_PAUSE_MS; n++)
+	for (uint32_t n = 2; n < failures && ms < LONGEST_PAUSE_MS; n++)
 		ms *= 2;
 	return ms < LONGEST_PAUSE_MS ? ms : LONGEST_PAUSE_MS;
+}
+
+uint32_t rg_pause_ms(const struct rg_svc *s)
+{
+	return rg_pause_after_ms(s->failures);
 }
 
 void rg_pause_count(struct rg *rg, struct rg_svc *s)

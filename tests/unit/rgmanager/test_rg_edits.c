@@ -261,6 +261,26 @@ static void a_new_device_waits_for_one_that_has_left_the_file(void **state)
 	w_free(w);
 }
 
+static void a_new_device_still_waits_after_every_rgmanager_has_restarted(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) ON_2("")), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_config(w, CONF("2", ON_1("") ON_2("") "<service name='c' domain='only2'>" BY_UUID "</service>"));
+	for (unsigned node = 1; node <= 3; node++)
+		w_ends(w, node);
+	for (unsigned node = 3; node; node--)
+		w_boot(w, node);
+	for (unsigned node = 1; node <= 3; node++)
+		w_quorum(w, node, true);
+	w_run(w);
+	assert_true(w_active(w, 1, "fs:data"));
+	assert_false(w_active(w, 2, "fs:data"));
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
 static void a_volume_overlaps_its_group_only(void **state)
 {
 	assert_true(rg_identities_overlap("lvm:vg", "lvm:vg/data") && rg_identities_overlap("lvm:vg/data", "lvm:vg"));
@@ -537,6 +557,7 @@ int main(void)
 		cmocka_unit_test(a_service_that_is_split_is_not_renamed),
 		cmocka_unit_test(a_frozen_service_runs_on_through_a_rename_and_a_restart),
 		cmocka_unit_test(a_new_device_waits_for_one_that_has_left_the_file),
+		cmocka_unit_test(a_new_device_still_waits_after_every_rgmanager_has_restarted),
 		cmocka_unit_test(a_volume_overlaps_its_group_only),
 		cmocka_unit_test(an_address_is_claimed_in_any_spelling),
 		cmocka_unit_test(a_disk_with_two_names_is_mounted_on_one_node),

@@ -65,6 +65,25 @@ static void pauses_double_up_to_half_a_minute(void **state)
 	w_free(w);
 }
 
+static void an_independent_subtree_has_the_same_pauses(void **state)
+{
+	struct world *w = crashing(HEAD("1") "<service name='web'><script name='web' file='/w' __independent_subtree='1'>"
+					     "<action name='status' interval='1'/></script></service>" TAIL,
+		2, RG_PROTO_MAX);
+
+	w_time(w, 1000 + 1000 + 2000 + 4000 + 8000);
+	assert_int_equal(starts(w), 5);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_time(w, 16000);
+	assert_int_equal(starts(w), 6);
+	w_unfail(w);
+	w_time(w, RG_STABLE_MS);
+	w_fail(w, "1 status script:web");
+	w_time(w, 2000);
+	assert_int_equal(starts(w), 8);
+	w_free(w);
+}
+
 static void there_is_no_pause_beside_an_older_member(void **state)
 {
 	struct world *w = crashing(WITH("", ""), 2, 6);
@@ -258,6 +277,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pauses_double_up_to_half_a_minute),
+		cmocka_unit_test(an_independent_subtree_has_the_same_pauses),
 		cmocka_unit_test(there_is_no_pause_beside_an_older_member),
 		cmocka_unit_test(a_service_that_fails_everywhere_pauses_between_its_moves),
 		cmocka_unit_test(an_operator_or_the_end_of_its_node_ends_the_pause),

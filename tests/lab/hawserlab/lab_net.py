@@ -7,6 +7,7 @@ from .lab_state import LabError, in_netns, make_netns, run_checked
 
 PUBLIC, PRIVATE, MANAGEMENT, INSIDE = 0, 1, 2, 3
 NETWORKS = (PUBLIC, PRIVATE, MANAGEMENT, INSIDE)
+MAX_NODES = 32
 
 
 def address(network, host):
@@ -87,8 +88,10 @@ class Switch:
         self.nft("table bridge lab\ndelete table bridge lab\n")
 
     def lose(self, percent, networks=(PUBLIC, PRIVATE)):
-        """Lose PERCENT of all frames on NETWORKS, by chance."""
-        rules = "".join('    oifname "n*r%d" numgen random mod 100 < %d drop\n' % (r, percent) for r in networks)
+        """Lose PERCENT of the frames to each node on NETWORKS, by chance."""
+        # nft knows a wildcard only at the end of a name.
+        cables = ", ".join('"n%dr%d"' % (k, r) for k in range(1, MAX_NODES + 1) for r in networks)
+        rules = "    oifname { %s } numgen random mod 100 < %d drop\n" % (cables, percent)
         self.nft("table bridge lab\ndelete table bridge lab\ntable bridge lab {\n  chain forward {\n"
                  "    type filter hook forward priority 0\n    policy accept\n%s  }\n}\n" % rules)
 

@@ -27,7 +27,7 @@ libcmantake_la_SOURCES = cman/corosync/cman_start.h cman/corosync/cman_start.c c
 	cman/corosync/cman_version.h cman/corosync/cman_version.c cman/corosync/cman_peer.h cman/corosync/cman_peer.c cman/corosync/cman_peer_msg.c \
 	cman/corosync/cman_links.h cman/corosync/cman_links.c cman/corosync/cman_delay.h cman/corosync/cman_delay.c \
 	cman/corosync/cman_ring.h cman/corosync/cman_ring.c cman/corosync/cman_in_force.h cman/corosync/cman_in_force.c
-libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS)
+libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS) -DHAWSER_PKGLIB_DIR='"$(pkglibdir)"'
 libcmantake_la_LIBADD = libcmanbase.la libcmanknet.la libcluclient.la libproto.la $(CRYPTO_LIBS)
 
 sbin_PROGRAMS += cman_tool
@@ -48,6 +48,7 @@ cman_tool_LDADD = libccsdvalidate.la libcmantake.la libcmand.la libcmanoutcome.l
 noinst_LTLIBRARIES += libcmand.la
 CMANDCORE_SOURCES = cman/core/cmand_core.h cman/core/cmand_core_priv.h cman/core/cmand_core.c cman/core/cmand_agree.c cman/core/cmand_say.c \
 	cman/core/cmand_deaf.h cman/core/cmand_deaf.c cman/core/cmand_watch.c cman/core/cmand_qdevice.c
+CMANDCORE_SOURCES += cman/core/cmand_keys.h cman/core/cmand_keys.c
 libcmand_la_SOURCES = $(CMANDCORE_SOURCES)
 libcmand_la_LIBADD = libclucore.la libproto.la
 sbin_PROGRAMS += cmand
@@ -56,7 +57,15 @@ cmand_SOURCES = cman/daemon/cmand_main.c
 cmand_LDADD = libcmand.la libclushell.la
 hawserlibexec_PROGRAMS += cman_apply
 cman_apply_SOURCES = cman/daemon/cman_apply_main.c cman/corosync/cman_qdevice.h cman/corosync/cman_qdevice.c
+cman_apply_SOURCES += cman/corosync/cman_keyslots.h cman/corosync/cman_keyslots.c
 cman_apply_LDADD = libcmantake.la libcmand.la
+
+# Preloaded into the distribution's corosync, which has no runtime for our sanitizers: hence flags of its own.
+pkglib_LTLIBRARIES = cman_keyslots.la
+cman_keyslots_la_SOURCES = cman/corosync/cman_keyslots.h cman/corosync/cman_keyslots_preload.c
+cman_keyslots_la_CFLAGS = -std=gnu11 -Wall -Wextra -Wno-unused-parameter -fstack-protector-strong
+cman_keyslots_la_LDFLAGS = -module -avoid-version -Wl,-z,relro -Wl,-z,now -Wl,--as-needed
+cman_keyslots_la_LIBADD = -ldl -lpthread
 
 check_PROGRAMS += test_cman_conf
 TESTS += test_cman_conf
@@ -123,6 +132,11 @@ TESTS += test_cman_tune
 test_cman_tune_SOURCES = tests/unit/cman/test_cman_tune.c cman/tools/cman_tune_sum.c
 test_cman_tune_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_tune_LDADD = libcmanplan.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_cmand_keys
+TESTS += test_cmand_keys
+test_cmand_keys_SOURCES = tests/unit/cman/test_cmand_keys.c
+test_cmand_keys_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_cmand_keys_LDADD = libcmand.la $(CMOCKA_LIBS)
 check_PROGRAMS += test_cmand_deaf
 TESTS += test_cmand_deaf
 test_cmand_deaf_SOURCES = tests/unit/cman/test_cmand_deaf.c

@@ -257,8 +257,8 @@ static void write_retransmits(struct writer *w, const struct clu_node *totem)
 }
 
 /*
- * corosync activates a new key, and drops the old one a rotation of the token later. A node that lacks a message of the
- * change asks for it only at the fifth rotation by default. Nobody can decrypt its request by then, and it is fenced.
+ * For a key change beside a node of an earlier release, which drops the old key a rotation of the token later (cmand_keys.h).
+ * By default a node asks for a lost message only at the fifth rotation, when nobody can decrypt its request.
  */
 static void write_miss_count(struct writer *w, const struct clu_node *totem)
 {

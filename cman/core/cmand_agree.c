@@ -35,6 +35,22 @@ static void send(const Hawser__CmandMessage *m, struct clu_out *out)
 	clu_out_send_pb(out, &m->base);
 }
 
+/* NULL: nothing is known. */
+static Hawser__CmandKeys *pack_keys(const struct cmand_keys *k, Hawser__CmandKeys *ret)
+{
+	hawser__cmand_keys__init(ret);
+	ret->newest = k->newest;
+	ret->sending = k->sending;
+	ret->pending = k->pending;
+	ret->armed = k->armed;
+	return k->newest ? ret : NULL;
+}
+
+static struct cmand_keys unpack_keys(const Hawser__CmandKeys *m)
+{
+	return m ? (struct cmand_keys){ m->newest, m->sending, m->pending, m->armed } : (struct cmand_keys){ 0 };
+}
+
 /* ---- when corosync is asked ---- */
 
 /* All files are there and one version, and corosync has not read all of them: a function of the replicated state. */
@@ -57,9 +73,9 @@ static bool is_ready(const struct cmand_group *g, uint64_t *ret_version)
 }
 
 /* A quorum notice about exactly these members: no node of the cluster is without cmand. */
-static bool has_quorum(const struct cmand_core *c)
+static bool group_is_ring(const struct cmand_core *c)
 {
-	if (!c->quorate || c->n_q_nodes != c->g.n)
+	if (c->n_q_nodes != c->g.n)
 		return false;
 	for (unsigned i = 0; i < c->g.n; i++)
 		if (c->g.nodes[i].nodeid != c->q_nodes[i])
@@ -93,10 +109,10 @@ static void say_go(struct cmand_core *c, struct clu_out *out)
 	Hawser__CmandMessage m = HAWSER__CMAND_MESSAGE__INIT;
 	uint64_t version, key;
 
-	if (c->go_said || c->g.nodes[0].nodeid != c->nodeid || !is_ready(&c->g, &version) || !has_quorum(c))
+	if (c->go_said || c->g.nodes[0].nodeid != c->nodeid || !is_ready(&c->g, &version) || !c->quorate || !group_is_ring(c))
 		return;
 	/* Only who asks looks at it: a release before this one knows no marks, and must count the same requests as we do. */
-	if (cmand_keys_differ(&c->g, &key))
+	if (cmand_keys_differ(&c->g, &key) || !cmand_keys_allow_reload(&c->g))
 		return;
 	c->go_said = true;
 	m.kind = HAWSER__CMAND_KIND__CMAND_GO;
@@ -187,11 +203,29 @@ static void on_done(struct cmand_core *c, uint32_t from, const Hawser__CmandMess
 
 /* ---- looking ---- */
 
+static enum cmand_key_step key_step(struct cmand_core *c)
+{
+	const struct cmand_node *own = find(&c->g, c->nodeid);
+
+	return own && group_is_ring(c) ? cmand_keys_step(&c->g, &own->keys) : CMAND_KEY_NO_STEP;
+}
+
+/* Not while the result of a look is on its way, and after a failure only at its retry. */
+static bool keys_need_look(struct cmand_core *c)
+{
+	const struct cmand_node *own = find(&c->g, c->nodeid);
+
+	if (!own || own->state < HAWSER__CMAND_STATE__CMAND_STAGED || own->state == HAWSER__CMAND_STATE__CMAND_FAILED)
+		return false;
+	return key_step(c) != CMAND_KEY_NO_STEP ||
+	       (own->state == HAWSER__CMAND_STATE__CMAND_STAGED && own->keys.armed != cmand_keys_can_step(&c->g));
+}
+
 static void say_look(struct cmand_core *c, struct clu_out *out)
 {
 	Hawser__CmandMessage m = HAWSER__CMAND_MESSAGE__INIT;
 
-	if (!c->look_due || c->look_said || c->look_allowed || c->looking || !c->conf)
+	if (c->look_said || c->look_allowed || c->looking || !c->conf || !(c->look_due || keys_need_look(c)))
 		return;
 	c->look_due = false;
 	c->look_said = true;
@@ -203,12 +237,18 @@ static void say_look(struct cmand_core *c, struct clu_out *out)
 static void run_look(struct cmand_core *c, struct clu_out *out)
 {
 	const char *const argv[] = { c->apply, "look", c->g.tried == c->version ? "tried" : NULL, NULL };
-	const char *const env[] = { c->quorate ? CMAND_ENV_QUORATE "=1" : NULL, NULL };
+	const char *env[4] = { NULL };
 	struct clu_run run = { .id = CMAND_CHILD_LOOK, .argv = argv, .env = env, .deadline_ms = CMAND_LOOK_MS };
-	size_t len = 0;
+	size_t len = 0, n = 0;
 
 	if (!c->look_allowed || c->looking || (c->g.reload && !CLU_PLANTED(CMAND_WRITES_IN_RELOAD)))
 		return;
+	if (c->quorate)
+		env[n++] = CMAND_ENV_QUORATE "=1";
+	if (cmand_keys_can_step(&c->g))
+		env[n++] = CMAND_ENV_KEY_ARM "=1";
+	if (key_step(c) != CMAND_KEY_NO_STEP)
+		env[n] = key_step(c) == CMAND_KEY_SWITCH ? CMAND_ENV_KEY_SWITCH "=1" : CMAND_ENV_KEY_DROP "=1";
 	c->look_allowed = false;
 	c->looking = true;
 	c->look_version = c->version;
@@ -229,7 +269,7 @@ static void on_look(struct cmand_core *c, struct cmand_node *n, const Hawser__Cm
 }
 
 /* Takes the last line off when it is that of the key. */
-static uint64_t take_key(char *lines)
+static uint64_t take_key(char *lines, struct cmand_keys *ret)
 {
 	char *last = lines, *end;
 	uint64_t key;
@@ -240,6 +280,10 @@ static uint64_t take_key(char *lines)
 	if (strncmp(last, CMAND_KEY_LINE, strlen(CMAND_KEY_LINE)) != 0)
 		return 0;
 	key = strtoull(last + strlen(CMAND_KEY_LINE), &end, 16);
+	ret->newest = strtoull(end, &end, 16);
+	ret->sending = strtoull(end, &end, 16);
+	ret->pending = strtoull(end, &end, 16);
+	ret->armed = strtoull(end, &end, 16);
 	*last = '\0';
 	return key;
 }
@@ -247,6 +291,8 @@ static uint64_t take_key(char *lines)
 void cmand_look_ended(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out)
 {
 	Hawser__CmandMessage m = HAWSER__CMAND_MESSAGE__INIT;
+	Hawser__CmandKeys packed;
+	struct cmand_keys keys = { 0 };
 	char why[CMAND_WHY_MAX];
 
 	c->looking = false;
@@ -254,7 +300,8 @@ void cmand_look_ended(struct cmand_core *c, const struct clu_child_end *e, struc
 	m.version = c->look_version;
 	/* The end counts where it does not fit. */
 	snprintf(why, sizeof(why), "%s", e->tail + (strlen(e->tail) < sizeof(why) ? 0 : strlen(e->tail) - sizeof(why) + 1));
-	m.key = take_key(why);
+	m.key = take_key(why, &keys);
+	m.keys = pack_keys(&keys, &packed);
 	m.why = why;
 	switch (e->exit_code) {
 	case CMAND_LOOK_RUNNING:
@@ -288,6 +335,7 @@ static void on_say(struct cmand_node *n, const Hawser__CmandMessage *m)
 	n->state = m->state;
 	n->version = m->version;
 	n->key = m->key;
+	n->keys = unpack_keys(m->keys);
 	set_why(n, m->why);
 }
 
@@ -419,6 +467,7 @@ int cmand_on_state(struct cmand_core *c, const struct clu_message *msg, struct c
 		n->state = s->nodes[i]->state;
 		n->version = s->nodes[i]->version;
 		n->key = s->nodes[i]->key;
+		n->keys = unpack_keys(s->nodes[i]->keys);
 		set_why(n, s->nodes[i]->why);
 	}
 	c->g.reload = s->reload;
@@ -449,9 +498,12 @@ int cmand_snapshot(const void *core, struct clu_buf *ret)
 	const struct cmand_core *c = core;
 	Hawser__CmandSnapshot s = HAWSER__CMAND_SNAPSHOT__INIT;
 	Hawser__CmandNode nodes[CLU_MAX_NODES], *list[CLU_MAX_NODES];
+	Hawser__CmandKeys keys[CLU_MAX_NODES];
 	uint8_t *p;
 
 	cmand_pack_nodes(c, nodes, list);
+	for (unsigned i = 0; i < c->g.n; i++)
+		nodes[i].keys = pack_keys(&c->g.nodes[i].keys, &keys[i]);
 	s.nodes = list;
 	s.n_nodes = c->g.n;
 	s.reload = CLU_PLANTED(CMAND_LOST_SNAPSHOT_ENTRY) ? 0 : c->g.reload;

@@ -29,7 +29,7 @@
  * of nodes that the cluster has left behind, and cannot hear anybody of it (cman_take.c).
  *
  * Each reload makes corosync read its key anew as well. So none is asked for while the nodes have different ones: whoever
- * has another key than the rest would be alone.
+ * has another key than the rest would be alone. A new key comes into use in further rounds of LOOK and SAY (cmand_keys.h).
  *
  * Nothing is done while a node of the cluster runs no cmand, or while there is no
  * quorum; what is waited for is said. One node HELD holds all, and its reason is shown
@@ -66,10 +66,15 @@ enum cmand_look { CMAND_LOOK_RUNNING = 0, CMAND_LOOK_FAILED = 1, CMAND_LOOK_STAG
 #define CMAND_ENV_QUORATE "CMAND_QUORATE"	/* look: set when this node has quorum */
 #define CMAND_ENV_NODE "CMAND_NODE"		/* answer: the name of this node's id in cluster.conf */
 
+/* What look is to do with corosync's keys (cmand_keys.h). Each is set or absent. */
+#define CMAND_ENV_KEY_ARM "CMAND_KEY_ARM"	/* if it stages a file: the reload is only to load a new key */
+#define CMAND_ENV_KEY_SWITCH "CMAND_KEY_SWITCH"
+#define CMAND_ENV_KEY_DROP "CMAND_KEY_DROP"
+
 /* Exit codes of "cman_apply links". */
 enum cmand_links { CMAND_LINKS_FINE = 0, CMAND_LINKS_LEFT_OUT = 12 };
 
-/* The last line of what look says when it has ended with RUNNING or STAGED: this, and the mark of the node's key (cman_take.h). */
+/* The last line of look: this, the mark of the node's key file (cman_take.h), and the fields of struct cmand_keys if known. */
 #define CMAND_KEY_LINE "key "
 
 /* Exit code of "cman_apply qdevice": corosync has not read <qdevice> yet. */

@@ -8,6 +8,7 @@
 #include "cmand.pb-c.h"
 #include "cmand_core.h"
 #include "cmand_deaf.h"
+#include "cmand_keys.h"
 
 #define CMAND_WHY_MAX 1024
 #define CMAND_MAX_WAITING 64
@@ -17,6 +18,7 @@ struct cmand_node {
 	Hawser__CmandState state;
 	uint64_t version;
 	uint64_t key;			/* mark of the one that its corosync would read; 0: none, or not known */
+	struct cmand_keys keys;		/* those that its corosync has loaded */
 	char why[CMAND_WHY_MAX];
 };
 

@@ -178,6 +178,15 @@ enum cmand_sum cmand_sum_up(const struct cmand_core *c, struct clu_buf *why)
 		clu_buf_str(why, "the cluster is not quorate: a change is taken over when it is\n");
 		return CMAND_WAITING;
 	}
+	if (cmand_keys_changing(&c->g)) {
+		clu_buf_str(why, "the nodes are switching to the new key\n");
+		return CMAND_APPLYING;
+	}
+	if (cmand_keys_pending(&c->g)) {
+		clu_buf_str(why, "the nodes have loaded different keys, and go on with the old one: copy one key to all nodes under a "
+				 "new name, and name that in cluster.conf\n");
+		return CMAND_BROKEN;
+	}
 	(void)add_those(c, HAWSER__CMAND_STATE__CMAND_RUNNING, why);
 	return CMAND_APPLIED;
 }

@@ -20,9 +20,12 @@
 #include "clu_path.h"
 #include "clu_running.h"
 #include "cman_call.h"
+#include "cman_keyslots.h"
 #include "cman_wait.h"
 
 #define COROSYNC "/usr/sbin/corosync"
+#define ENV "/usr/bin/env"
+#define PRELOAD "LD_PRELOAD=" HAWSER_PKGLIB_DIR "/" CMAN_KEYSLOTS_LIBRARY
 #define VALIDATOR HAWSER_SBIN_DIR "/ccs_config_validate"
 #define CMAND HAWSER_SBIN_DIR "/cmand"
 #define UPDATER HAWSER_SBIN_DIR "/ccs_tool"
@@ -119,7 +122,7 @@ static void output_path(char *ret, size_t size)
 }
 
 /* In the new process: async-signal-safe calls only. */
-static void __attribute__((noreturn)) corosync_main(const char *conf, const char *out_path)
+static void __attribute__((noreturn)) corosync_main(const char *conf, const char *out_path, const char *socket_env)
 {
 	struct sigaction sa = { .sa_handler = SIG_DFL };
 	int null = open("/dev/null", O_RDONLY), out;
@@ -137,7 +140,7 @@ static void __attribute__((noreturn)) corosync_main(const char *conf, const char
 	(void)close_range(3, ~0u, 0);
 	(void)!chdir("/");
 	(void)umask(022);
-	execl(COROSYNC, COROSYNC, "-f", "-c", conf, (char *)NULL);
+	execl(ENV, ENV, PRELOAD, socket_env, COROSYNC, "-f", "-c", conf, (char *)NULL);
 	_exit(127);
 }
 
@@ -183,14 +186,15 @@ static int wait_ready(int pidfd, uint64_t until_ms)
 
 int cman_start(const char *conf, const char *logfile, struct clu_buf *errs)
 {
-	char out_path[PATH_MAX];
+	char out_path[PATH_MAX], socket_env[PATH_MAX];
 	int pidfd, status = 0, r;
 	pid_t pid;
 
 	output_path(out_path, sizeof(out_path));
+	snprintf(socket_env, sizeof(socket_env), CMAN_KEYSLOTS_ENV "=%s/" CMAN_KEYSLOTS_SOCKET, clu_path(CLU_PATH_RUN));
 	pid = fork();
 	if (!pid)
-		corosync_main(conf, out_path);
+		corosync_main(conf, out_path, socket_env);
 	pidfd = pid > 0 ? pidfd_open(pid, 0) : -1;
 	if (pidfd < 0) {
 		r = -errno;

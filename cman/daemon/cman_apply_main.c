@@ -2,7 +2,8 @@
 /*
  * cman_apply: the hands of cmand. Not for people; the document comes on standard input.
  *
- *   look [tried]   write this node's corosync.conf if corosync does not run with it (exit codes: cmand_core.h)
+ *   look [tried]   write this node's corosync.conf if corosync does not run with it, and take a step of a key change
+ *                  (exit codes: cmand_core.h)
  *   reload IDS     have corosync read the files of all nodes, if no other node is there
  *   answer         tell nodes that want to join what runs here (cman_peer.h); ends when it is told to
  *   links          is this node one that others cannot form a ring with? (exit codes: cmand_core.h)
@@ -20,6 +21,7 @@
 #include <unistd.h>
 
 #include "clu_stdout.h"
+#include "cman_keyslots.h"
 #include "cman_links.h"
 #include "cman_peer.h"
 #include "cman_qdevice.h"
@@ -49,13 +51,10 @@ static int read_document(struct clu_conf **ret, struct clu_buf *lines)
 	return r;
 }
 
-static int look(const struct clu_conf *conf, bool tried, struct clu_buf *lines)
+static int look_at_file(const struct clu_conf *conf, bool tried, uint64_t *ret_key, struct clu_buf *lines)
 {
-	uint64_t key = 0;
-	int r = cman_take_look(conf, getenv(CMAND_ENV_QUORATE) != NULL, &key, lines);
+	int r = cman_take_look(conf, getenv(CMAND_ENV_QUORATE) != NULL, ret_key, lines);
 
-	if (r == CMAN_TAKE_RUNNING || r == CMAN_TAKE_STAGED)
-		clu_buf_printf(lines, CMAND_KEY_LINE "%016" PRIx64 "\n", key);
 	if (r == CMAN_TAKE_RUNNING)
 		return CMAND_LOOK_RUNNING;
 	if (r == CMAN_TAKE_HELD)
@@ -67,6 +66,33 @@ static int look(const struct clu_conf *conf, bool tried, struct clu_buf *lines)
 		cman_take_refused(conf, lines);
 	}
 	return CMAND_LOOK_FAILED;
+}
+
+/* corosync is armed only for cmand's own reload: after that of another program, nobody would take the further steps. */
+static int step_keys(bool staged, char ret[CMAN_KEYSLOTS_LINE], struct clu_buf *lines)
+{
+	bool arm = staged && getenv(CMAND_ENV_KEY_ARM);
+	int r = 0;
+
+	if (getenv(CMAND_ENV_KEY_SWITCH))
+		r = cman_keyslots_call(CMAN_KEYSLOTS_SWITCH, ret, lines);
+	else if (getenv(CMAND_ENV_KEY_DROP))
+		r = cman_keyslots_call(CMAN_KEYSLOTS_DROP, ret, lines);
+	return r < 0 ? r : cman_keyslots_call(arm ? CMAN_KEYSLOTS_ARM : CMAN_KEYSLOTS_DISARM, ret, lines);
+}
+
+static int look(const struct clu_conf *conf, bool tried, struct clu_buf *lines)
+{
+	char keys[CMAN_KEYSLOTS_LINE] = "";
+	uint64_t key = 0;
+	int code = look_at_file(conf, tried, &key, lines);
+
+	if (step_keys(code == CMAND_LOOK_STAGED, keys, lines) < 0)
+		code = CMAND_LOOK_FAILED;
+	if (code != CMAND_LOOK_RUNNING && code != CMAND_LOOK_STAGED)
+		key = 0;
+	clu_buf_printf(lines, CMAND_KEY_LINE "%016" PRIx64 " %s\n", key, keys);
+	return code;
 }
 
 static int links(const struct clu_conf *conf, struct clu_buf *lines)

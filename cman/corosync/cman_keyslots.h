@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Control of the two key slots of knet in a running corosync. cman_keyslots_preload.c is the server inside corosync.
+ * A request is one datagram with a command. The answer is one line:
+ *
+ *   ok NEWEST SENDING PENDING ARMED   the fields of struct cmand_keys (cmand_keys.h), in hexadecimal
+ *   error TEXT
+ *
+ * A running corosync keeps its library through an upgrade of the package, so later releases must keep this protocol.
+ */
+#ifndef CMAN_KEYSLOTS_H
+#define CMAN_KEYSLOTS_H
+
+#define CMAN_KEYSLOTS_LIBRARY "cman_keyslots.so"
+#define CMAN_KEYSLOTS_SOCKET "corosync-keys.sock" /* in the run folder */
+#define CMAN_KEYSLOTS_ENV "HAWSER_KEYSLOTS_SOCKET" /* its path, in corosync's environment */
+#define CMAN_KEYSLOTS_LINE 128
+#define CMAN_KEYSLOTS_OK "ok "
+
+#define CMAN_KEYSLOTS_ARM "arm" /* a reload with a new key will only load it */
+#define CMAN_KEYSLOTS_DISARM "disarm" /* it will also switch to it and drop the old one, as corosync does alone */
+#define CMAN_KEYSLOTS_SWITCH "switch" /* send with the newest key */
+#define CMAN_KEYSLOTS_DROP "drop" /* ... and accept no other */
+
+struct clu_buf;
+
+/*
+ * Sends a command. ret gets the fields of the answer, or "" if this corosync runs without the library or without encryption.
+ * 0, or a negative errno with a line in errs.
+ */
+int cman_keyslots_call(const char *command, char ret[CMAN_KEYSLOTS_LINE], struct clu_buf *errs);
+
+#endif

@@ -2,7 +2,7 @@
 noinst_LTLIBRARIES += libccsdcore.la libccsdvalidate.la libccsquery.la libccstext.la libccsmodel.la
 CCSDCORE_SOURCES = ccsd/core/ccsd_doc.h ccsd/core/ccsd_doc.c ccsd/core/ccsd_core.h ccsd/core/ccsd_core_priv.h ccsd/core/ccsd_core.c \
 	ccsd/core/ccsd_agree.c ccsd/core/ccsd_say.c ccsd/core/ccsd_state.c ccsd/core/ccsd_disk.c ccsd/core/ccsd_request.c \
-	ccsd/core/ccsd_history.h ccsd/core/ccsd_history.c ccsd/core/ccsd_edit.c ccsd/core/ccsd_draft.c
+	ccsd/core/ccsd_history.h ccsd/core/ccsd_history.c ccsd/core/ccsd_edit.c ccsd/core/ccsd_draft.c ccsd/core/ccsd_unsent.c
 libccsdcore_la_SOURCES = $(CCSDCORE_SOURCES)
 libccsdcore_la_LIBADD = libclucore.la
 libccsdvalidate_la_SOURCES = ccsd/check/ccsd_schema.h ccsd/check/ccsd_schema_priv.h ccsd/check/ccsd_schema.c ccsd/check/ccsd_schema_value.c \

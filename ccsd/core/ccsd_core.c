@@ -20,6 +20,7 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 {
 	struct ccsd_core *c = calloc(1, sizeof(*c));
 	struct ccsd_verdict v = { .findings = CLU_BUF_INIT };
+	const struct ccsd_doc *agreed;
 
 	*why = "out of memory";
 	if (!c)
@@ -36,7 +37,9 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 	c->record_path = strdup(cfg->record_path);
 	if (cfg->history_path)
 		c->history_path = strdup(cfg->history_path);
-	if (!c->conf_path || !c->record_path || (cfg->history_path && !c->history_path))
+	if (cfg->mark_path)
+		c->mark_path = strdup(cfg->mark_path);
+	if (!c->conf_path || !c->record_path || (cfg->history_path && !c->history_path) || (cfg->mark_path && !c->mark_path))
 		goto fail;
 	c->newest = cfg->newest;
 	ccsd_group_reset(c);
@@ -44,7 +47,12 @@ struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why)
 	if (cfg->record && ccsd_record_parse(cfg->record, cfg->record_len, &c->rec_ballot, &c->rec) == -ENOMEM)
 		goto fail;
 	c->rec_found = c->rec != NULL;
-	if (cfg->file) {
+	agreed = ccsd_unsent_find(c, cfg);
+	if (agreed) {
+		c->file = ccsd_doc_new(agreed->data, agreed->len, agreed->version, &agreed->origin);
+		if (!c->file)
+			goto fail;
+	} else if (cfg->file) {
 		int r = (cfg->check_file ? cfg->check_file : cfg->check)(cfg->check_ctx, cfg->file, cfg->file_len, &v);
 
 		c->file = ccsd_doc_new(cfg->file, cfg->file_len, v.version, NULL);
@@ -117,6 +125,7 @@ void ccsd_core_free(void *core)
 	free(c->conf_path);
 	free(c->record_path);
 	free(c->history_path);
+	free(c->mark_path);
 	free(c);
 }
 
@@ -125,7 +134,8 @@ static void on_start(struct ccsd_core *c, const struct clu_start *s, struct clu_
 	c->nodeid = s->nodeid;
 	snprintf(c->node_name, sizeof(c->node_name), "%s", s->node_name ? s->node_name : "");
 	c->next_tag = s->seed;
-	ccsd_put_in_force(c, c->in_force ? NULL : c->file, "this node's own file", out);
+	ccsd_unsent_log(c, out);
+	ccsd_put_in_force(c, c->in_force ? NULL : c->file, c->file_is_unsent ? "the last agreed version" : "this node's own file", out);
 }
 
 static void on_quorum(struct ccsd_core *c, const struct clu_quorum *q, struct clu_out *out)
@@ -225,7 +235,10 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 		}
 		break;
 	case CLU_EV_STORED:
-		ccsd_on_stored(c, &ev->u.stored, out);
+		if (ev->u.stored.id == CCSD_MARK_STORE_ID)
+			ccsd_unsent_on_stored(c, &ev->u.stored, out);
+		else
+			ccsd_on_stored(c, &ev->u.stored, out);
 		break;
 	case CLU_EV_PEER:
 		if (ev->u.peer.kind == CLU_PEER_COROSYNC && !ev->u.peer.up)
@@ -253,6 +266,7 @@ static int ccsd_step(void *core, const struct clu_event *ev, struct clu_out *out
 	}
 	ccsd_draft_progress(c, ev, out);
 	ccsd_edit_progress(c, out);
+	ccsd_unsent_progress(c, out);
 	ccsd_notify(c, NULL, out);
 	return err ? err : clu_out_error(out);
 }

@@ -27,7 +27,7 @@
  *   members, AFTER_LOSS), its document stands: a joiner takes it, whatever its own.
  * - Else (all newly started, or partitions met): the record with the highest ballot
  *   counts as agreed, since it may have been committed; a file with a higher version
- *   than that beats it. If members differ, the lowest one that holds the document
+ *   than that beats it, unless it is an unsent edit (ccsd_unsent.c). If members differ, the lowest one that holds the document
  *   proposes it as a sync.
  *
  * A node whose own file is replaced although its version is not lower keeps it
@@ -59,6 +59,8 @@
 /* Version 2 of the protocol changes no message. It tells that the node's release knows <service instances=>. */
 #define CCSD_PROTO_INSTANCES 2
 #define CCSD_PROTO_MAX 2
+
+#define CCSD_MARK_FILE "ccsd.unsent"	/* in the state folder */
 
 enum ccsd_device {
 	CCSD_DEVICE_EDIT,	/* event: the content of cluster.conf after someone wrote it (ccsd_edit.c) */
@@ -137,6 +139,10 @@ struct ccsd_cfg {
 	void *check_ctx;
 	const char *history_path;	/* folder; NULL: no history is kept */
 	struct ccsd_newest newest;	/* of its entries */
+	const struct ccsd_doc *agreed;	/* the document of that entry; NULL: none */
+	const char *mark_path;		/* marks an unsent edit (ccsd_unsent.c); NULL: none is marked */
+	const void *mark;		/* what was found there */
+	size_t mark_len;
 };
 
 struct ccsd_core;

@@ -21,6 +21,7 @@ struct ccsd_status {
 	enum ccsd_quorum quorum;
 	uint64_t file_version, file_digest;
 	uint64_t rec_ballot, rec_version, rec_digest;
+	uint64_t unsent_digest;
 	char trouble[CCSD_TROUBLE_MAX];	/* what could not be written there, and why; "" since the last write that went well */
 };
 
@@ -79,7 +80,7 @@ struct ccsd_req {
 enum ccsd_store { CCSD_STORE_NONE, CCSD_STORE_RECORD, CCSD_STORE_ASIDE, CCSD_STORE_FILE, CCSD_STORE_HISTORY };
 
 struct ccsd_core {
-	char *conf_path, *record_path, *history_path;
+	char *conf_path, *record_path, *history_path, *mark_path;
 	ccsd_check_fn check;
 	ccsd_recheck_fn recheck, check_edit;
 	ccsd_hide_fn hide;
@@ -138,6 +139,9 @@ struct ccsd_core {
 	struct ccsd_req req;
 	struct ccsd_doc *edited;	/* an edited file that waits to be sent */
 	struct ccsd_doc *unsent;	/* what someone else has written to cluster.conf; kept aside before it is replaced */
+	bool file_is_unsent;		/* since the start: `file` is the last agreed version, and cluster.conf does not hold it */
+	uint64_t mark, mark_stored;	/* digest of the edit that the next start must not use; 0: none */
+	bool mark_storing;
 };
 
 /*
@@ -161,6 +165,20 @@ void ccsd_group_reset(struct ccsd_core *c);
 void ccsd_draft_find(struct ccsd_core *c);
 bool ccsd_draft_is_held(const struct ccsd_core *c);
 void ccsd_draft_progress(struct ccsd_core *c, const struct clu_event *ev, struct clu_out *out);
+
+/* ccsd_unsent.c: an edit that was saved while the cluster ran */
+#define CCSD_MARK_STORE_ID UINT64_MAX
+/* At the start: the document that stands in for a marked cluster.conf, or NULL. */
+const struct ccsd_doc *ccsd_unsent_find(struct ccsd_core *c, const struct ccsd_cfg *cfg);
+void ccsd_unsent_log(const struct ccsd_core *c, struct clu_out *out);
+/* cluster.conf was written, and c->unsent is up to date. */
+void ccsd_unsent_saved(struct ccsd_core *c);
+/* A client has sent this valid document as an update. */
+void ccsd_unsent_offered(struct ccsd_core *c, const void *data, size_t len);
+/* For this node's status. */
+uint64_t ccsd_unsent_digest(const struct ccsd_core *c);
+void ccsd_unsent_progress(struct ccsd_core *c, struct clu_out *out);
+void ccsd_unsent_on_stored(struct ccsd_core *c, const struct clu_stored *s, struct clu_out *out);
 
 /* ccsd_state.c: the snapshot */
 int ccsd_on_state(struct ccsd_core *c, const struct clu_message *m, struct clu_out *out);

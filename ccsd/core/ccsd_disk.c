@@ -159,7 +159,7 @@ void ccsd_reconcile(struct ccsd_core *c, struct clu_out *out)
 	record_ok = c->rec_ballot == g->doc_ballot || (g->prop.open && c->rec_ballot == g->prop.ballot);
 	if (!line || !g->doc || !record_ok)
 		return;
-	if (ccsd_doc_same(c->file, g->doc)) {
+	if (ccsd_doc_same(c->file, g->doc) && !c->file_is_unsent) {
 		/* What was in force instead may never have come to the file. */
 		ccsd_put_in_force(c, c->file, "agreed by the cluster", out);
 		ccsd_req_written(c, out);
@@ -272,6 +272,7 @@ void ccsd_on_stored(struct ccsd_core *c, const struct clu_stored *s, struct clu_
 			break;
 		case CCSD_STORE_FILE:
 			ccsd_doc_set(&c->file, c->store_doc);
+			c->file_is_unsent = false;
 			ccsd_put_in_force(c, c->file, "agreed by the cluster", out);
 			ccsd_req_written(c, out);
 			break;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A node of a pair has quorum alone, also while its peer serves out of reach. If it starts with a draft, a cluster.conf that
- * was edited and never sent, it does not agree with itself on that file. So the peer's version wins when the two meet.
+ * A node of a pair has quorum alone, also while its peer serves out of reach. If it starts with a draft, a newer cluster.conf
+ * that ccsd_unsent.c lets pass, it does not agree with itself on that file. So the peer's version wins when the two meet.
  * The draft counts once fenced has dealt with the peer, or an administrator sends an update.
  */
 #include "ccsd_core_priv.h"

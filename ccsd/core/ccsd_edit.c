@@ -65,10 +65,11 @@ void ccsd_on_written(struct ccsd_core *c, const void *data, size_t len)
 	uint64_t version;
 
 	c->unsent = ccsd_doc_unref(c->unsent);
-	if (!len || ccsd_doc_has_bytes(c->file, data, len) || ccsd_doc_has_bytes(c->store_doc, data, len))
-		return;
-	(void)asks_for_watch(data, len, &version);
-	c->unsent = ccsd_doc_new(data, len, version, NULL);
+	if (len && !ccsd_doc_has_bytes(c->file, data, len) && !ccsd_doc_has_bytes(c->store_doc, data, len)) {
+		(void)asks_for_watch(data, len, &version);
+		c->unsent = ccsd_doc_new(data, len, version, NULL);
+	}
+	ccsd_unsent_saved(c);
 }
 
 void ccsd_on_edit(struct ccsd_core *c, const void *data, size_t len, struct clu_out *out)

@@ -295,6 +295,8 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 		return;
 	}
 	err = ccsd_check_successor(c, q->document.data, q->document.len, &v);
+	if (err == 0)
+		ccsd_unsent_offered(c, q->document.data, q->document.len);
 	if (err < 0) {
 		refuse(c, r, err, "the document is not valid: mend what is listed and repeat", &v.findings, out);
 	} else if (c->in_force && strcmp(c->cluster, v.cluster) != 0) {

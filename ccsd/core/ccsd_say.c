@@ -53,10 +53,11 @@ void ccsd_say_status(struct ccsd_core *c, struct clu_out *out)
 	s.rec_ballot = c->rec_ballot;
 	s.rec_version = ccsd_doc_version(c->rec);
 	s.rec_digest = ccsd_doc_digest(c->rec);
+	s.unsent_digest = ccsd_unsent_digest(c);
 	memcpy(s.trouble, c->trouble, sizeof(s.trouble));
 	if (c->said_round == c->g.round && c->said.have && c->said.quorum == s.quorum &&
 	    c->said.file_version == s.file_version && c->said.file_digest == s.file_digest &&
-	    c->said.rec_ballot == s.rec_ballot && !strcmp(c->said.trouble, s.trouble))
+	    c->said.rec_ballot == s.rec_ballot && c->said.unsent_digest == s.unsent_digest && !strcmp(c->said.trouble, s.trouble))
 		return;
 	c->said = s;
 	c->said_round = c->g.round;
@@ -68,6 +69,7 @@ void ccsd_say_status(struct ccsd_core *c, struct clu_out *out)
 	m.rec_ballot = s.rec_ballot;
 	m.rec_version = s.rec_version;
 	m.rec_digest = s.rec_digest;
+	m.unsent_digest = s.unsent_digest;
 	m.trouble = s.trouble;
 	send(&m, out);
 }

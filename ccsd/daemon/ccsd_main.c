@@ -19,6 +19,7 @@
 
 /* A request or an answer: a document and what is around it. */
 #define MAX_MESSAGE (CCSD_DOC_MAX + 64u * 1024)
+#define MAX_MARK 4096
 
 struct ccsd {
 	struct clu_daemon *daemon;
@@ -70,13 +71,22 @@ static void warn_of_file(const struct ccsd *d, const char *path, const struct cl
 	clu_buf_free(&text);
 }
 
-static void see_entry(void *newest, const struct ccsd_history_entry *e)
+struct newest {
+	struct ccsd_newest entry;
+	struct ccsd_doc *doc;
+};
+
+static void see_entry(void *ctx, const struct ccsd_history_entry *e)
 {
-	ccsd_newest_see(newest, e);
+	struct newest *n = ctx;
+
+	if (e->seq > n->entry.seq)
+		ccsd_doc_set(&n->doc, e->doc);
+	ccsd_newest_see(&n->entry, e);
 }
 
 /* The folder is made when it is missing; damaged entries are overwritten when their turn comes. */
-static int find_newest(const char *folder, struct ccsd_newest *ret)
+static int find_newest(const char *folder, struct newest *ret)
 {
 	int r = clu_path_mkdirs(folder, 1);
 
@@ -104,6 +114,8 @@ static void *core_new(void *opt_ctx, const char **why)
 {
 	struct ccsd *d = opt_ctx;
 	struct clu_buf path = CLU_BUF_INIT, file = CLU_BUF_INIT, record = CLU_BUF_INIT, history = CLU_BUF_INIT;
+	struct clu_buf mark_path = CLU_BUF_INIT, mark = CLU_BUF_INIT;
+	struct newest newest = { .doc = NULL };
 	const char *conf_path = clu_path(CLU_PATH_CONF), *reason;
 	struct ccsd_cfg cfg = { .conf_path = conf_path, .check = ccsd_vet_document,
 		.check_file = ccsd_vet_file, .recheck = ccsd_vet_again, .check_edit = ccsd_vet_edit, .hide = ccsd_vet_hide,
@@ -135,11 +147,22 @@ static void *core_new(void *opt_ctx, const char **why)
 		goto out;
 	}
 	clu_buf_printf(&history, "%s/" CCSD_HISTORY_FOLDER, clu_path(CLU_PATH_STATE));
-	r = find_newest(clu_buf_text(&history), &cfg.newest);
+	r = find_newest(clu_buf_text(&history), &newest);
 	if (r < 0) {
 		clu_buf_printf(&d->why, "%s: cannot be used: %s; mend the file system", clu_buf_text(&history), strerror(-r));
 		goto out;
 	}
+	clu_buf_printf(&mark_path, "%s/" CCSD_MARK_FILE, clu_path(CLU_PATH_STATE));
+	r = read_file(clu_buf_text(&mark_path), MAX_MARK, &mark);
+	if (r < 0) {
+		clu_buf_printf(&d->why, "%s: cannot be read: %s; remove it", clu_buf_text(&mark_path), strerror(-r));
+		goto out;
+	}
+	cfg.mark_path = clu_buf_text(&mark_path);
+	cfg.mark = mark.data;
+	cfg.mark_len = mark.len;
+	cfg.newest = newest.entry;
+	cfg.agreed = newest.doc;
 	cfg.history_path = clu_buf_text(&history);
 	cfg.record_path = clu_buf_text(&path);
 	cfg.file = file.data;
@@ -163,6 +186,9 @@ out:
 	clu_buf_free(&file);
 	clu_buf_free(&path);
 	clu_buf_free(&history);
+	clu_buf_free(&mark_path);
+	clu_buf_free(&mark);
+	ccsd_doc_unref(newest.doc);
 	return d->core;
 }
 

@@ -155,6 +155,47 @@ def test_a_file_edited_by_hand_is_kept_aside(nodes):
     wait_version(nodes, 2)
 
 
+def save_edit(node, text):
+    node.write(CONF, text, 0o640)
+    wait_for(lambda: is_marked(node), "ccsd to mark the edit")
+
+
+def is_marked(node):
+    return bool(node.read("/var/lib/hawser/ccsd.unsent").strip("0\n"))
+
+
+def restart_all_ccsd(nodes):
+    for node in nodes:
+        node.run("kill", "-9", ccsd_pid(node), check=True)
+        wait_for(lambda n=node: not n.pids_of("ccsd"), "ccsd to end")
+    for node in nodes:
+        node.run("ccsd", check=True)
+
+
+def test_a_restart_of_all_sends_no_unsent_edit(nodes):
+    """Nor does a half-written file keep a node from starting. An edit that was copied by hand counts."""
+    n1, n2, _ = nodes
+    agreed = n1.read(CONF)
+    edit = lab_conf.cluster_conf(version=2, rm="", token=600, post_join_delay=77)
+    wait_for(lambda: all(lab_ccsd.history(node) for node in nodes), "the history of version 1")
+    save_edit(n1, edit)
+    save_edit(n2, "<cluster")
+    restart_all_ccsd(nodes)
+    wait_for(lambda: {node.read(CONF) for node in nodes} == {agreed}, "the agreed file on all nodes")
+    wait_version(nodes, 1)
+    assert n1.read(CONF + ".unknown-v2") == edit and n2.read(CONF + ".unknown-v0") == "<cluster"
+    wait_for(lambda: not is_marked(n1), "the mark to end with the edit")
+    save_edit(n1, edit)
+    n2.write(CONF, edit, 0o640)
+    wait_for(lambda: not is_marked(n1) and not is_marked(n2), "the copy to end the mark")
+    restart_all_ccsd(nodes)
+    wait_version(nodes, 2)
+    # What only a stopped cluster can take was sent, though in vain.
+    save_edit(n1, lab_conf.raise_version(edit).replace('name="n3" nodeid="3"', 'name="n3" nodeid="7"'))
+    assert "stop the cluster first" in n1.run("ccs_tool", "update", CONF, timeout=20).err
+    wait_for(lambda: not is_marked(n1), "the refused update to end the mark")
+
+
 def test_the_minority_commits_nothing(lab, nodes):
     n1, n2, n3 = nodes
     lab.partition([n1, n2], [n3])

@@ -50,6 +50,9 @@ def test_a_drained_node_loses_and_waits_after_its_boot():
         wait_for(lambda: "fences first  2" in cluster.said(n1, "fence_tool", "ls"), "n2 to be first")
         assert [n.run("fence_tool", "fitness").code for n in (n1, n2)] == [1, 0]
         n1.write(lab_conf.CLUSTER_CONF, lab_conf.raise_version(conf), 0o640)
+        # Without its mark the edit is like one made on a stopped node, which counts at a cold start.
+        wait_for(lambda: n1.read("/var/lib/hawser/ccsd.unsent"), "ccsd to mark the edit")
+        n1.run("rm", "/var/lib/hawser/ccsd.unsent", check=True)
         lab.switch.nft("table bridge lab {\n chain forward {\n type filter hook forward priority 0\n"
                        " udp dport 5405 drop\n }\n}\n")
         wait_for(lambda: n1.is_up() and "not fenced while n2 answers" in cluster.said(n1, "fence_tool", "ls"),

@@ -30,6 +30,13 @@ static void check_parameters(struct ccsd_refs *r, const struct clu_node *n, cons
 
 		if (ccsd_elem_attr(e, name))
 			continue;
+		if (!strcmp(name, "ADDARGS")) {
+			ccsd_found(r->f, r->refuse, "placeholder", n, name,
+				"ADDARGS in <%s>: it is a placeholder of \"ccs_tool create\"; %s", clu_node_name(n),
+				clu_node_attr(n, "agent") ? "replace it with the device's address and login: ipaddr, login, passwd"
+							  : "replace it with the node's outlet or guest as port, or remove it for a BMC");
+			continue;
+		}
 		if (r->n_unlisted++ > MAX_UNLISTED && !known)
 			return;
 		for (unsigned k = 0; ccsd_findings_room(r->f, severity) && (a = ccsd_elem_attr_at(e, k)); k++)
@@ -100,6 +107,10 @@ static void check_node(struct ccsd_refs *r, const struct clu_node *n)
 	char scope[64];
 	bool some = false;
 
+	if (!strncmp(ccsd_text(n, "name"), "NEEDNAME-", strlen("NEEDNAME-")))
+		ccsd_found(r->f, r->refuse, "placeholder", n, "name",
+			"name=\"%.80s\" in <clusternode>: it is a placeholder of \"ccs_tool create\"; replace it with the machine's host name",
+			ccsd_text(n, "name"));
 	/* Methods of different nodes may have the same name. */
 	snprintf(scope, sizeof(scope), "method of %p", (const void *)n);
 	ccsd_names_unique(r, scope, fence, "method", "name", false);

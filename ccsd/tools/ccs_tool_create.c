@@ -36,7 +36,7 @@ static void create_usage(void)
 	printf("Usage: ccs_tool create [options] CLUSTERNAME\n"
 		"  -2                     a cluster of two nodes, one of which is quorate\n"
 		"  -n, --nodes=NUM        with NUM nodes, NEEDNAME-01 and so on, to be named\n"
-		"  -f, --fence=AGENT      with a fence device fence1 of this agent; ADDARGS marks where its parameters go\n"
+		"  -f, --fence=AGENT      with a fence device of this agent for each node; replace ADDARGS with its parameters\n"
 		"  -p, --persistent       disabled and frozen services stay so through a restart of all nodes; -n implies it\n"
 		"  -c, --configfile=FILE  the file to make (default: %s); it must not exist\n"
 		"  -h, --help             this text\n", clu_path(CLU_PATH_CONF));
@@ -88,6 +88,14 @@ static bool create_options(struct create *o, int argc, char **argv)
 	return true;
 }
 
+static void name_device(xmlNode *device, unsigned long number)
+{
+	char name[32];
+
+	snprintf(name, sizeof(name), "fence%lu", number);
+	ccs_doc_set(device, "name", name);
+}
+
 static void create_node(const struct create *o, xmlNode *nodes, unsigned long number)
 {
 	xmlNode *n = ccs_doc_add(nodes, "clusternode"), *method, *device;
@@ -103,7 +111,7 @@ static void create_node(const struct create *o, xmlNode *nodes, unsigned long nu
 	method = ccs_doc_add(ccs_doc_add(n, "fence"), "method");
 	ccs_doc_set(method, "name", "single");
 	device = ccs_doc_add(method, "device");
-	ccs_doc_set(device, "name", "fence1");
+	name_device(device, number);
 	ccs_doc_set(device, "ADDARGS", "");
 }
 
@@ -127,11 +135,13 @@ static void create_tree(const struct create *o, struct ccs_doc *d)
 	for (unsigned long i = 1; i <= o->nodes; i++)
 		create_node(o, section, i);
 	section = ccs_doc_add(root, "fencedevices");
-	if (o->fence) {
-		section = ccs_doc_add(section, "fencedevice");
-		ccs_doc_set(section, "name", "fence1");
-		ccs_doc_set(section, "agent", o->fence);
-		ccs_doc_set(section, "ADDARGS", "");
+	/* With one BMC for all nodes, fencing any of them would switch off the same machine. */
+	for (unsigned long i = 1; o->fence && (i == 1 || i <= o->nodes); i++) {
+		xmlNode *device = ccs_doc_add(section, "fencedevice");
+
+		name_device(device, i);
+		ccs_doc_set(device, "agent", o->fence);
+		ccs_doc_set(device, "ADDARGS", "");
 	}
 	section = ccs_doc_add(root, "rm");
 	/* COMPAT: scripts fill the bare skeleton with addnode and the like, and earlier releases refuse the attribute. */

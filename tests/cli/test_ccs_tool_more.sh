@@ -16,7 +16,17 @@ expect 0 '' $t create -2 -n 2 -c "$tmp/pair.conf" alpha
 has "$tmp/pair.conf" '<fence_daemon two_node_boot_wait="-1"/>'
 expect 0 '^$' $t create -n 3 -f fence_apc alpha
 has "$HAWSER_CONF" '<clusternode name="NEEDNAME-01" votes="1" nodeid="1">' 'NEEDNAME-03' \
-	'<fencedevice name="fence1" agent="fence_apc" ADDARGS=""/>' '<device name="fence1" ADDARGS=""/>' '<rm persistent_states="1">'
+	'<fencedevice name="fence1" agent="fence_apc" ADDARGS=""/>' '<device name="fence1" ADDARGS=""/>' '<rm persistent_states="1">' \
+	'<fencedevice name="fence3" agent="fence_apc" ADDARGS=""/>' '<device name="fence3" ADDARGS=""/>'
+# No placeholder passes, whether or not the agent's parameters are known.
+for agent in fence_ipmilan fence_of_the_site; do
+	rm "$HAWSER_CONF"
+	expect 0 '^$' $t create -2 -n 2 -f $agent alpha
+	sed 's/ ADDARGS=""//' "$HAWSER_CONF" >"$tmp/unnamed.conf"
+	expect 3 'NEEDNAME-02.*placeholder' ./ccs_config_validate -f "$tmp/unnamed.conf"
+	sed 's/NEEDNAME-0/n/' "$HAWSER_CONF" >"$tmp/named.conf"
+	expect 3 'ADDARGS in <fencedevice>.*placeholder' ./ccs_config_validate -f "$tmp/named.conf"
+done
 rm "$HAWSER_CONF"
 expect 0 '^$' $t create -p alpha
 has "$HAWSER_CONF" '<rm persistent_states="1">'

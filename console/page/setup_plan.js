@@ -76,6 +76,9 @@ function makePair(draft) {
   const cman = root.querySelector(":scope > cman") || draft.append(root, "cman");
   cman.setAttribute("two_node", "1");
   cman.setAttribute("expected_votes", "1");
+  // A node that boots alone then never fences a peer that may be serving.
+  const daemon = root.querySelector(":scope > fence_daemon") || draft.append(root, "fence_daemon");
+  if (!daemon.hasAttribute("two_node_boot_wait")) daemon.setAttribute("two_node_boot_wait", "-1");
 }
 
 export class Plan {
@@ -126,9 +129,9 @@ export class Plan {
     const draft = new Draft({ version: 0, xml: EMPTY });
     const root = /** @type {Element} */ (draft.root);
     root.setAttribute("name", this.name);
-    if (this.machines.length === 2) add(draft, root, "cman", { two_node: "1", expected_votes: "1" });
     this.machines.forEach((node, i) =>
       addFencing(draft, add(draft, root.children[1], "clusternode", { name: node.name, nodeid: `${i + 1}` }), node));
+    makePair(draft);
     const xml = draft.serialize();
     return { xml, findings: await call("setup/step", { step: "validate", xml }) };
   }

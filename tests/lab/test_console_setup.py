@@ -165,6 +165,7 @@ def test_a_cluster_is_set_up_from_two_empty_nodes(site):
     describe(page, 2, 2, "mistyped")
     page.click("Review")
     page.see('two_node="1"')
+    page.see('two_node_boot_wait="-1"')
     assert "mistyped" not in page.text() and not os.path.exists(n1.path(CLUSTER_CONF))
     page.click("Write and check")
     page.see("The check found")

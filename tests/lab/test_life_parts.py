@@ -156,6 +156,11 @@ def test_advice_is_read_as_a_person_would():
         ("ccs_tool", "maintenance", "off")]
 
 
+def test_the_shapes_can_be_narrowed_to_pairs():
+    shapes = [life_draw.draw_shape(random.Random(seed), ("two_node", "qnetd")) for seed in range(100)]
+    assert {(shape.nodes, shape.quorum) for shape in shapes} == {(2, "two_node"), (2, "qnetd")}
+
+
 def test_a_known_fault_needs_its_finding_and_its_story():
     fault = life_known.KnownFault("name", 1, "what", "rule 2, serving node off", ["nodes=2", "stands still"])
     finding = Finding(2, "serving node off", "n1")

@@ -72,7 +72,8 @@ class Pacemaker:
         for node in cluster.lab.nodes:
             node.write("/etc/rc.local", BOOT % (ROOT, max(128, resources) * 1024), 0o755)
 
-    def start(self) -> None:
+    def start(self, delays: dict[str, int] | None = None) -> None:
+        """DELAYS: by node, the seconds to wait before it is fenced."""
         self.cluster.lab.boot()
         self.wait_members()
         # The nodes share one machine, so its load must not throttle each of them. The controller notices a new value
@@ -86,7 +87,8 @@ class Pacemaker:
             '<primitive id="bmc-%s" class="stonith" type="fence_ipmilan">%s</primitive>' % (n.name, pairs(
                 "instance_attributes", "bmc-" + n.name,
                 {"ip": n.bmc.address, "username": USER, "password_script": "/etc/cluster/bmc-pw-" + n.name,
-                 "lanplus": "1", "power_wait": "0", "pcmk_host_list": n.name})) for n in self.cluster.lab.nodes))
+                 "lanplus": "1", "power_wait": "0", "pcmk_host_list": n.name,
+                 "pcmk_delay_base": "%ds" % (delays or {}).get(n.name, 0)})) for n in self.cluster.lab.nodes))
 
     def configure(self, sections: str) -> None:
         self.cluster.running()[0].run("cibadmin", "--modify", "--xml-pipe", timeout=120, check=True,

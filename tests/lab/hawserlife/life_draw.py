@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Shapes and rounds from a seed. No I/O."""
 import random
-from typing import Callable
+from typing import Callable, Collection
 from xml.etree.ElementTree import Element
 
 from . import life_file
@@ -11,10 +11,14 @@ from .life_story import Round, Shape, Step
 
 Words = tuple[str, ...]
 Table = list[tuple[float, Callable[[], Words]]]
+# Nodes and quorum, with their weights.
+CLUSTERS = {(2, "two_node"): 5, (2, "qnetd"): 1.5, (3, "majority"): 2.5, (5, "majority"): 1}
 
 
-def draw_shape(dice: random.Random) -> Shape:
-    nodes, quorum = dice.choices([(2, "two_node"), (2, "qnetd"), (3, "majority"), (5, "majority")], [5, 1.5, 2.5, 1])[0]
+def draw_shape(dice: random.Random, only: Collection[str] = ()) -> Shape:
+    """ONLY names kinds of quorum; none means all."""
+    kinds = [kind for kind in CLUSTERS if not only or kind[1] in only]
+    nodes, quorum = dice.choices(kinds, [CLUSTERS[kind] for kind in kinds])[0]
     return Shape(nodes=nodes, quorum=quorum, fencing="watchdog" if nodes > 2 and dice.random() < 0.35 else "bmc",
                  off_delay=dice.choice([0, 2, 2, 5]), links=dice.choice([1, 2]), token=dice.choice([1000, 3000]),
                  join_delay=dice.choice([6, 60]), nested=dice.randrange(2), spread=dice.randrange(2),

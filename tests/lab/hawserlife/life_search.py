@@ -19,6 +19,7 @@ class Settings(NamedTuple):
     limits: Limits = Limits()
     echo: Callable[[str], None] = print  # gets each line of what happens
     logs: str | None = None  # a folder for the nodes' logs
+    quorum: tuple[str, ...] = ()  # only clusters with these kinds of quorum are drawn; none: all
 
 
 class Ending(NamedTuple):
@@ -60,7 +61,7 @@ def draw(seed: int, number: int, most: int, has_time: Callable[[], bool], settin
     """Life NUMBER of SEED, with MOST rounds at most."""
     dice = random.Random("%d/%d" % (seed, number))
     schema = Schema(lab_cluster.STAGE + "/share/hawser/cluster.rng")
-    shape = life_draw.draw_shape(dice)
+    shape = life_draw.draw_shape(dice, settings.quorum)
 
     def rounds(life: Life) -> Iterator[Round]:
         if shape.released:

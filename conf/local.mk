@@ -7,7 +7,7 @@ dist_samples_DATA = conf/samples/active-standby.conf conf/samples/mutual-takeove
 fencingsamplesdir = $(samplesdir)/fencing
 dist_fencingsamples_DATA = conf/samples/fencing/power-switch.conf conf/samples/fencing/switch-port.conf \
 	conf/samples/fencing/san-port.conf conf/samples/fencing/redfish.conf conf/samples/fencing/ilo.conf \
-	conf/samples/fencing/scsi.conf conf/samples/fencing/kdump.conf conf/samples/fencing/ups.conf
+	conf/samples/fencing/scsi.conf conf/samples/fencing/kdump.conf conf/samples/fencing/ups.conf conf/samples/fencing/virsh.conf
 TESTS += tests/cli/test_samples.sh
 EXTRA_DIST += tests/cli/test_samples.sh
 

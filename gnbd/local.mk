@@ -20,25 +20,25 @@ libgnbd_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbd_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
 libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)
 
-GNBD_TRANSMIT = gnbd/daemon/serv_disk.h gnbd/daemon/serv_disk.c gnbd/daemon/serv_transmit.h gnbd/daemon/serv_transmit.c gnbd/daemon/serv_coalesce.h gnbd/daemon/serv_coalesce.c \
-	gnbd/daemon/serv_requests.h gnbd/daemon/serv_requests.c gnbd/daemon/serv_answer.c gnbd/daemon/serv_aio.h \
-	gnbd/daemon/serv_aio_priv.h gnbd/daemon/serv_aio.c gnbd/daemon/serv_aio_uring.c \
-	gnbd/daemon/serv_flush.h gnbd/daemon/serv_flush.c gnbd/daemon/serv_status.h gnbd/daemon/serv_status.c \
-	gnbd/daemon/serv_cache.h gnbd/daemon/serv_cache.c gnbd/daemon/serv_identity.h gnbd/daemon/serv_identity.c \
-	gnbd/daemon/serv_canary.h gnbd/daemon/serv_canary.c gnbd/daemon/serv_loop.h gnbd/daemon/serv_loop.c \
-	gnbd/daemon/serv_thread.h gnbd/daemon/serv_thread.c gnbd/daemon/serv_sysfs.h gnbd/daemon/serv_sysfs.c \
-	gnbd/daemon/serv_range.h gnbd/daemon/serv_range.c \
-	gnbd/daemon/serv_memory.h gnbd/daemon/serv_memory.c gnbd/daemon/serv_pool.h gnbd/daemon/serv_pool.c
+GNBD_TRANSMIT = gnbd/server/serv_disk.h gnbd/server/serv_disk.c gnbd/server/serv_transmit.h gnbd/server/serv_transmit.c gnbd/server/serv_coalesce.h gnbd/server/serv_coalesce.c \
+	gnbd/server/serv_requests.h gnbd/server/serv_requests.c gnbd/server/serv_answer.c gnbd/server/serv_aio.h \
+	gnbd/server/serv_aio_priv.h gnbd/server/serv_aio.c gnbd/server/serv_aio_uring.c \
+	gnbd/server/serv_flush.h gnbd/server/serv_flush.c gnbd/server/serv_status.h gnbd/server/serv_status.c \
+	gnbd/server/serv_cache.h gnbd/server/serv_cache.c gnbd/server/serv_identity.h gnbd/server/serv_identity.c \
+	gnbd/server/serv_canary.h gnbd/server/serv_canary.c gnbd/server/serv_loop.h gnbd/server/serv_loop.c \
+	gnbd/server/serv_thread.h gnbd/server/serv_thread.c gnbd/server/serv_sysfs.h gnbd/server/serv_sysfs.c \
+	gnbd/server/serv_range.h gnbd/server/serv_range.c \
+	gnbd/server/serv_memory.h gnbd/server/serv_memory.c gnbd/server/serv_pool.h gnbd/server/serv_pool.c
 sbin_PROGRAMS += gnbd_serv
-gnbd_serv_SOURCES = gnbd/daemon/gnbd_serv.c gnbd/daemon/serv_engine.h gnbd/daemon/serv_engine.c gnbd/daemon/serv_session.c \
-	gnbd/daemon/serv_exports.c gnbd/daemon/serv_open.c gnbd/daemon/serv_watch.c gnbd/daemon/serv_file.h gnbd/daemon/serv_file.c \
-	gnbd/daemon/serv_listen.h gnbd/daemon/serv_listen.c gnbd/daemon/serv_allow.h gnbd/daemon/serv_allow.c \
-	gnbd/daemon/serv_claim.h gnbd/daemon/serv_claim.c gnbd/daemon/serv_drain.h gnbd/daemon/serv_drain.c $(GNBD_TRANSMIT)
+gnbd_serv_SOURCES = gnbd/server/gnbd_serv.c gnbd/server/serv_engine.h gnbd/server/serv_engine.c gnbd/server/serv_session.c \
+	gnbd/server/serv_exports.c gnbd/server/serv_open.c gnbd/server/serv_watch.c gnbd/server/serv_file.h gnbd/server/serv_file.c \
+	gnbd/server/serv_listen.h gnbd/server/serv_listen.c gnbd/server/serv_allow.h gnbd/server/serv_allow.c \
+	gnbd/server/serv_claim.h gnbd/server/serv_claim.c gnbd/server/serv_drain.h gnbd/server/serv_drain.c $(GNBD_TRANSMIT)
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)
 hawserlibexec_PROGRAMS += gnbd_flush
-gnbd_flush_SOURCES = gnbd/daemon/gnbd_flush.c gnbd/daemon/serv_status.c gnbd/daemon/serv_loop.c gnbd/daemon/serv_sysfs.c
+gnbd_flush_SOURCES = gnbd/server/gnbd_flush.c gnbd/server/serv_status.c gnbd/server/serv_loop.c gnbd/server/serv_sysfs.c
 gnbd_flush_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 
 sbin_PROGRAMS += gnbd_export
@@ -63,8 +63,8 @@ libgnbdimport_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdimport_la_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 libgnbdimport_la_LIBADD = libcluclient.la $(NL_LIBS)
 hawserlibexec_PROGRAMS += gnbd_recvd
-gnbd_recvd_SOURCES = gnbd/daemon/gnbd_recvd.c gnbd/daemon/recv.h gnbd/daemon/recv_device.c gnbd/daemon/recv_pump.c \
-	gnbd/daemon/recv_connect.c gnbd/daemon/recv_process.c gnbd/daemon/recv_survey.c
+gnbd_recvd_SOURCES = gnbd/client/gnbd_recvd.c gnbd/client/recv.h gnbd/client/recv_device.c gnbd/client/recv_pump.c \
+	gnbd/client/recv_connect.c gnbd/client/recv_process.c gnbd/client/recv_survey.c
 gnbd_recvd_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_recvd_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la libfencedask.la libclushell.la
 
@@ -87,8 +87,8 @@ tests_unit_gnbd_test_nbd_wire_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
 tests_unit_gnbd_test_gnbd_core_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 tests_unit_gnbd_test_gnbd_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_gnbd_test_gnbd_core_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-tests_unit_gnbd_test_serv_allow_SOURCES = tests/unit/gnbd/test_serv_allow.c gnbd/daemon/serv_allow.h gnbd/daemon/serv_allow.c
-tests_unit_gnbd_test_serv_allow_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+tests_unit_gnbd_test_serv_allow_SOURCES = tests/unit/gnbd/test_serv_allow.c gnbd/server/serv_allow.h gnbd/server/serv_allow.c
+tests_unit_gnbd_test_serv_allow_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
 tests_unit_gnbd_test_serv_allow_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_gnbd_test_serv_allow_LDADD = $(CMOCKA_LIBS)
 
@@ -105,8 +105,8 @@ test_recv_core_SOURCES = tests/unit/gnbd/test_recv_core.c
 test_recv_core_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 test_recv_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_recv_core_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-test_recv_pump_SOURCES = tests/unit/gnbd/test_recv_pump.c gnbd/daemon/recv.h gnbd/daemon/recv_pump.c
-test_recv_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+test_recv_pump_SOURCES = tests/unit/gnbd/test_recv_pump.c gnbd/client/recv.h gnbd/client/recv_pump.c
+test_recv_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/client
 test_recv_pump_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
 test_recv_pump_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
 test_recv_pump_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnutls_record_send
@@ -137,28 +137,28 @@ noinst_PROGRAMS += gnbd_bare gnbd_pump
 gnbd_bare_SOURCES = bench/gnbd_bare.c
 gnbd_bare_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_bare_LDADD = libgnbdcore.la libgnbd.la
-gnbd_pump_SOURCES = bench/gnbd_pump.c gnbd/daemon/recv.h gnbd/daemon/recv_pump.c
-gnbd_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+gnbd_pump_SOURCES = bench/gnbd_pump.c gnbd/client/recv.h gnbd/client/recv_pump.c
+gnbd_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/client
 gnbd_pump_LDADD = libgnbdcore.la libgnbd.la
 
 check_PROGRAMS += test_serv_coalesce
 TESTS += test_serv_coalesce
-test_serv_coalesce_SOURCES = tests/unit/gnbd/test_serv_coalesce.c gnbd/daemon/serv_coalesce.c
+test_serv_coalesce_SOURCES = tests/unit/gnbd/test_serv_coalesce.c gnbd/server/serv_coalesce.c
 test_serv_coalesce_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_serv_coalesce_LDADD = $(CMOCKA_LIBS)
-test_serv_coalesce_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+test_serv_coalesce_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
 
 check_PROGRAMS += test_serv_memory
 TESTS += test_serv_memory
-test_serv_memory_SOURCES = tests/unit/gnbd/test_serv_memory.c gnbd/daemon/serv_memory.c
+test_serv_memory_SOURCES = tests/unit/gnbd/test_serv_memory.c gnbd/server/serv_memory.c
 test_serv_memory_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_serv_memory_LDADD = $(CMOCKA_LIBS)
-test_serv_memory_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+test_serv_memory_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
 
 check_PROGRAMS += test_serv_pool
 TESTS += test_serv_pool
 test_serv_pool_SOURCES = tests/unit/gnbd/test_serv_pool.c $(GNBD_TRANSMIT)
-test_serv_pool_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+test_serv_pool_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/server
 test_serv_pool_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(URING_CFLAGS)
 test_serv_pool_LDADD = libgnbdcore.la libgnbd.la $(URING_LIBS) $(CMOCKA_LIBS)
 test_serv_pool_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync,--wrap=fallocate,--wrap=clock_gettime

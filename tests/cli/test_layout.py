@@ -188,7 +188,8 @@ def test_the_diagram_of_states_is_the_table(source, row, page):
 def test_the_simulator_runs_cores_and_no_shell():
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
              if own.startswith("sim/") and own != "sim/rg_test"
-             and (room in ("lib/shell", "sim/rg_test") or room.endswith(("/daemon", "/tools")))]
+             and (room in ("lib/shell", "sim/rg_test", "gnbd/server", "gnbd/client")
+                  or room.endswith(("/daemon", "/tools")))]
     assert not wrong, "\n".join(wrong)
 
 

@@ -94,7 +94,7 @@ fuzz_nbd_greet_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 fuzz_nbd_greet_LDADD = libgnbdcore.la
 fuzz_nbd_greet_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 fuzz_nbd_transmit_SOURCES = tests/fuzz/fuzz_nbd_transmit.c $(GNBD_TRANSMIT) $(FUZZ_MAIN)
-fuzz_nbd_transmit_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/daemon
+fuzz_nbd_transmit_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/server
 fuzz_nbd_transmit_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 fuzz_nbd_transmit_LDADD = libgnbdcore.la libgnbd.la $(URING_LIBS)
 fuzz_nbd_transmit_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags) -Wl,--wrap=serv_disk_gone

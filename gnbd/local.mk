@@ -15,7 +15,7 @@ libgnbdcore_la_LIBADD = libclucore.la libproto.la
 noinst_LTLIBRARIES += libgnbd.la
 libgnbd_la_SOURCES = gnbd/lib/nbd_link.h gnbd/lib/nbd_link.c gnbd/lib/nbd_tls.h gnbd/lib/nbd_tls.c gnbd/lib/gnbd_key.h \
 	gnbd/lib/gnbd_key.c gnbd/lib/gnbd_ask.h gnbd/lib/gnbd_ask.c gnbd/lib/gnbd_remote.h gnbd/lib/gnbd_remote.c \
-	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c gnbd/lib/nbd_ktls.h gnbd/lib/nbd_ktls.c
+	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c
 libgnbd_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbd_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
 libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)
@@ -124,14 +124,6 @@ test_gnbd_stamp_SOURCES = tests/unit/gnbd/test_gnbd_stamp.c
 test_gnbd_stamp_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 test_gnbd_stamp_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_gnbd_stamp_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-
-check_PROGRAMS += test_nbd_ktls
-TESTS += test_nbd_ktls
-test_nbd_ktls_SOURCES = tests/unit/gnbd/test_nbd_ktls.c gnbd/lib/nbd_ktls.c
-test_nbd_ktls_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -DNBD_KTLS_RECORDS=50
-test_nbd_ktls_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
-test_nbd_ktls_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
-test_nbd_ktls_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fopen,--wrap=setsockopt,--wrap=sendmsg
 
 noinst_PROGRAMS += gnbd_bare gnbd_pump
 gnbd_bare_SOURCES = bench/gnbd_bare.c

@@ -474,8 +474,6 @@ int recv_pump_add(struct recv_pumps *p, struct gnbd_remote *r)
 	if (r) {
 		/* After a plain close TCP goes on sending: a write that has failed here would land when the link is back. */
 		(void)setsockopt(r->link.fd, SOL_SOCKET, SO_LINGER, &(struct linger){ .l_onoff = 1 }, sizeof(struct linger));
-		if (r->link.tls)
-			(void)nbd_tls_offload(r->link.tls);
 		c->server = r->link;
 		r->link = (struct nbd_link){ .fd = -1 };
 	}

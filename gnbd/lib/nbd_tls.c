@@ -13,7 +13,6 @@
 #include <sys/auxv.h>
 #include <sys/socket.h>
 
-#include "nbd_ktls.h"
 #include "nbd_link.h"
 
 /*
@@ -39,7 +38,6 @@ struct nbd_tls {
 	int error; /* of a receive that had data to deliver first */
 	nbd_tls_key_fn key;
 	void *ctx;
-	struct nbd_ktls kernel;
 	size_t n_out; /* encrypted, not sent yet; under the lock */
 	size_t in_at, n_in; /* from the socket, not asked for by GnuTLS yet */
 	uint8_t out[OUT_SIZE];
@@ -129,25 +127,6 @@ static int server_key(gnutls_session_t session, const char *user, gnutls_datum_t
 	return 0;
 }
 
-static int keep_secret(gnutls_session_t session, const char *label, const gnutls_datum_t *secret)
-{
-	struct nbd_tls *t = gnutls_session_get_ptr(session);
-
-	if (!strcmp(label, t->server ? "SERVER_TRAFFIC_SECRET_0" : "CLIENT_TRAFFIC_SECRET_0") &&
-		secret->size == sizeof(t->kernel.secret))
-		memcpy(t->kernel.secret, secret->data, secret->size);
-	return 0;
-}
-
-static int on_key_update(gnutls_session_t session, unsigned type, unsigned when, unsigned incoming, const gnutls_datum_t *msg)
-{
-	struct nbd_tls *t = gnutls_session_get_ptr(session);
-
-	if (incoming && msg->size == 1 && msg->data[0])
-		atomic_store(&t->kernel.update_requested, true);
-	return 0;
-}
-
 /* ---- the handshake ---- */
 
 static bool has_aes_instructions(void)
@@ -175,8 +154,6 @@ static int new_session(int fd, unsigned flags, struct nbd_tls **ret)
 		return -ENOMEM;
 	}
 	gnutls_session_set_ptr(t->session, t);
-	gnutls_session_set_keylog_function(t->session, keep_secret);
-	gnutls_handshake_set_hook_function(t->session, GNUTLS_HANDSHAKE_KEY_UPDATE, GNUTLS_HOOK_PRE, on_key_update);
 	gnutls_transport_set_ptr(t->session, t);
 	gnutls_transport_set_push_function(t->session, push);
 	gnutls_transport_set_pull_function(t->session, pull);
@@ -272,15 +249,11 @@ void nbd_tls_free(struct nbd_tls *t)
 {
 	if (!t)
 		return;
-	if (t->kernel.on) {
-		nbd_ktls_close(&t->kernel);
-	} else if (t->session) {
+	if (t->session) {
 		(void)gnutls_bye(t->session, GNUTLS_SHUT_WR);
 		(void)!send(t->fd, t->out, t->n_out, MSG_NOSIGNAL | MSG_DONTWAIT);
-	}
-	if (t->session)
 		gnutls_deinit(t->session);
-	explicit_bzero(t->kernel.secret, sizeof(t->kernel.secret));
+	}
 	if (t->server)
 		gnutls_psk_free_server_credentials(t->server);
 	if (t->client)
@@ -290,11 +263,6 @@ void nbd_tls_free(struct nbd_tls *t)
 }
 
 /* ---- data ---- */
-
-bool nbd_tls_offload(struct nbd_tls *t)
-{
-	return !t->n_out && nbd_ktls_start(&t->kernel, t->session, t->fd);
-}
 
 /* As many records as have arrived, without a further call to the kernel. */
 static size_t decrypt(struct nbd_tls *t, uint8_t *buf, size_t size)
@@ -337,8 +305,6 @@ bool nbd_tls_pending(const struct nbd_tls *t)
 
 int nbd_tls_send(struct nbd_tls *t, struct iovec *v, unsigned n)
 {
-	if (t->kernel.on)
-		return nbd_ktls_send(&t->kernel, v, n);
 	for (unsigned i = 0; i < n; i++) {
 		const uint8_t *at = v[i].iov_base;
 		size_t left = v[i].iov_len;

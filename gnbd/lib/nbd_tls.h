@@ -25,9 +25,6 @@ int nbd_tls_connect(int fd, const char *user, const uint8_t *key, unsigned key_l
 	struct clu_buf *why);
 void nbd_tls_free(struct nbd_tls *t); /* says goodbye without waiting; NULL is accepted */
 
-/* Lets the kernel encrypt what is sent from now on, if it can (nbd_ktls.h). No other thread may use the connection meanwhile. */
-bool nbd_tls_offload(struct nbd_tls *t);
-
 /* As in nbd_link.h. */
 int64_t nbd_tls_recv(struct nbd_tls *t, void *buf, size_t size, bool wait);
 bool nbd_tls_pending(const struct nbd_tls *t);

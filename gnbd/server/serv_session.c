@@ -223,8 +223,6 @@ static void transmit(struct greeting *g)
 	struct serv_session *s = g->s;
 	struct gnbd_seen seen;
 
-	if (g->link.tls)
-		(void)nbd_tls_offload(g->link.tls);
 	s->transmit.link = &g->link;
 	s->transmit.session = g->g.session;
 	s->transmit.uring = s->e->cfg.uring;

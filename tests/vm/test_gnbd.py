@@ -288,15 +288,6 @@ until_true 'dmsetup remove --noudevsync thin'; dmsetup remove --noudevsync pool;
 """)
 
 
-def test_kernel_tls(machine):
-    """Linux changes the key of a socket since 6.14. An older kernel must be left out."""
-    program = os.environ.get("HAWSER_BUILD", TOP + "/build") + "/test_nbd_ktls"
-    if not os.path.exists(program):
-        pytest.skip("make check builds " + program)
-    release = tuple(int(n) for n in machine.sh("uname -r").out.split(".")[:2])
-    machine.sh("modprobe tls && %s real %d" % (program, release >= (6, 14)))
-
-
 def give_key(client, server):
     """The client becomes the node "one", and the server gets its key as /run/one.psk."""
     client.sh(BEGIN % (STAGE, "") + """

@@ -61,7 +61,7 @@ static enum nbd_greet_found find_export(void *ctx, const char *name, struct nbd_
 
 static bool send_bytes(struct client *c, void *data, size_t len)
 {
-	return !len || nbd_link_send(&c->link, &(struct iovec){ data, len }, 1, false) == 0;
+	return !len || nbd_link_send(&c->link, &(struct iovec){ data, len }, 1) == 0;
 }
 
 static bool shake_hands(struct client *c)

@@ -76,7 +76,7 @@ static void *thread_ends(struct recv_pumps *p)
 
 static bool send_all(struct nbd_link *link, void *data, size_t len)
 {
-	return !len || nbd_link_send(link, &(struct iovec){ data, len }, 1, false) == 0;
+	return !len || nbd_link_send(link, &(struct iovec){ data, len }, 1) == 0;
 }
 
 /* ---- requests under way ---- */

@@ -20,7 +20,7 @@ static bool read_succeeds(struct gnbd_remote *r, const char *name, struct clu_bu
 	if (gnbd_remote_go(r, name, &session, why) < 0)
 		return false;
 	nbd_request_write(request, &(struct nbd_request){ .type = NBD_READ, .length = session.min_block });
-	return !nbd_link_send(&r->link, &(struct iovec){ request, sizeof(request) }, 1, false) &&
+	return !nbd_link_send(&r->link, &(struct iovec){ request, sizeof(request) }, 1) &&
 	       !nbd_link_recv_all(&r->link, reply, sizeof(reply), r->until_ms) && nbd_get32(reply) == NBD_SIMPLE_MAGIC &&
 	       !nbd_get32(reply + 4);
 }

@@ -78,7 +78,7 @@ static int put(struct gnbd_remote *r, uint32_t option, const void *data, size_t 
 	nbd_put64(head, NBD_OPT_MAGIC);
 	nbd_put32(head + 8, option);
 	nbd_put32(head + 12, (uint32_t)len);
-	return nbd_link_send(&r->link, v, len ? 2 : 1, false);
+	return nbd_link_send(&r->link, v, len ? 2 : 1);
 }
 
 /* One reply to the option; its data in ret. */
@@ -175,7 +175,7 @@ int gnbd_remote_open(struct gnbd_remote *r, const char *host, uint16_t port, con
 		e = -EPROTO;
 	if (!e) {
 		nbd_put32(flags, nbd_get16(hello + 16) & (NBD_FLAG_FIXED_NEWSTYLE | NBD_FLAG_NO_ZEROES));
-		e = nbd_link_send(&r->link, &v, 1, false);
+		e = nbd_link_send(&r->link, &v, 1);
 	}
 	if (!e && id->user)
 		e = start_tls(r, id, why);

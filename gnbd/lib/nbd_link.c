@@ -74,14 +74,14 @@ static void advance(struct msghdr *m, size_t n)
 	}
 }
 
-int nbd_link_send(struct nbd_link *l, struct iovec *v, unsigned n, bool more)
+int nbd_link_send(struct nbd_link *l, struct iovec *v, unsigned n)
 {
 	struct msghdr m = { .msg_iov = v, .msg_iovlen = n };
 
 	if (l->tls)
 		return nbd_tls_send(l->tls, v, n);
 	while (m.msg_iovlen) {
-		ssize_t sent = sendmsg(l->fd, &m, MSG_NOSIGNAL | (more ? MSG_MORE : 0));
+		ssize_t sent = sendmsg(l->fd, &m, MSG_NOSIGNAL);
 
 		if (sent < 0 && errno != EINTR)
 			return -errno;

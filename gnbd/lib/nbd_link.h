@@ -22,8 +22,8 @@ struct nbd_link {
 int64_t nbd_link_recv(struct nbd_link *l, void *buf, size_t size, bool wait);
 /* Exactly size bytes by the time given (CLOCK_MONOTONIC, ms). 0, -ETIMEDOUT, -EPIPE or another negative errno. */
 int nbd_link_recv_all(struct nbd_link *l, void *buf, size_t size, uint64_t until_ms);
-/* All of it. more: what follows belongs to it, and comes at once. 0 or negative errno. Changes v. */
-int nbd_link_send(struct nbd_link *l, struct iovec *v, unsigned n, bool more);
+/* All of it. 0 or negative errno. Changes v. */
+int nbd_link_send(struct nbd_link *l, struct iovec *v, unsigned n);
 /* Bytes have been taken from the socket that recv has not given yet. */
 bool nbd_link_pending(const struct nbd_link *l);
 

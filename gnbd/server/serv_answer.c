@@ -2,17 +2,14 @@
 #include "config.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <poll.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "serv_requests.h"
 
 #define STATUS_MAX 1024u /* extents in one answer */
 #define HEAD_MAX (NBD_CHUNK_BYTES + 8u) /* before the data of a READ */
 
-static void send_now(struct serv_work *w, struct iovec *v, unsigned n, bool more)
+static void send_now(struct serv_work *w, struct iovec *v, unsigned n)
 {
 	int r;
 
@@ -20,7 +17,7 @@ static void send_now(struct serv_work *w, struct iovec *v, unsigned n, bool more
 	if (w->from_cache && !serv_requests_intact(w))
 		w->error = -ESTALE;
 	w->from_cache = false;
-	r = w->error ? w->error : nbd_link_send(w->t->link, v, n, more);
+	r = w->error ? w->error : nbd_link_send(w->t->link, v, n);
 	if (r < 0)
 		w->error = r;
 }
@@ -30,7 +27,7 @@ void serv_answer_flush(struct serv_work *w)
 	struct iovec v = { w->out, w->n_out };
 
 	if (w->n_out)
-		send_now(w, &v, 1, false);
+		send_now(w, &v, 1);
 	w->n_out = 0;
 }
 
@@ -90,72 +87,8 @@ void serv_answer_data(struct serv_work *w, const struct nbd_request *q, uint8_t 
 	w->n_out += head(w, at, q);
 	v[0] = (struct iovec){ w->out, w->n_out };
 	v[1] = (struct iovec){ data, q->length };
-	send_now(w, v, 2, false);
+	send_now(w, v, 2);
 	w->n_out = 0;
-}
-
-static void drop_pipe(struct serv_work *w)
-{
-	close(w->pipe[0]);
-	close(w->pipe[1]);
-	w->pipe[0] = w->pipe[1] = -1;
-	w->pipe_size = 0;
-}
-
-/* The pages themselves go into the pipe; false when not all of them could. */
-static bool fill_pipe(struct serv_work *w, const struct nbd_request *q)
-{
-	loff_t at = (loff_t)q->offset;
-	size_t left = q->length;
-
-	while (left) {
-		ssize_t n = splice(w->t->disk->fd, &at, w->pipe[1], NULL, left, SPLICE_F_NONBLOCK);
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			return false;
-		left -= (size_t)n;
-	}
-	return true;
-}
-
-bool serv_answer_splice(struct serv_work *w, const struct nbd_request *q)
-{
-	struct iovec v = { w->out, 0 };
-	size_t left = q->length;
-
-	/* A first page that is not whole takes a place of its own. */
-	if ((q->offset & 4095) + q->length > w->pipe_size)
-		return false;
-	if (!fill_pipe(w, q) || !serv_requests_intact(w)) {
-		drop_pipe(w);
-		return false;
-	}
-	(void)room(w, HEAD_MAX);
-	w->n_out += head(w, w->out + w->n_out, q);
-	v.iov_len = w->n_out;
-	send_now(w, &v, 1, true);
-	w->n_out = 0;
-	while (left && !w->error) {
-		ssize_t n = splice(w->pipe[0], NULL, w->t->link->fd, NULL, left, 0);
-
-		if (n > 0)
-			left -= (size_t)n;
-		else if (n == 0 || errno != EINTR)
-			w->error = n ? -errno : -EPIPE;
-	}
-	return true;
-}
-
-void serv_answer_hole(struct serv_work *w, const struct nbd_request *q)
-{
-	uint8_t *at = room(w, NBD_CHUNK_BYTES + 12);
-
-	(void)nbd_chunk_write(at, q->cookie, NBD_CHUNK_DONE, NBD_CHUNK_HOLE, 12);
-	nbd_put64(at + NBD_CHUNK_BYTES, q->offset);
-	nbd_put32(at + NBD_CHUNK_BYTES + 8, q->length);
-	w->n_out += NBD_CHUNK_BYTES + 12;
 }
 
 /* ---- BLOCK_STATUS ---- */

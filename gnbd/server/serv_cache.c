@@ -425,7 +425,7 @@ void serv_cache_closing(struct serv_cache *c, bool closing)
 
 void serv_cache_drop_lost_pages(struct serv_cache *c)
 {
-	/* Each time: the kernel skips a page that a reply still refers to, and does not say so. */
+	/* Each time: the kernel skips a page that another program maps, and does not say so. */
 	if (!c->disk->direct && atomic_load(&c->status->lost_pages))
 		(void)posix_fadvise(c->disk->fd, 0, 0, POSIX_FADV_DONTNEED);
 }

@@ -182,16 +182,6 @@ int serv_disk_discard(const struct serv_disk *d, uint64_t offset, uint64_t lengt
 	return end <= first || ioctl(d->fd, BLKDISCARD, range) == 0 || errno == EOPNOTSUPP ? 0 : -errno;
 }
 
-bool serv_disk_is_hole(const struct serv_disk *d, uint64_t at, uint64_t end)
-{
-	off_t next;
-
-	if (d->block_device)
-		return false;
-	next = lseek(d->fd, (off_t)at, SEEK_DATA);
-	return next < 0 ? errno == ENXIO && !serv_disk_gone(d) : (uint64_t)next >= end;
-}
-
 uint64_t serv_disk_extent(const struct serv_disk *d, uint64_t at, uint64_t end, bool *ret_hole)
 {
 	off_t next;

@@ -43,9 +43,6 @@ bool serv_disk_has_fua(dev_t dev);
 /* Frees the blocks of a device that lie wholly in the range; waits for it. 0 or negative errno. */
 int serv_disk_discard(const struct serv_disk *d, uint64_t offset, uint64_t length);
 
-/* Nothing but a hole from `at` to `end`. Cheaper than the extent, which some file systems look for through the whole file. */
-bool serv_disk_is_hole(const struct serv_disk *d, uint64_t at, uint64_t end);
-
 /*
  * Where what stands at `at` ends, at the latest at `end`; *ret_hole: it is a hole, that reads as zeroes. Disks without
  * holes say that all is data.

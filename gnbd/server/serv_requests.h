@@ -37,8 +37,6 @@ struct serv_work {
 	uint8_t *out;
 	size_t n_out;
 	bool from_cache; /* `out` has data that was read from the page cache without a look for losses */
-	int pipe[2]; /* for data that goes from the page cache to the socket without a copy; -1: none */
-	size_t pipe_size;
 
 	uint64_t data_from, data_to; /* an extent that was found to be data: to call it so later is never wrong */
 
@@ -60,9 +58,6 @@ uint8_t *serv_answer_room(struct serv_work *w, const struct nbd_request *q);
 void serv_answer_commit(struct serv_work *w, const struct nbd_request *q);
 /* The same with data that lies elsewhere, and may be overwritten afterwards. */
 void serv_answer_data(struct serv_work *w, const struct nbd_request *q, uint8_t *data);
-/* A large READ straight from the page cache. False: not this way, nothing was done. */
-bool serv_answer_splice(struct serv_work *w, const struct nbd_request *q);
-void serv_answer_hole(struct serv_work *w, const struct nbd_request *q);
 void serv_answer_status(struct serv_work *w, const struct nbd_request *q);
 
 /* ---- requests ---- */

@@ -157,7 +157,7 @@ static int say(struct greeting *g, struct clu_buf *out)
 	int r = out->error;
 
 	if (!r && out->len)
-		r = nbd_link_send(&g->link, &v, 1, false);
+		r = nbd_link_send(&g->link, &v, 1);
 	clu_buf_free(out);
 	return r;
 }

@@ -4,7 +4,6 @@
 #include "serv_transmit.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdlib.h>
@@ -24,7 +23,6 @@
 #define PIECE (128u * 1024) /* of a large WRITE: what is received is still in the processor's cache when it is written */
 #define TLS_BATCH (32u * 1024) /* of answers: the client decrypts these while the next ones are read */
 #define TLS_UNSENT (48 * 1024) /* bytes in the socket: with a longer queue, large reads are a tenth slower */
-#define PIPE_SIZE (1024u * 1024)
 #define POLL_NS 100000u /* a client on a fast link sends its next request in this time, also through an import */
 #define DISK_POLL_NS 250000u /* a fast disk makes a small write durable in this time */
 #define SERIAL_ROUNDS 8u /* in a row without a second request: the client's queue depth is 1 */
@@ -167,9 +165,7 @@ static bool read_now(struct reader *r, const struct nbd_request *q)
 	if (r->w.t->disk->direct)
 		return false;
 	room = serv_answer_room(&r->w, q);
-	if (!room)
-		return serv_answer_splice(&r->w, q);
-	if (!read_cached(r, q, room))
+	if (!room || !read_cached(r, q, room))
 		return false;
 	serv_answer_commit(&r->w, q);
 	return true;
@@ -185,18 +181,6 @@ static void read_begins(struct reader *r, struct serv_req *req)
 	} else {
 		serv_requests_start(&r->w, req);
 	}
-}
-
-static bool read_hole(struct reader *r, const struct nbd_request *q)
-{
-	struct serv_transmit *t = r->w.t;
-
-	if (!t->session.structured || (q->flags & NBD_DF) || q->length < SERV_SMALL || t->disk->block_device)
-		return false;
-	if (!serv_disk_is_hole(t->disk, q->offset, q->offset + q->length) || !serv_requests_intact(&r->w))
-		return false;
-	serv_answer_hole(&r->w, q);
-	return true;
 }
 
 /* ---- one request after the other ---- */
@@ -246,7 +230,7 @@ static enum went start(struct reader *r, const struct nbd_request *q, uint32_t e
 		serv_answer_status(&r->w, q);
 		return WENT_ON;
 	}
-	if (q->type == NBD_READ && q->length && (read_hole(r, q) || read_now(r, q))) {
+	if (q->type == NBD_READ && q->length && read_now(r, q)) {
 		count(&r->w.t->n_read, q->length);
 		return WENT_ON;
 	}
@@ -485,7 +469,7 @@ static void serve(struct reader *r)
 
 void serv_transmit(struct serv_transmit *t)
 {
-	struct reader r = { .w = { .t = t, .pipe = { -1, -1 } } };
+	struct reader r = { .w = { .t = t } };
 
 	r.w.lost = r.w.returned = serv_cache_untold(t->cache, t->writer);
 	(void)prctl(PR_SET_TIMERSLACK, 1000); /* the usual 50 us would double SERV_COALESCE_NS */
@@ -495,13 +479,6 @@ void serv_transmit(struct serv_transmit *t)
 	r.in = mmap(NULL, IN_SIZE + SERV_OUT_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	if (r.in != MAP_FAILED) {
 		r.w.out = r.in + IN_SIZE;
-		if (!t->link->tls && !t->disk->direct && pipe2(r.w.pipe, O_CLOEXEC) == 0) {
-			int size = fcntl(r.w.pipe[1], F_SETPIPE_SZ, 2 * PIPE_SIZE);
-
-			if (size < 0)
-				size = fcntl(r.w.pipe[1], F_SETPIPE_SZ, PIPE_SIZE);
-			r.w.pipe_size = size > 0 ? (size_t)size : 0;
-		}
 		serve(&r);
 		if (r.write.on && r.write.req)
 			serv_requests_drop(&r.w, r.write.req);
@@ -511,8 +488,5 @@ void serv_transmit(struct serv_transmit *t)
 		serv_answer_flush(&r.w);
 		(void)munmap(r.in, IN_SIZE + SERV_OUT_SIZE);
 	}
-	for (unsigned i = 0; i < 2; i++)
-		if (r.w.pipe[i] >= 0)
-			close(r.w.pipe[i]);
 	serv_requests_release(&r.w);
 }

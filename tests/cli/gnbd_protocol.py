@@ -295,7 +295,7 @@ def test_block_status() -> None:
     assert c.do(STATUS, 0, SIZE, flags=REQ_ONE)[1] == [(MIB, 3)]
     assert c.do(STATUS, MIB + 4096, 8192)[1] == [(8192, 0)]
     assert c.do(STATUS, 0, 0)[0] == EINVAL
-    assert c.read(0, 256 << 10) == bytes(256 << 10)        # a hole, as one chunk
+    assert c.read(0, 256 << 10) == bytes(256 << 10)
     assert c.read(0, 256 << 10, DF) == bytes(256 << 10)
 
 

@@ -51,7 +51,7 @@ static int get(struct nbd_link *l, void *buf, size_t size)
 
 static int put(struct nbd_link *l, void *buf, size_t size)
 {
-	return nbd_link_send(l, &(struct iovec){ buf, size }, 1, false);
+	return nbd_link_send(l, &(struct iovec){ buf, size }, 1);
 }
 
 static bool all_are(const uint8_t *data, size_t len, uint8_t byte)

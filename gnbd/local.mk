@@ -27,7 +27,7 @@ GNBD_TRANSMIT = gnbd/server/serv_disk.h gnbd/server/serv_disk.c gnbd/server/serv
 	gnbd/server/serv_cache.h gnbd/server/serv_cache.c gnbd/server/serv_identity.h gnbd/server/serv_identity.c \
 	gnbd/server/serv_canary.h gnbd/server/serv_canary.c gnbd/server/serv_loop.h gnbd/server/serv_loop.c \
 	gnbd/server/serv_thread.h gnbd/server/serv_thread.c gnbd/server/serv_sysfs.h gnbd/server/serv_sysfs.c \
-	gnbd/server/serv_range.h gnbd/server/serv_range.c \
+	gnbd/server/serv_range.h gnbd/server/serv_range.c gnbd/server/serv_barrier.h gnbd/server/serv_barrier.c \
 	gnbd/server/serv_memory.h gnbd/server/serv_memory.c gnbd/server/serv_pool.h gnbd/server/serv_pool.c
 sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/server/gnbd_serv.c gnbd/server/serv_engine.h gnbd/server/serv_engine.c gnbd/server/serv_session.c \
@@ -154,3 +154,11 @@ test_serv_pool_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/serve
 test_serv_pool_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(URING_CFLAGS)
 test_serv_pool_LDADD = libgnbdcore.la libgnbd.la $(URING_LIBS) $(CMOCKA_LIBS)
 test_serv_pool_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync,--wrap=fallocate,--wrap=clock_gettime
+
+check_PROGRAMS += test_serv_barrier
+TESTS += test_serv_barrier
+test_serv_barrier_SOURCES = tests/unit/gnbd/test_serv_barrier.c gnbd/server/serv_barrier.c
+test_serv_barrier_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/server
+test_serv_barrier_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_serv_barrier_LDADD = $(CMOCKA_LIBS)
+test_serv_barrier_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=clock_gettime,--wrap=pthread_cond_clockwait

@@ -164,6 +164,11 @@ static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *o
 			"the record of its file cannot be stored, so the next export cannot tell whether the file has changed. "
 			"Check that the state directory is writable and has room");
 		break;
+	case GNBD_SAID_STALLED:
+		note_disk(d, CLU_WARNING, out,
+			"gnbd_serv has stood still, so it ends a connection whose client may have failed its requests. An import "
+			"connects again. Look for a paused or overloaded machine");
+		break;
 	case GNBD_SAID_CAME:
 	case GNBD_SAID_WENT:
 		came_or_went(g, d, out);

@@ -95,6 +95,7 @@ enum gnbd_said {
 	GNBD_SAID_CHANGED, /* another program has changed its file */
 	GNBD_SAID_UNWATCHED, /* result: why a connection cannot watch its file for truncation */
 	GNBD_SAID_UNRECORDED, /* result: why the count of its file's changes cannot be stored */
+	GNBD_SAID_STALLED, /* a connection to it was ended, since the server had stood still */
 };
 
 struct gnbd_seen {

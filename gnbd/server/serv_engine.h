@@ -49,6 +49,7 @@ struct serv_export {
 	struct serv_opening open;
 	struct serv_disk disk;
 	struct serv_range range;
+	struct serv_barrier *barrier; /* NULL: the export is read-only */
 	bool reserved; /* no other export may have its disk */
 	struct serv_cache cache;
 	struct serv_file file;

@@ -73,6 +73,7 @@ unsigned serv_losses(struct serv_export *x)
 
 void serv_export_close_disk(struct serv_export *x)
 {
+	serv_barrier_put(x->barrier);
 	serv_file_close(&x->file);
 	serv_disk_close(&x->disk);
 	serv_cache_unlock(&x->cache);

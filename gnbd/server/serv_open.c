@@ -57,7 +57,7 @@ static bool reserve_disk(struct serv_engine *e, struct serv_export *x, struct cl
 
 static int no_thread(const struct serv_export *x, struct clu_buf *why)
 {
-	clu_buf_printf(why, "%s: no thread can be started for it; raise gnbd_serv's limit of tasks or memory", x->spec.path);
+	clu_buf_printf(why, "%s: no thread can be started for it; raise gnbd_serv's limit of tasks, files or memory", x->spec.path);
 	return -EAGAIN;
 }
 
@@ -95,6 +95,8 @@ static int open_export(struct serv_engine *e, struct serv_export *x, struct clu_
 	if (!r)
 		r = claim_disk(e, x, why);
 	if (!r && !(x->pool = serv_pool_new(&x->cache)))
+		r = no_thread(x, why);
+	if (!r && !x->spec.readonly && !(x->barrier = serv_barrier_get(&x->range)))
 		r = no_thread(x, why);
 	return r ? r : serv_cache_open(&x->cache, &x->spec, &x->facts, why);
 }

@@ -221,6 +221,7 @@ static uint64_t writer_id(const struct serv_session *s)
 static void transmit(struct greeting *g)
 {
 	struct serv_session *s = g->s;
+	struct serv_member *member = &s->transmit.member;
 	struct gnbd_seen seen;
 
 	s->transmit.link = &g->link;
@@ -238,6 +239,9 @@ static void transmit(struct greeting *g)
 	/* COMPAT: an import of an earlier release reconnects without asking whether the cache has survived. */
 	s->transmit.write_through = *s->import && !s->knows_epoch;
 	s->transmit.writer = writer_id(s);
+	*member = (struct serv_member){ .barrier = s->export->barrier, .fd = s->fd, .import = *s->import, .cut = &s->cut };
+	if (member->barrier)
+		serv_barrier_join(member);
 	leave_greeting(s);
 	s->came = true;
 	serv_seen(s, &seen);
@@ -246,8 +250,12 @@ static void transmit(struct greeting *g)
 	serv_cache_drop_lost_pages(s->transmit.cache);
 	if (serv_watch_begin(s)) /* after the handshake, whose deadline a slow disk would miss */
 		serv_transmit(&s->transmit);
+	if (member->barrier)
+		serv_barrier_leave(member);
 	serv_watch_end(s);
 	(void)pthread_mutex_lock(&s->e->lock);
+	if (member->stalled)
+		serv_export_say(s->export, GNBD_SAID_STALLED, 0);
 	s->went = true;
 	serv_seen(s, &seen);
 	serv_say(s->e, GNBD_SAID_WENT, 0, 0, &seen, sizeof(seen));

@@ -47,6 +47,7 @@ struct reader {
 	unsigned begun; /* requests since the last wait for input */
 	unsigned serial_rounds; /* up to SERIAL_ROUNDS; a round ends with a wait for input */
 	unsigned silent_s; /* since the last input */
+	bool passed; /* the barrier, since the last input */
 	bool small; /* the last request */
 	bool prompt; /* the last wait for input was shorter than POLL_NS */
 	bool disk_prompt; /* the last wait for the disk was shorter than DISK_POLL_NS */
@@ -261,6 +262,15 @@ static void tell_writer(const struct serv_work *w, const struct nbd_request *q)
 		serv_cache_told(w->t->cache, w->t->writer);
 }
 
+/* One pass serves all requests that were received together. */
+static bool may_write(struct reader *r)
+{
+	struct serv_member *m = &r->w.t->member;
+
+	r->passed = r->passed || !m->barrier || serv_barrier_pass(m);
+	return r->passed;
+}
+
 static enum went next(struct reader *r)
 {
 	struct nbd_request q;
@@ -268,10 +278,10 @@ static enum went next(struct reader *r)
 	uint32_t error;
 
 	if (r->write.on)
-		return write_goes_on(r);
+		return may_write(r) ? write_goes_on(r) : WENT_END;
 	if (r->end - r->at < NBD_REQUEST_BYTES)
 		return WENT_NEEDS_INPUT;
-	if (!nbd_request_read(r->in + r->at, &q) || q.type == NBD_DISC)
+	if (!nbd_request_read(r->in + r->at, &q) || q.type == NBD_DISC || (nbd_changes_data(&q) && !may_write(r)))
 		return WENT_END;
 	r->small = q.length <= SERV_SMALL;
 	error = nbd_request_check(&r->w.t->session, &q);
@@ -344,6 +354,7 @@ static bool receive(struct reader *r, bool wait)
 		r->w.error = n ? (int)n : -EPIPE;
 	if (n > 0)
 		r->silent_s = 0;
+	r->passed &= n <= 0;
 	return n > 0;
 }
 

@@ -7,6 +7,7 @@
 
 #include "nbd_link.h"
 #include "nbd_wire.h"
+#include "serv_barrier.h"
 #include "serv_canary.h"
 #include "serv_pool.h"
 
@@ -21,6 +22,7 @@ struct serv_transmit {
 	bool uring;
 	int event; /* for serv_aio_new(); made beforehand, so that no request fails for want of a descriptor */
 	int drain; /* serv_drain.h */
+	struct serv_member member; /* without a barrier for a read-only export */
 	struct serv_pool *pool;
 	struct serv_cache *cache;
 	/* Of the cache when the client came. After a further one every request fails, so that each client hears of it. */

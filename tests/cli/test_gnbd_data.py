@@ -2,17 +2,20 @@
 """S8 at a running server: its requests, and disks that lose writes."""
 import contextlib
 import itertools
+import json
 import mmap
 import os
 import pathlib
+import signal
 import struct
 import subprocess
+import time
 
 import nbd
 
 from gnbd_server import (FOLDER, MIB, PORT, await_log, connect, connect_from, disk_that_can_hang, disk_that_fills_up,
                          drain, export, fails, image, import_that_has_flushed, keys, login, loop, lose_a_write, run,
-                         run_tests, server)
+                         run_tests, server, until)
 
 
 def test_device_write_back_error_reaches_all():
@@ -222,6 +225,77 @@ def test_queued_reads_with_tls_get_their_own_data():
         for cookie, (at, buffer) in zip(cookies, reads):
             assert h.aio_command_completed(cookie)
             assert buffer.to_bytearray() == data[at:at + buffer.size()]
+
+
+def await_no_connection():
+    until(lambda: not json.loads(run("./gnbd_export", "--json"))["connections"], "the connections to end")
+
+
+@contextlib.contextmanager
+def standing_still(process):
+    process.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, process.pid, os.WSTOPPED)
+    try:
+        yield
+    finally:
+        process.send_signal(signal.SIGCONT)
+
+
+def send_write(link):
+    link.write(struct.pack(">IHHQQI", 0x25609513, 0, 1, 2, 0, 4096) + b"O" * 4096)
+    link.flush()
+
+
+def test_unread_write_of_an_ended_import_is_dropped():
+    for engine, options in itertools.product(((), ("--no-io-uring",)), ((), ("-c",))):
+        with server(*engine) as process:
+            export("x", image("ended"), *options)
+            with contextlib.ExitStack() as client:
+                link = client.enter_context(import_that_has_flushed())
+                with standing_still(process):
+                    send_write(link)
+                    client.close()
+            await_no_connection()
+            assert connect("x").pread(4096, 0) == b"D" * 4096, "a write has landed after its client failed it"
+
+
+def test_stall_drops_the_write_of_an_import_whose_reset_is_lost():
+    with server() as process:
+        export("x", image("stalled"))
+        other = connect("x")
+        with import_that_has_flushed() as link:
+            with standing_still(process):
+                send_write(link)
+                time.sleep(2)  # SERV_CONTACT_MS
+            other.pwrite(b"N" * 4096, 4096)
+            with contextlib.suppress(ConnectionResetError):
+                assert not link.read(16), "the write was carried out"
+        assert other.pread(8192, 0) == b"D" * 4096 + b"N" * 4096
+        await_log("x: gnbd_serv has stood still")
+
+
+def test_silent_import_is_disconnected_before_other_clients():
+    with server():
+        export("x", image("silent"))
+        other = connect("x")
+        other.flush()
+        with import_that_has_flushed():
+            run("ip", "link", "set", "lo", "down")
+            try:
+                until(lambda: len(json.loads(run("./gnbd_export", "--json"))["connections"]) < 2, "a disconnect")
+            finally:
+                run("ip", "link", "set", "lo", "up")
+        other.flush()
+
+
+def test_writes_before_an_orderly_disconnect_are_carried_out():
+    with server():
+        export("x", image("orderly"))
+        h = connect("x")
+        for n in range(512):
+            h.aio_pwrite(nbd.Buffer.from_bytearray(bytearray(b"B" * 4096)), n * 4096)
+        h.shutdown()
+        assert connect("x").pread(2 * MIB, 0) == b"B" * 2 * MIB
 
 
 def flushes(device):

@@ -55,7 +55,7 @@ static enum nbd_greet_found find_export(void *ctx, const char *name, struct nbd_
 {
 	const uint16_t flags = NBD_HAS_FLAGS | NBD_SEND_FLUSH | NBD_SEND_FUA;
 
-	*ret = (struct nbd_greet_export){ (uint64_t)lseek(disk, 0, SEEK_END), flags, BLOCK, BLOCK, NULL };
+	*ret = (struct nbd_greet_export){ (uint64_t)lseek(disk, 0, SEEK_END), flags, BLOCK, BLOCK, false, NULL };
 	return NBD_FOUND;
 }
 

@@ -79,7 +79,7 @@ static void agree(struct nbd_greet *g, const char *name, const struct nbd_greet_
 {
 	g->session.size = e->size;
 	g->session.flags = (uint16_t)(e->flags | (g->session.structured ? NBD_SEND_DF : 0));
-	g->session.min_block = e->min_block;
+	g->session.min_block = e->unaligned ? 1 : e->min_block;
 	g->session.allocation = g->meta && !strcmp(name, g->meta_name);
 	if (name != g->name)
 		memcpy(g->name, name, strlen(name) + 1);
@@ -169,7 +169,7 @@ static enum nbd_greet_next info(struct nbd_greet *g, const uint8_t *data, struct
 	}
 	clu_buf_free(&why);
 	/* A client that does not ask may rely on 512 bytes, and on nothing larger. */
-	if (e.min_block > 512 && !want_size && g->option == NBD_OPT_GO)
+	if (e.min_block > 512 && !e.unaligned && !want_size && g->option == NBD_OPT_GO)
 		return refuse(g, NBD_REP_ERR_BLOCK_SIZE_REQD, "this export has larger blocks than 512 bytes: ask for them", out);
 	agree(g, name, &e);
 	nbd_put16(item, NBD_INFO_EXPORT);

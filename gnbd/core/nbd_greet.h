@@ -20,6 +20,7 @@ struct nbd_greet_export {
 	uint64_t size;
 	uint16_t flags; /* transmission flags, without SEND_DF */
 	uint32_t min_block, preferred_block;
+	bool unaligned; /* smaller requests work too. COMPAT: an older import of a cached export has 512-byte sectors */
 	const char *description; /* NULL: none */
 };
 

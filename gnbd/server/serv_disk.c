@@ -107,6 +107,7 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		uint32_t page = direct ? SECTOR : (uint32_t)sysconf(_SC_PAGESIZE), sector = direct_align(&d);
 
 		d.zero_align = sector > page ? sector : page;
+		d.align = sector > SECTOR ? sector : 1; /* a partition table counts in sectors */
 	}
 	(void)fcntl(d.fd, F_SETFL, fcntl(d.fd, F_GETFL) & ~O_NONBLOCK);
 	if (direct && !d.in_memory) {
@@ -119,9 +120,9 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 		d.native_fua = d.block_device && serv_disk_has_fua(d.dev);
 		d.align = direct_align(&d);
 		d.size -= d.size % d.align;
-		if (d.preferred < d.align)
-			d.preferred = d.align;
 	}
+	if (d.preferred < d.align)
+		d.preferred = d.align;
 	serv_loop_open(&d.loop, d.fd, d.size);
 	if (serv_loop_truncated(&d.loop))
 		return fail(&d, -ENXIO, why, path,

@@ -23,7 +23,7 @@ struct serv_disk {
 	bool local_file; /* on a file system that no other machine changes, and on which serv_canary.h works */
 	bool on_btrfs;
 	bool write_through; /* cached, but only a flush would show a write-back error: every write gets one */
-	uint32_t align;
+	uint32_t align; /* the sector size for clients; 1: any */
 	uint32_t zero_align; /* of a range that the kernel zeroes or discards */
 	bool zeroes_fast; /* without writing them */
 	uint32_t preferred; /* size of a good request */

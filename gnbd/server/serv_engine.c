@@ -288,6 +288,7 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 			 (d->rotational ? NBD_ROTATIONAL : 0) |
 			 (d->readonly ? NBD_READ_ONLY : NBD_SEND_TRIM | NBD_SEND_WRITE_ZEROES | NBD_SEND_FAST_ZERO),
 		.min_block = d->align,
+		.unaligned = !d->direct,
 		.preferred_block = d->preferred,
 		.description = x->description,
 	};

@@ -318,12 +318,24 @@ def test_device_is_flushed_for_fua_writes_at_any_depth():
                 assert h.pread(depth * 4096, 0) == b"".join(blocks)
 
 
+def test_device_has_its_sector_size_however_it_is_exported():
+    with loop(image("sectors"), "-b", "4096") as device, server():
+        for options in ((), ("-o",), ("-c", "-o"), ("-c",)):
+            export("x", device, *options)
+            h = connect("x")
+            assert h.get_block_size(nbd.SIZE_MINIMUM) == 4096, options
+            h.set_strict_mode(0)
+            assert fails(h.pread, 512, 512) == ("-c" not in options), "an import of an earlier release must go on"
+            run("./gnbd_export", "-O", "-r", "x")
+
+
 def test_device_zeroes_and_trim():
     for sector in ("512", "4096"):
         path = image("blocks")
         with loop(path, "-b", sector) as device, server():
             export("x", device, "-c")
             h = connect("x")
+            h.set_strict_mode(h.get_strict_mode() & ~nbd.STRICT_ALIGN)
             for at, length in ((0, 65536), (1, 1), (512, 4096), (4000, 70000), (8192, 100)):
                 for flags in (0, nbd.CMD_FLAG_NO_HOLE, nbd.CMD_FLAG_FUA, nbd.CMD_FLAG_FAST_ZERO):
                     h.pwrite(b"A" * MIB, 0)

@@ -11,7 +11,7 @@ static enum nbd_greet_found find(void *ctx, const char *name, struct nbd_greet_e
 {
 	if (strlen(name) > 4)
 		return name[0] % 5 ? (enum nbd_greet_found)(name[0] % 5u) : NBD_FOUND_NOTHING;
-	*ret = (struct nbd_greet_export){ 1 << 20, NBD_HAS_FLAGS, name[0] ? 4096 : 1, 4096, "text" };
+	*ret = (struct nbd_greet_export){ 1 << 20, NBD_HAS_FLAGS, name[0] ? 4096 : 1, 4096, false, "text" };
 	return NBD_FOUND;
 }
 

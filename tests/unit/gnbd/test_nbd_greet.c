@@ -22,7 +22,7 @@ static enum nbd_greet_found find(void *ctx, const char *name, struct nbd_greet_e
 		return NBD_FOUND_SHUTDOWN;
 	if (strcmp(name, "disk") && *name)
 		return NBD_FOUND_NOTHING;
-	*ret = (struct nbd_greet_export){ 1 << 20, NBD_HAS_FLAGS | NBD_SEND_FLUSH, block, 4096, "a disk" };
+	*ret = (struct nbd_greet_export){ 1 << 20, NBD_HAS_FLAGS | NBD_SEND_FLUSH, block, 4096, false, "a disk" };
 	return NBD_FOUND;
 }
 

@@ -254,8 +254,8 @@ static void dump(const void *core, struct clu_buf *ret)
 			e->spec.name,
 			states[e->state], e->size, e->spec.cached, e->spec.readonly, e->spec.timeout, e->declared, e->spec.path);
 	for (const struct gnbd_fence *f = g->fences; f; f = f->next)
-		clu_buf_printf(ret, "fenced %s victim=%d away=%d cut=%d stored=%d\n", f->node, f->victim, f->away, f->cut,
-			f->stored);
+		clu_buf_printf(ret, "%s %s victim=%d away=%d cut=%d stored=%d\n", f->suspended ? "suspended" : "fenced", f->node,
+			f->victim, f->away, f->cut, f->stored);
 }
 
 void *gnbd_core_new(const struct gnbd_cfg *cfg)

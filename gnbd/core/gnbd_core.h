@@ -8,6 +8,9 @@
  * last until the node is back as a member of the fence domain, newly started, or until someone takes it back by hand.
  * A request to fence is confirmed when the list is stored, so that it outlives the daemon. The time of each node's last fence is
  * kept for good: an import that is older fails, also when its node is let in again (S8).
+ *
+ * A node that was only missing when the fence domain formed may have stopped in order, and may still join. Until its fencing
+ * begins it is suspended: cut off, but neither stored nor recorded, so its imports go on when it joins.
  */
 #ifndef GNBD_CORE_H
 #define GNBD_CORE_H
@@ -26,6 +29,7 @@
 #define GNBD_LOGIN_VERSION 1u /* see GnbdRequest.version */
 #define GNBD_ANSWER_MAX (4u * 1024 * 1024) /* a list of the most exports and connections */
 #define GNBD_HISTORY_SUFFIX "-history"
+#define GNBD_SUSPENDED_TEXT "the fence domain waits for this node; start its cluster software"
 #define GNBD_DEFAULT_TIMEOUT 60u
 #define GNBD_DEFAULT_PORT 14567u
 
@@ -52,6 +56,7 @@ enum gnbd_ask {
 	GNBD_ASK_ANSWER, /* bytes for the client that SAID_ASKED */
 	GNBD_ASK_REPORT, /* a FencedRequest for fenced: which victims are cut off */
 	GNBD_ASK_PUBLISH, /* the name of an export that has opened: clients may use it */
+	GNBD_ASK_SUSPEND, /* as CUT, for a node that is not fenced */
 };
 
 struct gnbd_close {

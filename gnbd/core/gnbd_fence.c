@@ -38,6 +38,8 @@ void gnbd_fence_store(struct gnbd *g, struct clu_out *out)
 	clu_buf_str(&b, "");
 	g->store_id = ++g->id;
 	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
+		if (f->suspended)
+			continue;
 		clu_buf_printf(&b, "%s\t%s\t%" PRIu64 "\t%s\t%s\n", f->node, f->victim ? "victim" : "asked", f->since_us,
 			f->boot, f->away ? "away" : "member");
 		if (!f->stored)
@@ -103,35 +105,56 @@ static void confirm(struct gnbd *g, struct gnbd_fence *f, struct clu_out *out)
 
 static void cut(struct gnbd *g, struct gnbd_fence *f, struct clu_out *out)
 {
-	f->cut_id = gnbd_ask(g, out, GNBD_ASK_CUT, f->node, strlen(f->node) + 1);
+	f->cut = false;
+	f->cut_id = gnbd_ask(g, out, f->suspended ? GNBD_ASK_SUSPEND : GNBD_ASK_CUT, f->node, strlen(f->node) + 1);
+}
+
+/* A node without an entry is added as suspended. NULL: out of memory. */
+static struct gnbd_fence *find_or_add(struct gnbd *g, const char *node)
+{
+	struct gnbd_fence *f = gnbd_fence_find(g, node);
+
+	if (f || !(f = calloc(1, sizeof(*f))))
+		return f;
+	gnbd_copy(f->node, sizeof(f->node), node);
+	f->suspended = true;
+	f->next = g->fences;
+	return g->fences = f;
+}
+
+static void suspend(struct gnbd *g, const char *node, struct clu_out *out)
+{
+	struct gnbd_fence *f = find_or_add(g, node);
+
+	if (!f || !f->suspended || f->cut_id)
+		return;
+	cut(g, f, out);
+	clu_out_note(out, CLU_NOTICE, "gnbd.fence", node, "", "suspended", "it has not joined the fence domain yet", NULL);
 }
 
 struct gnbd_fence *gnbd_fence_add(struct gnbd *g, const char *node, bool victim, struct clu_out *out)
 {
 	const char *why = victim ? "fenced calls it a victim" : "another node asked for it";
-	struct gnbd_fence *f = gnbd_fence_find(g, node);
+	struct gnbd_fence *f = find_or_add(g, node);
 
-	if (f && (f->victim || !victim)) {
+	if (!f)
+		return NULL;
+	if (!f->suspended && (f->victim || !victim)) {
 		if (!victim && !f->stored) /* who asks again need not wait for the next retry */
 			changed(g);
 		return f;
 	}
-	if (!f) {
-		f = calloc(1, sizeof(*f));
-		if (!f)
-			return NULL;
-		gnbd_copy(f->node, sizeof(f->node), node);
+	if (f->suspended) {
 		/* Imports tell two fences apart by this time, whatever the clock does. */
 		f->since_us = gnbd_history_last(g, node) < g->now_us ? g->now_us : gnbd_history_last(g, node) + 1;
 		if (gnbd_history_add(g, node, f->since_us) < 0) {
-			free(f);
+			suspend(g, node, out);
 			return NULL;
 		}
 		for (unsigned i = 0; i < g->n_logins; i++)
 			if (!strcmp(g->logins[i].node, node))
 				gnbd_copy(f->boot, sizeof(f->boot), g->logins[i].boot);
-		f->next = g->fences;
-		g->fences = f;
+		f->suspended = false;
 		cut(g, f, out);
 		clu_out_note(out, CLU_NOTICE, "gnbd.fence", node, "", "cut off", why, NULL);
 	}
@@ -272,6 +295,24 @@ static void note_victims(struct gnbd *g, const Hawser__FencedNews *n, struct clu
 	report_when_all_are_cut(g, out);
 }
 
+/* Missing at the start, and no agent has run. */
+static bool may_still_join(const Hawser__FencedVictim *v)
+{
+	return v && !v->fencer && !strcmp(v->state, "waiting") && (!strcmp(v->reason, "startup") || !strcmp(v->reason, "absent"));
+}
+
+/* fence_node may fence a node that no news has named as a victim. A suspended node may be back already. */
+static bool newly_fenced(struct gnbd *g, const Hawser__FencedNews *n, const Hawser__FencedNode *o)
+{
+	const Hawser__FencedDone *done = clu_lost_last(n, o->nodeid);
+	const struct gnbd_fence *f = gnbd_fence_find(g, o->name);
+	const bool same_state = g->admits && g->origin == n->origin;
+
+	if (!done || !clu_lost_is_fencing(done->how) || (same_state && done->seq <= g->done_seq))
+		return false;
+	return (done->standing && !o->member) || (same_state && f && f->suspended);
+}
+
 void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *out)
 {
 	Hawser__FencedNews *n = hawser__fenced_news__unpack(NULL, p->len, p->data);
@@ -285,12 +326,19 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		const Hawser__FencedNode *o = n->nodes[i];
 		struct gnbd_fence *f;
 
-		if ((o->victim && victims_count(n)) || (!g->admits && clu_lost_is_off(n, o->nodeid) && !o->member))
+		if (newly_fenced(g, n, o) || (o->victim && victims_count(n) && !may_still_join(clu_lost_victim(n, o->nodeid))))
 			(void)gnbd_fence_add(g, o->name, true, out);
+		else if (o->victim && victims_count(n))
+			suspend(g, o->name, out);
 		f = gnbd_fence_find(g, o->name);
 		if (!f)
 			continue;
 		f->now = o->victim;
+		if (f->suspended) {
+			if (!o->victim && n->joined)
+				gnbd_fence_remove(g, o->name, "it has come without being fenced", out);
+			continue;
+		}
 		/* A fenced that has just started, or has no quorum, misses members that never left. */
 		if (!f->away && !o->member && n->joined && n->quorate) {
 			f->away = true;
@@ -301,6 +349,10 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		else if (!o->victim && f->cut && started_anew(g, f))
 			gnbd_fence_remove(g, o->name, "its machine was started anew", out);
 	}
+	g->done_seq = 0;
+	for (size_t i = 0; i < n->n_done; i++)
+		if (n->done[i]->seq > g->done_seq)
+			g->done_seq = n->done[i]->seq;
 	note_victims(g, n, out);
 	hawser__fenced_news__free_unpacked(n, NULL);
 	if (!g->admits) {

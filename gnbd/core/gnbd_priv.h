@@ -42,6 +42,7 @@ struct gnbd_fence {
 	struct gnbd_fence *next;
 	char node[GNBD_NAME_MAX + 1];
 	bool victim; /* fenced's word; else somebody asked for it */
+	bool suspended; /* cut off, but not fenced */
 	bool now; /* ... and says so still */
 	bool away; /* it has been no member of the fence domain since */
 	bool cut, stored; /* with both it is certain, also after a restart of this daemon */
@@ -97,6 +98,7 @@ struct gnbd {
 	uint64_t id; /* the last one given */
 	bool admits; /* it is known who is fenced */
 	uint64_t origin, victim_seq; /* by fenced's news: its state, and the newest victim that is being cut off */
+	uint64_t done_seq; /* likewise: the newest end of a fencing that was acted on */
 	bool report_due;
 	/* The list of fenced nodes and the history are stored together, one pair at a time. */
 	uint64_t store_id; /* of the last list */

@@ -126,6 +126,11 @@ static void do_fence(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 		refuse(g, a, -ENOENT, why, out);
 		return;
 	}
+	f = gnbd_fence_find(g, q->node);
+	if (!fence && f && f->suspended && a->node && !strcmp(a->node, q->node)) { /* <unfence> of a node that joins late */
+		refuse(g, a, 0, "", out);
+		return;
+	}
 	if (!may_fence(g, a, q)) {
 		snprintf(why, sizeof(why), "%.*s is fenced itself at this server; ask from a node that is not", (int)GNBD_NAME_MAX,
 			a->node);
@@ -217,8 +222,11 @@ static void list_all(struct gnbd *g, const struct gnbd_seen *seen, size_t n_seen
 	}
 	a->fenced = (Hawser__GnbdFenced **)at;
 	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
-		Hawser__GnbdFenced *o = &l->fenced[a->n_fenced++];
+		Hawser__GnbdFenced *o = &l->fenced[a->n_fenced];
 
+		if (f->suspended)
+			continue;
+		a->n_fenced++;
 		hawser__gnbd_fenced__init(o);
 		o->node = f->node;
 		o->victim = f->victim;
@@ -306,13 +314,17 @@ static void do_login(struct gnbd *g, const struct asker *a, const Hawser__GnbdRe
 		refuse(g, a, 0, "", out);
 		return;
 	}
+	f = gnbd_fence_find(g, a->node);
+	if (f && f->suspended) {
+		refuse(g, a, -EAGAIN, GNBD_SUSPENDED_TEXT, out);
+		return;
+	}
 	gnbd_copy(t.import, sizeof(t.import), q->import);
 	gnbd_copy(t.name, sizeof(t.name), q->name);
 	if (!t.knows_epoch && !g->cfg.standalone && !gnbd_history_admits(g, a->node, t.import)) {
 		refuse(g, a, -EACCES, "the node was fenced, which has ended this import; remove it, and import it again", out);
 		return;
 	}
-	f = gnbd_fence_find(g, a->node);
 	login.fenced = f || gnbd_history_revoked(g, a->node, t.import);
 	/* A fenced import fails its writes, and multipath sends them again. So it too waits until they have ended. */
 	if (f ? f->cut : login.fenced) {

@@ -86,7 +86,7 @@ static void confirm_cuts(struct serv_engine *e)
 	}
 }
 
-static void act_cut(struct serv_engine *e, uint64_t id, const char *node)
+static void act_cut(struct serv_engine *e, uint64_t id, const char *node, bool fenced)
 {
 	struct serv_refused *r = refused(e, node);
 
@@ -100,6 +100,7 @@ static void act_cut(struct serv_engine *e, uint64_t id, const char *node)
 		r->next = e->refused;
 		e->refused = r;
 	}
+	r->fenced = fenced;
 	r->cut_id = id;
 	r->n_sessions = sessions_of(e, node);
 	for (struct serv_session *s = e->sessions; s; s = s->next)
@@ -234,6 +235,7 @@ bool serv_may_know(struct serv_session *s, const char *name)
 static enum nbd_greet_found may_enter(const struct serv_session *s, const struct serv_export *x, struct clu_buf *why)
 {
 	struct serv_engine *e = s->e;
+	const struct serv_refused *r = *s->client ? refused(e, s->client) : NULL;
 
 	if (e->ending || !e->admits) {
 		clu_buf_str(why, e->ending ? "gnbd_serv is ending" : "gnbd_serv does not know yet which nodes are fenced: "
@@ -245,7 +247,11 @@ static enum nbd_greet_found may_enter(const struct serv_session *s, const struct
 		clu_buf_str(why, "a write of the gnbd_serv that ran before is still at a disk: clients are let in when it ends");
 		return NBD_FOUND_SHUTDOWN;
 	}
-	if (*s->client && refused(e, s->client)) {
+	if (r && !r->fenced) {
+		clu_buf_str(why, GNBD_SUSPENDED_TEXT);
+		return NBD_FOUND_SHUTDOWN;
+	}
+	if (r) {
 		clu_buf_printf(why, "%s is fenced: it is let in when it is a member of the fence domain again, or after "
 				    "'gnbd_import -u %s -t SERVER'",
 			s->client, s->client);
@@ -414,7 +420,8 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 		serv_export_close(e, id, data);
 		break;
 	case GNBD_ASK_CUT:
-		act_cut(e, id, data);
+	case GNBD_ASK_SUSPEND:
+		act_cut(e, id, data, what == GNBD_ASK_CUT);
 		break;
 	case GNBD_ASK_ALLOW:
 		act_allow(e, data);

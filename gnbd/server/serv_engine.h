@@ -104,6 +104,7 @@ struct serv_refused {
 	char node[GNBD_NAME_MAX + 1];
 	uint64_t cut_id; /* of who waits for its last session, else 0 */
 	int n_sessions; /* that it had then */
+	bool fenced; /* else it is only suspended */
 };
 
 /* Word for the core, from whichever thread. */

@@ -214,10 +214,10 @@ void sim_gnbd_act(struct sim_world *w, unsigned node, const struct clu_action *a
 	const uint32_t what = a->u.device.what;
 	struct import *i;
 
-	if (what == GNBD_ASK_CUT) {
+	if (what == GNBD_ASK_CUT || what == GNBD_ASK_SUSPEND) {
 		i = &s->from[node_named(w, a->u.device.data)];
 		/* A fence that the server has loaded from its disk is older than an import that it had let in. */
-		if (i->boot && !i->ended_us && s->admits)
+		if (what == GNBD_ASK_CUT && i->boot && !i->ended_us && s->admits)
 			i->ended_us = w->now_us;
 		i->refused = true;
 		i->connected = false;

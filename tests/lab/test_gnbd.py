@@ -82,6 +82,21 @@ def start_writer(node):
     wait_for(lambda: "connected" in node.log("writer.log"), lambda: "the writer: " + node.log("writer.log"), timeout=20)
 
 
+def test_node_that_joins_late_is_not_fenced():
+    made = lab_cluster.make(3, lab_conf.cluster_conf(3, rm="", post_join_delay=600))
+    with made.lab:
+        n1, n2, n3 = made.lab.nodes
+        n1.boot()
+        n2.boot()
+        wait_for(lambda: made.fence_ls(n1).get("victim count") == "1", made.report, timeout=60)
+        n1.run("sh", "-c", "truncate -s 4M $0 && gnbd_serv && gnbd_export -e disk -d $0 -c", DISK, check=True)
+        wait_for(lambda: re.search("storage 1 cut_seq=[1-9]", made.said(n1, "fence_tool", "dump")), "n3 to be cut off")
+        n3.boot()
+        n3.run("gnbd_import", "--psk-file", "/etc/cluster/own.psk", check=True)
+        wait_for(lambda: size(n3, "n3").code == 0, "n3 to be let in", timeout=60)
+        assert "n3" not in n1.run("sh", "-c", "cat /var/lib/hawser/gnbd_serv.fenced*").out, "its imports would fail"
+
+
 def test_who_is_let_in(cluster):
     n1, n2, _ = cluster.lab.nodes
     assert size(n2, "n2").out.strip() == "4194304", size(n2, "n2")

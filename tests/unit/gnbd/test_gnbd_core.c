@@ -28,6 +28,10 @@ struct world {
 
 static const char *history; /* of the next core */
 
+/* Further facts for the next news. */
+static const char *victim_reason = "node", *victim_state = "waiting";
+static Hawser__FencedDone last_done = HAWSER__FENCED_DONE__INIT;
+
 static void step(struct world *w, struct clu_event *ev)
 {
 	clu_out_reset(w->out);
@@ -87,6 +91,9 @@ static void end(struct world *w)
 {
 	gnbd_core_free(w->core);
 	clu_out_free(w->out);
+	victim_reason = "node";
+	victim_state = "waiting";
+	last_done.seq = 0;
 }
 
 static void request(struct world *w, Hawser__GnbdRequest *q, const char *remote)
@@ -145,6 +152,7 @@ static void news(struct world *w, bool member, bool victim, bool quorate)
 	Hawser__FencedNews n = HAWSER__FENCED_NEWS__INIT;
 	Hawser__FencedNode o = HAWSER__FENCED_NODE__INIT, *nodes[] = { &o };
 	Hawser__FencedVictim v = HAWSER__FENCED_VICTIM__INIT, *victims[] = { &v };
+	Hawser__FencedDone *dones[] = { &last_done };
 	struct clu_event ev = { .type = CLU_EV_PEER };
 	uint8_t b[512];
 
@@ -157,6 +165,11 @@ static void news(struct world *w, bool member, bool victim, bool quorate)
 	n.nodes = nodes;
 	n.n_nodes = 1;
 	v.name = o.name;
+	v.nodeid = last_done.nodeid = 2;
+	v.reason = (char *)victim_reason;
+	v.state = (char *)victim_state;
+	n.done = dones;
+	n.n_done = last_done.seq != 0;
 	v.seq = 7;
 	n.victims = victims;
 	n.n_victims = victim;
@@ -328,6 +341,86 @@ static int32_t log_import_in(struct world *w, const char *import, uint32_t versi
 	if (asked(w, GNBD_ASK_TAKE))
 		said(w, GNBD_SAID_TAKEN, asked(w, GNBD_ASK_TAKE)->u.device.id, 0, NULL, 0);
 	return answered(w, ret);
+}
+
+static void fencing_ends(const char *how, bool standing)
+{
+	last_done.seq += 8;
+	last_done.how = (char *)how;
+	last_done.standing = standing;
+}
+
+static void n2_is_missing_at_the_start(struct world *w)
+{
+	begin(w, NULL, false);
+	victim_reason = "startup";
+	news(w, false, true, true);
+	assert_null(act(w, CLU_ACT_STORE));
+	said(w, GNBD_SAID_CUT, asked(w, GNBD_ASK_SUSPEND)->u.device.id, 1, NULL, 0);
+	assert_int_equal(reported(w), 7);
+	assert_int_equal(log_import_in(w, "new", 1, NULL), -EAGAIN);
+	assert_int_equal(log_import_in(w, "old", 0, NULL), -EAGAIN);
+}
+
+static void test_late_join_is_no_fence(void **state)
+{
+	Hawser__GnbdLogin l;
+	struct world w;
+
+	n2_is_missing_at_the_start(&w);
+	verb(&w, "unfence", "n2", "n2");
+	assert_int_equal(answered(&w, NULL), 0);
+	assert_null(asked(&w, GNBD_ASK_ALLOW));
+	fencing_ends("member", false);
+	news(&w, false, false, true);
+	assert_non_null(asked(&w, GNBD_ASK_ALLOW));
+	assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
+	assert_true(!l.fenced && !l.fenced_us);
+	assert_int_equal(log_import_in(&w, "old", 0, NULL), 0);
+	end(&w);
+}
+
+static void test_missing_node_is_fenced(void **state)
+{
+	enum { AGENT,
+		OPERATOR,
+		BACK_ALREADY,
+		REQUEST,
+		WAYS };
+	Hawser__GnbdLogin l;
+	struct world w;
+
+	for (unsigned way = 0; way < WAYS; way++) {
+		n2_is_missing_at_the_start(&w);
+		victim_state = "fencing";
+		if (way == OPERATOR || way == BACK_ALREADY)
+			fencing_ends("override", way == OPERATOR);
+		if (way == REQUEST)
+			verb(&w, "fence", "n2", "n1");
+		else
+			news(&w, way == BACK_ALREADY, way == AGENT, true);
+		assert_non_null(asked(&w, GNBD_ASK_CUT));
+		news(&w, false, false, true);
+		news(&w, true, false, true);
+		assert_int_equal(log_import_in(&w, "new", 1, &l), 0);
+		assert_true(!l.fenced && l.fenced_us);
+		end(&w);
+	}
+}
+
+static void test_fencing_without_a_victim_cuts_off_once(void **state)
+{
+	struct world w;
+
+	begin(&w, NULL, false);
+	news(&w, true, false, true);
+	fencing_ends("external", true);
+	news(&w, false, false, true);
+	assert_non_null(asked(&w, GNBD_ASK_CUT));
+	verb(&w, "unfence", "n2", "n1");
+	news(&w, false, false, true);
+	assert_null(asked(&w, GNBD_ASK_CUT));
+	end(&w);
 }
 
 static void test_lifted_fence_is_remembered(void **state)
@@ -718,6 +811,9 @@ int main(void)
 		cmocka_unit_test(test_fence_is_confirmed_when_certain),
 		cmocka_unit_test(test_new_start_of_the_machine),
 		cmocka_unit_test(test_list_outlives_the_daemon),
+		cmocka_unit_test(test_late_join_is_no_fence),
+		cmocka_unit_test(test_missing_node_is_fenced),
+		cmocka_unit_test(test_fencing_without_a_victim_cuts_off_once),
 		cmocka_unit_test(test_lifted_fence_is_remembered),
 		cmocka_unit_test(test_old_import_outlives_the_daemon),
 		cmocka_unit_test(test_fence_of_a_member_outlives_the_daemon),

@@ -33,7 +33,8 @@ sbin_PROGRAMS += gnbd_serv
 gnbd_serv_SOURCES = gnbd/server/gnbd_serv.c gnbd/server/serv_engine.h gnbd/server/serv_engine.c gnbd/server/serv_session.c \
 	gnbd/server/serv_exports.c gnbd/server/serv_open.c gnbd/server/serv_watch.c gnbd/server/serv_file.h gnbd/server/serv_file.c \
 	gnbd/server/serv_listen.h gnbd/server/serv_listen.c gnbd/server/serv_allow.h gnbd/server/serv_allow.c \
-	gnbd/server/serv_claim.h gnbd/server/serv_claim.c gnbd/server/serv_drain.h gnbd/server/serv_drain.c $(GNBD_TRANSMIT)
+	gnbd/server/serv_claim.h gnbd/server/serv_claim.c gnbd/server/serv_lvm.h gnbd/server/serv_lvm.c \
+	gnbd/server/serv_drain.h gnbd/server/serv_drain.c $(GNBD_TRANSMIT)
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)

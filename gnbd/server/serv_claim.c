@@ -12,6 +12,9 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "serv_lvm.h"
+#include "serv_sysfs.h"
+
 /* Where the device is mounted; false: nowhere. */
 static bool find_mount(dev_t dev, char where[256], char type[32])
 {
@@ -31,20 +34,24 @@ static bool find_mount(dev_t dev, char where[256], char type[32])
 	return found;
 }
 
-/* What is built on the device: LVM, RAID, multipath. */
-static bool find_holder(dev_t dev, char name[256])
+/* What is built on the device: LVM, RAID, multipath. *ret_lvm: nothing but logical volumes. */
+static bool find_holder(dev_t dev, char name[256], bool *ret_lvm)
 {
-	char path[64];
+	char path[300], uuid[8];
 	struct dirent *e;
 	bool found = false;
 	DIR *d;
 
 	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/holders", major(dev), minor(dev));
 	d = opendir(path);
-	while (d && !found && (e = readdir(d)) != NULL) {
-		found = e->d_name[0] != '.';
-		if (found)
-			snprintf(name, 256, "%s", e->d_name);
+	*ret_lvm = true;
+	while (d && *ret_lvm && (e = readdir(d)) != NULL) {
+		if (e->d_name[0] == '.')
+			continue;
+		found = true;
+		snprintf(name, 256, "%s", e->d_name);
+		snprintf(path, sizeof(path), "holders/%s/dm/uuid", e->d_name);
+		*ret_lvm = serv_sysfs_read(dev, path, uuid, sizeof(uuid)) && !strncmp(uuid, "LVM-", 4);
 	}
 	if (d)
 		closedir(d);
@@ -89,6 +96,7 @@ static bool find_loop(const struct serv_disk *d, char name[256])
 int serv_claim(struct serv_disk *d, const char *path, bool cached, struct clu_buf *why)
 {
 	char who[256] = "", type[32] = "";
+	bool lvm;
 	int fd;
 
 	if (!d->block_device) {
@@ -117,10 +125,11 @@ int serv_claim(struct serv_disk *d, const char *path, bool cached, struct clu_bu
 				    "may change; "
 				    "unmount it first%s",
 			path, who, type, made_for_sharing(type) ? ", or export it uncached" : "");
-	} else if (find_holder(d->dev, who)) {
-		clu_buf_printf(why, "%s is a part of %s on this machine; export what is built on it, or take it out of "
-				    "there",
-			path, who);
+	} else if (find_holder(d->dev, who, &lvm)) {
+		if (!cached && lvm && serv_lvm_shared(d->fd))
+			return 0;
+		clu_buf_printf(why, "%s is a part of %s on this machine; export what is built on it, or take it out of there%s",
+			path, who, lvm ? ". Only a disk of a shared volume group can be exported while in use, and only uncached" : "");
 	} else {
 		clu_buf_printf(why, "%s is in use on this machine: it, or a partition of it, is mounted, or it is swap "
 				    "space",

@@ -399,3 +399,23 @@ gnbd_export -q -e once -d $loop || fail "a disk that is free again"
 refused $loop "once"
 gnbd_serv -q -K; losetup -d $loop; rm own.img said
 """)
+
+
+@BY_HAND
+def test_disk_of_a_shared_volume_group_is_exported_while_in_use(sh):
+    sh("""
+modprobe -a loop dm-mod && truncate -s 32M pv.img && loop=$(losetup -f --show pv.img) || fail "a disk"
+mkdir -p lvm lock conf; export LVM_SYSTEM_DIR=/run/conf
+cat >conf/lvm.conf <<X
+global { use_lvmlockd = 1 use_lvmpolld = 0 }
+devices { obtain_device_list_from_udev = 0 use_devicesfile = 0 filter = [ "a|^$loop$|", "r|.*|" ] }
+activation { udev_sync = 0 udev_rules = 0 monitoring = 0 }
+X
+gnbd_serv -n && lvmlockd --test -g dlm && until_true 'lvmlockctl -i' || fail "the daemons"
+vgcreate -qq --shared vg $loop && lvcreate -qq -asy -Zn -Wn -L 8M -n data vg || fail "a shared group"
+gnbd_export -e pv -d $loop -c && fail "a cached export"
+gnbd_export -e pv -d $loop && gnbd_export -r pv || fail "an uncached export"
+vgremove -qq -ff vg && vgcreate -qq vg $loop && lvcreate -qq -Zn -Wn -L 8M -n data vg || fail "a local group"
+gnbd_export -e pv -d $loop 2>&1 | grep "Only a disk of a shared" || fail "the export of a local group"
+vgchange -qq -an vg; kill $(pidof lvmlockd); gnbd_serv -q -K; losetup -d $loop; rm -r pv.img conf
+""")

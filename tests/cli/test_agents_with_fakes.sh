@@ -80,12 +80,14 @@ expect 6 "is no unit" OCF_RESKEY_unit=--now "$tmp/resource/hawser/systemd" start
 expect 2 '"unit" is missing' "$tmp/resource/hawser/systemd" start
 : >"$tmp/calls"
 
-sed "s|/proc/drbd|$tmp/drbd|" "$agents/hawser/drbd" >"$tmp/resource/hawser/drbd"
+sed "s|/proc/drbd|$tmp/drbd|; s|/sys/block|$tmp/block|" "$agents/hawser/drbd" >"$tmp/resource/hawser/drbd"
 fake bin/drbdadm <<'END'
 [ ! -e "$tmp/unconfigured" ] || exit 1
 [ ! -e "$tmp/ignore" ] || [ $1 = role ] || exit 0
 case $1 in
 role) cat $state 2>/dev/null ;;
+dstate) cat "$tmp/dstate" 2>/dev/null ;;
+sh-minor) echo 2 ;;
 up) echo Secondary >$state ;;
 primary) [ -e "$tmp/refuse" ] && exit 1; echo Primary >$state ;;
 secondary) [ -e "$tmp/refuse" ] && exit 1; echo Secondary/Unknown >$state ;;
@@ -102,7 +104,7 @@ expect 1 "still has its device open" "$@" stop
 rm "$tmp/refuse"
 expect 0 "" "$@" stop
 expect 7 "r0 is Secondary" "$@" monitor
-sed -i '/ role /d' "$tmp/calls"
+sed -i '/ role /d; / dstate /d; / sh-minor /d' "$tmp/calls"
 called "drbdadm up r0
 drbdadm primary r0
 drbdadm secondary r0
@@ -113,6 +115,35 @@ expect 1 "cannot be made primary" "$@" start
 echo Primary >"$tmp/drbdadm.state"
 expect 1 "stays primary" "$@" stop
 rm "$tmp/ignore"
+# A copy without its peer is promoted only if it has been current since it came up.
+fake bin/drbdsetup <<'END'
+echo "  size:1024 read:8 written:$(cat "$tmp/written") al-writes:1"
+END
+set -- HAWSER_RESOURCE_RUN="$tmp/run" OCF_RESKEY_CRM_meta_timeout=0 "$@"
+# alone WRITTEN: a secondary that has no peer.
+alone()
+{
+	echo Secondary >"$tmp/drbdadm.state"
+	echo UpToDate/DUnknown >"$tmp/dstate"
+	echo "$1" >"$tmp/written"
+}
+mkdir -p "$tmp/block/drbd2" "$tmp/block/next"
+alone 0
+expect 0 "" "$@" stop
+expect 1 "may be stale" "$@" start
+expect 7 "r0 is Secondary" "$@" status
+alone 40
+expect 0 "" "$@" start
+alone 0
+echo UpToDate/UpToDate >"$tmp/dstate"
+expect 0 "" "$@" stop
+alone 0
+expect 0 "" "$@" start
+alone 0
+mv -T "$tmp/block/next" "$tmp/block/drbd2"
+expect 1 "may be stale" "$@" start
+echo UpToDate/Outdated >"$tmp/dstate"
+expect 0 "" "$@" start
 # The configuration is gone, and the kernel (DRBD 8.4) still has the resource.
 fake bin/drbdsetup <<'END'
 case $* in

@@ -4,6 +4,8 @@
  *
  * An import finds out by itself: it compares cache epochs, or writes through. Any other NBD client may reconnect without a word,
  * so its next flush must fail. The table has no pointers, since it lies in the status file. All zeroes is an empty table.
+ * A client is a TLS user at an address. Programs that share both share one error, and a broken link can lose it.
+ * A client without unflushed writes is not told when a server dies: it reads what the disk has.
  */
 #ifndef GNBD_WRITERS_H
 #define GNBD_WRITERS_H

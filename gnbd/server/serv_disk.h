@@ -34,7 +34,10 @@ int serv_disk_open(const char *path, bool readonly, bool direct, struct serv_dis
 void serv_disk_close(struct serv_disk *d);
 /* The same disk, whatever has become of its path. A descriptor, or negative errno. */
 int serv_disk_reopen(const struct serv_disk *d, int flags);
-/* It is smaller than it was, or the device was removed, or the file deleted. */
+/*
+ * It is smaller than it was, or the device was removed, or the file deleted. Only a loop device is looked through. An idle
+ * connection asks once a second, so a device that shrinks and grows again meanwhile passes as unchanged.
+ */
 bool serv_disk_gone(const struct serv_disk *d);
 /* The file was deleted with its btrfs subvolume, which serv_disk_gone() does not see. May wait for the disk. */
 bool serv_disk_subvolume_deleted(const struct serv_disk *d);

@@ -4,6 +4,8 @@
  *
  * While no client is connected, the file's timestamps show a change. Otherwise serv_canary.h shows a truncation.
  * For a file that is not local, and for that of a loop device, only a size that is too small counts.
+ * Also missed: a change at another server, in the lower layer of overlayfs, or just before this server is killed; after a reboot,
+ * a snapshot rollback; after a power loss, "cp -p" and any change in the first 10 s.
  * The count is kept in STATE. One call at a time.
  */
 #ifndef SERV_FILE_H

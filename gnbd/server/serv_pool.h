@@ -4,6 +4,7 @@
  *
  * A disk that has lost its cache may fail only one flush. So one flush runs at a time, and its failure is counted (serv_cache.h)
  * before the next begins (S8). All flush requests that wait meanwhile share the next one. No worker ever waits for a client.
+ * The error may still go to another user of the disk, or stay in a device-mapper or MD device whose members lack FUA.
  */
 #ifndef SERV_POOL_H
 #define SERV_POOL_H

@@ -65,9 +65,7 @@ struct serv_export {
 	bool closing;
 	uint64_t cut_ms; /* closing: until then its imports may flush */
 	uint64_t close_id; /* of who waits for its last session, else 0 */
-	pthread_t closer; /* writes the cache back */
-	bool has_closer;
-	int close_error; /* its errno */
+	int close_error; /* errno of the write-back */
 	char description[64]; /* for clients: timeout and kind */
 };
 
@@ -131,9 +129,9 @@ struct serv_engine {
 	pthread_cond_t gone; /* the last session has ended, or an export has opened or closed */
 	int event; /* readable while there are words */
 	struct serv_word *words, **words_end;
-	struct serv_export *exports, *opening;
+	struct serv_export *exports, *opening, *closing;
 	struct serv_session *sessions;
-	unsigned n_sessions, n_greeting, n_closing;
+	unsigned n_sessions, n_greeting;
 	struct serv_refused *refused;
 	struct gnbd_nodes nodes;
 	bool admits, ending;
@@ -170,7 +168,7 @@ void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec
 /* Lists or refuses each export whose thread is done. From the loop's thread. True: others are still being opened. */
 bool serv_open_finish(struct serv_engine *e);
 void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_close *c); /* GNBD_ASK_CLOSE */
-/* The last session of a closing export has left. */
+/* Closes an export that has no session. */
 void serv_export_drop(struct serv_engine *e, struct serv_export *x);
 /* For serv_engine_free(), and with its result. Gives the lock up meanwhile. *ret_gone: no other thread uses the engine. */
 bool serv_exports_stop(struct serv_engine *e, bool *ret_gone);

@@ -79,30 +79,32 @@ void serv_export_close_disk(struct serv_export *x)
 	serv_cache_unlock(&x->cache);
 }
 
-static void *write_back(void *data)
+static void write_back(struct serv_export *x)
 {
-	struct serv_export *x = data;
-
 	x->close_error = -serv_cache_close(&x->cache);
 	serv_export_close_disk(x);
-	return NULL;
 }
 
-/* Writing the cache back may take long, and nothing else must wait for that: it gets a thread. False: none can be made. */
-static bool start_closer(struct serv_export *x, void *(*run)(void *))
+static void unlist(struct serv_export **list, struct serv_export *x)
 {
-	x->has_closer = !serv_thread_start(run, x, &x->closer);
-	return x->has_closer;
+	while (*list != x)
+		list = &(*list)->next;
+	*list = x->next;
 }
 
-/* With the lock held. */
+/* With the lock held. While the server is ending, the core logs no more. */
 static void free_export(struct serv_engine *e, struct serv_export *x)
 {
 	report_record_error(x);
 	serv_say(e, GNBD_SAID_CLOSED, x->close_id, x->close_error, NULL, 0);
-	e->close_failed |= e->ending && x->close_error;
-	e->n_closing--;
+	if (e->ending && x->close_error) {
+		clu_log(CLU_ERR, "%s: its cache could not be written to %s (%s): writes are lost; check the file system on it",
+			x->spec.name, x->spec.path, strerror(x->close_error));
+		e->close_failed = true;
+	}
+	unlist(&e->closing, x);
 	(void)pthread_cond_signal(&e->gone);
+	serv_pool_free(x->pool); /* idle, since the export has no session */
 	free(x);
 }
 
@@ -111,42 +113,34 @@ static void *close_export(void *data)
 	struct serv_export *x = data;
 	struct serv_engine *e = x->e;
 
-	(void)write_back(x);
+	write_back(x);
 	(void)pthread_mutex_lock(&e->lock);
-	if (x->close_error && e->ending)
-		serv_export_say(x, GNBD_SAID_LOST, 0);
 	free_export(e, x);
 	(void)pthread_mutex_unlock(&e->lock);
 	return NULL;
 }
 
-static void unlist_export(struct serv_engine *e, struct serv_export *x)
-{
-	struct serv_export **at = &e->exports;
-
-	while (*at != x)
-		at = &(*at)->next;
-	*at = x->next;
-	e->n_closing++;
-	serv_pool_free(x->pool); /* idle, since the export has no session */
-}
-
+/* The write-back may take long, so it gets a thread. The caller stands in if there is no cache, or the server is ending. */
 void serv_export_drop(struct serv_engine *e, struct serv_export *x)
 {
 	static const char no_thread[] = "no thread can be started to flush its cache; raise gnbd_serv's limit of tasks or "
 					"memory, and try again";
+	pthread_t thread;
+	const bool started = !serv_thread_start(close_export, x, &thread);
 
-	if (!start_closer(x, close_export) && serv_cache_epoch(&x->cache, 0)) {
+	if (!started && serv_cache_epoch(&x->cache, 0) && !e->ending) {
 		x->closing = false;
 		serv_cache_closing(&x->cache, false);
 		serv_say(e, GNBD_SAID_CLOSED, x->close_id, -EAGAIN, no_thread, sizeof(no_thread));
 		return;
 	}
-	unlist_export(e, x);
-	if (x->has_closer) {
-		(void)pthread_detach(x->closer);
+	unlist(&e->exports, x);
+	x->next = e->closing;
+	e->closing = x;
+	if (started) {
+		(void)pthread_detach(thread);
 	} else {
-		serv_export_close_disk(x);
+		write_back(x);
 		free_export(e, x);
 	}
 }
@@ -203,82 +197,35 @@ bool serv_engine_poll(struct serv_engine *e)
 
 /* ---- the server stops ---- */
 
-/* With the lock held. */
+/* With the lock held, which it gives up meanwhile. Closes each export that has no session, and waits END_WAIT_S for the rest. */
 static bool all_gone(struct serv_engine *e)
 {
 	struct timespec until;
 
 	(void)clock_gettime(CLOCK_REALTIME, &until);
 	until.tv_sec += END_WAIT_S;
-	while (serv_open_finish(e) || e->sessions || e->n_closing)
-		if (pthread_cond_timedwait(&e->gone, &e->lock, &until))
-			break;
-	return !e->opening && !e->sessions && !e->n_closing;
-}
-
-/* The server is ending, so its own thread can stand in for one that could not be started. */
-static void finish_write_back(struct serv_export *x)
-{
-	if (!x->has_closer)
-		(void)write_back(x);
-	if (x->close_error)
-		clu_log(CLU_ERR, "%s: its cache could not be written to %s (%s): writes are lost; check the file system on it",
-			x->spec.name, x->spec.path, strerror(x->close_error));
-}
-
-/* Waits END_WAIT_S for the exports of the list, and frees those that are done. Returns the others. */
-static struct serv_export *await_write_back(struct serv_engine *e, struct serv_export *list)
-{
-	struct serv_export *late = NULL;
-	struct timespec until;
-
-	(void)clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += END_WAIT_S;
-	for (struct serv_export *x = list, *next; x; x = next) {
-		next = x->next;
-		if (x->has_closer && pthread_timedjoin_np(x->closer, NULL, &until)) {
-			clu_log(CLU_WARNING, "%s: its cache is still being written to %s; if this lasts, see why that disk hangs",
-				x->spec.name, x->spec.path);
-			x->next = late;
-			late = x;
-		} else {
-			finish_write_back(x);
-			(void)pthread_mutex_lock(&e->lock);
-			free_export(e, x);
-			(void)pthread_mutex_unlock(&e->lock);
+	for (bool late = false;; late = pthread_cond_timedwait(&e->gone, &e->lock, &until)) {
+		(void)serv_open_finish(e);
+		for (struct serv_export *x = e->exports, *next; x; x = next) {
+			next = x->next;
+			if (!x->n_sessions)
+				serv_export_drop(e, x);
 		}
+		if (!e->opening && !e->sessions && !e->closing)
+			return true;
+		if (late)
+			return false;
 	}
-	return late;
 }
 
-/* With the lock held, which it gives up meanwhile. In parallel, since a disk may hang. False: none is unused. */
-static bool close_unused_exports(struct serv_engine *e)
-{
-	struct serv_export *closing = NULL;
-
-	for (struct serv_export *x = e->exports, *next; x; x = next) {
-		next = x->next;
-		if (x->n_sessions)
-			continue;
-		unlist_export(e, x);
-		(void)start_closer(x, write_back);
-		x->next = closing;
-		closing = x;
-	}
-	if (!closing)
-		return false;
-	(void)pthread_mutex_unlock(&e->lock);
-	while (closing)
-		closing = await_write_back(e, closing);
-	(void)pthread_mutex_lock(&e->lock);
-	return true;
-}
-
-/* With the lock held. A slow request must not keep a cache from being written back and recorded. */
+/* With the lock held. A slow disk must not keep a cache from being written back and recorded. */
 static bool cache_in_use(const struct serv_engine *e)
 {
-	bool any = false;
+	bool any = e->closing;
 
+	for (const struct serv_export *x = e->closing; x; x = x->next)
+		clu_log(CLU_WARNING, "%s: its cache is still being written to %s; if this lasts, see why that disk hangs",
+			x->spec.name, x->spec.path);
 	for (const struct serv_export *x = e->exports; x; x = x->next) {
 		if (!serv_cache_epoch(&x->cache, 0))
 			continue;
@@ -305,18 +252,14 @@ bool serv_exports_stop(struct serv_engine *e, bool *ret_gone)
 {
 	for (struct serv_session *s = e->sessions; s; s = s->next)
 		serv_cut(s);
-	do {
+	do
 		*ret_gone = all_gone(e);
-		while (close_unused_exports(e))
-			;
-	} while (cache_in_use(e));
+	while (cache_in_use(e));
 	log_late_losses(e);
 	for (const struct serv_export *x = e->exports; x; x = x->next)
 		clu_log(CLU_ERR, "%s: not closed, since a request still waits for %s; see why that disk hangs", x->spec.name,
 			x->spec.path);
 	for (const struct serv_export *x = e->opening; x; x = x->next)
 		clu_log(CLU_ERR, "%s: %s is still being opened; see why that disk hangs", x->spec.name, x->spec.path);
-	if (e->n_closing)
-		clu_log(CLU_ERR, "the cache of a removed export is not written back yet; see why its disk hangs");
-	return !e->close_failed && !e->exports && !e->opening && !e->n_closing;
+	return !e->close_failed && !e->exports && !e->opening;
 }

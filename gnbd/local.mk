@@ -76,7 +76,8 @@ gnbd/tools/gnbd_get_uid: $(srcdir)/gnbd/tools/gnbd_get_uid.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) gnbd/tools && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 
 GNBD_TESTS = tests/unit/gnbd/test_nbd_greet tests/unit/gnbd/test_nbd_wire tests/unit/gnbd/test_gnbd_core \
-	tests/unit/gnbd/test_serv_allow
+	tests/unit/gnbd/test_serv_allow test_recv_core test_recv_pump test_gnbd_writers test_gnbd_stamp \
+	test_serv_coalesce test_serv_memory test_serv_pool test_serv_barrier
 check_PROGRAMS += $(GNBD_TESTS)
 TESTS += $(GNBD_TESTS)
 tests_unit_gnbd_test_nbd_greet_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
@@ -100,8 +101,6 @@ EXTRA_DIST += tests/cli/test_gnbd_clients.sh
 EXTRA_DIST += tests/cli/test_gnbd.sh tests/cli/gnbd_protocol.py tests/cli/test_gnbd_data.sh tests/cli/test_gnbd_data.py \
 	tests/cli/gnbd_server.py tests/cli/test_gnbd_access.py tests/cli/test_gnbd_identity.py tests/cli/test_gnbd_restart.py
 
-check_PROGRAMS += test_recv_core test_recv_pump
-TESTS += test_recv_core test_recv_pump
 test_recv_core_SOURCES = tests/unit/gnbd/test_recv_core.c
 test_recv_core_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 test_recv_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
@@ -112,15 +111,11 @@ test_recv_pump_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
 test_recv_pump_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
 test_recv_pump_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnutls_record_send
 
-check_PROGRAMS += test_gnbd_writers
-TESTS += test_gnbd_writers
 test_gnbd_writers_SOURCES = tests/unit/gnbd/test_gnbd_writers.c
 test_gnbd_writers_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 test_gnbd_writers_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_gnbd_writers_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += test_gnbd_stamp
-TESTS += test_gnbd_stamp
 test_gnbd_stamp_SOURCES = tests/unit/gnbd/test_gnbd_stamp.c
 test_gnbd_stamp_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 test_gnbd_stamp_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
@@ -134,30 +129,22 @@ gnbd_pump_SOURCES = bench/gnbd_pump.c gnbd/client/recv.h gnbd/client/recv_pump.c
 gnbd_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/client
 gnbd_pump_LDADD = libgnbdcore.la libgnbd.la
 
-check_PROGRAMS += test_serv_coalesce
-TESTS += test_serv_coalesce
 test_serv_coalesce_SOURCES = tests/unit/gnbd/test_serv_coalesce.c gnbd/server/serv_coalesce.c
 test_serv_coalesce_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_serv_coalesce_LDADD = $(CMOCKA_LIBS)
 test_serv_coalesce_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
 
-check_PROGRAMS += test_serv_memory
-TESTS += test_serv_memory
 test_serv_memory_SOURCES = tests/unit/gnbd/test_serv_memory.c gnbd/server/serv_memory.c
 test_serv_memory_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_serv_memory_LDADD = $(CMOCKA_LIBS)
 test_serv_memory_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
 
-check_PROGRAMS += test_serv_pool
-TESTS += test_serv_pool
 test_serv_pool_SOURCES = tests/unit/gnbd/test_serv_pool.c $(GNBD_TRANSMIT)
 test_serv_pool_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/server
 test_serv_pool_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(URING_CFLAGS)
 test_serv_pool_LDADD = libgnbdcore.la libgnbd.la $(URING_LIBS) $(CMOCKA_LIBS)
 test_serv_pool_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync,--wrap=fallocate,--wrap=clock_gettime
 
-check_PROGRAMS += test_serv_barrier
-TESTS += test_serv_barrier
 test_serv_barrier_SOURCES = tests/unit/gnbd/test_serv_barrier.c gnbd/server/serv_barrier.c
 test_serv_barrier_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/server
 test_serv_barrier_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)

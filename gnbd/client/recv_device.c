@@ -144,7 +144,7 @@ static int attach(struct recv_device *d, bool refuse, bool first)
 {
 	struct recv_attempt *a = &d->attempt;
 	char backend[GNBD_BACKEND_MAX];
-	struct nbd_kernel_device k = { .index = d->s.index, .backend = backend, .n_sockets = 1, .dead_s = GNBD_FOREVER_S };
+	struct nbd_kernel_device k = { .index = d->s.index, .backend = backend, .dead_s = GNBD_FOREVER_S };
 	int r = 0;
 
 	recv_pumps_end(&d->pumps);
@@ -157,7 +157,7 @@ static int attach(struct recv_device *d, bool refuse, bool first)
 		r = recv_pump_add(&d->pumps, refuse ? NULL : &a->remotes[i]);
 	if (!d->pumps.n)
 		return r;
-	k.sockets[0] = d->pumps.given;
+	k.socket = &d->pumps.given;
 	gnbd_state_backend(&d->s, backend);
 	r = r < 0 ? r : recv_pumps_start(&d->pumps);
 	if (!r && first) {
@@ -171,7 +171,7 @@ static int attach(struct recv_device *d, bool refuse, bool first)
 		wait_for_death(d);
 		r = nbd_kernel_change(d->kernel, &k);
 	}
-	close(k.sockets[0]);
+	close(d->pumps.given);
 	d->kernel_has_socket = !r;
 	if (r < 0)
 		recv_pumps_end(&d->pumps);

@@ -123,8 +123,6 @@ static enum nbd_greet_next not_found(struct nbd_greet *g, enum nbd_greet_found f
 	switch (f) {
 	case NBD_FOUND_REFUSED:
 		return refuse(g, NBD_REP_ERR_POLICY, *why ? why : "this export is not for this client", out);
-	case NBD_FOUND_NEEDS_TLS:
-		return refuse(g, NBD_REP_ERR_TLS_REQD, *why ? why : "this export needs TLS", out);
 	case NBD_FOUND_SHUTDOWN:
 		return refuse(g, NBD_REP_ERR_SHUTDOWN, *why ? why : "the server is ending", out);
 	case NBD_FOUND_NOTHING:

@@ -71,19 +71,13 @@ static int on_index(struct nl_msg *msg, void *data)
 	return NL_OK;
 }
 
-static int put_sockets(struct nl_msg *m, const struct nbd_kernel_device *d)
+static int put_socket(struct nl_msg *m, int fd)
 {
-	struct nlattr *all = d->n_sockets ? nla_nest_start(m, NBD_ATTR_SOCKETS) : NULL;
+	struct nlattr *all = nla_nest_start(m, NBD_ATTR_SOCKETS), *one = all ? nla_nest_start(m, NBD_SOCK_ITEM) : NULL;
 
-	if (!all)
-		return d->n_sockets ? -NLE_NOMEM : 0;
-	for (unsigned i = 0; i < d->n_sockets; i++) {
-		struct nlattr *one = nla_nest_start(m, NBD_SOCK_ITEM);
-
-		if (!one || nla_put_u32(m, NBD_SOCK_FD, (uint32_t)d->sockets[i]) < 0)
-			return -NLE_NOMEM;
-		nla_nest_end(m, one);
-	}
+	if (!one || nla_put_u32(m, NBD_SOCK_FD, (uint32_t)fd) < 0)
+		return -NLE_NOMEM;
+	nla_nest_end(m, one);
 	nla_nest_end(m, all);
 	return 0;
 }
@@ -109,8 +103,8 @@ static int ask(struct nbd_kernel *k, uint8_t command, const struct nbd_kernel_de
 		r = nla_put_u64(m, NBD_ATTR_CLIENT_FLAGS, DISCONNECT_ON_CLOSE);
 	if (!r && d->backend)
 		r = nla_put_string(m, NBD_ATTR_BACKEND_IDENTIFIER, d->backend);
-	if (!r)
-		r = put_sockets(m, d);
+	if (!r && d->socket)
+		r = put_socket(m, *d->socket);
 	if (!r) {
 		r = nl_send_auto(k->sock, m);
 		(void)nl_socket_modify_cb(k->sock, NL_CB_VALID, NL_CB_CUSTOM, on_index, ret_index);

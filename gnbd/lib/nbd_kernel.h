@@ -24,8 +24,7 @@ struct nbd_kernel_device {
 	bool no_timeout; /* takes timeout_s back */
 	bool end_on_close; /* the device ends when its last user closes it */
 	const char *backend; /* name of what is behind it; the same at each change */
-	int sockets[NBD_KERNEL_SOCKETS];
-	unsigned n_sockets;
+	const int *socket; /* NULL: no new one */
 };
 
 /* Loads the module when it is missing. 0, or negative errno and the reason in why. */
@@ -34,7 +33,7 @@ void nbd_kernel_close(struct nbd_kernel *k);
 
 /* A new device; its number in d->index. -EBUSY: it is in use. */
 int nbd_kernel_connect(struct nbd_kernel *k, struct nbd_kernel_device *d);
-/* Fresh sockets for those that are dead; other settings where they are not 0. */
+/* A fresh socket for the dead one; other settings where they are not 0. */
 int nbd_kernel_change(struct nbd_kernel *k, const struct nbd_kernel_device *d);
 /* Requests that wait fail; the device is free when nobody has it open any more. */
 int nbd_kernel_disconnect(struct nbd_kernel *k, uint32_t index);

@@ -16,8 +16,6 @@ static enum nbd_greet_found find(void *ctx, const char *name, struct nbd_greet_e
 {
 	if (!strcmp(name, "secret"))
 		return NBD_FOUND_REFUSED;
-	if (!strcmp(name, "tls"))
-		return NBD_FOUND_NEEDS_TLS;
 	if (!strcmp(name, "later"))
 		return NBD_FOUND_SHUTDOWN;
 	if (strcmp(name, "disk") && *name)
@@ -170,13 +168,12 @@ static void test_not_found(void **state)
 	static const struct {
 		const char *name;
 		uint32_t error;
-	} cases[] = { { "nothing", NBD_REP_ERR_UNKNOWN }, { "secret", NBD_REP_ERR_POLICY }, { "tls", NBD_REP_ERR_TLS_REQD },
-		{ "later", NBD_REP_ERR_SHUTDOWN } };
+	} cases[] = { { "nothing", NBD_REP_ERR_UNKNOWN }, { "secret", NBD_REP_ERR_POLICY }, { "later", NBD_REP_ERR_SHUTDOWN } };
 	struct client c;
 	uint8_t b[64];
 
 	hello(&c, 1);
-	for (unsigned i = 0; i < 4; i++) {
+	for (unsigned i = 0; i < 3; i++) {
 		option(&c, NBD_OPT_GO, b, info_data(b, cases[i].name, 0, NULL));
 		only(&c, NBD_OPT_GO, cases[i].error);
 		assert_int_equal(c.next, NBD_GREET_MORE);

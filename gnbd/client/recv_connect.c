@@ -2,11 +2,8 @@
 #include "config.h"
 
 #include <errno.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <time.h>
 
 #include "recv.h"
@@ -67,20 +64,6 @@ static int log_in(struct recv_attempt *a, struct gnbd_remote *r, uint64_t genera
 	return e;
 }
 
-/*
- * Finds the death of a server while no request waits. No TCP_USER_TIMEOUT: it would also end the connection to a server whose
- * disk is too slow for it to read on.
- */
-static void watch_socket(int fd)
-{
-	static const int on = 1, idle = 10, pause = 5, count = 3;
-
-	(void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof(idle));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause, sizeof(pause));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
-}
-
 static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_offer *ret)
 {
 	struct gnbd_remote *r = &a->remotes[a->n];
@@ -89,7 +72,8 @@ static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_
 	if (e < 0)
 		return e;
 	a->n++;
-	watch_socket(r->link.fd);
+	/* No timeout: it would also end the connection to a server whose disk is too slow for it to read on. */
+	nbd_keepalive(r->link.fd, 10, 5, 0);
 	r->until_ms = nbd_now_ms() + LOGIN_MS;
 	e = log_in(a, r, generation, ret);
 	if (recv_file_changed(a->s.file_record, a->s.file_changes, &ret->origin.disk))

@@ -27,6 +27,8 @@ int nbd_link_send(struct nbd_link *l, struct iovec *v, unsigned n);
 /* Bytes have been taken from the socket that recv has not given yet. */
 bool nbd_link_pending(const struct nbd_link *l);
 
+/* TCP keepalive, which ends after three probes. timeout_ms: TCP_USER_TIMEOUT, which overrides that count; 0: unchanged. */
+void nbd_keepalive(int fd, int idle_s, int interval_s, int timeout_ms);
 uint64_t nbd_now_ms(void);
 
 #endif

@@ -3,11 +3,10 @@
 
 #include "serv_barrier.h"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
+#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -125,12 +124,6 @@ void serv_barrier_put(struct serv_barrier *b)
 
 void serv_barrier_join(struct serv_member *m)
 {
-	/* The kernel ends a silent connection, whatever this process does meanwhile. */
-	if (m->import) {
-		(void)setsockopt(m->fd, IPPROTO_TCP, TCP_KEEPIDLE, &(int){ 1 }, sizeof(int));
-		(void)setsockopt(m->fd, IPPROTO_TCP, TCP_KEEPINTVL, &(int){ 1 }, sizeof(int));
-		(void)setsockopt(m->fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &(int){ SERV_CONTACT_MS }, sizeof(int));
-	}
 	(void)pthread_mutex_lock(&lock);
 	m->next = members;
 	members = m;

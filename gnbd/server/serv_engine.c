@@ -4,7 +4,6 @@
 #include "serv_engine.h"
 
 #include <errno.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -385,13 +384,8 @@ void serv_seen(struct serv_session *s, struct gnbd_seen *ret)
 /* A client that is gone does not answer probes: the kernel then ends its connection within a few seconds. */
 static void act_probe(struct serv_engine *e)
 {
-	static const int idle = 1, pause = 1, count = 3;
-
-	for (struct serv_session *s = e->sessions; s; s = s->next) {
-		(void)setsockopt(s->fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof(idle));
-		(void)setsockopt(s->fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause, sizeof(pause));
-		(void)setsockopt(s->fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
-	}
+	for (struct serv_session *s = e->sessions; s; s = s->next)
+		nbd_keepalive(s->fd, 1, 1, 0);
 }
 
 static void act_answer(struct serv_engine *e, uint64_t id, const void *data, size_t len)

@@ -240,6 +240,8 @@ static void transmit(struct greeting *g)
 	s->transmit.write_through = *s->import && !s->knows_epoch;
 	s->transmit.writer = writer_id(s);
 	*member = (struct serv_member){ .barrier = s->export->barrier, .fd = s->fd, .import = *s->import, .cut = &s->cut };
+	if (member->barrier && member->import) /* the kernel then ends it, whatever this process does meanwhile */
+		nbd_keepalive(s->fd, 1, 1, SERV_CONTACT_MS);
 	if (member->barrier)
 		serv_barrier_join(member);
 	leave_greeting(s);
@@ -319,19 +321,6 @@ static void address_text(const struct sockaddr_storage *from, char *ret, size_t 
 	snprintf(ret, size, "%s", text);
 }
 
-/* A client whose machine has died is found out within a minute, also when data waits for it. */
-static void set_socket(int fd)
-{
-	static const int on = 1, idle = 30, pause = 10, count = 3, unanswered_ms = 60000;
-
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-	(void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, sizeof(idle));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &pause, sizeof(pause));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &unanswered_ms, sizeof(unanswered_ms));
-}
-
 /*
  * Makes room in the handshake: the oldest connection of the address that has the most there ends. So connections without a key
  * displace one another, and not a node's. With the lock held.
@@ -379,7 +368,8 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 		s->greeting = true;
 		address_text(from, s->address, sizeof(s->address));
 		(void)pthread_cond_init(&s->answered, NULL);
-		set_socket(fd);
+		(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
+		nbd_keepalive(fd, 30, 10, 60000); /* finds a dead client within a minute, also when data waits for it */
 		s->next = e->sessions;
 		e->sessions = s;
 		e->n_sessions++;

@@ -117,7 +117,7 @@ fence_tool_LDADD = libfencelocal.la
 fence_node_SOURCES = fenced/tools/fence_node.c fenced/tools/fence_node_tell.h fenced/tools/fence_node_tell.c
 fence_node_SOURCES += fenced/tools/fence_node_quorum.h fenced/tools/fence_node_quorum.c
 fence_node_SOURCES += fenced/tools/fence_node_lease.h fenced/tools/fence_node_lease.c
-fence_node_LDADD = libfencelocal.la
+fence_node_LDADD = libfencelocal.la libfdom.la
 fence_ack_manual_SOURCES = fenced/tools/fence_ack_manual.c
 fence_ack_manual_LDADD = libfencedask.la
 
@@ -158,10 +158,14 @@ dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_ma
 
 sbin_PROGRAMS += fenced/fenced
 fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c
-fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c
+fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c lib/base/clu_definitions.h
 dist_man_MANS += man/fence_watchdog.8
 fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la
 
+TESTS += tests/cli/test_fence_false_method.sh
+EXTRA_DIST += tests/cli/test_fence_false_method.sh
+
+dist_hawserlibexec_SCRIPTS += fenced/daemon/fenced_guest
 hawserlibexec_PROGRAMS += fenced_ping
 fenced_ping_SOURCES = fenced/daemon/fenced_ping.c
 

@@ -12,27 +12,23 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_definitions.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
 #include "fenced_core.h"
+#include "fenced_evidence.h"
 #include "fenced_program.h"
 #include "fenced_watch.h"
 #include "fenced_watchdog.h"
 
 #define MAX_DELAY_S 86400
-#define MAX_EVIDENCE_BYTES 65536
 
 static struct fdom_options options = {
 	.post_join_delay_s = FDOM_UNSET,
 	.post_fail_delay_s = FDOM_UNSET,
 };
-
-static int find_agent(const char *name, const char *prefer, char *ret, unsigned size)
-{
-	return clu_path_agent("fence", name, prefer, ret, size);
-}
 
 /* Only our own program: another agent of the same name might act without waiting. */
 static bool can_prepare(const char *path)
@@ -121,7 +117,7 @@ static uint32_t count_services_left(void)
 	uint32_t n = 0;
 	DIR *dir;
 
-	snprintf(path, sizeof(path), "%s/rgmanager.definitions", clu_path(CLU_PATH_RUN));
+	snprintf(path, sizeof(path), "%s/" CLU_DEFINITIONS_DIR, clu_path(CLU_PATH_RUN));
 	dir = opendir(path);
 	if (!dir)
 		return errno != ENOENT;
@@ -154,7 +150,7 @@ static void read_evidence(struct fdom *d)
 	struct clu_buf text = CLU_BUF_INIT;
 	int r = clu_path_mkdirs(clu_path(CLU_PATH_STATE), 0);
 
-	r = r < 0 ? r : clu_store_read(options.evidence_file, MAX_EVIDENCE_BYTES, &text);
+	r = r < 0 ? r : clu_store_read(options.evidence_file, FDOM_EVIDENCE_BYTES, &text);
 	if (r != -ENOENT && (r < 0 || !fdom_remember(d, clu_buf_text(&text))))
 		clu_log(CLU_WARNING, "%s is not used: %s; fence_check writes it anew while all nodes run", options.evidence_file,
 			r < 0 ? strerror(-r) : "it is damaged");
@@ -166,14 +162,14 @@ static void *core_new(void *opt_ctx, const char **why)
 	static char evidence_file[PATH_MAX], ping_program[PATH_MAX];
 	struct fdom *d;
 
-	snprintf(evidence_file, sizeof(evidence_file), "%s/fenced.devices", clu_path(CLU_PATH_STATE));
+	snprintf(evidence_file, sizeof(evidence_file), "%s/" FDOM_EVIDENCE_FILE, clu_path(CLU_PATH_STATE));
 	snprintf(ping_program, sizeof(ping_program), "%s/fenced_ping", clu_path(CLU_PATH_LIBEXEC));
 	options.evidence_file = evidence_file;
 	options.ping_program = ping_program;
 	options.reset_file = fenced_watchdog_reset_file();
 	options.boot = read_boot();
 	options.services_left = count_services_left();
-	options.find_agent = find_agent;
+	options.find_agent = fenced_program_find;
 	options.can_prepare = can_prepare;
 	options.has_metadata = fenced_program_has_metadata;
 	options.storage_busy = storage_busy;

@@ -52,6 +52,7 @@ static void on_end(void *ctx, const struct clu_child_end *e)
 
 	l->end = *e;
 	l->end.tail = "";
+	l->found_off = fence_found_off(e);
 	if (l->described && fence_exited_with(e, 0))
 		(void)fence_catalog_learn(&l->catalog, l->described, e->tail);
 	fence_error_line(l->step, e->tail, l->reason, sizeof(l->reason));
@@ -187,7 +188,7 @@ bool fence_local_find(struct fence_local *l, const struct fence_step *s, char *p
 		why = s->if_failed && s->error == FE_READ_ARGS ? s->if_failed : fence_error_text(s->error);
 	else if (s->traits.kind == FENCE_AGENT_WATCHDOG)
 		why = "only fenced can wait for a watchdog";
-	else if (clu_path_agent("fence", s->agent, l->agent_path, path, size) < 0)
+	else if (fenced_program_find(s->agent, l->agent_path, path, size) < 0)
 		why = "no such fence agent on this node";
 	snprintf(l->reason, sizeof(l->reason), "%s", why ? why : "");
 	return !why;

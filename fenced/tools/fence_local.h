@@ -19,6 +19,7 @@ struct fence_local {
 	const struct fence_step *step; /* NULL: it was none */
 	const char *described; /* it printed the metadata of this agent; NULL: it did not */
 	struct clu_child_end end; /* without its tail */
+	bool found_off; /* it had nothing to switch off */
 	char reason[512];
 };
 

@@ -14,27 +14,31 @@
 #include <unistd.h>
 
 #include "clu_args.h"
+#include "clu_path.h"
 #include "clu_secret.h"
 #include "clu_stdout.h"
+#include "clu_store.h"
 #include "fence_local.h"
 #include "fence_node_lease.h"
 #include "fence_node_quorum.h"
 #include "fence_node_tell.h"
 #include "fenced_ask.h"
+#include "fenced_evidence.h"
 
 #define UNFENCE_WAIT_S 20
 
 struct fence_node {
 	enum fence_plan_kind kind;
-	const char *word;	/* fence, unfence, status */
+	const char *word; /* fence, unfence, status */
 	const char *node;
 	unsigned verbose;
-	bool tell;		/* fenced */
-	long wait_s;		/* for quorum */
-	bool force;		/* unfence without it */
-	unsigned only_method;	/* from 1, 0 = all */
+	bool tell; /* fenced */
+	long wait_s; /* for quorum */
+	bool force; /* unfence without it */
+	unsigned only_method; /* from 1, 0 = all */
 	struct fence_local local;
-	uint64_t begun_ms;	/* of the last method, and its power devices */
+	struct fdom_evidence evidence;
+	uint64_t begun_ms; /* of the last method, and its power devices */
 	char power[128];
 };
 
@@ -81,7 +85,8 @@ static enum fence_error run_step(struct fence_node *f, const struct fence_step *
 		return e;
 	if (strcmp(s->action, "status"))
 		return e == FE_AGENT_SUCCESS ? e : FE_STATUS_ERROR;
-	return e == FE_AGENT_SUCCESS ? FE_STATUS_ON : f->local.end.exit_code == 2 ? FE_STATUS_OFF : FE_STATUS_ERROR;
+	return e == FE_AGENT_SUCCESS ? FE_STATUS_ON : f->local.end.exit_code == 2 ? FE_STATUS_OFF
+										  : FE_STATUS_ERROR;
 }
 
 /* A method that cannot reach its end switches nothing. */
@@ -118,6 +123,72 @@ static void name_switched(const struct fence_node *f, unsigned m, const struct f
 	syslog(LOG_WARNING, "method %u of %s failed half-way, and has switched off: %s", m + 1, f->node, off);
 }
 
+static void read_evidence(struct fence_node *f)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	char path[PATH_MAX];
+	int r;
+
+	snprintf(path, sizeof(path), "%s/" FDOM_EVIDENCE_FILE, clu_path(CLU_PATH_STATE));
+	r = clu_store_read(path, FDOM_EVIDENCE_BYTES, &text);
+	if (r != -ENOENT && (r < 0 || !fdom_evidence_load(&f->evidence, clu_buf_text(&text))))
+		fprintf(stderr, "fence_node: warning: %s is not used: %s; fence_check writes it anew while all nodes run\n", path,
+			r < 0 ? strerror(-r) : "it is damaged");
+	clu_buf_free(&text);
+}
+
+/* The method has called the running node off. */
+static bool is_false(const struct fence_node *f, const struct fence_method *method)
+{
+	return fdom_evidence_find(&f->evidence, clu_conf_node_id(f->local.conf, f->node), method) == FDOM_SAID_OFF;
+}
+
+/* With a false method, "reboot" is run as fenced runs it: only "off" tells whether there was anything to switch. */
+static int make_plan(struct fence_node *f, struct fence_plan **ret)
+{
+	int r = fence_local_plan(&f->local, f->node, f->kind, ret);
+
+	if (r < 0 || f->kind != FENCE_PLAN_FENCE)
+		return r;
+	read_evidence(f);
+	for (unsigned m = 0; m < (*ret)->n_methods; m++) {
+		if (is_false(f, &(*ret)->methods[m])) {
+			*ret = fence_plan_free(*ret);
+			return fence_local_plan(&f->local, f->node, FENCE_PLAN_RECOVER, ret);
+		}
+	}
+	return 0;
+}
+
+static bool does_not_count(const struct fence_node *f, unsigned m, const char *why)
+{
+	fprintf(stderr, "fence_node: method %u of %s does not count: %s\n", m + 1, f->node, why);
+	syslog(LOG_ERR, "method %u of %s does not count: %s", m + 1, f->node, why);
+	return false;
+}
+
+/* Runs the conditions and cuts of a method. true: the node is fenced. */
+static bool cut_off(struct fence_node *f, unsigned m, struct fence_method *method)
+{
+	bool switched = false;
+
+	if (fdom_evidence_bars(&f->evidence, clu_conf_node_id(f->local.conf, f->node), method))
+		return does_not_count(f, m, FDOM_FALSE_REBOOT);
+	for (const struct fence_step *s = method->steps; s < method->steps + method->n_steps && !s->restore; s++) {
+		enum fence_error e = run_step(f, s);
+
+		say(f, m, s, e);
+		if (e != FE_AGENT_SUCCESS)
+			return false;
+		method->n_done++;
+		switched |= s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && !f->local.found_off;
+	}
+	if (switched || !is_false(f, method))
+		return true;
+	method->n_done = 0;
+	return does_not_count(f, m, FDOM_FALSE_OFF);
+}
+
 /* Methods in order until one succeeds with all its devices. 0, 1 failed. */
 static int do_fence(struct fence_node *f, const struct fence_plan *p)
 {
@@ -141,15 +212,7 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			f->tell = false;
 			return 0;
 		}
-		ok = ok && can_run(f, m, method);
-		for (unsigned i = 0; ok && i < method->n_steps && !method->steps[i].restore; i++) {
-			enum fence_error e = run_step(f, &method->steps[i]);
-
-			say(f, m, &method->steps[i], e);
-			ok = e == FE_AGENT_SUCCESS;
-			method->n_done += ok;
-		}
-		if (ok) {
+		if (ok && can_run(f, m, method) && cut_off(f, m, method)) {
 			restore(f, p, m);
 			return 0;
 		}
@@ -280,8 +343,8 @@ static int act(struct fence_node *f, const struct fence_plan *p)
 		return r;
 	case FENCE_PLAN_STATUS:
 		r = do_status(f, p, &on);
-		verdict(f, r ? LOG_ERR : LOG_INFO, "%s", r ? "failed status error" : on ? "success on" :
-			"success off");
+		verdict(f, r ? LOG_ERR : LOG_INFO, "%s", r ? "failed status error" : on ? "success on"
+											: "success off");
 		return r;
 	}
 	return 1;
@@ -303,17 +366,17 @@ static const struct option longopts[] = {
 static void usage(void)
 {
 	printf("Usage: fence_node [-U | -S] [-v] [-e 0|1] [-m NUMBER] [-w SECONDS] NODE\n\n"
-		"Fences NODE now with its methods in cluster.conf, in order, from this node.\n\n"
-		"  -U, --unfence      run the unfence devices instead (NODE: this node if not given)\n"
-		"  -S, --status       ask all devices for the power state\n"
-		"  -m, --method N     only the N-th method, from 1\n"
-		"  -v, --verbose      show every device's result; twice: also its arguments\n"
-		"  -e, --external N   0: do not tell the fence domain (1)\n"
-		"  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
-		"      --force        -U: unfence without quorum\n"
-		"  -h, --help         this text\n"
-		"  -V, --version      version\n\n"
-		"Exit: 0 success, 1 failed, 2 nothing configured, or only a port outside <unfence> failed\n");
+	       "Fences NODE now with its methods in cluster.conf, in order, from this node.\n\n"
+	       "  -U, --unfence      run the unfence devices instead (NODE: this node if not given)\n"
+	       "  -S, --status       ask all devices for the power state\n"
+	       "  -m, --method N     only the N-th method, from 1\n"
+	       "  -v, --verbose      show every device's result; twice: also its arguments\n"
+	       "  -e, --external N   0: do not tell the fence domain (1)\n"
+	       "  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
+	       "      --force        -U: unfence without quorum\n"
+	       "  -h, --help         this text\n"
+	       "  -V, --version      version\n\n"
+	       "Exit: 0 success, 1 failed, 2 nothing configured, or only a port outside <unfence> failed\n");
 }
 
 static bool any_node_unfences(struct fence_local *l)
@@ -368,7 +431,7 @@ static int run(struct fence_node *f, const char *given)
 		r = 2;
 	}
 	if (!r)
-		r = fence_local_plan(&f->local, f->node, f->kind, &plan) < 0 ? 1 : act(f, plan);
+		r = make_plan(f, &plan) < 0 ? 1 : act(f, plan);
 	fence_plan_free(plan);
 	fence_local_close(&f->local);
 	return r;

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "clu_definitions.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_store.h"
@@ -96,7 +97,7 @@ int rg_definitions_dir_open(struct rg_options *ret, struct clu_buf *why)
 {
 	int r;
 
-	snprintf(folder, sizeof(folder), "%s/rgmanager.definitions", clu_path(CLU_PATH_RUN));
+	snprintf(folder, sizeof(folder), "%s/" CLU_DEFINITIONS_DIR, clu_path(CLU_PATH_RUN));
 	r = clu_path_mkdirs(folder, 0);
 	dir = r == 0 ? opendir(folder) : NULL;
 	found = dir ? calloc(MAX_RECORDS, sizeof(*found)) : NULL;

@@ -38,6 +38,14 @@ enum fdom_said fdom_evidence_find(const struct fdom_evidence *e, uint32_t nodeid
 	return e->methods[i].on ? FDOM_SAID_ON : FDOM_SAID_OFF;
 }
 
+bool fdom_evidence_bars(const struct fdom_evidence *e, uint32_t nodeid, const struct fence_method *m)
+{
+	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++)
+		if (s->cuts && !s->leaves_off && s->action && !strcmp(s->action, "reboot"))
+			return fdom_evidence_find(e, nodeid, m) == FDOM_SAID_OFF;
+	return false;
+}
+
 /* The newest entry is the last. A full table drops the oldest. */
 bool fdom_evidence_put(struct fdom_evidence *e, uint64_t key, bool on)
 {

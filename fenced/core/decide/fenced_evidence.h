@@ -12,7 +12,12 @@
 #include "clu_buf.h"
 #include "clu_fence_plan.h"
 
+#define FDOM_EVIDENCE_FILE "fenced.devices" /* in the folder of durable state */
+#define FDOM_EVIDENCE_BYTES 65536
 #define FDOM_MAX_EVIDENCE 256 /* fence methods */
+/* Why a method that has called its running node off does not count. */
+#define FDOM_FALSE_OFF "it was off already, but also while the node ran; correct the device, and run fence_check"
+#define FDOM_FALSE_REBOOT "it was off while the node ran, so its reboot would prove nothing; correct the device, and run fence_check"
 
 enum fdom_said {
 	FDOM_SAID_NOTHING,
@@ -31,6 +36,8 @@ struct fdom_evidence {
 /* m: a method of a plan that fences. */
 uint64_t fdom_evidence_key(uint32_t nodeid, const struct fence_method *m); /* 0: it switches no power */
 enum fdom_said fdom_evidence_find(const struct fdom_evidence *e, uint32_t nodeid, const struct fence_method *m);
+/* The method has said "off", and has a "reboot", which does not tell what it found and may start a foreign machine. */
+bool fdom_evidence_bars(const struct fdom_evidence *e, uint32_t nodeid, const struct fence_method *m);
 /* Returns whether the record has changed. */
 bool fdom_evidence_put(struct fdom_evidence *e, uint64_t key, bool on);
 bool fdom_evidence_load(struct fdom_evidence *e, const char *text); /* false: it is damaged, and e is empty */

@@ -6,7 +6,10 @@
 
 int fdom_plan(const struct fdom *d, uint32_t nodeid, enum fence_plan_kind kind, struct fence_plan **ret)
 {
-	const struct fence_plan_options o = { .kind = kind, .timeout_s = d->settings.timing.agent_timeout_s, .catalog = &d->exec->catalog, .self = clu_conf_node_name(d->conf, d->self) };
+	const struct fence_plan_options o = { .kind = kind,
+		.timeout_s = d->settings.timing.agent_timeout_s,
+		.catalog = &d->exec->catalog,
+		.self = clu_conf_node_name(d->conf, d->self) };
 
 	return fence_plan_make(d->conf, fdom_name(d, nodeid), &o, ret);
 }

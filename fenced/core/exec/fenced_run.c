@@ -29,6 +29,10 @@ static bool method_can_run(struct fdom *d, struct fdom_run *r)
 		run_log(r, NULL, fence_error_text(m->error), m->flaw);
 		return false;
 	}
+	if (fdom_evidence_bars(&d->exec->evidence, r->nodeid, m)) {
+		run_log(r, NULL, FDOM_FALSE_REBOOT, "");
+		return false;
+	}
 	/* fenced_lease.c waits for a watchdog, beside the methods that follow. */
 	if (m->cuts == FENCE_CUTS_WATCHDOG) {
 		r->by_lease = fdom_run_victim(d, r) && fdom_lease_wait(d, fdom_run_victim(d, r));
@@ -353,7 +357,7 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 		if (r->killed)
 			run_failed(d, r, "the fence agent was stopped", true);
 		else
-			method_failed(d, r, "it was off already, but also while the node ran; correct the device, and run fence_check");
+			method_failed(d, r, FDOM_FALSE_OFF);
 		return;
 	}
 	m->n_done = ++r->step;
@@ -430,7 +434,13 @@ static void run_start(struct fdom *d, const struct fdom_node *n)
 		fence_plan_free(plan);
 		return;
 	}
-	*r = (struct fdom_run){ .used = true, .nodeid = n->nodeid, .victim_seq = n->v.seq, .plan = plan, .held = true, .begun_ms = d->now_ms, .begun_us = d->wall_us };
+	*r = (struct fdom_run){ .used = true,
+		.nodeid = n->nodeid,
+		.victim_seq = n->v.seq,
+		.plan = plan,
+		.held = true,
+		.begun_ms = d->now_ms,
+		.begun_us = d->wall_us };
 	n->local->v.begun = true;
 	d->changed = true;
 	/* When there is nothing to run, START and FAIL still follow each other, so that all members see the attempt. */

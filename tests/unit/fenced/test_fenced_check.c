@@ -200,6 +200,17 @@ static void test_a_device_that_called_the_running_node_off_has_to_switch(void **
 	fw_done(&w);
 }
 
+static void test_a_device_that_called_the_running_node_off_gets_no_reboot(void **state)
+{
+	start("<device name='d' port='3' method='cycle'/>", "fence_ipmilan");
+	fw_ask(&w, 2, "check", 0, true);
+	answer_check(2, 2);
+	fw_crash(&w, 3);
+	assert_null(fw_child(&w, 1, 3));
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "would prove nothing"));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -213,6 +224,7 @@ int main(void)
 		cmocka_unit_test_setup(test_the_next_member_tries_when_the_master_fails, with_the_newest_protocol),
 		cmocka_unit_test_setup(test_what_was_off_is_not_switched_on, with_the_newest_protocol),
 		cmocka_unit_test_setup(test_a_device_that_called_the_running_node_off_has_to_switch, with_the_newest_protocol),
+		cmocka_unit_test_setup(test_a_device_that_called_the_running_node_off_gets_no_reboot, with_the_newest_protocol),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

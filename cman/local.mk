@@ -47,6 +47,7 @@ cman_tool_LDADD = libccsdvalidate.la libcmantake.la libcmand.la libcmanoutcome.l
 # cmand: its core, the daemon, and the program that works for it.
 noinst_LTLIBRARIES += libcmand.la
 CMANDCORE_SOURCES = cman/core/cmand_core.h cman/core/cmand_core_priv.h cman/core/cmand_core.c cman/core/cmand_agree.c cman/core/cmand_say.c \
+	cman/core/cmand_lease.h cman/core/cmand_lease.c \
 	cman/core/cmand_deaf.h cman/core/cmand_deaf.c cman/core/cmand_watch.c cman/core/cmand_qdevice.c
 CMANDCORE_SOURCES += cman/core/cmand_keys.h cman/core/cmand_keys.c
 libcmand_la_SOURCES = $(CMANDCORE_SOURCES)

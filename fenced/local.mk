@@ -162,8 +162,14 @@ fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_wa
 dist_man_MANS += man/fence_watchdog.8
 fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la
 
-TESTS += tests/cli/test_fence_false_method.sh
+check_PROGRAMS += test_fenced_watchdog
+TESTS += test_fenced_watchdog tests/cli/test_fence_false_method.sh
 EXTRA_DIST += tests/cli/test_fence_false_method.sh
+test_fenced_watchdog_SOURCES = tests/unit/fenced/test_fenced_watchdog.c fenced/daemon/fenced_watchdog.c
+test_fenced_watchdog_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/fenced/daemon
+test_fenced_watchdog_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_watchdog_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=ioctl,--wrap=clu_store_read,--wrap=mlockall
+test_fenced_watchdog_LDADD = libfencedask.la libclushell.la $(CMOCKA_LIBS)
 
 dist_hawserlibexec_SCRIPTS += fenced/daemon/fenced_guest
 hawserlibexec_PROGRAMS += fenced_ping

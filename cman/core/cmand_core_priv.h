@@ -9,6 +9,7 @@
 #include "cmand_core.h"
 #include "cmand_deaf.h"
 #include "cmand_keys.h"
+#include "cmand_lease.h"
 
 #define CMAND_WHY_MAX 1024
 #define CMAND_MAX_WAITING 64
@@ -80,6 +81,7 @@ struct cmand_core {
 	bool answering;			/* the answerer runs ... */
 	bool answer_end;		/* ... and was told to end, for a new document */
 	struct cmand_deaf deaf;
+	struct cmand_lease lease;
 	struct cmand_qdevice qdevice;
 	bool watching;			/* a program looks at the links, or takes this node out of the cluster */
 	char noted[CMAND_WHY_MAX];	/* what the log has of the present state */

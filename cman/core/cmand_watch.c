@@ -19,7 +19,9 @@ static void run(struct cmand_core *c, uint64_t id, const char *verb, uint32_t de
 
 void cmand_watch(struct cmand_core *c, const struct clu_quorum *q, struct clu_out *out)
 {
-	if (cmand_deaf_heard(&c->deaf, c->now_ms, q) && !c->watching && c->conf && !c->leaving)
+	const bool urgent = cmand_lease_is_at_risk(&c->lease, c->conf, q);
+
+	if ((cmand_deaf_heard(&c->deaf, c->now_ms, q) || urgent) && !c->watching && c->conf && !c->leaving)
 		run(c, CMAND_CHILD_LINKS, "links", LINKS_MS, out);
 }
 

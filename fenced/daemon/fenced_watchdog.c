@@ -19,6 +19,8 @@
 #include "fenced_ask.h"
 #include "fenced_core.h"
 
+#define IPMI_ACTION "/sys/module/ipmi_watchdog/parameters/action"
+
 static int dog = -1;
 
 static void disarm(void)
@@ -34,7 +36,26 @@ static void disarm(void)
 	dog = -1;
 }
 
-/* What counts is what the driver reports, not what it was asked for. */
+static bool is_driver(const struct watchdog_info *info, const char *identity)
+{
+	return !strncmp((const char *)info->identity, identity, sizeof(info->identity));
+}
+
+static bool ipmi_ends_the_machine(void)
+{
+	struct clu_buf action = CLU_BUF_INIT;
+	bool ends = clu_store_read(IPMI_ACTION, 64, &action) == 0 && strncmp(clu_buf_text(&action), "none", 4) != 0;
+
+	clu_buf_free(&action);
+	return ends;
+}
+
+/*
+ * What counts is what the driver reports, not what it was asked for. Returns 0, FDOM_ARMED_SLOW or a negative errno.
+ *
+ * ipmi_watchdog obeys the magic close without reporting it, and starts its timer only with the first feeding. Some boards under
+ * iTCO_wdt reset when the timer has run out twice, and the driver cannot tell which.
+ */
 static int verify(int timeout_s, char *why, size_t size)
 {
 	struct watchdog_info info = { 0 };
@@ -52,12 +73,16 @@ static int verify(int timeout_s, char *why, size_t size)
 	else if (has_s != timeout_s)
 		snprintf(why, size, "its driver has a time-out of %d s, not %d s; write timeout=\"%d\" in cluster.conf", has_s,
 			timeout_s, has_s);
-	else if (!(info.options & WDIOF_MAGICCLOSE))
+	else if (!(info.options & WDIOF_MAGICCLOSE) && !is_driver(&info, "IPMI"))
 		snprintf(why, size, "its driver stops when fenced dies; use another watchdog");
 	else if (info.options & WDIOF_ALARMONLY)
 		snprintf(why, size, "it raises an alarm, and resets nothing; use another watchdog");
+	else if (is_driver(&info, "IPMI") && !ipmi_ends_the_machine())
+		snprintf(why, size, "ipmi_watchdog is not known to reset the machine; load it with action=reset");
+	else if (ioctl(dog, WDIOC_KEEPALIVE, 0) < 0)
+		snprintf(why, size, "its timer does not start (%s); use another watchdog", strerror(errno));
 	else
-		return 0;
+		return is_driver(&info, "iTCO_wdt") ? FDOM_ARMED_SLOW : 0;
 	disarm();
 	return -EINVAL;
 }
@@ -73,7 +98,7 @@ static void arm(struct clu_shell *s, const char *device, int timeout_s)
 		snprintf(why, sizeof(why), "%s; %s", strerror(-said.result),
 			said.result == -EBUSY ? "end the program that has it, such as systemd with RuntimeWatchdogSec" : "load the machine's watchdog driver, or softdog");
 	/* Paging must not delay a feeding. */
-	if (said.result == 0 && mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
+	if (said.result >= 0 && mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
 		clu_log(CLU_WARNING, "fenced cannot lock its memory (%s): swapping may reset this node", strerror(errno));
 	said.data = why;
 	said.len = strlen(why);

@@ -9,6 +9,8 @@
 #define PERIODS_PER_LEASE 16
 #define TOLERANCE_MS 500 /* of a driver, and until the reset has stopped the machine */
 #define DRIFT_PER_CENT 2
+#define SHORT_TOKEN_MS 1000
+#define SHORT_TOKEN_LINK_MS 2200 /* with a short token, knet takes that long to call a link dead */
 #define MAX_LEASE_S 3600
 #define MAX_TIMEOUT_S 600
 
@@ -66,14 +68,56 @@ static const char *minority_quorum(const struct clu_node *root, int64_t votes)
 	return parse(clu_node_attr(cman, "expected_votes"), 65535, votes) < votes ? "a lowered expected_votes" : NULL;
 }
 
-/* No message moves for token + consensus after a failure. */
-static int64_t stall_ms(const struct clu_node *root, int64_t nodes)
+/* How long no message moves. */
+struct stalls {
+	int64_t two_failures_ms;
+	int64_t bad_path_ms;
+};
+
+/*
+ * A failure takes token + consensus. With a bad path, the node that is left out gets a ring of its own every consensus. It finds
+ * the dead link at the second ring, and is gone at the third (cmand_lease.h). The others finish the fourth.
+ */
+static struct stalls stalls_of(const struct clu_node *root, int64_t nodes)
 {
 	const struct clu_node *totem = clu_node_child(root, "totem");
 	int64_t token = parse(clu_node_attr(totem, "token"), INT32_MAX, 3000) +
 			(nodes - 2) * parse(clu_node_attr(totem, "token_coefficient"), INT32_MAX, 0);
+	int64_t consensus = parse(clu_node_attr(totem, "consensus"), INT32_MAX, token * 6 / 5);
+	int64_t first_ring = token + consensus;
 
-	return token + parse(clu_node_attr(totem, "consensus"), INT32_MAX, token * 6 / 5);
+	if (token < SHORT_TOKEN_MS && first_ring < SHORT_TOKEN_LINK_MS)
+		first_ring = SHORT_TOKEN_LINK_MS;
+	return (struct stalls){ 2 * (token + consensus), first_ring + 3 * consensus };
+}
+
+static int64_t seconds_up(int64_t ms)
+{
+	return (ms + 999) / 1000;
+}
+
+/* A lease outlasts two failures in a row, and the three periods from one acknowledged renewal to the next. */
+static int64_t least_lease_s(struct stalls s)
+{
+	int64_t with_long_periods = s.two_failures_ms + 3 * PERIOD_MS;
+	int64_t with_short_periods = s.two_failures_ms * PERIODS_PER_LEASE / (PERIODS_PER_LEASE - 3);
+
+	return seconds_up(with_short_periods < with_long_periods ? with_short_periods : with_long_periods);
+}
+
+/* By default it outlasts a bad path too. */
+static int64_t default_lease_s(struct stalls s)
+{
+	return seconds_up((s.bad_path_ms > s.two_failures_ms ? s.bad_path_ms : s.two_failures_ms) + 4 * PERIOD_MS);
+}
+
+bool fence_lease_is_used(const struct clu_conf *conf)
+{
+	for (const struct clu_node *n = clu_node_path(clu_conf_root(conf), "fencedevices/fencedevice"); n;
+		n = clu_node_next(n, "fencedevice"))
+		if (clu_node_attr(n, "agent") && fence_traits_of(NULL, clu_node_attr(n, "agent")).kind == FENCE_AGENT_WATCHDOG)
+			return true;
+	return false;
 }
 
 bool fence_lease_read(const struct fence_device *d, struct fence_lease *ret, char *flaw, size_t size)
@@ -81,11 +125,9 @@ bool fence_lease_read(const struct fence_device *d, struct fence_lease *ret, cha
 	const struct clu_node *root = clu_node_parent(clu_node_parent(d->def));
 	struct votes v = count_votes(root);
 	const char *minority = minority_quorum(root, v.sum), *device = fence_device_param(d, "device");
-	/* A lease outlasts two failures in a row, and the three periods from one acknowledged renewal to the next. */
-	int64_t stalls = 2 * stall_ms(root, v.nodes), usual_s = (stalls + 3 * PERIOD_MS + 999) / 1000;
-	int64_t short_s = (stalls * PERIODS_PER_LEASE / (PERIODS_PER_LEASE - 3) + 999) / 1000;
-	int64_t least_s = short_s < usual_s ? short_s : usual_s;
-	int64_t lease_s = parse(fence_device_param(d, "lease"), MAX_LEASE_S, usual_s);
+	struct stalls stalls = stalls_of(root, v.nodes);
+	int64_t least_s = least_lease_s(stalls);
+	int64_t lease_s = parse(fence_device_param(d, "lease"), MAX_LEASE_S, default_lease_s(stalls));
 	int64_t timeout_s = parse(fence_device_param(d, "timeout"), MAX_TIMEOUT_S, 5);
 
 	*flaw = '\0';
@@ -104,7 +146,9 @@ bool fence_lease_read(const struct fence_device *d, struct fence_lease *ret, cha
 			(long long)least_s, MAX_LEASE_S);
 	else if (device && *device != '/')
 		snprintf(flaw, size, "the watchdog's device is not an absolute path; write device=\"/dev/watchdog\"");
-	*ret = (struct fence_lease){ device ? device : "/dev/watchdog", (uint32_t)timeout_s * 1000, (uint32_t)lease_s * 1000 };
+	*ret = (struct fence_lease){ .device = device ? device : "/dev/watchdog",
+		.timeout_ms = (uint32_t)timeout_s * 1000,
+		.lease_ms = (uint32_t)lease_s * 1000 };
 	return !*flaw;
 }
 
@@ -115,8 +159,13 @@ uint32_t fence_lease_period_ms(const struct fence_lease *l)
 	return ms < PERIOD_MS ? ms : PERIOD_MS;
 }
 
-/* The time-out counts twice: a node may stall for almost that long between its look at the clock and the feeding. */
+/*
+ * The time to the reset counts three times. A node may stall for almost that long between its look at the clock and the feeding.
+ * Almost that long after the feeding fenced may die, and the kernel feeds a watchdog that is closed without the magic character.
+ */
 uint32_t fence_lease_wait_ms(const struct fence_lease *l)
 {
-	return (l->lease_ms + 2 * l->timeout_ms + TOLERANCE_MS) * (100 + DRIFT_PER_CENT) / 100;
+	uint32_t reset_ms = l->slow ? 2 * l->timeout_ms : l->timeout_ms;
+
+	return (l->lease_ms + 3 * reset_ms + TOLERANCE_MS) * (100 + DRIFT_PER_CENT) / 100;
 }

@@ -9,7 +9,11 @@ struct fence_lease {
 	const char *device; /* points into the document */
 	uint32_t timeout_ms; /* of the watchdog */
 	uint32_t lease_ms;
+	bool slow; /* the watchdog may reset only after twice its time-out; cluster.conf does not tell */
 };
+
+/* Has cluster.conf a fence_watchdog device? */
+bool fence_lease_is_used(const struct clu_conf *conf);
 
 /* false: the device cannot fence, with "why; what to do" in flaw. */
 bool fence_lease_read(const struct fence_device *d, struct fence_lease *ret, char *flaw, size_t size);

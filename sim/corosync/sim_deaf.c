@@ -4,6 +4,7 @@
 #include "cmand_deaf.h"
 #include "sim_net.h"
 #include "sim_plan.h"
+#include "sim_watchdog.h"
 
 #define MS 1000u
 #define SECOND_US (1000u * MS)
@@ -89,6 +90,12 @@ static void check(struct sim_world *w, unsigned node)
 			n->deaf);
 }
 
+/* Until cmand takes the node out. */
+static uint64_t patience_us(const struct sim_world *w)
+{
+	return sim_watchdog_is_used(w) ? w->detect_us + 2 * RING_US : CMAND_DEAF_MS * (uint64_t)MS;
+}
+
 static void fire_second(struct sim_world *w, struct sim_event *e)
 {
 	struct sim_node *n = &w->node[e->node];
@@ -102,7 +109,7 @@ static void fire_second(struct sim_world *w, struct sim_event *e)
 	}
 	check(w, e->node);
 	/* A history without cmand has its work done. */
-	if (!w->cmand && w->now_us - n->disturbs_since > CMAND_DEAF_MS * (uint64_t)MS)
+	if (!w->cmand && w->now_us - n->disturbs_since > patience_us(w))
 		sim_corosync_dies(w, e->node);
 	if (is_heard(n)) {
 		sim_ring_renew(w, e->node);

@@ -17,6 +17,7 @@
 #include "sim_quorum.h"
 #include "sim_trace.h"
 #include "sim_types.h"
+#include "sim_watchdog.h"
 
 void sim_clock_ahead(struct sim_world *w, unsigned node, uint64_t ms)
 {
@@ -154,6 +155,8 @@ void sim_daemon_kill(struct sim_world *w, unsigned node, enum sim_daemon_kind k)
 	d->group = clu_group_free(d->group);
 	d->out = clu_out_free(d->out);
 	d->life = ++w->lives;
+	if (k == SIM_FENCED)
+		sim_watchdog_closed(w, node);
 	if (k == SIM_FENCED && n->d[SIM_RGM].up)
 		sim_tell_peer_gone(w, n, SIM_RGM, 100, CLU_PEER_FENCED);
 	if (k == SIM_FENCED && n->d[SIM_DLMD].up)

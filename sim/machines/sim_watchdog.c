@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "clu_conf.h"
+#include "clu_fence_lease.h"
 #include "fenced_core.h"
 #include "sim_power.h"
 #include "sim_shell.h"
@@ -12,6 +12,9 @@
 #define SALT_OF_WATCHDOGS 31
 #define PER_MILLE 60 /* of the seeds have watchdogs */
 #define MAX_DRIFT 20
+#define SLOW_PER_MILLE 300
+#define SLOW_DEVICE "/dev/itco"
+#define DOG "<fencedevice name=\"dog\" agent=\"fence_watchdog\" timeout=\"2\""
 
 static void insert_before(struct clu_buf *conf, const char *mark, const char *text)
 {
@@ -41,20 +44,17 @@ void sim_watchdog_draw(struct sim_plan *p, uint64_t seed, bool always)
 	if ((!sim_dice_chance(&d, PER_MILLE) && !always) || p->n_nodes < 3)
 		return;
 	insert_before(&p->conf, "</fence></clusternode>", "<method name=\"watchdog\"><device name=\"dog\"/></method>\n");
-	insert_before(&p->conf, "</fencedevices>", "<fencedevice name=\"dog\" agent=\"fence_watchdog\" timeout=\"2\"/>\n");
 	for (unsigned i = 1; i <= p->n_nodes; i++) {
 		add(p, &d, "bmc", i, SIM_SWITCH_DEAD);
 		add(p, &d, "drift", i, sim_dice_below(&d, MAX_DRIFT));
 	}
+	insert_before(&p->conf, "</fencedevices>",
+		sim_dice_chance(&d, SLOW_PER_MILLE) ? DOG " device=\"" SLOW_DEVICE "\"/>\n" : DOG "/>\n");
 }
 
 bool sim_watchdog_is_used(const struct sim_world *w)
 {
-	for (const struct clu_node *n = clu_node_path(clu_conf_root(w->conf), "fencedevices/fencedevice"); n;
-		n = clu_node_next(n, "fencedevice"))
-		if (clu_node_attr(n, "agent") && !strcmp(clu_node_attr(n, "agent"), "fence_watchdog"))
-			return true;
-	return false;
+	return fence_lease_is_used(w->conf);
 }
 
 static void fire_watchdog(struct sim_world *w, struct sim_event *e)
@@ -75,6 +75,7 @@ static void fire_armed(struct sim_world *w, struct sim_event *e)
 {
 	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { .what = FDOM_DEVICE_ARM } };
 
+	memcpy(&ev.u.device.result, e->data, sizeof(ev.u.device.result));
 	sim_deliver(w, e->node, SIM_FENCED, &ev);
 }
 
@@ -87,11 +88,21 @@ void sim_watchdog_act(struct sim_world *w, unsigned node, const struct clu_actio
 		return;
 	}
 	if (a->u.device.what == FDOM_DEVICE_ARM) {
-		n->watchdog_timeout_us = a->u.device.id * MS + sim_rnd(w, 400) * MS;
+		const int32_t result = strcmp(a->u.device.data, SLOW_DEVICE) ? 0 : FDOM_ARMED_SLOW;
+
+		n->watchdog_timeout_us = a->u.device.id * MS * (result ? 2 : 1) + sim_rnd(w, 400) * MS;
 		sim_at(w, n->watchdog_timeout_us, fire_watchdog, node, NULL, 0)->id = n->boot;
-		(void)sim_for_daemon(w, 1, fire_armed, n, SIM_FENCED, NULL, 0);
+		(void)sim_for_daemon(w, 1, fire_armed, n, SIM_FENCED, &result, sizeof(result));
 	}
 	n->watchdog_us = w->now_us + n->watchdog_timeout_us;
+}
+
+void sim_watchdog_closed(struct sim_world *w, unsigned node)
+{
+	struct sim_node *n = &w->node[node];
+
+	if (n->watchdog_us)
+		n->watchdog_us = w->now_us + n->watchdog_timeout_us;
 }
 
 static void fire_drift(struct sim_world *w, struct sim_event *e)

@@ -36,6 +36,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(FENCED_BOOT_SHOOTS, "pair", "a node that boots fences the peer that it has not met"),
 	BUG(FENCED_FALSE_OFF_COUNTS, "case", "\"already off\" counts from a device that called the running node off"),
 	BUG(FENCED_VICTIM_RENEWS, "case", "the renewals of a victim are acknowledged"),
+	BUG(FENCED_SLOW_WATCHDOG_IGNORED, "case", "a watchdog that resets after twice its time-out gets the usual wait"),
 	BUG(FENCED_LEASE_WITHOUT_TIMEOUT, "case", "a victim counts as reset when its lease ends"),
 	BUG(GROUP_MESSAGE_BEFORE_VIEW, "view", "a message is applied before the view that admits its sender"),
 	BUG(GROUP_MESSAGE_BEFORE_STATE, "view same", "a newcomer applies messages before it has the state"),

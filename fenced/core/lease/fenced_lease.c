@@ -5,6 +5,7 @@
  * Every fenced sends a RENEW message each period. It carries the sender's clock, and acknowledges the newest such stamp of
  * each node that is no victim. A node feeds its watchdog until one lease after a stamp that a majority has acknowledged.
  * A victim is fenced when a majority has been in this group, and thus acknowledged nothing to it, for the whole wait.
+ * Half of the votes share a node with every majority, so they keep a lease going: an even split resets nobody.
  *
  * Majorities are counted here, from the votes in cluster.conf: corosync's quorum can be lowered by hand.
  */
@@ -15,23 +16,29 @@
 
 #define ARM_AGAIN_MS 5000
 
-static const struct fdom_voter *voter(const struct fdom *d, uint32_t nodeid)
+static const struct fdom_voter *voter(const struct fdom_voters *all, uint32_t nodeid)
 {
-	for (unsigned i = 0; i < d->local.lease.n_voters; i++)
-		if (d->local.lease.voters[i].nodeid == nodeid)
-			return &d->local.lease.voters[i];
+	for (unsigned i = 0; i < all->n; i++)
+		if (all->of[i].nodeid == nodeid)
+			return &all->of[i];
 	return NULL;
 }
 
-/* Do the nodes that were here by `since_ms`, and have acknowledged our stamp `stamp_ms` or a later one, have a majority? */
-static bool majority(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
+/* Of the nodes that were here by `since_ms`, and have acknowledged our stamp `stamp_ms` or a later one. */
+static uint32_t votes_for(const struct fdom *d, const struct fdom_voters *all, uint64_t since_ms, uint64_t stamp_ms)
 {
 	uint32_t votes = 0;
 
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
-		if (n->present && n->local->here_ms <= since_ms && n->local->renewal.acked_ms >= stamp_ms && voter(d, n->nodeid))
-			votes += voter(d, n->nodeid)->votes;
-	return 2 * votes > d->local.lease.votes;
+		if (n->present && n->local->here_ms <= since_ms && n->local->renewal.acked_ms >= stamp_ms &&
+			voter(all, n->nodeid))
+			votes += voter(all, n->nodeid)->votes;
+	return votes;
+}
+
+static bool majority(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
+{
+	return 2 * votes_for(d, &d->local.lease.voters, since_ms, stamp_ms) > d->local.lease.voters.votes;
 }
 
 /* ---- cluster.conf ---- */
@@ -54,15 +61,6 @@ static bool find_watchdog(const struct fdom *d, const char *node, struct fence_l
 	}
 	fence_plan_free(plan);
 	return found;
-}
-
-static bool has_watchdog_device(const struct clu_conf *conf)
-{
-	for (const struct clu_node *n = clu_node_path(clu_conf_root(conf), "fencedevices/fencedevice"); n;
-		n = clu_node_next(n, "fencedevice"))
-		if (clu_node_attr(n, "agent") && fence_traits_of(NULL, clu_node_attr(n, "agent")).kind == FENCE_AGENT_WATCHDOG)
-			return true;
-	return false;
 }
 
 /* An open watchdog keeps its device and time-out. Only stamps from now on count for the new lease. */
@@ -88,25 +86,33 @@ void fdom_lease_config(struct fdom *d)
 	struct fdom_lease *l = &d->local.lease;
 	struct clu_conf_node nodes[CLU_MAX_NODES];
 	unsigned n = clu_conf_nodes(d->conf, nodes, CLU_MAX_NODES);
-	bool look = has_watchdog_device(d->conf), own = false;
+	bool look = fence_lease_is_used(d->conf), own = false;
 
-	l->n_voters = n < CLU_MAX_NODES ? n : CLU_MAX_NODES;
-	l->votes = l->period_ms = 0;
-	for (unsigned i = 0; i < l->n_voters; i++) {
+	l->voters = (struct fdom_voters){ .n = n < CLU_MAX_NODES ? n : CLU_MAX_NODES };
+	l->period_ms = 0;
+	for (unsigned i = 0; i < l->voters.n; i++) {
+		struct fdom_voter *v = &l->voters.of[i];
 		struct fence_lease found;
-		bool has = look && find_watchdog(d, nodes[i].name, &found);
 
-		l->voters[i] = (struct fdom_voter){ nodes[i].nodeid, nodes[i].votes, has ? fence_lease_wait_ms(&found) : 0 };
-		l->votes += nodes[i].votes;
-		if (has && (!l->period_ms || fence_lease_period_ms(&found) < l->period_ms))
+		*v = (struct fdom_voter){ .nodeid = nodes[i].nodeid, .votes = nodes[i].votes };
+		l->voters.votes += v->votes;
+		if (!look || !find_watchdog(d, nodes[i].name, &found))
+			continue;
+		if (!l->period_ms || fence_lease_period_ms(&found) < l->period_ms)
 			l->period_ms = fence_lease_period_ms(&found);
-		if (has && nodes[i].nodeid == d->self) {
+		if (v->nodeid == d->self) {
 			take_own(d, &found);
 			own = true;
 		}
+		v->wait_ms = fence_lease_wait_ms(&found);
+		found.slow = true;
+		v->slow_wait_ms = fence_lease_wait_ms(&found);
 	}
 	if (!own)
 		take_own(d, NULL);
+	/* Only a master with an earlier version counts on a watchdog that this one lacks, and it does so by the earlier votes. */
+	if (own || !l->bound)
+		l->grantors = l->voters;
 }
 
 /* ---- this node's lease ---- */
@@ -120,7 +126,7 @@ const char *fdom_lease_obstacle(const struct fdom *d)
 {
 	const struct fdom_lease *l = &d->local.lease;
 
-	if (!l->bound || (l->state == FDOM_DOG_ARMED && !l->expired))
+	if (!l->bound || (l->state == FDOM_DOG_ARMED && !l->expired && !l->unannounced))
 		return NULL;
 	if (*l->error)
 		return l->error;
@@ -144,7 +150,7 @@ static void disarm(struct fdom *d, const char *why)
 	if (l->expired)
 		store_reason(d, "");
 	l->state = FDOM_DOG_OFF;
-	l->bound = l->expired = false;
+	l->bound = l->expired = l->unannounced = l->own.slow = false;
 	l->error[0] = '\0';
 	d->changed = true;
 	if (d->conf)
@@ -164,9 +170,13 @@ void fdom_on_armed(struct fdom *d, const struct clu_device *said)
 	if (l->state != FDOM_DOG_ARMING)
 		return;
 	d->changed = true;
-	if (said->result == 0) {
+	if (said->result >= 0) {
 		l->state = FDOM_DOG_ARMED;
 		l->bound = true;
+		/* The promise grows, and the node runs nothing before a RENEW with it is acknowledged. */
+		l->own.slow = l->unannounced = said->result == FDOM_ARMED_SLOW;
+		if (l->own.slow)
+			l->changed_ms = d->now_ms + 1;
 		l->error[0] = '\0';
 		clu_out_note(d->out, CLU_NOTICE, "fdom.watchdog", l->device, "", "armed",
 			"this node resets itself when its lease ends", "lease_ms=%u timeout_ms=%u", l->own.lease_ms,
@@ -182,15 +192,40 @@ void fdom_on_armed(struct fdom *d, const struct clu_device *said)
 	memcpy(l->error, error, sizeof(error));
 }
 
-/* The newest of our stamps that a majority has acknowledged; 0: none since the last change of the lease. */
-static uint64_t granted(const struct fdom *d)
+/* The newest of our stamps that nodes with so many votes have acknowledged, which were here by `since_ms`; 0: none. */
+static uint64_t granted(const struct fdom *d, uint32_t votes, uint64_t since_ms)
 {
 	uint64_t newest = 0;
 
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
-		if (n->local->renewal.acked_ms > newest && majority(d, CLU_NEVER, n->local->renewal.acked_ms))
+		if (n->local->renewal.acked_ms > newest &&
+			votes_for(d, &d->local.lease.grantors, since_ms, n->local->renewal.acked_ms) >= votes)
 			newest = n->local->renewal.acked_ms;
-	return newest >= d->local.lease.changed_ms ? newest : 0;
+	return newest;
+}
+
+/* Half of the votes count only from nodes that a majority has seen: a master with an older cluster.conf may not know others. */
+static void extend(struct fdom *d)
+{
+	struct fdom_lease *l = &d->local.lease;
+	const uint64_t by_majority = granted(d, l->grantors.votes / 2 + 1, CLU_NEVER);
+	uint64_t stamp_ms;
+
+	if (by_majority > l->majority_ms)
+		l->majority_ms = by_majority;
+	if (by_majority && by_majority >= l->changed_ms) {
+		d->changed |= l->unannounced;
+		l->unannounced = false;
+		if (!l->wanted) {
+			disarm(d, "cluster.conf has no watchdog method for this node any more");
+			return;
+		}
+	}
+	stamp_ms = l->majority_ms ? granted(d, (l->grantors.votes + 1) / 2, l->majority_ms) : 0;
+	if (by_majority > stamp_ms)
+		stamp_ms = by_majority;
+	if (stamp_ms && stamp_ms >= l->changed_ms && stamp_ms + l->own.lease_ms > l->until_ms)
+		l->until_ms = stamp_ms + l->own.lease_ms;
 }
 
 static void watch_expiry(struct fdom *d)
@@ -198,9 +233,12 @@ static void watch_expiry(struct fdom *d)
 	struct fdom_lease *l = &d->local.lease;
 	const struct fdom_node *self = fdom_find(d, d->self);
 	bool expired = l->state == FDOM_DOG_ARMED && d->now_ms >= l->until_ms;
-	const char *why = !expired ? "a majority has renewed this node's lease before the watchdog fired" : self && self->v.state != FDOM_V_NONE ? "this node is a victim, and its lease has ended"
-																		 : "no majority has renewed this node's lease";
+	const char *why = "no majority has renewed this node's lease";
 
+	if (!expired)
+		why = "a majority has renewed this node's lease before the watchdog fired";
+	else if (self && self->v.state != FDOM_V_NONE)
+		why = "this node is a victim, and its lease has ended";
 	if (expired == l->expired)
 		return;
 	l->expired = expired;
@@ -256,7 +294,6 @@ void fdom_on_renew(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	struct fdom_lease *l = &d->local.lease;
 	const struct fdom_node *n = fdom_find(d, from);
 	const struct fdom_node *self = fdom_find(d, d->self);
-	uint64_t stamp_ms;
 
 	if (from == d->self)
 		l->under_way = false;
@@ -268,11 +305,8 @@ void fdom_on_renew(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	for (size_t i = 0; i < m->n_acks; i++)
 		if (m->acks[i]->incarnation == self->incarnation && m->acks[i]->stamp_ms <= d->now_ms)
 			n->local->renewal.acked_ms = m->acks[i]->stamp_ms;
-	stamp_ms = l->wanted || l->bound ? granted(d) : 0;
-	if (stamp_ms && !l->wanted)
-		disarm(d, "cluster.conf has no watchdog method for this node any more");
-	else if (stamp_ms && stamp_ms + l->own.lease_ms > l->until_ms)
-		l->until_ms = stamp_ms + l->own.lease_ms;
+	if (l->wanted || l->bound)
+		extend(d);
 }
 
 /* 0: no node needs renewals. */
@@ -293,11 +327,13 @@ static uint32_t period_ms(const struct fdom *d)
 
 uint32_t fdom_lease_wait(const struct fdom *d, const struct fdom_node *n)
 {
-	const struct fdom_voter *v = voter(d, n->nodeid);
+	const struct fdom_voter *v = voter(&d->local.lease.voters, n->nodeid);
 
-	/* A node that this domain has never seen is bound by cluster.conf. */
 	if (!v || !v->wait_ms || (n->incarnation && !n->wait_ms))
 		return 0;
+	/* A node that this domain has never seen is bound by cluster.conf, and may have any driver. */
+	if (!n->incarnation)
+		return v->slow_wait_ms;
 	return n->wait_ms > v->wait_ms ? n->wait_ms : v->wait_ms;
 }
 

@@ -138,14 +138,21 @@ struct fdom_services {
 	bool due; /* the others are to be told */
 };
 
-struct fdom_lease {
-	/* From cluster.conf. */
+/* The nodes of one cluster.conf. */
+struct fdom_voters {
 	struct fdom_voter {
 		uint32_t nodeid, votes;
 		uint32_t wait_ms; /* 0: it has no watchdog method */
-	} voters[CLU_MAX_NODES];
-	unsigned n_voters;
+		uint32_t slow_wait_ms; /* the same, if its watchdog is a slow one */
+	} of[CLU_MAX_NODES];
+	unsigned n;
 	uint32_t votes;
+};
+
+struct fdom_lease {
+	/* From cluster.conf. */
+	struct fdom_voters voters;
+	struct fdom_voters grantors; /* the same, but they stay when a new version takes away the method of a bound node */
 	uint32_t period_ms; /* the shortest that a node needs; 0: no node has a watchdog method */
 	bool wanted; /* this node has one */
 	struct fence_lease own; /* without its device, ... */
@@ -156,8 +163,10 @@ struct fdom_lease {
 		FDOM_DOG_ARMED } state;
 	bool bound; /* the others may rely on its watchdog */
 	bool expired;
+	bool unannounced; /* its watchdog is slow, and the others do not know it yet */
 	bool under_way; /* our RENEW */
 	uint64_t changed_ms; /* earlier stamps were sent under other settings */
+	uint64_t majority_ms; /* the newest stamp that a majority has acknowledged */
 	uint64_t until_ms; /* the end of the lease */
 	uint64_t renew_ms, feed_ms, arm_ms; /* when each is due */
 	char error[320]; /* why the watchdog could not be armed */

@@ -17,7 +17,7 @@ struct fdom_options {
 	uint64_t boot; /* not 0, and another one after each boot of this machine */
 	uint32_t services_left; /* by rgmanager's records, so many services may be active here at the start */
 	/*
-	 * Finds the program of an agent, as clu_path_agent("fence", ...) does. The
+	 * Finds the program of an agent, as fenced_program_find() does. The
 	 * one question a core asks outside of its events, so that argv[0] is final;
 	 * a test answers it from a table.
 	 */
@@ -42,5 +42,7 @@ enum fdom_device {
 	FDOM_DEVICE_FEED, /* action: feed the watchdog, if the clock is still before `id` */
 	FDOM_DEVICE_DISARM,
 };
+
+#define FDOM_ARMED_SLOW 1 /* a result of FDOM_DEVICE_ARM beside 0: see fence_lease.slow */
 
 #endif

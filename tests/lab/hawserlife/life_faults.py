@@ -58,10 +58,10 @@ def dies(admin: Admin, role: str) -> None:
     admin.dead.add(node)
 
     def has_recovered() -> bool:
-        return (bool(node.bmc.offs(died) or admin.site.shape.fencing == "watchdog" and time.time() > died + 40)
+        return (bool(node.bmc.offs(died) or admin.site.shape.fencing == "watchdog" and time.time() > died + 50)
                 and all(life_commands.runs_on(admin, workload) for workload in running) and admin.is_at_rest(2))
 
-    admin.quiet = within(45, has_recovered) and was_quiet and len(admin.faults) == faults
+    admin.quiet = within(55, has_recovered) and was_quiet and len(admin.faults) == faults
 
 
 def power_returns(node: Any) -> None:

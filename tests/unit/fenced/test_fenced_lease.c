@@ -6,8 +6,9 @@
 
 #include "fdom_world.h"
 
-#define LEASE_MS 15000
-#define WAIT_MS 26010 /* (15 s + 2 x 5 s + 0.5 s) x 1.02 */
+#define LEASE_MS 20000
+#define WAIT_MS 36210 /* (20 s + 3 x 5 s + 0.5 s) x 1.02 */
+#define SLOW_WAIT_MS 51510 /* (20 s + 3 x 10 s + 0.5 s) x 1.02 */
 #define DOG "<method name='w'><device name='dog'/></method>"
 #define BMC "<method name='b'><device name='bmc'/></method>"
 
@@ -72,7 +73,7 @@ static void test_a_minority_starves_and_the_majority_feeds_on(void **state)
 	split_ms = w.now_ms;
 	fw_side(&w, 3, 1);
 	fw_change(&w);
-	assert_non_null(strstr(fw_victim(&w, 2, 3)->why, "within 27 s"));
+	assert_non_null(strstr(fw_victim(&w, 2, 3)->why, "within 37 s"));
 	expect_fenced_after(3, WAIT_MS);
 	assert_in_range(w.n[3].fed_ms, split_ms + LEASE_MS - 2000, split_ms + LEASE_MS);
 	assert_true(fw_noted(&w, 3, "no majority has renewed"));
@@ -140,6 +141,87 @@ static void test_a_lease_that_is_shortened_keeps_its_wait(void **state)
 	fw_done(&w);
 }
 
+static void test_a_slow_watchdog_is_announced_before_anything_runs(void **state)
+{
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { .what = FDOM_DEVICE_ARM, .result = FDOM_ARMED_SLOW } };
+
+	join(DOG);
+	fw_event(&w, 3, &ev);
+	fw_pump(&w);
+	assert_true(w.n[3].news->counting);
+	fw_advance(&w, 2000);
+	assert_false(w.n[3].news->counting);
+	fw_crash(&w, 3);
+	expect_fenced_after(3, SLOW_WAIT_MS);
+	fw_done(&w);
+}
+
+static bool is_fed(uint32_t id)
+{
+	return w.n[id].armed && w.n[id].fed_ms + 500 >= w.now_ms;
+}
+
+static void four_armed(void)
+{
+	fw_init(&w, 4, "");
+	configure("", DOG, "");
+	fw_all_join(&w);
+	fw_advance(&w, 2000);
+	for (uint32_t id = 1; id <= 4; id++)
+		answer_arm(id, "");
+	fw_advance(&w, 2000);
+}
+
+static void test_an_even_split_resets_and_fences_nobody(void **state)
+{
+	four_armed();
+	w.votes_needed = 1; /* as after cman_tool expected */
+	w.lax = true;
+	fw_side(&w, 3, 1);
+	fw_side(&w, 4, 1);
+	fw_change(&w);
+	fw_advance(&w, 2 * WAIT_MS);
+	assert_true(is_fed(1) && is_fed(2) && is_fed(3) && is_fed(4));
+	assert_non_null(fw_victim(&w, 1, 3));
+	assert_non_null(fw_victim(&w, 3, 1));
+	fw_done(&w);
+}
+
+static void test_a_newcomer_does_not_complete_half_of_the_votes(void **state)
+{
+	four_armed();
+	for (uint32_t id = 2; id <= 4; id++)
+		fw_crash(&w, id);
+	fw_advance(&w, 1000);
+	fw_start(&w, 2);
+	fw_advance(&w, LEASE_MS + 1000);
+	assert_false(is_fed(1));
+	fw_done(&w);
+}
+
+/* n3 is down, and cluster.conf gets so many nodes. */
+static void grow_to(unsigned nodes, const char *more)
+{
+	armed(BMC DOG);
+	fw_crash(&w, 3);
+	fw_child_end(&w, 1, 3, 0, "");
+	w.count = nodes;
+	configure(more, BMC DOG, "");
+	w.count = 3;
+	fw_advance(&w, 2 * WAIT_MS);
+}
+
+static void test_a_change_of_votes_resets_nobody(void **state)
+{
+	grow_to(4, "");
+	assert_true(is_fed(1) && is_fed(2));
+	fw_done(&w);
+	/* The method does not count under this version. */
+	grow_to(5, "<cman expected_votes='3'/>");
+	assert_false(w.n[1].armed || w.n[2].armed);
+	fw_done(&w);
+}
+
 static void test_disarming(void **state)
 {
 	armed(DOG);
@@ -199,6 +281,10 @@ int main(void)
 		cmocka_unit_test(test_a_node_runs_nothing_before_it_is_armed),
 		cmocka_unit_test(test_a_watchdog_that_is_added_counts_only_when_armed),
 		cmocka_unit_test(test_a_lease_that_is_shortened_keeps_its_wait),
+		cmocka_unit_test(test_a_slow_watchdog_is_announced_before_anything_runs),
+		cmocka_unit_test(test_an_even_split_resets_and_fences_nobody),
+		cmocka_unit_test(test_a_newcomer_does_not_complete_half_of_the_votes),
+		cmocka_unit_test(test_a_change_of_votes_resets_nobody),
 		cmocka_unit_test(test_disarming),
 		cmocka_unit_test(test_unsafe_settings_are_flaws),
 	};

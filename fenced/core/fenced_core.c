@@ -60,7 +60,8 @@ static void end_in_order(struct fdom *d)
 	d->local.shutdown = true;
 	d->local.join.wanted = false;
 	fdom_join_drop(d);
-	if (fdom_is_member(d))
+	/* After a merge HISTORY has to go out first, or this node stays a victim. */
+	if (fdom_is_member(d) || d->local.ring.view_due)
 		d->local.leave.wanted = true;
 	else
 		clu_out_leave(d->out);

@@ -110,11 +110,14 @@ static bool master_may_delay(const struct fdom *d)
 	       d->now_ms < d->local.created_ms + ((uint64_t)d->settings.timing.post_join_s + 1) * 1000;
 }
 
-static void due_text(const struct fdom *d, struct clu_buf *ret)
+static void due_text(const struct fdom *d, const struct fdom_node *n, struct clu_buf *ret)
 {
 	if (ahead(d))
 		clu_buf_printf(ret, "%s fences %s first, with the same device", fdom_name(d, d->domain.master),
 			fdom_name(d, ahead(d)->nodeid));
+	else if (d->local.pair.on && d->domain.master != d->self && n->v.reason == FDOM_R_STARTUP)
+		clu_buf_printf(ret, "%s started without it, and waits since it may be serving; restart it, or see fence_tool ls there",
+			fdom_name(d, d->domain.master));
 	else if (master_may_delay(d))
 		clu_buf_printf(ret, "%s has just created the fence domain, and waits for post_join_delay", fdom_name(d, d->domain.master));
 	else
@@ -172,7 +175,7 @@ void fdom_wait_text(const struct fdom *d, const struct fdom_node *n, struct clu_
 		break;
 	case FDOM_WAIT_NEXT_MEMBER: /* only after an attempt */
 	case FDOM_WAIT_NONE:
-		due_text(d, ret);
+		due_text(d, n, ret);
 		break;
 	}
 }

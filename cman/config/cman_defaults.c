@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_votes.h"
 #include "cman_plan.h"
 #include "qdisk_conf.h"
 
@@ -60,23 +61,14 @@ static bool read_disk(const struct clu_conf *conf, struct qdisk_conf *ret)
 
 static bool expected_votes(const struct clu_conf *conf, char *value, char *why)
 {
+	static const char *const devices[] = { [CLU_VOTES_NO_DEVICE] = "", [CLU_VOTES_DISK] = " and of the quorum disk",
+		[CLU_VOTES_NET] = " and of the quorum device" };
 	static struct clu_conf_node nodes[MAX_NODES];
-	unsigned n = clu_conf_nodes(conf, nodes, MAX_NODES);
-	struct qdisk_conf q = { .votes = 0 };
-	unsigned long votes = 0;
-	bool disk = read_disk(conf, &q);
+	struct clu_votes v;
 
-	for (unsigned i = 0; i < n && i < MAX_NODES; i++)
-		votes += nodes[i].votes;
-	if (attr_of(conf, "qdevice", "host")) {
-		const char *algorithm = attr_of(conf, "qdevice", "algorithm");
-
-		snprintf(value, SIZE, "%lu", algorithm && !strcmp(algorithm, "lms") ? 2 * votes - 1 : votes + 1);
-		snprintf(why, SIZE, "votes of %u nodes and of the quorum device", n);
-		return true;
-	}
-	snprintf(value, SIZE, "%lu", votes + (disk ? q.votes : 0));
-	snprintf(why, SIZE, "votes of %u nodes%s", n, disk ? " and of the quorum disk" : "");
+	clu_votes_read(conf, &v);
+	snprintf(value, SIZE, "%u", v.expected);
+	snprintf(why, SIZE, "votes of %u nodes%s", clu_conf_nodes(conf, nodes, MAX_NODES), devices[v.device]);
 	return true;
 }
 

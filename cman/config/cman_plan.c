@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "clu_opt.h"
+#include "clu_votes.h"
 #include "qdisk_format.h"
 
 struct maker {
@@ -451,7 +452,7 @@ static void plan_device(struct maker *m, int64_t expected, uint32_t node_votes)
 	m->faults += r;
 	if (r)
 		return;
-	if (!p->qdisk.votes || node_votes < 2) {
+	if (!clu_votes_disk_counts(p->qdisk.votes, node_votes)) {
 		warn(m, q, "quorumd: left out: %s", p->qdisk.votes ? "a cluster whose nodes have one vote together needs no disk" :
 		     "a quorum disk without votes decides nothing; give it votes");
 		return;
@@ -460,9 +461,8 @@ static void plan_device(struct maker *m, int64_t expected, uint32_t node_votes)
 	if (m->faults)
 		return;
 	p->device = true;
-	if (expected < 0)
-		p->expected_votes = node_votes + p->qdisk.votes;
-	else if (expected != node_votes + p->qdisk.votes)
+	p->expected_votes = clu_votes_expected(p->expected_votes, node_votes, p->qdisk.votes);
+	if (p->expected_votes != node_votes + p->qdisk.votes)
 		warn(m, m->cman, "cman/@expected_votes: %" PRId64 ", but the nodes have %u votes and the quorum disk %u: taken as "
 		     "written", expected, node_votes, p->qdisk.votes);
 }
@@ -533,10 +533,10 @@ static void plan_qdevice(struct maker *m, int64_t expected)
 	p->qdevice.algorithm = choice(m, qd, "algorithm", algorithms);
 	p->qdevice.tls = choice(m, qd, "tls", tls);
 	p->qdevice.tie_breaker = clu_node_attr(qd, "tie_breaker") ? clu_node_attr(qd, "tie_breaker") : "lowest";
-	p->qdevice.votes = strcmp(p->qdevice.algorithm, "lms") ? 1 : p->n_nodes - 1;
+	p->qdevice.votes = clu_votes_of_qdevice(m->in->conf);
 	/* With lms, heuristics could outweigh a majority. */
 	p->qdevice.fitness_command = strcmp(p->qdevice.algorithm, "lms") ? m->in->fitness_command : NULL;
-	p->expected_votes = p->n_nodes + p->qdevice.votes;
+	p->expected_votes = clu_votes_expected(0, p->n_nodes, p->qdevice.votes);
 	check_qdevice(m, qd, expected);
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "clu_opt.h"
+#include "clu_votes.h"
 #include "qdisk_format.h"
 
 #define DEFAULT_TOKEN_MS 3000
@@ -94,14 +95,13 @@ static unsigned count_voters(const struct clu_conf *conf)
 	return voters;
 }
 
-/* One vote less than there are nodes: with the disk, any node can go on alone. */
 static int read_votes(const struct clu_conf *conf, const struct clu_node *q, int64_t given, uint32_t *ret,
 	struct clu_buf *errs)
 {
 	struct clu_conf_node nodes[64];
-	unsigned n = clu_conf_nodes(conf, nodes, COUNT(nodes)), voters = count_voters(conf);
+	unsigned n = clu_conf_nodes(conf, nodes, COUNT(nodes));
 
-	*ret = given >= 0 ? (uint32_t)given : voters ? voters - 1 : 0;
+	*ret = clu_votes_of_disk(conf);
 	for (unsigned i = 0; given < 0 && i < n; i++)
 		if (nodes[i].votes > 1) {
 			say(errs, q, "/@votes: missing: node \"%.40s\" has %u votes, so it cannot be reckoned how many the disk "

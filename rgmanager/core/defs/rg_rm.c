@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "clu_instances.h"
+#include "clu_votes.h"
 #include "rg_meta.h"
 #include "rg_tree.h"
 
@@ -439,36 +440,19 @@ bool rg_rm_has_fencing(const struct rg_rm *rm, uint32_t nodeid)
 	return false;
 }
 
-static unsigned long number(const struct clu_node *x, const char *attr, unsigned long otherwise)
-{
-	const char *v = clu_node_attr(x, attr);
-
-	return v && *v != '-' ? strtoul(v, NULL, 10) : otherwise;
-}
-
-static unsigned long device_votes(const struct clu_node *root, unsigned n_nodes)
-{
-	const struct clu_node *disk = clu_node_child(root, "quorumd"), *device = clu_node_child(root, "qdevice");
-	const char *algorithm = clu_node_attr(device, "algorithm");
-
-	if (device)
-		return algorithm && !strcmp(algorithm, "lms") ? n_nodes - 1 : 1;
-	return disk ? number(disk, "votes", n_nodes - 1) : 0;
-}
-
 bool rg_rm_has_quorum(const struct rg_rm *rm, const uint32_t *nodeids, unsigned n)
 {
-	const struct clu_node *root = clu_conf_root(rm->conf), *cman = clu_node_child(root, "cman");
 	struct clu_conf_node nodes[CLU_MAX_NODES];
 	unsigned n_nodes = clu_conf_nodes(rm->conf, nodes, CLU_MAX_NODES);
-	unsigned long votes = device_votes(root, n_nodes), all = votes;
+	struct clu_votes v;
+	uint32_t votes, all;
 
-	if (rg_meta_yes(clu_node_attr(cman, "two_node")))
-		return n > 0;
-	for (unsigned i = 0; i < n_nodes; i++) {
-		all += nodes[i].votes;
+	clu_votes_read(rm->conf, &v);
+	votes = v.of_device;
+	all = v.of_nodes + v.of_device;
+	for (unsigned i = 0; i < n_nodes; i++)
 		for (unsigned k = 0; k < n; k++)
 			votes += nodeids[k] == nodes[i].nodeid ? nodes[i].votes : 0;
-	}
-	return n > 0 && 2 * votes > all && 2 * votes > number(cman, "expected_votes", 0);
+	/* corosync raises the expected votes to those that it has seen. */
+	return n > 0 && votes >= clu_votes_quorum(&v, v.expected > all ? v.expected : all);
 }

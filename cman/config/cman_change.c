@@ -241,3 +241,17 @@ int cman_change_explain(const char *old, const char *new, enum cman_effect which
 	free(list);
 	return n < 0 ? n : greatest;
 }
+
+bool cman_change_may_join(const char *theirs, const char *own)
+{
+	struct cman_change *list;
+	int n = cman_change_list(theirs, own, &list);
+	bool may = n >= 0;
+
+	for (int i = 0; i < n; i++)
+		may = may && (list[i].effect == CMAN_NODE_RESTART ||
+				     (list[i].effect == CMAN_LIVE && fnmatch("nodelist.*", list[i].key, 0) &&
+					     fnmatch("quorum.*", list[i].key, 0) && fnmatch("totem.*", list[i].key, 0)));
+	free(list);
+	return may;
+}

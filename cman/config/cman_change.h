@@ -6,6 +6,8 @@
 #ifndef CMAN_CHANGE_H
 #define CMAN_CHANGE_H
 
+#include <stdbool.h>
+
 #include "clu_buf.h"
 
 enum cman_effect {
@@ -32,5 +34,11 @@ int cman_change_list(const char *old, const char *new, struct cman_change **ret)
  * what is to be done. Returns the greatest effect of all changes, or -ENOMEM.
  */
 int cman_change_explain(const char *old, const char *new, enum cman_effect which, struct clu_buf *ret);
+
+/*
+ * May a node start with `own` beside members that run with `theirs`, which another release has made from the same version?
+ * They must agree on the nodes, the votes and the ring's timing.
+ */
+bool cman_change_may_join(const char *theirs, const char *own);
 
 #endif

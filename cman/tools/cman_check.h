@@ -18,7 +18,7 @@ enum cman_verdict { CMAN_FINE, CMAN_UNSURE, CMAN_DOUBT, CMAN_FAULT };	/* ok, unk
 struct cman_finding {
 	const char *part;	/* "names", "ports", ...: static */
 	enum cman_verdict verdict;
-	char text[400];		/* what is, and why that matters */
+	char text[800];		/* what is, and why that matters */
 	char remedy[300];	/* what to do; "" when nothing is */
 };
 

@@ -16,6 +16,8 @@
 #include "cman_check.h"
 #include "cman_doc.h"
 
+#define MAX_NAMED 8u /* resources in one finding */
+
 /* The test for an attribute whose value fenced takes as off. */
 #define OFF "[contains(' 0 no off false ', concat(' ', translate(normalize-space(), 'NOFALSE', 'nofalse'), ' '))]"
 #define ON "[contains(' 1 yes on true ', concat(' ', normalize-space(), ' '))]"
@@ -179,16 +181,50 @@ static bool check_daemons(struct cman_findings *ret)
 	return any;
 }
 
+/* "TYPE:NAME" of the element of the n-th match; NULL if it has no name, or there is no such match. */
+static char *match_name(const struct clu_conf *conf, const char *xpath, unsigned n)
+{
+	struct clu_buf element = CLU_BUF_INIT, expr = CLU_BUF_INIT;
+	char *name = NULL;
+
+	clu_buf_printf(&element, "(%s)[%u]/ancestor-or-self::*[1][parent::*][@name or @address or @ref]", xpath, n);
+	clu_buf_printf(&expr, "concat(name(%s), ':', %s/@*[name() = 'name' or name() = 'address' or name() = 'ref'])",
+		clu_buf_text(&element), clu_buf_text(&element));
+	if (clu_conf_xpath(conf, clu_buf_text(&expr), &name) == 0 && *name == ':') {
+		free(name);
+		name = NULL;
+	}
+	clu_buf_free(&element);
+	clu_buf_free(&expr);
+	return name;
+}
+
+static void put_concerned(const struct clu_conf *conf, const char *xpath, struct clu_buf *ret)
+{
+	char *name;
+
+	for (unsigned n = 1; n <= MAX_NAMED + 1 && (name = match_name(conf, xpath, n)); n++) {
+		clu_buf_printf(ret, "%s%s", n > 1 ? ", " : " This concerns ", n > MAX_NAMED ? "and more" : name);
+		free(name);
+	}
+	if (ret->len)
+		clu_buf_str(ret, ".");
+}
+
 static void check_behaviour(const struct clu_conf *conf, enum cman_verdict verdict, struct cman_findings *ret)
 {
 	for (unsigned i = 0; i < sizeof(behaviour) / sizeof(behaviour[0]); i++) {
+		struct clu_buf names = CLU_BUF_INIT;
 		char *found = NULL;
 		int r = clu_conf_xpath(conf, behaviour[i].xpath, &found);
 
 		if (r == 0)
-			cman_check_add(ret, "changes", verdict, NULL, "%s", behaviour[i].change);
+			put_concerned(conf, behaviour[i].xpath, &names);
+		if (r == 0)
+			cman_check_add(ret, "changes", verdict, NULL, "%s%s", behaviour[i].change, clu_buf_text(&names));
 		else if (r != -ENOENT)
 			cman_check_add(ret, "changes", CMAN_UNSURE, NULL, "may apply: %s", behaviour[i].change);
+		clu_buf_free(&names);
 		free(found);
 	}
 }

@@ -14,6 +14,7 @@
 #include "clu_running.h"
 #include "cman_bare.h"
 #include "cman_call.h"
+#include "cman_change.h"
 #include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_info.h"
@@ -220,7 +221,9 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 			       "\"ccs_tool addnode\" there\n", plan->nodes[best].name, peers[best].facts.version,
 			       plan->nodes[plan->own].name);
 		r = -ENOENT;
-	} else {
+	} else if (peers[best].facts.version != plan->config_version ||
+		!cman_change_may_join(clu_buf_text(&theirs), clu_buf_text(text))) {
+		/* Else only the releases differ, and this start is the one that takes the new settings over. */
 		printf("Joining with what %s runs with (version %" PRIu64 " of cluster.conf; here is %" PRIu64 ")\n",
 		       plan->nodes[best].name, peers[best].facts.version, plan->config_version);
 		clu_buf_free(text);

@@ -214,6 +214,7 @@ def test_check_upgrade_says_what_a_restart_changes(cluster):
     found = findings()
     assert ("changes", "warning") in found and ("changes", "unknown") not in found
     assert "its certificate" in found["changes", "warning"] and "missing_as_off" not in found["changes", "warning"]
+    assert "This concerns device:" in found["changes", "warning"]
     assert found["daemons", "warning"].endswith(": ccsd")
     assert "totem.token: 2000 -> 3000" in found["corosync", "warning"]
     assert "all services stop" in found["quorum", "warning"]

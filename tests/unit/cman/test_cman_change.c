@@ -58,6 +58,16 @@ static void expect(const struct side *a, const struct side *b, enum cman_effect 
 	clu_buf_free(&said);
 }
 
+static void test_join_beside_another_release(void **state)
+{
+	static const char theirs[] = "totem {\n\ttoken: 3000\n}\n";
+
+	assert_true(cman_change_may_join(theirs, "totem {\n\ttoken: 3000\n}\nsystem {\n\tmove_to_root_cgroup: no\n}\n"));
+	assert_false(cman_change_may_join(theirs, "totem {\n\ttoken: 4000\n}\n"));
+	assert_false(cman_change_may_join(theirs, "totem {\n\ttoken: 3000\n\ttransport: udp\n}\n"));
+	assert_false(cman_change_may_join(theirs, "totem {\n\ttoken: 3000\n}\nnodelist {\n\tnode {\n\t\tname: n9\n\t}\n}\n"));
+}
+
 static void test_nothing(void **state)
 {
 	expect(&base, &base, CMAN_LIVE, NULL);
@@ -197,7 +207,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_nothing), cmocka_unit_test(test_live), cmocka_unit_test(test_node_restart),
 		cmocka_unit_test(test_cluster_restart), cmocka_unit_test(test_mixed), cmocka_unit_test(test_strange_texts),
-		cmocka_unit_test(test_value),
+		cmocka_unit_test(test_value), cmocka_unit_test(test_join_beside_another_release),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -50,6 +50,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/report/rg_shutdown.c rgmanager/core/report/rg_slow.c \
 	rgmanager/core/request/rg_availability.c rgmanager/core/request/rg_dry.c rgmanager/core/request/rg_dump.c \
 	rgmanager/core/request/rg_request.c rgmanager/core/request/rg_request.h rgmanager/core/request/rg_request_priv.h \
+	rgmanager/core/request/rg_applied.c rgmanager/core/rg_replica.c rgmanager/core/rg_replica.h \
+	rgmanager/core/rg_rehearsal.c rgmanager/core/rg_rehearsal.h \
 	rgmanager/core/request/rg_trip.c rgmanager/core/request/rg_wait.c rgmanager/core/request/rg_why.c \
 	rgmanager/core/defs/rg_identity.c rgmanager/core/defs/rg_identity.h rgmanager/core/place/rg_claimed.c \
 	rgmanager/core/machine/rg_claims.c rgmanager/core/report/rg_claims_report.c rgmanager/core/exec/rg_change.c \
@@ -117,7 +119,7 @@ test_rg_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_core_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 noinst_LTLIBRARIES += librgagents.la
-librgagents_la_SOURCES = rgmanager/daemon/rg_agents.h rgmanager/daemon/rg_agents.c
+librgagents_la_SOURCES = rgmanager/daemon/rg_agents.h rgmanager/daemon/rg_agents.c rgmanager/daemon/rg_assumed.h rgmanager/daemon/rg_assumed.c
 librgagents_la_LIBADD = librgcore.la libclubase.la
 
 sbin_PROGRAMS += rgmanager/rgmanager
@@ -129,6 +131,14 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 	rgmanager/daemon/rg_block_device.h rgmanager/daemon/rg_block_device.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
+
+REHEARSE = hawser-rehearse
+hawserlibexec_PROGRAMS += $(REHEARSE)
+hawser_rehearse_SOURCES = rgmanager/tools/rehearse.h rgmanager/tools/rehearse_main.c rgmanager/tools/rehearse_state.c \
+	rgmanager/tools/rehearse_services.c rgmanager/tools/rehearse_corosync.c
+hawser_rehearse_LDADD = libccsmodel.la libccstext.la libccsdvalidate.la librgagents.la libcluclient.la $(JANSSON_LIBS)
+TESTS += tests/cli/test_rehearsal.sh
+EXTRA_DIST += tests/cli/test_rehearsal.sh
 
 hawserlibexec_PROGRAMS += hawser-sessions
 hawser_sessions_SOURCES = rgmanager/daemon/rg_sessions_main.c rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c
@@ -209,7 +219,7 @@ RG_PLANTED_SOURCES = \
 	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
-	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c \
+	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c planted/rg_replica.c \
 	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
@@ -222,6 +232,12 @@ TESTS += test_rg_edits
 test_rg_edits_SOURCES = tests/unit/rgmanager/test_rg_edits.c $(RG_WORLD)
 test_rg_edits_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_edits_LDADD = librgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_rg_rehearsal
+TESTS += test_rg_rehearsal
+test_rg_rehearsal_SOURCES = tests/unit/rgmanager/test_rg_rehearsal.c $(RG_WORLD)
+test_rg_rehearsal_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_rehearsal_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_instances
 TESTS += test_rg_instances

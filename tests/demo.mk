@@ -4,7 +4,8 @@
 #   make -f Makefile -f PATH/tests/demo.mk install-demo
 DEMO_SBIN = ccsd/ccsd ccs_tool ccs_config_validate cman_tool cmand fenced/fenced fence_tool fence_node \
 	rgmanager/rgmanager clustat clusvcadm lvsd
-DEMO_LIBEXEC = hawser-output cman_apply
+# REHEARSE is empty in an earlier release.
+DEMO_LIBEXEC = hawser-output cman_apply $(REHEARSE)
 DEMO_FENCE_AGENTS = agents/fence/fence_ipmilan
 DEMO_LIB = libccs.la
 # For ./demo --keep: the web console, and the tools that it runs.

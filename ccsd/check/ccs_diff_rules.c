@@ -9,7 +9,7 @@ static const char members[] = "corosync", fencing[] = "fenced", services[] = "rg
 
 /*
  * The first row that fits counts. attrs: names between blanks, "*" any, "" the element itself.
- * Sources: doc/original/ccs.md (column rt, and 9); cman_change.c, fenced_config.c and rg_delta.c of ours.
+ * What corosync cannot take over is written in cman_change.c, and what restarts a service in rgmanager's core.
  */
 static const struct rule {
 	const char *elements, *attrs;
@@ -17,26 +17,14 @@ static const struct rule {
 	const char *who;
 } rules[] = {
 	{ "cluster", " config_version ", CCS_NONE, NULL },
-	{ "cluster", " name ", CCS_CLUSTER, members },
+	{ "cluster", " name ", CCS_LIVE, members },
 	{ "cluster", " alias ", CCS_NONE, NULL },
-	{ "cluster/cman", " expected_votes two_node ", CCS_LIVE, members },
-	{ "cluster/cman", " wait_for_all last_man_standing last_man_standing_window auto_tie_breaker auto_tie_breaker_node ",
-		CCS_DAEMON, members },
-	{ "cluster/cman", " keyfile ", CCS_LIVE, members },
-	{ "cluster/cman*", "*", CCS_CLUSTER, members },
-	{ "cluster/totem", " transport secauth crypto_type version threads ", CCS_CLUSTER, members },
-	{ "cluster/totem", " crypto_model netmtu ip_version link_mode rrp_mode ", CCS_DAEMON, members },
-	{ "cluster/totem", "*", CCS_LIVE, members },
-	{ "cluster/totem/interface", " knet_link_priority knet_ping_interval knet_ping_timeout knet_ping_precision "
-		"knet_pong_count ", CCS_LIVE, members },
-	{ "cluster/totem/interface*", "*", CCS_CLUSTER, members },
-	{ "cluster/uidgid", "*", CCS_DAEMON, members },
-	{ "cluster/clusternodes/clusternode", " nodeid ", CCS_CLUSTER, members },
+	{ "cluster/cman*", "*", CCS_LIVE, members },
+	{ "cluster/totem*", "*", CCS_LIVE, members },
+	{ "cluster/uidgid", "*", CCS_LIVE, members },
 	{ "cluster/clusternodes/clusternode", " weight ", CCS_DAEMON, locks },
-	{ "cluster/clusternodes/clusternode", "*", CCS_LIVE, members },
 	{ "cluster/clusternodes/clusternode/fence*", "*", CCS_LIVE, fencing },
 	{ "cluster/clusternodes/clusternode/unfence*", "*", CCS_LIVE, fencing },
-	{ "cluster/clusternodes/clusternode/altname", " name ", CCS_CLUSTER, members },
 	{ "cluster/clusternodes*", "*", CCS_LIVE, members },
 	{ "cluster/fencedevices*", "*", CCS_LIVE, fencing },
 	{ "cluster/fence_daemon", "*", CCS_LIVE, fencing },
@@ -44,24 +32,13 @@ static const struct rule {
 		"max_error_cycles log_level log_facility ", CCS_LIVE, disk },
 	{ "cluster/quorumd", " device label interval tko ", CCS_CLUSTER, disk },
 	{ "cluster/quorumd*", "*", CCS_DAEMON, disk },
-	{ "cluster/qdevice", "", CCS_LIVE, members },
-	{ "cluster/qdevice", " tls ", CCS_DAEMON, members },
-	{ "cluster/qdevice", "*", CCS_CLUSTER, members },
+	{ "cluster/qdevice", "*", CCS_LIVE, members },
 	{ "cluster/dlm*", "*", CCS_DAEMON, locks },
 	{ "cluster/ccsd", "*", CCS_LIVE, "ccsd" },
 	{ "cluster/logging*", "*", CCS_LIVE, members },
 	{ "cluster/rm", " central_processing disabled ", CCS_DAEMON, services },
-	{ "cluster/rm", "*", CCS_LIVE, services },
-	{ "cluster/rm/failoverdomains*", "*", CCS_LIVE, services },
 	{ "cluster/rm/events*", "*", CCS_NONE, NULL },
-	{ "cluster/rm/*/action", "*", CCS_LIVE, services },
-	{ "cluster/rm/service", "", CCS_SERVICE, NULL },
-	{ "cluster/rm/vm", "", CCS_SERVICE, NULL },
-	{ "cluster/rm/service", " domain autostart exclusive recovery depend depend_mode with with_mode apart apart_mode max_restarts restart_expire_time "
-		"on_stop_failure priority hardrecovery instances ", CCS_LIVE, services },
-	{ "cluster/rm/vm", " domain autostart exclusive recovery depend depend_mode with with_mode apart apart_mode max_restarts restart_expire_time "
-		"on_stop_failure migrate migrate_options migration_mapping tunnelled no_kill status_program ", CCS_LIVE, services },
-	{ "cluster/rm/*", "*", CCS_SERVICE, NULL },
+	{ "cluster/rm*", "*", CCS_LIVE, services },
 };
 
 static bool fits(const struct rule *r, const char *elements, const char *attr)
@@ -80,14 +57,9 @@ static bool fits(const struct rule *r, const char *elements, const char *attr)
 	return false;
 }
 
-enum ccs_effect ccs_diff_rule(const char *elements, const char *attr, bool knet, const char **ret_who)
+enum ccs_effect ccs_diff_rule(const char *elements, const char *attr, const char **ret_who)
 {
 	*ret_who = NULL;
-	/* Links can be added and taken away with knet only. */
-	if (!knet && !strncmp(elements, "cluster/clusternodes/clusternode/altname", 40)) {
-		*ret_who = members;
-		return CCS_CLUSTER;
-	}
 	for (unsigned i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
 		if (!fits(&rules[i], elements, attr))
 			continue;
@@ -95,6 +67,11 @@ enum ccs_effect ccs_diff_rule(const char *elements, const char *attr, bool knet,
 		return rules[i].effect;
 	}
 	return CCS_NONE;
+}
+
+bool ccs_change_is_for_corosync(const struct ccs_change *c)
+{
+	return !strcmp(c->who, members) || !strcmp(c->who, disk);
 }
 
 const char *ccs_diff_key(const struct clu_node *n)

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_table.h"
+
 static json_t *finding(const struct ccsd_finding *f)
 {
 	json_t *o = json_pack("{s:i, s:i, s:s, s:s, s:s}", "line", f->line, "column", f->column, "severity",
@@ -42,76 +44,86 @@ static const char *const keys[CCS_NEFFECTS] = {
 	[CCS_CLUSTER] = "cluster",
 };
 
-json_t *ccs_model_affected(const struct ccs_diff *d, enum ccs_effect effect)
+json_t *ccs_model_outcome(json_t *to, const char *topic, const char *level, const char *fmt, ...)
 {
-	json_t *seen = json_object();
+	struct clu_buf text = CLU_BUF_INIT;
+	json_t *entry;
+	va_list ap;
 
-	for (unsigned i = 0; i < d->n; i++) {
-		char *copy = d->list[i].effect == effect ? strdup(d->list[i].who) : NULL, *save = NULL;
-
-		for (char *w = copy ? strtok_r(copy, " ", &save) : NULL; w; w = strtok_r(NULL, " ", &save))
-			json_object_set_new(seen, w, json_true());
-		free(copy);
-	}
-	return seen;
+	va_start(ap, fmt);
+	clu_buf_vprintf(&text, fmt, ap);
+	va_end(ap);
+	entry = json_pack("{s:s, s:s, s:o}", "topic", topic, "level", level, "text", clu_json_text(clu_buf_text(&text)));
+	clu_buf_free(&text);
+	return json_array_append_new(json_object_get(to, "outcome"), entry) < 0 ? NULL : entry;
 }
 
-static json_t *keys_as_array(json_t *names)
-{
-	json_t *list = json_array(), *value;
-	const char *name;
-
-	json_object_foreach(names, name, value)
-		json_array_append_new(list, json_string(name));
-	json_decref(names);
-	return list;
-}
-
-/* null if the votes stay. */
-static json_t *quorum_model(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
+/* "quorum" stays null if the votes stay. */
+static void add_quorum(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members, json_t *all)
 {
 	struct clu_buf text = CLU_BUF_INIT;
 	struct ccs_rehearsal r;
-	json_t *vital, *o;
+	const char *level;
+	json_t *vital;
 
 	ccs_rehearse(a, b, members, &r);
 	if (!r.changes_votes)
-		return json_null();
+		return;
 	vital = json_array();
 	for (unsigned i = 0; i < r.after.n_vital; i++)
 		json_array_append_new(vital, json_string(r.after.vital[i]));
 	ccs_rehearsal_text(&r, &text);
-	o = json_pack("{s:i, s:i, s:i, s:b, s:o, s:s}", "expected_votes", (int)r.after.expected,
-		"total_votes", (int)r.after.present, "quorum", (int)r.after.quorum, "quorate", r.after.quorate,
-		"depends_on", vital, "text", clu_buf_text(&text));
+	json_object_set_new(all, "quorum",
+		json_pack("{s:i, s:i, s:i, s:b, s:o, s:s}", "expected_votes", (int)r.after.expected, "total_votes",
+			(int)r.after.present, "quorum", (int)r.after.quorum, "quorate", r.after.quorate, "depends_on", vital,
+			"text", clu_buf_text(&text)));
+	level = r.after.n_vital ? "warning" : "ok";
+	ccs_model_outcome(all, "quorum", r.after.quorate ? level : "danger", "%.*s", (int)text.len - 1, clu_buf_text(&text));
 	clu_buf_free(&text);
-	return o;
 }
 
-json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
+static json_t *change_model(const struct ccs_change *c, bool rehearsed)
 {
-	json_t *list = json_array(), *all;
+	bool known = rehearsed || c->effect != CCS_LIVE || !(*c->services || ccs_change_is_for_corosync(c));
+	const char kind[] = { c->kind, '\0' };
+
+	return json_pack("{s:s, s:s, s:s*, s:s*, s:s, s:s, s:s}", "kind", kind, "path", c->path, "was", c->was, "is", c->is,
+		"effect", known ? keys[c->effect] : "unknown", "who", c->who, "where", c->where);
+}
+
+static void add_once(json_t *names, const char *name)
+{
+	for (size_t i = 0; i < json_array_size(names); i++)
+		if (!strcmp(json_string_value(json_array_get(names, i)), name))
+			return;
+	json_array_append_new(names, json_string(name));
+}
+
+json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members, const struct ccs_diff *d,
+	bool rehearsed)
+{
+	json_t *list, *daemons, *all;
 	bool cluster = false;
-	struct ccs_diff d;
 
-	ccs_diff_make(a, b, &d);
-	for (unsigned i = 0; i < d.n; i++) {
-		const struct ccs_change *c = &d.list[i];
-		const char kind[] = { c->kind, '\0' };
-
+	if (d->error)
+		return NULL;
+	list = json_array();
+	daemons = json_array();
+	for (const struct ccs_change *c = d->list; c < d->list + d->n; c++) {
 		cluster |= c->effect == CCS_CLUSTER;
-		json_array_append_new(list, json_pack("{s:s, s:s, s:s*, s:s*, s:s, s:s}", "kind", kind, "path", c->path, "was",
-						    c->was, "is", c->is, "effect", keys[c->effect], "who", c->who));
+		if (c->effect == CCS_DAEMON)
+			add_once(daemons, c->who);
+		json_array_append_new(list, change_model(c, rehearsed));
 	}
-	all = json_pack("{s:I, s:I, s:o, s:o, s:o, s:b, s:o}", "from", (json_int_t)clu_conf_version(a), "to",
-		(json_int_t)clu_conf_version(b), "changes", list, "services", keys_as_array(ccs_model_affected(&d, CCS_SERVICE)),
-		"daemons", keys_as_array(ccs_model_affected(&d, CCS_DAEMON)), "cluster_restart", cluster,
-		"quorum", quorum_model(a, b, members));
-	if (d.error) {
-		json_decref(all);
-		all = NULL;
-	}
-	ccs_diff_free(&d);
+	all = json_pack("{s:I, s:I, s:o, s:[], s:o, s:b, s:n, s:b, s:[]}", "from", (json_int_t)clu_conf_version(a), "to",
+		(json_int_t)clu_conf_version(b), "changes", list, "services", "daemons", daemons, "cluster_restart", cluster,
+		"quorum",
+		"rehearsed", rehearsed, "outcome");
+	add_quorum(a, b, members, all);
+	if (ccs_maintenance(a) && !ccs_maintenance(b))
+		ccs_model_outcome(all, "maintenance", "warning", "Maintenance mode ends: rgmanager starts each service that does not run.");
+	if (!ccs_maintenance(a) && ccs_maintenance(b))
+		ccs_model_outcome(all, "maintenance", "warning", "Maintenance mode begins: no service is checked, or fails over.");
 	return all;
 }
 

@@ -11,10 +11,13 @@
 
 /* These return NULL when out of memory. */
 json_t *ccs_model_findings(const char *file, const struct ccsd_report *r, bool valid);
-json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members);
+/* With the votes and maintenance mode in its outcome, and no services. rehearsed: the effects in d are complete. */
+json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members, const struct ccs_diff *d,
+	bool rehearsed);
 json_t *ccs_model_history(const struct ccsd_history_list *f);
 
-/* The services or daemons of all changes with this effect, as the keys of an object. */
-json_t *ccs_model_affected(const struct ccs_diff *d, enum ccs_effect effect);
+/* Appends a sentence to the array "outcome" of an object, and returns its entry, which stays the array's. */
+json_t *ccs_model_outcome(json_t *to, const char *topic, const char *level, const char *fmt, ...)
+	__attribute__((format(printf, 4, 5)));
 
 #endif

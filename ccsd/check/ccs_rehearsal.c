@@ -5,47 +5,24 @@
 
 #include "ccsd_refs_priv.h"
 #include "ccsd_validate.h"
+#include "clu_votes.h"
 
 const struct ccsd_members ccs_no_members;
 
-enum device { NO_DEVICE,
-	DISK,
-	NET };
-
-/* What corosync is told about votes (cman_plan.h). */
 struct rules {
 	struct clu_conf_node nodes[CLU_MAX_NODES];
 	unsigned n_nodes;
-	enum device device;
-	unsigned device_votes;
-	unsigned expected, written_expected;
-	bool two_node;
+	struct clu_votes votes;
 	const char *tie_breaker; /* NULL: auto_tie_breaker is off */
 };
 
 static void read_rules(const struct clu_conf *conf, struct rules *ret)
 {
-	const struct clu_node *root = clu_conf_root(conf), *cman = clu_node_child(root, "cman");
-	const struct clu_node *disk = clu_node_child(root, "quorumd"), *net = clu_node_child(root, "qdevice");
-	unsigned votes = 0, others;
+	const struct clu_node *cman = clu_node_child(clu_conf_root(conf), "cman");
 
-	*ret = (struct rules){ .two_node = ccsd_is_on(cman, "two_node") };
 	ret->n_nodes = clu_conf_nodes(conf, ret->nodes, CLU_MAX_NODES);
-	ret->n_nodes = ret->n_nodes < CLU_MAX_NODES ? ret->n_nodes : CLU_MAX_NODES;
-	others = ret->n_nodes ? ret->n_nodes - 1 : 0;
-	for (unsigned i = 0; i < ret->n_nodes; i++)
-		votes += ret->nodes[i].votes;
-	if (net) {
-		ret->device = NET;
-		ret->device_votes = strcmp(ccsd_text(net, "algorithm"), "lms") ? 1 : others;
-	} else if (disk && votes > 1) {
-		ret->device = DISK;
-		ret->device_votes = (unsigned)ccsd_number(disk, "votes", others);
-	}
-	ret->written_expected = (unsigned)ccsd_number(cman, "expected_votes", 0);
-	ret->expected = ret->written_expected && !ret->two_node ? ret->written_expected : votes + ret->device_votes;
-	if (ccsd_is_on(cman, "auto_tie_breaker"))
-		ret->tie_breaker = ccsd_text(cman, "auto_tie_breaker_node");
+	clu_votes_read(conf, &ret->votes);
+	ret->tie_breaker = ccsd_is_on(cman, "auto_tie_breaker") ? ccsd_text(cman, "auto_tie_breaker_node") : NULL;
 }
 
 static bool have_same_votes(const struct rules *a, const struct rules *b)
@@ -55,8 +32,9 @@ static bool have_same_votes(const struct rules *a, const struct rules *b)
 	for (unsigned i = 0; i < a->n_nodes; i++)
 		for (unsigned k = 0; k < b->n_nodes; k++)
 			same += !strcmp(a->nodes[i].name, b->nodes[k].name) && a->nodes[i].votes == b->nodes[k].votes;
-	return same == a->n_nodes && same == b->n_nodes && a->written_expected == b->written_expected &&
-	       a->two_node == b->two_node && a->device == b->device && a->device_votes == b->device_votes;
+	return same == a->n_nodes && same == b->n_nodes && a->votes.written_expected == b->votes.written_expected &&
+	       a->votes.two_node == b->votes.two_node && a->votes.device == b->votes.device &&
+	       a->votes.of_device == b->votes.of_device;
 }
 
 /* The node that wins an even split; of a list, the first. 0: none. */
@@ -88,17 +66,17 @@ static void count(const struct rules *r, struct ccsd_members members, bool devic
 	bool wins_ties = winner && is_up(members, winner);
 	unsigned of_nodes = 0;
 
-	*ret = (struct ccs_votes){ .of_device = device_votes ? r->device_votes : 0 };
+	*ret = (struct ccs_votes){ .of_device = device_votes ? r->votes.of_device : 0 };
 	for (const struct clu_conf_node *n = r->nodes; n < r->nodes + r->n_nodes; n++) {
 		of_nodes += is_up(members, n->nodeid) ? n->votes : 0;
 		ret->n_members += is_up(members, n->nodeid);
 	}
 	ret->present = of_nodes + ret->of_device;
-	ret->expected = r->expected > ret->present ? r->expected : ret->present;
-	ret->quorum = r->two_node ? 1 : ret->expected / 2 + 1;
+	ret->expected = r->votes.expected > ret->present ? r->votes.expected : ret->present;
+	ret->quorum = clu_votes_quorum(&r->votes, ret->expected);
 	ret->quorate = suffice(ret, ret->present, wins_ties);
 	for (const struct clu_conf_node *n = r->nodes; n < r->nodes + r->n_nodes; n++) {
-		unsigned rest = of_nodes - n->votes + r->device_votes;
+		unsigned rest = of_nodes - n->votes + r->votes.of_device;
 
 		if (is_up(members, n->nodeid) && (ret->n_members == 1 || !suffice(ret, rest, wins_ties && n->nodeid != winner)))
 			ret->vital[ret->n_vital++] = n->name;
@@ -116,7 +94,7 @@ void ccs_rehearse(const struct clu_conf *old, const struct clu_conf *new, struct
 	/* corosync takes over another tie-breaker only when it starts. */
 	if (members.n)
 		is.tie_breaker = was.tie_breaker;
-	count(&is, members, !members.n || was.device == is.device, &ret->after);
+	count(&is, members, !members.n || was.votes.device == is.votes.device, &ret->after);
 }
 
 bool ccs_rehearsal_ends_quorum(const struct ccs_rehearsal *r)
@@ -154,4 +132,9 @@ void ccs_rehearsal_text(const struct ccs_rehearsal *r, struct clu_buf *ret)
 			clu_buf_printf(ret, "%s%s", i ? " or " : "Quorum would not survive the loss of ", v->vital[i]);
 		clu_buf_str(ret, ".\n");
 	}
+}
+
+bool ccs_maintenance(const struct clu_conf *conf)
+{
+	return ccsd_is_on(clu_node_child(clu_conf_root(conf), "rm"), "maintenance");
 }

@@ -37,4 +37,6 @@ bool ccs_rehearsal_weakens(const struct ccs_rehearsal *r);
 /* Appends whole lines; none if the votes stay. */
 void ccs_rehearsal_text(const struct ccs_rehearsal *r, struct clu_buf *ret);
 
+bool ccs_maintenance(const struct clu_conf *conf); /* it switches maintenance mode on */
+
 #endif

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "ccs_model.h"
+#include "ccs_outcome.h"
 #include "ccs_rehearsal.h"
 #include "ccsd_vet.h"
 #include "clu_path.h"
@@ -136,7 +137,7 @@ static int diff(struct query *x, const Hawser__CcsdRequest *q)
 	if (r == 0)
 		r = q->document.len ? parse(x, q->document.data, q->document.len, &b) : parse_version(x, q->version, &b);
 	if (r == 0)
-		x->json = ccs_model_diff(a, b, q->base_version ? ccs_no_members : members_of(x));
+		x->json = ccs_outcome(a, b, q->base_version ? ccs_no_members : members_of(x));
 	clu_conf_unref(a);
 	clu_conf_unref(b);
 	return r;

@@ -16,7 +16,7 @@ static const struct command {
 	{ "update", NULL, "[-L] FILE", "spread a new version to all nodes" },	/* takes -verbose */
 	{ "upgrade", ccs_tool_upgrade, "LOCATION", "print an archive of GFS 6.0 as cluster.conf" },
 	{ "edit", ccs_tool_edit, "[-y]", "change what is in force in an editor, and spread it" },
-	{ "diff", ccs_tool_diff, "[--json] [OLD] NEW", "what changes, and what restarts" },
+	{ "diff", ccs_tool_diff, "[--json] [OLD] NEW", "what changes, and what would stop, start or move" },
 	{ "history", ccs_tool_history, "[--json] [VERSION]", "list the versions kept here, or print one" },
 	{ "rollback", ccs_tool_rollback, "[-y] VERSION", "spread a version of the history again" },
 	{ "backup", ccs_tool_backup, "FILE", "save the configuration, the keys and the history" },
@@ -57,8 +57,8 @@ static void usage(FILE *f)
 	fputs("\nOptions:\n"
 		"  -verbose      update: say what is done\n"
 		"  -L, --lax     behind update: what has no effect is only warned of\n"
-		"  --dry-run     behind update: show what it would do, and change nothing\n"
-		"  --wait        behind update: exit with 2 unless the disk and corosync of every member have the version\n"
+		"  --dry-run     behind update, add..., del... or maintenance: show what it would do, and change nothing\n"
+		"  --wait        behind a command that spreads a version: exit with 2 unless every member and service has it\n"
 		"  --force       behind a command that spreads a version: even if the members lose quorum, or one lacks the key\n"
 		"  -h, --help    this text\n"
 		"  -V, --version the version\n", f);

@@ -305,6 +305,8 @@ static int restore_stopped(const struct ccs_desk *d, const struct clu_conf *save
 	struct stored s = { 0 };
 	int r;
 
+	if (c->wait)
+		return ccs_fail("--wait needs a running cluster, and ccsd does not run here; leave it out");
 	read_stored(&s);
 	r = ccs_tool_change_text(c, s.file, s.newest, &text);
 	if (r == 0)
@@ -377,9 +379,10 @@ int ccs_tool_restore(int argc, char **argv)
 	int r;
 
 	if (!ccs_tool_change_options(argc, argv, &change) || optind == argc) {
-		fputs("Usage: ccs_tool restore [-y] [--force] FILE\n"
+		fputs("Usage: ccs_tool restore [-y] [--force] [--wait] FILE\n"
 		      "Puts a backup in force under a new number: on all members if ccsd runs, else in this node's files.\n"
-		      "-y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n",
+		      "-y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n"
+		      "--wait: exit with 2 unless it is in force on every member, and for every service.\n",
 			help ? stdout : stderr);
 		return !help;
 	}
@@ -388,5 +391,5 @@ int ccs_tool_restore(int argc, char **argv)
 		return 1;
 	r = restore_from(&d, argv[optind], &change);
 	ccs_desk_remove(&d);
-	return r != 0;
+	return r == CCS_UNCONFIRMED ? r : r != 0;
 }

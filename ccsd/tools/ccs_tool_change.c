@@ -26,11 +26,12 @@ bool ccs_tool_change_options(int argc, char **argv, struct ccs_tool_change *ret)
 {
 	static const struct option longs[] = {
 		{ "yes", no_argument, NULL, 'y' }, { "force", no_argument, NULL, 'F' }, { "help", no_argument, NULL, 'h' },
-		{ NULL, 0, NULL, 0 }
+		{ "wait", no_argument, NULL, 'w' }, { NULL, 0, NULL, 0 }
 	};
 	int c;
 
-	while ((c = getopt_long(argc, argv, "yh", longs, NULL)) == 'y' || c == 'F') {
+	while ((c = getopt_long(argc, argv, "yh", longs, NULL)) == 'y' || c == 'F' || c == 'w') {
+		ret->wait |= c == 'w';
 		ret->yes |= c == 'y';
 		ret->force |= c == 'F';
 	}
@@ -153,7 +154,8 @@ int ccs_tool_change(const struct ccs_tool_change *c)
 		r = 1;
 	}
 	if (r == 0)
-		r = ccs_tool_propose(text.data, text.len, c->file, c->note, clu_conf_version(in_force), c->force);
+		r = ccs_tool_propose(text.data, text.len, c->file, c->note, clu_conf_version(in_force),
+			(c->force ? CCS_FORCE : 0) | (c->wait ? CCS_WAIT : 0));
 	if (text.data)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* ccs_tool diff: what differs between two configurations, and what restarts. */
+/* ccs_tool diff: prints the rehearsal of a new version (ccs_outcome.h). */
 #include "config.h"
 
 #include <errno.h>
@@ -10,111 +10,106 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "ccs_model.h"
+#include "ccs_outcome.h"
 #include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
 #include "clu_args.h"
 #include "clu_table.h"
 
-static const char *const words[CCS_NEFFECTS] = {
-	[CCS_NONE] = "nothing reads it",
-	[CCS_LIVE] = "at once",
-	[CCS_SERVICE] = "stops and starts what differs in",
-	[CCS_DAEMON] = "at the next start of",
-	[CCS_CLUSTER] = "at the next start of the whole cluster",
-};
-
-static void print_change(const struct ccs_change *c)
+static const char *text_of(const json_t *object, const char *key)
 {
-	printf("%c %s", c->kind, c->path);
-	if (c->was && c->is)
-		printf(": \"%s\" -> \"%s\"", c->was, c->is);
-	else if (c->was || c->is)
-		printf(": \"%s\"", c->was ? c->was : c->is);
-	else if (c->kind == '~')
+	return json_string_value(json_object_get(object, key));
+}
+
+static void print_effect(const char *effect, const char *who)
+{
+	static const struct {
+		const char *effect, *before, *after; /* the words around `who` */
+	} words[] = {
+		{ "none", "nothing reads it", "" },
+		{ "live", "at once (", ")" },
+		{ "service", "stops and starts what differs in ", "" },
+		{ "daemon", "at the next start of ", "" },
+		{ "cluster", "at the next start of the whole cluster (", ")" },
+		{ "unknown", "the effect is not known (", ")" },
+	};
+
+	for (unsigned i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		if (!strcmp(words[i].effect, effect))
+			printf("    %s%s%s\n", words[i].before, who, words[i].after);
+}
+
+static void print_change(const json_t *c)
+{
+	const char *was = text_of(c, "was"), *is = text_of(c, "is");
+
+	if (!strcmp(text_of(c, "path"), "/cluster/@config_version"))
+		return;
+	printf("%s %s", text_of(c, "kind"), text_of(c, "path"));
+	if (was && is)
+		printf(": \"%s\" -> \"%s\"", was, is);
+	else if (was || is)
+		printf(": \"%s\"", was ? was : is);
+	else if (*text_of(c, "kind") == '~')
 		printf(": another order");
-	if (c->effect == CCS_LIVE || c->effect == CCS_CLUSTER)
-		printf("\n    %s (%s)\n", words[c->effect], c->who);
-	else
-		printf("\n    %s%s%s\n", words[c->effect], *c->who ? " " : "", c->who);
+	putchar('\n');
+	print_effect(text_of(c, "effect"), text_of(c, "who"));
 }
 
-static bool print_names(const char *what, json_t *names)
+static bool print_names(const char *what, const json_t *names)
 {
-	const char *name;
-	json_t *value;
-	bool any = json_object_size(names) > 0;
+	size_t n = json_array_size(names);
 
-	if (any)
-		printf("%s:", what);
-	json_object_foreach(names, name, value)
-		printf(" %s", name);
-	if (any)
-		putchar('\n');
-	json_decref(names);
-	return any;
+	for (size_t i = 0; i < n; i++)
+		printf("%s%s %s%s", i ? "" : what, i ? "" : ":", json_string_value(json_array_get(names, i)), i + 1 == n ? "\n" : "");
+	return n != 0;
 }
 
-/* true: services may stop or start by it. */
-static bool print_cluster_effects(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
+void ccs_tool_print_outcome(const json_t *result)
 {
-	struct clu_buf text = CLU_BUF_INIT;
-	struct ccs_rehearsal r;
+	const json_t *lines = json_object_get(result, "outcome"), *line;
+	bool any = !json_is_true(json_object_get(result, "rehearsed"));
 
-	ccs_rehearse(a, b, members, &r);
-	ccs_rehearsal_text(&r, &text);
-	fputs(clu_buf_text(&text), stdout);
-	clu_buf_free(&text);
-	if (ccs_tool_ends_maintenance(a, b))
-		puts("Maintenance mode ends: rgmanager starts each service that does not run.");
-	return ccs_rehearsal_ends_quorum(&r) || ccs_tool_ends_maintenance(a, b);
-}
-
-static void print_summary(const struct ccs_diff *d, bool any)
-{
-	any |= print_names("Stopped and started, as far as it differs", ccs_model_affected(d, CCS_SERVICE));
-	any |= print_names("Taken over at the next start of", ccs_model_affected(d, CCS_DAEMON));
-	for (unsigned i = 0; i < d->n; i++) {
-		if (d->list[i].effect != CCS_CLUSTER)
-			continue;
-		puts("The whole cluster must be started again for what is marked so: stop it on all nodes, then start it.");
-		any = true;
-		break;
+	for (size_t i = 0; (line = json_array_get(lines, i)); i++) {
+		puts(text_of(line, "text"));
+		any |= !strcmp(text_of(line, "level"), "danger") || !strncmp(text_of(line, "text"), "Maintenance mode ends", 21);
 	}
-	if (!any)
+	any |= print_names("Stopped and started, as far as it differs", json_object_get(result, "services"));
+	any |= print_names("Taken over at the next start of", json_object_get(result, "daemons"));
+	if (json_is_true(json_object_get(result, "cluster_restart")))
+		puts("The whole cluster must be started again for what is marked so: stop it on all nodes, then start it.");
+	else if (!any)
 		puts("Nothing has to be started again.");
 }
 
-int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
+/* 0; 1: it could not be rehearsed; or a negative errno. */
+static int print(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members, bool json)
 {
-	struct ccs_diff d;
-	int r;
+	json_t *result = ccs_outcome(a, b, members);
+	const json_t *changes = json_object_get(result, "changes");
+	int r = !json_is_true(json_object_get(result, "rehearsed"));
 
-	ccs_diff_make(a, b, &d);
-	r = d.error;
-	if (r < 0) {
-		(void)ccs_fail("out of memory: free some and repeat");
+	if (!result)
+		return ccs_fail("out of memory: free some and repeat");
+	if (json) {
+		clu_json_print(stdout, result);
 	} else {
 		printf("From version %" PRIu64 " to %" PRIu64 ":\n", clu_conf_version(a), clu_conf_version(b));
-		for (unsigned i = 0; i < d.n; i++)
-			if (strcmp(d.list[i].path, "/cluster/@config_version") != 0)
-				print_change(&d.list[i]);
-		print_summary(&d, print_cluster_effects(a, b, members));
+		for (size_t i = 0; i < json_array_size(changes); i++)
+			print_change(json_array_get(changes, i));
+		ccs_tool_print_outcome(result);
 	}
-	ccs_diff_free(&d);
+	json_decref(result);
 	return r;
 }
 
-static int print_json(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
+/* The update may be the very thing that repairs rgmanager, so a rehearsal that fails does not stop it. */
+int ccs_tool_print_diff(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members)
 {
-	json_t *all = ccs_model_diff(a, b, members);
+	int r = print(a, b, members, false);
 
-	if (!all)
-		return ccs_fail("out of memory: free some and repeat");
-	clu_json_print(stdout, all);
-	json_decref(all);
-	return 0;
+	return r < 0 ? r : 0;
 }
 
 int ccs_tool_diff(int argc, char **argv)
@@ -133,15 +128,16 @@ int ccs_tool_diff(int argc, char **argv)
 	clu_args_end(argc, argv, optind + 2);
 	if (help || optind == argc) {
 		fputs("Usage: ccs_tool diff [--json] [OLD] NEW\n"
-			"What differs, and what restarts when NEW takes the place of OLD (default: what is in force).\n", stdout);
+		      "What differs, and what would stop, start or move if NEW took the place of OLD (default: the running cluster).\n",
+			stdout);
 		return 0;
 	}
 	r = argc - optind == 2 ? ccs_tool_load(argv[optind], &a) : ccs_tool_in_force(&a);
 	if (r == 0)
 		r = ccs_tool_load(argv[argc - 1], &b);
 	if (r == 0)
-		r = (json ? print_json : ccs_tool_print_diff)(a, b, argc - optind == 2 ? ccs_no_members : ccs_tool_members());
+		r = print(a, b, argc - optind == 2 ? ccs_no_members : ccs_tool_members(), json);
 	clu_conf_unref(a);
 	clu_conf_unref(b);
-	return r < 0;
+	return r != 0;
 }

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "clu_args.h"
 #include "clu_path.h"
@@ -16,12 +17,15 @@
 static void usage(const struct ccs_edit_spec *s)
 {
 	printf("Usage: ccs_tool %s [options] %s\n%s"
-		"  -c, --configfile=FILE  the file to change (default: %s)\n"
-		"  -o, --outputfile=FILE  write to this file, - for the standard output\n"
-		"  -C, --no_ccs           do not run \"ccs_tool update\" afterwards\n"
-		"  -F, --force_ccs        run it also when the result is in another file\n"
-		"      --force            even if the members lose quorum\n"
-		"  -h, --help             this text\n", s->name, s->usage, s->help, clu_path(CLU_PATH_CONF));
+	       "  -c, --configfile=FILE  the file to change (default: %s)\n"
+	       "  -o, --outputfile=FILE  write to this file, - for the standard output\n"
+	       "  -C, --no_ccs           do not run \"ccs_tool update\" afterwards\n"
+	       "  -F, --force_ccs        run it also when the result is in another file\n"
+	       "      --force            even if the members lose quorum\n"
+	       "      --dry-run          show what the update would do, and change nothing\n"
+	       "      --wait             exit with 2 unless it is in force on every member, and for every service\n"
+	       "  -h, --help             this text\n",
+		s->name, s->usage, s->help, clu_path(CLU_PATH_CONF));
 }
 
 /* false: the usage was printed. */
@@ -32,6 +36,7 @@ static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc,
 		{ "no_ccs", no_argument, NULL, 'C' }, { "force_ccs", no_argument, NULL, 'F' },
 		{ "nodeid", required_argument, NULL, 'n' }, { "votes", required_argument, NULL, 'v' },
 		{ "altname", required_argument, NULL, 'a' }, { "fence_type", required_argument, NULL, 'f' },
+		{ "dry-run", no_argument, NULL, 'D' }, { "wait", no_argument, NULL, 'W' },
 		{ "force", no_argument, NULL, 'Q' }, { "help", no_argument, NULL, 'h' }, { NULL, 0, NULL, 0 }
 	};
 	char letters[64];
@@ -48,6 +53,10 @@ static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc,
 			e->no_ccs = true;
 		} else if (c == 'Q') {
 			e->force = true;
+		} else if (c == 'D') {
+			e->dry = true;
+		} else if (c == 'W') {
+			e->wait = true;
 		} else if (c == 'F') {
 			e->force_ccs = true;
 		} else if (c != 'h' && c != '?' && strchr(s->letters, c)) {
@@ -69,27 +78,55 @@ static bool options(const struct ccs_edit_spec *s, struct ccs_edit *e, int argc,
 	return true;
 }
 
-/* To all nodes; where no ccsd runs, the file alone is changed. */
+/* Without a cluster, only a dry run shows the effect. ccsd gives its own reasons for a refusal. */
+static int rehearse(const struct ccs_edit *e, const struct clu_buf *text)
+{
+	struct ccsd_members members = ccs_tool_members();
+	struct clu_conf *old = NULL, *new = NULL;
+	struct clu_buf errs = CLU_BUF_INIT;
+	int r = members.n ? ccs_tool_in_force(&old) : clu_conf_parse(e->d.before.data, e->d.before.len, e->in, &old, &errs);
+
+	if (r == 0)
+		r = clu_conf_parse(text->data, text->len, e->out, &new, &errs);
+	if (r == 0 && e->dry)
+		r = ccs_tool_rehearse(old, new, e->out, e->force);
+	else if (r == 0)
+		r = ccs_tool_check_maintenance(old, new);
+	if (r == 0 && !e->dry && members.n)
+		r = ccs_tool_print_diff(old, new, members);
+	fputs(clu_buf_text(&errs), stderr);
+	if (e->dry)
+		puts(r < 0 ? "Nothing was changed. The update would be refused." : "Nothing was changed.");
+	clu_buf_free(&errs);
+	clu_conf_unref(old);
+	clu_conf_unref(new);
+	return r;
+}
+
+/* To all nodes; where no ccsd runs, the file alone is changed. Returns as ccs_tool_propose(). */
 static int spread(const struct ccs_edit *e, const struct clu_buf *text)
 {
-	int r;
+	int r = rehearse(e, text), written = 0;
 
+	if (r < 0 || e->dry)
+		return r;
 	puts("running ccs_tool update...");
 	fflush(stdout);
 	ccs_tool_warn_of_quorum(&e->d.before, text);
-	r = ccs_tool_propose(text->data, text->len, e->out, NULL, 0, e->force);
-	if (r == -ECONNREFUSED) {
+	r = ccs_tool_propose(text->data, text->len, e->out, NULL, 0, (e->force ? CCS_FORCE : 0) | (e->wait ? CCS_WAIT : 0));
+	if (r == -ECONNREFUSED && !e->wait) {
 		fprintf(stderr, "ccs_tool: %s alone is changed: the other nodes get it when ccsd runs here, or when it is copied there\n",
 			e->out);
 		return ccs_doc_write(&e->d, e->out);
 	}
 	if (r < 0)
 		return ccs_fail("nothing was changed; -C changes %s alone, without an update", e->out);
+	/* ccsd has written the node's own file. */
 	if (strcmp(e->out, clu_path(CLU_PATH_CONF)) != 0)
-		return ccs_doc_write(&e->d, e->out);
-	/* ccsd has written it. */
-	ccs_doc_keep(&e->d, e->out);
-	return 0;
+		written = ccs_doc_write(&e->d, e->out);
+	else
+		ccs_doc_keep(&e->d, e->out);
+	return written < 0 ? written : r;
 }
 
 static int change(const struct ccs_edit_spec *s, int argc, char **argv)
@@ -101,6 +138,10 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 	if (!options(s, &e, argc, argv))
 		return 0;
 	e.update = (!strcmp(e.in, e.out) && !e.no_ccs) || (e.force_ccs && strcmp(e.out, "-") != 0);
+	if (e.dry && e.wait)
+		return ccs_fail("--dry-run and --wait exclude each other; nothing was done") < 0;
+	if ((e.dry || e.wait) && !e.update)
+		return ccs_fail("%s is about an update, and -C or -o makes none; nothing was done", e.dry ? "--dry-run" : "--wait") < 0;
 	r = ccs_doc_read(&e.d, e.in);
 	if (r == 0)
 		r = s->what(&e);
@@ -118,7 +159,7 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);
 	ccs_doc_free(&e.d);
-	return r < 0;
+	return r == CCS_UNCONFIRMED ? r : r < 0;
 }
 
 int ccs_edit_in_use(const struct ccs_edit *e, const char *what, const xmlNode *user)

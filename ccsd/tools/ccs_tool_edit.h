@@ -18,7 +18,7 @@
 
 struct ccs_edit {
 	const char *in, *out;
-	bool no_ccs, force_ccs, force;
+	bool no_ccs, force_ccs, force, dry, wait;
 	bool update;		/* the result goes to the cluster */
 	const char *opt[26];	/* by letter: the argument, "" of one without, NULL: not given */
 	char **words;		/* what is no option */

@@ -104,9 +104,10 @@ int ccs_tool_rollback(int argc, char **argv)
 	int r;
 
 	if (!ccs_tool_change_options(argc, argv, &change) || optind == argc) {
-		fputs("Usage: ccs_tool rollback [-y] [--force] VERSION\n"
+		fputs("Usage: ccs_tool rollback [-y] [--force] [--wait] VERSION\n"
 			"Spreads a version of the history again, under a new number. Maintenance mode stays as it is.\n"
-			"-y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n", stdout);
+			"-y, --yes: without a question. --force: even if the members lose quorum, or one lacks the key.\n"
+			"--wait: exit with 2 unless it is in force on every member, and for every service.\n", stdout);
 		return 0;
 	}
 	clu_args_end(argc, argv, optind + 1);
@@ -122,5 +123,5 @@ int ccs_tool_rollback(int argc, char **argv)
 		r = -ENOENT;
 	}
 	ccsd_history_unload(&f);
-	return r != 0;
+	return r == CCS_UNCONFIRMED ? r : r != 0;
 }

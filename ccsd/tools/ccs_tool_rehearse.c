@@ -5,12 +5,12 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
 #include "ccsd.pb-c.h"
-#include "ccsd_refs_priv.h"
 #include "ccsd_validate.h"
 #include "clu_client.h"
 
@@ -46,6 +46,8 @@ int ccs_tool_rehearse(const struct clu_conf *in_force, const struct clu_conf *ne
 		r = ccsd_check_change(in_force, new, members, file, &findings);
 	fputs(clu_buf_text(&findings), stderr);
 	clu_buf_free(&findings);
+	if (r == 0)
+		r = ccs_tool_check_maintenance(in_force, new);
 	if (r == 0 && clu_conf_version(new) <= clu_conf_version(in_force))
 		r = ccs_fail("config_version is not higher than %" PRIu64 ", which is in force; raise it",
 			clu_conf_version(in_force));
@@ -75,14 +77,4 @@ void ccs_tool_warn_of_quorum(const struct clu_buf *before, const struct clu_buf 
 	clu_conf_unref(new);
 	clu_buf_free(&text);
 	clu_buf_free(&errs);
-}
-
-static bool is_in_maintenance(const struct clu_conf *conf)
-{
-	return ccsd_is_on(clu_node_child(clu_conf_root(conf), "rm"), "maintenance");
-}
-
-bool ccs_tool_ends_maintenance(const struct clu_conf *a, const struct clu_conf *b)
-{
-	return is_in_maintenance(a) && !is_in_maintenance(b);
 }

@@ -207,7 +207,7 @@ static int maintenance(struct ccs_edit *e)
 
 	if (!strcmp(e->words[0], "on")) {
 		ccs_doc_set(rm, "maintenance", "1");
-		return e->update ? ccs_tool_check_maintenance() : 0;
+		return 0;
 	}
 	if (strcmp(e->words[0], "off") != 0)
 		return ccs_fail("maintenance takes on or off, not %s", e->words[0]);
@@ -242,8 +242,7 @@ static const struct ccs_edit_spec specs[] = {
 		"  -p                     the nodes are in the order of preference\n"
 		"  -r                     only on these nodes\n", add_domain },
 	{ "delfdomain", "NAME", 1, 1, "", "", del_domain },
-	{ "maintenance", "on|off", 1, 1, "",
-		"  --dry-run              ask rgmanager what would happen, and change nothing\n", maintenance },
+	{ "maintenance", "on|off", 1, 1, "", "", maintenance },
 };
 
 int ccs_tool_rm(int argc, char **argv)

@@ -12,6 +12,7 @@
 
 #include "ccs.h"
 #include "ccs_diff.h"
+#include "ccs_rehearsal.h"
 #include "ccs_running.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
@@ -20,11 +21,9 @@
 #include "clu_client.h"
 #include "clu_path.h"
 #include "clu_store.h"
-#include "cman_outcome.h"
 
 /* ccsd answers within CCSD_UPDATE_LAST_MS; a little more for the way. */
 #define UPDATE_DEADLINE_MS (CCSD_UPDATE_LAST_MS + 2000)
-#define EXIT_NOT_CONFIRMED 2
 
 static int failed(void)
 {
@@ -69,31 +68,6 @@ static const char *user_name(void)
 	return pw ? pw->pw_name : "unknown user";
 }
 
-/* What corosync makes of the version that is in force now: cmand knows, where it runs. true: every member has all of it. */
-static bool say_outcome(uint64_t version)
-{
-	static const char *const texts[] = {
-		[CMAN_OUTCOME_APPLIED] = "corosync has taken it over; some of it only when a node starts anew",
-		[CMAN_OUTCOME_APPLYING] = "corosync has not taken it over yet; see \"cman_tool status\"",
-		[CMAN_OUTCOME_WAITING] = "corosync has not taken it over yet; see \"cman_tool status\"",
-		[CMAN_OUTCOME_RESTART] = "it is in force, but corosync cannot take it over while the cluster runs",
-		[CMAN_OUTCOME_FAILED] = "it is in force, but corosync could not take it over",
-	};
-	struct cman_outcome o;
-	bool applied;
-	int r;
-
-	fflush(stdout);
-	r = cman_outcome_ask("wait", version, &o);
-	if (r == -ECONNREFUSED)
-		fputs("ccs_tool: it is in force, but " CMAN_NO_CMAND "\n", stderr);
-	else if (!r && o.why.len)
-		fprintf(stderr, "ccs_tool: %s:\n%s", texts[o.state], clu_buf_text(&o.why));
-	applied = !r && o.state == CMAN_OUTCOME_APPLIED && !o.why.len;
-	cman_outcome_free(&o);
-	return applied;
-}
-
 int ccs_tool_check_base(uint64_t in_force, uint64_t base_version)
 {
 	if (!base_version || base_version == in_force)
@@ -116,8 +90,7 @@ static bool is_unknown_verb(int error, const Hawser__CcsdAnswer *a)
 	return error == -EINVAL && a && !strncmp(a->why, why, sizeof(why) - 1);
 }
 
-/* As ccs_tool_propose(), but 1 if the version is agreed, and a member's disk or corosync is not known to have it. */
-static int propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, bool force)
+int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, unsigned how)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	Hawser__CcsdAnswer *a = NULL;
@@ -127,7 +100,7 @@ static int propose(const void *data, size_t len, const char *file, const char *n
 	snprintf(who, sizeof(who), note ? "%s (%s)" : "%s", user_name(), note);
 	q.verb = (char *)(base_version ? "replace" : "update");
 	q.base_version = base_version;
-	q.forced = force;
+	q.forced = (how & CCS_FORCE) != 0;
 	q.who = who;
 	q.document.data = (uint8_t *)data;
 	q.document.len = len;
@@ -151,18 +124,15 @@ static int propose(const void *data, size_t len, const char *file, const char *n
 	if (r == 0)
 		printf("Config file updated from version %llu to %llu\n\nUpdate complete.\n",
 			(unsigned long long)a->old_version, (unsigned long long)a->version);
-	if (r == 0)
-		r = !say_outcome(a->version) || (a->why[0] && a->version != a->old_version);
+	/* With a new version, the reason names a member that could not write it. */
+	if (r == 0 && (!ccs_tool_confirm(data, len, how & CCS_WAIT) || (a->why[0] && a->version != a->old_version)) &&
+		how & CCS_WAIT) {
+		fputs("ccs_tool: the version is agreed, but not confirmed on every member\n", stderr);
+		r = CCS_UNCONFIRMED;
+	}
 	if (a)
 		hawser__ccsd_answer__free_unpacked(a, NULL);
 	return r;
-}
-
-int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, bool force)
-{
-	int r = propose(data, len, file, note, base_version, force);
-
-	return r < 0 ? r : 0;
 }
 
 int ccs_tool_load(const char *file, struct clu_conf **ret)
@@ -214,7 +184,7 @@ static int check_maintenance(const struct update *u, const struct clu_conf *in_f
 	struct ccs_diff d;
 	bool others = false;
 
-	if (u->force || !ccs_tool_ends_maintenance(in_force, new))
+	if (u->force || !ccs_maintenance(in_force) || ccs_maintenance(new))
 		return 0;
 	ccs_diff_make(in_force, new, &d);
 	for (unsigned i = 0; i < d.n; i++)
@@ -236,6 +206,8 @@ static int compare(const struct update *u, const struct clu_conf *in_force, cons
 
 	if (r == 0 && u->dry)
 		r = ccs_tool_rehearse(in_force, new, u->file, u->force);
+	else if (r == 0)
+		r = ccs_tool_check_maintenance(in_force, new);
 	if (r == 0)
 		r = check_maintenance(u, in_force, new);
 	before.data = (char *)clu_conf_bytes(in_force, &before.len);
@@ -267,17 +239,16 @@ static int spread(const struct update *u)
 	if (r == 0 && u->verbose && !u->dry)
 		printf("Proposing %s to all members\n", u->file);
 	if (r == 0 && !u->dry)
-		r = propose(data.data, data.len, u->file, NULL, 0, u->force);
+		r = ccs_tool_propose(data.data, data.len, u->file, NULL, 0,
+			(u->force ? CCS_FORCE : 0) | (u->wait ? CCS_WAIT : 0));
 	if (data.data)
 		explicit_bzero(data.data, data.len);
 	clu_buf_free(&data);
 	clu_conf_unref(in_force);
 	if (u->dry)
 		puts(r < 0 ? "Nothing was changed. The update would be refused." : "Nothing was changed.");
-	if (r > 0 && u->wait) {
-		fputs("ccs_tool: the version is agreed, but not confirmed on every member; see \"cman_tool status\"\n", stderr);
-		return EXIT_NOT_CONFIRMED;
-	}
+	if (r == CCS_UNCONFIRMED)
+		return r;
 	return r < 0 && !u->dry ? failed() : r < 0;
 }
 

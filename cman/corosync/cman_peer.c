@@ -21,6 +21,7 @@
 #include "clu_store.h"
 #include "cman_call.h"
 #include "cman_conf.h"
+#include "cman_confirm.h"
 #include "cman_doc.h"
 #include "cman_info.h"
 #include "cman_key.h"
@@ -248,6 +249,11 @@ int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct 
 	return ask_for(plan, CMAN_PEER_WANTS_MORE | CMAN_PEER_WANTS_DELAYS, false, wait_ms, ret);
 }
 
+int cman_peer_ask_daemons(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret)
+{
+	return ask_for(plan, CMAN_PEER_WANTS_DAEMONS, false, wait_ms, ret);
+}
+
 int cman_peer_best(const struct cman_plan *plan, const struct cman_peer *peers)
 {
 	int best = -1;
@@ -337,6 +343,8 @@ struct answering {
 	struct cman_knet *links;	/* NULL: nothing is known of them */
 	struct cman_delay *delay;	/* NULL: nobody wants to know */
 	uint64_t delay_until_ms;
+	uint64_t second;	/* in which `count` answers were sent */
+	unsigned count;
 	int fd;
 };
 
@@ -385,6 +393,10 @@ static size_t make_answer(struct answering *a, const unsigned char nonce[CMAN_PE
 					   nonce, clu_buf_text(a->key), a->key->len, ret);
 	}
 	a->facts.tells_more = false;
+	a->facts.tells_daemons = cman_peer_wants(ret) == CMAN_PEER_WANTS_DAEMONS;
+	a->facts.daemons_behind = a->facts.tells_daemons ? cman_daemons_behind(a->facts.version) : 0;
+	if (a->facts.tells_daemons)
+		return cman_peer_pack_answer(&a->facts, nonce, clu_buf_text(a->key), a->key->len, ret);
 	if (cman_peer_wants(ret))
 		tell_more(a, cman_peer_wants(ret));
 	clu_flow_wait(a->flow);
@@ -416,38 +428,45 @@ static int sleep_or_measure(struct answering *a)
 	}
 }
 
+static void answer_one(struct answering *a)
+{
+	unsigned char data[CMAN_PEER_BYTES + 1], nonce[CMAN_PEER_NONCE];
+	union address from;
+	socklen_t len = sizeof(from);
+	unsigned part;
+	ssize_t n = recvfrom(a->fd, data, sizeof(data), 0, &from.sa, &len);
+
+	if (n < 0 || !cman_peer_read_question(data, (size_t)n, nonce, &part))
+		return;
+	if (!is_node(a->plan, &from) && !cman_peer_is_proven(data, clu_buf_text(a->key), a->key->len))
+		return;
+	if (a->second != cman_now_ms() / 1000) {
+		a->second = cman_now_ms() / 1000;
+		a->count = 0;
+	}
+	if (++a->count <= ANSWERS_A_SECOND)
+		(void)sendto(a->fd, data, make_answer(a, nonce, part, data), 0, &from.sa, len);
+}
+
 static int answer_all(struct answering *a)
 {
-	uint64_t second = 0;
-	unsigned count = 0;
+	int r;
 
-	for (;;) {
-		unsigned char data[CMAN_PEER_BYTES + 1], nonce[CMAN_PEER_NONCE];
-		union address from;
-		socklen_t len = sizeof(from);
-		unsigned part;
-		ssize_t n;
-		int r = sleep_or_measure(a);
+	while ((r = sleep_or_measure(a)) == 0)
+		answer_one(a);
+	return r;
+}
 
-		if (r < 0)
-			return r;
-		n = recvfrom(a->fd, data, sizeof(data), 0, &from.sa, &len);
-		if (n < 0 || !cman_peer_read_question(data, (size_t)n, nonce, &part))
-			continue;
-		if (!is_node(a->plan, &from) && !cman_peer_is_proven(data, clu_buf_text(a->key), a->key->len))
-			continue;
-		if (second != cman_now_ms() / 1000) {
-			second = cman_now_ms() / 1000;
-			count = 0;
-		}
-		if (++count <= ANSWERS_A_SECOND)
-			(void)sendto(a->fd, data, make_answer(a, nonce, part, data), 0, &from.sa, len);
-	}
+static bool next_wants_daemons(const struct answering *a)
+{
+	unsigned char data[CMAN_PEER_BYTES];
+
+	return recv(a->fd, data, sizeof(data), MSG_PEEK) == CMAN_PEER_BYTES && cman_peer_wants(data) == CMAN_PEER_WANTS_DAEMONS;
 }
 
 /*
  * Every new version of cluster.conf restarts this program, and corosync clears megabytes for each new connection. So the
- * connections wait for the first question, or until the update is over.
+ * connections wait for the first question that needs them, or until the update is over.
  */
 static int connect_later(struct answering *a)
 {
@@ -455,7 +474,8 @@ static int connect_later(struct answering *a)
 	quorum_callbacks_t callbacks = { NULL };
 	uint32_t type;
 
-	(void)poll(&p, 1, CONNECT_AFTER_MS);
+	while (poll(&p, 1, CONNECT_AFTER_MS) > 0 && next_wants_daemons(a))
+		answer_one(a);
 	if (quorum_initialize(&a->quorum, &callbacks, &type) != CS_OK)
 		return -ENOTCONN;
 	a->flow = clu_flow_open();
@@ -497,6 +517,12 @@ int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_b
 	clu_buf_free(&warns);
 	if (r < 0 || plan.transport != CMAN_KNET)
 		goto out;	/* the other transports have the port for themselves, and no key to compare */
+	read_key(&plan, &key);
+	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", name ? name : "");
+	(void)cman_conf_value(clu_buf_text(&text), "hawser", "digest", a.facts.digest, sizeof(a.facts.digest));
+	a.facts.version = clu_conf_version(conf);
+	a.facts.crypto = plan.crypto;
+	a.facts.text_len = text.len <= CMAN_PEER_TEXT_MAX ? (uint32_t)text.len : 0;
 	a.fd = open_socket(&plan, plan.links[0].port - 1);
 	r = a.fd < 0 ? a.fd : connect_later(&a);
 	if (r < 0) {
@@ -505,12 +531,6 @@ int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_b
 			       plan.nodes[plan.own].addr[0], strerror(-r));
 		goto out;
 	}
-	read_key(&plan, &key);
-	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", name ? name : "");
-	(void)cman_conf_value(clu_buf_text(&text), "hawser", "digest", a.facts.digest, sizeof(a.facts.digest));
-	a.facts.version = clu_conf_version(conf);
-	a.facts.crypto = plan.crypto;
-	a.facts.text_len = text.len <= CMAN_PEER_TEXT_MAX ? (uint32_t)text.len : 0;
 	r = answer_all(&a);
 	cman_links_close(a.links);
 	clu_flow_close(a.flow);

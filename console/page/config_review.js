@@ -42,27 +42,29 @@ function effectOf({ effect, who }) {
   if (effect === "service") return badge({ tone: "warn", word: `affects ${shortName(who)}` });
   if (effect === "daemon") return badge({ tone: "warn", word: `needs a restart of ${who}` });
   if (effect === "cluster") return badge({ tone: "bad", word: "needs a restart of the cluster" });
+  if (effect === "unknown") return badge({ tone: "warn", word: "not known" });
   return badge({ tone: "ok", word: effect === "none" ? "no effect" : "at once" });
 }
 
-/** @param {Draft} draft */
-const endsMaintenance = (draft) =>
-  changesOf(draft)?.some(({ path, was }) => path === "/cluster/rm/@maintenance" && /^(1|yes|true|on)$/i.test(was || ""));
+/** @type {Record<string, import("./types.js").Tone>} */
+const TONES = { danger: "bad", warning: "warn", ok: "ok", note: "off" };
 
-/** @param {import("./types.js").Difference} difference */
-const quorumNotice = ({ quorum }) => quorum && notice(!quorum.quorate && "bad" || quorum.depends_on.length && "warn" || "ok", quorum.text);
+/** The sentences of the rehearsal, the gravest first. @param {import("./types.js").Difference} difference */
+const outcomeNotices = ({ outcome = [], services, rehearsed }) => [
+  ...Object.entries(TONES).map(([level, tone]) => {
+    const lines = outcome.filter((line) => line.level === level);
+    return lines.length > 0 && notice(tone, lines.map(({ text }) => h("p", null, text)));
+  }),
+  rehearsed !== false && !services.length && !outcome.some(({ level }) => level === "danger") && notice("ok", "No service restarts."),
+];
 
 /** @param {Draft} draft */
 export function review(draft) {
   if (!draft.changed) return empty("The draft is the same as the version in force.");
   return [loaded(draft.check, (/** @type {Check} */ { difference }) => difference && [
-    quorumNotice(difference),
-    difference.services.length
-      ? notice("warn", "These services are stopped, started or restarted, in whole or in part: ", difference.services.map(shortName).join(", "))
-      : difference.quorum?.quorate !== false && !endsMaintenance(draft) && notice("ok", "No service restarts."),
-    endsMaintenance(draft) && notice("warn", "Maintenance mode ends: rgmanager starts each service that does not run."),
+    ...outcomeNotices(difference),
     changesOf(draft)?.length ? table(["Where", "Change", "Effect"], (changesOf(draft) || []).map((change) => ({ key: change.path, cells: [
-      h("code", null, change.path.replace("/cluster/", "")),
+      change.where || change.path,
       changeText(change),
       effectOf(change)] }))) : empty("Only comments or layout differ."),
   ]), findings(draft)];

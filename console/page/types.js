@@ -32,8 +32,9 @@
  * @typedef {{stage: string, node: string, why: string, after_ms: number}} Stage
  * @typedef {{service: string, from: string, to: string, state: string, time: number, stages: Stage[]}} Move
  * @typedef {{line: number, severity: string, message: string, element?: string, attribute?: string}} Finding
- * @typedef {{kind: string, path: string, was?: string, is?: string, effect: string, who: string}} Change
+ * @typedef {{kind: string, path: string, where?: string, was?: string, is?: string, effect: string, who: string}} Change
  * @typedef {{changes: Change[], services: string[], daemons: string[], cluster_restart: boolean,
+ *   rehearsed?: boolean, outcome?: {topic: string, level: string, text: string}[],
  *   quorum?: {quorate: boolean, depends_on: string[], text: string} | null}} Difference
  */
 export {};

@@ -43,6 +43,41 @@ bool clu_running(const char *daemon)
 	return held;
 }
 
+struct version_record {
+	uint64_t pid, version;
+};
+
+static int open_version(const char *daemon, int flags)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/%s.version", clu_path(CLU_PATH_RUN), daemon);
+	return open(path, flags | O_CLOEXEC | O_NOFOLLOW, 0644);
+}
+
+/* One small write in place, which a reader sees whole. */
+int clu_running_set_version(const char *daemon, uint64_t version)
+{
+	const struct version_record record = { (uint64_t)getpid(), version };
+	int fd = open_version(daemon, O_WRONLY | O_CREAT);
+	int r = fd < 0 || write(fd, &record, sizeof(record)) < 0 ? -errno : 0;
+
+	if (fd >= 0)
+		close(fd);
+	return r;
+}
+
+uint64_t clu_running_version(const char *daemon)
+{
+	struct version_record record;
+	int fd = open_version(daemon, O_RDONLY);
+	bool whole = fd >= 0 && read(fd, &record, sizeof(record)) == (ssize_t)sizeof(record);
+
+	if (fd >= 0)
+		close(fd);
+	return whole && record.pid && record.pid <= INT_MAX && !clu_running_ended((pid_t)record.pid) ? record.version : 0;
+}
+
 bool clu_running_ended(pid_t pid)
 {
 	char path[32], stat[512], *end;

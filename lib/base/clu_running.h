@@ -4,11 +4,16 @@
 #define CLU_RUNNING_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 bool clu_running(const char *daemon);
 /* It has been started since this node booted: no daemon removes its lock file. */
 bool clu_running_ever(const char *daemon);
+
+/* The version of cluster.conf that this process, the daemon, has taken over. 0 or a negative errno. */
+int clu_running_set_version(const char *daemon, uint64_t version);
+uint64_t clu_running_version(const char *daemon); /* 0: it does not run, or has not said */
 
 /* The process is gone, or a zombie: its parent may be slow to reap it, or another of its threads may hang in the kernel. */
 bool clu_running_ended(pid_t pid);

@@ -11,6 +11,7 @@
 #include "clu_client.h"
 #include "clu_log.h"
 #include "clu_path.h"
+#include "clu_running.h"
 #include "clu_shell_priv.h"
 #include "fenced.pb-c.h"
 
@@ -123,6 +124,10 @@ int clu_shell_config(struct clu_shell *s, const void *data, size_t len, bool del
 		ev.u.config.conf = conf;
 		ev.u.config.version = clu_conf_version(conf);
 		clu_shell_feed(s, &ev);
+		r = clu_running_set_version(s->d->ops->name, clu_conf_version(conf));
+		if (r < 0)
+			clu_log(CLU_WARNING, "the version cannot be recorded in %s (%s), so ccs_tool cannot confirm it",
+				clu_path(CLU_PATH_RUN), strerror(-r));
 	}
 	/* A core may keep its own reference; ours tells a repeated document. */
 	clu_conf_unref(s->conf);

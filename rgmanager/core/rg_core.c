@@ -41,6 +41,7 @@ struct rg *rg_free(struct rg *rg)
 	clu_buf_free(&rg->record.former);
 	clu_buf_free(&rg->decisions.copy);
 	clu_buf_free(&rg->decisions.on_disk);
+	free(rg->applied);
 	rg_events_free(rg);
 	if (rg->fence)
 		hawser__fenced_news__free_unpacked(rg->fence, NULL);
@@ -127,6 +128,8 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 			if (rg_apply(rg, msg->from, &known) && known.kind == RG_M_ALIVE)
 				rg_apply_alive(rg, rg_node_find(&rg->cluster, msg->from), &known);
 			rg_trees_renew(rg);
+			if (known.kind == RG_M_APPLIED)
+				rg_on_applied(rg, msg->from, &known);
 			/* Version 1 drops a heartbeat without an evaluation. */
 			if (known.kind != RG_M_ALIVE || rg_has(&rg->cluster, RG_F_HEARTBEAT))
 				rg_evaluate(rg);

@@ -184,6 +184,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		options.is_recorded_active = rg_active_dir_has;
 		options.device_number = rg_block_device_number;
 		options.registry = rg_agents_registry(agents);
+		options.agent_path = agent_path;
 		options.event_program = rg_events_dir_program;
 		options.event_ctx = events;
 		options.event_path = "PATH=" HAWSER_SBIN_DIR ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

@@ -161,38 +161,7 @@ sed 's/"a&b"/"a\xffb"/' "$tmp/old.cca" >"$tmp/bad.cca"
 expect 1 'fence\.ccs:6: a text has bytes that are no UTF-8' $t upgrade "$tmp/bad.cca"
 
 # ---- diff, effective ----
-for name in services cluster live; do
-	if ! $t diff "$src/tests/golden/ccs-diff/base.conf" "$src/tests/golden/ccs-diff/$name.conf" >"$tmp/out" 2>&1; then
-		echo "FAIL: diff of $name:"
-		cat "$tmp/out"
-		failed=1
-	fi
-	[ -z "${UPDATE:-}" ] || cp "$tmp/out" "$src/tests/golden/ccs-diff/$name.expect"
-	diff -u "$src/tests/golden/ccs-diff/$name.expect" "$tmp/out" || failed=1
-done
 base=$src/tests/golden/ccs-diff/base.conf
-expect 0 '^Nothing has to be started again\.$' $t diff "$base" "$base"
-expect 0 '"services": \[' $t diff --json "$base" "$src/tests/golden/ccs-diff/services.conf"
-expect 0 '"cluster_restart": true' $t diff --json "$base" "$src/tests/golden/ccs-diff/cluster.conf"
-# A new link can be had while the cluster runs, another address of one that is there cannot.
-sed 's#nodeid="3"/>#nodeid="3"><altname name="n3-b"/></clusternode>#' "$base" >"$tmp/link.conf"
-sed 's#n3-b#n3-c#' "$tmp/link.conf" >"$tmp/address.conf"
-expect 0 '^Nothing has to be started again\.$' $t diff "$base" "$tmp/link.conf"
-expect 0 'altname/@name: "n3-b" -> "n3-c"' $t diff "$tmp/link.conf" "$tmp/address.conf"
-expect 0 '^The whole cluster must be started again' $t diff "$tmp/link.conf" "$tmp/address.conf"
-# Another number of instances restarts nothing; a service that gains or loses the attribute is replaced.
-sed 's#<service name="db"#& instances="2"#' "$base" >"$tmp/two.conf"
-sed 's#instances="2"#instances="all"#' "$tmp/two.conf" >"$tmp/all.conf"
-expect 0 '^Nothing has to be started again\.$' $t diff "$tmp/two.conf" "$tmp/all.conf"
-expect 0 '^Stopped and started.*: service:db$' $t diff "$base" "$tmp/two.conf"
-expect 0 '^Stopped and started.*: service:db$' $t diff "$tmp/two.conf" "$base"
-# A setting has the same effect whether or not its element was there before.
-sed '/<cman/d; /<totem/d' "$base" >"$tmp/bare.conf"
-sed 's#<clusternodes>#<cman keyfile="/key"/>&#' "$tmp/bare.conf" >"$tmp/key.conf"
-sed 's#<clusternodes>#<totem secauth="off"/>&#' "$tmp/bare.conf" >"$tmp/open.conf"
-expect 0 '^Nothing has to be started again\.$' $t diff "$tmp/bare.conf" "$tmp/key.conf"
-expect 0 '^The whole cluster must be started again' $t diff "$tmp/bare.conf" "$tmp/open.conf"
-expect 0 '^The whole cluster must be started again' $t diff "$tmp/open.conf" "$tmp/bare.conf"
 expect 0 '^Usage: ccs_tool diff' $t diff
 expect 1 'cannot be opened' $t diff "$base" "$tmp/nothing"
 expect 0 '^/cluster/totem/@token +5000 +file +line [0-9]+$' $t effective -c "$base"

@@ -3,6 +3,8 @@
 import contextlib
 import json
 import os
+import re
+import signal
 import types
 
 import pytest
@@ -75,6 +77,18 @@ def test_a_key_that_a_member_lacks_is_refused(site):
     assert path not in site.n2.read(CLUSTER_CONF)
 
 
+def test_a_change_is_rehearsed_on_the_live_state(site):
+    owner = site.cluster.wait_service("service:db").owner
+    said = tool(site.n2, "delservice", "--dry-run", "db")
+    assert "service:db stops on %s: removed from cluster.conf.\nStopped and" % owner in said.out, said
+    admin = Client(site.port, "admin")
+    config = admin.ok("/api/config")
+    draft = config["xml"].replace("/etc/cluster/witness-db", "/etc/cluster/other")
+    review = admin.ok("/api/config/check", xml=draft, base_version=config["version"])["difference"]
+    assert [(line["action"], line["from"]) for line in review["outcome"]] == [("change", owner)], review
+    assert site.cluster.wait_service("service:db").owner == owner
+
+
 def test_of_two_edits_at_once_the_loser_is_kept(site):
     loser = changed(site.n2, 'post_fail_delay="0"', 'post_fail_delay="2"')
     site.n2.write(CLUSTER_CONF, loser, 0o640)
@@ -94,6 +108,20 @@ def test_no_earlier_version_ends_maintenance_mode(site):
         assert done.code == 0 and 'post_fail_delay="%d"' % delay in text and 'maintenance="1"' in text, done
     assert tool(site.n1, "maintenance", "off").code == 0
     wait_for(lambda: "Maintenance" not in site.n1.run("clustat").out, "the end of maintenance mode")
+
+
+def test_an_update_names_where_it_is_not_in_force(site):
+    good = site.n1.read(CLUSTER_CONF)
+    done = update(site.n1, changed(site.n1, 'file="/etc/cluster/witness-db"', 'file="/etc/cluster/typo"'), "--wait")
+    assert done.code == 2 and "by its former definition: validate-all of script:db" in done.err, done
+    site.n3.kill("fenced", signal.SIGSTOP)
+    try:
+        done = update(site.n1, changed(site.n1, "/etc/cluster/typo", "/etc/cluster/witness-db"))
+    finally:
+        site.n3.kill("fenced", signal.SIGCONT)
+    assert done.code == 0 and done.err.count("ccs_tool:") == 1 and "fenced on n3 has not taken" in done.err, done
+    done = tool(site.n2, "rollback", "-y", "--wait", re.findall(r'config_version="(\d+)"', good)[0])
+    assert done.code == 0 and "ccs_tool:" not in done.err, done
 
 
 def test_a_dead_node_is_replaced_without_a_loss_of_quorum(site):

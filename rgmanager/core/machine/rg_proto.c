@@ -26,6 +26,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_RETRY] = 5,
 	[RG_M_SURVEY] = 5,
 	[RG_M_ELAPSED] = 7,
+	[RG_M_APPLIED] = 7,
 	[RG_M_CLAIMS] = 7,
 };
 

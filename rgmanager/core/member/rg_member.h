@@ -127,6 +127,7 @@ struct rg {
 	bool alive_under_way;
 	struct rg_ticket tickets[RG_MAX_TICKETS];
 	unsigned n_tickets;
+	struct rg_applied *applied; /* the members' answers, in the order of cluster.nodes; NULL: nobody has asked */
 	bool notice_due; /* the status was read since subscribers were last notified */
 	struct rg_events events;
 	struct rg_probe_run probes[RG_NPROBES];

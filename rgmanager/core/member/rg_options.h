@@ -24,6 +24,7 @@ struct rg_options {
 	const void *history; /* its content, as rg_record_check() accepts it */
 	size_t history_len; /* 0: there is no file */
 	struct rg_registry registry; /* agents' metadata */
+	const char *agent_path; /* --agent-path, for a rehearsal; NULL: none. Not copied. */
 	/*
 	 * The programs that run on events (rg_event.c), in the order in which they do; NULL behind the last. Number 0 is asked
 	 * for when an event is about to be worked off. No function: there are none.

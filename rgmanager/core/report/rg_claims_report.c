@@ -26,7 +26,7 @@ static void add_tree(struct rg *rg, const struct rg_svc *s, struct rg_inst *tree
 
 static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
 {
-	for (unsigned k = 0; k < rg->cluster.claims.n; k++) {
+	for (unsigned k = 0; k < rg->cluster.claims.n && s->local->init_failed; k++) {
 		const struct rg_claim *e = &rg->cluster.claims.list[k];
 
 		if (rg_first_stop_missed(rg, s, e))

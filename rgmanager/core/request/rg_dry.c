@@ -75,7 +75,7 @@ static struct rg *copy_new(const struct rg *rg)
 	return c->out && !c->error ? c : copy_free(c);
 }
 
-static bool can_migrate(struct rg *rg, const char *svc)
+static bool can_migrate(const struct rg *rg, const char *svc)
 {
 	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
 	const struct rg_inst *t = s ? s->local->tree : NULL;
@@ -84,7 +84,7 @@ static bool can_migrate(struct rg *rg, const char *svc)
 }
 
 /* What its owner would say of the service next; RG_NOUTCOMES: nothing. */
-static enum rg_outcome outcome(struct rg *rg, const struct rg_svc *s)
+static enum rg_outcome outcome(const struct rg *rg, const struct rg_svc *s)
 {
 	if (s->state == RG_STOPPING || s->state == RG_RECOVERABLE)
 		return RG_O_STOPPED;
@@ -95,7 +95,7 @@ static enum rg_outcome outcome(struct rg *rg, const struct rg_svc *s)
 	return s->state == RG_STARTED && s->req_verb == RG_V_CONVALESCE ? RG_O_WHOLE : RG_NOUTCOMES;
 }
 
-static bool all_end_well(struct rg *rg, struct rg *c)
+static bool all_end_well(const struct rg *rg, struct rg *c)
 {
 	bool any = false;
 
@@ -174,6 +174,58 @@ void rg_dry_run(struct rg *rg, uint64_t client, Hawser__RgMessage *m)
 	reply(rg, c, client, m->svc);
 	rg->error = c->error ? c->error : rg->error;
 	copy_free(c);
+}
+
+/* ---- the loss of a node ---- */
+
+static void lose(struct rg *c, uint32_t nodeid)
+{
+	const struct clu_member_left left = { nodeid, CLU_LEFT_NODE };
+	Hawser__RgMessage quorum = HAWSER__RG_MESSAGE__INIT, fenced = HAWSER__RG_MESSAGE__INIT;
+
+	rg_on_view(c, &(struct clu_view){ .left = &left, .n_left = 1 });
+	rg_evaluate(c);
+	quorum.kind = RG_M_QUORUM;
+	quorum.number = c->cluster.view_no;
+	quorum.quorate = true;
+	fenced.kind = RG_M_FENCED;
+	fenced.nodeid = nodeid;
+	fenced.number = rg_node_find(&c->cluster, nodeid)->fence_seq + 1;
+	fenced.how = (char *)"agent";
+	for (unsigned i = 0; i < c->cluster.n_nodes; i++)
+		if (rg_apply(c, c->cluster.nodes[i].nodeid, &quorum))
+			(void)rg_apply(c, c->cluster.nodes[i].nodeid, &fenced);
+	rg_evaluate(c);
+}
+
+static uint32_t survives_on(const struct rg_cluster *c, const struct rg_svc *was, uint32_t lost)
+{
+	struct rg_targets all = { .svc = { rg_svc_find(c, was->name) }, .n = 1 };
+
+	if (rg_pool_name(was) && !rg_pool(c, rg_pool_name(was), &all))
+		return 0;
+	for (unsigned i = 0; i < all.n; i++)
+		if (all.svc[i] && all.svc[i]->state == RG_STARTED && all.svc[i]->owner != lost)
+			return all.svc[i]->owner;
+	return 0;
+}
+
+int rg_dry_loss(const struct rg *rg, uint32_t nodeid, rg_dry_loss_fn *see, void *ctx)
+{
+	struct rg *c = copy_new(rg);
+	int r;
+
+	if (!c)
+		return -ENOMEM;
+	lose(c, nodeid);
+	for (unsigned i = 0; i < MAX_ROUNDS && all_end_well(rg, c); i++)
+		rg_evaluate(c);
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !c->error; i++)
+		if (rg->cluster.svcs[i]->state == RG_STARTED)
+			see(ctx, rg->cluster.svcs[i], survives_on(&c->cluster, rg->cluster.svcs[i], nodeid));
+	r = c->error;
+	copy_free(c);
+	return r;
 }
 
 /* ---- maintenance mode ---- */

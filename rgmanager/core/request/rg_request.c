@@ -173,6 +173,19 @@ static void dry_maintenance(struct rg *rg, uint64_t client, bool on)
 		rg_dry_maintenance(rg, client, on);
 }
 
+/* For the rehearsal of an update, which runs in the client. The state has the secrets of cluster.conf. */
+static void give_snapshot(struct rg *rg, uint64_t client)
+{
+	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
+	struct clu_buf state = CLU_BUF_INIT;
+	int r = rg->admitted && rg->cluster.rm ? rg_snapshot(rg, &state) : -ENODATA;
+
+	a.snapshot = (ProtobufCBinaryData){ r ? 0 : state.len, (uint8_t *)state.data };
+	a.agent_path = (char *)(rg->opt.agent_path ? rg->opt.agent_path : "");
+	clu_out_reply_pb(rg->out, client, r, &a.base);
+	clu_buf_free(&state);
+}
+
 static void on_wait(struct rg *rg, uint64_t client, uint64_t ticket)
 {
 	struct rg_ticket *t = rg_ticket_find(rg, ticket);
@@ -209,6 +222,12 @@ void rg_on_request(struct rg *rg, const struct clu_request *r)
 		rg_history(rg, r->client, q->svc);
 	else if (!strcmp(q->verb, "availability") || !strcmp(q->verb, "resources"))
 		rg_availability(rg, r->client, q->svc, !strcmp(q->verb, "resources"));
+	else if ((!strcmp(q->verb, "snapshot") || !strcmp(q->verb, "applied")) && !r->admin)
+		clu_out_reply(rg->out, r->client, -EACCES, NULL, 0);
+	else if (!strcmp(q->verb, "snapshot"))
+		give_snapshot(rg, r->client);
+	else if (!strcmp(q->verb, "applied"))
+		rg_applied_request(rg, r->client, q->version, q->under_way);
 	else if (!strcmp(q->verb, "wait"))
 		on_wait(rg, r->client, q->ticket);
 	else if (dry && (!strcmp(q->op, "maintenance_on") || !strcmp(q->op, "maintenance_off")))

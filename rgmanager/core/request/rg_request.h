@@ -8,6 +8,15 @@
 #define RG_OP_BOUND_MS 600000u /* a request that takes longer is answered "try again" */
 #define RG_WAIT_MS 1000u /* a `wait` is answered within this time */
 
+/* rg_applied.c */
+void rg_on_applied(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+
+/* rg_dry.c */
+/* s: a started service of the real state. to: where it, or another of its pool, would run; 0: nowhere. */
+typedef void rg_dry_loss_fn(void *ctx, const struct rg_svc *s, uint32_t to);
+/* What becomes of each started service if the node is lost and fenced, and the others keep quorum. 0 or -ENOMEM. */
+int rg_dry_loss(const struct rg *rg, uint32_t nodeid, rg_dry_loss_fn *see, void *ctx);
+
 /* rg_dump.c */
 void rg_dump(const void *core, struct clu_buf *ret);
 

@@ -7,6 +7,9 @@
 
 #define RG_MAX_TRIPS 100 /* in one answer */
 
+/* rg_applied.c. under_way: the answer also names what has not ended yet. */
+void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool under_way);
+
 /* rg_availability.c */
 void rg_availability(struct rg *rg, uint64_t client, const char *svc, bool with_resources);
 

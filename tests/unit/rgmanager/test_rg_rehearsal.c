@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Before an update: its rehearsal. After it: whether each service has taken it. The simulator compares many more rehearsals. */
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_rehearsal.h"
+#include "rg_world.h"
+
+#define CONF(version, services) HEAD(version) DOMAINS services TAIL
+#define SERVICE(name, attrs, file) "<service name=\"" name "\" " attrs "><script name=\"" name "\" file=\"" file "\"/></service>"
+#define ALONE(name, file) SERVICE(name, "domain=\"e\" exclusive=\"1\"", file)
+#define APP "service:app"
+
+static int request(struct world *w, unsigned node, Hawser__RgRequest *q, bool admin)
+{
+	struct clu_event ev = { .type = CLU_EV_REQUEST };
+	uint8_t bytes[64];
+
+	ev.u.request = (struct clu_request){ .client = w->next_client++, .admin = admin, .data = bytes };
+	ev.u.request.len = hawser__rg_request__pack(q, bytes);
+	w_step(w, node, &ev);
+	return w->reply[w->n_reply - 1].error;
+}
+
+static void rehearse(struct world *w, const char *text, bool ends_quorum, struct rg_rehearsal *ret)
+{
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+	struct rg_rehearsal_in in = { .cluster.registry = w_registry(), .ends_quorum = ends_quorum };
+	struct clu_buf errs = CLU_BUF_INIT;
+
+	q.verb = (char *)"snapshot";
+	assert_int_equal(request(w, 3, &q, false), -EACCES);
+	assert_int_equal(request(w, 3, &q, true), 0);
+	in.cluster.snapshot = w->reply[w->n_reply - 1].a->snapshot.data;
+	in.cluster.snapshot_len = w->reply[w->n_reply - 1].a->snapshot.len;
+	assert_int_equal(clu_conf_parse(text, strlen(text), "new", &in.next, &errs), 0);
+	assert_int_equal(rg_rehearse(&in, ret), 0);
+	clu_conf_unref(in.next);
+}
+
+static const struct rg_effect *expect(const struct rg_rehearsal *r, const char *name, enum rg_effect_kind kind, uint32_t to)
+{
+	const struct rg_effect *e = rg_rehearsal_find(r, name);
+
+	assert_non_null(e);
+	assert_int_equal(e->kind, kind);
+	assert_int_equal(e->to, to);
+	return e;
+}
+
+static void it_begins_where_the_services_are(void **state)
+{
+	struct world *w = w_new(CONF("1", SERVICE("web", "domain=\"nofb\"", "/w") SERVICE("app", "domain=\"d\"", "/a")));
+	struct rg_rehearsal r;
+
+	w_boot_all(w, 3);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	rehearse(w, CONF("2", SERVICE("web", "domain=\"only2\"", "/w") SERVICE("app", "domain=\"only2\"", "/a")), false, &r);
+	assert_true(rg_ids_has(&expect(&r, WEB, RG_EFFECT_NONE, 2)->stranded_by, 2));
+	assert_int_equal(expect(&r, APP, RG_EFFECT_MOVES, 2)->from, 1);
+	rg_rehearsal_free(&r);
+	rehearse(w, w->conf_text, true, &r);
+	assert_non_null(strstr(expect(&r, WEB, RG_EFFECT_STOPS, 0)->why.data, "quorum"));
+	rg_rehearsal_free(&r);
+	w_expect(w, APP, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_frozen_service_waits(void **state)
+{
+	struct world *w = w_frozen(3);
+	struct rg_rehearsal r;
+
+	rehearse(w, CONF("2", SERVICE("web", "domain=\"d\"", "/other")), false, &r);
+	assert_string_equal(expect(&r, WEB, RG_EFFECT_WAITS, 1)->why.data, "it waits for service:web to be unfrozen");
+	rg_rehearsal_free(&r);
+	w_free(w);
+}
+
+/* Both must leave n1, and the first that has stopped gets the better node. */
+static void a_race_is_named(void **state)
+{
+#define TWO_NODES "<failoverdomain name=\"e\" ordered=\"1\" restricted=\"1\"><failoverdomainnode name=\"n2\" priority=\"1\"/>" \
+		  "<failoverdomainnode name=\"n3\" priority=\"2\"/></failoverdomain>"
+	struct world *w = w_new(CONF("1", SERVICE("web", "domain=\"d\"", "/w") SERVICE("app", "domain=\"d\"", "/a")));
+	struct rg_rehearsal r;
+
+	w_boot_all(w, 3);
+	rehearse(w, HEAD("2") "<failoverdomains>" TWO_NODES "</failoverdomains>" ALONE("web", "/w") ALONE("app", "/a") TAIL,
+		false, &r);
+	assert_true(expect(&r, WEB, RG_EFFECT_MOVES, 2)->varies);
+	rg_rehearsal_free(&r);
+	w_free(w);
+}
+
+/* The first request sends the question, and the second has the replies. */
+static const Hawser__RgAnswer *applied(struct world *w, uint64_t version)
+{
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+
+	q.verb = (char *)"applied";
+	q.version = version;
+	assert_int_equal(request(w, 3, &q, true), 0);
+	w_run(w);
+	assert_int_equal(request(w, 3, &q, true), 0);
+	return w->reply[w->n_reply - 1].a;
+}
+
+static void each_owner_confirms_its_services(void **state)
+{
+	struct world *w = w_new(CONF("1", SERVICE("web", "domain=\"d\"", "/w")));
+	const Hawser__RgAnswer *a;
+
+	w_boot_all(w, 3);
+	assert_non_null(strstr(applied(w, 2)->why, "rgmanager on n1 has not confirmed version 2"));
+	w->hold_children = true;
+	w_config(w, CONF("2", SERVICE("web", "domain=\"d\"", "/other")));
+	assert_false(applied(w, 2)->done);
+	w->hold_children = false;
+	w_end_children(w);
+	a = applied(w, 2);
+	assert_true(a->done);
+	assert_string_equal(a->why, "");
+
+	assert_int_equal(w_result(w, w_op(w, 1, "freeze", WEB, 0)), RG_ESUCCESS);
+	w_config(w, CONF("3", SERVICE("web", "domain=\"d\" priority=\"5\"", "/other")));
+	assert_string_equal(applied(w, 3)->why, "");
+	w_config(w, CONF("4", SERVICE("web", "domain=\"d\"", "/w")));
+	assert_string_equal(applied(w, 4)->why, "service:web runs on n1 by its former definition: service:web is frozen\n");
+	w_free(w);
+}
+
+static void a_new_service_that_starts_nowhere_is_named(void **state)
+{
+	struct world *w = w_new(CONF("1", ""));
+
+	w_boot_all(w, 3);
+	w_fail(w, "2 start script:web");
+	w_config(w, CONF("2", SERVICE("web", "domain=\"only2\"", "/w")));
+	assert_non_null(strstr(applied(w, 2)->why, "; on n2, start of script:web returned 1"));
+	w_free(w);
+}
+
+static void an_older_member_cannot_confirm(void **state)
+{
+	struct world *w = w_new(ONE(""));
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+
+	w->proto = 6;
+	w_boot_all(w, 3);
+	q.verb = (char *)"applied";
+	assert_int_equal(request(w, 3, &q, true), -EINVAL);
+	w_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(it_begins_where_the_services_are),
+		cmocka_unit_test(a_frozen_service_waits),
+		cmocka_unit_test(a_race_is_named),
+		cmocka_unit_test(each_owner_confirms_its_services),
+		cmocka_unit_test(a_new_service_that_starts_nowhere_is_named),
+		cmocka_unit_test(an_older_member_cannot_confirm),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

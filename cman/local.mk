@@ -38,7 +38,7 @@ cman_tool_SOURCES = cman/tools/cman_tool.c cman/tools/cman_args.h cman/tools/cma
 	cman/tools/cman_fenced.h cman/tools/cman_fenced.c cman/tools/cman_debug.h cman/tools/cman_debug.c cman/tools/cman_check.h cman/tools/cman_check.c \
 	cman/tools/cman_check_names.c cman/tools/cman_check_ports.c cman/tools/cman_check_peers.c cman/tools/cman_check_firewall.c \
 	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c \
-	cman/tools/cman_check_agents.c cman/tools/cman_check_upgrade.c \
+	cman/tools/cman_check_agents.c cman/tools/cman_check_cluster.c cman/tools/cman_check_upgrade.c \
 	cman/tools/cman_nft_walk.h cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.h cman/tools/cman_unfinished.c \
 	cman/tools/cman_tune.h cman/tools/cman_tune.c cman/tools/cman_tune_sum.h cman/tools/cman_tune_sum.c \
 	cman/tools/cman_tune_ring.c cman/tools/cman_tune_apply.c
@@ -113,6 +113,7 @@ test_cman_over_LDADD = libcmanplan.la $(CMOCKA_LIBS)
 test_cman_check_SOURCES = tests/unit/cman/test_cman_check.c cman/tools/cman_check.c cman/tools/cman_check_names.c cman/tools/cman_check_ports.c \
 	cman/tools/cman_check_peers.c cman/tools/cman_check_firewall.c cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.c \
 	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c cman/tools/cman_check_agents.c
+test_cman_check_SOURCES += cman/tools/cman_check_cluster.c
 test_cman_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(NFT_CFLAGS)
 test_cman_check_LDADD = libccsdvalidate.la libcmantake.la libcmand.la $(NFT_LIBS) $(CMOCKA_LIBS)
 test_cman_nft_SOURCES = tests/unit/cman/test_cman_nft.c cman/tools/cman_nft_walk.c

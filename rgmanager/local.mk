@@ -7,6 +7,9 @@ RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
 	rgmanager/core/defs/rg_tree.h rgmanager/core/defs/rg_feature.c rgmanager/core/defs/rg_feature.h \
+	rgmanager/core/defs/rg_preflight_wire.h rgmanager/core/defs/rg_require.c rgmanager/core/defs/rg_require.h \
+	rgmanager/core/place/rg_inherit.c rgmanager/core/report/rg_preflight.c rgmanager/core/report/rg_preflight.h \
+	rgmanager/core/request/rg_loss.c rgmanager/core/request/rg_outlook.c \
 	rgmanager/core/defs/rg_probe.c rgmanager/core/defs/rg_probe.h \
 	rgmanager/core/state/rg_cluster.c rgmanager/core/state/rg_cluster.h \
 	rgmanager/core/state/rg_life.c rgmanager/core/state/rg_life.h rgmanager/core/state/rg_route.c rgmanager/core/state/rg_route.h \
@@ -153,13 +156,27 @@ noinst_LTLIBRARIES += libclustat.la
 libclustat_la_SOURCES = rgmanager/lib/clustat_model.h rgmanager/lib/clustat_model.c rgmanager/lib/clustat_read.h \
 	rgmanager/lib/clustat_read.c rgmanager/lib/rg_members.h rgmanager/lib/rg_members.c \
 	rgmanager/lib/rg_remains.h rgmanager/lib/rg_remains.c
+libclustat_la_SOURCES += rgmanager/lib/problems.h rgmanager/lib/problems_parts.h rgmanager/lib/problems.c \
+	rgmanager/lib/problems_cluster.c rgmanager/lib/problems_services.c rgmanager/lib/problems_routers.c \
+	rgmanager/lib/problems_survival.c rgmanager/lib/status_parts.h rgmanager/lib/status_parts.c rgmanager/lib/status_outlook.c
+
+check_PROGRAMS += test_problems test_rg_preflight
+TESTS += test_problems test_rg_preflight tests/cli/test_preflight.sh
+EXTRA_DIST += tests/cli/test_preflight.sh
+test_problems_SOURCES = tests/unit/rgmanager/test_problems.c
+test_problems_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_problems_LDADD = libclustat.la libclubase.la $(JANSSON_LIBS) $(CMOCKA_LIBS)
+test_rg_preflight_SOURCES = tests/unit/rgmanager/test_rg_preflight.c $(RG_WORLD)
+test_rg_preflight_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_preflight_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 sbin_PROGRAMS += clustat clusvcadm
 clustat_SOURCES = rgmanager/tools/clustat.c rgmanager/tools/clustat_print.h rgmanager/tools/clustat_print.c \
 	rgmanager/tools/clustat_history.h rgmanager/tools/clustat_history.c \
 	rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c
 clustat_SOURCES += rgmanager/tools/clustat_availability.h rgmanager/tools/clustat_availability.c
-clustat_LDADD = libclustat.la libcmanbase.la librgcore.la libfencedask.la $(JANSSON_LIBS)
+clustat_SOURCES += rgmanager/tools/clustat_problems.h rgmanager/tools/clustat_problems.c fenced/tools/fence_tool_ls.c
+clustat_LDADD = libclustat.la libcmantake.la libcmanoutcome.la librgcore.la libfencedask.la $(JANSSON_LIBS)
 clusvcadm_SOURCES = rgmanager/tools/clusvcadm.c rgmanager/tools/clusvcadm_why.h rgmanager/tools/clusvcadm_why.c \
 	rgmanager/tools/clusvcadm_run.h rgmanager/tools/clusvcadm_run.c rgmanager/tools/clusvcadm_drain.h rgmanager/tools/clusvcadm_drain.c \
 	rgmanager/tools/clusvcadm_dry.h rgmanager/tools/clusvcadm_dry.c rgmanager/tools/trip_print.h rgmanager/tools/trip_print.c

@@ -45,6 +45,11 @@ dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_s
 hawserlibexec_PROGRAMS += hawser-mounts
 hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table.h agents/resource/mount_table.c \
 	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c
+hawserlibexec_PROGRAMS += hawser-preflight
+hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/preflight_path.h agents/resource/preflight_path.c \
+	agents/resource/ip_params.h agents/resource/ip_params.c
+hawser_preflight_CFLAGS = $(AM_CFLAGS)
+hawser_preflight_LDADD = libhwip.la libclubase.la $(NL_LIBS)
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
 	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid

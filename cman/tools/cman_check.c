@@ -143,8 +143,8 @@ int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *
 		const struct cman_finding *x = &f->f[i];
 
 		count[x->verdict]++;
-		json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s}", "part", x->part, "verdict", words[x->verdict], "text",
-						      x->text, "remedy", x->remedy));
+		json_array_append_new(list, json_pack("{s:s, s:s, s:o, s:o}", "part", x->part, "verdict", words[x->verdict],
+						      "text", clu_json_text(x->text), "remedy", clu_json_text(x->remedy)));
 		if (json)
 			continue;
 		clu_buf_printf(ret, "%-8s %-9s %s\n", words[x->verdict], x->part, x->text);
@@ -190,6 +190,8 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 		cman_check_agents(conf, &found);
 		cman_check_watchdog(conf, &found);
 		cman_check_fence(&plan, &found);
+		if (running)
+			cman_check_cluster(conf, &found);
 	}
 	clu_buf_free(&lines);
 	code = cman_check_report(&found, json, &out);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-// What a state means: the status of each thing, the problems, and the one sentence that sums them up. No DOM here.
+// What a state means: the status of each thing, and the sentence that sums them up. The server lists the problems. No DOM here.
 import { count, shortName } from "./format.js";
 
 /**
  * @typedef {import("./types.js").State} State
  * @typedef {import("./types.js").Service} Service
  * @typedef {{tone: import("./types.js").Tone, word: string}} Status
- * @typedef {{tone: "bad" | "warn", title: string, cause: string, link: string, since?: number, remedy?: string}} Problem
+ * @typedef {import("./types.js").Judged & {tone: import("./types.js").Tone, link: string}} Problem
  */
 
 // rgmanager's states in which a service has an owner that runs it.
@@ -110,111 +110,24 @@ export function nodesOf(state) {
   });
 }
 
-/** @param {State} state @returns {Problem[]} */
-function clusterProblems(state) {
-  /** @type {Problem[]} */
-  const found = [];
-  const { quorum } = state;
-  if (isPair(state)) return found;
-  if (!quorum) {
-    found.push({ tone: "bad", title: `The quorum is not known on ${state.node}`, link: "#/nodes",
-      cause: state.errors.quorum || "corosync does not answer." });
-  } else if (!quorum.quorate) {
-    found.push({ tone: "bad", title: "The cluster has no quorum", link: "#/nodes",
-      cause: `${state.node} sees ${count(quorum.total_votes, "vote")} and needs ${quorum.quorum}. ` +
-        "The state of the other nodes is unknown: they may have quorum and run the services. Look at their consoles." });
-  }
-  for (const { name: node, daemons, errors, links } of viewsOf(state)) {
-    for (const name of NEEDED.filter((daemon) => daemons?.[daemon] && daemons[daemon] !== "up")) {
-      found.push({ tone: "bad", link: link("nodes", node),
-        title: `${name} ${daemons?.[name] === "silent" ? "does not answer" : "does not run"} on ${node}`,
-        cause: Object.values(errors).find((text) => text.includes(name)) || "What it knows is missing there." });
-    }
-    for (const down of node === state.node && links || []) {
-      const other = state.members?.find(({ id, member }) => member && id === down.nodeid);
-      if (other && !down.up && links?.some(({ nodeid, up }) => up && nodeid === down.nodeid)) {
-        found.push({ tone: "warn", link: link("nodes", other.name), title: `Link ${down.link} from ${node} to ${other.name} is down`,
-          cause: "The nodes still reach each other by another link." });
-      }
-    }
-  }
-  if (state.cluster?.maintenance) {
-    found.push({ tone: "warn", title: `Maintenance mode: ${state.cluster.maintenance}`, link: "#/services",
-      cause: "rgmanager starts, stops and checks nothing. No service fails over." });
-  }
-  return found;
-}
+/** @type {Record<string, import("./types.js").Tone>} */
+const TONES = { fault: "bad", warning: "warn", notice: "off" };
 
-/** @param {ReturnType<typeof nodesOf>[0]} node @returns {Problem[]} */
-function nodeProblems({ name, victim, online, status, checks }) {
-  const to = link("nodes", name);
-  if (status.word === "unknown") return [];
-  if (victim) {
-    return [{ tone: "bad", title: `${name} must be fenced`, cause: victim.why, remedy: victim.remedy, link: to,
-      since: victim.since_us / 1e6 }];
-  }
-  /** @type {Problem[]} */
-  const found = checks.filter((check) => check.result === "failed").map((check) =>
-    ({ tone: "warn", title: `Fence method ${check.name} of ${name} fails`, cause: check.why, link: to }));
-  if (!online) found.unshift({ tone: "warn", title: `${name} is offline`, cause: "It is not a cluster member.", link: to });
-  else if (status.tone === "warn") {
-    found.push({ tone: "warn", title: `${name} ${status.word === "drained" ? "is" : "has"} ${status.word}`, link: to,
-      cause: "No service starts there." });
-  }
-  return found;
-}
-
-/** @param {Service} service @returns {Problem[]} */
-function serviceProblems(service) {
-  const { tone, word } = serviceStatus(service);
-  if (tone !== "bad" && tone !== "warn") return [];
-  const where = failedOn(service) && ` on ${failedOn(service)}`;
-  return [{ tone, title: `${shortName(service.name)} ${word === "failed" ? "has" : "is"} ${word}${where}`, cause: reasonOf(service),
-    remedy: service.remedy, since: service.last_transition, link: link("services", service.name) }];
-}
-
-/** @param {ReturnType<typeof routersOf>[0]} router @returns {Problem[]} */
-function routerProblems({ name, state, reload_error: refusal }) {
-  const to = "#/balancing";
-  if (state === "silent") {
-    return [{ tone: "bad", title: `The router ${name} does not answer`, cause: "The state of its servers is not known.", link: to }];
-  }
-  return refusal ? [{ tone: "warn", title: `The router ${name} has refused its configuration`, link: to,
-    cause: `It goes on with the earlier one, and its next start may fail. ${refusal}` }] : [];
-}
-
-/** @param {State} state @returns {Problem[]} */
-function balancerProblems(state) {
-  return routersOf(state).flatMap((router) => router.virtuals || []).flatMap((virtual) => {
-    const down = virtual.servers.filter((server) => server.state === "down");
-    return down.length ? [{ tone: down.length === virtual.servers.length ? "bad" : "warn", link: "#/balancing",
-      title: `${virtual.name}: ${down.length} of ${count(virtual.servers.length, "real server")} down`,
-      cause: `${down[0].name}: ${down[0].last_check?.why || "not checked yet"}` }] : [];
-  });
-}
-
-/** @param {State} state @returns {Problem[]} */
-function pairProblems({ pulse, errors }) {
-  /** @type {[unknown, Problem["tone"], string, string | undefined][]} */
-  const all = [
-    [errors.pulse, "bad", "pulse does not answer", errors.pulse],
-    [pulse?.failure, "bad", "This router cannot serve", pulse?.failure],
-    [pulse?.stop, "bad", "This router cannot stop", `The stop ${pulse?.stop}.`],
-    [pulse?.partner === "silent", "warn", "The partner is silent", "No other router can take over."],
-    [pulse?.file?.startsWith("differs"), "warn", "The two routers have different lvs.cf files", "Copy the right one to the other router."]];
-  return all.filter(([found]) => found).map(([, tone, title, cause = ""]) => ({ tone, title, cause, link: "#/balancing" }));
+/** @param {import("./types.js").Judged} problem */
+function linkOf({ kind, about }) {
+  if (about.service) return link("services", about.service);
+  if (about.router || about.daemon === "pulse" || kind.startsWith("pair-")) return "#/balancing";
+  if (about.space) return "#/storage";
+  if (kind.includes("maintenance") || kind === "services-locked") return "#/services";
+  return about.node ? link("nodes", about.node) : "#/nodes";
 }
 
 /**
  * Worst first.
- * @param {State} state
+ * @param {State} state @returns {Problem[]}
  */
-export function problemsOf(state) {
-  const all = [...clusterProblems(state), ...nodesOf(state).flatMap(nodeProblems),
-    ...servicesOf(state).flatMap(serviceProblems), ...routersOf(state).flatMap(routerProblems),
-    ...balancerProblems(state), ...pairProblems(state)];
-  return [...all.filter((p) => p.tone === "bad"), ...all.filter((p) => p.tone !== "bad")];
-}
+export const problemsOf = (state) =>
+  (state.problems || []).map((problem) => ({ ...problem, tone: TONES[problem.severity] || "warn", link: linkOf(problem) }));
 
 /** @param {State} state @returns {Status} */
 function pairHeadline({ node, pulse }) {

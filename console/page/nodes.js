@@ -4,7 +4,7 @@ import { actionButton } from "./action.js";
 import { h } from "./dom.js";
 import { count, date, shortName } from "./format.js";
 import { NEEDED, failedOn, fenceCheckOf, isPair, link, nodesOf, servicesOf, spareNodes, viewsOf } from "./model.js";
-import { crashOutcome } from "./node_crash.js";
+import { crashBadge, crashOutcome } from "./node_crash.js";
 import { query } from "./store.js";
 import { badge, button, facts, heading, loaded, notice, panel, section, table } from "./widgets.js";
 
@@ -112,7 +112,7 @@ function nodePanel(state, node) {
       ["Services", state.cluster?.services ? node.services.length : "unknown"], ["Links", linkState(state, node)]]),
     node.online && section("Daemons", daemonList(state, name)),
     section("Fence methods", loaded(query(`fence/plan?${argument}`, version), (plan) => fencePlan(plan, node))),
-    node.online && section("What if this node crashes?", crashOutcome(state, node)),
+    node.online && section("What if this node crashes?", crashOutcome(state, name)),
     section("Take out of the cluster", h("div.buttons", null,
       actionButton({ verb: "Leave", ...forced("leave"), warning: leaveWarning(state, node) },
         { kind: "danger", role: "admin", off: name !== state.node && `Use the console of ${name}.` }),
@@ -137,10 +137,11 @@ export function view(state, name) {
     state.quorum ? voteBar(state, state.quorum) : notice("bad", state.errors.quorum || "corosync does not answer."),
     state.errors.fence && notice("warn", state.errors.fence),
     h("div.split", null,
-      table(["Name", "State", "Services", "Fencing", "Links", "Daemons", "Votes", "Configuration"], nodes.map((node) => ({
+      table(["Name", "State", "Services", "If it fails", "Fencing", "Links", "Daemons", "Votes", "Configuration"],
+        nodes.map((node) => ({
         key: node.name, current: node === chosen,
         cells: [h("a.name", { href: link("nodes", node.name) }, node.name), badge(node.status),
-          state.cluster?.services ? node.services.length : "unknown",
+          state.cluster?.services ? node.services.length : "unknown", crashBadge(state, node.name),
           node.victim ? badge({ tone: "warn", word: "pending" }) : readiness(node.checks), linkState(state, node),
           daemonSummary(state, node), node.member?.votes, node.member?.config_version ? `version ${node.member.config_version}` : ""],
       }))),

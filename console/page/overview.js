@@ -13,11 +13,10 @@ const MOST_PROBLEMS = 6;
 const MOST_COLUMNS = 6;
 const MOST_CHIPS = 60;
 
-/** @param {import("./model.js").Problem} problem */
+/** @param {Omit<import("./model.js").Problem, "kind" | "severity" | "about">} problem */
 const problemCard = ({ tone, title, cause, remedy, since: time, link: href }) => h(`li.card.problem.${tone}`, { "data-key": title },
   h("div.line", null, mark(tone), h("a.name.grow", { href }, title), time ? h("span.dim", null, since(time)) : null),
-  h("p", null, cause), remedy && h("code", null, remedy),
-  remedy?.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off."));
+  h("p", null, cause), remedy && h("code", null, remedy));
 
 /**
  * Where not all fit, the services share one card, so that they do not hide the problems of nodes and routers.
@@ -27,7 +26,8 @@ function folded(problems) {
   const ofServices = problems.filter((problem) => problem.link.startsWith("#/services/"));
   if (problems.length <= MOST_PROBLEMS || ofServices.length < 3) return problems;
   const [worst, ...others] = ofServices;
-  const rest = { tone: others[0].tone, title: `${count(others.length, "more service")} need attention`, link: "#/services",
+  const rest = { tone: others[0].tone, title: `${count(others.length, "more problem")} of services`, link: "#/services",
+    remedy: "",
     cause: `${others.slice(0, MOST_PROBLEMS).map(({ title }) => title).join("; ")}${others.length > MOST_PROBLEMS ? "; and more" : ""}.` };
   return problems.flatMap((problem) => (problem === worst && [worst, rest]) || (ofServices.includes(problem) ? [] : [problem]));
 }
@@ -95,15 +95,16 @@ export function view(state) {
   const { tone, word } = headline(state);
   const nodes = nodesOf(state);
   const cards = folded(problems);
+  const open = problems.filter(({ severity }) => severity !== "notice").length;
   const more = cards.length - MOST_PROBLEMS;
   return [
     h("div.headline", null, h("h1", null, mark(tone), h("span", null, word)),
-      h("p.dim", null, capital([problems.length ? count(problems.length, "problem") : "no problems",
+      h("p.dim", null, capital([open ? count(open, "problem") : "no problems",
         state.quorum && `${nodes.filter((node) => node.online).length} of ${count(nodes.length, "node")} online`,
         state.quorum && `configuration version ${state.quorum.config_version}`].filter(Boolean).join(" · ")))),
     problems.length > 0 && section("Problems", h("ul.problems", null, cards.slice(0, MOST_PROBLEMS).map(problemCard)),
-      more > 0 && h("p", null, `${count(more, "more problem")}: see `, h("a", { href: "#/services" }, "Services"), " and ",
-        h("a", { href: "#/nodes" }, "Nodes"), ".")),
+      more > 0 && h("details", null, h("summary", null, count(more, "more problem")),
+        h("ul.problems", null, cards.slice(MOST_PROBLEMS).map(problemCard)))),
     isPair(state) && h("p", null, "This machine is a router without a cluster. See ", h("a", { href: "#/balancing" }, "Balancing"), "."),
     nodes.length > 0 && section("Placement", placement(state)),
     state.cluster?.services && section("Last failover", lastFailover(state)),

@@ -18,11 +18,10 @@ function setFilter(change) {
   redraw();
 }
 
-/** @param {Service} service */
-function matches(service) {
-  const { tone, word } = serviceStatus(service);
-  const text = `${shortName(service.name)} ${placeOf(service)} ${word}`.toLowerCase();
-  return !(filter.problems && (tone === "ok" || tone === "off")) &&
+/** @param {Service} service @param {Set<string>} troubled */
+function matches(service, troubled) {
+  const text = `${shortName(service.name)} ${placeOf(service)} ${serviceStatus(service).word}`.toLowerCase();
+  return (!filter.problems || troubled.has(service.name)) &&
     filter.text.toLowerCase().split(" ").every((part) => text.includes(part));
 }
 
@@ -34,7 +33,8 @@ export function view(state, name) {
     return [heading("Services"), empty("No service is configured. Add one in ", h("a", { href: "#/configuration" }, "Configuration"), ".")];
   }
   const { maintenance } = state.cluster;
-  const shown = all.filter(matches);
+  const troubled = new Set(state.problems?.map(({ about }) => about.service));
+  const shown = all.filter((service) => matches(service, troubled));
   const chosen = all.find((service) => service.name === name);
   return [
     heading("Services",

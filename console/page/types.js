@@ -23,10 +23,15 @@
  * @typedef {{nodeid: number, link: number, up: boolean}} Link
  * @typedef {{name: string, console: "up" | "silent" | "absent", version: string | null, daemons: Record<string, string> | null,
  *   links: Link[] | null, routers: Router[] | null, errors: Record<string, string>}} Peer
+ * @typedef {{kind: string, severity: string, title: string, cause: string, remedy: string, since?: number,
+ *   about: Record<string, string>}} Judged
+ * @typedef {{service: string, to: string | null, why: string, expected: boolean}} Fate
+ * @typedef {{node: string, survives: string, summary: string, services: Fate[] | null}} Survival
  * @typedef {{node: string, time: number, errors: Record<string, string>, daemons: Record<string, string>,
  *   quorum: Quorum | null, members: Member[] | null, routers: Router[] | null,
  *   cluster: {cluster: string, nodes: ClusterNode[], services?: Service[], fence_check?: FenceCheck, maintenance?: string} | null,
  *   pulse: Record<string, string> | null, links?: Link[] | null, peers?: Peer[], failover: Move | null,
+ *   problems?: Judged[], survival?: Survival[],
  *   fence: {victims: Victim[], check?: FenceCheck} | null,
  *   locks: {spaces: Record<string, any>[]} | null, exports: {exports: Record<string, any>[]} | null}} State
  * @typedef {{stage: string, node: string, why: string, after_ms: number}} Stage

@@ -22,6 +22,7 @@
 #include "console_state.h"
 #include "console_verbs.h"
 #include "clu_table.h"
+#include "problems.h"
 
 #define MAX_PENDING 512
 #define MAX_JOBS 24 /* of logged-in users */
@@ -32,6 +33,7 @@
 #define DAEMON_MS 1500 /* a screen says within 2 s that a daemon hangs */
 #define REACH_MS 5000 /* for a first report of the node that an action is for */
 #define FORWARDED_MS 20000
+#define REJUDGE_MS 60000 /* some problems begin or end by the clock */
 #define SHOWN (CONSOLE_NODE | CONSOLE_CLUSTER)
 
 /* A request that waits for its job, for another node, or for the state. */
@@ -65,6 +67,7 @@ static struct {
 	unsigned n_once;
 	unsigned logins_ok, logins_failed;
 	bool state_changed;
+	uint64_t streamed_ms;
 } broker;
 
 static volatile sig_atomic_t stopping;
@@ -447,16 +450,24 @@ static bool is_ready(enum console_verb verb)
 
 static json_t *state_json(enum console_verb verb)
 {
-	json_t *state = console_state(scopes_of(verb)), *quorum = json_object_get(state, "quorum");
+	json_t *state = console_state(scopes_of(verb)), *quorum = json_object_get(state, "quorum"), *verdict;
 	const char *node = console_string(quorum, "node_name");
 	char host[HOST_NAME_MAX + 1] = "";
 
 	gethostname(host, sizeof(host) - 1);
 	json_object_set_new(state, "node", clu_json_text(*node ? node : host));
 	json_object_set_new(state, "time", json_integer(time(NULL)));
-	json_object_set_new(state, "peers",
-		console_group_json(&broker.group, json_object_get(state, "members"),
-			(uint32_t)json_integer_value(json_object_get(quorum, "node_id"))));
+	/* Each node is scraped for itself, and its series must not depend on whether a page is open. */
+	if (verb != CONSOLE_METRICS)
+		json_object_set_new(state, "peers",
+			console_group_json(&broker.group, json_object_get(state, "members"),
+				(uint32_t)json_integer_value(json_object_get(quorum, "node_id"))));
+	verdict = problems_judge(state);
+	json_object_update(state, verdict);
+	json_decref(verdict);
+	json_object_del(state, "outlook");
+	if (verb != CONSOLE_METRICS)
+		json_object_del(state, "qdisk");
 	return state;
 }
 
@@ -484,7 +495,7 @@ static void read_state(uint64_t now)
 		console_state_watch(CONSOLE_NODE);
 	changed = console_state_step();
 	console_group_step(&broker.group, now);
-	broker.state_changed |= changed & SHOWN || broker.group.changed;
+	broker.state_changed |= changed & SHOWN || broker.group.changed || now >= broker.streamed_ms + REJUDGE_MS;
 	broker.group.changed = false;
 	broker.group.reporting.urgent |= changed & CONSOLE_NODE;
 	if (console_group_report_due(&broker.group, console_state_ready(CONSOLE_NODE), now)) {
@@ -528,6 +539,7 @@ static void step(void)
 	if (streams && broker.state_changed && is_ready(CONSOLE_STREAM) && broker.front.out.len < CONSOLE_MAX_MESSAGE) {
 		reply(0, console_ok(state_json(CONSOLE_STREAM)));
 		broker.state_changed = false;
+		broker.streamed_ms = console_now_ms();
 	}
 	while (waitpid(-1, NULL, WNOHANG) > 0)
 		;

@@ -8,6 +8,7 @@
 #include "console_state.h"
 
 #define MAX_LABEL 512
+#define MAX_PROBLEM_LABELS 8
 #define GET json_object_get
 #define LABELS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 #define NAME(item) console_string(item, "name")
@@ -282,12 +283,48 @@ static void storage(struct out *o, const json_t *spaces, const json_t *exports)
 	}
 }
 
+static void problem(struct out *o, const json_t *item)
+{
+	const char *labels[2 * MAX_PROBLEM_LABELS + 1] = { "kind", console_string(item, "kind"), "severity",
+		console_string(item, "severity") };
+	const char *name;
+	json_t *value;
+	size_t n = 4;
+
+	json_object_foreach(GET(item, "about"), name, value)
+	{
+		if (n == 2 * MAX_PROBLEM_LABELS)
+			break;
+		labels[n++] = name;
+		labels[n++] = console_string(GET(item, "about"), name);
+	}
+	sample(o, labels, 1);
+}
+
+static void problems(struct out *o, const json_t *all)
+{
+	const json_t *item;
+
+	family(o, "problems", "Problems of this severity that this node sees.");
+	for (const char *const *severity = LABELS("fault", "warning", "notice"); *severity; severity++) {
+		long long n = 0;
+
+		for (size_t i = 0; (item = json_array_get(all, i)); i++)
+			n += !strcmp(console_string(item, "severity"), *severity);
+		sample(o, LABELS("severity", *severity), n);
+	}
+	family(o, "problem", "One for each problem that this node sees; clustat --problems has its cause and remedy.");
+	for (size_t i = 0; (item = json_array_get(all, i)); i++)
+		problem(o, item);
+}
+
 void console_metrics(const json_t *state, unsigned logins_ok, unsigned logins_failed, struct clu_buf *ret)
 {
 	struct out o = { .text = ret };
 
 	family(&o, "build_info", "The version of the console.");
 	sample(&o, LABELS("version", PACKAGE_VERSION), 1);
+	problems(&o, GET(state, "problems"));
 	cluster(&o, state);
 	links(&o, state);
 	fencing(&o, current(state, "fence", "fenced"), GET(current(state, "cluster", "fenced"), "fence_check"));

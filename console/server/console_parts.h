@@ -8,6 +8,7 @@
 struct console_answer console_read_daemons(void);
 struct console_answer console_read_links(void);
 struct console_answer console_read_routers(void);
+struct console_answer console_read_outlook(void);
 /*
  * Each connection costs corosync about 5 ms of its one thread, and a look takes five. So the next three parts share one look.
  * The broker calls console_look_prepare() before the job, and console_look_keep() after one that succeeded.

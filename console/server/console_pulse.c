@@ -16,6 +16,7 @@
 #include "clu_store.h"
 #include "clu_table.h"
 #include "console_effect.h"
+#include "status_parts.h"
 
 #define DEFAULT_FILE "/etc/sysconfig/ha/lvs.cf"
 #define MAX_ARGUMENTS 64
@@ -115,22 +116,11 @@ static json_t *failover_services(void)
 
 struct console_answer console_pulse(void)
 {
-	struct clu_buf out = CLU_BUF_INIT, err = CLU_BUF_INIT;
-	json_t *all = json_object(), *services = failover_services();
-	char *rest;
+	struct clu_buf why = CLU_BUF_INIT;
+	json_t *services = failover_services(), *all = status_pulse(&why);
 
-	if (CONSOLE_RUN(&out, &err, "pulse", "--status") || !out.len)
-		return console_error(502, "%s", clu_buf_text(&err));
-	for (char *line = strtok_r(out.data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
-		static const char *const keys[][2] = { { "role", "role" }, { "state", "state" }, { "health", "health" },
-			{ "failure", "failure" }, { "stop", "stop" }, { "partner", "partner" }, { "heard on", "heard_on" },
-			{ "last heartbeat", "last_heartbeat" }, { "lvs.cf", "file" } };
-		const char *key = strsep(&line, ":");
-
-		for (size_t i = 0; line && i < sizeof(keys) / sizeof(keys[0]); i++)
-			if (!strcmp(key, keys[i][0]))
-				json_object_set_new(all, keys[i][1], clu_json_text(line + (*line == ' ')));
-	}
+	if (!all)
+		return console_error(502, "%s", clu_buf_text(&why));
 	if (services)
 		json_object_set_new(all, "failover", services);
 	return console_ok(all);

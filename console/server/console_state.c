@@ -52,6 +52,7 @@ static struct part {
 	{ "members", CONSOLE_CLUSTER, .read = console_read_members, .daemon = "cmand", .uses_look = true },
 	{ "cluster", CONSOLE_CLUSTER, .read = console_read_cluster, .daemon = "rgmanager", .also = { "fenced" }, .uses_look = true,
 		.counts_time = has_waiting_service },
+	{ "outlook", CONSOLE_CLUSTER, .read = console_read_outlook, .daemon = "rgmanager", .optional = true },
 	{ "failover", CONSOLE_CLUSTER, .read = console_read_failover, .daemon = "rgmanager", .optional = true },
 	{ "fence", CONSOLE_CLUSTER, { "fence_tool", "ls", "--json" }, .daemon = "fenced", .also = { "ccsd" },
 		.counts_time = has_victim },
@@ -60,7 +61,7 @@ static struct part {
 	{ "locks", CONSOLE_NODE, { "dlm_tool", "ls", "--json" }, .daemon = "dlmd", .optional = true },
 	{ "exports", CONSOLE_NODE, { "gnbd_export", "--json" }, .daemon = "gnbd_serv", .optional = true },
 	{ "availability", CONSOLE_COUNTERS, { "clustat", "--availability", "--json" }, .daemon = "rgmanager" },
-	{ "qdisk", CONSOLE_COUNTERS, .read = console_read_qdisk, .daemon = "ccsd" },
+	{ "qdisk", CONSOLE_CLUSTER, .read = console_read_qdisk, .daemon = "ccsd" },
 };
 
 #define N_DAEMONS 7

@@ -102,6 +102,10 @@ void console_status(const json_t *state, struct clu_buf *ret)
 	text(console_string(state, "node"), ret);
 	clu_buf_str(ret, "</h1>\n");
 	errors(state, ret);
+	if (!json_array_size(GET(state, "problems")))
+		clu_buf_str(ret, "<p>No problems.</p>\n");
+	TABLE("Problems", GET(state, "problems"), "severity", "Severity", "title", "Problem", "cause", "Cause", "remedy",
+		"Remedy");
 	if (json_is_object(GET(state, "quorum")))
 		json_array_append(quorum, GET(state, "quorum"));
 	TABLE("Quorum", quorum, "cluster_name", "Cluster", "quorate", "Quorate", "total_votes", "Votes", "quorum", "Needed");
@@ -119,6 +123,7 @@ void console_status(const json_t *state, struct clu_buf *ret)
 	TABLE("Services", GET(GET(state, "cluster"), "services"), "name", "Service", "state_name", "State", "owner", "Node",
 		"frozen",
 		"Frozen", "why", "Why", "waits_for", "Waits for");
+	TABLE("If a node fails", GET(state, "survival"), "node", "Node", "survives", "Survived", "summary", "Outcome");
 	one_node(console_string(state, "node"), state, ret);
 	json_array_foreach(GET(state, "peers"), i, value)
 		one_node(console_string(value, "name"), value, ret);

@@ -38,8 +38,10 @@ json_t *fenced_report_json(const Hawser__FencedCheck *check)
 		const char *result = m->unchecked ? "unchecked" : "success";
 		json_t *why = json_string(m->why); /* NULL if it was cut inside of a character */
 
-		json_array_append_new(methods, json_pack("{s:s, s:i, s:s, s:s, s:o?}", "node", m->node, "method", (int)m->number,
-						       "name", m->name, "result", m->failed ? "failed" : result, "why", why));
+		json_array_append_new(methods,
+			json_pack("{s:s, s:i, s:s, s:s, s:o?, s:o*}", "node", m->node, "method", (int)m->number, "name", m->name,
+				"result", m->failed ? "failed" : result, "why", why, "passes_elsewhere",
+				m->passes_elsewhere ? json_true() : NULL));
 	}
 	return json_pack("{s:s, s:I, s:o}", "by", check->by, "time", (json_int_t)(check->wall_us / 1000000), "methods", methods);
 }

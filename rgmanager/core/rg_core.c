@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "rg_core.h"
+#include "rg_preflight.h"
 #include "rg_request.h"
 
 struct rg *rg_new(const struct rg_options *opt)
@@ -43,6 +44,8 @@ struct rg *rg_free(struct rg *rg)
 	clu_buf_free(&rg->decisions.on_disk);
 	free(rg->applied);
 	rg_events_free(rg);
+	rg_preflight_free(rg);
+	rg_losses_free(rg);
 	if (rg->fence)
 		hawser__fenced_news__free_unpacked(rg->fence, NULL);
 	free(rg);
@@ -106,6 +109,7 @@ static void on_peer(struct rg *rg, const struct clu_peer *p)
 /* Subscribers get one notice for all changes since the status was last read, so a burst cannot fill their queues. */
 static void notify_changed(struct rg *rg)
 {
+	rg->changes++;
 	if (rg->notice_due)
 		clu_out_notify(rg->out, RG_NOTICE_CHANGED, strlen(RG_NOTICE_CHANGED));
 	rg->notice_due = false;
@@ -127,6 +131,8 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 		if (rg_proto_filter(rg, &known)) {
 			if (rg_apply(rg, msg->from, &known) && known.kind == RG_M_ALIVE)
 				rg_apply_alive(rg, rg_node_find(&rg->cluster, msg->from), &known);
+			if (known.kind == RG_M_PREFLIGHT)
+				rg_preflight_received(rg, msg->from, &known);
 			rg_trees_renew(rg);
 			if (known.kind == RG_M_APPLIED)
 				rg_on_applied(rg, msg->from, &known);
@@ -223,7 +229,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		rg_on_client_gone(rg, ev->u.client);
 		break;
 	case CLU_EV_CHILD:
-		if (!rg_probe_ended(rg, &ev->u.child))
+		if (!rg_probe_ended(rg, &ev->u.child) && !rg_preflight_ended(rg, &ev->u.child))
 			rg_on_child(rg, &ev->u.child);
 		break;
 	case CLU_EV_CONFIG:
@@ -276,6 +282,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_say_retry(rg);
 	rg_say_recoveries(rg);
 	rg_say_alive(rg);
+	rg_preflight_act(rg, ev);
 	corosync_gone(rg);
 	rg_ask_fence_due(rg);
 	rg_tickets_due(rg);
@@ -296,6 +303,7 @@ static uint64_t rg_deadline(const void *core)
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
 	t = sooner(t, rg_recovery_deadline(rg));
+	t = sooner(t, rg_preflight_deadline(rg));
 	t = sooner(t, sooner(rg_probes_deadline(rg), rg_record_deadline(rg)));
 	return sooner(t, sooner(rg_agreement_deadline(rg), rg_go_deadline(rg)));
 }

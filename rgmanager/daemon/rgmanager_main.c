@@ -167,7 +167,7 @@ static void log_agent(const char *type, const struct rg_agent_choice *c)
 
 static void *core_new(void *opt_ctx, const char **why)
 {
-	static char prefetch[PATH_MAX];
+	static char prefetch[PATH_MAX], preflight[PATH_MAX], key[PATH_MAX];
 	struct rg *rg = NULL;
 
 	*why = "out of memory";
@@ -192,6 +192,10 @@ static void *core_new(void *opt_ctx, const char **why)
 		options.libexec = clu_path(CLU_PATH_LIBEXEC);
 		options.shell = "/bin/sh";
 		options.prefetch = prefetch;
+		snprintf(preflight, sizeof(preflight), "%s/hawser-preflight", clu_path(CLU_PATH_LIBEXEC));
+		snprintf(key, sizeof(key), "%s/corosync.key", clu_path(CLU_PATH_KEYS));
+		options.preflight = preflight;
+		options.default_key = key;
 		options.cgroup_root = find_cgroup_root();
 		options.skip_idle_agents = true;
 		rg = rg_new(&options);

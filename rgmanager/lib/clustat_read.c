@@ -107,7 +107,7 @@ void clustat_read_with(const struct cman_info *info, struct clustat_reading *ret
 	struct clustat_report *r = &ret->report;
 	const Hawser__RgStatus *st;
 
-	*ret = (struct clustat_reading){ .report = { .with_nodes = true, .with_services = true } };
+	*ret = (struct clustat_reading){ .report = { .with_nodes = true, .with_services = true }, .info = info };
 	st = ask_rgmanager(ret);
 	if (st) {
 		r->services = ret->services = fill_services(st);

@@ -10,6 +10,7 @@
 
 struct clustat_reading {
 	struct clustat_report report; /* points into the other members */
+	const struct cman_info *info;
 	int rgmanager_error; /* why the report has no services, as of clu_client_connect() */
 	Hawser__RgAnswer *status;
 	Hawser__FencedNews *fence;

@@ -19,6 +19,7 @@
 #include "clustat_availability.h"
 #include "clustat_history.h"
 #include "clustat_print.h"
+#include "clustat_problems.h"
 #include "clustat_read.h"
 #include "fenced_report.h"
 #include "rg_members.h"
@@ -81,6 +82,8 @@ static void print(struct clustat_reading *reading)
 		clustat_text(r, time(NULL), columns(), &b);
 		explain_offline(r, &b);
 		fenced_report_failures(check, &b);
+		if (!r->only_node && !r->only_service)
+			clustat_problems_append(reading, !isatty(STDOUT_FILENO), &b);
 	}
 	fputs(clu_buf_text(&b), stdout);
 	fflush(stdout);
@@ -131,6 +134,7 @@ static int usage(FILE *f, int code)
 {
 	fprintf(f, "Usage: clustat [OPTION]...\n"
 		"       clustat --history | --availability | --resources [SERVICE] [--json]\n"
+		"       clustat --problems | --survival [--json]\n"
 		"Members and services of the cluster.\n\n"
 		"  -i SECONDS          repeat until interrupted\n"
 		"  -I                  print the local node id and exit\n"
@@ -139,6 +143,8 @@ static int usage(FILE *f, int code)
 		"  -l, --long          long form for services\n"
 		"  -x, --xml           XML\n"
 		"      --json          JSON, with reasons and what is waited for\n"
+		"      --problems      what is wrong, with cause and remedy; exit 1 for a fault, 3 for warnings only\n"
+		"      --survival      the same after a new check of all nodes, and what the loss of each node would do\n"
 		"      --history       the last failovers, moves and starts: cause, and time of each stage\n"
 		"      --availability  share of time up, mean times to failure and to repair\n"
 		"      --resources     the state of each resource\n"
@@ -195,6 +201,7 @@ int main(int argc, char **argv)
 		{ "long", no_argument, NULL, 'l' }, { "xml", no_argument, NULL, 'x' }, { "json", no_argument, NULL, 'J' },
 		{ "quorum", no_argument, NULL, 'Q' }, { "interval", required_argument, NULL, 'i' },
 		{ "history", no_argument, NULL, 'H' }, { "version", no_argument, NULL, 'v' }, { "help", no_argument, NULL, 'h' },
+		{ "problems", no_argument, NULL, 'P' }, { "survival", no_argument, NULL, 'S' },
 		{ "availability", no_argument, NULL, 'A' }, { "resources", no_argument, NULL, 'R' }, { NULL, 0, NULL, 0 },
 	};
 	struct clustat_view view = { NULL, NULL };
@@ -205,6 +212,8 @@ int main(int argc, char **argv)
 		switch (c) {
 		case 'I':
 		case 'Q':
+		case 'P':
+		case 'S':
 			question = c;
 			break;
 		case 'f':
@@ -255,8 +264,12 @@ int main(int argc, char **argv)
 	if (view.verb && !*opt.service && optind < argc)
 		name_service(argv[optind++]);
 	clu_args_end(argc, argv, optind);
-	clu_args_one_of("IQHAR");
+	clu_args_one_of("IQHARPS");
 	clu_args_one_of("xJ");
+	if (question == 'P' || question == 'S') {
+		clu_args_only(question == 'P' ? "--problems" : "--survival", "PSJf");
+		return clustat_problems(question == 'S', opt.json);
+	}
 	if (question) {
 		clu_args_only(question == 'I' ? "-I" : "-Q", "IQf");
 		return question == 'I' ? local_id() : quorum();

@@ -36,6 +36,9 @@ done <<X
 2|$twice|clustat -s a -s b
 2|$both|clustat --history --resources
 2|$both|clustat -x --json
+2|$both|clustat --problems --survival
+2|$foreign|clustat --problems -s a
+2|$many|clustat --survival a
 2|$foreign|clustat -Q -m b
 1|unknown option b|cman_tool status b
 1|-n b $foreign leave|cman_tool leave -n b

@@ -97,14 +97,14 @@ def test_each_screen_fits_a_phone_names_its_controls_and_shows_no_password(page)
 
 
 def test_the_headline_claims_no_more_than_is_known(page):
-    def headline(*states, quorate=True, daemons=None, **more):
+    def headline(*states, quorate=True, daemons=None, problems=(), **more):
         spare = {"state_name": "stopped", "instance": {"spare": True}}
         services = [{"name": "service:s%d" % k, "state_name": state, "owner": "n%d" % k, **more,
                      **(spare if state == "spare" else {})}
                     for k, state in enumerate(states)]
         return page.driver.execute_async_script(
             "import('/model.js').then((model) => arguments[1](Object.values(model.headline(arguments[0]))))",
-            {"node": "n1", "quorum": {"quorate": quorate}, "errors": {}, "daemons": daemons,
+            {"node": "n1", "quorum": {"quorate": quorate}, "errors": {}, "daemons": daemons, "problems": problems,
              "cluster": {"services": services} if states else None})
     assert headline("started", "started") == ["ok", "All 2 services run on 2 nodes"]
     assert headline("started", "disabled") == ["ok", "s0 runs on n0; 1 disabled"]
@@ -115,18 +115,18 @@ def test_the_headline_claims_no_more_than_is_known(page):
     assert headline("started", quorate=False) == ["bad", "The cluster has no quorum"]
     assert headline() == ["bad", "n1 does not know the state of the services"]
     assert headline("started", daemons={"rgmanager": "silent"}) == headline()
-    assert headline("started", daemons={"fenced": "down"}) == ["warn", "s0 runs on n0, but fenced does not run on n1"]
+    fault = {"kind": "daemon-down", "severity": "fault", "title": "fenced does not run on n1", "about": {}}
+    assert headline("started", problems=[fault]) == ["warn", "s0 runs on n0, but fenced does not run on n1"]
 
 
 def test_without_quorum_the_other_nodes_are_unknown(page):
     def shown(quorate):
         return page.driver.execute_async_script(
-            "import('/model.js').then((m) => arguments[1]([m.nodesOf(arguments[0])[0].status.word,"
-            " ...m.problemsOf(arguments[0]).map((p) => p.title)]))",
+            "import('/model.js').then((m) => arguments[1](m.nodesOf(arguments[0])[0].status.word))",
             {"node": "n1", "quorum": {"quorate": quorate, "total_votes": 1}, "errors": {},
              "members": [{"name": "n2", "member": False}], "fence": {"victims": [{"name": "n2"}]}})
-    assert shown(True) == ["awaits fencing", "n2 must be fenced"]
-    assert shown(False) == ["unknown", "The cluster has no quorum"]
+    assert shown(True) == "awaits fencing"
+    assert shown(False) == "unknown"
 
 
 def test_the_overview_lives_on_the_stream_alone(site, page):
@@ -135,17 +135,6 @@ def test_the_overview_lives_on_the_stream_alone(site, page):
     page.see("no failover")
     asked = page.script("return performance.getEntriesByType('resource').map((e) => new URL(e.name).pathname)")
     assert {path for path in asked if path.startswith("/api/")} <= {"/api/session", "/api/stream"}
-
-
-def test_a_lost_link_is_called_harmless_only_while_another_one_is_up(page):
-    def problems(*up):
-        return page.driver.execute_async_script(
-            "import('/model.js').then((model) => arguments[1](model.problemsOf(arguments[0]).map((p) => p.title)))",
-            {"node": "n1", "quorum": {"quorate": True}, "errors": {},
-             "members": [{"name": "n2", "id": 2, "member": True}],
-             "links": [{"nodeid": 2, "link": k, "up": is_up} for k, is_up in enumerate(up)]})
-    assert problems(True, False) == ["Link 1 from n1 to n2 is down"]
-    assert problems(False, False) == []
 
 
 def test_a_field_is_kept_when_a_notice_above_it_goes(page):
@@ -664,7 +653,7 @@ def test_a_service_moves_after_its_dry_run_and_fails_over_when_its_node_crashes(
     act(page, "Relocate")
     assert site.cluster.owner("service:db").name == "n3"
     page.go("nodes/n3")
-    page.see("db loses its node\nIt could run on n1, n2.", ".panel")
+    page.see("db moves to n1", ".panel")
     page.go("overview")
     page.see("db", ".columns [data-key=n3]")
     site.lab.nodes[2].set_boot_delay(600)

@@ -321,8 +321,8 @@ def test_promtool_accepts_metrics_and_rules(console, tmp_path):
 def test_alerts_fire_for_a_silent_console_and_for_one_of_two_routers(tmp_path):
     node = 'job="a",instance="n1"'
     given = {f"up{{{node}}}": "1 0x10", f"hawser_build_info{{{node}}}": "1 stale", 'up{job="other"}': "0x11",
-             f'hawser_lvs_server_up{{{node},router="in",virtual="web",server="s"}}': "0x11",
-             f'hawser_lvs_server_up{{{node},router="out",virtual="web",server="s"}}': "1x11"}
+             f'hawser_problem{{{node},kind="virtual-empty",router="in",virtual="web"}}': "1x11",
+             f'hawser_problem{{{node},kind="server-down",router="out",virtual="web",server="s"}}': "1x11"}
     firing = [{"expr": f'count(ALERTS{{alertstate="firing",alertname="Hawser{name}"}})', "eval_time": "10m",
                "exp_samples": [{"labels": "{}", "value": 1}]}
               for name in ("ConsoleDown", "VirtualServerEmpty", "RealServerDown")]

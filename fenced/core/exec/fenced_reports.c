@@ -58,6 +58,21 @@ static void add_others(const struct fdom *d, const Hawser__FencedCheck *newest, 
 	}
 }
 
+static bool passes_from(const Hawser__FencedCheck *report, const Hawser__FencedCheckedMethod *m)
+{
+	const Hawser__FencedCheckedMethod *there = report ? same_method(report, m) : NULL;
+
+	return there && (there->passes_elsewhere || (!there->failed && strcmp(report->by, m->node) != 0));
+}
+
+static bool passes_anywhere(const struct fdom *d, const Hawser__FencedCheck *newest, const Hawser__FencedCheckedMethod *m)
+{
+	for (unsigned i = 0; i < CLU_MAX_NODES; i++)
+		if (passes_from(d->exec->check.of_member[i].report, m))
+			return true;
+	return passes_from(newest, m);
+}
+
 static void summarize(struct fdom *d, const Hawser__FencedCheck *newest)
 {
 	Hawser__FencedCheck summary = *newest;
@@ -67,6 +82,7 @@ static void summarize(struct fdom *d, const Hawser__FencedCheck *newest)
 	for (size_t i = 0; entries && summary.methods && i < newest->n_methods; i++) {
 		entries[i].m = *newest->methods[i];
 		add_others(d, newest, &entries[i]);
+		entries[i].m.passes_elsewhere = entries[i].m.failed && passes_anywhere(d, newest, &entries[i].m);
 		summary.methods[i] = &entries[i].m;
 	}
 	if (entries && summary.methods)

@@ -34,6 +34,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_LISTS] = 7,
 	[RG_F_FOLLOWERS] = 7,
 	[RG_F_GIVE_WAY] = 7,
+	[RG_F_PREFLIGHT] = 7,
 	[RG_F_PAUSES] = 7,
 	[RG_F_STOP_FAILURE_FENCES] = 7,
 	[RG_F_STOP_ORDER] = 7,

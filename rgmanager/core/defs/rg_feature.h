@@ -42,6 +42,7 @@ enum rg_feature {
 	RG_F_LISTS, /* depend=, with= and apart= may name several services */
 	RG_F_FOLLOWERS, /* a service prefers a node where those with a hard with= on it may run too */
 	RG_F_GIVE_WAY, /* under a hard apart= the worse priority gives way */
+	RG_F_PREFLIGHT, /* the members send the results of their preflight checks */
 	RG_F_PAUSES, /* a service that keeps failing is restarted after growing pauses */
 	RG_F_STOP_FAILURE_FENCES, /* on_stop_failure="fence" */
 	RG_F_STOP_ORDER, /* a service stops after all that have a hard depend= or with= on it */

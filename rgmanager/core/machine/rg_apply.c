@@ -314,6 +314,7 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		rg_apply_claims(rg, n, m);
 		break;
 	case RG_M_APPLIED:
+	case RG_M_PREFLIGHT:
 	case RG_M_ALIVE: /* changes no replicated state */
 	case RG_NMSGS:
 		break;

@@ -27,6 +27,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_SURVEY] = 5,
 	[RG_M_ELAPSED] = 7,
 	[RG_M_APPLIED] = 7,
+	[RG_M_PREFLIGHT] = 7,
 	[RG_M_CLAIMS] = 7,
 };
 
@@ -43,6 +44,7 @@ static const struct {
 	{ 30, 33, 3 }, /* complete, who, reason, decisions */
 	{ 34, 34, 1 }, /* part of ALIVE */
 	{ 35, 36, 7 }, /* claims, force */
+	{ 70, 70, 7 }, /* preflight */
 	{ 50, 50, 7 }, /* stuck */
 };
 

@@ -131,6 +131,9 @@ struct rg {
 	bool notice_due; /* the status was read since subscribers were last notified */
 	struct rg_events events;
 	struct rg_probe_run probes[RG_NPROBES];
+	struct rg_preflight *preflight; /* NULL: opt.preflight is not set */
+	struct rg_losses *losses; /* the last answers of rg_loss.c */
+	uint64_t changes; /* counts the events that may have changed the status */
 	struct rg_stats stats;
 	/* of the step under way */
 	struct clu_out *out;

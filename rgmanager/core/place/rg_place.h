@@ -54,6 +54,10 @@ bool rg_helps_follower(const struct rg_cluster *c, const struct rg_svc *s, uint3
 /* The best node that fits and that its failover domain prefers to its owner, in spite of nofailback; 0: none. why may be NULL. */
 uint32_t rg_better_node(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 
+/* By cluster.conf alone (rg_inherit.c) */
+bool rg_may_inherit(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+bool rg_ends_with_node(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* it is not meant to fail over */
+
 /* Names and commands (rg_names.c) */
 struct rg_targets {
 	struct rg_svc *svc[RG_MAX_NODES];

@@ -198,6 +198,25 @@ static void lose(struct rg *c, uint32_t nodeid)
 	rg_evaluate(c);
 }
 
+struct rg *rg_dry_lose(const struct rg *rg, uint32_t nodeid)
+{
+	struct rg *c = copy_new(rg);
+
+	if (c)
+		lose(c, nodeid);
+	return c;
+}
+
+bool rg_dry_all_end_well(const struct rg *rg, struct rg *c)
+{
+	return all_end_well(rg, c);
+}
+
+void rg_dry_free(struct rg *c)
+{
+	copy_free(c);
+}
+
 static uint32_t survives_on(const struct rg_cluster *c, const struct rg_svc *was, uint32_t lost)
 {
 	struct rg_targets all = { .svc = { rg_svc_find(c, was->name) }, .n = 1 };

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "rg_preflight.h"
 #include "rg_request_priv.h"
 
 #define MAX_USER 32
@@ -214,8 +215,14 @@ void rg_on_request(struct rg *rg, const struct clu_request *r)
 		if (!strcmp(q->op, rg_verb_name(v)))
 			verb = v;
 	dry = !strcmp(q->verb, "dry_run");
+	if (!strcmp(q->verb, "preflight") && (r->admin || r->operate))
+		rg_preflight_ask_all(rg);
 	if (!strcmp(q->verb, "status"))
 		rg_status(rg, r->client);
+	else if (!strcmp(q->verb, "outlook") || !strcmp(q->verb, "preflight"))
+		rg_outlook(rg, r->client);
+	else if (!strcmp(q->verb, "loss"))
+		rg_loss(rg, r->client, q->target);
 	else if (!strcmp(q->verb, "why"))
 		rg_why(rg, r->client, q->svc);
 	else if (!strcmp(q->verb, "history"))

@@ -20,6 +20,9 @@ int rg_dry_loss(const struct rg *rg, uint32_t nodeid, rg_dry_loss_fn *see, void 
 /* rg_dump.c */
 void rg_dump(const void *core, struct clu_buf *ret);
 
+/* rg_loss.c */
+void rg_losses_free(struct rg *rg);
+
 /* rg_request.c */
 void rg_on_request(struct rg *rg, const struct clu_request *q);
 void rg_on_client_gone(struct rg *rg, uint64_t client);

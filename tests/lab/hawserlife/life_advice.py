@@ -45,7 +45,9 @@ def problems(status: Any) -> list[str]:
 def check_findings(admin: Admin, node: Any) -> dict[str, str] | None:
     """Faults and warnings of `cman_tool check`, each with its remedy. None: it gave no report."""
     report = admin.ask_json(node, "cman_tool", "check")
-    return report and {f["text"]: f["remedy"] for f in report["findings"] if f["verdict"] in ("fault", "warning")}
+    # What may fail later explains no outage now.
+    return report and {f["text"]: f["remedy"] for f in report["findings"] if f["verdict"] == "fault"
+                       or f["verdict"] == "warning" and f["part"] not in ("cluster", "survival")}
 
 
 class Advice:

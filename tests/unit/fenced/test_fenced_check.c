@@ -149,6 +149,7 @@ static void test_each_member_checks_in_turn(void **state)
 	answer_check(3, 0);
 	assert_null(fw_child(&w, 1, 1));
 	assert_string_equal(of_n3(1)->why, "from n2: device d port 3: exit code 1: no route");
+	assert_true(of_n3(1)->passes_elsewhere);
 	fw_advance(&w, 300000);
 	answer_check(1, 0);
 	answer_check(2, 0);

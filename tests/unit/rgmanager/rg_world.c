@@ -257,6 +257,12 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 		on_reply(w, a);
 		break;
 	case CLU_ACT_RUN:
+		if (a->u.run.name && !strcmp(a->u.run.name, "preflight")) {
+			w->preflight[node].id = a->u.run.id;
+			snprintf(w->preflight[node].input, sizeof(w->preflight[node].input), "%.*s", (int)a->u.run.input_len,
+				(const char *)a->u.run.input);
+			break;
+		}
 		on_run(w, node, &a->u.run);
 		break;
 	case CLU_ACT_KILL:

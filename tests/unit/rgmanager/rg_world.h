@@ -88,6 +88,8 @@ struct world {
 	uint64_t next_client;
 	struct clu_buf log;		/* "node op key" lines, and notes of state */
 	unsigned steps;
+	bool with_preflight;		/* cores that start from now on make preflight checks, which the test answers */
+	struct { uint64_t id; char input[1024]; } preflight[W_NODES + 1];
 	unsigned deaths_logged;
 	unsigned notices[W_NODES + 1];	/* to subscribers */
 	const char *conf_text;

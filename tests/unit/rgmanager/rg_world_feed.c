@@ -143,6 +143,7 @@ void w_boot(struct world *w, unsigned node)
 	opt.device_number = device_number;
 	opt.after_earlier_release = true; /* no records of active resources are kept */
 	opt.shell = "/bin/sh";
+	opt.preflight = w->with_preflight ? "/preflight" : NULL;
 	opt.libexec = "/usr/libexec/hawser";
 	opt.decisions_path = "/decisions";
 	opt.decisions = w->decisions[node].data;

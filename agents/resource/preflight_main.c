@@ -1,0 +1,392 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* hawser-preflight: answers rgmanager's questions about this node (rg_preflight_wire.h). It starts and changes nothing. */
+#include "config.h"
+
+#include <errno.h>
+#include <pwd.h>
+#include <search.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include "clu_capture.h"
+#include "clu_mix.h"
+#include "clu_path.h"
+#include "clu_store.h"
+#include "ip_params.h"
+#include "preflight_path.h"
+
+#define MAX_QUESTIONS_SIZE (16u << 20)
+#define MAX_FILE (8u << 20)
+#define MAX_ARGUMENTS 32
+#define TOOL_DEADLINE_S 10
+#define NICE 10
+
+/* Of the question that is being answered; NULL behind the last. */
+static const char *arguments[MAX_ARGUMENTS + 1];
+static struct hwip *network;
+
+/* A tool or file that lists things. It is read once, and only if a question needs it. */
+struct listing {
+	bool tried, known;
+	struct clu_buf text;
+};
+
+static bool has_word(const char *text, const char *word, const char *separators)
+{
+	size_t len = strlen(word);
+
+	for (const char *p = text; len && (p = strstr(p, word)); p++)
+		if ((p == text || strchr(separators, p[-1])) && strchr(separators, p[len]))
+			return true;
+	return false;
+}
+
+static enum rg_answer look_up(const struct listing *l, const char *word, const char *separators)
+{
+	if (!l->known)
+		return RG_A_UNKNOWN;
+	return has_word(clu_buf_text(&l->text), word, separators) ? RG_A_PRESENT : RG_A_MISSING;
+}
+
+/* empty_code: the tool's exit code when it has nothing to list. */
+static const struct listing *of_tool(struct listing *l, const char **argv, int empty_code)
+{
+	char path[PATH_MAX];
+
+	if (!l->tried && preflight_program(argv[0], path) == RG_A_PRESENT) {
+		int code;
+
+		argv[0] = path;
+		code = clu_capture(argv, TOOL_DEADLINE_S, &l->text, NULL);
+		argv[0] = NULL;
+		l->known = !code || code == empty_code;
+	}
+	l->tried = true;
+	return l;
+}
+
+static const struct listing *of_file(struct listing *l, const char *path)
+{
+	if (!l->tried)
+		l->known = clu_store_read(path, MAX_FILE, &l->text) == 0;
+	l->tried = true;
+	return l;
+}
+
+/* One alternative is enough. Else the first one that is there tells what is wrong. */
+static enum rg_answer any_of(enum rg_answer (*look)(const char *name, char ret[PATH_MAX]))
+{
+	enum rg_answer worst = RG_A_MISSING;
+	char path[PATH_MAX];
+
+	for (const char **name = arguments; *name; name++) {
+		enum rg_answer answer = look(*name, path);
+
+		if (answer == RG_A_PRESENT || answer == RG_A_UNKNOWN)
+			return answer;
+		worst = worst == RG_A_MISSING ? answer : worst;
+	}
+	return worst;
+}
+
+static enum rg_answer digest_of(const char *name, uint32_t *ret)
+{
+	struct clu_buf content = CLU_BUF_INIT;
+	char path[PATH_MAX];
+	enum rg_answer answer = preflight_file(name, path);
+	uint64_t hash = 0;
+
+	if (answer == RG_A_PRESENT && clu_store_read(path, MAX_FILE, &content) < 0)
+		answer = RG_A_UNKNOWN;
+	for (size_t i = 0; i < content.len; i++)
+		hash = clu_mix64(hash + 1 + (unsigned char)content.data[i]);
+	*ret = (uint32_t)hash;
+	clu_buf_free(&content);
+	return answer;
+}
+
+static enum rg_answer key(const char *name, uint32_t *digest)
+{
+	static struct listing conf;
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/corosync.conf", clu_path(CLU_PATH_RUN));
+	return look_up(of_file(&conf, path), name, " \n") == RG_A_PRESENT ? digest_of(name, digest) : RG_A_UNKNOWN;
+}
+
+static enum rg_answer device(const char *name)
+{
+	static const char *const tags[][2] = { { "UUID=", "uuid" }, { "LABEL=", "label" }, { "PARTUUID=", "partuuid" },
+		{ "PARTLABEL=", "partlabel" }, { "-U", "uuid" }, { "-L", "label" }, { "--uuid=", "uuid" },
+		{ "--label=", "label" } };
+	static struct listing disks;
+	char path[PATH_MAX];
+
+	if (*name == '/')
+		return name[1] == '/' ? RG_A_UNKNOWN : preflight_file(name, path);
+	for (unsigned i = 0; i < sizeof(tags) / sizeof(tags[0]) && !strpbrk(name, "\"'"); i++) {
+		const char *value = name + strnlen(name, strlen(tags[i][0]));
+
+		if (strncmp(name, tags[i][0], strlen(tags[i][0])) != 0)
+			continue;
+		value += *value == ' ';
+		snprintf(path, sizeof(path), "/dev/disk/by-%s/%s", tags[i][1], value);
+		if (!access(path, F_OK))
+			return RG_A_PRESENT;
+		/* udev knows nothing of a file system that another node has made. */
+		return look_up(of_tool(&disks, (const char *[]){ "blkid", "-c", "/dev/null", "-o", "value", NULL }, 2), value,
+			"\n");
+	}
+	return RG_A_UNKNOWN;
+}
+
+static enum rg_answer file_system_type(const char *type)
+{
+	static struct listing loaded, modules;
+	char name[PATH_MAX], path[PATH_MAX];
+	struct utsname u;
+
+	if (!strcmp(type, "auto") || !strcmp(type, "none") || strpbrk(type, ",./") || uname(&u) < 0)
+		return RG_A_UNKNOWN;
+	snprintf(name, sizeof(name), "mount.%s", type);
+	if (look_up(of_file(&loaded, "/proc/filesystems"), type, "\t\n") != RG_A_MISSING ||
+		preflight_program(name, path) == RG_A_PRESENT)
+		return RG_A_PRESENT;
+	snprintf(name, sizeof(name), "fs-%s", type);
+	snprintf(path, sizeof(path), "/lib/modules/%s/modules.alias", u.release);
+	return look_up(of_file(&modules, path), name, " \n") == RG_A_PRESENT ? RG_A_PRESENT : RG_A_MISSING;
+}
+
+/* From LVM's backup of the metadata and udev's links. LVM itself would open every disk, and could make the stop of one fail. */
+static enum rg_answer volume_group(const char *name)
+{
+	struct clu_buf backup = CLU_BUF_INIT;
+	enum rg_answer answer = RG_A_UNKNOWN;
+	char path[PATH_MAX];
+	const char *p = NULL, *end = NULL;
+
+	snprintf(path, sizeof(path), "/etc/lvm/backup/%s", name);
+	if (!access("/dev/disk/by-id", F_OK) && clu_store_read(path, MAX_FILE, &backup) == 0)
+		p = strstr(clu_buf_text(&backup), "physical_volumes {");
+	if (p)
+		end = strstr(p, "logical_volumes {");
+	while (p && answer != RG_A_PRESENT) {
+		p = strstr(p, "\tid = \"");
+		if (!p || (end && p > end))
+			break;
+		p += strlen("\tid = \"");
+		snprintf(path, sizeof(path), "/dev/disk/by-id/lvm-pv-uuid-%.*s", (int)strcspn(p, "\""), p);
+		answer = access(path, F_OK) ? RG_A_MISSING : RG_A_PRESENT;
+	}
+	clu_buf_free(&backup);
+	return answer;
+}
+
+static enum rg_answer drbd_resource(const char *name)
+{
+	static struct listing resources;
+
+	return look_up(of_tool(&resources, (const char *[]){ "drbdadm", "sh-resources", NULL }, 0), name, " \n");
+}
+
+static const char *ip_parameter(const char *name)
+{
+	for (const char **a = arguments; *a; a++)
+		if (!strncmp(*a, name, strlen(name)) && (*a)[strlen(name)] == '=')
+			return *a + strlen(name) + 1;
+	return NULL;
+}
+
+/* By the function with which the agent "ip" chooses the interface. */
+static enum rg_answer address(void)
+{
+	struct hwip_choice choice;
+	struct hwip_link link;
+	struct ip_params p;
+	unsigned prefix;
+	int r;
+
+	if (ip_params_read(ip_parameter, &p, NULL, 0) < 0 || (!network && hwip_open(&network, NULL, 0) < 0))
+		return RG_A_UNKNOWN;
+	choice = (struct hwip_choice){ .only = p.only, .need_carrier = p.monitor_link };
+	r = hwip_choose(network, &p.address, &choice, &link, &prefix, NULL, 0);
+	if (r == -ENOLINK || r == -ENETDOWN)
+		return r == -ENOLINK ? RG_A_NO_CARRIER : RG_A_LINK_DOWN;
+	if (r == -ENODEV && hwip_find(network, &p.address, NULL, NULL, NULL, 0) == -EADDRNOTAVAIL)
+		return RG_A_MISSING;
+	return r < 0 ? RG_A_UNKNOWN : RG_A_PRESENT;
+}
+
+static enum rg_answer user(const char *name)
+{
+	errno = 0;
+	if (getpwnam(name))
+		return RG_A_PRESENT;
+	return !errno || errno == ENOENT ? RG_A_MISSING : RG_A_UNKNOWN;
+}
+
+static enum rg_answer unit_file(const char *name)
+{
+	static const char *const folders[] = { "/run/systemd/transient", "/run/systemd/generator.early", "/etc/systemd/system",
+		"/etc/systemd/system.attached", "/run/systemd/system", "/run/systemd/generator", "/usr/local/lib/systemd/system",
+		"/usr/lib/systemd/system", "/lib/systemd/system", "/run/systemd/generator.late" };
+
+	for (unsigned i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
+		char path[PATH_MAX], found[PATH_MAX];
+		enum rg_answer answer;
+
+		snprintf(path, sizeof(path), "%s/%s", folders[i], name);
+		answer = preflight_file(path, found);
+		if (answer != RG_A_MISSING)
+			return answer == RG_A_PRESENT && !strcmp(found, "/dev/null") ? RG_A_MASKED : answer;
+	}
+	return RG_A_MISSING;
+}
+
+static enum rg_answer unit(const char *name)
+{
+	const char *suffix = strrchr(name, '.'), *at = strchr(name, '@');
+	char file[300];
+	enum rg_answer answer;
+
+	/* The other kinds of units need no file. */
+	if (suffix && !has_word(".service .socket .target .timer .path", suffix, " "))
+		return RG_A_UNKNOWN;
+	snprintf(file, sizeof(file), "%.256s%s", name, suffix ? "" : ".service");
+	answer = unit_file(file);
+	if (answer != RG_A_MISSING || !at)
+		return answer;
+	snprintf(file, sizeof(file), "%.*s%s", (int)(at + 1 - name), name, suffix ? suffix : ".service");
+	return unit_file(file);
+}
+
+static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
+{
+	switch (question) {
+	case RG_Q_PROGRAM:
+		return any_of(preflight_program);
+	case RG_Q_FILE:
+		return any_of(preflight_file);
+	case RG_Q_SAME_FILE:
+		return digest_of(arguments[0], digest);
+	case RG_Q_KEY:
+		return key(arguments[0], digest);
+	case RG_Q_DEVICE:
+		return device(arguments[0]);
+	case RG_Q_FSTYPE:
+		return file_system_type(arguments[0]);
+	case RG_Q_VOLUME_GROUP:
+		return volume_group(arguments[0]);
+	case RG_Q_DRBD:
+		return drbd_resource(arguments[0]);
+	case RG_Q_ADDRESS:
+		return address();
+	case RG_Q_USER:
+		return user(arguments[0]);
+	case RG_Q_UNIT:
+		return unit(arguments[0]);
+	case RG_Q_MOUNTPOINT:
+		break;
+	}
+	return RG_A_UNKNOWN;
+}
+
+/* Many resources ask the same, as for their agent. */
+struct question {
+	const char *line;
+	char answer[12];
+};
+
+static int by_line(const void *a, const void *b)
+{
+	const struct question *x = a, *y = b;
+
+	return strcmp(x->line, y->line);
+}
+
+static void answer_line(struct question *q)
+{
+	char *copy = strdup(q->line), *rest = NULL;
+	enum rg_answer answer = RG_A_UNKNOWN;
+	uint32_t digest = 0;
+	unsigned n = 0;
+
+	if (copy && strtok_r(copy, "\t", &rest))
+		while (n < MAX_ARGUMENTS && (arguments[n] = strtok_r(NULL, "\t", &rest)))
+			n++;
+	arguments[n] = NULL;
+	if (n)
+		answer = answer_to((enum rg_question)q->line[0], &digest);
+	if (answer == RG_A_PRESENT && (*q->line == RG_Q_SAME_FILE || *q->line == RG_Q_KEY))
+		snprintf(q->answer, sizeof(q->answer), "%c%08x\n", answer, digest);
+	else
+		snprintf(q->answer, sizeof(q->answer), "%c\n", answer);
+	free(copy);
+}
+
+static void keep(void *question)
+{
+}
+
+/* Each answer is written at once: after a timeout rgmanager sees which question hung. */
+static int answer_all(struct question *all, size_t n)
+{
+	void *answered = NULL;
+	size_t written = 0;
+	int r = 0;
+
+	for (size_t i = 0; !r && i < n; i++)
+		if (all[i].line[0] == RG_Q_MOUNTPOINT && all[i].line[1])
+			r = preflight_add_mountpoint(all[i].line + 2);
+	for (size_t i = 0; !r && i < n; i++)
+		if (all[i].line[0] == RG_Q_MOUNTPOINT && all[i].line[1])
+			r = preflight_resolve_mountpoint(all[i].line + 2);
+	for (struct question *q = all; !r && q < all + n && written < RG_PREFLIGHT_OUTPUT_MAX; q++) {
+		struct question **first = *q->line == RG_Q_MOUNTPOINT ? NULL : tsearch(q, &answered, by_line);
+
+		if (!first) {
+			r = *q->line == RG_Q_MOUNTPOINT ? 0 : -ENOMEM;
+			continue;
+		}
+		if (*first == q)
+			answer_line(q);
+		written += strlen((*first)->answer);
+		r = write(STDOUT_FILENO, (*first)->answer, strlen((*first)->answer)) < 0 ? -errno : 0;
+	}
+	tdestroy(answered, keep);
+	return r;
+}
+
+int main(int argc, char **argv)
+{
+	struct clu_buf input = CLU_BUF_INIT;
+	struct question *all;
+	char block[16384], *rest = NULL;
+	size_t n = 0, lines = 1, len;
+	int r = -ENOMEM;
+
+	if (argc > 1) {
+		fputs("hawser-preflight takes no arguments: rgmanager runs it; see clustat --survival\n", stderr);
+		return 2;
+	}
+	(void)setpriority(PRIO_PROCESS, 0, NICE);
+	while (input.len < MAX_QUESTIONS_SIZE && (len = fread(block, 1, sizeof(block), stdin)) > 0)
+		clu_buf_append(&input, block, len);
+	for (size_t i = 0; i < input.len; i++)
+		lines += input.data[i] == '\n';
+	all = calloc(lines, sizeof(*all));
+	for (char *line = all && input.len ? strtok_r(input.data, "\n", &rest) : NULL; line; line = strtok_r(NULL, "\n", &rest))
+		all[n++].line = line;
+	if (all && !input.error)
+		r = answer_all(all, n);
+	if (r < 0)
+		fprintf(stderr, "hawser-preflight: %s\n", strerror(-r));
+	hwip_close(network);
+	free(all);
+	clu_buf_free(&input);
+	return r < 0;
+}

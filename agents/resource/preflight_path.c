@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "preflight_path.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <search.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define MAX_LINKS 40
+
+static void *mountpoints;
+
+static int compare(const void *a, const void *b)
+{
+	return strcmp(a, b);
+}
+
+/* As realpath(3), but it goes on through what does not exist, and stops at a mount point. false: the path cannot be judged. */
+static bool follow(const char *path, char ret[PATH_MAX])
+{
+	char rest[2 * PATH_MAX], target[2 * PATH_MAX], *p = rest;
+	unsigned links = 0;
+	size_t len = 0;
+
+	if (*path != '/' || strlen(path) >= PATH_MAX)
+		return false;
+	snprintf(rest, sizeof(rest), "%s", path);
+	for (*ret = '\0'; *(p += strspn(p, "/"));) {
+		size_t name = strcspn(p, "/"), parent = len;
+		ssize_t n;
+
+		if (name <= 2 && !strncmp(p, "..", name)) {
+			while (name == 2 && len && ret[--len] != '/')
+				;
+			ret[len] = '\0';
+			p += name;
+			continue;
+		}
+		if (len + name + 2 > PATH_MAX)
+			return false;
+		ret[len++] = '/';
+		memcpy(ret + len, p, name);
+		ret[len += name] = '\0';
+		p += name;
+		if (tfind(ret, &mountpoints, compare))
+			return false;
+		n = readlink(ret, target, PATH_MAX);
+		if (n <= 0)
+			continue;
+		if (++links > MAX_LINKS || strlen(p) >= PATH_MAX)
+			return false;
+		memcpy(target + n, p, strlen(p) + 1);
+		p = memcpy(rest, target, strlen(target) + 1);
+		ret[len = *target == '/' ? 0 : parent] = '\0';
+	}
+	if (!len)
+		memcpy(ret, "/", 2);
+	return true;
+}
+
+int preflight_add_mountpoint(const char *path)
+{
+	size_t len = strlen(path);
+	char *copy, **found;
+
+	while (len && path[len - 1] == '/')
+		len--;
+	copy = strndup(path, len);
+	found = copy ? tsearch(copy, &mountpoints, compare) : NULL;
+	if (!found || *found != copy)
+		free(copy);
+	return found ? 0 : -ENOMEM;
+}
+
+int preflight_resolve_mountpoint(const char *path)
+{
+	char copy[PATH_MAX], folder[PATH_MAX], whole[2 * PATH_MAX];
+	const char *name;
+	size_t len;
+
+	snprintf(copy, sizeof(copy), "%s", path);
+	for (len = strlen(copy); len && copy[len - 1] == '/';)
+		copy[--len] = '\0';
+	name = strrchr(copy, '/');
+	if (!name || name == copy)
+		return 0;
+	copy[name - copy] = '\0';
+	if (!follow(copy, folder))
+		return 0;
+	snprintf(whole, sizeof(whole), "%s/%s", strcmp(folder, "/") ? folder : "", name + 1);
+	return preflight_add_mountpoint(whole);
+}
+
+enum rg_answer preflight_file(const char *path, char ret[PATH_MAX])
+{
+	glob_t found = { 0 };
+	bool matches;
+
+	if (!follow(path, ret))
+		return RG_A_UNKNOWN;
+	if (!access(ret, F_OK))
+		return RG_A_PRESENT;
+	if (errno != ENOENT && errno != ENOTDIR)
+		return RG_A_UNKNOWN;
+	matches = strchr(path, '*') && !glob(path, 0, NULL, &found);
+	if (matches)
+		snprintf(ret, PATH_MAX, "%s", found.gl_pathv[0]);
+	globfree(&found);
+	return matches ? RG_A_PRESENT : RG_A_MISSING;
+}
+
+static enum rg_answer executable(const char *name, char ret[PATH_MAX])
+{
+	const char *folders = getenv("PATH");
+	enum rg_answer answer;
+	struct stat st;
+
+	for (const char *p = folders ? folders : ""; !strchr(name, '/');) {
+		char path[2 * PATH_MAX];
+		int len = (int)strcspn(p, ":");
+
+		if (!*p)
+			return RG_A_MISSING;
+		snprintf(path, sizeof(path), "%.*s/%s", len, p, name);
+		if (preflight_file(path, ret) == RG_A_PRESENT && !access(ret, X_OK))
+			return RG_A_PRESENT;
+		p += len + (p[len] == ':');
+	}
+	answer = preflight_file(name, ret);
+	if (answer == RG_A_PRESENT && (stat(ret, &st) < 0 || !S_ISREG(st.st_mode) || access(ret, X_OK) < 0))
+		return RG_A_NOT_EXECUTABLE;
+	return answer;
+}
+
+static bool lacks_interpreter(const char *script)
+{
+	char head[256] = "", found[PATH_MAX], *rest;
+	int fd = open(script, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	ssize_t n = fd < 0 ? 0 : read(fd, head, sizeof(head) - 1);
+	const char *word;
+	enum rg_answer answer;
+
+	if (fd >= 0)
+		close(fd);
+	if (n < 3 || strncmp(head, "#!", 2) != 0)
+		return false;
+	head[strcspn(head, "\n")] = '\0';
+	word = strtok_r(head + 2, " \t", &rest);
+	if (word && !strcmp(word, "/usr/bin/env"))
+		word = strtok_r(NULL, " \t", &rest);
+	if (!word || *word == '-')
+		return false;
+	answer = executable(word, found);
+	return answer != RG_A_PRESENT && answer != RG_A_UNKNOWN;
+}
+
+enum rg_answer preflight_program(const char *name, char ret[PATH_MAX])
+{
+	enum rg_answer answer = executable(name, ret);
+
+	return answer == RG_A_PRESENT && lacks_interpreter(ret) ? RG_A_NO_INTERPRETER : answer;
+}

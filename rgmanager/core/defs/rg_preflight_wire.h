@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Between rgmanager and hawser-preflight. Each line of the program's standard input is the letter of a question, and its
+ * arguments behind tabs. Each line of its output is the letter of an answer, in the same order.
+ */
+#ifndef RG_PREFLIGHT_WIRE_H
+#define RG_PREFLIGHT_WIRE_H
+
+enum rg_question {
+	RG_Q_MOUNTPOINT = 'm', /* of a service: nothing at or below it is looked at. It gets no answer */
+	RG_Q_PROGRAM = 'x', /* names, paths or patterns; one is enough */
+	RG_Q_FILE = 'f', /* paths or patterns; one is enough */
+	RG_Q_SAME_FILE = 'c', /* a path; eight hexadecimal digits of a digest follow RG_A_PRESENT */
+	RG_Q_KEY = 'k', /* the same, if corosync uses that file */
+	RG_Q_DEVICE = 'd', /* as <fs> names it */
+	RG_Q_FSTYPE = 't',
+	RG_Q_VOLUME_GROUP = 'g',
+	RG_Q_DRBD = 'r', /* the name of a resource */
+	RG_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE */
+	RG_Q_USER = 'u',
+	RG_Q_UNIT = 's',
+};
+
+enum rg_answer {
+	RG_A_PRESENT = '+',
+	RG_A_UNKNOWN = '?', /* only a start would tell */
+	RG_A_MISSING = 'm',
+	RG_A_NOT_EXECUTABLE = 'x',
+	RG_A_NO_INTERPRETER = 'i',
+	RG_A_MASKED = 'k',
+	RG_A_LINK_DOWN = 'd',
+	RG_A_NO_CARRIER = 'c',
+	RG_A_HANGS = 'h', /* never printed: the deadline passed at this question */
+};
+
+/* The program ends after so many bytes, since rgmanager gets only the end of a long output. It is asked again for the rest. */
+#define RG_PREFLIGHT_OUTPUT_MAX 3500
+
+#endif

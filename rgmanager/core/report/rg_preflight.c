@@ -1,0 +1,425 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* One program answers for all services, so a check costs one process however many resources there are. */
+#include "rg_preflight.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_report_priv.h"
+#include "rg_require.h"
+
+#define INTERVAL_S 60u
+#define RECHECK_MS 10000u /* while something is missing */
+#define SETTLE_MS 1000u /* after an update, and while resources start or stop here */
+#define DEADLINE_MS 20000u
+#define MAX_FINDINGS 1024u /* of one node */
+
+struct rg_preflight {
+	struct rg_requirements run; /* of the check under way */
+	unsigned answered;
+	uint64_t child; /* 0: no check is under way */
+	uint64_t due_ms, latest_ms; /* when the next check begins if this node is idle, and if it is not */
+	uint64_t version; /* of the cluster.conf that the schedule is for */
+	uint32_t interval_ms; /* 0: no checks */
+	uint64_t request, serves; /* the last request of the group; the one that the check under way began after */
+	bool asking; /* this node's request has not come back */
+	Hawser__RgPreflight *own; /* the last result; NULL: none */
+	bool sent;
+	Hawser__RgPreflight *results[RG_MAX_NODES]; /* of the members, in any order */
+	uint64_t maintenance_us;
+};
+
+static void replace(struct rg *rg, Hawser__RgPreflight **slot, const Hawser__RgPreflight *result)
+{
+	struct clu_buf bytes = CLU_BUF_INIT;
+	uint8_t *room = result ? clu_buf_grow(&bytes, hawser__rg_preflight__get_packed_size(result) + 1) : NULL;
+
+	if (*slot)
+		hawser__rg_preflight__free_unpacked(*slot, NULL);
+	*slot = room ? hawser__rg_preflight__unpack(NULL, hawser__rg_preflight__pack(result, room), room) : NULL;
+	if (result && !*slot)
+		rg->error = -ENOMEM;
+	clu_buf_free(&bytes);
+}
+
+void rg_preflight_free(struct rg *rg)
+{
+	struct rg_preflight *p = rg->preflight;
+
+	if (!p)
+		return;
+	rg_requirements_free(&p->run);
+	replace(rg, &p->own, NULL);
+	for (unsigned i = 0; i < RG_MAX_NODES; i++)
+		replace(rg, &p->results[i], NULL);
+	free(p);
+	rg->preflight = NULL;
+}
+
+static bool is_in_force(const struct rg *rg)
+{
+	return rg->preflight && rg->preflight->interval_ms && rg->admitted && !rg->shutdown && !rg->exiting && rg->cluster.rm &&
+	       rg_has(&rg->cluster, RG_F_PREFLIGHT);
+}
+
+/* ---- the result of this node ---- */
+
+static bool has_finding(const Hawser__RgPreflight *result, const Hawser__RgFinding *f)
+{
+	for (size_t i = 0; result && i < result->n_findings; i++) {
+		const Hawser__RgFinding *o = result->findings[i];
+
+		if (!strcmp(o->svc, f->svc) && !strcmp(o->why, f->why) && o->digest == f->digest)
+			return true;
+	}
+	return false;
+}
+
+/* Logs the faults that `result` has and `other` has not. Returns whether it has any such finding. */
+static bool note_news(struct rg *rg, const Hawser__RgPreflight *result, const Hawser__RgPreflight *other, bool are_new)
+{
+	bool any = false;
+
+	for (size_t i = 0; result && i < result->n_findings; i++) {
+		const Hawser__RgFinding *f = result->findings[i];
+
+		if (has_finding(other, f))
+			continue;
+		any = true;
+		if (*f->why)
+			clu_out_note(rg->out, are_new ? CLU_WARNING : CLU_NOTICE, "rg.preflight",
+				*f->svc ? f->svc : rg->self_name, "",
+				are_new ? "found" : "fixed", f->why, NULL);
+	}
+	return any;
+}
+
+static void schedule(struct rg *rg, uint32_t ms)
+{
+	struct rg_preflight *p = rg->preflight;
+
+	p->due_ms = rg->now_ms + ms;
+	p->latest_ms = p->due_ms + p->interval_ms;
+}
+
+static bool is_compared(const struct rg_requirement *q)
+{
+	return q->answer == RG_A_PRESENT && (q->question == RG_Q_SAME_FILE || q->question == RG_Q_KEY);
+}
+
+struct finding {
+	Hawser__RgFinding m;
+	struct clu_buf why, remedy;
+};
+
+/* failure: why the program gave no answers; NULL: it did. */
+static void finish(struct rg *rg, const char *failure)
+{
+	struct rg_preflight *p = rg->preflight;
+	Hawser__RgPreflight result = HAWSER__RG_PREFLIGHT__INIT;
+	struct finding *room = calloc(p->run.n + 1, sizeof(*room));
+	Hawser__RgFinding **list = calloc(p->run.n + 1, sizeof(*list));
+	bool changed;
+
+	if (room && list && failure) {
+		hawser__rg_finding__init(&room->m);
+		room->m.why = (char *)failure;
+		room->m.remedy = (char *)"reinstall the package hawser";
+		list[result.n_findings++] = &room->m;
+	}
+	for (unsigned i = 0; room && list && i < p->answered && result.n_findings < MAX_FINDINGS; i++) {
+		struct rg_requirement *q = &p->run.list[i];
+		struct finding *f = &room[result.n_findings];
+
+		if (!rg_requirement_fault(q, &f->why, &f->remedy) && !is_compared(q))
+			continue;
+		hawser__rg_finding__init(&f->m);
+		f->m.svc = q->svc;
+		f->m.why = (char *)clu_buf_text(&f->why);
+		f->m.remedy = (char *)clu_buf_text(&f->remedy);
+		f->m.file = is_compared(q) ? q->subject : (char *)"";
+		f->m.digest = q->digest;
+		list[result.n_findings++] = &f->m;
+	}
+	if (!room || !list)
+		rg->error = -ENOMEM;
+	result.findings = list;
+	result.request = p->serves;
+	changed = note_news(rg, p->own, &result, false);
+	changed |= note_news(rg, &result, p->own, true);
+	if (changed || !p->own || p->own->request != result.request) {
+		replace(rg, &p->own, &result);
+		p->sent = false;
+	}
+	for (size_t i = 0; i < result.n_findings; i++) {
+		if (*room[i].m.why && p->due_ms > rg->now_ms + RECHECK_MS)
+			schedule(rg, RECHECK_MS);
+		clu_buf_free(&room[i].why);
+		clu_buf_free(&room[i].remedy);
+	}
+	free(room);
+	free(list);
+	rg_requirements_free(&p->run);
+}
+
+static void ask_the_rest(struct rg *rg)
+{
+	struct rg_preflight *p = rg->preflight;
+	const char *argv[] = { rg->opt.preflight, NULL }, *env[] = { rg->opt.event_path, NULL };
+	struct clu_run run = { .argv = argv, .env = env, .deadline_ms = DEADLINE_MS, .name = "preflight" };
+	struct clu_buf input = CLU_BUF_INIT;
+
+	if (p->answered == p->run.n) {
+		finish(rg, NULL);
+		return;
+	}
+	clu_buf_str(&input, clu_buf_text(&p->run.mountpoints));
+	for (unsigned i = p->answered; i < p->run.n; i++)
+		clu_buf_str(&input, clu_buf_text(&p->run.list[i].line));
+	run.id = p->child = rg->next_child++;
+	run.input = input.data;
+	run.input_len = input.len;
+	clu_out_run(rg->out, &run);
+	if (input.error)
+		rg->error = input.error;
+	clu_buf_free(&input);
+}
+
+static void take_answers(struct rg_preflight *p, const char *output)
+{
+	while (*output && p->answered < p->run.n) {
+		size_t len = strcspn(output, "\n");
+
+		/* A library may have printed a warning in between. */
+		if (len == 1 || (len == 9 && *output == RG_A_PRESENT)) {
+			struct rg_requirement *q = &p->run.list[p->answered++];
+
+			q->answer = (enum rg_answer)output[0];
+			q->digest = len == 9 ? (uint32_t)strtoul(output + 1, NULL, 16) : 0;
+		}
+		output += len + (output[len] == '\n');
+	}
+}
+
+bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e)
+{
+	struct rg_preflight *p = rg->preflight;
+	char failure[RG_WHY_MAX];
+	unsigned before;
+
+	if (!p || !p->child || p->child != e->id)
+		return false;
+	p->child = 0;
+	before = p->answered;
+	take_answers(p, e->tail ? e->tail : "");
+	if (e->timed_out && p->answered < p->run.n)
+		p->run.list[p->answered++].answer = RG_A_HANGS;
+	if (!is_in_force(rg) || clu_wants_room(e->start_error)) {
+		rg_requirements_free(&p->run);
+	} else if (p->answered > before) {
+		ask_the_rest(rg);
+	} else {
+		snprintf(failure, sizeof(failure), "%.120s gave no answer: %s", rg->opt.preflight,
+			e->start_error ? strerror(-e->start_error) : "it ended too early");
+		finish(rg, failure);
+	}
+	return true;
+}
+
+static struct rg_inst *newest_tree(const struct rg_svc *s)
+{
+	return s->local->next ? s->local->next : s->local->tree;
+}
+
+static void begin(struct rg *rg)
+{
+	const struct rg_cluster *c = &rg->cluster;
+	struct rg_preflight *p = rg->preflight;
+	const char *key = clu_conf_keyfile(c->rm->conf, rg->opt.default_key);
+
+	p->answered = 0;
+	p->serves = p->request;
+	schedule(rg, p->interval_ms);
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		rg_require_storage(&p->run, newest_tree(c->svcs[i]), rg->opt.libexec);
+	if (key)
+		rg_require_key(&p->run, key);
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		const struct rg_svc *s = c->svcs[i];
+
+		if (s->policy && newest_tree(s) && rg_may_inherit(c, s, rg->self))
+			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
+	}
+	if (p->run.error)
+		rg->error = p->run.error;
+	else
+		ask_the_rest(rg);
+}
+
+/* ---- the schedule ---- */
+
+/* A failover gets the processor first, and a tree that an operation holds may not be the newest. */
+static bool is_busy(const struct rg *rg)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_local *l = rg->cluster.svcs[i]->local;
+
+		if (l->rebuild || (l->op.kind && l->op.kind != RG_OP_CHECK))
+			return true;
+	}
+	return rg_any_lost(&rg->cluster);
+}
+
+static void follow_conf(struct rg *rg)
+{
+	struct rg_preflight *p = rg->preflight;
+	const char *text;
+	uint32_t seconds;
+
+	if (!rg->cluster.rm || p->version == rg->cluster.version)
+		return;
+	text = clu_node_attr(clu_node_child(clu_conf_root(rg->cluster.rm->conf), "rm"), "preflight_interval");
+	seconds = text ? rg_meta_seconds(text) : INTERVAL_S;
+	p->interval_ms = (seconds <= 86400 ? seconds : INTERVAL_S) * 1000;
+	p->version = rg->cluster.version;
+	schedule(rg, SETTLE_MS);
+}
+
+static void forget_absent(struct rg *rg)
+{
+	struct rg_preflight *p = rg->preflight;
+
+	for (unsigned i = 0; i < RG_MAX_NODES; i++) {
+		const struct rg_node *n = p->results[i] ? rg_node_find(&rg->cluster, p->results[i]->nodeid) : NULL;
+
+		if (!n || !n->present)
+			replace(rg, &p->results[i], NULL);
+	}
+}
+
+static void send_result(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+	struct rg_preflight *p = rg->preflight;
+
+	m.kind = RG_M_PREFLIGHT;
+	m.preflight = p->own;
+	m.preflight->maintenance_us = p->maintenance_us;
+	rg_send(rg, &m);
+	p->sent = true;
+}
+
+void rg_preflight_act(struct rg *rg, const struct clu_event *ev)
+{
+	struct rg_preflight *p = rg->preflight;
+
+	if (!p && rg->opt.preflight) {
+		p = rg->preflight = calloc(1, sizeof(*p));
+		rg->error = p ? rg->error : -ENOMEM;
+	}
+	if (!p)
+		return;
+	if (!rg->cluster.maintenance)
+		p->maintenance_us = 0;
+	else if (!p->maintenance_us)
+		p->maintenance_us = rg->wall_us;
+	follow_conf(rg);
+	if (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_STATE) {
+		forget_absent(rg);
+		p->asking = false;
+	}
+	if (!is_in_force(rg) || ev->type == CLU_EV_STATE || (ev->type == CLU_EV_VIEW && ev->u.view.n_joined))
+		p->sent = false;
+	if (!is_in_force(rg))
+		return;
+	if (!p->child && rg->now_ms >= p->due_ms) {
+		if (rg->now_ms < p->latest_ms && is_busy(rg))
+			p->due_ms = rg->now_ms + SETTLE_MS;
+		else
+			begin(rg);
+	}
+	if (p->own && !p->sent)
+		send_result(rg);
+}
+
+uint64_t rg_preflight_deadline(const struct rg *rg)
+{
+	return is_in_force(rg) && !rg->preflight->child ? rg->preflight->due_ms : CLU_NEVER;
+}
+
+/* ---- the results of all ---- */
+
+void rg_preflight_ask_all(struct rg *rg)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	if (!is_in_force(rg) || rg->preflight->asking)
+		return;
+	m.kind = RG_M_PREFLIGHT;
+	m.number = rg->wall_us > rg->preflight->request ? rg->wall_us : rg->preflight->request + 1;
+	rg->preflight->asking = true;
+	rg_send(rg, &m);
+}
+
+void rg_preflight_received(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	struct rg_preflight *p = rg->preflight;
+	Hawser__RgPreflight **slot = NULL;
+
+	if (!p)
+		return;
+	if (!m->preflight) {
+		p->request = m->number;
+		p->asking = p->asking && from != rg->self;
+		p->due_ms = p->latest_ms = rg->now_ms;
+		return;
+	}
+	for (unsigned i = 0; i < RG_MAX_NODES; i++)
+		if (p->results[i] ? p->results[i]->nodeid == from : !slot)
+			slot = &p->results[i];
+	if (!slot || m->preflight->n_findings > MAX_FINDINGS)
+		return;
+	replace(rg, slot, m->preflight);
+	if (*slot)
+		(*slot)->nodeid = from;
+	if (m->preflight->maintenance_us && m->preflight->maintenance_us < p->maintenance_us)
+		p->maintenance_us = m->preflight->maintenance_us;
+}
+
+const Hawser__RgPreflight *rg_preflight_of(const struct rg *rg, uint32_t nodeid)
+{
+	for (unsigned i = 0; is_in_force(rg) && i < RG_MAX_NODES; i++)
+		if (rg->preflight->results[i] && rg->preflight->results[i]->nodeid == nodeid)
+			return rg->preflight->results[i];
+	return NULL;
+}
+
+bool rg_preflight_pending(const struct rg *rg)
+{
+	if (!is_in_force(rg))
+		return false;
+	for (const struct rg_node *n = rg->cluster.nodes; n < rg->cluster.nodes + rg->cluster.n_nodes; n++) {
+		const Hawser__RgPreflight *result = rg_preflight_of(rg, n->nodeid);
+
+		if (n->present && (!result || result->request != rg->preflight->request))
+			return true;
+	}
+	return rg->preflight->asking;
+}
+
+const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t nodeid)
+{
+	const Hawser__RgPreflight *result = rg_preflight_of(rg, nodeid);
+
+	for (size_t i = 0; result && i < result->n_findings; i++)
+		if (*result->findings[i]->why && !strcmp(result->findings[i]->svc, svc))
+			return result->findings[i]->why;
+	return NULL;
+}
+
+uint64_t rg_maintenance_since_us(const struct rg *rg)
+{
+	return rg->preflight ? rg->preflight->maintenance_us : 0;
+}

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Where would the services go if a node failed now? A copy of the state gets the view, the quorum and the fencing that the
+ * real one would get. Every start succeeds, except on a node whose preflight check has found a fault for that service.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_preflight.h"
+#include "rg_request_priv.h"
+
+#define MAX_ROUNDS (4 * RG_MAX_NODES) /* a start may fail on each node */
+#define KEEP_MS 10000u /* while services move, an answer is given again for this long */
+
+/* Consoles ask for every node after every change. */
+struct rg_losses {
+	struct kept {
+		uint32_t nodeid;
+		uint64_t changes, at_ms;
+		struct clu_buf answer;
+	} of[RG_MAX_NODES]; /* in the order of cluster.nodes */
+};
+
+struct fate {
+	Hawser__RgFate m;
+	struct clu_buf why;
+};
+
+void rg_losses_free(struct rg *rg)
+{
+	for (unsigned i = 0; rg->losses && i < RG_MAX_NODES; i++)
+		clu_buf_free(&rg->losses->of[i].answer);
+	free(rg->losses);
+	rg->losses = NULL;
+}
+
+/* fates: in the order of the services. */
+static void fail_starts(const struct rg *rg, struct rg *c, struct fate *fates)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg_svc_find_at(&c->cluster, rg->cluster.svcs[i]->name, i);
+		const char *fault = s && s->state == RG_STARTING ? rg_preflight_fault(rg, s->name, s->owner) : NULL;
+		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+		if (!fault)
+			continue;
+		if (!fates[i].why.len)
+			clu_buf_printf(&fates[i].why, "its start would fail on %s: %s", rg_node_name(rg, s->owner), fault);
+		m.kind = RG_M_RESULT;
+		m.code = RG_O_START_FAILED;
+		m.svc = s->name;
+		m.txn = s->txn;
+		m.why = (char *)fault;
+		rg_apply(c, s->owner, &m);
+	}
+}
+
+static uint32_t place_of(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_node *n = s && (s->state == RG_STARTED || s->state == RG_STARTING) ? rg_node_find(c, s->owner) : NULL;
+
+	return n && n->present ? n->nodeid : 0;
+}
+
+/* false: the loss does not concern the service. */
+static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was, uint32_t lost, struct fate *f)
+{
+	const struct rg_svc *s = rg_svc_find(&c->cluster, was->name);
+	uint32_t from = place_of(&rg->cluster, was), to = place_of(&c->cluster, s);
+	struct clu_buf wait = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	unsigned at = 0;
+
+	if (!s || from == to || (!from && !rg_is_spare(&rg->cluster, was)))
+		return false;
+	hawser__rg_fate__init(&f->m);
+	f->m.svc = (char *)was->name;
+	f->m.from = from;
+	f->m.to = to;
+	if (!to && !f->why.len) {
+		f->m.expected = s->flags & RG_FLAG_FROZEN || rg_ends_with_node(&rg->cluster, was, lost) ||
+				!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at);
+		if (s->flags & RG_FLAG_FROZEN)
+			clu_buf_str(&f->why, c->cluster.maintenance ? "maintenance mode is on" : "it is frozen");
+		else if (rg_svc_waits(c, s, &wait, &remedy))
+			clu_buf_printf(&f->why, "it would wait for %s", clu_buf_text(&wait));
+		else
+			clu_buf_str(&f->why, s->why);
+	}
+	f->m.why = (char *)clu_buf_text(&f->why);
+	clu_buf_free(&wait);
+	clu_buf_free(&remedy);
+	return true;
+}
+
+static int simulate(struct rg *rg, struct rg *c, uint32_t nodeid, struct clu_buf *ret)
+{
+	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
+	struct fate *fates = calloc(rg->cluster.n_svcs + 1, sizeof(*fates));
+	uint8_t *room = NULL;
+
+	a.done = true;
+	a.fates = calloc(rg->cluster.n_svcs + 1, sizeof(*a.fates));
+	if (fates && a.fates) {
+		for (unsigned i = 0; i < MAX_ROUNDS; i++) {
+			fail_starts(rg, c, fates);
+			if (!rg_dry_all_end_well(rg, c))
+				break;
+			rg_evaluate(c);
+		}
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+			if (describe(rg, c, rg->cluster.svcs[i], nodeid, &fates[i]))
+				a.fates[a.n_fates++] = &fates[i].m;
+		room = clu_buf_grow(ret, hawser__rg_answer__get_packed_size(&a));
+	}
+	if (room)
+		hawser__rg_answer__pack(&a, room);
+	for (unsigned i = 0; fates && i < rg->cluster.n_svcs; i++)
+		clu_buf_free(&fates[i].why);
+	free(fates);
+	free(a.fates);
+	return room ? c->error : -ENOMEM;
+}
+
+static bool is_good_enough(const struct rg *rg, const struct kept *k, uint32_t nodeid)
+{
+	if (k->nodeid != nodeid)
+		return false;
+	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->now_ms < k->at_ms + KEEP_MS; i++)
+		if (rg_state_active(rg->cluster.svcs[i]->state) && rg->cluster.svcs[i]->state != RG_STARTED)
+			return true;
+	return k->changes == rg->changes;
+}
+
+/* An error here ends the request, not the daemon. */
+static int renew(struct rg *rg, struct kept *k, uint32_t nodeid)
+{
+	struct rg *c = rg_dry_lose(rg, nodeid);
+	int r;
+
+	clu_buf_free(&k->answer);
+	r = c ? simulate(rg, c, nodeid, &k->answer) : -ENOMEM;
+	k->nodeid = r < 0 ? 0 : nodeid;
+	k->changes = rg->changes;
+	k->at_ms = rg->now_ms;
+	if (c)
+		rg_dry_free(c);
+	return r;
+}
+
+void rg_loss(struct rg *rg, uint64_t client, uint32_t nodeid)
+{
+	const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
+	struct kept *k;
+	int r;
+
+	if (!rg->losses)
+		rg->losses = calloc(1, sizeof(*rg->losses));
+	if (!rg->losses || !n || !n->present) {
+		clu_out_reply(rg->out, client, rg->losses ? -ENOENT : -ENOMEM, NULL, 0);
+		return;
+	}
+	/* A real failover is not kept waiting for an imagined one. */
+	if (!rg->admitted || !rg->local_quorate || !rg->cluster.rm || rg_any_lost(&rg->cluster)) {
+		clu_out_reply(rg->out, client, -EBUSY, NULL, 0);
+		return;
+	}
+	k = &rg->losses->of[n - rg->cluster.nodes];
+	r = is_good_enough(rg, k, nodeid) ? 0 : renew(rg, k, nodeid);
+	clu_out_reply(rg->out, client, r, k->answer.data, r < 0 ? 0 : k->answer.len);
+}

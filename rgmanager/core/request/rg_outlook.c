@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What the list of problems needs beside the status: the findings of all preflight checks, and a few facts of cluster.conf. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "rg_preflight.h"
+#include "rg_request_priv.h"
+
+#define MAX_FINDINGS 2048u /* in one answer */
+
+struct findings {
+	Hawser__RgFinding items[MAX_FINDINGS], *list[MAX_FINDINGS];
+	size_t n;
+};
+
+static Hawser__RgFinding *add(struct findings *all, const Hawser__RgFinding *f, uint32_t nodeid)
+{
+	Hawser__RgFinding *o = &all->items[all->n];
+
+	hawser__rg_finding__init(o);
+	o->svc = f->svc;
+	o->why = f->why;
+	o->remedy = f->remedy;
+	o->file = f->file;
+	o->nodeid = nodeid;
+	return all->list[all->n++] = o;
+}
+
+static const Hawser__RgFinding *same_file(const struct rg *rg, uint32_t nodeid, const Hawser__RgFinding *f)
+{
+	const Hawser__RgPreflight *result = rg_preflight_of(rg, nodeid);
+
+	for (size_t i = 0; result && i < result->n_findings; i++)
+		if (!strcmp(result->findings[i]->file, f->file) && !strcmp(result->findings[i]->svc, f->svc))
+			return result->findings[i];
+	return NULL;
+}
+
+/* The node whose copy of a file counts: the owner of the service, else the lowest of those with the most common content. */
+static uint32_t reference_node(const struct rg *rg, const Hawser__RgFinding *f)
+{
+	const struct rg_cluster *c = &rg->cluster;
+	const struct rg_svc *s = rg_svc_find(c, f->svc);
+	const Hawser__RgFinding *copies[RG_MAX_NODES];
+	uint32_t best = 0;
+	unsigned most = 0;
+
+	if (s && s->owner && same_file(rg, s->owner, f))
+		return s->owner;
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		copies[i] = same_file(rg, c->nodes[i].nodeid, f);
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		unsigned alike = 0;
+
+		for (unsigned k = 0; copies[i] && k < c->n_nodes; k++)
+			alike += copies[k] && copies[k]->digest == copies[i]->digest;
+		if (alike > most || (alike && alike == most && c->nodes[i].nodeid < best)) {
+			most = alike;
+			best = c->nodes[i].nodeid;
+		}
+	}
+	return best;
+}
+
+static void add_checked(const struct rg *rg, const Hawser__RgPreflight *result, struct findings *all)
+{
+	for (size_t i = 0; i < result->n_findings && all->n < MAX_FINDINGS; i++) {
+		const Hawser__RgFinding *f = result->findings[i];
+		uint32_t other = *f->why ? 0 : reference_node(rg, f);
+
+		if (*f->why || same_file(rg, other, f)->digest != f->digest)
+			add(all, f, result->nodeid)->differs_from = other;
+	}
+}
+
+static void add_missing_agents(const struct rg *rg, const struct rg_svc *s, struct findings *all)
+{
+	for (unsigned i = 0; i < s->n_lacks && all->n < MAX_FINDINGS; i++) {
+		const struct rg_node *n = rg_node_find(&rg->cluster, s->lacks[i].nodeid);
+		Hawser__RgFinding f = HAWSER__RG_FINDING__INIT;
+
+		f.svc = (char *)s->name;
+		f.why = s->lacks[i].why;
+		f.remedy = (char *)"install or repair the agent";
+		if (n && n->present && rg_may_inherit(&rg->cluster, s, n->nodeid))
+			add(all, &f, n->nodeid);
+	}
+}
+
+static bool has_tie_breaker(const struct rg_rm *rm)
+{
+	const struct clu_node *root = clu_conf_root(rm->conf);
+
+	for (const struct clu_node *n = clu_node_child(root, NULL); n; n = clu_node_next(n, NULL))
+		if (rg_meta_yes(clu_node_attr(n, "auto_tie_breaker")))
+			return true;
+	return false;
+}
+
+void rg_outlook(struct rg *rg, uint64_t client)
+{
+	const struct rg_cluster *c = &rg->cluster;
+	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
+	Hawser__RgOutlook o = HAWSER__RG_OUTLOOK__INIT;
+	Hawser__RgOutlookNode nodes[RG_MAX_NODES], *node_list[RG_MAX_NODES];
+	struct findings *all = malloc(sizeof(*all));
+
+	o.given_up = calloc(c->n_svcs + 1, sizeof(*o.given_up));
+	if (!all || !o.given_up || !c->rm) {
+		clu_out_reply(rg->out, client, c->rm ? -ENOMEM : -EBUSY, NULL, 0);
+		goto out;
+	}
+	all->n = 0;
+	for (const struct rg_node *n = c->nodes; n < c->nodes + c->n_nodes; n++) {
+		const Hawser__RgPreflight *result = rg_preflight_of(rg, n->nodeid);
+		Hawser__RgOutlookNode *on = &nodes[o.n_nodes];
+
+		if (!n->present)
+			continue;
+		hawser__rg_outlook_node__init(on);
+		on->nodeid = n->nodeid;
+		on->name = (char *)rg_node_name(rg, n->nodeid);
+		on->checked = result != NULL;
+		on->has_fence_method = rg_rm_has_fencing(c->rm, n->nodeid);
+		on->avoided = rg_is_avoided(n);
+		node_list[o.n_nodes++] = on;
+		if (result)
+			add_checked(rg, result, all);
+	}
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		add_missing_agents(rg, c->svcs[i], all);
+		if (c->svcs[i]->state == RG_DISABLED && c->svcs[i]->local->uptime.failed && !*c->svcs[i]->decision.disabled.who)
+			o.given_up[o.n_given_up++] = c->svcs[i]->name;
+	}
+	o.nodes = node_list;
+	o.findings = all->list;
+	o.n_findings = all->n;
+	o.pending = rg_preflight_pending(rg);
+	o.maintenance_us = rg_maintenance_since_us(rg);
+	o.tie_breaker = has_tie_breaker(c->rm);
+	o.locked = c->locked;
+	a.done = true;
+	a.outlook = &o;
+	clu_out_reply_pb(rg->out, client, 0, &a.base);
+out:
+	free(all);
+	free(o.given_up);
+}

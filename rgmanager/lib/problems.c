@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include <stdarg.h>
+
+#include "clu_table.h"
+#include "problems_parts.h"
+
+#define MAX_TEXT 600 /* a cause or remedy of this length takes no further sentence */
+#define TYPE_PREFIX "service:"
+
+const json_t *problems_find(const json_t *array, const char *key, const char *value)
+{
+	const json_t *item;
+
+	EACH(item, array)
+		if (text_is(item, key, value))
+			return item;
+	return NULL;
+}
+
+const char *problems_short_name(const char *service)
+{
+	return strncmp(service, TYPE_PREFIX, strlen(TYPE_PREFIX)) ? service : service + strlen(TYPE_PREFIX);
+}
+
+/* One line, with short names: a script that looks for "service:NAME" in clustat's output finds the table's row alone. */
+static json_t *plain_text(const char *fmt, va_list ap) __attribute__((format(printf, 1, 0)));
+static json_t *plain_text(const char *fmt, va_list ap)
+{
+	struct clu_buf raw = CLU_BUF_INIT, text = CLU_BUF_INIT;
+	json_t *result;
+
+	clu_buf_vprintf(&raw, fmt, ap);
+	for (const char *c = clu_buf_text(&raw); *c; c++) {
+		if ((!text.len || strchr(" (", c[-1])) && problems_short_name(c) != c && *problems_short_name(c) > ' ')
+			c = problems_short_name(c);
+		if (*c != '\n' || c[1])
+			clu_buf_append(&text, *c == '\n' ? " " : c, 1);
+	}
+	result = clu_json_text(clu_buf_text(&text));
+	clu_buf_free(&raw);
+	clu_buf_free(&text);
+	return result;
+}
+
+json_t *problem_add(struct problems *p, enum problem_severity severity, const char *kind, const char *const *about,
+	const char *title, ...)
+{
+	static const char *const words[PROBLEM_NSEVERITIES] = { "fault", "warning", "notice" };
+	struct clu_buf key = CLU_BUF_INIT;
+	json_t *labels = json_object(), *problem;
+	va_list ap;
+
+	clu_buf_str(&key, kind);
+	for (; about && *about; about += 2) {
+		json_object_set_new(labels, about[0], clu_json_text(about[1]));
+		clu_buf_printf(&key, "\n%s", about[1]);
+	}
+	problem = GET(p->by_key, clu_buf_text(&key));
+	if (!problem) {
+		va_start(ap, title);
+		problem = json_pack("{s:s, s:s, s:o, s:s, s:s, s:O}", "kind", kind, "severity", words[severity], "title",
+			plain_text(title, ap), "cause", "", "remedy", "", "about", labels);
+		va_end(ap);
+		json_object_set_nocheck(p->by_key, clu_buf_text(&key), problem);
+		if (json_array_append_new(p->found[severity], problem) < 0)
+			problem = NULL;
+	}
+	json_decref(labels);
+	clu_buf_free(&key);
+	return problem;
+}
+
+static void append(json_t *problem, const char *key, json_t *sentence)
+{
+	const char *old = text_of(problem, key), *text = json_string_value(sentence);
+	/* The daemons name the bare command, and it destroys data if the node runs. */
+	bool vouches = text && !strncmp(text, "fence_ack_manual", strlen("fence_ack_manual"));
+
+	if (text && !strstr(old, text) && strlen(old) < MAX_TEXT)
+		json_object_set_new(problem, key,
+			json_sprintf("%s%s%s%s", old, *old ? "; " : "", text,
+				vouches ? " (only if you know that the machine is off)" : ""));
+	json_decref(sentence);
+}
+
+void problem_cause(json_t *problem, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	append(problem, "cause", plain_text(fmt, ap));
+	va_end(ap);
+}
+
+void problem_remedy(json_t *problem, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	append(problem, "remedy", plain_text(fmt, ap));
+	va_end(ap);
+}
+
+void problem_since(json_t *problem, json_int_t time)
+{
+	if (time)
+		json_object_set_new(problem, "since", json_integer(time));
+}
+
+/* What a daemon said before it fell silent may be old. Without quorum this node may be the one that is cut off. */
+static const json_t *trusted(const struct problems *p, const char *part, const char *daemon)
+{
+	const json_t *value = GET(p->state, part);
+
+	return p->quorate && json_is_object(value) && !text_is(GET(p->state, "daemons"), daemon, "silent") ? value : NULL;
+}
+
+json_t *problems_judge(const json_t *state)
+{
+	struct problems p = { .state = state, .node = text_of(state, "node"), .now = number_of(state, "time") };
+	json_t *all = json_array(), *survival;
+	const json_t *peer;
+
+	p.quorate = is_set(GET(state, "quorum"), "quorate");
+	p.services = GET(trusted(&p, "cluster", "rgmanager"), "services");
+	p.outlook = p.services ? trusted(&p, "outlook", "rgmanager") : NULL;
+	p.fence = trusted(&p, "fence", "fenced");
+	p.fence_methods = GET(GET(trusted(&p, "cluster", "fenced"), "fence_check"), "methods");
+	p.by_key = json_object();
+	for (unsigned i = 0; i < PROBLEM_NSEVERITIES; i++)
+		p.found[i] = json_array();
+	if (!problems_is_pair(state)) {
+		problems_of_cluster(&p);
+		problems_of_daemons(&p, p.node, state);
+	}
+	EACH(peer, GET(state, "peers"))
+		problems_of_daemons(&p, text_of(peer, "name"), peer);
+	problems_of_nodes(&p);
+	problems_of_services(&p);
+	survival = problems_of_survival(&p);
+	problems_of_pair(&p);
+	problems_of_routers(&p, p.node, state);
+	EACH(peer, GET(state, "peers"))
+		problems_of_routers(&p, text_of(peer, "name"), peer);
+	for (unsigned i = 0; i < PROBLEM_NSEVERITIES; i++) {
+		json_array_extend(all, p.found[i]);
+		json_decref(p.found[i]);
+	}
+	json_decref(p.by_key);
+	return json_pack("{s:o, s:o}", "problems", all, "survival", survival);
+}

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Problems of quorum, daemons, links, the configuration, and nodes. */
+#include <stdio.h>
+
+#include "problems_parts.h"
+
+#define LONG_MAINTENANCE_S 3600
+#define FENCING_SHOWN_S 3600 /* of a node that is back */
+
+static void daemon_down(struct problems *p, const char *node, const char *daemon, bool silent)
+{
+	json_t *f = problem_add(p, PROBLEM_FAULT, "daemon-down", ABOUT("node", node, "daemon", daemon), "%s %s on %s", daemon,
+		silent ? "does not answer" : "does not run", node);
+
+	problem_cause(f, silent ? "it hangs, or the machine is overloaded" : "it has ended, or was not started");
+	problem_remedy(f, "read /var/log/cluster/%s.log on %s%s", daemon, node,
+		silent ? "" : ", then systemctl start hawser.target");
+}
+
+void problems_of_daemons(struct problems *p, const char *node, const json_t *view)
+{
+	const json_t *daemons = GET(view, "daemons"), *space;
+
+	for (const char *const *name = ABOUT("ccsd", "cmand", "fenced", "rgmanager"); *name; name++)
+		if (text_is(daemons, *name, "down") || text_is(daemons, *name, "silent"))
+			daemon_down(p, node, *name, text_is(daemons, *name, "silent"));
+	for (const char *const *name = ABOUT("dlmd", "gnbd_serv", "qdiskd"); *name; name++)
+		if (text_is(daemons, *name, "silent"))
+			daemon_down(p, node, *name, true);
+	EACH(space, GET(GET(view, "locks"), "spaces")) {
+		const json_t *wait;
+		json_t *f;
+
+		if (!is_set(space, "local") || text_is(space, "state", "running"))
+			continue;
+		f = problem_add(p, PROBLEM_FAULT, "lock-space", ABOUT("space", text_of(space, "name")),
+			"The lock space %s grants no locks", text_of(space, "name"));
+		problem_cause(f, "it is %s", text_of(space, "state"));
+		EACH(wait, GET(space, "waits_for"))
+			problem_cause(f, "it waits for %s", json_is_string(wait) ? json_string_value(wait) : "?");
+		problem_remedy(f, "dlm_tool ls shows what it waits for");
+	}
+}
+
+static bool has_link_up(const json_t *links, const json_t *nodeid)
+{
+	const json_t *link;
+
+	EACH(link, links)
+		if (json_equal(GET(link, "nodeid"), nodeid) && is_set(link, "up"))
+			return true;
+	return false;
+}
+
+static void links(struct problems *p, const json_t *member)
+{
+	const json_t *all = GET(p->state, "links"), *link;
+	const char *name = text_of(member, "name");
+	char number[24];
+
+	EACH(link, all) {
+		json_t *f;
+
+		if (!json_equal(GET(link, "nodeid"), GET(member, "id")) || is_set(link, "up") ||
+			!has_link_up(all, GET(member, "id")))
+			continue;
+		snprintf(number, sizeof(number), "%lld", (long long)number_of(link, "link"));
+		f = problem_add(p, PROBLEM_WARNING, "link-down", ABOUT("node", name, "link", number),
+			"Link %s from %s to %s is down",
+			number, p->node, name);
+		problem_cause(f, "the nodes still reach each other by another link");
+		problem_remedy(f, "check the cables and the switch; corosync-cfgtool -s shows the addresses");
+	}
+}
+
+static void configuration(struct problems *p, const json_t *quorum)
+{
+	json_int_t newest = 0;
+	const json_t *member;
+	json_t *f;
+
+	EACH(member, GET(p->state, "members"))
+		if (is_set(member, "member") && number_of(member, "config_version") > newest)
+			newest = number_of(member, "config_version");
+	EACH(member, GET(p->state, "members")) {
+		json_int_t version = number_of(member, "config_version");
+
+		if (!is_set(member, "member") || !version || version == newest)
+			continue;
+		f = problem_add(p, PROBLEM_WARNING, "config-differs", NULL, "The nodes run different versions of cluster.conf");
+		problem_cause(f, "%s runs version %lld, not %lld", text_of(member, "name"), (long long)version,
+			(long long)newest);
+		problem_remedy(f, "cman_tool status on that node names the reason");
+	}
+	if (!text_is(quorum, "config_state", "restart") && !text_is(quorum, "config_state", "failed"))
+		return;
+	f = problem_add(p, PROBLEM_WARNING, "config-not-applied", ABOUT("node", p->node),
+		"corosync on %s does not run with all of cluster.conf", p->node);
+	problem_cause(f, "%s", text_of(quorum, "config_why"));
+	problem_remedy(f, "cman_tool status names the next step");
+}
+
+static void maintenance(struct problems *p)
+{
+	const char *phase = text_of(GET(p->state, "cluster"), "maintenance");
+	json_int_t since = number_of(p->outlook, "maintenance_since");
+	bool is_long = since && p->now - since >= LONG_MAINTENANCE_S;
+	json_t *f;
+
+	if (is_set(p->outlook, "locked")) {
+		f = problem_add(p, PROBLEM_WARNING, "services-locked", NULL, "The services are locked");
+		problem_cause(f, "no service starts or fails over");
+		problem_remedy(f, "when the work is done: clusvcadm -u");
+	}
+	if (!*phase || !p->services)
+		return;
+	if (is_long)
+		f = problem_add(p, PROBLEM_WARNING, "long-maintenance", NULL, "Maintenance mode has been on for over an hour");
+	else
+		f = problem_add(p, PROBLEM_NOTICE, "maintenance", NULL, "The cluster is in maintenance mode");
+	problem_cause(f, "no service is checked, and none fails over");
+	if (strncmp(phase, "on;", strlen("on;")) != 0)
+		problem_cause(f, "%s", phase);
+	problem_remedy(f, "when the work is done: ccs_tool maintenance off");
+	problem_since(f, since);
+}
+
+void problems_of_cluster(struct problems *p)
+{
+	const json_t *quorum = GET(p->state, "quorum"), *member;
+	const char *error = text_of(GET(p->state, "errors"), "quorum");
+	json_t *f;
+
+	if (!json_is_object(quorum)) {
+		f = problem_add(p, PROBLEM_FAULT, "daemon-down", ABOUT("node", p->node, "daemon", "corosync"),
+			"The quorum is not known on %s", p->node);
+		problem_cause(f, "%s", *error ? error : "corosync does not answer");
+		problem_remedy(f, "cman_tool check finds what keeps the node from joining");
+		return;
+	}
+	if (!p->quorate) {
+		f = problem_add(p, PROBLEM_FAULT, "no-quorum", NULL, "The cluster has no quorum");
+		if (number_of(quorum, "quorum"))
+			problem_cause(f, "%s sees %lld of the %lld votes that it needs", p->node,
+				(long long)number_of(quorum, "total_votes"), (long long)number_of(quorum, "quorum"));
+		problem_cause(f, "the state of the other nodes is unknown: they may have quorum and run the services");
+		problem_remedy(f, "look at the other nodes; start those that are off, or repair the network");
+	}
+	if ((GET(quorum, "qnetd") || is_set(GET(p->state, "qdisk"), "configured")) && !is_set(quorum, "device_alive")) {
+		f = problem_add(p, PROBLEM_WARNING, "quorum-device", NULL, "The quorum device gives %s no votes", p->node);
+		if (GET(quorum, "qnetd"))
+			problem_cause(f, "qnetd on %s does not answer, or votes for other nodes", text_of(quorum, "qnetd"));
+		else
+			problem_cause(f, "qdiskd does not run, cannot use its disk, or fails its heuristics");
+		problem_remedy(f, "check the device and the way to it; cman_tool status shows the votes");
+	}
+	EACH(member, GET(p->state, "members"))
+		if (is_set(member, "member"))
+			links(p, member);
+	configuration(p, quorum);
+	maintenance(p);
+}
+
+/* ---- nodes ---- */
+
+static const json_t *last_fencing(const struct problems *p, const char *name)
+{
+	const json_t *done = problems_find(GET(p->fence, "last"), "name", name);
+
+	return done && !text_is(done, "how", "member") ? done : NULL;
+}
+
+static void absent(struct problems *p, const char *name)
+{
+	const json_t *done = last_fencing(p, name);
+	bool fenced = is_set(done, "standing");
+	json_t *f = problem_add(p, PROBLEM_WARNING, fenced ? "node-fenced" : "node-offline", ABOUT("node", name),
+		"%s is offline%s",
+		name, fenced ? ", and was fenced" : "");
+
+	problem_cause(f, fenced ? "it has not joined since its fencing" : "it is not a cluster member");
+	problem_remedy(f, "%sswitch it on; if it does not join, run cman_tool check there",
+		fenced ? "fence_tool history shows why it was fenced; " : "");
+	problem_since(f, fenced ? number_of(done, "done_us") / 1000000 : 0);
+}
+
+static void present(struct problems *p, const json_t *node)
+{
+	const char *name = text_of(node, "name");
+	const json_t *done = last_fencing(p, name), *peer = problems_find(GET(p->state, "peers"), "name", name);
+	json_int_t fenced_at = number_of(done, "done_us") / 1000000;
+	json_t *f;
+
+	if (is_set(node, "drained")) {
+		f = problem_add(p, PROBLEM_WARNING, "node-drained", ABOUT("node", name), "%s is drained", name);
+		problem_cause(f, "no service starts there");
+		problem_remedy(f, "when the work is done: clusvcadm --undrain %s", name);
+	} else if (p->services && !is_set(node, "rgmanager") && !text_is(GET(peer, "daemons"), "rgmanager", "down")) {
+		f = problem_add(p, PROBLEM_WARNING, "node-not-ready", ABOUT("node", name), "%s has no rgmanager", name);
+		problem_cause(f, "its rgmanager does not run, or is not ready yet, so no service starts there");
+		problem_remedy(f, "read /var/log/cluster/rgmanager.log on %s", name);
+	}
+	if (is_set(problems_find(GET(p->outlook, "nodes"), "name", name), "unhealthy")) {
+		f = problem_add(p, PROBLEM_WARNING, "node-unhealthy", ABOUT("node", name), "%s fails its health check", name);
+		problem_cause(f, "services avoid it while another node is healthy");
+		problem_remedy(f, "the line rg.health in the log of %s names the check", name);
+	}
+	if (done && !is_set(done, "standing") && p->now - fenced_at < FENCING_SHOWN_S) {
+		f = problem_add(p, PROBLEM_NOTICE, "node-returned", ABOUT("node", name), "%s was fenced, and is back", name);
+		problem_cause(f, "it had stopped answering, or somebody asked for the fencing");
+		problem_remedy(f, "fence_tool history shows why");
+		problem_since(f, fenced_at);
+	}
+}
+
+static void fence_devices(struct problems *p, const char *name)
+{
+	const char *alarm = text_of(problems_find(GET(p->fence, "nodes"), "name", name), "alarm");
+	const json_t *method;
+	char number[24];
+	json_t *f;
+
+	if (*alarm) {
+		f = problem_add(p, PROBLEM_FAULT, "fence-alarm", ABOUT("node", name), "%s outlived its fencing", name);
+		problem_cause(f, "%s", alarm);
+		problem_remedy(f, "correct the port or address of its fence device, and prove it with a drill");
+	}
+	EACH(method, p->fence_methods) {
+		if (!text_is(method, "node", name) || !text_is(method, "result", "failed") || !number_of(method, "method"))
+			continue;
+		snprintf(number, sizeof(number), "%lld", (long long)number_of(method, "method"));
+		f = problem_add(p, PROBLEM_WARNING, "fence-method", ABOUT("node", name, "method", number),
+			"Fence method %s of %s fails", text_of(method, "name"), name);
+		problem_cause(f, "%s", text_of(method, "why"));
+		problem_remedy(f, "repair the device or the way to it, then run fence_check on the node that could not use it");
+	}
+}
+
+void problems_of_nodes(struct problems *p)
+{
+	const json_t *node;
+	json_t *f;
+
+	if (!p->quorate)
+		return;
+	if (*text_of(p->fence, "watchdog_error")) {
+		f = problem_add(p, PROBLEM_WARNING, "watchdog", ABOUT("node", p->node), "%s has no armed watchdog", p->node);
+		problem_cause(f, "%s", text_of(p->fence, "watchdog_error"));
+		problem_remedy(f, "load the driver of its watchdog, and stop any other program that holds the device");
+	}
+	EACH(node, GET(p->fence, "victims")) {
+		f = problem_add(p, PROBLEM_FAULT, "node-unfenced", ABOUT("node", text_of(node, "name")), "%s must be fenced",
+			text_of(node, "name"));
+		problem_cause(f, "%s", text_of(node, "why"));
+		problem_remedy(f, "%s", text_of(node, "remedy"));
+		problem_since(f, number_of(node, "since_us") / 1000000);
+	}
+	EACH(node, GET(GET(p->state, "cluster"), "nodes")) {
+		const char *name = text_of(node, "name");
+
+		if (problems_find(GET(p->fence, "victims"), "name", name) ||
+			(is_set(node, "estranged") && !is_set(node, "online")))
+			continue;
+		if (is_set(node, "online"))
+			present(p, node);
+		else
+			absent(p, name);
+		fence_devices(p, name);
+	}
+}

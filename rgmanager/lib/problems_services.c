@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Problems of services. One that is on its way and waits for nothing has none. */
+#include "problems_parts.h"
+
+static json_t *add(struct problems *p, enum problem_severity severity, const char *kind, const json_t *s, const char *what)
+{
+	json_t *f = problem_add(p, severity, kind, ABOUT("service", text_of(s, "name")), "%s %s", text_of(s, "name"), what);
+
+	problem_since(f, number_of(s, "last_transition"));
+	return f;
+}
+
+static void explain_wait(json_t *f, const json_t *s)
+{
+	problem_cause(f, "it waits for %s", text_of(s, "waits_for"));
+	if (*text_of(s, "remedy"))
+		problem_remedy(f, "%s", text_of(s, "remedy"));
+	else
+		problem_remedy(f, "clusvcadm --why %s shows what each node lacks", text_of(s, "name"));
+}
+
+static void failed(struct problems *p, const json_t *s)
+{
+	const char *name = text_of(s, "name"), *node = text_of(s, "last_owner"), *remedy = text_of(s, "remedy");
+	bool has_node = *node && strcmp(node, "none") != 0;
+	json_t *f = problem_add(p, PROBLEM_FAULT, "service-failed", ABOUT("service", name), "%s has failed%s%s", name,
+		has_node ? " on " : "", has_node ? node : "");
+
+	problem_cause(f, "%s", text_of(s, *text_of(s, "why") ? "why" : "waits_for"));
+	if (!strncmp(remedy, "clusvcadm", strlen("clusvcadm")))
+		problem_remedy(f, "remove the cause, then %s", remedy);
+	else if (*remedy)
+		problem_remedy(f, "%s", remedy);
+	else
+		problem_remedy(f, "clusvcadm --why %s shows what each node lacks", name);
+	problem_since(f, number_of(s, "last_transition"));
+}
+
+static bool is_given_up(const struct problems *p, const json_t *s)
+{
+	const json_t *name;
+
+	EACH(name, GET(p->outlook, "given_up"))
+		if (json_equal(name, GET(s, "name")))
+			return true;
+	return false;
+}
+
+static void not_running(struct problems *p, const json_t *s)
+{
+	bool moves = text_is(s, "state_name", "starting") || text_is(s, "state_name", "stopping");
+	bool disabled = text_is(s, "state_name", "disabled");
+	json_t *f;
+
+	if (text_is(s, "state_name", "failed")) {
+		failed(p, s);
+	} else if (disabled && is_given_up(p, s)) {
+		f = add(p, PROBLEM_FAULT, "service-down", s, "was disabled after a failure");
+		problem_cause(f, "%s", text_of(s, "why"));
+		problem_remedy(f, "remove the cause, then clusvcadm -e %s", text_of(s, "name"));
+	} else if (!disabled && *text_of(s, "waits_for")) {
+		f = add(p, moves ? PROBLEM_WARNING : PROBLEM_FAULT, "service-down", s, "is waiting");
+		if (text_is(s, "state_name", "stopped"))
+			problem_cause(f, "%s", text_of(s, "why"));
+		explain_wait(f, s);
+	} else if (text_is(s, "state_name", "stopped")) {
+		f = add(p, PROBLEM_FAULT, "service-down", s, "is stopped");
+		problem_cause(f, "%s", *text_of(s, "why") ? text_of(s, "why") : "it has not run yet");
+		problem_remedy(f, "clusvcadm -e %s; or disable it, if it is meant to stay off", text_of(s, "name"));
+	}
+}
+
+static void service(struct problems *p, const json_t *s, bool maintenance)
+{
+	const char *name = text_of(s, "name");
+	bool runs = text_is(s, "state_name", "started");
+	json_t *f;
+
+	if (is_set(GET(s, "instance"), "spare"))
+		return;
+	if (!runs)
+		not_running(p, s);
+	if (number_of(s, "failures_in_a_row") && !text_is(s, "state_name", "disabled")) {
+		f = add(p, PROBLEM_WARNING, "service-unstable", s, "is unstable");
+		problem_cause(f, "it has failed %lld times in a row", (long long)number_of(s, "failures_in_a_row"));
+		problem_remedy(f, "clusvcadm --why %s shows the causes", name);
+	}
+	if (runs && *text_of(s, "waits_for")) {
+		explain_wait(add(p, PROBLEM_WARNING, "service-waits", s, "runs, but not as configured"), s);
+	} else if (runs && is_set(s, "partial")) {
+		f = add(p, PROBLEM_WARNING, "service-partial", s, "is partial");
+		problem_cause(f, "a non-critical resource is switched off; clustat --resources %s names it", name);
+		problem_remedy(f, "remove the cause, then clusvcadm -c %s", name);
+	}
+	if (runs && is_set(s, "frozen") && !maintenance) {
+		f = add(p, PROBLEM_WARNING, "service-frozen", s, "is frozen");
+		problem_cause(f, "%s", text_of(s, "decision"));
+		problem_cause(f, "it is not checked, and does not fail over");
+		problem_remedy(f, "when the work is done: clusvcadm -U %s", name);
+	}
+}
+
+void problems_of_services(struct problems *p)
+{
+	bool maintenance = *text_of(GET(p->state, "cluster"), "maintenance");
+	const json_t *s;
+
+	EACH(s, p->services)
+		service(p, s, maintenance);
+}

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Would the cluster survive the loss of each node? By the votes, the last fence_check, and rgmanager's outlook. */
+#include "problems_parts.h"
+
+#define MOST_NAMES 5
+
+enum answer { NO,
+	UNKNOWN,
+	YES };
+
+static const char *const words[] = { "no", "unknown", "yes" };
+
+static void findings(struct problems *p)
+{
+	const json_t *item;
+
+	EACH(item, GET(p->outlook, "findings")) {
+		const char *node = text_of(item, "node"), *service = text_of(item, "service");
+		const char *const *about = *service ? ABOUT("service", service, "node", node) : ABOUT("node", node);
+		json_t *f;
+
+		/* It starts nowhere until an operator enables it. */
+		if (text_is(problems_find(p->services, "name", service), "state_name", "disabled"))
+			continue;
+		if (GET(item, "differs_from")) {
+			f = problem_add(p, PROBLEM_WARNING, "file-differs", about, "%s has another %s%s than %s", node,
+				*service ? "file for " : "cluster key", service, text_of(item, "differs_from"));
+			problem_cause(f, "%s differs, so %s", text_of(item, "file"),
+				*service ? "a failover would change what is served" : "one of them could not join after a restart");
+			problem_remedy(f, "copy the right file to the other node");
+			continue;
+		}
+		if (*service)
+			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
+		else
+			f = problem_add(p, PROBLEM_WARNING, "node-lacks", about, "%s lacks a file of the cluster", node);
+		problem_cause(f, "%s", text_of(item, "why"));
+		problem_remedy(f, "on %s: %s", node, text_of(item, "remedy"));
+	}
+}
+
+/* The quorum device is taken to vote for the survivors if it votes now. */
+static enum answer quorum_without(const struct problems *p, const json_t *lost)
+{
+	const json_t *quorum = GET(p->state, "quorum"), *member;
+	json_int_t votes = number_of(quorum, "device_votes"), others = 0;
+
+	EACH(member, GET(p->state, "members")) {
+		if (member == lost || !is_set(member, "member"))
+			continue;
+		votes += number_of(member, "votes");
+		others++;
+	}
+	if (!others)
+		return NO;
+	if (!number_of(quorum, "quorum"))
+		return UNKNOWN;
+	if (votes >= number_of(quorum, "quorum"))
+		return YES;
+	return is_set(p->outlook, "tie_breaker") && 2 * votes == number_of(quorum, "expected_votes") ? UNKNOWN : NO;
+}
+
+static enum answer can_be_fenced(struct problems *p, const char *name, const json_t *outlook)
+{
+	bool has_none = outlook && !is_set(outlook, "has_fence_method");
+	enum answer best = has_none || problems_find(p->fence_methods, "node", name) ? NO : UNKNOWN;
+	const json_t *method;
+	json_t *f;
+
+	EACH(method, has_none ? NULL : p->fence_methods) {
+		if (!text_is(method, "node", name))
+			continue;
+		if (text_is(method, "result", "success") || is_set(method, "passes_elsewhere"))
+			best = YES;
+		else if (best == NO && text_is(method, "result", "unchecked"))
+			best = UNKNOWN;
+	}
+	if (best != NO)
+		return best;
+	f = problem_add(p, PROBLEM_WARNING, "cannot-fence", ABOUT("node", name), "Nobody could fence %s", name);
+	problem_cause(f, "%s, so its loss would hold every failover up",
+		has_none ? "it has no fence method" : "none of its fence methods passed the last check");
+	problem_remedy(f, has_none ? "give it a fence method in cluster.conf" : "repair a fence method, then run fence_check");
+	return NO;
+}
+
+static void count_fates(struct problems *p, const char *name, const json_t *fates, unsigned *moves, unsigned *down,
+	unsigned *lost)
+{
+	struct clu_buf names = CLU_BUF_INIT;
+	const json_t *fate;
+	json_t *f;
+
+	EACH(fate, fates) {
+		if (*text_of(fate, "to")) {
+			++*moves;
+			continue;
+		}
+		++*down;
+		if (!is_set(fate, "expected") && ++*lost <= MOST_NAMES)
+			clu_buf_printf(&names, "%s%s", *lost > 1 ? ", " : "", text_of(fate, "service"));
+	}
+	if (*lost) {
+		f = problem_add(p, PROBLEM_WARNING, "no-standby", ABOUT("node", name),
+			"%u service%s would not survive the loss of %s",
+			*lost, *lost == 1 ? "" : "s", name);
+		problem_cause(f, "no other node could take %s%s", clu_buf_text(&names), *lost > MOST_NAMES ? " and more" : "");
+		problem_remedy(f, "clustat --survival names the obstacles");
+	}
+	clu_buf_free(&names);
+}
+
+static bool are_others_checked(const struct problems *p, const char *name)
+{
+	const json_t *node;
+
+	EACH(node, GET(p->outlook, "nodes"))
+		if (!text_is(node, "name", name) && !is_set(node, "checked"))
+			return false;
+	return true;
+}
+
+static json_t *without_quorum(const char *name, enum answer fenced, const char *summary)
+{
+	return json_pack("{s:s, s:s, s:s, s:s, s:n, s:s}", "node", name, "survives", words[NO], "quorum", words[NO], "fencing",
+		words[fenced], "services", "summary", summary);
+}
+
+static json_t *survival_of(struct problems *p, const json_t *member)
+{
+	static const char *const fencing[] = { "nobody could fence it, so all failovers would wait",
+		"its fence methods have not passed a fence_check yet", "it can be fenced" };
+	const char *name = text_of(member, "name");
+	const json_t *outlook = problems_find(GET(p->outlook, "nodes"), "name", name);
+	json_t *fates = json_is_array(GET(outlook, "fates")) ? GET(outlook, "fates") : NULL, *result;
+	enum answer quorum = quorum_without(p, member), fenced = can_be_fenced(p, name, outlook), all = YES;
+	struct clu_buf summary = CLU_BUF_INIT;
+	unsigned moves = 0, down = 0, lost = 0;
+
+	if (quorum == NO) {
+		result = problem_add(p, PROBLEM_WARNING, "quorum-at-risk", NULL, "Quorum would not survive the loss of a node");
+		problem_cause(result, "it needs the votes of %s", name);
+		problem_remedy(result, "bring the missing votes back; a cluster of two needs two_node or a quorum device");
+		return without_quorum(name, fenced, "the others lose quorum, and every service stops");
+	}
+	count_fates(p, name, fates, &moves, &down, &lost);
+	clu_buf_printf(&summary, "%s; %s; ", quorum == YES ? "quorum holds" : "whether quorum holds is not known here",
+		fencing[fenced]);
+	/* A member without rgmanager runs no service that could move. */
+	if (!fates && (outlook || !p->outlook)) {
+		clu_buf_str(&summary, "where its services go is not known at present");
+		all = UNKNOWN;
+	} else if (!moves) {
+		clu_buf_str(&summary, "no service moves");
+	} else {
+		clu_buf_printf(&summary, "%u service%s", moves, moves == 1 ? " moves" : "s move");
+	}
+	if (down)
+		clu_buf_printf(&summary, "; %u stay%s down", down, down == 1 ? "s" : "");
+	if (moves && !are_others_checked(p, name)) {
+		clu_buf_str(&summary, "; a node has not made its preflight check");
+		all = UNKNOWN;
+	}
+	if (lost || fenced == NO)
+		all = NO;
+	else if (quorum == UNKNOWN || fenced == UNKNOWN)
+		all = UNKNOWN;
+	result = json_pack("{s:s, s:s, s:s, s:s, s:O?, s:s}", "node", name, "survives", words[all], "quorum", words[quorum],
+		"fencing",
+		words[fenced], "services", fates, "summary", clu_buf_text(&summary));
+	clu_buf_free(&summary);
+	return result;
+}
+
+json_t *problems_of_survival(struct problems *p)
+{
+	const json_t *members = p->quorate ? GET(p->state, "members") : NULL, *member;
+	json_t *all = json_array();
+	unsigned present = 0;
+
+	findings(p);
+	EACH(member, members)
+		present += is_set(member, "member");
+	EACH(member, json_array_size(members) > 1 ? members : NULL) {
+		if (!is_set(member, "member"))
+			continue;
+		/* The last member is no problem of its own: the absent nodes are listed. */
+		if (present > 1)
+			json_array_append_new(all, survival_of(p, member));
+		else
+			json_array_append_new(all, without_quorum(text_of(member, "name"), NO, "no other node is a member"));
+	}
+	return all;
+}

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include <poll.h>
+
+#include "clu_client.h"
+#include "clu_table.h"
+#include "fenced_ask.h"
+#include "rgmanager.pb-c.h"
+#include "status_parts.h"
+
+#define RECHECK_MS 5000 /* then the earlier results are shown */
+#define POLL_MS 20
+
+static Hawser__RgAnswer *ask(struct clu_client *c, const char *verb, uint32_t nodeid)
+{
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+	struct clu_buf answer = CLU_BUF_INIT;
+	Hawser__RgAnswer *a = NULL;
+	uint8_t bytes[64];
+
+	q.verb = (char *)verb;
+	q.target = nodeid;
+	if (clu_client_call(c, bytes, hawser__rg_request__pack(&q, bytes), CLU_CLIENT_DEADLINE_MS, &answer) == 0)
+		a = hawser__rg_answer__unpack(NULL, answer.len, (const uint8_t *)clu_buf_text(&answer));
+	clu_buf_free(&answer);
+	return a;
+}
+
+static void drop(Hawser__RgAnswer *a)
+{
+	if (a)
+		hawser__rg_answer__free_unpacked(a, NULL);
+}
+
+/* NULL for 0. */
+static json_t *name_of(const Hawser__RgOutlook *o, uint32_t nodeid)
+{
+	for (size_t i = 0; i < o->n_nodes; i++)
+		if (o->nodes[i]->nodeid == nodeid)
+			return clu_json_text(o->nodes[i]->name);
+	return NULL;
+}
+
+static json_t *fates_json(const Hawser__RgOutlook *o, const Hawser__RgAnswer *a)
+{
+	json_t *all = json_array();
+
+	for (size_t i = 0; i < a->n_fates; i++) {
+		const Hawser__RgFate *f = a->fates[i];
+
+		json_array_append_new(all,
+			json_pack("{s:o, s:o?, s:o?, s:o, s:b}", "service", clu_json_text(f->svc), "from",
+				name_of(o, f->from), "to", name_of(o, f->to), "why", clu_json_text(f->why), "expected",
+				f->expected));
+	}
+	return all;
+}
+
+static json_t *outlook_json(struct clu_client *c, const Hawser__RgOutlook *o)
+{
+	json_t *nodes = json_array(), *findings = json_array(), *given_up = json_array();
+	bool answers = true;
+
+	for (size_t i = 0; i < o->n_nodes; i++) {
+		const Hawser__RgOutlookNode *n = o->nodes[i];
+		Hawser__RgAnswer *loss = answers ? ask(c, "loss", n->nodeid) : NULL;
+
+		json_array_append_new(nodes,
+			json_pack("{s:o, s:b, s:b, s:b, s:o?}", "name", clu_json_text(n->name), "checked", n->checked,
+				"has_fence_method", n->has_fence_method, "unhealthy", n->avoided, "fates",
+				loss ? fates_json(o, loss) : NULL));
+		answers = loss != NULL;
+		drop(loss);
+	}
+	for (size_t i = 0; i < o->n_findings; i++) {
+		const Hawser__RgFinding *f = o->findings[i];
+
+		json_array_append_new(findings,
+			json_pack("{s:o, s:o?, s:o, s:o, s:o, s:o*}", "service", clu_json_text(f->svc), "node",
+				name_of(o, f->nodeid), "why", clu_json_text(f->why), "remedy", clu_json_text(f->remedy), "file",
+				clu_json_text(f->file), "differs_from", name_of(o, f->differs_from)));
+	}
+	for (size_t i = 0; i < o->n_given_up; i++)
+		json_array_append_new(given_up, clu_json_text(o->given_up[i]));
+	return json_pack("{s:o, s:o, s:o, s:I, s:b, s:b}", "nodes", nodes, "findings", findings, "given_up", given_up,
+		"maintenance_since", (json_int_t)(o->maintenance_us / 1000000), "tie_breaker", o->tie_breaker, "locked",
+		o->locked);
+}
+
+json_t *status_outlook(bool recheck)
+{
+	uint64_t until_ms = fenced_ask_now_ms() + RECHECK_MS;
+	struct clu_client *c = NULL;
+	Hawser__RgAnswer *a;
+	json_t *result;
+
+	if (clu_client_connect("rgmanager", CLU_CLIENT_DEADLINE_MS, 0, &c) < 0)
+		return json_null();
+	a = ask(c, recheck ? "preflight" : "outlook", 0);
+	while (recheck && a && a->outlook && a->outlook->pending && fenced_ask_now_ms() < until_ms) {
+		drop(a);
+		(void)poll(NULL, 0, POLL_MS);
+		a = ask(c, "outlook", 0);
+	}
+	result = a && a->outlook ? outlook_json(c, a->outlook) : json_null();
+	drop(a);
+	clu_client_close(c);
+	return result;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Parts of "state" (conf/hawser.schema.json) that clustat and the console both read. Every call has a deadline. */
+#ifndef STATUS_PARTS_H
+#define STATUS_PARTS_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+#include "clu_buf.h"
+
+/* Each returns a new reference. A daemon that the caller may not ask is left out; pulse is there once it has run. */
+json_t *status_daemons(void);
+int status_links(json_t **ret); /* 0, or an error of cman_call() */
+json_t *status_routers(void); /* for root */
+json_t *status_qdisk(void); /* {"configured": whether cluster.conf has a quorum disk} */
+/* NULL, with the reason in why: the program gave no answer. argv[0] is the name of a tool of Hawser. */
+json_t *status_of_tool(const char *const *argv, struct clu_buf *why);
+json_t *status_pulse(struct clu_buf *why);
+
+/*
+ * From rgmanager, for problems_judge(): the findings of the preflight checks, and for each member what its loss would do to
+ * the services. JSON's null if rgmanager does not answer. recheck: every node checks first; that needs an operator's rights.
+ */
+json_t *status_outlook(bool recheck);
+
+#endif

@@ -1,0 +1,50 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-or-later
+# hawser-preflight finds what is missing, and claims nothing about what only a start would bring.
+# shellcheck disable=SC1091
+OWN_NET=1
+. "${srcdir:-.}/tests/cli/expect.sh"
+
+# ask LINE...: the answers in one line. A blank stands for a tab.
+ask() {
+	printf '%s\n' "$@" | tr ' ' '\t' | PATH=$tmp/bin:$PATH ./hawser-preflight | tr -d '\n'
+}
+
+program() {
+	printf '%s\n' "$2" >"$tmp/$1"
+	chmod 755 "$tmp/$1"
+}
+
+mkdir "$tmp/bin" "$tmp/real"
+program good '#!/bin/sh'
+program orphan '#!/usr/bin/env no-such-interpreter'
+touch "$tmp/plain"
+ln -s gone "$tmp/dangling"
+expect 0 '^\+ixmmx\+\+$' ask "x $tmp/"{good,orphan,plain,gone,dangling,bin} "x gone sh" "x $tmp/go*"
+
+ln -s real "$tmp/link"
+ln -s real/../real/disk/app.conf "$tmp/app.conf"
+ln -s loop "$tmp/loop"
+expect 0 '^\?\?\?m\?$' ask "f $tmp/"{real/disk/a,app.conf,link/disk,real/disk2,loop} "m $tmp/link/disk/"
+
+program bin/blkid $'#!/bin/sh\necho 1234-abcd; echo >>'"$tmp/runs"
+program bin/drbdadm $'#!/bin/sh\necho r0 r10'
+expect 0 '^\+m\+m\?\+m$' ask "d "{UUID=1234-abcd,UUID=1234,/dev/null,/dev/gone,tmpfs} "r "{r0,r1}
+expect 0 '^1 ' wc -l "$tmp/runs"
+expect 0 '^\+m\+m\?m\?$' ask "u "{root,no-such-user} "t "{proc,no-such-type} "g no-such-group" "s "{no-such-unit,a.mount}
+
+echo "	keyfile: $tmp/key" >"$tmp/corosync.conf"
+expect 0 '^m\?$' ask "k $tmp/key" "k $tmp/unused"
+expect 0 '^(\+[0-9a-f]{8})\1$' ask "c $tmp/good" "c $tmp/./good"
+[ "$(ask "c $tmp/good")" != "$(ask "c $tmp/orphan")" ] || failed=1
+
+ip link add here type veth peer name there && ip addr add 10.0.0.1/24 dev here || exit 77
+expect 0 '^dm$' ask "a address="{10.0.0.9,10.0.1.9}
+ip link set here up
+expect 0 '^c\+m$' ask "a address=10.0.0.9"{," monitor_link=0"," prefer_interface=there"}
+
+# It ends before its output outgrows what rgmanager keeps of it.
+mapfile -t many < <(yes 'f /' | head -n 3000)
+expect 0 '^1750$' wc -c < <(ask "${many[@]}")
+expect 2 'takes no arguments' ./hawser-preflight word
+exit $failed

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The list of problems: each row changes a sound state, and names all problems that follow. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "problems_parts.h"
+
+#define MEMBER(id, up) "{'id':" #id ",'name':'n" #id "','member':" #up ",'votes':1,'config_version':2}"
+#define NODE(id, up) "{'name':'n" #id "','online':" #up ",'rgmanager':" #up "}"
+#define METHOD(id, rest) "{'node':'n" #id "','method':1,'name':'ipmi','why':'no route','result':" rest "}"
+#define PASSES(id) METHOD(id, "'success'")
+#define METHODS(of_n3) "'cluster':{'fence_check':{'methods':[" PASSES(1) "," PASSES(2) "," METHOD(3, of_n3) "]}}"
+#define LOSS(id, fates) "{'name':'n" #id "','checked':true,'has_fence_method':true,'fates':[" fates "]}"
+#define FATE(rest) "'outlook':{'nodes':[" LOSS(1, "{'service':'service:web'," rest "}") "," LOSS(2, "") "," LOSS(3, "") "]}"
+#define SERVICE(rest) "'cluster':{'services':[{'name':'service:web','why':'it was so'," rest "}]}"
+#define TWO_OF(what) "[" what(1, true) "," what(2, true) "," what(3, false) "]"
+#define N3_AWAY "'members':" TWO_OF(MEMBER) ",'cluster':{'nodes':" TWO_OF(NODE) "}"
+#define FENCED(standing, at) "'fence':{'last':[{'name':'n3','how':'agent','standing':" #standing ",'done_us':" #at "000000}]}"
+#define VICTIM "'fence':{'victims':[{'name':'n3','why':'the agent failed','remedy':'fence_ack_manual n3'}]}"
+#define SERVERS(a, b) "'routers':[{'name':'lvs','virtuals':[{'name':'www','servers':[{'name':'a'," a "},{'name':'b'," b "}]}]}]"
+#define UP "'state':'up','weight_now':1"
+#define DOWN "'state':'down','weight_now':0"
+#define PAIR(pulse) "'quorum':null,'daemons':{'ccsd':'down','pulse':'up'},'pulse':" pulse
+#define AT_RISK "Quorum would not survive the loss of a node"
+
+static const char *const sound[] = {
+	"{'node':'n1','time':9000,'daemons':{'ccsd':'up','cmand':'up','fenced':'up','rgmanager':'up','dlmd':'down'},'fence':{}}",
+	"{'quorum':{'quorate':true,'quorum':2,'total_votes':3,'expected_votes':3}}",
+	"{'members':[" MEMBER(1, true) "," MEMBER(2, true) "," MEMBER(3, true) "]}",
+	"{'cluster':{'nodes':[" NODE(1, true) "," NODE(2, true) "," NODE(3, true) "]}}",
+	"{" SERVICE("'state_name':'started'") "}",
+	"{" METHODS("'success'") "}",
+	"{" FATE("'to':'n2'") "}",
+};
+
+static void merge(json_t *state, const char *text)
+{
+	char *copy = strdup(text);
+	json_t *change;
+
+	for (char *c = copy; *c; c++)
+		*c = *c == '\'' ? '"' : *c;
+	change = json_loads(copy, 0, NULL);
+	if (!change)
+		fail_msg("no JSON: %s", copy);
+	json_object_update_recursive(state, change);
+	json_decref(change);
+	free(copy);
+}
+
+static json_t *judge(const char *change)
+{
+	json_t *state = json_object(), *result;
+
+	for (size_t i = 0; i < sizeof(sound) / sizeof(sound[0]); i++)
+		merge(state, sound[i]);
+	merge(state, change);
+	result = problems_judge(state);
+	json_decref(state);
+	return result;
+}
+
+static void each_state_has_its_problems(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "{}", "" },
+		{ "{'daemons':{'fenced':'down'}}", "fenced does not run on n1" },
+		{ "{'daemons':{'rgmanager':'silent'}," SERVICE("'state_name':'failed'") "}", "rgmanager does not answer on n1" },
+		{ "{'peers':[{'name':'n2','daemons':{'ccsd':'silent'}}]}", "ccsd does not answer on n2" },
+		{ "{'quorum':null}", "The quorum is not known on n1" },
+		{ "{'quorum':{'quorate':false}," N3_AWAY "," VICTIM "}", "The cluster has no quorum" },
+		{ "{'quorum':{'qnetd':'q'}}", "The quorum device gives n1 no votes" },
+		{ "{'links':[{'nodeid':2,'link':0,'up':true},{'nodeid':2,'link':1,'up':false}]}",
+			"Link 1 from n1 to n2 is down" },
+		{ "{'links':[{'nodeid':2,'link':0,'up':false},{'nodeid':2,'link':1,'up':false}]}", "" },
+		{ "{'members':[{'name':'n1','member':true,'votes':2,'config_version':1}," MEMBER(2, true) "," MEMBER(3,
+			  true) "]}",
+			"The nodes run different versions of cluster.conf" },
+		{ "{" N3_AWAY "}", "n3 is offline|" AT_RISK },
+		{ "{" N3_AWAY ",'quorum':{'device_votes':1}}", "n3 is offline" },
+		{ "{" N3_AWAY "," VICTIM "}", "n3 must be fenced|" AT_RISK },
+		{ "{" N3_AWAY "," FENCED(true, 100) "}", "n3 is offline, and was fenced|" AT_RISK },
+		{ "{" FENCED(false, 8000) "}", "n3 was fenced, and is back" },
+		{ "{" FENCED(false, 100) "}", "" },
+		{ "{" METHODS("'failed'") "}", "Fence method ipmi of n3 fails|Nobody could fence n3" },
+		{ "{" METHODS("'failed','passes_elsewhere':true") "}", "Fence method ipmi of n3 fails" },
+		{ "{'cluster':{'maintenance':'on; x'},'outlook':{'maintenance_since':8000}}",
+			"The cluster is in maintenance mode" },
+		{ "{'cluster':{'maintenance':'on; x'},'outlook':{'maintenance_since':100}}",
+			"Maintenance mode has been on for over an hour" },
+		{ "{" SERVICE("'state_name':'failed','last_owner':'n1'") "}", "web has failed on n1" },
+		{ "{" SERVICE("'state_name':'stopped'") "}", "web is stopped" },
+		{ "{" SERVICE("'state_name':'stopped','instance':{'spare':true}") "}", "" },
+		{ "{" SERVICE("'state_name':'starting'") "}", "" },
+		{ "{" SERVICE("'state_name':'recovering','waits_for':'quorum'") "}", "web is waiting" },
+		{ "{" SERVICE("'state_name':'disabled'") "}", "" },
+		{ "{" SERVICE("'state_name':'disabled'") ",'outlook':{'given_up':['service:web']}}",
+			"web was disabled after a failure" },
+		{ "{" SERVICE("'state_name':'started','failures_in_a_row':3") "}", "web is unstable" },
+		{ "{" SERVICE("'state_name':'started','frozen':true,'partial':true") "}", "web is partial|web is frozen" },
+		{ "{'outlook':{'findings':[{'service':'service:web','node':'n2','why':'a','remedy':'b'},"
+		  "{'service':'service:web','node':'n2','why':'c','remedy':'b'}]}}",
+			"n2 could not run web" },
+		{ "{'outlook':{'findings':[{'node':'n2','file':'the cluster key /k','differs_from':'n1'}]}}",
+			"n2 has another cluster key than n1" },
+		{ "{" FATE("'to':null") "}", "1 service would not survive the loss of n1" },
+		{ "{" FATE("'to':null,'expected':true") "}", "" },
+		{ "{" SERVERS(UP, DOWN) "}", "The real server b of www is down" },
+		{ "{" SERVERS("'state':'up','weight_now':0", DOWN) "}", "The virtual server www serves nobody" },
+		{ "{'locks':{'spaces':[{'name':'gfs','local':true,'state':'stopped'}]}}", "The lock space gfs grants no locks" },
+		{ "{" PAIR("{'state':'standby','partner':'active, healthy','file':'equal'}") "}", "" },
+		{ "{" PAIR("{'state':'active','partner':'standby, healthy','file':'differs'}") "}",
+			"The two routers have different lvs.cf files" },
+		{ "{" PAIR("{'state':'standby','partner':'silent'}") "}", "No router is active|The partner is silent" },
+		{ "{'quorum':null,'daemons':{'ccsd':'down','pulse':'down'}}", "pulse does not run" },
+		{ "{'daemons':{'pulse':'down'}}", "" },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct clu_buf titles = CLU_BUF_INIT;
+		json_t *result = judge(rows[i][0]);
+		const json_t *f;
+
+		EACH(f, GET(result, "problems")) {
+			clu_buf_printf(&titles, "%s%s", titles.len ? "|" : "", text_of(f, "title"));
+			if (!*text_of(f, "cause") || !*text_of(f, "remedy"))
+				fail_msg("\"%s\" lacks its cause or its remedy", text_of(f, "title"));
+		}
+		assert_string_equal(clu_buf_text(&titles), rows[i][1]);
+		clu_buf_free(&titles);
+		json_decref(result);
+	}
+}
+
+static void a_dangerous_remedy_has_its_warning(void **state)
+{
+	json_t *result = judge("{" N3_AWAY "," VICTIM "}");
+
+	assert_string_equal(text_of(json_array_get(GET(result, "problems"), 0), "remedy"),
+		"fence_ack_manual n3 (only if you know that the machine is off)");
+	json_decref(result);
+}
+
+static void the_loss_of_n1_is_judged_by_all_three_questions(void **state)
+{
+	static const char *const rows[][3] = {
+		{ "{}", "yes", "quorum holds; it can be fenced; 1 service moves" },
+		{ "{" FATE("'to':null") "}", "no", "quorum holds; it can be fenced; no service moves; 1 stays down" },
+		{ "{" N3_AWAY "}", "no", "the others lose quorum, and every service stops" },
+		{ "{'cluster':{'fence_check':null}}", "unknown",
+			"quorum holds; its fence methods have not passed a fence_check yet; 1 service moves" },
+		{ "{'outlook':null}", "unknown", "quorum holds; it can be fenced; where its services go is not known at present" },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		json_t *result = judge(rows[i][0]);
+		const json_t *n1 = json_array_get(GET(result, "survival"), 0);
+
+		assert_string_equal(text_of(n1, "survives"), rows[i][1]);
+		assert_string_equal(text_of(n1, "summary"), rows[i][2]);
+		json_decref(result);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(each_state_has_its_problems),
+		cmocka_unit_test(a_dangerous_remedy_has_its_warning),
+		cmocka_unit_test(the_loss_of_n1_is_judged_by_all_three_questions),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -84,6 +84,17 @@ static void fill_trip(const struct rg *rg, const struct trip *t, Hawser__RgTrip 
 	}
 }
 
+/* The record drops its oldest moves one by one. What is left of that trip would read as another one, such as a restart. */
+static unsigned first_whole_trip(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_local *l = s->local;
+	enum rg_state from = l->n_moves && !rg->dry_run ? l->moves[0].from : RG_STARTED;
+	bool is_cut = from == RG_STARTING || from == RG_STOPPING || from == RG_RECOVERABLE ||
+		      (l->n_moves == RG_MAX_MOVES && (from == RG_RECOVERING || from == RG_STOPPED));
+
+	return is_cut && trip_at(s, 0).n < l->n_moves ? trip_at(s, 0).n : 0;
+}
+
 /* All trips, or those of one service, oldest first. */
 static unsigned collect(const struct rg *rg, const struct rg_svc *only, struct trip *ret)
 {
@@ -92,7 +103,7 @@ static unsigned collect(const struct rg *rg, const struct rg_svc *only, struct t
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		for (unsigned k = 0; k < s->local->n_moves && (!only || s == only);) {
+		for (unsigned k = first_whole_trip(rg, s); k < s->local->n_moves && (!only || s == only);) {
 			ret[n] = trip_at(s, k);
 			k += ret[n].n;
 			n += !(ret[n].n == 1 && rg_move_is_wish(ret[n].move));

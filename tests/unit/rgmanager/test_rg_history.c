@@ -134,9 +134,30 @@ static void people_and_programs_can_read_it(void **state)
 	w_free(w);
 }
 
+static void the_rest_of_a_forgotten_trip_is_not_listed(void **state)
+{
+	struct world *w = w_new(ONE("domain=\"nofb\""));
+
+	w_boot_all(w, 3);
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	for (unsigned i = 0; i < 6; i++) {
+		const Hawser__RgAnswer *a;
+
+		assert_int_equal(w_result(w, w_op(w, 2, "relocate", WEB, 3 - i % 2)), RG_ESUCCESS);
+		a = w_ask(w, 2, "history", WEB);
+		for (size_t k = 0; k < a->n_history; k++) {
+			assert_string_not_equal(a->history[k]->from, a->history[k]->to);
+			assert_true(*a->history[k]->from || !strcmp(a->history[k]->to, "n1"));
+		}
+	}
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_rest_of_a_forgotten_trip_is_not_listed),
 		cmocka_unit_test(a_failover_has_its_stages),
 		cmocka_unit_test(a_service_that_waits_for_fencing_is_on_its_way),
 		cmocka_unit_test(what_rests_ends_a_trip),

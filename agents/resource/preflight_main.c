@@ -175,11 +175,13 @@ static enum rg_answer volume_group(const char *name)
 	if (p)
 		end = strstr(p, "logical_volumes {");
 	while (p && answer != RG_A_PRESENT) {
-		p = strstr(p, "\tid = \"");
-		if (!p || (end && p > end))
+		const char *line = strstr(p, "\tid = \"");
+		char uuid[64];
+
+		if (!line || (end && line > end) || sscanf(line, "\tid = \"%63[^\"]", uuid) != 1)
 			break;
-		p += strlen("\tid = \"");
-		snprintf(path, sizeof(path), "/dev/disk/by-id/lvm-pv-uuid-%.*s", (int)strcspn(p, "\""), p);
+		p = line + 1;
+		snprintf(path, sizeof(path), "/dev/disk/by-id/lvm-pv-uuid-%s", uuid);
 		answer = access(path, F_OK) ? RG_A_MISSING : RG_A_PRESENT;
 	}
 	clu_buf_free(&backup);

@@ -7,6 +7,7 @@ build/releases); what is missing there is built from git. SEED chooses the fault
 import os
 import random
 import signal
+from xml.etree import ElementTree
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
@@ -169,3 +170,33 @@ def test_instances_wait_for_the_last_node_and_then_keep_the_release_out(release)
         assert [run for run in lab_witness.runs(lab, "a") if run.node != "n3"] == kept
         assert sorted(lab_witness.current(lab, "a")) == ["n1", "n2"]
         cluster.wait_service("service:a@2", owner="n2", node=n1)
+
+
+def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
+    n1, n2, n3 = cluster.lab.nodes
+    for node in (n2, n3):
+        upgrade(cluster, node)
+        owners(cluster)
+    for words in ("-r b -m n1", "-r c -m n2"):
+        n2.run("clusvcadm", *words.split(), timeout=30)
+    assert (owners(cluster)["b"], owners(cluster)["c"]) == ("n1", "n2")
+    n2.run("clusvcadm", "-Z", "b", timeout=30, check=True)
+    runs = lab_witness.runs(cluster.lab, "b")
+    n1.kill("rgmanager", signal.SIGTERM)
+    wait_for(lambda: not n1.pids_of("rgmanager"), "rgmanager to end")
+    install(n1, lab_cluster.STAGE)
+    n1.run("rgmanager", timeout=30, check=True)
+    owners(cluster)
+
+    conf = ElementTree.fromstring(n2.read("/etc/cluster/cluster.conf"))
+    source, target = (conf.find("rm/service[@name='%s']" % name) for name in "bc")
+    target.append(source.find("script"))
+    source.remove(source.find("script"))
+    conf.set("config_version", "2")
+    n2.write("/etc/cluster/next.conf", ElementTree.tostring(conf, encoding="unicode"))
+    n2.run("ccs_tool", "update", "--lax", "/etc/cluster/next.conf", timeout=60, check=True)
+    wait_for(lambda: "witness-b to be stopped on n1" in n2.run("clusvcadm", "--why", "c").out, cluster.report)
+    assert lab_witness.runs(cluster.lab, "b") == runs
+    n2.run("clusvcadm", "-U", "b", timeout=30, check=True)
+    wait_for(lambda: lab_witness.current(cluster.lab, "b") == ["n2"], cluster.report)
+    lab_witness.check_never_twice(cluster.lab, "b")

@@ -39,6 +39,15 @@ static bool is_behind(const struct rg *rg, const struct rg_svc *s)
 	       rg_claim_lasts(&rg->cluster, rg_claim_against(&rg->cluster, s, rg->self));
 }
 
+/* By its __max_failures and __failure_expire_time, the resource's failed checks never add up. */
+static bool failures_expire_first(const struct rg_inst *i)
+{
+	for (unsigned k = 0; k < i->n_checks; k++)
+		if (i->actions[i->checks[k]].interval_s * i->failures.max < i->failures.expire_s)
+			return false;
+	return i->failures.max && i->failures.expire_s;
+}
+
 void sim_promise_s7_all_defined_is_active(struct sim_world *w, unsigned node, const struct rg_svc *s)
 {
 	const struct rg *rg = w->node[node].d[SIM_RGM].core;
@@ -50,7 +59,7 @@ void sim_promise_s7_all_defined_is_active(struct sim_world *w, unsigned node, co
 	tree = defined_tree(rg, s);
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i)) {
 		sim_inst_name(w, i, name);
-		if (!sim_resource_active(w, node, name))
+		if (!sim_resource_active(w, node, name) && !failures_expire_first(i))
 			sim_fail(w, "S7: %s is called started on node %u, and %s is not active there", s->name, node, name);
 	}
 	rg_tree_free(tree);

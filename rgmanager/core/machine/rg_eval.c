@@ -244,12 +244,18 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s)
 	}
 }
 
+/* Nobody waits for a start that has met a claim, since it may never end. It may have begun before the update all the same. */
+static bool start_meets_claim(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return s->state == RG_STARTING && !(s->flags & RG_FLAG_FROZEN) && !c->maintenance && rg_claim_against(c, s, s->owner);
+}
+
 /* A started service that a rule stops starts again as soon as the rules allow it. */
 static inline bool stopped_by_rule(struct rg *rg, struct rg_svc *s)
 {
 	struct clu_buf why = CLU_BUF_INIT;
 
-	if (s->state != RG_STARTED || !rg_must_stop(&rg->cluster, s, &why))
+	if ((s->state != RG_STARTED && !start_meets_claim(&rg->cluster, s)) || !rg_must_stop(&rg->cluster, s, &why))
 		return false;
 	rg_svc_stop(rg, s, RG_W_LATER, clu_buf_text(&why));
 	clu_buf_free(&why);

@@ -7,6 +7,7 @@
 static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, bool joiners)
 {
 	struct fdom_race race = { .kind = FDOM_RACE_NONE };
+	const bool served = n->serves;
 
 	if (how == CLU_LEFT_NODE && n->member && !n->external)
 		race = fdom_pair_lost(d, n);
@@ -24,11 +25,13 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 	if (n->v.state != FDOM_V_NONE) {
 		n->v.gone = n->v.gone || how == CLU_LEFT_NODE;
 		n->local->v.history_ms = 0;
+		n->local->v.served |= served;
 		return;
 	}
 	if (!n->member)
 		return;
 	fdom_victim_add(d, n, how == CLU_LEFT_NODE ? FDOM_R_NODE : FDOM_R_PROCESS, NULL);
+	n->local->v.served = served;
 	fdom_delay_begin(d, n, joiners);
 	fdom_pair_race(d, n, race);
 	if (how == CLU_LEFT_PROCESS) {

@@ -2,13 +2,18 @@
 /* The master confirms a fencing when every storage server has cut the victim off (fenced_storage.c). */
 #include "fenced_member.h"
 
-/* A server that is a victim itself is not waited for: its own fencing ends all that it has queued. */
+/* A lost server may only be out of reach. It counts until its fence method has succeeded, so two never wait for each other. */
+static bool may_write(const struct fdom_node *n)
+{
+	return ((n->serves && n->present) || n->local->v.served) && n->local->v.success.how == FDOM_H_NONE;
+}
+
 uint32_t fdom_storage_reachable(const struct fdom *d, const struct fdom_node *victim)
 {
 	for (unsigned i = 0; i < d->domain.n_nodes; i++) {
 		const struct fdom_node *n = &d->domain.nodes[i];
 
-		if (n->serves && n->present && n->v.state == FDOM_V_NONE && n->local->cut_seq < victim->v.seq)
+		if (n != victim && may_write(n) && n->local->cut_seq < victim->v.seq)
 			return n->nodeid;
 	}
 	return 0;

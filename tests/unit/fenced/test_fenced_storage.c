@@ -164,8 +164,22 @@ static void the_servers_machine_fails(void **state)
 {
 	power_is_off_and_the_server_is_waited_for();
 	fw_crash(&w, SERVER);
-	assert_null(fw_victim(&w, 3, VICTIM));
-	assert_non_null(fw_victim(&w, 3, SERVER));
+	assert_non_null(fw_victim(&w, 3, VICTIM));
+	fw_child_end(&w, 1, SERVER, 0, "");
+	assert_int_equal(w.n[3].news->n_victims, 0);
+}
+
+static void two_lost_servers_do_not_wait_for_each_other(void **state)
+{
+	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
+
+	assert_int_equal(fw_ask(&w, 3, "ack", VICTIM, true), 0);
+	fw_start(&w, VICTIM);
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), 0);
+	q.verb = (char *)"storage";
+	(void)request(VICTIM, &q);
+	fw_crash(&w, VICTIM);
+	the_servers_machine_fails(state);
 }
 
 static void the_next_master_waits_too(void **state)
@@ -197,6 +211,7 @@ int main(void)
 		CASE(a_dead_servers_last_write_is_waited_for),
 		CASE(a_node_that_was_seen_after_its_fencing_is_fenced_again),
 		CASE(the_servers_machine_fails),
+		CASE(two_lost_servers_do_not_wait_for_each_other),
 		CASE(the_next_master_waits_too),
 		CASE(an_operator_ends_the_wait),
 	};

@@ -74,6 +74,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_renames.c \
 	sim/promises/sim_promise_order.c \
 	sim/promises/sim_promise_pair.c \
+	sim/promises/sim_promise_rehearsal.c \
 	sim/promises/sim_promise_request.c \
 	sim/promises/sim_promise_resources.c \
 	sim/promises/sim_promise_rest.c \

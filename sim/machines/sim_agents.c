@@ -34,7 +34,7 @@ static struct sim_child *child_find(struct sim_node *n, enum sim_daemon_kind k, 
 
 void sim_agents_set(struct sim_world *w, unsigned node, enum sim_agents_state state)
 {
-	static const char *const names[SIM_NAGENTS_STATES] = { "well", "slow", "failing", "stuck" };
+	static const char *const names[SIM_NAGENTS_STATES] = { "well", "slow", "failing", "stuck", "without room", "sound" };
 
 	if (w->node[node].agents == state)
 		return;
@@ -277,7 +277,7 @@ static enum luck luck_of(struct sim_world *w, const struct sim_node *n, unsigned
 	unsigned luck = (unsigned)sim_rnd(w, 1000);
 	unsigned hangs = n->agents == SIM_AGENTS_STUCK ? 200 : 10;
 
-	if (w->calm)
+	if (w->calm || n->agents == SIM_AGENTS_SOUND)
 		return LUCK_GOOD;
 	if (n->agents == SIM_AGENTS_FAILING)
 		fails_per_mille = 250;

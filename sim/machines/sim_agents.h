@@ -19,6 +19,7 @@ enum sim_agents_state {
 	SIM_AGENTS_FAILING,	/* every fourth start, stop or status */
 	SIM_AGENTS_STUCK,	/* hang, and do not heed TERM */
 	SIM_AGENTS_NO_ROOM,	/* cannot be run: the machine is out of descriptors */
+	SIM_AGENTS_SOUND,	/* never fail by chance; no fault is drawn with this */
 	SIM_NAGENTS_STATES
 };
 

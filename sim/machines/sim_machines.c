@@ -99,12 +99,12 @@ void sim_calm_disks(struct sim_world *w)
 
 const char *const sim_agents_states[] = {
 	[SIM_AGENTS_WELL] = "well", [SIM_AGENTS_SLOW] = "slow", [SIM_AGENTS_FAILING] = "failing",
-	[SIM_AGENTS_STUCK] = "stuck", [SIM_AGENTS_NO_ROOM] = "no-room", NULL
+	[SIM_AGENTS_STUCK] = "stuck", [SIM_AGENTS_NO_ROOM] = "no-room", [SIM_AGENTS_SOUND] = "sound", NULL
 };
 
 void sim_draw_agents(struct sim_draw *d, struct sim_fault *f)
 {
-	f->num[0] = sim_dice_chance(&d->dice, 300) ? SIM_AGENTS_WELL : sim_dice_below(&d->dice, SIM_NAGENTS_STATES);
+	f->num[0] = sim_dice_chance(&d->dice, 300) ? SIM_AGENTS_WELL : sim_dice_below(&d->dice, SIM_AGENTS_SOUND);
 }
 
 bool sim_run_agents(struct sim_world *w, const struct sim_fault *f)

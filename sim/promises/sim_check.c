@@ -29,6 +29,7 @@ void sim_check_new(struct sim_world *w)
 
 void sim_check_free(struct sim_world *w)
 {
+	sim_rehearsal_drop(w);
 	free(w->rules);
 	w->rules = NULL;
 }
@@ -93,12 +94,14 @@ void sim_check_start(struct sim_world *w, unsigned node, const char *name, uint6
 		sim_promise_instance_starts(w, s, node, child);
 	}
 	sim_promise_s7_frozen_stays(w, node, child);
+	sim_rehearsal_agent(w, node, name, child, true);
 }
 
 void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64_t child)
 {
 	struct resource *s = resource_find(w->rules, name, false);
 
+	sim_rehearsal_agent(w, node, name, child, false);
 	if (!s)
 		return;
 	sim_promise_dependents_stop_first(w, s, node, child);
@@ -110,6 +113,9 @@ void sim_check_agent_failed(struct sim_world *w, const char *name, const char *o
 {
 	struct resource *s = resource_find(w->rules, name, true);
 
+	/* A search for a guest ends with "not running". Any other failed check shows in a message. */
+	if (strcmp(op, "status") != 0 || strncmp(name, "vm:", 3) != 0)
+		sim_rehearsal_disturbed(w, false);
 	if (s)
 		s->failed |= strcmp(op, "start") == 0 ? SIM_FAILED_START : strcmp(op, "stop") == 0 ? SIM_FAILED_STOP :
 			SIM_FAILED_CHECK;
@@ -287,6 +293,8 @@ void sim_check_heard(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 	sim_promise_proto_heard(w, node, daemon, ev);
 	if (daemon == SIM_RGM)
 		sim_promise_s7_disabled_heard(w, node, ev);
+	if (daemon == SIM_RGM)
+		sim_rehearsal_heard(w, ev);
 	if (daemon == SIM_RGM && ev->type == CLU_EV_TIMER)
 		sim_promise_s7_checks_on_time(w, node);
 	if (ev->type == CLU_EV_VIEW && !ev->u.view.self_left)
@@ -485,4 +493,5 @@ void sim_check_step(struct sim_world *w)
 	sim_promise_bound_world(w);
 	sim_promises_of_waiting(w);
 	sim_promises_of_disk(w);
+	sim_promise_rehearsal(w);
 }

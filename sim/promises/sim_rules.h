@@ -12,6 +12,7 @@
  *     proto   a rolling upgrade: a group speaks the lowest version that its members announce, what only newer ones know
  *             is kept and ignored, and no service is stopped by it (section 2, rule 5)
  *     disk    a quorum disk gives its votes to one ring at a time, to nobody whose heuristics fail, and to who is left
+ *     rehearsal   an edit that nothing disturbs does what its rehearsal said
  *     spins   no core asks to be woken in the past
  *
  * S4 (locks) belongs to the distributed lock manager and comes with it.
@@ -145,6 +146,8 @@ struct rules {
 	uint64_t n_newer_said;
 	uint64_t sane[SIM_NDAEMONS][SIM_SANE];	/* hashes of states that were looked at lately */
 	struct waits disk_waits;
+	struct sim_rehearsal *rehearsal;	/* of the edit that is under way; NULL: none is checked */
+	uint64_t busy_us;	/* rgmanager has had work until then */
 	uint64_t next_disk_us;
 	unsigned pair_offs;
 };
@@ -198,6 +201,14 @@ void sim_promise_s5_by_all_members(struct sim_world *w, unsigned node, const str
 void sim_promise_s5_not_lost(struct sim_world *w, const struct committed *held);
 void sim_promise_s5_in_history(struct sim_world *w, const struct committed *held);
 struct committed sim_document(const void *data, size_t len);
+
+/* sim_promise_rehearsal.c */
+void sim_rehearsal_begin(struct sim_world *w, unsigned node, const struct clu_buf *document);	/* before it is proposed */
+void sim_rehearsal_disturbed(struct sim_world *w, bool lasts);	/* lasts: the cause may show only later */
+void sim_rehearsal_heard(struct sim_world *w, const struct clu_event *ev);	/* by an rgmanager */
+void sim_rehearsal_agent(struct sim_world *w, unsigned node, const char *resource, uint64_t child, bool starts);
+void sim_rehearsal_drop(struct sim_world *w);
+void sim_promise_rehearsal(struct sim_world *w);
 
 /* sim_promise_request.c */
 void sim_promise_s6_in_time(struct sim_world *w);

@@ -13,7 +13,7 @@
 #include "ccsd_schema.h"
 #include "cman_plan.h"
 #include "clu_conf.h"
-#include "rg_meta.h"
+#include "rg_assumed.h"
 #include "rg_rm.h"
 #include "rg_tree.h"
 #include "sim_world.h"
@@ -92,9 +92,7 @@ struct rgsim {
 	struct ccsd_schema *schema;	/* NULL: not installed */
 	struct cman_plan plan;
 	struct rg_rm *rm;
-	const struct rg_registry *installed;
-	struct rg_meta **made;		/* agents that are not installed here */
-	unsigned n_made;
+	struct rg_assumed agents;
 	struct clu_buf assumed;		/* lines */
 	struct sim_world *w;
 	struct sim_hooks hooks;

@@ -98,9 +98,7 @@ static void done(struct rgsim *s)
 	clu_buf_free(&s->victims);
 	clu_buf_free(&s->twice);
 	sim_world_free(s->w);
-	for (unsigned i = 0; i < s->n_made; i++)
-		rg_meta_free(s->made[i]);
-	free(s->made);
+	rg_assumed_free(&s->agents);
 	rg_rm_free(s->rm);
 	clu_conf_unref(s->conf);
 	ccsd_schema_free(s->schema);
@@ -111,7 +109,7 @@ int rg_simulate(int argc, char **argv, const struct rg_registry *agents)
 	struct rgsim *s = rgsim_must(calloc(1, sizeof(*s)));
 	int code;
 
-	s->installed = agents;
+	s->agents.installed = agents;
 	code = rgsim_opts_read(s, argc, argv);
 	if (code == 0) {
 		settle(s);

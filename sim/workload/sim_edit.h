@@ -35,5 +35,7 @@ const char *sim_edit_refusal(const struct clu_buf *before, const struct clu_buf 
 
 /* sim_edit_draw.c: turns a plan into one with edits, whose machines know resources by identity. */
 void sim_edit_draw(struct sim_plan *p, uint64_t seed);
+/* The same with many edits that come one at a time, a few commands between them, and no faults or mistakes. */
+void sim_edit_draw_quiet(struct sim_plan *p, uint64_t seed);
 
 #endif

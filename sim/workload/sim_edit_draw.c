@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim_agents.h"
 #include "sim_edit.h"
 #include "sim_identity.h"
 #include "sim_requests.h"
@@ -13,6 +14,8 @@
 #define MS 1000u
 #define SALT_OF_EDITS 57
 #define TRIES 30
+#define QUIET_EDITS 40
+#define QUIET_PAUSE_MS 6000
 #define MAX_ELEMENTS 512
 #define COUNT(list) (sizeof(list) / sizeof((list)[0]))
 
@@ -75,6 +78,7 @@ static const struct attr {
 struct draw {
 	struct sim_dice dice;
 	unsigned n_nodes;
+	bool careful; /* no edit makes an agent fail, or needs one that a node lacks */
 	xmlDoc *doc; /* as all edits so far would leave it */
 	struct clu_buf edit;
 };
@@ -231,6 +235,11 @@ static const struct kind *some_kind(struct draw *d)
 	return k;
 }
 
+static bool is_mistake(const char *edit)
+{
+	return strstr(edit, "typo") || strstr(edit, "not-on-") || strstr(edit, "mystery");
+}
+
 /* Appends an edit to `line` and applies it to `conf`, if one is found that would be accepted. */
 static void draw_edit(struct draw *d, bool only_add, struct clu_buf *conf, char line[SIM_MAX_LINE])
 {
@@ -246,6 +255,7 @@ static void draw_edit(struct draw *d, bool only_add, struct clu_buf *conf, char 
 		size_t used = strlen(line);
 
 		found = (!only_add || sim_identity_attr(k->type)) && verbs[verb](d, k) &&
+			!(d->careful && is_mistake(d->edit.data)) &&
 			used + strlen(" and ") + d->edit.len < SIM_MAX_LINE &&
 			sim_edit_apply(conf->data, conf->len, d->edit.data, &next) && !sim_edit_refusal(conf, &next, d->n_nodes);
 		if (found) {
@@ -359,5 +369,69 @@ void sim_edit_draw(struct sim_plan *p, uint64_t seed)
 	}
 	if (p->n_faults && p->end_us < p->fault[p->n_faults - 1].at_us)
 		p->end_us = p->fault[p->n_faults - 1].at_us;
+	clu_buf_free(&conf);
+}
+
+static void remove_all(struct clu_buf *conf, const char *edit)
+{
+	struct clu_buf next = CLU_BUF_INIT;
+
+	while (sim_edit_apply(conf->data, conf->len, edit, &next)) {
+		clu_buf_free(conf);
+		*conf = next;
+		next = (struct clu_buf)CLU_BUF_INIT;
+	}
+	clu_buf_free(&next);
+}
+
+static void draw_command(struct draw *d, struct sim_plan *p, const struct clu_buf *conf, uint64_t at_us)
+{
+	static const char *const ops[] = { "relocate", "relocate", "enable", "enable", "disable", "stop", "freeze",
+		"unfreeze", "drain",
+		"undrain", "undrain" };
+	const char *op = ops[sim_dice_below(&d->dice, COUNT(ops))];
+	struct sim_fault f = { .at_us = at_us, .node = 1 + (unsigned)sim_dice_below(&d->dice, d->n_nodes) };
+	const xmlNode *service;
+
+	d->doc = sim_edit_open(conf->data, conf->len);
+	service = some_element(d, "service");
+	if (strstr(op, "drain"))
+		snprintf(f.text, sizeof(f.text), "n%u", f.node);
+	else if (service && strlen(sim_edit_key(service)) < sizeof(f.text))
+		snprintf(f.text, sizeof(f.text), "%.63s", sim_edit_key(service));
+	if (*f.text)
+		add_command(p, f, op);
+	xmlFreeDoc(d->doc);
+}
+
+void sim_edit_draw_quiet(struct sim_plan *p, uint64_t seed)
+{
+	struct draw d = { .n_nodes = p->n_nodes, .careful = true };
+	struct clu_buf conf = CLU_BUF_INIT;
+	unsigned agents = (unsigned)sim_fault_kind_find("agents");
+	uint64_t at_us = 30000 * MS;
+
+	sim_dice_seed(&d.dice, seed, SALT_OF_EDITS);
+	p->identities = true;
+	sim_plan_remove(p, 0, p->n_faults);
+	for (unsigned node = 1; node <= p->n_nodes; node++)
+		sim_plan_add(p, &(struct sim_fault){ .kind = agents, .node = node, .num = { SIM_AGENTS_SOUND } });
+	remove_all(&p->conf, "remove mystery");
+	prepare(&d, &p->conf);
+	clu_buf_append(&conf, p->conf.data, p->conf.len);
+	for (unsigned i = 0; i < QUIET_EDITS; i++) {
+		struct sim_fault f = { .kind = (unsigned)sim_fault_kind_find("edit") };
+
+		if (sim_dice_chance(&d.dice, 150))
+			draw_command(&d, p, &conf, at_us += QUIET_PAUSE_MS * MS);
+		f.at_us = at_us += QUIET_PAUSE_MS * MS;
+		f.node = 1 + (unsigned)sim_dice_below(&d.dice, d.n_nodes);
+		do
+			draw_edit(&d, false, &conf, f.line);
+		while (sim_dice_chance(&d.dice, 400));
+		if (*f.line)
+			sim_plan_add(p, &f);
+	}
+	p->end_us = at_us + QUIET_PAUSE_MS * MS;
 	clu_buf_free(&conf);
 }

@@ -15,6 +15,7 @@
 #include "sim_dlm.h"
 #include "sim_qdisk.h"
 #include "sim_requests.h"
+#include "sim_rules.h"
 #include "sim_signs.h"
 #include "sim_types.h"
 #include "sim_watchdog.h"
@@ -321,6 +322,8 @@ void sim_fault_run(struct sim_world *w, const struct sim_fault *f)
 	if (w->now_us < w->quiet_until_us)
 		return;
 	trace(w, f);
+	if (sim_fault_kinds[f->kind].run != sim_run_edit)
+		sim_rehearsal_disturbed(w, sim_fault_kinds[f->kind].run != sim_run_clusvcadm);
 	if (f->node <= w->n_nodes && f->node2 <= w->n_nodes && sim_fault_kinds[f->kind].run(w, f))
 		w->stats.fault[f->kind]++;
 }

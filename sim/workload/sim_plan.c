@@ -124,6 +124,8 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 		sim_placement_draw(ret, seed);
 	if (with & SIM_WITH_EDITS)
 		sim_edit_draw(ret, seed);
+	else if (with & SIM_WITH_QUIET_EDITS)
+		sim_edit_draw_quiet(ret, seed);
 }
 
 void sim_plan_free(struct sim_plan *p)

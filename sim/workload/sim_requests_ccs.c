@@ -146,6 +146,7 @@ static void update(struct sim_world *w, const struct sim_fault *f)
 	struct sim_fault numbered = *f;
 	struct clu_buf doc = CLU_BUF_INIT;
 
+	sim_rehearsal_disturbed(w, true);
 	if (!f->num[0])
 		numbered.num[0] = next_version(&w->node[f->node]);
 	make_document(w, &numbered, &doc);
@@ -268,6 +269,7 @@ bool sim_run_edit(struct sim_world *w, const struct sim_fault *f)
 	} else {
 		w->rm_changed = true;
 		set_version(&after, next.num[0]);
+		sim_rehearsal_begin(w, f->node, &after);
 		propose(w, &next, &after);
 	}
 	clu_buf_free(&before);

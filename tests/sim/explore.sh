@@ -30,6 +30,12 @@ else
 	echo "FAIL explore with edits: look at one with: hasim seed N --edits --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --quiet-edits --nodes 3 --seeds 1..6 | grep -A2 '^rehearsals: [0-9][0-9][0-9]' | grep '^0 seeds failed'; then
+	echo "PASS edits do what their rehearsal said"
+else
+	echo "FAIL edits do what their rehearsal said: run hasim explore --quiet-edits --nodes 3 --seeds 1..6"
+	bad=1
+fi
 if "$hasim" explore --jobs 2 --pair --seeds 1..300; then
 	echo "PASS explore of pairs"
 else

@@ -182,6 +182,10 @@ static void print_text(const struct sums *s)
 	printf("work: %" PRIu64 " messages, %" PRIu64 " runs of fence agents, %" PRIu64 " takeovers of services, %" PRIu64
 	       " starts, %" PRIu64 " stops, %" PRIu64 " versions of cluster.conf, %" PRIu64 " requests, %" PRIu64 " replies\n",
 		t->messages, t->fencings, t->takeovers, t->starts, t->stops, t->commits, t->requests, t->replies);
+	if (t->rehearsed)
+		printf("rehearsals: %" PRIu64 " edits did what theirs said; %" PRIu64 " of them stopped or started something, %" PRIu64
+		       " raced, %" PRIu64 " in an order that ccs_tool does not try\n",
+			t->rehearsed, t->rehearsed_with_effect, t->rehearsed_races, t->rehearsed_unforeseen);
 	printf("%" PRIu64 " seeds failed\n", s->failed);
 }
 
@@ -198,7 +202,7 @@ static void print_json(const struct sums *s)
 		t->fencings, t->starts, t->stops, t->requests, t->replies, t->takeovers, t->commits, t->agent_failures);
 	for (unsigned i = 0; i < sim_n_fault_kinds; i++)
 		printf("%s\"%s\": %" PRIu64, i ? ", " : "", sim_fault_kinds[i].name, t->fault[i]);
-	printf("}}\n");
+	printf("}, \"rehearsed\": %" PRIu64 "}\n", t->rehearsed);
 }
 
 static int take_in(const struct explore *x, struct sums *s, uint64_t seed, const struct sim_result *res)

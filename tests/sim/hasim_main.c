@@ -28,6 +28,7 @@ static void usage(FILE *f)
 	      "  --gnbd    with gnbd_serv and imports that write\n"
 	      "  --rules   with all placement rules, instances= among them, and commands that use them\n"
 	      "  --edits   with random edits of cluster.conf; a resource is known by its device, address or file\n"
+	      "  --quiet-edits   with 40 edits one at a time and no faults, so that most are compared with their rehearsal\n"
 	      "  --pair    another kind of history: splits, stalls, drains and boots of a pair with slow BMCs\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
@@ -125,6 +126,7 @@ int main(int argc, char **argv)
 		{ "rules", no_argument, NULL, 'R' },
 		{ "pair", no_argument, NULL, 'P' },
 		{ "edits", no_argument, NULL, 'E' },
+		{ "quiet-edits", no_argument, NULL, 'Q' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 }
 	};
@@ -195,6 +197,9 @@ int main(int argc, char **argv)
 			break;
 		case 'E':
 			o.with |= SIM_WITH_EDITS;
+			break;
+		case 'Q':
+			o.with |= SIM_WITH_QUIET_EDITS;
 			break;
 		case 'l':
 			o.with |= SIM_WITH_DLM;

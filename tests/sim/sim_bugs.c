@@ -94,6 +94,7 @@ const struct sim_bug sim_bugs[] = {
 	BUG(RGM_STOPS_UNDER_LATER, "case", "a changed resource restarts under what was started after it"),
 	BUG(RGM_CHANGES_UNDER_DEPENDENT, "case", "a changed resource restarts under a service that needs it"),
 	BUG(RGM_DEPENDENT_ELSEWHERE, "case", "a stop does not wait for a dependent on another node"),
+	BUG(RGM_REHEARSAL_STOPS_EARLY, "case", "a rehearsal ends before the services that need a changed one have followed"),
 	BUG(RGM_DEFINITION_FORGOTTEN, "case", "a restarted rgmanager knows its services only by the present cluster.conf"),
 	BUG(RGM_REFUSAL_IGNORED, "case", "a definition is applied though a resource has refused it"),
 	BUG(CMAND_GO_UNREADY, "cman", "corosync is asked while a node has not written its file"),

@@ -50,6 +50,9 @@ ccs_config_dump_LDADD = libcluclient.la
 ccs_test_SOURCES = ccsd/tools/ccs_test.c lib/base/clu_stdout.h lib/base/clu_stdout.c
 ccs_test_CFLAGS = $(AM_CFLAGS)
 ccs_test_LDADD = libccs.la
+ccs_tool_SOURCES += ccsd/tools/ccs_tool_path.h ccsd/tools/ccs_tool_path.c ccsd/tools/ccs_tool_set.c
+TESTS += tests/cli/test_ccs_tool_set.sh
+EXTRA_DIST += tests/cli/test_ccs_tool_set.sh
 dist_man_MANS += man/ccs_config_dump.8 man/ccs_test.8 man/ccsd.8 man/ccs_tool.8 man/ccs_config_validate.8 man/cluster.conf.5
 
 check_PROGRAMS += test_ccsd_core test_ccsd_history test_ccsd_random test_ccsd_validate test_ccs_query

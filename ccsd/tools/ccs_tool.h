@@ -16,6 +16,7 @@ int ccs_tool_lsnode(int argc, char **argv);
 int ccs_tool_lsfence(int argc, char **argv);
 int ccs_tool_nodes(int argc, char **argv); /* addnode, delnode, addfence, delfence */
 int ccs_tool_rm(int argc, char **argv); /* addscript ... delfdomain */
+int ccs_tool_set(int argc, char **argv); /* set, put, remove */
 int ccs_tool_rmlist(int argc, char **argv); /* lsscript ... lsfdomains */
 int ccs_tool_addnodeids(int argc, char **argv);
 int ccs_tool_create(int argc, char **argv);

@@ -34,7 +34,7 @@ struct ccs_edit_spec {
 	int min_words, max_words;
 	const char *letters;		/* its own options, as for getopt */
 	const char *help;		/* their lines in the usage */
-	int (*what)(struct ccs_edit *e);	/* changes the tree. 0, or a negative errno after it has said why */
+	int (*what)(struct ccs_edit *e);	/* changes the tree. 0, 1: nothing to do, or a negative errno after it has said why */
 };
 
 /* `user` refers to the entry that is to be deleted. 0 for a local edit; else the refusal, printed. */

@@ -44,6 +44,11 @@ cman_tool_SOURCES = cman/tools/cman_tool.c cman/tools/cman_args.h cman/tools/cma
 	cman/tools/cman_tune_ring.c cman/tools/cman_tune_apply.c
 cman_tool_CFLAGS = $(AM_CFLAGS) $(NFT_CFLAGS)
 cman_tool_LDADD = libccsdvalidate.la libcmantake.la libcmand.la libcmanoutcome.la $(NFT_LIBS)
+cman_tool_SOURCES += cman/tools/cman_report.h cman/tools/cman_report.c cman/tools/cman_report_node.c \
+	cman/tools/cman_report_logs.c cman/tools/cman_report_secrets.c ccsd/tools/ccs_running.c ccsd/daemon/ccsd_history_read.c
+cman_tool_LDADD += libccsdcore.la $(ZLIB_LIBS)
+TESTS += tests/cli/test_cman_tool_report.sh
+EXTRA_DIST += tests/cli/test_cman_tool_report.sh
 
 # cmand: its core, the daemon, and the program that works for it.
 noinst_LTLIBRARIES += libcmand.la

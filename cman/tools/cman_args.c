@@ -28,7 +28,7 @@ static const struct { const char *name; enum cman_op op; const char *options; } 
 /* Per operation, so that -h behind a word can show its part alone. */
 static const struct { enum cman_op op; const char *text; } usage[] = {
 	{ CMAN_OP_NONE,
-	"Usage: cman_tool [options] join|leave|kill|expected|votes|nodes|services|status|wait|version|debug|reload|check|tune|keygen\n"
+	"Usage: cman_tool [options] join|leave|kill|expected|votes|nodes|services|status|wait|version|debug|reload|check|tune|keygen|report\n"
 	"\n" },
 	{ CMAN_OP_JOIN,
 	"join        start corosync with what cluster.conf says and become a member\n"
@@ -86,6 +86,7 @@ static const struct { enum cman_op op; const char *text; } usage[] = {
 	"      --apply             write token and consensus to cluster.conf; corosync takes them over as it runs\n"
 	"      --watch             go on, and warn when the token in force was nearly too short\n" },
 	{ CMAN_OP_KEYGEN, "keygen      [FILE]: make the key of the cluster\n" },
+	{ CMAN_OP_REPORT, "report      [--since TIME] [--until TIME] [--local] [FILE]: collect the state and logs of all nodes, without secrets\n" },
 	{ CMAN_OP_NONE,
 	"\n"
 	"  -j, --json              status, nodes, services, version, check, tune: as JSON\n"
@@ -270,6 +271,8 @@ static int set_word(struct cman_args *a, const char *word)
 	}
 	if (a->op == CMAN_OP_KILL)
 		return add_name(a, word);
+	if (!strcmp(word, "report"))
+		return fail("report must be the first word; see cman_tool report -h");
 	return fail("unknown option %s", word);
 }
 

@@ -21,6 +21,7 @@
 #include "cman_leave.h"
 #include "cman_print.h"
 #include "cman_reload.h"
+#include "cman_report.h"
 #include "cman_services.h"
 #include "cman_spread.h"
 #include "cman_unfinished.h"
@@ -182,6 +183,7 @@ static int run(struct cman_args *a)
 		a->tune.margin = (unsigned)a->margin;
 		a->tune.json = a->json;
 		return cman_tune(&a->tune);
+	case CMAN_OP_REPORT:	/* it reads its own command line */
 	case CMAN_OP_NONE:
 		break;
 	}
@@ -194,6 +196,8 @@ int main(int argc, char **argv)
 	int r;
 
 	clu_stdout_watch("cman_tool");
+	if (argc > 1 && !strcmp(argv[1], "report"))
+		return cman_report(argc - 1, argv + 1);
 	r = cman_args_read(argc, argv, &a);
 	return r < 0 ? FAILED : r ? OK : run(&a);
 }

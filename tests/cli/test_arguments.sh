@@ -53,6 +53,8 @@ done <<X
 1|$many|ccs_tool maintenance on b
 1|$twice|ccs_tool addservice -C -i 10.0.0.1 -i 10.0.0.2 a
 1|$twice|ccs_tool addnode -C -n 9 -f a -f b n9
+1|takes no attributes|ccs_tool remove -C service:a b=c
+1|$many|cman_tool report a b
 1|$many|ccs_tool lsnode b
 1|$many|ccs_tool lsservice b
 1|$twice|ccs_tool lsfence -c a -c b

@@ -27,13 +27,15 @@ hawser_console_SOURCES = console/server/console_main.c \
 	console/server/console_effect.h console/server/console_effect.c console/server/console_membership.c \
 	console/server/console_volumes.h console/server/console_volumes.c \
 	console/server/console_setup.c console/server/console_lvs.c console/server/console_pulse.c \
+	console/server/console_inventory.c console/server/console_fence_test.c \
+	console/server/console_accounts.h console/server/console_accounts.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
 	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
 hawser_console_LDADD = libconsolegate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
-	libfencedprogram.la libfencedask.la \
+	libfencelocal.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 
 CONSOLE_PAGE = \
@@ -47,6 +49,8 @@ CONSOLE_PAGE = \
 	console/page/screens.css console/page/search.js console/page/service_panel.js console/page/services.js \
 	console/page/settings.js console/page/setup.js console/page/setup_plan.js console/page/storage.js \
 	console/page/store.js console/page/types.js console/page/widgets.js
+CONSOLE_PAGE += console/page/assistant.js console/page/assistant_offers.js console/page/assistant_tasks.js \
+	console/page/config_labels.js console/page/config_secret.js console/page/edit.js
 console/console_files.c: $(srcdir)/console/embed.sh $(CONSOLE_PAGE)
 	$(AM_V_GEN)$(MKDIR_P) console && (cd $(srcdir) && console/embed.sh $(CONSOLE_PAGE)) >$@.tmp && mv $@.tmp $@
 CLEANFILES += console/console_files.c

@@ -25,6 +25,8 @@ const SCREENS = {
   history: { title: "History", icon: "M10 2a8 8 0 100 16 8 8 0 000-16M10 6v4l3 2", load: () => import("./history.js") },
   settings: { title: "Settings", icon: "M4 9h12v8H4zM7 9V6a3 3 0 016 0v3", load: () => import("./settings.js") },
   setup: { title: "Set-up", load: () => import("./setup.js") },
+  new: { title: "Assistants", load: () => import("./assistant.js") },
+  edit: { title: "Edit", load: () => import("./edit.js") },
 };
 
 const root = /** @type {HTMLElement} */ (document.getElementById("app"));
@@ -67,6 +69,15 @@ function topBar(session) {
     button("Log out", logout, { kind: "quiet" }));
 }
 
+/**
+ * The entry of the rail under which a screen stands.
+ * @param {string} screen @param {string} name
+ */
+function homeOf(screen, name) {
+  if (screen !== "new" && screen !== "edit") return screen;
+  return /^(fencing$|node:)/.test(name) && "nodes" || name === "balancer" && "balancing" || "services";
+}
+
 /** @param {string} current */
 const rail = (current) => h("nav.rail", { "aria-label": "Screens" }, Object.entries(SCREENS).map(([screen, { title, icon }]) =>
   icon && h("a", { href: `#/${screen}`, "aria-current": screen === current && "page" },
@@ -92,7 +103,7 @@ function draw() {
   const module = moduleOf(screen);
   dropUnshown();
   document.title = `${SCREENS[screen].title} · ${state?.quorum?.cluster_name || "Hawser"}`;
-  patch(root, [topBar(session), rail(screen), h("div.content", null,
+  patch(root, [topBar(session), rail(homeOf(screen, name)), h("div.content", null,
     stale && lostNotice(session.node),
     h(stale ? "main.stale" : "main", { "data-key": screen, tabindex: -1 },
       loaded(state ? module : {}, ({ view }) => view(state, name, more))),

@@ -6,7 +6,7 @@ import { age } from "./format.js";
 import { configuredRouters, editRouter } from "./lvs_edit.js";
 import { link, routersOf } from "./model.js";
 import { now, store } from "./store.js";
-import { badge, button, empty, heading, meter, notice, table } from "./widgets.js";
+import { badge, empty, formButton, heading, meter, notice, table } from "./widgets.js";
 
 /**
  * @typedef {ReturnType<typeof routersOf>[0]} Router
@@ -103,7 +103,7 @@ function virtualSection(router, virtual) {
 }
 
 /** @param {string} name */
-const editButton = (name) => button("Edit", () => (location.hash = link("balancing", name)), { role: "admin" });
+const editButton = (name) => formButton("Edit", link("balancing", name));
 
 /** @param {Record<string, string>} pulse */
 function restartWarning({ state, partner, file }) {
@@ -167,7 +167,7 @@ export function view(state, name, more) {
   const fos = state.pulse?.failover !== undefined;
   const unseen = (state.quorum && names || !fos && ["lvs"] || []).filter((other) => !routers.some((router) => router.name === other));
   return [
-    heading("Balancing"),
+    heading("Balancing", state.quorum && formButton("New balancer", "#/new/balancer", "primary")),
     state.errors.routers && notice("bad", state.errors.routers),
     state.errors.pulse && notice("bad", state.errors.pulse),
     state.pulse && pairCards(state.node, state.pulse),
@@ -177,7 +177,6 @@ export function view(state, name, more) {
       h("div.line", null, h("h2.grow", null, `Router ${other}`), editButton(other)),
       h("p.dim", null, state.quorum ? "It does not run, or its node has no console." : `It does not run on ${state.node}.`,
         !state.quorum && !state.pulse && [" Start a pair with ", h("code", null, "systemctl enable --now pulse"), " on both machines."]))),
-    !routers.length && !unseen.length && !fos && empty("The cluster has no router. Add a service with an LVS router in ",
-      h("a", { href: "#/configuration" }, "Configuration"), "."),
+    !routers.length && !unseen.length && !fos && empty("The cluster has no router. An assistant adds one in a few steps."),
   ];
 }

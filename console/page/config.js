@@ -11,6 +11,7 @@ import { query, redraw, refresh, refusal, store } from "./store.js";
 import { badge, button, heading, loaded, notice, table, tabs } from "./widgets.js";
 
 /** @typedef {import("./types.js").State} State @typedef {{version: number, xml: string}} Config */
+/** @typedef {(draft: Draft, schema: Schema) => import("./types.js").Child} Forms */
 
 const TABS = { "": "Forms", xml: "XML", versions: "Versions", review: "Review" };
 
@@ -87,8 +88,8 @@ const versions = (draft, config) => loaded(query("config/history", config.versio
       : button(`Roll back to ${version}`, () => rollBack(draft, version),
         { role: "admin", off: draft.changed && "Apply or discard the draft first." })] }))));
 
-/** @param {Draft} draft @param {string} tab */
-function editor(draft, tab) {
+/** @param {Draft} draft @param {string} tab @param {Forms} [forms] in place of the tree */
+function editor(draft, tab, forms) {
   const { root, selected } = draft;
   if (tab === "xml") {
     return h("div.editor", null, h("textarea", { "aria-label": "cluster.conf", spellcheck: "false", value: draft.text,
@@ -97,7 +98,7 @@ function editor(draft, tab) {
   if (!root || !selected) return [notice("bad", "The draft is not well-formed XML. Correct it on the XML tab."), findings(draft)];
   return loaded(query("config/schema"), (answer) => {
     schema = schema || new Schema(answer);
-    return h("div.editor", null, tree(draft, root), form(draft, schema, selected), findings(draft));
+    return forms ? forms(draft, schema) : h("div.editor", null, tree(draft, root), form(draft, schema, selected), findings(draft));
   });
 }
 
@@ -121,27 +122,36 @@ const applied = (state, version) => notice("ok", h("div.tools", null, h("b", nul
     return badge((has || 0) >= version ? { tone: "ok", word: `${name} has it` } : { tone: "busy", word: `${name} has not confirmed` });
   })));
 
-/** @param {State} state @param {Config} config @param {string} tab */
-function screen(state, config, tab) {
+/** @param {State} state @param {Config} config @param {string} tab @param {Forms} [forms] */
+function screen(state, config, tab, forms) {
   if (!current || author !== store.session?.user || !current.changed && current.base !== config.version) {
     current = new Draft(config);
     author = store.session?.user || "";
   }
   const draft = current;
-  const justApplied = !draft.changed && outcome.version;
+  const justApplied = !forms && !draft.changed && outcome.version;
   return [
     outcome.error && notice("bad", outcome.error),
     justApplied && applied(state, justApplied),
     outcome.warning && notice("warn", outcome.warning),
     draft.base !== config.version && !applying && conflict(draft, config),
-    tab === "versions" && versions(draft, config) || (tab === "review" ? !justApplied && review(draft) : editor(draft, tab)),
+    tab === "versions" && versions(draft, config) || (tab === "review" ? !justApplied && review(draft) : editor(draft, tab, forms)),
     draft.changed && draftBar(draft, config, tab),
   ];
 }
 
+/** @param {State} state */
+const inForce = (state) => query("config", `${state.quorum?.config_version} ${state.daemons.ccsd}`);
+
+/**
+ * Other forms on the same draft, with its notices and its bar.
+ * @param {State} state @param {Forms} forms
+ */
+export const editing = (state, forms) => loaded(inForce(state), (config) => screen(state, config, "", forms));
+
 /** @param {State} state @param {string} tab */
 export function view(state, tab) {
-  const config = query("config", `${state.quorum?.config_version} ${state.daemons.ccsd}`);
+  const config = inForce(state);
   return [
     heading("Configuration", config.data && h("span.dim", null, `Version ${config.data.version} is in force. `,
       refusal("admin") && "You can only read it.")),

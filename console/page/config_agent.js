@@ -85,7 +85,7 @@ function withFenceDevice(device, attribute, parameters) {
   if (name === "agent_timeout") return { ...attribute, fallback };
   const own = device.hasAttribute(name);
   return { ...attribute, fallback, required: false, locked: !own,
-    help: `${own ? "This value is ignored" : "A value here would be ignored"}: the fence device has ${shared}=${shown}. ` +
+    caution: `${own ? "This value is ignored" : "A value here would be ignored"}: the fence device has ${shared}=${shown}. ` +
       "Remove it there to set it for each node." };
 }
 
@@ -110,6 +110,7 @@ function joined(element, parameter, listed) {
     // rgmanager insists on a required parameter even if it is deprecated.
     old: listed?.old || parameter.deprecated && !parameter.required && !isFencing(element),
     secret: parameter.secret,
+    flag: parameter.boolean || listed?.flag,
     help: onlyOn ? `${help} (Leave it empty for off: the agent may take 0 as on.)` : help,
     meansEmpty: onlyOn ? FLAG_WORDS.map(([, off]) => off) : [],
     range: listed?.range || "",

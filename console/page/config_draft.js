@@ -5,6 +5,8 @@ import { redraw } from "./store.js";
 
 /** @typedef {{findings: {valid: boolean, findings: import("./types.js").Finding[]}, difference: import("./types.js").Difference | null}} Check */
 
+/** @typedef {[string, Record<string, string | false | null | undefined>, ...any[]]} Tree a tag, its attributes, and the trees in it */
+
 const TYPING_MS = 300;
 
 /** A text under edit, which the server checks after each change. */
@@ -109,6 +111,18 @@ export class Draft extends Checked {
     if (sibling) sibling.after(indent(sibling), child);
     else parent.append(`${indent(parent)}  `, child, indent(parent));
     return child;
+  }
+
+  /**
+   * Appends a whole tree, without its empty attributes. The caller commits.
+   * @param {Element} parent @param {Tree} tree
+   */
+  build(parent, [tag, attributes, ...children]) {
+    const element = this.append(parent, tag);
+    for (const [name, value] of Object.entries(attributes)) {
+      if (value) element.setAttribute(name, value);
+    }
+    for (const child of children) this.build(element, child);
   }
 
   /** @param {Element} parent @param {string} name */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // The tree of cluster.conf, and the form of the selected element, built from the schema and its agent's metadata.
 import { attributesOf, namesEverWritten } from "./config_agent.js";
+import { labelOf } from "./config_labels.js";
+import { secretControl } from "./config_secret.js";
 import { h, valueOf } from "./dom.js";
 import { redraw, refusal, store } from "./store.js";
 import { button, field, loaded, notice } from "./widgets.js";
@@ -19,7 +21,13 @@ const TITLES = {
   service: "Service", vm: "Virtual machine", cman: "Quorum", totem: "Membership timing", fence_daemon: "Fencing policy",
   quorumd: "Quorum disk", qdevice: "Quorum device", logging: "Logging", lvs: "LVS router", virtual: "Virtual server",
   server: "Real server", ip: "IP address", fs: "File system", script: "Script", ocf: "OCF resource", action: "Action",
+  apache: "Apache", nginx: "nginx", postgresql: "PostgreSQL", mysql: "MySQL", mariadb: "MariaDB", samba: "Samba", systemd: "systemd unit",
+  lvm: "LVM volume", clusterfs: "Cluster file system", netfs: "Network file system", "bind-mount": "Bind mount", drbd: "DRBD device",
+  nfsserver: "NFS server", nfsexport: "NFS export", nfsclient: "NFS clients", gnbd_export: "GNBD export", mdraid: "RAID array",
+  iscsi: "iSCSI session", named: "BIND", openldap: "OpenLDAP", tomcat: "Tomcat",
 };
+// What most services are made of. "Add" lists these first.
+const COMMON = ["service", "ip", "fs", "lvm", "systemd", "script"];
 /**
  * The elements whose names an attribute refers to.
  * @type {Record<string, string>}
@@ -37,6 +45,7 @@ const BASICS = {
   service: ["domain", "recovery", "autostart"],
   vm: ["domain", "recovery", "xmlfile"], ip: ["address"], fs: ["device", "mountpoint", "fstype"],
   clusterfs: ["device", "mountpoint", "fstype"], netfs: ["host", "export", "mountpoint"], lvm: ["vg_name", "lv_name"],
+  clusternode: ["votes"], ...Object.fromEntries(["apache", "nginx", "postgresql", "mysql", "mariadb", "samba"].map((tag) => [tag, ["config_file"]])),
   totem: ["token", "consensus"], virtual: ["port", "protocol", "scheduler", "check"],
 };
 // Today's names of the basic parameters. They count only where the agent has named its own, or each would stand there twice.
@@ -50,7 +59,7 @@ const MASKED = /^\*\*\*\d+\.\d+$/;
 /**
  * The attributes of each element that stand unfolded. A field keeps its place while the user types in it.
  * They are chosen anew when an agent's parameters arrive.
- * @type {WeakMap<Element, {agent: string, names: Set<string>}>}
+ * @type {WeakMap<Element, {basis: string, names: Set<string>}>}
  */
 const unfolded = new WeakMap();
 /**
@@ -60,10 +69,10 @@ const unfolded = new WeakMap();
 const hidden = new WeakMap();
 
 /** @param {string} tag */
-const titleOf = (tag) => (Object.keys(TITLES).includes(tag) ? TITLES[tag] : tag);
+export const titleOf = (tag) => (Object.keys(TITLES).includes(tag) ? TITLES[tag] : tag);
 
 /** @param {Element} element */
-const nameOf = (element) => ["name", "ref", "address"].map((name) => element.getAttribute(name)).find(Boolean) || "";
+export const nameOf = (element) => ["name", "ref", "address"].map((name) => element.getAttribute(name)).find(Boolean) || "";
 
 /** @param {Draft} draft @param {Element} element */
 export function select(draft, element) {
@@ -90,74 +99,96 @@ function branch(draft, element) {
 export const tree = (draft, root) => h("nav.tree", { "aria-label": "Elements" }, h("ul", null, branch(draft, root)));
 
 /** @param {Schema} schema @param {Element} element @param {Attribute} attribute */
-function suggestions(schema, element, { name, values }) {
+export function suggestions(schema, element, { name, values }) {
   const target = name === "ref" ? `resources > ${CSS.escape(element.tagName)}` : REFERENCES[`${element.tagName}/${name}`];
   if (target) return [...element.ownerDocument.querySelectorAll(target)].map(nameOf);
   if (name !== "agent") return values;
   return [...schema.defines.get("known-fence-agents")?.querySelectorAll("value") || []].map((value) => value.textContent);
 }
 
+/** @param {Element} element @param {Attribute} attribute */
+export function isSecret(element, { name, secret }) {
+  const value = element.getAttribute(name) || "";
+  return secret || MASKED.test(value) || value === "***" && store.session?.role !== "admin";
+}
+
+/** @param {Draft} draft @param {Element} element @param {string} name @returns {import("./types.js").Finding | undefined} */
+export const faultOf = (draft, element, name) => draft.check.data?.findings.findings.find((/** @type {import("./types.js").Finding} */ finding) =>
+  finding.severity === "error" && finding.attribute === name && draft.elementOf(finding) === element);
+
+/** @param {Draft} draft @param {Element} element @param {Attribute} attribute @param {string} value */
+export function setValue(draft, element, { name, meansEmpty }, value) {
+  if (value && !meansEmpty?.includes(value.replace(/[\s"]/g, "").toLowerCase())) element.setAttribute(name, value);
+  else element.removeAttribute(name);
+  draft.commit();
+}
+
 /** @param {Draft} draft @param {Schema} schema @param {Element} element @param {Attribute} attribute */
 function attributeField(draft, schema, element, attribute) {
-  const { name, required, help, range, fallback } = attribute;
-  const value = element.getAttribute(name) || "";
-  const masked = MASKED.test(value) || value === "***" && store.session?.role !== "admin";
-  const secret = masked || attribute.secret;
-  const fault = draft.check.data?.findings.findings.find((/** @type {import("./types.js").Finding} */ finding) =>
-    finding.severity === "error" && finding.attribute === name && draft.elementOf(finding) === element);
+  const { name, required, range, fallback } = attribute;
+  const fault = faultOf(draft, element, name);
   const offers = suggestions(schema, element, attribute);
-  const oninput = (/** @type {Event} */ event) => {
-    const typed = valueOf(event);
-    if (typed && !attribute.meansEmpty?.includes(typed.replace(/[\s"]/g, "").toLowerCase())) element.setAttribute(name, typed);
-    else element.removeAttribute(name);
-    draft.commit();
-  };
-  return field(required ? `${name} (required)` : name, [
-    h("input", { name, oninput, value: masked ? "" : value, placeholder: masked ? "set" : fallback, spellcheck: "false",
-      type: secret ? "password" : "text", autocomplete: secret ? "new-password" : "off",
+  // Many an agent explains "address" as "Address".
+  const help = attribute.caution || attribute.help.split(" ").length < 3 && labelOf(element.tagName, name).help || attribute.help;
+  return field(required ? `${name} (required)` : name, isSecret(element, attribute) ? secretControl(draft, element, attribute, name) : [
+    h("input", { name, value: element.getAttribute(name) || "", placeholder: fallback, spellcheck: "false", type: "text", autocomplete: "off",
+      oninput: (/** @type {Event} */ event) => setValue(draft, element, attribute, valueOf(event)),
       list: offers.length > 0 && `values-${name}`, "aria-invalid": fault && "true",
       readonly: name === "config_version" || attribute.locked || Boolean(refusal("admin")) }),
     offers.length > 0 && h("datalist", { id: `values-${name}` }, offers.map((offer) => h("option", null, offer))),
   ], fault?.message || (name === "config_version" ? "Apply raises it." : help || range), name);
 }
 
-/** @param {Draft} draft @param {Schema} schema @param {Element} element */
-export function form(draft, schema, element) {
-  const rule = schema.ruleOf(element);
-  const { attributes: offered, agent, waiting, problem } = attributesOf(schema, element);
-  const attributes = offered.filter(({ name, old }) => !old || element.hasAttribute(name));
-  for (const name of [...namesEverWritten(element)].filter((given) => !attributes.some((known) => known.name === given))) {
+/**
+ * The fields of an element, with the rare ones folded away unless it has at most `unfoldUpTo`.
+ * @param {Schema} schema @param {Element} element
+ * @param {{draw: (attribute: Attribute) => HTMLElement, unfoldUpTo: number, offered?: (attribute: Attribute) => boolean,
+ *   folded?: (attribute: Attribute) => boolean}} how
+ */
+export function fieldsOf(schema, element, { draw, unfoldUpTo, offered = () => true, folded = () => false }) {
+  const { attributes: all, agent, waiting, problem } = attributesOf(schema, element);
+  const known = all.filter(({ name, old }) => !old || element.hasAttribute(name));
+  for (const name of [...namesEverWritten(element)].filter((given) => !known.some((one) => one.name === given))) {
     // Neither the schema nor the agent knows it, so only its placeholder shows that it is a secret.
     const secret = hidden.get(element)?.includes(name) || MASKED.test(element.getAttribute(name) || "");
-    attributes.push({ name, required: false, old: false, secret, help: "", range: "", fallback: "", values: [] });
+    known.push({ name, required: false, old: false, secret, help: "", range: "", fallback: "", values: [] });
   }
-  hidden.set(element, attributes.filter(({ secret }) => secret).map(({ name }) => name));
+  hidden.set(element, known.filter(({ secret }) => secret).map(({ name }) => name));
+  const attributes = known.filter(offered);
   const usual = attributes.filter(({ name }) => !name.startsWith("__"));
   const basics = ["name"].concat(BASICS[element.tagName], agent ? AGENT_BASICS[element.tagName] : []);
-  const before = unfolded.get(element);
-  const first = before?.agent === agent ? before.names : new Set(attributes.filter((a) => a.required || element.hasAttribute(a.name) ||
-    usual.length <= MOST_FIELDS && usual.includes(a) || basics.includes(a.name))
-    .map(({ name }) => name));
-  unfolded.set(element, { agent, names: first });
-  const fields = (/** @type {boolean} */ shown) => h("div.fields", null,
-    attributes.filter(({ name }) => first.has(name) === shown).map((attribute) => attributeField(draft, schema, element, attribute)));
-  const addable = rule.children.filter(({ name, many, old }) => !old && (many || ![...element.children].some((e) => e.tagName === name)));
+  const [before, basis] = [unfolded.get(element), `${agent} ${unfoldUpTo}`];
+  const first = before?.basis === basis ? before.names : new Set(attributes.filter((a) => a.required || element.hasAttribute(a.name) ||
+    usual.length <= unfoldUpTo && usual.includes(a) || basics.includes(a.name))
+    .filter((attribute) => !folded(attribute)).map(({ name }) => name));
+  unfolded.set(element, { basis, names: first });
+  const fields = (/** @type {boolean} */ shown) => h("div.fields", null, attributes.filter(({ name }) => first.has(name) === shown).map(draw));
+  return [
+    first.size > 0 && fields(true),
+    waiting && loaded({}, () => null),
+    problem && notice("warn", h("b", null, "The agent's own parameters are not shown. "), problem),
+    attributes.some(({ name }) => !first.has(name)) && h("details", null, h("summary", null, "More settings"), fields(false))];
+}
+
+/** @param {Draft} draft @param {Schema} schema @param {Element} element */
+export function addForm(draft, schema, element) {
+  const rank = (/** @type {string} */ tag) => (COMMON.includes(tag) && (tag === "service") === (element.tagName === "rm") ? COMMON.indexOf(tag) : 99);
+  const addable = schema.ruleOf(element).children
+    .filter(({ name, many, old }) => !old && (many || ![...element.children].some((e) => e.tagName === name))).map(({ name }) => name)
+    .sort((a, b) => rank(a) - rank(b) || titleOf(a).localeCompare(titleOf(b), "en"));
   const onsubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
     draft.add(element, String(new FormData(/** @type {HTMLFormElement} */ (event.target)).get("kind")));
   };
-  return h("div.card", { "data-key": element.tagName },
-    h("div.heading", null, h("h2.name", null, `${titleOf(element.tagName)} ${nameOf(element)}`), h("code.dim", null, `<${element.tagName}>`)),
-    first.size > 0 && fields(true),
-    waiting && loaded({}, () => null),
-    problem && notice("warn", h("b", null, "The agent's own parameters are not shown. "), problem),
-    attributes.some(({ name }) => !first.has(name)) && h("details", null, h("summary", null, "More settings"), fields(false)),
-    h("div.buttons", null,
-      addable.length > 0 && !refusal("admin") && h("form.line", { onsubmit, "data-key": addable.map(({ name }) => name).join() },
-        h("select", { name: "kind", "aria-label": "Element to add", "data-free": true },
-          addable.map(({ name }) => new Option(titleOf(name), name))),
-        h("button", { type: "submit" }, "Add")),
-      h("span.grow"),
-      element.previousElementSibling && button("Move up", () => draft.moveUp(element), { role: "admin" }),
-      element.parentElement && button("Remove", () => draft.remove(element), { kind: "danger", role: "admin" })));
+  return addable.length > 0 && !refusal("admin") && h("form.line", { onsubmit, "data-key": addable.join() },
+    h("select", { name: "kind", "aria-label": "Element to add", "data-free": true }, addable.map((name) => new Option(titleOf(name), name))),
+    h("button", { type: "submit" }, "Add"));
 }
+
+/** @param {Draft} draft @param {Schema} schema @param {Element} element */
+export const form = (draft, schema, element) => h("div.card", { "data-key": element.tagName },
+  h("div.heading", null, h("h2.name", null, `${titleOf(element.tagName)} ${nameOf(element)}`), h("code.dim", null, `<${element.tagName}>`)),
+  fieldsOf(schema, element, { draw: (attribute) => attributeField(draft, schema, element, attribute), unfoldUpTo: MOST_FIELDS }),
+  h("div.buttons", null, addForm(draft, schema, element), h("span.grow"),
+    element.previousElementSibling && button("Move up", () => draft.moveUp(element), { role: "admin" }),
+    element.parentElement && button("Remove", () => draft.remove(element), { kind: "danger", role: "admin" })));

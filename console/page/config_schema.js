@@ -3,7 +3,7 @@
 
 /**
  * @typedef {{name: string, required: boolean, old: boolean, secret: boolean, help: string, range: string, fallback: string,
- *   values: string[], locked?: boolean, meansEmpty?: string[]}} Attribute
+ *   values: string[], flag?: boolean, locked?: boolean, caution?: string, meansEmpty?: string[]}} Attribute
  * @typedef {{attributes: Attribute[], children: {name: string, many: boolean, old: boolean, pattern: Element}[], loose: boolean}} Rule
  */
 
@@ -30,6 +30,7 @@ export class Schema {
       secret: Boolean(this.secrets[pattern.closest("define")?.getAttribute("name") || ""]?.includes(name)),
       help: pattern.getAttribute("h:help") || "",
       range: type.getAttribute("h:say") || (least && most ? `${least} to ${most}` : ""),
+      flag: ["flag", "yes-no"].includes(type.getAttribute("name") || ""),
       fallback: pattern.getAttribute("h:default") || "",
       values: [...type.querySelectorAll("value")].map((value) => value.textContent || ""),
     };

@@ -6,9 +6,9 @@ import { codeField, consentCard } from "./consent.js";
 import { h, valueOf } from "./dom.js";
 import { count } from "./format.js";
 import { difference } from "./lvs_blocks.js";
-import { ElementDraft, FileDraft, lvsElements } from "./lvs_draft.js";
+import { ElementDraft, FileDraft, lvsElements, originPath } from "./lvs_draft.js";
 import { globalPanel, kindOf, redundancyPanel, virtualList, virtualPanel } from "./lvs_panels.js";
-import { link } from "./model.js";
+import { link, placeOf, routersOf, servicesOf } from "./model.js";
 import { query, redraw, refresh, refusal, store } from "./store.js";
 import { badge, button, empty, field, heading, loaded, notice, section, table, tabs } from "./widgets.js";
 
@@ -78,7 +78,7 @@ function review(draft) {
       : empty(changes ? "Only comments, order or layout differ." : "The forms cannot read this file, so there is no list of changes."),
     !draft.check.error && loaded(draft.check, ({ valid, effect }) => valid && section("Effect on the running router",
       effect ? h("pre", null, effect) : h("p.dim", null, draft.top && kindOf(draft.top) === "failover" ? FOS_EFFECT
-        : "No lvsd of this name runs on this node, so the change was not tried on one."))),
+        : "No running lvsd of this name was reached, so the change was not tried on one."))),
   ];
 }
 
@@ -137,11 +137,16 @@ function draftBar(draft, base, tab, overtaken) {
     findings(draft));
 }
 
-/** @param {string} router @param {string[]} route @param {[string, string | number]} source @param {() => RouterDraft} begin */
-function editor(router, [tab, index], [place, version], begin) {
+/** @param {import("./lvs_draft.js").Origin} origin */
+const originNotice = ({ node, file, warning }) => notice("warn", h("b", null, "Apply moves this router into cluster.conf. "),
+  `It is read from ${file} on ${node}, and each node has its own copy of that file. Afterwards all nodes have one router, and `,
+  "the files stay but are no longer read. Their comments are not taken over.", warning && h("p.lines", null, warning.trim()));
+
+/** @param {string} router @param {string[]} route @param {[string, string | number, string?]} source @param {() => RouterDraft} begin */
+function editor(router, [tab, index], [place, version, digest], begin) {
   const key = keyOf(router, place);
   const old = drafts.get(key);
-  const draft = old && (old.changed || old.base === version) ? old : begin();
+  const draft = old && (old.changed || old.base === version && old.origin?.digest === digest) ? old : begin();
   drafts.set(key, draft);
   const base = link("balancing", router);
   const file = draft instanceof FileDraft;
@@ -155,11 +160,24 @@ function editor(router, [tab, index], [place, version], begin) {
       outcome.warning && h("p.lines", null, outcome.warning.trim()),
       file && tab !== "copy" && !outcome.warning &&
         [" Each machine that may be the router needs the same file: ", h("a", { href: `${base}/copy` }, "copy it"), "."]),
+    draft.origin && !outcome.done && originNotice(draft.origin),
     overtaken && notice("warn", h("b", null, `${draft.place} was changed while you edited it. `),
       "Your draft would undo that. Discard it, and edit again."),
     h("div.stack", { "data-key": `${tab}/${index}` }, panel(draft, base, tab, index)),
     draft.changed && draftBar(draft, base, tab, overtaken),
   ];
+}
+
+/**
+ * The node whose file counts: the one that runs the router, else this one.
+ * @param {State} state @param {string} router @param {Element} element
+ */
+function nodeOf(state, router, element) {
+  const users = [element, ...element.ownerDocument.querySelectorAll("lvs[ref]")]
+    .filter((one) => one === element || one.getAttribute("ref") === router)
+    .map((one) => `service:${one.closest("rm > service")?.getAttribute("name")}`);
+  return routersOf(state).find(({ name }) => name === router)?.node ||
+    servicesOf(state).filter(({ name }) => users.includes(name.replace(/@\d+$/, ""))).map(placeOf).find(Boolean) || state.node;
 }
 
 /** @param {State} state @param {string} router @param {string[]} route */
@@ -176,6 +194,16 @@ export function editRouter(state, router, route) {
   }
   if (element?.querySelector(":scope > router, :scope > virtual")) {
     return editor(router, route, ["cluster.conf", config.version], () => new ElementDraft(router, config));
+  }
+  if (element) {
+    const node = nodeOf(state, router, element);
+    const { data, error } = query(originPath(router, node));
+    if (error) {
+      return problem(notice("warn", h("b", null, `The router's file on ${node} cannot be taken into cluster.conf. `), h("p.lines", null, error),
+        "Remove the cause, or edit the file by hand on every node."));
+    }
+    return data ? editor(router, route, ["cluster.conf", config.version, data.digest], () => new ElementDraft(router, config, { ...data, node }))
+      : problem(loaded({}, () => ""));
   }
   const file = query(`lvs?router=${encodeURIComponent(router)}`);
   if (!file.data) return problem(loaded(file, () => ""));

@@ -3,10 +3,10 @@
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
 import { age, capital, date, duration, shortName } from "./format.js";
-import { failedOn, isRunning, placeOf, reasonOf, serviceStatus } from "./model.js";
+import { failedOn, isRunning, link, placeOf, reasonOf, serviceStatus } from "./model.js";
 import { moveBar, moveTime, moveTitle } from "./moves.js";
 import { now, peek, query } from "./store.js";
-import { badge, loaded, mark, notice, panel, section } from "./widgets.js";
+import { badge, formButton, loaded, mark, notice, panel, section } from "./widgets.js";
 
 /**
  * @typedef {import("./types.js").Service} Service
@@ -92,7 +92,8 @@ export function servicePanel(state, service) {
     service.remedy && notice("warn", "To go on: ", h("code", null, service.remedy),
       service.state_name === "failed" && h("small", null, AFTER_FAILURE),
       service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off.")),
-    h("div.buttons", null, actions(service, why.data?.nodes || [])),
+    h("div.buttons", null, actions(service, why.data?.nodes || []),
+      formButton("Edit", link("edit", service.instance ? service.name.replace(/@\d+$/, "") : service.name))),
     section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList)),
     section("Resources", resourceStates(`resources?name=${name}`, stamp)),
     section("Availability", loaded(query(`availability?name=${name}`, stamp), figures)),

@@ -6,7 +6,7 @@ import { count, shortName } from "./format.js";
 import { failedOn, link, placeOf, reasonOf, serviceStatus, servicesOf } from "./model.js";
 import { servicePanel } from "./service_panel.js";
 import { redraw } from "./store.js";
-import { badge, empty, heading, notice, since, table } from "./widgets.js";
+import { badge, empty, formButton, heading, notice, since, table } from "./widgets.js";
 
 /** @typedef {import("./types.js").Service} Service */
 
@@ -29,9 +29,8 @@ function matches(service, troubled) {
 export function view(state, name) {
   if (!state.cluster?.services) return [heading("Services"), notice("bad", state.errors.cluster || "rgmanager does not answer.")];
   const all = servicesOf(state);
-  if (!all.length) {
-    return [heading("Services"), empty("No service is configured. Add one in ", h("a", { href: "#/configuration" }, "Configuration"), ".")];
-  }
+  const create = formButton("New service", "#/new", "primary");
+  if (!all.length) return [heading("Services", create), empty("No service is configured. An assistant adds one in a few steps.")];
   const { maintenance } = state.cluster;
   const troubled = new Set(state.problems?.map(({ about }) => about.service));
   const shown = all.filter((service) => matches(service, troubled));
@@ -44,7 +43,7 @@ export function view(state, name) {
       h("label.line", null, h("input", { type: "checkbox", checked: filter.problems,
         onchange: () => setFilter({ problems: !filter.problems }) }), "Only problems"),
       !maintenance && actionButton({ verb: "Begin maintenance", subject: "of all services", request: { action: "maintenance-on" },
-        warning: "Until it ends, no service is checked and none fails over." }, { role: "admin" })),
+        warning: "Until it ends, no service is checked and none fails over." }, { role: "admin" }), create),
     maintenance && notice("warn", h("div.tools", null, h("span.grow", null, h("b", null, `Maintenance mode: ${maintenance}. `),
       "rgmanager starts, stops and checks nothing, so the states below may be old."),
     actionButton({ verb: "End maintenance", subject: "of all services", request: { action: "maintenance-off" } }, { role: "admin" }))),

@@ -59,6 +59,12 @@ export function button(label, onclick, options = {}) {
 }
 
 /**
+ * Leads an administrator to a form.
+ * @param {string} label @param {string} address @param {string} [kind]
+ */
+export const formButton = (label, address, kind) => button(label, () => (location.hash = address), { kind, role: "admin" });
+
+/**
  * On a phone each row becomes a card.
  * @param {string[]} columns
  * @param {{key: string, cells: Child[], current?: boolean}[]} rows

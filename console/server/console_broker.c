@@ -13,6 +13,7 @@
 
 #include "clu_client.h"
 #include "clu_notify.h"
+#include "console_accounts.h"
 #include "console_channel.h"
 #include "console_forward.h"
 #include "console_group.h"
@@ -98,9 +99,12 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_PEER_JOIN] = console_setup,
 	[CONSOLE_PEER_LVS] = console_lvs_apply,
 	[CONSOLE_LVS] = console_lvs_get,
-	[CONSOLE_LVS_CHECK] = console_lvs_check,
+	[CONSOLE_LVS_CHECK] = console_query_here_or_there,
 	[CONSOLE_LVS_APPLY] = console_lvs_apply,
 	[CONSOLE_LVS_COPY] = console_lvs_copy,
+	[CONSOLE_LVS_ELEMENT] = console_query_here_or_there,
+	[CONSOLE_INVENTORY] = console_query_here_or_there,
+	[CONSOLE_FENCE_TEST] = console_query_here_or_there,
 };
 
 /* The daemon without which a verb of a screen has no answer. */
@@ -230,13 +234,13 @@ static bool hangs(const char *daemon)
 	return r == -ETIMEDOUT;
 }
 
-/* In the job. An account that has lost its group loses its rights at once. */
+/* In the job. An account that is locked or has lost its group loses its rights at once. */
 static struct console_answer work(void *ctx)
 {
 	const struct console_call *c = ctx;
 
 	if (!checks_password(c->verb) && console_role_of(c->user) < c->role)
-		return console_error(401, "The groups of your account have changed. Log in again.");
+		return console_error(401, "Your account is locked, or its groups have changed. Log in again.");
 	if (needs[c->verb] && hangs(needs[c->verb]))
 		return console_error(504, "%s does not answer on this node. See its log, or use the console of another node.",
 			needs[c->verb]);
@@ -383,7 +387,9 @@ static void forward(struct pending *p, uint64_t now)
 	struct console_group_request call = { .role = p->role, .body = p->forward.arguments };
 
 	if (!to || now >= p->forward.deadline_ms) {
-		if (p->forward.id)
+		if (p->forward.id && p->verb != CONSOLE_ACTION)
+			finish(p, console_error(504, "%s has not answered in time. Try again.", name));
+		else if (p->forward.id)
 			finish(p, console_error(504, "%s has not answered. The action may have taken effect; look there.", name));
 		else
 			finish(p, console_error(503, "No console answers on %s. Nothing was done. Start hawser-console there.", name));
@@ -420,7 +426,7 @@ static void on_job_end(struct pending *p, struct console_answer a)
 		on_login(p, a);
 		return;
 	}
-	if (p->verb == CONSOLE_ACTION && a.status == CONSOLE_ELSEWHERE) {
+	if (a.status == CONSOLE_ELSEWHERE && !p->from) {
 		p->forward.to = (uint32_t)json_integer_value(json_object_get(a.body, "nodeid"));
 		p->forward.arguments = json_incref(json_object_get(a.body, "arguments"));
 		p->forward.deadline_ms = console_now_ms() + REACH_MS;
@@ -531,6 +537,7 @@ static void step(void)
 			end_session(s);
 		streams |= s->streams;
 	}
+	console_accounts_step(&broker.gate, console_now_ms(), end_session);
 	read_state(console_now_ms());
 	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++)
 		if (p->id && !p->job.pid && !p->forward.to && is_ready(p->verb))

@@ -238,3 +238,13 @@ struct console_answer console_config_apply(const struct console_call *c)
 	return console_ok(json_pack("{s:I, s:o*}", "version", (json_int_t)said->version, "warning",
 		*said->why ? clu_json_text(said->why) : NULL));
 }
+
+struct console_answer console_config_draft(const struct console_call *c, struct clu_buf *ret)
+{
+	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
+	struct console_answer a = prepare(c, &q);
+
+	if (a.status == 200)
+		clu_buf_append(ret, q.document.data, q.document.len);
+	return a;
+}

@@ -5,13 +5,25 @@
 #include <grp.h>
 #include <pwd.h>
 #include <security/pam_appl.h>
+#include <shadow.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "console_gate.h"
 #include "console_verbs.h"
 
 #define MAX_GROUPS 4096
+#define DAY_S 86400
+
+/* "usermod -L" puts "!" before the hash. An account without a hash, which logs in by other means, is not locked. */
+static bool is_locked(const char *user)
+{
+	const struct spwd *sp = getspnam(user);
+
+	return sp && ((sp->sp_pwdp && sp->sp_pwdp[0] == '!' && strchr(sp->sp_pwdp, '$')) ||
+			     (sp->sp_expire > 0 && time(NULL) / DAY_S >= sp->sp_expire));
+}
 
 enum console_role console_role_of(const char *user)
 {
@@ -19,7 +31,7 @@ enum console_role console_role_of(const char *user)
 	const struct passwd *pw = getpwnam(user);
 	int n = MAX_GROUPS;
 
-	if (!pw || getgrouplist(user, pw->pw_gid, groups, &n) < 0)
+	if (!pw || getgrouplist(user, pw->pw_gid, groups, &n) < 0 || is_locked(user))
 		return CONSOLE_NOBODY;
 	for (enum console_role role = CONSOLE_ADMIN; role > CONSOLE_NOBODY; role--) {
 		const struct group *g = getgrnam(console_role_group(role));
@@ -60,7 +72,7 @@ struct console_answer console_login(const struct console_call *c)
 	/* A name that is no account may be a password in the wrong field. */
 	named.user = getpwnam(c->user) ? c->user : "(unknown)";
 	if (c->verb == CONSOLE_LOGIN || !role)
-		console_audit(&named, "login", "", role ? "ok" : r == PAM_SUCCESS ? "in no group of the console"
+		console_audit(&named, "login", "", role ? "ok" : r == PAM_SUCCESS ? "locked, or in no group of the console"
 										  : pam_strerror(pam, r));
 	pam_end(pam, r);
 	if (role)

@@ -23,6 +23,7 @@
 struct router {
 	const char *name, *director;
 	char file[PATH_MAX];
+	bool of_cluster; /* cluster.conf names the file, and each node has its own */
 	bool runs; /* on this node, and from that file */
 	struct clu_buf text;
 	char digest[CONSOLE_DIGEST_SIZE]; /* "": there is no file */
@@ -84,7 +85,7 @@ static struct console_answer open_router(const struct console_call *c, struct ro
 		return console_error(404, "This node knows no router %s.", name);
 	if (!file)
 		file = !resource && *running ? running : console_pulse_file();
-	*ret = (struct router){ .name = name, .director = resource ? clu_node_attr(resource, "director") : NULL };
+	*ret = (struct router){ .name = name, .director = clu_node_attr(resource, "director"), .of_cluster = resource != NULL };
 	if (!realpath(file, ret->file))
 		snprintf(ret->file, sizeof(ret->file), "%s", file);
 	ret->runs = !strcmp(running, ret->file);
@@ -111,6 +112,22 @@ struct console_answer console_lvs_get(const struct console_call *c)
 	struct console_answer a = open_router(c, &r);
 
 	return a.status == 200 ? describe(&r) : a;
+}
+
+struct console_answer console_lvs_element(const struct console_call *c)
+{
+	struct clu_buf xml = CLU_BUF_INIT, said = CLU_BUF_INIT;
+	struct router r;
+	struct console_answer a = open_router(c, &r);
+
+	if (a.status != 200)
+		return a;
+	if (!*r.digest)
+		clu_buf_str(&xml, "<lvs/>");
+	else if (CONSOLE_RUN(&xml, &said, "lvs_convert", "--name", r.name, "--", r.file))
+		return console_error(409, "%s", clu_buf_text(&said));
+	return console_ok(json_pack("{s:o, s:s, s:o, s:o}", "file", clu_json_text(r.file), "digest", r.digest, "xml",
+		clu_json_text(clu_buf_text(&xml)), "warning", clu_json_text(clu_buf_text(&said))));
 }
 
 /* {valid, findings, effect}. The effect is null unless the router runs on this node. */
@@ -233,6 +250,8 @@ static struct console_answer replace(const struct router *r, const json_t *argum
 		return console_error(502, "%s is written, but pulse cannot be told: %s. Reload it.", r->file, strerror(-code));
 	if (reloads_fos)
 		reloaded = console_effect_await(&console_fos_reloaded, &found);
+	if (r->of_cluster && !r->runs)
+		clu_buf_str(&found.effect, "The router does not run on this node, and only this node's file has changed.\n");
 	return console_ok(json_pack("{s:o, s:b, s:s?, s:o}", "file", clu_json_text(r->file), "reloaded", reloaded, "digest",
 		console_digest(text, strlen(text), digest) ? digest : NULL, "warning",
 		clu_json_text(clu_buf_text(&found.effect))));

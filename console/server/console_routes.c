@@ -38,6 +38,9 @@ const struct console_route console_routes[CONSOLE_NVERBS] = {
 	[CONSOLE_LVS_CHECK] = { "POST", "/api/lvs/check", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
 	[CONSOLE_LVS_APPLY] = { "POST", "/api/lvs/apply", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
 	[CONSOLE_LVS_COPY] = { "POST", "/api/lvs/copy", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_LVS_ELEMENT] = { "GET", "/api/lvs/element", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_INVENTORY] = { "GET", "/api/inventory", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_FENCE_TEST] = { "POST", "/api/fence/test", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
 };
 
 const char *console_role_name(enum console_role role)

@@ -17,6 +17,7 @@ struct console_call {
 
 /* console_login.c. The body of a login that succeeds is its role, as a number. */
 struct console_answer console_login(const struct console_call *c);
+/* CONSOLE_NOBODY also for an account that is locked or has expired. */
 enum console_role console_role_of(const char *user);
 
 /* console_audit.c */
@@ -33,11 +34,19 @@ bool console_is_operand(const char *text);
 struct console_answer console_schema(const struct console_call *c);
 struct console_answer console_agent(const struct console_call *c);
 
+/* console_inventory.c */
+struct console_answer console_inventory(const struct console_call *c);
+
+/* console_fence_test.c */
+struct console_answer console_fence_test(const struct console_call *c);
+
 /* console_actions.c */
 struct console_answer console_action(const struct console_call *c);
 
 /* console_config.c */
 struct console_answer console_config_get(const struct console_call *c);
+/* Appends the draft in "xml" with its secrets in place of their placeholders. */
+struct console_answer console_config_draft(const struct console_call *c, struct clu_buf *ret);
 struct console_answer console_config_history(const struct console_call *c);
 struct console_answer console_config_check(const struct console_call *c);
 struct console_answer console_config_apply(const struct console_call *c);
@@ -53,6 +62,7 @@ struct console_answer console_consent(const struct console_call *c);
 
 /* console_lvs.c */
 struct console_answer console_lvs_get(const struct console_call *c);
+struct console_answer console_lvs_element(const struct console_call *c);
 struct console_answer console_lvs_check(const struct console_call *c);
 struct console_answer console_lvs_apply(const struct console_call *c);
 struct console_answer console_lvs_copy(const struct console_call *c);

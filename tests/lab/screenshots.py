@@ -19,7 +19,7 @@ SERVICES = ("postgres", "nfs-home", "mail", "intranet", "ldap", "backup")
 SCREENS = ("overview", "services", "services/service:postgres", "nodes", "nodes/n2", "balancing", "storage",
            "configuration", "configuration/xml", "configuration/versions", "history", "settings",
            "balancing/lvs", "balancing/lvs/virtual/0", "balancing/lvs/global", "balancing/lvs/redundancy",
-           "balancing/lvs/copy")
+           "new", "new/web", "new/balancer", "new/fencing", "edit/service:postgres", "edit/node:n2")
 STATE_SCREENS = SCREENS[:5]
 
 

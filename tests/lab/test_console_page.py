@@ -23,7 +23,7 @@ pytestmark = pytest.mark.needs("hawser-console", "rgmanager", "lvsd", "gnbd_serv
 MARKUP = "<img src=x onerror=alert(1)>$(id)"
 SCREENS = ("overview", "services", "services/service:db", "nodes", "nodes/n2", "balancing", "storage", "configuration",
            "configuration/xml", "configuration/versions", "history", "settings", "setup/add", "balancing/lvs",
-           "balancing/lvs/virtual/0", "balancing/lvs/redundancy")
+           "balancing/lvs/virtual/0", "balancing/lvs/redundancy", "new", "new/balancer", "edit/node:n2")
 
 
 @pytest.fixture(scope="module", name="site")
@@ -285,36 +285,6 @@ def test_the_reader_of_lvs_cf_keeps_the_layout_and_quotes_text(page):
     assert edited(text + "}\n") is None and edited(text[:-2]) is None
 
 
-def test_lvs_cf_is_edited_checked_and_applied_and_a_second_editor_is_refused(site, page):
-    before = site.n1.read(LVS_CF)
-    page.go("balancing")
-    page.click("Edit")
-    page.click("web")
-    page.click("Delete", "[data-key=server2]")
-    page.fill("[data-key=server0] [name=weight]", "heavy")
-    page.see("lvs.cf:", ".draftbar .notice")
-    page.see("The draft has errors.")
-    page.fill("[data-key=server0] [name=weight]", "4")
-    page.click("Review", ".draftbar")
-    page.see("3 → 4")
-    page.see("drain and remove server web3")
-    assert site.n1.read(LVS_CF) == before
-    page.click("Apply")
-    page.see("the router has taken it over")
-    assert served(site) == {"web1", "web2"}
-    assert site.n1.read(LVS_CF) == before[:before.index("    server web3")].replace("weight = 3", "weight = 4") + "}\n"
-    assert site.n1.read(LVS_CF + ".old") == before
-    page.go("balancing/lvs/virtual/0")
-    page.click("Active", "[data-key=server0]")
-    page.click("Review", ".draftbar")
-    page.see("drain and remove server web1")
-    site.n1.run("sh", "-c", "cat %s.old >%s && lvsd --reload" % (LVS_CF, LVS_CF), check=True)
-    page.click("Apply")
-    page.see("was changed while you edited it. Nothing was written.")
-    assert site.n1.read(LVS_CF) == before
-    page.click("Discard")
-
-
 def test_a_drained_real_server_gets_no_requests(site, page):
     wait_for(lambda: served(site) == {"web1", "web2", "web3"}, "all real servers to answer")
     page.go("balancing")
@@ -361,11 +331,39 @@ def update(node, old, new):
     node.run("ccs_tool", "update", "/etc/cluster/next.conf", check=True)
 
 
+def test_an_edit_on_another_console_moves_the_running_routers_file_into_cluster_conf(site, page):
+    before, n2 = site.n1.read(LVS_CF), site.lab.nodes[1]
+    n2.write(LVS_CF, before.replace("server web1", "server stale"))
+    with contextlib.closing(lab_console.start(n2)) as other:
+        page.login(other.url, "admin", lab_console.PASSWORD)
+        page.see("admin on n2", "header")
+        page.go("balancing")
+        page.see("Router lvs on n1")
+        page.click("Edit")
+        page.see("It is read from %s on n1" % LVS_CF)
+        page.click("web")
+        page.click("Delete", "[data-key=server2]")
+        page.click("Review", ".draftbar")
+        page.see("drain and remove server web3")
+        site.n1.write(LVS_CF, before + "# by hand\n")
+        page.click("Apply")
+        page.see("on n1 was changed while you edited it. Nothing was written.")
+        page.click("Discard")
+        page.go("balancing")
+        page.go("balancing/lvs/virtual/0")
+        page.click("Delete", "[data-key=server2]")
+        page.click("Review", ".draftbar")
+        page.click("Apply")
+        page.see("of cluster.conf is applied")
+    wait_for(lambda: served(site) == {"web1", "web2"}, "web3 to get no requests")
+    text = site.lab.nodes[2].read(CLUSTER_CONF)
+    assert '<server name="web1"' in text and LVS_CF not in text
+
+
 def test_a_router_in_cluster_conf_is_edited_in_the_same_panels(site, page):
-    update(site.n1, '<lvs name="lvs" file="%s"/>' % LVS_CF, site.n1.run("lvs_convert", LVS_CF, check=True).out)
     page.go("balancing/lvs/virtual/0")
     page.see("cluster.conf", ".heading")
-    for _ in range(3):
+    for _ in range(2):
         page.click("Delete", "[data-key=server0]")
     page.click("Add a real server")
     page.see("The draft has errors.")
@@ -402,6 +400,27 @@ def test_a_change_is_checked_applied_and_rolled_back(site, page):
     page.see("Version %d is applied." % (before + 2))
     text = site.n1.read(CLUSTER_CONF)
     assert 'recovery="restart"' not in text and 'passwd="%s"' % BMC_PASSWORD in text
+
+
+def test_a_secret_changes_only_by_its_buttons(page):
+    def secret():
+        text = re.search('<fencedevice name="bmc-n2"[^>]*>', draft_text(page)).group()
+        page.go("configuration")
+        return "".join(re.findall(' passwd="([^"]*)"', text))
+    page.go("configuration")
+    page.click("Fence devices")
+    page.click("Fence device bmc-n2")
+    page.see("User name on the BMC", ".editor .card")
+    kept = secret()
+    for press, typed, expected in ((None, "x", kept), ("Change", "x", "x"), (None, "", kept),
+                                   ("Keep the old one", None, kept), ("Remove", None, ""),
+                                   ("Keep the old one", None, kept)):
+        if press:
+            page.click(press, "[data-key=passwd]")
+        if typed is not None:
+            page.fill("[name=passwd]", typed)
+        assert secret() == expected and kept.startswith("***"), (press, typed)
+    page.click("Discard")
 
 
 def test_a_rollback_keeps_maintenance_mode(site, page):

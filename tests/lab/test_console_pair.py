@@ -281,3 +281,36 @@ def test_a_refused_reload_is_shown_and_loses_neither_a_file_nor_the_draft(site):
         page.see("The router lvs has refused its configuration", ".problems")
     finally:
         n1.run("lvsd", "--stop", check=True)
+
+
+def test_lvs_cf_is_edited_checked_and_applied_and_a_second_editor_is_refused(site):
+    n1, before = site.n1, lab_conf.sample(lab_cluster.TOP, "lvs.cf.sample")
+    n1.write(LVS_CF, before)
+    n1.run("lvsd", check=True)
+    try:
+        page = visit(site, 1, "balancing/lvs/virtual/0")
+        page.click("Delete", "[data-key=server2]")
+        page.fill("[data-key=server0] [name=weight]", "heavy")
+        page.see("lvs.cf:", ".draftbar .notice")
+        page.see("The draft has errors.")
+        page.fill("[data-key=server0] [name=weight]", "4")
+        page.click("Review", ".draftbar")
+        page.see("3 → 4")
+        page.see("drain and remove server web3")
+        assert n1.read(LVS_CF) == before
+        page.click("Apply")
+        page.see("the router has taken it over")
+        assert "web3" not in n1.run("lvsadm", "show", check=True).out
+        assert n1.read(LVS_CF) == before[:before.index("    server web3")].replace("weight = 3", "weight = 4") + "}\n"
+        assert n1.read(LVS_CF + ".old") == before
+        page.go("balancing/lvs/virtual/0")
+        page.click("Active", "[data-key=server0]")
+        page.click("Review", ".draftbar")
+        page.see("drain and remove server web1")
+        n1.run("sh", "-c", "cat %s.old >%s && lvsd --reload" % (LVS_CF, LVS_CF), check=True)
+        page.click("Apply")
+        page.see("was changed while you edited it. Nothing was written.")
+        assert n1.read(LVS_CF) == before
+        page.click("Discard")
+    finally:
+        n1.run("lvsd", "--stop", check=True)

@@ -80,6 +80,7 @@ def test_a_viewer_gets_and_an_administrator_posts_unless_the_route_is_named_here
     assert {path: role for (method, path), role in ALL_ROUTES.items() if role != usual[method]} == {
         **dict.fromkeys(("/api/login", "/status", "/metrics", "/peer/join", "/peer/lvs"), "nobody"),
         **dict.fromkeys(("/api/check", "/api/audit", "/api/lvs", "/api/config/agent"), "admin"),
+        **dict.fromkeys(("/api/lvs/element", "/api/inventory"), "admin"),
         "/api/logout": "viewer", "/api/action": "operator"}
 
 
@@ -99,7 +100,7 @@ def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(cons
             if path == "/api/stream":
                 told.append(next(client.stream()))
                 continue
-            status, answer = client.call(method, path + "?name=web&node=n3&router=lvs&resource=script",
+            status, answer = client.call(method, path + "?name=web&node=n3&router=lvs&resource=script&kind=networks",
                                          {} if method == "POST" else None)
             allowed = 200 if method == "GET" or path == "/api/logout" else 400
             assert status == (allowed if ROLES.index(role) >= ROLES.index(least) else 403), (role, path, answer)
@@ -128,6 +129,18 @@ def test_only_valid_accounts_with_a_role_log_in_and_guessing_is_slowed(console):
     assert status_page(console, "wrong")[0] == 401
     assert 429 in [client.login(PLANTED, "wrong") for _ in range(8)]
     assert PLANTED not in node.log("console-audit.log")
+
+
+def test_locking_an_account_ends_its_stream_and_no_other_session(console):
+    viewer, operator = Client(console.port, "viewer"), Client(console.port, "operator")
+    stream = viewer.stream()
+    assert next(stream)["node"] == "n1"
+    console.node.run("usermod", "-L", "viewer", check=True)
+    try:
+        assert len(list(itertools.islice(stream, 20))) < 20
+    finally:
+        console.node.run("usermod", "-U", "viewer", check=True)
+    assert viewer.call("GET", "/api/session")[0] == 401 and operator.ok("/api/session")
 
 
 def test_logout_and_the_idle_limit_end_cookie_and_stream(console):

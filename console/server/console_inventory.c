@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What this node has, for the assistants to offer. An item has the same "id" on every node that has the same thing. */
+#include "config.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <glob.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "clu_path.h"
+#include "clu_store.h"
+#include "clu_table.h"
+#include "console_verbs.h"
+
+#define MAX_FILE (4u << 20)
+#define SECTOR 512
+#define BLKID_FOUND_NOTHING 2
+#define PODMAN "/usr/bin/podman"
+#define GUESTS "/etc/libvirt/qemu"
+
+/* "" if it cannot be read. */
+static const char *file_text(const char *path)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	return clu_store_read(path, MAX_FILE, &text) < 0 ? "" : clu_buf_text(&text);
+}
+
+static glob_t matches(const char *pattern)
+{
+	glob_t found = { 0 };
+
+	(void)glob(pattern, GLOB_BRACE, NULL, &found);
+	return found;
+}
+
+static json_t *add_item(json_t *items, const char *id)
+{
+	json_t *item = json_pack("{s:o}", "id", clu_json_text(id));
+
+	json_array_append_new(items, item);
+	return item;
+}
+
+static void set_text(json_t *item, const char *key, const char *text)
+{
+	json_object_set_new(item, key, clu_json_text(text));
+}
+
+static const uint8_t *address_bytes(const struct sockaddr *a, int family)
+{
+	if (family == AF_INET)
+		return (const uint8_t *)&((const struct sockaddr_in *)(const void *)a)->sin_addr;
+	return (const uint8_t *)&((const struct sockaddr_in6 *)(const void *)a)->sin6_addr;
+}
+
+static void add_network(const struct ifaddrs *a, int family, json_t *items)
+{
+	const uint8_t *address = address_bytes(a->ifa_addr, family), *mask = address_bytes(a->ifa_netmask, family);
+	char text[INET6_ADDRSTRLEN], id[INET6_ADDRSTRLEN + 8], device[IF_NAMESIZE];
+	unsigned size = family == AF_INET ? 4 : 16;
+	uint8_t network[16];
+	int prefix = 0;
+	json_t *item;
+
+	if (family == AF_INET6 && address[0] == 0xfe && (address[1] & 0xc0) == 0x80)
+		return;
+	for (unsigned i = 0; i < size; i++) {
+		network[i] = address[i] & mask[i];
+		prefix += __builtin_popcount(mask[i]);
+	}
+	snprintf(id, sizeof(id), "%s/%d", inet_ntop(family, network, text, sizeof(text)), prefix);
+	snprintf(device, sizeof(device), "%.*s", (int)strcspn(a->ifa_name, ":"), a->ifa_name);
+	item = add_item(items, id);
+	set_text(item, "device", device);
+	set_text(item, "address", inet_ntop(family, address, text, sizeof(text)));
+}
+
+static bool list_networks(json_t *items, struct clu_buf *why)
+{
+	struct ifaddrs *all;
+
+	if (getifaddrs(&all)) {
+		clu_buf_str(why, strerror(errno));
+		return false;
+	}
+	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+		int family = a->ifa_addr && a->ifa_netmask ? a->ifa_addr->sa_family : AF_UNSPEC;
+
+		if ((family == AF_INET || family == AF_INET6) && a->ifa_flags & IFF_UP && !(a->ifa_flags & IFF_LOOPBACK))
+			add_network(a, family, items);
+	}
+	return true;
+}
+
+/* A line KEY=VALUE of one device's record in "blkid -o export", without its backslashes. */
+static const char *blkid_value(const char *record, const char *key)
+{
+	struct clu_buf start = CLU_BUF_INIT, value = CLU_BUF_INIT;
+	const char *at;
+
+	clu_buf_printf(&start, "\n%s=", key);
+	at = strstr(record, clu_buf_text(&start));
+	for (at = at ? at + start.len : ""; *at && *at != '\n'; at++) {
+		at += *at == '\\' && at[1];
+		clu_buf_append(&value, at, 1);
+	}
+	return clu_buf_text(&value);
+}
+
+static const char *block_attribute(dev_t device, const char *name)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s", major(device), minor(device), name);
+	return file_text(path);
+}
+
+/* An exclusive open would tell more, but could make a service's mount fail. */
+static void add_file_system(const char *record, const char *mounts, json_t *items)
+{
+	const char *type = blkid_value(record, "TYPE"), *uuid = blkid_value(record, "UUID");
+	const char *device = blkid_value(record, "DEVNAME");
+	char number[32], id[128];
+	struct stat st;
+	json_t *item;
+
+	if ((strncmp(type, "ext", 3) && strcmp(type, "xfs")) || !*uuid || stat(device, &st) ||
+		!strncmp(block_attribute(st.st_rdev, "dm/uuid"), "LVM-", 4))
+		return;
+	snprintf(number, sizeof(number), " %u:%u ", major(st.st_rdev), minor(st.st_rdev));
+	snprintf(id, sizeof(id), "UUID=%s", uuid);
+	item = add_item(items, id);
+	set_text(item, "device", device);
+	set_text(item, "label", blkid_value(record, "LABEL"));
+	set_text(item, "type", type);
+	json_object_set_new(item, "bytes", json_integer(strtoll(block_attribute(st.st_rdev, "size"), NULL, 10) * SECTOR));
+	json_object_set_new(item, "busy", json_boolean(strstr(mounts, number)));
+}
+
+/* An inactive volume shows no file system, so LVM is asked. A volume under lvmlockd is for GFS2. */
+static bool list_volumes(json_t *items, struct clu_buf *why)
+{
+	struct clu_buf out = CLU_BUF_INIT;
+	json_t *report, *row;
+
+	if (access(CONSOLE_LVM, X_OK))
+		return true;
+	if (CONSOLE_RUN(&out, why, CONSOLE_LVM, "lvs", "--reportformat", "json", "--units", "b", "--nosuffix", "-o",
+		    "lv_uuid,vg_name,lv_name,lv_size,lv_attr,vg_shared") < 0)
+		return false;
+	report = json_array_get(json_object_get(json_loads(clu_buf_text(&out), 0, NULL), "report"), 0);
+	for (size_t i = 0; (row = json_array_get(json_object_get(report, "lv"), i)); i++) {
+		const char *attr = console_string(row, "lv_attr");
+		json_t *item;
+
+		if (strlen(attr) < 6 || !strchr("-rmV", attr[0]) || *console_string(row, "vg_shared"))
+			continue;
+		item = add_item(items, console_string(row, "lv_uuid"));
+		set_text(item, "group", console_string(row, "vg_name"));
+		set_text(item, "volume", console_string(row, "lv_name"));
+		json_object_set_new(item, "bytes", json_integer(strtoll(console_string(row, "lv_size"), NULL, 10)));
+		json_object_set_new(item, "busy", json_boolean(attr[5] == 'o'));
+	}
+	return true;
+}
+
+static bool list_storage(json_t *items, struct clu_buf *why)
+{
+	const char *mounts = file_text("/proc/self/mountinfo");
+	struct clu_buf out = CLU_BUF_INIT;
+	int code;
+
+	clu_buf_str(&out, "\n");
+	code = CONSOLE_RUN(&out, why, "/sbin/blkid", "-c", "/dev/null", "-o", "export");
+	if (code && code != BLKID_FOUND_NOTHING)
+		return false;
+	for (char *record = out.data, *end; record; record = end ? end + 1 : NULL) {
+		end = strstr(record + 1, "\n\n");
+		if (end)
+			*end = 0;
+		add_file_system(record, mounts, items);
+	}
+	return list_volumes(items, why);
+}
+
+static bool list_servers(json_t *items, struct clu_buf *why)
+{
+	static const struct {
+		const char *type, *program, *unit;
+	} servers[] = {
+		{ "apache", "/usr/sbin/{apache2,httpd}", "apache2" },
+		{ "nginx", "/usr/sbin/nginx", "nginx" },
+		{ "mysql", "/usr/sbin/{mariadbd,mysqld}", "mariadb" },
+		{ "postgresql", "/usr/lib/postgresql/*/bin/postgres", "postgresql" },
+		{ "samba", "/usr/sbin/smbd", "smbd" },
+		{ "nfsserver", "/usr/sbin/exportfs", "nfs-server" },
+	};
+
+	for (size_t i = 0; i < sizeof(servers) / sizeof(servers[0]); i++) {
+		char link[PATH_MAX];
+		struct stat st;
+		json_t *item;
+
+		if (!matches(servers[i].program).gl_pathc)
+			continue;
+		item = add_item(items, servers[i].type);
+		snprintf(link, sizeof(link), "/etc/systemd/system/multi-user.target.wants/%s.service", servers[i].unit);
+		set_text(item, "unit", servers[i].unit);
+		json_object_set_new(item, "enabled", json_boolean(!lstat(link, &st)));
+	}
+	return true;
+}
+
+static void add_database(json_t *items, const char *type, const char *file, const char *data)
+{
+	json_t *item = add_item(items, file);
+
+	set_text(item, "type", type);
+	set_text(item, "data", data);
+}
+
+static bool list_databases(json_t *items, struct clu_buf *why)
+{
+	glob_t found = matches("/etc/postgresql/*/*/postgresql.conf");
+	struct clu_buf out = CLU_BUF_INIT;
+
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		char data[1024] = "", *rest = strdup(file_text(found.gl_pathv[i]));
+
+		for (const char *line; (line = strsep(&rest, "\n"));)
+			(void)sscanf(line, " data_directory = '%1023[^']", data);
+		if (*data)
+			add_database(items, "postgresql", found.gl_pathv[i], data);
+	}
+	if (!access("/etc/mysql/my.cnf", R_OK) &&
+		!CONSOLE_RUN(&out, why, "/usr/bin/my_print_defaults", "--defaults-file=/etc/mysql/my.cnf", "--mysqld")) {
+		char data[1024] = "/var/lib/mysql";
+
+		for (const char *line; (line = strsep(&out.data, "\n"));)
+			(void)sscanf(line, "--datadir=%1023[^\n]", data);
+		add_database(items, "mysql", "/etc/mysql/my.cnf", data);
+	}
+	return true;
+}
+
+static bool list_units(json_t *items, struct clu_buf *why)
+{
+	struct clu_buf out = CLU_BUF_INIT;
+
+	if (CONSOLE_RUN(&out, why, CONSOLE_SYSTEMCTL, "list-unit-files", "--type=service", "--state=enabled,disabled",
+		    "--no-legend", "--full"))
+		return false;
+	for (const char *line; (line = strsep(&out.data, "\n"));) {
+		char name[256], state[16];
+
+		if (sscanf(line, "%255s %15s", name, state) == 2 && !strstr(name, "@."))
+			json_object_set_new(add_item(items, name), "enabled", json_boolean(!strcmp(state, "enabled")));
+	}
+	return true;
+}
+
+static bool list_guests(json_t *items, struct clu_buf *why)
+{
+	glob_t found = matches(GUESTS "/*.xml");
+
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		char *name = strrchr(found.gl_pathv[i], '/') + 1, link[PATH_MAX];
+
+		snprintf(link, sizeof(link), GUESTS "/autostart/%s", name);
+		*strrchr(name, '.') = 0;
+		json_object_set_new(add_item(items, name), "enabled", json_boolean(!access(link, F_OK)));
+	}
+	return true;
+}
+
+static bool list_images(json_t *items, struct clu_buf *why)
+{
+	struct clu_buf out = CLU_BUF_INIT;
+
+	if (CONSOLE_RUN(&out, why, PODMAN, "images", "--format", "{{.Repository}}:{{.Tag}}"))
+		return false;
+	for (const char *line; (line = strsep(&out.data, "\n"));)
+		if (*line && !strchr(line, '<'))
+			add_item(items, line);
+	return true;
+}
+
+static bool list_fence_agents(json_t *items, struct clu_buf *why)
+{
+	char pattern[PATH_MAX];
+	glob_t found;
+
+	snprintf(pattern, sizeof(pattern), "{%s/fence,/usr/sbin}/fence_*", clu_path(CLU_PATH_LIBEXEC));
+	found = matches(pattern);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		add_item(items, strrchr(found.gl_pathv[i], '/') + 1);
+	return true;
+}
+
+struct console_answer console_inventory(const struct console_call *c)
+{
+	static const struct {
+		const char *kind;
+		bool (*list)(json_t *items, struct clu_buf *why);
+	} kinds[] = {
+		{ "networks", list_networks },
+		{ "storage", list_storage },
+		{ "servers", list_servers },
+		{ "databases", list_databases },
+		{ "units", list_units },
+		{ "guests", list_guests },
+		{ "images", list_images },
+		{ "fence-agents", list_fence_agents },
+	};
+	const char *kind = console_string(c->arguments, "kind");
+	struct clu_buf why = CLU_BUF_INIT;
+	json_t *items = json_array();
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		if (strcmp(kind, kinds[i].kind))
+			continue;
+		if (!kinds[i].list(items, &why))
+			return console_error(502, "The %s cannot be listed: %s", kind, clu_buf_text(&why));
+		return console_ok(json_pack("{s:o}", "items", items));
+	}
+	return console_error(400, "\"kind\" must be networks, storage, servers, databases, units, guests, images or fence-agents.");
+}

@@ -34,7 +34,7 @@ struct fence_node {
 	unsigned verbose;
 	bool tell; /* fenced */
 	long wait_s; /* for quorum */
-	bool force; /* unfence without it */
+	bool force; /* unfence without it; fence out of turn */
 	unsigned only_method; /* from 1, 0 = all */
 	struct fence_local local;
 	struct fdom_evidence evidence;
@@ -202,6 +202,8 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			say(f, m, NULL, method->error);
 		if (*method->flaw)
 			fprintf(stderr, "fence_node: method %u of %s is not run: %s\n", m + 1, f->node, method->flaw);
+		if (ok && !f->force && !fence_node_await_turn(clu_conf_node_id(f->local.conf, f->node), f->node))
+			return 1;
 		f->begun_ms = fenced_ask_now_ms();
 		fence_method_power(method, f->power, sizeof(f->power));
 		if (ok && method->cuts == FENCE_CUTS_WATCHDOG) {
@@ -373,7 +375,7 @@ static void usage(void)
 	       "  -v, --verbose      show every device's result; twice: also its arguments\n"
 	       "  -e, --external N   0: do not tell the fence domain (1)\n"
 	       "  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
-	       "      --force        -U: unfence without quorum\n"
+	       "      --force        in a split pair: fence out of turn; -U: unfence without quorum\n"
 	       "  -h, --help         this text\n"
 	       "  -V, --version      version\n\n"
 	       "Exit: 0 success, 1 failed, 2 nothing configured, or only a port outside <unfence> failed\n");
@@ -500,7 +502,7 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	clu_args_one_of("US");
-	clu_args_only(f.word, f.kind == FENCE_PLAN_UNFENCE ? "UvewF" : "Svem");
+	clu_args_only(f.word, f.kind == FENCE_PLAN_UNFENCE ? "UvewF" : f.kind == FENCE_PLAN_STATUS ? "Svem" : "vemF");
 	openlog("fence_node", LOG_PID, LOG_DAEMON);
 	return run(&f, node);
 }

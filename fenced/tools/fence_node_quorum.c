@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdio.h>
 
 #include "fenced_ask.h"
 
@@ -69,4 +70,38 @@ bool fence_node_lacks_quorum(void)
 	lacks = !news->quorate;
 	hawser__fenced_news__free_unpacked(news, NULL);
 	return lacks;
+}
+
+/* How long this node has to wait before it fences the node. Negative: fenced does not answer, or this node is a victim. */
+static int64_t time_to_turn(uint32_t nodeid)
+{
+	Hawser__FencedNews *news;
+	int64_t ms = 0;
+
+	if (fenced_ask("info", NULL, 0, GLANCE_MS, &news, NULL) < 0)
+		return -1;
+	for (size_t i = 0; i < news->n_victims && ms >= 0; i++)
+		if (news->victims[i]->nodeid == news->nodeid)
+			ms = -1;
+		else if (news->victims[i]->nodeid == nodeid)
+			ms = news->victims[i]->turn_in_ms;
+	hawser__fenced_news__free_unpacked(news, NULL);
+	return ms;
+}
+
+bool fence_node_await_turn(uint32_t nodeid, const char *name)
+{
+	int64_t ms = time_to_turn(nodeid);
+
+	if (ms <= 0)
+		return true;
+	fprintf(stderr, "fence_node: %s may be fencing this node, so this node waits %lld s for its turn; --force skips that\n", name,
+		(long long)(ms + 999) / 1000);
+	while (ms > 0) {
+		(void)poll(NULL, 0, POLL_MS);
+		ms = time_to_turn(nodeid);
+	}
+	if (ms < 0)
+		fprintf(stderr, "fence_node: %s is not fenced: this node may have lost the split; see fence_tool ls there\n", name);
+	return ms == 0;
 }

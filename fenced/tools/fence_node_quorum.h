@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* When a node may be unfenced: one that is cut off from the cluster must not open its own way to the disks. */
+/* What fence_node waits for. A node that is cut off must not open its own way to the disks, nor cross the fencing of its peer. */
 #ifndef FENCE_NODE_QUORUM_H
 #define FENCE_NODE_QUORUM_H
 
@@ -18,5 +18,8 @@ int fence_node_own_id(long wait_s, uint32_t *ret, struct clu_buf *why);
 
 /* fenced says so within a moment. */
 bool fence_node_lacks_quorum(void);
+
+/* In a split pair, waits for this node's turn to fence. false: this node has lost the split meanwhile, and must fence nobody. */
+bool fence_node_await_turn(uint32_t nodeid, const char *name);
 
 #endif

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A pair without a delay in cluster.conf: the idle node fences first, and is the one survivor of a split."""
 import os
+import signal
 import time
 
 import pytest
@@ -35,6 +36,23 @@ def test_the_idle_node_survives_a_split(agent):
             assert busy.bmc.offs(when) and not idle.bmc.offs(when)
         assert sum(len(n.bmc.offs()) for n in cluster.lab.nodes) == SPLITS
         lab_witness.check_never_twice(cluster.lab, "w")
+
+
+def test_fence_node_does_not_cross_the_fencing_of_the_peer():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', token=1000, post_join_delay=60)
+    cluster = lab_cluster.make(2, conf, boot_delay=1)
+    with cluster.lab as lab:
+        n1, n2 = lab.nodes
+        cluster.start()
+        wait_for(lambda: "fences first  1" in cluster.said(n2, "fence_tool", "ls"), "n1 to be first")
+        n1.kill("fenced", signal.SIGSTOP)
+        lab.partition([n1], [n2])
+        wait_for(lambda: "that node fences first" in cluster.said(n2, "fence_tool", "ls"), "n2 to miss n1")
+        n2.run("sh", "-c", "fence_node n1 >/run/said 2>&1 &", check=True)
+        wait_for(lambda: "for its turn" in n2.read("/run/said"), "fence_node to wait")
+        n2.kill("fenced", signal.SIGKILL)
+        wait_for(lambda: "fence n1 failed" in n2.read("/run/said"), "fence_node to give up")
+        assert not n1.bmc.offs()
 
 
 def test_a_drained_node_loses_and_waits_after_its_boot():

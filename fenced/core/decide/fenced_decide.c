@@ -95,6 +95,20 @@ static void wait_for_turn(const struct fdom_race *r, uint64_t clock_ms, struct f
 		v->wait = FDOM_WAIT_TURN;
 }
 
+/* The next moment at which a method of this node cannot cross one of the peer. */
+static uint64_t next_own_turn(const struct fdom_facts *f)
+{
+	const struct fdom_race *r = &f->race;
+	const uint64_t start_ms = after(r->since_ms, f->timing.post_fail_s);
+	struct fdom_verdict v = { .at_ms = f->now_ms };
+
+	if (r->kind != FDOM_RACE_SPLIT || !r->lead_ms || f->peer.off || f->now_ms + r->lead_ms / 2 <= start_ms)
+		return f->now_ms;
+	wait_until(&v, start_ms + (r->by_file ? 2 : 0) * turn_ms(r), FDOM_WAIT_TURN);
+	wait_for_turn(r, v.at_ms - start_ms, &v);
+	return v.at_ms;
+}
+
 static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
 {
 	const struct fdom_race *r = &f->race;
@@ -155,7 +169,7 @@ static enum fdom_wait obstacle(const struct fdom_facts *f, enum fdom_wait timed)
 
 struct fdom_verdict fdom_decide(const struct fdom_facts *f)
 {
-	struct fdom_verdict v = { .by = f->master, .at_ms = f->now_ms };
+	struct fdom_verdict v = { .by = f->master, .at_ms = f->now_ms, .own_turn_ms = next_own_turn(f) };
 	uint64_t delay_end_ms = fdom_delay_end(&f->timing, f->delay);
 
 	wait_until(&v, f->history_until_ms, FDOM_WAIT_HISTORY);

@@ -110,6 +110,7 @@ struct fdom_verdict {
 	uint32_t by; /* 0: nobody */
 	uint64_t at_ms; /* not before; CLU_NEVER: time alone does not end the wait */
 	enum fdom_wait wait; /* FDOM_WAIT_NONE: the next agent starts now */
+	uint64_t own_turn_ms; /* an operator skips every other wait, but not the one for this time */
 	bool probe_devices, probe_addresses; /* their answers may change the verdict */
 	bool leave_off; /* the victim is not switched on again */
 };

@@ -190,6 +190,25 @@ static void test_an_unfit_node_fences_later_but_does(void **state)
 	}
 }
 
+static void test_an_operator_may_fence_only_in_a_turn_of_the_node(void **state)
+{
+	static const struct {
+		uint32_t n1_ms, n2_ms;
+	} waits[] = { { DELAY_MS, 0 }, { DELAY_MS / 2, 3 * DELAY_MS / 2 }, { 0, DELAY_MS }, { 3 * DELAY_MS / 2, DELAY_MS / 2 } };
+
+	pair("", 0, 1);
+	report(1, CLU_UNAVAILABLE, 0);
+	w.agent = FW_FAIL;
+	fw_side(&w, 2, 1);
+	fw_change(&w);
+	for (size_t i = 0; i < sizeof(waits) / sizeof(waits[0]); i++) {
+		assert_int_equal(fw_victim(&w, 1, 2)->turn_in_ms, waits[i].n1_ms);
+		assert_int_equal(fw_victim(&w, 2, 1)->turn_in_ms, waits[i].n2_ms);
+		fw_advance(&w, DELAY_MS / 2);
+	}
+	fw_done(&w);
+}
+
 /* The two would hand the right back and forth for ever. */
 static void test_fitness_moves_no_right_to_an_earlier_release(void **state)
 {
@@ -369,6 +388,7 @@ int main(void)
 		cmocka_unit_test(test_a_split_within_a_handover_has_one_winner),
 		cmocka_unit_test(test_the_first_keeps_its_state_when_the_split_heals),
 		cmocka_unit_test(test_an_unfit_node_fences_later_but_does),
+		cmocka_unit_test(test_an_operator_may_fence_only_in_a_turn_of_the_node),
 		cmocka_unit_test(test_fitness_moves_no_right_to_an_earlier_release),
 		cmocka_unit_test(test_a_node_that_stalled_loses_the_merge),
 		cmocka_unit_test(test_retries_stay_in_their_turns),

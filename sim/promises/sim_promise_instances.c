@@ -114,12 +114,16 @@ void sim_promise_kept_for_dependent(struct sim_world *w, const struct clu_action
 {
 	struct rules *r = w->rules;
 	char kept[RG_NAME_MAX], user[RG_NAME_MAX];
+	const char *names[SIM_MAX_RENAMES + 1];
+	unsigned n_names;
 	bool has_failed = false;
 
 	service_name(a->u.note.object, kept);
 	service_name(a->u.note.fields + strlen("for="), user);
+	n_names = sim_names_of(r, user, names);
 	for (struct resource *k = r->res; k < r->res + r->n_res; k++) {
-		has_failed = has_failed || (k->failed & SIM_FAILED_STOP && sim_belongs_to(k->name, user));
+		for (unsigned i = 0; i < n_names; i++)
+			has_failed = has_failed || (k->failed & SIM_FAILED_STOP && sim_belongs_to(k->name, names[i]));
 		if (sim_belongs_to(k->name, kept))
 			k->failed |= SIM_FAILED_STOP;
 	}

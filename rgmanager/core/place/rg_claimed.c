@@ -52,7 +52,7 @@ bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
 {
 	const struct rg_svc *o = e ? rg_svc_find(c, e->svc) : NULL;
 
-	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o));
+	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o) || rg_lack_at(o, o->owner));
 }
 
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)

@@ -49,7 +49,10 @@ function effectOf({ effect, who }) {
 /** @type {Record<string, import("./types.js").Tone>} */
 const TONES = { danger: "bad", warning: "warn", ok: "ok", note: "off" };
 
-/** The sentences of the rehearsal, the gravest first. @param {import("./types.js").Difference} difference */
+/**
+ * The sentences of the rehearsal, the gravest first.
+ * @param {import("./types.js").Difference} difference
+ */
 const outcomeNotices = ({ outcome = [], services, rehearsed }) => [
   ...Object.entries(TONES).map(([level, tone]) => {
     const lines = outcome.filter((line) => line.level === level);

@@ -21,7 +21,7 @@
 #include "ip_metadata.h"
 #include "ip_params.h"
 
-enum { OCF_SUCCESS, OCF_ERR_GENERIC, OCF_ERR_ARGS, OCF_ERR_UNIMPLEMENTED, OCF_ERR_PERM, OCF_NOT_RUNNING = 7 };
+enum { OCF_SUCCESS, OCF_ERR_GENERIC, OCF_ERR_ARGS, OCF_ERR_UNIMPLEMENTED, OCF_ERR_PERM, OCF_ERR_INSTALLED, OCF_NOT_RUNNING = 7 };
 
 #define REPEATS 2		/* further announcements, a second apart: the first one may have been lost */
 #define SELF_TEST_MS 1000
@@ -209,8 +209,16 @@ static int do_status(struct hwip *h, const struct ip_params *p)
 	return r == 0 ? OCF_SUCCESS : complain(OCF_NOT_RUNNING);
 }
 
-static int do_nothing(struct hwip *h, const struct ip_params *p)
+/* rgmanager asks before it stops the former address, so a mistyped one is found in time. A missing link is no such mistake. */
+static int do_validate(struct hwip *h, const struct ip_params *p)
 {
+	struct hwip_choice choice = { .only = p->only };
+	struct hwip_link link;
+	unsigned prefix;
+
+	if (hwip_find(h, &p->address, NULL, NULL, NULL, 0) == -EADDRNOTAVAIL &&
+		hwip_choose(h, &p->address, &choice, &link, &prefix, why, sizeof(why)) == -ENODEV)
+		return complain(OCF_ERR_INSTALLED);
 	return OCF_SUCCESS;
 }
 
@@ -222,8 +230,8 @@ static const struct {
 	{ "stop", do_stop },
 	{ "status", do_status },
 	{ "monitor", do_status },
-	{ "validate-all", do_nothing },
-	{ "verify-all", do_nothing },
+	{ "validate-all", do_validate },
+	{ "verify-all", do_validate },
 };
 
 static int run_action(const char *name)

@@ -137,7 +137,9 @@ check_ip_arguments()
 	expect 2 "$ip_agent" start
 	expect_word 'address="": is missing'
 	expect 2 OCF_RESKEY_address=web "$ip_agent" validate-all
-	expect 0 OCF_RESKEY_address=10.0.0.1 "$ip_agent" validate-all
+	expect 0 OCF_RESKEY_address=127.0.0.1 "$ip_agent" validate-all
+	expect 5 OCF_RESKEY_address=2001:db8:ffff::1 "$ip_agent" validate-all
+	expect_word "no device of this machine has an address of its network"
 	expect 3 "$ip_agent" explode
 	expect 0 "$ip_agent" --help
 	expect 0 "$ip_agent" -V

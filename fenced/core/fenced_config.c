@@ -101,7 +101,6 @@ void fdom_on_config(struct fdom *d, const struct clu_config *c)
 	fdom_prepared_dismiss(d, "cluster.conf has changed");
 	restart_delays(d);
 	d->conf = clu_conf_ref((struct clu_conf *)c->conf);
-	clu_conf_unref(old);
 	if (clu_opt_read(clu_node_child(clu_conf_root(d->conf), "fence_daemon"), daemon_opts,
 		    sizeof(daemon_opts) / sizeof(daemon_opts[0]), &v, &errs))
 		clu_out_note(d->out, CLU_ERR, "fdom.config", "fence_daemon", "", "", clu_buf_text(&errs), NULL);
@@ -114,7 +113,8 @@ void fdom_on_config(struct fdom *d, const struct clu_config *c)
 	d->settings.skip_undefined = d->opt.skip_undefined || v.skip_undefined;
 	d->settings.agent_path = *v.agent_path ? v.agent_path : NULL;
 	fdom_describe_begin(d);
-	fdom_check_config(d, v.check_interval);
+	fdom_check_config(d, old, v.check_interval);
+	clu_conf_unref(old);
 	d->settings.disk = clu_node_child(clu_conf_root(d->conf), "quorumd") || clu_node_child(clu_conf_root(d->conf), "qdevice");
 	d->local.pair.on = is_two_node(clu_conf_root(d->conf));
 	d->local.pair.delay_s = v.two_node_delay;

@@ -343,10 +343,10 @@ void fdom_check_client_gone(struct fdom *d, uint64_t client)
 		d->exec->check.run->client = 0;
 }
 
-void fdom_check_config(struct fdom *d, uint32_t interval_s)
+void fdom_check_config(struct fdom *d, struct clu_conf *old, uint32_t interval_s)
 {
 	d->exec->check.interval_s = d->opt.no_scheduled_check ? 0 : interval_s;
-	fdom_reports_outdate(d);
+	fdom_reports_outdate(d, old);
 	schedule(d, true);
 }
 

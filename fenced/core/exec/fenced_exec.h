@@ -114,7 +114,7 @@ void fdom_probe_progress(struct fdom *d);
 void fdom_probe_free(struct fdom_probe *p);
 
 /* fenced_check.c */
-void fdom_check_config(struct fdom *d, uint32_t interval_s);
+void fdom_check_config(struct fdom *d, struct clu_conf *old, uint32_t interval_s);
 void fdom_check_request(struct fdom *d, uint64_t client, bool force);
 void fdom_check_client_gone(struct fdom *d, uint64_t client);
 void fdom_check_view(struct fdom *d, const struct clu_view *v);

@@ -40,7 +40,8 @@ void fdom_check_progress(struct fdom *d);
 
 /* fenced_reports.c */
 void fdom_reports_take(struct fdom *d, uint32_t from, const Hawser__FencedCheck *report);
-void fdom_reports_outdate(struct fdom *d); /* the next summary begins anew */
+/* The next summary begins anew. Until then, a method that differs from the version `old` (NULL: none) is unchecked. */
+void fdom_reports_outdate(struct fdom *d, struct clu_conf *old);
 void fdom_reports_free(struct fdom *d);
 
 /* fenced_describe.c */

@@ -119,15 +119,68 @@ void fdom_reports_take(struct fdom *d, uint32_t from, const Hawser__FencedCheck 
 	replace(d, &slot->report, report);
 }
 
-void fdom_reports_outdate(struct fdom *d)
+static void drop_all(struct fdom *d)
 {
 	for (unsigned i = 0; i < CLU_MAX_NODES; i++)
 		drop(&d->exec->check.of_member[i]);
 }
 
+static bool are_alike(const struct fence_method *a, const struct fence_method *b)
+{
+	if (a->error != b->error || a->n_steps != b->n_steps)
+		return false;
+	for (const struct fence_step *x = a->steps, *y = b->steps; x < a->steps + a->n_steps; x++, y++)
+		if (x->error != y->error || strcmp(x->agent ? x->agent : "", y->agent ? y->agent : "") != 0 ||
+			x->input_len != y->input_len || (x->input_len && memcmp(x->input, y->input, x->input_len) != 0))
+			return false;
+	return true;
+}
+
+/* Whether a check of the method would ask the same under both versions. */
+static bool is_unchanged(struct clu_conf *old, struct clu_conf *now, const Hawser__FencedCheckedMethod *m)
+{
+	const struct fence_plan_options o = { .kind = FENCE_PLAN_STATUS };
+	struct fence_plan *a = NULL, *b = NULL;
+	bool same = fence_plan_make(old, m->node, &o, &a) == 0 && fence_plan_make(now, m->node, &o, &b) == 0;
+
+	if (same && !m->number)
+		same = !a->n_methods && !b->n_methods;
+	else if (same)
+		same = m->number <= a->n_methods && m->number <= b->n_methods &&
+		       are_alike(&a->methods[m->number - 1], &b->methods[m->number - 1]);
+	fence_plan_free(a);
+	fence_plan_free(b);
+	return same;
+}
+
+void fdom_reports_outdate(struct fdom *d, struct clu_conf *old)
+{
+	const Hawser__FencedCheck *summary = d->local.check_report;
+
+	drop_all(d);
+	for (size_t i = 0; old && summary && i < summary->n_methods; i++) {
+		Hawser__FencedCheckedMethod *m = summary->methods[i];
+		char *why;
+
+		if (is_unchanged(old, d->conf, m))
+			continue;
+		m->failed = m->passes_elsewhere = false;
+		m->unchecked = true;
+		why = strdup("it has changed since the last check");
+		if (!why) {
+			d->error = -ENOMEM;
+			return;
+		}
+		/* An empty string of an unpacked message may be the library's own. */
+		if (m->why != protobuf_c_empty_string)
+			free(m->why);
+		m->why = why;
+	}
+}
+
 void fdom_reports_free(struct fdom *d)
 {
-	fdom_reports_outdate(d);
+	drop_all(d);
 	if (d->local.check_report)
 		hawser__fenced_check__free_unpacked(d->local.check_report, NULL);
 	d->local.check_report = NULL;

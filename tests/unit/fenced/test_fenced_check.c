@@ -67,6 +67,38 @@ static void test_a_failure_reaches_all_and_ends_with_the_repair(void **state)
 	fw_done(&w);
 }
 
+static void edit(const char *from, const char *to)
+{
+	struct clu_buf before = CLU_BUF_INIT, after = CLU_BUF_INIT;
+	size_t len;
+	const void *bytes = clu_conf_bytes(w.conf, &len);
+	const char *at;
+
+	clu_buf_append(&before, bytes, len);
+	at = strstr(clu_buf_text(&before), from);
+	assert_non_null(at);
+	clu_buf_printf(&after, "%.*s%s%s", (int)(at - before.data), before.data, to, at + strlen(from));
+	fw_configure(&w, clu_buf_text(&after));
+	clu_buf_free(&before);
+	clu_buf_free(&after);
+}
+
+static void test_a_result_ends_with_a_change_of_its_method(void **state)
+{
+	for (int code = 0; code <= 1; code++) {
+		start("<device name='d' port='3'/>", "fence_apc");
+		check_up_to_n3();
+		fw_child_end(&w, 1, 3, code, "");
+		edit("'1000'", "'2000'");
+		assert_int_equal(of_n3(2)->failed, code);
+		assert_false(of_n3(2)->unchecked);
+		edit("agent='fence_apc'", "agent='fence_apc' passwd='other'");
+		assert_true(of_n3(2)->unchecked && !of_n3(2)->failed);
+		assert_false(w.n[2].d->local.check_report->methods[0]->unchecked);
+		fw_done(&w);
+	}
+}
+
 static void test_a_running_node_on_outlets_that_are_off(void **state)
 {
 	for (int second = 0; second <= 2; second += 2) {
@@ -216,6 +248,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_failure_reaches_all_and_ends_with_the_repair),
+		cmocka_unit_test(test_a_result_ends_with_a_change_of_its_method),
 		cmocka_unit_test(test_a_running_node_on_outlets_that_are_off),
 		cmocka_unit_test(test_a_script_is_not_run_unasked),
 		cmocka_unit_test(test_a_watchdog_that_is_not_armed),

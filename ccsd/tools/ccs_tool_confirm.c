@@ -19,14 +19,20 @@
 #define LONGEST_PAUSE_MS 250u
 #define DAEMONS_LIMIT_S 15u
 
-static void print_lines(const char *text)
+static void print_each(FILE *to, const char *lead, const char *text)
 {
 	while (*text) {
 		size_t len = strcspn(text, "\n");
 
-		fprintf(stderr, "ccs_tool: %.*s\n", (int)len, text);
+		fprintf(to, "%s%.*s\n", lead, (int)len, text);
 		text += len + (text[len] == '\n');
 	}
+	fflush(to);
+}
+
+static void print_lines(const char *text)
+{
+	print_each(stderr, "ccs_tool: ", text);
 }
 
 /* *ret_settled: the cmand of each member has the version. */
@@ -113,6 +119,8 @@ static bool confirm_services(const struct clu_conf *conf, bool wait)
 	while ((r = ask_rgmanager(clu_conf_version(conf), wait, &a)) == 0 && !a->done &&
 		(wait ? waited_ms < WAIT_MS : waited_ms < PATIENCE_MS && !strcmp(a->state, "checking"))) {
 		(void)nanosleep(&(struct timespec){ .tv_nsec = pause_ms * 1000000L }, NULL);
+		if (wait && waited_ms < PATIENCE_MS && waited_ms + pause_ms >= PATIENCE_MS)
+			print_each(stdout, "Waiting: ", a->why);
 		waited_ms += pause_ms;
 		pause_ms = 2 * pause_ms < LONGEST_PAUSE_MS ? 2 * pause_ms : LONGEST_PAUSE_MS;
 	}

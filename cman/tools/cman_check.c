@@ -132,6 +132,33 @@ static bool check_running(struct cman_findings *ret)
 	return true;
 }
 
+/* The other checks judge the version in force, and an administrator who has edited the file takes them to judge the edit. */
+static void check_file_in_force(const struct clu_conf *in_force, struct cman_findings *ret)
+{
+	const char *path = clu_path(CLU_PATH_CONF);
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_conf *file = NULL;
+	size_t len, file_len;
+	const void *bytes = clu_conf_bytes(in_force, &len), *file_bytes;
+
+	if (clu_conf_load(path, &file, &errs) < 0) {
+		add_lines(ret, "config", CMAN_DOUBT, clu_buf_text(&errs));
+		clu_buf_free(&errs);
+		return;
+	}
+	file_bytes = clu_conf_bytes(file, &file_len);
+	if (file_len != len || memcmp(file_bytes, bytes, len) != 0) {
+		cman_check_add(ret, "config", CMAN_DOUBT, NULL, "%s differs from the version in force, and has no effect", path);
+		if (clu_conf_version(file) < clu_conf_version(in_force))
+			cman_check_remedy(ret, "it is older: to go back to an earlier version, use ccs_tool rollback");
+		else
+			cman_check_remedy(ret, "ccs_tool diff %s shows the edit; ccs_tool update sends it, with a higher config_version",
+				path);
+	}
+	clu_conf_unref(file);
+	clu_buf_free(&errs);
+}
+
 int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *ret)
 {
 	static const char *const words[] = { "ok", "unknown", "warning", "fault" };
@@ -180,6 +207,9 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 	cman_check_clock(clu_path(CLU_PATH_CONF), &found);
 	cman_check_setup(&found);
 	if (!cman_check_document(name, over, &conf, &plan, &found)) {
+		/* A reader gets the version in force without its passwords. */
+		if (running && !geteuid())
+			check_file_in_force(conf, &found);
 		cman_check_names(&plan, &found);
 		cman_check_ports(&plan, running, &found);
 		cman_check_firewall(&plan, &found);

@@ -14,6 +14,12 @@ static void findings(struct problems *p)
 {
 	const json_t *item;
 
+	if (is_set(p->outlook, "unanswered")) {
+		json_t *f = problem_add(p, PROBLEM_WARNING, "node-not-ready", NULL, "A member has not answered the preflight check");
+
+		problem_cause(f, "its rgmanager hangs, or the check is slow there; its earlier result is shown");
+		problem_remedy(f, "run clustat --problems on each node");
+	}
 	EACH(item, GET(p->outlook, "findings")) {
 		const char *node = text_of(item, "node"), *service = text_of(item, "service");
 		const char *const *about = *service ? ABOUT("service", service, "node", node) : ABOUT("node", node);
@@ -117,7 +123,7 @@ static bool are_others_checked(const struct problems *p, const char *name)
 	EACH(node, GET(p->outlook, "nodes"))
 		if (!text_is(node, "name", name) && !is_set(node, "checked"))
 			return false;
-	return true;
+	return !is_set(p->outlook, "unanswered");
 }
 
 static json_t *without_quorum(const char *name, enum answer fenced, const char *summary)

@@ -9,7 +9,7 @@
 #include "rgmanager.pb-c.h"
 #include "status_parts.h"
 
-#define RECHECK_MS 5000 /* then the earlier results are shown */
+#define RECHECK_MS 5000 /* then the earlier results are shown, marked as "unanswered" */
 #define POLL_MS 20
 
 static Hawser__RgAnswer *ask(struct clu_client *c, const char *verb, uint32_t nodeid)
@@ -104,6 +104,8 @@ json_t *status_outlook(bool recheck)
 		a = ask(c, "outlook", 0);
 	}
 	result = a && a->outlook ? outlook_json(c, a->outlook) : json_null();
+	if (recheck && a && a->outlook && a->outlook->pending)
+		json_object_set_new(result, "unanswered", json_true());
 	drop(a);
 	clu_client_close(c);
 	return result;

@@ -3,6 +3,7 @@
 
 #include "clustat_problems.h"
 
+#include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 #include <unistd.h>
@@ -123,11 +124,15 @@ int clustat_problems(bool survival, bool json)
 {
 	struct clustat_reading reading;
 	struct clu_buf text = CLU_BUF_INIT;
-	bool joined = clustat_read(&reading) == 0;
+	int error = clustat_read(&reading);
+	bool joined = error == 0;
 	const json_t *list, *f;
 	json_t *all;
 	int code = 0;
 
+	/* The caller lacks rights, and has been told so. That says nothing about the cluster. */
+	if (error == -EACCES)
+		return EXIT_FAULT;
 	if (joined)
 		clustat_read_check(&reading);
 	all = judge(joined ? &reading : NULL, survival);

@@ -124,6 +124,46 @@ def test_an_update_names_where_it_is_not_in_force(site):
     assert done.code == 0 and "ccs_tool:" not in done.err, done
 
 
+def test_check_names_an_edit_that_was_never_sent(site):
+    good = site.n1.read(CLUSTER_CONF)
+    for text in (good.replace('post_join_delay="60"', 'post_join_delay="61"'), good):
+        site.n1.write(CLUSTER_CONF, text, 0o640)
+        report = site.n1.run("cman_tool", "check", timeout=90).out
+        assert ("differs from the version in force" in report) == (text != good), report
+
+
+def test_a_mistyped_address_stops_nothing(site):
+    before = re.findall(r'config_version="(\d+)"', site.n1.read(CLUSTER_CONF))[0]
+    service = '<service name="vip"><ip address="10.77.0.200" sleeptime="0"/></service></rm>'
+    assert update(site.n1, changed(site.n1, "</rm>", service), "--wait").code == 0
+    owner = site.lab.node(site.cluster.wait_service("service:vip").owner)
+    for address, code in (("10.77.0.201", 0), ("10.99.0.201", 2)):
+        text = re.sub(r'(?<=ip address=")[^"]*', address, lab_conf.raise_version(site.n1.read(CLUSTER_CONF)))
+        done = update(site.n1, text, "--wait")
+        assert done.code == code and "10.77.0.201/" in owner.run("ip", "address").out, done
+    assert "by its former definition" in done.err and "address of its network" in done.err, done
+    assert tool(site.n1, "rollback", "-y", "--wait", before).code == 0
+
+
+def test_a_caller_without_rights_is_told_of_no_fault(site):
+    done = site.n1.run("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "clustat", "--problems")
+    assert done.code == 1 and "permission denied" in done.err and not done.out, done
+
+
+def test_an_rgmanager_that_hangs_is_not_taken_for_a_standby(site):
+    site.n1.write(NEXT, lab_conf.raise_version(site.n1.read(CLUSTER_CONF)), 0o600)
+    site.n3.kill("rgmanager", signal.SIGSTOP)
+    try:
+        site.n1.run("sh", "-c", "ccs_tool update --wait %s >/var/lib/said 2>&1 &" % NEXT, check=True)
+        done = site.n1.run("clustat", "--survival", timeout=60)
+        wait_for(lambda: "Waiting: rgmanager on n3 has not confirmed" in site.n1.read("/var/lib/said"),
+                 "a word of --wait")
+    finally:
+        site.n3.kill("rgmanager", signal.SIGCONT)
+    assert done.code == 3 and "has not answered the preflight check" in done.out, done
+    wait_for(lambda: not site.n1.pids_of("ccs_tool"), "the update to be confirmed")
+
+
 def test_a_dead_node_is_replaced_without_a_loss_of_quorum(site):
     n1, n2, n3 = site.lab.nodes
     starts = n1.log("witness-db").count("start")

@@ -63,6 +63,14 @@ static uint32_t place_of(const struct rg_cluster *c, const struct rg_svc *s)
 	return n && n->present ? n->nodeid : 0;
 }
 
+static bool has_member(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (c->nodes[i].present)
+			return true;
+	return false;
+}
+
 /* false: the loss does not concern the service. */
 static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was, uint32_t lost, struct fate *f)
 {
@@ -82,6 +90,8 @@ static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was
 				!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at);
 		if (s->flags & RG_FLAG_FROZEN)
 			clu_buf_str(&f->why, c->cluster.maintenance ? "maintenance mode is on" : "it is frozen");
+		else if (!has_member(&c->cluster))
+			clu_buf_str(&f->why, "no other node runs rgmanager");
 		else if (rg_svc_waits(c, s, &wait, &remedy))
 			clu_buf_printf(&f->why, "it would wait for %s", clu_buf_text(&wait));
 		else

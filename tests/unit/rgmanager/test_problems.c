@@ -106,6 +106,7 @@ static void each_state_has_its_problems(void **state)
 			"n2 could not run web" },
 		{ "{'outlook':{'findings':[{'node':'n2','file':'the cluster key /k','differs_from':'n1'}]}}",
 			"n2 has another cluster key than n1" },
+		{ "{'outlook':{'unanswered':true}}", "A member has not answered the preflight check" },
 		{ "{" FATE("'to':null") "}", "1 service would not survive the loss of n1" },
 		{ "{" FATE("'to':null,'expected':true") "}", "" },
 		{ "{" SERVERS(UP, DOWN) "}", "The real server b of www is down" },

@@ -134,6 +134,19 @@ static void an_answer_follows_a_change(void **state)
 	w_free(w);
 }
 
+static void the_last_rgmanager_has_no_standby(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	for (unsigned n = 1; n <= 2; n++) {
+		w_crash(w, n);
+		w_fenced(w, n, "agent");
+	}
+	w_expect(w, WEB, RG_STARTED, 3);
+	assert_string_equal(request(w, "loss", 3, false)->fates[0]->why, "no other node runs rgmanager");
+	w_free(w);
+}
+
 static void a_service_of_one_node_is_expected_to_end_with_it(void **state)
 {
 	struct world *w = checked(ONE("domain='only2'"), NULL);
@@ -229,6 +242,7 @@ int main(void)
 		cmocka_unit_test(a_wrong_verdict_bars_no_failover),
 		cmocka_unit_test(the_loss_goes_as_it_was_foretold),
 		cmocka_unit_test(an_answer_follows_a_change),
+		cmocka_unit_test(the_last_rgmanager_has_no_standby),
 		cmocka_unit_test(a_service_of_one_node_is_expected_to_end_with_it),
 		cmocka_unit_test(an_update_and_a_request_each_begin_a_check),
 		cmocka_unit_test(a_device_that_another_resource_may_provide_is_not_required),

@@ -121,6 +121,11 @@ class Admin:
             raise Skipped("no member is " + role)
         return found[0]
 
+    def serves(self, name: str) -> bool:
+        """The node holds the address of a workload."""
+        seen = self.judge.look()
+        return any(name in life_kernel.holders(seen, "address " + w.address) for w in life_file.WORKLOADS.values())
+
     def service(self, workload: str) -> str:
         found = life_file.service_of(self.site.conf, workload)
         if found is None:

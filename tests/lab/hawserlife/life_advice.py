@@ -69,12 +69,17 @@ class Advice:
             text = self.shown(node)
             services = re.findall(r"\bservice:[\w@-]+", text)
             names = [n.name for n in admin.site.lab.nodes] + services + [s.partition(":")[2] for s in services]
-            commands = [c for c in commands_in(text, names) if self.is_due(c)]
+            commands = [c for c in commands_in(text, names) if self.is_due(c) and self.applies(c, text)]
             for command in commands:
                 self.type(node, command)
             if commands:
                 return True
         return False
+
+    def applies(self, command: Command, text: str) -> bool:
+        """Heeds the condition with which a node that has booted alone advises to fence its peer."""
+        is_conditional = "if it serves nothing, go on alone: " + " ".join(command) in text
+        return not is_conditional or not self.admin.serves(command[-1])
 
     def is_due(self, command: Command) -> bool:
         shown, times = self.first_shown.setdefault(command, time.time()), self.typed.get(command, [])

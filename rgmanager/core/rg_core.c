@@ -239,6 +239,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		on_peer(rg, &ev->u.peer);
 		break;
 	case CLU_EV_SHUTDOWN:
+		rg->machine_down = rg->machine_down || (rg->opt.machine_goes_down && rg->opt.machine_goes_down());
 		rg->shutdown = true;
 		break;
 	case CLU_EV_TIMER:

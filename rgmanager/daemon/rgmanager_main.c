@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "clu_log.h"
 #include "clu_path.h"
@@ -156,6 +157,15 @@ static const char *find_cgroup_root(void)
 	return cgroup_root.data;
 }
 
+/* hawser-unit-stop leaves this file just before systemd sends the signal. */
+static bool machine_goes_down(void)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/rgmanager.shutdown", clu_path(CLU_PATH_RUN));
+	return unlink(path) == 0;
+}
+
 static void log_agent(const char *type, const struct rg_agent_choice *c)
 {
 	if (c->ignored)
@@ -182,6 +192,7 @@ static void *core_new(void *opt_ctx, const char **why)
 		*why = clu_buf_text(&fault);
 	} else if (agents && events) {
 		options.is_recorded_active = rg_active_dir_has;
+		options.machine_goes_down = machine_goes_down;
 		options.device_number = rg_block_device_number;
 		options.registry = rg_agents_registry(agents);
 		options.agent_path = agent_path;

@@ -50,6 +50,19 @@ def test_a_crash_with_a_slow_bmc(cluster):
     owner.set_off_delay(0)
 
 
+def test_a_reboot_stops_a_frozen_service_before_the_disks_go(cluster):
+    owner, standby = owner_and_standby(cluster)
+    boots = owner.boots()
+    owner.run("clusvcadm", "-Z", "lvs", timeout=30, check=True)
+    begun = time.time()
+    owner.run("systemctl", "--no-block", "reboot", check=True)
+    wait_for(lambda: owner.boots() > boots, "the reboot", timeout=60)
+    cluster.wait_members()
+    said = owner.run("journalctl", "-u", "rgmanager", "--since", "@%d" % begun, check=True).out
+    assert "Stopped rgmanager.service" in said and "(lvsd) remains running" not in said
+    standby.run("clusvcadm", "-U", "lvs", timeout=30, check=True)
+
+
 @pytest.mark.parametrize("verb", ["reboot", "poweroff"])
 def test_an_orderly_end_moves_the_router_and_fences_nobody(cluster, verb):
     owner, standby = owner_and_standby(cluster)

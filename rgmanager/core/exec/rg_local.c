@@ -11,10 +11,10 @@
 #define INIT_AT_ONCE 16 /* services that are stopped side by side before this node takes part */
 #define STOP_AGAIN_MS 10000u
 
-/* Without quorum nothing may run here, whatever the replicated state says. */
+/* Without quorum nothing may run here, whatever the replicated state says. Nor may it on a machine that goes down. */
 static bool emergency(const struct rg *rg)
 {
-	return rg->corosync_gone || !rg->quorum_known || !rg->local_quorate;
+	return rg->corosync_gone || rg->stops_all || !rg->quorum_known || !rg->local_quorate;
 }
 
 static bool stop_is_asked(const struct rg *rg, const struct rg_svc *s)
@@ -199,10 +199,25 @@ static bool concerns_us(const struct rg *rg, const struct rg_svc *s)
 	return s->owner == rg->self || s->search || s->local->active || s->local->op.kind || !s->local->inited;
 }
 
+/*
+ * A shutdown would unmount the disks under frozen services. They are stopped once the group has ordered the stops of the others.
+ * The group goes on to count them as active here.
+ */
+static void follow_shutdown(struct rg *rg)
+{
+	const struct rg_node *me = rg->machine_down && !rg->stops_all ? rg_node_find(&rg->cluster, rg->self) : NULL;
+
+	if (!me || !me->leaving)
+		return;
+	rg->stops_all = true;
+	rg_survey_cut_off(rg);
+}
+
 void rg_local_act(struct rg *rg)
 {
 	bool any_gone = false;
 
+	follow_shutdown(rg);
 	stop_again(rg);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		if ((rg->cluster.svcs[i]->moving == rg->self) != rg->cluster.svcs[i]->local->arriving)

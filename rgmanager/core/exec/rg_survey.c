@@ -176,7 +176,7 @@ void rg_survey_act(struct rg *rg)
 	const struct rg_cluster *c = &rg->cluster;
 	bool done = true;
 
-	if (!rg_hands_off(c) || !rg->admitted || !rg->local_quorate)
+	if (!rg_hands_off(c) || !rg->admitted || !rg->local_quorate || rg->stops_all)
 		return;
 	keep_own(rg);
 	if (c->maintenance != RG_MAINT_SURVEY || rg->shutdown || rg->survey_sent == c->survey || !rg_survey_may_run(c) ||

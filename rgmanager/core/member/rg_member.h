@@ -85,6 +85,7 @@ struct rg {
 	uint64_t seed;
 	bool admitted;
 	bool corosync_gone, shutdown, leave_asked, exiting;
+	bool machine_down, stops_all; /* the whole machine shuts down; the group knows that this node leaves */
 	bool quorum_known, local_quorate;
 	struct clu_ring quorum_ring;
 	struct clu_ring view_ring; /* the newest that we have heard of */

@@ -40,6 +40,7 @@ struct rg_options {
 	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
 	bool (*is_recorded_active)(const char *name); /* by RG_DEVICE_ACTIVE, since the boot; NULL: no records are kept */
 	uint64_t (*device_number)(const char *device); /* of an <fs>, on this node; 0: no block device. NULL: unknown */
+	bool (*machine_goes_down)(void); /* asked when the daemon is told to end; NULL: never */
 	bool keeps_definitions; /* by RG_DEVICE_DEFINED */
 	const struct rg_definition_record *definitions; /* that earlier daemons of this boot have left; read at the START event */
 	unsigned n_definitions;

@@ -54,6 +54,32 @@ static void by_hand(struct world *w, unsigned node, const char *resource)
 	snprintf(w->active[node][w->n_active[node]++], sizeof(w->active[0][0]), "%s", resource);
 }
 
+static bool yes(void)
+{
+	return true;
+}
+
+static void a_machine_that_goes_down_stops_frozen_services_in_order(void **state)
+{
+	for (unsigned in_maintenance = 0; in_maintenance <= 1; in_maintenance++) {
+		struct world *w = running();
+
+		w_log_reset(w);
+		if (in_maintenance)
+			maintain(w);
+		else
+			assert_int_equal(w_result(w, w_op(w, 2, "freeze", WEB, 0)), RG_ESUCCESS);
+		w->core[1]->opt.machine_goes_down = yes;
+		w_ends(w, 1);
+		assert_true(w_logged(w, "n1 stop script:web"));
+		assert_non_null(strstr(strstr(clu_buf_text(&w->log), "n1 stop script:web"), "n1 stop ip:10.0.0.1"));
+		assert_false(w_logged(w, " start "));
+		assert_int_equal(w->n_active[1], 0);
+		assert_true(w_active(w, 2, "ip:10.0.0.2"));
+		w_free(w);
+	}
+}
+
 /* The ring of corosync has the nodes that are alive. */
 static void tell_ring(struct world *w)
 {
@@ -429,6 +455,7 @@ static void a_failed_migration_from_a_drained_node_stops_nothing(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_machine_that_goes_down_stops_frozen_services_in_order),
 		cmocka_unit_test(no_agent_runs_and_requests_are_refused),
 		cmocka_unit_test(services_run_on_through_a_restart_of_all_daemons),
 		cmocka_unit_test(a_service_that_was_moved_by_hand_stays_there),

@@ -10,11 +10,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "clu_fence_reason.h"
 #include "fenced_exec_priv.h"
 
 #define SOON_MS 300000u /* after a start, a new cluster.conf, a failure or an interruption */
+#define NEW_TARGET_MS 2000u /* time for the other members to get the file, and for the agents' metadata */
 
 struct result {
 	Hawser__FencedCheckedMethod m;
@@ -343,11 +345,60 @@ void fdom_check_client_gone(struct fdom *d, uint64_t client)
 		d->exec->check.run->client = 0;
 }
 
+/* NULL: the methods cannot be read. The caller frees it. */
+static struct fence_plan *plan_in(const struct fdom *d, struct clu_conf *conf, uint32_t nodeid)
+{
+	const char *name = conf ? clu_conf_node_name(conf, nodeid) : NULL;
+	struct fence_plan *plan = NULL;
+
+	if (!name || fence_plan_build(conf, name, FENCE_PLAN_FENCE, d->settings.timing.agent_timeout_s, &plan) < 0)
+		return NULL;
+	return plan;
+}
+
+static bool has_target(const struct fence_plan *plan, uint32_t nodeid, uint64_t key)
+{
+	for (unsigned i = 0; plan && i < plan->n_methods; i++)
+		if (fdom_evidence_key(nodeid, &plan->methods[i]) == key)
+			return true;
+	return false;
+}
+
+/* A method of a member switches something that none of its methods in `old` did. */
+static bool has_new_target(const struct fdom *d, struct clu_conf *old)
+{
+	bool found = false;
+
+	for (const struct fdom_node *n = d->domain.nodes; !found && n < d->domain.nodes + d->domain.n_nodes; n++) {
+		struct fence_plan *before, *now;
+
+		if (!n->member)
+			continue;
+		before = plan_in(d, old, n->nodeid);
+		now = plan_in(d, d->conf, n->nodeid);
+		for (unsigned i = 0; now && i < now->n_methods; i++) {
+			uint64_t key = fdom_evidence_key(n->nodeid, &now->methods[i]);
+
+			found |= key && !has_target(before, n->nodeid, key);
+		}
+		fence_plan_free(before);
+		fence_plan_free(now);
+	}
+	return found;
+}
+
 void fdom_check_config(struct fdom *d, struct clu_conf *old, uint32_t interval_s)
 {
+	const uint64_t was_due_ms = d->exec->check.due_ms, prompt_ms = d->now_ms + NEW_TARGET_MS;
+
 	d->exec->check.interval_s = d->opt.no_scheduled_check ? 0 : interval_s;
 	fdom_reports_outdate(d, old);
 	schedule(d, true);
+	if (!d->exec->check.due_ms)
+		return;
+	/* Until a new target has been asked, its "already off" is believed. A further update does not put that off. */
+	if ((old && has_new_target(d, old)) || (was_due_ms && was_due_ms <= prompt_ms))
+		d->exec->check.due_ms = MIN(d->exec->check.due_ms, prompt_ms);
 }
 
 static void stop_if_in_the_way(struct fdom *d, struct fdom_check_run *r)

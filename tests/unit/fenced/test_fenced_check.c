@@ -14,12 +14,10 @@ static bool has_metadata(const char *path)
 }
 
 /* Only n3 has these devices in its method; the others have a BMC. */
-static void start(const char *devices, const char *agent)
+static void configure(const char *devices, const char *agent)
 {
-	struct clu_buf xml = CLU_BUF_INIT, errs = CLU_BUF_INIT;
+	struct clu_buf xml = CLU_BUF_INIT;
 
-	fw_init(&w, 3, "");
-	clu_conf_unref(w.conf);
 	clu_buf_str(&xml, "<cluster name='t' config_version='1'><fence_daemon check_interval='1000'/><clusternodes>");
 	for (unsigned i = 1; i <= 3; i++)
 		clu_buf_printf(&xml, "<clusternode name='n%u' nodeid='%u'><fence><method name='m'>%s</method></fence></clusternode>",
@@ -27,8 +25,14 @@ static void start(const char *devices, const char *agent)
 	clu_buf_printf(&xml, "</clusternodes><fencedevices><fencedevice name='bmc' agent='fence_ilo'/>"
 			     "<fencedevice name='d' agent='%s'/></fencedevices></cluster>",
 		agent);
-	assert_int_equal(clu_conf_parse(xml.data, xml.len, "t", &w.conf, &errs), 0);
+	fw_configure(&w, clu_buf_text(&xml));
 	clu_buf_free(&xml);
+}
+
+static void start(const char *devices, const char *agent)
+{
+	fw_init(&w, 3, "");
+	configure(devices, agent);
 	w.proto = proto;
 	w.opt.has_metadata = has_metadata;
 	fw_all_join(&w);
@@ -244,6 +248,25 @@ static void test_a_device_that_called_the_running_node_off_gets_no_reboot(void *
 	fw_done(&w);
 }
 
+static void test_a_new_target_is_checked_at_once(void **state)
+{
+	start("<device name='d' port='3'/>", "fence_apc");
+	configure("<device name='d' port='3' login='other'/>", "fence_apc");
+	fw_advance(&w, 10000);
+	assert_int_equal(w.n[1].n_child, 0);
+	configure("<device name='d' port='4'/>", "fence_apc");
+	fw_advance(&w, 1000);
+	configure("<device name='d' port='4' login='other'/>", "fence_apc");
+	fw_advance(&w, 2000);
+	assert_non_null(fw_child(&w, 1, 1));
+	for (uint32_t at = 1; at <= 3; at++)
+		answer_check(at, 2);
+	fw_crash(&w, 3);
+	fw_child_end(&w, 1, 3, 0, "Success: Already OFF");
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "also while the node ran"));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -259,6 +282,7 @@ int main(void)
 		cmocka_unit_test_setup(test_what_was_off_is_not_switched_on, with_the_newest_protocol),
 		cmocka_unit_test_setup(test_a_device_that_called_the_running_node_off_has_to_switch, with_the_newest_protocol),
 		cmocka_unit_test_setup(test_a_device_that_called_the_running_node_off_gets_no_reboot, with_the_newest_protocol),
+		cmocka_unit_test_setup(test_a_new_target_is_checked_at_once, with_the_newest_protocol),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -151,8 +151,8 @@ struct ccsd_core;
 struct ccsd_core *ccsd_core_new(const struct ccsd_cfg *cfg, const char **why);
 void ccsd_core_free(void *core);
 
-/* It holds its own file back, and needs the news of fenced to end that. */
-bool ccsd_has_draft(const struct ccsd_core *c);
+/* A node of a pair that has not met its peer. It needs the news of fenced to end that wait. */
+bool ccsd_awaits_peer(const struct ccsd_core *c);
 
 struct clu_agreement ccsd_agreement(const struct ccsd_core *c);
 

@@ -119,6 +119,7 @@ struct ccsd_core {
 	struct ccsd_doc *file;
 	uint64_t rec_ballot;
 	struct ccsd_doc *rec;
+	bool awaits_peer;		/* since the start: the other node of a pair may be serving (ccsd_draft.c) */
 	bool draft;			/* the file was never sent, and is held back (ccsd_draft.c) */
 	bool rec_found;			/* at the start: nobody here knows what became of it */
 	struct ccsd_doc *aside;		/* kept beside already */

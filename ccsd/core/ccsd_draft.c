@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A node of a pair has quorum alone, also while its peer serves out of reach. If it starts with a draft, a newer cluster.conf
- * that ccsd_unsent.c lets pass, it does not agree with itself on that file. So the peer's version wins when the two meet.
- * The draft counts once fenced has dealt with the peer, or an administrator sends an update.
+ * A node of a pair has quorum alone, also while its peer serves out of reach. So it is no running cluster until it has met
+ * the peer, or fenced has dealt with the peer.
+ *
+ * If it starts with a draft, a newer cluster.conf that ccsd_unsent.c lets pass, it does not agree with itself on that file.
+ * So the peer's version wins when the two meet. The draft counts when the wait is over, or an administrator sends an update.
  */
 #include "ccsd_core_priv.h"
 
@@ -28,12 +30,13 @@ void ccsd_draft_find(struct ccsd_core *c)
 {
 	uint64_t agreed = c->newest.version > ccsd_doc_version(c->rec) ? c->newest.version : ccsd_doc_version(c->rec);
 
-	c->draft = agreed && ccsd_doc_version(c->file) > agreed && is_of_a_pair(c->file);
+	c->awaits_peer = c->file && is_of_a_pair(c->file);
+	c->draft = c->awaits_peer && agreed && ccsd_doc_version(c->file) > agreed;
 }
 
-bool ccsd_has_draft(const struct ccsd_core *c)
+bool ccsd_awaits_peer(const struct ccsd_core *c)
 {
-	return c->draft;
+	return c->awaits_peer;
 }
 
 bool ccsd_draft_is_held(const struct ccsd_core *c)
@@ -58,7 +61,9 @@ static bool peer_is_dealt_with(const struct clu_event *ev)
 
 void ccsd_draft_progress(struct ccsd_core *c, const struct clu_event *ev, struct clu_out *out)
 {
-	if (!c->draft || (c->n_members < 2 && c->req.state == CCSD_REQ_NONE && !peer_is_dealt_with(ev)))
+	if (c->awaits_peer && (c->n_members > 1 || peer_is_dealt_with(ev)))
+		c->awaits_peer = false;
+	if (!c->draft || (c->awaits_peer && c->req.state == CCSD_REQ_NONE))
 		return;
 	c->draft = false;
 	ccsd_say_status(c, out);

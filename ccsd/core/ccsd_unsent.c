@@ -4,7 +4,8 @@
  * file. If ccsd finds the marked file at its start, it runs the last agreed version instead, and later puts the edit aside.
  *
  * The mark ends when the edit is offered as an update, or when another member has a copy. Such a file counts at a cold start
- * by its config_version, as does one that was edited on a stopped node, without quorum, or in a cluster of one node.
+ * by its config_version, as does one that was edited on a stopped node, without quorum, in a cluster of one node, or on a node
+ * of a pair that still waits for its peer.
  */
 #include "ccsd_core_priv.h"
 
@@ -75,7 +76,9 @@ static bool has_several_nodes(const struct ccsd_doc *doc)
 
 void ccsd_unsent_saved(struct ccsd_core *c)
 {
-	c->mark = c->mark_path && c->unsent && c->quorate && has_several_nodes(c->in_force) ? c->unsent->digest : 0;
+	bool cluster_runs = c->quorate && !c->awaits_peer;
+
+	c->mark = c->mark_path && c->unsent && cluster_runs && has_several_nodes(c->in_force) ? c->unsent->digest : 0;
 }
 
 void ccsd_unsent_offered(struct ccsd_core *c, const void *data, size_t len)

@@ -170,7 +170,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	cfg.record = record.data;
 	cfg.record_len = record.len;
 	d->core = ccsd_core_new(&cfg, &reason);
-	if (d->core && ccsd_has_draft(d->core))
+	if (d->core && ccsd_awaits_peer(d->core))
 		d->daemon->want |= CLU_WANT_FENCED | CLU_WANT_NO_HOLD;
 	if (d->core)
 		warn_of_file(d, conf_path, &file, cfg.newest.version);

@@ -78,7 +78,11 @@ static void lost(struct clu_shell_peer *p, int why)
 	for (struct fence_wish *w = p->wishes; w; w = w->next)
 		w->posted = false;
 	if (was_up) {
-		clu_log(CLU_WARNING, "%s has gone (%s); connecting again until it is back", p->name, strerror(-why));
+		/* fenced may stop in order before a daemon that does not hold it. */
+		bool expected = p->kind == CLU_PEER_FENCED && p->s->d->want & CLU_WANT_NO_HOLD;
+
+		clu_log(expected ? CLU_INFO : CLU_WARNING, "%s has gone (%s); connecting again until it is back", p->name,
+			strerror(-why));
 		tell(p, false, NULL, 0);
 	} else if (!p->told_waiting) {
 		clu_log(why == -ECONNREFUSED ? CLU_INFO : CLU_WARNING, "%s cannot be reached yet (%s); trying on",

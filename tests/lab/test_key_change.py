@@ -93,3 +93,42 @@ def test_beside_an_earlier_release_nobody_waits():
         old.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
         wait_applied(nodes, 2)
         assert [status(node)["ring"] for node in nodes] == rings
+
+
+@pytest.mark.needs("fenced", "rgmanager")
+def test_a_node_of_a_pair_that_missed_the_change_joins_with_a_copy():
+    """While it waits for its peer it has quorum alone. The copy must not be taken for an unsent edit."""
+    def pair_conf(version):
+        cman = '<cman two_node="1" expected_votes="1" keyfile="/etc/cluster/keys/%d.key"/>' % version
+        return lab_conf.cluster_conf(2, version=version, cman=cman, rm="")
+
+    cluster = lab_cluster.make(2, pair_conf(1), boot_delay=0)
+    with cluster.lab as lab:
+        n1, n2 = lab.nodes
+        for version in (1, 2):
+            put_key(lab.nodes, version)
+        cluster.start()
+        wait_for(lambda: lab_ccsd.history(n2), "the history of version 1")
+        n2.power_off()
+        wait_for(lambda: "fenced" in cluster.said(n1, "fence_tool", "history"), "n2 to be fenced")
+        n1.write("/etc/cluster/new.conf", pair_conf(2))
+        n1.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+        wait_applied([n1], 2)
+        lab.boot(n2)
+        wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
+        n2.write(lab_conf.CLUSTER_CONF, n1.read(lab_conf.CLUSTER_CONF), 0o640)
+        assert "root@n1:/etc/cluster /etc/" in n2.run("cman_tool", "check", timeout=60).out
+        n2.power_off()
+        lab.boot(n2)
+        cluster.wait_members(timeout=30)
+        assert not n1.bmc.offs()
+
+        # A node that has started alone, and has dealt with its peer, is a running cluster.
+        for node in lab.nodes:
+            node.power_off()
+        lab.boot(n2)
+        wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
+        n2.run("fence_node", "n1", timeout=30, check=True)
+        cluster.wait_members(["n2"])
+        n2.write(lab_conf.CLUSTER_CONF, pair_conf(3), 0o640)
+        wait_for(lambda: n2.read("/var/lib/hawser/ccsd.unsent").strip("0\n"), "ccsd to mark the edit")

@@ -90,7 +90,7 @@ static void boot_text(const struct fdom *d, const struct fdom_node *n, const str
 		clu_buf_printf(ret, "it is not fenced while %s", p->ping_text);
 	else
 		clu_buf_printf(ret, "it is not known whether its addresses answer%s%s", *p->ping_text ? ": " : "", p->ping_text);
-	clu_buf_printf(ret, "; start the cluster there, or repair the network; if it serves nothing, go on alone: fence_node %s",
+	clu_buf_printf(ret, "; start the cluster there, or run cman_tool check; if it serves nothing, go on alone: fence_node %s",
 		fdom_name(d, n->nodeid));
 }
 

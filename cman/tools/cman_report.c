@@ -141,7 +141,8 @@ static int write_text(const char *folder, const char *node, const char *name, co
 	if (!is_file_name(node) || !is_file_name(name) ||
 		(size_t)snprintf(path, sizeof(path), "%s/" TOP "/%s/%s", folder, node, name) >= sizeof(path))
 		return -EINVAL;
-	r = clu_path_mkdirs(dirname(strcpy(copy, path)), 1);
+	memcpy(copy, path, sizeof(copy));
+	r = clu_path_mkdirs(dirname(copy), 1);
 	if (r < 0)
 		return r;
 	f = fopen(path, "we");

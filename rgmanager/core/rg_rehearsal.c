@@ -281,6 +281,7 @@ static int rehearse(const struct rg_rehearsal_in *in, unsigned order, unsigned *
 	r = rg_replicas_load(&copy, &in->cluster, (struct rg_observer){ see_earlier_move, NULL, ret });
 	if (r == 0) {
 		losses = ret_size && copy.n > 1 && !copy.core[0]->cluster.maintenance;
+		ret->unfenced = copy.unfenced;
 		note_before(ret, &copy.core[0]->cluster);
 		find_outdated(ret, &in->cluster, &copy.core[0]->cluster);
 		if (losses)

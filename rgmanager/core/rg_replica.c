@@ -306,6 +306,26 @@ static void tell_fenced(struct rg_replicas *r)
 	step_all(r, (struct clu_event){ .type = CLU_EV_PEER, .u.peer = peer });
 }
 
+/* An update that waits for a fencing takes effect after it. */
+static void fence_lost_nodes(struct rg_replicas *r)
+{
+	struct rg *first = r->core[0];
+
+	for (const struct rg_node *n = first->cluster.nodes; n < first->cluster.nodes + first->cluster.n_nodes; n++) {
+		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+		if (!n->lost || n->present || !first->local_quorate)
+			continue;
+		m.kind = RG_M_FENCED;
+		m.nodeid = r->unfenced = n->nodeid;
+		m.number = n->fence_seq + 1;
+		m.how = (char *)"agent";
+		first->out = r->out;
+		rg_send(first, &m);
+		take_actions(r, first);
+	}
+}
+
 static void evaluate_all(struct rg_replicas *r)
 {
 	for (unsigned i = 0; i < r->n; i++) {
@@ -332,6 +352,7 @@ int rg_replicas_load(struct rg_replicas *r, const struct rg_replicas_in *in, str
 		return e < 0 ? e : -ENODATA;
 	evaluate_all(r);
 	tell_fenced(r);
+	fence_lost_nodes(r);
 	return run(r);
 }
 

@@ -30,6 +30,7 @@ struct rg_replicas {
 	struct rg *core[RG_MAX_NODES];
 	unsigned n;
 	struct rg_observer observer;
+	uint32_t unfenced; /* a lost node that the copy has taken for fenced; 0: none */
 	/* private */
 	struct clu_out *out;
 	struct clu_buf queue; /* messages that were sent and not delivered */

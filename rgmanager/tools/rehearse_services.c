@@ -243,6 +243,9 @@ static void add_notes(struct rehearse *x, const struct rehearse_state *state, co
 	if (state->source == REHEARSE_FILE && any)
 		ccs_model_outcome(to, "note", "note", "%s, so each service is taken to run where a new cluster would start it.",
 			x->members.n ? "rgmanager is not running on this node" : "No cluster was asked");
+	if (r->unfenced)
+		ccs_model_outcome(to, "note", "note", "%s is lost, and not fenced yet. Its fencing is taken to end before the update.",
+			node_name(x, r->unfenced));
 	if (state->source != REHEARSE_FILE && r->was_moving)
 		ccs_model_outcome(to, "note", "note", "Services are starting or stopping now. They are taken to finish before the update.");
 	if (*r->outdated)

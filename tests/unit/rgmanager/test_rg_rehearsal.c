@@ -70,6 +70,20 @@ static void it_begins_where_the_services_are(void **state)
 	w_free(w);
 }
 
+static void it_looks_beyond_a_pending_fencing(void **state)
+{
+	struct world *w = w_new(CONF("1", SERVICE("web", "domain=\"d\"", "/w")));
+	struct rg_rehearsal r;
+
+	w_boot_all(w, 3);
+	w_crash(w, 2);
+	rehearse(w, CONF("2", SERVICE("web", "domain=\"d\"", "/other")), false, &r);
+	assert_true(rg_effect_touches(expect(&r, WEB, RG_EFFECT_CHANGES, 1)));
+	assert_int_equal(r.unfenced, 2);
+	rg_rehearsal_free(&r);
+	w_free(w);
+}
+
 static void a_frozen_service_waits(void **state)
 {
 	struct world *w = w_frozen(3);
@@ -161,6 +175,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(it_begins_where_the_services_are),
+		cmocka_unit_test(it_looks_beyond_a_pending_fencing),
 		cmocka_unit_test(a_frozen_service_waits),
 		cmocka_unit_test(a_race_is_named),
 		cmocka_unit_test(each_owner_confirms_its_services),

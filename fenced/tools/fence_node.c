@@ -502,7 +502,10 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	clu_args_one_of("US");
-	clu_args_only(f.word, f.kind == FENCE_PLAN_UNFENCE ? "UvewF" : f.kind == FENCE_PLAN_STATUS ? "Svem" : "vemF");
+	if (f.kind == FENCE_PLAN_STATUS)
+		clu_args_only(f.word, "Svem");
+	else
+		clu_args_only(f.word, f.kind == FENCE_PLAN_UNFENCE ? "UvewF" : "vemF");
 	openlog("fence_node", LOG_PID, LOG_DAEMON);
 	return run(&f, node);
 }

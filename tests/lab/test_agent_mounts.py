@@ -94,8 +94,18 @@ def test_mount(node, disks, kind):
     b.stop_twice()
 
 
+def is_unused(device):
+    try:
+        os.close(os.open(device, os.O_RDONLY | os.O_EXCL))
+    except OSError:
+        return False
+    return True
+
+
 def test_write_protected_device_starts_only_with_the_option_ro(node, disks):
     a, at_a = make_mount(node, disks, "fs", "a")
+    # The kernel releases the mounts of the node's last boot in the background.
+    wait_for(lambda: is_unused(disks["a"][0]), "the disk to be released")
     sh(node, "blockdev --setro '/run/disk 1'")
     try:
         a.do("start", 1, "read-only")

@@ -202,7 +202,7 @@ def test_a_third_node_is_added_and_no_log_has_a_secret(site):
     page.fill("[name=code]", code)
     describe(page, 1, 3)
     page.click("Review")
-    page.see("clusternode[n3]")
+    page.see("fence device power-n3")
     page.click("Write and check")
     page.see("The check found no fault.")
     page.click("Start")

@@ -71,13 +71,14 @@ def test_shrinking_keeps_only_what_the_failure_needs():
 
 def test_edits_reach_every_part_of_the_file_and_some_are_mistakes():
     shape, dice, seen, right = Shape(nodes=3, quorum="majority"), random.Random(1), set(), []
-    for _ in range(800):
+    wanted = {(verb, tag) for verb in ("add", "remove", "rename", "set")
+              for tag in ("service", "fs", "script", "failoverdomain", "clusternode", "fencedevice")}
+    while len(right) < 400 or wanted - seen and len(right) < 4000:
         editor = life_edits.Editor(SCHEMA, dice, life_file.first_version(shape, (1, 2, 3)))
         verb, path, *rest = editor.draw()
         seen.add((verb, life_file.parse(rest[0]).tag if verb == "add" else path.split("/")[-1].split("[")[0]))
         right.append(life_file.is_right(editor.conf, shape, (1, 2, 3)))
-    assert not {(verb, tag) for verb in ("add", "remove", "rename", "set")
-                for tag in ("service", "fs", "script", "failoverdomain", "clusternode", "fencedevice")} - seen
+    assert not wanted - seen
     assert seen >= {("move", "fs"), ("move", "ip"), ("move", "script")}
     assert 0.2 < sum(right) / len(right) < 0.6
 

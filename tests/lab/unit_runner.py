@@ -2,6 +2,7 @@
 """Runs the systemd units of Hawser in a node that has no systemd: their commands, variables, conditions and order, as
 far as the units use them. unit_runner.py FOLDER start|stop; prints a line per step, ends with 1 at the first that fails.
 """
+import contextlib
 import os
 import re
 import shlex
@@ -113,8 +114,8 @@ class Unit:
             return True
         if not self.run("ExecStop", MAINPID=str(pid)):
             return False
-        if not self.get("ExecStop"):
-            os.kill(pid, signal.SIGTERM)
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.Signals[(self.get("KillSignal") or ["SIGTERM"])[0]])
         end = time.monotonic() + LIMIT
         while is_alive(pid):
             if time.monotonic() > end:

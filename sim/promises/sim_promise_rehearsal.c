@@ -129,6 +129,15 @@ void sim_rehearsal_begin(struct sim_world *w, unsigned node, const struct clu_bu
 
 /* ---- what happens ---- */
 
+/* An earlier edit with the same version number has won. */
+static bool is_other_document(const struct sim_rehearsal *x, const Hawser__RgMessage *m)
+{
+	size_t len = 0;
+	const void *bytes = x && m->kind == RG_M_CONF ? clu_conf_bytes(x->next, &len) : NULL;
+
+	return bytes && (len != m->document.len || memcmp(bytes, m->document.data, len) != 0);
+}
+
 void sim_rehearsal_heard(struct sim_world *w, const struct clu_event *ev)
 {
 	Hawser__RgMessage *m;
@@ -141,7 +150,7 @@ void sim_rehearsal_heard(struct sim_world *w, const struct clu_event *ev)
 	if (!m)
 		return;
 	if (m->kind == RG_M_OP || m->kind == RG_M_PROBE || m->kind == RG_M_LACKS || m->kind == RG_M_FENCED ||
-		m->kind == RG_M_RETRY ||
+		m->kind == RG_M_RETRY || is_other_document(rules_of(w)->rehearsal, m) ||
 		(m->kind == RG_M_RESULT && (m->code == RG_O_REFUSED || m->code == RG_O_CHECK_FAILED)) ||
 		(m->kind == RG_M_INITED && m->v1_flag) || (m->kind == RG_M_SEARCH && m->code != RG_SEARCH_ABSENT))
 		sim_rehearsal_disturbed(w, false);

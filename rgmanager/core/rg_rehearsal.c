@@ -145,6 +145,8 @@ static void note_before(struct rg_rehearsal *r, const struct rg_cluster *c)
 
 		if (!e)
 			return;
+		if (s->state == RG_FAILED && s->policy && s->policy->related)
+			snprintf(r->failed, sizeof(r->failed), "%s", s->name);
 		e->is_new = false;
 		e->from = runs_on(s);
 		e->is_guest = s->local->tree && rg_outlives_conf(s->local->tree);

@@ -40,6 +40,7 @@ struct rg_effect {
 struct rg_rehearsal {
 	struct rg_effect **list; /* of all services: those that were there before, then the new ones */
 	unsigned n;
+	char failed[RG_NAME_MAX]; /* a failed service that needs others. Only its node knows whether it really is active */
 	uint32_t unfenced; /* a lost node that is taken to be fenced before the update; 0: none */
 	bool was_moving; /* services were starting or stopping, and are taken to have finished */
 	bool timing_unknown; /* several services change, and the cluster is too large to try other orders */

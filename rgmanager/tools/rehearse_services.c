@@ -243,6 +243,10 @@ static void add_notes(struct rehearse *x, const struct rehearse_state *state, co
 	if (state->source == REHEARSE_FILE && any)
 		ccs_model_outcome(to, "note", "note", "%s, so each service is taken to run where a new cluster would start it.",
 			x->members.n ? "rgmanager is not running on this node" : "No cluster was asked");
+	if (*r->failed && any)
+		ccs_model_outcome(to, "note", "note",
+			"%s has failed, and is taken to be active. If it is not, the services that it needs can stop and start as usual.",
+			r->failed);
 	if (r->unfenced)
 		ccs_model_outcome(to, "note", "note", "%s is lost, and not fenced yet. Its fencing is taken to end before the update.",
 			node_name(x, r->unfenced));

@@ -82,7 +82,9 @@ static bool member_rests(const struct sim_world *w, const struct sim_node *n)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		if ((s->local->op.kind && s->local->op.kind != RG_OP_CHECK) || s->local->rebuild || s->paused || s->n_lacks)
+		/* A check that hangs holds a change back. */
+		if ((s->local->op.kind && (s->local->op.kind != RG_OP_CHECK || s->local->change)) || s->local->rebuild ||
+			s->local->failed_txn == s->txn || s->paused || s->n_lacks)
 			return false;
 	}
 	return true;
@@ -249,7 +251,7 @@ static void judge(struct sim_world *w, const struct sim_rehearsal *x, const stru
 
 		if (r < 0)
 			sim_fail(w, "rehearsal: it has failed: %s", strerror(-r));
-		in_doubt = *said.outdated;
+		in_doubt = *said.outdated || *said.failed;
 		fits = all_fit(x, &rg->cluster, &said, order ? &later : &first);
 		rg_rehearsal_free(&said);
 	}

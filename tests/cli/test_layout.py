@@ -221,7 +221,8 @@ def test_a_path_that_is_named_exists():
 def test_the_failover_page_names_functions_that_exist():
     rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in text("doc/failover.md").split("\n")
             if line.startswith("|")]
-    steps = [(re.findall(r"`([^`]+)`", row[3])[0], re.findall(r"`([^`]+)`", row[4])) for row in rows if "`" in row[3]]
+    steps = [(re.findall(r"`([^`]+)`", row[3])[0], re.findall(r"`([^`]+)`", row[4]))
+             for row in rows if len(row) > 4 and "`" in row[3]]
     assert len(steps) > 10
     gone = ["%s in %s" % (name, path) for path, names in steps for name in names
             if not re.search(r"^[a-z].*\b%s\(" % name, text(path), re.M)]

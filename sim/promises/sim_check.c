@@ -52,6 +52,11 @@ const struct resource *sim_resource(const struct sim_world *w, const char *name)
 	return resource_find(w->rules, name, false);
 }
 
+struct resource *sim_resource_make(struct sim_world *w, const char *name)
+{
+	return resource_find(w->rules, name, true);
+}
+
 bool sim_resource_active(struct sim_world *w, unsigned node, const char *name)
 {
 	struct resource *s = resource_find(w->rules, name, false);
@@ -76,6 +81,7 @@ void sim_check_resource(struct sim_world *w, unsigned node, const char *name, bo
 	if (!active && s->active & bit)
 		sim_trace(w, "n%u %s is down", node, name);
 	s->active = active ? s->active | bit : s->active & ~bit;
+	s->heir[node] = 0;
 	sim_promise_s1_once(w, s);
 	if (active)
 		sim_promise_s2_not_before_fenced(w, s, node);

@@ -10,9 +10,11 @@
  */
 void sim_promise_s1_once(struct sim_world *w, const struct resource *s)
 {
-	if (s->active & (s->active - 1) && !sim_instances_allow(s))
+	sim_nodes active = sim_active_by_present_name(w->rules, s);
+
+	if (active & (active - 1) && !sim_instances_allow(s))
 		sim_fail(w, "S1: %s is active on more than one node (mask %llx)", s->name,
-			(unsigned long long)s->active >> 1);
+			(unsigned long long)active >> 1);
 }
 
 /* S1: nothing is started in a partition without quorum: another one may have it. */

@@ -82,9 +82,9 @@ static bool member_rests(const struct sim_world *w, const struct sim_node *n)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
 
-		/* A check that hangs holds a change back. */
+		/* A check that hangs holds a change back. A search stays open after a check for the guest has failed. */
 		if ((s->local->op.kind && (s->local->op.kind != RG_OP_CHECK || s->local->change)) || s->local->rebuild ||
-			s->local->failed_txn == s->txn || s->paused || s->n_lacks)
+			s->local->failed_txn == s->txn || s->paused || s->n_lacks || s->search_wait.n)
 			return false;
 	}
 	return true;
@@ -145,6 +145,9 @@ void sim_rehearsal_heard(struct sim_world *w, const struct clu_event *ev)
 	Hawser__RgMessage *m;
 
 	if (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_QUORUM || ev->type == CLU_EV_STATE || ev->type == CLU_EV_SHUTDOWN)
+		sim_rehearsal_disturbed(w, false);
+	/* A check may have hung since before the edit. The restart of an independent subtree then shows in no message. */
+	if (ev->type == CLU_EV_CHILD && ev->u.child.timed_out)
 		sim_rehearsal_disturbed(w, false);
 	if (ev->type != CLU_EV_MESSAGE || !w->identities)
 		return;

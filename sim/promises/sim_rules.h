@@ -48,6 +48,7 @@ struct resource {
 	sim_nodes of_instance;	/* nodes where an instance began its last start */
 	unsigned instances;	/* the highest number that cluster.conf had at such a start */
 	uint32_t start_no[SIM_MAX_NODES + 1];	/* rules.starts at its last start on each node */
+	unsigned heir[SIM_MAX_NODES + 1];	/* a service's root that is active under a former name: 1 + the index of its present one */
 	sim_nodes stop_tried;	/* nodes where a stop of it has begun since then */
 	unsigned failed;	/* SIM_FAILED_...: agents of it have, at some time */
 };
@@ -153,6 +154,7 @@ struct rules {
 };
 
 /* sim_promise_active.c */
+struct resource *sim_resource_make(struct sim_world *w, const char *name);	/* NULL: there are too many */
 void sim_promise_s1_once(struct sim_world *w, const struct resource *s);
 void sim_promise_s2_not_before_fenced(struct sim_world *w, const struct resource *s, unsigned on);
 void sim_promise_s2_word_is_true(struct sim_world *w, unsigned by, unsigned victim);
@@ -248,6 +250,7 @@ void sim_promise_heavier_stays(struct sim_world *w, unsigned node, uint32_t from
 void sim_promise_bound(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, size_t len);
 
 /* sim_renames.c */
+sim_nodes sim_active_by_present_name(const struct rules *r, const struct resource *s);
 void sim_renames_noted(struct sim_world *w, unsigned node, const struct clu_action *a);
 unsigned sim_names_of(const struct rules *r, const char *service, const char *ret[SIM_MAX_RENAMES + 1]);	/* and former ones */
 

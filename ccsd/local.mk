@@ -21,8 +21,10 @@ libccstext_la_SOURCES = ccsd/check/ccs_diff.h ccsd/check/ccs_diff.c ccsd/check/c
 # What corosync is told is decided in one place: cman_plan.h.
 libccstext_la_LIBADD = libcmanplan.la libclucore.la
 
-libccsmodel_la_SOURCES = ccsd/check/ccs_model.h ccsd/check/ccs_model.c ccsd/lib/ccs_helper.h ccsd/lib/ccs_helper.c \
-	ccsd/lib/ccs_outcome.h ccsd/lib/ccs_outcome.c
+libccsmodel_la_SOURCES = ccsd/check/ccs_model.h ccsd/check/ccs_model.c ccsd/lib/ccs_outcome.h ccsd/lib/ccs_outcome.c
+
+noinst_LTLIBRARIES += libccsconfirm.la
+libccsconfirm_la_SOURCES = ccsd/lib/ccs_confirm.h ccsd/lib/ccs_confirm.c
 
 # COMPAT: the soname of the historical library.
 lib_LTLIBRARIES += libccs.la
@@ -39,9 +41,9 @@ ccs_tool_SOURCES = ccsd/tools/ccs_tool.h ccsd/tools/ccs_tool.c ccsd/tools/ccs_to
 	ccsd/tools/ccs_tool_list.c ccsd/tools/ccs_tool_rmlist.c ccsd/tools/ccs_tool_doc.h ccsd/tools/ccs_tool_doc.c ccsd/tools/ccs_tool_edit.h \
 	ccsd/tools/ccs_tool_edit.c ccsd/tools/ccs_tool_nodes.c ccsd/tools/ccs_tool_rm.c ccsd/tools/ccs_tool_create.c ccsd/tools/ccs_tool_upgrade.c \
 	ccsd/tools/ccs_tool_diff.c ccsd/tools/ccs_tool_effective.c ccsd/tools/ccs_tool_change.c ccsd/tools/ccs_tool_check.c ccsd/tools/ccs_tool_history.c ccsd/tools/ccs_tool_editor.c \
-	ccsd/tools/ccs_tool_dry.c ccsd/tools/ccs_tool_confirm.c ccsd/daemon/ccsd_history_read.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
+	ccsd/tools/ccs_tool_dry.c ccsd/daemon/ccsd_history_read.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
 ccs_tool_SOURCES += ccsd/tools/ccs_tool_rehearse.c ccsd/tools/ccs_tool_desk.h ccsd/tools/ccs_tool_desk.c ccsd/tools/ccs_tool_backup.c
-ccs_tool_LDADD = libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
+ccs_tool_LDADD = libccsconfirm.la libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 ccs_config_validate_SOURCES = ccsd/tools/ccs_config_validate.h ccsd/tools/ccs_config_validate.c ccsd/tools/ccs_config_validate_say.c \
 	ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
 ccs_config_validate_LDADD = libccsmodel.la libccstext.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS)

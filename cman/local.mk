@@ -55,12 +55,12 @@ noinst_LTLIBRARIES += libcmand.la
 CMANDCORE_SOURCES = cman/core/cmand_core.h cman/core/cmand_core_priv.h cman/core/cmand_core.c cman/core/cmand_agree.c cman/core/cmand_say.c \
 	cman/core/cmand_lease.h cman/core/cmand_lease.c \
 	cman/core/cmand_deaf.h cman/core/cmand_deaf.c cman/core/cmand_watch.c cman/core/cmand_qdevice.c
-CMANDCORE_SOURCES += cman/core/cmand_keys.h cman/core/cmand_keys.c
+CMANDCORE_SOURCES += cman/core/cmand_keys.h cman/core/cmand_keys.c cman/core/cmand_daemons.c
 libcmand_la_SOURCES = $(CMANDCORE_SOURCES)
 libcmand_la_LIBADD = libclucore.la libproto.la
 sbin_PROGRAMS += cmand
 dist_man_MANS += man/cmand.8
-cmand_SOURCES = cman/daemon/cmand_main.c
+cmand_SOURCES = cman/daemon/cmand_main.c cman/daemon/cmand_behind.h cman/daemon/cmand_behind.c
 cmand_LDADD = libcmand.la libclushell.la
 hawserlibexec_PROGRAMS += cman_apply
 cman_apply_SOURCES = cman/daemon/cman_apply_main.c cman/corosync/cman_qdevice.h cman/corosync/cman_qdevice.c

@@ -92,6 +92,12 @@ test_clu_spin_LDADD = $(CMOCKA_LIBS)
 test_clu_table_SOURCES = tests/unit/lib/test_clu_table.c
 test_clu_table_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_clu_table_LDADD = libclubase.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_clu_capture
+TESTS += test_clu_capture
+test_clu_capture_SOURCES = tests/unit/lib/test_clu_capture.c
+test_clu_capture_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_clu_capture_LDADD = libclubase.la $(CMOCKA_LIBS)
+
 check_PROGRAMS += test_clu_store test_clu_store_crash test_clu_child
 TESTS += test_clu_store test_clu_store_crash test_clu_child
 test_clu_store_SOURCES = tests/unit/lib/test_clu_store.c

@@ -59,6 +59,7 @@ static void status(struct ccsd_core *c, const struct clu_request *r, struct clu_
 {
 	Hawser__CcsdAnswer a = HAWSER__CCSD_ANSWER__INIT;
 	char wait[CCSD_REASON_MAX], state[CCSD_REASON_MAX + 32];
+	uint32_t unsent[CLU_MAX_NODES];
 
 	ccsd_waits_for(c, wait);
 	if (!c->member)
@@ -74,6 +75,10 @@ static void status(struct ccsd_core *c, const struct clu_request *r, struct clu_
 	a.members = c->members;
 	a.n_members = c->n_members;
 	a.protocol = c->proto;
+	a.unsent = unsent;
+	for (unsigned i = 0; i < c->n_members; i++)
+		if (c->members[i] == c->nodeid ? ccsd_unsent_digest(c) : c->g.st[i].unsent_digest)
+			unsent[a.n_unsent++] = c->members[i];
 	if (c->g.prop.open)
 		a.under_way = ccsd_doc_version(c->g.prop.doc);
 	clu_out_reply_pb(out, r->client, 0, &a.base);

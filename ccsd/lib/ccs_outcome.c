@@ -3,10 +3,14 @@
 
 #include "ccs_outcome.h"
 
+#include <errno.h>
+#include <limits.h>
 #include <stdio.h>
+#include <string.h>
 
-#include "ccs_helper.h"
 #include "ccs_model.h"
+#include "clu_capture.h"
+#include "clu_path.h"
 
 #define LIMIT_S 8u /* ccsd gives a query 10 s */
 
@@ -23,22 +27,45 @@ static json_t *without_rehearsal(const struct clu_conf *old, const struct clu_co
 	return all;
 }
 
+/* code: of clu_capture(). */
+static void explain(const char *path, int code, const char *errors, struct clu_buf *ret)
+{
+	if (code == -ETIMEDOUT)
+		clu_buf_printf(ret, "%s did not end within %u s", path, LIMIT_S);
+	else if (code == -EINTR)
+		clu_buf_printf(ret, "%s was ended by a signal", path);
+	else if (code < 0)
+		clu_buf_printf(ret, "the result of %s cannot be had: %s", path, strerror(-code));
+	else if (code && *errors)
+		clu_buf_append(ret, errors, strcspn(errors, "\n"));
+	else
+		clu_buf_printf(ret, "%s gave no result", path);
+}
+
 json_t *ccs_outcome(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members)
 {
-	const char *argv[3 + CLU_MAX_NODES + 1] = { "hawser-rehearse", "/dev/stdin", CCS_HELPER_SECOND };
-	struct clu_buf said = CLU_BUF_INIT;
-	char ids[CLU_MAX_NODES][12];
+	char path[PATH_MAX], ids[CLU_MAX_NODES][12];
+	const char *argv[3 + CLU_MAX_NODES + 1] = { path, "/dev/stdin", CLU_CAPTURE_SECOND };
+	struct clu_buf out = CLU_BUF_INIT, errors = CLU_BUF_INIT, why = CLU_BUF_INIT;
+	struct clu_capture_input in[2];
 	json_t *all;
-	int r;
+	int code;
 
+	snprintf(path, sizeof(path), "%s/hawser-rehearse", clu_path(CLU_PATH_LIBEXEC));
 	for (unsigned i = 0; i < members.n && i < CLU_MAX_NODES; i++) {
 		snprintf(ids[i], sizeof(ids[i]), "%u", members.nodeid[i]);
 		argv[3 + i] = ids[i];
 	}
-	r = ccs_helper_run(argv, old, new, LIMIT_S, &said);
-	all = r == 0 ? json_loadb(clu_buf_text(&said), said.len, 0, NULL) : NULL;
-	if (!all)
-		all = without_rehearsal(old, new, members, r < 0 ? clu_buf_text(&said) : "hawser-rehearse gave no result");
-	clu_buf_free(&said);
+	in[0].data = clu_conf_bytes(old, &in[0].len);
+	in[1].data = clu_conf_bytes(new, &in[1].len);
+	code = clu_capture_with_input(argv, in, LIMIT_S, &out, &errors);
+	all = code == 0 ? json_loadb(clu_buf_text(&out), out.len, 0, NULL) : NULL;
+	if (!all) {
+		explain(path, code, clu_buf_text(&errors), &why);
+		all = without_rehearsal(old, new, members, clu_buf_text(&why));
+	}
+	clu_buf_free(&out);
+	clu_buf_free(&errors);
+	clu_buf_free(&why);
 	return all;
 }

@@ -60,8 +60,6 @@ enum ccs_how {
  * that the document replaces, -ESTALE if another is in force; 0: any. how: enum ccs_how.
  */
 int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, unsigned how);
-/* ccs_tool_confirm.c. Names each daemon and service that does not have this agreed document in force. true: there is none. */
-bool ccs_tool_confirm(const void *data, size_t len, bool wait);
 int ccs_tool_check_base(uint64_t in_force, uint64_t base_version); /* 0, or -ESTALE, which is printed */
 /* The document in force on this node, from ccsd, else the file. Prints what is wrong. */
 int ccs_tool_in_force(struct clu_conf **ret);
@@ -89,9 +87,14 @@ struct ccs_tool_change {
 	bool lax; /* as in ccs_tool_check */
 	bool force, wait; /* enum ccs_how */
 	bool earlier; /* an earlier version, which gets today's maintenance mode */
+	int (*prepare)(const void *ctx); /* NULL, or called after the consent; a negative errno ends the change */
+	const void *ctx;
 };
 
-/* The options of edit, rollback and restore. Leaves optind at the first other word. false: the usage is wanted. */
+/*
+ * The options of edit, rollback and restore. Leaves optind at the first other word. false: the usage is wanted.
+ * An unknown option ends the program with 1.
+ */
 bool ccs_tool_change_options(int argc, char **argv, struct ccs_tool_change *ret);
 /* The text to send, with a number above `newest`. in_force may be NULL. 0 or a negative errno. */
 int ccs_tool_change_text(const struct ccs_tool_change *c, const struct clu_conf *in_force, uint64_t newest, struct clu_buf *ret);

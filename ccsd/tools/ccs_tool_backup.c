@@ -334,15 +334,29 @@ static int restore_stopped(const struct ccs_desk *d, const struct clu_conf *save
 	return r;
 }
 
+struct unpacked {
+	const struct ccs_desk *desk;
+	const struct clu_conf *saved;
+};
+
+/* The version may name a key or a script that is gone. */
+static int restore_missing(const void *ctx)
+{
+	const struct unpacked *u = ctx;
+
+	return copy_parts(u->desk, u->saved, false, false);
+}
+
 static int restore_running(const struct ccs_desk *d, const struct clu_conf *saved, const struct ccs_tool_change *c)
 {
-	int r;
+	const struct unpacked u = { d, saved };
+	struct ccs_tool_change change = *c;
 
 	if (!ccs_tool_members().n)
 		return ccs_fail("ccsd runs here, but tells of no members; to restore this node's files, stop hawser.target first");
-	/* The version may name a key or a script that is gone. */
-	r = copy_parts(d, saved, false, false);
-	return r < 0 ? r : ccs_tool_change(c);
+	change.prepare = restore_missing;
+	change.ctx = &u;
+	return ccs_tool_change(&change);
 }
 
 static int restore_from(const struct ccs_desk *d, const char *archive, struct ccs_tool_change *c)

@@ -35,6 +35,10 @@ bool ccs_tool_change_options(int argc, char **argv, struct ccs_tool_change *ret)
 		ret->yes |= c == 'y';
 		ret->force |= c == 'F';
 	}
+	if (c == '?') {
+		fputs("Try 'ccs_tool help' for help.\n", stderr);
+		exit(1);
+	}
 	return c < 0;
 }
 
@@ -153,6 +157,8 @@ int ccs_tool_change(const struct ccs_tool_change *c)
 		puts("Nothing was changed.");
 		r = 1;
 	}
+	if (r == 0 && c->prepare)
+		r = c->prepare(c->ctx);
 	if (r == 0)
 		r = ccs_tool_propose(text.data, text.len, c->file, c->note, clu_conf_version(in_force),
 			(c->force ? CCS_FORCE : 0) | (c->wait ? CCS_WAIT : 0));

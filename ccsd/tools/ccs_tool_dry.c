@@ -49,7 +49,8 @@ static void print_moves(json_t *result, bool on)
 			    &state, "why",
 			    &why) < 0)
 			continue;
-		printf("%s  %s -> %s  %s: %s\n", service, *from ? from : "none", *to ? to : "none", state, why);
+		printf("%s  %s -> %s  %s: %s\n", service, *from ? from : "none", *to ? to : "none", state,
+			*why ? why : "its definition has changed");
 		any = true;
 	}
 	if (!any && json_is_true(json_object_get(result, "rehearsed")))

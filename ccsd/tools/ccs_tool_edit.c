@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ccs_diff.h"
 #include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "clu_args.h"
@@ -94,6 +95,8 @@ static int rehearse(const struct ccs_edit *e, const struct clu_buf *text)
 		r = ccs_tool_check_maintenance(old, new);
 	if (r == 0 && !e->dry && members.n)
 		r = ccs_tool_print_diff(old, new, members);
+	else if (r == 0 && !e->dry)
+		ccs_tool_warn_of_quorum(&e->d.before, text);
 	fputs(clu_buf_text(&errs), stderr);
 	if (e->dry)
 		puts(r < 0 ? "Nothing was changed. The update would be refused." : "Nothing was changed.");
@@ -112,8 +115,8 @@ static int spread(const struct ccs_edit *e, const struct clu_buf *text)
 		return r;
 	puts("running ccs_tool update...");
 	fflush(stdout);
-	ccs_tool_warn_of_quorum(&e->d.before, text);
-	r = ccs_tool_propose(text->data, text->len, e->out, NULL, 0, (e->force ? CCS_FORCE : 0) | (e->wait ? CCS_WAIT : 0));
+	r = ccs_tool_propose(text->data, text->len, e->out, NULL, e->base_version,
+		(e->force ? CCS_FORCE : 0) | (e->wait ? CCS_WAIT : 0));
 	if (r == -ECONNREFUSED && !e->wait) {
 		fprintf(stderr, "ccs_tool: %s alone is changed: the other nodes get it when ccsd runs here, or when it is copied there\n",
 			e->out);
@@ -129,6 +132,60 @@ static int spread(const struct ccs_edit *e, const struct clu_buf *text)
 	return written < 0 ? written : r;
 }
 
+static bool differs(const struct clu_conf *a, const struct clu_conf *b)
+{
+	struct ccs_diff d;
+	bool any;
+
+	ccs_diff_make(a, b, &d);
+	any = d.n || d.error;
+	ccs_diff_free(&d);
+	return any;
+}
+
+/* The steps of -C raise config_version, and are meant to be sent with the last one. Any other edit of the file is not. */
+static int check_unsent(struct ccs_edit *e, const struct clu_conf *in_force)
+{
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_conf *file = NULL;
+	int r = 0;
+
+	if (clu_conf_parse(e->d.before.data, e->d.before.len, e->in, &file, &errs) == 0 &&
+		clu_conf_version(file) == clu_conf_version(in_force)) {
+		e->base_version = clu_conf_version(in_force);
+		if (differs(in_force, file))
+			r = ccs_fail("%s has an edit that was not sent, and this command would send it too: nothing was changed; "
+				     "\"ccs_tool diff %s\" shows it: undo it, or raise config_version to have it sent",
+				e->in, e->in);
+	}
+	clu_conf_unref(file);
+	clu_buf_free(&errs);
+	return r;
+}
+
+/* Maintenance mode must be at hand whatever the file holds. ccsd puts an unsent edit aside. */
+static int read_input(const struct ccs_edit_spec *s, struct ccs_edit *e)
+{
+	struct clu_conf *in_force = NULL;
+	int r = 0;
+
+	if (e->update && !strcmp(e->in, clu_path(CLU_PATH_CONF)) && ccs_tool_members().n)
+		r = ccs_tool_in_force(&in_force);
+	if (r == 0 && in_force && !strcmp(s->name, "maintenance")) {
+		size_t len;
+		const void *bytes = clu_conf_bytes(in_force, &len);
+
+		e->base_version = clu_conf_version(in_force);
+		r = ccs_doc_parse(&e->d, bytes, len, e->in);
+	} else if (r == 0) {
+		r = ccs_doc_read(&e->d, e->in);
+		if (r == 0 && in_force)
+			r = check_unsent(e, in_force);
+	}
+	clu_conf_unref(in_force);
+	return r;
+}
+
 static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 {
 	struct ccs_edit e = { .d = CCS_DOC_INIT };
@@ -142,7 +199,7 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 		return ccs_fail("--dry-run and --wait exclude each other; nothing was done") < 0;
 	if ((e.dry || e.wait) && !e.update)
 		return ccs_fail("%s is about an update, and -C or -o makes none; nothing was done", e.dry ? "--dry-run" : "--wait") < 0;
-	r = ccs_doc_read(&e.d, e.in);
+	r = read_input(s, &e);
 	if (r == 0)
 		r = s->what(&e);
 	if (r == 0)

@@ -13,6 +13,7 @@
 #define CCS_TOOL_EDIT_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "ccs_tool_doc.h"
 
@@ -20,6 +21,7 @@ struct ccs_edit {
 	const char *in, *out;
 	bool no_ccs, force_ccs, force, dry, wait;
 	bool update;		/* the result goes to the cluster */
+	uint64_t base_version;	/* as in ccs_tool_propose() */
 	const char *opt[26];	/* by letter: the argument, "" of one without, NULL: not given */
 	char **words;		/* what is no option */
 	int n_words;

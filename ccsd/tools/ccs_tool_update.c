@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "ccs.h"
+#include "ccs_confirm.h"
 #include "ccs_diff.h"
 #include "ccs_rehearsal.h"
 #include "ccs_running.h"
@@ -90,9 +91,20 @@ static bool is_unknown_verb(int error, const Hawser__CcsdAnswer *a)
 	return error == -EINVAL && a && !strncmp(a->why, why, sizeof(why) - 1);
 }
 
+static void print_confirmation(void *ctx, enum ccs_confirm_line kind, const char *line)
+{
+	fflush(stdout);
+	if (kind == CCS_CONFIRM_WAITING)
+		printf("Waiting: %s\n", line);
+	else
+		fprintf(stderr, "%s%s\n", kind == CCS_CONFIRM_FINDING ? "ccs_tool: " : "", line);
+	fflush(stdout);
+}
+
 int ccs_tool_propose(const void *data, size_t len, const char *file, const char *note, uint64_t base_version, unsigned how)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
+	const struct ccs_confirm confirm = { how & CCS_WAIT, print_confirmation, NULL };
 	Hawser__CcsdAnswer *a = NULL;
 	char who[256];
 	int r;
@@ -124,8 +136,9 @@ int ccs_tool_propose(const void *data, size_t len, const char *file, const char 
 	if (r == 0)
 		printf("Config file updated from version %llu to %llu\n\nUpdate complete.\n",
 			(unsigned long long)a->old_version, (unsigned long long)a->version);
+	fflush(stdout);
 	/* With a new version, the reason names a member that could not write it. */
-	if (r == 0 && (!ccs_tool_confirm(data, len, how & CCS_WAIT) || (a->why[0] && a->version != a->old_version)) &&
+	if (r == 0 && (!ccs_confirm(&confirm, data, len) || (a->why[0] && a->version != a->old_version)) &&
 		how & CCS_WAIT) {
 		fputs("ccs_tool: the version is agreed, but not confirmed on every member\n", stderr);
 		r = CCS_UNCONFIRMED;
@@ -197,6 +210,23 @@ static int check_maintenance(const struct update *u, const struct clu_conf *in_f
 		"first, or add --force", u->file);
 }
 
+/* The file may be a copy from before another administrator's update. A higher number alone would then undo that update. */
+static void warn_of_stale_copy(const struct update *u, const struct clu_conf *in_force, const struct clu_conf *new)
+{
+	unsigned long long version = clu_conf_version(in_force);
+	struct ccs_diff d;
+
+	ccs_diff_make(in_force, new, &d);
+	for (const struct ccs_change *c = d.list; c < d.list + d.n; c++)
+		if (c->kind == '-' && !c->attr && clu_node_parent(c->node) == clu_node_child(clu_conf_root(in_force), "rm") &&
+			(!strcmp(clu_node_name(c->node), "service") || !strcmp(clu_node_name(c->node), "vm")))
+			fprintf(stderr, "ccs_tool: warning: %s lacks %s, which version %llu has\n", u->file, c->where, version);
+	if (d.n && clu_conf_version(new) <= version)
+		fprintf(stderr, "ccs_tool: warning: %s may be a copy from before version %llu (see \"ccs_tool history\"); "
+			"\"ccs_tool diff %s\" shows what it would undo\n", u->file, version, u->file);
+	ccs_diff_free(&d);
+}
+
 /* What the version in force has to say about a valid file. */
 static int compare(const struct update *u, const struct clu_conf *in_force, const struct clu_buf *data)
 {
@@ -211,8 +241,10 @@ static int compare(const struct update *u, const struct clu_conf *in_force, cons
 	if (r == 0)
 		r = check_maintenance(u, in_force, new);
 	before.data = (char *)clu_conf_bytes(in_force, &before.len);
-	if (r == 0 && !u->dry)
+	if (r == 0 && !u->dry) {
 		ccs_tool_warn_of_quorum(&before, data);
+		warn_of_stale_copy(u, in_force, new);
+	}
 	clu_conf_unref(new);
 	clu_buf_free(&errs);
 	return r;

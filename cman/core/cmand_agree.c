@@ -303,6 +303,7 @@ void cmand_look_ended(struct cmand_core *c, const struct clu_child_end *e, struc
 	m.key = take_key(why, &keys);
 	m.keys = pack_keys(&keys, &packed);
 	m.why = why;
+	cmand_daemons_add(c, &m);
 	switch (e->exit_code) {
 	case CMAND_LOOK_RUNNING:
 		m.state = HAWSER__CMAND_STATE__CMAND_RUNNING;
@@ -336,6 +337,7 @@ static void on_say(struct cmand_node *n, const Hawser__CmandMessage *m)
 	n->version = m->version;
 	n->key = m->key;
 	n->keys = unpack_keys(m->keys);
+	cmand_daemons_take(n, m->tells_daemons, m->daemons_behind);
 	set_why(n, m->why);
 }
 
@@ -388,6 +390,9 @@ void cmand_on_message(struct cmand_core *c, const struct clu_message *msg, struc
 		break;
 	case HAWSER__CMAND_KIND__CMAND_AGAIN:
 		on_again(c, msg->from);
+		break;
+	case HAWSER__CMAND_KIND__CMAND_DAEMONS:
+		cmand_daemons_take(n, m->tells_daemons, m->daemons_behind);
 		break;
 	case HAWSER__CMAND_KIND__CMAND_NOTHING:
 	case _HAWSER__CMAND_KIND_IS_INT_SIZE:
@@ -469,6 +474,7 @@ int cmand_on_state(struct cmand_core *c, const struct clu_message *msg, struct c
 		n->key = s->nodes[i]->key;
 		n->keys = unpack_keys(s->nodes[i]->keys);
 		set_why(n, s->nodes[i]->why);
+		cmand_daemons_take(n, s->nodes[i]->tells_daemons, s->nodes[i]->daemons_behind);
 	}
 	c->g.reload = s->reload;
 	c->g.reload_from = s->reload_from;
@@ -489,6 +495,8 @@ void cmand_pack_nodes(const struct cmand_core *c, Hawser__CmandNode *nodes, Haws
 		nodes[i].version = c->g.nodes[i].version;
 		nodes[i].key = c->g.nodes[i].key;
 		nodes[i].why = (char *)c->g.nodes[i].why;
+		nodes[i].tells_daemons = c->g.nodes[i].tells_daemons;
+		nodes[i].daemons_behind = (char *)c->g.nodes[i].daemons_behind;
 		list[i] = &nodes[i];
 	}
 }

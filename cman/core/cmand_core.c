@@ -179,6 +179,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 		break;
 	case CLU_EV_TIMER:
 		on_timer(c, out);
+		cmand_daemons_on_timer(c, out);
 		break;
 	case CLU_EV_SHUTDOWN:
 		on_shutdown(c, out);
@@ -204,6 +205,8 @@ static uint64_t deadline(const void *core)
 		t = c->retry_ms;
 	if (c->qdevice.retry_ms && c->qdevice.retry_ms < t)
 		t = c->qdevice.retry_ms;
+	if (c->daemons.check_ms && c->daemons.check_ms < t)
+		t = c->daemons.check_ms;
 	if (c->leaving && c->leave_ms < t)
 		t = c->leave_ms;
 	return t;

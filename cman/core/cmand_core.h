@@ -86,6 +86,13 @@ struct cmand_core;
 struct cmand_core *cmand_core_new(const char *apply);
 void cmand_core_free(void *core);
 
+#define CMAND_BEHIND_MAX 128
+
+/* The daemons of this node that run with a version before this one, separated by blanks. It must not block. */
+typedef void cmand_behind_fn(uint64_t version, char ret[CMAND_BEHIND_MAX]);
+/* From now on the node tells the others of its daemons, for the confirmation of an update (cmand_daemons.c). */
+void cmand_core_watch_daemons(struct cmand_core *c, cmand_behind_fn *find_behind);
+
 extern const struct clu_core_ops cmand_core_ops;
 
 #endif

@@ -21,6 +21,8 @@ struct cmand_node {
 	uint64_t key;			/* mark of the one that its corosync would read; 0: none, or not known */
 	struct cmand_keys keys;		/* those that its corosync has loaded */
 	char why[CMAND_WHY_MAX];
+	bool tells_daemons;
+	char daemons_behind[CMAND_BEHIND_MAX];
 };
 
 /* Replicated state: written on VIEW, MESSAGE and STATE only. */
@@ -53,6 +55,14 @@ struct cmand_qdevice {
 	uint64_t quiet_ms;		/* no failure is logged before */
 };
 
+struct cmand_daemons {
+	cmand_behind_fn *find_behind;	/* NULL: this node does not tell */
+	uint64_t version;		/* of its last SAY */
+	char behind[CMAND_BEHIND_MAX];	/* as it was last sent */
+	uint64_t check_ms;		/* 0: none is behind */
+	unsigned pause_ms;
+};
+
 struct cmand_core {
 	char *apply;
 	struct cmand_group g;
@@ -83,6 +93,7 @@ struct cmand_core {
 	struct cmand_deaf deaf;
 	struct cmand_lease lease;
 	struct cmand_qdevice qdevice;
+	struct cmand_daemons daemons;
 	bool watching;			/* a program looks at the links, or takes this node out of the cluster */
 	char noted[CMAND_WHY_MAX];	/* what the log has of the present state */
 	struct cmand_waiting waiting[CMAND_MAX_WAITING];
@@ -107,6 +118,11 @@ void cmand_reload_ended(struct cmand_core *c, const struct clu_child_end *e, str
 void cmand_watch(struct cmand_core *c, const struct clu_quorum *q, struct clu_out *out);
 void cmand_links_ended(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out);
 void cmand_leave_ended(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out);
+
+/* cmand_daemons.c */
+void cmand_daemons_add(struct cmand_core *c, Hawser__CmandMessage *say);
+void cmand_daemons_on_timer(struct cmand_core *c, struct clu_out *out);
+void cmand_daemons_take(struct cmand_node *n, bool tells, const char *behind);
 
 /* cmand_qdevice.c */
 void cmand_qdevice_progress(struct cmand_core *c, struct clu_out *out);

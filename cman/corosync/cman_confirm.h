@@ -8,10 +8,4 @@
 /* A bit for each daemon that runs on this node with an earlier version. The bits are sent between nodes. */
 uint8_t cman_daemons_behind(uint64_t version);
 
-/*
- * Waits a moment for all to have conf, and appends a line for each that has not. strictly: waits longer, and also names the
- * members that cannot tell. Returns whether nothing was appended.
- */
-bool cman_confirm(const struct clu_conf *conf, bool strictly, struct clu_buf *lines);
-
 #endif

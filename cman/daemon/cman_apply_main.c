@@ -6,7 +6,6 @@
  *                  (exit codes: cmand_core.h)
  *   reload IDS     have corosync read the files of all nodes, if no other node is there
  *   answer         tell nodes that want to join what runs here (cman_peer.h); ends when it is told to
- *   confirm [strictly]   for ccs_tool: name the members' daemons that lack this version (cman_confirm.h)
  *   links          is this node one that others cannot form a ring with? (exit codes: cmand_core.h)
  *   qdevice        keep corosync-qdevice running; ends when that does
  *   qdevice-stop   end corosync-qdevice
@@ -23,7 +22,6 @@
 
 #include "clu_stdout.h"
 #include "cman_keyslots.h"
-#include "cman_confirm.h"
 #include "cman_links.h"
 #include "cman_peer.h"
 #include "cman_qdevice.h"
@@ -138,14 +136,12 @@ int main(int argc, char **argv)
 		code = cman_qdevice_keep(&lines) == -EAGAIN ? CMAND_QDEVICE_EARLY : 1;
 	else if (!strcmp(verb, "qdevice-stop"))
 		code = cman_qdevice_stop(&lines) < 0;
-	else if (strcmp(verb, "look") && strcmp(verb, "answer") && strcmp(verb, "links") && strcmp(verb, "confirm"))
+	else if (strcmp(verb, "look") && strcmp(verb, "answer") && strcmp(verb, "links"))
 		clu_buf_str(&lines, "cman_apply works for cmand: use \"cman_tool reload\"\n");
 	else if (read_document(&conf, &lines) < 0)
 		code = CMAND_LOOK_FAILED;
 	else if (!strcmp(verb, "answer"))
 		code = cman_peer_answer(conf, getenv(CMAND_ENV_NODE), &lines) < 0;
-	else if (!strcmp(verb, "confirm"))
-		code = !cman_confirm(conf, argc > 2, &lines);
 	else if (!strcmp(verb, "links"))
 		code = links(conf, &lines);
 	else

@@ -4,6 +4,7 @@
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "cman_outcome.h"
+#include "cmand_behind.h"
 #include "cmand_core.h"
 
 _Static_assert(CMAND_WAIT_MS + 2000 <= CMAN_OUTCOME_WAIT_MS, "who asks gives up before cmand answers");
@@ -16,7 +17,9 @@ static void *core_new(void *opt_ctx, const char **why)
 	clu_buf_printf(&path, "%s/cman_apply", clu_path(CLU_PATH_LIBEXEC));
 	c = path.error ? NULL : cmand_core_new(clu_buf_text(&path));
 	clu_buf_free(&path);
-	if (!c)
+	if (c)
+		cmand_core_watch_daemons(c, cmand_find_behind);
+	else
 		*why = "out of memory";
 	return c;
 }

@@ -221,7 +221,7 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 		cman_check_watchdog(conf, &found);
 		cman_check_fence(&plan, &found);
 		if (running)
-			cman_check_cluster(conf, &found);
+			cman_check_cluster(conf, plan.nodes[plan.own].name, &found);
 	}
 	clu_buf_free(&lines);
 	code = cman_check_report(&found, json, &out);

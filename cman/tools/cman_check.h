@@ -70,7 +70,7 @@ void cman_check_versions(struct cman_findings *ret);
 void cman_check_peers(const struct cman_plan *plan, struct cman_findings *ret);
 
 /* cman_check_cluster.c: of a node that has joined: the list of problems, and the loss of each node; at most 30 s. */
-void cman_check_cluster(const struct clu_conf *conf, struct cman_findings *ret);
+void cman_check_cluster(const struct clu_conf *conf, const char *own_name, struct cman_findings *ret);
 
 /* Prints the findings; the exit code: 0 nothing wrong, 1 a fault, 3 warnings only. Pure but for the output. */
 int cman_check_report(const struct cman_findings *f, bool json, struct clu_buf *ret);

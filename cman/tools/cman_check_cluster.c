@@ -5,6 +5,7 @@
 #include "cman_check.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "clu_capture.h"
 
@@ -29,24 +30,26 @@ static enum cman_verdict verdict_of(const char *word)
 	return strcmp(word, "unknown") ? CMAN_FINE : CMAN_UNSURE;
 }
 
-/* cmand has a finding of its own. A cluster that only serves GFS2 needs no rgmanager. */
-static bool is_left_out(const json_t *problem, const struct clu_conf *conf)
+/* cmand has a finding of its own, and for root so has this node's file. A cluster that only serves GFS2 needs no rgmanager. */
+static bool is_left_out(const json_t *problem, const struct clu_conf *conf, const char *own_name)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
 	const char *daemon = text(json_object_get(problem, "about"), "daemon");
 
+	if (!strcmp(text(problem, "kind"), "config-unsent"))
+		return !geteuid() && !strcmp(text(json_object_get(problem, "about"), "node"), own_name);
 	if (!strcmp(daemon, "rgmanager"))
 		return !clu_node_child(rm, "service") && !clu_node_child(rm, "vm");
 	return !strcmp(daemon, "cmand") && strstr(text(problem, "title"), "does not run");
 }
 
-static void add_problems(const json_t *problems, const struct clu_conf *conf, struct cman_findings *ret)
+static void add_problems(const json_t *problems, const struct clu_conf *conf, const char *own_name, struct cman_findings *ret)
 {
 	unsigned begin = ret->n;
 	const json_t *p;
 
 	for (size_t i = 0; i < MOST_LINES && (p = json_array_get(problems, i)); i++)
-		if (!is_left_out(p, conf))
+		if (!is_left_out(p, conf, own_name))
 			cman_check_add(ret, "cluster", verdict_of(text(p, "severity")), text(p, "remedy"), "%s: %s",
 				text(p, "title"),
 				text(p, "cause"));
@@ -82,7 +85,7 @@ static void add_survival(const json_t *nodes, struct cman_findings *ret)
 			lines - MOST_LINES);
 }
 
-void cman_check_cluster(const struct clu_conf *conf, struct cman_findings *ret)
+void cman_check_cluster(const struct clu_conf *conf, const char *own_name, struct cman_findings *ret)
 {
 	struct clu_buf out = CLU_BUF_INIT;
 	json_t *answer;
@@ -90,7 +93,7 @@ void cman_check_cluster(const struct clu_conf *conf, struct cman_findings *ret)
 	(void)clu_capture((const char *[]){ CLUSTAT, "--survival", "--json", NULL }, ANSWER_S, &out, NULL);
 	answer = json_loadb(clu_buf_text(&out), out.len, 0, NULL);
 	if (answer) {
-		add_problems(json_object_get(answer, "problems"), conf, ret);
+		add_problems(json_object_get(answer, "problems"), conf, own_name, ret);
 		add_survival(json_object_get(answer, "survival"), ret);
 	} else {
 		cman_check_add(ret, "cluster", CMAN_UNSURE, "clustat --survival",

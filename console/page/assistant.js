@@ -187,7 +187,7 @@ function result(state, { subject, note }) {
     const { tone, word } = serviceStatus(service);
     outcome = notice(tone, h("b", null, `${shortName(subject)} is saved, and its state is "${word}". `), reasonOf(service));
   }
-  return [outcome, note && notice("warn", note), h("div.buttons.end", null, go("Edit", link("edit", subject)),
+  return [outcome, note && notice("warn", h("p.lines", null, note)), h("div.buttons.end", null, go("Edit", link("edit", subject)),
     node ? go("Show the node", link("nodes", node), "primary") : go("Show the service", link("services", subject), "primary"))];
 }
 

@@ -111,6 +111,6 @@ export class ElementDraft extends Draft {
       throw new ApiError(409, `${origin.file} on ${origin.node} was changed while you edited it. Nothing was written.`);
     }
     const { version, warning = "" } = await call("config/apply", { xml: this.text, base_version: this.base });
-    return { done: `Version ${version} of cluster.conf is applied. The router takes it over as a reload.`, warning };
+    return { done: `Version ${version} of cluster.conf is applied.${warning ? "" : " The router takes it over as a reload."}`, warning };
   }
 }

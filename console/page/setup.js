@@ -84,6 +84,7 @@ const back = (plan) => button("Back", () => plan.advance("Nodes", () => Promise.
 
 /** @param {Plan} plan @param {import("./types.js").Child[]} buttons */
 const footer = (plan, ...buttons) => [
+  plan.warning && notice("warn", h("p.lines", null, plan.warning)),
   plan.error && notice("bad", plan.error),
   h("div.buttons.end", null, plan.busy && badge({ tone: "busy", word: "Working" }), buttons)];
 

@@ -90,6 +90,8 @@ export class Plan {
     this.stage = "Nodes";
     this.busy = false;
     this.error = "";
+    /** Where the version with the new node is not in force. */
+    this.warning = "";
     this.despiteFaults = false;
     /**
      * A first cluster: the text, and the findings about it. A further node: the change, unless cluster.conf has the node.
@@ -161,7 +163,7 @@ export class Plan {
     return this.advance("Check", async () => {
       const { xml, change } = this.result;
       if (xml) await call("setup/step", { step: "create", xml });
-      if (change) await call("config/apply", { xml: change.text, base_version: change.base });
+      if (change) this.warning = (await call("config/apply", { xml: change.text, base_version: change.base })).warning || "";
       this.result.change = undefined;
       this.despiteFaults = false;
       await this.onEach("send", this.machines.filter((node) => node.code));

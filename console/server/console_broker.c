@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "ccs_confirm.h"
 #include "clu_client.h"
 #include "clu_notify.h"
 #include "console_accounts.h"
@@ -30,6 +31,7 @@
 #define MAX_LOGINS 8
 #define MAX_ONCE 1024
 #define ANSWER_MS 30000
+#define APPLY_MS (ANSWER_MS + CCS_CONFIRM_MS)
 #define ACTION_MS 3600000 /* a migration may take long */
 #define DAEMON_MS 1500 /* a screen says within 2 s that a daemon hangs */
 #define REACH_MS 5000 /* for a first report of the node that an action is for */
@@ -255,6 +257,13 @@ static struct console_answer work_for_peer(void *ctx)
 }
 
 /* A free slot, with its job running unless `run` is NULL. NULL: the broker is busy. */
+static unsigned limit_of(enum console_verb verb)
+{
+	if (verb == CONSOLE_CONFIG_APPLY)
+		return APPLY_MS;
+	return verb == CONSOLE_ACTION ? ACTION_MS : ANSWER_MS;
+}
+
 static struct pending *take_slot(struct console_answer (*run)(void *ctx), struct console_call *call, unsigned limit_ms)
 {
 	bool login = checks_password(call->verb);
@@ -281,7 +290,7 @@ static struct pending *enqueue(const Hawser__ConsoleRequest *q, const struct con
 										    : "",
 		q->address, v->session ? v->session->role : CONSOLE_NOBODY, v->arguments };
 	struct pending *slot;
-	unsigned limit_ms = q->verb == CONSOLE_ACTION ? ACTION_MS : ANSWER_MS;
+	unsigned limit_ms = limit_of(q->verb);
 
 	if (login && (!console_is_operand(call.user) || strlen(call.user) >= CONSOLE_USER_SIZE)) {
 		console_gate_refund(&broker.gate, q->address);
@@ -472,6 +481,7 @@ static json_t *state_json(enum console_verb verb)
 	json_object_update(state, verdict);
 	json_decref(verdict);
 	json_object_del(state, "outlook");
+	json_object_del(state, "unsent");
 	if (verb != CONSOLE_METRICS)
 		json_object_del(state, "qdisk");
 	return state;

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "ccs_confirm.h"
 #include "ccsd.pb-c.h"
 #include "clu_client.h"
 #include "clu_secret.h"
@@ -218,10 +219,18 @@ struct console_answer console_config_check(const struct console_call *c)
 		json_loads(difference->json, 0, NULL)));
 }
 
+static void add_line(void *lines, enum ccs_confirm_line kind, const char *line)
+{
+	struct clu_buf *text = lines;
+
+	clu_buf_printf(text, "%s%s", text->len ? "\n" : "", line);
+}
+
 struct console_answer console_config_apply(const struct console_call *c)
 {
 	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
 	struct console_answer a = prepare(c, &q);
+	struct clu_buf warning = CLU_BUF_INIT;
 	Hawser__CcsdAnswer *said;
 	char who[64], what[64];
 
@@ -235,8 +244,10 @@ struct console_answer console_config_apply(const struct console_call *c)
 	console_audit(c, "configure", what, a.status == 200 ? "ok" : "failed");
 	if (a.status != 200)
 		return a;
+	clu_buf_str(&warning, said->why);
+	(void)ccs_confirm(&(struct ccs_confirm){ .say = add_line, .ctx = &warning }, q.document.data, q.document.len);
 	return console_ok(json_pack("{s:I, s:o*}", "version", (json_int_t)said->version, "warning",
-		*said->why ? clu_json_text(said->why) : NULL));
+		warning.len ? clu_json_text(clu_buf_text(&warning)) : NULL));
 }
 
 struct console_answer console_config_draft(const struct console_call *c, struct clu_buf *ret)

@@ -108,3 +108,8 @@ struct console_answer console_read_qdisk(void)
 {
 	return console_ok(status_qdisk());
 }
+
+struct console_answer console_read_unsent(void)
+{
+	return console_ok(status_unsent());
+}

@@ -23,5 +23,6 @@ struct console_answer console_read_cluster(void);
 struct console_answer console_read_failover(void);
 /* {"configured": whether cluster.conf has a quorum disk} */
 struct console_answer console_read_qdisk(void);
+struct console_answer console_read_unsent(void); /* as status_unsent() */
 
 #endif

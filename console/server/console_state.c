@@ -25,7 +25,7 @@
 #define ROUTER "lvsd-"
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-static bool has_waiting_service(const json_t *cluster), has_victim(const json_t *fence);
+static bool has_waiting_service(const json_t *cluster), has_victim(const json_t *fence), has_any(const json_t *array);
 
 static struct part {
 	const char *name; /* NULL: it is not shown */
@@ -36,7 +36,7 @@ static struct part {
 	const char *also[3]; /* other daemons whose notices concern it, by the beginning of their names */
 	bool uses_look; /* it is made from LOOK, and read again after it */
 	bool optional; /* the part is null, without an error, where the daemon does not run */
-	bool (*counts_time)(const json_t *body); /* true: its texts hold seconds, so it is polled */
+	bool (*counts_time)(const json_t *body); /* true: it changes without a notice, so it is polled */
 
 	struct console_job job;
 	struct console_answer last;
@@ -62,6 +62,7 @@ static struct part {
 	{ "exports", CONSOLE_NODE, { "gnbd_export", "--json" }, .daemon = "gnbd_serv", .optional = true },
 	{ "availability", CONSOLE_COUNTERS, { "clustat", "--availability", "--json" }, .daemon = "rgmanager" },
 	{ "qdisk", CONSOLE_CLUSTER, .read = console_read_qdisk, .daemon = "ccsd" },
+	{ "unsent", CONSOLE_CLUSTER, .read = console_read_unsent, .daemon = "ccsd", .counts_time = has_any },
 };
 
 #define N_DAEMONS 7
@@ -95,6 +96,11 @@ static bool has_waiting_service(const json_t *cluster)
 static bool has_victim(const json_t *fence)
 {
 	return json_array_size(json_object_get(fence, "victims"));
+}
+
+static bool has_any(const json_t *array)
+{
+	return json_array_size(array) != 0;
 }
 
 static struct console_answer read_part(void *ctx)

@@ -49,6 +49,9 @@ static int take(const Hawser__CmandAnswer *a, struct cman_outcome *ret)
 		ret->nodes[ret->n_nodes].nodeid = a->nodes[i]->nodeid;
 		ret->nodes[ret->n_nodes].version = a->nodes[i]->version;
 		snprintf(ret->nodes[ret->n_nodes].state, sizeof(ret->nodes[0].state), "%s", node_state(a->nodes[i]->state));
+		ret->nodes[ret->n_nodes].tells_daemons = a->nodes[i]->tells_daemons;
+		snprintf(ret->nodes[ret->n_nodes].daemons_behind, sizeof(ret->nodes[0].daemons_behind), "%s",
+			a->nodes[i]->daemons_behind);
 		ret->n_nodes++;
 	}
 	return 0;

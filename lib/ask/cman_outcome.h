@@ -3,6 +3,7 @@
 #ifndef CMAN_OUTCOME_H
 #define CMAN_OUTCOME_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "clu_buf.h"
@@ -27,7 +28,13 @@ struct cman_outcome {
 	uint64_t version;	/* in force on this node; 0: none */
 	struct clu_buf why;	/* lines for people; with APPLIED: what a new start of a node would still change */
 	unsigned n_nodes;
-	struct { uint32_t nodeid; uint64_t version; char state[12]; } nodes[CMAN_OUTCOME_NODES];
+	struct {
+		uint32_t nodeid;
+		uint64_t version;
+		char state[12];
+		bool tells_daemons;	/* false: its cmand, or the one that was asked, is of an earlier release */
+		char daemons_behind[128];	/* those that run with an earlier version, separated by blanks */
+	} nodes[CMAN_OUTCOME_NODES];
 };
 
 /*

@@ -230,6 +230,7 @@ static void note_after(struct rg_rehearsal *r, const struct rg_replicas *copy)
 		e->to = runs_on(s);
 		e->state = s ? s->state : RG_STOPPED;
 		e->kind = kind_of(e, rg, s);
+		e->stays_frozen = s && (s->flags & RG_FLAG_FROZEN || rg_frozen_dependent(&rg->cluster, s));
 		note_pool(e, s);
 		if (s && e->kind != RG_EFFECT_NONE && (!e->to || e->kind == RG_EFFECT_WAITS))
 			add_wait(rg, s, &e->why);

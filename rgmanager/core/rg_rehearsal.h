@@ -31,6 +31,7 @@ struct rg_effect {
 	enum rg_state state; /* after */
 	struct clu_buf why;
 	struct clu_buf stops, starts, reconfigures; /* resources of a running service, with ", " between */
+	bool stays_frozen; /* it, or a service that needs it */
 	bool varies; /* the effect depends on which agent ends first */
 	struct rg_ids stranded_by; /* it could survive the loss of any node before, and would not survive that of these */
 	/* private */

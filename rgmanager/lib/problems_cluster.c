@@ -73,6 +73,24 @@ static void links(struct problems *p, const json_t *member)
 	}
 }
 
+static void unsent_edit(struct problems *p, const json_t *member)
+{
+	const char *name = text_of(member, "name");
+	const json_t *nodeid;
+
+	EACH(nodeid, GET(p->state, "unsent")) {
+		json_t *f;
+
+		if (!json_equal(nodeid, GET(member, "id")))
+			continue;
+		f = problem_add(p, PROBLEM_WARNING, "config-unsent", ABOUT("node", name),
+			"An edit of cluster.conf on %s was not sent", name);
+		problem_cause(f, "the file differs from the version in force, and has no effect");
+		problem_remedy(f, "there, ccs_tool diff /etc/cluster/cluster.conf shows the edit; "
+				  "ccs_tool update sends it, with a higher config_version");
+	}
+}
+
 static void configuration(struct problems *p, const json_t *quorum)
 {
 	json_int_t newest = 0;
@@ -154,9 +172,12 @@ void problems_of_cluster(struct problems *p)
 			problem_cause(f, "qdiskd does not run, cannot use its disk, or fails its heuristics");
 		problem_remedy(f, "check the device and the way to it; cman_tool status shows the votes");
 	}
-	EACH(member, GET(p->state, "members"))
-		if (is_set(member, "member"))
-			links(p, member);
+	EACH(member, GET(p->state, "members")) {
+		if (!is_set(member, "member"))
+			continue;
+		links(p, member);
+		unsent_edit(p, member);
+	}
 	configuration(p, quorum);
 	maintenance(p);
 }

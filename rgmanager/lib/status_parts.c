@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "ccsd.pb-c.h"
 #include "clu_capture.h"
 #include "clu_client.h"
 #include "clu_path.h"
@@ -142,6 +143,22 @@ json_t *status_qdisk(void)
 	static const char *const query[] = { "ccs_tool", "query", "/cluster/quorumd/@*", NULL };
 
 	return json_pack("{s:b}", "configured", !run_tool(query, NULL, NULL));
+}
+
+/* A ccsd that does not answer is a problem of its own. */
+json_t *status_unsent(void)
+{
+	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
+	Hawser__CcsdAnswer *a = NULL;
+	json_t *all = json_array();
+
+	q.verb = (char *)"status";
+	if (clu_client_once_pb("ccsd", &q.base, PING_MS, &hawser__ccsd_answer__descriptor, (ProtobufCMessage **)&a) == 0 && a)
+		for (size_t i = 0; i < a->n_unsent; i++)
+			json_array_append_new(all, json_integer(a->unsent[i]));
+	if (a)
+		hawser__ccsd_answer__free_unpacked(a, NULL);
+	return all;
 }
 
 json_t *status_pulse(struct clu_buf *why)

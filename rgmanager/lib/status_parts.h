@@ -13,6 +13,7 @@ json_t *status_daemons(void);
 int status_links(json_t **ret); /* 0, or an error of cman_call() */
 json_t *status_routers(void); /* for root */
 json_t *status_qdisk(void); /* {"configured": whether cluster.conf has a quorum disk} */
+json_t *status_unsent(void); /* the ids of the members whose cluster.conf was edited, and not sent */
 /* NULL, with the reason in why: the program gave no answer. argv[0] is the name of a tool of Hawser. */
 json_t *status_of_tool(const char *const *argv, struct clu_buf *why);
 json_t *status_pulse(struct clu_buf *why);

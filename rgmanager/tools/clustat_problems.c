@@ -36,6 +36,8 @@ static void add_cluster(json_t *state, const struct clustat_reading *reading, bo
 	json_object_set_new(state, "quorum", cman_json_status(info));
 	json_object_set_new(state, "members", cman_json_nodes(info, &(struct cman_nodes_opts){ 0 }));
 	json_object_set_new(state, "cluster", clustat_reading_json(reading));
+	if (text_is(daemons, "ccsd", "up"))
+		json_object_set_new(state, "unsent", status_unsent());
 	if (reading->fence)
 		json_object_set_new(state, "fence", fence_tool_json(reading->fence));
 	if (reading->report.have_services)

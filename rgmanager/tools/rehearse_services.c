@@ -12,6 +12,7 @@
 #include "clu_table.h"
 #include "rehearse.h"
 #include "rg_agents.h"
+#include "rg_applied.h"
 #include "rg_assumed.h"
 #include "rg_rehearsal.h"
 
@@ -231,6 +232,33 @@ static bool ends_maintenance_of_running(const struct rehearse *x, const struct r
 	return state->source != REHEARSE_FILE && ccs_maintenance(x->old) && !ccs_maintenance(x->new);
 }
 
+/*
+ * The copy takes each service to run by the version in force. Only its owner knows that an update in maintenance mode has not
+ * reached it yet. false: there may be more such services.
+ */
+static bool add_postponed(const struct rehearse *x, struct rg_rehearsal *r)
+{
+	struct clu_buf said = CLU_BUF_INIT;
+	bool complete;
+
+	clu_buf_str(&said, "\n");
+	complete = rehearse_ask_owners(x, &said) && !strstr(clu_buf_text(&said), RG_APPLIED_MORE);
+	for (unsigned i = 0; i < r->n; i++) {
+		struct rg_effect *e = r->list[i];
+		struct clu_buf line = CLU_BUF_INIT;
+
+		clu_buf_printf(&line, "\n" RG_APPLIED_FORMER, *e->former ? e->former : e->name, node_name(x, e->from));
+		if (e->to && !rg_effect_touches(e) && !e->stays_frozen && strstr(clu_buf_text(&said), clu_buf_text(&line))) {
+			e->kind = RG_EFFECT_CHANGES;
+			clu_buf_str(&e->stops, "the resources that were changed in maintenance mode");
+			clu_buf_str(&e->starts, "their new definitions");
+		}
+		clu_buf_free(&line);
+	}
+	clu_buf_free(&said);
+	return complete;
+}
+
 static void add_notes(struct rehearse *x, const struct rehearse_state *state, const struct rg_rehearsal *r,
 	const struct rg_assumed *agents,
 	bool any)
@@ -256,8 +284,7 @@ static void add_notes(struct rehearse *x, const struct rehearse_state *state, co
 		ccs_model_outcome(to, "note", "note",
 			"%s does not run as the version in force defines it, so other resources of it may stop or start.", r->outdated);
 	if (ends_maintenance_of_running(x, state))
-		ccs_model_outcome(to, "note", "note",
-			"Each service is taken to run where clustat shows it. Resources that earlier updates changed in maintenance mode restart too.");
+		ccs_model_outcome(to, "note", "note", "Each service is taken to run where clustat shows it.");
 	if (r->timing_unknown)
 		ccs_model_outcome(to, "note", "note", "Several services change at once, so timing may send some to other nodes.");
 	for (unsigned i = 0; i < agents->n_made && any; i++)
@@ -289,12 +316,15 @@ static int run(struct rehearse *x, const struct rehearse_state *state, struct rg
 	in.cluster.wall_us = (uint64_t)time(NULL) * 1000000;
 	e = rg_rehearse(&in, &r);
 	if (e == 0) {
-		bool any;
+		bool all_known = !ends_maintenance_of_running(x, state) || add_postponed(x, &r), any;
 
 		add_effects(x, &r);
 		any = json_array_size(json_object_get(x->result, "outcome")) != 0;
 		add_losses(x, &r);
 		add_notes(x, state, &r, &registry.assumed, any);
+		if (!all_known)
+			ccs_model_outcome(x->result, "note", "warning",
+				"Further services may have been changed in maintenance mode. Their changed resources restart.");
 	} else if (e == -ENODATA) {
 		ccs_model_outcome(x->result, "note", "warning", "No member runs services under both versions, so none was rehearsed.");
 		e = 0;

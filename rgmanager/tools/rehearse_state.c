@@ -3,6 +3,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,6 +12,9 @@
 #include "rehearse.h"
 #include "rg_cluster.h"
 #include "rg_proto.h"
+
+#define OWNERS_TRIES 100
+#define OWNERS_PAUSE_MS 10
 
 struct draft {
 	Hawser__RgSnapshot snap;
@@ -112,7 +116,7 @@ static int from_status(const struct rehearse *x, const Hawser__RgStatus *st, str
 	return r;
 }
 
-static int ask(const char *verb, Hawser__RgAnswer **ret)
+static int ask(const char *verb, uint64_t version, Hawser__RgAnswer **ret)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	int r;
@@ -121,6 +125,7 @@ static int ask(const char *verb, Hawser__RgAnswer **ret)
 		hawser__rg_answer__free_unpacked(*ret, NULL);
 	*ret = NULL;
 	q.verb = (char *)verb;
+	q.version = version;
 	r = clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor,
 		(ProtobufCMessage **)ret);
 	return r == 0 && !*ret ? -EBADMSG : r;
@@ -129,13 +134,13 @@ static int ask(const char *verb, Hawser__RgAnswer **ret)
 int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret)
 {
 	Hawser__RgAnswer *a = NULL;
-	int r = x->members.n ? ask("snapshot", &a) : -ECONNREFUSED;
+	int r = x->members.n ? ask("snapshot", 0, &a) : -ECONNREFUSED;
 
 	*ret = (struct rehearse_state){ .source = REHEARSE_LIVE };
 	/* COMPAT: an rgmanager of an earlier release does not know the request. */
 	if (r == -EINVAL || r == -EACCES) {
 		ret->source = REHEARSE_STATUS;
-		r = ask("status", &a);
+		r = ask("status", 0, &a);
 		if (r == 0)
 			r = a->status && a->status->version ? from_status(x, a->status, &ret->snapshot) : -ENODATA;
 	} else if (r == 0) {
@@ -150,4 +155,21 @@ int rehearse_state_get(const struct rehearse *x, struct rehearse_state *ret)
 	if (a)
 		hawser__rg_answer__free_unpacked(a, NULL);
 	return r;
+}
+
+bool rehearse_ask_owners(const struct rehearse *x, struct clu_buf *ret)
+{
+	Hawser__RgAnswer *a = NULL;
+	bool done = false;
+
+	for (int i = 0; i < OWNERS_TRIES && !done && ask("applied", clu_conf_version(x->old), &a) == 0; i++) {
+		done = a->done;
+		if (!done)
+			(void)poll(NULL, 0, OWNERS_PAUSE_MS);
+	}
+	if (a) {
+		clu_buf_str(ret, a->why ? a->why : "");
+		hawser__rg_answer__free_unpacked(a, NULL);
+	}
+	return done;
 }

@@ -186,6 +186,7 @@ expect 0 '^/cluster/@name +alpha +file' $t effective
 expect 1 'this node has no history' $t history
 expect 1 'this node has no history' $t rollback 3
 expect 0 '^Usage: ccs_tool rollback' $t rollback
+expect 1 'unrecognized option' $t rollback --dry-run 1
 mkdir "$tmp/history"
 expect 0 '^Version' $t history
 expect 1 'version 3 is not in the history' $t history 3

@@ -116,10 +116,13 @@ def test_an_update_names_where_it_is_not_in_force(site):
     assert done.code == 2 and "by its former definition: validate-all of script:db" in done.err, done
     site.n3.kill("fenced", signal.SIGSTOP)
     try:
-        done = update(site.n1, changed(site.n1, "/etc/cluster/typo", "/etc/cluster/witness-db"))
+        admin = Client(site.port, "admin")
+        config = admin.ok("/api/config")
+        warning = admin.ok("/api/config/apply", xml=config["xml"], base_version=config["version"])["warning"]
     finally:
         site.n3.kill("fenced", signal.SIGCONT)
-    assert done.code == 0 and done.err.count("ccs_tool:") == 1 and "fenced on n3 has not taken" in done.err, done
+    daemon, service = warning.split("\n")
+    assert "fenced on n3 has not taken" in daemon and "ccs_tool: " + service in done.err, (warning, done)
     done = tool(site.n2, "rollback", "-y", "--wait", re.findall(r'config_version="(\d+)"', good)[0])
     assert done.code == 0 and "ccs_tool:" not in done.err, done
 
@@ -129,7 +132,37 @@ def test_check_names_an_edit_that_was_never_sent(site):
     for text in (good.replace('post_join_delay="60"', 'post_join_delay="61"'), good):
         site.n1.write(CLUSTER_CONF, text, 0o640)
         report = site.n1.run("cman_tool", "check", timeout=90).out
-        assert ("differs from the version in force" in report) == (text != good), report
+        assert report.count("differs from the version in force") == (text != good), report
+        wait_for(lambda t=text: ("cluster.conf on n1 was not sent" in site.n2.run("clustat").out) == (t != good),
+                 "clustat on another node")
+
+
+def test_no_command_sends_an_unsent_edit(site):
+    draft = site.n1.read(CLUSTER_CONF).replace('post_join_delay="60"', 'post_join_delay="61"')
+    site.n1.write(CLUSTER_CONF, draft, 0o640)
+    done = tool(site.n1, "set", "service:db", "priority=3")
+    assert done.code == 1 and "an edit that was not sent" in done.err and site.n1.read(CLUSTER_CONF) == draft, done
+    assert tool(site.n1, "maintenance", "on").code == 0
+    assert 'post_join_delay="60"' in site.n2.read(CLUSTER_CONF)
+
+
+def test_the_end_of_maintenance_names_what_was_changed_meanwhile(site):
+    owner = site.lab.node(site.cluster.wait_service("service:db").owner)
+    starts = owner.log("witness-db").count("start")
+    assert "No service would" in tool(site.n1, "maintenance", "off", "--dry-run").out
+    assert tool(site.n1, "set", "service:db", "script:db", "file=/etc/cluster/./witness-db").code == 0
+    assert "service:db changes on " + owner.name in tool(site.n1, "maintenance", "off", "--dry-run").out
+    done = tool(site.n1, "maintenance", "off", "--wait")
+    assert done.code == 0 and owner.log("witness-db").count("start") == starts + 1, done
+
+
+def test_a_stale_copy_and_a_declined_restore_change_nothing(site):
+    done = update(site.n1, re.sub(r"<service .*</service>", "", site.n1.read(CLUSTER_CONF), flags=re.S))
+    assert done.code == 1 and "lacks service db" in done.err and "what it would undo" in done.err, done
+    site.n1.run("mv", "/etc/cluster/fence_site", "/var/lib/", check=True)
+    done = site.n1.run("sh", "-c", "echo n | ccs_tool restore " + BACKUP, timeout=60)
+    assert "Nothing was changed" in done.out and site.n1.run("test", "-e", "/etc/cluster/fence_site").code, done
+    assert "Restored /etc/cluster/fence_site" in tool(site.n1, "restore", "-y", "--wait", BACKUP).out
 
 
 def test_a_mistyped_address_stops_nothing(site):
@@ -184,7 +217,7 @@ def test_a_dead_node_is_replaced_without_a_loss_of_quorum(site):
         wait_for(lambda c=command: not any(w in n2.run(*c.split()).out for w in ("n3", "Node3", "nodeid 3")),
                  lambda c=command: "n3 to leave %s: %s" % (c, n2.run(*c.split()).out), timeout=10)
     done = tool(n1, "addnode", "-n", "3", "-a", "n3-priv", "-f", "bmc-n3", "n3")
-    assert done.code == 0 and "Quorum would not survive the loss of n1 or n2" in done.err, done
+    assert done.code == 0 and (done.out + done.err).count("Quorum would not survive the loss of n1 or n2") == 1, done
     wait_for(lambda: votes(n2) == (2, 3, 2), lambda: "three nodes again: %s" % (votes(n2),))
     assert n1.log("witness-db").count("start") == starts
 

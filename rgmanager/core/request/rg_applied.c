@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "rg_applied.h"
 #include "rg_request_priv.h"
 
 #define MAX_LINES 10u /* of one member */
@@ -44,7 +45,7 @@ static void raise_to(struct report *r, enum progress progress)
 static bool has_room(struct report *r)
 {
 	if (r->lines == MAX_LINES)
-		clu_buf_str(&r->text, "clustat shows more such services\n");
+		clu_buf_str(&r->text, RG_APPLIED_MORE "\n");
 	return r->lines++ < MAX_LINES;
 }
 
@@ -80,9 +81,14 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 		raise_to(r, APPLYING);
 		return;
 	}
+	/* A check that runs holds the change back. */
+	if (!frozen && !claim && s->local->op.kind && s->local->change) {
+		raise_to(r, CHECKING);
+		return;
+	}
 	if (!has_room(r))
 		return;
-	clu_buf_printf(&r->text, "%s runs on %s by its former definition: ", s->name, rg_node_name(rg, rg->self));
+	clu_buf_printf(&r->text, RG_APPLIED_FORMER, s->name, rg_node_name(rg, rg->self));
 	if (rg->cluster.maintenance) {
 		clu_buf_str(&r->text, "maintenance mode is on");
 	} else if (frozen) {
@@ -112,12 +118,19 @@ static void report_service(struct rg *rg, const struct rg_svc *s, struct report 
 		report_kept(rg, s, r);
 }
 
+static bool maintenance_ends(const struct rg *rg)
+{
+	return rg->cluster.maintenance && !rg_maintenance_asked(&rg->cluster);
+}
+
 static void send_report(struct rg *rg, uint32_t asker)
 {
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	struct report r = { DONE, CLU_BUF_INIT, 0 };
 
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+	if (maintenance_ends(rg))
+		raise_to(&r, APPLYING);
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !maintenance_ends(rg); i++)
 		report_service(rg, rg->cluster.svcs[i], &r);
 	m.kind = RG_M_APPLIED;
 	m.code = r.progress;
@@ -154,8 +167,34 @@ static void add_member(const struct rg *rg, const struct rg_node *n, uint64_t ve
 	}
 	raise_to(r, a->progress);
 	clu_buf_str(&r->text, a->text);
-	if (under_way && a->progress != DONE)
+	if (under_way && a->progress != DONE && !maintenance_ends(rg))
 		clu_buf_printf(&r->text, "%s still changes resources of its services\n", rg_node_name(rg, n->nodeid));
+}
+
+static bool needs_rgmanager(const struct rg *rg, uint32_t nodeid)
+{
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (s->owner == nodeid && rg_state_active(s->state))
+			return true;
+		if (s->policy && !rg_is_drained(&rg->cluster, nodeid) && !rg_domain_forbids(rg->cluster.rm, s->policy, nodeid))
+			return true;
+	}
+	return false;
+}
+
+/* A drain, or restricted domains, say that a cluster member is meant to be without services. A stopped daemon alone does not. */
+static void add_absent(const struct rg *rg, uint32_t nodeid, struct report *r)
+{
+	const struct rg_node *n = rg_node_find(&rg->cluster, nodeid);
+	const char *name = rg_node_name(rg, nodeid);
+
+	if (!(n && n->present) && needs_rgmanager(rg, nodeid))
+		clu_buf_printf(&r->text,
+			"%s runs no rgmanager, so no service follows this version there: start it, or drain the node with "
+			"\"clusvcadm --drain %s\"\n",
+			name, name);
 }
 
 static bool has_moved_since_update(const struct rg *rg, const struct rg_svc *s)
@@ -201,8 +240,15 @@ void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool u
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg->cluster.nodes[i].present)
 			add_member(rg, &rg->cluster.nodes[i], version, under_way, &r);
+	for (unsigned i = 0; i < rg->up.n; i++)
+		add_absent(rg, rg->up.id[i], &r);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		add_service(rg, rg->cluster.svcs[i], under_way, &r);
+	if (under_way && maintenance_ends(rg)) {
+		clu_buf_str(&r.text, "maintenance mode: ");
+		rg_maintenance_text(&rg->cluster, &r.text);
+		clu_buf_str(&r.text, "\n");
+	}
 	a.done = r.progress == DONE;
 	a.state = (char *)names[r.progress];
 	a.why = (char *)clu_buf_text(&r.text);

@@ -2,6 +2,7 @@
 /* cmand's core and its programs: a reload that fails, or began before a split; the one that answers other nodes; the end. */
 #include "cmand_world.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static void ended(struct cw_node *n, struct clu_child_end e)
@@ -215,6 +216,36 @@ static void test_its_programs_are_told_what_it_knows(void **state)
 	cw_end();
 }
 
+static const char *lagging;
+
+static void find_lagging(uint64_t version, char ret[CMAND_BEHIND_MAX])
+{
+	snprintf(ret, CMAND_BEHIND_MAX, "%s", lagging);
+}
+
+/* Only n2 tells: the others stand for an earlier release. */
+static void test_the_others_learn_of_a_daemon_that_lags(void **state)
+{
+	cw_begin(1, 3);
+	lagging = "fenced dlmd";
+	cmand_core_watch_daemons(cw.n[2].core, find_lagging);
+	cw_update();
+	cw_settle();
+	assert_false(cw.n[1].core->g.nodes[2].tells_daemons);
+	assert_string_equal(cw.n[1].core->g.nodes[1].daemons_behind, "fenced dlmd");
+	cw_kill_daemon(&cw.n[3]);
+	cw_settle();
+	cw_start_daemon(&cw.n[3]);
+	cw_pass(60000);
+	assert_string_equal(cw.n[3].core->g.nodes[1].daemons_behind, "fenced dlmd");
+	lagging = "";
+	cw_pass(1000);
+	assert_true(cw.n[1].core->g.nodes[1].tells_daemons);
+	assert_string_equal(cw.n[1].core->g.nodes[1].daemons_behind, "");
+	assert_true(cmand_core_ops.deadline(cw.n[2].core) == CLU_NEVER);
+	cw_end();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -224,6 +255,7 @@ int main(void)
 		cmocka_unit_test(test_the_answerer_has_the_newest_document),
 		cmocka_unit_test(test_its_programs_are_told_what_it_knows),
 		cmocka_unit_test(test_a_node_that_disturbs_the_others_leaves),
+		cmocka_unit_test(test_the_others_learn_of_a_daemon_that_lags),
 		cmocka_unit_test(test_it_ends_in_order),
 		cmocka_unit_test(test_it_ends_with_its_corosync),
 	};

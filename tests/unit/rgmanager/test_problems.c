@@ -79,6 +79,7 @@ static void each_state_has_its_problems(void **state)
 		{ "{'members':[{'name':'n1','member':true,'votes':2,'config_version':1}," MEMBER(2, true) "," MEMBER(3,
 			  true) "]}",
 			"The nodes run different versions of cluster.conf" },
+		{ "{'unsent':[2]}", "An edit of cluster.conf on n2 was not sent" },
 		{ "{" N3_AWAY "}", "n3 is offline|" AT_RISK },
 		{ "{" N3_AWAY ",'quorum':{'device_votes':1}}", "n3 is offline" },
 		{ "{" N3_AWAY "," VICTIM "}", "n3 must be fenced|" AT_RISK },

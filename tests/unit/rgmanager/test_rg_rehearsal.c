@@ -148,6 +148,25 @@ static void each_owner_confirms_its_services(void **state)
 	w_free(w);
 }
 
+static void a_member_without_rgmanager_is_named_unless_it_gets_no_service(void **state)
+{
+	struct world *w = w_new(CONF("1", SERVICE("web", "domain=\"d\"", "/w")));
+	static const uint32_t members[] = { 1, 2, 3 };
+	struct clu_event ev = { .type = CLU_EV_QUORUM, .u.quorum = { .quorate = true, .nodes = members, .n_nodes = 3 } };
+
+	w_boot_all(w, 3);
+	w_ends(w, 2);
+	w_step(w, 3, &ev);
+	assert_non_null(strstr(applied(w, 1)->why, "n2 runs no rgmanager"));
+	assert_int_equal(w_result(w, w_op(w, 3, "drain", "", 2)), RG_ESUCCESS);
+	assert_string_equal(applied(w, 1)->why, "");
+	assert_int_equal(w_result(w, w_op(w, 3, "undrain", "", 2)), RG_ESUCCESS);
+	w_config(w, HEAD("2") "<failoverdomains><failoverdomain name=\"d\" restricted=\"1\"><failoverdomainnode name=\"n1\"/>"
+			      "</failoverdomain></failoverdomains>" SERVICE("web", "domain=\"d\"", "/w") TAIL);
+	assert_string_equal(applied(w, 2)->why, "");
+	w_free(w);
+}
+
 static void a_new_service_that_starts_nowhere_is_named(void **state)
 {
 	struct world *w = w_new(CONF("1", ""));
@@ -179,6 +198,7 @@ int main(void)
 		cmocka_unit_test(a_frozen_service_waits),
 		cmocka_unit_test(a_race_is_named),
 		cmocka_unit_test(each_owner_confirms_its_services),
+		cmocka_unit_test(a_member_without_rgmanager_is_named_unless_it_gets_no_service),
 		cmocka_unit_test(a_new_service_that_starts_nowhere_is_named),
 		cmocka_unit_test(an_older_member_cannot_confirm),
 	};

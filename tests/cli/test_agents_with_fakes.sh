@@ -83,10 +83,10 @@ expect 2 '"unit" is missing' "$tmp/resource/hawser/systemd" start
 sed "s|/proc/drbd|$tmp/drbd|; s|/sys/block|$tmp/block|" "$agents/hawser/drbd" >"$tmp/resource/hawser/drbd"
 fake bin/drbdadm <<'END'
 [ ! -e "$tmp/unconfigured" ] || exit 1
-[ ! -e "$tmp/ignore" ] || [ $1 = role ] || exit 0
+[ ! -e "$tmp/ignore" ] || [ $1 = role ] || [ $1 = dstate ] || exit 0
 case $1 in
 role) cat $state 2>/dev/null ;;
-dstate) cat "$tmp/dstate" 2>/dev/null ;;
+dstate) cat "$tmp/dstate" 2>/dev/null && [ ! -e "$tmp/dstate-fails" ] ;;
 sh-minor) echo 2 ;;
 up) echo Secondary >$state ;;
 primary) [ -e "$tmp/refuse" ] && exit 1; echo Primary >$state ;;
@@ -94,6 +94,7 @@ secondary) [ -e "$tmp/refuse" ] && exit 1; echo Secondary/Unknown >$state ;;
 esac
 END
 set -- OCF_RESKEY_name=d OCF_RESKEY_resource=r0 "$tmp/resource/hawser/drbd"
+echo UpToDate/Outdated >"$tmp/dstate"
 expect 7 "r0 is not up" "$@" status
 expect 0 "" "$@" stop
 expect 0 "" "$@" start
@@ -142,6 +143,14 @@ expect 0 "" "$@" start
 alone 0
 mv -T "$tmp/block/next" "$tmp/block/drbd2"
 expect 1 "may be stale" "$@" start
+echo UpToDate/Outdated >"$tmp/dstate"
+# A disk state that cannot be read is no proof that the copy is current.
+: >"$tmp/dstate-fails"
+expect 1 "drbdadm dstate fails" "$@" start
+rm "$tmp/dstate-fails"
+: >"$tmp/dstate"
+expect 1 "drbdadm dstate fails" "$@" start
+expect 7 "r0 is Secondary" "$@" status
 echo UpToDate/Outdated >"$tmp/dstate"
 expect 0 "" "$@" start
 # The configuration is gone, and the kernel (DRBD 8.4) still has the resource.

@@ -46,6 +46,7 @@ drbdadm:*)
 	[ -e /etc/storage.conf ] || exit 1
 	case $1 in
 	role) [ -e "$k/active/$2" ] && echo Primary/Secondary || echo Secondary/Secondary ;;
+	dstate) echo UpToDate/UpToDate ;;
 	primary) activate "$2" ;;
 	secondary) deactivate "$2" ;;
 	esac

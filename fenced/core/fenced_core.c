@@ -266,7 +266,7 @@ static uint32_t fdom_weight(const void *core)
 const struct clu_core_ops fdom_ops = {
 	.name = "fenced",
 	.proto_min = 1,
-	.proto_max = FDOM_PROTO_SHARED,
+	.proto_max = FDOM_PROTO_PROOF,
 	.step = fdom_step,
 	.deadline = fdom_deadline,
 	.snapshot = fdom_snapshot,

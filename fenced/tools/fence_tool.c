@@ -127,18 +127,19 @@ static int ask_until(struct clu_client *c, const char *verb, long wait_s, struct
 {
 	uint64_t deadline = wait_s ? until(wait_s) : fenced_ask_now_ms() + CLU_CLIENT_DEADLINE_MS;
 
-	for (;;) {
+	for (bool held = false;;) {
 		struct clu_buf b = CLU_BUF_INIT;
 		int r;
 
 		clu_buf_free(errs);
-		r = fenced_ask_on(c, verb, NULL, 0, left_ms(deadline), NULL, errs);
+		r = fenced_ask_on(c, verb, NULL, 0, held ? CLU_CLIENT_DEADLINE_MS : left_ms(deadline), NULL, errs);
+		held = r == -EINPROGRESS; /* by a storage server: the last answer must still say so */
 		if (r == -ETIMEDOUT) {
 			clu_buf_free(errs);
 			clu_buf_printf(errs, "%s not complete: fenced has taken the request, and the domain has not "
 				"confirmed it yet; watch it with: fence_tool ls", verb);
 		}
-		if ((r != -EAGAIN && r != -EBUSY) || fenced_ask_now_ms() >= deadline)
+		if ((r != -EAGAIN && r != -EBUSY && !held) || fenced_ask_now_ms() >= deadline)
 			return r;
 		r = clu_client_next(c, left_ms(deadline), &b);
 		clu_buf_free(&b);
@@ -164,6 +165,10 @@ static int do_join(const struct options *o)
 		fprintf(stderr, "fence_tool: continuing without all members\n");
 	r = ask_until(c, "join", o->wait_s, &errs);
 	clu_client_close(c);
+	if (r == -EINPROGRESS) {
+		(void)fail(&errs);
+		return 3;
+	}
 	if (r < 0)
 		return fail(&errs);
 	clu_buf_free(&errs);

@@ -273,6 +273,15 @@ static bool victims_count(const Hawser__FencedNews *n)
 	return n->quorate;
 }
 
+/* fenced waits for the report also without quorum. A report covers all victims, so the others are suspended. */
+static bool has_proven_victim(const Hawser__FencedNews *n)
+{
+	for (size_t i = 0; i < n->n_victims; i++)
+		if (n->victims[i]->proven)
+			return true;
+	return false;
+}
+
 static void note_victims(struct gnbd *g, const Hawser__FencedNews *n, struct clu_out *out)
 {
 	uint64_t newest = 0;
@@ -328,7 +337,7 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 
 		if (newly_fenced(g, n, o) || (o->victim && victims_count(n) && !may_still_join(clu_lost_victim(n, o->nodeid))))
 			(void)gnbd_fence_add(g, o->name, true, out);
-		else if (o->victim && victims_count(n))
+		else if (o->victim && (victims_count(n) || has_proven_victim(n)))
 			suspend(g, o->name, out);
 		f = gnbd_fence_find(g, o->name);
 		if (!f)

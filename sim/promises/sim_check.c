@@ -252,6 +252,8 @@ static void fenced_sent(struct sim_world *w, unsigned node, const void *data, si
 		sim_promise_s2_word_is_true(w, node, sim_node_index(w, m->nodeid));
 		sim_promise_s2_off_is_off(w, node, sim_node_index(w, m->nodeid));
 		sim_gnbd_fencing_confirmed(w, node, sim_node_index(w, m->nodeid));
+	} else if (m && m->kind == HAWSER__FDOM_KIND__FDOM_CUT_OFF) {
+		sim_gnbd_fencing_confirmed(w, node, sim_node_index(w, m->nodeid));
 	}
 	if (m)
 		hawser__fdom_message__free_unpacked(m, NULL);

@@ -187,6 +187,20 @@ def test_power_fencing_waits_for_the_server(cluster):
     assert re.search("obj=n3 .*new=certain", n1.log("gnbd_serv.log"))
 
 
+def test_fence_node_and_a_return_wait_for_the_server(cluster):
+    n1, n2, n3 = cluster.lab.nodes
+    cluster.wait_members()
+    wait_for(lambda: size(n3, "n3").code == 0, "n3 to be let in", timeout=20)
+    assert n1.kill("gnbd_serv", signal.SIGSTOP) == 1
+    n2.run("fence_node", "n3", timeout=60, check=True)
+    wait_for(lambda: re.search("node 3 present=1.*\nvictim 3 .*gone=1", cluster.said(n2, "fence_tool", "dump")),
+             lambda: "n3 to be back as a victim\n" + cluster.report(n2), timeout=60)
+    assert "fence_node has fenced it, but gnbd_serv on n1 may still have writes" in n2.run("fence_tool", "ls").out
+    assert n3.run("fence_tool", "join", "-w", "1").code == 3
+    n1.kill("gnbd_serv", signal.SIGCONT)
+    cluster.wait_members()
+
+
 def test_power_fencing_waits_for_the_last_write_of_a_dead_server(cluster):
     n1, n2, n3 = cluster.lab.nodes
     cluster.wait_members()

@@ -2,6 +2,7 @@
 """What the systemd units run, run in their order: a cluster comes up by it, and a node leaves without being fenced."""
 import concurrent.futures
 import os
+import re
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
@@ -44,7 +45,7 @@ def test_units_bring_a_cluster_up_and_a_node_down(cluster):
     assert "qdiskd: condition not met" in said[0] and "cmannotifyd: condition not met" in said[0]
     assert "cmannotifyd: READY=1" in said[1]
     for out in said:
-        assert "fenced: READY=1" in out and "fence_tool join -q 60 -w 60: exit 0" in out
+        assert "fenced: READY=1" in out and re.search("fence_tool join -q 60 -w 60;.*: exit 0", out)
         assert "rgmanager: READY=1" in out
     cluster.wait_members()
     owner = cluster.lab.node(cluster.wait_service(W).owner)

@@ -47,7 +47,7 @@ const struct fdom_node *fdom_run_victim(const struct fdom *d, const struct fdom_
 {
 	const struct fdom_node *n = fdom_find(d, r->nodeid);
 
-	return n && n->v.state != FDOM_V_NONE && n->v.seq == r->victim_seq ? n : NULL;
+	return n && n->v.state != FDOM_V_NONE && n->v.seq == r->victim_seq && n->v.proof.how == FDOM_H_NONE ? n : NULL;
 }
 
 const struct fence_step *fdom_run_step(const struct fdom_run *r)

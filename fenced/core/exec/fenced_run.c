@@ -455,7 +455,7 @@ static bool may_run(struct fdom *d, const struct fdom_node *n)
 {
 	struct fdom_verdict v;
 
-	if ((n->v.state != FDOM_V_WAITING && n->v.state != FDOM_V_FAILED) || n->local->v.begun)
+	if ((n->v.state != FDOM_V_WAITING && n->v.state != FDOM_V_FAILED) || n->local->v.begun || n->v.proof.how != FDOM_H_NONE)
 		return false;
 	v = fdom_verdict(d, n, FDOM_STAGE_ATTEMPT);
 	return is_ours(d, &v) && v.wait == FDOM_WAIT_NONE && !fdom_run_of(d, n->nodeid);

@@ -36,6 +36,10 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	if (!n || !n->present)
 		return -ENOENT;
 	fdom_expel_heard(d, n, m->boot);
+	if (n->v.proof.how != FDOM_H_NONE) {
+		*why = "a storage server may still have earlier writes of this node; fence_tool ls names the server";
+		return m->token ? -EINPROGRESS : -ESTALE;
+	}
 	if (n->v.state != FDOM_V_NONE) {
 		*why = "this node is waiting to be fenced; restart it, or confirm with fence_ack_manual that it was off";
 		return -EBUSY;
@@ -131,7 +135,7 @@ static bool on_start(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 	struct fdom_node *n = victim_of(d, m);
 	char why[FDOM_TEXT];
 
-	if (!n || from != d->domain.master)
+	if (!n || from != d->domain.master || n->v.proof.how != FDOM_H_NONE)
 		return false;
 	if (n->present)
 		fdom_expel_aim(d, n);
@@ -218,7 +222,7 @@ static int on_external(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 	if (n->present)
 		fdom_expel_aim(d, n);
 	snprintf(done.power, sizeof(done.power), "%s", m->power);
-	fdom_victim_release(d, n, &done);
+	fdom_storage_release(d, n, &done);
 	return 0;
 }
 
@@ -242,7 +246,7 @@ static void on_history(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 	fdom_expel_heard(d, n, m->boot);
 	if (!m->stateful) {
 		if (n->v.state != FDOM_V_NONE)
-			fdom_victim_release(d, n, &done);
+			fdom_storage_release(d, n, &done);
 		return;
 	}
 	if (n->v.state == FDOM_V_NONE) {
@@ -252,6 +256,8 @@ static void on_history(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 			"it came back from another side of a split without having been restarted",
 			"nodeid=%u", from);
 	}
+	if (n->v.proof.how == FDOM_H_MEMBER)
+		n->v.proof = (struct fdom_proof){ .how = FDOM_H_NONE };
 	n->local->v.history_ms = 0;
 	if (n->v.state == FDOM_V_WAITING)
 		fdom_delay_begin(d, n, false);
@@ -333,6 +339,9 @@ bool fdom_apply(struct fdom *d, const struct clu_message *msg, const Hawser__Fdo
 		break;
 	case HAWSER__FDOM_KIND__FDOM_STORAGE:
 		fdom_on_storage(d, msg->from, m);
+		break;
+	case HAWSER__FDOM_KIND__FDOM_CUT_OFF:
+		fdom_on_cut_off(d, m);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_EXPEL:
 		fdom_on_expel(d, msg->from, m);

@@ -32,8 +32,13 @@ void fdom_send_join(struct fdom *d, uint64_t token)
 
 void fdom_join_progress(struct fdom *d)
 {
+	const struct fdom_node *self = fdom_find(d, d->self);
+
 	if (!d->local.join.due || !d->local.admitted || !d->local.ring.up_known ||
 		d->local.ring.quorum.seq < d->local.ring.view.seq)
+		return;
+	/* A tool asks again by itself. */
+	if (!d->local.join.token && self && self->v.proof.how != FDOM_H_NONE)
 		return;
 	d->local.join.due = false;
 	send_join(d, d->local.join.token);

@@ -51,6 +51,11 @@ void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services, u
 void fdom_services_view(struct fdom *d, const struct clu_view *v);
 
 /* fenced_storage.c */
+/* For a return and for fence_node: fdom_victim_release(), as soon as every server has cut the node off. */
+void fdom_storage_release(struct fdom *d, struct fdom_node *n, struct fdom_done *done);
+void fdom_on_cut_off(struct fdom *d, const Hawser__FdomMessage *m);
+void fdom_storage_left(struct fdom_node *n, enum clu_left how); /* before anything else of n changes */
+void fdom_storage_downgrade(struct fdom *d); /* drops the state that a member below FDOM_PROTO_PROOF lacks */
 void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
 
 #endif

@@ -29,7 +29,7 @@ static void returned(struct fdom *d)
 		struct fdom_done done = { .how = FDOM_H_MEMBER, .master = n->nodeid, .done_us = d->wall_us };
 
 		if (n->present && n->v.gone && n->v.state != FDOM_V_NONE && n->v.state != FDOM_V_FENCING)
-			fdom_victim_release(d, n, &done);
+			fdom_storage_release(d, n, &done);
 	}
 }
 

@@ -16,6 +16,10 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->standing = n->standing;
 	s->yields = n->yields;
 	s->serves = n->serves;
+	s->served = n->served;
+	s->proof_how = n->v.proof.how;
+	s->proof_master = n->v.proof.master;
+	s->proof_power = (char *)n->v.proof.power;
 	s->boot = n->boot;
 	s->services = n->services;
 	s->left = n->left;
@@ -78,6 +82,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 		.external = s->external,
 		.standing = s->standing,
 		.serves = s->serves,
+		.served = s->served,
 		.boot = s->boot,
 		.off_boot = s->off_boot,
 		.wait_ms = s->wait_ms,
@@ -89,6 +94,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 			.reason = s->victim_reason < FDOM_NREASONS ? s->victim_reason : FDOM_R_REQUEST,
 			.seq = s->victim_seq,
 			.gone = s->victim_gone,
+			.proof = { .how = s->proof_how < FDOM_NHOWS ? s->proof_how : FDOM_H_NONE, .master = s->proof_master },
 			.fencer = s->fencer,
 			.attempts = s->attempts,
 			.since_us = s->since_us,
@@ -108,6 +114,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 		.v.seen_ms = d->now_ms,
 	};
 	snprintf(n->v.text, sizeof(n->v.text), "%s", s->text);
+	snprintf(n->v.proof.power, sizeof(n->v.proof.power), "%s", s->proof_power);
 	snprintf(n->done.agent, sizeof(n->done.agent), "%s", s->done_agent);
 	snprintf(n->done.power, sizeof(n->done.power), "%s", s->done_power);
 	snprintf(n->alarm, sizeof(n->alarm), "%s", s->alarm);

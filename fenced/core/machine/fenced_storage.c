@@ -7,8 +7,12 @@
  *
  * A write also outlives a server that is killed. So a node counts as a server until the kernel has ended its last write.
  *
- * Only the master acts on the reports. A member of an earlier release ignores them, and as master waits for no server.
+ * A victim's return and fence_node prove that the victim writes no more, but not that its earlier writes have landed. So where
+ * there are servers, the victim keeps such a proof until a member has all reports and says CUT_OFF. The reports are no
+ * replicated state: only that message releases the victim. Below FDOM_PROTO_PROOF a proof releases it at once.
  */
+#include <string.h>
+
 #include "fenced_machine_priv.h"
 
 #define LOOK_MS 50u
@@ -50,7 +54,7 @@ void fdom_storage_view(struct fdom *d)
 {
 	const struct fdom_node *self = fdom_find(d, d->self);
 
-	if (serves(d) || (self && self->serves))
+	if (serves(d) || (self && (self->serves || self->served)))
 		d->local.storage.due = true;
 }
 
@@ -61,10 +65,83 @@ void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 	if (!n)
 		return;
 	n->serves = m->serves;
+	n->served = n->local->v.served = false;
 	n->local->stopped_serving = !m->serves;
 	n->local->heard_ms = d->now_ms;
 	n->local->cut_seq = m->victim_seq;
 	d->changed = true;
+}
+
+/* ---- proofs ---- */
+
+static bool has_other_server(const struct fdom *d, const struct fdom_node *victim)
+{
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
+		if (n != victim && ((n->serves && n->present) || n->served))
+			return true;
+	return false;
+}
+
+void fdom_storage_release(struct fdom *d, struct fdom_node *n, struct fdom_done *done)
+{
+	if (n->v.proof.how != FDOM_H_NONE && done->how == FDOM_H_MEMBER)
+		return;
+	if (d->domain.proto < FDOM_PROTO_PROOF || !has_other_server(d, n)) {
+		fdom_victim_release(d, n, done);
+		return;
+	}
+	/* Servers cut off only victims. */
+	if (n->v.state == FDOM_V_NONE)
+		fdom_victim_add(d, n, FDOM_R_REQUEST, "fence_node has fenced it");
+	if (n->v.state == FDOM_V_FENCING)
+		fdom_victim_apply(d, n, FDOM_E_ABORT, "it needs no fence agent any more");
+	n->external = n->local->v.begun = n->local->v.cut_off_sent = false;
+	n->v.proof = (struct fdom_proof){ .how = done->how, .master = done->master };
+	memcpy(n->v.proof.power, done->power, sizeof(n->v.proof.power));
+	d->changed = true;
+}
+
+void fdom_on_cut_off(struct fdom *d, const Hawser__FdomMessage *m)
+{
+	struct fdom_node *n = fdom_edit(d, m->nodeid);
+	struct fdom_done done = { .done_us = m->done_us };
+
+	if (!n || n->v.proof.how == FDOM_H_NONE || n->v.seq != m->victim_seq)
+		return;
+	done.how = n->v.proof.how;
+	done.master = n->v.proof.master;
+	memcpy(done.power, n->v.proof.power, sizeof(done.power));
+	fdom_victim_release(d, n, &done);
+}
+
+void fdom_storage_left(struct fdom_node *n, enum clu_left how)
+{
+	/* Nobody fences a node that is no victim, so it cannot be waited for. */
+	n->served = (n->served || n->serves) && ((n->member && how != CLU_LEFT_CLEAN) || n->v.state != FDOM_V_NONE);
+	if (n->v.proof.how == FDOM_H_MEMBER)
+		n->v.proof = (struct fdom_proof){ .how = FDOM_H_NONE };
+}
+
+void fdom_storage_downgrade(struct fdom *d)
+{
+	for (struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
+		n->served = false;
+		n->v.proof = (struct fdom_proof){ .how = FDOM_H_NONE };
+	}
+}
+
+static void send_cut_off(struct fdom *d, const struct fdom_node *n)
+{
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
+
+	if (n->v.proof.how == FDOM_H_NONE || n->local->v.cut_off_sent || d->local.ring.view_due || fdom_storage_reachable(d, n))
+		return;
+	m.kind = HAWSER__FDOM_KIND__FDOM_CUT_OFF;
+	m.nodeid = n->nodeid;
+	m.victim_seq = n->v.seq;
+	m.done_us = d->wall_us;
+	fdom_send(d, &m);
+	n->local->v.cut_off_sent = true;
 }
 
 void fdom_storage_progress(struct fdom *d)
@@ -83,6 +160,8 @@ void fdom_storage_progress(struct fdom *d)
 		fdom_send(d, &m);
 		d->local.storage.due = false;
 	}
-	for (unsigned i = 0; i < d->domain.n_nodes; i++)
+	for (unsigned i = 0; i < d->domain.n_nodes; i++) {
 		fdom_confirm(d, &d->domain.nodes[i]);
+		send_cut_off(d, &d->domain.nodes[i]);
+	}
 }

@@ -117,6 +117,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	n->v = (struct fdom_victim) { 0 };
 	n->local->v = (struct fdom_victim_local) { 0 };
 	n->standing = !is_back;
+	n->served = n->served && back;
 	n->local->heard_ms = d->now_ms;
 	n->local->returned = n->local->returned && from != FDOM_V_NONE && fdom_is_up(d, n->nodeid);
 	/* The loss that follows an external fencing is no second fencing. */

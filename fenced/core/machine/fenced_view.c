@@ -9,6 +9,7 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 	struct fdom_race race = { .kind = FDOM_RACE_NONE };
 	const bool served = n->serves;
 
+	fdom_storage_left(n, how);
 	if (how == CLU_LEFT_NODE && n->member && !n->external)
 		race = fdom_pair_lost(d, n);
 	n->present = n->yields = n->serves = false;
@@ -42,7 +43,7 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 		struct fdom_done done = { .how = FDOM_H_EXTERNAL, .master = n->done.master, .done_us = n->done.done_us };
 
 		memcpy(done.power, n->done.power, sizeof(done.power));
-		fdom_victim_release(d, n, &done);
+		fdom_storage_release(d, n, &done);
 	}
 	n->external = false;
 }
@@ -113,7 +114,8 @@ void fdom_victims_only(struct fdom *d)
 	if (d->domain.master || !fdom_gate(d))
 		return;
 	for (unsigned i = 0; i < d->domain.n_nodes; i++)
-		if (d->domain.nodes[i].present && d->domain.nodes[i].v.state == FDOM_V_NONE)
+		if (d->domain.nodes[i].present &&
+			(d->domain.nodes[i].v.state == FDOM_V_NONE || d->domain.nodes[i].v.proof.how == FDOM_H_MEMBER))
 			return;
 	for (unsigned i = 0; i < d->domain.n_nodes; i++) {
 		struct fdom_node *n = &d->domain.nodes[i];
@@ -177,6 +179,8 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 	if (v->first && d->local.admitted)
 		merged = true; /* a member a second time, without having left: the state was replaced */
 	d->local.admitted = true;
+	if (v->proto < FDOM_PROTO_PROOF)
+		fdom_storage_downgrade(d);
 	fdom_master_update(d);
 	fdom_services_view(d, v);
 	if (merged)

@@ -2,10 +2,15 @@
 /* The master confirms a fencing when every storage server has cut the victim off (fenced_storage.c). */
 #include "fenced_member.h"
 
-/* A lost server may only be out of reach. It counts until its fence method has succeeded, so two never wait for each other. */
-static bool may_write(const struct fdom_node *n)
+/*
+ * A lost server may only be out of reach. It counts until its fence method has succeeded, so two never wait for each other.
+ * A domain without members fences nobody: there a returned victim must be let in, to fence that server.
+ */
+static bool may_write(const struct fdom *d, const struct fdom_node *n)
 {
-	return ((n->serves && n->present) || n->local->v.served) && n->local->v.success.how == FDOM_H_NONE;
+	if (n->local->v.success.how != FDOM_H_NONE || n->v.proof.how == FDOM_H_EXTERNAL)
+		return false;
+	return (n->serves && n->present) || ((n->served || n->local->v.served) && (n->present || d->domain.master));
 }
 
 uint32_t fdom_storage_reachable(const struct fdom *d, const struct fdom_node *victim)
@@ -13,7 +18,7 @@ uint32_t fdom_storage_reachable(const struct fdom *d, const struct fdom_node *vi
 	for (unsigned i = 0; i < d->domain.n_nodes; i++) {
 		const struct fdom_node *n = &d->domain.nodes[i];
 
-		if (n != victim && may_write(n) && n->local->cut_seq < victim->v.seq)
+		if (n != victim && may_write(d, n) && n->local->cut_seq < victim->v.seq)
 			return n->nodeid;
 	}
 	return 0;

@@ -27,7 +27,8 @@ struct fdom_victim_local {
 	struct fdom_targets switched; /* off, by attempts that failed later */
 	uint64_t seen_ms; /* since when we know it as a victim */
 	bool lease_over; /* we have confirmed its reset */
-	bool served; /* it was a storage server when it was lost */
+	bool served; /* COMPAT: fdom_node.served, for a group below FDOM_PROTO_PROOF */
+	bool cut_off_sent;
 	bool gone_sent;
 	bool begun; /* we sent START, its outcome is not delivered yet */
 	struct fdom_done success; /* of our agents, until DONE is sent (fenced_confirm.c); how = NONE: there is none */

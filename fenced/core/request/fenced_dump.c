@@ -18,6 +18,10 @@ static void dump_node(const struct fdom_node *n, struct clu_buf *ret)
 		clu_buf_printf(ret, "victim %u state=%s reason=%s seq=%llu gone=%d fencer=%u attempts=%u text=\"%s\"\n",
 			n->nodeid, fdom_vstate_names[n->v.state], fdom_reason_names[n->v.reason],
 			(unsigned long long)n->v.seq, n->v.gone, n->v.fencer, n->v.attempts, n->v.text);
+	if (n->v.proof.how != FDOM_H_NONE)
+		clu_buf_printf(ret, "proof %u how=%s master=%u\n", n->nodeid, fdom_how_names[n->v.proof.how], n->v.proof.master);
+	if (n->served)
+		clu_buf_printf(ret, "served %u\n", n->nodeid);
 	if (n->done.how != FDOM_H_NONE)
 		clu_buf_printf(ret, "done %u how=%s master=%u seq=%llu took_ms=%u agent=%s\n", n->nodeid,
 			fdom_how_names[n->done.how], n->done.master, (unsigned long long)n->done.seq,

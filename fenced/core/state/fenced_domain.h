@@ -9,6 +9,7 @@
 #define FDOM_MAX_NODES 128 /* nodes ever seen or configured; a fence domain's historical limit */
 #define FDOM_TEXT 512
 #define FDOM_PROTO_SHARED 3 /* from this version on, any member fences and checks, and a pair compares its fitness */
+#define FDOM_PROTO_PROOF 4 /* a return and fence_node wait for the storage servers (fenced_storage.c) */
 
 enum fdom_reason {
 	FDOM_R_NODE, /* its machine or corosync failed */
@@ -39,11 +40,19 @@ struct fdom_done {
 	char power[128]; /* the devices that switched the node off; "" after any other kind of fencing */
 };
 
+/* What will release a victim when the storage servers have cut it off. No agent runs for it meanwhile. */
+struct fdom_proof {
+	enum fdom_how how; /* MEMBER or EXTERNAL; NONE: there is no proof */
+	uint32_t master;
+	char power[128];
+};
+
 struct fdom_victim {
 	enum fdom_vstate state; /* written by fdom_victim_apply() only */
 	enum fdom_reason reason;
 	uint64_t seq; /* tells one failure of a node from the next */
 	bool gone; /* the whole node left the cluster: a new daemon there means a new start */
+	struct fdom_proof proof;
 	uint32_t fencer;
 	uint32_t attempts;
 	uint64_t since_us, started_us; /* for people; the only fields that may differ between members */
@@ -64,6 +73,7 @@ struct fdom_node {
 	 */
 	bool yields;
 	bool serves; /* disks to other nodes */
+	bool served; /* it was lost as a server, and has neither been fenced nor reported since */
 	uint64_t boot; /* from its last JOIN */
 	uint64_t off_boot; /* the boot that a power device claims to have ended, until the node is heard again */
 	char alarm[320];

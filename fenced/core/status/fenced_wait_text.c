@@ -22,16 +22,32 @@ static void lease_text(const struct fdom *d, const struct fdom_node *n, struct c
 		clu_buf_printf(ret, "; last attempt of the other methods: %s", n->v.text);
 }
 
+static void server_text(const struct fdom *d, uint32_t server, struct clu_buf *ret)
+{
+	clu_buf_printf(ret,
+		"gnbd_serv on %s may still have writes of it; look there with gnbd_export -L, and if the "
+		"server or its disk hangs: fence_node %s",
+		fdom_name(d, server), fdom_name(d, server));
+}
+
+static void proof_text(const struct fdom *d, const struct fdom_node *n, struct clu_buf *ret)
+{
+	const uint32_t server = fdom_storage_reachable(d, n);
+
+	clu_buf_str(ret, n->v.proof.how == FDOM_H_MEMBER ? "it is back" : "fence_node has fenced it");
+	if (!server)
+		return;
+	clu_buf_str(ret, ", but ");
+	server_text(d, server, ret);
+}
+
 static void attempt_text(const struct fdom *d, const struct fdom_node *n, struct clu_buf *ret)
 {
 	const struct fdom_victim *v = &n->v;
 	uint32_t server = fdom_storage_reachable(d, n);
 
 	if (v->state == FDOM_V_FENCING && server)
-		clu_buf_printf(ret,
-			"gnbd_serv on %s may still have writes of it; look there with gnbd_export -L, and if the "
-			"server or its disk hangs: fence_node %s",
-			fdom_name(d, server), fdom_name(d, server));
+		server_text(d, server, ret);
 	else if (fdom_lease_wait(d, n))
 		lease_text(d, n, ret);
 	else if (v->state == FDOM_V_FENCING)
@@ -128,6 +144,10 @@ void fdom_wait_text(const struct fdom *d, const struct fdom_node *n, struct clu_
 {
 	const struct fdom_verdict v = fdom_verdict(d, n, FDOM_STAGE_ATTEMPT);
 
+	if (n->v.proof.how != FDOM_H_NONE) {
+		proof_text(d, n, ret);
+		return;
+	}
 	if (v.wait != FDOM_WAIT_MASTER &&
 		(n->v.state == FDOM_V_FENCING || (n->v.state == FDOM_V_FAILED && v.wait != FDOM_WAIT_QUORUM))) {
 		attempt_text(d, n, ret);

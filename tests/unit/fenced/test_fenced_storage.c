@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* A fencing is confirmed when the agent has succeeded and every storage server has cut the victim off. */
+#include <errno.h>
 #include <string.h>
 
 #include "fdom_world.h"
@@ -45,6 +46,15 @@ static int the_victim_crashes(void **state)
 	fw_all_join(&w);
 	report(0, 0);
 	fw_crash(&w, VICTIM);
+	return 0;
+}
+
+static int all_speak_of_proofs(void **state)
+{
+	fw_init(&w, 5, "post_fail_delay='30'");
+	w.proto = FDOM_PROTO_PROOF;
+	fw_all_join(&w);
+	report(0, 0);
 	return 0;
 }
 
@@ -199,7 +209,120 @@ static void an_operator_ends_the_wait(void **state)
 	assert_null(fw_victim(&w, 3, VICTIM));
 }
 
+static void is_held_by_the_server(void)
+{
+	fw_advance(&w, 20000);
+	assert_non_null(fw_victim(&w, 3, VICTIM));
+	assert_true(fw_victim(&w, 3, VICTIM)->proven);
+	assert_non_null(strstr(fw_victim(&w, 3, VICTIM)->why, "gnbd_serv on n2"));
+}
+
+static void the_victim_reboots(void)
+{
+	fw_crash(&w, VICTIM);
+	fw_start(&w, VICTIM);
+	is_held_by_the_server();
+}
+
+static void is_released_as(const char *how)
+{
+	assert_null(fw_victim(&w, 3, VICTIM));
+	assert_string_equal(fw_last(&w, 3, VICTIM)->how, how);
+}
+
+static void a_return_waits_for_the_server(void **state)
+{
+	the_victim_reboots();
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), -EINPROGRESS);
+	fw_advance(&w, 120000);
+	assert_int_equal(fw_started(&w, 1, VICTIM), 0);
+	cut_off(VICTIM);
+	is_released_as("member");
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), 0);
+}
+
+static void a_returned_victim_that_fails_again_is_fenced(void **state)
+{
+	the_victim_reboots();
+	fw_crash(&w, VICTIM);
+	cut_off(VICTIM);
+	assert_non_null(fw_victim(&w, 3, VICTIM));
+	fw_advance(&w, 31000);
+	fw_child_end(&w, 1, VICTIM, 0, "");
+	is_released_as("agent");
+}
+
+static void a_return_waits_for_the_fencing_of_a_lost_server(void **state)
+{
+	fw_crash(&w, SERVER);
+	the_victim_reboots();
+	assert_non_null(strstr(fw_victim(&w, VICTIM, VICTIM)->why, "gnbd_serv on n2")); /* by the snapshot */
+	fw_advance(&w, 31000);
+	fw_child_end(&w, 1, SERVER, 0, "");
+	is_released_as("member");
+}
+
+static void a_return_waits_for_the_report_of_a_returned_server(void **state)
+{
+	bool at_the_disk = true;
+
+	the_victim_reboots();
+	fw_crash(&w, SERVER);
+	w.opt.storage_busy = is_set;
+	w.opt.storage_ctx = &at_the_disk;
+	fw_start(&w, SERVER);
+	assert_null(fw_victim(&w, 3, SERVER));
+	is_held_by_the_server();
+	at_the_disk = false;
+	fw_advance(&w, 100);
+	is_released_as("member");
+}
+
+static void fence_node_of_a_member_waits_for_the_server(void **state)
+{
+	assert_int_equal(fw_ask(&w, 3, "external", VICTIM, true), 0);
+	fw_crash(&w, VICTIM);
+	is_held_by_the_server();
+	cut_off(VICTIM);
+	is_released_as("external");
+	assert_true(fw_last(&w, 3, VICTIM)->standing);
+	assert_int_equal(fw_started(&w, 1, VICTIM), 0);
+}
+
+static void fence_node_ends_the_agent_but_not_the_wait(void **state)
+{
+	fw_crash(&w, VICTIM);
+	fw_advance(&w, 31000);
+	assert_int_equal(fw_ask(&w, 3, "external", VICTIM, true), 0);
+	assert_null(fw_child(&w, 1, VICTIM));
+	fw_start(&w, VICTIM);
+	fw_crash(&w, 1);
+	is_held_by_the_server();
+	assert_int_equal(fw_ask(&w, 3, "external", SERVER, true), 0);
+	fw_crash(&w, SERVER);
+	is_released_as("external");
+}
+
+static void an_operator_overrides_a_proof(void **state)
+{
+	the_victim_reboots();
+	assert_int_equal(fw_ask(&w, 3, "ack", VICTIM, true), 0);
+	is_released_as("override");
+}
+
+static void a_member_of_an_earlier_release_ends_the_wait_on_all(void **state)
+{
+	assert_int_equal(fw_ask(&w, 4, "leave", 0, true), 0);
+	fw_crash(&w, 4);
+	the_victim_reboots();
+	w.proto = FDOM_PROTO_SHARED;
+	fw_start(&w, 4);
+	is_released_as("member");
+	assert_null(fw_victim(&w, 4, VICTIM));
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, the_victim_crashes, end)
+#define PROOF(name) cmocka_unit_test_setup_teardown(name, all_speak_of_proofs, end)
 
 int main(void)
 {
@@ -214,6 +337,14 @@ int main(void)
 		CASE(two_lost_servers_do_not_wait_for_each_other),
 		CASE(the_next_master_waits_too),
 		CASE(an_operator_ends_the_wait),
+		PROOF(a_return_waits_for_the_server),
+		PROOF(a_returned_victim_that_fails_again_is_fenced),
+		PROOF(a_return_waits_for_the_fencing_of_a_lost_server),
+		PROOF(a_return_waits_for_the_report_of_a_returned_server),
+		PROOF(fence_node_of_a_member_waits_for_the_server),
+		PROOF(fence_node_ends_the_agent_but_not_the_wait),
+		PROOF(an_operator_overrides_a_proof),
+		PROOF(a_member_of_an_earlier_release_ends_the_wait_on_all),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -34,9 +34,10 @@ uninstall-hook:
 # systemd. The lab starts the same programs without it.
 UNITS = conf/systemd/ccsd.service conf/systemd/cman.service conf/systemd/qdiskd.service conf/systemd/cmannotifyd.service \
 	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service conf/systemd/gnbd_serv.service \
+	conf/systemd/gnbd_import.service \
 	conf/systemd/pulse.service conf/systemd/hawser-start.service conf/systemd/hawser-stop.service conf/systemd/hawser-stop@.service
 UNITS_AS_THEY_ARE = conf/systemd/hawser.target
-UNIT_HELPERS = conf/systemd/hawser-unit-start conf/systemd/hawser-unit-stop
+UNIT_HELPERS = conf/systemd/hawser-unit-start conf/systemd/hawser-unit-stop conf/systemd/hawser-unit-imports
 # Drop-ins for the units of other packages.
 COROSYNC_UNIT = conf/systemd/corosync-hawser.conf
 DLM_UNIT = conf/systemd/dlm-hawser.conf

@@ -55,7 +55,7 @@ gnbd_import_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_import_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la $(JANSSON_LIBS)
 gnbd_monitor_SOURCES = gnbd/tools/gnbd_monitor.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c
 gnbd_monitor_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-gnbd_monitor_LDADD = libgnbdimport.la $(JANSSON_LIBS)
+gnbd_monitor_LDADD = libgnbdcore.la libgnbdimport.la $(JANSSON_LIBS)
 
 # Imports: the kernel's driver, and what there is.
 noinst_LTLIBRARIES += libgnbdimport.la
@@ -75,7 +75,7 @@ EXTRA_DIST += gnbd/tools/gnbd_get_uid.in
 gnbd/tools/gnbd_get_uid: $(srcdir)/gnbd/tools/gnbd_get_uid.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) gnbd/tools && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 
-GNBD_TESTS = tests/unit/gnbd/test_nbd_greet tests/unit/gnbd/test_nbd_wire tests/unit/gnbd/test_gnbd_core \
+GNBD_TESTS = tests/unit/gnbd/test_nbd_greet tests/unit/gnbd/test_nbd_wire test_gnbd_fence test_gnbd_exports \
 	tests/unit/gnbd/test_serv_allow test_recv_core test_recv_pump test_gnbd_writers test_gnbd_stamp \
 	test_serv_coalesce test_serv_memory test_serv_pool test_serv_barrier
 check_PROGRAMS += $(GNBD_TESTS)
@@ -86,9 +86,12 @@ tests_unit_gnbd_test_nbd_greet_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
 tests_unit_gnbd_test_nbd_wire_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 tests_unit_gnbd_test_nbd_wire_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_gnbd_test_nbd_wire_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-tests_unit_gnbd_test_gnbd_core_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-tests_unit_gnbd_test_gnbd_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_gnbd_test_gnbd_core_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
+test_gnbd_fence_SOURCES = tests/unit/gnbd/test_gnbd_fence.c tests/unit/gnbd/gnbd_world.h tests/unit/gnbd/gnbd_world.c
+test_gnbd_fence_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) $(CMOCKA_CFLAGS)
+test_gnbd_fence_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
+test_gnbd_exports_SOURCES = tests/unit/gnbd/test_gnbd_exports.c tests/unit/gnbd/gnbd_world.h tests/unit/gnbd/gnbd_world.c
+test_gnbd_exports_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) $(CMOCKA_CFLAGS)
+test_gnbd_exports_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
 tests_unit_gnbd_test_serv_allow_SOURCES = tests/unit/gnbd/test_serv_allow.c gnbd/server/serv_allow.h gnbd/server/serv_allow.c
 tests_unit_gnbd_test_serv_allow_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
 tests_unit_gnbd_test_serv_allow_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)

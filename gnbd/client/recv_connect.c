@@ -4,8 +4,8 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
+#include "clu_clock.h"
 #include "recv.h"
 
 #define LOGIN_MS 10000u /* the server answers when the last requests of our old connections have ended */
@@ -102,11 +102,8 @@ void recv_connect(struct recv_attempt *a)
 {
 	unsigned want = a->s.connections && a->s.connections <= NBD_KERNEL_SOCKETS ? a->s.connections : 1;
 	struct recv_offer other;
-	struct timespec t;
-	uint64_t generation;
+	const uint64_t generation = clu_clock_ns(CLOCK_BOOTTIME);
 
-	(void)clock_gettime(CLOCK_BOOTTIME, &t);
-	generation = (uint64_t)t.tv_sec * 1000000000 + (uint64_t)t.tv_nsec;
 	a->alive = false;
 	memset(&a->offer, 0, sizeof(a->offer));
 	a->error = connect_one(a, generation, &a->offer);

@@ -75,20 +75,3 @@ void gnbd_self_boot(char *ret, size_t size)
 	if (fd >= 0)
 		close(fd);
 }
-
-int gnbd_self_key_of(const char *node, uint8_t ret[GNBD_KEY_BYTES], struct clu_buf *why)
-{
-	char keyfile[PATH_MAX];
-	struct clu_conf *conf = NULL;
-	int r = clu_conf_load(clu_path(CLU_PATH_CONF), &conf, why);
-
-	if (r < 0)
-		return r;
-	if (!clu_conf_node_id(conf, node)) {
-		clu_buf_printf(why, "%s is no node of %s", node, clu_path(CLU_PATH_CONF));
-		r = -ENOENT;
-	}
-	clu_key_path(conf, keyfile, sizeof(keyfile));
-	clu_conf_unref(conf);
-	return r < 0 ? r : gnbd_key_derive(keyfile, node, ret, why);
-}

@@ -25,7 +25,4 @@ void gnbd_self_standalone(struct gnbd_self *ret);
 /* The id of this boot of the machine; "" when the kernel does not tell it. */
 void gnbd_self_boot(char *ret, size_t size);
 
-/* The key of any node, from this machine's cluster.conf and key file. */
-int gnbd_self_key_of(const char *node, uint8_t ret[GNBD_KEY_BYTES], struct clu_buf *why);
-
 #endif

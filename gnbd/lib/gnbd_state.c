@@ -21,7 +21,6 @@
 #include "clu_store.h"
 
 #define FILE_MAX 4096u
-#define RESEND_S 5u /* what a dead connection has left unanswered is sent again only when this time is over */
 #define ASK_MS 10000u
 #define PLAIN_NAME_MAX 40u
 
@@ -201,14 +200,6 @@ void gnbd_state_remove(const struct gnbd_state *s)
 	(void)unlink(by_index);
 	gnbd_state_path(s->name, path, sizeof(path));
 	(void)unlink(path);
-}
-
-void gnbd_state_times(const struct gnbd_state *s, uint32_t *ret_request, uint32_t *ret_dead)
-{
-	uint32_t half = s->timeout / 2 ? s->timeout / 2 : 1;
-
-	*ret_request = s->timeout && half < RESEND_S ? half : RESEND_S;
-	*ret_dead = s->timeout ? (s->timeout > *ret_request ? s->timeout - *ret_request : 1) : GNBD_FOREVER_S;
 }
 
 static int by_index(const void *a, const void *b)

@@ -45,11 +45,6 @@ int gnbd_state_read(const char *name, struct gnbd_state *ret); /* -ENOENT */
 void gnbd_state_remove(const struct gnbd_state *s);
 /* /dev/gnbd/NAME and /dev/gnbdINDEX. 0 or negative errno. */
 int gnbd_state_link(const struct gnbd_state *s);
-/*
- * COMPAT: the driver's two times for a receiver of version 0, in seconds: until a connection counts as dead when it does not
- * answer, and how long requests wait for a new one. Together they are the import's timeout.
- */
-void gnbd_state_times(const struct gnbd_state *s, uint32_t *ret_request, uint32_t *ret_dead);
 /* All, by device number; how many. */
 unsigned gnbd_state_all(struct gnbd_state *ret, unsigned max);
 /* The name by which the kernel knows what is behind the device. */

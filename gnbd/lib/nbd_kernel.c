@@ -7,12 +7,13 @@
 #include <linux/nbd-netlink.h>
 #include <netlink/genl/ctrl.h>
 #include <netlink/genl/genl.h>
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
+
+#include "clu_capture.h"
 
 #define MAX_DEAD 64u
+#define MODPROBE_S 120u
 #define DISCONNECT_ON_CLOSE 2u /* NBD_CFLAG_DISCONNECT_ON_CLOSE of linux/nbd.h, whose other names clash with ours */
 
 struct nbd_kernel {
@@ -45,19 +46,6 @@ static int as_errno(int r)
 	default:
 		return -EIO;
 	}
-}
-
-static void load_module(void)
-{
-	static char program[] = "/sbin/modprobe", quiet[] = "-q", name[] = "nbd";
-	char *const argv[] = { program, quiet, name, NULL };
-	extern char **environ;
-	int status;
-	pid_t pid;
-
-	if (posix_spawn(&pid, program, NULL, NULL, argv, environ) == 0)
-		while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-			;
 }
 
 /* ---- sending ---- */
@@ -186,7 +174,7 @@ int nbd_kernel_open(struct nbd_kernel **ret, struct clu_buf *why)
 		goto fail;
 	k->family = genl_ctrl_resolve(k->sock, NBD_GENL_FAMILY_NAME);
 	if (k->family < 0) {
-		load_module();
+		(void)clu_capture((const char *const[]){ "/sbin/modprobe", "-q", "nbd", NULL }, MODPROBE_S, NULL, NULL);
 		k->family = genl_ctrl_resolve(k->sock, NBD_GENL_FAMILY_NAME);
 	}
 	r = -ENODEV;

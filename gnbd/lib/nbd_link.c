@@ -8,16 +8,13 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <time.h>
 
+#include "clu_clock.h"
 #include "nbd_tls.h"
 
 uint64_t nbd_now_ms(void)
 {
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+	return clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 void nbd_keepalive(int fd, int idle_s, int interval_s, int timeout_ms)

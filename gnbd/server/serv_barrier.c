@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "serv_thread.h"
 
 #define TICK_MS 250
-#define RECHECK_NS 100000000 /* a waiting writer notices its own end this soon */
+#define RECHECK_MS 100 /* a waiting writer notices its own end this soon */
 #define MAX_ENDED 2048 /* the server's limit of connections */
 
 struct serv_barrier {
@@ -32,17 +32,9 @@ static uint64_t last_rank;
 static bool ticking;
 static _Atomic uint64_t running_ms; /* when the process was last seen to run */
 
-static uint64_t now_ms(void)
-{
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_BOOTTIME, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 static bool has_stalled(void)
 {
-	return now_ms() >= atomic_load(&running_ms) + SERV_CONTACT_MS;
+	return clu_clock_ms(CLOCK_BOOTTIME) >= atomic_load(&running_ms) + SERV_CONTACT_MS;
 }
 
 static void cut_off(struct serv_member *m)
@@ -54,7 +46,7 @@ static void cut_off(struct serv_member *m)
 /* With the lock held. The time advances last, so no writer passes before the connections have ended. */
 static void tick(void)
 {
-	const uint64_t now = now_ms();
+	const uint64_t now = clu_clock_ms(CLOCK_BOOTTIME);
 
 	for (struct serv_member *m = now >= running_ms + SERV_CONTACT_MS ? members : NULL; m; m = m->next) {
 		m->stalled |= m->import || poll(&(struct pollfd){ .fd = m->fd, .events = POLLRDHUP }, 1, 0) > 0;
@@ -135,7 +127,7 @@ static bool must_wait(struct serv_member *m)
 {
 	static struct epoll_event ended[MAX_ENDED];
 	const int n = epoll_wait(m->barrier->epoll, ended, MAX_ENDED, 0);
-	const uint64_t now = now_ms();
+	const uint64_t now = clu_clock_ms(CLOCK_BOOTTIME);
 	bool wait = n < 0;
 
 	for (int i = 0; i < n; i++) {
@@ -166,11 +158,8 @@ bool serv_barrier_pass(struct serv_member *m)
 		return true;
 	(void)pthread_mutex_lock(&lock);
 	for (tick(); must_wait(m) && !atomic_load(m->cut); tick()) {
-		struct timespec until;
+		const struct timespec until = clu_clock_after(CLOCK_MONOTONIC, RECHECK_MS);
 
-		(void)clock_gettime(CLOCK_MONOTONIC, &until);
-		until.tv_sec += (until.tv_nsec + RECHECK_NS) / 1000000000;
-		until.tv_nsec = (until.tv_nsec + RECHECK_NS) % 1000000000;
 		(void)pthread_cond_clockwait(&member_left, &lock, CLOCK_MONOTONIC, &until);
 	}
 	(void)pthread_mutex_unlock(&lock);

@@ -5,8 +5,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include "clu_clock.h"
 #include "clu_log.h"
 #include "serv_engine.h"
 #include "serv_thread.h"
@@ -200,10 +200,8 @@ bool serv_engine_poll(struct serv_engine *e)
 /* With the lock held, which it gives up meanwhile. Closes each export that has no session, and waits END_WAIT_S for the rest. */
 static bool all_gone(struct serv_engine *e)
 {
-	struct timespec until;
+	const struct timespec until = clu_clock_after(CLOCK_REALTIME, END_WAIT_S * UINT64_C(1000));
 
-	(void)clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += END_WAIT_S;
 	for (bool late = false;; late = pthread_cond_timedwait(&e->gone, &e->lock, &until)) {
 		(void)serv_open_finish(e);
 		for (struct serv_export *x = e->exports, *next; x; x = next) {

@@ -10,34 +10,21 @@
 #include <stdio.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_store.h"
 #include "serv_identity.h"
 
 #define RECORD_MAX 256u
-
-static uint64_t nanoseconds(struct timespec t)
-{
-	return (uint64_t)t.tv_sec * 1000000000u + (uint64_t)t.tv_nsec;
-}
-
-static uint64_t clock_ns(clockid_t clock)
-{
-	struct timespec t;
-
-	(void)clock_gettime(clock, &t);
-	return nanoseconds(t);
-}
 
 static void take_stamp(struct serv_file *f)
 {
 	struct stat st;
 	const bool known = f->record_id && f->disk->local_file && !f->shared && fstat(f->disk->fd, &st) == 0;
 
-	f->stamp.mtime_ns = known ? nanoseconds(st.st_mtim) : 0;
-	f->stamp.ctime_ns = known ? nanoseconds(st.st_ctim) : 0;
+	f->stamp.mtime_ns = known ? clu_clock_to_ns(st.st_mtim) : 0;
+	f->stamp.ctime_ns = known ? clu_clock_to_ns(st.st_ctim) : 0;
 }
 
 static bool changed_since(struct serv_file *f, struct gnbd_stamp was)
@@ -45,8 +32,8 @@ static bool changed_since(struct serv_file *f, struct gnbd_stamp was)
 	uint64_t now_ns;
 
 	take_stamp(f);
-	now_ns = clock_ns(CLOCK_REALTIME);
-	return gnbd_stamp_changed(&was, &f->stamp, now_ns - clock_ns(CLOCK_BOOTTIME), now_ns);
+	now_ns = clu_clock_ns(CLOCK_REALTIME);
+	return gnbd_stamp_changed(&was, &f->stamp, now_ns - clu_clock_ns(CLOCK_BOOTTIME), now_ns);
 }
 
 /* For a full file system. Anything behind the first line is ignored. */

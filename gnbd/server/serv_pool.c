@@ -10,6 +10,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_spin.h"
 #include "serv_aio_priv.h"
 #include "serv_thread.h"
@@ -115,14 +116,12 @@ static unsigned threads_needed(const struct serv_pool *p)
 /* False: this worker is one too many. */
 static bool await_work(struct serv_pool *p)
 {
-	struct timespec until;
+	const struct timespec until = clu_clock_after(CLOCK_MONOTONIC, IDLE_S * UINT64_C(1000));
 
 	if (p->n_threads == 1) {
 		(void)pthread_cond_wait(&p->more, &p->lock);
 		return true;
 	}
-	(void)clock_gettime(CLOCK_MONOTONIC, &until);
-	until.tv_sec += IDLE_S;
 	return pthread_cond_clockwait(&p->more, &p->lock, CLOCK_MONOTONIC, &until) != ETIMEDOUT || p->n_threads == 1 ||
 	       p->n_threads <= threads_needed(p);
 }

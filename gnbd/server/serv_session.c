@@ -9,9 +9,9 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "gnbd.pb-c.h"
 #include "nbd_tls.h"
 #include "serv_engine.h"
@@ -106,13 +106,11 @@ static bool greet_control(void *ctx, const void *data, size_t len, struct clu_bu
 	struct serv_session *s = ((struct greeting *)ctx)->s;
 	struct serv_engine *e = s->e;
 	struct clu_buf word = CLU_BUF_INIT;
-	struct timespec until;
+	const struct timespec until = clu_clock_after(CLOCK_REALTIME, CONTROL_WAIT_S * UINT64_C(1000));
 	int r = 0;
 
 	clu_buf_append(&word, s->client, strlen(s->client) + 1);
 	clu_buf_append(&word, data, len);
-	(void)clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += CONTROL_WAIT_S;
 	(void)pthread_mutex_lock(&e->lock);
 	s->asked = ++e->last_asked;
 	s->has_answer = false;

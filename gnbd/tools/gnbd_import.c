@@ -55,17 +55,6 @@ static void usage(void)
 		stdout);
 }
 
-static bool take_number(const char *text, unsigned long max, unsigned long *ret)
-{
-	char *end;
-
-	*ret = strtoul(text, &end, 10);
-	if (text[0] >= '0' && text[0] <= '9' && !*end && *ret && *ret <= max)
-		return true;
-	gnbd_error("\"%s\" is no number from 1 to %lu", text, max);
-	return false;
-}
-
 enum { OPT_JSON = 256,
 	OPT_PSK,
 	OPT_EXPORT,
@@ -86,7 +75,7 @@ static const struct option longs[] = {
 /* -1: go on; else end with this code. */
 static int take(struct options *o, int c)
 {
-	unsigned long n = 0;
+	uint32_t n = 0;
 	bool ok = true;
 
 	switch (c) {
@@ -119,16 +108,14 @@ static int take(struct options *o, int c)
 		o->server = optarg;
 		break;
 	case 'p':
-		ok = take_number(optarg, 65535, &n);
+		ok = gnbd_number(optarg, 1, 65535, &n);
 		o->s.port = (uint16_t)n;
 		break;
 	case OPT_CONNECTIONS:
-		ok = take_number(optarg, 16, &n);
-		o->wish.connections = (unsigned)n;
+		ok = gnbd_number(optarg, 1, 16, &o->wish.connections);
 		break;
 	case OPT_TIMEOUT:
-		ok = take_number(optarg, 1000000, &n);
-		o->wish.timeout = (uint32_t)n;
+		ok = gnbd_number(optarg, 1, 1000000, &o->wish.timeout);
 		break;
 	case OPT_EXPORT:
 		o->wish.only = optarg;
@@ -206,7 +193,7 @@ static int run(struct options *o)
 	case 'u':
 		return import_fence(&o->s, o->node, o->action == 's');
 	default:
-		return import_psk_file(&o->s, o->psk_file, NULL);
+		return import_psk_file(&o->s, o->psk_file);
 	}
 }
 

@@ -59,18 +59,6 @@ static int list(bool json)
 	return 0;
 }
 
-static bool number(const char *text, uint32_t *ret)
-{
-	char *end;
-	unsigned long n = strtoul(text, &end, 10);
-
-	*ret = (uint32_t)n;
-	if (text[0] >= '0' && text[0] <= '9' && !*end && n <= 1000000)
-		return true;
-	gnbd_error("\"%s\" is no number from 0 to 1000000", text);
-	return false;
-}
-
 /* COMPAT: a receiver of an earlier release leaves the timeout to the kernel, and reads it from its state file. */
 static int change_in_kernel(struct gnbd_state *s, struct clu_buf *why)
 {
@@ -80,7 +68,8 @@ static int change_in_kernel(struct gnbd_state *s, struct clu_buf *why)
 	int r = nbd_kernel_open(&k, why);
 
 	gnbd_state_backend(s, backend);
-	gnbd_state_times(s, &d.timeout_s, &d.dead_s);
+	d.timeout_s = recv_resend_s(s->timeout); /* with dead_s, the import's timeout */
+	d.dead_s = s->timeout ? (s->timeout > d.timeout_s ? s->timeout - d.timeout_s : 1) : GNBD_FOREVER_S;
 	if (!r)
 		r = nbd_kernel_change(k, &d);
 	nbd_kernel_close(k);
@@ -147,7 +136,8 @@ int main(int argc, char **argv)
 		gnbd_error("too many words; see gnbd_monitor -h");
 		return 1;
 	}
-	if (!number(argv[optind], &minor) || (argc - optind > 1 && !number(argv[optind + 1], &timeout)))
+	if (!gnbd_number(argv[optind], 0, 1000000, &minor) ||
+		(argc - optind > 1 && !gnbd_number(argv[optind + 1], 0, 1000000, &timeout)))
 		return 1;
 	return change(minor, timeout);
 }

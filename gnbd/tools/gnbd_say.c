@@ -5,6 +5,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 const char *gnbd_program;
 bool gnbd_quiet, gnbd_verbose;
@@ -55,6 +56,18 @@ bool gnbd_action(char *action, char letter)
 	}
 	*action = letter;
 	return true;
+}
+
+bool gnbd_number(const char *text, uint32_t min, uint32_t max, uint32_t *ret)
+{
+	char *end;
+	const unsigned long n = strtoul(text, &end, 10);
+
+	*ret = (uint32_t)n;
+	if (text[0] >= '0' && text[0] <= '9' && !*end && n >= min && n <= max)
+		return true;
+	gnbd_error("\"%s\" is no number from %u to %u", text, min, max);
+	return false;
 }
 
 int gnbd_usual_option(int c, void (*usage)(void))

@@ -4,6 +4,7 @@
 #define GNBD_SAY_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 extern const char *gnbd_program; /* set it first */
 extern bool gnbd_quiet, gnbd_verbose;
@@ -17,5 +18,6 @@ int gnbd_usual_option(int c, void (*usage)(void));
 
 /* One action for each call: remembers its letter. False, and all is said: there was another one. */
 bool gnbd_action(char *action, char letter);
+bool gnbd_number(const char *text, uint32_t min, uint32_t max, uint32_t *ret); /* false, and said: it is none */
 
 #endif

@@ -5,20 +5,17 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <poll.h>
-#include <signal.h>
-#include <spawn.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
-#define DEADLINE_MS 30000
+#include "clu_capture.h"
+
+#define DEADLINE_S 30
+#define N_PREFIX 4 /* words in front of the command, which set its environment */
 #define MAX_WORDS 32
 
 /* "sda", or "sda/sda1" for a partition. */
@@ -72,83 +69,28 @@ static int word(const char **at, dev_t dev, struct clu_buf *ret)
 	return quoted ? -EINVAL : r;
 }
 
-static int64_t now_ms(void)
+/* The id is the first line that the program prints. */
+static int run(const char *const *argv, char *ret, unsigned size, struct clu_buf *why)
 {
-	struct timespec t;
+	struct clu_buf out = CLU_BUF_INIT, err = CLU_BUF_INIT;
+	const int r = clu_capture(argv, DEADLINE_S, &out, &err);
 
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
-/* All that it prints until it closes its output, or the time is over. */
-static int listen_to(int fd, char *ret, unsigned size)
-{
-	int64_t until = now_ms() + DEADLINE_MS, left;
-	unsigned len = 0;
-	char more[256];
-
-	while ((left = until - now_ms()) > 0) {
-		struct pollfd p = { fd, POLLIN, 0 };
-		ssize_t n;
-
-		if (poll(&p, 1, (int)left) <= 0)
-			continue;
-		n = read(fd, more, sizeof(more));
-		if (n <= 0) {
-			ret[len] = '\0';
-			ret[strcspn(ret, "\n")] = '\0';
-			return 0;
-		}
-		if ((unsigned)n > size - 1 - len)
-			n = size - 1 - len;
-		memcpy(ret + len, more, (size_t)n);
-		len += (unsigned)n;
-	}
-	return -ETIMEDOUT;
-}
-
-static int run(char *const argv[], char *ret, unsigned size, struct clu_buf *why)
-{
-	static char path[] = "PATH=/usr/sbin:/usr/bin:/sbin:/bin", locale[] = "LC_ALL=C";
-	char *env[] = { path, locale, NULL };
-	posix_spawn_file_actions_t files;
-	int fds[2], status, r;
-	pid_t pid;
-
-	if (pipe(fds) < 0)
-		return -errno;
-	(void)posix_spawn_file_actions_init(&files);
-	(void)posix_spawn_file_actions_adddup2(&files, fds[1], 1);
-	(void)posix_spawn_file_actions_addclose(&files, fds[0]);
-	(void)posix_spawn_file_actions_addclose(&files, fds[1]);
-	r = -posix_spawn(&pid, argv[0], &files, NULL, argv, env);
-	(void)posix_spawn_file_actions_destroy(&files);
-	close(fds[1]);
-	if (r < 0) {
-		close(fds[0]);
-		clu_buf_printf(why, "%s cannot be run (%s)", argv[0], strerror(-r));
-		return r;
-	}
-	r = listen_to(fds[0], ret, size);
-	close(fds[0]);
-	if (r < 0)
-		(void)kill(pid, SIGKILL);
-	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-		;
-	if (r < 0)
-		clu_buf_printf(why, "%s did not end within %d s", argv[0], DEADLINE_MS / 1000);
-	else if (!WIFEXITED(status) || WEXITSTATUS(status))
-		clu_buf_printf(why, "%s failed", argv[0]);
-	else if (!*ret)
-		clu_buf_printf(why, "%s printed no id", argv[0]);
-	return r < 0 ? r : why->len ? -EIO
-				    : 0;
+	fputs(clu_buf_text(&err), stderr);
+	snprintf(ret, size, "%.*s", (int)strcspn(clu_buf_text(&out), "\n"), clu_buf_text(&out));
+	if (r == -ETIMEDOUT)
+		clu_buf_printf(why, "%s did not end within %d s", argv[N_PREFIX], DEADLINE_S);
+	else if (r || !*ret)
+		clu_buf_printf(why, "%s %s", argv[N_PREFIX], r == 126 || r == 127 ? "cannot be run" : r ? "failed"
+													: "printed no id");
+	clu_buf_free(&out);
+	clu_buf_free(&err);
+	return why->len ? -EIO : 0;
 }
 
 int gnbd_uid_run(const char *command, const char *device, char *ret, unsigned size, struct clu_buf *why)
 {
 	struct clu_buf words[MAX_WORDS] = { 0 };
-	char *argv[MAX_WORDS + 1] = { NULL };
+	const char *argv[N_PREFIX + MAX_WORDS + 1] = { "/usr/bin/env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C" };
 	unsigned n = 0;
 	struct stat st;
 	int r = 0;
@@ -166,7 +108,7 @@ int gnbd_uid_run(const char *command, const char *device, char *ret, unsigned si
 		if (!*command || n == MAX_WORDS)
 			break;
 		r = word(&command, st.st_rdev, &words[n]);
-		argv[n] = words[n].data;
+		argv[N_PREFIX + n] = words[n].data;
 		n++;
 	}
 	if (r < 0 || *command)

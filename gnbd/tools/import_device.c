@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -15,7 +16,6 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "clu_path.h"
@@ -73,7 +73,11 @@ static void in_flight(const struct gnbd_state *s, unsigned *ret_reads, unsigned 
 		(void)sscanf(text, "%u %u", ret_reads, ret_writes);
 }
 
-void import_look(const struct gnbd_state *s, struct import_seen *ret)
+struct import_seen {
+	bool open, connected, pending;
+};
+
+static void import_look(const struct gnbd_state *s, struct import_seen *ret)
 {
 	unsigned reads, writes;
 
@@ -114,12 +118,14 @@ int import_list(bool json)
 
 	for (unsigned i = 0; i < n; i++) {
 		struct import_seen k;
+		char device[32];
 
+		snprintf(device, sizeof(device), "/dev/nbd%u", all[i].index);
 		import_look(&all[i], &k);
 		if (json)
 			(void)json_array_append_new(list,
 				json_pack("{s:s,s:s,s:i,s:s,s:i,s:b,s:b,s:b,s:s,s:b,s:I,s:i,s:i,s:s}", "name",
-					all[i].name, "device", "", "minor", (int)all[i].index,
+					all[i].name, "device", device, "minor", (int)all[i].index,
 					"server", all[i].server, "port", (int)all[i].port,
 					"open", k.open, "connected", k.connected, "pending",
 					k.pending, "state", all[i].state, "readonly",
@@ -128,12 +134,6 @@ int import_list(bool json)
 					(int)all[i].connections, "uid", all[i].uid));
 		else if (!gnbd_quiet)
 			print(&all[i], &k);
-		if (json) {
-			char device[32];
-
-			snprintf(device, sizeof(device), "/dev/nbd%u", all[i].index);
-			(void)json_object_set_new(json_array_get(list, i), "device", json_string(device));
-		}
 	}
 	if (json)
 		clu_json_print(stdout, list);
@@ -266,13 +266,6 @@ int import_all(struct import_server *s, const struct import_wish *w)
 
 /* ---- remove ---- */
 
-static void pause_ms(unsigned ms)
-{
-	const struct timespec t = { .tv_nsec = (long)ms * 1000000 };
-
-	(void)nanosleep(&t, NULL);
-}
-
 /* Its receiver has died for good: the device is ended from here. */
 static int remove_orphan(const struct gnbd_state *s)
 {
@@ -321,7 +314,7 @@ static int remove_state(const struct gnbd_state *s, bool override)
 			else if (gnbd_state_ask(&now, RECV_REMOVE) == -ETIMEDOUT)
 				waited += END_MS / 3;
 		}
-		pause_ms(LOOK_MS);
+		(void)poll(NULL, 0, LOOK_MS);
 	}
 	if (gnbd_state_read(s->name, &left) == 0)
 		return remove_orphan(&left);

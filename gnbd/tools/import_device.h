@@ -18,10 +18,4 @@ int import_remove(const char *name, bool override); /* -r */
 int import_remove_all(bool override); /* -R */
 int import_revive(bool remove_dead); /* -a */
 
-/* What the kernel says of a device. */
-struct import_seen {
-	bool open, connected, pending;
-};
-void import_look(const struct gnbd_state *s, struct import_seen *ret);
-
 #endif

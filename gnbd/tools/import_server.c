@@ -195,32 +195,21 @@ int import_uid(struct import_server *s, const char *name)
 	return code;
 }
 
-int import_psk_file(struct import_server *s, const char *path, const char *node)
+int import_psk_file(struct import_server *s, const char *path)
 {
-	uint8_t other[GNBD_KEY_BYTES];
-	const uint8_t *key = s->self.key;
-	struct clu_buf text = CLU_BUF_INIT, why = CLU_BUF_INIT;
-	int r = 0;
+	struct clu_buf text = CLU_BUF_INIT;
+	int r;
 
-	if (node) {
-		r = gnbd_self_key_of(node, other, &why);
-		key = other;
-	}
-	clu_buf_printf(&text, "%s:", node ? node : s->self.name);
+	clu_buf_printf(&text, "%s:", s->self.name);
 	for (unsigned i = 0; i < GNBD_KEY_BYTES; i++)
-		clu_buf_printf(&text, "%02x", key[i]);
+		clu_buf_printf(&text, "%02x", s->self.key[i]);
 	clu_buf_str(&text, "\n");
-	if (!r) {
-		r = clu_store_write(path, text.data, text.len, 0600);
-		if (r < 0)
-			clu_buf_printf(&why, "%s", strerror(-r));
-	}
+	r = clu_store_write(path, text.data, text.len, 0600);
 	if (r < 0)
-		gnbd_error("cannot write the key to %s: %s", path, clu_buf_text(&why));
+		gnbd_error("cannot write the key to %s: %s", path, strerror(-r));
 	else
-		gnbd_print("the key of %s is in %s", node ? node : s->self.name, path);
+		gnbd_print("the key of %s is in %s", s->self.name, path);
 	explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);
-	clu_buf_free(&why);
 	return r < 0 ? 1 : 0;
 }

@@ -25,7 +25,7 @@ int import_names(struct import_server *s, bool json); /* -e */
 int import_fenced(struct import_server *s, bool json); /* -c */
 int import_fence(struct import_server *s, const char *node, bool fence); /* -s, -u */
 int import_uid(struct import_server *s, const char *name); /* -U */
-int import_psk_file(struct import_server *s, const char *path, const char *node);
+int import_psk_file(struct import_server *s, const char *path);
 
 /* What the server says of itself; NULL, and said. A server that is no gnbd_serv gives names alone. */
 Hawser__GnbdAnswer *import_ask_list(struct import_server *s);

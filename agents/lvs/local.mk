@@ -14,6 +14,7 @@ liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h ag
 	agents/lvs/core/lvs_weight.h agents/lvs/core/nanny_core.c agents/lvs/core/nanny_core.h agents/lvs/config/fos_conf.c \
 	agents/lvs/config/fos_conf.h agents/lvs/core/pulse_core.c agents/lvs/core/pulse_core.h agents/lvs/core/pulse_heartbeat.c \
 	agents/lvs/core/pulse_fitness.c agents/lvs/core/pulse_fitness.h agents/lvs/core/pulse_survey.c agents/lvs/core/pulse_survey.h \
+	agents/lvs/core/lvs_yield.c agents/lvs/core/lvs_yield.h \
 	agents/lvs/config/lvs_conf.c \
 	agents/lvs/config/lvs_conf_check.c agents/lvs/config/lvs_conf_file.c agents/lvs/config/lvs_conf_keys.c \
 	agents/lvs/config/lvs_conf_priv.h agents/lvs/config/lvs_convert.h agents/lvs/config/lvs_foreign.c \
@@ -44,6 +45,9 @@ liblvskey_la_CPPFLAGS = $(LVS_CPPFLAGS)
 liblvskey_la_CFLAGS = $(LVS_CFLAGS)
 liblvskey_la_LIBADD = $(GNUTLS_LIBS)
 
+LVS_SURVEY = agents/lvs/daemon/pulse_neigh.c agents/lvs/daemon/pulse_neigh.h agents/lvs/daemon/pulse_program.c \
+	agents/lvs/daemon/pulse_program.h
+
 sbin_PROGRAMS += lvsd lvsadm
 lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs/daemon/lvsd_addr.h \
 	agents/lvs/daemon/lvsd_daemon.c agents/lvs/daemon/lvsd_handover.c agents/lvs/daemon/lvsd_lookup.c \
@@ -51,6 +55,7 @@ lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs
 	agents/lvs/daemon/lvsd_peers.h agents/lvs/daemon/lvsd_priv.h agents/lvs/daemon/lvsd_reload.c \
 	agents/lvs/daemon/lvsd_report.c agents/lvs/daemon/lvsd_report.h agents/lvs/daemon/lvsd_requests.c \
 	agents/lvs/daemon/lvsd_server.c agents/lvs/daemon/lvsd_shell.c agents/lvs/daemon/lvsd_standby.c agents/lvs/daemon/lvsd_watch.c \
+	agents/lvs/daemon/lvsd_fitness.c agents/lvs/daemon/lvsd_notify.c agents/lvs/daemon/lvsd_notify.h $(LVS_SURVEY) \
 	agents/lvs/directors/lvs_conntrack.c agents/lvs/directors/lvs_conntrack.h agents/lvs/directors/lvs_director.c \
 	agents/lvs/directors/lvs_director.h agents/lvs/directors/lvs_ipvs.c agents/lvs/directors/lvs_marks.c \
 	agents/lvs/directors/lvs_marks.h agents/lvs/directors/lvs_nft.c agents/lvs/directors/lvs_nft_table.c \
@@ -59,7 +64,7 @@ lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs
 lvsd_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
 lvsd_CFLAGS = $(LVS_CFLAGS) -pthread
 lvsd_LDADD = liblvsask.la liblvskey.la liblvscheck.la liblvscore.la libhwip.la libclushell.la libclubase.la $(NFT_LIBS) \
-	$(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
+	$(CPG_LIBS) $(NL_LIBS) $(QB_LIBS) $(JANSSON_LIBS)
 lvsadm_SOURCES = agents/lvs/tools/lvsadm.c
 lvsadm_CPPFLAGS = $(LVS_CPPFLAGS)
 lvsadm_CFLAGS = $(LVS_CFLAGS)
@@ -73,7 +78,7 @@ lvs_convert_LDADD = liblvscore.la libclubase.la
 
 sbin_PROGRAMS += pulse
 pulse_SOURCES = agents/lvs/daemon/pulse_main.c agents/lvs/daemon/pulse_net.c agents/lvs/daemon/pulse_net.h \
-	agents/lvs/daemon/pulse_neigh.c agents/lvs/daemon/pulse_neigh.h \
+	$(LVS_SURVEY) \
 	agents/lvs/daemon/pulse_leftovers.c agents/lvs/daemon/pulse_leftovers.h agents/lvs/daemon/lvsd_addr.c
 pulse_CPPFLAGS = $(LVS_CPPFLAGS)
 pulse_CFLAGS = $(LVS_CFLAGS) -pthread

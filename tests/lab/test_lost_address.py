@@ -32,17 +32,19 @@ def test_address_comes_back_leaves_a_dead_link_and_returns_with_a_link():
 
 
 @pytest.mark.needs("lvsd")
-def test_router_serves_again_after_all_nodes_lost_the_link():
+def test_router_stays_while_all_nodes_have_lost_the_link():
     cluster = lab_cluster.make(3, lab_conf.cluster_conf(), lab_conf.sample(TOP, "lvs.cf.sample"), web=3, clients=1)
     with cluster.lab as lab:
         cluster.start()
         owner = lab.node(cluster.wait_service().owner)
-        for node in lab.nodes:
+        wait_for(lambda: '"fitness"' in owner.run("lvsd", "--status", "--json").out, "another node's fitness")
+        for node in sorted(lab.nodes, key=lambda node: node is owner):
             node.cut(INSIDE)
-        wait_for(lambda: "could be started nowhere" in owner.run("clustat").out, lambda: cluster.report(owner),
-                 timeout=60)
-        for node in lab.nodes:
-            node.mend(INSIDE)
+        wait_for(lambda: "this node is unfit" in owner.run("lvsd", "--status").out, lambda: cluster.report(owner))
+        assert owner.run("lvsd", "--check").code == 0 and cluster.wait_service().owner == owner.name
+        other = [node for node in lab.nodes if node is not owner][-1]
+        other.mend(INSIDE)
+        cluster.wait_service(owner=other.name)
         wait_for(lambda: lab.clients[0].ask(lab_conf.URL, 1)[0].ok, lambda: cluster.report(owner), timeout=60)
 
 

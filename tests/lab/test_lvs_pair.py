@@ -91,6 +91,34 @@ def test_edited_file_moves_nothing_and_a_refused_reload_is_not_healthy(site):
     says(site, "r1", "state: active\nhealth: healthy")
 
 
+@release_tier
+def test_plain_addresses_follow_the_fitness_program(site):
+    def holder():
+        return {site.ask(address(family, 50, 100), timeout=0.5) for family in (4, 6)}
+
+    def answers(router):
+        wait_for(lambda: holder() == {router + ":80"}, f"{router} to answer on both addresses", timeout=60)
+
+    program = site.folder / "fit"
+    program.write_text('#!/bin/sh\ntest ! -e "$HAWSER_RUN_DIR/unfit"\n')
+    program.chmod(0o755)
+    site.conf.write_text("primary = 10.50.0.1\nbackup = 10.50.0.2\nbackup_active = 1\nkeepalive = 0.3\ndeadtime = 2\n"
+                         f"fitness_program = {program}\nfitness_interval = 1\n"
+                         "floating_address = 10.50.0.100/24 eth50\nfloating_address = fd50::100 eth50\n")
+    for router in ("r1", "r2"):
+        site.listen(router)
+        site.start_pulse(router)
+        says(site, router, "role: ")
+    answers("r1")
+    (site.folder / "r1" / "unfit").touch()
+    answers("r2")
+    (site.folder / "r2" / "unfit").touch()
+    says(site, "r2", "state: active\nhealth: degraded\nwarning: fitness_program fails")
+    assert holder() == {"r2:80"}
+    (site.folder / "r1" / "unfit").unlink()
+    answers("r1")
+
+
 def test_sync_begins_when_the_file_gets_it_and_follows_its_device(site):
     def sync():
         return json.loads(site.run("r1", "lvsd", "--status", "--json").stdout)["sync"]

@@ -26,4 +26,12 @@ void lvs_checks_cancel(struct lvs_checks *c, uint64_t id);
 bool lvs_checks_more(const struct lvs_checks *c);
 unsigned lvs_checks_count(const struct lvs_checks *c);
 
+/*
+ * Cuts send_program at blanks; the words %h and %p become the address and port
+ * texts (whole words only). argv: room for max pointers, NULL-terminated; the
+ * words are written to buf (size bytes). The count or -E2BIG. Pure.
+ */
+int lvs_program_words(const char *command, const char *host, const char *port, char *buf, size_t size,
+	const char **argv, unsigned max);
+
 #endif

@@ -86,12 +86,4 @@ void lvs_check_tls_done(struct lvs_checks *c);
 void lvs_check_vip_begin(struct lvs_check *k);
 void lvs_check_vip_done(struct lvs_checks *c);
 
-/*
- * Cuts send_program at blanks; the words %h and %p become the address and port
- * texts (whole words only). argv: room for max pointers, NULL-terminated; the
- * words are written to buf (size bytes). The count or -E2BIG. Pure.
- */
-int lvs_program_words(const char *command, const char *host, const char *port, char *buf, size_t size,
-	const char **argv, unsigned max);
-
 #endif

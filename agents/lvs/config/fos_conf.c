@@ -17,7 +17,7 @@ bool fos_conf_wanted(const struct lvs_conf *c)
 static void select_blocks(struct lvs_conf *c)
 {
 	for (unsigned i = 0; i < c->n_virtuals; i++)
-		free(c->virtuals[i].servers);
+		lvs_virtual_free_servers(&c->virtuals[i]);
 	free(c->virtuals);
 	c->virtuals = c->failovers;
 	c->n_virtuals = 0;
@@ -28,6 +28,7 @@ static void select_blocks(struct lvs_conf *c)
 	c->failovers = NULL;
 	c->n_failover = 0;
 	memset(c->nat_routers, 0, sizeof(c->nat_routers));
+	c->n_plain = 0;
 }
 
 /* Addresses and checks follow the rules of virtual blocks. */

@@ -85,23 +85,13 @@ static void open_server(struct lvs_parser *p, const struct lvs_stmt *s)
 	memset(p->seen_server, 0, sizeof(p->seen_server));
 }
 
-/* HTTP needs TCP. So does a check that only connects, which a UDP block gets by naming a port for it. */
-static bool checks_by_udp(const struct lvs_virtual *v)
-{
-	const struct lvs_check_spec *c = &v->check;
-
-	if (c->kind == LVS_CHECK_PLAIN)
-		return v->udp && (!v->check_port || c->send_len || c->has_expect || c->program[0]);
-	return v->udp && c->kind == LVS_CHECK_DNS;
-}
-
 /* COMPAT: nothing said about a service on port 80 means a web server (doc/original/lvs.md 7). */
 static void finish_check(struct lvs_virtual *v)
 {
 	static const char get[] = "GET / HTTP/1.0\r\n\r\n";
 	struct lvs_check_spec *c = &v->check;
 
-	c->udp = checks_by_udp(v);
+	c->udp = lvs_checks_by_udp(v, c, v->check_port);
 	if (c->kind != LVS_CHECK_PLAIN || (v->check_port && v->check_port != 80))
 		return;
 	if (v->port != 80 || v->udp || c->has_send || c->has_expect || c->program[0])
@@ -129,9 +119,7 @@ static void keep_failover(struct lvs_parser *p)
 	struct lvs_conf *c = p->conf;
 	struct lvs_virtual *v = &c->virtuals[--c->n_virtuals], *list;
 
-	free(v->servers);
-	v->servers = NULL;
-	v->n_servers = 0;
+	lvs_virtual_free_servers(v);
 	if (c->n_failover == LVS_MAX_VIRTUALS) {
 		lvs_conf_fault(p, "too many failover blocks: at most %d are possible; remove some", LVS_MAX_VIRTUALS);
 		return;
@@ -223,6 +211,8 @@ static void set_defaults(struct lvs_conf *c)
 		.rsh_command = "rsh",
 		.set_marks = true,
 		.drain_timeout_s = LVS_DRAIN_TIMEOUT_S,
+		.fitness_interval_s = LVS_FITNESS_INTERVAL_S,
+		.fitness_timeout_s = LVS_FITNESS_TIMEOUT_S,
 		.pair = { .port = 539, .keepalive_ms = 2000, .deadtime_ms = 5000 },
 	};
 }

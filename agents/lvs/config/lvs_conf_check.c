@@ -44,27 +44,27 @@ static bool has_blank(const char *text)
 	return text[strcspn(text, " \t")] != '\0';
 }
 
-static void check_kind(struct judge *j, const struct lvs_conf *conf, const struct lvs_virtual *v)
+/* who: the block that has the check, as in 'virtual "web"'. */
+static void check_kind(struct judge *j, unsigned line, const char *who, const struct lvs_check_spec *c)
 {
-	const struct lvs_check_spec *c = &v->check;
 	bool http = c->kind == LVS_CHECK_HTTP || c->kind == LVS_CHECK_HTTPS;
 
 	if (c->kind != LVS_CHECK_PLAIN && (c->has_send || c->has_expect || c->program[0]))
-		say(j, true, v->line, "virtual \"%s\": check = %s beside send, expect or send_program: a block has one check;"
-			" remove one of them", v->name, lvs_check_names[c->kind]);
+		say(j, true, line, "%s: check = %s beside send, expect or send_program: a block has one check;"
+			" remove one of them", who, lvs_check_names[c->kind]);
 	if (!http && (c->path[0] || c->body[0] || c->status.n || (c->host[0] && c->kind != LVS_CHECK_DNS)))
-		say(j, true, v->line, "virtual \"%s\": check_path, check_host, check_status and check_body belong to an HTTP"
-			" check; add \"check = http\" or \"check = https\"", v->name);
+		say(j, true, line, "%s: check_path, check_host, check_status and check_body belong to an HTTP"
+			" check; add \"check = http\" or \"check = https\"", who);
 	if ((c->path[0] && c->path[0] != '/') || has_blank(c->path) || has_blank(c->host))
-		say(j, true, v->line, "virtual \"%s\": check_path must begin with \"/\", and neither it nor check_host may hold"
-			" blanks; write %%20 for a blank", v->name);
+		say(j, true, line, "%s: check_path must begin with \"/\", and neither it nor check_host may hold"
+			" blanks; write %%20 for a blank", who);
+}
+
+static void check_flags(struct judge *j, const struct lvs_conf *conf, const struct lvs_virtual *v)
+{
 	if (v->check_vip && (v->udp || !v->port || lvs_method_of(conf, v, NULL) != LVS_DIRECT))
 		say(j, true, v->line, "virtual \"%s\": check_vip works with a TCP port and network = direct only; remove it",
 			v->name);
-}
-
-static void check_flags(struct judge *j, const struct lvs_virtual *v)
-{
 	if (v->hash_port && v->sched != LVS_SH && v->sched != LVS_MH)
 		say(j, true, v->line, "virtual \"%s\": hash_port needs scheduler sh or mh; remove it", v->name);
 	if (v->one_packet && !v->udp)
@@ -80,29 +80,28 @@ static void check_flags(struct judge *j, const struct lvs_virtual *v)
 			" reach that one port; let the servers listen on the virtual ports", v->name);
 }
 
-static void check_checks(struct judge *j, const struct lvs_virtual *v)
+static void check_checks(struct judge *j, unsigned line, const char *who, const struct lvs_check_spec *c)
 {
-	const struct lvs_check_spec *c = &v->check;
 	char expect[LVS_TEXT_MAX];
 	char text[128];
 	regex_t re;
 	int r;
 
 	if (!c->timeout_s)
-		say(j, true, v->line, "virtual \"%s\": timeout = 0: checks would never wait; write 1 or more seconds",
-			v->name);
+		say(j, true, line, "%s: timeout = 0: checks would never wait; write 1 or more seconds",
+			who);
 	if (c->program[0] && !c->has_expect)
-		say(j, true, v->line, "virtual \"%s\": send_program without expect: the check could never succeed; add"
-			" the text that the program prints, for example expect = \"OK\"", v->name);
+		say(j, true, line, "%s: send_program without expect: the check could never succeed; add"
+			" the text that the program prints, for example expect = \"OK\"", who);
 	if (c->program[0] && c->has_send)
-		say(j, false, v->line, "virtual \"%s\": send has no effect beside send_program", v->name);
+		say(j, false, line, "%s: send has no effect beside send_program", who);
 	if (c->udp && c->kind == LVS_CHECK_PLAIN && !c->program[0] && !c->has_expect)
-		say(j, true, v->line, "virtual \"%s\": protocol = udp without expect: nothing tells whether a server"
-			" answers; add send and expect, a send_program, or a TCP port as check_port", v->name);
+		say(j, true, line, "%s: protocol = udp without expect: nothing tells whether a server"
+			" answers; add send and expect, a send_program, or a TCP port as check_port", who);
 	if (!c->use_regex)
 		return;
 	if (c->program[0] || !c->has_expect) {
-		say(j, false, v->line, "virtual \"%s\": use_regex has no effect %s", v->name,
+		say(j, false, line, "%s: use_regex has no effect %s", who,
 			c->program[0] ? "beside send_program" : "without expect");
 		return;
 	}
@@ -111,11 +110,31 @@ static void check_checks(struct judge *j, const struct lvs_virtual *v)
 	r = regcomp(&re, expect, REG_EXTENDED | REG_NOSUB);
 	if (r) {
 		regerror(r, &re, text, sizeof(text));
-		say(j, true, v->line, "virtual \"%s\": expect is no extended regular expression (%s); mend it or leave"
-			" out use_regex", v->name, text);
+		say(j, true, line, "%s: expect is no extended regular expression (%s); mend it or leave"
+			" out use_regex", who, text);
 	} else {
 		regfree(&re);
 	}
+}
+
+static void check_spec(struct judge *j, unsigned line, const char *block, const char *name, const struct lvs_check_spec *c)
+{
+	char who[LVS_NAME_MAX + 16];
+
+	snprintf(who, sizeof(who), "%s \"%s\"", block, name);
+	check_kind(j, line, who, c);
+	check_checks(j, line, who, c);
+}
+
+static void check_own_keys(struct judge *j, const struct lvs_virtual *v, const struct lvs_server *s)
+{
+	if (s->own) {
+		struct lvs_check_spec spec = lvs_check_of(v, s);
+
+		check_spec(j, s->line, "server", s->name, &spec);
+	}
+	if (s->max_connections && v->udp)
+		say(j, true, s->line, "server \"%s\": max_connections needs protocol = tcp; remove it", s->name);
 }
 
 static void check_servers(struct judge *j, const struct lvs_conf *c, const struct lvs_virtual *v)
@@ -129,6 +148,7 @@ static void check_servers(struct judge *j, const struct lvs_conf *c, const struc
 		if (!s->active)
 			continue;
 		used++;
+		check_own_keys(j, v, s);
 		if (s->host[0])
 			continue;	/* judged when its address is known: lvs_names_fill() */
 		if (lvs_addr_is_any(&s->addr)) {
@@ -236,10 +256,23 @@ static void check_virtual(struct judge *j, const struct lvs_conf *c, unsigned n)
 			say(j, true, v->line, "virtual \"%s\": %s is on device %s in virtual \"%s\" and on %s here; write"
 				" the same", v->name, addr, o->vip.dev, o->name, v->vip.dev);
 	}
-	check_flags(j, v);
-	check_kind(j, c, v);
-	check_checks(j, v);
+	check_flags(j, c, v);
+	check_spec(j, v->line, "virtual", v->name, &v->check);
 	check_servers(j, c, v);
+}
+
+static void check_plain(struct judge *j, const struct lvs_conf *c, const struct lvs_float *f)
+{
+	char text[LVS_ADDR_TEXT];
+	bool twice = !lvs_addr_cmp(&f->addr, &c->nat_routers[0].addr) || !lvs_addr_cmp(&f->addr, &c->nat_routers[1].addr);
+
+	for (const struct lvs_float *o = c->plain; o < f; o++)
+		twice |= !lvs_addr_cmp(&f->addr, &o->addr);
+	for (const struct lvs_virtual *v = c->virtuals; v < c->virtuals + c->n_virtuals; v++)
+		twice |= v->active && !lvs_addr_cmp(&f->addr, &v->vip.addr);
+	if (twice)
+		say(j, true, 0, "floating_address %s: another key has this address already; remove one of them",
+			lvs_addr_text(&f->addr, text));
 }
 
 unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_buf *errs, struct clu_buf *warns)
@@ -264,7 +297,9 @@ unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_b
 		active++;
 		check_virtual(&j, c, i);
 	}
-	if (!active)
+	for (unsigned i = 0; i < c->n_plain; i++)
+		check_plain(&j, c, &c->plain[i]);
+	if (!active && !c->n_plain)
 		say(&j, true, 0, "no active lvs services defined: add \"active = 1\" to a virtual block and to its servers");
 	return j.n_errs;
 }

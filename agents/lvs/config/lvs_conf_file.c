@@ -28,7 +28,8 @@ static int read_all(const char *file, struct clu_buf *ret)
 	close(fd);
 	if (ret->data)
 		ret->data[ret->len] = '\0';
-	return ret->error ? ret->error : ret->len > LVS_MAX_TEXT ? -EFBIG : (int)n;
+	return ret->error ? ret->error : ret->len > LVS_MAX_TEXT ? -EFBIG
+								 : (int)n;
 }
 
 int lvs_conf_read_file(const char *file, struct clu_buf *ret, struct clu_buf *errs)
@@ -61,7 +62,8 @@ static void put_text(struct clu_buf *b, const char *key, const unsigned char *te
 		unsigned char c = text[i];
 
 		if (c == '\n' || c == '\r' || c == '\t')
-			clu_buf_printf(b, "\\%c", c == '\n' ? 'n' : c == '\r' ? 'r' : 't');
+			clu_buf_printf(b, "\\%c", c == '\n' ? 'n' : c == '\r' ? 'r'
+									      : 't');
 		else if (c == '"' || (c == '\\' && len > 1))
 			clu_buf_printf(b, "\\%c", c);
 		else
@@ -89,20 +91,16 @@ static void put_float(struct clu_buf *b, const char *indent, const char *key, co
 }
 
 /* One statement, since an element has each attribute once. */
-static void put_gateways(struct clu_buf *b, const struct lvs_conf *c)
+static void put_floats(struct clu_buf *b, const char *key, const struct lvs_float *list, unsigned n)
 {
 	char text[LVS_ADDR_TEXT];
 
-	if (!lvs_float_given(&c->nat_routers[1])) {
-		put_float(b, "", "nat_router", "nat_nmask", &c->nat_routers[0]);
-		return;
-	}
-	clu_buf_str(b, "nat_router =");
-	for (const struct lvs_float *g = c->nat_routers; g < c->nat_routers + LVS_MAX_GATEWAYS; g++) {
-		clu_buf_printf(b, " %s", addr_or_host(&g->addr, g->host, text));
-		if (g->has_prefix)
-			clu_buf_printf(b, "/%u", g->prefix);
-		clu_buf_printf(b, " %s", g->label);
+	clu_buf_printf(b, "%s =", key);
+	for (const struct lvs_float *f = list; f < list + n; f++) {
+		clu_buf_printf(b, " %s", addr_or_host(&f->addr, f->host, text));
+		if (f->has_prefix)
+			clu_buf_printf(b, "/%u", f->prefix);
+		clu_buf_printf(b, " %s", f->label);
 	}
 	clu_buf_str(b, "\n");
 }
@@ -150,6 +148,33 @@ static void put_extensions(struct clu_buf *b, const struct lvs_virtual *v)
 	put_number(b, "check_vip", v->check_vip);
 	put_number(b, "rise", v->rise);
 	put_number(b, "fall", v->fall);
+	put_number(b, "interval", v->check.interval_s);
+	put_string(b, "up_cmd", v->up_cmd);
+	put_string(b, "down_cmd", v->down_cmd);
+}
+
+static void put_overrides(struct clu_buf *b, const struct lvs_overrides *o)
+{
+	const struct lvs_check_spec *c = &o->check;
+
+	if (o->has_kind)
+		clu_buf_printf(b, "         check = %s\n", lvs_check_names[c->kind]);
+	if (c->has_send)
+		put_text(b, "    send", c->send, c->send_len);
+	if (c->has_expect)
+		put_text(b, "    expect", c->expect, c->expect_len);
+	put_number(b, "    use_regex", c->use_regex);
+	put_string(b, "    send_program", c->program);
+	put_string(b, "    check_path", c->path);
+	put_string(b, "    check_host", c->host);
+	put_ranges(b, "    check_status", &c->status);
+	put_string(b, "    check_body", c->body);
+	put_number(b, "    timeout", c->timeout_s);
+	put_number(b, "    interval", c->interval_s);
+	put_number(b, "    rise", o->rise);
+	put_number(b, "    fall", o->fall);
+	put_string(b, "    up_cmd", o->up_cmd);
+	put_string(b, "    down_cmd", o->down_cmd);
 }
 
 static void put_virtual(struct clu_buf *b, const struct lvs_virtual *v)
@@ -178,18 +203,24 @@ static void put_virtual(struct clu_buf *b, const struct lvs_virtual *v)
 		clu_buf_printf(b, "     send_program = \"%s\"\n", c->program);
 	clu_buf_printf(b, "     load_monitor = %s\n", v->load_monitor[0] ? v->load_monitor : "none");
 	clu_buf_printf(b, "     scheduler = %s\n     protocol = %s\n     timeout = %u\n     reentry = %u\n"
-		"     quiesce_server = %d\n", lvs_sched_names[v->sched], v->udp ? "udp" : "tcp", c->timeout_s,
+			  "     quiesce_server = %d\n",
+		lvs_sched_names[v->sched], v->udp ? "udp" : "tcp", c->timeout_s,
 		c->reentry_s, v->quiesce);
 	put_extensions(b, v);
 	for (unsigned i = 0; i < v->n_servers; i++) {
 		const struct lvs_server *s = &v->servers[i];
 
 		clu_buf_printf(b, "     server \"%s\" {\n         address = %s\n         active = %d\n"
-			"         port = %u\n         weight = %u\n", s->name,
+				  "         port = %u\n         weight = %u\n",
+			s->name,
 			addr_or_host(&s->addr, s->host, text), s->active, s->port, s->weight);
 		if (s->network.set)
 			clu_buf_printf(b, "         network = %s\n", lvs_method_names[s->network.method]);
 		put_number(b, "    check_port", s->check_port);
+		put_number(b, "    backup", s->backup);
+		put_number(b, "    max_connections", s->max_connections);
+		if (s->own)
+			put_overrides(b, s->own);
 		clu_buf_str(b, "     }\n");
 	}
 	clu_buf_str(b, "}\n");
@@ -208,7 +239,12 @@ void lvs_conf_dump(const struct lvs_conf *c, struct clu_buf *ret)
 {
 	clu_buf_printf(ret, "serial_no = %ld\nservice = %s\nnetwork = %s\n", c->serial_no, c->service,
 		lvs_method_names[c->method]);
-	put_gateways(ret, c);
+	if (lvs_float_given(&c->nat_routers[1]))
+		put_floats(ret, "nat_router", c->nat_routers, LVS_MAX_GATEWAYS);
+	else
+		put_float(ret, "", "nat_router", "nat_nmask", &c->nat_routers[0]);
+	if (c->n_plain)
+		put_floats(ret, "floating_address", c->plain, c->n_plain);
 	clu_buf_printf(ret, "tcp_timeout = %u\ntcpfin_timeout = %u\nudp_timeout = %u\n", c->tcp_timeout_s,
 		c->tcpfin_timeout_s, c->udp_timeout_s);
 	if (c->syncdaemon)
@@ -221,6 +257,11 @@ void lvs_conf_dump(const struct lvs_conf *c, struct clu_buf *ret)
 		clu_buf_printf(ret, "drain_timeout = %u\n", c->drain_timeout_s);
 	if (!c->set_marks)
 		clu_buf_str(ret, "set_marks = 0\n");
+	if (c->keep_sessions)
+		clu_buf_str(ret, "keep_sessions = 1\n");
+	if (c->fitness_program[0])
+		clu_buf_printf(ret, "fitness_program = \"%s\"\nfitness_interval = %u\nfitness_timeout = %u\n", c->fitness_program,
+			c->fitness_interval_s, c->fitness_timeout_s);
 	for (unsigned i = 0; i < c->n_virtuals; i++)
 		put_virtual(ret, &c->virtuals[i]);
 }

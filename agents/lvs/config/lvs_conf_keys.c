@@ -27,10 +27,11 @@ enum kind {
 	K_MASK,		/* of the struct lvs_float at off */
 	K_GATEWAYS,	/* nat_router: one or two of K_FLOAT */
 	K_GATEWAY_MASK,
+	K_PLAIN,	/* floating_address: one or more of K_FLOAT */
 	K_PMASK,	/* unsigned prefix */
 	K_SCHED, K_METHOD, K_SERVICE, K_PROTOCOL,
 	K_NAME,		/* char[LVS_NAME_MAX] */
-	K_TEXT,		/* send, expect: bytes with escapes */
+	K_TEXT,		/* send, expect: bytes with escapes, in the struct lvs_check_spec at off */
 	K_COMMAND,	/* char[LVS_TEXT_MAX] */
 	K_STRING,	/* char[max] */
 	K_SECONDS,	/* uint64_t, in ms; fractions are allowed */
@@ -53,6 +54,7 @@ struct row {
 #define G(field) offsetof(struct lvs_conf, field)
 #define V(field) offsetof(struct lvs_virtual, field)
 #define S(field) offsetof(struct lvs_server, field)
+#define O(field) offsetof(struct lvs_overrides, field)
 
 static const struct row global_rows[] = {
 	{ "serial_no", K_LONG, G(serial_no), LONG_MIN, LONG_MAX, NULL },
@@ -92,6 +94,11 @@ static const struct row global_rows[] = {
 	{ "heartbeat_key", K_COMMAND, G(key_file), 0, 0, NULL },
 	{ "drain_timeout", K_UINT, G(drain_timeout_s), 0, 86400 * 31, NULL },
 	{ "set_marks", K_BOOL, G(set_marks), 0, 0, NULL },
+	{ "keep_sessions", K_BOOL, G(keep_sessions), 0, 0, NULL },
+	{ "floating_address", K_PLAIN, 0, 0, 0, NULL },
+	{ "fitness_program", K_COMMAND, G(fitness_program), 0, 0, NULL },
+	{ "fitness_interval", K_UINT, G(fitness_interval_s), 1, 86400, NULL },
+	{ "fitness_timeout", K_UINT, G(fitness_timeout_s), 1, 86400, NULL },
 };
 
 static const struct row virtual_rows[] = {
@@ -107,8 +114,8 @@ static const struct row virtual_rows[] = {
 	{ "load_monitor", K_NAME, V(load_monitor), 0, 0, NULL },
 	{ "timeout", K_UINT, V(check.timeout_s), 0, 86400, NULL },
 	{ "reentry", K_UINT, V(check.reentry_s), 0, 86400 * 31, NULL },
-	{ "send", K_TEXT, V(check.send), 0, 0, NULL },
-	{ "expect", K_TEXT, V(check.expect), 0, 0, NULL },
+	{ "send", K_TEXT, V(check), 0, 0, NULL },
+	{ "expect", K_TEXT, V(check), 0, 0, NULL },
 	{ "use_regex", K_BOOL, V(check.use_regex), 0, 0, NULL },
 	{ "send_program", K_COMMAND, V(check.program), 0, 0, NULL },
 	{ "quiesce_server", K_BOOL, V(quiesce), 0, 0, NULL },
@@ -130,6 +137,9 @@ static const struct row virtual_rows[] = {
 	{ "check_vip", K_BOOL, V(check_vip), 0, 0, NULL },
 	{ "rise", K_UINT, V(rise), 1, 10000, NULL },
 	{ "fall", K_UINT, V(fall), 1, 10000, NULL },
+	{ "interval", K_UINT, V(check.interval_s), 1, 86400, NULL },
+	{ "up_cmd", K_COMMAND, V(up_cmd), 0, 0, NULL },
+	{ "down_cmd", K_COMMAND, V(down_cmd), 0, 0, NULL },
 	{ "dirs", K_SKIP_LIST, 0, 0, 0, NULL },
 };
 
@@ -140,6 +150,27 @@ static const struct row server_rows[] = {
 	{ "port", K_PORTNUM, S(port), 0, 65535, NULL },
 	{ "network", K_OWN_METHOD, S(network), 0, 0, NULL },
 	{ "check_port", K_PORTNUM, S(check_port), 0, 65535, NULL },
+	{ "backup", K_BOOL, S(backup), 0, 0, NULL },
+	{ "max_connections", K_UINT, S(max_connections), 0, INT_MAX, NULL },
+};
+
+/* Further keys of a server block. */
+static const struct row override_rows[] = {
+	{ "check", K_CHECK, O(check.kind), 0, 0, NULL },
+	{ "send", K_TEXT, O(check), 0, 0, NULL },
+	{ "expect", K_TEXT, O(check), 0, 0, NULL },
+	{ "use_regex", K_BOOL, O(check.use_regex), 0, 0, NULL },
+	{ "send_program", K_COMMAND, O(check.program), 0, 0, NULL },
+	{ "check_path", K_COMMAND, O(check.path), 0, 0, NULL },
+	{ "check_host", K_STRING, O(check.host), 0, LVS_HOST_MAX, NULL },
+	{ "check_status", K_RANGES, O(check.status), 100, 599, NULL },
+	{ "check_body", K_COMMAND, O(check.body), 0, 0, NULL },
+	{ "timeout", K_UINT, O(check.timeout_s), 1, 86400, NULL },
+	{ "interval", K_UINT, O(check.interval_s), 1, 86400, NULL },
+	{ "rise", K_UINT, O(rise), 1, 10000, NULL },
+	{ "fall", K_UINT, O(fall), 1, 10000, NULL },
+	{ "up_cmd", K_COMMAND, O(up_cmd), 0, 0, NULL },
+	{ "down_cmd", K_COMMAND, O(down_cmd), 0, 0, NULL },
 };
 
 void lvs_conf_fault(struct lvs_parser *p, const char *fmt, ...)
@@ -322,7 +353,7 @@ static void set_word(struct lvs_parser *p, const struct row *r, const char *text
 static void set_text(struct lvs_parser *p, const struct row *r, const char *text, struct lvs_check_spec *c)
 {
 	size_t len = strlen(text);
-	bool is_send = r->off == V(check.send);
+	bool is_send = !strcmp(r->key, "send");
 	unsigned char *dst = is_send ? c->send : c->expect;
 
 	if (len >= LVS_TEXT_MAX) {
@@ -369,6 +400,27 @@ static void set_gateways(struct lvs_parser *p, const struct row *r, const struct
 		if (lvs_float_given(place) && lvs_float_given(&f) && memcmp(place, &f, sizeof(f)))
 			lvs_conf_warn(p, "%s replaces an earlier one of the same address family; remove one of them", r->key);
 		*place = f;
+	}
+}
+
+static void add_plain(struct lvs_parser *p, const struct row *r, const struct lvs_stmt *s)
+{
+	struct lvs_conf *c = p->conf;
+
+	for (unsigned i = 2; i + 1 < s->n; i += 2) {
+		struct lvs_float f = { .addr.family = AF_UNSPEC };
+		unsigned faults = p->n_errs;
+
+		set_float(p, r, &s->tok[i], &f);
+		if (p->n_errs != faults)
+			continue;
+		if (f.host[0] || lvs_addr_is_any(&f.addr))
+			lvs_conf_fault(p, "invalid argument: %s = \"%.80s\" is no address; write an IPv4 or IPv6 address", r->key,
+				s->tok[i].text);
+		else if (c->n_plain == LVS_MAX_PLAIN)
+			lvs_conf_fault(p, "too many addresses in %s: at most %d are possible; remove some", r->key, LVS_MAX_PLAIN);
+		else
+			c->plain[c->n_plain++] = f;
 	}
 }
 
@@ -485,6 +537,9 @@ static void set_value(struct lvs_parser *p, const struct row *r, const struct lv
 	case K_GATEWAYS:
 		set_gateways(p, r, s);
 		break;
+	case K_PLAIN:
+		add_plain(p, r, s);
+		break;
 	case K_GATEWAY_MASK:
 		set_gateway_mask(p, r, text);
 		break;
@@ -520,7 +575,7 @@ static void set_value(struct lvs_parser *p, const struct row *r, const struct lv
 		set_string(p, r, text, at, LVS_NAME_MAX);
 		break;
 	case K_TEXT:
-		set_text(p, r, text, &((struct lvs_virtual *)target)->check);
+		set_text(p, r, text, (struct lvs_check_spec *)(void *)at);
 		break;
 	case K_COMMAND:
 		set_string(p, r, text, at, LVS_TEXT_MAX);
@@ -567,6 +622,9 @@ static void split_quoted(struct lvs_stmt *s)
 		return;
 	while (s->n < LVS_MAX_TOKENS && (word = strtok_r(NULL, " \t", &rest)) != NULL)
 		s->tok[s->n++] = (struct lvs_token){ word, true };
+	/* What has no room makes the last word invalid, so that it is not dropped in silence. */
+	if (s->n == LVS_MAX_TOKENS && rest && rest[strspn(rest, " \t")])
+		rest[-1] = ' ';
 }
 
 /* Warns when a key of one block gets a second, different value. */
@@ -576,8 +634,9 @@ static void note_key(struct lvs_parser *p, const struct row *r, const struct lvs
 
 	_Static_assert(sizeof(global_rows) <= LVS_MAX_KEYS * sizeof(*r) && sizeof(virtual_rows) <= LVS_MAX_KEYS * sizeof(*r),
 		"LVS_MAX_KEYS is too small");
-	/* Gateways count for each family. rgmanager begins the block of each element with "active = 1". */
-	if (r->kind == K_GATEWAYS || r->kind == K_GATEWAY_MASK || (p->is_inline && !strcmp(r->key, "active")))
+	/* Gateways count for each family, and floating addresses add up. rgmanager begins the block of each element with "active = 1". */
+	if (r->kind == K_GATEWAYS || r->kind == K_GATEWAY_MASK || r->kind == K_PLAIN ||
+		(p->is_inline && !strcmp(r->key, "active")))
 		return;
 	for (unsigned i = 2; i < s->n; i++) {
 		for (const char *c = s->tok[i].text; *c; c++)
@@ -589,7 +648,7 @@ static void note_key(struct lvs_parser *p, const struct row *r, const struct lvs
 }
 
 static void assignment(struct lvs_parser *p, struct lvs_stmt *s, const struct row *rows, unsigned n, void *target,
-	const char *level)
+	struct lvs_seen *seen, const char *level)
 {
 	const char *key = s->tok[0].text;
 	unsigned want;
@@ -600,10 +659,12 @@ static void assignment(struct lvs_parser *p, struct lvs_stmt *s, const struct ro
 
 		if (strcmp(r->key, key))
 			continue;
-		floating = r->kind == K_FLOAT || r->kind == K_GATEWAYS;
+		floating = r->kind == K_FLOAT || r->kind == K_GATEWAYS || r->kind == K_PLAIN;
 		if (floating)
 			split_quoted(s);
 		want = r->kind == K_GATEWAYS && s->n >= 6 ? 6 : floating ? 4 : 3;
+		if (r->kind == K_PLAIN && s->n > want)
+			want = s->n + s->n % 2;
 		if (s->n > 1 && strcmp(s->tok[1].text, "=")) {
 			lvs_conf_fault(p, "equal (=) expected after command: \"%s\"; write \"%s = VALUE\"", key, key);
 		} else if (s->n < want) {
@@ -619,7 +680,7 @@ static void assignment(struct lvs_parser *p, struct lvs_stmt *s, const struct ro
 				p->told_server_active = true;
 			if (target == p->virt && !strcmp(key, "port") && p->virt->n_servers)
 				lvs_conf_warn(p, "port stands behind a server block: the servers above keep port %u", p->virt->port);
-			note_key(p, r, s, &(p->server ? p->seen_server : p->virt ? p->seen_virtual : p->seen_global)[i]);
+			note_key(p, r, s, &seen[i]);
 			set_value(p, r, s, target);
 		}
 		return;
@@ -627,15 +688,37 @@ static void assignment(struct lvs_parser *p, struct lvs_stmt *s, const struct ro
 	lvs_conf_fault(p, "unknown command: \"%.80s\" is no key %s; see lvs.cf(5) for those that are", key, level);
 }
 
+/* False: the key is none of override_rows. Few servers set one, so their values get room only now. */
+static bool assign_override(struct lvs_parser *p, struct lvs_stmt *s)
+{
+	struct lvs_server *server = p->server;
+
+	for (unsigned i = 0; i < sizeof(override_rows) / sizeof(override_rows[0]); i++) {
+		if (strcmp(override_rows[i].key, s->tok[0].text))
+			continue;
+		if (!server->own && !(server->own = calloc(1, sizeof(*server->own)))) {
+			p->error = -ENOMEM;
+			return true;
+		}
+		server->own->has_kind |= override_rows[i].kind == K_CHECK;
+		assignment(p, s, &override_rows[i], 1, server->own,
+			&p->seen_server[sizeof(server_rows) / sizeof(server_rows[0]) + i], "of a server block");
+		return true;
+	}
+	return false;
+}
+
 void lvs_conf_assign(struct lvs_parser *p, struct lvs_stmt *s)
 {
+	if (p->server && assign_override(p, s))
+		return;
 	if (p->server)
-		assignment(p, s, server_rows, sizeof(server_rows) / sizeof(server_rows[0]), p->server,
+		assignment(p, s, server_rows, sizeof(server_rows) / sizeof(server_rows[0]), p->server, p->seen_server,
 			"of a server block");
 	else if (p->virt)
-		assignment(p, s, virtual_rows, sizeof(virtual_rows) / sizeof(virtual_rows[0]), p->virt,
+		assignment(p, s, virtual_rows, sizeof(virtual_rows) / sizeof(virtual_rows[0]), p->virt, p->seen_virtual,
 			p->failover ? "of a failover block" : "of a virtual block");
 	else
-		assignment(p, s, global_rows, sizeof(global_rows) / sizeof(global_rows[0]), p->conf,
+		assignment(p, s, global_rows, sizeof(global_rows) / sizeof(global_rows[0]), p->conf, p->seen_global,
 			"at the top of the file");
 }

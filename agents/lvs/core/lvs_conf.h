@@ -19,6 +19,7 @@
 #define LVS_MAX_VIRTUALS 256
 #define LVS_MAX_SERVERS 256
 #define LVS_MAX_GATEWAYS 2 /* nat_router, for IPv4 and IPv6 */
+#define LVS_MAX_PLAIN 15 /* floating_address: as many as one statement has room for */
 #define LVS_NAME_MAX 64 /* longest block name, with the NUL */
 #define LVS_DEV_MAX 16 /* IFNAMSIZ: longest device or label, with the NUL */
 #define LVS_HOST_MAX 254 /* longest host name, with the NUL */
@@ -89,12 +90,16 @@ struct lvs_server {
 	unsigned weight; /* 0..65535 */
 	struct lvs_own_method network;
 	uint16_t check_port; /* 0 = that of the virtual block */
+	bool backup; /* gets new connections only while no other server of its block does */
+	unsigned max_connections; /* 0 = no limit */
+	struct lvs_overrides *own; /* NULL = it sets none of these keys */
 };
 
 /* How one real server is tried; texts have their escapes (5.2) already converted. */
 struct lvs_check_spec {
 	bool udp;
-	unsigned timeout_s; /* interval, and limit of connect and of read */
+	unsigned timeout_s; /* limit of connect and of read */
+	unsigned interval_s; /* 0 = timeout_s; see lvs_interval_s() */
 	unsigned reentry_s;
 	unsigned char send[LVS_TEXT_MAX];
 	unsigned send_len;
@@ -110,6 +115,14 @@ struct lvs_check_spec {
 	struct lvs_ranges status; /* HTTP: good status codes, none = 200-299 */
 	struct lvs_addr via; /* the server must also accept a connection to this address; AF_UNSPEC = not checked */
 	uint16_t via_port;
+};
+
+/* Keys of a virtual block that a server sets for itself. What is 0 or empty is not set. */
+struct lvs_overrides {
+	struct lvs_check_spec check;
+	bool has_kind; /* the key "check" is set */
+	unsigned rise, fall;
+	char up_cmd[LVS_TEXT_MAX], down_cmd[LVS_TEXT_MAX];
 };
 
 struct lvs_virtual {
@@ -136,6 +149,7 @@ struct lvs_virtual {
 	bool maps_ports; /* a server of this block's mark has another port than its block */
 	uint32_t unused_mark; /* the file's fwmark, if its blocks map their ports differently; fwmark is 0 then */
 	char start_cmd[LVS_TEXT_MAX], stop_cmd[LVS_TEXT_MAX]; /* of a failover block */
+	char up_cmd[LVS_TEXT_MAX], down_cmd[LVS_TEXT_MAX]; /* run when a server changes its state; "" = none */
 	struct lvs_server *servers;
 	unsigned n_servers;
 };
@@ -155,6 +169,8 @@ struct lvs_pair {
 };
 
 #define LVS_DRAIN_TIMEOUT_S 3600
+#define LVS_FITNESS_INTERVAL_S 2
+#define LVS_FITNESS_TIMEOUT_S 10
 
 struct lvs_conf {
 	struct lvs_pair pair;
@@ -165,6 +181,11 @@ struct lvs_conf {
 	char rsh_command[LVS_TEXT_MAX];
 	unsigned drain_timeout_s; /* of a removed server */
 	bool set_marks;
+	bool keep_sessions; /* persistent clients stay with a server of weight 0 */
+	char fitness_program[LVS_TEXT_MAX]; /* "" = none */
+	unsigned fitness_interval_s, fitness_timeout_s;
+	struct lvs_float plain[LVS_MAX_PLAIN]; /* floating_address */
+	unsigned n_plain;
 	char service[8]; /* "lvs" or "fos" */
 	enum lvs_method method;
 	struct lvs_float nat_routers[LVS_MAX_GATEWAYS]; /* in the order of the file; of different families */
@@ -182,11 +203,18 @@ extern const char *const lvs_check_names[];
 
 int lvs_conf_copy(const struct lvs_conf *c, struct lvs_conf **ret); /* 0 or -ENOMEM */
 struct lvs_conf *lvs_conf_free(struct lvs_conf *c); /* accepts NULL, returns NULL */
+void lvs_virtual_free_servers(struct lvs_virtual *v);
 /* Is this block to be served: active, and its address known? */
 bool lvs_virtual_used(const struct lvs_virtual *v);
 
 /* The forwarding method of a server: its own, else that of its virtual server, else that of the file. s may be NULL. */
 enum lvs_method lvs_method_of(const struct lvs_conf *c, const struct lvs_virtual *v, const struct lvs_server *s);
+/* Seconds from the end of one check to the next. */
+unsigned lvs_interval_s(const struct lvs_check_spec *c);
+/* Is a check of this block sent over UDP? check_port: 0 = none is named. */
+bool lvs_checks_by_udp(const struct lvs_virtual *v, const struct lvs_check_spec *c, uint16_t check_port);
+/* The check of a server: that of its block, with the server's own keys applied. */
+struct lvs_check_spec lvs_check_of(const struct lvs_virtual *v, const struct lvs_server *s);
 /* Do both blocks belong to one firewall mark? */
 bool lvs_same_mark(const struct lvs_virtual *a, const struct lvs_virtual *b);
 /* A server of b whose port differs from that of a server of a, though one mark can map to one port only; or NULL. */

@@ -24,12 +24,19 @@ static void put_change(const struct lvs_change *c, struct clu_buf *ret)
 	clu_buf_str(ret, "\n");
 }
 
-/* Floating address number i: that of a block, or behind the blocks nat_router. NULL: none. */
+static unsigned count_floats(const struct lvs_conf *c)
+{
+	return c->n_virtuals + LVS_MAX_GATEWAYS + c->n_plain;
+}
+
+/* Floating address number i: those of the blocks, then nat_router, then floating_address. NULL: none. */
 static const struct lvs_float *float_at(const struct lvs_conf *c, unsigned i)
 {
 	if (i < c->n_virtuals)
 		return lvs_virtual_used(&c->virtuals[i]) ? &c->virtuals[i].vip : NULL;
 	i -= c->n_virtuals;
+	if (i >= LVS_MAX_GATEWAYS)
+		return &c->plain[i - LVS_MAX_GATEWAYS];
 	return c->nat_routers[i].addr.family != AF_UNSPEC ? &c->nat_routers[i] : NULL;
 }
 
@@ -48,16 +55,40 @@ static void put_floats(const char *verb, const struct lvs_conf *in, const struct
 {
 	char text[LVS_ADDR_TEXT];
 
-	for (unsigned i = 0; i < in->n_virtuals + LVS_MAX_GATEWAYS; i++) {
+	for (unsigned i = 0; i < count_floats(in); i++) {
 		const struct lvs_float *f = float_at(in, i);
 
-		if (f && !has_float(in, i, f) && !has_float(not_in, not_in->n_virtuals + LVS_MAX_GATEWAYS, f))
+		if (f && !has_float(in, i, f) && !has_float(not_in, count_floats(not_in), f))
 			clu_buf_printf(ret, "%s address %s on %s\n", verb, lvs_addr_text(&f->addr, text), f->dev);
+	}
+}
+
+static bool same_overrides(const struct lvs_overrides *a, const struct lvs_overrides *b)
+{
+	if (!a || !b)
+		return a == b;
+	return lvs_check_equal(&a->check, &b->check) && a->has_kind == b->has_kind && a->rise == b->rise && a->fall == b->fall &&
+	       !strcmp(a->up_cmd, b->up_cmd) && !strcmp(a->down_cmd, b->down_cmd);
+}
+
+static void put_server_options(const struct lvs_virtual *a, const struct lvs_virtual *b, struct clu_buf *ret)
+{
+	for (const struct lvs_server *s = b->servers; s < b->servers + b->n_servers; s++) {
+		for (const struct lvs_server *o = a->servers; s->active && o < a->servers + a->n_servers; o++) {
+			if (!o->active || lvs_addr_cmp(&o->addr, &s->addr) || o->port != s->port)
+				continue;
+			if (o->backup != s->backup || o->max_connections != s->max_connections ||
+				o->check_port != s->check_port || !same_overrides(o->own, s->own))
+				clu_buf_printf(ret, "change the settings of server %s of virtual %s\n", s->name, b->name);
+		}
 	}
 }
 
 static void put_options(const struct lvs_virtual *a, const struct lvs_virtual *b, struct clu_buf *ret)
 {
+	put_server_options(a, b, ret);
+	if (strcmp(a->up_cmd, b->up_cmd) || strcmp(a->down_cmd, b->down_cmd))
+		clu_buf_printf(ret, "change up_cmd or down_cmd of virtual %s\n", b->name);
 	if (!lvs_check_equal(&a->check, &b->check) || a->check.reentry_s != b->check.reentry_s || a->rise != b->rise ||
 		a->fall != b->fall || a->check_port != b->check_port || a->check_vip != b->check_vip ||
 		a->quiesce != b->quiesce ||
@@ -94,6 +125,11 @@ int lvs_conf_difference(const struct lvs_conf *from, const struct lvs_conf *to, 
 		clu_buf_str(ret, "change heartbeat_key\n");
 	if (from->set_marks != to->set_marks)
 		clu_buf_str(ret, "change set_marks\n");
+	if (from->keep_sessions != to->keep_sessions)
+		clu_buf_str(ret, "change keep_sessions\n");
+	if (strcmp(from->fitness_program, to->fitness_program) || from->fitness_interval_s != to->fitness_interval_s ||
+		from->fitness_timeout_s != to->fitness_timeout_s)
+		clu_buf_str(ret, "change fitness_program\n");
 	free(list);
 	lvs_table_done(&a);
 	lvs_table_done(&b);

@@ -71,6 +71,23 @@ static void forget_failed(const struct lvs_core *c, struct lvs_actions *ret)
 	}
 }
 
+static void notify(struct lvs_core *c, struct lvs_actions *ret)
+{
+	for (struct lvs_real *r = c->reals; c->notify_due && r < c->reals + c->n_reals; r++) {
+		if (r->notify_due && *lvs_real_command(r)) {
+			struct lvs_action *a = action(ret, LVS_ACT_NOTIFY);
+
+			if (!a)
+				return; /* the next step tries again */
+			a->command = lvs_real_command(r);
+			a->addr = r->server->addr;
+			a->port = r->server->port;
+		}
+		r->notify_due = false;
+	}
+	c->notify_due = false;
+}
+
 static uint64_t table_deadline(const struct lvs_core *c)
 {
 	if (c->applying || (!c->dirty && !c->differs))
@@ -159,6 +176,7 @@ static void adopt(struct lvs_real *r, const struct lvs_real *old)
 	*r = *old;
 	r->virt = v;
 	r->server = s;
+	r->full &= s->max_connections > 0;
 	if (s->weight == old->server->weight && !strcmp(v->load_monitor, old->virt->load_monitor))
 		return;
 	r->set_weight = s->weight == old->server->weight ? old->set_weight : LVS_CONFIGURED;
@@ -197,10 +215,9 @@ static void keep_place(const struct lvs_core *c, const struct lvs_conf *conf, st
 	}
 }
 
-static const struct lvs_check_spec *health_check(struct lvs_probes *p, const struct lvs_virtual *v, bool via_vip)
+static const struct lvs_check_spec *health_check(struct lvs_probes *p, const struct lvs_virtual *v,
+	struct lvs_check_spec spec, bool via_vip)
 {
-	struct lvs_check_spec spec = v->check;
-
 	if (via_vip) {
 		spec.via = v->vip.addr;
 		spec.via_port = v->port;
@@ -211,7 +228,11 @@ static const struct lvs_check_spec *health_check(struct lvs_probes *p, const str
 /* doc/original/lvs.md 9: "TOOL HOST", or uptime through rsh_command. NULL: none. */
 static const struct lvs_check_spec *load_check(struct lvs_probes *p, const struct lvs_conf *conf, const struct lvs_virtual *v)
 {
-	struct lvs_check_spec spec = { .kind = LVS_CHECK_LOAD, .timeout_s = v->check.timeout_s };
+	struct lvs_check_spec spec = {
+		.kind = LVS_CHECK_LOAD,
+		.timeout_s = v->check.timeout_s,
+		.interval_s = v->check.interval_s,
+	};
 	const char *tool = strcmp(v->load_monitor, "uptime") ? v->load_monitor : conf->rsh_command;
 	bool shell = tool == conf->rsh_command || !strcmp(tool, "rsh") || !strcmp(tool, "ssh");
 
@@ -223,16 +244,23 @@ static const struct lvs_check_spec *load_check(struct lvs_probes *p, const struc
 
 static void add_probes(struct lvs_probes *p, const struct lvs_conf *conf, const struct lvs_virtual *v, struct lvs_real *reals)
 {
-	const struct lvs_check_spec *plain = health_check(p, v, false), *via = health_check(p, v, v->check_vip);
+	const struct lvs_check_spec *plain = health_check(p, v, v->check, false);
+	const struct lvs_check_spec *via = health_check(p, v, v->check, v->check_vip);
 	const struct lvs_check_spec *load = load_check(p, conf, v);
 
 	for (struct lvs_real *r = reals; r < reals + v->n_servers; r++) {
 		const struct lvs_server *s = r->server;
+		const struct lvs_check_spec *spec;
+		bool direct;
 
 		r->probe = r->load = NULL;
 		if (!r->virt || s->addr.family == AF_UNSPEC)
 			continue;
-		r->probe = lvs_probes_add(p, lvs_method_of(conf, v, s) == LVS_DIRECT ? via : plain, &s->addr,
+		direct = lvs_method_of(conf, v, s) == LVS_DIRECT;
+		spec = direct ? via : plain;
+		if (s->own)
+			spec = health_check(p, v, lvs_check_of(v, s), direct && v->check_vip);
+		r->probe = lvs_probes_add(p, spec, &s->addr,
 			s->check_port ? s->check_port : v->check_port ? v->check_port
 								      : s->port);
 		r->next_of_probe = r->probe->users;
@@ -305,12 +333,15 @@ static int on_config(struct lvs_core *c, const struct lvs_event *ev, struct lvs_
 	struct lvs_real *reals;
 	bool first = !c->conf;
 	int n_leavers = lvs_drain_inherit(c, conf, ev->now_ms) < 0 ? -ENOMEM : lvs_drain_collect(c, conf, ev->now_ms, &leavers);
-	unsigned n = 0;
+	unsigned n = 0, n_specs = 3 * conf->n_virtuals;
 
-	for (unsigned i = 0; i < conf->n_virtuals; i++)
+	for (unsigned i = 0; i < conf->n_virtuals; i++) {
 		n += conf->virtuals[i].n_servers;
+		for (unsigned k = 0; k < conf->virtuals[i].n_servers; k++)
+			n_specs += conf->virtuals[i].servers[k].own != NULL;
+	}
 	reals = calloc(n + 1, sizeof(*reals));
-	if (!reals || n_leavers < 0 || lvs_probes_init(&probes, 3 * conf->n_virtuals, 2 * n) < 0) {
+	if (!reals || n_leavers < 0 || lvs_probes_init(&probes, n_specs, 2 * n) < 0) {
 		free(reals);
 		free(leavers);
 		lvs_conf_free(conf);
@@ -337,8 +368,11 @@ static int on_config(struct lvs_core *c, const struct lvs_event *ev, struct lvs_
 	for (unsigned i = 0; i < conf->n_virtuals; i++)
 		c->first[i + 1] = c->first[i] + conf->virtuals[i].n_servers;
 	c->n_trusted = 0;
-	for (unsigned i = 0; i < n; i++)
+	c->has_limits = false;
+	for (unsigned i = 0; i < n; i++) {
 		c->n_trusted += reals[i].virt && reals[i].state == LVS_RS_TRUSTED;
+		c->has_limits |= reals[i].virt && reals[i].server->max_connections;
+	}
 	if (!c->trust_ms || !c->n_trusted)
 		c->trust_ms = c->n_trusted ? ev->now_ms + LVS_TRUST_MS : 0;
 	lvs_core_inherit(c, notes);
@@ -432,6 +466,7 @@ static int on_kernel(struct lvs_core *c, const struct lvs_event *ev, struct clu_
 		c->pause_ms = 0;
 	}
 	lvs_drain_counted(c, ev->u.kernel, ev->now_ms, notes);
+	lvs_real_counted(c, ev->u.kernel, notes);
 	if (c->dirty)
 		c->pause_ms = 0;
 	return 0;
@@ -497,6 +532,7 @@ int lvs_core_step(struct lvs_core *c, const struct lvs_event *ev, struct lvs_act
 	if (c->trust_ms && ev->now_ms >= c->trust_ms)
 		lvs_real_find_silent(c, ev->now_ms);
 	r = refresh(c, ev->now_ms, ret);
+	notify(c, ret);
 	/* Checks begin after the table is asked for: serving comes first. */
 	start_due(c, ev->now_ms, ret);
 	return r;
@@ -509,6 +545,11 @@ uint64_t lvs_core_deadline(const struct lvs_core *c)
 	if (c->trust_ms && c->trust_ms < at)
 		at = c->trust_ms;
 	return table_deadline(c) < at ? table_deadline(c) : at;
+}
+
+bool lvs_core_needs_counts(const struct lvs_core *c)
+{
+	return c->n_leavers || c->has_limits;
 }
 
 const struct lvs_conf *lvs_core_conf(const struct lvs_core *c)
@@ -537,6 +578,7 @@ bool lvs_core_real(const struct lvs_core *c, unsigned v, unsigned s, struct lvs_
 	*ret = (struct lvs_real_info){
 		.state = r->state,
 		.state_name = lvs_real_state_names[r->state],
+		.full = r->full,
 		.since_wall_ms = r->since_wall_ms,
 		.checked = !k || k->checked,
 		.last_ok = k && k->last_ok,

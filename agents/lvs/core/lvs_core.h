@@ -20,6 +20,8 @@
  *
  * Ramp: a server that comes (back) starts with weight/32, at least 1, doubled about every 20 s.
  *
+ * A server has weight 0 while it is at its max_connections, and a backup server while another one of its block takes connections.
+ *
  * What is in the kernel is `have`; it changes only by an APPLIED or KERNEL event.
  */
 #ifndef LVS_CORE_H
@@ -100,13 +102,15 @@ enum lvs_action_type {
 	LVS_ACT_CHECK, /* start a check and say CHECK at its end */
 	LVS_ACT_FORGET, /* `dest` of `svc` failed and is out of the table: drop what is bound to it */
 	LVS_ACT_CANCEL, /* end the check `id`; no CHECK event may follow */
+	LVS_ACT_NOTIFY, /* the server at `addr` and `port` has gone up or down: run `command` */
 	LVS_NACTIONS
 };
 
 struct lvs_action {
 	enum lvs_action_type type;
 	uint64_t id;
-	/* CHECK; good until the next CONFIG event. */
+	/* CHECK and NOTIFY; good until the next CONFIG event. */
+	const char *command;
 	const struct lvs_check_spec *spec;
 	struct lvs_addr addr;
 	uint16_t port;
@@ -142,6 +146,7 @@ struct lvs_real_info {
 	enum lvs_rs_state state;
 	const char *state_name;
 	bool in_table; /* in `have` with a weight above 0 */
+	bool full; /* at its max_connections */
 	uint32_t weight_now; /* in `have`; 0 when not there */
 	uint64_t since_wall_ms; /* of the state */
 	bool checked; /* a check has ended */
@@ -164,8 +169,10 @@ struct lvs_leaver {
 	uint64_t since_ms; /* drains since */
 	uint64_t quiet_ms; /* its counts are unchanged since */
 };
-/* The count. While it is not 0, KERNEL events with counts are wanted about once a second. */
+/* The count. */
 unsigned lvs_core_leavers(const struct lvs_core *c, const struct lvs_leaver **ret);
+/* While servers drain or have a limit, KERNEL events must have counts, and are wanted about once a second. */
+bool lvs_core_needs_counts(const struct lvs_core *c);
 
 /*
  * What the next router must know, one line for each server that is dead or was changed by a command:

@@ -16,6 +16,8 @@ struct lvs_real {
 	bool silent; /* TRUSTED, and its first check is overdue */
 	bool added; /* by a reload, and not UP yet */
 	bool present; /* was in the table when it was added: it may have connections */
+	bool full; /* at its max_connections */
+	bool notify_due; /* its state has changed in this step */
 	unsigned okcount, failcount;
 	uint32_t weight; /* of the ramp or by load */
 	uint64_t since_wall_ms;
@@ -38,6 +40,8 @@ struct lvs_core {
 	bool inherited_health;
 	uint64_t states_version;
 	unsigned n_trusted;
+	bool has_limits; /* a server has max_connections */
+	bool notify_due; /* of any server */
 	uint64_t trust_ms; /* 0, or when to look for silent servers */
 	struct lvs_table have, want;
 	bool dirty; /* want is to be computed anew */
@@ -71,6 +75,10 @@ void lvs_real_set_state(struct lvs_core *c, struct lvs_real *r, enum lvs_rs_stat
 void lvs_real_checked(struct lvs_core *c, struct lvs_real *r, const struct lvs_event *ev, struct clu_out *notes);
 /* Its load_monitor has a new result. */
 void lvs_real_loaded(struct lvs_core *c, struct lvs_real *r, struct clu_out *notes);
+/* Compares the open connections of each server with its max_connections. */
+void lvs_real_counted(struct lvs_core *c, const struct lvs_table *kernel, struct clu_out *notes);
+/* The up_cmd or down_cmd for its present state; "" = none. */
+const char *lvs_real_command(const struct lvs_real *r);
 /* See LVS_EV_RECONNECTED. */
 void lvs_real_excuse(struct lvs_core *c, uint64_t now_ms);
 /* Marks TRUSTED servers whose first check is overdue, and sets trust_ms. */

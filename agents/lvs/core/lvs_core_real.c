@@ -43,6 +43,8 @@ void lvs_real_set_state(struct lvs_core *c, struct lvs_real *r, enum lvs_rs_stat
 	if (r->state == LVS_RS_TRUSTED && !--c->n_trusted)
 		c->trust_ms = 0;
 	r->state = to;
+	r->notify_due = !confirmed && to != LVS_RS_NEW;
+	c->notify_due |= r->notify_due;
 	r->since_wall_ms = ev->wall_ms;
 	r->added &= to != LVS_RS_UP;
 	c->states_version += !confirmed;
@@ -68,19 +70,22 @@ static void ramp(struct lvs_core *c, struct lvs_real *r, struct clu_out *notes)
 {
 	uint32_t full = lvs_real_full_weight(r);
 
-	if (r->weight < full && lvs_weight_step_due(r->okcount, r->virt->check.timeout_s))
+	if (r->weight < full && lvs_weight_step_due(r->okcount, lvs_interval_s(r->probe->spec)))
 		set_weight(c, r, lvs_weight_ramp(r->weight, full), "slow start after its return", notes);
 }
 
 void lvs_real_checked(struct lvs_core *c, struct lvs_real *r, const struct lvs_event *ev, struct clu_out *notes)
 {
 	const struct lvs_virtual *v = r->virt;
-	unsigned rise = v->rise ? v->rise : v->check.reentry_s / v->check.timeout_s;
+	const struct lvs_overrides *own = r->server->own;
+	unsigned rise = own && own->rise ? own->rise : v->rise, fall = own && own->fall ? own->fall : v->fall;
 	uint32_t full = lvs_real_full_weight(r);
 
+	if (!rise)
+		rise = v->check.reentry_s / lvs_interval_s(r->probe->spec);
 	if (!r->probe->last_ok) {
 		r->okcount = 0;
-		if (r->state != LVS_RS_DOWN && (r->state != LVS_RS_UP || ++r->failcount >= v->fall))
+		if (r->state != LVS_RS_DOWN && (r->state != LVS_RS_UP || ++r->failcount >= fall))
 			lvs_real_set_state(c, r, LVS_RS_DOWN, ev, r->probe->last_why, notes);
 		return;
 	}
@@ -109,6 +114,41 @@ void lvs_real_loaded(struct lvs_core *c, struct lvs_real *r, struct clu_out *not
 		set_weight(c, r, weight, r->load->last_why, notes);
 }
 
+const char *lvs_real_command(const struct lvs_real *r)
+{
+	const struct lvs_overrides *own = r->server->own;
+
+	if (r->state == LVS_RS_UP)
+		return own && own->up_cmd[0] ? own->up_cmd : r->virt->up_cmd;
+	return own && own->down_cmd[0] ? own->down_cmd : r->virt->down_cmd;
+}
+
+void lvs_real_counted(struct lvs_core *c, const struct lvs_table *kernel, struct clu_out *notes)
+{
+	for (struct lvs_real *r = c->reals; c->has_limits && r < c->reals + c->n_reals; r++) {
+		const struct lvs_dest *counted;
+		struct lvs_svc svc;
+		struct lvs_dest dest;
+
+		if (!r->virt || !r->server->max_connections)
+			continue;
+		svc = lvs_core_svc_of(r->virt);
+		dest = lvs_core_dest_of(c->conf, r->virt, r->server);
+		counted = lvs_svc_find(lvs_table_find(kernel, &svc), &dest);
+		if (r->full == (counted && counted->counts.open >= r->server->max_connections))
+			continue;
+		r->full = !r->full;
+		c->dirty = true;
+		clu_out_note(notes, CLU_INFO, "lvs.limit", r->server->name, r->full ? "below" : "full",
+			r->full ? "full" : "below", "by its open connections", "max_connections=%u", r->server->max_connections);
+	}
+}
+
+static uint64_t longest_wait_ms(const struct lvs_check_spec *spec)
+{
+	return (uint64_t)(spec->interval_s > spec->timeout_s ? spec->interval_s : spec->timeout_s) * 1000;
+}
+
 void lvs_real_excuse(struct lvs_core *c, uint64_t now_ms)
 {
 	for (unsigned block = 0; block < c->conf->n_virtuals; block++) {
@@ -120,7 +160,7 @@ void lvs_real_excuse(struct lvs_core *c, uint64_t now_ms)
 		for (struct lvs_real *r = first; r < end && !any_up; r++) {
 			if (!r->virt || !r->probe)
 				continue;
-			r->excused_until_ms = now_ms + (uint64_t)r->virt->check.timeout_s * 1000 * EXCUSED_INTERVALS;
+			r->excused_until_ms = now_ms + longest_wait_ms(r->probe->spec) * EXCUSED_INTERVALS;
 			if (!r->probe->running && r->probe->at_ms > now_ms)
 				r->probe->at_ms = now_ms;
 		}

@@ -62,10 +62,18 @@ bool lvs_core_same_service(const struct lvs_virtual *a, const struct lvs_virtual
 
 #define ABSENT (-1)
 
-/* The weight that one block gives to its server, or ABSENT. any_up: a server of the block is known to be good. */
-static int64_t weight_of(const struct lvs_real *r, bool any_up)
+/* What the weight of a server depends on, beside the server itself. */
+struct block {
+	bool keeps_sessions;
+	bool any_up; /* a server is known to be good */
+	bool any_regular; /* a server that is no backup takes connections */
+};
+
+/* The weight that one block gives to its server, or ABSENT. */
+static int64_t weight_of(const struct lvs_real *r, const struct block *b)
 {
-	if (r->mode == LVS_DISABLED)
+	/* Where weight 0 keeps persistent clients, only its removal takes them from a dead server. */
+	if (r->mode == LVS_DISABLED || (b->keeps_sessions && r->state == LVS_RS_DOWN))
 		return ABSENT;
 	/* Also when its check fails: a graceful stop closes the listening socket before the connections. */
 	if (r->mode == LVS_DRAINED)
@@ -74,7 +82,9 @@ static int64_t weight_of(const struct lvs_real *r, bool any_up)
 		return r->present ? 0 : ABSENT;
 	if (r->state == LVS_RS_DOWN)
 		return r->virt->quiesce ? 0 : ABSENT;
-	return r->silent && any_up ? 0 : r->weight;
+	if (r->full || (r->server->backup && b->any_regular))
+		return 0;
+	return r->silent && b->any_up ? 0 : r->weight;
 }
 
 static bool is_any_up(const struct lvs_core *c, unsigned vi)
@@ -88,6 +98,15 @@ static bool is_any_up(const struct lvs_core *c, unsigned vi)
 	return false;
 }
 
+static struct block block_of(const struct lvs_core *c, unsigned vi)
+{
+	struct block b = { c->conf->keep_sessions && c->conf->virtuals[vi].persistent_s, is_any_up(c, vi), false };
+
+	for (const struct lvs_real *r = c->reals + c->first[vi]; r < c->reals + c->first[vi + 1] && !b.any_regular; r++)
+		b.any_regular = r->virt && !r->server->backup && weight_of(r, &b) > 0;
+	return b;
+}
+
 /* Under a shared mark a server has the least weight that any of the blocks gives it (doc/original/lvs.md 11). */
 static int64_t weight_in_group(const struct lvs_core *c, const struct lvs_virtual *v, const struct lvs_dest *d)
 {
@@ -97,12 +116,14 @@ static int64_t weight_in_group(const struct lvs_core *c, const struct lvs_virtua
 		for (unsigned i = c->first[vi]; lvs_same_mark(&c->conf->virtuals[vi], v) && i < c->first[vi + 1]; i++) {
 			const struct lvs_real *r = &c->reals[i];
 			struct lvs_dest other;
+			struct block b;
 			int64_t weight;
 
 			if (!r->virt || lvs_addr_cmp(&r->server->addr, &d->addr))
 				continue;
 			other = lvs_core_dest_of(c->conf, r->virt, r->server);
-			weight = weight_of(r, is_any_up(c, vi));
+			b = block_of(c, vi);
+			weight = weight_of(r, &b);
 			if (other.port == d->port && weight < least)
 				least = weight;
 		}
@@ -112,8 +133,9 @@ static int64_t weight_in_group(const struct lvs_core *c, const struct lvs_virtua
 
 static int put_servers(const struct lvs_core *c, unsigned vi, struct lvs_svc *svc)
 {
-	bool any_up = is_any_up(c, vi);
+	struct block b = block_of(c, vi);
 
+	svc->keep_sessions = b.keeps_sessions;
 	for (unsigned i = c->first[vi]; i < c->first[vi + 1]; i++) {
 		const struct lvs_real *r = &c->reals[i];
 		struct lvs_dest d;
@@ -122,9 +144,9 @@ static int put_servers(const struct lvs_core *c, unsigned vi, struct lvs_svc *sv
 		if (!r->virt || !r->probe)
 			continue;
 		d = lvs_core_dest_of(c->conf, r->virt, r->server);
-		weight = r->virt->fwmark ? weight_in_group(c, r->virt, &d) : weight_of(r, any_up);
+		weight = r->virt->fwmark ? weight_in_group(c, r->virt, &d) : weight_of(r, &b);
 		/* A UDP client that keeps sending would stay with a server of weight 0 for ever. */
-		if (weight == ABSENT || (!weight && svc->udp))
+		if (weight == ABSENT || (!weight && svc->udp && !b.keeps_sessions))
 			continue;
 		d.weight = (uint32_t)weight;
 		if (lvs_svc_put(svc, &d) < 0)

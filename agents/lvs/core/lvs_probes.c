@@ -50,7 +50,7 @@ bool lvs_check_equal(const struct lvs_check_spec *a, const struct lvs_check_spec
 	       a->expect_len == b->expect_len && !memcmp(a->expect, b->expect, a->expect_len) &&
 	       a->use_regex == b->use_regex && !strcmp(a->program, b->program) && !strcmp(a->path, b->path) &&
 	       !strcmp(a->host, b->host) && !strcmp(a->body, b->body) && !memcmp(&a->status, &b->status, sizeof(a->status)) &&
-	       !lvs_addr_cmp(&a->via, &b->via) && a->via_port == b->via_port;
+	       !lvs_addr_cmp(&a->via, &b->via) && a->via_port == b->via_port && a->interval_s == b->interval_s;
 }
 
 static const struct lvs_check_spec *find_spec(const struct lvs_probes *p, const struct lvs_check_spec *spec)
@@ -206,7 +206,7 @@ struct lvs_probe *lvs_probes_next(struct lvs_probes *p, uint64_t now_ms)
 
 static uint64_t next_time(const struct lvs_probes *p, const struct lvs_probe *k, uint64_t now_ms)
 {
-	uint64_t interval = (uint64_t)k->spec->timeout_s * 1000;
+	uint64_t interval = (uint64_t)lvs_interval_s(k->spec) * 1000;
 
 	if (k->spec->kind == LVS_CHECK_LOAD && interval < LOAD_MS)
 		interval = LOAD_MS;

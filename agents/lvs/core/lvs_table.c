@@ -139,7 +139,8 @@ void lvs_table_done(struct lvs_table *t)
 static bool same_svc(const struct lvs_svc *a, const struct lvs_svc *b)
 {
 	return a->sched == b->sched && a->persistent_s == b->persistent_s && a->pmask_prefix == b->pmask_prefix &&
-		a->fallback == b->fallback && a->hash_port == b->hash_port && a->one_packet == b->one_packet;
+		a->fallback == b->fallback && a->hash_port == b->hash_port && a->one_packet == b->one_packet &&
+		a->keep_sessions == b->keep_sessions;
 }
 
 static bool same_dest(const struct lvs_dest *a, const struct lvs_dest *b)

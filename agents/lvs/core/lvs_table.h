@@ -36,6 +36,7 @@ struct lvs_svc {
 	unsigned pmask_prefix;
 	bool fallback;			/* sh, mh: clients of a server with weight 0 go to the others */
 	bool hash_port, one_packet;
+	bool keep_sessions;		/* persistent clients stay with a destination of weight 0 */
 	struct lvs_dest *dests;		/* sorted by identity */
 	unsigned n_dests;
 };

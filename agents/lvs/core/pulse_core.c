@@ -495,6 +495,8 @@ static const char *why_fitter(const struct pulse *p)
 		return "local link failure";
 	if (p->found.isolated || p->found.reach.lost_networks > p->partner.fitness.reach.lost_networks)
 		return "nothing answers on the public network";
+	if (p->found.reach.program_failed && !p->partner.fitness.reach.program_failed)
+		return "fitness_program fails";
 	return p->links == PULSE_HEALTHY ? "the partner reaches more real servers" : "private link failure";
 }
 
@@ -700,7 +702,8 @@ static void dump(const void *core, struct clu_buf *ret)
 	static const char *const channels[PULSE_CHANNELS] = { "public", "private" };
 	const struct pulse *p = core;
 	/* A warning is no reason to move: the partner would have to start with the same file. */
-	enum pulse_health shown = p->warning[0] && health(p) == PULSE_HEALTHY ? PULSE_DEGRADED : health(p);
+	const char *warning = p->found.reach.program_failed ? "fitness_program fails; the log says why" : p->warning;
+	enum pulse_health shown = *warning && health(p) == PULSE_HEALTHY ? PULSE_DEGRADED : health(p);
 	char when[32];
 	struct tm tm;
 
@@ -712,8 +715,8 @@ static void dump(const void *core, struct clu_buf *ret)
 		clu_buf_printf(ret, "failure: device %s has no link\n", p->found.no_link);
 	else if (p->found.isolated)
 		clu_buf_str(ret, "failure: no gateway or neighbour answers on the public network\n");
-	if (p->warning[0])
-		clu_buf_printf(ret, "warning: %s\n", p->warning);
+	if (*warning)
+		clu_buf_printf(ret, "warning: %s\n", warning);
 	put_reach("reach", &p->found.reach, ret);
 	if (p->partner_alive)
 		put_reach("partner's reach", &p->partner.fitness.reach, ret);

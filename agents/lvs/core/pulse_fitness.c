@@ -13,6 +13,8 @@ int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitn
 	if (a->health != PULSE_UNABLE && b->health != PULSE_UNABLE && comparable(a, b)) {
 		if (a->reach.lost_networks != b->reach.lost_networks)
 			return b->reach.lost_networks - a->reach.lost_networks;
+		if (a->reach.program_failed != b->reach.program_failed)
+			return b->reach.program_failed - a->reach.program_failed;
 		if (a->reach.servers != b->reach.servers)
 			return a->reach.servers - b->reach.servers;
 	}
@@ -29,5 +31,6 @@ int pulse_fitness_compare_active(const struct pulse_fitness *a, const struct pul
 bool pulse_fitness_equal(const struct pulse_fitness *a, const struct pulse_fitness *b)
 {
 	return a->health == b->health && a->was_cut_off == b->was_cut_off && a->reach.plan == b->reach.plan &&
-	       a->reach.lost_networks == b->reach.lost_networks && a->reach.servers == b->reach.servers;
+	       a->reach.lost_networks == b->reach.lost_networks && a->reach.servers == b->reach.servers &&
+	       a->reach.program_failed == b->reach.program_failed;
 }

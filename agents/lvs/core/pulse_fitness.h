@@ -19,6 +19,7 @@ struct pulse_reach {
 	uint32_t plan; /* hash of what is asked; counts of different plans are not compared. 0: nothing is known */
 	uint8_t lost_networks; /* public networks on which nothing answers */
 	uint8_t servers; /* real servers that answer */
+	bool program_failed; /* fitness_program, at its last run */
 };
 
 /* What a router finds out about its networks. */

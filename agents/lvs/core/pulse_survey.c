@@ -75,6 +75,19 @@ static void add_servers(struct pulse_survey *s, const struct lvs_conf *conf, con
 	}
 }
 
+/* False: there is no room for it. */
+static bool add_public(struct pulse_survey *s, const char *dev)
+{
+	unsigned network = network_of(s, dev);
+
+	if (network == PULSE_MAX_NETWORKS)
+		return false;
+	if (!s->networks[network].is_public)
+		hash(s, dev, strlen(dev));
+	s->networks[network].is_public = true;
+	return true;
+}
+
 void pulse_survey_init(struct pulse_survey *s, const struct lvs_conf *conf, const char *heartbeat_dev,
 	const struct lvs_addr *partner)
 {
@@ -85,16 +98,13 @@ void pulse_survey_init(struct pulse_survey *s, const struct lvs_conf *conf, cons
 		s->round_ms = round_ms > ROUND_MIN_MS ? (unsigned)round_ms : ROUND_MIN_MS;
 	s->networks[network_of(s, heartbeat_dev)].has_heartbeat = true;
 	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
-		unsigned network = v->active ? network_of(s, v->vip.dev) : PULSE_MAX_NETWORKS;
-
-		if (network == PULSE_MAX_NETWORKS)
-			continue;
-		if (!s->networks[network].is_public)
-			hash(s, v->vip.dev, strlen(v->vip.dev));
-		s->networks[network].is_public = true;
-		add_servers(s, conf, v);
+		if (v->active && add_public(s, v->vip.dev))
+			add_servers(s, conf, v);
 	}
-	s->hosts[s->n_hosts++] = (struct pulse_host){ .addr = *partner, .kind = PULSE_HOST_PARTNER };
+	for (unsigned i = 0; i < conf->n_plain; i++)
+		(void)add_public(s, conf->plain[i].dev);
+	if (partner->family != AF_UNSPEC)
+		s->hosts[s->n_hosts++] = (struct pulse_host){ .addr = *partner, .kind = PULSE_HOST_PARTNER };
 	s->plan |= 1;
 }
 

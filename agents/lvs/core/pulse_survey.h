@@ -48,7 +48,7 @@ struct pulse_survey {
 	uint32_t plan;
 };
 
-/* partner: its public address, which is reached through heartbeat_dev. */
+/* partner: its public address, which is reached through heartbeat_dev; AF_UNSPEC: none. */
 void pulse_survey_init(struct pulse_survey *s, const struct lvs_conf *conf, const char *heartbeat_dev,
 	const struct lvs_addr *partner);
 /* Adds a gateway or neighbour to a network that is judged, if there is room or a silent one can be replaced. */

@@ -54,4 +54,9 @@ int lvsd_standby_settings(const struct lvsd_opts *o, bool by_cluster, json_t **r
  */
 int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here, struct clu_buf *why);
 
+/* Under rgmanager: starts the process that compares this node's fitness with that of the others, unless one runs. */
+int lvsd_fitness_start(const char *name, struct clu_buf *why);
+/* Does that process hear another node, so that it can judge a lost link? Appends what it finds wrong with this node. */
+bool lvsd_fitness_is_judged(const char *name, struct clu_buf *ret_fault);
+
 #endif

@@ -104,6 +104,8 @@ unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_
 		if (conf->virtuals[i].active)
 			add_float(&conf->virtuals[i].vip, ret, &n);
 	}
+	for (unsigned i = 0; i < conf->n_plain; i++)
+		add_float(&conf->plain[i], ret, &n);
 	return n;
 }
 

@@ -8,7 +8,7 @@
 
 #include "lvs_conf.h"
 
-#define LVSD_MAX_FLOATS (LVS_MAX_VIRTUALS + LVS_MAX_GATEWAYS)
+#define LVSD_MAX_FLOATS (LVS_MAX_VIRTUALS + LVS_MAX_GATEWAYS + LVS_MAX_PLAIN)
 
 struct lvsd_addrs;
 
@@ -18,7 +18,7 @@ struct lvsd_addrs *lvsd_addrs_free(struct lvsd_addrs *a);	/* touches no address;
 
 /*
  * Which addresses the configuration wants: the virtual addresses of active
- * blocks, each once, and the NAT router addresses. The count.
+ * blocks, each once, the NAT router addresses, and those of floating_address. The count.
  */
 unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_FLOATS]);
 

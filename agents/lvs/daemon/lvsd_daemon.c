@@ -156,6 +156,8 @@ int lvsd_feed(struct lvsd *l, struct lvs_event *ev, struct lvs_actions *later)
 			forget(l, &actions.list[i]);
 		else if (actions.list[i].type == LVS_ACT_CANCEL)
 			lvs_checks_cancel(l->checks, actions.list[i].id);
+		else if (actions.list[i].type == LVS_ACT_NOTIFY)
+			lvsd_notify_add(l->notify, actions.list[i].command, &actions.list[i].addr, actions.list[i].port);
 	}
 	if (later)
 		*later = actions;
@@ -287,7 +289,8 @@ static int make_parts(struct lvsd *l, struct clu_buf *why)
 	l->checks = lvs_checks_new(l->loop, on_check_end, l);
 	l->addrs = lvsd_addrs_new(l->loop, why);
 	l->lookup = lvsd_lookup_new(l->loop, lvsd_on_names, l);
-	return l->core && l->notes && l->marks && l->checks && l->addrs && l->lookup ? 0 : -ENOMEM;
+	l->notify = lvsd_notify_new(l->loop);
+	return l->core && l->notes && l->marks && l->checks && l->addrs && l->lookup && l->notify ? 0 : -ENOMEM;
 }
 
 int lvsd_begin(struct lvsd *l, struct clu_buf *why)
@@ -349,6 +352,7 @@ void lvsd_end(struct lvsd *l, bool served)
 	}
 	clu_buf_free(&why);
 	lvsd_server_free(l->server);
+	lvsd_notify_free(l->notify);
 	lvsd_peers_close(&l->peers);
 	lvs_conf_free(l->next);
 	lvsd_lookup_free(l->lookup);

@@ -82,7 +82,8 @@ static const char help[] =
 "                         with -c: that file from now on\n"
 "      --dry-run          show what --reload would change or refuse, and change nothing\n"
 "      --announce         have the running daemon tell the neighbours again where its addresses are\n"
-"      --standby          with syncdaemon = 1: receive connections and server states from the router that serves\n"
+"      --standby          with syncdaemon = 1: receive connections and server states from the router that serves;\n"
+"                         under rgmanager also compare this node's fitness with that of the others\n"
 "      --stop             end the daemon, wait for its end, and clean up after one that was killed\n"
 "  -h, --help             this text\n"
 "  -V, --version          version\n"
@@ -234,6 +235,8 @@ static int do_standby(const struct lvsd_opts *o, bool file_given)
 	json_t *settings;
 	int r = lvsd_standby_settings(o, !file_given, &settings, &why);
 
+	if (lvsd_fitness_start(o->name, &why) < 0)
+		r = -EIO;
 	if (lvsd_run_holder(o->pidfile) == -ESRCH) {
 		(void)clu_path_mkdirs(clu_path(CLU_PATH_RUN), 0);
 		if (lvsd_standby(o, settings, false, &why) < 0)

@@ -50,6 +50,8 @@ json_t *lvsd_peers_settings(const struct lvs_conf *conf)
 			n++;
 		}
 	}
+	for (unsigned i = 0; i < conf->n_plain && n++ < MAX_ADDRESSES; i++)
+		clu_buf_printf(&list, "%s,", lvs_addr_text(&conf->plain[i].addr, text));
 	settings = json_pack("{s:s, s:i, s:s, s:s}", "device", conf->syncd_iface, "id", (int)(conf->syncd_id % 256), "key_file",
 		conf->key_file, "addresses", clu_buf_text(&list));
 	clu_buf_free(&list);

@@ -10,6 +10,7 @@
 #include "lvsd.h"
 #include "lvsd_addr.h"
 #include "lvsd_lookup.h"
+#include "lvsd_notify.h"
 #include "lvsd_peers.h"
 #include "lvsd_run.h"
 #include "lvsd_status.h"
@@ -34,6 +35,7 @@ struct lvsd {
 	struct lvs_marks *marks;
 	bool has_marks; /* the table of marks may be in the kernel */
 	struct lvs_checks *checks;
+	struct lvsd_notify *notify;
 	struct lvsd_addrs *addrs;
 	struct lvsd_server *server;
 

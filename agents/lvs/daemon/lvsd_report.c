@@ -70,6 +70,10 @@ static json_t *server_json(const struct lvsd_facts *f, unsigned vi, unsigned si)
 	json_object_set_new(o, "mode", json_string(lvs_mode_names[info.mode]));
 	if (info.set_weight >= 0)
 		json_object_set_new(o, "weight_set", json_integer(info.set_weight));
+	if (s->backup)
+		json_object_set_new(o, "backup", json_true());
+	if (info.full)
+		json_object_set_new(o, "full", json_true());
 	add_counts(o, f, &info.svc, &info.dest);
 	if (info.checked)
 		json_object_set_new(o, "last_check", check_json(&info));

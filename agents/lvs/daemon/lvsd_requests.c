@@ -21,7 +21,7 @@ static json_t *verdict(int r, const char *why)
 static json_t *status(struct lvsd *l)
 {
 	struct lvs_table kernel;
-	struct clu_buf why = CLU_BUF_INIT;
+	struct clu_buf why = CLU_BUF_INIT, unfit = CLU_BUF_INIT;
 	struct lvsd_facts facts = {
 		.opts = l->opts,
 		.core = l->core,
@@ -37,6 +37,10 @@ static json_t *status(struct lvsd *l)
 
 	facts.table_ok = lvsd_audit(l, &kernel, &why) >= 0;
 	root = lvsd_report(&facts);
+	if (lvsd_fitness_is_judged(l->opts->name, &unfit))
+		json_object_set_new(root, "fitness",
+			json_pack("{s:b, s:o}", "ok", !unfit.len, "why", clu_json_text(clu_buf_text(&unfit))));
+	clu_buf_free(&unfit);
 	lvs_table_done(&kernel);
 	clu_buf_free(&why);
 	return root;
@@ -44,17 +48,20 @@ static json_t *status(struct lvsd *l)
 
 static json_t *verify(struct lvsd *l)
 {
-	struct clu_buf why = CLU_BUF_INIT;
+	struct clu_buf why = CLU_BUF_INIT, unfit = CLU_BUF_INIT;
 	int r = lvsd_audit(l, NULL, &why);
 	json_t *root;
 
 	if (r >= 0)
 		r = lvsd_watch_links(l, &why);
 	root = verdict(r, clu_buf_text(&why));
-	if (l->reload_error)
+	if (lvsd_fitness_is_judged(l->opts->name, &unfit) && unfit.len)
+		json_object_set_new(root, "warning", clu_json_text(clu_buf_text(&unfit)));
+	else if (l->reload_error)
 		json_object_set_new(root, "warning", json_string("the last reload was refused; \"lvsd --status\" says why"));
 	else if (l->sync_fault[0])
 		json_object_set_new(root, "warning", clu_json_text(l->sync_fault));
+	clu_buf_free(&unfit);
 	clu_buf_free(&why);
 	return root;
 }

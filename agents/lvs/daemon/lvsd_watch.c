@@ -4,7 +4,7 @@
  *
  * rgmanager checks a resource at once when a process ends that its agent has named. The sentinel "lvs-link" is that process:
  * it lives while lvsd lives and has its links. So a lost link moves the service, and a router without a cluster, or a frozen
- * one, goes on when the link returns.
+ * one, goes on when the link returns. While the fitness of other nodes is known, lvsd_fitness.c judges a lost link instead.
  */
 #include "config.h"
 
@@ -100,6 +100,8 @@ int lvsd_watch_links(struct lvsd *l, struct clu_buf *why)
 	if (l->link_lost != (r < 0))
 		lvsd_changed(l);
 	l->link_lost = r < 0;
+	if (r == -ENOLINK && lvsd_fitness_is_judged(l->opts->name, NULL))
+		r = 0;
 	if (r < 0)
 		end_sentinel(l);
 	else
@@ -144,7 +146,7 @@ static void plan_audit(struct lvsd *l)
 	const struct lvs_table *t = lvs_core_have(l->core);
 	uint64_t ms = AUDIT_MS;
 
-	for (unsigned i = 0; !lvs_core_leavers(l->core, NULL) && i < t->n_svcs; i++)
+	for (unsigned i = 0; !lvs_core_needs_counts(l->core) && i < t->n_svcs; i++)
 		ms += (uint64_t)t->svcs[i].n_dests * AUDIT_MS_PER_SERVER;
 	lvsd_timer_set(l, &l->audit_timer, lvs_now_ms() + ms, on_audit_timer);
 }
@@ -153,7 +155,7 @@ int lvsd_audit(struct lvsd *l, struct lvs_table *ret, struct clu_buf *why)
 {
 	struct lvs_table found = { NULL, 0 };
 	struct lvs_event ev = { .type = LVS_EV_KERNEL, .u.kernel = &found };
-	int r = l->director->ops->read(l->director, lvs_core_have(l->core), ret || lvs_core_leavers(l->core, NULL), &found, why);
+	int r = l->director->ops->read(l->director, lvs_core_have(l->core), ret || lvs_core_needs_counts(l->core), &found, why);
 
 	if (r >= 0)
 		(void)lvsd_feed(l, &ev, NULL);

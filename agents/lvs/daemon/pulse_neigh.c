@@ -20,9 +20,9 @@
 
 #include "clu_log.h"
 #include "ip_netlink.h"
-#include "lvsd.h"
 #include "lvsd_addr.h"
 #include "lvsd_run.h"
+#include "pulse_program.h"
 #include "pulse_survey.h"
 
 #define CARRIER (IFF_UP | 1u << 16) /* with IFF_LOWER_UP, whose header clashes with net/if.h */
@@ -38,6 +38,9 @@ struct pulse_neigh {
 	void (*found)(void *ctx, const struct pulse_findings *f);
 	void *ctx;
 	struct lvs_addr own, partner;
+	const char *name;
+	bool in_cluster;
+	struct pulse_program *program;
 	int arp, nd; /* -1: not available */
 	struct lvs_conf *conf;
 	struct pulse_survey survey;
@@ -309,7 +312,7 @@ static void read_floats(struct pulse_neigh *n)
 	json_t *item;
 	size_t i;
 
-	if (lvsd_state_read(LVSD_DEFAULT_NAME, &record) < 0) {
+	if (lvsd_state_read(n->name, &record) < 0) {
 		n->n_floats = lvsd_floats(n->conf, n->floats);
 		return;
 	}
@@ -349,8 +352,41 @@ static bool read_devices(struct pulse_neigh *n)
 	return true;
 }
 
+bool pulse_neigh_lacks_link(struct pulse_neigh *n)
+{
+	(void)read_devices(n); /* else those of the last round */
+	if (*device_without_link(n))
+		read_floats(n);
+	return *device_without_link(n) != '\0';
+}
+
+/* The first fixed address on the first network. Those of IPv4 are listed first. */
+static struct lvs_addr first_address(const struct pulse_neigh *n)
+{
+	for (const struct ifaddrs *i = n->all; i; i = i->ifa_next) {
+		struct lvs_addr a = lvs_addr_of(i->ifa_addr);
+
+		if (a.family != AF_UNSPEC && is_on(i, n->survey.networks[0].dev) && !lvs_addr_is_link_local(&a) &&
+			!is_floating(n, &a))
+			return a;
+	}
+	return (struct lvs_addr){ .family = AF_UNSPEC };
+}
+
+struct lvs_addr pulse_neigh_own(const struct pulse_neigh *n)
+{
+	return n->own;
+}
+
+void pulse_neigh_add_node(struct pulse_neigh *n, const struct lvs_addr *a)
+{
+	if (n->conf && ethernet(n, 0))
+		add_neighbour(n, ethernet(n, 0)->sll_ifindex, a);
+}
+
 static void run_round(struct pulse_neigh *n)
 {
+	enum pulse_program_result program = pulse_program_poll(n->program, n->conf);
 	struct pulse_survey *s = &n->survey;
 	struct pulse_findings findings;
 
@@ -368,8 +404,13 @@ static void run_round(struct pulse_neigh *n)
 	if (s->rounds % NEIGHBOUR_ROUNDS == 0 || n->routes_due)
 		read_tables(n);
 	findings = pulse_survey_round(s, device_without_link(n));
+	findings.reach.program_failed = program == PULSE_PROGRAM_FAILED;
 	if (n->arp < 0)
 		findings.reach = (struct pulse_reach){ .plan = 0 };
+	if (program == PULSE_PROGRAM_PENDING)
+		findings.reach.plan = 0;
+	if (n->in_cluster)
+		n->own = first_address(n);
 	for (struct pulse_host *h = s->hosts; h < s->hosts + s->n_hosts; h++) {
 		const struct sockaddr_ll *link = ethernet(n, h->network);
 
@@ -389,6 +430,15 @@ static void on_timer(void *data)
 	(void)qb_loop_timer_add(n->loop, QB_LOOP_MED, n->survey.round_ms * UINT64_C(1000000), n, on_timer, &n->timer);
 }
 
+static const char *first_public_device(const struct lvs_conf *conf)
+{
+	for (const struct lvs_virtual *v = conf->virtuals; v < conf->virtuals + conf->n_virtuals; v++) {
+		if (v->active)
+			return v->vip.dev;
+	}
+	return conf->plain[0].dev;
+}
+
 void pulse_neigh_configure(struct pulse_neigh *n, struct lvs_conf *conf)
 {
 	const struct ifaddrs *own = read_devices(n) ? holder(n, &n->own) : NULL;
@@ -396,7 +446,9 @@ void pulse_neigh_configure(struct pulse_neigh *n, struct lvs_conf *conf)
 	char dev[LVS_DEV_MAX];
 	struct pulse_survey next;
 
-	if (own)
+	if (n->in_cluster)
+		snprintf(dev, sizeof(dev), "%s", first_public_device(conf));
+	else if (own)
 		snprintf(dev, sizeof(dev), "%.*s", (int)strcspn(own->ifa_name, ":"), own->ifa_name);
 	else
 		memcpy(dev, n->survey.networks[0].dev, sizeof(dev));
@@ -435,14 +487,23 @@ static int open_nd(void)
 	return -1;
 }
 
-struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const struct lvs_addr *own, const struct lvs_addr *partner,
+struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const char *name, const struct lvs_addr *own, const struct lvs_addr *partner,
 	void (*found)(void *ctx, const struct pulse_findings *f), void *ctx)
 {
 	struct pulse_neigh *n = malloc(sizeof(*n));
 
 	if (!n)
 		return NULL;
-	*n = (struct pulse_neigh){ .loop = loop, .own = *own, .partner = *partner, .found = found, .ctx = ctx };
+	*n = (struct pulse_neigh){ .loop = loop, .name = name, .in_cluster = !own, .found = found, .ctx = ctx };
+	if (own) {
+		n->own = *own;
+		n->partner = *partner;
+	}
+	n->program = pulse_program_new(loop);
+	if (!n->program) {
+		free(n);
+		return NULL;
+	}
 	n->arp = watch(n, socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, htons(ETH_P_ARP)), on_arp);
 	if (n->arp < 0)
 		clu_log(CLU_WARNING, "no socket for ARP: %s; a dead switch port goes unnoticed; run pulse with CAP_NET_RAW", strerror(errno));
@@ -468,6 +529,7 @@ void pulse_neigh_free(struct pulse_neigh *n)
 	unwatch(n, n->nd);
 	if (n->all)
 		freeifaddrs(n->all);
+	pulse_program_free(n->program);
 	lvs_conf_free(n->conf);
 	free(n);
 }

@@ -9,11 +9,20 @@
 
 struct pulse_neigh;
 
-/* own, partner: the public addresses of the heartbeat. found is called after each round. NULL: no memory. */
-struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const struct lvs_addr *own, const struct lvs_addr *partner,
+/*
+ * name: of the router. own, partner: the public addresses of the heartbeat. Both are NULL in a cluster, where the first public
+ * network stands in for that of the heartbeat. found is called after each round. NULL: no memory.
+ */
+struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const char *name, const struct lvs_addr *own, const struct lvs_addr *partner,
 	void (*found)(void *ctx, const struct pulse_findings *f), void *ctx);
 void pulse_neigh_free(struct pulse_neigh *n); /* accepts NULL */
 /* The first call starts the rounds. Ownership of conf passes. */
 void pulse_neigh_configure(struct pulse_neigh *n, struct lvs_conf *conf);
+
+/* After the first pulse_neigh_configure(): is a device of a floating address without a link at this moment? */
+bool pulse_neigh_lacks_link(struct pulse_neigh *n);
+/* In a cluster: this node's address on the first public network, or AF_UNSPEC; and that of another node, to be asked too. */
+struct lvs_addr pulse_neigh_own(const struct pulse_neigh *n);
+void pulse_neigh_add_node(struct pulse_neigh *n, const struct lvs_addr *a);
 
 #endif

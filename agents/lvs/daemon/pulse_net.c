@@ -17,6 +17,7 @@
 
 #include "clu_log.h"
 #include "lvs_parse.h"
+#include "lvsd.h"
 #include "pulse_leftovers.h"
 #include "pulse_neigh.h"
 
@@ -297,7 +298,8 @@ static void *net_open(struct clu_shell *shell, void *loop, void *opt_ctx, const 
 		return NULL;
 	}
 	if (n->setup->n_channels && !n->setup->core.fos &&
-		!(n->neigh = pulse_neigh_new(loop, &n->setup->own[0], &n->setup->partner[0], tell_findings, n))) {
+		!(n->neigh = pulse_neigh_new(loop, LVSD_DEFAULT_NAME, &n->setup->own[0], &n->setup->partner[0],
+			  tell_findings, n))) {
 		net_close(n);
 		return NULL;
 	}

@@ -126,6 +126,10 @@ static int ipvs_check(const char *file, const struct lvs_conf *conf, struct clu_
 {
 	int r = 0;
 
+	if (conf->keep_sessions) {
+		clu_buf_printf(why, "%s: keep_sessions: only the nft director has it; choose that director, or remove the key\n", file);
+		return -ENOTSUP;
+	}
 	for (unsigned i = 0; i < conf->n_virtuals; i++) {
 		const struct lvs_virtual *v = &conf->virtuals[i];
 

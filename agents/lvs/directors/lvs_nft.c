@@ -73,11 +73,11 @@ static const json_t *elem_value(const json_t *e)
 	return inner ? inner : e;
 }
 
-static bool serves(const struct lvs_svc *s, const struct lvs_dest *key)
+static bool keeps_clients(const struct lvs_svc *s, const struct lvs_dest *key)
 {
 	const struct lvs_dest *d = lvs_svc_find(s, key);
 
-	return d && d->weight;
+	return d && (d->weight || s->keep_sessions);
 }
 
 /* The map of ports as an object whose keys are the clients. */
@@ -113,7 +113,7 @@ static void each_client(struct nft_director *n, const struct lvs_svc *s, bool se
 		const json_t *port = concat ? json_array_get(concat, 1) : json_object_get(ports, client);
 		struct lvs_dest key = { .port = (uint16_t)json_integer_value(port) };
 
-		if (!to || !client || lvs_addr_parse(to, &key.addr) < 0 || serves(s, &key) != serving)
+		if (!to || !client || lvs_addr_parse(to, &key.addr) < 0 || keeps_clients(s, &key) != serving)
 			continue;
 		clu_buf_printf(ret, "%s element inet %s %s { %s : %s", verb, n->table.name, stick, client, to);
 		if (concat)
@@ -175,7 +175,7 @@ static void release_clients(struct nft_director *n, const struct lvs_svc *had, c
 	bool lost = false;
 
 	for (const struct lvs_dest *d = had->dests; d < had->dests + had->n_dests; d++) {
-		if (!d->weight || serves(s, d))
+		if (!keeps_clients(had, d) || keeps_clients(s, d))
 			continue;
 		lost = true;
 		if (had->udp)

@@ -76,11 +76,11 @@ static int monitor(struct fos *f, const struct lvs_conf *conf)
 	for (;; (void)lvs_runner_pause(&f->runner, 1000)) {
 		for (unsigned i = 0; i < conf->n_virtuals; i++) {
 			const struct lvs_virtual *v = &conf->virtuals[i];
-			uint64_t interval_ms = (uint64_t)v->check.timeout_s * 1000;
+			uint64_t timeout_ms = (uint64_t)v->check.timeout_s * 1000;
 
 			if (lvs_now_ms() < due_ms[i])
 				continue;
-			due_ms[i] = lvs_now_ms() + interval_ms;
+			due_ms[i] = lvs_now_ms() + (uint64_t)lvs_interval_s(&v->check) * 1000;
 			(void)lvs_addr_port_text(&v->vip.addr, v->port, text);
 			if (!lvs_runner_check(&f->runner, &v->check, &v->vip.addr, v->check_port ? v->check_port : v->port)) {
 				clu_log(seen[i] ? CLU_DEBUG : CLU_NOTICE, "service %s answers on %s", v->name, text);
@@ -88,7 +88,7 @@ static int monitor(struct fos *f, const struct lvs_conf *conf)
 			} else if (seen[i]) {
 				clu_log(CLU_WARNING, "Exiting due to connection failure of %s: %s", text, f->runner.why);
 				return 0;
-			} else if (lvs_now_ms() >= begin_ms + FOS_PATIENCE * interval_ms) {
+			} else if (lvs_now_ms() >= begin_ms + FOS_PATIENCE * timeout_ms) {
 				clu_buf_printf(&f->why, "Timeout waiting for remote service %s: %s\n", text, f->runner.why);
 				return -ETIMEDOUT;
 			}

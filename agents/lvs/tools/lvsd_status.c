@@ -204,6 +204,8 @@ void lvsd_status_print(FILE *f, const json_t *status)
 		(long long)num(status, "serial_no"));
 	if (json_object_get(status, "reload_error"))
 		fprintf(f, "last re-reading failed, the earlier configuration goes on:\n%s\n", str(status, "reload_error"));
+	if (json_is_false(json_object_get(json_object_get(status, "fitness"), "ok")))
+		fprintf(f, "this node is unfit: %s\n", str(json_object_get(status, "fitness"), "why"));
 	if (json_object_get(status, "sync"))
 		print_sync(f, json_object_get(status, "sync"), now);
 	json_array_foreach(json_object_get(status, "addresses"), i, a)
@@ -221,6 +223,10 @@ void lvsd_status_print(FILE *f, const json_t *status)
 			str(v, "service"), "scheduler", str(v, "scheduler"), "persistent", persistent));
 		json_array_foreach(json_object_get(v, "servers"), k, s) {
 			json_array_append_new(rows, server_row(v, s, now));
+			if (json_object_get(s, "backup"))
+				fprintf(f, "server %s of virtual %s is a backup\n", str(s, "name"), str(v, "name"));
+			if (json_object_get(s, "full"))
+				fprintf(f, "server %s of virtual %s is at its max_connections\n", str(s, "name"), str(v, "name"));
 			if (json_object_get(s, "mode") && strcmp(str(s, "mode"), "enabled"))
 				fprintf(f, "server %s of virtual %s is %s by lvsadm\n", str(s, "name"), str(v, "name"), str(s, "mode"));
 		}

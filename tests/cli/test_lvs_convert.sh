@@ -18,7 +18,8 @@ refused() { # TEXT COMMAND...
 	failed=1
 }
 
-for file in "$folder/keepalived.conf" "$top/conf/lvs.cf.sample" "$folder/groups.conf" "$folder/ldirectord.conf"; do
+for file in "$folder/keepalived.conf" "$top/conf/lvs.cf.sample" "$folder/groups.conf" "$folder/ldirectord.conf" \
+	"$folder/vrrp.conf"; do
 	./lvs_convert "$file" 2>&1
 	echo "exit $?"
 done | sed "s|$folder/||" >"$work/got"
@@ -32,7 +33,7 @@ mkdir "$work/agents"
 cp agents/lvs/lvs "$top/agents/resource/service" "$top/agents/resource/agent_shell.sh" "$work/agents/"
 # What rgmanager hands to the agent for the elements is the configuration that they were made from.
 ./lvs_convert --to=lvs.cf "$folder/groups.conf" >"$work/groups.cf" 2>/dev/null
-for file in "$work/lvs.cf" "$work/groups.cf" "$top/conf/lvs.cf.sample"; do
+for file in "$work/lvs.cf" "$work/groups.cf" "$top/conf/lvs.cf.sample" "$folder/own_keys.cf"; do
 	./lvs_convert "$file" >"$work/element" 2>/dev/null
 	sed -e "/<lvs name/{r $work/element" -e 'd}' "$top/conf/cluster.conf.sample" >"$work/cluster.conf"
 	HAWSER_DATA_DIR=$top/conf ./ccs_config_validate "$work/cluster.conf" 2>&1 | grep -E '<(router|virtual|server)>' && failed=1

@@ -10,7 +10,8 @@
 #include <strings.h>
 
 #define BY_THE_CLUSTER "Hawser does not speak VRRP: a failover domain or pulse(8) chooses the router"
-#define ONE_TIME "delay_loop is both the interval and the limit of a check"
+#define CONNECT_TIMEOUT_S 5 /* keepalived's defaults */
+#define DELAY_LOOP_S 60
 
 static const struct lvs_source_hint hints[] = {
 	{ "state", BY_THE_CLUSTER },
@@ -19,12 +20,12 @@ static const struct lvs_source_hint hints[] = {
 	{ "vrrp_sync_group", "all addresses of a router move together" },
 	{ "authentication", "see heartbeat_key in lvs.cf(5)" },
 	{ "unicast_peer", "see primary and backup in lvs.cf(5)" },
-	{ "track_script", "write a <script> whose status action fails" },
+	{ "track_script", "a router has one fitness_program; call the others from it" },
+	{ "weight", "a router whose fitness_program fails gives way to one whose program succeeds" },
 	{ "notify_master", "see active_cmd in lvs.cf(5)" },
 	{ "notify_backup", "see inactive_cmd in lvs.cf(5)" },
-	{ "connect_timeout", ONE_TIME },
-	{ "delay_before_retry", ONE_TIME },
-	{ "misc_timeout", ONE_TIME },
+	{ "delay_before_retry", "a failed check is repeated after delay_loop" },
+	{ "lthreshold", "a server takes connections again as soon as it is below uthreshold" },
 	{ "digest", "only the status is checked; see check_body in lvs.cf(5)" },
 	{ "url", "only the first one is checked" },
 	{ NULL, NULL },
@@ -118,6 +119,8 @@ static void put_floating(struct lvs_source *src, struct stmt *a, const char *key
 		used += used == i ? 2 : 0;
 	}
 	stmt_use(a, used);
+	if (!*device)
+		lvs_source_warn(src, a, "the file names no device for %.80s; it is put on %s (see --device)", a->word[0], src->opts->device);
 	lvs_source_put(src, a, "%s = \"%s%s\" \"%s\"\n", key, a->word[0], strchr(a->word[0], '/') ? "" : host,
 		*device ? device : src->opts->device);
 }
@@ -181,9 +184,13 @@ static void put_other_addresses(struct lvs_source *src)
 		if (family != AF_UNSPEC && !has_gateway[family == AF_INET6] && has_nat_server_beside(src, stmt_word(a, 0))) {
 			has_gateway[family == AF_INET6] = true;
 			put_floating(src, a, "nat_router");
+		} else if (family != AF_UNSPEC && src->n_plain < LVS_MAX_PLAIN) {
+			src->n_plain++;
+			put_floating(src, a, "floating_address");
 		} else {
 			stmt_use(a, a->n);
-			lvs_source_warn(src, a, "%.80s is not converted: no virtual server has it; write an <ip> resource", stmt_word(a, 0));
+			lvs_source_warn(src, a, "%.80s is not converted: %s", stmt_word(a, 0),
+				family == AF_UNSPEC ? "it is no address" : "floating_address has no room for it; write an <ip> resource");
 		}
 	}
 }
@@ -208,14 +215,13 @@ static void put_http(struct lvs_source *src, const struct stmt *v, const struct 
 		lvs_source_put(src, status, "%s%s%s", i == 1 ? "check_status = " : ",", status->word[i], i + 1 == status->n ? "\n" : "");
 }
 
-static void put_program(struct lvs_source *src, const struct stmt *check)
+/* The words of s as a command. address: the word that becomes %h, or "". */
+static void put_command(struct lvs_source *src, const struct stmt *s, const char *key, const char *address)
 {
-	const struct stmt *path = stmt_use(stmt_take(check, "misc_path"), LVS_SOURCE_WORDS);
-	const char *address = stmt_word(check->parent, 1);
 	struct clu_buf command = CLU_BUF_INIT;
 
-	for (unsigned i = 1; path && i < path->n; i++) {
-		for (const char *p = path->word[i]; *(p += strspn(p, " ")); p += strcspn(p, " ")) {
+	for (unsigned i = 1; i < s->n && i < s->used; i++) {
+		for (const char *p = s->word[i]; *(p += strspn(p, " ")); p += strcspn(p, " ")) {
 			int len = (int)strcspn(p, " ");
 			bool own = (size_t)len == strlen(address) && !strncmp(p, address, (size_t)len);
 
@@ -223,10 +229,51 @@ static void put_program(struct lvs_source *src, const struct stmt *check)
 		}
 	}
 	if (strpbrk(clu_buf_text(&command), "'\\|&;<>$"))
-		lvs_source_warn(src, path, "the command is split at blanks, and no shell reads it; put it into a script");
-	lvs_source_put(src, check, "expect = \"*\"\n");
-	lvs_source_put_text(src, path ? path : check, "send_program", clu_buf_text(&command));
+		lvs_source_warn(src, s, "the command is split at blanks, and no shell reads it; put it into a script");
+	lvs_source_put_text(src, s, key, clu_buf_text(&command));
 	clu_buf_free(&command);
+}
+
+static void put_program(struct lvs_source *src, const struct stmt *check)
+{
+	const struct stmt *path = stmt_use(stmt_take(check, "misc_path"), LVS_SOURCE_WORDS);
+
+	lvs_source_put(src, check, "expect = \"*\"\n");
+	put_command(src, path ? path : check, "send_program", stmt_word(check->parent, 1));
+}
+
+/* That of the check, else of its server, else of the virtual server. */
+static const struct stmt *inherited(const struct stmt *server, const struct stmt *check, const char *key)
+{
+	const struct stmt *outer = stmt_take(server->parent, key), *middle = stmt_take(server, key), *own = stmt_take(check, key);
+
+	if (own)
+		return own;
+	return middle ? middle : outer;
+}
+
+static unsigned long seconds_of(struct lvs_source *src, const struct stmt *s, unsigned long otherwise)
+{
+	char *rest = NULL;
+	unsigned long seconds = s ? strtoul(stmt_word(s, 1), &rest, 10) : otherwise;
+
+	if (s && (*rest || !seconds)) {
+		seconds += !seconds;
+		lvs_source_warn(src, s, "lvsd counts whole seconds: this becomes %lu", seconds);
+	}
+	return seconds;
+}
+
+static void put_times(struct lvs_source *src, const struct stmt *server, const struct stmt *check)
+{
+	bool program = stmt_is(check, "MISC_CHECK");
+	const struct stmt *interval = inherited(server, check, "delay_loop");
+	const struct stmt *limit = program ? stmt_take(check, "misc_timeout") : inherited(server, check, "connect_timeout");
+	unsigned long interval_s = seconds_of(src, interval, DELAY_LOOP_S);
+
+	lvs_source_put(src, interval ? interval : server, "interval = %lu\n", interval_s);
+	lvs_source_put(src, limit ? limit : server, "timeout = %lu\n",
+		seconds_of(src, limit, program ? interval_s : CONNECT_TIMEOUT_S));
 }
 
 /* The port that a server is checked on; "0": it has none. */
@@ -261,7 +308,7 @@ static void put_fall(struct lvs_source *src, const struct stmt *v, const struct 
 	lvs_source_put(src, retry ? retry : server, "fall = %lu\n", retries + 1);
 }
 
-/* The keys of the virtual block that mean this server's check. */
+/* The keys that mean this server's check, in a virtual or a server block. */
 static void put_check(struct lvs_source *src, const struct stmt *v, const struct service *service, const struct stmt *server)
 {
 	const struct stmt *check = take_check(server);
@@ -280,51 +327,101 @@ static void put_check(struct lvs_source *src, const struct stmt *v, const struct
 		if (!service->udp)
 			lvs_source_warn(src, check, "the query is sent over TCP, the protocol of the virtual server");
 	} else if (service->udp) {
-		lvs_source_put_text(src, check, "check_port", port);
+		lvs_source_put(src, check, "send = \"\"\n");
 		if (stmt_is(check, "SMTP_CHECK"))
 			lvs_source_warn(src, check, "only the connection is checked");
 	} else {
 		lvs_source_put(src, check, "%s", stmt_is(check, "SMTP_CHECK") ? "expect = 220\n" : "send = \"\"\n");
 	}
 	put_fall(src, v, server, check);
-	if (stmt_take(v, "inhibit_on_failure") || stmt_take(server, "inhibit_on_failure"))
-		lvs_source_put(src, server, "quiesce_server = 1\n");
+	put_times(src, server, check);
 }
 
-/* The check of each further server is written too, compared, and taken back. */
-static void put_checks(struct lvs_source *src, const struct stmt *v, const struct service *service)
+static void take_back(struct lvs_source *src, size_t text_len, size_t origins_len)
 {
-	size_t begin = src->text.len;
+	src->text.len = text_len;
+	src->text.data[text_len] = '\0';
+	src->origins.len = origins_len;
+}
 
-	for (const struct stmt *s = v->child; s && !src->error; s = s->next) {
-		size_t end = src->text.len, origins = src->origins.len;
+/* Where the check of the first server stands in the text, which the virtual block has. */
+struct span {
+	size_t begin, len;
+};
 
-		if (!stmt_is(s, "real_server"))
-			continue;
-		put_check(src, v, service, s);
-		if (end == begin || src->text.error)
-			continue;
-		if (src->text.len - end != end - begin || memcmp(src->text.data + begin, src->text.data + end, end - begin))
-			lvs_source_warn(src, s, "this server's check differs from that of the first server, which it gets instead");
-		src->text.len = end;
-		src->text.data[end] = '\0';
-		src->origins.len = origins;
-	}
-	if (src->text.len == begin)
+static struct span put_first_check(struct lvs_source *src, const struct stmt *v, const struct service *service)
+{
+	const struct stmt *server = first(v, "real_server"), *check = take_check(server);
+	struct span span = { src->text.len, 0 };
+
+	if (!server) {
 		lvs_source_put_no_check(src, v, !service->udp);
+		return span;
+	}
+	put_check(src, v, service, server);
+	span.len = src->text.len - span.begin;
+	/* That makes a UDP block connect by TCP. */
+	if (service->udp && (stmt_is(check, "TCP_CHECK") || stmt_is(check, "SMTP_CHECK")))
+		lvs_source_put_text(src, check, "check_port", checked_port(service, server, check));
+	return span;
+}
+
+/* The check of a server is written, and taken back if it equals that of its block. */
+static void put_own_check(struct lvs_source *src, const struct stmt *server, const struct service *service, struct span block)
+{
+	size_t end = src->text.len, origins = src->origins.len;
+
+	put_check(src, server->parent, service, server);
+	if (!src->error && !src->text.error && src->text.len - end == block.len &&
+		!memcmp(src->text.data + block.begin, src->text.data + end, block.len))
+		take_back(src, end, origins);
+}
+
+static void put_inhibit(struct lvs_source *src, const struct stmt *v)
+{
+	const struct stmt *inhibit = stmt_take(v, "inhibit_on_failure"), *without = NULL;
+	bool all = inhibit != NULL;
+
+	for (const struct stmt *s = v->child; s; s = s->next) {
+		const struct stmt *own = stmt_is(s, "real_server") ? stmt_take(s, "inhibit_on_failure") : NULL;
+
+		inhibit = own ? own : inhibit;
+		without = stmt_is(s, "real_server") && !own && !all ? s : without;
+	}
+	if (inhibit)
+		lvs_source_put(src, inhibit, "quiesce_server = 1\n");
+	if (inhibit && without)
+		lvs_source_warn(src, inhibit, "inhibit_on_failure holds for all servers of the virtual server");
 }
 
 /* ---- virtual servers ---- */
 
-static void put_server(struct lvs_source *src, struct stmt *s, const struct service *service)
+static void put_limit(struct lvs_source *src, const struct stmt *server, const struct service *service)
 {
+	const struct stmt *limit = service->udp ? NULL : stmt_take(server, "uthreshold");
+
+	lvs_source_put_value(src, limit, "max_connections");
+	if (limit && strcmp(stmt_word(limit, 1), "0"))
+		lvs_source_warn(src, limit, "lvsd counts established connections once a second, so a burst can pass this limit");
+}
+
+static void put_server(struct lvs_source *src, struct stmt *s, const struct service *service, struct span block_check)
+{
+	const struct stmt *up = stmt_take(s, "notify_up"), *down = stmt_take(s, "notify_down"), *weight = stmt_take(s, "weight");
 	const char *own_port = s->n > 2 ? s->word[2] : service->port, *checked = checked_port(service, s, take_check(s));
 
 	stmt_use(s, 3);
 	lvs_source_put(src, s, "server \"%s-%s\" {\nactive = 1\naddress = \"%s\"\nport = \"%s\"\n", stmt_word(s, 1), own_port, stmt_word(s, 1),
 		own_port);
-	lvs_source_put_value(src, stmt_take(s, "weight"), "weight");
+	if (weight)
+		lvs_source_put_weight(src, weight, stmt_word(weight, 1));
 	put_method(src, s);
+	put_own_check(src, s, service, block_check);
+	put_limit(src, s, service);
+	if (up)
+		put_command(src, up, "up_cmd", "");
+	if (down)
+		put_command(src, down, "down_cmd", "");
 	/* A UDP block may have got the first server's check_port. */
 	if (strcmp(checked, own_port) || (service->udp && take_check(s) && !stmt_is(take_check(s), "MISC_CHECK")))
 		lvs_source_put_text(src, s, "check_port", checked);
@@ -346,28 +443,29 @@ static void put_scheduler(struct lvs_source *src, const struct stmt *v)
 		lvs_source_warn(src, s, "the clients of a server with weight 0 go to the others, as with %s-fallback", stmt_word(s, 1));
 }
 
-static void put_interval(struct lvs_source *src, const struct stmt *v)
+/* sorry_server has no port of its own. A backup server has. */
+static void put_sorry(struct lvs_source *src, const struct stmt *v, const struct service *service)
 {
-	const struct stmt *interval = stmt_take(v, "delay_loop");
-	char *rest = NULL;
-	unsigned long seconds = interval ? strtoul(stmt_word(interval, 1), &rest, 10) : 60;
+	const struct stmt *sorry = stmt_use(stmt_take(v, "sorry_server"), 3);
 
-	seconds += !seconds;
-	if (rest && *rest)
-		lvs_source_warn(src, interval, "checks run at whole seconds: every %lu", seconds);
-	lvs_source_put(src, interval ? interval : v, "timeout = %lu\n", seconds);
+	if (sorry && sorry->n > 2 && strcmp(sorry->word[2], service->port) && !service->mark)
+		lvs_source_put_backup(src, sorry, sorry->word[1], sorry->word[2], NULL);
+	else
+		lvs_source_put_value(src, sorry, "sorry_server");
+	if (sorry && sorry->n > 2 && strcmp(sorry->word[2], service->port) && service->mark)
+		lvs_source_warn(src, sorry, "the sorry server is used on the port of each packet");
 }
 
 static void put_virtual(struct lvs_source *src, const struct stmt *v, const struct service *service)
 {
-	const struct stmt *persistence = stmt_take(v, "persistence_timeout"), *sorry = stmt_use(stmt_take(v, "sorry_server"), 3);
+	const struct stmt *persistence = stmt_take(v, "persistence_timeout");
 	char name[LVS_NAME_MAX];
+	struct span check;
 
 	snprintf(name, sizeof(name), "%s%s", service->mark ? "mark" : "", service->mark ? service->mark : service->address);
 	if (!lvs_source_open_virtual(src, service->at, name, service->port, service->udp))
 		return;
 	put_address(src, service);
-	put_interval(src, v);
 	lvs_source_put_value(src, stmt_take(v, "protocol"), "protocol");
 	put_scheduler(src, v);
 	put_method(src, v);
@@ -376,14 +474,13 @@ static void put_virtual(struct lvs_source *src, const struct stmt *v, const stru
 	if (persistence)
 		lvs_source_put_text(src, persistence, "persistent", persistence->n > 1 ? persistence->word[1] : "360");
 	lvs_source_put_value(src, stmt_take(v, "persistence_granularity"), "pmask");
-	lvs_source_put_value(src, sorry, "sorry_server");
-	if (sorry && sorry->n > 2 && strcmp(sorry->word[2], service->port))
-		lvs_source_warn(src, sorry, "the sorry server is used on the port of the virtual server");
-	put_checks(src, v, service);
+	put_inhibit(src, v);
+	check = put_first_check(src, v, service);
 	for (struct stmt *s = v->child; s && !src->error; s = s->next) {
 		if (stmt_is(s, "real_server"))
-			put_server(src, s, service);
+			put_server(src, s, service, check);
 	}
+	put_sorry(src, v, service);
 	lvs_source_put(src, v, "}\n");
 }
 
@@ -486,6 +583,43 @@ static void put_timeouts(struct lvs_source *src, struct stmt *s)
 		lvs_source_put(src, s, "\"%s_timeout\" = \"%s\"\n", s->word[i], stmt_word(s, i + 1));
 }
 
+/* The first script that an instance tracks becomes fitness_program. False: it tracks none. */
+static bool put_tracked_script(struct lvs_source *src, struct stmt *instance)
+{
+	struct stmt *track = first(instance, "track_script"), *name = track ? track->child : NULL, *s = src->root.child;
+	const struct stmt *interval, *limit;
+	unsigned long interval_s;
+
+	while (s && name && (!stmt_is(s, "vrrp_script") || strcmp(stmt_word(s, 1), stmt_word(name, 0))))
+		s = s->next;
+	if (!s || !name || !first(s, "script"))
+		return false;
+	stmt_use(instance, 2);
+	stmt_use(track, 1);
+	stmt_use(name, 1);
+	stmt_use(s, 2);
+	interval = stmt_take(s, "interval");
+	limit = stmt_take(s, "timeout");
+	interval_s = seconds_of(src, interval, 1);
+	put_command(src, stmt_use(stmt_take(s, "script"), LVS_SOURCE_WORDS), "fitness_program", "");
+	lvs_source_put(src, interval ? interval : s, "fitness_interval = %lu\n", interval_s);
+	lvs_source_put(src, limit ? limit : s, "fitness_timeout = %lu\n", seconds_of(src, limit, interval_s));
+	lvs_source_warn(src, s, "the script runs as root, and its failure moves the router only to a node where it succeeds");
+	return true;
+}
+
+/* Instances are elected each on its own, so two routers may share the work. */
+static void warn_of_instances(struct lvs_source *src)
+{
+	bool further = false;
+
+	for (const struct stmt *s = src->root.child; s; s = s->next) {
+		if (stmt_is(s, "vrrp_instance") && further)
+			lvs_source_warn(src, s, "the addresses of all instances move together");
+		further |= stmt_is(s, "vrrp_instance");
+	}
+}
+
 void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *text)
 {
 	lvs_keepalived_read(src, file, text);
@@ -501,8 +635,12 @@ void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *t
 			put_entry(src, s, s, 1);
 		}
 	}
-	if (src->error || !src->n_virtuals)
+	if (!src->error)
+		put_other_addresses(src);
+	if (src->error || (!src->n_virtuals && !src->n_plain))
 		return;
-	put_other_addresses(src);
+	for (struct stmt *s = src->root.child; s && !(stmt_is(s, "vrrp_instance") && put_tracked_script(src, s)); s = s->next)
+		;
+	warn_of_instances(src);
 	lvs_source_warn_unused(src, &src->root, hints);
 }

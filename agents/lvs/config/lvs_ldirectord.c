@@ -12,11 +12,11 @@
 
 #define BLANKS " \t\r"
 #define PORT_TEXT 32
-#define ONE_TIME "checkinterval is both the interval and the limit of a check"
+#define OTHER_LIMIT "no check of this kind uses it"
 
 static const struct lvs_source_hint hints[] = {
-	{ "checktimeout", ONE_TIME },
-	{ "negotiatetimeout", ONE_TIME },
+	{ "checktimeout", OTHER_LIMIT },
+	{ "negotiatetimeout", OTHER_LIMIT },
 	{ "autoreload", "run \"lvsd --reload\" after a change" },
 	{ "maintenancedir", "use \"lvsadm drain\"" },
 	{ "logfile", "lvsd writes lvsd.log and to syslog" },
@@ -137,18 +137,36 @@ static void put_body(struct lvs_source *src, const struct stmt *s, const char *p
 	clu_buf_free(&text);
 }
 
-static void put_http(struct lvs_source *src, const struct stmt *v, const char *kind)
+/* request, receive: the texts are their words of these numbers. */
+static void put_page(struct lvs_source *src, const struct stmt *request, unsigned path_at, const struct stmt *receive,
+	unsigned body_at)
 {
-	const struct stmt *request = stmt_take(v, "request"), *receive = stmt_take(v, "receive");
-	const char *path = stmt_word(request, 1);
+	const char *path = stmt_word(request, path_at);
 
-	lvs_source_put(src, v, "check = %s\n", kind);
 	if (strstr(path, "://"))
 		lvs_source_warn(src, request, "a request to another host is not converted; the server is asked for \"/\"");
 	else if (request)
 		lvs_source_put(src, request, "check_path = \"/%s\"\n", path + (*path == '/'));
-	put_body(src, receive, stmt_word(receive, 1));
+	put_body(src, receive, stmt_word(receive, body_at));
+}
+
+static void put_http(struct lvs_source *src, const struct stmt *v, const char *kind)
+{
+	lvs_source_put(src, v, "check = %s\n", kind);
+	put_page(src, stmt_take(v, "request"), 1, stmt_take(v, "receive"), 1);
 	lvs_source_put_value(src, stmt_take(v, "virtualhost"), "check_host");
+}
+
+/* "http" or "https" if the virtual server is checked so; else NULL. */
+static const char *http_kind(const struct stmt *v)
+{
+	const struct stmt *type = stmt_take(v, "checktype");
+	const struct service *s;
+
+	if (type && strcmp(stmt_word(type, 1), "negotiate"))
+		return NULL;
+	s = service_of(stmt_take(v, "service"), endpoint_of(stmt_word(v, 1), "0").port);
+	return s && !strncmp(s->name, "http", strlen("http")) ? s->name : NULL;
 }
 
 static void put_dialogue(struct lvs_source *src, const struct stmt *v)
@@ -183,10 +201,24 @@ static void put_negotiation(struct lvs_source *src, const struct stmt *v, const 
 	}
 }
 
+/* Each of the two limits is the default of the other. */
+static void put_limit(struct lvs_source *src, const struct stmt *v, bool negotiates)
+{
+	const struct stmt *limit = setting(v, negotiates ? "negotiatetimeout" : "checktimeout");
+
+	if (!limit)
+		limit = setting(v, negotiates ? "checktimeout" : "negotiatetimeout");
+	if (limit)
+		lvs_source_put_value(src, limit, "timeout");
+	else
+		lvs_source_put(src, v, "timeout = %d\n", negotiates ? 30 : 5);
+}
+
 static void put_check(struct lvs_source *src, const struct stmt *v, const struct endpoint *vip, bool udp)
 {
-	const struct stmt *type = stmt_take(v, "checktype"), *command;
+	const struct stmt *type = stmt_take(v, "checktype"), *interval = setting(v, "checkinterval"), *command;
 	const char *kind = stmt_word(type, 1);
+	bool negotiates = false;
 
 	if (!strcmp(kind, "ping") || (udp && !strcmp(kind, "connect"))) {
 		lvs_source_put(src, type, "send_program = \"ping -c 1 %%h\"\nexpect = \"*\"\n");
@@ -206,10 +238,12 @@ static void put_check(struct lvs_source *src, const struct stmt *v, const struct
 		if (type && strcmp(kind, "negotiate"))
 			lvs_source_warn(src, type, "every check negotiates");
 		put_negotiation(src, v, vip->port, udp);
+		negotiates = true;
 	}
 	lvs_source_put_value(src, stmt_take(v, "checkport"), "check_port");
 	lvs_source_put_value(src, setting(v, "failurecount"), "fall");
-	lvs_source_put_value(src, setting(v, "checkinterval"), "timeout");
+	lvs_source_put_text(src, interval ? interval : v, "interval", interval ? stmt_word(interval, 1) : "10");
+	put_limit(src, v, negotiates);
 }
 
 /* ---- servers ---- */
@@ -229,6 +263,8 @@ static const char *method_of(const char *name)
 static void put_server(struct lvs_source *src, struct stmt *s, const char *host, const char *port, const char *block_method)
 {
 	const char *method = method_of(stmt_word(s, 2)), *weight = stmt_word(s, 3);
+	bool has_weight = *weight && !weight[strspn(weight, "0123456789")];
+	unsigned request_at = has_weight ? 4 : 3;
 
 	stmt_use(s, 3);
 	if (!method) {
@@ -238,8 +274,13 @@ static void put_server(struct lvs_source *src, struct stmt *s, const char *host,
 	lvs_source_put(src, s, "server \"%.52s-%.10s\" {\nactive = 1\naddress = \"%s\"\nport = \"%s\"\n", host, port, host, port);
 	if (method != block_method)
 		lvs_source_put_text(src, s, "network", method);
-	if (*weight && !weight[strspn(weight, "0123456789")])
-		lvs_source_put_text(src, stmt_use(s, 4), "weight", weight);
+	if (has_weight)
+		lvs_source_put_weight(src, stmt_use(s, 4), weight);
+	if (s->n == request_at + 2 && http_kind(s->parent)) {
+		lvs_source_put_text(src, stmt_use(s, s->n), "check", http_kind(s->parent));
+		put_page(src, s, request_at, s, request_at + 1);
+		lvs_source_put_value(src, stmt_take(s->parent, "virtualhost"), "check_host");
+	}
 	lvs_source_put(src, s, "}\n");
 }
 
@@ -277,13 +318,12 @@ static void put_fallback(struct lvs_source *src, const struct stmt *v, const cha
 
 	if (!stmt_use(s, 3))
 		return;
-	if (lvs_addr_parse(strcmp(e.host, "localhost") ? e.host : "127.0.0.1", &a) < 0) {
-		lvs_source_warn(src, s, "a fallback server by host name is not converted; write its address as sorry_server");
-		return;
-	}
-	lvs_source_put_text(src, s, "sorry_server", lvs_addr_text(&a, e.host));
-	if (strcmp(e.port, port) || (method != block_method && !lvs_addr_is_loopback(&a)))
-		lvs_source_warn(src, s, "the fallback server is used with the port and forwarding method of the virtual server");
+	/* sorry_server is an address, with the port and forwarding method of its block. */
+	if (lvs_addr_parse(strcmp(e.host, "localhost") ? e.host : "127.0.0.1", &a) < 0 || strcmp(e.port, port) ||
+		(method != block_method && !lvs_addr_is_loopback(&a)))
+		lvs_source_put_backup(src, s, a.family == AF_UNSPEC ? e.host : lvs_addr_text(&a, e.host), e.port, method);
+	else
+		lvs_source_put_text(src, s, "sorry_server", lvs_addr_text(&a, e.host));
 }
 
 static bool is_real(const struct stmt *s)
@@ -318,12 +358,12 @@ static void put_virtual(struct lvs_source *src, struct stmt *v)
 	lvs_source_put(src, v, "quiesce_server = %d\n", strcmp(stmt_word(quiescent, 1), "no") != 0);
 	if (!strcmp(stmt_word(one_packet, 1), "yes"))
 		lvs_source_put(src, one_packet, "one_packet = 1\n");
-	put_fallback(src, v, vip.port, method);
 	put_check(src, v, &vip, udp);
 	for (struct stmt *s = v->child; s && !src->error; s = s->next) {
 		if (is_real(s))
 			put_servers(src, s, vip.port, method);
 	}
+	put_fallback(src, v, vip.port, method);
 	lvs_source_put(src, v, "}\n");
 }
 

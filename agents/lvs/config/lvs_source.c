@@ -169,6 +169,24 @@ void lvs_source_put_address(struct lvs_source *src, const struct stmt *s, const 
 		strchr(address, ':') ? 128 : 32);
 }
 
+void lvs_source_put_weight(struct lvs_source *src, const struct stmt *s, const char *weight)
+{
+	lvs_source_put_text(src, s, "weight", weight);
+	if (src->told_slow_start || strtoul(weight, NULL, 10) <= 1)
+		return;
+	src->told_slow_start = true;
+	lvs_source_warn(src, s, "here and below, a server that returns starts with a part of its weight; see lvsd(8)");
+}
+
+void lvs_source_put_backup(struct lvs_source *src, const struct stmt *s, const char *address, const char *port,
+	const char *method)
+{
+	lvs_source_put(src, s, "server sorry {\nactive = 1\nbackup = 1\naddress = \"%s\"\nport = \"%s\"\n", address, port);
+	if (method)
+		lvs_source_put_text(src, s, "network", method);
+	lvs_source_put(src, s, "send_program = true\nexpect = \"\"\n}\n");
+}
+
 void lvs_source_put_no_check(struct lvs_source *src, const struct stmt *s, bool can_connect)
 {
 	lvs_source_warn(src, s, "there is no check that lvsd knows; %s",
@@ -240,8 +258,8 @@ int lvs_convert_read(const char *file, const struct clu_buf *text, const struct 
 	if (format == LVS_FORMAT_OTHER)
 		return parse_and_check(file, text, ret, errs, warns);
 	(format == LVS_FORMAT_KEEPALIVED ? lvs_from_keepalived : lvs_from_ldirectord)(&src, file, clu_buf_text(text));
-	if (!src.error && !src.n_virtuals) {
-		clu_buf_printf(errs, "%s:1: the file has no virtual server; name the file that holds them\n", file);
+	if (!src.error && !src.n_virtuals && !src.n_plain) {
+		clu_buf_printf(errs, "%s:1: the file has no virtual server and no floating address; name the file that holds them\n", file);
 		src.error = -EINVAL;
 	}
 	r = src.error ? src.error : src.text.error;

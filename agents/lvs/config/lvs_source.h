@@ -25,7 +25,8 @@ struct lvs_source {
 	struct clu_buf text; /* the lvs.cf */
 	struct clu_buf origins; /* a pointer to a statement for each line of text */
 	struct clu_buf *errs, *warns;
-	unsigned n_stmts, n_virtuals;
+	unsigned n_stmts, n_virtuals, n_plain;
+	bool told_slow_start;
 	int error;
 };
 
@@ -64,6 +65,11 @@ void lvs_source_put_value(struct lvs_source *src, const struct stmt *s, const ch
 bool lvs_source_open_virtual(struct lvs_source *src, const struct stmt *s, const char *name, const char *port, bool udp);
 /* Writes the address of a block for which the source names no device. */
 void lvs_source_put_address(struct lvs_source *src, const struct stmt *s, const char *address);
+/* The first weight above 1 gets a warning about slow start. */
+void lvs_source_put_weight(struct lvs_source *src, const struct stmt *s, const char *weight);
+/* Writes a backup server that always counts as up. method: NULL = that of its block. */
+void lvs_source_put_backup(struct lvs_source *src, const struct stmt *s, const char *address, const char *port,
+	const char *method);
 /* Writes the check of a block that has none. can_connect: its servers have a TCP port. */
 void lvs_source_put_no_check(struct lvs_source *src, const struct stmt *s, bool can_connect);
 

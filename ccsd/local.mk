@@ -24,7 +24,7 @@ libccstext_la_LIBADD = libcmanplan.la libclucore.la
 libccsmodel_la_SOURCES = ccsd/check/ccs_model.h ccsd/check/ccs_model.c ccsd/lib/ccs_outcome.h ccsd/lib/ccs_outcome.c
 
 noinst_LTLIBRARIES += libccsconfirm.la
-libccsconfirm_la_SOURCES = ccsd/lib/ccs_confirm.h ccsd/lib/ccs_confirm.c
+libccsconfirm_la_SOURCES = ccsd/lib/ccs_confirm.h ccsd/lib/ccs_confirm.c ccsd/lib/ccs_veto.h ccsd/lib/ccs_veto.c
 
 # COMPAT: the soname of the historical library.
 lib_LTLIBRARIES += libccs.la

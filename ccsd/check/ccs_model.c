@@ -82,6 +82,17 @@ static void add_quorum(const struct clu_conf *a, const struct clu_conf *b, struc
 	clu_buf_free(&text);
 }
 
+static void add_lockout(const struct clu_conf *a, const struct clu_conf *b, struct ccsd_members members, json_t *all)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	if (ccs_changes_key(a, b))
+		ccs_lockout_text(b, members, &text);
+	if (text.len)
+		ccs_model_outcome(all, "corosync", "warning", "%s", clu_buf_text(&text));
+	clu_buf_free(&text);
+}
+
 static json_t *change_model(const struct ccs_change *c, bool rehearsed)
 {
 	bool known = rehearsed || c->effect != CCS_LIVE || !(*c->services || ccs_change_is_for_corosync(c));
@@ -120,6 +131,7 @@ json_t *ccs_model_diff(const struct clu_conf *a, const struct clu_conf *b, struc
 		"quorum",
 		"rehearsed", rehearsed, "outcome");
 	add_quorum(a, b, members, all);
+	add_lockout(a, b, members, all);
 	if (ccs_maintenance(a) && !ccs_maintenance(b))
 		ccs_model_outcome(all, "maintenance", "warning", "Maintenance mode ends: rgmanager starts each service that does not run.");
 	if (!ccs_maintenance(a) && ccs_maintenance(b))

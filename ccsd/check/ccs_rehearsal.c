@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "ccs_rehearsal.h"
 
-#include <stdlib.h>
+#include <string.h>
 
 #include "ccsd_refs_priv.h"
 #include "ccsd_validate.h"
@@ -13,16 +13,12 @@ struct rules {
 	struct clu_conf_node nodes[CLU_MAX_NODES];
 	unsigned n_nodes;
 	struct clu_votes votes;
-	const char *tie_breaker; /* NULL: auto_tie_breaker is off */
 };
 
 static void read_rules(const struct clu_conf *conf, struct rules *ret)
 {
-	const struct clu_node *cman = clu_node_child(clu_conf_root(conf), "cman");
-
 	ret->n_nodes = clu_conf_nodes(conf, ret->nodes, CLU_MAX_NODES);
 	clu_votes_read(conf, &ret->votes);
-	ret->tie_breaker = ccsd_is_on(cman, "auto_tie_breaker") ? ccsd_text(cman, "auto_tie_breaker_node") : NULL;
 }
 
 static bool have_same_votes(const struct rules *a, const struct rules *b)
@@ -37,19 +33,6 @@ static bool have_same_votes(const struct rules *a, const struct rules *b)
 	       a->votes.of_device == b->votes.of_device;
 }
 
-/* The node that wins an even split; of a list, the first. 0: none. */
-static uint32_t tie_winner(const struct rules *r)
-{
-	uint32_t winner = r->tie_breaker ? (uint32_t)strtoul(r->tie_breaker, NULL, 10) : 0;
-
-	if (winner || !r->tie_breaker)
-		return winner;
-	for (unsigned i = 0; i < r->n_nodes; i++)
-		if (!winner || (r->nodes[i].nodeid > winner) == !strcmp(r->tie_breaker, "highest"))
-			winner = r->nodes[i].nodeid;
-	return winner;
-}
-
 static bool is_up(struct ccsd_members members, uint32_t nodeid)
 {
 	return !members.n || ccsd_is_member(members, nodeid);
@@ -62,7 +45,7 @@ static bool suffice(const struct ccs_votes *v, unsigned votes, bool wins_ties)
 
 static void count(const struct rules *r, struct ccsd_members members, bool device_votes, struct ccs_votes *ret)
 {
-	uint32_t winner = tie_winner(r);
+	uint32_t winner = r->votes.tie_winner;
 	bool wins_ties = winner && is_up(members, winner);
 	unsigned of_nodes = 0;
 
@@ -93,7 +76,7 @@ void ccs_rehearse(const struct clu_conf *old, const struct clu_conf *new, struct
 	count(&was, members, true, &ret->before);
 	/* corosync takes over another tie-breaker only when it starts. */
 	if (members.n)
-		is.tie_breaker = was.tie_breaker;
+		is.votes.tie_winner = was.votes.tie_winner;
 	count(&is, members, !members.n || was.votes.device == is.votes.device, &ret->after);
 }
 
@@ -132,6 +115,24 @@ void ccs_rehearsal_text(const struct ccs_rehearsal *r, struct clu_buf *ret)
 			clu_buf_printf(ret, "%s%s", i ? " or " : "Quorum would not survive the loss of ", v->vital[i]);
 		clu_buf_str(ret, ".\n");
 	}
+}
+
+bool ccs_changes_key(const struct clu_conf *old, const struct clu_conf *new)
+{
+	return strcmp(ccsd_text(clu_node_child(clu_conf_root(old), "cman"), "keyfile"),
+		       ccsd_text(clu_node_child(clu_conf_root(new), "cman"), "keyfile")) != 0;
+}
+
+void ccs_lockout_text(const struct clu_conf *new, struct ccsd_members members, struct clu_buf *ret)
+{
+	struct clu_conf_node nodes[CLU_MAX_NODES];
+	unsigned n = clu_conf_nodes(new, nodes, CLU_MAX_NODES), absent = 0;
+
+	for (unsigned i = 0; i < n && i < CLU_MAX_NODES; i++)
+		if (!is_up(members, nodes[i].nodeid))
+			clu_buf_printf(ret, "%s%s", absent++ ? ", " : "The new key locks out the absent ", nodes[i].name);
+	if (absent)
+		clu_buf_str(ret, ": copy the key and cluster.conf there before the next start.");
 }
 
 bool ccs_maintenance(const struct clu_conf *conf)

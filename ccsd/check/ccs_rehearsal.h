@@ -37,6 +37,10 @@ bool ccs_rehearsal_weakens(const struct ccs_rehearsal *r);
 /* Appends whole lines; none if the votes stay. */
 void ccs_rehearsal_text(const struct ccs_rehearsal *r, struct clu_buf *ret);
 
+bool ccs_changes_key(const struct clu_conf *old, const struct clu_conf *new);
+/* For a version that changes the key: appends a sentence on the nodes that are no members, if there are any. */
+void ccs_lockout_text(const struct clu_conf *new, struct ccsd_members members, struct clu_buf *ret);
+
 bool ccs_maintenance(const struct clu_conf *conf); /* it switches maintenance mode on */
 
 #endif

@@ -29,8 +29,6 @@ int ccs_tool_edit(int argc, char **argv);
 int ccs_tool_backup(int argc, char **argv);
 int ccs_tool_restore(int argc, char **argv);
 int ccs_tool_dry_maintenance(bool on); /* the exit code */
-/* 0, or a negative errno, printed: `new` begins maintenance mode, and an rgmanager of an earlier release would ignore that. */
-int ccs_tool_check_maintenance(const struct clu_conf *in_force, const struct clu_conf *new);
 
 /*
  * ccs_tool_check.c. What is wrong with a new version, with the name that its user knows it by: printed. 0 or a negative
@@ -73,6 +71,8 @@ void ccs_tool_print_outcome(const json_t *result); /* of ccs_outcome(), without 
 struct ccsd_members ccs_tool_members(void);
 /* Prints what `new` would do, and what ccsd would refuse. 0, or a negative errno: it would. */
 int ccs_tool_rehearse(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, bool force);
+/* 0, or a negative errno after it has printed the reason of ccs_veto(). */
+int ccs_tool_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool force);
 /* Warns if quorum would depend on more members than before. */
 void ccs_tool_warn_of_quorum(const struct clu_buf *before, const struct clu_buf *after);
 

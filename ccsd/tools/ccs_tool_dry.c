@@ -89,22 +89,6 @@ static int ask(bool on, ProtobufCMessage **ret)
 	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, ret);
 }
 
-int ccs_tool_check_maintenance(const struct clu_conf *in_force, const struct clu_conf *new)
-{
-	ProtobufCMessage *m = NULL;
-	int r = ccs_maintenance(new) && !ccs_maintenance(in_force) ? ask(true, &m) : 0;
-	/* The answer has no field for this; the words are those of rg_maintenance_text(). */
-	bool ignored = r == -EINVAL || (r == 0 && m && strstr(((const Hawser__RgAnswer *)m)->why, "NOT in force"));
-
-	if (m)
-		protobuf_c_message_free_unpacked(m, NULL);
-	if (!ignored)
-		return 0;
-	return ccs_fail("maintenance mode stays off: %s runs an rgmanager of an earlier release, which would ignore it; finish the "
-			"upgrade first, or freeze services with \"clusvcadm -Z\"",
-		r < 0 ? "this node" : "a member");
-}
-
 int ccs_tool_dry_maintenance(bool on)
 {
 	struct clu_buf text = CLU_BUF_INIT;

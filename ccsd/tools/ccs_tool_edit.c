@@ -92,7 +92,7 @@ static int rehearse(const struct ccs_edit *e, const struct clu_buf *text)
 	if (r == 0 && e->dry)
 		r = ccs_tool_rehearse(old, new, e->out, e->force);
 	else if (r == 0)
-		r = ccs_tool_check_maintenance(old, new);
+		r = ccs_tool_veto(old, new, e->force);
 	if (r == 0 && !e->dry && members.n)
 		r = ccs_tool_print_diff(old, new, members);
 	else if (r == 0 && !e->dry)

@@ -10,6 +10,7 @@
 #include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "ccs_tool_doc.h"
+#include "ccs_veto.h"
 #include "ccsd.pb-c.h"
 #include "ccsd_validate.h"
 #include "clu_client.h"
@@ -50,6 +51,15 @@ struct ccsd_members ccs_tool_members(void)
 	return members;
 }
 
+int ccs_tool_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool force)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	int r = ccs_veto(in_force, new, force, &why) ? ccs_fail("%s", clu_buf_text(&why)) : 0;
+
+	clu_buf_free(&why);
+	return r;
+}
+
 int ccs_tool_rehearse(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, bool force)
 {
 	struct ccsd_members members = ccs_tool_members();
@@ -63,7 +73,7 @@ int ccs_tool_rehearse(const struct clu_conf *in_force, const struct clu_conf *ne
 	fputs(clu_buf_text(&findings), stderr);
 	clu_buf_free(&findings);
 	if (r == 0)
-		r = ccs_tool_check_maintenance(in_force, new);
+		r = ccs_tool_veto(in_force, new, force);
 	if (r == 0 && clu_conf_version(new) <= clu_conf_version(in_force))
 		r = ccs_fail("config_version is not higher than %" PRIu64 ", which is in force; raise it",
 			clu_conf_version(in_force));

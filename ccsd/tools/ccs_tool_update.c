@@ -227,6 +227,17 @@ static void warn_of_stale_copy(const struct update *u, const struct clu_conf *in
 	ccs_diff_free(&d);
 }
 
+static void warn_of_lockout(const struct clu_conf *in_force, const struct clu_conf *new)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	if (ccs_changes_key(in_force, new))
+		ccs_lockout_text(new, ccs_tool_members(), &text);
+	if (text.len)
+		fprintf(stderr, "ccs_tool: warning: %s\n", clu_buf_text(&text));
+	clu_buf_free(&text);
+}
+
 /* What the version in force has to say about a valid file. */
 static int compare(const struct update *u, const struct clu_conf *in_force, const struct clu_buf *data)
 {
@@ -237,13 +248,14 @@ static int compare(const struct update *u, const struct clu_conf *in_force, cons
 	if (r == 0 && u->dry)
 		r = ccs_tool_rehearse(in_force, new, u->file, u->force);
 	else if (r == 0)
-		r = ccs_tool_check_maintenance(in_force, new);
+		r = ccs_tool_veto(in_force, new, u->force);
 	if (r == 0)
 		r = check_maintenance(u, in_force, new);
 	before.data = (char *)clu_conf_bytes(in_force, &before.len);
 	if (r == 0 && !u->dry) {
 		ccs_tool_warn_of_quorum(&before, data);
 		warn_of_stale_copy(u, in_force, new);
+		warn_of_lockout(in_force, new);
 	}
 	clu_conf_unref(new);
 	clu_buf_free(&errs);

@@ -117,7 +117,7 @@ function draftBar(draft, config, tab) {
 
 /** @param {State} state @param {number} version */
 const applied = (state, version) => notice(outcome.warning ? "warn" : "ok", h("div.tools", null,
-  h("b", null, `Version ${version} is applied${outcome.warning ? ", but not confirmed everywhere" : ""}.`),
+  h("b", null, `Version ${version} is applied.`),
   state.members?.map(({ name, member, config_version: has }) => {
     if (!member) return badge({ tone: "off", word: `${name} is offline` });
     return badge((has || 0) >= version ? { tone: "ok", word: `${name} has it` } : { tone: "busy", word: `${name} has not confirmed` });
@@ -134,7 +134,7 @@ function screen(state, config, tab, forms) {
   return [
     outcome.error && notice("bad", outcome.error),
     justApplied && applied(state, justApplied),
-    outcome.warning && notice("warn", h("p.lines", null, outcome.warning)),
+    outcome.warning && notice("warn", h("b", null, "It is not in force everywhere."), h("p.lines", null, outcome.warning)),
     draft.base !== config.version && !applying && conflict(draft, config),
     tab === "versions" && versions(draft, config) || (tab === "review" ? !justApplied && review(draft) : editor(draft, tab, forms)),
     draft.changed && draftBar(draft, config, tab),

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "ccs_confirm.h"
+#include "ccs_veto.h"
 #include "ccsd.pb-c.h"
 #include "clu_client.h"
 #include "clu_secret.h"
@@ -219,6 +220,22 @@ struct console_answer console_config_check(const struct console_call *c)
 		json_loads(difference->json, 0, NULL)));
 }
 
+/* ccsd gives its own reasons for a draft that it cannot read, or whose base is not in force. */
+static struct console_answer ask_for_veto(const Hawser__CcsdRequest *draft)
+{
+	struct clu_buf errs = CLU_BUF_INIT, why = CLU_BUF_INIT;
+	struct clu_conf *in_force = NULL, *new = NULL;
+	Hawser__CcsdAnswer *said;
+	struct console_answer a = fetch(0, false, &said);
+
+	if (a.status == 200 && said->version == draft->base_version &&
+		clu_conf_parse(said->document.data, said->document.len, "cluster.conf", &in_force, &errs) == 0 &&
+		clu_conf_parse(draft->document.data, draft->document.len, "cluster.conf", &new, &errs) == 0 &&
+		ccs_veto(in_force, new, false, &why))
+		return console_error(400, "%s", clu_buf_text(&why));
+	return a;
+}
+
 static void add_line(void *lines, enum ccs_confirm_line kind, const char *line)
 {
 	struct clu_buf *text = lines;
@@ -234,7 +251,7 @@ struct console_answer console_config_apply(const struct console_call *c)
 	Hawser__CcsdAnswer *said;
 	char who[64], what[64];
 
-	if (a.status != 200)
+	if (a.status != 200 || (a = ask_for_veto(&q)).status != 200)
 		return a;
 	snprintf(who, sizeof(who), "%.50s (console)", c->user);
 	snprintf(what, sizeof(what), "replace version %" PRIu64, q.base_version);

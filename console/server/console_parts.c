@@ -93,6 +93,11 @@ struct console_answer console_read_cluster(void)
 	return console_ok(clustat_reading_json(&reading));
 }
 
+struct console_answer console_read_outsiders(void)
+{
+	return console_ok(status_outsiders(&look));
+}
+
 struct console_answer console_read_failover(void)
 {
 	struct console_answer a = console_run_json((const char *[]){ "clustat", "--history", "--json", NULL });

@@ -62,6 +62,8 @@ static struct part {
 	{ "exports", CONSOLE_NODE, { "gnbd_export", "--json" }, .daemon = "gnbd_serv", .optional = true },
 	{ "availability", CONSOLE_COUNTERS, { "clustat", "--availability", "--json" }, .daemon = "rgmanager" },
 	{ "qdisk", CONSOLE_CLUSTER, .read = console_read_qdisk, .daemon = "ccsd" },
+	{ "outsiders", CONSOLE_CLUSTER, .read = console_read_outsiders, .daemon = "cmand", .uses_look = true,
+		.counts_time = has_any },
 	{ "unsent", CONSOLE_CLUSTER, .read = console_read_unsent, .daemon = "ccsd", .counts_time = has_any },
 };
 

@@ -62,6 +62,20 @@ uint32_t clu_votes_expected(uint32_t written, uint32_t of_nodes, uint32_t of_dev
 	return written ? written : of_nodes + of_device;
 }
 
+static uint32_t tie_winner(const struct clu_conf *conf, const struct clu_conf_node *nodes, unsigned n)
+{
+	const char *rule = attr_of(conf, "cman", "auto_tie_breaker_node");
+	uint32_t winner = rule ? (uint32_t)strtoul(rule, NULL, 10) : 0;
+	bool highest = rule && !strcmp(rule, "highest");
+
+	if (winner)
+		return winner;
+	for (unsigned i = 0; i < n; i++)
+		if (!winner || (nodes[i].nodeid > winner) == highest)
+			winner = nodes[i].nodeid;
+	return winner;
+}
+
 void clu_votes_read(const struct clu_conf *conf, struct clu_votes *ret)
 {
 	struct clu_conf_node nodes[CLU_MAX_NODES];
@@ -71,6 +85,7 @@ void clu_votes_read(const struct clu_conf *conf, struct clu_votes *ret)
 
 	*ret = (struct clu_votes){ .written_expected = written > 0 ? (uint32_t)written : 0 };
 	ret->two_node = is_on(attr_of(conf, "cman", "two_node"));
+	ret->tie_winner = is_on(attr_of(conf, "cman", "auto_tie_breaker")) ? tie_winner(conf, nodes, n) : 0;
 	for (unsigned i = 0; i < n; i++)
 		ret->of_nodes += nodes[i].votes;
 	if (clu_node_child(root, "qdevice")) {
@@ -83,7 +98,8 @@ void clu_votes_read(const struct clu_conf *conf, struct clu_votes *ret)
 	ret->expected = clu_votes_expected(ret->two_node ? 0 : ret->written_expected, ret->of_nodes, ret->of_device);
 }
 
+/* corosync switches two_node off if it has a tie-breaker. */
 uint32_t clu_votes_quorum(const struct clu_votes *v, uint32_t expected)
 {
-	return v->two_node ? 1 : expected / 2 + 1;
+	return v->two_node && !v->tie_winner ? 1 : expected / 2 + 1;
 }

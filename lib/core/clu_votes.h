@@ -17,6 +17,7 @@ struct clu_votes {
 	uint32_t written_expected; /* 0: there is no expected_votes */
 	uint32_t expected; /* with two_node: 2 */
 	bool two_node;
+	uint32_t tie_winner; /* the node that wins an even split by auto_tie_breaker; of a list, the first. 0: none */
 };
 
 void clu_votes_read(const struct clu_conf *conf, struct clu_votes *ret);

@@ -222,6 +222,12 @@ static void note_after(struct rg_rehearsal *r, const struct rg_replicas *copy)
 
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		(void)effect_of(r, c->svcs[i]->name);
+	for (unsigned i = 0; i < c->claims.n; i++) {
+		const struct rg_svc *holder = rg_svc_find(c, c->claims.list[i].svc);
+
+		if (holder && holder->state == RG_FAILED)
+			snprintf(r->failed, sizeof(r->failed), "%s", holder->name);
+	}
 	for (unsigned i = 0; i < r->n; i++) {
 		struct rg_effect *e = r->list[i];
 		struct rg *owner = rg_replica_of(copy, runs_on(rg_svc_find(c, e->name))), *rg = owner ? owner : copy->core[0];

@@ -143,6 +143,24 @@ static void maintenance(struct problems *p)
 	problem_since(f, since);
 }
 
+static void keys(struct problems *p)
+{
+	const json_t *node;
+
+	EACH(node, GET(p->state, "outsiders")) {
+		const char *name = text_of(node, "name");
+		json_t *f;
+
+		if (!is_set(node, "other_key"))
+			continue;
+		f = problem_add(p, PROBLEM_FAULT, "key-differs", ABOUT("node", name), "%s runs with another key than %s", name,
+			p->node);
+		problem_cause(f, "it answers, but the two cannot form a cluster");
+		problem_remedy(f, "copy the key and cluster.conf of the running cluster to the node that is left out, and restart "
+				  "hawser.target there");
+	}
+}
+
 void problems_of_cluster(struct problems *p)
 {
 	const json_t *quorum = GET(p->state, "quorum"), *member;
@@ -156,6 +174,7 @@ void problems_of_cluster(struct problems *p)
 		problem_remedy(f, "cman_tool check finds what keeps the node from joining");
 		return;
 	}
+	keys(p);
 	if (!p->quorate) {
 		f = problem_add(p, PROBLEM_FAULT, "no-quorum", NULL, "The cluster has no quorum");
 		if (number_of(quorum, "quorum"))
@@ -257,6 +276,24 @@ static void fence_devices(struct problems *p, const char *name)
 	}
 }
 
+/* An acknowledgement for a node that runs would start its services a second time. */
+static void victim(struct problems *p, const json_t *node)
+{
+	const char *name = text_of(node, "name");
+	bool runs = problems_find(GET(p->state, "outsiders"), "name", name) != NULL;
+	json_t *f = problem_add(p, PROBLEM_FAULT, "node-unfenced", ABOUT("node", name), "%s %s", name,
+		runs ? "runs, but is no member" : "must be fenced");
+
+	if (runs) {
+		problem_cause(f, "its cmand answers, so it may be serving; services wait until it has joined, or is fenced");
+		problem_remedy(f, "do not acknowledge its fencing; cman_tool check finds what keeps the nodes apart");
+	} else {
+		problem_cause(f, "%s", text_of(node, "why"));
+		problem_remedy(f, "%s", text_of(node, "remedy"));
+	}
+	problem_since(f, number_of(node, "since_us") / 1000000);
+}
+
 void problems_of_nodes(struct problems *p)
 {
 	const json_t *node;
@@ -269,13 +306,8 @@ void problems_of_nodes(struct problems *p)
 		problem_cause(f, "%s", text_of(p->fence, "watchdog_error"));
 		problem_remedy(f, "load the driver of its watchdog, and stop any other program that holds the device");
 	}
-	EACH(node, GET(p->fence, "victims")) {
-		f = problem_add(p, PROBLEM_FAULT, "node-unfenced", ABOUT("node", text_of(node, "name")), "%s must be fenced",
-			text_of(node, "name"));
-		problem_cause(f, "%s", text_of(node, "why"));
-		problem_remedy(f, "%s", text_of(node, "remedy"));
-		problem_since(f, number_of(node, "since_us") / 1000000);
-	}
+	EACH(node, GET(p->fence, "victims"))
+		victim(p, node);
 	EACH(node, GET(GET(p->state, "cluster"), "nodes")) {
 		const char *name = text_of(node, "name");
 

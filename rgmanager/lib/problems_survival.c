@@ -50,12 +50,15 @@ static enum answer quorum_without(const struct problems *p, const json_t *lost)
 {
 	const json_t *quorum = GET(p->state, "quorum"), *member;
 	json_int_t votes = number_of(quorum, "device_votes"), others = 0;
+	json_int_t winner = number_of(p->outlook, "tie_winner");
+	bool has_winner = false;
 
 	EACH(member, GET(p->state, "members")) {
 		if (member == lost || !is_set(member, "member"))
 			continue;
 		votes += number_of(member, "votes");
 		others++;
+		has_winner = has_winner || number_of(member, "id") == winner;
 	}
 	if (!others)
 		return NO;
@@ -63,7 +66,13 @@ static enum answer quorum_without(const struct problems *p, const json_t *lost)
 		return UNKNOWN;
 	if (votes >= number_of(quorum, "quorum"))
 		return YES;
-	return is_set(p->outlook, "tie_breaker") && 2 * votes == number_of(quorum, "expected_votes") ? UNKNOWN : NO;
+	/* corosync takes over another tie-breaker only when it starts, and cmand names the setting until then. */
+	if (!is_set(p->outlook, "tie_breaker") || 2 * votes != number_of(quorum, "expected_votes") ||
+		strstr(text_of(quorum, "config_why"), "auto_tie_breaker"))
+		return NO;
+	if (!winner)
+		return UNKNOWN;
+	return has_winner ? YES : NO;
 }
 
 static enum answer can_be_fenced(struct problems *p, const char *name, const json_t *outlook)

@@ -3,8 +3,10 @@
 
 #include <poll.h>
 
+#include "ccsd.pb-c.h"
 #include "clu_client.h"
 #include "clu_table.h"
+#include "clu_votes.h"
 #include "fenced_ask.h"
 #include "rgmanager.pb-c.h"
 #include "status_parts.h"
@@ -57,6 +59,29 @@ static json_t *fates_json(const Hawser__RgOutlook *o, const Hawser__RgAnswer *a)
 	return all;
 }
 
+/* By the version in force; 0: not known. */
+static uint32_t tie_winner(void)
+{
+	Hawser__CcsdRequest q = HAWSER__CCSD_REQUEST__INIT;
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_votes votes = { 0 };
+	struct clu_conf *conf = NULL;
+	Hawser__CcsdAnswer *a = NULL;
+	int r;
+
+	q.verb = (char *)"view";
+	q.force = true;
+	r = clu_client_once_pb("ccsd", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__ccsd_answer__descriptor,
+		(ProtobufCMessage **)&a);
+	if (r == 0 && a && clu_conf_parse(a->document.data, a->document.len, "cluster.conf", &conf, &errs) == 0)
+		clu_votes_read(conf, &votes);
+	if (a)
+		hawser__ccsd_answer__free_unpacked(a, NULL);
+	clu_conf_unref(conf);
+	clu_buf_free(&errs);
+	return votes.tie_winner;
+}
+
 static json_t *outlook_json(struct clu_client *c, const Hawser__RgOutlook *o)
 {
 	json_t *nodes = json_array(), *findings = json_array(), *given_up = json_array();
@@ -83,9 +108,9 @@ static json_t *outlook_json(struct clu_client *c, const Hawser__RgOutlook *o)
 	}
 	for (size_t i = 0; i < o->n_given_up; i++)
 		json_array_append_new(given_up, clu_json_text(o->given_up[i]));
-	return json_pack("{s:o, s:o, s:o, s:I, s:b, s:b}", "nodes", nodes, "findings", findings, "given_up", given_up,
-		"maintenance_since", (json_int_t)(o->maintenance_us / 1000000), "tie_breaker", o->tie_breaker, "locked",
-		o->locked);
+	return json_pack("{s:o, s:o, s:o, s:I, s:b, s:I, s:b}", "nodes", nodes, "findings", findings, "given_up", given_up,
+		"maintenance_since", (json_int_t)(o->maintenance_us / 1000000), "tie_breaker", o->tie_breaker, "tie_winner",
+		(json_int_t)(o->tie_breaker ? tie_winner() : 0), "locked", o->locked);
 }
 
 json_t *status_outlook(bool recheck)

@@ -14,6 +14,9 @@ int status_links(json_t **ret); /* 0, or an error of cman_call() */
 json_t *status_routers(void); /* for root */
 json_t *status_qdisk(void); /* {"configured": whether cluster.conf has a quorum disk} */
 json_t *status_unsent(void); /* the ids of the members whose cluster.conf was edited, and not sent */
+/* For root: [{name, other_key}] of the absent nodes that answer. Takes a quarter of a second if a node is off. */
+struct cman_info;
+json_t *status_outsiders(const struct cman_info *info);
 /* NULL, with the reason in why: the program gave no answer. argv[0] is the name of a tool of Hawser. */
 json_t *status_of_tool(const char *const *argv, struct clu_buf *why);
 json_t *status_pulse(struct clu_buf *why);

@@ -19,7 +19,13 @@
 enum { EXIT_FAULT = 1,
 	EXIT_WARNING = 3 };
 
-static void add_cluster(json_t *state, const struct clustat_reading *reading, bool recheck)
+enum effort {
+	QUICK, /* below clustat's table */
+	WHOLE,
+	RECHECK, /* after a new preflight check */
+};
+
+static void add_cluster(json_t *state, const struct clustat_reading *reading, enum effort effort)
 {
 	const json_t *daemons = GET(state, "daemons");
 	const struct cman_info *info = reading->info;
@@ -41,7 +47,10 @@ static void add_cluster(json_t *state, const struct clustat_reading *reading, bo
 	if (reading->fence)
 		json_object_set_new(state, "fence", fence_tool_json(reading->fence));
 	if (reading->report.have_services)
-		json_object_set_new(state, "outlook", status_outlook(recheck));
+		json_object_set_new(state, "outlook", status_outlook(effort == RECHECK));
+	if (!geteuid() &&
+		(effort != QUICK || !info->quorate || problems_find(GET(GET(state, "fence"), "victims"), "reason", "startup")))
+		json_object_set_new(state, "outsiders", status_outsiders(info));
 	if (!geteuid() && status_links(&links) == 0)
 		json_object_set_new(state, "links", links);
 	if (text_is(daemons, "dlmd", "up"))
@@ -49,7 +58,7 @@ static void add_cluster(json_t *state, const struct clustat_reading *reading, bo
 }
 
 /* reading NULL: corosync does not answer. */
-static json_t *judge(const struct clustat_reading *reading, bool recheck)
+static json_t *judge(const struct clustat_reading *reading, enum effort effort)
 {
 	char host[HOST_NAME_MAX + 1] = "";
 	struct clu_buf why = CLU_BUF_INIT;
@@ -59,7 +68,7 @@ static json_t *judge(const struct clustat_reading *reading, bool recheck)
 	state = json_pack("{s:o, s:I, s:o}", "node", clu_json_text(host), "time", (json_int_t)time(NULL), "daemons",
 		status_daemons());
 	if (reading)
-		add_cluster(state, reading, recheck);
+		add_cluster(state, reading, effort);
 	if (!geteuid())
 		json_object_set_new(state, "routers", status_routers());
 	if (!geteuid() && clu_running("pulse") && json_object_set_new(state, "pulse", status_pulse(&why)) < 0)
@@ -90,7 +99,7 @@ static bool is_in_table(const json_t *f)
 
 void clustat_problems_append(const struct clustat_reading *reading, bool brief, struct clu_buf *ret)
 {
-	json_t *all = judge(reading, false);
+	json_t *all = judge(reading, QUICK);
 	const json_t *f;
 	bool any = false;
 
@@ -137,7 +146,7 @@ int clustat_problems(bool survival, bool json)
 		return EXIT_FAULT;
 	if (joined)
 		clustat_read_check(&reading);
-	all = judge(joined ? &reading : NULL, survival);
+	all = judge(joined ? &reading : NULL, survival ? RECHECK : WHOLE);
 	list = GET(all, "problems");
 	if (!all || problems_find(list, "severity", "fault"))
 		code = EXIT_FAULT;

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "ccs_rehearsal.h"
 #include "cman_change.h"
 #include "cman_conf.h"
 #include "rehearse.h"
@@ -85,6 +86,21 @@ static void add_lines(struct rehearse *x, const char *level, const char *lead, c
 	}
 }
 
+/* A restart of one node after the other is harmless only if quorum does without each. */
+static void add_cost_of_restarts(struct rehearse *x)
+{
+	struct clu_buf names = CLU_BUF_INIT;
+	struct ccs_rehearsal r;
+
+	ccs_rehearse(x->old, x->new, x->members, &r);
+	for (unsigned i = 0; i < r.after.n_vital; i++)
+		clu_buf_printf(&names, "%s%s", i ? " or " : "", r.after.vital[i]);
+	if (names.len && r.after.n_members > 1)
+		ccs_model_outcome(x->result, "corosync", "danger",
+			"While %s restarts, the others have no quorum, and every service stops.", clu_buf_text(&names));
+	clu_buf_free(&names);
+}
+
 static bool concerns_corosync(const struct ccs_diff *d)
 {
 	for (unsigned i = 0; i < d->n; i++)
@@ -123,6 +139,8 @@ int rehearse_corosync(struct rehearse *x, struct clu_buf *why)
 			(int)strcspn(fault, "\n"), fault);
 	}
 	add_lines(x, "warning", "Restart corosync for ", clu_buf_text(&node_lines));
+	if (node_lines.len && !lines.len)
+		add_cost_of_restarts(x);
 	add_lines(x, "danger", "Restart the cluster for ", clu_buf_text(&lines));
 	if (has_before && whole != CMAN_LIVE)
 		mark_causes(x, node, before.data, whole);

@@ -273,7 +273,7 @@ static void add_notes(struct rehearse *x, const struct rehearse_state *state, co
 			x->members.n ? "rgmanager is not running on this node" : "No cluster was asked");
 	if (*r->failed && any)
 		ccs_model_outcome(to, "note", "note",
-			"%s has failed, and is taken to be active. If it is not, the services that it needs can stop and start as usual.",
+			"%s has failed, and is taken to be active. If it is not, the services that wait for it stop and start as usual.",
 			r->failed);
 	if (r->unfenced)
 		ccs_model_outcome(to, "note", "note", "%s is lost, and not fenced yet. Its fencing is taken to end before the update.",

@@ -197,6 +197,25 @@ def test_an_rgmanager_that_hangs_is_not_taken_for_a_standby(site):
     wait_for(lambda: not site.n1.pids_of("ccs_tool"), "the update to be confirmed")
 
 
+def test_a_node_is_not_removed_with_a_service_on_it(site):
+    n1, _, n3 = site.lab.nodes
+    assert n1.run("clusvcadm", "-r", "db", "-m", "n3").code == 0
+    assert tool(n1, "maintenance", "on").code == 0
+    n3.kill("rgmanager", signal.SIGTERM)
+    wait_for(lambda: not n3.pids_of("rgmanager"), "rgmanager to end")
+    done = update(n1, lab_conf.raise_version(n1.read(CLUSTER_CONF)), "--wait")
+    assert done.code == 2 and "n3 runs no rgmanager" in done.err, done
+    n3.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
+    n3.run("cman_tool", "leave", "-w", timeout=70, check=True)
+    wait_for(lambda: "while service:db may run there" in tool(n1, "delnode", "--dry-run", "n3").err, "the refusal")
+    assert tool(n1, "delnode", "n3").code == 1
+    n3.crash()
+    n3.boot()
+    site.cluster.wait_members()
+    assert tool(n1, "maintenance", "off", "--wait").code == 0
+    assert n1.run("clusvcadm", "-r", "db", "-m", "n1").code == 0
+
+
 def test_a_dead_node_is_replaced_without_a_loss_of_quorum(site):
     n1, n2, n3 = site.lab.nodes
     starts = n1.log("witness-db").count("start")

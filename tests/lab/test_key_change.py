@@ -112,10 +112,13 @@ def test_a_node_of_a_pair_that_missed_the_change_joins_with_a_copy():
         n2.power_off()
         wait_for(lambda: "fenced" in cluster.said(n1, "fence_tool", "history"), "n2 to be fenced")
         n1.write("/etc/cluster/new.conf", pair_conf(2))
-        n1.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+        done = n1.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+        assert "locks out the absent n2" in done.err, done
         wait_applied([n1], 2)
         lab.boot(n2)
         wait_for(lambda: "may be serving" in cluster.said(n2, "fence_tool", "ls"), "n2 to wait")
+        wait_for(lambda: "n1 runs with another key" in (said := n2.run("clustat", "--problems").out)
+                 and "fence_ack_manual" not in said, "the list of problems to name the key")
         n2.write(lab_conf.CLUSTER_CONF, n1.read(lab_conf.CLUSTER_CONF), 0o640)
         assert "root@n1:/etc/cluster /etc/" in n2.run("cman_tool", "check", timeout=60).out
         n2.power_off()

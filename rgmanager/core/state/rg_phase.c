@@ -27,11 +27,15 @@ static bool is_migration_target(const struct rg_cluster *c, uint32_t nodeid)
 	return false;
 }
 
-/* Draining a node that owns nothing is how an operator vouches for one that can be neither started nor fenced. */
+/*
+ * Draining a node that owns nothing is how an operator vouches for one that can be neither started nor fenced, and so is
+ * removing it from cluster.conf. Neither stops a service that the node owns.
+ */
 bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n)
 {
 	return c->maintenance && !n->present && !n->known_off &&
-	       (!n->drained || n->active || is_migration_target(c, n->nodeid)) && clu_conf_node_name(c->rm->conf, n->nodeid);
+	       (!n->drained || n->active || is_migration_target(c, n->nodeid)) &&
+	       (n->active || clu_conf_node_name(c->rm->conf, n->nodeid));
 }
 
 static const struct rg_node *missing_node(const struct rg_cluster *c)
@@ -83,6 +87,9 @@ void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret)
 		clu_buf_str(ret, "on; to end it: ccs_tool maintenance off");
 	} else if (!c->quorate) {
 		clu_buf_str(ret, "ends; waits for quorum");
+	} else if (missing && !clu_conf_node_name(c->rm->conf, missing->nodeid)) {
+		clu_buf_printf(ret, "ends; waits for node %u, which was removed while services ran there: add it again",
+			missing->nodeid);
 	} else if (missing) {
 		clu_buf_printf(ret, "ends; waits for %s, where services may run: start rgmanager there, or run fence_node %s",
 			node, node);

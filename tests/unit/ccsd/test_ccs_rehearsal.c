@@ -62,6 +62,8 @@ static const struct {
 	{ { "11", DISK }, { "111", DISK }, "1", "3 of 5 present (2 from the quorum device, if it votes)", false, false },
 	{ { "11", TIES }, { "1111", TIES }, "12", "2 of 4 present", false, true },
 	{ { "1111", TIES }, { "1111011", TIES }, "234", "would lose quorum", true, false },
+	/* The running tie-breaker switches two_node off. */
+	{ { "11", TIES }, { "11", PAIR }, "12", "not survive the loss of n1.", false, false },
 	/* The survivor has quorum by "cman_tool expected". */
 	{ { "111", "" }, { "111", TOKEN }, "1", "", false, false },
 };

@@ -24,6 +24,7 @@
 #define UP "'state':'up','weight_now':1"
 #define DOWN "'state':'down','weight_now':0"
 #define PAIR(pulse) "'quorum':null,'daemons':{'ccsd':'down','pulse':'up'},'pulse':" pulse
+#define TIE(winner) "'quorum':{'expected_votes':2},'outlook':{'tie_breaker':true,'tie_winner':" #winner "}"
 #define AT_RISK "Quorum would not survive the loss of a node"
 
 static const char *const sound[] = {
@@ -83,6 +84,9 @@ static void each_state_has_its_problems(void **state)
 		{ "{" N3_AWAY "}", "n3 is offline|" AT_RISK },
 		{ "{" N3_AWAY ",'quorum':{'device_votes':1}}", "n3 is offline" },
 		{ "{" N3_AWAY "," VICTIM "}", "n3 must be fenced|" AT_RISK },
+		{ "{" N3_AWAY "," VICTIM ",'outsiders':[{'name':'n3','other_key':true}]}",
+			"n3 runs with another key than n1|n3 runs, but is no member|" AT_RISK },
+		{ "{" N3_AWAY "," TIE(1) "}", "n3 is offline|" AT_RISK },
 		{ "{" N3_AWAY "," FENCED(true, 100) "}", "n3 is offline, and was fenced|" AT_RISK },
 		{ "{" FENCED(false, 8000) "}", "n3 was fenced, and is back" },
 		{ "{" FENCED(false, 100) "}", "" },

@@ -200,6 +200,19 @@ static void the_end_waits_for_nodes_without_rgmanager(void **state)
 	w_free(w);
 }
 
+static void the_end_waits_for_a_node_that_was_removed_with_its_service(void **state)
+{
+	struct world *w = maintain(running());
+
+	w_ends(w, 1);
+	w_config(w, "<cluster name='alpha' config_version='3'><clusternodes><clusternode name='n2' nodeid='2'/>"
+		    "<clusternode name='n3' nodeid='3'/></clusternodes><rm><service name='web'>" RES "</service>" TAIL);
+	w_time(w, 60000);
+	assert_false(w_logged(w, " start "));
+	assert_non_null(strstr(mode(w, 3), "node 1, which was removed"));
+	w_free(w);
+}
+
 static void a_fenced_or_drained_node_is_not_waited_for(void **state)
 {
 	for (unsigned how = 0; how < 3; how++) {
@@ -462,6 +475,7 @@ int main(void)
 		cmocka_unit_test(parts_on_two_nodes_are_stopped_before_the_start),
 		cmocka_unit_test(of_two_copies_the_owners_stays),
 		cmocka_unit_test(the_end_waits_for_nodes_without_rgmanager),
+		cmocka_unit_test(the_end_waits_for_a_node_that_was_removed_with_its_service),
 		cmocka_unit_test(a_fenced_or_drained_node_is_not_waited_for),
 		cmocka_unit_test(the_service_of_a_fenced_node_starts_at_the_end),
 		cmocka_unit_test(decisions_outlive_the_mode_and_the_daemons),

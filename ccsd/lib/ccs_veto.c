@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "ccs_veto.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "ccs_rehearsal.h"
+#include "clu_client.h"
+#include "clu_core.h"
+#include "clu_running.h"
+#include "rgmanager.pb-c.h"
+
+/* The answer may be NULL, also without an error. */
+static int ask(const char *verb, const char *op, Hawser__RgAnswer **ret)
+{
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+
+	q.verb = (char *)verb;
+	q.op = (char *)op;
+	*ret = NULL;
+	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor,
+		(ProtobufCMessage **)ret);
+}
+
+static void drop(Hawser__RgAnswer *a)
+{
+	if (a)
+		hawser__rg_answer__free_unpacked(a, NULL);
+}
+
+static bool ignores_maintenance(struct clu_buf *why)
+{
+	Hawser__RgAnswer *a;
+	int r = ask("dry_run", "maintenance_on", &a);
+	/* The answer has no field for this; the words are those of rg_maintenance_text(). */
+	bool ignored = r == -EINVAL || (r == 0 && a && strstr(a->why, "NOT in force"));
+
+	drop(a);
+	if (ignored)
+		clu_buf_printf(why,
+			"maintenance mode stays off: %s runs an rgmanager of an earlier release, which would ignore it; finish the "
+			"upgrade first, or freeze services with \"clusvcadm -Z\"",
+			r < 0 ? "this node" : "a member");
+	return ignored;
+}
+
+static bool may_be_active_on(const Hawser__RgServiceInfo *s, uint32_t nodeid)
+{
+	for (size_t i = 0; i < s->n_left_at; i++)
+		if (s->left_at[i] == nodeid)
+			return true;
+	return s->owner == nodeid || s->migrates_to == nodeid;
+}
+
+/* A removed node has no fence method, and cannot join again to stop what it runs. ccsd itself refuses to remove a member. */
+static bool is_needed(const Hawser__RgStatus *st, const struct clu_conf_node *node, struct clu_buf *why)
+{
+	const char *name = node->name;
+
+	for (size_t i = 0; i < st->n_nodes; i++) {
+		if (st->nodes[i]->nodeid != node->nodeid)
+			continue;
+		if (st->nodes[i]->online)
+			return false;
+		if (!st->nodes[i]->lost)
+			continue;
+		clu_buf_printf(why,
+			"%s cannot be removed before it is fenced: wait for that, or if you know that the machine is off, run "
+			"\"fence_ack_manual %s\"",
+			name, name);
+		return true;
+	}
+	for (size_t i = 0; i < st->n_services; i++) {
+		if (!may_be_active_on(st->services[i], node->nodeid))
+			continue;
+		clu_buf_printf(why,
+			"%s cannot be removed while %s may run there: start the cluster on %s, or run \"fence_node %s\"; then move "
+			"or disable the service, outside of maintenance mode",
+			name, st->services[i]->name, name, name);
+		return true;
+	}
+	return false;
+}
+
+static bool removes_needed_node(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	struct clu_conf_node nodes[CLU_MAX_NODES];
+	unsigned n = clu_conf_nodes(in_force, nodes, CLU_MAX_NODES);
+	Hawser__RgAnswer *a = NULL;
+	bool needed = false;
+
+	for (unsigned i = 0; i < n && i < CLU_MAX_NODES && !needed; i++) {
+		const char *name = clu_conf_node_name(new, nodes[i].nodeid);
+
+		if (!nodes[i].nodeid || (name && !strcmp(name, nodes[i].name)))
+			continue;
+		if (!a)
+			(void)ask("status", "", &a);
+		if (a && a->status) {
+			needed = is_needed(a->status, &nodes[i], why);
+		} else if (ccs_maintenance(in_force) && clu_running("ccsd")) {
+			clu_buf_printf(why,
+				"%s cannot be removed now: in maintenance mode services may run there, and only rgmanager knows; "
+				"start it on this node",
+				nodes[i].name);
+			needed = true;
+		}
+	}
+	drop(a);
+	return needed;
+}
+
+bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
+{
+	if (ccs_maintenance(new) && !ccs_maintenance(in_force) && ignores_maintenance(why))
+		return true;
+	return !forced && removes_needed_node(in_force, new, why);
+}

@@ -13,8 +13,8 @@
 #   launch         starts the server, by way of `daemon` or `background`
 #   answers        the check of depth 10
 # If its type has several names, it lists them in $type_names, and defines has_our_data PID.
-# It may define again: unmarked, is_main, is_ready, check_others, last_error, before_stop, clean_up.
-# shellcheck shell=sh disable=SC2034,SC2154,SC2086
+# It may define again: unmarked, is_main, is_ready, is_fit, check_others, last_error, end_unsafe, before_stop, clean_up.
+# shellcheck shell=sh disable=SC2034,SC2154,SC2086,SC3013
 
 deep_check='<action name="monitor" depth="10" timeout="30"/>'
 
@@ -121,7 +121,7 @@ record_unit()
 	while IFS= read -r line; do
 		case $line in
 		0::*.service)
-			[ "$(timeout 10 systemctl show --value -p MainPID -- "${line##*/}")" != "$main" ] ||
+			[ "$(ask_systemd timeout 10 systemctl show --value -p MainPID -- "${line##*/}")" != "$main" ] ||
 				printf '%s\n' "${line##*/}" >"$run/unit"
 			;;
 		esac
@@ -165,6 +165,29 @@ listening()
 {
 	ss -Hltnp | awk -v owner="pid=$main," 'index($0, owner) {
 		sub(/^(\*|0\.0\.0\.0):/, "127.0.0.1:", $4); sub(/^\[::\]:/, "[::1]:", $4); sub(/%[^]:]*/, "", $4); print $4 }'
+}
+
+# is_reachable ADDRESS...: an operator's server lacks the options by which the agent puts it on the service's addresses.
+# Does it listen on one of these? A server that the cluster has started, or that is not ready yet, passes.
+is_reachable()
+{
+	! has_entry "$main" environ "HAWSER_SERVER=$id" && ! has_entry "$main" environ "OCF_RESOURCE_INSTANCE=$instance" &&
+		[ ! "/proc/$main/fd/9" -ef "$run/mark" ] && is_ready || return 0
+	unfit=
+	for address; do
+		[ -n "$(ip -o address show to "$address" 2>/dev/null)" ] || continue
+		[ "${address#*:}" = "$address" ] && wildcard='0\.0\.0\.0' || wildcard='\[::\]'
+		ss -Hltnp src "[$address]" | grep -q "pid=$main," && return
+		ss -Hltnp | grep -qE " (\*|$wildcard):[0-9]+ .*pid=$main," && return
+		unfit="was started by hand, and does not listen on $address"
+	done
+	[ -z "$unfit" ]
+}
+
+# is_fit: can the server that runs, $main, do the resource's work? If not, $unfit says why.
+is_fit()
+{
+	:
 }
 
 # ---- Starting ----
@@ -255,6 +278,10 @@ mark_is_held()
 start()
 {
 	find_processes
+	if [ -n "$main" ] && ! is_fit; then
+		say notice "the server $unfit: it is restarted"
+		main=
+	fi
 	if [ -z "$main" ]; then
 		[ -z "$pids" ] || stop
 		mkdir -p "$run" && rm -f "$run/main.pid" && (umask 077 && : >>"$run/mark" && : >"$run/output" && : >"$run/starting") ||
@@ -322,6 +349,12 @@ any_alive()
 	[ -n "$alive" ]
 }
 
+# For a server whose orderly end would do harm.
+end_unsafe()
+{
+	:
+}
+
 before_stop()
 {
 	:
@@ -353,7 +386,7 @@ stop_unit()
 	find_processes
 	[ -z "$main" ] || record_main
 	{ IFS= read -r unit <"$run/unit"; } 2>/dev/null || return 0
-	said=$(timeout 10 systemctl stop --no-block -- "$unit" 2>&1) || [ $? = 5 ] || # 5: the unit is gone
+	said=$(ask_systemd timeout 10 systemctl stop --no-block -- "$unit" 2>&1) || [ $? = 5 ] || # 5: the unit is gone
 		fail "$OCF_ERR_GENERIC" "$unit has started the server and may restart it, and cannot be stopped: $said"
 }
 
@@ -364,6 +397,7 @@ stop()
 	read_clock
 	deadline=$((now + patience + 1))
 	known='' overdue=''
+	end_unsafe
 	stop_unit
 	before_stop
 	while :; do
@@ -432,6 +466,7 @@ status()
 		[ -n "$main" ] || fail "$OCF_NOT_RUNNING" "the server does not run"
 		record_main
 	fi
+	is_fit || fail "$OCF_ERR_GENERIC" "the server $unfit: it must be restarted"
 	check_others
 	if [ "${OCF_CHECK_LEVEL:-0}" -ge 10 ] && ! answers; then
 		fail "$OCF_ERR_GENERIC" "the server runs and does not answer: $(printf %s "$said" | tr -s '\n ' ' ')"

@@ -116,6 +116,28 @@ finishes_in()
 	wait $!
 }
 
+# ask_systemd COMMAND...: runs a systemctl, and again while systemd is away, as it is during a daemon-reexec.
+ask_systemd()
+{
+	away_until=
+	while :; do
+		{ complaint=$("$@" 2>&1 >&3 3>&-); } 3>&1
+		result=$?
+		case $result/$complaint in
+		0/* | *'Host is down'*) break ;;
+		*'Failed to connect to '* | *'Connection '[rt]* | *' not connected'* | *' disconnected'* | *'Broken pipe'* | \
+			*'onnection terminated'*) ;;
+		*) break ;;
+		esac
+		read_clock
+		read_timeout
+		[ "$now" -lt "${away_until:=$((now + timeout * 3 / 4))}" ] || break
+		sleep 0.1
+	done
+	[ -z "$complaint" ] || printf '%s\n' "$complaint" >&2
+	return $result
+}
+
 # stop_or_reset TEXT COMMAND...: runs the stop COMMAND. With self_fence the node reboots if COMMAND fails, or still runs
 # shortly before rgmanager's deadline.
 stop_or_reset()

@@ -19,6 +19,7 @@
 
 #include "clu_stdout.h"
 #include "ip_metadata.h"
+#include "ip_owner.h"
 #include "ip_params.h"
 
 enum { OCF_SUCCESS, OCF_ERR_GENERIC, OCF_ERR_ARGS, OCF_ERR_UNIMPLEMENTED, OCF_ERR_PERM, OCF_ERR_INSTALLED, OCF_NOT_RUNNING = 7 };
@@ -108,11 +109,19 @@ static void announce_again(const struct hwip_addr *a, int ifindex)
 	_exit(0);
 }
 
+/* The record is an aid. A full /run must not fail a start or a check. */
+static void record(const struct ip_params *p)
+{
+	(void)ip_record_floating(&p->address);
+}
+
 /* 0: it is here already and good. */
 static int here_already(struct hwip *h, const struct ip_params *p, struct hwip_link *ret)
 {
 	int r = hwip_find(h, &p->address, ret, NULL, why, sizeof(why));
 
+	if (r == 0)
+		record(p);
 	if (r == 0 && p->monitor_link && !ret->running) {
 		snprintf(why, sizeof(why),
 			"%s: has no link; check cable and switch, or set monitor_link=\"0\"", ret->name);
@@ -135,8 +144,10 @@ static int do_start(struct hwip *h, const struct ip_params *p)
 		r = hwip_probe(&a, &link, p->duplicate_wait_ms, why, sizeof(why));
 	if (r == 0)
 		r = hwip_add_secondary(h, &a, link.ifindex, why, sizeof(why));
-	if (r == 0)
+	if (r == 0) {
+		record(p);
 		r = hwip_announce(&a, &link, why, sizeof(why));
+	}
 	if (r < 0)
 		return complain(ocf_code(r));
 	if (link.has_arp)
@@ -146,12 +157,21 @@ static int do_start(struct hwip *h, const struct ip_params *p)
 	return OCF_SUCCESS;
 }
 
+static int forget(const struct ip_params *p)
+{
+	int r = ip_forget_floating(&p->address);
+
+	if (r < 0)
+		fprintf(stderr, "<warning> ip: the record of the address cannot be removed: %s\n", strerror(-r));
+	return OCF_SUCCESS;
+}
+
 static int do_stop(struct hwip *h, const struct ip_params *p)
 {
 	int r = hwip_find(h, &p->address, NULL, NULL, why, sizeof(why));
 
 	if (r == -EADDRNOTAVAIL)
-		return OCF_SUCCESS;
+		return forget(p);
 	r = hwip_del(h, &p->address, 0, why, sizeof(why));
 	if (r < 0)
 		return complain(ocf_code(r));
@@ -165,7 +185,7 @@ static int do_stop(struct hwip *h, const struct ip_params *p)
 	if (!p->disable_rdisc)
 		nudge_rdisc();
 	wait_ms(p->sleep_s * 1000);
-	return OCF_SUCCESS;
+	return forget(p);
 }
 
 /* Does the address answer? A datagram from it to itself: works where echo requests are filtered, too. */
@@ -225,14 +245,24 @@ static int do_validate(struct hwip *h, const struct ip_params *p)
 static const struct {
 	const char *name;
 	int (*run)(struct hwip *h, const struct ip_params *p);
+	int for_own_address; /* the exit code for an address of the node itself, which is never the resource */
 } actions[] = {
-	{ "start", do_start },
-	{ "stop", do_stop },
-	{ "status", do_status },
-	{ "monitor", do_status },
-	{ "validate-all", do_validate },
-	{ "verify-all", do_validate },
+	{ "start", do_start, OCF_ERR_GENERIC },
+	{ "stop", do_stop, OCF_SUCCESS },
+	{ "status", do_status, OCF_NOT_RUNNING },
+	{ "monitor", do_status, OCF_NOT_RUNNING },
+	{ "validate-all", do_validate, OCF_ERR_ARGS },
+	{ "verify-all", do_validate, OCF_ERR_ARGS },
 };
+
+static int leave_own_address(const struct ip_params *p, int code)
+{
+	char text[HWIP_TEXT_MAX];
+
+	hwip_format(&p->address, text);
+	snprintf(why, sizeof(why), "%s: is this node's own address, and stays here; give the service another one", text);
+	return complain(code);
+}
 
 static int run_action(const char *name)
 {
@@ -253,7 +283,7 @@ static int run_action(const char *name)
 		return complain(OCF_ERR_ARGS);
 	if (hwip_open(&h, why, sizeof(why)) < 0)
 		return complain(OCF_ERR_GENERIC);
-	code = actions[i].run(h, &p);
+	code = ip_belongs_to_node(h, &p.address) ? leave_own_address(&p, actions[i].for_own_address) : actions[i].run(h, &p);
 	hwip_close(h);
 	return code;
 }

@@ -239,6 +239,40 @@ static unsigned shared_prefix(const struct hwip_addr *have, const struct hwip_ad
 	return 0;
 }
 
+/* The kernel lists a device's IPv4 addresses from the oldest, and its IPv6 addresses from the newest. */
+static bool has_older_neighbour(struct rtnl_addr *ra)
+{
+	struct nl_object *(*older)(struct nl_object *) = rtnl_addr_get_family(ra) == AF_INET ? nl_cache_get_prev : nl_cache_get_next;
+	/* An autoconfigured address may be older than the node's static one. Floating ones are added without DAD. */
+	bool any_kind = rtnl_addr_get_family(ra) == AF_INET || (rtnl_addr_get_flags(ra) & IFA_F_NODAD);
+	struct hwip_addr a, have;
+
+	if (!addr_fill(ra, &a))
+		return false;
+	for (struct nl_object *o = older((struct nl_object *)ra); o; o = older(o)) {
+		struct rtnl_addr *other = (struct rtnl_addr *)o;
+
+		if (rtnl_addr_get_ifindex(other) == rtnl_addr_get_ifindex(ra) && addr_fill(other, &have) && shared_prefix(&have, &a) &&
+			(any_kind || (rtnl_addr_get_flags(other) & IFA_F_PERMANENT)))
+			return true;
+	}
+	return false;
+}
+
+bool hwip_is_first(struct hwip *h, const struct hwip_addr *a)
+{
+	struct nl_cache *cache;
+	struct rtnl_addr *ra;
+	bool first;
+
+	if (addresses(h, &cache, NULL, 0) < 0)
+		return false;
+	ra = next_match(cache, NULL, a, 0);
+	first = ra && (!(rtnl_addr_get_flags(ra) & IFA_F_PERMANENT) || !has_older_neighbour(ra));
+	nl_cache_free(cache);
+	return first;
+}
+
 struct candidate {
 	struct hwip_link link;
 	unsigned prefix;

@@ -74,6 +74,12 @@ int hwip_link_get(
 int hwip_find(struct hwip *h, const struct hwip_addr *a, struct hwip_link *ret, unsigned *ret_prefix,
 	char *why, size_t size);
 
+/*
+ * Is the address here, and not an addition to an older address of its network on its device? hwip_choose() places every
+ * floating address beside such a one. An address with a lease counts as a first one.
+ */
+bool hwip_is_first(struct hwip *h, const struct hwip_addr *a);
+
 struct hwip_choice {
 	const char *only;	/* consider only this device; NULL = all */
 	bool need_carrier;

@@ -17,6 +17,7 @@ tests_unit_agents_test_ip_netlink_LDADD = libhwip.la $(NL_LIBS) $(CMOCKA_LIBS)
 
 resourceagent_PROGRAMS += agents/resource/ip
 agents_resource_ip_SOURCES = agents/resource/ip_agent.c agents/resource/ip_metadata.h agents/resource/ip_metadata.c \
+	agents/resource/ip_owner.h agents/resource/ip_owner.c \
 	agents/resource/ip_params.h agents/resource/ip_params.c lib/base/clu_stdout.h lib/base/clu_stdout.c
 agents_resource_ip_CFLAGS = $(AM_CFLAGS)
 agents_resource_ip_LDADD = libhwip.la $(NL_LIBS)
@@ -44,10 +45,12 @@ dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_s
 	agents/resource/agent_nfsd.sh agents/resource/agent_tpm.sh
 hawserlibexec_PROGRAMS += hawser-mounts
 hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table.h agents/resource/mount_table.c \
-	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c
+	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c \
+	agents/resource/mount_hidden.h agents/resource/mount_hidden.c
 hawserlibexec_PROGRAMS += hawser-preflight
 hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/preflight_path.h agents/resource/preflight_path.c \
-	agents/resource/ip_params.h agents/resource/ip_params.c
+	agents/resource/ip_params.h agents/resource/ip_params.c agents/resource/ip_owner.c agents/resource/mount_hidden.c \
+	agents/resource/mount_table.c
 hawser_preflight_CFLAGS = $(AM_CFLAGS)
 hawser_preflight_LDADD = libhwip.la libclubase.la $(NL_LIBS)
 # Between rgmanager and agents of the distribution.

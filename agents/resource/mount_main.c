@@ -4,7 +4,7 @@
  * image file, the folder of a bind mount, or a name such as HOST:/EXPORT.
  *
  *   find     0: SOURCE is mounted on DIR (prints the type); 7: it is not
- *   vacant   0: SOURCE may be mounted on DIR; 1: another mount is in the way
+ *   vacant   0: SOURCE may be mounted on DIR; 1: another mount, or a server that works in DIR, is in the way
  *   record   after a mount: 0 if there is a mount on DIR, which is then known as SOURCE's
  *   inside   prints the mount points below DIR that are no resource's, deepest first
  *   users    prints a process that uses the mount; "term" and "kill" also signal all of them
@@ -31,6 +31,7 @@
 #include <unistd.h>
 
 #include "mount_foreign.h"
+#include "mount_hidden.h"
 #include "mount_table.h"
 #include "mount_users.h"
 
@@ -212,6 +213,19 @@ static bool device_is_shared(void)
 	return getenv("OCF_RESKEY_RGMANAGER_meta_shared_device") != NULL;
 }
 
+static int hides_no_server(const struct resource *r)
+{
+	/* A bind mount of a folder on itself hides nothing. */
+	pid_t pid = S_ISDIR(r->st.st_mode) && same_file(r->dir, &r->st) ? 0 : mount_hidden_writer(r->dir);
+
+	if (pid < 0)
+		return refuse("the users of %s cannot be listed: %s", r->dir, strerror(-pid));
+	if (pid)
+		return refuse("process %s keeps data in %s, which the mount would hide: stop it, and keep it from starting by itself",
+			mount_process_text(pid), r->dir);
+	return 0;
+}
+
 static int vacant(const struct resource *r)
 {
 	const struct mount_entry *top = mount_table_top(&r->table, r->dir);
@@ -221,7 +235,9 @@ static int vacant(const struct resource *r)
 	for (size_t i = 0; i < r->table.n; i++)
 		if (mount_path_below(r->table.entries[i].dir, r->dir))
 			return refuse("a mount on %s would hide the one on %s: unmount that", r->dir, r->table.entries[i].dir);
-	return device_is_shared() ? 0 : not_mounted(r);
+	if (!device_is_shared() && not_mounted(r))
+		return 1;
+	return hides_no_server(r);
 }
 
 static int record(const struct resource *r)

@@ -16,7 +16,10 @@
 #include "clu_mix.h"
 #include "clu_path.h"
 #include "clu_store.h"
+#include "ip_owner.h"
 #include "ip_params.h"
+#include "mount_hidden.h"
+#include "mount_table.h"
 #include "preflight_path.h"
 
 #define MAX_QUESTIONS_SIZE (16u << 20)
@@ -144,6 +147,29 @@ static enum rg_answer device(const char *name)
 	return RG_A_UNKNOWN;
 }
 
+/* A folder with a mount on it is not touched. */
+static enum rg_answer vacant_folder(const char *name)
+{
+	static struct mount_table mounts;
+	char path[PATH_MAX], real[PATH_MAX];
+	pid_t writer;
+
+	if (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0)
+		return RG_A_UNKNOWN;
+	snprintf(path, sizeof(path), "%s", name);
+	mount_path_tidy(path);
+	if (mount_table_top(&mounts, path) || !realpath(path, real) || mount_table_top(&mounts, real))
+		return RG_A_PRESENT;
+	writer = mount_hidden_writer(real);
+	if (writer <= 0)
+		return writer ? RG_A_UNKNOWN : RG_A_PRESENT;
+	/* The service may have started here since the table was read. */
+	mount_table_free(&mounts);
+	if (mount_table_read("/proc/self/mountinfo", &mounts) < 0 || mount_table_top(&mounts, real))
+		return RG_A_UNKNOWN;
+	return RG_A_IN_USE;
+}
+
 static enum rg_answer file_system_type(const char *type)
 {
 	static struct listing loaded, modules;
@@ -214,6 +240,8 @@ static enum rg_answer address(void)
 
 	if (ip_params_read(ip_parameter, &p, NULL, 0) < 0 || (!network && hwip_open(&network, NULL, 0) < 0))
 		return RG_A_UNKNOWN;
+	if (ip_belongs_to_node(network, &p.address))
+		return RG_A_OWN_ADDRESS;
 	choice = (struct hwip_choice){ .only = p.only, .need_carrier = p.monitor_link };
 	r = hwip_choose(network, &p.address, &choice, &link, &prefix, NULL, 0);
 	if (r == -ENOLINK || r == -ENETDOWN)
@@ -279,6 +307,8 @@ static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
 		return key(arguments[0], digest);
 	case RG_Q_DEVICE:
 		return device(arguments[0]);
+	case RG_Q_VACANT:
+		return vacant_folder(arguments[0]);
 	case RG_Q_FSTYPE:
 		return file_system_type(arguments[0]);
 	case RG_Q_VOLUME_GROUP:

@@ -52,6 +52,12 @@ done
 : >"$tmp/calls"
 
 fake bin/systemctl <<'END'
+# With the file "away", every other call falls into a daemon-reexec.
+if [ -e "$tmp/away" ] && ! rm "$tmp/back" 2>/dev/null; then
+	: >"$tmp/back"
+	echo "Failed to connect to bus: Connection refused" >&2
+	exit 1
+fi
 case $1 in
 start) [ -e "$tmp/refuse" ] && exit 1; echo active >$state; [ "$2" != nfs-server ] || echo 8 >"$tmp/threads" ;;
 stop) rm -f $state ;;
@@ -71,6 +77,12 @@ expect 1 "mail.service is failed" "$@" status
 expect 0 "" "$@" stop
 expect 0 "" "$@" stop
 [ ! -e "$tmp/run/mail.service.d" ] || { echo "FAILED: the unit stays changed after the stop"; status=1; }
+: >"$tmp/away"
+for action in start monitor monitor stop; do
+	expect 0 "" "$@" $action
+done
+expect 7 "mail.service does not run" "$@" status
+rm "$tmp/away"
 echo enabled >"$tmp/enabled"
 expect 0 "also starts at every boot" "$@" start
 : >"$tmp/refuse"

@@ -50,6 +50,16 @@ ip link add here type veth peer name there && ip addr add 10.0.0.1/24 dev here |
 expect 0 '^dm$' ask "a address="{10.0.0.9,10.0.1.9}
 ip link set here up
 expect 0 '^c\+m$' ask "a address=10.0.0.9"{," monitor_link=0"," prefer_interface=there"}
+expect 0 '^o$' ask "a address=10.0.0.1"
+
+# A reader is no obstacle to a mount, and a writer is. A folder with a mount on it is not looked at.
+exec 7<"$tmp/plain"
+expect 0 '^\+\+$' ask "v $tmp" "v $tmp/gone"
+: >"$tmp/real/data"
+exec 7>>"$tmp/real/data"
+flock 7
+expect 0 '^uu\+\+$' ask "v $tmp/real/" "v $tmp/link" "v $tmp/bin" "v /"
+exec 7>&-
 
 # It ends before its output outgrows what rgmanager keeps of it.
 mapfile -t many < <(yes 'f /' | head -n 3000)

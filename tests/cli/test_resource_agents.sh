@@ -26,7 +26,7 @@ expect()
 {
 	want=$1
 	shift
-	env -i "$@" >"$scratch/out" 2>"$scratch/err"
+	env -i HAWSER_RESOURCE_RUN="$scratch/run" "$@" >"$scratch/out" 2>"$scratch/err"
 	got=$?
 	[ $got -eq "$want" ] || bad "$* -> $got instead of $want: $(cat "$scratch/err")"
 }
@@ -137,7 +137,7 @@ check_ip_arguments()
 	expect 2 "$ip_agent" start
 	expect_word 'address="": is missing'
 	expect 2 OCF_RESKEY_address=web "$ip_agent" validate-all
-	expect 0 OCF_RESKEY_address=127.0.0.1 "$ip_agent" validate-all
+	expect 0 OCF_RESKEY_address=127.0.0.9 "$ip_agent" validate-all
 	expect 5 OCF_RESKEY_address=2001:db8:ffff::1 "$ip_agent" validate-all
 	expect_word "no device of this machine has an address of its network"
 	expect 3 "$ip_agent" explode
@@ -184,6 +184,42 @@ check_ip_device()
 	expect 1 OCF_RESKEY_address=10.77.0.9 OCF_RESKEY_prefer_interface=lo "$ip_agent" start
 	expect 0 OCF_RESKEY_address=10.77.0.9 OCF_RESKEY_prefer_interface=eth0 "$ip_agent" start
 	expect 0 OCF_RESKEY_address=10.77.0.9 "$ip_agent" stop
+	check_ip_owner
+}
+
+has_address()
+{
+	[ -n "$(ip -o address show to "${1%/*}")" ]
+}
+
+check_ip_owner()
+{
+	# As an earlier release or an operator adds them: without a record.
+	floating='10.77.0.9/24 10.77.0.10/32 10.77.0.11/16 fd77::9/64 fd77::10/128'
+	for address in $floating; do
+		ip address add "$address" dev eth0 nodad 2>/dev/null
+	done
+	for address in 10.77.0.1 10.77.0.1/24 fd77::1 fd77::1/64; do
+		set -- "OCF_RESKEY_address=$address" "$ip_agent"
+		expect 2 "$@" validate-all
+		expect 1 "$@" start
+		expect_word "this node's own address"
+		expect 7 "$@" status
+		expect 0 "$@" stop
+		has_address "$address" || bad "ip: the node has lost its own address $address"
+	done
+	for address in $floating; do
+		expect 0 "OCF_RESKEY_address=$address" "$ip_agent" stop
+		! has_address "$address" || bad "ip: $address stays after its stop"
+	done
+	# A renewal of the node's address makes the floating one the first.
+	set -- OCF_RESKEY_address=10.77.0.9/32 "$ip_agent"
+	expect 0 "$@" start
+	ip address del 10.77.0.1/24 dev eth0
+	ip address add 10.77.0.1/24 dev eth0
+	expect 0 "$@" status
+	expect 0 "$@" stop
+	! has_address 10.77.0.9 || bad "ip: the floating address stays after a renewal of the node's own"
 }
 
 if [ "$1" = inside ]; then

@@ -244,6 +244,24 @@ def test_stop_of_a_bind_mount_does_not_propagate_to_another_resource(node, disks
     view.stop_twice()
 
 
+def test_mount_does_not_hide_the_data_of_a_running_process(node, disks):
+    a, at_a = make_mount(node, disks, "fs", "a")
+    sh(node, "mkfifo /run/never; mkdir -p {0}/db {0}2; cd {0}; touch log; "
+       "tail -f log >../near & tail -f log >{0}2/near &".format(at_a))
+    for server in ("cat /run/never >>db/rows & echo $!", "cd db; cat /run/never >/dev/null & echo $! | tee server.pid"):
+        pid = sh(node, "cd %s; %s" % (at_a, server))
+        wait_for(lambda: node.pids_of("cat"), "the server")
+        a.do("start", 1, "process %s (cat) keeps data in" % pid)
+        assert not is_mounted(node, at_a)
+        a.stop_twice()
+        sh(node, "kill " + pid)
+        wait_for(lambda: not node.pids_of("cat"), "its end")
+    # Readers in the folder are no obstacle.
+    a.do("start")
+    a.stop_twice()
+    assert len(node.pids_of("tail")) == 2
+
+
 def test_validation_refuses_what_cannot_be_mounted(node, disks):
     for kind in MOUNTS:
         make_mount(node, disks, kind, "a")[0].do("validate-all")

@@ -217,7 +217,7 @@ def test_server_of_an_earlier_release_is_found_and_stopped(node, templates, kind
 BY_HAND = {
     "mysql": "cd /; setsid -f mariadbd --defaults-file={dir}/conf --user=mysql",
     "mysql-safe": "cd /; setsid -f mariadbd-safe --defaults-file={dir}/conf --user=mysql",
-    "openldap": "slapd -u openldap -f {dir}/conf -h ldap://127.0.0.1/",
+    "openldap": "slapd -u openldap -f {dir}/conf -h ldap:///",
 }
 
 
@@ -243,6 +243,40 @@ def test_server_that_an_operator_has_started_is_known_by_its_data(node, template
         sh(node, "kill -STOP $(pidof mariadbd)")
     resource.do("stop", OCF_RESKEY_shutdown_wait=1 if way == "mysql-safe" else 60)
     assert not node.pids_of(program) and not node.pids_of("mariadbd-safe")
+
+
+def start_postgres_by_hand(node, folder, listen):
+    sh(node, "install -d -o postgres /run/postgresql; cd /; runuser -u postgres -- %s/pg_ctl -w -l /run/postgresql/log "
+       "-D %s/data -o '-c config_file=%s/conf -h %s' start" % (PG, folder, folder, listen))
+    return sh(node, "head -n 1 %s/data/postmaster.pid" % folder)
+
+
+def test_server_of_an_operator_must_listen_on_the_address_of_the_service(node, templates):
+    resource = make_server(node, templates, "postgres", "a", "a", "/var/local-only")
+    start_postgres_by_hand(node, "/var/local-only", "127.0.0.1")
+    resource.do("monitor", OCF_RESKEY_RGMANAGER_ip="")
+    resource.do("monitor", 1, "does not listen on " + IPS["a"])
+    resource.do("start")
+    assert who_answers(node, "postgres", IPS["a"]) == "a"
+    resource.do("stop")
+    pid = start_postgres_by_hand(node, "/var/local-only", IPS["a"])
+    resource.do("start")
+    assert node.read(resource.do("monitor").split()[-1]).split()[0] == pid
+    resource.do("stop")
+
+
+def test_postgres_on_a_hidden_folder_never_writes_to_the_mounted_one(node, templates):
+    resource = make_server(node, templates, "postgres", "a", "a", "/var/covered")
+    sh(node, "cp -a /var/covered /var/disk")
+    start_postgres_by_hand(node, "/var/covered", "0.0.0.0")
+    mount = Resource(node, "fs", "f", dict(source="/var/disk", mountpoint="/var/covered"))
+    mount.do("start", 1, "(postgres) keeps data in /var/covered")
+    before = sh(node, "mount --bind /var/disk /var/covered; cksum /var/disk/data/global/pg_control")
+    resource.do("monitor", 1, "a mount hides")
+    resource.stop_twice()
+    assert not node.pids_of("postgres") and sh(node, "cksum /var/disk/data/global/pg_control") == before
+    resource.do("start")
+    resource.do("stop")
 
 
 def test_own_database_of_a_node_is_not_taken_for_one_whose_configuration_is_away(node):

@@ -6,6 +6,7 @@ from hawserlab import Lab, lab_cluster, wait_for
 AGENTS = lab_cluster.STAGE + "/libexec/hawser/resource/"
 UNITS = "/etc/systemd/system/"
 PART = "[Unit]\nPartOf=db.service\n%s\n[Service]\n%s\n"
+SLEEPER = "[Service]\nExecStart=/bin/sleep 1000\n"
 
 
 @pytest.fixture(name="node", scope="module")
@@ -76,6 +77,54 @@ def test_unit_stops_within_the_stop_of_rgmanager(node):
     for stopped in ("rgmanager", "rgmanager app"):
         sh(node, "systemctl start rgmanager; %s start; timeout 60 systemctl stop %s" % (run, stopped))
         assert sh(node, "systemctl is-active app rgmanager || :").split() == ["inactive", "inactive"]
+
+
+@pytest.mark.parametrize("needs, stopped", [("", "rgmanager back front"), ("Requires=back.service", "rgmanager")])
+def test_units_stop_against_their_order_within_the_stop_of_rgmanager(node, needs, stopped):
+    run = "/usr/bin/env OCF_RESKEY_name=r OCF_RESKEY_unit=%s " + AGENTS + "hawser/systemd %s"
+    node.write(UNITS + "back.service", SLEEPER)
+    node.write(UNITS + "front.service", "[Unit]\nAfter=back.service\n%s\n%s" % (needs, SLEEPER))
+    node.write("/run/systemd/system.control/rgmanager.service",
+               "[Service]\nType=oneshot\nRemainAfterExit=on\nExecStart=/bin/true\nTimeoutStopSec=30\n"
+               "ExecStop=%s\nExecStop=%s\n" % (run % ("back", "stop"), run % ("front", "stop")))
+    sh(node, "systemctl daemon-reload; systemctl start rgmanager; %s; %s; systemctl stop %s"
+       % (run % ("front", "start"), run % ("back", "start"), stopped))
+    assert sh(node, "systemctl is-active back front rgmanager || :").split() == ["inactive"] * 3
+
+
+def test_socket_of_a_unit_stops_and_starts_with_it(node):
+    node.write(UNITS + "woken.service", SLEEPER)
+    node.write(UNITS + "woken.socket", "[Socket]\nListenStream=/run/woken\n")
+    sh(node, "systemctl start woken.socket")
+    do = agent(node, "hawser/systemd", unit="woken")
+    for action, state in (("stop", "inactive"), ("stop", "inactive"), ("start", "active"), ("stop", "inactive")):
+        do(action)
+        assert sh(node, "systemctl is-active woken.socket woken || :").split() == [state] * 2
+
+
+def test_check_takes_a_unit_that_an_operator_has_started(node):
+    node.write(UNITS + "found.service", SLEEPER + "Restart=always\n")
+    sh(node, "systemctl start found")
+    do = agent(node, "hawser/systemd", unit="found")
+    watched = do("monitor").split()[-1]
+    assert node.read(watched).strip() == sh(node, "systemctl show --value -p MainPID found")
+    assert sh(node, "systemctl show --value -p Restart found") == "no"
+    do("stop")
+
+
+def test_unit_that_ran_before_the_mount_is_not_kept(node):
+    node.write(UNITS + "early.service", SLEEPER + "Type=exec\nWorkingDirectory=/run/bare\n")
+    sh(node, "mkdir /run/bare /run/disk; touch /run/bare/rows; systemctl start early")
+    mount = agent(node, "hawser/fs", source="/run/disk", mountpoint="/run/bare")
+    mount("start", 1, "(sleep) keeps data in /run/bare")
+    sh(node, "rm /run/bare/rows")
+    mount("start")
+    # The times of unit and mount are compared in whole seconds.
+    sh(node, "touch -d '1 second' /run/hawser-resources/fs-r.mount")
+    do = agent(node, "hawser/systemd", unit="early", RGMANAGER_mounts="r\t/run/bare/")
+    sh(node, "test /proc/$(cat %s)/cwd -ef /run/disk" % do("start").split()[-1])
+    do("stop")
+    mount("stop")
 
 
 def test_the_state_of_a_unit_decides_its_stop(node):

@@ -13,6 +13,7 @@ enum rg_question {
 	RG_Q_SAME_FILE = 'c', /* a path; eight hexadecimal digits of a digest follow RG_A_PRESENT */
 	RG_Q_KEY = 'k', /* the same, if corosync uses that file */
 	RG_Q_DEVICE = 'd', /* as <fs> names it */
+	RG_Q_VACANT = 'v', /* a mount point: a mount there would hide the data of no server */
 	RG_Q_FSTYPE = 't',
 	RG_Q_VOLUME_GROUP = 'g',
 	RG_Q_DRBD = 'r', /* the name of a resource */
@@ -30,6 +31,8 @@ enum rg_answer {
 	RG_A_MASKED = 'k',
 	RG_A_LINK_DOWN = 'd',
 	RG_A_NO_CARRIER = 'c',
+	RG_A_IN_USE = 'u',
+	RG_A_OWN_ADDRESS = 'o',
 	RG_A_HANGS = 'h', /* never printed: the deadline passed at this question */
 };
 

@@ -28,6 +28,7 @@ static const struct rule {
 	{ "fs clusterfs", RG_Q_FSTYPE, .attr = "fstype" },
 	{ "netfs", RG_Q_FSTYPE, .attr = "fstype", .otherwise = "nfs" },
 	{ "bind-mount", RG_Q_FILE, .attr = "source" },
+	{ "fs clusterfs netfs bind-mount", RG_Q_VACANT, .attr = "mountpoint" },
 	{ "lvm", RG_Q_PROGRAM, .otherwise = "lvm", .package = "lvm2" },
 	{ "lvm", RG_Q_VOLUME_GROUP, .attr = "vg_name" },
 	{ "drbd", RG_Q_PROGRAM, .otherwise = "drbdadm", .package = "drbd-utils" },
@@ -109,6 +110,7 @@ static const char *noun_of(enum rg_question question)
 		[RG_Q_SAME_FILE] = "file",
 		[RG_Q_KEY] = "cluster key",
 		[RG_Q_DEVICE] = "device",
+		[RG_Q_VACANT] = "mount point",
 		[RG_Q_FSTYPE] = "file system type",
 		[RG_Q_VOLUME_GROUP] = "volume group",
 		[RG_Q_DRBD] = "DRBD resource",
@@ -304,6 +306,7 @@ static const char *remedy_of_missing(enum rg_question question)
 		[RG_Q_SAME_FILE] = "copy it from another node",
 		[RG_Q_KEY] = "copy it from another node with scp -p",
 		[RG_Q_DEVICE] = "attach the disk, and check its paths",
+		[RG_Q_VACANT] = "make the folder",
 		[RG_Q_FSTYPE] = "install its driver, or its mount program",
 		[RG_Q_VOLUME_GROUP] = "attach its disks, and check their paths",
 		[RG_Q_DRBD] = "copy its file in /etc/drbd.d from another node",
@@ -327,6 +330,9 @@ bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, s
 		{ RG_A_MASKED, "is masked", "unmask the unit" },
 		{ RG_A_LINK_DOWN, "has its interface down", "bring the interface up" },
 		{ RG_A_NO_CARRIER, "has no link", "check the cable and the switch" },
+		{ RG_A_IN_USE, "holds the data of a running process",
+			"stop that process, and keep it from starting by itself; lsof +D FOLDER names it" },
+		{ RG_A_OWN_ADDRESS, "has this address as the node's own", "give the service another address" },
 		{ RG_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
 	};
 

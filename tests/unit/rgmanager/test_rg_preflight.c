@@ -165,6 +165,7 @@ static void an_update_and_a_request_each_begin_a_check(void **state)
 	w_time(w, 1000);
 	assert_non_null(strstr(w->preflight[2].input, "m\t/srv\n"));
 	assert_non_null(strstr(w->preflight[2].input, "d\t/dev/sdb\n"));
+	assert_non_null(strstr(w->preflight[2].input, "v\t/srv\n"));
 	for (unsigned n = 1; n <= 3; n++)
 		answer(w, n, NULL);
 	assert_false(request(w, "preflight", 0, false)->outlook->pending);

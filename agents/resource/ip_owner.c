@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "ip_owner.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* As in agent_shell.sh. */
+static const char *folder(void)
+{
+	const char *given = getenv("HAWSER_RESOURCE_RUN");
+
+	return given && *given ? given : "/run/hawser-resources";
+}
+
+static const char *record_of(const struct hwip_addr *a, char ret[PATH_MAX])
+{
+	struct hwip_addr bare = *a;
+	char text[HWIP_TEXT_MAX];
+
+	bare.prefix = HWIP_NO_PREFIX;
+	hwip_format(&bare, text);
+	snprintf(ret, PATH_MAX, "%s/%s.address", folder(), text);
+	return ret;
+}
+
+bool ip_belongs_to_node(struct hwip *h, const struct hwip_addr *a)
+{
+	char path[PATH_MAX];
+
+	return access(record_of(a, path), F_OK) < 0 && hwip_is_first(h, a);
+}
+
+int ip_record_floating(const struct hwip_addr *a)
+{
+	char path[PATH_MAX];
+	int fd;
+
+	if (mkdir(folder(), 0755) < 0 && errno != EEXIST)
+		return -errno;
+	fd = open(record_of(a, path), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+	return fd < 0 || close(fd) < 0 ? -errno : 0;
+}
+
+int ip_forget_floating(const struct hwip_addr *a)
+{
+	char path[PATH_MAX];
+
+	return unlink(record_of(a, path)) < 0 && errno != ENOENT ? -errno : 0;
+}

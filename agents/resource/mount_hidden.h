@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * A server that works in a folder must not be covered by a mount. It would keep its open files on the hidden disk, and write
+ * what it opens by its full path onto the new one. Shells, editors and readers are no such obstacle.
+ */
+#ifndef MOUNT_HIDDEN_H
+#define MOUNT_HIDDEN_H
+
+#include <sys/types.h>
+
+/* A process that keeps data in dir, a path without links; 0 if there is none; or a negative errno. */
+pid_t mount_hidden_writer(const char *dir);
+
+#endif

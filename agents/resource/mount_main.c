@@ -12,6 +12,8 @@
  *            unmounts the device in other mount namespaces, and signals the processes that prevent it; prints what it has done
  *   unused   0: the device is not mounted or open anywhere on this node; 1: it is
  *
+ * hawser-mounts option TYPE OPTION: 1 if the kernel's driver of TYPE says that it does not know OPTION, else 0.
+ *
  * RECORD is a file that identifies the mount when SOURCE no longer can: the device has gone, or its name has passed to another.
  * Exit code 1 comes with its reason on standard output.
  */
@@ -26,6 +28,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -440,6 +443,22 @@ static int unused(const struct resource *r)
 	return refuse("%s is not mounted, but still in use on this node: look for an fsck, a lazy unmount or an NFS export", r->source);
 }
 
+/* Nothing is mounted, and no device is opened. A driver that reads its options only at the mount accepts all. */
+static int check_option(const char *type, char *option)
+{
+	int fd = fsopen(type, FSOPEN_CLOEXEC);
+	const char *name = strsep(&option, "=");
+	char said[256] = "";
+
+	if (fd < 0)
+		return 0;
+	if (fsconfig(fd, option ? FSCONFIG_SET_STRING : FSCONFIG_SET_FLAG, name, option, 0) == 0 ||
+		read(fd, said, sizeof(said) - 1) < 0)
+		*said = '\0';
+	close(fd);
+	return strstr(said, "Unknown parameter") != NULL;
+}
+
 static int run(const char *verb, const struct resource *r)
 {
 	if (!strcmp(verb, "find"))
@@ -480,6 +499,8 @@ int main(int argc, char **argv)
 	struct resource r = { 0 };
 	int code;
 
+	if (argc == 4 && !strcmp(argv[1], "option"))
+		return check_option(argv[2], argv[3]);
 	if (argc != 5 || strlen(argv[3]) >= sizeof(r.dir)) {
 		fputs("usage: hawser-mounts find|vacant|record|inside|users|term|kill|copies-term|copies-kill|unused SOURCE DIR RECORD\n", stderr);
 		return 2;

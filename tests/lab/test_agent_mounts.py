@@ -270,6 +270,8 @@ def test_validation_refuses_what_cannot_be_mounted(node, disks):
         a.do("validate-all", 5, "does not exist", OCF_RESKEY_device=typo)
         a.do("stop", OCF_RESKEY_device=typo)
     a.do("validate-all", 5, "cannot mount the type ext44", OCF_RESKEY_fstype="ext44")
+    a.do("validate-all", 6, "ext4 has no mount option noatiem", OCF_RESKEY_options="nodev,noatiem")
+    a.do("validate-all", OCF_RESKEY_options="defaults,rw,noatime,nofail,x-a.b,data=ordered,acl,user_xattr,usrquota")
     a.do("validate-all", OCF_RESKEY_device="scratch", OCF_RESKEY_fstype="tmpfs")
     make_mount(node, disks, "bind-mount", "a")[0].do("validate-all", 5, OCF_RESKEY_source="/var/sources/c")
 

@@ -15,8 +15,8 @@
 
 static bool hides_suspension(const char *path)
 {
-	static const char *const agents[] = { "pve", "vbox", "virsh", "vmware", "vmware_rest", "vmware_soap",
-		"vmware_vcloud", NULL };
+	static const char *const agents[] = { "aws", "azure_arm", "pve", "skalar", "vbox", "virsh", "vmware",
+		"vmware_rest", "vmware_soap", "vmware_vcloud", NULL };
 
 	if (strncmp(path, DISTRIBUTION, strlen(DISTRIBUTION)) != 0)
 		return false;

@@ -65,15 +65,18 @@ class Host:
 
     def __init__(self, state, saved, obeys):
         self.state, self.saved, self.obeys, self.before = state, saved, obeys, ""
+        self.reason = "saved" if saved else "unknown"
 
     def sendline(self, line):
         verb = line.split()[1]
-        if self.obeys and verb == "destroy":
-            self.state = "shut off"
+        if self.obeys and verb == "start":
+            self.state = "paused"
+        if self.obeys and verb == "destroy" and self.state != "shut off":
+            self.state, self.reason = "shut off", "destroyed"
         if self.obeys and verb in ("managedsave-remove", "discardstate"):
             self.saved = False
         self.before = {
-            "domstate": self.state,
+            "domstate": self.state + (" (%s)" % self.reason if "--reason" in line else ""),
             "dominfo": "State:          %s\r\nManaged save:   %s\r\n" % (self.state, "yes" if self.saved else "no"),
             "list": '"g" {1}' if line.endswith(" vms") else "",
             "showvminfo": 'VMState="%s"' % ("saved" if self.saved else "poweroff"),
@@ -94,6 +97,41 @@ def test_a_guest_is_on_until_it_cannot_go_on(name, state, saved, obeys):
     assert agent.get_power_status(host, OPTIONS) == "on"
     agent.set_power_status(host, OPTIONS)
     assert agent.get_power_status(host, OPTIONS) == ("off" if obeys else "on")
+
+
+def test_a_guest_that_was_saved_to_a_file_is_not_fenced():
+    agent, host = load("fence_virsh"), Host("shut off", False, True)
+    assert agent.get_power_status(host, OPTIONS) == "off"
+    host.reason = "saved"
+    agent.set_power_status(host, OPTIONS)
+    assert (agent.get_power_status(host, OPTIONS), host.state) == ("on", "shut off")
+
+
+@pytest.mark.parametrize("reason, status", [({"Code": "Client.UserInitiatedHibernate"}, "on"), (None, "off"),
+                                            ({"Code": "Client.UserInitiatedShutdown"}, "off")])
+def test_a_hibernated_guest_of_aws_is_on(reason, status):
+    """Only its status is asked: for anything else the agent calls the cloud's metadata service."""
+    agent, guest = load("fence_aws"), SimpleNamespace(state={"Name": "stopped"}, state_reason=reason)
+    agent.logger.disabled = True
+    cloud = SimpleNamespace(instances=SimpleNamespace(filter=lambda **_: [guest]))
+    assert agent.get_power_status(cloud, OPTIONS) == status
+
+
+@pytest.mark.parametrize("code, status", [("HibernationState/Hibernated", "on"), ("ProvisioningState/succeeded", "off")])
+def test_a_hibernated_guest_of_azure_is_on(code, status):
+    view = SimpleNamespace(statuses=[SimpleNamespace(code="PowerState/deallocated"), SimpleNamespace(code=code)])
+    guests = SimpleNamespace(get=lambda *_: SimpleNamespace(instance_view=view), instance_view=lambda *_: view)
+    options = {**OPTIONS, "--resourceGroup": "shop"}
+    assert load("fence_azure_arm").get_power_status([SimpleNamespace(virtual_machines=guests)], options) == status
+
+
+@pytest.mark.parametrize("state, status", [("SUSPENDED", "on"), ("STOPPED", "off")])
+def test_a_suspended_guest_of_skalar_is_on(monkeypatch, state, status):
+    answer = SimpleNamespace(json=lambda: {"vm_list": {"items": [{"status": state}]}})
+    monkeypatch.setattr("requests.get", lambda **_: answer)
+    agent = load("fence_skalar")
+    agent.proto, agent.ssl_verify, agent.cookie = "http://", False, {}
+    assert agent.get_power_status(None, {**OPTIONS, "--ip": "127.0.0.1"}) == status
 
 
 @pytest.mark.parametrize("lock, status", [("suspended", "on"), ("backup", "off")])

@@ -84,3 +84,12 @@ def test_a_paused_guest_is_destroyed_and_its_service_moves(c):
     assert domain_id(victim) != before[victim]
     wait_for(lambda: sh(host, "virsh domstate guest%d" % victim.number) == "running", "the guest's start", every=0.5)
     assert domain_id(survivor) == before[survivor]
+
+    # A managed save is removed. The file of "virsh save" cannot be, so that guest is not fenced.
+    guest = "guest%d" % victim.number
+    sh(host, "virsh managedsave " + guest)
+    survivor.run("fence_node", victim.name, timeout=60, check=True)
+    assert sh(host, "virsh domstate --reason " + guest) == "running (booted)"
+    sh(host, "virsh save %s /tmp/saved" % guest)
+    assert survivor.run("fence_node", victim.name, timeout=90).code == 1
+    assert sh(host, "virsh domstate --reason " + guest) == "shut off (saved)"

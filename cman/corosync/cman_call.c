@@ -157,7 +157,8 @@ void cman_call_explain_as(const char *tool, int error, struct clu_buf *ret)
 	switch (-error) {
 	case ENOTCONN:
 		clu_buf_str(ret, "Cannot open connection to cman, is it running ?\n"
-			    "corosync does not run on this node; start it with \"cman_tool join\"\n");
+			    "corosync does not run on this node; start it with \"cman_tool join\", or under systemd with "
+			    "\"systemctl start hawser.target\"\n");
 		break;
 	case EACCES:
 		clu_buf_str(ret, "Cannot open connection to cman: Permission denied\n"

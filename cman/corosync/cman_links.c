@@ -139,15 +139,18 @@ static unsigned name_other_keys(const struct cman_plan *plan, const struct cman_
 	return n;
 }
 
-unsigned cman_links_pairs(const struct cman_plan *plan, const struct cmand_hears *own, struct clu_buf *lines)
+unsigned cman_links_pairs(const struct cman_plan *plan, const struct cmand_hears *own, struct clu_buf *lines,
+	bool *ret_by_key)
 {
 	static struct cman_peer peers[CMAN_MAX_NODES];
 	bool blind = !own->n, runs[CMAN_MAX_NODES] = { false }, deaf[CMAN_MAX_NODES] = { false };
 	unsigned pairs;
 
+	*ret_by_key = false;
 	if (plan->transport != CMAN_KNET || cman_peer_ask(plan, ASK_MS, peers) < 0)
 		return 0;
 	pairs = name_other_keys(plan, peers, lines);
+	*ret_by_key = pairs != 0;
 	if (pairs)
 		return pairs;
 	for (unsigned i = 0; i < plan->n_nodes; i++)

@@ -20,7 +20,9 @@ bool cman_links_get(struct cmand_hears *ret);
 /*
  * Appends a line for each pair of nodes that do not hear each other though others hear both, as this node and those that
  * answer it say. Returns how many there are. own->n 0: corosync does not answer here, which is a sign of such a pair.
+ * ret_by_key: the lines name nodes with another key instead.
  */
-unsigned cman_links_pairs(const struct cman_plan *plan, const struct cmand_hears *own, struct clu_buf *lines);
+unsigned cman_links_pairs(const struct cman_plan *plan, const struct cmand_hears *own, struct clu_buf *lines,
+	bool *ret_by_key);
 
 #endif

@@ -40,7 +40,7 @@ static bool stays_apart(struct cmand_hears *h)
 	return false;
 }
 
-static unsigned add_pairs(const struct clu_conf *conf, const struct cmand_hears *h, struct clu_buf *lines)
+static unsigned add_pairs(const struct clu_conf *conf, const struct cmand_hears *h, struct clu_buf *lines, bool *ret_by_key)
 {
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT, errs = CLU_BUF_INIT;
 	const struct cman_overrides none = CMAN_NO_OVERRIDES;
@@ -51,7 +51,7 @@ static unsigned add_pairs(const struct clu_conf *conf, const struct cmand_hears 
 	if (!conf && cman_doc_get(&own, CMAN_VALIDATE_NONE, &errs) == 0)
 		conf = own;
 	if (conf && cman_doc_plan(conf, NULL, &none, &plan, &text, &warns, &errs) == 0)
-		pairs = cman_links_pairs(&plan, h, lines);
+		pairs = cman_links_pairs(&plan, h, lines, ret_by_key);
 	clu_conf_unref(own);
 	clu_buf_free(&text);
 	clu_buf_free(&warns);
@@ -63,9 +63,9 @@ bool cman_unfinished(const struct clu_conf *conf, bool thorough, struct clu_buf 
 {
 	struct clu_buf pairs = CLU_BUF_INIT;
 	struct cmand_hears h = { 0 };
-	bool answers = cman_links_get(&h), unfinished = answers && stays_apart(&h);
+	bool answers = cman_links_get(&h), unfinished = answers && stays_apart(&h), by_key = false;
 
-	if (!unfinished && (!answers || (thorough && !hears_all(&h))) && add_pairs(conf, &h, &pairs)) {
+	if (!unfinished && (!answers || (thorough && !hears_all(&h))) && add_pairs(conf, &h, &pairs, &by_key)) {
 		/* A node that has just failed is missed by some before others. */
 		uint64_t until = cman_now_ms() + AGAIN_MS;
 
@@ -75,8 +75,11 @@ bool cman_unfinished(const struct clu_conf *conf, bool thorough, struct clu_buf 
 		clu_buf_free(&pairs);
 	}
 	if (unfinished)
-		unfinished = add_pairs(conf, &h, &pairs) || (answers && is_apart(&h));
-	if (unfinished)
+		unfinished = add_pairs(conf, &h, &pairs, &by_key) || (answers && is_apart(&h));
+	/* A node with another key is simply not heard, and holds up no membership. */
+	if (unfinished && by_key && answers && !is_apart(&h))
+		clu_buf_str(lines, clu_buf_text(&pairs));
+	else if (unfinished)
 		clu_buf_printf(lines, "corosync cannot finish a membership: what it says may be old, and no service can be "
 				      "moved\n%s",
 			clu_buf_text(&pairs));

@@ -307,7 +307,7 @@ def test_a_missing_key_is_named_and_not_made_anew(nodes):
     assert done.code == 1 and "no key %s: n1 runs with one" % key in done.err, done
     n3.run("cman_tool", "join", "--make-key", "-w", timeout=60, check=True)
     said = n3.run("cman_tool", "status", timeout=30).err
-    assert "n1 has another key than n3" in said and "network" not in said, said
+    assert "n1 has another key than n3" in said and "network" not in said and "cannot finish" not in said, said
 
 
 def test_version_r_spreads_the_file_of_this_node(nodes):

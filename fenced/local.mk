@@ -7,7 +7,8 @@ FDOM_SOURCES = \
 	fenced/core/member/fenced_confirm.c fenced/core/member/fenced_hold.c fenced/core/member/fenced_local.h \
 	fenced/core/member/fenced_member.c fenced/core/member/fenced_member.h fenced/core/member/fenced_options.h \
 	fenced/core/member/fenced_race.c fenced/core/member/fenced_verdict.c \
-	fenced/core/lease/fenced_lease.c fenced/core/lease/fenced_lease.h \
+	fenced/core/lease/fenced_lease.c fenced/core/lease/fenced_lease.h fenced/core/lease/fenced_loan.c \
+	fenced/core/lease/fenced_loan.h \
 	fenced/core/status/fenced_news.c fenced/core/status/fenced_pending.c fenced/core/status/fenced_status.h \
 	fenced/core/status/fenced_wait_text.c \
 	fenced/core/machine/fenced_absent.c fenced/core/machine/fenced_apply.c fenced/core/machine/fenced_expel.c \
@@ -20,6 +21,7 @@ FDOM_SOURCES = \
 	fenced/core/exec/fenced_exec.h fenced/core/exec/fenced_exec_priv.h fenced/core/exec/fenced_learn.c \
 	fenced/core/exec/fenced_prepare.c fenced/core/exec/fenced_probe.c fenced/core/exec/fenced_reports.c \
 	fenced/core/exec/fenced_restore.c fenced/core/exec/fenced_run.c fenced/core/exec/fenced_session.c \
+	fenced/core/exec/fenced_proof.c \
 	fenced/core/request/fenced_dump.c fenced/core/request/fenced_request.c fenced/core/request/fenced_request.h \
 	fenced/core/fenced_config.c fenced/core/fenced_config.h fenced/core/fenced_core.c \
 	fenced/core/fenced_core.h

@@ -41,6 +41,11 @@ bool fdom_remember(struct fdom *d, const char *text)
 	return fdom_evidence_load(&d->exec->evidence, text);
 }
 
+bool fdom_remember_loans(struct fdom *d, const char *text)
+{
+	return fdom_loan_load(&d->local.lease.loans, text);
+}
+
 struct fdom *fdom_free(struct fdom *d)
 {
 	if (!d)
@@ -61,7 +66,7 @@ static void end_in_order(struct fdom *d)
 	d->local.join.wanted = false;
 	fdom_join_drop(d);
 	/* After a merge HISTORY has to go out first, or this node stays a victim. */
-	if (fdom_is_member(d) || d->local.ring.view_due)
+	if (fdom_is_member(d) || d->local.ring.view_due || fdom_loan_is_pending(d))
 		d->local.leave.wanted = true;
 	else
 		clu_out_leave(d->out);
@@ -92,6 +97,8 @@ static void on_message(struct fdom *d, const struct clu_message *msg)
 	}
 	if (m->kind == HAWSER__FDOM_KIND__FDOM_CHECK)
 		fdom_on_check(d, msg->from, m);
+	if (m->kind == HAWSER__FDOM_KIND__FDOM_JOIN)
+		fdom_proof_restart(d);
 	if (fdom_apply(d, msg, m))
 		fdom_run_heard(d, m->token, msg->merging);
 	hawser__fdom_message__free_unpacked(m, NULL);
@@ -109,6 +116,18 @@ static void on_peer(struct fdom *d, const struct clu_peer *p)
 			"cluster is down (corosync has gone), exiting; fence domain abandoned: the other nodes will fence this one");
 	else
 		clu_out_fatal(d->out, 1, "cluster is down (corosync has gone), exiting");
+}
+
+static void on_device(struct fdom *d, const struct clu_device *said)
+{
+	if (said->what == FDOM_DEVICE_ARM)
+		fdom_on_armed(d, said);
+	else if (said->what == FDOM_DEVICE_FEED)
+		fdom_on_fed(d, said);
+	else if (said->what == FDOM_DEVICE_STALL)
+		fdom_pair_hung(d, *(const uint32_t *)said->data);
+	else
+		fdom_on_silent(d, said);
 }
 
 static uint64_t fdom_deadline(const void *core)
@@ -140,6 +159,8 @@ static uint64_t fdom_deadline(const void *core)
 		first = d->local.storage.look_ms;
 	if (d->exec->check.due_ms && d->exec->check.due_ms < first)
 		first = d->exec->check.due_ms;
+	if (d->exec->proof.again_ms && d->exec->proof.again_ms < first)
+		first = d->exec->proof.again_ms;
 	if (pulse && first > d->now_ms + PULSE_MS)
 		first = d->now_ms + PULSE_MS;
 	if (pulse && d->local.distrust_until_ms > d->now_ms && first > d->local.distrust_until_ms)
@@ -216,14 +237,13 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 		fdom_runs_again(d);
 		break;
 	case CLU_EV_DEVICE:
-		if (ev->u.device.what == FDOM_DEVICE_ARM)
-			fdom_on_armed(d, &ev->u.device);
-		else
-			fdom_on_silent(d, &ev->u.device);
+		on_device(d, &ev->u.device);
 		break;
 	case CLU_EV_STORED:
 		if (ev->u.stored.id == FDOM_STORE_EVIDENCE)
 			fdom_evidence_stored(d, ev->u.stored.result);
+		else if (ev->u.stored.id == FDOM_STORE_LOANS)
+			fdom_loan_stored(d, ev->u.stored.result);
 		break;
 	case CLU_NEVENTS:
 		d->local.ignored++;

@@ -27,6 +27,8 @@ struct fdom;
 struct fdom *fdom_new(const struct fdom_options *opt);
 /* text: the content of evidence_file. false: it is damaged, and was left out. */
 bool fdom_remember(struct fdom *d, const char *text);
+/* text: the content of loan_file. false: it is damaged, and the core must not run. */
+bool fdom_remember_loans(struct fdom *d, const char *text);
 struct fdom *fdom_free(struct fdom *d);		/* accepts NULL, returns NULL */
 
 extern const struct clu_core_ops fdom_ops;

@@ -24,6 +24,7 @@
 #include "fenced_watchdog.h"
 
 #define MAX_DELAY_S 86400
+#define LOANS_BYTES 4096
 
 static struct fdom_options options = {
 	.post_join_delay_s = FDOM_UNSET,
@@ -157,14 +158,34 @@ static void read_evidence(struct fdom *d)
 	clu_buf_free(&text);
 }
 
+/* Without this record the node could count a borrower as reset while that one runs. */
+static bool read_loans(struct fdom *d, const char **why)
+{
+	static char error[PATH_MAX + 200];
+	struct clu_buf text = CLU_BUF_INIT;
+	int r = clu_store_read(options.loan_file, LOANS_BYTES, &text);
+	bool ok = r == -ENOENT || (r >= 0 && fdom_remember_loans(d, clu_buf_text(&text)));
+
+	clu_buf_free(&text);
+	if (ok)
+		return true;
+	snprintf(error, sizeof(error), "%s cannot be used: %s; remove it while this node reaches all nodes that run",
+		options.loan_file, r < 0 ? strerror(-r) : "it is damaged");
+	*why = error;
+	return false;
+}
+
 static void *core_new(void *opt_ctx, const char **why)
 {
-	static char evidence_file[PATH_MAX], ping_program[PATH_MAX];
+	static char evidence_file[PATH_MAX], loan_file[PATH_MAX], ping_program[PATH_MAX];
 	struct fdom *d;
 
 	snprintf(evidence_file, sizeof(evidence_file), "%s/" FDOM_EVIDENCE_FILE, clu_path(CLU_PATH_STATE));
+	snprintf(loan_file, sizeof(loan_file), "%s/fenced.loans", clu_path(CLU_PATH_STATE));
 	snprintf(ping_program, sizeof(ping_program), "%s/fenced_ping", clu_path(CLU_PATH_LIBEXEC));
 	options.evidence_file = evidence_file;
+	options.loan_file = loan_file;
+	options.marks_membership = true;
 	options.ping_program = ping_program;
 	options.reset_file = fenced_watchdog_reset_file();
 	options.boot = read_boot();
@@ -174,11 +195,12 @@ static void *core_new(void *opt_ctx, const char **why)
 	options.has_metadata = fenced_program_has_metadata;
 	options.storage_busy = storage_busy;
 	d = fdom_new(&options);
-	if (d)
-		read_evidence(d);
-	else
+	if (!d) {
 		*why = "out of memory";
-	return d;
+		return NULL;
+	}
+	read_evidence(d);
+	return read_loans(d, why) ? d : fdom_free(d);
 }
 
 static void core_free(void *core)

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * corosync has no event for a late token, so a thread reads one counter four times in a token's time. A call to a corosync
- * that hangs never returns: the thread shares nothing with the loop but a socket, and nobody waits for its end.
+ * that hangs never returns, and a late answer tells that it has stalled. The thread shares nothing with the loop but a socket, and nobody waits for its end.
  */
 #include "config.h"
 
 #include "fenced_watch.h"
 
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -17,6 +21,8 @@
 #include <qb/qbloop.h>
 #include <qb/qbutil.h>
 
+#include "clu_log.h"
+#include "clu_path.h"
 #include "cman_knet.h"
 #include "fenced_core.h"
 #include "fenced_silence.h"
@@ -24,10 +30,12 @@
 
 #define CONNECT_MS 500
 #define SHORTEST_MS 20
+#define STALL_MS 1000 /* a shorter gap may come from this thread on a busy machine */
 #define TIMEOUT_KEY "runtime.config.totem.token"
 #define TOKENS_KEY "stats.srp.orf_token_rx"
 
 struct sign {
+	uint32_t stall_ms; /* not 0: corosync has answered this late, and the rest is unused */
 	unsigned n;
 	uint32_t nodeid[CLU_MAX_NODES];
 };
@@ -68,13 +76,16 @@ static void follow(int fd, const struct cman_knet *knet, struct sign *told)
 {
 	struct silence silence = { .tokens = UINT64_MAX };
 	uint32_t token_ms;
-	uint64_t tokens;
+	uint64_t tokens, answered_ms = 0;
 
 	while (cmap_get_uint32(cman_knet_map(knet, TIMEOUT_KEY), TIMEOUT_KEY, &token_ms) == CS_OK &&
 		cmap_get_uint64(cman_knet_map(knet, TOKENS_KEY), TOKENS_KEY, &tokens) == CS_OK) {
 		uint64_t now_ms = qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
 		struct sign sign = { 0 };
 
+		if (answered_ms && now_ms - answered_ms >= token_ms && now_ms - answered_ms >= STALL_MS)
+			(void)send(fd, &(struct sign){ .stall_ms = (uint32_t)(now_ms - answered_ms) }, sizeof(sign), MSG_NOSIGNAL);
+		answered_ms = now_ms;
 		if (silence_token_is_late(&silence, now_ms, token_ms, tokens)) {
 			struct silence_peers peers;
 
@@ -114,6 +125,8 @@ static int on_sign(int32_t fd, int32_t revents, void *data)
 	if (recv(fd, &sign, sizeof(sign), 0) != (ssize_t)sizeof(sign))
 		return 0;
 	said.len = sign.n * sizeof(sign.nodeid[0]);
+	if (sign.stall_ms)
+		said = (struct clu_device){ .what = FDOM_DEVICE_STALL, .data = &sign.stall_ms, .len = sizeof(sign.stall_ms) };
 	clu_shell_device_said(watch.shell, &said);
 	return 0;
 }
@@ -157,9 +170,26 @@ static void *watch_open(struct clu_shell *s, void *loop, void *opt_ctx, const ch
 	return NULL;
 }
 
+static void mark_membership(bool joined)
+{
+	char path[PATH_MAX];
+	int r;
+
+	snprintf(path, sizeof(path), "%s/" FDOM_JOINED_FILE, clu_path(CLU_PATH_RUN));
+	r = joined ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644) : unlink(path);
+	if (r < 0 && (joined || errno != ENOENT))
+		clu_log(CLU_WARNING, "%s cannot be %s (%s), which misleads fence_node; do that by hand", path,
+			joined ? "created" : "removed", strerror(errno));
+	if (r >= 0 && joined)
+		close(r);
+}
+
 static void watch_act(void *device, uint32_t what, uint64_t id, const void *data, size_t len)
 {
-	fenced_watchdog_act(watch.shell, what, id, data);
+	if (what == FDOM_DEVICE_MARK)
+		mark_membership(id != 0);
+	else
+		fenced_watchdog_act(watch.shell, what, id, data);
 }
 
 const struct clu_device_ops fenced_watch_ops = { .open = watch_open, .act = watch_act, .close = watch_close };

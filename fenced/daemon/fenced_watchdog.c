@@ -22,11 +22,13 @@
 #define IPMI_ACTION "/sys/module/ipmi_watchdog/parameters/action"
 
 static int dog = -1;
+static int last_feeding; /* 0 or a negative errno */
 
 static void disarm(void)
 {
 	int option = WDIOS_DISABLECARD;
 
+	last_feeding = 0;
 	if (dog < 0)
 		return;
 	if (ioctl(dog, WDIOC_SETOPTIONS, &option) < 0 && errno == EBUSY)
@@ -105,6 +107,17 @@ static void arm(struct clu_shell *s, const char *device, int timeout_s)
 	clu_shell_device_said(s, &said);
 }
 
+static void feed(struct clu_shell *s)
+{
+	struct clu_device said = { .what = FDOM_DEVICE_FEED };
+
+	said.result = ioctl(dog, WDIOC_KEEPALIVE, 0) < 0 ? -errno : 0;
+	if (said.result == last_feeding)
+		return;
+	last_feeding = said.result;
+	clu_shell_device_said(s, &said);
+}
+
 void fenced_watchdog_act(struct clu_shell *s, uint32_t what, uint64_t id, const void *data)
 {
 	if (what == FDOM_DEVICE_ARM)
@@ -112,8 +125,8 @@ void fenced_watchdog_act(struct clu_shell *s, uint32_t what, uint64_t id, const 
 	else if (what == FDOM_DEVICE_DISARM)
 		disarm();
 	/* The core's clock was read before its step, and a stall may lie in between. */
-	else if (what == FDOM_DEVICE_FEED && fenced_ask_now_ms() < id && ioctl(dog, WDIOC_KEEPALIVE, 0) < 0)
-		clu_log(CLU_CRIT, "the watchdog cannot be fed (%s), and resets this node", strerror(errno));
+	else if (what == FDOM_DEVICE_FEED && fenced_ask_now_ms() < id)
+		feed(s);
 }
 
 const char *fenced_watchdog_reset_file(void)

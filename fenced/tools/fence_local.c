@@ -18,7 +18,12 @@ static const struct clu_opt agents_opts[] = {
 		"seconds after which a fence agent counts as failed" },
 	{ "agent_path", CLU_OPT_STRING, 0, 0, "", NULL, offsetof(struct fence_local, agent_path), true,
 		"directories, separated by colons, that are searched first for fence agents" },
+	{ "check_interval", CLU_OPT_UINT, 0, INT32_MAX, "3600", NULL, offsetof(struct fence_local, check_interval_s), true,
+		"seconds between two runs of fence_check; 0 for never" },
 };
+
+static const struct clu_opt two_node_opt = { "two_node", CLU_OPT_BOOL, 0, 0, "0", NULL,
+	offsetof(struct fence_local, two_node), false, "each of two nodes is quorate alone" };
 
 /* The configuration in force, else (ccsd does not answer) the file of this node. Only ccsd makes a reader's copy. */
 static int load_conf(const char *tool, bool as_reader, struct clu_conf **ret, struct clu_buf *errs)
@@ -74,8 +79,11 @@ static int open_as(struct fence_local *l, const char *tool, bool reader)
 	clu_buf_free(&errs);
 	if (r < 0)
 		return r;
-	if (clu_opt_read(clu_node_child(clu_conf_root(l->conf), "fence_daemon"), agents_opts, 2, l, &errs))
+	if (clu_opt_read(clu_node_child(clu_conf_root(l->conf), "fence_daemon"), agents_opts,
+		    sizeof(agents_opts) / sizeof(agents_opts[0]), l, &errs))
 		fprintf(stderr, "%s: %s\n", tool, clu_buf_text(&errs));
+	/* What is wrong with it is the validator's to say. */
+	clu_opt_read(clu_node_child(clu_conf_root(l->conf), "cman"), &two_node_opt, 1, l, &errs);
 	clu_buf_free(&errs);
 	l->agent_path = *l->agent_path ? l->agent_path : NULL;
 	l->loop = qb_loop_create();

@@ -9,7 +9,8 @@
 struct fence_local {
 	const char *tool;
 	struct clu_conf *conf;
-	uint32_t timeout_s;
+	uint32_t timeout_s, check_interval_s;
+	bool two_node;
 	const char *agent_path;
 	const char *self; /* NULL until a plan has needed it */
 	struct fence_catalog catalog;

@@ -24,6 +24,7 @@
 #include "fence_node_tell.h"
 #include "fenced_ask.h"
 #include "fenced_evidence.h"
+#include "fenced_member.h"
 
 #define UNFENCE_WAIT_S 20
 
@@ -38,6 +39,7 @@ struct fence_node {
 	unsigned only_method; /* from 1, 0 = all */
 	struct fence_local local;
 	struct fdom_evidence evidence;
+	struct fdom_targets switched, found_off;
 	uint64_t begun_ms; /* of the last method, and its power devices */
 	char power[128];
 };
@@ -103,13 +105,32 @@ static bool can_run(struct fence_node *f, unsigned m, const struct fence_method 
 	return true;
 }
 
+static bool is_single_reboot(const struct fence_method *m, const struct fence_step *on)
+{
+	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++)
+		if (s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && s->xml != on->xml)
+			return false;
+	return true;
+}
+
+/* What was found off may be a suspended guest, or another machine. */
 static void restore(struct fence_node *f, const struct fence_plan *p, unsigned winner)
 {
 	const struct fence_step *steps[FENCE_MAX_DEVICES];
 	unsigned n = fence_plan_restores(p, winner, steps);
 
-	for (unsigned i = 0; i < n; i++)
-		say(f, winner, steps[i], run_step(f, steps[i]));
+	for (unsigned i = 0; i < n; i++) {
+		enum fence_error e;
+
+		if (fdom_targets_have(&f->found_off, steps[i]->target)) {
+			fprintf(stderr, "fence_node: %s was off already, so it is not switched on\n", steps[i]->label);
+			continue;
+		}
+		e = run_step(f, steps[i]);
+		/* COMPAT: the reboot of a single device has one result. */
+		if (e != FE_AGENT_SUCCESS || !is_single_reboot(&p->methods[winner], steps[i]))
+			say(f, winner, steps[i], e);
+	}
 }
 
 static void name_switched(const struct fence_node *f, unsigned m, const struct fence_method *method)
@@ -137,27 +158,22 @@ static void read_evidence(struct fence_node *f)
 	clu_buf_free(&text);
 }
 
-/* The method has called the running node off. */
-static bool is_false(const struct fence_node *f, const struct fence_method *method)
+/* Why "already off" from the method proves nothing; NULL: it counts. */
+static const char *doubt_of(const struct fence_node *f, const struct fence_method *method)
 {
-	return fdom_evidence_find(&f->evidence, clu_conf_node_id(f->local.conf, f->node), method) == FDOM_SAID_OFF;
+	uint32_t nodeid = clu_conf_node_id(f->local.conf, f->node);
+
+	return fdom_evidence_doubt(fdom_evidence_find(&f->evidence, nodeid, method), method,
+		f->local.check_interval_s && fence_node_was_met(nodeid));
 }
 
-/* With a false method, "reboot" is run as fenced runs it: only "off" tells whether there was anything to switch. */
+/* "reboot" is run as fenced runs it: only "off" tells whether there was anything to switch. */
 static int make_plan(struct fence_node *f, struct fence_plan **ret)
 {
-	int r = fence_local_plan(&f->local, f->node, f->kind, ret);
-
-	if (r < 0 || f->kind != FENCE_PLAN_FENCE)
-		return r;
+	if (f->kind != FENCE_PLAN_FENCE)
+		return fence_local_plan(&f->local, f->node, f->kind, ret);
 	read_evidence(f);
-	for (unsigned m = 0; m < (*ret)->n_methods; m++) {
-		if (is_false(f, &(*ret)->methods[m])) {
-			*ret = fence_plan_free(*ret);
-			return fence_local_plan(&f->local, f->node, FENCE_PLAN_RECOVER, ret);
-		}
-	}
-	return 0;
+	return fence_local_plan(&f->local, f->node, FENCE_PLAN_RECOVER, ret);
 }
 
 static bool does_not_count(const struct fence_node *f, unsigned m, const char *why)
@@ -170,6 +186,7 @@ static bool does_not_count(const struct fence_node *f, unsigned m, const char *w
 /* Runs the conditions and cuts of a method. true: the node is fenced. */
 static bool cut_off(struct fence_node *f, unsigned m, struct fence_method *method)
 {
+	const char *doubt;
 	bool switched = false;
 
 	if (fdom_evidence_bars(&f->evidence, clu_conf_node_id(f->local.conf, f->node), method))
@@ -181,12 +198,20 @@ static bool cut_off(struct fence_node *f, unsigned m, struct fence_method *metho
 		if (e != FE_AGENT_SUCCESS)
 			return false;
 		method->n_done++;
-		switched |= s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && !f->local.found_off;
+		if (!(s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN)))
+			continue;
+		if (!f->local.found_off)
+			fdom_targets_add(&f->switched, s->target);
+		if (fdom_targets_have(&f->switched, s->target))
+			switched = true;
+		else
+			fdom_targets_add(&f->found_off, s->target);
 	}
-	if (switched || !is_false(f, method))
+	doubt = switched ? NULL : doubt_of(f, method);
+	if (!doubt)
 		return true;
 	method->n_done = 0;
-	return does_not_count(f, m, FDOM_FALSE_OFF);
+	return does_not_count(f, m, doubt);
 }
 
 /* Methods in order until one succeeds with all its devices. 0, 1 failed. */
@@ -202,7 +227,8 @@ static int do_fence(struct fence_node *f, const struct fence_plan *p)
 			say(f, m, NULL, method->error);
 		if (*method->flaw)
 			fprintf(stderr, "fence_node: method %u of %s is not run: %s\n", m + 1, f->node, method->flaw);
-		if (ok && !f->force && !fence_node_await_turn(clu_conf_node_id(f->local.conf, f->node), f->node))
+		if (ok && f->local.two_node && !f->force &&
+			!fence_node_await_turn(clu_conf_node_id(f->local.conf, f->node), f->node))
 			return 1;
 		f->begun_ms = fenced_ask_now_ms();
 		fence_method_power(method, f->power, sizeof(f->power));
@@ -375,7 +401,7 @@ static void usage(void)
 	       "  -v, --verbose      show every device's result; twice: also its arguments\n"
 	       "  -e, --external N   0: do not tell the fence domain (1)\n"
 	       "  -w, --wait S       -U: wait up to S seconds for quorum (20; -1 = for ever)\n"
-	       "      --force        in a split pair: fence out of turn; -U: unfence without quorum\n"
+	       "      --force        in a pair: fence out of turn; -U: unfence without quorum\n"
 	       "  -h, --help         this text\n"
 	       "  -V, --version      version\n\n"
 	       "Exit: 0 success, 1 failed, 2 nothing configured, or only a port outside <unfence> failed\n");

@@ -30,12 +30,18 @@ static const Hawser__FencedNode *find(const Hawser__FencedNews *news, const char
 	return found ? found : &unknown;
 }
 
-/* A member without an armed watchdog would become a victim that this method cannot release. */
+/* A node without an armed watchdog would become a victim that this method cannot release. */
 static bool is_unarmed(const Hawser__FencedNews *news, const char *node)
 {
-	if (!find(news, node)->member || find(news, node)->watchdog_ms)
+	const Hawser__FencedNode *n = find(news, node);
+	const Hawser__FencedDone *done = clu_lost_last(news, n->nodeid);
+
+	if (n->watchdog_ms || n->victim || (!n->member && done && done->standing))
 		return false;
-	fprintf(stderr, "fence_node: %s has not armed its watchdog; see \"fence_tool ls\" there\n", node);
+	if (n->member)
+		fprintf(stderr, "fence_node: %s has not armed its watchdog; see \"fence_tool ls\" there\n", node);
+	else
+		fprintf(stderr, "fence_node: %s is not in the fence domain, so its watchdog is not armed; switch it off by hand\n", node);
 	return true;
 }
 

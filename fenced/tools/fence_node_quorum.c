@@ -2,10 +2,15 @@
 #include "fence_node_quorum.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
+#include <unistd.h>
 
+#include "clu_path.h"
 #include "fenced_ask.h"
+#include "fenced_options.h"
 
 #define POLL_MS 200 /* nothing announces a daemon that starts */
 #define GLANCE_MS 500 /* a fenced that hangs must not hold up a fencing by hand */
@@ -72,19 +77,50 @@ bool fence_node_lacks_quorum(void)
 	return lacks;
 }
 
-/* How long this node has to wait before it fences the node. Negative: fenced does not answer, or this node is a victim. */
-static int64_t time_to_turn(uint32_t nodeid)
+bool fence_node_was_met(uint32_t nodeid)
 {
 	Hawser__FencedNews *news;
-	int64_t ms = 0;
+	bool met = false;
 
 	if (fenced_ask("info", NULL, 0, GLANCE_MS, &news, NULL) < 0)
-		return -1;
+		return false;
+	for (size_t i = 0; i < news->n_nodes; i++)
+		met |= news->nodes[i]->nodeid == nodeid && news->nodes[i]->member;
+	for (size_t i = 0; i < news->n_victims; i++)
+		met |= news->victims[i]->nodeid == nodeid && strcmp(news->victims[i]->reason, "startup") &&
+		       strcmp(news->victims[i]->reason, "absent");
+	hawser__fenced_news__free_unpacked(news, NULL);
+	return met;
+}
+
+static bool has_joined(void)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/" FDOM_JOINED_FILE, clu_path(CLU_PATH_RUN));
+	return access(path, F_OK) == 0;
+}
+
+/*
+ * How long this node has to wait before it fences the node. Negative: this node has joined the domain, has not left it, and is
+ * not known to be a member. So the peer fences it, or is about to.
+ */
+static int64_t time_to_turn(uint32_t nodeid)
+{
+	const bool joined = has_joined();
+	Hawser__FencedNews *news;
+	int64_t ms;
+
+	if (fenced_ask("info", NULL, 0, joined ? CLU_CLIENT_DEADLINE_MS : GLANCE_MS, &news, NULL) < 0)
+		return joined ? -1 : 0;
+	ms = joined && !news->joined ? -1 : 0;
 	for (size_t i = 0; i < news->n_victims && ms >= 0; i++)
 		if (news->victims[i]->nodeid == news->nodeid)
 			ms = -1;
 		else if (news->victims[i]->nodeid == nodeid)
 			ms = news->victims[i]->turn_in_ms;
+	if (news->nodeid == nodeid)
+		ms = 0;
 	hawser__fenced_news__free_unpacked(news, NULL);
 	return ms;
 }
@@ -93,15 +129,16 @@ bool fence_node_await_turn(uint32_t nodeid, const char *name)
 {
 	int64_t ms = time_to_turn(nodeid);
 
-	if (ms <= 0)
-		return true;
-	fprintf(stderr, "fence_node: %s may be fencing this node, so this node waits %lld s for its turn; --force skips that\n", name,
-		(long long)(ms + 999) / 1000);
+	if (ms > 0)
+		fprintf(stderr, "fence_node: %s may be fencing this node, so this node waits %lld s for its turn; --force skips that\n",
+			name, (long long)(ms + 999) / 1000);
 	while (ms > 0) {
 		(void)poll(NULL, 0, POLL_MS);
 		ms = time_to_turn(nodeid);
 	}
 	if (ms < 0)
-		fprintf(stderr, "fence_node: %s is not fenced: this node may have lost the split; see fence_tool ls there\n", name);
+		fprintf(stderr, "fence_node: %s is not fenced: this node is a victim, or its fenced has failed, so %s may be serving; "
+				"see fence_tool ls there, or use --force\n",
+			name, name);
 	return ms == 0;
 }

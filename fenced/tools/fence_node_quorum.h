@@ -19,7 +19,10 @@ int fence_node_own_id(long wait_s, uint32_t *ret, struct clu_buf *why);
 /* fenced says so within a moment. */
 bool fence_node_lacks_quorum(void);
 
-/* In a split pair, waits for this node's turn to fence. false: this node has lost the split meanwhile, and must fence nobody. */
+/* fenced says within a moment that the node is a member, or was lost as one. */
+bool fence_node_was_met(uint32_t nodeid);
+
+/* For a pair: waits for this node's turn to fence. false: this node may have lost a split, and must not fence its peer. */
 bool fence_node_await_turn(uint32_t nodeid, const char *name);
 
 #endif

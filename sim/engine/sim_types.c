@@ -114,6 +114,21 @@ static bool can_prepare(const char *path)
 }
 
 #define EVIDENCE_PATH "/var/lib/hawser/fenced.devices"
+#define LOAN_PATH "/var/lib/hawser/fenced.loans"
+
+static void remind(struct sim_world *w, unsigned node, struct fdom *d, const char *path,
+	bool (*remember)(struct fdom *d, const char *text))
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	size_t len = 0;
+	const void *bytes = sim_file_get(w, node, path, &len);
+
+	if (!bytes)
+		return;
+	clu_buf_append(&text, bytes, len);
+	(void)remember(d, clu_buf_text(&text));
+	clu_buf_free(&text);
+}
 
 static void *fenced_new(void *world, unsigned node)
 {
@@ -126,17 +141,14 @@ static void *fenced_new(void *world, unsigned node)
 		.services_left = sim_definitions_count(&((struct sim_world *)world)->node[node]),
 		.ping_program = SIM_PING,
 		.evidence_file = EVIDENCE_PATH,
+		.loan_file = LOAN_PATH,
 	};
 	struct fdom *d = fdom_new(&opt);
-	struct clu_buf text = CLU_BUF_INIT;
-	size_t len = 0;
-	const void *evidence = sim_file_get(world, node, EVIDENCE_PATH, &len);
 
-	if (d && evidence) {
-		clu_buf_append(&text, evidence, len);
-		(void)fdom_remember(d, clu_buf_text(&text));
+	if (d) {
+		remind(world, node, d, EVIDENCE_PATH, fdom_remember);
+		remind(world, node, d, LOAN_PATH, fdom_remember_loans);
 	}
-	clu_buf_free(&text);
 	return d;
 }
 

@@ -19,7 +19,7 @@ chmod 755 "$tmp/fence/fence_ilo"
 # expect ATTRIBUTES CODE STEPS [OPTION...]
 expect() {
 	cat >"$tmp/cluster.conf" <<END
-<cluster name="shop" config_version="1">
+<cluster name="shop" config_version="1">${cman:-}
   <clusternodes><clusternode name="n1" nodeid="1"><fence>
     <method name="a"><device name="bmc" port="foreign" $1/></method><method name="b"><device name="bmc" port="own"/></method>
   </fence></clusternode></clusternodes>
@@ -39,7 +39,7 @@ END
 	fi
 }
 
-expect '' 0 'reboot-foreign '
+expect '' 0 'off-foreign '
 printf 'hawser devices 1\n1d7555011f6375fe on\n' >"$tmp/fenced.devices"
 expect 'action="off"' 0 'off-foreign '
 printf 'hawser devices 1\n1d7555011f6375fe off\n' >"$tmp/fenced.devices"
@@ -47,6 +47,15 @@ expect '' 0 'off-foreign off-own on-own '
 expect '' 1 'off-foreign ' -m 1
 expect 'method="cycle"' 0 'off-own on-own '
 echo damaged >"$tmp/fenced.devices"
-expect '' 0 'reboot-foreign '
+expect '' 0 'off-foreign '
 grep -q 'is damaged' "$tmp/err" || { echo "FAILED: no warning about the damaged record"; status=1; }
+
+# A pair's node whose fenced has ended without leaving the domain may have lost a split.
+cman='<cman two_node="1" expected_votes="1"/>'
+expect '' 0 'off-own on-own ' -m 2
+mkdir -p "$tmp/run" && : >"$tmp/run/fenced.joined"
+expect '' 1 '' -m 2
+expect '' 0 'off-own on-own ' -m 2 --force
+cman=
+expect '' 0 'off-own on-own ' -m 2
 exit $status

@@ -52,7 +52,23 @@ def test_fence_node_does_not_cross_the_fencing_of_the_peer():
         wait_for(lambda: "for its turn" in n2.read("/run/said"), "fence_node to wait")
         n2.kill("fenced", signal.SIGKILL)
         wait_for(lambda: "fence n1 failed" in n2.read("/run/said"), "fence_node to give up")
+        assert n2.run("fence_node", "n1", timeout=30).code == 1
         assert not n1.bmc.offs()
+
+
+@LONG
+def test_a_node_whose_corosync_stalled_loses():
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', token=1000, post_join_delay=60)
+    cluster = lab_cluster.make(2, conf, boot_delay=60)
+    with cluster.lab as lab:
+        n1, n2 = lab.nodes
+        cluster.start()
+        wait_for(lambda: "fences first  1" in cluster.said(n2, "fence_tool", "ls"), "n1 to be first")
+        n1.kill("corosync", signal.SIGSTOP)
+        wait_for(lambda: "that node fences first" in cluster.said(n2, "fence_tool", "ls"), "n2 to miss n1")
+        n1.kill("corosync", signal.SIGCONT)
+        wait_for(lambda: n1.bmc.offs() or n2.bmc.offs(), "a fencing", timeout=60)
+        assert not n2.bmc.offs()
 
 
 def test_a_drained_node_loses_and_waits_after_its_boot():

@@ -46,8 +46,32 @@ bool fdom_evidence_bars(const struct fdom_evidence *e, uint32_t nodeid, const st
 	return false;
 }
 
+uint64_t fdom_evidence_heard_ms(const struct fdom_evidence *e, uint32_t nodeid, const struct fence_method *m)
+{
+	unsigned i = index_of(e, fdom_evidence_key(nodeid, m));
+
+	return i < e->n ? e->methods[i].heard_ms : 0;
+}
+
+bool fdom_evidence_is_possible(const struct fence_method *m)
+{
+	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++)
+		if (s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && s->traits.flags & FENCE_NO_STATUS)
+			return false;
+	return !m->error && m->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN);
+}
+
+const char *fdom_evidence_doubt(enum fdom_said said, const struct fence_method *m, bool checked)
+{
+	if (said == FDOM_SAID_OFF)
+		return "it was off already, but also while the node ran; correct the device, and run fence_check";
+	if (said == FDOM_SAID_NOTHING && checked && fdom_evidence_is_possible(m))
+		return "it was off already, and has never reported the running node as on; if the node is off, run fence_ack_manual";
+	return NULL;
+}
+
 /* The newest entry is the last. A full table drops the oldest. */
-bool fdom_evidence_put(struct fdom_evidence *e, uint64_t key, bool on)
+bool fdom_evidence_put(struct fdom_evidence *e, uint64_t key, bool on, uint64_t now_ms)
 {
 	unsigned i = index_of(e, key);
 	bool changed = i == e->n || e->methods[i].on != on;
@@ -57,6 +81,7 @@ bool fdom_evidence_put(struct fdom_evidence *e, uint64_t key, bool on)
 	if (i < e->n)
 		memmove(&e->methods[i], &e->methods[i + 1], (--e->n - i) * sizeof(e->methods[0]));
 	e->methods[e->n].key = key;
+	e->methods[e->n].heard_ms = now_ms;
 	e->methods[e->n++].on = on;
 	return changed;
 }
@@ -74,7 +99,7 @@ bool fdom_evidence_load(struct fdom_evidence *e, const char *text)
 			e->n = 0;
 			return false;
 		}
-		(void)fdom_evidence_put(e, key, on);
+		(void)fdom_evidence_put(e, key, on, 0);
 		text = strchr(end, '\n') + 1;
 	}
 	return true;

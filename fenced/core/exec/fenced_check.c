@@ -2,6 +2,7 @@
 /*
  * fence_check: every device of every method is asked for its status, one at a time. Any member does so on request. The master
  * does so on a schedule, and then each other member in turn.
+ * A round of fenced_proof.c is a check of some methods, without a report. It gives way to every other check.
  * A check ends at once when a node fails or is suspected, so that it never holds a device's only session.
  * The report is advice, not replicated state: it is sent to all, and each member keeps the last one.
  */
@@ -15,7 +16,6 @@
 #include "clu_fence_reason.h"
 #include "fenced_exec_priv.h"
 
-#define SOON_MS 300000u /* after a start, a new cluster.conf, a failure or an interruption */
 #define NEW_TARGET_MS 2000u /* time for the other members to get the file, and for the agents' metadata */
 
 struct result {
@@ -24,9 +24,16 @@ struct result {
 	Hawser__FdomEvidence evidence; /* key 0: none */
 };
 
+enum occasion {
+	SCHEDULED,
+	ASKED, /* by an operator */
+	PROOF,
+};
+
 struct fdom_check_run {
 	struct clu_conf *conf;
-	bool asked; /* by an operator */
+	enum occasion occasion;
+	bool incomplete; /* a proof is still missing */
 	uint64_t client; /* 0: nobody waits for the answer */
 	struct clu_conf_node nodes[FDOM_MAX_NODES];
 	unsigned n_nodes, node, method, step;
@@ -67,7 +74,7 @@ static void schedule(struct fdom *d, bool soon)
 {
 	uint64_t ms = d->exec->check.interval_s * UINT64_C(1000);
 
-	d->exec->check.due_ms = ms ? d->now_ms + (soon && ms > SOON_MS ? SOON_MS : ms) : 0;
+	d->exec->check.due_ms = ms ? d->now_ms + (soon && ms > FDOM_CHECK_SOON_MS ? FDOM_CHECK_SOON_MS : ms) : 0;
 }
 
 /* ---- the report ---- */
@@ -86,6 +93,7 @@ void fdom_check_view(struct fdom *d, const struct clu_view *v)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
+	d->exec->proof.unheard = 0; /* a merge may drop messages */
 	m.kind = HAWSER__FDOM_KIND__FDOM_CHECK;
 	m.check = d->local.check_report;
 	if (m.check && v->n_joined && fdom_is_master(d))
@@ -110,7 +118,7 @@ static void publish(struct fdom *d, struct fdom_check_run *r, Hawser__FdomMessag
 		fdom_news_reply_check(d, r->client, m->check);
 }
 
-static void finish(struct fdom *d, struct fdom_check_run *r)
+static void publish_report(struct fdom *d, struct fdom_check_run *r)
 {
 	Hawser__FencedCheck report = HAWSER__FENCED_CHECK__INIT;
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
@@ -120,7 +128,7 @@ static void finish(struct fdom *d, struct fdom_check_run *r)
 	report.methods = calloc(r->n_results + 1, sizeof(*report.methods));
 	m.kind = HAWSER__FDOM_KIND__FDOM_CHECK;
 	m.check = &report;
-	m.scheduled = !r->asked && d->domain.proto >= FDOM_PROTO_SHARED;
+	m.scheduled = r->occasion == SCHEDULED && d->domain.proto >= FDOM_PROTO_SHARED;
 	m.evidence = calloc(r->n_results + 1, sizeof(*m.evidence));
 	if (report.methods && m.evidence)
 		publish(d, r, &m);
@@ -128,7 +136,6 @@ static void finish(struct fdom *d, struct fdom_check_run *r)
 		d->error = -ENOMEM;
 	free(report.methods);
 	free(m.evidence);
-	run_free(d);
 }
 
 /* ---- one method ---- */
@@ -187,7 +194,7 @@ static bool is_worth_asking(const struct fdom_check_run *r, const struct fence_s
 static void ask(struct fdom *d, struct fdom_check_run *r, const struct fence_step *s)
 {
 	char path[PATH_MAX];
-	bool try_anyway = s->traits.kind == FENCE_AGENT_KDUMP || (s->traits.kind == FENCE_AGENT_UNKNOWN && r->asked);
+	bool try_anyway = s->traits.kind == FENCE_AGENT_KDUMP || (s->traits.kind == FENCE_AGENT_UNKNOWN && r->occasion == ASKED);
 
 	if (s->traits.flags & FENCE_NO_STATUS && !try_anyway) {
 		/* A site's script may ignore its action: it never runs unasked. */
@@ -229,11 +236,43 @@ static void note_evidence(struct fdom_check_run *r)
 	e->on = r->n_on != 0;
 }
 
+/* At once, since the node may fail before the other methods have answered. */
+static void send_proof(struct fdom *d, struct fdom_check_run *r)
+{
+	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
+	Hawser__FdomEvidence *e = &present(r)->evidence;
+
+	m.kind = HAWSER__FDOM_KIND__FDOM_CHECK;
+	m.evidence = &e;
+	m.n_evidence = 1;
+	r->incomplete |= !e->key;
+	if (!e->key || !d->local.admitted)
+		return;
+	fdom_send(d, &m);
+	d->exec->proof.unheard++;
+}
+
+static bool is_skipped(const struct fdom *d, struct fdom_check_run *r)
+{
+	uint32_t nodeid = r->nodes[r->node].nodeid;
+
+	if (r->occasion != PROOF)
+		return false;
+	if (!fdom_proof_is_missing(d, nodeid, &r->fence->methods[r->method]))
+		return true;
+	r->incomplete |= !fdom_proof_is_our_turn(d, nodeid);
+	return !fdom_proof_is_our_turn(d, nodeid);
+}
+
 /* Starts the method's next agent, if it has one. */
 static void method_go_on(struct fdom *d, struct fdom_check_run *r)
 {
 	const struct fence_method *m = &r->status->methods[r->method];
 
+	if (!r->step && is_skipped(d, r)) {
+		r->method++;
+		return;
+	}
 	if (!r->step)
 		method_begin(d, r);
 	for (; !r->child && !present(r)->m.failed && r->step < m->n_steps; r->step++)
@@ -243,6 +282,8 @@ static void method_go_on(struct fdom *d, struct fdom_check_run *r)
 		return;
 	if (!present(r)->m.failed && (r->n_on || r->n_off))
 		note_evidence(r);
+	if (r->occasion == PROOF)
+		send_proof(d, r);
 	present(r)->m.failed |= r->n_off && !r->n_on;
 	r->method++;
 	r->step = 0;
@@ -276,17 +317,36 @@ static void go_on(struct fdom *d, struct fdom_check_run *r)
 			return;
 		drop_plans(r);
 	}
-	finish(d, r);
+	if (r->occasion != PROOF)
+		publish_report(d, r);
+	else if (r->incomplete)
+		fdom_proof_again_later(d);
+	run_free(d);
 }
 
-static void begin(struct fdom *d, bool asked, uint64_t client)
+static bool is_checking(const struct fdom *d)
 {
-	struct fdom_check_run *r = d->exec->check.run = calloc(1, sizeof(*r));
+	return d->exec->check.run && d->exec->check.run->occasion != PROOF;
+}
+
+static void give_up(struct fdom *d)
+{
+	d->exec->proof.due |= d->exec->check.run && !is_checking(d);
+	run_free(d);
+}
+
+static void begin(struct fdom *d, enum occasion occasion, uint64_t client)
+{
+	struct fdom_check_run *r = d->exec->check.run;
 	size_t room = 1;
 
+	if (r && r->child && !r->stopped)
+		clu_out_kill(d->out, r->child);
+	give_up(d);
+	r = d->exec->check.run = calloc(1, sizeof(*r));
 	if (r) {
 		r->conf = clu_conf_ref(d->conf);
-		r->asked = asked;
+		r->occasion = occasion;
 		r->client = client;
 		r->n_nodes = clu_conf_nodes(d->conf, r->nodes, FDOM_MAX_NODES);
 		for (unsigned i = 0; i < r->n_nodes; i++)
@@ -315,19 +375,23 @@ static const char *obstacle(const struct fdom *d)
 void fdom_on_check(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 {
 	fdom_evidence_learn(d, m);
+	if (!m->check && from == d->self && d->exec->proof.unheard)
+		d->exec->proof.unheard--;
+	/* A proof has found a false method: a whole check reports it. */
+	if (!m->check && m->n_evidence && !m->evidence[0]->on && d->exec->check.due_ms)
+		d->exec->check.due_ms = MIN(d->exec->check.due_ms, d->now_ms + NEW_TARGET_MS);
 	if (!m->check || from == d->self)
 		return;
 	/* One that is repeated for a newcomer does not move the schedule. */
 	if (m->scheduled || !d->local.check_report || d->local.check_report->wall_us != m->check->wall_us)
 		take_report(d, from, m->check);
-	if (m->scheduled && from < d->self && fdom_next_member(&d->domain, from) == d->self && !d->exec->check.run &&
-		!obstacle(d))
-		begin(d, false, 0);
+	if (m->scheduled && from < d->self && fdom_next_member(&d->domain, from) == d->self && !is_checking(d) && !obstacle(d))
+		begin(d, SCHEDULED, 0);
 }
 
 void fdom_check_request(struct fdom *d, uint64_t client, bool force)
 {
-	if (d->exec->check.run)
+	if (is_checking(d))
 		fdom_news_reply(d, client, -EALREADY, "another check is running; try again");
 	else if (obstacle(d))
 		fdom_news_reply(d, client, -EBUSY, obstacle(d));
@@ -336,7 +400,7 @@ void fdom_check_request(struct fdom *d, uint64_t client, bool force)
 	else if (!force && !fdom_is_member(d))
 		fdom_news_reply(d, client, -EBUSY, "this node is not in the fence domain; -f checks all the same");
 	else
-		begin(d, true, client);
+		begin(d, ASKED, client);
 }
 
 void fdom_check_client_gone(struct fdom *d, uint64_t client)
@@ -393,10 +457,11 @@ void fdom_check_config(struct fdom *d, struct clu_conf *old, uint32_t interval_s
 
 	d->exec->check.interval_s = d->opt.no_scheduled_check ? 0 : interval_s;
 	fdom_reports_outdate(d, old);
+	fdom_proof_restart(d);
 	schedule(d, true);
 	if (!d->exec->check.due_ms)
 		return;
-	/* Until a new target has been asked, its "already off" is believed. A further update does not put that off. */
+	/* The operator learns at once whether a new target works. A further update does not put that off. */
 	if ((old && has_new_target(d, old)) || (was_due_ms && was_due_ms <= prompt_ms))
 		d->exec->check.due_ms = MIN(d->exec->check.due_ms, prompt_ms);
 }
@@ -424,7 +489,7 @@ bool fdom_check_ended(struct fdom *d, const struct clu_child_end *c)
 	r->child = 0;
 	stop_if_in_the_way(d, r);
 	if (r->stopped) {
-		run_free(d);
+		give_up(d);
 		return true;
 	}
 	judge(d, r, &r->status->methods[r->method].steps[r->step - 1], c);
@@ -443,9 +508,13 @@ void fdom_check_progress(struct fdom *d)
 {
 	if (d->exec->check.run)
 		stop_if_in_the_way(d, d->exec->check.run);
-	if (!d->exec->check.due_ms || d->exec->check.due_ms > d->now_ms)
-		return;
-	schedule(d, true);
-	if (!d->exec->check.run && !obstacle(d) && fdom_is_master(d) && d->local.ring.quorate)
-		begin(d, false, 0);
+	if (d->exec->check.due_ms && d->exec->check.due_ms <= d->now_ms) {
+		schedule(d, true);
+		if (!is_checking(d) && !obstacle(d) && fdom_is_master(d) && d->local.ring.quorate)
+			begin(d, SCHEDULED, 0);
+	}
+	if (fdom_proof_is_due(d) && !d->exec->check.run && !obstacle(d)) {
+		d->exec->proof.due = false;
+		begin(d, PROOF, 0);
+	}
 }

@@ -60,6 +60,14 @@ struct fdom_check {
 	} of_member[CLU_MAX_NODES];
 };
 
+/* The rounds in which methods are asked for their proof. */
+struct fdom_proof {
+	bool due; /* as soon as nothing is in the way */
+	unsigned unheard; /* our proofs that have not come back from the group */
+	uint64_t again_ms; /* 0: no further round is planned */
+	uint32_t pause_ms; /* before that round; 0 in the first one */
+};
+
 /* The questions about the peer of a pair. */
 struct fdom_probe {
 	/* A round asks the methods in their order, until one gives a clear answer. */
@@ -85,6 +93,7 @@ struct fdom_exec {
 	struct fence_catalog catalog;
 	struct fdom_describe describe;
 	struct fdom_check check;
+	struct fdom_proof proof;
 	struct fdom_probe probe;
 	struct fdom_evidence evidence;
 	struct fdom_evidence_file evidence_file;
@@ -120,6 +129,9 @@ void fdom_check_client_gone(struct fdom *d, uint64_t client);
 void fdom_check_view(struct fdom *d, const struct clu_view *v);
 void fdom_on_check(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
 void fdom_check_free(struct fdom *d);
+
+/* fenced_proof.c */
+void fdom_proof_restart(struct fdom *d); /* a node has joined, or cluster.conf is new */
 
 /* fenced_describe.c */
 void fdom_describe_begin(struct fdom *d); /* d->conf is new */

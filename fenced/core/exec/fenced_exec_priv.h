@@ -6,6 +6,7 @@
 #include "fenced_exec.h"
 
 #define FDOM_STATUS_OFF 2 /* exit code of an agent's "status" */
+#define FDOM_CHECK_SOON_MS 300000u /* after a start, a new cluster.conf, a failure or an interruption */
 
 /* fenced_agent.c */
 int fdom_plan(const struct fdom *d, uint32_t nodeid, enum fence_plan_kind kind, struct fence_plan **ret);
@@ -37,6 +38,14 @@ bool fdom_probe_uses(const struct fdom *d, const struct fence_step *s); /* the d
 bool fdom_check_ended(struct fdom *d, const struct clu_child_end *c); /* false: none of ours */
 bool fdom_check_uses(const struct fdom *d, const struct fence_step *s); /* the device of s, at this moment */
 void fdom_check_progress(struct fdom *d);
+
+/* fenced_proof.c */
+bool fdom_proof_is_due(struct fdom *d);
+bool fdom_proof_is_missing(const struct fdom *d, uint32_t nodeid, const struct fence_method *m);
+bool fdom_proof_is_our_turn(const struct fdom *d, uint32_t nodeid);
+void fdom_proof_again_later(struct fdom *d);
+/* The run's method has found everything off. Why that proves nothing; NULL: it counts. */
+const char *fdom_proof_doubt(const struct fdom *d, const struct fdom_run *r);
 
 /* fenced_reports.c */
 void fdom_reports_take(struct fdom *d, uint32_t from, const Hawser__FencedCheck *report);

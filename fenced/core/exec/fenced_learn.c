@@ -36,7 +36,7 @@ void fdom_evidence_learn(struct fdom *d, const Hawser__FdomMessage *m)
 
 		if (n && n->member && m->evidence[i]->key)
 			d->exec->evidence_file.unsaved |=
-				fdom_evidence_put(&d->exec->evidence, m->evidence[i]->key, m->evidence[i]->on);
+				fdom_evidence_put(&d->exec->evidence, m->evidence[i]->key, m->evidence[i]->on, d->now_ms);
 	}
 	store(d);
 }

@@ -294,15 +294,15 @@ static void note_cut(struct fdom *d, struct fdom_run *r, const struct clu_child_
 		fdom_targets_add(&n->local->v.switched, target);
 }
 
-/* The method has switched nothing off, and its devices said "off" before, while the node ran. */
-static bool proves_nothing(const struct fdom *d, const struct fdom_run *r)
+/* Why the method does not count although its agents have succeeded; NULL: it counts. */
+static const char *doubt_of(const struct fdom *d, const struct fdom_run *r)
 {
 	const struct fence_method *m = &r->plan->methods[r->method];
 
 	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++)
 		if (s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && !fdom_targets_have(&r->found_off, s->target))
-			return false;
-	return fdom_evidence_of(d, r->nodeid, m) == FDOM_SAID_OFF;
+			return NULL;
+	return fdom_proof_doubt(d, r);
 }
 
 static void method_failed(struct fdom *d, struct fdom_run *r, const char *why)
@@ -352,12 +352,12 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 	if (fdom_run_step(r)->cuts)
 		note_cut(d, r, c);
 	last = r->step + 1 == m->n_steps || m->steps[r->step + 1].restore;
-	if (last && proves_nothing(d, r)) {
+	if (last && doubt_of(d, r)) {
 		m->n_done = 0;
 		if (r->killed)
 			run_failed(d, r, "the fence agent was stopped", true);
 		else
-			method_failed(d, r, FDOM_FALSE_OFF);
+			method_failed(d, r, doubt_of(d, r));
 		return;
 	}
 	m->n_done = ++r->step;

@@ -6,6 +6,7 @@
  * each node that is no victim. A node feeds its watchdog until one lease after a stamp that a majority has acknowledged.
  * A victim is fenced when a majority has been in this group, and thus acknowledged nothing to it, for the whole wait.
  * Half of the votes share a node with every majority, so they keep a lease going: an even split resets nobody.
+ * Nor does an orderly leave, since the node that leaves lends its vote (fenced_loan.h).
  *
  * Majorities are counted here, from the votes in cluster.conf: corosync's quorum can be lowered by hand.
  */
@@ -24,21 +25,32 @@ static const struct fdom_voter *voter(const struct fdom_voters *all, uint32_t no
 	return NULL;
 }
 
-/* Of the nodes that were here by `since_ms`, and have acknowledged our stamp `stamp_ms` or a later one. */
-static uint32_t votes_for(const struct fdom *d, const struct fdom_voters *all, uint64_t since_ms, uint64_t stamp_ms)
+/* A majority was here by `since_ms`, and has acknowledged our stamp `stamp_ms` or a later one. */
+static bool majority(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
 {
+	const struct fdom_voters *all = &d->local.lease.voters;
 	uint32_t votes = 0;
 
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
 		if (n->present && n->local->here_ms <= since_ms && n->local->renewal.acked_ms >= stamp_ms &&
 			voter(all, n->nodeid))
 			votes += voter(all, n->nodeid)->votes;
-	return votes;
+	return 2 * votes > all->votes;
 }
 
-static bool majority(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
+/* The same count for our own lease. Here a lent vote counts, and a lender that is back is no newcomer. */
+static uint32_t votes_for(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
 {
-	return 2 * votes_for(d, &d->local.lease.voters, since_ms, stamp_ms) > d->local.lease.voters.votes;
+	uint32_t votes = 0;
+
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
+		const struct fdom_voter *v = voter(&d->local.lease.grantors, n->nodeid);
+		uint64_t here_ms = n->local->loan.here_ms ? n->local->loan.here_ms : n->local->here_ms;
+
+		if (v && here_ms <= since_ms && (n->local->loan.held || (n->present && n->local->renewal.acked_ms >= stamp_ms)))
+			votes += v->votes;
+	}
+	return votes;
 }
 
 /* ---- cluster.conf ---- */
@@ -119,7 +131,9 @@ void fdom_lease_config(struct fdom *d)
 
 uint32_t fdom_lease_promise(const struct fdom *d)
 {
-	return d->local.lease.wanted && d->local.lease.bound ? fence_lease_wait_ms(&d->local.lease.own) : 0;
+	const struct fdom_lease *l = &d->local.lease;
+
+	return l->wanted && l->bound && !l->unfed ? fence_lease_wait_ms(&l->own) : 0;
 }
 
 const char *fdom_lease_obstacle(const struct fdom *d)
@@ -150,7 +164,7 @@ static void disarm(struct fdom *d, const char *why)
 	if (l->expired)
 		store_reason(d, "");
 	l->state = FDOM_DOG_OFF;
-	l->bound = l->expired = l->unannounced = l->own.slow = false;
+	l->bound = l->expired = l->unfed = l->unannounced = l->own.slow = false;
 	l->error[0] = '\0';
 	d->changed = true;
 	if (d->conf)
@@ -160,6 +174,9 @@ static void disarm(struct fdom *d, const char *why)
 void fdom_lease_left(struct fdom *d)
 {
 	disarm(d, "this node has left the fence domain");
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
+		n->local->loan.held = false;
+	fdom_loan_offer(d);
 }
 
 void fdom_on_armed(struct fdom *d, const struct clu_device *said)
@@ -192,14 +209,30 @@ void fdom_on_armed(struct fdom *d, const struct clu_device *said)
 	memcpy(l->error, error, sizeof(error));
 }
 
+/* ipmi_watchdog fails so when its BMC is dead, and then it resets nothing. */
+void fdom_on_fed(struct fdom *d, const struct clu_device *said)
+{
+	struct fdom_lease *l = &d->local.lease;
+
+	if (l->state != FDOM_DOG_ARMED)
+		return;
+	d->changed = true;
+	l->unfed = said->result < 0;
+	l->error[0] = '\0';
+	if (l->unfed)
+		snprintf(l->error, sizeof(l->error), "the watchdog %.80s cannot be fed (%s), so it does not count; repair it",
+			l->device, strerror(-said->result));
+	clu_out_note(d->out, l->unfed ? CLU_CRIT : CLU_NOTICE, "fdom.watchdog", l->device, "", "",
+		l->unfed ? l->error : "it can be fed again", NULL);
+}
+
 /* The newest of our stamps that nodes with so many votes have acknowledged, which were here by `since_ms`; 0: none. */
 static uint64_t granted(const struct fdom *d, uint32_t votes, uint64_t since_ms)
 {
 	uint64_t newest = 0;
 
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
-		if (n->local->renewal.acked_ms > newest &&
-			votes_for(d, &d->local.lease.grantors, since_ms, n->local->renewal.acked_ms) >= votes)
+		if (n->local->renewal.acked_ms > newest && votes_for(d, since_ms, n->local->renewal.acked_ms) >= votes)
 			newest = n->local->renewal.acked_ms;
 	return newest;
 }
@@ -271,14 +304,17 @@ static void send_renewal(struct fdom *d)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 	Hawser__FdomAck acks[FDOM_MAX_NODES], *list[FDOM_MAX_NODES];
+	const bool lent = fdom_loan_is_out(d);
 
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
-		if (!n->local->renewal.stamp_ms || n->v.state != FDOM_V_NONE)
+		if (lent && (!n->present || !fdom_loan_is_held_by(d, n->nodeid)))
+			continue;
+		if (!lent && (!n->local->renewal.stamp_ms || n->v.state != FDOM_V_NONE))
 			continue;
 		list[m.n_acks] = &acks[m.n_acks];
 		hawser__fdom_ack__init(&acks[m.n_acks]);
 		acks[m.n_acks].incarnation = n->incarnation;
-		acks[m.n_acks++].stamp_ms = n->local->renewal.stamp_ms;
+		acks[m.n_acks++].stamp_ms = lent ? FDOM_STAMP_LOAN : n->local->renewal.stamp_ms;
 	}
 	m.kind = HAWSER__FDOM_KIND__FDOM_RENEW;
 	m.acks = list;
@@ -287,6 +323,18 @@ static void send_renewal(struct fdom *d)
 	m.bound = d->local.lease.bound;
 	fdom_send(d, &m);
 	d->local.lease.under_way = true;
+	fdom_loan_renewal_sent(d);
+}
+
+static void take_ack(const struct fdom *d, struct fdom_node_local *sender, uint64_t stamp_ms)
+{
+	if (stamp_ms <= d->now_ms)
+		sender->renewal.acked_ms = stamp_ms;
+	if (stamp_ms != FDOM_STAMP_LOAN)
+		return;
+	sender->loan.held = true;
+	if (!sender->loan.here_ms)
+		sender->loan.here_ms = sender->here_ms;
 }
 
 void fdom_on_renew(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
@@ -302,9 +350,10 @@ void fdom_on_renew(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 	n->local->renewal.bound = m->bound;
 	if (n->v.state == FDOM_V_NONE)
 		n->local->renewal.stamp_ms = m->stamp_ms;
+	n->local->loan.held = false;
 	for (size_t i = 0; i < m->n_acks; i++)
-		if (m->acks[i]->incarnation == self->incarnation && m->acks[i]->stamp_ms <= d->now_ms)
-			n->local->renewal.acked_ms = m->acks[i]->stamp_ms;
+		if (m->acks[i]->incarnation == self->incarnation)
+			take_ack(d, n->local, m->acks[i]->stamp_ms);
 	if (l->wanted || l->bound)
 		extend(d);
 }
@@ -344,7 +393,7 @@ uint64_t fdom_lease_start(const struct fdom *d, const struct fdom_node *victim)
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
 		uint64_t since_ms = n->local->here_ms > victim->local->v.seen_ms ? n->local->here_ms : victim->local->v.seen_ms;
 
-		if (since_ms < first && majority(d, since_ms, 0))
+		if (since_ms < first && majority(d, since_ms, 1))
 			first = since_ms;
 	}
 	return first;
@@ -389,9 +438,12 @@ void fdom_lease_progress(struct fdom *d)
 	uint32_t period;
 
 	own_progress(d);
+	fdom_loan_progress(d);
 	period = period_ms(d);
-	if (!period || !d->local.admitted)
+	if (!period || !d->local.admitted) {
+		l->loans.unsent = false;
 		return;
+	}
 	if (l->state == FDOM_DOG_ARMED && !l->expired && d->now_ms >= l->feed_ms) {
 		clu_out_device(d->out, FDOM_DEVICE_FEED, l->until_ms, NULL, 0);
 		l->feed_ms = d->now_ms + period;

@@ -53,6 +53,8 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 		startup_victims(d, m);
 	n = fdom_edit(d, from);		/* the table may have moved */
 	n->member = true;
+	if (from == d->self && d->opt.marks_membership)
+		clu_out_device(d->out, FDOM_DEVICE_MARK, 1, NULL, 0);
 	/* Its fenced may have started before the fencing ended, after a reboot that nobody saw. */
 	if (d->domain.proto >= 2)
 		n->standing = false;
@@ -78,19 +80,17 @@ static void on_leave(struct fdom *d, uint32_t from)
 {
 	struct fdom_node *n = fdom_edit(d, from);
 
-	if (from == d->self) {
-		d->local.leave.wanted = false;
-		d->local.leave.sent = false;
-		d->local.stateful = false;
-		if (d->local.shutdown)
-			clu_out_leave(d->out);
-	}
+	/* fdom_leave_progress() answers the request. */
+	if (from == d->self)
+		d->local.leave.sent = d->local.stateful = false;
 	if (!n || !n->member)
 		return;
 	n->member = false;
 	d->changed = true;
 	if (from == d->self)
 		fdom_lease_left(d);
+	if (from == d->self && d->opt.marks_membership)
+		clu_out_device(d->out, FDOM_DEVICE_MARK, 0, NULL, 0);
 	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "member", "left",
 		"left the fence domain", "nodeid=%u", from);
 }
@@ -368,7 +368,7 @@ bool fdom_apply(struct fdom *d, const struct clu_message *msg, const Hawser__Fdo
 		wait_for_unmet(d);
 	if (msg->from == d->self && r == -ESTALE)
 		fdom_send_join(d, m->token);
-	else if (msg->from == d->self)
+	else if (msg->from == d->self && m->kind != HAWSER__FDOM_KIND__FDOM_LEAVE)
 		fdom_answer(d, m->token, r, why);
 	return started && msg->from == d->self;
 }

@@ -59,7 +59,7 @@ void fdom_leave_progress(struct fdom *d, bool agents_run)
 {
 	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
-	if (!d->local.leave.wanted || d->local.leave.sent || d->local.ring.view_due || agents_run)
+	if (!d->local.leave.wanted || d->local.leave.sent || d->local.ring.view_due || agents_run || fdom_loan_is_pending(d))
 		return;
 	if (!fdom_is_member(d)) {
 		d->local.leave.wanted = false;

@@ -56,6 +56,10 @@ struct fdom_node_local {
 		uint64_t acked_ms; /* our newest one that it has acknowledged */
 		bool bound;
 	} renewal;
+	struct {
+		bool held; /* it has lent us its vote (fenced_loan.h) */
+		uint64_t here_ms; /* at its first loan; 0: there was none */
+	} loan;
 	struct fdom_expulsion expel;
 	struct fdom_victim_local v;
 };
@@ -151,6 +155,23 @@ struct fdom_voters {
 	uint32_t votes;
 };
 
+enum fdom_loan_state {
+	FDOM_LOAN_NEW,
+	FDOM_LOAN_STORING,
+	FDOM_LOAN_STORED, /* only now may the borrower hear of it */
+};
+
+/* The nodes whose leases may run on this node's vote (fenced_loan.h). */
+struct fdom_loans {
+	struct fdom_borrower {
+		uint32_t nodeid;
+		enum fdom_loan_state state;
+	} to[FDOM_MAX_NODES];
+	unsigned n;
+	bool unsaved, storing, unsent;
+	uint64_t recalled_ms; /* the stamp of our first RENEW after the last one with a loan; 0: there is none yet */
+};
+
 struct fdom_lease {
 	/* From cluster.conf. */
 	struct fdom_voters voters;
@@ -165,13 +186,15 @@ struct fdom_lease {
 		FDOM_DOG_ARMED } state;
 	bool bound; /* the others may rely on its watchdog */
 	bool expired;
+	bool unfed; /* the driver has refused the last feeding, so the watchdog may not run */
 	bool unannounced; /* its watchdog is slow, and the others do not know it yet */
 	bool under_way; /* our RENEW */
 	uint64_t changed_ms; /* earlier stamps were sent under other settings */
 	uint64_t majority_ms; /* the newest stamp that a majority has acknowledged */
 	uint64_t until_ms; /* the end of the lease */
 	uint64_t renew_ms, feed_ms, arm_ms; /* when each is due */
-	char error[320]; /* why the watchdog could not be armed */
+	char error[320]; /* why the watchdog could not be armed or fed */
+	struct fdom_loans loans;
 };
 
 struct fdom_local {

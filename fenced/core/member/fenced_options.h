@@ -31,6 +31,8 @@ struct fdom_options {
 	void *storage_ctx;
 	const char *ping_program; /* fenced_ping; NULL: no address is ever known to be silent */
 	const char *evidence_file; /* keeps what the fence methods said (fenced_evidence.c); may be NULL */
+	const char *loan_file; /* fenced_loan.h; NULL: this node lends its vote to nobody */
+	bool marks_membership; /* by FDOM_DEVICE_MARK */
 	bool no_scheduled_check; /* for rg_test, which shows failures only ... */
 	bool devices_are_proven; /* ... and assumes that a check has succeeded */
 };
@@ -39,9 +41,14 @@ enum fdom_device {
 	FDOM_DEVICE_SILENT, /* event. data: the ids (uint32_t) of all nodes that seem silent now (fenced_silence.h) */
 	/* action. data: the path of the watchdog, id: its time-out in ms. Answered by an event: result, and the reason as data */
 	FDOM_DEVICE_ARM,
-	FDOM_DEVICE_FEED, /* action: feed the watchdog, if the clock is still before `id` */
+	/* action: feed the watchdog, if the clock is still before `id`. event: the result differs from that of the last feeding */
+	FDOM_DEVICE_FEED,
 	FDOM_DEVICE_DISARM,
+	FDOM_DEVICE_STALL, /* event. data: for how many ms (uint32_t) corosync has not answered */
+	FDOM_DEVICE_MARK, /* action. id 1: this node has joined the domain; 0: it has left in order */
 };
+
+#define FDOM_JOINED_FILE "fenced.joined" /* in the run-time folder; exists between those two, and outlives fenced */
 
 #define FDOM_ARMED_SLOW 1 /* a result of FDOM_DEVICE_ARM beside 0: see fence_lease.slow */
 

@@ -13,8 +13,12 @@ static void lease_text(const struct fdom *d, const struct fdom_node *n, struct c
 {
 	uint64_t start_ms = fdom_lease_start(d, n);
 
-	if (start_ms == CLU_NEVER)
-		clu_buf_str(ret, "its watchdog counts only while fenced runs on a majority of the nodes");
+	if (start_ms == CLU_NEVER && fdom_loan_is_held_by(d, n->nodeid))
+		clu_buf_str(ret, "it ran on when this node left, and may still be serving with this node's vote; start the cluster "
+				 "there, or confirm that it is off");
+	else if (start_ms == CLU_NEVER)
+		clu_buf_str(ret, "its watchdog counts only while fenced runs on a majority of the nodes, without those that have "
+				 "lent their vote; see fence_tool ls on the others");
 	else
 		clu_buf_printf(ret, "its watchdog has reset it within %llu s",
 			seconds_until(d, start_ms + fdom_lease_wait(d, n)));

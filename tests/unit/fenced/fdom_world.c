@@ -94,6 +94,19 @@ static void power_off(struct fw_world *w, uint32_t id)
 	w->changed = true;
 }
 
+static bool loans_are_stored(struct fw_world *w)
+{
+	for (unsigned i = 1; i <= w->count; i++) {
+		struct clu_event ev = { .type = CLU_EV_STORED, .u.stored = { .id = FDOM_STORE_LOANS, .result = w->store_result } };
+
+		if (w->n[i].daemon && w->n[i].d->local.lease.loans.storing) {
+			fw_feed(&w->n[i], &ev);
+			return true;
+		}
+	}
+	return false;
+}
+
 static bool agents_end(struct fw_world *w)
 {
 	for (unsigned i = 1; i <= w->count; i++) {
@@ -148,7 +161,7 @@ void fw_pump(struct fw_world *w)
 			deliver_one(w);
 			check_agents(w);
 		}
-	} while (agents_end(w) || w->head);
+	} while (agents_end(w) || loans_are_stored(w) || w->head);
 	if (w->deliveries != 1)
 		check_equal(w);
 	reap_exited(w);
@@ -270,6 +283,8 @@ void fw_start_daemon(struct fw_world *w, uint32_t id)
 	n->incarnation = ++w->next_incarnation;
 	w->opt.boot = n->boot;
 	n->d = fdom_new(&w->opt);
+	if (w->opt.loan_file && *n->stored)
+		assert_true(fdom_remember_loans(n->d, n->stored));
 	n->g = clu_group_new(&host, id, n->incarnation, 1, w->proto ? w->proto : 1);
 	ev.u.start = (struct clu_start){ .nodeid = id, .node_name = "x", .incarnation = n->incarnation };
 	fw_feed(n, &ev);
@@ -432,7 +447,7 @@ void fw_init(struct fw_world *w, unsigned nodes, const char *fence_daemon_attrs)
 	w->ring = 4;
 	w->tail = &w->head;
 	w->opt = (struct fdom_options){ .post_join_delay_s = FDOM_UNSET, .post_fail_delay_s = FDOM_UNSET,
-		.find_agent = find_agent };
+		.find_agent = find_agent, .no_scheduled_check = true };
 	for (unsigned i = 1; i <= nodes; i++)
 		w->n[i] = (struct fw_node){ .w = w, .id = i, .side = 0 };
 	clu_buf_printf(&xml, "<cluster name='t' config_version='1'><fence_daemon %s/><clusternodes>", fence_daemon_attrs);

@@ -81,6 +81,7 @@ struct fw_world {
 	unsigned deliveries;			/* n + 1: after n more messages each node hears only itself; 0: no such limit */
 	enum clu_left how[FW_NODES + 1];	/* how a node that vanishes now is reported */
 	unsigned votes_needed;
+	int store_result;			/* of a write to loan_file */
 	enum fw_agent agent;
 	bool quorum_first;			/* QUORUM before VIEW at a change */
 	bool no_quorum_event;			/* hold QUORUM back */

@@ -15,6 +15,7 @@ static struct domain {
 	uint32_t watchdog_ms;
 	const char *how; /* NULL: the node stays a victim */
 	unsigned requests; /* since the node was made a victim */
+	bool left; /* the domain, in order */
 } domain;
 
 uint64_t fenced_ask_now_ms(void)
@@ -34,7 +35,7 @@ int fenced_ask(const char *verb, const char *name, uint32_t nodeid, uint32_t dea
 	domain.requests += domain.requests || !strcmp(verb, "victim");
 	node.nodeid = victim.nodeid = done.nodeid = 2;
 	node.name = (char *)"n2";
-	node.member = !domain.requests;
+	node.member = !domain.requests && !domain.left;
 	node.watchdog_ms = domain.watchdog_ms;
 	done.how = (char *)domain.how;
 	news.nodes = &nodes;
@@ -49,26 +50,28 @@ int fenced_ask(const char *verb, const char *name, uint32_t nodeid, uint32_t dea
 
 static void test_only_a_fencing_by_the_domain_is_a_success(void **state)
 {
-	domain = (struct domain){ 5000, "agent", 0 };
+	domain = (struct domain){ .watchdog_ms = 5000, .how = "agent" };
 	assert_true(fence_node_by_lease("n2"));
-	domain = (struct domain){ 5000, "member", 0 };
+	domain = (struct domain){ .watchdog_ms = 5000, .how = "member" };
 	assert_false(fence_node_by_lease("n2"));
-	domain = (struct domain){ 5000, NULL, 0 };
+	domain = (struct domain){ .watchdog_ms = 5000 };
 	assert_false(fence_node_by_lease("n2"));
 }
 
-static void test_an_unarmed_member_is_not_made_a_victim(void **state)
+static void test_an_unarmed_node_is_not_made_a_victim(void **state)
 {
-	domain = (struct domain){ 0, "agent", 0 };
-	assert_false(fence_node_by_lease("n2"));
-	assert_int_equal(domain.requests, 0);
+	for (int left = 0; left <= 1; left++) {
+		domain = (struct domain){ .how = "agent", .left = left };
+		assert_false(fence_node_by_lease("n2"));
+		assert_int_equal(domain.requests, 0);
+	}
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_only_a_fencing_by_the_domain_is_a_success),
-		cmocka_unit_test(test_an_unarmed_member_is_not_made_a_victim),
+		cmocka_unit_test(test_an_unarmed_node_is_not_made_a_victim),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

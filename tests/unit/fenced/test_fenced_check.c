@@ -29,13 +29,24 @@ static void configure(const char *devices, const char *agent)
 	clu_buf_free(&xml);
 }
 
-static void start(const char *devices, const char *agent)
+static void start_unproven(const char *devices, const char *agent)
 {
 	fw_init(&w, 3, "");
+	w.opt.no_scheduled_check = false;
 	configure(devices, agent);
 	w.proto = proto;
 	w.opt.has_metadata = has_metadata;
 	fw_all_join(&w);
+}
+
+static void start(const char *devices, const char *agent)
+{
+	start_unproven(devices, agent);
+	for (unsigned i = 0; i < 18; i++)
+		if (fw_child(&w, 1 + i % 2, 1 + i % 3))
+			fw_child_end(&w, 1 + i % 2, 1 + i % 3, 0, "");
+	for (uint32_t id = 1; id <= 3 && strcmp(agent, "fence_described"); id++)
+		w.n[id].n_child = 0;
 }
 
 /* The first check is due after 5 minutes. */
@@ -267,12 +278,78 @@ static void test_a_new_target_is_checked_at_once(void **state)
 	fw_done(&w);
 }
 
+/* n2's BMC has answered, and n1 asks the outlet of n3. */
+static void prove_up_to_n3(void)
+{
+	start_unproven("<device name='d' port='3'/>", "fence_apc");
+	fw_child_end(&w, 2, 1, 0, "");
+	fw_child_end(&w, 1, 2, 0, "");
+	assert_non_null(strstr(fw_child(&w, 1, 3)->input, "action=status\n"));
+	assert_null(fw_child(&w, 2, 3));
+}
+
+static void test_already_off_counts_only_after_the_proof(void **state)
+{
+	static const char *const doubts[] = { NULL, "never reported the running node as on", "also while the node ran" };
+
+	for (int code = 0; code <= 2; code++) {
+		prove_up_to_n3();
+		fw_child_end(&w, 1, 3, code, "");
+		fw_crash(&w, 3);
+		fw_child_end(&w, 1, 3, 0, "Success: Already OFF");
+		if (code)
+			assert_non_null(strstr(fw_victim(&w, 1, 3)->why, doubts[code]));
+		else
+			assert_null(fw_victim(&w, 1, 3));
+		fw_done(&w);
+	}
+}
+
+static void test_a_missing_proof_is_asked_again_by_all(void **state)
+{
+	prove_up_to_n3();
+	fw_child_end(&w, 1, 3, 1, "");
+	fw_advance(&w, 10000);
+	fw_child_end(&w, 1, 3, 1, "");
+	fw_child_end(&w, 2, 3, 0, "");
+	fw_advance(&w, 200000);
+	assert_null(fw_child(&w, 1, 3));
+	/* The node may be back on other hardware. */
+	fw_crash(&w, 3);
+	fw_child_end(&w, 1, 3, 0, "Success: Already OFF");
+	fw_advance(&w, 1000);
+	fw_start(&w, 3);
+	fw_ask(&w, 3, "join", 0, true);
+	assert_non_null(fw_child(&w, 1, 3));
+	/* An operator's check does not wait for a proof. */
+	assert_int_equal(fw_ask(&w, 1, "check", 0, true), -EINPROGRESS);
+	assert_non_null(fw_child(&w, 1, 1));
+	fw_done(&w);
+}
+
+static void test_a_cold_start_believes_an_unproven_method(void **state)
+{
+	fw_init(&w, 3, "");
+	w.opt.no_scheduled_check = false;
+	configure("<device name='d' port='3'/>", "fence_apc");
+	for (uint32_t id = 1; id <= 2; id++)
+		fw_start(&w, id);
+	fw_ask(&w, 1, "join", 0, true);
+	fw_advance(&w, 7000);
+	fw_child_end(&w, 1, 3, 0, "Success: Already OFF");
+	assert_null(fw_victim(&w, 1, 3));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_failure_reaches_all_and_ends_with_the_repair),
 		cmocka_unit_test(test_a_result_ends_with_a_change_of_its_method),
 		cmocka_unit_test(test_a_running_node_on_outlets_that_are_off),
+		cmocka_unit_test(test_already_off_counts_only_after_the_proof),
+		cmocka_unit_test(test_a_missing_proof_is_asked_again_by_all),
+		cmocka_unit_test(test_a_cold_start_believes_an_unproven_method),
 		cmocka_unit_test(test_a_script_is_not_run_unasked),
 		cmocka_unit_test(test_a_watchdog_that_is_not_armed),
 		cmocka_unit_test(test_a_fencing_ends_the_check),

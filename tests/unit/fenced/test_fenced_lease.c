@@ -43,6 +43,7 @@ static void answer_arm(uint32_t id, const char *error)
 static void join(const char *methods)
 {
 	fw_init(&w, 3, "");
+	w.opt.loan_file = "/loans";
 	configure("", methods, "");
 	fw_all_join(&w);
 	fw_advance(&w, 2000);
@@ -164,6 +165,7 @@ static bool is_fed(uint32_t id)
 static void four_armed(void)
 {
 	fw_init(&w, 4, "");
+	w.opt.loan_file = "/loans";
 	configure("", DOG, "");
 	fw_all_join(&w);
 	fw_advance(&w, 2000);
@@ -219,6 +221,103 @@ static void test_a_change_of_votes_resets_nobody(void **state)
 	/* The method does not count under this version. */
 	grow_to(5, "<cman expected_votes='3'/>");
 	assert_false(w.n[1].armed || w.n[2].armed);
+	fw_done(&w);
+}
+
+static void stop(uint32_t id)
+{
+	struct clu_event ev = { .type = CLU_EV_SHUTDOWN };
+
+	fw_event(&w, id, &ev);
+	fw_pump(&w);
+	assert_false(w.n[id].daemon);
+	fw_crash(&w, id);
+}
+
+static void boot(uint32_t id)
+{
+	fw_start(&w, id);
+	assert_int_equal(fw_ask(&w, id, "join", 0, true), 0);
+}
+
+static void leave_n1_alone(void)
+{
+	for (uint32_t id = w.count; id > 1; id--)
+		stop(id);
+	fw_advance(&w, 2 * WAIT_MS);
+	assert_true(is_fed(1));
+}
+
+static void test_orderly_leaves_reset_nobody(void **state)
+{
+	armed(DOG);
+	leave_n1_alone();
+	assert_string_equal(w.n[3].stored, "");
+	assert_string_equal(w.n[2].stored, "hawser loans 1\n1\n");
+	/* The vote goes back, and a real fault counts again. */
+	boot(2);
+	boot(3);
+	fw_advance(&w, 2000);
+	assert_string_equal(w.n[2].stored, "hawser loans 1\n");
+	fw_side(&w, 2, 1);
+	fw_side(&w, 3, 1);
+	fw_change(&w);
+	fw_advance(&w, WAIT_MS + 2000);
+	assert_false(is_fed(1));
+	assert_null(fw_victim(&w, 2, 1));
+	fw_done(&w);
+
+	four_armed();
+	leave_n1_alone();
+	boot(2);
+	fw_advance(&w, 2 * WAIT_MS);
+	assert_true(is_fed(1));
+	fw_done(&w);
+}
+
+static void test_a_lender_that_boots_apart_counts_no_reset(void **state)
+{
+	armed(DOG);
+	leave_n1_alone();
+	fw_side(&w, 2, 1);
+	fw_side(&w, 3, 1);
+	fw_start(&w, 3);
+	boot(2);
+	assert_int_equal(fw_ask(&w, 3, "join", 0, true), 0);
+	fw_advance(&w, 4 * SLOW_WAIT_MS);
+	assert_true(is_fed(1));
+	assert_non_null(strstr(fw_victim(&w, 2, 1)->why, "may still be serving"));
+	assert_non_null(strstr(fw_victim(&w, 3, 1)->why, "lent"));
+	fw_crash(&w, 1);
+	assert_int_equal(fw_ask(&w, 2, "ack", 1, true), 0);
+	fw_advance(&w, 2000);
+	assert_true(w.n[2].armed && w.n[3].armed);
+	assert_false(fdom_remember_loans(w.n[2].d, "hawser loans 1\n1"));
+	fw_done(&w);
+}
+
+static void test_a_vote_is_not_lent_without_its_record(void **state)
+{
+	armed(DOG);
+	w.store_result = -EIO;
+	stop(3);
+	stop(2);
+	fw_advance(&w, WAIT_MS);
+	assert_false(is_fed(1));
+	fw_done(&w);
+}
+
+static void test_a_watchdog_that_cannot_be_fed_does_not_count(void **state)
+{
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { .what = FDOM_DEVICE_FEED, .result = -EIO } };
+
+	armed(DOG);
+	fw_event(&w, 3, &ev);
+	fw_advance(&w, 1000);
+	assert_non_null(strstr(w.n[3].news->watchdog, "cannot be fed"));
+	fw_crash(&w, 3);
+	fw_advance(&w, 2 * WAIT_MS);
+	assert_non_null(fw_victim(&w, 1, 3));
 	fw_done(&w);
 }
 
@@ -285,6 +384,10 @@ int main(void)
 		cmocka_unit_test(test_an_even_split_resets_and_fences_nobody),
 		cmocka_unit_test(test_a_newcomer_does_not_complete_half_of_the_votes),
 		cmocka_unit_test(test_a_change_of_votes_resets_nobody),
+		cmocka_unit_test(test_orderly_leaves_reset_nobody),
+		cmocka_unit_test(test_a_lender_that_boots_apart_counts_no_reset),
+		cmocka_unit_test(test_a_vote_is_not_lent_without_its_record),
+		cmocka_unit_test(test_a_watchdog_that_cannot_be_fed_does_not_count),
 		cmocka_unit_test(test_disarming),
 		cmocka_unit_test(test_unsafe_settings_are_flaws),
 	};

@@ -65,7 +65,7 @@ int __wrap_mlockall(int flags)
 void clu_shell_device_said(struct clu_shell *s, const struct clu_device *said)
 {
 	result = said->result;
-	snprintf(why, sizeof(why), "%.*s", (int)said->len, (const char *)said->data);
+	snprintf(why, sizeof(why), "%.*s", (int)said->len, said->len ? (const char *)said->data : "");
 }
 
 static void test_drivers(void **state)
@@ -93,9 +93,24 @@ static void test_drivers(void **state)
 	}
 }
 
+static void test_a_refused_feeding_is_reported(void **state)
+{
+	driver = (struct driver){ .identity = "IPMI", .action = "reset\n" };
+	fenced_watchdog_act(NULL, FDOM_DEVICE_ARM, 5000, "/dev/null");
+	for (int broken = 1; broken >= 0; broken--) {
+		driver.broken = broken;
+		fenced_watchdog_act(NULL, FDOM_DEVICE_FEED, UINT64_MAX, NULL);
+		assert_int_equal(result, broken ? -EIO : 0);
+	}
+	fenced_watchdog_act(NULL, FDOM_DEVICE_DISARM, 0, NULL);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_drivers) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_drivers),
+		cmocka_unit_test(test_a_refused_feeding_is_reported),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

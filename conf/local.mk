@@ -35,13 +35,15 @@ uninstall-hook:
 UNITS = conf/systemd/ccsd.service conf/systemd/cman.service conf/systemd/qdiskd.service conf/systemd/cmannotifyd.service \
 	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service conf/systemd/gnbd_serv.service \
 	conf/systemd/gnbd_import.service \
-	conf/systemd/pulse.service conf/systemd/hawser-start.service conf/systemd/hawser-stop.service conf/systemd/hawser-stop@.service
+	conf/systemd/pulse.service conf/systemd/hawser-start.service conf/systemd/hawser-stop.service conf/systemd/hawser-stop@.service \
+	conf/systemd/hawser-keep-cmand.service
 UNITS_AS_THEY_ARE = conf/systemd/hawser.target
 UNIT_HELPERS = conf/systemd/hawser-unit-start conf/systemd/hawser-unit-stop conf/systemd/hawser-unit-imports
 # Drop-ins for the units of other packages.
 COROSYNC_UNIT = conf/systemd/corosync-hawser.conf
 DLM_UNIT = conf/systemd/dlm-hawser.conf
 LVMLOCKD_UNIT = conf/systemd/lvmlockd-hawser.conf
+SLEEP_UNIT = conf/systemd/sleep-hawser.conf
 if SYSTEMD_UNITS
 nodist_systemdsystemunit_DATA = $(UNITS)
 dist_systemdsystemunit_DATA = $(UNITS_AS_THEY_ARE)
@@ -57,10 +59,12 @@ dlmunitdir = $(systemdsystemunitdir)/dlm.service.d
 nodist_dlmunit_DATA = $(DLM_UNIT)
 lvmlockdunitdir = $(systemdsystemunitdir)/lvmlockd.service.d
 nodist_lvmlockdunit_DATA = $(LVMLOCKD_UNIT)
+sleepunitdir = $(systemdsystemunitdir)/sleep.target.d
+nodist_sleepunit_DATA = $(SLEEP_UNIT)
 else
 EXTRA_DIST += $(UNITS_AS_THEY_ARE) $(COROSYNC_UNIT)
 endif
-UNIT_FILES_MADE = $(UNITS) $(UNIT_HELPERS) $(DLM_UNIT) $(LVMLOCKD_UNIT)
+UNIT_FILES_MADE = $(UNITS) $(UNIT_HELPERS) $(DLM_UNIT) $(LVMLOCKD_UNIT) $(SLEEP_UNIT)
 check_DATA = $(UNIT_FILES_MADE)
 CLEANFILES += $(UNIT_FILES_MADE)
 EXTRA_DIST += $(UNIT_FILES_MADE:=.in) tests/cli/test_units.sh

@@ -4,7 +4,7 @@ import os
 import time
 
 import pytest
-from hawserlab import lab_cluster, lab_conf, wait_for
+from hawserlab import lab_cluster, lab_conf, lab_systemd, wait_for
 from hawserlab.lab_lab import TOP
 
 pytestmark = pytest.mark.needs("rgmanager", "lvsd", "lib/systemd/system/hawser.target")
@@ -37,6 +37,20 @@ def test_the_daemons_run_in_their_units(cluster):
         assert "Started" in node.run("journalctl", "-u", "fenced").out
         node.run("touch", "/dev/of-a-node", check=True)
     assert not os.path.exists("/dev/of-a-node")
+
+
+def test_a_killed_cmand_comes_back(cluster):
+    node = cluster.lab.nodes[0]
+    node.run("sh", "-c", "kill -9 $(pidof cmand)", check=True)
+    wait_for(lambda: '"applied"' in cluster.said(node, "cman_tool", "status", "--json"), "cmand to run again")
+    node.run("systemctl", "reload", "cman", timeout=30, check=True)
+
+
+def test_a_member_does_not_sleep(cluster):
+    """Each of systemd's ways to sleep requires sleep.target, as this unit does."""
+    done = cluster.lab.nodes[0].run("systemd-run", "--wait", "-p", "Requires=sleep.target", "-p", "After=sleep.target",
+                                    "touch", "/run/slept", timeout=30)
+    assert "dependency" in done.err and cluster.lab.nodes[0].run("test", "-e", "/run/slept").code, done
 
 
 def test_a_crash_with_a_slow_bmc(cluster):
@@ -72,3 +86,16 @@ def test_an_orderly_end_moves_the_router_and_fences_nobody(cluster, verb):
     wait_for(lambda: owner.boots() > boots if verb == "reboot" else not owner.bmc_says_on(), "the " + verb, timeout=60)
     cluster.watch.first_good_after(time.time())
     assert not owner.bmc.offs(begun) and not standby.bmc.offs(begun)
+
+
+def test_a_reboot_ends_a_start_that_waits(cluster):
+    node = cluster.lab.nodes[0]
+    for each in cluster.lab.nodes:
+        each.run("systemctl", "stop", "hawser.target", timeout=120, check=True)
+    lab_systemd.drop_in(node, "fenced.service", "wait", "[Service]\nExecStartPre=/bin/sleep infinity\nKillSignal=SIGTERM\n")
+    node.run("systemctl", "daemon-reload", timeout=30, check=True)
+    node.run("systemctl", "--no-block", "start", "hawser.target", check=True)
+    wait_for(lambda: node.pids_of("cmand"), "cman to start")
+    boots = node.boots()
+    node.run("systemctl", "--no-block", "reboot", check=True)
+    wait_for(lambda: node.boots() > boots, "the reboot", timeout=60)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * corosync has no event for a late token, so a thread reads one counter four times in a token's time. A call to a corosync
- * that hangs never returns, and a late answer tells that it has stalled. The thread shares nothing with the loop but a socket, and nobody waits for its end.
+ * that hangs never returns, and a late answer tells that it has stalled.
+ * The thread shares nothing with the loop but a socket, and nobody waits for its end.
  */
 #include "config.h"
 
@@ -81,10 +82,10 @@ static void follow(int fd, const struct cman_knet *knet, struct sign *told)
 	while (cmap_get_uint32(cman_knet_map(knet, TIMEOUT_KEY), TIMEOUT_KEY, &token_ms) == CS_OK &&
 		cmap_get_uint64(cman_knet_map(knet, TOKENS_KEY), TOKENS_KEY, &tokens) == CS_OK) {
 		uint64_t now_ms = qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
-		struct sign sign = { 0 };
+		struct sign sign = { 0 }, gap = { .stall_ms = (uint32_t)(now_ms - answered_ms) };
 
-		if (answered_ms && now_ms - answered_ms >= token_ms && now_ms - answered_ms >= STALL_MS)
-			(void)send(fd, &(struct sign){ .stall_ms = (uint32_t)(now_ms - answered_ms) }, sizeof(sign), MSG_NOSIGNAL);
+		if (answered_ms && gap.stall_ms >= token_ms && gap.stall_ms >= STALL_MS)
+			(void)send(fd, &gap, sizeof(gap), MSG_NOSIGNAL);
 		answered_ms = now_ms;
 		if (silence_token_is_late(&silence, now_ms, token_ms, tokens)) {
 			struct silence_peers peers;

@@ -117,7 +117,8 @@ def test_a_hibernated_guest_of_aws_is_on(reason, status):
     assert agent.get_power_status(cloud, OPTIONS) == status
 
 
-@pytest.mark.parametrize("code, status", [("HibernationState/Hibernated", "on"), ("ProvisioningState/succeeded", "off")])
+@pytest.mark.parametrize("code, status", [("HibernationState/Hibernated", "on"),
+                                          ("ProvisioningState/succeeded", "off")])
 def test_a_hibernated_guest_of_azure_is_on(code, status):
     view = SimpleNamespace(statuses=[SimpleNamespace(code="PowerState/deallocated"), SimpleNamespace(code=code)])
     guests = SimpleNamespace(get=lambda *_: SimpleNamespace(instance_view=view), instance_view=lambda *_: view)

@@ -48,9 +48,11 @@ def test_a_killed_cmand_comes_back(cluster):
 
 def test_a_member_does_not_sleep(cluster):
     """Each of systemd's ways to sleep requires sleep.target, as this unit does."""
-    done = cluster.lab.nodes[0].run("systemd-run", "--wait", "-p", "Requires=sleep.target", "-p", "After=sleep.target",
-                                    "touch", "/run/slept", timeout=30)
-    assert "dependency" in done.err and cluster.lab.nodes[0].run("test", "-e", "/run/slept").code, done
+    node = cluster.lab.nodes[0]
+    node.write(lab_systemd.LOCAL_UNITS + "/nap.service",
+               "[Unit]\nRequires=sleep.target\nAfter=sleep.target\n[Service]\nType=oneshot\nExecStart=/bin/true\n")
+    done = node.run("systemctl", "start", "nap.service", timeout=30)
+    assert done.code and "dependency" in done.err, done
 
 
 def test_a_crash_with_a_slow_bmc(cluster):
@@ -88,11 +90,13 @@ def test_an_orderly_end_moves_the_router_and_fences_nobody(cluster, verb):
     assert not owner.bmc.offs(begun) and not standby.bmc.offs(begun)
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_a_reboot_ends_a_start_that_waits(cluster):
     node = cluster.lab.nodes[0]
     for each in cluster.lab.nodes:
         each.run("systemctl", "stop", "hawser.target", timeout=120, check=True)
-    lab_systemd.drop_in(node, "fenced.service", "wait", "[Service]\nExecStartPre=/bin/sleep infinity\nKillSignal=SIGTERM\n")
+    lab_systemd.drop_in(node, "fenced.service", "wait",
+                        "[Service]\nExecStartPre=/bin/sleep infinity\nKillSignal=SIGTERM\n")
     node.run("systemctl", "daemon-reload", timeout=30, check=True)
     node.run("systemctl", "--no-block", "start", "hawser.target", check=True)
     wait_for(lambda: node.pids_of("cmand"), "cman to start")

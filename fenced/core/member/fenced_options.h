@@ -41,7 +41,7 @@ enum fdom_device {
 	FDOM_DEVICE_SILENT, /* event. data: the ids (uint32_t) of all nodes that seem silent now (fenced_silence.h) */
 	/* action. data: the path of the watchdog, id: its time-out in ms. Answered by an event: result, and the reason as data */
 	FDOM_DEVICE_ARM,
-	/* action: feed the watchdog, if the clock is still before `id`. event: the result differs from that of the last feeding */
+	/* action: feed the watchdog, if the clock is still before `id`. event: its result has changed */
 	FDOM_DEVICE_FEED,
 	FDOM_DEVICE_DISARM,
 	FDOM_DEVICE_STALL, /* event. data: for how many ms (uint32_t) corosync has not answered */

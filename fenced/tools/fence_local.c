@@ -18,7 +18,7 @@ static const struct clu_opt agents_opts[] = {
 		"seconds after which a fence agent counts as failed" },
 	{ "agent_path", CLU_OPT_STRING, 0, 0, "", NULL, offsetof(struct fence_local, agent_path), true,
 		"directories, separated by colons, that are searched first for fence agents" },
-	{ "check_interval", CLU_OPT_UINT, 0, INT32_MAX, "3600", NULL, offsetof(struct fence_local, check_interval_s), true,
+	{ "check_interval", CLU_OPT_UINT, 0, 2678400, "3600", NULL, offsetof(struct fence_local, check_interval_s), true,
 		"seconds between two runs of fence_check; 0 for never" },
 };
 

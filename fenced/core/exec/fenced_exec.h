@@ -61,7 +61,7 @@ struct fdom_check {
 };
 
 /* The rounds in which methods are asked for their proof. */
-struct fdom_proof {
+struct fdom_proof_rounds {
 	bool due; /* as soon as nothing is in the way */
 	unsigned unheard; /* our proofs that have not come back from the group */
 	uint64_t again_ms; /* 0: no further round is planned */
@@ -93,7 +93,7 @@ struct fdom_exec {
 	struct fence_catalog catalog;
 	struct fdom_describe describe;
 	struct fdom_check check;
-	struct fdom_proof proof;
+	struct fdom_proof_rounds proof;
 	struct fdom_probe probe;
 	struct fdom_evidence evidence;
 	struct fdom_evidence_file evidence_file;

@@ -13,7 +13,7 @@
 
 void fdom_proof_restart(struct fdom *d)
 {
-	d->exec->proof = (struct fdom_proof){ .due = true, .unheard = d->exec->proof.unheard };
+	d->exec->proof = (struct fdom_proof_rounds){ .due = true, .unheard = d->exec->proof.unheard };
 }
 
 bool fdom_proof_is_missing(const struct fdom *d, uint32_t nodeid, const struct fence_method *m)
@@ -33,7 +33,7 @@ bool fdom_proof_is_our_turn(const struct fdom *d, uint32_t nodeid)
 
 void fdom_proof_again_later(struct fdom *d)
 {
-	struct fdom_proof *p = &d->exec->proof;
+	struct fdom_proof_rounds *p = &d->exec->proof;
 
 	if (p->due)
 		return;
@@ -43,7 +43,7 @@ void fdom_proof_again_later(struct fdom *d)
 
 bool fdom_proof_is_due(struct fdom *d)
 {
-	struct fdom_proof *p = &d->exec->proof;
+	struct fdom_proof_rounds *p = &d->exec->proof;
 
 	if (p->again_ms && p->again_ms <= d->now_ms) {
 		p->again_ms = 0;

@@ -217,8 +217,9 @@ static void old_post_fail_delay(int argc, char **argv)
 	int64_t v;
 
 	for (int i = 1; i < argc; i++) {
-		if (!strncmp(argv[i], "-f", 2) && (argv[i][2] ? set_delay(argv[i] + 2, &v) == 0 :
-		    i + 1 < argc && set_delay(argv[i + 1], &v) == 0))
+		if (strncmp(argv[i], "-f", 2) != 0)
+			continue;
+		if (argv[i][2] ? set_delay(argv[i] + 2, &v) == 0 : i + 1 < argc && set_delay(argv[i + 1], &v) == 0)
 			argv[i][1] = 'F';
 	}
 }

@@ -41,8 +41,8 @@ RGCORE_SOURCES = \
 	rgmanager/core/exec/rg_exec_priv.h rgmanager/core/exec/rg_local.c rgmanager/core/exec/rg_op.c \
 	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
 	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
-	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c rgmanager/core/exec/rg_active.c \
-	rgmanager/core/exec/rg_takeover.c rgmanager/core/exec/rg_resume.c \
+	rgmanager/core/exec/rg_watch.c rgmanager/core/exec/rg_order.c \
+	rgmanager/core/exec/rg_definition.c rgmanager/core/exec/rg_resume.c \
 	rgmanager/core/defs/rg_rename.c rgmanager/core/defs/rg_rename.h rgmanager/core/machine/rg_renamed.c \
 	rgmanager/core/report/rg_alive.c rgmanager/core/report/rg_conf_report.c rgmanager/core/report/rg_decision_file.c \
 	rgmanager/core/report/rg_failback.c rgmanager/core/report/rg_fence.c rgmanager/core/report/rg_files.h \
@@ -129,7 +129,6 @@ sbin_PROGRAMS += rgmanager/rgmanager
 rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon/rg_pids.h rgmanager/daemon/rg_pids.c \
 	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c \
 	rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c rgmanager/daemon/rg_procs.h rgmanager/daemon/rg_procs.c \
-	rgmanager/daemon/rg_active_dir.h rgmanager/daemon/rg_active_dir.c \
 	rgmanager/daemon/rg_definitions_dir.h rgmanager/daemon/rg_definitions_dir.c \
 	rgmanager/daemon/rg_block_device.h rgmanager/daemon/rg_block_device.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)

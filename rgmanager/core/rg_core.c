@@ -177,7 +177,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 		bool left = rg_is_left_alone(rg->cluster.svcs[i]) && rg->cluster.svcs[i]->owner == rg->self;
 
 		/* A daemon takes over what its former life left running; of anything else nobody knows that it may run here. */
-		l->inited = l->inherited = left && rg->opt.no_init_stop;
+		l->inited = l->inherited = left && rg->opt.no_init_stop && (l->active || rg_was_left_running(rg, l));
 		l->look = left && !l->inited;
 		l->surveyed = 0;
 		l->op.survey = l->op.survey ? UINT64_MAX : 0;
@@ -266,6 +266,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	/* In this order: this node's programs first, words to others after it; but nobody may take it for able when it is not. */
 	rg_look_again(rg);
 	rg_say_lacks(rg);
+	rg_resume_take_over(rg);
 	rg_survey_act(rg);
 	rg_local_act(rg);
 	rg_events_act(rg);

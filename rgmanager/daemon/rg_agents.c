@@ -563,14 +563,6 @@ struct rg_registry rg_agents_registry(struct rg_agents *a)
 	return (struct rg_registry){ lookup, a };
 }
 
-const char *rg_agents_type_at(const struct rg_agents *a, const char *path)
-{
-	for (const struct entry *e = a->entries; e; e = e->next)
-		if (e->meta && !strcmp(e->path, path))
-			return e->type;
-	return NULL;
-}
-
 /* ---- all types ---- */
 
 #define MAX_TYPES 512

@@ -17,8 +17,6 @@ struct rg_agents;
 struct rg_agents *rg_agents_new(const char *prefer);
 struct rg_agents *rg_agents_free(struct rg_agents *a); /* accepts NULL, returns NULL */
 struct rg_registry rg_agents_registry(struct rg_agents *a);
-/* A type that was looked up and is served by this program; NULL: none. */
-const char *rg_agents_type_at(const struct rg_agents *a, const char *path);
 
 enum rg_agent_origin {
 	RG_AGENT_HAWSER,

@@ -6,6 +6,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,10 +18,13 @@
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_store.h"
+#include "rg_device.h"
 #include "rg_rm.h"
 
 #define DOCUMENT ".document" /* the newest one */
 #define NEW_LINK ".new"
+#define INCOMPLETE ".incomplete" /* the folder was made after an earlier release had run */
+#define OLD_FOLDER "rgmanager.active" /* of release 0.2.0 */
 #define SLASH '\001' /* stands for a slash in a service's name; XML cannot hold it */
 #define MAX_RECORDS (2 * RG_MAX_SERVICES)
 
@@ -61,7 +65,7 @@ static int read_document(struct found *f, struct clu_buf *why)
 
 	replace(name, f->service, '/', SLASH);
 	clu_buf_printf(&path, "%s/%s", folder, name);
-	r = clu_store_read(clu_buf_text(&path), CLU_CONF_MAX_BYTES, &f->document);
+	r = clu_store_read(clu_buf_text(&path), 2 * (size_t)CLU_CONF_MAX_BYTES, &f->document);
 	if (r < 0)
 		clu_buf_printf(why, "%s cannot be read: %s. Make sure that this service is stopped, then remove the file",
 			clu_buf_text(&path), strerror(-r));
@@ -93,16 +97,70 @@ static int read_records(struct clu_buf *why)
 	return 0;
 }
 
+static const char *in_run(const char *name, char ret[PATH_MAX])
+{
+	snprintf(ret, PATH_MAX, "%s/%s", clu_path(CLU_PATH_RUN), name);
+	return ret;
+}
+
+static bool exists_in_run(const char *name)
+{
+	char path[PATH_MAX];
+
+	return access(in_run(name, path), F_OK) == 0;
+}
+
+bool rg_definitions_dir_is_incomplete(void)
+{
+	return exists_in_run(OLD_FOLDER) ||
+	       exists_in_run(exists_in_run(CLU_DEFINITIONS_DIR) ? CLU_DEFINITIONS_DIR "/" INCOMPLETE : "rgmanager.pid");
+}
+
+static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *ftw)
+{
+	return remove(path);
+}
+
+/* Release 0.2.0 would trust its outdated folder after a downgrade. */
+static int mark_incomplete(void)
+{
+	char path[PATH_MAX];
+
+	if (mkdirat(dirfd(dir), INCOMPLETE, 0755) < 0 && errno != EEXIST)
+		return -errno;
+	return nftw(in_run(OLD_FOLDER, path), remove_entry, 4, FTW_DEPTH | FTW_PHYS) < 0 && errno != ENOENT ? -errno : 0;
+}
+
+static int check_agents(const struct rg_options *opt, struct clu_buf *why)
+{
+	struct clu_buf lack = CLU_BUF_INIT;
+	const char *service = "";
+	char name[RG_NAME_MAX];
+	int r = rg_resume_check(opt, &service, &lack);
+
+	replace(name, service, '/', SLASH);
+	if (r == -ENOENT)
+		clu_buf_printf(why,
+			"a resource may be active on this node, and could not be stopped: this node %s. Install the agent, or "
+			"reboot, or stop %s by hand and remove %s/%s",
+			clu_buf_text(&lack), service, folder, name);
+	else if (r < 0)
+		clu_buf_str(why, strerror(-r));
+	clu_buf_free(&lack);
+	return r;
+}
+
 int rg_definitions_dir_open(struct rg_options *ret, struct clu_buf *why)
 {
 	int r;
 
-	snprintf(folder, sizeof(folder), "%s/" CLU_DEFINITIONS_DIR, clu_path(CLU_PATH_RUN));
-	r = clu_path_mkdirs(folder, 0);
+	r = clu_path_mkdirs(in_run(CLU_DEFINITIONS_DIR, folder), 0);
 	dir = r == 0 ? opendir(folder) : NULL;
+	if (dir && ret->after_earlier_release)
+		r = mark_incomplete();
 	found = dir ? calloc(MAX_RECORDS, sizeof(*found)) : NULL;
 	records = found ? calloc(MAX_RECORDS, sizeof(*records)) : NULL;
-	if (!records) {
+	if (r < 0 || !records) {
 		r = r < 0 ? r : -errno;
 		clu_buf_printf(why, "%s cannot be made: %s. Repair the file system", folder, strerror(-r));
 		return r;
@@ -111,7 +169,7 @@ int rg_definitions_dir_open(struct rg_options *ret, struct clu_buf *why)
 	ret->keeps_definitions = true;
 	ret->definitions = records;
 	ret->n_definitions = n_found;
-	return r;
+	return r < 0 ? r : check_agents(ret, why);
 }
 
 void rg_definitions_dir_close(void)

@@ -9,7 +9,16 @@
 #include "clu_buf.h"
 #include "rg_options.h"
 
-/* Sets the definitions of the options, which stay valid until the close. 0, or a negative errno and why. */
+/*
+ * COMPAT: whether an earlier release has run since the boot. To be called before this rgmanager takes the pid file, which no
+ * rgmanager removes.
+ */
+bool rg_definitions_dir_is_incomplete(void);
+
+/*
+ * Sets the definitions of the options, which stay valid until the close. The options need their registry.
+ * 0, or a negative errno and why rgmanager must not start.
+ */
 int rg_definitions_dir_open(struct rg_options *ret, struct clu_buf *why);
 void rg_definitions_dir_close(void);
 

@@ -10,7 +10,6 @@
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
-#include "rg_active_dir.h"
 #include "rg_addresses.h"
 #include "rg_agents.h"
 #include "rg_block_device.h"
@@ -157,13 +156,18 @@ static const char *find_cgroup_root(void)
 	return cgroup_root.data;
 }
 
-/* hawser-unit-stop leaves this file just before systemd sends the signal. */
-static bool machine_goes_down(void)
+/* hawser-unit-stop makes this file just before systemd sends the signal. */
+static const char *shutdown_path(void)
 {
-	char path[PATH_MAX];
+	static char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), "%s/rgmanager.shutdown", clu_path(CLU_PATH_RUN));
-	return unlink(path) == 0;
+	return path;
+}
+
+static bool machine_goes_down(void)
+{
+	return access(shutdown_path(), F_OK) == 0;
 }
 
 static void log_agent(const char *type, const struct rg_agent_choice *c)
@@ -188,13 +192,15 @@ static void *core_new(void *opt_ctx, const char **why)
 	if (agents)
 		rg_agents_report_to(agents, log_agent);
 	events = rg_events_dir_new(clu_path(CLU_PATH_CONF));
-	if (agents && (rg_active_dir_open(agents, &fault) < 0 || rg_definitions_dir_open(&options, &fault) < 0)) {
+	if (agents)
+		options.registry = rg_agents_registry(agents);
+	if (agents && rg_definitions_dir_open(&options, &fault) < 0) {
 		*why = clu_buf_text(&fault);
 	} else if (agents && events) {
-		options.is_recorded_active = rg_active_dir_has;
+		/* A soft reboot keeps the run folder. */
+		unlink(shutdown_path());
 		options.machine_goes_down = machine_goes_down;
 		options.device_number = rg_block_device_number;
-		options.registry = rg_agents_registry(agents);
 		options.agent_path = agent_path;
 		options.event_program = rg_events_dir_program;
 		options.event_ctx = events;
@@ -235,7 +241,6 @@ static void core_free(void *core)
 	if (core)
 		write_unstopped(core);
 	rg_free(core);
-	rg_active_dir_close();
 	rg_definitions_dir_close();
 	agents = rg_agents_free(agents);
 	events = rg_events_dir_free(events);
@@ -262,12 +267,6 @@ static void device_act(void *pids, uint32_t what, uint64_t id, const void *data,
 {
 	if (what == RG_DEVICE_WATCH)
 		rg_pids_ops.act(pids, what, id, data, len);
-	else if (what == RG_DEVICE_ACTIVE)
-		rg_active_dir_add(agents, data);
-	else if (what == RG_DEVICE_ACTIVE_TYPE)
-		rg_active_dir_add_type(data);
-	else if (what == RG_DEVICE_INACTIVE)
-		rg_active_dir_remove(data);
 	else if (what == RG_DEVICE_DOCUMENT)
 		rg_definitions_dir_use(data, len);
 	else if (what == RG_DEVICE_DEFINED)
@@ -323,7 +322,7 @@ int main(int argc, char **argv)
 	int r;
 
 	old_letters(argc, argv);
-	options.after_earlier_release = rg_active_dir_incomplete();
+	options.after_earlier_release = rg_definitions_dir_is_incomplete();
 	r = clu_shell_main(&daemon_desc, argc, argv);
 	clu_buf_free(&left_path);
 	clu_buf_free(&left);

@@ -10,7 +10,6 @@ from hawserlab import lab_cluster, lab_conf, wait_for
 pytestmark = pytest.mark.needs("rgmanager")
 
 SITE = "/etc/cluster/site"
-RECORDS = "/run/hawser/rgmanager.active"
 DEFINITIONS = "/run/hawser/rgmanager.definitions"
 SCRIPT = "/etc/cluster/witness-w"
 AGENT = """#!/bin/sh
@@ -20,7 +19,7 @@ meta-data) echo '<resource-agent name="TYPE" version="1"><parameters><parameter 
     </actions></resource-agent>' ;;
 start) touch /run/TYPE.runs ;;
 stop) rm -f /run/TYPE.runs ;;
-migrate) while [ -e /run/hold ]; do sleep 0.1; done; [ ! -e /run/fail ] && rm /run/TYPE.runs ;;
+migrate) [ ! -e /run/fail ] && rm /run/TYPE.runs ;;
 status) [ -e /run/TYPE.runs ] || exit 7 ;;
 esac
 """
@@ -43,7 +42,7 @@ def end(node):
 
 
 def records(node):
-    return sorted(os.listdir(node.path(RECORDS)))
+    return sorted(name for name in os.listdir(node.path(DEFINITIONS)) if not name.startswith("."))
 
 
 def adm(node, words):
@@ -68,11 +67,11 @@ def cluster_fixture():
 def test_a_missing_agent_of_an_active_resource_refuses_the_start(c):
     n1, n2, _ = c.lab.nodes
     assert (adm(n2, "-e q -m n1"), adm(n2, "-Z q")) == (0, 0)
-    assert records(n1) == ["queue:a%2fb"]
+    assert records(n1) == ["service:q"]
     end(n1)
     n1.run("rm", SITE + "/queue", check=True)
     refused = start(n1)
-    assert refused.code and 'has no resource agent "queue"' in refused.err and f"{RECORDS}/queue:a%2fb" in refused.err
+    assert refused.code and 'has no resource agent "queue"' in refused.err and f"{DEFINITIONS}/service:q" in refused.err
     install(n1, "queue")
     assert start(n1).code == 0
     c.wait_members()
@@ -109,8 +108,11 @@ def test_a_script_that_went_missing_does_not_count_as_stopped(c):
     n1.run("mv", SCRIPT, SCRIPT + ".away", check=True)
     assert start(n1).code == 0
     c.wait_service("service:w", state="failed")
-    assert records(n1) == ["script:%2fetc%2fcluster%2fwitness-w"]
-    assert "remove its record" in n1.run("cat", "/var/log/cluster/rgmanager.log").out
+    end(n1)
+    assert start(n1).code == 0
+    c.wait_members()
+    assert records(n1) == ["service:w"]
+    assert "has left it active" in n1.run("cat", "/var/log/cluster/rgmanager.log").out
     assert (adm(n2, "-U w"), adm(n2, "-d w"), adm(n2, "-d w --force")) == (0, 254, 237)
     assert not records(n1)
 
@@ -119,7 +121,7 @@ def test_a_start_without_its_script_leaves_no_record(c):
     _, n2, n3 = c.lab.nodes
     n3.run("rm", SCRIPT, check=True)
     assert (adm(n2, "-e other -m n3"), adm(n2, "-e w -m n3")) == (0, 0)
-    assert records(n3) == ["script:%2fetc%2fcluster%2fwitness-other"]
+    assert records(n3) == ["service:other"]
     assert (adm(n2, "-d w"), adm(n2, "-d other")) == (0, 0)
 
 
@@ -128,7 +130,7 @@ def test_a_full_run_folder_takes_a_record(c):
     n2.run("mount", "-n", "-o", "remount,size=8m", "/run", check=True)
     try:
         assert "No space" in n2.run("dd", "if=/dev/zero", "of=/run/fill", "bs=4k", "count=4096").err
-        assert adm(n3, "-e q -m n2") == 0 and records(n2) == ["queue:a%2fb"]
+        assert adm(n3, "-e q -m n2") == 0 and records(n2) == ["service:q"]
     finally:
         n2.run("rm", "/run/fill", check=True)
     assert adm(n3, "-d q") == 0
@@ -139,14 +141,12 @@ def test_the_record_of_a_guest_moves_with_it(c):
     assert adm(n3, "-e vm:g -m n1") == 0
     n1.write("/run/fail", "")
     assert adm(n2, "-M vm:g -m n2") and "vm:g" not in records(n2)
-    n1.run("mv", "/run/fail", "/run/hold", check=True)
-    n3.run("sh", "-c", "clusvcadm -M vm:g -m n2 >/dev/null 2>&1 &", check=True)
-    wait_for(lambda: "vm:g" in records(n2), "the target to record the guest")
-    assert "vm:g" in records(n1)
+    n1.run("rm", "/run/fail", check=True)
+    assert records(n1) == ["vm:g"]
     n2.write("/run/vm.runs", "")
-    n1.run("rm", "/run/hold", check=True)
-    c.wait_service("vm:g", owner="n2")
-    assert "vm:g" not in records(n1)
+    assert adm(n3, "-M vm:g -m n2") == 0
+    wait_for(lambda: "vm:g" in records(n2) and not records(n1), "the record to move")
+    assert adm(n3, "-d vm:g") == 0
 
 
 def update(node, version, services):
@@ -190,7 +190,7 @@ def take_over_without_the_agent(c, node):
     """As from an earlier release, which keeps no records."""
     assert (adm(node, "-e q -m " + node.name), adm(node, "-Z q")) == (0, 0)
     end(node)
-    node.run("rm", "-r", RECORDS, DEFINITIONS, SITE + "/queue", check=True)
+    node.run("rm", "-r", DEFINITIONS, SITE + "/queue", check=True)
     assert start(node).code == 0
     c.wait_members()
 
@@ -200,7 +200,7 @@ def test_a_takeover_without_the_agent_refuses_the_next_start(c):
     take_over_without_the_agent(c, n3)
     end(n3)
     refused = start(n3)
-    assert refused.code and f"{RECORDS}/takeover:service:q:queue" in refused.err
+    assert refused.code and f"{DEFINITIONS}/service:q" in refused.err
     install(n3, "queue")
     assert start(n3).code == 0
     c.wait_members()
@@ -213,9 +213,21 @@ def test_a_takeover_without_the_agent_outlives_a_rename(c):
     renamed = SERVICES.replace('name="q" autostart="0"', 'name="r"')
     n1.write("/etc/cluster/new.conf", lab_conf.cluster_conf(3, version=6, rm=renamed))
     n1.run("ccs_tool", "update", "--lax", "/etc/cluster/new.conf", timeout=60, check=True)
+    wait_for(lambda: adm(n2, "-U r") == 0, "the new name")
+    assert adm(n2, "-r r") != 0
     c.wait_service("service:r", state="failed")
     assert [node for node in c.lab.nodes if os.path.exists(node.path("/run/queue.runs"))] == [n3]
     install(n3, "queue")
     assert adm(n2, "-d r") == 0 and not os.path.exists(n3.path("/run/queue.runs"))
-    assert (adm(n2, "-U q"), adm(n2, "-d q --force")) == (0, 237)
-    assert not [name for name in records(n3) if "queue" in name]
+    assert not records(n3)
+
+
+def test_the_records_of_release_0_2_0_are_replaced(c):
+    _, n2, n3 = c.lab.nodes
+    assert (adm(n3, "-e r -m n2"), adm(n3, "-Z r")) == (0, 0)
+    end(n2)
+    n2.run("sh", "-c", f"cd /run/hawser; rm {DEFINITIONS}/*; mkdir rgmanager.active; ln -s queue rgmanager.active/a",
+           check=True)
+    assert start(n2).code == 0
+    c.wait_members()
+    assert records(n2) == ["service:r"] and not os.path.exists(n2.path("/run/hawser/rgmanager.active"))

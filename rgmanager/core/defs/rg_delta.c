@@ -94,6 +94,8 @@ static void keep_state(const struct rg_inst *old, struct rg_inst *now)
 	now->failures.n = old->failures.n;
 	memcpy(now->restarts.stamp_ms, old->restarts.stamp_ms, sizeof(old->restarts.stamp_ms));
 	now->restarts.n = old->restarts.n;
+	now->restarts_in_a_row = old->restarts_in_a_row;
+	now->restarted_ms = old->restarted_ms;
 }
 
 /* What was switched off stays so, and all that is new below it, until somebody asks for it (clusvcadm -c, a new start). */

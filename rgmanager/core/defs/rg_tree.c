@@ -54,8 +54,8 @@ static void no_agent(struct build *b, const struct clu_node *x, const char *type
 {
 	bool essential = x == b->service || is_essential(clu_node_name(x));
 
-	if (b->gaps->types)
-		clu_buf_append(b->gaps->types, type, strlen(type) + 1);
+	if (b->gaps->type && !b->gaps->n_agents)
+		clu_buf_str(b->gaps->type, type);
 	b->gaps->n_agents++;
 	b->gaps->essential = b->gaps->essential || essential;
 	if (!*b->gaps->agent)
@@ -575,7 +575,7 @@ int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 		.gaps = gaps ? gaps : &unasked, .policy = p };
 	struct rg_inst *root;
 
-	*b.gaps = (struct rg_gaps){ .plain = gaps ? gaps->plain : NULL, .types = gaps ? gaps->types : NULL };
+	*b.gaps = (struct rg_gaps){ .plain = gaps ? gaps->plain : NULL, .type = gaps ? gaps->type : NULL };
 
 	root = build_one(&b, NULL, p->xml);
 	b.root = root;

@@ -54,6 +54,7 @@ struct rg_inst {
 
 	/* Run state on this node. */
 	enum rg_inst_state state;
+	bool left_active;	/* an earlier rgmanager may have started it, whatever `state` says */
 	bool suspected;		/* a process or address of it was lost since its last agent began */
 	bool death_logged;	/* the end of its process was logged, and no agent of it has succeeded since */
 	uint64_t check_ms[RG_MAX_CHECKS];	/* last end of each check, in the order of `actions`; 0 = never */
@@ -72,7 +73,7 @@ struct rg_gaps {
 	bool essential;		/* one of them is the root, storage or an address: the rest must not run without it */
 	char part[200];		/* left out for a fault of the document, on all nodes alike */
 	struct clu_buf *plain;	/* NULL, or where the same is said in one line each, without its place, for rg_test */
-	struct clu_buf *types;	/* NULL, or where the types of all missing agents are listed, each with its NUL */
+	struct clu_buf *type;	/* NULL, or where the type of `agent` is put */
 };
 
 /*

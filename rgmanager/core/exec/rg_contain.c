@@ -18,7 +18,7 @@ static bool is_contained(const struct rg *rg, const struct rg_inst *i)
 }
 
 /* The key as a file name. A key that is too long is cut, and its hash keeps it distinct. */
-void rg_key_file_name(const char *key, char ret[RG_CGROUP_NAME_MAX])
+static void key_file_name(const char *key, char ret[RG_CGROUP_NAME_MAX])
 {
 	const char *c = key;
 	size_t n = 0;
@@ -40,7 +40,7 @@ void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_bu
 
 	if (!is_contained(rg, st->inst) || (st->kind != RG_STEP_START && st->kind != RG_STEP_RECOVER))
 		return;
-	rg_key_file_name(st->inst->key, name);
+	key_file_name(st->inst->key, name);
 	clu_buf_printf(ret, "%s/%s", rg->opt.cgroup_root, name);
 }
 
@@ -51,7 +51,7 @@ void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const 
 	if (!is_contained(rg, i))
 		return;
 	memset(&q, 0, sizeof(q));
-	rg_key_file_name(i->key, q.name);
+	key_file_name(i->key, q.name);
 	q.server = i->meta->processes == RG_PROCESSES_SERVER;
 	if (pid_file && q.server)
 		snprintf(q.pid_file, sizeof(q.pid_file), "%.*s", (int)strcspn(pid_file, "\n"), pid_file);
@@ -77,7 +77,7 @@ bool rg_cgroup_stop(struct rg *rg, struct rg_svc *s, const struct rg_step *st, c
 	if (st->kind != RG_STEP_STOP || !is_contained(rg, i))
 		return false;
 	memset(&q, 0, sizeof(q));
-	rg_key_file_name(i->key, q.name);
+	key_file_name(i->key, q.name);
 	if (rg_other_users(rg, i)) {
 		q.shared = true;
 	} else if (i->kill_leftovers) {

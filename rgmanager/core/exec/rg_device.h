@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Between the core and the daemon's watchers of processes, cgroups and addresses. */
+/* Between the core and the daemon's watchers of processes, cgroups and addresses, and its records. */
 #ifndef RG_DEVICE_H
 #define RG_DEVICE_H
 
@@ -18,13 +18,15 @@ enum rg_device {
 	RG_DEVICE_CGROUP_STOP, /* its agent's stop has ended */
 	RG_DEVICE_CGROUP_STOPPED, /* answers a STOP that has a reply_id; the data are a struct rg_cgroup_result */
 	RG_DEVICE_LINK_BACK, /* unasked: a link works again; the id is how many ms it was down */
-	RG_DEVICE_ACTIVE, /* record that the resource may be active here; the data are a struct rg_active_request */
-	RG_DEVICE_INACTIVE, /* remove that record */
-	RG_DEVICE_ACTIVE_TYPE, /* as ACTIVE, for a resource whose agent is missing */
-	RG_DEVICE_DOCUMENT, /* the data are the cluster.conf that later DEFINED refer to */
+	RG_DEVICE_DOCUMENT, /* the data are the record that later DEFINED refer to (rg_definition.c) */
 	RG_DEVICE_DEFINED, /* record that a service may be active here by that document; the data are its name, with its NUL */
 	RG_DEVICE_UNDEFINED, /* remove that record */
 };
+
+struct rg_options;
+
+/* -ENOENT: rgmanager must not start, since this node lacks an agent of a recorded service. Else 0 or -ENOMEM. */
+int rg_resume_check(const struct rg_options *opt, const char **ret_service, struct clu_buf *ret_lack);
 
 #define RG_CGROUP_NAME_MAX 200
 
@@ -36,13 +38,6 @@ struct rg_cgroup_request {
 	bool shared; /* STOP: another service still uses the resource, and its processes are left alone */
 	uint64_t reply_id; /* STOP: end what is left, and answer with this id; 0: only warn of it */
 	uint32_t grace_ms; /* STOP: between SIGTERM and SIGKILL */
-};
-
-#define RG_ACTIVE_FOLDER "rgmanager.active" /* in the run folder */
-
-struct rg_active_request {
-	char name[RG_CGROUP_NAME_MAX]; /* of the resource, as a file name */
-	char agent[512]; /* its path; with ACTIVE_TYPE its type */
 };
 
 struct rg_cgroup_result {

@@ -37,6 +37,8 @@ void rg_trees_renew(struct rg *rg); /* if another cluster.conf has come into for
 
 /* rg_resume.c */
 void rg_resume(struct rg *rg); /* at the START event */
+bool rg_was_left_running(const struct rg *rg, const struct rg_local *l); /* perhaps, by an earlier daemon of this boot */
+void rg_resume_take_over(struct rg *rg); /* what the group has on this node from an earlier release */
 
 /* rg_share.c */
 bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity); /* the service's definition in force */

@@ -17,7 +17,6 @@ void rg_look_plan(struct rg *rg, struct rg_svc *s); /* does it run here? one che
 void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i);
 
 /* rg_contain.c */
-void rg_key_file_name(const char *key, char ret[RG_CGROUP_NAME_MAX]);
 void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_buf *ret); /* nothing: the step runs in none */
 void rg_cgroup_watch(struct rg *rg, uint64_t id, const struct rg_inst *i, const char *pid_file);
 /* An agent has ended. true: the step goes on until its cgroup is empty, and rg_cgroup_stopped() ends it. */
@@ -54,17 +53,13 @@ const struct rg_svc *rg_stop_held_by(const struct rg *rg, const struct rg_svc *s
 /* Its next program waits: for the stop of its dependents, or for the service as it was defined before. */
 bool rg_waits_for_others(const struct rg *rg, const struct rg_svc *s, bool any_gone); /* some service is removed */
 
-/* rg_active.c */
-void rg_active_set(struct rg *rg, const struct rg_inst *i, bool active);
-void rg_active_stopped(struct rg *rg, const struct rg_inst *i); /* the record stays while another service uses it */
-bool rg_active_recorded(const struct rg *rg, const struct rg_inst *i, char ret_name[RG_CGROUP_NAME_MAX]);
-void rg_active_follow_migration(struct rg *rg, struct rg_svc *s); /* on its target */
-
-/* rg_takeover.c */
-void rg_takeover_set_missing(struct rg *rg, struct rg_svc *s, struct clu_buf *types); /* of its new tree; takes `types` over */
-void rg_takeover_follow(struct rg *rg, struct rg_svc *s); /* the cluster's state may have changed */
-const char *rg_takeover_lack(struct rg *rg, struct rg_svc *s); /* why its stop must fail, after "this node"; NULL: no reason */
-void rg_takeover_end(struct rg *rg, struct rg_svc *s); /* nothing of it is active here */
+/* rg_definition.c */
+void rg_definition_prepare(struct rg *rg); /* a new cluster.conf is in force */
+void rg_definition_record(struct rg *rg, struct rg_svc *s); /* before any of its programs runs */
+void rg_definition_remove(struct rg *rg, const char *service);
+size_t rg_definition_header(const struct rg_definition_record *r, struct clu_buf *ret); /* returns its length */
+unsigned rg_definition_left_out(const struct clu_buf *header); /* resources that had no agent at the start */
+void rg_definition_mark_active(const struct clu_buf *header, struct rg_inst *tree); /* sets left_active */
 
 /* rg_prefetch.c */
 bool rg_prefetch_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
@@ -76,8 +71,7 @@ void rg_tree_advance(struct rg *rg, struct rg_svc *s); /* what runs is `next` fr
 void rg_tree_renew(struct rg *rg, struct rg_svc *s); /* reads the service's tree from the document in force */
 
 /* rg_resume.c */
-void rg_resume_prepare(struct rg *rg); /* a new cluster.conf is in force */
-void rg_resume_record(struct rg *rg, struct rg_svc *s); /* before any of its programs runs */
+const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s); /* why its stop must fail, after "this node"; or NULL */
 void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed);
 
 /* rg_search_run.c */

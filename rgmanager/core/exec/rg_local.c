@@ -158,8 +158,6 @@ static void act(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 
-	if (l->tree_has_gaps)
-		rg_takeover_follow(rg, s);
 	if (l->op.kind) {
 		steer(rg, s);
 		return;
@@ -220,12 +218,10 @@ void rg_local_act(struct rg *rg)
 	follow_shutdown(rg);
 	stop_again(rg);
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		if ((rg->cluster.svcs[i]->moving == rg->self) != rg->cluster.svcs[i]->local->arriving)
-			rg_active_follow_migration(rg, rg->cluster.svcs[i]);
 		if (concerns_us(rg, rg->cluster.svcs[i]))
 			act(rg, rg->cluster.svcs[i]);
 		if (rg->cluster.svcs[i]->local->active || rg->cluster.svcs[i]->local->recorded_conf)
-			rg_resume_record(rg, rg->cluster.svcs[i]);
+			rg_definition_record(rg, rg->cluster.svcs[i]);
 		any_gone |= rg->cluster.svcs[i]->gone;
 	}
 	rg_slots_fill(rg);
@@ -253,7 +249,7 @@ void rg_local_ended(struct rg *rg, struct rg_svc *s)
 		rg_send(rg, &m);
 	}
 	act(rg, s);
-	rg_resume_record(rg, s);
+	rg_definition_record(rg, s);
 }
 
 uint64_t rg_local_deadline(const struct rg *rg)

@@ -38,8 +38,6 @@ static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
 	rg->error = cgroup.error ? cgroup.error : rg->error;
 	run.cgroup = cgroup.data;
 	st->inst->suspected = false;
-	if (st->kind == RG_STEP_START)
-		rg_active_set(rg, i, true);
 	clu_out_run(rg->out, &run);
 	clu_buf_free(&cgroup);
 	rg_agent_env_done(&env);
@@ -120,6 +118,7 @@ static void begin_start(struct rg *rg, struct rg_svc *s)
 	}
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i)) {
 		i->failures.n = i->restarts.n = 0;
+		i->left_active = false;
 		if (i->state == RG_I_DISABLED)
 			i->state = RG_I_STOPPED;
 	}
@@ -137,7 +136,7 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 	const char *lack;
 
 	/* The agent may have been installed a moment ago. */
-	if (kind == RG_OP_STOP && txn && l->tree_has_gaps && !s->gone)
+	if (kind == RG_OP_STOP && (txn || l->missing_agent.len) && l->tree_has_gaps && !s->gone)
 		rg_tree_renew(rg, s);
 	memcpy(target, op->target, sizeof(target));
 	rg_plan_free(&op->plan);
@@ -150,8 +149,8 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		break;
 	case RG_OP_STOP:
 		l->stop_failed = false;
-		lack = rg_takeover_lack(rg, s);
-		op->failed = lack != NULL;
+		lack = rg_resume_lack(rg, s);
+		op->failed = op->stuck = lack != NULL;
 		if (lack)
 			snprintf(op->why, sizeof(op->why), "a resource cannot be stopped: its node %.150s", lack);
 		if (s->gone && !l->tree && (s->lenient || rg_ids_has(&s->left_at, rg->self))) {
@@ -202,9 +201,9 @@ static void mark_started(struct rg *rg, struct rg_inst *i)
 }
 
 /* What was switched off stays so until the service starts anew. */
-static void mark_stopped(struct rg *rg, struct rg_inst *i)
+static void mark_stopped(struct rg_inst *i)
 {
-	rg_active_stopped(rg, i);
+	i->left_active = false;
 	if (i->state != RG_I_DISABLED)
 		i->state = RG_I_STOPPED;
 }
@@ -306,7 +305,7 @@ void rg_op_run(struct rg *rg, struct rg_svc *s)
 		if (st->kind == RG_STEP_START)
 			mark_started(rg, st->inst);
 		else if (st->kind == RG_STEP_STOP)
-			mark_stopped(rg, st->inst);
+			mark_stopped(st->inst);
 		op->at++;
 	}
 	op_end(rg, s);
@@ -344,9 +343,6 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 
-	/* An operator who forces the disable of a failed service has looked after its resources. */
-	if (!l->op.failed || (s->lenient && l->op.txn))
-		rg_takeover_end(rg, s);
 	l->resumed = l->resumed && l->op.failed;
 	if (l->op.first_stop) {
 		rg->inits--;
@@ -361,7 +357,8 @@ static void end_stop(struct rg *rg, struct rg_svc *s)
 	l->excused = s->lenient;
 	if (!l->op.failed)
 		l->active = l->inherited = l->init_failed = l->never_started = false;
-	l->rebuild = l->rebuild || ((!l->active || l->excused) && (l->next || (l->tree && l->tree->has_old_name)));
+	l->rebuild = l->rebuild || ((!l->active || l->excused) &&
+					   (l->next || l->tree_has_gaps || (l->tree && l->tree->has_old_name)));
 	send_result(rg, s, l->op.failed ? RG_O_STOP_FAILED : RG_O_STOPPED, l->op.why);
 }
 
@@ -596,7 +593,6 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 	struct rg_op *op = &s->local->op;
 	struct rg_inst *i = st->inst;
 	bool not_installed = st->kind == RG_STEP_STOP && e->exit_code == RG_NOT_INSTALLED && i->state == RG_I_STOPPED;
-	char record[RG_CGROUP_NAME_MAX];
 
 	if (op->kind == RG_OP_LOOK) {
 		describe(op, st, e);
@@ -617,20 +613,20 @@ static void step_failed(struct rg *rg, struct rg_svc *s, const struct rg_step *s
 		return;
 	}
 	/* Stopping what is not installed here is no failure, unless it was started. */
-	if (not_installed && !rg_active_recorded(rg, i, record)) {
+	if (not_installed && !i->left_active) {
 		op->at++;
 		return;
 	}
 	s->local->never_started |= st->kind == RG_STEP_STOP && i->state == RG_I_STOPPED;
 	op->stuck |= st->kind == RG_STEP_STOP;
 	/* An operator who forces the disable of a failed service has looked after the resource. */
-	if (st->kind == RG_STEP_STOP ? s->lenient && op->txn : st->kind == RG_STEP_START && e->exit_code == RG_NOT_INSTALLED)
-		rg_active_stopped(rg, i);
+	if (st->kind == RG_STEP_STOP && s->lenient && op->txn)
+		i->left_active = false;
 	describe(op, st, e);
 	if (not_installed)
 		clu_out_note(rg->out, CLU_WARNING, "rg.active", i->key, "", "not installed",
-			"an earlier rgmanager has left it active; install it again, or stop it by hand and remove its record",
-			"record=" RG_ACTIVE_FOLDER "/%s", record);
+			"an earlier rgmanager has left it active; install it again, or stop it by hand and use clusvcadm -d --force",
+			"service=%s", s->name);
 	clu_out_note(rg->out, op->first_stop && !rg->cluster.maintenance ? CLU_INFO : CLU_WARNING, "rg.agent", i->key, "",
 		"failed", op->why, "service=%s op=%s code=%d ms=%u", s->name, rg_step_name(st->kind), e->exit_code, e->ran_ms);
 	if (st->kind == RG_STEP_CHECK || st->kind == RG_STEP_RECOVER) {
@@ -657,9 +653,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)
 		mark_started(rg, st->inst);
 	else if (st->kind == RG_STEP_STOP)
-		mark_stopped(rg, st->inst);
-	if (st->kind != RG_STEP_STOP && st->kind != RG_STEP_START)
-		rg_active_set(rg, st->inst, st->kind != RG_STEP_MIGRATE);
+		mark_stopped(st->inst);
 	if (st->kind != RG_STEP_STOP)
 		rg_watch(rg, s, st->inst, e->tail);
 	if (op->kind == RG_OP_FIND)
@@ -699,7 +693,6 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 	op->child = 0;
 	if (st.kind == RG_STEP_CHECK && op->kind == RG_OP_MIGRATE) {
 		op->failed = e->exit_code != RG_NOT_RUNNING;
-		rg_active_set(rg, st.inst, op->failed);
 		op->at++;
 		rg_op_run(rg, s);
 		return;

@@ -35,18 +35,21 @@ static void lack_found(struct rg *rg, struct rg_svc *s, const struct rg_gaps *ga
 		rg_look_later(rg);
 }
 
+static bool has_all_resources(struct rg_inst *tree, struct rg_inst *of)
+{
+	for (struct rg_inst *i = of; i; i = rg_inst_walk(of, i))
+		if (i->identity && !rg_tree_find_identity(tree, i->identity))
+			return false;
+	return true;
+}
+
 /* Its first stop has failed, and the new tree would not stop all of that. A corrected definition replaces the old one. */
 static bool loses_unstopped(const struct rg *rg, const struct rg_svc *s, struct rg_inst *next)
 {
 	const struct rg_local *l = s->local;
 
-	if (!l->init_failed || l->active || l->excused || l->tree_has_gaps || !rg_has(&rg->cluster, RG_F_CLAIMS) ||
-		!rg_ids_has(&s->left_at, rg->self))
-		return false;
-	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
-		if (i->identity && !rg_tree_find_identity(next, i->identity))
-			return true;
-	return false;
+	return l->init_failed && !l->active && !l->excused && !l->tree_has_gaps && rg_has(&rg->cluster, RG_F_CLAIMS) &&
+	       rg_ids_has(&s->left_at, rg->self) && !has_all_resources(next, l->tree);
 }
 
 static void renew_resumed(const struct rg *rg, struct rg_svc *s, struct rg_inst *next)
@@ -63,9 +66,9 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 {
 	const struct rg_policy *p = s->policy;
 	struct rg_local *l = s->local;
-	struct clu_buf findings = CLU_BUF_INIT, types = CLU_BUF_INIT;
+	struct clu_buf findings = CLU_BUF_INIT;
 	struct rg_inst *tree = NULL;
-	struct rg_gaps gaps = { .types = rg->opt.after_earlier_release ? &types : NULL };
+	struct rg_gaps gaps = { .n_agents = 0 };
 	bool held;
 	int r;
 
@@ -88,7 +91,6 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		clu_buf_free(&findings);
 	rg_text_set(rg, &l->fault, gaps.part);
 	lack_found(rg, s, &gaps);
-	rg_takeover_set_missing(rg, s, &types);
 	rg_note_findings(rg, s->name, &findings);
 	l->next = rg_tree_free(l->next);
 	/* An operator has vouched for the old resources. Another service may have them by now. */
@@ -96,11 +98,11 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 		l->active = l->inherited = false;
 	renew_resumed(rg, s, tree);
 	held = l->active || l->resumed;
-	if (held && gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) {
+	if (held && ((gaps.n_agents && (gaps.essential || gaps.n_agents > l->runs_without)) || rg_resume_lack(rg, s))) {
 		/* It runs on as it is: what it shall be now cannot be run here. */
 		rg_tree_free(tree);
 		l->change = RG_CHANGE_NONE;
-	} else if (!held || (l->tree_has_gaps && !l->tree)) {
+	} else if (!held || (l->tree_has_gaps && (!l->tree || (!l->active && has_all_resources(tree, l->tree))))) {
 		rg_tree_free(l->tree);
 		rg_tree_use(l, tree);
 		l->change = RG_CHANGE_NONE;
@@ -128,11 +130,9 @@ void rg_tree_advance(struct rg *rg, struct rg_svc *s)
 	struct rg_local *l = s->local;
 	struct rg_inst *old = l->tree;
 
-	if (strcmp(old->key, l->next->key) != 0) {
-		rg_active_set(rg, old, false);
+	if (strcmp(old->key, l->next->key) != 0)
 		clu_out_note(rg->out, CLU_INFO, "rg.new_name", s->name, old->key, l->next->key, "it runs on under the new name",
 			NULL);
-	}
 	/* The next rgmanager needs the former name too. */
 	l->next->has_old_name = rg_delta_keep_names(l->next);
 	if (l->next->has_old_name)
@@ -145,7 +145,7 @@ void rg_tree_advance(struct rg *rg, struct rg_svc *s)
 void rg_trees_renew(struct rg *rg)
 {
 	if (rg->trees_due)
-		rg_resume_prepare(rg);
+		rg_definition_prepare(rg);
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->trees_due; i++)
 		rg_tree_renew(rg, rg->cluster.svcs[i]);
 	for (unsigned i = 0; i < rg->cluster.n_svcs && rg->trees_due; i++)

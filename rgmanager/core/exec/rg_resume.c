@@ -2,151 +2,185 @@
 /*
  * A service is stopped by the definition that started it, also after a restart of rgmanager.
  *
- * For each service that may be active, the node keeps the cluster.conf that its tree was built from (rg_definitions_dir.c). The
- * next rgmanager of this boot resumes with those trees. It then checks, stops and claims what its predecessor would have,
- * whatever updates have come in between.
+ * The next rgmanager of this boot resumes with the recorded trees (rg_definition.c). It then checks, stops and claims what its
+ * predecessor would have, whatever updates have come in between.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "rg_exec_priv.h"
 
-/* ---- the records ---- */
-
-static void send_name(struct rg *rg, enum rg_device what, const char *service)
-{
-	clu_out_device(rg->out, what, 0, service, strlen(service) + 1);
-}
-
-static void use_document(struct rg *rg, struct clu_conf *conf)
-{
-	size_t len;
-	const void *bytes = clu_conf_bytes(conf, &len);
-
-	if (conf == rg->recorded_conf)
-		return;
-	clu_conf_unref(rg->recorded_conf);
-	rg->recorded_conf = clu_conf_ref(conf);
-	clu_out_device(rg->out, RG_DEVICE_DOCUMENT, 0, bytes, len);
-}
-
-/* A start then needs only a link: a failover writes no file, and a file system that has filled up since does no harm. */
-void rg_resume_prepare(struct rg *rg)
-{
-	if (rg->opt.keeps_definitions && rg->cluster.rm)
-		use_document(rg, rg->cluster.rm->conf);
-}
-
-static void record(struct rg *rg, const struct rg_inst *tree)
-{
-	use_document(rg, tree->conf);
-	send_name(rg, RG_DEVICE_DEFINED, tree->service);
-}
-
-/* After a rename, a record may be that of another service. */
-static bool is_recorded_by_other(const struct rg *rg, const struct rg_svc *own)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		const struct rg_local *l = rg->cluster.svcs[i]->local;
-
-		if (l != own->local && l->recorded_conf && !strcmp(l->recorded_as, own->local->recorded_as))
-			return true;
-	}
-	return false;
-}
-
-void rg_resume_record(struct rg *rg, struct rg_svc *s)
-{
-	struct rg_local *l = s->local;
-	const struct rg_inst *tree = rg_may_hold_tree(l) && !l->tree_has_gaps ? l->tree : NULL;
-
-	l->resumed = l->resumed && !l->active;
-	if (!rg->opt.keeps_definitions || l->recorded_conf == (tree ? tree->conf : NULL))
-		return;
-	if (tree)
-		record(rg, tree);
-	if (l->recorded_conf && (!tree || strcmp(tree->service, l->recorded_as) != 0) && !is_recorded_by_other(rg, s))
-		send_name(rg, RG_DEVICE_UNDEFINED, l->recorded_as);
-	clu_conf_unref(l->recorded_conf);
-	l->recorded_conf = tree ? clu_conf_ref(tree->conf) : NULL;
-	snprintf(l->recorded_as, sizeof(l->recorded_as), "%s", tree ? tree->service : "");
-}
-
 /* ---- the start of the daemon ---- */
 
-/* With the services of all protocol versions. NULL: it cannot be read. */
-static struct rg_rm *read_definitions(struct rg *rg, const struct rg_definition_record *r, const char *name)
+/* Goes through the records of the options. Neighbours that share a document share its reading. */
+struct reader {
+	const struct rg_options *opt;
+	unsigned at;
+	struct rg_rm *rm;
+	int error;
+	/* Of the last record. The caller may take the tree, which is NULL if the record cannot be used. */
+	const char *service;
+	struct clu_buf header;
+	struct rg_inst *tree;
+	struct rg_gaps gaps;
+};
+
+/* With the services of all protocol versions. */
+static void read_document(struct reader *r, const struct rg_definition_record *record, size_t skip)
 {
 	struct clu_buf findings = CLU_BUF_INIT;
 	struct clu_conf *conf = NULL;
-	struct rg_rm *rm = NULL;
-	int e = clu_conf_parse(r->document, r->len, "cluster.conf", &conf, &findings);
+	int e = clu_conf_parse((const char *)record->document + skip, record->len - skip, "cluster.conf", &conf, &findings);
 
+	r->rm = rg_rm_free(r->rm);
 	if (e == 0)
-		e = rg_rm_read(conf, &rm, &findings);
-	if (e == 0 && !rg_rm_policy(rm, name))
-		e = rg_rm_upgrade(rm, RG_PROTO_MAX, &findings);
+		e = rg_rm_read(conf, &r->rm, &findings);
+	if (e == 0 && !rg_rm_policy(r->rm, record->service))
+		e = rg_rm_upgrade(r->rm, RG_PROTO_MAX, &findings);
 	clu_conf_unref(conf);
 	clu_buf_free(&findings);
 	if (e == -ENOMEM)
-		rg->error = e;
-	return e == 0 ? rm : rg_rm_free(rm);
+		r->error = e;
+	if (e < 0)
+		r->rm = rg_rm_free(r->rm);
 }
 
-/* COMPAT: after an earlier release, rg_takeover.c deals with a tree that lacks agents. */
-static struct rg_inst *former_tree(struct rg *rg, const struct rg_rm *rm, const struct rg_policy *p, unsigned *ret_lacking)
+/* false: there is no record left, and the reader holds nothing any more. */
+static bool read_next(struct reader *r)
 {
 	struct clu_buf findings = CLU_BUF_INIT;
-	struct rg_inst *tree = NULL;
-	struct rg_gaps gaps = { .types = NULL };
+	const struct rg_definition_record *record;
+	const struct rg_policy *p;
+	size_t skip;
 
-	if (rg_tree_build(p, &rg->opt.registry, &tree, &findings, &gaps) == -ENOMEM)
-		rg->error = -ENOMEM;
+	r->tree = rg_tree_free(r->tree);
+	r->gaps = (struct rg_gaps){ .n_agents = 0 };
+	clu_buf_free(&r->header);
+	if (r->error || r->at == r->opt->n_definitions) {
+		r->rm = rg_rm_free(r->rm);
+		return false;
+	}
+	record = &r->opt->definitions[r->at++];
+	r->service = record->service;
+	skip = rg_definition_header(record, &r->header);
+	if (r->at == 1 || record->document != record[-1].document || !rg_rm_policy(r->rm, r->service))
+		read_document(r, record, skip);
+	p = rg_rm_policy(r->rm, r->service);
+	if (r->header.error || (p && rg_tree_build(p, &r->opt->registry, &r->tree, &findings, &r->gaps) == -ENOMEM))
+		r->error = -ENOMEM;
+	if (r->tree)
+		rg_tree_set_origin(r->tree, r->rm->conf, r->service);
 	clu_buf_free(&findings);
-	if (!tree || (gaps.n_agents && rg->opt.after_earlier_release))
-		return rg_tree_free(tree);
-	rg_tree_set_origin(tree, rm->conf, p->name);
-	*ret_lacking = gaps.n_agents;
-	return tree;
+	return true;
 }
 
-static void resume(struct rg *rg, const struct rg_rm *rm, const char *name)
+int rg_resume_check(const struct rg_options *opt, const char **ret_service, struct clu_buf *ret_lack)
 {
-	const struct rg_policy *p = rg_rm_policy(rm, name);
-	unsigned lacking = 0;
-	struct rg_inst *tree = p ? former_tree(rg, rm, p, &lacking) : NULL;
-	struct rg_svc *s = tree ? rg_svc_add(rg, name) : NULL;
+	struct reader r = { .opt = opt };
+
+	while (read_next(&r))
+		if (r.gaps.essential || r.gaps.n_agents > rg_definition_left_out(&r.header)) {
+			*ret_service = r.service;
+			clu_buf_str(ret_lack, r.gaps.agent);
+			r.error = -ENOENT;
+		}
+	return r.error;
+}
+
+static void resume(struct rg *rg, struct reader *r)
+{
+	struct rg_svc *s = r->tree ? rg_svc_add(rg, r->service) : NULL;
 
 	if (!s) {
-		clu_out_note(rg->out, CLU_WARNING, "rg.resume", name, "", "",
+		clu_out_note(rg->out, CLU_WARNING, "rg.resume", r->service, "", "",
 			"the definition that started it cannot be used, so the present cluster.conf counts", NULL);
-		send_name(rg, RG_DEVICE_UNDEFINED, name);
-		rg_tree_free(tree);
+		rg_definition_remove(rg, r->service);
 		return;
 	}
 	s->gone = s->local->resumed = true;
-	s->local->runs_without = lacking;
-	s->local->recorded_conf = clu_conf_ref(tree->conf);
-	snprintf(s->local->recorded_as, sizeof(s->local->recorded_as), "%s", name);
-	rg_tree_use(s->local, tree);
+	s->local->runs_without = r->gaps.n_agents;
+	s->local->recorded_conf = clu_conf_ref(r->tree->conf);
+	s->local->recorded_header = r->header;
+	memcpy(s->local->recorded_as, r->tree->service, sizeof(s->local->recorded_as));
+	rg_definition_mark_active(&r->header, r->tree);
+	rg_tree_use(s->local, r->tree);
+	r->tree = NULL;
+	r->header = (struct clu_buf)CLU_BUF_INIT;
 }
 
 void rg_resume(struct rg *rg)
 {
-	const struct rg_definition_record *list = rg->opt.definitions;
-	struct rg_rm *rm = NULL;
+	struct reader r = { .opt = &rg->opt };
 
-	for (unsigned i = 0; i < rg->opt.n_definitions && !rg->error; i++) {
-		if (!i || list[i].document != list[i - 1].document || !rg_rm_policy(rm, list[i].service)) {
-			rg_rm_free(rm);
-			rm = read_definitions(rg, &list[i], list[i].service);
-		}
-		resume(rg, rm, list[i].service);
-	}
-	rg_rm_free(rm);
+	while (read_next(&r))
+		resume(rg, &r);
+	rg->error = r.error ? r.error : rg->error;
 	rg->opt.definitions = NULL;
 	rg->opt.n_definitions = 0;
+}
+
+bool rg_was_left_running(const struct rg *rg, const struct rg_local *l)
+{
+	if (l->resumed)
+		return !l->tree || l->tree->left_active;
+	return !rg->opt.keeps_definitions || rg->opt.after_earlier_release;
+}
+
+/* ---- COMPAT: an earlier release has kept no definitions ---- */
+
+static bool group_has_it_here(const struct rg *rg, const struct rg_svc *s)
+{
+	return (s->owner == rg->self && rg_is_left_alone(s)) || rg_ids_has(&s->left_at, rg->self);
+}
+
+static void note_missing_agent(struct rg *rg, struct rg_svc *s)
+{
+	struct clu_buf findings = CLU_BUF_INIT;
+	struct rg_gaps gaps = { .type = &s->local->missing_agent };
+	struct rg_inst *tree = NULL;
+
+	if (rg_tree_build(s->policy, &rg->opt.registry, &tree, &findings, &gaps) == -ENOMEM || gaps.type->error)
+		rg->error = -ENOMEM;
+	rg_tree_free(tree);
+	clu_buf_free(&findings);
+}
+
+static void take_over(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_local *l = s->local;
+
+	l->resumed = true;
+	rg_definition_mark_active(&l->recorded_header, l->tree);
+	/* If no member has the agent, the earlier release ran the service without that resource. */
+	l->tree_has_gaps = l->tree_has_gaps && !rg_may_start_incomplete(rg, s);
+	l->runs_without = l->tree_has_gaps ? 0 : l->n_lacking;
+	if (l->tree_has_gaps)
+		note_missing_agent(rg, s);
+	rg_definition_record(rg, s);
+}
+
+void rg_resume_take_over(struct rg *rg)
+{
+	for (unsigned i = 0; rg->opt.after_earlier_release && !rg->init_done && i < rg->cluster.n_svcs; i++) {
+		struct rg_svc *s = rg->cluster.svcs[i];
+		const struct rg_local *l = s->local;
+
+		if (s->policy && rg_local_is_idle(l) && (!l->inited || l->inherited) && group_has_it_here(rg, s))
+			take_over(rg, s);
+	}
+}
+
+const char *rg_resume_lack(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_local *l = s->local;
+	const char *why = "has no resource agent for it";
+
+	/* A guest that has left cluster.conf is not stopped. */
+	if (!l->missing_agent.len || !l->tree_has_gaps || (s->gone && (!l->tree || rg_outlives_conf(l->tree))))
+		return NULL;
+	if (!rg->opt.registry.lookup(rg->opt.registry.ctx, l->missing_agent.data, &why))
+		return why;
+	return *l->lack && !s->gone ? l->lack : NULL;
 }
 
 /* ---- a resumed service that cluster.conf no longer has ---- */
@@ -172,8 +206,10 @@ static struct rg_svc *successor_of(const struct rg *rg, const struct rg_svc *rem
 void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed)
 {
 	struct rg_local *from = removed->local, *to;
-	struct rg_svc *s = from->resumed && !from->inited && !from->op.kind ? successor_of(rg, removed) : NULL;
+	struct rg_svc *s = NULL;
 
+	if (from->resumed && !from->inited && !from->op.kind && !from->tree_has_gaps)
+		s = successor_of(rg, removed);
 	if (!s)
 		return;
 	to = s->local;
@@ -182,9 +218,12 @@ void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed)
 	to->resumed = true;
 	to->inited = to->inited && to->inherited;
 	to->recorded_conf = from->recorded_conf;
+	clu_buf_free(&to->recorded_header);
+	to->recorded_header = from->recorded_header;
 	memcpy(to->recorded_as, from->recorded_as, sizeof(to->recorded_as));
 	rg_tree_use(to, from->tree);
 	rg_tree_use(from, NULL);
+	from->recorded_header = (struct clu_buf)CLU_BUF_INIT;
 	from->recorded_conf = NULL;
 	from->resumed = false;
 }

@@ -96,17 +96,6 @@ void rg_survey_text(const struct rg *rg, struct clu_buf *ret)
 	}
 }
 
-/* Has an earlier daemon of this boot left it running? COMPAT: earlier releases keep fewer records. */
-static bool was_left_running(const struct rg *rg, const struct rg_local *l)
-{
-	char name[RG_CGROUP_NAME_MAX];
-	bool left = l->resumed || !rg->opt.keeps_definitions || rg->opt.after_earlier_release;
-
-	for (struct rg_inst *i = l->tree; i && !left; i = rg_inst_walk(l->tree, i))
-		left = rg_active_recorded(rg, i, name);
-	return left;
-}
-
 /* A daemon that was restarted stops its former life's services when quorum is lost, as that one would have. */
 static void keep_own(struct rg *rg)
 {
@@ -115,7 +104,7 @@ static void keep_own(struct rg *rg)
 		struct rg_local *l = s->local;
 
 		if (s->owner == rg->self && rg_is_left_alone(s) && !l->active && !l->inited && !l->op.kind) {
-			if (was_left_running(rg, l))
+			if (rg_was_left_running(rg, l))
 				keep(l);
 			l->active = l->look = true;
 		}

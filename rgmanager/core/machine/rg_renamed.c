@@ -6,15 +6,6 @@
 #include "rg_machine_priv.h"
 #include "rg_rename.h"
 
-/* COMPAT: a node that lacks an agent keeps records by the service's name (rg_takeover.c). */
-static bool lacks_agent_where_active(const struct rg_svc *s)
-{
-	for (unsigned i = 0; i < s->n_lacks; i++)
-		if (rg_may_be_active_on(s, s->lacks[i].nodeid))
-			return true;
-	return false;
-}
-
 /* A message that is under way has the old name, and will be dropped. This node does that work again. */
 static void repeat_unanswered(struct rg *rg, struct rg_svc *s)
 {
@@ -34,7 +25,7 @@ static void rename_service(void *ctx, const struct rg_policy *old, const struct 
 	struct rg_svc *s = rg_svc_find(&rg->cluster, old->name), *namesake = rg_svc_find(&rg->cluster, now->name);
 	struct rg_claims *claims = &rg->cluster.claims;
 
-	if (!s || (namesake && !rg_svc_is_over(namesake)) || lacks_agent_where_active(s))
+	if (!s || (namesake && !rg_svc_is_over(namesake)))
 		return;
 	rg_svc_rename(rg, s, now->name);
 	for (unsigned i = 0; i < claims->n; i++)

@@ -161,8 +161,8 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	clu_buf_free(&s->local->agent_words);
 	clu_buf_free(&s->local->fault);
 	clu_buf_free(&s->local->lack_said);
-	clu_buf_free(&s->local->missing_types);
-	clu_buf_free(&s->local->unstoppable_types);
+	clu_buf_free(&s->local->missing_agent);
+	clu_buf_free(&s->local->recorded_header);
 	free(s->local->moves);
 	free(s->start_failures);
 	free(s->lacks);

@@ -86,7 +86,7 @@ struct rg_local {
 	bool active; /* may be running here: from a start's begin to a stop that went well */
 	bool resumed; /* not active, but `tree` may have resources here until a stop proves otherwise (rg_resume.c) */
 	struct clu_conf *recorded_conf; /* by which it is recorded, under the name recorded_as; held. NULL: it has no record */
-	bool arriving; /* it migrates to this node, and is recorded as active (rg_active.c) */
+	struct clu_buf recorded_header; /* of that record (rg_definition.c) */
 	bool inited; /* was stopped here once */
 	bool answered_due; /* the others have not been told of answered_txn */
 	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
@@ -139,9 +139,7 @@ struct rg_local {
 	bool lack_optional; /* the rest can run without them */
 	char recorded_as[RG_NAME_MAX];
 	unsigned runs_without; /* n_lacking at its start here */
-	/* COMPAT: lists of agents' types, each with its NUL; only after an earlier release (rg_takeover.c) */
-	struct clu_buf missing_types; /* that its newest tree lacks */
-	struct clu_buf unstoppable_types; /* that were missing while it may have been active here */
+	struct clu_buf missing_agent; /* COMPAT: the type that `tree` lacked when it was taken over from an earlier release */
 };
 
 /* Resources of `tree` may be active on this node. A forced disable ends that, also if the stop has failed. */

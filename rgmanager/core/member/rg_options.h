@@ -5,7 +5,7 @@
 
 #include "rg_meta.h"
 
-/* A service that may be active on this node, and the cluster.conf that it runs by (rg_resume.c). */
+/* A service that may be active on this node, and the cluster.conf that it runs by (rg_definition.c). */
 struct rg_definition_record {
 	const char *service;
 	const void *document; /* neighbours in a list may point to the same bytes */
@@ -38,7 +38,6 @@ struct rg_options {
 	const char *shell; /* for probes; NULL: none is run, and this node passes them all. Not copied. */
 	const char *libexec; /* the folder with the helpers of probes. Not copied. */
 	const char *cgroup_root; /* the folder for the cgroups of resources; NULL: they get none. Not copied. */
-	bool (*is_recorded_active)(const char *name); /* by RG_DEVICE_ACTIVE, since the boot; NULL: no records are kept */
 	uint64_t (*device_number)(const char *device); /* of an <fs>, on this node; 0: no block device. NULL: unknown */
 	bool (*machine_goes_down)(void); /* asked when the daemon is told to end; NULL: never */
 	bool keeps_definitions; /* by RG_DEVICE_DEFINED */

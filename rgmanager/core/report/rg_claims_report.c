@@ -2,6 +2,7 @@
 /* This node's claims (rg_claims.c) follow what it may really have active: the group is told whenever the two differ. */
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "rg_report_priv.h"
 
@@ -24,12 +25,16 @@ static void add_tree(struct rg *rg, const struct rg_svc *s, struct rg_inst *tree
 			add(rg, own, i->identity, s->name);
 }
 
+/* COMPAT: what an earlier release has left may be missing from the service's tree. */
 static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
 {
-	for (unsigned k = 0; k < rg->cluster.claims.n && s->local->init_failed; k++) {
+	const struct rg_local *l = s->local;
+	bool lacks_agent = l->tree_has_gaps && l->missing_agent.len;
+
+	for (unsigned k = 0; k < rg->cluster.claims.n && (l->init_failed || lacks_agent); k++) {
 		const struct rg_claim *e = &rg->cluster.claims.list[k];
 
-		if (rg_first_stop_missed(rg, s, e))
+		if (rg_first_stop_missed(rg, s, e) || (lacks_agent && e->nodeid == rg->self && !strcmp(e->svc, s->name)))
 			add(rg, own, e->identity, e->svc);
 	}
 }

@@ -376,7 +376,7 @@ static void end_child(struct world *w, unsigned i)
 	memmove(&w->child[i], &w->child[i + 1], (--w->n_child - i) * sizeof(w->child[0]));
 	ev.u.child.id = c.id;
 	ev.u.child.tail = bad ? "INFO: tried\nocf-exit-reason:told to fail\nINFO: gave up\n" : "";
-	ev.u.child.exit_code = c.killed ? -1 : bad ? 1 : !strcmp(c.op, "status") && !w_active(w, c.node, c.key) ? 7 : 0;
+	ev.u.child.exit_code = c.killed ? -1 : bad ? (w->fail_code ? w->fail_code : 1) : !strcmp(c.op, "status") && !w_active(w, c.node, c.key) ? 7 : 0;
 	ev.u.child.term_signal = c.killed ? 15 : 0;
 	if (!strcmp(c.op, "stop") && !bad && !c.killed)
 		set_active(w, c.node, c.key, false);

@@ -58,6 +58,8 @@ struct world {
 	bool decisions_due[W_NODES + 1];	/* its write has not been answered */
 	uint64_t decisions_id;
 	struct { char service[RG_NAME_MAX]; struct clu_buf text; } defined[W_NODES + 1][W_DEFINED];	/* rgmanager.definitions */
+	int fail_code;			/* of the agents of w_fail(); 0 stands for 1 */
+	unsigned earlier_releases;	/* a bit for each node where one has run since the boot */
 	struct clu_buf document[W_NODES + 1];
 	bool keep_history;		/* cores that start from now on write rgmanager.history, ... */
 	struct clu_buf history[W_NODES + 1];
@@ -104,7 +106,8 @@ void w_free(struct world *w);
 
 /* Boots a node: START, configuration, quorum of the nodes that are up, VIEW; then all comes to rest. */
 void w_boot(struct world *w, unsigned node);
-void w_forget_definitions(struct world *w, unsigned node);	/* as a boot, or an earlier release, does */
+void w_forget_definitions(struct world *w, unsigned node);	/* as a boot does */
+void w_ends_as_earlier_release(struct world *w, unsigned node);	/* as w_ends(), but it has kept no definitions */
 void w_up(struct world *w, unsigned node);	/* boots, has quorum, and all that follows */
 void w_boot_all(struct world *w, unsigned n);
 /* The node is gone; the others hear of it (VIEW, quorum). */

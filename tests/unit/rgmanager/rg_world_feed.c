@@ -141,7 +141,7 @@ void w_boot(struct world *w, unsigned node)
 	opt.definitions = definitions;
 	opt.keeps_definitions = true;
 	opt.device_number = device_number;
-	opt.after_earlier_release = true; /* no records of active resources are kept */
+	opt.after_earlier_release = w->earlier_releases & 1u << node;
 	opt.shell = "/bin/sh";
 	opt.preflight = w->with_preflight ? "/preflight" : NULL;
 	opt.libexec = "/usr/libexec/hawser";
@@ -241,10 +241,18 @@ void w_ends(struct world *w, unsigned node)
 	w_run(w);
 }
 
+void w_ends_as_earlier_release(struct world *w, unsigned node)
+{
+	w_ends(w, node);
+	w_forget_definitions(w, node);
+	w->earlier_releases |= 1u << node;
+}
+
 void w_fenced(struct world *w, unsigned node, const char *how)
 {
 	w->n_active[node] = 0;
 	w_forget_definitions(w, node);
+	w->earlier_releases &= ~(1u << node);
 	w->done_seq[node] = ++w->fence_seq;
 	snprintf(w->done_how[node], sizeof(w->done_how[0]), "%s", how);
 	w->victims &= ~(1u << node);

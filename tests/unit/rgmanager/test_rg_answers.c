@@ -332,7 +332,7 @@ static struct world *taken_over_without_an_agent(void)
 	struct world *w = running(CONF("1", "", WEB_XML), WEB);
 
 	w_config(w, CONF("2", "maintenance='1'", WEB_XML));
-	w_ends(w, 1);
+	w_ends_as_earlier_release(w, 1);
 	strcpy(w->no_agent[1], "ip");
 	w_up(w, 1);
 	w_config(w, CONF("3", "", WEB_XML));
@@ -377,6 +377,8 @@ static void a_renamed_service_fails_without_the_agent_of_what_was_taken_over(voi
 			w_config(w, CONF("5", "maintenance='1'", "<service name='shop'>" RES "</service>"));
 		}
 		w_config(w, CONF("6", "", "<service name='shop'>" RES "</service>"));
+		w_expect(w, "service:shop", RG_STARTED, 1);
+		assert_int_equal(w_result(w, w_op(w, 3, "relocate", "service:shop", 2)), RG_EABORT);
 		w_expect(w, "service:shop", RG_FAILED, 0);
 		assert_int_equal(w->n_active[2] + w->n_active[3], 0);
 		assert_string_equal(w_told(w, 3, "service:shop")->remedy,
@@ -415,8 +417,7 @@ static void a_disable_warns_of_a_removed_service_that_its_node_has_forgotten(voi
 
 	w_fail(w, "1 stop script:web");
 	w_config(w, CONF("2", "", ""));
-	w_ends(w, 1);
-	w_forget_definitions(w, 1);
+	w_ends_as_earlier_release(w, 1);
 	w_up(w, 1);
 	w->force = true;
 	assert_answer(w, w_op(w, 3, "disable", WEB, 0), RG_EWARNING, "stop them by hand");
@@ -458,7 +459,7 @@ static void a_guest_that_was_taken_over_is_stopped_once_its_agent_is_back(void *
 	struct world *w = running(CONF("1", "", GUEST_XML), GUEST);
 
 	assert_int_equal(w_result(w, w_op(w, 3, "freeze", GUEST, 0)), RG_ESUCCESS);
-	w_ends(w, 1);
+	w_ends_as_earlier_release(w, 1);
 	strcpy(w->no_agent[1], "vm");
 	w_up(w, 1);
 	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", GUEST, 0)), RG_ESUCCESS);
@@ -606,7 +607,7 @@ static void a_frozen_service_that_has_failed_can_be_unfrozen(void **state)
 	struct world *w = running(CONF("1", "", WEB_XML), WEB);
 
 	assert_int_equal(w_result(w, w_op(w, 3, "freeze", WEB, 0)), RG_ESUCCESS);
-	w_ends(w, 1);
+	w_ends_as_earlier_release(w, 1);
 	w->n_active[1] = 0;
 	strcpy(w->no_agent[1], "ip");
 	w_up(w, 1);
@@ -625,7 +626,7 @@ static void a_resource_that_was_removed_while_an_agent_was_missing_is_stopped(vo
 	struct world *w = running(CONF("1", "", WEB_XML), WEB);
 
 	assert_int_equal(w_result(w, w_op(w, 3, "freeze", WEB, 0)), RG_ESUCCESS);
-	w_ends(w, 1);
+	w_ends_as_earlier_release(w, 1);
 	strcpy(w->no_agent[1], "ip");
 	w_up(w, 1);
 	assert_int_equal(w_result(w, w_op(w, 3, "unfreeze", WEB, 0)), RG_ESUCCESS);

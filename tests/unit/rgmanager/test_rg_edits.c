@@ -78,14 +78,32 @@ static void a_restarted_rgmanager_stops_a_failed_service_by_its_old_definition(v
 	w_free(w);
 }
 
+/* The script may lie on the disk, which an operator has unmounted since. */
+static void a_restarted_rgmanager_knows_which_resources_have_stopped(void **state)
+{
+	for (unsigned has_stopped = 0; has_stopped <= 1; has_stopped++) {
+		struct world *w = running(CONF("1", ON_1(DISK APP)), RG_PROTO_MAX);
+
+		w_fail(w, has_stopped ? "1 stop fs:data" : "1 stop script:app");
+		assert_int_not_equal(ask(w, "disable", A), RG_ESUCCESS);
+		w_ends(w, 1);
+		w_unfail(w);
+		w->fail_code = 5;
+		w_fail(w, "1 stop script:app");
+		w_up(w, 1);
+		assert_int_equal(ask(w, "disable", A), has_stopped ? RG_ESUCCESS : RG_EABORT);
+		assert_int_equal(w_active(w, 1, "fs:data"), !has_stopped);
+		w_free(w);
+	}
+}
+
 static void a_first_stop_that_holds_a_claim_is_repeated(void **state)
 {
 	struct world *w = running(BEFORE, RG_PROTO_MAX);
 
 	w_fail(w, "1 stop fs:data");
 	w_config(w, MOVED);
-	w_ends(w, 1);
-	w_forget_definitions(w, 1);
+	w_ends_as_earlier_release(w, 1);
 	w_up(w, 1);
 	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
 	assert_false(w_active(w, 2, "fs:data"));
@@ -545,6 +563,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_claim_outlives_a_failed_stop_and_a_new_member),
 		cmocka_unit_test(a_restarted_rgmanager_stops_a_failed_service_by_its_old_definition),
+		cmocka_unit_test(a_restarted_rgmanager_knows_which_resources_have_stopped),
 		cmocka_unit_test(a_first_stop_that_holds_a_claim_is_repeated),
 		cmocka_unit_test(beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand),
 		cmocka_unit_test(a_claim_of_a_node_without_rgmanager_ends_with_its_fencing),

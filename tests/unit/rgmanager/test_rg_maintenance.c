@@ -80,6 +80,20 @@ static void a_machine_that_goes_down_stops_frozen_services_in_order(void **state
 	}
 }
 
+static void no_init_stop_trusts_nothing_after_a_boot(void **state)
+{
+	struct world *w = running();
+
+	assert_int_equal(w_result(w, w_op(w, 2, "freeze", WEB, 0)), RG_ESUCCESS);
+	w_ends(w, 1);
+	w->n_active[1] = 0;
+	w_forget_definitions(w, 1);
+	w->no_init_stop = true;
+	w_up(w, 1);
+	w_expect(w, WEB, RG_RECOVERING, 0);
+	w_free(w);
+}
+
 /* The ring of corosync has the nodes that are alive. */
 static void tell_ring(struct world *w)
 {
@@ -469,6 +483,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_machine_that_goes_down_stops_frozen_services_in_order),
+		cmocka_unit_test(no_init_stop_trusts_nothing_after_a_boot),
 		cmocka_unit_test(no_agent_runs_and_requests_are_refused),
 		cmocka_unit_test(services_run_on_through_a_restart_of_all_daemons),
 		cmocka_unit_test(a_service_that_was_moved_by_hand_stays_there),

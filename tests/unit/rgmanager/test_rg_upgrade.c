@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Mixed protocol versions, and configurations that an earlier release ran. */
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <string.h>
@@ -124,6 +125,36 @@ static void a_service_runs_without_an_agent_that_no_member_has(void **state)
 		assert_int_equal(w_told(w, owner, WEB)->flags, 0);
 		w_free(w);
 	}
+}
+
+static int check_records(struct world *w, unsigned node)
+{
+	const struct rg_definition_record record = { WEB, w->defined[node][0].text.data, w->defined[node][0].text.len };
+	struct rg_options opt = w->core[node]->opt;
+	struct clu_buf lack = CLU_BUF_INIT;
+	const char *service;
+	int r;
+
+	assert_string_equal(w->defined[node][0].service, WEB);
+	opt.definitions = &record;
+	opt.n_definitions = 1;
+	r = rg_resume_check(&opt, &service, &lack);
+	clu_buf_free(&lack);
+	return r;
+}
+
+static void only_an_agent_that_has_run_is_needed_for_a_restart(void **state)
+{
+	struct world *w = without_program(RG_PROTO_MAX, 1);
+
+	w_boot_all(w, 1);
+	assert_int_equal(check_records(w, 1), 0);
+	w->no_agent[1][0] = '\0';
+	w_time(w, 10000);
+	assert_true(w_active(w, 1, "program:p"));
+	strcpy(w->no_agent[1], "program");
+	assert_int_equal(check_records(w, 1), -ENOENT);
+	w_free(w);
 }
 
 static void a_service_that_ran_complete_waits_for_a_node_with_its_agents(void **state)
@@ -300,6 +331,7 @@ int main(void)
 		cmocka_unit_test(version_1_reads_the_recovery_policy_by_letter_case),
 		cmocka_unit_test(members_agree_on_drains_when_the_last_old_one_leaves),
 		cmocka_unit_test(a_service_runs_without_an_agent_that_no_member_has),
+		cmocka_unit_test(only_an_agent_that_has_run_is_needed_for_a_restart),
 		cmocka_unit_test(a_service_that_ran_complete_waits_for_a_node_with_its_agents),
 		cmocka_unit_test(version_2_starts_no_incomplete_service),
 		cmocka_unit_test(a_returned_member_counts_as_fenced_when_it_has_left),

@@ -36,7 +36,8 @@ UNITS = conf/systemd/ccsd.service conf/systemd/cman.service conf/systemd/qdiskd.
 	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service conf/systemd/gnbd_serv.service \
 	conf/systemd/gnbd_import.service \
 	conf/systemd/pulse.service conf/systemd/hawser-start.service conf/systemd/hawser-stop.service conf/systemd/hawser-stop@.service \
-	conf/systemd/hawser-keep-cmand.service
+	conf/systemd/hawser-keep-cmand.service \
+	conf/systemd/hawser-shutdown.service
 UNITS_AS_THEY_ARE = conf/systemd/hawser.target
 UNIT_HELPERS = conf/systemd/hawser-unit-start conf/systemd/hawser-unit-stop conf/systemd/hawser-unit-imports
 # Drop-ins for the units of other packages.

@@ -71,7 +71,7 @@ done < <(sed -n 's/^#\([A-Z_]*=\)/\1/p' "$src/conf/hawser.default")
 
 if type systemd-analyze >/dev/null 2>&1; then
 	# Our programs need not be installed for this; their options are not looked at.
-	for u in $units hawser-start hawser-stop hawser-stop@ hawser-keep-cmand; do
+	for u in $units hawser-start hawser-stop hawser-stop@ hawser-shutdown hawser-keep-cmand; do
 		sed -E 's#^(Exec[A-Za-z]*)=[^ ]*/(hawser-unit-[a-z]*|ccsd|cman_tool|cmannotifyd|qdiskd|fence[a-z_]*|dlmd|rgmanager|ccs_tool) #\1=/bin/true #' \
 			"conf/systemd/$u.service" >"$tmp/$u.service"
 	done

@@ -79,6 +79,23 @@ def test_a_reboot_stops_a_frozen_service_before_the_disks_go(cluster):
     standby.run("clusvcadm", "-U", "lvs", timeout=30, check=True)
 
 
+def test_a_reboot_without_rgmanager_ends_a_frozen_service_before_the_disks_go(cluster):
+    owner, standby = owner_and_standby(cluster)
+    boots = owner.boots()
+    owner.run("clusvcadm", "-Z", "lvs", timeout=30, check=True)
+    owner.run("systemctl", "stop", "rgmanager", timeout=60, check=True)
+    assert owner.pids_of("lvsd")
+    # This unit stands for a disk: systemd stops it after all that comes after local-fs.target.
+    owner.run("systemd-run", "--unit=disk", "-p", "DefaultDependencies=no", "-p", "Conflicts=shutdown.target", "-p",
+              "Before=local-fs.target shutdown.target", "-p", "RemainAfterExit=yes", "-p",
+              "ExecStop=/bin/sh -c 'pidof lvsd >/etc/cluster/survivors; true'", "true", check=True)
+    owner.run("systemctl", "--no-block", "reboot", check=True)
+    wait_for(lambda: owner.boots() > boots, "the reboot", timeout=120)
+    cluster.wait_members()
+    assert owner.run("cat", "/etc/cluster/survivors", check=True).out == ""
+    standby.run("clusvcadm", "-U", "lvs", timeout=30, check=True)
+
+
 @pytest.mark.parametrize("verb", ["reboot", "poweroff"])
 def test_an_orderly_end_moves_the_router_and_fences_nobody(cluster, verb):
     owner, standby = owner_and_standby(cluster)

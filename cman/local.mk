@@ -28,7 +28,6 @@ libcmantake_la_SOURCES = cman/corosync/cman_start.h cman/corosync/cman_start.c c
 	cman/corosync/cman_links.h cman/corosync/cman_links.c cman/corosync/cman_delay.h cman/corosync/cman_delay.c \
 	cman/corosync/cman_ring.h cman/corosync/cman_ring.c cman/corosync/cman_in_force.h cman/corosync/cman_in_force.c
 libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS) -DHAWSER_PKGLIB_DIR='"$(pkglibdir)"'
-libcmantake_la_SOURCES += cman/corosync/cman_confirm.h cman/corosync/cman_confirm.c
 libcmantake_la_LIBADD = libcmanbase.la libcmanknet.la libcluclient.la libproto.la $(CRYPTO_LIBS)
 
 sbin_PROGRAMS += cman_tool

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #define LEAVE_MS 3000
+#define RENEW_MS 2000 /* at the latest so long after a new version, the answerer is restarted */
 
 struct cmand_core *cmand_core_new(const char *apply)
 {
@@ -70,17 +71,39 @@ static void on_config(struct cmand_core *c, const struct clu_config *e, struct c
 	c->version = e->version;
 	c->look_due = true;
 	c->retry_ms = 0;
-	if (c->answering && !c->answer_end) {
-		c->answer_end = true;
-		clu_out_kill(out, CMAND_CHILD_ANSWER);
-	}
+	if (c->answering && !c->answer_end && !c->renew_ms)
+		c->renew_ms = c->now_ms + RENEW_MS;
 	run_answerer(c, out);
+}
+
+static bool all_have_looked(const struct cmand_core *c)
+{
+	for (unsigned i = 0; i < c->g.n; i++)
+		if (c->g.nodes[i].state < HAWSER__CMAND_STATE__CMAND_STAGED || c->g.nodes[i].version < c->version)
+			return false;
+	return true;
+}
+
+/*
+ * The answerer gets a new document by a restart, which costs as much as a look. An update waits for the looks, so they go first.
+ * Until all have looked, corosync runs with the former file, which is the one that the answerer has.
+ */
+static void renew_answerer(struct cmand_core *c, struct clu_out *out)
+{
+	if (!c->renew_ms || (c->now_ms < c->renew_ms && !all_have_looked(c)))
+		return;
+	c->renew_ms = 0;
+	c->answer_end = true;
+	clu_out_kill(out, CMAND_CHILD_ANSWER);
 }
 
 static void answerer_ended(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out)
 {
+	bool outdated = c->answer_end || c->renew_ms;
+
 	c->answering = false;
-	if (c->answer_end || e->timed_out)
+	c->renew_ms = 0;
+	if (outdated || e->timed_out)
 		run_answerer(c, out);
 	else if (e->exit_code)
 		clu_out_note(out, CLU_WARNING, "cman.answer", "answers to joining nodes", "on", "off", e->tail,
@@ -193,6 +216,7 @@ static int step(void *core, const struct clu_event *ev, struct clu_out *out)
 	cmand_progress(c, out);
 	cmand_qdevice_progress(c, out);
 	cmand_tell(c, out);
+	renew_answerer(c, out);
 	return r ? r : clu_out_error(out);
 }
 
@@ -207,6 +231,8 @@ static uint64_t deadline(const void *core)
 		t = c->qdevice.retry_ms;
 	if (c->daemons.check_ms && c->daemons.check_ms < t)
 		t = c->daemons.check_ms;
+	if (c->renew_ms && c->renew_ms < t)
+		t = c->renew_ms;
 	if (c->leaving && c->leave_ms < t)
 		t = c->leave_ms;
 	return t;

@@ -90,6 +90,7 @@ struct cmand_core {
 	uint64_t reload_next;		/* to be run when the present one has ended; 0: none */
 	bool answering;			/* the answerer runs ... */
 	bool answer_end;		/* ... and was told to end, for a new document */
+	uint64_t renew_ms;		/* ... or will be by then; 0: it has the document in force */
 	struct cmand_deaf deaf;
 	struct cmand_lease lease;
 	struct cmand_qdevice qdevice;

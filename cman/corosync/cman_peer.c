@@ -21,7 +21,6 @@
 #include "clu_store.h"
 #include "cman_call.h"
 #include "cman_conf.h"
-#include "cman_confirm.h"
 #include "cman_doc.h"
 #include "cman_info.h"
 #include "cman_key.h"
@@ -249,11 +248,6 @@ int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct 
 	return ask_for(plan, CMAN_PEER_WANTS_MORE | CMAN_PEER_WANTS_DELAYS, false, wait_ms, ret);
 }
 
-int cman_peer_ask_daemons(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret)
-{
-	return ask_for(plan, CMAN_PEER_WANTS_DAEMONS, false, wait_ms, ret);
-}
-
 int cman_peer_best(const struct cman_plan *plan, const struct cman_peer *peers)
 {
 	int best = -1;
@@ -393,10 +387,6 @@ static size_t make_answer(struct answering *a, const unsigned char nonce[CMAN_PE
 					   nonce, clu_buf_text(a->key), a->key->len, ret);
 	}
 	a->facts.tells_more = false;
-	a->facts.tells_daemons = cman_peer_wants(ret) == CMAN_PEER_WANTS_DAEMONS;
-	a->facts.daemons_behind = a->facts.tells_daemons ? cman_daemons_behind(a->facts.version) : 0;
-	if (a->facts.tells_daemons)
-		return cman_peer_pack_answer(&a->facts, nonce, clu_buf_text(a->key), a->key->len, ret);
 	if (cman_peer_wants(ret))
 		tell_more(a, cman_peer_wants(ret));
 	clu_flow_wait(a->flow);
@@ -457,13 +447,6 @@ static int answer_all(struct answering *a)
 	return r;
 }
 
-static bool next_wants_daemons(const struct answering *a)
-{
-	unsigned char data[CMAN_PEER_BYTES];
-
-	return recv(a->fd, data, sizeof(data), MSG_PEEK) == CMAN_PEER_BYTES && cman_peer_wants(data) == CMAN_PEER_WANTS_DAEMONS;
-}
-
 /*
  * Every new version of cluster.conf restarts this program, and corosync clears megabytes for each new connection. So the
  * connections wait for the first question that needs them, or until the update is over.
@@ -474,8 +457,7 @@ static int connect_later(struct answering *a)
 	quorum_callbacks_t callbacks = { NULL };
 	uint32_t type;
 
-	while (poll(&p, 1, CONNECT_AFTER_MS) > 0 && next_wants_daemons(a))
-		answer_one(a);
+	(void)poll(&p, 1, CONNECT_AFTER_MS);
 	if (quorum_initialize(&a->quorum, &callbacks, &type) != CS_OK)
 		return -ENOTCONN;
 	a->flow = clu_flow_open();

@@ -34,8 +34,6 @@ struct cman_peer_facts {
 	uint32_t text_len;		/* bytes of that */
 	bool crypto;			/* it encrypts */
 	bool quorate;			/* it is a member of a quorate cluster */
-	bool tells_daemons;		/* it was asked for the next, and is of a release that knows it */
-	uint8_t daemons_behind;		/* of cman_daemons_behind() */
 	/* What one of an older release does not tell: how late it was, for who asks for that, and which nodes it does not hear. */
 	bool tells_more;
 	struct cman_delays delays;
@@ -59,8 +57,6 @@ int cman_peer_ask(const struct cman_plan *plan, uint32_t wait_ms, struct cman_pe
 int cman_peer_ask_at_join(const struct cman_plan *plan, struct cman_peer *ret);
 /* The same; who is asked measures how late he is for some seconds more, and tells it when he is asked again. */
 int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
-/* Only for `version` and `daemons_behind`, which cost no connection to corosync. */
-int cman_peer_ask_daemons(const struct cman_plan *plan, uint32_t wait_ms, struct cman_peer *ret);
 
 /*
  * Of those who answered, the one whose word counts: in a quorate cluster, then with the newest version. -1: nobody who
@@ -92,7 +88,7 @@ bool cman_peer_is_proven(const unsigned char question[CMAN_PEER_BYTES], const vo
 bool cman_peer_read_question(const unsigned char *data, size_t len, unsigned char ret_nonce[CMAN_PEER_NONCE],
 	unsigned *ret_part);
 /* What else the question is for: one who asks for nothing more does not know the longer answer. */
-enum cman_peer_wants { CMAN_PEER_WANTS_MORE = 1, CMAN_PEER_WANTS_DELAYS = 2, CMAN_PEER_WANTS_DAEMONS = 4 };
+enum cman_peer_wants { CMAN_PEER_WANTS_MORE = 1, CMAN_PEER_WANTS_DELAYS = 2 };
 void cman_peer_want(unsigned char question[CMAN_PEER_BYTES], unsigned wants);	/* before it is proven */
 unsigned cman_peer_wants(const unsigned char question[CMAN_PEER_BYTES]);
 /* Length of the answer. key_len 0: without encryption. */

@@ -148,8 +148,6 @@ size_t cman_peer_pack_answer(const struct cman_peer_facts *f, const unsigned cha
 	memcpy(ret + AT_NONCE, nonce, CMAN_PEER_NONCE);
 	ret[AT_FLAGS] = f->crypto;
 	ret[AT_FLAGS + 1] = f->quorate;
-	ret[AT_FLAGS + 6] = f->tells_daemons;
-	ret[AT_FLAGS + 7] = f->daemons_behind;
 	put_number(ret + AT_VERSION, f->version);
 	put_number(ret + AT_CLOCK, f->wall_us);
 	put_text(ret + AT_NAME, sizeof(f->name), f->name);
@@ -181,8 +179,6 @@ bool cman_peer_read_answer(const unsigned char *data, size_t len, const unsigned
 	memset(ret, 0, sizeof(*ret));
 	ret->crypto = data[AT_FLAGS];
 	ret->quorate = data[AT_FLAGS + 1];
-	ret->tells_daemons = data[AT_FLAGS + 6];
-	ret->daemons_behind = data[AT_FLAGS + 7];
 	ret->version = get_number(data + AT_VERSION);
 	ret->wall_us = get_number(data + AT_CLOCK);
 	get_text(data + AT_NAME, sizeof(ret->name), ret->name);

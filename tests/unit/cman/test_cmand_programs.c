@@ -106,6 +106,9 @@ static void test_the_answerer_has_the_newest_document(void **state)
 	cw_begin(3, 3);
 	assert_int_equal(n->answerers, 1);
 	cw_update();
+	while (!n->looking)
+		assert_true(cw_move_one());
+	assert_int_equal(n->kills, 0);	/* the looks go first */
 	cw_settle();
 	assert_int_equal(n->kills, 1);
 	assert_int_equal(n->answerers, 1);	/* not beside the old one */

@@ -274,7 +274,7 @@ def vm_build():
 
 
 def long_simulations(tally, only):
-    seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "1000")
+    seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "500")
     make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": seeds}, set(programs_of(BUILD)) - set(LONG_SIMULATIONS),
                WHEN_IDLE)
 

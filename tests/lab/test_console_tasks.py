@@ -102,6 +102,7 @@ def is_served(site):
 
 
 @needs("nginx")
+@RELEASE
 def test_a_web_server_is_set_up_and_edited(site, page, ends, tmp_path):
     storage = disk(ends, tmp_path, {"nginx.conf": NGINX, "index.html": "shop"})
     begin(page, "Web server")

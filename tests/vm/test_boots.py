@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Packages on plain Debian, and how a cluster of two lives through boots, late networks and ends of daemons.
 
-Most belong to the release tier: HAWSER_VM_ROUNDS=1 runs them, and 10 repeats what chance may decide.
+They belong to the release tier: HAWSER_VM_ROUNDS=1 runs them, and 10 repeats what chance may decide.
 """
 import os
 
@@ -9,7 +9,7 @@ import pytest
 
 GIVEN = int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
 ROUNDS = pytest.mark.parametrize("number", range(max(GIVEN, 1)))
-BY_HAND = pytest.mark.skipif(not GIVEN, reason="by hand: HAWSER_VM_ROUNDS=1 (a minute or two each)")
+pytestmark = pytest.mark.skipif(not GIVEN, reason="by hand: HAWSER_VM_ROUNDS=1 (a minute or two each)")
 PIDS = "pidof corosync fenced rgmanager"
 JOURNAL = "journalctl -b -u cman.service -o cat --no-pager"
 
@@ -37,7 +37,6 @@ def test_logs_are_rotated(cluster):
         one.wait_for("! ls -l /proc/[0-9]*/fd 2>/dev/null | grep '/%s.log.1$'" % name)
 
 
-@BY_HAND
 @ROUNDS
 def test_crash_of_ccsd_moves_nothing(cluster, number):
     cluster.nobody_fenced(cluster.machines[0].reboot)
@@ -51,7 +50,6 @@ def test_crash_of_ccsd_moves_nothing(cluster, number):
     cluster.nobody_fenced(crash)
 
 
-@BY_HAND
 def test_upgrade_leaves_the_services_alone(cluster):
     def upgrade():
         before = cluster.each(PIDS)
@@ -60,7 +58,6 @@ def test_upgrade_leaves_the_services_alone(cluster):
     cluster.nobody_fenced(upgrade)
 
 
-@BY_HAND
 @ROUNDS
 def test_reboot_of_both(cluster, number):
     def boot():
@@ -71,7 +68,6 @@ def test_reboot_of_both(cluster, number):
     cluster.nobody_fenced(boot)
 
 
-@BY_HAND
 @ROUNDS
 def test_link_comes_late(cluster, number):
     one, two = cluster.machines
@@ -86,7 +82,6 @@ def test_link_comes_late(cluster, number):
     cluster.nobody_fenced(boot)
 
 
-@BY_HAND
 @ROUNDS
 def test_address_comes_late(cluster, number):
     two = cluster.machines[1]
@@ -99,7 +94,6 @@ def test_address_comes_late(cluster, number):
     cluster.nobody_fenced(boot)
 
 
-@BY_HAND
 @ROUNDS
 def test_services_stop_slowly(cluster, number):
     """Also the stop before the first start, which finds what may have been left."""
@@ -112,7 +106,6 @@ def test_services_stop_slowly(cluster, number):
         cluster.each("rm -f /etc/cluster/slow")
 
 
-@BY_HAND
 def test_stop_comes_back_when_all_has_stopped(cluster):
     two = cluster.machines[1]
 
@@ -123,7 +116,6 @@ def test_stop_comes_back_when_all_has_stopped(cluster):
     cluster.nobody_fenced(stop)
 
 
-@BY_HAND
 def test_refused_stop_can_be_followed_by_a_start(cluster):
     """fenced does not let corosync go; the unit has its corosync back afterwards."""
     two = cluster.machines[1]
@@ -139,7 +131,6 @@ def test_refused_stop_can_be_followed_by_a_start(cluster):
     cluster.nobody_fenced(refuse)
 
 
-@BY_HAND
 def test_import_ends_after_its_file_system(cluster):
     """The unit that has imported is over. A program has unwritten data, and writes more while it is stopped."""
     one, two = cluster.machines
@@ -154,7 +145,6 @@ systemd-run -p WorkingDirectory=/mnt sh -c 'trap "sleep 3; seq 100000 >last; exi
 [ "$(debugfs -R 'cat /last' /srv/disk)" = "$(seq 100000)" ]""")
 
 
-@BY_HAND
 @pytest.mark.parametrize("whom", ("main", "all"))
 def test_unflushed_write_when_gnbd_serv_is_killed(cluster, whom):
     """gnbd_flush outlives the unit's main process. Without it, nobody can vouch for the write."""

@@ -12,7 +12,6 @@ from hawservm import vm_light
 
 BY_HAND = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
                              reason="by hand: HAWSER_VM_ROUNDS=1 (10 minutes)")
-IN_CI = ("fs",)
 CHECK = '<action name="status" depth="*" interval="5"/>'
 VIP = "10.78.0.100"
 # The first run of an agent under emulation may take longer than rgmanager allows for its metadata.
@@ -161,8 +160,8 @@ def running(nodes, kind, service):
         on_both(left, kind.end)
 
 
-@pytest.mark.parametrize("kind", [pytest.param(kind, id=name, marks=() if name in IN_CI else BY_HAND)
-                                  for name, kind in TYPES.items()])
+@BY_HAND
+@pytest.mark.parametrize("kind", [pytest.param(kind, id=name) for name, kind in TYPES.items()])
 def test_type_is_recovered_moves_and_leaves_nothing(nodes, kind):
     one, two = nodes
     guest = kind.element.startswith("<vm")

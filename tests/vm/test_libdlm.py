@@ -21,6 +21,7 @@ def build(folder, source, library):
     return program
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_programs_see_no_difference(sharing, tmp_path):
     node = sharing[0]
     vm_light.form(sharing, "dlmd -N || exit 1" + vm_light.KERNEL_DLM)

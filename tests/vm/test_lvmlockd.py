@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """LVM's lock daemon, as the distribution builds it, on our lock manager: a volume group that two machines share."""
+import os
 import shutil
 
 import pytest
@@ -29,6 +30,7 @@ n=0; until lvmlockctl -i >/dev/null; do n=$((n + 1)); [ $n -lt 200 ] || exit 3; 
 
 
 @pytest.mark.skipif(not shutil.which("lvmlockd"), reason="lvmlockd is not installed: package lvm2-lockd")
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_exclusive_volume_moves_when_its_node_is_fenced(sharing):
     one, two = sharing
     for node in sharing:

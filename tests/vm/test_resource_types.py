@@ -43,6 +43,7 @@ rm -f /run/disk? /run/mdadm.conf /run/c.conf
 """
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_storage_comes_up_in_order_is_exported_and_goes(machine):
     machine.sh(MAKE)
     machine.write("/run/c.conf", CONF)

@@ -52,17 +52,17 @@ class Unit:
                 yield re.sub(r"\$\{(\w+)\}", lambda m: env.get(m.group(1), ""), word).replace("$$", "$")
 
     def run(self, key, **more):
-        """All commands of a key; False at the first that fails."""
+        """All commands of a key; False at the first that fails, unless it begins with "-"."""
         env = dict(self.environment(), **more)
         for command in self.get(key):
             if "hawser-unit-start" in command:  # it only talks to systemd
                 continue
-            argv = list(self.words(command.lstrip("+"), env))
+            argv = list(self.words(command.lstrip("-+"), env))
             done = subprocess.run(argv, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True,
                                   timeout=LIMIT, check=False)
             print("%s %s: %s: exit %d %s" % (self.name, key, " ".join(argv), done.returncode,
                                              (done.stdout + done.stderr).strip()), flush=True)
-            if done.returncode:
+            if done.returncode and not command.startswith("-"):
                 return False
         return True
 

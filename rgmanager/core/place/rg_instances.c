@@ -84,7 +84,7 @@ static struct merit merit_of(const struct rg_cluster *c, const struct rg_svc *s)
 
 	rg_colocate(c, s, &q, 1);
 	restrict_place(c, s, &q);
-	m.fits = q.why == RG_FITS;
+	m.fits = q.why == RG_FITS && !rg_claim_against(c, s, q.nodeid);
 	m.affinity = q.affinity;
 	m.claim = s->home ? 2 : !s->target;
 	m.unused = !rg_state_active(s->state) || !rg_next_user(c, s, &at);

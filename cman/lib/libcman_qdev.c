@@ -137,6 +137,9 @@ static int set_name(struct lcm_qdev *q, const struct lcm_device *d)
 		return -ENOSYS;
 	if (e == CS_OK)
 		snprintf(q->name, sizeof(q->name), "%s", d->name);
+	/* corosync answers an update before it has the new name. The request is repeated until it does. */
+	if (e == CS_OK && d->update && strcmp(v.qdevice_name, d->name) != 0)
+		return -EAGAIN;
 	return cman_call_errno(e);
 }
 

@@ -100,7 +100,9 @@ def test_a_node_of_a_pair_that_missed_the_change_joins_with_a_copy():
     """While it waits for its peer it has quorum alone. The copy must not be taken for an unsent edit."""
     def pair_conf(version):
         cman = '<cman two_node="1" expected_votes="1" keyfile="/etc/cluster/keys/%d.key"/>' % version
-        return lab_conf.cluster_conf(2, version=version, cman=cman, rm="")
+        conf = lab_conf.cluster_conf(2, version=version, cman=cman, rm="")
+        # With a checked BMC, a node that boots alone would not wait for a peer that is off.
+        return conf.replace("<fence_daemon ", '<fence_daemon check_interval="0" ')
 
     cluster = lab_cluster.make(2, pair_conf(1), boot_delay=0)
     with cluster.lab as lab:

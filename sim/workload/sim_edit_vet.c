@@ -64,14 +64,25 @@ static unsigned count_services(const struct clu_node *x, const char *name)
 	return n;
 }
 
-/* Services that have the name of a nested one. rgmanager cannot build them. */
+static bool is_referred_to(const struct clu_node *rm, const char *name)
+{
+	for (const struct clu_node *s = clu_node_child(rm, "service"); s; s = clu_node_next(s, "service"))
+		if (clu_node_attr(s, "ref") && !strcmp(clu_node_attr(s, "ref"), name))
+			return true;
+	return false;
+}
+
+/* Services that have the name of a nested one, or that a reference repeats. rgmanager cannot build them. */
 static unsigned repeated_services(const struct clu_conf *conf)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
 	unsigned n = 0;
 
-	for (const struct clu_node *s = clu_node_child(rm, "service"); s; s = clu_node_next(s, "service"))
-		n += clu_node_attr(s, "name") && count_services(rm, clu_node_attr(s, "name")) > 1;
+	for (const struct clu_node *s = clu_node_child(rm, "service"); s; s = clu_node_next(s, "service")) {
+		const char *name = clu_node_attr(s, "name");
+
+		n += name && (count_services(rm, name) > 1 || is_referred_to(rm, name));
+	}
 	return n;
 }
 

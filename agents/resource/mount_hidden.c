@@ -43,10 +43,11 @@ static DIR *open_folder(int parent, const char *name)
 	return d;
 }
 
+/* A folder that cannot be read may hold anything. */
 static bool is_empty(const char *dir)
 {
 	DIR *d = opendir(dir);
-	bool empty = true;
+	bool empty = d || errno == ENOENT;
 
 	for (const struct dirent *e; d && empty && (e = readdir(d));)
 		empty = !strcmp(e->d_name, ".") || !strcmp(e->d_name, "..");

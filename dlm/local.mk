@@ -70,15 +70,15 @@ test_dlmd_outbox_SOURCES = tests/unit/dlm/test_dlmd_outbox.c dlm/daemon/dlmd_out
 test_dlmd_outbox_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlmd_outbox_LDADD = libclucore.la $(CMOCKA_LIBS)
 
-# The explorer compiles the core a second time, with the planted bugs, and gives it memory that can be saved and restored.
+# The explorer runs the core with the planted bugs, and gives it memory that can be saved and restored.
 check_PROGRAMS += dlm_explore
 dlm_explore_SOURCES = tests/explore/dlm_explore.c tests/explore/dlm_model.h tests/explore/dlm_model.c \
-	tests/explore/dlm_model_check.c tests/explore/dlm_model_hash.c tests/explore/arena.h tests/explore/arena.c \
-	$(DLMCORE_SOURCES)
-dlm_explore_CPPFLAGS = $(AM_CPPFLAGS) -DCLU_PLANTED_BUGS
+	tests/explore/dlm_model_check.c tests/explore/dlm_model_hash.c tests/explore/arena.h tests/explore/arena.c
+nodist_dlm_explore_SOURCES = $(DLM_PLANTED_SOURCES)
+dlm_explore_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/tests/sim
 dlm_explore_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free \
 	-Wl,--wrap=protobuf_c_message_unpack,--wrap=protobuf_c_message_free_unpacked
-dlm_explore_LDADD = libclucore.la libproto.la
+dlm_explore_LDADD = libdlmcore.la
 TESTS += tests/explore/dlm_explore.sh
 EXTRA_DIST += tests/explore/dlm_explore.sh
 

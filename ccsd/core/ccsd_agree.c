@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The replicated part: rounds, statuses, proposals. The rules are in ccsd_core.h. */
 #include "ccsd_core_priv.h"
-#include "clu_planted.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -146,9 +145,9 @@ static void evaluate(struct ccsd_core *c, struct clu_out *out)
 	for (unsigned i = 0; i < c->n_members; i++) {
 		const struct ccsd_status *s = &c->g.st[i];
 
-		if (!s->have || (s->quorum != CCSD_Q_YES && !CLU_PLANTED(CCSD_NO_QUORUM)))
+		if (!s->have || s->quorum != CCSD_Q_YES)
 			return;
-		all_hold = (all_hold || CLU_PLANTED(CCSD_ONE_ACK_MISSING)) && s->rec_ballot == c->g.prop.ballot;
+		all_hold = all_hold && s->rec_ballot == c->g.prop.ballot;
 		overtaken = overtaken || s->rec_ballot > c->g.prop.ballot;
 	}
 	if (c->g.prop.open && overtaken) {
@@ -218,7 +217,7 @@ static const char *propose_refusal(const struct ccsd_core *c, const Hawser__Ccsd
 	if (!c->g.established)
 		return "the membership of the cluster has just changed; try again";
 	*retry = false;
-	if (m->version <= ccsd_doc_version(c->g.doc) && !CLU_PLANTED(CCSD_OLDER_ACCEPTED))
+	if (m->version <= ccsd_doc_version(c->g.doc))
 		return "another update with this or a higher config_version came first: raise config_version and repeat";
 	return NULL;
 }

@@ -5,7 +5,6 @@
  * What is in force changes when cluster.conf has changed.
  */
 #include "ccsd_core_priv.h"
-#include "clu_planted.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -24,13 +23,6 @@ static void start(struct ccsd_core *c, enum ccsd_store what, const char *path, c
 	c->store_id++;
 	c->store_ballot = ballot;
 	ccsd_doc_set(&c->store_doc, doc);
-	if (what == CCSD_STORE_RECORD && CLU_PLANTED(CCSD_ACK_BEFORE_DURABLE)) {
-		c->storing = CCSD_STORE_NONE;
-		c->rec_ballot = ballot;
-		ccsd_doc_set(&c->rec, doc);
-		ccsd_say_status(c, out);
-		c->storing = what;
-	}
 	clu_out_store(out, c->store_id, path, data, len, mode);
 }
 
@@ -209,7 +201,7 @@ static void history_failed(struct ccsd_core *c, int error, struct clu_out *out)
 {
 	char why[CCSD_REASON_MAX];
 
-	c->history_retry_ms = CLU_PLANTED(CCSD_HISTORY_GIVEN_UP) ? CLU_NEVER : retry_at(c, c->history_failures++);
+	c->history_retry_ms = retry_at(c, c->history_failures++);
 	snprintf(why, sizeof(why), "version %llu is agreed, but cannot be kept in the history: %s; make room or mend the "
 		"folder, it is tried again", (unsigned long long)ccsd_doc_version(c->store_doc), strerror(-error));
 	clu_out_note(out, CLU_WARNING, "conf.history_failed", c->history_path, "", "failed", why, "error=%d again_ms=%llu",

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Clients of ccsd: their requests are listed in ccsd(8). Each request gets exactly one answer. */
 #include "ccsd_core_priv.h"
-#include "clu_planted.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -113,14 +112,13 @@ void ccsd_req_finish(struct ccsd_core *c, int error, const char *why, char **fin
 	a.findings = findings;
 	a.n_findings = n_findings;
 	reply_update(c, c->req.client, error, &a, out);
-	if (!CLU_PLANTED(CCSD_TWO_ANSWERS))
-		forget(c);
+	forget(c);
 }
 
 void ccsd_req_back_to_queue(struct ccsd_core *c)
 {
 	if (c->req.state == CCSD_REQ_SENT || c->req.state == CCSD_REQ_ABORTING)
-		c->req.state = CLU_PLANTED(CCSD_REQUEST_FORGOTTEN) ? CCSD_REQ_NONE : CCSD_REQ_QUEUED;
+		c->req.state = CCSD_REQ_QUEUED;
 }
 
 static bool has_written(const struct ccsd_status *s, const struct ccsd_doc *d)
@@ -177,7 +175,7 @@ void ccsd_req_established(struct ccsd_core *c, struct clu_out *out)
 		ccsd_req_finish(c, -ESTALE, STALE, NULL, 0, out);
 		return;
 	}
-	if (q->doc->version <= ccsd_doc_version(c->g.doc) && !CLU_PLANTED(CCSD_OLDER_ACCEPTED)) {
+	if (q->doc->version <= ccsd_doc_version(c->g.doc)) {
 		ccsd_req_finish(c, -EBUSY, "another update with this or a higher config_version came first: raise "
 			"config_version and repeat", NULL, 0, out);
 		return;
@@ -308,12 +306,12 @@ void ccsd_req_update(struct ccsd_core *c, const struct clu_request *r, const Haw
 		snprintf(why, sizeof(why), "the document is for the cluster \"%.64s\", which is not this one: the name of a "
 			"running cluster cannot change", v.cluster);
 		refuse(c, r, -EINVAL, why, NULL, out);
-	} else if (v.version <= ccsd_doc_version(c->in_force) && !CLU_PLANTED(CCSD_OLDER_ACCEPTED)) {
+	} else if (v.version <= ccsd_doc_version(c->in_force)) {
 		snprintf(why, sizeof(why), "config_version %llu is not newer than %llu, which is in force: raise "
 			"config_version and repeat", (unsigned long long)v.version,
 			(unsigned long long)ccsd_doc_version(c->in_force));
 		refuse(c, r, -EINVAL, why, NULL, out);
-	} else if (!c->member || (!c->quorate && !CLU_PLANTED(CCSD_NO_QUORUM)) || c->leaving) {
+	} else if (!c->member || !c->quorate || c->leaving) {
 		ccsd_waits_for(c, wait);
 		refuse(c, r, c->member ? -EPERM : -ENOTCONN, c->leaving ? "ccsd is ending on this node" : wait, NULL, out);
 	} else if (c->req.state != CCSD_REQ_NONE || c->g.prop.open) {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The replicated state as bytes, for a member that joins. */
 #include "ccsd_core_priv.h"
-#include "clu_planted.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -85,7 +84,7 @@ int ccsd_snapshot(const void *core, struct clu_buf *ret)
 	s.established = g->established;
 	s.line = (uint32_t)g->line;
 	s.ballot_max = g->ballot_max;
-	s.doc_ballot = CLU_PLANTED(CCSD_LOST_SNAPSHOT_ENTRY) ? 0 : g->doc_ballot;
+	s.doc_ballot = g->doc_ballot;
 	put_doc(g->doc, &s.doc, &s.doc_version);
 	s.prop_open = g->prop.open;
 	s.prop_sync = g->prop.sync;

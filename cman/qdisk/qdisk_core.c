@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "clu_conf.h"
-#include "clu_planted.h"
 #include "qdisk_priv.h"
 
 #define RETRY_MS 1000		/* until a registration is tried again */
@@ -32,7 +31,7 @@ bool qdisk_is_running(const struct qdisk *q)
 
 static uint64_t lease_end(const struct qdisk *q)
 {
-	return q->lease_from + (uint64_t)q->cfg.lease_ms * (CLU_PLANTED(QDISK_NO_LEASE) ? 1000 : 1);
+	return q->lease_from + (uint64_t)q->cfg.lease_ms;
 }
 
 bool qdisk_has_lease(const struct qdisk *q, uint64_t now)

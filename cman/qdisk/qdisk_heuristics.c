@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "qdisk_priv.h"
 
 /* A run that takes longer says the same as one that fails, and would outlast the node itself. */
@@ -15,7 +14,7 @@ static void count(struct qdisk *q)
 {
 	q->score = q->cfg.n_heuristics ? 0 : 1;
 	for (unsigned i = 0; i < q->cfg.n_heuristics; i++)
-		if (q->heur[i].up || CLU_PLANTED(QDISK_DEAD_HEURISTICS))
+		if (q->heur[i].up)
 			q->score += q->cfg.heuristic[i].score;
 }
 

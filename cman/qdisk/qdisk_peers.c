@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_planted.h"
 #include "qdisk_priv.h"
 
 static bool is_up(uint32_t state)
@@ -86,9 +85,9 @@ static void unchanged(struct qdisk *q, struct qdisk_peer *p, uint64_t now, struc
 	p->misses++;
 	if (now >= p->fresh_ms + 2 * pace)
 		p->seen = 0;
-	if (!is_up(p->st.state) || p->dead || CLU_PLANTED(QDISK_STALE_FORGOTTEN))
+	if (!is_up(p->st.state) || p->dead)
 		return;
-	if ((p->misses < q->cfg.tko || now < p->fresh_ms + dead_after(q, p)) && !CLU_PLANTED(QDISK_DEAD_AT_ONCE))
+	if (p->misses < q->cfg.tko || now < p->fresh_ms + dead_after(q, p))
 		return;
 	p->dead = true;
 	p->seen = 0;

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "clu_conf.h"
-#include "clu_planted.h"
 
 static void copy_text(char *ret, size_t size, const char *text)
 {
@@ -138,7 +137,7 @@ void qdisk_take_timeout(struct qdisk *q, uint32_t timeout_ms, struct clu_out *ou
 	char why[200];
 
 	q->timeout_ms = timeout_ms;
-	if (timeout_ms <= q->cfg.device_timeout_ms || CLU_PLANTED(QDISK_TIMEOUT_OF_CONF))
+	if (timeout_ms <= q->cfg.device_timeout_ms)
 		return;
 	if (q->cfg.dead_ms < dead_ms) {
 		snprintf(why, sizeof(why), "corosync was started with another cluster.conf, and keeps its votes for %u ms: until it is "

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include <string.h>
 
-#include "clu_planted.h"
 #include "qdisk_priv.h"
 
 enum verdict { NO, YES, UNDECIDED };
@@ -21,7 +20,7 @@ static enum verdict as_one_of_many(const struct qdisk *q)
 	/* Nobody asks a node for its agreement that is not seen to run. */
 	if (!q->following || q->written.state != QDISK_RUN)
 		return UNDECIDED;
-	if (qdisk_same_ring(&q->ring, m->st.ring_rep, m->st.ring_seq) || CLU_PLANTED(QDISK_ANY_RING))
+	if (qdisk_same_ring(&q->ring, m->st.ring_rep, m->st.ring_seq))
 		return !q->cfg.master_wins && m->st.master_mask & QDISK_BIT(q->nodeid) && q->msg != QDISK_MSG_ACK ? YES : NO;
 	/* It is here, and will read of this ring; or it has not noticed yet that its own has ended. */
 	if (qdisk_in_ring(q, q->following) || qdisk_same_ring(&q->common, m->st.ring_rep, m->st.ring_seq))
@@ -33,8 +32,6 @@ static enum verdict judge(const struct qdisk *q, uint64_t now)
 {
 	if (q->phase != QDISK_RUNS || !qdisk_has_lease(q, now))
 		return NO;
-	if (CLU_PLANTED(QDISK_VOTES_UNASKED))
-		return YES;
 	return q->master ? as_master(q) : as_one_of_many(q);
 }
 

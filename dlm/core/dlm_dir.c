@@ -67,7 +67,7 @@ uint32_t dlm_dir_lookup(struct dlm *d, struct dlm_space *sp, uint32_t hash, cons
 		return 0;
 	at = find(sp, hash, name, len);
 	if (*at)
-		return CLU_PLANTED(DLM_TWO_MASTERS) ? asker : (*at)->master;
+		return (*at)->master;
 	if (asker == d->self)
 		return asker; /* its resource itself says so */
 	e = dlm_alloc(d, sizeof(*e) + len);

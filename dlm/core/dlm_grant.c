@@ -23,7 +23,7 @@ bool dlm_can_grant(struct dlm *d, const struct dlm_lock *lk, bool now, bool reco
 
 	if (lk->flags & DLM_F_EXPEDITE && !convert)
 		return true;
-	if (!allow(dlm_tally_held_by_others(d, lk), lk->rq) && !CLU_PLANTED(DLM_GRANTS_ALL))
+	if (!allow(dlm_tally_held_by_others(d, lk), lk->rq))
 		return false;
 	if (convert && recover)
 		return true;
@@ -84,7 +84,7 @@ static void write_lvb(struct dlm *d, struct dlm_res *r, struct dlm_lock *lk)
 	if (!b)
 		return;
 	if (lk->flags & DLM_F_IVVALBLK) {
-		b->invalid = !CLU_PLANTED(DLM_INVALID_LVB_FORGOTTEN);
+		b->invalid = true;
 	} else if (lk->x) {
 		memcpy(b->bytes, lk->x->lvb, DLM_LVB_LEN);
 		lk->x->lvbseq = ++b->seq;
@@ -98,8 +98,7 @@ void dlm_move_lvb(struct dlm *d, struct dlm_res *r, struct dlm_lock *lk, int fro
 
 	switch (dlm_lvb_move(from, to)) {
 	case DLM_LVB_WRITE:
-		if (!CLU_PLANTED(DLM_LVB_NOT_WRITTEN))
-			write_lvb(d, r, lk);
+		write_lvb(d, r, lk);
 		return;
 	case DLM_LVB_READ:
 		if (!(lk->flags & DLM_F_VALBLK) || !r->lvb)
@@ -221,7 +220,7 @@ void dlm_grant_pass(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, bool
 	converts(d, sp, r, t, recover);
 	waiters(d, sp, r, t);
 	asked = dlm_tally_mask(t->converts, 0) | dlm_tally_mask(t->waits, 0);
-	if (!asked || !is_news(t, asked) || CLU_PLANTED(DLM_HOLDERS_NOT_TOLD))
+	if (!asked || !is_news(t, asked))
 		return;
 	while (!(asked >> high & 1))
 		high--;
@@ -250,7 +249,7 @@ void dlm_tell_blockers(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, s
 {
 	static const enum dlm_queue queues[] = { DLM_GRANTED, DLM_CONVERT };
 
-	if (CLU_PLANTED(DLM_HOLDERS_NOT_TOLD) || (!converting_too && r->tally && !is_news(r->tally, 1u << lk->rq)))
+	if (!converting_too && r->tally && !is_news(r->tally, 1u << lk->rq))
 		return;
 	for (unsigned q = 0; q < (converting_too ? 2u : 1u); q++)
 		for (struct dlm_lock *o = r->u.queue[queues[q]]; o; o = dlm_next(r, o)) {

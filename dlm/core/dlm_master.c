@@ -134,7 +134,7 @@ void dlm_master_convert(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk
 		converted(d, sp, lk);
 		return;
 	}
-	deadlock = !(lk->flags & DLM_F_NOQUEUE) && dlm_convert_deadlock(d, lk) && !CLU_PLANTED(DLM_CONVERT_DEADLOCK_UNSEEN);
+	deadlock = !(lk->flags & DLM_F_NOQUEUE) && dlm_convert_deadlock(d, lk);
 	if (deadlock && lk->flags & DLM_F_CONVDEADLK) {
 		demote(d, sp, lk);
 		dlm_grant_converts(d, sp, r);
@@ -176,8 +176,7 @@ void dlm_master_unlock(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk)
 	dlm_queue_del(lk);
 	lk->gr = lk->rq = lk->old = DLM_IV;
 	dlm_master_done(d, sp, lk, DLM_EUNLOCK);
-	if (!CLU_PLANTED(DLM_UNLOCK_WAKES_NOBODY))
-		dlm_grant_pass(d, sp, r, false);
+	dlm_grant_pass(d, sp, r, false);
 }
 
 void dlm_master_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status)
@@ -259,7 +258,7 @@ static void on_request(struct dlm *d, struct dlm_space *sp, uint32_t from, const
 	struct dlm_lock *lk = dlm_copy_find(sp, from, m->id);
 	struct dlm_res *r;
 
-	if (lk && lk->op == m->op && !CLU_PLANTED(DLM_DONE_TWICE)) {
+	if (lk && lk->op == m->op) {
 		if (lk->queue == DLM_GRANTED)
 			say_again(d, sp, lk, 0);
 		else if (m->bits & DLM_M_ASKS)
@@ -287,7 +286,7 @@ static void on_request(struct dlm *d, struct dlm_space *sp, uint32_t from, const
 
 static void on_convert(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, const struct dlm_msg *m)
 {
-	if (lk->op == m->op && !CLU_PLANTED(DLM_DONE_TWICE)) {
+	if (lk->op == m->op) {
 		if (lk->queue == DLM_GRANTED)
 			say_again(d, sp, lk, lk->status);
 		else if (lk->old != DLM_IV)

@@ -111,7 +111,7 @@ void dlm_owner_done(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, in
 		lk->fresh = lk->writes || (lk->fresh && lk->had > DLM_CR && lk->gr > DLM_CR);
 	lk->sbflags = 0;
 	dlm_pending_del(sp, lk);
-	if (lk->u.client && !CLU_PLANTED(DLM_CALLBACK_LOST))
+	if (lk->u.client)
 		dlm_client_callback(d, lk->u.client, &cb);
 	if (ended)
 		dlm_lock_free(d, sp, lk);

@@ -6,7 +6,6 @@
 #include "clu_buf.h"
 #include "clu_lost.h"
 #include "clu_out.h"
-#include "clu_planted.h"
 #include "dlm.pb-c.h"
 #include "dlm_core.h"
 #include "dlm_wire.h"
@@ -325,7 +324,7 @@ static inline bool dlm_gate(const struct dlm *d)
 
 static inline bool dlm_space_runs(const struct dlm *d, const struct dlm_space *sp)
 {
-	return sp->local && sp->phase == DLM_RUNNING && (dlm_gate(d) || CLU_PLANTED(DLM_NO_QUORUM));
+	return sp->local && sp->phase == DLM_RUNNING && dlm_gate(d);
 }
 
 static inline struct dlm_lock *dlm_owner_find(struct dlm_space *sp, uint32_t id)

@@ -47,13 +47,11 @@ const char *dlm_recover_waits(struct dlm *d, const struct dlm_space *sp, char *b
 	if (!dlm_gate(d))
 		return "this node has no quorum: start more nodes of the cluster";
 	for (unsigned i = 0; i < d->n_nodes; i++)
-		if (d->nodes[i].lost && !CLU_PLANTED(DLM_BEFORE_FENCED)) {
+		if (d->nodes[i].lost) {
 			snprintf(buf, size, "%s failed and is not known to be fenced: see fence_tool ls",
 				dlm_node_name(d, d->nodes[i].nodeid));
 			return buf;
 		}
-	if (CLU_PLANTED(DLM_BEFORE_FENCED))
-		return NULL;
 	if (!f)
 		return "fenced does not answer on this node: start it";
 	if (!f->joined)
@@ -332,7 +330,7 @@ static void settle_lvb(struct dlm *d, struct dlm_res *r)
 		r->lvb = dlm_alloc(d, sizeof(*r->lvb));
 	if (!r->lvb)
 		return;
-	r->lvb->invalid = !CLU_PLANTED(DLM_STALE_LVB_IS_VALID) && (!best || !knows(best));
+	r->lvb->invalid = !best || !knows(best);
 	if (best) {
 		memcpy(r->lvb->bytes, best->x->lvb, DLM_LVB_LEN);
 		r->lvb->seq = best->x->lvbseq;
@@ -395,7 +393,7 @@ void dlm_recover_run(struct dlm *d, struct dlm_space *sp)
 			finish_res(d, sp, r);
 	/* What other masters were told before may be lost: they know it by its number if it is not. */
 	for (struct dlm_lock *lk = sp->pending; lk; lk = lk->pnext == sp->pending ? NULL : lk->pnext)
-		if ((lk->res->master != d->self || lk->queue == DLM_LOOKUP) && !CLU_PLANTED(DLM_NOT_SAID_AGAIN))
+		if (lk->res->master != d->self || lk->queue == DLM_LOOKUP)
 			lk->told = false;
 	if (dlm_space_runs(d, sp))
 		dlm_recover_resume(d, sp);

@@ -13,7 +13,7 @@ static uint8_t bit(int mode)
 
 static uint8_t holds(const struct dlm_lock *lk)
 {
-	if (lk->queue == DLM_GRANTED || (lk->queue == DLM_CONVERT && !CLU_PLANTED(DLM_CONVERTING_HOLDS_NOTHING)))
+	if (lk->queue == DLM_GRANTED || lk->queue == DLM_CONVERT)
 		return bit(lk->gr) | bit(lk->old);
 	return 0;
 }

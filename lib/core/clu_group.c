@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "clu_group_priv.h"
-#include "clu_planted.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -124,15 +123,15 @@ int clu_group_receive(struct clu_group *g, uint32_t from, const void *data, size
 			break;
 		case HAWSER__GROUP_KIND__GROUP_CORE:
 			r = 0;
-			if ((!p->admitted || p->tag != f->tag || !g->tag) && !CLU_PLANTED(GROUP_MESSAGE_BEFORE_VIEW)) {
+			if (!p->admitted || p->tag != f->tag || !g->tag) {
 				g->bad++;
-			} else if (g->waiting && !CLU_PLANTED(GROUP_MESSAGE_BEFORE_STATE)) {
+			} else if (g->waiting) {
 				r = group_keep_message(g, from, whole, whole_len);
 			} else {
 				struct clu_event ev = { .type = CLU_EV_MESSAGE };
 
 				ev.u.message = (struct clu_message){ from, whole, whole_len,
-					clu_group_merge_is_open(g) && !CLU_PLANTED(GROUP_QUORUM_IN_MERGE) };
+					clu_group_merge_is_open(g) };
 				g->host.deliver(g->host.ctx, &ev);
 			}
 			break;
@@ -194,9 +193,9 @@ static int on_left(struct clu_group *g, const struct clu_group_change *c)
 	}
 	if (n_left == 0 || !g->tag)
 		return 0;
-	for (unsigned i = 0; i < n_left && !CLU_PLANTED(GROUP_SPLIT_FORGOTTEN); i++)
+	for (unsigned i = 0; i < n_left; i++)
 		g->branch = group_non_zero(group_mix(g->branch, left[i].nodeid));
-	for (unsigned i = 0; i < g->n_peers && !CLU_PLANTED(GROUP_SPLIT_FORGOTTEN); i++)
+	for (unsigned i = 0; i < g->n_peers; i++)
 		if (g->peers[i].admitted)
 			g->branch = group_mix(g->branch, g->peers[i].nodeid);
 	g->branch = group_non_zero(g->branch);

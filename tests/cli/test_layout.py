@@ -160,9 +160,8 @@ def test_the_machine_of_rgmanager_runs_no_program_and_writes_no_file():
     assert not [path for path in files(".c") if os.path.dirname(path) in below and acts.search(text(path))]
 
 
-def test_rgmanager_and_fenced_hold_no_planted_bug():
-    assert not [path for path in files(".c", ".h")
-                if path.startswith(("rgmanager/", "fenced/", "lib/core/clu_fence")) and "CLU_PLANTED" in text(path)]
+def test_the_product_holds_no_planted_bug():
+    assert not [path for path in files(".c", ".h") if not path.startswith("tests/") and "CLU_PLANTED" in text(path)]
 
 
 @pytest.mark.parametrize("source, row, page", [

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_planted.h"
 #include "dlm_model.h"
 
 #define DEPTH 2048

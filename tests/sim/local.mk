@@ -15,14 +15,26 @@ EXTRA_DIST += tests/sim/branches.py
 branches:
 	$(srcdir)/tests/sim/branches.py --build branches $(BRANCHES_ARGS)
 
-# The cores a second time, with the planted bugs: they stand before the library that holds those without.
+# Copies of the cores' files, with the planted bugs. The linker takes them in place of the libraries' files.
+DLM_PLANTED_SOURCES = planted/dlm_core.c planted/dlm_dir.c planted/dlm_grant.c planted/dlm_master.c planted/dlm_owner.c \
+	planted/dlm_peer.c planted/dlm_recover.c planted/dlm_route.c planted/dlm_tally.c
+CORE_PLANTED_SOURCES = $(DLM_PLANTED_SOURCES) planted/clu_group.c planted/clu_group_admit.c planted/clu_group_tell.c \
+	planted/ccsd_agree.c planted/ccsd_disk.c planted/ccsd_request.c planted/ccsd_state.c \
+	planted/cmand_agree.c planted/cmand_say.c \
+	planted/qdisk_core.c planted/qdisk_heuristics.c planted/qdisk_peers.c planted/qdisk_take.c planted/qdisk_vote.c
+$(CORE_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/core_bugs.mutations \
+		$(GROUP_SOURCES) $(CCSDCORE_SOURCES) $(QDISKCORE_SOURCES) $(CMANDCORE_SOURCES) $(DLMCORE_SOURCES)
+	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/core_bugs.mutations \
+		"$$(find $(srcdir)/lib $(srcdir)/ccsd $(srcdir)/cman $(srcdir)/dlm -name $(@F))" >$@.new && mv $@.new $@
+CLEANFILES += $(CORE_PLANTED_SOURCES)
+EXTRA_DIST += tests/sim/core_bugs.mutations
+
 noinst_PROGRAMS += hasim_bugs
 hasim_bugs_SOURCES = tests/sim/hasim_bugs_main.c tests/sim/hasim_script.c tests/sim/hasim_script.h \
 	tests/sim/sim_bugs.h tests/sim/sim_bugs.c tests/sim/rg_bugs.h tests/sim/fenced_bugs.h \
-	$(GROUP_SOURCES) $(CCSDCORE_SOURCES) $(QDISKCORE_SOURCES) $(CMANDCORE_SOURCES) \
-	$(DLMCORE_SOURCES)
-nodist_hasim_bugs_SOURCES = $(RG_PLANTED_SOURCES) $(FDOM_PLANTED_SOURCES)
-hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -I$(srcdir)/tests/sim -DCLU_PLANTED_BUGS
+	tests/sim/dlm_bugs.h tests/sim/clu_planted.h
+nodist_hasim_bugs_SOURCES = $(CORE_PLANTED_SOURCES) $(RG_PLANTED_SOURCES) $(FDOM_PLANTED_SOURCES)
+hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -I$(srcdir)/tests/sim
 hasim_bugs_LDADD = libsim.la
 TESTS += tests/sim/planted.sh
 EXTRA_DIST += tests/sim/planted.sh
@@ -33,7 +45,7 @@ hasim_pair_CPPFLAGS = $(SIM_PAIR_CPPFLAGS)
 hasim_pair_LDADD = $(SIM_PAIR_LIBS)
 hasim_pair_bugs_SOURCES = $(hasim_pair_SOURCES)
 nodist_hasim_pair_bugs_SOURCES = planted/pulse_core.c
-hasim_pair_bugs_CPPFLAGS = $(SIM_PAIR_CPPFLAGS)
+hasim_pair_bugs_CPPFLAGS = $(SIM_PAIR_CPPFLAGS) -I$(srcdir)/tests/sim
 hasim_pair_bugs_LDADD = $(SIM_PAIR_LIBS)
 planted/pulse_core.c: tests/sim/mutate.awk tests/sim/pulse_bugs.mutations agents/lvs/core/pulse_core.c
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/pulse_bugs.mutations \

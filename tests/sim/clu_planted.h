@@ -1,18 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
- * Bugs on purpose: the slips a programmer makes, each at the place where he would
- * make it, to prove that the simulator's promises bite (tests/sim/hasim_bugs).
- *
- * CLU_PLANTED(NAME) is the constant false in everything that is built to be used.
- * Only with CLU_PLANTED_BUGS defined, as hasim_bugs compiles the cores a second
- * time, it asks which one bug is switched on.
+ * Planted bugs prove that the simulator's promises can fail. The files *.mutations put them into copies of the sources.
+ * CLU_PLANTED(NAME) says whether that bug is the one that is switched on.
  */
 #ifndef CLU_PLANTED_H
 #define CLU_PLANTED_H
 
 #include <stdbool.h>
-
-#ifdef CLU_PLANTED_BUGS
 
 enum clu_bug {
 	CLU_BUG_NONE,
@@ -54,9 +48,4 @@ enum clu_bug {
 extern enum clu_bug clu_planted;
 #define CLU_PLANTED(NAME) (clu_planted == CLU_BUG_##NAME)
 
-#else
-
-#define CLU_PLANTED(NAME) false
-
-#endif
 #endif

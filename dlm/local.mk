@@ -1,11 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The lock manager: a pure core, the daemon around it, the libraries that programs link, and tools.
-DLMCORE_SOURCES = dlm/core/dlm_core.h dlm/core/dlm_priv.h dlm/core/dlm_modes.h dlm/core/dlm_modes.c \
-	dlm/core/dlm_wire.h dlm/core/dlm_wire.c dlm/core/dlm_core.c dlm/core/dlm_res.c dlm/core/dlm_grant.c \
-	dlm/core/dlm_master.c dlm/core/dlm_owner.c dlm/core/dlm_client.c dlm/core/dlm_peer.c dlm/core/dlm_dir.c \
-	dlm/core/dlm_space.c dlm/core/dlm_recover.c dlm/core/dlm_lost.c dlm/core/dlm_admin.c dlm/core/dlm_show.c \
-	dlm/core/dlm_deadlock.c dlm/core/dlm_route.c dlm/core/dlm_tally.c dlm/core/dlm_proto1.c dlm/core/dlm_alive.c \
-	dlm/core/dlm_quota.c
+DLMCORE_SOURCES = \
+	dlm/core/dlm_core.h dlm/core/dlm_modes.h dlm/core/dlm_modes.c dlm/core/dlm_wire.h dlm/core/dlm_wire.c \
+	dlm/core/state/dlm_dir.c dlm/core/state/dlm_output.c dlm/core/state/dlm_pending.c dlm/core/state/dlm_quota.c \
+	dlm/core/state/dlm_res.c dlm/core/state/dlm_state.c dlm/core/state/dlm_state.h dlm/core/state/dlm_tally.c \
+	dlm/core/state/dlm_waits.c \
+	dlm/core/lock/dlm_grant.c dlm/core/lock/dlm_lock.h dlm/core/lock/dlm_master.c dlm/core/lock/dlm_owner.c \
+	dlm/core/lock/dlm_proto1.c dlm/core/lock/dlm_route.c \
+	dlm/core/query/dlm_admin.c dlm/core/query/dlm_deadlock.c dlm/core/query/dlm_query.h dlm/core/query/dlm_show.c \
+	dlm/core/space/dlm_alive.c dlm/core/space/dlm_client.c dlm/core/space/dlm_lost.c dlm/core/space/dlm_peer.c \
+	dlm/core/space/dlm_recover.c dlm/core/space/dlm_space.c dlm/core/space/dlm_space.h \
+	dlm/core/step/dlm_core.c
 noinst_LTLIBRARIES += libdlmcore.la
 libdlmcore_la_SOURCES = $(DLMCORE_SOURCES)
 libdlmcore_la_LIBADD = libclucore.la libproto.la

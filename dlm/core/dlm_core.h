@@ -11,12 +11,7 @@
  * whenever messages may have been lost; the master answers a number that it knows without doing anything twice. So a
  * recovery only has to make sure that each resource has a master with the right locks.
  *
- * Files: dlm_core.c (events), dlm_modes.c (tables), dlm_res.c (resources, memory), dlm_grant.c (the rules of a master),
- * dlm_tally.c (its counts), dlm_master.c (operations at the master), dlm_owner.c (requests of this node's programs),
- * dlm_route.c (which node gets them), dlm_client.c (handles, orphans), dlm_quota.c (lock ids, limits of a user),
- * dlm_peer.c, dlm_wire.c (messages between nodes), dlm_dir.c (directory), dlm_space.c (lock spaces), dlm_recover.c,
- * dlm_proto1.c (recovery beside older members), dlm_lost.c (lost nodes and fencing), dlm_alive.c (heartbeats), dlm_admin.c,
- * dlm_show.c (requests of dlm_tool), dlm_deadlock.c.
+ * doc/locks.md describes the layers.
  */
 #ifndef DLM_CORE_H
 #define DLM_CORE_H

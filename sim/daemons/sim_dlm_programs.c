@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_space.h"
 #include "sim_dlm_priv.h"
 #include "sim_faults.h"
 #include "sim_shell.h"

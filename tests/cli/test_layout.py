@@ -16,6 +16,7 @@ RG_LAYERS = tuple("rgmanager/core" + folder for folder in (  # bottom to top
     "/defs", "/state", "/place", "/member", "/machine", "/exec", "/report", "/request", ""))
 FENCED_LAYERS = tuple("fenced/core" + folder for folder in (
     "/state", "/decide", "/member", "/lease", "/status", "/machine", "/exec", "/request", ""))
+DLM_LAYERS = tuple("dlm/core" + folder for folder in ("", "/state", "/lock", "/query", "/space", "/step"))
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"', re.M)
 OF_A_TEST = ("lib/resource/ip.sh",)  # below a folder that test_clu_path makes
 # A path below one of the folders that ends in a known ending, as prose and code name it.
@@ -93,9 +94,11 @@ def calls(layers, prefix):
             if home.get(name, path) != path]
 
 
-@pytest.mark.parametrize("layers, prefix", [(RG_LAYERS, "rg_"), (FENCED_LAYERS, "fdom_")], ids=["rgmanager", "fenced"])
+@pytest.mark.parametrize("layers, prefix", [(RG_LAYERS, "rg_"), (FENCED_LAYERS, "fdom_"), (DLM_LAYERS, "dlm_")],
+                         ids=["rgmanager", "fenced", "dlmd"])
 def test_a_layer_uses_none_above_it(layers, prefix):
-    rows = [row for row in includes() if row[1].startswith(layers[-1]) and row[3].startswith(layers[-1])]
+    core = os.path.commonpath(layers)
+    rows = [row for row in includes() if row[1].startswith(core) and row[3].startswith(core)]
     assert {own for _, own, _, _ in rows} == set(layers)
     wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in rows
              if layers.index(room) > layers.index(own)]

@@ -10,7 +10,7 @@
 #define DLM_MODEL_H
 
 #include "arena.h"
-#include "dlm_priv.h"
+#include "dlm_space.h"
 
 #define MODEL_NODES ARENAS /* node ids begin with 1 */
 #define MODEL_LOCKS 3

@@ -4,7 +4,7 @@
 #define DLM_BUGS_H
 
 #include "clu_planted.h"
-#include "dlm_priv.h"
+#include "dlm_space.h"
 
 #define dlm_space_runs(d, sp) (CLU_PLANTED(DLM_NO_QUORUM) ? (sp)->local && (sp)->phase == DLM_RUNNING : dlm_space_runs(d, sp))
 

@@ -17,7 +17,7 @@ branches:
 
 # Copies of the cores' files, with the planted bugs. The linker takes them in place of the libraries' files.
 DLM_PLANTED_SOURCES = planted/dlm_core.c planted/dlm_dir.c planted/dlm_grant.c planted/dlm_master.c planted/dlm_owner.c \
-	planted/dlm_peer.c planted/dlm_recover.c planted/dlm_route.c planted/dlm_tally.c
+	planted/dlm_peer.c planted/dlm_recover.c planted/dlm_route.c planted/dlm_tally.c planted/dlm_waits.c
 CORE_PLANTED_SOURCES = $(DLM_PLANTED_SOURCES) planted/clu_group.c planted/clu_group_admit.c planted/clu_group_tell.c \
 	planted/ccsd_agree.c planted/ccsd_disk.c planted/ccsd_request.c planted/ccsd_state.c \
 	planted/cmand_agree.c planted/cmand_say.c \

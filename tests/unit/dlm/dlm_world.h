@@ -6,7 +6,7 @@
 #ifndef DLM_WORLD_H
 #define DLM_WORLD_H
 
-#include "dlm_priv.h"
+#include "dlm_space.h"
 
 #define W_NODES 5 /* node ids 1 to 5 */
 #define W_PROGRAMS 16

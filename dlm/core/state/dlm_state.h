@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* The inside of the lock manager's core: for its own files and their tests only. */
-#ifndef DLM_PRIV_H
-#define DLM_PRIV_H
+/* The state of the lock manager's core. Only the core and its tests include this file. */
+#ifndef DLM_STATE_H
+#define DLM_STATE_H
 
 #include "clu_buf.h"
 #include "clu_lost.h"
@@ -13,6 +13,7 @@
 
 #define DLM_PROTO_ACKS 2u /* from this protocol version on, owners acknowledge the loss of a mode */
 #define DLM_PROTO_PURGE 2u /* ... and a purge goes through the group */
+#define DLM_HEARTBEAT_MS 5000u
 #define DLM_TOSS_MS 10000u
 #define DLM_CONNECT_MS 1000u /* so long a lock space is not joined for the sake of connections that are missing */
 #define DLM_ASK_FENCE_MS 15000u /* a lost node that fenced does not deal with: ask it to */
@@ -340,7 +341,8 @@ static inline struct dlm_lock *dlm_next(const struct dlm_res *r, const struct dl
 	return lk->next == r->u.queue[lk->queue] ? NULL : lk->next;
 }
 
-/* ---- dlm_core.c ---- */
+/* ---- dlm_state.c ---- */
+extern const char *const dlm_phase_names[DLM_NPHASES];
 bool dlm_ids_has(const struct dlm_ids *s, uint32_t id);
 bool dlm_ids_add(struct dlm_ids *s, uint32_t id); /* true: it is new */
 bool dlm_ids_del(struct dlm_ids *s, uint32_t id); /* true: it was there */
@@ -349,7 +351,31 @@ struct dlm_node *dlm_node_find(struct dlm *d, uint32_t nodeid); /* NULL: never s
 struct dlm_node *dlm_node_get(struct dlm *d, uint32_t nodeid); /* made if needed; NULL: too many */
 const char *dlm_node_name(const struct dlm *d, uint32_t nodeid);
 void *dlm_alloc(struct dlm *d, size_t size); /* zeroed; NULL with d->error set */
+bool dlm_is_silent(const struct dlm_node *n); /* accepts NULL */
+unsigned dlm_silent_seconds(const struct dlm_node *n); /* at least so long */
+struct dlm_space *dlm_space_find(struct dlm *d, const char *name);
+struct dlm_space *dlm_space_by_id(struct dlm *d, uint32_t id);
+struct dlm_client *dlm_client_find(struct dlm *d, uint64_t id);
+
+/* ---- dlm_output.c ---- */
 void dlm_send(struct dlm *d, Hawser__DlmMessage *m); /* to the group */
+void dlm_peer_send(struct dlm *d, const struct dlm_space *sp, uint32_t to, struct dlm_msg *m);
+void dlm_peer_flush(struct dlm *d);
+void dlm_peer_link(struct dlm *d, uint32_t nodeid, bool up);
+void dlm_peer_again(struct dlm *d, uint32_t nodeid); /* the lock spaces that we share with that node begin a new epoch */
+void dlm_client_answer(struct dlm *d, uint64_t id, int error, uint32_t value);
+void dlm_client_callback(struct dlm *d, struct dlm_client *c, const struct dlm_callback *cb);
+void dlm_client_flush(struct dlm *d);
+
+/* ---- dlm_pending.c ---- */
+void dlm_pending_add(struct dlm_space *sp, struct dlm_lock *lk);
+void dlm_pending_del(struct dlm_space *sp, struct dlm_lock *lk);
+/* Calls fn for each lock with an open operation, oldest first. fn may end any of them. */
+void dlm_pending_each(struct dlm *d, struct dlm_space *sp, void (*fn)(struct dlm *, struct dlm_space *, struct dlm_lock *));
+
+/* ---- dlm_waits.c ---- */
+/* Why this node does not give its word for the next phase; NULL: nothing stands in the way. */
+const char *dlm_recover_waits(struct dlm *d, const struct dlm_space *sp, char *buf, size_t size);
 
 /* ---- dlm_res.c ---- */
 uint32_t dlm_hash(const void *name, unsigned len);
@@ -374,74 +400,12 @@ void dlm_tally_drop(struct dlm_res *r);
 unsigned dlm_tally_mask(const uint32_t counts[DLM_NMODES], unsigned own); /* the modes counted, less one for each in `own` */
 unsigned dlm_tally_held_by_others(struct dlm *d, const struct dlm_lock *lk); /* a mask of modes; all without memory */
 
-/* ---- dlm_grant.c: at the master ---- */
-bool dlm_can_grant(struct dlm *d, const struct dlm_lock *lk, bool now, bool recover);
-/* Whether the mode that ALTPR or ALTCW names can be granted. If so, it is the requested mode from now on. */
-bool dlm_take_alternative(struct dlm *d, struct dlm_lock *lk, bool now);
-void dlm_grant(struct dlm *d, struct dlm_lock *lk); /* it has what it asked for; the caller tells the owner */
-/* After a change: grants what has become possible, and tells those who are still in the way. */
-void dlm_grant_pass(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, bool recover);
-void dlm_grant_converts(struct dlm *d, struct dlm_space *sp, struct dlm_res *r); /* of it only what converts */
-void dlm_tell_blockers(struct dlm *d, struct dlm_space *sp, struct dlm_res *r, struct dlm_lock *lk, bool converting_too);
-/* The value block when lk goes from one mode to another. */
-void dlm_move_lvb(struct dlm *d, struct dlm_res *r, struct dlm_lock *lk, int from, int to);
-bool dlm_convert_deadlock(struct dlm *d, const struct dlm_lock *lk);
-
-/* ---- dlm_master.c ---- */
-/* lk->rq and lk->flags say what is wanted. */
-void dlm_master_request(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
-void dlm_master_convert(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
-void dlm_master_unlock(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
-void dlm_master_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status);
-void dlm_master_message(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m);
-/* lk's operation has ended in this way: its owner hears of it. */
-void dlm_master_done(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status);
-void dlm_master_bast(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int mode);
-
-/* ---- dlm_owner.c ---- */
-void dlm_owner_requests(struct dlm *d, uint64_t client, const void *data, size_t len);
-void dlm_owner_unlock(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t flags);
-void dlm_owner_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status);
-/* As the master says; the lock may be gone behind this. */
-void dlm_owner_done(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, int status);
-void dlm_owner_bast(struct dlm *d, struct dlm_lock *lk, int mode);
-void dlm_owner_timers(struct dlm *d, struct dlm_space *sp);
-void dlm_pending_add(struct dlm_space *sp, struct dlm_lock *lk);
-void dlm_pending_del(struct dlm_space *sp, struct dlm_lock *lk);
-/* Calls fn for each lock with an open operation, oldest first. fn may end any of them. */
-void dlm_pending_each(struct dlm *d, struct dlm_space *sp, void (*fn)(struct dlm *, struct dlm_space *, struct dlm_lock *));
-
-/* ---- dlm_route.c ---- */
-/* Hands lk's operation to the master. It waits while the lock space does not run, or the resource drains. */
-void dlm_route_send(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
-void dlm_route_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
-void dlm_route_message(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m);
-
-/* ---- dlm_proto1.c ---- */
-void dlm_proto1_doubt(struct dlm *d, struct dlm_lock *lk); /* at the owner: marks what a lost master may have done */
-void dlm_proto1_settle(struct dlm_res *r); /* at the new master: decides the marked modes */
-
-/* ---- dlm_client.c ---- */
-struct dlm_client *dlm_client_find(struct dlm *d, uint64_t id);
-bool dlm_client_is_open(const struct dlm_client *c);
-void dlm_client_call(struct dlm *d, uint64_t id, const void *data, size_t len);
-void dlm_client_gone(struct dlm *d, uint64_t id);
-void dlm_client_answer(struct dlm *d, uint64_t id, int error, uint32_t value);
-void dlm_client_callback(struct dlm *d, struct dlm_client *c, const struct dlm_callback *cb);
-void dlm_client_flush(struct dlm *d);
-void dlm_clients_ready(struct dlm *d, struct dlm_space *sp); /* it runs: those who wait for that hear it */
-void dlm_clients_left(struct dlm *d, struct dlm_space *sp);
-void dlm_clients_refuse(struct dlm *d, int error); /* programs that still wait for a lock space get this errno */
-/* This node's locks. One whose program has ended, and that only waits for its unlock to be confirmed, is neither. */
-struct dlm_lock_count {
-	uint32_t owned, orphans;
-};
-struct dlm_lock_count dlm_count_locks(const struct dlm_space *sp);
-void dlm_client_free(struct dlm *d, struct dlm_client *c);
-void dlm_clients_adopt(struct dlm *d); /* after each step: answers the adoptions that need wait no longer */
-void dlm_purge_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m);
-void dlm_purges_reset(struct dlm *d); /* what was sent to the group will not come back */
-void dlm_purge_orphans(struct dlm *d, struct dlm_space *sp, uint32_t pid); /* 0: of all */
+/* ---- dlm_dir.c ---- */
+uint32_t dlm_dir_node(const struct dlm_space *sp, uint32_t hash);
+/* Who is master; nobody yet: `asker` is from now on. */
+uint32_t dlm_dir_lookup(struct dlm *d, struct dlm_space *sp, uint32_t hash, const char *name, unsigned len, uint32_t asker);
+void dlm_dir_remove(struct dlm_space *sp, uint32_t hash, const char *name, unsigned len, uint32_t master);
+void dlm_dir_clear(struct dlm_space *sp);
 
 /* ---- dlm_quota.c ---- */
 /* Sets c->slot. The handle's ids are above *ret_base. 0 or a positive errno. */
@@ -451,95 +415,5 @@ bool dlm_slot_add(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk); /* 
 void dlm_slot_remove(struct dlm_space *sp, const struct dlm_lock *lk);
 void dlm_slot_clear(struct dlm_slot *s); /* forgets its locks, and does not free them */
 void dlm_accounts_free(struct dlm *d);
-
-/* ---- dlm_peer.c ---- */
-void dlm_peer_send(struct dlm *d, const struct dlm_space *sp, uint32_t to, struct dlm_msg *m);
-void dlm_peer_flush(struct dlm *d);
-void dlm_peer_link(struct dlm *d, uint32_t nodeid, bool up);
-void dlm_peer_again(struct dlm *d, uint32_t nodeid); /* the lock spaces that we share with that node begin a new epoch */
-void dlm_peer_receive(struct dlm *d, uint32_t from, const void *data, size_t len);
-void dlm_peer_release(struct dlm *d, struct dlm_space *sp); /* what came too early and is due now */
-void dlm_peer_drop(struct dlm_space *sp);
-
-/* ---- dlm_dir.c ---- */
-uint32_t dlm_dir_node(const struct dlm_space *sp, uint32_t hash);
-/* Who is master; nobody yet: `asker` is from now on. */
-uint32_t dlm_dir_lookup(struct dlm *d, struct dlm_space *sp, uint32_t hash, const char *name, unsigned len, uint32_t asker);
-void dlm_dir_remove(struct dlm_space *sp, uint32_t hash, const char *name, unsigned len, uint32_t master);
-void dlm_dir_clear(struct dlm_space *sp);
-
-/* ---- dlm_space.c ---- */
-struct dlm_space *dlm_space_find(struct dlm *d, const char *name);
-struct dlm_space *dlm_space_by_id(struct dlm *d, uint32_t id);
-struct dlm_space *dlm_space_get(struct dlm *d, const char *name);
-void dlm_space_phase(struct dlm *d, struct dlm_space *sp, enum dlm_phase to, const char *why);
-void dlm_space_changed(struct dlm *d, struct dlm_space *sp, const char *why); /* a new epoch begins */
-void dlm_space_drop_node(struct dlm *d, uint32_t nodeid, enum clu_left how);
-void dlm_space_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m);
-void dlm_space_join(struct dlm *d, struct dlm_space *sp);
-uint64_t dlm_space_due(const struct dlm *d); /* when it is joined although connections are missing; CLU_NEVER */
-void dlm_space_leave(struct dlm *d, struct dlm_space *sp);
-void dlm_spaces_sweep(struct dlm *d); /* forgets those without members and users */
-void dlm_space_free(struct dlm *d, struct dlm_space *sp);
-int dlm_snapshot(const void *core, struct clu_buf *ret);
-void dlm_on_state(struct dlm *d, const struct clu_message *m);
-extern const char *const dlm_phase_names[DLM_NPHASES];
-
-/* ---- dlm_recover.c ---- */
-void dlm_recover_progress(struct dlm *d); /* after each step: says what is due */
-void dlm_recover_forget(struct dlm *d, struct dlm_space *sp); /* no lock is held, and no master is known */
-void dlm_recover_rebuild(struct dlm *d, struct dlm_space *sp);
-void dlm_recover_run(struct dlm *d, struct dlm_space *sp);
-void dlm_recover_resume(struct dlm *d, struct dlm_space *sp); /* it goes on: what has waited is handed over */
-void dlm_recover_message(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m);
-/* Why this node does not give its word for the next phase; NULL: nothing stands in the way. */
-const char *dlm_recover_waits(struct dlm *d, const struct dlm_space *sp, char *buf, size_t size);
-
-/* ---- dlm_lost.c ---- */
-bool dlm_in_some_space(const struct dlm *d, uint32_t nodeid);
-void dlm_on_view(struct dlm *d, const struct clu_view *v);
-void dlm_on_fenced(struct dlm *d, const struct clu_peer *p);
-void dlm_lost_message(struct dlm *d, uint32_t from, const Hawser__DlmMessage *m);
-void dlm_lost_progress(struct dlm *d);
-uint64_t dlm_lost_due(const struct dlm *d);
-
-/* ---- dlm_alive.c ---- */
-uint64_t dlm_alive_due(const struct dlm *d);
-void dlm_alive_timer(struct dlm *d);
-void dlm_alive_message(struct dlm *d, uint32_t from, bool heartbeat); /* for every message of the group */
-bool dlm_is_silent(const struct dlm_node *n); /* accepts NULL */
-unsigned dlm_silent_seconds(const struct dlm_node *n); /* at least so long */
-
-/* ---- dlm_admin.c ---- */
-void dlm_on_request(struct dlm *d, const struct clu_request *r);
-void dlm_admin_gone(struct dlm *d, uint64_t client);
-void dlm_admin_message(struct dlm *d, uint32_t from, Hawser__DlmMessage *m); /* takes the report out of it */
-void dlm_admin_view(struct dlm *d); /* who has gone, or is silent, is not waited for */
-void dlm_admin_reset(struct dlm *d); /* what was asked will not come back */
-void dlm_admin_free(struct dlm *d);
-
-/* ---- dlm_show.c ---- */
-enum dlm_show {
-	DLM_SHOW_ALL, /* all locks that this node knows of */
-	DLM_SHOW_MASTER, /* those that it is master of, and its own that no master has heard of */
-};
-/* A resource as data; free it with dlm_report_free(). NULL: no memory. budget: how many locks may still be told. */
-Hawser__DlmReport *dlm_report_new(void);
-void dlm_report_add(struct dlm *d, const struct dlm_space *sp, Hawser__DlmReport *to, const struct dlm_res *r,
-	enum dlm_show what, unsigned *budget);
-void dlm_report_free(Hawser__DlmReport *r);
-void dlm_show_info(struct dlm *d, Hawser__DlmAnswer *a);
-void dlm_show_free(Hawser__DlmAnswer *a);
-void dlm_dump(const void *core, struct clu_buf *ret);
-
-/* ---- dlm_deadlock.c ---- */
-struct dlm_victim {
-	uint32_t node, id;
-};
-/*
- * Which requests must be cancelled so that nobody waits in a circle. The locks of one transaction (xid) belong together,
- * without one those of a process. Returns how many; at most max are written.
- */
-unsigned dlm_deadlock_find(Hawser__DlmReport *const *reports, unsigned n_reports, struct dlm_victim *ret, unsigned max);
 
 #endif

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_state.h"
 
 /*
  * The member with the highest value for this name: when a node comes or goes, only the names that it has, or gets, move.

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_lock.h"
 
 /* ---- to the owner ---- */
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_query.h"
 
 /* ---- locks ---- */
 

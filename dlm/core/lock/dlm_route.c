@@ -18,7 +18,7 @@
  */
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_lock.h"
 
 #define MAX_BOUNCES 256
 

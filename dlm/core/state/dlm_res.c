@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_state.h"
 
 #define FIRST_SIZE 64u
 

@@ -6,12 +6,10 @@
  * The order of messages measures the silence, not a clock: a dlmd counts how often its own heartbeat has come back since
  * the other one's last message. One that hung itself, or had no way to the group, therefore suspects nobody.
  */
-#include "dlm_priv.h"
+#include "dlm_space.h"
 
-#define HEARTBEAT_MS 5000u
 #define LOST_HEARTBEAT_MS 20000u /* one that has not come back by then may never do so */
-#define SUSPECT 2u /* heartbeats of ours: 5 s and more */
-#define HANGS 7u /* 30 s and more */
+#define HANGS 7u /* heartbeats of ours: 30 s and more */
 
 static bool any_space(const struct dlm *d)
 {
@@ -21,21 +19,11 @@ static bool any_space(const struct dlm *d)
 	return false;
 }
 
-bool dlm_is_silent(const struct dlm_node *n)
-{
-	return n && n->present && n->silent >= SUSPECT;
-}
-
-unsigned dlm_silent_seconds(const struct dlm_node *n)
-{
-	return (n->silent - 1) * (HEARTBEAT_MS / 1000);
-}
-
 uint64_t dlm_alive_due(const struct dlm *d)
 {
 	if (!d->admitted || d->leaving || d->opt.no_heartbeats || !any_space(d))
 		return CLU_NEVER;
-	return d->heartbeat_ms + (d->heartbeat_under_way ? LOST_HEARTBEAT_MS : HEARTBEAT_MS);
+	return d->heartbeat_ms + (d->heartbeat_under_way ? LOST_HEARTBEAT_MS : DLM_HEARTBEAT_MS);
 }
 
 void dlm_alive_timer(struct dlm *d)

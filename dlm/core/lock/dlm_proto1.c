@@ -5,7 +5,7 @@
  * A master of protocol 1 frees the former mode of a conversion between PR and CW, or of a demoted lock, before the owner
  * knows. If that master is lost, the new one has to infer the mode from the other locks.
  */
-#include "dlm_priv.h"
+#include "dlm_lock.h"
 
 void dlm_proto1_doubt(struct dlm *d, struct dlm_lock *lk)
 {

@@ -1,80 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
-/* Messages to and from the lock managers of other nodes: gathered for each step, and heard at their time. */
+/* Messages from the lock managers of other nodes. One that arrives before its epoch or phase is held back. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
-
-#define KEEP_BYTES (64u * 1024)
-#define FULL_BYTES (60u * 1024) /* a recovery may say more in one step than should wait for its end */
-
-static void flush(struct dlm *d, struct dlm_node *n)
-{
-	Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
-
-	if (n->out.error)
-		d->error = n->out.error;
-	if (n->direct) {
-		clu_out_device(d->out, DLM_ASK_PEER, n->nodeid, n->out.data, n->out.len);
-	} else {
-		m.kind = HAWSER__DLM_KIND__DLM_PEER;
-		m.nodeid = n->nodeid;
-		m.data = (ProtobufCBinaryData){ n->out.len, (uint8_t *)n->out.data };
-		dlm_send(d, &m);
-	}
-	if (n->out.cap > KEEP_BYTES)
-		clu_buf_free(&n->out);
-	n->out.len = 0;
-}
-
-void dlm_peer_send(struct dlm *d, const struct dlm_space *sp, uint32_t to, struct dlm_msg *m)
-{
-	struct dlm_node *n = dlm_node_find(d, to);
-
-	if (!n || !n->present || to == d->self)
-		return;
-	m->space = sp->id;
-	m->epoch = sp->epoch;
-	dlm_wire_put(&n->out, m);
-	d->stats.messages++;
-	if (n->out.len > FULL_BYTES)
-		flush(d, n);
-}
-
-void dlm_peer_flush(struct dlm *d)
-{
-	for (unsigned i = 0; i < d->n_nodes; i++)
-		if (d->nodes[i].out.len)
-			flush(d, &d->nodes[i]);
-}
-
-/*
- * Two ways must not be mixed, and what the old one has lost has to be said again: so both nodes' lock spaces begin a new
- * epoch, and the way is changed with it (dlm_space.c).
- */
-void dlm_peer_link(struct dlm *d, uint32_t nodeid, bool up)
-{
-	struct dlm_node *n = dlm_node_find(d, nodeid);
-
-	if (!n || !n->present || !d->admitted || (n->link == up && n->direct == up))
-		return;
-	n->link = up;
-	if (up || n->direct)
-		dlm_peer_again(d, nodeid);
-}
-
-void dlm_peer_again(struct dlm *d, uint32_t nodeid)
-{
-	const struct dlm_node *n = dlm_node_find(d, nodeid);
-	Hawser__DlmMessage m = HAWSER__DLM_MESSAGE__INIT;
-
-	m.kind = HAWSER__DLM_KIND__DLM_AGAIN;
-	m.nodeid = nodeid;
-	m.old = !n || !n->link;
-	dlm_send(d, &m);
-}
-
-/* ---- in ---- */
+#include "dlm_space.h"
 
 static void on_remove(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)
 {

@@ -6,9 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
-
-const char *const dlm_phase_names[DLM_NPHASES] = { "stopped", "rebuilding", "running" };
+#include "dlm_space.h"
 
 /* As tools have always shown it: the CRC-32 of "dlm:ls:NAME" with its final NUL. */
 static uint32_t space_id(const char *name)
@@ -23,24 +21,6 @@ static uint32_t space_id(const char *name)
 			crc = crc >> 1 ^ (crc & 1 ? 0xedb88320u : 0);
 	}
 	return ~crc;
-}
-
-struct dlm_space *dlm_space_find(struct dlm *d, const char *name)
-{
-	struct dlm_space *sp = d->spaces;
-
-	while (sp && strcmp(sp->name, name) != 0)
-		sp = sp->next;
-	return sp;
-}
-
-struct dlm_space *dlm_space_by_id(struct dlm *d, uint32_t id)
-{
-	struct dlm_space *sp = d->spaces;
-
-	while (sp && sp->id != id)
-		sp = sp->next;
-	return sp;
 }
 
 struct dlm_space *dlm_space_get(struct dlm *d, const char *name)

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_query.h"
 
 struct transaction {
 	uint64_t xid;

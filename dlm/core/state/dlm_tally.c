@@ -2,7 +2,7 @@
 /* The locks of a resource, counted by mode. Each lock remembers its share, so an update subtracts what was added. */
 #include <stdlib.h>
 
-#include "dlm_priv.h"
+#include "dlm_state.h"
 
 #define FEW_HOLDERS 4u /* walking so many is cheaper than keeping a tally */
 

@@ -5,7 +5,7 @@
  * a machine that lives the others have heard everything: it is lost only if it was in a lock space, and then fenced is
  * asked to cut that machine off, since programs go on there with locks that nobody looks after.
  */
-#include "dlm_priv.h"
+#include "dlm_space.h"
 
 bool dlm_in_some_space(const struct dlm *d, uint32_t nodeid)
 {

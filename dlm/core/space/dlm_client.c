@@ -4,22 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
-
-#define KEEP_BYTES (64u * 1024)
-
-struct dlm_client *dlm_client_find(struct dlm *d, uint64_t id)
-{
-	struct dlm_client *c = d->last;
-
-	if (c && c->id == id)
-		return c;
-	for (c = d->clients; c && c->id != id; c = c->next)
-		;
-	if (c)
-		d->last = c;
-	return c;
-}
+#include "dlm_space.h"
 
 static struct dlm_client *get(struct dlm *d, uint64_t id)
 {
@@ -58,41 +43,6 @@ void dlm_client_free(struct dlm *d, struct dlm_client *c)
 		d->last = NULL;
 	clu_buf_free(&c->out);
 	free(c);
-}
-
-/* ---- to them ---- */
-
-void dlm_client_answer(struct dlm *d, uint64_t id, int error, uint32_t value)
-{
-	struct dlm_answer a = { error, value };
-
-	clu_out_device(d->out, DLM_ASK_ANSWER, id, &a, sizeof(a));
-}
-
-void dlm_client_callback(struct dlm *d, struct dlm_client *c, const struct dlm_callback *cb)
-{
-	clu_buf_append(&c->out, cb, sizeof(*cb));
-	if (c->in_out)
-		return;
-	c->in_out = true;
-	c->out_next = d->outs;
-	d->outs = c;
-}
-
-void dlm_client_flush(struct dlm *d)
-{
-	while (d->outs) {
-		struct dlm_client *c = d->outs;
-
-		d->outs = c->out_next;
-		c->in_out = false;
-		if (c->out.error)
-			d->error = c->out.error;
-		clu_out_device(d->out, DLM_ASK_CALLBACKS, c->id, c->out.data, c->out.len);
-		if (c->out.cap > KEEP_BYTES)
-			clu_buf_free(&c->out);
-		c->out.len = 0;
-	}
 }
 
 /* ---- handles ---- */

@@ -2,7 +2,7 @@
 /* The rules of a master: who is granted what, when, and who is told to be in the way. */
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_lock.h"
 
 #define MANY_HOLDERS 64u /* from so many on, a blocking callback that all have had is not repeated */
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dlm_priv.h"
+#include "dlm_state.h"
 
 #define IDS_PER_USER (4u * DLM_IDS_PER_CLIENT) /* a slot's table does not shrink while it is in use */
 

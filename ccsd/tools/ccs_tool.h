@@ -76,6 +76,9 @@ int ccs_tool_veto(const struct clu_conf *in_force, const struct clu_conf *new, b
 /* Warns if quorum would depend on more members than before. */
 void ccs_tool_warn_of_quorum(const struct clu_buf *before, const struct clu_buf *after);
 
+/* ccs_tool_stale.c. Prints the updates that `new` undoes as a stale copy. 0, or a negative errno: it is refused. */
+int ccs_tool_check_stale(const struct clu_conf *in_force, const struct clu_conf *new, const char *file, bool force);
+
 /* ccs_tool_change.c. */
 struct ccs_tool_change {
 	const void *data; /* gets the number behind the one in force, unless it has a higher one */

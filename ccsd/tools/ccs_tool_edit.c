@@ -89,6 +89,8 @@ static int rehearse(const struct ccs_edit *e, const struct clu_buf *text)
 
 	if (r == 0)
 		r = clu_conf_parse(text->data, text->len, e->out, &new, &errs);
+	if (r == 0 && members.n && strcmp(e->in, clu_path(CLU_PATH_CONF)) != 0)
+		r = ccs_tool_check_stale(old, new, e->in, e->force);
 	if (r == 0 && e->dry)
 		r = ccs_tool_rehearse(old, new, e->out, e->force);
 	else if (r == 0)
@@ -118,7 +120,9 @@ static int spread(const struct ccs_edit *e, const struct clu_buf *text)
 	r = ccs_tool_propose(text->data, text->len, e->out, NULL, e->base_version,
 		(e->force ? CCS_FORCE : 0) | (e->wait ? CCS_WAIT : 0));
 	if (r == -ECONNREFUSED && !e->wait) {
-		fprintf(stderr, "ccs_tool: %s alone is changed: the other nodes get it when ccsd runs here, or when it is copied there\n",
+		fprintf(stderr,
+			"ccs_tool: %s alone is changed: copy it to the other nodes before they start; if the cluster runs there, "
+			"its version stays in force, so repeat the command on a member\n",
 			e->out);
 		return ccs_doc_write(&e->d, e->out);
 	}

@@ -210,8 +210,8 @@ static int check_maintenance(const struct update *u, const struct clu_conf *in_f
 		"first, or add --force", u->file);
 }
 
-/* The file may be a copy from before another administrator's update. A higher number alone would then undo that update. */
-static void warn_of_stale_copy(const struct update *u, const struct clu_conf *in_force, const struct clu_conf *new)
+/* Plain "update" prints no rehearsal, so it names the gravest changes. */
+static void warn_of_changes(const struct update *u, const struct clu_conf *in_force, const struct clu_conf *new)
 {
 	unsigned long long version = clu_conf_version(in_force);
 	struct ccs_diff d;
@@ -221,6 +221,8 @@ static void warn_of_stale_copy(const struct update *u, const struct clu_conf *in
 		if (c->kind == '-' && !c->attr && clu_node_parent(c->node) == clu_node_child(clu_conf_root(in_force), "rm") &&
 			(!strcmp(clu_node_name(c->node), "service") || !strcmp(clu_node_name(c->node), "vm")))
 			fprintf(stderr, "ccs_tool: warning: %s lacks %s, which version %llu has\n", u->file, c->where, version);
+	if (ccs_maintenance(new) && !ccs_maintenance(in_force))
+		fprintf(stderr, "ccs_tool: warning: %s begins maintenance mode: no service is checked, or fails over\n", u->file);
 	if (d.n && clu_conf_version(new) <= version)
 		fprintf(stderr, "ccs_tool: warning: %s may be a copy from before version %llu (see \"ccs_tool history\"); "
 			"\"ccs_tool diff %s\" shows what it would undo\n", u->file, version, u->file);
@@ -245,6 +247,8 @@ static int compare(const struct update *u, const struct clu_conf *in_force, cons
 	struct clu_conf *new = NULL;
 	int r = clu_conf_parse(data->data, data->len, u->file, &new, &errs);
 
+	if (r == 0)
+		r = ccs_tool_check_stale(in_force, new, u->file, u->force);
 	if (r == 0 && u->dry)
 		r = ccs_tool_rehearse(in_force, new, u->file, u->force);
 	else if (r == 0)
@@ -254,7 +258,7 @@ static int compare(const struct update *u, const struct clu_conf *in_force, cons
 	before.data = (char *)clu_conf_bytes(in_force, &before.len);
 	if (r == 0 && !u->dry) {
 		ccs_tool_warn_of_quorum(&before, data);
-		warn_of_stale_copy(u, in_force, new);
+		warn_of_changes(u, in_force, new);
 		warn_of_lockout(in_force, new);
 	}
 	clu_conf_unref(new);

@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "clu_capture.h"
 #include "clu_child.h"
 #include "clu_path.h"
 #include "clu_running.h"
@@ -29,7 +30,7 @@
 #define VALIDATOR HAWSER_SBIN_DIR "/ccs_config_validate"
 #define CMAND HAWSER_SBIN_DIR "/cmand"
 #define UPDATER HAWSER_SBIN_DIR "/ccs_tool"
-#define UPDATE_MS 40000		/* ccsd's own limit, and cmand's behind it */
+#define UPDATE_S 40 /* ccsd's own limit, and cmand's behind it */
 #define VALIDATE_MS 20000
 #define TEST_MS 10000
 #define VERSION_MS 5000
@@ -262,14 +263,18 @@ int cman_start_test(const char *conf, struct clu_buf *errs)
 int cman_start_update(const char *file, struct clu_buf *errs)
 {
 	const char *const argv[] = { UPDATER, "update", file, NULL };
-	struct program p;
+	struct clu_buf out = CLU_BUF_INIT, said = CLU_BUF_INIT;
+	int code = clu_capture(argv, UPDATE_S, &out, &said);
 
-	if (run_program(&p, argv, UPDATE_MS) < 0)
-		return -ENOMEM;
-	if (!p.end.start_error && !p.end.exit_code)
-		return 0;
-	add_lines(p.tail, errs);
-	return -EINVAL;
+	if (code < 0)
+		clu_buf_printf(&said, "%s did not finish: %s; see \"ccs_tool history\"\n", UPDATER, strerror(-code));
+	if (code)
+		add_lines(clu_buf_text(&said), errs);
+	else
+		clu_buf_str(errs, clu_buf_text(&said));
+	clu_buf_free(&out);
+	clu_buf_free(&said);
+	return code ? -EINVAL : 0;
 }
 
 void cman_start_version(struct clu_buf *ret)

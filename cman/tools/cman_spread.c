@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "clu_path.h"
 #include "cman_doc.h"
@@ -46,9 +47,20 @@ static int check_version(int64_t wanted, uint64_t *ret_version)
 	return 0;
 }
 
-int cman_spread(int64_t version, bool no_sync)
+int cman_spread_confirm(uint64_t version, const char *warnings)
 {
 	struct cman_outcome o = { .why = CLU_BUF_INIT };
+	bool applied = cman_outcome_ask("wait", version, &o) == 0 && o.state == CMAN_OUTCOME_APPLIED;
+
+	fputs(warnings, stderr);
+	if (!strstr(warnings, clu_buf_text(&o.why)))
+		cman_doc_print(&o.why);
+	cman_outcome_free(&o);
+	return !applied;
+}
+
+int cman_spread(int64_t version, bool no_sync)
+{
 	struct clu_buf said = CLU_BUF_INIT;
 	uint64_t now = 0;
 	int r;
@@ -64,11 +76,7 @@ int cman_spread(int64_t version, bool no_sync)
 		clu_buf_free(&said);
 		return CMAN_SPREAD_REFUSED;
 	}
+	r = cman_spread_confirm(now, clu_buf_text(&said));
 	clu_buf_free(&said);
-	r = cman_outcome_ask("wait", now, &o);
-	cman_doc_print(&o.why);
-	if (!r)
-		r = o.state != CMAN_OUTCOME_APPLIED;
-	cman_outcome_free(&o);
-	return r ? 1 : 0;
+	return r;
 }

@@ -15,5 +15,7 @@ enum { CMAN_SPREAD_NO_VERSION = 253, CMAN_SPREAD_NOT_NEWER = 254, CMAN_SPREAD_RE
  * latter. Prints; returns the exit code: 0, one of the above, or 1.
  */
 int cman_spread(int64_t version, bool no_sync);
+/* After cman_start_update(): prints its warnings. 0 if corosync runs with the version on all members, else 1. */
+int cman_spread_confirm(uint64_t version, const char *warnings);
 
 #endif

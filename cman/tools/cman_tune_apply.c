@@ -14,7 +14,7 @@
 #include "clu_path.h"
 #include "clu_store.h"
 #include "cman_doc.h"
-#include "cman_outcome.h"
+#include "cman_spread.h"
 #include "cman_start.h"
 #include "cman_tune.h"
 
@@ -57,7 +57,6 @@ static int make_document(const struct clu_conf *conf, const struct cman_tune_adv
 int cman_tune_apply(const struct clu_conf *conf, const struct cman_tune_advice *a)
 {
 	struct clu_buf text = CLU_BUF_INIT, said = CLU_BUF_INIT;
-	struct cman_outcome o = { .why = CLU_BUF_INIT };
 	char path[PATH_MAX];
 	int r;
 
@@ -72,14 +71,9 @@ int cman_tune_apply(const struct clu_conf *conf, const struct cman_tune_advice *
 		fprintf(stderr, "cman_tool: cluster.conf stays as it was; ccs_tool update says:\n%s", clu_buf_text(&said));
 	(void)unlink(path);
 	clu_buf_free(&text);
-	clu_buf_free(&said);
-	if (r < 0)
-		return 1;
-	r = cman_outcome_ask("wait", clu_conf_version(conf) + 1, &o);
-	cman_doc_print(&o.why);
 	if (!r)
-		r = o.state != CMAN_OUTCOME_APPLIED;
-	cman_outcome_free(&o);
+		r = cman_spread_confirm(clu_conf_version(conf) + 1, clu_buf_text(&said));
+	clu_buf_free(&said);
 	if (!r)
 		printf("Version %" PRIu64 " of cluster.conf has token %u and consensus %u, and corosync runs with them on all "
 		       "nodes\n",

@@ -138,7 +138,7 @@ REHEARSE = hawser-rehearse
 hawserlibexec_PROGRAMS += $(REHEARSE)
 hawser_rehearse_SOURCES = rgmanager/tools/rehearse.h rgmanager/tools/rehearse_main.c rgmanager/tools/rehearse_state.c \
 	rgmanager/tools/rehearse_services.c rgmanager/tools/rehearse_corosync.c
-hawser_rehearse_LDADD = libccsmodel.la libccstext.la libccsdvalidate.la librgagents.la libcluclient.la $(JANSSON_LIBS)
+hawser_rehearse_LDADD = libclustat.la libcmanbase.la libccsmodel.la libccstext.la libccsdvalidate.la librgagents.la libcluclient.la $(JANSSON_LIBS)
 TESTS += tests/cli/test_rehearsal.sh
 EXTRA_DIST += tests/cli/test_rehearsal.sh
 

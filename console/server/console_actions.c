@@ -144,6 +144,8 @@ static struct console_answer carry_out(const struct console_call *c, const struc
 		ok = false;
 		clu_buf_str(&found.effect, "The command is in force, but has ended with a warning. Its output says what to do.\n");
 	}
+	if (ok && dry && a->preview == DRY_RUN)
+		clu_buf_str(&found.warning, clu_buf_text(&err));
 	if (ok && a->warning)
 		clu_buf_str(&found.warning, a->warning);
 	result = json_loads(clu_buf_text(&out), 0, NULL);

@@ -5,13 +5,15 @@
 
 #include "ccsd.pb-c.h"
 #include "clu_client.h"
+#include "clu_clock.h"
 #include "clu_table.h"
 #include "clu_votes.h"
-#include "fenced_ask.h"
+#include "problems_parts.h"
 #include "rgmanager.pb-c.h"
 #include "status_parts.h"
 
 #define RECHECK_MS 5000 /* then the earlier results are shown, marked as "unanswered" */
+#define REHEARSAL_MS 1000 /* the same before a rehearsal */
 #define POLL_MS 20
 
 static Hawser__RgAnswer *ask(struct clu_client *c, const char *verb, uint32_t nodeid)
@@ -82,9 +84,24 @@ static uint32_t tie_winner(void)
 	return votes.tie_winner;
 }
 
+static json_t *findings_json(const Hawser__RgOutlook *o)
+{
+	json_t *findings = json_array();
+
+	for (size_t i = 0; i < o->n_findings; i++) {
+		const Hawser__RgFinding *f = o->findings[i];
+
+		json_array_append_new(findings,
+			json_pack("{s:o, s:o?, s:o, s:o, s:o, s:o*}", "service", clu_json_text(f->svc), "node",
+				name_of(o, f->nodeid), "why", clu_json_text(f->why), "remedy", clu_json_text(f->remedy), "file",
+				clu_json_text(f->file), "differs_from", name_of(o, f->differs_from)));
+	}
+	return findings;
+}
+
 static json_t *outlook_json(struct clu_client *c, const Hawser__RgOutlook *o)
 {
-	json_t *nodes = json_array(), *findings = json_array(), *given_up = json_array();
+	json_t *nodes = json_array(), *findings = findings_json(o), *given_up = json_array();
 	bool answers = true;
 
 	for (size_t i = 0; i < o->n_nodes; i++) {
@@ -98,14 +115,6 @@ static json_t *outlook_json(struct clu_client *c, const Hawser__RgOutlook *o)
 		answers = loss != NULL;
 		drop(loss);
 	}
-	for (size_t i = 0; i < o->n_findings; i++) {
-		const Hawser__RgFinding *f = o->findings[i];
-
-		json_array_append_new(findings,
-			json_pack("{s:o, s:o?, s:o, s:o, s:o, s:o*}", "service", clu_json_text(f->svc), "node",
-				name_of(o, f->nodeid), "why", clu_json_text(f->why), "remedy", clu_json_text(f->remedy), "file",
-				clu_json_text(f->file), "differs_from", name_of(o, f->differs_from)));
-	}
 	for (size_t i = 0; i < o->n_given_up; i++)
 		json_array_append_new(given_up, clu_json_text(o->given_up[i]));
 	return json_pack("{s:o, s:o, s:o, s:I, s:b, s:I, s:b}", "nodes", nodes, "findings", findings, "given_up", given_up,
@@ -113,25 +122,60 @@ static json_t *outlook_json(struct clu_client *c, const Hawser__RgOutlook *o)
 		(json_int_t)(o->tie_breaker ? tie_winner() : 0), "locked", o->locked);
 }
 
+/* Has every member check now, and waits for the results. */
+static Hawser__RgAnswer *check_again(struct clu_client *c, unsigned deadline_ms)
+{
+	uint64_t until_ms = clu_clock_ms(CLOCK_MONOTONIC) + deadline_ms;
+	Hawser__RgAnswer *a = ask(c, "preflight", 0);
+
+	while (a && a->outlook && a->outlook->pending && clu_clock_ms(CLOCK_MONOTONIC) < until_ms) {
+		drop(a);
+		(void)poll(NULL, 0, POLL_MS);
+		a = ask(c, "outlook", 0);
+	}
+	return a;
+}
+
 json_t *status_outlook(bool recheck)
 {
-	uint64_t until_ms = fenced_ask_now_ms() + RECHECK_MS;
 	struct clu_client *c = NULL;
 	Hawser__RgAnswer *a;
 	json_t *result;
 
 	if (clu_client_connect("rgmanager", CLU_CLIENT_DEADLINE_MS, 0, &c) < 0)
 		return json_null();
-	a = ask(c, recheck ? "preflight" : "outlook", 0);
-	while (recheck && a && a->outlook && a->outlook->pending && fenced_ask_now_ms() < until_ms) {
-		drop(a);
-		(void)poll(NULL, 0, POLL_MS);
-		a = ask(c, "outlook", 0);
-	}
+	a = recheck ? check_again(c, RECHECK_MS) : ask(c, "outlook", 0);
 	result = a && a->outlook ? outlook_json(c, a->outlook) : json_null();
 	if (recheck && a && a->outlook && a->outlook->pending)
 		json_object_set_new(result, "unanswered", json_true());
 	drop(a);
 	clu_client_close(c);
 	return result;
+}
+
+json_t *status_findings(void)
+{
+	struct clu_client *c = NULL;
+	Hawser__RgAnswer *a = NULL;
+	json_t *findings;
+
+	if (clu_client_connect("rgmanager", CLU_CLIENT_DEADLINE_MS, 0, &c) == 0)
+		a = check_again(c, REHEARSAL_MS);
+	findings = a && a->outlook ? findings_json(a->outlook) : json_array();
+	drop(a);
+	clu_client_close(c);
+	return findings;
+}
+
+bool status_start_would_fail(const json_t *findings, const char *service, const char *node, struct clu_buf *ret)
+{
+	const json_t *f;
+
+	EACH(f, findings) {
+		if (!text_is(f, "service", service) || !text_is(f, "node", node) || !*text_of(f, "why"))
+			continue;
+		clu_buf_printf(ret, "%s would fail to start on %s: %s; %s", service, node, text_of(f, "why"), text_of(f, "remedy"));
+		return true;
+	}
+	return false;
 }

@@ -27,4 +27,8 @@ json_t *status_pulse(struct clu_buf *why);
  */
 json_t *status_outlook(bool recheck);
 
+/* For a rehearsal: the findings of a new preflight check, as in the outlook. None if rgmanager does not answer. */
+json_t *status_findings(void);
+bool status_start_would_fail(const json_t *findings, const char *service, const char *node, struct clu_buf *ret); /* says why */
+
 #endif

@@ -48,6 +48,9 @@ static void add_cluster(json_t *state, const struct clustat_reading *reading, en
 		json_object_set_new(state, "fence", fence_tool_json(reading->fence));
 	if (reading->report.have_services)
 		json_object_set_new(state, "outlook", status_outlook(effort == RECHECK));
+	/* The operator may have just fixed them. */
+	if (effort == WHOLE && json_array_size(GET(GET(state, "outlook"), "findings")))
+		json_object_set_new(state, "outlook", status_outlook(true));
 	if (!geteuid() &&
 		(effort != QUICK || !info->quorate || problems_find(GET(GET(state, "fence"), "victims"), "reason", "startup")))
 		json_object_set_new(state, "outsiders", status_outsiders(info));

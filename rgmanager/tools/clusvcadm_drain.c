@@ -99,6 +99,8 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 	q.node = (char *)node;
 	if (opt->dry)
 		return clusvcadm_dry(&q, opt->json);
+	if (on && clusvcadm_warn(&q))
+		fprintf(stderr, "clusvcadm: if clustat then shows a service as stopped, \"clusvcadm --undrain %s\" brings it back\n", node);
 	r = clu_client_connect("rgmanager", CLU_CLIENT_DEADLINE_MS, 0, &c);
 	if (r == 0)
 		r = clusvcadm_run(c, &q, 1, &a);

@@ -7,6 +7,7 @@
 #include "clu_client.h"
 #include "clu_table.h"
 #include "rg_core.h"
+#include "status_parts.h"
 #include "trip_print.h"
 
 static void print_json(const Hawser__RgAnswer *a)
@@ -35,14 +36,47 @@ static void print_text(const Hawser__RgAnswer *a)
 	clu_buf_free(&b);
 }
 
+static bool warn_of_failing_starts(const Hawser__RgAnswer *a)
+{
+	json_t *findings = a->n_history ? status_findings() : NULL;
+	bool any = false;
+
+	fflush(stdout);
+	for (size_t i = 0; i < a->n_history; i++) {
+		struct clu_buf text = CLU_BUF_INIT;
+
+		if (status_start_would_fail(findings, a->history[i]->svc, a->history[i]->to, &text))
+			fprintf(stderr, "clusvcadm: warning: %s\n", clu_buf_text(&text));
+		any = any || text.len;
+		clu_buf_free(&text);
+	}
+	json_decref(findings);
+	return any;
+}
+
+static int ask(Hawser__RgRequest q, ProtobufCMessage **ret)
+{
+	q.verb = (char *)"dry_run";
+	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, ret);
+}
+
+bool clusvcadm_warn(const Hawser__RgRequest *q)
+{
+	ProtobufCMessage *m = NULL;
+	bool any = ask(*q, &m) == 0 && m && warn_of_failing_starts((const Hawser__RgAnswer *)m);
+
+	if (m)
+		protobuf_c_message_free_unpacked(m, NULL);
+	return any;
+}
+
 int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 {
 	ProtobufCMessage *m = NULL;
 	const Hawser__RgAnswer *a;
 	int r;
 
-	q->verb = (char *)"dry_run";
-	r = clu_client_once_pb("rgmanager", &q->base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, &m);
+	r = ask(*q, &m);
 	if (r < 0) {
 		struct clu_buf text = CLU_BUF_INIT;
 
@@ -59,6 +93,7 @@ int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 		print_json(a);
 	else
 		print_text(a);
+	(void)warn_of_failing_starts(a);
 	r = a->code == RG_ERUN ? 0 : a->code & 0xff;
 	protobuf_c_message_free_unpacked(m, NULL);
 	return r;

@@ -9,5 +9,7 @@
 
 /* q: the command's request. Prints, and returns the exit code that the command would have. */
 int clusvcadm_dry(Hawser__RgRequest *q, bool json);
+/* Before the real command: prints each of its starts that the preflight check expects to fail. true: there is one. */
+bool clusvcadm_warn(const Hawser__RgRequest *q);
 
 #endif

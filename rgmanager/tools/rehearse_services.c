@@ -15,6 +15,7 @@
 #include "rg_applied.h"
 #include "rg_assumed.h"
 #include "rg_rehearsal.h"
+#include "status_parts.h"
 
 #define MAX_TYPES 64
 #define MAX_NAMED 5u /* services in one sentence */
@@ -190,6 +191,39 @@ static void add_effects(struct rehearse *x, const struct rg_rehearsal *r)
 	json_decref(touched);
 }
 
+/* ---- starts that would fail ---- */
+
+static bool changes_resources_of(const struct rehearse *x, const char *service)
+{
+	size_t len = strlen(service);
+
+	for (const struct ccs_change *c = x->diff.list; c < x->diff.list + x->diff.n; c++)
+		for (const char *at = c->services; !c->is_policy && (at = strstr(at, service)); at += len)
+			if (at[len] == '\n')
+				return true;
+	return false;
+}
+
+/* The members check the version in force, so their findings say nothing about new resources. */
+static void add_failing_starts(struct rehearse *x, const struct rg_rehearsal *r)
+{
+	json_t *findings = NULL;
+
+	for (unsigned i = 0; i < r->n; i++) {
+		const struct rg_effect *e = r->list[i];
+		struct clu_buf text = CLU_BUF_INIT;
+
+		if (!e->to || !rg_effect_touches(e) || changes_resources_of(x, e->pool))
+			continue;
+		if (!findings)
+			findings = status_findings();
+		if (status_start_would_fail(findings, e->name, node_name(x, e->to), &text))
+			ccs_model_outcome(x->result, "failover", "danger", "%s.", clu_buf_text(&text));
+		clu_buf_free(&text);
+	}
+	json_decref(findings);
+}
+
 /* ---- the loss of a node ---- */
 
 static void add_stranded(struct rehearse *x, const struct rg_rehearsal *r, const struct clu_conf_node *node)
@@ -319,6 +353,8 @@ static int run(struct rehearse *x, const struct rehearse_state *state, struct rg
 		bool all_known = !ends_maintenance_of_running(x, state) || add_postponed(x, &r), any;
 
 		add_effects(x, &r);
+		if (state->source != REHEARSE_FILE)
+			add_failing_starts(x, &r);
 		any = json_array_size(json_object_get(x->result, "outcome")) != 0;
 		add_losses(x, &r);
 		add_notes(x, state, &r, &registry.assumed, any);

@@ -165,6 +165,56 @@ def test_a_stale_copy_and_a_declined_restore_change_nothing(site):
     assert "Restored /etc/cluster/fence_site" in tool(site.n1, "restore", "-y", "--wait", BACKUP).out
 
 
+@contextlib.contextmanager
+def rolled_back(node):
+    before = re.findall(r'config_version="(\d+)"', node.read(CLUSTER_CONF))[0]
+    try:
+        yield
+    finally:
+        assert tool(node, "rollback", "-y", "--wait", before).code == 0
+
+
+def test_a_higher_number_does_not_let_a_stale_copy_remove_a_service(site):
+    with rolled_back(site.n1):
+        copy = changed(site.n1, 'post_join_delay="60"', 'post_join_delay="62"')
+        assert tool(site.n2, "set", "service:mail", "autostart=0").code == 0
+        for text in (copy, lab_conf.raise_version(copy)):
+            done = update(site.n1, text)
+            assert done.code == 1 and "it removes service mail" in done.err and "post_join" not in done.err, done
+        assert tool(site.n1, "update", "--dry-run", "--force", NEXT).code == 0
+        # Without a conflict of numbers, the file may come from a template and mean what it says.
+        done = update(site.n1, lab_conf.raise_version(copy).replace('"62"', '"63"'))
+        assert done.code == 0 and "it removes service mail" in done.err, done
+
+
+def test_cman_tool_names_where_an_update_is_not_in_force(site):
+    with rolled_back(site.n1):
+        site.n1.write(CLUSTER_CONF, changed(site.n1, "/witness-db", "/typo"), 0o640)
+        done = site.n1.run("cman_tool", "version", "-r", timeout=60)
+        assert (done.code, done.out) == (0, "") and "service:db" in done.err, done
+
+
+def test_a_move_to_a_node_that_lacks_the_script_is_warned_of(site):
+    n1, n2, _ = site.lab.nodes
+    warning = "service:db would fail to start on n2: script:db"
+    n1.run("clusvcadm", "-r", "db", "-m", "n1")
+    n2.run("mv", "/etc/cluster/witness-db", "/var/lib/", check=True)
+    try:
+        wait_for(lambda: warning in n1.run("clusvcadm", "-r", "db", "--dry-run").err, "the warning of a dry run")
+        assert not n1.run("clusvcadm", "-r", "db", "-m", "n3", "--dry-run").err
+        text = changed(n1, '<failoverdomainnode name="n1" priority="1"/>', "")
+        assert warning in update(n1, text.replace('restricted="0"', 'restricted="1"'), "--dry-run").out
+        admin = Client(site.port, "admin")
+        assert warning in admin.ok("/api/action", action="drain", node="n1", dry_run=True)["warning"]
+        assert warning in n1.run("clusvcadm", "--drain", "n1").err
+        site.cluster.wait_service("service:db", owner="n3")
+    finally:
+        n1.run("clusvcadm", "--undrain", "n1")
+        n2.run("mv", "/var/lib/witness-db", "/etc/cluster/", check=True)
+    assert "could not run" not in n1.run("clustat", "--problems").out
+    assert n1.run("clusvcadm", "-r", "db", "-m", "n1").code == 0
+
+
 def test_a_mistyped_address_stops_nothing(site):
     before = re.findall(r'config_version="(\d+)"', site.n1.read(CLUSTER_CONF))[0]
     service = '<service name="vip"><ip address="10.77.0.200" sleeptime="0"/></service></rm>'

@@ -13,9 +13,9 @@ from .lab_state import wait_for
 CONF = lab_conf.CLUSTER_CONF
 
 
-def make(count):
+def make(count, stage=STAGE):
     """A Lab whose nodes start nothing above ccsd."""
-    lab = Lab(count, stage=STAGE)
+    lab = Lab(count, stage=stage)
     for node in lab.nodes:
         node.write("/etc/hawser-lab/skip", "fenced fence_tool rgmanager")
     return lab

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -31,6 +32,7 @@
 /* Of the question that is being answered; NULL behind the last. */
 static const char *arguments[MAX_ARGUMENTS + 1];
 static struct hwip *network;
+static struct mount_table mounts;
 
 /* A tool or file that lists things. It is read once, and only if a question needs it. */
 struct listing {
@@ -121,36 +123,60 @@ static enum rg_answer key(const char *name, uint32_t *digest)
 	return look_up(of_file(&conf, path), name, " \n") == RG_A_PRESENT ? digest_of(name, digest) : RG_A_UNKNOWN;
 }
 
-static enum rg_answer device(const char *name)
+/* For UUID=VALUE and the like: returns the value, and puts udev's link into path. NULL: the name has no such tag. */
+static const char *tag_value(const char *name, char path[PATH_MAX])
 {
 	static const char *const tags[][2] = { { "UUID=", "uuid" }, { "LABEL=", "label" }, { "PARTUUID=", "partuuid" },
 		{ "PARTLABEL=", "partlabel" }, { "-U", "uuid" }, { "-L", "label" }, { "--uuid=", "uuid" },
 		{ "--label=", "label" } };
-	static struct listing disks;
-	char path[PATH_MAX];
 
-	if (*name == '/')
-		return name[1] == '/' ? RG_A_UNKNOWN : preflight_file(name, path);
 	for (unsigned i = 0; i < sizeof(tags) / sizeof(tags[0]) && !strpbrk(name, "\"'"); i++) {
 		const char *value = name + strnlen(name, strlen(tags[i][0]));
 
 		if (strncmp(name, tags[i][0], strlen(tags[i][0])) != 0)
 			continue;
 		value += *value == ' ';
-		snprintf(path, sizeof(path), "/dev/disk/by-%s/%s", tags[i][1], value);
-		if (!access(path, F_OK))
-			return RG_A_PRESENT;
-		/* udev knows nothing of a file system that another node has made. */
-		return look_up(of_tool(&disks, (const char *[]){ "blkid", "-c", "/dev/null", "-o", "value", NULL }, 2), value,
-			"\n");
+		snprintf(path, PATH_MAX, "/dev/disk/by-%s/%s", tags[i][1], value);
+		return value;
 	}
-	return RG_A_UNKNOWN;
+	return NULL;
+}
+
+static enum rg_answer device(const char *name)
+{
+	static struct listing disks;
+	char path[PATH_MAX];
+	const char *value = tag_value(name, path);
+
+	if (*name == '/')
+		return name[1] == '/' ? RG_A_UNKNOWN : preflight_file(name, path);
+	if (!value)
+		return RG_A_UNKNOWN;
+	if (!access(path, F_OK))
+		return RG_A_PRESENT;
+	/* udev knows nothing of a file system that another node has made. */
+	return look_up(of_tool(&disks, (const char *[]){ "blkid", "-c", "/dev/null", "-o", "value", NULL }, 2), value, "\n");
+}
+
+static enum rg_answer idle_device(const char *name)
+{
+	char link[PATH_MAX], path[PATH_MAX];
+	struct stat st;
+
+	if (tag_value(name, link))
+		name = link;
+	if (*name != '/' || preflight_file(name, path) != RG_A_PRESENT || stat(path, &st) < 0 || !S_ISBLK(st.st_mode) ||
+		(!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
+		return RG_A_UNKNOWN;
+	for (size_t i = 0; i < mounts.n; i++)
+		if (mounts.entries[i].dev == st.st_rdev)
+			return RG_A_ACTIVE;
+	return RG_A_PRESENT;
 }
 
 /* A folder with a mount on it is not touched. */
 static enum rg_answer vacant_folder(const char *name)
 {
-	static struct mount_table mounts;
 	char path[PATH_MAX], real[PATH_MAX];
 	pid_t writer;
 
@@ -229,6 +255,24 @@ static const char *ip_parameter(const char *name)
 	return NULL;
 }
 
+static bool read_address(struct ip_params *ret)
+{
+	return ip_params_read(ip_parameter, ret, NULL, 0) >= 0 && (network || hwip_open(&network, NULL, 0) >= 0);
+}
+
+/* A real server behind a router holds the address on its loopback device. */
+static enum rg_answer idle_address(void)
+{
+	struct hwip_link link;
+	struct ip_params p;
+
+	if (!read_address(&p))
+		return RG_A_UNKNOWN;
+	if (hwip_find(network, &p.address, &link, NULL, NULL, 0) < 0 || !strcmp(link.name, "lo"))
+		return RG_A_PRESENT;
+	return ip_belongs_to_node(network, &p.address) ? RG_A_PRESENT : RG_A_ACTIVE;
+}
+
 /* By the function with which the agent "ip" chooses the interface. */
 static enum rg_answer address(void)
 {
@@ -238,7 +282,7 @@ static enum rg_answer address(void)
 	unsigned prefix;
 	int r;
 
-	if (ip_params_read(ip_parameter, &p, NULL, 0) < 0 || (!network && hwip_open(&network, NULL, 0) < 0))
+	if (!read_address(&p))
 		return RG_A_UNKNOWN;
 	if (ip_belongs_to_node(network, &p.address))
 		return RG_A_OWN_ADDRESS;
@@ -294,6 +338,16 @@ static enum rg_answer unit(const char *name)
 	return unit_file(file);
 }
 
+/* systemd keeps this link while a unit with processes is active. */
+static enum rg_answer idle_unit(const char *name)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "/run/systemd/units/invocation:%.256s%s", name, strchr(name, '.') ? "" : ".service");
+	return lstat(path, &st) == 0 ? RG_A_ACTIVE : RG_A_PRESENT;
+}
+
 static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
 {
 	switch (question) {
@@ -321,6 +375,12 @@ static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
 		return user(arguments[0]);
 	case RG_Q_UNIT:
 		return unit(arguments[0]);
+	case RG_Q_IDLE_UNIT:
+		return idle_unit(arguments[0]);
+	case RG_Q_IDLE_DEVICE:
+		return idle_device(arguments[0]);
+	case RG_Q_IDLE_ADDRESS:
+		return idle_address();
 	case RG_Q_MOUNTPOINT:
 		break;
 	}

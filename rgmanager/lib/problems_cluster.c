@@ -115,7 +115,11 @@ static void configuration(struct problems *p, const json_t *quorum)
 	f = problem_add(p, PROBLEM_WARNING, "config-not-applied", ABOUT("node", p->node),
 		"corosync on %s does not run with all of cluster.conf", p->node);
 	problem_cause(f, "%s", text_of(quorum, "config_why"));
-	problem_remedy(f, "cman_tool status names the next step");
+	if (text_is(quorum, "config_state", "restart"))
+		problem_remedy(f, "stop hawser.target on all nodes and then start it, or undo the change with ccs_tool rollback; "
+				  "until then a node that restarts may be unable to join");
+	else
+		problem_remedy(f, "cman_tool status names the next step");
 }
 
 static void maintenance(struct problems *p)
@@ -219,7 +223,7 @@ static void absent(struct problems *p, const char *name)
 		name, fenced ? ", and was fenced" : "");
 
 	problem_cause(f, fenced ? "it has not joined since its fencing" : "it is not a cluster member");
-	problem_remedy(f, "%sswitch it on; if it does not join, run cman_tool check there",
+	problem_remedy(f, "%sswitch it on, or start hawser.target there; if it does not join, run cman_tool check there",
 		fenced ? "fence_tool history shows why it was fenced; " : "");
 	problem_since(f, fenced ? number_of(done, "done_us") / 1000000 : 0);
 }
@@ -238,7 +242,7 @@ static void present(struct problems *p, const json_t *node)
 	} else if (p->services && !is_set(node, "rgmanager") && !text_is(GET(peer, "daemons"), "rgmanager", "down")) {
 		f = problem_add(p, PROBLEM_WARNING, "node-not-ready", ABOUT("node", name), "%s has no rgmanager", name);
 		problem_cause(f, "its rgmanager does not run, or is not ready yet, so no service starts there");
-		problem_remedy(f, "read /var/log/cluster/rgmanager.log on %s", name);
+		problem_remedy(f, "read /var/log/cluster/rgmanager.log on %s; if it has ended, systemctl start hawser.target", name);
 	}
 	if (is_set(problems_find(GET(p->outlook, "nodes"), "name", name), "unhealthy")) {
 		f = problem_add(p, PROBLEM_WARNING, "node-unhealthy", ABOUT("node", name), "%s fails its health check", name);
@@ -289,7 +293,10 @@ static void victim(struct problems *p, const json_t *node)
 		problem_remedy(f, "do not acknowledge its fencing; cman_tool check finds what keeps the nodes apart");
 	} else {
 		problem_cause(f, "%s", text_of(node, "why"));
-		problem_remedy(f, "%s", text_of(node, "remedy"));
+		if (text_is(node, "state", "fencing") && !number_of(node, "attempts"))
+			problem_remedy(f, "wait for the fence agent; fence_tool ls shows its progress");
+		else
+			problem_remedy(f, "%s", text_of(node, "remedy"));
 	}
 	problem_since(f, number_of(node, "since_us") / 1000000);
 }

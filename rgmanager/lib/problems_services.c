@@ -27,7 +27,9 @@ static void failed(struct problems *p, const json_t *s)
 		has_node ? " on " : "", has_node ? node : "");
 
 	problem_cause(f, "%s", text_of(s, *text_of(s, "why") ? "why" : "waits_for"));
-	if (!strncmp(remedy, "clusvcadm", strlen("clusvcadm")))
+	if (!strncmp(remedy, "clusvcadm -d", strlen("clusvcadm -d")))
+		problem_remedy(f, "remove the cause, then %s; after that, clusvcadm -e %s starts it", remedy, name);
+	else if (!strncmp(remedy, "clusvcadm", strlen("clusvcadm")))
 		problem_remedy(f, "remove the cause, then %s", remedy);
 	else if (*remedy)
 		problem_remedy(f, "%s", remedy);
@@ -46,7 +48,7 @@ static bool is_given_up(const struct problems *p, const json_t *s)
 	return false;
 }
 
-static void not_running(struct problems *p, const json_t *s)
+static void not_running(struct problems *p, const json_t *s, bool maintenance)
 {
 	bool moves = text_is(s, "state_name", "starting") || text_is(s, "state_name", "stopping");
 	bool disabled = text_is(s, "state_name", "disabled");
@@ -66,6 +68,10 @@ static void not_running(struct problems *p, const json_t *s)
 	} else if (text_is(s, "state_name", "stopped")) {
 		f = add(p, PROBLEM_FAULT, "service-down", s, "is stopped");
 		problem_cause(f, "%s", *text_of(s, "why") ? text_of(s, "why") : "it has not run yet");
+		if (maintenance)
+			problem_remedy(f, "when the work is done: ccs_tool maintenance off");
+		else if (is_set(s, "frozen"))
+			problem_remedy(f, "when the work is done: clusvcadm -U %s", text_of(s, "name"));
 		problem_remedy(f, "clusvcadm -e %s; or disable it, if it is meant to stay off", text_of(s, "name"));
 	}
 }
@@ -79,7 +85,7 @@ static void service(struct problems *p, const json_t *s, bool maintenance)
 	if (is_set(GET(s, "instance"), "spare"))
 		return;
 	if (!runs)
-		not_running(p, s);
+		not_running(p, s, maintenance);
 	if (number_of(s, "failures_in_a_row") && !text_is(s, "state_name", "disabled")) {
 		f = add(p, PROBLEM_WARNING, "service-unstable", s, "is unstable");
 		problem_cause(f, "it has failed %lld times in a row", (long long)number_of(s, "failures_in_a_row"));

@@ -10,6 +10,21 @@ enum answer { NO,
 
 static const char *const words[] = { "no", "unknown", "yes" };
 
+/* The service may have moved to that node since the check. */
+static void stray(struct problems *p, const json_t *finding)
+{
+	const char *node = text_of(finding, "node"), *name = text_of(finding, "service");
+	const json_t *s = problems_find(p->services, "name", name);
+	json_t *f;
+
+	if (!text_is(s, "state_name", "started") || text_is(s, "owner", node))
+		return;
+	f = problem_add(p, PROBLEM_FAULT, "active-twice", ABOUT("service", name, "node", node),
+		"%s runs on %s, and a part of it also on %s", name, text_of(s, "owner"), node);
+	problem_cause(f, "%s", text_of(finding, "why"));
+	problem_remedy(f, "on %s: %s", node, text_of(finding, "remedy"));
+}
+
 static void findings(struct problems *p)
 {
 	const json_t *item;
@@ -34,6 +49,10 @@ static void findings(struct problems *p)
 			problem_cause(f, "%s differs, so %s", text_of(item, "file"),
 				*service ? "a failover would change what is served" : "one of them could not join after a restart");
 			problem_remedy(f, "copy the right file to the other node");
+			continue;
+		}
+		if (*text_of(item, "file")) {
+			stray(p, item);
 			continue;
 		}
 		if (*service)

@@ -172,9 +172,10 @@ bool status_start_would_fail(const json_t *findings, const char *service, const 
 	const json_t *f;
 
 	EACH(f, findings) {
-		if (!text_is(f, "service", service) || !text_is(f, "node", node) || !*text_of(f, "why"))
+		if (!text_is(f, "service", service) || !text_is(f, "node", node) || *text_of(f, "file"))
 			continue;
-		clu_buf_printf(ret, "%s would fail to start on %s: %s; %s", service, node, text_of(f, "why"), text_of(f, "remedy"));
+		clu_buf_printf(ret, "%s would fail to start on %s: %s; %s", service, node, text_of(f, "why"),
+			text_of(f, "remedy"));
 		return true;
 	}
 	return false;

@@ -52,6 +52,18 @@ ip link set here up
 expect 0 '^c\+m$' ask "a address=10.0.0.9"{," monitor_link=0"," prefer_interface=there"}
 expect 0 '^o$' ask "a address=10.0.0.1"
 
+# What is active here. The block device is never opened: it only has the number of a mount.
+ip addr add 10.0.0.9/24 dev here
+ip addr add 10.0.0.8/32 dev lo
+expect 0 '^a\+\+\+$' ask "A address=10.0.0."{9,8,7,1}
+mkdir -p "$tmp/run/systemd/units"
+ln -s 0123 "$tmp/run/systemd/units/invocation:app.service"
+# shellcheck disable=SC2016
+expect 0 '^a\+$' unshare -m sh -c 'mount -n --bind "$0/run" /run && printf "S\tapp\nS\tother\n" | ./hawser-preflight | tr -d "\n"' "$tmp"
+if mknod "$tmp/mounted" b "$(stat -c %Hd /proc)" "$(stat -c %Ld /proc)" 2>/dev/null && mknod "$tmp/idle" b 240 99; then
+	expect 0 '^a\+\?$' ask "D $tmp/"{mounted,idle,plain}
+fi
+
 # A reader is no obstacle to a mount, and a writer is. A folder with a mount on it is not looked at.
 exec 7<"$tmp/plain"
 expect 0 '^\+\+$' ask "v $tmp" "v $tmp/gone"

@@ -79,6 +79,8 @@ FAULTS = {
     "interface down": (shell("ip link set eth3 down", "ip link set eth3 up"), "n2 could not run app: .*interface down"),
     "network gone": (shell("ip addr flush dev eth3", "ip addr add 10.77.3.2/24 dev eth3"),
                      "n2 could not run app: .*network of 10.77.3.200 is missing"),
+    "address held": (shell("ip addr add 10.77.3.200/24 dev eth3", "ip addr del 10.77.3.200/24 dev eth3"),
+                     "app runs on n1, and a part of it also on n2: .*10.77.3.200"),
     "key gone": (gone(KEY), "n2 lacks a file of the cluster: the cluster key"),
     "password of a BMC gone": (gone("/etc/cluster/bmc-pw-n1"), "Fence method m1 of n1 fails"),
     "cable to the BMCs": (cable(2), "Fence method m1 of n1 fails"),

@@ -20,6 +20,10 @@ enum rg_question {
 	RG_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE */
 	RG_Q_USER = 'u',
 	RG_Q_UNIT = 's',
+	/* These get RG_A_ACTIVE if the resource is active on this node. */
+	RG_Q_IDLE_UNIT = 'S',
+	RG_Q_IDLE_DEVICE = 'D',
+	RG_Q_IDLE_ADDRESS = 'A', /* as RG_Q_ADDRESS */
 };
 
 enum rg_answer {
@@ -33,6 +37,7 @@ enum rg_answer {
 	RG_A_NO_CARRIER = 'c',
 	RG_A_IN_USE = 'u',
 	RG_A_OWN_ADDRESS = 'o',
+	RG_A_ACTIVE = 'a',
 	RG_A_HANGS = 'h', /* never printed: the deadline passed at this question */
 };
 

@@ -56,6 +56,8 @@ static const struct rule {
 	{ TOMCAT, RG_Q_USER, .attr = "tomcat_user" },
 	{ ORACLE, RG_Q_USER, .attr = "user" },
 	{ ORACLE, RG_Q_FILE, .attr = "home" },
+	{ "systemd", RG_Q_IDLE_UNIT, .attr = "unit" },
+	{ "fs", RG_Q_IDLE_DEVICE, .attr = "device" },
 };
 
 /* One resource, and what starts before it. */
@@ -117,6 +119,9 @@ static const char *noun_of(enum rg_question question)
 		[RG_Q_ADDRESS] = "network of",
 		[RG_Q_USER] = "user",
 		[RG_Q_UNIT] = "unit",
+		[RG_Q_IDLE_UNIT] = "unit",
+		[RG_Q_IDLE_DEVICE] = "file system on",
+		[RG_Q_IDLE_ADDRESS] = "address",
 	};
 
 	return nouns[question];
@@ -175,12 +180,15 @@ static void require_network(const struct walk *w)
 	struct clu_buf arguments = CLU_BUF_INIT;
 	struct rg_requirement *q;
 
-	if (!address || w->after_anything)
+	if (!address)
 		return;
 	for (unsigned i = 0; i < sizeof(attrs) / sizeof(attrs[0]); i++)
 		if (value_of(w->inst, attrs[i]))
 			clu_buf_printf(&arguments, "%s%s=%s", i ? "\t" : "", attrs[i], value_of(w->inst, attrs[i]));
-	q = add(w, RG_Q_ADDRESS, clu_buf_text(&arguments));
+	q = add(w, RG_Q_IDLE_ADDRESS, clu_buf_text(&arguments));
+	if (q)
+		snprintf(q->subject, sizeof(q->subject), "the address %.60s", address);
+	q = w->after_anything ? NULL : add(w, RG_Q_ADDRESS, clu_buf_text(&arguments));
 	if (q)
 		snprintf(q->subject, sizeof(q->subject), "the network of %.60s%s%.20s", address, device ? " on " : "",
 			device ? device : "");
@@ -333,6 +341,8 @@ bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, s
 		{ RG_A_IN_USE, "holds the data of a running process",
 			"stop that process, and keep it from starting by itself; lsof +D FOLDER names it" },
 		{ RG_A_OWN_ADDRESS, "has this address as the node's own", "give the service another address" },
+		{ RG_A_ACTIVE, "is active outside of the cluster's control",
+			"stop, unmount or remove it by hand, and keep it from starting by itself" },
 		{ RG_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
 	};
 

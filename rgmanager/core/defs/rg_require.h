@@ -15,6 +15,7 @@ struct rg_requirement {
 	const char *package; /* that provides it; NULL: none is known */
 	enum rg_answer answer; /* 0: none yet */
 	uint32_t digest;
+	uint64_t txn; /* of the service, when the check began */
 };
 
 struct rg_requirements {

@@ -109,6 +109,26 @@ static bool is_compared(const struct rg_requirement *q)
 	return q->answer == RG_A_PRESENT && (q->question == RG_Q_SAME_FILE || q->question == RG_Q_KEY);
 }
 
+static bool stays_elsewhere(const struct rg *rg, const struct rg_requirement *q)
+{
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, q->svc);
+
+	return s && s->txn == q->txn && s->state == RG_STARTED && s->owner != rg->self && !(s->flags & RG_FLAG_FROZEN);
+}
+
+/* An active resource is a stray if each service that has it ran on another node throughout the check. */
+static bool is_stray(const struct rg *rg, const struct rg_requirement *q)
+{
+	const struct rg_requirements *all = &rg->preflight->run;
+
+	if (!stays_elsewhere(rg, q))
+		return false;
+	for (const struct rg_requirement *o = all->list; o < all->list + all->n; o++)
+		if (!strcmp(o->subject, q->subject) && !stays_elsewhere(rg, o))
+			return false;
+	return true;
+}
+
 struct finding {
 	Hawser__RgFinding m;
 	struct clu_buf why, remedy;
@@ -133,13 +153,16 @@ static void finish(struct rg *rg, const char *failure)
 		struct rg_requirement *q = &p->run.list[i];
 		struct finding *f = &room[result.n_findings];
 
+		if (q->answer == RG_A_ACTIVE && !is_stray(rg, q))
+			continue;
 		if (!rg_requirement_fault(q, &f->why, &f->remedy) && !is_compared(q))
 			continue;
 		hawser__rg_finding__init(&f->m);
 		f->m.svc = q->svc;
 		f->m.why = (char *)clu_buf_text(&f->why);
 		f->m.remedy = (char *)clu_buf_text(&f->remedy);
-		f->m.file = is_compared(q) ? q->subject : (char *)"";
+		/* A fault with a subject is a stray: it bars no start. */
+		f->m.file = is_compared(q) || q->answer == RG_A_ACTIVE ? q->subject : (char *)"";
 		f->m.digest = q->digest;
 		list[result.n_findings++] = &f->m;
 	}
@@ -248,9 +271,12 @@ static void begin(struct rg *rg)
 		rg_require_key(&p->run, key);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *s = c->svcs[i];
+		unsigned first = p->run.n;
 
 		if (s->policy && newest_tree(s) && rg_may_inherit(c, s, rg->self))
 			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
+		for (unsigned k = first; k < p->run.n; k++)
+			p->run.list[k].txn = s->txn;
 	}
 	if (p->run.error)
 		rg->error = p->run.error;
@@ -414,7 +440,7 @@ const char *rg_preflight_fault(const struct rg *rg, const char *svc, uint32_t no
 	const Hawser__RgPreflight *result = rg_preflight_of(rg, nodeid);
 
 	for (size_t i = 0; result && i < result->n_findings; i++)
-		if (*result->findings[i]->why && !strcmp(result->findings[i]->svc, svc))
+		if (*result->findings[i]->why && !*result->findings[i]->file && !strcmp(result->findings[i]->svc, svc))
 			return result->findings[i]->why;
 	return NULL;
 }

@@ -35,12 +35,20 @@ void rg_losses_free(struct rg *rg)
 	rg->losses = NULL;
 }
 
+/* A definition that the owner has refused is taken to fail on every node. */
+static const char *start_fault(const struct rg *rg, const struct rg_svc *was, uint32_t nodeid)
+{
+	const char *fault = rg_preflight_fault(rg, was->name, nodeid);
+
+	return fault ? fault : rg_refusal(was);
+}
+
 /* fates: in the order of the services. */
 static void fail_starts(const struct rg *rg, struct rg *c, struct fate *fates)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg_svc_find_at(&c->cluster, rg->cluster.svcs[i]->name, i);
-		const char *fault = s && s->state == RG_STARTING ? rg_preflight_fault(rg, s->name, s->owner) : NULL;
+		const char *fault = s && s->state == RG_STARTING ? start_fault(rg, rg->cluster.svcs[i], s->owner) : NULL;
 		Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 
 		if (!fault)

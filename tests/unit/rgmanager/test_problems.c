@@ -25,6 +25,7 @@
 #define DOWN "'state':'down','weight_now':0"
 #define PAIR(pulse) "'quorum':null,'daemons':{'ccsd':'down','pulse':'up'},'pulse':" pulse
 #define TIE(winner) "'quorum':{'expected_votes':2},'outlook':{'tie_breaker':true,'tie_winner':" #winner "}"
+#define STRAY "'outlook':{'findings':[{'service':'service:web','node':'n2','why':'a','remedy':'b','file':'the unit c'}]}"
 #define AT_RISK "Quorum would not survive the loss of a node"
 
 static const char *const sound[] = {
@@ -111,6 +112,8 @@ static void each_state_has_its_problems(void **state)
 			"n2 could not run web" },
 		{ "{'outlook':{'findings':[{'node':'n2','file':'the cluster key /k','differs_from':'n1'}]}}",
 			"n2 has another cluster key than n1" },
+		{ "{" STRAY "," SERVICE("'state_name':'started','owner':'n1'") "}", "web runs on n1, and a part of it also on n2" },
+		{ "{" STRAY "," SERVICE("'state_name':'started','owner':'n2'") "}", "" },
 		{ "{'outlook':{'unanswered':true}}", "A member has not answered the preflight check" },
 		{ "{" FATE("'to':null") "}", "1 service would not survive the loss of n1" },
 		{ "{" FATE("'to':null,'expected':true") "}", "" },
@@ -150,6 +153,27 @@ static void a_dangerous_remedy_has_its_warning(void **state)
 	json_decref(result);
 }
 
+static void a_remedy_has_all_its_steps(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "{" SERVICE("'state_name':'failed','remedy':'clusvcadm -d service:web'") "}", "after that, clusvcadm -e web" },
+		{ "{" SERVICE("'state_name':'stopped','frozen':true") "}", "clusvcadm -U web; clusvcadm -e web" },
+		{ "{'cluster':{'maintenance':'on; x','services':[{'name':'service:web','state_name':'stopped'}]}}",
+			"maintenance off; clusvcadm -e web" },
+		{ "{'fence':{'victims':[{'name':'n3','state':'fencing','attempts':0}]}}", "wait for the fence agent" },
+		{ "{'quorum':{'config_state':'restart'}}", "a node that restarts may be unable to join" },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		json_t *result = judge(rows[i][0]);
+		const char *remedy = text_of(json_array_get(GET(result, "problems"), 0), "remedy");
+
+		if (!strstr(remedy, rows[i][1]))
+			fail_msg("\"%s\" lacks \"%s\"", remedy, rows[i][1]);
+		json_decref(result);
+	}
+}
+
 static void the_loss_of_n1_is_judged_by_all_three_questions(void **state)
 {
 	static const char *const rows[][3] = {
@@ -176,6 +200,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_state_has_its_problems),
 		cmocka_unit_test(a_dangerous_remedy_has_its_warning),
+		cmocka_unit_test(a_remedy_has_all_its_steps),
 		cmocka_unit_test(the_loss_of_n1_is_judged_by_all_three_questions),
 	};
 

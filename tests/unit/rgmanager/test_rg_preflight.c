@@ -32,11 +32,12 @@ static void end(struct world *w, unsigned node, struct clu_child_end how)
 /* missing: the line of the question that fails; NULL: none does. */
 static void answer(struct world *w, unsigned node, const char *missing)
 {
+	const char *fault = missing && *missing == 'A' ? "a\n" : "m\n";
 	struct clu_buf out = CLU_BUF_INIT;
 
 	for (const char *line = w->preflight[node].input; *line; line += strcspn(line, "\n") + 1)
 		if (*line != 'm')
-			clu_buf_str(&out, missing && !strncmp(line, missing, strlen(missing)) ? "m\n" : "+\n");
+			clu_buf_str(&out, missing && !strncmp(line, missing, strlen(missing)) ? fault : "+\n");
 	end(w, node, (struct clu_child_end){ .tail = clu_buf_text(&out) });
 	clu_buf_free(&out);
 }
@@ -124,6 +125,21 @@ static void the_loss_goes_as_it_was_foretold(void **state)
 	w_free(w);
 }
 
+static void an_address_is_a_stray_only_while_its_service_stays_elsewhere(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), "A");
+
+	assert_int_equal(outlook(w, 3)->n_findings, 1);
+	assert_string_equal(outlook(w, 3)->findings[0]->file, "the address 10.0.0.1");
+	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 2);
+	w_time(w, 60000);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	answer(w, 1, "A");
+	answer(w, 2, "A");
+	assert_int_equal(outlook(w, 3)->n_findings, 0);
+	w_free(w);
+}
+
 static void an_answer_follows_a_change(void **state)
 {
 	struct world *w = checked(ONE("domain='d'"), NULL);
@@ -186,7 +202,7 @@ static void a_device_that_another_resource_may_provide_is_not_required(void **st
 		NULL);
 
 	assert_non_null(strstr(w->preflight[2].input, "x\t/s\n"));
-	assert_null(strstr(w->preflight[2].input, "/dev/"));
+	assert_null(strstr(w->preflight[2].input, "d\t/dev/"));
 	w_free(w);
 }
 
@@ -242,6 +258,7 @@ int main(void)
 		cmocka_unit_test(a_fault_reaches_every_member_and_goes_when_it_is_fixed),
 		cmocka_unit_test(a_wrong_verdict_bars_no_failover),
 		cmocka_unit_test(the_loss_goes_as_it_was_foretold),
+		cmocka_unit_test(an_address_is_a_stray_only_while_its_service_stays_elsewhere),
 		cmocka_unit_test(an_answer_follows_a_change),
 		cmocka_unit_test(the_last_rgmanager_has_no_standby),
 		cmocka_unit_test(a_service_of_one_node_is_expected_to_end_with_it),

@@ -4,6 +4,7 @@
 #include "ccs_veto.h"
 
 #include <errno.h>
+#include <netdb.h>
 #include <string.h>
 
 #include "ccs_rehearsal.h"
@@ -112,9 +113,56 @@ static bool removes_needed_node(const struct clu_conf *in_force, const struct cl
 	return needed;
 }
 
+static bool has_altname(const struct clu_node *node, const char *name)
+{
+	for (const struct clu_node *alt = clu_node_child(node, "altname"); alt; alt = clu_node_next(alt, "altname"))
+		if (clu_node_attr(alt, "name") && !strcmp(clu_node_attr(alt, "name"), name))
+			return true;
+	return false;
+}
+
+static bool resolves(const char *name)
+{
+	struct addrinfo *found;
+
+	if (getaddrinfo(name, NULL, &(struct addrinfo){ .ai_socktype = SOCK_DGRAM }, &found))
+		return false;
+	freeaddrinfo(found);
+	return true;
+}
+
+static bool gets_unknown_name(const struct clu_conf_node *was, const struct clu_conf_node *is, struct clu_buf *why)
+{
+	for (const struct clu_node *alt = clu_node_child(is->xml, "altname"); alt; alt = clu_node_next(alt, "altname")) {
+		const char *name = clu_node_attr(alt, "name");
+
+		if (!name || has_altname(was->xml, name) || resolves(name))
+			continue;
+		clu_buf_printf(why,
+			"altname \"%s\" of %s has no address, so no node could start corosync again: correct it, or first add it "
+			"to /etc/hosts on every node",
+			name, is->name);
+		return true;
+	}
+	return false;
+}
+
+/* COMPAT: a new node may be added before its names are known. The rehearsal and the confirmation warn of that. */
+static bool breaks_a_link(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	struct clu_conf_node was[CLU_MAX_NODES], is[CLU_MAX_NODES];
+	unsigned n_was = clu_conf_nodes(in_force, was, CLU_MAX_NODES), n_is = clu_conf_nodes(new, is, CLU_MAX_NODES);
+
+	for (unsigned i = 0; i < n_was && i < CLU_MAX_NODES; i++)
+		for (unsigned k = 0; k < n_is && k < CLU_MAX_NODES; k++)
+			if (!strcmp(was[i].name, is[k].name) && gets_unknown_name(&was[i], &is[k], why))
+				return true;
+	return false;
+}
+
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
 {
 	if (ccs_maintenance(new) && !ccs_maintenance(in_force) && ignores_maintenance(why))
 		return true;
-	return !forced && removes_needed_node(in_force, new, why);
+	return !forced && (removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why)));
 }

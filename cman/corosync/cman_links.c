@@ -175,8 +175,8 @@ unsigned cman_links_pairs(const struct cman_plan *plan, const struct cmand_hears
 
 			if (!cut || (!blind && (!runs[i] || !runs[k])))
 				continue;
-			clu_buf_printf(lines, "%s and %s do not hear each other, though others hear both: mend the "
-					      "network between them\n",
+			clu_buf_printf(lines, "%s and %s do not hear each other, though both run: mend the network between them, or see "
+					      "whether \"cman_tool status\" on one of them asks for a restart\n",
 				plan->nodes[i].name, plan->nodes[k].name);
 			pairs++;
 		}

@@ -182,7 +182,12 @@ static int plan_document(const struct cman_join_opts *o, struct clu_conf **ret_c
 		return -ECONNREFUSED;
 	}
 	r = cman_doc_get(ret_conf, o->validate, errs);
-	return r < 0 ? r : cman_doc_plan(*ret_conf, o->node_name, &o->over, plan, text, warns, errs);
+	if (r < 0)
+		return r;
+	r = cman_doc_plan(*ret_conf, o->node_name, &o->over, plan, text, warns, errs);
+	if (r < 0 && !o->check_only)
+		clu_buf_str(errs, "if the running cluster has a corrected cluster.conf, copy it from a member, and restart hawser.target\n");
+	return r;
 }
 
 /*

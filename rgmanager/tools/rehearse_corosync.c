@@ -8,6 +8,7 @@
 #include "ccs_rehearsal.h"
 #include "cman_change.h"
 #include "cman_conf.h"
+#include "cman_name.h"
 #include "rehearse.h"
 
 /* A node that both versions have, since each node makes its own file. */
@@ -22,9 +23,12 @@ static const char *some_node(const struct rehearse *x)
 	return NULL;
 }
 
-static bool make_text(const struct clu_conf *conf, const char *node, struct clu_buf *ret, struct clu_buf *errs)
+/* Names are resolved only on a member: two files may be those of another site. */
+static bool make_text(const struct rehearse *x, const struct clu_conf *conf, const char *node, struct clu_buf *ret,
+	struct clu_buf *errs)
 {
-	const struct cman_plan_in in = { conf, node, CMAN_NO_OVERRIDES, "/corosync.key", "/corosync.log", NULL, NULL, NULL };
+	const struct cman_plan_in in = { conf, node, CMAN_NO_OVERRIDES, "/corosync.key", "/corosync.log", NULL,
+		x->members.n ? cman_name_resolve : NULL, NULL };
 	struct clu_buf warns = CLU_BUF_INIT;
 	static struct cman_plan plan;
 	bool made = !cman_plan_make(&in, &plan, errs, &warns) && !cman_conf_write(&plan, ret, errs, &warns);
@@ -42,7 +46,7 @@ static int effect_alone(const struct rehearse *x, const struct ccs_change *c, co
 
 	ccs_diff_apply_one(x->old, x->new, c, &xml);
 	if (clu_conf_parse(clu_buf_text(&xml), xml.len, "cluster.conf", &conf, &unused) == 0 &&
-		make_text(conf, node, &text, &unused))
+		make_text(x, conf, node, &text, &unused))
 		effect = cman_change_explain(before, clu_buf_text(&text), CMAN_LIVE, &unused);
 	clu_conf_unref(conf);
 	clu_buf_free(&xml);
@@ -127,8 +131,8 @@ int rehearse_corosync(struct rehearse *x, struct clu_buf *why)
 
 	if (!concerns_corosync(&x->diff))
 		return 0;
-	has_before = node && make_text(x->old, node, &before, &errs);
-	has_after = has_before && make_text(x->new, node, &after, &errs);
+	has_before = node && make_text(x, x->old, node, &before, &errs);
+	has_after = has_before && make_text(x, x->new, node, &after, &errs);
 	fault = node ? without_file(clu_buf_text(&errs)) : "the versions have no node in common";
 	if (has_after) {
 		(void)cman_change_explain(before.data, after.data, CMAN_NODE_RESTART, &node_lines);

@@ -187,6 +187,19 @@ def test_a_higher_number_does_not_let_a_stale_copy_remove_a_service(site):
         assert done.code == 0 and "it removes service mail" in done.err, done
 
 
+def test_a_mistyped_link_is_refused(site):
+    text = changed(site.n1, '"n1-priv"', '"n1-privv"')
+    assert "corosync cannot run with the new version" in update(site.n1, text, "--dry-run").out
+    done = update(site.n1, text)
+    assert done.code == 1 and "no node could start corosync again" in done.err, done
+
+
+def test_a_refused_definition_is_not_expected_to_fail_over(site):
+    with rolled_back(site.n1):
+        assert tool(site.n1, "set", "--wait", "service:db", "script:db", "file=typo").code == 2
+        assert "db stays down: its start would fail" in site.n1.run("clustat", "--survival", timeout=30).out
+
+
 def test_cman_tool_names_where_an_update_is_not_in_force(site):
     with rolled_back(site.n1):
         site.n1.write(CLUSTER_CONF, changed(site.n1, "/witness-db", "/typo"), 0o640)

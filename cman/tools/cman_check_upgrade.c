@@ -77,6 +77,8 @@ static const struct {
 	{ "/cluster/qdevice[not(@algorithm='lms')]",
 		"In an even split, corosync-qnetd now prefers nodes that are neither drained nor unhealthy; during the upgrade, "
 		"the upgraded ones." },
+	{ "//clusternode/fence/method[device[2]]",
+		"A method now fails if one of its outlets is off while the node runs. fence_check names such outlets." },
 	{ "//clusternode/fence/method/device",
 		"A node that its fence device finds off is no longer switched on. Once all nodes are upgraded, each of them checks "
 		"the fence devices, and the next one tries when an attempt has failed." },

@@ -187,7 +187,6 @@ static bool does_not_count(const struct fence_node *f, unsigned m, const char *w
 static bool cut_off(struct fence_node *f, unsigned m, struct fence_method *method)
 {
 	const char *doubt;
-	bool switched = false;
 
 	if (fdom_evidence_bars(&f->evidence, clu_conf_node_id(f->local.conf, f->node), method))
 		return does_not_count(f, m, FDOM_FALSE_REBOOT);
@@ -202,15 +201,14 @@ static bool cut_off(struct fence_node *f, unsigned m, struct fence_method *metho
 			continue;
 		if (!f->local.found_off)
 			fdom_targets_add(&f->switched, s->target);
-		if (fdom_targets_have(&f->switched, s->target))
-			switched = true;
-		else
+		else if (!fdom_targets_have(&f->switched, s->target))
 			fdom_targets_add(&f->found_off, s->target);
 	}
-	doubt = switched ? NULL : doubt_of(f, method);
+	doubt = fdom_targets_power(&f->found_off, method) ? doubt_of(f, method) : NULL;
 	if (!doubt)
 		return true;
-	method->n_done = 0;
+	if (!fdom_targets_power(&f->switched, method))
+		method->n_done = 0;
 	return does_not_count(f, m, doubt);
 }
 

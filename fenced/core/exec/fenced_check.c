@@ -233,7 +233,7 @@ static void note_evidence(struct fdom_check_run *r)
 	hawser__fdom_evidence__init(e);
 	e->nodeid = r->nodes[r->node].nodeid;
 	e->key = fdom_evidence_key(e->nodeid, &r->fence->methods[r->method]);
-	e->on = r->n_on != 0;
+	e->on = !r->n_off;
 }
 
 /* At once, since the node may fail before the other methods have answered. */
@@ -280,11 +280,11 @@ static void method_go_on(struct fdom *d, struct fdom_check_run *r)
 			ask(d, r, &m->steps[r->step]);
 	if (r->child)
 		return;
-	if (!present(r)->m.failed && (r->n_on || r->n_off))
+	if (r->n_off || (r->n_on && !present(r)->m.failed))
 		note_evidence(r);
 	if (r->occasion == PROOF)
 		send_proof(d, r);
-	present(r)->m.failed |= r->n_off && !r->n_on;
+	present(r)->m.failed |= r->n_off != 0;
 	r->method++;
 	r->step = 0;
 }

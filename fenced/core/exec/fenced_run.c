@@ -297,11 +297,9 @@ static void note_cut(struct fdom *d, struct fdom_run *r, const struct clu_child_
 /* Why the method does not count although its agents have succeeded; NULL: it counts. */
 static const char *doubt_of(const struct fdom *d, const struct fdom_run *r)
 {
-	const struct fence_method *m = &r->plan->methods[r->method];
-
-	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++)
-		if (s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && !fdom_targets_have(&r->found_off, s->target))
-			return NULL;
+	/* One wrong outlet of two leaves the node its power. */
+	if (!fdom_targets_power(&r->found_off, &r->plan->methods[r->method]))
+		return NULL;
 	return fdom_proof_doubt(d, r);
 }
 
@@ -353,7 +351,9 @@ void fdom_on_child(struct fdom *d, const struct clu_child_end *c)
 		note_cut(d, r, c);
 	last = r->step + 1 == m->n_steps || m->steps[r->step + 1].restore;
 	if (last && doubt_of(d, r)) {
-		m->n_done = 0;
+		const struct fdom_node *n = fdom_run_victim(d, r);
+
+		m->n_done = n && fdom_targets_power(&n->local->v.switched, m) ? r->step + 1 : 0;
 		if (r->killed)
 			run_failed(d, r, "the fence agent was stopped", true);
 		else

@@ -100,6 +100,14 @@ bool fdom_targets_have(const struct fdom_targets *set, uint64_t target)
 	return false;
 }
 
+bool fdom_targets_power(const struct fdom_targets *t, const struct fence_method *m)
+{
+	for (const struct fence_step *s = m->steps; s < m->steps + m->n_steps; s++)
+		if (s->cuts & (FENCE_CUTS_POWER | FENCE_CUTS_UNKNOWN) && fdom_targets_have(t, s->target))
+			return true;
+	return false;
+}
+
 void fdom_targets_add(struct fdom_targets *set, uint64_t target)
 {
 	if (!fdom_targets_have(set, target) && set->n < sizeof(set->target) / sizeof(set->target[0]))

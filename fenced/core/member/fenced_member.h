@@ -51,6 +51,7 @@ bool fdom_is_killer(const struct fdom *d, uint32_t nodeid);
 void fdom_send(struct fdom *d, Hawser__FdomMessage *m);
 uint32_t fdom_resolve(const struct fdom *d, const char *name); /* node id of a full or short name, 0 = unknown */
 bool fdom_targets_have(const struct fdom_targets *set, uint64_t target);
+bool fdom_targets_power(const struct fdom_targets *t, const struct fence_method *m); /* has a power device of the method */
 void fdom_targets_add(struct fdom_targets *set, uint64_t target);
 
 /* fenced_verdict.c */
@@ -68,6 +69,7 @@ struct fdom_race fdom_pair_lost(struct fdom *d, const struct fdom_node *n); /* n
 struct fdom_race fdom_pair_unmet(const struct fdom *d, const struct fdom_node *n); /* n: missing at the start */
 void fdom_pair_race(struct fdom *d, const struct fdom_node *n, struct fdom_race race); /* n has become a victim */
 void fdom_pair_hung(struct fdom *d, uint64_t hung_ms);
+void fdom_pair_networks(struct fdom *d, const struct fdom_networks *networks);
 uint32_t fdom_pair_weight(const struct fdom *d); /* of a state that has been at work */
 uint32_t fdom_pair_first(const struct fdom *d); /* for the news */
 

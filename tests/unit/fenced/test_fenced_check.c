@@ -121,7 +121,7 @@ static void test_a_running_node_on_outlets_that_are_off(void **state)
 		check_up_to_n3();
 		fw_child_end(&w, 1, 3, 2, "");
 		fw_child_end(&w, 1, 3, second, "");
-		assert_int_equal(of_n3(3)->failed, second == 2);
+		assert_true(of_n3(3)->failed);
 		assert_non_null(strstr(of_n3(3)->why, "off while the node runs"));
 		fw_done(&w);
 	}
@@ -259,6 +259,27 @@ static void test_a_device_that_called_the_running_node_off_gets_no_reboot(void *
 	fw_done(&w);
 }
 
+static void test_one_false_outlet_of_two_lets_the_next_method_run(void **state)
+{
+	start("<device name='d' port='3'/><device name='d' port='4'/></method><method name='next'><device name='bmc'/>", "fence_apc");
+	check_up_to_n3();
+	for (unsigned i = 0; i < 3; i++)
+		fw_child_end(&w, 1, 3, i ? 0 : 2, "");
+	fw_crash(&w, 3);
+	fw_child_end(&w, 1, 3, 0, "Success: Already OFF");
+	fw_child_end(&w, 1, 3, 0, "Success: Powered OFF");
+	assert_non_null(fw_victim(&w, 1, 3));
+	fw_child_end(&w, 1, 3, 0, "Success: Powered OFF");
+	assert_null(fw_victim(&w, 1, 3));
+	/* The BMC and the right outlet are switched on. */
+	for (unsigned i = 0; i < 2; i++) {
+		assert_null(strstr(fw_child(&w, 1, 3)->input, "port=3"));
+		fw_child_end(&w, 1, 3, 0, "");
+	}
+	assert_null(fw_child(&w, 1, 3));
+	fw_done(&w);
+}
+
 static void test_a_new_target_is_checked_at_once(void **state)
 {
 	start("<device name='d' port='3'/>", "fence_apc");
@@ -347,6 +368,7 @@ int main(void)
 		cmocka_unit_test(test_a_failure_reaches_all_and_ends_with_the_repair),
 		cmocka_unit_test(test_a_result_ends_with_a_change_of_its_method),
 		cmocka_unit_test(test_a_running_node_on_outlets_that_are_off),
+		cmocka_unit_test(test_one_false_outlet_of_two_lets_the_next_method_run),
 		cmocka_unit_test(test_already_off_counts_only_after_the_proof),
 		cmocka_unit_test(test_a_missing_proof_is_asked_again_by_all),
 		cmocka_unit_test(test_a_cold_start_believes_an_unproven_method),

@@ -4,6 +4,7 @@ FDOM_SOURCES = \
 	fenced/core/state/fenced_life.h \
 	fenced/core/decide/fenced_decide.c fenced/core/decide/fenced_decide.h fenced/core/decide/fenced_evidence.c \
 	fenced/core/decide/fenced_evidence.h fenced/core/decide/fenced_silence.c fenced/core/decide/fenced_silence.h \
+	fenced/core/decide/fenced_uplink.c fenced/core/decide/fenced_uplink.h \
 	fenced/core/member/fenced_confirm.c fenced/core/member/fenced_hold.c fenced/core/member/fenced_local.h \
 	fenced/core/member/fenced_member.c fenced/core/member/fenced_member.h fenced/core/member/fenced_options.h \
 	fenced/core/member/fenced_race.c fenced/core/member/fenced_verdict.c \
@@ -159,7 +160,8 @@ test_fence_tool_ls_LDADD = libclubase.la libproto.la $(JANSSON_LIBS) $(CMOCKA_LI
 dist_man_MANS += man/fenced.8 man/fence_tool.8 man/fence_node.8 man/fence_ack_manual.8 man/fence_check.8
 
 sbin_PROGRAMS += fenced/fenced
-fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c
+fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h fenced/daemon/fenced_watch.c \
+	fenced/daemon/fenced_networks.h fenced/daemon/fenced_networks.c
 fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c lib/base/clu_definitions.h
 dist_man_MANS += man/fence_watchdog.8
 fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la

@@ -126,6 +126,8 @@ static void on_device(struct fdom *d, const struct clu_device *said)
 		fdom_on_fed(d, said);
 	else if (said->what == FDOM_DEVICE_STALL)
 		fdom_pair_hung(d, *(const uint32_t *)said->data);
+	else if (said->what == FDOM_DEVICE_NETWORKS)
+		fdom_pair_networks(d, said->data);
 	else
 		fdom_on_silent(d, said);
 }

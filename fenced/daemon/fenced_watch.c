@@ -2,6 +2,7 @@
 /*
  * corosync has no event for a late token, so a thread reads one counter four times in a token's time. A call to a corosync
  * that hangs never returns, and a late answer tells that it has stalled.
+ * The thread also reads the carriers, and does so in each round while the token is late: the core knows them before a split.
  * The thread shares nothing with the loop but a socket, and nobody waits for its end.
  */
 #include "config.h"
@@ -26,10 +27,12 @@
 #include "clu_path.h"
 #include "cman_knet.h"
 #include "fenced_core.h"
+#include "fenced_networks.h"
 #include "fenced_silence.h"
 #include "fenced_watchdog.h"
 
 #define CONNECT_MS 500
+#define NETWORKS_MS 2000
 #define SHORTEST_MS 20
 #define STALL_MS 1000 /* a shorter gap may come from this thread on a busy machine */
 #define TIMEOUT_KEY "runtime.config.totem.token"
@@ -40,6 +43,13 @@ struct sign {
 	unsigned n;
 	uint32_t nodeid[CLU_MAX_NODES];
 };
+
+struct survey {
+	int error; /* of the last reading */
+	struct fdom_networks networks;
+};
+
+_Static_assert(sizeof(struct survey) != sizeof(struct sign), "the two messages are told apart by their size");
 
 static struct {
 	struct clu_shell *shell;
@@ -73,11 +83,20 @@ static bool pause_for(int fd, uint32_t ms)
 	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, ms < SHORTEST_MS ? SHORTEST_MS : (int)ms) <= 0;
 }
 
-static void follow(int fd, const struct cman_knet *knet, struct sign *told)
+static void survey_networks(int fd, struct survey *told)
+{
+	struct survey now = *told;
+
+	now.error = fenced_networks_update(&now.networks);
+	if (memcmp(&now, told, sizeof(now)) != 0 && send(fd, &now, sizeof(now), MSG_NOSIGNAL) > 0)
+		*told = now;
+}
+
+static void follow(int fd, const struct cman_knet *knet, struct sign *told, struct survey *survey)
 {
 	struct silence silence = { .tokens = UINT64_MAX };
 	uint32_t token_ms;
-	uint64_t tokens, answered_ms = 0;
+	uint64_t tokens, answered_ms = 0, survey_due_ms = 0;
 
 	while (cmap_get_uint32(cman_knet_map(knet, TIMEOUT_KEY), TIMEOUT_KEY, &token_ms) == CS_OK &&
 		cmap_get_uint64(cman_knet_map(knet, TOKENS_KEY), TOKENS_KEY, &tokens) == CS_OK) {
@@ -92,9 +111,16 @@ static void follow(int fd, const struct cman_knet *knet, struct sign *told)
 
 			read_peers(knet, &peers);
 			sign.n = silence_judge(&silence, now_ms, token_ms, &peers, sign.nodeid);
+			survey_due_ms = 0;
 		}
 		if (memcmp(&sign, told, sizeof(sign)) != 0 && send(fd, &sign, sizeof(sign), MSG_NOSIGNAL) > 0)
 			*told = sign;
+		if (now_ms >= survey_due_ms) {
+			survey_networks(fd, survey);
+			/* A wait for the kernel is no stall of corosync. */
+			answered_ms = qb_util_nano_current_get() / QB_TIME_NS_IN_MSEC;
+			survey_due_ms = answered_ms + NETWORKS_MS;
+		}
 		if (!pause_for(fd, token_ms / 4 + 1))
 			return;
 	}
@@ -104,6 +130,7 @@ static void *run(void *arg)
 {
 	int fd = (int)(intptr_t)arg;
 	struct sign told = { 0 };
+	struct survey survey = { 0 };
 
 	/* The pause comes first: the shell has yet to see that corosync is there. */
 	while (pause_for(fd, CONNECT_MS)) {
@@ -111,24 +138,45 @@ static void *run(void *arg)
 
 		if (!cman_knet_open(&knet))
 			continue;
-		follow(fd, &knet, &told);
+		follow(fd, &knet, &told, &survey);
 		cman_knet_close(&knet);
 	}
 	close(fd);
 	return NULL;
 }
 
-static int on_sign(int32_t fd, int32_t revents, void *data)
+static void on_sign(const struct sign *sign)
 {
-	struct sign sign;
-	struct clu_device said = { .what = FDOM_DEVICE_SILENT, .data = sign.nodeid };
+	struct clu_device said = { .what = FDOM_DEVICE_SILENT, .data = sign->nodeid, .len = sign->n * sizeof(sign->nodeid[0]) };
 
-	if (recv(fd, &sign, sizeof(sign), 0) != (ssize_t)sizeof(sign))
-		return 0;
-	said.len = sign.n * sizeof(sign.nodeid[0]);
-	if (sign.stall_ms)
-		said = (struct clu_device){ .what = FDOM_DEVICE_STALL, .data = &sign.stall_ms, .len = sizeof(sign.stall_ms) };
+	if (sign->stall_ms)
+		said = (struct clu_device){ .what = FDOM_DEVICE_STALL, .data = &sign->stall_ms, .len = sizeof(sign->stall_ms) };
 	clu_shell_device_said(watch.shell, &said);
+}
+
+static void on_survey(const struct survey *survey)
+{
+	struct clu_device said = { .what = FDOM_DEVICE_NETWORKS, .data = &survey->networks, .len = sizeof(survey->networks) };
+
+	if (survey->error)
+		clu_log(CLU_WARNING, "the network interfaces cannot be read (%s), so a lost link goes unnoticed; fenced keeps trying",
+			strerror(-survey->error));
+	else
+		clu_shell_device_said(watch.shell, &said);
+}
+
+static int on_message(int32_t fd, int32_t revents, void *data)
+{
+	union {
+		struct sign sign;
+		struct survey survey;
+	} m;
+	const ssize_t len = recv(fd, &m, sizeof(m), 0);
+
+	if (len == (ssize_t)sizeof(m.sign))
+		on_sign(&m.sign);
+	else if (len == (ssize_t)sizeof(m.survey))
+		on_survey(&m.survey);
 	return 0;
 }
 
@@ -164,7 +212,7 @@ static void *watch_open(struct clu_shell *s, void *loop, void *opt_ctx, const ch
 	watch.shell = s;
 	watch.loop = loop;
 	watch.fd = pair[0];
-	if (qb_loop_poll_add(loop, QB_LOOP_HIGH, watch.fd, POLLIN, NULL, on_sign) == 0 && start_thread(pair[1]))
+	if (qb_loop_poll_add(loop, QB_LOOP_HIGH, watch.fd, POLLIN, NULL, on_message) == 0 && start_thread(pair[1]))
 		return &watch;
 	watch_close(&watch);
 	close(pair[1]);

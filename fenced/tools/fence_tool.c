@@ -304,7 +304,7 @@ static int do_dump(void)
 /* corosync-qdevice runs this at each change of the membership. */
 static int do_fitness(void)
 {
-	static const char *const words[] = { [CLU_FIT] = "fit", [CLU_IMPAIRED] = "unhealthy, or has just stalled",
+	static const char *const words[] = { [CLU_FIT] = "fit", [CLU_IMPAIRED] = "unhealthy, just stalled, or without a link to its clients",
 		[CLU_UNAVAILABLE] = "drained, or its rgmanager was stopped" };
 	struct clu_buf errs = CLU_BUF_INIT;
 	Hawser__FencedNews *news;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "fenced_core.h"
+#include "fenced_uplink.h"
 #include "sim_agents.h"
 #include "sim_shell.h"
 
@@ -42,6 +43,27 @@ bool sim_run_sign(struct sim_world *w, const struct sim_fault *f)
 		(void)sim_for_daemon(w, 1, fire_sign, n, SIM_FENCED, &w->node[f->node].nodeid, sizeof(n->nodeid));
 		(void)sim_for_daemon(w, 2 + f->num[0], fire_sign, n, SIM_FENCED, NULL, 0);
 	}
+	return true;
+}
+
+static void fire_carrier(struct sim_world *w, struct sim_event *e)
+{
+	const struct fdom_networks all = { .n = 1, .of[0].carrier = *(const bool *)e->data };
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { FDOM_DEVICE_NETWORKS, .data = &all, .len = sizeof(all) } };
+
+	if (w->node[e->node].d[SIM_FENCED].up)
+		sim_deliver(w, e->node, SIM_FENCED, &ev);
+}
+
+bool sim_run_unplug(struct sim_world *w, const struct sim_fault *f)
+{
+	struct sim_node *n = &w->node[f->node];
+
+	if (!n->d[SIM_FENCED].up)
+		return false;
+	n->unplugged_us = w->now_us;
+	(void)sim_for_daemon(w, 1, fire_carrier, n, SIM_FENCED, &(bool){ false }, sizeof(bool));
+	(void)sim_for_daemon(w, 2 + f->num[0], fire_carrier, n, SIM_FENCED, &(bool){ true }, sizeof(bool));
 	return true;
 }
 

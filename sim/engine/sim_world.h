@@ -149,6 +149,7 @@ struct sim_node {
 	uint64_t boot;		/* counts starts */
 	uint64_t booted_us;	/* the last start */
 	uint64_t hung_until;
+	uint64_t unplugged_us;	/* when it last lost the link to its clients */
 	int side;		/* network side; nodes with equal sides hear each other */
 	struct clu_out *gated;	/* sim_signs.c: the agents that were started gated */
 	/* sim_deaf.c */

@@ -28,6 +28,8 @@ static const char *unfitness(const struct sim_world *w, unsigned node)
 		return w->now_us < n->booted_us + BOOT_WAIT_US ? "has just booted" : NULL;
 	if (w->drained & SIM_BIT(node))
 		return "is drained";
+	if (n->unplugged_us > n->booted_us)
+		return "has lost its link";
 	return n->hung_until > n->booted_us ? "has stalled" : NULL;
 }
 

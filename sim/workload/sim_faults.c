@@ -275,6 +275,8 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	/* Drawn for the histories with edits. */
 	{ .name = "edit", .args = { SIM_ARG_ON, SIM_ARG_EDITS }, .run = sim_run_edit },
 	{ .name = "resource-busy", .args = { SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_resource_busy },
+	/* Drawn for the histories of a pair. */
+	{ .name = "unplug", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_unplug },
 };
 
 const unsigned sim_n_fault_kinds = sizeof(sim_fault_kinds) / sizeof(sim_fault_kinds[0]);

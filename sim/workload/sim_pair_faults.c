@@ -77,6 +77,16 @@ static void add_cold_start(struct sim_dice *d, struct sim_plan *p, uint64_t at_u
 	}
 }
 
+/* The cable of one node, or the switch of both. */
+static void add_unplug(struct sim_dice *d, struct sim_plan *p, uint64_t at_us, uint64_t for_us)
+{
+	unsigned node = some_node(d);
+
+	add(p, at_us, "unplug", node, for_us);
+	if (sim_dice_chance(d, 300))
+		add(p, at_us, "unplug", 3 - node, for_us);
+}
+
 void sim_pair_faults_draw(struct sim_plan *p, uint64_t seed)
 {
 	enum { SPLIT,
@@ -85,7 +95,8 @@ void sim_pair_faults_draw(struct sim_plan *p, uint64_t seed)
 		COLD_START,
 		N_STORIES } story;
 	struct sim_dice d;
-	uint64_t at_us;
+	uint64_t at_us, for_us;
+	bool same_outage = true;
 
 	sim_dice_seed(&d, seed, SALT_OF_PAIRS);
 	p->n_nodes = 2;
@@ -107,8 +118,13 @@ void sim_pair_faults_draw(struct sim_plan *p, uint64_t seed)
 	}
 	if (story == COLD_START)
 		add_cold_start(&d, p, at_us);
-	if (sim_dice_chance(&d, 500))
-		add_outage(&d, p, at_us, story != SPLIT || sim_dice_chance(&d, 500));
-	add(p, at_us + up_to(&d, sim_dice_chance(&d, 600) ? 100 : 2000), "heal", 0, 0);
+	if (sim_dice_chance(&d, 500)) {
+		same_outage = story != SPLIT || sim_dice_chance(&d, 500);
+		add_outage(&d, p, at_us, same_outage);
+	}
+	for_us = up_to(&d, sim_dice_chance(&d, 600) ? 100 : 2000);
+	add(p, at_us + for_us, "heal", 0, 0);
+	if (story == SPLIT && same_outage && sim_dice_chance(&d, 500))
+		add_unplug(&d, p, at_us, for_us);
 	p->end_us = p->fault[p->n_faults - 1].at_us + 200 * SECOND;
 }

@@ -38,6 +38,25 @@ def test_the_idle_node_survives_a_split(agent):
         lab_witness.check_never_twice(cluster.lab, "w")
 
 
+def test_a_standby_without_a_link_to_the_clients_loses():
+    rm = '<service name="w"><ip address="10.77.0.200/24"/><ip address="10.77.3.200" monitor_link="0"/></service>'
+    conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', token=1000, post_join_delay=60,
+                                 rm=rm)
+    cluster = lab_cluster.make(2, conf.replace("<fence_daemon", '<fence_daemon two_node_delay="4"'), boot_delay=60)
+    with cluster.lab as lab:
+        cluster.start()
+        busy = lab.node(cluster.wait_service(W).owner)
+        idle = lab.node(3 - busy.number)
+        wait_for(lambda: "fences first  %d" % idle.number in cluster.said(idle, "fence_tool", "ls"),
+                 "the standby to be first")
+        busy.cut(3)
+        idle.cut(0)
+        idle.run("ip", "address", "flush", "dev", "eth0", check=True)  # as a network manager does
+        idle.cut(1)
+        wait_for(lambda: busy.bmc.offs() or idle.bmc.offs(), "a fencing", timeout=60)
+        assert not busy.bmc.offs() and "fdom.uplink" not in busy.log("fenced.log")
+
+
 def test_fence_node_does_not_cross_the_fencing_of_the_peer():
     conf = lab_conf.cluster_conf(2, cman='<cman two_node="1" expected_votes="1"/>', token=1000, post_join_delay=60)
     cluster = lab_cluster.make(2, conf, boot_delay=1)

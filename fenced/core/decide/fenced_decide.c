@@ -6,7 +6,7 @@
  *
  *   first turn   node
  *   0, 1         the first and the second of the agreed order; 2, 3 while the order changes (fenced_pair.c)
- *   4 to 7       the same, if the node is unhealthy or has just stalled
+ *   4 to 7       the same, if the node is unhealthy, has just stalled or has lost its uplink
  *   8 to 11      the same, if the node can run no service
  *
  * An outage of the fence devices would use up the other node's lead. So a node counts its turns anew from the moment at which
@@ -73,7 +73,7 @@ static void wait_for_retry(const struct fdom_facts *f, struct fdom_verdict *v)
 
 unsigned fdom_first_turn(const struct fdom_race *r, enum clu_fitness fitness)
 {
-	unsigned rank = fitness == CLU_UNAVAILABLE ? 2 : fitness == CLU_IMPAIRED || r->stalled;
+	unsigned rank = fitness == CLU_UNAVAILABLE ? 2 : fitness == CLU_IMPAIRED || r->stalled || r->unplugged;
 
 	return r->order + rank * FDOM_ORDERS;
 }

@@ -40,6 +40,7 @@ struct fdom_race {
 	unsigned order; /* 0 is first; below FDOM_ORDERS */
 	bool by_file; /* the order comes from delay attributes, which the agents apply */
 	bool stalled; /* this node has stood still for long enough to have caused the split */
+	bool unplugged; /* this node had lost its uplink (fenced_uplink.h) */
 	uint64_t lead_ms; /* 0: the nodes take no turns */
 	uint64_t agent_delays_ms; /* the sum of the delay attributes, of the node that has more */
 };

@@ -70,6 +70,8 @@ static void member_joined(struct fdom *d, const struct clu_member *m)
 		/* What it did on its side is not known before its HISTORY message, which comes at once if ever. */
 		n->v.gone = false;
 		n->local->v.gone_sent = false;
+		/* It has lost the merge. After the reboot of a switch, a longer wait would only keep the services down. */
+		n->local->v.race.unplugged = false;
 		n->local->v.history_ms = d->now_ms + FDOM_HISTORY_MS;
 		if (n->v.state == FDOM_V_WAITING)
 			fdom_delay_begin(d, n, true);

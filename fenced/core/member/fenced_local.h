@@ -8,6 +8,7 @@
 #include "fenced.pb-c.h"
 #include "fenced_decide.h"
 #include "fenced_domain.h"
+#include "fenced_uplink.h"
 
 #define FDOM_MAX_PENDING 64
 #define FDOM_MAX_HOLDS 8
@@ -129,6 +130,8 @@ struct fdom_pair {
 	uint64_t agent_delays_ms; /* of the node that has more */
 	uint32_t token_ms;
 	uint64_t stalled_until_ms; /* a loss before then may come from our own stall */
+	uint64_t unplugged_until_ms; /* ... or from the loss of our uplink; CLU_NEVER while that lasts */
+	struct fdom_networks networks;
 	enum { FDOM_GIVE_NONE,
 		FDOM_GIVE_SENT,
 		FDOM_GIVE_DELIVERED } give;

@@ -46,6 +46,7 @@ enum fdom_device {
 	FDOM_DEVICE_DISARM,
 	FDOM_DEVICE_STALL, /* event. data: for how many ms (uint32_t) corosync has not answered */
 	FDOM_DEVICE_MARK, /* action. id 1: this node has joined the domain; 0: it has left in order */
+	FDOM_DEVICE_NETWORKS, /* event. data: struct fdom_networks */
 };
 
 #define FDOM_JOINED_FILE "fenced.joined" /* in the run-time folder; exists between those two, and outlives fenced */

@@ -81,6 +81,7 @@ struct fdom_race fdom_pair_lost(struct fdom *d, const struct fdom_node *n)
 		.order = order(d, n),
 		.by_file = d->local.pair.favoured != 0,
 		.stalled = d->now_ms < d->local.pair.stalled_until_ms,
+		.unplugged = d->now_ms < d->local.pair.unplugged_until_ms,
 		.lead_ms = lead_ms(d, n),
 		.agent_delays_ms = d->local.pair.agent_delays_ms,
 	};
@@ -118,11 +119,37 @@ void fdom_pair_race(struct fdom *d, const struct fdom_node *n, struct fdom_race 
 			race.stalled);
 }
 
-/* A stall that is shorter than the token splits nothing. After a longer one, corosync needs up to token and consensus. */
+/* Until when a fault that ends now may still split the cluster: corosync needs up to token and consensus. */
+static uint64_t split_until_ms(const struct fdom *d)
+{
+	return d->now_ms + 3 * (uint64_t)d->local.pair.token_ms + NEWS_MS;
+}
+
+/* A stall that is shorter than the token splits nothing. */
 void fdom_pair_hung(struct fdom *d, uint64_t hung_ms)
 {
 	if (hung_ms >= d->local.pair.token_ms)
-		d->local.pair.stalled_until_ms = d->now_ms + 3 * (uint64_t)d->local.pair.token_ms + NEWS_MS;
+		d->local.pair.stalled_until_ms = split_until_ms(d);
+}
+
+static void judge_uplink(struct fdom *d)
+{
+	const bool lost = d->conf && fdom_uplink_is_lost(&d->local.pair.networks, d->conf);
+
+	if (lost == (d->local.pair.unplugged_until_ms == CLU_NEVER))
+		return;
+	d->local.pair.unplugged_until_ms = lost ? CLU_NEVER : split_until_ms(d);
+	if (lost)
+		clu_out_note(d->out, CLU_WARNING, "fdom.uplink", fdom_name(d, d->self), "up", "down",
+			"the network of a floating address or of the default route has no link; check cable and switch", NULL);
+	else
+		clu_out_note(d->out, CLU_NOTICE, "fdom.uplink", fdom_name(d, d->self), "down", "up", "the link is back", NULL);
+}
+
+void fdom_pair_networks(struct fdom *d, const struct fdom_networks *networks)
+{
+	d->local.pair.networks = *networks;
+	judge_uplink(d);
 }
 
 /*
@@ -141,6 +168,9 @@ uint32_t fdom_pair_weight(const struct fdom *d)
 		return 1 + (racing && !turn && !n->local->v.race.by_file);
 	if (!racing || (n->local->v.shot_ms && d->now_ms < n->local->v.shot_ms + n->local->v.race.lead_ms / 2))
 		return FDOM_TURNS + 1;
+	/* A standby that cannot fence would expel the serving node, and start nothing. So it steps back in its rank. */
+	if (n->v.attempts && !d->local.services.count && !n->local->v.race.by_file && turn % FDOM_ORDERS < 2)
+		turn += 2;
 	return FDOM_TURNS - turn;
 }
 
@@ -164,6 +194,7 @@ void fdom_pair_config(struct fdom *d)
 	/* What is wrong with it is the validator's to say. */
 	clu_opt_read(clu_node_child(clu_conf_root(d->conf), "totem"), &token, 1, &d->local.pair.token_ms, &errs);
 	clu_buf_free(&errs);
+	judge_uplink(d);
 	d->local.pair.favoured = 0;
 	d->local.pair.agent_delays_ms = 0;
 	if (!d->local.pair.on || clu_conf_nodes(d->conf, nodes, 2) != 2)

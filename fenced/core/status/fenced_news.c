@@ -149,7 +149,7 @@ static void news_fill(const struct fdom *d, struct news *w, const char *why)
 	w->n.master = d->domain.master;
 	w->n.first = fdom_pair_first(d);
 	w->n.fitness = d->local.services.fitness;
-	if (!w->n.fitness && d->now_ms < d->local.pair.stalled_until_ms)
+	if (!w->n.fitness && (d->now_ms < d->local.pair.stalled_until_ms || d->now_ms < d->local.pair.unplugged_until_ms))
 		w->n.fitness = CLU_IMPAIRED;
 	w->n.wait_state = (char *)wait_state(d);
 	w->n.quorate = d->local.ring.quorate;

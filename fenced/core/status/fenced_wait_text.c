@@ -89,6 +89,8 @@ static void turn_text(const struct fdom *d, const struct fdom_race *r, uint64_t 
 		why = "that node may have booted too, and it is its turn to fence";
 	else if (d->local.services.fitness == CLU_UNAVAILABLE)
 		why = "this node is drained or its rgmanager was stopped, so that node fences first";
+	else if (r->unplugged)
+		why = "this node has lost the link to its clients, so that node fences first";
 	else if (r->stalled)
 		why = "this node has just stalled, so that node fences first";
 	else if (d->local.services.fitness == CLU_IMPAIRED)

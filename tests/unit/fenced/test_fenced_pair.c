@@ -165,6 +165,19 @@ static void test_the_first_keeps_its_state_when_the_split_heals(void **state)
 	fw_done(&w);
 }
 
+static void test_a_standby_that_cannot_fence_loses_the_merge(void **state)
+{
+	pair("", 0, 1);
+	w.agent = FW_FAIL;
+	fw_side(&w, 2, 1);
+	fw_change(&w);
+	fw_advance(&w, DELAY_MS - 1);
+	fw_side(&w, 2, 0);
+	fw_change(&w);
+	assert_true(fw_noted(&w, 1, "fdom.merged") && !fw_noted(&w, 2, "fdom.merged"));
+	fw_done(&w);
+}
+
 static void report(uint32_t id, enum clu_fitness fitness, uint32_t services)
 {
 	w.fitness = fitness;
@@ -311,6 +324,65 @@ static void test_an_outage_of_the_devices_does_not_use_up_the_lead(void **state)
 	fw_done(&w);
 }
 
+static void tell_networks(uint32_t id, const struct fdom_networks *all)
+{
+	struct clu_event ev = { .type = CLU_EV_DEVICE, .u.device = { FDOM_DEVICE_NETWORKS, .data = all, .len = sizeof(*all) } };
+
+	fw_event(&w, id, &ev);
+}
+
+static void test_only_the_link_to_the_clients_costs_the_lead(void **state)
+{
+	static const struct {
+		bool waits;
+		struct fdom_networks all;
+	} rows[] = {
+		{ true, { 1, { { 1, 4, false, 25, { 192, 0, 2, 127 } } } } },
+		{ false, { 1, { { 1, 4, false, 25, { 192, 0, 2, 129 } } } } },
+		{ false, { 1, { { 1, 16, false, 24, { 192, 0, 2 } } } } },
+		{ false, { 2, { { 1, 4, false, 24, { 192, 0, 2, 7 } }, { 2, 4, true, 24, { 192, 0, 2, 8 } } } } },
+		{ true, { 1, { { .carrier = false } } } },
+		{ false, { 2, { { .carrier = false }, { .carrier = true } } } },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		init_with_bmcs("", "");
+		fw_all_join(&w);
+		tell_networks(1, &rows[i].all);
+		fw_crash(&w, 2);
+		assert_int_equal(w.n[1].news->fitness, rows[i].waits ? CLU_IMPAIRED : CLU_FIT);
+		assert_int_equal(runs(1, "action=off"), !rows[i].waits);
+		fw_done(&w);
+	}
+}
+
+static void test_a_link_that_has_just_returned_counts_as_lost(void **state)
+{
+	for (unsigned ago_s = 5; ago_s <= 15; ago_s += 10) {
+		pair("", 0, 1);
+		tell_networks(1, &(struct fdom_networks){ .n = 1 });
+		tell_networks(1, &(struct fdom_networks){ .n = 1, .of[0].carrier = true });
+		fw_advance(&w, ago_s * 1000);
+		expect_split(ago_s == 5 ? CLU_NEVER : 0, DELAY_MS);
+	}
+}
+
+static void test_the_return_of_the_switch_ends_the_longer_wait(void **state)
+{
+	pair("", 0, 1);
+	for (uint32_t id = 1; id <= 2; id++)
+		tell_networks(id, &(struct fdom_networks){ .n = 1 });
+	fw_side(&w, 2, 1);
+	fw_change(&w);
+	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "lost the link"));
+	fw_side(&w, 2, 0);
+	fw_change(&w);
+	fw_advance(&w, 2 * DELAY_MS);
+	assert_non_null(fw_child(&w, 1, 2));
+	assert_int_equal(fw_started(&w, 2, 1), 0);
+	fw_done(&w);
+}
+
 static void boot_alone(const char *cman, const char *daemon)
 {
 	init_with_bmcs(cman, daemon);
@@ -387,6 +459,7 @@ int main(void)
 		cmocka_unit_test(test_a_peer_of_an_earlier_release_fences_first),
 		cmocka_unit_test(test_a_split_within_a_handover_has_one_winner),
 		cmocka_unit_test(test_the_first_keeps_its_state_when_the_split_heals),
+		cmocka_unit_test(test_a_standby_that_cannot_fence_loses_the_merge),
 		cmocka_unit_test(test_an_unfit_node_fences_later_but_does),
 		cmocka_unit_test(test_an_operator_may_fence_only_in_a_turn_of_the_node),
 		cmocka_unit_test(test_fitness_moves_no_right_to_an_earlier_release),
@@ -394,6 +467,9 @@ int main(void)
 		cmocka_unit_test(test_retries_stay_in_their_turns),
 		cmocka_unit_test(test_an_outage_of_the_devices_does_not_use_up_the_lead),
 		cmocka_unit_test(test_a_node_that_boots_fences_only_a_silent_peer_and_leaves_it_off),
+		cmocka_unit_test(test_only_the_link_to_the_clients_costs_the_lead),
+		cmocka_unit_test(test_a_link_that_has_just_returned_counts_as_lost),
+		cmocka_unit_test(test_the_return_of_the_switch_ends_the_longer_wait),
 		cmocka_unit_test(test_the_file_sets_the_boot_wait),
 		cmocka_unit_test(test_a_node_starts_alone_if_a_proven_device_says_off),
 	};

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "fenced_uplink.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "clu_opt.h"
+
+static bool contains(const struct fdom_network *net, const struct fdom_network *host)
+{
+	const unsigned whole = net->prefix / 8, bits = net->prefix % 8;
+
+	return net->bytes == host->bytes && !memcmp(net->address, host->address, whole) &&
+	       (!bits || !((net->address[whole] ^ host->address[whole]) >> (8 - bits)));
+}
+
+void fdom_networks_add(struct fdom_networks *all, const struct fdom_network *net)
+{
+	for (const struct fdom_network *n = all->of; n < all->of + all->n; n++)
+		if (n->ifindex == net->ifindex && n->prefix == net->prefix && contains(n, net))
+			return;
+	if (all->n < FDOM_MAX_NETWORKS)
+		all->of[all->n++] = *net;
+}
+
+/* The node has interfaces in the host's network, and none has a carrier. */
+static bool is_cut_off(const struct fdom_networks *all, const struct fdom_network *host)
+{
+	bool found = false;
+
+	for (const struct fdom_network *n = all->of; n < all->of + all->n; n++) {
+		if (!contains(n, host))
+			continue;
+		if (n->carrier)
+			return false;
+		found = true;
+	}
+	return found;
+}
+
+static bool read_address(const struct clu_node *ip, struct fdom_network *ret)
+{
+	const char *address = clu_node_attr(ip, "address");
+	char text[INET6_ADDRSTRLEN];
+
+	if (!address)
+		return false;
+	snprintf(text, sizeof(text), "%.*s", (int)strcspn(address, "/"), address);
+	*ret = (struct fdom_network){ .bytes = strchr(text, ':') ? 16 : 4 };
+	return inet_pton(ret->bytes == 4 ? AF_INET : AF_INET6, text, ret->address) == 1;
+}
+
+static bool monitors_link(const struct clu_node *ip, const struct clu_node *defaults)
+{
+	static const struct clu_opt opt = { "monitor_link", CLU_OPT_BOOL, 0, 0, "1", NULL, 0, true, "needs a carrier" };
+	struct clu_buf errs = CLU_BUF_INIT;
+	bool monitors = true;
+
+	/* The agent reports a wrong value. */
+	clu_opt_read(clu_node_attr(ip, "monitor_link") ? ip : defaults, &opt, 1, &monitors, &errs);
+	clu_buf_free(&errs);
+	return monitors;
+}
+
+static bool has_cut_off_address(const struct fdom_networks *all, const struct clu_node *parent, const struct clu_node *defaults)
+{
+	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL)) {
+		struct fdom_network host;
+
+		if (!strcmp(clu_node_name(n), "ip") && read_address(n, &host) && is_cut_off(all, &host) &&
+			monitors_link(n, defaults))
+			return true;
+		if (has_cut_off_address(all, n, defaults))
+			return true;
+	}
+	return false;
+}
+
+bool fdom_uplink_is_lost(const struct fdom_networks *all, const struct clu_conf *conf)
+{
+	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
+	const struct fdom_network default_route = { .bytes = 0 };
+
+	return is_cut_off(all, &default_route) ||
+	       has_cut_off_address(all, rm, clu_node_child(clu_node_child(rm, "resource-defaults"), "ip"));
+}

@@ -60,6 +60,8 @@ static void attempt_text(const struct fdom *d, const struct fdom_node *n, struct
 	else
 		clu_buf_printf(ret, "%s could not fence it (attempt %u, it tries again for ever): %s", fdom_name(d, v->fencer),
 			v->attempts, v->text);
+	if (v->attempts && (v->reason == FDOM_R_MERGE || v->reason == FDOM_R_PROCESS))
+		clu_buf_printf(ret, "; a reboot of %s also ends the wait", fdom_name(d, n->nodeid));
 }
 
 static void quorum_text(const struct fdom *d, const struct fdom_victim *v, struct clu_buf *ret)
@@ -103,6 +105,10 @@ static void boot_text(const struct fdom *d, const struct fdom_node *n, const str
 	const struct fdom_peer *p = &d->local.peer;
 
 	clu_buf_str(ret, "this node has not met it since its start, and it may be serving; ");
+	if (!fence_method_count(d->conf, fdom_name(d, n->nodeid))) {
+		clu_buf_str(ret, "it has no fence method; start the cluster there, or confirm that it is off");
+		return;
+	}
 	if (v->wait == FDOM_WAIT_BOOT && v->at_ms == CLU_NEVER)
 		clu_buf_str(ret, "two_node_boot_wait is -1, so this node waits until it joins");
 	else if (v->wait == FDOM_WAIT_BOOT)

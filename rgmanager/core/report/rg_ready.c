@@ -6,12 +6,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_votes.h"
 #include "rg_report_priv.h"
+
+/* Quorum does not show there that the peer serves nothing. */
+static bool is_alone_in_pair(const struct rg *rg)
+{
+	struct clu_votes votes;
+
+	clu_votes_read(rg->cluster.rm->conf, &votes);
+	return votes.two_node && rg->up.n < 2;
+}
 
 /* What this node waits for at fenced's before it takes part, NULL for nothing. */
 static const char *fence_wait(const struct rg *rg)
 {
-	if (!rg_rm_has_fencing(rg->cluster.rm, rg->self))
+	if (!rg_rm_has_fencing(rg->cluster.rm, rg->self) && !is_alone_in_pair(rg))
 		return NULL;
 	if (!rg->fence)
 		return "fenced on this node has not answered yet; start fenced if it does not run";

@@ -237,16 +237,25 @@ def restore_node(admin: Admin, role: str) -> None:
         start_nodes(admin, [node])
 
 
+def backup_commands(admin: Admin, node: Any) -> tuple[list[str], list[str]]:
+    """The commands for a backup and for its restore. The guide of a release without `ccs_tool backup` uses tar."""
+    if "backup" in admin.ask(node, "ccs_tool", "--help").out.split():
+        return ["ccs_tool", "backup", BACKUP], ["ccs_tool", "restore", "-y", BACKUP]
+    return (["tar", "-C", "/", "-czf", BACKUP, "etc/cluster", "var/lib/hawser"],
+            ["tar", "-C", "/", "-xzf", BACKUP, "etc/cluster"])
+
+
 @step
 def restore_cluster(admin: Admin, *edits: str) -> None:
     """A backup, then EDITS, and then the backup is restored on all nodes."""
     with editing:
         nodes, saved = whole_cluster(admin), admin.site.conf
-        if any(result.code != 0 for result in admin.everywhere(nodes, "ccs_tool", "backup", BACKUP)):
+        backup, restore = backup_commands(admin, nodes[0])
+        if any(result.code != 0 for result in admin.everywhere(nodes, *backup)):
             raise Skipped("a node has made no backup")
         life_updates.send(admin, life_updates.edited(admin, edits))
         stop_nodes(admin, nodes)
-        unpacked = admin.everywhere(nodes, "ccs_tool", "restore", "-y", BACKUP)
+        unpacked = admin.everywhere(nodes, *restore)
         start_nodes(admin, nodes)
         admin.site.conf, admin.before_edit, admin.unsure = saved, None, True
         admin.rest(time.time())

@@ -4,6 +4,7 @@ import collections
 import copy
 import random
 import subprocess
+from unittest import mock
 
 import pytest
 from hawserlab.lab_cluster import STAGE
@@ -155,6 +156,13 @@ def test_advice_is_read_as_a_person_would():
     assert life_advice.commands_in(text, ["n2", "db", "service:db"]) == [
         ("clusvcadm", "-d", "service:db"), ("clusvcadm", "-e", "db"), ("fence_ack_manual", "n2"),
         ("ccs_tool", "maintenance", "off")]
+
+
+def test_advice_that_comes_back_needs_a_new_walk_to_the_machine():
+    advice, command = life_advice.Advice(mock.Mock(awake=lambda _: [])), ("fence_ack_manual", "n2")
+    advice.first_shown[command] = 0
+    assert advice.is_due(command)
+    assert not advice.follow() and not advice.is_due(command)
 
 
 def test_the_shapes_can_be_narrowed_to_pairs():

@@ -65,15 +65,20 @@ class Advice:
     def follow(self) -> bool:
         """True: something was typed."""
         admin = self.admin
+        advised: list[Command] = []
         for node in admin.awake(admin.site.members):
             text = self.shown(node)
             services = re.findall(r"\bservice:[\w@-]+", text)
             names = [n.name for n in admin.site.lab.nodes] + services + [s.partition(":")[2] for s in services]
-            commands = [c for c in commands_in(text, names) if self.is_due(c) and self.applies(c, text)]
+            found = commands_in(text, names)
+            advised += found
+            commands = [c for c in found if self.is_due(c) and self.applies(c, text)]
             for command in commands:
                 self.type(node, command)
             if commands:
                 return True
+        # Advice that has gone and comes back is about a new situation, and needs a new walk.
+        self.first_shown = {command: when for command, when in self.first_shown.items() if command in advised}
         return False
 
     def applies(self, command: Command, text: str) -> bool:
@@ -89,6 +94,7 @@ class Advice:
 
     def note(self, command: Command) -> None:
         self.typed.setdefault(command, []).append(time.time())
+        self.first_shown.pop(command, None)
 
     def type(self, node: Any, command: Command) -> None:
         admin = self.admin

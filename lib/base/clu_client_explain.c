@@ -7,12 +7,18 @@
 #include "clu_client.h"
 #include "clu_ipc.h"
 
+/* Not the daemon's own command: systemd would not stop that process in order at a shutdown. */
+static const char *unit_that_starts(const char *daemon)
+{
+	return strcmp(daemon, "gnbd_serv") ? "hawser.target" : daemon;
+}
+
 void clu_client_explain(const char *daemon, int error, struct clu_buf *ret)
 {
 	switch (-error) {
 	case ECONNREFUSED:
 		clu_buf_printf(ret, "%s: not running on this node (nobody listens on its socket); start it as "
-			"root: %s", daemon, daemon);
+			"root: systemctl start %s", daemon, unit_that_starts(daemon));
 		break;
 	case ETIMEDOUT:
 		clu_buf_printf(ret, "%s: no answer within the deadline (the daemon is stopped, overloaded, or waits "

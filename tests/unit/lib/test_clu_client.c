@@ -116,7 +116,9 @@ static void test_not_running(void **state)
 	assert_int_equal(clu_client_connect("nobody-is-here", 10000, 0, &c), -ECONNREFUSED);
 	clu_client_explain("fenced", -ECONNREFUSED, &b);
 	assert_string_equal(clu_buf_text(&b), "fenced: not running on this node (nobody listens on its socket); "
-		"start it as root: fenced");
+		"start it as root: systemctl start hawser.target");
+	clu_client_explain("gnbd_serv", -ECONNREFUSED, &b);
+	assert_non_null(strstr(clu_buf_text(&b), "systemctl start gnbd_serv"));
 	clu_buf_free(&b);
 }
 

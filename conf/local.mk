@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 dist_hawserdata_DATA += conf/cluster.rng conf/cluster.conf.sample conf/lvs.cf.sample conf/hawser.default
-dist_hawserdata_DATA += conf/hawser.schema.json
+dist_hawserdata_DATA += conf/hawser.schema.json conf/hawser.needrestart
 samplesdir = $(hawserdatadir)/samples
 dist_samples_DATA = conf/samples/active-standby.conf conf/samples/mutual-takeover.conf conf/samples/n-plus-one.conf \
 	conf/samples/shared-file-system.conf conf/samples/three-tiers.conf conf/samples/web-and-database.conf

@@ -96,6 +96,24 @@ def test_a_reboot_without_rgmanager_ends_a_frozen_service_before_the_disks_go(cl
     standby.run("clusvcadm", "-U", "lvs", timeout=30, check=True)
 
 
+def test_a_reboot_stops_the_daemons_before_the_units_that_they_need(cluster):
+    """Each stand-in records whether its user still runs when it is stopped."""
+    owner, _ = owner_and_standby(cluster)
+    users = {"docker": "rgmanager", "of-the-site": "rgmanager", "open-iscsi": "fenced"}
+    for unit, user in users.items():
+        owner.run("tee", "/run/systemd/system/%s.service" % unit, check=True, text=(
+            "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStop=/bin/sh -c "
+            "'pidof -q %s && echo early >/etc/cluster/%%N || echo late >/etc/cluster/%%N'\n" % user))
+    lab_systemd.drop_in(owner, "resource-agents-deps.target", "site", "[Unit]\nAfter=of-the-site.service\n")
+    owner.run("systemctl", "daemon-reload", timeout=30, check=True)
+    owner.run("systemctl", "start", *users, timeout=30, check=True)
+    boots = owner.boots()
+    owner.run("systemctl", "--no-block", "reboot", check=True)
+    wait_for(lambda: owner.boots() > boots, "the reboot", timeout=120)
+    cluster.wait_members()
+    assert {unit: owner.read("/etc/cluster/" + unit) for unit in users} == dict.fromkeys(users, "late\n")
+
+
 @pytest.mark.parametrize("verb", ["reboot", "poweroff"])
 def test_an_orderly_end_moves_the_router_and_fences_nobody(cluster, verb):
     owner, standby = owner_and_standby(cluster)

@@ -154,7 +154,7 @@ class Admin:
         result = self.ask(node, *argv, text=text, timeout=COMMAND_SECONDS)
         if result.code != 0 or result.err or "Warning" in result.out:
             self.log("  %s: exit %s: %s" % (argv[0], result.code, " ".join((result.out + result.err).split())[:400]))
-        self.expect(result.code is not None, "no answer",
+        self.expect(result.code is not None or not node.is_up(), "no answer",
                     "%s did not end in %d s" % (shlex.join(argv), COMMAND_SECONDS))
         return result
 

@@ -160,19 +160,22 @@ class Life:
                 self.admin.type(node, *command)
         return bool(commands)
 
+    def unanswered(self, since: float) -> list[str]:
+        return [name for name, log in self.site.clients.items() if log.last_answer() < since]
+
     def unsound(self, since: float) -> tuple[int, str, str] | None:
         """The first thing that keeps the round from ending, as a finding."""
         admin = self.admin
-        down = [name for name, log in self.site.clients.items() if log.last_answer() < max(since, time.time() - 3)]
-        if down:
+        if down := self.unanswered(max(since, time.time() - 3)):
             return 3, "service down", "%s is down" % " and ".join(down)
         if away := self.away():
             return 3, "node away", "%s has not returned" % " and ".join(away)
         if not self.site.file_is_right():
             return 3, "mistake stays", "the corrected file is refused"
         if differing := life_updates.differing(admin, self.site.members):
-            return 4, "other file", "%s has another file than the one that was sent last" % " and ".join(differing)
-        if self.tidy() or not admin.is_at_rest(2):
+            return 4, "other file", "the file of %s is not the one that was sent last" % " and ".join(differing)
+        # The answers above may be older than a stop that has just happened.
+        if self.tidy() or not admin.is_at_rest(2) or self.unanswered(time.time() - self.judge.still_for()):
             return 3, "no rest", "the cluster does not come to rest"
         return None
 

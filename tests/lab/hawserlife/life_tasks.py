@@ -56,6 +56,8 @@ def stop_node(admin: Admin, role: str) -> None:
 @step
 def shut_down(admin: Admin, role: str, verb: str) -> None:
     node = admin.member(role)
+    if not node.is_up():
+        raise Skipped(node.name + " is off")
     boots = node.boots()
     admin.judge.shut_down.add(node.name)
     admin.type(node, "systemctl", "--no-block", verb)

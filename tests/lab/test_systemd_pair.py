@@ -66,6 +66,24 @@ def test_a_crash_with_a_slow_bmc(cluster):
     owner.set_off_delay(0)
 
 
+def test_a_frozen_service_runs_on_through_a_start_whose_links_are_late(cluster):
+    owner, standby = owner_and_standby(cluster)
+    router = owner.pids_of("lvsd")
+    owner.run("clusvcadm", "-Z", "lvs", timeout=30, check=True)
+    owner.run("systemctl", "stop", "hawser.target", timeout=120, check=True)
+    owner.write("/etc/default/hawser", "CMAN_PEER_TIMEOUT=120\n")
+    owner.run("nft", "table ip late { chain in { type filter hook input priority 0; udp dport 5405 drop; }; }",
+              check=True)
+    owner.run("systemctl", "--no-block", "start", "hawser.target", check=True)
+    wait_for(lambda: owner.pids_of("rgmanager") or not owner.run("pgrep", "-f", "unit-start pee[r]").code,
+             "the start to wait or to end", timeout=60)
+    owner.run("nft", "delete table ip late", check=True)
+    owner.write("/etc/default/hawser", "")
+    cluster.wait_members()
+    wait_for(lambda: not standby.run("clusvcadm", "-U", "lvs", timeout=30).code, "the end of the freeze", timeout=60)
+    assert set(router) & set(owner.pids_of("lvsd"))
+
+
 def test_a_reboot_stops_a_frozen_service_before_the_disks_go(cluster):
     owner, standby = owner_and_standby(cluster)
     boots = owner.boots()

@@ -48,11 +48,22 @@ const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct
 	return q.found || !s->disk_since || !s->policy ? q.found : may_be_new_disk(c, s, nodeid);
 }
 
+/* A holder that runs on until it gets another resource keeps its own claims just as long. */
+const struct rg_claim *rg_lasting_claim(const struct rg_cluster *c, const struct rg_claim *e)
+{
+	for (unsigned i = 0; e && i < c->claims.n; i++) {
+		const struct rg_svc *o = rg_svc_find(c, e->svc);
+
+		if (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o) || rg_lack_at(o, o->owner))
+			return e;
+		e = o->state == RG_STARTED ? rg_claim_against(c, o, o->owner) : NULL;
+	}
+	return NULL;
+}
+
 bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
 {
-	const struct rg_svc *o = e ? rg_svc_find(c, e->svc) : NULL;
-
-	return e && (!o || o->owner != e->nodeid || rg_is_left_alone(o) || rg_is_pinned(c, o) || rg_lack_at(o, o->owner));
+	return rg_lasting_claim(c, e);
 }
 
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)

@@ -121,6 +121,8 @@ bool rg_is_avoided(const struct rg_node *n); /* for what it has reported of itse
 /* Claims (rg_claimed.c) */
 /* A claim on a resource of the service that keeps it from starting that on the node; NULL: none. */
 const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+/* The claim that an operator must end before e can end: e itself, or one that its holder waits for. NULL: none. */
+const struct rg_claim *rg_lasting_claim(const struct rg_cluster *c, const struct rg_claim *e);
 bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e); /* no stop is to be expected; accepts NULL */
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s); /* started services wait in a circle with it */
 void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct clu_buf *ret); /* what is waited for */

@@ -92,12 +92,13 @@ static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct
 }
 
 /* The command that lets the claim's holder stop the resource. */
-static void remedy_of_claim(const struct rg *rg, const struct rg_claim *e, struct clu_buf *remedy)
+static void remedy_of_claim(const struct rg *rg, const struct rg_claim *awaited, struct clu_buf *remedy)
 {
-	const struct rg_svc *o = rg_svc_find(&rg->cluster, e->svc);
-	const struct rg_node *n = rg_node_find(&rg->cluster, e->nodeid);
+	const struct rg_claim *e = rg_lasting_claim(&rg->cluster, awaited);
+	const struct rg_svc *o = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
+	const struct rg_node *n = e ? rg_node_find(&rg->cluster, e->nodeid) : NULL;
 
-	if (!rg_claim_lasts(&rg->cluster, e))
+	if (!e)
 		return;
 	if (!n || !n->present)
 		clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, e->nodeid));

@@ -164,6 +164,8 @@ house_install() {
 house_build_steps() {
 	local build=$1 target=$2
 	shift 2
+	# Without this, libtool under dash runs sed for the base name of each object of a library.
+	local -x _G_HAVE_XSI_OPS=yes
 	if [ ! -e "$TOP/configure" ] || [ ! -e "$TOP/Makefile.in" ] || [ -n "$(find "$TOP/configure.ac" "$TOP/Makefile.am" "$TOP"/*/local.mk \
 		"$TOP"/*/*/local.mk -newer "$TOP/configure" 2>/dev/null)" ]; then
 		echo "# 0 autoreconf"

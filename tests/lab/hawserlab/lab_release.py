@@ -16,7 +16,7 @@ INSTALLED = "/etc/hawser-installed"
 BUILD = """git -C "$0" archive "$1" | tar x && autoreconf -fi && mkdir -p build && cd build &&
 CONFIG_SHELL=/bin/dash /bin/dash ../configure -q --prefix="$PWD/stage" --sysconfdir=/etc --localstatedir=/var \
     --runstatedir=/run --disable-dependency-tracking CFLAGS=-O0 &&
-make -s -j"$(nproc)" install noinst_PROGRAMS= && touch .staged"""
+_G_HAVE_XSI_OPS=yes make -s -j"$(nproc)" install noinst_PROGRAMS= && touch .staged"""
 
 
 def is_in_history(commit: str) -> bool:

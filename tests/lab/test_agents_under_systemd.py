@@ -67,6 +67,21 @@ def test_unit_includes_its_parts(node):
     do("validate-all")
 
 
+def test_stop_leaves_no_process_of_a_target_or_of_a_kill_mode(node):
+    node.write(UNITS + "shop.target", "[Unit]\nWants=workers.service shared.service\n")
+    node.write(UNITS + "other.target", "[Unit]\nWants=shared.service\n")
+    node.write(UNITS + "shared.service", SLEEPER)
+    node.write(UNITS + "workers.service",
+               "[Service]\nKillMode=process\nExecStart=/bin/sh -c '/run/worker 1000 & exec /run/worker 1000'\n")
+    sh(node, "ln -s /bin/sleep /run/worker; systemctl start other.target")
+    do = agent(node, "hawser/systemd", unit="shop.target")
+    do("start")
+    wait_for(lambda: len(node.pids_of("worker")) == 2, "both workers")
+    do("stop")
+    assert not node.pids_of("worker")
+    sh(node, "systemctl is-active shared; systemctl stop shared")
+
+
 def test_unit_stops_within_the_stop_of_rgmanager(node):
     run = "/usr/bin/env OCF_RESKEY_name=r OCF_RESKEY_unit=app %shawser/systemd" % AGENTS
     node.write(UNITS + "app.service", "[Service]\nExecStart=/bin/sleep 1000\n")

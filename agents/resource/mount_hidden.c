@@ -104,12 +104,13 @@ static bool has_pid_file_in_cwd(const struct process *p)
 	return found;
 }
 
+/* A service of systemd, or a resource of the cluster. */
 static bool is_system_service(const struct process *p)
 {
 	char groups[4096];
 	const char *slice = strstr(read_start(p->fd, "cgroup", groups, sizeof(groups)), "/system.slice/");
 
-	return p->parent == 1 && !p->has_terminal && slice && strstr(slice, ".service\n");
+	return strstr(groups, "/hawser-resources/") || (p->parent == 1 && !p->has_terminal && slice && strstr(slice, ".service\n"));
 }
 
 static bool keeps_data_in(struct process *p, const char *dir)

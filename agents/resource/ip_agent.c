@@ -233,12 +233,19 @@ static int do_status(struct hwip *h, const struct ip_params *p)
 static int do_validate(struct hwip *h, const struct ip_params *p)
 {
 	struct hwip_choice choice = { .only = p->only };
+	const char *depth = getenv("OCF_CHECK_LEVEL");
+	struct hwip_addr a = p->address;
 	struct hwip_link link;
-	unsigned prefix;
+	int r;
 
-	if (hwip_find(h, &p->address, NULL, NULL, NULL, 0) == -EADDRNOTAVAIL &&
-		hwip_choose(h, &p->address, &choice, &link, &prefix, why, sizeof(why)) == -ENODEV)
+	if (hwip_find(h, &p->address, NULL, NULL, NULL, 0) != -EADDRNOTAVAIL)
+		return OCF_SUCCESS;
+	r = hwip_choose(h, &p->address, &choice, &link, &a.prefix, why, sizeof(why));
+	if (r == -ENODEV)
 		return complain(OCF_ERR_INSTALLED);
+	/* Only the service's node asks at this depth. On a standby, the service itself would answer. */
+	if (r == 0 && depth && atoi(depth) >= 10 && hwip_probe(&a, &link, p->duplicate_wait_ms, why, sizeof(why)) == -EADDRINUSE)
+		return complain(OCF_ERR_ARGS);
 	return OCF_SUCCESS;
 }
 

@@ -57,7 +57,7 @@ const char ip_metadata[] =
 "    <action name=\"status\" depth=\"10\" interval=\"60\" timeout=\"20\"/>\n"
 "    <action name=\"monitor\" depth=\"10\" interval=\"60\" timeout=\"20\"/>\n"
 "    <action name=\"meta-data\" timeout=\"20\"/>\n"
-"    <action name=\"validate-all\" timeout=\"20\"/>\n"
+"    <action name=\"validate-all\" depth=\"10\" timeout=\"20\"/>\n"
 "  </actions>\n"
 "  <special tag=\"rgmanager\">\n"
 "    <attributes maxinstances=\"1\"/>\n"

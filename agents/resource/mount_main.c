@@ -12,7 +12,7 @@
  *            unmounts the device in other mount namespaces, and signals the processes that prevent it; prints what it has done
  *   unused   0: the device is not mounted or open anywhere on this node; 1: it is
  *
- * hawser-mounts option TYPE OPTION: 1 if the kernel's driver of TYPE says that it does not know OPTION, else 0.
+ * hawser-mounts option TYPE OPTION: 1 if the kernel's driver of TYPE rejects the name or the value of OPTION, else 0.
  *
  * RECORD is a file that identifies the mount when SOURCE no longer can: the device has gone, or its name has passed to another.
  * Exit code 1 comes with its reason on standard output.
@@ -456,7 +456,7 @@ static int check_option(const char *type, char *option)
 		read(fd, said, sizeof(said) - 1) < 0)
 		*said = '\0';
 	close(fd);
-	return strstr(said, "Unknown parameter") != NULL;
+	return strstr(said, "Unknown parameter") || strstr(said, "Bad value") || strstr(said, "Unexpected value");
 }
 
 static int run(const char *verb, const struct resource *r)

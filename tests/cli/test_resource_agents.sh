@@ -185,6 +185,21 @@ check_ip_device()
 	expect 0 OCF_RESKEY_address=10.77.0.9 OCF_RESKEY_prefer_interface=eth0 "$ip_agent" start
 	expect 0 OCF_RESKEY_address=10.77.0.9 "$ip_agent" stop
 	check_ip_owner
+	check_ip_of_other_host
+}
+
+check_ip_of_other_host()
+{
+	unshare -n sleep 1000 &
+	host=$!
+	while [ "$(readlink /proc/$host/ns/net)" = "$(readlink /proc/$$/ns/net)" ]; do :; done
+	ip link set eth0peer netns $host
+	nsenter -t $host -n sh -c 'ip link set eth0peer up && ip address add 10.77.0.2/24 dev eth0peer'
+	expect 0 OCF_RESKEY_address=10.77.0.2 "$ip_agent" validate-all
+	expect 2 OCF_CHECK_LEVEL=10 OCF_RESKEY_duplicate_wait=5000 OCF_RESKEY_address=10.77.0.2 "$ip_agent" validate-all
+	expect_word 'another host has this address'
+	expect 0 OCF_CHECK_LEVEL=10 OCF_RESKEY_address=10.77.0.3 "$ip_agent" validate-all
+	kill $host
 }
 
 has_address()

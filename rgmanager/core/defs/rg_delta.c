@@ -277,19 +277,28 @@ static enum difference least_difference(struct rg_inst *old, const struct rg_ins
 	return least;
 }
 
+/* What starts later may need this resource for its answer, unless only its options have changed. */
+static bool is_in_place(struct rg_inst *old, const struct rg_inst *i)
+{
+	const struct rg_inst *was = i->identity ? rg_tree_find_identity(old, i->identity) : NULL;
+
+	return was && was->state == RG_I_STARTED && same_text(was->mountpoint, i->mountpoint);
+}
+
 void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *now)
 {
 	struct rg_plan order = { 0 };
-	enum difference d = EQUAL;
 
 	rg_plan_order(&order, now);
-	for (unsigned k = 1; k < order.n && d != DIFFERENT; k++) {
+	for (unsigned k = 1; k < order.n; k++) {
 		struct rg_inst *i = order.steps[k].inst;
+		enum difference d = least_difference(old, i);
 
-		d = least_difference(old, i);
 		if (d != EQUAL)
 			rg_plan_add(p, i, RG_STEP_VALIDATE,
 				d == RECONFIG_ONLY && rg_inst_action(i, "validate-all") < 0 ? "reconfig" : "validate-all");
+		if (d == DIFFERENT && !is_in_place(old, i))
+			break;
 	}
 	p->error = p->error ? p->error : order.error;
 	rg_plan_free(&order);

@@ -32,7 +32,7 @@ bool rg_delta_keep_names(struct rg_inst *now);
 
 /*
  * Appends the steps that ask the new and changed resources of `now` whether they accept their definitions. The list ends with
- * the first one that has to be started: later ones may need it for their answer.
+ * the first one that is not active here yet: later ones may need it for their answer.
  */
 void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *now);
 

@@ -159,7 +159,8 @@ static void down(const struct clustat_service *s, struct clu_buf *ret)
 		end_of_wait(s->remedy, ret);
 		return;
 	}
-	if (s->removed && !*s->remedy)
+	/* An enable ends no wait and no recovery. */
+	if (!*s->remedy && (s->removed || s->state == RG_RECOVERABLE || (s->state == RG_STOPPED && *s->wait)))
 		return;
 	clu_buf_str(ret, s->removed ? "   to clear it: " : "   to start it: ");
 	if (*s->remedy)

@@ -262,6 +262,17 @@ def test_mount_does_not_hide_the_data_of_a_running_process(node, disks):
     assert len(node.pids_of("tail")) == 2
 
 
+def test_a_mount_by_hand_is_found_on_any_folder(node, disks):
+    a, _ = make_mount(node, disks, "fs", "a")
+    device = "LABEL=" + disks["a"][1]
+    a.do("unmounted")
+    sh(node, "mkdir /run/restore; mount '%s' /run/restore" % disks["a"][0])
+    a.do("unmounted", 1, "is mounted on /run/restore")
+    a.do("unmounted", OCF_RESKEY_device=device + "-other")
+    sh(node, "umount /run/restore")
+    a.do("unmounted")
+
+
 def test_validation_refuses_what_cannot_be_mounted(node, disks):
     for kind in MOUNTS:
         make_mount(node, disks, kind, "a")[0].do("validate-all")
@@ -271,6 +282,7 @@ def test_validation_refuses_what_cannot_be_mounted(node, disks):
         a.do("stop", OCF_RESKEY_device=typo)
     a.do("validate-all", 5, "cannot mount the type ext44", OCF_RESKEY_fstype="ext44")
     a.do("validate-all", 6, "ext4 has no mount option noatiem", OCF_RESKEY_options="nodev,noatiem")
+    a.do("validate-all", 6, "errors, or not with this value", OCF_RESKEY_options="errors=remount_ro")
     a.do("validate-all", OCF_RESKEY_options="defaults,rw,noatime,nofail,x-a.b,data=ordered,acl,user_xattr,usrquota")
     a.do("validate-all", OCF_RESKEY_device="scratch", OCF_RESKEY_fstype="tmpfs")
     make_mount(node, disks, "bind-mount", "a")[0].do("validate-all", 5, OCF_RESKEY_source="/var/sources/c")

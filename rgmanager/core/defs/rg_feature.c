@@ -40,6 +40,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_STOP_ORDER] = 7,
 	[RG_F_REFUSALS] = 7,
 	[RG_F_CLAIMS] = 7,
+	[RG_F_DISK_SEARCH] = 7,
 	[RG_F_RENAME] = 7,
 	[RG_F_PROVEN_STOP] = 7,
 };

@@ -48,6 +48,7 @@ enum rg_feature {
 	RG_F_STOP_ORDER, /* a service stops after all that have a hard depend= or with= on it */
 	RG_F_REFUSALS, /* the group is told when a resource refuses a new definition */
 	RG_F_CLAIMS, /* a resource that has left its service starts nowhere before it is stopped */
+	RG_F_DISK_SEARCH, /* after an enable or an unfreeze, a start waits while another member has a disk of it mounted */
 	RG_F_RENAME, /* a renamed service keeps its state */
 	RG_F_PROVEN_STOP, /* a failed service is disabled only by a stop that succeeds, or by force */
 	RG_NFEATURES

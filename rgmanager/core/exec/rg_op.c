@@ -667,7 +667,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 
 static void search_step_ended(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
 {
-	op->found = op->found || e->exit_code == 0;
+	op->found = op->found || (e->exit_code == 0 && st->kind == RG_STEP_CHECK);
 	if (e->exit_code && e->exit_code != RG_NOT_RUNNING && e->exit_code != RG_NOT_INSTALLED) {
 		describe(op, st, e);
 		op->failed = true;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* This node's answer to a search for a guest (rg_search.c). */
+/* This node's answer to a search for a guest or for disks (rg_search.c). */
 #include <string.h>
 
 #include "rg_exec_priv.h"
@@ -20,6 +20,8 @@ void rg_search_plan(struct rg_svc *s)
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 		if (!strcmp(i->meta->type, "vm"))
 			rg_plan_add(&l->op.plan, i, RG_STEP_CHECK, rg_check_action(i));
+		else if (s->was_unmanaged && s->policy && !s->policy->has_guest && rg_is_disk_identity(i->identity))
+			rg_plan_add(&l->op.plan, i, RG_STEP_VALIDATE, "unmounted");
 }
 
 void rg_search_end(struct rg *rg, struct rg_svc *s)

@@ -108,6 +108,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	rg_route_aim(s, target);
 	if (s->state == RG_DISABLED)
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
+	rg_search_disks(rg, s);
 	rg_svc_arm(s, true);
 }
 
@@ -213,6 +214,7 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		hold(rg, s, from, m);
 		rg_route_clear(s);
 		rg_route_aim(s, target);
+		rg_search_disks(rg, s);
 		rg_svc_arm(s, true);
 		return;
 	}
@@ -280,6 +282,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		s->flags |= RG_FLAG_FROZEN;
 	else
 		rg_svc_unfreeze(s);
+	rg_search_disks(rg, s);
 	rg_decide(rg, s, &s->decision.frozen, freeze, m);
 	clu_out_note(rg->out, CLU_NOTICE, "rg.frozen", s->name, freeze ? "" : "frozen", freeze ? "frozen" : "",
 		"asked for by an operator", NULL);

@@ -32,6 +32,7 @@ void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 
 static void start_on(struct rg *rg, struct rg_svc *s, uint32_t node, const char *why)
 {
+	s->was_unmanaged = false;
 	rg_svc_apply(rg, s, RG_E_START, node, "%s", why);
 	clu_out_note(rg->out, node == rg->self ? CLU_INFO : CLU_DEBUG, "rg.decide", s->name, "", rg_node_name(rg, node), why,
 		"owner=%s", rg_node_name(rg, node));
@@ -125,7 +126,7 @@ static void place(struct rg *rg, struct rg_svc *s)
 		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
 	if (node)
 		clear_the_way(rg, s, node);
-	if (node && !rg_start_waits(&rg->cluster, s, node, NULL) && !rg_search_before_start(rg, s))
+	if (node && !rg_start_waits(&rg->cluster, s, node, NULL) && !rg_search_before_start(rg, s, node))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));

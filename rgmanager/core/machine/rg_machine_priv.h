@@ -98,7 +98,8 @@ void rg_count_quorum(struct rg *rg);
 void rg_rename_services(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 
 /* rg_search.c */
-bool rg_search_before_start(struct rg *rg, struct rg_svc *s); /* true: the start waits for a search */
+void rg_search_disks(struct rg *rg, struct rg_svc *s); /* before its next start: an operator hands the service back */
+bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid); /* true: the start waits for a search */
 bool rg_search_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of the stop does */
 void rg_search_advance(struct rg *rg, struct rg_svc *s);
 void rg_search_trim(struct rg *rg); /* to what the group's protocol version has */

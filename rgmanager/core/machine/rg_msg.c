@@ -64,6 +64,7 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o, char **r
 	o->asked = s->req_asked;
 	o->why = (char *)s->why;
 	o->armed = s->armed;
+	o->was_unmanaged = s->was_unmanaged;
 	o->disk_since = s->disk_since;
 	o->gone = s->gone;
 	o->init_wait = (uint32_t *)s->init_wait.id;
@@ -218,6 +219,7 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	snprintf(s->why, sizeof(s->why), "%s", o->why);
 	rg_svc_arm(s, o->armed);
 	s->gone = o->gone;
+	s->was_unmanaged = o->was_unmanaged;
 	s->disk_since = o->disk_since;
 	ids_load(&s->init_wait, o->init_wait, o->n_init_wait);
 	ids_load(&s->late, o->late, o->n_late);

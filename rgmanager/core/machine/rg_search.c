@@ -7,6 +7,9 @@
  *     found after an operator's stop             it is stopped there too
  *     a member cannot tell                       a start waits, and the member checks again
  *
+ * An operator may also mount the disk of a disabled, stopped or frozen service. So the members check for its disks before the
+ * next start. That start waits while another node than its own has one mounted.
+ *
  * A search belongs to one transition: rg_svc_apply() cancels it.
  */
 #include <stdio.h>
@@ -44,11 +47,18 @@ static bool begin(struct rg *rg, struct rg_svc *s)
 	return s->search != 0;
 }
 
-bool rg_search_before_start(struct rg *rg, struct rg_svc *s)
+void rg_search_disks(struct rg *rg, struct rg_svc *s)
 {
-	if (!applies(rg, s))
+	s->was_unmanaged = rg_has(&rg->cluster, RG_F_DISK_SEARCH) && rg_gains_disk(NULL, s->policy);
+}
+
+bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
+{
+	if (applies(rg, s))
+		return s->search ? s->search_wait.n != 0 : begin(rg, s);
+	if (!s->was_unmanaged || rg->dry_run || (!s->search && !begin(rg, s)))
 		return false;
-	return s->search ? s->search_wait.n != 0 : begin(rg, s);
+	return s->search_wait.n > (rg_ids_has(&s->search_wait, nodeid) ? 1u : 0u);
 }
 
 bool rg_search_after_stop(struct rg *rg, struct rg_svc *s)
@@ -70,6 +80,8 @@ void rg_search_advance(struct rg *rg, struct rg_svc *s)
 
 void rg_search_trim(struct rg *rg)
 {
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_DISK_SEARCH); i++)
+		rg->cluster.svcs[i]->was_unmanaged = false;
 	if (rg_has(&rg->cluster, RG_F_GUEST_SEARCH))
 		return;
 	rg->cluster.searches = 0;
@@ -123,6 +135,20 @@ static bool must_know(const struct rg *rg, const struct rg_svc *s, uint32_t node
 	return !follows_stop(s) && !rg_is_drained(&rg->cluster, nodeid) && !rg_domain_forbids(rg->cluster.rm, s->policy, nodeid);
 }
 
+/* Outside of the service's domain, the same name may be another disk. */
+static void disk_answer(struct rg *rg, struct rg_svc *s, const struct rg_node *n, const Hawser__RgMessage *m)
+{
+	char why[RG_WHY_MAX];
+
+	if (m->code == RG_SEARCH_ABSENT || rg_domain_forbids(rg->cluster.rm, s->policy, n->nodeid)) {
+		rg_ids_del(&s->search_wait, n->nodeid);
+	} else if (n->nodeid != (s->target ? s->target : rg_choose(&rg->cluster, s, NULL, NULL))) {
+		snprintf(why, sizeof(why), "it starts when its disk is free on %s: %s", rg_node_name(rg, n->nodeid), m->why);
+		rg_text_set(rg, &s->local->search_fault, why);
+		rg_svc_answer(rg, s, RG_EAGAIN, why);
+	}
+}
+
 void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)
 {
 	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
@@ -133,6 +159,8 @@ void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMes
 				"the guest was found running on two nodes; end one of them by hand", "owner=%s also=%s",
 				rg_node_name(rg, s->owner), rg_node_name(rg, n->nodeid));
 		rg->stats.stale_results++;
+	} else if (s->was_unmanaged && !s->policy->has_guest) {
+		disk_answer(rg, s, n, m);
 	} else if (m->code == RG_SEARCH_FOUND) {
 		found(rg, s, n);
 	} else if (m->code == RG_SEARCH_UNKNOWN && must_know(rg, s, n->nodeid)) {

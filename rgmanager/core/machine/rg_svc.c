@@ -61,6 +61,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->state = RG_STOPPED;
 	s->owner = s->last_owner = s->restarts = s->flags = 0;
 	s->transition_us = s->txn = s->disk_since = 0;
+	s->was_unmanaged = false;
 	rg_route_begin(s, RG_W_STOPPED);
 	s->moving = 0;
 	s->init_wait.n = s->late.n = s->left_at.n = s->lost_at.n = s->found_at.n = s->n_lacks = 0;

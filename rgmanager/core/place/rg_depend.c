@@ -32,6 +32,19 @@ bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s)
 	return !rg_missing_dependency(c, s);
 }
 
+const struct rg_svc *rg_awaited_service(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	if (!rg_depend_met(c, s))
+		return rg_svc_find(c, rg_missing_dependency(c, s));
+	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL; ref; ref = ref->next) {
+		const struct rg_svc *o = rg_svc_find(c, ref->name);
+
+		if (o && o->state != RG_STARTED)
+			return o;
+	}
+	return NULL;
+}
+
 enum rg_gain rg_gain_from_start(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *started)
 {
 	for (const struct rg_ref *ref = dependencies(c, s->policy); ref; ref = ref->next) {

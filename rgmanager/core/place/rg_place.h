@@ -119,6 +119,8 @@ bool rg_replaces(const struct rg_svc *s, const struct rg_svc *removed); /* on a 
 bool rg_is_avoided(const struct rg_node *n); /* for what it has reported of itself */
 
 /* Claims (rg_claimed.c) */
+/* A service that is not started, and without which s cannot start; NULL: none. */
+const struct rg_svc *rg_awaited_service(const struct rg_cluster *c, const struct rg_svc *s);
 /* A claim on a resource of the service that keeps it from starting that on the node; NULL: none. */
 const struct rg_claim *rg_claim_against(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 /* The claim that an operator must end before e can end: e itself, or one that its holder waits for. NULL: none. */

@@ -2,6 +2,8 @@
 /* What a service waits for, and the command that ends the wait. */
 #include "rg_request_priv.h"
 
+#define REMEDY_STEPS_MAX 8 /* services that one remedy follows */
+
 const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s)
 {
 	if (s->state != RG_STARTED)
@@ -15,6 +17,11 @@ static bool waits_for_search(const struct rg *rg, const struct rg_svc *s, struct
 {
 	if (!s->search_wait.n)
 		return false;
+	if (s->policy && !s->policy->has_guest) {
+		clu_buf_printf(wait, "the other nodes to have none of its disks mounted%s%s", s->local->search_fault.len ? "; " : "",
+			clu_buf_text(&s->local->search_fault));
+		return true;
+	}
 	clu_buf_printf(wait, "%s to check that the guest does not run there", rg_node_name(rg, s->search_wait.id[0]));
 	if (s->local->search_fault.len)
 		clu_buf_printf(wait, " (%s; repair that node, or drain it)", s->local->search_fault.data);
@@ -72,7 +79,7 @@ static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf
 }
 
 /* A disable runs the stop again, so the agent comes first. Beside an earlier release it succeeds even if that stop fails. */
-static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+static void remedy_of_stop(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
 {
 	bool frozen = s->flags & RG_FLAG_FROZEN, lacks = false, by_hand;
 
@@ -89,6 +96,38 @@ static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct
 	clu_buf_printf(remedy, "%sclusvcadm %s %s", lacks || by_hand ? ", then " : "", frozen ? "-U" : "-d", s->name);
 	if ((lacks || by_hand) && frozen)
 		clu_buf_printf(remedy, ", then clusvcadm -d %s", s->name);
+}
+
+/* The disable is refused while a failed service may still run on top. */
+static void remedy_of_failed(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+{
+	const struct rg_svc *chain[REMEDY_STEPS_MAX];
+	unsigned n = 0;
+
+	for (; s && n < REMEDY_STEPS_MAX; s = rg_failed_dependent(&rg->cluster, s))
+		chain[n++] = s;
+	while (n--) {
+		remedy_of_stop(rg, chain[n], remedy);
+		if (n)
+			clu_buf_str(remedy, ", then ");
+	}
+}
+
+static bool starts_by_itself(const struct rg_svc *s)
+{
+	return s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed);
+}
+
+/* The command that starts the service which s waits for, directly or through others. */
+static void remedy_of_need(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+{
+	for (unsigned n = 0; s && starts_by_itself(s) && n < REMEDY_STEPS_MAX; n++)
+		s = rg_awaited_service(&rg->cluster, s);
+	if (!s || s->gone || starts_by_itself(s) || rg_state_active(s->state) || s->flags & RG_FLAG_FROZEN)
+		return;
+	if (s->state == RG_FAILED)
+		remedy_of_failed(rg, s, remedy);
+	clu_buf_printf(remedy, "%sclusvcadm -e %s", remedy->len ? ", then " : "", s->name);
 }
 
 /* The command that lets the claim's holder stop the resource. */
@@ -132,7 +171,7 @@ static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct 
 
 bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
 {
-	bool waiting = s->state == RG_RECOVERING || (s->state == RG_STOPPED && s->armed);
+	bool waiting = starts_by_itself(s);
 	struct clu_buf why_not = CLU_BUF_INIT;
 	char conf_wait[RG_WHY_MAX];
 
@@ -220,6 +259,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_printf(remedy, "clusvcadm -U %s", s->name);
 	} else if (!rg_depend_met(&rg->cluster, s)) {
 		clu_buf_printf(wait, "%s to be started", rg_missing_dependency(&rg->cluster, s));
+		remedy_of_need(rg, s, remedy);
 	} else if (rg_is_paused(&rg->cluster, s)) {
 		clu_buf_printf(wait, "the end of a pause of %u s, since it has failed %u times in a row", rg_pause_ms(s) / 1000,
 			s->failures);
@@ -229,8 +269,8 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	} else {
 		uint32_t node = rg_choose(&rg->cluster, s, NULL, &why_not);
 
-		if (!node)
-			(void)rg_placement_remedy(&rg->cluster, s, remedy);
+		if (!node && !rg_placement_remedy(&rg->cluster, s, remedy))
+			remedy_of_need(rg, s, remedy);
 		if (!node)
 			clu_buf_printf(wait, "a node that may run it (%s)", clu_buf_text(&why_not));
 		else if (!rg_start_waits(&rg->cluster, s, node, wait))

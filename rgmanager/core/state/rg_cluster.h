@@ -161,6 +161,7 @@ struct rg_svc {
 	/* COMPAT: no decision may depend on the next one, since an older member's snapshot lacks it. */
 	struct rg_ids lost_at; /* lost nodes and those of left_at, until a stop or fencing there */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
+	bool was_unmanaged; /* an operator may have mounted its disks since its last start */
 	struct rg_ids search_wait; /* members that have not answered the search */
 	struct rg_ids found_at; /* nodes whose last survey found it running whole */
 	bool in_doubt; /* its owner's last survey found a part of it, or a check timed out */

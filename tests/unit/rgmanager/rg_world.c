@@ -32,7 +32,7 @@ static const char *const metadata[] = {
 	"<parameter name=\"mountpoint\" unique=\"1\" required=\"1\"/><parameter name=\"device\"/><parameter name=\"options\"/></parameters>"
 	"<actions><action name=\"start\" timeout=\"900\"/>"
 	"<action name=\"stop\" timeout=\"30\"/><action name=\"status\" interval=\"1m\" timeout=\"10\"/>"
-	"<action name=\"recover\" timeout=\"5\"/></actions></resource-agent>",
+	"<action name=\"recover\" timeout=\"5\"/><action name=\"unmounted\"/></actions></resource-agent>",
 	"<resource-agent name=\"clusterfs\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"device\"/>"
 	"<parameter name=\"mountpoint\"/></parameters><actions><action name=\"start\"/><action name=\"stop\"/></actions></resource-agent>",
 	"<resource-agent name=\"program\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"pidfile\">"

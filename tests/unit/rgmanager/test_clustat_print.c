@@ -66,7 +66,6 @@ static void text(void **state)
 		"   to start it: clusvcadm -e mail\n"
 		" web is stopped\n"
 		"   waits for a node\n"
-		"   to start it: clusvcadm -e web\n"
 		" service:x waits for node3 to be fenced: no answer\n"
 		"   to end the wait: fence_ack_manual node3 (only if you know that the machine is off)\n");
 }

@@ -346,6 +346,48 @@ static void a_refused_definition_is_not_started_by_a_move(void **state)
 	w_free(w);
 }
 
+static void the_remedy_begins_with_the_service_that_is_in_the_way(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	assert_string_equal(w_told(w, 3, B)->remedy, "clusvcadm -e " A);
+	assert_int_equal(w_result(w, w_op(w, 1, "enable", A, 1)), RG_ESUCCESS);
+	w_expect(w, B, RG_STARTED, 1);
+	w_fail(w, "1 stop script:app");
+	assert_int_not_equal(ask(w, "relocate", A), RG_ESUCCESS);
+	w_unfail(w);
+	assert_string_equal(w_told(w, 3, A)->remedy, "clusvcadm -d " B ", then clusvcadm -d " A);
+	assert_int_equal(ask(w, "disable", B), RG_ESUCCESS);
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void a_start_waits_for_a_disk_that_was_mounted_by_hand(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	w_fail(w, "1 unmounted fs:data");
+	assert_int_equal(ask(w, "enable", A), RG_EAGAIN);
+	assert_false(w_active(w, 2, "fs:data"));
+	assert_non_null(strstr(w_told(w, 3, A)->wait, "when its disk is free on n1"));
+	assert_int_equal(w_result(w, w_op(w, 2, "enable", A, 1)), RG_ESUCCESS);
+
+	/* A service that has run under rgmanager's checks moves without the search. */
+	w_log_reset(w);
+	assert_int_equal(w_result(w, w_op(w, 2, "relocate", A, 2)), RG_ESUCCESS);
+	assert_false(w_logged(w, "unmounted"));
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_int_equal(ask(w, "restart", A), RG_EAGAIN);
+	w_unfail(w);
+	w_time(w, 5000);
+	w_expect(w, A, RG_STARTED, 2);
+	w_free(w);
+}
+
 static void a_corrected_update_starts_what_no_node_could_start(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MAX);
@@ -581,6 +623,8 @@ int main(void)
 		cmocka_unit_test(an_address_is_claimed_in_any_spelling),
 		cmocka_unit_test(a_disk_with_two_names_is_mounted_on_one_node),
 		cmocka_unit_test(a_refused_definition_is_not_started_by_a_move),
+		cmocka_unit_test(the_remedy_begins_with_the_service_that_is_in_the_way),
+		cmocka_unit_test(a_start_waits_for_a_disk_that_was_mounted_by_hand),
 		cmocka_unit_test(a_corrected_update_starts_what_no_node_could_start),
 		cmocka_unit_test(a_script_is_stopped_with_the_name_that_started_it),
 		cmocka_unit_test(the_first_stop_of_a_copy_spares_the_original),

@@ -25,6 +25,10 @@ RGCORE_SOURCES = \
 	rgmanager/core/member/rg_local.h rgmanager/core/member/rg_member.c rgmanager/core/member/rg_member.h \
 	rgmanager/core/member/rg_message.h rgmanager/core/member/rg_options.h rgmanager/core/member/rg_ticket.c \
 	rgmanager/core/member/rg_ticket.h rgmanager/core/member/rg_uptime.c rgmanager/core/member/rg_uptime.h \
+	rgmanager/core/defs/rg_roles.c rgmanager/core/state/rg_sync.c rgmanager/core/state/rg_sync.h \
+	rgmanager/core/place/rg_promotable.c rgmanager/core/member/rg_sync_wire.c rgmanager/core/member/rg_sync_wire.h \
+	rgmanager/core/machine/rg_election.c rgmanager/core/machine/rg_sync_commit.c rgmanager/core/exec/rg_copy_agent.c \
+	rgmanager/core/exec/rg_copy_run.c rgmanager/core/report/rg_sync_file.c \
 	rgmanager/core/member/rg_tally.c rgmanager/core/member/rg_tally.h \
 	rgmanager/core/member/rg_wire.c \
 	rgmanager/core/machine/rg_apply.c rgmanager/core/machine/rg_command.c rgmanager/core/machine/rg_conf.c \
@@ -157,6 +161,7 @@ libclustat_la_SOURCES = rgmanager/lib/clustat_model.h rgmanager/lib/clustat_mode
 	rgmanager/lib/rg_remains.h rgmanager/lib/rg_remains.c
 libclustat_la_SOURCES += rgmanager/lib/problems.h rgmanager/lib/problems_parts.h rgmanager/lib/problems.c \
 	rgmanager/lib/problems_cluster.c rgmanager/lib/problems_services.c rgmanager/lib/problems_routers.c \
+	rgmanager/lib/problems_replicas.c \
 	rgmanager/lib/problems_survival.c rgmanager/lib/status_parts.h rgmanager/lib/status_parts.c rgmanager/lib/status_outlook.c
 libclustat_la_SOURCES += rgmanager/lib/status_outsiders.c
 
@@ -237,6 +242,8 @@ RG_PLANTED_SOURCES = \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
 	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c planted/rg_replica.c \
+	planted/rg_promotable.c planted/rg_sync.c planted/rg_copy_run.c planted/rg_sync_commit.c planted/rg_sync_file.c \
+	planted/rg_election.c \
 	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \
@@ -249,6 +256,12 @@ TESTS += test_rg_edits
 test_rg_edits_SOURCES = tests/unit/rgmanager/test_rg_edits.c $(RG_WORLD)
 test_rg_edits_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_rg_edits_LDADD = librgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_rg_replication
+TESTS += test_rg_replication
+test_rg_replication_SOURCES = tests/unit/rgmanager/test_rg_replication.c $(RG_WORLD)
+test_rg_replication_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_rg_replication_LDADD = librgcore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_rg_rehearsal
 TESTS += test_rg_rehearsal

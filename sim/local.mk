@@ -36,6 +36,7 @@ libsim_la_SOURCES = \
 	sim/daemons/sim_dlm.c sim/daemons/sim_dlm.h \
 	sim/daemons/sim_dlm_priv.h \
 	sim/daemons/sim_dlm_programs.c \
+	sim/machines/sim_copies.c sim/machines/sim_copies.h sim/promises/sim_promise_copies.c sim/workload/sim_copy_faults.c \
 	sim/daemons/sim_gnbd.c sim/daemons/sim_gnbd.h \
 	sim/daemons/sim_qdisk.c sim/daemons/sim_qdisk.h \
 	sim/daemons/sim_qdisk_priv.h \

@@ -18,7 +18,7 @@ static const struct clu_node *restricted_domain(const struct ccsd_refs *r, const
 	return d && ccsd_is_on(d, "restricted") ? d : NULL;
 }
 
-static unsigned count_nodes(const struct ccsd_refs *r, const struct clu_node *n)
+unsigned ccsd_refs_count_nodes(const struct ccsd_refs *r, const struct clu_node *n)
 {
 	const struct clu_node *d = restricted_domain(r, n);
 	unsigned count = 0;
@@ -49,7 +49,7 @@ unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n)
 
 	if (!wanted)
 		return 1;
-	nodes = count_nodes(r, n);
+	nodes = ccsd_refs_count_nodes(r, n);
 	obstacle = clu_instances_obstacle(n);
 	if (obstacle)
 		ccsd_found(r->f, r->refuse, "instances", obstacle, NULL,

@@ -69,5 +69,8 @@ void ccsd_refs_times(struct ccsd_refs *r);	/* token, quorum disk, watchdog */
 void ccsd_refs_rm(struct ccsd_refs *r);		/* failover domains, resources, services */
 /* Part of the above, for one service. Returns how many services rgmanager makes of it. */
 unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n);
+unsigned ccsd_refs_count_nodes(const struct ccsd_refs *r, const struct clu_node *n); /* that may run the service */
+/* ccsd_refs_replication.c: returns the number of the service's replicas. */
+unsigned ccsd_refs_replication(struct ccsd_refs *r, const struct clu_node *n);
 
 #endif

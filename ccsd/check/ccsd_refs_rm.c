@@ -368,6 +368,7 @@ void ccsd_refs_rm(struct ccsd_refs *r)
 			unsigned before = n_expanded;
 
 			n_expanded += ccsd_refs_instances(r, n);
+			n_expanded += ccsd_refs_replication(r, n);
 			if (++n_services == CLU_MAX_SERVICES + 1)
 				ccsd_found(r->f, CCSD_ERROR, "range", n, NULL, "service %u: rgmanager manages at most %d; put some of them "
 					"together", CLU_MAX_SERVICES + 1, CLU_MAX_SERVICES);

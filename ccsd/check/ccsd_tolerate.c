@@ -39,7 +39,8 @@ static bool is_about_new_name(const struct ccsd_finding *p)
 		"postgresql", "qdevice", "router", "systemd", "tomcat", "virtual", NULL };
 	static const char *const attrs[] = { "__kill_leftovers", "apart_mode", "check_interval", "guard", "health_disks",
 		"health_gateway", "health_interval", "instances", "maintenance", "on_stop_failure", "persistent_states",
-		"preflight_interval", "two_node_boot_wait", "two_node_delay", "two_node_winner", "with_mode", NULL };
+		"preflight_interval", "two_node_boot_wait", "two_node_delay", "two_node_winner", "with_mode", "max_lag",
+		"replication", "standby_of", NULL };
 
 	for (const struct clu_node *n = p->node; n && clu_node_parent(n); n = clu_node_parent(n))
 		if (is_among(clu_node_name(n), elements))

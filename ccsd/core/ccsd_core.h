@@ -58,7 +58,8 @@
 
 /* Version 2 of the protocol changes no message. It tells that the node's release knows <service instances=>. */
 #define CCSD_PROTO_INSTANCES 2
-#define CCSD_PROTO_MAX 2
+#define CCSD_PROTO_REPLICATION 3 /* the same for replication= */
+#define CCSD_PROTO_MAX 3
 
 #define CCSD_MARK_FILE "ccsd.unsent"	/* in the state folder */
 

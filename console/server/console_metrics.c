@@ -157,6 +157,30 @@ static const char *service_state(const json_t *service)
 	return json_is_true(GET(GET(service, "instance"), "spare")) ? "spare" : console_string(service, "state_name");
 }
 
+static void replicas(struct out *o, const json_t *all)
+{
+	static const char *const families[][3] = {
+		{ "replica_primary", NULL, "Whether this copy of a replicated service is the primary." },
+		{ "replica_in_sync", "in_sync", "Whether the copy is in sync, so that it may be promoted." },
+		{ "replica_lag_bytes", "lag_bytes", "How much a standby that replicates has not flushed yet." },
+	};
+	const json_t *s;
+
+	for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++) {
+		family(o, families[i][0], families[i][2]);
+		for (size_t at = 0; (s = json_array_get(all, at)); at++) {
+			const json_t *copy = GET(s, "replica");
+			const json_t *is_primary = json_boolean(!strcmp(console_string(copy, "role"), "primary"));
+
+			if (copy)
+				measured(o,
+					LABELS("service", console_string(copy, "of"), "node",
+						console_string(GET(s, "instance"), "node")),
+					families[i][1] ? GET(copy, families[i][1]) : is_primary);
+		}
+	}
+}
+
 static void services(struct out *o, const json_t *all, json_int_t now)
 {
 	static const char *const states[] = { "stopped", "starting", "started", "stopping", "failed", "uninitialized",
@@ -178,6 +202,7 @@ static void services(struct out *o, const json_t *all, json_int_t now)
 	family(o, "service_waiting_seconds", "How long the service has been in a state in which it waits; 0 if it does not wait.");
 	for (size_t at_s = 0; (s = json_array_get(all, at_s)); at_s++)
 		sample(o, LABELS("service", NAME(s)), waiting_seconds(s, now));
+	replicas(o, all);
 }
 
 static void stage_histogram(struct out *o, const json_t *stage)

@@ -24,7 +24,9 @@ struct rg *rg_new(const struct rg_options *opt)
 	if (opt->history_len)
 		clu_buf_append(&rg->record.former, opt->history, opt->history_len);
 	rg->opt.left = rg->opt.history = NULL;
-	rg->opt.decisions = NULL;
+	rg->opt.decisions = rg->opt.sync = NULL;
+	if (rg_sync_file_init(rg, opt->sync, opt->sync_len) < 0)
+		return rg_free(rg);
 	if (rg->left.text.error || rg->record.former.error || rg_decisions_init(rg, opt->decisions, opt->decisions_len) < 0)
 		return rg_free(rg);
 	return rg;
@@ -43,6 +45,7 @@ struct rg *rg_free(struct rg *rg)
 	clu_buf_free(&rg->decisions.copy);
 	clu_buf_free(&rg->decisions.on_disk);
 	free(rg->applied);
+	rg_sync_file_free(rg);
 	rg_events_free(rg);
 	rg_preflight_free(rg);
 	rg_losses_free(rg);
@@ -245,7 +248,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	case CLU_EV_TIMER:
 		break;
 	case CLU_EV_STORED:
-		if (!rg_decisions_stored(rg, &ev->u.stored) && !rg_record_stored(rg, &ev->u.stored))
+		if (!rg_decisions_stored(rg, &ev->u.stored) && !rg_record_stored(rg, &ev->u.stored) &&
+			!rg_sync_file_stored(rg, &ev->u.stored))
 			rg_left_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:
@@ -269,6 +273,8 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	rg_resume_take_over(rg);
 	rg_survey_act(rg);
 	rg_local_act(rg);
+	rg_copies_act(rg);
+	rg_sync_file_act(rg);
 	rg_events_act(rg);
 	rg_record_act(rg);
 	rg_say_conf(rg);
@@ -305,6 +311,7 @@ static uint64_t rg_deadline(const void *core)
 	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
 	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
 	t = sooner(t, rg_recovery_deadline(rg));
+	t = sooner(t, sooner(rg_copies_deadline(rg), rg_sync_file_deadline(rg)));
 	t = sooner(t, rg_preflight_deadline(rg));
 	t = sooner(t, sooner(rg_probes_deadline(rg), rg_record_deadline(rg)));
 	return sooner(t, sooner(rg_agreement_deadline(rg), rg_go_deadline(rg)));

@@ -27,6 +27,7 @@ static struct rg_events_dir *events;
 static struct rg_addresses *addresses;
 static struct rg_procs *procs;
 static struct clu_buf left_path, left, decisions_path, decisions, history_path, history, fault, cgroup_root;
+static struct clu_buf sync_path, sync_records;
 
 static int set_no_init_stop(void *ctx, const char *value)
 {
@@ -119,6 +120,19 @@ static int read_decisions(const char **why)
 	return r;
 }
 
+static int read_sync_records(const char **why)
+{
+	static const struct state_file file = { RG_SYNC_FILE, RG_SYNC_MAX, rg_sync_file_check,
+		"It says which copies of replicated services are in sync. Remove the file: this node then takes the records "
+		"of the others, or the services wait for an operator" };
+	int r = read_state(&file, &sync_path, &sync_records, why);
+
+	options.sync_path = sync_path.data;
+	options.sync = sync_records.data;
+	options.sync_len = sync_records.len;
+	return r;
+}
+
 /* No decision depends on this file. */
 static void read_history(void)
 {
@@ -185,7 +199,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	struct rg *rg = NULL;
 
 	*why = "out of memory";
-	if (read_left(why) < 0 || read_decisions(why) < 0)
+	if (read_left(why) < 0 || read_decisions(why) < 0 || read_sync_records(why) < 0)
 		return NULL;
 	read_history();
 	agents = rg_agents_new(agent_path);
@@ -328,6 +342,8 @@ int main(int argc, char **argv)
 	clu_buf_free(&left);
 	clu_buf_free(&decisions_path);
 	clu_buf_free(&decisions);
+	clu_buf_free(&sync_path);
+	clu_buf_free(&sync_records);
 	clu_buf_free(&history_path);
 	clu_buf_free(&history);
 	clu_buf_free(&fault);

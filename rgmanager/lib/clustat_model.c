@@ -54,6 +54,14 @@ static json_t *json_instance(const struct clustat_report *r, const struct clusta
 		(json_int_t)s->instances, "spare", s->spare);
 }
 
+static json_t *json_replica(const struct clustat_replica *c)
+{
+	return json_pack("{s:s, s:s, s:b, s:s, s:o*, s:o, s:o}", "of", c->of, "role", c->role, "in_sync", !*c->fault,
+		"why", c->fault,
+		"lag_bytes", c->streams ? json_integer(c->lag > INT64_MAX ? INT64_MAX : (json_int_t)c->lag) : NULL, "warning",
+		clu_json_text(c->warning), "error", clu_json_text(c->error));
+}
+
 static json_t *json_left_at(const struct clustat_report *r, const struct clustat_service *s)
 {
 	json_t *names = json_array();
@@ -66,14 +74,15 @@ static json_t *json_left_at(const struct clustat_report *r, const struct clustat
 /* Reasons hold output of agents, which may have been cut inside of a character. */
 static json_t *json_service(const struct clustat_report *r, const struct clustat_service *s)
 {
-	return json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:o, s:o, s:o, s:o*, s:o*, s:o*, s:o*}", "name", s->name, "state",
+	return json_pack("{s:s, s:I, s:s, s:b, s:b, s:s, s:s, s:I, s:I, s:o, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*}", "name", s->name, "state",
 		(json_int_t)s->state, "state_name", rg_state_name(s->state), "frozen", (s->flags & RG_FLAG_FROZEN) != 0,
 		"partial", (s->flags & RG_FLAG_PARTIAL) != 0, "owner", clustat_node_name(r, s->owner), "last_owner",
 		clustat_node_name(r, s->last_owner), "restarts", (json_int_t)s->restarts, "last_transition",
 		(json_int_t)s->transition, "why", clu_json_text(s->why), "waits_for", clu_json_text(s->wait), "remedy",
 		clu_json_text(s->remedy), "decision", s->decision ? clu_json_text(s->decision) : NULL, "instance",
 		s->instance_of ? json_instance(r, s) : NULL, "may_be_active_on", s->n_left_at ? json_left_at(r, s) : NULL,
-		"failures_in_a_row", s->failures_in_a_row ? json_integer(s->failures_in_a_row) : NULL);
+		"failures_in_a_row", s->failures_in_a_row ? json_integer(s->failures_in_a_row) : NULL,
+		"replica", s->replica.of ? json_replica(&s->replica) : NULL);
 }
 
 static json_t *json_services(const struct clustat_report *r)

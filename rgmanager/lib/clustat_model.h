@@ -16,6 +16,16 @@ struct clustat_node {
 	bool online, local, estranged, rgmanager, drained;
 };
 
+/* A copy of a replicated service. Texts are "" when there is nothing to say. */
+struct clustat_replica {
+	const char *of; /* NULL: the service runs no copy */
+	const char *role;
+	const char *fault; /* why it is not in sync, after the name of its node */
+	const char *warning, *error; /* from its agent */
+	bool streams;
+	uint64_t lag; /* in bytes, if it streams */
+};
+
 struct clustat_service {
 	const char *name;
 	uint32_t state, owner, last_owner, restarts, flags;
@@ -29,6 +39,7 @@ struct clustat_service {
 	size_t n_left_at;
 	uint32_t failures_in_a_row; /* 0: it does not keep failing */
 	bool removed; /* from cluster.conf */
+	struct clustat_replica replica;
 };
 
 struct clustat_report {

@@ -83,6 +83,15 @@ static struct clustat_service *fill_services(const Hawser__RgStatus *st)
 			.instance_node = s->instance_node,
 			.instances = s->instances,
 			.spare = s->spare,
+			.replica = {
+				.of = *s->replica_of ? s->replica_of : NULL,
+				.role = s->role,
+				.fault = s->sync_fault,
+				.warning = s->agent_warning,
+				.error = s->agent_error,
+				.streams = s->streams,
+				.lag = s->lag,
+			},
 		};
 		list[i].left_at = rg_left_at(s, &list[i].n_left_at);
 	}

@@ -137,6 +137,7 @@ json_t *problems_judge(const json_t *state)
 		problems_of_daemons(&p, text_of(peer, "name"), peer);
 	problems_of_nodes(&p);
 	problems_of_services(&p);
+	problems_of_replicas(&p);
 	survival = problems_of_survival(&p);
 	problems_of_pair(&p);
 	problems_of_routers(&p, p.node, state);

@@ -71,6 +71,7 @@ void problems_of_routers(struct problems *p, const char *node, const json_t *vie
 void problems_of_cluster(struct problems *p);
 void problems_of_nodes(struct problems *p);
 void problems_of_services(struct problems *p);
+void problems_of_replicas(struct problems *p);
 void problems_of_pair(struct problems *p);
 json_t *problems_of_survival(struct problems *p); /* returns "survival" */
 

@@ -228,6 +228,20 @@ static void instances_line(const struct clustat_report *r, unsigned first, struc
 	clu_buf_free(&spare);
 }
 
+/* " db on n2: standby, in sync, lag 0 bytes" */
+static void replica_line(const struct clustat_report *r, const struct clustat_service *s, struct clu_buf *ret)
+{
+	const struct clustat_replica *c = &s->replica;
+
+	clu_buf_printf(ret, " %s on %s: ", short_name(c->of), clustat_node_name(r, s->instance_node));
+	if (strcmp(c->role, "none") != 0)
+		clu_buf_printf(ret, "%s, ", c->role);
+	clu_buf_str(ret, *c->fault ? c->fault : "in sync");
+	if (c->streams)
+		clu_buf_printf(ret, ", lag %" PRIu64 " bytes", c->lag);
+	clu_buf_printf(ret, "%s%s\n", *c->error ? "; " : "", c->error);
+}
+
 static void instances(const struct clustat_report *r, struct clu_buf *ret)
 {
 	const struct clustat_service *last = NULL;
@@ -235,12 +249,16 @@ static void instances(const struct clustat_report *r, struct clu_buf *ret)
 	for (unsigned i = 0; i < r->n_services && !r->terse; i++) {
 		const struct clustat_service *s = &r->services[i];
 
-		if (!s->instance_of || !clustat_shown(r->only_service, s->instance_of) || (last && are_siblings(last, s)))
+		if (!s->instance_of || !clustat_shown(r->only_service, s->instance_of) ||
+			(last && are_siblings(last, s) && !s->replica.of))
 			continue;
 		if (!last)
 			clu_buf_str(ret, "\n");
 		last = s;
-		instances_line(r, i, ret);
+		if (s->replica.of)
+			replica_line(r, s, ret);
+		else
+			instances_line(r, i, ret);
 	}
 }
 

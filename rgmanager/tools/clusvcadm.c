@@ -29,10 +29,13 @@ static const struct verb {
 	const char *op, *words;
 } verbs[] = {
 	{ 'B', "failback", "failing back" },
+	{ 'P', "drop_standbys", "dropping the standbys of" },
 	{ 'e', "enable", "trying to enable" }, { 'd', "disable", "disabling" }, { 'r', "relocate", "relocate" },
 	{ 'M', "migrate", "migrate" }, { 'R', "restart", "trying to restart" }, { 's', "stop", "stopping" },
 	{ 'Z', "freeze", "freezing" }, { 'U', "unfreeze", "unfreezing" }, { 'c', "convalesce", "convalescing" },
 };
+
+static const struct verb accept_loss = { 'e', "accept_loss", "trying to enable" };
 
 static int usage(FILE *f, int code)
 {
@@ -45,6 +48,8 @@ static int usage(FILE *f, int code)
 		"  -s GROUP                 stop until the next event\n"
 		"  -Z GROUP, -U GROUP       freeze, unfreeze: leave it alone, whatever happens\n"
 		"  --force                  with -d: disable a failed service even if its stop fails again; stop it by hand first\n"
+		"  --accept-loss            with -e and -m: promote the copy on NODE, even if it lacks acknowledged writes\n"
+		"  --drop-standbys GROUP    on the primary, for agents: record that no standby is in sync\n"
 		"  --reason TEXT            with -d or -Z: record why, beside who and when\n"
 		"  -c GROUP                 convalesce: start what was switched off as non-critical\n"
 		"  --failback GROUP         move it to the node that its failover domain prefers\n"
@@ -190,6 +195,10 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 	}
 	if (!reach_cluster(&info))
 		return 1;
+	if (v == &accept_loss && !cman_info_find(info, node)) {
+		fprintf(stderr, "clusvcadm: '%s' is no member; --accept-loss needs the exact name, as clustat shows it\n", node);
+		return 1;
+	}
 	if (node) {
 		target = find_member(info, node);
 		if (!target)
@@ -276,16 +285,17 @@ int main(int argc, char **argv)
 		{ "dry-run", no_argument, NULL, 'D' }, { "drain", required_argument, NULL, 'N' },
 		{ "undrain", required_argument, NULL, 'O' }, { "wait", no_argument, NULL, 'w' },
 		{ "reason", required_argument, NULL, 'Y' }, { "failback", required_argument, NULL, 'B' },
+		{ "accept-loss", no_argument, NULL, 'A' }, { "drop-standbys", required_argument, NULL, 'P' },
 		{ "force", no_argument, NULL, 'X' }, { NULL, 0, NULL, 0 },
 	};
 	const struct verb *v = NULL;
 	const char *node = NULL, *drained = NULL, *reason = NULL;
-	bool why = false, on = false, force = false;
+	bool why = false, on = false, force = false, accepts = false;
 	char svc[128] = "";
 	int c, lock = 0;
 
 	clu_stdout_watch("clusvcadm");
-	while ((c = clu_getopt(argc, argv, "lSue:M:d:r:n:c:m:FvVR:s:Z:U:qh", longs, "eMdrncmRsZUWNOBY", 1)) != -1) {
+	while ((c = clu_getopt(argc, argv, "lSue:M:d:r:n:c:m:FvVR:s:Z:U:qh", longs, "eMdrncmRsZUWNOBYP", 1)) != -1) {
 		switch (c) {
 		case 'l':
 		case 'u':
@@ -301,6 +311,9 @@ int main(int argc, char **argv)
 			break;
 		case 'X':
 			force = true;
+			break;
+		case 'A':
+			accepts = true;
 			break;
 		case 'j':
 			opt.json = true;
@@ -342,7 +355,7 @@ int main(int argc, char **argv)
 	if (optind < argc && v)
 		fputs("clusvcadm: a command takes one service, and a node is named with -m\n", stderr);
 	clu_args_end(argc, argv, optind);
-	clu_args_one_of("lSueMdrcRsZUWNOB");
+	clu_args_one_of("lSueMdrcRsZUWNOBP");
 	clu_args_one_of("mn");
 	if (reason && (lock || !v || (v->letter != 'd' && v->letter != 'Z'))) {
 		fprintf(stderr, "clusvcadm: --reason goes with -d or -Z only\n");
@@ -352,6 +365,12 @@ int main(int argc, char **argv)
 		fprintf(stderr, "clusvcadm: --force goes with -d only\n");
 		return 1;
 	}
+	if (accepts && (!v || v->letter != 'e' || !node)) {
+		fprintf(stderr, "clusvcadm: --accept-loss goes with -e GROUP -m NODE only\n");
+		return 1;
+	}
+	if (v && v->letter == 'P')
+		clu_args_only("--drop-standbys", "Pq");
 	if (reason && (strlen(reason) > RG_REASON_MAX || !is_utf8(reason))) {
 		fprintf(stderr, "clusvcadm: --reason takes one line of UTF-8, of %d bytes at most; nothing was done\n", RG_REASON_MAX);
 		return 1;
@@ -376,5 +395,5 @@ int main(int argc, char **argv)
 		fprintf(stderr, "Cannot use '-F' with '-n' or '-m'\n");
 		return 1;
 	}
-	return operate(v, svc, node, reason, force);
+	return operate(accepts ? &accept_loss : v, svc, node, reason, force);
 }

@@ -3,6 +3,7 @@
 
 #include "clu_conf.h"
 #include "sim_cmand.h"
+#include "sim_copies.h"
 #include "sim_dlm.h"
 #include "sim_gnbd.h"
 #include "sim_power.h"
@@ -120,6 +121,7 @@ int sim_history_run(const struct sim_plan *p, FILE *trace, struct sim_result *re
 			sim_dlm_setup(w);
 		if (p->gnbd)
 			sim_gnbd_setup(w);
+		sim_copies_setup(w);
 		sim_power_wire(w);
 	}
 	for (unsigned i = 1; i <= w->n_nodes && c; i++)

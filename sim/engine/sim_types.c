@@ -13,6 +13,7 @@
 #include "rg_core.h"
 #include "sim_definitions.h"
 #include "sim_disk.h"
+#include "sim_copies.h"
 #include "sim_dlm.h"
 #include "sim_gnbd.h"
 #include "sim_kept.h"
@@ -230,6 +231,9 @@ static void *rgm_new(void *world, unsigned node)
 		sim_disk_settle(w, node, DECISIONS_PATH);
 		opt.decisions = sim_file_get(w, node, DECISIONS_PATH, &opt.decisions_len);
 	}
+	opt.sync_path = SIM_SYNC_PATH;
+	sim_disk_settle(w, node, SIM_SYNC_PATH);
+	opt.sync = sim_file_get(w, node, SIM_SYNC_PATH, &opt.sync_len);
 	return rg_new(&opt);
 }
 

@@ -118,6 +118,7 @@ struct sim_world *sim_world_free(struct sim_world *w)
 	sim_cmand_free(w);
 	sim_dlm_free(w);
 	free(w->gnbd);
+	free(w->copies);
 	sim_parse_free(w);
 	sim_check_free(w);
 	free(w);

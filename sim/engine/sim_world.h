@@ -247,6 +247,7 @@ struct sim_world {
 	struct sim_cmand *cmand;	/* NULL: no cmand runs */
 	struct sim_dlm *dlm;	/* NULL: no dlmd runs */
 	struct sim_gnbd *gnbd;	/* NULL: no gnbd_serv runs */
+	struct sim_copies *copies;	/* NULL: no service is replicated */
 	bool ghost;		/* a machine was configured that does not exist: acknowledged when faults are over */
 	bool locked;		/* an administrator has locked the services: unlocked when faults are over */
 	sim_nodes drained;	/* nodes that an administrator has drained at some time: undrained when faults are over */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "rg_core.h"
+#include "sim_copies.h"
 #include "sim_identity.h"
 #include "sim_power.h"
 
@@ -195,7 +196,7 @@ static void fire_child_end(struct sim_world *w, struct sim_event *e)
 	ev.u.child.timed_out = end->timed_out;
 	ev.u.child.start_error = end->start_error;
 	ev.u.child.ran_ms = end->ran_ms;
-	ev.u.child.tail = end->exit_code != 0 ? "simulated failure" : end->found_off ? "Success: Already OFF" : "";
+	ev.u.child.tail = end->exit_code != 0 ? "simulated failure" : end->found_off ? "Success: Already OFF" : end->output;
 	sim_deliver(w, e->node, e->daemon, &ev);
 }
 
@@ -235,7 +236,7 @@ static const char *env_value(const struct clu_run *run, const char *name)
 	return NULL;
 }
 
-static const char *env_param(const void *run, const char *param)
+const char *sim_agent_param(const void *run, const char *param)
 {
 	char name[64];
 
@@ -260,7 +261,7 @@ static int fixed_result(struct sim_world *w, unsigned node, const struct clu_run
 /* A resource with an identity does not say whose it is, so the failure is remembered for the service too. */
 static void has_failed(struct sim_world *w, const struct clu_run *run, const char *name, const char *op)
 {
-	const char *service = env_param(run, "service");
+	const char *service = sim_agent_param(run, "service");
 	char root[SIM_RESOURCE_NAME_MAX];
 
 	sim_check_agent_failed(w, name, op);
@@ -325,14 +326,15 @@ static unsigned named(const struct sim_world *w, const char *name)
 static void run_resource_agent(struct sim_world *w, unsigned node, const struct clu_run *run, struct sim_ending *end,
 	uint64_t *took_us)
 {
-	const char *op = run->argv[1] ? run->argv[1] : "";
+	const char *as = !run->argv[1] ? "" : w->copies ? sim_copy_action(w, node, run) : run->argv[1];
+	const char *op = as ? as : run->argv[1];
 	const char *type = env_value(run, "OCF_RESOURCE_TYPE");
 	const struct sim_node *n = &w->node[node];
 	bool start = strcmp(op, "start") == 0, stop = strcmp(op, "stop") == 0;
 	enum luck luck = luck_of(w, n, start ? 40 : stop ? 10 : 3);
 	int fixed;
 
-	sim_resource_name(w, type ? type : "?", env_param, run, end->resource);
+	sim_resource_name(w, type ? type : "?", sim_agent_param, run, end->resource);
 	*took_us = 1000 + sim_rnd(w, start || stop ? 200000 : 50000);
 	if (n->agents == SIM_AGENTS_NO_ROOM) {
 		end->exit_code = -1;
@@ -366,7 +368,9 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 		w->stats.agent_failures++;
 	if (luck == LUCK_FAILS)
 		end->exit_code = 1;
-	if (start) {
+	if (!as) {
+		sim_copy_agent(w, node, run, end, took_us);
+	} else if (start) {
 		sim_check_start(w, node, end->resource, run->id);
 		run_start(w, node, end, *took_us, luck);
 	} else if (stop) {

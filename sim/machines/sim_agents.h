@@ -34,12 +34,14 @@ struct sim_ending {
 	uint64_t victim_boot;	/* when it began */
 	uint64_t gen;
 	char resource[128];	/* resource agents */
+	char output[256];	/* ... when they succeed */
 	unsigned migrate_to;	/* the resource moves to this node when this ends well */
 	bool goes_down;		/* the resource is inactive when this ends */
 	bool is_over;		/* it has ended while its daemon hung, and is told only now */
 	bool has_cut;		/* fence agents, when they have ended: the victim lost its power by it */
 };
 
+const char *sim_agent_param(const void *run, const char *param);	/* of a struct clu_run; NULL: not set */
 void sim_agents_set(struct sim_world *w, unsigned node, enum sim_agents_state state);
 /* Given up at at_us (of its own time) by TERM; KILL follows after the grace when it does not heed that. */
 void sim_ended_by_signal(struct sim_world *w, uint32_t grace_ms, struct sim_ending *end, uint64_t *ret_took_us,

@@ -91,6 +91,17 @@ static struct sim_file *file_rename(struct sim_world *w, struct sim_node *n, con
 	return f;
 }
 
+void sim_file_remove(struct sim_world *w, unsigned node, const char *path)
+{
+	struct sim_file *f = file_find(&w->node[node], path);
+
+	if (!f)
+		return;
+	free(f->data);
+	free(f->safe);
+	*f = (struct sim_file){ .next = f->next, .path = f->path, .is_safe = true };
+}
+
 void sim_disk_settle(struct sim_world *w, unsigned node, const char *path)
 {
 	struct sim_file *f = file_find(&w->node[node], path);

@@ -44,6 +44,7 @@ const void *sim_file_get(const struct sim_world *w, unsigned node, const char *p
 const void *sim_file_safe(const struct sim_world *w, unsigned node, const char *path, size_t *ret_len);
 /* As clu_store_settle() does: what a daemon reads at its start is made safe first. */
 void sim_disk_settle(struct sim_world *w, unsigned node, const char *path);
+void sim_file_remove(struct sim_world *w, unsigned node, const char *path);
 void sim_disk_free(struct sim_node *n);
 
 #endif

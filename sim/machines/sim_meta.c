@@ -65,6 +65,12 @@ static const char *const metadata[] = {
 	"<action name=\"migrate\" timeout=\"30\"/><action name=\"status\" interval=\"30s\" timeout=\"10\"/></actions>"
 	"<special tag=\"rgmanager\"><attributes maxinstances=\"1\"/></special></resource-agent>",
 
+	"<resource-agent name=\"store\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"port\"/>" SERVICE
+	"</parameters><actions>" VALIDATE "<action name=\"start\" timeout=\"20\"/><action name=\"stop\" timeout=\"20\"/>"
+	"<action name=\"promote\" timeout=\"20\"/><action name=\"demote\" timeout=\"20\"/><action name=\"follow\" timeout=\"20\"/>"
+	"<action name=\"position\"/><action name=\"sync\"/><action name=\"status\" interval=\"20s\" timeout=\"10\"/>"
+	"</actions></resource-agent>",
+
 	"<resource-agent name=\"mystery\"><parameters><parameter name=\"name\" primary=\"1\"/>" SERVICE "</parameters>"
 	"<actions><action name=\"start\" timeout=\"20\"/><action name=\"stop\" timeout=\"20\"/></actions></resource-agent>",
 };

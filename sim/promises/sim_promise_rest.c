@@ -10,6 +10,7 @@
 #include "fenced_request.h"
 #include "rg_core.h"
 #include "rg_exec.h"
+#include "sim_copies.h"
 #include "sim_requests.h"
 
 /* ---- what the world knows of a service ---- */
@@ -248,7 +249,7 @@ static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struc
 		excused = past.stop_failed;
 	else if (s->state == RG_STOPPED)
 		excused = was_asked(&past, "stop") || past.start_failed || past.check_failed || !has_room(rg, p, d) ||
-			  !rg_depend_met(&rg->cluster, s) || waits_for_claim(w, rg, s);
+			  !rg_depend_met(&rg->cluster, s) || waits_for_claim(w, rg, s) || sim_copies_are_missing(w, s);
 	if (s->state != RG_STARTED && !excused)
 		sim_fail(w, "S7: %s could run and is %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
@@ -288,9 +289,10 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	if (past.asked || past.start_failed || past.stop_failed || past.check_failed || any_exclusive(rg) || s->n_lacks ||
 		has_relation(&rg->cluster, s))
 		return;
-	/* Nor while a node of the domain lacks the instance that it depends on. */
+	/* Nor while a node of the domain lacks the instance that it depends on, or has a foreign copy. */
 	for (unsigned i = 0; i < d->n_nodes; i++)
-		if (d->nodes[i].nodeid && !sim_instances_leave_room(&rg->cluster, s, d->nodes[i].nodeid))
+		if (d->nodes[i].nodeid && (!sim_instances_leave_room(&rg->cluster, s, d->nodes[i].nodeid) ||
+						  (s->sync && w->copies->copy[sim_node_index(w, d->nodes[i].nodeid)].foreign)))
 			return;
 	if (!me) {
 		sim_fail(w, "S7: %s runs outside of its failover domain, whose nodes are all there", s->name);
@@ -529,4 +531,5 @@ void sim_promises_at_rest(struct sim_world *w)
 				s7_nothing_strays(w, &r->res[k], i);
 	}
 	s6_no_open_operation(w);
+	sim_promise_copies_at_rest(w);
 }

@@ -12,6 +12,7 @@
 #include "sim_net.h"
 #include "sim_power.h"
 #include "sim_cmand.h"
+#include "sim_copies.h"
 #include "sim_dlm.h"
 #include "sim_qdisk.h"
 #include "sim_requests.h"
@@ -272,6 +273,8 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "router", .args = { SIM_ARG_NODE, SIM_ARG_CHOICE }, .choices = sim_router_states, .run = sim_run_router },
 	{ .name = "drift", .args = { SIM_ARG_NODE, SIM_ARG_NUMBER }, .run = sim_run_drift },
 	{ .name = "sign", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_sign },
+	{ .name = "copy", .args = { SIM_ARG_NODE, SIM_ARG_CHOICE, SIM_ARG_SECONDS2 }, .choices = sim_copy_faults,
+		.run = sim_run_copy_fault },
 	/* Drawn for the histories with edits. */
 	{ .name = "edit", .args = { SIM_ARG_ON, SIM_ARG_EDITS }, .run = sim_run_edit },
 	{ .name = "resource-busy", .args = { SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_resource_busy },

@@ -7,6 +7,7 @@
 #include "sim_conf.h"
 #include "sim_cmand.h"
 #include "sim_deaf.h"
+#include "sim_copies.h"
 #include "sim_dlm.h"
 #include "sim_edit.h"
 #include "sim_gnbd.h"
@@ -94,6 +95,10 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	*ret = (struct sim_plan){ .seed = seed };
 	if (with & SIM_WITH_PAIR) {
 		sim_pair_faults_draw(ret, seed);
+		return;
+	}
+	if (with & SIM_WITH_COPIES) {
+		sim_copy_faults_draw(ret, seed, n_nodes);
 		return;
 	}
 	sim_dice_seed(&d.dice, seed, SALT_OF_PLANS);

@@ -9,7 +9,16 @@
 #include "sim_words.h"
 
 const char *const sim_clusvcadm_ops[] = { "enable", "disable", "stop", "relocate", "restart", "freeze", "unfreeze", "migrate",
-	"convalesce", "lock", "unlock", "drain", "undrain", "failback", NULL };
+	"convalesce", "lock", "unlock", "drain", "undrain", "failback", "accept_loss", "drop_standbys", NULL };
+
+unsigned sim_clusvcadm_op(const char *name)
+{
+	unsigned op = 0;
+
+	while (strcmp(sim_clusvcadm_ops[op], name) != 0)
+		op++;
+	return op;
+}
 
 enum { ENABLE, RESTART = 4, MIGRATE = 7, LOCK = 9, UNLOCK, DRAIN, UNDRAIN };
 

@@ -9,6 +9,7 @@
 
 /* num[0]: which operation; text: the service, "TYPE:" before it if it is none of type service; node2: the target. */
 extern const char *const sim_clusvcadm_ops[];
+unsigned sim_clusvcadm_op(const char *name);	/* its index; it must be there */
 void sim_draw_clusvcadm(struct sim_draw *d, struct sim_fault *f);
 bool sim_run_clusvcadm(struct sim_world *w, const struct sim_fault *f);
 /* What was locked is unlocked. */

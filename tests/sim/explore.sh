@@ -42,6 +42,12 @@ else
 	echo "FAIL explore of pairs: look at one with: hasim seed N --pair --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --replication --seeds 1..150; then
+	echo "PASS explore with a replicated service"
+else
+	echo "FAIL explore with a replicated service: look at one with: hasim seed N --replication --trace"
+	bad=1
+fi
 one=$("$hasim" seed 7 --trace | cksum)
 two=$("$hasim" seed 7 --trace | cksum)
 if [ "$one" = "$two" ]; then

@@ -41,6 +41,8 @@ static unsigned with(const struct sim_bug *b)
 {
 	if (!strcmp(b->promise, "pair"))
 		return SIM_WITH_PAIR;
+	if (!strncmp(b->name, "SYNC_", 5))
+		return SIM_WITH_COPIES;
 	return !strncmp(b->name, "CMAND_", 6) ? SIM_WITH_CMAND : !strncmp(b->name, "DLM_", 4) ? SIM_WITH_DLM : 0;
 }
 

@@ -29,6 +29,7 @@ static void usage(FILE *f)
 	      "  --rules   with all placement rules, instances= among them, and commands that use them\n"
 	      "  --edits   with random edits of cluster.conf; a resource is known by its device, address or file\n"
 	      "  --quiet-edits   with 40 edits one at a time and no faults, so that most are compared with their rehearsal\n"
+	      "  --replication  a replicated service with lagging standbys, lost disks and total outages\n"
 	      "  --pair    another kind of history: splits, stalls, drains and boots of a pair with slow BMCs\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
@@ -125,6 +126,7 @@ int main(int argc, char **argv)
 		{ "gnbd", no_argument, NULL, 'G' },
 		{ "rules", no_argument, NULL, 'R' },
 		{ "pair", no_argument, NULL, 'P' },
+		{ "replication", no_argument, NULL, 'C' },
 		{ "edits", no_argument, NULL, 'E' },
 		{ "quiet-edits", no_argument, NULL, 'Q' },
 		{ "help", no_argument, NULL, 'h' },
@@ -194,6 +196,9 @@ int main(int argc, char **argv)
 			break;
 		case 'P':
 			o.with |= SIM_WITH_PAIR;
+			break;
+		case 'C':
+			o.with |= SIM_WITH_COPIES;
 			break;
 		case 'E':
 			o.with |= SIM_WITH_EDITS;

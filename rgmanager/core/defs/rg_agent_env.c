@@ -67,6 +67,11 @@ static void add(struct rg_agent_env *e, const char *prefix, const char *name, co
 	e->list[e->n++] = text;
 }
 
+void rg_agent_env_add(struct rg_agent_env *e, const char *name, const char *value)
+{
+	add(e, "OCF_RESKEY_RGMANAGER_", name, value);
+}
+
 static void add_number(struct rg_agent_env *e, const char *name, unsigned value)
 {
 	char text[16];
@@ -141,7 +146,7 @@ static void add_service(struct rg_agent_env *e, const struct rg_inst *i)
 
 int rg_agent_env_fill(struct rg_agent_env *e, const struct rg_inst *i, const struct rg_meta_action *a, unsigned others)
 {
-	*e = (struct rg_agent_env){ .cap = i->meta->n_params + 20 };
+	*e = (struct rg_agent_env){ .cap = i->meta->n_params + 28 };
 	e->list = calloc(e->cap, sizeof(*e->list));
 	if (!e->list)
 		return -ENOMEM;

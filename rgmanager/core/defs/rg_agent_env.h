@@ -18,6 +18,7 @@ void rg_agent_argv(const struct rg_inst *i, const struct rg_meta_action *a, cons
 
 /* others: other instances of the same resource that are started on this node. 0 or -ENOMEM (nothing to free then). */
 int rg_agent_env_fill(struct rg_agent_env *e, const struct rg_inst *i, const struct rg_meta_action *a, unsigned others);
+void rg_agent_env_add(struct rg_agent_env *e, const char *name, const char *value); /* OCF_RESKEY_RGMANAGER_name; may set nomem */
 const char *const *rg_agent_env_list(const struct rg_agent_env *e);
 void rg_agent_env_done(struct rg_agent_env *e);
 

@@ -32,6 +32,8 @@ static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 {
 	enum difference d = EQUAL;
 
+	if (!a->mode != !b->mode)
+		return DIFFERENT;
 	for (unsigned k = 0; k < b->meta->n_params; k++) {
 		const struct rg_value *new = &b->values[k];
 		const char *old = NULL;
@@ -119,7 +121,7 @@ static void mark_changed(struct rg_inst *old, struct rg_inst *now, bool other_ad
 	pair_children(old, now);
 	for (struct rg_inst *o = old->child; o; o = o->next) {
 		o->need_stop = !o->twin || compare(o, o->twin) == DIFFERENT ||
-			       (other_addresses && o->meta->processes == RG_PROCESSES_SERVER);
+			       (other_addresses && !o->role && o->meta->processes == RG_PROCESSES_SERVER);
 		if (!o->need_stop)
 			mark_changed(o, o->twin, other_addresses);
 	}
@@ -290,7 +292,7 @@ void rg_plan_validation(struct rg_plan *p, struct rg_inst *old, struct rg_inst *
 	struct rg_plan order = { 0 };
 
 	rg_plan_order(&order, now);
-	for (unsigned k = 1; k < order.n; k++) {
+	for (unsigned k = now->role ? 0 : 1; k < order.n; k++) {
 		struct rg_inst *i = order.steps[k].inst;
 		enum difference d = least_difference(old, i);
 

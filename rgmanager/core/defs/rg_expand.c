@@ -57,8 +57,8 @@ static unsigned count_policies(struct rg_rm *rm, struct clu_buf *findings)
 
 	for (struct rg_policy *p = rm->policies; p < rm->policies + rm->n_policies; p++) {
 		uint32_t nodes[CLU_MAX_NODES];
-		unsigned n = p->instances ? nodes_of(rm, p, nodes) : 1;
-		const char *why = p->instances ? why_single(rm, p, nodes, n, total) : NULL;
+		unsigned n = p->instances && !p->node ? nodes_of(rm, p, nodes) : 1;
+		const char *why = p->instances && !p->node ? why_single(rm, p, nodes, n, total) : NULL;
 
 		if (why) {
 			clu_buf_printf(findings, "%s:%d: instances= of %s is ignored: %s\n", clu_node_file(p->xml),
@@ -79,7 +79,7 @@ static const struct rg_policy *needed_instances(const struct rg_rm *rm, const st
 
 	snprintf(name, sizeof(name), "%s%s", strchr(ref->name, ':') ? "" : "service:", ref->name);
 	needed = rg_rm_policy(rm, name);
-	return needed && needed->instances ? needed : NULL;
+	return needed && needed->instances && !needed->node ? needed : NULL;
 }
 
 /* Through services with instances. seen: a flag for each policy. */
@@ -129,19 +129,26 @@ static int expand(struct rg_rm *rm, struct clu_buf *findings)
 {
 	unsigned total = count_policies(rm, findings), n = 0;
 	struct rg_policy *policies = calloc(total + 1, sizeof(*policies));
-	const struct rg_policy **by_name = calloc(total + 1, sizeof(struct rg_policy *));
 
-	if (!policies || !by_name) {
-		free(policies);
-		free(by_name);
+	if (!policies)
 		return -ENOMEM;
-	}
 	for (struct rg_policy *p = rm->policies; p < rm->policies + rm->n_policies; p++) {
 		resolve_depend(rm, p);
-		if (p->instances)
+		if (p->instances && !p->node)
 			n += add_instances(rm, p, &policies[n]);
 		else
 			policies[n++] = *p;
+	}
+	return rg_rm_replace(rm, policies, n);
+}
+
+int rg_rm_replace(struct rg_rm *rm, struct rg_policy *policies, unsigned n)
+{
+	const struct rg_policy **by_name = calloc(n + 1, sizeof(struct rg_policy *));
+
+	if (!by_name) {
+		free(policies);
+		return -ENOMEM;
 	}
 	free(rm->policies);
 	free(rm->by_name);
@@ -154,6 +161,8 @@ static int expand(struct rg_rm *rm, struct clu_buf *findings)
 
 int rg_rm_upgrade(struct rg_rm *rm, uint32_t version, struct clu_buf *findings)
 {
+	if (version >= RG_REPLICATION_SINCE && rm->replicated && rg_roles_split(rm, findings) < 0)
+		return -ENOMEM;
 	return version >= RG_INSTANCES_SINCE ? expand(rm, findings) : 0;
 }
 

@@ -43,6 +43,7 @@ static const uint32_t feature_since[RG_NFEATURES] = {
 	[RG_F_DISK_SEARCH] = 7,
 	[RG_F_RENAME] = 7,
 	[RG_F_PROVEN_STOP] = 7,
+	[RG_F_REPLICATION] = RG_REPLICATION_SINCE,
 };
 
 uint32_t rg_feature_since(enum rg_feature f)

@@ -51,6 +51,7 @@ enum rg_feature {
 	RG_F_DISK_SEARCH, /* after an enable or an unfreeze, a start waits while another member has a disk of it mounted */
 	RG_F_RENAME, /* a renamed service keeps its state */
 	RG_F_PROVEN_STOP, /* a failed service is disabled only by a stop that succeeds, or by force */
+	RG_F_REPLICATION, /* replication= */
 	RG_NFEATURES
 };
 

@@ -120,7 +120,7 @@ bool rg_identity(const struct rg_policy *p, const struct clu_node *x, char ret[R
 	const struct clu_node *def = rg_definition(p->defs, x);
 	struct kind k = kind_of(def);
 
-	return write_identity(def, &k, ret);
+	return p->role != RG_ROLE_COPY && write_identity(def, &k, ret);
 }
 
 static enum rg_sharing sharing_of(const struct rg_policy *p, const struct clu_node *x, const struct clu_node *def,
@@ -150,7 +150,7 @@ static bool visit(const struct rg_policy *p, const struct clu_node *x, unsigned 
 
 bool rg_identities(const struct rg_policy *p, rg_identity_fn *fn, void *ctx)
 {
-	return p && visit(p, p->xml, 0, fn, ctx);
+	return p && p->role != RG_ROLE_COPY && visit(p, p->xml, 0, fn, ctx);
 }
 
 struct wanted {

@@ -8,6 +8,12 @@
 
 int rg_inst_action(const struct rg_inst *i, const char *name)
 {
+	if (i->role && !strcmp(name, "recover"))
+		return -1;
+	if (i->role == RG_ROLE_PRIMARY && !strcmp(name, "start"))
+		name = "promote";
+	else if (i->role == RG_ROLE_PRIMARY && !strcmp(name, "stop"))
+		name = "demote";
 	for (unsigned k = 0; k < i->n_actions; k++)
 		if (!strcmp(i->actions[k].name, name))
 			return (int)k;

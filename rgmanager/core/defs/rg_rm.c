@@ -281,6 +281,7 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	p->priority = v ? (int)strtol(v, NULL, 10) : 0;
 	p->has_guest = has_element(c, is_guest, RG_MAX_DEPTH);
 	p->has_storage = has_element(c, rg_may_be_storage, RG_MAX_DEPTH);
+	rg_roles_read(rm, p, d);
 	p->xml = c;
 	p->defs = rm->defs;
 	p->place = rm->n_policies;

@@ -16,6 +16,22 @@
 #define RG_NAME_MAX 64 /* TYPE:NAME with its NUL */
 #define RG_MAX_SERVICES CLU_MAX_SERVICES
 #define RG_INSTANCES_SINCE 6 /* version of the protocol */
+#define RG_REPLICATION_SINCE 7
+
+/* replication= */
+enum rg_mode {
+	RG_UNREPLICATED,
+	RG_SYNC,
+	RG_STRICT,
+	RG_ASYNC
+};
+
+/* The two services that one with replication= becomes (rg_roles.c). */
+enum rg_role {
+	RG_ROLE_NONE,
+	RG_ROLE_PRIMARY,
+	RG_ROLE_COPY
+};
 
 enum rg_recovery { RG_RESTART,
 	RG_RELOCATE,
@@ -57,6 +73,10 @@ struct rg_policy {
 	enum rg_recovery recovery;
 	enum rg_recovery recovery_v1; /* as version 1 of the protocol reads the attribute */
 	uint32_t max_restarts, restart_expire_s;
+	enum rg_mode mode;
+	enum rg_role role; /* none, with a mode: it must not start */
+	uint64_t max_lag; /* in bytes: a standby that lags more does not join the set, and leaves it under RG_ASYNC */
+	const char *standby_of; /* NULL: the attribute is absent */
 	int priority;
 	unsigned place; /* in the document */
 	const struct clu_node *xml; /* the element below <rm> */
@@ -84,6 +104,7 @@ struct rg_rm {
 	bool ranked; /* a service has an exclusive rank above 1 */
 	bool colocated; /* a service has with= or apart= */
 	bool instanced; /* a service has instances= */
+	bool replicated; /* a service has replication= */
 	bool windows; /* a failover domain has a failback window */
 	struct rg_probe probes[RG_NPROBES];
 	bool persistent_states; /* disabled and frozen services stay so through a restart of all nodes */
@@ -108,8 +129,16 @@ int rg_rm_upgrade(struct rg_rm *rm, uint32_t version, struct clu_buf *findings);
 /* How many instances the service has; they follow each other from *ret on. */
 unsigned rg_rm_instances(const struct rg_rm *rm, const char *service, const struct rg_policy **ret);
 void rg_rm_index(struct rg_rm *rm); /* fills by_name */
+int rg_rm_replace(struct rg_rm *rm, struct rg_policy *policies, unsigned n); /* takes them in any case; 0 or -ENOMEM */
 /* Reads depend=, with= and apart= of a policy from its defining element, once all are indexed (rg_relation.c). 0 or -ENOMEM. */
 int rg_relations_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node *x, struct clu_buf *findings);
+
+/* rg_roles.c */
+const char *rg_mode_name(enum rg_mode mode);
+void rg_roles_read(struct rg_rm *rm, struct rg_policy *p, const struct clu_node *x);
+int rg_roles_split(struct rg_rm *rm, struct clu_buf *findings); /* a part of rg_rm_upgrade() */
+void rg_role_name(const char *service, enum rg_role role, char ret[RG_NAME_MAX]); /* from the name in either role */
+const struct clu_node *rg_outer_resource(const struct clu_node *service); /* NULL: it has none, or several */
 
 const struct rg_policy *rg_rm_policy(const struct rg_rm *rm, const char *name);
 const struct rg_domain *rg_rm_domain(const struct rg_rm *rm, const char *name); /* compared without case */

@@ -524,7 +524,8 @@ static void add_child(struct build *b, struct rg_inst *parent, struct rg_inst **
 		return;
 	**tail = i;
 	*tail = &i->next;
-	build_children(b, i, c, depth + 1);
+	if (b->policy->role != RG_ROLE_COPY)
+		build_children(b, i, c, depth + 1);
 }
 
 /*
@@ -567,6 +568,40 @@ static void clear_shared_non_critical(struct build *b, struct rg_inst *root, con
 		}
 }
 
+static bool can_replicate(struct build *b, const struct rg_inst *outer)
+{
+	static const char *const actions[] = { "start", "stop", "position", "promote", "demote", "follow", "sync" };
+	char why[160];
+
+	for (size_t k = 0; k < sizeof(actions) / sizeof(actions[0]); k++)
+		if (rg_inst_action(outer, actions[k]) < 0) {
+			snprintf(why, sizeof(why), "has an agent for <%.60s> without the action %s, which replication= needs",
+				outer->meta->type, actions[k]);
+			no_agent(b, b->service, outer->meta->type, why);
+			return false;
+		}
+	return true;
+}
+
+/* The tree of a copy is the outer resource alone. Returns the root, or NULL after freeing it. */
+static struct rg_inst *take_role(struct build *b, struct rg_inst *root)
+{
+	struct rg_inst *outer = root->child;
+
+	if (!outer || !can_replicate(b, outer)) {
+		b->gaps->essential = b->gaps->n_agents != 0;
+		return rg_tree_free(root);
+	}
+	outer->role = b->policy->role;
+	outer->mode = root->mode = b->policy->mode;
+	outer->independent = RG_DEPENDENT;
+	if (outer->role == RG_ROLE_PRIMARY)
+		return root;
+	outer->parent = NULL;
+	inst_free(root);
+	return outer;
+}
+
 int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 	struct rg_inst **ret, struct clu_buf *findings, struct rg_gaps *gaps)
 {
@@ -583,6 +618,8 @@ int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 		build_children(&b, root, p->xml, 1);
 		clear_shared_non_critical(&b, root, p->xml);
 	}
+	if (root && p->role)
+		root = take_role(&b, root);
 	if (b.nomem) {
 		rg_tree_free(root);
 		return -ENOMEM;

@@ -40,6 +40,8 @@ struct rg_inst {
 	struct rg_meta_action *actions;	/* metadata with the overrides of <action> */
 	unsigned n_actions;
 	unsigned checks[RG_MAX_CHECKS], n_checks;	/* status actions: their places in `actions` */
+	enum rg_role role;	/* of the outer resource of a replicated service */
+	enum rg_mode mode;	/* of that one, and of the root */
 	bool is_inline;
 	bool shares_device;	/* an <fs> whose device another <fs> names too (rg_disk.c) */
 	enum rg_independent independent;

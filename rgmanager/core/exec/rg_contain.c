@@ -36,9 +36,10 @@ static void key_file_name(const char *key, char ret[RG_CGROUP_NAME_MAX])
 
 void rg_cgroup_path(const struct rg *rg, const struct rg_step *st, struct clu_buf *ret)
 {
+	bool demotes = st->kind == RG_STEP_STOP && st->inst->role == RG_ROLE_PRIMARY;
 	char name[RG_CGROUP_NAME_MAX];
 
-	if (!is_contained(rg, st->inst) || (st->kind != RG_STEP_START && st->kind != RG_STEP_RECOVER))
+	if (!is_contained(rg, st->inst) || (st->kind != RG_STEP_START && st->kind != RG_STEP_RECOVER && !demotes))
 		return;
 	key_file_name(st->inst->key, name);
 	clu_buf_printf(ret, "%s/%s", rg->opt.cgroup_root, name);
@@ -78,7 +79,7 @@ bool rg_cgroup_stop(struct rg *rg, struct rg_svc *s, const struct rg_step *st, c
 		return false;
 	memset(&q, 0, sizeof(q));
 	key_file_name(i->key, q.name);
-	if (rg_other_users(rg, i)) {
+	if (i->role == RG_ROLE_PRIMARY || rg_other_users(rg, i)) {
 		q.shared = true;
 	} else if (i->kill_leftovers) {
 		q.grace_ms = grace_ms(st);

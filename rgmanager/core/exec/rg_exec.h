@@ -9,6 +9,11 @@
 /* rg_check.c */
 uint64_t rg_first_check_due(struct rg_inst *tree); /* from the tree itself; rg_local.next_check_ms caches it */
 
+/* rg_copy_run.c */
+void rg_copies_act(struct rg *rg);
+uint64_t rg_copies_deadline(const struct rg *rg);
+const struct rg_position *rg_copy_position(const struct rg *rg, const struct rg_svc *s); /* of this node; NULL: not known */
+
 /* rg_event_run.c */
 void rg_events_act(struct rg *rg);
 

@@ -3,6 +3,7 @@
 #ifndef RG_EXEC_PRIV_H
 #define RG_EXEC_PRIV_H
 
+#include "rg_agent_env.h"
 #include "rg_delta.h"
 #include "rg_exec.h"
 
@@ -34,6 +35,19 @@ typedef enum rg_ruling rg_guard_fn(struct rg *rg, struct rg_svc *s, const struct
 rg_guard_fn rg_guard_step;
 rg_guard_fn rg_protect_disk; /* another node may have the step's device mounted */
 
+/* rg_copy_agent.c */
+struct rg_ids rg_standbys(const struct rg_sync *y); /* the set without the primary */
+/* For a resource that has a role. standbys: NULL for those of the record. */
+void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i, const struct rg_ids *standbys,
+	struct rg_agent_env *env);
+bool rg_position_read(const struct clu_conf *conf, const struct rg_inst *i, const char *output, struct rg_position *ret);
+
+/* rg_copy_run.c */
+bool rg_copy_child_ended(struct rg *rg, const struct rg_svc *replica, const struct clu_child_end *e); /* false: not its own */
+/* The next step waits for the record, or for another program of the same copy. An outdated one is killed. */
+bool rg_copy_holds_step(struct rg *rg, const struct rg_svc *s);
+rg_guard_fn rg_protect_copy; /* the last guard */
+
 /* rg_event_run.c */
 bool rg_event_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was none of these programs */
 
@@ -41,6 +55,14 @@ bool rg_event_ended(struct rg *rg, const struct clu_child_end *e); /* false: it 
 void rg_local_ended(struct rg *rg, struct rg_svc *s);
 
 /* rg_op.c */
+struct rg_call {
+	const char *target; /* of a migration */
+	const struct rg_ids *standbys; /* see rg_copy_env() */
+	uint32_t deadline_ms, grace_ms; /* 0: the usual ones */
+};
+uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_step *st, const struct rg_call *call); /* its id */
+void rg_agent_line(const struct rg_inst *i, const char *line, char ret[RG_WHY_MAX]); /* of its output, without secrets */
+void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, char ret[RG_WHY_MAX]);
 void rg_op_abort(struct rg *rg, struct rg_svc *s);
 void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e);
 void rg_op_turn(struct rg *rg, struct rg_svc *s); /* runs the program that it waited for */

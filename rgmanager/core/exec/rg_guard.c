@@ -58,7 +58,7 @@ static enum rg_ruling protect_holder(struct rg *rg, struct rg_svc *s, const stru
 enum rg_ruling rg_guard_step(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
 	static rg_guard_fn *const guards[] = { rg_protect_disk, protect_dependents, protect_unstopped, protect_mountpoint,
-		protect_holder };
+		protect_holder, rg_protect_copy };
 	enum rg_ruling ruling = RG_STEP_RUNS;
 
 	for (size_t k = 0; k < sizeof(guards) / sizeof(guards[0]) && ruling == RG_STEP_RUNS; k++)

@@ -16,31 +16,42 @@
 
 static void op_end(struct rg *rg, struct rg_svc *s);
 
-static void run_step(struct rg *rg, struct rg_op *op, const struct rg_step *st)
+uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_step *st, const struct rg_call *call)
 {
 	const struct rg_inst *i = st->inst;
 	const struct rg_meta_action *a = &i->actions[st->action];
 	const char *argv[RG_AGENT_ARGV];
-	struct clu_run run = { .argv = argv, .name = i->key };
+	struct clu_run run = { .argv = argv, .name = i->key, .grace_ms = call->grace_ms };
 	struct clu_buf cgroup = CLU_BUF_INIT;
 	struct rg_agent_env env;
 
-	if (rg_agent_env_fill(&env, i, a, rg_other_users(rg, i)) < 0) {
+	if (rg_agent_env_fill(&env, i, a, rg_other_users(rg, i)) == 0 && i->role)
+		rg_copy_env(rg, s, i, call->standbys, &env);
+	if (!env.list || env.nomem) {
+		rg_agent_env_done(&env);
 		rg->error = -ENOMEM;
-		return;
+		return 0;
 	}
-	rg_agent_argv(i, a, st->kind == RG_STEP_MIGRATE ? op->target : NULL, argv);
-	run.id = op->child = rg->next_child++;
-	op->ran_ms = rg->now_ms;
+	rg_agent_argv(i, a, call->target, argv);
+	run.id = rg->next_child++;
 	run.env = rg_agent_env_list(&env);
-	run.deadline_ms = rg_agent_deadline_ms(i, a, st->kind == RG_STEP_CHECK);
+	run.deadline_ms = call->deadline_ms ? call->deadline_ms : rg_agent_deadline_ms(i, a, st->kind == RG_STEP_CHECK);
 	rg_cgroup_path(rg, st, &cgroup);
 	rg->error = cgroup.error ? cgroup.error : rg->error;
 	run.cgroup = cgroup.data;
-	st->inst->suspected = false;
 	clu_out_run(rg->out, &run);
 	clu_buf_free(&cgroup);
 	rg_agent_env_done(&env);
+	return run.id;
+}
+
+static void run_step(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+{
+	struct rg_op *op = &s->local->op;
+
+	op->child = rg_agent_run(rg, s, st, &(struct rg_call){ .target = st->kind == RG_STEP_MIGRATE ? op->target : NULL });
+	op->ran_ms = rg->now_ms;
+	st->inst->suspected = false;
 }
 
 static void wait_for_turn(struct rg *rg, struct rg_op *op)
@@ -55,7 +66,7 @@ void rg_op_turn(struct rg *rg, struct rg_svc *s)
 	op->waits = false;
 	switch (rg_guard_step(rg, s, &op->plan.steps[op->at])) {
 	case RG_STEP_RUNS:
-		run_step(rg, op, &op->plan.steps[op->at]);
+		run_step(rg, s, &op->plan.steps[op->at]);
 		return;
 	case RG_STEP_WAITS:
 		wait_for_turn(rg, op);
@@ -544,8 +555,17 @@ static void append_output(struct clu_buf *b, const struct rg_inst *i, const char
 	}
 }
 
+void rg_agent_line(const struct rg_inst *i, const char *line, char ret[RG_WHY_MAX])
+{
+	struct clu_buf b = CLU_BUF_INIT;
+
+	append_output(&b, i, line);
+	snprintf(ret, RG_WHY_MAX, "%s", clu_buf_text(&b));
+	clu_buf_free(&b);
+}
+
 /* "stop of ip:10.0.0.1 returned 1: last line of its output" */
-static void describe(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
+void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, char ret[RG_WHY_MAX])
 {
 	const char *line = last_words(e->tail ? e->tail : "");
 	const char *own = e->tail ? script_words(st->inst, e->tail, line) : NULL;
@@ -569,9 +589,14 @@ static void describe(struct rg_op *op, const struct rg_step *st, const struct cl
 		clu_buf_str(&b, ": ");
 		append_output(&b, st->inst, line);
 	}
-	if (!*op->why)
-		snprintf(op->why, sizeof(op->why), "%s", clu_buf_text(&b));
+	snprintf(ret, RG_WHY_MAX, "%s", clu_buf_text(&b));
 	clu_buf_free(&b);
+}
+
+static void describe(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
+{
+	if (!*op->why)
+		rg_agent_failure(st, e, op->why);
 }
 
 /* An agent can fail after the handover, so a check says whether the guest has left. false: none follows. */
@@ -722,6 +747,8 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 		struct rg_svc *s = rg->cluster.svcs[i];
 		struct rg_op *op = &s->local->op;
 
+		if (s->local->copy && rg_copy_child_ended(rg, s, e))
+			return;
 		if (!op->kind || op->child != e->id)
 			continue;
 		if (clu_wants_room(e->start_error) && !op->abort) {

@@ -25,6 +25,13 @@ struct reader {
 	struct rg_gaps gaps;
 };
 
+static bool has_final_form(const struct rg_rm *rm, const char *service)
+{
+	const struct rg_policy *p = rg_rm_policy(rm, service);
+
+	return p && (!p->mode || p->role);
+}
+
 /* With the services of all protocol versions. */
 static void read_document(struct reader *r, const struct rg_definition_record *record, size_t skip)
 {
@@ -35,7 +42,7 @@ static void read_document(struct reader *r, const struct rg_definition_record *r
 	r->rm = rg_rm_free(r->rm);
 	if (e == 0)
 		e = rg_rm_read(conf, &r->rm, &findings);
-	if (e == 0 && !rg_rm_policy(r->rm, record->service))
+	if (e == 0 && !has_final_form(r->rm, record->service))
 		e = rg_rm_upgrade(r->rm, RG_PROTO_MAX, &findings);
 	clu_conf_unref(conf);
 	clu_buf_free(&findings);
@@ -63,7 +70,7 @@ static bool read_next(struct reader *r)
 	record = &r->opt->definitions[r->at++];
 	r->service = record->service;
 	skip = rg_definition_header(record, &r->header);
-	if (r->at == 1 || record->document != record[-1].document || !rg_rm_policy(r->rm, r->service))
+	if (r->at == 1 || record->document != record[-1].document || !has_final_form(r->rm, r->service))
 		read_document(r, record, skip);
 	p = rg_rm_policy(r->rm, r->service);
 	if (r->header.error || (p && rg_tree_build(p, &r->opt->registry, &r->tree, &findings, &r->gaps) == -ENOMEM))

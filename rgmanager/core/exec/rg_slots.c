@@ -66,7 +66,8 @@ static bool fill_once(struct rg *rg)
 		/* A step may end without a program, and the next one then waits. */
 		while (op->kind && op->waits && !rg->error) {
 			if (busy[turn_of(op)] >= room[turn_of(op)] || rg->now_ms < op->again_ms ||
-				rg_waits_for_others(rg, rg->cluster.svcs[i], any_gone)) {
+				rg_waits_for_others(rg, rg->cluster.svcs[i], any_gone) ||
+				rg_copy_holds_step(rg, rg->cluster.svcs[i])) {
 				rg->waits = true;
 				break;
 			}

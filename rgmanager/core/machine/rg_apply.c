@@ -313,6 +313,9 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 	case RG_M_CLAIMS:
 		rg_apply_claims(rg, n, m);
 		break;
+	case RG_M_SYNC:
+		rg_apply_sync(rg, from, m);
+		break;
 	case RG_M_APPLIED:
 	case RG_M_PREFLIGHT:
 	case RG_M_ALIVE: /* changes no replicated state */

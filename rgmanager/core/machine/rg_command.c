@@ -15,7 +15,7 @@ static void done(struct rg *rg, uint32_t from, const Hawser__RgMessage *m, int c
 static void hold(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
 	rg_svc_answer(rg, s, RG_EAGAIN, "another request came in between");
-	s->late.n = 0;		/* an operator knows where it shall be */
+	s->late.n = 0; /* an operator knows where it shall be */
 	s->req_verb = m->code;
 	s->req_node = from;
 	s->req_asked = m->nodeid;
@@ -41,8 +41,7 @@ static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
 		return RG_EFENCE;
 	}
 	if (!rg_may_start(&rg->cluster) || s->init_wait.n) {
-		*why = s->init_wait.n ? "the service is new in cluster.conf, and not every node has stopped it once yet" :
-			"members are just changing";
+		*why = s->init_wait.n ? "the service is new in cluster.conf, and not every node has stopped it once yet" : "members are just changing";
 		return RG_EAGAIN;
 	}
 	if (!rg_depend_met(&rg->cluster, s)) {
@@ -60,13 +59,15 @@ static int start_refused(struct rg *rg, struct rg_svc *s, const char **why)
 static const char *node_fault(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid, enum rg_why_not fit,
 	char ret[RG_WHY_MAX])
 {
-	snprintf(ret, RG_WHY_MAX, "%s %s", rg_node_name(rg, nodeid), fit == RG_NO_AGENT ? rg_lack_at(s, nodeid) : rg_why_not_text(fit));
+	snprintf(ret, RG_WHY_MAX, "%s %s", rg_node_name(rg, nodeid),
+		fit == RG_NO_AGENT ? rg_lack_at(s, nodeid) : rg_why_not_text(fit));
 	return ret;
 }
 
 static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
-	uint32_t target = m->by_domain ? 0 : m->nodeid ? m->nodeid : from;
+	uint32_t target = m->by_domain ? 0 : m->nodeid ? m->nodeid
+						       : from;
 	struct clu_buf why_not = CLU_BUF_INIT;
 	const char *why = "";
 	enum rg_why_not fit = RG_FITS;
@@ -110,6 +111,22 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		rg_svc_apply(rg, s, RG_E_ENABLE, 0, "enabled by an operator");
 	rg_search_disks(rg, s);
 	rg_svc_arm(s, true);
+}
+
+static void op_accept_loss(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
+{
+	Hawser__RgMessage enable = *m;
+	char text[RG_WHY_MAX] = "";
+	const char *why = text;
+	int code = start_refused(rg, s, &why);
+
+	enable.code = RG_V_ENABLE;
+	if (code == RG_ESUCCESS)
+		code = rg_accept_loss(rg, s, m, text);
+	if (code == RG_ESUCCESS)
+		op_enable(rg, s, from, &enable);
+	else
+		done(rg, from, m, code, s->owner, why);
 }
 
 static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
@@ -240,7 +257,9 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 	if (s->state == RG_STOPPED) {
 		op_enable(rg, s, from, m);
 	} else if (s->state != RG_STARTED) {
-		done(rg, from, m, s->state == RG_FAILED ? RG_EABORT : s->state == RG_DISABLED ? RG_EINVAL : RG_EAGAIN, s->owner,
+		done(rg, from, m, s->state == RG_FAILED ? RG_EABORT : s->state == RG_DISABLED ? RG_EINVAL
+											      : RG_EAGAIN,
+			s->owner,
 			"it is not started");
 	} else if (code != RG_ESUCCESS) {
 		done(rg, from, m, code, s->owner, why);
@@ -266,7 +285,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 
 	if (!freeze && rg_is_left_alone(s) && owner && (owner->leaving || owner->left_behind)) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "the rgmanager of its node has ended, or is about to, and leaves it running: "
-			"start that one first, or cut the node off (fence_node)");
+						       "start that one first, or cut the node off (fence_node)");
 		return;
 	}
 	/* The target's rgmanager would end without it, and nobody would know that it runs there. */
@@ -321,7 +340,8 @@ static void op_failback(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		return;
 	}
 	if (s->state != RG_STARTED || s->req_verb) {
-		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner, "it is not started, or just changing");
+		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner,
+			"it is not started, or just changing");
 		return;
 	}
 	move.nodeid = rg_better_node(&rg->cluster, s, NULL);
@@ -339,7 +359,8 @@ static void op_failback(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 static void op_convalesce(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
 {
 	if (s->state != RG_STARTED || s->req_verb) {
-		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner, "it is not started, or just changing");
+		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner,
+			"it is not started, or just changing");
 	} else if (!(s->flags & RG_FLAG_PARTIAL)) {
 		done(rg, from, m, RG_ERUN, s->owner, "nothing of it is switched off");
 	} else {
@@ -377,6 +398,10 @@ static void op_service(struct rg *rg, struct rg_svc *s, enum rg_verb verb, uint3
 	case RG_V_CONVALESCE:
 		op_convalesce(rg, s, from, m);
 		break;
+	case RG_V_ACCEPT_LOSS:
+		op_accept_loss(rg, s, from, m);
+		break;
+	case RG_V_DROP_STANDBYS:
 	case RG_V_NONE:
 	case RG_V_LOCK:
 	case RG_V_UNLOCK:
@@ -518,7 +543,9 @@ void rg_apply_op(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		done(rg, from, m, code, 0, why);
 		return;
 	}
-	if (rg_resolve(&rg->cluster, m->svc, verb, m->nodeid, &targets))
+	if (verb == RG_V_DROP_STANDBYS)
+		rg_apply_drop(rg, from, m);
+	else if (rg_resolve(&rg->cluster, m->svc, verb, m->nodeid, &targets))
 		op_targets(rg, &targets, verb, from, m);
 	else
 		done(rg, from, m, RG_ENOSERVICE, 0, "cluster.conf names no such service");

@@ -88,6 +88,7 @@ static void renew_services(struct rg *rg, bool by_update)
 			rg_svc_arm(s, true);
 	}
 	renew_list(rg);
+	rg_syncs_renew(rg);
 	rg->trees_due = true;
 }
 

@@ -470,6 +470,7 @@ void rg_evaluate(struct rg *rg)
 		return;
 	rg_definitions_advance(rg);
 	rg_maintenance_advance(rg);
+	rg_elections_review(rg);
 	/* An empty node goes to the best rank, or a displaced service would take its node back. */
 	for (unsigned rank = rg_next_rank(&rg->cluster, 0); rank; rank = rg_next_rank(&rg->cluster, rank))
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
@@ -491,4 +492,5 @@ void rg_evaluate(struct rg *rg)
 			s->search = 0;
 		rg_decision_derive(rg, s);
 	}
+	rg_elections_advance(rg);
 }

@@ -43,6 +43,13 @@ void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m); /* what a member'
 void rg_drain_resend(struct rg *rg, bool clear); /* the last member that knows no drains has left */
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s); /* away from its drained node; true when that was begun */
 
+/* rg_election.c */
+void rg_elections_review(struct rg *rg); /* before placement */
+void rg_elections_advance(struct rg *rg); /* after it */
+void rg_election_position(struct rg_svc *s, struct rg_copy *copy, struct rg_position at);
+int rg_accept_loss(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m, char why[RG_WHY_MAX]); /* enum rg_code */
+void rg_apply_drop(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+
 /* rg_eval.c */
 void rg_arm_all(struct rg *rg);
 void rg_arm_dependents(struct rg *rg, const struct rg_svc *s); /* it has started */
@@ -137,6 +144,14 @@ void rg_recount(struct rg *rg);
 /* Every service gets its policy from the document in force. */
 void rg_policies_renew(struct rg *rg);
 struct rg_node *rg_node_get(struct rg *rg, uint32_t nodeid); /* made if new; NULL when the table is full */
+
+/* rg_sync_commit.c */
+void rg_syncs_renew(struct rg *rg); /* the services have new policies */
+void rg_syncs_view(struct rg *rg, const struct clu_view *v);
+void rg_apply_sync(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+bool rg_sync_all_told(const struct rg_cluster *c, const struct rg_sync *y);
+bool rg_sync_advance(struct rg *rg, struct rg_sync *y); /* true: the next record may be proposed */
+void rg_sync_propose(struct rg *rg, struct rg_svc *s, struct rg_ids set, const char *why); /* why: NULL logs nothing */
 
 /* rg_trigger.c */
 void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);

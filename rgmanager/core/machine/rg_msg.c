@@ -104,7 +104,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	char *(*needs)[RG_NNEEDS] = calloc(rg->cluster.n_svcs + 1, sizeof(*needs));
 	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
-	struct clu_buf decisions = CLU_BUF_INIT;
+	struct clu_buf decisions = CLU_BUF_INIT, syncs = CLU_BUF_INIT;
 	void *room = NULL;
 
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
@@ -116,6 +116,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	snap.n_claims = rg->cluster.claims.n;
 	snap.claims = rg_claims_pack(&rg->cluster.claims);
 	if (svcs && svc_list && uptimes && needs && snap.claims && rg_lacks_save(rg, false, &lacks) &&
+		rg_syncs_save(&rg->cluster, &syncs) == 0 &&
 		rg_lacks_save(rg, true, &failures) && rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
@@ -128,7 +129,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			snap.n_services++;
 		}
-		/* COMPAT: an older member would decide otherwise than the rest. It ends when it reads a service without a name. */
+		/* COMPAT: an older member would decide otherwise. It ends when it reads a service without a name. */
 		if (rg->cluster.required_version) {
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			hawser__rg_service_state__init(svc_list[snap.n_services++]);
@@ -147,6 +148,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 		snap.maintenance = rg->cluster.maintenance;
 		snap.survey = rg->cluster.survey;
 		snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
+		snap.syncs = (ProtobufCBinaryData){ syncs.len, (uint8_t *)syncs.data };
 		rg_proto_save(rg, &snap);
 		snap.n_lacks = lacks.n;
 		snap.lacks = lacks.list;
@@ -164,6 +166,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	free(moves.items);
 	free(moves.list);
 	clu_buf_free(&decisions);
+	clu_buf_free(&syncs);
 	free(uptimes);
 	free(needs);
 	free(svcs);
@@ -190,10 +193,23 @@ static void needs_load(struct rg_svc *s, enum rg_need first, char *const *names,
 static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
 {
 	*n = (struct rg_node){
-		.nodeid = o->nodeid, .present = o->present, .ready = o->ready, .leaving = o->leaving, .quorum = o->quorum, .confirmed = o->confirmed,
-		.lost = o->lost, .lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
-		.lost_us = o->lost_us, .fenced_here = o->fenced_here, .fence_seq = o->fence_seq, .left_behind = o->left_behind,
-		.told = o->told, .drained = o->drained, .failing = o->failing, .surveyed = o->surveyed, .known_off = o->known_off,
+		.nodeid = o->nodeid,
+		.present = o->present,
+		.ready = o->ready,
+		.leaving = o->leaving,
+		.quorum = o->quorum,
+		.confirmed = o->confirmed,
+		.lost = o->lost,
+		.lost_how = o->lost_how <= CLU_LEFT_NODE ? (enum clu_left)o->lost_how : CLU_LEFT_NODE,
+		.lost_us = o->lost_us,
+		.fenced_here = o->fenced_here,
+		.fence_seq = o->fence_seq,
+		.left_behind = o->left_behind,
+		.told = o->told,
+		.drained = o->drained,
+		.failing = o->failing,
+		.surveyed = o->surveyed,
+		.known_off = o->known_off,
 		.wavering = o->wavering,
 	};
 }
@@ -254,6 +270,7 @@ static void forget(struct rg *rg)
 		i++;
 	}
 	rg_claims_forget(rg);
+	rg->sync.under_way = 0;
 	rg->cluster.n_nodes = 0;
 	rg->cluster.version = 0;
 	rg->cluster.rm = rg_rm_free(rg->cluster.rm);
@@ -343,6 +360,8 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	rg->record.count_ms = 0;
 	rg->recoveries_due = true;
 	r = rg_decisions_merge(rg, &snap->decisions, true);
+	if (r == 0 && snap->syncs.len)
+		r = rg_syncs_load(&rg->cluster, &snap->syncs);
 	rg_arena_free(&arena);
 	return r;
 }

@@ -29,6 +29,7 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_APPLIED] = 7,
 	[RG_M_PREFLIGHT] = 7,
 	[RG_M_CLAIMS] = 7,
+	[RG_M_SYNC] = 7,
 };
 
 /* Fields of RgMessage by number. */
@@ -46,6 +47,7 @@ static const struct {
 	{ 35, 36, 7 }, /* claims, force */
 	{ 70, 70, 7 }, /* preflight */
 	{ 50, 50, 7 }, /* stuck */
+	{ 80, 81, 7 }, /* record, position */
 };
 
 static bool reached(uint32_t version, uint32_t since)
@@ -95,6 +97,8 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 	uint32_t was = rg->cluster.group_version;
 
 	rg->cluster.group_version = version;
+	if (!rg_has(&rg->cluster, RG_F_REPLICATION))
+		rg->sync.under_way = 0;
 	/* With every view: the state may just have come from a snapshot. */
 	rg_lacks_trim(rg);
 	rg_search_trim(rg);

@@ -75,6 +75,8 @@ void rg_svc_reset(struct rg_svc *s)
 	s->paused = s->fence_due = false;
 	s->local->timed_txn = 0;
 	s->search = s->search_wait.n = 0;
+	free(s->sync);
+	s->sync = NULL;
 	memset(&s->decision, 0, sizeof(s->decision));
 	s->why[0] = '\0';
 }
@@ -166,6 +168,8 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	clu_buf_free(&s->local->recorded_header);
 	free(s->local->moves);
 	free(s->start_failures);
+	free(s->local->copy);
+	free(s->sync);
 	free(s->lacks);
 	free(s);
 }

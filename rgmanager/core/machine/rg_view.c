@@ -144,6 +144,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		return;
 	}
 	rg->view_ring = v->ring;
+	rg_syncs_view(rg, v);
 	for (unsigned i = 0; i < v->n_left; i++) {
 		member_left(rg, &v->left[i], &v->ring);
 		drop_requests_of(rg, v->left[i].nodeid);

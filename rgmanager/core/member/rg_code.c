@@ -37,6 +37,7 @@ static const char *const verb_names[RG_NVERBS] = {
 	[RG_V_RELOCATE] = "relocate", [RG_V_RESTART] = "restart", [RG_V_MIGRATE] = "migrate", [RG_V_FREEZE] = "freeze",
 	[RG_V_UNFREEZE] = "unfreeze", [RG_V_CONVALESCE] = "convalesce", [RG_V_LOCK] = "lock", [RG_V_UNLOCK] = "unlock",
 	[RG_V_DRAIN] = "drain", [RG_V_UNDRAIN] = "undrain", [RG_V_FAILBACK] = "failback",
+	[RG_V_ACCEPT_LOSS] = "accept_loss", [RG_V_DROP_STANDBYS] = "drop_standbys",
 };
 
 const char *rg_verb_name(enum rg_verb verb)

@@ -92,6 +92,7 @@ struct rg_local {
 	uint64_t failed_txn; /* all were told that it failed: nothing more is done about it here */
 	uint64_t tree_bits; /* rg_share_bits() of `tree` */
 	uint64_t next_check_ms; /* the last result of rg_check_deadline(); whatever may make a check due earlier sets 0 */
+	struct rg_copy_run *copy; /* of a replica that has run here (rg_copy_run.c); one allocation */
 	struct rg_op op;
 	struct rg_inst *tree; /* by which it was started; rg_tree_use() sets it */
 	bool rebuild; /* a configuration came while an operation used the trees */

@@ -11,6 +11,7 @@
 #include "rg_local.h"
 #include "rg_message.h"
 #include "rg_options.h"
+#include "rg_sync_wire.h"
 #include "rg_ticket.h"
 
 #define RG_ASK_FENCE_MS 15000u /* a lost node that fenced does not deal with: ask it to */
@@ -48,6 +49,14 @@ struct rg_record {
 	uint64_t stored_ms;
 	uint64_t flush_by_ms; /* the daemon ends, and waits so long for the last write; 0: it does not end */
 	bool storing, flushing;
+};
+
+/* rg_sync_file.c */
+struct rg_sync_file {
+	Hawser__RgSyncs *on_disk, *writing; /* each may be NULL */
+	int error; /* of the last write */
+	uint64_t due_ms; /* the write under way counts as slow, or a failed one is repeated */
+	unsigned under_way; /* own messages */
 };
 
 /* What this node alone knows about another one. */
@@ -116,6 +125,7 @@ struct rg {
 	struct rg_keeper left;
 	struct rg_decisions decisions;
 	struct rg_record record;
+	struct rg_sync_file sync;
 	bool dry_run; /* this is the copy of rg_dry.c */
 	struct rg_ids kept; /* members whose disks hold what we leave running */
 	uint64_t keep_by_ms; /* 0: nobody is waited for yet */

@@ -29,6 +29,7 @@ enum rg_msg_kind {
 	RG_M_CLAIMS, /* what the sender may have active by an earlier cluster.conf (rg_claims_report.c) */
 	RG_M_APPLIED, /* has each service taken its new definition? The question, or the sender's answer (rg_applied.c) */
 	RG_M_PREFLIGHT, /* what the sender lacks for its services; it changes no replicated state (rg_preflight.h) */
+	RG_M_SYNC, /* the sender's record or copy of a replicated service (code: enum rg_sync_code) */
 	RG_NMSGS
 };
 

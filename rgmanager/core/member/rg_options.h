@@ -23,6 +23,10 @@ struct rg_options {
 	const char *history_path; /* moves and times of the services (rg_record.c); NULL: no file is kept. Not copied. */
 	const void *history; /* its content, as rg_record_check() accepts it */
 	size_t history_len; /* 0: there is no file */
+	const char *sync_path; /* the records of replicated services (rg_sync_file.c). Not copied. */
+	const void *sync; /* its content, as rg_sync_file_check() accepts it */
+	size_t sync_len; /* 0: there is no file */
+	bool assumes_copies; /* a rehearsal: no record is written, and a started copy counts as sound without being asked */
 	struct rg_registry registry; /* agents' metadata */
 	const char *agent_path; /* --agent-path, for a rehearsal; NULL: none. Not copied. */
 	/*

@@ -16,6 +16,7 @@ struct rg_ticket {
 	char svc[RG_NAME_MAX];
 	bool done;
 	bool decides; /* the operation changes the record of rg_decision.c */
+	bool drops; /* it ends when this node is the only one in sync (rg_election.c) */
 	bool drains; /* it changes the set of drained nodes, which rg_left.c keeps */
 	bool storing; /* it was carried out, and the answer waits for the state file */
 	unsigned parts; /* results that are still to come, if the command is for a pool of services; else 0 */

@@ -31,6 +31,7 @@ enum rg_why_not {
 	RG_FORMER,		/* it may still be active as it was defined before: single, or as instances */
 	RG_DISPLACES,		/* a service would have to give way there, and on another node none has to */
 	RG_NO_FOLLOWER,		/* a service that must run with it cannot run there, but on another node */
+	RG_NOT_IN_SYNC,		/* its copy does not suit replication= or standby_of=; rg_place.other has the words */
 	RG_NWHY
 };
 

@@ -64,6 +64,10 @@ static bool any_instance_is_left(const struct rg_cluster *c)
 
 uint32_t rg_version_due(const struct rg_cluster *c, const char **ret_rule)
 {
+	*ret_rule = "replication";
+	if (c->rm->replicated && (c->required_version >= RG_REPLICATION_SINCE || rg_has(c, RG_F_REPLICATION)) &&
+		(rg_has_instances(c) || !c->rm->instanced || may_expand(c)))
+		return RG_REPLICATION_SINCE;
 	*ret_rule = "instances";
 	return (rg_has_instances(c) ? any_instance_is_left(c) : may_expand(c)) ? RG_INSTANCES_SINCE : 0;
 }
@@ -85,6 +89,13 @@ bool rg_start_is_unsafe(const struct rg_cluster *c, const struct rg_svc *s, uint
 {
 	const struct rg_svc *needed = needed_single(c, s, nodeid);
 
+	if (s->policy && s->policy->mode && !s->policy->role) {
+		if (rg_has(c, RG_F_REPLICATION))
+			clu_buf_str(why, "its replication= cannot be used; ccs_config_validate says why");
+		else
+			clu_buf_str(why, "a member runs a version that does not know replication=; upgrade it");
+		return true;
+	}
 	if (!needed)
 		return false;
 	clu_buf_printf(why, "it needs %s on its own node, which ", needed->name);

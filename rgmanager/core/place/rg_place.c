@@ -133,6 +133,8 @@ enum rg_why_not rg_node_excluded(const struct rg_cluster *c, const struct rg_svc
 		return RG_DRAINED;
 	if (rg_lack_bars(c, s, n->nodeid))
 		return RG_NO_AGENT;
+	if (c->required_version >= RG_REPLICATION_SINCE && rg_copy_excludes(c, s, n->nodeid))
+		return RG_NOT_IN_SYNC;
 	return rg_ids_has(&s->tried, n->nodeid) ? RG_TRIED : RG_FITS;
 }
 
@@ -152,6 +154,7 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 	rg_colocate(c, s, places, c->n_nodes);
 	rg_place_instances(c, s, places);
 	rg_avoid_unhealthy(c, s, places);
+	rg_place_by_copies(c, s, places);
 	rg_avoid_displacing(c, s, places);
 	rg_keep_followers(c, s, places);
 	return c->n_nodes;
@@ -171,6 +174,8 @@ void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct c
 		clu_buf_printf(ret, "cannot run %s, which must run with it (with=)", q->other);
 	else if (q->why == RG_NO_INSTANCE)
 		clu_buf_printf(ret, "has no started instance of %s (depend=)", q->other);
+	else if (q->why == RG_NOT_IN_SYNC && q->other)
+		clu_buf_str(ret, q->other);
 	else if (q->why == RG_FORMER)
 		clu_buf_printf(ret, "waits for the stop of %s, as it was defined before", q->other);
 	else
@@ -227,7 +232,7 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 	/* A node without the instance that the service needs is no better place than this one. */
 	for (unsigned i = 0; i < n; i++)
 		if (rg_takes_part(&c->nodes[i]) && !rg_is_drained(c, c->nodes[i].nodeid) &&
-			(places[i].why != RG_NO_INSTANCE || places[i].nodeid == nodeid))
+			((places[i].why != RG_NO_INSTANCE && places[i].why != RG_NOT_IN_SYNC) || places[i].nodeid == nodeid))
 			online[n_online++] = c->nodes[i].nodeid;
 	for (unsigned i = 0; i < n; i++)
 		if (places[i].nodeid == nodeid) {
@@ -319,7 +324,7 @@ bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
 	if (!rg_has(c, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(c->rm, s->policy, s->owner))
-		return rg_apart_evicts(c, s, why) || rg_health_evicts(c, s, why);
+		return rg_apart_evicts(c, s, why) || rg_health_evicts(c, s, why) || rg_copy_evicts(c, s, why);
 	clu_buf_printf(why, "its restricted failover domain %s does not have %s", s->policy->domain, rg_cluster_node_name(c, s->owner));
 	return true;
 }

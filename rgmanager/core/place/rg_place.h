@@ -8,6 +8,7 @@
 
 #include "rg_cluster.h"
 #include "rg_domain.h"
+#include "rg_sync.h"
 #include "rgmanager.pb-c.h"
 
 /* Where it would be placed now (0: nowhere) and why; why_not names the nodes that do not fit. Both may be NULL. */
@@ -130,6 +131,15 @@ bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s); /* 
 void rg_claim_text(const struct rg_cluster *c, const struct rg_claim *e, struct clu_buf *ret); /* what is waited for */
 bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s); /* no rule moves it: that would do harm */
 const char *rg_refusal(const struct rg_svc *s); /* why a started service keeps its former definition; NULL: it does not */
+
+/* Replicated services (rg_promotable.c). s is the primary role. A fault is the words after a node's name; NULL: there is none. */
+struct rg_svc *rg_primary_service(const struct rg_cluster *c, const struct rg_svc *replica); /* or of itself; NULL: none */
+struct rg_svc *rg_replica_service(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* NULL: none */
+uint64_t rg_replica_txn(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* 0: it is not started */
+const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid); /* not even an operator can have it promoted */
+const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
+const char *rg_candidate_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* that, or its disk */
+bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_buf *remedy);
 
 /* Missing agents */
 bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* it is no candidate for that reason */

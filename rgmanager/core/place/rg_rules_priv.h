@@ -51,6 +51,12 @@ const struct rg_svc *rg_instance_kept_by(const struct rg_cluster *c, const struc
 /* The starting instance on whose node the service would be placed once it is started; NULL: none. */
 const struct rg_svc *rg_instance_awaited(const struct rg_cluster *c, const struct rg_svc *s);
 
+/* rg_promotable.c */
+const char *rg_copy_excludes(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* why; NULL: it does not */
+void rg_place_by_copies(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+bool rg_copy_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+void rg_describe_copy(const struct rg_cluster *c, const struct rg_svc *replica, Hawser__RgServiceInfo *ret);
+
 /* rg_rank.c */
 /* The guest of a better rank that will start on that node when its search ends; NULL: none. */
 const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);

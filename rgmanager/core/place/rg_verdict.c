@@ -68,4 +68,5 @@ void rg_describe(const struct rg_cluster *c, const struct rg_svc *s, Hawser__RgS
 	ret->instance_node = s->policy->node;
 	ret->instances = s->policy->instances;
 	ret->spare = rg_is_spare(c, s);
+	rg_describe_copy(c, s, ret);
 }

@@ -17,6 +17,11 @@ int rg_left_check(const void *data, size_t len);
 
 int rg_decisions_check(const void *data, size_t len); /* 0 or -EBADMSG */
 
+#define RG_SYNC_FILE "rgmanager.replication"
+#define RG_SYNC_MAX (1024u * 1024) /* bytes of such a file */
+
+int rg_sync_file_check(const void *data, size_t len); /* 0 or -EBADMSG */
+
 #define RG_HISTORY_FILE "rgmanager.history"
 #define RG_HISTORY_MAX (1024u * 1024) /* bytes of such a file */
 

@@ -93,4 +93,11 @@ uint64_t rg_shutdown_deadline(const struct rg *rg);
 /* Which agent a start or stop waits for, since when, and how long at most; false when for none that takes long. */
 bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *ret);
 
+/* rg_sync_file.c */
+int rg_sync_file_init(struct rg *rg, const void *data, size_t len); /* 0 or -ENOMEM */
+void rg_sync_file_free(struct rg *rg);
+void rg_sync_file_act(struct rg *rg); /* stores the records, and tells the group of them and of this node's copies */
+bool rg_sync_file_stored(struct rg *rg, const struct clu_stored *st); /* false: it was another file */
+uint64_t rg_sync_file_deadline(const struct rg *rg);
+
 #endif

@@ -22,10 +22,13 @@ static struct rg_svc *copy_service(struct rg *c, const struct rg_svc *s)
 	local = n->local;
 	*n = *s;
 	n->local = local;
+	n->sync = s->sync ? malloc(sizeof(*s->sync)) : NULL;
+	if (n->sync)
+		*n->sync = *s->sync;
 	n->start_failures = NULL;
 	n->n_start_failures = 0;
 	n->lacks = s->n_lacks ? calloc(s->n_lacks, sizeof(*s->lacks)) : NULL;
-	if (s->n_lacks && !n->lacks) {
+	if ((s->n_lacks && !n->lacks) || (s->sync && !n->sync)) {
 		n->n_lacks = 0;
 		c->error = -ENOMEM;
 		return NULL;

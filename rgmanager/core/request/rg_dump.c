@@ -36,6 +36,13 @@ static void dump_service(const struct rg_svc *s, struct clu_buf *b)
 			s->decision.frozen.on ? ",frozen" : "");
 	for (unsigned i = 0; i < s->n_lacks; i++)
 		clu_buf_printf(b, " lack=%u:\"%s\"", s->lacks[i].nodeid, s->lacks[i].why);
+	if (s->sync) {
+		clu_buf_printf(b, " epoch=%" PRIu64 " serial=%" PRIu64 " primary=%u floor=%" PRIu64 " confirmed=%d in_force=%d",
+			s->sync->record.epoch, s->sync->record.serial, s->sync->record.primary, s->sync->floor, s->sync->confirmed,
+			s->sync->in_force);
+		dump_ids(b, "in_sync", &s->sync->record.set);
+		dump_ids(b, "former", &s->sync->record.former);
+	}
 	dump_ids(b, s->noted ? "noted_at" : "left_at", &s->left_at);
 	clu_buf_printf(b, " why=\"%s\"\n", s->why);
 	clu_buf_printf(b, "local %s active=%d inited=%d stop_failed=%d op=%d step=%u/%u child=%" PRIu64 " fault=\"%s\"\n", s->name,

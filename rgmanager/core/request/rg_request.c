@@ -154,7 +154,8 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	}
 	snprintf(t->svc, sizeof(t->svc), "%s", q->svc);
 	t->decides = rg->cluster.rm && rg->cluster.rm->persistent_states && rg_has(&rg->cluster, RG_F_DECISIONS) &&
-		     (verb == RG_V_ENABLE || verb == RG_V_DISABLE || verb == RG_V_FREEZE || verb == RG_V_UNFREEZE);
+		     (verb == RG_V_ENABLE || verb == RG_V_ACCEPT_LOSS || verb == RG_V_DISABLE || verb == RG_V_FREEZE ||
+			     verb == RG_V_UNFREEZE);
 	t->drains = verb == RG_V_DRAIN || verb == RG_V_UNDRAIN;
 	if (t->drains)
 		rg->left.retry_ms = 0; /* the file system may have been repaired */

@@ -200,7 +200,7 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 			rg_node_name(rg, s->owner), rg_missing_part(rg, s));
 		return true;
 	}
-	if (waits_to_change(rg, s, wait, remedy))
+	if (waits_to_change(rg, s, wait, remedy) || rg_election_waits(&rg->cluster, s, wait, remedy))
 		return true;
 	if (s->state == RG_STARTED && s->local->fault.len) {
 		clu_buf_printf(wait, "a correction of cluster.conf, and runs without a part: %s", s->local->fault.data);

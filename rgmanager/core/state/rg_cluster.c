@@ -67,13 +67,18 @@ bool rg_switched_off(const struct rg_cluster *c)
 	return c->rm && c->rm->disabled && rg_has(c, RG_F_RM_DISABLED);
 }
 
-bool rg_may_start(const struct rg_cluster *c)
+bool rg_quorum_is_confirmed(const struct rg_cluster *c)
 {
 	bool yes = false;
 
 	for (unsigned i = 0; i < c->n_nodes && !yes; i++)
 		yes = c->nodes[i].present && c->nodes[i].quorum == 2;
-	return yes && !c->locked && !c->maintenance && !rg_switched_off(c) &&
+	return yes;
+}
+
+bool rg_may_start(const struct rg_cluster *c)
+{
+	return rg_quorum_is_confirmed(c) && !c->locked && !c->maintenance && !rg_switched_off(c) &&
 	       !rg_any_lost(c);
 }
 

@@ -31,6 +31,8 @@ enum rg_verb {
 	RG_V_DRAIN,
 	RG_V_UNDRAIN,
 	RG_V_FAILBACK,
+	RG_V_ACCEPT_LOSS,
+	RG_V_DROP_STANDBYS,
 	RG_NVERBS
 };
 
@@ -127,6 +129,7 @@ struct rg_svc {
 	char name[RG_NAME_MAX]; /* first: rg_svc_find */
 	const struct rg_policy *policy; /* of the document in force; NULL: not in it */
 	struct rg_local *local; /* this node's own record; opaque here and in placement */
+	struct rg_sync *sync; /* rg_sync.h; NULL: it is not the primary role of a replicated service */
 	uint64_t search; /* number of the search for its guest that is under way; 0: none */
 	uint64_t txn; /* grows with every transition */
 	uint32_t flags;
@@ -204,6 +207,7 @@ bool rg_node_wavers(const struct rg_node *n, enum rg_probe_id probe);
 bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid);
 bool rg_any_lost(const struct rg_cluster *c);
 bool rg_switched_off(const struct rg_cluster *c); /* <rm disabled="1">: no service runs */
+bool rg_quorum_is_confirmed(const struct rg_cluster *c); /* by a member, in this view */
 bool rg_may_start(const struct rg_cluster *c); /* quorum confirmed in this view, nobody unfenced, not locked */
 
 /* Maintenance mode (rg_phase.c) */

@@ -38,6 +38,9 @@ static const char *const metadata[] = {
 	"<resource-agent name=\"program\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"pidfile\">"
 	"<content default=\"/run/x.pid\"/></parameter></parameters><actions><action name=\"start\" timeout=\"5\"/>"
 	"<action name=\"stop\" timeout=\"5\"/><action name=\"status\" interval=\"30\" timeout=\"5\"/></actions></resource-agent>",
+	"<resource-agent name='store'><parameters><parameter name='name' primary='1'/><parameter name='port'/></parameters><actions>"
+	"<action name='start'/><action name='stop'/><action name='status' interval='30'/><action name='position'/>"
+	"<action name='promote'/><action name='demote'/><action name='follow'/><action name='sync'/></actions></resource-agent>",
 	"<resource-agent name=\"vm\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"path\"/></parameters><actions>"
 	"<action name=\"start\" timeout=\"5\"/><action name=\"stop\" timeout=\"5\"/><action name=\"migrate\" timeout=\"5\"/>"
 	"<action name=\"status\" timeout=\"5\"/></actions><special tag=\"rgmanager\"><attributes init_on_add=\"0\" destroy_on_delete=\"0\"/></special></resource-agent>",
@@ -102,6 +105,7 @@ void w_free(struct world *w)
 		clu_buf_free(&w->left[i]);
 		clu_buf_free(&w->decisions[i]);
 		clu_buf_free(&w->history[i]);
+		clu_buf_free(&w->sync[i]);
 		clu_buf_free(&w->store[i].text);
 	}
 	drop_answers(w);
@@ -208,6 +212,15 @@ static void store_decisions(struct world *w, unsigned node, const struct clu_act
 	clu_buf_append(&w->decisions[node], a->u.store.data, a->u.store.len);
 }
 
+static void store_records(struct world *w, unsigned node, const struct clu_action *a)
+{
+	w->sync_id[node] = a->u.store.id;
+	if (w->full_disks & 1u << node)
+		return;
+	clu_buf_free(&w->sync[node]);
+	clu_buf_append(&w->sync[node], a->u.store.data, a->u.store.len);
+}
+
 void w_forget_definitions(struct world *w, unsigned node)
 {
 	for (unsigned i = 0; i < W_DEFINED; i++)
@@ -289,6 +302,10 @@ static void on_action(struct world *w, unsigned node, const struct clu_action *a
 			clu_buf_printf(&w->log, "%s: %s -> %s\n", a->u.note.object, a->u.note.from, a->u.note.to);
 		break;
 	case CLU_ACT_STORE:
+		if (!strcmp(a->u.store.path, "/sync")) {
+			store_records(w, node, a);
+			break;
+		}
 		if (!strcmp(a->u.store.path, "/decisions")) {
 			store_decisions(w, node, a);
 			break;
@@ -377,6 +394,8 @@ static void end_child(struct world *w, unsigned i)
 	ev.u.child.id = c.id;
 	ev.u.child.tail = bad ? "INFO: tried\nocf-exit-reason:told to fail\nINFO: gave up\n" : "";
 	ev.u.child.exit_code = c.killed ? -1 : bad ? (w->fail_code ? w->fail_code : 1) : !strcmp(c.op, "status") && !w_active(w, c.node, c.key) ? 7 : 0;
+	if (!strcmp(c.op, "position"))
+		ev.u.child.tail = w->position[c.node];
 	ev.u.child.term_signal = c.killed ? 15 : 0;
 	if (!strcmp(c.op, "stop") && !bad && !c.killed)
 		set_active(w, c.node, c.key, false);
@@ -392,6 +411,12 @@ static bool one_store(struct world *w)
 			w->decisions_due[n] = false;
 			ev.u.stored.id = w->decisions_id;
 			ev.u.stored.result = w->full_disks & 1u << n ? -ENOSPC : 0;
+			w_step(w, n, &ev);
+			return true;
+		}
+		if (w->sync_id[n] && !(w->hold_disks & 1u << n)) {
+			ev.u.stored = (struct clu_stored){ .id = w->sync_id[n], .result = w->full_disks & 1u << n ? -ENOSPC : 0 };
+			w->sync_id[n] = 0;
 			w_step(w, n, &ev);
 			return true;
 		}

@@ -64,6 +64,9 @@ struct world {
 	bool keep_history;		/* cores that start from now on write rgmanager.history, ... */
 	struct clu_buf history[W_NODES + 1];
 	uint64_t history_id[W_NODES + 1];	/* ... and wait for this answer; 0: for none */
+	struct clu_buf sync[W_NODES + 1];	/* rgmanager.replication */
+	uint64_t sync_id[W_NODES + 1];	/* of its write that has not been answered; 0: none */
+	const char *position[W_NODES + 1];	/* what that action prints */
 	const char *reason;		/* of the operations that are asked for; NULL: none */
 	bool force;			/* they are forced */
 	uint32_t hold_disks, full_disks;	/* a bit per node: writes do not end, or fail */

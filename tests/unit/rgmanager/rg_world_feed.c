@@ -148,6 +148,9 @@ void w_boot(struct world *w, unsigned node)
 	opt.decisions_path = "/decisions";
 	opt.decisions = w->decisions[node].data;
 	opt.decisions_len = w->decisions[node].len;
+	opt.sync_path = "/sync";
+	opt.sync = w->sync[node].data;
+	opt.sync_len = w->sync[node].len;
 	opt.history_path = w->keep_history ? "/history" : NULL;
 	opt.history = w->history[node].data;
 	opt.history_len = w->history[node].len;

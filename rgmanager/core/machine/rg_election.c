@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What the next record of a replicated service says: who is the primary, and who is in sync. */
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+#define FLOOR_MOVES 30u /* so many reports of a writing primary, about a minute, make a new record */
+
+static struct rg_ids only(uint32_t nodeid)
+{
+	return (struct rg_ids){ .n = 1, .id = { nodeid } };
+}
+
+static void prove(struct rg_sync *y, const struct rg_ids *nodes)
+{
+	for (unsigned i = 0; i < y->n_copies; i++)
+		y->copies[i].proven |= rg_ids_has(nodes, y->copies[i].nodeid);
+}
+
+static void move_floor(struct rg_sync *y, const struct rg_position *primary)
+{
+	uint64_t most = 0, lag = 0, floor;
+
+	for (unsigned i = 0; i < y->record.set.n; i++) {
+		if (y->record.set.id[i] != y->record.primary && !rg_streams(primary, y->record.set.id[i], &lag))
+			return;
+		most = lag > most ? lag : most;
+	}
+	floor = primary->offset > most ? primary->offset - most : 0;
+	y->floor_moves += floor != y->floor;
+	y->floor = floor;
+}
+
+/* Under `async` no commit waits for the next record, and a fencing may hold that up. So a lagging standby is barred at once. */
+static void bar_laggards(struct rg_sync *y, const struct rg_position *primary, uint64_t max_lag)
+{
+	uint64_t lag;
+
+	for (struct rg_copy *copy = y->copies; copy < y->copies + y->n_copies; copy++)
+		if (&copy->at != primary && (rg_streams(primary, copy->nodeid, &lag) ? lag > max_lag : primary->complete))
+			copy->proven = false;
+	if (primary->offset > max_lag && y->floor < primary->offset - max_lag)
+		y->floor = primary->offset - max_lag;
+}
+
+void rg_election_position(struct rg_svc *s, struct rg_copy *copy, struct rg_position at)
+{
+	struct rg_sync *y = s->sync;
+	bool had_data = rg_copy_has_data(y, copy->nodeid);
+
+	copy->at = at;
+	if (!rg_copy_has_data(y, copy->nodeid)) {
+		copy->proven = false;
+		y->rewrite |= had_data;
+	} else if (rg_promoted(s) == &copy->at) {
+		copy->proven = true;
+		move_floor(y, &at);
+		if (y->record.async)
+			bar_laggards(y, &copy->at, s->policy->max_lag);
+	}
+}
+
+static void elect(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_sync *y = s->sync;
+	struct rg_ids set = { 0 };
+
+	for (unsigned i = 0; i < y->n_copies; i++)
+		if (!rg_promotion_fault(&rg->cluster, s, y->copies[i].nodeid))
+			rg_ids_add(&set, y->copies[i].nodeid);
+	prove(y, &set);
+	y->elected_txn = s->txn;
+	y->record.primary = s->owner;
+	y->record.epoch++;
+	rg_sync_propose(rg, s, set, "a primary is elected");
+}
+
+static struct rg_ids still_in_sync(const struct rg_svc *s, const struct rg_position *primary)
+{
+	const struct rg_sync *y = s->sync;
+	struct rg_ids running = only(s->owner), streaming = only(s->owner);
+
+	for (unsigned i = 0; i < y->record.set.n; i++) {
+		uint32_t nodeid = y->record.set.id[i];
+
+		if (!rg_copy_of(y, nodeid)->proven)
+			continue;
+		rg_ids_add(&running, nodeid);
+		if (rg_streams(primary, nodeid, NULL) || !primary->complete)
+			rg_ids_add(&streaming, nodeid);
+	}
+	/* Commits wait in any case, so the standbys may as well stay candidates. */
+	return s->policy->mode == RG_STRICT && streaming.n == 1 ? running : streaming;
+}
+
+static void admit(struct rg *rg, struct rg_svc *s, const struct rg_ids *joining)
+{
+	struct rg_ids set = s->sync->record.set;
+
+	rg_ids_join(&set, joining);
+	prove(s->sync, joining);
+	if (!s->req_verb && !(s->flags & RG_FLAG_FROZEN))
+		rg_ids_join(&s->late, joining);
+	rg_sync_propose(rg, s, set, "a standby has caught up");
+}
+
+static bool was_promoted_by_hand(const struct rg *rg, const struct rg_svc *s)
+{
+	return s->state == RG_STARTED && !s->noted && s->owner != s->sync->record.primary &&
+	       rg_takes_part(rg_node_find(&rg->cluster, s->owner));
+}
+
+static bool awaits_election(const struct rg_svc *s)
+{
+	return s->state == RG_STARTING && s->sync->elected_txn != s->txn;
+}
+
+static void next_record(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_sync *y = s->sync;
+	struct rg_sync_record *r = &y->record;
+	const struct rg_position *primary = rg_promoted(s), *said = &rg_copy_of(y, r->primary)->at;
+	struct rg_ids kept = primary ? still_in_sync(s, primary) : r->set;
+	bool joins = said->joining_serial == r->serial;
+
+	if (was_promoted_by_hand(rg, s)) {
+		r->primary = 0;
+		rg_sync_propose(rg, s, (struct rg_ids){ 0 }, "a copy was promoted by hand");
+	} else if (r->async != (s->policy->mode == RG_ASYNC)) {
+		r->async = !r->async;
+		rg_sync_propose(rg, s, r->async ? r->set : only(r->primary), "replication= has changed");
+	} else if (awaits_election(s)) {
+		elect(rg, s);
+	} else if (y->drop) {
+		y->drop = false;
+		rg_sync_propose(rg, s, only(r->primary), "the primary has asked to go on alone");
+	} else if (!rg_ids_equal(&kept, &r->set)) {
+		rg_sync_propose(rg, s, kept, "a standby has stopped, does not replicate, or lags");
+	} else if (joins && primary && !y->rewrite && !r->accepted) {
+		admit(rg, s, &said->joining);
+	} else if (joins || y->rewrite || (primary ? r->accepted || y->floor_moves >= FLOOR_MOVES : y->floor_moves > 0)) {
+		r->accepted = r->accepted && !primary;
+		rg_sync_propose(rg, s, r->set, NULL);
+	}
+}
+
+static bool is_primary(const struct rg_svc *s, uint32_t nodeid)
+{
+	return s && s->sync && rg_state_active(s->state) && s->owner == nodeid && s->sync->record.primary == nodeid;
+}
+
+static void answer_drops(struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_sync *y = s->sync;
+
+	for (const struct rg_ticket *t = rg->tickets; t < rg->tickets + rg->n_tickets; t++) {
+		if (!t->drops || t->done || strcmp(t->svc, s->name) != 0)
+			continue;
+		if (!is_primary(s, rg->self))
+			rg_ticket_end(rg, t->ticket, RG_EFAIL, s->owner, "this node is no longer the primary");
+		else if (!y->drop && y->record.set.n == 1 && rg_sync_authorizes(y, rg->self))
+			rg_ticket_end(rg, t->ticket, RG_ESUCCESS, s->owner, "");
+	}
+}
+
+/* true: the next record may be proposed. */
+static bool review(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_sync *y = s->sync;
+	bool may_change = rg_sync_advance(rg, y);
+
+	for (struct rg_copy *copy = y->copies; copy < y->copies + y->n_copies; copy++)
+		if (copy->at.txn && copy->at.txn != rg_replica_txn(&rg->cluster, s, copy->nodeid))
+			rg_election_position(s, copy, (struct rg_position){ 0 });
+	return may_change;
+}
+
+void rg_elections_review(struct rg *rg)
+{
+	for (unsigned i = 0; rg->cluster.rm->replicated && i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->sync)
+			(void)review(rg, rg->cluster.svcs[i]);
+}
+
+static void advance(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_sync *y = s->sync;
+	bool may_change = review(rg, s);
+
+	if (s->state == RG_STARTING && (awaits_election(s) || !rg_sync_authorizes(y, s->owner)) && !rg_promoted(s) &&
+		rg_candidate_fault(&rg->cluster, s, s->owner))
+		rg_svc_stop(rg, s, RG_W_RELOCATE, "its copy can no longer be promoted");
+	y->drop = y->drop && is_primary(s, s->owner);
+	answer_drops(rg, s);
+	if (may_change && y->record.set.n)
+		next_record(rg, s);
+}
+
+void rg_elections_advance(struct rg *rg)
+{
+	for (unsigned i = 0; rg->cluster.rm->replicated && i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->sync)
+			advance(rg, rg->cluster.svcs[i]);
+}
+
+void rg_apply_drop(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
+{
+	struct rg_svc *s = rg_svc_find(&rg->cluster, m->svc);
+	struct rg_ticket *t = from == rg->self ? rg_ticket_find(rg, m->number) : NULL;
+
+	if (t)
+		t->drops = true;
+	if (is_primary(s, from))
+		s->sync->drop = true;
+	else if (t)
+		rg_ticket_end(rg, t->ticket, RG_EINVAL, 0, "this node is not the primary of a replicated service of that name");
+}
+
+static int loss_refused(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid, char why[RG_WHY_MAX])
+{
+	const struct rg_sync *y = s->sync;
+
+	if (s->state == RG_FAILED || (rg_state_active(s->state) && (s->state != RG_STARTED || s->owner != nodeid))) {
+		snprintf(why, RG_WHY_MAX, "it is %s; disable it first", rg_state_name(s->state));
+		return RG_EINVAL;
+	}
+	if (rg_data_fault(y, nodeid) || !rg_sync_all_told(&rg->cluster, y)) {
+		snprintf(why, RG_WHY_MAX, "%.64s %s; clustat shows the copies", rg_node_name(rg, nodeid),
+			rg_data_fault(y, nodeid) ? rg_data_fault(y, nodeid) : "waits for the record of a joining member");
+		return RG_EAGAIN;
+	}
+	for (unsigned i = 0; i < y->record.set.n; i++)
+		if (!rg_promotion_fault(&rg->cluster, s, y->record.set.id[i])) {
+			snprintf(why, RG_WHY_MAX, "%.64s has all acknowledged writes; enable it there, or disable that replica first",
+				rg_node_name(rg, y->record.set.id[i]));
+			return RG_EINVAL;
+		}
+	return RG_ESUCCESS;
+}
+
+int rg_accept_loss(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m, char why[RG_WHY_MAX])
+{
+	struct rg_sync *y = s->sync;
+	struct rg_sync_record r;
+	int code;
+
+	if (!y || !m->nodeid) {
+		snprintf(why, RG_WHY_MAX, "--accept-loss needs a service with replication=, and a node");
+		return RG_EINVAL;
+	}
+	if (!rg_promotion_fault(&rg->cluster, s, m->nodeid))
+		return RG_ESUCCESS;
+	code = loss_refused(rg, s, m->nodeid, why);
+	if (code != RG_ESUCCESS)
+		return code;
+	/* The clock orders only the decisions of operators who could not know of each other. */
+	r = (struct rg_sync_record){
+		.lineage = m->wall_us > y->record.lineage ? m->wall_us : y->record.lineage + 1,
+		.serial = y->record.serial,
+		.epoch = y->record.epoch + 1,
+		.primary = m->nodeid,
+		.set = only(m->nodeid),
+		.async = s->policy->mode == RG_ASYNC,
+		.accepted = true,
+	};
+	memcpy(r.identity, rg_copy_of(y, m->nodeid)->at.identity, sizeof(r.identity));
+	y->record = r;
+	y->floor = rg_copy_of(y, m->nodeid)->at.offset;
+	y->confirmed = true;
+	prove(y, &r.set);
+	snprintf(why, RG_WHY_MAX, "%.96s has named the primary, and accepts the loss of what its copy lacks", m->who);
+	rg_sync_propose(rg, s, r.set, why);
+	return RG_ESUCCESS;
+}

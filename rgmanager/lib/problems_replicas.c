@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Problems of the copies of replicated services. */
+#include "problems_parts.h"
+
+static void out_of_sync(struct problems *p, const json_t *s, const json_t *replica)
+{
+	const char *of = text_of(replica, "of"), *node = text_of(GET(s, "instance"), "node");
+	json_t *f = problem_add(p, PROBLEM_WARNING, "replica-out-of-sync", ABOUT("service", of, "node", node),
+		"the standby of %s on %s is out of sync", of, node);
+
+	problem_cause(f, "%s %s", node, text_of(replica, "why"));
+	problem_cause(f, "%s", text_of(replica, "error"));
+	if (text_is(s, "state_name", "disabled"))
+		problem_remedy(f, "clusvcadm -e %s", text_of(s, "name"));
+	else if (GET(replica, "lag_bytes"))
+		problem_remedy(f, "wait until it has caught up; clustat shows its lag");
+	else
+		problem_remedy(f, "check the node, its copy and its link to the primary; rgmanager(8) explains the causes");
+}
+
+void problems_of_replicas(struct problems *p)
+{
+	const json_t *s;
+
+	EACH(s, p->services) {
+		const json_t *replica = GET(s, "replica");
+		const char *of = text_of(replica, "of"), *node = text_of(GET(s, "instance"), "node");
+		json_t *f;
+
+		if (!replica)
+			continue;
+		/* A service that is down has a problem of its own. */
+		if (!is_set(replica, "in_sync") && text_is(problems_find(p->services, "name", of), "state_name", "started")) {
+			out_of_sync(p, s, replica);
+		} else if (*text_of(replica, "error")) {
+			f = problem_add(p, PROBLEM_WARNING, "replica-agent", ABOUT("service", of, "node", node),
+				"the agent of %s fails on %s", of, node);
+			problem_cause(f, "%s", text_of(replica, "error"));
+			problem_remedy(f, "remove the cause; the action is repeated");
+		}
+		if (!*text_of(replica, "warning"))
+			continue;
+		f = problem_add(p, PROBLEM_WARNING, "replica-unsafe", ABOUT("service", of, "node", node),
+			"%s has an unsafe setting on %s", of, node);
+		problem_cause(f, "%s", text_of(replica, "warning"));
+		problem_remedy(f, "correct the setting on that node");
+	}
+}

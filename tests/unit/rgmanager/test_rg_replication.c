@@ -1,0 +1,279 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* replication=: commands, their answers, updates and mixed versions. The simulator checks the record under faults. */
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "rg_world.h"
+
+#define DB "service:db"
+#define STORE(attrs) "<store name='main' " attrs "><ip address='10.0.0.1'/></store>"
+#define CONF(version, attrs, body) HEAD(version) "<service " attrs ">" body "</service>" TAIL
+#define SYNC(version) CONF(version, "name='db' replication='sync'", STORE(""))
+#define PLAIN(version) CONF(version, "name='db'", STORE(""))
+#define PRIMARY "copy: a 100\nrole: primary\n"
+
+static void assert_has(const char *text, const char *part)
+{
+	if (!strstr(text, part))
+		fail_msg("\"%s\" is not in:\n%s", part, text);
+}
+
+static void assert_op(struct world *w, unsigned node, const char *op, unsigned target, int code, const char *why)
+{
+	uint64_t request = w_op(w, node, op, DB, target);
+
+	assert_int_equal(w_result(w, request), code);
+	assert_has(w_why(w, request), why);
+}
+
+static void assert_order(const struct world *w, const char *first, const char *then)
+{
+	assert_has(clu_buf_text(&w->log), first);
+	assert_has(strstr(w->log.data, first), then);
+}
+
+/* n3 has an empty copy. */
+static struct world *booted(const char *conf, uint32_t proto)
+{
+	struct world *w = w_new(conf);
+
+	w->proto = proto;
+	w->shared = "store:";
+	w->position[1] = w->position[2] = "copy: a 100";
+	w->position[3] = "copy: empty";
+	w_boot_all(w, 3);
+	return w;
+}
+
+/* n1 is the primary, and n2 is in sync. */
+static struct world *serving(const char *conf)
+{
+	struct world *w = booted(conf, RG_PROTO_MAX);
+
+	assert_op(w, 1, "accept_loss", 1, RG_ESUCCESS, "");
+	w->position[1] = PRIMARY "standby: n2 7\nwarning: fsync is off";
+	w_time(w, 12000);
+	w_log_reset(w);
+	return w;
+}
+
+static void an_operator_names_the_first_primary(void **state)
+{
+	struct world *w = booted(SYNC("1"), RG_PROTO_MAX);
+
+	assert_has(w_told(w, 2, DB)->wait, "name the first primary");
+	assert_has(w_told(w, 2, DB)->remedy, "--accept-loss");
+	assert_op(w, 1, "enable", 1, RG_EDOMAIN, "n1 was not named");
+	assert_op(w, 1, "accept_loss", 3, RG_EAGAIN, "n3 has an empty");
+	assert_op(w, 1, "accept_loss", 0, RG_EINVAL, "a node");
+	assert_op(w, 1, "accept_loss", 2, RG_ESUCCESS, "");
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_order(w, "n2 promote store:main", "n2 start ip:");
+	w_free(w);
+}
+
+static void status_has_role_and_lag(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	assert_string_equal(w_told(w, 3, "replica:db@1")->role, "primary");
+	assert_string_equal(w_told(w, 3, "replica:db@1")->agent_warning, "fsync is off");
+	assert_string_equal(w_told(w, 3, "replica:db@2")->sync_fault, "");
+	assert_int_equal(w_told(w, 3, "replica:db@2")->lag, 7);
+	assert_has(w_told(w, 3, "replica:db@3")->sync_fault, "empty");
+	assert_int_equal(rg_ops.services(w->core[2]).fitness, CLU_FIT);
+	assert_int_equal(rg_ops.services(w->core[3]).fitness, CLU_UNAVAILABLE);
+	w_free(w);
+}
+
+/* The clock of this world stands still. */
+static void failover_waits_for_no_timer(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w_crash(w, 1);
+	assert_false(w_logged(w, "promote"));
+	w_fenced(w, 1, "agent");
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_true(strstr(w->log.data, "n2 promote") < strstr(w->log.data, "position"));
+	w_free(w);
+}
+
+static void switchover_needs_a_standby_in_sync(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	assert_op(w, 1, "relocate", 3, RG_ERELO, "in sync");
+	assert_false(w_logged(w, "demote"));
+	w_fail(w, "2 promote store:main");
+	assert_op(w, 1, "relocate", 2, RG_ERELO, "");
+	w_expect(w, DB, RG_STARTED, 1);
+	w_unfail(w);
+	w_log_reset(w);
+	assert_op(w, 1, "relocate", 2, RG_ESUCCESS, "");
+	assert_order(w, "n1 demote", "n2 promote");
+	assert_order(w, "n2 promote", "n1 follow");
+	w_free(w);
+}
+
+static void why_names_the_awaited_node(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	for (unsigned n = 3; n; n--)
+		w_crash(w, n);
+	memset(w->n_active, 0, sizeof(w->n_active));
+	w_up(w, 2);
+	w_up(w, 3);
+	assert_has(w_ask(w, 3, "why", DB)->why_of->service->wait, "n1 to return");
+	assert_op(w, 3, "accept_loss", 2, RG_ESUCCESS, "");
+	w_up(w, 1);
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_string_equal(w_told(w, 1, "replica:db@1")->sync_fault, "is not in sync");
+	assert_op(w, 1, "disable", 0, RG_ESUCCESS, "");
+	assert_op(w, 1, "accept_loss", 1, RG_EINVAL, "n2 has all acknowledged writes");
+	w_free(w);
+}
+
+static void drop_waits_for_the_fencing_and_for_no_agent(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+	uint64_t request;
+
+	assert_op(w, 2, "drop_standbys", 0, RG_EINVAL, "not the primary");
+	w->hold_children = true;
+	w_crash(w, 2);
+	request = w_op(w, 1, "drop_standbys", DB, 0);
+	assert_true(w_pending(w, request));
+	w_fenced(w, 2, "agent");
+	assert_int_equal(w_result(w, request), RG_ESUCCESS);
+	w_free(w);
+}
+
+static void a_full_disk_bars_a_node_until_it_is_repaired(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->full_disks = 1u << 2;
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	assert_has(w_told(w, 3, DB)->wait, "n2 cannot write");
+	assert_false(w_logged(w, "promote"));
+	w->full_disks = 0;
+	w_time(w, 6000);
+	w_expect(w, DB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void malformed_positions_count_for_nothing(void **state)
+{
+	static const char *const outputs[] = { "", "copy: a", "copy: a -1", "copy: a 1x", "copy: a 99999999999999999999",
+		"copy: a 1\nstandby: n2" };
+	struct world *w = serving(SYNC("1"));
+
+	for (size_t i = 0; i < sizeof(outputs) / sizeof(outputs[0]); i++) {
+		w->position[3] = outputs[i];
+		w_time(w, 2000);
+		assert_has(w_told(w, 1, "replica:db@3")->sync_fault, "empty");
+		assert_has(w_told(w, 1, "replica:db@3")->agent_error, "malformed");
+	}
+	assert_int_equal(rg_sync_file_check(w->sync[1].data, w->sync[1].len - 1), -EBADMSG);
+	w_free(w);
+}
+
+static void nothing_starts_without_the_election(void **state)
+{
+	struct world *w = booted(SYNC("1"), RG_REPLICATION_SINCE - 1);
+
+	assert_false(w_logged(w, "start store:"));
+	assert_has(rg_start_failure_at(w_svc(w, 1, DB), 1), "does not know replication=");
+	w_free(w);
+	w = booted(CONF("1", "name='db' replication='sync'", STORE("") "<ip address='10.0.0.2'/>"), RG_PROTO_MAX);
+	assert_false(w_logged(w, "start store:"));
+	w_free(w);
+	w = booted(CONF("1", "name='db' replication='sync'", "<script name='x' file='/x'/>"), RG_PROTO_MAX);
+	assert_false(w_logged(w, "start script:"));
+	assert_has(w_told(w, 1, DB)->wait, "without the action position");
+	w_free(w);
+}
+
+static void the_attribute_comes_and_goes(void **state)
+{
+	struct world *w = booted(PLAIN("1"), RG_PROTO_MAX);
+
+	assert_int_equal(w->sync[1].len, 0);
+	w_log_reset(w);
+	w_config(w, SYNC("2"));
+	assert_true(strstr(w->log.data, "n1 stop ip:") < strstr(w->log.data, "n1 stop store:"));
+	assert_true(w_active(w, 1, "store:main"));
+	assert_op(w, 1, "accept_loss", 2, RG_ESUCCESS, "");
+	w_log_reset(w);
+	w_config(w, PLAIN("3"));
+	assert_order(w, "n2 demote", "n2 stop store:");
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_true(w_active(w, 2, "store:main") && !w_active(w, 1, "store:main"));
+	w_config(w, SYNC("4"));
+	assert_has(w_told(w, 2, DB)->wait, "name the first primary");
+	w_free(w);
+}
+
+static void updates_keep_the_record(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w_config(w, CONF("2", "name='db' replication='strict'", STORE("")));
+	assert_true(w_logged(w, "n1 sync") && !w_logged(w, "demote"));
+	w_config(w, CONF("3", "name='db' replication='strict'", STORE("port='1'")));
+	assert_int_equal(w_svc(w, 1, DB)->state, RG_STARTED);
+	w_config(w, CONF("4", "name='shop' replication='strict'", STORE("port='1'")));
+	assert_int_equal(w_svc(w, 1, "service:shop")->state, RG_STARTED);
+	assert_true(w_active(w, 1, "store:main") && w_active(w, 2, "store:main"));
+	w_free(w);
+}
+
+static void an_async_standby_joins_anew_under_sync(void **state)
+{
+	struct world *w = serving(CONF("1", "name='db' replication='async'", STORE("")));
+
+	w_fail(w, "1 sync store:main");
+	w_config(w, SYNC("2"));
+	assert_string_equal(w_told(w, 1, "replica:db@2")->sync_fault, "is not in sync");
+	w_free(w);
+}
+
+static void an_address_follows_the_standby(void **state)
+{
+	struct world *w = serving(CONF("1", "name='db' replication='sync'",
+		STORE("") "</service><service name='ro' standby_of='db'><ip address='10.0.0.2'/>"));
+
+	w_expect(w, "service:ro", RG_STARTED, 2);
+	w->position[1] = PRIMARY;
+	w_time(w, 2000);
+	w_expect(w, "service:ro", RG_STARTED, 1);
+	w_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_operator_names_the_first_primary),
+		cmocka_unit_test(status_has_role_and_lag),
+		cmocka_unit_test(failover_waits_for_no_timer),
+		cmocka_unit_test(switchover_needs_a_standby_in_sync),
+		cmocka_unit_test(why_names_the_awaited_node),
+		cmocka_unit_test(drop_waits_for_the_fencing_and_for_no_agent),
+		cmocka_unit_test(a_full_disk_bars_a_node_until_it_is_repaired),
+		cmocka_unit_test(malformed_positions_count_for_nothing),
+		cmocka_unit_test(nothing_starts_without_the_election),
+		cmocka_unit_test(the_attribute_comes_and_goes),
+		cmocka_unit_test(updates_keep_the_record),
+		cmocka_unit_test(an_async_standby_joins_anew_under_sync),
+		cmocka_unit_test(an_address_follows_the_standby),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -56,6 +56,7 @@ lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs
 	agents/lvs/daemon/lvsd_report.c agents/lvs/daemon/lvsd_report.h agents/lvs/daemon/lvsd_requests.c \
 	agents/lvs/daemon/lvsd_server.c agents/lvs/daemon/lvsd_shell.c agents/lvs/daemon/lvsd_standby.c agents/lvs/daemon/lvsd_watch.c \
 	agents/lvs/daemon/lvsd_fitness.c agents/lvs/daemon/lvsd_notify.c agents/lvs/daemon/lvsd_notify.h $(LVS_SURVEY) \
+	agents/lvs/daemon/lvsd_takeover.c agents/lvs/daemon/lvsd_takeover.h \
 	agents/lvs/directors/lvs_conntrack.c agents/lvs/directors/lvs_conntrack.h agents/lvs/directors/lvs_director.c \
 	agents/lvs/directors/lvs_director.h agents/lvs/directors/lvs_ipvs.c agents/lvs/directors/lvs_marks.c \
 	agents/lvs/directors/lvs_marks.h agents/lvs/directors/lvs_nft.c agents/lvs/directors/lvs_nft_table.c \

@@ -27,6 +27,7 @@ struct lvsd_opts {
 	bool is_inline;
 	bool to_stderr;			/* log there too */
 	bool debug;
+	bool after_takeover;		/* what is on record comes from the standby process, not from a killed lvsd */
 };
 
 /*
@@ -53,10 +54,14 @@ int lvsd_standby_settings(const struct lvsd_opts *o, bool by_cluster, json_t **r
  * stopped on this machine. 0 or negative errno with why.
  */
 int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here, struct clu_buf *why);
+/* Ends the standby process. Whether one ran. */
+bool lvsd_standby_end(const char *name);
 
 /* Under rgmanager: starts the process that compares this node's fitness with that of the others, unless one runs. */
 int lvsd_fitness_start(const char *name, struct clu_buf *why);
 /* Does that process hear another node, so that it can judge a lost link? Appends what it finds wrong with this node. */
 bool lvsd_fitness_is_judged(const char *name, struct clu_buf *ret_fault);
+/* Has that process heard the router serve on another node within LVSD_HANDOVER_MS? */
+bool lvsd_fitness_saw_router(const char *name);
 
 #endif

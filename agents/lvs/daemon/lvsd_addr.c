@@ -16,6 +16,7 @@
 
 #define ANNOUNCE_TIMES 5	/* doc/original/lvs.md 5 */
 #define PROBE_MS 12		/* hosts answer ARP in well under a millisecond; the table is loaded meanwhile */
+#define SHORT_PROBE_MS 3
 #define SERVER_PROBE_MS 100
 #define WHY_MAX 256
 #define CARRIER (IFF_UP | 1u << 16)	/* with IFF_LOWER_UP, whose header clashes with net/if.h */
@@ -33,6 +34,7 @@ struct probe {
 	pthread_t thread;
 	struct hwip_addr addr;
 	struct hwip_link link;
+	unsigned wait_ms;
 	int result;
 	char why[WHY_MAX];
 };
@@ -45,6 +47,7 @@ struct lvsd_addrs {
 	unsigned n;
 	struct probe *probes;
 	unsigned n_probes;
+	bool short_probe;
 	qb_loop_timer_handle timer;
 	bool timing;
 };
@@ -212,7 +215,7 @@ static void *probe_main(void *arg)
 {
 	struct probe *p = arg;
 
-	p->result = hwip_probe(&p->addr, &p->link, PROBE_MS, p->why, sizeof(p->why));
+	p->result = hwip_probe(&p->addr, &p->link, p->wait_ms, p->why, sizeof(p->why));
 	return NULL;
 }
 
@@ -255,9 +258,29 @@ int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bo
 		/* What is on this machine already answers for itself. */
 		if (one < 0 || place_of(a, &p->addr, p->link.ifindex) >= ON_OTHER_DEVICE)
 			continue;
+		p->wait_ms = a->short_probe ? SHORT_PROBE_MS : PROBE_MS;
 		a->n_probes += !pthread_create(&p->thread, NULL, probe_main, p);
 	}
 	return r;
+}
+
+void lvsd_addrs_shorten_probe(struct lvsd_addrs *a)
+{
+	a->short_probe = true;
+}
+
+int lvsd_addrs_probe_held(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why)
+{
+	a->probes = calloc(a->n + 1, sizeof(*a->probes));
+	if (!a->probes)
+		return -ENOMEM;
+	for (unsigned i = 0; i < a->n; i++) {
+		struct probe *p = &a->probes[a->n_probes];
+
+		*p = (struct probe){ .addr = a->held[i].addr, .link = a->held[i].link, .wait_ms = PROBE_MS };
+		a->n_probes += !pthread_create(&p->thread, NULL, probe_main, p);
+	}
+	return lvsd_addrs_probe_end(a, conf, why);
 }
 
 /* hwip_probe() names the holder of an address in its sentence only. */

@@ -27,6 +27,10 @@ unsigned lvsd_floats(const struct lvs_conf *conf, struct lvs_float ret[LVSD_MAX_
  * Devices must exist and have a carrier; those of our addresses only at a start. 0 or negative errno.
  */
 int lvsd_addrs_probe_begin(struct lvsd_addrs *a, const struct lvs_conf *conf, bool start, struct clu_buf *why);
+/* Later probes wait only as long as a host of the same network needs. lvsd_addrs_probe_held() must follow for slower ones. */
+void lvsd_addrs_shorten_probe(struct lvsd_addrs *a);
+/* A whole probe for the addresses that are ours already. Returns as lvsd_addrs_probe_end(). */
+int lvsd_addrs_probe_held(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why);
 /* Waits for the answers. -EADDRINUSE with why. A real server of conf that answers is only a warning in why. conf may be NULL. */
 int lvsd_addrs_probe_end(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why);
 

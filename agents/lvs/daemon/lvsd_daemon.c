@@ -156,7 +156,7 @@ int lvsd_feed(struct lvsd *l, struct lvs_event *ev, struct lvs_actions *later)
 			forget(l, &actions.list[i]);
 		else if (actions.list[i].type == LVS_ACT_CANCEL)
 			lvs_checks_cancel(l->checks, actions.list[i].id);
-		else if (actions.list[i].type == LVS_ACT_NOTIFY)
+		else if (actions.list[i].type == LVS_ACT_NOTIFY && !l->in_standby)
 			lvsd_notify_add(l->notify, actions.list[i].command, &actions.list[i].addr, actions.list[i].port);
 	}
 	if (later)
@@ -288,19 +288,21 @@ static int make_parts(struct lvsd *l, struct clu_buf *why)
 	l->marks = lvs_marks_new(l->opts->name);
 	l->checks = lvs_checks_new(l->loop, on_check_end, l);
 	l->addrs = lvsd_addrs_new(l->loop, why);
+	if (l->addrs && l->short_probe)
+		lvsd_addrs_shorten_probe(l->addrs);
 	l->lookup = lvsd_lookup_new(l->loop, lvsd_on_names, l);
 	l->notify = lvsd_notify_new(l->loop);
 	return l->core && l->notes && l->marks && l->checks && l->addrs && l->lookup && l->notify ? 0 : -ENOMEM;
 }
 
-int lvsd_begin(struct lvsd *l, struct clu_buf *why)
+int lvsd_set_up(struct lvsd *l, struct clu_buf *why)
 {
 	struct clu_buf warns = CLU_BUF_INIT;
 	struct lvs_conf *conf = NULL;
-	char path[PATH_MAX];
 	int r = lvsd_load(l->opts, &conf, why, &warns), adopted = 0;
 
-	lvsd_log_lines(CLU_WARNING, clu_buf_text(&warns));
+	if (!l->in_standby)
+		lvsd_log_lines(CLU_WARNING, clu_buf_text(&warns));
 	clu_buf_free(&warns);
 	if (r >= 0)
 		r = make_parts(l, why);
@@ -320,7 +322,14 @@ int lvsd_begin(struct lvsd *l, struct clu_buf *why)
 		return r;
 	}
 	lvsd_handover_inherit(l, conf, adopted, why);
-	r = lvsd_commit_first(l, conf, why);
+	return lvsd_commit_first(l, conf, why);
+}
+
+int lvsd_begin(struct lvsd *l, struct clu_buf *why)
+{
+	char path[PATH_MAX];
+	int r = lvsd_set_up(l, why);
+
 	if (r >= 0)
 		r = lvsd_run_path(l->opts->name, LVSD_SOCKET, path);
 	if (r >= 0)

@@ -29,6 +29,7 @@
 #include "lvs_clock.h"
 #include "lvs_cluster.h"
 #include "lvs_yield.h"
+#include "lvsd_peers.h"
 #include "lvsd_run.h"
 #include "lvsd_status.h"
 #include "pulse_core.h"
@@ -186,17 +187,19 @@ bool lvsd_fitness_is_judged(const char *name, struct clu_buf *ret_fault)
 	return judged;
 }
 
+bool lvsd_fitness_saw_router(const char *name)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	uint64_t age_ms;
+	bool seen = lvsd_file_read(name, LVSD_SEEN, 0, &text, &age_ms) >= 0 && age_ms < LVSD_HANDOVER_MS;
+
+	clu_buf_free(&text);
+	return seen;
+}
+
 /* ---- events ---- */
 
 static void on_timer(void *data);
-
-/* lvsd has a record for as long as its addresses are up. */
-static bool router_runs_here(const char *name)
-{
-	char path[PATH_MAX];
-
-	return lvsd_run_path(name, LVSD_STATE, path) == 0 && access(path, F_OK) == 0;
-}
 
 /* After every event. */
 static void decide(struct monitor *m)
@@ -205,7 +208,7 @@ static void decide(struct monitor *m)
 	struct pulse_fitness own;
 	uint32_t fitter;
 
-	m->serves = router_runs_here(m->name);
+	m->serves = lvsd_file_exists(m->name, LVSD_STATE); /* lvsd has a record while its addresses are up */
 	own = fitness(m);
 	note_fault(m);
 	if (!pulse_fitness_equal(&own, &m->sent))
@@ -258,6 +261,8 @@ static bool read_configuration(struct monitor *m)
 		m->steady_ms = conf->pair.deadtime_ms / 2;
 		pulse_neigh_configure(m->neigh, conf);
 	}
+	if (r == 0 && m->configured)
+		(void)lvsd_standby_end(m->name);
 	return r != 0;
 }
 
@@ -328,6 +333,8 @@ static void on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t 
 		pulse_neigh_add_node(m->neigh, &its);
 	}
 	lvs_yield_heard(&m->yield, id, &h.fitness, h.state != PULSE_STANDBY, lvs_now_ms());
+	if (h.state == PULSE_ACTIVE)
+		(void)lvsd_file_write(m->name, LVSD_SEEN, &(struct clu_buf)CLU_BUF_INIT); /* else a takeover is slower */
 	if (h.state == PULSE_CLAIMING) {
 		look_at_links(m);
 		report(m);
@@ -339,6 +346,8 @@ static void on_members(cpg_handle_t cpg, const struct cpg_name *group, const str
 {
 	for (size_t i = 0; i < n_left; i++)
 		lvs_yield_left(&monitor_of(cpg)->yield, left[i].nodeid);
+	if (n_joined)
+		report(monitor_of(cpg));
 }
 
 static int32_t on_corosync(int32_t fd, int32_t revents, void *data)

@@ -18,7 +18,6 @@
 #define REPLAY_PAUSE_MS 1000
 #define REPLAY_REST 9 /* times the duration of a replay: replays take a tenth of a processor at most */
 #define BIND_MS 200 /* after the start: the backup sync daemon has read what was sent before */
-#define STANDBY_END_MS 1000
 #define STATES_MAX (16u << 20)
 
 static void __attribute__((noreturn)) be_replayer(const struct lvsd *l)
@@ -121,7 +120,7 @@ static bool same_setting(const json_t *a, const json_t *b, const char *key)
 
 void lvsd_handover_configure(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *warns)
 {
-	json_t *settings = lvsd_peers_settings(conf), *old = l->peers.settings;
+	json_t *settings = l->in_standby ? NULL : lvsd_peers_settings(conf), *old = l->peers.settings;
 	bool new_device = lvsd_peers_device_changed(&l->peers);
 
 	if (new_device || !json_equal(settings, old) || lvsd_peers_key_changed(&l->peers)) {
@@ -134,19 +133,11 @@ void lvsd_handover_configure(struct lvsd *l, const struct lvs_conf *conf, struct
 	json_decref(settings);
 }
 
-/* Whether a standby process ran here. */
-static bool end_standby(const char *name)
-{
-	char path[PATH_MAX];
-
-	return lvsd_run_path(name, LVSD_STANDBY, path) == 0 && lvsd_run_stop(path, STANDBY_END_MS) > 0;
-}
-
 void lvsd_handover_inherit(struct lvsd *l, const struct lvs_conf *conf, bool adopted, struct clu_buf *warns)
 {
 	struct clu_buf states = CLU_BUF_INIT, ignored = CLU_BUF_INIT;
 	struct lvs_event ev = { .type = LVS_EV_INHERIT };
-	bool informed = end_standby(l->opts->name) || adopted, answered;
+	bool informed = l->in_standby || lvsd_standby_end(l->opts->name) || adopted, answered;
 	uint64_t age_ms = 0;
 
 	/* The commit tries again and reports. */
@@ -159,7 +150,7 @@ void lvsd_handover_inherit(struct lvsd *l, const struct lvs_conf *conf, bool ado
 		(void)lvsd_file_read(l->opts->name, LVSD_SERVERS, STATES_MAX, &states, &age_ms);
 	}
 	ev.u.states.text = clu_buf_text(&states);
-	ev.u.states.health = adopted || age_ms < LVSD_HANDOVER_MS;
+	ev.u.states.health = (adopted && !l->opts->after_takeover) || age_ms < LVSD_HANDOVER_MS;
 	/* Without sync the service may have run elsewhere since, where a drain was undone. */
 	if (ev.u.states.health || conf->syncdaemon)
 		(void)lvsd_feed(l, &ev, NULL);

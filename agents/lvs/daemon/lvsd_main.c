@@ -25,6 +25,7 @@
 #include "lvsd_peers.h"
 #include "lvsd_run.h"
 #include "lvsd_status.h"
+#include "lvsd_takeover.h"
 
 #define PENDING_MS 50	/* between questions for the verdict of a reload that waits for host names */
 
@@ -381,6 +382,17 @@ static int do_reload(const struct lvsd_opts *o, bool file_given)
 	return r < 0 ? lvsd_ask_failed("lvsd", o->name, r, LVSD_CHANGE_MS) : tell_verdict(o, answer, false);
 }
 
+static bool settle_takeover(struct lvsd_opts *o)
+{
+	int r = lvsd_takeover_settle(o->name);
+
+	if (r < 0)
+		fprintf(stderr, "lvsd: \"%s\": the process lvs-standby cannot be ended: %s; it may still add the addresses, so end it"
+			" as root\n", o->name, strerror(-r));
+	o->after_takeover = r > 0;
+	return r >= 0;
+}
+
 int main(int argc, char **argv)
 {
 	static char conf[PATH_MAX], pidfile[PATH_MAX];
@@ -435,6 +447,8 @@ int main(int argc, char **argv)
 	o.pidfile = o.pidfile ? o.pidfile : pidfile;
 	if (dry_run)
 		return do_dry_run(&o, file_given);
+	if ((mode == MODE_RUN || mode == MODE_STOP) && !settle_takeover(&o))
+		return LVSD_FAILED;
 	switch (mode) {
 	case MODE_ANNOUNCE: return do_announce(&o);
 	case MODE_STANDBY: return do_standby(&o, file_given);

@@ -39,6 +39,10 @@ struct lvsd {
 	struct lvsd_addrs *addrs;
 	struct lvsd_server *server;
 
+	/* lvsd_takeover.c */
+	bool in_standby; /* only table and addresses are set up: no check, command or sync */
+	bool short_probe; /* the addresses were the router's until just now */
+
 	/* lvsd_shell.c */
 	struct clu_shell *shell;
 	struct lvsd_timer notice_timer;
@@ -78,6 +82,8 @@ void lvsd_changed(struct lvsd *l);
 /* lvsd_daemon.c */
 
 /* Puts table and addresses in place. 0 with warnings in why, or negative errno with why. lvsd_end() follows in both cases. */
+int lvsd_set_up(struct lvsd *l, struct clu_buf *why);
+/* The same, and then opens the socket and watches the kernel. */
 int lvsd_begin(struct lvsd *l, struct clu_buf *why);
 /* served: lvsd_begin() has succeeded. */
 void lvsd_end(struct lvsd *l, bool served);

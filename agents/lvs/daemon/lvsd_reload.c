@@ -82,7 +82,7 @@ static int commit(struct lvsd *l, enum lvs_event_type type, struct lvs_conf *con
 		r = lvsd_addrs_apply(l->addrs, conf, why);
 	}
 	lvsd_record(l);
-	if (r < 0 && first)
+	if ((r < 0 && first) || l->in_standby)
 		later.n = 0;
 	lvsd_start_checks(l, &later);
 	return r;

@@ -26,7 +26,8 @@ int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX])
 {
 	static const char *const ends[] = { [LVSD_PID] = "pid", [LVSD_STATE] = "state", [LVSD_SOCKET] = "sock",
 		[LVSD_WATCH] = "link", [LVSD_STANDBY] = "standby", [LVSD_SERVERS] = "servers", [LVSD_CONNECTIONS] = "connections",
-		[LVSD_MONITOR] = "monitor", [LVSD_FITNESS] = "fitness" };
+		[LVSD_MONITOR] = "monitor", [LVSD_FITNESS] = "fitness", [LVSD_WAKE] = "wake", [LVSD_REQUEST] = "request",
+		[LVSD_SEEN] = "seen" };
 	int n = snprintf(ret, PATH_MAX, "%s/lvsd-%s.%s", clu_path(CLU_PATH_RUN), name, ends[which]);
 
 	return n < 0 || n >= PATH_MAX ? -ENAMETOOLONG : 0;
@@ -176,6 +177,13 @@ int lvsd_file_read(const char *name, enum lvsd_file which, size_t max, struct cl
 	if (r >= 0 && ret_age_ms)
 		*ret_age_ms = stat(path, &st) < 0 ? UINT64_MAX : lvs_wall_ms() - (uint64_t)st.st_mtime * 1000;
 	return r < 0 ? r : clu_store_read(path, max, ret);
+}
+
+bool lvsd_file_exists(const char *name, enum lvsd_file which)
+{
+	char path[PATH_MAX];
+
+	return lvsd_run_path(name, which, path) == 0 && access(path, F_OK) == 0;
 }
 
 void lvsd_file_remove(const char *name, enum lvsd_file which)

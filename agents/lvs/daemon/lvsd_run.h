@@ -16,7 +16,7 @@
 #define LVSD_STOP_MS 10000	/* an lvsd that does not end on SIGTERM within this is killed */
 
 enum lvsd_file { LVSD_PID, LVSD_STATE, LVSD_SOCKET, LVSD_WATCH, LVSD_STANDBY, LVSD_SERVERS, LVSD_CONNECTIONS,
-	LVSD_MONITOR, LVSD_FITNESS };
+	LVSD_MONITOR, LVSD_FITNESS, LVSD_WAKE, LVSD_REQUEST, LVSD_SEEN };
 
 /* RUN/lvsd-NAME.pid and so on. 0 or -ENAMETOOLONG. */
 int lvsd_run_path(const char *name, enum lvsd_file which, char ret[PATH_MAX]);
@@ -46,6 +46,7 @@ int lvsd_run_kill(const char *pidfile);
 /* These files last until the machine restarts. 0 or negative errno. ret_age_ms may be NULL. */
 int lvsd_file_write(const char *name, enum lvsd_file which, const struct clu_buf *content);
 int lvsd_file_read(const char *name, enum lvsd_file which, size_t max, struct clu_buf *ret, uint64_t *ret_age_ms);
+bool lvsd_file_exists(const char *name, enum lvsd_file which);
 void lvsd_file_remove(const char *name, enum lvsd_file which);
 
 /* What an lvsd has put into the kernel. */

@@ -3,6 +3,7 @@
  * The process "lvs-standby" on a machine that may become the router. It keeps the kernel's backup sync daemon running and
  * stores the server states that the router sends. After a stop it also holds that router's connections for its successor.
  * Under rgmanager or pulse it also runs while the configuration has no syncdaemon, and waits for that.
+ * It ends with a takeover (lvsd_takeover.h).
  */
 #include "config.h"
 
@@ -15,14 +16,18 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "clu_log.h"
 #include "clu_running.h"
 #include "lvs_clock.h"
 #include "lvs_cluster.h"
 #include "lvs_parse.h"
 #include "lvsd_peers.h"
 #include "lvsd_run.h"
+#include "lvsd_takeover.h"
 
 #define TICK_MS 2000
+#define FIRST_TICK_MS 100 /* a start often follows the stop at once */
+#define END_MS 1000
 #define ANSWER_PAUSE_MS 200
 #define SILENCE_MS 3000 /* the router sends every 2 s */
 #define ASK_PAUSE_FIRST_MS 1000
@@ -32,6 +37,8 @@
 struct standby {
 	const struct lvsd_opts *opts;
 	const char *name;
+	int lock, wake; /* wake: negative if there is no FIFO; lvsd then starts by itself */
+	struct lvs_table prepared;
 	struct lvsd_peers peers;
 	json_t *wanted; /* settings, NULL = none yet; those of peers differ while these cannot be opened */
 	struct lvs_director *director; /* NULL without connection sync */
@@ -67,21 +74,30 @@ static bool is_managed(void)
 	return clu_running("rgmanager") || clu_running("pulse");
 }
 
-int lvsd_standby_settings(const struct lvsd_opts *o, bool by_cluster, json_t **ret, struct clu_buf *why)
+static int load(const struct lvsd_opts *o, bool by_cluster, struct lvs_conf **ret, struct clu_buf *why)
 {
 	struct clu_buf warns = CLU_BUF_INIT;
-	struct lvs_conf *conf = NULL;
-	int r = by_cluster && clu_running("rgmanager") ? lvs_cluster_load(o->name, LVSD_DEFAULT_CONF, &conf, why, &warns) : 0;
+	int r = by_cluster && clu_running("rgmanager") ? lvs_cluster_load(o->name, LVSD_DEFAULT_CONF, ret, why, &warns) : 0;
 
 	if (r == 0)
-		r = lvsd_load(o, &conf, why, &warns);
-	*ret = r < 0 ? NULL : lvsd_peers_settings(conf);
-	lvs_conf_free(conf);
+		r = lvsd_load(o, ret, why, &warns);
+	else if (r > 0 && lvs_conf_check(o->name, *ret, why, &warns))
+		r = -EINVAL;
 	clu_buf_free(&warns);
 	return r < 0 ? r : 0;
 }
 
-/* Without ip_vs the server states are still worth keeping. Asking for it loads the module, so that waits for syncdaemon. */
+int lvsd_standby_settings(const struct lvsd_opts *o, bool by_cluster, json_t **ret, struct clu_buf *why)
+{
+	struct lvs_conf *conf = NULL;
+	int r = load(o, by_cluster, &conf, why);
+
+	*ret = r < 0 ? NULL : lvsd_peers_settings(conf);
+	lvs_conf_free(conf);
+	return r;
+}
+
+/* Without ip_vs the server states are still worth keeping. */
 static void open_director(struct standby *s)
 {
 	struct clu_buf ignored = CLU_BUF_INIT;
@@ -92,13 +108,19 @@ static void open_director(struct standby *s)
 }
 
 /* A faulty configuration is reported by the router that is to use it. */
-static void await_syncdaemon(struct standby *s)
+static void follow_configuration(struct standby *s)
 {
 	struct clu_buf ignored = CLU_BUF_INIT;
+	struct lvs_conf *conf = NULL;
+	bool in_cluster = clu_running("rgmanager");
 
-	(void)lvsd_standby_settings(s->opts, true, &s->wanted, &ignored);
-	if (s->wanted)
-		open_director(s);
+	if ((in_cluster || !s->wanted) && load(s->opts, true, &conf, &ignored) >= 0) {
+		if (!s->wanted && (s->wanted = lvsd_peers_settings(conf)) != NULL)
+			open_director(s);
+		if (in_cluster)
+			lvsd_takeover_prepare(s->opts, conf, &s->prepared);
+	}
+	lvs_conf_free(conf);
 	clu_buf_free(&ignored);
 }
 
@@ -175,29 +197,44 @@ static void receive(struct standby *s)
 	clu_buf_free(&states);
 }
 
+/* The kernel's backup sync daemon stays for lvsd. */
+static void __attribute__((noreturn)) take_over(struct standby *s)
+{
+	lvsd_takeover(s->opts);
+	close(s->lock);
+	close(s->wake);
+	_exit(0);
+}
+
 static void serve(struct standby *s)
 {
-	uint64_t tick = s->begin_ms + TICK_MS;
+	uint64_t tick = s->begin_ms + FIRST_TICK_MS;
 
 	if (!s->last_router && s->peers.fd >= 0)
 		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
 	for (;;) {
-		struct pollfd in = { .events = POLLIN };
+		struct pollfd in[] = { { .events = POLLIN }, { .fd = s->wake, .events = POLLIN } };
 		uint64_t now = lvs_now_ms();
 
 		if (now >= tick) {
 			if ((!s->wanted || now - s->begin_ms > LVSD_HANDOVER_MS) && !is_managed())
 				break;
-			if (!s->wanted)
-				await_syncdaemon(s);
+			/* The router has started at the same moment as this process. */
+			if (lvsd_file_exists(s->name, LVSD_STATE) && lvsd_run_holder(s->opts->pidfile) > 0)
+				return;
+			(void)clu_log_reopen(); /* no signal tells this process of a rotation */
+			follow_configuration(s);
 			follow_settings(s);
 			/* Routers of one machine share the kernel's daemon, and another one may have stopped it. */
 			(void)set_sync(s, true, NULL);
 			tick = now + TICK_MS;
 		}
-		in.fd = s->peers.fd;
-		if (poll(&in, 1, (int)(tick - now)) > 0)
+		in[0].fd = s->peers.fd;
+		(void)poll(in, 2, (int)(tick - now));
+		if (in[0].revents)
 			receive(s);
+		if (in[1].revents)
+			take_over(s);
 	}
 	(void)set_sync(s, false, NULL);
 }
@@ -216,8 +253,16 @@ static pid_t go_background(struct standby *s)
 	null = open("/dev/null", O_RDWR | O_CLOEXEC);
 	for (int fd = 0; fd < 3; fd++)
 		(void)dup2(null, fd);
+	(void)clu_log_open("lvsd", false, false);
 	serve(s);
 	_exit(0);
+}
+
+bool lvsd_standby_end(const char *name)
+{
+	char path[PATH_MAX];
+
+	return lvsd_run_path(name, LVSD_STANDBY, path) == 0 && lvsd_run_stop(path, END_MS) > 0;
 }
 
 int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here, struct clu_buf *why)
@@ -249,6 +294,8 @@ int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here,
 	}
 	if (r >= 0 && (r = set_sync(&s, true, why)) < 0)
 		clu_buf_str(why, "\n");
+	s.lock = lock;
+	s.wake = lvsd_takeover_listen(o->name);
 	/* Also after an error: the process tries again, and a device or key file may come later. */
 	child = go_background(&s);
 	if (child < 0 || (child = lvsd_run_write_pid(lock, child)) < 0) {
@@ -261,6 +308,8 @@ int lvsd_standby(const struct lvsd_opts *o, json_t *settings, bool stopped_here,
 		s.director->ops->close(s.director);
 	clu_buf_free(&s.connections);
 	clu_buf_free(&s.states);
+	if (s.wake >= 0)
+		close(s.wake);
 	close(lock);
 	return r;
 }

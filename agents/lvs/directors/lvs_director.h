@@ -34,6 +34,8 @@ struct lvs_director_ops {
 	 * -ENOENT: this kernel has no such thing. Touches nothing that is there.
 	 */
 	int (*open)(const char *instance, struct lvs_director **ret, struct clu_buf *why);
+	/* Has the kernel load the modules that this table needs. No packet meets the table. 0 or negative errno with why. */
+	int (*prepare)(struct lvs_director *d, const struct lvs_table *t, struct clu_buf *why);
 	/* IPVS time-outs in seconds, 0 = leave. 0 or negative errno. */
 	int (*timeouts)(struct lvs_director *d, unsigned tcp_s, unsigned tcpfin_s, unsigned udp_s, struct clu_buf *why);
 	/*

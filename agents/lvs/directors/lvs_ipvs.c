@@ -172,6 +172,21 @@ static int ipvs_timeouts(struct lvs_director *d, unsigned tcp_s, unsigned tcpfin
 		"set time-outs", NULL, why);
 }
 
+/* The kernel loads the scheduler of a new service first, and then refuses an IPv6 prefix of length 0. */
+static int ipvs_prepare(struct lvs_director *d, const struct lvs_table *t, struct clu_buf *why)
+{
+	struct ipvs_director *v = self(d);
+
+	for (unsigned i = 0; i < t->n_svcs; i++) {
+		struct lvs_svc refused = { .addr.family = AF_INET6, .port = 1, .sched = t->svcs[i].sched };
+		int r = request(v, lvs_ipvs_msg(v->family, IPVS_CMD_NEW_SERVICE, NLM_F_ACK, &refused, true, NULL), NULL, NULL);
+
+		if (r < 0 && r != -EINVAL && r != -EAFNOSUPPORT)
+			return explain(v, r, "add service", &t->svcs[i], why);
+	}
+	return 0;
+}
+
 struct dump {
 	struct lvs_table *table;	/* services are added here ... */
 	const struct lvs_table *only;	/* ... when this one has them (NULL: all) */
@@ -389,6 +404,7 @@ const struct lvs_director_ops lvs_ipvs_ops = {
 	.about = "ip_vs through generic netlink",
 	.check = ipvs_check,
 	.open = ipvs_open,
+	.prepare = ipvs_prepare,
 	.timeouts = ipvs_timeouts,
 	.apply = ipvs_apply,
 	.forget = ipvs_forget,

@@ -146,6 +146,16 @@ static int run_batch(struct nft_director *n, const struct lvs_table *have, const
 	return r;
 }
 
+static int nft_prepare(struct lvs_director *d, const struct lvs_table *t, struct clu_buf *why)
+{
+	int r;
+
+	self(d)->table.dry_run = true;
+	r = run_batch(self(d), NULL, t, why);
+	self(d)->table.dry_run = false;
+	return r;
+}
+
 /* Replaces the table in one transaction. Established connections are in conntrack and go on. */
 static int load(struct nft_director *n, const struct lvs_table *want, struct clu_buf *why)
 {
@@ -275,6 +285,7 @@ const struct lvs_director_ops lvs_nft_ops = {
 	.about = "nf_tables through libnftables",
 	.check = lvs_nft_check,
 	.open = nft_open,
+	.prepare = nft_prepare,
 	.timeouts = nft_timeouts,
 	.apply = nft_apply,
 	.forget = nft_forget,

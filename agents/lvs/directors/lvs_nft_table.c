@@ -66,8 +66,15 @@ int lvs_nft_table_open(struct lvs_nft_table *t, struct clu_buf *why)
 	return 0;
 }
 
+static void close_queries(struct lvs_nft_table *t)
+{
+	nl_socket_free(t->queries);
+	t->queries = NULL;
+}
+
 void lvs_nft_table_close(struct lvs_nft_table *t)
 {
+	close_queries(t);
 	if (t->ctx)
 		nft_ctx_free(t->ctx);
 	if (t->changes >= 0)
@@ -102,26 +109,37 @@ bool lvs_nft_table_changed(struct lvs_nft_table *t)
 	return t->changed;
 }
 
+static int open_queries(struct lvs_nft_table *t)
+{
+	if (t->queries)
+		return 0;
+	t->queries = nl_socket_alloc();
+	if (!t->queries)
+		return -NLE_NOMEM;
+	nl_socket_set_msg_buf_size(t->queries, 32768);
+	nl_socket_disable_auto_ack(t->queries);
+	return nl_connect(t->queries, NETLINK_NETFILTER);
+}
+
 /* Sends a request for our table and reads the answers. 0 or negative errno. */
-static int ask(const struct lvs_nft_table *t, int type, int flags, nl_recvmsg_msg_cb_t on_answer, void *arg)
+static int ask(struct lvs_nft_table *t, int type, int flags, nl_recvmsg_msg_cb_t on_answer, void *arg)
 {
 	struct nfgenmsg head = { .nfgen_family = FAMILY_INET, .version = NFNETLINK_V0 };
 	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_NFTABLES << 8 | type, flags);
-	struct nl_sock *sock = nl_socket_alloc();
 	int r = -NLE_NOMEM;
 
-	if (m && sock && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_string(m, ATTR_TABLE, t->name))
-		r = nl_connect(sock, NETLINK_NETFILTER);
-	if (r >= 0 && on_answer)
-		r = nl_socket_modify_cb(sock, NL_CB_VALID, NL_CB_CUSTOM, on_answer, arg);
-	if (r >= 0) {
-		nl_socket_set_msg_buf_size(sock, 32768);
-		r = nl_send_auto(sock, m);
-	}
+	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_string(m, ATTR_TABLE, t->name))
+		r = open_queries(t);
 	if (r >= 0)
-		r = nl_recvmsgs_default(sock);
+		r = nl_socket_modify_cb(t->queries, NL_CB_VALID, on_answer ? NL_CB_CUSTOM : NL_CB_DEFAULT, on_answer, arg);
+	if (r >= 0)
+		r = nl_send_auto(t->queries, m);
+	if (r >= 0)
+		r = nl_recvmsgs_default(t->queries);
 	nlmsg_free(m);
-	nl_socket_free(sock);
+	/* A part of the answer may be unread. */
+	if (r < 0)
+		close_queries(t);
 	return r >= 0 ? 0 : r == -NLE_OBJ_NOTFOUND ? -ENOENT
 						   : -EIO;
 }
@@ -136,6 +154,7 @@ int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf 
 	/* Our own changes are no news. A flush in that gap is found by asking for the table. */
 	(void)lvs_nft_table_changed(t);
 	listen_to_changes(t, false);
+	nft_ctx_set_dry_run(t->ctx, t->dry_run);
 	errno = 0;
 	r = !nft_run_cmd_from_buffer(t->ctx, text) ? 0 : errno ? -errno
 							       : -EINVAL;
@@ -195,7 +214,7 @@ static int on_counter(struct nl_msg *m, void *arg)
 }
 
 /* Not through libnftables, which reads the whole rule set for every listing. */
-int lvs_nft_table_counters(const struct lvs_nft_table *t, void (*each)(void *ctx, const char *name, uint64_t packets),
+int lvs_nft_table_counters(struct lvs_nft_table *t, void (*each)(void *ctx, const char *name, uint64_t packets),
 	void *ctx)
 {
 	struct counters c = { t->name, each, ctx };

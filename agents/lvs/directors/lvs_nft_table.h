@@ -12,6 +12,8 @@ struct lvs_nft_table {
 	struct nft_ctx *ctx;
 	int changes; /* the kernel's notifications */
 	bool changed;
+	bool dry_run; /* the kernel checks a batch, and does not commit it */
+	struct nl_sock *queries; /* kept open: after a change, closing it waits for an RCU grace period */
 };
 
 /* t->name must be set. Touches nothing. 0, or negative errno with why; close it in both cases. */
@@ -24,7 +26,7 @@ json_t *lvs_nft_table_map(struct lvs_nft_table *t, const char *map);
 /* Has another program changed the table since t->changed was cleared? */
 bool lvs_nft_table_changed(struct lvs_nft_table *t);
 /* Calls `each` for every named counter. 0 or negative errno. */
-int lvs_nft_table_counters(const struct lvs_nft_table *t, void (*each)(void *ctx, const char *name, uint64_t packets),
+int lvs_nft_table_counters(struct lvs_nft_table *t, void (*each)(void *ctx, const char *name, uint64_t packets),
 	void *ctx);
 
 #endif

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "lvsd_takeover.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <malloc.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lvsd_priv.h"
+
+#define REQUEST_MAX (PATH_MAX + 64)
+#define WAKE_MS 500 /* a standby that has not begun by then is ended */
+#define FINISH_MS 5000 /* one that has begun is killed after this */
+
+void lvsd_takeover_prepare(const struct lvsd_opts *o, const struct lvs_conf *conf, struct lvs_table *prepared)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	struct lvs_director *d;
+	struct lvs_table table;
+	bool same;
+	int r;
+
+	if (lvs_conf_table(conf, &table) < 0)
+		return; /* the next call tries again */
+	same = lvs_table_equal(&table, prepared);
+	lvs_table_done(prepared);
+	*prepared = table;
+	if (same)
+		return;
+	r = lvs_director_open(o->director, o->name, &d, &why);
+	if (r >= 0) {
+		r = d->ops->check(o->name, conf, &why);
+		if (r >= 0 || r == -EDOM)
+			r = d->ops->prepare(d, &table, &why);
+		d->ops->close(d);
+	}
+	if (r < 0) {
+		clu_log(CLU_WARNING, "%s: this node could not take over: %s", o->name, strerror(-r));
+		lvsd_log_lines(CLU_WARNING, clu_buf_text(&why));
+	} else {
+		clu_log(CLU_INFO, "%s: the standby is ready", o->name);
+	}
+	clu_buf_free(&why);
+	(void)malloc_trim(0);
+}
+
+int lvsd_takeover_listen(const char *name)
+{
+	char path[PATH_MAX];
+	int fd = lvsd_run_path(name, LVSD_WAKE, path);
+
+	if (fd < 0)
+		return fd;
+	lvsd_file_remove(name, LVSD_WAKE);
+	fd = mkfifo(path, 0600) < 0 ? -1 : open(path, O_RDWR | O_CLOEXEC);
+	return fd < 0 ? -errno : fd;
+}
+
+/* The request has lvsd's options, one a line: --name=, --director=, perhaps --inline, then -c and the file. */
+static bool read_request(char *text, struct lvsd_opts *o)
+{
+	static const char director[] = "--director=";
+	const char *word;
+
+	o->is_inline = false;
+	while ((word = strsep(&text, "\n")) != NULL && strcmp(word, "-c") != 0) {
+		if (!strncmp(word, director, strlen(director)))
+			o->director = word + strlen(director);
+		o->is_inline |= !strcmp(word, "--inline");
+	}
+	o->conf_file = strsep(&text, "\n");
+	return text && !*text && *o->conf_file == '/';
+}
+
+/* lvsd's parts are not freed: closing their sockets takes the kernel tens of milliseconds, and lvsd is waiting. */
+static void serve(const struct lvsd_opts *o)
+{
+	struct lvsd l = { .opts = o, .loop = qb_loop_create(), .links = -1, .peers.fd = -1, .in_standby = true };
+	struct clu_buf why = CLU_BUF_INIT;
+	int r;
+
+	l.short_probe = lvsd_fitness_saw_router(o->name);
+	r = l.loop ? lvsd_set_up(&l, &why) : -ENOMEM;
+	if (r >= 0 && l.short_probe)
+		r = lvsd_addrs_probe_held(l.addrs, lvs_core_conf(l.core), &why);
+	if (r < 0) {
+		clu_log(CLU_WARNING, "%s: the standby cannot take over (%s); lvsd tries again", o->name, strerror(-r));
+		lvsd_log_lines(CLU_WARNING, clu_buf_text(&why));
+		lvsd_end(&l, false);
+	} else {
+		clu_log(CLU_NOTICE, "%s: the standby has taken over", o->name);
+	}
+	clu_buf_free(&why);
+}
+
+void lvsd_takeover(const struct lvsd_opts *o)
+{
+	struct clu_buf request = CLU_BUF_INIT;
+	struct lvsd_opts asked = *o;
+	pid_t other;
+	int lock;
+
+	/* An end between adding an address and recording it would leave that address for ever. */
+	(void)signal(SIGTERM, SIG_IGN);
+	lock = lvsd_run_lock(o->pidfile, &other);
+	if (lock < 0)
+		return;
+	if (lvsd_file_read(o->name, LVSD_REQUEST, REQUEST_MAX, &request, NULL) >= 0 && read_request(request.data, &asked))
+		serve(&asked);
+	clu_buf_free(&request);
+	close(lock);
+}
+
+/* Whether no process reads the FIFO any more. */
+static bool await_close(const char *path)
+{
+	struct pollfd fifo = { .fd = open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC) };
+	bool closed;
+
+	if (fifo.fd < 0)
+		return errno == ENXIO;
+	closed = poll(&fifo, 1, WAKE_MS) > 0;
+	close(fifo.fd);
+	return closed;
+}
+
+int lvsd_takeover_settle(const char *name)
+{
+	char fifo[PATH_MAX], pidfile[PATH_MAX];
+	int r;
+
+	if (!lvsd_file_exists(name, LVSD_REQUEST))
+		return 0;
+	if (lvsd_run_path(name, LVSD_WAKE, fifo) < 0 || lvsd_run_path(name, LVSD_STANDBY, pidfile) < 0)
+		return -ENAMETOOLONG;
+	r = await_close(fifo) ? 0 : lvsd_run_stop(pidfile, FINISH_MS);
+	if (r < 0)
+		return r;
+	lvsd_file_remove(name, LVSD_REQUEST);
+	return 1;
+}

@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The standby process takes over at the agent's start, and never after a stop. A locked pid file plays rgmanager."""
+import fcntl
+import os
+import signal
+
+import pytest
+from hawserlab import lab_cluster, lab_lvs_net, wait_for
+from hawserlab.lab_lvs_net import GATEWAYS, address, block
+
+pytestmark = pytest.mark.needs("lvsd")
+DIRECTOR = os.environ.get("HAWSER_LVS_DIRECTOR", "nft")
+VIP = address(4, 50, 100)
+
+
+def agent(site, action, check=True):
+    return site.run("r1", "env", "OCF_RESKEY_name=lvs", f"OCF_RESKEY_file={site.conf}", "OCF_RA_VERSION_MAJOR=1",
+                    "OCF_RESKEY_director=" + DIRECTOR, lab_cluster.STAGE + "/libexec/hawser/resource/lvs", action,
+                    check=check)
+
+
+def run_file(site, suffix):
+    return site.folder / "r1" / ("lvsd-lvs." + suffix)
+
+
+def log(site):
+    return (site.folder / "r1" / "lvsd.log").read_text()
+
+
+def is_clean(site):
+    table = ("nft", "list", "tables") if DIRECTOR == "nft" else ("ipvsadm", "-Sn")
+    return not site.run("r1", *table).stdout and not site.run("r1", "ip", "addr", "show", "to", VIP).stdout
+
+
+def wake(site):
+    """What is left of a start whose agent was killed before it ran lvsd."""
+    run_file(site, "request").write_text(f"--director={DIRECTOR}\n-c\n{site.conf}\n")
+    with open(run_file(site, "wake"), "r+b", buffering=0) as fifo:
+        fifo.write(b"\n")
+
+
+@pytest.fixture(name="network", scope="module")
+def network_fixture(tmp_path_factory):
+    with lab_lvs_net.site(tmp_path_factory.mktemp("lvs")) as made, open(made.folder / "r1/rgmanager.pid", "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield made
+
+
+@pytest.fixture(name="site")
+def standing_by(network):
+    network.conf.write_text(GATEWAYS + block(4, 100, ""))
+    (network.folder / "r1" / "lvsd.log").write_text("")
+    agent(network, "stop")
+    wait_for(lambda: "the standby is ready" in log(network), lambda: log(network))
+    run_file(network, "seen").touch()
+    yield network
+    network.run("r1", "lvsd", "--stop")
+    run_file(network, "servers").unlink(missing_ok=True)
+    assert is_clean(network)
+
+
+def test_standby_serves_without_lvsd(site):
+    assert is_clean(site)
+    assert DIRECTOR == "nft" or os.path.exists("/sys/module/ip_vs_rr")
+    wake(site)
+    wait_for(lambda: site.ask(VIP, timeout=1), lambda: log(site))
+
+
+@pytest.mark.parametrize("recent", (True, False))
+def test_lvsd_adopts_the_takeover_and_only_recent_states(site, recent):
+    agent(site, "start")
+    site.run("r1", "lvsadm", "drain", "web2")
+    agent(site, "stop")
+    if not recent:
+        os.utime(run_file(site, "servers"), (0, 0))
+    agent(site, "start")
+    assert "the standby has taken over" in log(site)
+    assert {site.ask(VIP) for _ in range(4)} == ({"web1:80"} if recent else {"web1:80", "web2:80"})
+    agent(site, "status")
+
+
+def test_standby_that_hangs_adds_no_address_after_a_stop(site):
+    os.kill(int(run_file(site, "standby").read_text()), signal.SIGSTOP)
+    wake(site)
+    site.run("r1", "lvsd", "--stop")
+    with open(run_file(site, "standby"), "rb") as pidfile:
+        fcntl.flock(pidfile, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    assert is_clean(site)
+
+
+def test_address_of_another_host_is_not_taken(site):
+    site.ip("r2", f"addr add {VIP}/24 dev eth50")
+    done = agent(site, "start", check=False)
+    site.ip("r2", f"addr del {VIP}/24 dev eth50")
+    assert done.returncode == 1 and "another host has this address" in done.stderr
+    assert is_clean(site) and " is on " not in log(site)

@@ -133,6 +133,7 @@ sbin_PROGRAMS += rgmanager/rgmanager
 rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon/rg_pids.h rgmanager/daemon/rg_pids.c \
 	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c \
 	rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c rgmanager/daemon/rg_procs.h rgmanager/daemon/rg_procs.c \
+	rgmanager/daemon/rg_standby.h rgmanager/daemon/rg_standby.c \
 	rgmanager/daemon/rg_definitions_dir.h rgmanager/daemon/rg_definitions_dir.c \
 	rgmanager/daemon/rg_block_device.h rgmanager/daemon/rg_block_device.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)

@@ -19,6 +19,7 @@
 #include "rg_events_dir.h"
 #include "rg_pids.h"
 #include "rg_procs.h"
+#include "rg_standby.h"
 
 static struct rg_options options;
 static const char *agent_path;
@@ -26,6 +27,7 @@ static struct rg_agents *agents;
 static struct rg_events_dir *events;
 static struct rg_addresses *addresses;
 static struct rg_procs *procs;
+static struct rg_standby *standby;
 static struct clu_buf left_path, left, decisions_path, decisions, history_path, history, fault, cgroup_root;
 static struct clu_buf sync_path, sync_records;
 
@@ -272,8 +274,10 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 			return NULL;
 		}
 	}
-	if (pids)
+	if (pids) {
 		addresses = rg_addresses_new(s, loop);
+		standby = rg_standby_new(loop);
+	}
 	return pids;
 }
 
@@ -293,6 +297,7 @@ static void device_act(void *pids, uint32_t what, uint64_t id, const void *data,
 
 static void device_close(void *pids)
 {
+	rg_standby_free(standby);
 	rg_addresses_free(addresses);
 	rg_procs_free(procs);
 	rg_pids_ops.close(pids);

@@ -27,7 +27,7 @@ def conf(version, rm):
 def pair_that_gets_a_router():
     # With a router in the first file, corosync uses both links at once from its start.
     idle = SERVICE.replace("front", "old").replace('"lvs" domain', '"old" autostart="0" domain')
-    cluster = lab_cluster.make(2, conf(1, idle), web=2, clients=1)
+    cluster = lab_cluster.make(2, conf(1, idle + SERVICE.split("<lvs", 1)[0] + "</service>"), web=2, clients=1)
     with cluster.lab as lab:
         cluster.start()
         lab.nodes[0].write("/root/new.conf", conf(2, SERVICE))
@@ -58,10 +58,23 @@ def stays(cluster, node, fault):
     assert lvsd(node, "--status").startswith(daemon) and cluster.wait_service().owner == node.name
 
 
-def test_added_service_has_its_standby(cluster):
+def test_router_added_to_a_service_has_its_standby(cluster):
     router, _ = roles(cluster)
     wait_for(lambda: "a standby was heard" in lvsd(router, "--status"), lambda: lvsd(router, "--status"))
     assert all("web1" in answer.text for answer in cluster.lab.clients[0].ask(lab_conf.URL, 4))
+
+
+def test_killed_standby_processes_return(cluster):
+    _, other = roles(cluster)
+
+    def pids():
+        return set(other.run("pgrep", "-f", "lvsd --st.*front").out.split())
+
+    wait_for(lambda: len(pids()) == 2, pids)
+    before = pids()
+    other.run("kill", "-KILL", *before, check=True)
+    wait_for(lambda: len(pids() - before) == 2, lambda: other.log("rgmanager.log"))
+    wait_for(lambda: not other.run("pgrep", "-f", "lvsd --st.*old").out, "those of the removed router to end")
 
 
 @pytest.mark.parametrize("network", [PUBLIC, INSIDE])

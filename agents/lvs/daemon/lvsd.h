@@ -20,14 +20,14 @@ enum lvsd_exit {
 };
 
 struct lvsd_opts {
-	const char *conf_file;		/* absolute */
-	const char *name;		/* of the instance */
-	const char *director;		/* "auto", "ipvs", "nft" */
+	const char *conf_file; /* absolute */
+	const char *name; /* of the instance */
+	const char *director; /* "auto", "ipvs", "nft" */
 	const char *pidfile;
 	bool is_inline;
-	bool to_stderr;			/* log there too */
+	bool to_stderr; /* log there too */
 	bool debug;
-	bool after_takeover;		/* what is on record comes from the standby process, not from a killed lvsd */
+	bool after_takeover; /* what is on record comes from the standby process, not from a killed lvsd */
 };
 
 /*

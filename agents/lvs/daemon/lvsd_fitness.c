@@ -44,7 +44,7 @@
 #define REFUSED_MS 5000 /* until rgmanager is asked again about a node */
 #define TRIED_MS 300000 /* until a node is tried again on which the router has not arrived */
 #define RELOCATE_MS 600000
-#define ADDRESS_BYTES 17 /* before the heartbeat: 4, 6 or 0, and the node's public address */
+#define ADDRESS_BYTES 17 /* before the heartbeat: 4, 6 or 0, and a host of the public network */
 #define FAULT_MAX 256
 
 struct monitor {
@@ -77,12 +77,12 @@ static struct pulse_fitness fitness(const struct monitor *m)
 static void send_fitness(struct monitor *m, enum pulse_state state)
 {
 	struct pulse_heartbeat h = { .state = state, .fitness = fitness(m) };
-	struct lvs_addr own = pulse_neigh_own(m->neigh);
-	uint8_t version = own.family == AF_INET6 ? 6 : 4 * (own.family == AF_INET);
+	struct lvs_addr known = pulse_neigh_next_known(m->neigh);
+	uint8_t version = known.family == AF_INET6 ? 6 : 4 * (known.family == AF_INET);
 	struct clu_buf bytes = CLU_BUF_INIT;
 
 	clu_buf_append(&bytes, &version, 1);
-	clu_buf_append(&bytes, own.a, ADDRESS_BYTES - 1);
+	clu_buf_append(&bytes, known.a, ADDRESS_BYTES - 1);
 	pulse_heartbeat_write(&h, &bytes);
 	if (!bytes.error && cpg_mcast_joined(m->cpg, CPG_TYPE_AGREED, &(struct iovec){ bytes.data, bytes.len }, 1) == CS_OK)
 		m->sent = h.fitness;

@@ -47,6 +47,7 @@ struct pulse_neigh {
 	struct ifaddrs *all; /* of this round */
 	struct lvs_float floats[LVSD_MAX_FLOATS];
 	unsigned n_floats;
+	unsigned next_known; /* index into the survey's hosts */
 	bool routes_due;
 };
 
@@ -373,8 +374,15 @@ static struct lvs_addr first_address(const struct pulse_neigh *n)
 	return (struct lvs_addr){ .family = AF_UNSPEC };
 }
 
-struct lvs_addr pulse_neigh_own(const struct pulse_neigh *n)
+struct lvs_addr pulse_neigh_next_known(struct pulse_neigh *n)
 {
+	while (n->next_known < n->survey.n_hosts) {
+		const struct pulse_host *h = &n->survey.hosts[n->next_known++];
+
+		if (h->network == 0 && h->kind == PULSE_HOST_NEIGHBOUR)
+			return h->addr;
+	}
+	n->next_known = 0;
 	return n->own;
 }
 

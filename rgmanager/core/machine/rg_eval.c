@@ -32,7 +32,6 @@ void rg_arm_dependents(struct rg *rg, const struct rg_svc *s)
 
 static void start_on(struct rg *rg, struct rg_svc *s, uint32_t node, const char *why)
 {
-	s->was_unmanaged = false;
 	rg_svc_apply(rg, s, RG_E_START, node, "%s", why);
 	clu_out_note(rg->out, node == rg->self ? CLU_INFO : CLU_DEBUG, "rg.decide", s->name, "", rg_node_name(rg, node), why,
 		"owner=%s", rg_node_name(rg, node));

@@ -8,7 +8,7 @@
  *     a member cannot tell                       a start waits, and the member checks again
  *
  * An operator may also mount the disk of a disabled, stopped or frozen service. So the members check for its disks before the
- * next start. That start waits while another node than its own has one mounted.
+ * next start. That start waits while another node than its own has one mounted. A failover does not wait for this.
  *
  * A search belongs to one transition: rg_svc_apply() cancels it.
  */

@@ -239,6 +239,8 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	if (s->req_verb || state == RG_DISABLED)
 		s->failures = 0;
 	s->search = s->search_wait.n = 0;
+	if (event == RG_E_START || event == RG_E_OWNER_LOST)
+		s->was_unmanaged = false;
 	count(rg, s, 1);
 	s->txn++;
 	s->transition_us = rg->wall_us;

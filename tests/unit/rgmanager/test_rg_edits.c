@@ -385,6 +385,13 @@ static void a_start_waits_for_a_disk_that_was_mounted_by_hand(void **state)
 	w_unfail(w);
 	w_time(w, 5000);
 	w_expect(w, A, RG_STARTED, 2);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	w_fail(w, "3 unmounted fs:data");
+	w_crash(w, 2);
+	w_fenced(w, 2, "agent");
+	w_expect(w, A, RG_STARTED, 1);
 	w_free(w);
 }
 

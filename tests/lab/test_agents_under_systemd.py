@@ -68,7 +68,7 @@ def test_unit_includes_its_parts(node):
 
 
 def test_stop_leaves_no_process_of_a_target_or_of_a_kill_mode(node):
-    node.write(UNITS + "shop.target", "[Unit]\nWants=workers.service shared.service\n")
+    node.write(UNITS + "shop.target", "[Unit]\nWants=workers.service shared.service optional.service\n")
     node.write(UNITS + "other.target", "[Unit]\nWants=shared.service\n")
     node.write(UNITS + "shared.service", SLEEPER)
     node.write(UNITS + "workers.service",

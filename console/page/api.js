@@ -9,10 +9,11 @@ const WRITE_DEADLINE_MS = 900000;
 const SILENCE_MS = 8000;
 
 export class ApiError extends Error {
-  /** @param {number} status 0 if no answer came @param {string} message */
-  constructor(status, message) {
+  /** @param {number} status 0 if no answer came @param {string} message @param {any} [body] the node's answer */
+  constructor(status, message, body) {
     super(message);
     this.status = status;
+    this.body = body;
   }
 }
 
@@ -35,7 +36,7 @@ async function send(path, signal, body) {
   if (answer.ok) return answer;
   if (answer.status === 401 && path !== "login") dispatchEvent(new Event("session-ended"));
   const said = await answer.json().catch(() => ({}));
-  throw new ApiError(answer.status, said.error || `The node answered with HTTP status ${answer.status}.`);
+  throw new ApiError(answer.status, said.error || `The node answered with HTTP status ${answer.status}.`, said);
 }
 
 /**

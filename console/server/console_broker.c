@@ -29,8 +29,10 @@
 #define MAX_PENDING 512
 #define MAX_JOBS 24 /* of logged-in users */
 #define MAX_LOGINS 8
+#define MAX_QUESTIONS (MAX_LOGINS - 2) /* logins that wait for a person */
 #define MAX_ONCE 1024
 #define ANSWER_MS 30000
+#define QUESTION_MS 120000 /* for a person to answer PAM */
 #define APPLY_MS (ANSWER_MS + CCS_CONFIRM_MS)
 #define ACTION_MS 3600000 /* a migration may take long */
 #define DAEMON_MS 1500 /* a screen says within 2 s that a daemon hangs */
@@ -47,6 +49,7 @@ struct pending {
 	uint64_t session;
 	enum console_role role;
 	struct console_job job;
+	char question[CONSOLE_SECRET_SIZE]; /* the token of a login that waits for its client; its request is answered */
 	uint32_t from; /* the node that has forwarded it; 0: it came from the front */
 	struct {
 		uint32_t to; /* 0: the request stays here */
@@ -166,6 +169,8 @@ static void finish(struct pending *p, struct console_answer a)
 	if (p->from) {
 		console_group_answer(&broker.group, p->from, p->id, a.status, a.body);
 		json_decref(a.body);
+	} else if (*p->question) {
+		json_decref(a.body);
 	} else {
 		reply(p->id, a);
 	}
@@ -256,7 +261,6 @@ static struct console_answer work_for_peer(void *ctx)
 	return console_forwarded_action(ctx);
 }
 
-/* A free slot, with its job running unless `run` is NULL. NULL: the broker is busy. */
 static unsigned limit_of(enum console_verb verb)
 {
 	if (verb == CONSOLE_CONFIG_APPLY)
@@ -264,6 +268,7 @@ static unsigned limit_of(enum console_verb verb)
 	return verb == CONSOLE_ACTION ? ACTION_MS : ANSWER_MS;
 }
 
+/* A free slot, with its job running unless `run` is NULL. NULL: the broker is busy. */
 static struct pending *take_slot(struct console_answer (*run)(void *ctx), struct console_call *call, unsigned limit_ms)
 {
 	bool login = checks_password(call->verb);
@@ -324,12 +329,67 @@ static bool is_repeated(const struct console_verdict *v)
 	return false;
 }
 
+/* Questions that nobody answers must leave room for other logins, so the oldest ends early. */
+static void limit_questions(void)
+{
+	struct pending *oldest = NULL;
+	unsigned n = 0;
+
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
+		if (!*p->question || !p->job.deadline_ms)
+			continue;
+		n++;
+		if (!oldest || p->job.deadline_ms < oldest->job.deadline_ms)
+			oldest = p;
+	}
+	if (n > MAX_QUESTIONS)
+		oldest->job.deadline_ms = 0;
+}
+
+static void pass_question_on(struct pending *p)
+{
+	json_t *question = console_job_question(&p->job);
+
+	if (!question)
+		return;
+	if (console_random(p->question) < 0) {
+		*p->question = 0;
+		p->job.deadline_ms = 0;
+		json_decref(question);
+		return;
+	}
+	p->job.deadline_ms = console_now_ms() + QUESTION_MS;
+	json_object_set_new(question, "id", json_string(p->question));
+	reply(p->id,
+		(struct console_answer){ 401, json_pack("{s:s, s:o}", "error", "The login needs an answer.", "question", question) });
+	limit_questions();
+}
+
+/* The whole conversation counts as one attempt. */
+static void pass_answer_on(const Hawser__ConsoleRequest *q, const json_t *arguments)
+{
+	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++) {
+		if (!*p->question || !console_same_secret(console_string(arguments, "question"), p->question) ||
+			strcmp(p->address, q->address) != 0)
+			continue;
+		console_gate_refund(&broker.gate, q->address);
+		*p->question = 0;
+		p->id = q->id;
+		p->job.deadline_ms = console_now_ms() + ANSWER_MS;
+		console_job_reply(&p->job, arguments);
+		return;
+	}
+	reply(q->id, console_error(401, "The answer came too late. Log in again."));
+}
+
 static void on_request(const Hawser__ConsoleRequest *q)
 {
 	struct console_verdict v = console_gate_judge(&broker.gate, q, console_now_ms());
 
 	if (v.status) {
 		reply(q->id, console_error(v.status, "%s", v.why));
+	} else if (q->verb == CONSOLE_LOGIN && json_object_get(v.arguments, "question")) {
+		pass_answer_on(q, v.arguments);
 	} else if (q->verb == CONSOLE_LOGOUT) {
 		end_session(v.session);
 		reply(q->id, console_ok(json_object()));
@@ -420,7 +480,8 @@ static void on_login(struct pending *p, struct console_answer a)
 	console_gate_refund(&broker.gate, p->address);
 	/* A request for /status goes on to wait for the state. */
 	if (p->verb == CONSOLE_LOGIN) {
-		open_session(p, (enum console_role)json_integer_value(a.body));
+		snprintf(p->user, sizeof(p->user), "%s", console_string(a.body, "user"));
+		open_session(p, (enum console_role)json_integer_value(json_object_get(a.body, "role")));
 		p->id = 0;
 	}
 	json_decref(a.body);
@@ -431,7 +492,7 @@ static void on_job_end(struct pending *p, struct console_answer a)
 	uint64_t session = p->session;
 
 	console_consent_settle(&broker.gate, broker.settings, p->verb, p->user, &a);
-	if (checks_password(p->verb) && a.status == 200) {
+	if (checks_password(p->verb) && a.status == 200 && !*p->question) {
 		on_login(p, a);
 		return;
 	}
@@ -534,6 +595,8 @@ static void step(void)
 
 		if (p->job.pid && console_job_finished(&p->job, &a))
 			on_job_end(p, a);
+		if (p->job.pid && p->verb == CONSOLE_LOGIN)
+			pass_question_on(p);
 		if (!p->id || p->job.pid)
 			continue;
 		if (p->verb != CONSOLE_METRICS)

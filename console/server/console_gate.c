@@ -10,8 +10,7 @@
 
 #define NEEDS "This needs an account in the group "
 
-/* In constant time. */
-static bool same_secret(const char *given, const char *secret)
+bool console_same_secret(const char *given, const char *secret)
 {
 	unsigned difference = 0;
 
@@ -30,7 +29,7 @@ bool console_gate_expired(const struct console_gate *g, const struct console_ses
 static struct console_session *find_session(struct console_gate *g, const Hawser__ConsoleRequest *q, uint64_t now_ms)
 {
 	for (struct console_session *s = g->sessions; s < g->sessions + CONSOLE_MAX_SESSIONS; s++)
-		if (s->id && same_secret(q->cookie, s->cookie) && same_secret(q->token, s->token))
+		if (s->id && console_same_secret(q->cookie, s->cookie) && console_same_secret(q->token, s->token))
 			return console_gate_expired(g, s, now_ms) ? NULL : s;
 	return NULL;
 }
@@ -38,7 +37,7 @@ static struct console_session *find_session(struct console_gate *g, const Hawser
 bool console_gate_knows(const struct console_gate *g, const char *cookie, uint64_t now_ms)
 {
 	for (const struct console_session *s = g->sessions; s < g->sessions + CONSOLE_MAX_SESSIONS; s++)
-		if (s->id && same_secret(cookie, s->cookie))
+		if (s->id && console_same_secret(cookie, s->cookie))
 			return !console_gate_expired(g, s, now_ms);
 	return false;
 }
@@ -113,10 +112,11 @@ struct console_verdict console_gate_judge(struct console_gate *g, const Hawser__
 			return refuse(403, route->role == CONSOLE_ADMIN ? NEEDS "haclient." : NEEDS "hawser-operator.");
 		v.session->used_ms = now_ms;
 	} else if (q->verb == CONSOLE_METRICS) {
-		if (!same_secret(q->token, g->metrics_token))
+		if (!console_same_secret(q->token, g->metrics_token))
 			return refuse(401, "The bearer token is missing or wrong. See hawser-console(8).");
 	} else if (q->verb == CONSOLE_PEER_JOIN || q->verb == CONSOLE_PEER_LVS) {
-		if (now_ms >= g->consent.until_ms || q->verb != g->consent.verb || !same_secret(q->token, g->consent.grant.token))
+		if (now_ms >= g->consent.until_ms || q->verb != g->consent.verb ||
+			!console_same_secret(q->token, g->consent.grant.token))
 			return refuse(401, "The code is wrong, used up or expired. Make a new one in this node's console.");
 		v.session = &g->consent.grant;
 	} else if (!charge(g, q->address, now_ms)) {

@@ -56,5 +56,6 @@ void console_gate_refund(struct console_gate *g, const char *address);
 /* The slot for a new session: a free one, else the one that was unused longest, which the caller ends. */
 struct console_session *console_gate_slot(struct console_gate *g);
 bool console_gate_expired(const struct console_gate *g, const struct console_session *s, uint64_t now_ms);
+bool console_same_secret(const char *given, const char *secret); /* in constant time */
 
 #endif

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -93,7 +94,7 @@ int console_job_start(struct console_job *j, struct console_answer (*work)(void 
 	int ends[2], r;
 	pid_t pid;
 
-	if (pipe2(ends, O_CLOEXEC))
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends))
 		return -errno;
 	pid = fork();
 	if (!pid)
@@ -132,6 +133,39 @@ bool console_job_finished(struct console_job *j, struct console_answer *ret)
 	clu_buf_free(&j->out);
 	j->pid = 0;
 	return true;
+}
+
+/* A question ends with a line break, which an answer never has. */
+json_t *console_job_ask(json_t *question)
+{
+	bool sent = !json_dumpfd(question, ANSWER_FD, JSON_COMPACT) && write(ANSWER_FD, "\n", 1) == 1;
+
+	json_decref(question);
+	return sent ? json_loadfd(ANSWER_FD, JSON_DISABLE_EOF_CHECK, NULL) : NULL;
+}
+
+json_t *console_job_question(struct console_job *j)
+{
+	json_t *question;
+
+	if (!j->out.len || j->out.data[j->out.len - 1] != '\n')
+		return NULL;
+	question = json_loadb(j->out.data, j->out.len, 0, NULL);
+	clu_buf_free(&j->out);
+	return question;
+}
+
+void console_job_reply(struct console_job *j, const json_t *reply)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+
+	console_dump(reply, &text);
+	/* The job then reads the end of its input, and fails. */
+	if (!text.len || send(j->fd, text.data, text.len, MSG_NOSIGNAL) != (ssize_t)text.len)
+		shutdown(j->fd, SHUT_WR);
+	if (text.data)
+		explicit_bzero(text.data, text.len);
+	clu_buf_free(&text);
 }
 
 static void collect(int out_fd, int err_fd, struct clu_buf *out, struct clu_buf *err)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Whatever can block runs in a child of the broker, with a deadline. The child returns one answer through a pipe. */
+/* Whatever can block runs in a child of the broker, with a deadline. The child returns one answer through a socket. */
 #ifndef CONSOLE_JOB_H
 #define CONSOLE_JOB_H
 
@@ -34,6 +34,12 @@ struct console_job {
 int console_job_start(struct console_job *j, struct console_answer (*work)(void *ctx), void *ctx, unsigned limit_ms);
 /* Reads what has come. True once the job has ended or passed its deadline: *ret is then the caller's. */
 bool console_job_finished(struct console_job *j, struct console_answer *ret);
+
+/* For the child. Sends the question, which it frees, and waits for console_job_reply(). NULL: the broker is gone. */
+json_t *console_job_ask(json_t *question);
+/* After console_job_finished() returned false: the question that the job waits on, once, as a new reference; or NULL. */
+json_t *console_job_question(struct console_job *j);
+void console_job_reply(struct console_job *j, const json_t *reply); /* an object of a few KiB at most */
 
 /* For the child. Runs argv without a shell; argv[0] is a full path or a tool of Hawser. The exit code, or -1. */
 int console_run(const char *const *argv, struct clu_buf *out, struct clu_buf *err);

@@ -15,7 +15,7 @@ struct console_call {
 	const json_t *arguments;
 };
 
-/* console_login.c. The body of a login that succeeds is its role, as a number. */
+/* console_login.c. The body of a login that succeeds has "user", as PAM names it, and "role" as a number. */
 struct console_answer console_login(const struct console_call *c);
 /* CONSOLE_NOBODY also for an account that is locked or has expired. */
 enum console_role console_role_of(const char *user);

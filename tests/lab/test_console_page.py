@@ -74,6 +74,21 @@ def edit_recovery(page, value):
     page.fill("[name=recovery]", value)
 
 
+def test_an_expired_password_is_changed_at_the_login(site):
+    page, new = site.browser, "Quite-another-9-words"
+    site.n1.run("sh", "-ec", lab_console.MAKE_ACCOUNTS + "chage -d 0 newcomer", "sh", lab_console.PASSWORD,
+                "newcomer:hawser-viewer", check=True)
+    page.login(site.url, "newcomer", lab_console.PASSWORD)
+    for prompt, answer in (("Current password", lab_console.PASSWORD), ("New password", new), ("Retype", new)):
+        page.see(prompt, "form")
+        wait_for(lambda: page.script("return document.activeElement.name") == "answer", "the focus in the field")
+        page.driver.switch_to.active_element.send_keys(answer, Keys.ENTER)
+    page.see("newcomer on n1", "header")
+    page.login(site.url, "newcomer", new)
+    page.see("newcomer on n1", "header")
+    assert page.errors() == []
+
+
 def test_login_refuses_a_wrong_password_and_logout_ends_the_session(site, page):
     page.see("All 2 services run on n1", "h1")
     assert page.script("return performance.getEntries().reduce((sum, e) => sum + (e.encodedBodySize || 0), 0)") < 100000

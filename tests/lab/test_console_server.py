@@ -143,6 +143,28 @@ def test_locking_an_account_ends_its_stream_and_no_other_session(console):
     assert viewer.call("GET", "/api/session")[0] == 401 and operator.ok("/api/session")
 
 
+def test_a_second_factor_is_asked_for_and_the_mapped_account_gives_the_role(console):
+    module = "/var/lib/pam_code.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", console.node.path(module),
+                    lab_cluster.TOP + "/tests/lab/pam_code.c", "-lpam"], check=True)
+    console.node.write("/etc/pam.d/hawser-console",
+                       f"auth required pam_unix.so nodelay\nauth required {module}\naccount required pam_unix.so\n")
+    client = Client(console.port)
+
+    def answer(password, code):
+        status, said = client.call("POST", "/api/login", {"user": "admin", "password": password, "interactive": True})
+        assert status == 401 and lab_schema.check("error", said)["question"]["prompt"] == "Code: "
+        return {"question": said["question"]["id"], "answer": code}
+
+    right = answer(PASSWORD, "246810")
+    for wrong in (answer(PASSWORD, "1"), answer("wrong", "246810")):
+        assert client.call("POST", "/api/login", wrong)[0] == 401
+    session = client.ok("/api/login", **right)
+    assert (session["user"], session["role"]) == ("viewer", "viewer")
+    assert client.call("POST", "/api/login", right)[0] == 401
+    assert client.login("admin", PASSWORD) == 401
+
+
 def test_logout_and_the_idle_limit_end_cookie_and_stream(console):
     client = Client(console.port, "viewer")
     assert re.fullmatch("__Host-hawser=[0-9a-f]{64}; Path=/; Secure; HttpOnly; SameSite=Strict", client.set_cookie)

@@ -164,5 +164,7 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 {
 	if (ccs_maintenance(new) && !ccs_maintenance(in_force) && ignores_maintenance(why))
 		return true;
-	return !forced && (removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why)));
+	if (forced)
+		return false;
+	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

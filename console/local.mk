@@ -1,34 +1,36 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-CONSOLE_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/console/server
+CONSOLE_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/console/common -I$(srcdir)/console/front -I$(srcdir)/console/broker
 
 # What decides about a request, and what the fuzzer therefore links.
 noinst_LTLIBRARIES += libconsolegate.la
-libconsolegate_la_SOURCES = console/server/console_routes.h console/server/console_routes.c \
-	console/server/console_gate.h console/server/console_gate.c \
-	console/server/console_channel.h console/server/console_channel.c \
-	console/server/console_group.h console/server/console_group.c
+libconsolegate_la_SOURCES = console/common/console_routes.h console/common/console_routes.c \
+	console/broker/console_gate.h console/broker/console_gate.c \
+	console/common/console_channel.h console/common/console_channel.c \
+	console/broker/console_group.h console/broker/console_group.c
+libconsolegate_la_CPPFLAGS = $(CONSOLE_CPPFLAGS)
 libconsolegate_la_LIBADD = libclucore.la $(JANSSON_LIBS) $(ZLIB_LIBS)
 
 sbin_PROGRAMS += hawser-console
-hawser_console_SOURCES = console/server/console_main.c \
-	console/server/console_settings.h console/server/console_settings.c \
-	console/server/console_keys.h console/server/console_keys.c \
-	console/server/console_front.h console/server/console_front.c console/server/console_sandbox.c \
-	console/server/console_broker.h console/server/console_broker.c \
-	console/server/console_job.h console/server/console_job.c \
-	console/server/console_state.h console/server/console_state.c \
-	console/server/console_parts.h console/server/console_parts.c console/server/console_link.h console/server/console_link.c \
-	console/server/console_forward.h console/server/console_forward.c \
-	console/server/console_metrics.c console/server/console_status.c \
-	console/server/console_verbs.h console/server/console_login.c console/server/console_audit.c \
-	console/server/console_views.c console/server/console_forms.c \
-	console/server/console_actions.c console/server/console_config.c \
-	console/server/console_peer.h console/server/console_peer.c console/server/console_draft.c \
-	console/server/console_effect.h console/server/console_effect.c console/server/console_membership.c \
-	console/server/console_volumes.h console/server/console_volumes.c \
-	console/server/console_setup.c console/server/console_lvs.c console/server/console_pulse.c \
-	console/server/console_inventory.c console/server/console_fence_test.c \
-	console/server/console_accounts.h console/server/console_accounts.c \
+hawser_console_SOURCES = console/console_main.c \
+	console/common/console_settings.h console/common/console_settings.c \
+	console/broker/console_keys.h console/broker/console_keys.c \
+	console/front/console_front.h console/front/console_front.c \
+	console/common/console_sandbox.h console/common/console_sandbox.c \
+	console/broker/console_broker.h console/broker/console_broker.c \
+	console/broker/console_job.h console/broker/console_job.c \
+	console/broker/console_state.h console/broker/console_state.c \
+	console/broker/console_parts.h console/broker/console_parts.c console/broker/console_link.h console/broker/console_link.c \
+	console/broker/console_forward.h console/broker/console_forward.c \
+	console/broker/console_metrics.c console/broker/console_status.c \
+	console/broker/console_verbs.h console/broker/console_login.c console/broker/console_audit.c \
+	console/broker/console_views.c console/broker/console_forms.c \
+	console/broker/console_actions.c console/broker/console_config.c \
+	console/broker/console_peer.h console/broker/console_peer.c console/broker/console_draft.c \
+	console/broker/console_effect.h console/broker/console_effect.c console/broker/console_membership.c \
+	console/broker/console_volumes.h console/broker/console_volumes.c \
+	console/broker/console_setup.c console/broker/console_lvs.c console/broker/console_pulse.c \
+	console/broker/console_inventory.c console/broker/console_fence_test.c \
+	console/broker/console_accounts.h console/broker/console_accounts.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \

@@ -201,6 +201,12 @@ def test_a_floor_uses_only_what_lies_below():
     assert not wrong, "bottom to top: %s\n%s" % (" ".join(FLOORS), "\n".join(wrong))
 
 
+def test_front_and_broker_of_the_console_share_only_the_common_folder():
+    wrong = ["%s includes %s of %s" % (path, name, room) for path, own, name, room in includes()
+             if own.startswith("console/") and room.startswith("console/") and room not in (own, "console/common")]
+    assert not wrong, "\n".join(wrong)
+
+
 def test_the_product_is_not_built_from_the_tests():
     wrong = ["%s includes %s of %s" % (path, name, room) for path, _, name, room in includes()
              if room.startswith("tests/")]

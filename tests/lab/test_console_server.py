@@ -24,7 +24,7 @@ pytestmark = pytest.mark.needs("hawser-console")
 PLANTED = "planted-7f3a9"
 HOSTILE = "<img src=x>$(touch /run/ran);`touch /run/ran`'\""
 ROLES = ("viewer", "operator", "admin")
-TABLE = read_file(lab_cluster.TOP + "/console/server/console_routes.c")
+TABLE = read_file(lab_cluster.TOP + "/console/common/console_routes.c")
 # The least role for each route, from the server's own table.
 ALL_ROUTES = {(method, path): role.lower()
               for method, path, role in re.findall(r'"(\w+)", "(/.*?)", CONSOLE_(\w+)', TABLE)}

@@ -5,8 +5,6 @@
 
 #include "console_settings.h"
 
-#define CONSOLE_FRONT_USER "hawser-console"
-
 struct console_front_setup {
 	const struct console_settings *settings;
 	const char *certificate, *key; /* PEM */
@@ -17,9 +15,6 @@ struct console_front_setup {
 /* Drops privileges, then serves until the broker ends. Returns the exit code. */
 int console_front(const struct console_front_setup *setup);
 
-/* Becomes CONSOLE_FRONT_USER, without groups, and limits the system calls. 0, or a negative errno and why. */
-int console_sandbox(bool opens_files, struct clu_buf *why);
-
 /* The files of the page; the build generates the list. The last one has no name. */
 struct console_file {
 	const char *name;
@@ -29,7 +24,5 @@ struct console_file {
 	size_t gzip_len;
 };
 extern const struct console_file console_files[];
-/* Only the change of user. */
-int console_drop_root(struct clu_buf *why);
 
 #endif

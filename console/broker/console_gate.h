@@ -10,7 +10,6 @@
 #include "console.pb-c.h"
 #include "console_routes.h"
 
-#define CONSOLE_SECRET_SIZE 65 /* 256 bits in hexadecimal, and a NUL */
 #define CONSOLE_USER_SIZE 65
 #define CONSOLE_ADDRESS_SIZE 46
 #define CONSOLE_MAX_SESSIONS 512

@@ -9,7 +9,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "console_front.h"
+#include "console_sandbox.h"
 
 /* By name, since architectures differ in which of these they have. */
 static const char *const allowed[] = { "accept", "accept4", "brk", "clock_gettime", "clock_gettime64", "close", "epoll_ctl",

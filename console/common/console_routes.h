@@ -5,6 +5,7 @@
 
 #include <stddef.h>
 
+#define CONSOLE_SECRET_SIZE 65 /* 256 bits in hexadecimal, and a NUL */
 #define CONSOLE_MAX_DOCUMENT (6u << 20) /* a cluster.conf of 4 MiB, as a JSON string */
 
 enum console_role { CONSOLE_NOBODY,

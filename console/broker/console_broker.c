@@ -361,7 +361,8 @@ static void pass_question_on(struct pending *p)
 	p->job.deadline_ms = console_now_ms() + QUESTION_MS;
 	json_object_set_new(question, "id", json_string(p->question));
 	reply(p->id,
-		(struct console_answer){ 401, json_pack("{s:s, s:o}", "error", "The login needs an answer.", "question", question) });
+		(struct console_answer){ 401,
+			json_pack("{s:s, s:o}", "error", "The login needs an answer.", "question", question) });
 	limit_questions();
 }
 

@@ -18,7 +18,7 @@
 
 #include "clu_table.h"
 #include "console_channel.h"
-#include "console_front.h"
+#include "console_sandbox.h"
 #include "console_keys.h"
 
 #define PIN_BYTES 16 /* the first half of the certificate's SHA-256 */

@@ -14,7 +14,8 @@
 #include <unistd.h>
 
 #include "console_channel.h"
-#include "console_gate.h"
+#include "console_routes.h"
+#include "console_sandbox.h"
 
 #define COOKIE "__Host-hawser"
 #define JSON "application/json"

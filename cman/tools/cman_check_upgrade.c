@@ -70,14 +70,14 @@ static const struct {
 		"fences the other; during the upgrade that is the upgraded node." },
 	{ "/cluster/cman[@two_node='1']",
 		"A node that is drained, unhealthy or has just stalled now fences its peer 80 to 180 s later, and repeated "
-		"attempts of the two nodes take turns. A node without a carrier for a floating address or its default route "
+		"attempts of the two nodes take turns. A node without a carrier for the floating addresses or its default route "
 		"counts as unhealthy." },
 	{ "/cluster[not(fence_daemon/@two_node_boot_wait)]/cman[@two_node='1'][not(@wait_for_all)]",
 		"A node that starts without its peer now waits for it, unless the peer's fence device says that it is off. After "
 		"10 minutes (two_node_boot_wait) it fences a peer whose addresses are silent, and leaves it off." },
 	{ "/cluster[cman/@two_node='1']/clusternodes/clusternode[not(fence/method/device)]",
 		"A node without a fence method now starts no service before its peer has joined, or fence_ack_manual has "
-		"confirmed that the peer is off." },
+		"confirmed that the peer is off. To start alone, the node needs fenced." },
 	{ "/cluster/qdevice[not(@algorithm='lms')]",
 		"In an even split, corosync-qnetd now prefers nodes that are neither drained nor unhealthy; during the upgrade, "
 		"the upgraded ones." },

@@ -84,8 +84,8 @@ int fenced_networks_update(struct fdom_networks *all)
 		struct fdom_network old = all->of[i];
 		char name[IF_NAMESIZE];
 
-		old.carrier = if_indextoname(old.ifindex, name) && has_carrier(list, name);
-		if (!old.carrier)
+		old.carrier = false;
+		if (if_indextoname(old.ifindex, name) && !has_carrier(list, name))
 			fdom_networks_add(&now, &old);
 	}
 	freeifaddrs(list);

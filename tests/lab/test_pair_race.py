@@ -49,7 +49,7 @@ def test_a_standby_without_a_link_to_the_clients_loses():
         idle = lab.node(3 - busy.number)
         wait_for(lambda: "fences first  %d" % idle.number in cluster.said(idle, "fence_tool", "ls"),
                  "the standby to be first")
-        busy.cut(3)
+        busy.cut(3)  # tells nothing, and neither does that link of the standby
         idle.cut(0)
         idle.run("ip", "address", "flush", "dev", "eth0", check=True)  # as a network manager does
         idle.cut(1)

@@ -7,6 +7,9 @@
 
 #include "clu_opt.h"
 
+#define LINK_UP 1u
+#define LINK_DOWN 2u
+
 static bool contains(const struct fdom_network *net, const struct fdom_network *host)
 {
 	const unsigned whole = net->prefix / 8, bits = net->prefix % 8;
@@ -24,19 +27,15 @@ void fdom_networks_add(struct fdom_networks *all, const struct fdom_network *net
 		all->of[all->n++] = *net;
 }
 
-/* The node has interfaces in the host's network, and none has a carrier. */
-static bool is_cut_off(const struct fdom_networks *all, const struct fdom_network *host)
+/* LINK_UP and LINK_DOWN of the interfaces in the host's network. */
+static unsigned links_to(const struct fdom_networks *all, const struct fdom_network *host)
 {
-	bool found = false;
+	unsigned links = 0;
 
-	for (const struct fdom_network *n = all->of; n < all->of + all->n; n++) {
-		if (!contains(n, host))
-			continue;
-		if (n->carrier)
-			return false;
-		found = true;
-	}
-	return found;
+	for (const struct fdom_network *n = all->of; n < all->of + all->n; n++)
+		if (contains(n, host))
+			links |= n->carrier ? LINK_UP : LINK_DOWN;
+	return links;
 }
 
 static bool read_address(const struct clu_node *ip, struct fdom_network *ret)
@@ -63,25 +62,26 @@ static bool monitors_link(const struct clu_node *ip, const struct clu_node *defa
 	return monitors;
 }
 
-static bool has_cut_off_address(const struct fdom_networks *all, const struct clu_node *parent, const struct clu_node *defaults)
+static unsigned floating_links(const struct fdom_networks *all, const struct clu_node *parent, const struct clu_node *defaults)
 {
+	unsigned links = 0;
+
 	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL)) {
 		struct fdom_network host;
 
-		if (!strcmp(clu_node_name(n), "ip") && read_address(n, &host) && is_cut_off(all, &host) &&
-			monitors_link(n, defaults))
-			return true;
-		if (has_cut_off_address(all, n, defaults))
-			return true;
+		if (!strcmp(clu_node_name(n), "ip") && read_address(n, &host) && monitors_link(n, defaults))
+			links |= links_to(all, &host);
+		links |= floating_links(all, n, defaults);
 	}
-	return false;
+	return links;
 }
 
+/* One dead network of several does not count: its address may be unused, or lie on a direct cable. */
 bool fdom_uplink_is_lost(const struct fdom_networks *all, const struct clu_conf *conf)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
 	const struct fdom_network default_route = { .bytes = 0 };
 
-	return is_cut_off(all, &default_route) ||
-	       has_cut_off_address(all, rm, clu_node_child(clu_node_child(rm, "resource-defaults"), "ip"));
+	return links_to(all, &default_route) == LINK_DOWN ||
+	       floating_links(all, rm, clu_node_child(clu_node_child(rm, "resource-defaults"), "ip")) == LINK_DOWN;
 }

@@ -287,7 +287,7 @@ static void init_with_bmcs(const char *cman, const char *daemon)
 		"<clusternode name='n2' nodeid='2'><altname name='other'/><fence><method name='1'><device name='d2'/></method>"
 		"</fence></clusternode></clusternodes><fencedevices><fencedevice name='d1' agent='fence_ilo'/>"
 		"<fencedevice name='d2' agent='fence_ilo'/></fencedevices>"
-		"<rm><service name='s'><ip address='192.0.2.1/24'/></service></rm></cluster>",
+		"<rm><service name='s'><ip address='192.0.2.1/24'/><ip address='2001:db8::1'/></service></rm></cluster>",
 		cman, daemon);
 	fw_configure(&w, xml);
 }
@@ -341,6 +341,8 @@ static void test_only_the_link_to_the_clients_costs_the_lead(void **state)
 		{ false, { 1, { { 1, 4, false, 25, { 192, 0, 2, 129 } } } } },
 		{ false, { 1, { { 1, 16, false, 24, { 192, 0, 2 } } } } },
 		{ false, { 2, { { 1, 4, false, 24, { 192, 0, 2, 7 } }, { 2, 4, true, 24, { 192, 0, 2, 8 } } } } },
+		{ true, { 1, { { 1, 16, false, 64, { 0x20, 1, 0xd, 0xb8 } } } } },
+		{ false, { 2, { { 1, 16, false, 64, { 0x20, 1, 0xd, 0xb8 } }, { 2, 4, true, 24, { 192, 0, 2, 8 } } } } },
 		{ true, { 1, { { .carrier = false } } } },
 		{ false, { 2, { { .carrier = false }, { .carrier = true } } } },
 	};
@@ -398,7 +400,7 @@ static void test_a_node_that_boots_fences_only_a_silent_peer_and_leaves_it_off(v
 	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "may be serving"));
 	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "fence_node n2"));
 	pass(1, 2, 0);
-	assert_string_equal(fw_child(&w, 1, 0)->input, " n2 other 192.0.2.1/24");
+	assert_string_equal(fw_child(&w, 1, 0)->input, " n2 other 192.0.2.1/24 2001:db8::1");
 	fw_child_end(&w, 1, 0, 0, "other answers\n");
 	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "while other answers"));
 	pass(1, 50, 0);

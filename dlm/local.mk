@@ -92,7 +92,7 @@ EXTRA_DIST += tests/cli/test_libdlm_abi.sh tests/cli/libdlm_abi.c
 
 sbin_PROGRAMS += dlm_tool
 dlm_tool_SOURCES = dlm/tools/dlm_tool.c dlm/tools/dlm_show_tool.h dlm/tools/dlm_show_tool.c dlm/tools/dlm_debug_tool.c \
-	dlm/lib/dlm_link.c dlm/lib/dlm_table.c
+	dlm/tools/dlm_gfs2_tool.h dlm/tools/dlm_gfs2_tool.c dlm/lib/dlm_link.c dlm/lib/dlm_table.c
 dlm_tool_LDADD = libdlmcore.la libfencedask.la libdlm.la -lpthread
 check_PROGRAMS += test_dlm_tool
 TESTS += test_dlm_tool
@@ -100,6 +100,11 @@ test_dlm_tool_SOURCES = tests/unit/dlm/test_dlm_tool.c $(DLM_WORLD) dlm/tools/dl
 	dlm/tools/dlm_debug_tool.c
 test_dlm_tool_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_dlm_tool_LDADD = libdlmcore.la libcluclient.la $(CMOCKA_LIBS)
+check_PROGRAMS += test_dlm_gfs2
+TESTS += test_dlm_gfs2
+test_dlm_gfs2_SOURCES = tests/unit/dlm/test_dlm_gfs2.c dlm/tools/dlm_gfs2_tool.c
+test_dlm_gfs2_CPPFLAGS = $(AM_CPPFLAGS) $(CMOCKA_CFLAGS)
+test_dlm_gfs2_LDADD = $(CMOCKA_LIBS)
 dist_man_MANS += man/dlmd.8 man/dlm_tool.8 man/libdlm.3
 
 sbin_PROGRAMS += dlm_fence

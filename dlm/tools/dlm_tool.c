@@ -12,7 +12,9 @@
 
 #include "clu_args.h"
 #include "clu_client.h"
+#include "clu_path.h"
 #include "clu_spin.h"
+#include "dlm_gfs2_tool.h"
 #include "dlm_handle.h"
 #include "dlm_modes.h"
 #include "dlm_show_tool.h"
@@ -39,7 +41,7 @@ static void usage(FILE *f)
 	      "\n"
 	      "  ls [SPACE]                  lock spaces of this node, and their members\n"
 	      "  status                      this node and the others, as the lock manager sees them\n"
-	      "  why [SPACE]                 what a lock space waits for, and what ends that\n"
+	      "  why [SPACE]                 what a lock space or GFS2 waits for, and what ends that\n"
 	      "  holders [SPACE] RESOURCE    which process on which node holds it or waits for it\n"
 	      "  join SPACE                  have this node join a lock space; it stays when this command ends\n"
 	      "  leave SPACE                 have it leave again, and give up its orphan locks\n"
@@ -146,14 +148,30 @@ static int cmd_status(const struct options *o)
 	return 0;
 }
 
+static bool explain_gfs2(const char *space)
+{
+	struct dlm_gfs2_facts facts = { .sysfs = "/sys", .run = clu_path(CLU_PATH_RUN) };
+	Hawser__FencedNews *news = NULL;
+	bool found;
+
+	if (access("/sys/fs/gfs2", F_OK) < 0)
+		return false;
+	if (fenced_ask("info", NULL, 0, ASK_MS, &news, NULL) == 0)
+		facts.fenced = news;
+	found = dlm_gfs2_why(stdout, &facts, space);
+	if (news)
+		hawser__fenced_news__free_unpacked(news, NULL);
+	return found;
+}
+
 static int cmd_why(const struct options *o)
 {
+	bool found = explain_gfs2(o->word[1]);
 	Hawser__DlmAnswer *a = ask("info", NULL, NULL, 0, false);
-	bool found;
 
 	if (!a)
 		return 1;
-	found = dlm_print_why(stdout, a, o->word[1]);
+	found |= dlm_print_why(stdout, a, o->word[1]);
 	done(a);
 	if (found)
 		return 0;

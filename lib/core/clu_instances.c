@@ -56,13 +56,13 @@ static bool needs_one_node(const struct clu_node *x)
 
 	if (!strcmp(type, "clusterfs"))
 		return fstype && !is_listed(fstype, shared);
+	if (!strcmp(type, "lvm") || (!strcmp(type, "ocf") && is_listed(agent, " LVM-activate ")))
+		return !is_listed(clu_node_attr(x, "activation_mode"), " shared ");
 	if (strcmp(type, "ocf") != 0)
-		return is_listed(type, " ip lvs fs lvm drbd mdraid nfsserver vm mysql mariadb postgresql postgres-8 oracledb oradg "
+		return is_listed(type, " ip lvs fs drbd mdraid nfsserver vm mysql mariadb postgresql postgres-8 oracledb oradg "
 				       "orainstance SAPInstance SAPDatabase ASEHAagent db2 ");
 	if (is_listed(agent, " Filesystem "))
 		return !is_listed(fstype, shared);
-	if (is_listed(agent, " LVM-activate "))
-		return !is_listed(clu_node_attr(x, "activation_mode"), " shared ");
 	return is_listed(agent, " IPaddr IPaddr2 IPv6addr LVM Raid1 mdraid VirtualDomain nfsserver ");
 }
 

@@ -109,6 +109,7 @@ def test_lvm_tags_in_real_metadata(node, tmp_path):
         a.do("validate-all", OCF_RESKEY_lv_name="")
         a.do("validate-all", 5, "does not exist", OCF_RESKEY_lv_name="data2")
         a.do("validate-all", 5, "does not exist", OCF_RESKEY_vg_name="gv", OCF_RESKEY_lv_name="")
+        a.do("start", 6, "no shared volume group", OCF_RESKEY_activation_mode="shared")
         sh(node, "lvchange --addtag n2 vg/data10")
         a.do("start", 1, "belongs to n2")
         sh(node, "lvchange --deltag n2 --addtag n3 vg/data10; vgchange --addtag n3 --addtag backup vg; "

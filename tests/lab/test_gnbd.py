@@ -192,12 +192,14 @@ def test_fence_node_and_a_return_wait_for_the_server(cluster):
     cluster.wait_members()
     wait_for(lambda: size(n3, "n3").code == 0, "n3 to be let in", timeout=20)
     assert n1.kill("gnbd_serv", signal.SIGSTOP) == 1
-    n2.run("fence_node", "n3", timeout=60, check=True)
+    n2.run("sh", "-c", "(fence_node n3; echo $? >/run/result) >/dev/null 2>&1 &", check=True)
     wait_for(lambda: re.search("node 3 present=1.*\nvictim 3 .*gone=1", cluster.said(n2, "fence_tool", "dump")),
              lambda: "n3 to be back as a victim\n" + cluster.report(n2), timeout=60)
     assert "fence_node has fenced it, but gnbd_serv on n1 may still have writes" in n2.run("fence_tool", "ls").out
     assert n3.run("fence_tool", "join", "-w", "1").code == 3
+    assert n2.run("cat", "/run/result").out != "0\n"
     n1.kill("gnbd_serv", signal.SIGCONT)
+    wait_for(lambda: n2.run("cat", "/run/result").out == "0\n", "the success of fence_node", timeout=60)
     cluster.wait_members()
 
 

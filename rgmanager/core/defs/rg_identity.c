@@ -126,11 +126,13 @@ bool rg_identity(const struct rg_policy *p, const struct clu_node *x, char ret[R
 static enum rg_sharing sharing_of(const struct rg_policy *p, const struct clu_node *x, const struct clu_node *def,
 	const struct kind *k)
 {
-	const char *ref = clu_node_attr(x, "ref");
+	const char *ref = clu_node_attr(x, "ref"), *mode = clu_node_attr(def, "activation_mode");
 
 	if (!p->instances && !rg_defs_has_other(p->defs, def, k->attr) &&
 		!(ref && rg_defs_elsewhere(p->defs, x, k->type, "ref", ref)))
 		return RG_UNIQUE;
+	if (!strcmp(k->type, "lvm") && mode && !strcmp(mode, "shared"))
+		return RG_SHARED;
 	return k->one_node ? RG_CONTESTED : RG_SHARED;
 }
 

@@ -88,6 +88,15 @@ def test_whole_cluster_stops_and_starts(cluster):
     assert (n1.boots(), n2.boots()) == (1, 1)
 
 
+def test_server_does_not_outlive_its_fenced(cluster):
+    n1, _ = cluster.lab.nodes
+    before = n1.pids_of("gnbd_serv")
+    sh(n1, "systemctl restart fenced")
+    assert n1.pids_of("gnbd_serv") != before
+    wait_for(lambda: "data" in n1.run("gnbd_export").out, "the export", timeout=60, every=0.5)
+    cluster.wait_members(timeout=180)
+
+
 def test_edits_are_followed(cluster):
     n1, n2 = cluster.lab.nodes
     others = '<import name="late" server="n1" nodes="n2"/><import name="other" server="n1" nodes="n22"/>'

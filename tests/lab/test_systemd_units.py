@@ -228,6 +228,9 @@ def test_lvmlockd_follows_a_node_that_uses_the_kernel(nodes):
         wait_for(lambda: "lvm_global" in sh(n1, "corosync-cpgtool"), "the group of dlm_controld")
         assert lab_dlm.LIB not in sh(n1, library)
     sh(n1, "systemctl enable --now dlm")
+    sh(n1, "systemctl stop dlmd")
+    assert states(n1, "lvmlockd") == {"active"}, "on the kernel's lock manager it needs no dlmd"
+    sh(n1, "systemctl start dlmd")
     for node in n2, n1:
         sh(node, "systemctl restart lvmlockd lvmlocks")
 

@@ -170,6 +170,10 @@ static int attach(struct recv_device *d, bool refuse, bool first)
 	} else if (!r) {
 		wait_for_death(d);
 		r = nbd_kernel_change(d->kernel, &k);
+		/* Not in the same call: for a new size the kernel may wait for its requests, and those need the socket. */
+		k = (struct nbd_kernel_device){ .index = d->s.index, .backend = backend, .size = d->s.bytes };
+		if (!r && nbd_kernel_change(d->kernel, &k) < 0)
+			clu_log(CLU_ERR, "%s: the kernel does not take its size; if it has grown, import it again", d->s.name);
 	}
 	close(d->pumps.given);
 	d->kernel_has_socket = !r;

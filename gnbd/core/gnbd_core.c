@@ -6,6 +6,9 @@
 
 #include "gnbd_priv.h"
 
+#define IO_SHOWN_MS 3600000u
+#define IO_QUIET_MS 60000u
+
 void gnbd_copy(char *ret, size_t size, const char *text)
 {
 	size_t len = text ? strnlen(text, size - 1) : 0;
@@ -114,6 +117,20 @@ static void note_disk(const struct clu_device *d, enum clu_level level, struct c
 		clu_out_note(out, level, "gnbd.export", (const char *)d->data, "", "", text, NULL);
 }
 
+static void io_error(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
+{
+	struct gnbd_export *e = gnbd_export_find(g, d->data);
+
+	if (!e)
+		return;
+	e->io_error = (uint32_t)-d->result;
+	e->io_shown_ms = g->now_ms + IO_SHOWN_MS;
+	if (g->now_ms < e->io_quiet_ms)
+		return;
+	e->io_quiet_ms = g->now_ms + IO_QUIET_MS;
+	note_disk(d, CLU_ERR, out, "its disk has failed a request. Look for a full or failing disk in the kernel's log");
+}
+
 static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
 	struct gnbd_export *e;
@@ -136,6 +153,9 @@ static void device(struct gnbd *g, const struct clu_device *d, struct clu_out *o
 		break;
 	case GNBD_SAID_ASKED:
 		gnbd_request_remote(g, d, out);
+		break;
+	case GNBD_SAID_IO_ERROR:
+		io_error(g, d, out);
 		break;
 	case GNBD_SAID_LOST:
 		note_disk(d, CLU_ERR, out,

@@ -62,6 +62,7 @@ enum gnbd_ask {
 struct gnbd_close {
 	char name[GNBD_NAME_MAX + 1];
 	bool cut; /* its clients as well; else -EBUSY while there are some */
+	bool resize; /* it is opened again: -EINVAL if its imports would not know the disk at another size */
 };
 
 struct gnbd_nodes {
@@ -101,6 +102,7 @@ enum gnbd_said {
 	GNBD_SAID_UNWATCHED, /* result: why a connection cannot watch its file for truncation */
 	GNBD_SAID_UNRECORDED, /* result: why the count of its file's changes cannot be stored */
 	GNBD_SAID_STALLED, /* a connection to it was ended, since the server had stood still */
+	GNBD_SAID_IO_ERROR, /* result: why its disk has failed a request */
 };
 
 struct gnbd_seen {

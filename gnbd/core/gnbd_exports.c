@@ -49,6 +49,14 @@ static bool good_name(const char *name)
 	return true;
 }
 
+static void queue_open(const struct gnbd *g, struct gnbd_export *e)
+{
+	e->state = GNBD_WAITING;
+	e->retry_ms = CLU_NEVER;
+	e->give_up_ms = g->now_ms + OPEN_WAIT_MS;
+	e->hung_ms = g->now_ms + OPEN_HUNG_MS;
+}
+
 int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, uint64_t *ret_id, struct clu_buf *why)
 {
 	struct gnbd_export *e, **end = &g->exports;
@@ -82,10 +90,7 @@ int gnbd_export_add(struct gnbd *g, const struct gnbd_spec *s, bool declared, ui
 		return -ENOMEM;
 	e->spec = *s;
 	e->declared = declared;
-	e->state = GNBD_WAITING;
-	e->retry_ms = CLU_NEVER;
-	e->give_up_ms = g->now_ms + OPEN_WAIT_MS;
-	e->hung_ms = g->now_ms + OPEN_HUNG_MS;
+	queue_open(g, e);
 	while (*end)
 		end = &(*end)->next;
 	*end = e;
@@ -122,7 +127,7 @@ void gnbd_exports_open(struct gnbd *g, struct clu_out *out)
 
 void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct clu_out *out)
 {
-	struct gnbd_close c = { .cut = cut };
+	struct gnbd_close c = { .cut = cut, .resize = e->resizing };
 
 	gnbd_copy(c.name, sizeof(c.name), e->spec.name);
 	e->state = GNBD_CLOSING;
@@ -241,10 +246,18 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_out *out)
 {
 	struct gnbd_export *e = by_id(g, d->id);
-	bool declared;
+	bool declared, reopen;
 
 	if (!e)
 		return;
+	reopen = e->resizing && !d->result && !e->gone;
+	if (e->resizing && !d->result && e->gone)
+		tell(g, d->id, -ENXIO, "its disk is gone or was truncated, so the export is removed; check the data", out);
+	e->resizing = false;
+	if (reopen) {
+		queue_open(g, e);
+		return;
+	}
 	if (d->result > 0) {
 		static const char lost[] = "the export is removed, but its cache could not be written to the disk: acknowledged "
 					   "writes are lost; check the disk and the file system on it";

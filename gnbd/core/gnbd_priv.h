@@ -31,6 +31,9 @@ struct gnbd_export {
 	uint64_t read, written; /* bytes, of connections that have ended */
 	bool declared; /* by cluster.conf */
 	bool gone; /* its disk */
+	bool resizing; /* it is opened again as soon as it has closed */
+	uint32_t io_error; /* the last errno of its disk */
+	uint64_t io_shown_ms, io_quiet_ms; /* until then lists show it, and no further one is logged */
 	bool abandoned; /* it gets no client, and is closed as soon as it has opened */
 	uint64_t give_up_ms, hung_ms; /* of the opening */
 	uint64_t retry_ms; /* of the opening, or of an abandoned export's close; else CLU_NEVER */

@@ -86,6 +86,20 @@ static void do_remove(struct gnbd *g, const struct asker *a, const Hawser__GnbdR
 	wait_for(g, a, e->id, out);
 }
 
+/* The size is read at the open. Imports connect again, as after a restart of the server. */
+static void do_resize(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q, struct clu_out *out)
+{
+	struct gnbd_export *e = gnbd_export_find(g, q->name);
+
+	if (!e || e->state != GNBD_UP || e->gone) {
+		refuse(g, a, -ENODEV, "it is not exported, or has failed; see gnbd_export -l", out);
+		return;
+	}
+	e->resizing = true;
+	gnbd_export_close(g, e, true, out);
+	wait_for(g, a, e->id, out);
+}
+
 /* ---- fence ---- */
 
 static bool is_node(const struct gnbd *g, const char *name)
@@ -213,6 +227,7 @@ static void list_all(struct gnbd *g, const struct gnbd_seen *seen, size_t n_seen
 	a->exports = (Hawser__GnbdExport **)at;
 	for (struct gnbd_export *e = g->exports; e; e = e->next) {
 		list_export(e, &l->exports[a->n_exports], seen, n_seen);
+		l->exports[a->n_exports].e.io_error = g->now_ms < e->io_shown_ms ? e->io_error : 0;
 		*at++ = &l->exports[a->n_exports++].e;
 	}
 	a->sessions = (Hawser__GnbdSession **)at;
@@ -382,6 +397,7 @@ static void take(struct gnbd *g, const struct asker *a, const void *data, size_t
 	} verbs[] = {
 		{ "export", true, false, do_export },
 		{ "remove", true, false, do_remove },
+		{ "resize", true, false, do_resize },
 		{ "fence", true, true, do_fence },
 		{ "unfence", true, true, do_fence },
 		{ "shutdown", true, false, do_shutdown },

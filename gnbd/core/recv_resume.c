@@ -53,7 +53,7 @@ bool recv_file_changed(uint64_t record, uint64_t changes, const struct gnbd_disk
 
 enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offer *offer, bool dirty)
 {
-	const uint64_t since_us = origin->since_us, size = origin->size;
+	const uint64_t since_us = origin->since_us;
 
 	if (offer->fenced || was_fenced(origin, &offer->origin))
 		return RECV_FENCED;
@@ -69,7 +69,7 @@ enum recv_verdict recv_resume(struct recv_origin *origin, const struct recv_offe
 		*origin = offer->origin;
 	origin->disk.epoch = offer->origin.disk.epoch;
 	origin->disk.file_record = offer->origin.disk.file_record;
-	origin->size = size; /* of the kernel's device */
+	origin->size = offer->origin.size;
 	if (since_us)
 		origin->since_us = since_us;
 	return RECV_RESUME;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * The imports of this machine: one file for each in RUN/gnbd, written by its receiver (gnbd_recvd) and read by the tools.
- * A line is NAME=VALUE.
+ * A line is NAME=VALUE. dlm_tool reads index, server and state.
  */
 #ifndef GNBD_STATE_H
 #define GNBD_STATE_H

@@ -55,6 +55,7 @@ struct serv_export {
 	struct serv_file file;
 	struct serv_watch watch;
 	unsigned losses_reported; /* to the core */
+	uint64_t error_quiet_ms; /* until then the core hears of no further I/O error */
 	bool gone_reported, truncation_counted;
 	struct serv_pool *pool;
 	struct gnbd_disk_facts facts; /* without the epoch and the file's changes */

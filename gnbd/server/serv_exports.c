@@ -9,6 +9,7 @@
 #include "clu_clock.h"
 #include "clu_log.h"
 #include "serv_engine.h"
+#include "serv_sysfs.h"
 #include "serv_thread.h"
 
 #define END_WAIT_S 5
@@ -63,8 +64,10 @@ unsigned serv_losses(struct serv_export *x)
 {
 	const unsigned losses = serv_cache_losses(&x->cache, false);
 
-	if (losses != x->losses_reported)
+	if (losses != x->losses_reported) {
 		serv_export_say(x, GNBD_SAID_LOST, 0);
+		serv_export_say(x, GNBD_SAID_IO_ERROR, -EIO);
+	}
 	x->losses_reported = losses;
 	return losses;
 }
@@ -145,13 +148,25 @@ void serv_export_drop(struct serv_engine *e, struct serv_export *x)
 	}
 }
 
+/* The id of a partition includes its size (serv_identity.c). */
+static bool known_at_any_size(const struct serv_export *x)
+{
+	return *x->facts.disk_id ? !x->disk.block_device || !serv_sysfs_number(x->disk.dev, "partition") : *x->spec.uid != '\0';
+}
+
 void serv_export_close(struct serv_engine *e, uint64_t id, const struct gnbd_close *c)
 {
+	static const char no_id[] = "it is a partition, or has no id, so its imports would take it for another disk; remove "
+				    "imports and export, and make them again";
 	struct serv_export *x = serv_export_find(e, c->name);
 	struct clu_buf why = CLU_BUF_INIT;
 
 	if (!x) {
 		serv_say(e, GNBD_SAID_CLOSED, id, 0, NULL, 0);
+		return;
+	}
+	if (c->resize && !known_at_any_size(x)) {
+		serv_say(e, GNBD_SAID_CLOSED, id, -EINVAL, no_id, sizeof(no_id));
 		return;
 	}
 	if (x->n_sessions && !c->cut) {

@@ -259,6 +259,8 @@ static void answer(struct serv_work *w, struct serv_req *r)
 {
 	const bool flush = r->op.kind == SERV_SYNC, failed = r->op.error;
 
+	if (failed && r->op.error != -EOPNOTSUPP && r->op.error != -ECANCELED && w->t->on_error)
+		w->t->on_error(w->t->ctx, r->op.error);
 	/* The disk's write cache was turned on after the export, so the kernel has flushed for this write. */
 	if (failed && r->op.durable && !serv_disk_has_fua(w->t->disk->dev))
 		(void)serv_cache_losses(w->t->cache, true);

@@ -203,6 +203,18 @@ static void report_loss(void *session)
 	(void)pthread_mutex_unlock(&s->e->lock);
 }
 
+static void report_error(void *session, int error)
+{
+	struct serv_session *s = session;
+
+	(void)pthread_mutex_lock(&s->e->lock);
+	if (nbd_now_ms() >= s->export->error_quiet_ms) {
+		s->export->error_quiet_ms = nbd_now_ms() + 1000;
+		serv_export_say(s->export, GNBD_SAID_IO_ERROR, error);
+	}
+	(void)pthread_mutex_unlock(&s->e->lock);
+}
+
 /* NBD has no client id, so the TLS user and the address stand in for one. */
 static uint64_t writer_id(const struct serv_session *s)
 {
@@ -226,6 +238,7 @@ static void transmit(struct greeting *g)
 	s->transmit.session = g->g.session;
 	s->transmit.uring = s->e->cfg.uring;
 	s->transmit.on_loss = report_loss;
+	s->transmit.on_error = report_error;
 	s->transmit.ctx = s;
 	s->transmit.cut = &s->cut;
 	(void)pthread_mutex_lock(&s->e->lock);

@@ -70,10 +70,13 @@ static int write_now(struct serv_transmit *t, const uint8_t *data, size_t len, u
 	while (len) {
 		ssize_t n = pwrite(t->disk->fd, data, len, (off_t)offset);
 
-		if (n < 0 && errno != EINTR)
-			return -errno;
-		if (n == 0)
-			return -EIO;
+		if (!n || (n < 0 && errno != EINTR)) {
+			const int error = n ? -errno : -EIO;
+
+			if (t->on_error)
+				t->on_error(t->ctx, error);
+			return error;
+		}
 		if (n > 0) {
 			data += n;
 			len -= (size_t)n;

@@ -29,6 +29,7 @@ struct serv_transmit {
 	unsigned losses;
 	bool knows_epoch; /* ... or the connection ends: this client finds out at its next login whether it has lost anything */
 	void (*on_loss)(void *ctx); /* the connection has noticed a further one, or that the disk is gone; may be NULL */
+	void (*on_error)(void *ctx, int error); /* the disk has failed a request; may be NULL */
 	void *ctx;
 	uint64_t writer; /* the client's id for gnbd_writers.h */
 	bool write_through; /* every write is durable before it is acknowledged */

@@ -3,11 +3,13 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <getopt.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "clu_args.h"
 #include "clu_stdout.h"
@@ -36,6 +38,7 @@ static void usage(void)
 	      "  -e NAME            export a disk under this name; needs -d\n"
 	      "  -r NAME...         remove exports\n"
 	      "  -R                 remove all exports\n"
+	      "  -g, --resize NAME  give an export and its imports the size to which its disk has grown\n"
 	      "  -l                 list the exports\n"
 	      "  -L                 list the clients' connections\n"
 	      "  -a                 end connections whose clients are gone\n\n"
@@ -150,6 +153,41 @@ static int remove_all(bool override)
 	return code;
 }
 
+static bool resize(const Hawser__GnbdExport *e)
+{
+	Hawser__GnbdRequest q = HAWSER__GNBD_REQUEST__INIT;
+	const int fd = open(e->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const off_t bytes = fd < 0 ? -1 : lseek(fd, 0, SEEK_END);
+	const bool grown = bytes / 512 > (off_t)e->sectors;
+
+	if (!grown)
+		gnbd_error("cannot resize %s: %s: %s", e->name, e->path,
+			bytes < 0 ? strerror(errno) : "it is no larger than the export; enlarge the disk first");
+	if (fd >= 0)
+		close(fd);
+	q.verb = (char *)"resize";
+	q.name = e->name;
+	return grown && !ask(&q, NULL, "cannot resize the export");
+}
+
+static int do_resize(const char *name)
+{
+	Hawser__GnbdAnswer *a = get_list();
+	bool done = false;
+	size_t i = 0;
+
+	if (!a)
+		return 1;
+	while (i < a->n_exports && strcmp(a->exports[i]->name, name))
+		i++;
+	if (i == a->n_exports)
+		gnbd_error("cannot resize %s: there is no such export", name);
+	else if ((done = resize(a->exports[i])))
+		gnbd_print("resized GNBD %s; its imports get the new size as they reconnect", name);
+	hawser__gnbd_answer__free_unpacked(a, NULL);
+	return !done;
+}
+
 /* ---- lists ---- */
 
 static void print_exports(const Hawser__GnbdAnswer *a)
@@ -171,6 +209,8 @@ static void print_exports(const Hawser__GnbdAnswer *a)
 			printf("       uid : %s\n", e->uid);
 		for (size_t j = 0; j < e->n_allow; j++)
 			printf("     allow : %s\n", e->allow[j]);
+		if (e->io_error)
+			printf("     error : %s, within the last hour; see dmesg\n", strerror((int)e->io_error));
 		if (e->gone)
 			printf("    failed : its disk is gone or was truncated; remove the export, and export the disk again\n");
 		printf("\n");
@@ -201,14 +241,15 @@ static void print_json(const Hawser__GnbdAnswer *a)
 
 		for (size_t j = 0; j < e->n_allow; j++)
 			(void)json_array_append_new(allow, json_string(e->allow[j]));
-		(void)json_array_append_new(exports, json_pack("{s:s,s:s,s:I,s:b,s:b,s:i,s:s,s:o,s:b,s:b,s:i,s:I,s:I,s:b}",
+		(void)json_array_append_new(exports, json_pack("{s:s,s:s,s:I,s:b,s:b,s:i,s:s,s:o,s:b,s:b,s:i,s:I,s:I,s:b,s:s*}",
 							     "name", e->name, "path", e->path,
 							     "sectors", (json_int_t)e->sectors, "readonly", e->readonly,
 							     "cached", e->cached, "timeout", (int)e->timeout,
 							     "uid", e->uid, "allow", allow, "declared", e->declared,
 							     "invalid", e->invalid, "connections", (int)e->sessions,
 							     "read_bytes", (json_int_t)e->read_bytes, "written_bytes",
-							     (json_int_t)e->written_bytes, "gone", e->gone));
+							     (json_int_t)e->written_bytes, "gone", e->gone, "io_error",
+							     e->io_error ? strerror((int)e->io_error) : NULL));
 	}
 	for (size_t i = 0; i < a->n_sessions; i++) {
 		const Hawser__GnbdSession *s = a->sessions[i];
@@ -304,6 +345,7 @@ enum { OPT_ALLOW = 256,
 static const struct option longs[] = {
 	{ "allow", required_argument, NULL, OPT_ALLOW },
 	{ "json", no_argument, NULL, OPT_JSON },
+	{ "resize", required_argument, NULL, 'g' },
 	{ "help", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
 	{ NULL, 0, NULL, 0 },
@@ -316,8 +358,9 @@ static int take(struct options *o, int c)
 
 	switch (c) {
 	case 'e':
+	case 'g':
 		o->name = optarg;
-		ok = gnbd_action(&o->action, 'e');
+		ok = gnbd_action(&o->action, (char)c);
 		break;
 	case 'a':
 	case 'l':
@@ -374,7 +417,7 @@ int main(int argc, char **argv)
 
 	gnbd_program = "gnbd_export";
 	clu_stdout_watch(gnbd_program);
-	while ((c = clu_getopt(argc, argv, "ace:d:hlLoOqrRt:u:U::vV", longs, "eduU", 1)) != -1) {
+	while ((c = clu_getopt(argc, argv, "ace:d:g:hlLoOqrRt:u:U::vV", longs, "edguU", 1)) != -1) {
 		code = take(&o, c);
 		if (code >= 0)
 			return code;
@@ -388,6 +431,8 @@ int main(int argc, char **argv)
 	switch (o.action) {
 	case 'e':
 		return do_export(&o);
+	case 'g':
+		return do_resize(o.name);
 	case 'r':
 		for (code = 0; optind < argc; optind++)
 			if (remove_one(argv[optind], o.override) < 0)

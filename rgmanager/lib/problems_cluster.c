@@ -17,6 +17,25 @@ static void daemon_down(struct problems *p, const char *node, const char *daemon
 		silent ? "" : ", then systemctl start hawser.target");
 }
 
+static void failing_exports(struct problems *p, const char *node, const json_t *exports)
+{
+	const json_t *e;
+
+	EACH(e, exports) {
+		json_t *f;
+
+		if (!is_set(e, "gone") && !GET(e, "io_error"))
+			continue;
+		f = problem_add(p, PROBLEM_FAULT, "export-errors", ABOUT("node", node, "export", text_of(e, "name")),
+			"The export %s of %s fails requests", text_of(e, "name"), node);
+		if (is_set(e, "gone"))
+			problem_cause(f, "%s is gone, or was truncated", text_of(e, "path"));
+		else
+			problem_cause(f, "%s has reported within the last hour: %s", text_of(e, "path"), text_of(e, "io_error"));
+		problem_remedy(f, "run dmesg and gnbd_export on %s, and check the disk and its data", node);
+	}
+}
+
 void problems_of_daemons(struct problems *p, const char *node, const json_t *view)
 {
 	const json_t *daemons = GET(view, "daemons"), *space;
@@ -27,6 +46,7 @@ void problems_of_daemons(struct problems *p, const char *node, const json_t *vie
 	for (const char *const *name = ABOUT("dlmd", "gnbd_serv", "qdiskd"); *name; name++)
 		if (text_is(daemons, *name, "silent"))
 			daemon_down(p, node, *name, true);
+	failing_exports(p, node, GET(GET(view, "exports"), "exports"));
 	EACH(space, GET(GET(view, "locks"), "spaces")) {
 		const json_t *wait;
 		json_t *f;

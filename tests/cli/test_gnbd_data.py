@@ -14,8 +14,31 @@ import time
 import nbd
 
 from gnbd_server import (FOLDER, MIB, PORT, await_log, connect, connect_from, disk_that_can_hang, disk_that_fills_up,
-                         drain, export, fails, image, import_that_has_flushed, keys, login, loop, lose_a_write, run,
-                         run_tests, server, until)
+                         drain, export, fails, image, import_that_has_flushed, keys, login, loop, lose_a_write,
+                         refusal, run, run_tests, server, until)
+
+
+def test_resize_keeps_the_disk_and_its_epoch():
+    with server():
+        path = image("grows")
+        export("x", path, "-c")
+        before, client = login("x"), connect("x")
+        client.pwrite(b"A" * 512, 0)
+        assert "no larger" in refusal("./gnbd_export", "--resize", "x")
+        assert "no such export" in refusal("./gnbd_export", "--resize", "y")
+        os.truncate(path, 16 * MIB)
+        run("./gnbd_export", "--resize", "x")
+        assert login("x") == before
+        assert connect("x").get_size() == 16 * MIB and connect("x").pread(512, 0) == b"A" * 512
+
+
+def test_device_error_is_logged_and_listed():
+    with disk_that_fills_up() as device, server():
+        export("x", device)
+        assert "io_error" not in run("./gnbd_export", "--json")
+        assert fails(connect("x").pwrite, b"A" * 4 * MIB, 0)
+        await_log("its disk has failed a request")
+        assert "error : " + json.loads(run("./gnbd_export", "--json"))["exports"][0]["io_error"] in run("./gnbd_export")
 
 
 def test_device_write_back_error_reaches_all():

@@ -53,6 +53,19 @@ gnbd_serv -K
         assert line in out, out
 
 
+def test_import_grows_while_it_is_open(sh):
+    sh("""
+truncate -s 1M grows.img; serve; gnbd_export -q -e grows -d /run/grows.img -c || fail "export"
+gnbd_import -q -n -i 127.0.0.1 --export grows || fail "import"
+exec 5</dev/gnbd/grows
+head -c 1M /dev/urandom >>grows.img; gnbd_export --resize grows || fail "resize"
+until_true '[ $(blockdev --getsize64 /dev/gnbd/grows) = 2097152 ]'
+cmp grows.img /dev/gnbd/grows || fail "its content"
+exec 5<&-
+gnbd_import -q -r grows; gnbd_serv -K; rm grows.img
+""")
+
+
 def test_server_is_killed_again_and_again(sh):
     """Writes go on; none is lost, none fails, and the device keeps its name. HAWSER_GNBD_KILLS: how often."""
     kills = int(os.environ.get("HAWSER_GNBD_KILLS", "5"))

@@ -54,7 +54,9 @@ static void test_other_disk(void **state)
 	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
 	o.origin.size = 8192;
 	assert_int_equal(recv_resume(&was, &o, false), RECV_RESUME);
-	assert_int_equal(was.size, 4096);
+	assert_int_equal(was.size, 8192);
+	assert_int_equal(judge(was, same(), false), RECV_OTHER_DISK); /* it has shrunk again */
+	was = first;
 	o.origin.disk = (struct gnbd_disk_facts){ 0 };
 	assert_int_equal(judge(was, o, false), RECV_OTHER_DISK);
 	o = same();

@@ -95,7 +95,7 @@ sbin_PROGRAMS += rg_test
 rg_test_SOURCES = \
 	sim/rg_test/rg_sim.h \
 	sim/rg_test/rg_sim_agents.c \
-	sim/rg_test/rg_sim_conf.c \
+	sim/rg_test/rg_sim_conf.c sim/rg_test/rg_sim_copies.c \
 	sim/rg_test/rg_sim_event.c \
 	sim/rg_test/rg_sim_opts.c \
 	sim/rg_test/rg_sim_print.c \

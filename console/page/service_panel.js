@@ -81,6 +81,16 @@ const pastMoves = ({ history }) => (history.length ? history.slice(-MOST_MOVES).
   moveBar(move), h("small", null, date(move.time)))) : h("p.dim", null, "None since rgmanager started."));
 
 /** @param {import("./types.js").State} state @param {Service} service */
+function copies(state, service) {
+  const rows = (state.cluster?.services || []).flatMap(({ replica, instance }) => (
+    replica && replica.of === (service.replica?.of || service.name) ? [h("div", null,
+      h("div.line", null, h("span.name.grow", null, instance?.node),
+        badge({ tone: replica.in_sync ? "ok" : "warn", word: replica.role === "none" ? "stopped" : replica.role })),
+      h("small", null, replica.why || "in sync", replica.lag_bytes !== undefined && `, lag ${replica.lag_bytes} bytes`))] : []));
+  return rows.length > 0 && section("Copies", rows);
+}
+
+/** @param {import("./types.js").State} state @param {Service} service */
 export function servicePanel(state, service) {
   const stamp = JSON.stringify([service, state.cluster?.nodes, state.quorum?.config_version]);
   const name = encodeURIComponent(service.name);
@@ -93,7 +103,8 @@ export function servicePanel(state, service) {
       service.state_name === "failed" && h("small", null, AFTER_FAILURE),
       service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off.")),
     h("div.buttons", null, actions(service, why.data?.nodes || []),
-      formButton("Edit", link("edit", service.instance ? service.name.replace(/@\d+$/, "") : service.name))),
+      formButton("Edit", link("edit", service.replica?.of || service.instance?.of || service.name))),
+    copies(state, service),
     section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList)),
     section("Resources", resourceStates(`resources?name=${name}`, stamp)),
     section("Availability", loaded(query(`availability?name=${name}`, stamp), figures)),

@@ -7,7 +7,8 @@
  * @typedef {{user: string, role: "viewer" | "operator" | "admin", node: string, version: string}} Session
  * @typedef {{name: string, state_name: string, frozen: boolean, partial: boolean, owner: string, last_owner: string,
  *   last_transition: number, why: string, waits_for: string, remedy: string, decision?: string,
- *   failures_in_a_row?: number, instance?: {spare: boolean}}} Service
+ *   failures_in_a_row?: number, instance?: {spare: boolean, of: string, node: string},
+ *   replica?: {of: string, role: string, in_sync: boolean, why: string, lag_bytes?: number}}} Service
  * @typedef {{name: string, online: boolean, rgmanager: boolean, drained: boolean}} ClusterNode
  * @typedef {{name: string, id: number, member: boolean, votes: number, config_version: number | null, addresses: string[]}} Member
  * @typedef {{name: string, state: string, why: string, remedy: string, since_us: number}} Victim

@@ -6,7 +6,7 @@ static void out_of_sync(struct problems *p, const json_t *s, const json_t *repli
 {
 	const char *of = text_of(replica, "of"), *node = text_of(GET(s, "instance"), "node");
 	json_t *f = problem_add(p, PROBLEM_WARNING, "replica-out-of-sync", ABOUT("service", of, "node", node),
-		"the standby of %s on %s is out of sync", of, node);
+		"The standby of %s on %s is out of sync", of, node);
 
 	problem_cause(f, "%s %s", node, text_of(replica, "why"));
 	problem_cause(f, "%s", text_of(replica, "error"));
@@ -34,7 +34,7 @@ void problems_of_replicas(struct problems *p)
 			out_of_sync(p, s, replica);
 		} else if (*text_of(replica, "error")) {
 			f = problem_add(p, PROBLEM_WARNING, "replica-agent", ABOUT("service", of, "node", node),
-				"the agent of %s fails on %s", of, node);
+				"The agent of %s fails on %s", of, node);
 			problem_cause(f, "%s", text_of(replica, "error"));
 			problem_remedy(f, "remove the cause; the action is repeated");
 		}

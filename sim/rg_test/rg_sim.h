@@ -192,4 +192,8 @@ void rgsim_look_at_waits(struct rgsim *s);
 void rgsim_print_before(const struct rgsim *s);	/* when it has settled */
 int rgsim_print(struct rgsim *s);	/* in the end; returns the exit code */
 
+/* rg_sim_copies.c */
+void rgsim_first_records(const struct rgsim *s, struct clu_buf *ret);	/* as rgmanager.replication */
+void rgsim_position(const struct rgsim *s, unsigned node, struct clu_buf *ret);	/* the output of that action */
+
 #endif

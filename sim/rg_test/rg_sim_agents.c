@@ -22,7 +22,7 @@ struct ending {
 	bool off, on;
 	/* of a resource agent */
 	int stops;		/* index in `active` + 1 of what is stopped when this ends well */
-	char tail[120];
+	char tail[1024];
 };
 
 /* ---- programs that run ---- */
@@ -393,15 +393,15 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 	root = clu_instances_akin(service, key) && !strncmp(key, "service:", 8);
 	at = active_find(s, service, key);
 	a = &s->active[at];
-	if (!strcmp(op, "start")) {
+	if (!strcmp(op, "start") || !strcmp(op, "promote")) {
 		took_us = s->opt.start_ms * 1000;
 		a->on |= bit;
 		a->died &= ~bit;
 		end.exit_code = !root && fails(s, RGSIM_FAIL_START, service, run->name, c->node) ? 1 : 0;
 		if (!root)
-			rgsim_say(s, RGSIM_W_AGENT, c->node, service, "%s starts %s", rgsim_node_name(s, c->node), key);
+			rgsim_say(s, RGSIM_W_AGENT, c->node, service, "%s %ss %s", rgsim_node_name(s, c->node), op, key);
 		check_once(s, service);
-	} else if (!strcmp(op, "stop")) {
+	} else if (!strcmp(op, "stop") || !strcmp(op, "demote")) {
 		end.stops = at + 1;
 		end.exit_code = !root && a->on & bit && fails(s, RGSIM_FAIL_STOP, service, run->name, c->node) ? 1 : 0;
 		if (end.exit_code)
@@ -409,8 +409,14 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 		if (a->on & bit) {
 			took_us = s->opt.stop_ms * 1000;
 			if (!root)
-				rgsim_say(s, RGSIM_W_AGENT, c->node, service, "%s stops %s", rgsim_node_name(s, c->node), key);
+				rgsim_say(s, RGSIM_W_AGENT, c->node, service, "%s %ss %s", rgsim_node_name(s, c->node), op, key);
 		}
+	} else if (!strcmp(op, "position")) {
+		struct clu_buf output = CLU_BUF_INIT;
+
+		rgsim_position(s, c->node, &output);
+		snprintf(end.tail, sizeof(end.tail), "%s", clu_buf_text(&output));
+		clu_buf_free(&output);
 	} else if (!strcmp(op, "recover")) {
 		took_us = s->opt.start_ms * 1000;
 		end.exit_code = !root && fails(s, RGSIM_FAIL_START, service, run->name, c->node) ? 1 : 0;

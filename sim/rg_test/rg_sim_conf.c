@@ -96,6 +96,8 @@ int rgsim_conf_load(struct rgsim *s)
 	clu_buf_free(&findings);
 	rgsim_world_make(s);
 	find_agents(s);
+	if (s->rm->replicated)
+		clu_buf_str(&s->assumed, "all copies of replicated services are in sync at first, and no standby lags\n");
 	return 0;
 }
 

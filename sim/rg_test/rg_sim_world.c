@@ -8,6 +8,7 @@
 #include "fenced_core.h"
 #include "rg_core.h"
 #include "rg_sim.h"
+#include "sim_copies.h"
 #include "sim_power.h"
 #include "sim_disk.h"
 #include "sim_quorum.h"
@@ -62,11 +63,20 @@ static void fenced_free(void *core)
 
 static void *rgm_new(void *world, unsigned node)
 {
-	const struct rg_options opt = { .registry = { rgsim_lookup, of_world(world) }, .shell = "/bin/sh",
-		.libexec = "/usr/libexec/hawser" };
+	struct rg_options opt = { .registry = { rgsim_lookup, of_world(world) }, .shell = "/bin/sh",
+		.libexec = "/usr/libexec/hawser", .sync_path = SIM_SYNC_PATH };
+	struct clu_buf first = CLU_BUF_INIT;
+	struct rg *rg;
 
-	(void)node;
-	return rg_new(&opt);
+	opt.sync = sim_file_get(world, node, SIM_SYNC_PATH, &opt.sync_len);
+	if (!opt.sync) {
+		rgsim_first_records(of_world(world), &first);
+		opt.sync = first.data;
+		opt.sync_len = first.len;
+	}
+	rg = rg_new(&opt);
+	clu_buf_free(&first);
+	return rg;
 }
 
 static void rgm_free(void *core)

@@ -15,9 +15,13 @@ static void draw_conf(struct sim_dice *d, unsigned n_nodes, struct clu_buf *ret)
 	static const char *const modes[] = { "\"sync\"", "\"sync\"", "\"sync\"", "\"strict\"", "\"async\" max_lag=\"20\"" };
 	static const char *const domains[] = { "", "restricted=\"1\"", "ordered=\"1\"", "ordered=\"1\" restricted=\"1\"" };
 	struct clu_buf usual = CLU_BUF_INIT;
+	const char *rest;
 
 	sim_conf_draw(d, n_nodes, &usual);
-	clu_buf_append(ret, usual.data, (size_t)(strstr(usual.data, "<rm") - usual.data));
+	rest = strstr(usual.data, " post_join_delay");
+	/* A node of a pair that boots alone goes on soon. */
+	clu_buf_printf(ret, "%.*s two_node_boot_wait=\"5\"", (int)(rest - usual.data), usual.data);
+	clu_buf_append(ret, rest, (size_t)(strstr(rest, "<rm") - rest));
 	clu_buf_free(&usual);
 	clu_buf_printf(ret, "<rm>\n<failoverdomains><failoverdomain name=\"dbs\" %s>\n", PICK(d, domains));
 	for (unsigned i = 2 + (unsigned)sim_dice_below(d, n_nodes - 1); i; i--)

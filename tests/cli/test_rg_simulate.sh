@@ -39,6 +39,15 @@ expect() {
 	fi
 }
 
+mkdir "$tmp/agents"
+cat >"$tmp/agents/store" <<END
+#!/bin/sh
+echo '<resource-agent name="store"><parameters><parameter name="name" primary="1"/></parameters><actions>
+$(printf '<action name="%s"/>' start stop status position promote demote follow sync)</actions></resource-agent>'
+END
+chmod +x "$tmp/agents/store"
+sed '/<rm/,/<\/rm>/c<rm><service name="db" replication="sync"><store name="main"/></service></rm>' shop.conf >"$tmp/copies.conf"
+agents=$tmp/agents expect 0 "alpha promotes store:main" "$tmp/copies.conf" --crash beta
 expect 0 "--partition N1,N2/N3" --help
 sed 's/config_version="[0-9]*"/config_version="90"/; s/<rm/& maintenance="1"/' shop.conf >"$tmp/on.conf"
 sed 's/config_version="[0-9]*"/config_version="91"/' shop.conf >"$tmp/off.conf"

@@ -157,7 +157,7 @@ void rg_check_failed(struct rg *rg, struct rg_svc *s, struct rg_inst *i)
 	bool exceeded;
 
 	/* It was frozen after this check had begun: nothing follows from it. */
-	if (s->flags & RG_FLAG_FROZEN) {
+	if (rg_counts_as_frozen(&rg->cluster, s)) {
 		ignore_failure(op);
 		return;
 	}

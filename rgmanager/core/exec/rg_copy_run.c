@@ -62,7 +62,10 @@ static bool is_promoted_here(const struct rg *rg, const struct rg_svc *s)
 
 static struct rg_step step_of(const struct rg_svc *replica, const char *action)
 {
-	return (struct rg_step){ .inst = replica->local->tree, .action = rg_inst_action(replica->local->tree, action), .kind = strcmp(action, "follow") ? RG_STEP_CHECK : RG_STEP_START };
+	struct rg_inst *i = replica->local->tree;
+	enum rg_step_kind kind = strcmp(action, "follow") ? RG_STEP_CHECK : RG_STEP_START;
+
+	return (struct rg_step){ .inst = i, .action = rg_inst_action(i, action), .kind = kind };
 }
 
 static uint64_t run(struct rg *rg, const struct rg_svc *replica, const char *action, const struct rg_ids *standbys)
@@ -154,8 +157,8 @@ static void follow(struct rg *rg, const struct rg_svc *replica, const struct rg_
 	if (rg_streams(rg_promoted(s), rg->self, NULL)) {
 		if (!r->poll.failed)
 			*r->at.error = '\0';
-	} else if (may_follow(rg, s) && !(replica->flags & RG_FLAG_FROZEN) && !running_step(replica) && !running_step(s) &&
-		   (rg->now_ms >= r->task.due_ms || r->task.epoch != s->sync->record.epoch)) {
+	} else if (may_follow(rg, s) && !rg_counts_as_frozen(&rg->cluster, replica) && !running_step(replica) &&
+		   !running_step(s) && (rg->now_ms >= r->task.due_ms || r->task.epoch != s->sync->record.epoch)) {
 		begin_task(rg, replica, s->sync, NULL);
 	}
 }

@@ -49,6 +49,8 @@ void rg_election_position(struct rg_svc *s, struct rg_copy *copy, struct rg_posi
 	struct rg_sync *y = s->sync;
 	bool had_data = rg_copy_has_data(y, copy->nodeid);
 
+	if (at.offset < copy->at.offset && at.offset < y->floor)
+		copy->proven = false;
 	copy->at = at;
 	if (!rg_copy_has_data(y, copy->nodeid)) {
 		copy->proven = false;
@@ -79,19 +81,15 @@ static void elect(struct rg *rg, struct rg_svc *s)
 static struct rg_ids still_in_sync(const struct rg_svc *s, const struct rg_position *primary)
 {
 	const struct rg_sync *y = s->sync;
-	struct rg_ids running = only(s->owner), streaming = only(s->owner);
+	struct rg_ids kept = only(s->owner);
 
 	for (unsigned i = 0; i < y->record.set.n; i++) {
 		uint32_t nodeid = y->record.set.id[i];
 
-		if (!rg_copy_of(y, nodeid)->proven)
-			continue;
-		rg_ids_add(&running, nodeid);
-		if (rg_streams(primary, nodeid, NULL) || !primary->complete)
-			rg_ids_add(&streaming, nodeid);
+		if (rg_copy_of(y, nodeid)->proven && (rg_streams(primary, nodeid, NULL) || !primary->complete))
+			rg_ids_add(&kept, nodeid);
 	}
-	/* Commits wait in any case, so the standbys may as well stay candidates. */
-	return s->policy->mode == RG_STRICT && streaming.n == 1 ? running : streaming;
+	return kept;
 }
 
 static void admit(struct rg *rg, struct rg_svc *s, const struct rg_ids *joining)
@@ -217,6 +215,18 @@ void rg_apply_drop(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		rg_ticket_end(rg, t->ticket, RG_EINVAL, 0, "this node is not the primary of a replicated service of that name");
 }
 
+/* Why the other node is the better primary; NULL: it is not. */
+static const char *advantage(const struct rg *rg, const struct rg_svc *s, const struct rg_copy *other, uint32_t named)
+{
+	const struct rg_position *at = &rg_copy_of(s->sync, named)->at;
+
+	if (other->nodeid == named)
+		return NULL;
+	if (s->sync->record.lineage)
+		return rg_promotion_fault(&rg->cluster, s, other->nodeid) ? NULL : "has all acknowledged writes";
+	return !strcmp(other->at.identity, at->identity) && other->at.offset > at->offset ? "has a newer copy" : NULL;
+}
+
 static int loss_refused(const struct rg *rg, const struct rg_svc *s, uint32_t nodeid, char why[RG_WHY_MAX])
 {
 	const struct rg_sync *y = s->sync;
@@ -230,12 +240,14 @@ static int loss_refused(const struct rg *rg, const struct rg_svc *s, uint32_t no
 			rg_data_fault(y, nodeid) ? rg_data_fault(y, nodeid) : "waits for the record of a joining member");
 		return RG_EAGAIN;
 	}
-	for (unsigned i = 0; i < y->record.set.n; i++)
-		if (!rg_promotion_fault(&rg->cluster, s, y->record.set.id[i])) {
-			snprintf(why, RG_WHY_MAX, "%.64s has all acknowledged writes; enable it there, or disable that replica first",
-				rg_node_name(rg, y->record.set.id[i]));
-			return RG_EINVAL;
-		}
+	for (const struct rg_copy *other = y->copies; other < y->copies + y->n_copies; other++) {
+		const char *better = advantage(rg, s, other, nodeid);
+
+		if (!better)
+			continue;
+		snprintf(why, RG_WHY_MAX, "%.64s %s; name that node, or disable its replica first", rg_node_name(rg, other->nodeid), better);
+		return RG_EINVAL;
+	}
 	return RG_ESUCCESS;
 }
 
@@ -249,7 +261,8 @@ int rg_accept_loss(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m, 
 		snprintf(why, RG_WHY_MAX, "--accept-loss needs a service with replication=, and a node");
 		return RG_EINVAL;
 	}
-	if (!rg_promotion_fault(&rg->cluster, s, m->nodeid))
+	/* The agent may refuse the last copy that the record counts on, until it is told of this command. */
+	if (!rg_promotion_fault(&rg->cluster, s, m->nodeid) && (y->record.set.n > 1 || rg_state_active(s->state)))
 		return RG_ESUCCESS;
 	code = loss_refused(rg, s, m->nodeid, why);
 	if (code != RG_ESUCCESS)

@@ -71,7 +71,9 @@ void rg_sync_propose(struct rg *rg, struct rg_svc *s, struct rg_ids set, const c
 	begin_round(y);
 	if (!why)
 		return;
-	rg_ids_names(&rg->cluster, &r->former, ",", &from);
+	if (!rg_ids_equal(&r->former, &r->set))
+		rg_ids_names(&rg->cluster, &r->former, ",", &from);
+	clu_buf_str(&to, r->set.n ? "in sync on " : "in sync nowhere");
 	rg_ids_names(&rg->cluster, &r->set, ",", &to);
 	clu_out_note(rg->out, CLU_NOTICE, "rg.in_sync", s->name, clu_buf_text(&from), clu_buf_text(&to), why,
 		"primary=%s epoch=%" PRIu64, rg_node_name(rg, r->primary), r->epoch);

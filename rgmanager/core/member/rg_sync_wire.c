@@ -124,6 +124,16 @@ void rg_syncs_append(struct clu_buf *b, Hawser__RgSync *one)
 		hawser__rg_syncs__pack(&all, room);
 }
 
+void rg_sync_record_append(struct clu_buf *b, const struct rg_sync_record *r, const char *svc)
+{
+	Hawser__RgSync one = HAWSER__RG_SYNC__INIT;
+	Hawser__RgSyncRecord record;
+
+	rg_sync_record_save(r, svc, &record);
+	one.record = &record;
+	rg_syncs_append(b, &one);
+}
+
 static void sync_save(const struct rg_svc *s, struct clu_buf *ret)
 {
 	const struct rg_sync *y = s->sync;

@@ -6,6 +6,8 @@
 #include "rg_sync.h"
 #include "rgmanager.pb-c.h"
 
+#define RG_SYNC_HEAD "hawser replication 1\n" /* the first line of the state file */
+
 /* The code of an RG_M_SYNC. */
 enum rg_sync_code {
 	RG_S_DISK, /* the sender's disk has this record, or none */
@@ -27,5 +29,6 @@ int rg_syncs_save(const struct rg_cluster *c, struct clu_buf *ret);
 int rg_syncs_load(struct rg_cluster *c, const ProtobufCBinaryData *bytes);
 /* Messages that follow each other are read as one, with their lists joined. */
 void rg_syncs_append(struct clu_buf *b, Hawser__RgSync *one);
+void rg_sync_record_append(struct clu_buf *b, const struct rg_sync_record *r, const char *svc);
 
 #endif

@@ -136,6 +136,7 @@ const char *rg_refusal(const struct rg_svc *s); /* why a started service keeps i
 struct rg_svc *rg_primary_service(const struct rg_cluster *c, const struct rg_svc *replica); /* or of itself; NULL: none */
 struct rg_svc *rg_replica_service(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* NULL: none */
 uint64_t rg_replica_txn(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* 0: it is not started */
+bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s); /* any service; a replica also by its primary */
 const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid); /* not even an operator can have it promoted */
 const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 const char *rg_candidate_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* that, or its disk */

@@ -31,6 +31,13 @@ uint64_t rg_replica_txn(const struct rg_cluster *c, const struct rg_svc *s, uint
 	return replica && replica->state == RG_STARTED ? replica->txn : 0;
 }
 
+bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_svc *primary = rg_primary_service(c, s);
+
+	return s->flags & RG_FLAG_FROZEN || (primary && primary->flags & RG_FLAG_FROZEN);
+}
+
 static bool is_about_to_report(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
 	const struct rg_svc *replica = rg_replica_service(c, s, nodeid);
@@ -49,7 +56,7 @@ static const char *restarted_fault(const struct rg_cluster *c, const struct rg_s
 	if (offset < y->floor)
 		return "has an older copy than the record says";
 	for (unsigned i = 0; i < set->n; i++) {
-		if (is_about_to_report(c, s, set->id[i]))
+		if (is_about_to_report(c, s, set->id[i]) || rg_copy_of(y, set->id[i])->at.data == RG_DATA_UNKNOWN)
 			return "waits for the position of another copy";
 		if (rg_copy_has_data(y, set->id[i]) && rg_copy_of(y, set->id[i])->at.offset > offset)
 			return "has a copy that is behind another one";

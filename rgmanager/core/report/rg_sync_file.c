@@ -6,16 +6,15 @@
 
 #include "rg_report_priv.h"
 
-#define HEAD "hawser replication 1\n"
 #define STORE_ID (1ull << 61)
 #define SLOW_MS 2000u /* the group goes on without a disk that takes longer */
 #define RETRY_MS 5000u
 
 static Hawser__RgSyncs *unpack(const void *data, size_t len)
 {
-	if (len < strlen(HEAD) || memcmp(data, HEAD, strlen(HEAD)) != 0)
+	if (len < strlen(RG_SYNC_HEAD) || memcmp(data, RG_SYNC_HEAD, strlen(RG_SYNC_HEAD)) != 0)
 		return NULL;
-	return hawser__rg_syncs__unpack(NULL, len - strlen(HEAD), (const uint8_t *)data + strlen(HEAD));
+	return hawser__rg_syncs__unpack(NULL, len - strlen(RG_SYNC_HEAD), (const uint8_t *)data + strlen(RG_SYNC_HEAD));
 }
 
 int rg_sync_file_check(const void *data, size_t len)
@@ -89,7 +88,7 @@ static void store(struct rg *rg)
 	struct rg_sync_file *f = &rg->sync;
 	struct clu_buf file = CLU_BUF_INIT;
 
-	clu_buf_str(&file, HEAD);
+	clu_buf_str(&file, RG_SYNC_HEAD);
 	for (size_t i = 0; f->on_disk && i < f->on_disk->n_list; i++) {
 		const char *name = f->on_disk->list[i]->record->svc;
 		const struct rg_svc *s = rg_svc_find(&rg->cluster, name);
@@ -99,14 +98,9 @@ static void store(struct rg *rg)
 	}
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		const struct rg_svc *s = rg->cluster.svcs[i];
-		Hawser__RgSync one = HAWSER__RG_SYNC__INIT;
-		Hawser__RgSyncRecord record;
 
-		if (!takes_record(rg, s))
-			continue;
-		rg_sync_record_save(&s->sync->record, s->name, &record);
-		one.record = &record;
-		rg_syncs_append(&file, &one);
+		if (takes_record(rg, s))
+			rg_sync_record_append(&file, &s->sync->record, s->name);
 	}
 	f->writing = file.error ? NULL : unpack(file.data, file.len);
 	f->due_ms = rg->now_ms + SLOW_MS;

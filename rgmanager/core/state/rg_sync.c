@@ -52,7 +52,7 @@ const struct rg_position *rg_promoted(const struct rg_svc *s)
 {
 	const struct rg_sync_record *r = &s->sync->record;
 	const struct rg_position *at = &rg_copy_of(s->sync, s->owner)->at;
-	bool runs = s->state == RG_STARTED || (s->state == RG_STARTING && s->sync->elected_txn == s->txn);
+	bool runs = rg_state_active(s->state) && (s->state != RG_STARTING || s->sync->elected_txn == s->txn);
 
 	return runs && s->owner == r->primary && at->epoch == r->epoch ? at : NULL;
 }

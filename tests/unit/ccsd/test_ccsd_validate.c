@@ -401,6 +401,8 @@ static void the_first_instances_need_all_nodes_to_know_them(void **state)
 		{ { "", "<resources><service name='s' instances='all'/></resources><service ref='s'/>" }, 2, 1, "upgrade all nodes" },
 		{ { many, many }, 1, 1, "" },
 		{ { many, single }, 1, 1, "" },
+		{ { many, "<service name='s' replication='sync'/>" }, 2, CCSD_PROTO_INSTANCES, "a copy that is out of date" },
+		{ { many, "<service name='s' replication='sync'/>" }, 2, CCSD_PROTO_MAX, "" },
 	};
 	static const uint32_t members[] = { 1, 2 };
 

@@ -16,6 +16,8 @@
 #define LOSS(id, fates) "{'name':'n" #id "','checked':true,'has_fence_method':true,'fates':[" fates "]}"
 #define FATE(rest) "'outlook':{'nodes':[" LOSS(1, "{'service':'service:web'," rest "}") "," LOSS(2, "") "," LOSS(3, "") "]}"
 #define SERVICE(rest) "'cluster':{'services':[{'name':'service:web','why':'it was so'," rest "}]}"
+#define COPY(rest) "'instance':{'node':'n2'},'replica':{'of':'service:web'," rest "}"
+#define REPLICA(rest) SERVICE("'state_name':'started'},{'name':'replica:web@2','state_name':'started'," COPY(rest))
 #define TWO_OF(what) "[" what(1, true) "," what(2, true) "," what(3, false) "]"
 #define N3_AWAY "'members':" TWO_OF(MEMBER) ",'cluster':{'nodes':" TWO_OF(NODE) "}"
 #define FENCED(standing, at) "'fence':{'last':[{'name':'n3','how':'agent','standing':" #standing ",'done_us':" #at "000000}]}"
@@ -69,6 +71,10 @@ static void each_state_has_its_problems(void **state)
 {
 	static const char *const rows[][2] = {
 		{ "{}", "" },
+		{ "{" REPLICA("'in_sync':true") "}", "" },
+		{ "{" REPLICA("'in_sync':false,'why':'lags'") "}", "The standby of web on n2 is out of sync" },
+		{ "{" REPLICA("'in_sync':true,'error':'a'") "}", "The agent of web fails on n2" },
+		{ "{" REPLICA("'in_sync':true,'warning':'a'") "}", "web has an unsafe setting on n2" },
 		{ "{'daemons':{'fenced':'down'}}", "fenced does not run on n1" },
 		{ "{'daemons':{'rgmanager':'silent'}," SERVICE("'state_name':'failed'") "}", "rgmanager does not answer on n1" },
 		{ "{'peers':[{'name':'n2','daemons':{'ccsd':'silent'}}]}", "ccsd does not answer on n2" },

@@ -154,6 +154,19 @@ static void drop_waits_for_the_fencing_and_for_no_agent(void **state)
 	w_free(w);
 }
 
+/* The stop of a nested resource may hang in a commit. */
+static void a_stopping_primary_gives_up_a_lost_standby(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->hold_children = true;
+	(void)w_op(w, 1, "disable", DB, 0);
+	w_crash(w, 2);
+	w_fenced(w, 2, "agent");
+	assert_true(w_logged(w, "n1 sync"));
+	w_free(w);
+}
+
 static void a_full_disk_bars_a_node_until_it_is_repaired(void **state)
 {
 	struct world *w = serving(SYNC("1"));
@@ -257,6 +270,80 @@ static void an_address_follows_the_standby(void **state)
 	w_free(w);
 }
 
+static void a_freeze_leaves_the_copies_alone(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	assert_op(w, 1, "freeze", 0, RG_ESUCCESS, "");
+	w_fail(w, "1 status store:main");
+	w_time(w, 60000);
+	assert_false(w_logged(w, "stop") || w_logged(w, "follow"));
+	assert_op(w, 1, "unfreeze", 0, RG_ESUCCESS, "");
+	w_time(w, 30000);
+	assert_true(w_logged(w, "n1 stop store:"));
+	w_free(w);
+}
+
+static void a_running_copy_that_goes_back_is_old(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	assert_op(w, 1, "disable", 0, RG_ESUCCESS, "");
+	w->position[2] = "copy: a 5";
+	w_time(w, 2000);
+	assert_has(w_told(w, 1, "replica:db@2")->sync_fault, "older copy");
+	w_free(w);
+}
+
+static void without_a_record_the_newest_copy_must_be_named(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->position[2] = "copy: a 5";
+	w_config(w, HEAD("2") TAIL);
+	w_config(w, SYNC("3"));
+	assert_op(w, 1, "accept_loss", 2, RG_EINVAL, "n1 has a newer copy");
+	assert_op(w, 1, "accept_loss", 1, RG_ESUCCESS, "");
+	w_free(w);
+}
+
+static void a_refused_promotion_can_be_forced(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w_fail(w, "2 promote store:main");
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	w->hold_children = true;
+	(void)w_op(w, 2, "accept_loss", DB, 2);
+	assert_true(w_svc(w, 2, DB)->sync->record.accepted);
+	w_free(w);
+}
+
+static void a_copy_that_still_recovers_is_awaited(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->position[1] = "";
+	w_config(w, CONF("2", "name='db' replication='sync'", STORE("port='1'")));
+	assert_has(w_told(w, 1, DB)->wait, "n1 was in sync, but cannot tell");
+	w->position[1] = "copy: a 101";
+	w_time(w, 2000);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void strict_keeps_no_unlisted_standby(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w_config(w, CONF("2", "name='db' replication='strict'", STORE("")));
+	w->position[1] = PRIMARY;
+	w_time(w, 2000);
+	assert_string_equal(w_told(w, 1, "replica:db@2")->sync_fault, "is not in sync");
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -266,6 +353,7 @@ int main(void)
 		cmocka_unit_test(switchover_needs_a_standby_in_sync),
 		cmocka_unit_test(why_names_the_awaited_node),
 		cmocka_unit_test(drop_waits_for_the_fencing_and_for_no_agent),
+		cmocka_unit_test(a_stopping_primary_gives_up_a_lost_standby),
 		cmocka_unit_test(a_full_disk_bars_a_node_until_it_is_repaired),
 		cmocka_unit_test(malformed_positions_count_for_nothing),
 		cmocka_unit_test(nothing_starts_without_the_election),
@@ -273,6 +361,12 @@ int main(void)
 		cmocka_unit_test(updates_keep_the_record),
 		cmocka_unit_test(an_async_standby_joins_anew_under_sync),
 		cmocka_unit_test(an_address_follows_the_standby),
+		cmocka_unit_test(a_freeze_leaves_the_copies_alone),
+		cmocka_unit_test(a_running_copy_that_goes_back_is_old),
+		cmocka_unit_test(without_a_record_the_newest_copy_must_be_named),
+		cmocka_unit_test(a_refused_promotion_can_be_forced),
+		cmocka_unit_test(a_copy_that_still_recovers_is_awaited),
+		cmocka_unit_test(strict_keeps_no_unlisted_standby),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -352,3 +352,16 @@ def test_build_tree_below_tmp_is_visible_in_a_node():
             # Of the machine's /tmp only what the lab needs: the stage, and our own tree if it lies there.
             needed = {path.split("/")[2] for path in (stage, os.path.abspath(__file__)) if path.startswith("/tmp/")}
             assert set(lab.nodes[0].run("ls", "/tmp").out.split()) == needed
+
+
+def test_a_machine_that_loses_its_power_as_it_starts_stays_off(tmp_path, monkeypatch):
+    """This unshare cuts the power before pid 1 is in the node's cgroup."""
+    with Lab(1) as own:
+        node = own.nodes[0]
+        (tmp_path / "unshare").write_text('#!/bin/sh\nPATH=${PATH#*:}\n%s %s crash\nunshare "$@"\n: >"$0.ended"\n'
+                                          % (node.switch_program, node.folder))
+        (tmp_path / "unshare").chmod(0o755)
+        monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+        node.boot(wait=False)
+        wait_for(lambda: node.pid() or (tmp_path / "unshare.ended").exists(), "the start to end")
+        assert not node.pid()

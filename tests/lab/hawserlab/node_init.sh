@@ -14,6 +14,9 @@ fail() {
 # The pid that the outside knows us by: only the old /proc tells it, and only a builtin reads its own entry.
 read -r pid _ </proc/self/stat
 echo 0 >"$CGROUP/cgroup.procs" || fail "cannot join $CGROUP"
+# A power cut kills only what is in the cgroup. One that came earlier has raised the generation, which was $2.
+read -r generation <"$dir/generation"
+[ "$generation" = "$2" ] || exit 0
 exec 8>"$dir/up"
 
 # Cables, while the switch's namespace can still be seen. Fixed MACs: the peers keep their neighbour entries.

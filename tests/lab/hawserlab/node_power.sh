@@ -97,7 +97,7 @@ run_machine() {
 		[ "$now" = "$gen" ] || exit 0
 		say "machine starts"
 		setsid unshare --mount --uts --ipc --net --pid --fork --propagation private \
-			"$BASH" "$LIB/node_init.sh" "$dir" 9>&- &
+			"$BASH" "$LIB/node_init.sh" "$dir" "$gen" 9>&- &
 		exec 9>&-
 		wait $!
 		rc=$?

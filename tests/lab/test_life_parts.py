@@ -165,6 +165,14 @@ def test_advice_that_comes_back_needs_a_new_walk_to_the_machine():
     assert not advice.follow() and not advice.is_due(command)
 
 
+def test_a_remedy_that_failed_during_the_faults_is_tried_after_them():
+    life, command = mock.Mock(limits=life_run.Limits(), unsound=lambda _: None), ("clusvcadm", "-e", "db")
+    life.advice = life_advice.Advice(life.admin)
+    life.advice.typed[command] = [0, 0]
+    assert not life.advice.is_due(command)
+    assert life_run.Life.settle(life) and life.advice.is_due(command)
+
+
 def test_the_shapes_can_be_narrowed_to_pairs():
     shapes = [life_draw.draw_shape(random.Random(seed), ("two_node", "qnetd")) for seed in range(100)]
     assert {(shape.nodes, shape.quorum) for shape in shapes} == {(2, "two_node"), (2, "qnetd")}

@@ -51,7 +51,7 @@ def check_findings(admin: Admin, node: Any) -> dict[str, str] | None:
 
 
 class Advice:
-    """Reads the tools on each node, and types what they advise: each command twice at most in a round."""
+    """Reads the tools on each node, and types what they advise: twice at most during the faults, and twice after."""
 
     def __init__(self, admin: Admin) -> None:
         self.admin = admin

@@ -198,6 +198,7 @@ class Life:
 
     def settle(self) -> bool:
         self.bring_back()
+        self.advice.typed.clear()  # a remedy that failed during a fault or a mistake may work now
         self.admin.quiet = False
         begun = time.time()
         deadline = begun + self.limits.down

@@ -251,3 +251,9 @@ metadata_actions()
 	[ -z "${5:-}" ] || printf '    %s\n' "$5"
 	printf '    <action name="meta-data" timeout="5"/>\n    <action name="validate-all" timeout="5"/>\n  </actions>\n</resource-agent>\n'
 }
+
+# replica_actions PROMOTE DEMOTE: the further actions of doc/replication.md, as an ELEMENT of metadata_actions.
+replica_actions()
+{
+	printf '\n    <action name="%s" timeout="%s"/>' promote "$1" demote "$2" position 10 follow 60 sync 10
+}

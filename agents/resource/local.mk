@@ -42,7 +42,19 @@ agents/resource/hawser/lvm: $(srcdir)/agents/resource/hawser/lvm.in Makefile
 dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_server.sh agents/resource/apache_listen.awk \
 	agents/resource/conf_tokens.awk agents/resource/named_listen.awk agents/resource/nginx_listen.awk \
 	agents/resource/tomcat_listen.awk agents/resource/agent_inspect.sh agents/resource/ocf-shellfuncs \
-	agents/resource/agent_nfsd.sh agents/resource/agent_tpm.sh
+	agents/resource/agent_nfsd.sh agents/resource/agent_tpm.sh agents/resource/agent_replica.sh \
+	agents/resource/postgres_replica.sh agents/resource/postgres_sql.sh agents/resource/postgres_copy.sh \
+	agents/resource/drbd_replica.sh agents/resource/drbd_settings.awk
+sbin_SCRIPTS += agents/resource/hawser-postgres
+drbdhandlerdir = $(hawserlibexecdir)
+drbdhandler_SCRIPTS = agents/resource/drbd-fence-peer
+CLEANFILES += agents/resource/hawser-postgres agents/resource/drbd-fence-peer
+EXTRA_DIST += agents/resource/hawser-postgres.in agents/resource/drbd-fence-peer.in
+agents/resource/hawser-postgres: $(srcdir)/agents/resource/hawser-postgres.in
+agents/resource/drbd-fence-peer: $(srcdir)/agents/resource/drbd-fence-peer.in
+agents/resource/hawser-postgres agents/resource/drbd-fence-peer: Makefile
+	$(AM_V_GEN)$(MKDIR_P) agents/resource && sed $(SUBST) -e 's|@agentdir[@]|$(resourceagentdir)|g' $(srcdir)/$@.in >$@.tmp && \
+		chmod 755 $@.tmp && mv $@.tmp $@
 hawserlibexec_PROGRAMS += hawser-mounts
 hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table.h agents/resource/mount_table.c \
 	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c \
@@ -81,6 +93,7 @@ tests_unit_agents_test_ip_params_SOURCES = tests/unit/agents/test_ip_params.c ag
 tests_unit_agents_test_ip_params_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/agents/resource
 tests_unit_agents_test_ip_params_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_agents_test_ip_params_LDADD = libhwip.la $(CMOCKA_LIBS)
-dist_man_MANS += man/hawser-resource-agents.7
+dist_man_MANS += man/hawser-resource-agents.7 man/hawser-postgres.8
 typesamplesdir = $(samplesdir)/types
-dist_typesamples_DATA = conf/samples/types/container.conf conf/samples/types/nfs-server.conf
+dist_typesamples_DATA = conf/samples/types/container.conf conf/samples/types/nfs-server.conf \
+	conf/samples/types/replicated-postgresql.conf conf/samples/types/replicated-drbd.conf

@@ -189,6 +189,40 @@ expect 7 "r0 is Secondary" "$@" monitor
 ! grep 'secondary 1' "$tmp/calls" || { echo "FAILED: the stop of r0 demotes r00"; status=1; }
 : >"$tmp/calls"
 
+# In a replicated service, a standby is in sync only with a current disk and safe settings.
+cp "$agents/agent_replica.sh" "$agents"/drbd_* "$tmp/resource/"
+fake bin/drbdadm <<'END'
+printf 'common {\n fence-peer %s;\n %s\n}\n' "$tmp/drbd-fence-peer" "$common"
+printf '# defined at r0.res:3\nresource r0 {\n fencing resource-and-stonith;\n %s\n}\nresource r1 {\n protocol A;\n}\n' "$own"
+END
+fake bin/drbdsetup <<'END'
+case $1 in
+show) printf 'resource r0 {\n meta-disk internal;\n fencing %s;\n}\n' "${kernel:-resource-and-stonith}" ;;
+status) echo "r0 role:Primary disk:UpToDate ${peer-connection:Connected peer-disk:${first:-UpToDate} peer-disk:UpToDate}" ;;
+esac
+END
+expect 1 "r0 is disconnected" peer= OCF_RESKEY_RGMANAGER_replication=sync "$@" follow
+set -- OCF_RESKEY_RGMANAGER_replication=sync OCF_RESKEY_RGMANAGER_standbys=n2 "$@" sync
+expect 0 "" "$@"
+expect 0 "" common='protocol A;' own='protocol C;' "$@"
+expect 1 "r0.res:3: protocol is A" common='protocol A;' "$@"
+expect 1 "allow-two-primaries is yes" own='allow-two-primaries;' "$@"
+expect 1 "not the fence-peer handler" own='fence-peer /bin/true;' "$@"
+expect 1 "run drbdadm adjust r0" kernel=resource-only "$@"
+expect 1 "n2 is Inconsistent" first=Inconsistent "$@"
+: >"$tmp/calls"
+# The handler lets writes go on only at the primary, and only when the cluster has agreed.
+sed "s|@agentdir@|$tmp/resource|; s|@sbindir@|$tmp/bin|" "$agents/drbd-fence-peer.in" >"$tmp/drbd-fence-peer"
+fake bin/clusvcadm <<'END'
+! mkdir $state
+END
+set -- HAWSER_RESOURCE_RUN="$tmp/run" DRBD_RESOURCE=r0 sh "$tmp/drbd-fence-peer"
+expect 1 "has not made this node the primary" "$@"
+mkdir "$tmp/run/drbd-replica-r0" && echo files >"$tmp/run/drbd-replica-r0/service"
+expect 4 "writes to r0 wait" "$@"
+called "clusvcadm --drop-standbys files
+clusvcadm --drop-standbys files"
+
 fake bin/exportfs </dev/null
 ln -s /bin/true "$tmp/bin/pidof"
 set -- HAWSER_SYSTEMD_RUN="$tmp/run" HAWSER_NFSD_THREADS="$tmp/threads" OCF_RESKEY_name=e "$tmp/resource/hawser/nfsexport"

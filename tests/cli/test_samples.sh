@@ -8,6 +8,8 @@ tmp=$(mktemp -d) || exit 99
 trap 'rm -rf "$tmp"' EXIT
 export HAWSER_DATA_DIR=$src/conf HAWSER_LIBEXEC_DIR=$tmp HAWSER_RUN_DIR=$tmp
 failed=0
+# The lookup of agents asks this script whether a package has installed one, as drbd-utils does.
+mkdir "$tmp/resource" && cp "$src/agents/resource/agent_inspect.sh" "$tmp/resource/" || exit 99
 
 for conf in "$src"/conf/samples/*.conf "$src"/conf/samples/types/*.conf; do
 	sample=${conf##*/}

@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""A PostgreSQL pair under rgmanager, with a client that writes throughout. After each test, redundancy must return and
+the primary must have each acknowledged row."""
+import os
+import time
+
+import pytest
+from hawserlab import lab_postgres, wait_for
+from hawserlab.lab_agents import IPS, sh
+from hawserlab.lab_postgres import DATA, SERVICE, SLOW, query
+
+pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+READER = '<service name="read" standby_of="db"><ip address="%s/24" sleeptime="0"/></service>' % IPS["a"]
+
+
+@pytest.fixture(name="cluster", scope="module")
+def a_pair():
+    cluster = lab_postgres.make(token=3000)
+    with cluster.lab:
+        lab_postgres.start(cluster, more=READER)
+        yield cluster
+
+
+@pytest.fixture(name="writer")
+def a_writing_client(cluster):
+    with lab_postgres.Writer(cluster.lab) as writer:
+        writer.first_after(time.time())
+        yield writer
+        cluster.wait_members(timeout=SLOW)
+        primary = lab_postgres.wait_redundant(cluster)
+        writer.first_after(time.time())
+        writer.verify(primary)
+
+
+@pytest.fixture(name="pair")
+def primary_and_standby(cluster, writer):
+    primary = lab_postgres.wait_redundant(cluster)
+    return sorted(cluster.lab.nodes, key=lambda node: node is not primary)
+
+
+def cut_replication(standby):
+    """Until the standby's next boot."""
+    sh(standby, "nft 'table inet cut { chain in { type filter hook input priority 0; tcp sport 5432 drop; }; }'")
+
+
+def power_cycle(cluster, meanwhile=lambda: None):
+    for node in cluster.lab.nodes:
+        node.pause()
+    for node in cluster.lab.nodes:
+        node.crash()
+    wait_for(lambda: not any(node.is_up() for node in cluster.lab.nodes), "the nodes to go down")
+    meanwhile()
+    cluster.start(SLOW)
+
+
+def test_a_switchover_swaps_both_addresses(cluster, pair):
+    old, new = pair
+    cluster.wait_service("service:read", owner=new.name)
+    sh(old, "clusvcadm -r db -m " + new.name)
+    cluster.wait_service("service:read", owner=old.name)
+    assert sh(new, "psql -h %s -U app postgres -Atc 'SELECT pg_is_in_recovery()'" % IPS["a"]) == "t"
+
+
+def test_a_crashed_primary_returns_and_does_not_disturb_the_new_one(cluster, writer, pair):
+    old, new = pair
+    started = query(new, "SELECT pg_postmaster_start_time()")
+    writer.first_after(old.crash())
+    cluster.wait_members(timeout=SLOW)
+    assert lab_postgres.wait_redundant(cluster) is new and query(new, "SELECT pg_postmaster_start_time()") == started
+
+
+def test_a_killed_server_is_recovered(writer, pair):
+    pair[0].kill("postgres")
+    writer.first_after(time.time())
+
+
+def test_a_stale_standby_does_not_win_after_a_total_outage(cluster, writer, pair):
+    primary, standby = pair
+    cut_replication(standby)
+    writer.first_after(time.time())
+    assert not lab_postgres.copies(cluster)[standby.name]["in_sync"], "a commit went on before the record had changed"
+    assert primary.run("clusvcadm", "-r", "db", "-m", standby.name, timeout=SLOW).code
+    power_cycle(cluster)
+    assert lab_postgres.wait_redundant(cluster) is primary
+
+
+def test_a_primary_that_returns_empty_is_not_the_source(cluster, pair):
+    old, new = pair
+    power_cycle(cluster, lambda: os.rename(old.path(DATA), old.path(DATA + ".lost")))
+    assert lab_postgres.wait_redundant(cluster) is new
+
+
+def test_a_split_leaves_one_primary(cluster, writer, pair):
+    begin = time.time()
+    for node in pair:
+        node.set_boot_delay(5)
+    cluster.lab.partition(*([node] for node in pair))
+    wait_for(lambda: any(node.bmc.offs(begin) for node in pair), "a fencing", SLOW)
+    cluster.lab.heal()
+    writer.first_after(time.time())
+
+
+def test_an_operator_ends_the_wait_and_the_lost_rows_are_kept(cluster):
+    old = lab_postgres.wait_redundant(cluster)
+    new, = set(cluster.lab.nodes) - {old}
+    sh(old, "rm -rf %s.kept-*; clusvcadm -d replica:db -m %s" % (DATA, new.name))
+    query(old, "INSERT INTO written VALUES (0)")
+    old.set_boot_delay(3600)
+    old.crash()
+    cluster.wait_members([new.name])
+    sh(new, "fence_node --force " + old.name)
+    cluster.wait_service(SERVICE, "stopped")
+    sh(new, "clusvcadm -e replica:db -m " + new.name)
+    wait_for(lambda: lab_postgres.copies(cluster)[new.name]["role"] == "standby", cluster.report, SLOW, 0.3)
+    why = sh(new, "clusvcadm --why db")
+    assert old.name in why and "--accept-loss" in why and not cluster.owner(SERVICE)
+    sh(new, "clusvcadm -e db --accept-loss -m " + new.name)
+    old.set_boot_delay(0)
+    old.power_off()
+    old.boot()
+    assert lab_postgres.wait_redundant(cluster) is new and sh(old, "ls -d %s.kept-*" % DATA)

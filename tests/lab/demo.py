@@ -7,12 +7,13 @@ import shlex
 import signal
 import sys
 import time
+from typing import Any
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
 # pylint: disable=wrong-import-position
-from hawserlab import Lab, LabError, lab_cluster, lab_console, lab_state, wait_for  # noqa: E402
+from hawserlab import Lab, LabError, lab_cluster, lab_console, lab_postgres, lab_state, wait_for  # noqa: E402
 from hawserlab.lab_conf import URL, VIP, sample  # noqa: E402
 from hawserlab.lab_history import failover_stages  # noqa: E402
 from hawserlab.lab_traffic import count_by_server  # noqa: E402
@@ -196,16 +197,49 @@ class Demo:
         show(owner.run("lvsd", "--status").out)
 
 
-def start(keep):
+class DatabaseDemo(Demo):
+    """A pair with a replicated PostgreSQL loses its primary while a client writes."""
+
+    def run(self) -> None:
+        old, new = self.lab.nodes
+        self.step("Two machines boot, without a shared disk. n1 has a PostgreSQL database, and n2 copies it")
+        lab_postgres.start(self.cluster)
+        self.tool(old, "clustat")
+        with lab_postgres.Writer(self.lab) as writer:
+            self.step("A client inserts rows through %s. The power supply of n1, the primary, fails" % VIP)
+            writer.first_after(time.time() + 2)
+            crash = old.crash()
+            say("    the next write was acknowledged after %.2f s" % (writer.first_after(crash) - crash))
+            self.count_rows(writer, new)
+            self.step("n1, switched on again by its fencing, returns as the standby")
+            self.cluster.wait_members()
+            lab_postgres.wait_redundant(self.cluster)
+            self.tool(old, "clustat")
+            self.step("An administrator switches back while the client keeps writing")
+            begin = time.time()
+            self.tool(new, "clusvcadm", "-r", "db", "-m", old.name)
+            say("    writes paused for %.2f s" % writer.longest_pause(begin))
+            self.count_rows(writer, old)
+        say("\n[%3d s] All of it held." % (time.monotonic() - self.begun))
+
+    def count_rows(self, writer: lab_postgres.Writer, primary: Any) -> None:
+        self.cluster.wait_service(lab_postgres.SERVICE, owner=primary.name)
+        say("    %s is the primary, and has all %d acknowledged rows" % (primary.name, writer.verify(primary)))
+
+
+def start(keep, database):
     if os.path.exists(os.path.join(lab_state.BASE, NAME)):
         lab_state.reap()
         if os.path.exists(os.path.join(lab_state.BASE, NAME)):
             raise DemoFailure("the demo cluster is up already: ./demo enter n1 clustat looks at it, ./demo stop ends it")
     top = lab_cluster.TOP
-    cluster = lab_cluster.make(3, sample(top, "cluster.conf.sample"), sample(top, "lvs.cf.sample"), web=3, clients=1,
-                               name=NAME, boot_delay=2)
+    if database:
+        cluster = lab_postgres.make(name=NAME, boot_delay=2)
+    else:
+        cluster = lab_cluster.make(3, sample(top, "cluster.conf.sample"), sample(top, "lvs.cf.sample"), web=3,
+                                   clients=1, name=NAME, boot_delay=2)
     try:
-        Demo(cluster).run()
+        (DatabaseDemo if database else Demo)(cluster).run()
         if keep:
             password = secrets.token_urlsafe(12)
             consoles = [lab_console.start(node, password=password) for node in cluster.running()]
@@ -215,9 +249,10 @@ def start(keep):
                 say("    %s  %s" % (console.node.name, console.url))
             say("\nThe cluster stays up. Look at it, break it:\n"
                 "    ./demo enter n1 clustat              a command in a node; without a command: a shell\n"
-                "    ./demo enter n2 clusvcadm -r lvs -m n3\n"
+                "    ./demo enter n2 clusvcadm -r %s\n"
                 "    ./demo enter client ping -c1 %s\n"
-                "    ./demo stop                          ends it and leaves nothing" % VIP)
+                "    ./demo stop                          ends it and leaves nothing"
+                % ("db" if database else "lvs -m n3", VIP))
     except (DemoFailure, LabError):
         cluster.lab.collect(LOGS)
         raise
@@ -239,9 +274,11 @@ def main():
     parser = argparse.ArgumentParser(prog="demo", formatter_class=argparse.RawDescriptionHelpFormatter, description=(
         "Run a three-node cluster with an LVS router on this machine, crash the router's machine, show what happens.\n\n"
         "  demo [--keep]              run it; --keep: leave the cluster up at the end\n"
+        "  demo --database [--keep]   instead: crash the primary of a PostgreSQL pair while a client writes\n"
         "  demo enter NODE [CMD...]   run CMD (or a shell) in node n1, n2, n3 or in client, while a kept demo is up\n"
         "  demo stop                  end a kept demo; nothing stays behind"))
     parser.add_argument("--keep", action="store_true", help="leave the cluster up")
+    parser.add_argument("--database", action="store_true", help="show a replicated PostgreSQL")
     parser.add_argument("verb", nargs="?", choices=["enter", "stop"])
     parser.add_argument("words", nargs=argparse.REMAINDER)
     args = parser.parse_args()
@@ -259,7 +296,7 @@ def main():
                 print("demo: no demo cluster is up")
             lab_state.remove_lab(NAME)
         else:
-            start(args.keep)
+            start(args.keep, args.database)
     except (DemoFailure, LabError) as error:
         print("\ndemo: FAILED: %s\ndemo: logs of all nodes: %s" % (error, LOGS) if not args.verb else
               "demo: %s" % error, file=sys.stderr)

@@ -90,3 +90,10 @@ def test_failover_measurement():
     assert sorted(median) == ["client_ms", "decide_ms", "detect_ms", "fence_ms", "overhead_ms", "start_ms"]
     assert abs(median["client_ms"] - median["detect_ms"] - median["fence_ms"] - median["overhead_ms"]) < 0.01
     assert result["runs"][0]["victim"] == "n1" and median["detect_ms"] > 500
+
+
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+def test_the_database_demo_loses_no_row(run_reduced):
+    done = run_reduced("demo", "--database")
+    assert done.returncode == 0 and done.stdout.count("acknowledged rows") == 2, done.stdout + done.stderr
+    assert not traces()

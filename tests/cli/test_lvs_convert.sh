@@ -55,6 +55,14 @@ refused "in:1: .*remove the loop" ./lvs_convert "$work/in"
 printf 'virtual=10.0.0.1:80\n\treal=10.1.0.1->10.2.0.1:80 gate\n' >"$work/in"
 refused "in:2: a range" ./lvs_convert "$work/in"
 
+printf '%s\n' 'vrrp_instance a {' 'virtual_ipaddress {' 10.0.0.1 10.0.0.1 '}' '}' \
+	'virtual_server 10.0.0.1 53 {' 'protocol UDP' 'real_server 10.1.0.1 53 {' 'PING_CHECK {' '}' '}' '}' >"$work/in"
+./lvs_convert "$work/in" >"$work/out" 2>&1
+if ! grep -q 'in:4: warning: .*earlier line' "$work/out" || ! grep -q 'ping -c 1 %h' "$work/out"; then
+	echo "FAIL: a repeated address and PING_CHECK must be converted: $(cat "$work/out")"
+	failed=1
+fi
+
 seq -f 'virtual v%g { }' 300 >"$work/in"
 refused "at most 256" ./lvsd -t --inline -c "$work/in"
 { echo 'virtual v {'; seq -f 'server s%g { }' 300; } >"$work/in"

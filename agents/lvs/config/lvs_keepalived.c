@@ -171,6 +171,19 @@ static bool has_nat_server_beside(const struct lvs_source *src, const char *floa
 	return false;
 }
 
+static bool is_repeated(const struct lvs_source *src, const struct stmt *a)
+{
+	struct lvs_addr own = address_of(stmt_word(a, 0));
+
+	for (const struct stmt *earlier = next_floating(src, NULL); earlier != a; earlier = next_floating(src, earlier)) {
+		struct lvs_addr its = address_of(stmt_word(earlier, 0));
+
+		if (!lvs_addr_cmp(&its, &own))
+			return true;
+	}
+	return false;
+}
+
 /* Of the addresses that no virtual server has, the first of each family beside real servers is their gateway. */
 static void put_other_addresses(struct lvs_source *src)
 {
@@ -181,7 +194,11 @@ static void put_other_addresses(struct lvs_source *src)
 
 		if (a->used)
 			continue;
-		if (family != AF_UNSPEC && !has_gateway[family == AF_INET6] && has_nat_server_beside(src, stmt_word(a, 0))) {
+		if (family != AF_UNSPEC && src->n_plain < LVS_MAX_PLAIN && is_repeated(src, a)) {
+			stmt_use(a, a->n);
+			lvs_source_warn(src, a, "%.80s is left out: an earlier line has it too", stmt_word(a, 0));
+		} else if (family != AF_UNSPEC && !has_gateway[family == AF_INET6] &&
+			   has_nat_server_beside(src, stmt_word(a, 0))) {
 			has_gateway[family == AF_INET6] = true;
 			put_floating(src, a, "nat_router");
 		} else if (family != AF_UNSPEC && src->n_plain < LVS_MAX_PLAIN) {
@@ -288,7 +305,8 @@ static const char *checked_port(const struct service *service, const struct stmt
 
 static struct stmt *take_check(const struct stmt *server)
 {
-	static const char *const kinds[] = { "HTTP_GET", "SSL_GET", "DNS_CHECK", "MISC_CHECK", "SMTP_CHECK", "TCP_CHECK" };
+	static const char *const kinds[] = { "HTTP_GET", "SSL_GET", "DNS_CHECK", "MISC_CHECK", "SMTP_CHECK", "TCP_CHECK",
+		"PING_CHECK" };
 	struct stmt *check = NULL;
 
 	for (unsigned i = 0; !check && i < sizeof(kinds) / sizeof(*kinds); i++)
@@ -317,6 +335,8 @@ static void put_check(struct lvs_source *src, const struct stmt *v, const struct
 
 	if (stmt_is(check, "MISC_CHECK")) {
 		put_program(src, check);
+	} else if (stmt_is(check, "PING_CHECK")) {
+		lvs_source_put(src, check, "send_program = \"ping -c 1 %%h\"\nexpect = \"*\"\n");
 	} else if (!check || !has_port) {
 		lvs_source_put_no_check(src, server, has_port && !service->udp);
 	} else if (stmt_is(check, "HTTP_GET") || stmt_is(check, "SSL_GET")) {

@@ -20,12 +20,14 @@
 #include "lvs_sysctl.h"
 
 #define ANSWER_BYTES 32768	/* the most that the kernel puts into one part of a listing */
+#define EXPIRE_TEMPLATES "net/ipv4/vs/expire_quiescent_template"
 
 struct ipvs_director {
 	struct lvs_director base;
 	struct nl_sock *sock;
 	int family;
 	struct lvs_table owned;	/* identities of the services that may be in the kernel because of us */
+	bool applied;		/* this process has changed the table */
 	bool unsure;		/* the last change failed half way */
 	int error;		/* of the request under way: the kernel's own negative errno */
 };
@@ -115,7 +117,6 @@ static int ipvs_open(const char *instance, struct lvs_director **ret, struct clu
 		return r < 0 ? -EIO : -ENOENT;
 	}
 	set_vs_sysctl("expire_nodest_conn", "0", "1");
-	set_vs_sysctl("expire_quiescent_template", "0", "1");
 	nl_socket_set_msg_buf_size(v->sock, ANSWER_BYTES);
 	nl_socket_disable_msg_peek(v->sock);
 	*ret = &v->base;
@@ -126,10 +127,6 @@ static int ipvs_check(const char *file, const struct lvs_conf *conf, struct clu_
 {
 	int r = 0;
 
-	if (conf->keep_sessions) {
-		clu_buf_printf(why, "%s: keep_sessions: only the nft director has it; choose that director, or remove the key\n", file);
-		return -ENOTSUP;
-	}
 	for (unsigned i = 0; i < conf->n_virtuals; i++) {
 		const struct lvs_virtual *v = &conf->virtuals[i];
 
@@ -287,6 +284,13 @@ static int own(struct ipvs_director *v, const struct lvs_table *t)
 	return 0;
 }
 
+static bool keeps_sessions(void)
+{
+	char now[16];
+
+	return lvs_sysctl_get(EXPIRE_TEMPLATES, now, sizeof(now)) < 0 || !strcmp(now, "0");
+}
+
 static int ipvs_read(struct lvs_director *d, const struct lvs_table *known, bool counts, struct lvs_table *ret,
 	struct clu_buf *why)
 {
@@ -297,6 +301,12 @@ static int ipvs_read(struct lvs_director *d, const struct lvs_table *known, bool
 	r = explain(v, r < 0 ? r : get_table(v, &v->owned, ret), "list services", NULL, why);
 	if (r < 0)
 		lvs_table_done(ret);
+	/* The kernel does not list it. An adopted table has the setting that is found. */
+	for (unsigned i = 0; known && i < ret->n_svcs; i++) {
+		const struct lvs_svc *s = lvs_table_find(known, &ret->svcs[i]);
+
+		ret->svcs[i].keep_sessions = v->applied ? s && s->keep_sessions : ret->svcs[i].persistent_s && keeps_sessions();
+	}
 	return r;
 }
 
@@ -340,6 +350,22 @@ static int apply_difference(struct ipvs_director *v, const struct lvs_table *hav
 	return r;
 }
 
+/*
+ * keep_sessions is one setting for all services of the kernel. It is set before each change of a weight, and is not read back:
+ * two routers that disagree would undo each other's setting every second.
+ */
+static void set_keep_sessions(const struct lvs_table *t)
+{
+	const struct lvs_svc *persistent = NULL;
+
+	for (unsigned i = 0; i < t->n_svcs; i++) {
+		if (t->svcs[i].persistent_s && (!persistent || t->svcs[i].keep_sessions))
+			persistent = &t->svcs[i];
+	}
+	if (persistent)
+		(void)lvs_sysctl_set(EXPIRE_TEMPLATES, persistent->keep_sessions ? "0" : "1");
+}
+
 static int ipvs_apply(struct lvs_director *d, const struct lvs_table *have, const struct lvs_table *want,
 	struct clu_buf *why)
 {
@@ -347,6 +373,7 @@ static int ipvs_apply(struct lvs_director *d, const struct lvs_table *have, cons
 	struct lvs_table found;
 	int r = own(v, want);
 
+	set_keep_sessions(want);
 	/* When the kernel refuses, `have` may be out of date: the second attempt starts from what the kernel lists. */
 	if (r >= 0 && (!have || v->unsure || apply_difference(v, have, want, NULL) < 0)) {
 		r = ipvs_read(d, have, false, &found, why);
@@ -354,6 +381,7 @@ static int ipvs_apply(struct lvs_director *d, const struct lvs_table *have, cons
 			r = apply_difference(v, &found, want, why);
 		lvs_table_done(&found);
 	}
+	v->applied = true;
 	v->unsure = r < 0;
 	if (r < 0)
 		return r;

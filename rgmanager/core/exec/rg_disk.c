@@ -65,6 +65,14 @@ static bool is_named_by_other(const struct rg *rg, const struct rg_svc *s, const
 	return i->shares_device;
 }
 
+bool rg_is_sole_writer(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i)
+{
+	const char *device = strcmp(i->meta->type, "fs") ? NULL : rg_inst_value(i, "device");
+
+	return rg_is_disk(device) && !is_read_only(rg_inst_value(i, "options")) &&
+	       !is_named_by_other(rg, s, i, rg->opt.device_number ? rg->opt.device_number(device) : 0);
+}
+
 /* Another node where the service may be active; 0: none. */
 static uint32_t other_node(const struct rg *rg, const struct rg_svc *s)
 {

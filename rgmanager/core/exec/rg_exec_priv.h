@@ -34,6 +34,8 @@ enum rg_ruling {
 typedef enum rg_ruling rg_guard_fn(struct rg *rg, struct rg_svc *s, const struct rg_step *st);
 rg_guard_fn rg_guard_step;
 rg_guard_fn rg_protect_disk; /* another node may have the step's device mounted */
+/* Is it an <fs> that writes to a disk which no other service names? */
+bool rg_is_sole_writer(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i);
 
 /* rg_copy_agent.c */
 struct rg_ids rg_standbys(const struct rg_sync *y); /* the set without the primary */
@@ -98,7 +100,7 @@ void rg_resume_hand_over(struct rg *rg, struct rg_svc *removed);
 
 /* rg_search_run.c */
 uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s); /* when this node has to check */
-void rg_search_plan(struct rg_svc *s);
+void rg_search_plan(const struct rg *rg, struct rg_svc *s);
 void rg_search_end(struct rg *rg, struct rg_svc *s);
 
 /* rg_share.c */

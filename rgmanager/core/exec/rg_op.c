@@ -179,7 +179,7 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		rg_plan_add(&op->plan, l->tree, RG_STEP_CHECK, rg_check_action(l->tree));
 		break;
 	case RG_OP_SEARCH:
-		rg_search_plan(s);
+		rg_search_plan(rg, s);
 		break;
 	case RG_OP_VALIDATE:
 		rg_plan_validation(&op->plan, l->tree, l->next);

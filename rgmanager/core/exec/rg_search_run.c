@@ -13,14 +13,14 @@ uint64_t rg_search_deadline(const struct rg *rg, const struct rg_svc *s)
 	return s->local->search_done == s->search ? s->local->search_again_ms : 0;
 }
 
-void rg_search_plan(struct rg_svc *s)
+void rg_search_plan(const struct rg *rg, struct rg_svc *s)
 {
 	struct rg_local *l = s->local;
 
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
 		if (!strcmp(i->meta->type, "vm"))
 			rg_plan_add(&l->op.plan, i, RG_STEP_CHECK, rg_check_action(i));
-		else if (s->was_unmanaged && s->policy && !s->policy->has_guest && rg_is_disk_identity(i->identity))
+		else if (s->was_unmanaged && s->policy && !s->policy->has_guest && rg_is_sole_writer(rg, s, i))
 			rg_plan_add(&l->op.plan, i, RG_STEP_VALIDATE, "unmounted");
 }
 

@@ -298,6 +298,9 @@ static void a_disk_that_nobody_writes_is_mounted_on_two_nodes(void **state)
 
 		w_boot_all(w, 3);
 		assert_true(w_active(w, 1, "script:a") && w_active(w, 2, "script:b"));
+		w_fail(w, "2 unmounted fs:a");
+		assert_int_equal(w_result(w, w_op(w, 1, "disable", "service:a", 0)), RG_ESUCCESS);
+		assert_int_equal(w_result(w, w_op(w, 1, "enable", "service:a", 1)), RG_ESUCCESS);
 		w_free(w);
 	}
 }

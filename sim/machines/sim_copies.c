@@ -7,6 +7,7 @@
 #include "rg_machine.h"
 #include "sim_disk.h"
 #include "sim_requests.h"
+#include "sim_rules.h"
 
 #define SECOND UINT64_C(1000000)
 #define WRITE_US 200000u
@@ -35,20 +36,20 @@ const struct rg_svc *sim_copies_service(const struct sim_world *w, unsigned node
 
 /* ---- the servers ---- */
 
-static bool runs(const struct sim_world *w, unsigned node)
+bool sim_copy_runs(const struct sim_world *w, unsigned node)
 {
 	return w->node[node].power && w->copies->copy[node].boot == w->node[node].boot;
 }
 
 static bool is_primary(struct sim_world *w, unsigned node)
 {
-	return runs(w, node) && sim_resource_active(w, node, SIM_STORE);
+	return sim_copy_runs(w, node) && sim_resource_active(w, node, SIM_STORE);
 }
 
 static bool reaches(const struct sim_world *w, unsigned node, unsigned primary)
 {
-	return node != primary && runs(w, node) && !w->node[node].hung && w->node[node].side == w->node[primary].side &&
-	       w->now_us >= w->copies->copy[node].cut_until_us;
+	return node != primary && sim_copy_runs(w, node) && !w->node[node].hung &&
+	       w->node[node].side == w->node[primary].side && w->now_us >= w->copies->copy[node].cut_until_us;
 }
 
 static bool streams(const struct sim_world *w, unsigned node, unsigned primary)
@@ -192,6 +193,8 @@ void sim_copy_agent(struct sim_world *w, unsigned node, const struct clu_run *ru
 	const char *action = run->argv[1];
 	bool good = true;
 
+	if (!strcmp(action, "start") || !strcmp(action, "stop"))
+		sim_rehearsal_agent(w, node, end->resource, run->id, !strcmp(action, "start"));
 	/* One that fails has done its work, or not. */
 	if (end->exit_code && sim_chance(w, 500))
 		return;
@@ -210,7 +213,7 @@ void sim_copy_agent(struct sim_world *w, unsigned node, const struct clu_run *ru
 		good = is_primary(w, node) && replicate(w, node);
 		*took_us = good ? *took_us : run->deadline_ms * UINT64_C(1000);
 	} else if (!strcmp(action, "status")) {
-		good = runs(w, node);
+		good = sim_copy_runs(w, node);
 	}
 	if (!good && !end->exit_code)
 		end->exit_code = 1;

@@ -39,6 +39,7 @@ struct sim_copies {
 };
 
 void sim_copies_setup(struct sim_world *w); /* if cluster.conf has a <store> */
+bool sim_copy_runs(const struct sim_world *w, unsigned node);
 bool sim_copy_holds(const struct sim_copies *d, unsigned head, unsigned write);
 const struct rg_svc *sim_copies_service(const struct sim_world *w, unsigned node); /* as that node has it; NULL: not at all */
 /* Returns the action as one on SIM_STORE. NULL: it is one of the copy, and sim_copy_agent() runs it. */

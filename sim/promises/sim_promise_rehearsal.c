@@ -159,7 +159,7 @@ void sim_rehearsal_heard(struct sim_world *w, const struct clu_event *ev)
 		(m->kind == RG_M_RESULT && (m->code == RG_O_REFUSED || m->code == RG_O_CHECK_FAILED)) ||
 		(m->kind == RG_M_INITED && m->v1_flag) || (m->kind == RG_M_SEARCH && m->code != RG_SEARCH_ABSENT))
 		sim_rehearsal_disturbed(w, false);
-	else if (m->kind != RG_M_ALIVE)
+	else if (m->kind != RG_M_ALIVE && !m->position)
 		note_work(w);
 	hawser__rg_message__free_unpacked(m, NULL);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "rg_machine.h"
+#include "sim_copies.h"
 #include "sim_identity.h"
 #include "sim_rules.h"
 
@@ -56,6 +57,11 @@ void sim_promise_s7_all_defined_is_active(struct sim_world *w, unsigned node, co
 
 	if (s->state != RG_STARTED || s->owner != rg->self || s->flags & RG_FLAG_PARTIAL || is_behind(rg, s))
 		return;
+	if (s->policy->role == RG_ROLE_COPY) {
+		if (!sim_copy_runs(w, node) && !rg_counts_as_frozen(&rg->cluster, s))
+			sim_fail(w, "S7: %s is called started, and its server does not run", s->name);
+		return;
+	}
 	tree = defined_tree(rg, s);
 	for (struct rg_inst *i = tree; i; i = rg_inst_walk(tree, i)) {
 		sim_inst_name(w, i, name);

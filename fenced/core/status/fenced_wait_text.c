@@ -90,7 +90,7 @@ static void turn_text(const struct fdom *d, const struct fdom_race *r, uint64_t 
 	if (r->kind == FDOM_RACE_BOOT)
 		why = "that node may have booted too, and it is its turn to fence";
 	else if (d->local.services.fitness == CLU_UNAVAILABLE)
-		why = "this node is drained or its rgmanager was stopped, so that node fences first";
+		why = "this node is drained or its rgmanager was stopped, or its standby is out of sync, so that node fences first";
 	else if (r->unplugged)
 		why = "this node has lost the link to its clients, so that node fences first";
 	else if (r->stalled)

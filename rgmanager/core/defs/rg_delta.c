@@ -225,6 +225,9 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	bool any = d == RECONFIG_ONLY;
 
 	unmark(old);
+	/* Its copy restarts too, which would interrupt a restart in place. */
+	if (old->child && old->child->role && now->child && compare(old->child, now->child) == DIFFERENT)
+		d = DIFFERENT;
 	if (d == DIFFERENT && rg_outlives_conf(old) && rg_outlives_conf(now)) {
 		keep_state(old, now);
 		return RG_SAME;

@@ -344,6 +344,28 @@ static void strict_keeps_no_unlisted_standby(void **state)
 	w_free(w);
 }
 
+static void a_promotion_by_hand_needs_the_operator(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+	const char *conf = SYNC("2"), *rm = strstr(conf, "<rm>") + strlen("<rm");
+	struct clu_buf on = CLU_BUF_INIT;
+
+	clu_buf_printf(&on, "%.*s maintenance='1'%s", (int)(rm - conf), conf, rm);
+	w_config(w, on.data);
+	memcpy(w->active[2], w->active[1], sizeof(w->active[2]));
+	w->n_active[2] = w->n_active[1];
+	w->n_active[1] = 0;
+	w_config(w, SYNC("3"));
+	w_time(w, 5000);
+	w_expect(w, DB, RG_STARTED, 2);
+	assert_has(w_told(w, 1, DB)->wait, "promoted by hand");
+	assert_false(w_logged(w, "n2 follow"));
+	assert_op(w, 1, "accept_loss", 2, RG_ERUN, "");
+	assert_true(w_logged(w, "n1 follow"));
+	w_free(w);
+	clu_buf_free(&on);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -367,6 +389,7 @@ int main(void)
 		cmocka_unit_test(a_refused_promotion_can_be_forced),
 		cmocka_unit_test(a_copy_that_still_recovers_is_awaited),
 		cmocka_unit_test(strict_keeps_no_unlisted_standby),
+		cmocka_unit_test(a_promotion_by_hand_needs_the_operator),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -305,7 +305,7 @@ static int do_dump(void)
 static int do_fitness(void)
 {
 	static const char *const words[] = { [CLU_FIT] = "fit", [CLU_IMPAIRED] = "unhealthy, just stalled, or without a link to its clients",
-		[CLU_UNAVAILABLE] = "drained, or its rgmanager was stopped" };
+		[CLU_UNAVAILABLE] = "drained, or its rgmanager was stopped, or its standby is out of sync" };
 	struct clu_buf errs = CLU_BUF_INIT;
 	Hawser__FencedNews *news;
 	uint32_t fitness;

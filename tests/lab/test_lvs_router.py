@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """lvsd as a router between a client and real web servers, run by its resource agent; no cluster around it."""
+import json
 import time
 
 import pytest
@@ -56,9 +57,16 @@ def test_reload_changes_weights_and_nothing_else(lab, router):
     text = lab_conf.sample(lab_cluster.TOP, "lvs.cf.sample")
     router.write(lab_conf.LVS_CF, text.replace("weight = 3", "weight = 1").replace("weight = 2", "weight = 1"))
     router.run("pkill", "-HUP", "lvsd", check=True)
-    wait_for(lambda: count_by_server(ask(lab, 30)) in ({"web1": 10, "web2": 10, "web3": 10},), "equal weights")
+
+    def weights():
+        servers = json.loads(router.run("lvsd", "--status", "--json").out)["virtuals"][0]["servers"]
+        return [server["weight_now"] for server in servers]
+
+    wait_for(lambda: weights() == [1, 1, 1], "equal weights")
     router.write(lab_conf.LVS_CF, text)
+    watch.first_good_after(time.time())
     assert not [a for a in watch.stop() if not a.ok]
+    assert count_by_server(ask(lab, 30)) == {"web1": 10, "web2": 10, "web3": 10}
 
 
 def test_move_to_another_router(lab, router):

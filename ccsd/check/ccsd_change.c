@@ -105,6 +105,7 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, s
 	if (f->n_by[CCSD_ERROR] == errors)
 		find_lost_quorum(old, new, members, all ? all : root, f);
 	ccsd_find_early_instances(old, new, members, f);
+	ccsd_find_ended_replication(old, new, f);
 }
 
 int ccsd_check_change(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,

@@ -389,6 +389,9 @@ static void a_node_with_a_positional_key_cannot_move(void **state)
 
 static void the_first_instances_need_all_nodes_to_know_them(void **state)
 {
+	static const char replicated[] = "<service name='s' replication='sync'><drbd name='r'/></service>";
+	static const char bound[] = "<failoverdomains><failoverdomain name='d' restricted='1'><failoverdomainnode name='a'/>"
+				    "</failoverdomain></failoverdomains><service name='s' domain='d'><drbd name='r'/></service>";
 	static const char single[] = "<service name='s'/>", many[] = "<service name='t'/><service name='s' instances='2'/>";
 	static const struct {
 		const char *rm[2];
@@ -403,6 +406,9 @@ static void the_first_instances_need_all_nodes_to_know_them(void **state)
 		{ { many, single }, 1, 1, "" },
 		{ { many, "<service name='s' replication='sync'/>" }, 2, CCSD_PROTO_INSTANCES, "a copy that is out of date" },
 		{ { many, "<service name='s' replication='sync'/>" }, 2, CCSD_PROTO_MAX, "" },
+		{ { replicated, replicated }, 2, CCSD_PROTO_MAX, "" },
+		{ { replicated, "<service name='t'><drbd name='r'/></service>" }, 2, CCSD_PROTO_MAX, "on old data" },
+		{ { replicated, bound }, 2, CCSD_PROTO_MAX, "" },
 	};
 	static const uint32_t members[] = { 1, 2 };
 

@@ -131,20 +131,30 @@ static bool resolves(const char *name)
 	return true;
 }
 
-static bool gets_unknown_name(const struct clu_conf_node *was, const struct clu_conf_node *is, struct clu_buf *why)
+/* A new name of the node that has no address; NULL: none. */
+static const char *unknown_name(const struct clu_conf_node *was, const struct clu_conf_node *is)
 {
+	if (strcmp(was->name, is->name) != 0 && !resolves(is->name))
+		return is->name;
 	for (const struct clu_node *alt = clu_node_child(is->xml, "altname"); alt; alt = clu_node_next(alt, "altname")) {
 		const char *name = clu_node_attr(alt, "name");
 
-		if (!name || has_altname(was->xml, name) || resolves(name))
-			continue;
-		clu_buf_printf(why,
-			"altname \"%s\" of %s has no address, so no node could start corosync again: correct it, or first add it "
-			"to /etc/hosts on every node",
-			name, is->name);
-		return true;
+		if (name && !has_altname(was->xml, name) && !resolves(name))
+			return name;
 	}
-	return false;
+	return NULL;
+}
+
+static bool gets_unknown_name(const struct clu_conf_node *was, const struct clu_conf_node *is, struct clu_buf *why)
+{
+	const char *name = unknown_name(was, is);
+
+	if (name)
+		clu_buf_printf(why,
+			"the new name \"%s\" of %s has no address, so no node could start corosync again: correct it, or first "
+			"add it to /etc/hosts on every node",
+			name, was->name);
+	return name;
 }
 
 /* COMPAT: a new node may be added before its names are known. The rehearsal and the confirmation warn of that. */
@@ -155,7 +165,7 @@ static bool breaks_a_link(const struct clu_conf *in_force, const struct clu_conf
 
 	for (unsigned i = 0; i < n_was && i < CLU_MAX_NODES; i++)
 		for (unsigned k = 0; k < n_is && k < CLU_MAX_NODES; k++)
-			if (!strcmp(was[i].name, is[k].name) && gets_unknown_name(&was[i], &is[k], why))
+			if (was[i].nodeid && was[i].nodeid == is[k].nodeid && gets_unknown_name(&was[i], &is[k], why))
 				return true;
 	return false;
 }

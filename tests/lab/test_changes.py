@@ -190,8 +190,9 @@ def test_a_higher_number_does_not_let_a_stale_copy_remove_a_service(site):
 def test_a_mistyped_link_is_refused(site):
     text = changed(site.n1, '"n1-priv"', '"n1-privv"')
     assert "corosync cannot run with the new version" in update(site.n1, text, "--dry-run").out
-    done = update(site.n1, text)
-    assert done.code == 1 and "no node could start corosync again" in done.err, done
+    for text in text, text.replace("privv", "priv").replace('name="n2"', 'name="n22"'):
+        done = update(site.n1, text)
+        assert done.code == 1 and "no node could start corosync again" in done.err, done
 
 
 def test_a_refused_definition_is_not_expected_to_fail_over(site):

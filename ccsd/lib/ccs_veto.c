@@ -170,11 +170,56 @@ static bool breaks_a_link(const struct clu_conf *in_force, const struct clu_conf
 	return false;
 }
 
+static unsigned count_named(const struct clu_node *x, const char *type, const char *name)
+{
+	unsigned n = 0;
+
+	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL)) {
+		n += !strcmp(clu_node_name(c), type) && clu_node_attr(c, "name") && !strcmp(clu_node_attr(c, "name"), name);
+		n += count_named(c, type, name);
+	}
+	return n;
+}
+
+static bool is_storage(const char *type)
+{
+	static const char *const types[] = { "fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid" };
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
+		if (!strcmp(type, types[i]))
+			return true;
+	return false;
+}
+
+/* rgmanager leaves the later of two namesakes out. COMPAT: a file that has them already may keep them. */
+static bool repeats_storage(const struct clu_node *old_rm, const struct clu_node *rm, const struct clu_node *x, struct clu_buf *why)
+{
+	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL)) {
+		const char *type = clu_node_name(c), *name = clu_node_attr(c, "name");
+		unsigned n = name && is_storage(type) ? count_named(rm, type, name) : 0;
+
+		if (n > 1 && n > count_named(old_rm, type, name)) {
+			clu_buf_printf(why,
+				"the <%s> in line %d and a later one are both called \"%.80s\", so a service would run without its "
+				"storage: give the new one a name of its own",
+				type, clu_node_line(c), name);
+			return true;
+		}
+		if (repeats_storage(old_rm, rm, c, why))
+			return true;
+	}
+	return false;
+}
+
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
 {
+	const struct clu_node *rm = clu_node_child(clu_conf_root(new), "rm");
+
 	if (ccs_maintenance(new) && !ccs_maintenance(in_force) && ignores_maintenance(why))
 		return true;
 	if (forced)
 		return false;
+	if (clu_running("rgmanager") && repeats_storage(clu_node_child(clu_conf_root(in_force), "rm"), rm, rm, why))
+		return true;
 	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Reasons against an update that only rgmanager or the name service knows. ccs_tool and the console ask for them. */
+/* Reasons against an update that ccsd does not check. ccs_tool and the console ask for them. */
 #ifndef CCS_VETO_H
 #define CCS_VETO_H
 

@@ -195,6 +195,12 @@ def test_a_mistyped_link_is_refused(site):
         assert done.code == 1 and "no node could start corosync again" in done.err, done
 
 
+def test_a_copied_service_needs_its_own_name_for_its_disk(site):
+    copy = '<service name="{0}" autostart="0"><fs name="data" device="/dev/{0}" mountpoint="/run/{0}"/></service>'
+    done = update(site.n1, changed(site.n1, "</rm>", copy.format("a") + copy.format("b") + "</rm>"))
+    assert done.code == 1 and "would run without its storage" in done.err, done
+
+
 def test_a_refused_definition_is_not_expected_to_fail_over(site):
     with rolled_back(site.n1):
         assert tool(site.n1, "set", "--wait", "service:db", "script:db", "file=typo").code == 2

@@ -113,7 +113,7 @@ static void keep_own(struct rg *rg)
 
 static bool is_started_here(const struct rg_local *l)
 {
-	return l->active && (!l->tree || l->tree->state != RG_I_STOPPED);
+	return l->active && (!l->tree || l->tree->state == RG_I_STARTED);
 }
 
 static void check(struct rg *rg, struct rg_svc *s)

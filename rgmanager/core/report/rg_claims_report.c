@@ -39,6 +39,17 @@ static void add_missed(struct rg *rg, const struct rg_svc *s, struct rg_claims *
 	}
 }
 
+/* What an update gave a frozen service is in none of its trees once another update takes it. An operator may have started it. */
+static void add_frozen(struct rg *rg, const struct rg_svc *s, struct rg_claims *own)
+{
+	for (unsigned k = 0; k < rg->cluster.claims.n && s->owner == rg->self && rg_is_left_alone(s); k++) {
+		const struct rg_claim *e = &rg->cluster.claims.list[k];
+
+		if (e->nodeid == rg->self && !strcmp(e->svc, s->name) && !rg_names_identity(s->policy, e->identity, NULL))
+			add(rg, own, e->identity, e->svc);
+	}
+}
+
 static void find_own(struct rg *rg, struct rg_claims *own)
 {
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
@@ -46,6 +57,7 @@ static void find_own(struct rg *rg, struct rg_claims *own)
 		const struct rg_local *l = s->local;
 
 		add_missed(rg, s, own);
+		add_frozen(rg, s, own);
 		if (!rg_may_hold_tree(l) || !rg_tree_may_be_former(s))
 			continue;
 		add_tree(rg, s, l->tree, own);

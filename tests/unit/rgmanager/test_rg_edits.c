@@ -395,6 +395,19 @@ static void a_start_waits_for_a_disk_that_was_mounted_by_hand(void **state)
 	w_free(w);
 }
 
+static void a_frozen_service_holds_what_it_got_while_frozen(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(APP) ON_2("")), RG_PROTO_MAX);
+
+	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+	w_config(w, CONF("2", ON_1(DISK APP) ON_2("")));
+	w_config(w, CONF("3", ON_1(APP) ON_2(DISK)));
+	assert_false(w_active(w, 2, "fs:data"));
+	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+	assert_true(w_active(w, 2, "fs:data"));
+	w_free(w);
+}
+
 static void a_corrected_update_starts_what_no_node_could_start(void **state)
 {
 	struct world *w = running(CONF("1", ON_1(DISK)), RG_PROTO_MAX);
@@ -632,6 +645,7 @@ int main(void)
 		cmocka_unit_test(a_refused_definition_is_not_started_by_a_move),
 		cmocka_unit_test(the_remedy_begins_with_the_service_that_is_in_the_way),
 		cmocka_unit_test(a_start_waits_for_a_disk_that_was_mounted_by_hand),
+		cmocka_unit_test(a_frozen_service_holds_what_it_got_while_frozen),
 		cmocka_unit_test(a_corrected_update_starts_what_no_node_could_start),
 		cmocka_unit_test(a_script_is_stopped_with_the_name_that_started_it),
 		cmocka_unit_test(the_first_stop_of_a_copy_spares_the_original),

@@ -62,8 +62,9 @@ static void find_lost_quorum(const struct clu_conf *old, const struct clu_conf *
 	ccs_rehearse(old, new, members, &r);
 	if (ccs_rehearsal_ends_quorum(&r))
 		ccsd_found(f, CCSD_ERROR, "quorum", at, NULL, "the members would lose quorum, and every service would stop: they have "
-			"%u of %u votes and need %u; first start the absent nodes or remove them, or add a node with 0 votes and raise "
-			"them when it has joined (the option --force of ccs_tool overrides this)", r.after.present, r.after.expected, r.after.quorum);
+							      "%u of %u votes and need %u; first start the absent nodes or remove them, or add a node with 0 votes and raise "
+							      "them when it has joined (the option --force of ccs_tool overrides this)",
+			r.after.present, r.after.expected, r.after.quorum);
 }
 
 void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
@@ -84,14 +85,17 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, s
 
 		if (same && same->nodeid != is[i].nodeid)
 			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, "nodeid", "nodeid=\"%u\" of node \"%s\": its number is %u, %s; "
-				"keep it, or stop the cluster first", is[i].nodeid, is[i].name, same->nodeid, running);
+										 "keep it, or stop the cluster first",
+				is[i].nodeid, is[i].name, same->nodeid, running);
 		else if (gone && ccsd_is_member(members, holder->nodeid))
 			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, "name", "node \"%s\" has the number %u of \"%s\", %s; keep its "
-				"name, or give the new node another number", is[i].name, is[i].nodeid, holder->name, running);
+									       "name, or give the new node another number",
+				is[i].name, is[i].nodeid, holder->name, running);
 		else if (same && same != &was[i] && members.n && has_positional_key(same->xml) && has_positional_key(is[i].xml))
 			ccsd_found(f, CCSD_ERROR, "change", is[i].xml, NULL, "node \"%s\" moves in the node list, so fence_scsi would "
-				"remove a key that is not its own; first give its <device> elements the key in its "
-				"/run/cluster/fence_scsi.key as key=\"...\", or stop the cluster", is[i].name);
+									     "remove a key that is not its own; first give its <device> elements the key in its "
+									     "/run/cluster/fence_scsi.key as key=\"...\", or stop the cluster",
+				is[i].name);
 	}
 	for (unsigned i = 0; i < members.n; i++) {
 		const struct clu_conf_node *m = by_id(was, n_was, members.nodeid[i]);
@@ -99,7 +103,8 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, s
 		if (!m || by_name(is, n_is, m->name) || by_id(is, n_is, m->nodeid))
 			continue;
 		ccsd_found(f, CCSD_ERROR, "change", all ? all : root, NULL, "node \"%s\" is missing: it is a member of the running "
-			"cluster; let it leave first (\"cman_tool leave\" there), then remove it", m->name);
+									    "cluster; let it leave first (\"cman_tool leave\" there), then remove it",
+			m->name);
 	}
 	/* Votes can be counted only if the members are the same nodes in both versions. */
 	if (f->n_by[CCSD_ERROR] == errors)

@@ -192,7 +192,8 @@ static bool is_storage(const char *type)
 }
 
 /* rgmanager leaves the later of two namesakes out. COMPAT: a file that has them already may keep them. */
-static bool repeats_storage(const struct clu_node *old_rm, const struct clu_node *rm, const struct clu_node *x, struct clu_buf *why)
+static bool repeats_storage(const struct clu_node *old_rm, const struct clu_node *rm, const struct clu_node *x,
+	struct clu_buf *why)
 {
 	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL)) {
 		const char *type = clu_node_name(c), *name = clu_node_attr(c, "name");

@@ -202,7 +202,8 @@ def test_every_metric_has_a_series_after_a_failover(site):
     text = metrics(site)
     series = set(re.findall(r"^(hawser_\w+)", text, re.M))
     empty = {name for name in re.findall(r"# TYPE (\w+)", text) if not {name, name + "_sum"} & series}
-    assert empty == {"hawser_qdisk_up"}
+    # This cluster has no quorum disk and no replicated service: see test_replicated_database.py.
+    assert empty == {"hawser_qdisk_up", "hawser_replica_primary", "hawser_replica_in_sync", "hawser_replica_lag_bytes"}
     documented = set(re.findall(r"^\| `(\w+)", read_file(METRICS_PAGE), re.M))
     assert set(re.findall(r"# TYPE hawser_(\w+)", text)) == documented
     if os.path.exists("/usr/bin/promtool"):

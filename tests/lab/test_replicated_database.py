@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A PostgreSQL pair under rgmanager, with a client that writes throughout. After each test, redundancy must return and
 the primary must have each acknowledged row."""
+import contextlib
 import os
 import time
 
 import pytest
-from hawserlab import lab_postgres, wait_for
+from hawserlab import lab_console, lab_postgres, wait_for
 from hawserlab.lab_agents import IPS, sh
+from hawserlab.lab_console_client import Client
 from hawserlab.lab_postgres import DATA, SERVICE, SLOW, query
 
 pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
@@ -51,6 +53,18 @@ def power_cycle(cluster, meanwhile=lambda: None):
     wait_for(lambda: not any(node.is_up() for node in cluster.lab.nodes), "the nodes to go down")
     meanwhile()
     cluster.start(SLOW)
+
+
+def test_the_metrics_show_role_and_lag(pair):
+    primary, standby = pair
+    line = '\nhawser_replica_%s{service="service:db",node="%s"} %s'
+    wanted = [line % ("primary", primary.name, 1), line % ("primary", standby.name, 0),
+              line % ("in_sync", standby.name, 1), line % ("lag_bytes", standby.name, "")]
+    with contextlib.closing(lab_console.start(primary)) as console:
+        def missing():
+            text = Client(console.port).metrics(primary.read("/var/lib/hawser/metrics.token"))
+            return [series for series in wanted if series not in text]
+        wait_for(lambda: not missing(), lambda: "the series %s" % missing(), timeout=SLOW, every=0.5)
 
 
 def test_a_switchover_swaps_both_addresses(cluster, pair):

@@ -247,6 +247,9 @@ static void on_history(struct fdom *d, uint32_t from, const Hawser__FdomMessage 
 	if (!m->stateful) {
 		if (n->v.state != FDOM_V_NONE)
 			fdom_storage_release(d, n, &done);
+		/* It waits only for the storage servers. Its release must not mark the restarted node as fenced. */
+		if (n->v.proof.how != FDOM_H_NONE)
+			n->v.gone = true;
 		return;
 	}
 	if (n->v.state == FDOM_V_NONE) {

@@ -303,6 +303,24 @@ static void fence_node_ends_the_agent_but_not_the_wait(void **state)
 	is_released_as("external");
 }
 
+/* Its fenced starts before corosync's links are up. */
+static void a_victim_that_reboots_alone_is_not_left_marked_as_fenced(void **state)
+{
+	assert_int_equal(fw_ask(&w, 3, "external", VICTIM, true), 0);
+	fw_crash(&w, VICTIM);
+	fw_side(&w, VICTIM, 1);
+	fw_start(&w, VICTIM);
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), 0);
+	fw_side(&w, VICTIM, 0);
+	fw_change(&w);
+	is_held_by_the_server();
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), -EINPROGRESS);
+	cut_off(VICTIM);
+	is_released_as("external");
+	assert_false(fw_last(&w, 3, VICTIM)->standing);
+	assert_int_equal(fw_ask(&w, VICTIM, "join", 0, true), 0);
+}
+
 static void an_operator_overrides_a_proof(void **state)
 {
 	the_victim_reboots();
@@ -342,6 +360,7 @@ int main(void)
 		PROOF(a_return_waits_for_the_fencing_of_a_lost_server),
 		PROOF(a_return_waits_for_the_report_of_a_returned_server),
 		PROOF(fence_node_of_a_member_waits_for_the_server),
+		PROOF(a_victim_that_reboots_alone_is_not_left_marked_as_fenced),
 		PROOF(fence_node_ends_the_agent_but_not_the_wait),
 		PROOF(an_operator_overrides_a_proof),
 		PROOF(a_member_of_an_earlier_release_ends_the_wait_on_all),

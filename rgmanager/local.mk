@@ -42,6 +42,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/exec/rg_check.c rgmanager/core/exec/rg_contain.c rgmanager/core/exec/rg_device.h \
 	rgmanager/core/exec/rg_disk.c rgmanager/core/exec/rg_event_run.c rgmanager/core/exec/rg_exec.h \
 	rgmanager/core/exec/rg_guard.c \
+	rgmanager/core/exec/rg_agent_text.c \
 	rgmanager/core/exec/rg_exec_priv.h rgmanager/core/exec/rg_local.c rgmanager/core/exec/rg_op.c \
 	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
 	rgmanager/core/exec/rg_share.c rgmanager/core/exec/rg_slots.c rgmanager/core/exec/rg_survey.c \
@@ -62,6 +63,7 @@ RGCORE_SOURCES = \
 	rgmanager/core/request/rg_trip.c rgmanager/core/request/rg_wait.c rgmanager/core/request/rg_why.c \
 	rgmanager/core/defs/rg_identity.c rgmanager/core/defs/rg_identity.h rgmanager/core/place/rg_claimed.c \
 	rgmanager/core/machine/rg_claims.c rgmanager/core/report/rg_claims_report.c rgmanager/core/exec/rg_change.c \
+	rgmanager/core/rg_duties.c rgmanager/core/rg_duties.h \
 	rgmanager/core/rg_core.c rgmanager/core/rg_core.h
 librgcore_la_SOURCES = $(RGCORE_SOURCES)
 librgcore_la_LIBADD = libclucore.la
@@ -239,7 +241,7 @@ bench_rg_LDADD = libclucore.la
 # For hasim_bugs: copies of the files that tests/sim/rg_bugs.mutations names, with its bugs.
 RG_PLANTED_SOURCES = \
 	planted/rg_command.c planted/rg_quorum.c planted/rg_maintenance.c planted/rg_phase.c \
-	planted/rg_core.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
+	planted/rg_core.c planted/rg_duties.c planted/rg_ready.c planted/rg_cluster.c planted/rg_eval.c planted/rg_msg.c \
 	planted/rg_view.c planted/rg_fence.c planted/rg_alive.c planted/rg_member.c planted/rg_local.c \
 	planted/rg_op.c planted/rg_shutdown.c planted/rg_domain.c planted/rg_ticket.c planted/rg_decision.c \
 	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c planted/rg_replica.c \

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Events in, and what every step ends with. */
+/* Hands each event to its layer. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "rg_core.h"
+#include "rg_duties.h"
 #include "rg_preflight.h"
 #include "rg_request.h"
 
@@ -71,24 +72,6 @@ void rg_unstopped_services(const struct rg *rg, struct clu_buf *ret)
 		if (s->local->active && s->local->stop_failed && !s->local->excused)
 			clu_buf_printf(ret, "%s\n", s->name);
 	}
-}
-
-static void corosync_gone(struct rg *rg)
-{
-	if (!rg->corosync_gone || rg->exiting || !rg_nothing_here(rg))
-		return;
-	rg->exiting = true;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		if (rg->cluster.svcs[i]->local->active) {
-			clu_out_fatal(rg->out, CLU_FATAL_RESET, "corosync is gone, and a service here could not be stopped: the "
-				"machine is reset, or it would be active twice");
-			return;
-		}
-	if (rg->shutdown)
-		clu_out_exit(rg->out);
-	else
-		clu_out_fatal(rg->out, 1, "corosync is gone; every service here was stopped. Join the cluster again (cman_tool join), "
-			"then start rgmanager");
 }
 
 static void on_peer(struct rg *rg, const struct clu_peer *p)
@@ -161,34 +144,8 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 		clu_out_fatal(rg->out, 1, "the services' state from another member cannot be read; update hawser on all "
 			"nodes to versions that work together");
 	rg_trees_renew(rg);
-	rg->said_quorum_view = 0;
-	rg->conf_sent = rg->survey_sent = 0;
 	rg->conf_donor = rg->cluster.go && rg->cluster.quorate && st->from != rg->self ? st->from : 0;
-	rg->alive_under_way = false;
-	rg_probes_resend(rg);
-	rg->ready_sent = rg->leave_asked = rg->stop_asked = rg->left.said = false;
-	rg->kept.n = 0;
-	rg->quorum_waits.n = 0;
-	rg->tracker = (struct clu_lost) { 0 };
-	rg->lacks_due = true;
-	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
-		if (rg->cluster.nodes[i].lost)
-			rg->peers[i].ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_local *l = rg->cluster.svcs[i]->local;
-		const char *lack = rg_lack_at(rg->cluster.svcs[i], rg->self);
-		bool left = rg_is_left_alone(rg->cluster.svcs[i]) && rg->cluster.svcs[i]->owner == rg->self;
-
-		/* A daemon takes over what its former life left running; of anything else nobody knows that it may run here. */
-		l->inited = l->inherited = left && rg->opt.no_init_stop && (l->active || rg_was_left_running(rg, l));
-		l->look = left && !l->inited;
-		l->surveyed = 0;
-		l->op.survey = l->op.survey ? UINT64_MAX : 0;
-		rg->cluster.svcs[i]->local->done_txn = rg->cluster.svcs[i]->local->failed_txn = l->search_done = 0;
-		/* What is under way here goes on or is ended, but the transition that asked for it is none of this state. */
-		rg->cluster.svcs[i]->local->op.txn = 0;
-		rg_text_set(rg, &l->lack_said, lack ? lack : "");
-	}
+	rg_duties_reset(rg);
 }
 
 static void on_start(struct rg *rg, const struct clu_start *s)
@@ -215,6 +172,7 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		rg_on_view(rg, &ev->u.view);
 		rg_check_quorum_waits(rg);
 		rg_evaluate(rg);
+		rg_preflight_view(rg, ev->u.view.n_joined != 0);
 		break;
 	case CLU_EV_QUORUM:
 		rg_on_quorum(rg, &ev->u.quorum);
@@ -264,57 +222,14 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 	}
 	if (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_QUORUM || ev->type == CLU_EV_STATE || ev->type == CLU_EV_PEER)
 		notify_changed(rg);
-	rg_survey_settle(rg);
-	/* An evaluation may have added services. Their first stop needs their trees. */
-	rg_trees_renew(rg);
-	/* In this order: this node's programs first, words to others after it; but nobody may take it for able when it is not. */
-	rg_look_again(rg);
-	rg_say_lacks(rg);
-	rg_resume_take_over(rg);
-	rg_survey_act(rg);
-	rg_local_act(rg);
-	rg_copies_act(rg);
-	rg_sync_file_act(rg);
-	rg_events_act(rg);
-	rg_record_act(rg);
-	rg_say_conf(rg);
-	rg_left_act(rg);
-	rg_say_quorum(rg);
-	rg_say_fenced(rg);
-	rg_probes_act(rg);
-	rg_say_claims(rg);
-	rg_say_ready(rg);
-	rg_say_go(rg);
-	rg_say_leaving(rg);
-	rg_say_failback(rg);
-	rg_say_retry(rg);
-	rg_say_recoveries(rg);
-	rg_say_alive(rg);
-	rg_preflight_act(rg, ev);
-	corosync_gone(rg);
-	rg_ask_fence_due(rg);
-	rg_tickets_due(rg);
+	rg_duties_act(rg);
 	rg->out = NULL;
 	return rg->error;
 }
 
-static uint64_t sooner(uint64_t a, uint64_t b)
-{
-	return a < b ? a : b;
-}
-
 static uint64_t rg_deadline(const void *core)
 {
-	const struct rg *rg = core;
-	uint64_t t = sooner(rg_tickets_deadline(rg), rg_local_deadline(rg));
-
-	t = sooner(t, sooner(rg_ask_fence_deadline(rg), sooner(rg_look_deadline(rg), rg_alive_deadline(rg))));
-	t = sooner(t, sooner(rg_conf_deadline(rg), sooner(rg_left_deadline(rg), rg_shutdown_deadline(rg))));
-	t = sooner(t, rg_recovery_deadline(rg));
-	t = sooner(t, sooner(rg_copies_deadline(rg), rg_sync_file_deadline(rg)));
-	t = sooner(t, rg_preflight_deadline(rg));
-	t = sooner(t, sooner(rg_probes_deadline(rg), rg_record_deadline(rg)));
-	return sooner(t, sooner(rg_agreement_deadline(rg), rg_go_deadline(rg)));
+	return rg_duties_deadline(core);
 }
 
 /*

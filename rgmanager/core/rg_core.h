@@ -14,19 +14,16 @@
  *                    state changes     placement          this node's agents
  *
  * Why a service is active on one node only (S1):
- * - it has one owner in the replicated state, and only the owner starts it, after
- *   delivery;
- * - after a loss nothing at all is started before every lost node is known to be
- *   fenced: a lost node may have seen a message that no survivor saw;
- * - nor before a member has confirmed quorum for the present view;
- * - without quorum, or when the replicated state was replaced, a node stops
- *   whatever it runs, before anything else;
- * - a node takes part only after it has stopped every configured service once;
- * - what runs on, or may, where no rgmanager looks after it stands on the disks of
- *   the others, and is said before anything is started;
- * - a resource that an update takes from a service is claimed until its node has stopped it;
- * - a new group that finds no such note waits for each node that has services by
- *   the word of fenced.
+ * - A service has one owner in the replicated state. Only the owner starts it.
+ * - Nothing starts until every lost node is fenced. A lost node may have received a
+ *   message that no survivor has.
+ * - Nothing starts until a member has confirmed quorum for the present view.
+ * - A node stops its services when it loses quorum, or when a snapshot replaces its state.
+ * - A node takes part only after it has stopped every configured service once.
+ * - If a service may still run on a node without rgmanager, the other nodes record
+ *   that on disk. They report those records before anything starts.
+ * - A new group without such records waits for each node on which fenced reports services.
+ * - A resource that an update takes from a service is claimed until its node has stopped it.
  *
  * doc/rgmanager.md describes the layers and files.
  */

@@ -120,6 +120,21 @@ def test_the_files_of_fenced_form_no_circle_of_calls():
     assert list(graph.static_order())  # a CycleError names the files
 
 
+@pytest.mark.parametrize("core, prefix", [
+    ("lib/core", "clu_"), ("ccsd/core", "ccsd_"), ("cman/core", "cmand_"), ("cman/qdisk", "qdisk_"),
+    ("dlm/core", "dlm_"), ("rgmanager/core", "rg_"), ("gnbd/core", "gnbd_"), ("agents/lvs/core", "lvs_")])
+def test_no_circle_of_calls_has_more_than_ten_files(core, prefix):
+    reach = {}
+    for path, _, home in calls({os.path.dirname(p) for p in files(".c") if p.startswith(core)}, prefix):
+        reach.setdefault(path, set()).add(home)
+    for via, beyond in reach.items():
+        for reached in reach.values():
+            if via in reached:
+                reached |= beyond
+    largest = max((sorted(b for b in reached if a in reach.get(b, ())) for a, reached in reach.items()), key=len)
+    assert len(largest) <= 10, largest
+
+
 def files_of_fenced_with(pattern):
     return {path for path in files(".c", ".h") if path.startswith("fenced/") and re.search(pattern, text(path))}
 
@@ -248,7 +263,8 @@ def test_a_page_that_is_named_exists():
 
 
 def test_the_route_of_a_service_has_one_writer():
-    writes = re.compile(r"(\bs|svcs\[\w+\])->(want|armed|target|home|tried\.n) = |rg_ids_(add|del)\(&s->tried")
+    writes = re.compile(r"(\bs|svcs\[\w+\])->(want|armed|target|moving|home|tried\.n) = |rg_ids_(add|del)\(&s->tried"
+                        r"|>flags [|&]?= .*RG_FLAG_FROZEN")
     writers = {os.path.basename(path) for path in files(".c")
                if path.startswith("rgmanager/") and writes.search(text(path))}
     assert writers == {"rg_route.c", "rg_msg.c", "rg_wire.c"}, "use rg_route.h; only a snapshot is loaded directly"

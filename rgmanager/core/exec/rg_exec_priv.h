@@ -7,6 +7,11 @@
 #include "rg_delta.h"
 #include "rg_exec.h"
 
+/* rg_agent_text.c */
+const char *rg_agent_reason(const char *tail);
+void rg_agent_line(const struct rg_inst *i, const char *line, char ret[RG_WHY_MAX]); /* of its output, without secrets */
+void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, char ret[RG_WHY_MAX]);
+
 /* rg_change.c */
 bool rg_change_act(struct rg *rg, struct rg_svc *s); /* false: it has no new definition to take now */
 void rg_change_validated(struct rg *rg, struct rg_svc *s);
@@ -63,8 +68,6 @@ struct rg_call {
 	uint32_t deadline_ms, grace_ms; /* 0: the usual ones */
 };
 uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_step *st, const struct rg_call *call); /* its id */
-void rg_agent_line(const struct rg_inst *i, const char *line, char ret[RG_WHY_MAX]); /* of its output, without secrets */
-void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, char ret[RG_WHY_MAX]);
 void rg_op_abort(struct rg *rg, struct rg_svc *s);
 void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e);
 void rg_op_turn(struct rg *rg, struct rg_svc *s); /* runs the program that it waited for */

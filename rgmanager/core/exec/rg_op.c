@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_secret.h"
 #include "rg_agent_env.h"
 #include "rg_exec_priv.h"
 
@@ -507,92 +506,6 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 	rg_local_ended(rg, s);
 }
 
-#define OCF_REASON "ocf-exit-reason:"
-
-/* What an agent said last; of a plain OCF agent the reason that it has marked as such, whatever follows. */
-static const char *last_words(const char *tail)
-{
-	const char *line = tail, *nl, *reason = NULL;
-
-	for (const char *r = tail; (r = strstr(r, OCF_REASON)); reason = r)
-		r += strlen(OCF_REASON);
-	while ((nl = strchr(line, '\n')) && nl[1])
-		line = nl + 1;
-	return reason ? reason : line;
-}
-
-/* The agent "script" ends with "FILE ACTION: returned N". The line before that is the script's own; NULL: there is none. */
-static const char *script_words(const struct rg_inst *i, const char *tail, const char *last)
-{
-	const char *line = last;
-
-	if (strcmp(i->meta->type, "script") != 0 || last == tail || last[-1] != '\n' || !strstr(last, ": returned "))
-		return NULL;
-	for (line--; line > tail && line[-1] != '\n';)
-		line--;
-	return *line == '\n' ? NULL : line;
-}
-
-/* Appends one line of an agent's output, with the secrets of its resource masked: logs and readers get this text. */
-static void append_output(struct clu_buf *b, const struct rg_inst *i, const char *line)
-{
-	size_t len = strcspn(line, "\n");
-	bool any = false;
-
-	for (unsigned k = 0; k < i->meta->n_params; k++)
-		any = any ||
-		      (i->values[k].value && clu_secret_shown(NULL, i->values[k].name, i->values[k].value) != i->values[k].value);
-	for (size_t at = 0; at < len && b->len < RG_WHY_MAX;) {
-		size_t secret = 0;
-
-		for (unsigned k = 0; any && k < i->meta->n_params; k++) {
-			size_t n = i->values[k].value ? clu_secret_at(i->values[k].name, i->values[k].value, line, len, at) : 0;
-
-			secret = n > secret ? n : secret;
-		}
-		clu_buf_append(b, secret ? CLU_SECRET_MASK : line + at, secret ? strlen(CLU_SECRET_MASK) : 1);
-		at += secret ? secret : 1;
-	}
-}
-
-void rg_agent_line(const struct rg_inst *i, const char *line, char ret[RG_WHY_MAX])
-{
-	struct clu_buf b = CLU_BUF_INIT;
-
-	append_output(&b, i, line);
-	snprintf(ret, RG_WHY_MAX, "%s", clu_buf_text(&b));
-	clu_buf_free(&b);
-}
-
-/* "stop of ip:10.0.0.1 returned 1: last line of its output" */
-void rg_agent_failure(const struct rg_step *st, const struct clu_child_end *e, char ret[RG_WHY_MAX])
-{
-	const char *line = last_words(e->tail ? e->tail : "");
-	const char *own = e->tail ? script_words(st->inst, e->tail, line) : NULL;
-	struct clu_buf b = CLU_BUF_INIT;
-
-	clu_buf_printf(&b, "%s of %s ", st->inst->actions[st->action].name, st->inst->key);
-	if (e->start_error)
-		clu_buf_printf(&b, "could not run %s: %s", st->inst->meta->path, strerror(-e->start_error));
-	else if (e->timed_out)
-		clu_buf_printf(&b, "did not end within its deadline (%u ms)", e->ran_ms);
-	else if (e->term_signal)
-		clu_buf_printf(&b, "was ended by signal %d", e->term_signal);
-	else
-		clu_buf_printf(&b, "returned %d", e->exit_code);
-	if (own) {
-		clu_buf_str(&b, ": \"");
-		append_output(&b, st->inst, own);
-		clu_buf_str(&b, "\"");
-	}
-	if (*line) {
-		clu_buf_str(&b, ": ");
-		append_output(&b, st->inst, line);
-	}
-	snprintf(ret, RG_WHY_MAX, "%s", clu_buf_text(&b));
-	clu_buf_free(&b);
-}
-
 static void describe(struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
 {
 	if (!*op->why)
@@ -755,11 +668,10 @@ void rg_on_child(struct rg *rg, const struct clu_child_end *e)
 			op->child = 0;
 			rg_slots_no_room(rg, s, op->plan.steps[op->at].inst, e);
 		} else if (rg_cgroup_stop(rg, s, &op->plan.steps[op->at], e)) {
-			struct clu_buf words = CLU_BUF_INIT;
+			char words[RG_WHY_MAX];
 
-			append_output(&words, op->plan.steps[op->at].inst, last_words(e->tail ? e->tail : ""));
-			rg_text_set(rg, &s->local->agent_words, clu_buf_text(&words));
-			clu_buf_free(&words);
+			rg_agent_line(op->plan.steps[op->at].inst, rg_agent_reason(e->tail ? e->tail : ""), words);
+			rg_text_set(rg, &s->local->agent_words, words);
 		} else {
 			rg_step_ended(rg, s, e);
 		}

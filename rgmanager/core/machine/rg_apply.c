@@ -101,8 +101,7 @@ static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m
 
 	snprintf(why, sizeof(why), "migrated from %s", rg_node_name(rg, s->owner));
 	rg_svc_apply(rg, s, RG_E_MIGRATED, to, "%s", why);
-	s->moving = 0;
-	rg_route_aim(s, 0);
+	rg_route_migrate(s, 0);
 	if (rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
 		rg_route_set_home(s, 0);
 	if (*m->why)
@@ -151,8 +150,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 	case RG_O_RUN_REFUSED:
 		if (rg_migrate_failed(rg, s, m))
 			break;
-		s->moving = 0;
-		rg_route_aim(s, 0);
+		rg_route_migrate(s, 0);
 		rg_svc_answer(rg, s, m->code == RG_O_RUN_REFUSED ? RG_EINVAL : RG_EFAIL, m->why);
 		break;
 	case RG_O_STARTED:

@@ -298,7 +298,7 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		return;
 	}
 	if (freeze)
-		s->flags |= RG_FLAG_FROZEN;
+		rg_svc_set_frozen(s, true);
 	else
 		rg_svc_unfreeze(s);
 	rg_search_disks(rg, s);
@@ -324,8 +324,7 @@ static void op_migrate(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 	}
 	hold(rg, s, from, m);
 	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "migration asked for by an operator");
-	s->moving = m->nodeid;
-	rg_route_aim(s, m->nodeid);
+	rg_route_migrate(s, m->nodeid);
 }
 
 /* A relocation, or the migration of a guest, to the node that the failover domain prefers. */

@@ -110,7 +110,7 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "%s", !*d->disabled.who && *d->disabled.reason ? d->disabled.reason : "disabled by an operator");
 	}
 	if (d->frozen.on)
-		s->flags |= RG_FLAG_FROZEN;
+		rg_svc_set_frozen(s, true);
 	rg_svc_answer(rg, s, d->frozen.on ? RG_EFROZEN : RG_EINVAL, "it is disabled or frozen");
 	return true;
 }
@@ -240,7 +240,7 @@ static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled, bool w
 		return;
 	}
 	if (!d->frozen.on && !rg_state_active(s->state))
-		s->flags &= ~RG_FLAG_FROZEN;
+		rg_svc_set_frozen(s, false);
 	if (was_disabled && !d->disabled.on && s->state == RG_DISABLED)
 		rg_svc_fresh(rg, s, "enabled by an operator");
 }

@@ -194,7 +194,7 @@ bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 	bool migrated = is_member(rg, s->moving);
 	uint32_t next = migrated ? s->moving : 0;
 
-	s->moving = 0;
+	rg_route_forget_migration(s);
 	rg_ids_del(&s->left_at, s->owner);
 	for (unsigned i = 0; i < s->left_at.n && !next && everywhere; i++)
 		next = is_member(rg, s->left_at.id[i]) ? s->left_at.id[i] : 0;
@@ -387,7 +387,7 @@ static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_n
 						 "stop it there by hand, then disable it with --force",
 		rg_node_name(rg, owner->nodeid));
 	rg_svc_left_at(s, owner->nodeid);
-	s->flags &= ~RG_FLAG_FROZEN;
+	rg_svc_set_frozen(s, false);
 	return true;
 }
 

@@ -43,7 +43,7 @@ static void freeze_needed(struct rg *rg, const struct rg_node *n)
 
 		if (!user || s->flags & RG_FLAG_FROZEN)
 			continue;
-		s->flags |= RG_FLAG_FROZEN;
+		rg_svc_set_frozen(s, true);
 		clu_out_note(rg->out, CLU_WARNING, "rg.frozen", s->name, "", "frozen",
 			"its rgmanager ends, and a frozen service needs it; unfreeze it afterwards (clusvcadm -U)", "for=%s", user->name);
 	}

@@ -37,11 +37,7 @@ void rg_survey_again(struct rg *rg)
 
 	if (c->maintenance == RG_MAINT_TAKEOVER)
 		enter(rg, RG_MAINT_SURVEY, "the members or cluster.conf have changed");
-	if (c->maintenance != RG_MAINT_SURVEY)
-		return;
-	c->survey++;
-	for (unsigned i = 0; i < c->n_nodes; i++)
-		c->nodes[i].surveyed = false;
+	rg_survey_invalidate(c);
 }
 
 void rg_maintenance_trim(struct rg *rg)
@@ -77,10 +73,10 @@ static void know_all_nodes(struct rg *rg)
 static void freeze(struct rg *rg, struct rg_svc *s)
 {
 	if (s->state == RG_STARTED) {
-		s->flags |= RG_FLAG_FROZEN;
+		rg_svc_set_frozen(s, true);
 	} else if (!s->gone && !rg_state_active(s->state) && s->state != RG_FAILED) {
 		(void)rg_decision_holds(rg, s);
-		s->flags |= RG_FLAG_FROZEN;
+		rg_svc_set_frozen(s, true);
 		s->search = s->search_wait.n = 0;
 		rg_svc_answer_frozen(rg, s);
 	}
@@ -116,14 +112,14 @@ static void take_over(struct rg *rg, struct rg_svc *s)
 
 	if (keeper && (keeper != s->owner || s->noted)) {
 		s->noted = false;
-		s->moving = 0;
+		rg_route_forget_migration(s);
 		s->flags &= ~RG_FLAG_PARTIAL;
 		rg_route_clear(s);
 		rg_svc_apply(rg, s, RG_E_FOUND, keeper, "it was found running on %s after maintenance", rg_node_name(rg, keeper));
 	}
 	/* Every other node stops it, so no migration is left open. */
 	if (s->state != RG_FAILED && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
-		s->moving = 0;
+		rg_route_forget_migration(s);
 	s->init_wait.n = s->late.n = 0;
 	s->local->settle = keeper == rg->self ? RG_SETTLE_KEEP : RG_SETTLE_STOP;
 	rg->settle_due = true;

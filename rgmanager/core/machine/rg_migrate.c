@@ -23,8 +23,7 @@ bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *wh
 	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "%s", why);
 	s->req_verb = RG_V_MIGRATE;
 	rg_route_set_home(s, s->owner);
-	s->moving = nodeid;
-	rg_route_aim(s, nodeid);
+	rg_route_migrate(s, nodeid);
 	return true;
 }
 
@@ -37,8 +36,7 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 	if (!rg_migrates_unasked(s) || !rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
 		return false;
 	rg_route_set_home(s, 0);
-	s->moving = 0;
-	rg_route_aim(s, 0);
+	rg_route_migrate(s, 0);
 	rg_svc_answer(rg, s, RG_EFAIL, "");
 	/* That a node is better is no reason to end a guest that runs. A drain goes on after maintenance mode. */
 	if ((!refused && !drained) || rg->cluster.maintenance)

@@ -95,7 +95,7 @@ static void note(struct rg *rg, struct rg_svc *s, const Hawser__RgLeft *e, const
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "it could not be stopped on %s and may be active there, according to the state file of %s", where,
 			by);
 	else if (!e->failed && first) {
-		s->flags |= RG_FLAG_FROZEN;
+		rg_svc_set_frozen(s, true);
 		rg_svc_apply(rg, s, RG_E_FOUND, e->nodeid, "it is frozen and was left running on %s, according to the state file of %s", where, by);
 	}
 	if (first && e->failed)
@@ -149,7 +149,7 @@ static bool inherits(const Hawser__RgMessage *m, const struct rg_svc *s)
 
 static void over(struct rg *rg, struct rg_svc *s)
 {
-	s->flags &= ~RG_FLAG_FROZEN;
+	rg_svc_set_frozen(s, false);
 	if (s->state == RG_FAILED) {
 		rg_svc_fresh(rg, s, "it is stopped where it may have been active");
 		return;

@@ -63,7 +63,7 @@ void rg_svc_reset(struct rg_svc *s)
 	s->transition_us = s->txn = s->disk_since = 0;
 	s->was_unmanaged = false;
 	rg_route_begin(s, RG_W_STOPPED);
-	s->moving = 0;
+	rg_route_forget_migration(s);
 	s->init_wait.n = s->late.n = s->left_at.n = s->lost_at.n = s->found_at.n = s->n_lacks = 0;
 	s->req_node = s->req_asked = 0;
 	s->req_ticket = 0;
@@ -247,8 +247,7 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	va_start(ap, fmt);
 	vsnprintf(s->why, sizeof(s->why), fmt, ap);
 	va_end(ap);
-	if (rg->cluster.maintenance == RG_MAINT_SURVEY)
-		rg_survey_again(rg);
+	rg_survey_invalidate(&rg->cluster);
 	rg_move_note(rg, s, old, old_owner);
 	rg_record_changed(rg, s);
 	rg_event_service(rg, s);
@@ -281,7 +280,7 @@ void rg_svc_left_at(struct rg_svc *s, uint32_t nodeid)
 
 void rg_svc_unfreeze(struct rg_svc *s)
 {
-	s->flags &= ~RG_FLAG_FROZEN;
+	rg_svc_set_frozen(s, false);
 	/* What its owner said of it meanwhile counted for nothing. */
 	s->local->failed_txn = 0;
 	if (s->local->next)

@@ -337,7 +337,17 @@ static void send_result(struct rg *rg)
 	p->sent = true;
 }
 
-void rg_preflight_act(struct rg *rg, const struct clu_event *ev)
+void rg_preflight_view(struct rg *rg, bool send_again)
+{
+	if (!rg->preflight)
+		return;
+	forget_absent(rg);
+	rg->preflight->asking = false;
+	if (send_again)
+		rg->preflight->sent = false;
+}
+
+void rg_preflight_act(struct rg *rg)
 {
 	struct rg_preflight *p = rg->preflight;
 
@@ -352,14 +362,10 @@ void rg_preflight_act(struct rg *rg, const struct clu_event *ev)
 	else if (!p->maintenance_us)
 		p->maintenance_us = rg->wall_us;
 	follow_conf(rg);
-	if (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_STATE) {
-		forget_absent(rg);
-		p->asking = false;
-	}
-	if (!is_in_force(rg) || ev->type == CLU_EV_STATE || (ev->type == CLU_EV_VIEW && ev->u.view.n_joined))
+	if (!is_in_force(rg)) {
 		p->sent = false;
-	if (!is_in_force(rg))
 		return;
+	}
 	if (!p->child && rg->now_ms >= p->due_ms) {
 		if (rg->now_ms < p->latest_ms && is_busy(rg))
 			p->due_ms = rg->now_ms + SETTLE_MS;

@@ -8,7 +8,8 @@
 
 #include "rg_member.h"
 
-void rg_preflight_act(struct rg *rg, const struct clu_event *ev); /* at the end of each step */
+void rg_preflight_view(struct rg *rg, bool send_again); /* the members have changed */
+void rg_preflight_act(struct rg *rg); /* at the end of each step */
 uint64_t rg_preflight_deadline(const struct rg *rg);
 bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 void rg_preflight_received(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);

@@ -216,6 +216,7 @@ bool rg_maintenance_asked(const struct rg_cluster *c); /* by cluster.conf, and a
 bool rg_hands_off(const struct rg_cluster *c); /* no member makes its first stops, or gets ready */
 bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n); /* services may run there unseen */
 bool rg_survey_may_run(const struct rg_cluster *c); /* no node is missed, and no service is on its way */
+void rg_survey_invalidate(struct rg_cluster *c); /* the members must answer a survey that is under way again */
 const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c); /* a member that the phase waits for; NULL: none */
 void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret); /* for clustat; nothing when it is off */
 

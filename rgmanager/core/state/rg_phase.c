@@ -63,6 +63,15 @@ bool rg_survey_may_run(const struct rg_cluster *c)
 	return c->quorate && !missing_node(c) && !busy_service(c);
 }
 
+void rg_survey_invalidate(struct rg_cluster *c)
+{
+	if (c->maintenance != RG_MAINT_SURVEY)
+		return;
+	c->survey++;
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		c->nodes[i].surveyed = false;
+}
+
 const struct rg_node *rg_maintenance_laggard(const struct rg_cluster *c)
 {
 	for (unsigned i = 0; i < c->n_nodes; i++)

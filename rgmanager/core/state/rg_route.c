@@ -6,6 +6,11 @@ void rg_svc_arm(struct rg_svc *s, bool on)
 	s->armed = on && s->state == RG_STOPPED;
 }
 
+void rg_svc_set_frozen(struct rg_svc *s, bool on)
+{
+	s->flags = on ? s->flags | RG_FLAG_FROZEN : s->flags & ~RG_FLAG_FROZEN;
+}
+
 void rg_svc_want(struct rg_svc *s, enum rg_want want)
 {
 	s->want = want;
@@ -26,6 +31,16 @@ void rg_route_clear(struct rg_svc *s)
 void rg_route_aim(struct rg_svc *s, uint32_t target)
 {
 	s->target = target;
+}
+
+void rg_route_migrate(struct rg_svc *s, uint32_t target)
+{
+	s->moving = s->target = target;
+}
+
+void rg_route_forget_migration(struct rg_svc *s)
+{
+	s->moving = 0;
 }
 
 void rg_route_leave(struct rg_svc *s, uint32_t target)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * What is to become of a service beside its state: `want`, `armed`, and its route (`target`, `home`, `tried`). These functions
- * are their only writers, apart from the loader of a snapshot.
+ * What is to become of a service beside its state: `want`, `armed`, frozen, and its route (`target`, `moving`, `home`,
+ * `tried`). These functions are their only writers, apart from the loader of a snapshot.
  */
 #ifndef RG_ROUTE_H
 #define RG_ROUTE_H
@@ -22,5 +22,8 @@ void rg_route_start_failed(struct rg_svc *s); /* on its owner: it is recovered o
 void rg_route_pass_over(struct rg_svc *s, uint32_t nodeid);
 void rg_route_allow_home(struct rg_svc *s);
 void rg_route_allow_all(struct rg_svc *s);
+void rg_route_migrate(struct rg_svc *s, uint32_t target); /* a migration begins; 0: its result has arrived */
+void rg_route_forget_migration(struct rg_svc *s); /* without a result: the caller has the guest stopped at the target */
+void rg_svc_set_frozen(struct rg_svc *s, bool on);
 
 #endif

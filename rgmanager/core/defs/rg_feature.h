@@ -17,19 +17,16 @@ enum rg_feature {
 	RG_F_AUTO_MIGRATE, /* failback and drain migrate a guest */
 	RG_F_ADOPT_NEW_GUEST, /* a guest that is new in cluster.conf stays where it runs */
 	RG_F_FROZEN_RECOVERING, /* a frozen service that died is "recovering" until it is unfrozen */
-	/* version 3 */
+	/* version 6; no release spoke 3 to 5 */
 	RG_F_RUN_INCOMPLETE, /* a service runs without a resource whose agent no member has */
 	RG_F_GUEST_SEARCH, /* all members check for a guest before it starts */
 	RG_F_DECISIONS, /* a disabled or frozen service stays so */
-	/* version 4 */
 	RG_F_FAILBACK, /* failback on request, and in a time window */
 	RG_F_COLOCATION, /* with= and apart= */
 	RG_F_HEALTH, /* services avoid a node that fails its health check */
 	RG_F_FENCED_MEMBER, /* the fencing of a lost node that is a member again counts when it has left */
-	/* version 5 */
 	RG_F_RETRY, /* a service that no node could start is tried again when a link or a node's health returns */
 	RG_F_MAINTENANCE, /* <rm maintenance="1"> */
-	/* version 6 */
 	RG_F_INSTANCES, /* instances=; the rules ask rg_cluster.required_version, which outlasts an older member's visit */
 	RG_F_WAVERING, /* a node says when the verdict of a probe is in doubt, and nothing moves for it meanwhile */
 	RG_F_REMOVED_RUNS_ON, /* a removed service that nobody can stop is failed, not stopped */

@@ -20,11 +20,11 @@ static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_KEPT] = 1,
 	[RG_M_LACKS] = 2,
 	[RG_M_ALIVE] = 1, /* version 1 ignores it, and it changes no replicated state */
-	[RG_M_SEARCH] = 3,
-	[RG_M_FAILBACK] = 4,
-	[RG_M_PROBE] = 4,
-	[RG_M_RETRY] = 5,
-	[RG_M_SURVEY] = 5,
+	[RG_M_SEARCH] = 6,
+	[RG_M_FAILBACK] = 6,
+	[RG_M_PROBE] = 6,
+	[RG_M_RETRY] = 6,
+	[RG_M_SURVEY] = 6,
 	[RG_M_ELAPSED] = 7,
 	[RG_M_APPLIED] = 7,
 	[RG_M_PREFLIGHT] = 7,
@@ -42,7 +42,7 @@ static const struct {
 	{ 23, 27, 1 }, /* names for v1_flag */
 	{ 28, 28, 2 }, /* found_running */
 	{ 29, 29, 1 }, /* part of ALIVE */
-	{ 30, 33, 3 }, /* complete, who, reason, decisions */
+	{ 30, 33, 6 }, /* complete, who, reason, decisions */
 	{ 34, 34, 1 }, /* part of ALIVE */
 	{ 35, 36, 7 }, /* claims, force */
 	{ 70, 70, 7 }, /* preflight */

@@ -75,12 +75,12 @@ static void a_preference_gives_way(void **state)
 
 static void a_new_rule_parts_them_only_when_all_members_know_it(void **state)
 {
-	for (uint32_t proto = 3; proto <= 4; proto++) {
+	for (uint32_t proto = 2; proto <= 6; proto += 4) {
 		struct world *w = running(PAIR("1", "domain='d'", "domain='d'"), 2, proto);
 
 		w_expect(w, WEB, RG_STARTED, 1);
 		w_config(w, PAIR("2", "domain='d' apart='db'", "domain='d'"));
-		w_expect(w, WEB, RG_STARTED, proto == 4 ? 2 : 1);
+		w_expect(w, WEB, RG_STARTED, proto == 6 ? 2 : 1);
 		w_expect(w, DB, RG_STARTED, 1);
 		w_free(w);
 	}

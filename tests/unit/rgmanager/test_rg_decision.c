@@ -50,7 +50,7 @@ static void disabled_through_a_loss_of_quorum(void **state)
 		ask(w, "disable");
 		set_quorum(w, false);
 		set_quorum(w, true);
-		assert_int_equal(w_logged(w, " start "), proto == 2);
+		assert_int_equal(w_logged(w, " start "), proto < 6);
 		w_free(w);
 	}
 }

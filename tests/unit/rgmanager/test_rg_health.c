@@ -171,10 +171,10 @@ static void a_second_retry_waits(void **state)
 
 static void no_retry_after_an_operators_stop_or_with_an_older_member(void **state)
 {
-	for (uint32_t proto = 4; proto <= 5; proto++) {
+	for (uint32_t proto = 2; proto <= 6; proto += 4) {
 		struct world *w = started_nowhere(proto);
 
-		if (proto == 5)
+		if (proto == 6)
 			assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_ESUCCESS);
 		link_back(w, 1, 5000);
 		checks(w, 1);

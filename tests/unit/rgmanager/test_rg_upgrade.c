@@ -308,7 +308,7 @@ static void a_disk_that_nobody_writes_is_mounted_on_two_nodes(void **state)
 /* The device may have switched another machine. Earlier versions believe the report. */
 static void a_returned_member_counts_as_fenced_when_it_has_left(void **state)
 {
-	for (uint32_t proto = 3; proto <= 4; proto++) {
+	for (uint32_t proto = 2; proto <= 6; proto += 4) {
 		struct world *w = w_new(ONE("domain=\"d\""));
 
 		w->proto = proto;
@@ -318,7 +318,7 @@ static void a_returned_member_counts_as_fenced_when_it_has_left(void **state)
 		w->hold_nodes = 1u << 1;
 		w_up(w, 1);
 		w_fenced(w, 1, "external");
-		assert_int_equal(w_active(w, 2, "script:web"), proto == 3);
+		assert_int_equal(w_active(w, 2, "script:web"), proto == 2);
 		w_crash(w, 1);
 		w_run(w);
 		w_expect(w, WEB, RG_STARTED, 2);

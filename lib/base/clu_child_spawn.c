@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <linux/close_range.h>
 #include <linux/sched.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,6 +32,13 @@ void clu_child_more_files(void)
 	r.rlim_cur = r.rlim_max;
 	if (setrlimit(RLIMIT_NOFILE, &r) < 0)
 		files_before.rlim_max = 0;
+}
+
+static const char *vfork_folder;
+
+void clu_child_vfork_below(const char *folder)
+{
+	vfork_folder = folder;
 }
 
 static bool sets(const char *const *env, const char *var)
@@ -70,32 +78,39 @@ static char **make_env(const struct clu_run *run)
 	return env;
 }
 
-/* In the new process, between fork and exec: async-signal-safe calls only. */
-static void __attribute__((noreturn)) child_main(const struct clu_run *run, char **env, pid_t parent, int in,
-	int out, int err)
+struct launch {
+	const struct clu_run *run;
+	char **env;
+	pid_t parent;
+	int in, out, err;
+};
+
+/* In the new process, until exec. It may share the daemon's memory: system calls only. Does not return. */
+static int child_main(void *arg)
 {
+	const struct launch *l = arg;
 	struct sigaction sa = { .sa_handler = SIG_DFL };
 	sigset_t none;
-	int error, told = err;
+	int error, in, out, err;
 
 	(void)setpgid(0, 0);
 	/*
 	 * What nobody waits for any more must not go on: where a fencing daemon was
 	 * killed the next member starts its agents anew.
 	 */
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent)
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != l->parent)
 		_exit(127);
 	for (int s = 1; s < NSIG; s++)
 		(void)sigaction(s, &sa, NULL);
 	sigemptyset(&none);
 	(void)sigprocmask(SIG_SETMASK, &none, NULL);
 	/* Out of the way of 0, 1 and 2 first. */
-	in = fcntl(in, F_DUPFD_CLOEXEC, 3);
-	out = fcntl(out, F_DUPFD_CLOEXEC, 3);
-	err = fcntl(err, F_DUPFD_CLOEXEC, 3);
+	in = fcntl(l->in, F_DUPFD_CLOEXEC, 3);
+	out = fcntl(l->out, F_DUPFD_CLOEXEC, 3);
+	err = fcntl(l->err, F_DUPFD_CLOEXEC, 3);
 	if (in < 0 || out < 0 || err < 0 || dup2(in, 0) < 0 || dup2(out, 1) < 0 || dup2(out, 2) < 0) {
 		error = errno;
-		(void)!write(told, &error, sizeof(error));
+		(void)!write(l->err, &error, sizeof(error));
 		_exit(127);
 	}
 	(void)close_range(3, ~0u, CLOSE_RANGE_CLOEXEC);
@@ -103,7 +118,7 @@ static void __attribute__((noreturn)) child_main(const struct clu_run *run, char
 		(void)setrlimit(RLIMIT_NOFILE, &files_before);
 	(void)!chdir("/");
 	(void)umask(022);
-	execve(run->argv[0], (char *const *)run->argv, env);
+	execve(l->run->argv[0], (char *const *)l->run->argv, l->env);
 	error = errno;
 	(void)!write(err, &error, sizeof(error));
 	_exit(127);
@@ -159,6 +174,29 @@ static pid_t fork_into(const char *path)
 	return pid;
 }
 
+/* clone(2) cannot create a process in a cgroup. */
+static bool may_vfork(const struct clu_run *run)
+{
+	size_t len = vfork_folder ? strlen(vfork_folder) : 0;
+
+	return len && !run->cgroup && !strncmp(run->argv[0], vfork_folder, len) && run->argv[0][len] == '/';
+}
+
+/* The new process, or a negative errno. */
+static pid_t launch(struct launch *l)
+{
+	_Alignas(64) char stack[64 * 1024]; /* used from its middle, so it may grow in either direction */
+	pid_t pid;
+
+	if (may_vfork(l->run))
+		pid = clone(child_main, stack + sizeof(stack) / 2, CLONE_VM | CLONE_VFORK | SIGCHLD, l);
+	else
+		pid = fork_into(l->run->cgroup);
+	if (!pid)
+		_exit(child_main(l));
+	return pid < 0 ? -errno : pid;
+}
+
 static void close_pair(int p[2])
 {
 	for (unsigned i = 0; i < 2; i++) {
@@ -192,26 +230,23 @@ int clu_child_spawn(const struct clu_run *run, struct clu_spawned *ret)
 	int in[2] = { -1, -1 }, out[2] = { -1, -1 }, err[2] = { -1, -1 }, r;
 	char **env = make_env(run);
 	sigset_t all, before;
-	pid_t parent, pid;
+	pid_t pid;
 
 	if (!env)
 		return -ENOMEM;
 	r = open_pipes(run, in, out, err);
 	if (r < 0)
 		goto out;
-	parent = getpid();
 	/*
 	 * Until it has its own way to take signals the new process would take them as the daemon does, by the daemon's pipe: who
 	 * ends it that early would end the daemon. child_main lets them through.
 	 */
 	sigfillset(&all);
 	(void)sigprocmask(SIG_SETMASK, &all, &before);
-	pid = fork_into(run->cgroup);
-	if (!pid)
-		child_main(run, env, parent, in[0], out[1], err[1]);
+	pid = launch(&(struct launch){ run, env, getpid(), in[0], out[1], err[1] });
 	(void)sigprocmask(SIG_SETMASK, &before, NULL);
 	if (pid < 0) {
-		r = -errno;
+		r = pid;
 		goto out;
 	}
 	(void)setpgid(pid, pid);	/* both sides do it, so that the group exists whoever comes first */

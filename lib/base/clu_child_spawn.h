@@ -20,6 +20,12 @@ struct clu_spawned {
  */
 void clu_child_more_files(void);
 
+/*
+ * Programs below this folder start without a copy of the caller's page tables. The caller then waits for their exec, so the
+ * folder must not be able to hang by itself: name the daemon's own installation. The string is kept. NULL: no folder.
+ */
+void clu_child_vfork_below(const char *folder);
+
 /* 0 or negative errno. */
 int clu_child_spawn(const struct clu_run *run, struct clu_spawned *ret);
 

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_child_spawn.h"
 #include "clu_log.h"
 #include "clu_path.h"
 #include "clu_shell.h"
@@ -341,6 +342,7 @@ int main(int argc, char **argv)
 	int r;
 
 	old_letters(argc, argv);
+	clu_child_vfork_below(clu_path(CLU_PATH_LIBEXEC));
 	options.after_earlier_release = rg_definitions_dir_is_incomplete();
 	r = clu_shell_main(&daemon_desc, argc, argv);
 	clu_buf_free(&left_path);

@@ -123,7 +123,7 @@ void rg_definition_record(struct rg *rg, struct rg_svc *s)
 		clu_buf_free(&l->recorded_header);
 		l->recorded_header = header;
 		replace_record(rg, s, tree);
-	} else {
+	} else if (header.data) {
 		clu_buf_free(&header);
 	}
 }

@@ -85,6 +85,14 @@ struct rg_local {
 	enum rg_change change;
 	bool active; /* may be running here: from a start's begin to a stop that went well */
 	bool resumed; /* not active, but `tree` may have resources here until a stop proves otherwise (rg_resume.c) */
+	bool init_failed; /* its first stop failed: it may be active here */
+	bool stop_failed;
+	bool excused; /* ... and an operator has disabled it with that in mind */
+	bool inherited; /* frozen, runs on from this daemon's former life */
+	bool look; /* ... perhaps: it is checked before anything is stopped */
+	bool tree_has_gaps; /* `tree` lacks resources without agents, and was not started here: a stop by it proves nothing */
+	unsigned runs_without; /* n_lacking at its start here */
+	struct rg_inst *tree; /* by which it was started; rg_tree_use() sets it */
 	struct clu_conf *recorded_conf; /* by which it is recorded, under the name recorded_as; held. NULL: it has no record */
 	struct clu_buf recorded_header; /* of that record (rg_definition.c) */
 	bool inited; /* was stopped here once */
@@ -94,15 +102,9 @@ struct rg_local {
 	uint64_t next_check_ms; /* the last result of rg_check_deadline(); whatever may make a check due earlier sets 0 */
 	struct rg_copy_run *copy; /* of a replica that has run here (rg_copy_run.c); one allocation */
 	struct rg_op op;
-	struct rg_inst *tree; /* by which it was started; rg_tree_use() sets it */
 	bool rebuild; /* a configuration came while an operation used the trees */
-	bool init_failed; /* its first stop failed: it may be active here */
 	bool looked_in_vain; /* whether it runs could not be told: it is stopped */
 	bool found; /* ... or it was seen to run: a guest, which goes on; until the group knows */
-	bool stop_failed;
-	bool excused; /* ... and an operator has disabled it with that in mind */
-	bool inherited; /* frozen, runs on from this daemon's former life */
-	bool look; /* ... perhaps: it is checked before anything is stopped */
 	uint64_t surveyed; /* number of the last survey for which it was checked here ... */
 	bool runs_whole, in_doubt; /* ... and the result */
 	enum rg_settle settle;
@@ -136,10 +138,8 @@ struct rg_local {
 	char lack[RG_WHY_MAX]; /* an agent that is missing here, "" when none is ... */
 	struct clu_buf lack_said; /* ... as the group knows it */
 	unsigned n_lacking; /* resources whose agents are missing here */
-	bool tree_has_gaps; /* `tree` lacks such resources, and was not started here: a stop by it proves nothing */
 	bool lack_optional; /* the rest can run without them */
 	char recorded_as[RG_NAME_MAX];
-	unsigned runs_without; /* n_lacking at its start here */
 	struct clu_buf missing_agent; /* COMPAT: the type that `tree` lacked when it was taken over from an earlier release */
 };
 

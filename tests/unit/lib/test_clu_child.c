@@ -11,6 +11,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -436,6 +437,34 @@ static void ending_a_program_at_once_does_not_signal_the_daemon(void **state)
 	close(heard[1]);
 }
 
+static unsigned forks;
+
+static void count_fork(void)
+{
+	forks++;
+}
+
+static void only_programs_below_the_folder_start_without_fork(void **state)
+{
+	const char *const missing[] = { "/bin/no/such/program", NULL };
+
+	assert_int_equal(pthread_atfork(count_fork, NULL, NULL), 0);
+	clu_child_vfork_below("/bin");
+	sh_full(1, "cat; exit 3", "text", 4, LONG_MS, 0);
+	wait_for(1);
+	assert_int_equal(ends[0].e.exit_code, 3);
+	assert_string_equal(ends[0].tail, "text");
+	clu_children_run(children, &(struct clu_run){ .id = 2, .argv = missing, .deadline_ms = LONG_MS });
+	wait_for(2);
+	assert_int_equal(ends[1].e.start_error, -ENOENT);
+	assert_int_equal(forks, 0);
+	clu_child_vfork_below("/bi");
+	sh(3, "true");
+	wait_for(3);
+	assert_int_equal(forks, 1);
+	clu_child_vfork_below(NULL);
+}
+
 int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -444,7 +473,7 @@ int main(void)
 		T(test_exit_and_output), T(test_stdin), T(test_start_errors), T(test_deadline), T(test_group_is_ended),
 		T(test_grandchild_keeps_pipe), T(test_kill), T(test_tail), T(test_clean_start), T(test_free_ends_all),
 		T(test_dies_with_the_daemon), T(test_output_for_life), T(test_waits_for_room), T(test_no_room_until_the_deadline),
-		T(test_limit_of_files),
+		T(test_limit_of_files), T(only_programs_below_the_folder_start_without_fork),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

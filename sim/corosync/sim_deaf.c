@@ -3,13 +3,10 @@
 
 #include "cmand_deaf.h"
 #include "sim_net.h"
-#include "sim_plan.h"
-#include "sim_watchdog.h"
+#include "clu_fence_lease.h"
 
 #define MS 1000u
 #define SECOND_US (1000u * MS)
-#define SALT_OF_PAIRS 12
-#define PER_MILLE 60 /* of the seeds have one */
 #define RING_US (1200u * MS) /* until the next ring forms in vain */
 #define LONGEST_US (60u * SECOND_US)
 
@@ -93,7 +90,7 @@ static void check(struct sim_world *w, unsigned node)
 /* Until cmand takes the node out. */
 static uint64_t patience_us(const struct sim_world *w)
 {
-	return sim_watchdog_is_used(w) ? w->detect_us + 2 * RING_US : CMAND_DEAF_MS * (uint64_t)MS;
+	return fence_lease_is_used(w->conf) ? w->detect_us + 2 * RING_US : CMAND_DEAF_MS * (uint64_t)MS;
 }
 
 static void fire_second(struct sim_world *w, struct sim_event *e)
@@ -135,21 +132,4 @@ bool sim_run_deaf_pair(struct sim_world *w, const struct sim_fault *f)
 	n->disturbs_since = w->now_us;
 	sim_at(w, w->detect_us + RING_US, fire_second, f->node, NULL, 0)->id = n->deaf_no;
 	return true;
-}
-
-void sim_deaf_draw(struct sim_plan *p, uint64_t seed)
-{
-	struct sim_fault f = { .kind = (unsigned)sim_fault_kind_find("deaf-pair") };
-	struct sim_dice d;
-
-	sim_dice_seed(&d, seed, SALT_OF_PAIRS);
-	if (p->n_nodes < 3 || !sim_dice_chance(&d, PER_MILLE))
-		return;
-	f.at_us = 5000 * MS + sim_dice_below(&d, p->end_us > 5000 * MS ? p->end_us - 5000 * MS : 1);
-	f.node = 1 + (unsigned)sim_dice_below(&d, p->n_nodes);
-	f.node2 = 1 + (f.node + (unsigned)sim_dice_below(&d, p->n_nodes - 1)) % p->n_nodes;
-	f.num[1] = (2000 + sim_dice_below(&d, sim_dice_chance(&d, 700) ? 90000 : 20000)) * MS;
-	sim_plan_add(p, &f);
-	if (p->end_us < f.at_us + f.num[1])
-		p->end_us = f.at_us + f.num[1];
 }

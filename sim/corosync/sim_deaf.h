@@ -8,15 +8,11 @@
 #ifndef SIM_DEAF_H
 #define SIM_DEAF_H
 
-#include "sim_faults.h"
+#include "sim_fault.h"
 #include "sim_world.h"
 
 /* node is left out; it and node2 do not hear each other for num[1]. */
 bool sim_run_deaf_pair(struct sim_world *w, const struct sim_fault *f);
-
-/* For some seeds, from dice of its own. */
-struct sim_plan;
-void sim_deaf_draw(struct sim_plan *p, uint64_t seed);
 
 /* The nodes in `mask` hear somebody with whom they can form no ring: they finish none. */
 bool sim_deaf_disturbs(const struct sim_world *w, sim_nodes mask);

@@ -3,7 +3,7 @@
 #ifndef SIM_NET_H
 #define SIM_NET_H
 
-#include "sim_faults.h"
+#include "sim_fault.h"
 
 /* Three or four sides; num[0]: two bits per node. */
 void sim_draw_sides(struct sim_draw *d, struct sim_fault *f);

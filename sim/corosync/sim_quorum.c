@@ -6,8 +6,6 @@
 
 #include "clu_conf.h"
 #include "cman_conf.h"
-#include "sim_cmand.h"
-#include "sim_qdisk.h"
 
 #define TELL_MAX_US 3000u
 #define WAIT_MAX_US (120u * 1000000u)	/* longer than any sync_timeout */
@@ -52,7 +50,7 @@ void sim_quorum_setup(struct sim_world *w)
 	else
 		read_settings(w, plan, clu_buf_text(&text));
 	if (!w->failure[0])
-		sim_qdisk_setup(w, clu_buf_text(&text));
+		w->models->device_setup(w, clu_buf_text(&text));
 	free(plan);
 	clu_buf_free(&text);
 	clu_buf_free(&errs);
@@ -65,8 +63,7 @@ void sim_quorum_node_up(struct sim_world *w, unsigned node)
 
 	n->counted_quorate = false;
 	n->waits_for_all = w->quorum.wait_for_all;
-	sim_qdisk_node_up(w, node);
-	sim_cmand_node_up(w, node);
+	w->models->corosync_up(w, node);
 }
 
 struct tally {
@@ -207,7 +204,7 @@ static void count_all(struct sim_world *w, sim_nodes members)
 
 void sim_quorum_ring(struct sim_world *w, sim_nodes members)
 {
-	if (!sim_qdisk_ring(w, members)) {
+	if (!w->models->device_ring(w, members)) {
 		/* The one before may have waited, and has ended. */
 		if (w->qdisk)
 			sim_quorum_decided(w, members);

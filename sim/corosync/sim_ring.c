@@ -102,7 +102,7 @@ static void deliver_next(struct sim_world *w, struct sim_event *ev)
 
 	sim_ring_deliver(w, n, &e);
 	sim_news_merged(w, n);
-	sim_check_delivered(w, n->id, e.daemon);
+	w->observer->delivered(w, n->id, e.daemon);
 	sim_ring_pump(w, n);
 }
 
@@ -203,7 +203,7 @@ static void put(struct sim_world *w, const struct sim_ring_entry *e)
 	*d->unsent_end = u;
 	d->unsent_end = &u->next;
 	d->n_unsent++;
-	sim_check_unsent(w, n->id, e->daemon, d->n_unsent);
+	w->observer->unsent(w, n->id, e->daemon, d->n_unsent);
 }
 
 void sim_ring_send(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const void *data, size_t len)
@@ -212,7 +212,7 @@ void sim_ring_send(struct sim_world *w, unsigned node, enum sim_daemon_kind daem
 
 	if (!w->node[node].ring)
 		return;
-	sim_check_multicast(w, node, daemon, len);
+	w->observer->multicast(w, node, daemon, len);
 	e.data = malloc(len ? len : 1);
 	if (!e.data)
 		abort();

@@ -9,7 +9,9 @@
 #ifndef SIM_CMAND_H
 #define SIM_CMAND_H
 
-#include "sim_faults.h"
+#include "sim_fault.h"
+
+#define SIM_BURST_VERSION 20 /* of cluster.conf: bursts of updates begin here */
 #include "sim_world.h"
 
 extern const struct sim_daemon_type sim_cmand_type;
@@ -35,10 +37,6 @@ bool sim_cmand_is_odd(const struct sim_world *w, uint64_t version);
 /* sim_promise_cman.c: the instant in which corosync reads its files, asked by this node; and when all is over. */
 void sim_promise_cman_one_file(struct sim_world *w, unsigned by);
 void sim_promise_cman_at_rest(struct sim_world *w);
-
-/* For some seeds, from dice of its own: what befalls cmand, and updates of cluster.conf. */
-struct sim_plan;
-void sim_cmand_draw(struct sim_plan *p, uint64_t seed, bool always);
 
 /* The administrator's "cman_tool status", "wait" and "reload"; sim_cmand_draw() draws it. */
 extern const char *const sim_cman_verbs[];

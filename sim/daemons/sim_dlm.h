@@ -20,9 +20,6 @@
 
 extern const struct sim_daemon_type sim_dlm_type;
 
-/* For some seeds, from dice of its own: whether it is there, and what befalls it. */
-struct sim_plan;
-void sim_dlm_draw(struct sim_plan *p, uint64_t seed, bool always);
 void sim_dlm_setup(struct sim_world *w);
 void sim_dlm_free(struct sim_world *w);
 void sim_dlm_act(struct sim_world *w, unsigned node, const struct clu_action *a);

@@ -6,7 +6,6 @@
 
 #include "dlm_space.h"
 #include "sim_dlm_priv.h"
-#include "sim_faults.h"
 #include "sim_shell.h"
 #include "sim_trace.h"
 

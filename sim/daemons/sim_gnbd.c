@@ -8,16 +8,13 @@
 #include "gnbd.pb-c.h"
 #include "recv_resume.h"
 #include "sim_disk.h"
-#include "sim_faults.h"
 #include "sim_news.h"
-#include "sim_plan.h"
 #include "sim_shell.h"
 #include "sim_trace.h"
 #include "sim_types.h"
 
 #define MS UINT64_C(1000)
 #define FENCE_FILE "/var/lib/hawser/gnbd_serv.fenced"
-#define SALT_OF_SERVERS 31
 #define SETTLED_US (20000 * MS) /* by then fenced's group knows of a server, and a sound disk has stored its list */
 
 /* One node at one server. */
@@ -303,25 +300,4 @@ void sim_gnbd_at_rest(struct sim_world *w)
 		for (unsigned c = 1; c <= w->n_nodes; c++)
 			if (!w->gnbd->at[n].admits || w->gnbd->at[n].from[c].refused)
 				sim_fail(w, "S8: all is well, and gnbd_serv of node %u refuses node %u", n, c);
-}
-
-/* ---- what befalls it ---- */
-
-void sim_gnbd_draw(struct sim_plan *p, uint64_t seed)
-{
-	static const char *const kinds[] = { "kill", "stop", "hang-daemon" };
-	struct sim_dice d;
-
-	sim_dice_seed(&d, seed, SALT_OF_SERVERS);
-	p->gnbd = true;
-	for (uint64_t n = sim_dice_below(&d, 4); n; n--) {
-		const uint64_t kind = sim_dice_below(&d, 3);
-		struct sim_fault f = { .kind = (unsigned)sim_fault_kind_find(kinds[kind]), .num[0] = SIM_GNBD };
-
-		f.node = 1 + (unsigned)sim_dice_below(&d, p->n_nodes);
-		f.at_us = sim_dice_below(&d, p->end_us);
-		if (kind == 2)
-			f.num[1] = (100 + sim_dice_below(&d, 20000)) * MS;
-		sim_plan_add(p, &f);
-	}
 }

@@ -12,9 +12,6 @@
 
 #include "sim_world.h"
 
-struct sim_plan;
-/* Adds gnbd_serv to the plan, with faults of its own. */
-void sim_gnbd_draw(struct sim_plan *p, uint64_t seed);
 void sim_gnbd_setup(struct sim_world *w);
 void sim_gnbd_act(struct sim_world *w, unsigned node, const struct clu_action *a);
 

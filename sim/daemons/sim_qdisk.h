@@ -11,7 +11,7 @@
 #ifndef SIM_QDISK_H
 #define SIM_QDISK_H
 
-#include "sim_faults.h"
+#include "sim_fault.h"
 #include "sim_world.h"
 
 enum sim_qdisk_way {
@@ -55,10 +55,6 @@ void sim_qdisk_look(const struct sim_world *w, unsigned node, struct sim_qdisk_l
 
 /* Nothing of it is under way: every qdiskd takes part, and the votes are given. Also without a disk. */
 bool sim_qdisk_is_calm(const struct sim_world *w);
-
-/* sim_conf_qdisk.c: for some seeds a disk in the cluster.conf of a plan, and what happens to it. */
-struct sim_plan;
-void sim_qdisk_draw(struct sim_plan *p, uint64_t seed, bool always);
 
 /* Faults; sim_fault_kinds[] does not draw them, sim_qdisk_draw() does. */
 extern const char *const sim_qdisk_ways[];

@@ -8,16 +8,11 @@
 
 #include "sim_deaf.h"
 #include "sim_disk.h"
-#include "sim_dlm.h"
-#include "sim_gnbd.h"
 #include "sim_hang.h"
 #include "sim_news.h"
-#include "sim_power.h"
 #include "sim_proto.h"
 #include "sim_quorum.h"
 #include "sim_trace.h"
-#include "sim_types.h"
-#include "sim_watchdog.h"
 
 void sim_clock_ahead(struct sim_world *w, unsigned node, uint64_t ms)
 {
@@ -96,7 +91,7 @@ void sim_daemon_start(struct sim_world *w, unsigned node, enum sim_daemon_kind k
 	struct sim_node *n = &w->node[node];
 	struct sim_daemon *d = &n->d[k];
 
-	if (!w->type[k] || d->up || !n->power || (k != SIM_CCSD && !n->corosync) || (k == SIM_DLMD && !sim_dlm_may_start(w, node)))
+	if (!w->type[k] || d->up || !n->power || (k != SIM_CCSD && !n->corosync) || !w->models->may_start(w, node, k))
 		return;
 	d->up = true;
 	d->life = ++w->lives;
@@ -123,8 +118,7 @@ void sim_daemon_start(struct sim_world *w, unsigned node, enum sim_daemon_kind k
 	if (d->up && d->wants_group && n->ring)
 		sim_ring_join(w, node, k);
 	sim_quorum_tell(w, node, k);
-	sim_types_daemon_started(w, node, k);
-	sim_gnbd_daemon_started(w, node, k);
+	w->models->started(w, node, k);
 }
 
 static void forget_children(struct sim_node *n, enum sim_daemon_kind k)
@@ -143,7 +137,7 @@ void sim_daemon_kill(struct sim_world *w, unsigned node, enum sim_daemon_kind k)
 		return;
 	d->up = false;
 	forget_children(n, k);
-	sim_check_daemon_dead(w, node, k);
+	w->observer->daemon_dead(w, node, k);
 	sim_ring_forget(w, node, k);
 	sim_hang_forget(d);
 	sim_news_forget(d);
@@ -155,17 +149,13 @@ void sim_daemon_kill(struct sim_world *w, unsigned node, enum sim_daemon_kind k)
 	d->group = clu_group_free(d->group);
 	d->out = clu_out_free(d->out);
 	d->life = ++w->lives;
-	if (k == SIM_FENCED)
-		sim_watchdog_closed(w, node);
 	if (k == SIM_FENCED && n->d[SIM_RGM].up)
 		sim_tell_peer_gone(w, n, SIM_RGM, 100, CLU_PEER_FENCED);
 	if (k == SIM_FENCED && n->d[SIM_DLMD].up)
 		sim_tell_peer_gone(w, n, SIM_DLMD, 100, CLU_PEER_FENCED);
 	if (k == SIM_RGM || k == SIM_DLMD)
 		sim_news_unsubscribe(w, n, k);
-	if (k == SIM_DLMD)
-		sim_dlm_ended(w, node);
-	sim_gnbd_daemon_ended(w, node, k);
+	w->models->ended(w, node, k);
 }
 
 static void fire_shutdown(struct sim_world *w, struct sim_event *e)
@@ -194,7 +184,7 @@ void sim_node_boot(struct sim_world *w, unsigned node)
 	struct sim_node *n = &w->node[node];
 	struct sim_event *e;
 
-	if (n->power || !sim_power_has_feed(n))
+	if (n->power || !w->models->has_power(n))
 		return;
 	n->power = n->corosync = true;
 	n->hung = n->leaving = false;
@@ -203,7 +193,7 @@ void sim_node_boot(struct sim_world *w, unsigned node)
 	memset(n->child, 0, sizeof(n->child));
 	n->booted_us = w->now_us;
 	sim_trace(w, "n%u boots", node);
-	sim_dlm_fenced(w, node);
+	w->models->boots(w, node);
 	sim_ring_node_up(w, node);
 	e = sim_at(w, 200000 + sim_rnd(w, 2000000), fire_daemons, node, NULL, 0);
 	e->boot = n->boot;
@@ -227,7 +217,7 @@ void sim_node_crash(struct sim_world *w, unsigned node)
 	n->boot = ++w->boots;
 	n->ring = NULL;
 	sim_disk_power_lost(w, node);
-	sim_check_node_off(w, node);
+	w->observer->node_off(w, node);
 }
 
 static void fire_wake(struct sim_world *w, struct sim_event *e)

@@ -8,23 +8,13 @@
 
 #include "ccsd_core.h"
 #include "fenced.pb-c.h"
-#include "sim_definitions.h"
 #include "sim_disk.h"
 #include "sim_hang.h"
 #include "sim_news.h"
 #include "sim_parse.h"
 #include "sim_proto.h"
-#include "sim_cmand.h"
-#include "sim_dlm.h"
-#include "sim_gnbd.h"
-#include "sim_qdisk.h"
-#include "sim_power.h"
 #include "sim_quorum.h"
-#include "sim_requests.h"
-#include "sim_signs.h"
 #include "sim_trace.h"
-#include "sim_types.h"
-#include "sim_watchdog.h"
 
 static void fire_timer(struct sim_world *w, struct sim_event *e);
 #define SIM_UNANSWERED UINT64_MAX	/* the client of a report, whose answer does not matter */
@@ -116,7 +106,7 @@ void sim_deliver(struct sim_world *w, unsigned node, enum sim_daemon_kind k, str
 	ev->now_ms = w->now_us / 1000 + 1000 + n->mono_ms;
 	ev->wall_us = w->now_us + UINT64_C(1700000000000000) + (uint64_t)n->wall_us;
 	w->stats.steps++;
-	sim_check_heard(w, node, k, ev);
+	w->observer->heard(w, node, k, ev);
 	d->stepping = true;
 	r = w->type[k]->ops->step(d->core, ev, d->out);
 	if (r == 0)
@@ -200,7 +190,7 @@ uint64_t sim_request_as(struct sim_world *w, unsigned node, enum sim_daemon_kind
 	e->value = !admin;
 	w->stats.requests++;
 	sim_trace(w, "n%u %s: gets request %" PRIu64, node, w->type[k]->ops->name, client);
-	sim_check_request(w, node, k, client);
+	w->observer->request(w, node, k, client);
 	return client;
 }
 
@@ -309,7 +299,7 @@ static void fire_reset(struct sim_world *w, struct sim_event *e)
 	sim_node_reset(w, e->node);
 	/* fenced resets a node that is known as fenced: the reset makes that true. */
 	if (e->daemon == SIM_FENCED)
-		sim_check_acked(w, e->node);
+		w->observer->acked(w, e->node);
 }
 
 static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k, const struct clu_action *a)
@@ -319,7 +309,7 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 
 	switch (a->type) {
 	case CLU_ACT_SEND:
-		sim_check_sent(w, n->id, k, a->u.bytes.data, a->u.bytes.len);
+		w->observer->sent(w, n->id, k, a->u.bytes.data, a->u.bytes.len);
 		send(d, a);
 		break;
 	case CLU_ACT_REPLY:
@@ -331,9 +321,9 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 			sim_news_send(w, n, a->u.reply.data, a->u.reply.len);
 		} else {
 			w->stats.replies++;
-			if (!sim_check_is_gone(w, a->u.reply.client))
-				sim_requests_answered(w, n->id, k, a->u.reply.error, a->u.reply.data, a->u.reply.len);
-			sim_check_reply(w, a->u.reply.client, a->u.reply.error);
+			if (!w->observer->is_gone(w, a->u.reply.client))
+				w->models->answered(w, n->id, k, a->u.reply.error, a->u.reply.data, a->u.reply.len);
+			w->observer->reply(w, a->u.reply.client, a->u.reply.error);
 		}
 		break;
 	case CLU_ACT_NOTIFY:
@@ -343,34 +333,16 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 			sim_tell_agreement(w, n);
 		break;
 	case CLU_ACT_RUN:
-		if (k == SIM_QDISKD) {
-			sim_qdisk_run(w, n->id, &a->u.run);
-			break;
-		}
-		if (k == SIM_CMAND) {
-			sim_cmand_run(w, n->id, &a->u.run);
-			break;
-		}
-		if (a->u.run.gated)
-			sim_gated_run(w, n, &a->u.run);
-		else
-			sim_run_program(w, n->id, k, &a->u.run);
-		break;
 	case CLU_ACT_GATE:
-		sim_gate(w, n, a->u.gate.id, a->u.gate.open);
-		break;
 	case CLU_ACT_KILL:
-		/* A heuristic ends soon by itself. */
-		if (k == SIM_CMAND)
-			sim_cmand_kill(w, n->id, a->u.kill_id);
-		else if (k != SIM_QDISKD)
-			sim_kill_program(w, n->id, k, a->u.kill_id);
+	case CLU_ACT_DEVICE:
+		w->models->act(w, n, k, a);
 		break;
 	case CLU_ACT_STORE:
 		sim_disk_store(w, n->id, k, a);
 		break;
 	case CLU_ACT_NOTE:
-		sim_check_noted(w, n->id, k, a);
+		w->observer->noted(w, n->id, k, a);
 		if (w->hooks && w->hooks->note)
 			w->hooks->note(w->hooks->ctx, n->id, k, a);
 		sim_trace_note(w, n->id, k, a);
@@ -398,7 +370,7 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		e->value = (int)a->u.node.nodeid;
 		break;
 	case CLU_ACT_CONFIG:
-		sim_check_commit(w, n->id, a->u.bytes.data, a->u.bytes.len);
+		w->observer->commit(w, n->id, a->u.bytes.data, a->u.bytes.len);
 		n->has_conf = true;
 		free(n->conf_bytes);
 		n->conf_bytes = malloc(a->u.bytes.len);
@@ -424,19 +396,6 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		}
 		(void)sim_for_daemon(w, 1, fire_end, n, k, NULL, 0);
 		sim_daemon_restart_later(w, n->id, k);
-		break;
-	case CLU_ACT_DEVICE:
-		if (k == SIM_DLMD)
-			sim_dlm_act(w, n->id, a);
-		else if (k == SIM_GNBD)
-			sim_gnbd_act(w, n->id, a);
-		/* The processes that rgmanager watches are not played: its checks find what has died. */
-		else if (k == SIM_RGM)
-			sim_definitions_act(n, a);
-		else if (k == SIM_QDISKD)
-			sim_qdisk_act(w, n->id, a);
-		else if (k == SIM_FENCED)
-			sim_watchdog_act(w, n->id, a);
 		break;
 	case CLU_NACTIONS:
 	default:

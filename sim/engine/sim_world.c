@@ -6,13 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim_agents.h"
-#include "sim_definitions.h"
-#include "sim_disk.h"
-#include "sim_parse.h"
-#include "sim_cmand.h"
-#include "sim_dlm.h"
-#include "sim_qdisk.h"
+const char *const sim_daemon_names[] = { "ccsd", "fenced", "rgmanager", "qdiskd", "cmand", "dlmd", "gnbd_serv", NULL };
 
 /* A test program: without memory there is nothing to test. */
 static void *must(void *p)
@@ -44,26 +38,6 @@ bool sim_chance(struct sim_world *w, unsigned per_mille)
 	return !w->steady && sim_dice_chance(&w->dice, per_mille);
 }
 
-struct sim_world *sim_world_new(uint64_t seed, unsigned n_nodes, const struct sim_daemon_type *const *types,
-	FILE *trace)
-{
-	struct sim_world *w = must(calloc(1, sizeof(*w)));
-
-	w->seed = seed;
-	sim_dice_seed(&w->dice, seed, 0);
-	w->n_nodes = n_nodes;
-	w->detect_us = 2200000;
-	for (unsigned k = 0; k < SIM_NDAEMONS; k++)
-		w->type[k] = types[k];
-	for (unsigned i = 1; i <= SIM_MAX_NODES; i++) {
-		w->node[i].id = w->node[i].nodeid = i;
-		snprintf(w->node[i].name, sizeof(w->node[i].name), "n%u", i);
-	}
-	w->trace = trace;
-	sim_check_new(w);
-	return w;
-}
-
 unsigned sim_node_index(const struct sim_world *w, uint32_t nodeid)
 {
 	for (unsigned i = 1; i <= w->n_nodes; i++)
@@ -91,19 +65,8 @@ static struct sim_event *event_new(struct sim_world *w)
 	return e;
 }
 
-struct sim_world *sim_world_free(struct sim_world *w)
+void sim_events_free(struct sim_world *w)
 {
-	if (!w)
-		return NULL;
-	w->calm = true;
-	for (unsigned i = 1; i <= w->n_nodes; i++) {
-		for (unsigned k = 0; k < SIM_NDAEMONS; k++)
-			sim_daemon_kill(w, i, (enum sim_daemon_kind)k);
-		free(w->node[i].conf_bytes);
-		sim_disk_free(&w->node[i]);
-		sim_agents_free(&w->node[i]);
-		sim_definitions_free(&w->node[i]);
-	}
 	for (unsigned i = 0; i < w->n_heap; i++)
 		event_done(w, w->heap[i]);
 	free(w->heap);
@@ -113,16 +76,6 @@ struct sim_world *sim_world_free(struct sim_world *w)
 		free(w->spare);
 		w->spare = next;
 	}
-	sim_ring_free(w);
-	sim_qdisk_free(w);
-	sim_cmand_free(w);
-	sim_dlm_free(w);
-	free(w->gnbd);
-	free(w->copies);
-	sim_parse_free(w);
-	sim_check_free(w);
-	free(w);
-	return NULL;
 }
 
 static bool earlier(const struct sim_event *a, const struct sim_event *b)
@@ -223,7 +176,7 @@ bool sim_step(struct sim_world *w)
 		} else {
 			w->stats.events++;
 			e->fire(w, e);
-			sim_check_step(w);
+			w->observer->step(w);
 		}
 	}
 	event_done(w, e);

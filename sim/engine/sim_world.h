@@ -33,6 +33,7 @@ typedef uint64_t sim_nodes;
  * (sim_cmand.h, sim_dlm.h), and SIM_GNBD too (sim_gnbd.h).
  */
 enum sim_daemon_kind { SIM_CCSD, SIM_FENCED, SIM_RGM, SIM_QDISKD, SIM_CMAND, SIM_DLMD, SIM_GNBD, SIM_NDAEMONS };
+extern const char *const sim_daemon_names[];	/* by enum sim_daemon_kind; ends with NULL */
 #define SIM_NGROUPS SIM_QDISKD	/* what befalls one daemon by chance is drawn among those before it */
 
 /* How one kind of daemon is made: the same ops that its main hands to the shell. */
@@ -206,6 +207,54 @@ struct sim_hooks {
 	void (*reset)(void *ctx, unsigned node);
 };
 
+/* What the engine and the models report. Each member is the sim_check_ function of its name, below. */
+struct sim_observer {
+	void (*acked)(struct sim_world *w, unsigned node);
+	void (*agent_failed)(struct sim_world *w, const char *name, const char *op);
+	void (*asked)(struct sim_world *w, const char *svc, unsigned op);
+	bool (*client_gone)(struct sim_world *w, uint64_t client);
+	void (*commit)(struct sim_world *w, unsigned node, const void *data, size_t len);
+	void (*daemon_dead)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon);
+	void (*delivered)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon);
+	void (*fence_begin)(struct sim_world *w, unsigned by, unsigned victim);
+	void (*fence_end)(struct sim_world *w, unsigned by, unsigned victim, bool success);
+	void (*heard)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const struct clu_event *ev);
+	bool (*is_gone)(struct sim_world *w, uint64_t client);
+	void (*merge)(struct sim_world *w, uint64_t ring, const sim_nodes *side, unsigned n_sides);
+	void (*multicast)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, size_t len);
+	void (*newest)(struct sim_world *w, const void *data, size_t len);
+	void (*node_off)(struct sim_world *w, unsigned node);
+	void (*noted)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const struct clu_action *note);
+	void (*operation)(struct sim_world *w, unsigned node, uint64_t ticket, bool open);
+	void (*power_cut)(struct sim_world *w, unsigned by, uint64_t by_boot, unsigned victim);
+	void (*reply)(struct sim_world *w, uint64_t client, int error);
+	void (*request)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, uint64_t client);
+	void (*resource)(struct sim_world *w, unsigned node, const char *name, bool active);
+	void (*rest)(struct sim_world *w);
+	void (*sent)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const void *data, size_t len);
+	void (*start)(struct sim_world *w, unsigned node, const char *name, uint64_t child);
+	void (*step)(struct sim_world *w);
+	void (*stop)(struct sim_world *w, unsigned node, const char *name, uint64_t child);
+	void (*unsent)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, unsigned n);
+	void (*waits_for)(struct sim_world *w, uint64_t client, uint64_t ticket);
+};
+
+/* What the engine leaves to the models of machines and daemons (sim_cluster.c). */
+struct sim_models {
+	bool (*has_power)(const struct sim_node *n);
+	void (*boots)(struct sim_world *w, unsigned node);
+	void (*corosync_up)(struct sim_world *w, unsigned node);
+	bool (*may_start)(struct sim_world *w, unsigned node, enum sim_daemon_kind k);
+	void (*started)(struct sim_world *w, unsigned node, enum sim_daemon_kind k);
+	void (*ended)(struct sim_world *w, unsigned node, enum sim_daemon_kind k);
+	/* An action on a program or a device. */
+	void (*act)(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k, const struct clu_action *a);
+	void (*answered)(struct sim_world *w, unsigned node, enum sim_daemon_kind k, int error, const void *data, size_t len);
+	/* The quorum device, as in sim_qdisk.h. */
+	void (*device_setup)(struct sim_world *w, const char *corosync_conf);
+	bool (*device_ring)(struct sim_world *w, sim_nodes members);
+};
+
 /* The quorum section of corosync.conf. */
 struct sim_quorum_rules {
 	bool two_node, wait_for_all;
@@ -260,9 +309,12 @@ struct sim_world {
 	bool identities;	/* machines know a resource by what it is (sim_identity.h) */
 	bool steady;		/* no luck: every number by chance is the middle one, nothing happens by chance */
 	uint64_t detect_us;	/* token + consensus: how long a loss goes unnoticed */
+	const struct sim_observer *observer;
+	const struct sim_models *models;
 	const struct sim_hooks *hooks;	/* NULL: chance decides */
 };
 
+/* sim_cluster.c */
 struct sim_world *sim_world_new(uint64_t seed, unsigned n_nodes, const struct sim_daemon_type *const *types,
 	FILE *trace);
 struct sim_world *sim_world_free(struct sim_world *w);
@@ -279,6 +331,7 @@ uint64_t sim_soon(struct sim_world *w, const struct sim_node *n, uint64_t below)
 /* Puts an event in; data is copied. Returns it for further fields. */
 struct sim_event *sim_at(struct sim_world *w, uint64_t in_us, sim_fire_fn *fire, unsigned node, const void *data,
 	size_t len);
+void sim_events_free(struct sim_world *w);
 /* Fires the next event. false when nothing is pending or a promise was broken. */
 bool sim_step(struct sim_world *w);
 /* Runs until the virtual time; false when a promise was broken. */
@@ -362,7 +415,7 @@ void sim_check_waits_for(struct sim_world *w, uint64_t client, uint64_t ticket);
 bool sim_check_client_gone(struct sim_world *w, uint64_t client);
 bool sim_check_is_gone(struct sim_world *w, uint64_t client);
 void sim_check_reply(struct sim_world *w, uint64_t client, int error);
-/* An operator asks for something: an index into sim_clusvcadm_ops[] (sim_requests.h). */
+/* An operator asks for something: an index into sim_clusvcadm_ops[] (sim_tools.h). */
 void sim_check_asked(struct sim_world *w, const char *svc, unsigned op);
 /* An administrator waits for the end of an operation, or does so no more. */
 void sim_check_operation(struct sim_world *w, unsigned node, uint64_t ticket, bool open);

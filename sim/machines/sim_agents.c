@@ -76,7 +76,7 @@ void sim_agents_free(struct sim_node *n)
 static void goes_down(struct sim_world *w, unsigned node, const char *name)
 {
 	res_get(&w->node[node], name)->downs++;
-	sim_check_resource(w, node, name, false);
+	w->observer->resource(w, node, name, false);
 }
 
 static void fire_down(struct sim_world *w, struct sim_event *e)
@@ -87,7 +87,7 @@ static void fire_down(struct sim_world *w, struct sim_event *e)
 static void fire_active(struct sim_world *w, struct sim_event *e)
 {
 	if (res_get(&w->node[e->node], e->data)->downs == e->id)
-		sim_check_resource(w, e->node, e->data, true);
+		w->observer->resource(w, e->node, e->data, true);
 }
 
 /* Whoever began it may be gone then; only the node's power, or a stop that goes well, prevents it. */
@@ -107,7 +107,7 @@ bool sim_resource_dies(struct sim_world *w, const char *name)
 		if (!w->node[i].power || !sim_resource_active(w, i, name))
 			continue;
 		sim_trace(w, "n%u %s dies by itself", i, name);
-		sim_check_resource(w, i, name, false);
+		w->observer->resource(w, i, name, false);
 		any = true;
 	}
 	return any;
@@ -152,7 +152,7 @@ static void migrate(struct sim_world *w, unsigned node, struct sim_ending *end)
 		return;
 	}
 	goes_down(w, node, end->resource);
-	sim_check_resource(w, end->migrate_to, end->resource, true);
+	w->observer->resource(w, end->migrate_to, end->resource, true);
 }
 
 static void fire_child_end(struct sim_world *w, struct sim_event *e)
@@ -167,7 +167,7 @@ static void fire_child_end(struct sim_world *w, struct sim_event *e)
 	if (end->victim) {
 		if (!end->is_over)
 			end->has_cut = end->exit_code == 0 && was_cut(w, end);
-		sim_check_fence_end(w, e->node, end->victim, end->has_cut);
+		w->observer->fence_end(w, e->node, end->victim, end->has_cut);
 		if (end->has_cut)
 			w->fenced_by[end->victim] |= SIM_BIT(e->node);
 	}
@@ -264,11 +264,11 @@ static void has_failed(struct sim_world *w, const struct clu_run *run, const cha
 	const char *service = sim_agent_param(run, "service");
 	char root[SIM_RESOURCE_NAME_MAX];
 
-	sim_check_agent_failed(w, name, op);
+	w->observer->agent_failed(w, name, op);
 	if (!w->identities || !service)
 		return;
 	snprintf(root, sizeof(root), "service:%s", service);
-	sim_check_agent_failed(w, root, op);
+	w->observer->agent_failed(w, root, op);
 }
 
 enum luck { LUCK_GOOD, LUCK_FAILS, LUCK_HANGS };
@@ -292,7 +292,7 @@ static void run_start(struct sim_world *w, unsigned node, struct sim_ending *end
 
 	w->stats.starts++;
 	if (luck == LUCK_GOOD ? how < 80 : how < 50)
-		sim_check_resource(w, node, name, true);
+		w->observer->resource(w, node, name, true);
 	else if (luck == LUCK_GOOD)
 		active_in(w, node, name, sim_rnd(w, took_us));
 	else if (how < 75)	/* what it began goes on without it */
@@ -345,7 +345,7 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 	if (fixed >= 0) {
 		end->exit_code = fixed;
 		if (stop)
-			sim_check_stop(w, node, end->resource, run->id);
+			w->observer->stop(w, node, end->resource, run->id);
 		if (fixed > 1 && (strcmp(op, "validate-all") == 0 || strcmp(op, "reconfig") == 0))
 			return;
 		if (fixed && !(stop && fixed == NOT_INSTALLED))
@@ -371,10 +371,10 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 	if (!as) {
 		sim_copy_agent(w, node, run, end, took_us);
 	} else if (start) {
-		sim_check_start(w, node, end->resource, run->id);
+		w->observer->start(w, node, end->resource, run->id);
 		run_start(w, node, end, *took_us, luck);
 	} else if (stop) {
-		sim_check_stop(w, node, end->resource, run->id);
+		w->observer->stop(w, node, end->resource, run->id);
 		run_stop(w, node, end, *took_us, luck);
 	} else if (strcmp(op, "migrate") == 0) {
 		end->migrate_to = named(w, run->argv[2]);
@@ -418,7 +418,7 @@ void sim_run_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k,
 		} else if (k == SIM_FENCED) {
 			end.victim = c->victim = sim_power_agent(w, node, run, &end, &took_us);
 			if (end.victim)
-				sim_check_fence_begin(w, node, end.victim);
+				w->observer->fence_begin(w, node, end.victim);
 		} else if (rg_probe_find(run->name) < RG_NPROBES) {
 			/* While faults last, each node is unhealthy for 20 s of every minute. */
 			end.exit_code = !w->calm && (w->now_us / (20000 * MS) + node) % 3 == 0;
@@ -456,7 +456,7 @@ void sim_kill_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k
 	c->killed = true;
 	end.gen = c->gen = ++w->seq;
 	if (c->victim)
-		sim_check_fence_end(w, node, c->victim, false);
+		w->observer->fence_end(w, node, c->victim, false);
 	if (c->res)
 		snprintf(end.resource, sizeof(end.resource), "%s", c->res->name);
 	end.goes_down = c->stops && sim_chance(w, 500) && !is_busy(w, node, end.resource);

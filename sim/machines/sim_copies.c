@@ -6,7 +6,7 @@
 
 #include "rg_machine.h"
 #include "sim_disk.h"
-#include "sim_requests.h"
+#include "sim_tools.h"
 #include "sim_rules.h"
 
 #define SECOND UINT64_C(1000000)

@@ -8,7 +8,7 @@
 
 #include "rg_core.h"
 #include "sim_agents.h"
-#include "sim_plan.h"
+#include "sim_fault.h"
 
 #define SIM_STORE "store:main@db"
 #define SIM_SYNC_PATH "/var/lib/hawser/rgmanager.replication"
@@ -60,9 +60,6 @@ enum sim_copy_fault {
 
 extern const char *const sim_copy_faults[];
 bool sim_run_copy_fault(struct sim_world *w, const struct sim_fault *f);
-
-/* sim_copy_faults.c: a whole plan. n_nodes: 0 for 2, 3 or 5. */
-void sim_copy_faults_draw(struct sim_plan *p, uint64_t seed, unsigned n_nodes);
 
 /* sim_promise_copies.c */
 void sim_promise_s9_promoted(struct sim_world *w, unsigned node, bool accepts_loss);

@@ -193,7 +193,7 @@ static void switch_off(struct sim_world *w, const struct order *o)
 	if (o->outlet < 0) {
 		if (!had)	/* a BMC that has lost its own feed does nothing any more */
 			return;
-		sim_check_power_cut(w, o->by, o->by_boot, o->victim);
+		w->observer->power_cut(w, o->by, o->by_boot, o->victim);
 		sim_node_crash(w, o->victim);
 		return;
 	}

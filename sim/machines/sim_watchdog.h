@@ -7,10 +7,11 @@
 #ifndef SIM_WATCHDOG_H
 #define SIM_WATCHDOG_H
 
-#include "sim_plan.h"
+#include "sim_fault.h"
 
-/* Gives some clusters a watchdog method on every node, and fast clocks. */
-void sim_watchdog_draw(struct sim_plan *p, uint64_t seed, bool always);
+#define SIM_MAX_DRIFT 20
+#define SIM_SLOW_DEVICE "/dev/itco"
+
 bool sim_watchdog_is_used(const struct sim_world *w);
 /* A DEVICE action of fenced. */
 void sim_watchdog_act(struct sim_world *w, unsigned node, const struct clu_action *a);

@@ -36,37 +36,9 @@ void sim_check_free(struct sim_world *w)
 
 /* ---- resources ---- */
 
-static struct resource *resource_find(struct rules *r, const char *name, bool make)
-{
-	for (unsigned i = 0; i < r->n_res; i++)
-		if (strcmp(r->res[i].name, name) == 0)
-			return &r->res[i];
-	if (!make || r->n_res == MAX_RESOURCES)
-		return NULL;
-	snprintf(r->res[r->n_res].name, sizeof(r->res[0].name), "%s", name);
-	return &r->res[r->n_res++];
-}
-
-const struct resource *sim_resource(const struct sim_world *w, const char *name)
-{
-	return resource_find(w->rules, name, false);
-}
-
-struct resource *sim_resource_make(struct sim_world *w, const char *name)
-{
-	return resource_find(w->rules, name, true);
-}
-
-bool sim_resource_active(struct sim_world *w, unsigned node, const char *name)
-{
-	struct resource *s = resource_find(w->rules, name, false);
-
-	return s && s->active & SIM_BIT(node);
-}
-
 void sim_check_resource(struct sim_world *w, unsigned node, const char *name, bool active)
 {
-	struct resource *s = resource_find(w->rules, name, true);
+	struct resource *s = sim_resource_make(w, name);
 	sim_nodes bit = SIM_BIT(node);
 
 	if (!s) {
@@ -91,7 +63,7 @@ void sim_check_resource(struct sim_world *w, unsigned node, const char *name, bo
 
 void sim_check_start(struct sim_world *w, unsigned node, const char *name, uint64_t child)
 {
-	struct resource *s = resource_find(w->rules, name, true);
+	struct resource *s = sim_resource_make(w, name);
 
 	if (s) {
 		s->start_no[node] = ++((struct rules *)w->rules)->starts;
@@ -105,7 +77,7 @@ void sim_check_start(struct sim_world *w, unsigned node, const char *name, uint6
 
 void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64_t child)
 {
-	struct resource *s = resource_find(w->rules, name, false);
+	struct resource *s = sim_resource(w, name);
 
 	sim_rehearsal_agent(w, node, name, child, false);
 	if (!s)
@@ -117,7 +89,7 @@ void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64
 
 void sim_check_agent_failed(struct sim_world *w, const char *name, const char *op)
 {
-	struct resource *s = resource_find(w->rules, name, true);
+	struct resource *s = sim_resource_make(w, name);
 
 	/* A search for a guest ends with "not running". Any other failed check shows in a message. */
 	if (strcmp(op, "status") != 0 || strncmp(name, "vm:", 3) != 0)

@@ -7,7 +7,7 @@
 
 #include "clu_instances.h"
 #include "rg_machine.h"
-#include "sim_requests.h"
+#include "sim_tools.h"
 #include "sim_rules.h"
 
 /* Commands may overtake each other, so one that starts a service ends the promise for that service, whenever it was given. */

@@ -11,7 +11,7 @@
 #include "rg_core.h"
 #include "rg_exec.h"
 #include "sim_copies.h"
-#include "sim_requests.h"
+#include "sim_tools.h"
 
 /* ---- what the world knows of a service ---- */
 

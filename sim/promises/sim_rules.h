@@ -181,7 +181,7 @@ bool sim_is_rule_for(const struct rg_relation *r, const char *service);	/* it is
 void sim_promise_order(struct sim_world *w, const struct resource *s, unsigned node, uint64_t child);
 
 /* sim_check.c */
-const struct resource *sim_resource(const struct sim_world *w, const char *name);	/* NULL: it was never heard of */
+struct resource *sim_resource(const struct sim_world *w, const char *name);	/* NULL: it was never heard of */
 
 /* sim_promise_resources.c */
 void sim_promise_s7_all_defined_is_active(struct sim_world *w, unsigned node, const struct rg_svc *s);

@@ -122,7 +122,8 @@ def test_the_files_of_fenced_form_no_circle_of_calls():
 
 @pytest.mark.parametrize("core, prefix", [
     ("lib/core", "clu_"), ("ccsd/core", "ccsd_"), ("cman/core", "cmand_"), ("cman/qdisk", "qdisk_"),
-    ("dlm/core", "dlm_"), ("rgmanager/core", "rg_"), ("gnbd/core", "gnbd_"), ("agents/lvs/core", "lvs_")])
+    ("dlm/core", "dlm_"), ("rgmanager/core", "rg_"), ("gnbd/core", "gnbd_"), ("agents/lvs/core", "lvs_"),
+    ("sim/", "sim_"), ("tests/sim/", "sim_")])
 def test_no_circle_of_calls_has_more_than_ten_files(core, prefix):
     reach = {}
     for path, _, home in calls({os.path.dirname(p) for p in files(".c") if p.startswith(core)}, prefix):

@@ -18,7 +18,7 @@ static void usage(FILE *f)
 	      "       hasim explore --seeds A..B [--nodes N] [--qdisk] [--cmand] [--dlm] [--signs] [--watchdog] [--jobs N] [--json]\n"
 	      "\n"
 	      "  seed      runs the history of a seed\n"
-	      "  run       runs a script (the lines it may have: sim/script/sim_script.h)\n"
+	      "  run       runs a script (the lines it may have: tests/sim/script/sim_script.h)\n"
 	      "  shrink    writes the shortest script that fails as the seed, or the script, does\n"
 	      "  explore   runs the histories of many seeds\n"
 	      "\n"

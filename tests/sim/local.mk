@@ -1,9 +1,49 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+HASIM_CPPFLAGS = $(SIM_CPPFLAGS) -I$(srcdir)/tests/sim/workload -I$(srcdir)/tests/sim/script
+# EXTRA: only the programs that need it build it.
+EXTRA_LIBRARIES = libhasim.a
+CLEANFILES += libhasim.a
+libhasim_a_SOURCES = \
+	tests/sim/workload/sim_clients.c tests/sim/workload/sim_clients.h \
+	tests/sim/workload/sim_cmand_faults.c \
+	tests/sim/workload/sim_conf.c tests/sim/workload/sim_conf.h \
+	tests/sim/workload/sim_conf_change.c \
+	tests/sim/workload/sim_conf_qdisk.c \
+	tests/sim/workload/sim_conf_rm.c \
+	tests/sim/workload/sim_copy_faults.c \
+	tests/sim/workload/sim_deaf_faults.c \
+	tests/sim/workload/sim_dlm_faults.c \
+	tests/sim/workload/sim_edit.c tests/sim/workload/sim_edit.h \
+	tests/sim/workload/sim_edit_draw.c \
+	tests/sim/workload/sim_edit_vet.c \
+	tests/sim/workload/sim_extras.h \
+	tests/sim/workload/sim_faults.c tests/sim/workload/sim_faults.h \
+	tests/sim/workload/sim_gnbd_faults.c \
+	tests/sim/workload/sim_machines.c tests/sim/workload/sim_machines.h \
+	tests/sim/workload/sim_machines_soft.c tests/sim/workload/sim_machines_soft.h \
+	tests/sim/workload/sim_pair_faults.c tests/sim/workload/sim_pair_faults.h \
+	tests/sim/workload/sim_placement.c tests/sim/workload/sim_placement.h \
+	tests/sim/workload/sim_plan.c tests/sim/workload/sim_plan.h \
+	tests/sim/workload/sim_plan_draw.c \
+	tests/sim/workload/sim_requests.c tests/sim/workload/sim_requests.h \
+	tests/sim/workload/sim_requests_bad.c \
+	tests/sim/workload/sim_requests_ccs.c \
+	tests/sim/workload/sim_requests_fence.c \
+	tests/sim/workload/sim_sign_faults.c \
+	tests/sim/workload/sim_watchdog_faults.c \
+	tests/sim/script/sim_expect.c tests/sim/script/sim_expect.h \
+	tests/sim/script/sim_fault_text.c tests/sim/script/sim_fault_text.h \
+	tests/sim/script/sim_history.c tests/sim/script/sim_history.h \
+	tests/sim/script/sim_script.c tests/sim/script/sim_script.h \
+	tests/sim/script/sim_shrink.c tests/sim/script/sim_shrink.h
+libhasim_a_CPPFLAGS = $(AM_CPPFLAGS) $(HASIM_CPPFLAGS)
+libhasim_a_AR = $(AR) cr
+
 noinst_PROGRAMS += hasim
 hasim_SOURCES = tests/sim/hasim_main.c tests/sim/hasim_explore.c tests/sim/hasim_explore.h \
 	tests/sim/hasim_script.c tests/sim/hasim_script.h
-hasim_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS)
-hasim_LDADD = libsim.la
+hasim_CPPFLAGS = $(AM_CPPFLAGS) $(HASIM_CPPFLAGS)
+hasim_LDADD = libhasim.a libsim.la
 TESTS += tests/sim/explore.sh tests/sim/workers.sh tests/sim/compilers.sh tests/sim/scripts.sh tests/sim/cases.sh
 EXTRA_DIST += tests/sim/explore.sh tests/sim/workers.sh tests/sim/compilers.sh tests/sim/scripts.sh tests/sim/cases.sh
 
@@ -34,8 +74,8 @@ hasim_bugs_SOURCES = tests/sim/hasim_bugs_main.c tests/sim/hasim_script.c tests/
 	tests/sim/sim_bugs.h tests/sim/sim_bugs.c tests/sim/rg_bugs.h tests/sim/fenced_bugs.h \
 	tests/sim/dlm_bugs.h tests/sim/clu_planted.h
 nodist_hasim_bugs_SOURCES = $(CORE_PLANTED_SOURCES) $(RG_PLANTED_SOURCES) $(FDOM_PLANTED_SOURCES)
-hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(SIM_CPPFLAGS) -I$(srcdir)/tests/sim
-hasim_bugs_LDADD = libsim.la
+hasim_bugs_CPPFLAGS = $(AM_CPPFLAGS) $(HASIM_CPPFLAGS) -I$(srcdir)/tests/sim
+hasim_bugs_LDADD = libhasim.a libsim.la
 TESTS += tests/sim/planted.sh
 EXTRA_DIST += tests/sim/planted.sh
 

@@ -94,8 +94,6 @@ static bool run_corosync_dies(struct sim_world *w, const struct sim_fault *f)
 	return can;
 }
 
-const char *const sim_daemon_names[] = { "ccsd", "fenced", "rgmanager", "qdiskd", "cmand", "dlmd", "gnbd_serv", NULL };
-
 static void draw_kill(struct sim_draw *d, struct sim_fault *f)
 {
 	f->num[0] = sim_dice_chance(&d->dice, 200) ? SIM_RGM : sim_dice_chance(&d->dice, 500) ? SIM_CCSD : SIM_FENCED;

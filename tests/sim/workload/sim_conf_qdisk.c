@@ -10,6 +10,7 @@
 #include "qdisk_format.h"
 #include "sim_plan.h"
 #include "sim_qdisk.h"
+#include "sim_extras.h"
 
 #define MS 1000u
 #define SALT_OF_QDISKS 7

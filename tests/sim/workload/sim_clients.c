@@ -9,31 +9,6 @@
 #define SALT_OF_CROWDS 3
 #define MAX_CROWD 100
 
-static void fire_dies(struct sim_world *w, struct sim_event *e)
-{
-	struct clu_event ev = { .type = CLU_EV_CLIENT_GONE };
-
-	if (!sim_check_client_gone(w, e->id))
-		return;
-	sim_trace(w, "n%u the client of request %" PRIu64 " dies", e->node, e->id);
-	ev.u.client = e->id;
-	sim_deliver(w, e->node, e->daemon, &ev);
-}
-
-void sim_client_may_die(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, uint64_t client)
-{
-	struct sim_event *e;
-
-	if (w->calm || !sim_chance(w, 150))
-		return;
-	/* Not before its request is there: what was never read is no request. */
-	e = sim_at(w, 250 + sim_rnd(w, sim_chance(w, 500) ? 20000 : 1500000), fire_dies, node, NULL, 0);
-	e->daemon = daemon;
-	e->boot = w->node[node].boot;
-	e->life = w->node[node].d[daemon].life;
-	e->id = client;
-}
-
 void sim_draw_crowd(struct sim_draw *d, struct sim_fault *f)
 {
 	f->num[0] = 5 + sim_dice_below(&d->dice, 25);

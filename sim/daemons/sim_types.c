@@ -21,7 +21,7 @@
 #include "sim_parse.h"
 #include "sim_power.h"
 #include "sim_qdisk.h"
-#include "sim_requests.h"
+#include "sim_tools.h"
 #include "sim_rules.h"
 
 /* ---- ccsd ---- */
@@ -314,13 +314,13 @@ static void check_documents(struct sim_world *w)
 			return;
 		}
 	}
-	sim_check_newest(w, first, first_len);
+	w->observer->newest(w, first, first_len);
 }
 
 void sim_types_check_settled(struct sim_world *w)
 {
 	check_documents(w);
-	sim_check_rest(w);
+	w->observer->rest(w);
 	sim_dlm_at_rest(w);
 	sim_gnbd_at_rest(w);
 }

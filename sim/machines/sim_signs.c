@@ -10,8 +10,6 @@
 #include "sim_shell.h"
 
 #define MS 1000u
-#define SALT_OF_SIGNS 22
-#define PER_MILLE 150 /* of the seeds have signs */
 
 /* S3: a sign makes no victim. It changes nothing that the members share. */
 static void fire_sign(struct sim_world *w, struct sim_event *e)
@@ -65,25 +63,6 @@ bool sim_run_unplug(struct sim_world *w, const struct sim_fault *f)
 	(void)sim_for_daemon(w, 1, fire_carrier, n, SIM_FENCED, &(bool){ false }, sizeof(bool));
 	(void)sim_for_daemon(w, 2 + f->num[0], fire_carrier, n, SIM_FENCED, &(bool){ true }, sizeof(bool));
 	return true;
-}
-
-/* Every other sign comes with a fault of its node, which may or may not end in a fencing. The rest have no cause. */
-void sim_signs_draw(struct sim_plan *p, uint64_t seed, bool always)
-{
-	struct sim_dice d;
-
-	sim_dice_seed(&d, seed, SALT_OF_SIGNS);
-	if (!sim_dice_chance(&d, PER_MILLE) && !always)
-		return;
-	for (uint64_t left = 4 + sim_dice_below(&d, 12); left; left--) {
-		const struct sim_fault *cause = p->n_faults && left % 2 ? &p->fault[sim_dice_below(&d, p->n_faults)] : NULL;
-		struct sim_fault f = { .kind = (unsigned)sim_fault_kind_find("sign") };
-
-		f.at_us = cause ? cause->at_us : sim_dice_below(&d, p->end_us / MS) * MS;
-		f.node = cause && cause->node ? cause->node : 1 + (unsigned)sim_dice_below(&d, p->n_nodes);
-		f.num[0] = (50 + sim_dice_below(&d, left % 5 ? 4000 : 50000)) * MS;
-		sim_plan_add(p, &f);
-	}
 }
 
 /* A gated agent does nothing to the world. It is kept, and runs as any other agent when its gate opens. */

@@ -5,6 +5,7 @@
 #include "sim_conf.h"
 #include "sim_copies.h"
 #include "sim_requests.h"
+#include "sim_extras.h"
 
 #define SALT_OF_COPIES 0x636f7079
 #define MS UINT64_C(1000)

@@ -4,23 +4,17 @@
 #define SIM_REQUESTS_H
 
 #include "sim_faults.h"
+#include "sim_tools.h"
 
 /* ---- sim_requests.c: rgmanager ---- */
 
-/* num[0]: which operation; text: the service, "TYPE:" before it if it is none of type service; node2: the target. */
-extern const char *const sim_clusvcadm_ops[];
-unsigned sim_clusvcadm_op(const char *name);	/* its index; it must be there */
 void sim_draw_clusvcadm(struct sim_draw *d, struct sim_fault *f);
-bool sim_run_clusvcadm(struct sim_world *w, const struct sim_fault *f);
 /* What was locked is unlocked. */
 void sim_calm_clusvcadm(struct sim_world *w);
 /* SIGUSR1, which writes a daemon's state as text; num[0]: which daemon. */
 void sim_draw_dump(struct sim_draw *d, struct sim_fault *f);
 bool sim_run_dump(struct sim_world *w, const struct sim_fault *f);
 bool sim_run_clustat(struct sim_world *w, const struct sim_fault *f);
-/* clusvcadm asks on until its operation has ended; to be called with each answer of a daemon. */
-void sim_requests_answered(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, int error, const void *data,
-	size_t len);
 
 /* ---- sim_requests_ccs.c: ccsd ---- */
 
@@ -56,8 +50,6 @@ bool sim_run_wrong_outlet(struct sim_world *w, const struct sim_fault *f);
 bool sim_run_fence_ack(struct sim_world *w, const struct sim_fault *f);
 /* What another daemon or an operator may ask for at any time: to fence the node. */
 bool sim_run_fence_ask(struct sim_world *w, const struct sim_fault *f);
-/* A request to fenced about a node (0: none). Returns the client id. */
-uint64_t sim_ask_fenced(struct sim_world *w, unsigned node, const char *verb, unsigned about);
 
 /* ---- sim_requests_bad.c: clients that are wrong ---- */
 

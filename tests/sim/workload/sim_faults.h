@@ -15,19 +15,7 @@
 #ifndef SIM_FAULTS_H
 #define SIM_FAULTS_H
 
-#include "sim_dice.h"
-#include "sim_world.h"
-
-#define SIM_MAX_LINE 256
-
-struct sim_fault {
-	uint64_t at_us;
-	unsigned kind;		/* index into sim_fault_kinds */
-	unsigned node, node2;	/* 0: none */
-	uint64_t num[2];
-	char text[64];
-	char line[SIM_MAX_LINE];
-};
+#include "sim_fault.h"
 
 enum sim_arg {
 	SIM_ARG_END,
@@ -49,13 +37,6 @@ enum sim_arg {
 
 #define SIM_MAX_ARGS 6
 
-/* What the arguments of a plan's faults are drawn from. */
-struct sim_draw {
-	struct sim_dice dice;
-	unsigned n_nodes;
-	uint64_t config_version;	/* the last one an administrator took */
-};
-
 struct sim_fault_kind {
 	const char *name;
 	unsigned weight;
@@ -67,7 +48,6 @@ struct sim_fault_kind {
 	void (*calm)(struct sim_world *w);
 };
 
-extern const char *const sim_daemon_names[];	/* by enum sim_daemon_kind; ends with NULL */
 extern const struct sim_fault_kind sim_fault_kinds[];
 extern const unsigned sim_n_fault_kinds;
 

@@ -6,7 +6,7 @@
 #ifndef SIM_HANG_H
 #define SIM_HANG_H
 
-#include "sim_faults.h"
+#include "sim_fault.h"
 
 /* What corosync says to the group of a daemon: now, or when it wakes. */
 void sim_group_confchg(struct sim_daemon *d, const struct clu_group_change *c);

@@ -16,28 +16,6 @@ void sim_draw_fence_tool(struct sim_draw *d, struct sim_fault *f)
 	f->num[0] = sim_dice_chance(&d->dice, 400) ? INFO : sim_dice_chance(&d->dice, 600) ? JOIN : LEAVE;
 }
 
-static uint64_t ask(struct sim_world *w, unsigned node, const char *verb, uint32_t nodeid, const char *name)
-{
-	Hawser__FencedRequest q = HAWSER__FENCED_REQUEST__INIT;
-	uint8_t bytes[sizeof(w->node[0].name) + 64];
-
-	q.verb = (char *)verb;
-	q.nodeid = nodeid;
-	q.node = (char *)name;
-	q.power = (char *)(strcmp(verb, "external") ? "" : "bmc");
-	q.at_ms = w->now_us / 1000 + 1000 + w->node[node].mono_ms;
-	if (nodeid)
-		sim_trace(w, "n%u asks fenced: %s node %u", node, verb, nodeid);
-	else
-		sim_trace(w, "n%u asks fenced: %s%s%s", node, verb, *name ? " " : "", name);
-	return sim_request(w, node, SIM_FENCED, bytes, hawser__fenced_request__pack(&q, bytes));
-}
-
-uint64_t sim_ask_fenced(struct sim_world *w, unsigned node, const char *verb, unsigned about)
-{
-	return ask(w, node, verb, about ? w->node[about].nodeid : 0, "");
-}
-
 bool sim_run_fence_tool(struct sim_world *w, const struct sim_fault *f)
 {
 	if (!w->node[f->node].d[SIM_FENCED].up)
@@ -51,7 +29,7 @@ bool sim_run_fence_tool(struct sim_world *w, const struct sim_fault *f)
 static void fire_ack_ghost(struct sim_world *w, struct sim_event *e)
 {
 	if (w->node[e->node].d[SIM_FENCED].up)
-		(void)ask(w, e->node, "ack", SIM_CONF_GHOST, "");
+		(void)sim_ask_fenced_about(w, e->node, "ack", SIM_CONF_GHOST, "");
 }
 
 void sim_calm_fence_tool(struct sim_world *w)
@@ -78,7 +56,7 @@ static bool about(struct sim_world *w, const struct sim_fault *f, const char *ve
 {
 	if (!w->node[f->node].d[SIM_FENCED].up || !f->node2)
 		return false;
-	sim_client_may_die(w, f->node, SIM_FENCED, ask(w, f->node, verb, f->num[0] ? 0 : w->node[f->node2].nodeid,
+	sim_client_may_die(w, f->node, SIM_FENCED, sim_ask_fenced_about(w, f->node, verb, f->num[0] ? 0 : w->node[f->node2].nodeid,
 		f->num[0] ? w->node[f->node2].name : ""));
 	return true;
 }

@@ -16,6 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_out.h"
 #include "fence_power.h"
 #include "fence_secret.h"
@@ -36,10 +37,7 @@ static struct {
 
 uint64_t fence_agent_now_ms(void)
 {
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+	return clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 static void wait_ms(uint32_t ms)

@@ -17,6 +17,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_clock.h"
+
 #define TRIES 7u		/* of the library, per message */
 #define TRY_MIN_MS 100u
 #define TRY_MAX_MS 1000u
@@ -45,21 +47,13 @@ struct fence_ipmi {
 	unsigned answer_len;
 };
 
-static uint64_t now_us(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
-}
-
 /* Runs the library until *flag or the deadline. */
 static bool run_until(struct fence_ipmi *s, const bool *flag, uint32_t ms)
 {
-	uint64_t deadline = now_us() + (uint64_t)ms * 1000;
+	uint64_t deadline = clu_clock_us(CLOCK_MONOTONIC) + (uint64_t)ms * 1000;
 
 	while (!flag || !*flag) {
-		uint64_t now = now_us();
+		uint64_t now = clu_clock_us(CLOCK_MONOTONIC);
 		struct timeval left;
 
 		if (now >= deadline)
@@ -278,12 +272,12 @@ static bool log_in(struct fence_ipmi *s, struct clu_buf *why)
 	static const int auths[] = { IPMI_AUTHTYPE_MD5, IPMI_AUTHTYPE_MD2, IPMI_AUTHTYPE_STRAIGHT, IPMI_AUTHTYPE_NONE };
 	const struct fence_ipmi_parms *p = s->parms;
 	unsigned n_auths = p->password ? 3 : 4, next = 0;
-	uint64_t deadline = now_us() + (uint64_t)p->login_timeout_ms * 1000;
+	uint64_t deadline = clu_clock_us(CLOCK_MONOTONIC) + (uint64_t)p->login_timeout_ms * 1000;
 	bool any = !p->lanplus && p->auth == FENCE_IPMI_AUTH_ANY;
 	int r;
 
 	for (;;) {
-		uint64_t now = now_us();
+		uint64_t now = clu_clock_us(CLOCK_MONOTONIC);
 		uint32_t left = now < deadline ? (uint32_t)((deadline - now) / 1000) : 0;
 
 		r = call(s, p->lanplus ? IPMI_AUTHTYPE_RMCP_PLUS : any ? auths[next] : p->auth, left, why);
@@ -293,7 +287,7 @@ static bool log_in(struct fence_ipmi *s, struct clu_buf *why)
 		if (any && r == EINVAL && next + 1 < n_auths) {
 			fence_agent_step("authentication type %d is not offered", auths[next]);
 			next++;
-		} else if (!is_silence(r) || now_us() + RETRY_MS * 1000 >= deadline) {
+		} else if (!is_silence(r) || clu_clock_us(CLOCK_MONOTONIC) + RETRY_MS * 1000 >= deadline) {
 			break;
 		} else {
 			fence_agent_step("no answer; trying again");

@@ -15,6 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
+
 #define MAX_WORDS 16
 
 static int first_line(char *text, size_t len, const char *source, char **ret, struct clu_buf *why)
@@ -84,14 +86,6 @@ int fence_secret_file(const char *path, char **ret, struct clu_buf *why)
 	return r;
 }
 
-static uint64_t now_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
-}
-
 static int start(char **argv, int out, pid_t *ret)
 {
 	static char path[] = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -124,7 +118,7 @@ static ssize_t collect(int fd, uint64_t deadline, char *buf, size_t size)
 
 	for (;;) {
 		struct pollfd pfd = { .fd = fd, .events = POLLIN };
-		uint64_t now = now_ms();
+		uint64_t now = clu_clock_ms(CLOCK_MONOTONIC);
 		char rest[256];
 		ssize_t r;
 
@@ -145,7 +139,7 @@ static ssize_t collect(int fd, uint64_t deadline, char *buf, size_t size)
 /* The exit status, or -ETIMEDOUT. SIGCHLD must be blocked. */
 static int await_exit(pid_t pid, uint64_t deadline, int *ret_status)
 {
-	uint64_t now = now_ms();
+	uint64_t now = clu_clock_ms(CLOCK_MONOTONIC);
 	sigset_t chld;
 	struct timespec left = { 0 };
 
@@ -157,7 +151,7 @@ static int await_exit(pid_t pid, uint64_t deadline, int *ret_status)
 		left.tv_sec = (time_t)((deadline - now) / 1000);
 		left.tv_nsec = (long)((deadline - now) % 1000) * 1000000;
 		sigtimedwait(&chld, NULL, &left);
-		now = now_ms();
+		now = clu_clock_ms(CLOCK_MONOTONIC);
 	}
 	return 0;
 }
@@ -165,7 +159,7 @@ static int await_exit(pid_t pid, uint64_t deadline, int *ret_status)
 static int run(char **argv, const char *command, unsigned deadline_ms, char *buf, size_t size,
 	ssize_t *ret_len, struct clu_buf *why)
 {
-	uint64_t deadline = now_ms() + deadline_ms;
+	uint64_t deadline = clu_clock_ms(CLOCK_MONOTONIC) + deadline_ms;
 	int fds[2], status = 0, r;
 	pid_t pid;
 

@@ -14,17 +14,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "ip_packet.h"
 
 #define PROBES 3
-
-static uint64_t now_us(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
-}
 
 static int fail(int error, const struct hwip_addr *a, const struct hwip_link *link, const char *what,
 	char *why, size_t size)
@@ -139,12 +132,12 @@ static int probe_loop(int fd, const struct hwip_addr *a, const struct hwip_link 
 	uint8_t ret_mac[6])
 {
 	enum hwip_packet kind = a->family == AF_INET6 ? HWIP_ND_PROBE : HWIP_ARP_PROBE;
-	uint64_t start = now_us(), total = (uint64_t)wait_ms * 1000;
+	uint64_t start = clu_clock_us(CLOCK_MONOTONIC), total = (uint64_t)wait_ms * 1000;
 	unsigned sent = 0;
 
 	for (;;) {
 		struct pollfd pfd = { .fd = fd, .events = POLLIN };
-		uint64_t passed = now_us() - start, next;
+		uint64_t passed = clu_clock_us(CLOCK_MONOTONIC) - start, next;
 		int r;
 
 		if (sent < PROBES && passed >= sent * total / PROBES) {

@@ -7,16 +7,11 @@
 #include <string.h>
 
 #include "ccsd.pb-c.h"
+#include "clu_hash.h"
 
 uint64_t ccsd_hash(uint64_t h, const void *data, size_t len)
 {
-	const unsigned char *p = data;
-
-	for (size_t i = 0; i < len; i++) {
-		h ^= p[i];
-		h *= 0x100000001b3u;
-	}
-	return h;
+	return clu_fnv64(h, data, len);
 }
 
 void ccsd_origin_put(const struct ccsd_doc *d, Hawser__CcsdOrigin *ret)

@@ -12,6 +12,7 @@
 #include "ccs_query.h"
 #include "ccsd.pb-c.h"
 #include "clu_client.h"
+#include "clu_clock.h"
 
 #define MAX_DESC 30
 #define GENERATION 30		/* descriptor = slot + GENERATION * how often the slot was used */
@@ -42,14 +43,6 @@ static int result(int r)
 	if (r < 0)
 		errno = -r;
 	return r;
-}
-
-static uint64_t now_ms(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
 }
 
 static int take_document(struct conn *c, const Hawser__CcsdAnswer *a)
@@ -194,8 +187,8 @@ static int use(int desc, struct conn **ret)
 
 	if (!c)
 		return desc < 0 ? -EINVAL : -EBADR;
-	if (now_ms() >= c->not_before_ms && refresh(c) < 0)
-		c->not_before_ms = now_ms() + PAUSE_MS;
+	if (clu_clock_ms(CLOCK_MONOTONIC) >= c->not_before_ms && refresh(c) < 0)
+		c->not_before_ms = clu_clock_ms(CLOCK_MONOTONIC) + PAUSE_MS;
 	*ret = c;
 	return 0;
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_hash.h"
 #include "cman_over.h"
 
 /* Below this token, knet's link monitor (it derives its times from the token) takes links down on a short hiccup. */
@@ -470,11 +471,7 @@ static void write_rest(struct writer *w)
 /* FNV-1a of 64 bits: to tell two texts apart, not to guard them. */
 static uint64_t digest(const char *text, size_t len)
 {
-	uint64_t h = 14695981039346656037u;
-
-	for (size_t i = 0; i < len; i++)
-		h = (h ^ (unsigned char)text[i]) * 1099511628211u;
-	return h;
+	return clu_fnv64(CLU_FNV64_BASIS, text, len);
 }
 
 /*

@@ -13,6 +13,8 @@
 
 #include <corosync/corotypes.h>
 
+#include "clu_clock.h"
+
 #define PAUSE_MS 20
 
 /* Shared by the caller and the thread; whoever is last frees it. */
@@ -74,13 +76,7 @@ int cman_call(void (*fn)(void *arg), void *arg, uint32_t deadline_ms)
 
 	if (!c)
 		return -EAGAIN;
-	clock_gettime(CLOCK_MONOTONIC, &until);
-	until.tv_sec += deadline_ms / 1000;
-	until.tv_nsec += (long)(deadline_ms % 1000) * 1000000;
-	if (until.tv_nsec >= 1000000000) {
-		until.tv_sec++;
-		until.tv_nsec -= 1000000000;
-	}
+	until = clu_clock_after(CLOCK_MONOTONIC, deadline_ms);
 	if (pthread_create(&thread, NULL, run_call, c)) {
 		free_call(c);
 		return -EAGAIN;
@@ -102,10 +98,7 @@ int cman_call(void (*fn)(void *arg), void *arg, uint32_t deadline_ms)
 
 uint64_t cman_now_ms(void)
 {
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
+	return clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 void cman_call_pause(void)

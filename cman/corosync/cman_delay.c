@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_clock.h"
 #include "cman_knet.h"
 
 #define PRIORITY 1 /* below corosync's, above all else */
@@ -21,10 +22,7 @@ struct cman_delay {
 
 uint64_t cman_delay_now_us(void)
 {
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000;
+	return clu_clock_us(CLOCK_MONOTONIC);
 }
 
 struct cman_delay *cman_delay_open(void)

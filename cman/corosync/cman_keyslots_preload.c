@@ -24,6 +24,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "clu_hash.h"
 #include "cman_keyslots.h"
 
 #define STACK_BYTES (256 * 1024) /* corosync locks all its memory */
@@ -70,9 +71,7 @@ static int real_use(uint8_t slot)
 /* FNV-1a. It tells keys apart, and is seen by root on the members only. */
 static uint64_t hash(uint64_t h, const void *data, size_t len)
 {
-	for (size_t i = 0; i < len; i++)
-		h = (h ^ ((const unsigned char *)data)[i]) * 0x100000001b3u;
-	return h;
+	return clu_fnv64(h, data, len);
 }
 
 /* Never 0. The model is left out, since nodes with different crypto libraries understand each other. */

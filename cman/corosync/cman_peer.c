@@ -17,6 +17,7 @@
 
 #include <corosync/quorum.h>
 
+#include "clu_clock.h"
 #include "clu_flow.h"
 #include "clu_store.h"
 #include "cman_call.h"
@@ -86,14 +87,6 @@ static int open_socket(const struct cman_plan *plan, uint32_t port)
 	return r;
 }
 
-static uint64_t wall_us(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_REALTIME, &ts);
-	return (uint64_t)ts.tv_sec * 1000000 + (uint64_t)ts.tv_nsec / 1000;
-}
-
 static void read_key(const struct cman_plan *plan, struct clu_buf *key)
 {
 	if (plan->crypto)
@@ -127,7 +120,7 @@ static void send_questions(struct asking *a)
 	cman_peer_pack_question(a->nonce, 0, question);
 	cman_peer_want(question, a->wants);
 	cman_peer_prove_question(question, clu_buf_text(&a->key), a->key.len);
-	a->sent_us = wall_us();
+	a->sent_us = clu_clock_us(CLOCK_REALTIME);
 	for (unsigned i = 0; i < a->plan->n_nodes; i++) {
 		union address to;
 		socklen_t len;
@@ -153,7 +146,7 @@ static void take_answer(struct asking *a, const unsigned char *data, size_t n, c
 		p->answered = cman_peer_read_answer(data, n, a->nonce, clu_buf_text(&a->key), a->key.len, &p->facts,
 						    &p->key_equal);
 		if (p->answered)
-			p->clock_ms = ((int64_t)p->facts.wall_us - (int64_t)(a->sent_us / 2 + wall_us() / 2)) / 1000;
+			p->clock_ms = ((int64_t)p->facts.wall_us - (int64_t)(a->sent_us / 2 + clu_clock_us(CLOCK_REALTIME) / 2)) / 1000;
 		return;
 	}
 }
@@ -390,7 +383,7 @@ static size_t make_answer(struct answering *a, const unsigned char nonce[CMAN_PE
 	if (cman_peer_wants(ret))
 		tell_more(a, cman_peer_wants(ret));
 	clu_flow_wait(a->flow);
-	a->facts.wall_us = wall_us();
+	a->facts.wall_us = clu_clock_us(CLOCK_REALTIME);
 	a->facts.quorate = quorum_getquorate(a->quorum, &quorate) == CS_OK && quorate;
 	return cman_peer_pack_answer(&a->facts, nonce, clu_buf_text(a->key), a->key->len, ret);
 }

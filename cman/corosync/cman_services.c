@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_hash.h"
+
 #define PREFIX "hawser:"
 
 struct service { char type[32], name[64]; int level; uint32_t id; const char *state; };
@@ -12,7 +14,6 @@ struct service { char type[32], name[64]; int level; uint32_t id; const char *st
 static void read_group(const struct cman_group *g, const char *fence_state, struct service *ret)
 {
 	const char *type = g->name + strlen(PREFIX), *colon = strchr(type, ':');
-	uint32_t id = 2166136261u;
 
 	snprintf(ret->type, sizeof(ret->type), "%.*s", colon ? (int)(colon - type) : 31, type);
 	snprintf(ret->name, sizeof(ret->name), "%s", colon ? colon + 1 : "default");
@@ -20,9 +21,7 @@ static void read_group(const struct cman_group *g, const char *fence_state, stru
 		snprintf(ret->type, sizeof(ret->type), "fence");
 	ret->level = !strcmp(ret->type, "fence") ? 0 : !strcmp(ret->type, "dlm") ? 1 : 2;
 	ret->state = !strcmp(ret->type, "fence") ? fence_state : "-";
-	for (const char *p = g->name; *p; p++)
-		id = (id ^ (unsigned char)*p) * 16777619u;
-	ret->id = id;
+	ret->id = clu_fnv32(CLU_FNV32_BASIS, g->name, strlen(g->name));
 }
 
 /* By level, then by name: the lowest floor first. */

@@ -13,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_log.h"
 #include "qdisk_dev.h"
 #include "qdiskd_device.h"
@@ -199,8 +200,7 @@ void qdiskd_disk_free(struct qdiskd_disk *d)
 	(void)pthread_cond_signal(&d->more);
 	(void)pthread_mutex_unlock(&d->lock);
 	(void)qb_loop_poll_del(d->loop, d->event);
-	(void)clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += END_WAIT_S;
+	until = clu_clock_after(CLOCK_REALTIME, END_WAIT_S * UINT64_C(1000));
 	if (pthread_timedjoin_np(d->thread, NULL, &until)) {
 		clu_log(CLU_ERR, "the quorum disk hangs: ending without its answer");
 		return;		/* what the thread still uses stays for it */

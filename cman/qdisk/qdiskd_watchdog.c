@@ -15,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_log.h"
 #include "qdiskd_device.h"
 
@@ -31,14 +32,6 @@ struct qdiskd_watchdog {
 	qb_loop_timer_handle timer;
 	bool waits; /* timer is set */
 };
-
-static uint64_t now_ms(void)
-{
-	struct timespec t;
-
-	(void)clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / NS_PER_MS;
-}
 
 /* Drivers round what is asked for, keep to a range, or have one time-out only: what counts is what they report. */
 static void set_timeout(struct qdiskd_watchdog *w, uint32_t wanted_ms)
@@ -82,7 +75,7 @@ static void on_timer(void *data)
 	struct qdiskd_watchdog *w = data;
 
 	w->waits = false;
-	if (w->fd < 0 || now_ms() > w->good_ms + w->wanted_ms - w->driver_ms)
+	if (w->fd < 0 || clu_clock_ms(CLOCK_MONOTONIC) > w->good_ms + w->wanted_ms - w->driver_ms)
 		return;
 	(void)ioctl(w->fd, WDIOC_KEEPALIVE, 0);
 	stretch(w);
@@ -118,7 +111,7 @@ void qdiskd_watchdog_feed(struct qdiskd_watchdog *w, const struct qdisk_feed *f)
 		return;
 	if (w->wanted_ms != f->timeout_ms)
 		set_timeout(w, f->timeout_ms);
-	w->good_ms = now_ms();
+	w->good_ms = clu_clock_ms(CLOCK_MONOTONIC);
 	(void)ioctl(w->fd, WDIOC_KEEPALIVE, 0);
 	stretch(w);
 }

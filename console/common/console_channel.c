@@ -8,14 +8,13 @@
 #include <sys/socket.h>
 #include <time.h>
 
+#include "clu_clock.h"
+
 #define MAX_QUEUED (8 * (size_t)CONSOLE_MAX_MESSAGE)
 
 uint64_t console_now_ms(void)
 {
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (uint64_t)t.tv_sec * 1000 + (uint64_t)t.tv_nsec / 1000000;
+	return clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 /* Messages hold passwords, so what was consumed is wiped. */

@@ -9,6 +9,7 @@
 #include <syslog.h>
 #include <time.h>
 
+#include "clu_clock.h"
 #include "clu_stdout.h"
 #include "dlm_fence_judge.h"
 #include "fenced_ask.h"
@@ -51,10 +52,7 @@ static bool read_arguments(struct dlm_failure *f)
 
 static time_t now_s(void)
 {
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return t.tv_sec;
+	return (time_t)(clu_clock_ms(CLOCK_MONOTONIC) / 1000);
 }
 
 static int follow(struct clu_client *c, struct dlm_failure *f, struct clu_buf *why)

@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "clu_args.h"
+#include "clu_clock.h"
 #include "clu_core.h"
 #include "clu_fence_plan.h"
 #include "clu_stdout.h"
@@ -254,14 +255,12 @@ static int do_ls(const struct options *o)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
 	Hawser__FencedNews *news;
-	struct timespec t;
 	int r = fenced_ask("info", NULL, 0, CLU_CLIENT_DEADLINE_MS, &news, &errs);
 
 	if (r < 0)
 		return fail(&errs);
 	if (o->all_nodes || o->json)
 		drop_removed_nodes(news);
-	clock_gettime(CLOCK_REALTIME, &t);
 	if (o->json) {
 		json_t *j = fence_tool_json(news);
 
@@ -270,8 +269,7 @@ static int do_ls(const struct options *o)
 	} else if (!news->joined) {
 		fprintf(stderr, "fence_tool: this node is not in the fence domain; join it with: fence_tool join\n");
 	} else {
-		fence_tool_print(stdout, news, o->all_nodes,
-			(uint64_t)t.tv_sec * 1000000 + (uint64_t)t.tv_nsec / 1000);
+		fence_tool_print(stdout, news, o->all_nodes, clu_clock_us(CLOCK_REALTIME));
 		if (o->why)
 			fence_tool_print_why(stdout, news);
 	}

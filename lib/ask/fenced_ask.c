@@ -6,12 +6,11 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_clock.h"
+
 uint64_t fenced_ask_now_ms(void)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+	return clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 /* The last check may be older than the removal of a node. */

@@ -15,6 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
+
 #define TAIL_BYTES 4096
 #define DRAIN_BYTES 65536 /* read at most so much behind the child's end: a grandchild may go on writing */
 #define DEFAULT_GRACE_MS 5000
@@ -53,14 +55,6 @@ struct clu_children {
 	unsigned count;
 	struct clu_output *output;	/* NULL: nobody reads what a program leaves running */
 };
-
-static uint64_t now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / NS_PER_MS;
-}
 
 /* ---- output ---- */
 
@@ -216,7 +210,7 @@ static void tell_end(struct child *c, struct clu_child_end *e)
 
 	make_tail(c);
 	e->id = c->id;
-	e->ran_ms = (uint32_t)(now_ms() - c->start_ms);
+	e->ran_ms = (uint32_t)(clu_clock_ms(CLOCK_MONOTONIC) - c->start_ms);
 	e->tail = c->tail;
 	unlink_child(c);
 	owner->end(owner->ctx, e);
@@ -376,7 +370,7 @@ static void on_again(void *data);
 /* False when there is nothing to wait for. */
 static bool wait_for_room(struct child *c, const struct clu_run *run)
 {
-	if (!clu_wants_room(c->start_error) || now_ms() - c->start_ms >= run->deadline_ms)
+	if (!clu_wants_room(c->start_error) || clu_clock_ms(CLOCK_MONOTONIC) - c->start_ms >= run->deadline_ms)
 		return false;
 	if (!c->kept) {
 		c->kept = clu_out_new();
@@ -421,7 +415,7 @@ void clu_children_run(struct clu_children *cs, const struct clu_run *run)
 	c->grace_ms = run->grace_ms ? run->grace_ms : DEFAULT_GRACE_MS;
 	c->deadline_ms = run->deadline_ms;
 	c->gated = run->gated;
-	c->start_ms = now_ms();
+	c->start_ms = clu_clock_ms(CLOCK_MONOTONIC);
 	c->next = cs->list;
 	cs->list = c;
 	cs->count++;
@@ -467,7 +461,7 @@ void clu_children_gate(struct clu_children *cs, uint64_t id, bool open)
 	if (c->in_fd < 0)
 		return;
 	drop_timer(c);
-	c->start_ms = now_ms();
+	c->start_ms = clu_clock_ms(CLOCK_MONOTONIC);
 	c->timer_set = qb_loop_timer_add(cs->loop, QB_LOOP_HIGH, c->deadline_ms * NS_PER_MS, c, on_deadline, &c->timer) == 0;
 	if (!c->timer_set || qb_loop_poll_mod(cs->loop, QB_LOOP_MED, c->in_fd, POLLOUT, c, on_input) < 0)
 		begin_end(c);
@@ -502,7 +496,7 @@ int clu_children_keep_output(struct clu_children *cs, const char *log)
 
 struct clu_children *clu_children_free(struct clu_children *cs)
 {
-	uint64_t until = now_ms() + FREE_WAIT_MS;
+	uint64_t until = clu_clock_ms(CLOCK_MONOTONIC) + FREE_WAIT_MS;
 
 	if (!cs)
 		return NULL;
@@ -511,7 +505,7 @@ struct clu_children *clu_children_free(struct clu_children *cs)
 			(void)kill(-c->pid, SIGKILL);
 	while (cs->list) {
 		struct child *c = cs->list;
-		uint64_t now = now_ms();
+		uint64_t now = clu_clock_ms(CLOCK_MONOTONIC);
 		struct pollfd p = { .fd = c->pidfd, .events = POLLIN };
 
 		/* One that hangs in the kernel cannot hold up our own end for ever. */

@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "clu_client.h"
+#include "clu_clock.h"
 #include "clu_ipc.h"
 
 #define CLU_CLIENT_RETRY_MS 10
@@ -39,10 +40,7 @@ struct clu_client {
 
 static inline uint64_t clu_client_mono_ms(void)
 {
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
+	return clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 static inline int clu_client_left_ms(uint64_t until)

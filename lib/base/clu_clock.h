@@ -19,6 +19,11 @@ static inline uint64_t clu_clock_ns(clockid_t clock)
 	return clu_clock_to_ns(t);
 }
 
+static inline uint64_t clu_clock_us(clockid_t clock)
+{
+	return clu_clock_ns(clock) / 1000u;
+}
+
 static inline uint64_t clu_clock_ms(clockid_t clock)
 {
 	return clu_clock_ns(clock) / 1000000u;

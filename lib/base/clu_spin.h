@@ -11,16 +11,15 @@
 #include <stdint.h>
 #include <time.h>
 
+#include "clu_clock.h"
+
 #define CLU_SPIN_SLICE_NS 1000000u
 #define CLU_SPIN_PAUSE 20u /* times what was lost: polling costs a busy machine's thread 5 % of its time at most */
 #define CLU_SPIN_BURST_NS 25000000u /* may be lost without a pause: a quiet machine runs other programs too */
 
 static inline uint64_t clu_spin_now(void)
 {
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000000000u + (uint64_t)ts.tv_nsec;
+	return clu_clock_ns(CLOCK_MONOTONIC);
 }
 
 /* Between two looks. true: look again; false: sleep instead. until_ns: by clu_spin_now(). */

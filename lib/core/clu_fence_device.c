@@ -6,11 +6,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include "clu_hash.h"
+
 #define MAX_WAIT_S 86400u
 #define SLACK_MS 10000u /* above all times that an agent was given */
 #define DEFAULT_POLLS 20u
-#define FNV_BASIS UINT64_C(0xcbf29ce484222325)
-#define FNV_PRIME UINT64_C(0x100000001b3)
 
 static const struct spelling {
 	const char *written, *name;
@@ -148,9 +148,7 @@ bool fence_device_has_positional_key(const struct fence_device *d)
 
 static uint64_t mix(uint64_t hash, const char *text)
 {
-	for (; text && *text; text++)
-		hash = (hash ^ (unsigned char)*text) * FNV_PRIME;
-	return (hash ^ '\n') * FNV_PRIME;
+	return clu_fnv64(clu_fnv64(hash, text, text ? strlen(text) : 0), "\n", 1);
 }
 
 static const struct clu_node *definition(const struct clu_node *xml, const char *name)
@@ -176,7 +174,7 @@ void fence_device_read(struct fence_device *d, const struct clu_node *xml, const
 	d->action = fence_device_param(d, "action");
 	d->verb = verb_of(d->action);
 	address = fence_device_param(d, "ipaddr");
-	d->channel = address ? mix(mix(FNV_BASIS, address), fence_device_param(d, "ipport")) : mix(FNV_BASIS, d->name);
+	d->channel = address ? mix(mix(CLU_FNV64_BASIS, address), fence_device_param(d, "ipport")) : mix(CLU_FNV64_BASIS, d->name);
 	d->target = d->channel;
 	for (const char *const *name = selectors; *name; name++)
 		d->target = mix(d->target, fence_device_param(d, *name));

@@ -18,6 +18,7 @@
 #include <syslog.h>
 #include <time.h>
 
+#include "clu_clock.h"
 #include "clu_path.h"
 
 #define HISTORY 512
@@ -101,14 +102,6 @@ static void put(enum clu_level level, const char *line)
 		fprintf(stderr, "%s\n", line);
 }
 
-static uint64_t mono_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
-
 static void end_repeat(struct repeat *r)
 {
 	if (r->times > REPEAT_FREE) {
@@ -126,7 +119,7 @@ static void end_repeat(struct repeat *r)
 /* Whether a line of this text is to be written now. Ends the windows that are over. */
 static bool admit(enum clu_level level, const char *text)
 {
-	uint64_t now = mono_ms();
+	uint64_t now = clu_clock_ms(CLOCK_MONOTONIC);
 	struct repeat *slot = NULL;
 
 	for (struct repeat *r = the_log.repeats; r < the_log.repeats + REPEAT_SLOTS; r++) {

@@ -22,6 +22,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_log.h"
 #include "clu_output.h"
 
@@ -59,10 +60,7 @@ static unsigned waiting, dropped;
 
 static time_t now_s(void)
 {
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return t.tv_sec;
+	return (time_t)(clu_clock_ms(CLOCK_MONOTONIC) / 1000);
 }
 
 /* ---- the log ---- */
@@ -77,8 +75,7 @@ static void wait_for_line(bool *is_open)
 			(void)pthread_cond_wait(&more, &mutex);
 			continue;
 		}
-		clock_gettime(CLOCK_MONOTONIC, &until);
-		until.tv_sec += IDLE_S;
+		until = clu_clock_after(CLOCK_MONOTONIC, IDLE_S * UINT64_C(1000));
 		if (pthread_cond_clockwait(&more, &mutex, CLOCK_MONOTONIC, &until) == ETIMEDOUT && !first) {
 			(void)pthread_mutex_unlock(&mutex);
 			clu_log_close();

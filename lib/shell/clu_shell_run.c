@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "clu_clock.h"
 #include "clu_log.h"
 #include "clu_shell_priv.h"
 
@@ -21,18 +22,7 @@ struct clu_queued_event {
 
 uint64_t clu_shell_now_ms(void)
 {
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (uint64_t)ts.tv_sec * 1000 + (uint64_t)ts.tv_nsec / 1000000;
-}
-
-static uint64_t wall_us(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_REALTIME, &ts);
-	return (uint64_t)ts.tv_sec * 1000000 + (uint64_t)ts.tv_nsec / 1000;
+	return clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 /* ---- timers ---- */
@@ -256,7 +246,7 @@ static void step(struct clu_shell *s, struct clu_event *ev)
 	int r;
 
 	ev->now_ms = clu_shell_now_ms();
-	ev->wall_us = wall_us();
+	ev->wall_us = clu_clock_us(CLOCK_REALTIME);
 	s->n_events[ev->type]++;
 	clu_out_reset(s->out);
 	r = s->d->ops->step(s->core, ev, s->out);

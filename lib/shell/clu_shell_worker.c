@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_log.h"
 #include "clu_shell_priv.h"
 #include "clu_store.h"
@@ -244,8 +245,7 @@ void clu_shell_worker_fini(struct clu_shell *s)
 	w->stop = true;
 	(void)pthread_cond_signal(&w->more);
 	(void)pthread_mutex_unlock(&w->lock);
-	(void)clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += END_WAIT_S;
+	until = clu_clock_after(CLOCK_REALTIME, END_WAIT_S * UINT64_C(1000));
 	if (pthread_timedjoin_np(w->thread, NULL, &until)) {
 		clu_log(CLU_ERR, "a file is not written after %u s: the disk hangs; ending without it", END_WAIT_S);
 		return;		/* what the thread still uses stays for it */

@@ -20,6 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_path.h"
 #include "rg_catalogue.h"
 
@@ -97,10 +98,7 @@ struct rg_agents *rg_agents_free(struct rg_agents *a)
 
 static int64_t now_ms(void)
 {
-	struct timespec t;
-
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
+	return (int64_t)clu_clock_ms(CLOCK_MONOTONIC);
 }
 
 /* Most agents of the package resource-agents find their own parts by OCF_ROOT. NULL when out of memory. */

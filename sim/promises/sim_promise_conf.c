@@ -5,9 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim_quorum.h"
+#include "clu_hash.h"
 #include "sim_disk.h"
 #include "sim_kept.h"
+#include "sim_quorum.h"
 #include "sim_rules.h"
 #include "sim_types.h"
 
@@ -18,11 +19,8 @@
 struct committed sim_document(const void *data, size_t len)
 {
 	const char *at = memmem(data, len, "config_version=\"", 16);
-	struct committed c = { at ? strtoull(at + 16, NULL, 10) : 0, 0xcbf29ce484222325u };
 
-	for (size_t i = 0; i < len; i++)
-		c.hash = (c.hash ^ ((const uint8_t *)data)[i]) * 0x100000001b3u;
-	return c;
+	return (struct committed){ at ? strtoull(at + 16, NULL, 10) : 0, clu_fnv64(CLU_FNV64_BASIS, data, len) };
 }
 
 /*

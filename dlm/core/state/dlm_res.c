@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_hash.h"
 #include "dlm_state.h"
 
 #define FIRST_SIZE 64u
@@ -11,11 +12,8 @@
 /* All nodes must agree on it: the directory node of a name depends on it. */
 uint32_t dlm_hash(const void *name, unsigned len)
 {
-	const uint8_t *p = name;
-	uint64_t h = 0x9e3779b97f4a7c15ull ^ len;
+	uint64_t h = clu_fnv64(0x9e3779b97f4a7c15ull ^ len, name, len);
 
-	for (unsigned i = 0; i < len; i++)
-		h = (h ^ p[i]) * 0x100000001b3ull;
 	h ^= h >> 32;
 	h *= 0xd6e8feb86659fd93ull;
 	return (uint32_t)(h >> 32);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_hash.h"
 #include "clu_search.h"
 #include "rg_meta.h"
 
@@ -26,9 +27,7 @@ struct rg_defs {
 
 uint32_t rg_hash(uint32_t hash, const char *text)
 {
-	for (const char *c = text; *c; c++)
-		hash = (hash ^ (uint8_t)*c) * 0x01000193u;
-	return hash;
+	return clu_fnv32(hash, text, strlen(text));
 }
 
 static struct entry entry_of(const char *type, const char *attr, const char *value)

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_hash.h"
 #include "rg_exec_priv.h"
 
 /* An agent that finds the file by itself names it in its output. */
@@ -33,13 +34,7 @@ static const char *pid_file(const struct rg_inst *i)
 /* The same for one resource of one service, also when its tree was built anew: FNV-1a. */
 uint64_t rg_watch_id(const struct rg_svc *s, const struct rg_inst *i)
 {
-	uint64_t h = 0xcbf29ce484222325ull;
-
-	for (const char *c = s->name; *c; c++)
-		h = (h ^ (uint8_t)*c) * 0x100000001b3ull;
-	for (const char *c = i->key; *c; c++)
-		h = (h ^ (uint8_t)*c) * 0x100000001b3ull;
-	return h;
+	return clu_fnv64(clu_fnv64(CLU_FNV64_BASIS, s->name, strlen(s->name)), i->key, strlen(i->key));
 }
 
 void rg_watch(struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, const char *output)

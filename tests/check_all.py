@@ -22,6 +22,7 @@ import threading
 import time
 import xml.etree.ElementTree as ElementTree
 
+import check_journal
 import lint
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -52,7 +53,8 @@ BENCH_ARGUMENTS = {"token": ["--tune", "60", "--seconds", "300"], "life": ["--mi
 class Tally:
     """Results so far. A result is real: somebody ran something and saw how it ended."""
 
-    def __init__(self, strict=False):
+    def __init__(self, strict=False, journal=None):
+        self.journal = journal
         self.strict = strict
         self.lock = threading.Lock()
         self.passed = 0
@@ -73,6 +75,28 @@ class Tally:
             self.add(name, "it could not run: " + reason)
         else:
             self.skipped.append((name, reason))
+
+    def resumes(self, name):
+        """Counts the tests of a part that has passed in an earlier run. False: the part must run."""
+        if not self.journal or name not in self.journal.passed:
+            return False
+        print("-- %s: passed in an earlier run" % name, flush=True)
+        with self.lock:
+            self.passed += self.journal.passed[name]
+        return True
+
+    def part(self, name, work, *args):
+        """Calls work(tally, *args). A resumed run leaves it out if none of its tests failed or was skipped."""
+        if self.resumes(name):
+            return
+        own = Tally(self.strict)
+        work(own, *args)
+        with self.lock:
+            self.passed += own.passed
+            self.failed += own.failed
+            self.skipped += own.skipped
+        if self.journal and not own.failed and not own.skipped:
+            self.journal.record(name, own.passed)
 
     def add_tool(self, tool, findings):
         """A check of style counts once. FINDINGS: (file, what is wrong with it or None) for each file it read."""
@@ -401,6 +425,7 @@ def lab(tally, pattern, lanes):
     takes longest begins first, or it would end last, alone."""
     names = sorted(os.path.basename(p)[:-3] for p in glob.glob(TOP + "/tests/lab/test_*.py"))
     names.sort(key=lambda n: LAB_LONGEST.index(n) if n in LAB_LONGEST else len(LAB_LONGEST))
+    names = [n for n in names if not tally.resumes("lab: " + n)]
     together = [n for n in names if n not in LAB_ALONE]
     limit = 3600 if RELEASE_TIER in os.environ else 900
     running = {}
@@ -419,28 +444,27 @@ def lab(tally, pattern, lanes):
                     if code != 5:
                         print("-- lab: %s (%d s)\n%s" % (name, child.seconds(), tail("%s/lab-%s.log" % (BUILD, name),
                                                                                      200)), end="", flush=True)
-                    count_report(tally, "lab", "lab-" + name, code)
+                    tally.part("lab: " + name, count_report, "lab", "lab-" + name, code)
     finally:
         for child in running.values():
             child.end()
 
 
-def machines(tally, pattern):
+def machines(tally, pattern, path):
     """The VM tier. An emulated machine needs a processor for itself, so no other test with deadlines runs beside it."""
     limit = 14400 if RELEASE_TIER in os.environ else 2400
-    child = pytest_child("vm", [TOP + "/tests/vm"], pattern, limit)
+    child = pytest_child("vm", [path], pattern, limit)
     try:
         count_report(tally, "vm", "vm", child.wait(limit))
     finally:
         child.end()
 
 
-def benchmarks(tally, wanted):
+def benchmark(tally, path):
     """Each benchmark checks what it measures, and ends with 0 if that held. Its figures are printed, not judged."""
-    for path in filter(wanted, tracked(r"^bench/[^./]+$")):
-        name = os.path.basename(path)
-        code = run([path] + BENCH_ARGUMENTS.get(name, []), timeout=5400)
-        tally.add("bench: " + name, None if code == 0 else "exit %s" % code)
+    name = os.path.basename(path)
+    code = run([path] + BENCH_ARGUMENTS.get(name, []), timeout=5400)
+    tally.add("bench: " + name, None if code == 0 else "exit %s" % code)
 
 
 def slow_stages(tally, args, stage):
@@ -455,18 +479,19 @@ def slow_stages(tally, args, stage):
             # Beside the lab and the machines, the sanitizers would take the check past 50 minutes on two cores.
             if any(re.search(only, p) for p in programs_of(BUILD)) if only else args.release or args.no_lab:
                 asan = beside.submit(asan_build, tally)
-            simulated = beside.submit(long_simulations, tally, only)
+            simulated = beside.submit(tally.part, "long simulations", long_simulations, only)
             if not args.no_lab:
                 stage("lab")
                 lab(tally, only, args.lanes)
                 stage("end of lab")
                 made.result()
                 stage("vm")
-                machines(tally, only)
+                for path in sorted(glob.glob(TOP + "/tests/vm" + ("/test_*.py" if args.release else ""))):
+                    tally.part(short(path), machines, only, path)
             stage("sanitizers' build")
             if asan and asan.result():
                 stage("asan")
-                asan_check(tally, only)
+                tally.part("asan", asan_check, only)
             stage("long simulations")
             simulated.result()
         except BaseException:
@@ -488,6 +513,8 @@ def main():
                         "the lab run only if something in them does")
     parser.add_argument("--lanes", type=int, default=os.cpu_count() + 1, metavar="N", help="so many files of the lab "
                         "side by side (default %(default)d: one more than there are processors)")
+    parser.add_argument("--resume", action="store_true", help="leave out the parts that have passed in an earlier run "
+                        "with the same files and options")
     args = parser.parse_args()
     if args.lanes < 1:
         parser.error("--lanes must be 1 or more")
@@ -496,7 +523,12 @@ def main():
     wanted = lambda path: not only or re.search(only, short(path))  # noqa: E731
     if args.release:
         os.environ.setdefault(RELEASE_TIER, "1")
-    tally = Tally(strict=args.release or bool(os.environ.get("CI")))
+    key = check_journal.digest(TOP, repr([args.quick, args.release, args.no_lab, only, os.environ.get(RELEASE_TIER),
+                                          os.environ.get("SIM_SEEDS")]))
+    if args.resume and not key:
+        parser.error("--resume needs a git clone, to tell whether files have changed")
+    tally = Tally(args.release or bool(os.environ.get("CI")),
+                  key and check_journal.Journal(BUILD + "/passed", key, args.resume))
     if args.no_lab:
         tally.skipped.append(("lab and vm", "--no-lab was given"))
     begun = time.monotonic()
@@ -514,7 +546,7 @@ def main():
             headers(tally, wanted)
         man(tally, wanted)
         shell(tally, wanted)
-        new_code(tally, wanted)
+        tally.part("lint", new_code, wanted)
         if built and (not only or re.search(only, "tarball")):
             stage("tarball")
             tarball(tally)
@@ -523,17 +555,18 @@ def main():
         if args.quick:
             make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": "300"}, NOT_QUICK)
         else:
-            make_check(tally, "unit", BUILD, only, leave_out=LONG_SIMULATIONS)
+            tally.part("unit", make_check, "unit", BUILD, only, None, LONG_SIMULATIONS)
         others = sorted({os.path.dirname(p) for p in glob.glob(TOP + "/tests/*/test_*.py")
                          if not p.startswith((TOP + "/tests/lab/", TOP + "/tests/vm/"))})
         if others:
             stage("python")
-            python(tally, others, only)
+            tally.part("python", python, others, only)
         if not args.quick:
             slow_stages(tally, args, stage)
         if args.release:
             stage("bench")
-            benchmarks(tally, wanted)
+            for path in filter(wanted, tracked(r"^bench/[^./]+$")):
+                tally.part(short(path), benchmark, path)
     stage("end")
     if tally.failed:
         print("failed:\n" + "\n".join("  " + name for name in tally.failed))

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What the last line of ./check counts."""
 import os
+import subprocess
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
 from check_all import RELEASE_TIER, Tally, count_log  # noqa: E402
+from check_journal import Journal, digest  # noqa: E402
 
 LONG = "by hand: %s=1" % RELEASE_TIER
 
@@ -46,3 +48,23 @@ def test_a_skipped_unit_test_is_counted(tmp_path):
     tally = Tally()
     count_log(tally, "unit", "PASS", log)
     assert counts(tally) == (1, 0, 1)
+
+
+def test_a_resumed_run_repeats_all_that_has_not_passed_on_these_files(tmp_path):
+    top = tmp_path / "tree"
+    subprocess.run(["git", "init", "-q", top], check=True)
+    (top / "a.c").write_text("one")
+
+    def check(resume, options=""):
+        tally, ran = Tally(journal=Journal(str(tmp_path / "passed"), digest(str(top), options), resume)), []
+        tally.part("good", lambda own: (ran.append("good"), own.add("a"), own.add("b")))
+        tally.part("bad", lambda own: (ran.append("bad"), own.add("c", "wrong")))
+        tally.part("skipped", lambda own: (ran.append("skipped"), own.skip("d", "no package")))
+        assert counts(tally) == (2, 1, 1)
+        return ran
+    assert "good" in check(False)
+    assert "good" in check(True, "--only x")
+    assert check(True) == ["bad", "skipped"]
+    assert "good" in check(False)
+    (top / "a.c").write_text("two")
+    assert "good" in check(True)

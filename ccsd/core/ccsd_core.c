@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_advice.h"
+
 #define LEAVE_MS 3000
 /* A proposal whose proposer does not end it is ended by the lowest member. */
 #define OPEN_MS (CCSD_UPDATE_LAST_MS + 1000)
@@ -156,7 +158,7 @@ static void on_corosync_gone(struct ccsd_core *c, struct clu_out *out)
 	c->quorate = false;
 	c->n_q_nodes = 0;
 	if (c->req.state == CCSD_REQ_QUEUED)
-		ccsd_req_finish(c, -ECONNRESET, "corosync has ended on this node: start it with \"cman_tool join\" and "
+		ccsd_req_finish(c, -ECONNRESET, "corosync has ended on this node: start it with " CLU_ADVICE_JOIN " and "
 			"repeat", NULL, 0, out);
 	else
 		ccsd_req_finish(c, -ECONNRESET, "corosync has ended on this node; whether the update took place is not "

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_advice.h"
+
 int ccsd_member_index(const struct ccsd_core *c, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < c->n_members; i++)
@@ -164,7 +166,7 @@ void ccsd_waits_for(const struct ccsd_core *c, char ret[CCSD_REASON_MAX])
 	ret[0] = '\0';
 	if (!c->member) {
 		snprintf(ret, CCSD_REASON_MAX, "this node is not a member of the cluster: corosync is not running or "
-			"is still joining; start it with \"cman_tool join\"");
+			"is still joining; start it with " CLU_ADVICE_JOIN);
 		return;
 	}
 	if (!c->quorum_known || !c->quorate) {

@@ -13,6 +13,7 @@
 
 #include <corosync/corotypes.h>
 
+#include "clu_advice.h"
 #include "clu_clock.h"
 
 #define PAUSE_MS 20
@@ -150,8 +151,7 @@ void cman_call_explain_as(const char *tool, int error, struct clu_buf *ret)
 	switch (-error) {
 	case ENOTCONN:
 		clu_buf_str(ret, "Cannot open connection to cman, is it running ?\n"
-			    "corosync does not run on this node; start it with \"cman_tool join\", or under systemd with "
-			    "\"systemctl start hawser.target\"\n");
+			    "corosync does not run on this node; start it with " CLU_ADVICE_JOIN "\n");
 		break;
 	case EACCES:
 		clu_buf_str(ret, "Cannot open connection to cman: Permission denied\n"

@@ -109,7 +109,7 @@ static void on_registered(struct qdisk *q, uint64_t now, const struct clu_device
 	}
 	if (d->result == -EACCES) {
 		qdisk_end(q, out, 1, "corosync has no quorum device: it was started before <quorumd> stood in cluster.conf; "
-			"'cman_tool leave', then 'cman_tool join', on one node after the other");
+			"stop and start hawser.target (without systemd: 'cman_tool leave', 'cman_tool join') on one node after the other");
 		return;
 	}
 	q->register_ms = now + RETRY_MS;

@@ -12,7 +12,7 @@
 #include "clu_path.h"
 #include "clu_store.h"
 
-static const char no_key[] = "make it on one node with 'cman_tool join --make-key', and copy it to the others";
+static const char no_key[] = "make it on one node with 'cman_tool keygen', and copy it to the others";
 
 void clu_key_path(const struct clu_conf *conf, char *ret, size_t size)
 {

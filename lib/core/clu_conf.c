@@ -282,8 +282,8 @@ int clu_conf_load(const char *path, struct clu_conf **ret, struct clu_buf *errs)
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
 	if (fd < 0) {
 		r = -errno;
-		clu_buf_printf(errs, "%s: cannot be opened: %s; create the file or name another one\n", path,
-			       strerror(-r));
+		clu_buf_printf(errs, "%s: cannot be opened: %s; %s\n", path, strerror(-r),
+			       r == -EACCES ? "run the command as root" : "create the file or name another one");
 		return r;
 	}
 	do {

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_advice.h"
 #include "clu_log.h"
 #include "clu_random.h"
 #include "clu_shell_priv.h"
@@ -161,7 +162,7 @@ int clu_shell_corosync_start(struct clu_shell *s, struct clu_buf *why)
 			break;
 		waited = clu_shell_now_ms() - begin;
 		if (waited >= START_WAIT_MS || (e != CS_ERR_TRY_AGAIN && waited >= START_REFUSED_MS)) {
-			clu_buf_printf(why, "corosync cannot be used (%s); start it with 'cman_tool join' or look at its "
+			clu_buf_printf(why, "corosync cannot be used (%s); start it with " CLU_ADVICE_JOIN " or look at its "
 				"log, then start %s again", clu_shell_cs_text(e), s->d->ops->name);
 			return -ENOTCONN;
 		}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rg_duties.h"
 
+#include "clu_advice.h"
 #include "rg_preflight.h"
 #include "rg_request.h"
 
@@ -18,8 +19,8 @@ static void exit_without_corosync(struct rg *rg)
 	if (rg->shutdown)
 		clu_out_exit(rg->out);
 	else
-		clu_out_fatal(rg->out, 1, "corosync is gone; every service here was stopped. Join the cluster again (cman_tool join), "
-			"then start rgmanager");
+		clu_out_fatal(rg->out, 1,
+			"corosync is gone; every service here was stopped. Start it and rgmanager again with " CLU_ADVICE_JOIN);
 }
 
 static void reset_lacks(struct rg *rg)

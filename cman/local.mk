@@ -35,7 +35,8 @@ dist_man_MANS += man/cman_tool.8
 cman_tool_SOURCES = cman/tools/cman_tool.c cman/tools/cman_args.h cman/tools/cman_args.c cman/tools/cman_join.h cman/tools/cman_join.c \
 	cman/tools/cman_reload.h cman/tools/cman_reload.c cman/tools/cman_spread.h cman/tools/cman_spread.c cman/tools/cman_leave.h cman/tools/cman_leave.c \
 	cman/tools/cman_fenced.h cman/tools/cman_fenced.c cman/tools/cman_debug.h cman/tools/cman_debug.c cman/tools/cman_check.h cman/tools/cman_check.c \
-	cman/tools/cman_check_names.c cman/tools/cman_check_ports.c cman/tools/cman_check_peers.c cman/tools/cman_check_firewall.c \
+	cman/tools/cman_check_names.c cman/tools/cman_check_ports.c cman/tools/cman_check_peers.c \
+	cman/tools/cman_check_install.c cman/tools/cman_check_install.h cman/tools/cman_check_firewall.c \
 	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c \
 	cman/tools/cman_check_agents.c cman/tools/cman_check_cluster.c cman/tools/cman_check_upgrade.c \
 	cman/tools/cman_nft_walk.h cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.h cman/tools/cman_unfinished.c \
@@ -115,7 +116,8 @@ test_cman_over_SOURCES = tests/unit/cman/test_cman_over.c
 test_cman_over_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_over_LDADD = libcmanplan.la $(CMOCKA_LIBS)
 test_cman_check_SOURCES = tests/unit/cman/test_cman_check.c cman/tools/cman_check.c cman/tools/cman_check_names.c cman/tools/cman_check_ports.c \
-	cman/tools/cman_check_peers.c cman/tools/cman_check_firewall.c cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.c \
+	cman/tools/cman_check_peers.c \
+	cman/tools/cman_check_install.c cman/tools/cman_check_install.h cman/tools/cman_check_firewall.c cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.c \
 	cman/tools/cman_check_setup.c cman/tools/cman_check_conf.c cman/tools/cman_check_fence.c cman/tools/cman_check_agents.c
 test_cman_check_SOURCES += cman/tools/cman_check_cluster.c
 test_cman_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(NFT_CFLAGS)

@@ -11,6 +11,7 @@
 #include "ccs_rehearsal.h"
 #include "ccsd_validate.h"
 #include "clu_path.h"
+#include "cman_check_install.h"
 
 #define MAX_FINDINGS 50
 #define SHORT_TOKEN_MS 1000
@@ -46,9 +47,10 @@ static void add_finding(const struct ccsd_finding *f, struct cman_findings *ret)
 	cman_check_add(ret, part_of(f), f->severity == CCSD_ERROR ? CMAN_FAULT : CMAN_DOUBT, NULL, "line %d: %.*s", f->line,
 		todo ? (int)(todo - f->text) : (int)strlen(f->text), f->text);
 	if (package && !strcmp(clu_node_name(f->node), "fencedevice"))
-		cman_check_remedy(ret, "apt install %s", virt ? "fence-virt" : "fence-agents");
+		cman_check_remedy(ret, "%s", cman_install_remedy("", virt ? "fence-virt" : "fence-agents"));
 	else if (package)
-		cman_check_remedy(ret, "apt install resource-agents, or copy the agent to /usr/share/cluster on every node");
+		cman_check_remedy(ret, "%s, or copy the agent to /usr/share/cluster on every node",
+			cman_install_remedy("", "resource-agents"));
 	else
 		cman_check_remedy(ret, "ccs_tool edit: %s", todo ? todo + 2 : "correct it");
 }
@@ -88,7 +90,7 @@ void cman_check_conf(const struct clu_conf *conf, struct cman_findings *ret)
 
 	clu_buf_printf(&path, "%s/cluster.rng", clu_path(CLU_PATH_DATA));
 	if (ccsd_schema_load(clu_buf_text(&path), &schema, &why) < 0) {
-		cman_check_add(ret, "config", CMAN_UNSURE, "apt install --reinstall hawser", "%.*s",
+		cman_check_add(ret, "config", CMAN_UNSURE, "install Hawser again", "%.*s",
 			(int)strcspn(clu_buf_text(&why), "\n"),
 			clu_buf_text(&why));
 	} else {

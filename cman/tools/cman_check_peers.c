@@ -12,6 +12,7 @@
 #include <sys/timex.h>
 #include <time.h>
 
+#include "cman_check_install.h"
 #include "cman_key.h"
 #include "cman_peer.h"
 #include "cman_version.h"
@@ -29,12 +30,12 @@ void cman_check_clock(const char *conf_path, struct cman_findings *ret)
 	int r = adjtimex(&t);
 
 	if (!stat(conf_path, &st) && st.st_mtime > now + FUTURE_S)
-		cman_check_add(ret, "clock", CMAN_FAULT, "set the clock: apt install chrony; chronyc makestep",
+		cman_check_add(ret, "clock", CMAN_FAULT, cman_install_remedy("set the clock: ", "chrony; chronyc makestep"),
 			       "%s was written in the future: the clock of this machine is wrong", conf_path);
 	else if (r < 0)
 		cman_check_add(ret, "clock", CMAN_UNSURE, NULL, "whether it is synchronised cannot be told: %s", strerror(errno));
 	else if (r == TIME_ERROR || (t.status & STA_UNSYNC))
-		cman_check_add(ret, "clock", CMAN_DOUBT, "on all nodes: apt install chrony",
+		cman_check_add(ret, "clock", CMAN_DOUBT, cman_install_remedy("on all nodes: ", "chrony"),
 			       "nothing keeps the clock right: the cluster does without, but its logs cannot be compared");
 	else
 		cman_check_add(ret, "clock", CMAN_FINE, NULL, "kept right");
@@ -46,9 +47,10 @@ void cman_check_versions(struct cman_findings *ret)
 
 	cman_version_corosync(corosync, sizeof(corosync));
 	if (!*corosync)
-		cman_check_add(ret, "versions", CMAN_FAULT, "apt install corosync", "corosync is not there, or cannot be run");
+		cman_check_add(ret, "versions", CMAN_FAULT, cman_install_remedy("", "corosync"),
+			       "corosync is not there, or cannot be run");
 	else if (cman_version_compare(corosync, OLDEST_COROSYNC) < 0)
-		cman_check_add(ret, "versions", CMAN_FAULT, "apt install corosync, " OLDEST_COROSYNC " or later",
+		cman_check_add(ret, "versions", CMAN_FAULT, cman_install_remedy("", "corosync, " OLDEST_COROSYNC " or later"),
 			       "corosync %s is too old", corosync);
 	else
 		cman_check_add(ret, "versions", CMAN_FINE, NULL, "hawser %s, corosync %s", PACKAGE_VERSION, corosync);
@@ -107,12 +109,13 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 	if (p->crypto)
 		cman_check_add(ret, "key", CMAN_FINE, NULL, "%s has the same", name);
 	if (llabs(peer->clock_ms) >= CLOCK_MS)
-		cman_check_add(ret, "clock", CMAN_DOUBT, "on all nodes: apt install chrony", "%s is %lld ms %s this node", name,
+		cman_check_add(ret, "clock", CMAN_DOUBT, cman_install_remedy("on all nodes: ", "chrony"),
+			       "%s is %lld ms %s this node", name,
 			       llabs(peer->clock_ms), peer->clock_ms < 0 ? "behind" : "ahead of");
 	else
 		cman_check_add(ret, "clock", CMAN_FINE, NULL, "%s has the same time", name);
 	if (strcmp(f->release, PACKAGE_VERSION))
-		cman_check_add(ret, "versions", CMAN_DOUBT, "on all nodes, when the update is done: apt install hawser",
+		cman_check_add(ret, "versions", CMAN_DOUBT, cman_install_remedy("on all nodes, when the update is done: ", "hawser"),
 			       "%s runs hawser %s, this node %s", name, f->release, PACKAGE_VERSION);
 	else
 		cman_check_add(ret, "versions", CMAN_FINE, NULL, "%s runs hawser %s, corosync %s", name, f->release, f->corosync);

@@ -13,7 +13,7 @@ static void exit_without_corosync(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (rg->cluster.svcs[i]->local->active) {
 			clu_out_fatal(rg->out, CLU_FATAL_RESET, "corosync is gone, and a service here could not be stopped: the "
-				"machine is reset, or it would be active twice");
+								"machine is reset, or it would be active twice");
 			return;
 		}
 	if (rg->shutdown)

@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import textwrap
+import types
 
 import pytest
 from hawserlab import Lab, lab_cluster, wait_for
@@ -60,6 +61,40 @@ def state_of(lab):
                    for node in lab.nodes if node.is_up())
 
 
+def observe(lab):
+    """What the kernels and disks of the nodes show."""
+    addresses = {node.name: node.run("ip", "-o", "addr", check=True).out for node in lab.nodes}
+    web, mail = ([name for name, text in addresses.items() if " 10.77.0.%d/" % host in text] for host in (200, 201))
+    return types.SimpleNamespace(web=web, mail=mail, files=[
+        node.read(CLUSTER_CONF) for node in lab.nodes[:3] if os.path.exists(node.path(CLUSTER_CONF))])
+
+
+def in_files(text, count=3):
+    return lambda _, now: sum(text in file for file in now.files) == count
+
+
+# What a line must achieve, given the state before it and now. The first pattern that matches applies.
+EFFECTS = {
+    "--dry-run|rg_test": lambda was, now: now == was,
+    "all# systemctl stop|clusvcadm -d web": lambda _, now: not now.web,
+    "all# systemctl|clusvcadm -e web": lambda _, now: len(now.web) == 1,
+    "clusvcadm -r web$": lambda was, now: len(now.web) == 1 and now.web != was.web,
+    "clusvcadm -r web -m n1": lambda _, now: now.web == ["n1"],
+    "--drain n2": lambda _, now: now.web in (["n1"], ["n3"]),
+    "--drain n3": lambda _, now: now.web in (["n1"], ["n2"]),
+    "ccs_tool put": lambda was, now: len(now.mail) == 1 and now.web == was.web,
+    "ccs_tool remove": lambda was, now: not now.mail and now.web == was.web,
+    "ccs_tool update": in_files('recovery="restart"'),
+    "ccs_tool rollback": in_files('recovery="relocate"'),
+    "maintenance on": in_files('maintenance="1"'),
+    "maintenance off": in_files('maintenance="1"', 0),
+    "ccs_tool addnode": in_files('name="n4"'),
+    "ccs_tool delnode": in_files('name="n4"', 0),
+    "delfence -C": in_files('<fencedevice name="bmc3"', 2),
+    "addfence bmc3": in_files('power_wait="1"'),
+}
+
+
 def test_the_guides_commands_work():
     with Lab(4, stage=STAGE) as lab, concurrent.futures.ThreadPoolExecutor() as pool:
         for node in lab.nodes:
@@ -67,7 +102,7 @@ def test_the_guides_commands_work():
         lab.boot()
         n1 = lab.nodes[0]
         n1.write(CLUSTER_CONF, blocks(pages()[0], "xml")[0])
-        running = set()
+        running, checked = set(), set()
 
         def is_calm():
             status = lab_cluster.parse_clustat(n1.run("clustat", "-x").out)
@@ -76,6 +111,8 @@ def test_the_guides_commands_work():
         for line in (line for page in pages() for block in blocks(page, "console") for line in block.splitlines()):
             where, command = line.split("# ", 1)
             nodes = lab.nodes[:3] if where == "all" else [lab.node(where)]
+            pattern = next((p for p in EFFECTS if re.search(p, line)), None)
+            was = pattern and observe(lab)
             list(pool.map(run, nodes, [command] * len(nodes)))
             if command.startswith("systemctl"):
                 names = {node.name for node in nodes}
@@ -83,6 +120,10 @@ def test_the_guides_commands_work():
             if running:
                 wait_for(is_calm, lambda line=line: "the cluster after: %s\n%s" % (line, state_of(lab)),
                          timeout=90, every=0.2)
+            if pattern:
+                checked.add(pattern)
+                wait_for(lambda: EFFECTS[pattern](was, observe(lab)), "the effect of: " + line, timeout=90, every=0.2)
+        assert checked == set(EFFECTS)
         assert is_calm() and len(running) == 3
         assert not any(node.bmc.offs(0) for node in lab.nodes)
         assert all("second.key" in node.read("/run/hawser/corosync.conf.running") for node in lab.nodes[:3])

@@ -200,3 +200,15 @@ def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
     n2.run("clusvcadm", "-U", "b", timeout=30, check=True)
     wait_for(lambda: lab_witness.current(cluster.lab, "b") == ["n2"], cluster.report)
     lab_witness.check_never_twice(cluster.lab, "b")
+
+
+@pytest.mark.parametrize("cluster", list(RELEASES)[-1:], indirect=True)
+def test_a_cluster_goes_back_to_the_last_release(cluster):
+    nodes = cluster.lab.nodes
+    for stage in (lab_cluster.STAGE, os.readlink(nodes[0].path(INSTALLED))):
+        for node in nodes:
+            spares_other_nodes(cluster, node, lambda *both, stage=stage: upgrade(*both, stage))
+        name = "made%d" % nodes[0].boots()
+        nodes[0].run("ccs_tool", "addfence", name, "fence_manual", timeout=60, check=True)
+        assert all(name in node.read(lab_conf.CLUSTER_CONF) for node in nodes)
+    spares_other_nodes(cluster, cluster.lab.node(owners(cluster)["a"]), crash)

@@ -50,6 +50,8 @@ static int columns(void)
 static int no_cluster(int r)
 {
 	fprintf(stderr, "Could not connect to CMAN: %s\n", strerror(-r));
+	if (r == -ENOTCONN)
+		fputs("corosync is stopped, or its start is waiting; see: systemctl status cman\n", stderr);
 	return 1;
 }
 

@@ -174,7 +174,9 @@ void fence_device_read(struct fence_device *d, const struct clu_node *xml, const
 	d->action = fence_device_param(d, "action");
 	d->verb = verb_of(d->action);
 	address = fence_device_param(d, "ipaddr");
-	d->channel = address ? mix(mix(CLU_FNV64_BASIS, address), fence_device_param(d, "ipport")) : mix(CLU_FNV64_BASIS, d->name);
+	d->channel = mix(CLU_FNV64_BASIS, address ? address : d->name);
+	if (address)
+		d->channel = mix(d->channel, fence_device_param(d, "ipport"));
 	d->target = d->channel;
 	for (const char *const *name = selectors; *name; name++)
 		d->target = mix(d->target, fence_device_param(d, *name));

@@ -84,7 +84,7 @@ static void on_peer(struct rg *rg, const struct clu_peer *p)
 		rg->corosync_gone = true;
 		rg->admitted = false;
 		rg->local_quorate = false;
-		rg->exiting = false;	/* a leave that is under way comes to no end any more */
+		rg->exiting = false; /* a leave that is under way comes to no end any more */
 		clu_out_note(rg->out, CLU_CRIT, "rg.corosync", "cluster", "member", "alone",
 			"corosync is gone: shutting down uncleanly, all services are stopped", NULL);
 		rg_survey_cut_off(rg);
@@ -142,7 +142,7 @@ static void on_state(struct rg *rg, const struct clu_message *st)
 	rg_record_set_aside(rg);
 	if (rg_load(rg, st->data, st->len) < 0)
 		clu_out_fatal(rg->out, 1, "the services' state from another member cannot be read; update hawser on all "
-			"nodes to versions that work together");
+					  "nodes to versions that work together");
 	rg_trees_renew(rg);
 	rg->conf_donor = rg->cluster.go && rg->cluster.quorate && st->from != rg->self ? st->from : 0;
 	rg_duties_reset(rg);

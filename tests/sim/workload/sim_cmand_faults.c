@@ -16,7 +16,8 @@ static void draw_fault(struct sim_dice *d, const struct sim_plan *p, struct sim_
 	const char *kind = kinds[sim_dice_below(d, sizeof(kinds) / sizeof(kinds[0]))];
 	uint64_t span = p->end_us > 5000 * MS ? p->end_us - 5000 * MS : 1;
 
-	*f = (struct sim_fault){ .kind = (unsigned)sim_fault_kind_find(kind), .node = 1 + (unsigned)sim_dice_below(d, p->n_nodes) };
+	*f = (struct sim_fault){ .kind = (unsigned)sim_fault_kind_find(kind),
+		.node = 1 + (unsigned)sim_dice_below(d, p->n_nodes) };
 	f->at_us = 5000 * MS + sim_dice_below(d, span);
 	if (!strcmp(kind, "cman")) {
 		f->num[0] = sim_dice_below(d, 3);
@@ -38,8 +39,9 @@ static void draw_fault(struct sim_dice *d, const struct sim_plan *p, struct sim_
 
 static void add(struct sim_plan *p, uint64_t at_us, const char *kind, unsigned node, uint64_t num, uint64_t num1)
 {
-	const struct sim_fault f = { .at_us = at_us, .kind = (unsigned)sim_fault_kind_find(kind), .node = node, .num = { num, num1 } };
+	struct sim_fault f = { .at_us = at_us, .node = node, .num = { num, num1 } };
 
+	f.kind = (unsigned)sim_fault_kind_find(kind);
 	sim_plan_add(p, &f);
 }
 

@@ -92,7 +92,7 @@ static void reset_leaving(struct rg *rg)
 
 static void reset_alive(struct rg *rg)
 {
-	rg->alive_under_way = false;
+	rg->heartbeat.under_way = false;
 }
 
 static void reset_preflight(struct rg *rg)

@@ -263,7 +263,7 @@ static void seed_member(struct rg *rg)
 	rg->local_quorate = rg->said_quorate = rg->cluster.quorate && me->quorum != 1;
 	rg->said_quorum_view = me->quorum ? rg->cluster.view_no + 1 : 0;
 	rg->ready_sent = me->ready;
-	rg->alive_ms = CLU_NEVER;
+	rg->heartbeat.next_ms = CLU_NEVER;
 	for (unsigned id = 0; id < RG_NPROBES; id++)
 		rg->probes[id] = (struct rg_probe_run){ .known = true, .fails = rg_node_fails(me, id) };
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)

@@ -2,14 +2,10 @@
 /*
  * Heartbeats. A dlmd that hangs stays a member of the group, and every resource that it masters waits for it. So while any
  * lock space exists, each dlmd sends a heartbeat, and the node of a member that sends nothing is fenced.
- *
- * The order of messages measures the silence, not a clock: a dlmd counts how often its own heartbeat has come back since
- * the other one's last message. One that hung itself, or had no way to the group, therefore suspects nobody.
  */
 #include "dlm_space.h"
 
-#define LOST_HEARTBEAT_MS 20000u /* one that has not come back by then may never do so */
-#define HANGS 7u /* heartbeats of ours: 30 s and more */
+#define PATIENCE_MS 15000u
 
 static bool any_space(const struct dlm *d)
 {
@@ -23,7 +19,7 @@ uint64_t dlm_alive_due(const struct dlm *d)
 {
 	if (!d->admitted || d->leaving || d->opt.no_heartbeats || !any_space(d))
 		return CLU_NEVER;
-	return d->heartbeat_ms + (d->heartbeat_under_way ? LOST_HEARTBEAT_MS : DLM_HEARTBEAT_MS);
+	return clu_heartbeat_due(&d->heartbeat, PATIENCE_MS);
 }
 
 void dlm_alive_timer(struct dlm *d)
@@ -34,8 +30,7 @@ void dlm_alive_timer(struct dlm *d)
 		return;
 	m.kind = HAWSER__DLM_KIND__DLM_ALIVE;
 	dlm_send(d, &m);
-	d->heartbeat_ms = d->now_ms;
-	d->heartbeat_under_way = true;
+	clu_heartbeat_sent(&d->heartbeat, d->now_ms);
 }
 
 /* Any dlmd may ask: the lowest one can be the one that hangs. fenced fences a victim once, and only with quorum. */
@@ -55,7 +50,7 @@ static void count_silence(struct dlm *d)
 	for (struct dlm_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
 		if (n->nodeid == d->self || !dlm_in_some_space(d, n->nodeid) || (d->proto < DLM_PROTO_ACKS && !n->beats))
 			n->silent = 0;
-		else if (++n->silent >= HANGS)
+		else if (++n->silent >= CLU_HEARTBEAT_HANGS)
 			ask_fencing(d, n);
 	}
 }
@@ -70,7 +65,7 @@ void dlm_alive_message(struct dlm *d, uint32_t from, bool heartbeat)
 	n->beats = n->beats || heartbeat;
 	if (!heartbeat || from != d->self)
 		return;
-	d->heartbeat_under_way = false;
+	d->heartbeat.under_way = false;
 	count_silence(d);
 	dlm_admin_view(d);
 }

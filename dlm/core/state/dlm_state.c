@@ -93,7 +93,7 @@ bool dlm_is_silent(const struct dlm_node *n)
 
 unsigned dlm_silent_seconds(const struct dlm_node *n)
 {
-	return (n->silent - 1) * (DLM_HEARTBEAT_MS / 1000);
+	return (n->silent - 1) * (CLU_HEARTBEAT_MS / 1000);
 }
 
 struct dlm_space *dlm_space_find(struct dlm *d, const char *name)

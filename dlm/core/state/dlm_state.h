@@ -4,6 +4,7 @@
 #define DLM_STATE_H
 
 #include "clu_buf.h"
+#include "clu_heartbeat.h"
 #include "clu_lost.h"
 #include "clu_out.h"
 #include "dlm.pb-c.h"
@@ -13,7 +14,6 @@
 
 #define DLM_PROTO_ACKS 2u /* from this protocol version on, owners acknowledge the loss of a mode */
 #define DLM_PROTO_PURGE 2u /* ... and a purge goes through the group */
-#define DLM_HEARTBEAT_MS 5000u
 #define DLM_TOSS_MS 10000u
 #define DLM_CONNECT_MS 1000u /* so long a lock space is not joined for the sake of connections that are missing */
 #define DLM_ASK_FENCE_MS 15000u /* a lost node that fenced does not deal with: ask it to */
@@ -294,8 +294,7 @@ struct dlm {
 	struct clu_ring view_ring, quorum_ring;
 	Hawser__FencedNews *fence; /* newest word of fenced; NULL: not heard, or gone */
 	struct clu_lost tracker;
-	uint64_t heartbeat_ms; /* when ours was sent last */
-	bool heartbeat_under_way;
+	struct clu_heartbeat heartbeat;
 	struct dlm_account *accounts;
 	struct dlm_client *clients;
 	struct dlm_client *outs; /* with callbacks of this step */

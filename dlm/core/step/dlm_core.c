@@ -17,6 +17,7 @@ struct dlm *dlm_new(const struct dlm_options *opt)
 	if (!d)
 		return NULL;
 	d->opt = *opt;
+	d->heartbeat.next_ms = CLU_HEARTBEAT_MS;
 	if (!d->opt.toss_ms)
 		d->opt.toss_ms = DLM_TOSS_MS;
 	return d;

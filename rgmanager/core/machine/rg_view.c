@@ -199,7 +199,7 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 	if (v->first) {
 		rg->said_quorum_view = 0;
 		rg->conf_sent = 0;
-		rg->alive_under_way = rg->claims_under_way = false;
+		rg->heartbeat.under_way = rg->claims_under_way = false;
 		rg->claims_checked = 0;
 		rg->ready_sent = rg->left.said = false;
 	}

@@ -4,8 +4,6 @@
 
 #include "rg_member.h"
 
-#define SILENT 7u /* so often has our own word come back meanwhile: 30 s and more */
-
 struct rg_peer *rg_peer(const struct rg *rg, const struct rg_node *n)
 {
 	return (struct rg_peer *)&rg->peers[n - rg->cluster.nodes];
@@ -20,7 +18,7 @@ const char *rg_node_name(const struct rg *rg, uint32_t nodeid)
 
 bool rg_hangs(const struct rg *rg, const struct rg_node *n)
 {
-	return n->present && rg_peer(rg, n)->silent >= SILENT;
+	return n->present && rg_peer(rg, n)->silent >= CLU_HEARTBEAT_HANGS;
 }
 
 bool rg_is_lowest(const struct rg *rg)

@@ -3,6 +3,7 @@
 #ifndef RG_MEMBER_H
 #define RG_MEMBER_H
 
+#include "clu_heartbeat.h"
 #include "clu_lost.h"
 #include "clu_out.h"
 #include "fenced.pb-c.h"
@@ -134,8 +135,7 @@ struct rg {
 	uint64_t prefetch_child; /* 0: none runs */
 	unsigned inits; /* services that are being stopped once */
 	bool waits; /* an operation waits for its turn */
-	uint64_t alive_ms; /* when RG_M_ALIVE is due */
-	bool alive_under_way;
+	struct clu_heartbeat heartbeat; /* RG_M_ALIVE */
 	struct rg_ticket tickets[RG_MAX_TICKETS];
 	unsigned n_tickets;
 	struct rg_applied *applied; /* the members' answers, in the order of cluster.nodes; NULL: nobody has asked */

@@ -1,15 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * Every rgmanager says now and then that it goes on. One of which nothing is heard while the others' words go round hangs,
- * and nobody looks after the services of its node: the node is fenced, as when the daemon dies.
- *
- * What counts is the order of messages, not a clock: a member counts how often its own word came back since it heard the
- * other one last. So whoever hung itself, or had no way to the group, suspects nobody when it goes on.
- */
+/* Heartbeats (clu_heartbeat.h). The node of an rgmanager that hangs is fenced, as when the daemon dies. */
 #include "rg_report_priv.h"
 
-#define ALIVE_MS 5000u
-#define AGAIN_MS 20000u /* a word that has not come back by then may never do so */
+#define PATIENCE_MS 20000u
 #define MAX_SLOW 32u /* agents that one word names */
 
 static bool is_stopping(const struct rg *rg)
@@ -20,10 +13,9 @@ static bool is_stopping(const struct rg *rg)
 	return false;
 }
 
-/* The next one is said when the last has come back: a corosync that takes nothing for a while does not add them up. */
 static uint64_t due_ms(const struct rg *rg)
 {
-	return !rg->admitted || rg->exiting ? CLU_NEVER : rg->alive_ms + (rg->alive_under_way ? AGAIN_MS : 0);
+	return !rg->admitted || rg->exiting ? CLU_NEVER : clu_heartbeat_due(&rg->heartbeat, PATIENCE_MS);
 }
 
 void rg_say_alive(struct rg *rg)
@@ -46,8 +38,7 @@ void rg_say_alive(struct rg *rg)
 	for (size_t i = 0; i < m.n_answered; i++)
 		answered_list[i] = answered[i].p;
 	rg_resources_here(rg, &resources, &m);
-	rg->alive_ms = rg->now_ms + ALIVE_MS;
-	rg->alive_under_way = true;
+	clu_heartbeat_sent(&rg->heartbeat, rg->now_ms);
 	m.kind = RG_M_ALIVE;
 	m.still_stopping = is_stopping(rg);
 	rg_send(rg, &m);
@@ -70,7 +61,7 @@ void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage
 		rg_peer(rg, from)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 	if (from->nodeid != rg->self)
 		return;
-	rg->alive_under_way = false;
+	rg->heartbeat.under_way = false;
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg->cluster.nodes[i].present && rg->peers[i].speaks && &rg->cluster.nodes[i] != from)
 			rg->peers[i].silent++;

@@ -17,6 +17,7 @@ life_commands  steps: clusvcadm
 life_updates   steps: changes of cluster.conf
 life_tasks     steps: the guide's other tasks
 life_faults    steps: faults
+life_copies    a replicated database: its redundancy, and faults of its copies
 life_draw      shapes and rounds from a seed
 life_run       plays the rounds
 life_search    one life, drawn or replayed

@@ -50,11 +50,12 @@ class WebClient(Log):
 class DatabaseClient(Log):
     """Inserts rows through psql, and connects again after each error."""
 
-    def __init__(self, client: Any) -> None:
+    def __init__(self, client: Any, user: str, table: str) -> None:
         super().__init__()
+        self.table = table
         self.argv = lab_state.in_cgroup(client.lab.helper_cgroup, lab_state.in_netns(client.ns, [
             "env", "PGCONNECT_TIMEOUT=%d" % TIMEOUT, lab_disk.postgres_program("psql"), "-XAtq", "-v",
-            "ON_ERROR_STOP=1", "-U", "postgres", "-h", DB.address]))
+            "ON_ERROR_STOP=1", "-U", user, "-d", "postgres", "-h", DB.address]))
         self.rows = itertools.count(1)
         self.over = threading.Event()
         self.thread = threading.Thread(target=self.run)
@@ -72,7 +73,7 @@ class DatabaseClient(Log):
     def insert(self, psql: Any) -> bool:
         """psql ends at the first error, so it prints the number only after the INSERT was committed."""
         row, begun = next(self.rows), time.time()
-        psql.stdin.write(b"INSERT INTO sold VALUES (%d);\nSELECT %d;\n" % (row, row))
+        psql.stdin.write(b"INSERT INTO %s VALUES (%d);\nSELECT %d;\n" % (self.table.encode(), row, row))
         readable = select.select([psql.stdout], [], [], 2 * TIMEOUT)[0]
         if not readable or os.read(psql.stdout.fileno(), 99) != b"%d\n" % row:
             return False
@@ -82,8 +83,8 @@ class DatabaseClient(Log):
     def stored(self) -> set[str] | None:
         """All rows. None: the server does not answer."""
         try:
-            done = subprocess.run(self.argv, input="SELECT n FROM sold;\n", text=True, capture_output=True, timeout=20,
-                                  check=False)
+            done = subprocess.run(self.argv, input="TABLE %s;\n" % self.table, text=True, capture_output=True,
+                                  timeout=20, check=False)
         except subprocess.TimeoutExpired:
             return None
         return None if done.returncode else set(done.stdout.split())

@@ -34,7 +34,8 @@ class Drawing:
         self.nodes = [node.attrib["name"] for node in conf.iter("clusternode")]
         self.is_edited = conf.get("config_version") != "1"
         self.must_stay_a_pair = conf.find("qdevice") is not None
-        self.focus = dice.choice(list(life_file.WORKLOADS))
+        self.is_replicated = conf.find("rm/service[@replication]") is not None
+        self.focus = dice.choice(list(life_file.WORKLOADS) + ["db"] * 4 * self.is_replicated)
         self.focus_role = dice.choice(["@" + self.focus, "@idle"])
 
     def one(self, *words: str) -> str:
@@ -83,6 +84,9 @@ class Drawing:
                                                             "inside"), self.seconds())),
                 (3, lambda: ("split", self.seconds(), self.role(),
                              *self.dice.sample(self.nodes, len(self.nodes) // 5))),
+                (4 * self.is_replicated, lambda: ("cut-replication", self.role(), self.seconds())),
+                (2 * self.is_replicated, lambda: ("lose-copy", self.role())),
+                (2 * self.is_replicated, lambda: ("kill", self.role(), "postgres")),
                 (1, lambda: ("deaf", self.role(), self.seconds())),
                 (1, lambda: ("bad-path", self.role(), self.seconds())),
                 (1, lambda: ("switch-reboot", self.seconds())), (1, lambda: ("blackout", self.one("0", "2", "12"))),

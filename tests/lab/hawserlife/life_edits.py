@@ -125,6 +125,8 @@ class Editor:
         if tag in ("device", "fencedevice"):
             return {"agent": ["fence_ipmilan"], "ipaddr": ["10.77.2.99"], "action": ["off", "reboot"],
                     "delay": ["1", "5"], "power_wait": ["0", "1", "2"]}.get(attribute, [])
+        if attribute == "replication" and self.conf.find("rm/service[@replication]") is not None:
+            return ["sync", "strict"]  # async may lose writes
         return {"device": [life_file.DEVICE % name for name in ("spare", *life_file.DISKS)],
                 "mountpoint": [life_file.MOUNTPOINT % name for name in ("spare", *life_file.DISKS)],
                 "options": ["noatime", "nodev", "noatime,nosuid"], "fstype": ["ext4"],

@@ -153,6 +153,8 @@ def kill(admin: Admin, role: str, program: str) -> None:
 @step
 def busy(admin: Admin, workload: str, seconds: str) -> None:
     """A forgotten shell keeps the file system busy. A node that cannot unmount it may reset itself."""
+    if workload not in admin.site.devices:
+        raise Skipped(workload + " has no file system")
     node = admin.member("@" + workload)
     admin.judge.concern({node.name})
     admin.ask(node, "setsid", "-f", "env", "-C", life_file.MOUNTPOINT % workload, "sleep", seconds)

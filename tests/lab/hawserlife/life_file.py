@@ -5,7 +5,7 @@ import xml.etree.ElementTree as ElementTree
 from typing import Hashable, Iterable, NamedTuple
 from xml.etree.ElementTree import Element
 
-from hawserlab import lab_conf, lab_qnetd, lab_watchdog
+from hawserlab import lab_conf, lab_postgres, lab_qnetd, lab_watchdog
 from hawserlab.lab_net import MANAGEMENT, address
 
 from .life_story import Shape
@@ -78,12 +78,16 @@ def first_version(shape: Shape, numbers: Iterable[int]) -> Element:
         for name, order in [("first", numbers), ("last", numbers[::-1])][:1 + shape.spread])
     quorum = {"two_node": '<cman two_node="1" expected_votes="1"/>', "qnetd": lab_qnetd.QDEVICE}.get(shape.quorum, "")
     db = stack(shape, DB, ' force_unmount="1"', '<postgres-8 name="db" config_file="%s"/>' % PG_CONF)
+    if shape.replicated:
+        db = '<postgres-8 name="db" config_file="%s"><ip address="%s" sleeptime="0">%s</ip></postgres-8>' % (
+            lab_postgres.CONFIG, DB.address, CHECK)
+    replication = ' replication="sync"' * shape.replicated
     app = stack(shape, APP, "", '<script name="app" file="%s">%s</script>' % (APP_SCRIPT, CHECK))
     conf = parse(
         f'<cluster name="life" config_version="1">{quorum}<totem token="{shape.token}"/>'
         f'<fence_daemon post_join_delay="{shape.join_delay}"/><clusternodes>{nodes}</clusternodes>'
         f'<fencedevices>{devices}</fencedevices><rm persistent_states="1"><failoverdomains>{domains}</failoverdomains>'
-        f'<service name="db" domain="first" recovery="restart">{db}</service>'
+        f'<service name="db" domain="first" recovery="restart"{replication}>{db}</service>'
         f'<service name="app" domain="{"last" if shape.spread else "first"}" recovery="relocate">{app}</service>'
         f'<service name="lvs" domain="first" recovery="relocate"><lvs name="lvs" file="{lab_conf.LVS_CF}"/></service>'
         "</rm></cluster>")
@@ -99,6 +103,8 @@ def things_of(element: Element) -> set[str]:
     """What the kernel shows of the resources in ELEMENT, by the names of life_kernel."""
     things = {"disk " + name for name in DISKS if element.find(".//fs[@device='%s']" % (DEVICE % name)) is not None}
     things |= {"address %s" % ip.get("address") for ip in element.iter("ip")}
+    if element.find(".//postgres-8[@config_file='%s']" % lab_postgres.CONFIG) is not None:
+        things.add("disk db")
     for name, server in SERVERS.items():
         if element.find(".//" + server) is not None:
             things.add("server " + name if WORKLOADS[name].program else "address " + LVS.address)

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What each node holds, read from the kernel and not from a daemon.
 
-A thing is "disk NAME", "address ADDRESS" or "server WORKLOAD".
+A thing is "disk NAME", "address ADDRESS" or "server WORKLOAD". Of a replicated database only a primary counts, and
+its data folder is the "disk db".
 """
 import os
 import re
 from typing import Any, NamedTuple
 
+from hawserlab.lab_postgres import DATA
 from hawserlab.lab_state import read_file
 
 from .life_file import DB, WORKLOADS, things_for
@@ -25,9 +27,10 @@ Picture = dict[str, Holdings]
 
 
 def is_database_server(folder: str) -> bool:
-    """The program postgres also just prints settings. Only a server works in the data folder."""
+    """The program postgres also just prints settings. Only a server works in the data folder. A standby is none."""
     try:
-        return os.readlink(folder + "/cwd").endswith("/data")
+        data = folder + "/cwd"
+        return os.readlink(data).endswith(("/data", DATA)) and "standby.signal" not in os.listdir(data)
     except OSError:
         return False
 
@@ -59,6 +62,8 @@ def holdings(node: Any, devices: dict[str, str]) -> Holdings | None:
         if "%d:%d" % (os.major(number), os.minor(number)) in mounted:
             things["disk " + name] = 0
     things.update({"server " + w.name: running[w.program] for w in WORKLOADS.values() if w.program in running})
+    if "server db" in things and "db" not in devices:
+        things["disk db"] = 0
     return Holdings(things, {name: pid for name, pid in running.items() if name in DAEMONS})
 
 

@@ -9,7 +9,7 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any, Callable, Iterator, NamedTuple
 
-from . import life_advice, life_faults, life_power, life_tasks, life_updates
+from . import life_advice, life_copies, life_faults, life_power, life_tasks, life_updates
 from .life_admin import STEPS, Admin, Skipped, within
 from .life_advice import Advice
 from .life_judge import Finding, Judge
@@ -84,6 +84,8 @@ class Life:
 
     def boot(self) -> Outcome:
         self.site.lab.boot(*self.site.members)
+        if self.site.shape.replicated:
+            within(self.limits.down, lambda: life_copies.name_first_primary(self.admin), every=2)
         outcome = self.play(())
         for found in self.pool.map(lambda node: life_advice.check_findings(self.admin, node), self.admin.running()):
             self.usual |= set(found or ())
@@ -177,6 +179,8 @@ class Life:
         # The answers above may be older than a stop that has just happened.
         if self.tidy() or not admin.is_at_rest(2) or self.unanswered(time.time() - self.judge.still_for()):
             return 3, "no rest", "the cluster does not come to rest"
+        if self.site.shape.replicated and (behind := life_copies.out_of_sync(admin)):
+            return 3, "no redundancy", "the copy on %s is out of sync" % " and ".join(behind)
         return None
 
     def bring_back(self) -> None:
@@ -208,7 +212,8 @@ class Life:
                 return False
             time.sleep(1)
             if time.time() > begun + self.limits.look:
-                if self.switch_on(self.limits.look) or self.advice.follow() or self.start_again():
+                if (self.switch_on(self.limits.look) or self.advice.follow() or self.start_again()
+                        or self.admin.mistaken and life_copies.name_first_primary(self.admin)):
                     deadline = max(deadline, time.time() + self.limits.remedy)
                 if not self.away():
                     self.attempt(lambda: life_updates.correct(self.admin))

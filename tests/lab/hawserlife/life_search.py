@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """One life from its boot to its first failure: drawn from a seed, or replayed from a story."""
+import dataclasses
 import itertools
 import random
 from typing import Callable, Iterable, Iterator, NamedTuple
@@ -20,6 +21,7 @@ class Settings(NamedTuple):
     echo: Callable[[str], None] = print  # gets each line of what happens
     logs: str | None = None  # a folder for the nodes' logs
     quorum: tuple[str, ...] = ()  # only clusters with these kinds of quorum are drawn; none: all
+    replicated: bool = False  # the database of each drawn cluster is replicated
 
 
 class Ending(NamedTuple):
@@ -62,6 +64,8 @@ def draw(seed: int, number: int, most: int, has_time: Callable[[], bool], settin
     dice = random.Random("%d/%d" % (seed, number))
     schema = Schema(lab_cluster.STAGE + "/share/hawser/cluster.rng")
     shape = life_draw.draw_shape(dice, settings.quorum)
+    if settings.replicated:
+        shape = dataclasses.replace(shape, replicated=1, released=0)
 
     def rounds(life: Life) -> Iterator[Round]:
         if shape.released:

@@ -6,9 +6,9 @@ import os
 import tempfile
 from typing import Any
 
-from hawserlab import Lab, lab_cluster, lab_conf, lab_disk, lab_qnetd, lab_release, lab_watchdog
+from hawserlab import Lab, lab_cluster, lab_conf, lab_disk, lab_postgres, lab_qnetd, lab_release, lab_watchdog
 from hawserlab.lab_lab import TOP
-from hawserlab.lab_state import read_file, write_file
+from hawserlab.lab_state import read_file, wait_for, write_file
 
 from . import life_file
 from .life_clients import DatabaseClient, Log, WebClient
@@ -37,7 +37,7 @@ class Site:
         self.stage = os.path.realpath(lab_cluster.STAGE)
         self.first_stage = lab_release.stage_of(lab_release.RELEASES[-1]) if shape.released else self.stage
         self.devices = {name: stack.enter_context(lab_disk.disk(contents().name + "/" + name))
-                        for name in life_file.DISKS}
+                        for name in life_file.DISKS if name != "db" or not shape.replicated}
         self.lab = stack.enter_context(Lab(shape.nodes + 1, stage=lab_release.INSTALLED, systemd=True,
                                            show=[self.stage, self.first_stage], boot_delay=BOOT_SECONDS))
         self.network = Network(self.lab, shape.links)
@@ -46,6 +46,8 @@ class Site:
         key = os.urandom(256)
         for node in self.lab.nodes:
             self.install(node, self.first_stage if node in self.members else self.stage)
+        if shape.replicated:
+            self.prepare_copies()
         for node in self.members:
             lab_cluster.Cluster.prepare(node, life_file.text_of(self.conf), key)
         if shape.fencing == "watchdog":
@@ -55,7 +57,7 @@ class Site:
             stack.callback(qnetd.kill)
         self.lab.add_web(3)
         client = self.lab.add_client()
-        self.database = DatabaseClient(client)
+        self.database = DatabaseClient(client, *(("app", "written") if shape.replicated else ("postgres", "sold")))
         stack.callback(self.database.stop)
         self.clients: dict[str, Log] = {"db": self.database}
         for name, url in (("app", "http://%s:8080/" % life_file.APP.address), ("lvs", lab_conf.URL)):
@@ -74,6 +76,13 @@ class Site:
         for name, device in self.devices.items():
             os.symlink(device, node.path(life_file.DEVICE % name))
             os.makedirs(node.path(life_file.MOUNTPOINT % name))
+
+    def prepare_copies(self) -> None:
+        self.lab.boot()
+        lab_postgres.install(self.lab.nodes)
+        for node in self.lab.nodes:
+            node.crash()
+        wait_for(lambda: not any(node.pid() for node in self.lab.nodes), "the prepared machines to go down")
 
     def numbers(self) -> list[int]:
         return [node.number for node in self.members]

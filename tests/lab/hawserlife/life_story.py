@@ -14,7 +14,7 @@ import shlex
 from typing import Callable, Iterator, NamedTuple
 
 CHOICES = {"quorum": ("two_node", "qnetd", "majority"), "fencing": ("bmc", "watchdog"), "nodes": range(2, 6),
-           "links": (1, 2), "nested": (0, 1), "spread": (0, 1), "released": (0, 1)}
+           "links": (1, 2), "nested": (0, 1), "spread": (0, 1), "released": (0, 1), "replicated": (0, 1)}
 
 
 class StoryError(Exception):
@@ -33,6 +33,7 @@ class Shape:
     nested: int = 0  # 1: addresses and servers stand inside their <fs>, not beside it
     spread: int = 0  # 1: the application prefers another node than the database
     released: int = 0  # 1: the nodes begin with the last release
+    replicated: int = 0  # 1: the database has a copy on each node, and no shared disk
 
     def __str__(self) -> str:
         return "cluster " + " ".join("%s=%s" % pair for pair in dataclasses.asdict(self).items())

@@ -5,7 +5,7 @@ import os
 import time
 from typing import Any
 
-from hawserlab import lab_disk, lab_release
+from hawserlab import lab_disk, lab_postgres, lab_release
 from hawserlab.lab_conf import CLUSTER_CONF
 
 from . import life_commands, life_file, life_updates
@@ -81,6 +81,8 @@ def work_by_hand(admin: Admin, work: str) -> None:
         admin.type(node, life_file.APP_SCRIPT, "stop")
         if work == "restart-app":
             admin.type(node, life_file.APP_SCRIPT, "start")
+    elif work == "restart-db" and admin.site.shape.replicated:
+        admin.type(admin.member("@db"), "pg_ctlcluster", *lab_postgres.CLUSTER.split("/"), "restart")
     elif work == "restart-db":
         node, data = admin.member("@db"), os.path.dirname(life_file.PG_CONF)
         for verb in (["stop"], ["start", "-l", "/var/log/postgresql/by-hand.log", "-o", "-h " + life_file.DB.address]):

@@ -14,6 +14,8 @@ static void out_of_sync(struct problems *p, const json_t *s, const json_t *repli
 		problem_remedy(f, "clusvcadm -e %s", text_of(s, "name"));
 	else if (GET(replica, "lag_bytes"))
 		problem_remedy(f, "wait until it has caught up; clustat shows its lag");
+	else if (text_is(replica, "role", "standby") && !*text_of(replica, "error"))
+		problem_remedy(f, "a copy or rewind may be under way; if not, check its link to the primary, and see rgmanager(8)");
 	else
 		problem_remedy(f, "check the node, its copy and its link to the primary; rgmanager(8) explains the causes");
 }

@@ -169,6 +169,25 @@ static const char *operator_name(void)
 	return strlen(name) <= 32 && is_utf8(name) ? name : "";
 }
 
+/* Whoever stops a replicated service may be about to work on its data. The stop has succeeded, with or without this hint. */
+static void name_running_copies(const char *svc)
+{
+	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
+	const Hawser__RgStatus *all;
+	ProtobufCMessage *m = NULL;
+
+	q.verb = (char *)"status";
+	if (clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, &m) < 0)
+		return;
+	all = ((Hawser__RgAnswer *)m)->status;
+	for (size_t i = 0; all && i < all->n_services; i++)
+		if (!strcmp(all->services[i]->replica_of, svc) && all->services[i]->owner)
+			printf("A copy still runs as a standby. Before you change its data, run: clusvcadm -d %s\n", all->services[i]->name);
+	protobuf_c_message_free_unpacked(m, NULL);
+}
+
+#define COPY_START_S 30u
+
 static int operate(const struct verb *v, const char *svc, const char *node, const char *reason, bool force)
 {
 	const struct cman_info *info;
@@ -223,9 +242,18 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 		return 1;
 	}
 	r = clusvcadm_run(c, &q, CLUSVCADM_TO_THE_END, &a);
+	/* The copies of a new service are still starting. */
+	for (unsigned s = 0; v == &accept_loss && r >= 0 && a->code == RG_EAGAIN && s < COPY_START_S; s++) {
+		hawser__rg_answer__free_unpacked(a, NULL);
+		a = NULL;
+		sleep(1);
+		r = clusvcadm_run(c, &q, CLUSVCADM_TO_THE_END, &a);
+	}
 	if (r < 0)
 		clusvcadm_explain(r);
 	r = r < 0 ? 1 : finish(a, v, svc, target);
+	if (!r && (v->letter == 'd' || v->letter == 's'))
+		name_running_copies(svc);
 	if (a)
 		hawser__rg_answer__free_unpacked(a, NULL);
 	clu_client_close(c);

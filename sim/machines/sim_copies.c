@@ -60,19 +60,26 @@ static bool streams(const struct sim_world *w, unsigned node, unsigned primary)
 	       sim_copy_holds(d, d->copy[primary].head, d->copy[node].head);
 }
 
-/* true: all standbys that commits wait for have everything. */
+static unsigned lag_of(const struct sim_copies *d, unsigned node, unsigned primary)
+{
+	return d->write[d->copy[primary].head].offset - d->write[d->copy[node].head].offset;
+}
+
+/* true: all standbys that commits wait for lack max_lag at most. */
 static bool replicate(struct sim_world *w, unsigned primary)
 {
 	struct sim_copy *copy = w->copies->copy;
 	sim_nodes flushed = 0;
 
-	for (unsigned i = 1; i <= w->n_nodes; i++)
+	for (unsigned i = 1; i <= w->n_nodes; i++) {
 		if (streams(w, i, primary) && w->now_us >= copy[i].lags_until_us) {
 			copy[i].head = copy[primary].head;
 			copy[i].restored = false;
-			flushed |= SIM_BIT(i);
 		}
-	return copy[primary].async || !(copy[primary].standbys & ~flushed);
+		if (streams(w, i, primary) && lag_of(w->copies, i, primary) <= copy[primary].max_lag)
+			flushed |= SIM_BIT(i);
+	}
+	return !(copy[primary].standbys & ~flushed);
 }
 
 /* As DRBD does when its handler returns. */
@@ -106,7 +113,6 @@ static void client_writes(struct sim_world *w, unsigned node)
 		d->acked = c->head;
 		d->acked_us = w->now_us;
 	}
-	sim_promise_s9_watch_lag(w, node);
 }
 
 static void fire_write(struct sim_world *w, struct sim_event *e)
@@ -131,7 +137,9 @@ static void take_standbys(struct sim_copy *c, const struct clu_run *run)
 {
 	c->standbys = nodes_in(run, "RGMANAGER_standbys");
 	c->strict = !strcmp(sim_agent_param(run, "RGMANAGER_replication"), "strict");
-	c->async = !strcmp(sim_agent_param(run, "RGMANAGER_replication"), "async");
+	c->max_lag = 0;
+	if (!strcmp(sim_agent_param(run, "RGMANAGER_replication"), "async"))
+		c->max_lag = (unsigned)strtoul(sim_agent_param(run, "RGMANAGER_max_lag"), NULL, 10);
 }
 
 const char *sim_copy_action(struct sim_world *w, unsigned node, const struct clu_run *run)
@@ -144,6 +152,7 @@ const char *sim_copy_action(struct sim_world *w, unsigned node, const struct clu
 	if (!strcmp(action, "promote")) {
 		take_standbys(&w->copies->copy[node], run);
 		w->copies->copy[node].source = 0;
+		w->copies->copy[node].replaced = false;
 		sim_promise_s9_promoted(w, node, *sim_agent_param(run, "RGMANAGER_accept_loss") == '1');
 		return "start";
 	}
@@ -163,11 +172,13 @@ static void print_position(struct sim_world *w, unsigned node, struct sim_ending
 			c->foreign ? 999999999 : d->write[c->head].offset);
 	else
 		clu_buf_str(&b, "copy: empty\n");
+	if (c->replaced)
+		clu_buf_str(&b, "restored: yes\n");
 	if (is_primary(w, node))
 		clu_buf_str(&b, "role: primary\n");
 	for (unsigned i = 1; i <= w->n_nodes && is_primary(w, node); i++)
 		if (streams(w, i, node))
-			clu_buf_printf(&b, "standby: n%u %u\n", i, d->write[c->head].offset - d->write[d->copy[i].head].offset);
+			clu_buf_printf(&b, "standby: n%u %u\n", i, lag_of(d, i, node));
 	snprintf(end->output, sizeof(end->output), "%s", clu_buf_text(&b));
 	clu_buf_free(&b);
 }
@@ -182,6 +193,7 @@ static bool follow(struct sim_world *w, unsigned node, unsigned source)
 		return false;
 	sim_promise_s9_source(w, node, source);
 	c->source = source;
+	c->replaced = false;
 	while (!sim_copy_holds(d, d->copy[source].head, c->head))
 		c->head = d->write[c->head].parent;
 	return true;
@@ -221,18 +233,19 @@ void sim_copy_agent(struct sim_world *w, unsigned node, const struct clu_run *ru
 
 /* ---- faults, and the operator ---- */
 
-const char *const sim_copy_faults[] = { "lags", "cut", "dies", "empty", "foreign", "old", "new-disk", "loses-last", NULL };
+const char *const sim_copy_faults[] = { "lags", "cut", "dies", "empty", "foreign", "old", "new-disk", "restored", "loses-last", NULL };
 
 static void damage(struct sim_world *w, unsigned node, enum sim_copy_fault kind)
 {
 	struct sim_copies *d = w->copies;
 	unsigned head = kind == SIM_COPY_OLD || kind == SIM_COPY_FOREIGN ? ANCIENT : 0;
 
-	if (kind == SIM_COPY_LOSES_LAST)
+	if (kind == SIM_COPY_LOSES_LAST || kind == SIM_COPY_RESTORED)
 		head = d->write[d->acked].parent;
 	sim_node_crash(w, node);
 	d->damaged = true;
 	d->copy[node] = (struct sim_copy){ .head = head, .foreign = kind == SIM_COPY_FOREIGN, .restored = true };
+	d->copy[node].replaced = kind == SIM_COPY_RESTORED;
 	if (kind == SIM_COPY_NEW_DISK)
 		sim_file_remove(w, node, SIM_SYNC_PATH);
 }
@@ -267,10 +280,11 @@ static void operate(struct sim_world *w)
 	for (unsigned i = w->n_nodes; i; i--) {
 		if (!rg_takes_part(rg_node_find(&core_of(w, 1)->cluster, w->node[i].nodeid)))
 			return;
-		if (!d->copy[i].restored && !rg_data_fault(s->sync, w->node[i].nodeid))
+		if (!d->copy[i].restored && !rg_data_fault(s->sync, w->node[i].nodeid) &&
+			(!f.node2 || rg_ids_has(&s->sync->record.set, w->node[i].nodeid) ||
+				!rg_ids_has(&s->sync->record.set, w->node[f.node2].nodeid)))
 			f.node2 = i;
 	}
-	d->named |= SIM_BIT(f.node2);
 	if (f.node2)
 		(void)sim_run_clusvcadm(w, &f);
 }

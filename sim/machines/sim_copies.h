@@ -20,7 +20,9 @@ struct sim_copy {
 	uint64_t boot; /* in which its server was started; 0: it is stopped */
 	unsigned source; /* the node that it follows */
 	sim_nodes standbys; /* that its commits wait for */
-	bool strict, async;
+	bool strict;
+	unsigned max_lag; /* that commits allow them */
+	bool replaced; /* its agent sees that the files are not the server's own */
 	uint64_t cut_until_us, lags_until_us;
 	uint64_t dropped; /* the last ticket of --drop-standbys that it has acted on */
 };
@@ -33,7 +35,6 @@ struct sim_copies {
 	unsigned n_writes;
 	unsigned acked; /* the last acknowledged write */
 	uint64_t acked_us;
-	uint64_t async_floor; /* the offset that `async` has to keep */
 	sim_nodes named; /* by an operator who accepts a loss */
 	bool damaged; /* a copy was destroyed at some time */
 };
@@ -55,7 +56,8 @@ enum sim_copy_fault {
 	SIM_COPY_FOREIGN,
 	SIM_COPY_OLD,
 	SIM_COPY_NEW_DISK, /* the record is lost too */
-	SIM_COPY_LOSES_LAST /* no record can tell that, so only scripts have it */
+	SIM_COPY_RESTORED, /* from a backup that lacks one write */
+	SIM_COPY_LOSES_LAST /* neither record nor agent can tell that, so only scripts have it */
 };
 
 extern const char *const sim_copy_faults[];
@@ -64,7 +66,6 @@ bool sim_run_copy_fault(struct sim_world *w, const struct sim_fault *f);
 /* sim_promise_copies.c */
 void sim_promise_s9_promoted(struct sim_world *w, unsigned node, bool accepts_loss);
 void sim_promise_s9_source(struct sim_world *w, unsigned node, unsigned source);
-void sim_promise_s9_watch_lag(struct sim_world *w, unsigned primary);
 bool sim_copies_are_missing(const struct sim_world *w, const struct rg_svc *s); /* at rest: that excuses a stopped service */
 void sim_promise_copies_at_rest(struct sim_world *w);
 

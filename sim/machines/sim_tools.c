@@ -6,6 +6,7 @@
 
 #include "fenced.pb-c.h"
 #include "rgmanager.pb-c.h"
+#include "sim_copies.h"
 #include "sim_words.h"
 
 static void fire_dies(struct sim_world *w, struct sim_event *e)
@@ -59,6 +60,8 @@ bool sim_run_clusvcadm(struct sim_world *w, const struct sim_fault *f)
 	w->locked = w->locked || f->num[0] == SIM_OP_LOCK;
 	if (f->num[0] == SIM_OP_DRAIN)
 		w->drained |= SIM_BIT(target);
+	if (w->copies && f->num[0] == sim_clusvcadm_op("accept_loss"))
+		w->copies->named |= SIM_BIT(target);
 	q.verb = (char *)"op";
 	if (!drain)
 		w->observer->asked(w, svc, (unsigned)f->num[0]);

@@ -1,26 +1,37 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* S9: no acknowledged write of a replicated service is lost. S7: its redundancy returns by itself. */
+#include <stdlib.h>
+
 #include "rg_machine.h"
 #include "sim_copies.h"
 #include "sim_rules.h"
 
 #define SERVES_US 30000000u
 
+/* Only `async` has the attribute. */
+static unsigned long allowed_loss(const struct sim_world *w)
+{
+	const char *max_lag = clu_node_attr(clu_node_path(clu_conf_root(w->conf), "rm/service"), "max_lag");
+
+	return max_lag ? strtoul(max_lag, NULL, 10) : 0;
+}
+
 void sim_promise_s9_promoted(struct sim_world *w, unsigned node, bool accepts_loss)
 {
 	struct sim_copies *d = w->copies;
 	const struct sim_copy *c = &d->copy[node];
-	bool complete = c->async ? d->write[c->head].offset >= d->async_floor : sim_copy_holds(d, c->head, d->acked);
+	unsigned kept = d->acked;
 
+	while (!sim_copy_holds(d, c->head, kept))
+		kept = d->write[kept].parent;
 	if (!c->head || c->foreign)
 		sim_fail(w, "S9: node %u is promoted with an empty or foreign copy", node);
 	else if (accepts_loss && !(d->named & SIM_BIT(node)))
 		sim_fail(w, "S9: node %u is promoted by force, and no operator has named it", node);
-	else if (!complete && !accepts_loss)
+	else if (d->write[d->acked].offset - d->write[kept].offset > allowed_loss(w) && !accepts_loss)
 		sim_fail(w, "S9: node %u is promoted at offset %u, and lacks writes that were acknowledged up to %u", node,
 			d->write[c->head].offset, d->write[d->acked].offset);
-	if (accepts_loss || c->async)
-		d->acked = d->async_floor = 0;
+	d->acked = accepts_loss ? 0 : kept;
 }
 
 void sim_promise_s9_source(struct sim_world *w, unsigned node, unsigned source)
@@ -31,24 +42,6 @@ void sim_promise_s9_source(struct sim_world *w, unsigned node, unsigned source)
 		sim_fail(w, "S9: the foreign copy of node %u is overwritten", node);
 	if (!sim_copy_holds(d, d->copy[source].head, d->acked))
 		sim_fail(w, "S9: node %u follows node %u, which lacks acknowledged writes", node, source);
-}
-
-/* `async` loses at most max_lag before the last position that all nodes have heard under a record in force. */
-void sim_promise_s9_watch_lag(struct sim_world *w, unsigned primary)
-{
-	uint64_t least = UINT64_MAX;
-
-	for (unsigned i = 1; i <= w->n_nodes; i++) {
-		const struct rg_svc *s = sim_copies_service(w, i);
-		bool agrees = s && s->sync->in_force && s->owner == w->node[primary].nodeid;
-		const struct rg_position *at = agrees ? rg_promoted(s) : NULL;
-
-		if (!at || !at->complete || at->offset < s->policy->max_lag)
-			return;
-		if (at->offset - s->policy->max_lag < least)
-			least = at->offset - s->policy->max_lag;
-	}
-	w->copies->async_floor = least;
 }
 
 static const struct rg_cluster *cluster_of(const struct sim_world *w)
@@ -81,6 +74,9 @@ void sim_promise_copies_at_rest(struct sim_world *w)
 	if (s && s->state == RG_STOPPED && s->armed && !s->flags && !sim_copies_are_missing(w, s))
 		sim_fail(w, "S7: all copies run, and none is promoted");
 	if (!s || s->state != RG_STARTED || s->flags & RG_FLAG_FROZEN)
+		return;
+	/* A frozen server that has died is not recovered, and nobody can follow it. */
+	if (rg_replica_service(cluster_of(w), s, s->owner)->flags & RG_FLAG_FROZEN)
 		return;
 	for (unsigned i = 1; i <= w->n_nodes; i++) {
 		const struct rg_svc *replica = rg_replica_service(cluster_of(w), s, w->node[i].nodeid);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The agents' protocol for replicated services (doc/replication.md): their environment, and the output of `position`. */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,7 +33,7 @@ void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_
 	const struct rg_sync_record *r = s ? &s->sync->record : &(struct rg_sync_record){ 0 };
 	struct rg_ids nodes = { 0 }, recorded = s ? rg_standbys(s->sync) : nodes;
 	struct clu_conf_node all[CLU_MAX_NODES];
-	char name[RG_NAME_MAX], *suffix;
+	char name[RG_NAME_MAX], max_lag[24], *suffix;
 
 	for (unsigned k = 0, n = s ? clu_conf_nodes(rg->cluster.rm->conf, all, CLU_MAX_NODES) : 0; k < n; k++)
 		if (rg_replica_service(&rg->cluster, s, all[k].nodeid))
@@ -42,6 +43,8 @@ void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_
 	if (suffix)
 		*suffix = '\0';
 	rg_agent_env_add(env, "replication", rg_mode_name(s ? s->policy->mode : i->mode));
+	snprintf(max_lag, sizeof(max_lag), "%" PRIu64, s ? s->policy->max_lag : 0);
+	rg_agent_env_add(env, "max_lag", max_lag);
 	rg_agent_env_add(env, "role", i->role == RG_ROLE_PRIMARY ? "primary" : "replica");
 	rg_agent_env_add(env, "service", name);
 	rg_agent_env_add(env, "node", rg_node_name(rg, rg->self));
@@ -67,7 +70,9 @@ static bool split_pair(char *text, uint64_t *ret)
 static bool read_copy(char *value, struct rg_position *at)
 {
 	at->data = strcmp(value, "empty") ? RG_DATA_PRESENT : RG_DATA_EMPTY;
-	if (at->data == RG_DATA_EMPTY)
+	if (!strcmp(value, "unsafe"))
+		at->data = RG_DATA_UNKNOWN;
+	if (at->data != RG_DATA_PRESENT)
 		return true;
 	if (!split_pair(value, &at->offset) || strlen(value) >= sizeof(at->identity))
 		return false;
@@ -92,7 +97,7 @@ static bool read_standby(const struct clu_conf *conf, char *value, struct rg_pos
 
 bool rg_position_read(const struct clu_conf *conf, const struct rg_inst *i, const char *output, struct rg_position *ret)
 {
-	bool valid = true;
+	bool valid = true, restored = false;
 
 	*ret = (struct rg_position){ 0 };
 	for (const char *p = output; *p && valid; p += strcspn(p, "\n"), p += *p == '\n') {
@@ -108,10 +113,14 @@ bool rg_position_read(const struct clu_conf *conf, const struct rg_inst *i, cons
 			valid = read_copy(value, ret);
 		else if (!strcmp(key, "standby"))
 			valid = read_standby(conf, value, ret);
+		else if (!strcmp(key, "restored"))
+			restored = !strcmp(value, "yes");
 		else if (!strcmp(key, "role"))
 			ret->complete = !strcmp(value, "primary");
 		else if (!strcmp(key, "warning") && !*ret->warning)
 			rg_agent_line(i, value, ret->warning);
 	}
+	if (restored && ret->data == RG_DATA_PRESENT)
+		ret->data = RG_DATA_RESTORED;
 	return valid && ret->data;
 }

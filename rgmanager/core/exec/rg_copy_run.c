@@ -32,6 +32,7 @@ struct rg_copy_run {
 	} task;
 	struct rg_ids awaited; /* the standbys that the agent was last given ... */
 	enum rg_mode mode; /* ... and with which mode; RG_UNREPLICATED: what commits wait for is not known */
+	uint64_t max_lag; /* ... and with which bound */
 	uint64_t join_ms;
 };
 
@@ -107,13 +108,21 @@ static bool may_change_standbys(const struct rg *rg, const struct rg_sync *y, co
 	return rg_sync_authorizes(y, rg->self) && r->at.joining_serial != y->record.serial;
 }
 
+static void note_given(struct rg_copy_run *r, const struct rg_svc *s, struct rg_ids standbys)
+{
+	r->awaited = standbys;
+	r->mode = s->policy->mode;
+	r->max_lag = s->policy->max_lag;
+}
+
+/* After an outage each node of the set must show a record. So one that cannot store it does not join. */
 static struct rg_ids candidates(const struct rg_svc *s, const struct rg_position *at)
 {
 	struct rg_ids ids = { 0 };
 
 	for (unsigned i = 0; i < at->streaming.n; i++)
 		if (at->lag[i] <= s->policy->max_lag && rg_copy_has_data(s->sync, at->streaming.id[i]) &&
-			!rg_ids_has(&s->sync->record.set, at->streaming.id[i]))
+			rg_copy_of(s->sync, at->streaming.id[i])->stored && !rg_ids_has(&s->sync->record.set, at->streaming.id[i]))
 			rg_ids_add(&ids, at->streaming.id[i]);
 	return ids;
 }
@@ -125,7 +134,7 @@ static void lead(struct rg *rg, const struct rg_svc *replica, const struct rg_sv
 
 	if (!may_change_standbys(rg, s->sync, r))
 		return;
-	if (r->mode == s->policy->mode && rg_ids_equal(&wanted, &r->awaited)) {
+	if (r->mode == s->policy->mode && r->max_lag == s->policy->max_lag && rg_ids_equal(&wanted, &r->awaited)) {
 		joining = candidates(s, &r->at);
 		if (!joining.n || rg->now_ms < r->join_ms)
 			return;
@@ -133,8 +142,7 @@ static void lead(struct rg *rg, const struct rg_svc *replica, const struct rg_sv
 		return;
 	}
 	rg_ids_join(&wanted, &joining);
-	r->awaited = wanted;
-	r->mode = s->policy->mode;
+	note_given(r, s, wanted);
 	r->task.joining = joining;
 	begin_task(rg, replica, s->sync, &wanted);
 }
@@ -298,6 +306,8 @@ static void poll_ended(struct rg *rg, const struct rg_svc *replica, const struct
 	if (e->exit_code || !rg_position_read(rg->cluster.rm->conf, replica->local->tree, e->tail ? e->tail : "", &at)) {
 		note_failure(rg, replica, "position", e);
 		r->poll.failed = true;
+		if (r->at.epoch && !r->task.child && !r->awaited.n)
+			r->mode = RG_UNREPLICATED;
 		r->at.data = r->at.data ? r->at.data : RG_DATA_UNKNOWN;
 		return;
 	}
@@ -443,8 +453,7 @@ enum rg_ruling rg_protect_copy(struct rg *rg, struct rg_svc *s, const struct rg_
 		return RG_STEP_FAILS;
 	}
 	r = run_of(rg, s);
-	r->awaited = rg_standbys(s->sync);
-	r->mode = s->policy->mode;
+	note_given(r, s, rg_standbys(s->sync));
 	poll_again(r);
 	return RG_STEP_RUNS;
 }

@@ -32,24 +32,12 @@ static void move_floor(struct rg_sync *y, const struct rg_position *primary)
 	y->floor = floor;
 }
 
-/* Under `async` no commit waits for the next record, and a fencing may hold that up. So a lagging standby is barred at once. */
-static void bar_laggards(struct rg_sync *y, const struct rg_position *primary, uint64_t max_lag)
-{
-	uint64_t lag;
-
-	for (struct rg_copy *copy = y->copies; copy < y->copies + y->n_copies; copy++)
-		if (&copy->at != primary && (rg_streams(primary, copy->nodeid, &lag) ? lag > max_lag : primary->complete))
-			copy->proven = false;
-	if (primary->offset > max_lag && y->floor < primary->offset - max_lag)
-		y->floor = primary->offset - max_lag;
-}
-
 void rg_election_position(struct rg_svc *s, struct rg_copy *copy, struct rg_position at)
 {
 	struct rg_sync *y = s->sync;
 	bool had_data = rg_copy_has_data(y, copy->nodeid);
 
-	if (at.offset < copy->at.offset && at.offset < y->floor)
+	if ((at.offset < copy->at.offset && at.offset < y->floor) || (at.data == RG_DATA_RESTORED && copy->at.data != at.data))
 		copy->proven = false;
 	copy->at = at;
 	if (!rg_copy_has_data(y, copy->nodeid)) {
@@ -58,8 +46,6 @@ void rg_election_position(struct rg_svc *s, struct rg_copy *copy, struct rg_posi
 	} else if (rg_promoted(s) == &copy->at) {
 		copy->proven = true;
 		move_floor(y, &at);
-		if (y->record.async)
-			bar_laggards(y, &copy->at, s->policy->max_lag);
 	}
 }
 
@@ -78,15 +64,19 @@ static void elect(struct rg *rg, struct rg_svc *s)
 	rg_sync_propose(rg, s, set, "a primary is elected");
 }
 
+/* A primary that stops may have lost its own link. It gives up no running standby, since that one has to take over. */
 static struct rg_ids still_in_sync(const struct rg_svc *s, const struct rg_position *primary)
 {
 	const struct rg_sync *y = s->sync;
 	struct rg_ids kept = only(s->owner);
+	bool stops = s->state == RG_STOPPING || s->state == RG_RECOVERABLE;
 
 	for (unsigned i = 0; i < y->record.set.n; i++) {
 		uint32_t nodeid = y->record.set.id[i];
+		uint64_t lag, max_lag = y->record.async ? s->policy->max_lag : UINT64_MAX;
+		bool keeps_up = rg_streams(primary, nodeid, &lag) ? lag <= max_lag : !primary->complete;
 
-		if (rg_copy_of(y, nodeid)->proven && (rg_streams(primary, nodeid, NULL) || !primary->complete))
+		if (rg_copy_of(y, nodeid)->proven && (keeps_up || stops))
 			rg_ids_add(&kept, nodeid);
 	}
 	return kept;
@@ -219,9 +209,13 @@ void rg_apply_drop(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 static const char *advantage(const struct rg *rg, const struct rg_svc *s, const struct rg_copy *other, uint32_t named)
 {
 	const struct rg_position *at = &rg_copy_of(s->sync, named)->at;
+	const struct rg_ids *set = &s->sync->record.set;
 
 	if (other->nodeid == named)
 		return NULL;
+	if (!s->sync->confirmed && rg_ids_has(set, other->nodeid) && !rg_ids_has(set, named) &&
+		other->at.data == RG_DATA_PRESENT && rg_copy_has_data(s->sync, other->nodeid) && other->at.offset >= s->sync->floor)
+		return "was in sync more recently";
 	if (s->sync->record.lineage)
 		return rg_promotion_fault(&rg->cluster, s, other->nodeid) ? NULL : "has all acknowledged writes";
 	return !strcmp(other->at.identity, at->identity) && other->at.offset > at->offset ? "has a newer copy" : NULL;
@@ -238,7 +232,7 @@ static int loss_refused(const struct rg *rg, const struct rg_svc *s, uint32_t no
 	if (rg_data_fault(y, nodeid) || !rg_sync_all_told(&rg->cluster, y)) {
 		snprintf(why, RG_WHY_MAX, "%.64s %s; clustat shows the copies", rg_node_name(rg, nodeid),
 			rg_data_fault(y, nodeid) ? rg_data_fault(y, nodeid) : "waits for the record of a joining member");
-		return RG_EAGAIN;
+		return rg_copy_of(y, nodeid)->at.data == RG_DATA_EMPTY ? RG_EINVAL : RG_EAGAIN;
 	}
 	for (const struct rg_copy *other = y->copies; other < y->copies + y->n_copies; other++) {
 		const char *better = advantage(rg, s, other, nodeid);

@@ -171,7 +171,7 @@ bool rg_sync_advance(struct rg *rg, struct rg_sync *y)
 		y->confirmed = y->in_force = false;
 	if (!y->record.lineage || !is_only_group(c) || !rg_sync_all_told(c, y))
 		return false;
-	y->confirmed = y->confirmed || !rg_sync_awaited(y);
+	y->confirmed = y->confirmed || (!rg_sync_awaited(y) && !rg_unheard_copy(c, y));
 	if (!y->confirmed || !all_answered(y))
 		return false;
 	y->in_force = !y->record.former.n;

@@ -135,6 +135,8 @@ const char *rg_refusal(const struct rg_svc *s); /* why a started service keeps i
 /* Replicated services (rg_promotable.c). s is the primary role. A fault is the words after a node's name; NULL: there is none. */
 struct rg_svc *rg_primary_service(const struct rg_cluster *c, const struct rg_svc *replica); /* or of itself; NULL: none */
 struct rg_svc *rg_replica_service(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* NULL: none */
+/* An absent node that an operator may have named as the primary before this group formed; 0: none. */
+uint32_t rg_unheard_copy(const struct rg_cluster *c, const struct rg_sync *y);
 uint64_t rg_replica_txn(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* 0: it is not started */
 bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s); /* any service; a replica also by its primary */
 const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid); /* not even an operator can have it promoted */

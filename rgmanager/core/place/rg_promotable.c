@@ -31,6 +31,19 @@ uint64_t rg_replica_txn(const struct rg_cluster *c, const struct rg_svc *s, uint
 	return replica && replica->state == RG_STARTED ? replica->txn : 0;
 }
 
+/* A primary is named only when the other nodes are members or fenced. So a group that has lived since its election knows of each. */
+uint32_t rg_unheard_copy(const struct rg_cluster *c, const struct rg_sync *y)
+{
+	for (unsigned i = 0; !y->elected_txn && i < c->n_svcs; i++) {
+		const struct rg_svc *s = rg_primary_service(c, c->svcs[i]);
+		uint32_t nodeid = s && s->sync == y ? c->svcs[i]->policy->node : 0;
+
+		if (nodeid && !rg_copy_of(y, nodeid)->told)
+			return nodeid;
+	}
+	return 0;
+}
+
 bool rg_counts_as_frozen(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_svc *primary = rg_primary_service(c, s);
@@ -56,9 +69,11 @@ static const char *restarted_fault(const struct rg_cluster *c, const struct rg_s
 	if (offset < y->floor)
 		return "has an older copy than the record says";
 	for (unsigned i = 0; i < set->n; i++) {
-		if (is_about_to_report(c, s, set->id[i]) || rg_copy_of(y, set->id[i])->at.data == RG_DATA_UNKNOWN)
+		const struct rg_position *other = &rg_copy_of(y, set->id[i])->at;
+
+		if (is_about_to_report(c, s, set->id[i]) || other->data == RG_DATA_UNKNOWN)
 			return "waits for the position of another copy";
-		if (rg_copy_has_data(y, set->id[i]) && rg_copy_of(y, set->id[i])->at.offset > offset)
+		if (rg_copy_has_data(y, set->id[i]) && other->data != RG_DATA_RESTORED && other->offset > offset)
 			return "has a copy that is behind another one";
 	}
 	return NULL;
@@ -71,8 +86,9 @@ const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid)
 		[RG_DATA_UNKNOWN] = "cannot tell the position of its copy",
 		[RG_DATA_EMPTY] = "has an empty or incomplete copy",
 	};
+	const struct rg_position *at = &rg_copy_of(y, nodeid)->at;
 
-	return faults[rg_copy_of(y, nodeid)->at.data];
+	return at->data == RG_DATA_UNKNOWN && *at->warning ? "has an unsafe setting" : faults[at->data];
 }
 
 const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
@@ -90,6 +106,8 @@ const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *
 		return "is not in sync";
 	if (!y->confirmed || !copy->told)
 		return "may have missed writes while it was away";
+	if (!copy->proven && copy->at.data == RG_DATA_RESTORED)
+		return "has a copy that was restored or moved";
 	return copy->proven ? NULL : restarted_fault(c, s, copy->at.offset);
 }
 
@@ -120,6 +138,10 @@ const char *rg_copy_excludes(const struct rg_cluster *c, const struct rg_svc *s,
 
 	if ((!y && !s->sync) || !s->policy || rg_domain_forbids(c->rm, s->policy, nodeid))
 		return NULL;
+	/* A failover tries such a copy, but a working primary is not given up for it. */
+	if (s->sync && s->state == RG_STARTED && nodeid != s->owner && *rg_copy_of(s->sync, nodeid)->at.error &&
+		!rg_candidate_fault(c, s, nodeid))
+		return "has a copy whose agent fails; see clustat --problems";
 	if (s->sync)
 		return rg_candidate_fault(c, s, nodeid);
 	return rg_copy_is_in_sync(y, nodeid) ? NULL : "has no copy that is in sync (standby_of=)";
@@ -167,7 +189,7 @@ static bool waits_for_copy(const struct rg_cluster *c, const struct rg_svc *s, s
 {
 	const struct rg_sync *y = s->sync;
 	const struct rg_ids *set = &y->record.set;
-	uint32_t awaited = y->confirmed ? 0 : rg_sync_awaited(y);
+	uint32_t awaited = y->confirmed ? 0 : rg_sync_awaited(y), unheard = y->confirmed ? 0 : rg_unheard_copy(c, y);
 
 	if (!y->record.lineage) {
 		clu_buf_str(what, "an operator to name the first primary: no member has a record of one");
@@ -178,6 +200,9 @@ static bool waits_for_copy(const struct rg_cluster *c, const struct rg_svc *s, s
 		clu_buf_printf(what, "%s to return: it may have the only copy with all acknowledged writes", rg_cluster_node_name(c, awaited));
 	} else if (!set->n) {
 		clu_buf_str(what, "an operator to name the primary: a copy was promoted by hand");
+	} else if (unheard) {
+		clu_buf_printf(what, "%s to return: an operator may have named it as the primary; if nobody has, name %s, the last primary",
+			rg_cluster_node_name(c, unheard), rg_cluster_node_name(c, y->record.primary));
 	} else {
 		for (unsigned i = 0; i < set->n; i++)
 			if (!rg_promotion_fault(c, s, set->id[i]) || is_about_to_report(c, s, set->id[i]))
@@ -198,6 +223,11 @@ bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struc
 		return false;
 	if (s->state == RG_STARTING && !y->in_force) {
 		clu_buf_str(what, "the members to store the record of its primary");
+		return true;
+	}
+	if (s->state == RG_STARTED && y->confirmed && s->policy->mode == RG_STRICT && y->record.set.n == 1) {
+		clu_buf_str(what, "a standby that is in sync: it accepts no writes until then (replication=\"strict\")");
+		clu_buf_str(remedy, "bring a standby back, or set replication=\"sync\"");
 		return true;
 	}
 	if (!(s->state == RG_STARTED ? !y->confirmed || !y->record.set.n : rg_wants_to_start(s)) || !waits_for_copy(c, s, what))

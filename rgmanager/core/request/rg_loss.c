@@ -95,7 +95,7 @@ static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was
 	f->m.to = to;
 	if (!to && !f->why.len) {
 		f->m.expected = s->flags & RG_FLAG_FROZEN || rg_ends_with_node(&rg->cluster, was, lost) ||
-				!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at);
+				(!s->sync && (!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at)));
 		if (s->flags & RG_FLAG_FROZEN)
 			clu_buf_str(&f->why, c->cluster.maintenance ? "maintenance mode is on" : "it is frozen");
 		else if (!has_member(&c->cluster))

@@ -24,7 +24,7 @@ bool rg_copy_has_data(const struct rg_sync *y, uint32_t nodeid)
 {
 	const struct rg_position *at = &rg_copy_of(y, nodeid)->at;
 
-	return at->data == RG_DATA_PRESENT && !strcmp(at->identity, y->record.identity);
+	return at->data >= RG_DATA_PRESENT && !strcmp(at->identity, y->record.identity);
 }
 
 bool rg_copy_is_in_sync(const struct rg_sync *y, uint32_t nodeid)

@@ -17,7 +17,7 @@ struct rg_sync_record {
 	struct rg_ids former; /* of a proposal: the set before it; empty: the record is final */
 	char identity[RG_DATA_ID_MAX]; /* of the data */
 	uint64_t floor; /* an offset that all of the set have reached */
-	bool async; /* commits do not wait for the set */
+	bool async; /* the set may lack max_lag bytes */
 	bool accepted; /* an operator has named the primary, which is not promoted yet */
 };
 
@@ -26,6 +26,7 @@ enum rg_data {
 	RG_DATA_UNKNOWN, /* `position` has only failed so far */
 	RG_DATA_EMPTY,
 	RG_DATA_PRESENT,
+	RG_DATA_RESTORED, /* present, but somebody has replaced its files */
 	RG_NDATA
 };
 
@@ -62,7 +63,7 @@ struct rg_sync {
 	bool in_force; /* the record is final, and no node can act on an older one */
 	bool rewrite; /* the next record is due; that cancels a join */
 	bool drop; /* the primary has asked to go on alone */
-	uint64_t elected_txn; /* the start for which the primary was chosen */
+	uint64_t elected_txn; /* the start for which the primary was chosen; 0: this group has chosen none */
 	uint64_t floor; /* newer than the record's */
 	uint32_t floor_moves; /* since the last record */
 	struct rg_copy copies[RG_MAX_NODES];

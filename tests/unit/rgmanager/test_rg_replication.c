@@ -68,7 +68,7 @@ static void an_operator_names_the_first_primary(void **state)
 	assert_has(w_told(w, 2, DB)->wait, "name the first primary");
 	assert_has(w_told(w, 2, DB)->remedy, "--accept-loss");
 	assert_op(w, 1, "enable", 1, RG_EDOMAIN, "n1 was not named");
-	assert_op(w, 1, "accept_loss", 3, RG_EAGAIN, "n3 has an empty");
+	assert_op(w, 1, "accept_loss", 3, RG_EINVAL, "n3 has an empty");
 	assert_op(w, 1, "accept_loss", 0, RG_EINVAL, "a node");
 	assert_op(w, 1, "accept_loss", 2, RG_ESUCCESS, "");
 	w_expect(w, DB, RG_STARTED, 2);
@@ -136,6 +136,46 @@ static void why_names_the_awaited_node(void **state)
 	assert_string_equal(w_told(w, 1, "replica:db@1")->sync_fault, "is not in sync");
 	assert_op(w, 1, "disable", 0, RG_ESUCCESS, "");
 	assert_op(w, 1, "accept_loss", 1, RG_EINVAL, "n2 has all acknowledged writes");
+	w_free(w);
+}
+
+static void a_new_group_awaits_a_copy_outside_the_set(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->position[1] = PRIMARY;
+	w_time(w, 2000);
+	for (unsigned n = 3; n; n--)
+		w_crash(w, n);
+	memset(w->n_active, 0, sizeof(w->n_active));
+	w_up(w, 1);
+	w_up(w, 2);
+	assert_has(w_told(w, 2, DB)->wait, "n3 to return");
+	assert_op(w, 2, "accept_loss", 2, RG_EINVAL, "n1 was in sync more recently");
+	assert_op(w, 2, "accept_loss", 1, RG_ESUCCESS, "");
+	w_free(w);
+}
+
+static void a_new_max_lag_reaches_the_agent(void **state)
+{
+	struct world *w = serving(CONF("1", "name='db' replication='async'", STORE("")));
+
+	w_config(w, CONF("2", "name='db' replication='async' max_lag='50'", STORE("")));
+	assert_true(w_logged(w, "n1 sync") && !w_logged(w, "demote"));
+	w_free(w);
+}
+
+static void a_failing_agent_bars_a_switchover_but_no_failover(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->position[2] = "";
+	w_time(w, 2000);
+	assert_op(w, 1, "relocate", 2, RG_ERELO, "");
+	assert_false(w_logged(w, "demote"));
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	w_expect(w, DB, RG_STARTED, 2);
 	w_free(w);
 }
 
@@ -341,6 +381,11 @@ static void strict_keeps_no_unlisted_standby(void **state)
 	w->position[1] = PRIMARY;
 	w_time(w, 2000);
 	assert_string_equal(w_told(w, 1, "replica:db@2")->sync_fault, "is not in sync");
+	assert_has(w_told(w, 1, DB)->wait, "accepts no writes");
+	w_log_reset(w);
+	w->position[1] = "";
+	w_time(w, 4000);
+	assert_true(w_logged(w, "n1 sync"));
 	w_free(w);
 }
 
@@ -374,6 +419,9 @@ int main(void)
 		cmocka_unit_test(failover_waits_for_no_timer),
 		cmocka_unit_test(switchover_needs_a_standby_in_sync),
 		cmocka_unit_test(why_names_the_awaited_node),
+		cmocka_unit_test(a_new_group_awaits_a_copy_outside_the_set),
+		cmocka_unit_test(a_new_max_lag_reaches_the_agent),
+		cmocka_unit_test(a_failing_agent_bars_a_switchover_but_no_failover),
 		cmocka_unit_test(drop_waits_for_the_fencing_and_for_no_agent),
 		cmocka_unit_test(a_stopping_primary_gives_up_a_lost_standby),
 		cmocka_unit_test(a_full_disk_bars_a_node_until_it_is_repaired),

@@ -3,6 +3,7 @@
 # The caller sets $data, $config, $bin (the server's programs), $source (a connection string) and $slot.
 #
 #   DATA.incomplete   exists while DATA is no consistent database
+#   DATA.origin       identifies the files that the service has last written; a restore makes other ones
 #   DATA.new          a base backup in progress
 #   DATA.kept-TIME    old data; only the operator removes it
 # shellcheck shell=sh disable=SC2154
@@ -21,6 +22,31 @@ mark_incomplete()
 mark_complete()
 {
 	as_user rm -f -- "$data.incomplete" && sync -- "${data%/*}"
+}
+
+origin()
+{
+	stat -c '%i %.9W' -- "$data/global/pg_control"
+}
+
+note_origin()
+{
+	origin | as_user dd of="$data.origin" conv=fsync status=none && sync -- "${data%/*}" ||
+		fail "$OCF_ERR_GENERIC" "$data.origin cannot be written: give $user the right to write in ${data%/*}, or make room there"
+}
+
+# Before a start. A restore in place keeps the inode, but sets its modification time back.
+detect_restore()
+{
+	[ "$(origin)" = "$(as_user cat -- "$data.origin" 2>/dev/null)" ] && [ ! -e "$data/backup_label" ] &&
+		[ "$(stat -c %y -- "$data/global/pg_control")" = "$(stat -c %z -- "$data/global/pg_control")" ] && return
+	as_user rm -f -- "$data.origin" && sync -- "${data%/*}" ||
+		fail "$OCF_ERR_GENERIC" "$data.origin cannot be removed: give $user the right to write in ${data%/*}"
+}
+
+is_restored()
+{
+	[ ! -s "$data.origin" ]
 }
 
 # has_room FOLDER FACTOR: is the free space beside the data folder FACTOR times the size of FOLDER?

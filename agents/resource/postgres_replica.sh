@@ -16,6 +16,10 @@
 . "${0%/*}/../postgres_sql.sh"
 replica_jobs='restart repair'
 RETRY_S=30
+ARCHIVER_S=10
+# A standby needs the primary's values at least. Before a colon stands pg_controldata's name.
+LIMITS='max_connections max_worker_processes max_wal_senders max_prepared_xacts:max_prepared_transactions
+	max_locks_per_xact:max_locks_per_transaction'
 
 replica_prepare()
 {
@@ -38,6 +42,8 @@ check_setup()
 		"replication needs Debian's layout: set config_file to /etc/postgresql/VERSION/NAME/postgresql.conf"
 	[ -s "$passfile" ] ||
 		fail "$OCF_ERR_INSTALLED" "$passfile is missing: run hawser-postgres primary or hawser-postgres standby on this node"
+	[ "$mode" != async ] || /usr/bin/python3 -Ic 'import psycopg2' 2>/dev/null ||
+		fail "$OCF_ERR_INSTALLED" "replication=\"async\" needs psycopg2: install the package python3-psycopg2"
 	for peer in $node $peers; do
 		[ ${#peer} -le 63 ] && [ "${peer#*[!A-Za-z0-9.:_-]}" = "$peer" ] || fail "$OCF_ERR_CONFIGURED" \
 			"PostgreSQL cannot have a standby named $peer: use a host name of up to 63 characters"
@@ -78,13 +84,53 @@ is_standby()
 	[ -e "$data/standby.signal" ] && [ ! -e "$state/promoted" ]
 }
 
+control_data()
+{
+	as_user "$bin/pg_controldata" -D "$data" | sed -n "s/^$1: *//p"
+}
+
+# A standby pauses for good when its primary raises a limit. Its next start raises that too.
+check_limits()
+{
+	[ "$(echo 'SELECT pg_is_wal_replay_paused()' | ask_local 5)" = t ] || return 0
+	for pair in $LIMITS; do
+		running=$(echo "SHOW ${pair#*:}" | ask_local 5) && needed=$(control_data "${pair%:*} setting") || continue
+		[ "${needed:-0}" -le "$running" ] ||
+			fail "$OCF_ERR_GENERIC" "the primary has raised ${pair#*:} to $needed, so this standby must restart: set it here too"
+	done
+}
+
+sends_to_standby()
+{
+	find_processes
+	for pid in $pids; do
+		grep -qs 'walsender hawser_replication' "/proc/$pid/cmdline" && return
+	done
+	return 1
+}
+
+# A server that has shut down, and has sent all to its standbys, still waits for its archiver and for other receivers of WAL.
+end_stuck_shutdown()
+{
+	idle=0 waiting=
+	while sleep 1 && recorded_main; do
+		before=$waiting
+		waiting=$(find "$data/pg_wal/archive_status" -name '*.ready' | wc -l)
+		[ "$waiting" = "$before" ] && [ "$(control_data 'Database cluster state')" = 'shut down' ] &&
+			! sends_to_standby || idle=0
+		[ $((idle += 1)) -gt $ARCHIVER_S ] || continue
+		say warning "archive_command or a receiver of WAL hangs, and is ended; $waiting WAL files are not archived: take a new base backup"
+		kill -s QUIT "$main"
+		return
+	done
+}
+
 # A standby refuses to start with lower limits than the WAL was written with. Sets $raised to options that match them.
 raise_limits()
 {
 	server=$bin/postgres
-	for pair in max_connections max_worker_processes max_wal_senders max_prepared_xacts:max_prepared_transactions \
-		max_locks_per_xact:max_locks_per_transaction; do
-		needed=$(as_user "$bin/pg_controldata" -D "$data" | sed -n "s/^${pair%:*} setting: *//p")
+	for pair in $LIMITS; do
+		needed=$(control_data "${pair%:*} setting")
 		configured=$(setting "${pair#*:}") || exit
 		[ "${needed:-0}" -le "$configured" ] || raised="$raised -c ${pair#*:}=$needed"
 	done
@@ -109,7 +155,8 @@ start_standby()
 
 need_server()
 {
-	recorded_main || fail "$OCF_ERR_GENERIC" "the server does not run"
+	recorded_main || find_processes
+	[ -n "$main" ] || fail "$OCF_ERR_GENERIC" "the server does not run"
 }
 
 # ---- Background jobs ----
@@ -167,6 +214,7 @@ CHECKPOINT;
 END
 	stop
 	rewind || return
+	note_origin
 	finishes_in 3600 start_standby "$conninfo" && mark_complete
 }
 
@@ -181,6 +229,7 @@ repair()
 	clone
 	stop
 	install_clone
+	note_origin
 	start_standby "$conninfo"
 }
 
@@ -230,7 +279,9 @@ replica_start()
 		start
 	else
 		stop
-		! has_database || start_standby
+		has_database || return 0
+		detect_restore
+		start_standby
 	fi
 }
 
@@ -251,7 +302,8 @@ replica_status()
 	elif [ ! -e "$data/standby.signal" ] && [ ! -e "$state/promoted" ]; then
 		fail "$OCF_ERR_GENERIC" "the server was promoted by hand: it must be restarted as a standby"
 	fi
-	status
+	status || return
+	! is_standby || ! recorded_main || check_limits
 }
 
 replica_position()
@@ -264,9 +316,11 @@ replica_position()
 	need_server
 	read_position
 	case $said in
+	*'role: unguarded'*) fail "$OCF_ERR_GENERIC" "synchronous_standby_names was cleared by hand, and is set again" ;;
 	*'copy: '*) printf '%s\n' "$said" ;;
 	*) fail "$OCF_ERR_GENERIC" "the server is still replaying its WAL" ;;
 	esac
+	! is_restored || echo "restored: yes"
 }
 
 replica_promote()
@@ -275,6 +329,7 @@ replica_promote()
 	await_restart
 	end_job
 	has_database || fail "$OCF_ERR_GENERIC" "$data holds no complete database: choose another node as the primary"
+	! is_restored || note_origin
 	# A standby ends at its promotion if the old primary had higher limits. Its next start raises them.
 	if ! (recorded_main && : >"$state/promoted" && promote_server); then
 		stop
@@ -288,6 +343,8 @@ replica_promote()
 		raised=
 		start
 	fi
+	need_server
+	allow_lag
 	watch_pid "$run/main.pid"
 }
 
@@ -295,7 +352,10 @@ replica_promote()
 replica_demote()
 {
 	job_runs || is_standby && return
+	end_stuck_shutdown >/dev/null 2>&1 &
+	watcher=$!
 	stop
+	kill $watcher 2>/dev/null
 	[ -d "$state" ] && has_database || return 0
 	begin_job restart
 }
@@ -312,6 +372,7 @@ replica_follow()
 	fi
 	examine || return 0
 	if [ "$verdict" = stream ]; then
+		! is_restored || note_origin
 		attach
 		watch_pid "$run/main.pid"
 		return
@@ -326,12 +387,14 @@ replica_follow()
 
 replica_sync()
 {
+	[ -z "$standbys" ] || check_setup
 	need_server
 	[ ! -e "$data/standby.signal" ] || fail "$OCF_ERR_GENERIC" "the server is no primary"
 	sql 8 "the synchronous standbys cannot be set" <<END
 $(primary_settings)
 END
-	[ "$mode" = async ] || [ -z "$standbys" ] || await_standbys
+	[ -z "$standbys" ] || await_standbys
+	allow_lag
 }
 
 replica_main "$1"

@@ -8,14 +8,18 @@ NOBODY='"no standby"'
 REPLAYED="EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
 	AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream'))"
 STREAMS="pg_stat_replication WHERE usename = 'hawser_replication' AND state = 'streaming' AND flush_lsn IS NOT NULL"
+LAG_IS_BOUND="EXISTS (SELECT FROM pg_stat_replication WHERE starts_with(application_name, 'hawser_max_lag_') AND sync_state = 'sync')"
 OUR_SLOTS="pg_replication_slots WHERE starts_with(slot_name, 'hawser_')"
+# These replace the site's defaults. A standby refuses a serializable transaction, for example.
+SESSION='-c search_path=pg_catalog -c client_connection_check_interval=100 -c default_transaction_isolation=read\ committed
+	-c default_transaction_read_only=off -c lock_timeout=0 -c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0'
 
 # run_psql SECONDS ARGUMENT...: runs the statements on standard input.
 run_psql()
 {
 	seconds=$1
 	shift
-	PGOPTIONS="-c search_path=pg_catalog -c statement_timeout=${seconds}s -c client_connection_check_interval=100" \
+	PGOPTIONS="$SESSION -c statement_timeout=${seconds}s" \
 		as_user timeout --foreground $((seconds + 2)) "$bin/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -v VERBOSITY=terse "$@" 2>&1
 }
 
@@ -60,7 +64,7 @@ primary_settings()
 		names=${names:+$names,}\"$standby\" count=$((count + 1))
 	done
 	case $mode/$count in
-	async/* | sync/0) names= ;;
+	async/0 | sync/0) names= ;;
 	strict/0) names=$NOBODY ;;
 	*) names="FIRST $count ($names)" ;;
 	esac
@@ -86,14 +90,17 @@ END
 }
 
 # Commits begin to wait only when the checkpointer has read the setting, and it may be busy. So a probe commits until a commit
-# is seen to wait. All that was acknowledged without the standbys is in the WAL by then.
+# is seen to wait. All that was acknowledged without the standbys is in the WAL by then. Its larger commits use up what
+# postgres_lag.py has confirmed ahead of time.
 await_standbys()
 {
 	ask_local 8 >/dev/null <<'END' &
 SET log_min_messages = panic;
 SET synchronous_commit = on;
 SET application_name = 'hawser probe';
-DO $$BEGIN LOOP PERFORM pg_logical_emit_message(true, 'hawser', ''); COMMIT; END LOOP; END$$;
+DO $$BEGIN FOR round IN 1..1e9::int LOOP
+	PERFORM pg_logical_emit_message(true, 'hawser', repeat(' ', CASE WHEN round BETWEEN 31 AND 50 THEN 65536 ELSE 0 END));
+	COMMIT; END LOOP; END$$;
 END
 	probe="pg_stat_activity WHERE application_name = 'hawser probe'"
 	sql 8 "$standbys did not confirm the primary's WAL" <<END
@@ -102,6 +109,21 @@ SELECT pg_terminate_backend(pid) FROM $probe;
 SELECT set_config('hawser.flushed', pg_current_wal_flush_lsn()::text, false);
 $(await "string_to_array('$standbys', ' ') <@ ARRAY(SELECT application_name FROM $STREAMS
 	AND sync_state = 'sync' AND flush_lsn >= current_setting('hawser.flushed')::pg_lsn)")
+END
+}
+
+# Under async, commits wait for postgres_lag.py instead of $standbys. The server starts it, so that it outlives rgmanager.
+allow_lag()
+{
+	[ "$mode" = async ] && [ -n "$standbys" ] || return 0
+	read_clock
+	name=hawser_max_lag_${now}_$$
+	sql 8 "postgres_lag.py does not start (see the server's log)" <<END
+ALTER SYSTEM SET synchronous_standby_names = '$name';
+SELECT FROM pg_reload_conf();
+COPY (SELECT WHERE false) TO PROGRAM 'setsid -f /usr/bin/python3 -I "${0%/*}/../postgres_lag.py" \
+	"host=$(lock_line 5) port=$(lock_line 4) dbname=postgres" $name $OCF_RESKEY_RGMANAGER_max_lag $standbys';
+$(await "$LAG_IS_BOUND")
 END
 }
 
@@ -115,25 +137,29 @@ SELECT 'copy:', system_identifier, CASE WHEN pg_is_in_recovery() THEN greatest(p
 	WHERE NOT pg_is_in_recovery() OR pg_last_wal_receive_lsn() IS NOT NULL OR $REPLAYED;
 SELECT pg_is_in_recovery() AS standby \gset
 \if :standby
-SELECT 'warning: the replay of WAL is paused, which delays a failover: see the server''s log' WHERE pg_is_wal_replay_paused();
+SELECT 'warning: the replay of WAL is paused, so queries see old data, and a failover is slow: see the server''s log'
+	WHERE pg_is_wal_replay_paused();
+SELECT 'warning: the unused slot ' || slot_name || ' keeps WAL on this standby: drop it' FROM pg_replication_slots
+	WHERE NOT active AND restart_lsn IS NOT NULL AND NOT starts_with(slot_name, 'hawser_') LIMIT 1;
 \else
-SELECT 'role: primary';
+SELECT 'role:', CASE WHEN '$mode' = 'strict' AND current_setting('synchronous_standby_names') = '' THEN 'unguarded' ELSE 'primary' END;
 SELECT 'standby:', application_name, greatest(pg_current_wal_flush_lsn() - max(flush_lsn), 0) FROM $STREAMS
 	AND application_name = ANY (string_to_array('$peers', ' '))
-	AND ('$mode' = 'async' OR current_setting('synchronous_commit') IN ('on', 'remote_apply')
-		AND (sync_state = 'sync' OR application_name <> ALL (string_to_array('$standbys', ' ')))) GROUP BY 2;
+	AND current_setting('synchronous_commit') IN ('on', 'remote_apply')
+	AND (sync_state = 'sync' OR application_name <> ALL (string_to_array('$standbys', ' '))
+		OR '$mode' = 'async' AND ($LAG_IS_BOUND OR pg_conf_load_time() > now() - interval '8s'
+			AND starts_with(current_setting('synchronous_standby_names'), 'hawser_max_lag_'))) GROUP BY 2;
 \endif
 SELECT format('warning: %s is %s%s, so %s: set it to %s', name, setting, ' (' || sourcefile || ':' || sourceline || ')', harm, safe)
 	FROM pg_settings JOIN (VALUES
 		('fsync', '{off}'::text[], 'a loss of power can destroy this copy', 'on'),
-		('synchronous_commit', CASE WHEN '$mode' <> 'async' THEN '{off,local,remote_write}'::text[] END,
-			'a failover can lose acknowledged commits', 'on'),
+		('synchronous_commit', '{off,local,remote_write}', 'a failover can lose acknowledged commits', 'on'),
 		('full_page_writes', '{off}', 'an old primary cannot be rewound', 'on'),
 		('max_slot_wal_keep_size', '{-1}', 'an absent standby fills the primary''s disk', 'a size')
 	) rules(name, unsafe, harm, safe) USING (name) WHERE setting = ANY (unsafe) LIMIT 1;
 SELECT 'warning: a role or database lowers synchronous_commit, so a failover can lose its commits: see pg_db_role_setting'
 	FROM pg_db_role_setting, unnest(setconfig) item
-	WHERE '$mode' <> 'async' AND item ~* '^synchronous_commit=(?!on|true|yes|1|remote_apply)' LIMIT 1;
+	WHERE item ~* '^synchronous_commit=(?!on|true|yes|1|remote_apply)' LIMIT 1;
 END
 }
 

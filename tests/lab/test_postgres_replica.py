@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The agent "postgres" keeps the protocol of doc/replication.md. The tests take rgmanager's part."""
+import contextlib
 import os
 
 import pytest
@@ -50,6 +51,14 @@ class Copy:
         wait_for(lambda: not self.node.is_up(), "the node to go down")
         self.node.boot()
         self.do("start")
+
+    @contextlib.contextmanager
+    def paused(self):
+        self.node.pause()
+        try:
+            yield
+        finally:
+            self.node.resume()
 
     def set(self, name, value):
         sh(self.node, "pg_conftool %s set %s %s" % (CONFIG, name, value))
@@ -144,22 +153,66 @@ def test_a_diverged_primary_is_rewound_and_its_data_is_kept(pair):
 def test_a_standby_that_does_not_stream_is_not_in_sync(pair):
     primary, standby = pair
     primary.do("sync")
-    standby.node.pause()
-    try:
+    with standby.paused():
         primary.do("sync", 1, "did not confirm", standbys=standby.name)
         assert "standby:" not in primary.do("position")
-    finally:
-        standby.node.resume()
 
 
 @RELEASE
-def test_strict_blocks_commits_without_a_standby_and_async_never_does(pair):
+def test_strict_blocks_commits_without_a_standby_and_async_goes_on(pair):
     primary, standby = pair
     standby.do("stop")
     primary.do("sync", replication="strict")
     primary.assert_commit_waits()
-    primary.do("sync", replication="async", standbys=standby.name)
+    primary.do("sync", replication="async")
     primary.write(1)
+
+
+@RELEASE
+def test_async_commits_wait_at_max_lag_and_sync_ends_that_allowance(pair):
+    primary, standby = pair
+    settings = dict(replication="async", max_lag=3000000, standbys=standby.name)
+    two_megabytes = "SELECT pg_logical_emit_message(true, '', repeat('x', 2000000))"
+    primary.do("sync", **settings)
+    assert "standby:" in primary.do("position", **settings)
+    with standby.paused():
+        primary.sql(two_megabytes)
+        primary.sql("SET synchronous_commit = local; " + two_megabytes)
+        primary.assert_commit_waits()
+    primary.write(1)
+    primary.do("sync", standbys=standby.name)
+    with standby.paused():
+        primary.assert_commit_waits()
+
+
+@RELEASE
+def test_an_async_switchover_loses_nothing(pair):
+    old, new = pair
+    old.do("sync", replication="async", max_lag=3000000, standbys=new.name)
+    old.write(1)
+    old.do("demote")
+    new.do("promote", replication="async", max_lag=3000000, standbys=old.name)
+    old.do("follow", primary=new.name)
+    new.write(2)
+    assert new.rows() == ["1", "2"] and not old.kept()
+
+
+@RELEASE
+@pytest.mark.parametrize("restore", ["mv $d $d.kept-0; cp -r $d.kept-0 $d", "cp -a $d $d.kept-0; cp -aT $d.kept-0 $d"],
+                         ids=["as new files", "in place"])
+def test_a_restore_is_reported_until_the_copy_follows(pair, restore):
+    def is_restored():
+        standby.do("start")
+        return "restored: yes" in wait_for(lambda: standby.node.run(*standby.agent.argv("position")).out, "a position")
+
+    primary, standby = pair
+    standby.do("stop")
+    assert not is_restored()
+    standby.do("stop")
+    sh(standby.node, "cd /; d=%s runuser -u postgres -- sh -ec '%s'" % (DATA, restore))
+    assert is_restored()
+    standby.follow(primary)
+    assert not is_restored()
 
 
 @RELEASE
@@ -222,6 +275,58 @@ def test_max_connections_changes_on_the_primary_alone(pair, limit):
     old.do("stop")
     new.do("promote")
     assert new.rows() == ["1"]
+
+
+@RELEASE
+def test_a_standby_that_has_paused_for_a_limit_fails_its_check(pair):
+    primary, standby = pair
+    primary.set("max_wal_senders", "20")
+    primary.do("demote")
+    primary.do("promote")
+    wait_for(lambda: standby.sql("SELECT pg_is_wal_replay_paused()") == "t", "the pause", SLOW, 0.5)
+    standby.do("status", 1, "raised max_wal_senders to 20")
+    standby.set("max_wal_senders", "20")
+    standby.do("stop")
+
+
+@RELEASE
+def test_the_defaults_of_sessions_do_not_hinder_the_agent(pair):
+    old, new = pair
+    old.sql("ALTER ROLE postgres SET default_transaction_isolation = serializable")
+    old.do("demote")
+    new.do("promote")
+    new.sql("ALTER ROLE postgres RESET ALL")
+
+
+@RELEASE
+def test_a_hanging_archiver_does_not_hold_up_a_switchover(pair):
+    old, new = pair
+    old.set("archive_mode", "on")
+    old.set("archive_command", "'sleep 1000'")
+    old.do("demote")
+    old.do("promote")
+    new.follow(old)
+    old.set("archive_mode", "off")
+    old.write(1)
+    done = old.node.run(*old.agent.argv("demote"), timeout=SLOW, check=True)
+    assert "by force" not in done.err
+    new.do("promote")
+    old.follow(new)
+    assert new.rows() == ["1"] and not old.kept()
+
+
+@RELEASE
+def test_unlogged_tables_are_given_up_only_on_request(pair):
+    primary, standby = pair
+    primary.sql("CREATE UNLOGGED TABLE cache AS SELECT 1")
+    primary.do("stop")
+    argv = ["hawser-postgres", "--cluster", CLUSTER, "primary", standby.name]
+    sh(primary.node, "sed -i /^synchronous_standby_names/d %s/postgresql.auto.conf" % DATA)
+    refused, accepted = (primary.node.run(*argv, *more, text=lab_postgres.PASSWORD + "\n", timeout=SLOW)
+                         for more in ([], ["--empty-unlogged"]))
+    primary.do("start")
+    primary.do("promote")
+    assert (refused.code, accepted.code) == (1, 0) and "public.cache" in refused.err
 
 
 @RELEASE

@@ -3,15 +3,17 @@
 the primary must have each acknowledged row."""
 import contextlib
 import os
+import re
 import time
 
 import pytest
 from hawserlab import lab_console, lab_postgres, wait_for
 from hawserlab.lab_agents import IPS, sh
+from hawserlab.lab_conf import CLUSTER_CONF, raise_version
 from hawserlab.lab_console_client import Client
 from hawserlab.lab_postgres import DATA, SERVICE, SLOW, query
 
-pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+RELEASE = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 READER = '<service name="read" standby_of="db"><ip address="%s/24" sleeptime="0"/></service>' % IPS["a"]
 
 
@@ -55,6 +57,7 @@ def power_cycle(cluster, meanwhile=lambda: None):
     cluster.start(SLOW)
 
 
+@RELEASE
 def test_the_metrics_show_role_and_lag(pair):
     primary, standby = pair
     line = '\nhawser_replica_%s{service="service:db",node="%s"} %s'
@@ -83,27 +86,47 @@ def test_a_crashed_primary_returns_and_does_not_disturb_the_new_one(cluster, wri
     assert lab_postgres.wait_redundant(cluster) is new and query(new, "SELECT pg_postmaster_start_time()") == started
 
 
+@RELEASE
 def test_a_killed_server_is_recovered(writer, pair):
     pair[0].kill("postgres")
     writer.first_after(time.time())
 
 
+@RELEASE
 def test_a_stale_standby_does_not_win_after_a_total_outage(cluster, writer, pair):
     primary, standby = pair
     cut_replication(standby)
     writer.first_after(time.time())
     assert not lab_postgres.copies(cluster)[standby.name]["in_sync"], "a commit went on before the record had changed"
     assert primary.run("clusvcadm", "-r", "db", "-m", standby.name, timeout=SLOW).code
+    assert re.search("no other node could take .*service:db", primary.run("clustat", "--problems").out)
     power_cycle(cluster)
     assert lab_postgres.wait_redundant(cluster) is primary
 
 
+@RELEASE
+def test_a_primary_that_loses_its_link_while_it_stops_keeps_its_standby(cluster, pair):
+    """The nested stop outlasts the time in which the primary notices the silent standby."""
+    old, new = pair
+    for node in pair:
+        node.write("/etc/slow", '#!/bin/sh\n[ "$1" != stop ] || ! rm /run/slow || sleep 12\n', 0o755)
+    old.write("/run/new.conf", raise_version(old.read(CLUSTER_CONF)).replace(
+        "</postgresql>", '<script name="slow" file="/etc/slow"/></postgresql>'))
+    sh(old, "ccs_tool update /run/new.conf; touch /run/slow")
+    cut_replication(new)
+    old.run("clusvcadm", "-r", "db", "-m", new.name, timeout=SLOW)
+    sh(new, "nft delete table inet cut")
+    assert cluster.owner(SERVICE) is new
+
+
+@RELEASE
 def test_a_primary_that_returns_empty_is_not_the_source(cluster, pair):
     old, new = pair
     power_cycle(cluster, lambda: os.rename(old.path(DATA), old.path(DATA + ".lost")))
     assert lab_postgres.wait_redundant(cluster) is new
 
 
+@RELEASE
 def test_a_split_leaves_one_primary(cluster, writer, pair):
     begin = time.time()
     for node in pair:
@@ -114,6 +137,23 @@ def test_a_split_leaves_one_primary(cluster, writer, pair):
     writer.first_after(time.time())
 
 
+@RELEASE
+def test_the_guides_restart_and_restore(cluster):
+    one = lab_postgres.wait_redundant(cluster)
+    other, = set(cluster.lab.nodes) - {one}
+    sh(other, "clusvcadm -R replica:db -m " + other.name)
+    sh(one, "cd /; runuser -u postgres -- %s/pg_basebackup -N -c fast -D %s.backup" % (lab_postgres.BIN, DATA))
+    query(one, "INSERT INTO written VALUES (-1)")
+    assert "clusvcadm -d replica:db@1" in sh(one, "clusvcadm -d db")
+    for node in one, other:
+        sh(one, "clusvcadm -d replica:db -m " + node.name)
+    sh(one, "rm -r %s; mv %s.backup %s; clusvcadm -e replica:db -m %s" % (DATA, DATA, DATA, one.name))
+    wait_for(lambda: "restored" in lab_postgres.copies(cluster)[one.name]["why"], cluster.report, SLOW, 0.5)
+    sh(one, "clusvcadm -e db -m %s --accept-loss; clusvcadm -e replica:db -m %s" % (one.name, other.name))
+    assert lab_postgres.wait_redundant(cluster) is one and not query(other, "SELECT 1 FROM written WHERE id = -1")
+
+
+@RELEASE
 def test_an_operator_ends_the_wait_and_the_lost_rows_are_kept(cluster):
     old = lab_postgres.wait_redundant(cluster)
     new, = set(cluster.lab.nodes) - {old}
@@ -133,3 +173,18 @@ def test_an_operator_ends_the_wait_and_the_lost_rows_are_kept(cluster):
     old.power_off()
     old.boot()
     assert lab_postgres.wait_redundant(cluster) is new and sh(old, "ls -d %s.kept-*" % DATA)
+
+
+@RELEASE
+def test_async_gives_up_a_silent_standby_and_takes_it_back(cluster, writer, pair):
+    old, new = pair
+    old.write("/run/new.conf", raise_version(old.read(CLUSTER_CONF)).replace('"sync"', '"async" max_lag="100000"'))
+    sh(old, "ccs_tool update /run/new.conf")
+    wait_for(lambda: "max_lag" in query(old, "SHOW synchronous_standby_names"), "async", SLOW, 0.5)
+    cut_replication(new)
+    query(old, "SELECT pg_logical_emit_message(true, '', repeat('x', 200000))")
+    assert not lab_postgres.copies(cluster)[new.name]["in_sync"], "a commit went beyond max_lag"
+    sh(new, "nft delete table inet cut")
+    lab_postgres.wait_redundant(cluster)
+    sh(old, "clusvcadm -r db -m " + new.name)
+    writer.first_after(time.time())

@@ -76,7 +76,6 @@ def start(cluster: Any, mode: str = "sync", more: str = "") -> None:
                '<ip address="%s/24" sleeptime="0"/></postgresql></service>' % (mode, CONFIG, VIP))
     first.write("/etc/cluster/new.conf", raise_version(cluster.conf).replace("</rm>", service + more + "</rm>"))
     first.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=SLOW, check=True)
-    wait_for(lambda: copies(cluster).get(first.name, {}).get("role") == "standby", cluster.report, SLOW, 0.3)
     first.run("clusvcadm", "-e", "db", "-m", first.name, "--accept-loss", timeout=SLOW, check=True)
     wait_redundant(cluster)
 

@@ -45,7 +45,7 @@ ccs_tool_SOURCES = ccsd/tools/ccs_tool.h ccsd/tools/ccs_tool.c ccsd/tools/ccs_to
 ccs_tool_SOURCES += ccsd/tools/ccs_tool_rehearse.c ccsd/tools/ccs_tool_desk.h ccsd/tools/ccs_tool_desk.c ccsd/tools/ccs_tool_backup.c
 ccs_tool_LDADD = libccsconfirm.la libcmanoutcome.la libccs.la libccsmodel.la libccstext.la libccsdcore.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS) $(XML_LIBS)
 ccs_config_validate_SOURCES = ccsd/tools/ccs_config_validate.h ccsd/tools/ccs_config_validate.c ccsd/tools/ccs_config_validate_say.c \
-	ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
+	ccsd/tools/ccs_config_validate_drbd.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
 ccs_config_validate_LDADD = libccsmodel.la libccstext.la libccsdvalidate.la libcluclient.la $(JANSSON_LIBS)
 ccs_config_dump_SOURCES = ccsd/tools/ccs_config_dump.c ccsd/tools/ccs_running.h ccsd/tools/ccs_running.c
 ccs_config_dump_LDADD = libcluclient.la

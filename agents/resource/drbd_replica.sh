@@ -3,6 +3,7 @@
 # its peer, DRBD suspends writes until drbd-fence-peer has had the standby taken out of the record.
 #
 # The folder $run exists between start and stop. Its file "service" exists from promote to demote, for the handler.
+# Its file "met" says that DRBD has compared the two copies since the start.
 # shellcheck shell=sh disable=SC2154
 
 # shellcheck source=agents/resource/agent_replica.sh
@@ -18,10 +19,12 @@ replica_prepare()
 # is not UpToDate counts. DRBD 8.4 lists no connection while it is StandAlone.
 read_state()
 {
-	role='' peer_role='' connection=StandAlone disk='' peer_disk=''
+	role='' peer_role='' connection=StandAlone disk='' peer_disk='' frozen='' volumes=''
 	for word in $(drbdsetup status "$resource" --verbose 2>/dev/null); do
 		case $word in
 		role:*) [ -z "$role" ] && role=${word#*:} || peer_role=${word#*:} ;;
+		suspended:*fencing*) frozen=1 ;;
+		minor:*) volumes="$volumes ${word#*:}" ;;
 		connection:*) connection=${word#*:} ;;
 		disk:*) [ "${disk:-UpToDate}" != UpToDate ] || disk=${word#*:} ;;
 		peer-disk:*) [ "${peer_disk:-UpToDate}" != UpToDate ] || peer_disk=${word#*:} ;;
@@ -34,7 +37,7 @@ has_data()
 	among "${disk:-none}" 'UpToDate Consistent Outdated'
 }
 
-# Sets $unsafe to the first setting, in the files or in the kernel, with which a failover could lose a write.
+# Sets $unsafe to a line for each setting, in the files or in the kernel, with which a failover could lose a write.
 read_unsafe()
 {
 	unsafe=$({ drbdadm dump all && echo KERNEL && drbdsetup show "$resource"; } 2>/dev/null |
@@ -104,10 +107,18 @@ replica_position()
 	read_unsafe
 	read_state
 	[ -n "$role" ] && ! among "$disk" 'Attaching Negotiating' || fail "$OCF_ERR_GENERIC" "$resource is not up"
-	has_data && echo "copy: - 0" || echo "copy: empty"
+	[ -z "$frozen" ] || [ -n "$standbys" ] || fail "$OCF_ERR_GENERIC" "writes to $resource are suspended, and are resumed now"
+	[ "$peer_disk" != UpToDate ] || : >"$run/met"
+	if ! has_data; then
+		echo "copy: empty"
+	elif [ "$role/$peer_role" = Secondary/Primary ] && [ -n "$unsafe" ]; then
+		echo "copy: unsafe"
+	else
+		echo "copy: - 0"
+	fi
 	[ "$role" != Primary ] || echo "role: primary"
 	! standby_is_current || echo "standby: $peers 0"
-	[ -z "$unsafe" ] || echo "warning: $unsafe"
+	[ -z "$unsafe" ] || printf '%s\n' "$unsafe" | sed 's/^/warning: /'
 	[ "$role/$connection" != Primary/StandAlone ] || echo "warning: $resource does not listen for its peer: run drbdadm connect $resource"
 }
 
@@ -132,6 +143,8 @@ replica_promote()
 	has_data || fail "$OCF_ERR_GENERIC" "the disk of $resource is ${disk:-not up}: choose the other node as the primary"
 	force=
 	[ "$OCF_RESKEY_RGMANAGER_accept_loss" != 1 ] || force=--force
+	[ -z "$standbys" ] || [ "${peer_disk:-DUnknown}" != DUnknown ] || [ -e "$run/met" ] || fail "$OCF_ERR_GENERIC" \
+		"$resource has not met its peer since its start, and may be old: repair the link, or disable the replica on $standbys"
 	# The old primary is fenced, and DRBD would notice that only at its next ping.
 	[ "$peer_role" != Primary ] || [ -n "$standbys" ] || drbdadm disconnect --force "$resource"
 	said=$(drbdadm primary $force "$resource" 2>&1)
@@ -150,20 +163,26 @@ replica_demote()
 	rm -f "$run/service"
 }
 
-# Only the operator writes metadata, or discards the changes of a split brain: DRBD could not keep the old data.
+# Only the operator attaches a disk, or discards the changes of a split brain: DRBD could not keep the old data.
 replica_follow()
 {
 	read_state
-	[ "$disk" != Diskless ] || bring_up
 	[ "$disk" != Diskless ] ||
-		fail "$OCF_ERR_GENERIC" "$resource has no disk here; if the disk is new, run drbdadm create-md $resource: $said"
+		fail "$OCF_ERR_GENERIC" "$resource has no disk here: run drbdadm create-md $resource if the disk is new, then drbdadm adjust $resource"
 	[ "$connection" != StandAlone ] || fail "$OCF_ERR_GENERIC" \
 		"$resource is disconnected: run drbdadm connect $resource; after a split brain (see dmesg), --discard-my-data gives up this copy"
 }
 
+# drbdadm does not run the handler while any of its files has an error. So this resumes writes too.
 replica_sync()
 {
-	[ -n "$standbys" ] || return 0
+	read_state
+	if [ -z "$standbys" ]; then
+		for minor in ${frozen:+$volumes}; do
+			drbdsetup resume-io "$minor" || fail "$OCF_ERR_GENERIC" "writes to $resource stay suspended: see dmesg"
+		done
+		return 0
+	fi
 	read_unsafe
 	read_state
 	standby_is_current || fail "$OCF_ERR_GENERIC" "${unsafe:-the disk of $standbys is ${peer_disk:-unknown}}"

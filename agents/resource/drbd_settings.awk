@@ -1,21 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Prints the first setting of a DRBD resource with which a failover can lose an acknowledged write.
+# Prints each setting of a DRBD resource with which a failover can lose an acknowledged write.
 # Input: "drbdadm dump all", a line KERNEL, "drbdsetup show RESOURCE". The variable handler is the path of drbd-fence-peer.
-
-function refuse(text) {
-	print text
-	exit
-}
 
 function need(name, safe, fallback, section,    value) {
 	value = (0, name) in set ? set[0, name] : fallback
 	if (value !~ "^(" safe ")$") {
 		sub(/\|.*/, "", safe)
-		refuse(place ": " name " is " value ", so a failover can lose writes: set \"" name " " safe ";\" in " section " {}")
+		print place ": " name " is " value ", so a failover can lose writes: set \"" name " " safe ";\" in " section " {}"
+		return
 	}
 	value = (1, name) in set ? set[1, name] : fallback
 	if ((1, "meta-disk") in set && value !~ "^(" safe ")$")
-		refuse("the kernel still has \"" name " " value "\", so a failover can lose writes: run drbdadm adjust " resource)
+		print "the kernel still has \"" name " " value "\", so a failover can lose writes: run drbdadm adjust " resource
 }
 
 BEGIN { kernel = 0; place = "/etc/drbd.d"; resource = ENVIRON["OCF_RESKEY_resource"] }
@@ -36,12 +32,14 @@ applies && /;/ {
 }
 
 END {
-	if (!kernel)
-		refuse("drbdadm cannot read the settings of " resource ": see drbdadm dump " resource)
+	if (!kernel) {
+		print "drbdadm cannot read the settings of " resource ": see drbdadm dump " resource
+		exit
+	}
 	need("protocol", "C", "C", "net")
 	need("fencing", "resource-and-stonith", "dont-care", "disk")
 	if (set[0, "fence-peer"] != handler)
-		refuse(place ": Hawser is not the fence-peer handler: set \"fence-peer " handler ";\" in handlers {}")
+		print place ": Hawser is not the fence-peer handler: set \"fence-peer " handler ";\" in handlers {}"
 	need("allow-two-primaries", "no", "no", "net")
 	need("on-congestion", "block", "block", "net")
 	need("after-sb-0pri", "disconnect|discard-zero-changes", "disconnect", "net")

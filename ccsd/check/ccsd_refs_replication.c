@@ -20,12 +20,16 @@ static void check_standby_of(struct ccsd_refs *r, const struct clu_node *n, cons
 }
 
 /* NULL: it has none. */
-static const char *fault_of(const struct clu_node *n)
+static const char *fault_of(const struct clu_node *n, unsigned copies)
 {
 	const struct clu_node *outer = clu_node_child(n, NULL);
 
 	if (!outer || clu_node_next(outer, NULL))
 		return "it needs exactly one outer resource, which replicates; nest the others in that one";
+	if (!strcmp(clu_node_name(outer), "drbd") && strcmp(ccsd_text(n, "replication"), "sync") != 0)
+		return "DRBD supports only sync; use that";
+	if (!strcmp(clu_node_name(outer), "drbd") && copies > 2)
+		return "DRBD replicates between two nodes; give the service a restricted failover domain of two";
 	if (clu_instances_wanted(n))
 		return "it has one primary; remove instances=";
 	if (!strcmp(ccsd_text(n, "depend_mode"), "soft"))
@@ -37,6 +41,8 @@ static const char *fault_of(const struct clu_node *n)
 
 unsigned ccsd_refs_replication(struct ccsd_refs *r, const struct clu_node *n)
 {
+	unsigned copies;
+
 	if (strcmp(clu_node_name(n), "service") != 0)
 		return 0;
 	if (clu_node_attr(n, "standby_of"))
@@ -46,8 +52,9 @@ unsigned ccsd_refs_replication(struct ccsd_refs *r, const struct clu_node *n)
 			"max_lag in <service>: it counts only with replication=\"async\"; remove it");
 	if (!clu_node_attr(n, "replication"))
 		return 0;
-	if (fault_of(n))
+	copies = ccsd_refs_count_nodes(r, n);
+	if (fault_of(n, copies))
 		ccsd_found(r->f, r->refuse, "replication", n, "replication", "service \"%.80s\" with replication=: %s",
-			ccsd_text(n, "name"), fault_of(n));
-	return ccsd_refs_count_nodes(r, n);
+			ccsd_text(n, "name"), fault_of(n, copies));
+	return copies;
 }

@@ -149,6 +149,8 @@ static int check(const struct args *a, const struct ccsd_schema *schema, const s
 		ccs_validate_say_failed(&a->say, clu_buf_text(why));
 		exit_code = EXIT_OTHER;
 	} else {
+		if (report.conf)
+			ccs_validate_drbd(&report);
 		version = check_version(a, &report);
 		if (version)
 			exit_code = version;

@@ -14,5 +14,7 @@ struct ccs_validate_say {
 void ccs_validate_say(const struct ccs_validate_say *how, const struct ccsd_report *r, bool valid);
 /* It could not be checked; why: lines. */
 void ccs_validate_say_failed(const struct ccs_validate_say *how, const char *why);
+/* Adds a warning for each unsafe setting that a replicated <drbd> has on this machine. The document was readable. */
+void ccs_validate_drbd(struct ccsd_report *r);
 
 #endif

@@ -120,4 +120,16 @@ printf '<cluster name="a" config_version="1">\n  \000</cluster>' >"$tmp/zero"
 expect 3 'fails to validate' 'zero:2:3: .*a zero byte stands here' -f "$tmp/zero"
 head -c 4194305 /dev/zero >"$tmp/large"
 expect 255 '' 'larger than 4194304 bytes' -f "$tmp/large"
+
+# Each unsafe setting of a replicated DRBD resource is named. A function stands in for drbdadm.
+mkdir -p "$tmp/agents/resource/hawser"
+cp "$src"/agents/resource/{agent_replica.sh,drbd_*} "$tmp/agents/resource"
+cp "$src/agents/resource/hawser/drbd" "$tmp/agents/resource/hawser"
+cat "$src/agents/resource/agent_shell.sh" - >"$tmp/agents/resource/agent_shell.sh" <<'END'
+drbdadm() { [ "$1" != dump ] && echo r0 || printf '# defined at /r0.res:1\nresource r0 {\n protocol A;\n}\n'; }
+drbdsetup() { :; }
+END
+for text in 'protocol is A' 'fencing is dont-care' 'Hawser is not the fence-peer'; do
+	expect 0 validates "conf:[0-9:]+ warning: .* in <drbd>: /r0.res:1: $text" -f "$src/conf/samples/types/replicated-drbd.conf"
+done
 exit $failed

@@ -26,6 +26,10 @@ SERVICE = ('<service name="files" replication="sync"><drbd name="r0" resource="r
            'mountpoint="/run/data" fstype="ext4" force_unmount="1"/></drbd></service>')
 # A light machine forgets its root file system, so the cluster's records get a disk.
 RECORDS = "mkdir -p /var/lib/hawser; mount /dev/vdb /var/lib/hawser\n"
+CUT = "ip rule add dport 7789 blackhole; ip rule add sport 7789 blackhole\n"
+MEND = "ip rule del dport 7789; ip rule del sport 7789"
+DOMAIN = ('<failoverdomains><failoverdomain name="d" ordered="1"><failoverdomainnode name="%s" priority="1"/>'
+          '<failoverdomainnode name="%s" priority="2"/></failoverdomain></failoverdomains>')
 
 
 def await_status(node, text):
@@ -55,15 +59,15 @@ class Pair:
         self.swap()
 
     def broken_link(self):
-        sh(self.standby, "rm -f /run/fencings; ip rule add dport 7789 blackhole; ip rule add sport 7789 blackhole")
+        sh(self.standby, CUT + "rm -f /run/fencings")
         sh(self.primary, "rm -f /run/fencings")
         self.write()
         sh(self.standby, "clustat | grep 'is not in sync'; ! drbdadm primary r0")
         sh(self.primary, "! clusvcadm -r files -m " + self.standby.address)
         on_both([self.primary, self.standby], "[ ! -e /run/fencings ]")
-        sh(self.standby, "ip rule del dport 7789; ip rule del sport 7789")
+        sh(self.standby, MEND)
 
-    def crash(self):
+    def crash(self, at_boot=""):
         old = self.primary
         old.kill()
         self.swap()
@@ -71,7 +75,7 @@ class Pair:
         old.start()
         old.write("/run/fence_plug", vm_light.AGENT, 0o755)
         old.write("/etc/cluster/cluster.conf", sh(self.primary, "cat /etc/cluster/cluster.conf"))
-        sh(old, "hostname %s\n%s rgmanager -w" % (old.address, DRBD + RECORDS + vm_light.JOIN))
+        sh(old, "hostname %s\n%s rgmanager -w" % (old.address, at_boot + DRBD + RECORDS + vm_light.JOIN))
 
 
 @pytest.fixture(name="mirror", scope="module")
@@ -101,7 +105,50 @@ def test_no_write_is_lost_and_redundancy_returns(mirror, fault):
     mirror.await_standby()
 
 
+def test_a_preferred_node_is_promoted_only_after_it_has_met_its_peer(mirror):
+    configure(mirror.primary, DOMAIN % (mirror.primary.address, mirror.standby.address)
+              + SERVICE.replace("<service ", '<service domain="d" '))
+    mirror.await_standby()
+    mirror.crash(at_boot=CUT)
+    await_status(mirror.primary, mirror.standby.address + ": standby")
+    mirror.write()
+    assert sh(mirror.standby, "drbdadm role r0").startswith("Secondary")
+    sh(mirror.standby, MEND)
+    mirror.swap()
+    mirror.await_standby()
+
+
+def test_writes_go_on_when_drbdadm_cannot_run_the_handler(mirror):
+    sh(mirror.primary, "echo typo >>/etc/drbd.conf")
+    mirror.broken_link()
+    sh(mirror.primary, DRBD)
+    mirror.await_standby()
+
+
+def test_a_standby_without_the_handler_is_not_in_sync(mirror):
+    sh(mirror.standby, "sed -i /handlers/d /etc/drbd.conf")
+    await_status(mirror.primary, mirror.standby.address + ": standby.*unsafe")
+    sh(mirror.standby, DRBD)
+    mirror.await_standby()
+
+
+def test_restarted_copies_that_cannot_meet_are_not_promoted(mirror):
+    nodes = [mirror.primary, mirror.standby]
+    sh(mirror.primary, "clusvcadm -d files | grep 'still runs'")
+    for verb, before in ("-d", ""), ("-e", CUT):
+        for node in nodes:
+            sh(node, before + "clusvcadm %s replica:files -m %s" % (verb, node.address))
+    for node in nodes:
+        await_status(node, node.address + ": standby, in sync")
+    sh(mirror.primary, "clusvcadm -e files && exit 1; grep 'has not met its peer' /var/log/cluster/rgmanager.log")
+    sh(mirror.primary, "clusvcadm -d files")
+    on_both(nodes, MEND)
+    sh(mirror.primary, "clusvcadm -e files -m " + mirror.primary.address)
+    mirror.await_standby()
+
+
 def test_an_unsafe_setting_is_named_and_bars_the_standby(mirror):
     sh(mirror.primary, "drbdsetup disk-options 0 --fencing=dont-care")
     await_status(mirror.primary, "is not in sync")
     sh(mirror.primary, "cman_tool check | grep 'fencing dont-care'")
+    sh(mirror.primary, "ccs_config_validate 2>&1 | grep 'fencing dont-care'")

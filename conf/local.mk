@@ -18,7 +18,7 @@ completiondir = $(datadir)/bash-completion/completions
 dist_completion_DATA = conf/completion/hawser
 COMPLETED = dlm_tool cman_tool ccs_tool ccs_config_validate ccs_config_dump ccs_test fence_tool fence_node fence_ack_manual clustat \
 	clusvcadm lvsd lvsadm lvs_convert pulse rg_test qdiskd mkqdisk cmannotifyd cman_notify gnbd_serv gnbd_export gnbd_import gnbd_monitor \
-	fos nanny send_arp fence_check clulog clufindhostname hawser-console
+	fos nanny send_arp fence_check clulog clufindhostname hawser-console hawser-postgres
 TESTS += tests/cli/test_arguments.sh tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh
 EXTRA_DIST += tests/cli/test_arguments.sh tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh \
 	tests/cli/test_settings.py tests/cli/test_layout.py tests/cli/test_check.py \

@@ -9,6 +9,7 @@ from .life_admin import Admin, Skipped, step, within
 
 # A check of an address is due within this time.
 NOTICE_SECONDS = 7
+RUNS_ALREADY = -10  # with this result, a command and its dry run exit with 0
 
 
 def nodes_with(admin: Admin, workload: str) -> set[str]:
@@ -22,8 +23,9 @@ def runs_on(admin: Admin, workload: str) -> str | None:
 
 
 def check_dry_run(admin: Admin, typed: str, predicted: Any, code: int, before: dict[str, str | None]) -> None:
-    admin.expect(predicted["code"] % 256 == code, "wrong dry run", "the dry run of %s predicted exit %s (%s), and it "
-                 "was %s" % (typed, predicted["code"], predicted["why"], code))
+    admin.expect((0 if predicted["code"] == RUNS_ALREADY else predicted["code"] % 256) == code, "wrong dry run",
+                 "the dry run of %s predicted exit %s (%s), and it was %s"
+                 % (typed, predicted["code"], predicted["why"], code))
     moves = {move["service"]: move["to"] if move["state"] == "started" else None for move in predicted["moves"]}
     for workload, node in before.items():
         wanted, now = moves.get("service:" + admin.service(workload), node), runs_on(admin, workload)

@@ -28,7 +28,8 @@ static void ask_agent(const char *agent, const struct clu_node *drbd, struct ccs
 	struct clu_buf out = CLU_BUF_INIT, err = CLU_BUF_INIT;
 	const char *name = clu_node_attr(drbd, "resource");
 	char resource[256], *rest = NULL;
-	const char *argv[] = { "/usr/bin/env", "-i", "OCF_RESKEY_RGMANAGER_replication=sync", resource, agent, "validate-all", NULL };
+	const char *argv[] = { "/usr/bin/env", "-i", "OCF_RESKEY_RGMANAGER_replication=sync", resource, agent,
+		"validate-all", NULL };
 	int code;
 
 	snprintf(resource, sizeof(resource), "OCF_RESKEY_resource=%s", name);

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <getopt.h>
 #include <jansson.h>
+#include <poll.h>
 #include <pwd.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -246,7 +247,7 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 	for (unsigned s = 0; v == &accept_loss && r >= 0 && a->code == RG_EAGAIN && s < COPY_START_S; s++) {
 		hawser__rg_answer__free_unpacked(a, NULL);
 		a = NULL;
-		sleep(1);
+		(void)poll(NULL, 0, 1000);
 		r = clusvcadm_run(c, &q, CLUSVCADM_TO_THE_END, &a);
 	}
 	if (r < 0)

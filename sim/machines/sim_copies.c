@@ -233,7 +233,8 @@ void sim_copy_agent(struct sim_world *w, unsigned node, const struct clu_run *ru
 
 /* ---- faults, and the operator ---- */
 
-const char *const sim_copy_faults[] = { "lags", "cut", "dies", "empty", "foreign", "old", "new-disk", "restored", "loses-last", NULL };
+const char *const sim_copy_faults[] = { "lags", "cut", "dies", "empty", "foreign", "old", "new-disk", "restored",
+	"loses-last", NULL };
 
 static void damage(struct sim_world *w, unsigned node, enum sim_copy_fault kind)
 {

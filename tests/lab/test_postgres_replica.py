@@ -39,7 +39,8 @@ class Copy:
     def follow(self, primary):
         def streams():
             self.do("follow", primary=primary.name)
-            self.do("status")
+            checked = self.node.run(*self.agent.argv("status"), timeout=SLOW)
+            assert not checked.code or "the primary has raised" in checked.err
             return "standby: " + self.name in primary.do("position")
         wait_for(streams, lambda: sh(self.node, "tail /var/log/postgresql/postgres-* /run/hawser-resources/*/job.log"),
                  timeout=SLOW, every=1)
@@ -284,9 +285,14 @@ def test_a_standby_that_has_paused_for_a_limit_fails_its_check(pair):
     primary.do("demote")
     primary.do("promote")
     wait_for(lambda: standby.sql("SELECT pg_is_wal_replay_paused()") == "t", "the pause", SLOW, 0.5)
-    standby.do("status", 1, "raised max_wal_senders to 20")
-    standby.set("max_wal_senders", "20")
+    standby.do("status", 1, "the primary has raised")
     standby.do("stop")
+    standby.do("start")
+    standby.follow(primary)
+    standby.do("status")
+    for copy in pair:
+        copy.set("max_wal_senders", "20")
+        copy.set("max_connections", "150")
 
 
 @RELEASE

@@ -122,7 +122,8 @@ static struct rg_ids candidates(const struct rg_svc *s, const struct rg_position
 
 	for (unsigned i = 0; i < at->streaming.n; i++)
 		if (at->lag[i] <= s->policy->max_lag && rg_copy_has_data(s->sync, at->streaming.id[i]) &&
-			rg_copy_of(s->sync, at->streaming.id[i])->stored && !rg_ids_has(&s->sync->record.set, at->streaming.id[i]))
+			rg_copy_of(s->sync, at->streaming.id[i])->stored &&
+			!rg_ids_has(&s->sync->record.set, at->streaming.id[i]))
 			rg_ids_add(&ids, at->streaming.id[i]);
 	return ids;
 }

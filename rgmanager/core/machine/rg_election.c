@@ -214,7 +214,8 @@ static const char *advantage(const struct rg *rg, const struct rg_svc *s, const 
 	if (other->nodeid == named)
 		return NULL;
 	if (!s->sync->confirmed && rg_ids_has(set, other->nodeid) && !rg_ids_has(set, named) &&
-		other->at.data == RG_DATA_PRESENT && rg_copy_has_data(s->sync, other->nodeid) && other->at.offset >= s->sync->floor)
+		other->at.data == RG_DATA_PRESENT && rg_copy_has_data(s->sync, other->nodeid) &&
+		other->at.offset >= s->sync->floor)
 		return "was in sync more recently";
 	if (s->sync->record.lineage)
 		return rg_promotion_fault(&rg->cluster, s, other->nodeid) ? NULL : "has all acknowledged writes";

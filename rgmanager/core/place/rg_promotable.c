@@ -31,7 +31,7 @@ uint64_t rg_replica_txn(const struct rg_cluster *c, const struct rg_svc *s, uint
 	return replica && replica->state == RG_STARTED ? replica->txn : 0;
 }
 
-/* A primary is named only when the other nodes are members or fenced. So a group that has lived since its election knows of each. */
+/* A primary is named only when the other nodes are members or fenced. So a group that has elected one misses none. */
 uint32_t rg_unheard_copy(const struct rg_cluster *c, const struct rg_sync *y)
 {
 	for (unsigned i = 0; !y->elected_txn && i < c->n_svcs; i++) {

@@ -125,16 +125,19 @@ end_stuck_shutdown()
 	done
 }
 
-# A standby refuses to start with lower limits than the WAL was written with. Sets $raised to options that match them.
+# A standby refuses to start with lower limits than the WAL was written with. Adds options that match them to $raised.
 raise_limits()
 {
-	server=$bin/postgres
+	server=$bin/postgres before=$raised
 	for pair in $LIMITS; do
 		needed=$(control_data "${pair%:*} setting")
 		configured=$(setting "${pair#*:}") || exit
+		for option in $raised; do
+			[ "${option%=*}" != "${pair#*:}" ] || configured=${option#*=}
+		done
 		[ "${needed:-0}" -le "$configured" ] || raised="$raised -c ${pair#*:}=$needed"
 	done
-	[ -n "$raised" ] && : >"$state/raised"
+	[ "$raised" != "$before" ] && : >"$state/raised"
 }
 
 # start_standby [CONNINFO]: the server must be stopped. Commits wait from the first moment, whoever promotes it.
@@ -149,7 +152,9 @@ start_standby()
 		"synchronous_standby_names = '$NOBODY'" || fail "$OCF_ERR_GENERIC" "$data cannot be written: is its disk full?"
 	rm -f "$state/promoted" "$state/raised"
 	raised=
-	(start) || { raise_limits && (start); } || exit
+	until (start); do
+		raise_limits || exit
+	done
 	recorded_main
 }
 

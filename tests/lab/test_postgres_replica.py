@@ -284,12 +284,15 @@ def test_a_standby_that_has_paused_for_a_limit_fails_its_check(pair):
     primary.set("max_wal_senders", "20")
     primary.do("demote")
     primary.do("promote")
-    wait_for(lambda: standby.sql("SELECT pg_is_wal_replay_paused()") == "t", "the pause", SLOW, 0.5)
-    standby.do("status", 1, "the primary has raised")
-    standby.do("stop")
-    standby.do("start")
-    standby.follow(primary)
-    standby.do("status")
+    primary.write(1)
+    restarts = []
+
+    def has_replayed():
+        if "the primary has raised" in standby.node.run(*standby.agent.argv("status"), timeout=SLOW).err:
+            restarts.append([standby.do("stop"), standby.do("start")])
+            standby.follow(primary)
+        return restarts and standby.sql("SHOW max_wal_senders") == "20" and standby.rows() == ["1"]
+    wait_for(has_replayed, "the standby to go on", SLOW, 1)
     for copy in pair:
         copy.set("max_wal_senders", "20")
         copy.set("max_connections", "150")

@@ -187,7 +187,22 @@ static void name_running_copies(const char *svc)
 	protobuf_c_message_free_unpacked(m, NULL);
 }
 
-#define COPY_START_S 30u
+#define COPY_START_S 30u /* for the copies of a new service */
+
+/* After a temporary failure it asks again, once a second. */
+static int run_retrying(struct clu_client *c, const Hawser__RgRequest *q, unsigned retries, Hawser__RgAnswer **ret)
+{
+	for (;;) {
+		Hawser__RgRequest attempt = *q;
+		int r = clusvcadm_run(c, &attempt, CLUSVCADM_TO_THE_END, ret);
+
+		if (r < 0 || (*ret)->code != RG_EAGAIN || !retries--)
+			return r;
+		hawser__rg_answer__free_unpacked(*ret, NULL);
+		*ret = NULL;
+		(void)poll(NULL, 0, 1000);
+	}
+}
 
 static int operate(const struct verb *v, const char *svc, const char *node, const char *reason, bool force)
 {
@@ -242,14 +257,7 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 		clusvcadm_explain(r);
 		return 1;
 	}
-	r = clusvcadm_run(c, &q, CLUSVCADM_TO_THE_END, &a);
-	/* The copies of a new service are still starting. */
-	for (unsigned s = 0; v == &accept_loss && r >= 0 && a->code == RG_EAGAIN && s < COPY_START_S; s++) {
-		hawser__rg_answer__free_unpacked(a, NULL);
-		a = NULL;
-		(void)poll(NULL, 0, 1000);
-		r = clusvcadm_run(c, &q, CLUSVCADM_TO_THE_END, &a);
-	}
+	r = run_retrying(c, &q, v == &accept_loss ? COPY_START_S : 0, &a);
 	if (r < 0)
 		clusvcadm_explain(r);
 	r = r < 0 ? 1 : finish(a, v, svc, target);

@@ -3,6 +3,7 @@
 import fcntl
 import os
 import signal
+import socket
 
 import pytest
 from hawserlab import lab_cluster, lab_lvs_net, wait_for
@@ -10,6 +11,7 @@ from hawserlab.lab_lvs_net import GATEWAYS, address, block
 
 pytestmark = pytest.mark.needs("lvsd")
 DIRECTOR = os.environ.get("HAWSER_LVS_DIRECTOR", "nft")
+only_nft = pytest.mark.skipif(DIRECTOR != "nft", reason="ip_vs has no dormant table")
 VIP = address(4, 50, 100)
 
 
@@ -27,9 +29,21 @@ def log(site):
     return (site.folder / "r1" / "lvsd.log").read_text()
 
 
+def table(site):
+    return site.run("r1", *(("nft", "-a", "list", "ruleset") if DIRECTOR == "nft" else ("ipvsadm", "-Sn"))).stdout
+
+
 def is_clean(site):
-    table = ("nft", "list", "tables") if DIRECTOR == "nft" else ("ipvsadm", "-Sn")
-    return not site.run("r1", *table).stdout and not site.run("r1", "ip", "addr", "show", "to", VIP).stdout
+    return not table(site) and not site.run("r1", "ip", "addr", "show", "to", VIP).stdout
+
+
+def has_ended(site):
+    return not site.run("r1", "flock", "-n", str(run_file(site, "standby")), "true", check=False).returncode
+
+
+def end_standby(site, number):
+    os.kill(int(run_file(site, "standby").read_text()), number)
+    wait_for(lambda: has_ended(site), "the end of the standby")
 
 
 def wake(site):
@@ -60,10 +74,53 @@ def standing_by(network):
 
 
 def test_standby_serves_without_lvsd(site):
-    assert is_clean(site)
-    assert DIRECTOR == "nft" or os.path.exists("/sys/module/ip_vs_rr")
+    held = table(site)
+    assert "flags dormant" in held if DIRECTOR == "nft" else os.path.exists("/sys/module/ip_vs_rr")
     wake(site)
     wait_for(lambda: site.ask(VIP, timeout=1), lambda: log(site))
+    assert table(site).startswith(held.split("\n")[0]), "the handle is that of the dormant table"
+
+
+def test_standby_captures_no_traffic_and_leaves_no_table(site):
+    site.ip("r1", f"addr add {VIP}/32 dev lo")
+    with site.inside("r1"), socket.create_server((VIP, 80)) as own:
+        own.settimeout(10)
+        with socket.create_connection((VIP, 80), 10):
+            own.accept()[0].close()
+    site.ip("r1", f"addr del {VIP}/32 dev lo")
+    end_standby(site, signal.SIGTERM)
+
+
+@only_nft
+def test_dormant_table_follows_the_file_and_returns_after_a_flush(site):
+    site.conf.write_text(GATEWAYS + block(4, 100, "", 8080))
+    wait_for(lambda: ":8080" in table(site), "the new port")
+    site.run("r1", "nft", "flush", "ruleset")
+    wait_for(lambda: "flags dormant" in table(site), "the table")
+    end_standby(site, signal.SIGKILL)
+    agent(site, "start")
+    assert site.ask(VIP).endswith(":8080")
+
+
+@pytest.mark.parametrize("flush", (False, pytest.param(True, marks=only_nft)))
+def test_takeover_includes_the_changes_of_the_last_moment(site, flush):
+    site.conf.write_text(GATEWAYS + block(4, 100, "persistent = 60", 8080))
+    if flush:
+        site.run("r1", "nft", "flush", "ruleset")
+    wake(site)
+    wait_for(lambda: "has taken over" in log(site), lambda: log(site))
+    assert {site.ask(VIP) for _ in range(4)} in ({"web1:8080"}, {"web2:8080"})
+
+
+@only_nft
+def test_standby_leaves_the_table_of_a_killed_router_alone(site):
+    wake(site)
+    wait_for(lambda: has_ended(site), "the takeover")
+    site.run("r1", "lvsd", "--standby", "--director=nft", "-c", str(site.conf))
+    pid = run_file(site, "standby").read_text().strip()
+    wait_for(lambda: f" {pid} " in site.run("r1", "cat", "/proc/net/netlink").stdout, "the standby's director")
+    end_standby(site, signal.SIGTERM)
+    assert site.ask(VIP)
 
 
 @pytest.mark.parametrize("recent", (True, False))
@@ -83,9 +140,7 @@ def test_standby_that_hangs_adds_no_address_after_a_stop(site):
     os.kill(int(run_file(site, "standby").read_text()), signal.SIGSTOP)
     wake(site)
     site.run("r1", "lvsd", "--stop")
-    with open(run_file(site, "standby"), "rb") as pidfile:
-        fcntl.flock(pidfile, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    assert is_clean(site)
+    assert has_ended(site) and is_clean(site)
 
 
 def test_address_of_another_host_is_not_taken(site):

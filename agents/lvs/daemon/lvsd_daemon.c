@@ -311,8 +311,9 @@ int lvsd_set_up(struct lvsd *l, struct clu_buf *why)
 	if (r >= 0) {
 		lvsd_lookup_wait(l->lookup, START_NAMES_MS);
 		lvs_names_fill(lvsd_lookup_names(l->lookup), conf);
-		r = lvs_director_open(l->opts->director, l->opts->name, &l->director, why);
 	}
+	if (r >= 0 && !l->director)
+		r = lvs_director_open(l->opts->director, l->opts->name, &l->director, why);
 	if (r >= 0)
 		r = adopted = adopt(l, conf, why);
 	if (r >= 0)

@@ -12,8 +12,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/signalfd.h>
 #include <unistd.h>
 
 #include "clu_log.h"
@@ -38,7 +40,7 @@ struct standby {
 	const struct lvsd_opts *opts;
 	const char *name;
 	int lock, wake; /* wake: negative if there is no FIFO; lvsd then starts by itself */
-	struct lvs_table prepared;
+	struct lvsd_prepared prepared;
 	struct lvsd_peers peers;
 	json_t *wanted; /* settings, NULL = none yet; those of peers differ while these cannot be opened */
 	struct lvs_director *director; /* NULL without connection sync */
@@ -200,20 +202,36 @@ static void receive(struct standby *s)
 /* The kernel's backup sync daemon stays for lvsd. */
 static void __attribute__((noreturn)) take_over(struct standby *s)
 {
-	lvsd_takeover(s->opts);
+	lvsd_takeover(s->opts, &s->prepared);
+	lvsd_takeover_release(&s->prepared);
 	close(s->lock);
 	close(s->wake);
 	_exit(0);
 }
 
+/* Becomes readable at SIGTERM. If it is negative, the signal ends the process and a dormant table stays behind. */
+static int catch_sigterm(void)
+{
+	sigset_t term;
+	int fd;
+
+	sigemptyset(&term);
+	sigaddset(&term, SIGTERM);
+	fd = signalfd(-1, &term, SFD_CLOEXEC);
+	if (fd >= 0)
+		(void)sigprocmask(SIG_BLOCK, &term, NULL);
+	return fd;
+}
+
 static void serve(struct standby *s)
 {
 	uint64_t tick = s->begin_ms + FIRST_TICK_MS;
+	int term = catch_sigterm();
 
 	if (!s->last_router && s->peers.fd >= 0)
 		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
 	for (;;) {
-		struct pollfd in[] = { { .events = POLLIN }, { .fd = s->wake, .events = POLLIN } };
+		struct pollfd in[] = { { .events = POLLIN }, { .fd = s->wake, .events = POLLIN }, { .fd = term, .events = POLLIN } };
 		uint64_t now = lvs_now_ms();
 
 		if (now >= tick) {
@@ -230,7 +248,9 @@ static void serve(struct standby *s)
 			tick = now + TICK_MS;
 		}
 		in[0].fd = s->peers.fd;
-		(void)poll(in, 2, (int)(tick - now));
+		(void)poll(in, 3, (int)(tick - now));
+		if (in[2].revents)
+			return;
 		if (in[0].revents)
 			receive(s);
 		if (in[1].revents)
@@ -255,6 +275,7 @@ static pid_t go_background(struct standby *s)
 		(void)dup2(null, fd);
 	(void)clu_log_open("lvsd", false, false);
 	serve(s);
+	lvsd_takeover_release(&s->prepared);
 	_exit(0);
 }
 

@@ -18,36 +18,49 @@
 #define WAKE_MS 500 /* a standby that has not begun by then is ended */
 #define FINISH_MS 5000 /* one that has begun is killed after this */
 
-void lvsd_takeover_prepare(const struct lvsd_opts *o, const struct lvs_conf *conf, struct lvs_table *prepared)
+void lvsd_takeover_release(struct lvsd_prepared *p)
+{
+	if (p->director)
+		p->director = p->director->ops->close(p->director);
+}
+
+static int prepare(const struct lvsd_opts *o, const struct lvs_conf *conf, struct lvsd_prepared *p, struct clu_buf *why)
+{
+	int r = p->director ? 0 : lvs_director_open(o->director, o->name, &p->director, why);
+
+	if (r >= 0)
+		r = p->director->ops->check(o->name, conf, why);
+	if (r >= 0 || r == -EDOM)
+		r = p->director->ops->prepare(p->director, &p->table, why);
+	return r;
+}
+
+void lvsd_takeover_prepare(const struct lvsd_opts *o, const struct lvs_conf *conf, struct lvsd_prepared *p)
 {
 	struct clu_buf why = CLU_BUF_INIT;
-	struct lvs_director *d;
 	struct lvs_table table;
 	bool same;
 	int r;
 
 	if (lvs_conf_table(conf, &table) < 0)
 		return; /* the next call tries again */
-	same = lvs_table_equal(&table, prepared);
-	lvs_table_done(prepared);
-	*prepared = table;
-	if (same)
+	same = lvs_table_equal(&table, &p->table);
+	lvs_table_done(&p->table);
+	p->table = table;
+	/* Without a director, this table was refused or has always been empty. */
+	if (same && !p->director)
 		return;
-	r = lvs_director_open(o->director, o->name, &d, &why);
-	if (r >= 0) {
-		r = d->ops->check(o->name, conf, &why);
-		if (r >= 0 || r == -EDOM)
-			r = d->ops->prepare(d, &table, &why);
-		d->ops->close(d);
-	}
-	if (r < 0) {
+	r = prepare(o, conf, p, &why);
+	if (r < 0 && r != -EEXIST) {
 		clu_log(CLU_WARNING, "%s: this node could not take over: %s", o->name, strerror(-r));
 		lvsd_log_lines(CLU_WARNING, clu_buf_text(&why));
-	} else {
+		lvsd_takeover_release(p);
+	} else if (r >= 0 && (!same || p->error)) {
 		clu_log(CLU_INFO, "%s: the standby is ready", o->name);
+		(void)malloc_trim(0);
 	}
+	p->error = r;
 	clu_buf_free(&why);
-	(void)malloc_trim(0);
 }
 
 int lvsd_takeover_listen(const char *name)
@@ -79,12 +92,16 @@ static bool read_request(char *text, struct lvsd_opts *o)
 }
 
 /* lvsd's parts are not freed: closing their sockets takes the kernel tens of milliseconds, and lvsd is waiting. */
-static void serve(const struct lvsd_opts *o)
+static void serve(const struct lvsd_opts *o, struct lvsd_prepared *p)
 {
 	struct lvsd l = { .opts = o, .loop = qb_loop_create(), .links = -1, .peers.fd = -1, .in_standby = true };
 	struct clu_buf why = CLU_BUF_INIT;
 	int r;
 
+	if (p->director && (!strcmp(o->director, "auto") || !strcmp(o->director, p->director->ops->name))) {
+		l.director = p->director;
+		p->director = NULL;
+	}
 	l.short_probe = lvsd_fitness_saw_router(o->name);
 	r = l.loop ? lvsd_set_up(&l, &why) : -ENOMEM;
 	if (r >= 0 && l.short_probe)
@@ -99,7 +116,7 @@ static void serve(const struct lvsd_opts *o)
 	clu_buf_free(&why);
 }
 
-void lvsd_takeover(const struct lvsd_opts *o)
+void lvsd_takeover(const struct lvsd_opts *o, struct lvsd_prepared *p)
 {
 	struct clu_buf request = CLU_BUF_INIT;
 	struct lvsd_opts asked = *o;
@@ -112,7 +129,7 @@ void lvsd_takeover(const struct lvsd_opts *o)
 	if (lock < 0)
 		return;
 	if (lvsd_file_read(o->name, LVSD_REQUEST, REQUEST_MAX, &request, NULL) >= 0 && read_request(request.data, &asked))
-		serve(&asked);
+		serve(&asked, p);
 	clu_buf_free(&request);
 	close(lock);
 }

@@ -34,7 +34,10 @@ struct lvs_director_ops {
 	 * -ENOENT: this kernel has no such thing. Touches nothing that is there.
 	 */
 	int (*open)(const char *instance, struct lvs_director **ret, struct clu_buf *why);
-	/* Has the kernel load the modules that this table needs. No packet meets the table. 0 or negative errno with why. */
+	/*
+	 * Does as much of the first apply() as it can while no packet meets the table. It may be repeated.
+	 * 0, -EEXIST while the table of a router is there, or another negative errno with why.
+	 */
 	int (*prepare)(struct lvs_director *d, const struct lvs_table *t, struct clu_buf *why);
 	/* IPVS time-outs in seconds, 0 = leave. 0 or negative errno. */
 	int (*timeouts)(struct lvs_director *d, unsigned tcp_s, unsigned tcpfin_s, unsigned udp_s, struct clu_buf *why);
@@ -64,7 +67,7 @@ struct lvs_director_ops {
 	int (*sync)(struct lvs_director *d, unsigned roles, const char *iface, unsigned id, struct clu_buf *why);
 	/* Takes away all services of `have` (may be NULL: unknown). Nothing there: 0. */
 	int (*clear)(struct lvs_director *d, const struct lvs_table *have, struct clu_buf *why);
-	struct lvs_director *(*close)(struct lvs_director *d);	/* touches nothing; accepts NULL, returns NULL */
+	struct lvs_director *(*close)(struct lvs_director *d);	/* undoes only prepare(); accepts NULL, returns NULL */
 };
 
 extern const struct lvs_director_ops lvs_ipvs_ops;

@@ -5,6 +5,7 @@
 #include "lvs_director.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +16,8 @@ struct nft_director {
 	struct lvs_director base;
 	struct lvs_nft_table table;
 	bool loaded; /* by this process */
+	bool dormant; /* the kernel holds `prepared`, without hooks */
+	struct lvs_table prepared;
 };
 
 static struct nft_director *self(struct lvs_director *d)
@@ -25,6 +28,9 @@ static struct nft_director *self(struct lvs_director *d)
 static struct lvs_director *nft_close(struct lvs_director *d)
 {
 	if (d) {
+		if (self(d)->dormant)
+			(void)lvs_nft_table_drop_dormant(&self(d)->table, NULL); /* else the next standby or router replaces it */
+		lvs_table_done(&self(d)->prepared);
 		lvs_nft_table_close(&self(d)->table);
 		free(d);
 	}
@@ -146,18 +152,47 @@ static int run_batch(struct nft_director *n, const struct lvs_table *have, const
 	return r;
 }
 
+static bool is_prepared(struct nft_director *n)
+{
+	return !lvs_nft_table_changed(&n->table) && n->dormant;
+}
+
 static int nft_prepare(struct lvs_director *d, const struct lvs_table *t, struct clu_buf *why)
 {
+	struct nft_director *n = self(d);
+	struct clu_buf text = CLU_BUF_INIT;
 	int r;
 
-	self(d)->table.dry_run = true;
-	r = run_batch(self(d), NULL, t, why);
-	self(d)->table.dry_run = false;
+	if (is_prepared(n) && lvs_table_equal(&n->prepared, t))
+		return 0;
+	lvs_table_done(&n->prepared);
+	r = lvs_nft_table_drop_dormant(&n->table, why);
+	n->table.changed = false;
+	if (r >= 0)
+		r = lvs_table_copy(t, &n->prepared);
+	if (r >= 0)
+		r = lvs_nft_dormant_batch(n->table.name, t, &text);
+	if (r >= 0)
+		r = lvs_nft_table_run(&n->table, text.data, why);
+	n->dormant = r >= 0;
+	clu_buf_free(&text);
 	return r;
 }
 
+/* Brings the dormant table up to date. Adding it again without the flag registers its hooks. */
+static int activate(struct nft_director *n, const struct lvs_table *want)
+{
+	char text[LVS_NFT_NAME + 32];
+	int r = is_prepared(n) ? run_batch(n, &n->prepared, want, NULL) : -ESTALE;
+
+	snprintf(text, sizeof(text), "add table inet %s\n", n->table.name);
+	if (r >= 0)
+		r = lvs_nft_table_run(&n->table, text, NULL);
+	return r < 0 || is_prepared(n) ? r : -ESTALE;
+}
+
 /* Replaces the table in one transaction. Established connections are in conntrack and go on. */
-static int load(struct nft_director *n, const struct lvs_table *want, struct clu_buf *why)
+static int replace(struct nft_director *n, const struct lvs_table *want, struct clu_buf *why)
 {
 	struct clu_buf clients = CLU_BUF_INIT;
 	int r;
@@ -169,8 +204,16 @@ static int load(struct nft_director *n, const struct lvs_table *want, struct clu
 	(void)lvs_nft_table_changed(&n->table);
 	n->table.changed = false;
 	r = run_batch(n, NULL, want, why);
-	n->loaded = r >= 0;
 	run_for_clients(n, &clients);
+	return r;
+}
+
+static int load(struct nft_director *n, const struct lvs_table *want, struct clu_buf *why)
+{
+	int r = activate(n, want) >= 0 ? 0 : replace(n, want, why);
+
+	n->dormant = false;
+	n->loaded = r >= 0;
 	for (unsigned i = 0; r >= 0 && i < want->n_svcs; i++) {
 		if (want->svcs[i].udp && !want->svcs[i].fwmark)
 			(void)lvs_conntrack_forget_strays(&want->svcs[i]);

@@ -154,7 +154,6 @@ int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf 
 	/* Our own changes are no news. A flush in that gap is found by asking for the table. */
 	(void)lvs_nft_table_changed(t);
 	listen_to_changes(t, false);
-	nft_ctx_set_dry_run(t->ctx, t->dry_run);
 	errno = 0;
 	r = !nft_run_cmd_from_buffer(t->ctx, text) ? 0 : errno ? -errno
 							       : -EINVAL;
@@ -166,6 +165,31 @@ int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf 
 	if (strlen(text) > LARGE_BATCH)
 		renew_context(t);
 	return r;
+}
+
+static int on_dormant_table(struct nl_msg *m, void *ret_handle)
+{
+	struct nlattr *flags = nlmsg_find_attr(nlmsg_hdr(m), sizeof(struct nfgenmsg), NFTA_TABLE_FLAGS);
+	struct nlattr *handle = nlmsg_find_attr(nlmsg_hdr(m), sizeof(struct nfgenmsg), NFTA_TABLE_HANDLE);
+
+	if (flags && handle && be32toh(nla_get_u32(flags)) & NFT_TABLE_F_DORMANT)
+		*(uint64_t *)ret_handle = be64toh(nla_get_u64(handle));
+	return NL_OK;
+}
+
+int lvs_nft_table_drop_dormant(struct lvs_nft_table *t, struct clu_buf *why)
+{
+	char text[64];
+	uint64_t handle = 0;
+	int r = ask(t, NFT_MSG_GETTABLE, 0, on_dormant_table, &handle);
+
+	if (r < 0)
+		return r == -ENOENT ? 0 : r;
+	if (!handle)
+		return -EEXIST;
+	/* A router that starts meanwhile makes a table of the same name, but with another handle. */
+	snprintf(text, sizeof(text), "delete table inet handle %llu\n", (unsigned long long)handle);
+	return lvs_nft_table_run(t, text, why);
 }
 
 json_t *lvs_nft_table_map(struct lvs_nft_table *t, const char *map)

@@ -12,7 +12,6 @@ struct lvs_nft_table {
 	struct nft_ctx *ctx;
 	int changes; /* the kernel's notifications */
 	bool changed;
-	bool dry_run; /* the kernel checks a batch, and does not commit it */
 	struct nl_sock *queries; /* kept open: after a change, closing it waits for an RCU grace period */
 };
 
@@ -21,6 +20,8 @@ int lvs_nft_table_open(struct lvs_nft_table *t, struct clu_buf *why);
 void lvs_nft_table_close(struct lvs_nft_table *t);
 /* Runs one batch as one transaction. 0, or negative errno with why (may be NULL). */
 int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf *why);
+/* Deletes the table if it is dormant. 0: there is none now; -EEXIST: it is active; or negative errno with why (may be NULL). */
+int lvs_nft_table_drop_dormant(struct lvs_nft_table *t, struct clu_buf *why);
 /* The elements of a map as nft's JSON has them: a new reference, or NULL. */
 json_t *lvs_nft_table_map(struct lvs_nft_table *t, const char *map);
 /* Has another program changed the table since t->changed was cleared? */

@@ -87,7 +87,6 @@ static void put_base(struct batch *b)
 {
 	const char *t = b->table;
 
-	put(b, "add table inet %s\ndelete table inet %s\nadd table inet %s", t, t, t);
 	for (int v6 = 0; v6 < 2; v6++) {
 		const char *ip = v6 ? "ip6" : "ip";
 		int n = v6 ? 6 : 4;
@@ -414,8 +413,10 @@ int lvs_nft_batch(const char *table, const struct lvs_table *have, const struct 
 	bool learn;
 	int n;
 
-	if (!have)
+	if (!have) {
+		put(&b, "add table inet %s\ndelete table inet %s\nadd table inet %s", table, table, table);
 		put_base(&b);
+	}
 	have = have ? have : &none;
 	n = lvs_table_diff(have, want, &list);
 	if (n < 0)
@@ -440,6 +441,15 @@ int lvs_nft_batch(const char *table, const struct lvs_table *have, const struct 
 		put_learners(&b, want);
 	free(list);
 	return ret->error;
+}
+
+int lvs_nft_dormant_batch(const char *table, const struct lvs_table *want, struct clu_buf *ret)
+{
+	struct batch b = { table, ret };
+
+	put(&b, "create table inet %s { flags dormant; }", table);
+	put_base(&b);
+	return lvs_nft_batch(table, &(struct lvs_table){ NULL, 0 }, want, ret);
 }
 
 static bool only_nat(const struct lvs_conf *c, const struct lvs_virtual *v)

@@ -31,6 +31,8 @@ int lvs_nft_table_name(const char *instance, char ret[LVS_NFT_NAME]);
  * replaced in the same transaction. Nothing to do: nothing appended. 0 or -ENOMEM.
  */
 int lvs_nft_batch(const char *table, const struct lvs_table *have, const struct lvs_table *want, struct clu_buf *ret);
+/* Appends the batch for a new dormant table, which has no hooks. The kernel refuses it if the name exists. 0 or -ENOMEM. */
+int lvs_nft_dormant_batch(const char *table, const struct lvs_table *want, struct clu_buf *ret);
 /* Names of a service's parts: "stick-10.0.0.10-tcp-80". */
 void lvs_nft_name(const char *part, const struct lvs_svc *s, const struct lvs_dest *d, char ret[LVS_NFT_NAME]);
 /* Are the ports of remembered servers in a map of their own? libnftables 1.0.6 aborts at map data of more than 16 bytes. */

@@ -9,12 +9,14 @@
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "lvsd_priv.h"
 
 #define REQUEST_MAX (PATH_MAX + 64)
+#define TAKEOVER_NICE (-10) /* clients wait, while lvsd, the fence agent and other services compete for the processors */
 #define WAKE_MS 500 /* a standby that has not begun by then is ended */
 #define FINISH_MS 5000 /* one that has begun is killed after this */
 
@@ -123,6 +125,7 @@ void lvsd_takeover(const struct lvsd_opts *o, struct lvsd_prepared *p)
 	pid_t other;
 	int lock;
 
+	(void)setpriority(PRIO_PROCESS, 0, TAKEOVER_NICE); /* a refusal costs only time */
 	/* An end between adding an address and recording it would leave that address for ever. */
 	(void)signal(SIGTERM, SIG_IGN);
 	lock = lvsd_run_lock(o->pidfile, &other);

@@ -98,14 +98,24 @@ static int apply_table(struct lvsd *l)
 	return r;
 }
 
-static void forget(struct lvsd *l, const struct lvs_action *x)
+static void forget(struct lvsd *l, const struct lvs_actions *actions)
 {
-	int r = l->director->ops->forget(l->director, &x->svc, &x->dest);
-	char text[LVS_ADDR_TEXT];
+	struct lvs_table failed = { NULL, 0 };
+	int r = 0;
 
+	for (unsigned i = 0; r >= 0 && i < actions->n; i++) {
+		if (actions->list[i].type == LVS_ACT_FORGET) {
+			struct lvs_svc *s = lvs_table_add(&failed, &actions->list[i].svc);
+
+			r = s ? lvs_svc_put(s, &actions->list[i].dest) : -ENOMEM;
+		}
+	}
+	if (r >= 0 && failed.n_svcs)
+		r = l->director->ops->forget(l->director, &failed);
 	if (r < 0)
-		clu_log(CLU_WARNING, "connections to %s cannot be dropped: %s; their clients wait for a time-out",
-			lvs_addr_port_text(&x->dest.addr, x->dest.port, text), strerror(-r));
+		clu_log(CLU_WARNING, "connections to failed servers cannot be dropped: %s; their clients wait for a time-out",
+			strerror(-r));
+	lvs_table_done(&failed);
 }
 
 void lvsd_start_checks(struct lvsd *l, struct lvs_actions *later)
@@ -152,13 +162,12 @@ int lvsd_feed(struct lvsd *l, struct lvs_event *ev, struct lvs_actions *later)
 	for (unsigned i = 0; i < actions.n; i++) {
 		if (actions.list[i].type == LVS_ACT_APPLY)
 			applied = apply_table(l);
-		else if (actions.list[i].type == LVS_ACT_FORGET)
-			forget(l, &actions.list[i]);
 		else if (actions.list[i].type == LVS_ACT_CANCEL)
 			lvs_checks_cancel(l->checks, actions.list[i].id);
 		else if (actions.list[i].type == LVS_ACT_NOTIFY && !l->in_standby)
 			lvsd_notify_add(l->notify, actions.list[i].command, &actions.list[i].addr, actions.list[i].port);
 	}
+	forget(l, &actions);
 	if (later)
 		*later = actions;
 	else

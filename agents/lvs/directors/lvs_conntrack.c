@@ -200,17 +200,48 @@ static int on_counted(struct nl_msg *entry, void *arg)
 	return NL_OK;
 }
 
-static bool is_stray(struct nlmsghdr *entry, const struct lvs_svc *s)
+/* The request that deletes a listed connection, or NULL if it stays. */
+typedef struct nl_msg *(*choose_fn)(struct nlmsghdr *entry, const struct lvs_table *t);
+
+static struct nlattr *tuple_of(struct nlmsghdr *entry, int side)
 {
-	return !dest_of(s, nlmsg_find_attr(entry, sizeof(struct nfgenmsg), CTA_TUPLE_REPLY));
+	return nlmsg_find_attr(entry, sizeof(struct nfgenmsg), side);
+}
+
+static struct nl_msg *choose_any(struct nlmsghdr *entry, const struct lvs_table *t)
+{
+	const struct lvs_svc *s = service_of(t, tuple_of(entry, CTA_TUPLE_ORIG));
+
+	return s ? lvs_conntrack_del_msg(entry, s, NULL) : NULL;
+}
+
+static struct nl_msg *choose_stray(struct nlmsghdr *entry, const struct lvs_table *t)
+{
+	const struct lvs_svc *s = service_of(t, tuple_of(entry, CTA_TUPLE_ORIG));
+
+	return s && s->udp && !dest_of(s, tuple_of(entry, CTA_TUPLE_REPLY)) ? lvs_conntrack_del_msg(entry, s, NULL) : NULL;
+}
+
+static struct nl_msg *delete_if_bound(struct nlmsghdr *entry, const struct lvs_svc *s)
+{
+	const struct lvs_dest *d = dest_of(s, tuple_of(entry, CTA_TUPLE_REPLY));
+
+	return d ? lvs_conntrack_del_msg(entry, s, d) : NULL;
+}
+
+static struct nl_msg *choose_bound(struct nlmsghdr *entry, const struct lvs_table *t)
+{
+	struct nl_msg *m = delete_if_bound(entry, service_of(t, tuple_of(entry, CTA_TUPLE_ORIG)));
+
+	for (unsigned i = t->n_svcs; !m && i-- > 0 && t->svcs[i].fwmark;)
+		m = delete_if_bound(entry, &t->svcs[i]);
+	return m;
 }
 
 /* What the kernel listed, as requests to delete it. */
 struct doomed {
-	const struct lvs_table *table; /* in place of svc: any of its services */
-	const struct lvs_svc *svc;
-	const struct lvs_dest *dest;
-	bool strays; /* only those bound to no destination of svc */
+	const struct lvs_table *table;
+	choose_fn choose;
 	struct nl_msg **list;
 	unsigned n, cap;
 	int error;
@@ -219,10 +250,7 @@ struct doomed {
 static int on_entry(struct nl_msg *entry, void *arg)
 {
 	struct doomed *x = arg;
-	struct nlmsghdr *h = nlmsg_hdr(entry);
-	struct nlattr *original = nlmsg_find_attr(h, sizeof(struct nfgenmsg), CTA_TUPLE_ORIG);
-	const struct lvs_svc *s = x->table ? service_of(x->table, original) : x->svc;
-	struct nl_msg *m = !s || (x->strays && !is_stray(h, s)) ? NULL : lvs_conntrack_del_msg(h, s, x->dest);
+	struct nl_msg *m = x->choose(nlmsg_hdr(entry), x->table);
 
 	if (!m)
 		return NL_OK;
@@ -264,22 +292,24 @@ static int ask(struct nl_sock *sock, struct nl_msg *m, struct nl_cb *cb)
 	return said;
 }
 
-/* Only translated connections, where the kernel can filter: the closed ones of our checks far outnumber them. */
-static struct nl_msg *list_all_msg(void)
+/* translated: only those, where the kernel can filter. The closed connections of our checks far outnumber them. */
+static struct nl_msg *list_all_msg(bool translated)
 {
 	struct nfgenmsg head = { .nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0 };
 	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET, NLM_F_DUMP);
 
-	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_u32(m, CTA_STATUS, htonl(IPS_DST_NAT)))
+	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) &&
+		(!translated || !nla_put_u32(m, CTA_STATUS, htonl(IPS_DST_NAT))))
 		return m;
 	nlmsg_free(m);
 	return NULL;
 }
 
-static int forget(struct doomed x)
+/* m asks for the list, and is freed. Each list costs the kernel a walk through all its buckets, however few entries match. */
+static int forget(struct nl_msg *m, const struct lvs_table *t, choose_fn choose)
 {
+	struct doomed x = { .table = t, .choose = choose };
 	struct nl_sock *sock = nl_socket_alloc();
-	struct nl_msg *m = x.table ? list_all_msg() : lvs_conntrack_list_msg(x.svc, x.dest);
 	struct nl_cb *cb = nl_cb_alloc(NL_CB_DEFAULT);
 	int r = sock && m && cb ? 0 : -ENOMEM;
 
@@ -304,24 +334,37 @@ static int forget(struct doomed x)
 	return r ? r : x.error;
 }
 
-int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d)
+int lvs_conntrack_forget(const struct lvs_table *t)
 {
-	return forget((struct doomed){ .svc = s, .dest = d });
+	bool single = t->n_svcs == 1 && t->svcs->n_dests == 1;
+
+	if (!t->n_svcs)
+		return 0;
+	return forget(single ? lvs_conntrack_list_msg(t->svcs, t->svcs->dests) : list_all_msg(true), t, choose_bound);
 }
 
-int lvs_conntrack_forget_strays(const struct lvs_svc *s)
+int lvs_conntrack_forget_strays(const struct lvs_table *t)
 {
-	return forget((struct doomed){ .svc = s, .strays = true });
+	const struct lvs_svc *first = NULL;
+
+	for (unsigned i = 0; i < t->n_svcs; i++) {
+		if (!t->svcs[i].udp || t->svcs[i].fwmark)
+			continue;
+		if (first)
+			return forget(list_all_msg(false), t, choose_stray);
+		first = &t->svcs[i];
+	}
+	return first ? forget(lvs_conntrack_list_msg(first, NULL), t, choose_stray) : 0;
 }
 
 int lvs_conntrack_forget_all(const struct lvs_table *t)
 {
-	return forget((struct doomed){ .table = t });
+	return forget(list_all_msg(true), t, choose_any);
 }
 
 int lvs_conntrack_count(struct lvs_table *t)
 {
-	struct nl_msg *m = list_all_msg();
+	struct nl_msg *m = list_all_msg(true);
 	struct nl_sock *sock = nl_socket_alloc();
 	struct nl_cb *cb = nl_cb_alloc(NL_CB_DEFAULT);
 	int r = sock && m && cb ? 0 : -ENOMEM;

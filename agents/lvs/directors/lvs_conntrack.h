@@ -24,12 +24,12 @@ struct nl_msg *lvs_conntrack_list_msg(const struct lvs_svc *s, const struct lvs_
  * (a kernel that knows no filter lists everything), or no memory.
  */
 struct nl_msg *lvs_conntrack_del_msg(struct nlmsghdr *entry, const struct lvs_svc *s, const struct lvs_dest *d);
-/* 0 or negative errno. */
-int lvs_conntrack_forget(const struct lvs_svc *s, const struct lvs_dest *d);
+/* Drops the connections to the destinations of t, with one listing. 0 or negative errno. */
+int lvs_conntrack_forget(const struct lvs_table *t);
 /* Adds the open connections of the kernel's list to the counts of the destinations. 0 or negative errno. */
 int lvs_conntrack_count(struct lvs_table *t);
-/* Drops the UDP clients of a service that are bound to none of its destinations. 0 or negative errno. */
-int lvs_conntrack_forget_strays(const struct lvs_svc *s);
+/* Drops the UDP clients that are bound to no destination of their service, with one listing. 0 or negative errno. */
+int lvs_conntrack_forget_strays(const struct lvs_table *t);
 /* Drops the connections of all services that are not by mark, with one listing. 0 or negative errno. */
 int lvs_conntrack_forget_all(const struct lvs_table *t);
 

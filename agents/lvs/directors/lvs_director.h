@@ -50,10 +50,10 @@ struct lvs_director_ops {
 	int (*apply)(struct lvs_director *d, const struct lvs_table *have, const struct lvs_table *want,
 		struct clu_buf *why);
 	/*
-	 * A server failed: established connections to it cannot go on and must not
+	 * These servers failed: established connections to them cannot go on and must not
 	 * bind their clients any longer. 0 or negative errno.
 	 */
-	int (*forget)(struct lvs_director *d, const struct lvs_svc *s, const struct lvs_dest *dest);
+	int (*forget)(struct lvs_director *d, const struct lvs_table *failed);
 	/*
 	 * What the kernel holds of the services of `known`, to be freed with lvs_table_done(). counts: the
 	 * destinations' counts are needed, also where they cost time. 0 or negative errno with why.

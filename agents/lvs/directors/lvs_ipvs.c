@@ -389,7 +389,7 @@ static int ipvs_apply(struct lvs_director *d, const struct lvs_table *have, cons
 	return own(v, want);
 }
 
-static int ipvs_forget(struct lvs_director *d, const struct lvs_svc *s, const struct lvs_dest *dest)
+static int ipvs_forget(struct lvs_director *d, const struct lvs_table *failed)
 {
 	return 0;	/* expire_nodest_conn, set at open, does it at the next packet */
 }

@@ -214,25 +214,26 @@ static int load(struct nft_director *n, const struct lvs_table *want, struct clu
 
 	n->dormant = false;
 	n->loaded = r >= 0;
-	for (unsigned i = 0; r >= 0 && i < want->n_svcs; i++) {
-		if (want->svcs[i].udp && !want->svcs[i].fwmark)
-			(void)lvs_conntrack_forget_strays(&want->svcs[i]);
-	}
+	if (r >= 0)
+		(void)lvs_conntrack_forget_strays(want);
 	return r;
 }
 
 /* Clients leave a server that serves no more: persistent ones (IPVS: expire_quiescent_template), and those of UDP. */
-static void release_clients(struct nft_director *n, const struct lvs_svc *had, const struct lvs_svc *s)
+static void release_clients(struct nft_director *n, const struct lvs_svc *had, const struct lvs_svc *s,
+	struct lvs_table *ret_udp)
 {
 	struct clu_buf clients = CLU_BUF_INIT;
 	bool lost = false;
 
 	for (const struct lvs_dest *d = had->dests; d < had->dests + had->n_dests; d++) {
+		struct lvs_svc *udp;
+
 		if (!keeps_clients(had, d) || keeps_clients(s, d))
 			continue;
 		lost = true;
-		if (had->udp)
-			(void)lvs_conntrack_forget(had, d);
+		if (had->udp && (udp = lvs_table_add(ret_udp, had)) != NULL)
+			(void)lvs_svc_put(udp, d); /* without memory its flows expire */
 	}
 	if (lost && s && s->persistent_s)
 		each_client(n, s, false, "delete", &clients);
@@ -248,20 +249,23 @@ static int nft_apply(struct lvs_director *d, const struct lvs_table *have, const
 	struct clu_buf *why)
 {
 	struct nft_director *n = self(d);
+	struct lvs_table udp = { NULL, 0 };
 	int r = have && is_intact(n) ? run_batch(n, have, want, NULL) : -ESTALE;
 
 	if (r < 0)
 		return load(n, want, why);
 	for (unsigned i = 0; i < have->n_svcs; i++) {
 		if (have->svcs[i].n_dests)
-			release_clients(n, &have->svcs[i], lvs_table_find(want, &have->svcs[i]));
+			release_clients(n, &have->svcs[i], lvs_table_find(want, &have->svcs[i]), &udp);
 	}
+	(void)lvs_conntrack_forget(&udp);
+	lvs_table_done(&udp);
 	return 0;
 }
 
-static int nft_forget(struct lvs_director *d, const struct lvs_svc *s, const struct lvs_dest *dest)
+static int nft_forget(struct lvs_director *d, const struct lvs_table *failed)
 {
-	return lvs_conntrack_forget(s, dest);
+	return lvs_conntrack_forget(failed);
 }
 
 static void on_counter(void *ctx, const char *name, uint64_t packets)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Keys of single real servers, and sessions on a server of weight 0, with traffic through the nft director."""
+"""Keys of single real servers, and sessions on a server of weight 0, with traffic. The VM tier runs them on ipvs."""
+import contextlib
 import json
 import os
 import socket
@@ -10,6 +11,7 @@ from hawserlab.lab_lvs_net import GATEWAYS, address, block
 
 pytestmark = pytest.mark.needs("lvsd")
 release_tier = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
+DIRECTOR = os.environ.get("HAWSER_LVS_DIRECTOR", "nft")
 BOTH, WEB1, WEB2 = {"web1:80", "web2:80"}, {"web1:80"}, {"web2:80"}
 
 
@@ -32,7 +34,7 @@ def own(text, server, keys):
 
 def start(site, text):
     site.conf.write_text(GATEWAYS + text)
-    site.run("r1", "lvsd", "--director=nft", "-c", str(site.conf))
+    site.run("r1", "lvsd", "--director=" + DIRECTOR, "-c", str(site.conf))
 
 
 def answers(site, family=4, protocol="tcp"):
@@ -58,6 +60,29 @@ def test_backup_serves_while_the_own_check_of_a_server_fails_and_commands_tell_o
     served_by(site, WEB1)
     wait_for(lambda: told.exists() and "up" in told.read_text(), "up_cmd")
     assert told.read_text() == "down 10.60.0.11\nup 10.60.0.11 80\n"
+
+
+@pytest.mark.parametrize("family, marks", [(4, [0, 0, 7]), (6, [0, 0, 7]), (6, [0])])
+def test_flows_of_a_dead_server_are_gone(site, tmp_path, family, marks):
+    def ask(client):
+        with contextlib.suppress(TimeoutError):
+            client.send(b"x")
+            return client.recv(99)
+
+    alive = tmp_path / "alive"
+    alive.touch()
+    keys = "protocol = udp;check = http;interval = 1;fwmark = %d"
+    text = "".join(block(family, host, keys % mark, 8080 if mark else 80) for host, mark in enumerate(marks, 100))
+    start(site, own(own(text, "web2", "backup = 1"), "web1", f'send_program = "test -e {alive}";expect = ""'))
+    with contextlib.ExitStack() as stack, site.inside("gateway"):
+        kind = socket.AF_INET6 if family == 6 else socket.AF_INET
+        clients = [stack.enter_context(socket.socket(kind, socket.SOCK_DGRAM)) for _ in marks]
+        for host, one in enumerate(clients, 100):
+            one.settimeout(1)
+            one.connect((address(family, 50, host), 80))
+        wait_for(lambda: {ask(one) for one in clients} <= {b"web1:80", b"web1:8080"}, "web1 to answer")
+        alive.unlink()
+        wait_for(lambda: {ask(one) for one in clients} <= {b"web2:80", b"web2:8080"}, "the clients to leave web1")
 
 
 def test_server_changes_one_key_of_the_http_check(site):
@@ -99,9 +124,12 @@ def test_drain_and_weight_0_keep_a_session_if_asked_to(site, keep, family, proto
         assert answers(site, family, protocol) == (first if keep else BOTH - first)
     site.run("r1", "lvsadm", "disable", server)
     assert answers(site, family, protocol) == BOTH - first
+    site.run("r1", "lvsd", "--check")
+    assert "another program" not in (site.folder / "r1" / "lvsd.log").read_text()
 
 
 @release_tier
+@pytest.mark.skipif(DIRECTOR == "ipvs", reason="ip_vs keeps a session for minutes after its last connection")
 def test_session_on_a_drained_server_ends_with_its_persistence(site):
     start(site, "keep_sessions = 1\n" + own(block(4, 100, "persistent = 1"), "web2", "backup = 1"))
     assert answers(site) == WEB1

@@ -93,6 +93,22 @@ def test_pair_on_ip_vs_carries_traffic_and_cuts_no_connection(boot):
     assert done.code == 0, done.out + done.err
 
 
+@pytest.mark.skipif(not FULL, reason="release tier: HAWSER_VM_ROUNDS=1")
+@pytest.mark.parametrize("director, chosen", (("ipvs", "lvs"), ("nft", "standby or flows")))
+def test_lab_tests_hold_on_debians_kernel(boot, director, chosen):
+    machine = boot(26, memory=700, cards=0)
+    script = f"""modprobe -a veth bridge ipip ip6_tunnel nf_tables && cd {TOP}/tests/lab || exit
+        export HAWSER_LVS_DIRECTOR={director} HAWSER_VM_ROUNDS=1 HAWSER_STAGE={os.path.dirname(os.path.dirname(LVSD))}
+        PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 pytest-3 -v --tb=short -p no:cacheprovider --basetemp=/run/pytest \
+            -k '{chosen}' test_lvs_combinations.py test_lvs_servers.py test_lvs_standby.py"""
+    try:
+        done = machine.sh(script, timeout=1800, check=False)
+    finally:
+        machine.kill()
+    print(done.out)
+    assert done.code == 0, done.err
+
+
 VIP = "10.78.0.100"
 SYNCED = ("network = direct; syncdaemon = 1; virtual web { active = 1; address = %s eth0; scheduler = rr; timeout = 30;"
           " port = 81; server one { active = 1; address = 10.78.0.11 };"

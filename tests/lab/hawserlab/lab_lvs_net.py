@@ -10,6 +10,7 @@ import pathlib
 import selectors
 import signal
 import socket
+import ssl
 import subprocess
 import threading
 from collections.abc import Iterator
@@ -27,6 +28,13 @@ def address(family: int, net: int, host: int) -> str:
     return ("fd%d::%d" if family == 6 else "10.%d.0.%d") % (net, host)
 
 
+def reply(name: str, request: bytes, tcp: bool) -> bytes:
+    if name.endswith(":53"):
+        flags = 4 if tcp else 2
+        return request[:flags] + b"\x80" + request[flags + 1:]
+    return (b"HTTP/1.0 200 OK\n\n" if request.startswith(b"GET") else b"") + name.encode()
+
+
 class Site:
     """Each real server answers with "NAME:PORT", on TCP and UDP."""
 
@@ -35,6 +43,7 @@ class Site:
         self.conf = folder / "lvs.cf"
         self.prefix = "hwlvs%d-" % os.getpid()
         self.sockets = selectors.DefaultSelector()
+        self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.ending = threading.Event()
         self.server = threading.Thread(target=self.serve, daemon=True)
         self.pulses: list[subprocess.Popen[bytes]] = []
@@ -73,9 +82,17 @@ class Site:
             self.listen(host)
         self.server.start()
 
-    def listen(self, host: str) -> None:
+    def serve_dns_and_https(self) -> None:
+        pem = str(self.folder / "web.pem")
+        self.run("web1", "openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=web", "-keyout", pem,
+                 "-out", pem)
+        self.tls.load_cert_chain(pem)
+        for host in ("web1", "web2"):
+            self.listen(host, (53, 443))
+
+    def listen(self, host: str, ports: tuple[int, ...] = PORTS) -> None:
         with self.inside(host):
-            for port in PORTS:
+            for port in ports:
                 udp = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
                 udp.bind(("::", port))
                 tcp = socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True)
@@ -92,11 +109,13 @@ class Site:
         if listens:
             self.sockets.register(one.accept()[0], selectors.EVENT_READ, (name, False))
         elif one.type == socket.SOCK_DGRAM:
-            one.sendto(name.encode(), one.recvfrom(999)[1])
+            request, client = one.recvfrom(999)
+            one.sendto(reply(name, request, False), client)
         else:
             self.sockets.unregister(one)
-            with one:
-                one.send((b"HTTP/1.0 200 OK\n\n" if one.recv(999).startswith(b"GET") else b"") + name.encode())
+            one.settimeout(30)
+            with self.tls.wrap_socket(one, server_side=True) if name.endswith(":443") else one as stream:
+                stream.send(reply(name, stream.recv(999), True))
 
     def ask(self, to: str, port: int = 80, protocol: str = "tcp", timeout: float = 10) -> str:
         """The answer to a new client, or "" for none."""

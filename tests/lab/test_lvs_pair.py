@@ -139,3 +139,14 @@ def test_sync_begins_when_the_file_gets_it_and_follows_its_device(site):
             site.plug("r%d" % number, 70, number)
         standby_learns(weight)
     wait_for(lambda: sync()["ok"] and sync()["standby_at_ms"], "the status to say that sync works")
+
+
+def test_standby_with_a_faulty_file_is_unable(site):
+    begin(site)
+    good = site.conf.read_text()
+    for wrong in ("shceduler = rr", "scheduler = wlc"):
+        site.conf.write_text(good.replace("scheduler = rr", wrong))
+        says(site, "r2", f"health: unable\nfailure: {site.conf}:")
+        says(site, "r1", f"state: active\nhealth: degraded\nwarning: {site.conf}:")
+        site.conf.write_text(good)
+        says(site, "r1", "partner: standby, healthy")

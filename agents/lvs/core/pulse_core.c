@@ -58,6 +58,7 @@ struct pulse {
 	bool stop_failed;
 	char warning[256]; /* of the last good check */
 	char failure[256]; /* what the last failed start or check said */
+	char file_fault[256]; /* why lvsd would refuse lvs.cf; "" = it would not */
 	bool serving; /* active_cmd is due or ran last, not inactive_cmd */
 	bool told_serving; /* active_cmd ran last */
 	uint64_t command; /* the active_cmd or inactive_cmd that runs, 0 = none */
@@ -66,6 +67,7 @@ struct pulse {
 	unsigned failed_checks, announcements_due;
 	uint64_t next_job_ms; /* of the next check, or attempt to stop */
 	uint64_t unable_until_ms, no_failback_until_ms;
+	uint64_t partner_barred_until_ms; /* its start has failed, with the file that it still has */
 	uint64_t yield_ms; /* 0, or when to leave the service to a partner that stands by */
 	uint64_t outranked_ms; /* when yield_ms was set */
 
@@ -105,9 +107,15 @@ static bool has_failed(const struct pulse *p)
 	return p->failed || p->now_ms < p->unable_until_ms;
 }
 
+/* A router that runs needs no file; one that is to start does. */
+static bool lacks_file(const struct pulse *p)
+{
+	return p->file_fault[0] && (p->state == PULSE_STANDBY || p->state == PULSE_CLAIMING);
+}
+
 static enum pulse_health health(const struct pulse *p)
 {
-	if (p->shutting_down || has_failed(p) || p->found.no_link[0])
+	if (p->shutting_down || has_failed(p) || lacks_file(p) || p->found.no_link[0])
 		return PULSE_UNABLE;
 	return p->found.isolated && p->links == PULSE_HEALTHY ? PULSE_DEGRADED : p->links;
 }
@@ -392,6 +400,14 @@ static void compare_files(struct pulse *p)
 	p->files_differ = differ;
 }
 
+static void follow_partners_start(struct pulse *p, const struct pulse_heartbeat *h)
+{
+	if (h->state == PULSE_ACTIVE || h->incarnation != p->partner.incarnation || h->digest != p->partner.digest)
+		p->partner_barred_until_ms = 0;
+	else if (p->partner.state == PULSE_STARTING && h->fitness.health == PULSE_UNABLE)
+		p->partner_barred_until_ms = p->now_ms + FAILBACK_AFTER_FAILURE_MS;
+}
+
 static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 {
 	struct pulse_heartbeat h;
@@ -435,6 +451,7 @@ static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 			state_names[h.state], "its heartbeat says so", "health=%s", health_names[h.fitness.health]);
 	/* It may have served while it was silent. */
 	p->announce_due |= p->state == PULSE_ACTIVE && (h.state == PULSE_ACTIVE || !p->partner_alive);
+	follow_partners_start(p, &h);
 	p->partner = h;
 	p->setup.force_active &= !p->setup.fos;
 	p->partner_alive = true;
@@ -512,9 +529,17 @@ static uint64_t steady_ms(const struct pulse *p, bool fitter)
 	return p->found.no_link[0] || p->links != PULSE_HEALTHY || half < YIELD_MS ? YIELD_MS : half;
 }
 
+/* Each attempt of the partner is a gap for the clients, unless this router reaches nobody anyway. */
+static bool is_partner_barred(const struct pulse *p)
+{
+	return p->now_ms < p->partner_barred_until_ms && !has_lost_a_network(&p->found) &&
+	       (p->found.reach.servers || !p->partner.fitness.reach.servers);
+}
+
 static const char *why_yield(struct pulse *p)
 {
-	bool standing_by = partner_is(p, PULSE_STANDBY), fitter = standing_by && compare_with_partner(p) < 0;
+	bool standing_by = partner_is(p, PULSE_STANDBY) && !is_partner_barred(p);
+	bool fitter = standing_by && compare_with_partner(p) < 0;
 
 	if (!fitter && !(standing_by && p->partner.wants_failback && health(p) != PULSE_UNABLE && !outranks_partner(p))) {
 		p->yield_ms = 0;
@@ -620,6 +645,14 @@ static void on_findings(struct pulse *p, const struct pulse_findings *f)
 	p->found = *f;
 }
 
+static void on_file(struct pulse *p, const struct clu_device *d)
+{
+	p->digest = d->id;
+	snprintf(p->file_fault, sizeof(p->file_fault), "%.*s", (int)d->len, d->len ? (const char *)d->data : "");
+	if (d->len)
+		clu_out_note(p->out, CLU_ERR, "pulse.file", p->setup.file, "", "faulty", p->file_fault, NULL);
+}
+
 static void on_device(struct pulse *p, const struct clu_device *d)
 {
 	if (d->what == PULSE_DEVICE_HEARTBEAT) {
@@ -636,7 +669,7 @@ static void on_device(struct pulse *p, const struct clu_device *d)
 
 		on_findings(p, memcpy(&found, d->data, sizeof(found)));
 	} else if (d->what == PULSE_DEVICE_DIGEST) {
-		p->digest = d->id;
+		on_file(p, d);
 	} else if (d->what == PULSE_DEVICE_RELOAD) {
 		p->reload_due = true;
 	}
@@ -697,20 +730,33 @@ static void put_reach(const char *label, const struct pulse_reach *reach, struct
 		clu_buf_printf(ret, "%s: real servers %u, silent public networks %u\n", label, reach->servers, reach->lost_networks);
 }
 
+static const char *warning_of(const struct pulse *p)
+{
+	if (p->found.reach.program_failed)
+		return "fitness_program fails; the log says why";
+	return p->warning[0] || lacks_file(p) ? p->warning : p->file_fault;
+}
+
+static const char *shown_health(enum pulse_health h, bool warned)
+{
+	return health_names[warned && h == PULSE_HEALTHY ? PULSE_DEGRADED : h];
+}
+
 static void dump(const void *core, struct clu_buf *ret)
 {
 	static const char *const channels[PULSE_CHANNELS] = { "public", "private" };
 	const struct pulse *p = core;
 	/* A warning is no reason to move: the partner would have to start with the same file. */
-	const char *warning = p->found.reach.program_failed ? "fitness_program fails; the log says why" : p->warning;
-	enum pulse_health shown = *warning && health(p) == PULSE_HEALTHY ? PULSE_DEGRADED : health(p);
+	const char *warning = warning_of(p);
 	char when[32];
 	struct tm tm;
 
 	clu_buf_printf(ret, "role: %s\nstate: %s\nhealth: %s\n", p->setup.primary ? "primary" : "backup", state_names[p->state],
-		health_names[shown]);
+		shown_health(health(p), *warning));
 	if (has_failed(p))
 		clu_buf_printf(ret, "failure: %s\n", p->failure);
+	else if (lacks_file(p))
+		clu_buf_printf(ret, "failure: %s\n", p->file_fault);
 	else if (p->found.no_link[0])
 		clu_buf_printf(ret, "failure: device %s has no link\n", p->found.no_link);
 	else if (p->found.isolated)
@@ -729,7 +775,7 @@ static void dump(const void *core, struct clu_buf *ret)
 		return;
 	}
 	clu_buf_printf(ret, "partner: %s, %s\nheard on:", state_names[p->partner.state],
-		p->partner.piranha ? "Piranha" : health_names[p->partner.fitness.health]);
+		p->partner.piranha ? "Piranha" : shown_health(p->partner.fitness.health, p->partner.fitness.reach.program_failed));
 	for (unsigned i = 0; i < PULSE_CHANNELS; i++) {
 		if (p->channel_heard_ms[i] && p->now_ms < p->channel_heard_ms[i] + p->setup.pair.deadtime_ms)
 			clu_buf_printf(ret, " %s", channels[i]);

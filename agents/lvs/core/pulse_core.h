@@ -37,7 +37,7 @@ enum pulse_state { PULSE_STANDBY,
 enum pulse_device {
 	PULSE_DEVICE_HEARTBEAT, /* action: send on every channel; event: came from the partner on channel `id`, MAC verified */
 	PULSE_DEVICE_LINKS, /* event: `result` is the enum pulse_health that the links allow */
-	PULSE_DEVICE_DIGEST, /* event: `id` is the digest of lvs.cf */
+	PULSE_DEVICE_DIGEST, /* event: `id` is the digest of lvs.cf, and `data` says why lvsd would refuse it, if it would */
 	PULSE_DEVICE_RELOAD, /* event: SIGHUP */
 	PULSE_DEVICE_FINDINGS, /* event: `data` is a struct pulse_findings */
 };

@@ -5,7 +5,7 @@
 
 static bool comparable(const struct pulse_fitness *a, const struct pulse_fitness *b)
 {
-	return a->reach.plan && a->reach.plan == b->reach.plan;
+	return a->reach.plan && b->reach.plan;
 }
 
 int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitness *b)
@@ -15,7 +15,9 @@ int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitn
 			return b->reach.lost_networks - a->reach.lost_networks;
 		if (a->reach.program_failed != b->reach.program_failed)
 			return b->reach.program_failed - a->reach.program_failed;
-		if (a->reach.servers != b->reach.servers)
+		/* Of different lists of servers, only "none answers" can be compared. */
+		if (a->reach.servers != b->reach.servers &&
+			(a->reach.plan == b->reach.plan || !a->reach.servers || !b->reach.servers))
 			return a->reach.servers - b->reach.servers;
 	}
 	return (int)a->health - (int)b->health;

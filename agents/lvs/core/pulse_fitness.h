@@ -16,7 +16,7 @@ enum pulse_health { PULSE_UNABLE,
 
 /* What answers a router's ARP requests and neighbour solicitations. */
 struct pulse_reach {
-	uint32_t plan; /* hash of what is asked; counts of different plans are not compared. 0: nothing is known */
+	uint32_t plan; /* hash of what is asked and counted. 0: nothing is known */
 	uint8_t lost_networks; /* public networks on which nothing answers */
 	uint8_t servers; /* real servers that answer */
 	bool program_failed; /* fitness_program, at its last run */

@@ -28,6 +28,7 @@
 #include "clu_running.h"
 #include "lvs_clock.h"
 #include "lvs_cluster.h"
+#include "lvs_parse.h"
 #include "lvs_yield.h"
 #include "lvsd_peers.h"
 #include "lvsd_run.h"
@@ -254,8 +255,8 @@ static bool read_configuration(struct monitor *m)
 	struct lvs_conf *conf = NULL;
 	int r = lvs_cluster_load(m->name, LVSD_DEFAULT_CONF, &conf, &ignored, &ignored);
 
+	m->faulty = r < 0 || (r > 0 && lvs_conf_check(m->name, conf, &ignored, &ignored));
 	clu_buf_free(&ignored);
-	m->faulty = r < 0;
 	if (r > 0) {
 		m->configured = true;
 		m->steady_ms = conf->pair.deadtime_ms / 2;

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "clu_log.h"
+#include "lvs_nft_text.h"
 #include "lvs_parse.h"
 #include "lvsd.h"
 #include "pulse_leftovers.h"
@@ -153,14 +154,19 @@ static void tell_findings(void *ctx, const struct pulse_findings *f)
 	clu_shell_device_said(n->shell, &(struct clu_device){ .what = PULSE_DEVICE_FINDINGS, .data = f, .len = sizeof(*f) });
 }
 
-/* A faulty file leaves the survey as it is; lvsd reports the fault. */
-static void follow_file(struct net *n, const struct clu_buf *text)
+/* A faulty file leaves the survey as it is. */
+static void follow_file(struct net *n, const struct clu_buf *text, struct clu_buf *errs)
 {
+	const struct pulse_setup *s = &n->setup->core;
 	struct clu_buf ignored = CLU_BUF_INIT;
-	struct lvs_conf *conf;
+	struct lvs_conf *conf = NULL;
 
-	if (lvs_conf_parse(n->setup->core.file, clu_buf_text(text), text->len, false, &conf, &ignored, &ignored) == 0) {
-		conf->pair = n->setup->core.pair;
+	if (lvs_conf_parse(s->file, clu_buf_text(text), text->len, false, &conf, errs, &ignored) < 0 ||
+		lvs_conf_check(s->file, conf, errs, &ignored) ||
+		(!strcmp(s->director, "nft") && lvs_nft_check(s->file, conf, errs) < 0)) {
+		lvs_conf_free(conf);
+	} else {
+		conf->pair = s->pair;
 		pulse_neigh_configure(n->neigh, conf);
 	}
 	clu_buf_free(&ignored);
@@ -175,12 +181,19 @@ static void tell_digest(struct net *n)
 	(void)lvs_conf_read_file(n->setup->core.file, &text, &errs);
 	for (size_t i = 0; i < text.len; i++)
 		digest = (digest ^ (uint8_t)text.data[i]) * 0x100000001b3u;
-	if (n->neigh && digest != n->digest)
-		follow_file(n, &text);
+	if (digest != n->digest) {
+		struct clu_device file = { .what = PULSE_DEVICE_DIGEST, .id = digest };
+
+		if (n->neigh) {
+			follow_file(n, &text, &errs);
+			file.data = clu_buf_text(&errs);
+			file.len = strcspn(file.data, "\n");
+		}
+		clu_shell_device_said(n->shell, &file);
+	}
 	n->digest = digest;
 	clu_buf_free(&text);
 	clu_buf_free(&errs);
-	tell(n, PULSE_DEVICE_DIGEST, digest, 0);
 }
 
 static void on_tick(void *data)

@@ -38,6 +38,15 @@ static bool status_has(const struct sim_pair *w, unsigned n, const char *text)
 	return has;
 }
 
+static void finds(struct sim_pair *w, unsigned n, struct pulse_reach reach)
+{
+	struct pulse_findings found = { .reach = reach };
+	struct clu_device said = { .what = PULSE_DEVICE_FINDINGS, .data = &found };
+
+	sim_pair_feed(w, n, (struct clu_event){ .type = CLU_EV_DEVICE, .u.device = said });
+	sim_pair_pass(w, 20000);
+}
+
 #define assert_serves(w, n) assert_true((w).r[n].serving && !(w).r[!(n)].serving)
 
 static void test_crash_return_and_orderly_end(void **state)
@@ -286,6 +295,37 @@ static void test_active_cmd_does_not_run_for_a_start_that_fails(void **state)
 	end(&w);
 }
 
+static void test_routers_with_different_servers_are_compared(void **state)
+{
+	struct sim_pair w;
+
+	begin(&w, 18, 0);
+	finds(&w, 0, (struct pulse_reach){ .plan = 1, .servers = 2 });
+	finds(&w, 1, (struct pulse_reach){ .plan = 3, .servers = 3 });
+	assert_serves(w, 0);
+	finds(&w, 0, (struct pulse_reach){ .plan = 1 });
+	assert_serves(w, 1);
+	finds(&w, 1, (struct pulse_reach){ .plan = 3, .servers = 3, .lost_networks = 1 });
+	assert_serves(w, 0);
+	end(&w);
+}
+
+static void test_partner_whose_start_has_failed_is_tried_again_only_in_need(void **state)
+{
+	struct sim_pair w;
+
+	begin(&w, 19, 0);
+	w.r[1].broken = true;
+	finds(&w, 1, (struct pulse_reach){ .plan = 1, .servers = 2 });
+	finds(&w, 0, (struct pulse_reach){ .plan = 1, .servers = 2, .program_failed = true });
+	assert_int_equal(w.r[1].starts, 1);
+	assert_true(status_has(&w, 1, "partner: active, degraded"));
+	w.r[1].broken = false;
+	finds(&w, 0, (struct pulse_reach){ .plan = 1 });
+	assert_serves(w, 1);
+	end(&w);
+}
+
 static void test_fault_of_both_routers_moves_nothing(void **state)
 {
 	struct sim_pair w;
@@ -421,6 +461,8 @@ int main(void)
 		cmocka_unit_test(test_cluster_router_yields_to_the_fittest_node_after_a_fresh_message),
 		cmocka_unit_test(test_cluster_router_stays_when_the_other_node_loses_its_link_too),
 		cmocka_unit_test(test_active_cmd_does_not_run_for_a_start_that_fails),
+		cmocka_unit_test(test_routers_with_different_servers_are_compared),
+		cmocka_unit_test(test_partner_whose_start_has_failed_is_tried_again_only_in_need),
 		cmocka_unit_test(test_fault_of_both_routers_moves_nothing),
 		cmocka_unit_test(test_heartbeats_of_an_older_release_still_tell_the_health),
 		cmocka_unit_test(test_of_two_active_routers_the_one_that_was_cut_off_stops),

@@ -150,3 +150,15 @@ def test_standby_with_a_faulty_file_is_unable(site):
         says(site, "r1", f"state: active\nhealth: degraded\nwarning: {site.conf}:")
         site.conf.write_text(good)
         says(site, "r1", "partner: standby, healthy")
+
+
+@release_tier
+def test_old_modes_do_not_return_with_the_router(site):
+    begin(site)
+    site.run("r1", "lvsadm", "disable", "web1")
+    for old, new in (("r1", "r2"), ("r2", "r1")):
+        site.ip("switch", f"link set {old}-60 down")
+        serves(site, new)
+        site.ip("switch", f"link set {old}-60 up")
+        says(site, new, "partner: standby, healthy")
+    assert "disabled" not in site.run("r1", "lvsadm", "show").stdout

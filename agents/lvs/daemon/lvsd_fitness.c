@@ -334,8 +334,10 @@ static void on_message(cpg_handle_t cpg, const struct cpg_name *group, uint32_t 
 		pulse_neigh_add_node(m->neigh, &its);
 	}
 	lvs_yield_heard(&m->yield, id, &h.fitness, h.state != PULSE_STANDBY, lvs_now_ms());
-	if (h.state == PULSE_ACTIVE)
+	if (h.state == PULSE_ACTIVE) {
+		pulse_neigh_saw_router(m->neigh);
 		(void)lvsd_file_write(m->name, LVSD_SEEN, &(struct clu_buf)CLU_BUF_INIT); /* else a takeover is slower */
+	}
 	if (h.state == PULSE_CLAIMING) {
 		look_at_links(m);
 		report(m);

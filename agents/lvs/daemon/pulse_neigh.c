@@ -392,6 +392,12 @@ void pulse_neigh_add_node(struct pulse_neigh *n, const struct lvs_addr *a)
 		add_neighbour(n, ethernet(n, 0)->sll_ifindex, a);
 }
 
+void pulse_neigh_saw_router(const struct pulse_neigh *n)
+{
+	if (n->conf && !n->conf->syncdaemon && !lvsd_file_exists(n->name, LVSD_STATE))
+		lvsd_file_remove(n->name, LVSD_SERVERS);
+}
+
 static void run_round(struct pulse_neigh *n)
 {
 	enum pulse_program_result program = pulse_program_poll(n->program, n->conf);

@@ -15,6 +15,8 @@ struct pulse_neigh;
  */
 struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const char *name, const struct lvs_addr *own, const struct lvs_addr *partner,
 	void (*found)(void *ctx, const struct pulse_findings *f), void *ctx);
+/* Another router serves. Without syncdaemon, the server states that are stored here are then out of date. */
+void pulse_neigh_saw_router(const struct pulse_neigh *n);
 void pulse_neigh_free(struct pulse_neigh *n); /* accepts NULL */
 /* The first call starts the rounds. Ownership of conf passes. */
 void pulse_neigh_configure(struct pulse_neigh *n, struct lvs_conf *conf);

@@ -212,6 +212,15 @@ static int32_t on_hangup(int32_t sig, void *data)
 	return 0;
 }
 
+static void tell_heartbeat(struct net *n, unsigned channel, const char *bytes, size_t len)
+{
+	struct pulse_heartbeat h;
+
+	if (n->neigh && pulse_heartbeat_read(bytes, len, &h) == 0 && h.state == PULSE_ACTIVE)
+		pulse_neigh_saw_router(n->neigh);
+	clu_shell_device_said(n->shell, &(struct clu_device){ PULSE_DEVICE_HEARTBEAT, channel, 0, bytes, len });
+}
+
 static int32_t on_heartbeats(int32_t fd, int32_t revents, void *data)
 {
 	struct net *n = data;
@@ -233,8 +242,7 @@ static int32_t on_heartbeats(int32_t fd, int32_t revents, void *data)
 			clu_log(CLU_WARNING, "heartbeat from %s is not signed with heartbeat_key; give both routers the same key",
 				lvs_addr_text(&sender, text));
 		else
-			clu_shell_device_said(n->shell, &(struct clu_device){ PULSE_DEVICE_HEARTBEAT, channel, 0, bytes,
-								(size_t)len });
+			tell_heartbeat(n, channel, bytes, (size_t)len);
 	}
 	return 0;
 }

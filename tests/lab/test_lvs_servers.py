@@ -147,3 +147,14 @@ def test_session_leaves_a_dead_server_that_would_be_quiesced(site, tmp_path):
     assert answers(site) == WEB1
     alive.unlink()
     served_by(site, WEB2)
+
+
+def test_forwarding_is_restored(site):
+    start(site, block(4, 100, ""))
+    site.run("r1", "sh", "-c", "echo 0 >/proc/sys/net/ipv4/ip_forward")
+    served_by(site, BOTH)
+
+
+def test_check_warns_when_all_servers_are_down(site):
+    start(site, block(4, 100, "", 81))
+    wait_for(lambda: "no real server" in site.run("r1", "lvsd", "--check").stderr, "the warning")

@@ -104,6 +104,8 @@ void lvsd_record(struct lvsd *l);
 
 /* Can this configuration run here? Begins to probe its new addresses. 0 or negative errno with why. */
 int lvsd_admit(struct lvsd *l, const char *file, const struct lvs_conf *conf, struct clu_buf *why);
+/* Turns forwarding on where NAT needs it, and logs that. 0 or negative errno with why. */
+int lvsd_ensure_forwarding(const struct lvs_conf *conf, struct clu_buf *why);
 /* The first configuration takes effect; ownership passes. Warnings and errors are appended to why. */
 int lvsd_commit_first(struct lvsd *l, struct lvs_conf *conf, struct clu_buf *why);
 /* Reads the file again. The verdict is in l->reload_error once l->next is NULL. */

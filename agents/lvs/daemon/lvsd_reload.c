@@ -54,17 +54,24 @@ static int apply_marks(struct lvsd *l, const struct lvs_conf *conf, struct clu_b
 	return has_mark_ports(conf) ? r : 0;
 }
 
+int lvsd_ensure_forwarding(const struct lvs_conf *conf, struct clu_buf *why)
+{
+	struct clu_buf changed = CLU_BUF_INIT;
+	int r = lvs_sysctl_forwarding(conf, &changed, why);
+
+	lvsd_log_lines(CLU_NOTICE, clu_buf_text(&changed));
+	clu_buf_free(&changed);
+	return r;
+}
+
 /* Settings and table, then addresses, then checks (doc/original/lvs.md 5). Ownership of conf passes. */
 static int commit(struct lvsd *l, enum lvs_event_type type, struct lvs_conf *conf, struct clu_buf *why)
 {
 	struct lvs_event ev = { .type = type, .u.conf = conf };
 	struct lvs_actions later = { NULL, 0, 0 };
-	struct clu_buf changed = CLU_BUF_INIT;
 	bool first = !lvs_core_conf(l->core);
-	int r = lvs_sysctl_forwarding(conf, &changed, why);
+	int r = lvsd_ensure_forwarding(conf, why);
 
-	lvsd_log_lines(CLU_NOTICE, clu_buf_text(&changed));
-	clu_buf_free(&changed);
 	if (r < 0) {
 		lvs_conf_free(conf);
 		return r;

@@ -46,6 +46,22 @@ static json_t *status(struct lvsd *l)
 	return root;
 }
 
+static bool has_empty_service(const struct lvs_core *core)
+{
+	const struct lvs_conf *conf = lvs_core_conf(core);
+
+	for (unsigned v = 0; v < conf->n_virtuals; v++) {
+		struct lvs_real_info real;
+		bool empty = conf->virtuals[v].active;
+
+		for (unsigned s = 0; empty && s < conf->virtuals[v].n_servers; s++)
+			empty = !lvs_core_real(core, v, s, &real) || real.state == LVS_RS_DOWN;
+		if (empty)
+			return true;
+	}
+	return false;
+}
+
 static json_t *verify(struct lvsd *l)
 {
 	struct clu_buf why = CLU_BUF_INIT, unfit = CLU_BUF_INIT;
@@ -61,6 +77,8 @@ static json_t *verify(struct lvsd *l)
 		json_object_set_new(root, "warning", json_string("the last reload was refused; \"lvsd --status\" says why"));
 	else if (l->sync_fault[0])
 		json_object_set_new(root, "warning", clu_json_text(l->sync_fault));
+	else if (has_empty_service(l->core))
+		json_object_set_new(root, "warning", json_string("a virtual server has no real server that is up; see \"lvsd --status\""));
 	clu_buf_free(&unfit);
 	clu_buf_free(&why);
 	return root;

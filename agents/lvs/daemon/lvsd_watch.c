@@ -163,6 +163,8 @@ int lvsd_audit(struct lvsd *l, struct lvs_table *ret, struct clu_buf *why)
 		clu_buf_printf(why, "the table is not in the kernel: %s", l->apply_why);
 	if (r >= 0 && l->has_marks)
 		r = lvs_marks_apply(l->marks, lvs_core_conf(l->core), why);
+	if (r >= 0)
+		r = lvsd_ensure_forwarding(lvs_core_conf(l->core), why);
 	if (ret)
 		*ret = found;
 	else

@@ -158,3 +158,11 @@ def test_forwarding_is_restored(site):
 def test_check_warns_when_all_servers_are_down(site):
     start(site, block(4, 100, "", 81))
     wait_for(lambda: "no real server" in site.run("r1", "lvsd", "--check").stderr, "the warning")
+
+
+def test_wrong_name_starts_no_second_router(site):
+    start(site, block(4, 100, ""))
+    for words, code in ((["--status"], 3), (["--director=" + DIRECTOR, "-c", str(site.conf)], 1)):
+        done = site.run("r1", "lvsd", "--name=other", *words, check=False)
+        assert done.returncode == code and "add --name=lvs" in done.stderr
+    assert answers(site) == BOTH

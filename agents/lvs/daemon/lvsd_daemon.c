@@ -261,6 +261,47 @@ int lvsd_clean(const struct lvsd_opts *o, struct clu_buf *why)
 	return r;
 }
 
+static bool is_served_by(const char *router, const char *service)
+{
+	json_t *status = NULL, *virtuals;
+	bool served = false;
+
+	(void)lvsd_ask(router, "status", LVSD_CLIENT_MS, &status); /* one that is dead must not hinder a start */
+	virtuals = json_object_get(status, "virtuals");
+	for (size_t i = 0; i < json_array_size(virtuals); i++) {
+		const char *its = json_string_value(json_object_get(json_array_get(virtuals, i), "service"));
+
+		served |= its && !strcmp(its, service);
+	}
+	json_decref(status);
+	return served;
+}
+
+/* A record also names services that were removed, so its router has the last word. */
+static int refuse_shared_service(const char *name, const struct lvs_table *own, struct clu_buf *why)
+{
+	json_t *others = lvsd_run_others(name);
+	char text[LVS_SVC_TEXT];
+	int r = 0;
+
+	for (size_t i = 0; !r && i < json_array_size(others); i++) {
+		const char *other = json_string_value(json_array_get(others, i));
+		struct lvsd_record rec;
+
+		(void)lvsd_state_read(other, &rec);
+		for (unsigned k = 0; !r && k < own->n_svcs; k++) {
+			if (lvs_table_find(&rec.services, &own->svcs[k]) && is_served_by(other, lvs_svc_text(&own->svcs[k], text)))
+				r = -EADDRINUSE;
+		}
+		if (r < 0)
+			clu_buf_printf(why, "the router \"%s\" already serves %s on this node; to reach that router, add --name=%s\n",
+				other, text, other);
+		lvsd_record_done(&rec);
+	}
+	json_decref(others);
+	return r;
+}
+
 /* Takes over what a killed lvsd has left: the kernel has gone on forwarding. 1: there was something; 0; negative errno. */
 static int adopt(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *why)
 {
@@ -278,6 +319,8 @@ static int adopt(struct lvsd *l, const struct lvs_conf *conf, struct clu_buf *wh
 	}
 	if (r >= 0 || r == -ENOENT)
 		r = lvs_conf_table(conf, &known);
+	if (r >= 0 && !left)
+		r = refuse_shared_service(l->opts->name, &known, why);
 	for (unsigned i = 0; left && r >= 0 && i < rec.services.n_svcs; i++)
 		r = lvs_table_add(&known, &rec.services.svcs[i]) ? 0 : -ENOMEM;
 	if (r >= 0 && (r = l->director->ops->read(l->director, &known, false, &found, why)) < 0)

@@ -3,8 +3,10 @@
 
 #include "lvsd_run.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -192,6 +194,27 @@ void lvsd_file_remove(const char *name, enum lvsd_file which)
 
 	if (lvsd_run_path(name, which, path) >= 0)
 		(void)unlink(path);
+}
+
+json_t *lvsd_run_others(const char *name)
+{
+	DIR *dir = opendir(clu_path(CLU_PATH_RUN));
+	json_t *names = json_array();
+	const struct dirent *e;
+
+	while (dir && (e = readdir(dir)) != NULL) {
+		char other[NAME_MAX];
+
+		if (fnmatch("lvsd-?*.state", e->d_name, 0))
+			continue;
+		snprintf(other, sizeof(other), "%s", e->d_name + strlen("lvsd-"));
+		other[strlen(other) - strlen(".state")] = '\0';
+		if (strcmp(other, name))
+			json_array_append_new(names, json_string(other));
+	}
+	if (dir)
+		closedir(dir);
+	return names;
 }
 
 int lvsd_state_write(const char *name, const struct lvsd_record *rec)

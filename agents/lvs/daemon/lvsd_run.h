@@ -49,6 +49,9 @@ int lvsd_file_read(const char *name, enum lvsd_file which, size_t max, struct cl
 bool lvsd_file_exists(const char *name, enum lvsd_file which);
 void lvsd_file_remove(const char *name, enum lvsd_file which);
 
+/* The names of the other routers that have a record on this node, as a new array. */
+json_t *lvsd_run_others(const char *name);
+
 /* What an lvsd has put into the kernel. */
 struct lvsd_record {
 	char director[16];

@@ -107,11 +107,23 @@ int lvsd_ask_json(const char *name, json_t *request, unsigned limit_ms, json_t *
 	return r;
 }
 
+static void tell_not_running(const char *program, const char *name)
+{
+	json_t *others = lvsd_run_others(name);
+
+	fprintf(stderr, "%s: \"%s\" is not running on this node (no answer on its socket); ", program, name);
+	if (!json_array_size(others))
+		fputs("start it with \"lvsd -c FILE\", or with \"clusvcadm -e SERVICE\" where a cluster manages it", stderr);
+	for (size_t i = 0; i < json_array_size(others); i++)
+		fprintf(stderr, "%s --name=%s", i ? " or" : "for a router of this node, add", json_string_value(json_array_get(others, i)));
+	fputc('\n', stderr);
+	json_decref(others);
+}
+
 int lvsd_ask_failed(const char *program, const char *name, int error, unsigned limit_ms)
 {
 	if (error == -ECONNREFUSED)
-		fprintf(stderr, "%s: \"%s\" is not running on this node (no answer on its socket); start it with"
-			" \"lvsd -c FILE\", or with \"clusvcadm -e SERVICE\" where a cluster manages it\n", program, name);
+		tell_not_running(program, name);
 	else if (error == -ETIMEDOUT)
 		fprintf(stderr, "%s: \"%s\" does not answer within %u s (stopped or overloaded); look at its log, end it"
 			" with \"lvsd --stop\"\n", program, name, limit_ms / 1000);

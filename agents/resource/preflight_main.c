@@ -295,6 +295,23 @@ static enum rg_answer address(void)
 	return r < 0 ? RG_A_UNKNOWN : RG_A_PRESENT;
 }
 
+/* RG_Q_SAME_FILE reports a missing file. */
+static enum rg_answer router_file(const char *name, const char *director)
+{
+	const char *argv[] = { HAWSER_SBIN_DIR "/lvsd", "--test-start", "-c", name, "--director", director, NULL };
+	struct clu_buf ignored = CLU_BUF_INIT;
+	char path[PATH_MAX];
+	int code;
+
+	if (preflight_file(name, path) != RG_A_PRESENT)
+		return RG_A_UNKNOWN;
+	code = clu_capture(argv, TOOL_DEADLINE_S, &ignored, NULL);
+	clu_buf_free(&ignored);
+	if (code == EXIT_FAILURE)
+		return RG_A_ROUTER_REFUSES;
+	return code ? RG_A_UNKNOWN : RG_A_PRESENT;
+}
+
 static enum rg_answer user(const char *name)
 {
 	errno = 0;
@@ -371,6 +388,8 @@ static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
 		return drbd_resource(arguments[0]);
 	case RG_Q_ADDRESS:
 		return address();
+	case RG_Q_ROUTER_FILE:
+		return router_file(arguments[0], arguments[1]);
 	case RG_Q_USER:
 		return user(arguments[0]);
 	case RG_Q_UNIT:

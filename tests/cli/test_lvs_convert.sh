@@ -63,6 +63,14 @@ if ! grep -q 'in:4: warning: .*earlier line' "$work/out" || ! grep -q 'ping -c 1
 	failed=1
 fi
 
+printf '%s\n' virtual=10.0.0.1:80 ' real=10.1.0.1 gate' ' receive="all.OK"' \
+	virtual=10.0.0.1:81 ' real=10.1.0.1 gate' ' checktype=external' ' checkport=9' >"$work/in"
+./lvs_convert "$work/in" >"$work/out" 2>&1
+if ! grep -q 'in:3: warning: .*only a dot' "$work/out" || grep -q check_port "$work/out"; then
+	echo "FAIL: a wildcard needs a warning, and an external check the server's port: $(cat "$work/out")"
+	failed=1
+fi
+
 seq -f 'virtual v%g { }' 300 >"$work/in"
 refused "at most 256" ./lvsd -t --inline -c "$work/in"
 { echo 'virtual v {'; seq -f 'server s%g { }' 300; } >"$work/in"

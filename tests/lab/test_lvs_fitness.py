@@ -109,3 +109,14 @@ def test_switch_that_takes_both_links_stops_nothing(cluster):
     stays(cluster, router, "has no link")
     other.mend(INSIDE)
     serves(cluster, other)
+
+
+def test_faulty_file_of_a_standby_is_a_problem(cluster):
+    good = lab_conf.sample(lab_cluster.TOP, "lvs.cf.sample")
+    router, standby = roles(cluster)
+    router.write(lab_conf.LVS_CF, good)
+    standby.write(lab_conf.LVS_CF, good.replace("scheduler =", "shceduler ="))
+    router.write("/root/new.conf", conf(9, SERVICE.split("<router", 1)[0] + "</lvs></service>"))
+    router.run("ccs_tool", "update", "--force", "/root/new.conf", timeout=60, check=True)
+    wait_for(lambda: "is refused by lvsd" in router.run("clustat", "--survival").out,
+             lambda: router.run("clustat", "--survival").out, every=1)

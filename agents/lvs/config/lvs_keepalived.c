@@ -324,6 +324,8 @@ static void put_fall(struct lvs_source *src, const struct stmt *v, const struct 
 	if (retry)
 		retries = strtoul(stmt_word(retry, 1), NULL, 10);
 	lvs_source_put(src, retry ? retry : server, "fall = %lu\n", retries + 1);
+	if (check && retries)
+		lvs_source_warn(src, v, "a failed check is repeated after delay_loop, so a dead server may leave later; lower interval or fall");
 }
 
 /* The keys that mean this server's check, in a virtual or a server block. */

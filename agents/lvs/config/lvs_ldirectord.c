@@ -125,8 +125,10 @@ static void put_body(struct lvs_source *src, const struct stmt *s, const char *p
 {
 	struct clu_buf text = CLU_BUF_INIT;
 	const char *p = pattern;
+	bool wildcard = false;
 
 	for (; *p && !strchr("^$*+?()[]{}|", *p) && (*p != '\\' || (p[1] && strchr("^$*+?()[]{}|./-", p[1]))); p++) {
+		wildcard |= *p == '.';
 		p += *p == '\\';
 		clu_buf_append(&text, p, 1);
 	}
@@ -134,6 +136,8 @@ static void put_body(struct lvs_source *src, const struct stmt *s, const char *p
 		lvs_source_warn(src, s, "a regular expression is not converted, so only the status is checked; see check_body in lvs.cf(5)");
 	else if (text.len)
 		lvs_source_put_text(src, s, "check_body", clu_buf_text(&text));
+	if (!*p && wildcard)
+		lvs_source_warn(src, s, "\".\" matches only a dot, because check_body is plain text; write the text of the page");
 	clu_buf_free(&text);
 }
 
@@ -153,6 +157,7 @@ static void put_page(struct lvs_source *src, const struct stmt *request, unsigne
 static void put_http(struct lvs_source *src, const struct stmt *v, const char *kind)
 {
 	lvs_source_put(src, v, "check = %s\n", kind);
+	lvs_source_warn(src, v, "the check follows no redirect; request the final page, or see check_status in lvs.cf(5)");
 	put_page(src, stmt_take(v, "request"), 1, stmt_take(v, "receive"), 1);
 	lvs_source_put_value(src, stmt_take(v, "virtualhost"), "check_host");
 }
@@ -240,7 +245,9 @@ static void put_check(struct lvs_source *src, const struct stmt *v, const struct
 		put_negotiation(src, v, vip->port, udp);
 		negotiates = true;
 	}
-	lvs_source_put_value(src, stmt_take(v, "checkport"), "check_port");
+	/* An external program gets the port of the server. */
+	if (strncmp(kind, "external", strlen("external")))
+		lvs_source_put_value(src, stmt_take(v, "checkport"), "check_port");
 	lvs_source_put_value(src, setting(v, "failurecount"), "fall");
 	lvs_source_put_text(src, interval ? interval : v, "interval", interval ? stmt_word(interval, 1) : "10");
 	put_limit(src, v, negotiates);

@@ -18,6 +18,7 @@ enum rg_question {
 	RG_Q_VOLUME_GROUP = 'g',
 	RG_Q_DRBD = 'r', /* the name of a resource */
 	RG_Q_ADDRESS = 'a', /* the parameters of <ip>, as NAME=VALUE */
+	RG_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */
 	RG_Q_USER = 'u',
 	RG_Q_UNIT = 's',
 	/* These get RG_A_ACTIVE if the resource is active on this node. */
@@ -33,6 +34,7 @@ enum rg_answer {
 	RG_A_NOT_EXECUTABLE = 'x',
 	RG_A_NO_INTERPRETER = 'i',
 	RG_A_MASKED = 'k',
+	RG_A_ROUTER_REFUSES = 'L',
 	RG_A_LINK_DOWN = 'd',
 	RG_A_NO_CARRIER = 'c',
 	RG_A_IN_USE = 'u',

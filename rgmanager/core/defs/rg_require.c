@@ -110,6 +110,7 @@ static const char *noun_of(enum rg_question question)
 		[RG_Q_PROGRAM] = "program",
 		[RG_Q_FILE] = "file",
 		[RG_Q_SAME_FILE] = "file",
+		[RG_Q_ROUTER_FILE] = "file",
 		[RG_Q_KEY] = "cluster key",
 		[RG_Q_DEVICE] = "device",
 		[RG_Q_VACANT] = "mount point",
@@ -220,9 +221,16 @@ static void require_guest(const struct walk *w)
 static void require_router_file(const struct walk *w)
 {
 	const char *file = value_of(w->inst, "file"), *config = rg_inst_value(w->inst, "config");
+	const char *director = value_of(w->inst, "director");
+	struct clu_buf arguments = CLU_BUF_INIT;
 
-	if (!config || !*config)
-		add(w, RG_Q_SAME_FILE, file ? file : "/etc/sysconfig/ha/lvs.cf");
+	if (config && *config)
+		return;
+	clu_buf_str(&arguments, file ? file : "/etc/sysconfig/ha/lvs.cf");
+	add(w, RG_Q_SAME_FILE, clu_buf_text(&arguments));
+	clu_buf_printf(&arguments, "\t%s", director ? director : "auto");
+	add(w, RG_Q_ROUTER_FILE, clu_buf_text(&arguments));
+	clu_buf_free(&arguments);
 }
 
 /* By the names that the agents of resource-agents share. Readers may not see the values, so the text names the attribute. */
@@ -336,6 +344,7 @@ bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, s
 		{ RG_A_NOT_EXECUTABLE, "is not executable", "make it executable with chmod +x" },
 		{ RG_A_NO_INTERPRETER, "lacks its interpreter", "install the program that its first line names" },
 		{ RG_A_MASKED, "is masked", "unmask the unit" },
+		{ RG_A_ROUTER_REFUSES, "is refused by lvsd", "correct it; lvsd --test-start -c FILE names the line" },
 		{ RG_A_LINK_DOWN, "has its interface down", "bring the interface up" },
 		{ RG_A_NO_CARRIER, "has no link", "check the cable and the switch" },
 		{ RG_A_IN_USE, "holds the data of a running process",

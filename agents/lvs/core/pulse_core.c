@@ -775,7 +775,8 @@ static void dump(const void *core, struct clu_buf *ret)
 		return;
 	}
 	clu_buf_printf(ret, "partner: %s, %s\nheard on:", state_names[p->partner.state],
-		p->partner.piranha ? "Piranha" : shown_health(p->partner.fitness.health, p->partner.fitness.reach.program_failed));
+		p->partner.piranha ? "Piranha"
+				   : shown_health(p->partner.fitness.health, p->partner.fitness.reach.program_failed));
 	for (unsigned i = 0; i < PULSE_CHANNELS; i++) {
 		if (p->channel_heard_ms[i] && p->now_ms < p->channel_heard_ms[i] + p->setup.pair.deadtime_ms)
 			clu_buf_printf(ret, " %s", channels[i]);

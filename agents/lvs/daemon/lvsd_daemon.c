@@ -290,7 +290,8 @@ static int refuse_shared_service(const char *name, const struct lvs_table *own, 
 
 		(void)lvsd_state_read(other, &rec);
 		for (unsigned k = 0; !r && k < own->n_svcs; k++) {
-			if (lvs_table_find(&rec.services, &own->svcs[k]) && is_served_by(other, lvs_svc_text(&own->svcs[k], text)))
+			if (lvs_table_find(&rec.services, &own->svcs[k]) &&
+				is_served_by(other, lvs_svc_text(&own->svcs[k], text)))
 				r = -EADDRINUSE;
 		}
 		if (r < 0)

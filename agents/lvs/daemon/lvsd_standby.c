@@ -231,7 +231,8 @@ static void serve(struct standby *s)
 	if (!s->last_router && s->peers.fd >= 0)
 		lvsd_peers_send(&s->peers, LVSD_MSG_ASK, NULL);
 	for (;;) {
-		struct pollfd in[] = { { .events = POLLIN }, { .fd = s->wake, .events = POLLIN }, { .fd = term, .events = POLLIN } };
+		struct pollfd in[] = { { .events = POLLIN }, { .fd = s->wake, .events = POLLIN },
+			{ .fd = term, .events = POLLIN } };
 		uint64_t now = lvs_now_ms();
 
 		if (now >= tick) {

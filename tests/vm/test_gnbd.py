@@ -432,3 +432,19 @@ vgremove -qq -ff vg && vgcreate -qq vg $loop && lvcreate -qq -Zn -Wn -L 8M -n da
 gnbd_export -e pv -d $loop 2>&1 | grep "Only a disk of a shared" || fail "the export of a local group"
 vgchange -qq -an vg; kill $(pidof lvmlockd); gnbd_serv -q -K; losetup -d $loop; rm -r pv.img conf
 """)
+
+
+@BY_HAND
+def test_dlm_tool_explains_a_gfs2_whose_server_is_away(sh):
+    out = sh("""
+truncate -s 48M gfs2.img; mkfs.gfs2 -q -O -p lock_nolock -t shop:www -J 8 gfs2.img || fail "mkfs"
+up() { gnbd_serv -n && gnbd_export -q -e www -d /run/gfs2.img -c || fail "export"; }
+up; gnbd_import -q -n -i 127.0.0.1 || fail "import"
+mkdir www; modprobe gfs2; mount -t gfs2 /dev/gnbd/www www && mount -t debugfs none /sys/kernel/debug || fail "mount"
+echo one >www/file; sync www/file; gnbd_serv -q -K
+dd if=/dev/zero of=www/other bs=4k count=1 conv=fsync status=none &
+until_true 'dlm_tool why www >why 2>&1; grep -q reconnecting why'; cat why
+up; wait $! || fail "the write"
+umount www /sys/kernel/debug; gnbd_import -q -r www; gnbd_serv -K; rm gfs2.img
+""")
+    assert "www: GFS2 is mounted" in out and "its import www from 127.0.0.1" in out and "not known" not in out, out

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """S8 under faults: two nodes write numbered blocks to a cached and an uncached import while everything goes wrong.
 
-HAWSER_VM_ROUNDS: how often each of the ten kinds of fault happens; 20 make 200 faults. SEED: their order.
-HAWSER_GNBD_FAULTS: only these kinds, with commas between.
+HAWSER_VM_ROUNDS: how often each of the 13 kinds of fault happens; 16 make 208 faults. SEED: their order.
+HAWSER_GNBD_FAULTS: only these kinds, with commas between. HAWSER_GNBD_CLIENTS=1: one client, for a small host.
 """
 import os
 import random
@@ -14,6 +14,7 @@ import pytest
 HERE = os.path.dirname(os.path.abspath(__file__))
 STAGE = os.environ.get("HAWSER_STAGE", os.path.dirname(os.path.dirname(HERE)) + "/build/stage")
 ROUNDS = int(os.environ.get("HAWSER_VM_ROUNDS", "0"))
+CLIENTS = (7, 8)[:int(os.environ.get("HAWSER_GNBD_CLIENTS", "2"))]
 pytestmark = pytest.mark.skipif(not ROUNDS, reason="by hand: HAWSER_VM_ROUNDS=1")
 
 # The server is quorate alone. The clients are nodes by their keys, and run no daemons.
@@ -75,10 +76,22 @@ class Site:
             with open(folder + "/" + name, "wb") as f:
                 f.truncate(4 << 20)
         self.server = boot(6, disks=[folder + "/a", folder + "/b"], share=[folder])
-        self.clients = [boot(number, share=[folder], memory=256) for number in (7, 8)]
+        self.clients = [boot(number, share=[folder], memory=256) for number in CLIENTS]
         self.start_server()
         for client in self.clients:
-            client.sh(NODE % (client.address, CONF) + "modprobe nbd nbds_max=4")
+            self.start_client(client)
+
+    @staticmethod
+    def start_client(client):
+        client.sh(NODE % (client.address, CONF) + "modprobe nbd nbds_max=4")
+
+    def on_client(self, client, script):
+        client.sh(self.for_client(client, script), timeout=400)
+
+    def area(self, client, disks="a b"):
+        """A checksum of the client's blocks on the server's disks."""
+        return self.on_server("for d in %s; do dd if=/dev/mapper/$d bs=64k skip=%d count=1 iflag=direct; done | md5sum"
+                              % (disks, self.clients.index(client)))
 
     def on_server(self, script):
         return self.server.sh(BEGIN + SERVER + script, timeout=400).out
@@ -123,6 +136,40 @@ serve; table 8192 linear""")
         self.start_server()
         return "a"
 
+    def fault_server_reboots_in_order(self):
+        self.on_server("""kill $(cat hawser/gnbd_serv.pid); until_true '! pidof gnbd_serv'
+fence_tool leave -w || fail leave""")
+        self.fault_server_loses_power()
+        return ""
+
+    def fault_server_stalls(self):
+        """A write waits in the server's socket until its client has failed it. It must not land any more."""
+        client = self.dice.choice(self.clients)
+        self.on_client(client, "gnbd_monitor $(sed -n s/^index=//p hawser/gnbd/b) 10 $server || fail timeout")
+        self.on_server("kill -STOP $(cat hawser/gnbd_serv.pid)")
+        self.on_client(client, "until_true '[ -e b.rc ]'")
+        failed = self.area(client, "b")
+        self.on_server("kill -CONT $(cat hawser/gnbd_serv.pid)")
+        self.on_client(client, "until_true 'grep -qx state=normal hawser/gnbd/b'")
+        assert self.area(client, "b") == failed, "S8: a write of %s has landed after it had failed" % client.name
+        return "b"
+
+    def fault_victim_reboots(self):
+        """The victim is back while a write of its last boot still waits for the disk."""
+        client = self.dice.choice(self.clients)
+        self.on_server("table 8192 delay '0 DISK 0 3600000'")
+        self.on_client(client, """flight=/sys/block/nbd$(sed -n s/^index=//p hawser/gnbd/b)/inflight
+until_true 'grep -q "[1-9]$" $flight'; kill -STOP $(pidof writer); tar -cf $writer.known a b""")
+        client.kill()
+        fence = self.server.begin(BEGIN + "until_true 'gnbd_import -s %s -t $server'" % client.address)
+        self.start_client(client.start())
+        self.on_client(client, """tar -xf $writer.known; echo 1 >a.rc; echo 1 >b.rc
+! gnbd_import -i $server --export b || fail 'S8: the victim is let in before its write has landed'""")
+        assert self.server.result(fence, 0).code == 124, "S8: the fence is confirmed before the write has landed"
+        self.on_server("table 8192 linear")
+        assert self.server.result(fence, 400).code == 0
+        return "ab"
+
     def fault_receiver_killed(self):
         self.dice.choice(self.clients).sh("kill -9 $(sed -n s/^pid=//p /run/hawser/gnbd/%s)" % self.dice.choice("ab"))
         return ""
@@ -154,17 +201,16 @@ serve; table 8192 linear""")
     def fault_fenced(self, frozen=False):
         """Nothing of the node lands after the fence, also when that is lifted."""
         client = self.dice.choice(self.clients)
-        skip = self.clients.index(client)
-        area = "for d in a b; do dd if=/dev/mapper/$d bs=64k skip=%d count=1 iflag=direct; done | md5sum" % skip
         if frozen:
             client.qmp("stop")
-        fenced = self.on_server("gnbd_import -s %s -t $server || fail fence\n%s" % (client.address, area))
+        self.on_server("gnbd_import -s %s -t $server || fail fence" % client.address)
+        fenced = self.area(client)
         self.on_server("gnbd_import -u %s -t $server || fail unfence" % client.address)
         if frozen:
             self.fault_server_killed()
             client.qmp("cont")
-        client.sh(self.for_client(client, "went_on a; went_on b; true"), timeout=400)
-        assert self.on_server(area) == fenced, "S8: a write of %s has landed after it was fenced" % client.name
+        self.on_client(client, "went_on a; went_on b; true")
+        assert self.area(client) == fenced, "S8: a write of %s has landed after it was fenced" % client.name
         return "ab"
 
     def fault_fenced_while_frozen(self):

@@ -1,0 +1,208 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The guide's page on shared storage, typed on a pair under systemd. Both nodes then write through every restart."""
+import os
+import pathlib
+import re
+import shutil
+import time
+
+import pytest
+
+from hawservm import Machine, Network, vm_light
+
+pytestmark = pytest.mark.skipif(not int(os.environ.get("HAWSER_VM_ROUNDS", "0")),
+                                reason="release tier: HAWSER_VM_ROUNDS=1")
+PAGE = pathlib.Path(__file__).parents[2] / "doc/guide/shared-storage.md"
+# The machines have the host's packages, and a smaller disk without a serial number.
+HERE = {'DISK"': 'DISK" uid="vda"', "/dev/disk/by-id/DISK": "/dev/vda", "10G": "200M", "192.0.2.": "10.78.0.",
+        "apt install": "dpkg-query -W", "/usr/sbin/dlm_fence": vm_light.SBIN + "/dlm_fence"}
+DISK_BYTES = 256 << 20
+LIMIT = 900
+BATCH = 200  # records of 16 bytes
+# What a light machine keeps through a boot.
+KEPT = "/etc/cluster /etc/dlm /etc/lvm /etc/nginx/sites-available /var/lib/hawser /var/lib/corosync /var/log/cluster"
+# Of Debian's own boot only the journal and udev are left.
+BOOT = vm_light.SYSTEMD + """set -e
+printf '127.0.0.1 localhost\\n10.78.0.1 n1\\n10.78.0.2 n2\\n' >/etc/hosts; hostname >/etc/hostname
+echo 'Wants=systemd-udevd.service multi-user.target' >>/etc/systemd/system/default.target
+cd /lib/systemd; rm -r system-generators system/*.target.wants /etc/init.d; cp -r $stage/lib/systemd/system .
+mkdir -p $kept $own; [ -e $own/etc ] || cp -a --parents $kept /etc/systemd/system $own
+for folder in $kept /etc/systemd/system; do mount --bind $own$folder $folder; done
+modprobe -a configfs dm_mod; mount -t debugfs debugfs /sys/kernel/debug
+"""
+# A test pulls the plug itself.
+AGENT = "#!/bin/sh\ngrep -Eq '^(action|option)=(status|monitor|metadata)' || hostname >>%s/fencings\n"
+# Appends a batch, and compares all that either node has acknowledged. force_unmount may kill a turn.
+WRITER = """set +e; me=$(hostname)
+while sleep 3; do (
+    cd /srv/www/records 2>/dev/null || exit
+    read n <$top/$me.count
+    dd if=$top/records of=$me bs=$bytes skip=$n seek=$n count=1 conv=notrunc,fsync status=none || exit
+    for node in n1 n2; do read k <$top/$node.count; cmp -n $((k * bytes)) $top/records $node || exit; done
+    printf '%-9d\\n' $((n + 1)) 1<>$top/$me.count
+) >>$top/$me.errors 2>&1; done
+"""
+
+
+class Pair:
+    def __init__(self, network, top):
+        self.top = top
+        self.nodes = [Machine(network, number, folder=str(top / "vm"), memory=640, share=[str(top)], disks=disks)
+                      for number, disks in ((1, [str(top / "disk")]), (2, []))]
+        self.crashes = 0
+
+    def script(self, node, text):
+        return "PATH=%s:$PATH stage=%s top=%s own=%s kept='%s' bytes=%d; cd /root\n%s" % (
+            vm_light.SBIN, vm_light.STAGE, self.top, self.top / node.name, KEPT, BATCH * 16, text)
+
+    def logs(self):
+        return "".join("\n%s:\n%s" % (path.name, path.read_text("utf-8", "replace")[-4000:])
+                       for path in self.top.glob("*.journal"))
+
+    def run(self, nodes, text):
+        print(time.strftime("%T"), *(node.name for node in nodes), text.strip().split("\n")[0], flush=True)
+        results = [node.result(job, LIMIT) for node, job in [(n, n.begin(self.script(n, text))) for n in nodes]]
+        assert not any(r.code for r in results), "%s\n%s%s" % (text, results, self.logs())
+        return [r.out for r in results]
+
+    def boot(self, nodes):
+        for node in [node.start(wait=False) for node in nodes]:
+            node.wait_up()
+        self.run(nodes, BOOT)
+        self.run(nodes, "until [ -e /run/udev/control ]; do sleep 1; done")
+        for node in nodes:
+            node.begin(self.script(node, "journalctl -b -f -n all >>$own.journal"))
+            node.begin(self.script(node, WRITER))
+
+    def type(self, lines):
+        for where, command in lines:
+            if command == "scp -rp /etc/cluster n2:/etc/":
+                command = "cp -rp /etc/cluster $top/n2/etc/"
+            self.run([node for node in self.nodes if where in ("all", node.name)], command)
+
+    def follow(self, title):
+        for name, text in re.findall(r"Write `(\S+)` on n1.*?```xml\n(.*?)```", section(title), re.S):
+            self.nodes[0].write("/root/" + name, text)
+        self.type(commands(title))
+
+    def form(self):
+        with open(self.top / "disk", "wb") as disk:
+            disk.truncate(DISK_BYTES)
+        (self.top / "records").write_text("".join("%15d\n" % n for n in range(BATCH * 5000)))
+        for name, text in (("n1.count", "0\n"), ("n2.count", "0\n"), ("fencings", "")):
+            (self.top / name).write_text(text)
+        self.boot(self.nodes)
+        conf = vm_light.CONF % "".join(vm_light.NODE % (node.name, node.number) for node in self.nodes)
+        conf = conf.replace("/run/", "/etc/cluster/").replace('"10000"', '"30000"').replace('"120"', '"600"')
+        self.nodes[0].write("/etc/cluster/fence_plug", AGENT % self.top, 0o755)
+        self.nodes[0].write("/etc/cluster/cluster.conf", conf, 0o640)
+        self.type([("n1", "cman_tool keygen"), ("n1", "scp -rp /etc/cluster n2:/etc/"),
+                   ("all", "systemctl enable --now hawser.target")])
+
+    def batches(self, node):
+        return int((self.top / (node.name + ".count")).read_text())
+
+    def wait(self, condition):
+        end = time.monotonic() + LIMIT
+        while True:
+            said = "".join(path.read_text() for path in self.top.glob("*.errors"))
+            assert set(said.split()) <= {"Terminated", "Killed"}, said + self.logs()
+            assert self.fencings() <= self.crashes, "a live node was fenced" + self.logs()
+            if condition():
+                return
+            assert time.monotonic() < end, self.logs()
+            time.sleep(0.5)
+
+    def fencings(self):
+        return len((self.top / "fencings").read_text().split())
+
+    def works(self, nodes=None):
+        """The nodes have verified all records once more, and the web server answers."""
+        goals = [(node, self.batches(node) + 2) for node in nodes or self.nodes]
+        self.wait(lambda: all(self.batches(node) >= goal for node, goal in goals))
+        assert self.run(self.nodes[:1], "until curl -fs http://10.78.0.200/; do sleep 3; done") == ["hello\n"]
+
+    def crash(self, node):
+        node.kill()
+        self.crashes += 1
+        self.wait(lambda: self.fencings() == self.crashes)
+
+
+def section(title):
+    text = PAGE.read_text("utf-8").split("\n## %s\n" % title)[1].split("\n## ")[0]
+    for theirs, ours in HERE.items():
+        text = text.replace(theirs, ours)
+    return text
+
+
+def commands(title):
+    return re.findall(r"^(all|n1|n2)# (.*)", section(title), re.M)
+
+
+@pytest.fixture(name="site", scope="module")
+def the_page_is_typed(network, tmp_path_factory):
+    own_network = Network()  # the session's has an n1 and an n2 already
+    site = Pair(own_network, tmp_path_factory.mktemp("storage"))
+    try:
+        site.form()
+        for title in ("Install", "Export the disk", "Make the volume and the file system", "Mount it, and serve it"):
+            site.follow(title)
+        site.type([("n1", "cd /srv/www && mkdir new && touch new/n1 new/n2 && mv new records")])
+        site.works()
+        yield site
+    finally:
+        for node in site.nodes:
+            node.kill()
+        own_network.close()
+
+
+@pytest.mark.parametrize("unit", ["gnbd_serv", "gnbd_import", "ccsd", "dlmd", "rgmanager", "fenced", "cman"])
+def test_restart_of_a_daemon(site, unit):
+    for node in site.nodes:
+        site.run([node], "systemctl try-restart " + unit)
+        site.works()
+
+
+def test_growth(site):
+    site.nodes[0].qmp("block_resize", **{"node-name": "disk0", "size": 2 * DISK_BYTES})
+    site.type([("n1", "until [ $(blockdev --getsize64 /dev/vda) -gt %d ]; do sleep 1; done" % DISK_BYTES)])
+    site.follow("Grow it")
+    site.type([("n2", "fallocate -l %d /srv/www/large && rm /srv/www/large" % (DISK_BYTES * 5 // 4))])
+    site.works()
+
+
+@pytest.mark.parametrize("index", [1, 0], ids=["client", "server"])
+def test_reboot(site, index):
+    node = site.nodes[index]
+    node.begin("systemctl reboot")
+    site.wait(lambda: not node.is_on())
+    site.boot([node])
+    site.works()
+
+
+def test_crash_of_the_server(site):
+    site.crash(site.nodes[0])
+    site.type([("n2", "until dlm_tool why www | grep 'import data.* n1'; do sleep 3; done")])
+    site.boot(site.nodes[:1])
+    site.works()
+
+
+def test_crash_and_replacement_of_the_client(site):
+    site.crash(site.nodes[1])
+    site.works(site.nodes[:1])
+    shutil.rmtree(site.top / "n2")
+    site.boot(site.nodes[1:])
+    copy, *start = commands("Replace a node")
+    site.type([copy, *(("n2", command) for _, command in commands("Install")[:-1]), *start])
+    site.works()
+
+
+def test_stop_and_start_of_the_cluster(site):
+    *stop, start = commands("Stop and start everything")
+    site.type([*stop, ("all", "! grep gfs2 /proc/mounts && [ ! -e /dev/gnbd/data ] && [ ! -e /dev/data/www ]"), start])
+    site.works()
+
+
+def test_ten_thousand_records_are_verified(site):
+    site.wait(lambda: sum(map(site.batches, site.nodes)) * BATCH >= 10000)
+    site.works()

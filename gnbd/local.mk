@@ -15,7 +15,7 @@ libgnbdcore_la_LIBADD = libclucore.la libproto.la
 noinst_LTLIBRARIES += libgnbd.la
 libgnbd_la_SOURCES = gnbd/lib/nbd_link.h gnbd/lib/nbd_link.c gnbd/lib/nbd_tls.h gnbd/lib/nbd_tls.c gnbd/lib/gnbd_key.h \
 	gnbd/lib/gnbd_key.c gnbd/lib/gnbd_ask.h gnbd/lib/gnbd_ask.c gnbd/lib/gnbd_remote.h gnbd/lib/gnbd_remote.c \
-	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c
+	gnbd/lib/gnbd_self.h gnbd/lib/gnbd_self.c gnbd/lib/gnbd_line.h gnbd/lib/gnbd_thread.h gnbd/lib/gnbd_thread.c
 libgnbd_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbd_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
 libgnbd_la_LIBADD = libclukey.la libcmanbase.la libcluclient.la $(GNUTLS_LIBS) $(CMAP_LIBS)
@@ -26,7 +26,7 @@ GNBD_TRANSMIT = gnbd/server/serv_disk.h gnbd/server/serv_disk.c gnbd/server/serv
 	gnbd/server/serv_flush.h gnbd/server/serv_flush.c gnbd/server/serv_status.h gnbd/server/serv_status.c \
 	gnbd/server/serv_cache.h gnbd/server/serv_cache.c gnbd/server/serv_identity.h gnbd/server/serv_identity.c \
 	gnbd/server/serv_canary.h gnbd/server/serv_canary.c gnbd/server/serv_loop.h gnbd/server/serv_loop.c \
-	gnbd/server/serv_thread.h gnbd/server/serv_thread.c gnbd/server/serv_sysfs.h gnbd/server/serv_sysfs.c \
+	gnbd/server/serv_sysfs.h gnbd/server/serv_sysfs.c \
 	gnbd/server/serv_range.h gnbd/server/serv_range.c gnbd/server/serv_barrier.h gnbd/server/serv_barrier.c \
 	gnbd/server/serv_memory.h gnbd/server/serv_memory.c gnbd/server/serv_pool.h gnbd/server/serv_pool.c
 sbin_PROGRAMS += gnbd_serv
@@ -75,54 +75,7 @@ EXTRA_DIST += gnbd/tools/gnbd_get_uid.in
 gnbd/tools/gnbd_get_uid: $(srcdir)/gnbd/tools/gnbd_get_uid.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) gnbd/tools && sed $(SUBST) $< >$@.tmp && chmod 755 $@.tmp && mv $@.tmp $@
 
-GNBD_TESTS = tests/unit/gnbd/test_nbd_greet tests/unit/gnbd/test_nbd_wire test_gnbd_fence test_gnbd_exports \
-	tests/unit/gnbd/test_serv_allow test_recv_core test_recv_pump test_gnbd_writers test_gnbd_stamp \
-	test_serv_coalesce test_serv_memory test_serv_pool test_serv_barrier
-check_PROGRAMS += $(GNBD_TESTS)
-TESTS += $(GNBD_TESTS)
-tests_unit_gnbd_test_nbd_greet_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-tests_unit_gnbd_test_nbd_greet_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_gnbd_test_nbd_greet_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-tests_unit_gnbd_test_nbd_wire_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-tests_unit_gnbd_test_nbd_wire_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_gnbd_test_nbd_wire_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-test_gnbd_fence_SOURCES = tests/unit/gnbd/test_gnbd_fence.c tests/unit/gnbd/gnbd_world.h tests/unit/gnbd/gnbd_world.c
-test_gnbd_fence_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) $(CMOCKA_CFLAGS)
-test_gnbd_fence_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-test_gnbd_exports_SOURCES = tests/unit/gnbd/test_gnbd_exports.c tests/unit/gnbd/gnbd_world.h tests/unit/gnbd/gnbd_world.c
-test_gnbd_exports_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) $(CMOCKA_CFLAGS)
-test_gnbd_exports_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-tests_unit_gnbd_test_serv_allow_SOURCES = tests/unit/gnbd/test_serv_allow.c gnbd/server/serv_allow.h gnbd/server/serv_allow.c
-tests_unit_gnbd_test_serv_allow_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
-tests_unit_gnbd_test_serv_allow_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_gnbd_test_serv_allow_LDADD = $(CMOCKA_LIBS)
-
 dist_man_MANS += man/gnbd_serv.8 man/gnbd_export.8 man/gnbd_import.8 man/gnbd_monitor.8 man/gnbd_get_uid.8
-
-TESTS += tests/cli/test_gnbd.sh tests/cli/test_gnbd_clients.sh tests/cli/test_gnbd_data.sh
-EXTRA_DIST += tests/cli/test_gnbd_clients.sh
-EXTRA_DIST += tests/cli/test_gnbd.sh tests/cli/gnbd_protocol.py tests/cli/test_gnbd_data.sh tests/cli/test_gnbd_data.py \
-	tests/cli/gnbd_server.py tests/cli/test_gnbd_access.py tests/cli/test_gnbd_identity.py tests/cli/test_gnbd_restart.py
-
-test_recv_core_SOURCES = tests/unit/gnbd/test_recv_core.c
-test_recv_core_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-test_recv_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_recv_core_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-test_recv_pump_SOURCES = tests/unit/gnbd/test_recv_pump.c gnbd/client/recv.h gnbd/client/recv_pump.c
-test_recv_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/client
-test_recv_pump_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(GNUTLS_CFLAGS)
-test_recv_pump_LDADD = libgnbdcore.la libgnbd.la $(CMOCKA_LIBS)
-test_recv_pump_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=gnutls_record_send
-
-test_gnbd_writers_SOURCES = tests/unit/gnbd/test_gnbd_writers.c
-test_gnbd_writers_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-test_gnbd_writers_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_gnbd_writers_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
-
-test_gnbd_stamp_SOURCES = tests/unit/gnbd/test_gnbd_stamp.c
-test_gnbd_stamp_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-test_gnbd_stamp_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_gnbd_stamp_LDADD = libgnbdcore.la $(CMOCKA_LIBS)
 
 noinst_PROGRAMS += gnbd_bare gnbd_pump
 gnbd_bare_SOURCES = bench/gnbd_bare.c
@@ -132,24 +85,4 @@ gnbd_pump_SOURCES = bench/gnbd_pump.c gnbd/client/recv.h gnbd/client/recv_pump.c
 gnbd_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/client
 gnbd_pump_LDADD = libgnbdcore.la libgnbd.la
 
-test_serv_coalesce_SOURCES = tests/unit/gnbd/test_serv_coalesce.c gnbd/server/serv_coalesce.c
-test_serv_coalesce_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_serv_coalesce_LDADD = $(CMOCKA_LIBS)
-test_serv_coalesce_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
-
-test_serv_memory_SOURCES = tests/unit/gnbd/test_serv_memory.c gnbd/server/serv_memory.c
-test_serv_memory_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_serv_memory_LDADD = $(CMOCKA_LIBS)
-test_serv_memory_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/gnbd/server
-
-test_serv_pool_SOURCES = tests/unit/gnbd/test_serv_pool.c $(GNBD_TRANSMIT)
-test_serv_pool_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/server
-test_serv_pool_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(URING_CFLAGS)
-test_serv_pool_LDADD = libgnbdcore.la libgnbd.la $(URING_LIBS) $(CMOCKA_LIBS)
-test_serv_pool_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync,--wrap=fallocate,--wrap=clock_gettime
-
-test_serv_barrier_SOURCES = tests/unit/gnbd/test_serv_barrier.c gnbd/server/serv_barrier.c
-test_serv_barrier_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/server
-test_serv_barrier_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-test_serv_barrier_LDADD = $(CMOCKA_LIBS)
-test_serv_barrier_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=clock_gettime,--wrap=pthread_cond_clockwait
+include tests/unit/gnbd/local.mk

@@ -12,10 +12,10 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 #include "clu_log.h"
+#include "clu_random.h"
 #include "clu_shell.h"
 #include "recv.h"
 
@@ -101,16 +101,12 @@ static int read_state(struct gnbd_state *s)
 {
 	char text[4096];
 	size_t n = fread(text, 1, sizeof(text) - 1, stdin);
-	uint64_t id[2];
 
 	text[n] = '\0';
 	if (gnbd_state_parse(text, s) < 0)
 		return -EINVAL;
-	if (*s->import)
-		return 0;
-	if (getrandom(id, sizeof(id), 0) != (ssize_t)sizeof(id))
-		return -EIO;
-	snprintf(s->import, sizeof(s->import), "%016llx%016llx", (unsigned long long)id[0], (unsigned long long)id[1]);
+	if (!*s->import)
+		snprintf(s->import, sizeof(s->import), "%016jx%016jx", (uintmax_t)clu_random(), (uintmax_t)clu_random());
 	return 0;
 }
 

@@ -12,13 +12,13 @@
 #ifndef RECV_H
 #define RECV_H
 
-#include <pthread.h>
 #include <semaphore.h>
 #include <stdatomic.h>
 
 #include "gnbd_remote.h"
 #include "gnbd_self.h"
 #include "gnbd_state.h"
+#include "gnbd_thread.h"
 #include "nbd_kernel.h"
 #include "recv_core.h"
 

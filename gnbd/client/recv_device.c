@@ -7,8 +7,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -27,21 +25,6 @@ static void say(struct recv_device *d, enum recv_said what, int32_t result, cons
 static void wake(void *ctx)
 {
 	(void)eventfd_write(((struct recv_device *)ctx)->event, 1);
-}
-
-static int start_thread(void *(*run)(void *), struct recv_device *d)
-{
-	sigset_t all, old;
-	pthread_t thread;
-	int r;
-
-	sigfillset(&all);
-	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
-	r = pthread_create(&thread, NULL, run, d);
-	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
-	if (!r)
-		(void)pthread_detach(thread);
-	return -r;
 }
 
 /* ---- the record, in the import's state file ---- */
@@ -118,24 +101,6 @@ static void end_pumps(struct recv_device *d)
 		say(d, RECV_SAID_UNANSWERED, 0, NULL, 0);
 }
 
-/* A new socket only takes the place of one that the kernel has called dead. We have ended ours, so it will. */
-static void wait_for_death(struct recv_device *d)
-{
-	const uint64_t until = nbd_now_ms() + DEAD_WAIT_MS;
-
-	for (;;) {
-		struct pollfd p = { nbd_kernel_fd(d->kernel), POLLIN, 0 };
-		uint64_t now = nbd_now_ms();
-		uint32_t index;
-
-		while (nbd_kernel_next(d->kernel, &index) == 0)
-			d->kernel_has_socket &= index != d->s.index;
-		if (!d->kernel_has_socket || now >= until)
-			return;
-		(void)poll(&p, 1, (int)(until - now));
-	}
-}
-
 /*
  * Pumps for the attempt's connections, or one that refuses; their socket goes to the kernel. Should the kernel drop it, the
  * pumps end at once.
@@ -168,7 +133,8 @@ static int attach(struct recv_device *d, bool refuse, bool first)
 		r = nbd_kernel_connect(d->kernel, &k);
 		d->s.index = k.index;
 	} else if (!r) {
-		wait_for_death(d);
+		/* A new socket only takes the place of one that the kernel has called dead. We have ended ours, so it will. */
+		nbd_kernel_await_dead_link(d->kernel, d->s.index, d->kernel_has_socket ? DEAD_WAIT_MS : 0);
 		r = nbd_kernel_change(d->kernel, &k);
 		/* Not in the same call: for a new size the kernel may wait for its requests, and those need the socket. */
 		k = (struct nbd_kernel_device){ .index = d->s.index, .backend = backend, .size = d->s.bytes };
@@ -204,7 +170,7 @@ static void end_on_close(struct recv_device *d)
 	gnbd_state_backend(&d->s, backend);
 	r = nbd_kernel_change(d->kernel, &k);
 	if (!r)
-		r = start_thread(open_and_close, d);
+		r = gnbd_thread_start(open_and_close, d, NULL);
 	if (r < 0)
 		clu_log(CLU_ERR, "%s stays imported (%s); remove it with 'gnbd_import -r'", d->s.name, strerror(-r));
 }
@@ -250,7 +216,7 @@ static void start_job(struct recv_device *d, enum recv_ask job, const void *dead
 	d->job = job;
 	d->attempt.s = d->s;
 	memcpy(&d->attempt.deadline_ms, deadline_ms, sizeof(d->attempt.deadline_ms));
-	if (start_thread(run_job, d) < 0)
+	if (gnbd_thread_start(run_job, d, NULL) < 0)
 		(void)run_job(d);
 }
 

@@ -13,7 +13,6 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -483,23 +482,19 @@ int recv_pump_add(struct recv_pumps *p, struct gnbd_remote *r)
 
 int recv_pumps_start(struct recv_pumps *p)
 {
-	sigset_t all, old;
 	int r = 0;
 
-	sigfillset(&all);
-	(void)pthread_sigmask(SIG_SETMASK, &all, &old);
 	for (unsigned i = 0; i < p->n && !r; i++) {
 		struct recv_pump *c = p->all[i];
 
-		r = pthread_create(&c->up, NULL, up, c);
+		r = gnbd_thread_start(up, c, &c->up);
 		c->has_up = !r;
 		if (r || c->server.fd < 0)
 			continue;
-		r = pthread_create(&c->down, NULL, down, c);
+		r = gnbd_thread_start(down, c, &c->down);
 		c->has_down = !r;
 	}
-	(void)pthread_sigmask(SIG_SETMASK, &old, NULL);
-	return -r;
+	return r;
 }
 
 bool recv_pumps_end(struct recv_pumps *p)

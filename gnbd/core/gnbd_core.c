@@ -80,6 +80,16 @@ struct gnbd_waiter *gnbd_waiter(struct gnbd *g, uint64_t id)
 	return id ? take_waiter(g, id, 0) : NULL;
 }
 
+void gnbd_tell(struct gnbd *g, uint64_t id, int error, const char *why, struct clu_out *out)
+{
+	struct gnbd_waiter *w;
+
+	while ((w = gnbd_waiter(g, id)) != NULL) {
+		gnbd_answer(g, out, w->client, w->remote, error, why);
+		free(w);
+	}
+}
+
 /* ---- events ---- */
 
 static void start(struct gnbd *g, const struct clu_start *s, struct clu_out *out)

@@ -135,16 +135,6 @@ void gnbd_export_close(struct gnbd *g, struct gnbd_export *e, bool cut, struct c
 	e->id = gnbd_ask(g, out, GNBD_ASK_CLOSE, &c, sizeof(c));
 }
 
-static void tell(struct gnbd *g, uint64_t id, int error, const char *why, struct clu_out *out)
-{
-	struct gnbd_waiter *w;
-
-	while ((w = gnbd_waiter(g, id)) != NULL) {
-		gnbd_answer(g, out, w->client, w->remote, error, why);
-		free(w);
-	}
-}
-
 static void wait_for_disk(struct gnbd *g, struct gnbd_export *e, struct clu_out *out)
 {
 	if (!e->pause_ms) {
@@ -160,7 +150,7 @@ static void wait_for_disk(struct gnbd *g, struct gnbd_export *e, struct clu_out 
 
 void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *out)
 {
-	tell(g, e->id, -ECANCELED, "the export was removed while it waited for its disk", out);
+	gnbd_tell(g, e->id, -ECANCELED, "the export was removed while it waited for its disk", out);
 	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "waiting", "removed", e->spec.path, NULL);
 	forget(g, e);
 }
@@ -168,7 +158,7 @@ void gnbd_export_cancel(struct gnbd *g, struct gnbd_export *e, struct clu_out *o
 void gnbd_export_abandon(struct gnbd *g, struct gnbd_export *e, int error, const char *why, struct clu_out *out)
 {
 	e->abandoned = true;
-	tell(g, e->id, error, why, out);
+	gnbd_tell(g, e->id, error, why, out);
 }
 
 static void open_hangs(struct gnbd *g, struct gnbd_export *e, struct clu_out *out)
@@ -223,7 +213,7 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 		return;
 	}
 	if (d->result < 0) {
-		tell(g, d->id, d->result == -EINPROGRESS ? -EBUSY : d->result, why, out);
+		gnbd_tell(g, d->id, d->result == -EINPROGRESS ? -EBUSY : d->result, why, out);
 		clu_out_note(out, e->declared ? CLU_ERR : CLU_INFO, "gnbd.export", e->spec.name, "opening", "refused", why, NULL);
 		if (e->declared)
 			gnbd_conf_missing(g);
@@ -237,7 +227,7 @@ void gnbd_export_opened(struct gnbd *g, const struct clu_device *d, struct clu_o
 	}
 	e->state = GNBD_UP;
 	(void)gnbd_ask(g, out, GNBD_ASK_PUBLISH, e->spec.name, strlen(e->spec.name) + 1);
-	tell(g, d->id, 0, "", out);
+	gnbd_tell(g, d->id, 0, "", out);
 	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "", "exported", e->spec.path,
 		"bytes=%llu cached=%d readonly=%d",
 		(unsigned long long)e->size, e->spec.cached, e->spec.readonly);
@@ -252,7 +242,7 @@ void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_o
 		return;
 	reopen = e->resizing && !d->result && !e->gone;
 	if (e->resizing && !d->result && e->gone)
-		tell(g, d->id, -ENXIO, "its disk is gone or was truncated, so the export is removed; check the data", out);
+		gnbd_tell(g, d->id, -ENXIO, "its disk is gone or was truncated, so the export is removed; check the data", out);
 	e->resizing = false;
 	if (reopen) {
 		queue_open(g, e);
@@ -263,9 +253,9 @@ void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_o
 					   "writes are lost; check the disk and the file system on it";
 
 		clu_out_note(out, CLU_ERR, "gnbd.export", e->spec.name, "", "", lost, "error=%d", d->result);
-		tell(g, d->id, -EIO, lost, out);
+		gnbd_tell(g, d->id, -EIO, lost, out);
 	}
-	tell(g, d->id, d->result, d->result < 0 && d->len ? d->data : "", out);
+	gnbd_tell(g, d->id, d->result, d->result < 0 && d->len ? d->data : "", out);
 	if (d->result < 0) {
 		if (e->abandoned)
 			e->retry_ms = g->now_ms + RETRY_MAX_MS;

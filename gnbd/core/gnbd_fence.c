@@ -93,14 +93,9 @@ static void report_when_all_are_cut(struct gnbd *g, struct clu_out *out)
 
 static void confirm(struct gnbd *g, struct gnbd_fence *f, struct clu_out *out)
 {
-	struct gnbd_waiter *w;
-
 	if (!f->cut || !f->stored)
 		return;
-	while ((w = gnbd_waiter(g, f->cut_id)) != NULL) {
-		gnbd_answer(g, out, w->client, w->remote, 0, "");
-		free(w);
-	}
+	gnbd_tell(g, f->cut_id, 0, "", out);
 }
 
 static void cut(struct gnbd *g, struct gnbd_fence *f, struct clu_out *out)
@@ -201,31 +196,22 @@ void gnbd_fence_stored(struct gnbd *g, const struct clu_stored *s, struct clu_ou
 			g->store_ms = g->now_ms + STORE_RETRY_MS;
 	}
 	for (struct gnbd_fence *f = g->fences; f; f = f->next) {
-		struct gnbd_waiter *w;
-
 		if (f->stored || f->store_id != g->store_id)
 			continue;
 		f->stored = !g->store_error;
 		confirm(g, f, out);
-		while (g->store_error && (w = gnbd_waiter(g, f->cut_id)) != NULL) {
-			gnbd_answer(g, out, w->client, w->remote, g->store_error, why);
-			free(w);
-		}
+		if (g->store_error)
+			gnbd_tell(g, f->cut_id, g->store_error, why, out);
 	}
 }
 
 void gnbd_fence_remove(struct gnbd *g, const char *node, const char *why, struct clu_out *out)
 {
 	for (struct gnbd_fence **at = &g->fences, *f; (f = *at) != NULL; at = &f->next) {
-		struct gnbd_waiter *w;
-
 		if (strcmp(f->node, node))
 			continue;
 		*at = f->next;
-		while ((w = gnbd_waiter(g, f->cut_id)) != NULL) {
-			gnbd_answer(g, out, w->client, w->remote, -ECANCELED, "the node was allowed again meanwhile");
-			free(w);
-		}
+		gnbd_tell(g, f->cut_id, -ECANCELED, "the node was allowed again meanwhile", out);
 		(void)gnbd_ask(g, out, GNBD_ASK_ALLOW, f->node, strlen(f->node) + 1);
 		clu_out_note(out, CLU_NOTICE, "gnbd.fence", f->node, "cut off", "allowed", why, NULL);
 		free(f);

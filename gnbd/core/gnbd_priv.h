@@ -124,6 +124,7 @@ void gnbd_answer(struct gnbd *g, struct clu_out *out, uint64_t client, bool remo
 void gnbd_answer_pb(struct gnbd *g, struct clu_out *out, uint64_t client, bool remote, int error, Hawser__GnbdAnswer *a);
 int gnbd_wait(struct gnbd *g, uint64_t id, uint64_t client, bool remote);
 struct gnbd_waiter *gnbd_waiter(struct gnbd *g, uint64_t id); /* taken from the list: free it; NULL: nobody */
+void gnbd_tell(struct gnbd *g, uint64_t id, int error, const char *why, struct clu_out *out); /* answers all its waiters */
 void gnbd_copy(char *ret, size_t size, const char *text);
 
 /* ---- exports ---- */

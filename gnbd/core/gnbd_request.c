@@ -392,15 +392,15 @@ static void take(struct gnbd *g, const struct asker *a, const void *data, size_t
 {
 	static const struct {
 		const char *verb;
-		bool changes, remote;
+		bool remote;
 		void (*run)(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q, struct clu_out *out);
 	} verbs[] = {
-		{ "export", true, false, do_export },
-		{ "remove", true, false, do_remove },
-		{ "resize", true, false, do_resize },
-		{ "fence", true, true, do_fence },
-		{ "unfence", true, true, do_fence },
-		{ "shutdown", true, false, do_shutdown },
+		{ "export", false, do_export },
+		{ "remove", false, do_remove },
+		{ "resize", false, do_resize },
+		{ "fence", true, do_fence },
+		{ "unfence", true, do_fence },
+		{ "shutdown", false, do_shutdown },
 	};
 	Hawser__GnbdRequest *q = hawser__gnbd_request__unpack(NULL, len, data);
 
@@ -411,7 +411,7 @@ static void take(struct gnbd *g, const struct asker *a, const void *data, size_t
 	for (unsigned i = 0; i < sizeof(verbs) / sizeof(*verbs); i++) {
 		if (strcmp(q->verb, verbs[i].verb))
 			continue;
-		if (verbs[i].changes && !a->admin)
+		if (!a->admin)
 			refuse(g, a, -EACCES, "only root and members of the group haclient may do that", out);
 		else if (a->node && !verbs[i].remote)
 			refuse(g, a, -EACCES, "that can only be asked for on the server itself", out);

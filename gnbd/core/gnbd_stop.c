@@ -3,8 +3,6 @@
  * The orderly stop. A multipath import has its server fenced unless it learns that its writes have ended (recv_multipath.h).
  * At a shutdown fenced may leave too soon to tell. So the server removes such exports first, and answers logins a little longer.
  */
-#include <stdlib.h>
-
 #include "gnbd_priv.h"
 
 #define LINGER_MS 3000u /* more than an import's longest pause between two attempts */
@@ -36,13 +34,8 @@ uint64_t gnbd_stop_begin(struct gnbd *g, struct clu_out *out)
 
 void gnbd_stop_finish(struct gnbd *g, struct clu_out *out)
 {
-	struct gnbd_waiter *w;
-
 	if (!g->ending || g->now_ms < g->linger_ms)
 		return;
-	while ((w = gnbd_waiter(g, g->stop_id)) != NULL) {
-		gnbd_answer(g, out, w->client, w->remote, 0, "");
-		free(w);
-	}
+	gnbd_tell(g, g->stop_id, 0, "", out);
 	clu_out_exit(out); /* the device cuts all connections off, and lets their requests end */
 }

@@ -5,7 +5,6 @@
 
 #include <corosync/cmap.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +14,7 @@
 #include "clu_key.h"
 #include "clu_path.h"
 #include "cman_name.h"
+#include "gnbd_line.h"
 
 static bool name_in_cluster(char *ret, size_t size)
 {
@@ -67,11 +67,5 @@ void gnbd_self_standalone(struct gnbd_self *ret)
 
 void gnbd_self_boot(char *ret, size_t size)
 {
-	int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd < 0 ? -1 : read(fd, ret, size - 1);
-
-	ret[n > 0 ? n : 0] = '\0';
-	ret[strcspn(ret, "\n")] = '\0';
-	if (fd >= 0)
-		close(fd);
+	(void)gnbd_line("/proc/sys/kernel/random/boot_id", ret, size);
 }

@@ -5,7 +5,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stddef.h>
@@ -19,6 +18,7 @@
 #include "clu_path.h"
 #include "clu_running.h"
 #include "clu_store.h"
+#include "gnbd_line.h"
 
 #define FILE_MAX 4096u
 #define ASK_MS 10000u
@@ -235,18 +235,9 @@ void gnbd_state_backend(const struct gnbd_state *s, char ret[GNBD_BACKEND_MAX])
 bool gnbd_state_sysfs(const struct gnbd_state *s, const char *name, char *ret, size_t size)
 {
 	char path[96];
-	ssize_t n;
-	int fd;
 
 	snprintf(path, sizeof(path), "/sys/block/nbd%u/%s", s->index, name);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return false;
-	n = read(fd, ret, size - 1);
-	close(fd);
-	ret[n > 0 ? n : 0] = '\0';
-	ret[strcspn(ret, "\n")] = '\0';
-	return true;
+	return gnbd_line(path, ret, size);
 }
 
 bool gnbd_state_has_device(const struct gnbd_state *s)
@@ -283,8 +274,7 @@ int gnbd_state_ask(const struct gnbd_state *s, const char *request)
 
 bool gnbd_state_alive(const struct gnbd_state *s)
 {
-	char path[GNBD_DAEMON_MAX], comm[32] = "";
-	int fd;
+	char path[GNBD_DAEMON_MAX], comm[32];
 
 	if (s->version) {
 		gnbd_state_daemon(s, path);
@@ -292,10 +282,5 @@ bool gnbd_state_alive(const struct gnbd_state *s)
 	}
 	/* A number that was given anew belongs to another program. */
 	snprintf(path, sizeof(path), "/proc/%u/comm", s->pid);
-	fd = s->pid ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-	if (fd < 0)
-		return false;
-	(void)!read(fd, comm, sizeof(comm) - 1);
-	close(fd);
-	return !strcmp(comm, "gnbd_recvd\n");
+	return gnbd_line(path, comm, sizeof(comm)) && !strcmp(comm, "gnbd_recvd");
 }

@@ -7,20 +7,20 @@
 #include <linux/nbd-netlink.h>
 #include <netlink/genl/ctrl.h>
 #include <netlink/genl/genl.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "clu_capture.h"
+#include "clu_clock.h"
 
-#define MAX_DEAD 64u
 #define MODPROBE_S 120u
 #define DISCONNECT_ON_CLOSE 2u /* NBD_CFLAG_DISCONNECT_ON_CLOSE of linux/nbd.h, whose other names clash with ours */
 
 struct nbd_kernel {
 	struct nl_sock *sock, *hear;
 	int family;
-	uint32_t dead[MAX_DEAD]; /* heard of, not asked for yet */
-	unsigned n_dead;
+	uint32_t awaited; /* the device whose link is to die; NBD_KERNEL_ANY: it has */
 };
 
 /* libnl's errors as those of the system. */
@@ -139,24 +139,22 @@ static int on_event(struct nl_msg *msg, void *data)
 	if (genlmsg_hdr(nlmsg_hdr(msg))->cmd != NBD_CMD_LINK_DEAD)
 		return NL_OK;
 	(void)on_index(msg, &index);
-	if (index != NBD_KERNEL_ANY && k->n_dead < MAX_DEAD)
-		k->dead[k->n_dead++] = index;
+	if (index == k->awaited)
+		k->awaited = NBD_KERNEL_ANY;
 	return NL_OK;
 }
 
-int nbd_kernel_fd(struct nbd_kernel *k)
+void nbd_kernel_await_dead_link(struct nbd_kernel *k, uint32_t index, unsigned wait_ms)
 {
-	return nl_socket_get_fd(k->hear);
-}
+	const uint64_t until = clu_clock_ms(CLOCK_MONOTONIC) + wait_ms;
+	struct pollfd p = { nl_socket_get_fd(k->hear), POLLIN, 0 };
 
-int nbd_kernel_next(struct nbd_kernel *k, uint32_t *ret_index)
-{
-	if (!k->n_dead)
-		(void)nl_recvmsgs_default(k->hear);
-	if (!k->n_dead)
-		return -EAGAIN;
-	*ret_index = k->dead[--k->n_dead];
-	return 0;
+	k->awaited = index;
+	for (uint64_t now; k->awaited == index && (now = clu_clock_ms(CLOCK_MONOTONIC)) < until;)
+		if (poll(&p, 1, (int)(until - now)) > 0)
+			(void)nl_recvmsgs_default(k->hear);
+	while (poll(&p, 1, 0) > 0 && nl_recvmsgs_default(k->hear) >= 0)
+		;
 }
 
 /* ---- start and end ---- */

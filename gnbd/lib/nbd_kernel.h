@@ -38,8 +38,7 @@ int nbd_kernel_change(struct nbd_kernel *k, const struct nbd_kernel_device *d);
 /* Requests that wait fail; the device is free when nobody has it open any more. */
 int nbd_kernel_disconnect(struct nbd_kernel *k, uint32_t index);
 
-/* Word of dead connections: a descriptor to wait for, then the numbers of the devices one by one; -EAGAIN: no more. */
-int nbd_kernel_fd(struct nbd_kernel *k);
-int nbd_kernel_next(struct nbd_kernel *k, uint32_t *ret_index);
+/* Waits until the kernel reports the device's socket as dead, and discards all other reports. */
+void nbd_kernel_await_dead_link(struct nbd_kernel *k, uint32_t index, unsigned wait_ms);
 
 #endif

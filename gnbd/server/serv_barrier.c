@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "clu_clock.h"
-#include "serv_thread.h"
+#include "gnbd_thread.h"
 
 #define TICK_MS 250
 #define RECHECK_MS 100 /* a waiting writer notices its own end this soon */
@@ -91,7 +91,7 @@ struct serv_barrier *serv_barrier_get(const struct serv_range *range)
 
 	(void)pthread_mutex_lock(&lock);
 	tick();
-	ticking = ticking || !serv_thread_start(tick_forever, NULL, NULL);
+	ticking = ticking || !gnbd_thread_start(tick_forever, NULL, NULL);
 	b = ticking ? find_or_add(range) : NULL;
 	if (b)
 		b->n_exports++;

@@ -6,12 +6,14 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "gnbd_line.h"
 #include "serv_lvm.h"
 #include "serv_sysfs.h"
 
@@ -66,30 +68,16 @@ static bool made_for_sharing(const char *type)
 /* A file that a loop device shows as a disk. */
 static bool find_loop(const struct serv_disk *d, char name[256])
 {
-	DIR *dir = opendir("/sys/block");
-	struct dirent *e;
+	glob_t loops = { 0 };
 	bool found = false;
+	char file[4096];
+	struct stat st;
 
-	while (dir && !found && (e = readdir(dir)) != NULL) {
-		char path[320], file[4096] = "";
-		struct stat st;
-		int fd;
-
-		if (strncmp(e->d_name, "loop", 4))
-			continue;
-		snprintf(path, sizeof(path), "/sys/block/%s/loop/backing_file", e->d_name);
-		fd = open(path, O_RDONLY | O_CLOEXEC);
-		if (fd < 0)
-			continue;
-		(void)!read(fd, file, sizeof(file) - 1);
-		close(fd);
-		file[strcspn(file, "\n")] = '\0';
-		found = stat(file, &st) == 0 && st.st_dev == d->dev && st.st_ino == d->ino;
-		if (found)
-			snprintf(name, 256, "%s", e->d_name);
-	}
-	if (dir)
-		closedir(dir);
+	(void)glob("/sys/block/loop*/loop/backing_file", GLOB_NOSORT, NULL, &loops);
+	for (size_t i = 0; i < loops.gl_pathc && !found; i++)
+		found = gnbd_line(loops.gl_pathv[i], file, sizeof(file)) && stat(file, &st) == 0 && st.st_dev == d->dev &&
+			st.st_ino == d->ino && sscanf(loops.gl_pathv[i], "/sys/block/%255[^/]", name) == 1;
+	globfree(&loops);
 	return found;
 }
 

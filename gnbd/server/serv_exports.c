@@ -8,9 +8,9 @@
 
 #include "clu_clock.h"
 #include "clu_log.h"
+#include "gnbd_thread.h"
 #include "serv_engine.h"
 #include "serv_sysfs.h"
-#include "serv_thread.h"
 
 #define END_WAIT_S 5
 #define FLUSH_WAIT_MS 5000u /* for the imports of an export that is removed */
@@ -129,7 +129,7 @@ void serv_export_drop(struct serv_engine *e, struct serv_export *x)
 	static const char no_thread[] = "no thread can be started to flush its cache; raise gnbd_serv's limit of tasks or "
 					"memory, and try again";
 	pthread_t thread;
-	const bool started = !serv_thread_start(close_export, x, &thread);
+	const bool started = !gnbd_thread_start(close_export, x, &thread);
 
 	if (!started && serv_cache_epoch(&x->cache, 0) && !e->ending) {
 		x->closing = false;

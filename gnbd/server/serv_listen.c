@@ -103,21 +103,17 @@ struct serv_listen *serv_listen_new(struct serv_engine *e, qb_loop_t *loop, cons
 	l->fd = open_socket(address ? address : "::", port, !address);
 	if (!address && (l->fd == -EAFNOSUPPORT || l->fd == -EADDRNOTAVAIL))
 		l->fd = open_socket("0.0.0.0", port, false);
-	if (address && l->fd == -EADDRNOTAVAIL) {
+	if (l->fd >= 0) {
+		on_pause_over(l);
+		return l;
+	}
+	if (address && l->fd == -EADDRNOTAVAIL)
 		clu_buf_printf(why, "--listen %s is no address of this machine; give one that 'ip address' shows", address);
-		free(l);
-		return NULL;
-	}
-	if (l->fd < 0) {
-		clu_buf_printf(why, "port %u cannot be used (%s); end what has it ('ss -tlnp'), or choose another one with "
-				    "-p",
-			port,
+	else
+		clu_buf_printf(why, "port %u cannot be used (%s); end what has it ('ss -tlnp'), or choose another one with -p", port,
 			strerror(-l->fd));
-		free(l);
-		return NULL;
-	}
-	on_pause_over(l);
-	return l;
+	free(l);
+	return NULL;
 }
 
 void serv_listen_free(struct serv_listen *l)

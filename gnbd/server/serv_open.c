@@ -10,11 +10,11 @@
 
 #include "clu_log.h"
 #include "clu_path.h"
+#include "gnbd_thread.h"
 #include "serv_allow.h"
 #include "serv_claim.h"
 #include "serv_engine.h"
 #include "serv_identity.h"
-#include "serv_thread.h"
 
 /* ---- the export's thread ---- */
 
@@ -225,7 +225,7 @@ void serv_export_open(struct serv_engine *e, uint64_t id, const struct gnbd_spec
 	x->open = (struct serv_opening){ .id = id, .before_drain = !e->drained, .why = CLU_BUF_INIT };
 	(void)pthread_mutex_init(&x->watch.lock, NULL);
 	serv_cache_init(&x->cache, &x->disk);
-	if (serv_thread_start(open_main, x, NULL) < 0) {
+	if (gnbd_thread_start(open_main, x, NULL) < 0) {
 		x->open.result = no_thread(x, &x->open.why);
 		refuse_export(e, x);
 		return;

@@ -12,8 +12,8 @@
 
 #include "clu_clock.h"
 #include "clu_spin.h"
+#include "gnbd_thread.h"
 #include "serv_aio_priv.h"
-#include "serv_thread.h"
 
 #define IDLE_S 1 /* without work: a worker ends, unless it is the last */
 
@@ -150,7 +150,7 @@ static void *work(void *pool)
 /* With the lock held. */
 static bool add_worker(struct serv_pool *p)
 {
-	const bool started = !serv_thread_start(work, p, NULL);
+	const bool started = !gnbd_thread_start(work, p, NULL);
 
 	p->n_threads += started;
 	return started;

@@ -13,10 +13,10 @@
 
 #include "clu_clock.h"
 #include "gnbd.pb-c.h"
+#include "gnbd_thread.h"
 #include "nbd_tls.h"
 #include "serv_engine.h"
 #include "serv_identity.h"
-#include "serv_thread.h"
 
 #define CONTROL_WAIT_S 60 /* cutting a node off takes as long as its last requests */
 
@@ -318,18 +318,16 @@ static void *session_main(void *data)
 	return NULL;
 }
 
-static void address_text(const struct sockaddr_storage *from, char *ret, size_t size)
+static void address_text(const struct sockaddr_storage *from, char *ret, socklen_t size)
 {
-	char text[INET6_ADDRSTRLEN] = "?";
 	const struct sockaddr_in6 *six = (const struct sockaddr_in6 *)from;
 
 	if (from->ss_family == AF_INET)
-		(void)inet_ntop(AF_INET, &((const struct sockaddr_in *)from)->sin_addr, text, sizeof(text));
+		(void)inet_ntop(AF_INET, &((const struct sockaddr_in *)from)->sin_addr, ret, size);
 	else if (from->ss_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&six->sin6_addr))
-		(void)inet_ntop(AF_INET, &six->sin6_addr.s6_addr[12], text, sizeof(text));
+		(void)inet_ntop(AF_INET, &six->sin6_addr.s6_addr[12], ret, size);
 	else if (from->ss_family == AF_INET6)
-		(void)inet_ntop(AF_INET6, &six->sin6_addr, text, sizeof(text));
-	snprintf(ret, size, "%s", text);
+		(void)inet_ntop(AF_INET6, &six->sin6_addr, ret, size);
 }
 
 /*
@@ -392,7 +390,7 @@ int serv_session_start(struct serv_engine *e, int fd, const struct sockaddr_stor
 		free(s);
 		return r;
 	}
-	r = serv_thread_start(session_main, s, NULL);
+	r = gnbd_thread_start(session_main, s, NULL);
 	if (r < 0)
 		session_end(s);
 	return r;

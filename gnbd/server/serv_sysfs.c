@@ -13,22 +13,16 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "gnbd_line.h"
+
 #define SECTOR 512u
 
 static bool read_attribute(dev_t dev, const char *folder, const char *name, char *ret, size_t size)
 {
 	char path[128];
-	ssize_t n;
-	int fd;
 
 	snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/%s%s", major(dev), minor(dev), folder, name);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	n = fd < 0 ? 0 : read(fd, ret, size - 1);
-	if (fd >= 0)
-		close(fd);
-	ret[n > 0 ? n : 0] = '\0';
-	ret[strcspn(ret, "\n")] = '\0';
-	return *ret;
+	return gnbd_line(path, ret, size) && *ret;
 }
 
 bool serv_sysfs_read(dev_t dev, const char *name, char *ret, size_t size)

@@ -148,8 +148,7 @@ static int remove_all(bool override)
 	for (size_t i = 0; a && i < a->n_exports; i++)
 		if (remove_one(a->exports[i]->name, override) < 0)
 			code = 1;
-	if (a)
-		hawser__gnbd_answer__free_unpacked(a, NULL);
+	hawser__gnbd_answer__free_unpacked(a, NULL);
 	return code;
 }
 
@@ -289,18 +288,6 @@ static int do_list(const struct options *o)
 
 /* ---- options ---- */
 
-static bool take_timeout(const char *text, uint32_t *ret)
-{
-	char *end;
-	unsigned long n = strtoul(text, &end, 10);
-
-	*ret = (uint32_t)n;
-	if (text[0] >= '0' && text[0] <= '9' && !*end && n && n <= 1000000)
-		return true;
-	gnbd_error("\"%s\" is no timeout; give a number of seconds, at least 1", text);
-	return false;
-}
-
 /* What fits together; said when not. */
 static bool check(const struct options *o, int n_names)
 {
@@ -318,7 +305,9 @@ static bool check(const struct options *o, int n_names)
 		flag = o->uid ? "u" : "U";
 	else if (o->n_allow)
 		flag = "-allow";
-	if (flag && o->action != 'e')
+	if (gnbd_quiet && gnbd_verbose)
+		gnbd_error("flags -q and -v are not compatible");
+	else if (flag && o->action != 'e')
 		gnbd_error("flag -%s can only be used with -e", flag);
 	else if (o->override && o->action != 'r' && o->action != 'R')
 		gnbd_error("flag -O can only be used with -r or -R");
@@ -382,7 +371,7 @@ static int take(struct options *o, int c)
 		o->override = true;
 		break;
 	case 't':
-		ok = take_timeout(optarg, &o->timeout);
+		ok = gnbd_number(optarg, 1, 1000000, &o->timeout);
 		break;
 	case 'u':
 		o->uid = optarg;
@@ -421,10 +410,6 @@ int main(int argc, char **argv)
 		code = take(&o, c);
 		if (code >= 0)
 			return code;
-	}
-	if (gnbd_quiet && gnbd_verbose) {
-		gnbd_error("flags -q and -v are not compatible");
-		return 1;
 	}
 	if (!check(&o, argc - optind))
 		return 1;

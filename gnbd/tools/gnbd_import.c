@@ -4,7 +4,6 @@
 
 #include <getopt.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "clu_args.h"
@@ -159,10 +158,9 @@ static bool check(const struct options *o, int n_names)
 /* The server of an import; "/block/nbdN" names the import as well. */
 static int print_uid(struct options *o)
 {
-	struct gnbd_state *all = calloc(GNBD_MAX_IMPORTS, sizeof(*all));
-	unsigned n = all ? gnbd_state_all(all, GNBD_MAX_IMPORTS) : 0;
+	static struct gnbd_state all[GNBD_MAX_IMPORTS];
+	unsigned n = gnbd_state_all(all, GNBD_MAX_IMPORTS);
 	char block[32];
-	int code = 1;
 
 	for (unsigned i = 0; i < n; i++) {
 		snprintf(block, sizeof(block), "/block/nbd%u", all[i].index);
@@ -171,13 +169,10 @@ static int print_uid(struct options *o)
 		o->s.host = all[i].server;
 		o->s.port = (uint16_t)all[i].port;
 		o->s.standalone = all[i].standalone;
-		code = import_identity(&o->s) ? import_uid(&o->s, all[i].name) : 1;
-		free(all);
-		return code;
+		return import_identity(&o->s) ? import_uid(&o->s, all[i].name) : 1;
 	}
 	gnbd_error("there is no import %s", o->name);
-	free(all);
-	return code;
+	return 1;
 }
 
 static int run(struct options *o)

@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "clu_stdout.h"
@@ -33,8 +32,8 @@ static void usage(void)
 
 static int list(bool json)
 {
-	struct gnbd_state *all = calloc(GNBD_MAX_IMPORTS, sizeof(*all));
-	unsigned n = all ? gnbd_state_all(all, GNBD_MAX_IMPORTS) : 0;
+	static struct gnbd_state all[GNBD_MAX_IMPORTS];
+	unsigned n = gnbd_state_all(all, GNBD_MAX_IMPORTS);
 	json_t *rows = json_array();
 
 	if (!json && !gnbd_quiet)
@@ -55,7 +54,6 @@ static int list(bool json)
 	if (json)
 		clu_json_print(stdout, rows);
 	json_decref(rows);
-	free(all);
 	return 0;
 }
 
@@ -78,8 +76,9 @@ static int change_in_kernel(struct gnbd_state *s, struct clu_buf *why)
 
 static int change(uint32_t minor, uint32_t timeout)
 {
-	struct gnbd_state *all = calloc(GNBD_MAX_IMPORTS, sizeof(*all)), *s = NULL;
-	unsigned n = all ? gnbd_state_all(all, GNBD_MAX_IMPORTS) : 0;
+	static struct gnbd_state all[GNBD_MAX_IMPORTS];
+	struct gnbd_state *s = NULL;
+	unsigned n = gnbd_state_all(all, GNBD_MAX_IMPORTS);
 	struct clu_buf why = CLU_BUF_INIT;
 	char request[32];
 	int r;
@@ -89,7 +88,6 @@ static int change(uint32_t minor, uint32_t timeout)
 			s = &all[i];
 	if (!s) {
 		gnbd_error("there is no import with the number %u", minor);
-		free(all);
 		return 1;
 	}
 	s->timeout = timeout;
@@ -101,7 +99,6 @@ static int change(uint32_t minor, uint32_t timeout)
 	if (r < 0)
 		gnbd_error("cannot change the timeout of %s: %s", s->name, why.len ? clu_buf_text(&why) : strerror(-r));
 	clu_buf_free(&why);
-	free(all);
 	return r < 0;
 }
 
@@ -120,15 +117,10 @@ int main(int argc, char **argv)
 	gnbd_program = "gnbd_monitor";
 	clu_stdout_watch(gnbd_program);
 	while ((c = getopt_long(argc, argv, "hqvV", longs, NULL)) != -1) {
-		switch (c) {
-		case 'j':
+		if (c == 'j')
 			json = true;
-			break;
-		default:
-			code = gnbd_usual_option(c, usage);
-			if (code >= 0)
-				return code;
-		}
+		else if ((code = gnbd_usual_option(c, usage)) >= 0)
+			return code;
 	}
 	if (optind == argc)
 		return list(json);

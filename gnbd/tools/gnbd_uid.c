@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -21,24 +22,15 @@
 /* "sda", or "sda/sda1" for a partition. */
 static int sysfs_name(dev_t dev, struct clu_buf *ret)
 {
-	char link[64], target[PATH_MAX], *last, *parent, path[PATH_MAX + 16];
-	ssize_t n;
+	char link[64], folder[PATH_MAX], *last;
 
 	snprintf(link, sizeof(link), "/sys/dev/block/%u:%u", major(dev), minor(dev));
-	n = readlink(link, target, sizeof(target) - 1);
-	if (n < 0)
+	if (!realpath(link, folder))
 		return -errno;
-	target[n] = '\0';
-	last = strrchr(target, '/');
-	if (!last)
-		return -EINVAL;
-	snprintf(path, sizeof(path), "%s/partition", link);
-	if (access(path, F_OK) == 0) {
-		*last = '\0';
-		parent = strrchr(target, '/');
-		*last = '/';
-		last = parent ? parent : last;
-	}
+	last = strrchr(folder, '/');
+	snprintf(link, sizeof(link), "/sys/dev/block/%u:%u/partition", major(dev), minor(dev));
+	if (access(link, F_OK) == 0)
+		last = memrchr(folder, '/', (size_t)(last - folder));
 	clu_buf_str(ret, last + 1);
 	return 0;
 }

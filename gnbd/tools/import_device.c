@@ -9,15 +9,13 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "clu_capture.h"
 #include "clu_path.h"
 #include "clu_table.h"
 #include "gnbd_say.h"
@@ -25,6 +23,7 @@
 #include "recv_core.h"
 
 #define END_MS 30000 /* for a receiver to end its device */
+#define START_S 300 /* for a receiver to load the driver and make its device */
 #define LOOK_MS 50
 
 /* ---- what the kernel says ---- */
@@ -112,8 +111,8 @@ static void print(const struct gnbd_state *s, const struct import_seen *k)
 
 int import_list(bool json)
 {
-	struct gnbd_state *all = calloc(GNBD_MAX_IMPORTS, sizeof(*all));
-	unsigned n = all ? gnbd_state_all(all, GNBD_MAX_IMPORTS) : 0;
+	static struct gnbd_state all[GNBD_MAX_IMPORTS];
+	unsigned n = gnbd_state_all(all, GNBD_MAX_IMPORTS);
 	json_t *list = json_array();
 
 	for (unsigned i = 0; i < n; i++) {
@@ -138,7 +137,6 @@ int import_list(bool json)
 	if (json)
 		clu_json_print(stdout, list);
 	json_decref(list);
-	free(all);
 	return 0;
 }
 
@@ -147,35 +145,20 @@ int import_list(bool json)
 /* The receiver says itself what has gone wrong, behind our words. */
 static int run_receiver(const struct gnbd_state *s, bool adopt)
 {
-	static char option[] = "--adopt";
+	struct clu_buf text = CLU_BUF_INIT, said = CLU_BUF_INIT;
 	char program[PATH_MAX];
-	char *const argv[] = { program, adopt ? option : NULL, NULL };
-	struct clu_buf text = CLU_BUF_INIT;
-	posix_spawn_file_actions_t files;
-	extern char **environ;
-	int fds[2], status = 1, r;
-	pid_t pid;
+	const char *const argv[] = { program, adopt ? "--adopt" : NULL, NULL };
+	int r;
 
 	snprintf(program, sizeof(program), "%s/gnbd_recvd", clu_path(CLU_PATH_LIBEXEC));
-	if (pipe2(fds, O_CLOEXEC) < 0)
-		return 1;
 	gnbd_state_text(s, &text);
-	(void)posix_spawn_file_actions_init(&files);
-	(void)posix_spawn_file_actions_adddup2(&files, fds[0], 0);
-	r = posix_spawn(&pid, program, &files, NULL, argv, environ);
-	(void)posix_spawn_file_actions_destroy(&files);
-	close(fds[0]);
-	if (!r)
-		(void)!write(fds[1], text.data, text.len);
-	close(fds[1]);
+	r = clu_capture_with_input(argv, (struct clu_capture_input[2]){ { text.data, text.len }, { "", 0 } }, START_S, NULL, &said);
+	fputs(clu_buf_text(&said), stderr);
+	if (r < 0 || r == 127)
+		gnbd_error("%s has not started: %s", program, r < 0 ? strerror(-r) : "install hawser again");
 	clu_buf_free(&text);
-	if (r) {
-		fprintf(stderr, "%s cannot be run (%s); install hawser again\n", program, strerror(r));
-		return 1;
-	}
-	while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-		;
-	return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+	clu_buf_free(&said);
+	return r != 0;
 }
 
 static int remove_state(const struct gnbd_state *s, bool override);
@@ -335,14 +318,13 @@ int import_remove(const char *name, bool override)
 
 static int each(int (*work)(const struct gnbd_state *s, bool flag), bool flag)
 {
-	struct gnbd_state *all = calloc(GNBD_MAX_IMPORTS, sizeof(*all));
-	unsigned n = all ? gnbd_state_all(all, GNBD_MAX_IMPORTS) : 0;
+	static struct gnbd_state all[GNBD_MAX_IMPORTS];
+	unsigned n = gnbd_state_all(all, GNBD_MAX_IMPORTS);
 	int code = 0;
 
 	for (unsigned i = 0; i < n; i++)
 		if (work(&all[i], flag))
 			code = 1;
-	free(all);
 	return code;
 }
 

@@ -104,16 +104,26 @@ Hawser__GnbdAnswer *import_ask_list(struct import_server *s)
 	return a;
 }
 
+/* Ends a list, and frees the answer and the rows. */
+static int end_list(Hawser__GnbdAnswer *a, json_t *rows, bool json)
+{
+	const int code = !a;
+
+	if (a && json)
+		clu_json_print(stdout, rows);
+	else if (a)
+		printf("\n");
+	json_decref(rows);
+	hawser__gnbd_answer__free_unpacked(a, NULL);
+	return code;
+}
+
 int import_names(struct import_server *s, bool json)
 {
 	Hawser__GnbdAnswer *a = import_ask_list(s);
 	json_t *all = json_array();
 
-	if (!a) {
-		json_decref(all);
-		return 1;
-	}
-	for (size_t i = 0; i < a->n_exports; i++) {
+	for (size_t i = 0; a && i < a->n_exports; i++) {
 		const Hawser__GnbdExport *e = a->exports[i];
 
 		if (json)
@@ -123,13 +133,7 @@ int import_names(struct import_server *s, bool json)
 		else
 			printf("%s\n", e->name);
 	}
-	if (json)
-		clu_json_print(stdout, all);
-	else
-		printf("\n");
-	json_decref(all);
-	hawser__gnbd_answer__free_unpacked(a, NULL);
-	return 0;
+	return end_list(a, all, json);
 }
 
 int import_fenced(struct import_server *s, bool json)
@@ -137,11 +141,7 @@ int import_fenced(struct import_server *s, bool json)
 	Hawser__GnbdAnswer *a = import_ask_list(s);
 	json_t *all = json_array();
 
-	if (!a) {
-		json_decref(all);
-		return 1;
-	}
-	for (size_t i = 0; i < a->n_fenced; i++) {
+	for (size_t i = 0; a && i < a->n_fenced; i++) {
 		const Hawser__GnbdFenced *f = a->fenced[i];
 
 		if (json)
@@ -150,13 +150,7 @@ int import_fenced(struct import_server *s, bool json)
 		else
 			printf("%s\n", f->node);
 	}
-	if (json)
-		clu_json_print(stdout, all);
-	else
-		printf("\n");
-	json_decref(all);
-	hawser__gnbd_answer__free_unpacked(a, NULL);
-	return 0;
+	return end_list(a, all, json);
 }
 
 int import_fence(struct import_server *s, const char *node, bool fence)

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "serv_barrier.h"
-#include "serv_thread.h"
+#include "gnbd_thread.h"
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ret);
 int __wrap_pthread_cond_clockwait(pthread_cond_t *c, pthread_mutex_t *lock, clockid_t clock, const struct timespec *until);
@@ -27,7 +27,7 @@ static struct connection old, new;
 static time_t now_s = 100;
 static unsigned n_waits;
 
-int serv_thread_start(void *(*run)(void *), void *data, pthread_t *ret)
+int gnbd_thread_start(void *(*run)(void *), void *data, pthread_t *ret)
 {
 	return 0;
 }

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "config.h"
 
-#include "serv_thread.h"
+#include "gnbd_thread.h"
 
 #include <signal.h>
 
 #define STACK_BYTES ((size_t)512 * 1024)
 
-int serv_thread_start(void *(*run)(void *), void *data, pthread_t *ret)
+int gnbd_thread_start(void *(*run)(void *), void *data, pthread_t *ret)
 {
 	pthread_attr_t attr;
 	pthread_t detached;

@@ -3,16 +3,15 @@
 
 #include "import_device.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "clu_capture.h"
@@ -28,38 +27,28 @@
 
 /* ---- what the kernel says ---- */
 
-/* Some process has the device open. */
+/* Some process has the device open. Only files below /dev get a stat(2): it would wait for a file system that hangs. */
 static bool is_open(const struct gnbd_state *s)
 {
-	char path[PATH_MAX];
-	DIR *proc = opendir("/proc"), *fds;
-	struct dirent *p, *f;
+	char path[32], prefix[sizeof("/dev/")] = "";
 	struct stat st, own;
-	bool found = false;
+	glob_t fds = { 0 };
+	bool found;
 	int fd;
 
 	snprintf(path, sizeof(path), "/dev/nbd%u", s->index);
-	if (stat(path, &own) < 0 || !S_ISBLK(own.st_mode)) {
-		if (proc)
-			closedir(proc);
+	if (stat(path, &own) < 0 || !S_ISBLK(own.st_mode))
 		return false;
-	}
 	fd = open(path, O_RDONLY | O_EXCL | O_CLOEXEC); /* refused while it is mounted, or a part of something */
 	found = fd < 0 && errno == EBUSY;
 	if (fd >= 0)
 		close(fd);
-	while (proc && !found && (p = readdir(proc)) != NULL) {
-		if (p->d_name[0] < '0' || p->d_name[0] > '9')
-			continue;
-		snprintf(path, sizeof(path), "/proc/%s/fd", p->d_name);
-		fds = opendir(path);
-		while (fds && !found && (f = readdir(fds)) != NULL)
-			found = fstatat(dirfd(fds), f->d_name, &st, 0) == 0 && S_ISBLK(st.st_mode) && st.st_rdev == own.st_rdev;
-		if (fds)
-			closedir(fds);
-	}
-	if (proc)
-		closedir(proc);
+	if (!found)
+		(void)glob("/proc/[0-9]*/fd/*", GLOB_NOSORT, NULL, &fds);
+	for (size_t i = 0; i < fds.gl_pathc && !found; i++)
+		found = readlink(fds.gl_pathv[i], prefix, sizeof(prefix) - 1) == sizeof(prefix) - 1 && !strcmp(prefix, "/dev/") &&
+			stat(fds.gl_pathv[i], &st) == 0 && S_ISBLK(st.st_mode) && st.st_rdev == own.st_rdev;
+	globfree(&fds);
 	return found;
 }
 

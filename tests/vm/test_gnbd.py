@@ -448,3 +448,17 @@ up; wait $! || fail "the write"
 umount www /sys/kernel/debug; gnbd_import -q -r www; gnbd_serv -K; rm gfs2.img
 """)
     assert "www: GFS2 is mounted" in out and "its import www from 127.0.0.1" in out and "not known" not in out, out
+
+
+@BY_HAND
+def test_imports_are_listed_beside_a_file_system_that_hangs(sh):
+    """Nobody answers for this FUSE mount, so a stat() of its open root waits, as on a GFS2 in recovery."""
+    sh("""
+truncate -s 1M list.img; gnbd_serv -n && gnbd_export -q -e list -d /run/list.img -c || fail "export"
+gnbd_import -q -n -i 127.0.0.1 || fail "import"
+gnbd_import 7</dev/gnbd/list | grep Open || fail "the open device"
+modprobe fuse; mkdir hung; exec 8<>/dev/fuse
+mount -ic -t fuse -o fd=8,rootmode=40000,user_id=0,group_id=0 hung /run/hung || fail "mount"
+perl -e 'sysopen(F, "hung", %d) or die; exit !!system("timeout -s KILL 60 gnbd_import | grep Close")' || fail "the list"
+exec 8<&-; umount -ic /run/hung; gnbd_import -q -r list; gnbd_serv -K; rm list.img
+""" % os.O_PATH)

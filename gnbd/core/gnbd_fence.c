@@ -272,7 +272,7 @@ static void note_victims(struct gnbd *g, const Hawser__FencedNews *n, struct clu
 {
 	uint64_t newest = 0;
 
-	if (!g->admits || g->origin != n->origin) {
+	if (!g->has_news || g->origin != n->origin) {
 		g->origin = n->origin;
 		g->victim_seq = 0;
 		report(g, 0, out);
@@ -301,7 +301,7 @@ static bool newly_fenced(struct gnbd *g, const Hawser__FencedNews *n, const Haws
 {
 	const Hawser__FencedDone *done = clu_lost_last(n, o->nodeid);
 	const struct gnbd_fence *f = gnbd_fence_find(g, o->name);
-	const bool same_state = g->admits && g->origin == n->origin;
+	const bool same_state = g->has_news && g->origin == n->origin;
 
 	if (!done || !clu_lost_is_fencing(done->how) || (same_state && done->seq <= g->done_seq))
 		return false;
@@ -349,9 +349,11 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		if (n->done[i]->seq > g->done_seq)
 			g->done_seq = n->done[i]->seq;
 	note_victims(g, n, out);
-	hawser__fenced_news__free_unpacked(n, NULL);
-	if (!g->admits) {
+	g->has_news = true;
+	/* Only a member is fenced when it is lost, and so waited for. It cannot leave while this daemon runs. */
+	if (!g->admits && n->joined) {
 		g->admits = true;
 		(void)gnbd_ask(g, out, GNBD_ASK_ADMIT, NULL, 0);
 	}
+	hawser__fenced_news__free_unpacked(n, NULL);
 }

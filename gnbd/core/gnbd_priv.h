@@ -99,7 +99,8 @@ struct gnbd {
 	struct gnbd_login logins[CLU_MAX_NODES];
 	unsigned n_logins;
 	uint64_t id; /* the last one given */
-	bool admits; /* it is known who is fenced */
+	bool has_news; /* it is known who is fenced */
+	bool admits;
 	uint64_t origin, victim_seq; /* by fenced's news: its state, and the newest victim that is being cut off */
 	uint64_t done_seq; /* likewise: the newest end of a fencing that was acted on */
 	bool report_due;

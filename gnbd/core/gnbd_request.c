@@ -119,7 +119,7 @@ static bool may_fence(struct gnbd *g, const struct asker *a, const Hawser__GnbdR
 		return true;
 	if (strcmp(q->node, a->node))
 		return false;
-	return !strcmp(q->verb, "fence") || (own->away && own->cut && !own->now && g->admits);
+	return !strcmp(q->verb, "fence") || (own->away && own->cut && !own->now && g->has_news);
 }
 
 static void do_fence(struct gnbd *g, const struct asker *a, const Hawser__GnbdRequest *q, struct clu_out *out)

@@ -237,9 +237,7 @@ static enum nbd_greet_found may_enter(const struct serv_session *s, const struct
 	const struct serv_refused *r = *s->client ? refused(e, s->client) : NULL;
 
 	if (e->ending || !e->admits) {
-		clu_buf_str(why, e->ending ? "gnbd_serv is ending" : "gnbd_serv does not know yet which nodes are fenced: "
-								     "see that fenced "
-								     "runs on the server");
+		clu_buf_str(why, e->ending ? "gnbd_serv is ending" : "the server is not in the fence domain: run 'fence_tool join' there");
 		return NBD_FOUND_SHUTDOWN;
 	}
 	if (!e->drained) {

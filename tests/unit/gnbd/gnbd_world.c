@@ -56,6 +56,7 @@ void begin(struct world *w, const char *fenced, bool standalone)
 	w->core = gnbd_core_new(&cfg);
 	w->out = clu_out_new();
 	w->client = w->now_ms = 0;
+	w->outside = false;
 	step(w, &ev);
 	assert_int_equal(asked(w, GNBD_ASK_ADMIT) != NULL, standalone);
 	if (standalone)
@@ -139,7 +140,7 @@ void news(struct world *w, bool member, bool victim, bool quorate)
 	o.member = member;
 	o.victim = victim;
 	n.quorate = quorate;
-	n.joined = true;
+	n.joined = !w->outside;
 	n.nodes = nodes;
 	n.n_nodes = 1;
 	v.name = o.name;

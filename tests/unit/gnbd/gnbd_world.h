@@ -22,6 +22,7 @@ struct world {
 	void *core;
 	struct clu_out *out;
 	uint64_t client, now_ms;
+	bool outside; /* n1 has not joined the fence domain */
 };
 
 extern const char conf_text[];

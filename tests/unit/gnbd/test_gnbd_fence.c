@@ -421,10 +421,26 @@ static void test_fenced_import_is_told_when_its_writes_have_ended(void **state)
 	end(&w);
 }
 
+static void test_server_outside_of_the_domain_admits_nobody(void **state)
+{
+	struct world w;
+
+	begin(&w, NULL, false);
+	w.outside = true;
+	news(&w, true, false, true);
+	assert_null(asked(&w, GNBD_ASK_ADMIT));
+	w.outside = false;
+	news(&w, true, false, true);
+	assert_non_null(asked(&w, GNBD_ASK_ADMIT));
+	assert_null(asked(&w, GNBD_ASK_REPORT));
+	end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_victim),
+		cmocka_unit_test(test_server_outside_of_the_domain_admits_nobody),
 		cmocka_unit_test(test_fenced_hears_when_the_victim_is_cut_off),
 		cmocka_unit_test(test_proven_victim_is_reported_without_quorum),
 		cmocka_unit_test(test_fence_is_confirmed_when_certain),

@@ -27,7 +27,6 @@
 #include "fenced_member.h"
 
 #define UNFENCE_WAIT_S 20
-#define STORAGE_WAIT_MS 60000
 
 struct fence_node {
 	enum fence_plan_kind kind;
@@ -309,47 +308,13 @@ static void verdict(const struct fence_node *f, int priority, const char *fmt, .
 	syslog(priority, "%s %s %s", f->word, f->node, text);
 }
 
-/* The node's earlier writes may still wait in a gnbd_serv. False, and the reason in errs: they can still land. */
-static bool await_storage(const struct fence_node *f, struct clu_buf *errs)
-{
-	const uint64_t end_ms = fenced_ask_now_ms() + STORAGE_WAIT_MS;
-	struct clu_client *c = NULL;
-	int r = clu_client_connect("fenced", STORAGE_WAIT_MS, 0, &c);
-	bool waits = false;
-
-	if (!r)
-		r = clu_client_subscribe(c, STORAGE_WAIT_MS);
-	for (uint64_t now_ms; !r && (now_ms = fenced_ask_now_ms()) < end_ms;) {
-		struct clu_buf change = CLU_BUF_INIT;
-		Hawser__FencedNews *news;
-
-		r = fenced_ask_on(c, "info", NULL, 0, STORAGE_WAIT_MS, &news, NULL);
-		if (r < 0)
-			break;
-		waits = false;
-		for (size_t i = 0; i < news->n_victims; i++)
-			waits |= news->victims[i]->proven && !strcmp(news->victims[i]->name, f->node);
-		hawser__fenced_news__free_unpacked(news, NULL);
-		if (!waits)
-			break;
-		r = clu_client_next(c, (uint32_t)(end_ms - now_ms), &change);
-		clu_buf_free(&change);
-	}
-	clu_client_close(c);
-	if (waits || r < 0)
-		clu_buf_printf(errs, "fence_node: the method has succeeded, but a storage server may still have writes of %s; "
-				     "see \"fence_tool ls\"\n",
-			f->node);
-	return !waits;
-}
-
 /* Tells fenced, and prints the verdict. Returns the exit code. */
 static int finish_fence(const struct fence_node *f, int r)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
 
 	if (!r && f->tell && fence_node_tell(f->node, f->begun_ms, f->power, &errs) == 0)
-		r = !await_storage(f, &errs);
+		r = !fence_node_await_storage(f->node, &errs);
 	verdict(f, r ? LOG_ERR : LOG_NOTICE, "%s", r ? "failed" : "success");
 	fputs(clu_buf_text(&errs), stderr);
 	clu_buf_free(&errs);

@@ -2,10 +2,12 @@
 #include "fence_node_tell.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "fenced_ask.h"
 
 #define CONFIRM_MS 60000 /* more than token and consensus of a large cluster */
+#define STORAGE_WAIT_MS 60000
 
 int fence_node_tell(const char *node, uint64_t begun_ms, const char *power, struct clu_buf *said)
 {
@@ -34,4 +36,37 @@ int fence_node_tell(const char *node, uint64_t begun_ms, const char *power, stru
 			clu_buf_text(&errs));
 	clu_buf_free(&errs);
 	return r;
+}
+
+bool fence_node_await_storage(const char *node, struct clu_buf *errs)
+{
+	const uint64_t end_ms = fenced_ask_now_ms() + STORAGE_WAIT_MS;
+	struct clu_client *c = NULL;
+	int r = clu_client_connect("fenced", STORAGE_WAIT_MS, 0, &c);
+	bool waits = true;
+
+	if (!r)
+		r = clu_client_subscribe(c, STORAGE_WAIT_MS);
+	for (uint64_t now_ms; !r && (now_ms = fenced_ask_now_ms()) < end_ms;) {
+		struct clu_buf change = CLU_BUF_INIT;
+		Hawser__FencedNews *news;
+
+		r = fenced_ask_on(c, "info", NULL, 0, STORAGE_WAIT_MS, &news, NULL);
+		if (r < 0)
+			break;
+		waits = false;
+		for (size_t i = 0; i < news->n_victims; i++)
+			waits |= news->victims[i]->proven && !strcmp(news->victims[i]->name, node);
+		hawser__fenced_news__free_unpacked(news, NULL);
+		if (!waits)
+			break;
+		r = clu_client_next(c, (uint32_t)(end_ms - now_ms), &change);
+		clu_buf_free(&change);
+	}
+	clu_client_close(c);
+	if (waits)
+		clu_buf_printf(errs, "fence_node: the method has succeeded, but a storage server may still have writes of %s; "
+				     "see \"fence_tool ls\"\n",
+			node);
+	return !waits;
 }

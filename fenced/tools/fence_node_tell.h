@@ -2,6 +2,8 @@
 #ifndef FENCE_NODE_TELL_H
 #define FENCE_NODE_TELL_H
 
+#include <stdbool.h>
+
 #include "clu_buf.h"
 
 /*
@@ -10,5 +12,8 @@
  * begun_ms: when the method began; a node that has joined since is not meant. power: the method's power devices.
  */
 int fence_node_tell(const char *node, uint64_t begun_ms, const char *power, struct clu_buf *said);
+
+/* The node's earlier writes may still wait in a gnbd_serv. False, and the reason in errs: fenced has not ruled that out. */
+bool fence_node_await_storage(const char *node, struct clu_buf *errs);
 
 #endif

@@ -44,6 +44,28 @@ int fenced_ask_request(struct clu_client *c, const Hawser__FencedRequest *q, uin
 	return confirms;
 }
 
+int clu_client_subscribe(struct clu_client *c, uint32_t deadline_ms)
+{
+	return 0;
+}
+
+int clu_client_next(struct clu_client *c, uint32_t deadline_ms, struct clu_buf *ret)
+{
+	return -ETIMEDOUT;
+}
+
+uint64_t fenced_ask_now_ms(void)
+{
+	return 0;
+}
+
+int fenced_ask_on(struct clu_client *c, const char *verb, const char *node, uint32_t nodeid, uint32_t deadline_ms,
+	Hawser__FencedNews **ret, struct clu_buf *errs)
+{
+	*ret = confirms ? NULL : hawser__fenced_news__unpack(NULL, 0, (const uint8_t *)"");
+	return confirms;
+}
+
 static void expect(int connected, int confirmed, const char *words, const char *never)
 {
 	struct clu_buf said = CLU_BUF_INIT;
@@ -75,11 +97,26 @@ static void test_the_domain_does_not_know(void **state)
 	expect(-ETIMEDOUT, 0, "does not know it", "confirmed");
 }
 
+static void test_storage_needs_an_answer(void **state)
+{
+	struct clu_buf said = CLU_BUF_INIT;
+
+	connects = confirms = 0;
+	assert_true(fence_node_await_storage("n2", &said));
+	confirms = -EPIPE;
+	assert_false(fence_node_await_storage("n2", &said));
+	connects = -EBUSY;
+	assert_false(fence_node_await_storage("n2", &said));
+	assert_non_null(strstr(clu_buf_text(&said), "may still have writes of n2"));
+	clu_buf_free(&said);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_the_domain_takes_its_time),
 		cmocka_unit_test(test_the_domain_does_not_know),
+		cmocka_unit_test(test_storage_needs_an_answer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

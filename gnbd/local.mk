@@ -50,9 +50,9 @@ gnbd_export_LDADD = libgnbd.la $(JANSSON_LIBS)
 
 sbin_PROGRAMS += gnbd_import gnbd_monitor
 gnbd_import_SOURCES = gnbd/tools/gnbd_import.c gnbd/tools/import_server.h gnbd/tools/import_server.c \
-	gnbd/tools/import_device.h gnbd/tools/import_device.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c
+	gnbd/tools/import_device.h gnbd/tools/import_device.c gnbd/tools/import_follow.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c
 gnbd_import_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
-gnbd_import_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la $(JANSSON_LIBS)
+gnbd_import_LDADD = libgnbdcore.la libgnbdimport.la libgnbd.la libcmantake.la libclushell.la $(JANSSON_LIBS)
 gnbd_monitor_SOURCES = gnbd/tools/gnbd_monitor.c gnbd/tools/gnbd_say.h gnbd/tools/gnbd_say.c
 gnbd_monitor_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_monitor_LDADD = libgnbdcore.la libgnbdimport.la $(JANSSON_LIBS)

@@ -44,6 +44,7 @@ static const struct field {
 	FIELD(uid, TEXT),
 	FIELD(import, TEXT),
 	FIELD(state, TEXT),
+	FIELD(declared, TEXT),
 	FIELD(index, NUMBER),
 	FIELD(port, NUMBER),
 	FIELD(pid, NUMBER),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 /*
  * The imports of this machine: one file for each in RUN/gnbd, written by its receiver (gnbd_recvd) and read by the tools.
- * A line is NAME=VALUE. dlm_tool reads index, server and state.
+ * A line is NAME=VALUE. dlm_tool reads index, server and state, and hawser-unit-imports reads declared.
  */
 #ifndef GNBD_STATE_H
 #define GNBD_STATE_H
@@ -19,6 +19,7 @@
 
 struct gnbd_state {
 	char name[256], server[256], node[256], uid[64], import[40];
+	char declared[GNBD_BACKEND_MAX]; /* its settings in cluster.conf; "": it was imported by hand */
 	uint32_t index; /* of /dev/nbdINDEX */
 	uint32_t port, pid, timeout, connections;
 	uint64_t sectors;

@@ -13,12 +13,12 @@
 #include "import_server.h"
 
 #define DEFAULT_PORT 14567
-#define DEFAULT_CONNECTIONS 4u
 
 struct options {
 	char action;
 	const char *node, *name, *server, *psk_file;
 	bool override, json;
+	uint32_t ready_s;
 	struct import_wish wish;
 	struct import_server s;
 };
@@ -37,6 +37,7 @@ static void usage(void)
 	      "  -s NODE            fence NODE at the server given by -t\n"
 	      "  -u NODE            allow NODE again at the server given by -t\n"
 	      "  -U NAME            print the unique id that the server has for the import NAME\n"
+	      "      --follow SECONDS  keep the imports as cluster.conf says; for gnbd_import.service\n"
 	      "      --psk-file FILE  write this node's name and key for TLS to FILE, for other NBD clients\n\n"
 	      "  -t SERVER          the server for -s and -u\n"
 	      "  -p PORT            port of the server (14567)\n"
@@ -56,6 +57,7 @@ static void usage(void)
 
 enum { OPT_JSON = 256,
 	OPT_PSK,
+	OPT_FOLLOW,
 	OPT_EXPORT,
 	OPT_CONNECTIONS,
 	OPT_TIMEOUT };
@@ -63,6 +65,7 @@ enum { OPT_JSON = 256,
 static const struct option longs[] = {
 	{ "json", no_argument, NULL, OPT_JSON },
 	{ "psk-file", required_argument, NULL, OPT_PSK },
+	{ "follow", required_argument, NULL, OPT_FOLLOW },
 	{ "export", required_argument, NULL, OPT_EXPORT },
 	{ "connections", required_argument, NULL, OPT_CONNECTIONS },
 	{ "timeout", required_argument, NULL, OPT_TIMEOUT },
@@ -102,6 +105,9 @@ static int take(struct options *o, int c)
 	case OPT_PSK:
 		o->psk_file = optarg;
 		ok = gnbd_action(&o->action, 'P');
+		break;
+	case OPT_FOLLOW:
+		ok = gnbd_number(optarg, 0, 1000000, &o->ready_s) && gnbd_action(&o->action, 'F');
 		break;
 	case 't':
 		o->server = optarg;
@@ -194,7 +200,7 @@ static int run(struct options *o)
 
 int main(int argc, char **argv)
 {
-	static struct options o = { .wish = { .connections = DEFAULT_CONNECTIONS }, .s = { .port = DEFAULT_PORT } };
+	static struct options o = { .s = { .port = DEFAULT_PORT } };
 	int c, code;
 
 	gnbd_program = "gnbd_import";
@@ -221,6 +227,8 @@ int main(int argc, char **argv)
 		return import_revive(o.override);
 	case 'U':
 		return print_uid(&o);
+	case 'F':
+		import_follow(&o.s, o.ready_s);
 	default:
 		return import_identity(&o.s) ? run(&o) : 1;
 	}

@@ -9,12 +9,17 @@
 
 const char *gnbd_program;
 bool gnbd_quiet, gnbd_verbose;
+struct clu_buf *gnbd_errors;
 
 static void __attribute__((format(printf, 3, 0))) say(FILE *f, const char *before, const char *fmt, va_list ap)
 {
-	fprintf(f, "%s: %s", gnbd_program, before);
-	vfprintf(f, fmt, ap);
-	fputc('\n', f);
+	struct clu_buf line = CLU_BUF_INIT, *to = f == stderr && gnbd_errors ? gnbd_errors : &line;
+
+	clu_buf_printf(to, "%s: %s", gnbd_program, before);
+	clu_buf_vprintf(to, fmt, ap);
+	clu_buf_str(to, "\n");
+	fputs(clu_buf_text(&line), f);
+	clu_buf_free(&line);
 }
 
 void gnbd_print(const char *fmt, ...)

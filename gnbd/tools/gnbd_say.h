@@ -6,8 +6,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "clu_buf.h"
+
 extern const char *gnbd_program; /* set it first */
 extern bool gnbd_quiet, gnbd_verbose;
+extern struct clu_buf *gnbd_errors; /* if set, errors are appended to it instead of printed */
 
 void gnbd_print(const char *fmt, ...) __attribute__((format(printf, 1, 2))); /* "PROGRAM: text", not with -q */
 void gnbd_detail(const char *fmt, ...) __attribute__((format(printf, 1, 2))); /* the same, only with -v */

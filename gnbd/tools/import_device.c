@@ -23,6 +23,7 @@
 
 #define END_MS 30000 /* for a receiver to end its device */
 #define START_S 300 /* for a receiver to load the driver and make its device */
+#define DEFAULT_CONNECTIONS 4u
 #define LOOK_MS 50
 
 /* ---- what the kernel says ---- */
@@ -141,7 +142,8 @@ static int run_receiver(const struct gnbd_state *s, bool adopt)
 
 	snprintf(program, sizeof(program), "%s/gnbd_recvd", clu_path(CLU_PATH_LIBEXEC));
 	gnbd_state_text(s, &text);
-	r = clu_capture_with_input(argv, (struct clu_capture_input[2]){ { text.data, text.len }, { "", 0 } }, START_S, NULL, &said);
+	r = clu_capture_with_input(argv, (struct clu_capture_input[2]){ { text.data, text.len }, { "", 0 } }, START_S, NULL,
+		gnbd_errors ? gnbd_errors : &said);
 	fputs(clu_buf_text(&said), stderr);
 	if (r < 0 || r == 127)
 		gnbd_error("%s has not started: %s", program, r < 0 ? strerror(-r) : "install hawser again");
@@ -156,7 +158,7 @@ static int remove_state(const struct gnbd_state *s, bool override);
 static int import_one(struct import_server *s, const Hawser__GnbdAnswer *a, const Hawser__GnbdExport *e,
 	const struct import_wish *w)
 {
-	struct gnbd_state old, new = { 0 };
+	struct gnbd_state old = { 0 }, new = { 0 };
 
 	if (!gnbd_state_good_name(e->name)) {
 		gnbd_error("cannot import an export whose name cannot be a file in /dev/gnbd");
@@ -192,12 +194,14 @@ static int import_one(struct import_server *s, const Hawser__GnbdAnswer *a, cons
 	snprintf(new.server, sizeof(new.server), "%s", s->host);
 	snprintf(new.node, sizeof(new.node), "%s", a->server);
 	snprintf(new.uid, sizeof(new.uid), "%s", e->uid);
+	memcpy(new.declared, *w->declared ? w->declared : old.declared, sizeof(new.declared));
 	new.port = s->port;
 	new.timeout = w->timeout ? w->timeout : e->timeout;
 	new.cached = e->cached;
 	new.standalone = s->standalone;
+	new.connections = w->connections ? w->connections : DEFAULT_CONNECTIONS;
 	/* Several connections share the work of TLS, which a stand-alone import does not have. */
-	new.connections = s->standalone ? 1 : w->connections;
+	new.connections = s->standalone ? 1 : new.connections;
 	if (run_receiver(&new, false)) {
 		gnbd_error("cannot import %s from %s: see above", e->name, s->host);
 		return 1;

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* gnbd_import --follow: keeps this node's imports as cluster.conf says. Once they match, only ccsd wakes it. */
+#include "config.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "clu_capture.h"
+#include "clu_client.h"
+#include "clu_notify.h"
+#include "cman_doc.h"
+#include "gnbd_say.h"
+#include "import_device.h"
+
+#define RETRY_MS 2000u
+#define IDLE_MS 3600000u
+#define LOCK_START_S 180u
+
+static const char *attr(const struct clu_node *n, const char *name)
+{
+	return clu_node_attr(n, name) ? clu_node_attr(n, name) : "";
+}
+
+static bool is_for(const struct clu_conf *conf, const struct clu_node *n, const char *self)
+{
+	bool listed = !*attr(n, "nodes");
+	char node[256];
+	int len;
+
+	for (const char *at = attr(n, "nodes"); sscanf(at, "%255s%n", node, &len) == 1; at += len) {
+		listed |= !strcmp(node, self);
+		if (!clu_conf_node_id(conf, node))
+			gnbd_error("cluster.conf:%d: <import> names %s, which is no node; correct the name", clu_node_line(n), node);
+	}
+	return listed && strcmp(attr(n, "server"), self);
+}
+
+/* An import that has failed for good is not replaced, since its file system may need a check. True: all is done. */
+static bool apply(const struct clu_conf *conf, struct import_server *s, bool *added)
+{
+	static struct gnbd_state all[GNBD_MAX_IMPORTS];
+	const unsigned n_all = gnbd_state_all(all, GNBD_MAX_IMPORTS);
+	bool done = true, wanted[GNBD_MAX_IMPORTS] = { false };
+
+	for (const struct clu_node *n = clu_node_path(clu_conf_root(conf), "gnbd/import"); n; n = clu_node_next(n, "import")) {
+		struct import_wish w = { .only = attr(n, "name"), .connections = (unsigned)atoi(attr(n, "connections")),
+			.timeout = (uint32_t)atoi(attr(n, "timeout")) };
+		unsigned i = 0;
+
+		if (!is_for(conf, n, s->self.name))
+			continue;
+		s->host = attr(n, "server");
+		snprintf(w.declared, sizeof(w.declared), "%u %u %s", w.connections, w.timeout, s->host);
+		while (i < n_all && strcmp(all[i].name, w.only))
+			i++;
+		if (i < n_all)
+			wanted[i] |= !strcmp(all[i].declared, w.declared);
+		else if (import_all(s, &w))
+			done = false;
+		else
+			*added = true;
+	}
+	for (unsigned i = 0; i < n_all; i++) {
+		if (wanted[i] || !*all[i].declared)
+			continue;
+		(void)import_remove(all[i].name, false);
+		done = false; /* the next round repeats this, or imports it with its new settings */
+	}
+	return done;
+}
+
+/* Prints its errors unless the last round had the same. */
+static bool run_round(struct import_server *s, bool *added)
+{
+	static struct clu_buf last;
+	struct clu_buf errors = CLU_BUF_INIT;
+	struct clu_conf *conf = NULL;
+	bool done;
+
+	gnbd_errors = &errors;
+	done = !cman_doc_get(&conf, CMAN_VALIDATE_FAIL, &errors) && import_identity(s) && apply(conf, s, added);
+	gnbd_errors = NULL;
+	if (strcmp(clu_buf_text(&errors), clu_buf_text(&last)))
+		fputs(clu_buf_text(&errors), stderr);
+	clu_buf_free(&last);
+	last = errors;
+	clu_conf_unref(conf);
+	return done;
+}
+
+void import_follow(struct import_server *s, uint32_t ready_s)
+{
+	static const char *const lock_start[] = { HAWSER_LIBEXEC_DIR "/hawser-unit-start", "lock_spaces", NULL };
+	const uint64_t ready_ms = nbd_now_ms() + ready_s * UINT64_C(1000);
+	struct clu_client *ccsd = NULL;
+
+	setlinebuf(stdout);
+	for (bool ready = false;;) {
+		struct clu_buf news = CLU_BUF_INIT;
+		bool added = false, done;
+		int r;
+
+		if (!ccsd && (clu_client_connect("ccsd", RETRY_MS, 0, &ccsd) || clu_client_subscribe(ccsd, RETRY_MS)))
+			ccsd = clu_client_close(ccsd);
+		done = ccsd && run_round(s, &added);
+		/* lvmlocks.service has started without the volume groups on a late disk. */
+		if (ready && added && clu_capture(lock_start, LOCK_START_S, NULL, NULL))
+			gnbd_error("the shared volume groups are not started: systemctl restart lvmlocks");
+		if (!ready && (done || nbd_now_ms() >= ready_ms)) {
+			if (!done)
+				gnbd_error("the start goes on without %s, which is tried again", ccsd ? "an import" : "ccsd");
+			ready = !clu_notify("READY=1");
+		}
+		r = ccsd ? clu_client_next(ccsd, done && ready ? IDLE_MS : RETRY_MS, &news) : poll(NULL, 0, RETRY_MS);
+		if (r && r != -ETIMEDOUT)
+			ccsd = clu_client_close(ccsd);
+		clu_buf_free(&news);
+	}
+}

@@ -92,7 +92,8 @@ EXTRA_DIST += tests/cli/test_libdlm_abi.sh tests/cli/libdlm_abi.c
 
 sbin_PROGRAMS += dlm_tool
 dlm_tool_SOURCES = dlm/tools/dlm_tool.c dlm/tools/dlm_show_tool.h dlm/tools/dlm_show_tool.c dlm/tools/dlm_debug_tool.c \
-	dlm/tools/dlm_gfs2_tool.h dlm/tools/dlm_gfs2_tool.c dlm/lib/dlm_link.c dlm/lib/dlm_table.c
+	dlm/tools/dlm_gfs2_tool.h dlm/tools/dlm_gfs2_tool.c dlm/tools/dlm_grow_tool.h dlm/tools/dlm_grow_tool.c \
+	dlm/lib/dlm_link.c dlm/lib/dlm_table.c
 dlm_tool_LDADD = libdlmcore.la libfencedask.la libdlm.la -lpthread
 check_PROGRAMS += test_dlm_tool
 TESTS += test_dlm_tool

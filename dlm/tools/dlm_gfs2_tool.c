@@ -59,7 +59,6 @@ static void explain_recovery(FILE *f, const Hawser__FencedNews *news)
 		fputs("  it waits for dlm_controld, or for the replay of a journal: see journalctl -u dlm and dmesg on each node\n", f);
 }
 
-/* Not through gnbd_import: that looks at every open file, also on a GFS2 that hangs. */
 static void explain_import(FILE *f, const char *state_file, const char *device)
 {
 	char line[512], nbd[16] = "nbd", server[256] = "", state[32] = "normal";

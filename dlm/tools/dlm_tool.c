@@ -15,6 +15,7 @@
 #include "clu_path.h"
 #include "clu_spin.h"
 #include "dlm_gfs2_tool.h"
+#include "dlm_grow_tool.h"
 #include "dlm_handle.h"
 #include "dlm_modes.h"
 #include "dlm_show_tool.h"
@@ -37,7 +38,7 @@ struct options {
 static void usage(FILE *f)
 {
 	fputs("Usage: dlm_tool ls|status|why|holders|dump|join|leave|joinleave|lockdump|lockdebug|deadlock_check|fence_ack|plocks"
-	      " [options] [name]\n"
+	      "|grow [options] [name]\n"
 	      "\n"
 	      "  ls [SPACE]                  lock spaces of this node, and their members\n"
 	      "  status                      this node and the others, as the lock manager sees them\n"
@@ -51,6 +52,7 @@ static void usage(FILE *f)
 	      "  deadlock_check SPACE        find processes that wait for each other, and cancel requests until none does\n"
 	      "  fence_ack NODE              confirm that a failed node is off; NODE is its name or id\n"
 	      "  plocks SPACE                posix locks of file systems: dlmd has none\n"
+	      "  grow GROUP/VOLUME [SIZE]    extend a logical volume and its GFS2 on all nodes; SIZE as +10G\n"
 	      "  dump                        the daemon's state as text\n"
 	      "\n"
 	      "  -n         also nodes that have left, in ls\n"
@@ -485,6 +487,11 @@ static int cmd_fence_ack(const struct options *o)
 	return 1;
 }
 
+static int cmd_grow(const struct options *o)
+{
+	return dlm_grow(o->word[1], o->word[2]);
+}
+
 static const struct {
 	const char *name;
 	int (*run)(const struct options *o);
@@ -504,6 +511,7 @@ static const struct {
 	{ "deadlock_check", cmd_deadlock, true, 1, NULL },
 	{ "fence_ack", cmd_fence_ack, true, 1, "name or id of a node required" },
 	{ "plocks", cmd_plocks, true, 1, NULL },
+	{ "grow", cmd_grow, true, 2, "GROUP/VOLUME required" },
 	{ "dump", cmd_dump, false, 0, NULL },
 };
 

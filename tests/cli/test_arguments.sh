@@ -86,6 +86,8 @@ done <<X
 1|Usage|fence_ack_manual a b
 1|$many|dlm_tool leave a b
 1|$many|dlm_tool status b
+1|is no logical volume|dlm_tool grow a +1G
+1|is not mounted here|dlm_tool grow no/such +1G
 1|$many|dlm_tool fence_ack a b
 1|$many|dlm_tool ls a -- b
 1|$twice|mkqdisk -c $tmp/a -c $tmp/b -l a

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "dlm_grow_tool.h"
+
+#include <limits.h>
+#include <mntent.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "clu_capture.h"
+
+#define KERNEL_TOOL "/usr/sbin/dlm_tool" /* of the package dlm-controld; ours diverts it */
+#define REFRESH_S "300"
+#define STEP_S 3600u
+
+/* dlm_controld splits its command at blanks. */
+static bool is_volume_name(const char *name)
+{
+	const size_t len = strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+_.-/");
+	const char *slash = strchr(name, '/');
+
+	return !name[len] && len < NAME_MAX && *name != '-' && slash && slash != name && slash[1] && !strchr(slash + 1, '/');
+}
+
+/* Shows the output only of a failure. success: a text that the program must print. */
+static bool run(const char *const *argv, const char *success)
+{
+	struct clu_buf said = CLU_BUF_INIT;
+	const int r = clu_capture(argv, STEP_S, &said, &said);
+	const bool ok = !r && strstr(clu_buf_text(&said), success);
+
+	if (!ok)
+		fputs(clu_buf_text(&said), stderr);
+	if (r < 0)
+		fprintf(stderr, "dlm_tool: %s: %s\n", argv[0], strerror(-r));
+	clu_buf_free(&said);
+	return ok;
+}
+
+/* dlm_controld runs this one command on all nodes. Debian's lvmlockd is built without the call that asks for it. */
+static bool refresh_on_all_nodes(const char *volume)
+{
+	const char *tool = strcmp(HAWSER_SBIN_DIR "/dlm_tool", KERNEL_TOOL) ? KERNEL_TOOL : KERNEL_TOOL ".distrib";
+	char command[2 * NAME_MAX];
+
+	snprintf(command, sizeof(command), "lvm lvchange --refresh --nolocking %s", volume);
+	return run((const char *[]){ tool, "-n", "-i", REFRESH_S, "run", command, NULL }, "check_status: done \n");
+}
+
+/* In static storage. NULL: this node has not mounted the volume as GFS2. */
+static const char *mount_point(const char *volume)
+{
+	char device[2 * NAME_MAX];
+	struct stat own, st;
+	struct mntent *m;
+	FILE *mounts;
+
+	snprintf(device, sizeof(device), "/dev/%s", volume);
+	if (stat(device, &own) < 0 || !(mounts = setmntent("/proc/self/mounts", "re")))
+		return NULL;
+	do
+		m = getmntent(mounts);
+	while (m && (strcmp(m->mnt_type, "gfs2") || stat(m->mnt_fsname, &st) < 0 || st.st_rdev != own.st_rdev));
+	endmntent(mounts);
+	return m ? m->mnt_dir : NULL;
+}
+
+static bool extend(const char *volume, const char *size)
+{
+	return run((const char *[]){ "/sbin/lvm", "lvextend", strchr(size, '%') ? "-l" : "-L", size, volume, NULL }, "");
+}
+
+int dlm_grow(const char *volume, const char *size)
+{
+	const char *folder;
+
+	if (!strncmp(volume, "/dev/", strlen("/dev/")))
+		volume += strlen("/dev/");
+	if (!is_volume_name(volume) || !strncmp(volume, "mapper/", strlen("mapper/"))) {
+		fprintf(stderr, "dlm_tool: \"%s\" is no logical volume: write GROUP/VOLUME\n", volume);
+	} else if (!(folder = mount_point(volume))) {
+		fprintf(stderr, "dlm_tool: %s is not mounted here as GFS2: run this on a node that has it mounted\n", volume);
+	} else if (size && !extend(volume, size)) {
+		fprintf(stderr, "dlm_tool: lvextend has failed for %s, so its file system has not grown\n", volume);
+	} else if (!refresh_on_all_nodes(volume)) {
+		fprintf(stderr, "dlm_tool: not all nodes have the new size of %s, so its file system has not grown. "
+				"Run 'lvchange --refresh %s' on each node that uses it. If all succeed, run 'gfs2_grow %s'\n",
+			volume, volume, folder);
+	} else if (!run((const char *[]){ "/usr/sbin/gfs2_grow", folder, NULL }, "")) {
+		fprintf(stderr, "dlm_tool: all nodes have the size of %s, but gfs2_grow has failed. Remove the cause, "
+				"and run 'dlm_tool grow %s'\n",
+			volume, volume);
+	} else {
+		printf("%s and its file system at %s have grown on all nodes\n", volume, folder);
+		return 0;
+	}
+	return 1;
+}

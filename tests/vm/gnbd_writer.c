@@ -22,7 +22,7 @@
 #define BLOCK_BYTES (WORDS * 8)
 #define FLUSH_EVERY 12
 #define CHECK_EVERY 4
-#define ROUND_US 100000 /* more requests would keep an emulated machine busy */
+#define ROUND_US 200000 /* more requests would keep an emulated machine busy */
 #define MOST_ERRORS 5 /* in a row */
 #define WAIT_ROUNDS 2400
 

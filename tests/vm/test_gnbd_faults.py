@@ -18,7 +18,7 @@ CLIENTS = (7, 8)[:int(os.environ.get("HAWSER_GNBD_CLIENTS", "2"))]
 pytestmark = pytest.mark.skipif(not ROUNDS, reason="by hand: HAWSER_VM_ROUNDS=1")
 
 # The server is quorate alone. The clients are nodes by their keys, and run no daemons.
-CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/><totem token="10000"/>
+CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/><totem token="30000" seqno_unchanged_const="2"/>
 <fence_daemon clean_start="1"/><clusternodes><clusternode name="10.78.0.6" nodeid="1" votes="3"/>
 <clusternode name="10.78.0.7" nodeid="2"/><clusternode name="10.78.0.8" nodeid="3"/></clusternodes><rm/></cluster>
 """
@@ -29,6 +29,7 @@ until_true() { n=0; until eval "$1"; do n=$((n + 1)); [ $n -lt 200 ] || fail "in
 """ % STAGE
 NODE = """
 mkdir -p /var/log/cluster /var/lib/hawser /etc/cluster/keys; hostname %s
+ip link set eth0 mtu 16000    # each packet is dear under emulation
 yes one key | head -c 256 >/etc/cluster/keys/corosync.key; chmod 600 /etc/cluster/keys/corosync.key
 echo '%s' >/etc/cluster/cluster.conf
 """
@@ -160,6 +161,8 @@ fence_tool leave -w || fail leave""")
         self.on_server("table 8192 delay '0 DISK 0 3600000'")
         self.on_client(client, """flight=/sys/block/nbd$(sed -n s/^index=//p hawser/gnbd/b)/inflight
 until_true 'grep -q "[1-9]$" $flight'; kill -STOP $(pidof writer); tar -cf $writer.known a b""")
+        self.on_server("""at_disk='"client":"%s"[^}]*"export":"b"[^}]*"waiting":[1-9]'
+until_true 'gnbd_export --json | tr -d " \\n" | grep -q "$at_disk"'""" % client.address)
         client.kill()
         fence = self.server.begin(BEGIN + "until_true 'gnbd_import -s %s -t $server'" % client.address)
         self.start_client(client.start())

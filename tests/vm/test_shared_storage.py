@@ -16,15 +16,18 @@ PAGE = pathlib.Path(__file__).parents[2] / "doc/guide/shared-storage.md"
 # The machines have the host's packages, and a smaller disk without a serial number.
 HERE = {'DISK"': 'DISK" uid="vda"', "/dev/disk/by-id/DISK": "/dev/vda", "10G": "200M", "192.0.2.": "10.78.0.",
         "apt install": "dpkg-query -W", "/usr/sbin/dlm_fence": vm_light.SBIN + "/dlm_fence"}
+# Long timeouts and little idle work, for emulated machines on a busy host.
+EMULATED = {"/run/": "/etc/cluster/", '"10000"': '"30000" seqno_unchanged_const="2" join="1000"', '"120"': '"600"',
+            "<rm>": '<rm preflight_interval="0">'}
 DISK_BYTES = 256 << 20
 LIMIT = 900
-BATCH = 200  # records of 16 bytes
+BATCH = 100  # records of 16 bytes
 # What a light machine keeps through a boot.
 KEPT = "/etc/cluster /etc/dlm /etc/lvm /etc/nginx/sites-available /var/lib/hawser /var/lib/corosync /var/log/cluster"
 # Of Debian's own boot only the journal and udev are left.
 BOOT = vm_light.SYSTEMD + """set -e
 printf '127.0.0.1 localhost\\n10.78.0.1 n1\\n10.78.0.2 n2\\n' >/etc/hosts; hostname >/etc/hostname
-echo 'Wants=systemd-udevd.service multi-user.target' >>/etc/systemd/system/default.target
+echo 'Wants=systemd-udevd.service local-fs.target remote-fs.target multi-user.target' >>/etc/systemd/system/default.target
 cd /lib/systemd; rm -r system-generators system/*.target.wants /etc/init.d; cp -r $stage/lib/systemd/system .
 cd /; mkdir -p $kept $own /run/lvm; [ -e $own/etc ] || cp -a --parents $kept /etc/systemd/system $own
 for folder in $kept /etc/systemd/system; do mount --bind $own$folder $folder; done
@@ -34,7 +37,7 @@ modprobe -a configfs dm_mod; mount -t debugfs debugfs /sys/kernel/debug
 AGENT = "#!/bin/sh\ngrep -Eq '^(action|option)=(status|monitor|metadata)' || hostname >>%s/fencings\n"
 # Appends a batch, and compares all that either node has acknowledged. force_unmount may kill a turn.
 WRITER = """set +e; me=$(hostname)
-while sleep 3; do (
+while sleep 6; do (
     cd /srv/www/records 2>/dev/null || exit
     read n <$top/$me.count
     dd if=$top/records of=$me bs=$bytes skip=$n seek=$n count=1 conv=notrunc,fsync status=none || exit
@@ -69,7 +72,7 @@ class Pair:
         for node in [node.start(wait=False) for node in nodes]:
             node.wait_up()
         self.run(nodes, BOOT)
-        self.run(nodes, "until [ -e /run/udev/control ]; do sleep 1; done")
+        self.run(nodes, "until [ -e /run/udev/control -a -e /run/log/journal/*/system.journal ]; do sleep 1; done")
         for node in nodes:
             node.begin(self.script(node, "journalctl -b -f -n all >>$own.journal"))
             node.begin(self.script(node, WRITER))
@@ -93,7 +96,8 @@ class Pair:
             (self.top / name).write_text(text)
         self.boot(self.nodes)
         conf = vm_light.CONF % "".join(vm_light.NODE % (node.name, node.number) for node in self.nodes)
-        conf = conf.replace("/run/", "/etc/cluster/").replace('"10000"', '"30000"').replace('"120"', '"600"')
+        for usual, slow in EMULATED.items():
+            conf = conf.replace(usual, slow)
         self.nodes[0].write("/etc/cluster/fence_plug", AGENT % self.top, 0o755)
         self.nodes[0].write("/etc/cluster/cluster.conf", conf, 0o640)
         self.type([("n1", "cman_tool keygen"), ("n1", "scp -rp /etc/cluster n2:/etc/"),

@@ -236,6 +236,9 @@ static enum rg_answer volume_group(const char *name)
 		snprintf(path, sizeof(path), "/dev/disk/by-id/lvm-pv-uuid-%s", uuid);
 		answer = access(path, F_OK) ? RG_A_MISSING : RG_A_PRESENT;
 	}
+	/* udev has no link for a disk that another node has added to a shared group. */
+	if (answer == RG_A_MISSING && strstr(clu_buf_text(&backup), "\tlock_args = "))
+		answer = RG_A_UNKNOWN;
 	clu_buf_free(&backup);
 	return answer;
 }

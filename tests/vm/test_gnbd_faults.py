@@ -23,7 +23,7 @@ CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/><totem 
 <clusternode name="10.78.0.7" nodeid="2"/><clusternode name="10.78.0.8" nodeid="3"/></clusternodes><rm/></cluster>
 """
 BEGIN = """
-PATH=%s/sbin:$PATH; cd /run; server=10.78.0.6
+stage=%s; export PATH=$stage/sbin:$PATH HAWSER_LIBEXEC_DIR=$stage/libexec/hawser; cd /run; server=10.78.0.6
 fail() { echo "FAILED: $*"; tail -n 12 /var/log/cluster/gnbd*.log; exit 1; }
 until_true() { n=0; until eval "$1"; do n=$((n + 1)); [ $n -lt 200 ] || fail "in vain: $1"; sleep 1; done; }
 """ % STAGE

@@ -21,7 +21,7 @@ EMULATED = {"/run/": "/etc/cluster/", '"10000"': '"30000" seqno_unchanged_const=
             "<rm>": '<rm preflight_interval="0">'}
 DISK_BYTES = 256 << 20
 LIMIT = 900
-BATCH = 100  # records of 16 bytes
+BATCH = 200  # records of 16 bytes
 # What a light machine keeps through a boot.
 KEPT = "/etc/cluster /etc/dlm /etc/lvm /etc/nginx/sites-available /var/lib/hawser /var/lib/corosync /var/log/cluster"
 # Of Debian's own boot only the journal and udev are left.
@@ -160,11 +160,14 @@ def the_page_is_typed(network, tmp_path_factory):
         own_network.close()
 
 
-@pytest.mark.parametrize("unit", ["gnbd_serv", "gnbd_import", "ccsd", "dlmd", "rgmanager", "fenced", "cman"])
-def test_restart_of_a_daemon(site, unit):
-    for node in site.nodes:
-        site.run([node], "systemctl try-restart " + unit)
-        site.works()
+# A restart of fenced or cman includes every daemon above it, also dlm_controld and lvmlockd.
+@pytest.mark.parametrize("where, command", [
+    ("n1", "systemctl restart gnbd_serv"), ("n2", "kill -9 $(sed -n s/^pid=//p /run/hawser/gnbd/data)"),
+    ("all", "systemctl restart gnbd_import"), ("all", "systemctl restart ccsd"), ("all", "systemctl restart dlmd"),
+    ("n1", "systemctl restart rgmanager"), ("n1", "systemctl restart fenced"), ("n2", "systemctl restart cman")])
+def test_restart_of_a_daemon(site, where, command):
+    site.type([(where, command)])
+    site.works()
 
 
 def test_growth(site):
@@ -210,3 +213,4 @@ def test_stop_and_start_of_the_cluster(site):
 def test_ten_thousand_records_are_verified(site):
     site.wait(lambda: sum(map(site.batches, site.nodes)) * BATCH >= 10000)
     site.works()
+    print("records:", *(site.batches(node) * BATCH for node in site.nodes))

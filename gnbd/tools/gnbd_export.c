@@ -264,8 +264,7 @@ static void print_json(const Hawser__GnbdAnswer *a)
 							    a->fenced[i]->victim,
 							    "certain", a->fenced[i]->cut));
 	all = json_pack("{s:s,s:b,s:o,s:o,s:o}", "server", a->server, "cluster", !a->standalone, "exports", exports,
-		"connections",
-		sessions, "fenced", fenced);
+		"connections", sessions, "fenced", fenced);
 	clu_json_print(stdout, all);
 	json_decref(all);
 }

@@ -16,7 +16,7 @@
 
 struct options {
 	char action;
-	const char *node, *name, *server, *psk_file;
+	const char *name, *server, *psk_file; /* name: of a node or an import */
 	bool override, json;
 	uint32_t ready_s;
 	struct import_wish wish;
@@ -89,12 +89,9 @@ static int take(struct options *o, int c)
 		break;
 	case 's':
 	case 'u':
-		o->node = optarg;
-		ok = gnbd_action(&o->action, (char)c);
-		break;
 	case 'U':
 		o->name = optarg;
-		ok = gnbd_action(&o->action, 'U');
+		ok = gnbd_action(&o->action, (char)c);
 		break;
 	case 'a':
 	case 'l':
@@ -146,7 +143,7 @@ static bool check(const struct options *o, int n_names)
 {
 	if (gnbd_quiet && gnbd_verbose)
 		gnbd_error("flags -q and -v are not compatible");
-	else if (o->node && !o->server)
+	else if ((o->action == 's' || o->action == 'u') && !o->server)
 		gnbd_error("flag -%c needs -t: the server", o->action);
 	else if (o->override && !strchr("arR", o->action ? o->action : 'l'))
 		gnbd_error("flag -O can only be used with -r, -R or -a");
@@ -192,7 +189,7 @@ static int run(struct options *o)
 		return import_fenced(&o->s, o->json);
 	case 's':
 	case 'u':
-		return import_fence(&o->s, o->node, o->action == 's');
+		return import_fence(&o->s, o->name, o->action == 's');
 	default:
 		return import_psk_file(&o->s, o->psk_file);
 	}

@@ -57,24 +57,13 @@ static void in_flight(const struct gnbd_state *s, unsigned *ret_reads, unsigned 
 {
 	char text[64];
 
-	*ret_reads = *ret_writes = 0;
-	if (gnbd_state_sysfs(s, "inflight", text, sizeof(text)))
-		(void)sscanf(text, "%u %u", ret_reads, ret_writes);
+	if (!gnbd_state_sysfs(s, "inflight", text, sizeof(text)) || sscanf(text, "%u %u", ret_reads, ret_writes) != 2)
+		*ret_reads = *ret_writes = 0;
 }
 
 struct import_seen {
 	bool open, connected, pending;
 };
-
-static void import_look(const struct gnbd_state *s, struct import_seen *ret)
-{
-	unsigned reads, writes;
-
-	ret->open = is_open(s);
-	ret->connected = gnbd_state_alive(s) && !strcmp(s->state, "normal") && gnbd_state_has_device(s);
-	in_flight(s, &reads, &writes);
-	ret->pending = reads + writes > 0;
-}
 
 /* Why every request of the import fails for good; NULL: it does not. */
 static const char *failure(const struct gnbd_state *s)
@@ -106,11 +95,14 @@ int import_list(bool json)
 	json_t *list = json_array();
 
 	for (unsigned i = 0; i < n; i++) {
-		struct import_seen k;
+		struct import_seen k = { .open = is_open(&all[i]) };
+		unsigned reads, writes;
 		char device[32];
 
 		snprintf(device, sizeof(device), "/dev/nbd%u", all[i].index);
-		import_look(&all[i], &k);
+		k.connected = gnbd_state_alive(&all[i]) && !strcmp(all[i].state, "normal") && gnbd_state_has_device(&all[i]);
+		in_flight(&all[i], &reads, &writes);
+		k.pending = reads + writes > 0;
 		if (json)
 			(void)json_array_append_new(list,
 				json_pack("{s:s,s:s,s:i,s:s,s:i,s:b,s:b,s:b,s:s,s:b,s:I,s:i,s:i,s:s}", "name",
@@ -166,10 +158,8 @@ static int import_one(struct import_server *s, const Hawser__GnbdAnswer *a, cons
 	}
 	if (gnbd_state_read(e->name, &old) == 0) {
 		if (strcmp(old.server, s->host) || old.port != s->port) {
-			gnbd_error("cannot import %s from %s: it is imported from %s already; remove it first: gnbd_import "
-				   "-r %s",
-				e->name,
-				s->host, old.server, e->name);
+			gnbd_error("cannot import %s from %s: it is imported from %s already; remove it first: gnbd_import -r %s",
+				e->name, s->host, old.server, e->name);
 			return 1;
 		}
 		if (failure(&old) && is_open(&old)) {
@@ -269,8 +259,8 @@ static int remove_state(const struct gnbd_state *s, bool override)
 
 	if (!override && is_open(s)) {
 		gnbd_error("cannot remove %s : Device or resource busy; unmount it and end what uses it ('fuser -v "
-			   "/dev/nbd%u'), or use -O",
-			s->name, s->index);
+			   "/dev/nbd%u')%s",
+			s->name, s->index, *s->declared ? "" : ", or use -O");
 		return 1;
 	}
 	in_flight(s, &reads, &writes);

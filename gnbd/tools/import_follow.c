@@ -14,6 +14,7 @@
 #include "cman_doc.h"
 #include "gnbd_say.h"
 #include "import_device.h"
+#include "recv_core.h"
 
 #define RETRY_MS 2000u
 #define IDLE_MS 3600000u
@@ -38,6 +39,19 @@ static bool is_for(const struct clu_conf *conf, const struct clu_node *n, const 
 	return listed && strcmp(attr(n, "server"), self);
 }
 
+/* An import in use takes a new timeout at once: its own, or else its export's. False: try again. */
+static bool update_timeout(const struct gnbd_state *s, const struct clu_node *import)
+{
+	int timeout = atoi(attr(import, "timeout"));
+	char request[32];
+
+	for (const struct clu_node *n = clu_node_child(clu_node_parent(import), "export"); n; n = clu_node_next(n, "export"))
+		if (!timeout && !s->cached && !strcmp(attr(n, "name"), s->name) && !strcmp(attr(n, "server"), s->server))
+			timeout = atoi(attr(n, "timeout"));
+	snprintf(request, sizeof(request), RECV_TIMEOUT "%d", timeout);
+	return !timeout || (uint32_t)timeout == s->timeout || !gnbd_state_ask(s, request);
+}
+
 /* An import that has failed for good is not replaced, since its file system may need a check. True: all is done. */
 static bool apply(const struct clu_conf *conf, struct import_server *s, bool *added)
 {
@@ -53,15 +67,15 @@ static bool apply(const struct clu_conf *conf, struct import_server *s, bool *ad
 		if (!is_for(conf, n, s->self.name))
 			continue;
 		s->host = attr(n, "server");
-		snprintf(w.declared, sizeof(w.declared), "%u %u %s", w.connections, w.timeout, s->host);
+		snprintf(w.declared, sizeof(w.declared), "%u %s", w.connections, s->host);
 		while (i < n_all && strcmp(all[i].name, w.only))
 			i++;
-		if (i < n_all)
-			wanted[i] |= !strcmp(all[i].declared, w.declared);
-		else if (import_all(s, &w))
+		if (i == n_all && import_all(s, &w))
 			done = false;
-		else
+		else if (i == n_all)
 			*added = true;
+		else if (!wanted[i] && (wanted[i] = !strcmp(all[i].declared, w.declared)))
+			done &= update_timeout(&all[i], n);
 	}
 	for (unsigned i = 0; i < n_all; i++) {
 		if (wanted[i] || !*all[i].declared)

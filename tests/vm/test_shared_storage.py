@@ -170,6 +170,11 @@ def test_restart_of_a_daemon(site, where, command):
     site.works()
 
 
+def test_new_timeout_reaches_an_import_in_use(site):
+    site.type([("n1", "sed -i s/1000000/999999/ disk.xml && ccs_tool put disk.xml"),
+               ("n2", "until gnbd_monitor | grep 999999; do sleep 2; done")])
+
+
 def test_growth(site):
     site.nodes[0].qmp("block_resize", **{"node-name": "disk0", "size": 2 * DISK_BYTES})
     site.type([("n1", "until [ $(blockdev --getsize64 /dev/vda) -gt %d ]; do sleep 1; done" % DISK_BYTES)])

@@ -445,6 +445,13 @@ echo one >www/file; sync www/file; gnbd_serv -q -K
 dd if=/dev/zero of=www/other bs=4k count=1 conv=fsync status=none &
 until_true 'dlm_tool why www >why 2>&1; grep -q reconnecting why'; cat why
 up; wait $! || fail "the write"
+export OCF_RESKEY_device=/dev/gnbd/www OCF_RESKEY_mountpoint=/run/www OCF_RESKEY_quick_status=1
+agent=$(dirname $(command -v gnbd_serv))/../libexec/hawser/resource/hawser/fs
+$agent monitor || fail "the check"
+echo 1 >/sys/fs/gfs2/shop:www/withdraw &
+until_true 'dlm_tool why www | grep -q "has withdrawn"'
+$agent monitor 2>&1 | grep "has withdrawn" || fail "the check of a GFS2 that has withdrawn"
+echo 1 >/sys/fs/gfs2/shop:www/lock_module/withdraw; wait $!
 umount www /sys/kernel/debug; gnbd_import -q -r www; gnbd_serv -K; rm gfs2.img
 """)
     assert "www: GFS2 is mounted" in out and "its import www from 127.0.0.1" in out and "not known" not in out, out

@@ -35,8 +35,8 @@ done
 # needrestart defers the units whose restart stops services, and no others.
 deferred=$(perl -e 'my %nrconf; eval join "", <STDIN>; die $@ if $@;
 	print join " ", grep { my $unit = "$_.service"; grep { $unit =~ $_ } keys %{$nrconf{override_rc}} } split " ", $ARGV[0]' \
-	"$units pulseaudio" <"$src/conf/hawser.needrestart")
-[ "$deferred" = "cman qdiskd fenced dlmd rgmanager" ] || bad "needrestart defers these units: $deferred"
+	"$units dlm lvmlockd pulseaudio" <"$src/conf/hawser.needrestart")
+[ "$deferred" = "cman qdiskd fenced dlmd rgmanager dlm lvmlockd" ] || bad "needrestart defers these units: $deferred"
 # A time that has passed must not end what cannot be left in the middle.
 for u in cman fenced dlmd rgmanager; do
 	[ "$(value $u.service SendSIGKILL)" = no ] && [ "$(value $u.service KillMode)" = process ] ||

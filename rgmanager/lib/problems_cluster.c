@@ -36,6 +36,30 @@ static void failing_exports(struct problems *p, const char *node, const json_t *
 	}
 }
 
+static void failing_imports(struct problems *p, const char *node, const json_t *imports)
+{
+	const json_t *i;
+
+	EACH(i, imports) {
+		json_t *f;
+
+		if (is_set(i, "connected"))
+			continue;
+		f = problem_add(p, PROBLEM_FAULT, "import-down", ABOUT("node", node, "export", text_of(i, "name")),
+			"The import %s does not work on %s", text_of(i, "name"), node);
+		if (text_is(i, "state", "normal")) {
+			problem_cause(f, "its receiver has ended");
+			problem_remedy(f, "run gnbd_import -a on %s", node);
+		} else if (text_is(i, "state", "fenced") || text_is(i, "state", "failed")) {
+			problem_cause(f, "it is in the state %s, in which every request fails", text_of(i, "state"));
+			problem_remedy(f, "unmount it on %s, and import it again", node);
+		} else {
+			problem_cause(f, "it has lost its server %s", text_of(i, "server"));
+			problem_remedy(f, "see that gnbd_export lists it there, and that no firewall blocks its port");
+		}
+	}
+}
+
 void problems_of_daemons(struct problems *p, const char *node, const json_t *view)
 {
 	const json_t *daemons = GET(view, "daemons"), *space;
@@ -47,6 +71,7 @@ void problems_of_daemons(struct problems *p, const char *node, const json_t *vie
 		if (text_is(daemons, *name, "silent"))
 			daemon_down(p, node, *name, true);
 	failing_exports(p, node, GET(GET(view, "exports"), "exports"));
+	failing_imports(p, node, GET(view, "imports"));
 	EACH(space, GET(GET(view, "locks"), "spaces")) {
 		const json_t *wait;
 		json_t *f;

@@ -194,7 +194,8 @@ def test_reboot(site, index):
 
 def test_crash_of_the_server(site):
     site.crash(site.nodes[0])
-    site.type([("n2", "until dlm_tool why www | grep 'import data.* n1'; do sleep 3; done")])
+    site.type([("n2", "until dlm_tool why www | grep 'import data.* n1'; do sleep 3; done"),
+               ("n2", "until clustat --problems | grep 'import data does not work'; do sleep 3; done")])
     site.boot(site.nodes[:1])
     site.works()
 

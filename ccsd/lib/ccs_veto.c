@@ -212,6 +212,23 @@ static bool repeats_storage(const struct clu_node *old_rm, const struct clu_node
 	return false;
 }
 
+/* An export in use goes on until its next start, so its loss would show late. "ccs_tool put" replaces all of <gnbd>. */
+static bool drops_imported_export(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	const struct clu_node *was = clu_node_child(clu_conf_root(in_force), "gnbd");
+
+	for (const struct clu_node *e = clu_node_child(was, "export"); e; e = clu_node_next(e, "export")) {
+		const char *name = clu_node_attr(e, "name");
+
+		if (!name || !count_named(was, "import", name) || count_named(clu_conf_root(new), "export", name))
+			continue;
+		clu_buf_printf(why, "the export \"%.80s\" would be removed while nodes import it: keep it, or first remove its <import>",
+			name);
+		return true;
+	}
+	return false;
+}
+
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(new), "rm");
@@ -221,6 +238,8 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 	if (forced)
 		return false;
 	if (clu_running("rgmanager") && repeats_storage(clu_node_child(clu_conf_root(in_force), "rm"), rm, rm, why))
+		return true;
+	if (drops_imported_export(in_force, new, why))
 		return true;
 	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

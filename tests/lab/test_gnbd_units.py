@@ -97,6 +97,12 @@ def test_server_does_not_outlive_its_fenced(cluster):
     cluster.wait_members(timeout=180)
 
 
+def test_second_disk_does_not_replace_the_first(cluster):
+    n1, _ = cluster.lab.nodes
+    n1.write("/var/lib/more.xml", '<gnbd><export name="more" server="n1" device="/var/lib/more.img"/></gnbd>')
+    assert "while nodes import it" in sh(n1, "! ccs_tool put /var/lib/more.xml 2>&1")
+
+
 def test_edits_are_followed(cluster):
     n1, n2 = cluster.lab.nodes
     others = '<import name="late" server="n1" nodes="n2"/><import name="other" server="n1" nodes="n22"/>'

@@ -87,8 +87,10 @@ int dlm_grow(const char *volume, const char *size)
 		fprintf(stderr, "dlm_tool: lvextend has failed for %s, so its file system has not grown\n", volume);
 	} else if (!refresh_on_all_nodes(volume)) {
 		fprintf(stderr, "dlm_tool: not all nodes have the new size of %s, so its file system has not grown. "
-				"Run 'lvchange --refresh %s' on each node that uses it. If all succeed, run 'gfs2_grow %s'\n",
-			volume, volume, folder);
+				"See that each node has the disks at their full size (gnbd_export --resize), "
+				"and run 'dlm_tool grow %s' without a size. "
+				"If a node is not meant to have them, run 'lvchange --refresh %s' on all others, then gfs2_grow\n",
+			volume, volume, volume);
 	} else if (!run((const char *[]){ "/usr/sbin/gfs2_grow", folder, NULL }, "")) {
 		fprintf(stderr, "dlm_tool: all nodes have the size of %s, but gfs2_grow has failed. Remove the cause, "
 				"and run 'dlm_tool grow %s'\n",

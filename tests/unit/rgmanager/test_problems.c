@@ -80,6 +80,7 @@ static void each_state_has_its_problems(void **state)
 		{ "{'peers':[{'name':'n2','daemons':{'ccsd':'silent'}}]}", "ccsd does not answer on n2" },
 		{ "{'exports':{'exports':[{'name':'a','gone':false},{'name':'b','io_error':'full'},{'name':'c','gone':true}]}}",
 			"The export b of n1 fails requests|The export c of n1 fails requests" },
+		{ "{'imports':[{'name':'a','connected':true},{'name':'b','state':'fenced'}]}", "The import b does not work on n1" },
 		{ "{'quorum':null}", "The quorum is not known on n1" },
 		{ "{'quorum':{'quorate':false}," N3_AWAY "," VICTIM "}", "The cluster has no quorum" },
 		{ "{'quorum':{'qnetd':'q'}}", "The quorum device gives n1 no votes" },

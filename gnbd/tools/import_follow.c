@@ -60,12 +60,12 @@ static bool apply(const struct clu_conf *conf, struct import_server *s, bool *ad
 	bool done = true, wanted[GNBD_MAX_IMPORTS] = { false };
 
 	for (const struct clu_node *n = clu_node_path(clu_conf_root(conf), "gnbd/import"); n; n = clu_node_next(n, "import")) {
-		struct import_wish w = { .only = attr(n, "name"), .connections = (unsigned)atoi(attr(n, "connections")),
-			.timeout = (uint32_t)atoi(attr(n, "timeout")) };
+		struct import_wish w = { .only = attr(n, "name"), .timeout = (uint32_t)atoi(attr(n, "timeout")) };
 		unsigned i = 0;
 
 		if (!is_for(conf, n, s->self.name))
 			continue;
+		w.connections = (unsigned)atoi(attr(n, "connections"));
 		s->host = attr(n, "server");
 		snprintf(w.declared, sizeof(w.declared), "%u %s", w.connections, s->host);
 		while (i < n_all && strcmp(all[i].name, w.only))

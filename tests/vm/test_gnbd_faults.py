@@ -18,8 +18,9 @@ CLIENTS = (7, 8)[:int(os.environ.get("HAWSER_GNBD_CLIENTS", "2"))]
 pytestmark = pytest.mark.skipif(not ROUNDS, reason="by hand: HAWSER_VM_ROUNDS=1")
 
 # The server is quorate alone. The clients are nodes by their keys, and run no daemons.
-CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/><totem token="30000" seqno_unchanged_const="2"/>
-<fence_daemon clean_start="1"/><clusternodes><clusternode name="10.78.0.6" nodeid="1" votes="3"/>
+CONF = """<cluster name="c" config_version="1"><cman expected_votes="5"/>
+<totem token="30000" seqno_unchanged_const="2"/><fence_daemon clean_start="1"/>
+<clusternodes><clusternode name="10.78.0.6" nodeid="1" votes="3"/>
 <clusternode name="10.78.0.7" nodeid="2"/><clusternode name="10.78.0.8" nodeid="3"/></clusternodes><rm/></cluster>
 """
 BEGIN = """

@@ -27,7 +27,8 @@ KEPT = "/etc/cluster /etc/dlm /etc/lvm /etc/nginx/sites-available /var/lib/hawse
 # Of Debian's own boot only the journal and udev are left.
 BOOT = vm_light.SYSTEMD + """set -e
 printf '127.0.0.1 localhost\\n10.78.0.1 n1\\n10.78.0.2 n2\\n' >/etc/hosts; hostname >/etc/hostname
-echo 'Wants=systemd-udevd.service local-fs.target remote-fs.target multi-user.target' >>/etc/systemd/system/default.target
+echo 'Wants=systemd-udevd.service local-fs.target remote-fs.target multi-user.target' \
+    >>/etc/systemd/system/default.target
 cd /lib/systemd; rm -r system-generators system/*.target.wants /etc/init.d; cp -r $stage/lib/systemd/system .
 cd /; mkdir -p $kept $own /run/lvm; [ -e $own/etc ] || cp -a --parents $kept /etc/systemd/system $own
 for folder in $kept /etc/systemd/system; do mount --bind $own$folder $folder; done

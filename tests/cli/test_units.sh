@@ -66,7 +66,7 @@ done
 # The variables of the sample file and those of the units are the same.
 own=$(sed -n 's/^\([A-Z_]*\)=.*/\1/p' conf/systemd/hawser-unit-stop)
 grep -oh '\${\?[A-Z][A-Z_]*' conf/systemd/*.service conf/systemd/hawser-unit-stop | tr -d '${' |
-	grep -vxF -e MAINPID -e SECONDS -e "$own" | sort -u >"$tmp/used"
+	grep -vxF -e MAINPID -e SECONDS -e EPOCHREALTIME -e "$own" | sort -u >"$tmp/used"
 sed -n 's/^#\([A-Z_]*\)=.*/\1/p' "$src/conf/hawser.default" | sort >"$tmp/sample"
 diff "$tmp/used" "$tmp/sample" || bad "variables (< units, > conf/hawser.default)"
 while IFS='=' read -r name given; do

@@ -99,7 +99,7 @@ def test_a_stale_standby_does_not_win_after_a_total_outage(cluster, writer, pair
     writer.first_after(time.time())
     assert not lab_postgres.copies(cluster)[standby.name]["in_sync"], "a commit went on before the record had changed"
     assert primary.run("clusvcadm", "-r", "db", "-m", standby.name, timeout=SLOW).code
-    assert re.search("no other node could take .*service:db", primary.run("clustat", "--problems").out)
+    assert re.search("no other node could take .*db", primary.run("clustat", "--problems").out)
     power_cycle(cluster)
     assert lab_postgres.wait_redundant(cluster) is primary
 

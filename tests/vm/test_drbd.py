@@ -26,6 +26,7 @@ SERVICE = ('<service name="files" replication="sync"><drbd name="r0" resource="r
            'mountpoint="/run/data" fstype="ext4" force_unmount="1"/></drbd></service>')
 # A light machine forgets its root file system, so the cluster's records get a disk.
 RECORDS = "mkdir -p /var/lib/hawser; mount /dev/vdb /var/lib/hawser\n"
+FAULTS = ["broken_link", "switchover", "crash", "broken_link", "switchover", "stopped_standby"]
 CUT = "ip rule add dport 7789 blackhole; ip rule add sport 7789 blackhole\n"
 MEND = "ip rule del dport 7789; ip rule del sport 7789"
 DOMAIN = ('<failoverdomains><failoverdomain name="d" ordered="1"><failoverdomainnode name="%s" priority="1"/>'
@@ -35,6 +36,16 @@ DOMAIN = ('<failoverdomains><failoverdomain name="d" ordered="1"><failoverdomain
 def await_status(node, text):
     sh(node, "for try in $(seq 60); do clustat | grep %s && exit; sleep 1; done; clustat; dmesg | tail -n 20; exit 1"
        % shlex.quote(text))
+
+
+def update(node, services, retries=3):
+    """On a busy host an emulated node may miss the deadline of an update."""
+    try:
+        configure(node, services)
+    except AssertionError as error:
+        if not retries or "to accept the update" not in str(error):
+            raise
+        update(node, services, retries - 1)
 
 
 class Pair:
@@ -67,6 +78,11 @@ class Pair:
         on_both([self.primary, self.standby], "[ ! -e /run/fencings ]")
         sh(self.standby, MEND)
 
+    def stopped_standby(self):
+        sh(self.primary, "clusvcadm -d replica:files -m " + self.standby.address)
+        self.write()
+        sh(self.primary, "clusvcadm -e replica:files -m " + self.standby.address)
+
     def crash(self, at_boot=""):
         old = self.primary
         old.kill()
@@ -89,7 +105,7 @@ def set_up_as_the_guide_says(boot, tmp_path_factory):
     on_both(nodes, DRBD + RECORDS + "drbdadm create-md --force r0; drbdadm up r0")
     sh(nodes[0], "drbdadm wait-connect r0; drbdadm primary --force r0; mkfs.ext4 -qF /dev/drbd0; drbdadm secondary r0")
     vm_light.form(nodes, "rgmanager -w")
-    configure(nodes[0], SERVICE)
+    update(nodes[0], SERVICE)
     await_status(nodes[0], nodes[0].address + ": standby")
     sh(nodes[0], "clusvcadm -e files --accept-loss -m " + nodes[0].address)
     yield Pair(nodes)
@@ -97,7 +113,7 @@ def set_up_as_the_guide_says(boot, tmp_path_factory):
         node.kill()
 
 
-@pytest.mark.parametrize("fault", ["broken_link", "switchover", "crash"] * max(ROUNDS, 1))
+@pytest.mark.parametrize("fault", (FAULTS * max(ROUNDS, 1))[:3 * max(ROUNDS, 1)])
 def test_no_write_is_lost_and_redundancy_returns(mirror, fault):
     mirror.await_standby()
     mirror.write()
@@ -106,8 +122,8 @@ def test_no_write_is_lost_and_redundancy_returns(mirror, fault):
 
 
 def test_a_preferred_node_is_promoted_only_after_it_has_met_its_peer(mirror):
-    configure(mirror.primary, DOMAIN % (mirror.primary.address, mirror.standby.address)
-              + SERVICE.replace("<service ", '<service domain="d" '))
+    update(mirror.primary, DOMAIN % (mirror.primary.address, mirror.standby.address)
+           + SERVICE.replace("<service ", '<service domain="d" '))
     mirror.await_standby()
     mirror.crash(at_boot=CUT)
     await_status(mirror.primary, mirror.standby.address + ": standby")

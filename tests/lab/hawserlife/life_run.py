@@ -25,6 +25,7 @@ class Limits(NamedTuple):
     silence: float = 30  # rule 5: longer than each check interval and token timeout
     look: float = 8  # an outage after which the administrator reads the tools
     remedy: float = 30  # what a typed remedy may take
+    resync: float = 180  # a rewind or a new copy of the replicated database
 
 
 class Outcome(NamedTuple):
@@ -207,6 +208,8 @@ class Life:
         begun = time.time()
         deadline = begun + self.limits.down
         while problem := self.unsound(begun):
+            if problem[1] == "no redundancy":  # a failback may follow it
+                deadline = max(deadline, min(time.time() + self.limits.remedy, begun + self.limits.resync))
             if time.time() > deadline:
                 self.report_unsound(*problem)
                 return False
@@ -229,7 +232,7 @@ class Life:
                                                                "\n         ".join(new)))
             seen.update(lines)
         self.judge.report(rule, kind, "%s %g s after the faults ended, and no tool names a remedy that works"
-                          % (text, self.limits.down))
+                          % (text, self.limits.resync if kind == "no redundancy" else self.limits.down))
 
     # Rule 5.
 

@@ -34,6 +34,7 @@ static const struct rule {
 	{ "cluster/quorumd*", "*", CCS_DAEMON, disk },
 	{ "cluster/qdevice", "*", CCS_LIVE, members },
 	{ "cluster/dlm*", "*", CCS_DAEMON, locks },
+	{ "cluster/gnbd*", "*", CCS_LIVE, "gnbd_serv and gnbd_import" },
 	{ "cluster/ccsd", "*", CCS_LIVE, "ccsd" },
 	{ "cluster/logging*", "*", CCS_LIVE, members },
 	{ "cluster/rm", " central_processing disabled ", CCS_DAEMON, services },

@@ -108,6 +108,7 @@ def test_edits_are_followed(cluster):
     others = '<import name="late" server="n1" nodes="n2"/><import name="other" server="n1" nodes="n22"/>'
     new = cluster.conf.replace(DATA, others).replace('config_version="1"', 'config_version="2"')
     n1.write("/var/lib/new.conf", new)
+    assert "at once (gnbd_serv" in sh(n1, "ccs_tool diff /var/lib/new.conf; :")
     sh(n1, "ccs_tool update /var/lib/new.conf")
     wait_said(n2, "server n1 does not export late")
     assert "names n22, which is no node" in journal(n2)

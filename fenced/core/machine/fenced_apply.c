@@ -56,7 +56,7 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 	if (from == d->self && d->opt.marks_membership)
 		clu_out_device(d->out, FDOM_DEVICE_MARK, 1, NULL, 0);
 	/* Its fenced may have started before the fencing ended, after a reboot that nobody saw. */
-	if (d->domain.proto >= 2)
+	if (d->domain.proto >= FDOM_PROTO_REJOIN)
 		n->standing = false;
 	n->boot = m->boot;
 	n->wait_ms = m->wait_ms;
@@ -107,7 +107,7 @@ static bool others(const struct fdom *d, const struct fdom_node *n)
 /* A node may come back without its fenced, and fail again: only the sender's corosync has seen that. */
 static bool is_dealt_with(const struct fdom *d, const struct fdom_node *n, const Hawser__FdomMessage *m)
 {
-	return n->standing && !n->present && !(m->returned && d->domain.proto >= 2);
+	return n->standing && !n->present && !(m->returned && d->domain.proto >= FDOM_PROTO_REJOIN);
 }
 
 static int on_victim(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, const char **why)

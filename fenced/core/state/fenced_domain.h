@@ -8,7 +8,8 @@
 
 #define FDOM_MAX_NODES 128 /* nodes ever seen or configured; a fence domain's historical limit */
 #define FDOM_TEXT 512
-#define FDOM_PROTO_SHARED 3 /* from this version on, any member fences and checks, and a pair compares its fitness */
+#define FDOM_PROTO_REJOIN 2 /* a node that joins or has returned no longer counts as fenced */
+#define FDOM_PROTO_SHARED 4 /* from this version on, any member fences and checks, and a pair compares its fitness */
 #define FDOM_PROTO_PROOF 4 /* a return and fence_node wait for the storage servers (fenced_storage.c) */
 
 enum fdom_reason {

@@ -333,7 +333,7 @@ static void a_member_of_an_earlier_release_ends_the_wait_on_all(void **state)
 	assert_int_equal(fw_ask(&w, 4, "leave", 0, true), 0);
 	fw_crash(&w, 4);
 	the_victim_reboots();
-	w.proto = FDOM_PROTO_SHARED;
+	w.proto = 2;
 	fw_start(&w, 4);
 	is_released_as("member");
 	assert_null(fw_victim(&w, 4, VICTIM));

@@ -56,13 +56,13 @@ agents/resource/hawser-postgres agents/resource/drbd-fence-peer: Makefile
 	$(AM_V_GEN)$(MKDIR_P) agents/resource && sed $(SUBST) -e 's|@agentdir[@]|$(resourceagentdir)|g' $(srcdir)/$@.in >$@.tmp && \
 		chmod 755 $@.tmp && mv $@.tmp $@
 hawserlibexec_PROGRAMS += hawser-mounts
-hawser_mounts_SOURCES = agents/resource/mount_main.c agents/resource/mount_table.h agents/resource/mount_table.c \
+hawser_mounts_SOURCES = agents/resource/mount_main.c lib/base/mount_table.c \
 	agents/resource/mount_users.h agents/resource/mount_users.c agents/resource/mount_foreign.h agents/resource/mount_foreign.c \
 	agents/resource/mount_hidden.h agents/resource/mount_hidden.c
+hawser_mounts_CFLAGS = $(AM_CFLAGS)
 hawserlibexec_PROGRAMS += hawser-preflight
 hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/preflight_path.h agents/resource/preflight_path.c \
-	agents/resource/ip_params.h agents/resource/ip_params.c agents/resource/ip_owner.c agents/resource/mount_hidden.c \
-	agents/resource/mount_table.c
+	agents/resource/ip_params.h agents/resource/ip_params.c agents/resource/ip_owner.c agents/resource/mount_hidden.c
 hawser_preflight_CFLAGS = $(AM_CFLAGS)
 hawser_preflight_LDADD = libhwip.la libclubase.la $(NL_LIBS)
 # Between rgmanager and agents of the distribution.

@@ -14,25 +14,24 @@
 #include <unistd.h>
 
 #include "gnbd_line.h"
+#include "mount_table.h"
 #include "serv_lvm.h"
 #include "serv_sysfs.h"
 
 /* Where the device is mounted; false: nowhere. */
 static bool find_mount(dev_t dev, char where[256], char type[32])
 {
-	FILE *f = fopen("/proc/self/mountinfo", "re");
-	char line[4096];
+	struct mount_table t;
 	bool found = false;
 
-	while (f && !found && fgets(line, sizeof(line), f)) {
-		unsigned major_no, minor_no;
-		const char *dash = strstr(line, " - ");
-
-		found = sscanf(line, "%*d %*d %u:%u %*s %255s", &major_no, &minor_no, where) == 3 && dash &&
-			makedev(major_no, minor_no) == dev && sscanf(dash, " - %31s", type) == 1;
+	if (mount_table_read("/proc/self/mountinfo", &t) < 0)
+		return false;
+	for (size_t i = 0; i < t.n && !found; i++) {
+		found = t.entries[i].dev == dev;
+		snprintf(where, 256, "%s", t.entries[i].dir);
+		snprintf(type, 32, "%s", t.entries[i].type);
 	}
-	if (f)
-		fclose(f);
+	mount_table_free(&t);
 	return found;
 }
 

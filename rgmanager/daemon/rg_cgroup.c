@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "clu_store.h"
+#include "mount_table.h"
 
 #define PF_FORKNOEXEC 0x40u /* among the flags of /proc/PID/stat */
 #define MAX_DEPTH 16 /* of cgroups below a resource's, and of a server's process tree */
@@ -247,29 +248,25 @@ static bool is_own_cgroup(const char *dir)
 
 int rg_cgroup_own(struct clu_buf *ret)
 {
-	char own[PATH_MAX], *line = NULL;
-	FILE *f = rg_cgroup_of(getpid(), own) ? fopen("/proc/self/mountinfo", "re") : NULL;
-	size_t size = 0;
+	char own[PATH_MAX];
+	struct mount_table t;
 	int r = -ENOENT;
 
-	while (f && r < 0 && getline(&line, &size, f) > 0) {
-		char root[1024], point[1024];
-		size_t n;
+	if (!rg_cgroup_of(getpid(), own) || mount_table_read("/proc/self/mountinfo", &t) < 0)
+		return r;
+	for (size_t i = 0; i < t.n && r < 0; i++) {
+		const struct mount_entry *e = &t.entries[i];
+		size_t n = strcmp(e->root, "/") ? strlen(e->root) : 0;
 
-		if (!strstr(line, " - cgroup2 ") || sscanf(line, "%*s %*s %*s %1023s %1023s", root, point) != 2)
+		if (strcmp(e->type, "cgroup2") != 0 || strncmp(own, e->root, n) != 0)
 			continue;
-		n = strcmp(root, "/") ? strlen(root) : 0;
-		if (strncmp(own, root, n) != 0)
-			continue;
-		clu_buf_printf(ret, "%s%s", point, strcmp(own + n, "/") ? own + n : "");
+		clu_buf_printf(ret, "%s%s", e->dir, strcmp(own + n, "/") ? own + n : "");
 		if (is_own_cgroup(clu_buf_text(ret)))
 			r = 0;
 		else
 			clu_buf_free(ret);
 	}
-	free(line);
-	if (f)
-		fclose(f);
+	mount_table_free(&t);
 	return r;
 }
 

@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
 /* The mounts of one mount namespace, from /proc/PID/mountinfo. */
 #ifndef MOUNT_TABLE_H
 #define MOUNT_TABLE_H

@@ -349,6 +349,8 @@ void gnbd_fence_news(struct gnbd *g, const struct clu_peer *p, struct clu_out *o
 		if (n->done[i]->seq > g->done_seq)
 			g->done_seq = n->done[i]->seq;
 	note_victims(g, n, out);
+	if (!g->has_news && !n->joined)
+		clu_out_note(out, CLU_WARNING, "gnbd.news", "fenced", "", "", "clients wait for 'fence_tool join' on this node", NULL);
 	g->has_news = true;
 	/* Only a member is fenced when it is lost, and so waited for. It cannot leave while this daemon runs. */
 	if (!g->admits && n->joined) {

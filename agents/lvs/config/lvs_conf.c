@@ -155,24 +155,33 @@ static void close_block(struct lvs_parser *p)
 	}
 }
 
-static void statement(struct lvs_parser *p, struct lvs_stmt *s)
+static enum lvs_stmt_kind kind_of(const struct lvs_parser *p, const struct lvs_stmt *s)
 {
 	const char *first = s->tok[0].text;
 
-	if (first[0] == '}' && !s->tok[0].quoted) {
-		if (first[1] || s->n > 1)
+	if (first[0] == '}' && !s->tok[0].quoted)
+		return LVS_STMT_CLOSE;
+	if (p->virt)
+		return !p->server && !strcmp(first, "server") ? LVS_STMT_OPEN : LVS_STMT_KEY;
+	return !strcmp(first, "virtual") || !strcmp(first, "failover") ? LVS_STMT_OPEN : LVS_STMT_KEY;
+}
+
+static void statement(struct lvs_parser *p, struct lvs_stmt *s)
+{
+	enum lvs_stmt_kind kind = kind_of(p, s);
+
+	if (p->each)
+		p->each(p->each_ctx, kind, s);
+	if (kind == LVS_STMT_CLOSE) {
+		if (s->tok[0].text[1] || s->n > 1)
 			lvs_conf_warn(p, "text behind \"}\" is left out");
 		close_block(p);
-	} else if (p->server) {
+	} else if (kind == LVS_STMT_KEY) {
 		lvs_conf_assign(p, s);
-	} else if (p->virt && !strcmp(first, "server")) {
-		open_server(p, s);
 	} else if (p->virt) {
-		lvs_conf_assign(p, s);
-	} else if (!strcmp(first, "virtual") || !strcmp(first, "failover")) {
-		open_virtual(p, s);
+		open_server(p, s);
 	} else {
-		lvs_conf_assign(p, s);
+		open_virtual(p, s);
 	}
 }
 
@@ -304,6 +313,25 @@ static bool tell_foreign(const char *file, const char *text, size_t len, struct 
 	cut(errs, errs_before);
 	clu_buf_printf(errs, "%s:%u: this is %s\n", file, line, format);
 	return true;
+}
+
+bool lvs_conf_outline(const char *text, size_t len, lvs_stmt_fn *each, void *ctx)
+{
+	struct clu_buf plain = CLU_BUF_INIT, said = CLU_BUF_INIT;
+	struct lvs_parser p = { .file = "", .errs = &said, .warns = &said, .each = each, .each_ctx = ctx };
+	bool readable = len <= LVS_MAX_TEXT && lvs_text_plain(p.file, text, len, &plain, &said, &said) >= 0;
+
+	clu_buf_append(&plain, "", 0);
+	p.conf = calloc(1, sizeof(*p.conf));
+	readable = readable && p.conf && !plain.error;
+	if (readable) {
+		set_defaults(p.conf);
+		read_statements(&p, plain.data);
+	}
+	lvs_conf_free(p.conf);
+	clu_buf_free(&plain);
+	clu_buf_free(&said);
+	return readable && !p.error && p.n_errs <= LVS_MAX_FAULTS;
 }
 
 int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inline, struct lvs_conf **ret,

@@ -33,6 +33,8 @@ struct lvs_parser {
 	struct lvs_seen seen_global[LVS_MAX_KEYS], seen_virtual[LVS_MAX_KEYS], seen_server[LVS_MAX_KEYS];
 	struct lvs_float nat_masks[2];	/* of nat_nmask: up to 32 bits, and longer */
 	unsigned last_nat_mask;
+	lvs_stmt_fn *each;	/* or NULL */
+	void *each_ctx;
 };
 
 /* One fault or warning of the current line. */

@@ -19,6 +19,16 @@ int lvs_conf_parse(const char *file, const char *text, size_t len, bool is_inlin
 /* Reads the file and parses it. Also -ENOENT, -EACCES, -EFBIG ... with a sentence in errs. */
 int lvs_conf_load(const char *file, bool is_inline, struct lvs_conf **ret, struct clu_buf *errs, struct clu_buf *warns);
 
+struct lvs_stmt;
+enum lvs_stmt_kind {
+	LVS_STMT_KEY,
+	LVS_STMT_OPEN,
+	LVS_STMT_CLOSE,
+};
+typedef void lvs_stmt_fn(void *ctx, enum lvs_stmt_kind kind, const struct lvs_stmt *s);
+/* For editors: reports each statement as the parser takes it, also a faulty one. False: the parser gave up before the end. */
+bool lvs_conf_outline(const char *text, size_t len, lvs_stmt_fn *each, void *ctx);
+
 /* The rules between keys (doc/original/lvs.md 3 and 4); appends to errs and warns; the number of errors. Pure. */
 unsigned lvs_conf_check(const char *file, const struct lvs_conf *c, struct clu_buf *errs, struct clu_buf *warns);
 

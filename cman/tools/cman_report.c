@@ -34,12 +34,13 @@ enum { EXIT_FAILED = 1,
 	EXIT_INCOMPLETE = 3 };
 
 static const char usage[] =
-	"Usage: cman_tool report [--since TIME] [--until TIME] [--local] [FILE]\n"
+	"Usage: cman_tool report [--since TIME] [--until TIME] [--local] [--logs] [FILE]\n"
 	"Writes configuration, state, history and logs of all nodes, without secrets, to a gzipped tar archive.\n"
 	"It reaches the other nodes with ssh.\n\n"
 	"      --since TIME   30m, 2h or 7d ago, 2026-12-30, \"2026-12-30 14:05\", or @SECONDS (default: a day before --until)\n"
 	"      --until TIME   (default: now)\n"
 	"      --local        only this node\n"
+	"      --logs         only the logs\n"
 	"      --part         print this node's part as JSON, as the other nodes do\n"
 	"  -h, --help         this text\n\n"
 	"Exit: 0 complete, 1 no report, 3 a node is missing in it\n";
@@ -179,8 +180,8 @@ static bool add_other_node(const char *folder, const char *node, struct cman_spa
 	json_t *part = NULL;
 	bool added;
 
-	snprintf(command, sizeof(command), "cman_tool report --part --since @%lld --until @%lld", (long long)span.since,
-		(long long)span.until);
+	snprintf(command, sizeof(command), "cman_tool report --part --since @%lld --until @%lld%s", (long long)span.since,
+		(long long)span.until, span.logs_only ? " --logs" : "");
 	/* A login script may print something first. */
 	if (!cman_report_run(argv, NODE_SECONDS, MAX_PART, &out, &err) && strstr(clu_buf_text(&out), "{\""))
 		part = json_loads(strstr(out.data, "{\""), JSON_DISABLE_EOF_CHECK, NULL);
@@ -309,12 +310,13 @@ int cman_report(int argc, char **argv)
 		{ "since", required_argument, NULL, 's' },
 		{ "until", required_argument, NULL, 'u' },
 		{ "local", no_argument, NULL, 'l' },
+		{ "logs", no_argument, NULL, 'L' },
 		{ "part", no_argument, NULL, 'p' },
 		{ "help", no_argument, NULL, 'h' },
 		{ NULL, 0, NULL, 0 },
 	};
 	time_t now = time(NULL);
-	struct cman_span span = { -1, -1 };
+	struct cman_span span = { -1, -1, false };
 	bool local = false, part = false;
 	char file[64];
 	struct tm tm;
@@ -328,6 +330,7 @@ int cman_report(int argc, char **argv)
 		if ((c == 's' || c == 'u') && !read_time(optarg, now, c == 's' ? &span.since : &span.until))
 			return EXIT_FAILED;
 		local |= c == 'l';
+		span.logs_only |= c == 'L';
 		part |= c == 'p';
 	}
 	clu_args_end(argc, argv, optind + !part);

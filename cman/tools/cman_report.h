@@ -14,6 +14,7 @@
 
 struct cman_span {
 	time_t since, until;
+	bool logs_only;
 };
 
 /* cman_report.c. argv begins with "report". The exit code. */
@@ -29,6 +30,8 @@ json_t *cman_report_node(struct cman_span span);
 
 /* cman_report_logs.c. Appends the lines of one log that lie in the span; the file may be gzipped. 0 or a negative errno. */
 int cman_report_log(const char *path, struct cman_span span, struct clu_buf *ret);
+/* The time of a daemon's line or of the console's audit line; 0: it has none. A stamp has no year: it precedes `written`. */
+time_t cman_report_time(const char *line, time_t written);
 
 /* cman_report_secrets.c. `secrets` is an object whose keys are the texts to mask. */
 /* Adds the secrets of a document. shown: the root of the same document as a reader gets it. False: out of memory. */

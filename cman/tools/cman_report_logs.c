@@ -14,8 +14,7 @@
 #define STAMP_LEN 15 /* "Dec 30 12:04:24" */
 #define DAY_S 86400
 
-/* The time of a daemon's line or of the console's audit line; 0: it has none. A stamp has no year: it precedes the last write. */
-static time_t time_of(const char *line, time_t written)
+time_t cman_report_time(const char *line, time_t written)
 {
 	long long seconds;
 	struct tm tm, last_year;
@@ -65,7 +64,7 @@ int cman_report_log(const char *path, struct cman_span span, struct clu_buf *ret
 		too_long = len == sizeof(line) - 1 && line[len - 1] != '\n';
 		/* A line without a time belongs to the one before it. */
 		if (!continues && (*line == '{' || strncmp(line, stamp, STAMP_LEN))) {
-			time_t t = time_of(line, st.st_mtime);
+			time_t t = cman_report_time(line, st.st_mtime);
 
 			wanted = t ? t >= span.since && t <= span.until : wanted;
 			snprintf(stamp, sizeof(stamp), "%.15s", line);

@@ -74,7 +74,7 @@ static void add_document(struct part *p, const char *name, const void *data, siz
 		 clu_conf_parse(text.data, text.len, "cluster.conf", &shown, &errs) < 0 ||
 		 !cman_report_learn(p->secrets, clu_conf_root(whole), clu_conf_root(shown)))
 		p->failed = true;
-	else if (name)
+	else if (name && !p->span.logs_only)
 		json_object_set_new(p->documents, name, clu_json_text(text.data));
 	clu_conf_unref(whole);
 	clu_conf_unref(shown);
@@ -201,7 +201,7 @@ json_t *cman_report_node(struct cman_span span)
 		add_configuration(&p);
 	/* Without all secrets, nothing can be masked. */
 	if (!p.failed) {
-		for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+		for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]) && !span.logs_only; i++)
 			add_command(&p, commands[i].file, commands[i].argv);
 		add_journal(&p);
 		add_logs(&p);

@@ -58,6 +58,11 @@ has "$r/other2/logs/rgmanager.log" 'from the second node'
 has "$r/other3/missing.txt" 'did not send'
 ! grep -rE 'planted|too early|second line|too late' "$r" || { echo "FAIL: these lines do not belong in the report"; failed=1; }
 
+expect 3 'other3 is missing' cman_tool report --logs "$tmp/out/logs.tgz"
+tar -tzf "$tmp/out/logs.tgz" >"$tmp/names"
+has "$tmp/names" other2/logs/rgmanager.log
+! grep -E '/state/|\.conf' "$tmp/names" || { echo "FAIL: --logs collects more than logs"; failed=1; }
+
 expect 1 'exists' cman_tool report --local "$tmp/out/r.tgz"
 expect 1 'is no time' cman_tool report --since yesterday
 expect 1 'later than' cman_tool report --since 1h --until '2001-02-03 04:05'

@@ -6,7 +6,8 @@ noinst_LTLIBRARIES += libconsolegate.la
 libconsolegate_la_SOURCES = console/common/console_routes.h console/common/console_routes.c \
 	console/broker/console_gate.h console/broker/console_gate.c \
 	console/common/console_channel.h console/common/console_channel.c \
-	console/broker/console_group.h console/broker/console_group.c
+	console/broker/console_group.h console/broker/console_group.c \
+	console/broker/console_series.h console/broker/console_series.c
 libconsolegate_la_CPPFLAGS = $(CONSOLE_CPPFLAGS)
 libconsolegate_la_LIBADD = libclucore.la $(JANSSON_LIBS) $(ZLIB_LIBS)
 
@@ -31,13 +32,15 @@ hawser_console_SOURCES = console/console_main.c \
 	console/broker/console_setup.c console/broker/console_lvs.c console/broker/console_pulse.c \
 	console/broker/console_inventory.c console/broker/console_fence_test.c \
 	console/broker/console_accounts.h console/broker/console_accounts.c \
+	console/broker/console_outline.c console/broker/console_postgres.c console/broker/console_recorder.c \
+	console/broker/console_events.c console/broker/console_logs.c console/broker/console_report.c cman/tools/cman_report_logs.c \
 	lib/shell/clu_notify.c
 nodist_hawser_console_SOURCES = console/console_files.c
 hawser_console_CPPFLAGS = $(CONSOLE_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs -I$(srcdir)/rgmanager/core/report \
-	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib
+	-I$(srcdir)/rgmanager/core/state -I$(srcdir)/rgmanager/daemon -I$(srcdir)/fenced/lib -I$(srcdir)/cman/tools $(LVS_INCLUDES)
 hawser_console_CFLAGS = $(AM_CFLAGS) $(MHD_CFLAGS) $(GNUTLS_CFLAGS) $(SECCOMP_CFLAGS) $(PAM_CFLAGS)
 hawser_console_LDADD = libconsolegate.la libccsconfirm.la libccsdvalidate.la libclustat.la libcmantake.la libcmanoutcome.la librgagents.la librgcore.la \
-	libfencelocal.la \
+	libfencelocal.la liblvscore.la \
 	$(CPG_LIBS) libclukey.la libcluclient.la $(MHD_LIBS) $(GNUTLS_LIBS) $(SECCOMP_LIBS) $(PAM_LIBS)
 
 CONSOLE_PAGE = \
@@ -52,7 +55,9 @@ CONSOLE_PAGE = \
 	console/page/settings.js console/page/setup.js console/page/setup_plan.js console/page/storage.js \
 	console/page/store.js console/page/types.js console/page/widgets.js
 CONSOLE_PAGE += console/page/assistant.js console/page/assistant_offers.js console/page/assistant_tasks.js \
-	console/page/config_labels.js console/page/config_secret.js console/page/edit.js
+	console/page/config_labels.js console/page/config_secret.js console/page/edit.js \
+	console/page/assistant_parts.js console/page/assistant_replica.js console/page/chart.js console/page/logs.js \
+	console/page/peers.js console/page/remedies.js console/page/report.js console/page/timeline.js console/page/trends.js
 console/console_files.c: $(srcdir)/console/embed.sh $(CONSOLE_PAGE)
 	$(AM_V_GEN)$(MKDIR_P) console && (cd $(srcdir) && console/embed.sh $(CONSOLE_PAGE)) >$@.tmp && mv $@.tmp $@
 CLEANFILES += console/console_files.c
@@ -80,6 +85,13 @@ test_console_group_SOURCES = tests/unit/console/test_console_group.c
 test_console_group_CPPFLAGS = $(CONSOLE_CPPFLAGS)
 test_console_group_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_console_group_LDADD = libconsolegate.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_console_series
+TESTS += test_console_series
+test_console_series_SOURCES = tests/unit/console/test_console_series.c
+test_console_series_CPPFLAGS = $(CONSOLE_CPPFLAGS)
+test_console_series_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_console_series_LDADD = libconsolegate.la $(CMOCKA_LIBS)
 
 if SYSTEMD_UNITS
 nodist_systemdsystemunit_DATA += console/hawser-console.service

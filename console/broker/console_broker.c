@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "ccs_confirm.h"
-#include "clu_client.h"
 #include "clu_notify.h"
 #include "console_accounts.h"
 #include "console_channel.h"
@@ -35,9 +34,9 @@
 #define QUESTION_MS 120000 /* for a person to answer PAM */
 #define APPLY_MS (ANSWER_MS + CCS_CONFIRM_MS)
 #define ACTION_MS 3600000 /* a migration may take long */
-#define DAEMON_MS 1500 /* a screen says within 2 s that a daemon hangs */
 #define REACH_MS 5000 /* for a first report of the node that an action is for */
 #define FORWARDED_MS 20000
+#define POSTGRES_MS 840000 /* a stop of PostgreSQL writes a checkpoint */
 #define REJUDGE_MS 60000 /* some problems begin or end by the clock */
 #define SHOWN (CONSOLE_NODE | CONSOLE_CLUSTER)
 
@@ -87,7 +86,7 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_FENCE_PLAN] = console_view,
 	[CONSOLE_WHATIF] = console_view,
 	[CONSOLE_CHECK] = console_view,
-	[CONSOLE_AUDIT] = console_audit_list,
+	[CONSOLE_AUDIT] = console_query_here_or_there,
 	[CONSOLE_STORAGE] = console_storage,
 	[CONSOLE_ACTION] = console_action_here_or_there,
 	[CONSOLE_CONFIG] = console_config_get,
@@ -110,6 +109,12 @@ static struct console_answer (*const workers[CONSOLE_NVERBS])(const struct conso
 	[CONSOLE_LVS_ELEMENT] = console_query_here_or_there,
 	[CONSOLE_INVENTORY] = console_query_here_or_there,
 	[CONSOLE_FENCE_TEST] = console_query_here_or_there,
+	[CONSOLE_EVENTS] = console_query_here_or_there,
+	[CONSOLE_LOGS] = console_query_here_or_there,
+	[CONSOLE_SERIES] = console_query_here_or_there,
+	[CONSOLE_REPORT] = console_query_here_or_there,
+	[CONSOLE_REPORT_PART] = console_query_here_or_there,
+	[CONSOLE_POSTGRES] = console_query_here_or_there,
 };
 
 /* The daemon without which a verb of a screen has no answer. */
@@ -232,15 +237,6 @@ static void open_session(const struct pending *p, enum console_role role)
 	send_json(p->id, console_ok(body), s->cookie, 0);
 }
 
-static bool hangs(const char *daemon)
-{
-	struct clu_client *client = NULL;
-	int r = clu_client_connect(daemon, DAEMON_MS, 0, &client);
-
-	clu_client_close(client);
-	return r == -ETIMEDOUT;
-}
-
 /* In the job. An account that is locked or has lost its group loses its rights at once. */
 static struct console_answer work(void *ctx)
 {
@@ -248,7 +244,7 @@ static struct console_answer work(void *ctx)
 
 	if (!checks_password(c->verb) && console_role_of(c->user) < c->role)
 		return console_error(401, "Your account is locked, or its groups have changed. Log in again.");
-	if (needs[c->verb] && hangs(needs[c->verb]))
+	if (needs[c->verb] && console_daemon_hangs(needs[c->verb]))
 		return console_error(504, "%s does not answer on this node. See its log, or use the console of another node.",
 			needs[c->verb]);
 	if (may_change(c->verb) || c->verb == CONSOLE_STORAGE)
@@ -265,7 +261,14 @@ static unsigned limit_of(enum console_verb verb)
 {
 	if (verb == CONSOLE_CONFIG_APPLY)
 		return APPLY_MS;
+	if (verb == CONSOLE_POSTGRES)
+		return POSTGRES_MS;
 	return verb == CONSOLE_ACTION ? ACTION_MS : ANSWER_MS;
+}
+
+static unsigned forwarded_limit_of(const json_t *arguments)
+{
+	return strcmp(console_string(arguments, "query"), console_routes[CONSOLE_POSTGRES].path) ? FORWARDED_MS : POSTGRES_MS;
 }
 
 /* A free slot, with its job running unless `run` is NULL. NULL: the broker is busy. */
@@ -428,7 +431,7 @@ static void on_peer_call(const struct console_group_request *q)
 	struct pending refused = { 0 }, *slot;
 
 	snprintf(address, sizeof(address), "%s via node %u", q->address, q->from);
-	slot = take_slot(work_for_peer, &call, FORWARDED_MS);
+	slot = take_slot(work_for_peer, &call, forwarded_limit_of(q->body));
 	slot = slot ? slot : &refused;
 	slot->id = q->id;
 	slot->from = q->from;
@@ -468,7 +471,7 @@ static void forward(struct pending *p, uint64_t now)
 	if (p->forward.id || !to->report)
 		return;
 	call.id = p->forward.id = ++broker.last_forward_id;
-	p->forward.deadline_ms = now + FORWARDED_MS + REACH_MS;
+	p->forward.deadline_ms = now + forwarded_limit_of(call.body) + REACH_MS;
 	memcpy(call.user, p->user, sizeof(call.user));
 	memcpy(call.address, p->address, sizeof(call.address));
 	if (!console_group_call(&broker.group, to, &call))
@@ -613,6 +616,7 @@ static void step(void)
 		streams |= s->streams;
 	}
 	console_accounts_step(&broker.gate, console_now_ms(), end_session);
+	console_recorder_step(console_now_ms());
 	read_state(console_now_ms());
 	for (struct pending *p = broker.pending; p < broker.pending + MAX_PENDING; p++)
 		if (p->id && !p->job.pid && !p->forward.to && is_ready(p->verb))

@@ -68,3 +68,14 @@ int console_write_file(const char *path, const void *data, size_t len, mode_t mo
 	}
 	return r < 0 ? r : clu_store_write(path, data, len, mode);
 }
+
+struct console_answer console_write_json(const char *path, const json_t *content)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	int r;
+
+	console_dump(content, &text);
+	r = text.error ? text.error : console_write_file(path, text.data, text.len, 0600);
+	clu_buf_free(&text);
+	return r < 0 ? console_error(500, "Cannot write %s: %s", path, strerror(-r)) : (struct console_answer){ 200, NULL };
+}

@@ -25,12 +25,19 @@ static struct console_answer stays(void)
 	return console_error(400, "Only actions on real servers run on another node. Use the console of that node.");
 }
 
-/* They change nothing. A forwarded one is named by the path of its route. */
+/* The routes that take "on". A forwarded one is named by the path of its route. */
 static struct console_answer (*const queries[CONSOLE_NVERBS])(const struct console_call *c) = {
 	[CONSOLE_LVS_CHECK] = console_lvs_check,
 	[CONSOLE_LVS_ELEMENT] = console_lvs_element,
 	[CONSOLE_INVENTORY] = console_inventory,
 	[CONSOLE_FENCE_TEST] = console_fence_test,
+	[CONSOLE_EVENTS] = console_events,
+	[CONSOLE_AUDIT] = console_audit_list,
+	[CONSOLE_LOGS] = console_logs,
+	[CONSOLE_SERIES] = console_recorded,
+	[CONSOLE_REPORT] = console_report_begin,
+	[CONSOLE_REPORT_PART] = console_report_read,
+	[CONSOLE_POSTGRES] = console_postgres_prepare,
 };
 
 /* 200 and the node that "on" names; NULL for this one. */
@@ -116,7 +123,9 @@ struct console_answer console_forwarded_action(const struct console_call *c)
 	needed = console_routes[call.verb].role;
 	if (call.role >= needed)
 		return queries[call.verb] ? queries[call.verb](&call) : console_action(&call);
-	console_audit(c, *action ? action : query, "", "refused");
+	/* An open chart would fill the audit log. */
+	if (needed > CONSOLE_VIEWER)
+		console_audit(c, *action ? action : query, "", "refused");
 	return console_error(403, "On %s, %s needs an account in the group %s. Nothing was done.",
 		console_string(c->arguments, "on"), c->user, console_role_group(needed));
 }

@@ -110,7 +110,9 @@ struct console_verdict console_gate_judge(struct console_gate *g, const Hawser__
 			return refuse(401, "You are not logged in, or your session has ended. Log in.");
 		if (v.session->role < route->role)
 			return refuse(403, route->role == CONSOLE_ADMIN ? NEEDS "haclient." : NEEDS "hawser-operator.");
-		v.session->used_ms = now_ms;
+		/* A chart asks by itself, and must not keep an idle session open. */
+		if (q->verb != CONSOLE_SERIES)
+			v.session->used_ms = now_ms;
 	} else if (q->verb == CONSOLE_METRICS) {
 		if (!console_same_secret(q->token, g->metrics_token))
 			return refuse(401, "The bearer token is missing or wrong. See hawser-console(8).");

@@ -4,6 +4,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -21,6 +22,8 @@
 
 #define MAX_FILE (4u << 20)
 #define SECTOR 512
+#define POSTGRES_PORT 5432
+#define POSTGRES_FIRST_USER_OID 16384
 #define BLKID_FOUND_NOTHING 2
 #define PODMAN "/usr/bin/podman"
 #define GUESTS "/etc/libvirt/qemu"
@@ -219,12 +222,47 @@ static bool list_servers(json_t *items, struct clu_buf *why)
 	return true;
 }
 
-static void add_database(json_t *items, const char *type, const char *file, const char *data)
+static json_t *add_database(json_t *items, const char *type, const char *file, const char *data)
 {
 	json_t *item = add_item(items, file);
 
 	set_text(item, "type", type);
 	set_text(item, "data", data);
+	return item;
+}
+
+/* Databases, tables and tablespaces are files with their object id as the name. */
+static const char *postgres_content(const char *data)
+{
+	char pattern[PATH_MAX];
+	glob_t found;
+
+	snprintf(pattern, sizeof(pattern), "%s/{base,base/*,pg_tblspc}/[0-9]*", data);
+	found = matches(pattern);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		if (strtoul(strrchr(found.gl_pathv[i], '/') + 1, NULL, 10) >= POSTGRES_FIRST_USER_OID)
+			return "data";
+	return found.gl_pathc ? "new" : "none";
+}
+
+static void add_postgres(json_t *items, const char *file)
+{
+	char data[1024] = "", *rest = strdup(file_text(file));
+	int port = POSTGRES_PORT;
+	struct statx st;
+	json_t *item;
+
+	for (const char *line; (line = strsep(&rest, "\n"));) {
+		(void)sscanf(line, " data_directory = '%1023[^']", data);
+		(void)sscanf(line, " port = %5d", &port);
+	}
+	if (!*data)
+		return;
+	item = add_database(items, "postgresql", file, data);
+	set_text(item, "content", postgres_content(data));
+	json_object_set_new(item, "port", json_integer(port));
+	json_object_set_new(item, "is_mountpoint",
+		json_boolean(!statx(AT_FDCWD, data, 0, 0, &st) && st.stx_attributes & STATX_ATTR_MOUNT_ROOT));
 }
 
 static bool list_databases(json_t *items, struct clu_buf *why)
@@ -232,14 +270,8 @@ static bool list_databases(json_t *items, struct clu_buf *why)
 	glob_t found = matches("/etc/postgresql/*/*/postgresql.conf");
 	struct clu_buf out = CLU_BUF_INIT;
 
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		char data[1024] = "", *rest = strdup(file_text(found.gl_pathv[i]));
-
-		for (const char *line; (line = strsep(&rest, "\n"));)
-			(void)sscanf(line, " data_directory = '%1023[^']", data);
-		if (*data)
-			add_database(items, "postgresql", found.gl_pathv[i], data);
-	}
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		add_postgres(items, found.gl_pathv[i]);
 	if (!access("/etc/mysql/my.cnf", R_OK) &&
 		!CONSOLE_RUN(&out, why, "/usr/bin/my_print_defaults", "--defaults-file=/etc/mysql/my.cnf", "--mysqld")) {
 		char data[1024] = "/var/lib/mysql";

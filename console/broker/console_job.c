@@ -22,6 +22,7 @@
 #define MAX_OUTPUT (CONSOLE_MAX_MESSAGE / 2)
 #define ANSWER_FD 3
 #define NICER_BY 10
+#define MAX_NUMBER 99999999999ll
 
 static int first_priority;
 
@@ -42,6 +43,19 @@ const char *console_string(const json_t *object, const char *key)
 	const char *s = json_string_value(json_object_get(object, key));
 
 	return s ? s : "";
+}
+
+json_int_t console_number(const json_t *object, const char *key, json_int_t missing)
+{
+	const json_t *given = json_object_get(object, key);
+	const char *text = console_string(object, key);
+	json_int_t n = json_is_integer(given) ? json_integer_value(given) : -1;
+
+	if (!given)
+		return missing;
+	if (*text && !text[strspn(text, "0123456789")])
+		n = strtoll(text, NULL, 10);
+	return n < 0 || n > MAX_NUMBER ? -1 : n;
 }
 
 static int append(const char *data, size_t len, void *buf)
@@ -188,6 +202,11 @@ static void collect(int out_fd, int err_fd, struct clu_buf *out, struct clu_buf 
 
 int console_run(const char *const *argv, struct clu_buf *out, struct clu_buf *err)
 {
+	return console_run_with_input(argv, "/dev/null", out, err);
+}
+
+int console_run_with_input(const char *const *argv, const char *input, struct clu_buf *out, struct clu_buf *err)
+{
 	int out_pipe[2], err_pipe[2], status;
 	char path[PATH_MAX];
 	pid_t pid;
@@ -200,7 +219,7 @@ int console_run(const char *const *argv, struct clu_buf *out, struct clu_buf *er
 	}
 	if (!pid) {
 		signal(SIGPIPE, SIG_DFL);
-		if (dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), 0) == 0 && dup2(out_pipe[1], 1) == 1 &&
+		if (dup2(open(input, O_RDONLY | O_CLOEXEC), 0) == 0 && dup2(out_pipe[1], 1) == 1 &&
 			dup2(err_pipe[1], 2) == 2)
 			execv(path, (char *const *)argv);
 		dprintf(err_pipe[1], "cannot run %s: %s", path, strerror(errno));

@@ -21,6 +21,8 @@ struct console_answer console_error(unsigned status, const char *fmt, ...) __att
 struct console_answer console_ok(json_t *body);
 /* A member that is a string, or "". */
 const char *console_string(const json_t *object, const char *key);
+/* A member that is a number of up to 11 digits, also as a string. `missing` if there is none; -1 if it is something else. */
+json_int_t console_number(const json_t *object, const char *key, json_int_t missing);
 void console_dump(const json_t *j, struct clu_buf *ret);
 
 struct console_job {
@@ -43,6 +45,8 @@ void console_job_reply(struct console_job *j, const json_t *reply); /* an object
 
 /* For the child. Runs argv without a shell; argv[0] is a full path or a tool of Hawser. The exit code, or -1. */
 int console_run(const char *const *argv, struct clu_buf *out, struct clu_buf *err);
+/* The same, with the file `input` as standard input. */
+int console_run_with_input(const char *const *argv, const char *input, struct clu_buf *out, struct clu_buf *err);
 /* What the tool prints as JSON, whatever its exit code; else 502 with its error message. */
 struct console_answer console_run_json(const char *const *argv);
 

@@ -103,7 +103,8 @@ static struct console_answer describe(const struct router *r)
 
 	if (!text)
 		return console_error(409, "%s is not UTF-8 text. Convert it with iconv(1).", r->file);
-	return console_ok(json_pack("{s:o, s:o, s:s}", "file", clu_json_text(r->file), "text", text, "digest", r->digest));
+	return console_ok(json_pack("{s:o, s:o, s:s, s:o}", "file", clu_json_text(r->file), "text", text, "digest", r->digest,
+		"outline", console_lvs_outline(clu_buf_text(&r->text))));
 }
 
 struct console_answer console_lvs_get(const struct console_call *c)
@@ -181,13 +182,16 @@ static struct console_answer judge_elements(const char *name, const char *xml)
 
 struct console_answer console_lvs_check(const struct console_call *c)
 {
+	const char *text = console_string(c->arguments, "text");
 	struct console_answer a;
 	struct router r;
 
 	if (json_object_get(c->arguments, "xml"))
 		return judge_elements(console_string(c->arguments, "router"), console_string(c->arguments, "xml"));
 	a = open_router(c, &r);
-	return a.status == 200 ? judge(&r, console_string(c->arguments, "text"), false) : a;
+	if (a.status == 200 && (a = judge(&r, text, false)).status == 200)
+		json_object_set_new(a.body, "outline", console_lvs_outline(text));
+	return a;
 }
 
 /* With the owner and the mode of the router's file. */

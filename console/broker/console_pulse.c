@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <getopt.h>
-#include <regex.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -64,14 +63,6 @@ const char *console_pulse_file(void)
 	while ((option = getopt_long(argc, argv, "c:", options, NULL)) != -1)
 		file = option == 'c' && *optarg == '/' ? optarg : file;
 	return file;
-}
-
-bool console_wants_fos(const char *text)
-{
-	regex_t line;
-
-	return !regcomp(&line, "^[ \t]*service[ \t]*=[ \t]*[\"']?fos", REG_EXTENDED | REG_NEWLINE | REG_NOSUB | REG_ICASE) &&
-	       !regexec(&line, text, 0, NULL, 0);
 }
 
 struct console_answer console_pulse_judge_restart(const struct console_call *c)

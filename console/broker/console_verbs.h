@@ -27,6 +27,7 @@ struct console_answer console_audit_list(const struct console_call *c);
 /* console_views.c */
 struct console_answer console_view(const struct console_call *c);
 struct console_answer console_storage(const struct console_call *c);
+bool console_daemon_hangs(const char *daemon);
 /* Whether a tool can take the text as an operand, and not as an option. */
 bool console_is_operand(const char *text);
 
@@ -39,6 +40,25 @@ struct console_answer console_inventory(const struct console_call *c);
 
 /* console_fence_test.c */
 struct console_answer console_fence_test(const struct console_call *c);
+
+/* console_postgres.c */
+struct console_answer console_postgres_prepare(const struct console_call *c);
+
+/* console_events.c */
+struct console_answer console_events(const struct console_call *c);
+/* Adds the daemons' latest events to the file. Only the recorder calls it. */
+struct console_answer console_events_keep(void);
+
+/* console_logs.c */
+struct console_answer console_logs(const struct console_call *c);
+
+/* console_report.c */
+struct console_answer console_report_begin(const struct console_call *c);
+struct console_answer console_report_read(const struct console_call *c);
+
+/* console_recorder.c. The broker itself calls the step, about once a second. */
+void console_recorder_step(uint64_t now_ms);
+struct console_answer console_recorded(const struct console_call *c);
 
 /* console_actions.c */
 struct console_answer console_action(const struct console_call *c);
@@ -67,6 +87,10 @@ struct console_answer console_lvs_check(const struct console_call *c);
 struct console_answer console_lvs_apply(const struct console_call *c);
 struct console_answer console_lvs_copy(const struct console_call *c);
 
+/* console_outline.c. The outline is JSON's null if the braces do not match, or the parser gives up. */
+json_t *console_lvs_outline(const char *lvs_cf);
+bool console_wants_fos(const char *lvs_cf);
+
 /* console_pulse.c */
 #define CONSOLE_MAX_LVS_FILE (1u << 20)
 /* The lines of "pulse --status", for the state; with service = fos also those of "fos -t", in "failover". */
@@ -77,7 +101,6 @@ const char *console_pulse_file(void);
 int console_pulse_reload(void);
 /* 200 if systemd runs pulse, and pulse would start again. */
 struct console_answer console_pulse_judge_restart(const struct console_call *c);
-bool console_wants_fos(const char *lvs_cf);
 /* Whether failover services are started on this machine. */
 bool console_fos_serves(void);
 
@@ -93,6 +116,7 @@ void console_draft_rename(const char *said, const char *path, const char *name, 
 int console_lock_files(void);
 /* Durably, and with its folder. */
 int console_write_file(const char *path, const void *data, size_t len, mode_t mode);
+struct console_answer console_write_json(const char *path, const json_t *content); /* for root alone */
 
 #define CONSOLE_RUN(out, err, ...) console_run((const char *[]){ __VA_ARGS__, NULL }, out, err)
 #define CONSOLE_LVM "/sbin/lvm"

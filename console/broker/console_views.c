@@ -2,15 +2,18 @@
 /* Verbs that only look. Most are the --json output of a tool. */
 #include "config.h"
 
+#include <errno.h>
 #include <mntent.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_client.h"
 #include "clu_path.h"
 #include "console_verbs.h"
 #include "clu_table.h"
 
 #define MAX_OPERAND 512
+#define DAEMON_MS 1500 /* a screen says within 2 s that a daemon hangs */
 #define RUN(...) console_run_json((const char *[]){ __VA_ARGS__, NULL })
 
 bool console_is_operand(const char *text)
@@ -19,6 +22,15 @@ bool console_is_operand(const char *text)
 		if ((unsigned char)*p < ' ')
 			return false;
 	return *text && *text != '-' && strlen(text) <= MAX_OPERAND;
+}
+
+bool console_daemon_hangs(const char *daemon)
+{
+	struct clu_client *client = NULL;
+	int r = clu_client_connect(daemon, DAEMON_MS, 0, &client);
+
+	clu_client_close(client);
+	return r == -ETIMEDOUT;
 }
 
 /* The simulation needs the whole file, and its result has only names. Its errors quote values. */

@@ -41,6 +41,12 @@ const struct console_route console_routes[CONSOLE_NVERBS] = {
 	[CONSOLE_LVS_ELEMENT] = { "GET", "/api/lvs/element", CONSOLE_ADMIN, SMALL },
 	[CONSOLE_INVENTORY] = { "GET", "/api/inventory", CONSOLE_ADMIN, SMALL },
 	[CONSOLE_FENCE_TEST] = { "POST", "/api/fence/test", CONSOLE_ADMIN, CONSOLE_MAX_DOCUMENT },
+	[CONSOLE_EVENTS] = { "GET", "/api/events", CONSOLE_VIEWER, SMALL },
+	[CONSOLE_LOGS] = { "GET", "/api/logs", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_SERIES] = { "GET", "/api/series", CONSOLE_VIEWER, SMALL },
+	[CONSOLE_REPORT] = { "POST", "/api/report", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_REPORT_PART] = { "GET", "/api/report/part", CONSOLE_ADMIN, SMALL },
+	[CONSOLE_POSTGRES] = { "POST", "/api/postgres/prepare", CONSOLE_ADMIN, SMALL },
 };
 
 const char *console_role_name(enum console_role role)

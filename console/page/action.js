@@ -12,7 +12,8 @@ import { button, field, loaded, notice } from "./widgets.js";
  * @property {string} subject
  * @property {Record<string, string>} request
  * @property {string} [warning]
- * @property {string} [confirm] a name that the user must type
+ * @property {string | true} [confirm] a name that the user must type; true for that of the chosen node
+ * @property {boolean} [needsNode]
  * @property {{name: string, label: string, hint: string}[]} [inputs]
  * @property {{name: string, fits: boolean, why: string}[]} [nodes] the choice for request.node
  */
@@ -52,8 +53,12 @@ class ActionDialog {
     return Object.fromEntries(Object.entries(this.request).filter(([, value]) => value !== ""));
   }
 
+  get confirm() {
+    return this.action.confirm === true ? this.request.node : this.action.confirm;
+  }
+
   incomplete() {
-    if (this.request.action === "migrate") return !this.request.node;
+    if (this.action.needsNode) return !this.request.node;
     return Boolean(this.action.inputs?.some(({ name }) => name !== "reason" && !this.request[name]));
   }
 
@@ -75,14 +80,15 @@ class ActionDialog {
     if (this.running) return;
     this.running = true;
     this.draw();
-    this.result = await call("action", { ...this.body(), dry_run: false, once: crypto.randomUUID() }).catch((error) => ({ ok: false,
+    const request = { ...this.body(), confirm: this.typed || undefined, dry_run: false, once: crypto.randomUUID() };
+    this.result = await call("action", request).catch((error) => ({ ok: false,
       output: error.status ? error.message : "No answer came. The command may have run: look at the state before you repeat it." }));
     refresh();
     this.draw();
   }
 
   form() {
-    const { warning, nodes, inputs, confirm } = this.action;
+    const { action: { warning, nodes, inputs }, confirm } = this;
     const set = (/** @type {string} */ name, /** @type {string} */ value, /** @type {number} */ delay) => {
       this.request[name] = value;
       this.askDryRun(delay);
@@ -90,7 +96,7 @@ class ActionDialog {
     return [
       warning && notice("warn", warning),
       nodes && h("fieldset", null, h("legend", null, "Node"),
-        [...this.request.action === "migrate" ? [] : [ANY_NODE], ...nodes].map(({ name, fits, why }) =>
+        [...this.action.needsNode ? [] : [ANY_NODE], ...nodes].map(({ name, fits, why }) =>
           h(fits ? "label.choice" : "label.choice.dim", null,
             h("input", { type: "radio", name: "node", disabled: !fits, checked: name === (this.request.node || ""),
               onchange: () => set("node", name, 0) }),
@@ -116,7 +122,7 @@ class ActionDialog {
 
   draw() {
     if (shown !== this) return;
-    const { verb, subject, confirm } = this.action;
+    const { action: { verb, subject }, confirm } = this;
     const off = !this.preview.data?.ok && "The dry run has not succeeded." ||
       Boolean(confirm) && this.typed !== confirm && `Type ${confirm} first.`;
     patch(dialog, [

@@ -8,8 +8,9 @@ import { review } from "./config_review.js";
 import { h, valueOf } from "./dom.js";
 import { shortName } from "./format.js";
 import { isRunning, link, placeOf, reasonOf, serviceStatus, servicesOf } from "./model.js";
+import { copies } from "./service_panel.js";
 import { query, redraw, refresh, refusal, store } from "./store.js";
-import { button, field, heading, loaded, notice } from "./widgets.js";
+import { button, field, heading, loaded, mark, notice } from "./widgets.js";
 
 /**
  * @typedef {import("./assistant_tasks.js").Context} Context
@@ -40,6 +41,13 @@ class Run {
     this.subject = "";
     /** @type {Draft | null} */
     this.draft = null;
+    /** @type {import("./assistant_tasks.js").Step[]} */
+    this.steps = [];
+    /** How many steps have succeeded. A second try goes on from there. */
+    this.done = 0;
+    this.saved = false;
+    /** @type {[string, string?][]} */
+    this.next = [];
   }
 
   /** @param {string} stage where it stands once WORK has succeeded @param {() => Promise<unknown>} work */
@@ -58,15 +66,25 @@ class Run {
     this.subject = task.build(c, draft);
     draft.commit();
     this.note = await task.test?.run(c, draft) || "";
-    this.draft = draft;
+    const save = { text: "Save the configuration on all nodes.", run: () => this.save(draft) };
+    Object.assign(this, { draft, steps: task.steps?.(c, save) || [save], done: 0, next: task.next?.(c) || [] });
+  }
+
+  async apply() {
+    for (const step of this.steps.slice(this.done)) {
+      await step.run();
+      this.done++;
+      redraw();
+    }
+    Object.assign(this, { answers: {}, draft: null, steps: [] });
   }
 
   /** @param {Draft} draft */
-  async apply(draft) {
+  async save(draft) {
     const { warning = "" } = await call("config/apply", { xml: draft.text, base_version: draft.base }).catch(({ status, message }) => {
       throw new Error(status ? message : "No answer came. Look at Versions, in Configuration, to see whether the change was applied.");
     }).finally(refresh);
-    Object.assign(this, { note: warning, answers: {}, draft: null });
+    Object.assign(this, { note: warning, saved: true });
   }
 }
 
@@ -75,8 +93,9 @@ const runs = new Map();
 /** @type {WeakMap<Config, Element>} */
 const parsed = new WeakMap();
 
+addEventListener("beforeunload", (event) => [...runs.values()].some(({ busy }) => busy) && event.preventDefault());
 addEventListener("hashchange", () => {
-  for (const [key, run] of runs) if (run.stage === "Result") runs.delete(key);
+  for (const [key, run] of runs) if (run.saved && !run.busy) runs.delete(key);
 }, { capture: true });
 
 /**
@@ -102,7 +121,7 @@ function answer(task, run, c) {
 /** @param {Run} run @param {Context} c @param {Row} row */
 function questionField(run, c, { question, choices, fallback, fault, advice }) {
   const { name, label, help, other, none, optional, secret } = question;
-  const hasList = choices.length > 0 || Boolean(none);
+  const hasList = choices.length > 0 || Boolean(none) || Boolean(question.choices && !other);
   const isOther = !hasList || run.others.has(name);
   const typing = document.activeElement?.matches(`input[name=${name}]`);
   const shownFault = (run.tried || c.v[name] && !typing) && fault;
@@ -152,7 +171,7 @@ function describe(state, task, run, config) {
       "What is offered below may be missing there.", gaps.map((gap) => h("p", null, gap))),
     h("div.card.form", null, h("p.dim", null, task.about), fields(false),
       rows.some(({ question }) => question.rare) && h("details", null, h("summary", null, "More settings"), fields(true))),
-    footer(run, h("a", { href: "#/new" }, "All assistants"),
+    footer(run, h("a", { href: "#/new" }, "All assistants"), button("Look again", refresh),
       button(task.test?.label || "Review", next, { kind: "primary", role: "admin", off: run.busy && "A step is under way." }))];
 }
 
@@ -160,26 +179,35 @@ function describe(state, task, run, config) {
 const footer = (run, ...controls) => [run.error && notice("bad", h("p.lines", null, run.error)), run.busy && notice("busy", "Working"),
   h("div.buttons.end", null, controls)];
 
-/** @param {Run} run @param {Draft} draft @param {Config} config */
-function reviewStage(run, draft, config) {
+/** @param {Run} run */
+const plan = ({ steps, done, busy, error }) => steps.length > 1 && h("div.card", null, h("h2", null, "Apply takes these steps"),
+  h("ol.plan", null, steps.map(({ text }, i) => h("li", null,
+    mark(i < done && "ok" || i === done && (busy && "busy" || error && "bad") || "off"), h("p.grow", null, text),
+    i < done && h("span.dim", null, "done")))),
+  error && done > 0 && h("p", null, "The steps that are done stay in force. Remove the cause, and press Apply to go on."));
+
+/** @param {Task} task @param {Run} run @param {Draft} draft @param {Config} config */
+function reviewStage(task, run, draft, config) {
   const back = () => {
     Object.assign(run, { stage: STAGES[0], error: "" });
     redraw();
   };
-  const overtaken = !run.busy && draft.base !== config.version && "Another version is in force. Go back, and review again.";
+  const overtaken = !run.busy && !run.saved && draft.base !== config.version && "Another version is in force. Go back, and review again.";
   const off = run.busy && "The change is being applied." || overtaken ||
     !draft.check.data?.findings.valid && "The configuration has errors, or is not checked yet.";
-  return [run.note && notice("ok", h("p.lines", null, run.note)), overtaken && notice("warn", overtaken), review(draft),
-    footer(run, button("Back", back, { off: run.busy && "The change is being applied." }),
-      button("Apply", () => run.advance("Result", () => run.apply(draft)), { kind: "primary", role: "admin", off }))];
+  return [plan(run), !run.saved && run.note && notice("ok", h("p.lines", null, run.note)), overtaken && notice("warn", overtaken),
+    !run.done && review(draft, task),
+    footer(run, button("Back", back, { off: run.busy && "The change is being applied." || run.saved && "The service is saved." }),
+      button("Apply", () => run.advance("Result", () => run.apply()), { kind: "primary", role: "admin", off }))];
 }
 
 /** @param {State} state @param {Run} run */
-function result(state, { subject, note }) {
+function result(state, { subject, note, next }) {
   const node = subject.match(/^node:(.*)/)?.[1];
   const service = servicesOf(state).find(({ name }) => name === subject);
   const go = (/** @type {string} */ label, /** @type {string} */ to, /** @type {string=} */ kind) =>
     button(label, () => (location.hash = to), { kind });
+  const replicas = service && copies(state, service);
   let outcome = notice("busy", `${shortName(subject)} is saved. rgmanager has not listed it yet.`);
   if (node) outcome = notice("ok", `${node} has the new fence method.`);
   else if (service && isRunning(service)) outcome = notice("ok", `${shortName(subject)} runs on ${placeOf(service)}.`);
@@ -187,8 +215,10 @@ function result(state, { subject, note }) {
     const { tone, word } = serviceStatus(service);
     outcome = notice(tone, h("b", null, `${shortName(subject)} is saved, and its state is "${word}". `), reasonOf(service));
   }
-  return [outcome, note && notice("warn", h("p.lines", null, note)), h("div.buttons.end", null, go("Edit", link("edit", subject)),
-    node ? go("Show the node", link("nodes", node), "primary") : go("Show the service", link("services", subject), "primary"))];
+  return [outcome, note && notice("warn", h("p.lines", null, note)), replicas && h("div.card", null, replicas),
+    next.length > 0 && h("div.card", null, h("h2", null, "Next"), next.map(([text, line]) => [h("p", null, text), line && h("pre", null, line)])),
+    h("div.buttons.end", null, go("Edit", link("edit", subject)),
+      node ? go("Show the node", link("nodes", node), "primary") : go("Show the service", link("services", subject), "primary"))];
 }
 
 const menu = () => [heading("What shall the cluster do?"),
@@ -210,5 +240,5 @@ export function view(state, name, [node = ""]) {
     h("ol.progress", null, STAGES.map((stage) => h("li", { "aria-current": stage === run.stage && "step" }, stage))),
     h("div.stack", { "data-key": `${name}/${run.stage}` }, run.stage === "Result" ? result(state, run)
       : loaded(query("config", state.quorum?.config_version), (config) =>
-        (run.stage === "Review" && run.draft ? reviewStage(run, run.draft, config) : describe(state, task, run, config))))];
+        (run.stage === "Review" && run.draft ? reviewStage(task, run, run.draft, config) : describe(state, task, run, config))))];
 }

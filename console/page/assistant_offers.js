@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // What the nodes have, joined over all of them, and the arithmetic of their networks.
-import { query } from "./store.js";
+import { askAll } from "./peers.js";
 
 /**
  * @typedef {Record<string, any> & {id: string, copies: Record<string, any>[], lacking: string[]}} Offer
@@ -10,9 +10,7 @@ import { query } from "./store.js";
 
 /** @param {import("./types.js").State} state @param {string} kind @returns {Inventory} */
 export function inventoryOf(state, kind) {
-  const answers = (state.members || []).map(({ name, member }) => ({ node: name,
-    ...member ? query(`inventory?kind=${kind}&on=${encodeURIComponent(name)}`) : { data: undefined, error: "It is offline." } }));
-  const answered = answers.filter(({ data }) => data);
+  const { answers: answered, waiting, gaps } = askAll(state, "inventory", { kind });
   /** @type {Map<string, Record<string, any>[]>} */
   const byId = new Map();
   for (const { node, data } of answered) {
@@ -21,8 +19,7 @@ export function inventoryOf(state, kind) {
   return {
     offers: [...byId].map(([id, copies]) =>
       ({ ...copies[0], id, copies, lacking: answered.map(({ node }) => node).filter((node) => !copies.some((copy) => copy.node === node)) })),
-    waiting: answers.some(({ data, error }) => !data && !error),
-    gaps: answers.filter(({ error }) => error).map(({ node, error }) => `${node}: ${error?.replace(" Nothing was done.", "")}`),
+    waiting, gaps,
   };
 }
 

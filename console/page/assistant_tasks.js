@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // The table of assistants: what each one asks, and the elements that follow from the answers. Nothing is drawn here.
 import { call } from "./api.js";
-import { bitsOf, maskOf, networkOf, prefixOf } from "./assistant_offers.js";
+import { bitsOf, maskOf, networkOf } from "./assistant_offers.js";
+import {
+  ADDRESS, addService, addressFault, addressOf, bare, choiceOf, everywhere, nameQuestion, offerOf, sectionOf, unique, used,
+} from "./assistant_parts.js";
+import { REPLICATED } from "./assistant_replica.js";
 import { bytes } from "./format.js";
 
 /**
@@ -34,6 +38,11 @@ import { bytes } from "./format.js";
  * @property {Question[]} questions each may use the answers before it
  * @property {(c: Context, draft: Draft) => string} build changes the draft; returns service:NAME, vm:NAME or node:NAME
  * @property {{label: string, run: (c: Context, draft: Draft) => Promise<string>}} [test] before the review; it throws its verdict
+ * @property {(c: Context, save: Step) => Step[]} [steps] what Apply does, if that is more than to save the draft
+ * @property {(c: Context) => [string, string?][]} [next] what is left to the user: sentences, each with a line to copy
+ * @property {RegExp} [resolved] the warnings of the rehearsal that the steps resolve
+ *
+ * @typedef {{text: string, run: () => Promise<unknown>}} Step
  */
 
 /** @type {Record<string, string>} */
@@ -46,29 +55,12 @@ const FENCE_AGENTS = {
   fence_virsh: { title: "Host of a libvirt guest, over SSH", stem: "host", asks: ["login", "passwd", "port"] },
 };
 
-/** @param {Offer[]} offers */
-const everywhere = (offers) => offers.filter(({ lacking }) => !lacking.length);
-/** @param {Offer[]} offers @param {string} id */
-const offerOf = (offers, id) => offers.find((offer) => offer.id === id);
-/** @param {Element} root @param {string} selector @param {string} attribute */
-const used = (root, selector, attribute) => [...root.querySelectorAll(selector)].map((element) => element.getAttribute(attribute) || "");
-/** @param {string} address */
-const bare = (address) => address.replace(/[/ ].*/, "");
 /** @param {string} list */
 const wordsOf = (list) => list.split(/[\s,]+/).filter(Boolean);
-/** @param {Offer} offer @param {string} [text] @returns {[string, string]} */
-const choiceOf = ({ id, lacking }, text = id) => [id, lacking.length ? `${text} (not on ${lacking.join(", ")})` : text];
 /** @param {string} value */
 const pathFault = (value) => !value.startsWith("/") && "Give a path that begins with /.";
 /** @param {string} value */
 const portFault = (value) => !(/^\d+$/.test(value) && Number(value) > 0 && Number(value) < 65536) && "Give a number from 1 to 65535.";
-
-/** @param {string} stem @param {string[]} taken */
-function unique(stem, taken) {
-  let name = stem;
-  for (let n = 2; taken.includes(name); n++) name = `${stem}-${n}`;
-  return name;
-}
 
 /** @param {Offer | undefined} offer @param {string} command what keeps it from starting at boot */
 function adviceOn(offer, command) {
@@ -77,12 +69,6 @@ function adviceOn(offer, command) {
     enabled.length && `It starts by itself on ${enabled.join(", ")}, but only the cluster may start it. Run there: ${command}`]
     .filter(Boolean).join(" ");
 }
-
-/** @param {string} stem @returns {Question} */
-const nameQuestion = (stem) => ({ name: "name", label: "Name", help: "The service's name in this console and in clustat.",
-  fallback: ({ root }) => unique(stem, used(root, "rm [name]", "name")),
-  fault: (value, { root }) => !/^\w[\w.-]{0,62}$/.test(value) && "Use letters, digits, \".\", \"_\" and \"-\"." ||
-    used(root, "rm > service", "name").includes(value) && "A service has this name already." });
 
 /** @param {string[]} types @returns {Question} */
 const serverQuestion = (types) => ({ name: "type", label: "Server", help: "Each node that shall run the service needs it installed.",
@@ -94,23 +80,6 @@ const serverQuestion = (types) => ({ name: "type", label: "Server", help: "Each 
   advice: (value, { offers }) => (offerOf(offers.servers, value)
     ? adviceOn(offerOf(offers.servers, value), `systemctl disable --now ${offerOf(offers.servers, value)?.unit}`)
     : "Install it on the nodes before you apply this.") });
-
-/** @param {string} value @param {Context} c */
-function addressFault(value, { offers, root }) {
-  const same = (/** @type {string} */ other) => bitsOf(bare(other)) === bitsOf(value);
-  const holder = offers.networks.flatMap(({ copies }) => copies).find(({ address }) => same(address));
-  return !bitsOf(value) && "This is no IP address." ||
-    [...used(root, "rm ip, rm virtual", "address"), ...used(root, "rm router", "nat_router")].some(same) && "A service has this address already." ||
-    holder && `${holder.node} has this address. Choose a free one.` ||
-    !networkOf(everywhere(offers.networks), value) && `It lies in no network that all nodes share. ${networksText(offers.networks)}`;
-}
-
-/** @param {Offer[]} networks */
-const networksText = (networks) => `They share ${everywhere(networks).map(({ id, device }) => `${id} (${device})`).join(", ") || "none"}.`;
-
-/** @type {Question} */
-const ADDRESS = { name: "address", label: "Address for clients", fault: addressFault,
-  help: ({ offers }) => `A free address that moves between the nodes. ${networksText(offers.networks)}` };
 
 /** @param {Offer} offer */
 const deviceOf = (offer) => (offer.group ? `/dev/${offer.group}/${offer.volume}` : offer.id);
@@ -141,24 +110,6 @@ const MOUNTPOINT = { name: "mountpoint", label: "Mount point", help: "The storag
 const PREFERRED = { name: "preferred", label: "Preferred node", help: "It starts there if it can. It does not move back by itself.",
   none: "None", optional: true, rare: true, choices: ({ root }) => used(root, "clusternode", "name").map((node) => [node, node]) };
 
-/** @param {Draft} draft @param {string} tag @param {Element} [parent] */
-function sectionOf(draft, tag, parent = /** @type {Element} */ (draft.root)) {
-  return parent.querySelector(`:scope > ${tag}`) || draft.append(parent, tag);
-}
-
-/** @param {Context} c @param {Draft} draft @param {string} tag @param {Record<string, Text>} attributes @param {Tree[]} resources */
-function addService({ v, root }, draft, tag, attributes, ...resources) {
-  const rm = sectionOf(draft, "rm");
-  const domain = v.preferred && unique(v.name, used(root, "failoverdomain", "name"));
-  if (domain) {
-    draft.build(sectionOf(draft, "failoverdomains", rm), ["failoverdomain", { name: domain, ordered: "1", nofailback: "1" },
-      ...used(root, "clusternode", "name").map((name) =>
-        /** @type {Tree} */ (["failoverdomainnode", { name, priority: name === v.preferred ? "1" : "2" }]))]);
-  }
-  draft.build(rm, [tag, { name: v.name, domain, recovery: "relocate", on_stop_failure: "fence", ...attributes }, ...resources]);
-  return `${tag}:${v.name}`;
-}
-
 /** @param {Context} c @param {Tree[]} inner what starts on top of the file system @returns {Tree[]} */
 function storageOf({ v, offers }, ...inner) {
   const offer = offerOf(offers.storage, v.storage);
@@ -168,10 +119,6 @@ function storageOf({ v, offers }, ...inner) {
   if (!v.storage) return [];
   return offer?.group ? [["lvm", { name: v.name, vg_name: offer.group, lv_name: offer.volume }], fs] : [fs];
 }
-
-/** @param {Context} c @returns {Tree[]} */
-const addressOf = ({ v, offers }) => (v.address
-  ? [["ip", { address: v.address.includes("/") ? v.address : `${v.address}/${prefixOf(networkOf(offers.networks, v.address))}` }]] : []);
 
 /** @param {Context} c @param {Draft} draft @param {Tree} server */
 const addServer = (c, draft, server) => addService(c, draft, "service", {}, ...storageOf(c), ...addressOf(c), server);
@@ -294,6 +241,7 @@ export const TASKS = {
           `Make sure that ${v.config} puts the data below ${value}. Otherwise each node has its own.` }, PREFERRED],
     build: buildServer,
   },
+  replicated: REPLICATED,
   files: {
     title: "File server", about: "NFS or Samba, for a file system on shared storage.", needs: ["servers", "networks", "storage"],
     questions: [nameQuestion("files"), serverQuestion(["nfsserver", "samba"]), ADDRESS, STORAGE, MOUNTPOINT,

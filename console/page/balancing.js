@@ -5,8 +5,9 @@ import { h } from "./dom.js";
 import { age } from "./format.js";
 import { configuredRouters, editRouter } from "./lvs_edit.js";
 import { link, routersOf } from "./model.js";
-import { now, store } from "./store.js";
-import { badge, empty, formButton, heading, meter, notice, table } from "./widgets.js";
+import { now, redraw, store } from "./store.js";
+import { spanChoice, virtualTrends } from "./trends.js";
+import { badge, button, empty, formButton, heading, meter, notice, table } from "./widgets.js";
 
 /**
  * @typedef {ReturnType<typeof routersOf>[0]} Router
@@ -15,6 +16,8 @@ import { badge, empty, formButton, heading, meter, notice, table } from "./widge
  */
 
 const WINDOW_MS = 300000;
+// A chart asks every node, so the others open on request.
+const OPEN_CHARTS = 2;
 const WEIGHT = [{ name: "weight", label: "Weight", hint: "0 to 65535, or \"default\" for the configured weight." }];
 
 /**
@@ -22,6 +25,8 @@ const WEIGHT = [{ name: "weight", label: "Weight", hint: "0 to 65535, or \"defau
  * @type {Map<string, {ms: number, total: number}[]>}
  */
 const samples = new Map();
+/** @type {Map<string, boolean>} whether the user has opened or closed the charts of a virtual server */
+const charted = new Map();
 
 /** @param {VirtualServer} virtual */
 const connections = (virtual) => virtual.servers.reduce((sum, server) => sum + (server.connections || 0), 0);
@@ -89,17 +94,24 @@ function serverRow(router, virtual, server) {
       server.mode !== "disabled" && offer("Disable", "server-disable"), offer("Weight", "server-weight", { inputs: WEIGHT }))] };
 }
 
-/** @param {Router} router @param {VirtualServer} virtual */
-function virtualSection(router, virtual) {
+/** @param {Router} router @param {VirtualServer} virtual @param {number} index */
+function virtualSection(router, virtual, index) {
+  const key = `${router.name}/${virtual.name}`;
+  const open = charted.get(key) ?? index < OPEN_CHARTS;
+  const toggle = () => {
+    charted.set(key, !open);
+    redraw();
+  };
   const serving = virtual.servers.filter((server) => serverStatus(server).tone === "ok").length;
-  return h("section", { "data-key": `${router.name}/${virtual.name}` },
+  return h("section", { "data-key": key },
     h("div.heading", null,
       h("div.tools", null, h("h2.name", null, virtual.name), h("code", null, virtual.service), h("span.dim", null, virtual.scheduler),
         badge({ tone: serving === virtual.servers.length && "ok" || serving && "warn" || "bad",
           word: `${serving} of ${virtual.servers.length} serve` })),
-      h("div.tools", null, rateLine(`${router.name}/${virtual.name}`))),
+      h("div.tools", null, rateLine(key), button(open ? "Hide charts" : "Show charts", toggle))),
     table(["Real server", "State", "Weight", "Share", "Open", "Last check", "Actions"],
-      virtual.servers.map((server) => serverRow(router, virtual, server))));
+      virtual.servers.map((server) => serverRow(router, virtual, server))),
+    open && store.state && h("div.card", null, spanChoice(), virtualTrends(store.state, key)));
 }
 
 /** @param {string} name */
@@ -156,7 +168,7 @@ const routerSection = (router) => [
       h("code", null, router.addresses?.map(({ address }) => address).join(", "))),
     router.reload_error && notice("warn", h("b", null, "The last reload was refused. The earlier configuration goes on."),
       h("p.lines", null, router.reload_error.trim()))),
-  router.virtuals?.map((virtual) => virtualSection(router, virtual))];
+  router.virtuals?.map((virtual, i) => virtualSection(router, virtual, i))];
 
 /** @param {import("./types.js").State} state @param {string} name @param {string[]} more */
 export function view(state, name, more) {

@@ -34,3 +34,18 @@ export function bytes(size) {
   const power = Math.min(5, Math.floor(Math.log2(Math.max(1, size)) / 10));
   return `${Number((size / 1024 ** power).toFixed(1))} ${["B", "KiB", "MiB", "GiB", "TiB", "PiB"][power]}`;
 }
+
+/** @param {number} seconds since the epoch */
+export const clock = (seconds) => new Date(seconds * 1000).toTimeString().slice(0, 8);
+
+/** @param {number} seconds since the epoch */
+export const day = (seconds) => new Date(seconds * 1000).toDateString();
+
+/** @param {number} ms of any size */
+export const length = (ms) => (ms < 120000 ? duration(ms) : age(ms / 1000));
+
+/**
+ * Rounded down: a service that was down never shows 100 %.
+ * @param {number} share
+ */
+export const percent = (share) => `${(Math.floor(share * 1e5) / 1e3).toFixed(3)} %`;

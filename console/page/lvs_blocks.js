@@ -1,20 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // A router's settings as blocks of keys, whether they stand in an lvs.cf or in an <lvs> element. An edit keeps comments and layout.
+// The page does not parse lvs.cf: the server sends an outline, made by lvsd's parser.
 
 /** @typedef {TextBlock | ElementBlock} Block @typedef {{text: string, key?: string, value?: string}} Line */
+/** @typedef {{line: number, kind: "key" | "open" | "close", name: string, value: string}[]} Outline */
 
-const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`;
-const OPENS = new RegExp(String.raw`^\s*(virtual|failover|server)\s+(${QUOTED}|[^\s{]+)\s*\{\s*(#.*)?\s*$`);
-const ASSIGNS = /^\s*(\w+)\s*=(.*)/;
-const WORDS = new RegExp(`${QUOTED}|#.*|\\S+`, "g");
 // Their value is one word, whatever it holds.
 const TEXT_KEYS = /^(send|expect|send_program|check_(path|host|body)|heartbeat_key|rsh_command|\w+_cmd)$/;
-
-/**
- * Escapes stay as they are written.
- * @param {string} word
- */
-const unquote = (word) => word.replace(/^(["'])(.*)\1$/, "$2");
 
 /** @param {string} text */
 function quote(text) {
@@ -40,26 +32,21 @@ export class TextBlock {
     this.items = [];
   }
 
-  /**
-   * null if the braces do not match.
-   * @param {string} text @param {() => void} changed
-   */
-  static parse(text, changed) {
+  /** @param {string} text @param {Outline} outline @param {() => void} changed */
+  static of(text, outline, changed) {
     const open = [new TextBlock("", "", "", changed)];
-    for (const line of text ? text.replace(/\n$/, "").split("\n") : []) {
-      const [block, opens, assigns] = [open[0], line.match(OPENS), line.match(ASSIGNS)];
-      if (opens) {
-        open.unshift(new TextBlock(opens[1], unquote(opens[2]), line, changed));
+    const statements = new Map(outline.map((statement) => [statement.line, statement]));
+    for (const [i, line] of (text ? text.replace(/\n$/, "").split("\n") : []).entries()) {
+      const [block, statement] = [open[0], statements.get(i + 1)];
+      if (statement?.kind === "open") {
+        open.unshift(new TextBlock(statement.name, statement.value, line, changed));
         block.items.push(open[0]);
-      } else if (/^\s*\}/.test(line)) {
+      } else if (statement?.kind === "close") {
         block.tail = line;
-        if (open.shift() && !open.length) return null;
-      } else {
-        const words = assigns?.[2].match(WORDS)?.filter((word) => !word.startsWith("#"));
-        block.items.push({ text: line, key: assigns?.[1], value: words?.map(unquote).join(" ") || "" });
-      }
+        open.shift();
+      } else block.items.push({ text: line, key: statement?.name, value: statement?.value });
     }
-    return open.length === 1 ? open[0] : null;
+    return open[0];
   }
 
   /** @returns {string} */

@@ -7,6 +7,7 @@ import { routersOf } from "./model.js";
 import { store } from "./store.js";
 
 /**
+ * @typedef {import("./lvs_blocks.js").Outline | null} Outline
  * @typedef {FileDraft | ElementDraft} RouterDraft
  * @typedef {{node: string, file: string, digest: string, xml: string, warning: string}} Origin one node's lvs.cf as an element
  */
@@ -41,21 +42,21 @@ function withFile(config, router, origin) {
 }
 
 export class FileDraft extends Checked {
-  /** @param {string} router @param {{file: string, text: string, digest: string}} file */
-  constructor(router, { file, text, digest }) {
+  /** @param {string} router @param {{file: string, text: string, digest: string, outline: Outline}} file */
+  constructor(router, { file, text, digest, outline }) {
     super(text);
     this.router = router;
     this.place = file;
     this.base = digest;
     /** @type {Origin | undefined} */
     this.origin = undefined;
-    this.before = this.parse();
-    this.top = this.parse();
+    this.before = this.blocksOf(outline);
+    this.top = this.blocksOf(outline);
   }
 
-  /** @returns {TextBlock | null} */
-  parse() {
-    return TextBlock.parse(this.text, () => {
+  /** @param {Outline} outline of the present text @returns {TextBlock | null} */
+  blocksOf(outline) {
+    return outline && TextBlock.of(this.text, outline, () => {
       this.text = String(this.top);
       this.askCheck();
     });
@@ -64,12 +65,15 @@ export class FileDraft extends Checked {
   /** @param {string} text */
   setText(text) {
     this.text = text;
-    this.top = this.parse();
+    this.top = null;
     this.askCheck();
   }
 
-  ask() {
-    return call("lvs/check", { router: this.router, text: this.text });
+  async ask() {
+    const { text } = this;
+    const check = await call("lvs/check", { router: this.router, text });
+    if (!this.top && text === this.text) this.top = this.blocksOf(check.outline);
+    return check;
   }
 
   async apply() {

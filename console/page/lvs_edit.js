@@ -111,7 +111,8 @@ function panel(draft, base, tab, index) {
     return h("div.editor.whole", null, h("textarea", { "aria-label": "lvs.cf", spellcheck: "false", value: draft.text,
       oninput: (/** @type {Event} */ event) => draft.setText(valueOf(event)) }));
   }
-  if (!top) return notice("bad", "The braces of the file do not match. Correct it on the Text tab.");
+  if (!top && draft.timer && !draft.check.data) return loaded(draft.check, () => null);
+  if (!top) return notice("bad", "The braces of the file do not match, or it has too many errors. Correct it on the Text tab.");
   if (tab === "global") return globalPanel(top);
   if (tab === "redundancy") return redundancyPanel(top);
   const block = index && top.blocks(kindOf(top))[Number(index)];
@@ -149,11 +150,12 @@ function editor(router, [tab, index], [place, version, digest], begin) {
   const draft = old && (old.changed || old.base === version && old.origin?.digest === digest) ? old : begin();
   drafts.set(key, draft);
   const base = link("balancing", router);
+  const known = draft.top || draft.before;
   const file = draft instanceof FileDraft;
   const overtaken = draft.base !== version && !outcome.busy;
   return [
     heading(`Router ${router}`, h("code.dim", null, draft.place), outcome.busy && badge({ tone: "busy", word: "Working" })),
-    tabs("Router", base, tab || "virtual", { virtual: draft.top && kindOf(draft.top) === "failover" ? "Failover services" : "Virtual servers",
+    tabs("Router", base, tab || "virtual", { virtual: known && kindOf(known) === "failover" ? "Failover services" : "Virtual servers",
       global: "Global settings", redundancy: "Redundancy", ...file && { text: "Text" }, review: "Review", ...file && { copy: "Copy" } }),
     outcome.error && notice("bad", h("p.lines", null, outcome.error)),
     outcome.done && !draft.changed && notice(outcome.warning ? "warn" : "ok", outcome.done,

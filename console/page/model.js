@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // What a state means: the status of each thing, and the sentence that sums them up. The server lists the problems. No DOM here.
-import { count, shortName } from "./format.js";
+import { bytes, count, shortName } from "./format.js";
 
 /**
  * @typedef {import("./types.js").State} State
  * @typedef {import("./types.js").Service} Service
- * @typedef {{tone: import("./types.js").Tone, word: string}} Status
+ * @typedef {{tone: import("./types.js").Tone, word: string, detail?: string}} Status
  * @typedef {import("./types.js").Judged & {tone: import("./types.js").Tone, link: string}} Problem
  */
 
@@ -55,10 +55,18 @@ export const isRunning = (service) => ["started", "checking"].includes(service.s
 /** @param {Service} service */
 const isSpare = (service) => Boolean(service.instance?.spare);
 
+/** @param {State} state @param {string} name of a replicated service */
+export const copiesOf = (state, name) => servicesOf(state).filter(({ replica }) => replica && shortName(replica.of) === shortName(name));
+
+/** @param {Service} copy */
+export const copyText = ({ replica }) => [replica?.role === "primary" ? "takes the writes" : replica?.why || "in sync",
+  replica?.lag_bytes !== undefined && `lag ${bytes(replica.lag_bytes)}`].filter(Boolean).join(", ");
+
 /** @param {Service} service */
 export function reasonOf(service) {
   if (service.waits_for && service.state_name !== "failed") return `waits for ${service.waits_for}`;
   if (service.failures_in_a_row && isRunning(service)) return `has failed ${service.failures_in_a_row} times in a row`;
+  if (service.replica && isRunning(service) && !service.frozen) return copyText(service);
   return service.decision || service.why;
 }
 
@@ -68,6 +76,10 @@ export function serviceStatus(service) {
   if (word === "failed") return { tone: "bad", word };
   if (service.frozen) return { tone: "warn", word: isRunning(service) ? "frozen" : `${word}, frozen` };
   if (isRunning(service) && service.failures_in_a_row) return { tone: "warn", word: "unstable" };
+  if (isRunning(service) && service.replica) {
+    const { role, in_sync: inSync } = service.replica;
+    return inSync ? { tone: "ok", word: role } : { tone: "warn", word: "out of sync" };
+  }
   if (isRunning(service)) return service.partial ? { tone: "warn", word: "partial" } : { tone: "ok", word: "running" };
   if (word === "disabled") return { tone: "off", word };
   if (isSpare(service)) return { tone: "off", word: "spare" };
@@ -147,13 +159,13 @@ function servicesHeadline(state) {
     return { tone: "bad", word: `${state.node} does not know the state of the services` };
   }
   if (state.cluster.maintenance) return { tone: "warn", word: "The cluster is in maintenance mode" };
-  const all = servicesOf(state).filter((s) => !isSpare(s));
+  const all = servicesOf(state).filter((s) => !isSpare(s) && !s.replica);
   const running = all.filter(isRunning);
   const down = all.filter((s) => !isRunning(s) && s.state_name !== "disabled");
   if (down.length === 1) {
     const { tone, word } = serviceStatus(down[0]);
-    const what = word === "waiting" ? reasonOf(down[0]) : `${word === "failed" ? "has" : "is"} ${word}`;
-    return { tone, word: `${shortName(down[0].name)} ${what}` };
+    return { tone, word: `${shortName(down[0].name)} ${word === "failed" ? "has" : "is"} ${word}`,
+      ...word === "waiting" && { detail: `It ${reasonOf(down[0])}.` } };
   }
   if (down.length) {
     return { tone: down.some((s) => s.state_name === "failed") ? "bad" : "warn",
@@ -175,7 +187,7 @@ function servicesHeadline(state) {
 export function headline(state) {
   const status = servicesHeadline(state);
   const worst = status.tone === "ok" && problemsOf(state).find(({ tone }) => tone === "bad");
-  return worst ? { tone: "warn", word: `${status.word}, but ${worst.title.replace(/^Th(?=(e|is) )/, "th")}` } : status;
+  return worst ? { tone: "warn", word: `${status.word}, despite a fault`, detail: `${worst.title}.` } : status;
 }
 
 /**

@@ -8,7 +8,7 @@ import { badge, mark, notice } from "./widgets.js";
 
 const MOST_SERVICES = 12;
 /** @type {Record<string, import("./model.js").Status>} */
-const VERDICTS = { yes: { tone: "ok", word: "survived" }, no: { tone: "warn", word: "outage" },
+const VERDICTS = { yes: { tone: "ok", word: "survives" }, no: { tone: "warn", word: "outage" },
   unknown: { tone: "off", word: "not known" } };
 
 /** @param {State} state @param {string} name */
@@ -18,6 +18,19 @@ const survivalOf = (state, name) => state.survival?.find(({ node }) => node === 
 export function crashBadge(state, name) {
   const survival = survivalOf(state, name);
   return survival && badge(VERDICTS[survival.survives] || VERDICTS.unknown);
+}
+
+/** @param {State} state */
+export function survivalCard({ survival = [] }) {
+  const doubts = survival.filter(({ survives }) => survives !== "yes");
+  const fatal = doubts.filter(({ survives }) => survives === "no").map(({ node }) => node);
+  const which = fatal.length > 3 ? `one of ${fatal.length} nodes` : fatal.join(" or ");
+  const verdict = fatal.length && `The loss of ${which} would cause an outage` ||
+    doubts.length && "It is not known whether the cluster would survive each loss" || "The cluster would survive the loss of any one node";
+  return survival.length > 0 && h("div.card.survival", { "data-key": "survival" },
+    h("h2.line", null, mark(fatal.length && "warn" || doubts.length && "off" || "ok"), verdict),
+    [...new Set(doubts.map(({ summary }) => summary))].map((text) =>
+      h("p.dim", null, `Without ${doubts.filter(({ summary }) => summary === text).map(({ node }) => node).join(" or ")}: ${text}.`)));
 }
 
 /** @param {Fate} fate */

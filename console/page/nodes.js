@@ -4,7 +4,8 @@ import { actionButton } from "./action.js";
 import { h } from "./dom.js";
 import { count, date, shortName } from "./format.js";
 import { NEEDED, failedOn, fenceCheckOf, isPair, link, nodesOf, servicesOf, spareNodes, viewsOf } from "./model.js";
-import { crashBadge, crashOutcome } from "./node_crash.js";
+import { crashBadge, crashOutcome, survivalCard } from "./node_crash.js";
+import { confirmOffAction, fenceAction, joinAction } from "./remedies.js";
 import { query } from "./store.js";
 import { badge, button, facts, heading, loaded, notice, panel, section, table } from "./widgets.js";
 
@@ -93,17 +94,12 @@ function daemonSummary(state, { name, online }) {
     : { tone: "ok", word: `${Object.values(daemons).filter((word) => word === "up").length} up` });
 }
 
-/** @param {State} state */
-const joinButton = ({ node }) => actionButton({ verb: "Join", subject: `the cluster with ${node}`, request: { action: "join" },
-  warning: `Once ${node} has quorum, it fences each node that has not joined.` }, { kind: "primary", role: "admin" });
-
 /** @param {State} state @param {Node} node */
 function nodePanel(state, node) {
   const { name, victim, member } = node;
   const version = state.quorum?.config_version;
   const argument = `node=${encodeURIComponent(name)}`;
   const request = (/** @type {string} */ action) => ({ action, node: name });
-  const forced = (/** @type {string} */ action) => ({ subject: name, request: { ...request(action), confirm: name }, confirm: name });
   return panel(name, "#/nodes",
     h("div", null, badge(node.status), victim && h("p.dim", null, victim.why)),
     h("div.buttons", null, actionButton({ verb: node.drained ? "Undrain" : "Drain", subject: name,
@@ -115,13 +111,11 @@ function nodePanel(state, node) {
     section("Fence methods", loaded(query(`fence/plan?${argument}`, version), (plan) => fencePlan(plan, node))),
     node.online && section("What if this node crashes?", crashOutcome(state, name)),
     section("Take out of the cluster", h("div.buttons", null,
-      actionButton({ verb: "Leave", ...forced("leave"), warning: leaveWarning(state, node) },
+      actionButton({ verb: "Leave", subject: name, request: request("leave"), confirm: name, warning: leaveWarning(state, node) },
         { kind: "danger", role: "admin", off: name !== state.node && `Use the console of ${name}.` }),
-      actionButton({ verb: "Fence", ...forced("fence"), warning: `${name} is cut off at once. Its services are not stopped first.` },
+      actionButton(fenceAction(name),
         { kind: "danger", role: "admin", off: !state.quorum?.quorate && `${state.node} has no quorum. Use the console of a node that has.` }),
-      actionButton({ verb: "Confirm off", ...forced("confirm-off"),
-        warning: `Confirm only if you know that ${name} is off. If it still runs, its services run twice and can destroy data.` },
-      { kind: "danger", role: "admin", off: !victim && `${name} does not await fencing.` }))));
+      actionButton(confirmOffAction(name), { kind: "danger", role: "admin", off: !victim && `${name} does not await fencing.` }))));
 }
 
 /** @param {State} state @param {string} name */
@@ -131,10 +125,12 @@ export function view(state, name) {
   const check = fenceCheckOf(state);
   return [
     heading("Nodes", check && h("span.dim", null, `Last check: ${date(check.time)}`),
-      !isPair(state) && NEEDED.some((daemon) => state.daemons?.[daemon] === "down") && joinButton(state),
+      !isPair(state) && NEEDED.some((daemon) => state.daemons?.[daemon] === "down") &&
+        actionButton(joinAction(state.node), { kind: "primary", role: "admin" }),
       button("Add a node", () => (location.hash = "#/setup/add"),
         { role: "admin", off: !state.quorum?.quorate && "This needs a cluster with quorum." }),
       actionButton({ verb: "Check fencing", subject: "of all nodes", request: { action: "fence-check" } })),
+    !chosen && survivalCard(state),
     state.quorum ? voteBar(state, state.quorum) : notice("bad", state.errors.quorum || "corosync does not answer."),
     state.errors.fence && notice("warn", state.errors.fence),
     h("div.split", null,

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // Overview: one sentence, the problems, what runs where, and the last failover.
 import { h } from "./dom.js";
-import { capital, count, duration, shortName } from "./format.js";
+import { bytes, capital, count, duration, shortName } from "./format.js";
 import { headline, isPair, link, nodesOf, placeOf, problemsOf, serviceStatus, servicesOf } from "./model.js";
 import { moveBar, moveSteps, moveTime, moveTitle } from "./moves.js";
+import { remedyButtons } from "./remedies.js";
 import { query } from "./store.js";
-import { badge, empty, mark, meter, notice, section, since, table } from "./widgets.js";
+import { badge, button, empty, formButton, mark, meter, notice, section, since, table } from "./widgets.js";
 
 /** @typedef {import("./types.js").State} State @typedef {import("./types.js").Service} Service */
 
@@ -13,10 +14,18 @@ const MOST_PROBLEMS = 6;
 const MOST_COLUMNS = 6;
 const MOST_CHIPS = 60;
 
-/** @param {Omit<import("./model.js").Problem, "kind" | "severity" | "about">} problem */
-const problemCard = ({ tone, title, cause, remedy, since: time, link: href }) => h(`li.card.problem.${tone}`, { "data-key": title },
-  h("div.line", null, mark(tone), h("a.name.grow", { href }, title), time ? h("span.dim", null, since(time)) : null),
-  h("p", null, cause), remedy && h("code", null, remedy));
+/** @param {State} state @param {import("./model.js").Problem} problem */
+function problemCard(state, problem) {
+  const { tone, title, cause, remedy, since: time, link: href } = problem;
+  const buttons = remedyButtons(state, problem);
+  return h(`li.card.problem.${tone}`, { "data-key": title },
+    h("div.line", null, mark(tone), h("a.name.grow", { href }, title), time ? h("span.dim", null, since(time)) : null),
+    h("p", null, cause), remedy && h("p.remedy", null, remedy),
+    h("div.buttons", null, buttons.length ? buttons : button("Show details", () => (location.hash = href))));
+}
+
+/** @param {State} state @param {import("./model.js").Problem[]} problems */
+const problemList = (state, problems) => h("ul.problems", null, problems.map((problem) => problemCard(state, problem)));
 
 /**
  * Where not all fit, the services share one card, so that they do not hide the problems of nodes and routers.
@@ -27,7 +36,7 @@ function folded(problems) {
   if (problems.length <= MOST_PROBLEMS || ofServices.length < 3) return problems;
   const [worst, ...others] = ofServices;
   const rest = { tone: others[0].tone, title: `${count(others.length, "more problem")} of services`, link: "#/services",
-    remedy: "",
+    remedy: "", kind: "", severity: others[0].severity, about: {},
     cause: `${others.slice(0, MOST_PROBLEMS).map(({ title }) => title).join("; ")}${others.length > MOST_PROBLEMS ? "; and more" : ""}.` };
   return problems.flatMap((problem) => (problem === worst && [worst, rest]) || (ofServices.includes(problem) ? [] : [problem]));
 }
@@ -35,8 +44,10 @@ function folded(problems) {
 /** @param {Service} service */
 function chip(service) {
   const { tone, word } = serviceStatus(service);
+  const { replica } = service;
   return h("li", { "data-key": service.name }, h(`a.chip.${tone}`, { href: link("services", service.name) },
-    mark(tone), h("span.name.grow", null, shortName(service.name)), h(tone === "ok" ? "span.unseen" : "small", null, word)));
+    mark(tone), h("span.name.grow", null, replica ? `copy of ${shortName(replica.of)}` : shortName(service.name)),
+    h(tone === "ok" && !replica ? "span.unseen" : "small", null, word, replica?.lag_bytes !== undefined && `, lag ${bytes(replica.lag_bytes)}`)));
 }
 
 /** @param {Service[]} services */
@@ -79,7 +90,7 @@ function lastFailover({ failover: move, errors }) {
  */
 const welcome = (state, ofRouters) => [
   h("div.headline", null, h("h1", null, mark("off"), h("span", null, `${state.node} is in no cluster yet`))),
-  ofRouters.length > 0 && section("Problems", h("ul.problems", null, ofRouters.map(problemCard))),
+  ofRouters.length > 0 && section("Problems", problemList(state, ofRouters)),
   h("div.columns", null, [
     ["#/setup/new", "Set up a cluster", "Name the nodes and their fence devices. The assistant writes, checks and starts them all."],
     ["#/setup/join", "Join a cluster", "Make the code that lets the assistant on another node take this machine in."],
@@ -92,19 +103,20 @@ export function view(state) {
   if (!state.quorum && !isPair(state) && state.daemons?.ccsd === "down" && query("setup").data?.obstacle === null) {
     return welcome(state, problems.filter((problem) => problem.link === "#/balancing"));
   }
-  const { tone, word } = headline(state);
+  const { tone, word, detail } = headline(state);
   const nodes = nodesOf(state);
   const cards = folded(problems);
   const open = problems.filter(({ severity }) => severity !== "notice").length;
   const more = cards.length - MOST_PROBLEMS;
   return [
-    h("div.headline", null, h("h1", null, mark(tone), h("span", null, word)),
+    h("div.headline", null, h("h1", null, mark(tone), h("span", null, word)), detail && h("p.detail", null, detail),
       h("p.dim", null, capital([open ? count(open, "problem") : "no problems",
         state.quorum && `${nodes.filter((node) => node.online).length} of ${count(nodes.length, "node")} online`,
         state.quorum && `configuration version ${state.quorum.config_version}`].filter(Boolean).join(" · ")))),
-    problems.length > 0 && section("Problems", h("ul.problems", null, cards.slice(0, MOST_PROBLEMS).map(problemCard)),
+    state.cluster?.services?.length === 0 && h("div.buttons", null, formButton("New service", "#/new", "primary")),
+    problems.length > 0 && section("Problems", problemList(state, cards.slice(0, MOST_PROBLEMS)),
       more > 0 && h("details", null, h("summary", null, count(more, "more problem")),
-        h("ul.problems", null, cards.slice(MOST_PROBLEMS).map(problemCard)))),
+        problemList(state, cards.slice(MOST_PROBLEMS)))),
     isPair(state) && h("p", null, "This machine is a router without a cluster. See ", h("a", { href: "#/balancing" }, "Balancing"), "."),
     nodes.length > 0 && section("Placement", placement(state)),
     state.cluster?.services && section("Last failover", lastFailover(state)),

@@ -2,10 +2,12 @@
 // One service: its actions, why it is where it is, its resources, and its past moves.
 import { actionButton } from "./action.js";
 import { h } from "./dom.js";
-import { age, capital, date, duration, shortName } from "./format.js";
-import { failedOn, isRunning, link, placeOf, reasonOf, serviceStatus } from "./model.js";
+import { capital, date, duration, length, percent, shortName } from "./format.js";
+import { copiesOf, copyText, failedOn, isRunning, link, placeOf, reasonOf, serviceStatus } from "./model.js";
 import { moveBar, moveTime, moveTitle } from "./moves.js";
+import { remedyButtons } from "./remedies.js";
 import { now, peek, query } from "./store.js";
+import { serviceTrends, spanChoice } from "./trends.js";
 import { badge, formButton, loaded, mark, notice, panel, section } from "./widgets.js";
 
 /**
@@ -30,7 +32,7 @@ function actions(service, verdicts) {
   /** @type {[unknown, string, Partial<import("./action.js").Action>?][]} */
   const offers = service.frozen ? [[true, "unfreeze"]] : [
     [isRunning(service) && service.partial, "convalesce"],
-    [isRunning(service) && service.name.startsWith("vm:"), "migrate", { nodes }],
+    [isRunning(service) && service.name.startsWith("vm:"), "migrate", { nodes, needsNode: true }],
     [isRunning(service) && !service.instance, "relocate", { nodes }],
     [["disabled", "stopped"].includes(service.state_name), "enable", { nodes }],
     [isRunning(service), "restart"],
@@ -66,9 +68,8 @@ function resourceStates(path, stamp) {
 /** @param {{availability: Record<string, any>[]}} answer */
 function figures({ availability: [record] }) {
   if (!record) return h("p.dim", null, "Nothing is on record.");
-  const time = (/** @type {number | null} */ ms) => ms === null && "–" || (Number(ms) < 60000 ? duration(Number(ms)) : age(Number(ms) / 1000));
-  // Rounded down: a service that was down never shows 100 %.
-  const share = record.availability === null ? "–" : `${(Math.floor(record.availability * 1e5) / 1e3).toFixed(3)} %`;
+  const time = (/** @type {number | null} */ ms) => (ms === null ? "–" : length(ms));
+  const share = record.availability === null ? "–" : percent(record.availability);
   return [
     h("dl.figures", null, [["Up", share], ["Down", time(record.down_ms)], ["Failures", record.failures], ["Mean repair", time(record.mttr_ms)]]
       .map(([term, value]) => h("div", null, h("dt", null, term), h("dd", null, value)))),
@@ -81,12 +82,9 @@ const pastMoves = ({ history }) => (history.length ? history.slice(-MOST_MOVES).
   moveBar(move), h("small", null, date(move.time)))) : h("p.dim", null, "None since rgmanager started."));
 
 /** @param {import("./types.js").State} state @param {Service} service */
-function copies(state, service) {
-  const rows = (state.cluster?.services || []).flatMap(({ replica, instance }) => (
-    replica && replica.of === (service.replica?.of || service.name) ? [h("div", null,
-      h("div.line", null, h("span.name.grow", null, instance?.node),
-        badge({ tone: replica.in_sync ? "ok" : "warn", word: replica.role === "none" ? "stopped" : replica.role })),
-      h("small", null, replica.why || "in sync", replica.lag_bytes !== undefined && `, lag ${replica.lag_bytes} bytes`))] : []));
+export function copies(state, service) {
+  const rows = copiesOf(state, service.replica?.of || service.name).map((copy) => h("div", null,
+    h("div.line", null, h("span.name.grow", null, copy.instance?.node), badge(serviceStatus(copy))), h("small", null, copyText(copy))));
   return rows.length > 0 && section("Copies", rows);
 }
 
@@ -96,17 +94,19 @@ export function servicePanel(state, service) {
   const name = encodeURIComponent(service.name);
   const why = query(`service?name=${name}`, stamp);
   const place = placeOf(service);
+  const problem = state.problems?.find(({ about }) => about.service === service.name);
   return panel(shortName(service.name), "#/services",
     h("div", null, badge(serviceStatus(service)), (place || failedOn(service)) && ` on ${place || failedOn(service)}`,
       h("p.dim", null, reasonOf(service))),
     service.remedy && notice("warn", "To go on: ", h("code", null, service.remedy),
       service.state_name === "failed" && h("small", null, AFTER_FAILURE),
-      service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off.")),
+      service.remedy.startsWith("fence_ack_manual") && h("small", null, "Only if you know that the machine is off."),
+      problem && h("div.buttons", null, remedyButtons(state, { ...problem, remedy: service.remedy }))),
     h("div.buttons", null, actions(service, why.data?.nodes || []),
       formButton("Edit", link("edit", service.replica?.of || service.instance?.of || service.name))),
     copies(state, service),
     section(place ? "Why here?" : "Where could it run?", loaded(why, verdictList)),
     section("Resources", resourceStates(`resources?name=${name}`, stamp)),
-    section("Availability", loaded(query(`availability?name=${name}`, stamp), figures)),
+    section("Availability", loaded(query(`availability?name=${name}`, stamp), figures), spanChoice(), serviceTrends(state, service.name)),
     section("Past moves", loaded(query(`history?name=${name}`, stamp), pastMoves)));
 }

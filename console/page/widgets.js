@@ -35,6 +35,11 @@ export const heading = (title, ...tools) => h("div.heading", null, h("h1", null,
 export const tabs = (label, base, current, titles) => h("nav.tabs", { "aria-label": label }, Object.entries(titles).map(([name, title]) =>
   h("a", { href: `${base}/${name}`, "aria-current": name === current && "page" }, title)));
 
+/** @param {string} label @param {Record<string, string>} titles by value @param {string} current @param {(value: string) => void} choose */
+export const segments = (label, titles, current, choose) => h("div.segments", { role: "group", "aria-label": label },
+  Object.entries(titles).map(([value, title]) =>
+    h("button", { type: "button", "aria-pressed": String(value === current), onclick: () => choose(value) }, title)));
+
 /** @param {number} share from 0 to 1 @param {string} label */
 export const meter = (share, label) =>
   h("span.meter", { role: "img", "aria-label": label }, h("span", { style: { width: `${share * 100}%` } }));

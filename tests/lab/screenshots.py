@@ -19,7 +19,8 @@ SERVICES = ("postgres", "nfs-home", "mail", "intranet", "ldap", "backup")
 SCREENS = ("overview", "services", "services/service:postgres", "nodes", "nodes/n2", "balancing", "storage",
            "configuration", "configuration/xml", "configuration/versions", "history", "settings",
            "balancing/lvs", "balancing/lvs/virtual/0", "balancing/lvs/global", "balancing/lvs/redundancy",
-           "new", "new/web", "new/balancer", "new/fencing", "edit/service:postgres", "edit/node:n2")
+           "new", "new/web", "new/balancer", "new/fencing", "edit/service:postgres", "edit/node:n2",
+           "new/replicated", "history/logs", "history/report")
 STATE_SCREENS = SCREENS[:5]
 
 

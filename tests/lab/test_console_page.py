@@ -23,7 +23,8 @@ pytestmark = pytest.mark.needs("hawser-console", "rgmanager", "lvsd", "gnbd_serv
 MARKUP = "<img src=x onerror=alert(1)>$(id)"
 SCREENS = ("overview", "services", "services/service:db", "nodes", "nodes/n2", "balancing", "storage", "configuration",
            "configuration/xml", "configuration/versions", "history", "settings", "setup/add", "balancing/lvs",
-           "balancing/lvs/virtual/0", "balancing/lvs/redundancy", "new", "new/balancer", "edit/node:n2")
+           "balancing/lvs/virtual/0", "balancing/lvs/redundancy", "new", "new/balancer", "edit/node:n2",
+           "history/logs", "history/report")
 
 
 @pytest.fixture(scope="module", name="site")
@@ -125,13 +126,15 @@ def test_the_headline_claims_no_more_than_is_known(page):
     assert headline("started", "disabled") == ["ok", "s0 runs on n0; 1 disabled"]
     assert headline("started", "started", "spare") == ["ok", "All 2 services run on 2 nodes"]
     assert headline("started", "starting") == ["busy", "s1 is starting"]
-    assert headline("recovering", waits_for="the fencing of n2") == ["warn", "s0 waits for the fencing of n2"]
+    assert headline("recovering", waits_for="the fencing of n2") == [
+        "warn", "s0 is waiting", "It waits for the fencing of n2."]
     assert headline("started", "failed", "stopped") == ["bad", "2 of 3 services do not run"]
     assert headline("started", quorate=False) == ["bad", "The cluster has no quorum"]
     assert headline() == ["bad", "n1 does not know the state of the services"]
     assert headline("started", daemons={"rgmanager": "silent"}) == headline()
     fault = {"kind": "daemon-down", "severity": "fault", "title": "fenced does not run on n1", "about": {}}
-    assert headline("started", problems=[fault]) == ["warn", "s0 runs on n0, but fenced does not run on n1"]
+    assert headline("started", problems=[fault]) == [
+        "warn", "s0 runs on n0, despite a fault", "fenced does not run on n1."]
 
 
 def test_without_quorum_the_other_nodes_are_unknown(page):
@@ -284,11 +287,12 @@ def served(site):
     return set(count_by_server(site.lab.clients[0].ask(URL, 12)))
 
 
-def test_the_reader_of_lvs_cf_keeps_the_layout_and_quotes_text(page):
+def test_the_editor_of_lvs_cf_keeps_the_layout_and_quotes_text(page):
     def edited(text, key="", value=""):
         return page.driver.execute_async_script("""const [text, key, value, done] = arguments;
-            import('/lvs_blocks.js').then(({ TextBlock }) => {
-                const top = TextBlock.parse(text, () => 0), block = top?.blocks('virtual')[0];
+            Promise.all([import('/lvs_blocks.js'), import('/api.js')]).then(async ([{ TextBlock }, { call }]) => {
+                const { outline } = await call('lvs/check', { router: 'lvs', text });
+                const top = outline && TextBlock.of(text, outline, () => 0), block = top?.blocks('virtual')[0];
                 if (key) block.set(key, value);
                 done(top && [String(top), block.name, block.values()]);
             })""", text, key, value)
@@ -298,6 +302,7 @@ def test_the_reader_of_lvs_cf_keeps_the_layout_and_quotes_text(page):
     assert edited(text, "expect", "'\"\\")[0] == text.replace("\tserver", '\texpect = "\'\\"\\\\"\n\tserver')
     assert edited(text, "port")[0] == text.replace("\tport = 1\n", "")
     assert edited(text + "}\n") is None and edited(text[:-2]) is None
+    assert edited("virtual \u201ca b\u201d {\n}\n")[1] == "a b", "lvsd takes the quotes of a word processor"
 
 
 def test_a_drained_real_server_gets_no_requests(site, page):

@@ -80,7 +80,7 @@ def test_a_viewer_gets_and_an_administrator_posts_unless_the_route_is_named_here
     assert {path: role for (method, path), role in ALL_ROUTES.items() if role != usual[method]} == {
         **dict.fromkeys(("/api/login", "/status", "/metrics", "/peer/join", "/peer/lvs"), "nobody"),
         **dict.fromkeys(("/api/check", "/api/audit", "/api/lvs", "/api/config/agent"), "admin"),
-        **dict.fromkeys(("/api/lvs/element", "/api/inventory"), "admin"),
+        **dict.fromkeys(("/api/lvs/element", "/api/inventory", "/api/logs", "/api/report/part"), "admin"),
         "/api/logout": "viewer", "/api/action": "operator"}
 
 
@@ -102,12 +102,12 @@ def test_every_route_with_every_method_and_role_and_no_secret_in_any_answer(cons
                 continue
             status, answer = client.call(method, path + "?name=web&node=n3&router=lvs&resource=script&kind=networks",
                                          {} if method == "POST" else None)
-            allowed = 200 if method == "GET" or path == "/api/logout" else 400
+            allowed = 200 if method == "GET" and path != "/api/report/part" or path == "/api/logout" else 400
             assert status == (allowed if ROLES.index(role) >= ROLES.index(least) else 403), (role, path, answer)
             told.append(answer)
     operator = Client(console.port, "operator")
     for action in ("fence", "confirm-off", "volume-create", "volume-grow", "maintenance-on",
-                   "maintenance-off", "pulse-restart", "leave", "join"):
+                   "maintenance-off", "pulse-restart", "leave", "join", "promote"):
         assert operator.call("POST", "/api/action", {"action": action, "node": "n3", "confirm": "n3"})[0] == 403
     told += [operator.ok("/api/action", action="fence-check"), status_page(console), metrics(console),
              console.node.log("console-audit.log"), console.node.read(lab_console.LOG)]
@@ -176,6 +176,12 @@ def test_logout_and_the_idle_limit_end_cookie_and_stream(console):
         assert client.call("GET", "/api/session")[0] == 401
         restart(console, "idle_timeout = 5\n")
         client = Client(console.port, "viewer")
+
+
+def test_a_chart_does_not_keep_an_idle_session_open(console):
+    restart(console, "idle_timeout = 5\n")
+    client = Client(console.port, "viewer")
+    wait_for(lambda: client.call("GET", "/api/series?name=service:web")[0] == 401, "the end of the session", every=0.5)
 
 
 def test_the_front_has_no_privileges_and_takes_only_allowed_addresses(console):

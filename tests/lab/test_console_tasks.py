@@ -8,8 +8,8 @@ import types
 
 import pytest
 
-from hawserlab import lab_cluster, lab_console, lab_disk, lab_schema, wait_for
-from hawserlab.lab_agents import sh
+from hawserlab import lab_cluster, lab_console, lab_disk, lab_postgres, lab_schema, wait_for
+from hawserlab.lab_agents import IPS, sh
 from hawserlab.lab_bmc import PASSWORD as BMC_PASSWORD, USER
 from hawserlab.lab_browser import Browser
 from hawserlab.lab_conf import CLUSTER_CONF, URL, VIP, cluster_conf, inside
@@ -23,6 +23,10 @@ RELEASE = pytest.mark.skipif(not IS_RELEASE, reason="release tier: HAWSER_VM_ROU
 MOUNT = "/run/srv/data"
 NGINX = "pid /run/nginx.pid;\nevents { }\nhttp { access_log off; server { listen 80; root %s; } }\n" % MOUNT
 MARKUP = "<img src=x>"
+# A boot sector that answers each byte on the serial port with the next higher one.
+BOOT_SECTOR = bytes.fromhex("fbf4 bafd03 ec a801 74f6 b2f8 ec fec0 ee ebee").ljust(510, b"\0") + b"\x55\xaa"
+DEVICES = """<devices><disk type="file"><source file="/var/shop.img"/><target dev="hda"/></disk>
+<serial type="tcp"><source mode="bind" host="127.0.0.1" service="7007"/></serial></devices></domain>"""
 
 
 def needs(*programs):
@@ -53,7 +57,7 @@ def ends_fixture():
 def page_fixture(site, ends):
     """Afterwards no service is left, so that its disk can go."""
     yield site.page
-    for name in site.cluster.status().services:
+    for name in sorted((name for name in site.cluster.status().services if "@" not in name), reverse=True):
         site.n1.run("clusvcadm", "-d", name, timeout=180, check=True)
         site.n1.run("ccs_tool", "remove", name, timeout=60, check=True)
         assert site.n2.run("ccs_tool", "remove", name, timeout=60, check=True).out == "Unchanged.\n"
@@ -141,6 +145,43 @@ def test_a_database(site, page, ends, tmp_path):
 
 
 @RELEASE
+@needs("pg_createcluster")
+def test_a_replicated_database_keeps_the_data_that_a_node_had(site, page):
+    def ask(address, statement):
+        return site.n1.run("psql", "-XqAt", "-h", address, "-U", "app", "postgres", "-c", statement, timeout=60).out
+    for node in site.lab.nodes:
+        lab_postgres.create(node)
+        node.run("pg_ctlcluster", *lab_postgres.CLUSTER.split("/"), "start", timeout=120, check=True)
+    lab_postgres.query(site.n2, lab_postgres.SCHEMA + "; INSERT INTO written VALUES (7)")
+    begin(page, "Replicated database")
+    answer(page, config=lab_postgres.CONFIG, address=VIP)
+    assert page.script("return document.querySelector('[name=primary]').value") == "n2"
+    answer(page, primary="n1")
+    page.click("Review")
+    page.see("Correct these answers first: Data that goes out of service")
+    page.script("document.querySelector('details').open = true")
+    answer(page, primary="n2", reader=IPS["a"])
+    page.click("Review")
+    page.see("On n1, stop PostgreSQL")
+    page.see("replica:db@1 starts")
+    assert site.n1.pids_of("postgres") and "does not start" not in page.text()
+    page.click("Apply")
+    wait_for(lambda: "db runs on n2" in page.text(), page.text, timeout=180, every=1)
+    assert lab_postgres.wait_redundant(site.cluster) is site.n2
+    page.see("in sync, lag ", "[data-key=Copies]")
+    assert ask(VIP, "INSERT INTO written VALUES (8) RETURNING id") == "8\n"
+    wait_for(lambda: ask(IPS["a"], "SELECT sum(id), pg_is_in_recovery() FROM written") == "15|t\n", "the standby",
+             timeout=60, every=1)
+    assert sh(site.n1, "ls -d %s.kept-*/base" % lab_postgres.DATA)
+    password = site.n2.read(os.path.dirname(lab_postgres.CONFIG) + "/hawser.pgpass").strip().split(":")[-1]
+    assert [node.run("grep", "-rqF", password, "/var/log/cluster").code for node in site.lab.nodes] == [1, 1]
+    again = {"cluster": lab_postgres.CLUSTER, "role": "standby", "peers": ["n1"], "password": "x", "on": "n2"}
+    assert Client(site.port, "admin").call("POST", "/api/postgres/prepare", again)[0] == 409
+    page.click("Show the service")
+    wait_for(lambda: "peak" in page.text("[data-key='Replication lag']"), "the chart of the lag", timeout=90, every=1)
+
+
+@RELEASE
 @needs("smbd", "smbclient")
 def test_a_file_server(site, page, ends, tmp_path):
     share = "[global]\nmap to guest = bad user\n[shop]\npath = %s\nguest ok = 1\n" % MOUNT
@@ -210,13 +251,16 @@ def test_a_container(site, page, ends, tmp_path):
 def test_a_guest(site, page):
     from test_agent_guests import GUEST, LIBVIRT
     for node in site.lab.nodes:
-        node.write("/etc/libvirt/qemu/shop.xml", GUEST % "shop")
+        node.write("/etc/libvirt/qemu/shop.xml", (GUEST % "shop").replace("</domain>", DEVICES))
+        with open(node.path("/var/shop.img"), "wb") as image:
+            image.write(BOOT_SECTOR.ljust(1 << 20, b"\0"))
         sh(node, LIBVIRT)
     begin(page, "Virtual machine")
     answer(page, name="shop")
     finish(site, "vm:shop")
     owner = site.cluster.owner("vm:shop")
-    assert sh(owner, "virsh domstate shop") == "running"
+    ask = "exec 3<>/dev/tcp/127.0.0.1/7007; printf A >&3; timeout 2 head -c 1 <&3"
+    wait_for(lambda: owner.run("bash", "-c", ask).out == "B", "the guest's answer", timeout=90, every=1)
     # It has no system that would shut down.
     sh(owner, "clusvcadm -Z vm:shop; virsh destroy shop; clusvcadm -U vm:shop; clusvcadm -d vm:shop")
 
@@ -228,6 +272,9 @@ def test_a_balancer(site, page):
     answer(page, address=VIP, servers="%s %s" % (inside(11), inside(12)), gateway=inside(254))
     finish(site, "service:balancer")
     wait_for(lambda: set(count_by_server(site.lab.clients[0].ask(URL, 8))) == {"web1", "web2"}, "both real servers")
+    page.go("balancing")
+    wait_for(lambda: site.lab.clients[0].ask(URL, 4) and "server2" in page.text("[data-key='New connections']"),
+             "the chart of the connections", timeout=90, every=2)
 
 
 @RELEASE

@@ -39,10 +39,11 @@ static int by_distance(const void *a, const void *b)
 	return by_order(a, b);
 }
 
-/* Appends a struct line for each line. One without a time has that of the line before it. */
+/* Appends a struct line for each line. One without a time has that of the line before it, or is skipped. */
 static void split_log(const char *source, char *log, time_t moment, struct clu_buf *lines)
 {
-	struct line line = { .ms = moment * 1000ll, .source = source };
+	/* A note in brackets says that the log was cut. */
+	struct line line = { .ms = log && *log == '(' ? moment * 1000ll : 0, .source = source };
 
 	for (char *text; (text = strsep(&log, "\n"));) {
 		time_t t = cman_report_time(text, moment + MAX_SECONDS);
@@ -63,7 +64,7 @@ static void split_log(const char *source, char *log, time_t moment, struct clu_b
 		line.distance_ms = llabs(line.ms - moment * 1000ll);
 		if (strlen(line.text) > MAX_LINE)
 			memcpy(text + end + MAX_LINE - 3, "...", 4);
-		if (*text)
+		if (*text && line.ms)
 			clu_buf_append(lines, &line, sizeof(line));
 	}
 }

@@ -79,7 +79,7 @@ static struct console_answer run(const struct console_call *c, const char *const
 struct console_answer console_postgres_prepare(const struct console_call *c)
 {
 	const char *cluster = console_string(c->arguments, "cluster"), *role = console_string(c->arguments, "role");
-	const char *argv[FIXED_WORDS + CLU_MAX_NODES] = { "hawser-postgres", "--cluster", cluster, role };
+	const char *argv[FIXED_WORDS + CLU_MAX_NODES + 1] = { "hawser-postgres", "--cluster", cluster, role };
 	const json_t *dry = json_object_get(c->arguments, "dry_run");
 	struct clu_buf command = CLU_BUF_INIT, why = CLU_BUF_INIT;
 	struct clu_conf *conf;
@@ -89,6 +89,8 @@ struct console_answer console_postgres_prepare(const struct console_call *c)
 		(dry && !json_is_boolean(dry)) || !add_peers(json_object_get(c->arguments, "peers"), argv + FIXED_WORDS))
 		return console_error(400, "Give \"cluster\" as VERSION/NAME, \"role\" as primary or standby, \"peers\" as a list of "
 					  "nodes, and \"dry_run\" as true or false.");
+	if (json_is_true(json_object_get(c->arguments, "empty_unlogged")))
+		argv[FIXED_WORDS + json_array_size(json_object_get(c->arguments, "peers"))] = "--empty-unlogged";
 	if (clu_conf_load(clu_path(CLU_PATH_CONF), &conf, &why) < 0)
 		return console_error(502, "%s", clu_buf_text(&why));
 	if (may_run(clu_conf_root(conf), &d))

@@ -62,7 +62,8 @@ function build(c, draft) {
 /** @param {Context} c @param {string} node @param {object} more */
 const prepare = (c, node, more) => call("postgres/prepare", { on: node, cluster: clusterOf(c.v.config), ...more,
   role: node === c.v.primary ? "primary" : "standby", peers: nodesOf(c).filter((other) => other !== node) })
-  .catch(({ message }) => Promise.reject(new Error(`${node}: ${peerError(message)}`)));
+  .catch(({ message }) => Promise.reject(new Error(`${node}: ${peerError(message)}`
+    .replace("with --empty-unlogged", "under Back, More settings"))));
 
 /** @param {Context} c */
 async function nameFirstPrimary({ v }) {
@@ -85,7 +86,7 @@ function steps(c, save) {
   const { primary } = c.v;
   return [
     { text: `On ${primary}, add an account for replication, and stop PostgreSQL. Its clients are cut off until the last step.`,
-      run: () => prepare(c, primary, { password }) },
+      run: () => prepare(c, primary, { password, empty_unlogged: Boolean(c.v.unlogged) }) },
     ...standbysOf(c).map(({ node, data }) => ({ run: () => prepare(c, node, { password }),
       text: `On ${node}, stop PostgreSQL, and rename its data folder to ${data}.kept-TIME. Nothing is deleted.` })),
     save,
@@ -116,6 +117,8 @@ export const REPLICATED = {
     ADDRESS,
     { name: "mode", label: "Replication", help: ({ v }) => MODES[v.mode], fallback: () => "sync",
       choices: () => [["sync", "Synchronous"], ["strict", "Strictly synchronous"], ["async", "Asynchronous"]] },
+    { name: "unlogged", label: "Unlogged tables", help: "They are not replicated, and each start of the service empties them.", rare: true,
+      optional: true, none: "Refuse a database that has some", choices: () => [["empty", "Accept that they are emptied"]] },
     { name: "reader", label: "Address for readers", help: "It follows a standby that is in sync.", optional: true, rare: true,
       fault: (value, c) => addressFault(value, c) || bitsOf(value) === bitsOf(c.v.address) && "It must differ from the address for clients." }],
   build, steps, resolved: /is new, and does not start: .*(name the first primary|standby_of=)/,

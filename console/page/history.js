@@ -28,15 +28,15 @@ function show(change) {
 }
 
 /**
- * The lines of a version that the other lacks. The number of the version, and with it each secret's placeholder, always differs.
+ * The tags of a version that the other lacks, whatever the layout. The version's number, also in a secret's placeholder, is ignored.
  * @param {{xml: string}[]} versions
  */
 function linesOnlyIn(...versions) {
   const [own, other] = versions.map(({ xml }) =>
-    xml.replace(/ config_version="\d+"|(?<=\*\*\*)\d+\.\d+/g, "").split("\n").map((line) => line.trim()));
+    xml.replace(/ config_version="\d+"|(?<=\*\*\*)\d+\.\d+/g, "").split(/(?=<)/).map((tag) => tag.trim().replace(/\s+/g, " ")));
   const left = new Map();
   for (const line of other) left.set(line, (left.get(line) || 0) + 1);
-  return own.filter((line) => line && left.set(line, (left.get(line) || 0) - 1).get(line) < 0);
+  return own.filter((line) => !/^(<[/?]|$)/.test(line) && left.set(line, (left.get(line) || 0) - 1).get(line) < 0);
 }
 
 /** @param {number} version @param {Entry[]} entries */

@@ -54,7 +54,7 @@ def download_report(page, folder):
     page.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(folder)})
     page.go("history/report")
     page.click("Collect")
-    page.see("collecting")
+    page.go("history/report")
     page.click("Download")
     path, = wait_for(lambda: list(folder.glob("*.tar.gz")), "the download")
     with tarfile.open(path) as archive:
@@ -123,6 +123,8 @@ def test_bad_arguments_are_refused_and_the_other_node_checks_the_role(site):
     assert site.admin.call("POST", "/api/report", {"since": 2, "until": 1})[0] == 400
     good = {"cluster": "15/main", "role": "standby", "peers": ["n1"], "dry_run": True, "on": "n2"}
     lab_schema.check("postgres_prepared", site.admin.ok("/api/postgres/prepare", **good))
+    emptying = site.admin.ok("/api/postgres/prepare", **{**good, "role": "primary", "empty_unlogged": True})
+    assert emptying["command"] == "hawser-postgres --cluster 15/main primary n1 --empty-unlogged"
     for bad in ({"cluster": "15/.."}, {"role": "-V"}, {"peers": []}, {"peers": ["n"] * 99}, {"dry_run": "yes"}):
         assert site.admin.call("POST", "/api/postgres/prepare", {**good, **bad})[0] == 400, bad
     site.n2.run("usermod", "-g", "hawser-operator", "admin", check=True)
@@ -163,6 +165,7 @@ def test_the_timeline_lists_each_event_once_with_the_logs_of_both_nodes(site, pa
         "return new Set([...document.querySelectorAll('.log b')].map((e) => e.textContent)).size") == 2)
 
 
+@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_a_failover_stays_in_the_timeline_when_rgmanager_has_forgotten_it(site, page, tmp_path):
     site.n1.run("clusvcadm", "-r", "db", "-m", "n2")
     site.n2.set_boot_delay(600)

@@ -173,8 +173,9 @@ static struct console_answer change_volume(const struct console_call *c, struct 
 	if (group.shared)
 		a.preview = SHOW_COMMAND;
 	if (!creates && group.on_several_nodes)
-		a.warning = "Each other node on which this volume is active keeps the old size. Run \"lvchange --refresh\" for the "
-			    "volume there before you grow its file system.\n";
+		a.warning = "Each other node on which this volume is active keeps the old size. With GFS2, run \"dlm_tool "
+			    "grow GROUP/VOLUME\" next, never gfs2_grow. Otherwise run \"lvchange --refresh\" for the volume "
+			    "there before you use the new space.\n";
 	if (!group.of_service || !creates)
 		return carry_out(c, &a, argv, n, NULL, dry);
 	/* LVM wipes only a volume that it may activate. Left active here, it would keep its service from other nodes. */

@@ -31,7 +31,7 @@ async function send(path, signal, body) {
   try {
     answer = await fetch(`/api/${path}`, { method: body ? "POST" : "GET", headers, signal, body: JSON.stringify(body) });
   } catch {
-    throw new ApiError(0, "The node does not answer.");
+    throw new ApiError(0, signal.aborted ? "No answer came in time." : "The node does not answer.");
   }
   if (answer.ok) return answer;
   if (answer.status === 401 && path !== "login") dispatchEvent(new Event("session-ended"));

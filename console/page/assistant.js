@@ -10,7 +10,7 @@ import { shortName } from "./format.js";
 import { isRunning, link, placeOf, reasonOf, serviceStatus, servicesOf } from "./model.js";
 import { copies } from "./service_panel.js";
 import { query, redraw, refresh, refusal, store } from "./store.js";
-import { button, field, heading, loaded, mark, notice } from "./widgets.js";
+import { button, facts, field, heading, loaded, mark, notice } from "./widgets.js";
 
 /**
  * @typedef {import("./assistant_tasks.js").Context} Context
@@ -46,6 +46,10 @@ class Run {
     /** How many steps have succeeded. A second try goes on from there. */
     this.done = 0;
     this.saved = false;
+    /** @type {[string, string][]} the answers as the review repeats them */
+    this.summary = [];
+    /** @type {string[]} */
+    this.advice = [];
     /** @type {[string, string?][]} */
     this.next = [];
   }
@@ -63,6 +67,9 @@ class Run {
   /** @param {Task} task @param {Context} c @param {Config} config */
   async prepare(task, c, config) {
     const draft = new Draft(config);
+    const rows = answer(task, this, c).filter(({ question }) => c.v[question.name] && !question.secret);
+    this.summary = rows.map(({ question: { name, label }, choices }) => [label, choices.find(([value]) => value === c.v[name])?.[1] || c.v[name]]);
+    this.advice = rows.map(({ advice }) => advice).filter(Boolean);
     this.subject = task.build(c, draft);
     draft.commit();
     this.note = await task.test?.run(c, draft) || "";
@@ -153,7 +160,8 @@ function describe(state, task, run, config) {
   const root = parsed.get(config) || /** @type {Element} */ (new Draft(config).root);
   parsed.set(config, root);
   /** @type {Context} */
-  const c = { v: {}, state, root, offers: Object.fromEntries(task.needs.map((kind, i) => [kind, inventories[i].offers])) };
+  const c = { v: {}, state, root, offers: Object.fromEntries(task.needs.map((kind, i) => [kind, inventories[i].offers])),
+    unsure: task.needs.filter((_, i) => inventories[i].gaps.length) };
   const rows = answer(task, run, c);
   const gaps = [...new Set(inventories.flatMap((inventory) => inventory.gaps))];
   const fields = (/** @type {boolean} */ rare) =>
@@ -180,6 +188,14 @@ const footer = (run, ...controls) => [run.error && notice("bad", h("p.lines", nu
   h("div.buttons.end", null, controls)];
 
 /** @param {Run} run */
+const summaryCard = ({ summary, subject }) => h("div.card.summary", null, facts(summary), !subject.startsWith("node:") &&
+  h("p.dim", null, "After a failure it moves to another node. A stop ends each process that still uses its storage. ",
+    "If it cannot be stopped, its node is fenced. Edit changes these later."));
+
+/** @param {string[]} advice */
+const adviceNotice = (advice) => advice.length > 0 && notice("warn", advice.map((text) => h("p", null, text)));
+
+/** @param {Run} run */
 const plan = ({ steps, done, busy, error }) => steps.length > 1 && h("div.card", null, h("h2", null, "Apply takes these steps"),
   h("ol.plan", null, steps.map(({ text }, i) => h("li", null,
     mark(i < done && "ok" || i === done && (busy && "busy" || error && "bad") || "off"), h("p.grow", null, text),
@@ -195,14 +211,15 @@ function reviewStage(task, run, draft, config) {
   const overtaken = !run.busy && !run.saved && draft.base !== config.version && "Another version is in force. Go back, and review again.";
   const off = run.busy && "The change is being applied." || overtaken ||
     !draft.check.data?.findings.valid && "The configuration has errors, or is not checked yet.";
-  return [plan(run), !run.saved && run.note && notice("ok", h("p.lines", null, run.note)), overtaken && notice("warn", overtaken),
+  return [summaryCard(run), adviceNotice(run.advice), plan(run),
+    !run.saved && run.note && notice("ok", h("p.lines", null, run.note)), overtaken && notice("warn", overtaken),
     !run.done && review(draft, task),
     footer(run, button("Back", back, { off: run.busy && "The change is being applied." || run.saved && "The service is saved." }),
       button("Apply", () => run.advance("Result", () => run.apply()), { kind: "primary", role: "admin", off }))];
 }
 
 /** @param {State} state @param {Run} run */
-function result(state, { subject, note, next }) {
+function result(state, { subject, note, next, advice }) {
   const node = subject.match(/^node:(.*)/)?.[1];
   const service = servicesOf(state).find(({ name }) => name === subject);
   const go = (/** @type {string} */ label, /** @type {string} */ to, /** @type {string=} */ kind) =>
@@ -215,7 +232,7 @@ function result(state, { subject, note, next }) {
     const { tone, word } = serviceStatus(service);
     outcome = notice(tone, h("b", null, `${shortName(subject)} is saved, and its state is "${word}". `), reasonOf(service));
   }
-  return [outcome, note && notice("warn", h("p.lines", null, note)), replicas && h("div.card", null, replicas),
+  return [outcome, adviceNotice(advice), note && notice("warn", h("p.lines", null, note)), replicas && h("div.card", null, replicas),
     next.length > 0 && h("div.card", null, h("h2", null, "Next"), next.map(([text, line]) => [h("p", null, text), line && h("pre", null, line)])),
     h("div.buttons.end", null, go("Edit", link("edit", subject)),
       node ? go("Show the node", link("nodes", node), "primary") : go("Show the service", link("services", subject), "primary"))];

@@ -12,8 +12,9 @@ import { bytes } from "./format.js";
  * @typedef {import("./assistant_offers.js").Offer} Offer
  * @typedef {import("./config_draft.js").Draft} Draft
  * @typedef {import("./config_draft.js").Tree} Tree
- * @typedef {{v: Record<string, string>, offers: Record<string, Offer[]>, root: Element, state: import("./types.js").State}} Context
- *   the answers so far with their defaults, the inventory by kind, and the cluster.conf in force
+ * @typedef {{v: Record<string, string>, offers: Record<string, Offer[]>, unsure: string[], root: Element,
+ *   state: import("./types.js").State}} Context
+ *   the answers so far with their defaults, the inventory by kind, the kinds that a node did not list, and the cluster.conf in force
  * @typedef {string | false | undefined} Text
  *
  * @typedef {object} Question
@@ -70,6 +71,10 @@ function adviceOn(offer, command) {
     .filter(Boolean).join(" ");
 }
 
+/** @param {string} what the setting that names the data @returns {Question["advice"]} */
+const dataAdvice = (what) => (file, { v }) => v.storage &&
+  `In ${file}, ${what} must lie below ${v.mountpoint}. Otherwise each node serves its own files, and a failover leaves them behind.`;
+
 /** @param {string[]} types @returns {Question} */
 const serverQuestion = (types) => ({ name: "type", label: "Server", help: "Each node that shall run the service needs it installed.",
   choices: ({ offers }) => types.map((type) => {
@@ -88,7 +93,8 @@ const deviceOf = (offer) => (offer.group ? `/dev/${offer.group}/${offer.volume}`
  * What every node sees, none has mounted, and no resource names.
  * @param {Context} c
  */
-function freeStorage({ offers, root }) {
+function freeStorage({ offers, root, unsure }) {
+  if (unsure.includes("storage")) return [];
   const taken = used(root, "rm [device]", "device");
   return everywhere(offers.storage).filter((offer) => !used(root, "rm lvm", "vg_name").includes(offer.group) &&
     !offer.copies.some((copy) => copy.busy || [deviceOf(offer), copy.device, `LABEL=${copy.label}`].some((name) => taken.includes(name))));
@@ -96,8 +102,9 @@ function freeStorage({ offers, root }) {
 
 /** @type {Question} */
 const STORAGE = { name: "storage", label: "Shared storage", other: "Another device…",
-  help: (c) => (freeStorage(c).length ? "A file system that all nodes see, and that none has mounted. Its data stays."
-    : "No unused file system is visible on all nodes. Make one with mkfs and unmount it, or give a device."),
+  help: (c) => c.unsure.includes("storage") && "Not every node has listed its disks, so none is offered. Look again, or give a device." ||
+    (freeStorage(c).length ? "A file system that all nodes see, and that none has mounted. Its data stays."
+      : "No unused file system is visible on all nodes. Unmount one, make one on an empty disk, or give a device."),
   choices: (c) => freeStorage(c).map((offer) => [offer.id, offer.group ? `${offer.group}/${offer.volume}: LVM, ${bytes(offer.bytes)}`
     : `${offer.label || offer.device}: ${offer.type}, ${bytes(offer.bytes)}`]),
   fault: (value, c) => !offerOf(c.offers.storage, value) && !/^(\/dev\/|UUID=|LABEL=)./.test(value) && "Give /dev/…, UUID=… or LABEL=…." };
@@ -193,10 +200,27 @@ function buildFencing(c, draft) {
 }
 
 /**
+ * The other node that has the address and outlet of this node's last device.
+ * @param {Element} node
+ */
+function rivalOf(node) {
+  const all = (/** @type {string} */ selector) => [...node.ownerDocument.querySelectorAll(selector)];
+  const targetOf = (/** @type {Element} */ use) => {
+    const definition = all("fencedevice").find((one) => one.getAttribute("name") === use.getAttribute("name"));
+    return [["ipaddr", "ip"], ["ipport"], ["port", "plug"]]
+      .map((keys) => keys.map((key) => definition?.getAttribute(key) || use.getAttribute(key)).find(Boolean)).join();
+  };
+  const own = [...node.querySelectorAll("method > device")].map(targetOf).pop();
+  return all("method > device").find((use) => !node.contains(use) && targetOf(use) === own)?.closest("clusternode")?.getAttribute("name");
+}
+
+/**
  * Another node will do the fencing, and many a BMC cannot be reached from its own machine.
  * @param {Context} c @param {Draft} draft
  */
 async function testFencing({ v: { node }, state }, draft) {
+  const rival = rivalOf(nodeElement(draft.root, node));
+  if (rival) throw new Error(`${rival} has this address and outlet, so fencing ${node} would switch ${rival} off. Correct one of them.`);
   const on = node === state.node && state.peers?.find((peer) => peer.console === "up")?.name || state.node;
   const method = nodeElement(draft.root, node).querySelectorAll("fence > method").length;
   const { result, why } = await call("fence/test", { xml: draft.text, base_version: draft.base, node, method, on });
@@ -205,7 +229,8 @@ async function testFencing({ v: { node }, state }, draft) {
     throw new Error(`The device says "off", but ${node} runs. It belongs to another machine: correct the address or the outlet.`);
   }
   return `The device answers ${on}${result === "reachable" ? "" : `, and the power is ${result}`}. Nothing was switched, ` +
-    `so this does not prove that it belongs to ${node}. Fence the node once to see that.`;
+    `so this does not prove that it belongs to ${node}. ` +
+    `To prove it, run on another node: fence_tool drill --method ${method} ${node}`;
 }
 
 /** @param {Context} c @param {Draft} draft */
@@ -221,6 +246,7 @@ export const TASKS = {
     title: "Web server", about: "nginx or Apache, on an address that moves with it.", needs: ["servers", "networks", "storage"],
     questions: [nameQuestion("web"), serverQuestion(["nginx", "apache"]), ADDRESS, OPTIONAL_STORAGE, MOUNTPOINT,
       { name: "config", label: "Configuration file", help: "The same on every node, or on the shared storage.", fault: pathFault,
+        advice: dataAdvice("the document root"),
         fallback: ({ v }) => (v.type === "apache" ? "/etc/apache2/apache2.conf" : "/etc/nginx/nginx.conf") }, PREFERRED],
     build: buildServer,
   },
@@ -250,7 +276,8 @@ export const TASKS = {
       { name: "clients", label: "Clients", help: "The host or network that may read and write.", when: ({ v }) => v.type === "nfsserver",
         fallback: ({ v, offers }) => networkOf(offers.networks, v.address)?.id },
       { name: "config", label: "Configuration file", help: "It defines the shares. The same on every node, or on the shared storage.",
-        when: ({ v }) => v.type === "samba", fallback: () => "/etc/samba/smb.conf", fault: pathFault }, PREFERRED],
+        when: ({ v }) => v.type === "samba", fallback: () => "/etc/samba/smb.conf", fault: pathFault,
+        advice: dataAdvice("the path of each share") }, PREFERRED],
     build: buildFileServer,
   },
   guest: {

@@ -2,7 +2,7 @@
 // What a draft would change, and its findings.
 import { select } from "./config_form.js";
 import { h } from "./dom.js";
-import { count, shortName } from "./format.js";
+import { shortName } from "./format.js";
 import { badge, button, empty, loaded, notice, section, table } from "./widgets.js";
 
 /** @typedef {import("./config_draft.js").Draft} Draft @typedef {import("./config_draft.js").Check} Check */
@@ -18,11 +18,11 @@ export const changesOf = (draft) =>
 export const changeText = ({ kind, was, is }) =>
   h("p", null, KINDS[kind], " ", was && h("del", null, was), was && is && " → ", is && h("ins", null, is));
 
-/** @param {Draft | null} draft null if Configuration does not show it @param {import("./types.js").Finding} finding */
+/** @param {Draft} draft @param {import("./types.js").Finding} finding */
 function findingItem(draft, finding) {
-  const element = draft?.elementOf(finding);
+  const element = draft.elementOf(finding);
   const show = () => {
-    if (draft && element) select(draft, element);
+    if (element) select(draft, element);
     location.hash = "#/configuration";
   };
   const tone = finding.severity === "error" && "bad" || finding.severity === "warning" && "warn" || "off";
@@ -62,25 +62,21 @@ const outcomeNotices = ({ outcome = [], services, rehearsed }) => [
 ];
 
 /**
- * An assistant's user has not seen the file, so its notes are left out, and its warnings are folded.
+ * An assistant's user has not seen the file, so notes and line numbers are left out.
  * @param {Check} check
  */
-function plainFindings({ findings: { findings: all } }) {
-  const warnings = all.filter(({ severity }) => severity === "warning");
-  return [all.filter(({ severity }) => severity === "error").map(({ message }) => notice("bad", message)),
-    warnings.length > 0 && h("details", null,
-      h("summary", null, badge({ tone: "warn", word: `${count(warnings.length, "warning")} about the configuration` })),
-      h("ul.stack", null, warnings.map((finding) => findingItem(null, finding))))];
-}
+const plainFindings = (check) => check.findings.findings.filter(({ severity }) => severity !== "note")
+  .map(({ severity, message }) => notice(severity === "error" ? "bad" : "warn", message));
 
 /** @param {Draft} draft @param {{resolved?: RegExp}} [assistant] with the warnings of the rehearsal that its own steps resolve */
 export function review(draft, assistant) {
   if (!draft.changed) return empty("The draft is the same as the version in force.");
-  return [loaded(draft.check, (/** @type {Check} */ { difference }) => difference && [
+  const plain = assistant && draft.check.data && plainFindings(draft.check.data);
+  return [plain, loaded(draft.check, (/** @type {Check} */ { difference }) => difference && [
     ...outcomeNotices({ ...difference, outcome: difference.outcome?.filter(({ text }) => !assistant?.resolved?.test(text)) }),
     changesOf(draft)?.length ? table(["Where", "Change", "Effect"], (changesOf(draft) || []).map((change) => ({ key: change.path, cells: [
       change.where || change.path,
       changeText(change),
       effectOf(change)] }))) : empty("Only comments or layout differ."),
-  ]), assistant ? draft.check.data && plainFindings(draft.check.data) : findings(draft)];
+  ]), !assistant && findings(draft)];
 }

@@ -155,6 +155,11 @@ def test_the_overview_lives_on_the_stream_alone(site, page):
     assert {path for path in asked if path.startswith("/api/")} <= {"/api/session", "/api/stream"}
 
 
+def test_no_storage_is_offered_while_a_node_cannot_list_its_disks(page):
+    page.go("new/files")
+    page.see("Not every node has listed its disks", "[data-key=storage]")
+
+
 def test_a_field_is_kept_when_a_notice_above_it_goes(page):
     assert page.driver.execute_async_script("""import('/dom.js').then(({ h, patch }) => {
         const editor = () => h('div.editor', null, h('input'));

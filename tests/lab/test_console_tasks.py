@@ -117,6 +117,10 @@ def test_a_web_server_is_set_up_and_edited(site, page, ends, tmp_path):
     answer(page, address=VIP, storage=storage, mountpoint=MOUNT, config=MOUNT + "/nginx.conf")
     page.see(MARKUP + ": ext4, 256 MiB", "[data-key=storage]")
     assert "Not every node" not in page.text()
+    page.click("Review")
+    for told in (VIP, "its node is fenced", "the document root must lie below " + MOUNT):
+        page.see(told, "[data-key='web/Review']")
+    page.click("Back")
     finish(site, "service:web")
     is_served(site)
     page.click("Show the service")
@@ -288,6 +292,9 @@ def test_a_fence_method_is_tested_from_the_other_node_before_it_is_saved(site, p
     page.click("Add a fence method")
     page.until("the rare fields", lambda: page.script("const d = document.querySelector('details'); "
                                                       "return d && (d.open = true)"))
+    answer(page, ipaddr="10.77.2.102", login=USER, passwd=BMC_PASSWORD, cipher="3")
+    page.click("Test the device")
+    page.see("fencing n1 would switch n2 off")
     answer(page, ipaddr="10.77.2.101", login=USER, passwd="mistyped", cipher="3")
     before = site.n1.read(CLUSTER_CONF)
     page.click("Test the device")

@@ -31,7 +31,8 @@ def site_fixture():
     with cluster.lab as lab, contextlib.ExitStack() as ends:
         cluster.start()
         cluster.wait_service("service:db")
-        consoles = [ends.enter_context(contextlib.closing(lab_console.start(node))) for node in lab.nodes]
+        consoles = [ends.enter_context(contextlib.closing(lab_console.start(node).at_normal_priority()))
+                    for node in lab.nodes]
         page = ends.enter_context(contextlib.closing(Browser()))
         page.login(consoles[0].url, "admin", lab_console.PASSWORD)
         page.see("admin on n1", "header")

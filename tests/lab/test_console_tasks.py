@@ -39,7 +39,8 @@ def site_fixture():
                                web=2 * IS_RELEASE, clients=1, systemd=IS_RELEASE)
     with cluster.lab as lab, contextlib.ExitStack() as ends:
         cluster.start(timeout=120)
-        consoles = [ends.enter_context(contextlib.closing(lab_console.start(node))) for node in lab.nodes]
+        consoles = [ends.enter_context(contextlib.closing(lab_console.start(node).at_normal_priority()))
+                    for node in lab.nodes]
         page = ends.enter_context(contextlib.closing(Browser()))
         page.login(consoles[0].url, "admin", lab_console.PASSWORD)
         page.see("admin on n1", "header")

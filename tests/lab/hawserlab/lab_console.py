@@ -4,6 +4,7 @@
 The accounts are real ones on the node's own /etc. The port is served by a process in the node's network namespace
 and cgroup, so it ends with the node.
 """
+import contextlib
 import os
 import socket
 import subprocess
@@ -65,6 +66,13 @@ class Console:
             self.relay = subprocess.Popen(in_cgroup(node.cgroup, argv), stdin=listener.fileno(), start_new_session=True,
                                           stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         self.url = f"https://127.0.0.1:{self.port}"
+
+    def at_normal_priority(self) -> "Console":
+        """The console yields to every other process, and so misses its deadlines beside other labs."""
+        for pid in self.node.pids_of("hawser-console"):
+            with contextlib.suppress(ProcessLookupError):
+                os.setpriority(os.PRIO_PROCESS, pid, 0)
+        return self
 
     def close(self) -> None:
         self.relay.kill()

@@ -3,6 +3,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -10,6 +11,8 @@
 #include "ccs_tool.h"
 #include "ccs_tool_edit.h"
 #include "ccs_tool_path.h"
+#include "ccsd_schema.h"
+#include "clu_path.h"
 #include "clu_secret.h"
 
 #include <libxml/parser.h>
@@ -111,6 +114,38 @@ static int read_whole_path(char *const *words, int n_words, struct ccs_path *ret
 	return n < 0 ? n : 0;
 }
 
+static bool is_known_tag(const struct ccsd_schema *schema, const char *tag)
+{
+	const struct ccsd_elem *known;
+	char agent[PATH_MAX];
+
+	for (unsigned i = 0; (known = ccsd_schema_elem_at(schema, i)); i++)
+		if (!strcmp(ccsd_elem_name(known), tag))
+			return true;
+	return clu_path_agent("resource", tag, NULL, agent, sizeof(agent)) == 0;
+}
+
+/* A mistyped tag finds nothing, and a script would take the element for removed. */
+static int check_tags(const struct ccs_path *path)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	struct ccsd_schema *schema = NULL;
+	char file[PATH_MAX];
+	int r;
+
+	snprintf(file, sizeof(file), "%s/cluster.rng", clu_path(CLU_PATH_DATA));
+	r = ccsd_schema_load(file, &schema, &why);
+	if (r < 0)
+		fprintf(stderr, "ccs_tool: %s", clu_buf_text(&why));
+	for (int i = 0; r == 0 && i < path->n; i++)
+		if (!is_known_tag(schema, path->steps[i].tag))
+			r = ccs_fail("<%s> is no element of cluster.conf, and no installed agent: check its spelling",
+				path->steps[i].tag);
+	ccsd_schema_free(schema);
+	clu_buf_free(&why);
+	return r;
+}
+
 static int remove_element(struct ccs_edit *e)
 {
 	struct ccs_path path;
@@ -121,7 +156,9 @@ static int remove_element(struct ccs_edit *e)
 		return ccs_fail("<cluster> cannot be removed: name an element in it");
 	if (r == 0)
 		r = ccs_path_find(&path, &e->d, false, &n);
-	if (r == 0 && n) {
+	if (r == 0 && !n)
+		return check_tags(&path);
+	if (r == 0) {
 		xmlUnlinkNode(n);
 		xmlFreeNode(n);
 	}

@@ -83,6 +83,7 @@ leaves 1 'cannot be read' set fencedevice:apc "passwd@=$tmp/none"
 leaves 1 'did you mean recovery' set service:web recovry=restart
 leaves 1 'say which <service>' remove service
 leaves 1 'names no element' remove service:
+leaves 1 '<servce> is no element' remove servce:web
 leaves 1 'cannot be removed' remove cluster
 leaves 1 'takes no attributes' remove service:web recovery=restart
 leaves 1 'what identifies' set service:web name=shop

@@ -232,7 +232,10 @@ function result(state, { subject, note, next, advice }) {
     const { tone, word } = serviceStatus(service);
     outcome = notice(tone, h("b", null, `${shortName(subject)} is saved, and its state is "${word}". `), reasonOf(service));
   }
-  return [outcome, adviceNotice(advice), note && notice("warn", h("p.lines", null, note)), replicas && h("div.card", null, replicas),
+  return [outcome, adviceNotice(advice),
+    note && notice("warn", h("b", null, "Parts of cluster.conf are not in force everywhere. An earlier change may be the cause."),
+      h("p.lines", null, note)),
+    replicas && h("div.card", null, replicas),
     next.length > 0 && h("div.card", null, h("h2", null, "Next"), next.map(([text, line]) => [h("p", null, text), line && h("pre", null, line)])),
     h("div.buttons.end", null, go("Edit", link("edit", subject)),
       node ? go("Show the node", link("nodes", node), "primary") : go("Show the service", link("services", subject), "primary"))];

@@ -71,9 +71,22 @@ function adviceOn(offer, command) {
     .filter(Boolean).join(" ");
 }
 
+/** @param {string} value @param {Context} c */
+const mountFault = (value, { root }) => pathFault(value) ||
+  used(root, "rm [mountpoint]", "mountpoint").some((other) => other.replace(/\/*$/, "") === value.replace(/\/*$/, "")) &&
+    "Another service mounts its storage here. On one node, one would hide the other.";
+
 /** @param {string} what the setting that names the data @returns {Question["advice"]} */
-const dataAdvice = (what) => (file, { v }) => v.storage &&
-  `In ${file}, ${what} must lie below ${v.mountpoint}. Otherwise each node serves its own files, and a failover leaves them behind.`;
+const dataAdvice = (what) => (file, { v, root }) => [v.storage &&
+  `In ${file}, ${what} must lie below ${v.mountpoint}. Otherwise each node serves its own files, and a failover leaves them behind.`,
+used(root, "rm [config_file]", "config_file").includes(file) &&
+  `Another service uses ${file}. Give this one its own file, with its own address and pid file, or the two cannot share a node.`,
+].filter(Boolean).join(" ");
+
+/** @type {Question["advice"]} */
+const linkAdvice = (_, { root }) => Boolean(root.querySelector("altname")) && !root.querySelector("rm lvs, totem[link_mode], totem[rrp_mode]") &&
+  "With a balancer, the nodes by default use all their cluster links at once (link_mode). If that is new, each node takes it over " +
+  "when it next leaves and joins. Until then, each change of the configuration reminds you.";
 
 /** @param {string[]} types @returns {Question} */
 const serverQuestion = (types) => ({ name: "type", label: "Server", help: "Each node that shall run the service needs it installed.",
@@ -112,7 +125,7 @@ const STORAGE = { name: "storage", label: "Shared storage", other: "Another devi
 const OPTIONAL_STORAGE = { ...STORAGE, none: "None", optional: true };
 /** @type {Question} */
 const MOUNTPOINT = { name: "mountpoint", label: "Mount point", help: "The storage appears here, on the node that runs the service.",
-  when: ({ v }) => v.storage, fallback: ({ v }) => `/srv/${v.name}`, fault: pathFault };
+  when: ({ v }) => v.storage, fallback: ({ v }) => `/srv/${v.name}`, fault: mountFault };
 /** @type {Question} */
 const PREFERRED = { name: "preferred", label: "Preferred node", help: "It starts there if it can. It does not move back by itself.",
   none: "None", optional: true, rare: true, choices: ({ root }) => used(root, "clusternode", "name").map((node) => [node, node]) };
@@ -258,9 +271,9 @@ export const TASKS = {
         choices: ({ v, offers }) => offers.databases.filter(({ type }) => type === v.type).map((offer) => choiceOf(offer)) },
       STORAGE,
       { ...MOUNTPOINT, fallback: ({ v, offers }) => offerOf(offers.databases, v.config)?.data || `/srv/${v.name}`,
-        fault: (value, { v, offers }) => {
-          const data = offerOf(offers.databases, v.config)?.data;
-          return pathFault(value) || data && !`${data}/`.startsWith(value.replace(/\/*$/, "/")) &&
+        fault: (value, c) => {
+          const data = offerOf(c.offers.databases, c.v.config)?.data;
+          return mountFault(value, c) || data && !`${data}/`.startsWith(value.replace(/\/*$/, "/")) &&
             `The data in ${data} would lie outside of the shared storage, and each node would have its own.`;
         },
         advice: (value, { v, offers }) => !offerOf(offers.databases, v.config) && v.config && !v.config.startsWith(value) &&
@@ -319,7 +332,7 @@ export const TASKS = {
   },
   balancer: {
     title: "Load balancer", about: "One address in front of several servers, which it checks.", needs: ["networks"],
-    questions: [nameQuestion("balancer"), { ...ADDRESS, fault: routerAddressFault },
+    questions: [nameQuestion("balancer"), { ...ADDRESS, fault: routerAddressFault, advice: linkAdvice },
       { name: "port", label: "Port", help: "TCP; the same on the real servers.", fallback: () => "80", fault: portFault },
       { name: "servers", label: "Real servers", help: "Their addresses, with blanks between.",
         fault: (value) => wordsOf(value).filter((word) => !bitsOf(word) || word.includes("/")).map((word) => `${word} is no IP address.`)[0] },

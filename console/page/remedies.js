@@ -80,7 +80,8 @@ function formOf({ kind, about, remedy, since }) {
   if (remedy.includes("ccs_tool rollback")) return ["Show the versions", "#/configuration/versions"];
   if (remedy.startsWith("ccs_tool update")) return ["Edit the configuration", "#/configuration"];
   if (remedy.startsWith("cman_tool check")) return ["Check this node", "#/settings"];
-  return /\blog\b|remove the cause/.test(remedy) ? ["Show the logs", `#/history/logs/${since || ""}`] : undefined;
+  const isLogged = /^service-(down|failed|unstable)$/.test(kind) || /\blog\b|remove the cause/.test(remedy);
+  return isLogged ? ["Show the logs", `#/history/logs/${since || ""}`] : undefined;
 }
 
 /** @param {State} state @param {Judged} problem */

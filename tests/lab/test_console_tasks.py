@@ -129,6 +129,12 @@ def test_a_web_server_is_set_up_and_edited(site, page, ends, tmp_path):
     page.choose("[name=recovery]", "restart")
     apply_draft(page)
     assert 'recovery="restart"' in site.n2.read(CLUSTER_CONF)
+    begin(page, "Web server")
+    answer(page, storage="(other)")
+    page.fill("input[name=storage]", "LABEL=second")
+    answer(page, mountpoint=MOUNT + "/", config=MOUNT + "/nginx.conf")
+    page.see("Another service mounts its storage here")
+    page.see("Another service uses " + MOUNT)
 
 
 @RELEASE

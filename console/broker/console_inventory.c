@@ -283,6 +283,18 @@ static bool list_databases(json_t *items, struct clu_buf *why)
 	return true;
 }
 
+/* It runs if the file PREFIX NAME SUFFIX exists. */
+static json_t *add_runnable(json_t *items, const char *prefix, const char *name, const char *suffix)
+{
+	json_t *item = add_item(items, name);
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "%s%s%s", prefix, name, suffix);
+	json_object_set_new(item, "running", json_boolean(!lstat(path, &st)));
+	return item;
+}
+
 static bool list_units(json_t *items, struct clu_buf *why)
 {
 	struct clu_buf out = CLU_BUF_INIT;
@@ -294,7 +306,8 @@ static bool list_units(json_t *items, struct clu_buf *why)
 		char name[256], state[16];
 
 		if (sscanf(line, "%255s %15s", name, state) == 2 && !strstr(name, "@."))
-			json_object_set_new(add_item(items, name), "enabled", json_boolean(!strcmp(state, "enabled")));
+			json_object_set_new(add_runnable(items, "/run/systemd/units/invocation:", name, ""), "enabled",
+				json_boolean(!strcmp(state, "enabled")));
 	}
 	return true;
 }
@@ -308,7 +321,8 @@ static bool list_guests(json_t *items, struct clu_buf *why)
 
 		snprintf(link, sizeof(link), GUESTS "/autostart/%s", name);
 		*strrchr(name, '.') = 0;
-		json_object_set_new(add_item(items, name), "enabled", json_boolean(!access(link, F_OK)));
+		json_object_set_new(add_runnable(items, "/run/libvirt/qemu/", name, ".pid"), "enabled",
+			json_boolean(!access(link, F_OK)));
 	}
 	return true;
 }

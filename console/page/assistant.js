@@ -73,8 +73,24 @@ class Run {
     this.subject = task.build(c, draft);
     draft.commit();
     this.note = await task.test?.run(c, draft) || "";
-    const save = { text: "Save the configuration on all nodes.", run: () => this.save(draft) };
+    const save = { text: "Save the configuration on all nodes.",
+      run: async () => this.save(this.done ? await this.rebuild(task, c) : draft) };
     Object.assign(this, { draft, steps: task.steps?.(c, save) || [save], done: 0, next: task.next?.(c) || [] });
+  }
+
+  /**
+   * The steps before the save take time and stop a server, so a version that came meanwhile must not block it.
+   * @param {Task} task @param {Context} c
+   */
+  async rebuild(task, c) {
+    const config = await call("config");
+    const now = { ...c, root: /** @type {Element} */ (new Draft(config).root) };
+    const fault = task.questions.map((question) => c.v[question.name] && question.fault?.(c.v[question.name], now)).find(Boolean);
+    if (fault) throw new Error(`The configuration has changed meanwhile. ${fault} Go back, and correct that.`);
+    const draft = new Draft(config);
+    task.build(now, draft);
+    draft.text = draft.serialize();
+    return draft;
   }
 
   async apply() {
@@ -196,11 +212,12 @@ const summaryCard = ({ summary, subject }) => h("div.card.summary", null, facts(
 const adviceNotice = (advice) => advice.length > 0 && notice("warn", advice.map((text) => h("p", null, text)));
 
 /** @param {Run} run */
-const plan = ({ steps, done, busy, error }) => steps.length > 1 && h("div.card", null, h("h2", null, "Apply takes these steps"),
+const plan = ({ steps, done, busy, error, saved }) => steps.length > 1 && h("div.card", null, h("h2", null, "Apply takes these steps"),
   h("ol.plan", null, steps.map(({ text }, i) => h("li", null,
     mark(i < done && "ok" || i === done && (busy && "busy" || error && "bad") || "off"), h("p.grow", null, text),
     i < done && h("span.dim", null, "done")))),
-  error && done > 0 && h("p", null, "The steps that are done stay in force. Remove the cause, and press Apply to go on."));
+  error && done > 0 && h("p", null, "The steps that are done stay in force. Remove the cause, and press Apply to go on."),
+  error && !saved && steps.slice(0, done).map(({ undo }) => undo && notice("warn", undo)));
 
 /** @param {Task} task @param {Run} run @param {Draft} draft @param {Config} config */
 function reviewStage(task, run, draft, config) {
@@ -208,7 +225,7 @@ function reviewStage(task, run, draft, config) {
     Object.assign(run, { stage: STAGES[0], error: "" });
     redraw();
   };
-  const overtaken = !run.busy && !run.saved && draft.base !== config.version && "Another version is in force. Go back, and review again.";
+  const overtaken = !run.busy && !run.done && draft.base !== config.version && "Another version is in force. Go back, and review again.";
   const off = run.busy && "The change is being applied." || overtaken ||
     !draft.check.data?.findings.valid && "The configuration has errors, or is not checked yet.";
   return [summaryCard(run), adviceNotice(run.advice), plan(run),

@@ -86,6 +86,8 @@ function steps(c, save) {
   const { primary } = c.v;
   return [
     { text: `On ${primary}, add an account for replication, and stop PostgreSQL. Its clients are cut off until the last step.`,
+      undo: `The database is down now. To give up instead, run on ${primary}: pg_ctlcluster ${clusterOf(c.v.config).replace("/", " ")} start. ` +
+        `It starts at boot again once ${c.v.config.replace(/[^/]*$/, "start.conf")} says auto.`,
       run: () => prepare(c, primary, { password, empty_unlogged: Boolean(c.v.unlogged) }) },
     ...standbysOf(c).map(({ node, data }) => ({ run: () => prepare(c, node, { password }),
       text: `On ${node}, stop PostgreSQL, and rename its data folder to ${data}.kept-TIME. Nothing is deleted.` })),

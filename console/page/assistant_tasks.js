@@ -43,7 +43,7 @@ import { bytes } from "./format.js";
  * @property {(c: Context) => [string, string?][]} [next] what is left to the user: sentences, each with a line to copy
  * @property {RegExp} [resolved] the warnings of the rehearsal that the steps resolve
  *
- * @typedef {{text: string, run: () => Promise<unknown>}} Step
+ * @typedef {{text: string, run: () => Promise<unknown>, undo?: string}} Step
  */
 
 /** @type {Record<string, string>} */
@@ -69,6 +69,12 @@ function adviceOn(offer, command) {
   return [offer?.lacking.length && `It is missing on ${offer.lacking.join(", ")}, so the service cannot run there.`,
     enabled.length && `It starts by itself on ${enabled.join(", ")}, but only the cluster may start it. Run there: ${command}`]
     .filter(Boolean).join(" ");
+}
+
+/** @param {Offer | undefined} offer @param {string} command what stops it */
+function runningFault(offer, command) {
+  const nodes = offer?.copies.filter(({ running }) => running).map(({ node }) => node).join(", ");
+  return nodes && `It runs on ${nodes}, and the cluster might start it on a second node. Run there: ${command}. Then look again.`;
 }
 
 /** @param {string} value @param {Context} c */
@@ -298,7 +304,8 @@ export const TASKS = {
     questions: [
       { name: "name", label: "Guest", other: "Another guest…", help: "Shut it down first. Its disks must be on storage that all nodes share.",
         choices: ({ offers, root }) => offers.guests.filter(({ id }) => !used(root, "rm vm", "name").includes(id)).map((offer) => choiceOf(offer)),
-        fault: (value, { root }) => used(root, "rm vm", "name").includes(value) && "The cluster runs this guest already.",
+        fault: (value, { root, offers }) => used(root, "rm vm", "name").includes(value) && "The cluster runs this guest already." ||
+          runningFault(offerOf(offers.guests, value), `virsh shutdown ${value}`),
         advice: (value, { offers }) => adviceOn(offerOf(offers.guests, value), `virsh autostart --disable ${value}`) },
       { name: "xmlfile", label: "Definition", help: "The output of virsh dumpxml, in a file that every node has.", fault: pathFault,
         when: ({ v, offers }) => v.name && !offerOf(offers.guests, v.name) }, PREFERRED],
@@ -325,6 +332,7 @@ export const TASKS = {
       { name: "unit", label: "Unit", other: "Another unit…", help: "It runs on one node at a time.",
         choices: ({ offers, root }) =>
           offers.units.filter(({ id }) => !used(root, "rm systemd", "unit").includes(id)).map((offer) => choiceOf(offer)),
+        fault: (value, { offers }) => runningFault(offerOf(offers.units, value), `systemctl stop ${value}`),
         advice: (value, { offers }) => adviceOn(offerOf(offers.units, value), `systemctl disable --now ${value}`) },
       { ...nameQuestion("app"), fallback: ({ v, root }) => unique(v.unit.replace(/[.@].*/, "") || "app", used(root, "rm [name]", "name")) },
       { ...ADDRESS, optional: true }, OPTIONAL_STORAGE, MOUNTPOINT, PREFERRED],

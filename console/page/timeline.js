@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 // Joins what the nodes have on record into one list of events. No DOM here.
-import { capital, duration } from "./format.js";
+import { capital, duration, shortName } from "./format.js";
 import { moveTime, moveTitle } from "./moves.js";
 
 /**
@@ -31,9 +31,11 @@ const FENCING = {
 function moveEntry(move) {
   const [first] = move.stages;
   const forced = move.stages.some(({ stage }) => ["lost", "failed"].includes(stage));
+  const failure = move.state === "started" ? undefined : move.stages.filter(({ stage }) => stage === "failed").pop();
+  const title = failure ? `${shortName(move.service)} failed${failure.node ? ` on ${failure.node}` : ""}` : moveTitle(move);
   return { time: move.time, kind: "services", key: `${move.service} ${move.from} ${first?.stage}`, move,
     tone: move.state === "failed" && "bad" || forced && "warn" || move.state === "started" && "ok" || "off",
-    title: moveTitle(move) + (move.state === "started" ? ` in ${duration(moveTime(move))}` : ""), cause: first?.why || "" };
+    title: title + (move.state === "started" ? ` in ${duration(moveTime(move))}` : ""), cause: (failure || first)?.why || "" };
 }
 
 /** @param {{t: number, node: string, event: string, why: string}} row @returns {Entry} */

@@ -34,11 +34,14 @@ const fieldsOf = (slots, rule, prefix) =>
 const peakOf = (columns) => Math.max(...columns.map((values) => sum(values || [])));
 
 /**
- * Every node counts the same service, and one that was away has counted less.
+ * Every node counts the same service, but at other instants. So the first node counts, unless it was away for more than a sample.
  * @param {Slot[]} slots @returns {Chart}
  */
 function availability(slots) {
-  const columns = slots.map((slot) => ["up_ms", "planned_ms", "down_ms"].map((field) => Math.max(0, ...valuesOf(slot, "sum", field))));
+  const columns = slots.map((slot) => {
+    const counts = slot.map((point) => ["up_ms", "planned_ms", "down_ms"].map((field) => point.sum?.[field] || 0));
+    return counts.find((values) => sum(values) && sum(values) > peakOf(counts) - 1500 * SAMPLE_S) || [0, 0, 0];
+  });
   const [up, planned, down] = [0, 1, 2].map((k) => sum(columns.map((values) => values[k])));
   return { title: "Up and down", shares: true, say: length, columns: columns.map((values) => (sum(values) ? values : null)),
     summary: up + down ? `${percent(up / (up + down))} up${down ? `, ${length(down)} down` : ""}` : planned && "off as planned" || "",

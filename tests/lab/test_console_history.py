@@ -91,6 +91,14 @@ def test_a_button_runs_only_the_first_command_of_a_remedy_and_no_other(page):
         assert request(remedy) == []
 
 
+def test_a_failed_start_is_listed_with_its_own_reason(page):
+    move = {"service": "service:app", "from": "", "to": "", "state": "recoverable", "time": 1, "stages": [
+        {"stage": "decided", "node": "n1", "why": "lowest id"}, {"stage": "failed", "node": "n1", "why": "no image"}]}
+    entry, = page.driver.execute_async_script("""import('/timeline.js').then((m) =>
+        arguments[1](m.entriesOf([{ node: 'n1', data: { fencing: [], moves: [arguments[0]] } }], [], [])))""", move)
+    assert (entry["title"], entry["cause"]) == ("app failed on n1", "no image")
+
+
 def test_the_logs_of_all_nodes_are_masked_and_bounded(site, page):
     then = int(time.time()) - 600
     for node in (site.n1, site.n2):
@@ -149,8 +157,11 @@ def test_a_chart_joins_the_records_of_the_nodes_and_ignores_an_earlier_round(sit
     plant(site.n1, 30, 10000)
     plant(site.n2, 30, 40000)
     plant(site.n1, 80, 5000)
+    # The two nodes have counted one outage in different minutes.
+    for node, minutes_ago, down_ms in ((site.n1, 41, 7000), (site.n1, 40, 0), (site.n2, 41, 0), (site.n2, 40, 7000)):
+        plant(node, minutes_ago, down_ms)
     page.go("services/service:db")
-    page.see(", 40 s down", ".chart")
+    page.see(", 47 s down", ".chart")
 
 
 def test_the_timeline_lists_each_event_once_with_the_logs_of_both_nodes(site, page):

@@ -176,9 +176,16 @@ def test_a_replicated_database_keeps_the_data_that_a_node_had(site, page):
     page.see("On n1, stop PostgreSQL")
     page.see("replica:db@1 starts")
     assert site.n1.pids_of("postgres") and "does not start" not in page.text()
+    hba = os.path.dirname(lab_postgres.CONFIG) + "/pg_hba.conf"
+    site.n1.run("mv", hba, hba + ".away", check=True)
+    page.click("Apply")
+    page.see("The database is down now")
+    site.n1.run("mv", hba + ".away", hba, check=True)
+    site.n1.run("ccs_tool", "set", "fence_daemon", "post_join_delay=61", timeout=60, check=True)
     page.click("Apply")
     wait_for(lambda: "db runs on n2" in page.text(), page.text, timeout=180, every=1)
     assert lab_postgres.wait_redundant(site.cluster) is site.n2
+    assert 'post_join_delay="61"' in site.n1.read(CLUSTER_CONF)
     page.see("in sync, lag ", "[data-key=Copies]")
     assert ask(VIP, "INSERT INTO written VALUES (8) RETURNING id") == "8\n"
     wait_for(lambda: ask(IPS["a"], "SELECT sum(id), pg_is_in_recovery() FROM written") == "15|t\n", "the standby",
@@ -231,9 +238,12 @@ def test_a_unit(site, page):
         node.write("/var/shop/index.html", "shop")
         node.write("/etc/systemd/system/shop.service", "[Service]\nExecStart=/usr/bin/python3 -m http.server -d "
                    "/var/shop 80\n[Install]\nWantedBy=multi-user.target\n")
-    sh(site.n2, "systemctl enable shop")
+    sh(site.n2, "systemctl enable --now shop")
     begin(page, "Any systemd unit")
     answer(page, unit="shop.service", address=VIP)
+    page.see("It runs on n2")
+    sh(site.n2, "systemctl stop shop")
+    page.click("Look again")
     page.see("It starts by itself on n2")
     sh(site.n2, "systemctl disable shop")
     finish(site, "service:shop")
@@ -272,6 +282,7 @@ def test_a_guest(site, page):
     owner = site.cluster.owner("vm:shop")
     ask = "exec 3<>/dev/tcp/127.0.0.1/7007; printf A >&3; timeout 2 head -c 1 <&3"
     wait_for(lambda: owner.run("bash", "-c", ask).out == "B", "the guest's answer", timeout=90, every=1)
+    assert Client(site.port, "admin").ok("/api/inventory?kind=guests&on=" + owner.name)["items"][0]["running"]
     # It has no system that would shut down.
     sh(owner, "clusvcadm -Z vm:shop; virsh destroy shop; clusvcadm -U vm:shop; clusvcadm -d vm:shop")
 

@@ -31,7 +31,7 @@ export function unique(stem, taken) {
 
 /** @param {string} stem @returns {Question} */
 export const nameQuestion = (stem) => ({ name: "name", label: "Name", help: "The service's name in this console and in clustat.",
-  fallback: ({ root }) => unique(stem, used(root, "rm [name]", "name")),
+  fallback: ({ root }) => unique(stem, used(root, "rm [name]:not(failoverdomain)", "name")),
   fault: (value, { root }) => !/^\w[\w.-]{0,62}$/.test(value) && "Use letters, digits, \".\", \"_\" and \"-\"." ||
     used(root, "rm > service", "name").includes(value) && "A service has this name already." });
 

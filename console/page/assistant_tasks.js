@@ -48,6 +48,8 @@ import { bytes } from "./format.js";
 
 /** @type {Record<string, string>} */
 const SERVERS = { nginx: "nginx", apache: "Apache", postgresql: "PostgreSQL", mysql: "MariaDB or MySQL", nfsserver: "NFS", samba: "Samba" };
+// The cluster itself runs on these.
+const OWN_UNITS = /^(ccsd|cman\w*|corosync.*|dlmd?|fenced|gnbd_\w+|hawser-.*|pulse|qdiskd|rgmanager|systemd-.*)\.service$/;
 /** @type {Record<string, {title: string, stem: string, asks: string[], fixed?: Record<string, string>}>} */
 const FENCE_AGENTS = {
   fence_ipmilan: { title: "BMC with IPMI (iDRAC, iLO, IMM)", stem: "bmc", asks: ["login", "passwd", "cipher"], fixed: { lanplus: "1" } },
@@ -331,7 +333,7 @@ export const TASKS = {
     questions: [
       { name: "unit", label: "Unit", other: "Another unit…", help: "It runs on one node at a time.",
         choices: ({ offers, root }) =>
-          offers.units.filter(({ id }) => !used(root, "rm systemd", "unit").includes(id)).map((offer) => choiceOf(offer)),
+          offers.units.filter(({ id }) => !OWN_UNITS.test(id) && !used(root, "rm systemd", "unit").includes(id)).map((offer) => choiceOf(offer)),
         fault: (value, { offers }) => runningFault(offerOf(offers.units, value), `systemctl stop ${value}`),
         advice: (value, { offers }) => adviceOn(offerOf(offers.units, value), `systemctl disable --now ${value}`) },
       { ...nameQuestion("app"), fallback: ({ v, root }) => unique(v.unit.replace(/[.@].*/, "") || "app", used(root, "rm [name]", "name")) },

@@ -30,9 +30,10 @@ const FENCING = {
 /** @param {Move} move @returns {Entry} */
 function moveEntry(move) {
   const [first] = move.stages;
-  const forced = move.stages.some(({ stage }) => ["lost", "failed"].includes(stage));
-  const failure = move.state === "started" ? undefined : move.stages.filter(({ stage }) => stage === "failed").pop();
-  const title = failure ? `${shortName(move.service)} failed${failure.node ? ` on ${failure.node}` : ""}` : moveTitle(move);
+  const forced = move.stages.some(({ stage }) => /^lost$|failed$/.test(stage));
+  const failure = move.state === "started" ? undefined : move.stages.filter(({ stage }) => stage.endsWith("failed")).pop();
+  const what = { "start failed": "failed to start", "check failed": "failed its check" }[failure?.stage || ""] || "failed";
+  const title = failure ? `${shortName(move.service)} ${what}${failure.node ? ` on ${failure.node}` : ""}` : moveTitle(move);
   return { time: move.time, kind: "services", key: `${move.service} ${move.from} ${first?.stage}`, move,
     tone: move.state === "failed" && "bad" || forced && "warn" || move.state === "started" && "ok" || "off",
     title: title + (move.state === "started" ? ` in ${duration(moveTime(move))}` : ""), cause: (failure || first)?.why || "" };

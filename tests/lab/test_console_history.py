@@ -93,10 +93,11 @@ def test_a_button_runs_only_the_first_command_of_a_remedy_and_no_other(page):
 
 def test_a_failed_start_is_listed_with_its_own_reason(page):
     move = {"service": "service:app", "from": "", "to": "", "state": "recoverable", "time": 1, "stages": [
-        {"stage": "decided", "node": "n1", "why": "lowest id"}, {"stage": "failed", "node": "n1", "why": "no image"}]}
+        {"stage": "decided", "node": "n1", "why": "lowest id"},
+        {"stage": "start failed", "node": "n1", "why": "no image"}]}
     entry, = page.driver.execute_async_script("""import('/timeline.js').then((m) =>
         arguments[1](m.entriesOf([{ node: 'n1', data: { fencing: [], moves: [arguments[0]] } }], [], [])))""", move)
-    assert (entry["title"], entry["cause"]) == ("app failed on n1", "no image")
+    assert (entry["title"], entry["cause"]) == ("app failed to start on n1", "no image")
 
 
 def test_the_logs_of_all_nodes_are_masked_and_bounded(site, page):

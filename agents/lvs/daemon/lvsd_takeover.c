@@ -7,16 +7,18 @@
 #include <fcntl.h>
 #include <malloc.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lvs_clock.h"
 #include "lvsd_priv.h"
 
 #define REQUEST_MAX (PATH_MAX + 64)
-#define TAKEOVER_NICE (-10) /* clients wait, while lvsd, the fence agent and other services compete for the processors */
+#define TAKEOVER_NICE (-10)
 #define WAKE_MS 500 /* a standby that has not begun by then is ended */
 #define FINISH_MS 5000 /* one that has begun is killed after this */
 
@@ -98,6 +100,7 @@ static void serve(const struct lvsd_opts *o, struct lvsd_prepared *p)
 {
 	struct lvsd l = { .opts = o, .loop = qb_loop_create(), .links = -1, .peers.fd = -1, .in_standby = true };
 	struct clu_buf why = CLU_BUF_INIT;
+	uint64_t begin_us = lvs_clock_us(CLOCK_MONOTONIC), took_us;
 	int r;
 
 	if (p->director && (!strcmp(o->director, "auto") || !strcmp(o->director, p->director->ops->name))) {
@@ -106,6 +109,7 @@ static void serve(const struct lvsd_opts *o, struct lvsd_prepared *p)
 	}
 	l.short_probe = lvsd_fitness_saw_router(o->name);
 	r = l.loop ? lvsd_set_up(&l, &why) : -ENOMEM;
+	took_us = lvs_clock_us(CLOCK_MONOTONIC) - begin_us;
 	if (r >= 0 && l.short_probe)
 		r = lvsd_addrs_probe_held(l.addrs, lvs_core_conf(l.core), &why);
 	if (r < 0) {
@@ -113,9 +117,20 @@ static void serve(const struct lvsd_opts *o, struct lvsd_prepared *p)
 		lvsd_log_lines(CLU_WARNING, clu_buf_text(&why));
 		lvsd_end(&l, false);
 	} else {
-		clu_log(CLU_NOTICE, "%s: the standby has taken over", o->name);
+		clu_log(CLU_NOTICE, "%s: the standby has taken over in %.1f ms", o->name, (double)took_us / 1000);
 	}
 	clu_buf_free(&why);
+}
+
+/* Clients wait, while lvsd, the fence agent and other services compete for the processors. A refusal costs only time. */
+static void raise_priority(void)
+{
+	struct sched_param above = { .sched_priority = 0 };
+
+	(void)sched_getparam(0, &above);
+	above.sched_priority++;
+	if (sched_setscheduler(0, SCHED_RR, &above) < 0)
+		(void)setpriority(PRIO_PROCESS, 0, TAKEOVER_NICE);
 }
 
 void lvsd_takeover(const struct lvsd_opts *o, struct lvsd_prepared *p)
@@ -125,7 +140,7 @@ void lvsd_takeover(const struct lvsd_opts *o, struct lvsd_prepared *p)
 	pid_t other;
 	int lock;
 
-	(void)setpriority(PRIO_PROCESS, 0, TAKEOVER_NICE); /* a refusal costs only time */
+	raise_priority();
 	/* An end between adding an address and recording it would leave that address for ever. */
 	(void)signal(SIGTERM, SIG_IGN);
 	lock = lvsd_run_lock(o->pidfile, &other);

@@ -8,6 +8,11 @@ static bool comparable(const struct pulse_fitness *a, const struct pulse_fitness
 	return a->reach.plan && b->reach.plan;
 }
 
+static bool has_lost_all_servers(const struct pulse_fitness *f)
+{
+	return !f->reach.servers && !(f->reach.plan & PULSE_PLAN_NO_SERVERS);
+}
+
 int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitness *b)
 {
 	if (a->health != PULSE_UNABLE && b->health != PULSE_UNABLE && comparable(a, b)) {
@@ -17,7 +22,7 @@ int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitn
 			return b->reach.program_failed - a->reach.program_failed;
 		/* Of different lists of servers, only "none answers" can be compared. */
 		if (a->reach.servers != b->reach.servers &&
-			(a->reach.plan == b->reach.plan || !a->reach.servers || !b->reach.servers))
+			(a->reach.plan == b->reach.plan || has_lost_all_servers(a) || has_lost_all_servers(b)))
 			return a->reach.servers - b->reach.servers;
 	}
 	return (int)a->health - (int)b->health;

@@ -14,6 +14,8 @@ enum pulse_health { PULSE_UNABLE,
 	PULSE_HEALTHY,
 	PULSE_NHEALTHS };
 
+#define PULSE_PLAN_NO_SERVERS (1u << 31) /* in a plan: no real server is asked */
+
 /* What answers a router's ARP requests and neighbour solicitations. */
 struct pulse_reach {
 	uint32_t plan; /* hash of what is asked and counted. 0: nothing is known */

@@ -103,6 +103,7 @@ void pulse_survey_init(struct pulse_survey *s, const struct lvs_conf *conf, cons
 	}
 	for (unsigned i = 0; i < conf->n_plain; i++)
 		(void)add_public(s, conf->plain[i].dev);
+	s->plan = s->n_hosts ? s->plan & ~PULSE_PLAN_NO_SERVERS : s->plan | PULSE_PLAN_NO_SERVERS;
 	if (partner->family != AF_UNSPEC)
 		s->hosts[s->n_hosts++] = (struct pulse_host){ .addr = *partner, .kind = PULSE_HOST_PARTNER };
 	s->plan |= 1;

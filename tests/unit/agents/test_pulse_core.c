@@ -302,6 +302,7 @@ static void test_routers_with_different_servers_are_compared(void **state)
 	begin(&w, 18, 0);
 	finds(&w, 0, (struct pulse_reach){ .plan = 1, .servers = 2 });
 	finds(&w, 1, (struct pulse_reach){ .plan = 3, .servers = 3 });
+	finds(&w, 0, (struct pulse_reach){ .plan = 1 | PULSE_PLAN_NO_SERVERS });
 	assert_serves(w, 0);
 	finds(&w, 0, (struct pulse_reach){ .plan = 1 });
 	assert_serves(w, 1);

@@ -99,7 +99,8 @@ static void service(struct problems *p, const json_t *s, bool maintenance)
 		problem_remedy(f, "remove the cause, then clusvcadm -c %s", name);
 	}
 	if (runs && is_set(s, "frozen") && !maintenance) {
-		f = add(p, PROBLEM_WARNING, "service-frozen", s, "is frozen");
+		/* A freeze is no transition, so its time is known only from the decision. */
+		f = problem_add(p, PROBLEM_WARNING, "service-frozen", ABOUT("service", name), "%s is frozen", name);
 		problem_cause(f, "%s", text_of(s, "decision"));
 		problem_cause(f, "it is not checked, and does not fail over");
 		problem_remedy(f, "when the work is done: clusvcadm -U %s", name);

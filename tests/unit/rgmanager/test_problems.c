@@ -204,11 +204,22 @@ static void the_loss_of_n1_is_judged_by_all_three_questions(void **state)
 	}
 }
 
+static void a_freeze_is_not_dated_by_the_start(void **state)
+{
+	json_t *result = judge("{" SERVICE("'state_name':'started','frozen':true,'last_transition':100") "}");
+	const json_t *frozen = json_array_get(GET(result, "problems"), 0);
+
+	assert_string_equal(text_of(frozen, "kind"), "service-frozen");
+	assert_null(GET(frozen, "since"));
+	json_decref(result);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_state_has_its_problems),
 		cmocka_unit_test(a_dangerous_remedy_has_its_warning),
+		cmocka_unit_test(a_freeze_is_not_dated_by_the_start),
 		cmocka_unit_test(a_remedy_has_all_its_steps),
 		cmocka_unit_test(the_loss_of_n1_is_judged_by_all_three_questions),
 	};

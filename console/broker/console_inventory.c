@@ -295,19 +295,31 @@ static json_t *add_runnable(json_t *items, const char *prefix, const char *name,
 	return item;
 }
 
+/* Not a template, an alias or a masked unit; of a package's units, only one that can be enabled. */
+static bool is_offered_unit(const char *path, const char *name)
+{
+	char real[PATH_MAX];
+
+	return !strstr(name, "@.") && realpath(path, real) && !strcmp(strrchr(real, '/') + 1, name) &&
+	       (!strncmp(path, "/etc/", strlen("/etc/")) || strstr(file_text(path), "[Install]"));
+}
+
+/* "systemctl list-unit-files" keeps systemd busy for seconds, and starts and logins wait meanwhile. */
 static bool list_units(json_t *items, struct clu_buf *why)
 {
-	struct clu_buf out = CLU_BUF_INIT;
+	glob_t units = matches("{/etc,/run,/usr/local/lib,/usr/lib,/lib}/systemd/system/*.service");
+	glob_t links = matches("/etc/systemd/system/*.{wants,requires}/*.service");
+	json_t *enabled = json_object(), *seen = json_object();
 
-	if (CONSOLE_RUN(&out, why, CONSOLE_SYSTEMCTL, "list-unit-files", "--type=service", "--state=enabled,disabled",
-		    "--no-legend", "--full"))
-		return false;
-	for (const char *line; (line = strsep(&out.data, "\n"));) {
-		char name[256], state[16];
+	for (size_t i = 0; i < links.gl_pathc; i++)
+		json_object_set_new(enabled, strrchr(links.gl_pathv[i], '/') + 1, json_true());
+	for (size_t i = 0; i < units.gl_pathc; i++) {
+		const char *name = strrchr(units.gl_pathv[i], '/') + 1;
 
-		if (sscanf(line, "%255s %15s", name, state) == 2 && !strstr(name, "@."))
+		if (!json_object_get(seen, name) && is_offered_unit(units.gl_pathv[i], name))
 			json_object_set_new(add_runnable(items, "/run/systemd/units/invocation:", name, ""), "enabled",
-				json_boolean(!strcmp(state, "enabled")));
+				json_boolean(json_object_get(enabled, name)));
+		json_object_set_new(seen, name, json_true());
 	}
 	return true;
 }

@@ -44,6 +44,17 @@ bool cman_report_learn(json_t *secrets, const struct clu_node *whole, const stru
 	return ok;
 }
 
+/* An agent's token is a secret. That of <totem> is a time, which the reader of a report needs. */
+static void show_totem_token(const char *line, char *hidden)
+{
+	const char *totem = strstr(line, "<totem "), *value = totem ? strstr(totem, " token=\"") : NULL;
+
+	if (!value || value > totem + strcspn(totem, ">"))
+		return;
+	value += strlen(" token=\"");
+	memset(hidden + (value - line), 0, strspn(value, "0123456789"));
+}
+
 /* Sets hidden[i] for each byte of the line that belongs to a secret. Secrets may overlap. */
 static void find_secrets(const json_t *secrets, const char *line, size_t len, char *hidden)
 {
@@ -58,6 +69,7 @@ static void find_secrets(const json_t *secrets, const char *line, size_t len, ch
 	if (clu_secret_shown(NULL, "", line) != line)
 		for (size_t at = 0; at < len; at++)
 			memset(hidden + at, 1, clu_secret_at("", line, line, len, at));
+	show_totem_token(line, hidden);
 }
 
 void cman_report_mask(const json_t *secrets, const struct clu_buf *text, struct clu_buf *ret)

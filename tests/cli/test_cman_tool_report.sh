@@ -21,6 +21,7 @@ chmod +x "$tmp"/bin/*
 cat >"$HAWSER_CONF" <<X
 <cluster name="alpha" config_version="7">
   <!-- planted-comment -->
+  <totem token="3000"/>
   <clusternodes>
     <clusternode name="$self" nodeid="1"/><clusternode name="other2" nodeid="2"/><clusternode name="other3" nodeid="3"/>
   </clusternodes>
@@ -52,7 +53,7 @@ has "$r/$self/logs/fenced.log" 'agent said \*\*\*, \*\*\* and \*\*\*$' 'goes on 
 has "$r/$self/logs/fenced.log.2" 'rotated \*\*\*'
 has "$r/$self/logs/console-audit.log" audited
 has "$r/$self/logs/journal.txt" 'Command line'
-has "$r/$self/cluster.conf" 'ipaddr="10.9.0.1" passwd="\*\*\*"'
+has "$r/$self/cluster.conf" 'ipaddr="10.9.0.1" passwd="\*\*\*"' 'totem token="3000"'
 has "$r/$self/state/kernel.txt" Linux
 has "$r/other2/logs/rgmanager.log" 'from the second node'
 has "$r/other3/missing.txt" 'did not send'

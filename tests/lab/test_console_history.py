@@ -121,7 +121,7 @@ def test_the_report_has_all_nodes_and_no_secret(site, page, tmp_path):
     assert "incomplete" not in name
     for node in ("n1", "n2"):
         assert [line.split()[-1] for line in files[node + "/logs/agent.log"].splitlines()] == noise + ["***"]
-        assert "spare" in files[node + "/cluster.conf"] and "service:db" in files[node + "/state/services.txt"]
+        assert "spare" in files[node + "/cluster.conf"] and "Linux " + node in files[node + "/state/kernel.txt"]
     for secret in (PLANTED, lab_console.PASSWORD, site.n2.read("/var/lib/hawser/metrics.token").strip()):
         assert secret not in str(files)
 

@@ -34,7 +34,7 @@ DOMAIN = ('<failoverdomains><failoverdomain name="d" ordered="1"><failoverdomain
 
 
 def await_status(node, text):
-    sh(node, "for try in $(seq 60); do clustat | grep %s && exit; sleep 1; done; clustat; dmesg | tail -n 20; exit 1"
+    sh(node, "for try in $(seq 60); do clustat | grep %s && exit; sleep 3; done; clustat; dmesg | tail -n 20; exit 1"
        % shlex.quote(text))
 
 
@@ -73,7 +73,8 @@ class Pair:
         sh(self.standby, CUT + "rm -f /run/fencings")
         sh(self.primary, "rm -f /run/fencings")
         self.write()
-        sh(self.standby, "clustat | grep 'is not in sync'; ! drbdadm primary r0")
+        assert "is not in sync" in sh(self.standby, "until clustat | grep standby,; do :; done")
+        sh(self.standby, "! drbdadm primary r0")
         sh(self.primary, "! clusvcadm -r files -m " + self.standby.address)
         on_both([self.primary, self.standby], "[ ! -e /run/fencings ]")
         sh(self.standby, MEND)
@@ -113,24 +114,18 @@ def set_up_as_the_guide_says(boot, tmp_path_factory):
         node.kill()
 
 
-@pytest.mark.parametrize("fault", (FAULTS * max(ROUNDS, 1))[:3 * max(ROUNDS, 1)])
-def test_no_write_is_lost_and_redundancy_returns(mirror, fault):
-    mirror.await_standby()
-    mirror.write()
-    getattr(mirror, fault)()
-    mirror.await_standby()
-
-
 def test_a_preferred_node_is_promoted_only_after_it_has_met_its_peer(mirror):
     update(mirror.primary, DOMAIN % (mirror.primary.address, mirror.standby.address)
            + SERVICE.replace("<service ", '<service domain="d" '))
     mirror.await_standby()
+    mirror.write()
     mirror.crash(at_boot=CUT)
     await_status(mirror.primary, mirror.standby.address + ": standby")
     mirror.write()
     assert sh(mirror.standby, "drbdadm role r0").startswith("Secondary")
     sh(mirror.standby, MEND)
     mirror.swap()
+    update(mirror.primary, SERVICE)
     mirror.await_standby()
 
 
@@ -150,21 +145,32 @@ def test_a_standby_without_the_handler_is_not_in_sync(mirror):
 
 def test_restarted_copies_that_cannot_meet_are_not_promoted(mirror):
     nodes = [mirror.primary, mirror.standby]
-    sh(mirror.primary, "clusvcadm -d files | grep 'still runs'")
-    for verb, before in ("-d", ""), ("-e", CUT):
+    sh(mirror.primary, "clusvcadm -d files")
+    for verb in "-d", "-e":
         for node in nodes:
-            sh(node, before + "clusvcadm %s replica:files -m %s" % (verb, node.address))
+            sh(node, "clusvcadm %s replica:files -m %s" % (verb, node.address))
+        if verb == "-d":
+            sh(mirror.standby, CUT)
     for node in nodes:
         await_status(node, node.address + ": standby, in sync")
-    sh(mirror.primary, "clusvcadm -e files && exit 1; grep 'has not met its peer' /var/log/cluster/rgmanager.log")
+    sh(mirror.primary, "! clusvcadm -e files")
+    sh(mirror.primary, "grep 'has not met its peer' /var/log/cluster/rgmanager.log")
     sh(mirror.primary, "clusvcadm -d files")
-    on_both(nodes, MEND)
+    sh(mirror.standby, MEND)
     sh(mirror.primary, "clusvcadm -e files -m " + mirror.primary.address)
+    mirror.await_standby()
+
+
+@pytest.mark.parametrize("fault", (FAULTS * max(ROUNDS, 1))[:3 * max(ROUNDS, 1)])
+def test_no_write_is_lost_and_redundancy_returns(mirror, fault):
+    mirror.await_standby()
+    mirror.write()
+    getattr(mirror, fault)()
     mirror.await_standby()
 
 
 def test_an_unsafe_setting_is_named_and_bars_the_standby(mirror):
     sh(mirror.primary, "drbdsetup disk-options 0 --fencing=dont-care")
     await_status(mirror.primary, "is not in sync")
-    sh(mirror.primary, "cman_tool check | grep 'fencing dont-care'")
+    sh(mirror.primary, "until cman_tool check | grep 'fencing dont-care'; do sleep 3; done")
     sh(mirror.primary, "ccs_config_validate 2>&1 | grep 'fencing dont-care'")

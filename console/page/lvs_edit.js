@@ -36,8 +36,9 @@ const parsed = new WeakMap();
  * @param {State} state
  */
 export function configuredRouters(state) {
-  if (!state.quorum) return { data: { config: null, elements: [] } };
-  const { data: config, error } = query("config", state.quorum.config_version);
+  // A slow corosync is no sign that there is no cluster. An edit of this node's file would then miss the router.
+  if (!state.quorum && (state.daemons?.ccsd === "down" || state.pulse)) return { data: { config: null, elements: [] } };
+  const { data: config, error } = query("config", state.quorum?.config_version);
   if (config && !parsed.has(config)) parsed.set(config, lvsElements(new DOMParser().parseFromString(config.xml, "application/xml").documentElement));
   return { error, data: config && { config, elements: parsed.get(config) } };
 }

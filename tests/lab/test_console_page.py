@@ -160,6 +160,13 @@ def test_no_storage_is_offered_while_a_node_cannot_list_its_disks(page):
     page.see("Not every node has listed its disks", "[data-key=storage]")
 
 
+def test_a_router_stays_the_clusters_while_corosync_is_slow(page):
+    def edits_a_file(daemons):
+        return page.driver.execute_async_script("""import('/lvs_edit.js').then((m) => arguments[1](
+            m.configuredRouters({ quorum: null, daemons: arguments[0] }).data?.config === null))""", daemons)
+    assert [edits_a_file(daemons) for daemons in ({"ccsd": "up"}, None, {"ccsd": "down"})] == [False, False, True]
+
+
 def test_a_field_is_kept_when_a_notice_above_it_goes(page):
     assert page.driver.execute_async_script("""import('/dom.js').then(({ h, patch }) => {
         const editor = () => h('div.editor', null, h('input'));

@@ -203,7 +203,7 @@ export function editRouter(state, router, route) {
     const { data, error } = query(originPath(router, node));
     if (error) {
       return problem(notice("warn", h("b", null, `The router's file on ${node} cannot be taken into cluster.conf. `), h("p.lines", null, error),
-        "Remove the cause, or edit the file by hand on every node."));
+        "Remove the cause, or edit the file by hand on every node.", h("div.buttons", null, button("Try again", refresh))));
     }
     return data ? editor(router, route, ["cluster.conf", config.version, data.digest], () => new ElementDraft(router, config, { ...data, node }))
       : problem(loaded({}, () => ""));

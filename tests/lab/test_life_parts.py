@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The parts of bench/life that need no cluster: stories, edits, the reading of power records and of advice."""
+import dataclasses
 import collections
 import copy
 import random
@@ -24,6 +25,8 @@ assert life_run  # it registers all steps
 def drawn(seed, count):
     dice = random.Random(seed)
     shape = life_draw.draw_shape(dice)
+    if seed % 4 == 3 and not shape.released:
+        shape = dataclasses.replace(shape, replicated=1)
     conf = life_file.first_version(shape, range(1, shape.nodes + 1))
     conf.set("config_version", "2")
     return Story(shape, (*life_draw.upgrade_rounds(dice, SCHEMA, shape),

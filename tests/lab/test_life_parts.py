@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The parts of bench/life that need no cluster: stories, edits, the reading of power records and of advice."""
-import dataclasses
 import collections
 import copy
+import dataclasses
 import random
 import subprocess
 from unittest import mock

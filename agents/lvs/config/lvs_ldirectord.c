@@ -158,6 +158,8 @@ static void put_http(struct lvs_source *src, const struct stmt *v, const char *k
 {
 	lvs_source_put(src, v, "check = %s\n", kind);
 	lvs_source_warn(src, v, "the check follows no redirect; request the final page, or see check_status in lvs.cf(5)");
+	if (!strcmp(kind, "https"))
+		lvs_source_warn(src, v, "the check does not verify the certificate of a server");
 	put_page(src, stmt_take(v, "request"), 1, stmt_take(v, "receive"), 1);
 	lvs_source_put_value(src, stmt_take(v, "virtualhost"), "check_host");
 }

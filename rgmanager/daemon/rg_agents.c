@@ -49,6 +49,8 @@ struct entry {
 struct owner {
 	struct owner *next;
 	struct timespec changed;
+	bool known;
+	int64_t retry_ms; /* while it is not known */
 	char package[128]; /* "": the site */
 	char path[];
 };
@@ -340,11 +342,18 @@ static void check_library(struct entry *e)
 			e->path, missing);
 }
 
+static int64_t retry_time(int64_t begun_ms)
+{
+	int64_t pause = (now_ms() - begun_ms) * RETRY_TIMES;
+
+	return now_ms() + (pause > RETRY_LEAST_MS ? pause : RETRY_LEAST_MS);
+}
+
 static void read_entry(const struct rg_agents *a, struct entry *e, const struct rg_agent_choice *choice)
 {
 	const struct clu_node *of = choice->entry;
 	struct clu_buf xml = CLU_BUF_INIT, errs = CLU_BUF_INIT;
-	int64_t begun = now_ms(), took;
+	int64_t begun = now_ms();
 	int r = rg_agents_run((const char *[]){ e->path, "meta-data", NULL }, "", &xml);
 
 	*e->why = '\0';
@@ -376,8 +385,7 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 		e->meta->processes = processes_of(e->type);
 	if (e->meta)
 		contain_sessions(e->meta);
-	took = now_ms() - begun;
-	e->retry_ms = now_ms() + (took * RETRY_TIMES > RETRY_LEAST_MS ? took * RETRY_TIMES : RETRY_LEAST_MS);
+	e->retry_ms = retry_time(begun);
 	clu_buf_free(&xml);
 	clu_buf_free(&errs);
 }
@@ -433,6 +441,7 @@ static bool same_time(struct timespec a, struct timespec b)
 static int ignore_packaged(struct rg_agents *a, struct rg_agent_choice *c)
 {
 	struct owner *o = a->owners;
+	int64_t begun = now_ms();
 	struct stat st;
 
 	if (stat(c->path, &st) < 0)
@@ -445,11 +454,16 @@ static int ignore_packaged(struct rg_agents *a, struct rg_agent_choice *c)
 			return -ENOMEM;
 		memcpy(o->path, c->path, strlen(c->path));
 		o->changed = st.st_mtim;
-		/* Without an answer the program counts as the site's, and stays so: an agent must not change by itself. */
-		(void)inspect("package", o->path, NULL, o->package, sizeof(o->package));
 		o->next = a->owners;
 		a->owners = o;
 	}
+	if (!o->known && begun >= o->retry_ms) {
+		o->known = inspect("package", o->path, NULL, o->package, sizeof(o->package)) == 0;
+		o->retry_ms = retry_time(begun);
+	}
+	/* Either guess could run the wrong agent. */
+	if (!o->known)
+		return -EAGAIN;
 	if (!*o->package)
 		return 0;
 	c->ignored = o->path;
@@ -513,6 +527,13 @@ static const struct rg_meta *lookup(void *ctx, const char *type, const char **wh
 
 	if (r == -ENOMEM) {
 		*why = "out of memory";
+		return NULL;
+	}
+	if (r == -EAGAIN) {
+		snprintf(a->why, sizeof(a->why), "cannot choose its resource agent \"%.60s\": the package database did not answer; "
+						 "it is asked again within two minutes",
+			type);
+		*why = a->why;
 		return NULL;
 	}
 	if (r == -EPERM) {

@@ -40,6 +40,10 @@ package() {
 # drbd-utils, with and without dpkg.
 agent drbd.sh '#  Copyright LINBIT, 2008'
 expect 0 "^drbd +hawser +$ours/hawser/drbd" "${rg_test[@]}" agents drbd
+# A package database that hangs does not make the file the site's.
+mkfifo "$tmp/dpkg/info/drbd-utils.md5sums"
+expect 1 'the package database did not answer' "${rg_test[@]}" agents drbd
+rm "$tmp/dpkg/info/drbd-utils.md5sums"
 package drbd-utils 'LINBIT <support@example.org>' drbd.sh
 expect 0 "$shared/drbd.sh is ignored, because the package drbd-utils" "${rg_test[@]}" agents drbd
 expect 0 '^Agent: drbd$' "${rg_test[@]}" rules drbd

@@ -21,7 +21,9 @@ void sim_draw_clusvcadm(struct sim_draw *d, struct sim_fault *f)
 		return;
 	}
 	sim_conf_some_service(&d->dice, f->text, sizeof(f->text));
-	f->node2 = f->num[0] == SIM_OP_MIGRATE || sim_dice_chance(&d->dice, 500) ? 1 + (unsigned)sim_dice_below(&d->dice, d->n_nodes) : 0;
+	f->node2 = 0;
+	if (f->num[0] == SIM_OP_MIGRATE || sim_dice_chance(&d->dice, 500))
+		f->node2 = 1 + (unsigned)sim_dice_below(&d->dice, d->n_nodes);
 	f->num[1] = !f->node2 && sim_dice_chance(&d->dice, 500);
 }
 

@@ -115,6 +115,12 @@ done <<X
 1|one argument too many|rg_test $tmp $src rules
 X
 
+# The built script reads the installed libraries, so this copy reads those of the source.
+sed "s|@agentdir@|$src/agents/resource|" "$src/agents/resource/hawser-postgres.in" >"$tmp/hawser-postgres"
+expect 2 'takes one' sh "$tmp/hawser-postgres" --cluster 15/a --cluster 15/b primary n2
+expect 2 'primary only' sh "$tmp/hawser-postgres" --empty-unlogged standby n2
+tested["hawser-postgres"]=1
+
 cmp "$src/conf/cluster.conf.sample" "$f" || { echo "FAIL: a refused command has changed the file"; failed=1; }
 # A new tool needs a row. Every word of clulog is its message; cman_notify is a script that daemons run.
 for tool in $(sed -n '/^complete -F/,$p' "$src/conf/completion/hawser" | tr -d '\134'); do

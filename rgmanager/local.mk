@@ -136,6 +136,7 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 	rgmanager/daemon/rg_events_dir.h rgmanager/daemon/rg_events_dir.c rgmanager/daemon/rg_addresses.h rgmanager/daemon/rg_addresses.c \
 	rgmanager/daemon/rg_cgroup.h rgmanager/daemon/rg_cgroup.c rgmanager/daemon/rg_procs.h rgmanager/daemon/rg_procs.c \
 	rgmanager/daemon/rg_standby.h rgmanager/daemon/rg_standby.c \
+	rgmanager/daemon/rg_takeover.h rgmanager/daemon/rg_takeover.c \
 	rgmanager/daemon/rg_definitions_dir.h rgmanager/daemon/rg_definitions_dir.c \
 	rgmanager/daemon/rg_block_device.h rgmanager/daemon/rg_block_device.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)

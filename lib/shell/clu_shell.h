@@ -107,6 +107,7 @@ struct clu_daemon {
 	void *(*core_new)(void *opt_ctx, const char **why);
 	void (*core_free)(void *core);
 	const struct clu_device_ops *device;	/* NULL: none */
+	void (*before_child)(const struct clu_run *run);	/* called for each RUN action; may be NULL */
 };
 
 /*

@@ -134,6 +134,8 @@ static void carry_out(struct clu_shell *s, const struct clu_action *a, uint64_t 
 		clu_ipc_server_notify(s->ipc, a->u.bytes.data, a->u.bytes.len);
 		break;
 	case CLU_ACT_RUN:
+		if (s->d->before_child)
+			s->d->before_child(&a->u.run);
 		clu_children_run(s->children, &a->u.run);
 		break;
 	case CLU_ACT_KILL:

@@ -21,6 +21,7 @@
 #include "rg_pids.h"
 #include "rg_procs.h"
 #include "rg_standby.h"
+#include "rg_takeover.h"
 
 static struct rg_options options;
 static const char *agent_path;
@@ -340,6 +341,7 @@ int main(int argc, char **argv)
 		.core_new = core_new,
 		.core_free = core_free,
 		.device = &device_ops,
+		.before_child = rg_takeover_request,
 	};
 
 	int r;

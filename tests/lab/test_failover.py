@@ -64,6 +64,7 @@ def test_owner_crashes(cluster):
     run = lab_witness.runs(cluster.lab, "w")[-1]
     assert off and off[0] < run.begin, "the old owner must be off before the service starts elsewhere"
     wait_for(lambda: client.ask(lab_conf.URL, 1)[0].ok, "an answer through the new owner")
+    assert "the standby has taken over" in cluster.lab.node(run.node).log("lvsd.log")
     cluster.wait_members()
     assert cluster.status().services[W].owner == run.node, "nofailback: it stays where it runs"
 

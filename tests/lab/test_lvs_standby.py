@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The standby process takes over at the agent's start, and never after a stop. A locked pid file plays rgmanager."""
+"""The standby process takes over at the service's start, and never after a stop. A locked pid file plays rgmanager."""
 import fcntl
 import os
 import signal
@@ -46,9 +46,10 @@ def end_standby(site, number):
     wait_for(lambda: has_ended(site), "the end of the standby")
 
 
-def wake(site):
-    """What is left of a start whose agent was killed before it ran lvsd."""
-    run_file(site, "request").write_text(f"--director={DIRECTOR}\n-c\n{site.conf}\n")
+def wake(site, config=""):
+    """What rgmanager does before it runs the agent's start."""
+    run_file(site, "request").write_text(
+        f"OCF_RESKEY_director={DIRECTOR}\0OCF_RESKEY_file={site.conf}\0OCF_RESKEY_config={config}\0")
     with open(run_file(site, "wake"), "r+b", buffering=0) as fifo:
         fifo.write(b"\n")
 
@@ -79,6 +80,11 @@ def test_standby_serves_without_lvsd(site):
     wake(site)
     wait_for(lambda: site.ask(VIP, timeout=1), lambda: log(site))
     assert table(site).startswith(held.split("\n")[0]), "the handle is that of the dormant table"
+
+
+def test_inline_configuration_wins_over_the_file(site):
+    wake(site, (GATEWAYS + block(4, 100, "", 8080)).replace("\n", ";"))
+    assert wait_for(lambda: site.ask(VIP, timeout=1), lambda: log(site)).endswith(":8080")
 
 
 def test_standby_captures_no_traffic_and_leaves_no_table(site):
@@ -125,11 +131,13 @@ def test_standby_leaves_the_table_of_a_killed_router_alone(site):
 
 @pytest.mark.parametrize("recent", (True, False))
 def test_lvsd_adopts_the_takeover_and_only_recent_states(site, recent):
+    wake(site)
     agent(site, "start")
     site.run("r1", "lvsadm", "drain", "web2")
     agent(site, "stop")
     if not recent:
         os.utime(run_file(site, "servers"), (0, 0))
+    wake(site)
     agent(site, "start")
     assert "the standby has taken over" in log(site)
     assert {site.ask(VIP) for _ in range(4)} == ({"web1:80"} if recent else {"web1:80", "web2:80"})
@@ -145,6 +153,7 @@ def test_standby_that_hangs_adds_no_address_after_a_stop(site):
 
 def test_address_of_another_host_is_not_taken(site):
     site.ip("r2", f"addr add {VIP}/24 dev eth50")
+    wake(site)
     done = agent(site, "start", check=False)
     site.ip("r2", f"addr del {VIP}/24 dev eth50")
     assert done.returncode == 1 and "another host has this address" in done.stderr

@@ -14,10 +14,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "clu_store.h"
 #include "lvs_clock.h"
 #include "lvsd_priv.h"
 
-#define REQUEST_MAX (PATH_MAX + 64)
+#define REQUEST_MAX (1u << 20)
 #define TAKEOVER_NICE (-10)
 #define WAKE_MS 500 /* a standby that has not begun by then is ended */
 #define FINISH_MS 5000 /* one that has begun is killed after this */
@@ -79,20 +80,24 @@ int lvsd_takeover_listen(const char *name)
 	return fd < 0 ? -errno : fd;
 }
 
-/* The request has lvsd's options, one a line: --name=, --director=, perhaps --inline, then -c and the file. */
-static bool read_request(char *text, struct lvsd_opts *o)
+/* The request is the agent's environment; each variable ends with a NUL. An empty value counts as missing. */
+static const char *parameter(const struct clu_buf *request, const char *key, const char *otherwise)
 {
-	static const char director[] = "--director=";
-	const char *word;
+	for (const char *e = request->data; e < request->data + request->len; e += strlen(e) + 1)
+		if (!strncmp(e, key, strlen(key)) && e[strlen(key)])
+			return e + strlen(key);
+	return otherwise;
+}
 
-	o->is_inline = false;
-	while ((word = strsep(&text, "\n")) != NULL && strcmp(word, "-c") != 0) {
-		if (!strncmp(word, director, strlen(director)))
-			o->director = word + strlen(director);
-		o->is_inline |= !strcmp(word, "--inline");
-	}
-	o->conf_file = strsep(&text, "\n");
-	return text && !*text && *o->conf_file == '/';
+/* Chooses as the agent does. An inline configuration replaces the request in its file, whose path goes to "path". */
+static bool read_request(const struct clu_buf *request, struct lvsd_opts *o, char path[PATH_MAX])
+{
+	const char *config = parameter(request, "OCF_RESKEY_config=", NULL);
+
+	o->director = parameter(request, "OCF_RESKEY_director=", "auto");
+	o->is_inline = config != NULL;
+	o->conf_file = config ? path : parameter(request, "OCF_RESKEY_file=", LVSD_DEFAULT_CONF);
+	return !config || (lvsd_run_path(o->name, LVSD_REQUEST, path) == 0 && clu_store_write(path, config, strlen(config), 0600) == 0);
 }
 
 /* lvsd's parts are not freed: closing their sockets takes the kernel tens of milliseconds, and lvsd is waiting. */
@@ -142,6 +147,7 @@ void lvsd_takeover(const struct lvsd_opts *o, struct lvsd_prepared *p)
 {
 	struct clu_buf request = CLU_BUF_INIT;
 	struct lvsd_opts asked = *o;
+	char path[PATH_MAX];
 	pid_t other;
 	int lock;
 
@@ -150,7 +156,7 @@ void lvsd_takeover(const struct lvsd_opts *o, struct lvsd_prepared *p)
 	lock = lvsd_run_lock(o->pidfile, &other);
 	if (lock < 0)
 		return;
-	if (lvsd_file_read(o->name, LVSD_REQUEST, REQUEST_MAX, &request, NULL) >= 0 && read_request(request.data, &asked))
+	if (lvsd_file_read(o->name, LVSD_REQUEST, REQUEST_MAX, &request, NULL) >= 0 && read_request(&request, &asked, path))
 		serve(&asked, p);
 	clu_buf_free(&request);
 	close(lock);

@@ -2,8 +2,9 @@
 /*
  * The standby process serves clients before lvsd has loaded its libraries.
  *
- * The agent's start writes a request file and wakes the standby through a FIFO. That activates the table, adds the addresses,
- * records both and exits. The agent runs lvsd in any case, which adopts them as it does after a crash, and gives the verdict.
+ * Before rgmanager runs the agent's start, it writes a request file and wakes the standby through a FIFO (rg_takeover.c).
+ * The standby activates the table, adds the addresses, records both and exits.
+ * The agent runs lvsd in any case, which adopts them as it does after a crash, and gives the verdict.
  * Every start and stop first calls lvsd_takeover_settle(), so no request is carried out after it.
  *
  * With the nft director the kernel already holds the table, dormant. ip_vs has no such state: it would capture the traffic of a

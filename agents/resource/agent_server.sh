@@ -148,14 +148,17 @@ claim_pid_file()
 }
 
 # Sets $addresses to the addresses of the service. It is empty if one of them is started only after this server.
+# $addresses_up has those that are up in any case, for servers that listen only on localhost by default.
 read_addresses()
 {
-	addresses=$OCF_RESKEY_RGMANAGER_ip
-	for address in $addresses; do
-		[ -z "$(ip -o address show to "$address")" ] || continue
-		say warning "$address is not up yet, so the server listens as its configuration says: start the <ip> before the server"
+	addresses=$OCF_RESKEY_RGMANAGER_ip addresses_up=
+	for address in $OCF_RESKEY_RGMANAGER_ip; do
+		if [ -n "$(ip -o address show to "$address")" ]; then
+			addresses_up=${addresses_up:+$addresses_up }$address
+			continue
+		fi
+		say warning "$address is not up yet, so the server may not listen on it: start the <ip> before the server"
 		addresses=
-		break
 	done
 	export addresses
 }

@@ -56,7 +56,7 @@ check_setup()
 # The service's address comes later than the server, and the peers use the node's own.
 read_addresses()
 {
-	addresses=
+	addresses='' addresses_up=''
 }
 
 choose_addresses()

@@ -251,6 +251,16 @@ def start_postgres_by_hand(node, folder, listen):
     return sh(node, "head -n 1 %s/data/postmaster.pid" % folder)
 
 
+@pytest.mark.parametrize("kind", cases(["postgres", "mysql"], ["postgres"]))
+def test_later_address_does_not_take_a_database_off_the_first(node, templates, kind):
+    resource = make_server(node, templates, kind, "a", "a", "/var/late-" + kind)
+    sh(node, "echo %s >>/var/late-%s/conf" % ("bind-address=127.0.0.1" if kind == "mysql" else
+                                              "listen_addresses=localhost", kind))
+    resource.do("start", OCF_RESKEY_RGMANAGER_ip=IPS["a"] + " 192.0.2.9")
+    assert who_answers(node, kind, IPS["a"]) == "a"
+    resource.do("stop")
+
+
 def test_server_of_an_operator_must_listen_on_the_address_of_the_service(node, templates):
     resource = make_server(node, templates, "postgres", "a", "a", "/var/local-only")
     start_postgres_by_hand(node, "/var/local-only", "127.0.0.1")

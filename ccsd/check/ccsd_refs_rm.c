@@ -170,6 +170,32 @@ static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const st
 	}
 }
 
+/* How bad it is that rgmanager leaves n and its children out. Without its mount a service writes to the node's own disk. */
+static enum ccsd_severity if_left_out(const struct ccsd_refs *r, const struct clu_node *n, const struct ccsd_elem *e)
+{
+	if (!e)
+		return CCSD_WARNING;
+	for (const struct clu_node *k = clu_node_child(n, NULL); k; k = clu_node_next(k, NULL))
+		if (if_left_out(r, k, ccsd_elem_child(e, clu_node_name(k))) != CCSD_WARNING)
+			return r->refuse;
+	return ccsd_elem_attr(e, "mountpoint") ? r->refuse : CCSD_WARNING;
+}
+
+/* A site's agent has its own parameters. */
+static void check_needed(struct ccsd_refs *r, const struct clu_node *n, const struct ccsd_elem *e)
+{
+	const struct clu_node *defaults = clu_node_child(clu_node_child(r->rm, "resource-defaults"), clu_node_name(n));
+	const struct ccsd_attr *a;
+
+	for (unsigned i = 0; (a = ccsd_elem_attr_at(e, i)); i++) {
+		if (!a->needed || clu_node_attr(n, a->name) || clu_node_attr(defaults, a->name) ||
+		    (ccsd_elem_agent(e) && ccsd_schema_installed(r->schema, "resource", clu_node_name(n), NULL)))
+			continue;
+		ccsd_found(r->f, r->refuse, "incomplete", n, NULL, "attribute %s is missing in <%s>: the service would run without "
+			"this resource; add %s=\"...\"", a->name, clu_node_name(n), a->name);
+	}
+}
+
 /*
  * Agents of the distribution go by a resource's name, so that rgmanager leaves the later one of two out. Other resources
  * may be called alike. Two guests, and two in <resources>, are an error of their own.
@@ -185,7 +211,7 @@ static void check_name(struct ccsd_refs *r, const struct clu_node *n, const stru
 	snprintf(scope, sizeof(scope), "name of <%.60s>", clu_node_name(n));
 	first = ccsd_names_add(r, scope, name, n);
 	if (first && clu_node_parent(n) != r->rm && clu_node_parent(n) != clu_node_child(r->rm, "resources"))
-		ccsd_found(r->f, CCSD_WARNING, "duplicate", n, ccsd_elem_primary(e), "%s=\"%.80s\" in <%s>: the <%s> in line %d has the "
+		ccsd_found(r->f, if_left_out(r, n, e), "duplicate", n, ccsd_elem_primary(e), "%s=\"%.80s\" in <%s>: the <%s> in line %d has the "
 			"same, and this one is left out; give it a name of its own", ccsd_elem_primary(e), name, clu_node_name(n),
 			clu_node_name(n), clu_node_line(first));
 }
@@ -236,7 +262,7 @@ static void check_ref(struct ccsd_refs *r, const struct clu_node *n, const struc
 	snprintf(scope, sizeof(scope), "used %s", what);
 	first = ccsd_names_add(r, scope, ref, n);
 	if (first && ccsd_elem_once(e))
-		ccsd_found(r->f, CCSD_WARNING, "used-twice", n, "ref", "ref=\"%.80s\" in <%s>: it stands in line %d already; such a "
+		ccsd_found(r->f, if_left_out(r, n, e), "used-twice", n, "ref", "ref=\"%.80s\" in <%s>: it stands in line %d already; such a "
 			"resource runs in one place only, and is left out here; remove one of them", ref, clu_node_name(n),
 			clu_node_line(first));
 }
@@ -260,8 +286,10 @@ static void check_resource(struct ccsd_refs *r, const struct clu_node *n, const 
 			"%s%s", clu_node_name(n), primary, primary, shared ? "" : ", or ref to one of <resources>");
 	else
 		check_unique(r, n, e);
-	if (!clu_node_attr(n, "ref"))
+	if (!clu_node_attr(n, "ref")) {
 		check_name(r, n, e);
+		check_needed(r, n, e);
+	}
 	if (!strcmp(clu_node_name(n), "ip"))
 		check_ip(r, n);
 	for (const struct clu_node *k = clu_node_child(n, NULL); k; k = clu_node_next(k, NULL))

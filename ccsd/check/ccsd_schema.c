@@ -72,7 +72,7 @@ static void collect(struct ccsd_schema *s, struct ccsd_elem *e, const xmlNode *p
 			if (!add(s, &e->attrs, &e->n_attrs, sizeof(*e->attrs)))
 				return;
 			e->attrs[e->n_attrs - 1] = (struct ccsd_attr){ name, required, ccsd_rng_attr(n, "old"),
-				ccsd_rng_attr(n, "unused"), n };
+				ccsd_rng_attr(n, "unused"), n, ccsd_rng_attr(n, "required") && !ccsd_rng_attr(n, "inherit") };
 		} else if (ccsd_rng_is(n, "element")) {
 			struct ccsd_elem *child;
 

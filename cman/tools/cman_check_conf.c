@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "ccs_rehearsal.h"
 #include "ccsd_validate.h"
@@ -42,6 +43,9 @@ static void add_finding(const struct ccsd_finding *f, struct cman_findings *ret)
 	bool package = !strcmp(f->id, "no-agent");
 	bool virt = strstr(f->text, "\"fence_xvm\"") || strstr(f->text, "\"fence_virt\"");
 
+	/* A reader gets the version in force without its passwords. */
+	if (geteuid() && !strcmp(f->id, "hidden-value"))
+		return;
 	for (const char *p = strstr(f->text, "; "); p; p = strstr(p + 2, "; "))
 		todo = p;
 	cman_check_add(ret, part_of(f), f->severity == CCSD_ERROR ? CMAN_FAULT : CMAN_DOUBT, NULL, "line %d: %.*s", f->line,

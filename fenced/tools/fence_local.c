@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
 #include "fence_local.h"
 
 #include <errno.h>
@@ -10,6 +12,7 @@
 #include "clu_fence_reason.h"
 #include "clu_opt.h"
 #include "clu_path.h"
+#include "clu_secret.h"
 #include "fenced_ask.h"
 #include "fenced_program.h"
 
@@ -204,12 +207,18 @@ bool fence_local_find(struct fence_local *l, const struct fence_step *s, char *p
 
 enum fence_error fence_local_run(struct fence_local *l, const struct fence_step *s)
 {
+	static const char masked[] = "=" CLU_SECRET_MASK "\n";
 	char path[PATH_MAX];
 	const char *argv[] = { path, NULL }, *env[] = { NULL };
 	struct clu_run run = { .id = 1, .argv = argv, .env = env, .input = s->input, .input_len = s->input_len };
 
 	if (!fence_local_find(l, s, path, sizeof(path)))
 		return s->error ? s->error : FE_AGENT_FORK;
+	/* A reader's cluster.conf has no passwords. A BMC may lock the account after failed logins, and fencing with it. */
+	if (s->input_len && memmem(s->input, s->input_len, masked, strlen(masked))) {
+		snprintf(l->reason, sizeof(l->reason), "the device was not asked, since its password is hidden; run this as root");
+		return FE_READ_ARGS;
+	}
 	run.deadline_ms = s->deadline_ms;
 	l->step = s;
 	clu_children_run(l->children, &run);

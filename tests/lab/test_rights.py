@@ -119,6 +119,14 @@ def test_only_an_administrator_gets_each_new_version_from_ccsd(cluster):
             assert got.out and not leaks(got.out) and not shows_key(cluster, got.out), daemon
 
 
+def test_an_operator_is_not_told_that_hidden_secrets_are_wrong(cluster):
+    found = json.loads(run_as(cluster, "op", "cman_tool", "check", "--json").out)["findings"]
+    about_secrets = [f for f in found if f["part"] in ("key", "links") or "***" in f["text"]]
+    assert [(f["verdict"], f["remedy"]) for f in about_secrets] == [("unknown", "run this as root")]
+    got = run_as(cluster, "op", "fence_node", "-S", "n2")
+    assert got.code and "the device was not asked" in got.out + got.err
+
+
 def test_a_readers_copy_cannot_become_a_version(cluster):
     n1 = cluster.lab.nodes[0]
     copy = run_as(cluster, "viewer", "ccs_config_dump", "-r").out

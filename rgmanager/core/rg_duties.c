@@ -134,7 +134,7 @@ static const struct duty {
 	{ rg_probes_act, rg_probes_deadline, rg_probes_resend },
 	{ rg_say_claims, NULL, NULL },
 	/* Readiness, and the other reports. */
-	{ rg_say_ready, rg_agreement_deadline, reset_ready },
+	{ rg_say_ready, rg_ready_deadline, reset_ready },
 	{ rg_say_go, rg_go_deadline, NULL },
 	{ rg_say_leaving, rg_shutdown_deadline, reset_leaving },
 	{ rg_say_failback, NULL, NULL },

@@ -111,6 +111,7 @@ struct rg {
 	uint64_t agreement_ms; /* a pending agreement is waited for until then; 0: it is not being waited for */
 	bool told_overdue; /* the end of that time was noted */
 	char told_conf_wait[RG_WHY_MAX]; /* the text of rg_conf_wait(), as it was noted */
+	uint64_t decisions_ms; /* the other nodes' records of disabled services are waited for until then; 0: not begun */
 	bool ready_sent;
 	uint64_t claims_checked; /* the cluster.conf by which this node's claims were last compared; 0: none */
 	bool claims_under_way;

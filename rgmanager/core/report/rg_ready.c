@@ -155,9 +155,39 @@ static bool waits_for_conf(struct rg *rg)
 	return waits;
 }
 
-uint64_t rg_agreement_deadline(const struct rg *rg)
+/* Another node of the cluster that has not sent the records on its disk; 0: there is none. */
+static uint32_t node_without_records(const struct rg *rg)
 {
-	return rg->agreement_ms > rg->now_ms ? rg->agreement_ms : CLU_NEVER;
+	for (unsigned i = 0; i < rg->up.n; i++) {
+		const struct rg_node *n = rg_node_find(&rg->cluster, rg->up.id[i]);
+
+		if (rg->up.id[i] != rg->self && (!n || !n->present || !n->told))
+			return rg->up.id[i];
+	}
+	return 0;
+}
+
+uint32_t rg_awaited_decisions(const struct rg *rg)
+{
+	return !rg->saw_work && rg->now_ms < rg->decisions_ms ? node_without_records(rg) : 0;
+}
+
+/* The node that gives this one its quorum starts rgmanager a moment later. A node need not run rgmanager, so the wait is bounded. */
+static bool waits_for_decisions(struct rg *rg)
+{
+	if (!rg->decisions_ms && !rg->saw_work && rg->cluster.rm->persistent_states && node_without_records(rg)) {
+		rg->decisions_ms = rg->now_ms + RG_DECISIONS_MS;
+		rg_note_node(rg, CLU_NOTICE, "rg.wait", rg->self, "joining", "joining",
+			"it waits up to 20 s for rgmanager on the other nodes, which may know of a disabled or frozen service");
+	}
+	return rg_awaited_decisions(rg) != 0;
+}
+
+uint64_t rg_ready_deadline(const struct rg *rg)
+{
+	uint64_t at = rg->agreement_ms > rg->now_ms ? rg->agreement_ms : CLU_NEVER;
+
+	return rg_awaited_decisions(rg) && rg->decisions_ms < at ? rg->decisions_ms : at;
 }
 
 static bool all_inited(const struct rg *rg)
@@ -190,11 +220,13 @@ void rg_say_ready(struct rg *rg)
 		return;
 	note_progress(rg);
 	time_agreement(rg);
+	if (!rg->local_quorate)
+		rg->decisions_ms = 0;
 	if (rg->ready_sent || rg->shutdown || !rg->local_quorate || !fence_settled(rg))
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
 	if (!me || me->quorum != 2 || me->ready || rg_probes_pending(rg) || rg_hands_off(&rg->cluster) ||
-		rg_survey_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg))
+		rg_survey_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg) || waits_for_decisions(rg))
 		return;
 	m.kind = RG_M_READY;
 	m.version = rg->cluster.version;

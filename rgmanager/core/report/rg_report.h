@@ -6,6 +6,7 @@
 #include "rg_exec.h"
 #include "rg_files.h"
 
+#define RG_DECISIONS_MS 20000u /* at cluster start: how long the rgmanager of every node is waited for */
 #define RG_AGREEMENT_MS 10000u /* at cluster start: how long the ccsd of every node is waited for */
 #define RG_SETTLE_MS 5000u /* at cluster start: how long members that are not ready yet are waited for */
 
@@ -60,7 +61,9 @@ void rg_say_quorum(struct rg *rg);
 uint32_t rg_unseen_services(const struct rg *rg);
 /* Whether a new group waits for the cluster's cluster.conf; ret then says for what. */
 bool rg_conf_wait(const struct rg *rg, char ret[RG_WHY_MAX]);
-uint64_t rg_agreement_deadline(const struct rg *rg);
+/* A node whose rgmanager a new group waits for, since its disk may know of a disable or a freeze; 0: there is none. */
+uint32_t rg_awaited_decisions(const struct rg *rg);
+uint64_t rg_ready_deadline(const struct rg *rg);
 void rg_say_ready(struct rg *rg);
 void rg_say_go(struct rg *rg);
 uint64_t rg_go_deadline(const struct rg *rg);

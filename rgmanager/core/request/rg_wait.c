@@ -246,6 +246,9 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		waits_for_fencing(rg, wait, remedy);
 	} else if (rg_conf_wait(rg, conf_wait)) {
 		clu_buf_str(wait, conf_wait);
+	} else if (rg_awaited_decisions(rg)) {
+		clu_buf_printf(wait, "rgmanager on %s, for 20 s at most: it may know of a disabled or frozen service",
+			rg_node_name(rg, rg_awaited_decisions(rg)));
 	} else if (rg_unseen_services(rg)) {
 		const char *node = rg_node_name(rg, rg_unseen_services(rg));
 

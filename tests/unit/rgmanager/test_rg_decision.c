@@ -219,6 +219,44 @@ static void a_late_member_stops_nothing(void **state)
 	w_free(w);
 }
 
+/* n1 has missed a disable. n2 gives it quorum, but has no rgmanager yet. */
+static struct world *stale_node_starts_first(void)
+{
+	struct world *w = running(PERSISTENT, RG_PROTO_MAX);
+
+	w_ends(w, 1);
+	assert_int_equal(w_result(w, w_op(w, 2, "disable", WEB, 0)), RG_ESUCCESS);
+	w_ends(w, 2);
+	w_log_reset(w);
+	w_boot(w, 1);
+	w->alive[2] = true;
+	w_quorum(w, 1, true);
+	w->alive[2] = false;
+	w_run(w);
+	w_time(w, 10000);
+	assert_int_equal(w_logged(w, " start "), 0);
+	return w;
+}
+
+static void a_new_cluster_waits_for_the_records_of_its_members(void **state)
+{
+	struct world *w = stale_node_starts_first();
+
+	w_up(w, 2);
+	w_time(w, 30000);
+	w_expect(w, WEB, RG_DISABLED, 0);
+	w_free(w);
+}
+
+static void a_member_without_rgmanager_delays_the_start_only(void **state)
+{
+	struct world *w = stale_node_starts_first();
+
+	w_time(w, 11000);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
 static void bad_input_is_refused(void **state)
 {
 	struct world *w = running(ONE("domain='d'"), RG_PROTO_MAX);
@@ -245,6 +283,8 @@ int main(void)
 		cmocka_unit_test(subscribers_get_one_notice_after_each_reading),
 		cmocka_unit_test(the_newer_file_counts_and_a_failed_write_is_repeated),
 		cmocka_unit_test(a_late_member_stops_nothing),
+		cmocka_unit_test(a_new_cluster_waits_for_the_records_of_its_members),
+		cmocka_unit_test(a_member_without_rgmanager_delays_the_start_only),
 		cmocka_unit_test(bad_input_is_refused),
 	};
 

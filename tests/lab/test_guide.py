@@ -51,6 +51,10 @@ def run(node, command):
         command = "/usr/bin/python3 -B %s %s %s" % (RUNNER, UNITS, verb)
     got = node.run("bash", "-c", command, timeout=180)
     assert got.code == 0, "%s# %s\n%s%s" % (node.name, command, got.out, got.err)
+    if command == "fence_node n3":
+        victim = node.lab.node("n3")
+        wait_for(lambda: victim.boots() == 2 and victim.is_up(), "the boot of n3", timeout=90)
+        run(victim, "systemctl start hawser.target")
 
 
 def state_of(lab):
@@ -81,7 +85,8 @@ EFFECTS = {
     "clusvcadm -r web$": lambda was, now: len(now.web) == 1 and now.web != was.web,
     "clusvcadm -r web -m n1": lambda _, now: now.web == ["n1"],
     "--drain n2": lambda _, now: now.web in (["n1"], ["n3"]),
-    "--drain n3": lambda _, now: now.web in (["n1"], ["n2"]),
+    "clusvcadm -r web -m n3": lambda _, now: now.web == ["n3"],
+    "--drain n3|fence_node n3": lambda _, now: now.web in (["n1"], ["n2"]),
     "ccs_tool put": lambda was, now: len(now.mail) == 1 and now.web == was.web,
     "ccs_tool remove": lambda was, now: not now.mail and now.web == was.web,
     "ccs_tool update": in_files('recovery="restart"'),
@@ -126,7 +131,7 @@ def test_the_guides_commands_work():
                 wait_for(lambda: EFFECTS[pattern](was, observe(lab)), "the effect of: " + line, timeout=90, every=0.2)
         assert checked == set(EFFECTS)
         assert is_calm() and len(running) == 3
-        assert not any(node.bmc.offs(0) for node in lab.nodes)
+        assert [node.name for node in lab.nodes for _ in node.bmc.offs(0)] == ["n3"]
         assert all("second.key" in node.read("/run/hawser/corosync.conf.running") for node in lab.nodes[:3])
 
 

@@ -77,7 +77,8 @@ static int read_document(const struct args *a, struct clu_buf *ret, struct clu_b
 		clu_buf_printf(why, "%s: larger than %u bytes, which is the limit; is it the right file?\n", a->say.file,
 			CLU_CONF_MAX_BYTES);
 	else if (r < 0)
-		clu_buf_printf(why, "%s: cannot be read: %s; name another file with -f\n", a->say.file, strerror(-r));
+		clu_buf_printf(why, "%s: cannot be read: %s; %s\n", a->say.file, strerror(-r),
+			r == -EACCES ? "run this as root" : "name another file with -f");
 	return r;
 }
 

@@ -41,9 +41,8 @@ int cman_key_make(const char *path, struct clu_buf *errs)
 		r = clu_store_write(path, key, sizeof(key), 0600);
 	explicit_bzero(key, sizeof(key));
 	if (r < 0)
-		clu_buf_printf(errs,
-			       "%s: the key could not be written: %s; check the folder and the space on its disk\n",
-			       path, strerror(-r));
+		clu_buf_printf(errs, "%s: the key could not be written: %s; %s\n", path, strerror(-r),
+			       r == -EACCES ? "run this as root" : "check the folder and the space on its disk");
 	return r;
 }
 

@@ -121,7 +121,7 @@ static bool check_running(struct cman_findings *ret)
 		cman_check_add(ret, "corosync", CMAN_DOUBT, "wait, or look at its log: tail /var/log/cluster/corosync.log", "runs but does not answer (%s)", strerror(-r));
 	else if (!*info->digest)
 		cman_check_add(ret, "corosync", CMAN_FAULT,
-			       "systemctl disable --now corosync; cman_tool join starts its own",
+			       "systemctl disable --now corosync; hawser.target starts its own",
 			       "runs, but was not started by cman_tool: it knows nothing of cluster.conf");
 	else
 		cman_check_add(ret, "corosync", CMAN_FINE, NULL, "runs: this node has joined, with %u members in sight",

@@ -63,7 +63,7 @@ static void say_dropped(const struct cman_plan *p, unsigned link, unsigned node,
 	char remedy[300];
 
 	snprintf(remedy, sizeof(remedy), "let it pass: \"nft insert rule inet TABLE CHAIN udp dport %u accept\", or with firewalld "
-		 "\"firewall-cmd --permanent --add-service=hawser; firewall-cmd --reload\"", port);
+		 "\"firewall-cmd --permanent --zone=ZONE --add-service=hawser; firewall-cmd --reload\"", port);
 	if (!first->sure || (later->dropped && !later->sure))
 		cman_check_add(ret, PART, CMAN_UNSURE, remedy, "UDP port %u %s %s may be dropped (%s)", port, in ? "from" : "to",
 			       p->nodes[node].name, first->where);

@@ -179,7 +179,8 @@ static bool check_daemons(struct cman_findings *ret)
 	if (any) {
 		cman_check_add(ret, "daemons", CMAN_DOUBT, NULL, "a restart replaces these with hawser " PACKAGE_VERSION ": %s",
 			clu_buf_text(&old));
-		cman_check_remedy(ret, "one node at a time: systemctl stop hawser.target; systemctl start hawser.target");
+		cman_check_remedy(ret, "one node at a time: clusvcadm --drain NODE --wait; systemctl stop hawser.target; "
+				       "systemctl start hawser.target; clusvcadm --undrain NODE");
 	} else if (current) {
 		cman_check_add(ret, "daemons", CMAN_FINE, NULL, "%u run the installed programs already", current);
 	}

@@ -101,7 +101,7 @@ export const REPLICATED = {
   questions: [nameQuestion("db"),
     { name: "config", label: "Database", fault: databaseFault,
       help: (c) => (freeDatabases(c).length ? "As pg_lsclusters lists it. The nodes must reach each other on its port."
-        : "No node has an unused one. On each node, run apt install postgresql, or pg_createcluster. Then look again."),
+        : "No node has an unused one. On each node, install PostgreSQL, or run pg_createcluster. Then look again."),
       choices: (c) => freeDatabases(c).map((offer) => choiceOf(offer, `PostgreSQL ${clusterOf(offer.id)}`)),
       fallback: (c) => freeDatabases(c).length === 1 && freeDatabases(c)[0].id },
     { name: "primary", label: "First primary", help: "Its data is copied to the other nodes.", when: ({ v }) => v.config,

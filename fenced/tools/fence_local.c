@@ -76,7 +76,9 @@ static int open_as(struct fence_local *l, const char *tool, bool reader)
 
 	*l = (struct fence_local){ .tool = tool };
 	r = load_conf(tool, reader, &l->conf, &errs);
-	if (r < 0)
+	if (r == -EACCES)
+		fprintf(stderr, "%s: cluster.conf cannot be read: %s; run this as root\n", tool, strerror(-r));
+	else if (r < 0)
 		fprintf(stderr, "%s: no usable cluster.conf; start ccsd, or fix %s\n%s", tool, clu_path(CLU_PATH_CONF),
 			clu_buf_text(&errs));
 	clu_buf_free(&errs);

@@ -298,7 +298,7 @@ static bool cluster_runs(void)
 	}
 	fprintf(stderr, "gnbd_serv: ERROR cannot get node name : No cluster manager is running\n"
 			"gnbd_serv: ERROR If you are not planning to use a cluster manager, use -n; else start it with "
-			"'cman_tool join'\n");
+			"'systemctl start hawser.target'\n");
 	return false;
 }
 

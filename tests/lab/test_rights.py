@@ -127,6 +127,12 @@ def test_an_operator_is_not_told_that_hidden_secrets_are_wrong(cluster):
     assert got.code and "the device was not asked" in got.out + got.err
 
 
+@pytest.mark.parametrize("command", ("ccs_config_validate", "fence_node -S n2"))
+def test_a_user_without_rights_is_told_to_be_root(cluster, command):
+    got = run_as(cluster, "other", *command.split())
+    assert got.code and "run this as root" in got.err
+
+
 def test_a_readers_copy_cannot_become_a_version(cluster):
     n1 = cluster.lab.nodes[0]
     copy = run_as(cluster, "viewer", "ccs_config_dump", "-r").out

@@ -54,7 +54,7 @@ expect 0 "Usage: cman_tool" -h
 expect 0 "kill        -n NAME" kill -h
 if "$tool" kill -h | grep -q "^join "; then echo "FAILED: kill -h shows more than its part"; status=1; fi
 expect 0 "Usage: cman_tool" join --help
-expect 0 "cman_tool 0." -V
+expect 0 "cman_tool 1." -V
 
 # Options stand before or after the word; those of the old start script are taken.
 expect 1 "cluster.conf: cannot be opened" -z -w -t 1 join -Dnone --print-conf

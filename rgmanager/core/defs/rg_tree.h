@@ -57,6 +57,7 @@ struct rg_inst {
 	/* Run state on this node. */
 	enum rg_inst_state state;
 	bool left_active;	/* an earlier rgmanager may have started it, whatever `state` says */
+	bool interrupted;	/* it was stopped, and its last action was a start that rgmanager ended early */
 	bool suspected;		/* a process or address of it was lost since its last agent began */
 	bool death_logged;	/* the end of its process was logged, and no agent of it has succeeded since */
 	uint64_t check_ms[RG_MAX_CHECKS];	/* last end of each check, in the order of `actions`; 0 = never */

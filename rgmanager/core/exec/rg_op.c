@@ -623,12 +623,23 @@ static void validation_ended(struct rg_op *op, const struct rg_step *st, const s
 	op->at++;
 }
 
+/* An interrupted start cannot say that its program is not installed. If the stop that follows says so, nothing was started. */
+static void follow_interrupted_start(const struct rg_op *op, const struct rg_step *st, const struct clu_child_end *e)
+{
+	struct rg_inst *i = st->inst;
+
+	if (i->interrupted && st->kind == RG_STEP_STOP && e->exit_code == RG_NOT_INSTALLED)
+		i->state = RG_I_STOPPED;
+	i->interrupted = op->abort && st->kind == RG_STEP_START && e->exit_code != 0 && i->state == RG_I_STOPPED;
+}
+
 void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *e)
 {
 	struct rg_op *op = &s->local->op;
 	struct rg_step st = op->plan.steps[op->at];
 
 	op->child = 0;
+	follow_interrupted_start(op, &st, e);
 	if (st.kind == RG_STEP_CHECK && op->kind == RG_OP_MIGRATE) {
 		op->failed = e->exit_code != RG_NOT_RUNNING;
 		op->at++;

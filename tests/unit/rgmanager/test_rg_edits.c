@@ -97,6 +97,26 @@ static void a_restarted_rgmanager_knows_which_resources_have_stopped(void **stat
 	}
 }
 
+/* Killed, the start could not say that the script is missing on this node. The stop says it. */
+static void an_interrupted_start_of_what_is_not_installed_stops(void **state)
+{
+	struct world *w = running(CONF("1", ON_1(APP)), RG_PROTO_MAX);
+	uint64_t disable;
+
+	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
+	w->fail_code = 5;
+	w_fail(w, "1 start script:app");
+	w_fail(w, "1 stop script:app");
+	w->hold_children = true;
+	w_op(w, 1, "enable", A, 0);
+	w_end_child(w);
+	assert_string_equal(w->child[0].key, "script:app");
+	disable = w_op(w, 1, "disable", A, 0);
+	w_end_children(w);
+	assert_int_equal(w_result(w, disable), RG_ESUCCESS);
+	w_free(w);
+}
+
 static void a_first_stop_that_holds_a_claim_is_repeated(void **state)
 {
 	struct world *w = running(BEFORE, RG_PROTO_MAX);
@@ -626,6 +646,7 @@ int main(void)
 		cmocka_unit_test(a_claim_outlives_a_failed_stop_and_a_new_member),
 		cmocka_unit_test(a_restarted_rgmanager_stops_a_failed_service_by_its_old_definition),
 		cmocka_unit_test(a_restarted_rgmanager_knows_which_resources_have_stopped),
+		cmocka_unit_test(an_interrupted_start_of_what_is_not_installed_stops),
 		cmocka_unit_test(a_first_stop_that_holds_a_claim_is_repeated),
 		cmocka_unit_test(beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand),
 		cmocka_unit_test(a_claim_of_a_node_without_rgmanager_ends_with_its_fencing),

@@ -150,6 +150,7 @@ def test_a_split_excuses_one_side_only():
     assert not life_power.is_excused(first, [first], [Concern(11, [{"n2"}])])
     assert life_power.all_were_off(second, [first, second], ["n1", "n2"])
     assert not life_power.all_were_off(again, [second, again], ["n1", "n2"])
+    assert not life_power.all_were_off(first, [first, second], iter(["n1", "n2", "n3"]))
 
 
 def test_advice_is_read_as_a_person_would():

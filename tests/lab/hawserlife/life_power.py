@@ -61,4 +61,5 @@ def is_excused(outage: Outage, everything: list[Outage], concerns: list[Concern]
 def all_were_off(outage: Outage, everything: list[Outage], members: Iterable[str]) -> bool:
     """At some moment of OUTAGE no member had power."""
     moments = [o.begin for o in everything if outage.begin <= o.begin < outage.end]
-    return any({o.node for o in everything if o.begin <= moment < o.end} >= set(members) for moment in moments)
+    names = set(members)
+    return any({o.node for o in everything if o.begin <= moment < o.end} >= names for moment in moments)

@@ -115,15 +115,41 @@ static bool has_addresses_of(struct rg_inst *tree, struct rg_inst *other)
 	return true;
 }
 
-/* Marks what is removed or changed, and nothing below that. A server listens on its service's addresses. */
-static void mark_changed(struct rg_inst *old, struct rg_inst *now, bool other_addresses)
+struct change {
+	struct rg_plan old, now; /* the start order of each tree */
+	bool other_addresses;
+};
+
+static bool starts_before(const struct rg_plan *order, const char *identity, const struct rg_inst *server)
+{
+	for (unsigned k = 0; k < order->n && order->steps[k].inst != server; k++)
+		if (same_text(order->steps[k].inst->identity, identity))
+			return true;
+	return false;
+}
+
+/* A server listens on those addresses of its service that are up at its start. */
+static bool listens_elsewhere(const struct change *c, const struct rg_inst *server)
+{
+	if (server->role || server->meta->processes != RG_PROCESSES_SERVER)
+		return false;
+	for (unsigned k = 0; k < c->now.n && c->now.steps[k].inst != server->twin; k++) {
+		const struct rg_inst *i = c->now.steps[k].inst;
+
+		if (!strcmp(i->meta->type, "ip") && i->identity && !starts_before(&c->old, i->identity, server))
+			return true;
+	}
+	return c->other_addresses;
+}
+
+/* Marks what is removed or changed, and nothing below that. */
+static void mark_changed(struct rg_inst *old, struct rg_inst *now, const struct change *c)
 {
 	pair_children(old, now);
 	for (struct rg_inst *o = old->child; o; o = o->next) {
-		o->need_stop = !o->twin || compare(o, o->twin) == DIFFERENT ||
-			       (other_addresses && !o->role && o->meta->processes == RG_PROCESSES_SERVER);
+		o->need_stop = !o->twin || compare(o, o->twin) == DIFFERENT || listens_elsewhere(c, o);
 		if (!o->need_stop)
-			mark_changed(o, o->twin, other_addresses);
+			mark_changed(o, o->twin, c);
 	}
 }
 
@@ -220,7 +246,7 @@ bool rg_outlives_conf(const struct rg_inst *root)
 
 enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_plan *ret_down, struct rg_plan *ret_up)
 {
-	struct rg_plan order = { 0 };
+	struct change c = { 0 };
 	enum difference d = compare(old, now);
 	bool any = d == RECONFIG_ONLY;
 
@@ -238,17 +264,18 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	}
 	now->reconfig = d == RECONFIG_ONLY;
 	keep_state(old, now);
-	mark_changed(old, now, !has_addresses_of(old, now) || !has_addresses_of(now, old));
-	rg_plan_order(&order, old);
-	mark_later(old, &order);
+	c.other_addresses = !has_addresses_of(old, now) || !has_addresses_of(now, old);
+	rg_plan_order(&c.old, old);
+	rg_plan_order(&c.now, now);
+	mark_changed(old, now, &c);
+	mark_later(old, &c.old);
 	walk(now, &any);
-	plan_down(ret_down, &order);
-	ret_down->error = ret_down->error ? ret_down->error : order.error;
-	rg_plan_free(&order);
-	rg_plan_order(&order, now);
-	plan_up(ret_up, &order);
-	ret_up->error = ret_up->error ? ret_up->error : order.error;
-	rg_plan_free(&order);
+	plan_down(ret_down, &c.old);
+	ret_down->error = ret_down->error ? ret_down->error : c.old.error;
+	plan_up(ret_up, &c.now);
+	ret_up->error = ret_up->error ? ret_up->error : c.now.error;
+	rg_plan_free(&c.old);
+	rg_plan_free(&c.now);
 	return any || ret_down->n ? RG_PARTS : RG_SAME;
 }
 

@@ -97,7 +97,9 @@ static bool read_request(const struct clu_buf *request, struct lvsd_opts *o, cha
 	o->director = parameter(request, "OCF_RESKEY_director=", "auto");
 	o->is_inline = config != NULL;
 	o->conf_file = config ? path : parameter(request, "OCF_RESKEY_file=", LVSD_DEFAULT_CONF);
-	return !config || (lvsd_run_path(o->name, LVSD_REQUEST, path) == 0 && clu_store_write(path, config, strlen(config), 0600) == 0);
+	if (!config)
+		return true;
+	return lvsd_run_path(o->name, LVSD_REQUEST, path) == 0 && clu_store_write(path, config, strlen(config), 0600) == 0;
 }
 
 /* lvsd's parts are not freed: closing their sockets takes the kernel tens of milliseconds, and lvsd is waiting. */

@@ -172,7 +172,7 @@ uint32_t rg_awaited_decisions(const struct rg *rg)
 	return !rg->saw_work && rg->now_ms < rg->decisions_ms ? node_without_records(rg) : 0;
 }
 
-/* The node that gives this one its quorum starts rgmanager a moment later. A node need not run rgmanager, so the wait is bounded. */
+/* The node that gives this one its quorum starts rgmanager a moment later. It may never, so the wait is bounded. */
 static bool waits_for_decisions(struct rg *rg)
 {
 	if (!rg->decisions_ms && !rg->saw_work && rg->cluster.rm->persistent_states && node_without_records(rg)) {
@@ -226,7 +226,8 @@ void rg_say_ready(struct rg *rg)
 		return;
 	/* The others must have heard of our quorum, and not count us in already. */
 	if (!me || me->quorum != 2 || me->ready || rg_probes_pending(rg) || rg_hands_off(&rg->cluster) ||
-		rg_survey_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg) || waits_for_decisions(rg))
+		rg_survey_holds_ready(rg) || waits_for_conf(rg) || !all_inited(rg) || waits_for_unseen(rg) ||
+		waits_for_decisions(rg))
 		return;
 	m.kind = RG_M_READY;
 	m.version = rg->cluster.version;

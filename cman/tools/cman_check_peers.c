@@ -116,7 +116,7 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 	else
 		cman_check_add(ret, "clock", CMAN_FINE, NULL, "%s has the same time", name);
 	if (strcmp(f->release, PACKAGE_VERSION))
-		cman_check_add(ret, "versions", CMAN_DOUBT, "bring all nodes to one release: see upgrading.md in the guide",
+		cman_check_add(ret, "versions", CMAN_DOUBT, "bring all nodes to one release: see \"Upgrading\" in the guide",
 			       "%s runs hawser %s, this node %s", name, f->release, PACKAGE_VERSION);
 	else
 		cman_check_add(ret, "versions", CMAN_FINE, NULL, "%s runs hawser %s, corosync %s", name, f->release, f->corosync);

@@ -211,7 +211,7 @@ static void check_name(struct ccsd_refs *r, const struct clu_node *n, const stru
 	snprintf(scope, sizeof(scope), "name of <%.60s>", clu_node_name(n));
 	first = ccsd_names_add(r, scope, name, n);
 	if (first && clu_node_parent(n) != r->rm && clu_node_parent(n) != clu_node_child(r->rm, "resources"))
-		ccsd_found(r->f, if_left_out(r, n, e), "duplicate", n, ccsd_elem_primary(e), "%s=\"%.80s\" in <%s>: the <%s> in line %d has the "
+		ccsd_found(r->f, CCSD_WARNING, "duplicate", n, ccsd_elem_primary(e), "%s=\"%.80s\" in <%s>: the <%s> in line %d has the "
 			"same, and this one is left out; give it a name of its own", ccsd_elem_primary(e), name, clu_node_name(n),
 			clu_node_name(n), clu_node_line(first));
 }

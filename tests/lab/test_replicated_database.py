@@ -75,6 +75,8 @@ def test_a_switchover_swaps_both_addresses(cluster, pair):
     cluster.wait_service("service:read", owner=new.name)
     sh(old, "clusvcadm -r db -m " + new.name)
     cluster.wait_service("service:read", owner=old.name)
+    # The address may arrive while the former primary still restarts as a standby.
+    wait_for(lambda: new.run("pg_isready", "-h", IPS["a"]).code == 0, "the new standby", timeout=SLOW)
     assert sh(new, "psql -h %s -U app postgres -Atc 'SELECT pg_is_in_recovery()'" % IPS["a"]) == "t"
 
 

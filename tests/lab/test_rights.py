@@ -160,6 +160,7 @@ def test_no_secret_reaches_a_log_a_command_line_or_a_reader(cluster):
              "the site's agent", timeout=60)
     cluster.wait_members(["n1", "n2"])
     wait_for(lambda: cluster.fence_ls(n1).get("victim count") == "0", "the end of fencing", timeout=60)
+    cluster.wait_members()  # while n3 rejoins, a dry run may be refused
     for user in ("viewer", "op", "ha"):
         for argv in READS:
             got = run_as(cluster, user, *argv)

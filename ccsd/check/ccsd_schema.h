@@ -63,7 +63,7 @@ struct ccsd_attr {
 	const char *old;	/* as ccsd_elem_old() */
 	const char *unused;	/* why the resource's agent has no use for it; NULL: it has one */
 	const void *type;	/* for ccsd_attr_fits */
-	bool needed;		/* by the resource's agent, and it is not inherited; a reference does without */
+	bool needed;		/* a resource's definition must have it; an element with ref= need not */
 };
 
 const struct ccsd_attr *ccsd_elem_attr(const struct ccsd_elem *e, const char *name);

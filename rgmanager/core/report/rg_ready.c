@@ -172,7 +172,7 @@ uint32_t rg_awaited_decisions(const struct rg *rg)
 	return !rg->saw_work && rg->now_ms < rg->decisions_ms ? node_without_records(rg) : 0;
 }
 
-/* The node that gives this one its quorum starts rgmanager a moment later. It may never, so the wait is bounded. */
+/* A peer gives quorum before its rgmanager starts. Some nodes run no rgmanager, so the wait is bounded. */
 static bool waits_for_decisions(struct rg *rg)
 {
 	if (!rg->decisions_ms && !rg->saw_work && rg->cluster.rm->persistent_states && node_without_records(rg)) {

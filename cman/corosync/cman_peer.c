@@ -205,8 +205,7 @@ static int ask_for(const struct cman_plan *plan, unsigned wants, bool heed_refus
 	uint64_t begin = cman_now_ms();
 
 	memset(ret, 0, plan->n_nodes * sizeof(*ret));
-	/* Every peer would seem to have another key. */
-	if (plan->crypto && access(plan->keyfile, R_OK) < 0 && errno == EACCES)
+	if (cman_peer_key_denied(plan))
 		return -EACCES;
 	a.fd = open_socket(plan, 0);
 	if (a.fd < 0)
@@ -517,4 +516,9 @@ out:
 	free_key(&key);
 	clu_buf_free(&text);
 	return r;
+}
+
+bool cman_peer_key_denied(const struct cman_plan *plan)
+{
+	return plan->crypto && access(plan->keyfile, R_OK) < 0 && errno == EACCES;
 }

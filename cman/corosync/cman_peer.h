@@ -103,4 +103,7 @@ size_t cman_peer_pack_part(unsigned part, const char *text, size_t len, const un
 bool cman_peer_read_part(const unsigned char *data, size_t len, const unsigned char nonce[CMAN_PEER_NONCE],
 	unsigned part, const void *key, size_t key_len, struct clu_buf *ret);
 
+/* Whether this user may not read the cluster's key. Peers cannot be asked then: each would seem to have another key. */
+bool cman_peer_key_denied(const struct cman_plan *plan);
+
 #endif

@@ -11,7 +11,6 @@
 #include <sys/stat.h>
 #include <sys/timex.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "cman_check_install.h"
 #include "cman_key.h"
@@ -131,7 +130,7 @@ void cman_check_peers(const struct cman_plan *p, struct cman_findings *ret)
 	static struct cman_peer peers[CMAN_MAX_NODES];
 	int r;
 
-	if (p->crypto && access(p->keyfile, R_OK) < 0 && errno == EACCES) {
+	if (cman_peer_key_denied(p)) {
 		cman_check_add(ret, "key", CMAN_UNSURE, "run this as root", "only root can read it, so the peers were not asked");
 		return;
 	}

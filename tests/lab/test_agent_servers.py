@@ -261,6 +261,16 @@ def test_later_address_does_not_take_a_database_off_the_first(node, templates, k
     resource.do("stop")
 
 
+@pytest.mark.parametrize("kind", cases(["postgres", "mysql"], ["mysql"]))
+def test_wildcard_of_a_database_stays_for_a_later_address(node, templates, kind):
+    resource = make_server(node, templates, kind, "a", "a", "/var/wild-" + kind)
+    sh(node, 'echo "%s" >>/var/wild-%s/conf' % ("bind-address=0.0.0.0" if kind == "mysql" else
+                                                "listen_addresses='*'", kind))
+    resource.do("start", OCF_RESKEY_RGMANAGER_ip=IPS["a"] + " 192.0.2.9")
+    assert who_answers(node, kind, IPS["b"]) == "a"
+    resource.do("stop")
+
+
 def test_server_of_an_operator_must_listen_on_the_address_of_the_service(node, templates):
     resource = make_server(node, templates, "postgres", "a", "a", "/var/local-only")
     start_postgres_by_hand(node, "/var/local-only", "127.0.0.1")

@@ -17,6 +17,14 @@ is_unchanged()
 	sum=$(md5sum <"$agent") && grep -qxF "${sum%% *}  ${file#/}" "$1"
 }
 
+# The distribution is the vendor of rpm itself.
+rpm_package()
+{
+	vendor=$(rpm -q --qf '%{VENDOR}' rpm) && [ "$vendor" != '(none)' ] && [ "$(rpm -qf --qf '%{VENDOR}' "$file")" = "$vendor" ] ||
+		return 0
+	rpm -Vf --nodeps --noscripts "$file" | sed -n 's,^..5[^/]*,,p' | grep -qxF "$file" || rpm -qf --qf '%{NAME}\n' "$file"
+}
+
 package()
 {
 	info=${DPKG_ADMINDIR:-/var/lib/dpkg}/info
@@ -27,6 +35,10 @@ package()
 		if ! grep -qsF "  ${file#/}" "$sums" || is_unchanged "$sums"; then
 			echo drbd-utils
 		fi
+		return
+	fi
+	if [ ! -s "${info%/*}/status" ] && command -v rpm >/dev/null; then
+		rpm_package
 		return
 	fi
 	grep -rlsF --include='*.md5sums' "  ${file#/}" "$info" | while read -r sums; do

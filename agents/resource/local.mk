@@ -78,7 +78,7 @@ EXTRA_DIST += agents/resource/setup/released
 $(RELEASED_SETUP): $(srcdir)/agents/resource/setup/released
 	$(AM_V_GEN)$(MKDIR_P) agents/resource/setup && rm -f $@ && cp $< $@
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
-	tests/cli/test_agents_with_fakes.sh tests/cli/test_agent_lookup.sh
+	tests/cli/test_agents_with_fakes.sh tests/cli/test_agent_lookup.sh tests/cli/test_agent_rpm.sh
 
 resourceagent_SCRIPTS += agents/resource/gnbd_export
 CLEANFILES += agents/resource/gnbd_export
@@ -88,7 +88,7 @@ agents/resource/gnbd_export: $(srcdir)/agents/resource/gnbd_export.in Makefile
 
 check_PROGRAMS += tests/unit/agents/test_ip_params
 TESTS += tests/unit/agents/test_ip_params tests/cli/test_resource_agents.sh tests/cli/test_agents_with_fakes.sh \
-	tests/cli/test_agent_lookup.sh
+	tests/cli/test_agent_lookup.sh tests/cli/test_agent_rpm.sh
 tests_unit_agents_test_ip_params_SOURCES = tests/unit/agents/test_ip_params.c agents/resource/ip_params.c
 tests_unit_agents_test_ip_params_CPPFLAGS = $(AM_CPPFLAGS) -I$(srcdir)/agents/resource
 tests_unit_agents_test_ip_params_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)

@@ -27,7 +27,7 @@ replica_prepare()
 	locate
 	data=${data%/}
 	version=${config#/etc/postgresql/}
-	bin=/usr/lib/postgresql/${version%%/*}/bin
+	find_programs "${version%%/*}"
 	passfile=${config%/*}/hawser.pgpass
 	name_guard
 	[ ! -d "$state" ] || need_user "${OCF_RESKEY_postmaster_user:-postgres}"
@@ -39,8 +39,9 @@ check_setup()
 {
 	need_file "$config"
 	need_user "${OCF_RESKEY_postmaster_user:-postgres}"
-	[ -x "$bin/postgres" ] && [ "${config#*[!A-Za-z0-9/._-]}" = "$config" ] || fail "$OCF_ERR_INSTALLED" \
-		"replication needs Debian's layout: set config_file to /etc/postgresql/VERSION/NAME/postgresql.conf"
+	[ "${config#/etc/postgresql/*/*/}" != "$config" ] && [ "${config#*[!A-Za-z0-9/._-]}" = "$config" ] ||
+		fail "$OCF_ERR_INSTALLED" "replication needs config_file=/etc/postgresql/VERSION/NAME/postgresql.conf: see hawser-postgres(8)"
+	[ -x "$bin/postgres" ] || fail "$OCF_ERR_INSTALLED" "PostgreSQL ${version%%/*} is not on this node: install its server package"
 	[ -s "$passfile" ] ||
 		fail "$OCF_ERR_INSTALLED" "$passfile is missing: run hawser-postgres primary or hawser-postgres standby on this node"
 	[ "$mode" != async ] || /usr/bin/python3 -Ic 'import psycopg2' 2>/dev/null ||
@@ -145,7 +146,7 @@ raise_limits()
 start_standby()
 {
 	[ ! -e "$data/recovery.signal" ] ||
-		fail "$OCF_ERR_GENERIC" "$data holds an unfinished restore (recovery.signal): finish it with pg_ctlcluster first"
+		fail "$OCF_ERR_GENERIC" "$data holds an unfinished restore (recovery.signal): finish it with pg_ctlcluster or pg_ctl first"
 	# shellcheck disable=SC2016 # expanded by the inner shell
 	as_user sh -ec 'umask 077; cd "$0"; file=postgresql.auto.conf; : >>standby.signal; : >>$file
 		{ sed -E "/^(primary_conninfo|primary_slot_name|synchronous_standby_names)\b/d" $file; printf "%s\n" "$@"; } >$file.new

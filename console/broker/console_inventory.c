@@ -207,7 +207,7 @@ static bool list_servers(json_t *items, struct clu_buf *why)
 		{ "apache", "/usr/sbin/{apache2,httpd}", "apache2" },
 		{ "nginx", "/usr/sbin/nginx", "nginx" },
 		{ "mysql", "/usr/sbin/{mariadbd,mysqld}", "mariadb" },
-		{ "postgresql", "/usr/lib/postgresql/*/bin/postgres", "postgresql" },
+		{ "postgresql", "/usr/{lib/postgresql/*/,pgsql-*/,}bin/postgres", "postgresql" },
 		{ "samba", "/usr/sbin/smbd", "smbd" },
 		{ "nfsserver", "/usr/sbin/exportfs", "nfs-server" },
 	};

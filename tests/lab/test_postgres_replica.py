@@ -13,10 +13,10 @@ RELEASE = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="rel
 
 
 class Copy:
-    def __init__(self, node):
+    def __init__(self, node, config=CONFIG):
         self.node, self.name = node, node.name
         self.agent = Resource(node, "postgres", "main", dict(
-            config_file=CONFIG, RGMANAGER_replication="sync", RGMANAGER_node=node.name, RGMANAGER_nodes="n1 n2"))
+            config_file=config, RGMANAGER_replication="sync", RGMANAGER_node=node.name, RGMANAGER_nodes="n1 n2"))
 
     def do(self, action, code=0, says="", **more):
         return self.agent.do(action, code, says, **{"OCF_RESKEY_RGMANAGER_" + key: more[key] for key in more})
@@ -374,3 +374,37 @@ def test_a_receiver_that_waits_at_the_end_of_a_timeline_is_ended(pair):
     wait_for(lambda: "forked off" in sh(old.node, "tail -n 5 /var/log/postgresql/postgres-*"), "its end", every=0.3)
     old.follow(new)
     assert len(old.rows()) == 100
+
+
+def test_a_pair_works_without_postgresql_common():
+    """The layout of PostgreSQL's own RPM packages, and the commands of hawser-postgres(8)."""
+    with open(STAGE + "/share/man/man8/hawser-postgres.8", encoding="utf-8") as page:
+        example = page.read().split("-offset indent\n")[1].split(".Ed")[0].replace("\\(aq", "'")
+    version = lab_postgres.VERSION
+    config = "/etc/postgresql/%s/main/postgresql.conf" % version
+    with Lab(2, stage=STAGE) as lab:
+        for node in lab.nodes:
+            node.write("/etc/rc.local", "")
+        lab.boot()
+        old, new = (Copy(node, config) for node in lab.nodes)
+        for copy, words in ((old, ["primary", "n2"]), (new, ["standby", "n1"])):
+            sh(copy.node, f"""set -e; cd /
+                mkdir /run/upper /run/work
+                mount -t overlay -o lowerdir=/usr,upperdir=/run/upper,workdir=/run/work usr /usr
+                mount -t tmpfs etc /etc/postgresql
+                mkdir /usr/pgsql-{version}; cp -a {BIN} /usr/pgsql-{version}; ln -s {BIN}/../lib /usr/pgsql-{version}
+                rm /usr/bin/pg_* /usr/bin/psql {BIN}/postgres {BIN}/pg_*
+                install -d -o postgres /var/lib/pgsql /run/postgresql
+                setpriv --reuid=postgres /usr/pgsql-{version}/bin/initdb --no-sync /var/lib/pgsql/data""")
+            assert "hawser-postgres(8)" in copy.node.run("hawser-postgres", *words, text="secret\n").err
+            sh(copy.node, example)
+            copy.node.run("hawser-postgres", *words, text="secret\n", timeout=SLOW, check=True)
+            copy.do("start")
+        old.do("promote")
+        new.follow(old)
+        old.sql(lab_postgres.SCHEMA)
+        old.write(1)
+        old.do("demote")
+        new.do("promote", standbys=old.name)
+        old.follow(new)
+        assert new.rows() == ["1"]

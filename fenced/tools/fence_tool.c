@@ -302,7 +302,7 @@ static int do_dump(void)
 	return 0;
 }
 
-/* corosync-qdevice runs this at each change of the membership. */
+/* corosync-qdevice runs this at each change of the membership, while the quorum is still that of the old one. */
 static int do_fitness(void)
 {
 	static const char *const words[] = { [CLU_FIT] = "fit", [CLU_IMPAIRED] = "unhealthy, just stalled, or without a link to its clients",
@@ -310,13 +310,16 @@ static int do_fitness(void)
 	struct clu_buf errs = CLU_BUF_INIT;
 	Hawser__FencedNews *news;
 	uint32_t fitness;
+	bool quorate;
 
 	if (fenced_ask("info", NULL, 0, CLU_CLIENT_DEADLINE_MS, &news, &errs) < 0)
 		return fail(&errs);
 	fitness = news->fitness < CLU_UNAVAILABLE ? news->fitness : CLU_UNAVAILABLE;
+	/* A booting node is alone for a moment. If it passed, it would take the vote from an impaired node that serves. */
+	quorate = news->quorate;
 	hawser__fenced_news__free_unpacked(news, NULL);
-	puts(words[fitness]);
-	return fitness != CLU_FIT;
+	puts(quorate ? words[fitness] : "not quorate");
+	return !quorate || fitness != CLU_FIT;
 }
 
 static const struct clu_usage help = {

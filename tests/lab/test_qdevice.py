@@ -2,6 +2,7 @@
 """A pair with corosync-qnetd as its third vote survives the loss of each of the three machines."""
 import json
 import os
+import re
 import time
 
 import pytest
@@ -72,17 +73,47 @@ def test_the_loss_of_a_node(cluster, number):
     wait_status(cluster, "Total votes: 3")
 
 
-@LONG
-def test_one_side_of_a_split_fences(cluster):
+@pytest.mark.parametrize("drained", [pytest.param(False, marks=LONG), True])
+def test_one_side_of_a_split_fences(cluster, drained):
+    """The tie breaker chooses n1, unless that is drained."""
     n1, n2 = cluster.lab.nodes
+    winner, loser = (n2, n1) if drained else (n1, n2)
+    if drained:
+        n2.run("clusvcadm", "--drain", "n1", "--wait", timeout=60, check=True)
+    wait_for(lambda: [n.run("fence_tool", "fitness").code for n in (n1, n2)] == [drained, 0], "the nodes' fitness",
+             timeout=60, every=0.5)
     when = time.time()
     cluster.lab.partition([n1], [n2])
-    wait_for(lambda: n2.bmc.offs(when), "n2 to be fenced", timeout=60)
-    cluster.wait_service(W, owner="n1", node=n1)
+    wait_for(lambda: loser.bmc.offs(when), loser.name + " to be fenced", timeout=60)
+    cluster.wait_service(W, owner=winner.name, node=winner)
     cluster.lab.heal()
     cluster.recover([W])
-    assert not n1.bmc.offs(when)
+    wait_status(cluster, "Total votes: 3")
+    if drained:
+        n2.run("clusvcadm", "--undrain", "n1", timeout=60, check=True)
+    assert not winner.bmc.offs(when)
     lab_witness.check_never_twice(cluster.lab, "w")
+
+
+def test_a_booting_node_leaves_the_vote_with_an_unfit_one(cluster):
+    """The tie breaker favours n1 too. A new corosync-qdevice runs its heuristic when fenced is surely up."""
+    n1, n2 = cluster.lab.nodes
+    n2.run("clusvcadm", "--drain", "n2", "--wait", timeout=60, check=True)
+    logged = len(n2.log("rgmanager.log"))
+    n1.crash()
+    cluster.lab.partition([n1], [n2])
+    wait_for(lambda: n1.is_up() and n1.run("fence_tool", "fitness").out, "fenced on the rebooted n1", timeout=90)
+    before = wait_for(lambda: n1.pids_of("corosync-qdevice"), "corosync-qdevice")
+    n1.kill("corosync-qdevice")
+    wait_for(lambda: set(n1.pids_of("corosync-qdevice")) - set(before), "a new corosync-qdevice")
+    vote = wait_for(lambda: re.search(r"Poll timer running:\s*Yes.*", n1.run("corosync-qdevice-tool", "-sv").out),
+                    "the answer of corosync-qnetd", timeout=60)
+    assert "cast vote" not in vote[0]
+    cluster.lab.heal()
+    wait_status(cluster, "Total votes: 3")
+    n2.run("clusvcadm", "--undrain", "n2", timeout=60, check=True)
+    cluster.recover([W])
+    assert "-> inquorate" not in n2.log("rgmanager.log")[logged:]
 
 
 def test_the_device_is_removed(cluster):

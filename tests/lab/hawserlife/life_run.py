@@ -17,6 +17,7 @@ from .life_site import BOOT_SECONDS, Site
 from .life_story import Round, Shape, Step
 
 __all__ = ["Life", "Limits", "Outcome", "life_faults", "living"]
+QNETD_SECONDS = 12  # until corosync-qnetd has missed a dead node, nobody has the quorum to fence it
 
 
 class Limits(NamedTuple):
@@ -118,6 +119,10 @@ class Life:
             node.boot(wait=False)
         return bool(off)
 
+    def switch_on_after_fencing(self) -> bool:
+        """The button has no self-test. A node that boots as its fencing begins would join before a slow BMC acts."""
+        return self.switch_on(self.limits.look + (QNETD_SECONDS if self.site.shape.quorum == "qnetd" else 0))
+
     def away(self) -> list[str]:
         """The members that are not in the cluster, or whose power is about to go."""
         running = self.admin.running()
@@ -127,7 +132,7 @@ class Life:
                 if node.name not in present or node.bmc.record()[-1][1] == "power off requested"]
 
     def all_are_back(self) -> bool:
-        self.switch_on(self.limits.look)
+        self.switch_on_after_fencing()
         return not self.away()
 
     def start_again(self) -> bool:
@@ -216,7 +221,7 @@ class Life:
                 return False
             time.sleep(1)
             if time.time() > begun + self.limits.look:
-                if (self.switch_on(self.limits.look) or self.advice.follow() or self.start_again()
+                if (self.switch_on_after_fencing() or self.advice.follow() or self.start_again()
                         or self.admin.mistaken and life_copies.name_first_primary(self.admin)):
                     deadline = max(deadline, time.time() + self.limits.remedy)
                 if not self.away():

@@ -70,6 +70,7 @@ void ccsd_refs_rm(struct ccsd_refs *r);		/* failover domains, resources, service
 /* Part of the above, for one service. Returns how many services rgmanager makes of it. */
 unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n);
 unsigned ccsd_refs_count_nodes(const struct ccsd_refs *r, const struct clu_node *n); /* that may run the service */
+void ccsd_refs_order(struct ccsd_refs *r, const struct clu_node *service); /* a database before its address */
 /* ccsd_refs_replication.c: returns the number of the service's replicas. */
 unsigned ccsd_refs_replication(struct ccsd_refs *r, const struct clu_node *n);
 

@@ -365,6 +365,7 @@ static void check_service(struct ccsd_refs *r, const struct clu_node *n)
 			recovery, clu_node_name(n), folded);
 	}
 	ccsd_refs_related(r, n);
+	ccsd_refs_order(r, n);
 	check_nesting(r, n, 1);
 }
 

@@ -104,6 +104,8 @@ def test_a_new_attribute_of_the_schema_is_drawn(tmp_path):
     (True, ("add", DB, "<script name='t' file='%s'/>" % life_file.TOOL_SCRIPT)),
     (False, ("add", DB, "<script name='t' file='%s'/>" % life_file.LOCAL_SCRIPT)),
     (False, ("move", APP + "/fs", DB)),
+    (False, ("move", DB + "/postgres-8", DB + "/fs")),
+    (True, ("move", DB + "/postgres-8", DB + "/ip")),
     (False, ("move", APP + "/fs", APP + "/script")),
     (False, ("set", APP + "/fs", "device", "/etc/disks/ap")),
     (False, ("set", "fencedevices/fencedevice[@name='bmc-n1']", "passwd", "typo")),

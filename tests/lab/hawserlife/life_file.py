@@ -144,6 +144,14 @@ def methods(conf: Element, node: Element) -> list[frozenset[tuple[str, str]]]:
     return [devices.get(use.get("name"), frozenset()) | settings(use) for use in node.findall("fence/method/device")]
 
 
+def starts_db_before_its_address(service: Element) -> bool:
+    """Its own configuration names only localhost, unless it is replicated. The validator warns of this order."""
+    children = sorted(service, key=lambda child: {"fs": 0, "ip": 1, "script": 2}.get(child.tag, 3))
+    order = [e.tag for child in children for e in child.iter()
+             if e.tag == SERVERS["db"] or e.get("address") == DB.address]
+    return order[:1] == [SERVERS["db"]]
+
+
 def facts(conf: Element) -> "collections.Counter[Hashable]":
     """The file without names, order, harmless settings and spare resources."""
     found: list[Hashable] = [(e.tag, settings(e)) for path in ("rm", "rm/service", "rm//failoverdomain")
@@ -153,6 +161,7 @@ def facts(conf: Element) -> "collections.Counter[Hashable]":
             found.append((resource.tag, settings(resource), frozenset(map(settings, resource.findall("action")))))
         found += [("action", settings(a)) for e in service.iter() if e is service or is_spare(e)
                   for a in e.findall("action")]
+        found += ["late address"] * starts_db_before_its_address(service)
         for name, server in SERVERS.items():
             for element in service.findall(".//" + server):
                 found.append((name, things_for(name) <= things_of(service), not things_of(element)))

@@ -31,9 +31,9 @@ static const char *missing_setting(const struct ccsd_refs *r, const struct clu_n
 	}
 	if (!strcmp(type, "mysql") || !strcmp(type, "mariadb"))
 		return clu_node_attr(n, "listen_address") ? NULL : "listen_address";
-	if (!strcmp(type, "postgresql") || !strcmp(type, "postgres-8"))
-		return strstr(ccsd_text(n, "postmaster_options"), "listen_addresses") ? NULL : "listen_addresses in postmaster_options";
-	return NULL;
+	if (strcmp(type, "postgresql") != 0 && strcmp(type, "postgres-8") != 0)
+		return NULL;
+	return strstr(ccsd_text(n, "postmaster_options"), "listen_addresses") ? NULL : "listen_addresses in postmaster_options";
 }
 
 /* *database is the first one that has started, and that is not reported yet. */

@@ -19,13 +19,24 @@ static void check_standby_of(struct ccsd_refs *r, const struct clu_node *n, cons
 			"standby_of=\"%.80s\" in <service>: no service of this name has replication=; correct the name", name);
 }
 
+/* Of a site's own agent, only rgmanager knows. */
+static bool may_replicate(const struct ccsd_refs *r, const char *type)
+{
+	const struct ccsd_elem *service = ccsd_elem_child(ccsd_elem_child(r->grammar, "rm"), "service");
+
+	return !ccsd_elem_child(service, type) || !strcmp(type, "ocf") || !strcmp(type, "drbd") || !strcmp(type, "postgresql") ||
+	       !strcmp(type, "postgres-8");
+}
+
 /* NULL: it has none. */
-static const char *fault_of(const struct clu_node *n, unsigned copies)
+static const char *fault_of(const struct ccsd_refs *r, const struct clu_node *n, unsigned copies)
 {
 	const struct clu_node *outer = clu_node_child(n, NULL);
 
 	if (!outer || clu_node_next(outer, NULL))
 		return "it needs exactly one outer resource, which replicates; nest the others in that one";
+	if (!may_replicate(r, clu_node_name(outer)))
+		return "its outer resource cannot replicate; use <postgresql>, <drbd>, <ocf> or a type of your own there";
 	if (!strcmp(clu_node_name(outer), "drbd") && strcmp(ccsd_text(n, "replication"), "sync") != 0)
 		return "DRBD supports only sync; use that";
 	if (!strcmp(clu_node_name(outer), "drbd") && copies > 2)
@@ -53,8 +64,8 @@ unsigned ccsd_refs_replication(struct ccsd_refs *r, const struct clu_node *n)
 	if (!clu_node_attr(n, "replication"))
 		return 0;
 	copies = ccsd_refs_count_nodes(r, n);
-	if (fault_of(n, copies))
+	if (fault_of(r, n, copies))
 		ccsd_found(r->f, r->refuse, "replication", n, "replication", "service \"%.80s\" with replication=: %s",
-			ccsd_text(n, "name"), fault_of(n, copies));
+			ccsd_text(n, "name"), fault_of(r, n, copies));
 	return copies;
 }

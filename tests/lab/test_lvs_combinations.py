@@ -103,7 +103,8 @@ def test_every_combination_carries_traffic(site, family, method):
         answer_directly(site, family, method)
     write(site, family, ROWS[:1], method)
     site.run("r1", "lvsd", OPTION, "-c", str(site.conf))
-    assert site.run("r1", "ip", "-o", "addr", "show", "eth60").stdout.count("254/") == 2, "a gateway for each family"
+    inside = site.run("r1", "ip", "-o", "addr", "show", "eth60", "scope", "global").stdout
+    assert inside.count("254/") == 2, "a gateway for each family"
     assert rows == ROWS or refuses(site, family, ROWS, method, "ip_vs keeps the port")
     assert DIRECTOR == "ipvs" or all(refuses(site, family, ROWS, other, "NAT only") for other in ("direct", "tunnel"))
     write(site, family, rows, method)

@@ -48,7 +48,7 @@ WHEN_IDLE = ["sh", "-c", '[ ! -e /proc/self/autogroup ] || echo 19 >/proc/self/a
 # A test of the release tier names this variable in the reason why it is skipped.
 RELEASE_TIER = "HAWSER_VM_ROUNDS"
 BENCH_ARGUMENTS = {"token": ["--tune", "60", "--seconds", "300"], "life": ["--minutes", "30"],
-                   "gnbd": ["--runs", "1", "--seconds", "0.3"]}
+                   "gnbd": ["--runs", "1", "--seconds", "0.3"], "services": ["--services", "100,1000"]}
 
 
 class Tally:

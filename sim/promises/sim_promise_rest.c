@@ -219,7 +219,10 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 /* The claim is a true one: the resource is active there, or a stop of it has failed, or its service is left as it is. */
 static bool waits_for_claim(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
 {
-	const struct rg_claim *e = rg_claim_against(&rg->cluster, s, 0);
+	const struct rg_claim *anywhere = rg_claim_against(&rg->cluster, s, 0);
+	/* What may run on several nodes is waited for on the chosen one. */
+	const struct rg_claim *e =
+		anywhere ? anywhere : rg_claim_against(&rg->cluster, s, rg_choose(&rg->cluster, s, NULL, NULL));
 	const struct rg_svc *holder = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
 	const struct resource *r = e ? sim_resource(w, e->identity) : NULL;
 

@@ -11,7 +11,7 @@ export tmp
 
 # The agents set their own PATH; here it begins with the fakes.
 sed "s|^PATH=|PATH=$tmp/bin:|" "$agents/agent_shell.sh" >"$tmp/resource/agent_shell.sh"
-cp "$agents/agent_server.sh" "$agents/agent_nfsd.sh" "$agents/agent_tpm.sh" "$tmp/resource/"
+cp "$agents/agent_server.sh" "$agents/agent_nfsd.sh" "$agents/agent_tpm.sh" "$agents/postgres_programs.sh" "$tmp/resource/"
 cp "$agents"/hawser/* "$tmp/resource/hawser/"
 
 # fake NAME: a program; its text comes on standard input, after a line that notes the call.

@@ -19,7 +19,7 @@ static void check_standby_of(struct ccsd_refs *r, const struct clu_node *n, cons
 			"standby_of=\"%.80s\" in <service>: no service of this name has replication=; correct the name", name);
 }
 
-/* Of a site's own agent, only rgmanager knows. */
+/* A type that the schema lacks is the site's own. rgmanager checks that agent's actions. */
 static bool may_replicate(const struct ccsd_refs *r, const char *type)
 {
 	const struct ccsd_elem *service = ccsd_elem_child(ccsd_elem_child(r->grammar, "rm"), "service");

@@ -220,7 +220,7 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 static bool waits_for_claim(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_claim *anywhere = rg_claim_against(&rg->cluster, s, 0);
-	/* What may run on several nodes is waited for on the chosen one. */
+	/* A claim on a shared resource counts only on the node that placement has chosen. */
 	const struct rg_claim *e =
 		anywhere ? anywhere : rg_claim_against(&rg->cluster, s, rg_choose(&rg->cluster, s, NULL, NULL));
 	const struct rg_svc *holder = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;

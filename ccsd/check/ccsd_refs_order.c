@@ -42,7 +42,7 @@ static void visit(struct ccsd_refs *r, const struct clu_node *n, const struct cl
 	if (*database && !strcmp(clu_node_name(n), "ip")) {
 		ccsd_found(r->f, CCSD_WARNING, "start-order", *database, NULL,
 			"<%s> starts before the <ip> in line %d, so clients may not reach it there; put the <ip> before it "
-			"in the same parent, or set %s",
+			"in the same parent, or set %s to a wildcard",
 			clu_node_name(*database), clu_node_line(n), missing_setting(r, *database));
 		*database = NULL;
 	}

@@ -132,6 +132,7 @@ struct rg_local {
 	struct {
 		uint32_t nodeid, ran_ms, limit_ms;
 		uint64_t heard_ms;
+		bool in_place; /* the agent restarts a resource, and the service stays "started" */
 		char what[112];
 	} slow; /* as its node said; rg_slow.c */
 	struct clu_buf fault; /* of cluster.conf, for which a part of the tree (or all of it) is left out */

@@ -93,7 +93,7 @@ void rg_say_leaving(struct rg *rg);
 uint64_t rg_shutdown_deadline(const struct rg *rg);
 
 /* rg_slow.c */
-/* Which agent a start or stop waits for, since when, and how long at most; false when for none that takes long. */
+/* Which agent the service waits for, since when, and how long at most; false when for none that takes long. */
 bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *ret);
 
 /* rg_sync_file.c */

@@ -4,6 +4,7 @@
  * command that waits can say for what, on whichever node it was typed. For people only, nothing is decided by it.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "rg_agent_env.h"
 #include "rg_report_priv.h"
@@ -34,6 +35,11 @@ unsigned rg_slow_here(struct rg *rg, struct rg_slow_word *room, unsigned max)
 	return n;
 }
 
+static bool resource_is_down(const char *action)
+{
+	return !strcmp(action, "stop") || !strcmp(action, "start") || !strcmp(action, "recover");
+}
+
 void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 {
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
@@ -49,6 +55,7 @@ void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		s->local->slow.heard_ms = rg->now_ms;
 		s->local->slow.ran_ms = w->ran_ms;
 		s->local->slow.limit_ms = w->limit_ms;
+		s->local->slow.in_place = s->state == RG_STARTED && resource_is_down(w->action);
 		snprintf(s->local->slow.what, sizeof(s->local->slow.what), "the %.20s of %.80s", w->action, w->agent);
 	}
 }
@@ -56,9 +63,10 @@ void rg_apply_slow(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 bool rg_slow_text(const struct rg *rg, const struct rg_svc *s, struct clu_buf *ret)
 {
 	uint64_t since = rg->now_ms - s->local->slow.heard_ms;
+	bool waits = s->state == RG_STARTING || s->state == RG_STOPPING || s->state == RG_RECOVERABLE ||
+		     (s->state == RG_STARTED && s->local->slow.in_place);
 
-	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || since > OUTDATED_MS ||
-		(s->state != RG_STARTING && s->state != RG_STOPPING && s->state != RG_RECOVERABLE))
+	if (!s->local->slow.nodeid || s->local->slow.nodeid != s->owner || since > OUTDATED_MS || !waits)
 		return false;
 	clu_buf_printf(ret, "%s on %s: it has run for %u s, and is ended after %u s", s->local->slow.what,
 		rg_node_name(rg, s->owner), (unsigned)((s->local->slow.ran_ms + since) / 1000), s->local->slow.limit_ms / 1000);

@@ -243,6 +243,49 @@ static void a_stop_that_hangs_is_named_everywhere(void **state)
 	w_free(w);
 }
 
+/* The service stays "started" while an update restarts one of its resources. */
+static void a_slow_restart_in_place_is_named_everywhere(void **state)
+{
+	struct world *w = w_new(ONE("domain=\"d\""));
+
+	w_boot_all(w, 3);
+	w->hold_children = true;
+	w_config(w, HEAD("2") DOMAINS "<service name=\"web\" domain=\"d\"><ip address=\"10.0.0.1\"/>"
+		"<script name=\"web\" file=\"/other\"/></service>" TAIL);
+	w_time(w, 12000);
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_non_null(strstr(w_told(w, 2, WEB)->wait, "the stop of script:web on n1"));
+	w_end_child(w);
+	w_time(w, 12000);
+	assert_non_null(strstr(w_told(w, 2, WEB)->wait, "the start of script:web on n1"));
+	w->hold_children = false;
+	w_end_children(w);
+	w_time(w, 6000);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "");
+	w_free(w);
+}
+
+static void a_started_service_waits_for_no_past_start_and_no_check(void **state)
+{
+	struct world *w = w_new(ONE("domain=\"d\" autostart=\"0\""));
+
+	w_boot_all(w, 3);
+	w->hold_children = true;
+	w_op(w, 1, "enable", WEB, 0);
+	w_time(w, 12000);
+	assert_non_null(strstr(w_told(w, 2, WEB)->wait, "the start of"));
+	w->hold_children = false;
+	w_end_children(w);
+	w_run(w);
+	w_expect(w, WEB, RG_STARTED, 1);
+	assert_string_equal(w_told(w, 2, WEB)->wait, "");
+	w->hold_children = true;
+	w_time(w, 75000);
+	assert_string_equal(w->child[0].op, "status");
+	assert_string_equal(w_told(w, 2, WEB)->wait, "");
+	w_free(w);
+}
+
 static void disable_ends_a_start_that_hangs(void **state)
 {
 	struct world *w = w_new(ONE("domain=\"d\" autostart=\"0\""));
@@ -547,6 +590,8 @@ int main(void)
 		cmocka_unit_test(disable_ends_a_request_that_waits),
 		cmocka_unit_test(frozen_is_left_alone),
 		cmocka_unit_test(a_stop_that_hangs_is_named_everywhere),
+		cmocka_unit_test(a_slow_restart_in_place_is_named_everywhere),
+		cmocka_unit_test(a_started_service_waits_for_no_past_start_and_no_check),
 		cmocka_unit_test(disable_ends_a_start_that_hangs),
 		cmocka_unit_test(request_is_answered_when_the_owner_dies),
 		cmocka_unit_test(exclusive_runs_alone),

@@ -357,9 +357,9 @@ def new_code(tally, wanted):
         tally.skip("lint", "this is no git clone that holds %s, so new files are not known" % lint.SINCE)
         return
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        said = list(pool.map(lint.look, found))
+        said = list(pool.map(lint.look, found.values()))
     for tool in sorted({tool for one in said for tool in one}):
-        tally.add_tool("lint: " + tool, ((path, one[tool]) for path, one in zip(found, said) if tool in one))
+        tally.add_tool("lint: " + tool, ((folder, one[tool]) for folder, one in zip(found, said) if tool in one))
 
 
 def tarball(tally):
@@ -369,7 +369,7 @@ def tarball(tally):
         tally.skip("tarball", "this is no git tree")
         return
     log = BUILD + "/dist.log"
-    code = run(["make", "-s", "-C", BUILD, "dist"], log=log)
+    code = run(["make", "-s", "-C", BUILD, "dist"], log=log, env={"XZ_OPT": "-0"})
     if code:
         tally.add("tarball", "make dist ended with %s; end of %s:\n%s" % (code, log, tail(log)))
         return

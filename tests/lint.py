@@ -58,39 +58,42 @@ def too_long(path: str) -> str | None:
         # A sentence for people stands on one line, so that it can be searched for.
         bad = [n for n, line in enumerate(f, 1)
                if len(line.rstrip("\n").expandtabs(8)) > limit and not re.search(r'"(?:[^"\\]|\\.){40,}"', line)]
-    return "longer than %d columns: line %s" % (limit, ", ".join(map(str, bad[:10]))) if bad else None
+    return "%s: longer than %d columns: line %s" % (path, limit, ", ".join(map(str, bad[:10]))) if bad else None
 
 
-def commands(path: str) -> Iterator[tuple[str, list[str]]]:
-    """(name of the check, its command) for one file."""
-    if path.endswith((".c", ".h")):
-        yield "format", FORMAT + [path]
-    if path.endswith(".c"):
-        yield "cppcheck", CPPCHECK + [path]
-    if path.endswith(".js"):
-        yield "eslint", ESLINT + [path]
-    if path == PAGE:
+def commands(paths: list[str]) -> Iterator[tuple[str, list[str]]]:
+    """(name of the check, its command) for files of one folder. A tool takes longer to start than to read a file."""
+    python = [p for p in paths if is_python(p)]
+    # Without a cache, most of mypy's time goes to the standard library. Two at once must not share one.
+    mypy = MYPY + ["--cache-dir", "build/mypy/" + threading.current_thread().name]
+    for name, argv, files in (("format", FORMAT, [p for p in paths if p.endswith((".c", ".h"))]),
+                              ("cppcheck", CPPCHECK, [p for p in paths if p.endswith(".c")]),
+                              ("eslint", ESLINT, [p for p in paths if p.endswith(".js")]),
+                              ("flake8", FLAKE8, python),
+                              ("mypy", mypy, [p for p in python if not is_test(p)])):
+        if files:
+            yield name, argv + files
+    if PAGE in paths:
         yield "tsc", TSC
-    if is_python(path):
-        yield "flake8", FLAKE8 + [path]
-        if not is_test(path):
-            # Without a cache, most of mypy's time goes to the standard library. Two at once must not share one.
-            yield "mypy", MYPY + ["--cache-dir", "build/mypy/" + threading.current_thread().name, path]
 
 
-def look(path: str) -> dict[str, str | None]:
-    """For each check that reads the file: what is wrong with it, or None."""
-    said = {"line length": too_long(path)}
-    for name, argv in commands(path):
+def look(paths: list[str]) -> dict[str, str | None]:
+    """For each check that reads these files of one folder: what is wrong with them, or None."""
+    said = {"line length": "\n".join(filter(None, map(too_long, paths))) or None}
+    for name, argv in commands(paths):
         done = subprocess.run(argv, cwd=TOP, capture_output=True, text=True, check=False)
-        text = (done.stdout + done.stderr).strip()[:1200] or "exit %d" % done.returncode
+        text = (done.stdout + done.stderr).strip()[:4000] or "exit %d" % done.returncode
         said[name] = text if done.returncode else None
     return said
 
 
-def checked(wanted: Callable[[str], object]) -> list[str] | None:
-    """New files that one of the checks reads and that WANTED accepts."""
+def checked(wanted: Callable[[str], object]) -> dict[str, list[str]] | None:
+    """New files that one of the checks reads and that WANTED accepts, by folder."""
     found = new_files()
     if found is None:
         return None
-    return [p for p in found if wanted(p) and (p.endswith((".c", ".h", ".js")) or is_python(p))]
+    folders: dict[str, list[str]] = {}
+    for path in filter(wanted, found):
+        if path.endswith((".c", ".h", ".js")) or is_python(path):
+            folders.setdefault(os.path.dirname(path) or ".", []).append(path)
+    return folders

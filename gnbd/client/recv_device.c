@@ -215,6 +215,7 @@ static void start_job(struct recv_device *d, enum recv_ask job, const void *dead
 	recv_attempt_clear(&d->attempt);
 	d->job = job;
 	d->attempt.s = d->s;
+	/* cppcheck-suppress ctunullpointer ; only actions that start no job have no data */
 	memcpy(&d->attempt.deadline_ms, deadline_ms, sizeof(d->attempt.deadline_ms));
 	if (gnbd_thread_start(run_job, d, NULL) < 0)
 		(void)run_job(d);

@@ -11,6 +11,8 @@ TOOLS = r"\b(?:clusvcadm|ccs_tool|cman_tool|fence_tool|fence_node|fence_ack_manu
 # A command ends at the first word that is none of these, no option, no number and no name of the cluster.
 WORDS = {"start", "stop", "restart", "enable", "join", "leave", "expected", "maintenance", "off", "rgmanager", "fenced",
          "cman", "ccsd", "dlmd", "hawser.target"}
+# The remedy for a change that corosync cannot take over while it runs.
+RESTART_ALL = "stop hawser.target on all nodes and then start it"
 # The administrator promises that a node is off.
 NEEDS_NODE_OFF = ("fence_ack_manual", "expected")
 WALK_SECONDS = 30  # to the machine, to make sure of that

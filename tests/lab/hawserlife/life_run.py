@@ -151,6 +151,19 @@ class Life:
         admin.everywhere(nodes, *command)
         return bool(nodes)
 
+    def restart_cluster(self) -> bool:
+        """Stops and starts all nodes, if one is away and a tool advises that. True: it was done."""
+        admin, command = self.admin, (life_advice.RESTART_ALL,)
+        nodes = admin.awake(self.site.members)
+        if not (self.away() and self.advice.is_due(command)
+                and any(life_advice.RESTART_ALL in self.advice.shown(node) for node in nodes)):
+            return False
+        admin.log("a tool advises: " + life_advice.RESTART_ALL)
+        life_tasks.stop_nodes(admin, nodes)
+        life_tasks.start_nodes(admin, nodes)
+        self.advice.note(command)
+        return True
+
     def tidy(self) -> bool:
         """Ends drains, freezes and maintenance whose planned end was refused. True: there were some."""
         node = self.admin.terminal()
@@ -217,8 +230,10 @@ class Life:
             if problem[1] == "no redundancy":  # a failback may follow it
                 deadline = max(deadline, min(time.time() + self.limits.remedy, begun + self.limits.resync))
             if time.time() > deadline:
-                self.report_unsound(*problem)
-                return False
+                if not self.restart_cluster():  # the last resort, since it stops all services
+                    self.report_unsound(*problem)
+                    return False
+                deadline = time.time() + self.limits.remedy
             time.sleep(1)
             if time.time() > begun + self.limits.look:
                 if (self.switch_on_after_fencing() or self.advice.follow() or self.start_again()

@@ -263,6 +263,7 @@ last_error()
 		[ -z "$log" ] || as_user tail -c "+$((${log_size:-0} + 1))" -- "$log"
 	} 2>/dev/null | awk -v place="${log:-its log}" 'NF { last = $0 }
 		!first && /ERROR|FATAL|PANIC|SEVERE|emerg|rror on line|syntax error|unrecognized|invalid value|ould not bind/ { first = $0; if (/:$/ && (getline) > 0) first = first " " $0 }
+		/Future log output will appear in directory/ { sub(/.*will appear in/, "see its log in the"); last = $0 }
 		END { print (first ? first : last ? last : "see " place) }'
 }
 

@@ -258,7 +258,8 @@ examine()
 		is_standby || fail "$OCF_ERR_GENERIC" "this server is a primary, and cannot follow $primary: restart its copy"
 		port=$(lock_line 4)
 	else
-		port=$(pg_conftool -s "$config" show port) || port=5432
+		# The data folder may not exist yet.
+		mkdir -p "$run" && port=$(server=$bin/postgres data=${config%/*} setting port) || exit
 	fi
 	source="host=$primary port=$port user=hawser_replication dbname=postgres passfile=$passfile connect_timeout=5"
 	source="$source keepalives_idle=5 keepalives_interval=5 keepalives_count=3"

@@ -13,8 +13,8 @@ RELEASE = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="rel
 
 
 class Copy:
-    def __init__(self, node, config=CONFIG):
-        self.node, self.name = node, node.name
+    def __init__(self, node, config=CONFIG, port=5432):
+        self.node, self.name, self.port = node, node.name, port
         self.agent = Resource(node, "postgres", "main", dict(
             config_file=config, RGMANAGER_replication="sync", RGMANAGER_node=node.name, RGMANAGER_nodes="n1 n2"))
 
@@ -22,7 +22,7 @@ class Copy:
         return self.agent.do(action, code, says, **{"OCF_RESKEY_RGMANAGER_" + key: more[key] for key in more})
 
     def sql(self, statement):
-        return query(self.node, statement)
+        return query(self.node, statement, self.port)
 
     def write(self, row):
         self.sql("INSERT INTO written VALUES (%d)" % row)
@@ -386,7 +386,7 @@ def test_a_pair_works_without_postgresql_common():
         for node in lab.nodes:
             node.write("/etc/rc.local", "")
         lab.boot()
-        old, new = (Copy(node, config) for node in lab.nodes)
+        old, new = (Copy(node, config, 5433) for node in lab.nodes)
         for copy, words in ((old, ["primary", "n2"]), (new, ["standby", "n1"])):
             sh(copy.node, f"""set -e; cd /
                 mkdir /run/upper /run/work
@@ -397,7 +397,7 @@ def test_a_pair_works_without_postgresql_common():
                 install -d -o postgres /var/lib/pgsql /run/postgresql
                 setpriv --reuid=postgres /usr/pgsql-{version}/bin/initdb --no-sync /var/lib/pgsql/data""")
             assert "hawser-postgres(8)" in copy.node.run("hawser-postgres", *words, text="secret\n").err
-            sh(copy.node, example)
+            sh(copy.node, example + "printf '%s\\n' port=5433 logging_collector=on >>" + config)
             copy.node.run("hawser-postgres", *words, text="secret\n", timeout=SLOW, check=True)
             copy.do("start")
         old.do("promote")
@@ -408,3 +408,6 @@ def test_a_pair_works_without_postgresql_common():
         new.do("promote", standbys=old.name)
         old.follow(new)
         assert new.rows() == ["1"]
+        old.do("stop")
+        sh(old.node, "echo typo >>%s/pg_hba.conf" % os.path.dirname(config))
+        old.do("start", 1, 'see its log in the directory "log"')

@@ -32,8 +32,8 @@ def psql(statement: str) -> list[str]:
     return ["setpriv", "--reuid=postgres", BIN + "/psql", "-XqAt", "-c", statement]
 
 
-def query(node: Any, statement: str) -> str:
-    return str(node.run(*psql(statement), timeout=SLOW, check=True).out.strip())
+def query(node: Any, statement: str, port: int = 5432) -> str:
+    return str(node.run(*psql(statement), "-p", str(port), timeout=SLOW, check=True).out.strip())
 
 
 def prepare(node: Any, role: str) -> None:

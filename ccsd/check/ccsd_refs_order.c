@@ -19,7 +19,25 @@ static unsigned start_rank(const struct clu_node *n)
 	return rank;
 }
 
-/* For a database whose addresses are left to its agent: the setting that would name them. NULL for anything else. */
+/* PostgreSQL leaves out a named address that is not up yet. */
+static bool listens_on_wildcard(const char *options)
+{
+	static const char *const wildcards[] = { "*", "0.0.0.0", "::" };
+	static const char separators[] = "=,'\"\\ \t";
+	const char *word = strstr(options, "listen_addresses");
+
+	while (word && *word && *word != '-') {
+		size_t len = strcspn(word, separators);
+
+		for (unsigned i = 0; i < COUNT(wildcards); i++)
+			if (len == strlen(wildcards[i]) && !strncmp(word, wildcards[i], len))
+				return true;
+		word += len + strspn(word + len, separators);
+	}
+	return false;
+}
+
+/* For a database that may not listen on a later address: the setting that decides it. NULL for anything else. */
 static const char *missing_setting(const struct ccsd_refs *r, const struct clu_node *n)
 {
 	const char *type = clu_node_name(n);
@@ -33,7 +51,7 @@ static const char *missing_setting(const struct ccsd_refs *r, const struct clu_n
 		return clu_node_attr(n, "listen_address") ? NULL : "listen_address";
 	if (strcmp(type, "postgresql") != 0 && strcmp(type, "postgres-8") != 0)
 		return NULL;
-	return strstr(ccsd_text(n, "postmaster_options"), "listen_addresses") ? NULL : "listen_addresses in postmaster_options";
+	return listens_on_wildcard(ccsd_text(n, "postmaster_options")) ? NULL : "listen_addresses in postmaster_options";
 }
 
 /* *database is the first one that has started, and that is not reported yet. */
@@ -46,7 +64,8 @@ static void visit(struct ccsd_refs *r, const struct clu_node *n, const struct cl
 			clu_node_name(*database), clu_node_line(n), missing_setting(r, *database));
 		*database = NULL;
 	}
-	if (!*database && missing_setting(r, n))
+	/* A replicated database listens on all addresses. */
+	if (!*database && !clu_node_attr(clu_node_parent(n), "replication") && missing_setting(r, n))
 		*database = n;
 	for (const struct clu_node *child = clu_node_child(n, NULL); child; child = clu_node_next(child, NULL))
 		visit(r, child, database);
@@ -56,9 +75,6 @@ void ccsd_refs_order(struct ccsd_refs *r, const struct clu_node *service)
 {
 	const struct clu_node *database = NULL;
 
-	/* A replicated database listens on all addresses. */
-	if (clu_node_attr(service, "replication"))
-		return;
 	for (unsigned rank = 0; rank <= COUNT(ordered_types); rank++)
 		for (const struct clu_node *n = clu_node_child(service, NULL); n; n = clu_node_next(n, NULL))
 			if (start_rank(n) == rank)

@@ -181,8 +181,9 @@ static void configuration(struct problems *p, const json_t *quorum)
 		"corosync on %s does not run with all of cluster.conf", p->node);
 	problem_cause(f, "%s", text_of(quorum, "config_why"));
 	if (text_is(quorum, "config_state", "restart"))
-		problem_remedy(f, "stop hawser.target on all nodes and then start it, or undo the change with ccs_tool rollback; "
-				  "until then a node that restarts may be unable to join");
+		problem_remedy(f, "stop hawser.target on all nodes and then start it; "
+				  "until then a node that restarts may be unable to join; "
+				  "if none has restarted yet, ccs_tool rollback VERSION can undo the change");
 	else
 		problem_remedy(f, "cman_tool status names the next step");
 }

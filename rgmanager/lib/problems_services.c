@@ -15,6 +15,8 @@ static void explain_wait(json_t *f, const json_t *s)
 	problem_cause(f, "it waits for %s", text_of(s, "waits_for"));
 	if (*text_of(s, "remedy"))
 		problem_remedy(f, "%s", text_of(s, "remedy"));
+	else if (text_is(s, "state_name", "started") || text_is(s, "state_name", "stopping"))
+		problem_remedy(f, "see clusvcadm --why %s, and rgmanager's log on %s", text_of(s, "name"), text_of(s, "owner"));
 	else
 		problem_remedy(f, "clusvcadm --why %s shows what each node lacks", text_of(s, "name"));
 }

@@ -171,6 +171,7 @@ static void a_remedy_has_all_its_steps(void **state)
 			"maintenance off; clusvcadm -e web" },
 		{ "{'fence':{'victims':[{'name':'n3','state':'fencing','attempts':0}]}}", "wait for the fence agent" },
 		{ "{'quorum':{'config_state':'restart'}}", "a node that restarts may be unable to join" },
+		{ "{" SERVICE("'state_name':'started','owner':'n2','waits_for':'the stop of fs:a'") "}", "log on n2" },
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {

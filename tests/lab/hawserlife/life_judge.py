@@ -128,9 +128,13 @@ class Judge:
                 self.lost_majority.setdefault(name, time.time())
 
     def served(self, outage: Outage) -> bool:
+        """A node without a majority must stop its services. If it has done so, its fencing takes none away."""
+        had_to_stop = (self.site.shape.quorum == "majority"
+                       and self.lost_majority.get(outage.node, life_power.FOREVER) < outage.begin)
+        since = outage.begin - (1 if had_to_stop else SERVED_SECONDS)
         ends = [when for when, _ in self.history[1:]] + [life_power.FOREVER]
         return any(node == outage.node for (begin, places), end in zip(self.history, ends)
-                   if begin <= outage.begin and end >= outage.begin - SERVED_SECONDS for _, node, _ in places)
+                   if begin <= outage.begin and end >= since for _, node, _ in places)
 
     def check_power(self) -> None:
         everything = [o for node in self.site.lab.nodes for o in life_power.outages(node.name, node.bmc.record())]

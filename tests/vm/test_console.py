@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from hawservm.vm_console import call, log_in
+from hawservm.vm_console import await_state, call, log_in
 
 pytestmark = pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="by hand: HAWSER_VM_ROUNDS=1")
 
@@ -25,14 +25,12 @@ def test_the_unit_serves_acts_restarts_and_stops(cluster):
     cluster.each("systemctl enable --now hawser-console")
     one.wait_for("journalctl -u hawser-console | grep fingerprint")
     log_in(one)
-    for _ in range(30):
-        state = call(one, "GET /api/state")
-        if not state["errors"] and state["peers"][0]["console"] == "up":
-            break
-    assert not state["errors"] and state["peers"][0]["console"] == "up" and state["cluster"]["services"]
     assert call(one, "POST /api/action", action="relocate", service="web")["ok"]
     assert call(one, "POST /api/action", action="fence-check")["result"]["methods"]
     assert call(one, "GET /api/audit")["audit"][0]["user"] == "anna"
+    # After the actions: the readers of the state fill an emulated processor, and a tool then misses its deadline.
+    state = await_state(one, lambda s: not s["errors"] and [peer["console"] for peer in s["peers"]] == ["up"])
+    assert state["cluster"]["services"]
 
     one.sh("kill -9 $(systemctl show -p MainPID --value hawser-console)")
     one.wait_for("systemctl show -p NRestarts hawser-console | grep =1 && systemctl is-active hawser-console")

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A client of the web console, on the machine that serves it."""
 import json
-from typing import Any
+import time
+from typing import Any, Callable
 
 from .vm_machine import Machine
 
@@ -22,6 +23,21 @@ def call(machine: Machine, request: str, status: int = 200, **body: object) -> A
         cookie = head.split("Set-Cookie: ")[1].split(";")[0]
         machine.write("/run/headers", f"Cookie: {cookie}\r\nX-Hawser-Token: {answer['token']}\r\n")
     return answer
+
+
+def await_state(machine: Machine, wanted: Callable[[Any], bool]) -> Any:
+    """Reads the stream, as the page does. Single calls are so far apart here that the console drops its state."""
+    stream = machine.begin("echo $$ >/run/stream.pid; call 'GET /api/stream'")
+    end = time.monotonic() + 180
+    while True:
+        said = machine.result(stream, 1)
+        states = [json.loads(line) for line in said.out.split("\n")[:-1] if line.startswith("{")]
+        found = next(filter(wanted, states), None)
+        if found or time.monotonic() > end:
+            break
+    machine.sh("kill -TERM -$(cat /run/stream.pid)")
+    assert found, states[-1]["errors"] if states else said
+    return found
 
 
 def log_in(machine: Machine) -> None:

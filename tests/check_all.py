@@ -262,7 +262,7 @@ def make_check(tally, stage, folder, pattern, env=None, leave_out=(), first=()):
             if os.path.exists(folder + "/" + name + end):
                 os.unlink(folder + "/" + name + end)
     log = folder + "/check.log"
-    # The simulator needs more than the Makefile's limit for one test under the sanitizers, and in idle time.
+    # Under the sanitizers, or at idle priority, the simulator exceeds the Makefile's time limit for a test.
     slow = bool(first) or stage == "asan"
     code = run([*first, "make", "-k", "-C", folder, "-j%d" % os.cpu_count(), "check", "TESTS=" + " ".join(programs),
                 *["AM_LOG_FLAGS=-k 10 5000"] * slow], log=log, timeout=5400 if slow else 1500, env=env)

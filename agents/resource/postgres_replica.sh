@@ -258,7 +258,7 @@ examine()
 		is_standby || fail "$OCF_ERR_GENERIC" "this server is a primary, and cannot follow $primary: restart its copy"
 		port=$(lock_line 4)
 	else
-		# The data folder may not exist yet.
+		# The data folder may not exist yet, so the server gets the configuration's folder as -D.
 		mkdir -p "$run" && port=$(server=$bin/postgres data=${config%/*} setting port) || exit
 	fi
 	source="host=$primary port=$port user=hawser_replication dbname=postgres passfile=$passfile connect_timeout=5"

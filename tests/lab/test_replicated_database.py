@@ -140,9 +140,9 @@ def test_a_split_leaves_one_primary(cluster, writer, pair):
 
 
 @RELEASE
-@pytest.mark.parametrize("by_hand", [False, True])
-def test_the_guides_restart_and_restore(cluster, by_hand):
-    """BY_HAND: with the steps that an administrator may forget."""
+@pytest.mark.parametrize("all_steps", [False, True])
+def test_the_guides_restart_and_restore(cluster, all_steps):
+    """Without ALL_STEPS, the administrator forgets the start by hand and hawser-postgres standby."""
     one = lab_postgres.wait_redundant(cluster)
     other, = set(cluster.lab.nodes) - {one}
     sh(other, "clusvcadm -R replica:db -m " + other.name)
@@ -152,12 +152,12 @@ def test_the_guides_restart_and_restore(cluster, by_hand):
     for node in one, other:
         sh(one, "clusvcadm -d replica:db -m " + node.name)
     sh(one, "rm -r %s; mv %s.backup %s" % (DATA, DATA, DATA))
-    if by_hand:
+    if all_steps:
         sh(one, "pg_ctlcluster %s start" % lab_postgres.CLUSTER.replace("/", " "))
     sh(one, "clusvcadm -e replica:db -m " + one.name)
     wait_for(lambda: "restored" in lab_postgres.copies(cluster)[one.name]["why"], cluster.report, SLOW, 0.5)
     sh(one, "clusvcadm -e db -m %s --accept-loss" % one.name)
-    if by_hand:
+    if all_steps:
         lab_postgres.prepare(other, "standby")
     sh(one, "clusvcadm -e replica:db -m " + other.name)
     assert lab_postgres.wait_redundant(cluster) is one and not query(other, "SELECT 1 FROM written WHERE id = -1")

@@ -9,7 +9,7 @@ from . import lab_systemd
 from .lab_lab import TOP
 from .lab_state import LabError
 
-RELEASES = ("885a946", "cbf176f", "d35b0212")  # oldest first
+RELEASES = ("885a946", "cbf176f", "d35b0212", "cf405b79")  # oldest first
 # The stage of a lab whose nodes are upgraded. On each node's disk it is a link to the installation in use.
 INSTALLED = "/etc/hawser-installed"
 # Without optimisation and without the simulator's programs, the build takes a third of the time.

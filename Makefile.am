@@ -80,7 +80,9 @@ include tests/unit/local.mk
 include sim/local.mk
 include tests/sim/local.mk
 include tests/fuzz/local.mk
+if WITH_CONSOLE
 include console/local.mk
+endif
 include tests/demo.mk
 
 # "check" is a target of make as well, so it cannot stand in EXTRA_DIST.

@@ -34,12 +34,23 @@ HW_PKG([NL], [libnl-3.0 libnl-genl-3.0 libnl-route-3.0], [libnl-3-dev libnl-genl
 HW_PKG([NFT], [libnftables], [libnftables-dev])
 HW_PKG([CRYPTO], [libcrypto >= 3.0], [libssl-dev])
 HW_PKG([GNUTLS], [gnutls >= 3.7], [libgnutls28-dev])
-HW_PKG([URING], [liburing >= 2.3], [liburing-dev])
 HW_PKG([SSL], [libssl >= 3.0], [libssl-dev])
-HW_PKG([MHD], [libmicrohttpd >= 0.9.71], [libmicrohttpd-dev])
-HW_PKG([PAM], [pam], [libpam0g-dev libaudit-dev])
-HW_PKG([SECCOMP], [libseccomp], [libseccomp-dev])
+HW_PKG([PQ], [libpq], [libpq-dev])
 HW_PKG([CMOCKA], [cmocka], [libcmocka-dev])
+
+AC_ARG_ENABLE([gnbd], [AS_HELP_STRING([--disable-gnbd], [leave out GNBD, which needs liburing])])
+AS_IF([test "x$enable_gnbd" != xno], [HW_PKG([URING], [liburing >= 2.3], [liburing-dev])])
+AM_CONDITIONAL([WITH_GNBD], [test "x$enable_gnbd" != xno])
+
+AC_ARG_ENABLE([console], [AS_HELP_STRING([--disable-console],
+  [leave out the web console, which needs libmicrohttpd, PAM and libseccomp])])
+AS_IF([test "x$enable_console" != xno], [
+  HW_PKG([MHD], [libmicrohttpd >= 0.9.71], [libmicrohttpd-dev])
+  HW_PKG([SECCOMP], [libseccomp], [libseccomp-dev])
+  # RHEL 9 has no pam.pc.
+  AC_CHECK_LIB([pam], [pam_start], [AC_SUBST([PAM_LIBS], [-lpam])],
+    [AC_MSG_ERROR([libpam not found: install the package libpam0g-dev, or use --disable-console])])])
+AM_CONDITIONAL([WITH_CONSOLE], [test "x$enable_console" != xno])
 
 # Compiler flags: each probed, so that both gcc and clang of Debian 12 build without noise.
 AC_DEFUN([HW_FLAG], [

@@ -36,11 +36,13 @@ uninstall-hook:
 
 # systemd. The lab starts the same programs without it.
 UNITS = conf/systemd/ccsd.service conf/systemd/cman.service conf/systemd/qdiskd.service conf/systemd/cmannotifyd.service \
-	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service conf/systemd/gnbd_serv.service \
-	conf/systemd/gnbd_import.service \
+	conf/systemd/fenced.service conf/systemd/dlmd.service conf/systemd/rgmanager.service \
 	conf/systemd/pulse.service conf/systemd/hawser-start.service conf/systemd/hawser-stop.service conf/systemd/hawser-stop@.service \
 	conf/systemd/hawser-keep-cmand.service \
 	conf/systemd/hawser-shutdown.service
+if WITH_GNBD
+UNITS += conf/systemd/gnbd_serv.service conf/systemd/gnbd_import.service
+endif
 UNITS_AS_THEY_ARE = conf/systemd/hawser.target
 UNIT_HELPERS = conf/systemd/hawser-unit-start conf/systemd/hawser-unit-stop conf/systemd/hawser-unit-imports
 # Drop-ins for the units of other packages.

@@ -11,6 +11,10 @@ libgnbdcore_la_SOURCES = gnbd/core/nbd_proto.h gnbd/core/nbd_wire.h gnbd/core/nb
 libgnbdcore_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdcore_la_LIBADD = libclucore.la libproto.la
 
+# The simulator needs the core in every build.
+if WITH_GNBD
+gnbdlibexecdir = $(hawserlibexecdir)
+
 # Connections, keys, and requests to a gnbd_serv.
 noinst_LTLIBRARIES += libgnbd.la
 libgnbd_la_SOURCES = gnbd/lib/nbd_link.h gnbd/lib/nbd_link.c gnbd/lib/nbd_tls.h gnbd/lib/nbd_tls.c gnbd/lib/gnbd_key.h \
@@ -38,7 +42,7 @@ gnbd_serv_SOURCES = gnbd/server/gnbd_serv.c gnbd/server/serv_engine.h gnbd/serve
 gnbd_serv_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 gnbd_serv_CFLAGS = $(AM_CFLAGS) $(URING_CFLAGS)
 gnbd_serv_LDADD = libgnbdcore.la libgnbd.la libclushell.la $(URING_LIBS) $(CMAP_LIBS)
-hawserlibexec_PROGRAMS += gnbd_flush
+gnbdlibexec_PROGRAMS = gnbd_flush
 gnbd_flush_SOURCES = gnbd/server/gnbd_flush.c gnbd/server/serv_status.c gnbd/server/serv_loop.c gnbd/server/serv_sysfs.c
 gnbd_flush_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 
@@ -63,7 +67,7 @@ libgnbdimport_la_SOURCES = gnbd/lib/nbd_kernel.h gnbd/lib/nbd_kernel.c gnbd/lib/
 libgnbdimport_la_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 libgnbdimport_la_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 libgnbdimport_la_LIBADD = libcluclient.la $(NL_LIBS)
-hawserlibexec_PROGRAMS += gnbd_recvd
+gnbdlibexec_PROGRAMS += gnbd_recvd
 gnbd_recvd_SOURCES = gnbd/client/gnbd_recvd.c gnbd/client/recv.h gnbd/client/recv_device.c gnbd/client/recv_pump.c \
 	gnbd/client/recv_connect.c gnbd/client/recv_process.c gnbd/client/recv_survey.c
 gnbd_recvd_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
@@ -86,3 +90,4 @@ gnbd_pump_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS) -I$(srcdir)/gnbd/client
 gnbd_pump_LDADD = libgnbdcore.la libgnbd.la
 
 include tests/unit/gnbd/local.mk
+endif

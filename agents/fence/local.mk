@@ -27,11 +27,13 @@ tests_unit_agents_test_fence_secret_CFLAGS = $(tests_unit_agents_test_fence_opt_
 tests_unit_agents_test_fence_secret_LDADD = libfenceagent.la $(CMOCKA_LIBS)
 dist_man_MANS += man/hawser-fence_ipmilan.8
 
+if WITH_GNBD
 fenceagent_PROGRAMS += agents/fence/fence_gnbd
 agents_fence_fence_gnbd_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 agents_fence_fence_gnbd_LDADD = libfenceagent.la libgnbd.la
 EXTRA_DIST += tests/golden/fence/fence_gnbd.xml
 dist_man_MANS += man/hawser-fence_gnbd.8
+endif
 
 fenceagent_PROGRAMS += agents/fence/fence_nut
 agents_fence_fence_nut_LDADD = libfenceagent.la libclubase.la

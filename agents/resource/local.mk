@@ -81,7 +81,9 @@ $(RELEASED_SETUP): $(srcdir)/agents/resource/setup/released
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
 	tests/cli/test_agents_with_fakes.sh tests/cli/test_agent_lookup.sh tests/cli/test_agent_rpm.sh
 
+if WITH_GNBD
 resourceagent_SCRIPTS += agents/resource/gnbd_export
+endif
 CLEANFILES += agents/resource/gnbd_export
 EXTRA_DIST += agents/resource/gnbd_export.in
 agents/resource/gnbd_export: $(srcdir)/agents/resource/gnbd_export.in Makefile

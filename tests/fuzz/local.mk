@@ -88,7 +88,9 @@ fuzz_ccsd_history_SOURCES = tests/fuzz/fuzz_ccsd_history.c $(FUZZ_MAIN)
 fuzz_ccsd_history_LDADD = libccsdcore.la libclucore.la
 fuzz_ccsd_history_LDFLAGS = $(AM_LDFLAGS) $(fuzz_link_flags)
 
+if WITH_GNBD
 FUZZ_TARGETS += fuzz_nbd_greet fuzz_nbd_transmit
+endif
 fuzz_nbd_greet_SOURCES = tests/fuzz/fuzz_nbd_greet.c $(FUZZ_MAIN)
 fuzz_nbd_greet_CPPFLAGS = $(AM_CPPFLAGS) $(GNBD_CPPFLAGS)
 fuzz_nbd_greet_LDADD = libgnbdcore.la

@@ -142,8 +142,7 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
 
-REHEARSE = hawser-rehearse
-hawserlibexec_PROGRAMS += $(REHEARSE)
+hawserlibexec_PROGRAMS += hawser-rehearse
 hawser_rehearse_SOURCES = rgmanager/tools/rehearse.h rgmanager/tools/rehearse_main.c rgmanager/tools/rehearse_state.c \
 	rgmanager/tools/rehearse_services.c rgmanager/tools/rehearse_corosync.c
 hawser_rehearse_LDADD = libclustat.la libcmanbase.la libccsmodel.la libccstext.la libccsdvalidate.la librgagents.la libcluclient.la $(JANSSON_LIBS)

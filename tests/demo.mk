@@ -1,18 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The programs that ./demo runs: a cluster with fencing by IPMI and an LVS router. Each name is a target of make.
-# This file is plain make, so it also works beside the Makefile of an earlier release:
-#   make -f Makefile -f PATH/tests/demo.mk install-demo
 DEMO_SBIN = ccsd/ccsd ccs_tool ccs_config_validate cman_tool cmand fenced/fenced fence_tool fence_node \
 	rgmanager/rgmanager clustat clusvcadm lvsd
-# REHEARSE is empty in an earlier release.
-DEMO_LIBEXEC = hawser-output cman_apply $(REHEARSE)
 DEMO_FENCE_AGENTS = agents/fence/fence_ipmilan
 DEMO_LIB = libccs.la
 # For ./demo --keep: the web console, and the tools that it runs.
 DEMO_CONSOLE = hawser-console ccs_config_dump fence_ack_manual fence_check lvsadm rg_test
 
-# Scripts, data and the resource agents are installed whole. A convenience library is built when a program needs it.
-DEMO_ONLY = hawserlibexec_PROGRAMS='$(DEMO_LIBEXEC)' fenceagent_PROGRAMS='$(DEMO_FENCE_AGENTS)' \
+# Scripts, data, the resource agents and the daemons' helper programs are installed whole.
+# A convenience library is built when a program needs it.
+DEMO_ONLY = gnbdlibexec_PROGRAMS= fenceagent_PROGRAMS='$(DEMO_FENCE_AGENTS)' \
 	lib_LTLIBRARIES='$(DEMO_LIB)' dlmlib_LTLIBRARIES= noinst_LTLIBRARIES= noinst_PROGRAMS=
 
 .PHONY: all-demo install-demo all-demo-console install-demo-console

@@ -19,6 +19,9 @@ CGROUP_NAME = "hawser-lab"
 # Limits are written for a machine that has nothing else to do; one that is busy takes several times as long. They only
 # end what has failed anyway.
 PATIENCE = 3
+# Each run of a tool makes corosync set up megabytes of buffers, so one tight poll fills a processor. A wait therefore
+# pauses twice as long as its last poll took, up to these seconds.
+LONGEST_PAUSE = 0.5
 
 
 class LabError(Exception):
@@ -33,12 +36,13 @@ def wait_for(condition, what, timeout=30.0, every=0.02):
     timeout *= PATIENCE
     end = time.monotonic() + timeout
     while True:
+        begun = time.monotonic()
         got = condition()
         if got:
             return got
         if time.monotonic() > end:
             raise LabError("waited %g s in vain for %s" % (timeout, what() if callable(what) else what))
-        time.sleep(every)
+        time.sleep(max(every, min(2 * (time.monotonic() - begun), LONGEST_PAUSE)))
 
 
 def cgroup_root():

@@ -122,9 +122,7 @@ static void on_message(struct rg *rg, const struct clu_message *msg)
 			rg_trees_renew(rg);
 			if (known.kind == RG_M_APPLIED)
 				rg_on_applied(rg, msg->from, &known);
-			/* Version 1 drops a heartbeat without an evaluation. */
-			if (known.kind != RG_M_ALIVE || rg_has(&rg->cluster, RG_F_HEARTBEAT))
-				rg_evaluate(rg);
+			rg_evaluate(rg);
 			if (known.kind != RG_M_ALIVE)
 				notify_changed(rg);
 		} else {

@@ -31,9 +31,8 @@ static bool start_was_asked_of_kin(const struct rules *r, const struct asked *a)
 void sim_promise_s7_disabled_heard(struct sim_world *w, unsigned node, const struct clu_event *ev)
 {
 	struct rules *r = w->rules;
-	bool older = ev->type == CLU_EV_VIEW && ev->u.view.proto < rg_feature_since(RG_F_DECISIONS);
 
-	for (unsigned i = 0; i < r->n_asked && (older || ev->type == CLU_EV_START); i++)
+	for (unsigned i = 0; i < r->n_asked && ev->type == CLU_EV_START; i++)
 		r->asked[i].disabled_at &= ~SIM_BIT(node);
 }
 
@@ -51,7 +50,7 @@ void sim_promise_s7_disabled_stays(struct sim_world *w, unsigned node, const str
 		/* rgmanager(8): a removed service begins anew, and a member that joins late stops nothing. */
 		if ((s->disabled_at && !rg_rm_policy(rg->cluster.rm, s->svc)) || (meant && !strcmp(to, "dropped")))
 			s->disabled_at &= ~SIM_BIT(node);
-		if (!meant || strcmp(a->u.note.event, "rg.state") != 0 || !rg_has(&rg->cluster, RG_F_DECISIONS))
+		if (!meant || strcmp(a->u.note.event, "rg.state") != 0)
 			continue;
 		if (!strcmp(to, "disabled") && strcmp(a->u.note.why, "autostart is off") != 0 &&
 			rg_rm_policy(rg->cluster.rm, s->svc))

@@ -141,7 +141,7 @@ void sim_promise_instances_placed(struct sim_world *w, unsigned node, const char
 		return;
 	if (s->policy->node && count_others(c, s, false) >= s->policy->instances)
 		sim_fail(w, "S1: %s starts, and %u instances are active already", svc, count_others(c, s, false));
-	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next) {
+	for (const struct rg_ref *ref = s->policy->depend.first; ref; ref = ref->next) {
 		const struct rg_svc *needed = rg_svc_for_node(c, ref->name, s->owner);
 
 		if (ref->local && (!needed || (needed->state != RG_STARTED && needed->state != RG_STOPPING)))

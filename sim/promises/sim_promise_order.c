@@ -95,7 +95,7 @@ void sim_promise_order(struct sim_world *w, const struct resource *s, unsigned n
 		return;
 	later_ones_are_down(w, s, node, op->plan.steps[op->at].inst);
 	/* A change that is under way does not know of a newer cluster.conf. */
-	if (op->txn && !by->lenient && rg_has(&rg->cluster, RG_F_STOP_ORDER) &&
+	if (op->txn && !by->lenient &&
 		(op->kind == RG_OP_STOP || (!by->local->rebuild && !rg_independent_part(op->plan.steps[op->at].inst))))
 		dependents_are_down(w, rg, by, node);
 }

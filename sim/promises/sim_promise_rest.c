@@ -165,7 +165,7 @@ static bool failed_after_start_of(const struct rg_svc *o, const struct rg_svc *s
 
 static bool colocation_allows(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
-	if (!s->policy || !rg_has(c, RG_F_COLOCATION))
+	if (!s->policy)
 		return true;
 	for (const struct rg_ref *ref = s->policy->with.soft ? NULL : s->policy->with.first; ref; ref = ref->next) {
 		const struct rg_svc *leader = rg_svc_for_node(c, ref->name, nodeid);
@@ -359,7 +359,7 @@ void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const ch
 	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
 	const struct rg_node *owner = s && s->state == RG_STARTING ? rg_node_find(&rg->cluster, s->owner) : NULL;
 
-	if (owner && owner->drained && rg_has(&rg->cluster, RG_F_DRAIN))
+	if (owner && owner->drained)
 		sim_fail(w, "S7: %s starts on node %u, which is drained", svc, sim_node_index(w, s->owner));
 }
 
@@ -398,7 +398,7 @@ void sim_promise_s7_maintenance(struct sim_world *w, unsigned node, const struct
 	bool ends = !strcmp(a->u.note.from, "started") && !strstr(a->u.note.why, "which is being stopped") &&
 		    (!strcmp(a->u.note.to, "stopping") || !strcmp(a->u.note.to, "recoverable"));
 
-	if (c->rm && c->rm->maintenance && rg_has(c, RG_F_MAINTENANCE) &&
+	if (c->rm && c->rm->maintenance &&
 		(!strcmp(a->u.note.to, "starting") || (ends && !strstr(a->u.note.why, "quorum"))))
 		sim_fail(w, "S7: %s is %s in maintenance mode (%s)", a->u.note.object, a->u.note.to, a->u.note.why);
 }
@@ -423,7 +423,7 @@ static void s7_settled(struct sim_world *w, const struct rg_cluster *c, const st
 {
 	if (s->state != RG_STARTED && s->state != RG_STOPPED && s->state != RG_DISABLED && s->state != RG_FAILED)
 		sim_fail(w, "S7: %s is still %s (%s)", s->name, rg_state_name(s->state), s->why);
-	else if (s->moving && s->state != RG_FAILED && rg_has(c, RG_F_MIGRATION_TRACKED))
+	else if (s->moving && s->state != RG_FAILED)
 		sim_fail(w, "S7: %s is %s, and its migration has not ended", s->name, rg_state_name(s->state));
 }
 

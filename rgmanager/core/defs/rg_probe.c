@@ -29,7 +29,6 @@ static void read_health(const struct clu_node *rm, struct rg_probe *ret)
 
 const struct rg_probe_type rg_probe_types[RG_NPROBES] = {
 	[RG_PROBE_HEALTH] = {
-		.feature = RG_F_HEALTH,
 		.read = read_health,
 		.name = "health",
 		.title = "the health check",

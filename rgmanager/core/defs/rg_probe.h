@@ -7,7 +7,6 @@
 #define RG_PROBE_H
 
 #include "clu_conf.h"
-#include "rg_feature.h"
 
 /* The numbers are in messages and snapshots. */
 enum rg_probe_id { RG_PROBE_HEALTH,
@@ -23,7 +22,6 @@ struct rg_probe {
 };
 
 struct rg_probe_type {
-	enum rg_feature feature;
 	void (*read)(const struct clu_node *rm, struct rg_probe *ret);
 	const char *name; /* clu_run.name of its program */
 	const char *title, *interval_attr; /* for the reason of a failure */

@@ -61,7 +61,6 @@ static int read_relation(struct rg_rm *rm, const struct clu_node *x, const char 
 			clu_node_file(x), clu_node_line(x), attr, CLU_MAX_RELATED);
 	if (!count || count > CLU_MAX_RELATED)
 		return 0;
-	ret->unsplit = ret->first;
 	return split(rm, value, &ret->first);
 }
 

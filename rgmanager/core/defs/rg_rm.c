@@ -156,15 +156,6 @@ static enum rg_recovery read_recovery(const char *v)
 	return strstr(v, "disable") || !strcasecmp(v, "restart-disable") ? RG_RESTART_DISABLE : RG_RESTART;
 }
 
-static enum rg_recovery read_recovery_v1(const char *v)
-{
-	if (v && !strcmp(v, "relocate"))
-		return RG_RELOCATE;
-	if (v && !strcmp(v, "disable"))
-		return RG_DISABLE;
-	return v && strstr(v, "disable") ? RG_RESTART_DISABLE : RG_RESTART;
-}
-
 /*
  * Historically "yes" was read as a number, 0, and meant off. A word that says
  * yes now means yes.
@@ -274,7 +265,6 @@ static int read_policy(struct rg_rm *rm, void **names, const struct clu_node *c,
 	rm->exclusive = rm->exclusive || p->exclusive;
 	rm->ranked = rm->ranked || p->exclusive > 1;
 	p->recovery = read_recovery(clu_node_attr(d, "recovery"));
-	p->recovery_v1 = read_recovery_v1(clu_node_attr(d, "recovery"));
 	p->max_restarts = rg_meta_seconds(clu_node_attr(d, "max_restarts"));
 	p->restart_expire_s = rg_meta_seconds(clu_node_attr(d, "restart_expire_time"));
 	v = clu_node_attr(d, "priority");

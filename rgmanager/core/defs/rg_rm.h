@@ -48,10 +48,9 @@ struct rg_ref {
 	char name[RG_NAME_MAX]; /* TYPE:NAME; a single depend= may lack the type, and has no effect then */
 };
 
-/* depend=, with= or apart=. Rules read it with rg_refs(). */
+/* depend=, with= or apart=. */
 struct rg_relation {
 	struct rg_ref *first; /* NULL: the attribute is absent */
-	struct rg_ref *unsplit; /* COMPAT: a list, read as one name; NULL: it is no list */
 	bool soft; /* a preference; of depend=: needed for the start only */
 };
 
@@ -71,7 +70,6 @@ struct rg_policy {
 	bool has_storage;
 	unsigned exclusive; /* its rank, 1 the best; 0: it shares its node */
 	enum rg_recovery recovery;
-	enum rg_recovery recovery_v1; /* as version 1 of the protocol reads the attribute */
 	uint32_t max_restarts, restart_expire_s;
 	enum rg_mode mode;
 	enum rg_role role; /* none, with a mode: it must not start */

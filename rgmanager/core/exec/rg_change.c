@@ -36,7 +36,7 @@ static void set_refusal(struct rg *rg, struct rg_svc *s, const char *why)
 
 	if (is_new && *why)
 		clu_out_note(rg->out, CLU_WARNING, "rg.refused", s->name, "", "runs on as it was", why, NULL);
-	if (rg_has(&rg->cluster, RG_F_REFUSALS) && (is_new || !*why != !rg_refusal(s)))
+	if (is_new || !*why != !rg_refusal(s))
 		send_result(rg, s, RG_O_REFUSED, why);
 	rg_text_set(rg, &s->local->refusal, why);
 }
@@ -66,7 +66,7 @@ static bool must_wait(const struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_cluster *c = &rg->cluster;
 
-	return rg_has(c, RG_F_CLAIMS) && (rg_any_lost(c) || rg_claim_against(c, s, rg->self)) && gains_resources(s->local);
+	return (rg_any_lost(c) || rg_claim_against(c, s, rg->self)) && gains_resources(s->local);
 }
 
 /* Other services may run on top of anything but an independent subtree. */
@@ -76,7 +76,7 @@ static bool stops_under_others(const struct rg *rg, const struct rg_svc *s, cons
 
 	for (unsigned k = 0; k < down->n; k++)
 		if (!rg_independent_part(down->steps[k].inst))
-			return rg_has(&rg->cluster, RG_F_STOP_ORDER) && rg_next_to_stop_first(&rg->cluster, s, &at);
+			return rg_next_to_stop_first(&rg->cluster, s, &at);
 	return false;
 }
 
@@ -113,7 +113,7 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 	if (!l->change || !l->next || !l->tree)
 		return false;
 	/* It waits for the unfreeze, as the frozen service's own new definition does. */
-	if (rg_has(&rg->cluster, RG_F_STOP_ORDER) && rg_frozen_dependent(&rg->cluster, s))
+	if (rg_frozen_dependent(&rg->cluster, s))
 		return false;
 	if (must_wait(rg, s)) {
 		if (l->refusal.len)

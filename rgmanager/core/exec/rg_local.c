@@ -150,7 +150,7 @@ static bool looks_first(struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_inst *t = s->local->tree;
 
-	return t && rg_has(&rg->cluster, RG_F_ADOPT_NEW_GUEST) && rg_takes_part(rg_node_find(&rg->cluster, rg->self)) &&
+	return t && rg_takes_part(rg_node_find(&rg->cluster, rg->self)) &&
 	       !s->local->looked_in_vain && rg_outlives_conf(t) && rg_inst_action(t, rg_check_action(t)) >= 0;
 }
 

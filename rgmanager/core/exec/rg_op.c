@@ -517,8 +517,7 @@ static bool check_source(struct rg *rg, struct rg_op *op, struct rg_inst *i)
 {
 	const char *action = rg_check_action(i);
 
-	/* COMPAT: an older member would answer the migration with a success. */
-	if (rg_inst_action(i, action) < 0 || !rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
+	if (rg_inst_action(i, action) < 0)
 		return false;
 	rg_plan_add(&op->plan, i, RG_STEP_CHECK, action);
 	if (op->plan.error)

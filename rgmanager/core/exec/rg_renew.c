@@ -48,7 +48,7 @@ static bool loses_unstopped(const struct rg *rg, const struct rg_svc *s, struct 
 {
 	const struct rg_local *l = s->local;
 
-	return l->init_failed && !l->active && !l->excused && !l->tree_has_gaps && rg_has(&rg->cluster, RG_F_CLAIMS) &&
+	return l->init_failed && !l->active && !l->excused && !l->tree_has_gaps &&
 	       rg_ids_has(&s->left_at, rg->self) && !has_all_resources(next, l->tree);
 }
 
@@ -94,7 +94,7 @@ void rg_tree_renew(struct rg *rg, struct rg_svc *s)
 	rg_note_findings(rg, s->name, &findings);
 	l->next = rg_tree_free(l->next);
 	/* An operator has vouched for the old resources. Another service may have them by now. */
-	if (l->stop_failed && l->excused && rg_has(&rg->cluster, RG_F_CLAIMS))
+	if (l->stop_failed && l->excused)
 		l->active = l->inherited = false;
 	renew_resumed(rg, s, tree);
 	held = l->active || l->resumed;
@@ -156,8 +156,6 @@ void rg_trees_renew(struct rg *rg)
 
 bool rg_may_start_incomplete(const struct rg *rg, const struct rg_svc *s)
 {
-	if (rg_has(&rg->cluster, RG_F_LACKS) && !rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE))
-		return false;
 	return s->local->lack_optional && !s->ran_complete && !rg_other_may_be_complete(&rg->cluster, s, rg->self);
 }
 
@@ -178,7 +176,7 @@ void rg_look_again(struct rg *rg)
 
 uint64_t rg_look_deadline(const struct rg *rg)
 {
-	if (rg->lacks_due && rg->admitted && rg_has(&rg->cluster, RG_F_LACKS))
+	if (rg->lacks_due && rg->admitted)
 		return rg->now_ms;
 	return rg->look_again_ms ? rg->look_again_ms : CLU_NEVER;
 }
@@ -188,7 +186,7 @@ void rg_say_lacks(struct rg *rg)
 	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
 	Hawser__RgLack *items, **list;
 
-	if (!rg->lacks_due || !rg->admitted || !rg_has(&rg->cluster, RG_F_LACKS))
+	if (!rg->lacks_due || !rg->admitted)
 		return;
 	items = calloc(rg->cluster.n_svcs + 1, sizeof(*items));
 	list = calloc(rg->cluster.n_svcs + 1, sizeof(*list));

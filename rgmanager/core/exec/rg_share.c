@@ -177,7 +177,7 @@ static bool may_be_claimed_disk(const struct rg *rg, const struct rg_svc *own, c
 /* What this node holds counts, not the claims: a new group may not have heard of them yet. */
 bool rg_is_held_by_former(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
 {
-	for (unsigned k = 0; k < rg->cluster.n_svcs && rg_has(&rg->cluster, RG_F_CLAIMS) && !own->gone; k++) {
+	for (unsigned k = 0; k < rg->cluster.n_svcs && !own->gone; k++) {
 		const struct rg_svc *o = rg->cluster.svcs[k];
 
 		if (o != own && rg_may_hold_tree(o->local) && rg_tree_may_be_former(o) && holds_as_former(rg, o, own, i))

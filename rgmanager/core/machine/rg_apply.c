@@ -41,7 +41,7 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 		rg_ids_del(&s->lost_at, owner);
 		if (s->req_node == rg->self)
 			rg_ticket_warn(rg, s->req_ticket, *m->why ? m->why : "its stop failed");
-		if (rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE) && rg_svc_follow(rg, s))
+		if (rg_svc_follow(rg, s))
 			return;
 		rg_svc_apply(rg, s, RG_E_DISABLE, 0, "disabled although the stop failed: %s", m->why);
 		rg_svc_answer(rg, s, RG_ESUCCESS, "");
@@ -74,8 +74,6 @@ static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessag
 	char why[RG_WHY_MAX];
 	enum rg_want want = RG_W_RESTART;
 
-	if (p && !rg_has(&rg->cluster, RG_F_RECOVERY_NAMES))
-		policy = p->recovery_v1;
 	if (policy == RG_MANUAL)
 		policy = RG_DISABLE;
 	if (policy == RG_DISABLE || (policy == RG_RESTART_DISABLE && m->restarts_exceeded))
@@ -102,14 +100,13 @@ static void migrated(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m
 	snprintf(why, sizeof(why), "migrated from %s", rg_node_name(rg, s->owner));
 	rg_svc_apply(rg, s, RG_E_MIGRATED, to, "%s", why);
 	rg_route_migrate(s, 0);
-	if (rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
-		rg_route_set_home(s, 0);
+	rg_route_set_home(s, 0);
 	if (*m->why)
 		snprintf(why, sizeof(why), "it has left its node, and may not have arrived: %.150s", m->why);
 	else
 		snprintf(why, sizeof(why), "%s", n && n->present ? "" : "it has left its node, and its target is gone");
 	rg_svc_answer(rg, s, *why ? RG_EFAIL : RG_ESUCCESS, why);
-	if (n && n->leaving && !(rg->cluster.maintenance && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED)))
+	if (n && n->leaving && !rg->cluster.maintenance)
 		rg_svc_stop(rg, s, RG_W_RELOCATE, "its node shuts rgmanager down");
 }
 
@@ -135,8 +132,7 @@ static void result_while_started(struct rg *rg, struct rg_svc *s, const Hawser__
 			rg_svc_answer(rg, s, RG_ESUCCESS, "");
 		break;
 	case RG_O_REFUSED:
-		if (rg_has(&rg->cluster, RG_F_REFUSALS))
-			rg_start_failure_set(rg, s, s->owner, m->why);
+		rg_start_failure_set(rg, s, s->owner, m->why);
 		break;
 	case RG_O_CONF_RESTART:
 		rg_svc_stop(rg, s, RG_W_RESTART, "its configuration changed");
@@ -198,7 +194,7 @@ static void leftovers(struct rg *rg, const struct rg_node *n, const Hawser__RgMe
 		rg_svc_apply(rg, s, RG_E_MAY_BE_ACTIVE, 0, "its first stop on %s failed, as the log there explains: it may be active there",
 			rg_node_name(rg, n->nodeid));
 		rg_svc_left_at(s, n->nodeid);
-		if (s->moving && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
+		if (s->moving)
 			rg_svc_left_at(s, s->moving);
 		rg_svc_answer(rg, s, RG_EABORT, s->why);
 	}

@@ -49,7 +49,7 @@ static bool claim_if_taken(void *ctx, const char *identity, enum rg_sharing shar
 
 void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs && rg_has(&rg->cluster, RG_F_CLAIMS); i++) {
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 		const struct rg_policy *p = rg_rm_policy(next, s->name);
 
@@ -81,17 +81,6 @@ void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMes
 		claim(rg, m->claims[i]->name, m->claims[i]->svc, n->nodeid, known ? known->since : rg->cluster.version);
 	}
 	rg_claims_release(&before, NULL, 0);
-}
-
-void rg_claims_trim(struct rg *rg)
-{
-	if (rg_has(&rg->cluster, RG_F_CLAIMS))
-		return;
-	rg_claims_forget(rg);
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		rg->cluster.svcs[i]->disk_since = 0;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
-		memset(rg->cluster.svcs[i]->needed, 0, sizeof(rg->cluster.svcs[i]->needed));
 }
 
 void rg_claims_forget(struct rg *rg)

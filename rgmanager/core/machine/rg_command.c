@@ -158,7 +158,7 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 		done(rg, from, m, rg_svc_outcome(rg, s, m->code, doubt), 0, doubt);
 	} else {
 		/* Disabled or failed: the stop is run again, where it may still be active. */
-		bool forced = m->force || s->state == RG_DISABLED || !rg_has(&rg->cluster, RG_F_PROVEN_STOP);
+		bool forced = m->force || s->state == RG_DISABLED;
 
 		hold(rg, s, from, m);
 		rg_route_begin(s, want);
@@ -271,11 +271,9 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 }
 
 /* A frozen service that does not run any more, or could not be stopped when its node joined. */
-static bool awaits_unfreeze(const struct rg *rg, const struct rg_svc *s)
+static bool awaits_unfreeze(const struct rg_svc *s)
 {
-	if (s->state == RG_FAILED)
-		return rg_has(&rg->cluster, RG_F_UNFREEZE_FAILED);
-	return s->state == RG_RECOVERING && rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING);
+	return s->state == RG_FAILED || s->state == RG_RECOVERING;
 }
 
 static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser__RgMessage *m)
@@ -289,11 +287,11 @@ static void op_freeze(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		return;
 	}
 	/* The target's rgmanager would end without it, and nobody would know that it runs there. */
-	if (freeze && s->moving && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED)) {
+	if (freeze && s->moving) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "it is migrating; freeze it when it has arrived");
 		return;
 	}
-	if (s->state != RG_STOPPED && s->state != RG_STARTED && s->state != RG_DISABLED && (freeze || !awaits_unfreeze(rg, s))) {
+	if (s->state != RG_STOPPED && s->state != RG_STARTED && s->state != RG_DISABLED && (freeze || !awaits_unfreeze(s))) {
 		done(rg, from, m, RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
@@ -334,10 +332,6 @@ static void op_failback(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 	const char *why = "";
 	int code = start_refused(rg, s, &why);
 
-	if (!rg_has(&rg->cluster, RG_F_FAILBACK)) {
-		done(rg, from, m, RG_EAGAIN, s->owner, "a member runs an earlier version of hawser; update it, or use clusvcadm -r");
-		return;
-	}
 	if (s->state != RG_STARTED || s->req_verb) {
 		done(rg, from, m, rg_state_active(s->state) ? RG_EAGAIN : RG_EINVAL, s->owner,
 			"it is not started, or just changing");
@@ -477,7 +471,7 @@ static int target_refused(struct rg *rg, struct rg_svc *s, bool in_pool, enum rg
 			clu_buf_printf(why, "%s is frozen, so nothing was done", s->name);
 		return RG_EFROZEN;
 	}
-	if ((moves || verb == RG_V_RESTART) && rg_has(&rg->cluster, RG_F_REFUSALS) && rg_refusal(s)) {
+	if ((moves || verb == RG_V_RESTART) && rg_refusal(s)) {
 		clu_buf_str(why, "it would start by a definition that a resource has refused (clusvcadm --why); correct cluster.conf, "
 				 "or disable the service and enable it");
 		return RG_EINVAL;

@@ -52,7 +52,7 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 	memset(s->needed, 0, sizeof(s->needed));
 	s->txn = rg->cluster.version << 20;
 	/* A new group cannot know since when a service has its disks. */
-	if (rg_has(&rg->cluster, RG_F_CLAIMS) && rg_gains_disk(NULL, s->policy))
+	if (rg_gains_disk(NULL, s->policy))
 		s->disk_since = rg->cluster.version;
 	s->local->inited = s->local->looked_in_vain = false;
 	clu_buf_free(&s->local->lack_said);
@@ -84,7 +84,7 @@ static void renew_services(struct rg *rg, bool by_update)
 
 		if (!s->gone && !s->policy)
 			remove_service(rg, s);
-		else if (by_update && rg_has(&rg->cluster, RG_F_REFUSALS) && rg_failed_everywhere(s))
+		else if (by_update && rg_failed_everywhere(s))
 			rg_svc_arm(s, true);
 	}
 	renew_list(rg);
@@ -105,7 +105,7 @@ void rg_definitions_advance(struct rg *rg)
 	if (rg_rm_upgrade(rg->cluster.rm, due, &findings) < 0)
 		rg->error = -ENOMEM;
 	rg_note_findings(rg, "cluster.conf", &findings);
-	clu_out_note(rg->out, CLU_NOTICE, "rg.config", rule, "", "in force", "members of an earlier version cannot join any more", NULL);
+	clu_out_note(rg->out, CLU_NOTICE, "rg.config", rule, "", "in force", "its services have one part for each node now", NULL);
 	renew_services(rg, false);
 }
 

@@ -15,13 +15,6 @@
 
 /* ---- records ---- */
 
-/* COMPAT: without RG_F_TWO_STAMPS a record counts as a whole. */
-static void level_stamps(const struct rg *rg, struct rg_decision *d)
-{
-	if (!rg_has(&rg->cluster, RG_F_TWO_STAMPS))
-		d->disabled.stamp = d->frozen.stamp = d->stamp;
-}
-
 /* `what` is the half that has changed; NULL: both have. */
 static void changed(struct rg *rg, struct rg_svc *s, struct rg_decided *what, uint64_t stamp)
 {
@@ -32,14 +25,13 @@ static void changed(struct rg *rg, struct rg_svc *s, struct rg_decided *what, ui
 		what->stamp = d->stamp;
 	else
 		d->disabled.stamp = d->frozen.stamp = d->stamp;
-	level_stamps(rg, d);
 	rg->decisions.stale = true;
 }
 
 void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on, const Hawser__RgMessage *m)
 {
 	/* A repeated command without a reason keeps the first one's. */
-	if (!rg_has(&rg->cluster, RG_F_DECISIONS) || (on && what->on && !*m->reason))
+	if (on && what->on && !*m->reason)
 		return;
 	*what = (struct rg_decided){ .on = on };
 	if (on) {
@@ -52,14 +44,14 @@ void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on
 	changed(rg, s, what, m->wall_us);
 }
 
-/* What a recovery policy has disabled, and what was decided under an older protocol version. */
+/* What a recovery policy has disabled, and what a leaving node has frozen. */
 void rg_decision_derive(struct rg *rg, struct rg_svc *s)
 {
 	struct rg_decision *d = &s->decision;
 	bool disabled = s->state == RG_DISABLED && !d->disabled.on && strcmp(s->why, RG_WHY_NO_AUTOSTART) != 0;
 	bool frozen = s->flags & RG_FLAG_FROZEN && !d->frozen.on && !s->noted && !rg->cluster.maintenance;
 
-	if ((!disabled && !frozen) || !rg_has(&rg->cluster, RG_F_DECISIONS))
+	if (!disabled && !frozen)
 		return;
 	if (disabled) {
 		d->disabled.on = true;
@@ -113,18 +105,6 @@ bool rg_decision_holds(struct rg *rg, struct rg_svc *s)
 		rg_svc_set_frozen(s, true);
 	rg_svc_answer(rg, s, d->frozen.on ? RG_EFROZEN : RG_EINVAL, "it is disabled or frozen");
 	return true;
-}
-
-void rg_decisions_trim(struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_decision *d = &rg->cluster.svcs[i]->decision;
-
-		if (!rg_has(&rg->cluster, RG_F_DECISIONS))
-			memset(d, 0, sizeof(*d));
-		level_stamps(rg, d);
-	}
-	rg->decisions.stale = true;
 }
 
 static void describe(const char *verb, const struct rg_decided *d, struct clu_buf *ret)
@@ -248,7 +228,7 @@ static void reconcile(struct rg *rg, struct rg_svc *s, bool was_disabled, bool w
 static void merge(struct rg *rg, struct rg_svc *s, const Hawser__RgDecision *o, bool from_snapshot)
 {
 	bool was_disabled = s->decision.disabled.on, was_frozen = s->decision.frozen.on;
-	bool two = (o->disabled_stamp || o->frozen_stamp) && (from_snapshot || rg_has(&rg->cluster, RG_F_TWO_STAMPS)), newer;
+	bool two = o->disabled_stamp || o->frozen_stamp, newer;
 
 	if (rg_svc_is_over(s))
 		return;

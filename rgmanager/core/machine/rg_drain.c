@@ -13,10 +13,6 @@ int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 	struct rg_node *n;
 
 	*why = "";
-	if (!rg_has(&rg->cluster, RG_F_DRAIN)) {
-		*why = "a member runs an earlier version of hawser, which would start services there all the same; update it first";
-		return RG_EAGAIN;
-	}
 	n = rg->cluster.rm && clu_conf_node_name(rg->cluster.rm->conf, nodeid) ? rg_node_get(rg, nodeid) : NULL;
 	if (!n) {
 		*why = "cluster.conf has no such node";
@@ -49,26 +45,6 @@ void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m)
 		if (n)
 			n->drained = true;
 	}
-}
-
-/* A member that got its state from version 1 has another set than the rest: all send theirs, and the newest counts. */
-void rg_drain_resend(struct rg *rg, bool clear)
-{
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	uint32_t drained[RG_MAX_NODES];
-
-	m.kind = RG_M_LEFT;
-	m.drains = rg->cluster.drains;
-	m.drained = drained;
-	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
-		if (rg->cluster.nodes[i].drained)
-			drained[m.n_drained++] = rg->cluster.nodes[i].nodeid;
-		rg->cluster.nodes[i].drained = rg->cluster.nodes[i].drained && !clear;
-	}
-	if (clear)
-		rg->cluster.drains = 0;
-	if (m.drains && rg->left.said)
-		rg_send(rg, &m);
 }
 
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s)

@@ -154,7 +154,7 @@ static void owner_gone(struct rg *rg, struct rg_svc *s)
 	snprintf(why, sizeof(why), "%s is gone", rg_node_name(rg, s->owner));
 	if (on)
 		rg_route_begin(s, RG_W_RECOVER);
-	if (on && s->policy && s->policy->recovery == RG_MANUAL && rg_has(&rg->cluster, RG_F_RECOVERY_NAMES))
+	if (on && s->policy && s->policy->recovery == RG_MANUAL)
 		rg_svc_want(s, RG_W_DISABLED);
 	if ((s->req_verb == RG_V_DISABLE || s->req_verb == RG_V_STOP) && s->lost_at.n) {
 		char doubt[RG_WHY_MAX];
@@ -176,7 +176,7 @@ static bool is_member(const struct rg *rg, uint32_t nodeid)
 /* No stop could run on a node without rgmanager. true: the service may be active on one, and has failed again. */
 static bool stays_failed(struct rg *rg, struct rg_svc *s)
 {
-	for (unsigned i = 0; i < s->left_at.n && !s->lenient && rg_has(&rg->cluster, RG_F_PROVEN_STOP); i++) {
+	for (unsigned i = 0; i < s->left_at.n && !s->lenient; i++) {
 		if (!rg_ids_has(&s->lost_at, s->left_at.id[i]))
 			continue;
 		rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0,
@@ -190,13 +190,13 @@ static bool stays_failed(struct rg *rg, struct rg_svc *s)
 
 bool rg_svc_follow(struct rg *rg, struct rg_svc *s)
 {
-	bool everywhere = rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE), lenient = s->lenient && everywhere;
+	bool lenient = s->lenient;
 	bool migrated = is_member(rg, s->moving);
 	uint32_t next = migrated ? s->moving : 0;
 
 	rg_route_forget_migration(s);
 	rg_ids_del(&s->left_at, s->owner);
-	for (unsigned i = 0; i < s->left_at.n && !next && everywhere; i++)
+	for (unsigned i = 0; i < s->left_at.n && !next; i++)
 		next = is_member(rg, s->left_at.id[i]) ? s->left_at.id[i] : 0;
 	if (!next)
 		return stays_failed(rg, s);
@@ -381,7 +381,7 @@ static void failback_late(struct rg *rg, struct rg_svc *s)
 /* A frozen service that was removed from cluster.conf, on a node whose rgmanager has ended. Nobody can stop it. */
 static bool runs_on_unmanaged(struct rg *rg, struct rg_svc *s, const struct rg_node *owner)
 {
-	if (!s->gone || !owner || !owner->left_behind || !rg_has(&rg->cluster, RG_F_REMOVED_RUNS_ON))
+	if (!s->gone || !owner || !owner->left_behind)
 		return false;
 	rg_svc_apply(rg, s, RG_E_STOP_FAILED, 0, "it was removed from cluster.conf while it ran frozen on %s without rgmanager; "
 						 "stop it there by hand, then disable it with --force",
@@ -399,7 +399,7 @@ static void evaluate_frozen(struct rg *rg, struct rg_svc *s, const struct rg_nod
 	if (s->state == RG_STOPPING && !rg_any_lost(&rg->cluster) && !runs_on_unmanaged(rg, s, owner))
 		rg_svc_next(rg, s);
 	/* No node works on a request that came before the freeze. */
-	if (!s->req_verb || !rg_has(&rg->cluster, RG_F_HELD_UP_ANSWERS))
+	if (!s->req_verb)
 		return;
 	rg_svc_answer_frozen(rg, s);
 }
@@ -409,7 +409,7 @@ static bool may_start(struct rg *rg, struct rg_svc *s)
 {
 	if (rg_may_start(&rg->cluster))
 		return true;
-	if (!s->req_verb || rg_state_active(s->state) || s->moving || !rg_has(&rg->cluster, RG_F_HELD_UP_ANSWERS))
+	if (!s->req_verb || rg_state_active(s->state) || s->moving)
 		return false;
 	if (rg->cluster.locked)
 		rg_svc_answer_held_up(rg, s, RG_EAGAIN, "the services were locked", "clusvcadm -u");

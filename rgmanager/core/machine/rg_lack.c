@@ -50,7 +50,7 @@ void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, ui
 	struct rg_lack *e = entry_set(rg, &s->lacks, &s->n_lacks, nodeid, lack->why);
 
 	if (e)
-		e->optional = lack->optional && rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE);
+		e->optional = lack->optional;
 }
 
 bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret)
@@ -86,34 +86,6 @@ bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list
 		}
 	}
 	return true;
-}
-
-void rg_lacks_trim(struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_RUN_INCOMPLETE); i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
-
-		s->ran_complete = false;
-		for (unsigned k = 0; k < s->n_lacks; k++)
-			s->lacks[k].optional = false;
-		if (!rg_has(&rg->cluster, RG_F_LACKS)) {
-			s->n_lacks = 0;
-			clu_buf_free(&s->local->lack_said);
-		}
-	}
-}
-
-void rg_lacks_resend(struct rg *rg, bool were_known)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
-
-		if (*s->local->lack)
-			clu_buf_free(&s->local->lack_said);
-		if (were_known && s->state == RG_STARTED && !rg_lack_at(s, s->owner))
-			s->ran_complete = true;
-	}
-	rg->lacks_due = true;
 }
 
 void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m)

@@ -18,7 +18,6 @@ struct rg_lack_list {
 /* rg_claims.c */
 void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version); /* before `next` comes into force */
 void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
-void rg_claims_trim(struct rg *rg); /* to what the group's protocol version has */
 void rg_claims_forget(struct rg *rg); /* this node reports its own again */
 void rg_claims_load(struct rg *rg, const Hawser__RgSnapshot *snap);
 
@@ -34,13 +33,11 @@ void rg_decide(struct rg *rg, struct rg_svc *s, struct rg_decided *what, bool on
 void rg_decision_derive(struct rg *rg, struct rg_svc *s);
 void rg_decision_inherit(struct rg *rg, struct rg_svc *s); /* a new service is disabled if all its forerunners are */
 bool rg_decision_holds(struct rg *rg, struct rg_svc *s); /* true: it is, or was just made, disabled or frozen */
-void rg_decisions_trim(struct rg *rg); /* to what the group's protocol version has */
 int rg_decisions_merge(struct rg *rg, const ProtobufCBinaryData *bytes, bool from_snapshot);
 
 /* rg_drain.c */
 int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why); /* enum rg_code */
 void rg_drain_told(struct rg *rg, const Hawser__RgMessage *m); /* what a member's disk says */
-void rg_drain_resend(struct rg *rg, bool clear); /* the last member that knows no drains has left */
 bool rg_drain_moves(struct rg *rg, struct rg_svc *s); /* away from its drained node; true when that was begun */
 
 /* rg_election.c */
@@ -65,8 +62,6 @@ void rg_svc_next(struct rg *rg, struct rg_svc *s);
 /* Missing agents, or failed starts. Free both arrays; false when out of memory. */
 bool rg_lacks_save(const struct rg *rg, bool start_failures, struct rg_lack_list *ret);
 void rg_lack_set(struct rg *rg, struct rg_svc *s, const Hawser__RgLack *lack, uint32_t nodeid);
-void rg_lacks_trim(struct rg *rg); /* to what the group's protocol version has */
-void rg_lacks_resend(struct rg *rg, bool were_known);
 void rg_start_failure_set(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* "": it did not */
 void rg_apply_lacks(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
 
@@ -75,7 +70,6 @@ void rg_apply_leaving(struct rg *rg, struct rg_node *n, const Hawser__RgMessage 
 
 /* rg_maintenance.c */
 void rg_maintenance_advance(struct rg *rg);
-void rg_maintenance_trim(struct rg *rg); /* to what the group's protocol version has */
 void rg_survey_again(struct rg *rg); /* what the members have reported may be outdated */
 void rg_apply_survey(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 
@@ -94,7 +88,6 @@ void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 void rg_pause_count(struct rg *rg, struct rg_svc *s); /* its check has failed */
 void rg_pause_begin(struct rg_svc *s); /* it has become RG_RECOVERING after its stop */
 void rg_apply_elapsed(struct rg *rg, const Hawser__RgMessage *m);
-void rg_pauses_trim(struct rg *rg); /* to what the group's protocol version has */
 
 /* rg_quorum.c */
 void rg_apply_quorum(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
@@ -109,14 +102,12 @@ void rg_search_disks(struct rg *rg, struct rg_svc *s); /* before its next start:
 bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid); /* true: the start waits for a search */
 bool rg_search_after_stop(struct rg *rg, struct rg_svc *s); /* true: the end of the stop does */
 void rg_search_advance(struct rg *rg, struct rg_svc *s);
-void rg_search_trim(struct rg *rg); /* to what the group's protocol version has */
 void rg_apply_search(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
 
 /* rg_stop_failure.c */
 void rg_stop_failure_begin(struct rg *rg, struct rg_svc *s, uint32_t nodeid, bool stuck); /* it has just failed there */
 void rg_stop_failure_review(struct rg *rg, struct rg_svc *s); /* of one with fence_due */
 void rg_stop_failures_end(struct rg *rg, uint32_t nodeid, bool recover); /* recover: nothing is active on that node */
-void rg_stop_failures_trim(struct rg *rg); /* to what the group's protocol version has */
 
 /* rg_svc.c */
 /* Moves a service forward to an index of the list. false: the service is not at or behind that index. */
@@ -156,7 +147,6 @@ void rg_sync_propose(struct rg *rg, struct rg_svc *s, struct rg_ids set, const c
 /* rg_trigger.c */
 void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* if no node could start it; accepts NULL */
-void rg_probes_view(struct rg *rg);
 void rg_probes_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
 void rg_apply_probe(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 

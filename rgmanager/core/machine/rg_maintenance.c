@@ -7,7 +7,7 @@
  *     TAKEOVER   a service belongs to the node where it runs whole; each member stops all others once, and is ready again
  *
  * A change of members or of cluster.conf begins the survey anew. The services carry the ordinary frozen flag and stand in
- * the notes of rg_left.c. So they stay frozen if an older member joins, or if the attribute goes while no rgmanager runs.
+ * the notes of rg_left.c. So they stay frozen if the attribute goes while no rgmanager runs.
  */
 #include "rg_machine_priv.h"
 
@@ -38,16 +38,6 @@ void rg_survey_again(struct rg *rg)
 	if (c->maintenance == RG_MAINT_TAKEOVER)
 		enter(rg, RG_MAINT_SURVEY, "the members or cluster.conf have changed");
 	rg_survey_invalidate(c);
-}
-
-void rg_maintenance_trim(struct rg *rg)
-{
-	if (rg_has(&rg->cluster, RG_F_MAINTENANCE))
-		return;
-	if (rg->cluster.maintenance)
-		enter(rg, RG_MAINT_OFF, "a member of an earlier version has joined; the services stay frozen until clusvcadm -U");
-	rg->cluster.survey = 0;
-	forget_survey(&rg->cluster);
 }
 
 static void begin(struct rg *rg)
@@ -118,7 +108,7 @@ static void take_over(struct rg *rg, struct rg_svc *s)
 		rg_svc_apply(rg, s, RG_E_FOUND, keeper, "it was found running on %s after maintenance", rg_node_name(rg, keeper));
 	}
 	/* Every other node stops it, so no migration is left open. */
-	if (s->state != RG_FAILED && rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
+	if (s->state != RG_FAILED)
 		rg_route_forget_migration(s);
 	s->init_wait.n = s->late.n = 0;
 	s->local->settle = keeper == rg->self ? RG_SETTLE_KEEP : RG_SETTLE_STOP;

@@ -16,8 +16,7 @@ bool rg_migrates_unasked(const struct rg_svc *s)
 
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 {
-	/* Members of an earlier version stop it. */
-	if (!rg_has(&rg->cluster, RG_F_AUTO_MIGRATE) || s->state != RG_STARTED || !s->policy ||
+	if (s->state != RG_STARTED || !s->policy ||
 		strcmp(clu_node_name(s->policy->xml), "vm") != 0)
 		return false;
 	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "%s", why);
@@ -33,7 +32,7 @@ bool rg_migrate_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage 
 	bool refused = m->code == RG_O_RUN_REFUSED, drained = rg_is_drained(&rg->cluster, s->owner);
 	char why[RG_WHY_MAX];
 
-	if (!rg_migrates_unasked(s) || !rg_has(&rg->cluster, RG_F_AUTO_MIGRATE))
+	if (!rg_migrates_unasked(s))
 		return false;
 	rg_route_set_home(s, 0);
 	rg_route_migrate(s, 0);

@@ -129,7 +129,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			snap.n_services++;
 		}
-		/* COMPAT: an older member would decide otherwise. It ends when it reads a service without a name. */
+		/* COMPAT: version 7 expects a last service without a name. */
 		if (rg->cluster.required_version) {
 			svc_list[snap.n_services] = &svcs[snap.n_services];
 			hawser__rg_service_state__init(svc_list[snap.n_services++]);

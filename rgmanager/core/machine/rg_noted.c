@@ -62,7 +62,7 @@ static uint64_t digest_of(const struct rg *rg, uint32_t nodeid, bool with_resour
 /* The state file has no claims. So a new group must not take its word if the node's services had other resources than now. */
 uint64_t rg_left_digest(const struct rg *rg, uint32_t nodeid)
 {
-	return digest_of(rg, nodeid, rg_has(&rg->cluster, RG_F_CLAIMS));
+	return digest_of(rg, nodeid, true);
 }
 
 /* COMPAT: an earlier version has told only the names of the services. */
@@ -167,8 +167,7 @@ void rg_left_over(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 		struct rg_svc *s = rg->cluster.svcs[i];
 
 		rg_ids_del(&s->lost_at, n->nodeid);
-		/* Members of an earlier version go on to call it started. */
-		if (!s->noted && rg_has(&rg->cluster, RG_F_FROZEN_RECOVERING) && s->owner == n->nodeid &&
+		if (!s->noted && s->owner == n->nodeid &&
 			rg_is_left_alone(s) && !inherits(m, s)) {
 			rg_svc_want(s, RG_W_RECOVER);
 			rg_svc_apply(rg, s, RG_E_OWNER_LOST, 0, "it is frozen, and does not run on %s any more", rg_node_name(rg, n->nodeid));

@@ -24,8 +24,6 @@ uint32_t rg_pause_ms(const struct rg_svc *s)
 
 void rg_pause_count(struct rg *rg, struct rg_svc *s)
 {
-	if (!rg_has(&rg->cluster, RG_F_PAUSES))
-		return;
 	s->failures++;
 	rg->recoveries_due = true;
 }
@@ -56,12 +54,4 @@ void rg_apply_elapsed(struct rg *rg, const Hawser__RgMessage *m)
 	s->paused = false;
 	if (s->state == RG_STARTED)
 		s->failures = 0;
-}
-
-void rg_pauses_trim(struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_PAUSES); i++) {
-		rg->cluster.svcs[i]->failures = 0;
-		rg->cluster.svcs[i]->paused = false;
-	}
 }

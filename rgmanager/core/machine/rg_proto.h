@@ -14,8 +14,8 @@
 
 #include "rgmanager.pb-c.h"
 
-#define RG_PROTO_MIN 1
-#define RG_PROTO_MAX 7
+#define RG_PROTO_MIN 7
+#define RG_PROTO_MAX 8
 
 struct rg;
 

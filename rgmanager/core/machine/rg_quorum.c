@@ -2,7 +2,6 @@
 /* Quorum. Each member says what corosync has told it, so that all count the same at one point of the order. */
 #include "rg_machine_priv.h"
 
-/* COMPAT: without RG_F_DECISIONS there is no record, and a disabled service starts again after a loss of quorum. */
 static void quorum_regained(struct rg *rg)
 {
 	rg->cluster.quorate = true;

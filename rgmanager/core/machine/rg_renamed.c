@@ -38,6 +38,6 @@ static void rename_service(void *ctx, const struct rg_policy *old, const struct 
 
 void rg_rename_services(struct rg *rg, const struct rg_rm *next)
 {
-	if (rg->cluster.rm && rg_has(&rg->cluster, RG_F_RENAME) && rg_renames(rg->cluster.rm, next, rename_service, rg) < 0)
+	if (rg->cluster.rm && rg_renames(rg->cluster.rm, next, rename_service, rg) < 0)
 		rg->error = -ENOMEM;
 }

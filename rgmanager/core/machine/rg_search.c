@@ -19,7 +19,7 @@
 
 static bool applies(const struct rg *rg, const struct rg_svc *s)
 {
-	return s->policy && s->policy->has_guest && rg_has(&rg->cluster, RG_F_GUEST_SEARCH) && !rg->dry_run;
+	return s->policy && s->policy->has_guest && !rg->dry_run;
 }
 
 static bool can_answer(const struct rg_node *n)
@@ -49,7 +49,7 @@ static bool begin(struct rg *rg, struct rg_svc *s)
 
 void rg_search_disks(struct rg *rg, struct rg_svc *s)
 {
-	s->was_unmanaged = rg_has(&rg->cluster, RG_F_DISK_SEARCH) && rg_gains_disk(NULL, s->policy);
+	s->was_unmanaged = rg_gains_disk(NULL, s->policy);
 }
 
 bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
@@ -76,26 +76,6 @@ void rg_search_advance(struct rg *rg, struct rg_svc *s)
 			rg_ids_del(&s->search_wait, s->search_wait.id[i]);
 	if (!s->search_wait.n && follows_stop(s))
 		rg_svc_next(rg, s);
-}
-
-void rg_search_trim(struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_DISK_SEARCH); i++)
-		rg->cluster.svcs[i]->was_unmanaged = false;
-	if (rg_has(&rg->cluster, RG_F_GUEST_SEARCH))
-		return;
-	rg->cluster.searches = 0;
-	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
-		struct rg_svc *s = rg->cluster.svcs[i];
-
-		/* An older member waits for the result of the stop: its owner repeats it. */
-		if (s->search && follows_stop(s))
-			s->local->done_txn = 0;
-		if (s->local->op.kind == RG_OP_SEARCH)
-			s->local->op.txn = 0;
-		s->search = s->local->search_done = 0;
-		s->search_wait.n = 0;
-	}
 }
 
 static void adopt(struct rg *rg, struct rg_svc *s, const struct rg_node *n)

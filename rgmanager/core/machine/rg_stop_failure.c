@@ -23,8 +23,6 @@ static bool runs_frozen_service(const struct rg_cluster *c, uint32_t nodeid)
 /* NULL: the node is to be fenced. */
 static const char *why_not_fenced(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
-	if (!rg_has(c, RG_F_STOP_FAILURE_FENCES))
-		return "a member runs an earlier version";
 	if (c->maintenance || rg_maintenance_asked(c))
 		return "the cluster is in maintenance mode";
 	if (!was_to_start_again(s) || !s->policy->stop_failure_fences)
@@ -92,13 +90,5 @@ void rg_stop_failures_end(struct rg *rg, uint32_t nodeid, bool recover)
 		rg_svc_apply(rg, s, RG_E_RESET, 0, "it had failed to stop on %s, where it is known to be down now",
 			rg_node_name(rg, nodeid));
 		rg_svc_arm(s, true);
-	}
-}
-
-void rg_stop_failures_trim(struct rg *rg)
-{
-	for (unsigned i = 0; i < rg->cluster.n_svcs && !rg_has(&rg->cluster, RG_F_STOP_FAILURE_FENCES); i++) {
-		rg->cluster.svcs[i]->fence_at = 0;
-		rg->cluster.svcs[i]->fence_due = false;
 	}
 }

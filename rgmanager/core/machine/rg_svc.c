@@ -222,12 +222,12 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	if (state != RG_FAILED && !(state == RG_STARTED && s->noted)) {
 		bool stops_on = state == RG_STOPPING && (old == RG_FAILED || old == RG_STOPPING);
 
-		if (!stops_on || !rg_has(&rg->cluster, RG_F_STOP_EVERYWHERE))
+		if (!stops_on)
 			s->left_at.n = 0;
 		s->noted = false;
 	}
 	/* The text of an earlier failure there would pass for a refusal. */
-	if (state == RG_STARTED && (owner != old_owner || old != RG_STARTED) && rg_has(&rg->cluster, RG_F_REFUSALS))
+	if (state == RG_STARTED && (owner != old_owner || old != RG_STARTED))
 		rg_start_failure_set(rg, s, owner, "");
 	count(rg, s, -1);
 	s->state = state;

@@ -58,20 +58,6 @@ void rg_probes_resend(struct rg *rg)
 		rg->probes[id].sent = false;
 }
 
-void rg_probes_view(struct rg *rg)
-{
-	struct rg_cluster *c = &rg->cluster;
-	uint32_t known = 0;
-
-	rg_probes_resend(rg);
-	for (unsigned id = 0; id < RG_NPROBES; id++)
-		known |= (uint32_t)rg_has(c, rg_probe_types[id].feature) << id;
-	for (unsigned i = 0; i < c->n_nodes; i++) {
-		c->nodes[i].failing &= known;
-		c->nodes[i].wavering &= rg_has(c, RG_F_WAVERING) ? known : 0;
-	}
-}
-
 /* A probe that comes or goes leaves every verdict in doubt. Else the first node to report would look unlike the others. */
 void rg_probes_renew(struct rg *rg, const struct rg_rm *next)
 {
@@ -82,7 +68,7 @@ void rg_probes_renew(struct rg *rg, const struct rg_rm *next)
 
 		if (!rg_probe_same(was, now))
 			rg->probes[id].outdated = true;
-		if (!was->args[0] == !now->args[0] || !rg_has(c, RG_F_WAVERING) || !rg_has(c, rg_probe_types[id].feature))
+		if (!was->args[0] == !now->args[0])
 			continue;
 		for (unsigned i = 0; i < c->n_nodes; i++)
 			c->nodes[i].wavering |= (uint32_t)c->nodes[i].present << id;
@@ -92,7 +78,7 @@ void rg_probes_renew(struct rg *rg, const struct rg_rm *next)
 /* Placement has stopped avoiding the node: services get the chance that they get when a node joins. */
 static void node_returns(struct rg *rg, const struct rg_node *n, const char *why)
 {
-	for (unsigned i = 0; i < rg->cluster.n_svcs && rg_has(&rg->cluster, RG_F_RETRY); i++)
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		rg_retry(rg, rg->cluster.svcs[i], n->nodeid, why);
 	if (rg_takes_part(n))
 		rg_failback(rg, n->nodeid);
@@ -100,12 +86,11 @@ static void node_returns(struct rg *rg, const struct rg_node *n, const char *why
 
 void rg_apply_probe(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
 {
-	/* COMPAT: before version 6 there is one probe, and every code but 0 is its failure. */
-	uint32_t code = rg_has(&rg->cluster, RG_F_WAVERING) ? m->code : m->code != 0, id = code >> RG_P_ID_SHIFT;
+	uint32_t code = m->code, id = code >> RG_P_ID_SHIFT;
 	bool fails = code & RG_P_FAILS, was_avoided = rg_is_avoided(n);
 	const struct rg_probe_type *type;
 
-	if (id >= RG_NPROBES || !rg_has(&rg->cluster, rg_probe_types[id].feature))
+	if (id >= RG_NPROBES)
 		return;
 	type = &rg_probe_types[id];
 	n->wavering = code & RG_P_WAVERS ? n->wavering | 1u << id : n->wavering & ~(1u << id);

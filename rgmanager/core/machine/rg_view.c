@@ -165,7 +165,6 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 		n->ready = n->leaving = n->fenced_here = n->confirmed = n->told = rg_peer(rg, n)->kept_said = rg_peer(rg, n)->off_said = false;
 		n->quorum = 0;
 		n->known_off = false;
-		rg_peer(rg, n)->speaks = rg_has(&rg->cluster, RG_F_HEARTBEAT);
 		rg_peer(rg, n)->silent = 0;
 		/* It is back: it gets the time to say that it has stopped everything. */
 		if (n->lost)
@@ -186,10 +185,8 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 	for (unsigned i = 0; i < v->n_members; i++) {
 		struct rg_node *n = rg_node_get(rg, v->members[i].nodeid);
 
-		if (n) {
+		if (n)
 			n->present = true;
-			rg_peer(rg, n)->speaks = rg_peer(rg, n)->speaks || rg_has(&rg->cluster, RG_F_HEARTBEAT);
-		}
 	}
 	rg_survey_again(rg);
 	if (v->n_left)
@@ -238,7 +235,7 @@ void rg_apply_fenced(struct rg *rg, const Hawser__RgMessage *m)
 		break;
 	case CLU_LOST_FENCED:
 		/* The device may have switched another machine. A member is expelled, and counts as fenced when it has left. */
-		if (n->present && rg_has(&rg->cluster, RG_F_FENCED_MEMBER)) {
+		if (n->present) {
 			n->fenced_here = true;
 			rg_peer(rg, n)->ask_ms = rg->now_ms + RG_ASK_FENCE_MS;
 		} else {

@@ -64,7 +64,6 @@ struct rg_sync_file {
 struct rg_peer {
 	uint64_t ask_ms; /* when to ask fenced about it */
 	bool kept_said, off_said; /* RG_M_KEPT for it; that it is off since before we came */
-	bool speaks; /* has said RG_M_ALIVE since it joined: one of an earlier version does not */
 	unsigned silent; /* so often has our own word come back since we heard of it */
 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * COMPAT: version 1 of the protocol has two fields with several meanings. The core has a name for each meaning; this file
+ * COMPAT: version 7 of the protocol has two fields with several meanings. The core has a name for each meaning; this file
  * translates, so that members of both versions understand each other during a rolling upgrade.
  */
 #include "rg_member.h"

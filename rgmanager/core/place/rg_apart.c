@@ -7,12 +7,12 @@
 
 static bool forbids(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
 {
-	return s != other && s->policy && !s->policy->apart.soft && rg_names(c, &s->policy->apart, other);
+	return s != other && s->policy && !s->policy->apart.soft && rg_names(&s->policy->apart, other);
 }
 
 static bool dislikes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
 {
-	return s != other && s->policy && s->policy->apart.soft && rg_names(c, &s->policy->apart, other);
+	return s != other && s->policy && s->policy->apart.soft && rg_names(&s->policy->apart, other);
 }
 
 static bool are_apart(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other)
@@ -31,7 +31,7 @@ static bool has_hard_apart(const struct rg_cluster *c, const struct rg_svc *s)
  */
 static bool precedes(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *o)
 {
-	if (!rg_has(c, RG_F_GIVE_WAY) || !s->policy || !o->policy || s->policy->priority >= o->policy->priority ||
+	if (!s->policy || !o->policy || s->policy->priority >= o->policy->priority ||
 		s->policy->node || (c->rm->ranked && o->policy->exclusive))
 		return false;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
@@ -84,7 +84,7 @@ void rg_keep_apart(const struct rg_cluster *c, const struct rg_svc *s, struct rg
 {
 	for (unsigned i = 0; i < c->n_svcs && rg_is_colocated(c, s); i++) {
 		const struct rg_svc *o = c->svcs[i];
-		bool related = rg_names(c, &s->policy->apart, o) || (o->policy && rg_names(c, &o->policy->apart, s));
+		bool related = rg_names(&s->policy->apart, o) || (o->policy && rg_names(&o->policy->apart, s));
 
 		for (unsigned k = 0; k < n && related; k++)
 			keep_from(c, s, o, &places[k]);
@@ -158,7 +158,7 @@ bool rg_apart_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct 
 
 	if (!has_hard_apart(c, s))
 		return false;
-	for (const struct rg_ref *ref = rg_refs(c, &s->policy->apart); ref && !other; ref = ref->next)
+	for (const struct rg_ref *ref = s->policy->apart.first; ref && !other; ref = ref->next)
 		if (is_the_one_to_move(c, s, rg_svc_for_node(c, ref->name, s->owner)))
 			other = rg_svc_for_node(c, ref->name, s->owner);
 	/* The services are in the order of their priorities, so only those before it can precede it. */

@@ -98,5 +98,5 @@ const char *rg_refusal(const struct rg_svc *s)
 /* A start elsewhere would use the definition that was refused. */
 bool rg_is_pinned(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	return (rg_has(c, RG_F_REFUSALS) && rg_refusal(s)) || rg_frozen_dependent(c, s);
+	return rg_refusal(s) || rg_frozen_dependent(c, s);
 }

@@ -7,7 +7,7 @@
 
 bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	return s->policy && c->rm->colocated && rg_has(c, RG_F_COLOCATION);
+	return s->policy && c->rm->colocated;
 }
 
 static bool is_started_on(const struct rg_svc *s, uint32_t nodeid)
@@ -31,7 +31,7 @@ void rg_colocate(const struct rg_cluster *c, const struct rg_svc *s, struct rg_p
 {
 	if (!rg_is_colocated(c, s))
 		return;
-	for (const struct rg_ref *ref = rg_refs(c, &s->policy->with); ref; ref = ref->next)
+	for (const struct rg_ref *ref = s->policy->with.first; ref; ref = ref->next)
 		keep_with(c, ref->name, s->policy->with.soft, places, n);
 	rg_keep_apart(c, s, places, n);
 }
@@ -43,7 +43,7 @@ bool rg_has_hard_with(const struct rg_cluster *c, const struct rg_svc *s)
 
 bool rg_colocation_stops(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL; ref; ref = ref->next) {
+	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? s->policy->with.first : NULL; ref; ref = ref->next) {
 		if (is_started_on(rg_svc_for_node(c, ref->name, s->owner), s->owner))
 			continue;
 		clu_buf_printf(why, "it must run with %s, which is not started on %s", ref->name, rg_cluster_node_name(c, s->owner));
@@ -66,7 +66,7 @@ static bool leader_may_be_on(const struct rg_cluster *c, const struct rg_svc *le
 
 static bool may_follow_to(const struct rg_cluster *c, const struct rg_svc *follower, const struct rg_svc *s, uint32_t nodeid)
 {
-	for (const struct rg_ref *ref = rg_refs(c, &follower->policy->with); ref; ref = ref->next) {
+	for (const struct rg_ref *ref = follower->policy->with.first; ref; ref = ref->next) {
 		const struct rg_svc *leader = rg_svc_for_node(c, ref->name, nodeid);
 
 		if (leader != s && !leader_may_be_on(c, leader, nodeid))
@@ -84,7 +84,7 @@ static void keep_followers_of(const struct rg_cluster *c, const struct rg_svc *s
 		const char *barred[RG_MAX_NODES];
 
 		if (o == s || !rg_has_hard_with(c, o) || o->policy->node || seen[o->policy - c->rm->policies] ||
-			!rg_names(c, &o->policy->with, leader) || !rg_is_wanted(o))
+			!rg_names(&o->policy->with, leader) || !rg_is_wanted(o))
 			continue;
 		seen[o->policy - c->rm->policies] = true;
 		for (unsigned k = 0; k < c->n_nodes; k++)
@@ -96,7 +96,7 @@ static void keep_followers_of(const struct rg_cluster *c, const struct rg_svc *s
 
 void rg_keep_followers(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
 {
-	if (s->policy && s->policy->followed && !s->policy->node && rg_has(c, RG_F_FOLLOWERS))
+	if (s->policy && s->policy->followed && !s->policy->node)
 		keep_followers_of(c, s, s, places, (bool[RG_MAX_SERVICES]){ false });
 }
 
@@ -120,7 +120,7 @@ bool rg_placement_remedy(const struct rg_cluster *c, const struct rg_svc *s, str
 {
 	const struct rg_svc *first = NULL;
 
-	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL; ref; ref = ref->next) {
+	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? s->policy->with.first : NULL; ref; ref = ref->next) {
 		const struct rg_svc *o = rg_svc_find(c, ref->name);
 
 		if (!o || o->state != RG_STARTED)

@@ -6,19 +6,19 @@
 #include "rg_rules_priv.h"
 
 /* The first name in its depend=; NULL: none. */
-static const struct rg_ref *dependencies(const struct rg_cluster *c, const struct rg_policy *p)
+static const struct rg_ref *dependencies(const struct rg_policy *p)
 {
-	return p && p->related ? rg_refs(c, &p->depend) : NULL;
+	return p && p->related ? p->depend.first : NULL;
 }
 
-static const struct rg_ref *hard_dependencies(const struct rg_cluster *c, const struct rg_policy *p)
+static const struct rg_ref *hard_dependencies(const struct rg_policy *p)
 {
-	return p && p->related && !p->depend.soft ? rg_refs(c, &p->depend) : NULL;
+	return p && p->related && !p->depend.soft ? p->depend.first : NULL;
 }
 
 const char *rg_missing_dependency(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	for (const struct rg_ref *ref = dependencies(c, s->policy); ref; ref = ref->next) {
+	for (const struct rg_ref *ref = dependencies(s->policy); ref; ref = ref->next) {
 		const struct rg_svc *d = rg_svc_find(c, ref->name);
 
 		if (!ref->local && strchr(ref->name, ':') && !(d && d->state == RG_STARTED))
@@ -36,7 +36,7 @@ const struct rg_svc *rg_awaited_service(const struct rg_cluster *c, const struct
 {
 	if (!rg_depend_met(c, s))
 		return rg_svc_find(c, rg_missing_dependency(c, s));
-	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL; ref; ref = ref->next) {
+	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? s->policy->with.first : NULL; ref; ref = ref->next) {
 		const struct rg_svc *o = rg_svc_find(c, ref->name);
 
 		if (o && o->state != RG_STARTED)
@@ -47,7 +47,7 @@ const struct rg_svc *rg_awaited_service(const struct rg_cluster *c, const struct
 
 enum rg_gain rg_gain_from_start(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *started)
 {
-	for (const struct rg_ref *ref = dependencies(c, s->policy); ref; ref = ref->next) {
+	for (const struct rg_ref *ref = dependencies(s->policy); ref; ref = ref->next) {
 		if (strcmp(ref->name, started->policy ? started->policy->service : started->name) != 0)
 			continue;
 		if (!ref->local)
@@ -59,7 +59,7 @@ enum rg_gain rg_gain_from_start(const struct rg_cluster *c, const struct rg_svc 
 
 static bool depends_on(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *instance)
 {
-	for (const struct rg_ref *ref = hard_dependencies(c, o->policy); ref; ref = ref->next)
+	for (const struct rg_ref *ref = hard_dependencies(o->policy); ref; ref = ref->next)
 		if (ref->local && !strcmp(ref->name, instance->policy->service))
 			return true;
 	return false;
@@ -68,8 +68,8 @@ static bool depends_on(const struct rg_cluster *c, const struct rg_svc *o, const
 /* A search that does not end has met a loop, and counts as a yes. */
 static bool any_leads_to(const struct rg_cluster *c, const struct rg_svc *s, const struct rg_svc *other, unsigned *steps)
 {
-	const struct rg_ref *lists[] = { dependencies(c, s->policy),
-		rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL };
+	const struct rg_ref *lists[] = { dependencies(s->policy),
+		rg_has_hard_with(c, s) ? s->policy->with.first : NULL };
 
 	for (unsigned i = 0; i < sizeof(lists) / sizeof(lists[0]); i++)
 		for (const struct rg_ref *ref = lists[i]; ref; ref = ref->next) {
@@ -102,7 +102,7 @@ const struct rg_svc *rg_next_needed_on(const struct rg_cluster *c, const struct 
 {
 	unsigned n = 0;
 
-	for (const struct rg_ref *ref = hard_dependencies(c, s->policy); ref; ref = ref->next) {
+	for (const struct rg_ref *ref = hard_dependencies(s->policy); ref; ref = ref->next) {
 		const struct rg_svc *o = ++n > *at && ref->local ? rg_svc_for_node(c, ref->name, nodeid) : NULL;
 
 		if (o) {
@@ -118,7 +118,7 @@ static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, cons
 /* A frozen service is left alone by the services that it needs, except by one that has its storage. */
 static bool uses_storage_of(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s)
 {
-	return o != s && o->owner == s->owner && (!s->policy || s->policy->has_storage) && rg_has(c, RG_F_STOP_ORDER) &&
+	return o != s && o->owner == s->owner && (!s->policy || s->policy->has_storage) &&
 	       stops_first(c, o, s);
 }
 
@@ -137,9 +137,9 @@ const struct rg_svc *rg_frozen_dependent(const struct rg_cluster *c, const struc
 }
 
 /* A hard depend= names the service in one of its forms. is_instance: it counts as one, whatever cluster.conf says now. */
-static bool names_instance(const struct rg_cluster *c, const struct rg_policy *p, const struct rg_svc *s, bool is_instance)
+static bool names_instance(const struct rg_policy *p, const struct rg_svc *s, bool is_instance)
 {
-	for (const struct rg_ref *ref = hard_dependencies(c, p); ref; ref = ref->next)
+	for (const struct rg_ref *ref = hard_dependencies(p); ref; ref = ref->next)
 		if ((ref->local || is_instance) && clu_instances_akin(ref->name, s->name))
 			return true;
 	return false;
@@ -153,7 +153,7 @@ bool rg_loses_needed(const struct rg_cluster *c, const struct rg_svc *s, struct 
 		const struct rg_svc *o = c->svcs[i];
 
 		if (o->owner == s->owner && (o->state == RG_STOPPING || o->state == RG_RECOVERABLE) &&
-			((rg_has_instances(c) && names_instance(c, s->policy, o, rg_instance_node(c, o))) ||
+			((rg_has_instances(c) && names_instance(s->policy, o, rg_instance_node(c, o))) ||
 				uses_storage_of(c, s, o))) {
 			clu_buf_printf(why, "it cannot run without %s, which is being stopped", o->name);
 			return true;
@@ -162,30 +162,6 @@ bool rg_loses_needed(const struct rg_cluster *c, const struct rg_svc *s, struct 
 	return false;
 }
 
-/* A removed service counts with the policy of its other form, or of another instance. NULL: cluster.conf has neither. */
-static const struct rg_policy *policy_of(const struct rg_cluster *c, const struct rg_svc *s)
-{
-	for (unsigned i = 0; !s->policy && c->rm && i < c->rm->n_policies; i++)
-		if (clu_instances_akin(c->rm->policies[i].name, s->name))
-			return &c->rm->policies[i];
-	return s->policy;
-}
-
-/*
- * COMPAT: the order before RG_F_STOP_ORDER, which binds instances only.
- * A single service that instances replace counts as one of them. Without a policy a service may have depended on any
- * removed instance. Such a service waits for nobody itself, so the waits form no circle.
- */
-static bool stops_before_instance(const struct rg_cluster *c, const struct rg_svc *o, const struct rg_svc *s, bool is_instance)
-{
-	const struct rg_policy *p = policy_of(c, o);
-
-	if (!p)
-		return is_instance && s->gone && !clu_instance_node(o->name) && !clu_instances_akin(o->name, s->name);
-	return names_instance(c, p, s, is_instance && s->gone);
-}
-
-/* Only the order of stops asks this, and all versions that have that order read lists. */
 const char *rg_need(const struct rg_svc *s, enum rg_need need)
 {
 	const struct rg_relation *r;
@@ -273,12 +249,10 @@ static bool stops_first(const struct rg_cluster *c, const struct rg_svc *o, cons
 
 const struct rg_svc *rg_next_to_stop_first(const struct rg_cluster *c, const struct rg_svc *s, unsigned *at)
 {
-	bool is_instance = rg_instance_node(c, s), ordered = rg_has(c, RG_F_STOP_ORDER);
-
-	while ((ordered || is_instance || s->gone) && *at < c->n_svcs) {
+	while (*at < c->n_svcs) {
 		const struct rg_svc *o = c->svcs[(*at)++];
 
-		if (o != s && (ordered ? stops_first(c, o, s) : stops_before_instance(c, o, s, is_instance)))
+		if (o != s && stops_first(c, o, s))
 			return o;
 	}
 	return NULL;
@@ -289,14 +263,14 @@ bool rg_stops_first_elsewhere(const struct rg_cluster *c, const struct rg_svc *o
 {
 	const struct rg_node *n = rg_node_find(c, o->owner);
 
-	return rg_has(c, RG_F_STOP_ORDER) && !rg_instance_node(c, s) && o->owner != s->owner && n && n->present && n->ready &&
+	return !rg_instance_node(c, s) && o->owner != s->owner && n && n->present && n->ready &&
 	       rg_state_active(o->state) && o->state != RG_STARTED &&
 	       !(o->state == RG_STARTING && rg_claim_against(c, o, o->owner));
 }
 
 const struct rg_svc *rg_failed_dependent(const struct rg_cluster *c, const struct rg_svc *s)
 {
-	uint32_t nodeid = s->owner && rg_has(c, RG_F_STOP_ORDER) ? s->owner : rg_last_place(c, s);
+	uint32_t nodeid = s->owner ? s->owner : rg_last_place(c, s);
 	const struct rg_svc *o;
 
 	for (unsigned at = 0; (rg_state_active(s->state) || s->state == RG_FAILED) && (o = rg_next_to_stop_first(c, s, &at));)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A service with instances= has two forms. It is a single service until all members know the attribute, and one service for
+ * A service with instances= has two forms. It is a single service until rg_version_due() expands it, and one service for
  * each node from then on. An update that adds or removes the attribute changes the form too.
  */
 #include <stdio.h>
@@ -26,7 +26,7 @@ static const struct rg_svc *needed_single(const struct rg_cluster *c, const stru
 {
 	if (rg_has_instances(c) || !c->rm->instanced || !s->policy)
 		return NULL;
-	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next) {
+	for (const struct rg_ref *ref = s->policy->depend.first; ref; ref = ref->next) {
 		char name[2 * RG_NAME_MAX];
 		const struct rg_svc *needed;
 
@@ -42,7 +42,7 @@ static const struct rg_svc *needed_single(const struct rg_cluster *c, const stru
 /* The expansion stops a service that runs as a single one, so it waits while that one or a dependent is frozen. */
 static bool may_expand(const struct rg_cluster *c)
 {
-	if (!c->rm->instanced || !rg_has(c, RG_F_INSTANCES))
+	if (!c->rm->instanced)
 		return false;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		const struct rg_svc *s = c->svcs[i];
@@ -65,8 +65,7 @@ static bool any_instance_is_left(const struct rg_cluster *c)
 uint32_t rg_version_due(const struct rg_cluster *c, const char **ret_rule)
 {
 	*ret_rule = "replication";
-	if (c->rm->replicated && (c->required_version >= RG_REPLICATION_SINCE || rg_has(c, RG_F_REPLICATION)) &&
-		(rg_has_instances(c) || !c->rm->instanced || may_expand(c)))
+	if (c->rm->replicated && (rg_has_instances(c) || !c->rm->instanced || may_expand(c)))
 		return RG_REPLICATION_SINCE;
 	*ret_rule = "instances";
 	return (rg_has_instances(c) ? any_instance_is_left(c) : may_expand(c)) ? RG_INSTANCES_SINCE : 0;
@@ -76,11 +75,7 @@ bool rg_form_waits(const struct rg_cluster *c, const struct rg_svc *s, struct cl
 {
 	if (!s->policy || !s->policy->instances || rg_has_instances(c) || rg_is_drained(c, s->owner))
 		return false;
-	if (rg_has(c, RG_F_INSTANCES))
-		clu_buf_str(what, "all services with instances= and their dependents to be unfrozen");
-	else
-		clu_buf_str(what, "all members to have a version that knows instances=");
-	clu_buf_str(what, ", and runs as a single service until then");
+	clu_buf_str(what, "all services with instances= and their dependents to be unfrozen, and runs as a single service until then");
 	return true;
 }
 
@@ -90,10 +85,7 @@ bool rg_start_is_unsafe(const struct rg_cluster *c, const struct rg_svc *s, uint
 	const struct rg_svc *needed = needed_single(c, s, nodeid);
 
 	if (s->policy && s->policy->mode && !s->policy->role) {
-		if (rg_has(c, RG_F_REPLICATION))
-			clu_buf_str(why, "its replication= cannot be used; ccs_config_validate says why");
-		else
-			clu_buf_str(why, "a member runs a version that does not know replication=; upgrade it");
+		clu_buf_str(why, "its replication= cannot be used; ccs_config_validate says why");
 		return true;
 	}
 	if (!needed)

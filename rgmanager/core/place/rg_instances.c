@@ -30,7 +30,7 @@ static bool is_started(const struct rg_svc *s)
 /* A service that s depends on, whose instance on that node is not started; NULL: none. or_starting: that is enough. */
 static const char *missing_instance(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, bool or_starting)
 {
-	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next) {
+	for (const struct rg_ref *ref = s->policy->depend.first; ref; ref = ref->next) {
 		const struct rg_svc *o = ref->local ? rg_svc_for_node(c, ref->name, nodeid) : NULL;
 
 		if (ref->local && !is_started(o) && !(or_starting && o && o->state == RG_STARTING))

@@ -71,7 +71,7 @@ bool rg_resolve(const struct rg_cluster *c, const char *name, enum rg_verb verb,
 {
 	struct rg_svc *s = rg_svc_find(c, name);
 	const struct rg_policy *first = s && s->policy && s->policy->node ? s->policy : NULL;
-	bool unfreezes = s && s->flags & RG_FLAG_FROZEN && verb == RG_V_UNFREEZE && rg_has(c, RG_F_UNFREEZE_FAILED);
+	bool unfreezes = s && s->flags & RG_FLAG_FROZEN && verb == RG_V_UNFREEZE;
 	/* One that was removed or replaced while it failed to stop is known until an operator has looked at it. */
 	bool clears_failure = s && s->state == RG_FAILED && (verb == RG_V_DISABLE || (unfreezes && s->gone));
 	unsigned count = first || clears_failure ? 1 : rg_rm_instances(c->rm, name, &first);

@@ -11,9 +11,7 @@ bool rg_other_may_be_complete(const struct rg_cluster *c, const struct rg_svc *s
 		if (id == nodeid || !rg_takes_part(&c->nodes[i]) || rg_lack_at(s, id) ||
 			(s->policy && rg_domain_forbids(c->rm, s->policy, id)))
 			continue;
-		/* Version 1 learns of a missing agent only by a start that fails. */
-		if (rg_has(c, RG_F_LACKS) || !rg_ids_has(&s->tried, id) || (id == s->home && !rg_start_failure_at(s, id)))
-			return true;
+		return true;
 	}
 	return false;
 }
@@ -84,9 +82,9 @@ bool rg_is_wanted(const struct rg_svc *s)
 	return s->state == RG_STARTED || s->state == RG_STARTING || (s->want != RG_W_STOPPED && s->want != RG_W_DISABLED);
 }
 
-bool rg_names(const struct rg_cluster *c, const struct rg_relation *r, const struct rg_svc *other)
+bool rg_names(const struct rg_relation *r, const struct rg_svc *other)
 {
-	for (const struct rg_ref *ref = r->first ? rg_refs(c, r) : NULL; ref; ref = ref->next)
+	for (const struct rg_ref *ref = r->first; ref; ref = ref->next)
 		if (!strcmp(ref->name, other->policy ? other->policy->service : other->name))
 			return true;
 	return false;
@@ -260,7 +258,7 @@ bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct c
 
 	if (!rg_state_active(s->state) || !rg_is_drained(c, s->owner))
 		return false;
-	if (!rg_instance_node(c, s) && rg_has(c, RG_F_REFUSALS) && rg_refusal(s)) {
+	if (!rg_instance_node(c, s) && rg_refusal(s)) {
 		clu_buf_str(why_not, "its new definition was refused; correct cluster.conf");
 		return true;
 	}
@@ -323,7 +321,7 @@ bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t 
 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
-	if (!rg_has(c, RG_F_DOMAIN_EVICTS) || !rg_domain_forbids(c->rm, s->policy, s->owner))
+	if (!rg_domain_forbids(c->rm, s->policy, s->owner))
 		return rg_apart_evicts(c, s, why) || rg_health_evicts(c, s, why) || rg_copy_evicts(c, s, why);
 	clu_buf_printf(why, "its restricted failover domain %s does not have %s", s->policy->domain, rg_cluster_node_name(c, s->owner));
 	return true;

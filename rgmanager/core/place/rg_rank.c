@@ -16,7 +16,7 @@ static unsigned rank_of(const struct rg_svc *s)
 static bool is_needed(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	for (unsigned i = 0; i < c->rm->n_policies; i++)
-		for (const struct rg_ref *ref = rg_refs(c, &c->rm->policies[i].depend); ref; ref = ref->next)
+		for (const struct rg_ref *ref = c->rm->policies[i].depend.first; ref; ref = ref->next)
 			if (!strcmp(ref->name, s->name))
 				return true;
 	return false;
@@ -37,7 +37,7 @@ struct rg_svc *rg_outranked(const struct rg_cluster *c, const struct rg_svc *s)
 	unsigned n;
 
 	/* An empty node is of no use to a service that must run with another one. */
-	if (!rank_of(s) || !rg_has(c, RG_F_RANKS) || rg_has_hard_with(c, s))
+	if (!rank_of(s) || rg_has_hard_with(c, s))
 		return NULL;
 	n = rg_places(c, s, places);
 	for (unsigned i = 0; i < c->n_svcs; i++) {
@@ -57,7 +57,7 @@ struct rg_svc *rg_outranked(const struct rg_cluster *c, const struct rg_svc *s)
 
 const struct rg_svc *rg_reserved_for(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
-	for (unsigned i = 0; rank_of(s) && rg_has(c, RG_F_RANKS) && i < c->n_svcs; i++) {
+	for (unsigned i = 0; rank_of(s) && i < c->n_svcs; i++) {
 		const struct rg_svc *o = c->svcs[i];
 		uint32_t wanted;
 
@@ -75,7 +75,7 @@ unsigned rg_next_rank(const struct rg_cluster *c, unsigned after)
 {
 	unsigned next = 0;
 
-	if (!c->rm->ranked || !rg_has(c, RG_F_RANKS))
+	if (!c->rm->ranked)
 		return 0;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		unsigned rank = rank_of(c->svcs[i]);

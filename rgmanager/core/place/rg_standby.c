@@ -21,10 +21,10 @@ static bool will_run(const struct rg_svc *s)
 
 static bool has_its_needs(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)
 {
-	for (const struct rg_ref *ref = rg_refs(c, &s->policy->depend); ref; ref = ref->next)
+	for (const struct rg_ref *ref = s->policy->depend.first; ref; ref = ref->next)
 		if (strchr(ref->name, ':') && !will_run(rg_svc_for_node(c, ref->name, nodeid)))
 			return false;
-	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? rg_refs(c, &s->policy->with) : NULL; ref; ref = ref->next) {
+	for (const struct rg_ref *ref = rg_has_hard_with(c, s) ? s->policy->with.first : NULL; ref; ref = ref->next) {
 		const struct rg_svc *leader = rg_svc_for_node(c, ref->name, nodeid);
 
 		if (!will_run(leader) || !rg_could_run(c, leader, nodeid))

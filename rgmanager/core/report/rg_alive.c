@@ -51,7 +51,6 @@ uint64_t rg_alive_deadline(const struct rg *rg)
 
 void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage *m)
 {
-	rg_peer(rg, from)->speaks = true;
 	rg_apply_slow(rg, from->nodeid, m);
 	rg_apply_answered(rg, from->nodeid, m);
 	rg_apply_resources(rg, m);
@@ -63,6 +62,6 @@ void rg_apply_alive(struct rg *rg, struct rg_node *from, const Hawser__RgMessage
 		return;
 	rg->heartbeat.under_way = false;
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
-		if (rg->cluster.nodes[i].present && rg->peers[i].speaks && &rg->cluster.nodes[i] != from)
+		if (rg->cluster.nodes[i].present && &rg->cluster.nodes[i] != from)
 			rg->peers[i].silent++;
 }

@@ -82,7 +82,7 @@ void rg_say_claims(struct rg *rg)
 	unsigned known = count_known(rg);
 	bool same;
 
-	if (!rg->admitted || !rg->cluster.rm || rg->exiting || rg->claims_under_way || !rg_has(&rg->cluster, RG_F_CLAIMS) ||
+	if (!rg->admitted || !rg->cluster.rm || rg->exiting || rg->claims_under_way ||
 		(!known && rg->claims_checked == rg->cluster.version))
 		return;
 	rg->claims_checked = rg->cluster.version;

@@ -21,7 +21,7 @@ void rg_say_failback(struct rg *rg)
 {
 	const struct rg_cluster *c = &rg->cluster;
 
-	if (!c->rm || !c->rm->windows || !rg_has(c, RG_F_FAILBACK) || !rg->admitted || rg->exiting)
+	if (!c->rm || !c->rm->windows || !rg->admitted || rg->exiting)
 		return;
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		struct rg_svc *s = c->svcs[i];

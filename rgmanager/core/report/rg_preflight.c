@@ -60,8 +60,7 @@ void rg_preflight_free(struct rg *rg)
 
 static bool is_in_force(const struct rg *rg)
 {
-	return rg->preflight && rg->preflight->interval_ms && rg->admitted && !rg->shutdown && !rg->exiting && rg->cluster.rm &&
-	       rg_has(&rg->cluster, RG_F_PREFLIGHT);
+	return rg->preflight && rg->preflight->interval_ms && rg->admitted && !rg->shutdown && !rg->exiting && rg->cluster.rm;
 }
 
 /* ---- the result of this node ---- */

@@ -16,7 +16,7 @@ static bool is_in_force(const struct rg *rg, unsigned id)
 {
 	const struct rg_cluster *c = &rg->cluster;
 
-	return c->rm && c->rm->probes[id].args[0] && rg->opt.shell && rg_has(c, rg_probe_types[id].feature);
+	return c->rm && c->rm->probes[id].args[0] && rg->opt.shell;
 }
 
 bool rg_probes_pending(const struct rg *rg)
@@ -70,8 +70,7 @@ static void send_verdict(struct rg *rg, unsigned id)
 {
 	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
 	struct rg_probe_run *p = &rg->probes[id];
-	bool in_doubt = p->known ? p->against != 0 : me && me->ready && is_in_force(rg, id);
-	bool wavers = in_doubt && rg_has(&rg->cluster, RG_F_WAVERING);
+	bool wavers = p->known ? p->against != 0 : me && me->ready && is_in_force(rg, id);
 
 	if (me && rg->admitted && !rg->exiting && !p->sent &&
 		(rg_node_fails(me, id) != p->fails || rg_node_wavers(me, id) != wavers)) {

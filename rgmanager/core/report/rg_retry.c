@@ -33,7 +33,7 @@ static void send_retry(struct rg *rg, struct rg_svc *s)
 /* Other nodes may still be trying. Heartbeats wake the core often enough to see a pause end. */
 void rg_say_retry(struct rg *rg)
 {
-	if (!rg->retries_due || !rg->admitted || rg->exiting || !rg_has(&rg->cluster, RG_F_RETRY))
+	if (!rg->retries_due || !rg->admitted || rg->exiting)
 		return;
 	rg->retries_due = false;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {

@@ -179,7 +179,7 @@ void rg_sync_file_act(struct rg *rg)
 		return;
 	if (!rg->sync.writing && rg->now_ms >= rg->sync.due_ms && is_outdated(rg))
 		store(rg);
-	if (rg->sync.under_way || !rg->cluster.rm->replicated || !rg_has(&rg->cluster, RG_F_REPLICATION))
+	if (rg->sync.under_way || !rg->cluster.rm->replicated)
 		return;
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
 		if (rg->cluster.svcs[i]->sync)

@@ -233,8 +233,8 @@ void rg_applied_request(struct rg *rg, uint64_t client, uint64_t version, bool u
 	question.code = QUESTION;
 	if (!rg->applied)
 		rg->applied = calloc(RG_MAX_NODES, sizeof(*rg->applied));
-	if (!rg->applied || !rg->admitted || !rg_proto_filter(rg, &question)) {
-		clu_out_reply(rg->out, client, !rg->applied ? -ENOMEM : (rg->admitted ? -EINVAL : -ENOTCONN), NULL, 0);
+	if (!rg->applied || !rg->admitted) {
+		clu_out_reply(rg->out, client, !rg->applied ? -ENOMEM : -ENOTCONN, NULL, 0);
 		return;
 	}
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)

@@ -185,9 +185,7 @@ void rg_service_info(struct rg *rg, const struct rg_svc *s, Hawser__RgServiceInf
 		o->left_at = (uint32_t *)s->lost_at.id;
 		o->n_left_at = s->lost_at.n;
 	}
-	/* COMPAT: with an older member the field can outlast the migration. */
-	if (s->state == RG_RECOVERING || s->state == RG_STOPPING || s->req_verb || rg_has(&rg->cluster, RG_F_MIGRATION_TRACKED))
-		o->migrates_to = s->moving;
+	o->migrates_to = s->moving;
 	rg_describe(&rg->cluster, s, o);
 	if (fill_frozen(rg, s, o))
 		return;

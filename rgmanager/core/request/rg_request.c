@@ -153,7 +153,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 		return;
 	}
 	snprintf(t->svc, sizeof(t->svc), "%s", q->svc);
-	t->decides = rg->cluster.rm && rg->cluster.rm->persistent_states && rg_has(&rg->cluster, RG_F_DECISIONS) &&
+	t->decides = rg->cluster.rm && rg->cluster.rm->persistent_states &&
 		     (verb == RG_V_ENABLE || verb == RG_V_ACCEPT_LOSS || verb == RG_V_DISABLE || verb == RG_V_FREEZE ||
 			     verb == RG_V_UNFREEZE);
 	t->drains = verb == RG_V_DRAIN || verb == RG_V_UNDRAIN;
@@ -163,7 +163,7 @@ static void send_op(struct rg *rg, const struct clu_request *r, enum rg_verb ver
 	rg_send(rg, &m);
 	a.ticket = t->ticket;
 	a.state = (char *)"asked";
-	a.keeps_reasons = rg_has(&rg->cluster, RG_F_DECISIONS);
+	a.keeps_reasons = true;
 	clu_out_reply_pb(rg->out, client, 0, &a.base);
 }
 

@@ -78,10 +78,10 @@ static void waits_for_word(struct rg *rg, const struct rg_svc *s, struct clu_buf
 	clu_buf_printf(remedy, "fence_node %s", rg_node_name(rg, s->left_at.id[0]));
 }
 
-/* A disable runs the stop again, so the agent comes first. Beside an earlier release it succeeds even if that stop fails. */
+/* A disable runs the stop again, so the agent comes first. */
 static void remedy_of_stop(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
 {
-	bool frozen = s->flags & RG_FLAG_FROZEN, lacks = false, by_hand;
+	bool frozen = s->flags & RG_FLAG_FROZEN, lacks = false;
 
 	for (unsigned i = 0; i < s->left_at.n; i++) {
 		if (!rg_lack_at(s, s->left_at.id[i]))
@@ -90,11 +90,8 @@ static void remedy_of_stop(const struct rg *rg, const struct rg_svc *s, struct c
 			rg_node_name(rg, s->left_at.id[i]));
 		lacks = true;
 	}
-	by_hand = !lacks && !rg_has(&rg->cluster, RG_F_PROVEN_STOP);
-	if (by_hand)
-		clu_buf_str(remedy, "stop its resources by hand where its stop failed");
-	clu_buf_printf(remedy, "%sclusvcadm %s %s", lacks || by_hand ? ", then " : "", frozen ? "-U" : "-d", s->name);
-	if ((lacks || by_hand) && frozen)
+	clu_buf_printf(remedy, "%sclusvcadm %s %s", lacks ? ", then " : "", frozen ? "-U" : "-d", s->name);
+	if (lacks && frozen)
 		clu_buf_printf(remedy, ", then clusvcadm -d %s", s->name);
 }
 

@@ -13,11 +13,6 @@ bool rg_has(const struct rg_cluster *c, enum rg_feature f)
 	return rg_feature_since(f) && c->group_version >= rg_feature_since(f);
 }
 
-const struct rg_ref *rg_refs(const struct rg_cluster *c, const struct rg_relation *r)
-{
-	return r->unsplit && !rg_has(c, RG_F_LISTS) ? r->unsplit : r->first;
-}
-
 /* An operator's command ends the pause, and so does the end of the node that it waits on. */
 bool rg_is_paused(const struct rg_cluster *c, const struct rg_svc *s)
 {
@@ -64,7 +59,7 @@ bool rg_any_lost(const struct rg_cluster *c)
 
 bool rg_switched_off(const struct rg_cluster *c)
 {
-	return c->rm && c->rm->disabled && rg_has(c, RG_F_RM_DISABLED);
+	return c->rm && c->rm->disabled;
 }
 
 bool rg_quorum_is_confirmed(const struct rg_cluster *c)
@@ -120,7 +115,7 @@ bool rg_is_drained(const struct rg_cluster *c, uint32_t nodeid)
 {
 	const struct rg_node *n = rg_node_find(c, nodeid);
 
-	return n && n->drained && rg_has(c, RG_F_DRAIN);
+	return n && n->drained;
 }
 
 _Static_assert(offsetof(struct rg_svc, name) == 0, "a service is found by the address of its name");

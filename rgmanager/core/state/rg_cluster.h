@@ -161,7 +161,6 @@ struct rg_svc {
 	struct rg_ids tried;
 	struct rg_ids init_wait; /* members that have not stopped it once yet */
 	struct rg_ids left_at; /* where it may be active: if it is `noted`, or has failed and is not disabled yet */
-	/* COMPAT: no decision may depend on the next one, since an older member's snapshot lacks it. */
 	struct rg_ids lost_at; /* lost nodes and those of left_at, until a stop or fencing there */
 	struct rg_ids late; /* nodes that got ready while it could not be moved: asked again when it can */
 	bool was_unmanaged; /* an operator may have mounted its disks since its last start */
@@ -195,8 +194,6 @@ struct rg_cluster {
 };
 
 bool rg_has(const struct rg_cluster *c, enum rg_feature f); /* do all members have this rule? */
-/* The first name of the attribute, as all members read it; NULL: it has none. */
-const struct rg_ref *rg_refs(const struct rg_cluster *c, const struct rg_relation *r);
 bool rg_is_paused(const struct rg_cluster *c, const struct rg_svc *s); /* before its restart */
 bool rg_is_to_be_fenced(const struct rg_cluster *c, uint32_t nodeid); /* for a stop that has failed there */
 const char *rg_cluster_node_name(const struct rg_cluster *c, uint32_t nodeid);
@@ -212,7 +209,7 @@ bool rg_may_start(const struct rg_cluster *c); /* quorum confirmed in this view,
 
 /* Maintenance mode (rg_phase.c) */
 const char *rg_maintenance_name(enum rg_maintenance phase);
-bool rg_maintenance_asked(const struct rg_cluster *c); /* by cluster.conf, and all members know the mode */
+bool rg_maintenance_asked(const struct rg_cluster *c); /* by cluster.conf */
 bool rg_hands_off(const struct rg_cluster *c); /* no member makes its first stops, or gets ready */
 bool rg_maintenance_misses(const struct rg_cluster *c, const struct rg_node *n); /* services may run there unseen */
 bool rg_survey_may_run(const struct rg_cluster *c); /* no node is missed, and no service is on its way */

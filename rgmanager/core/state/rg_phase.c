@@ -11,7 +11,7 @@ const char *rg_maintenance_name(enum rg_maintenance phase)
 
 bool rg_maintenance_asked(const struct rg_cluster *c)
 {
-	return c->rm && c->rm->maintenance && rg_has(c, RG_F_MAINTENANCE);
+	return c->rm && c->rm->maintenance;
 }
 
 bool rg_hands_off(const struct rg_cluster *c)
@@ -23,7 +23,7 @@ static bool is_migration_target(const struct rg_cluster *c, uint32_t nodeid)
 {
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		if (c->svcs[i]->moving == nodeid && c->svcs[i]->state != RG_FAILED)
-			return rg_has(c, RG_F_MIGRATION_TRACKED);
+			return true;
 	return false;
 }
 
@@ -86,10 +86,9 @@ void rg_maintenance_text(const struct rg_cluster *c, struct clu_buf *ret)
 	const char *node = rg_cluster_node_name(c, n ? n->nodeid : 0);
 	const struct rg_svc *busy = c->maintenance ? busy_service(c) : NULL;
 
-	if (!c->maintenance) {
-		if (c->rm && c->rm->maintenance)
-			clu_buf_str(ret, "NOT in force: a member runs an earlier version of rgmanager; update it");
-	} else if (busy) {
+	if (!c->maintenance)
+		return;
+	if (busy) {
 		clu_buf_printf(ret, "%s; waits for an operation of %s",
 			c->maintenance == RG_MAINT_ON ? "begins" : "ends", busy->name);
 	} else if (c->maintenance == RG_MAINT_ON) {

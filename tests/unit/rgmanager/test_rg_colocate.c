@@ -73,14 +73,14 @@ static void a_preference_gives_way(void **state)
 	w_free(w);
 }
 
-static void a_new_rule_parts_them_only_when_all_members_know_it(void **state)
+static void a_new_rule_parts_them(void **state)
 {
-	for (uint32_t proto = 2; proto <= 6; proto += 4) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = running(PAIR("1", "domain='d'", "domain='d'"), 2, proto);
 
 		w_expect(w, WEB, RG_STARTED, 1);
 		w_config(w, PAIR("2", "domain='d' apart='db'", "domain='d'"));
-		w_expect(w, WEB, RG_STARTED, proto == 6 ? 2 : 1);
+		w_expect(w, WEB, RG_STARTED, 2);
 		w_expect(w, DB, RG_STARTED, 1);
 		w_free(w);
 	}
@@ -91,13 +91,13 @@ static void a_new_rule_parts_them_only_when_all_members_know_it(void **state)
 
 static void a_leader_starts_where_its_followers_may_run(void **state)
 {
-	for (uint32_t proto = 6; proto <= 7; proto++) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		const char *conf =
 			CONF("1", SVC("db", "domain='d'") SVC("app", "with='db'") SVC("web", "with='app' domain='only2'"));
 		struct world *w = running(conf, 3, proto);
 
-		w_expect(w, DB, RG_STARTED, proto == 7 ? 2 : 1);
-		w_expect(w, WEB, proto == 7 ? RG_STARTED : RG_STOPPED, proto == 7 ? 2 : 0);
+		w_expect(w, DB, RG_STARTED, 2);
+		w_expect(w, WEB, RG_STARTED, 2);
 		w_free(w);
 	}
 }
@@ -132,14 +132,14 @@ static void a_disabled_follower_has_no_say(void **state)
 
 static void the_worse_priority_gives_way(void **state)
 {
-	for (uint32_t proto = 6; proto <= 7; proto++) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = running(PAIR("1", "apart='db' priority='9'", "domain='d' priority='1'"), 2, proto);
 
 		w_crash(w, 1);
 		w_log_reset(w);
 		w_fenced(w, 1, "agent");
-		w_expect(w, proto == 7 ? DB : WEB, RG_STARTED, 2);
-		w_expect(w, proto == 7 ? WEB : DB, RG_STOPPED, 0);
+		w_expect(w, DB, RG_STARTED, 2);
+		w_expect(w, WEB, RG_STOPPED, 0);
 		w_log_reset(w);
 		w_up(w, 1);
 		w_expect(w, DB, RG_STARTED, 1);
@@ -227,9 +227,6 @@ static void each_dependency_of_a_list_counts(void **state)
 	assert_int_equal(w_result(w, w_op(w, 1, "enable", "service:b", 0)), RG_ESUCCESS);
 	w_expect(w, WEB, RG_STARTED, 1);
 	w_free(w);
-	w = running(conf, 1, 6);
-	w_expect(w, WEB, RG_STOPPED, 0);
-	w_free(w);
 }
 
 static void a_list_of_instances_needs_all_on_one_node(void **state)
@@ -261,7 +258,7 @@ int main(void)
 		cmocka_unit_test(an_exclusive_service_does_not_evict_the_one_that_it_runs_with),
 		cmocka_unit_test(apart_binds_both_services),
 		cmocka_unit_test(a_preference_gives_way),
-		cmocka_unit_test(a_new_rule_parts_them_only_when_all_members_know_it),
+		cmocka_unit_test(a_new_rule_parts_them),
 		cmocka_unit_test(a_leader_starts_where_its_followers_may_run),
 		cmocka_unit_test(a_leader_runs_alone_until_a_node_for_both_returns),
 		cmocka_unit_test(a_disabled_follower_has_no_say),

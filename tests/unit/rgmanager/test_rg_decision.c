@@ -44,13 +44,13 @@ static struct world *running(const char *conf, uint32_t proto)
 
 static void disabled_through_a_loss_of_quorum(void **state)
 {
-	for (uint32_t proto = 2; proto <= RG_PROTO_MAX; proto++) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = running(ONE("domain='d'"), proto);
 
 		ask(w, "disable");
 		set_quorum(w, false);
 		set_quorum(w, true);
-		assert_int_equal(w_logged(w, " start "), proto < 6);
+		assert_false(w_logged(w, " start "));
 		w_free(w);
 	}
 }
@@ -63,20 +63,6 @@ static void disabled_when_quorum_is_lost_during_the_stop(void **state)
 	(void)w_op(w, 1, "disable", WEB, 0);
 	set_quorum(w, false);
 	w->hold_children = false;
-	set_quorum(w, true);
-	w_expect(w, WEB, RG_DISABLED, 0);
-	w_free(w);
-}
-
-static void disabled_before_the_upgrade_ended(void **state)
-{
-	struct world *w = running(ONE(""), 1);
-
-	w_up(w, 3);
-	ask(w, "disable");
-	w->proto = RG_PROTO_MAX;
-	w_ends(w, 3);
-	set_quorum(w, false);
 	set_quorum(w, true);
 	w_expect(w, WEB, RG_DISABLED, 0);
 	w_free(w);
@@ -275,7 +261,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(disabled_through_a_loss_of_quorum),
 		cmocka_unit_test(disabled_when_quorum_is_lost_during_the_stop),
-		cmocka_unit_test(disabled_before_the_upgrade_ended),
 		cmocka_unit_test(an_older_state_undoes_no_command),
 		cmocka_unit_test(a_restart_of_all_nodes_forgets_without_the_setting),
 		cmocka_unit_test(persistent_states_outlive_a_power_failure),

@@ -101,31 +101,6 @@ static void it_outlives_all_daemons(void **state)
 	w_free(w);
 }
 
-/* Members of the earlier version would start services there: then all do, and none moves to and fro. */
-static void beside_an_older_member_it_does_not_count(void **state)
-{
-	struct world *w = w_new(ONE("domain=\"d\""));
-
-	w->proto = 1;
-	w_boot_all(w, 2);
-	assert_int_equal(drain(w, 1, 1), RG_EAGAIN);
-	w_expect(w, WEB, RG_STARTED, 1);
-	w_free(w);
-	w = w_new(ONE("domain=\"d\""));
-	w_boot_all(w, 2);
-	assert_int_equal(drain(w, 1, 1), RG_ESUCCESS);
-	w_expect(w, WEB, RG_STARTED, 2);
-	w->proto = 1;
-	w_up(w, 3);
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1)), RG_ESUCCESS);
-	w_expect(w, WEB, RG_STARTED, 1);
-	/* With the last of them gone it is in force again. */
-	w->proto = 2;
-	w_ends(w, 3);
-	w_expect(w, WEB, RG_STARTED, 2);
-	w_free(w);
-}
-
 /* A guest is not ended for it, as long as it can migrate; nor when a better node comes back. */
 static void guests_migrate(void **state)
 {
@@ -189,7 +164,6 @@ int main(void)
 		cmocka_unit_test(what_no_other_node_may_run_stays),
 		cmocka_unit_test(a_frozen_service_stays),
 		cmocka_unit_test(it_outlives_all_daemons),
-		cmocka_unit_test(beside_an_older_member_it_does_not_count),
 		cmocka_unit_test(a_node_that_is_down_can_be_drained),
 		cmocka_unit_test(guests_migrate),
 		cmocka_unit_test(a_better_node_comes_during_a_migration),

@@ -175,19 +175,6 @@ static void the_end_of_maintenance_mode_is_predicted(void **state)
 	w_free(w);
 }
 
-static void maintenance_mode_would_wait_for_an_older_member(void **state)
-{
-	struct world *w = w_new(MAINTAINED("1", "0"));
-	const Hawser__RgAnswer *a;
-
-	w->proto = 2;
-	w_boot_all(w, 3);
-	a = dry(w, 2, "maintenance_on", "", 0);
-	assert_int_equal(a->code, RG_EAGAIN);
-	assert_non_null(strstr(a->why, "earlier version"));
-	w_free(w);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -198,7 +185,6 @@ int main(void)
 		cmocka_unit_test(locks_move_nothing_and_unlocking_starts_what_waits),
 		cmocka_unit_test(only_what_can_migrate_migrates),
 		cmocka_unit_test(the_end_of_maintenance_mode_is_predicted),
-		cmocka_unit_test(maintenance_mode_would_wait_for_an_older_member),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

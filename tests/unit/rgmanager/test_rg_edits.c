@@ -134,17 +134,6 @@ static void a_first_stop_that_holds_a_claim_is_repeated(void **state)
 	w_free(w);
 }
 
-static void beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand(void **state)
-{
-	struct world *w = running(BEFORE, 6);
-
-	w_fail(w, "1 stop fs:data");
-	assert_int_not_equal(ask(w, "stop", A), RG_ESUCCESS);
-	w_expect(w, A, RG_FAILED, 0);
-	assert_string_equal(w_told(w, 3, A)->remedy, "stop its resources by hand where its stop failed, then clusvcadm -d " A);
-	w_free(w);
-}
-
 static void a_claim_of_a_node_without_rgmanager_ends_with_its_fencing(void **state)
 {
 	struct world *w = running(BEFORE, RG_PROTO_MAX);
@@ -241,16 +230,6 @@ static void the_dependent_of_a_renamed_service_runs_on(void **state)
 
 	w_config(w, CONF("2", NAMED("c", DISK) "<service name='b' depend='service:c'>" APP "</service>"));
 	assert_false(w_logged(w, "stop"));
-	w_free(w);
-}
-
-static void beside_an_earlier_release_a_renamed_service_is_a_new_one(void **state)
-{
-	struct world *w = running(CONF("1", ON_1(DISK)), 6);
-
-	assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
-	w_config(w, CONF("2", NAMED("c", DISK)));
-	w_expect(w, C, RG_STARTED, 1);
 	w_free(w);
 }
 
@@ -533,13 +512,13 @@ static void a_script_that_the_file_names_twice_waits_for_no_claim(void **state)
 
 static void only_force_disables_a_service_whose_stop_fails_again(void **state)
 {
-	for (uint32_t proto = 6; proto <= 7; proto++) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = running(BEFORE, proto);
 
 		w_fail(w, "1 stop fs:data");
 		assert_int_equal(ask(w, "stop", A), RG_EABORT);
-		assert_int_equal(ask(w, "disable", A), proto == 7 ? RG_EABORT : RG_EWARNING);
-		w_expect(w, A, proto == 7 ? RG_FAILED : RG_DISABLED, 0);
+		assert_int_equal(ask(w, "disable", A), RG_EABORT);
+		w_expect(w, A, RG_FAILED, 0);
 		w->force = true;
 		assert_int_equal(ask(w, "disable", A), RG_EWARNING);
 		w_expect(w, A, RG_DISABLED, 0);
@@ -561,16 +540,13 @@ static void a_failed_service_stays_so_while_its_node_cannot_stop_it(void **state
 	w_free(w);
 }
 
-static void a_follower_stops_first_when_all_members_know_that(void **state)
+static void a_follower_stops_first(void **state)
 {
-	for (uint32_t proto = 6; proto <= 7; proto++) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = running(CONF("1", ON_1(DISK) "<service name='b' with='a'>" APP "</service>"), proto);
 
 		assert_int_equal(ask(w, "disable", A), RG_ESUCCESS);
-		if (proto == 7)
-			assert_order(w, "n1 stop service:b", "n1 stop fs:data");
-		else
-			assert_order(w, "n1 stop fs:data", "n1 stop service:b");
+		assert_order(w, "n1 stop service:b", "n1 stop fs:data");
 		w_free(w);
 	}
 }
@@ -648,14 +624,12 @@ int main(void)
 		cmocka_unit_test(a_restarted_rgmanager_knows_which_resources_have_stopped),
 		cmocka_unit_test(an_interrupted_start_of_what_is_not_installed_stops),
 		cmocka_unit_test(a_first_stop_that_holds_a_claim_is_repeated),
-		cmocka_unit_test(beside_an_earlier_release_the_advice_begins_with_a_stop_by_hand),
 		cmocka_unit_test(a_claim_of_a_node_without_rgmanager_ends_with_its_fencing),
 		cmocka_unit_test(a_frozen_service_keeps_a_moved_disk_through_a_restart),
 		cmocka_unit_test(a_disk_that_left_the_file_is_still_claimed_after_a_restart),
 		cmocka_unit_test(a_service_that_was_removed_while_no_rgmanager_ran_is_stopped),
 		cmocka_unit_test(a_renamed_service_runs_on),
 		cmocka_unit_test(the_dependent_of_a_renamed_service_runs_on),
-		cmocka_unit_test(beside_an_earlier_release_a_renamed_service_is_a_new_one),
 		cmocka_unit_test(a_service_that_is_split_is_not_renamed),
 		cmocka_unit_test(a_frozen_service_runs_on_through_a_rename_and_a_restart),
 		cmocka_unit_test(a_new_device_waits_for_one_that_has_left_the_file),
@@ -677,7 +651,7 @@ int main(void)
 		cmocka_unit_test(a_script_that_the_file_names_twice_waits_for_no_claim),
 		cmocka_unit_test(only_force_disables_a_service_whose_stop_fails_again),
 		cmocka_unit_test(a_failed_service_stays_so_while_its_node_cannot_stop_it),
-		cmocka_unit_test(a_follower_stops_first_when_all_members_know_that),
+		cmocka_unit_test(a_follower_stops_first),
 		cmocka_unit_test(a_disk_stays_under_a_follower_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_an_application_that_cannot_stop),
 		cmocka_unit_test(a_disk_stays_under_a_frozen_follower),

@@ -57,19 +57,6 @@ static void an_operators_wish_can_be_told_from_a_failure(void **state)
 	w_free(w);
 }
 
-/* recovery="manual": members that do not know it restart such a service, and so do all beside them. */
-static void beside_an_older_member_nothing_is_left_to_programs(void **state)
-{
-	struct world *w = w_new(MANUAL);
-
-	w->proto = 1;
-	w_boot_all(w, 3);
-	w_crash(w, 1);
-	w_fenced(w, 1, "agent");
-	w_expect(w, WEB, RG_STARTED, 2);
-	w_free(w);
-}
-
 /* A program that hangs holds up the next ones, and nothing else; what waits for it is bounded. */
 static void nothing_waits_for_a_program(void **state)
 {
@@ -97,7 +84,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(one_member_runs_them_in_order),
 		cmocka_unit_test(an_operators_wish_can_be_told_from_a_failure),
-		cmocka_unit_test(beside_an_older_member_nothing_is_left_to_programs),
 		cmocka_unit_test(nothing_waits_for_a_program),
 	};
 

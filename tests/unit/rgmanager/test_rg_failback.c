@@ -73,15 +73,6 @@ static void a_window_may_span_midnight(void **state)
 	w_free(w);
 }
 
-static void not_while_an_older_member_is_there(void **state)
-{
-	struct world *w = displaced(CONF("failback_window='00:00-00:00'"), 3);
-
-	assert_int_equal(w_result(w, w_op(w, 2, "failback", WEB, 0)), RG_EAGAIN);
-	w_expect(w, WEB, RG_STARTED, 2);
-	w_free(w);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -89,7 +80,6 @@ int main(void)
 		cmocka_unit_test(only_inside_the_window),
 		cmocka_unit_test(a_failed_start_is_not_repeated_in_the_same_window),
 		cmocka_unit_test(a_window_may_span_midnight),
-		cmocka_unit_test(not_while_an_older_member_is_there),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -93,16 +93,6 @@ static void it_returns_once_if_the_healthy_node_cannot_start_it(void **state)
 	w_free(w);
 }
 
-static void not_while_an_older_member_is_there(void **state)
-{
-	struct world *w = running(3);
-
-	w_fail(w, "1 health ping");
-	checks(w, 5);
-	w_expect(w, WEB, RG_STARTED, 1);
-	w_free(w);
-}
-
 /* The starts of web fail on both nodes. */
 static struct world *started_nowhere(uint32_t proto)
 {
@@ -169,13 +159,12 @@ static void a_second_retry_waits(void **state)
 	w_free(w);
 }
 
-static void no_retry_after_an_operators_stop_or_with_an_older_member(void **state)
+static void no_retry_after_an_operators_stop(void **state)
 {
-	for (uint32_t proto = 2; proto <= 6; proto += 4) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = started_nowhere(proto);
 
-		if (proto == 6)
-			assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_ESUCCESS);
+		assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_ESUCCESS);
 		link_back(w, 1, 5000);
 		checks(w, 1);
 		assert_false(w_logged(w, " start "));
@@ -318,11 +307,10 @@ int main(void)
 		cmocka_unit_test(nothing_moves_when_all_are_as_bad),
 		cmocka_unit_test(a_node_that_joins_unhealthy_gets_nothing),
 		cmocka_unit_test(it_returns_once_if_the_healthy_node_cannot_start_it),
-		cmocka_unit_test(not_while_an_older_member_is_there),
 		cmocka_unit_test(only_a_link_that_was_down_at_the_start_brings_a_retry),
 		cmocka_unit_test(a_link_that_returns_while_another_node_tries_is_not_missed),
 		cmocka_unit_test(a_second_retry_waits),
-		cmocka_unit_test(no_retry_after_an_operators_stop_or_with_an_older_member),
+		cmocka_unit_test(no_retry_after_an_operators_stop),
 		cmocka_unit_test(health_that_returns_brings_a_retry),
 		cmocka_unit_test(a_link_brings_five_attempts),
 		cmocka_unit_test(nothing_moves_when_the_gateway_of_all_fails_and_returns),

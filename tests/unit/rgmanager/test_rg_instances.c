@@ -207,42 +207,6 @@ static void a_service_with_an_address_stays_single(void **state)
 	w_free(w);
 }
 
-static bool older_member_can_join(struct world *w)
-{
-	struct clu_buf b = CLU_BUF_INIT;
-	Hawser__RgSnapshot *snap;
-	bool named = true;
-
-	assert_int_equal(rg_ops.snapshot(w->core[1], &b), 0);
-	snap = hawser__rg_snapshot__unpack(NULL, b.len, (const uint8_t *)b.data);
-	for (size_t i = 0; i < snap->n_services; i++)
-		named = named && *snap->services[i]->name;
-	hawser__rg_snapshot__free_unpacked(snap, NULL);
-	clu_buf_free(&b);
-	return named;
-}
-
-static void instances_wait_for_all_members_and_for_a_frozen_service(void **state)
-{
-	for (uint32_t proto = 1; proto < 6; proto++) {
-		struct world *w = running(ALL("1"), proto);
-
-		expect_data(w, "1");
-		assert_non_null(strstr(w_told(w, 2, DATA)->wait, "runs as a single service"));
-		assert_int_equal(command(w, "freeze", DATA, 0), RG_ESUCCESS);
-		w->proto = 6;
-		w_ends(w, 3);
-		expect_data(w, "1");
-		assert_true(older_member_can_join(w));
-		assert_int_equal(command(w, "unfreeze", DATA, 0), RG_ESUCCESS);
-		expect_data(w, "12");
-		assert_false(older_member_can_join(w));
-		w_config(w, SINGLE("2"));
-		assert_true(older_member_can_join(w));
-		w_free(w);
-	}
-}
-
 static struct world *with_frozen_dependent(const char *conf)
 {
 	struct world *w = running(conf, RG_PROTO_MAX);
@@ -303,19 +267,6 @@ static void instances_wait_for_a_frozen_dependent(void **state)
 	w_free(w);
 }
 
-static void no_dependent_starts_away_from_a_service_that_is_still_single(void **state)
-{
-	for (uint32_t proto = 1; proto < 6; proto++) {
-		struct world *w = running(CONF("1", "instances='all'", ""), proto);
-
-		expect_data(w, "1");
-		w_expect(w, WEB, RG_STARTED, 1);
-		assert_int_not_equal(command(w, "relocate", WEB, 2), RG_ESUCCESS);
-		assert_false(w_logged(w, "n2 start"));
-		w_free(w);
-	}
-}
-
 /* Puts conf in force, with attr added to its <rm>. */
 static void configure(struct world *w, const char *conf, const char *attr)
 {
@@ -353,30 +304,6 @@ static void an_instance_that_was_removed_in_maintenance_stops_after_its_dependen
 	expect_order(w, "n1 stop ip:10.0.0.1", "n1 stop script:data");
 	w_expect(w, WEB, RG_STARTED, 2);
 	w_free(w);
-}
-
-/* Without a type, depend= does not hold the start back while the service is single. */
-static void no_dependent_starts_while_the_single_service_is_down(void **state)
-{
-	static const char *const depends[] = { "depend='data'", "depend='data' depend_mode='soft'" };
-
-	for (unsigned i = 0; i < 2; i++) {
-		char conf[4096];
-		struct world *w;
-
-		snprintf(conf, sizeof(conf), HEAD("1") "<service name='data' instances='all' autostart='0'><script name='data' file='/d'/>"
-						       "</service><service name='web' %s>" RES "</service>" TAIL,
-			depends[i]);
-		w = w_new(conf);
-		w->proto = 2;
-		w_boot_all(w, 3);
-		assert_false(w_logged(w, "start script:web"));
-		assert_non_null(strstr(w_ask(w, 1, "why", WEB)->why_of->nodes[0]->why, "it needs service:data on its own node"));
-		assert_int_equal(command(w, "enable", DATA, 3), RG_ESUCCESS);
-		assert_int_equal(command(w, "enable", WEB, 0), RG_ESUCCESS);
-		w_expect(w, WEB, RG_STARTED, 3);
-		w_free(w);
-	}
 }
 
 static void an_instance_stays_under_a_dependent_that_failed_to_stop(void **state)
@@ -599,15 +526,12 @@ int main(void)
 		cmocka_unit_test(a_disabled_service_stays_so_in_its_new_form),
 		cmocka_unit_test(a_drained_node_keeps_the_instance_while_it_is_needed),
 		cmocka_unit_test(a_service_with_an_address_stays_single),
-		cmocka_unit_test(instances_wait_for_all_members_and_for_a_frozen_service),
 		cmocka_unit_test(no_command_stops_the_instance_of_a_frozen_dependent),
 		cmocka_unit_test(a_frozen_dependent_keeps_its_instance_when_rgmanager_restarts),
 		cmocka_unit_test(a_frozen_dependent_stops_before_an_instance_that_has_failed),
 		cmocka_unit_test(instances_wait_for_a_frozen_dependent),
-		cmocka_unit_test(no_dependent_starts_away_from_a_service_that_is_still_single),
 		cmocka_unit_test(instances_outlast_maintenance_and_a_restart_of_all_daemons),
 		cmocka_unit_test(an_instance_that_was_removed_in_maintenance_stops_after_its_dependent),
-		cmocka_unit_test(no_dependent_starts_while_the_single_service_is_down),
 		cmocka_unit_test(an_instance_stays_under_a_dependent_that_failed_to_stop),
 		cmocka_unit_test(an_instance_stays_under_a_failed_dependent_without_quorum),
 		cmocka_unit_test(an_instance_stays_under_a_failed_dependent_through_a_restart_of_the_daemon),

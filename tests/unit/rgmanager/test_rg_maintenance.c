@@ -289,21 +289,6 @@ static void a_removed_service_is_stopped_at_the_end(void **state)
 	w_free(w);
 }
 
-static void an_older_member_keeps_the_mode_off_and_the_services_frozen(void **state)
-{
-	struct world *w = maintain(running());
-
-	w_ends(w, 1);
-	w_ends(w, 3);
-	w->proto = 2;
-	w_up(w, 3);
-	w_time(w, 60000);
-	assert_non_null(strstr(mode(w, 2), "NOT in force"));
-	assert_false(w_logged(w, " start "));
-	w_expect(w, WEB, RG_STARTED, 1);
-	w_free(w);
-}
-
 static void a_copy_that_cannot_be_stopped_holds_the_end_up(void **state)
 {
 	for (unsigned on_owner = 0; on_owner < 2; on_owner++) {
@@ -495,7 +480,6 @@ int main(void)
 		cmocka_unit_test(the_service_of_a_fenced_node_starts_at_the_end),
 		cmocka_unit_test(decisions_outlive_the_mode_and_the_daemons),
 		cmocka_unit_test(a_removed_service_is_stopped_at_the_end),
-		cmocka_unit_test(an_older_member_keeps_the_mode_off_and_the_services_frozen),
 		cmocka_unit_test(a_copy_that_cannot_be_stopped_holds_the_end_up),
 		cmocka_unit_test(a_failed_migration_from_a_drained_node_stops_nothing),
 		cmocka_unit_test(a_renamed_service_runs_afterwards),

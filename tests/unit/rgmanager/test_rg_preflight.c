@@ -239,19 +239,6 @@ static void a_newcomer_gets_the_results_and_the_age_of_maintenance(void **state)
 	w_free(w);
 }
 
-static void nothing_is_checked_beside_an_earlier_release(void **state)
-{
-	struct world *w = w_new(ONE(""));
-
-	w->proto = 6;
-	w_boot_all(w, 3);
-	enable(w, 1);
-	w_time(w, 70000);
-	assert_false(w->preflight[1].id);
-	assert_false(outlook(w, 1)->nodes[0]->checked);
-	w_free(w);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -266,7 +253,6 @@ int main(void)
 		cmocka_unit_test(a_device_that_another_resource_may_provide_is_not_required),
 		cmocka_unit_test(a_question_that_hangs_is_named_and_the_rest_is_asked),
 		cmocka_unit_test(a_newcomer_gets_the_results_and_the_age_of_maintenance),
-		cmocka_unit_test(nothing_is_checked_beside_an_earlier_release),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

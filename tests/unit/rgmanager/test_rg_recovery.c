@@ -84,15 +84,6 @@ static void an_independent_subtree_has_the_same_pauses(void **state)
 	w_free(w);
 }
 
-static void there_is_no_pause_beside_an_older_member(void **state)
-{
-	struct world *w = crashing(WITH("", ""), 2, 6);
-
-	w_time(w, 10000);
-	assert_int_equal(starts(w), 10);
-	w_free(w);
-}
-
 static void a_service_that_fails_everywhere_pauses_between_its_moves(void **state)
 {
 	struct world *w = crashing(WITH("recovery='relocate'", ""), 2, RG_PROTO_MAX);
@@ -209,7 +200,6 @@ static void no_fencing_without_a_takeover(void **state)
 		unsigned nodes, proto;
 	} cases[] = {
 		{ WITH("", ""), "relocate", 3, 7 },
-		{ WITH(FENCES, ""), "relocate", 3, 6 },
 		{ WITH(FENCES, ""), "disable", 3, 7 },
 		{ WITH(FENCES, ""), "stop", 3, 7 },
 		{ WITH(FENCES, ""), "relocate", 2, 7 }, /* one of three has no quorum */
@@ -278,7 +268,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pauses_double_up_to_half_a_minute),
 		cmocka_unit_test(an_independent_subtree_has_the_same_pauses),
-		cmocka_unit_test(there_is_no_pause_beside_an_older_member),
 		cmocka_unit_test(a_service_that_fails_everywhere_pauses_between_its_moves),
 		cmocka_unit_test(an_operator_or_the_end_of_its_node_ends_the_pause),
 		cmocka_unit_test(pauses_do_not_let_restarts_expire),

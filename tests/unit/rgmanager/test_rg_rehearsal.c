@@ -178,18 +178,6 @@ static void a_new_service_that_starts_nowhere_is_named(void **state)
 	w_free(w);
 }
 
-static void an_older_member_cannot_confirm(void **state)
-{
-	struct world *w = w_new(ONE(""));
-	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
-
-	w->proto = 6;
-	w_boot_all(w, 3);
-	q.verb = (char *)"applied";
-	assert_int_equal(request(w, 3, &q, true), -EINVAL);
-	w_free(w);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -200,7 +188,6 @@ int main(void)
 		cmocka_unit_test(each_owner_confirms_its_services),
 		cmocka_unit_test(a_member_without_rgmanager_is_named_unless_it_gets_no_service),
 		cmocka_unit_test(a_new_service_that_starts_nowhere_is_named),
-		cmocka_unit_test(an_older_member_cannot_confirm),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -240,12 +240,8 @@ static void malformed_positions_count_for_nothing(void **state)
 
 static void nothing_starts_without_the_election(void **state)
 {
-	struct world *w = booted(SYNC("1"), RG_REPLICATION_SINCE - 1);
+	struct world *w = booted(CONF("1", "name='db' replication='sync'", STORE("") "<ip address='10.0.0.2'/>"), RG_PROTO_MAX);
 
-	assert_false(w_logged(w, "start store:"));
-	assert_has(rg_start_failure_at(w_svc(w, 1, DB), 1), "does not know replication=");
-	w_free(w);
-	w = booted(CONF("1", "name='db' replication='sync'", STORE("") "<ip address='10.0.0.2'/>"), RG_PROTO_MAX);
 	assert_false(w_logged(w, "start store:"));
 	w_free(w);
 	w = booted(CONF("1", "name='db' replication='sync'", "<script name='x' file='/x'/>"), RG_PROTO_MAX);

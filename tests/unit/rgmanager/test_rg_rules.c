@@ -86,19 +86,6 @@ static void what_runs_goes_on_when_its_new_parts_cannot_run(void **state)
 	w_free(w);
 }
 
-/* Members that do not know of missing agents decide as ever; the start itself then tells. */
-static void beside_an_older_member_a_start_fails_and_goes_on_elsewhere(void **state)
-{
-	struct world *w = w_new(MORE("1", "domain=\"d\""));
-
-	w->proto = 1;
-	strcpy(w->no_agent[1], "fs");
-	w_boot_all(w, 3);
-	assert_false(w_logged(w, "n1 start"));
-	w_expect(w, WEB, RG_STARTED, 2);
-	w_free(w);
-}
-
 static void rm_disabled_runs_nothing(void **state)
 {
 	struct world *w = w_new(PLAIN("1", ""));
@@ -321,7 +308,6 @@ int main(void)
 		cmocka_unit_test(a_node_without_the_agent_is_no_candidate),
 		cmocka_unit_test(without_the_agent_anywhere_it_is_failed_and_starts_when_one_comes),
 		cmocka_unit_test(what_runs_goes_on_when_its_new_parts_cannot_run),
-		cmocka_unit_test(beside_an_older_member_a_start_fails_and_goes_on_elsewhere),
 		cmocka_unit_test(the_best_rank_displaces_the_worst),
 		cmocka_unit_test(what_a_service_needs_is_not_displaced),
 		cmocka_unit_test(displacements_go_in_no_circle),

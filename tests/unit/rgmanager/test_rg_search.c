@@ -106,22 +106,6 @@ static void a_guest_inside_a_service_fails_it_and_runs_on(void **state)
 	w_free(w);
 }
 
-static void an_older_member_ends_a_search(void **state)
-{
-	struct world *w = w_new(GUEST(""));
-	uint64_t op;
-
-	w_boot_all(w, 2);
-	w->hold_nodes = 1u << 2;
-	op = w_op(w, 1, "disable", G, 0);
-	assert_true(w_pending(w, op));
-	w->proto = 2;
-	w_up(w, 3);
-	assert_int_equal(w_result(w, op), RG_ESUCCESS);
-	w_expect(w, G, RG_DISABLED, 0);
-	w_free(w);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -131,7 +115,6 @@ int main(void)
 		cmocka_unit_test(disable_stops_it_where_it_runs),
 		cmocka_unit_test(a_node_that_cannot_tell_holds_the_start_back),
 		cmocka_unit_test(a_guest_inside_a_service_fails_it_and_runs_on),
-		cmocka_unit_test(an_older_member_ends_a_search),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

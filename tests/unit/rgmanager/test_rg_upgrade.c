@@ -44,66 +44,9 @@ static void the_newest_version_has_every_feature_kind_and_field(void **state)
 	w_free(w);
 }
 
-/* The sender was alone, and spoke the newest version, when it sent them. */
-static void messages_of_a_later_version_change_nothing(void **state)
-{
-	struct world *w = w_new(HEAD("1") "<service name='web' autostart='0'/>" TAIL);
-	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
-	Hawser__RgLack lack = HAWSER__RG_LACK__INIT, *list = &lack;
-
-	w->proto = 1;
-	w_boot_all(w, 2);
-	assert_int_equal(w_result(w, w_op(w, 1, "enable", WEB, 0)), RG_ESUCCESS);
-	assert_int_equal(w_result(w, w_op(w, 1, "stop", WEB, 0)), RG_ESUCCESS);
-	lack.svc = m.svc = (char *)WEB;
-	lack.why = (char *)"has no such agent";
-	m.kind = RG_M_LACKS;
-	m.lacks = &list;
-	m.n_lacks = 1;
-	w_say(w, 1, &m);
-	assert_int_equal(w_svc(w, 2, WEB)->n_lacks, 0);
-	m.kind = RG_M_INITED;
-	m.v1_flag = true;
-	w_say(w, 1, &m);
-	w_expect(w, WEB, RG_STOPPED, 0);
-	w_free(w);
-}
-
-static void version_1_reads_the_recovery_policy_by_letter_case(void **state)
-{
-	for (uint32_t proto = 1; proto <= 2; proto++) {
-		struct world *w = w_new(ONE("domain='d' recovery='Relocate'"));
-
-		w->proto = proto;
-		w_boot_all(w, 2);
-		w_fail(w, "1 status ip:10.0.0.1");
-		w_time(w, 21000);
-		w_expect(w, WEB, RG_STARTED, proto);
-		w_free(w);
-	}
-}
-
-/* n2 got its state from a member of version 1, which knows no drains. */
-static void members_agree_on_drains_when_the_last_old_one_leaves(void **state)
-{
-	struct world *w = w_new(ONE("domain='d'"));
-
-	w_boot_all(w, 2);
-	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 1)), RG_ESUCCESS);
-	w->proto = 1;
-	w_up(w, 3);
-	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1)), RG_ESUCCESS);
-	rg_node_find(&w->core[2]->cluster, 1)->drained = false;
-	w->core[2]->cluster.drains = 0;
-	w->proto = RG_PROTO_MAX;
-	w_ends(w, 3);
-	w_expect(w, WEB, RG_STARTED, 2);
-	w_free(w);
-}
-
 static void a_service_runs_without_an_agent_that_no_member_has(void **state)
 {
-	for (uint32_t proto = 1; proto <= RG_PROTO_MAX; proto += RG_PROTO_MAX - 1) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = without_program(proto, 3);
 		unsigned owner;
 
@@ -166,15 +109,6 @@ static void a_service_that_ran_complete_waits_for_a_node_with_its_agents(void **
 	w_ends(w, 3);
 	w_expect(w, WEB, RG_STOPPED, 0);
 	assert_int_equal(w_told(w, 1, WEB)->state, RG_FAILED);
-	w_free(w);
-}
-
-static void version_2_starts_no_incomplete_service(void **state)
-{
-	struct world *w = without_program(2, 2);
-
-	w_boot_all(w, 2);
-	w_expect(w, WEB, RG_STOPPED, 0);
 	w_free(w);
 }
 
@@ -308,7 +242,7 @@ static void a_disk_that_nobody_writes_is_mounted_on_two_nodes(void **state)
 /* The device may have switched another machine. Earlier versions believe the report. */
 static void a_returned_member_counts_as_fenced_when_it_has_left(void **state)
 {
-	for (uint32_t proto = 2; proto <= 6; proto += 4) {
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
 		struct world *w = w_new(ONE("domain=\"d\""));
 
 		w->proto = proto;
@@ -318,7 +252,7 @@ static void a_returned_member_counts_as_fenced_when_it_has_left(void **state)
 		w->hold_nodes = 1u << 1;
 		w_up(w, 1);
 		w_fenced(w, 1, "external");
-		assert_int_equal(w_active(w, 2, "script:web"), proto == 2);
+		assert_false(w_active(w, 2, "script:web"));
 		w_crash(w, 1);
 		w_run(w);
 		w_expect(w, WEB, RG_STARTED, 2);
@@ -330,13 +264,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_newest_version_has_every_feature_kind_and_field),
-		cmocka_unit_test(messages_of_a_later_version_change_nothing),
-		cmocka_unit_test(version_1_reads_the_recovery_policy_by_letter_case),
-		cmocka_unit_test(members_agree_on_drains_when_the_last_old_one_leaves),
 		cmocka_unit_test(a_service_runs_without_an_agent_that_no_member_has),
 		cmocka_unit_test(only_an_agent_that_has_run_is_needed_for_a_restart),
 		cmocka_unit_test(a_service_that_ran_complete_waits_for_a_node_with_its_agents),
-		cmocka_unit_test(version_2_starts_no_incomplete_service),
 		cmocka_unit_test(a_returned_member_counts_as_fenced_when_it_has_left),
 		cmocka_unit_test(two_services_of_one_disk_run_on_one_node),
 		cmocka_unit_test(a_drain_moves_both_services_of_one_disk),

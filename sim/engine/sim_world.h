@@ -210,7 +210,7 @@ struct sim_hooks {
 /* What the engine and the models report. Each member is the sim_check_ function of its name, below. */
 struct sim_observer {
 	void (*acked)(struct sim_world *w, unsigned node);
-	void (*agent_failed)(struct sim_world *w, const char *name, const char *op);
+	void (*agent_failed)(struct sim_world *w, unsigned node, const char *name, const char *op);
 	void (*asked)(struct sim_world *w, const char *svc, unsigned op);
 	bool (*client_gone)(struct sim_world *w, uint64_t client);
 	void (*commit)(struct sim_world *w, unsigned node, const void *data, size_t len);
@@ -406,7 +406,7 @@ void sim_check_resource(struct sim_world *w, unsigned node, const char *name, bo
 /* A start of it begins; it is active at once, or later. */
 void sim_check_start(struct sim_world *w, unsigned node, const char *name, uint64_t child);
 void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64_t child);
-void sim_check_agent_failed(struct sim_world *w, const char *name, const char *op);
+void sim_check_agent_failed(struct sim_world *w, unsigned node, const char *name, const char *op);
 void sim_check_node_off(struct sim_world *w, unsigned node);
 void sim_check_request(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, uint64_t client);
 /* The request waits for the end of an operation of rgmanager's. */

@@ -259,16 +259,16 @@ static int fixed_result(struct sim_world *w, unsigned node, const struct clu_run
 }
 
 /* A resource with an identity does not say whose it is, so the failure is remembered for the service too. */
-static void has_failed(struct sim_world *w, const struct clu_run *run, const char *name, const char *op)
+static void has_failed(struct sim_world *w, unsigned node, const struct clu_run *run, const char *name, const char *op)
 {
 	const char *service = sim_agent_param(run, "service");
 	char root[SIM_RESOURCE_NAME_MAX];
 
-	w->observer->agent_failed(w, name, op);
+	w->observer->agent_failed(w, node, name, op);
 	if (!w->identities || !service)
 		return;
 	snprintf(root, sizeof(root), "service:%s", service);
-	w->observer->agent_failed(w, root, op);
+	w->observer->agent_failed(w, node, root, op);
 }
 
 enum luck { LUCK_GOOD, LUCK_FAILS, LUCK_HANGS };
@@ -349,7 +349,7 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 		if (fixed > 1 && (strcmp(op, "validate-all") == 0 || strcmp(op, "reconfig") == 0))
 			return;
 		if (fixed && !(stop && fixed == NOT_INSTALLED))
-			has_failed(w, run, end->resource, op);
+			has_failed(w, node, run, end->resource, op);
 		return;
 	}
 	if (n->agents == SIM_AGENTS_SLOW)
@@ -383,7 +383,7 @@ static void run_resource_agent(struct sim_world *w, unsigned node, const struct 
 		end->exit_code = sim_resource_active(w, node, end->resource) ? 0 : 7;
 	}
 	if (end->exit_code != 0)
-		has_failed(w, run, end->resource, op);
+		has_failed(w, node, run, end->resource, op);
 }
 
 /* ---- programs ---- */

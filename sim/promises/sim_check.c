@@ -87,16 +87,19 @@ void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64
 	s->stop_tried |= SIM_BIT(node);
 }
 
-void sim_check_agent_failed(struct sim_world *w, const char *name, const char *op)
+void sim_check_agent_failed(struct sim_world *w, unsigned node, const char *name, const char *op)
 {
 	struct resource *s = sim_resource_make(w, name);
 
 	/* A search for a guest ends with "not running". Any other failed check shows in a message. */
 	if (strcmp(op, "status") != 0 || strncmp(name, "vm:", 3) != 0)
 		sim_rehearsal_disturbed(w, false);
-	if (s)
-		s->failed |= strcmp(op, "start") == 0 ? SIM_FAILED_START : strcmp(op, "stop") == 0 ? SIM_FAILED_STOP :
-			SIM_FAILED_CHECK;
+	if (!s)
+		return;
+	s->failed |= strcmp(op, "start") == 0 ? SIM_FAILED_START : strcmp(op, "stop") == 0 ? SIM_FAILED_STOP : SIM_FAILED_CHECK;
+	s->failed_on |= SIM_BIT(node);
+	if (strcmp(op, "start") == 0)
+		s->start_failed_on |= SIM_BIT(node);
 }
 
 /* ---- nodes and daemons ---- */
@@ -153,6 +156,7 @@ void sim_check_node_off(struct sim_world *w, unsigned node)
 		}
 		s->owed |= s->active & SIM_BIT(node);
 		s->active &= ~SIM_BIT(node);
+		s->failed_on &= ~SIM_BIT(node);
 	}
 	for (unsigned v = 1; v <= w->n_nodes; v++)
 		r->fencing[v] &= ~SIM_BIT(node);
@@ -296,6 +300,9 @@ void sim_check_noted(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 		sim_promise_s7_drained_is_left(w, node, a->u.note.object);
 		sim_promise_instances_placed(w, node, a->u.note.object);
 	}
+	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0 && strcmp(a->u.note.from, "starting") == 0 &&
+		strcmp(a->u.note.to, "started") == 0)
+		sim_forget_failures(w, node, a->u.note.object);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.state") == 0)
 		sim_promise_s7_maintenance(w, node, a);
 	if (daemon == SIM_RGM && strcmp(a->u.note.event, "rg.stop_failure") == 0 && strcmp(a->u.note.to, "fencing") == 0)

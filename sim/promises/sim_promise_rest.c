@@ -16,7 +16,8 @@
 /* ---- what the world knows of a service ---- */
 
 struct past {
-	bool start_failed, stop_failed, check_failed; /* an agent of it, ever */
+	unsigned failed; /* these three join those of its resources (struct resource) */
+	sim_nodes start_failed_on, failed_on;
 	uint32_t asked; /* what operators asked for, ever: a bit per sim_clusvcadm_ops[] */
 };
 
@@ -76,9 +77,9 @@ static void add_past(const struct rules *r, const char *service, struct past *pa
 {
 	for (unsigned i = 0; i < r->n_res; i++)
 		if (sim_belongs_to(r->res[i].name, service)) {
-			past->start_failed |= r->res[i].failed & SIM_FAILED_START;
-			past->stop_failed |= r->res[i].failed & SIM_FAILED_STOP;
-			past->check_failed |= r->res[i].failed & SIM_FAILED_CHECK;
+			past->failed |= r->res[i].failed;
+			past->start_failed_on |= r->res[i].start_failed_on;
+			past->failed_on |= r->res[i].failed_on;
 		}
 	for (unsigned i = 0; i < r->n_asked; i++)
 		if (clu_instances_akin(r->asked[i].svc, service))
@@ -87,12 +88,36 @@ static void add_past(const struct rules *r, const char *service, struct past *pa
 
 static struct past past_of(struct sim_world *w, const struct rg_policy *p)
 {
-	struct past past = { false, false, false, 0 };
+	struct past past = { 0 };
 	const char *names[SIM_MAX_RENAMES + 1];
 
 	for (unsigned n = sim_names_of(w->rules, p->service, names); n--;)
 		add_past(w->rules, names[n], &past);
 	return past;
+}
+
+/* A failure excuses a service only until its next complete start. Instances share their resources' records. */
+void sim_forget_failures(struct sim_world *w, unsigned node, const char *svc)
+{
+	const struct rg *rg = w->node[node].d[SIM_RGM].core;
+	const struct rg_svc *s = rg_svc_find(&rg->cluster, svc);
+	struct rules *r = w->rules;
+	unsigned ready = 0;
+
+	if (!s || !s->policy || s->owner != rg->self)
+		return;
+	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
+		ready += rg_takes_part(&rg->cluster.nodes[i]);
+	for (struct resource *k = r->res; k < r->res + r->n_res; k++) {
+		if (!sim_belongs_to(k->name, s->policy->service))
+			continue;
+		k->start_failed_on &= ~SIM_BIT(node);
+		if (s->policy->node || s->sync)
+			continue;
+		k->start_failed_on = 0;
+		/* A node that is still joining may have a failed stop to report. */
+		k->failed &= ready < w->n_nodes ? SIM_FAILED_STOP : 0;
+	}
 }
 
 static bool was_asked(const struct past *p, const char *op)
@@ -193,10 +218,12 @@ static bool has_relation(const struct rg_cluster *c, const struct rg_svc *s)
 	return s->policy->with.first || s->policy->apart.first || s->policy->node;
 }
 
-/* Is there a node that has room for it, and its agents? All nodes take part at rest. */
-static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_domain *d)
+/* The nodes that have room for it, and its agents. All nodes take part at rest. */
+static sim_nodes nodes_with_room(struct sim_world *w, struct rg *rg, const struct rg_svc *s)
 {
-	const struct rg_svc *s = rg_svc_find(&rg->cluster, p->name);
+	const struct rg_policy *p = s->policy;
+	const struct rg_domain *d = *p->domain ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
+	sim_nodes nodes = 0;
 
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
 		bool room = is_allowed(d, rg->cluster.nodes[i].nodeid) && rg->cluster.nodes[i].ready &&
@@ -211,48 +238,52 @@ static bool has_room(struct rg *rg, const struct rg_policy *p, const struct rg_d
 		}
 		if (room && colocation_allows(&rg->cluster, s, rg->cluster.nodes[i].nodeid) &&
 			sim_instances_leave_room(&rg->cluster, s, rg->cluster.nodes[i].nodeid))
-			return true;
+			nodes |= SIM_BIT(sim_node_index(w, rg->cluster.nodes[i].nodeid));
 	}
-	return false;
+	return nodes;
 }
 
-/* The claim is a true one: the resource is active there, or a stop of it has failed, or its service is left as it is. */
-static bool waits_for_claim(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
+/* The nodes from which a true claim bars it: the holder may be active, or a stop of the resource has failed. */
+static sim_nodes nodes_claimed(const struct sim_world *w, const struct rg *rg, const struct rg_svc *s)
 {
-	const struct rg_claim *anywhere = rg_claim_against(&rg->cluster, s, 0);
-	/* A claim on a shared resource counts only on the node that placement has chosen. */
-	const struct rg_claim *e =
-		anywhere ? anywhere : rg_claim_against(&rg->cluster, s, rg_choose(&rg->cluster, s, NULL, NULL));
-	const struct rg_svc *holder = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
-	const struct resource *r = e ? sim_resource(w, e->identity) : NULL;
+	sim_nodes nodes = 0;
 
-	return (holder && rg_may_be_active_on(holder, e->nodeid)) || (r && r->failed & SIM_FAILED_STOP);
+	for (unsigned i = 1; i <= w->n_nodes; i++) {
+		const struct rg_claim *e = rg_claim_against(&rg->cluster, s, w->node[i].nodeid);
+		const struct rg_svc *holder = e ? rg_svc_find(&rg->cluster, e->svc) : NULL;
+		const struct resource *r = e ? sim_resource(w, e->identity) : NULL;
+
+		if ((holder && rg_may_be_active_on(holder, e->nodeid)) || (r && r->failed & SIM_FAILED_STOP))
+			nodes |= SIM_BIT(i);
+	}
+	return nodes;
+}
+
+/* Is there a node with room, without a claim against it, and without a failed start since it last ran? */
+static bool has_untried_node(struct sim_world *w, struct rg *rg, const struct rg_svc *s)
+{
+	return nodes_with_room(w, rg, s) & ~nodes_claimed(w, rg, s) & ~past_of(w, s->policy).start_failed_on;
 }
 
 /*
  * S7: every service that can run, runs.
  *
- * It may be down for one of these reasons only: cluster.conf does not start it, an
- * operator wanted it so, an agent of it failed in a way that its recovery policy
- * does not get over, what it depends on is down, another service holds a resource of it, or no
- * node has room for it.
+ * The table of excuses in doc/life.md says when it may be down, and why. None of them asks placement where it would go.
  */
 static void s7_what_can_run_runs(struct sim_world *w, struct rg *rg, const struct rg_svc *s, const struct rg_policy *p)
 {
-	const struct rg_domain *d = *p->domain ? rg_rm_domain(rg->cluster.rm, p->domain) : NULL;
 	const struct past past = past_of(w, p);
-	const bool failed = past.start_failed || past.stop_failed || past.check_failed;
 	bool excused = false;
 
 	if (s->state == RG_DISABLED)
 		excused = !p->autostart || was_asked(&past, "disable") || w->rm_changed ||
 			  p->recovery == RG_MANUAL ||
-			  (failed && (p->recovery == RG_DISABLE || p->recovery == RG_RESTART_DISABLE));
+			  (past.failed && (p->recovery == RG_DISABLE || p->recovery == RG_RESTART_DISABLE));
 	else if (s->state == RG_FAILED)
-		excused = past.stop_failed;
+		excused = past.failed & SIM_FAILED_STOP;
 	else if (s->state == RG_STOPPED)
-		excused = was_asked(&past, "stop") || past.start_failed || past.check_failed || !has_room(rg, p, d) ||
-			  !rg_depend_met(&rg->cluster, s) || waits_for_claim(w, rg, s) || sim_copies_are_missing(w, s);
+		excused = was_asked(&past, "stop") || !has_untried_node(w, rg, s) || !rg_depend_met(&rg->cluster, s) ||
+			  sim_copies_are_missing(w, s);
 	if (s->state != RG_STARTED && !excused)
 		sim_fail(w, "S7: %s could run and is %s (%s)", s->name, rg_state_name(s->state), s->why);
 }
@@ -271,8 +302,8 @@ static void s7_started_is_active(struct sim_world *w, const struct rg_svc *s, co
 
 /*
  * S7: a service runs where its failover domain says: never outside of a restricted
- * one; and if nothing ever went wrong with it and no operator moved it, on the best
- * of the domain's nodes, all of which are there.
+ * one; and if no operator moved it, on the best of the domain's nodes on which it has not
+ * failed since their boot. All of them are there.
  */
 static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const struct rg_svc *s, const struct rg_policy *p)
 {
@@ -283,28 +314,30 @@ static void s7_runs_where_it_should(struct sim_world *w, struct rg *rg, const st
 	if (s->state != RG_STARTED || !d || !d->n_nodes)
 		return;
 	/* Elsewhere it would start by the definition that was refused, or leave a frozen service without its storage. */
-	if (!is_allowed(d, s->owner) && has_room(rg, p, d) && !rg_refusal(s) && !rg_frozen_dependent(&rg->cluster, s))
+	if (!is_allowed(d, s->owner) && nodes_with_room(w, rg, s) && !rg_refusal(s) && !rg_frozen_dependent(&rg->cluster, s))
 		sim_fail(w, "S7: %s runs outside of its restricted failover domain", s->name);
 	/* A failover domain that changes moves nothing else by itself. */
 	if (w->rm_changed)
 		return;
 	/* Nor where the best node has not all of its agents. */
-	if (past.asked || past.start_failed || past.stop_failed || past.check_failed || any_exclusive(rg) || s->n_lacks ||
-		has_relation(&rg->cluster, s))
+	if (past.asked || any_exclusive(rg) || s->n_lacks || has_relation(&rg->cluster, s))
 		return;
 	/* Nor while a node of the domain lacks the instance that it depends on, or has a foreign copy. */
 	for (unsigned i = 0; i < d->n_nodes; i++)
 		if (d->nodes[i].nodeid && (!sim_instances_leave_room(&rg->cluster, s, d->nodes[i].nodeid) ||
 						  (s->sync && w->copies->copy[sim_node_index(w, d->nodes[i].nodeid)].foreign)))
 			return;
-	if (!me) {
-		sim_fail(w, "S7: %s runs outside of its failover domain, whose nodes are all there", s->name);
-		return;
-	}
-	for (unsigned i = 0; i < d->n_nodes && d->ordered && !d->nofailback; i++)
-		if (rank_of(&d->nodes[i]) < rank_of(me))
+	for (unsigned i = 0; i < d->n_nodes; i++) {
+		unsigned other = sim_node_index(w, d->nodes[i].nodeid);
+
+		if (past.failed_on & SIM_BIT(other))
+			continue;
+		if (!me)
+			sim_fail(w, "S7: %s runs outside of its failover domain, whose nodes are all there", s->name);
+		else if (d->ordered && !d->nofailback && rank_of(&d->nodes[i]) < rank_of(me))
 			sim_fail(w, "S7: %s runs on node %u, and node %u is better and there", s->name,
-				sim_node_index(w, s->owner), sim_node_index(w, d->nodes[i].nodeid));
+				sim_node_index(w, s->owner), other);
+	}
 }
 
 /*
@@ -412,7 +445,7 @@ void sim_promise_s3_stop_failure(struct sim_world *w, unsigned node, const struc
 
 	for (unsigned i = 0; i < c->n_nodes; i++)
 		others += rg_takes_part(&c->nodes[i]) && !c->nodes[i].drained && !rg_ids_has(&s->left_at, c->nodes[i].nodeid);
-	if (!s->policy->stop_failure_fences || !past_of(w, s->policy).stop_failed)
+	if (!s->policy->stop_failure_fences || !(past_of(w, s->policy).failed & SIM_FAILED_STOP))
 		sim_fail(w, "S3: a node is to be fenced for %s, which has no failed stop or no on_stop_failure", s->name);
 	if (c->maintenance || s->decision.disabled.on || !others)
 		sim_fail(w, "S3: a node is to be fenced for %s, and no other one would run it", s->name);
@@ -517,7 +550,7 @@ void sim_promises_at_rest(struct sim_world *w)
 			/* A frozen service stays as it is by an operator's wish. */
 			if (s->flags & RG_FLAG_FROZEN)
 				continue;
-			if (s->state == RG_RECOVERING && waits_for_claim(w, rg, s))
+			if (s->state == RG_RECOVERING && nodes_claimed(w, rg, s) && !has_untried_node(w, rg, s))
 				continue;
 			s7_settled(w, &rg->cluster, s);
 			s7_colocated(w, rg, s);

@@ -50,7 +50,9 @@ struct resource {
 	uint32_t start_no[SIM_MAX_NODES + 1];	/* rules.starts at its last start on each node */
 	unsigned heir[SIM_MAX_NODES + 1];	/* a service's root that is active under a former name: 1 + the index of its present one */
 	sim_nodes stop_tried;	/* nodes where a stop of it has begun since then */
-	unsigned failed;	/* SIM_FAILED_...: agents of it have, at some time */
+	unsigned failed;	/* SIM_FAILED_...: agents of it have, since its service last started in full */
+	sim_nodes start_failed_on;	/* likewise */
+	sim_nodes failed_on;	/* nodes where an agent of it has failed since their boot */
 };
 
 struct request {
@@ -222,6 +224,7 @@ void sim_promise_s7_disabled_heard(struct sim_world *w, unsigned node, const str
 
 /* sim_promise_rest.c: when all faults have been over for a while. */
 void sim_promises_at_rest(struct sim_world *w);
+void sim_forget_failures(struct sim_world *w, unsigned node, const char *svc);	/* that node sees it started */
 void sim_promise_s7_frozen_stays(struct sim_world *w, unsigned node, uint64_t child);
 void sim_promise_s7_drained_is_left(struct sim_world *w, unsigned node, const char *svc);
 void sim_promise_s7_checks_on_time(struct sim_world *w, unsigned node);

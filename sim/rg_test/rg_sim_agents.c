@@ -370,12 +370,12 @@ static const char *env_value(const struct clu_run *run, const char *name)
 }
 
 /* The promises know an instance by the name of its service. */
-static void tell_failed_stop(struct rgsim *s, const char *service)
+static void tell_failed_stop(struct rgsim *s, unsigned node, const char *service)
 {
 	char name[RG_NAME_MAX];
 
 	snprintf(name, sizeof(name), "%.*s", (int)strcspn(service, "@"), service);
-	sim_check_agent_failed(s->w, name, "stop");
+	sim_check_agent_failed(s->w, node, name, "stop");
 }
 
 static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct clu_run *run)
@@ -405,7 +405,7 @@ static void run_resource(struct rgsim *s, struct rgsim_child *c, const struct cl
 		end.stops = at + 1;
 		end.exit_code = !root && a->on & bit && fails(s, RGSIM_FAIL_STOP, service, run->name, c->node) ? 1 : 0;
 		if (end.exit_code)
-			tell_failed_stop(s, service);
+			tell_failed_stop(s, c->node, service);
 		if (a->on & bit) {
 			took_us = s->opt.stop_ms * 1000;
 			if (!root)

@@ -56,7 +56,8 @@ CLEANFILES =
 dist_doc_DATA = NEWS
 # Folders go whole; what the tools of the tests leave in them stays out (dist-hook).
 EXTRA_DIST = HACKING.md README.md LICENSE LICENSES doc demo .ci .clang-format .editorconfig .gitignore debian bench \
-	tests/check_all.py tests/check_journal.py tests/lint.py tests/eslintrc.json tests/tsconfig.json tests/house.sh tests/lab tests/vm
+	tests/check_all.py tests/check_journal.py tests/check_systems.py \
+	tests/lint.py tests/eslintrc.json tests/tsconfig.json tests/house.sh tests/lab tests/vm
 TESTS =
 
 # A test that hangs fails, and does not hold up the others.

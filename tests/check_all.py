@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """All tests of the tree; every number is counted from a test's own result file.
 
-Stages: build (maintainer mode), style (forbidden calls and SPDX, headers alone, mandoc, shellcheck; formatter, linters
-and type checker on files that are newer than these checks), tarball (`make dist` is complete), unit (`make check`),
-python (pytest outside the lab), lab (its files side by side), vm (virtual machines), asan (`make check` again with ASan
-and UBSan; with --release, --no-lab or --only), bench (with --release). The lab and the machines wait much of the time.
-That time goes to work without deadlines: the last release, the packages and the machines' disk, the sanitizers' build,
-and the long tests of the simulator.
+Stages: build (maintainer mode), tarball (`make dist` is complete), unit (`make check`), python (pytest outside the
+lab), lab (its files side by side), vm (virtual machines), asan (the C unit tests under ASan and UBSan; with --release,
+--system or --no-lab all of `make check`), bench (with --release or --system).
+
+The lab and the machines wait much of the time. That time goes to work without deadlines: the last release, the checks
+of style, the packages and the machines' disk, the sanitizers' build, and the long tests of the simulator.
 """
 import argparse
 import concurrent.futures
@@ -23,6 +23,7 @@ import time
 import xml.etree.ElementTree as ElementTree
 
 import check_journal
+import check_systems
 import lint
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -30,7 +31,7 @@ BUILD = TOP + "/build"
 FORBIDDEN = re.compile(r"(?<![\w.>])(system|popen|sleep|usleep|strcpy|strcat|sprintf|vsprintf|gets)\s*\(")
 MODULES = ("libqb libcpg libquorum libvotequorum libcmap libcfg libxml-2.0 libprotobuf-c jansson OpenIPMI "
            "OpenIPMIposix libnl-3.0 libnl-genl-3.0 libnl-route-3.0 libnftables libcrypto libssl gnutls "
-           "liburing cmocka").split()
+           "liburing libpq cmocka").split()
 
 # Of the lab: what begins first, and what keeps all processors busy, so that others would wait for it.
 LAB_LONGEST = ("test_life test_console_page test_cman_live test_agent_servers test_qdisk test_ccsd test_cman "
@@ -214,19 +215,33 @@ def rules(tally, wanted):
     tally.add_tool("rules", ((short(path), broken_rule(path)) for path in filter(wanted, tracked(r"\.[ch]$"))))
 
 
-def build(tally, folder, *options, first=()):
-    """Build and stage into FOLDER, by a command that begins with FIRST; False if that failed."""
-    script = 'TOP=%s; . "$TOP/tests/house.sh"; house_build "$@"' % TOP
-    code = run([*first, "bash", "-c", script, "check", folder] + list(options), timeout=5400 if first else 2400)
-    tally.add("build: " + short(folder), None if code == 0 else "exit %s, see %s/build.log" % (code, folder))
+def build(tally):
+    """Build and stage, with the programs that tests run; False if that failed."""
+    script = 'TOP=$1; . "$TOP/tests/house.sh"; house_build "$2" --enable-maintainer-mode'
+    log = BUILD + "/build.log"
+    code = run(["bash", "-c", script, "check", TOP, BUILD], timeout=2400)
+    if code == 0:
+        log = BUILD + "/check.log"
+        helpers = sorted(set(words_of(BUILD, "check_PROGRAMS")) - set(words_of(BUILD, "TESTS")))
+        code = run(["make", "-s", "-C", BUILD, "-j%d" % os.cpu_count(), "check", "TESTS=",
+                    "check_PROGRAMS=" + " ".join(helpers)], log)
+    tally.add("build", None if code == 0 else "exit %s, see %s" % (code, log))
     return code == 0
 
 
-def programs_of(folder):
-    """The TESTS of a configured tree."""
+def words_of(folder, variable):
+    """A variable of the Makefile of a configured tree."""
     done = subprocess.run(["make", "-s", "-C", folder, "-f", "-", "hw-print"], capture_output=True, text=True,
-                          input="include Makefile\nhw-print:\n\t@echo $(TESTS)\n", check=True)
+                          input="include Makefile\nhw-print:\n\t@echo $(%s)\n" % variable, check=True)
     return done.stdout.split()
+
+
+def needed_by(programs):
+    """Arguments of make that build these TESTS and no others. A script may run any program that is no test itself."""
+    if all(map(check_systems.unit_source, programs)):
+        return ["check_PROGRAMS=" + " ".join(programs), "PROGRAMS=", "LTLIBRARIES="]
+    others = set(words_of(BUILD, "TESTS")) - set(programs)
+    return ["check_PROGRAMS=" + " ".join(p for p in words_of(BUILD, "check_PROGRAMS") if p not in others)]
 
 
 def count_log(tally, name, result, log):
@@ -252,8 +267,7 @@ def count_log(tally, name, result, log):
             tally.add("%s: %s" % (name, one), "end of %s:\n%s" % (log, tail(log)) if k == 0 else "see above")
 
 
-def make_check(tally, stage, folder, pattern, env=None, leave_out=(), first=()):
-    programs = [p for p in programs_of(folder) if p not in leave_out and (not pattern or re.search(pattern, p))]
+def make_check(tally, stage, folder, programs, env=None, first=()):
     if not programs:
         return
     results = [re.sub(r"\.test$", "", p) for p in programs]  # automake drops the endings in TEST_EXTENSIONS
@@ -265,7 +279,8 @@ def make_check(tally, stage, folder, pattern, env=None, leave_out=(), first=()):
     # Under the sanitizers, or at idle priority, the simulator exceeds the Makefile's time limit for a test.
     slow = bool(first) or stage == "asan"
     code = run([*first, "make", "-k", "-C", folder, "-j%d" % os.cpu_count(), "check", "TESTS=" + " ".join(programs),
-                *["AM_LOG_FLAGS=-k 10 5000"] * slow], log=log, timeout=5400 if slow else 1500, env=env)
+                *needed_by(programs), *["AM_LOG_FLAGS=-k 10 5000"] * slow],
+               log=log, timeout=5400 if slow else 1500, env=env)
     for name, program in zip(results, programs):
         trs = folder + "/" + name + ".trs"
         if not os.path.exists(trs):
@@ -280,10 +295,16 @@ def make_check(tally, stage, folder, pattern, env=None, leave_out=(), first=()):
 ASAN = BUILD + "/asan"
 
 
-def asan_build(tally):
+def asan_build(tally, programs):
     """Beside the lab, in the time that it leaves over: its clusters have deadlines."""
-    return build(tally, ASAN, "--enable-maintainer-mode", "--enable-sanitizers=address,undefined",
-                 first=WHEN_IDLE)
+    log = ASAN + "/build.log"
+    os.makedirs(ASAN, exist_ok=True)
+    # Without optimisation it takes a third of the time, and no access to memory is optimised away.
+    script = ('TOP=$1; . "$TOP/tests/house.sh"; house_configure "$2" --enable-maintainer-mode CFLAGS="-O0 -g1" '
+              '--enable-sanitizers=address,undefined && make -s -C "$2" -j"$(nproc)" check TESTS= "${@:3}"')
+    code = run([*WHEN_IDLE, "bash", "-c", script, "check", TOP, ASAN, *needed_by(programs)], log, 5400)
+    tally.add("build: " + short(ASAN), None if code == 0 else "exit %s; end of %s:\n%s" % (code, log, tail(log)))
+    return code == 0
 
 
 def release_build():
@@ -300,20 +321,17 @@ def vm_build():
         TOP + "/tests/vm")
 
 
-def long_simulations(tally, only):
+def long_simulations(tally, programs):
     seeds = os.environ.get("SIM_SEEDS", "5000" if RELEASE_TIER in os.environ else "500")
-    make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": seeds}, set(programs_of(BUILD)) - set(LONG_SIMULATIONS),
-               WHEN_IDLE)
+    make_check(tally, "unit", BUILD, programs, {"SIM_SEEDS": seeds}, WHEN_IDLE)
 
 
-def asan_check(tally, only):
-    # The simulator is several times slower here: fewer seeds, and no second proof of the planted bugs; what
-    # compilers.sh compares it builds by itself.
+def asan_check(tally, programs):
+    # The simulator is several times slower here, so it gets fewer seeds.
     seeds = "500" if RELEASE_TIER in os.environ else "60"
-    make_check(tally, "asan", ASAN, only,
+    make_check(tally, "asan", ASAN, programs,
                {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=0",
-                "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1", "SIM_SEEDS": seeds},
-               NOT_QUICK)
+                "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1", "SIM_SEEDS": seeds})
 
 
 def look_at(tally, stage, paths, argv):
@@ -321,8 +339,8 @@ def look_at(tally, stage, paths, argv):
     processors."""
     paths = list(paths)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = pool.map(lambda p: subprocess.run(argv + [p], cwd=TOP, capture_output=True, text=True, check=False),
-                           paths)
+        results = pool.map(lambda p: subprocess.run(WHEN_IDLE + argv + [p], cwd=TOP, capture_output=True, text=True,
+                                                    check=False, start_new_session=True), paths)
         tally.add_tool(stage, ((short(path), done.returncode and ((done.stdout + done.stderr).strip()[:800]
                                                                   or "exit %d" % done.returncode))
                                for path, done in zip(paths, results)))
@@ -359,9 +377,14 @@ def new_code(tally, wanted):
         tally.skip("lint", "this is no git clone that holds %s, so new files are not known" % lint.SINCE)
         return
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        said = list(pool.map(lint.look, found.values()))
+        said = list(pool.map(lambda paths: lint.look(paths, WHEN_IDLE), found.values()))
     for tool in sorted({tool for one in said for tool in one}):
         tally.add_tool("lint: " + tool, ((folder, one[tool]) for folder, one in zip(found, said) if tool in one))
+
+
+def style(tally, wanted):
+    for check in (rules, headers, man, shell, new_code):
+        check(tally, wanted)
 
 
 def tarball(tally):
@@ -390,7 +413,7 @@ def pytest_child(name, paths, pattern, timeout, log=None):
     argv = ["/usr/bin/python3", "-B", "-m", "pytest", "-q", "-p", "no:cacheprovider", "--tb=short",
             "--junitxml=" + report] + (["-k", pattern] if pattern else []) + paths
     return Child(argv, log, timeout, env={"HAWSER_STAGE": BUILD + "/stage", "HAWSER_BUILD": BUILD,
-                                          "HAWSER_LAB_LOGS": BUILD + "/lab-logs"})
+                                          "HAWSER_LAB_LOGS": BUILD + "/lab-logs", "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})
 
 
 def count_report(tally, stage, name, code):
@@ -415,18 +438,21 @@ def count_report(tally, stage, name, code):
         tally.add(name, "pytest ended with %s" % code)
 
 
-def python(tally, folders, pattern):
-    child = pytest_child("python", folders, pattern, 600)
+def python(tally, paths, pattern):
+    # pytest heeds the collect_ignore of a conftest.py only when it is given the folder.
+    folders = sorted(set(map(os.path.dirname, paths)))
+    others = ["--ignore=" + p for f in folders for p in glob.glob(f + "/test_*.py", root_dir=TOP) if p not in paths]
+    child = pytest_child("python", folders + others, pattern, 600)
     try:
         count_report(tally, "python", "python", child.wait(600))
     finally:
         child.end()
 
 
-def lab(tally, pattern, lanes):
+def lab(tally, paths, pattern, lanes):
     """The files of the lab, each by a pytest of its own, LANES at a time; then those that want the machine alone. What
     takes longest begins first, or it would end last, alone."""
-    names = sorted(os.path.basename(p)[:-3] for p in glob.glob(TOP + "/tests/lab/test_*.py"))
+    names = sorted(os.path.basename(p)[:-3] for p in paths)
     names.sort(key=lambda n: LAB_LONGEST.index(n) if n in LAB_LONGEST else len(LAB_LONGEST))
     names = [n for n in names if not tally.resumes("lab: " + n)]
     together = [n for n in names if n not in LAB_ALONE]
@@ -470,36 +496,85 @@ def benchmark(tally, path):
     tally.add("bench: " + name, None if code == 0 else "exit %s" % code)
 
 
-def slow_stages(tally, args, stage):
+class Selection:
+    """What the options select. Each list holds paths below TOP, or names of the Makefile's TESTS."""
+
+    def __init__(self, args, tests):
+        self.args = args
+        self.is_whole = not args.only and not args.system
+        tests = [t for t in tests if self.in_system(t) and self.matches(t)]
+        self.simulations = [t for t in tests if t in LONG_SIMULATIONS and not args.quick]
+        self.unit = [t for t in tests if t not in (NOT_QUICK if args.quick else LONG_SIMULATIONS)]
+        if args.quick:
+            self.asan = []
+        elif args.release or args.no_lab or not self.is_whole:
+            self.asan = [t for t in tests if t not in NOT_QUICK]
+        else:
+            self.asan = list(filter(check_systems.unit_source, tests))
+            self.unit = [t for t in self.unit if t not in self.asan]
+        self.python = self.files(r"^tests/(?!lab/|vm/)\w+/test_\w+\.py$")
+        self.lab = [] if args.quick or args.no_lab else self.files(r"^tests/lab/test_\w+\.py$")
+        self.vm = [] if args.quick or args.no_lab else self.files(r"^tests/vm/test_\w+\.py$")
+        self.bench = list(filter(self.matches, self.files(r"^bench/[^./]+$"))) if args.release else []
+
+    def in_system(self, test):
+        return not self.args.system or check_systems.belongs(self.args.system, test)
+
+    def matches(self, name):
+        return not self.args.only or re.search(self.args.only, name.removeprefix(TOP + "/"))
+
+    def files(self, pattern):
+        return list(filter(self.in_system, map(short, tracked(pattern))))
+
+
+def slow_stages(tally, args, chosen, stage):
     """The lab, the virtual machines and the sanitizers; beside them the work without deadlines."""
-    only = args.only
     with concurrent.futures.ThreadPoolExecutor(1) as beside:
         try:
-            if not only and not args.no_lab:
+            if chosen.is_whole and chosen.lab:
                 beside.submit(release_build)
-            made = beside.submit((lambda: None) if only or args.no_lab else vm_build)
-            asan = None
-            # Beside the lab and the machines, the sanitizers would take the check past 50 minutes on two cores.
-            if any(re.search(only, p) for p in programs_of(BUILD)) if only else args.release or args.no_lab:
-                asan = beside.submit(asan_build, tally)
-            simulated = beside.submit(tally.part, "long simulations", long_simulations, only)
-            if not args.no_lab:
+            made = beside.submit(vm_build if chosen.is_whole and chosen.vm else lambda: None)
+            asan = chosen.asan and beside.submit(asan_build, tally, chosen.asan)
+            rest = [beside.submit(tally.part, "long simulations", long_simulations, chosen.simulations)]
+            if not args.system:
+                rest.append(beside.submit(tally.part, "style", style, chosen.matches))
+            if chosen.lab:
                 stage("lab")
-                lab(tally, only, args.lanes)
+                lab(tally, chosen.lab, args.only, args.lanes)
                 stage("end of lab")
+            if chosen.vm:
                 made.result()
                 stage("vm")
-                for path in sorted(glob.glob(TOP + "/tests/vm" + ("/test_*.py" if args.release else ""))):
-                    tally.part(short(path), machines, only, path)
+                for path in chosen.vm if args.release else ["tests/vm"]:
+                    tally.part(path, machines, args.only, path)
             stage("sanitizers' build")
             if asan and asan.result():
                 stage("asan")
-                tally.part("asan", asan_check, only)
-            stage("long simulations")
-            simulated.result()
+                tally.part("asan", asan_check, chosen.asan)
+            stage("long simulations and style")
+            for work in rest:
+                work.result()
         except BaseException:
             Child.end_all()
             raise
+
+
+def stages(tally, args, stage):
+    """All that follows the build."""
+    chosen = Selection(args, words_of(BUILD, "TESTS"))
+    if not args.quick and not args.system and chosen.matches("tarball"):
+        stage("tarball")
+        tarball(tally)
+    stage("unit")
+    tally.part("unit", make_check, "unit", BUILD, chosen.unit, {"SIM_SEEDS": "300"})
+    if chosen.python:
+        stage("python")
+        tally.part("python", python, chosen.python, args.only)
+    if not args.quick:
+        slow_stages(tally, args, chosen, stage)
+    for path in chosen.bench:
+        stage(path)
+        tally.part(path, benchmark, TOP + "/" + path)
 
 
 def main():
@@ -508,26 +583,29 @@ def main():
     tier = parser.add_mutually_exclusive_group()
     tier.add_argument("--quick", action="store_true", help="unit, golden and command tests, and 300 simulated "
                       "histories; no checks of style, lab, virtual machines or sanitizers")
-    tier.add_argument("--release", action="store_true", help="also the sanitizers, the long tests and the benchmarks: "
-                      "hours")
+    tier.add_argument("--release", action="store_true", help="also the long tests and the benchmarks, and the command "
+                      "tests and the simulator under the sanitizers: hours")
+    tier.add_argument("--system", choices=check_systems.SYSTEMS, metavar="NAME", help="all tiers of one system, as "
+                      "--release runs them: %(choices)s")
     tier.add_argument("--no-lab", action="store_true", help="leave out the lab and the virtual machines (they need "
-                      "root and most of the time), and run the sanitizers instead")
+                      "root and most of the time), and run all other tests under the sanitizers too")
     parser.add_argument("--only", metavar="PATTERN", help="only tests whose name matches; the sanitizer build and "
                         "the lab run only if something in them does")
-    parser.add_argument("--lanes", type=int, default=os.cpu_count() + 1, metavar="N", help="so many files of the lab "
-                        "side by side (default %(default)d: one more than there are processors)")
+    parser.add_argument("--lanes", type=int, default=os.cpu_count() + 2, metavar="N", help="so many files of the lab "
+                        "side by side (default %(default)d: two more than there are processors)")
     parser.add_argument("--resume", action="store_true", help="leave out the parts that have passed in an earlier run "
                         "with the same files and options")
     args = parser.parse_args()
     if args.lanes < 1:
         parser.error("--lanes must be 1 or more")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    only = args.only
-    wanted = lambda path: not only or re.search(only, short(path))  # noqa: E731
+    args.release = args.release or bool(args.system)
+    # Without this, libtool under dash runs sed for the base name of each object of a library.
+    os.environ["_G_HAVE_XSI_OPS"] = "yes"
     if args.release:
         os.environ.setdefault(RELEASE_TIER, "1")
-    key = check_journal.digest(TOP, repr([args.quick, args.release, args.no_lab, only, os.environ.get(RELEASE_TIER),
-                                          os.environ.get("SIM_SEEDS")]))
+    key = check_journal.digest(TOP, repr([args.quick, args.release, args.no_lab, args.only, args.system,
+                                          os.environ.get(RELEASE_TIER), os.environ.get("SIM_SEEDS")]))
     if args.resume and not key:
         parser.error("--resume needs a git clone, to tell whether files have changed")
     tally = Tally(args.release or bool(os.environ.get("CI")),
@@ -541,35 +619,8 @@ def main():
 
     shutil.rmtree(BUILD + "/lab-logs", ignore_errors=True)
     stage("build")
-    built = build(tally, BUILD, "--enable-maintainer-mode")
-    if not args.quick:
-        stage("style")
-        rules(tally, wanted)
-        if built:
-            headers(tally, wanted)
-        man(tally, wanted)
-        shell(tally, wanted)
-        tally.part("lint", new_code, wanted)
-        if built and (not only or re.search(only, "tarball")):
-            stage("tarball")
-            tarball(tally)
-    if built:
-        stage("unit")
-        if args.quick:
-            make_check(tally, "unit", BUILD, only, {"SIM_SEEDS": "300"}, NOT_QUICK)
-        else:
-            tally.part("unit", make_check, "unit", BUILD, only, None, LONG_SIMULATIONS)
-        others = sorted({os.path.dirname(p) for p in glob.glob(TOP + "/tests/*/test_*.py")
-                         if not p.startswith((TOP + "/tests/lab/", TOP + "/tests/vm/"))})
-        if others:
-            stage("python")
-            tally.part("python", python, others, only)
-        if not args.quick:
-            slow_stages(tally, args, stage)
-        if args.release:
-            stage("bench")
-            for path in filter(wanted, tracked(r"^bench/[^./]+$")):
-                tally.part(short(path), benchmark, path)
+    if build(tally):
+        stages(tally, args, stage)
     stage("end")
     if tally.failed:
         print("failed:\n" + "\n".join("  " + name for name in tally.failed))

@@ -164,11 +164,10 @@ house_install() {
 	return "$rc"
 }
 
-house_build_steps() {
-	local build=$1 target=$2
-	shift 2
-	# Without this, libtool under dash runs sed for the base name of each object of a library.
-	local -x _G_HAVE_XSI_OPS=yes
+# house_configure FOLDER [CONFIGURE OPTION...]
+house_configure() {
+	local build=$1
+	shift
 	if [ ! -e "$TOP/configure" ] || [ ! -e "$TOP/Makefile.in" ] || [ -n "$(find "$TOP/configure.ac" "$TOP/Makefile.am" "$TOP"/*/local.mk \
 		"$TOP"/*/*/local.mk -newer "$TOP/configure" 2>/dev/null)" ]; then
 		echo "# 0 autoreconf"
@@ -180,6 +179,13 @@ house_build_steps() {
 		(cd "$build" && CONFIG_SHELL=/bin/dash /bin/dash "$TOP/configure" -q --prefix="$build/stage" --sysconfdir=/etc --localstatedir=/var \
 			--runstatedir=/run "$@") || return 1
 	fi
+}
+
+house_build_steps() {
+	local build=$1 target=$2
+	# Without this, libtool under dash runs sed for the base name of each object of a library.
+	local -x _G_HAVE_XSI_OPS=yes
+	house_configure "$build" "${@:3}" || return 1
 	echo "# steps $(make -n -C "$build" "${target/install/all}" 2>/dev/null | grep -c 'echo "  [A-Z]')"
 	make -s -C "$build" -j"$(nproc)" "${target/install/all}" && make -s -C "$build" "$target"
 }

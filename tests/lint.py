@@ -7,7 +7,7 @@ import os
 import re
 import subprocess
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 TOP = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 SINCE = "885a946"
@@ -77,11 +77,15 @@ def commands(paths: list[str]) -> Iterator[tuple[str, list[str]]]:
         yield "tsc", TSC
 
 
-def look(paths: list[str]) -> dict[str, str | None]:
-    """For each check that reads these files of one folder: what is wrong with them, or None."""
+def look(paths: list[str], first: Sequence[str] = ()) -> dict[str, str | None]:
+    """For each check that reads these files of one folder: what is wrong with them, or None.
+
+    Each command begins with FIRST, and has a session of its own.
+    """
     said = {"line length": "\n".join(filter(None, map(too_long, paths))) or None}
     for name, argv in commands(paths):
-        done = subprocess.run(argv, cwd=TOP, capture_output=True, text=True, check=False)
+        done = subprocess.run([*first, *argv], cwd=TOP, capture_output=True, text=True, check=False,
+                              start_new_session=True)
         text = (done.stdout + done.stderr).strip()[:4000] or "exit %d" % done.returncode
         said[name] = text if done.returncode else None
     return said

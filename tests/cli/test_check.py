@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What the last line of ./check counts."""
+import argparse
 import os
 import subprocess
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from check_all import RELEASE_TIER, Tally, count_log  # noqa: E402
+from check_all import RELEASE_TIER, Selection, Tally, count_log, short, tracked  # noqa: E402
 from check_journal import Journal, digest  # noqa: E402
+from check_systems import SYSTEMS, belongs  # noqa: E402
 
 LONG = "by hand: %s=1" % RELEASE_TIER
 
@@ -68,3 +70,29 @@ def test_a_resumed_run_repeats_all_that_has_not_passed_on_these_files(tmp_path):
     assert "good" in check(False)
     (top / "a.c").write_text("two")
     assert "good" in check(True)
+
+
+def selection(**options):
+    args = {"only": None, "system": None, "quick": False, "no_lab": False, "release": False, **options}
+    return Selection(argparse.Namespace(**args),
+                     ["test_recv_core", "test_rg_core", "tests/cli/test_gnbd.sh", "tests/sim/explore.sh"])
+
+
+def test_every_check_runs_each_test_once_and_the_unit_tests_under_the_sanitizers():
+    chosen = selection()
+    assert chosen.asan == ["test_recv_core", "test_rg_core"]
+    assert (chosen.unit, chosen.simulations, chosen.bench) == (["tests/cli/test_gnbd.sh"], ["tests/sim/explore.sh"], [])
+
+
+def test_a_system_runs_in_all_tiers():
+    chosen = selection(system="gnbd", release=True)
+    assert chosen.unit == ["test_recv_core", "tests/cli/test_gnbd.sh"]
+    assert chosen.asan == chosen.unit + chosen.simulations
+    assert "tests/lab/test_gnbd_units.py" in chosen.lab and "tests/lab/test_dlm.py" not in chosen.lab
+    assert "tests/vm/test_shared_storage.py" in chosen.vm and "tests/cli/test_gnbd_data.py" in chosen.python
+    assert chosen.bench == ["bench/gnbd"]
+
+
+def test_every_test_belongs_to_a_system():
+    tests = map(short, tracked(r"^tests/.*/test_\w+\.(c|py|sh)$", r"^tests/sim/\w+\.sh$", r"^bench/[^./]+$"))
+    assert [test for test in tests if not any(belongs(system, test) for system in SYSTEMS)] == []

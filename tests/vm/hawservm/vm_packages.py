@@ -10,6 +10,8 @@ from typing import Callable
 from . import vm_kernel
 
 TOP = os.path.dirname(os.path.dirname(vm_kernel.HERE))
+# Only the release tier runs the packaged daemons. Without it, an unoptimised build shows as much in half the time.
+OPTIONS = ["nocheck"] if os.environ.get("HAWSER_VM_ROUNDS") else ["nocheck", "noopt", "noautodbgsym"]
 
 
 def _sources() -> list[str]:
@@ -42,7 +44,8 @@ def _build(target: str, fill: Callable[[str], None]) -> None:
         shutil.rmtree(place, ignore_errors=True)
         fill(place + "/source")
         vm_kernel.command(["env", "PATH=/usr/lib/ccache:" + os.environ["PATH"],
-                           "DEB_BUILD_OPTIONS=nocheck parallel=%d" % (os.cpu_count() or 1),
+                           "CONFIG_SHELL=/bin/dash", "_G_HAVE_XSI_OPS=yes",
+                           "DEB_BUILD_OPTIONS=%s parallel=%d" % (" ".join(OPTIONS), os.cpu_count() or 1),
                            "dpkg-buildpackage", "-b", "-uc", "-us", "--buildinfo-file=../hawser.buildinfo"],
                           place + "/source", 3000)
         shutil.rmtree(target, ignore_errors=True)
@@ -63,7 +66,7 @@ def packages() -> list[str]:
             n for n in names if n.startswith("build") or n in ("autom4te.cache", "__pycache__")
             or (folder == TOP and n in (".git", "configure"))])
     with vm_kernel.cached("debs") as home:
-        mark = "%s/%s" % (home, digest(_sources()))
+        mark = "%s/%s" % (home, "-".join([digest(_sources()), *OPTIONS]))
         if not os.path.exists(mark):
             _build(home, fill)
             with open(mark, "w", encoding="ascii"):

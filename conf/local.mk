@@ -21,7 +21,7 @@ COMPLETED = dlm_tool cman_tool ccs_tool ccs_config_validate ccs_config_dump ccs_
 	fos nanny send_arp fence_check clulog clufindhostname hawser-console hawser-postgres
 TESTS += tests/cli/test_arguments.sh tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh
 EXTRA_DIST += tests/cli/test_arguments.sh tests/cli/test_completion.sh tests/cli/test_output.sh tests/cli/test_progress.sh tests/cli/test_install.sh \
-	tests/cli/test_settings.py tests/cli/test_layout.py tests/cli/test_check.py \
+	tests/cli/test_settings.py tests/cli/test_layout.py tests/cli/test_check.py tests/cli/test_peers.py \
 	tests/cli/test_site_files.py tests/cli/conftest.py tests/cli/test_hawser_output.py
 
 install-data-hook:

@@ -3,7 +3,7 @@
 
 Pacemaker gets the same corosync.conf, the same fence agent and the same resource agents as Hawser: only the managers
 differ. Its packages are unpacked into the build folder and seen by the nodes alone, since resource agents behave
-differently on a machine that has them.
+differently on a machine that has them. install_units() runs it as Debian does instead, without Hawser's daemons.
 """
 import glob
 import os
@@ -11,20 +11,45 @@ import re
 import shutil
 import subprocess
 import xml.etree.ElementTree as ElementTree
+from typing import Any
 
+from . import lab_systemd
 from .lab_bmc import USER
 from .lab_cluster import STAGE, Cluster
-from .lab_state import run_checked, wait_for
+from .lab_net import PRIVATE
+from .lab_state import read_file, run_checked, wait_for
 
 ROOT = os.path.dirname(STAGE) + "/pacemaker"
-BOOT = """#!/bin/sh -e
-mount -t overlay overlay -o lowerdir=%s/usr:/usr /usr
-getent group haclient || groupadd -r haclient
+ACCOUNT = """getent group haclient || groupadd -r haclient
 getent passwd hacluster || useradd -r -g haclient hacluster
 install -d -o hacluster -g haclient /var/log/pacemaker /var/lib/pacemaker
-cman_tool join -w -t 60
+"""
+BOOT = """#!/bin/sh -e
+mount -t overlay overlay -o lowerdir=%s/usr:/usr /usr
+""" + ACCOUNT + """cman_tool join -w -t 60
 PCMK_ipc_buffer=%d PCMK_logfile=/var/log/pacemaker/log exec pacemakerd
 """
+# The overlay must not hide the node's own units.
+INSTALL = """#!/bin/sh -e
+[ ! -e /usr/sbin/pacemakerd ] || exit 0
+mount -t overlay overlay -o lowerdir=%s/usr:/usr /mnt
+mount --bind /usr/lib/systemd/system /mnt/lib/systemd/system
+mount --rbind /mnt /usr
+""" % ROOT + ACCOUNT
+COROSYNC = """totem {
+  version: 2
+  cluster_name: lab
+  crypto_cipher: aes256
+  crypto_hash: sha256
+}
+quorum {
+  provider: corosync_votequorum
+  two_node: %d
+}
+nodelist {
+%s}
+"""
+COROSYNC_NODE = "  node {\n    name: %s\n    nodeid: %d\n    ring0_addr: %s\n    ring1_addr: %s\n  }\n"
 AGENTS = "usr/lib/ocf/resource.d/hawser"
 
 
@@ -45,6 +70,39 @@ def unpack() -> None:
         os.symlink("%s/libexec/hawser/resource/%s" % (STAGE, name), "%s/%s/%s" % (new, AGENTS, name))
     os.symlink("/etc/cluster/mark", "%s/%s/mark" % (new, AGENTS))  # of bench/recovery
     os.rename(new, ROOT)
+
+
+def install_units(lab: Any) -> None:
+    """Enables Pacemaker, and corosync at its defaults, in a lab under systemd that has not booted yet."""
+    unpack()
+    key = os.urandom(256)
+    members = "".join(COROSYNC_NODE % (n.name, n.number, n.address(), n.address(PRIVATE)) for n in lab.nodes)
+    unit = read_file(glob.glob(ROOT + "/**/pacemaker.service", recursive=True)[0])
+    for node in lab.nodes:
+        node.write("/etc/corosync/corosync.conf", COROSYNC % (len(lab.nodes) == 2, members))
+        node.write("/etc/corosync/authkey", key, 0o400)
+        node.write("/etc/hawser-lab/pacemaker", INSTALL, 0o755)
+        node.write(lab_systemd.UNITS + "/pacemaker.service", unit)
+        lab_systemd.drop_in(node, "pacemaker.service", "lab", "[Service]\nExecStartPre=/etc/hawser-lab/pacemaker\n")
+        lab_systemd.enable(node, "pacemaker.service")
+
+
+def parse_status(text: str) -> ElementTree.Element:
+    return ElementTree.fromstring(text if text.rstrip().endswith("</pacemaker-result>") else "<none/>")
+
+
+def leader_of_all(status: ElementTree.Element, count: int) -> str:
+    """The name of the leader if COUNT nodes are online, else ""."""
+    leader = status.find("summary/current_dc[@present='true']")
+    online = status.findall("nodes/node[@online='true'][@pending='false'][@unclean='false']")
+    return leader.attrib["name"] if leader is not None and len(online) == count else ""
+
+
+def idle_status(node: Any) -> ElementTree.Element | None:
+    """The status on NODE, if all nodes are online and the leader has nothing to do."""
+    status = parse_status(node.run("crm_mon", "--output-as=xml", timeout=20).out)
+    leader = leader_of_all(status, len(node.lab.nodes))
+    return status if leader and "S_IDLE" in node.run("crmadmin", "--status", leader, timeout=20).out else None
 
 
 def pairs(element: str, owner: str, values: dict[str, str]) -> str:
@@ -98,16 +156,12 @@ class Pacemaker:
         self.configure("<resources>%s</resources>" % resources)
 
     def status(self) -> ElementTree.Element:
-        text = self.cluster.said(None, "crm_mon", "--output-as=xml")
-        return ElementTree.fromstring(text if text.rstrip().endswith("</pacemaker-result>") else "<none/>")
+        return parse_status(self.cluster.said(None, "crm_mon", "--output-as=xml"))
 
     def wait_members(self, timeout: int = 60) -> None:
         def settled() -> bool:
-            status = self.status()
-            leader = status.find("summary/current_dc[@present='true']")
-            online = status.findall("nodes/node[@online='true'][@pending='false'][@unclean='false']")
-            return (leader is not None and len(online) == len(self.cluster.lab.nodes)
-                    and "S_IDLE" in self.cluster.said(None, "crmadmin", "--status", leader.attrib["name"]))
+            leader = leader_of_all(self.status(), len(self.cluster.lab.nodes))
+            return bool(leader) and "S_IDLE" in self.cluster.said(None, "crmadmin", "--status", leader)
         wait_for(settled, lambda: "Pacemaker to settle with all nodes:\n" + self.cluster.said(None, "crm_mon", "-1")
                  + self.cluster.lab.nodes[0].log("boot.log"), timeout=timeout, every=0.3)
 

@@ -97,9 +97,10 @@ def wait_redundant(cluster: Any) -> Any:
 class Writer:
     """Runs lab_writer.py on the lab's client."""
 
-    def __init__(self, lab: Any, hosts: Sequence[str] = (VIP,)) -> None:
+    def __init__(self, lab: Any, hosts: Sequence[str] = (VIP,), pace_s: float = 0) -> None:
         self.path = lab.folder + "/acknowledged"
-        argv = [sys.executable, os.path.dirname(__file__) + "/lab_writer.py", *hosts]
+        argv = ["env", "WRITER_PACE_S=%g" % pace_s, sys.executable, os.path.dirname(__file__) + "/lab_writer.py",
+                *hosts]
         with open(self.path, "ab") as out:
             self.process = subprocess.Popen(in_cgroup(lab.helper_cgroup, in_netns(lab.clients[0].ns, argv)),
                                             stdin=subprocess.DEVNULL, stdout=out)

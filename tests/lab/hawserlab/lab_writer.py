@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A PostgreSQL client: lab_writer.py HOST... inserts rows on whichever host takes them.
 
-It prints "ROW BEGIN END" for each acknowledged row. An insert that hangs does not delay the next one."""
+It prints "ROW BEGIN END" for each acknowledged row. An insert that hangs does not delay the next one.
+WRITER_PACE_S in the environment slows it down to one insert in so many seconds."""
 import itertools
 import os
 import sys
@@ -11,8 +12,8 @@ from typing import Any
 
 import psycopg2  # type: ignore
 
-PACE_S = 0.02
-CONNECT_PACE_S = 0.05
+PACE_S = max(0.02, float(os.environ.get("WRITER_PACE_S", 0)))
+CONNECT_PACE_S = max(0.05, PACE_S)
 MAX_PENDING = 50
 ROWS = itertools.count(time.time_ns())
 

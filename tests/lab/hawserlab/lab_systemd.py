@@ -35,6 +35,13 @@ def enable(node: Any, unit: str, target: str = "multi-user.target") -> None:
     os.symlink(UNITS + "/" + unit, folder + "/" + unit)
 
 
+def add_generator(node: Any, program: str) -> None:
+    """A node runs no generator but these."""
+    folder = node.path("/etc/systemd/system-generators")
+    os.makedirs(folder, exist_ok=True)
+    os.symlink(program, folder + "/" + os.path.basename(program))
+
+
 def prepare(node: Any) -> None:
     """Adds what systemd needs to a new disk."""
     for folder in ("/work-units", "/dev", "/work-dev"):

@@ -21,4 +21,5 @@ mount -n --make-rshared /
 systemd-tmpfiles --create --prefix=/run || true
 
 echo "$1" >&8
-exec env container=lab SYSTEMD_GENERATOR_PATH=/nowhere /lib/systemd/systemd --unit=multi-user.target --show-status=no 8>&-
+exec env container=lab SYSTEMD_GENERATOR_PATH=/etc/systemd/system-generators \
+	/lib/systemd/systemd --unit=multi-user.target --show-status=no 8>&-

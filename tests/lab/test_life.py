@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""bench/life as it is typed: a few short seeds, and a failure from its story to its shortest form."""
+"""bench/life as it is typed: a few short stories, a seed, and a failure from its story to its shortest form."""
 import os
 import subprocess
 
@@ -14,15 +14,63 @@ def life(*argv):
     return subprocess.run([TOP + "/bench/life", *argv], capture_output=True, text=True, timeout=800)
 
 
-@pytest.mark.parametrize("seed, cluster", [
-    (32, "nodes=2 quorum=two_node"), (54, "nodes=2 quorum=qnetd"), (37, "nodes=3 quorum=majority fencing=bmc"),
-    pytest.param(26, "nodes=3 quorum=majority fencing=watchdog", marks=LONG)])
-def test_a_short_life_has_no_unknown_fault(seed, cluster):
+PAIR = """cluster db=systemd web=native proxy=script
+round
+  then edit add rm/service[1]/fs "<fs name='spare' mountpoint='/var/lib/life/spare' device='/etc/disks/spare'/>"
+  then test-survival @db
+"""
+QNETD = """cluster quorum=qnetd off_delay=2 spread=1
+round
+  then restore-cluster set rm/service[1]/fs quick_status 0 move rm/service[2]/script rm/service[2]/fs
+round
+  then maintenance none
+  then shut-down @idle reboot
+"""
+THREE = """cluster nodes=3 quorum=majority off_delay=5 links=1
+round
+  then rotate-logs @lvs
+  then blackout 0
+round
+  then kill @db postgres
+"""
+WATCHDOGS = """cluster nodes=3 quorum=majority fencing=watchdog links=1 spread=1
+round
+  then dark-room 2 @db
+round
+  then freeze app db
+  then shut-down @idle reboot
+  then cable n1 cluster 12
+"""
+OCF = """cluster nested=1 db=ocf web=ocf proxy=ocf disks=ocf addresses=ocf
+round
+  then test-backup @idle
+  then restart-daemons
+  then move-services
+round
+  then restore-snapshot @idle
+"""
+
+
+def passes(name, *argv):
     logs = os.environ.get("HAWSER_LAB_LOGS")
-    done = life("--seed", str(seed), "--rounds", "2", "--shrink", "0",
-                *(["--logs", "%s/life-%d" % (logs, seed)] if logs else []))
+    done = life(*argv, "--shrink", "0", *(["--logs", "%s/life-%s" % (logs, name)] if logs else []))
     assert done.returncode == 0, done.stdout + done.stderr[-4000:]
-    assert "cluster " + cluster in done.stderr and " 2 rounds" in done.stdout
+    return done
+
+
+@pytest.mark.parametrize("story, event", [
+    pytest.param(PAIR, "is survived", id="pair"), pytest.param(QNETD, "ccs_tool restore", id="qnetd"),
+    pytest.param(THREE, "is killed", id="three"), pytest.param(WATCHDOGS, "is dark", id="watchdogs", marks=LONG),
+    pytest.param(OCF, "an old snapshot is restored", id="ocf", marks=LONG)])
+def test_a_short_life_has_no_fault(story, event, tmp_path, request):
+    (tmp_path / "story").write_text(story)
+    done = passes(request.node.callspec.id, "--replay", str(tmp_path / "story"), "--known", os.devnull)
+    assert event in done.stderr, done.stderr[-4000:]
+
+
+@LONG
+def test_a_seed_has_no_unknown_fault():
+    assert " 2 rounds" in passes("seed", "--seed", "1", "--rounds", "2").stdout
 
 
 @LONG
@@ -35,6 +83,11 @@ def test_a_failure_is_told_and_shrunk(tmp_path):
     assert done.returncode == 1 and "round 2: FAILED: rule 1, two holders: disk db is on n1 and n2" in told
     assert "then inspect n1" in told and shrunk.split("\n")[2:] == [
         "round", "  then run @idle mount /etc/disks/db /mnt", "", ""]
+
+
+def test_the_steps_are_listed_with_their_arguments():
+    assert {"late MISSING SECONDS [ROLE...]", "relocate WORKLOAD [ROLE]", "MISSING  addresses|names"} <= set(
+        life("--steps").stdout.splitlines())
 
 
 def test_wrong_usage_is_explained(tmp_path):

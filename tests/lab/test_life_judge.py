@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Each rule of bench/life's judge goes red when the test itself does the harm, on a pair that is otherwise sound."""
+import re
+
 import pytest
 from hawserlab import lab_disk, wait_for
-from hawserlife import life_admin, life_file, life_run
+from hawserlife import life_admin, life_faults, life_file, life_run
 from hawserlife.life_story import Shape, Step
 
 pytestmark = pytest.mark.needs("rgmanager", "lvsd", "lib/systemd/system/hawser.target")
 PATIENT = life_run.Limits(down=180, silence=180, look=60)
-APP_DISK = life_file.MOUNTPOINT % "app"
+APP_DISK = life_file.MOUNTPOINTS["app"]
+FIREWALL = "table ip harm { chain in { type filter hook input priority 0; tcp dport 8080 drop; }; }"
 
 
 @pytest.fixture(name="life", scope="module")
@@ -28,6 +31,7 @@ def player(life, monkeypatch):
 
 def replace_tool(admin, tool, script):
     """Until the end of the round, SCRIPT runs in place of TOOL. It finds the real one in $real."""
+    admin.mistaken = True  # it is no excuse
     path = admin.site.stage + "/sbin/" + tool
     for node in admin.site.members:
         node.write("/etc/life/false-" + tool, "#!/bin/sh\nreal=/etc/life/%s\n%s\n" % (tool, script), 0o755)
@@ -73,8 +77,8 @@ def test_rule_4_a_review_that_hides_a_restart(play):
 def test_rules_3_and_5_a_firewall_that_no_tool_knows(life, play, monkeypatch):
     def harm(admin):
         for node in admin.site.members:
-            node.run("nft", "table ip harm { chain in { type filter hook input priority 0; tcp dport 8080 drop; }; }",
-                     check=True)
+            node.run("nft", FIREWALL, check=True)
+        admin.mistaken = True  # it is no excuse
         wait_for(lambda: admin.judge.findings, "a finding")
 
     monkeypatch.setattr(life, "limits", PATIENT._replace(down=1, silence=3))
@@ -82,6 +86,26 @@ def test_rules_3_and_5_a_firewall_that_no_tool_knows(life, play, monkeypatch):
     for node in life.site.members:
         node.run("nft", "delete table ip harm", check=True)
     assert [text.split(":")[0] for text in found] == ["rule 5, no problem shown", "rule 3, service down"]
+
+
+def test_rule_6_a_standby_with_a_firewall_that_no_tool_knows(play, monkeypatch):
+    def harm(admin):
+        owner = admin.member("@app")
+        standby = admin.terminal(but=owner)
+        victims.append(owner.name)
+        standby.run("nft", FIREWALL, check=True)
+        admin.later(lambda: standby.run("nft", "delete table ip harm", check=True))
+
+    def lose_and_fail_over(admin, node, lose=life_faults.lose):
+        """The judge's clock starts after the failover, so it need not be patient."""
+        lost = lose(admin, node)
+        wait_for(lambda: admin.served(lost) == ["db", "lvs"] and admin.is_at_rest(1), "the failover", 120, 0.5)
+        admin.limits = PATIENT._replace(down=3)
+
+    victims = []
+    monkeypatch.setattr(life_faults, "lose", lose_and_fail_over)
+    found = play(harm, ("test-survival", "@app"))
+    assert len(found) == 1 and re.match("rule 6, false green: .*app.* stayed down, .* loss of " + victims[0], found[0])
 
 
 def test_rule_2_a_serving_node_is_fenced_without_a_fault(play):

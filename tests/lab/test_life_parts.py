@@ -3,16 +3,21 @@
 import collections
 import copy
 import dataclasses
+import itertools
 import random
 import subprocess
+import time
 from unittest import mock
 
 import pytest
 from hawserlab.lab_cluster import STAGE
 from hawserlab.lab_lab import TOP
-from hawserlife import life_advice, life_draw, life_edits, life_file, life_known, life_power, life_run, life_story
-from hawserlife.life_admin import STEPS, check_step
-from hawserlife.life_judge import Finding
+from hawserlife import (life_advice, life_draw, life_edits, life_file, life_known, life_power, life_proof, life_run,
+                        life_story, life_world)
+from hawserlife.life_admin import STEPS, Leftover, check_step
+from hawserlife.life_judge import Finding, Judge
+from hawserlife.life_kernel import Holdings
+from hawserlife.life_network import Network
 from hawserlife.life_power import FOREVER, Concern, Outage
 from hawserlife.life_schema import Schema
 from hawserlife.life_story import Shape, Step, Story
@@ -26,7 +31,7 @@ def drawn(seed, count):
     dice = random.Random(seed)
     shape = life_draw.draw_shape(dice)
     if seed % 4 == 3 and not shape.released:
-        shape = dataclasses.replace(shape, replicated=1)
+        shape = dataclasses.replace(shape, replicated=1, db="native", outside=0)
     conf = life_file.first_version(shape, range(1, shape.nodes + 1))
     conf.set("config_version", "2")
     return Story(shape, (*life_draw.upgrade_rounds(dice, SCHEMA, shape),
@@ -34,7 +39,7 @@ def drawn(seed, count):
 
 
 def test_a_seed_gives_one_story_whose_text_can_be_replayed():
-    stories = [drawn(seed, 25) for seed in range(20)]
+    stories = [drawn(seed, 25) for seed in range(40)]
     assert stories[0] == drawn(0, 25) != stories[1]
     for story in stories:
         assert life_story.parse(str(story), "story", check_step) == story
@@ -46,7 +51,20 @@ def test_half_of_the_clusters_are_pairs():
     kinds = collections.Counter((shape.nodes, shape.quorum, shape.fencing) for shape in shapes)
     assert 450 < kinds.pop((2, "two_node", "bmc")) < 550
     assert set(kinds) == {(2, "qnetd", "bmc"), (3, "majority", "bmc"), (3, "majority", "watchdog"),
-                          (5, "majority", "bmc"), (5, "majority", "watchdog")}
+                          (5, "majority", "bmc"), (5, "majority", "watchdog"), (2, "qnetd", "watchdog")}
+
+
+def test_every_spelling_is_drawn_and_read_back():
+    shapes = [life_draw.draw_shape(random.Random(seed)) for seed in range(100)]
+    for name in ("db", "web", "proxy", "disks", "addresses", "enabled", "override", "fstab"):
+        assert {getattr(shape, name) for shape in shapes} >= set(life_story.CHOICES[name]) - {"none"}
+    assert {shape.outside for shape in shapes} == {0, 1, 2}
+    for shape in shapes:
+        conf = life_file.first_version(shape, range(1, shape.nodes + 1))
+        for workload in life_file.spellings(shape):
+            assert life_file.things_of(life_file.service_of(conf, workload)) == life_file.things_for(workload)
+            assert life_file.asks_for(conf, workload)
+            assert life_file.may_run(conf, workload, "n%d" % shape.nodes) == (not shape.outside)
 
 
 @pytest.mark.parametrize("text, error", [
@@ -54,8 +72,9 @@ def test_half_of_the_clusters_are_pairs():
     ("cluster nodes=40\n", "story:1: nodes must be one of"),
     ("cluster\nround\n  then explode n1\n", "story:3: there is no step 'explode'"),
     ("cluster\nround\n  then stall n1\n", "story:3: stall: missing"),
-    ("cluster\nround\n  then disable db web\n", "story:3: disable: workloads must match"),
+    ("cluster\nround\n  then disable db mail\n", "story:3: disable: workloads must match"),
     ("cluster\nround\n  then edit set rm log_level\n", "story:3: 'set rm log_level' is no edit"),
+    ("cluster outside=1\n", "story:1: outside must leave two nodes"),
     ("# nothing\n", 'story:1: the line "cluster" is missing')])
 def test_a_wrong_story_is_refused_with_its_line(text, error):
     with pytest.raises(life_story.StoryError, match=error):
@@ -104,7 +123,8 @@ def test_a_new_attribute_of_the_schema_is_drawn(tmp_path):
     (True, ("add", DB, "<script name='t' file='%s'/>" % life_file.TOOL_SCRIPT)),
     (False, ("add", DB, "<script name='t' file='%s'/>" % life_file.LOCAL_SCRIPT)),
     (False, ("move", APP + "/fs", DB)),
-    (False, ("move", DB + "/postgres-8", DB + "/fs")),
+    (True, ("move", DB + "/postgres-8", DB + "/fs")),
+    (True, ("move", DB + "/ip", DB + "/postgres-8")),
     (True, ("move", DB + "/postgres-8", DB + "/ip")),
     (False, ("move", APP + "/fs", APP + "/script")),
     (False, ("set", APP + "/fs", "device", "/etc/disks/ap")),
@@ -116,6 +136,28 @@ def test_which_edits_are_mistakes(right, edit):
     before = copy.deepcopy(conf)
     assert life_edits.apply(conf, edit) and life_file.text_of(conf) != life_file.text_of(before)
     assert life_file.is_right(conf, Shape(), (1, 2)) == right
+
+
+@pytest.mark.parametrize("asked, edit", [
+    (True, ("set", APP + "/fs", "fstype", "ext44")), (True, ("set", APP, "exclusive", "1")),
+    (False, ("remove", APP)), (False, ("move", APP + "/ip", DB)), (False, ("move", APP + "/fs", APP + "/script"))])
+def test_which_mistakes_still_ask_for_a_workload(asked, edit):
+    conf = life_file.first_version(Shape(), (1, 2))
+    assert life_edits.apply(conf, edit) and life_file.asks_for(conf, "app") == asked
+
+
+@pytest.mark.parametrize("restarts, edit", [
+    (True, ("set", "clusternodes/clusternode", "nodeid", "6")),
+    (True, ("rename", "clusternodes/clusternode/altname", "n6-priv")),
+    (False, ("remove", "clusternodes/clusternode/altname")), (False, ("remove", "clusternodes/clusternode")),
+    (False, ("set", "clusternodes/clusternode", "votes", "2"))])
+def test_a_restart_of_all_nodes_is_a_remedy_only_where_corosync_cannot_reload(restarts, edit):
+    life = mock.Mock()
+    life.admin.files = [life_file.first_version(Shape(), (1, 2)) for _ in range(2)]
+    life.admin.awake.return_value, life.admin.shown.return_value = ["n1"], life_advice.RESTART_ALL
+    assert life_edits.apply(life.admin.files[1], edit)
+    with mock.patch.object(life_run, "life_tasks"):
+        assert life_run.Life.restart_cluster(life) == restarts
 
 
 @pytest.mark.needs("ccs_config_validate")
@@ -155,6 +197,50 @@ def test_a_split_excuses_one_side_only():
     assert not life_power.all_were_off(first, [first, second], iter(["n1", "n2", "n3"]))
 
 
+@pytest.mark.parametrize("cut_off, held, findings", [
+    (["n1", "n2", "n3"], {}, ["healthy node off"]), (["n1", "n2", "n3"], {"disk db": 0}, []), (["n3"], {}, [])])
+def test_a_split_without_quorum_excuses_no_fencing_of_an_empty_node(cut_off, held, findings):
+    votes, nodes = {"n1": 1, "n2": 1, "n3": 1}, [mock.Mock(cgroup="/none") for _ in range(3)]
+    site = mock.Mock(members=nodes, qnetd=None, votes=lambda: votes, conf=life_file.parse("<cluster/>"))
+    site.lab.nodes, site.lab.node, site.network = nodes, dict(zip(votes, nodes)).get, Network(site.lab, 1)
+    for name, node in zip(votes, nodes):
+        node.name, node.bmc.record.return_value = name, [(time.time() + 999, "power off done")] * (name == "n3")
+    judge = Judge(site, print)
+    site.network.fail(itertools.product(cut_off, site.network.rings), [])
+    judge.splits.append(Concern(0, life_power.losing_sides(votes, site.network.broken(votes), set())))
+    judge.note_quorum(dict.fromkeys(votes, Holdings(held, {"corosync": 1, "fenced": 2}, set(), set())))
+    judge.check_power()
+    assert [finding.kind for finding in judge.findings] == findings
+
+
+def test_half_of_the_votes_need_a_tie_breaker():
+    pair, split = {"n1": 1, "n2": 1}, [("n1", "n2")]
+    assert life_power.quorate(pair, set(pair), [], set()) == set(pair)
+    assert life_power.quorate(pair, set(pair), split, set()) == set()
+    assert life_power.quorate(pair, set(pair), split, {"n2"}) == {"n2"}
+
+
+def test_a_restart_after_a_blip_and_a_recovery_that_needs_a_person_are_findings():
+    admin = mock.Mock(faults=[], overlapped=False, limits=life_run.Limits(down=-1), served=lambda _: ["db"])
+    admin.site = mock.Mock(workloads=["db", "app"], watchdog_wait=0, conf=life_file.first_version(Shape(), (1, 2)))
+    admin.forgotten.return_value = []
+    admin.judge.changed_since.return_value = {"server db", "address 10.77.0.200"}
+    life_world.expect_no_restart(admin, 0, "a blip")
+    life_proof.expect_recovery(admin, "a blip")
+    assert [call.args for call in admin.judge.report.call_args_list] == [
+        (2, "needless restart", "the cluster stopped server db after a blip"),
+        (3, "needs a person", "app did not return unaided after this: a blip")]
+
+
+def test_forgotten_work_is_remembered_by_its_node_and_its_name():
+    node = mock.Mock()
+    node.name = "n2"
+    left = Leftover(node, "nginx is started", "nginx", print)
+    assert left.is_named_in("n2 could not run service:web: nginx has its port")
+    assert not left.is_named_in("n1 could not run service:web: nginx has its port")
+    assert not left.is_named_in("n2 is drained")
+
+
 def test_advice_is_read_as_a_person_would():
     text = ("service:db failed; clusvcadm -d service:db, then clusvcadm -e db. It is drained (clusvcadm --undrain ends "
             'that). Run "fence_ack_manual n2" once n2 is off, or fence_node NODE. ccs_tool maintenance off ends it; '
@@ -173,6 +259,7 @@ def test_advice_that_comes_back_needs_a_new_walk_to_the_machine():
 
 def test_a_remedy_that_failed_during_the_faults_is_tried_after_them():
     life, command = mock.Mock(limits=life_run.Limits(), unsound=lambda _: None), ("clusvcadm", "-e", "db")
+    life.site.watchdog_wait = 0
     life.advice = life_advice.Advice(life.admin)
     life.advice.typed[command] = [0, 0]
     assert not life.advice.is_due(command)

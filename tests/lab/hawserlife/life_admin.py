@@ -7,7 +7,7 @@ import shlex
 import shutil
 import time
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Any, Callable, Iterable
+from typing import Any, Callable, Iterable, NamedTuple
 
 from hawserlab import LabError, lab_conf
 from hawserlab.lab_node import Result
@@ -18,11 +18,38 @@ from .life_site import Site
 
 STEPS: dict[str, Callable[..., None]] = {}
 # A parameter of a step with one of these names must match.
-PARAMETERS = {"role": r"n[1-6]|@(db|app|lvs|idle)", "workload": "db|app|lvs", "seconds": r"\d{1,3}",
+PARAMETERS = {"role": r"n[1-6]|@(db|app|lvs|web|proxy|idle)", "workload": "db|app|lvs|web|proxy",
+              "seconds": r"\d{1,3}", "disk": "db|app|spare", "kept": "disk|address", "spelling": "native|ocf",
+              "missing": "addresses|names",
               "network": "public|private|management|inside|cluster", "verb": "reboot|poweroff",
               "order": "together|in-turn", "work": "none|stop-app|restart-app|restart-db"}
 COMMAND_SECONDS = 120
 MOVING = ("starting", "stopping", "recovering", "recoverable", "migrating")
+
+
+class Limits(NamedTuple):
+    """In seconds."""
+    down: float = 60  # rules 3 and 6
+    silence: float = 30  # rule 5: longer than each check interval and token timeout
+    look: float = 8  # an outage after which the administrator reads the tools
+    remedy: float = 30  # what a typed remedy may take
+    resync: float = 180  # a rewind or a new copy of the replicated database
+
+
+class Leftover(NamedTuple):
+    """Work by hand that the administrator has forgotten."""
+    node: Any
+    what: str
+    names: str  # a regular expression: a tool that prints this beside the node's name is a reminder
+    undo: Callable[[], object]
+    boot: int | None = None  # it ends with this boot of the node
+    hinders: str = ""  # a workload that may be unable to start because of it
+
+    def __str__(self) -> str:
+        return "%s on %s" % (self.what, self.node.name)
+
+    def is_named_in(self, text: str) -> bool:
+        return bool(re.search(r"\b%s\b" % self.node.name, text) and re.search(self.names, text))
 
 
 class Skipped(Exception):
@@ -50,6 +77,21 @@ def check_step(words: tuple[str, ...]) -> None:
                 raise ValueError("%s: %s must match %s, and %r does not" % (words[0], name, pattern, word))
 
 
+def describe_steps() -> str:
+    """Each step with its arguments, and the values that those take."""
+    def word(parameter: inspect.Parameter) -> str:
+        if parameter.kind == parameter.VAR_POSITIONAL:
+            return "[%s...]" % parameter.name.removesuffix("s").upper()
+        return ("%s" if parameter.default is parameter.empty else "[%s]") % parameter.name.upper()
+
+    lines = []
+    for name, function in sorted(STEPS.items()):
+        lines.append(" ".join([name, *map(word, list(inspect.signature(function).parameters.values())[1:])]))
+        lines += ["    " + line for line in (function.__doc__ or "").splitlines()[:1]]
+    lines += ["", *("%-9s%s" % (name.upper(), pattern) for name, pattern in sorted(PARAMETERS.items()))]
+    return "\n".join([*lines, "EDIT" + life_edits.USAGE])
+
+
 def within(seconds: float, condition: Callable[[], object], every: float = 0.3) -> bool:
     end = time.monotonic() + seconds
     while not condition():
@@ -62,12 +104,16 @@ def within(seconds: float, condition: Callable[[], object], every: float = 0.3) 
 class Admin:
     def __init__(self, site: Site, judge: Judge, pool: ThreadPoolExecutor) -> None:
         self.site, self.judge, self.pool, self.log = site, judge, pool, judge.log
-        self.logins = 0
+        self.logins = self.steps_begun = 0
+        self.leftovers: list[Leftover] = []
         self.right_conf = site.conf  # the last version that was no mistake
         self.before_edit: str | None = None  # the version to which a rollback goes
-        self.begin_round()
+        self.begin_round(Limits())
 
-    def begin_round(self) -> None:
+    def begin_round(self, limits: Limits) -> None:
+        self.limits = limits
+        self.overlapped = False  # two steps have run at the same time
+        self.files = [self.site.conf]  # the versions of this round
         self.quiet = True  # no fault and no other step can explain a missing effect
         self.faults: list[Future[None]] = []
         self.undos: list[Callable[[], object]] = []
@@ -90,6 +136,18 @@ class Admin:
         """UNDO runs at the end of the round, when the nodes are back."""
         self.undos.append(undo)
 
+    def forget(self, leftover: Leftover) -> None:
+        self.leftovers.append(leftover)
+        self.log("FORGOTTEN: %s" % (leftover,))
+
+    def forgotten(self) -> list[Leftover]:
+        return [left for left in self.leftovers
+                if left.node in self.site.members and left.boot in (None, left.node.boots())]
+
+    def clean_up(self, leftover: Leftover) -> None:
+        self.leftovers.remove(leftover)
+        leftover.undo()
+
     # Nodes.
 
     def awake(self, nodes: Iterable[Any]) -> list[Any]:
@@ -98,6 +156,27 @@ class Admin:
     def running(self) -> list[Any]:
         seen = self.judge.look()
         return [n for n in self.awake(self.site.members) if n.name in seen and "rgmanager" in seen[n.name].daemons]
+
+    def away(self) -> list[str]:
+        """The members that are not in the cluster, or whose power is about to go."""
+        running = self.running()
+        status = running and self.ask_json(running[0], "clustat") or {}
+        present = {n["name"] for n in status.get("nodes", ()) if n["rgmanager"]} & {node.name for node in running}
+        return [node.name for node in self.site.members
+                if node.name not in present or node.bmc.record()[-1][1] == "power off requested"]
+
+    def served(self, since: float = 0) -> list[str]:
+        """The workloads that run whole, and whose client has just had an answer that is newer than SINCE."""
+        seen = self.judge.look()
+        return [name for name, log in self.site.clients.items()
+                if log.last_answer() > max(since, time.time() - 3) and life_kernel.node_of(seen, name)]
+
+    def is_sound(self) -> bool:
+        """Nothing is wrong or switched off so far, on purpose or not."""
+        self.rest()
+        lacks_qnetd = self.site.shape.quorum == "qnetd" and not self.site.qnetd
+        return (self.quiet and not (self.mistaken or self.undos or lacks_qnetd or self.away())
+                and len(self.served()) == len(self.site.workloads))
 
     def terminal(self, but: Any = None) -> Any:
         """A node of the running cluster; they take turns."""
@@ -108,10 +187,11 @@ class Admin:
         return nodes[self.logins % len(nodes)]
 
     def member(self, role: str) -> Any:
-        """n2 is that node, @db the one that has the database's address, and @idle the one that holds least."""
+        """n2 is that node, @db the one that has the database's address, and @idle the standby that holds least."""
         seen = self.judge.look()
         if role == "@idle":
-            found = sorted(reversed(self.running()), key=lambda n: len(seen[n.name].things) if n.name in seen else 99)
+            standbys = [node for node in self.running() if node in self.site.domain()]
+            found = sorted(reversed(standbys), key=lambda n: len(seen[n.name].things) if n.name in seen else 99)
         elif role.startswith("@"):
             names = life_kernel.holders(seen, "address " + life_file.WORKLOADS[role[1:]].address)
             found = [node for node in self.site.members if node.name in names]
@@ -168,6 +248,21 @@ class Admin:
     def everywhere(self, nodes: Iterable[Any], *argv: str) -> list[Result]:
         return list(self.pool.map(lambda node: self.type(node, *argv), nodes))
 
+    def shown(self, node: Any) -> str:
+        results = [self.ask(node, *argv) for argv in (["clustat"], ["fence_tool", "ls"])]
+        return "".join(result.out + result.err for result in results)
+
+    def show_tools(self) -> None:
+        """Logs what the tools show, for the reader of a finding."""
+        seen: set[str] = set()
+        for node in self.awake(self.site.members):
+            lines = [" ".join(line.replace(", Local", "").split()) for line in self.shown(node).splitlines()]
+            new = [line for line in lines if line.strip(" -") and line not in seen and "Cluster Status" not in line]
+            if new:
+                self.log("the tools on %s %s:\n         %s" % (node.name, "also show" if seen else "show",
+                                                               "\n         ".join(new)))
+            seen.update(lines)
+
     def copy(self, source: Any, target: Any, path: str) -> None:
         """As `scp -rp`, or by hand to a node that is off."""
         self.log("%s# scp -rp %s %s:" % (source.name, path, target.name))
@@ -181,6 +276,7 @@ class Admin:
         text = node.read(lab_conf.CLUSTER_CONF)
         if text:
             self.site.conf = life_file.parse(text)
+            self.files.append(self.site.conf)
             if self.site.file_is_right():
                 self.right_conf = self.site.conf
 
@@ -189,7 +285,11 @@ class Admin:
     def is_at_rest(self, seconds: float) -> bool:
         nodes = self.running()
         status = self.ask_json(nodes[0], "clustat") if nodes and self.judge.still_for() > seconds else None
-        return status is not None and not any(s["state_name"] in MOVING for s in status.get("services", ()))
+        if status is None:
+            return False
+        joining = {n["name"] for n in status.get("nodes", ()) if status["quorate"] and not n["rgmanager"]}
+        return not (any(node.name in joining for node in nodes)
+                    or any(s["state_name"] in MOVING for s in status.get("services", ())))
 
     def rest(self, since: float = 0) -> None:
         """Waits until nothing has changed for 2 s, and not before SINCE. Effects are judged only from such a state."""
@@ -197,5 +297,5 @@ class Admin:
             self.quiet = False
 
     def expect(self, effect: object, kind: str, text: str) -> None:
-        if self.quiet and not self.mistaken and not effect:
+        if self.quiet and not effect:
             self.judge.report(4, kind, text)

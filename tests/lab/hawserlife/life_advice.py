@@ -17,6 +17,7 @@ RESTART_ALL = "stop hawser.target on all nodes and then start it"
 NEEDS_NODE_OFF = ("fence_ack_manual", "expected")
 WALK_SECONDS = 30  # to the machine, to make sure of that
 AGAIN_SECONDS = 20
+START_SECONDS = 40
 
 
 def commands_in(text: str, names: Iterable[str]) -> list[Command]:
@@ -60,16 +61,35 @@ class Advice:
         self.first_shown: dict[Command, float] = {}
         self.typed: dict[Command, list[float]] = {}
 
-    def shown(self, node: Any) -> str:
-        results = [self.admin.ask(node, *argv) for argv in (["clustat"], ["fence_tool", "ls"])]
-        return "".join(result.out + result.err for result in results)
+    def complaints(self, node: Any) -> list[str]:
+        """One text for each problem that the tools on NODE know."""
+        admin = self.admin
+        listed = (admin.ask_json(node, "clustat", "--problems") or {}).get("problems", ())
+        found = ["{title}: {cause}; {remedy}".format(**problem) for problem in listed]
+        for service in {problem["about"].get("service") for problem in listed} - {None}:
+            found += admin.ask(node, "clusvcadm", "--why", service).out.splitlines()
+        if node not in admin.running():
+            found += ["%s: %s; %s" % (node.name, *pair) for pair in (check_findings(admin, node) or {}).items()]
+        return found
+
+    def remember(self) -> bool:
+        """Undoes the forgotten work that a tool names. True: there was some."""
+        admin, count = self.admin, len(self.admin.leftovers)
+        nodes = admin.awake({left.node for left in admin.forgotten()})
+        texts = [text for found in admin.pool.map(self.complaints, nodes) for text in found]
+        for left in admin.forgotten():
+            if left.node in nodes and (text := next(filter(left.is_named_in, texts), None)):
+                admin.log("remembers that %s, since a tool says: %s" % (left, text.strip()))
+                admin.clean_up(left)
+                self.typed.clear()  # a remedy that has failed may work now
+        return len(admin.leftovers) < count
 
     def follow(self) -> bool:
         """True: something was typed."""
         admin = self.admin
         advised: list[Command] = []
         for node in admin.awake(admin.site.members):
-            text = self.shown(node)
+            text = admin.shown(node)
             services = re.findall(r"\bservice:[\w@-]+", text)
             names = [n.name for n in admin.site.lab.nodes] + services + [s.partition(":")[2] for s in services]
             found = commands_in(text, names)
@@ -84,7 +104,12 @@ class Advice:
         return False
 
     def applies(self, command: Command, text: str) -> bool:
-        """Heeds the condition with which a node that has booted alone advises to fence its peer."""
+        """Heeds the condition with which a node that has booted alone advises to fence its peer.
+
+        A start that is under way gets time, although the tools say how to end it.
+        """
+        if re.search(r"(?m)^ *%s .* starting\b" % re.escape(command[-1]), text):
+            return time.time() > self.first_shown[command] + START_SECONDS
         is_conditional = "if it serves nothing, go on alone: " + " ".join(command) in text
         return not is_conditional or not self.admin.serves(command[-1])
 

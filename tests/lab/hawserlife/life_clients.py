@@ -29,8 +29,10 @@ class Log:
 
 
 class WebClient(Log):
-    def __init__(self, client: Any, url: str) -> None:
+    def __init__(self, client: Any, url: str, start: str) -> None:
+        """A good answer begins with START. Another server may have the same port."""
         super().__init__()
+        self.start = start
         self.watch = client.watch(url, INTERVAL, TIMEOUT)
         self.offset = 0
         self.lock = threading.Lock()
@@ -40,7 +42,8 @@ class WebClient(Log):
             f.seek(self.offset)
             text = f.read().rpartition(b"\n")[0]
             self.offset += len(text)
-            self.answers += [(a.begin, a.text) for a in lab_traffic.parse_answers(text.decode()) if a.ok]
+            self.answers += [(a.begin, a.text) for a in lab_traffic.parse_answers(text.decode())
+                             if a.ok and a.text.startswith(self.start)]
         return super().read()
 
     def stop(self) -> None:

@@ -12,14 +12,24 @@ NOTICE_SECONDS = 7
 RUNS_ALREADY = -10  # with this result, a command and its dry run exit with 0
 
 
+def parts(admin: Admin, workload: str) -> set[str]:
+    """What a command for the workload's service acts on. A mistake may have left that service only some of it."""
+    conf, needed = admin.site.conf, life_file.things_for(workload)
+    service = life_file.service_of(conf, workload)
+    if service is None or life_file.asks_for(conf, workload):
+        return needed
+    return needed & life_file.things_of(service) - {"server " + workload}
+
+
 def nodes_with(admin: Admin, workload: str) -> set[str]:
     """The nodes that hold any part of it."""
     seen = admin.judge.look()
-    return {name for thing in life_file.things_for(workload) for name in life_kernel.holders(seen, thing)}
+    return {name for thing in parts(admin, workload) for name in life_kernel.holders(seen, thing)}
 
 
 def runs_on(admin: Admin, workload: str) -> str | None:
-    return life_kernel.node_of(admin.judge.look(), workload)
+    wanted = parts(admin, workload)
+    return next((name for name, found in admin.judge.look().items() if wanted and wanted <= set(found.things)), None)
 
 
 def check_dry_run(admin: Admin, typed: str, predicted: Any, code: int, before: dict[str, str | None]) -> None:
@@ -37,18 +47,21 @@ def clusvcadm(admin: Admin, words: list[str], effect: Callable[[], object]) -> N
     """EFFECT must hold after a success without a warning."""
     admin.rest()
     node, typed = admin.terminal(), "clusvcadm " + " ".join(words)
-    before = {workload: runs_on(admin, workload) for workload in life_file.WORKLOADS}
+    before = {w: runs_on(admin, w) for w in admin.site.workloads if life_file.asks_for(admin.site.conf, w)}
     predicted = admin.ask_json(node, "clusvcadm", *(w for w in words if w != "--wait"), "--dry-run")
     result = admin.type(node, "clusvcadm", *words)
     if result.code == 0 and not result.err and "Warning" not in result.out:
         admin.expect(effect(), "success without effect", "%s reported success without its effect" % typed)
     admin.rest(time.time() - 1)
-    if predicted and admin.quiet and not admin.mistaken:
+    # Only a start shows whether a program can do without its disk.
+    if predicted and admin.quiet and all(life_file.ties_to_its_disk(admin.site.conf, w) for w in admin.site.workloads):
         # The dry run does not wait, and so has no exit code for a service that stays.
         check_dry_run(admin, typed, predicted, 0 if "--wait" in words and result.code == 241 else result.code, before)
 
 
 def services(admin: Admin, workloads: tuple[str, ...]) -> list[str]:
+    if not all(parts(admin, workload) for workload in workloads):
+        raise Skipped("the kernel shows nothing of such a service")
     return list(dict.fromkeys(admin.service(workload) for workload in workloads))
 
 
@@ -61,7 +74,7 @@ def relocate(admin: Admin, workload: str, role: str | None = None) -> None:
         now = runs_on(admin, workload)
         return nodes_with(admin, workload) == {now} and (now == target if target else now != source)
 
-    clusvcadm(admin, ["-r", admin.service(workload)] + (["-m", target] if target else []), has_moved)
+    clusvcadm(admin, ["-r", *services(admin, (workload,))] + (["-m", target] if target else []), has_moved)
 
 
 @step
@@ -71,15 +84,16 @@ def restart(admin: Admin, workload: str) -> None:
 
     def has_restarted() -> bool:
         # A router may be back between two samples.
+        server = "server " + workload
         return bool(runs_on(admin, workload)) and (
-            workload == "lvs" or within(2, lambda: "server " + workload in admin.judge.changed_since(begun)))
+            server not in parts(admin, workload) or within(2, lambda: server in admin.judge.changed_since(begun)))
 
-    clusvcadm(admin, ["-R", admin.service(workload)], has_restarted)
+    clusvcadm(admin, ["-R", *services(admin, (workload,))], has_restarted)
 
 
 def enable(admin: Admin, workload: str) -> None:
     if not runs_on(admin, workload):
-        clusvcadm(admin, ["-e", admin.service(workload)], lambda: runs_on(admin, workload))
+        clusvcadm(admin, ["-e", *services(admin, (workload,))], lambda: runs_on(admin, workload))
 
 
 def take_down(admin: Admin, option: str, workloads: tuple[str, ...]) -> None:
@@ -105,7 +119,8 @@ def is_left_alone(admin: Admin, workloads: tuple[str, ...]) -> bool:
     for address, node in holders.items():
         admin.type(node, "ip", "address", "del", address + "/24", "dev", "eth0")
     within(NOTICE_SECONDS, lambda: any(runs_on(admin, w) for w in workloads))
-    untouched = admin.judge.changed_since(begun) <= {"address " + a for a in holders}
+    with_address = {"server " + w for w in workloads if w not in life_file.DISKS}  # see life_kernel
+    untouched = admin.judge.changed_since(begun) <= {"address " + a for a in holders} | with_address
     return untouched and not any(runs_on(admin, w) for w in workloads)
 
 

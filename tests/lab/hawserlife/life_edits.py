@@ -1,11 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Edits of cluster.conf, drawn from the schema and from the names that exist at the site. No I/O.
-
-    set PATH ATTRIBUTE VALUE    unset PATH ATTRIBUTE    rename PATH NAME
-    add PATH XML                remove PATH             move PATH PARENT
-
-A PATH is an XPath below <cluster>. A rename also changes what refers to the element.
-"""
+"""Edits of cluster.conf, drawn from the schema and from the names that exist at the site. No I/O."""
 import copy
 import random
 from typing import Iterator, NamedTuple
@@ -15,9 +9,14 @@ from . import life_file
 from .life_schema import Schema, Tags
 
 Edit = tuple[str, ...]
+USAGE = """
+    set PATH ATTRIBUTE VALUE    unset PATH ATTRIBUTE    rename PATH NAME
+    add PATH XML                remove PATH             move PATH PARENT
+    A PATH is an XPath below <cluster>. A rename also changes what refers to the element."""
 ARGUMENTS = {"set": 3, "unset": 2, "rename": 2, "add": 2, "remove": 1, "move": 2}
 # What is edited, and how often. Other types of resource need programs that the site does not have.
 WEIGHTS = {"service": 8, "fs": 8, "script": 4, "ip": 3, "postgres-8": 2, "lvs": 1, "action": 1, "rm": 1,
+           "nginx": 2, "systemd": 3, "ocf": 5,
            "failoverdomains": 1, "failoverdomain": 2, "failoverdomainnode": 2, "clusternodes": 1, "clusternode": 2,
            "altname": 1, "fence": 1, "method": 1, "device": 1, "fencedevices": 1, "fencedevice": 2}
 # With these a file gives up a promise, or the attribute has a step of its own.
@@ -80,7 +79,7 @@ def split(words: tuple[str, ...]) -> list[Edit]:
     while words:
         count = 1 + ARGUMENTS.get(words[0], len(words))
         if count > len(words):
-            raise ValueError("%r is no edit, or lacks an argument; see life_edits.py" % " ".join(words))
+            raise ValueError("%r is no edit, or lacks an argument; see --steps" % " ".join(words))
         edits.append(words[:count])
         words = words[count:]
     return edits
@@ -128,7 +127,7 @@ class Editor:
         if attribute == "replication" and self.conf.find("rm/service[@replication]") is not None:
             return ["sync", "strict"]  # async may lose writes
         return {"device": [life_file.DEVICE % name for name in ("spare", *life_file.DISKS)],
-                "mountpoint": [life_file.MOUNTPOINT % name for name in ("spare", *life_file.DISKS)],
+                "mountpoint": [life_file.MOUNTPOINTS[name] for name in ("spare", *life_file.DISKS)],
                 "options": ["noatime", "nodev", "noatime,nosuid"], "fstype": ["ext4"],
                 "address": list(life_file.SPARE_ADDRESSES), "domain": self.names("failoverdomain"),
                 "file": [life_file.TOOL_SCRIPT, life_file.LOCAL_SCRIPT] if tag == "script" else [],

@@ -17,10 +17,10 @@ NETWORKS = {"public": lab_net.PUBLIC, "private": lab_net.PRIVATE, "management": 
 
 def concern_the_split(admin: Admin) -> None:
     """A node that does not hear the others may be fenced. With a single fault, a drained half must be the loser."""
-    nodes = {node.get("name"): node for node in admin.site.conf.iter("clusternode")}
-    votes = {n.name: int(nodes[n.name].get("votes", 1)) if n.name in nodes else 0 for n in admin.site.members}
+    votes = admin.site.votes()
     unfit = admin.drained if len(admin.faults) == 1 else set()
-    admin.judge.concern(*life_power.losing_sides(votes, admin.site.network.broken(votes), unfit))
+    sides = life_power.losing_sides(votes, admin.site.network.broken(votes), unfit)
+    admin.judge.splits.append(life_power.Concern(time.time(), sides))
 
 
 def begin(admin: Admin, seconds: str, text: str, end: Callable[[], object]) -> None:
@@ -46,22 +46,27 @@ def crash(admin: Admin, role: str) -> None:
     node.crash()
 
 
-@step
-def dies(admin: Admin, role: str) -> None:
-    """The machine stays off until the end of the round. The next step begins when the others have taken over."""
-    node, was_quiet, faults = admin.member(role), admin.quiet, len(admin.faults)
-    running = [workload for workload in life_file.WORKLOADS if life_commands.runs_on(admin, workload)]
+def lose(admin: Admin, node: Any) -> float:
+    """The machine stays off until the end of the round. Returns the moment of its crash."""
     admin.log("FAULT: %s dies" % node.name)
     admin.quiet = False
     node.set_boot_delay(3600)
-    died = node.crash()
     admin.dead.add(node)
+    return float(node.crash())
+
+
+@step
+def dies(admin: Admin, role: str) -> None:
+    """The next step begins when the others have taken over."""
+    node, was_quiet, faults = admin.member(role), admin.quiet, len(admin.faults)
+    running = [workload for workload in admin.site.workloads if life_commands.runs_on(admin, workload)]
+    died, wait = lose(admin, node), admin.site.watchdog_wait
 
     def has_recovered() -> bool:
-        return (bool(node.bmc.offs(died) or admin.site.shape.fencing == "watchdog" and time.time() > died + 50)
+        return (bool(node.bmc.offs(died) or wait and time.time() > died + wait + 14)
                 and all(life_commands.runs_on(admin, workload) for workload in running) and admin.is_at_rest(2))
 
-    admin.quiet = within(55, has_recovered) and was_quiet and len(admin.faults) == faults
+    admin.quiet = within(55 + wait, has_recovered) and was_quiet and len(admin.faults) == faults
 
 
 def power_returns(node: Any) -> None:
@@ -89,11 +94,14 @@ def stall(admin: Admin, role: str, seconds: str) -> None:
     begin(admin, seconds, "%s stands still" % node.name, node.resume)
 
 
+def networks_of(admin: Admin, network: str) -> tuple[int, ...]:
+    """NETWORK is one of NETWORKS, or "cluster" for all that corosync uses."""
+    return admin.site.network.rings if network == "cluster" else (NETWORKS[network],)
+
+
 @step
 def cable(admin: Admin, role: str, network: str, seconds: str) -> None:
-    """NETWORK is one of NETWORKS, or "cluster" for all that corosync uses."""
-    name = admin.member(role).name
-    networks = admin.site.network.rings if network == "cluster" else [NETWORKS[network]]
+    name, networks = admin.member(role).name, networks_of(admin, network)
     fail_network(admin, seconds, "%s has no %s cable" % (name, network), [(name, n) for n in networks], [])
 
 
@@ -135,8 +143,10 @@ def bad_path(admin: Admin, role: str, seconds: str) -> None:
 @step
 def bmc_hangs(admin: Admin, role: str, seconds: str) -> None:
     node = admin.member(role)
+    if not node.bmc.process:
+        raise Skipped("its BMC has no power")
     node.bmc.hang()
-    begin(admin, seconds, "the BMC of %s does not answer" % node.name, node.bmc.wake)
+    begin(admin, seconds, "the BMC of %s does not answer" % node.name, lambda: node.bmc.process and node.bmc.wake())
 
 
 @step
@@ -157,5 +167,5 @@ def busy(admin: Admin, workload: str, seconds: str) -> None:
         raise Skipped(workload + " has no file system")
     node = admin.member("@" + workload)
     admin.judge.concern({node.name})
-    admin.ask(node, "setsid", "-f", "env", "-C", life_file.MOUNTPOINT % workload, "sleep", seconds)
+    admin.ask(node, "setsid", "-f", "env", "-C", life_file.MOUNTPOINTS[workload], "sleep", seconds)
     begin(admin, seconds, "a shell on %s has the disk of %s in use" % (node.name, workload), lambda: None)

@@ -49,6 +49,14 @@ def losing_sides(votes: dict[str, int], broken: list[tuple[str, str]], unfit: se
     return [side for side in sides if cost(side) == cheapest]
 
 
+def quorate(votes: dict[str, int], voting: set[str], broken: list[tuple[str, str]], wins_tie: set[str]) -> set[str]:
+    """The VOTING nodes that hear most of all VOTES. Half of them is enough for a node of WINS_TIE."""
+    def heard(name: str) -> int:
+        return sum(votes[other] for other in voting if (name, other) not in broken and (other, name) not in broken)
+
+    return {name for name in voting if 2 * heard(name) + (name in wins_tie) > sum(votes.values())}
+
+
 def is_excused(outage: Outage, everything: list[Outage], concerns: list[Concern]) -> bool:
     """A fault concerned the node, and no node of another side has gone down since that fault began."""
     for concern in (c for c in concerns if c.begin <= outage.begin):

@@ -9,24 +9,15 @@ import time
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any, Callable, Iterator, NamedTuple
 
-from . import life_advice, life_copies, life_faults, life_power, life_tasks, life_updates
-from .life_admin import STEPS, Admin, Skipped, within
+from . import (life_advice, life_copies, life_file, life_hands, life_packages, life_power, life_tasks, life_updates,
+               life_world)
+from .life_admin import STEPS, Admin, Limits, Skipped, within
 from .life_advice import Advice
 from .life_judge import Finding, Judge
 from .life_site import BOOT_SECONDS, Site
 from .life_story import Round, Shape, Step
 
-__all__ = ["Life", "Limits", "Outcome", "life_faults", "living"]
-QNETD_SECONDS = 12  # until corosync-qnetd has missed a dead node, nobody has the quorum to fence it
-
-
-class Limits(NamedTuple):
-    """In seconds."""
-    down: float = 60  # rule 3
-    silence: float = 30  # rule 5: longer than each check interval and token timeout
-    look: float = 8  # an outage after which the administrator reads the tools
-    remedy: float = 30  # what a typed remedy may take
-    resync: float = 180  # a rewind or a new copy of the replicated database
+__all__ = ["Life", "Limits", "Outcome", "life_world", "living"]
 
 
 class Outcome(NamedTuple):
@@ -66,6 +57,7 @@ class Life:
 
     def run_step(self, step: Step) -> None:
         self.log(str(step))
+        self.admin.steps_begun += 1
         self.attempt(lambda: STEPS[step.words[0]](self.admin, *step.words[1:]))
 
     def run_steps(self, steps: Round) -> None:
@@ -74,7 +66,7 @@ class Life:
             if step.after is None:
                 wait(running)
             elif wait(running, step.after).not_done:
-                self.admin.quiet = False
+                self.admin.quiet, self.admin.overlapped = False, True
             running.append(self.pool.submit(self.run_step, step))
         for future in running:
             future.result()
@@ -86,9 +78,20 @@ class Life:
 
     def boot(self) -> Outcome:
         self.site.lab.boot(*self.site.members)
+        verdict = self.admin.ask(self.site.members[0], "ccs_config_validate", timeout=60)
+        if verdict.code:
+            self.judge.report(3, "file refused", " ".join((verdict.out + verdict.err).split()))
+            return Outcome(self.judge.findings, self.lines, False)
+        life_hands.leave_enabled_units(self.admin)
         if self.site.shape.replicated:
             within(self.limits.down, lambda: life_copies.name_first_primary(self.admin), every=2)
         outcome = self.play(())
+        if not outcome.is_sound:
+            return outcome
+        if self.site.shape.fstab:
+            life_hands.add_fstab_lines(self.admin)
+            self.advice.remember()
+        life_hands.take_snapshots(self.admin)
         for found in self.pool.map(lambda node: life_advice.check_findings(self.admin, node), self.admin.running()):
             self.usual |= set(found or ())
         return outcome
@@ -96,16 +99,47 @@ class Life:
     def play(self, steps: Round) -> Outcome:
         self.lines, self.advice = [], Advice(self.admin)
         self.judge.begin_round()
-        self.admin.begin_round()
+        self.admin.begin_round(self.limits)
+        if forgotten := self.admin.forgotten():
+            self.log("FORGOTTEN: " + "; ".join(map(str, forgotten)))
         self.run_steps(steps)
-        is_sound = self.settle()
+        self.live_with_mistake()
+        self.bring_back()
+        is_sound = self.settle() and (not self.clean_up() or self.settle())
         self.judge.check_power()
         if is_sound:
             self.judge.check_writes()
+            self.check_own_servers()
         for watcher in self.watchers:
             if watcher.done():
                 watcher.result()
         return Outcome(self.judge.findings, self.lines, is_sound)
+
+    def clean_up(self) -> bool:
+        """The daily look at the tools. After a finding all forgotten work goes, or each round would repeat it."""
+        if not self.judge.findings:
+            return self.advice.remember()
+        forgotten = self.admin.forgotten()
+        for leftover in forgotten:
+            self.admin.clean_up(leftover)
+        return bool(forgotten)
+
+    # Rule 2.
+
+    def check_own_servers(self) -> None:
+        """What a node outside the domain runs for itself must still run."""
+        def runs(node: Any, workload: str) -> bool:
+            found = self.judge.look().get(node.name)
+            return not found or workload in found.own
+
+        for node in (n for n in self.site.members if n not in self.site.domain()):
+            for workload, package in life_packages.used(self.site.shape).items():
+                if within(self.limits.look, lambda: runs(node, workload)):
+                    continue
+                if not any(life_file.may_run(conf, workload, node.name) for conf in self.admin.files):
+                    self.judge.report(2, "own server stopped", "%s of %s was stopped, although that node is outside "
+                                      "the domain" % (package.name, node.name))
+                self.admin.type(node, "systemctl", "restart", package.unit)
 
     # Rule 3.
 
@@ -119,21 +153,9 @@ class Life:
             node.boot(wait=False)
         return bool(off)
 
-    def switch_on_after_fencing(self) -> bool:
-        """The button has no self-test. A node that boots as its fencing begins would join before a slow BMC acts."""
-        return self.switch_on(self.limits.look + (QNETD_SECONDS if self.site.shape.quorum == "qnetd" else 0))
-
-    def away(self) -> list[str]:
-        """The members that are not in the cluster, or whose power is about to go."""
-        running = self.admin.running()
-        status = running and self.admin.ask_json(running[0], "clustat") or {}
-        present = {n["name"] for n in status.get("nodes", ()) if n["rgmanager"]} & {node.name for node in running}
-        return [node.name for node in self.site.members
-                if node.name not in present or node.bmc.record()[-1][1] == "power off requested"]
-
     def all_are_back(self) -> bool:
-        self.switch_on_after_fencing()
-        return not self.away()
+        self.switch_on(self.limits.look)
+        return not self.admin.away()
 
     def start_again(self) -> bool:
         """Starts the suite where its start has failed or a daemon has ended. True: it was typed somewhere.
@@ -152,11 +174,13 @@ class Life:
         return bool(nodes)
 
     def restart_cluster(self) -> bool:
-        """Stops and starts all nodes, if one is away and a tool advises that. True: it was done."""
+        """Stops and starts all nodes, if corosync cannot reload a change and a tool advises that. True: it was done."""
         admin, command = self.admin, (life_advice.RESTART_ALL,)
         nodes = admin.awake(self.site.members)
-        if not (self.away() and self.advice.is_due(command)
-                and any(life_advice.RESTART_ALL in self.advice.shown(node) for node in nodes)):
+        if all(life_file.corosync_can_reload(old, new) for old, new in zip(admin.files, admin.files[1:])):
+            return False
+        if not (admin.away() and self.advice.is_due(command)
+                and any(life_advice.RESTART_ALL in admin.shown(node) for node in nodes)):
             return False
         admin.log("a tool advises: " + life_advice.RESTART_ALL)
         life_tasks.stop_nodes(admin, nodes)
@@ -189,7 +213,7 @@ class Life:
         admin = self.admin
         if down := self.unanswered(max(since, time.time() - 3)):
             return 3, "service down", "%s is down" % " and ".join(down)
-        if away := self.away():
+        if away := self.admin.away():
             return 3, "node away", "%s has not returned" % " and ".join(away)
         if not self.site.file_is_right():
             return 3, "mistake stays", "the corrected file is refused"
@@ -206,26 +230,29 @@ class Life:
     def bring_back(self) -> None:
         """Ends what keeps nodes away, waits for them, and undoes the round's mistakes and lasting commands."""
         admin = self.admin
+        if self.site.shape.quorum == "qnetd" and not self.site.qnetd:
+            self.log("ended: qnetd is away")
+            self.site.start_qnetd()
+            admin.quiet = False
         for node in admin.dead:
             node.set_boot_delay(BOOT_SECONDS)
             node.boot(wait=False)
         if admin.quiet:
             self.switch_on(0)
         starting = self.pool.submit(life_tasks.start_nodes, admin, admin.awake(admin.stopped))
-        if self.away() and (admin.undos or admin.mistaken or admin.unsure):
+        if self.admin.away() and (admin.undos or admin.mistaken or admin.unsure):
             within(self.limits.down, self.all_are_back, every=1)
-            admin.quiet = admin.quiet and not self.away()
+            admin.quiet = admin.quiet and not self.admin.away()
         self.attempt(lambda: life_updates.correct(admin))
         for undo in reversed(admin.undos):
             self.attempt(undo)
         self.watchers.append(starting)
 
     def settle(self) -> bool:
-        self.bring_back()
         self.advice.typed.clear()  # a remedy that failed during a fault or a mistake may work now
         self.admin.quiet = False
         begun = time.time()
-        deadline = begun + self.limits.down
+        deadline = begun + max(self.limits.down, self.site.watchdog_wait)
         while problem := self.unsound(begun):
             if problem[1] == "no redundancy":  # a failback may follow it
                 deadline = max(deadline, min(time.time() + self.limits.remedy, begun + self.limits.resync))
@@ -236,22 +263,15 @@ class Life:
                 deadline = time.time() + self.limits.remedy
             time.sleep(1)
             if time.time() > begun + self.limits.look:
-                if (self.switch_on_after_fencing() or self.advice.follow() or self.start_again()
-                        or self.admin.mistaken and life_copies.name_first_primary(self.admin)):
+                if (self.switch_on(self.limits.look) or self.advice.remember() or self.advice.follow()
+                        or self.start_again() or self.admin.mistaken and life_copies.name_first_primary(self.admin)):
                     deadline = max(deadline, time.time() + self.limits.remedy)
-                if not self.away():
+                if not self.admin.away():
                     self.attempt(lambda: life_updates.correct(self.admin))
         return True
 
     def report_unsound(self, rule: int, kind: str, text: str) -> None:
-        seen: set[str] = set()
-        for node in self.admin.awake(self.site.members):
-            lines = [" ".join(line.replace(", Local", "").split()) for line in self.advice.shown(node).splitlines()]
-            new = [line for line in lines if line.strip(" -") and line not in seen and "Cluster Status" not in line]
-            if new:
-                self.log("the tools on %s %s:\n         %s" % (node.name, "also show" if seen else "show",
-                                                               "\n         ".join(new)))
-            seen.update(lines)
+        self.admin.show_tools()
         self.judge.report(rule, kind, "%s %g s after the faults ended, and no tool names a remedy that works"
                           % (text, self.limits.resync if kind == "no redundancy" else self.limits.down))
 
@@ -263,10 +283,22 @@ class Life:
         found = life_advice.check_findings(self.admin, node)
         return found is not None and set(found) <= self.usual
 
+    def wanted(self, workloads: list[str]) -> list[str]:
+        return [name for name in workloads if life_file.asks_for(self.site.conf, name)]
+
+    def live_with_mistake(self) -> None:
+        """A mistake that has cut a client off stays until a tool shows a problem, or rule 5 has had its time."""
+        def is_noticed() -> bool:
+            return (not self.wanted(self.silent(2)) or any(found.rule == 5 for found in self.judge.findings)
+                    or not any(map(self.shows_no_problem, self.admin.running())))
+
+        if self.admin.mistaken:
+            within(self.limits.silence + self.limits.remedy, is_noticed, every=3)
+
     def watch_tools(self, over: threading.Event) -> None:
         while not over.wait(2):
-            silent = self.silent(self.limits.silence)
-            for node in self.admin.running() if silent and not self.admin.mistaken else ():
+            silent = self.wanted(self.silent(self.limits.silence))
+            for node in self.admin.running() if silent else ():
                 # The second look excludes the moment in which a service has just started.
                 if (self.shows_no_problem(node) and not over.wait(3) and self.shows_no_problem(node)
                         and (still := set(silent) & set(self.silent(self.limits.silence)))):

@@ -65,7 +65,7 @@ def draw(seed: int, number: int, most: int, has_time: Callable[[], bool], settin
     schema = Schema(lab_cluster.STAGE + "/share/hawser/cluster.rng")
     shape = life_draw.draw_shape(dice, settings.quorum)
     if settings.replicated:
-        shape = dataclasses.replace(shape, replicated=1, released=0)
+        shape = dataclasses.replace(shape, replicated=1, released=0, db="native", outside=0)
 
     def rounds(life: Life) -> Iterator[Round]:
         if shape.released:

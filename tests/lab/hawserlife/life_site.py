@@ -3,20 +3,23 @@
 import contextlib
 import functools
 import os
+import subprocess
 import tempfile
 from typing import Any
 
-from hawserlab import Lab, lab_cluster, lab_conf, lab_disk, lab_postgres, lab_qnetd, lab_release, lab_watchdog
+from hawserlab import (Lab, lab_cluster, lab_conf, lab_disk, lab_postgres, lab_qnetd, lab_release, lab_systemd,
+                       lab_watchdog)
 from hawserlab.lab_lab import TOP
 from hawserlab.lab_state import read_file, wait_for, write_file
 
-from . import life_file
+from . import life_file, life_packages, life_spellings
 from .life_clients import DatabaseClient, Log, WebClient
 from .life_network import Network
 from .life_story import Shape
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BOOT_SECONDS = 3  # a machine's self-test
+WATCHDOG_WAIT = {"majority": 36, "qnetd": 120}  # seconds until a victim's watchdog has surely reset it
 APP_SCRIPT = """#!/bin/sh
 case $1 in
 start) pgrep -x life-app >/dev/null || /etc/life/life_app.py %s ;;
@@ -26,7 +29,19 @@ stop)
     ;;
 status) pgrep -x life-app >/dev/null ;;
 esac
-""" % (life_file.MOUNTPOINT % "app")
+""" % life_file.MOUNTPOINTS["app"]
+ANSWERS = {"app": "n", "lvs": "web", "web": "nginx", "proxy": "haproxy"}  # how each begins
+# A node that boots while this file is not empty lacks the addresses of corosync's links, as with a slow DHCP server.
+NO_ADDRESSES = "/etc/life/no-addresses"
+LATE_ADDRESSES = """[Unit]
+DefaultDependencies=no
+Before=sysinit.target
+ConditionFileNotEmpty={flag}
+[Service]
+ExecStartPre=sh -c 'ip -4 address flush dev eth0; ip -4 address flush dev eth1'
+ExecStart=sh -c 'while [ -s {flag} ]; do sleep 0.5; done; \
+    ip address add {0}/24 dev eth0; ip address add {1}/24 dev eth1'
+"""
 
 
 class Site:
@@ -34,6 +49,8 @@ class Site:
 
     def __init__(self, stack: contextlib.ExitStack, shape: Shape) -> None:
         self.shape = shape
+        self.workloads = list(life_file.spellings(shape))
+        self.watchdog_wait = WATCHDOG_WAIT.get(shape.quorum, 0) if shape.fencing == "watchdog" else 0
         self.stage = os.path.realpath(lab_cluster.STAGE)
         self.first_stage = lab_release.stage_of(lab_release.RELEASES[-1]) if shape.released else self.stage
         self.devices = {name: stack.enter_context(lab_disk.disk(contents().name + "/" + name))
@@ -52,30 +69,46 @@ class Site:
             lab_cluster.Cluster.prepare(node, life_file.text_of(self.conf), key)
         if shape.fencing == "watchdog":
             stack.enter_context(lab_watchdog.watchdogs(self.lab))
-        if shape.quorum == "qnetd":
-            qnetd = stack.enter_context(lab_qnetd.start_qnetd(self.lab))
-            stack.callback(qnetd.kill)
+        self.qnetd: "subprocess.Popen[bytes] | None" = None
+        self.start_qnetd()
+        stack.callback(self.stop_qnetd)
         self.lab.add_web(3)
         client = self.lab.add_client()
         self.database = DatabaseClient(client, *(("app", "written") if shape.replicated else ("postgres", "sold")))
         stack.callback(self.database.stop)
         self.clients: dict[str, Log] = {"db": self.database}
-        for name, url in (("app", "http://%s:8080/" % life_file.APP.address), ("lvs", lab_conf.URL)):
-            self.clients[name] = web = WebClient(client, url)
+        for workload in (life_file.WORKLOADS[name] for name in self.workloads if name in ANSWERS):
+            web = WebClient(client, "http://%s:%d/" % (workload.address, workload.port), ANSWERS[workload.name])
+            self.clients[workload.name] = web
             stack.callback(web.stop)
+
+    def start_qnetd(self) -> None:
+        if self.shape.quorum == "qnetd" and not self.qnetd:
+            self.qnetd = lab_qnetd.start_qnetd(self.lab)
+
+    def stop_qnetd(self) -> None:
+        qnetd, self.qnetd = self.qnetd, None
+        if qnetd:
+            qnetd.kill()
+            qnetd.wait()
 
     def install(self, node: Any, stage: str) -> None:
         lab_release.install(node, stage)
+        life_packages.install(node, self.shape, contents().name + "/db/main")
+        node.write(NO_ADDRESSES, "")
+        node.write(lab_systemd.UNITS + "/late-addresses.service",
+                   LATE_ADDRESSES.format(node.address(0), node.address(1), flag=NO_ADDRESSES))
+        lab_systemd.enable(node, "late-addresses.service", "sysinit.target")
         node.set_off_delay(self.shape.off_delay)
         node.write(lab_conf.LVS_CF, lab_conf.sample(TOP, "lvs.cf.sample"))
         node.write("/etc/life/life_app.py", read_file(HERE + "/life_app.py"), 0o755)
-        node.write(life_file.APP_SCRIPT, APP_SCRIPT, 0o755)
+        node.write(life_spellings.APP_SCRIPT, APP_SCRIPT, 0o755)
         for script in [life_file.TOOL_SCRIPT] + ([life_file.LOCAL_SCRIPT] if node.number > 1 else []):
             node.write(script, "#!/bin/sh\n", 0o755)
         os.makedirs(node.path(os.path.dirname(life_file.DEVICE)))
         for name, device in self.devices.items():
             os.symlink(device, node.path(life_file.DEVICE % name))
-            os.makedirs(node.path(life_file.MOUNTPOINT % name))
+            os.makedirs(node.path(life_file.MOUNTPOINTS[name]), exist_ok=True)
 
     def prepare_copies(self) -> None:
         self.lab.boot()
@@ -83,6 +116,14 @@ class Site:
         for node in self.lab.nodes:
             node.crash()
         wait_for(lambda: not any(node.pid() for node in self.lab.nodes), "the prepared machines to go down")
+
+    def domain(self) -> list[Any]:
+        """The members that may run the workloads."""
+        return [node for node in self.members if not self.shape.is_outside(node.number)]
+
+    def votes(self) -> dict[str, int]:
+        nodes = {node.get("name"): node for node in self.conf.iter("clusternode")}
+        return {n.name: int(nodes[n.name].get("votes", 1)) if n.name in nodes else 0 for n in self.members}
 
     def numbers(self) -> list[int]:
         return [node.number for node in self.members]
@@ -100,4 +141,5 @@ def contents() -> "tempfile.TemporaryDirectory[str]":
         os.mkdir(folder.name + "/" + name)
         write_file("%s/%s/is-%s-data" % (folder.name, name, name), "")
     lab_disk.make_postgres(folder.name + "/db")
+    os.rename(folder.name + "/db/data", folder.name + "/db/main")
     return folder

@@ -11,10 +11,14 @@
 import dataclasses
 import re
 import shlex
-from typing import Callable, Iterator, NamedTuple
+from typing import Callable, Iterator, NamedTuple, Sequence
 
-CHOICES = {"quorum": ("two_node", "qnetd", "majority"), "fencing": ("bmc", "watchdog"), "nodes": range(2, 6),
-           "links": (1, 2), "nested": (0, 1), "spread": (0, 1), "released": (0, 1), "replicated": (0, 1)}
+SPELLINGS = ("native", "systemd", "ocf", "script")
+CHOICES: dict[str, Sequence[object]] = {
+    "quorum": ("two_node", "qnetd", "majority"), "fencing": ("bmc", "watchdog"), "nodes": range(2, 6), "links": (1, 2),
+    "db": SPELLINGS, "web": ("none", *SPELLINGS), "proxy": ("none", *SPELLINGS[1:]), "disks": ("native", "ocf"),
+    "addresses": ("native", "ocf"), "outside": range(4),
+    **dict.fromkeys(("nested", "spread", "released", "replicated", "enabled", "override", "fstab"), (0, 1))}
 
 
 class StoryError(Exception):
@@ -34,6 +38,25 @@ class Shape:
     spread: int = 0  # 1: the application prefers another node than the database
     released: int = 0  # 1: the nodes begin with the last release
     replicated: int = 0  # 1: the database has a copy on each node, and no shared disk
+    db: str = "native"  # how the file spells PostgreSQL
+    web: str = "none"  # nginx
+    proxy: str = "none"  # HAProxy
+    disks: str = "native"
+    addresses: str = "native"
+    enabled: int = 0  # 1: the packages' units are enabled, as apt leaves them
+    override: int = 0  # 1: an override.conf lets systemd restart them
+    fstab: int = 0  # 1: fstab has the shared disks, with noauto
+    outside: int = 0  # the last nodes may run no service, and use the packages for themselves
+
+    def __post_init__(self) -> None:
+        if self.nodes - self.outside < 2:
+            raise ValueError("outside must leave two nodes for the services")
+        if self.replicated and (self.db != "native" or self.outside):
+            raise ValueError("replicated=1 needs db=native and outside=0")
+
+    def is_outside(self, number: int) -> bool:
+        """A node that is added later is outside too, if any is."""
+        return bool(self.outside) and number > self.nodes - self.outside
 
     def __str__(self) -> str:
         return "cluster " + " ".join("%s=%s" % pair for pair in dataclasses.asdict(self).items())

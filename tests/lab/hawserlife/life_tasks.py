@@ -5,10 +5,10 @@ import os
 import time
 from typing import Any
 
-from hawserlab import lab_disk, lab_postgres, lab_release
+from hawserlab import lab_postgres, lab_release
 from hawserlab.lab_conf import CLUSTER_CONF
 
-from . import life_commands, life_file, life_updates
+from . import life_commands, life_file, life_packages, life_spellings, life_updates
 from .life_admin import Admin, Skipped, step, within
 from .life_updates import change, editing, reviewed
 
@@ -86,15 +86,17 @@ def stop_cluster(admin: Admin, order: str) -> None:
 def work_by_hand(admin: Admin, work: str) -> None:
     if work.endswith("-app"):
         node = admin.member("@app")
-        admin.type(node, life_file.APP_SCRIPT, "stop")
+        admin.type(node, life_spellings.APP_SCRIPT, "stop")
         if work == "restart-app":
-            admin.type(node, life_file.APP_SCRIPT, "start")
+            admin.type(node, life_spellings.APP_SCRIPT, "start")
     elif work == "restart-db" and admin.site.shape.replicated:
         admin.type(admin.member("@db"), "pg_ctlcluster", *lab_postgres.CLUSTER.split("/"), "restart")
+    elif work == "restart-db" and admin.site.shape.db == "systemd":
+        admin.type(admin.member("@db"), "systemctl", "restart", life_spellings.PG_UNIT)
     elif work == "restart-db":
-        node, data = admin.member("@db"), os.path.dirname(life_file.PG_CONF)
-        for verb in (["stop"], ["start", "-l", "/var/log/postgresql/by-hand.log", "-o", "-h " + life_file.DB.address]):
-            admin.type(node, "runuser", "-u", "postgres", "--", lab_disk.postgres_program("pg_ctl"), "-D", data, *verb)
+        node = admin.member("@db")
+        for verb in (["stop"], ["start", "-o", "-h " + life_file.DB.address]):
+            admin.type(node, "pg_ctlcluster", "--skip-systemctl-redirect", life_spellings.PG_CLUSTER, *verb)
 
 
 @step
@@ -193,7 +195,8 @@ def remove_node(admin: Admin, role: str) -> None:
     site = admin.site
     with editing:
         gone = admin.member(role)
-        if len(whole_cluster(admin)) < (4 if site.shape.fencing == "watchdog" else 3):
+        if (len(whole_cluster(admin)) < (4 if site.shape.fencing == "watchdog" else 3)
+                or len(set(site.domain()) - {gone}) < 2):
             raise Skipped("too few nodes would remain")
         node, device = admin.terminal(but=gone), device_of(admin, gone)
         stop_nodes(admin, [gone], "disable", "--now")
@@ -282,6 +285,8 @@ def rotate_logs(admin: Admin, role: str) -> None:
     node, begun, log = admin.member(role), time.time(), "rgmanager.log"
     before = daemons(admin, node)
     admin.must(node, "logrotate", "--force", lab_release.INSTALLED + "/share/hawser/hawser.logrotate")
+    for package in life_packages.used(admin.site.shape).values():
+        admin.type(node, "logrotate", "--force", package.logrotate)
     for option in ("-l", "-u"):  # rgmanager logs both
         admin.ask(node, "clusvcadm", option)
     admin.expect("rgmanager" not in before or within(5, lambda: node.log(log)), "success without effect",

@@ -51,10 +51,9 @@ def reviewed(admin: Admin, node: Any, path: str) -> Iterator[None]:
     """Inside, the file at PATH is put in force. Only services that `ccs_tool diff` names may be touched by that."""
     old, begun = admin.site.conf, time.time()
     review = admin.ask_json(node, "ccs_tool", "diff", path)
-    judged = review and not admin.mistaken
     yield
     admin.rest(time.time())
-    if judged and admin.quiet:
+    if review and admin.quiet:
         services = [s for conf in (old, admin.site.conf) for s in conf.findall("rm/service")]
         named = {thing for s in services if "service:%s" % s.get("name") in review["services"]
                  for thing in life_file.things_of(s)}
@@ -81,21 +80,28 @@ def change(admin: Admin, node: Any, *argv: str) -> bool:
     return bool(result.code == 0)
 
 
+def may_write_elsewhere(admin: Admin, conf: Element, workload: str) -> bool:
+    """CONF runs the server without its disk, or may give its address to a server that a node runs for itself."""
+    return not life_file.ties_to_its_disk(conf, workload) or (
+        not life_file.asks_for(conf, workload) and any(workload in found.own for found in admin.judge.look().values()))
+
+
 def send(admin: Admin, conf: Element) -> bool:
     admin.rest()
     node = admin.terminal()
     node.write(NEXT, next_version(node, conf), 0o600)
-    before = admin.mistaken, admin.judge.app_untied
+    before = admin.mistaken, dict(admin.judge.untied)
     with reviewed(admin, node, NEXT):
         if not life_file.is_right(conf, admin.site.shape, admin.site.numbers()):
             admin.log("  (a mistake)")
             admin.mistaken = True
-        if not life_file.ties_app_to_its_disk(conf):
-            admin.judge.app_untied = min(admin.judge.app_untied, time.time())
+        for workload in admin.site.workloads:
+            if may_write_elsewhere(admin, conf, workload):
+                admin.judge.untied.setdefault(workload, time.time())
         if change(admin, node, "ccs_tool", "update", NEXT):
             return True
         if admin.quiet:
-            admin.mistaken, admin.judge.app_untied = before
+            admin.mistaken, admin.judge.untied = before
     return False
 
 

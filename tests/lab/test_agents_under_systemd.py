@@ -127,6 +127,45 @@ def test_check_takes_a_unit_that_an_operator_has_started(node):
     do("stop")
 
 
+def test_an_override_or_an_alias_hides_no_dead_unit(node):
+    node.write(UNITS + "real.service", "[Unit]\nConditionPathExists=!/run/skip\n" + SLEEPER)
+    node.write(UNITS + "real.service.d/override.conf", "[Service]\nRestart=always\nRestartSec=1h\n")
+    sh(node, "ln -s real.service %salias.service; systemctl daemon-reload; systemctl start real" % UNITS)
+    do = agent(node, "hawser/systemd", unit="alias")
+    agent(node, "hawser/systemd", unit="alias", CRM_meta_interval=0)("monitor")
+    sh(node, "systemctl kill real; while systemctl is-active real; do sleep 0.1; done")
+    do("monitor", 1, "real.service is waiting for a restart")
+    do("stop")
+    do("start")
+    assert sh(node, "systemctl show --value -p Restart real") == "no"
+    do("stop")
+    node.write("/run/skip", "")
+    do("start", 1, "a condition does not hold")
+    do("stop")
+
+
+def test_stop_includes_what_the_unit_has_set_going(node):
+    node.write(UNITS + "main.service", "[Unit]\nWants=helper.service tick.timer older.service lent.service\n" + SLEEPER)
+    node.write(UNITS + "borrower.service", "[Unit]\nRequires=lent.service\n" + SLEEPER)
+    node.write(UNITS + "tick.timer", "[Timer]\nOnActiveSec=1h\n")
+    for name in ("helper", "tick", "older", "lent"):
+        node.write(UNITS + name + ".service", SLEEPER)
+    sh(node, "systemctl start older")
+    do = agent(node, "hawser/systemd", unit="main")
+    do("start")
+    sh(node, "systemctl start borrower tick")
+    do("stop")
+    states = sh(node, "systemctl is-active helper tick.timer tick older lent borrower").split()
+    assert states == ["inactive"] * 3 + ["active"] * 3
+
+
+def test_the_timeout_of_a_unit_extends_the_deadline(node):
+    node.write(UNITS + "slow.service", SLEEPER + "ExecStop=/bin/sleep 2\nTimeoutStopSec=10min 5s\n")
+    sh(node, "systemctl start slow")
+    agent(node, "hawser/systemd", unit="slow", RGMANAGER_meta_deadline=1)("stop", 0, "allow 1815 s")
+    assert sh(node, "systemctl is-active slow || :") == "inactive"
+
+
 def test_unit_that_ran_before_the_mount_is_not_kept(node):
     node.write(UNITS + "early.service", SLEEPER + "Type=exec\nWorkingDirectory=/run/bare\n")
     sh(node, "mkdir /run/bare /run/disk; touch /run/bare/rows; systemctl start early")

@@ -10,7 +10,7 @@ libccsdvalidate_la_SOURCES = ccsd/check/ccsd_schema.h ccsd/check/ccsd_schema_pri
 	ccsd/check/ccsd_refs_priv.h ccsd/check/ccsd_refs.c ccsd/check/ccsd_refs_names.c ccsd/check/ccsd_refs_fence.c ccsd/check/ccsd_refs_cman.c \
 	ccsd/check/ccsd_refs_times.c ccsd/check/ccsd_refs_rm.c ccsd/check/ccsd_refs_instances.c ccsd/check/ccsd_refs_related.c ccsd/check/ccsd_refs_replication.c ccsd/check/ccsd_change.c ccsd/check/ccsd_change_instances.c ccsd/check/ccsd_agents.c ccsd/check/ccsd_vet.h ccsd/check/ccsd_vet.c \
 	ccsd/check/ccsd_change_replication.c ccsd/check/ccsd_tolerate.h ccsd/check/ccsd_tolerate.c ccsd/check/ccsd_hide.c
-libccsdvalidate_la_SOURCES += ccsd/check/ccsd_refs_order.c
+libccsdvalidate_la_SOURCES += ccsd/check/ccsd_refs_order.c ccsd/check/ccsd_refs_params.c ccsd/check/ccsd_refs_resource.c
 libccsdvalidate_la_SOURCES += ccsd/check/ccsd_refs_plan.c ccsd/check/ccsd_refs_risks.c ccsd/check/ccs_rehearsal.h ccsd/check/ccs_rehearsal.c
 libccsdvalidate_la_LIBADD = libclucore.la $(XML_LIBS)
 libccsquery_la_SOURCES = ccsd/lib/ccs_query.h ccsd/lib/ccs_query.c ccsd/lib/ccs_address.c
@@ -54,6 +54,7 @@ ccs_test_SOURCES = ccsd/tools/ccs_test.c lib/base/clu_stdout.h lib/base/clu_stdo
 ccs_test_CFLAGS = $(AM_CFLAGS)
 ccs_test_LDADD = libccs.la
 ccs_tool_SOURCES += ccsd/tools/ccs_tool_path.h ccsd/tools/ccs_tool_path.c ccsd/tools/ccs_tool_set.c ccsd/tools/ccs_tool_stale.c
+ccs_tool_SOURCES += ccsd/tools/ccs_tool_ocf.h ccsd/tools/ccs_tool_ocf.c
 TESTS += tests/cli/test_ccs_tool_set.sh
 EXTRA_DIST += tests/cli/test_ccs_tool_set.sh
 dist_man_MANS += man/ccs_config_dump.8 man/ccs_test.8 man/ccsd.8 man/ccs_tool.8 man/ccs_config_validate.8 man/cluster.conf.5

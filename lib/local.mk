@@ -8,6 +8,8 @@ libclucore_la_SOURCES = lib/core/clu_core.h lib/core/clu_core.c lib/core/clu_buf
 	lib/core/clu_opt.h lib/core/clu_opt.c lib/core/clu_cell.h lib/core/clu_cell.c lib/core/clu_import.h lib/core/clu_conf_name.h lib/core/clu_conf_name.c
 libclucore_la_SOURCES += lib/core/clu_mix.h lib/core/clu_search.h lib/core/clu_secret.h lib/core/clu_secret.c
 libclucore_la_SOURCES += lib/core/clu_votes.h lib/core/clu_votes.c lib/core/clu_state_file.h
+libclucore_la_SOURCES += lib/core/clu_resource.h lib/core/clu_resource.c lib/core/clu_resource_types.c \
+	lib/core/clu_resource_order.h lib/core/clu_resource_order.c
 libclucore_la_SOURCES += lib/core/clu_instances.h lib/core/clu_instances.c lib/core/clu_related.h
 libclucore_la_SOURCES += lib/core/clu_lost.h lib/core/clu_lost.c lib/core/clu_fence_lease.h lib/core/clu_fence_lease.c
 FENCE_PLAN_SOURCES = lib/core/clu_fence_plan.h lib/core/clu_fence_plan.c lib/core/clu_fence_device.h lib/core/clu_fence_device.c \
@@ -23,6 +25,7 @@ libclubase_la_SOURCES = lib/base/clu_path.h lib/base/clu_path.c lib/base/clu_tab
 libclubase_la_LIBADD = libclucore.la $(QB_LIBS) $(JANSSON_LIBS)
 libclubase_la_SOURCES += lib/base/clu_capture.h lib/base/clu_capture.c lib/base/clu_clock.h lib/core/clu_hash.h lib/core/clu_advice.h
 libclubase_la_SOURCES += lib/core/clu_heartbeat.h lib/base/mount_table.h lib/base/mount_table.c
+libclubase_la_SOURCES += lib/base/clu_metadata.h lib/base/clu_metadata.c
 libclubase_la_SOURCES += lib/base/clu_spawn.h lib/base/clu_usage.h lib/base/clu_usage.c
 
 # The cluster's key, for daemons that speak TLS. OpenSSL only plays an earlier release of dlmd in the test.
@@ -70,6 +73,12 @@ TESTS += test_clu_shell_order
 test_clu_shell_order_SOURCES = tests/unit/lib/test_clu_shell_order.c
 test_clu_shell_order_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_clu_shell_order_LDADD = libclushell.la libclucore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_clu_resource
+TESTS += test_clu_resource
+test_clu_resource_SOURCES = tests/unit/lib/test_clu_resource.c
+test_clu_resource_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_clu_resource_LDADD = libclucore.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_clu_secret
 TESTS += test_clu_secret

@@ -4,7 +4,7 @@ noinst_LTLIBRARIES += librgcore.la
 RGCORE_SOURCES = \
 	rgmanager/core/defs/rg_agent_env.c rgmanager/core/defs/rg_agent_env.h rgmanager/core/defs/rg_catalogue.c rgmanager/core/defs/rg_catalogue.h \
 	rgmanager/core/defs/rg_defs.c rgmanager/core/defs/rg_defs.h rgmanager/core/defs/rg_delta.c rgmanager/core/defs/rg_delta.h \
-	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
+	rgmanager/core/defs/rg_lvs.c rgmanager/core/defs/rg_lvs.h rgmanager/core/defs/rg_sharing.c rgmanager/core/defs/rg_meta.c rgmanager/core/defs/rg_meta.h \
 	rgmanager/core/defs/rg_plan.c rgmanager/core/defs/rg_rm.c rgmanager/core/defs/rg_rm.h rgmanager/core/defs/rg_tree.c \
 	rgmanager/core/defs/rg_tree.h rgmanager/core/defs/rg_feature.c rgmanager/core/defs/rg_feature.h \
 	rgmanager/core/defs/rg_preflight_wire.h rgmanager/core/defs/rg_require.c rgmanager/core/defs/rg_require.h \
@@ -220,6 +220,8 @@ EXTRA_DIST += tests/golden/rg
 
 hawsereventsdir = $(hawserdatadir)/events
 dist_hawserevents_SCRIPTS = conf/events/follow-service conf/events/exclusive
+TESTS += tests/cli/test_resource_model.sh
+EXTRA_DIST += tests/cli/test_resource_model.sh
 TESTS += tests/cli/test_rg_tools.sh tests/cli/test_rg_simulate.sh tests/cli/test_rg_events.sh tests/cli/test_rg_golden.sh
 EXTRA_DIST += tests/cli/test_rg_events.sh tests/cli/test_rg_tools.sh tests/cli/test_rg_simulate.sh tests/cli/test_rg_golden.sh \
 	tests/golden/simulate tests/golden/rg-test

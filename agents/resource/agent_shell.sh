@@ -40,7 +40,7 @@ fail()
 is_true()
 {
 	case $1 in
-	1 | yes | on | true) return 0 ;;
+	1 | [Yy] | [Yy][Ee][Ss] | [Oo][Nn] | [Tt][Rr][Uu][Ee]) return 0 ;;
 	esac
 	return 1
 }

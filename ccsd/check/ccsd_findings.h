@@ -17,6 +17,8 @@
 
 enum ccsd_severity { CCSD_ERROR, CCSD_WARNING, CCSD_NOTE, CCSD_NSEVERITIES };
 
+#define CCSD_CHANGED "changed"	/* the id of a note on what the last release did differently */
+
 struct ccsd_finding {
 	enum ccsd_severity severity;
 	const char *id;			/* its kind, for programs: "unknown-attribute"; static */

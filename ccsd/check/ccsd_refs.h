@@ -7,5 +7,7 @@
 
 /* conf: its root is what the schema begins with; it may have any other fault. how: as for ccsd_check(). */
 void ccsd_check_refs(const struct ccsd_schema *s, const struct clu_conf *conf, enum ccsd_leniency how, struct ccsd_findings *f);
+/* With its finding. Nothing else of such a document is checked: that would take long, and cannot make it valid. */
+bool ccsd_has_too_many_services(const struct clu_conf *conf, struct ccsd_findings *f);
 
 #endif

@@ -28,7 +28,7 @@ static void check_parameters(struct ccsd_refs *r, const struct clu_node *n, cons
 		struct ccsd_near near = CCSD_NEAR_INIT;
 		const struct ccsd_attr *a;
 
-		if (ccsd_elem_attr(e, name))
+		if (ccsd_elem_attr(e, name) || ccsd_fence_agent_takes(r, agent, name))
 			continue;
 		if (!strcmp(name, "ADDARGS")) {
 			ccsd_found(r->f, r->refuse, "placeholder", n, name,
@@ -99,6 +99,7 @@ static void check_device(struct ccsd_refs *r, const struct clu_node *d)
 	if (def)
 		(void)ccsd_names_add(r, "used fence device", name, d);
 	check_parameters(r, d, grammar, ccsd_text(def, "agent"));
+	ccsd_refs_fence_params(r, d, def);
 }
 
 static void check_node(struct ccsd_refs *r, const struct clu_node *n)

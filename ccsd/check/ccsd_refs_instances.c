@@ -42,6 +42,14 @@ static void check_names(struct ccsd_refs *r, const struct clu_node *n)
 		ccsd_found(r->f, r->refuse, "instances", n, "name", "name=\"%.80s\" in <service> with instances=: %s; rename it", name, why);
 }
 
+void ccsd_refuse_instances(struct ccsd_refs *r, const struct clu_node *service, const struct clu_node *resource)
+{
+	ccsd_found(r->f, r->refuse, "instances", resource, NULL,
+		"<%.60s> in service \"%.80s\", which has instances=: this resource must be active on one node only; move it "
+		"to a service of its own, with depend=\"service:%.80s\"",
+		clu_node_name(resource), ccsd_text(service, "name"), ccsd_text(service, "name"));
+}
+
 unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n)
 {
 	unsigned wanted = strcmp(clu_node_name(n), "service") ? 0 : clu_instances_wanted(n), nodes;
@@ -52,10 +60,7 @@ unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n)
 	nodes = ccsd_refs_count_nodes(r, n);
 	obstacle = clu_instances_obstacle(n);
 	if (obstacle)
-		ccsd_found(r->f, r->refuse, "instances", obstacle, NULL,
-			"<%.60s> in service \"%.80s\", which has instances=: this resource must be active on one node only; move it "
-			"to a service of its own, with depend=\"service:%.80s\"",
-			clu_node_name(obstacle), ccsd_text(n, "name"), ccsd_text(n, "name"));
+		ccsd_refuse_instances(r, n, obstacle);
 	if (ccsd_is_on(n, "exclusive"))
 		ccsd_found(r->f, r->refuse, "instances", n, "exclusive",
 			"exclusive in <service> with instances=: an instance shares its node with any service; remove one of the attributes");

@@ -1,22 +1,68 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* A database that starts before an address of its service. Its agent cannot bind it there, and its default is localhost. */
+/* The start order of a service (clu_resource_order.h): where its rules change the order, and where they cannot. */
+#include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "ccsd_refs_priv.h"
+#include "clu_resource_order.h"
 
 #define COUNT(a) (sizeof(a) / sizeof((a)[0]))
 
-/* The start order of a service's children, as in agents/resource/service. Other types follow, in the order of the file. */
-static const char *const ordered_types[] = { "iscsi", "mdraid", "lvm", "fs", "clusterfs", "netfs", "nfsexport", "nfsclient", "ip",
-	"smb", "script" };
+struct tree {
+	struct ccsd_refs *r;
+	struct clu_res_place *places, **order;
+	unsigned n;
+};
 
-static unsigned start_rank(const struct clu_node *n)
+static unsigned count_elements(const struct clu_node *n)
 {
-	unsigned rank = 0;
+	unsigned count = 1;
 
-	while (rank < COUNT(ordered_types) && strcmp(ordered_types[rank], clu_node_name(n)) != 0)
-		rank++;
-	return rank;
+	for (const struct clu_node *c = clu_node_child(n, NULL); c; c = clu_node_next(c, NULL))
+		count += count_elements(c);
+	return count;
+}
+
+/* The next type with a start level in h:children, which lists them in their order. false at the end. */
+static bool next_levelled(const char **list, char ret[64])
+{
+	char level;
+	int used;
+
+	while (*list && sscanf(*list, " %63[^:]:%c%n", ret, &level, &used) == 2) {
+		*list = strchr(*list + used, ' ');
+		if (level >= '1' && level <= '9')
+			return true;
+	}
+	return false;
+}
+
+static bool has_level(const char *list, const struct clu_node *n)
+{
+	char type[64];
+
+	while (next_levelled(&list, type))
+		if (!strcmp(type, clu_node_name(n)))
+			return true;
+	return false;
+}
+
+static void add(struct tree *t, const struct clu_node *n, struct clu_res_place *parent, bool levelled)
+{
+	const struct ccsd_elem *e = ccsd_resource_grammar(t->r, n);
+	const char *levels = e && clu_node_child(n, NULL) ? ccsd_elem_levels(e) : NULL;
+	struct clu_res_place *p = &t->places[t->n];
+	char type[64];
+
+	*p = (struct clu_res_place){ ccsd_resource(t->r, n), n, parent, .has_level = levelled };
+	t->order[t->n++] = p;
+	for (const char *rest = levels; next_levelled(&rest, type);)
+		for (const struct clu_node *c = clu_node_child(n, type); c && !has_level(rest, c); c = clu_node_next(c, type))
+			add(t, c, p, true);
+	for (const struct clu_node *c = clu_node_child(n, NULL); c; c = clu_node_next(c, NULL))
+		if (ccsd_is_resource(t->r, c) && !has_level(levels, c))
+			add(t, c, p, false);
 }
 
 /* PostgreSQL leaves out a named address that is not up yet. */
@@ -38,45 +84,63 @@ static bool listens_on_wildcard(const char *options)
 }
 
 /* For a database that may not listen on a later address: the setting that decides it. NULL for anything else. */
-static const char *missing_setting(const struct ccsd_refs *r, const struct clu_node *n)
+static const char *missing_setting(const struct clu_res *res)
 {
-	const char *type = clu_node_name(n);
-	char scope[96];
+	const char *options = clu_res_value(res, CLU_RES_LISTEN_OPTIONS);
 
-	if (clu_node_attr(n, "ref")) {
-		snprintf(scope, sizeof(scope), "<%.60s> resource", type);
-		n = ccsd_names_find(r, scope, ccsd_text(n, "ref"));
-	}
-	if (!strcmp(type, "mysql") || !strcmp(type, "mariadb"))
-		return clu_node_attr(n, "listen_address") ? NULL : "listen_address";
-	if (strcmp(type, "postgresql") != 0 && strcmp(type, "postgres-8") != 0)
-		return NULL;
-	return listens_on_wildcard(ccsd_text(n, "postmaster_options")) ? NULL : "listen_addresses in postmaster_options";
+	if (res->type->attrs[CLU_RES_LISTEN_OPTIONS])
+		return options && listens_on_wildcard(options) ? NULL : "listen_addresses in postmaster_options";
+	return clu_res_value(res, CLU_RES_LISTEN) ? NULL : res->type->attrs[CLU_RES_LISTEN];
 }
 
-/* *database is the first one that has started, and that is not reported yet. */
-static void visit(struct ccsd_refs *r, const struct clu_node *n, const struct clu_node **database)
+/* Its agent cannot bind it there, and its default is localhost. A replicated database listens on all addresses. */
+static void find_late_addresses(const struct tree *t)
 {
-	if (*database && !strcmp(clu_node_name(n), "ip")) {
-		ccsd_found(r->f, CCSD_WARNING, "start-order", *database, NULL,
-			"<%s> starts before the <ip> in line %d, so clients may not reach it there; put the <ip> before it "
-			"in the same parent, or set %s to a wildcard",
-			clu_node_name(*database), clu_node_line(n), missing_setting(r, *database));
-		*database = NULL;
+	const struct clu_res_place *database = NULL;
+
+	for (unsigned i = 1; i < t->n; i++) {
+		const struct clu_res_place *p = t->order[i];
+
+		if (database && clu_res_is(&p->res, CLU_RES_ADDRESS)) {
+			ccsd_found(t->r->f, CCSD_WARNING, "start-order", database->node, NULL,
+				"<%s> starts before the <%s> in line %d, so clients may not reach it there; put the <%s> before it "
+				"in the same parent, or set %s to a wildcard",
+				clu_node_name(database->node), clu_node_name(p->node), clu_node_line(p->node),
+				clu_node_name(p->node), missing_setting(&database->res));
+			database = NULL;
+		}
+		if (!database && !clu_node_attr(p->parent->node, "replication") && missing_setting(&p->res))
+			database = p;
 	}
-	/* A replicated database listens on all addresses. */
-	if (!*database && !clu_node_attr(clu_node_parent(n), "replication") && missing_setting(r, n))
-		*database = n;
-	for (const struct clu_node *child = clu_node_child(n, NULL); child; child = clu_node_next(child, NULL))
-		visit(r, child, database);
+}
+
+static void check(struct tree *t, const struct clu_node *service)
+{
+	add(t, service, NULL, false);
+	if (clu_res_order(t->order, t->n) < 0)
+		ccsd_found(t->r->f, CCSD_WARNING, "start-order", service, NULL,
+			"service \"%.80s\" has too many resources to sort, so a program may start before its storage; nest each "
+			"program in its storage, or split the service",
+			ccsd_text(service, "name"));
+	for (const struct clu_res_place *p = t->places; p < t->places + t->n; p++)
+		if (p->overtakes)
+			ccsd_found(t->r->f, CCSD_NOTE, CCSD_CHANGED, p->node, NULL,
+				"<%.60s> in service \"%.80s\" starts before the <%.60s> in line %d, and stops after it. Up to Hawser 1.0 "
+				"it started later",
+				clu_node_name(p->node), ccsd_text(service, "name"), clu_node_name(p->overtakes->node),
+				clu_node_line(p->overtakes->node));
+	find_late_addresses(t);
 }
 
 void ccsd_refs_order(struct ccsd_refs *r, const struct clu_node *service)
 {
-	const struct clu_node *database = NULL;
+	unsigned most = count_elements(service);
+	struct tree t = { r, calloc(most, sizeof(*t.places)), calloc(most, sizeof(*t.order)), 0 };
 
-	for (unsigned rank = 0; rank <= COUNT(ordered_types); rank++)
-		for (const struct clu_node *n = clu_node_child(service, NULL); n; n = clu_node_next(n, NULL))
-			if (start_rank(n) == rank)
-				visit(r, n, &database);
+	if (t.places && t.order)
+		check(&t, service);
+	else
+		r->f->error = -ENOMEM;
+	free(t.places);
+	free(t.order);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "ccsd_refs.h"
+#include "clu_resource.h"
 
 #define CCSD_MAX_PLANS 128 /* no fence domain has more nodes */
 
@@ -17,6 +18,7 @@ struct ccsd_refs {
 	const struct ccsd_schema *schema;
 	const struct ccsd_elem *grammar;	/* of root */
 	const struct clu_node *root, *cman, *totem, *quorumd, *nodes, *devices, *rm;
+	const struct clu_node *resources, *defaults;	/* children of rm; set by ccsd_refs_rm() */
 	struct ccsd_findings *f;
 	/* A new check uses CCSD_WARNING or `refuse`, never CCSD_ERROR: see ccsd_tolerate.h. */
 	enum ccsd_severity no_effect;		/* a likely typo: ccs_tool refuses it without --lax */
@@ -70,7 +72,20 @@ void ccsd_refs_rm(struct ccsd_refs *r);		/* failover domains, resources, service
 /* Part of the above, for one service. Returns how many services rgmanager makes of it. */
 unsigned ccsd_refs_instances(struct ccsd_refs *r, const struct clu_node *n);
 unsigned ccsd_refs_count_nodes(const struct ccsd_refs *r, const struct clu_node *n); /* that may run the service */
-void ccsd_refs_order(struct ccsd_refs *r, const struct clu_node *service); /* a database before its address */
+void ccsd_refs_order(struct ccsd_refs *r, const struct clu_node *service);
+void ccsd_refuse_instances(struct ccsd_refs *r, const struct clu_node *service, const struct clu_node *resource);
+
+/* ccsd_refs_resource.c. n: a service, or an element in one. */
+struct clu_res ccsd_resource(const struct ccsd_refs *r, const struct clu_node *n);	/* follows a reference */
+const struct ccsd_elem *ccsd_resource_grammar(const struct ccsd_refs *r, const struct clu_node *n);	/* NULL: a site's type */
+bool ccsd_is_resource(const struct ccsd_refs *r, const struct clu_node *n);	/* no part of one, as <action> is */
+void ccsd_refs_resources(struct ccsd_refs *r, const struct clu_node *n);	/* with all below it */
+
+/* ccsd_refs_params.c. def: the <fencedevice> of that <device>. */
+void ccsd_refs_resource_params(struct ccsd_refs *r, const struct clu_node *n, const struct clu_res *res);
+void ccsd_refs_fence_params(struct ccsd_refs *r, const struct clu_node *device, const struct clu_node *def);
+bool ccsd_fence_agent_takes(struct ccsd_refs *r, const char *agent, const char *attr);	/* by the installed one's metadata */
+
 /* ccsd_refs_replication.c: returns the number of the service's replicas. */
 unsigned ccsd_refs_replication(struct ccsd_refs *r, const struct clu_node *n);
 

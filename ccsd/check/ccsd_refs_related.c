@@ -82,7 +82,7 @@ static const char *nearest_service(const struct ccsd_refs *r, const char *name)
 	unsigned looked = 0;
 
 	for (const struct clu_node *c = clu_node_child(r->rm, NULL); c && looked++ < CLU_MAX_SERVICES; c = clu_node_next(c, NULL))
-		if (!strcmp(clu_node_name(c), "service") || !strcmp(clu_node_name(c), "vm"))
+		if (clu_res_element_has(clu_node_name(c), CLU_RES_TOP))
 			ccsd_near(&near, colon ? colon + 1 : name, ccsd_text(c, "name"));
 	return near.best;
 }

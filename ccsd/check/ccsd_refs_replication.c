@@ -19,27 +19,18 @@ static void check_standby_of(struct ccsd_refs *r, const struct clu_node *n, cons
 			"standby_of=\"%.80s\" in <service>: no service of this name has replication=; correct the name", name);
 }
 
-/* A type that the schema lacks is the site's own. rgmanager checks that agent's actions. */
-static bool may_replicate(const struct ccsd_refs *r, const char *type)
-{
-	const struct ccsd_elem *service = ccsd_elem_child(ccsd_elem_child(r->grammar, "rm"), "service");
-
-	return !ccsd_elem_child(service, type) || !strcmp(type, "ocf") || !strcmp(type, "drbd") || !strcmp(type, "postgresql") ||
-	       !strcmp(type, "postgres-8");
-}
-
 /* NULL: it has none. */
-static const char *fault_of(const struct ccsd_refs *r, const struct clu_node *n, unsigned copies)
+static const char *fault_of(const struct clu_node *n, unsigned copies)
 {
 	const struct clu_node *outer = clu_node_child(n, NULL);
 
 	if (!outer || clu_node_next(outer, NULL))
 		return "it needs exactly one outer resource, which replicates; nest the others in that one";
-	if (!may_replicate(r, clu_node_name(outer)))
+	if (!clu_res_element_has(clu_node_name(outer), CLU_RES_REPLICATES))
 		return "its outer resource cannot replicate; use <postgresql>, <drbd>, <ocf> or a type of your own there";
-	if (!strcmp(clu_node_name(outer), "drbd") && strcmp(ccsd_text(n, "replication"), "sync") != 0)
+	if (clu_res_element_has(clu_node_name(outer), CLU_RES_MIRROR) && strcmp(ccsd_text(n, "replication"), "sync") != 0)
 		return "DRBD supports only sync; use that";
-	if (!strcmp(clu_node_name(outer), "drbd") && copies > 2)
+	if (clu_res_element_has(clu_node_name(outer), CLU_RES_MIRROR) && copies > 2)
 		return "DRBD replicates between two nodes; give the service a restricted failover domain of two";
 	if (clu_instances_wanted(n))
 		return "it has one primary; remove instances=";
@@ -64,8 +55,8 @@ unsigned ccsd_refs_replication(struct ccsd_refs *r, const struct clu_node *n)
 	if (!clu_node_attr(n, "replication"))
 		return 0;
 	copies = ccsd_refs_count_nodes(r, n);
-	if (fault_of(r, n, copies))
+	if (fault_of(n, copies))
 		ccsd_found(r->f, r->refuse, "replication", n, "replication", "service \"%.80s\" with replication=: %s",
-			ccsd_text(n, "name"), fault_of(r, n, copies));
+			ccsd_text(n, "name"), fault_of(n, copies));
 	return copies;
 }

@@ -16,7 +16,7 @@
 
 static bool is_service(const struct clu_node *n)
 {
-	return !strcmp(clu_node_name(n), "service") || !strcmp(clu_node_name(n), "vm");
+	return clu_res_element_has(clu_node_name(n), CLU_RES_TOP);
 }
 
 /* ---- failover domains ---- */
@@ -152,12 +152,12 @@ static void check_unique(struct ccsd_refs *r, const struct clu_node *n, const st
 		if (!a || !strcmp(name, ccsd_elem_primary(e)) || !ccsd_text(n, name)[0])
 			continue;
 		first = ccsd_names_add(r, scope, ccsd_text(n, name), n);
-		if (first && (!strcmp(name, "mountpoint") || !strcmp(clu_node_name(n), "clusterfs")))
+		if (first && (!strcmp(name, "mountpoint") || clu_res_element_has(clu_node_name(n), CLU_RES_CLUSTERED)))
 			ccsd_found(r->f, CCSD_WARNING, "duplicate", n, a->name, "%s=\"%.80s\" in <%s>: the <%s> in line %d has the "
 				"same; on one node, a mount point holds one file system at a time. To share a mount, define it once in "
 				"<resources>, and refer to it", name, ccsd_text(n, name), clu_node_name(n), clu_node_name(n),
 				clu_node_line(first));
-		else if (first && !strcmp(clu_node_name(n), "fs"))
+		else if (first && clu_res_element_is(clu_node_name(n), CLU_RES_MOUNT))
 			ccsd_found(r->f, r->refuse, "duplicate", n, a->name, "%s=\"%.80s\" in <fs>: the <fs> in line %d has the same, so "
 				"both can run only on one node; mount it once, and use <bind-mount> for a second place", name,
 				ccsd_text(n, name), clu_node_line(first));
@@ -184,7 +184,7 @@ static enum ccsd_severity if_left_out(const struct ccsd_refs *r, const struct cl
 /* A site's agent has its own parameters. */
 static void check_needed(struct ccsd_refs *r, const struct clu_node *n, const struct ccsd_elem *e)
 {
-	const struct clu_node *defaults = clu_node_child(clu_node_child(r->rm, "resource-defaults"), clu_node_name(n));
+	const struct clu_node *defaults = clu_node_child(r->defaults, clu_node_name(n));
 	const struct ccsd_attr *a;
 
 	for (unsigned i = 0; (a = ccsd_elem_attr_at(e, i)); i++) {
@@ -210,7 +210,7 @@ static void check_name(struct ccsd_refs *r, const struct clu_node *n, const stru
 		return;
 	snprintf(scope, sizeof(scope), "name of <%.60s>", clu_node_name(n));
 	first = ccsd_names_add(r, scope, name, n);
-	if (first && clu_node_parent(n) != r->rm && clu_node_parent(n) != clu_node_child(r->rm, "resources"))
+	if (first && clu_node_parent(n) != r->rm && clu_node_parent(n) != r->resources)
 		ccsd_found(r->f, CCSD_WARNING, "duplicate", n, ccsd_elem_primary(e), "%s=\"%.80s\" in <%s>: the <%s> in line %d has the "
 			"same, and this one is left out; give it a name of its own", ccsd_elem_primary(e), name, clu_node_name(n),
 			clu_node_name(n), clu_node_line(first));
@@ -220,7 +220,7 @@ static void check_name(struct ccsd_refs *r, const struct clu_node *n, const stru
 static void check_agent(struct ccsd_refs *r, const struct clu_node *n, const struct ccsd_elem *e)
 {
 	const char *served = e ? ccsd_elem_agent(e) : NULL, *agent;
-	bool ocf = !strcmp(clu_node_name(n), "ocf");
+	bool ocf = !strcmp(clu_node_name(n), CLU_RES_OCF);
 	const char *type = ocf ? ccsd_text(n, "type") : clu_node_name(n), *provider = ccsd_text(n, "provider");
 	char name[160];
 
@@ -255,7 +255,7 @@ static void check_ref(struct ccsd_refs *r, const struct clu_node *n, const struc
 
 	snprintf(what, sizeof(what), "<%.60s> resource", clu_node_name(n));
 	if (!ccsd_names_find(r, what, ref)) {
-		ccsd_dangling(r, CCSD_ERROR, n, "ref", what, "define it in <resources>", clu_node_child(r->rm, "resources"), clu_node_name(n),
+		ccsd_dangling(r, CCSD_ERROR, n, "ref", what, "define it in <resources>", r->resources, clu_node_name(n),
 			ccsd_elem_primary(e));
 		return;
 	}
@@ -290,7 +290,7 @@ static void check_resource(struct ccsd_refs *r, const struct clu_node *n, const 
 		check_name(r, n, e);
 		check_needed(r, n, e);
 	}
-	if (!strcmp(clu_node_name(n), "ip"))
+	if (clu_res_element_is(clu_node_name(n), CLU_RES_ADDRESS))
 		check_ip(r, n);
 	for (const struct clu_node *k = clu_node_child(n, NULL); k; k = clu_node_next(k, NULL))
 		check_resource(r, k, ccsd_elem_child(e, clu_node_name(k)), shared);
@@ -298,9 +298,7 @@ static void check_resource(struct ccsd_refs *r, const struct clu_node *n, const 
 
 static void check_definitions(struct ccsd_refs *r, const struct ccsd_elem *grammar)
 {
-	const struct clu_node *resources = clu_node_child(r->rm, "resources");
-
-	for (const struct clu_node *n = clu_node_child(resources, NULL); n; n = clu_node_next(n, NULL)) {
+	for (const struct clu_node *n = clu_node_child(r->resources, NULL); n; n = clu_node_next(n, NULL)) {
 		const struct ccsd_elem *e = ccsd_elem_child(grammar, clu_node_name(n));
 		const char *primary = e ? ccsd_elem_primary(e) : NULL, *name = primary ? clu_node_attr(n, primary) : NULL;
 		const struct clu_node *first;
@@ -309,7 +307,7 @@ static void check_definitions(struct ccsd_refs *r, const struct ccsd_elem *gramm
 		snprintf(what, sizeof(what), "<%.60s> resource", clu_node_name(n));
 		first = name ? ccsd_names_add(r, what, name, n) : NULL;
 		/* Addresses are compared as such. */
-		if (first && strcmp(clu_node_name(n), "ip") != 0)
+		if (first && !clu_res_element_is(clu_node_name(n), CLU_RES_ADDRESS))
 			ccsd_found(r->f, CCSD_ERROR, "duplicate", n, primary, "%s=\"%.80s\" in <%s>: the <%s> in line %d has the same; give "
 				"each its own", primary, name, clu_node_name(n), clu_node_name(n), clu_node_line(first));
 		check_resource(r, n, e, true);
@@ -318,9 +316,7 @@ static void check_definitions(struct ccsd_refs *r, const struct ccsd_elem *gramm
 
 static void check_unused(struct ccsd_refs *r, const struct ccsd_elem *grammar)
 {
-	const struct clu_node *resources = clu_node_child(r->rm, "resources");
-
-	for (const struct clu_node *n = clu_node_child(resources, NULL); n; n = clu_node_next(n, NULL)) {
+	for (const struct clu_node *n = clu_node_child(r->resources, NULL); n; n = clu_node_next(n, NULL)) {
 		const struct ccsd_elem *e = ccsd_elem_child(grammar, clu_node_name(n));
 		const char *primary = e ? ccsd_elem_primary(e) : NULL, *name = primary ? clu_node_attr(n, primary) : NULL;
 		char scope[128];
@@ -383,14 +379,28 @@ static void check_events(struct ccsd_refs *r)
 			"scripts that would decide, the rules of the failover domains do; remove it");
 }
 
+bool ccsd_has_too_many_services(const struct clu_conf *conf, struct ccsd_findings *f)
+{
+	const struct clu_node *n = clu_node_child(clu_node_child(clu_conf_root(conf), "rm"), NULL);
+
+	for (unsigned count = 0; n && (!is_service(n) || ++count <= CLU_MAX_SERVICES);)
+		n = clu_node_next(n, NULL);
+	if (n)
+		ccsd_found(f, CCSD_ERROR, "range", n, NULL, "service %u: rgmanager manages at most %d; put some of them together",
+			CLU_MAX_SERVICES + 1, CLU_MAX_SERVICES);
+	return n;
+}
+
 void ccsd_refs_rm(struct ccsd_refs *r)
 {
 	const struct ccsd_elem *rm = ccsd_elem_child(r->grammar, "rm"), *any = ccsd_elem_child(rm, "resources");
-	unsigned n_services = 0, n_expanded = 0;
+	unsigned n_expanded = 0;
 
+	r->resources = clu_node_child(r->rm, "resources");
+	r->defaults = clu_node_child(r->rm, "resource-defaults");
 	check_domains(r);
 	ccsd_names_unique(r, "top service", r->rm, "service", "name", false);
-	ccsd_names_unique(r, "top vm", r->rm, "vm", "name", false);
+	ccsd_names_unique(r, "top vm", r->rm, CLU_RES_VM, "name", false);
 	check_definitions(r, any);
 	for (const struct clu_node *n = clu_node_child(r->rm, NULL); n; n = clu_node_next(n, NULL))
 		if (is_service(n)) {
@@ -398,17 +408,15 @@ void ccsd_refs_rm(struct ccsd_refs *r)
 
 			n_expanded += ccsd_refs_instances(r, n);
 			n_expanded += ccsd_refs_replication(r, n);
-			if (++n_services == CLU_MAX_SERVICES + 1)
-				ccsd_found(r->f, CCSD_ERROR, "range", n, NULL, "service %u: rgmanager manages at most %d; put some of them "
-					"together", CLU_MAX_SERVICES + 1, CLU_MAX_SERVICES);
-			else if (before <= CLU_MAX_SERVICES && n_expanded > CLU_MAX_SERVICES)
+			if (before <= CLU_MAX_SERVICES && n_expanded > CLU_MAX_SERVICES)
 				ccsd_found(r->f, r->refuse, "instances", n, NULL, "service %u, with one instance for each node: rgmanager "
 					"manages at most %d; put some of them together", n_expanded, CLU_MAX_SERVICES);
 			/* One that is defined in <resources> is known by the same name here. */
 			if (!clu_node_attr(n, "name") && clu_node_attr(n, "ref"))
-				(void)ccsd_names_add(r, !strcmp(clu_node_name(n), "vm") ? "top vm" : "top service", ccsd_text(n, "ref"), n);
+				(void)ccsd_names_add(r, clu_res_element_is(clu_node_name(n), CLU_RES_GUEST) ? "top vm" : "top service", ccsd_text(n, "ref"), n);
 			check_service(r, n);
 			check_resource(r, n, ccsd_elem_child(rm, clu_node_name(n)), false);
+			ccsd_refs_resources(r, n);
 		}
 	check_unused(r, any);
 	check_unused_domains(r);

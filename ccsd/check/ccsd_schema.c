@@ -18,7 +18,7 @@ struct child {
 struct ccsd_elem {
 	const xmlNode *rng;	/* its <element> */
 	const char *name;	/* NULL: anyName */
-	const char *primary, *unique, *old, *agent;
+	const char *primary, *unique, *levels, *old, *agent;
 	bool any, text, loose, agents, once;
 	struct ccsd_attr *attrs;
 	unsigned n_attrs;
@@ -128,6 +128,7 @@ static struct ccsd_elem *elem_of(struct ccsd_schema *s, const xmlNode *rng)
 	e->rng = rng;
 	e->name = ccsd_rng_attr(rng, "name");
 	e->primary = ccsd_rng_attr(rng, "primary");
+	e->levels = ccsd_rng_attr(rng, "children");
 	e->unique = ccsd_rng_attr(rng, "unique");
 	e->old = ccsd_rng_attr(rng, "old");
 	e->agent = ccsd_rng_attr(rng, "agent");
@@ -245,6 +246,16 @@ bool ccsd_schema_installed(const struct ccsd_schema *s, const char *kind, const 
 	return s->installed && s->installed(kind, name, prefer);
 }
 
+void ccsd_schema_read_agents(struct ccsd_schema *s, ccsd_metadata_fn metadata)
+{
+	s->metadata = metadata;
+}
+
+const struct clu_conf *ccsd_schema_metadata(const struct ccsd_schema *s, const char *kind, const char *name, const char *prefer)
+{
+	return s->metadata ? s->metadata(kind, name, prefer) : NULL;
+}
+
 const char *ccsd_schema_fence_agent_at(const struct ccsd_schema *s, unsigned i)
 {
 	const xmlNode *d = ccsd_rng_define(s, "known-fence-agents");
@@ -294,6 +305,11 @@ bool ccsd_elem_loose(const struct ccsd_elem *e)
 const char *ccsd_elem_primary(const struct ccsd_elem *e)
 {
 	return e->primary;
+}
+
+const char *ccsd_elem_levels(const struct ccsd_elem *e)
+{
+	return e->levels;
 }
 
 const char *ccsd_elem_unique(const struct ccsd_elem *e)

@@ -17,7 +17,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "clu_buf.h"
+#include "clu_conf.h"
 
 struct ccsd_schema;		/* read only after loading */
 struct ccsd_elem;
@@ -36,6 +36,11 @@ void ccsd_schema_agents(struct ccsd_schema *s, ccsd_installed_fn installed);
 bool ccsd_schema_asks(const struct ccsd_schema *s);	/* that function was given */
 bool ccsd_schema_installed(const struct ccsd_schema *s, const char *kind, const char *name, const char *prefer);
 
+/* The metadata of an installed agent, which the function keeps; NULL: not known. It runs programs, so no daemon gives one. */
+typedef const struct clu_conf *(*ccsd_metadata_fn)(const char *kind, const char *name, const char *prefer);
+void ccsd_schema_read_agents(struct ccsd_schema *s, ccsd_metadata_fn metadata);
+const struct clu_conf *ccsd_schema_metadata(const struct ccsd_schema *s, const char *kind, const char *name, const char *prefer);
+
 /* i-th fence agent of which the schema knows all parameters; NULL behind the last. */
 const char *ccsd_schema_fence_agent_at(const struct ccsd_schema *s, unsigned i);
 /* i-th element of the schema, in no order that means anything; NULL behind the last. */
@@ -48,6 +53,7 @@ bool ccsd_elem_agents(const struct ccsd_elem *e);	/* resources of installed agen
 bool ccsd_elem_loose(const struct ccsd_elem *e);	/* attributes that are not listed pass */
 const char *ccsd_elem_primary(const struct ccsd_elem *e);	/* attribute found by ref, or NULL */
 const char *ccsd_elem_unique(const struct ccsd_elem *e);	/* attributes, blanks between, or NULL */
+const char *ccsd_elem_levels(const struct ccsd_elem *e);	/* h:children, or NULL */
 bool ccsd_elem_once(const struct ccsd_elem *e);		/* such a resource runs in one place only */
 const char *ccsd_elem_agent(const struct ccsd_elem *e);	/* of the distribution, that serves this resource; or NULL */
 const char *ccsd_elem_old(const struct ccsd_elem *e);	/* no program reads it: what does instead ("": nothing); NULL: read */

@@ -21,6 +21,7 @@ struct ccsd_schema {
 	unsigned n_elems;
 	struct ccsd_elem *root;
 	ccsd_installed_fn installed;
+	ccsd_metadata_fn metadata;
 	int error;
 };
 

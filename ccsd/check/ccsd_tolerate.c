@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_resource.h"
+
 static void demote(struct ccsd_findings *f, struct ccsd_finding *p)
 {
 	p->severity = CCSD_WARNING;
@@ -35,15 +37,14 @@ static bool stops_start(const char *id)
  */
 static bool is_about_new_name(const struct ccsd_finding *p)
 {
-	static const char *const elements[] = { "ccsd", "gnbd", "gnbd_export", "iscsi", "mariadb", "mdraid", "nginx", "ocf",
-		"postgresql", "qdevice", "router", "systemd", "tomcat", "virtual", NULL };
+	static const char *const elements[] = { "ccsd", "gnbd", "qdevice", "router", "virtual", NULL };
 	static const char *const attrs[] = { "__kill_leftovers", "apart_mode", "check_interval", "guard", "health_disks",
 		"health_gateway", "health_interval", "instances", "maintenance", "on_stop_failure", "persistent_states",
 		"preflight_interval", "two_node_boot_wait", "two_node_delay", "two_node_winner", "with_mode", "max_lag",
 		"replication", "standby_of", NULL };
 
 	for (const struct clu_node *n = p->node; n && clu_node_parent(n); n = clu_node_parent(n))
-		if (is_among(clu_node_name(n), elements))
+		if (is_among(clu_node_name(n), elements) || clu_res_element_has(clu_node_name(n), CLU_RES_SINCE_HAWSER))
 			return true;
 	return p->attr && is_among(p->attr, attrs);
 }

@@ -11,6 +11,7 @@
 
 #include "ccsd_refs.h"
 #include "ccsd_tolerate.h"
+#include "clu_resource.h"
 #include "clu_secret.h"
 
 #define MAX_COMPARED 2000	/* findings of each severity that are compared between two versions */
@@ -111,7 +112,7 @@ static void note_old(struct walk *w, const struct clu_node *n, const char *attr,
 /* No daemon reads this value: nobody does, or the resource's agent, which never had it checked. */
 static bool is_others(const struct ccsd_elem *e, const struct ccsd_attr *a)
 {
-	return a->old || (ccsd_elem_primary(e) && strcmp(ccsd_elem_name(e), "service") && strcmp(ccsd_elem_name(e), "vm"));
+	return a->old || (ccsd_elem_primary(e) && !clu_res_element_has(ccsd_elem_name(e), CLU_RES_TOP));
 }
 
 static void check_attrs(struct walk *w, const struct clu_node *n, const struct ccsd_elem *e)
@@ -224,10 +225,10 @@ int ccsd_check(const struct ccsd_schema *s, const void *data, size_t len, const 
 		const struct clu_node *root = clu_conf_root(ret->conf);
 
 		e = ccsd_schema_root(s, clu_node_name(root));
-		if (e) {
+		if (e && !ccsd_has_too_many_services(ret->conf, f)) {
 			check_elem(&w, root, e);
 			ccsd_check_refs(s, ret->conf, how, f);
-		} else {
+		} else if (!e) {
 			ccsd_found(f, CCSD_ERROR, "wrong-root", root, NULL, "the outermost element is <%.80s>: a cluster.conf starts "
 				"with <%s>; is it the right file?", clu_node_name(root), ccsd_schema_root_name(s));
 		}

@@ -51,6 +51,8 @@ int ccsd_validate(const struct ccsd_schema *s, const void *data, size_t len, con
 
 /* ccsd_agents.c: looks where the daemons do; for ccsd_schema_agents(). The kind "file" asks for any path. */
 bool ccsd_agent_installed(const char *kind, const char *name, const char *prefer);
+/* For ccsd_schema_read_agents(): runs each agent once in the life of the process. */
+const struct clu_conf *ccsd_agent_metadata(const char *kind, const char *name, const char *prefer);
 
 /*
  * ccsd_change.c: may `old`, which is in force, become `new` while these nodes are members?

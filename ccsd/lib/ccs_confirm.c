@@ -12,6 +12,7 @@
 
 #include "clu_client.h"
 #include "clu_conf.h"
+#include "clu_resource.h"
 #include "cman_outcome.h"
 #include "rgmanager.pb-c.h"
 
@@ -158,7 +159,7 @@ static bool has_services(const struct clu_conf *conf)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(conf), "rm");
 
-	return clu_node_child(rm, "service") || clu_node_child(rm, "vm");
+	return clu_res_any_service(rm);
 }
 
 static bool confirm_services(const struct ccs_confirm *how, const struct clu_conf *conf)

@@ -10,6 +10,7 @@
 #include "ccs_rehearsal.h"
 #include "clu_client.h"
 #include "clu_core.h"
+#include "clu_resource.h"
 #include "clu_running.h"
 #include "rgmanager.pb-c.h"
 
@@ -183,12 +184,9 @@ static unsigned count_named(const struct clu_node *x, const char *type, const ch
 
 static bool is_storage(const char *type)
 {
-	static const char *const types[] = { "fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid" };
+	const struct clu_res res = { .type = clu_res_type(type, NULL) };
 
-	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
-		if (!strcmp(type, types[i]))
-			return true;
-	return false;
+	return clu_res_is_storage(&res) && !clu_res_has(&res, CLU_RES_SESSION);
 }
 
 /* rgmanager leaves the later of two namesakes out. COMPAT: a file that has them already may keep them. */

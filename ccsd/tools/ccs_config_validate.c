@@ -175,6 +175,7 @@ static int validate(const struct args *a)
 		ccs_validate_say_failed(&a->say, clu_buf_text(&why));
 	} else {
 		ccsd_schema_agents(schema, ccsd_agent_installed);
+		ccsd_schema_read_agents(schema, ccsd_agent_metadata);
 		exit_code = check(a, schema, &document, &why);
 		if (*copy && !a->keep)
 			(void)unlink(copy);

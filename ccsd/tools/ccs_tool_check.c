@@ -21,10 +21,12 @@ static struct ccsd_schema *load_schema(void)
 	struct ccsd_schema *schema = NULL;
 
 	clu_buf_printf(&path, "%s/cluster.rng", clu_path(CLU_PATH_DATA));
-	if (ccsd_schema_load(clu_buf_text(&path), &schema, &why) < 0)
+	if (ccsd_schema_load(clu_buf_text(&path), &schema, &why) < 0) {
 		fputs(clu_buf_text(&why), stderr);
-	else
+	} else {
 		ccsd_schema_agents(schema, ccsd_agent_installed);
+		ccsd_schema_read_agents(schema, ccsd_agent_metadata);
+	}
 	clu_buf_free(&path);
 	clu_buf_free(&why);
 	return schema;

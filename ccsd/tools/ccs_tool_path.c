@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "clu_resource.h"
 #include "clu_secret.h"
 
 #define MAX_KEY 128
@@ -16,7 +17,7 @@ static const struct {
 	const char *tag, *parents[2];
 } homes[] = {
 	{ "service", { "rm" } },
-	{ "vm", { "rm" } },
+	{ CLU_RES_VM, { "rm" } },
 	{ "resources", { "rm" } },
 	{ "resource-defaults", { "rm" } },
 	{ "events", { "rm" } },
@@ -89,10 +90,15 @@ int ccs_path_read(char *const *words, int n_words, struct ccs_path *ret)
 	return i;
 }
 
+static bool is_address(const char *tag)
+{
+	return clu_res_element_is(tag, CLU_RES_ADDRESS);
+}
+
 /* "" if it has none. */
 static const char *name_of(const xmlNode *n)
 {
-	const char *name = ccs_doc_attr(n, strcmp((const char *)n->name, "ip") ? "name" : "address");
+	const char *name = ccs_doc_attr(n, !is_address((const char *)n->name) ? "name" : "address");
 
 	return *name ? name : ccs_doc_attr(n, "ref");
 }
@@ -110,7 +116,7 @@ static bool has_name(const xmlNode *n, const char *name)
 	const char *its = name_of(n);
 	size_t len = strcspn(name, "/");
 
-	return strcmp((const char *)n->name, "ip") ? !strcmp(its, name) : strcspn(its, "/") == len && !strncmp(its, name, len);
+	return !is_address((const char *)n->name) ? !strcmp(its, name) : strcspn(its, "/") == len && !strncmp(its, name, len);
 }
 
 static bool fits(const struct ccs_step *s, const xmlNode *n)
@@ -167,14 +173,14 @@ int ccs_path_set(xmlNode *element, const char *key, size_t key_len, const char *
 
 static bool is_in_service(const xmlNode *n)
 {
-	return n && (!xmlStrcmp(n->name, BAD_CAST "service") || !xmlStrcmp(n->name, BAD_CAST "vm") || is_in_service(n->parent));
+	return n && n->name && (clu_res_element_has((const char *)n->name, CLU_RES_TOP) || is_in_service(n->parent));
 }
 
 /* In a service, the name of a shared resource makes a reference to it. */
 static int make_element(const struct ccs_step *s, struct ccs_doc *d, xmlNode *parent, xmlNode **ret)
 {
 	const xmlNode *resources = ccs_doc_child(ccs_doc_child(xmlDocGetRootElement(d->xml), "rm"), "resources");
-	const char *key = strcmp(s->tag, "ip") ? "name" : "address", *name = s->name;
+	const char *key = !is_address(s->tag) ? "name" : "address", *name = s->name;
 	xmlNode *shared = NULL;
 	int r = 0;
 

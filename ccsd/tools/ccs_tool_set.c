@@ -10,6 +10,7 @@
 #include "ccs_running.h"
 #include "ccs_tool.h"
 #include "ccs_tool_edit.h"
+#include "ccs_tool_ocf.h"
 #include "ccs_tool_path.h"
 #include "ccsd_schema.h"
 #include "clu_path.h"
@@ -254,6 +255,8 @@ static int edit(struct ccs_edit *e)
 	run.out = strcmp(e->out, "-") ? stdout : stderr;
 	list_guarded(&e->d, &before);
 	r = run.verb->edit(e);
+	if (r == 0)
+		r = ccs_ocf_set_instances(e, run.verb->edit == put);
 	list_guarded(&e->d, &after);
 	if (r == 0 && strcmp(clu_buf_text(&before), clu_buf_text(&after)))
 		r = ccs_fail("this would change config_version or maintenance: the first rises by itself, and \"ccs_tool maintenance\" sets the second");

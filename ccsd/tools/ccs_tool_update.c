@@ -21,6 +21,7 @@
 #include "ccsd_core.h"
 #include "clu_client.h"
 #include "clu_path.h"
+#include "clu_resource.h"
 #include "clu_store.h"
 
 /* ccsd answers within CCSD_UPDATE_LAST_MS; a little more for the way. */
@@ -219,7 +220,7 @@ static void warn_of_changes(const struct update *u, const struct clu_conf *in_fo
 	ccs_diff_make(in_force, new, &d);
 	for (const struct ccs_change *c = d.list; c < d.list + d.n; c++)
 		if (c->kind == '-' && !c->attr && clu_node_parent(c->node) == clu_node_child(clu_conf_root(in_force), "rm") &&
-			(!strcmp(clu_node_name(c->node), "service") || !strcmp(clu_node_name(c->node), "vm")))
+			clu_res_element_has(clu_node_name(c->node), CLU_RES_TOP))
 			fprintf(stderr, "ccs_tool: warning: %s lacks %s, which version %llu has\n", u->file, c->where, version);
 	if (ccs_maintenance(new) && !ccs_maintenance(in_force))
 		fprintf(stderr, "ccs_tool: warning: %s begins maintenance mode: no service is checked, or fails over\n", u->file);

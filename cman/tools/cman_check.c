@@ -216,7 +216,7 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 		cman_check_peers(&plan, &found);
 		if (running && cman_unfinished(conf, true, &lines))
 			add_lines(&found, "links", CMAN_FAULT, clu_buf_text(&lines));
-		cman_check_conf(conf, &found);
+		cman_check_conf(conf, NULL, &found);
 		cman_check_agents(conf, &found);
 		cman_check_watchdog(conf, &found);
 		cman_check_fence(&plan, &found);

@@ -42,7 +42,8 @@ void cman_check_setup(struct cman_findings *ret);
 void cman_check_watchdog(const struct clu_conf *conf, struct cman_findings *ret);
 
 /* cman_check_conf.c: the validator's warnings, agents that are missing, and times that cost nodes. */
-void cman_check_conf(const struct clu_conf *conf, struct cman_findings *ret);
+/* of_changes: NULL, or the verdict on each start order and value that the last release treated differently. */
+void cman_check_conf(const struct clu_conf *conf, const enum cman_verdict *of_changes, struct cman_findings *ret);
 
 /* cman_check_agents.c: rgmanager accepts the site's own resource agents; at most 20 s. */
 void cman_check_agents(const struct clu_conf *conf, struct cman_findings *ret);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "clu_capture.h"
+#include "clu_resource.h"
 
 #define CLUSTAT HAWSER_SBIN_DIR "/clustat"
 #define ANSWER_S 30
@@ -39,7 +40,7 @@ static bool is_left_out(const json_t *problem, const struct clu_conf *conf, cons
 	if (!strcmp(text(problem, "kind"), "config-unsent"))
 		return !geteuid() && !strcmp(text(json_object_get(problem, "about"), "node"), own_name);
 	if (!strcmp(daemon, "rgmanager"))
-		return !clu_node_child(rm, "service") && !clu_node_child(rm, "vm");
+		return !clu_res_any_service(rm);
 	return !strcmp(daemon, "cmand") && strstr(text(problem, "title"), "does not run");
 }
 

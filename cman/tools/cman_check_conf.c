@@ -83,7 +83,17 @@ static void check_quorum(const struct clu_conf *conf, struct cman_findings *ret)
 			"quorum needs %u of %u votes: the loss of any node stops every service", r.after.quorum, r.after.expected);
 }
 
-void cman_check_conf(const struct clu_conf *conf, struct cman_findings *ret)
+static void add_changes(const struct ccsd_findings *all, enum cman_verdict verdict, struct cman_findings *ret)
+{
+	for (unsigned i = 0; i < all->n; i++)
+		if (!strcmp(all->list[i].id, CCSD_CHANGED))
+			cman_check_add(ret, "changes", verdict, NULL, "cluster.conf:%d: %s.", all->list[i].line,
+				all->list[i].text);
+	if (all->n_by[CCSD_NOTE] > all->max)
+		cman_check_add(ret, "changes", verdict, "ccs_config_validate -v lists them all", "there may be further changes");
+}
+
+void cman_check_conf(const struct clu_conf *conf, const enum cman_verdict *of_changes, struct cman_findings *ret)
 {
 	struct clu_buf path = CLU_BUF_INIT, why = CLU_BUF_INIT;
 	struct ccsd_schema *schema = NULL;
@@ -99,10 +109,13 @@ void cman_check_conf(const struct clu_conf *conf, struct cman_findings *ret)
 			clu_buf_text(&why));
 	} else {
 		ccsd_schema_agents(schema, ccsd_agent_installed);
+		ccsd_schema_read_agents(schema, ccsd_agent_metadata);
 		(void)ccsd_check(schema, data, len, "cluster.conf", CCSD_IN_PLACE, MAX_FINDINGS, &report);
 		for (unsigned i = 0; i < report.findings.n; i++)
 			if (report.findings.list[i].severity != CCSD_NOTE && report.findings.list[i].node)
 				add_finding(&report.findings.list[i], ret);
+		if (of_changes)
+			add_changes(&report.findings, *of_changes, ret);
 		ccsd_report_free(&report);
 	}
 	check_delays(conf, ret);

@@ -117,6 +117,19 @@ static const struct {
 		"through a restart of all nodes." },
 	{ "//rm//systemd",
 		"A <systemd> resource now includes the units that are part of its unit. A part that exits after its work must have Type=oneshot." },
+	{ "//rm//systemd[not(@ref)]",
+		"A unit that is skipped or ends at once now fails its start. A stop includes the units that the start has activated. Both wait "
+		"as long as the unit's own timeouts allow." },
+	{ "//rm//*[not(self::ocf or self::ip)]/@*[contains(' force_unmount no_unmount self_fence quick_status force_fsck nfslock guard "
+	  "no_kill tunnelled readonly allow_recover force_stop wait_for_udev try_recovery ', concat(' ', name(), ' '))]"
+	  "[. != translate(., 'YESONTRUFAL', '')]",
+		"A truth value with capital letters, such as force_unmount=\"True\", now counts as written. Agents took it as "
+		"not set." },
+	{ "//rm//service[.//ocf[starts-with(@type, 'IP') or @ref = //resources/ocf[starts-with(@type, 'IP')]/@name]]"
+	  "//*[contains(' apache nginx named openldap samba smb tomcat tomcat-5 tomcat-6 mysql mariadb postgres-8 postgresql ', "
+	  "concat(' ', name(), ' '))]",
+		"From its next start, this server listens on the address of an <ocf> as it does on that of an <ip>, in place of a "
+		"wildcard." },
 	{ "//rm/*[@with][not(@with_mode='soft')]",
 		"Once all nodes are upgraded, a service that with= names prefers a node where both services may run." },
 	{ "//rm[*/@priority]/*[@apart][not(@apart_mode='soft')]",
@@ -312,11 +325,13 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		cman_check_add(&found, "corosync", CMAN_UNSURE, NULL, "%s: its settings and the quorum were not checked",
 			r == -ENOTCONN ? "does not run" : strerror(-r));
 	if (!cman_check_document(name, over, &conf, &plan, &found)) {
+		const enum cman_verdict of_changes = pending || r < 0 ? CMAN_DOUBT : CMAN_FINE;
+
 		cman_check_names(&plan, &found);
 		cman_check_peers(&plan, &found);
-		cman_check_conf(conf, &found);
+		cman_check_conf(conf, &of_changes, &found);
 		cman_check_agents(conf, &found);
-		check_behaviour(conf, pending || r < 0 ? CMAN_DOUBT : CMAN_FINE, &found);
+		check_behaviour(conf, of_changes, &found);
 		if (r == 0) {
 			check_corosync(info, conf, &found);
 			check_quorum(info, &found);

@@ -6,16 +6,15 @@
 #include <string.h>
 
 #include "clu_fence_traits.h"
+#include "clu_metadata.h"
 #include "clu_path.h"
 #include "clu_secret.h"
 #include "clu_table.h"
 #include "console_verbs.h"
-#include "fenced_program.h"
 #include "rg_agents.h"
 
 #define MAX_NAME 128
 #define MAX_HELP 400
-#define FENCE_PREFIX "fence_"
 
 /* Appends the attributes below `pattern` whose values the console masks. element: NULL where several share the pattern. */
 static void list_secrets(const struct clu_node *pattern, const char *element, json_t *ret)
@@ -99,17 +98,6 @@ static bool is_agent_name(const char *name)
 	       !strstr(name, ":.");
 }
 
-/* The search for a fence agent ends in /usr/sbin, among all other programs and the tools of fenced. */
-static bool is_fence_agent_name(const char *name)
-{
-	static const char *const tools[] = { "fence_ack_manual", "fence_check", "fence_node", "fence_tool", NULL };
-
-	for (const char *const *tool = tools; *tool; tool++)
-		if (!strcmp(name, *tool))
-			return false;
-	return !strncmp(name, FENCE_PREFIX, strlen(FENCE_PREFIX));
-}
-
 /* The folders of the cluster.conf in force, never those of a draft. A node that is not set up has none. */
 static const char *fence_agent_folders(void)
 {
@@ -129,13 +117,13 @@ static struct console_answer fence_agent(const char *name)
 	struct rg_meta *meta;
 	int r;
 
-	if (!is_fence_agent_name(name))
-		return console_error(400, "Only a fence agent whose name begins with " FENCE_PREFIX " is asked for its parameters.");
+	if (!clu_is_fence_agent_name(name))
+		return console_error(400, "Only a fence agent whose name begins with " CLU_FENCE_PREFIX " is asked for its parameters.");
 	if (fence_traits_of(NULL, name).kind == FENCE_AGENT_WATCHDOG)
 		return console_error(404, "%s is a part of fenced and has no metadata: see fence_watchdog(8).", name);
 	if (clu_path_agent("fence", name, fence_agent_folders(), path, sizeof(path)) < 0)
 		return console_error(404, "This node has no fence agent \"%s\". Correct the name, or install the agent.", name);
-	if (!fenced_program_has_metadata(path))
+	if (!clu_program_has_metadata(path))
 		return console_error(404, "%s contains no metadata. It is not asked for them, because it might fence instead.", path);
 	r = rg_agents_run(argv, FENCE_METADATA_INPUT, &xml);
 	if (r < 0)

@@ -11,6 +11,7 @@
 
 #include "clu_conf.h"
 #include "clu_path.h"
+#include "clu_resource.h"
 #include "clu_running.h"
 #include "clu_store.h"
 #include "clu_table.h"
@@ -33,7 +34,7 @@ static const struct clu_node *find_resource(const struct clu_node *parent, const
 {
 	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL)) {
 		const char *its = clu_node_attr(n, "name");
-		bool matches = !strcmp(clu_node_name(n), "lvs") && its && !strcmp(its, name);
+		bool matches = clu_res_element_is(clu_node_name(n), CLU_RES_ROUTER) && its && !strcmp(its, name);
 		const struct clu_node *found = matches ? n : find_resource(n, name);
 
 		if (found)

@@ -14,6 +14,7 @@
 
 #include "clu_definitions.h"
 #include "clu_log.h"
+#include "clu_metadata.h"
 #include "clu_path.h"
 #include "clu_shell.h"
 #include "clu_store.h"
@@ -192,7 +193,7 @@ static void *core_new(void *opt_ctx, const char **why)
 	options.services_left = count_services_left();
 	options.find_agent = fenced_program_find;
 	options.can_prepare = can_prepare;
-	options.has_metadata = fenced_program_has_metadata;
+	options.has_metadata = clu_program_has_metadata;
 	options.storage_busy = storage_busy;
 	d = fdom_new(&options);
 	if (!d) {

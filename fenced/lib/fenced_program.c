@@ -10,7 +10,6 @@
 
 #include "clu_path.h"
 
-#define MAX_BYTES (1024u * 1024)
 #define DISTRIBUTION "/usr/sbin/fence_"
 
 static bool hides_suspension(const char *path)
@@ -33,20 +32,4 @@ int fenced_program_find(const char *name, const char *prefer, char *ret, unsigne
 	if (r < 0 || !hides_suspension(ret))
 		return r;
 	return (unsigned)snprintf(ret, size, "%s/fenced_guest", clu_path(CLU_PATH_LIBEXEC)) < size ? 0 : -ENAMETOOLONG;
-}
-
-bool fenced_program_has_metadata(const char *path)
-{
-	static const char *const marks[] = { "<resource-agent", "from fencing import", NULL };
-	FILE *f = fopen(path, "re");
-	char *text = f ? malloc(MAX_BYTES) : NULL;
-	size_t len = text ? fread(text, 1, MAX_BYTES, f) : 0;
-	bool found = false;
-
-	for (const char *const *mark = marks; len && *mark && !found; mark++)
-		found = memmem(text, len, *mark, strlen(*mark));
-	free(text);
-	if (f)
-		fclose(f);
-	return found;
 }

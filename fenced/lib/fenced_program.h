@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The program of a fence agent, and what its file shows without running it. */
+/* The program of a fence agent. */
 #ifndef FENCED_PROGRAM_H
 #define FENCED_PROGRAM_H
 
@@ -10,11 +10,5 @@
  * suspended guest as off run through fenced_guest.
  */
 int fenced_program_find(const char *name, const char *prefer, char *ret, unsigned size);
-
-/*
- * Does the program contain metadata, or use the library of the distribution's agents? Any other one must not be asked for
- * metadata: a site's script may ignore its action, and fence.
- */
-bool fenced_program_has_metadata(const char *path);
 
 #endif

@@ -10,6 +10,7 @@
 
 #include "ccsd.pb-c.h"
 #include "clu_fence_reason.h"
+#include "clu_metadata.h"
 #include "clu_opt.h"
 #include "clu_path.h"
 #include "clu_secret.h"
@@ -149,7 +150,7 @@ static void describe(struct fence_local *l, const struct fence_step *s)
 	struct clu_run run = { .id = 1, .argv = argv, .env = env, .deadline_ms = FENCE_METADATA_MS };
 
 	if (!s->agent || fence_traits_of(&l->catalog, s->agent).kind != FENCE_AGENT_UNKNOWN ||
-		!fence_local_find(l, s, path, sizeof(path)) || !fenced_program_has_metadata(path))
+		!fence_local_find(l, s, path, sizeof(path)) || !clu_program_has_metadata(path))
 		return;
 	run.input = FENCE_METADATA_INPUT;
 	run.input_len = strlen(FENCE_METADATA_INPUT);

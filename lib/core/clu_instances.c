@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "clu_core.h"
+#include "clu_resource.h"
 
 #define MAX_DEPTH 32
 
@@ -28,42 +29,11 @@ unsigned clu_instances_wanted(const struct clu_node *service)
 	return n <= CLU_MAX_NODES ? n : 0;
 }
 
-/* list: words, each between blanks. */
-static bool is_listed(const char *word, const char *list)
+static bool needs_one_node(const struct clu_node *def)
 {
-	char padded[64];
+	const struct clu_res res = clu_res_of(def, NULL);
 
-	snprintf(padded, sizeof(padded), " %.60s ", word ? word : "");
-	return strstr(list, padded) != NULL;
-}
-
-/* A reference may name a resource by any of its unique attributes. */
-static const struct clu_node *definition(const struct clu_node *resources, const struct clu_node *x)
-{
-	const char *ref = clu_node_attr(x, "ref"), *type = clu_node_name(x), *attr, *value;
-
-	for (const struct clu_node *d = ref ? clu_node_child(resources, type) : NULL; d; d = clu_node_next(d, type))
-		for (unsigned i = 0; clu_node_attr_at(d, i, &attr, &value); i++)
-			if (!strcmp(value, ref) && is_listed(attr, " name device mountpoint "))
-				return d;
-	return x;
-}
-
-static bool needs_one_node(const struct clu_node *x)
-{
-	static const char shared[] = " gfs gfs2 ocfs2 nfs nfs4 cifs ceph glusterfs ";
-	const char *type = clu_node_name(x), *fstype = clu_node_attr(x, "fstype"), *agent = clu_node_attr(x, "type");
-
-	if (!strcmp(type, "clusterfs"))
-		return fstype && !is_listed(fstype, shared);
-	if (!strcmp(type, "lvm") || (!strcmp(type, "ocf") && is_listed(agent, " LVM-activate ")))
-		return !is_listed(clu_node_attr(x, "activation_mode"), " shared ");
-	if (strcmp(type, "ocf") != 0)
-		return is_listed(type, " ip lvs fs drbd mdraid nfsserver vm mysql mariadb postgresql postgres-8 oracledb oradg "
-				       "orainstance SAPInstance SAPDatabase ASEHAagent db2 ");
-	if (is_listed(agent, " Filesystem "))
-		return !is_listed(fstype, shared);
-	return is_listed(agent, " IPaddr IPaddr2 IPv6addr LVM Raid1 mdraid VirtualDomain nfsserver ");
+	return clu_res_forbids_instances(&res);
 }
 
 static const struct clu_node *find_obstacle(const struct clu_node *resources, const struct clu_node *parent, unsigned depth)
@@ -72,7 +42,7 @@ static const struct clu_node *find_obstacle(const struct clu_node *resources, co
 
 	for (const struct clu_node *x = clu_node_child(parent, NULL); x && !found && depth < MAX_DEPTH;
 		x = clu_node_next(x, NULL))
-		found = needs_one_node(definition(resources, x)) ? x : find_obstacle(resources, x, depth + 1);
+		found = needs_one_node(clu_res_definition(resources, x)) ? x : find_obstacle(resources, x, depth + 1);
 	return found;
 }
 

@@ -234,40 +234,9 @@ static int apply_catalogue(const struct clu_node *type, struct rg_meta *m)
 /* For the agents that Hawser ships or lists in its catalogue. A site's agent of the same name speaks for itself. */
 static enum rg_processes processes_of(const char *type)
 {
-	static const char *const servers[] = {
-		"apache",
-		"mariadb",
-		"mysql",
-		"named",
-		"nginx",
-		"openldap",
-		"postgres-8",
-		"postgresql",
-		"samba",
-		"smb",
-		"tomcat",
-		"tomcat-5",
-		"tomcat-6",
-	};
-	static const char *const unknown[] = {
-		"script",
-		"lvs",
-		"oracledb",
-		"orainstance",
-		"oralistener",
-		"db2",
-		"ASEHAagent",
-		"SAPDatabase",
-		"SAPInstance",
-	};
-
-	for (unsigned i = 0; i < sizeof(servers) / sizeof(servers[0]); i++)
-		if (!strcmp(type, servers[i]))
-			return RG_PROCESSES_SERVER;
-	for (unsigned i = 0; i < sizeof(unknown) / sizeof(unknown[0]); i++)
-		if (!strcmp(type, unknown[i]))
-			return RG_PROCESSES_UNKNOWN;
-	return RG_PROCESSES_SHARED;
+	if (clu_res_element_has(type, CLU_RES_OWN_PROCESSES))
+		return RG_PROCESSES_SERVER;
+	return clu_res_element_has(type, CLU_RES_ANY_PROCESSES) ? RG_PROCESSES_UNKNOWN : RG_PROCESSES_SHARED;
 }
 
 static bool is_shipped(const char *path)
@@ -368,8 +337,10 @@ static void read_entry(const struct rg_agents *a, struct entry *e, const struct 
 		a->report(e->type, choice);
 	if (e->meta && e->meta->processes == RG_PROCESSES_UNKNOWN && !strchr(e->type, ':') && (of || is_shipped(e->path)))
 		e->meta->processes = processes_of(e->type);
-	if (e->meta)
+	if (e->meta) {
+		e->meta->of_site = choice->origin == RG_AGENT_SITE;
 		contain_sessions(e->meta);
+	}
 	e->retry_ms = retry_time(begun);
 	clu_buf_free(&xml);
 	clu_buf_free(&errs);

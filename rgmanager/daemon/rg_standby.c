@@ -14,6 +14,7 @@
 #include "clu_conf.h"
 #include "clu_log.h"
 #include "clu_path.h"
+#include "clu_resource.h"
 #include "clu_running.h"
 #include "clu_store.h"
 
@@ -52,7 +53,7 @@ static bool collect_routers(struct rg_standby *s, const struct clu_node *parent)
 	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL)) {
 		const char *name = clu_node_attr(n, "name"), *director = clu_node_attr(n, "director");
 
-		if (name && !strcmp(clu_node_name(n), "lvs")) {
+		if (name && clu_res_element_is(clu_node_name(n), CLU_RES_ROUTER)) {
 			struct router *r = calloc(1, sizeof(*r));
 
 			if (!r)

@@ -31,13 +31,10 @@ static const struct clu_node *top(const struct rg_rm *rm)
 
 static const struct rg_meta *meta_of(const struct rg_registry *reg, const struct clu_node *x)
 {
-	const char *why = NULL, *type = clu_node_attr(x, "type"), *provider = clu_node_attr(x, "provider");
-	char name[256];
+	char name[CLU_RES_AGENT_MAX];
+	const char *why = NULL, *agent = clu_res_agent(x, name);
 
-	if (strcmp(clu_node_name(x), RG_OCF_ELEMENT) != 0)
-		return reg->lookup(reg->ctx, clu_node_name(x), &why);
-	snprintf(name, sizeof(name), "ocf:%s:%s", provider ? provider : RG_OCF_PROVIDER, type ? type : "");
-	return reg->lookup(reg->ctx, name, &why);
+	return agent ? reg->lookup(reg->ctx, agent, &why) : NULL;
 }
 
 /* What the definition itself gives; NULL when nothing does, or a resource around it. */

@@ -179,6 +179,25 @@ def test_the_machine_of_rgmanager_runs_no_program_and_writes_no_file():
     assert not [path for path in files(".c") if os.path.dirname(path) in below and acts.search(text(path))]
 
 
+def resource_types():
+    return set(re.findall(r'<element name="([^"]+)" h:primary', text("conf/cluster.rng"))) - {"service"}
+
+
+def test_each_resource_type_has_a_row_in_the_table():
+    rows = re.findall(r'^\t\{ "([^"]+)"', text("lib/core/clu_resource_types.c"), re.M)
+    assert resource_types() <= {"ocf", *rows}
+
+
+def test_only_the_table_names_resource_types():
+    """Exempt: files that serve one type, the preflight's table, the rules of protocol 7, and the simulator's judges."""
+    exempt = re.compile(r"^(tests|agents|sim/machines|sim/promises)/|/compat/|lvs|drbd|/rg_(require|identity|disk)\.c")
+    named = re.compile(r'(?:strcmp\((?:clu_node_name\([^()]*\)|[\w>.-]*(?:type|tag|element))'
+                       r'|clu_node_(?:child|next)\([^,]*), "(%s)"' % "|".join(resource_types()))
+    wrong = ["%s names %s" % (path, name) for path in files(".c", ".h") if not exempt.search(path)
+             for name in named.findall(text(path))]
+    assert not wrong, "ask clu_resource.h instead:\n" + "\n".join(wrong)
+
+
 def test_the_product_holds_no_planted_bug():
     assert not [path for path in files(".c", ".h") if not path.startswith("tests/") and "CLU_PLANTED" in text(path)]
 

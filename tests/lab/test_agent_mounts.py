@@ -292,3 +292,36 @@ def test_validation_refuses_a_disk_without_a_file_system(node, tmp_path):
     with lab_disk.disk(str(tmp_path)) as device:
         sh(node, "wipefs -a " + device)
         Resource(node, "fs", "f", dict(device=device, mountpoint="/run/f")).do("validate-all", 6, "has no file system")
+
+
+def test_faults_that_the_agent_filesystem_once_had(node, disks):
+    """From the changelog of resource-agents."""
+    device, label = disks["a"]
+    sh(node, "mkdir -p /run/real /run/real2; ln -s real /run/link; cp /bin/sleep /run/real2/neighbour")
+    sh(node, "/run/real2/neighbour 600 >/dev/null 2>&1 &")
+    # A blank after -L, a link as the mount point, a mount inside, and a user that has only mapped a file.
+    disk = Resource(node, "fs", "a", dict(device="-L " + label, mountpoint="/run/link", force_unmount="True"))
+    disk.do("start")
+    disk.do("monitor")
+    sh(node, "mkdir /run/real/in; mount --bind /etc /run/real/in; cp /bin/sleep /run/real/mapped")
+    sh(node, "/run/real/mapped 600 >/dev/null 2>&1 &")
+    wait_for(lambda: node.pids_of("mapped"), "the user of the disk")
+    sh(node, "rm /run/real/mapped")
+    disk.stop_twice()
+    assert not node.pids_of("mapped") and node.pids_of("neighbour")
+
+    # The device node vanishes under the mount.
+    sh(node, "cp -a %s /run/vanishing" % device)
+    disk = Resource(node, "fs", "a", dict(device="/run/vanishing", mountpoint="/run/not/yet"))
+    disk.do("validate-all")
+    disk.do("start")
+    sh(node, "rmdir /run/not/yet/in; rm /run/vanishing")
+    disk.stop_twice()
+    assert not is_mounted(node, "/run/not/yet")
+
+    # The users of a bind mount's source are not its own.
+    bound = Resource(node, "fs", "b", dict(source="/run/real2", mountpoint="/run/bound", force_unmount="1"))
+    bound.do("start")
+    sh(node, "cd /run/bound; sleep 600 >/dev/null 2>&1 &")
+    bound.stop_twice()
+    assert node.pids_of("neighbour")

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "clu_opt.h"
+#include "clu_resource.h"
 
 #define LINK_UP 1u
 #define LINK_DOWN 2u
@@ -38,9 +38,8 @@ static unsigned links_to(const struct fdom_networks *all, const struct fdom_netw
 	return links;
 }
 
-static bool read_address(const struct clu_node *ip, struct fdom_network *ret)
+static bool read_address(const char *address, struct fdom_network *ret)
 {
-	const char *address = clu_node_attr(ip, "address");
 	char text[INET6_ADDRSTRLEN];
 
 	if (!address)
@@ -50,26 +49,15 @@ static bool read_address(const struct clu_node *ip, struct fdom_network *ret)
 	return inet_pton(ret->bytes == 4 ? AF_INET : AF_INET6, text, ret->address) == 1;
 }
 
-static bool monitors_link(const struct clu_node *ip, const struct clu_node *defaults)
-{
-	static const struct clu_opt opt = { "monitor_link", CLU_OPT_BOOL, 0, 0, "1", NULL, 0, true, "needs a carrier" };
-	struct clu_buf errs = CLU_BUF_INIT;
-	bool monitors = true;
-
-	/* The agent reports a wrong value. */
-	clu_opt_read(clu_node_attr(ip, "monitor_link") ? ip : defaults, &opt, 1, &monitors, &errs);
-	clu_buf_free(&errs);
-	return monitors;
-}
-
 static unsigned floating_links(const struct fdom_networks *all, const struct clu_node *parent, const struct clu_node *defaults)
 {
 	unsigned links = 0;
 
 	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL)) {
+		const struct clu_res res = clu_res_of(n, defaults);
 		struct fdom_network host;
 
-		if (!strcmp(clu_node_name(n), "ip") && read_address(n, &host) && monitors_link(n, defaults))
+		if (read_address(clu_res_address(&res), &host) && clu_res_truth(clu_res_attr(&res, "monitor_link")) != 0)
 			links |= links_to(all, &host);
 		links |= floating_links(all, n, defaults);
 	}
@@ -83,5 +71,5 @@ bool fdom_uplink_is_lost(const struct fdom_networks *all, const struct clu_conf 
 	const struct fdom_network default_route = { .bytes = 0 };
 
 	return links_to(all, &default_route) == LINK_DOWN ||
-	       floating_links(all, rm, clu_node_child(clu_node_child(rm, "resource-defaults"), "ip")) == LINK_DOWN;
+	       floating_links(all, rm, clu_node_child(rm, "resource-defaults")) == LINK_DOWN;
 }

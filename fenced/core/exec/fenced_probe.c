@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "clu_fence_reason.h"
+#include "clu_resource.h"
 #include "fenced_exec_priv.h"
 
 #define PAUSE_MS 5000
@@ -141,8 +142,10 @@ static void add(struct addresses *a, const char *address)
 static void add_floating(struct addresses *a, const struct clu_node *parent)
 {
 	for (const struct clu_node *n = clu_node_child(parent, NULL); n; n = clu_node_next(n, NULL)) {
-		if (!strcmp(clu_node_name(n), "ip"))
-			add(a, clu_node_attr(n, "address"));
+		const struct clu_res res = clu_res_of(n, NULL);
+
+		if (clu_res_is_exclusive(&res))
+			add(a, clu_res_address(&res));
 		add_floating(a, n);
 	}
 }

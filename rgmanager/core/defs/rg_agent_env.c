@@ -27,7 +27,7 @@ static uint32_t by_timeout_ms(const struct rg_inst *i, const struct rg_meta_acti
 }
 
 /* startup_wait and shutdown_wait only lengthen a deadline. The margin is for the agent's own work, such as a kill. */
-uint32_t rg_agent_deadline_ms(const struct rg_inst *i, const struct rg_meta_action *a, bool check)
+static uint32_t usual_deadline_ms(const struct rg_inst *i, const struct rg_meta_action *a, bool check)
 {
 	bool start = !strcmp(a->name, "start"), stop = !strcmp(a->name, "stop");
 	const char *wait = start || stop ? rg_inst_value(i, start ? "startup_wait" : "shutdown_wait") : NULL;
@@ -35,6 +35,18 @@ uint32_t rg_agent_deadline_ms(const struct rg_inst *i, const struct rg_meta_acti
 	uint32_t allowed_ms = s ? ((s < DAY_S ? s : DAY_S) + WAIT_MARGIN_S) * 1000 : 0;
 
 	return allowed_ms > ms ? allowed_ms : ms;
+}
+
+/* Only the agent can ask systemd for the unit's timeouts. It is told the usual deadline, and extends that as far as they need. */
+static bool keeps_own_deadline(const struct rg_inst *i, const struct rg_meta_action *a)
+{
+	return i->type->kind == CLU_RES_UNIT && !i->meta->of_site && !i->enforce_timeouts &&
+	       (!strcmp(a->name, "start") || !strcmp(a->name, "stop"));
+}
+
+uint32_t rg_agent_deadline_ms(const struct rg_inst *i, const struct rg_meta_action *a, bool check)
+{
+	return usual_deadline_ms(i, a, check) + (keeps_own_deadline(i, a) ? DAY_S * 1000 : 0);
 }
 
 void rg_agent_argv(const struct rg_inst *i, const struct rg_meta_action *a, const char *target, const char *ret[RG_AGENT_ARGV])
@@ -108,12 +120,14 @@ static void add_ocf(struct rg_agent_env *e, const struct rg_inst *i, const struc
 			*c = '-';
 	snprintf(ms, sizeof(ms), "%u", a->timeout_s ? a->timeout_s * 1000 : deadline_ms);
 	add(e, "", "OCF_ROOT", "/usr/lib/ocf");
-	add(e, "", "OCF_RESOURCE_INSTANCE", key);
+	add(e, "", "OCF_RESOURCE_INSTANCE", i->ocf_name ? i->ocf_name : key);
 	add_origin(e, i->meta->path);
 	add(e, "", "OCF_RESKEY_CRM_meta_timeout", ms);
-	/* A check without an interval is a first look at what nobody has started, and some agents then look at little. */
+	/* Interval 0 marks a probe. In a recurring check, some agents repair the resource on the node that checks. */
 	if (!strcmp(a->name, "monitor"))
-		add_number(e, "OCF_RESKEY_CRM_meta_interval", (a->interval_s ? a->interval_s : 1) * 1000);
+		add_number(e, "OCF_RESKEY_CRM_meta_interval", i->state == RG_I_STOPPED ? 0 : a->interval_s * 1000);
+	if (keeps_own_deadline(i, a))
+		add_number(e, "OCF_RESKEY_RGMANAGER_meta_deadline", usual_deadline_ms(i, a, false) / 1000);
 	add(e, "", "PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
 }
 
@@ -129,8 +143,8 @@ static void add_service(struct rg_agent_env *e, const struct rg_inst *i)
 	while (root->parent)
 		root = root->parent;
 	for (struct rg_inst *k = root; k; k = rg_inst_walk(root, k)) {
-		const char *a = strcmp(k->meta->type, "ip") ? NULL : rg_inst_value(k, "address");
-		const char *m = rg_meta_param(k->meta, "mountpoint") ? rg_inst_value(k, "mountpoint") : NULL;
+		const char *a = k->address;
+		const char *m = k->mountpoint ? k->mountpoint : rg_inst_value(k, "mountpoint");
 
 		if (a)
 			clu_buf_printf(&addresses, "%s%.*s", addresses.len ? " " : "", (int)strcspn(a, "/"), a);
@@ -144,6 +158,15 @@ static void add_service(struct rg_agent_env *e, const struct rg_inst *i)
 	clu_buf_free(&mounts);
 }
 
+static const char *value_for_agent(const struct rg_inst *i, unsigned k)
+{
+	const struct rg_meta_about *about = &i->meta->params[k].about;
+
+	if (!i->meta->ocf || i->meta->of_site)
+		return i->values[k].value;
+	return clu_res_agent_spelling(i->values[k].value, about->def, about->boolean);
+}
+
 int rg_agent_env_fill(struct rg_agent_env *e, const struct rg_inst *i, const struct rg_meta_action *a, unsigned others)
 {
 	*e = (struct rg_agent_env){ .cap = i->meta->n_params + 28 };
@@ -153,11 +176,11 @@ int rg_agent_env_fill(struct rg_agent_env *e, const struct rg_inst *i, const str
 	for (unsigned k = 0; k < i->meta->n_params; k++)
 		if (i->values[k].value && !(i->meta->params[k].as && !*i->meta->params[k].as))
 			add(e, "OCF_RESKEY_", i->meta->params[k].as ? i->meta->params[k].as : i->values[k].name,
-				i->values[k].value);
+				value_for_agent(i, k));
 	add(e, "", "OCF_RA_VERSION_MAJOR", "1");
 	add(e, "", "OCF_RA_VERSION_MINOR", "0");
 	if (i->meta->ocf) {
-		add_ocf(e, i, a, rg_agent_deadline_ms(i, a, !strcmp(a->name, "monitor")));
+		add_ocf(e, i, a, usual_deadline_ms(i, a, !strcmp(a->name, "monitor")));
 	} else {
 		add(e, "", "OCF_ROOT", "/usr/share/cluster");
 		add(e, "", "OCF_RESOURCE_INSTANCE", i->key);

@@ -7,6 +7,7 @@
 
 #include "clu_hash.h"
 #include "clu_search.h"
+#include "rg_lvs.h"
 #include "rg_meta.h"
 
 #define MAX_DEPTH 32
@@ -18,7 +19,15 @@ struct entry {
 	const struct clu_node *node;
 };
 
+/* An element of a service whose resource has an identity. */
+struct use {
+	uint32_t hash; /* of the identity's stem */
+	const struct clu_node *node;
+};
+
 struct rg_defs {
+	struct use *uses; /* by hash */
+	unsigned n_uses, n_elements;
 	struct entry *list; /* by hash, type, attribute, value, then in the order of reading */
 	unsigned n, cap;
 	const struct clu_node *resources, *defaults;
@@ -59,6 +68,7 @@ static void collect(struct rg_defs *d, const struct clu_node *x, unsigned depth)
 {
 	const char *attr, *value, *ref = clu_node_attr(x, "ref");
 
+	d->n_elements++;
 	if (ref)
 		add(d, x, "ref", ref);
 	for (unsigned i = 0; !ref && !d->nomem && clu_node_attr_at(x, i, &attr, &value); i++)
@@ -86,6 +96,84 @@ static int in_order(const void *x, const void *y)
 	return r ? r : (a->at > b->at) - (a->at < b->at);
 }
 
+const struct clu_node *rg_definition(const struct rg_defs *defs, const struct clu_node *x)
+{
+	static const char *const attrs[] = { "name", "address", "mountpoint", "device", "resource", "md_dev", "file",
+		"InstanceName", "SID", "instance" };
+	const char *ref = clu_node_attr(x, "ref");
+
+	for (size_t k = 0; ref && k < sizeof(attrs) / sizeof(attrs[0]); k++) {
+		const struct clu_node *def = rg_defs_first(defs, clu_node_name(x), attrs[k], ref);
+
+		if (def && clu_node_parent(def) == rg_defs_resources(defs))
+			return def;
+	}
+	return x;
+}
+
+struct clu_res rg_defs_resource(const struct rg_defs *d, const struct clu_node *x)
+{
+	return clu_res_of(rg_definition(d, x), d->defaults);
+}
+
+static bool identity_of(const struct rg_defs *d, const struct clu_node *x, char ret[CLU_RES_IDENTITY_MAX])
+{
+	const struct clu_res res = rg_defs_resource(d, x);
+
+	return clu_res_identity(&res, ret);
+}
+
+static struct use use_of(const char *identity, const struct clu_node *x)
+{
+	return (struct use){ clu_fnv32(RG_HASH_START, identity, clu_res_identity_stem(identity)), x };
+}
+
+static int by_hash(const void *x, const void *y)
+{
+	const struct use *a = x, *b = y;
+
+	return (a->hash > b->hash) - (a->hash < b->hash);
+}
+
+static void collect_uses(struct rg_defs *d, const struct clu_node *x, unsigned depth)
+{
+	char identity[CLU_RES_IDENTITY_MAX];
+
+	if (identity_of(d, x, identity))
+		d->uses[d->n_uses++] = use_of(identity, x);
+	for (const struct clu_node *c = clu_node_child(x, NULL); c && depth < MAX_DEPTH; c = clu_node_next(c, NULL))
+		if (!rg_lvs_is_part(c))
+			collect_uses(d, c, depth + 1);
+}
+
+static bool index_uses(struct rg_defs *d, const struct clu_node *rm)
+{
+	d->uses = calloc(d->n_elements + 1, sizeof(*d->uses));
+	if (!d->uses)
+		return false;
+	for (const struct clu_node *c = clu_node_child(rm, NULL); c; c = clu_node_next(c, NULL))
+		if (clu_res_element_has(clu_node_name(c), CLU_RES_TOP))
+			collect_uses(d, c, 0);
+	qsort(d->uses, d->n_uses, sizeof(*d->uses), by_hash);
+	return true;
+}
+
+const struct clu_node *rg_defs_next_use(const struct rg_defs *d, const char *identity, unsigned *at)
+{
+	const struct use want = use_of(identity, NULL);
+	char other[CLU_RES_IDENTITY_MAX];
+
+	if (!*at)
+		*at = clu_lower_bound(&want, d->uses, d->n_uses, sizeof(want), by_hash);
+	while (*at < d->n_uses && d->uses[*at].hash == want.hash) {
+		const struct clu_node *x = d->uses[(*at)++].node;
+
+		if (identity_of(d, x, other) && clu_res_identities_overlap(identity, other))
+			return x;
+	}
+	return NULL;
+}
+
 struct rg_defs *rg_defs_new(const struct clu_node *rm)
 {
 	struct rg_defs *d = calloc(1, sizeof(*d));
@@ -103,13 +191,15 @@ struct rg_defs *rg_defs_new(const struct clu_node *rm)
 		return rg_defs_free(d);
 	if (d->n)
 		qsort(d->list, d->n, sizeof(*d->list), in_order);
-	return d;
+	return index_uses(d, rm) ? d : rg_defs_free(d);
 }
 
 struct rg_defs *rg_defs_free(struct rg_defs *d)
 {
-	if (d)
-		free(d->list);
+	if (!d)
+		return NULL;
+	free(d->list);
+	free(d->uses);
 	free(d);
 	return NULL;
 }

@@ -6,7 +6,7 @@
 #ifndef RG_DEFS_H
 #define RG_DEFS_H
 
-#include "clu_conf.h"
+#include "clu_resource.h"
 
 struct rg_defs;
 
@@ -27,6 +27,13 @@ bool rg_defs_elsewhere(const struct rg_defs *d, const struct clu_node *x, const 
 
 /* The first definition with this value, those in <resources> before all others; NULL when there is none. */
 const struct clu_node *rg_defs_first(const struct rg_defs *d, const char *type, const char *attr, const char *value);
+
+/* The entry of <resources> that x refers to; x itself if there is none. */
+const struct clu_node *rg_definition(const struct rg_defs *defs, const struct clu_node *x);
+struct clu_res rg_defs_resource(const struct rg_defs *d, const struct clu_node *x); /* of that */
+
+/* The next element of a service whose resource overlaps the identity; NULL at the end. *at is 0 at first. */
+const struct clu_node *rg_defs_next_use(const struct rg_defs *d, const char *identity, unsigned *at);
 
 /* <resources> and <resource-defaults>; NULL when the document has none. */
 const struct clu_node *rg_defs_resources(const struct rg_defs *d);

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rg_delta.h"
 
+#include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum difference { EQUAL,
+	LIVE_ONLY, /* validated, and then used by the next action */
 	RECONFIG_ONLY,
 	DIFFERENT };
 
@@ -27,12 +30,17 @@ static bool is_live(const struct rg_inst *i, unsigned k, bool was_set)
 	return false;
 }
 
+static bool concerns_later_actions(const struct rg_inst *i, unsigned k)
+{
+	return !i->meta->of_site && clu_res_is_live(i->type, i->values[k].name);
+}
+
 /* A parameter that came, went or changed; reconfigurable ones do not need a restart. */
 static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 {
 	enum difference d = EQUAL;
 
-	if (!a->mode != !b->mode)
+	if (!a->mode != !b->mode || !same_text(a->ocf_name, b->ocf_name))
 		return DIFFERENT;
 	for (unsigned k = 0; k < b->meta->n_params; k++) {
 		const struct rg_value *new = &b->values[k];
@@ -45,9 +53,12 @@ static enum difference compare(const struct rg_inst *a, const struct rg_inst *b)
 			continue;
 		if (is_live(b, k, old != NULL))
 			continue;
-		if (!b->meta->params[k].reconfig)
+		if (b->meta->params[k].reconfig)
+			d = RECONFIG_ONLY;
+		else if (!concerns_later_actions(b, k))
 			return DIFFERENT;
-		d = RECONFIG_ONLY;
+		else if (d == EQUAL)
+			d = LIVE_ONLY;
 	}
 	return d;
 }
@@ -107,10 +118,19 @@ static void stay_off(struct rg_inst *now)
 		i->state = RG_I_DISABLED;
 }
 
+static bool has_resource(struct rg_inst *tree, const char *res_id)
+{
+	struct rg_inst *i = tree;
+
+	while (i && !same_text(i->res_id, res_id))
+		i = rg_inst_walk(tree, i);
+	return i;
+}
+
 static bool has_addresses_of(struct rg_inst *tree, struct rg_inst *other)
 {
 	for (struct rg_inst *i = other; i; i = rg_inst_walk(other, i))
-		if (!strcmp(i->meta->type, "ip") && i->identity && !rg_tree_find_identity(tree, i->identity))
+		if (i->address && !has_resource(tree, i->res_id))
 			return false;
 	return true;
 }
@@ -123,7 +143,7 @@ struct change {
 static bool starts_before(const struct rg_plan *order, const char *identity, const struct rg_inst *server)
 {
 	for (unsigned k = 0; k < order->n && order->steps[k].inst != server; k++)
-		if (same_text(order->steps[k].inst->identity, identity))
+		if (same_text(order->steps[k].inst->res_id, identity))
 			return true;
 	return false;
 }
@@ -136,7 +156,7 @@ static bool listens_elsewhere(const struct change *c, const struct rg_inst *serv
 	for (unsigned k = 0; k < c->now.n && c->now.steps[k].inst != server->twin; k++) {
 		const struct rg_inst *i = c->now.steps[k].inst;
 
-		if (!strcmp(i->meta->type, "ip") && i->identity && !starts_before(&c->old, i->identity, server))
+		if (i->address && !starts_before(&c->old, i->res_id, server))
 			return true;
 	}
 	return c->other_addresses;
@@ -271,8 +291,10 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
 	mark_later(old, &c.old);
 	walk(now, &any);
 	plan_down(ret_down, &c.old);
+	rg_plan_sort(ret_down, 0, true);
 	ret_down->error = ret_down->error ? ret_down->error : c.old.error;
 	plan_up(ret_up, &c.now);
+	rg_plan_sort(ret_up, 0, false);
 	ret_up->error = ret_up->error ? ret_up->error : c.now.error;
 	rg_plan_free(&c.old);
 	rg_plan_free(&c.now);
@@ -297,6 +319,43 @@ bool rg_delta_keep_names(struct rg_inst *now)
 		}
 	}
 	return any;
+}
+
+static int take_settings(struct rg_inst *i, const struct rg_inst *from)
+{
+	i->enforce_timeouts = from->enforce_timeouts;
+	i->kill_leftovers = from->kill_leftovers;
+	for (unsigned k = 0; k < i->n_actions; k++)
+		for (const struct rg_meta_action *a = from->actions; a < from->actions + from->n_actions; a++)
+			if (a->depth == i->actions[k].depth && !strcmp(a->name, i->actions[k].name))
+				i->actions[k].timeout_s = a->timeout_s;
+	for (unsigned k = 0; k < i->meta->n_params; k++) {
+		const char *value = rg_inst_value(from, i->values[k].name);
+		char *copy;
+
+		if (same_text(value, i->values[k].value) || !concerns_later_actions(i, k))
+			continue;
+		copy = value ? strdup(value) : NULL;
+		if (value && !copy)
+			return -ENOMEM;
+		free(i->values[k].value);
+		i->values[k].value = copy;
+	}
+	return 0;
+}
+
+int rg_delta_take_settings(struct rg_inst *old, struct rg_inst *now)
+{
+	for (struct rg_inst *i = old; i; i = rg_inst_walk(old, i)) {
+		struct rg_inst *same = now;
+
+		while (same && (same->key_hash != i->key_hash || strcmp(same->key, i->key) != 0 || same->type != i->type ||
+				       !same_text(same->res_id, i->res_id)))
+			same = rg_inst_walk(now, same);
+		if (same && take_settings(i, same) < 0)
+			return -ENOMEM;
+	}
+	return 0;
 }
 
 static enum difference least_difference(struct rg_inst *old, const struct rg_inst *i)

@@ -6,9 +6,9 @@
 #include "rg_tree.h"
 
 enum rg_delta_kind {
-	RG_SAME,		/* nothing to do; the new tree takes the old one's run state */
-	RG_PARTS,		/* steps to take: stops in the old tree, then starts in the new one */
-	RG_WHOLE		/* the root itself is another: the service must be restarted */
+	RG_SAME, /* nothing to do; the new tree takes the old one's run state */
+	RG_PARTS, /* steps to take: stops in the old tree, then starts in the new one */
+	RG_WHOLE /* the root itself is another: the service must be restarted */
 };
 
 /*
@@ -29,6 +29,12 @@ enum rg_delta_kind rg_delta(struct rg_inst *old, struct rg_inst *now, struct rg_
  * by that. Returns whether any such name is a former one.
  */
 bool rg_delta_keep_names(struct rg_inst *now);
+
+/*
+ * A tree that may be active takes over the timeouts of `now`, and the settings that concern only stops and checks. They then
+ * count for its next stop. Each tree may be NULL. 0 or -ENOMEM.
+ */
+int rg_delta_take_settings(struct rg_inst *old, struct rg_inst *now);
 
 /*
  * Appends the steps that ask the new and changed resources of `now` whether they accept their definitions. The list ends with

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+/* COMPAT: identities as protocol 7 knows them. Its members compute the same, so this table never changes. */
 #include "rg_identity.h"
 
 #include <arpa/inet.h>
@@ -49,21 +50,6 @@ static const struct kind {
 	{ .type = "gnbd_export" },
 	{ .type = "iscsi" },
 };
-
-const struct clu_node *rg_definition(const struct rg_defs *defs, const struct clu_node *x)
-{
-	static const char *const attrs[] = { "name", "address", "mountpoint", "device", "resource", "md_dev", "file",
-		"InstanceName", "SID", "instance" };
-	const char *ref = clu_node_attr(x, "ref");
-
-	for (size_t k = 0; ref && k < sizeof(attrs) / sizeof(attrs[0]); k++) {
-		const struct clu_node *def = rg_defs_first(defs, clu_node_name(x), attrs[k], ref);
-
-		if (def && clu_node_parent(def) == rg_defs_resources(defs))
-			return def;
-	}
-	return x;
-}
 
 bool rg_is_disk(const char *device)
 {
@@ -176,14 +162,9 @@ bool rg_names_identity(const struct rg_policy *p, const char *identity, enum rg_
 	return rg_identities(p, is_wanted, &(struct wanted){ identity, ret_sharing });
 }
 
-static bool is_volume_of(const char *volume, const char *group)
-{
-	return !strncmp(group, "lvm:", strlen("lvm:")) && !strncmp(volume, group, strlen(group)) && volume[strlen(group)] == '/';
-}
-
 bool rg_identities_overlap(const char *a, const char *b)
 {
-	return !strcmp(a, b) || is_volume_of(a, b) || is_volume_of(b, a);
+	return clu_res_identities_overlap(a, b);
 }
 
 bool rg_is_disk_identity(const char *identity)

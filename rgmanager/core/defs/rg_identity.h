@@ -6,15 +6,28 @@
 #ifndef RG_IDENTITY_H
 #define RG_IDENTITY_H
 
+#include "rg_defs.h"
 #include "rg_rm.h"
 
-#define RG_IDENTITY_MAX 256
+#define RG_IDENTITY_MAX CLU_RES_IDENTITY_MAX
 
 enum rg_sharing {
 	RG_UNIQUE, /* cluster.conf names it once */
 	RG_CONTESTED, /* it can be active on one node only, and cluster.conf names it twice */
 	RG_SHARED, /* a program that cluster.conf lets run in several places */
 };
+
+struct rg_resource {
+	struct clu_res res;
+	const char *identity;
+	enum rg_sharing sharing;
+};
+
+/* Calls fn for each resource that has an identity, until that returns true. Returns whether it did. p may be NULL. */
+typedef bool rg_resource_fn(void *ctx, const struct rg_resource *r);
+bool rg_each_resource(const struct rg_policy *p, rg_resource_fn *fn, void *ctx);
+
+/* COMPAT: the rest gives the answers of protocol 7, which knows fewer spellings. */
 
 /* Of the element x below the service p. false: it has none, as a cluster file system, which many nodes may use at once. */
 bool rg_identity(const struct rg_policy *p, const struct clu_node *x, char ret[RG_IDENTITY_MAX]);
@@ -30,8 +43,6 @@ bool rg_is_disk_identity(const char *identity); /* a device has many names, so t
 bool rg_gains_disk(const struct rg_policy *old, const struct rg_policy *now); /* each may be NULL */
 bool rg_is_unlisted_disk(const struct rg_rm *rm, const char *identity); /* no service has an <fs> with this device */
 
-/* The entry of <resources> that x refers to; x itself if there is none. */
-const struct clu_node *rg_definition(const struct rg_defs *defs, const struct clu_node *x);
 bool rg_is_disk(const char *device); /* tmpfs and the like take any word as their device */
 
 #endif

@@ -12,11 +12,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "clu_conf.h"
+#include "clu_resource.h"
 
 #define RG_MAX_LEVEL 100
 
-/* What a form shows of a parameter. rgmanager acts on none of it. Each pointer may be NULL. */
+/* What a form shows of a parameter. rgmanager only spells truth values by it. Each pointer may be NULL. */
 struct rg_meta_about {
 	char *help;		/* the short description */
 	char *def;		/* what the agent assumes where it is given nothing */
@@ -72,6 +72,7 @@ struct rg_meta {
 	enum rg_processes processes;
 	bool init_on_add, destroy_on_delete;
 	bool only_with;		/* the agent has nothing to do unless a parameter with `enables` is set */
+	bool of_site;		/* a site's program with the name of its type: its attributes may mean anything */
 	bool ocf;		/* a plain OCF agent: `monitor` makes the checks */
 };
 
@@ -101,8 +102,8 @@ void rg_meta_is_ocf(struct rg_meta *m);
  * and `type` the agent, and all other attributes are the agent's parameters. 0 or -ENOMEM.
  */
 int rg_meta_as_element(struct rg_meta *m);
-#define RG_OCF_ELEMENT "ocf"
-#define RG_OCF_PROVIDER "heartbeat"	/* where the element names none */
+#define RG_OCF_ELEMENT CLU_RES_OCF
+#define RG_OCF_PROVIDER CLU_RES_OCF_PROVIDER
 
 const struct rg_meta_param *rg_meta_param(const struct rg_meta *m, const char *name);
 const struct rg_meta_child *rg_meta_child(const struct rg_meta *m, const char *type);

@@ -97,25 +97,90 @@ static void visit_unlevelled(struct rg_plan *p, struct rg_inst *c, bool stop, vi
 		visit_unlevelled(p, c->next, stop, fn);
 }
 
-void rg_plan_start(struct rg_plan *p, struct rg_inst *i)
+static void add_starts(struct rg_plan *p, struct rg_inst *i)
 {
 	rg_plan_add(p, i, RG_STEP_START, "start");
-	visit_levels(p, i, false, rg_plan_start);
-	visit_unlevelled(p, i->child, false, rg_plan_start);
+	visit_levels(p, i, false, add_starts);
+	visit_unlevelled(p, i->child, false, add_starts);
+}
+
+static void add_checks(struct rg_plan *p, struct rg_inst *i)
+{
+	rg_plan_add(p, i, RG_STEP_CHECK, NULL);
+	visit_levels(p, i, false, add_checks);
+	visit_unlevelled(p, i->child, false, add_checks);
+}
+
+static void add_stops(struct rg_plan *p, struct rg_inst *i)
+{
+	visit_unlevelled(p, i->child, true, add_stops);
+	visit_levels(p, i, true, add_stops);
+	rg_plan_add(p, i, RG_STEP_STOP, "stop");
+}
+
+static int earlier_first(const void *x, const void *y)
+{
+	const struct rg_step *a = x, *b = y;
+
+	return (a->inst->rank > b->inst->rank) - (a->inst->rank < b->inst->rank);
+}
+
+static int later_first(const void *x, const void *y)
+{
+	return earlier_first(y, x);
+}
+
+void rg_plan_sort(struct rg_plan *p, unsigned first, bool backwards)
+{
+	if (first < p->n && p->steps[first].inst->rank)
+		qsort(p->steps + first, p->n - first, sizeof(*p->steps), backwards ? later_first : earlier_first);
+}
+
+static void add_sorted(struct rg_plan *p, struct rg_inst *i, visit_fn *add)
+{
+	unsigned first = p->n;
+
+	add(p, i);
+	rg_plan_sort(p, first, add == add_stops);
+}
+
+void rg_plan_start(struct rg_plan *p, struct rg_inst *i)
+{
+	add_sorted(p, i, add_starts);
 }
 
 void rg_plan_order(struct rg_plan *p, struct rg_inst *i)
 {
-	rg_plan_add(p, i, RG_STEP_CHECK, NULL);
-	visit_levels(p, i, false, rg_plan_order);
-	visit_unlevelled(p, i->child, false, rg_plan_order);
+	add_sorted(p, i, add_checks);
 }
 
 void rg_plan_stop(struct rg_plan *p, struct rg_inst *i)
 {
-	visit_unlevelled(p, i->child, true, rg_plan_stop);
-	visit_levels(p, i, true, rg_plan_stop);
-	rg_plan_add(p, i, RG_STEP_STOP, "stop");
+	add_sorted(p, i, add_stops);
+}
+
+int rg_plan_rank(struct rg_inst *root)
+{
+	struct rg_plan by_level = { 0 };
+	struct clu_res_place **order;
+	int r;
+
+	if (!root->child)
+		return 0;
+	add_checks(&by_level, root);
+	order = by_level.error ? NULL : calloc(by_level.n, sizeof(*order));
+	r = order ? 0 : -ENOMEM;
+	for (unsigned k = 0; order && k < by_level.n; k++) {
+		order[k] = by_level.steps[k].inst->place;
+		order[k]->has_level = k && level_of(by_level.steps[k].inst, false);
+	}
+	/* The validator warns of a service that is too large to sort completely. */
+	if (order && clu_res_order(order, by_level.n) != 0)
+		for (unsigned k = 0; k < by_level.n; k++)
+			((struct rg_inst *)order[k]->user)->rank = k + 1;
+	free(order);
+	rg_plan_free(&by_level);
+	return r;
 }
 
 static void window_expire(struct rg_window *w, uint64_t now_ms)

@@ -174,18 +174,12 @@ static unsigned read_rank(const char *v)
 
 bool rg_may_be_storage(const char *type)
 {
-	static const char *const types[] = { "fs", "clusterfs", "netfs", "bind-mount", "lvm", "drbd", "mdraid", "iscsi",
-		RG_OCF_ELEMENT };
-
-	for (unsigned k = 0; k < sizeof(types) / sizeof(types[0]); k++)
-		if (!strcmp(type, types[k]))
-			return true;
-	return false;
+	return clu_res_is_storage(&(struct clu_res){ .type = clu_res_type(type, NULL) }) || !strcmp(type, CLU_RES_OCF);
 }
 
 static bool is_guest(const char *type)
 {
-	return !strcmp(type, "vm");
+	return clu_res_element_is(type, CLU_RES_GUEST);
 }
 
 static bool has_element(const struct clu_node *x, bool (*fits)(const char *type), unsigned depth)

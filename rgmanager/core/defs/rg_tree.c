@@ -46,7 +46,7 @@ static void plain(const struct build *b, const char *what, const char *value, co
 /* Without storage the other resources would write to the node's own disk. */
 static bool is_essential(const char *type)
 {
-	return rg_may_be_storage(type) || !strcmp(type, "ip");
+	return rg_may_be_storage(type) || clu_res_element_is(type, CLU_RES_ADDRESS);
 }
 
 /* This node does not have the agent. */
@@ -77,6 +77,9 @@ static struct rg_inst *inst_free(struct rg_inst *i)
 	free(i->actions);
 	free(i->key);
 	free(i->identity);
+	free(i->res_id);
+	free(i->ocf_name);
+	free(i->place);
 	clu_conf_unref(i->conf);
 	free(i);
 	return NULL;
@@ -132,6 +135,11 @@ const char *rg_inst_value(const struct rg_inst *i, const char *param)
 		if (!strcmp(i->values[k].name, param))
 			return i->values[k].value;
 	return NULL;
+}
+
+const char *rg_inst_field(const struct rg_inst *i, enum clu_res_field field)
+{
+	return i->type->attrs[field] ? rg_inst_value(i, i->type->attrs[field]) : NULL;
 }
 
 /* <resource-defaults><TYPE attr=.../>: replaces defaults and ends inheritance, never for primary or unique ones. */
@@ -374,20 +382,42 @@ static bool name_it(struct build *b, struct rg_inst *i)
 	return !b->nomem;
 }
 
-static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *x)
+static char *copy(struct build *b, const char *text)
 {
+	char *own = text ? strdup(text) : NULL;
+
+	b->nomem = b->nomem || (text && !own);
+	return own;
+}
+
+static bool identify(struct build *b, struct rg_inst *i, const struct clu_node *x, const struct clu_node *def)
+{
+	const struct clu_res res = clu_res_of(def, rg_defs_defaults(b->defs));
 	char identity[RG_IDENTITY_MAX];
 
-	if (rg_identity(b->policy, x, identity) && !(i->identity = strdup(identity)))
-		b->nomem = true;
+	if (rg_identity(b->policy, x, identity))
+		i->identity = copy(b, identity);
+	if (b->policy->role != RG_ROLE_COPY && clu_res_identity(&res, identity))
+		i->res_id = copy(b, identity);
+	if (!strcmp(i->meta->type, CLU_RES_OCF))
+		i->ocf_name = copy(b, clu_node_attr(def, CLU_RES_OCF_NAME));
+	i->type = res.type;
+	i->exclusive = i->res_id && clu_res_is_exclusive(&res);
+	i->read_only = clu_res_is_read_only(&res);
+	i->device = clu_res_device(&res) ? rg_inst_field(i, CLU_RES_SUBJECT) : NULL;
+	i->address = clu_res_address(&res) ? rg_inst_field(i, CLU_RES_SUBJECT) : NULL;
+	i->place = malloc(sizeof(*i->place));
+	if (i->place)
+		*i->place = (struct clu_res_place){ res, x, i->parent ? i->parent->place : NULL, .user = i };
+	b->nomem = b->nomem || !i->place;
 	return !b->nomem;
 }
 
 static bool is_fs_device(const struct rg_meta *m, const char *param)
 {
-	const struct rg_meta_param *p = rg_meta_param(m, param);
+	const struct rg_meta_param *p = strcmp(param, "device") ? NULL : rg_meta_param(m, param);
 
-	return !strcmp(m->type, "fs") && !strcmp(param, "device") && p && !p->primary;
+	return p && !p->primary && clu_res_element_is(m->type, CLU_RES_MOUNT) && !clu_res_element_has(m->type, CLU_RES_CLUSTERED);
 }
 
 static bool may_be_shared(const struct rg_meta *m, const char *param)
@@ -396,7 +426,7 @@ static bool may_be_shared(const struct rg_meta *m, const char *param)
 		return true;
 	if (!strcmp(m->type, RG_OCF_ELEMENT))
 		return false;
-	return !strcmp(param, "mountpoint") || (!strcmp(m->type, "clusterfs") && !strcmp(param, "device"));
+	return !strcmp(param, "mountpoint") || (clu_res_element_has(m->type, CLU_RES_CLUSTERED) && !strcmp(param, "device"));
 }
 
 int rg_collision(const struct rg_defs *defs, const struct rg_meta *m, const struct clu_node *def, const struct clu_node **ret)
@@ -431,22 +461,18 @@ static bool collides(struct build *b, const struct rg_meta *m, const struct clu_
 }
 
 /* An <ocf> names its agent by attributes, also where it is only referred to. NULL: it names none. */
-static const char *ocf_type(const struct build *b, const struct clu_node *x, const char *ref, char *ret, size_t size)
+static const char *agent_of(const struct build *b, const struct clu_node *x, const char *ref, char ret[CLU_RES_AGENT_MAX])
 {
-	const struct clu_node *d = ref ? rg_defs_first(b->defs, RG_OCF_ELEMENT, "name", ref) : x;
-	const char *provider = clu_node_attr(d, "provider"), *type = clu_node_attr(d, "type");
-
-	if (!d || !type)
-		return NULL;
-	snprintf(ret, size, "ocf:%s:%s", provider ? provider : RG_OCF_PROVIDER, type);
-	return ret;
+	if (ref && !strcmp(clu_node_name(x), CLU_RES_OCF))
+		x = rg_defs_first(b->defs, CLU_RES_OCF, "name", ref);
+	return x ? clu_res_agent(x, ret) : NULL;
 }
 
 /* The agent's metadata; NULL, said why, when there is none. */
 static const struct rg_meta *find_meta(struct build *b, const struct clu_node *x, const char *ref)
 {
-	char name[256];
-	const char *type = strcmp(clu_node_name(x), RG_OCF_ELEMENT) ? clu_node_name(x) : ocf_type(b, x, ref, name, sizeof(name));
+	char name[CLU_RES_AGENT_MAX];
+	const char *type = agent_of(b, x, ref, name);
 	const char *why = "has no resource agent of this type";
 	const struct rg_meta *m = type ? b->reg->lookup(b->reg->ctx, type, &why) : NULL;
 
@@ -466,7 +492,9 @@ static const char *own_mountpoint(const struct rg_inst *i)
 {
 	const struct rg_meta_param *p = rg_meta_param(i->meta, "mountpoint");
 
-	return p && p->single && strcmp(i->meta->type, RG_OCF_ELEMENT) != 0 ? i->values[p - i->meta->params].value : NULL;
+	if (!strcmp(i->meta->type, CLU_RES_OCF))
+		return rg_inst_field(i, CLU_RES_MOUNTPOINT);
+	return p && p->single ? i->values[p - i->meta->params].value : NULL;
 }
 
 static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const struct clu_node *x)
@@ -500,7 +528,7 @@ static struct rg_inst *build_one(struct build *b, struct rg_inst *parent, const 
 	i->parent = parent;
 	i->is_inline = !ref;
 	read_place_attrs(i, x);
-	if (!fill_values(b, i, def) || !copy_actions(b, i, def) || !name_it(b, i) || !identify(b, i, x))
+	if (!fill_values(b, i, def) || !copy_actions(b, i, def) || !name_it(b, i) || !identify(b, i, x, def))
 		return inst_free(i);
 	find_checks(i);
 	i->mountpoint = own_mountpoint(i);
@@ -570,13 +598,12 @@ static void clear_shared_non_critical(struct build *b, struct rg_inst *root, con
 
 static bool can_replicate(struct build *b, const struct rg_inst *outer)
 {
-	static const char *const actions[] = { "start", "stop", "position", "promote", "demote", "follow", "sync" };
 	char why[160];
 
-	for (size_t k = 0; k < sizeof(actions) / sizeof(actions[0]); k++)
-		if (rg_inst_action(outer, actions[k]) < 0) {
+	for (const char *const *action = clu_res_replica_actions; *action; action++)
+		if (rg_inst_action(outer, *action) < 0) {
 			snprintf(why, sizeof(why), "has an agent for <%.60s> without the action %s, which replication= needs",
-				outer->meta->type, actions[k]);
+				outer->meta->type, *action);
 			no_agent(b, b->service, outer->meta->type, why);
 			return false;
 		}
@@ -617,6 +644,11 @@ int rg_tree_build(const struct rg_policy *p, const struct rg_registry *reg,
 	if (root) {
 		build_children(&b, root, p->xml, 1);
 		clear_shared_non_critical(&b, root, p->xml);
+		b.nomem = b.nomem || rg_plan_rank(root) < 0;
+	}
+	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i)) {
+		free(i->place);
+		i->place = NULL;
 	}
 	if (root && p->role)
 		root = take_role(&b, root);

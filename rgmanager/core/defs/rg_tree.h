@@ -7,6 +7,7 @@
 #ifndef RG_TREE_H
 #define RG_TREE_H
 
+#include "clu_resource_order.h"
 #include "rg_meta.h"
 #include "rg_rm.h"
 
@@ -33,8 +34,14 @@ struct rg_inst {
 	const struct rg_meta *meta;
 	struct rg_inst *parent, *child, *next;	/* children in tree order */
 	char *key;		/* TYPE:FIRST-PARAMETER: identity, and what agents and people see */
-	char *identity;		/* rg_identity.h; NULL: it has none */
-	const char *mountpoint;	/* of a file system; else NULL */
+	char *identity;		/* rg_identity(); NULL: it has none */
+	const struct clu_res_type *type;
+	char *res_id;		/* clu_res_identity(); NULL: it has none */
+	char *ocf_name;		/* CLU_RES_OCF_NAME; NULL: not given */
+	const char *mountpoint, *device, *address;	/* each NULL where it has none */
+	bool exclusive, read_only;
+	unsigned rank;		/* its place in the start order, from 1; 0 in a tree that start levels alone order */
+	struct clu_res_place *place;	/* only while the tree is built */
 	uint32_t key_hash;	/* most keys differ in it: they are compared for all resources with each program that runs */
 	struct rg_value *values;	/* one per parameter of meta, in its order */
 	struct rg_meta_action *actions;	/* metadata with the overrides of <action> */
@@ -108,6 +115,7 @@ static inline const char *rg_check_action(const struct rg_inst *i)
 
 struct rg_inst *rg_independent_part(struct rg_inst *i);	/* the nearest independent subtree around it; NULL: none */
 struct rg_inst *rg_tree_find_identity(struct rg_inst *root, const char *identity);	/* NULL: none; root may be NULL */
+const char *rg_inst_field(const struct rg_inst *i, enum clu_res_field field);
 const char *rg_inst_value(const struct rg_inst *i, const char *param);
 
 /* Index of the action, -1 when the agent does not have it (it then counts as done). */
@@ -142,6 +150,10 @@ void rg_plan_start(struct rg_plan *p, struct rg_inst *i);
 void rg_plan_stop(struct rg_plan *p, struct rg_inst *i);
 /* All instances in start order, for checks. */
 void rg_plan_order(struct rg_plan *p, struct rg_inst *i);
+/* Puts the steps from `first` on into the order of their ranks, or its reverse. */
+void rg_plan_sort(struct rg_plan *p, unsigned first, bool backwards);
+/* Sets the ranks of a tree whose resources have their places. 0 or -ENOMEM. */
+int rg_plan_rank(struct rg_inst *root);
 void rg_plan_add(struct rg_plan *p, struct rg_inst *i, enum rg_step_kind kind, const char *action);
 void rg_plan_free(struct rg_plan *p);
 const char *rg_step_name(enum rg_step_kind kind);

@@ -25,7 +25,7 @@ static const char *script_words(const struct rg_inst *i, const char *tail, const
 {
 	const char *line = last;
 
-	if (strcmp(i->meta->type, "script") != 0 || last == tail || last[-1] != '\n' || !strstr(last, ": returned "))
+	if (i->type->kind != CLU_RES_SCRIPT || last == tail || last[-1] != '\n' || !strstr(last, ": returned "))
 		return NULL;
 	for (line--; line > tail && line[-1] != '\n';)
 		line--;

@@ -6,6 +6,7 @@
  *     validate   its new and changed resources may refuse; it then runs on as it is, and they are asked again later
  *     apply      what has changed restarts in place (rg_delta.h); or all of it does, after the services that need it
  */
+#include <errno.h>
 #include <string.h>
 
 #include "rg_exec_priv.h"
@@ -51,6 +52,8 @@ void rg_change_validated(struct rg *rg, struct rg_svc *s)
 	l->change = l->op.failed ? RG_CHANGE_NONE : RG_CHANGE_VALID;
 	if (l->op.failed)
 		rg_look_later(rg);
+	else if (rg_delta_take_settings(l->tree, l->next) < 0)
+		rg->error = -ENOMEM;
 }
 
 static bool gains_resources(const struct rg_local *l)

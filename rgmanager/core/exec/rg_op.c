@@ -15,10 +15,20 @@
 
 static void op_end(struct rg *rg, struct rg_svc *s);
 
+/* An operator may have moved what was started here, so a look is a probe on the owner too. */
+static struct rg_meta_action action_of(const struct rg_svc *s, const struct rg_step *st)
+{
+	struct rg_meta_action a = st->inst->actions[st->action];
+
+	if (s->local->op.kind != RG_OP_CHECK)
+		a.interval_s = 0;
+	return a;
+}
+
 uint64_t rg_agent_run(struct rg *rg, const struct rg_svc *s, const struct rg_step *st, const struct rg_call *call)
 {
 	const struct rg_inst *i = st->inst;
-	const struct rg_meta_action *a = &i->actions[st->action];
+	const struct rg_meta_action action = action_of(s, st), *a = &action;
 	const char *argv[RG_AGENT_ARGV];
 	struct clu_run run = { .argv = argv, .name = i->key, .grace_ms = call->grace_ms };
 	struct clu_buf cgroup = CLU_BUF_INIT;
@@ -158,6 +168,8 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		begin_start(rg, s);
 		break;
 	case RG_OP_STOP:
+		if ((l->stop_failed || l->init_failed) && rg_delta_take_settings(l->tree, l->next) < 0)
+			rg->error = -ENOMEM;
 		l->stop_failed = false;
 		lack = rg_resume_lack(rg, s);
 		op->failed = op->stuck = lack != NULL;

@@ -18,7 +18,7 @@ void rg_search_plan(const struct rg *rg, struct rg_svc *s)
 	struct rg_local *l = s->local;
 
 	for (struct rg_inst *i = l->tree; i; i = rg_inst_walk(l->tree, i))
-		if (!strcmp(i->meta->type, "vm"))
+		if (clu_res_element_is(i->meta->type, CLU_RES_GUEST))
 			rg_plan_add(&l->op.plan, i, RG_STEP_CHECK, rg_check_action(i));
 		else if (s->was_unmanaged && s->policy && !s->policy->has_guest && rg_is_sole_writer(rg, s, i))
 			rg_plan_add(&l->op.plan, i, RG_STEP_VALIDATE, "unmounted");

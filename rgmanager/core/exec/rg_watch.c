@@ -59,10 +59,10 @@ void rg_check_at(struct rg_local *l, struct rg_inst *i, uint64_t due_ms)
 	l->next_check_ms = 0;
 }
 
-/* Agents call their floating address "address" (ip) or "ip" (IPaddr2 and its kin). */
+/* Agents outside of the table of types mostly call their floating address "address" or "ip". */
 static bool has_address(const struct rg_inst *i, const void *bytes, size_t len)
 {
-	const char *value = rg_inst_value(i, "address");
+	const char *value = i->address ? i->address : rg_inst_value(i, "address");
 	char text[INET6_ADDRSTRLEN];
 	struct in6_addr own;
 

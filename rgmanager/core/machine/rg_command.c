@@ -340,7 +340,7 @@ static void op_failback(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 	move.nodeid = rg_better_node(&rg->cluster, s, NULL);
 	if (code != RG_ESUCCESS || !move.nodeid) {
 		done(rg, from, m, code, s->owner, code ? why : "no better node can run it; clusvcadm --why gives the reason for each");
-	} else if (!strcmp(clu_node_name(s->policy->xml), "vm")) {
+	} else if (clu_res_element_is(clu_node_name(s->policy->xml), CLU_RES_GUEST)) {
 		move.code = RG_V_MIGRATE;
 		op_migrate(rg, s, from, &move);
 	} else {

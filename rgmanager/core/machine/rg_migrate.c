@@ -17,7 +17,7 @@ bool rg_migrates_unasked(const struct rg_svc *s)
 bool rg_migrate(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
 {
 	if (s->state != RG_STARTED || !s->policy ||
-		strcmp(clu_node_name(s->policy->xml), "vm") != 0)
+		!clu_res_element_is(clu_node_name(s->policy->xml), CLU_RES_GUEST))
 		return false;
 	rg_svc_apply(rg, s, RG_E_TASK, s->owner, "%s", why);
 	s->req_verb = RG_V_MIGRATE;

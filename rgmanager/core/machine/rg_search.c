@@ -93,7 +93,7 @@ static void adopt(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 static void found(struct rg *rg, struct rg_svc *s, const struct rg_node *n)
 {
 	const char *node = rg_node_name(rg, n->nodeid);
-	bool is_guest = !strcmp(clu_node_name(s->policy->xml), "vm");
+	bool is_guest = clu_res_element_is(clu_node_name(s->policy->xml), CLU_RES_GUEST);
 
 	if (s->state == RG_STOPPING) {
 		rg_route_pass_over(s, s->owner);

@@ -157,7 +157,7 @@ static void waits_lengthen_a_deadline_and_never_shorten_it(void **state)
 	struct rg_meta_param params[] = { { .name = (char *)"startup_wait" }, { .name = (char *)"shutdown_wait" } };
 	struct rg_value values[] = { { params[0].name, (char *)"900", true }, { params[1].name, (char *)"5", true } };
 	struct rg_meta meta = { .params = params, .n_params = 2 };
-	struct rg_inst i = { .meta = &meta, .values = values };
+	struct rg_inst i = { .meta = &meta, .type = clu_res_type("mysql", NULL), .values = values };
 	struct rg_meta_action start = { .name = (char *)"start", .timeout_s = 100 };
 	struct rg_meta_action stop = { .name = (char *)"stop", .timeout_s = 100 };
 

@@ -17,7 +17,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clu_clock.h"
 #include "clu_stdout.h"
+#include "ip_keeper.h"
 #include "ip_metadata.h"
 #include "ip_owner.h"
 #include "ip_params.h"
@@ -130,31 +132,42 @@ static int here_already(struct hwip *h, const struct ip_params *p, struct hwip_l
 	return r;
 }
 
-static int do_start(struct hwip *h, const struct ip_params *p)
+static int announce(const struct ip_params *p, const struct hwip_link *link)
+{
+	int r = hwip_announce(&p->address, link, why, sizeof(why));
+
+	if (r == 0 && link->has_arp)
+		announce_again(&p->address, link->ifindex);
+	return r;
+}
+
+static int add(struct hwip *h, const struct ip_params *p)
 {
 	struct hwip_choice choice = { .only = p->only, .need_carrier = p->monitor_link };
-	struct hwip_addr a = p->address;
+	struct hwip_kept k = { .addr = p->address, .deprecated = true };
+	int r = hwip_choose(h, &p->address, &choice, &k.link, &k.addr.prefix, why, sizeof(why));
+
+	if (r == 0)
+		r = hwip_probe(&k.addr, &k.link, p->duplicate_wait_ms, why, sizeof(why));
+	if (r == 0)
+		r = hwip_kept_put(h, &k, why, sizeof(why));
+	if (r == 0) {
+		record(p);
+		r = announce(p, &k.link);
+	}
+	if (r == 0 && !p->disable_rdisc)
+		nudge_rdisc();
+	return r;
+}
+
+static int do_start(struct hwip *h, const struct ip_params *p)
+{
 	struct hwip_link link;
 	int r = here_already(h, p, &link);
 
-	if (r != -EADDRNOTAVAIL)
-		return r == 0 ? OCF_SUCCESS : complain(OCF_ERR_GENERIC);
-	r = hwip_choose(h, &p->address, &choice, &link, &a.prefix, why, sizeof(why));
-	if (r == 0)
-		r = hwip_probe(&a, &link, p->duplicate_wait_ms, why, sizeof(why));
-	if (r == 0)
-		r = hwip_add_secondary(h, &a, link.ifindex, why, sizeof(why));
-	if (r == 0) {
-		record(p);
-		r = hwip_announce(&a, &link, why, sizeof(why));
-	}
-	if (r < 0)
-		return complain(ocf_code(r));
-	if (link.has_arp)
-		announce_again(&a, link.ifindex);
-	if (!p->disable_rdisc)
-		nudge_rdisc();
-	return OCF_SUCCESS;
+	if (r == -EADDRNOTAVAIL)
+		r = add(h, p);
+	return r == 0 ? OCF_SUCCESS : complain(ocf_code(r));
 }
 
 static int forget(const struct ip_params *p)
@@ -229,6 +242,31 @@ static int do_status(struct hwip *h, const struct ip_params *p)
 	return r == 0 ? OCF_SUCCESS : complain(OCF_NOT_RUNNING);
 }
 
+static int restore(struct hwip *h, const struct ip_params *p)
+{
+	struct hwip_link link;
+	int r = here_already(h, p, &link);
+
+	if (r == -EADDRNOTAVAIL)
+		return add(h, p);
+	if (r == 0)
+		r = self_test(&p->address);
+	return r == 0 ? announce(p, &link) : r;
+}
+
+/* After a failed check. rgmanager asks only the owner of a service that is not frozen. Success spares the service a restart. */
+static int do_recover(struct hwip *h, const struct ip_params *p)
+{
+	uint64_t until_us = clu_clock_us(CLOCK_MONOTONIC) + p->link_grace_s * UINT64_C(1000000), now_us;
+	int changes = hwip_changes_open(), r; /* after an error the wait takes its whole time */
+
+	while (hwip_is_transient(r = restore(h, p)) && (now_us = clu_clock_us(CLOCK_MONOTONIC)) < until_us)
+		hwip_changes_wait(changes, (int)((until_us - now_us) / 1000 + 1));
+	if (changes >= 0)
+		close(changes);
+	return r == 0 ? OCF_SUCCESS : complain(ocf_code(r));
+}
+
 /* rgmanager asks before it stops the former address, so a mistyped one is found in time. A missing link is no such mistake. */
 static int do_validate(struct hwip *h, const struct ip_params *p)
 {
@@ -258,6 +296,7 @@ static const struct {
 	{ "stop", do_stop, OCF_SUCCESS },
 	{ "status", do_status, OCF_NOT_RUNNING },
 	{ "monitor", do_status, OCF_NOT_RUNNING },
+	{ "recover", do_recover, OCF_ERR_GENERIC },
 	{ "validate-all", do_validate, OCF_ERR_ARGS },
 	{ "verify-all", do_validate, OCF_ERR_ARGS },
 };
@@ -282,7 +321,7 @@ static int run_action(const char *name)
 		if (strcmp(actions[i].name, name) == 0)
 			break;
 	if (i == sizeof(actions) / sizeof(actions[0])) {
-		snprintf(why, sizeof(why), "action \"%.40s\": is unknown; use start, stop, status, monitor, "
+		snprintf(why, sizeof(why), "action \"%.40s\": is unknown; use start, stop, status, monitor, recover, "
 			"meta-data or validate-all", name);
 		return complain(OCF_ERR_UNIMPLEMENTED);
 	}
@@ -297,7 +336,7 @@ static int run_action(const char *name)
 
 static void usage(FILE *f)
 {
-	fprintf(f, "usage: ip start|stop|status|monitor|meta-data|validate-all\n"
+	fprintf(f, "usage: ip start|stop|status|monitor|recover|meta-data|validate-all\n"
 		"Resource agent of rgmanager: parameters come as OCF_RESKEY_NAME in the environment.\n"
 		"  -h, --help     this text\n  -V, --version  the version\n");
 }

@@ -107,6 +107,7 @@ static void link_fill(struct rtnl_link *l, struct hwip_link *ret)
 	snprintf(ret->name, sizeof(ret->name), "%s", rtnl_link_get_name(l));
 	ret->up = flags & IFF_UP;
 	ret->running = ret->up && (flags & IFF_RUNNING) && (oper == IF_OPER_UP || oper == IF_OPER_UNKNOWN);
+	ret->carrier = ret->up && (flags & (IFF_LOWER_UP | IFF_DORMANT)) == IFF_LOWER_UP;
 	if (len > 0 && len <= sizeof(ret->hwaddr)) {
 		memcpy(ret->hwaddr, nl_addr_get_binary_addr(hw), len);
 		ret->hwaddr_len = len;
@@ -240,7 +241,7 @@ static unsigned shared_prefix(const struct hwip_addr *have, const struct hwip_ad
 }
 
 /* The kernel lists a device's IPv4 addresses from the oldest, and its IPv6 addresses from the newest. */
-static bool has_older_neighbour(struct rtnl_addr *ra)
+static bool has_older(struct rtnl_addr *ra, bool in_its_network)
 {
 	struct nl_object *(*older)(struct nl_object *) = rtnl_addr_get_family(ra) == AF_INET ? nl_cache_get_prev : nl_cache_get_next;
 	/* An autoconfigured address may be older than the node's static one. Floating ones are added without DAD. */
@@ -252,25 +253,61 @@ static bool has_older_neighbour(struct rtnl_addr *ra)
 	for (struct nl_object *o = older((struct nl_object *)ra); o; o = older(o)) {
 		struct rtnl_addr *other = (struct rtnl_addr *)o;
 
-		if (rtnl_addr_get_ifindex(other) == rtnl_addr_get_ifindex(ra) && addr_fill(other, &have) && shared_prefix(&have, &a) &&
+		if (rtnl_addr_get_ifindex(other) == rtnl_addr_get_ifindex(ra) && addr_fill(other, &have) && have.family == a.family &&
+			(in_its_network ? shared_prefix(&have, &a) != 0 : rtnl_addr_get_scope(other) == RT_SCOPE_UNIVERSE) &&
 			(any_kind || (rtnl_addr_get_flags(other) & IFA_F_PERMANENT)))
 			return true;
 	}
 	return false;
 }
 
-bool hwip_is_first(struct hwip *h, const struct hwip_addr *a)
+static enum hwip_rank rank(struct rtnl_addr *ra)
+{
+	const char *label = rtnl_addr_get_label(ra);
+	bool is_host = rtnl_addr_get_prefixlen(ra) == (rtnl_addr_get_family(ra) == AF_INET ? 32 : 128);
+
+	if (!(rtnl_addr_get_flags(ra) & IFA_F_PERMANENT))
+		return HWIP_PRIMARY;
+	if (has_older(ra, true))
+		return HWIP_SECONDARY;
+	return (label && strchr(label, ':')) || (is_host && has_older(ra, false)) ? HWIP_ALIAS : HWIP_PRIMARY;
+}
+
+enum hwip_rank hwip_rank_of(struct hwip *h, const struct hwip_addr *a, int ifindex)
 {
 	struct nl_cache *cache;
 	struct rtnl_addr *ra;
-	bool first;
+	enum hwip_rank found;
 
 	if (addresses(h, &cache, NULL, 0) < 0)
-		return false;
-	ra = next_match(cache, NULL, a, 0);
-	first = ra && (!(rtnl_addr_get_flags(ra) & IFA_F_PERMANENT) || !has_older_neighbour(ra));
+		return HWIP_ABSENT;
+	ra = next_match(cache, NULL, a, ifindex);
+	found = ra ? rank(ra) : HWIP_ABSENT;
 	nl_cache_free(cache);
-	return first;
+	return found;
+}
+
+int hwip_place_of(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size)
+{
+	char text[HWIP_TEXT_MAX];
+	struct nl_cache *cache;
+	struct rtnl_addr *ra;
+	int place = addresses(h, &cache, why, size);
+
+	if (place < 0)
+		return place;
+	hwip_format(a, text);
+	ra = next_match(cache, NULL, a, ifindex);
+	if (ra)
+		place = rtnl_addr_get_flags(ra) & IFA_F_DADFAILED ? duplicate(text, "its device", why, size) : HWIP_ON_ITS_DEVICE;
+	while ((place == HWIP_NOWHERE || place == HWIP_ON_SILENT_DEVICE) && (ra = next_match(cache, (struct nl_object *)ra, a, 0))) {
+		struct hwip_link link = { .has_arp = true };
+
+		(void)hwip_link_get(h, NULL, rtnl_addr_get_ifindex(ra), &link, NULL, 0);
+		place = link.has_arp ? HWIP_ON_OTHER_DEVICE : HWIP_ON_SILENT_DEVICE;
+	}
+	nl_cache_free(cache);
+	return place;
 }
 
 struct candidate {
@@ -391,7 +428,7 @@ static int already(struct hwip *h, const struct hwip_addr *a, int ifindex, char 
 		"%s: is on device %s already; remove it there first (\"ip address del\")", text, link.name);
 }
 
-static int add(struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, bool deprecated, char *why, size_t size)
+int hwip_replace(struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, bool deprecated, char *why, size_t size)
 {
 	char text[HWIP_TEXT_MAX];
 	struct rtnl_addr *ra;
@@ -404,19 +441,16 @@ static int add(struct hwip *h, const struct hwip_addr *a, int ifindex, const cha
 	if (label && (!*label || strlen(label) >= IF_NAMESIZE))
 		return fail(-EINVAL, why, size,
 			"%s: label \"%.60s\" must have 1 to 15 characters; shorten it", text, label);
-	r = already(h, a, ifindex, why, size);
-	if (r != 0)
-		return r < 0 ? r : 0;
 	ra = addr_make(a, ifindex, label);
 	if (!ra)
 		return fail(-ENOMEM, why, size, "%s: out of memory; free some", text);
-	if (deprecated) {
+	if (deprecated && a->family == AF_INET6) {
 		rtnl_addr_set_preferred_lifetime(ra, 0);
 		rtnl_addr_set_valid_lifetime(ra, UINT32_MAX);
 	}
-	r = rtnl_addr_add(h->sock, ra, NLM_F_EXCL);
+	r = rtnl_addr_add(h->sock, ra, NLM_F_REPLACE);
 	rtnl_addr_put(ra);
-	if (r == 0 || r == -NLE_EXIST)
+	if (r == 0)
 		return 0;
 	/* Missing rights are NLE_PERM. */
 	if (a->family == AF_INET6 && (r == -NLE_NOACCESS || r == -NLE_OPNOTSUPP || r == -NLE_AF_NOSUPPORT))
@@ -429,12 +463,11 @@ static int add(struct hwip *h, const struct hwip_addr *a, int ifindex, const cha
 int hwip_add(
 	struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, char *why, size_t size)
 {
-	return add(h, a, ifindex, label, false, why, size);
-}
+	int r = already(h, a, ifindex, why, size);
 
-int hwip_add_secondary(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size)
-{
-	return add(h, a, ifindex, NULL, a->family == AF_INET6, why, size);
+	if (r != 0)
+		return r < 0 ? r : 0;
+	return hwip_replace(h, a, ifindex, label, false, why, size);
 }
 
 /*

@@ -51,6 +51,7 @@ struct hwip_link {
 	char name[IF_NAMESIZE];
 	bool up;		/* administratively up */
 	bool running;		/* has a carrier: IFF_RUNNING and operstate up or unknown */
+	bool carrier;		/* the carrier itself, which `running` follows up to a second later */
 	bool has_arp;		/* Ethernet with neighbours to tell; false for lo, tun and the like */
 	uint8_t hwaddr[HWIP_HWADDR_MAX];
 	unsigned hwaddr_len;
@@ -74,11 +75,21 @@ int hwip_link_get(
 int hwip_find(struct hwip *h, const struct hwip_addr *a, struct hwip_link *ret, unsigned *ret_prefix,
 	char *why, size_t size);
 
-/*
- * Is the address here, and not an addition to an older address of its network on its device? hwip_choose() places every
- * floating address beside such a one. An address with a lease counts as a first one.
- */
-bool hwip_is_first(struct hwip *h, const struct hwip_addr *a);
+/* How an address of this machine relates to the older ones of its device. */
+enum hwip_rank {
+	HWIP_ABSENT,
+	HWIP_SECONDARY, /* an older one is in its network; hwip_choose() places every address so */
+	HWIP_ALIAS, /* the first of its network, but it has a label or is a host address beside another one */
+	HWIP_PRIMARY, /* the first of its network, or it has a lease */
+};
+
+enum hwip_rank hwip_rank_of(struct hwip *h, const struct hwip_addr *a, int ifindex); /* ifindex 0: on any device */
+
+/* A router that is also a real server has the address on lo or a tunnel too. Such a device answers no neighbour. */
+enum hwip_place { HWIP_NOWHERE, HWIP_ON_SILENT_DEVICE, HWIP_ON_OTHER_DEVICE, HWIP_ON_ITS_DEVICE };
+
+/* An enum hwip_place, or negative errno as of hwip_find(). */
+int hwip_place_of(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size);
 
 struct hwip_choice {
 	const char *only;	/* consider only this device; NULL = all */
@@ -106,10 +117,10 @@ int hwip_add(
 	struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, char *why, size_t size);
 
 /*
- * The same for a device that has an address of this network. The new one is not chosen as the source of connections:
- * IPv4 keeps to the first address by itself, and an IPv6 address is added as deprecated.
+ * Adds the address or changes it, whichever other device has it too. The kernel chooses the newest IPv6 address as the source of
+ * connections, unless it is deprecated. IPv4 keeps to the first address by itself.
  */
-int hwip_add_secondary(struct hwip *h, const struct hwip_addr *a, int ifindex, char *why, size_t size);
+int hwip_replace(struct hwip *h, const struct hwip_addr *a, int ifindex, const char *label, bool deprecated, char *why, size_t size);
 
 /*
  * Takes it away from the device (ifindex 0: from all), with whatever prefix; other
@@ -134,9 +145,14 @@ int hwip_announce(const struct hwip_addr *a, const struct hwip_link *link, char 
  * wait_ms, which is also the time listened: BLOCKS so long when nobody answers.
  * The address must not be on this machine yet. 0: no answer (or wait_ms 0, or a
  * link without neighbours: not asked); -EADDRINUSE: `why` names the holder's
- * hardware address.
+ * hardware address. An answer that only a switch gives does not count; finding that out takes wait_ms again, at least 0.2 s.
  */
 int hwip_probe(
 	const struct hwip_addr *a, const struct hwip_link *link, unsigned wait_ms, char *why, size_t size);
+/* The same. With -EADDRINUSE, ret_mac is the holder. */
+int hwip_probe_holder(const struct hwip_addr *a, const struct hwip_link *link, unsigned wait_ms, uint8_t ret_mac[6], char *why,
+	size_t size);
+/* Sends one probe and waits for no answer. 0 or negative errno. */
+int hwip_send_probe(const struct hwip_addr *a, const struct hwip_link *link);
 
 #endif

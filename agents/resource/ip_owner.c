@@ -34,7 +34,7 @@ bool ip_belongs_to_node(struct hwip *h, const struct hwip_addr *a)
 {
 	char path[PATH_MAX];
 
-	return access(record_of(a, path), F_OK) < 0 && hwip_is_first(h, a);
+	return access(record_of(a, path), F_OK) < 0 && hwip_rank_of(h, a, 0) >= HWIP_ALIAS;
 }
 
 int ip_record_floating(const struct hwip_addr *a)

@@ -7,6 +7,9 @@
 enum { ARP_REQUEST = 1, ARP_REPLY = 2 };
 enum { ND_SOLICIT = 135, ND_ADVERT = 136 };
 enum { OPT_TARGET_LINK = 2 };
+enum { ICMP4_ECHO = 8, ICMP6_ECHO = 128, ICMP6_ECHO_REPLY = 129 };
+#define ECHO_LEN 8
+#define NEXT_ICMP4 1
 #define NEXT_ICMP6 58
 #define ND_OVERRIDE 0x20
 
@@ -33,15 +36,18 @@ static uint32_t sum16(const uint8_t *p, size_t len, uint32_t sum)
 	return sum;
 }
 
-/* RFC 4443 section 2.3: pseudo header (both addresses, length, next header), then the message. */
-static uint16_t icmp6_checksum(const uint8_t *packet, size_t msg_len)
+static void put_checksum(uint8_t *field, uint32_t sum)
 {
-	uint32_t sum = sum16(packet + 8, 32, (uint32_t)msg_len + NEXT_ICMP6);
-
-	sum = sum16(packet + 40, msg_len, sum);
 	while (sum >> 16)
 		sum = (sum & 0xffff) + (sum >> 16);
-	return (uint16_t)~sum;
+	field[0] = (uint8_t)(~sum >> 8);
+	field[1] = (uint8_t)~sum;
+}
+
+/* RFC 4443 section 2.3: pseudo header (both addresses, length, next header), then the message. */
+static void put_icmp6_checksum(uint8_t *packet, size_t msg_len)
+{
+	put_checksum(packet + 42, sum16(packet + 8, 32 + msg_len, (uint32_t)msg_len + NEXT_ICMP6));
 }
 
 static size_t build_nd(enum hwip_packet kind, const struct hwip_addr *a, const uint8_t mac[6], uint8_t *p,
@@ -50,7 +56,6 @@ static size_t build_nd(enum hwip_packet kind, const struct hwip_addr *a, const u
 	bool probe = kind == HWIP_ND_PROBE;
 	size_t msg_len = probe ? 24 : 32;	/* a probe from :: carries no link-layer option */
 	uint8_t *msg = p + 40;
-	uint16_t sum;
 
 	memset(p, 0, HWIP_ND_LEN);
 	p[0] = 0x60;
@@ -79,9 +84,7 @@ static size_t build_nd(enum hwip_packet kind, const struct hwip_addr *a, const u
 		msg[25] = 1;	/* in units of 8 bytes */
 		memcpy(msg + 26, mac, 6);
 	}
-	sum = icmp6_checksum(p, msg_len);
-	msg[2] = (uint8_t)(sum >> 8);
-	msg[3] = (uint8_t)sum;
+	put_icmp6_checksum(p, msg_len);
 	return 40 + msg_len;
 }
 
@@ -125,6 +128,11 @@ static bool nd_conflicts(const uint8_t *p, size_t len, const struct hwip_addr *a
 		return false;
 	owns = msg[0] == ND_ADVERT;
 	probes = msg[0] == ND_SOLICIT && memcmp(p + 8, unspecified, 16) == 0;
+	/* A switch may send the advertisement from its own hardware address. */
+	if (owns && len >= HWIP_ND_LEN && msg[24] == OPT_TARGET_LINK && msg[25] == 1)
+		from = msg + 26;
+	if (memcmp(from, mac, 6) == 0)
+		return false;
 	if (owns || probes)
 		memcpy(ret_mac, from, 6);
 	return owns || probes;
@@ -136,4 +144,37 @@ bool hwip_packet_conflicts(const uint8_t *p, size_t len, const struct hwip_addr 
 	if (a->family == AF_INET6)
 		return nd_conflicts(p, len, a, mac, from, ret_mac);
 	return arp_conflicts(p, len, a, mac, ret_mac);
+}
+
+bool hwip_packet_is_probe(const uint8_t *p, int family)
+{
+	return family == AF_INET6 ? p[40] == ND_SOLICIT : p[14] == 0;
+}
+
+size_t hwip_packet_echo(const struct hwip_addr *from, const struct hwip_addr *to, uint8_t ret[HWIP_PACKET_MAX])
+{
+	/* One hop: a host without the address must not forward the request. */
+	static const uint8_t v4[20 + ECHO_LEN] = { 0x45, [3] = 20 + ECHO_LEN, [8] = 1, NEXT_ICMP4, [20] = ICMP4_ECHO };
+	static const uint8_t v6[40 + ECHO_LEN] = { 0x60, [5] = ECHO_LEN, NEXT_ICMP6, 1, [40] = ICMP6_ECHO };
+
+	if (to->family == AF_INET6) {
+		memcpy(ret, v6, sizeof(v6));
+		memcpy(ret + 8, from->bytes, 16);
+		memcpy(ret + 24, to->bytes, 16);
+		put_icmp6_checksum(ret, ECHO_LEN);
+		return sizeof(v6);
+	}
+	memcpy(ret, v4, sizeof(v4));
+	memcpy(ret + 12, from->bytes, 4);
+	memcpy(ret + 16, to->bytes, 4);
+	put_checksum(ret + 10, sum16(ret, 20, 0));
+	put_checksum(ret + 22, sum16(ret + 20, ECHO_LEN, 0));
+	return sizeof(v4);
+}
+
+bool hwip_packet_answers_echo(const uint8_t *p, size_t len, const struct hwip_addr *a)
+{
+	if (a->family == AF_INET6)
+		return len > 40 && p[0] >> 4 == 6 && p[6] == NEXT_ICMP6 && p[40] <= ICMP6_ECHO_REPLY && !memcmp(p + 8, a->bytes, 16);
+	return len > 20 && p[0] >> 4 == 4 && p[9] == NEXT_ICMP4 && !memcmp(p + 12, a->bytes, 4);
 }

@@ -37,4 +37,12 @@ size_t hwip_packet_build(enum hwip_packet kind, const struct hwip_addr *a, const
 bool hwip_packet_conflicts(const uint8_t *p, size_t len, const struct hwip_addr *a, const uint8_t mac[6],
 	const uint8_t from[6], uint8_t ret_mac[6]);
 
+/* Of a packet that conflicts: its sender is probing, and does not have the address yet. */
+bool hwip_packet_is_probe(const uint8_t *p, int family);
+
+/* Builds an ICMP echo request. Returns its length. */
+size_t hwip_packet_echo(const struct hwip_addr *from, const struct hwip_addr *to, uint8_t ret[HWIP_PACKET_MAX]);
+/* Is this an echo reply from a, or its firewall's refusal? Any bytes are allowed as input. */
+bool hwip_packet_answers_echo(const uint8_t *p, size_t len, const struct hwip_addr *a);
+
 #endif

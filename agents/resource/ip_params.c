@@ -101,6 +101,8 @@ int ip_params_read(getter get, struct ip_params *ret, char *why, size_t size)
 	if (r == 0)
 		r = read_uint(get, "duplicate_wait", HWIP_PROBE_MS, IP_DUPLICATE_WAIT_MAX,
 			&p.duplicate_wait_ms, why, size);
+	if (r == 0)
+		r = read_uint(get, "link_grace", IP_LINK_GRACE_S, IP_LINK_GRACE_MAX, &p.link_grace_s, why, size);
 	if (r == 0 && p.only && strlen(p.only) >= IF_NAMESIZE)
 		r = bad("prefer_interface", p.only, "is no possible name of a device", why, size);
 	if (r == 0)

@@ -6,6 +6,8 @@
 #include "ip_netlink.h"
 
 #define IP_SLEEP_MAX 3600u		/* seconds */
+#define IP_LINK_GRACE_S 4u		/* Ethernet negotiates for up to 3 s */
+#define IP_LINK_GRACE_MAX 60u
 #define IP_DUPLICATE_WAIT_MAX 10000u	/* milliseconds */
 
 struct ip_params {
@@ -13,6 +15,7 @@ struct ip_params {
 	bool monitor_link;
 	bool disable_rdisc;
 	unsigned sleep_s;
+	unsigned link_grace_s;
 	unsigned duplicate_wait_ms;
 	const char *only;		/* device, or NULL; points into the environment */
 };

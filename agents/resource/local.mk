@@ -2,7 +2,8 @@
 # Floating addresses, for the resource agent "ip" and for lvsd.
 noinst_LTLIBRARIES += libhwip.la
 libhwip_la_SOURCES = agents/resource/ip_netlink.h agents/resource/ip_netlink.c agents/resource/ip_addr.c \
-	agents/resource/ip_neigh.c agents/resource/ip_packet.h agents/resource/ip_packet.c
+	agents/resource/ip_neigh.c agents/resource/ip_packet.h agents/resource/ip_packet.c \
+	agents/resource/ip_keeper.h agents/resource/ip_keeper.c
 libhwip_la_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 libhwip_la_LIBADD = $(NL_LIBS)
 

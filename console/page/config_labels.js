@@ -50,6 +50,7 @@ const LABELS = {
   monitor_link: ["Watch the link", "The service fails when its network cable does.", ON],
   prefer_interface: ["Network device", "By default, the device whose network holds the address."],
   sleeptime: ["Pause after removal", "", SECONDS],
+  link_grace: ["Wait for a lost link", "Seconds; 4 by default."],
   duplicate_wait: ["Look for a duplicate", ""],
   disable_rdisc: ["No router discovery", "", OFF],
   "ip/family": ["Address family", "", { fallback: "auto", choices: { auto: "By the address", inet: "IPv4", inet6: "IPv6" } }],

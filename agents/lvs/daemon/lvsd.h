@@ -25,6 +25,7 @@ struct lvsd_opts {
 	const char *director; /* "auto", "ipvs", "nft" */
 	const char *pidfile;
 	bool is_inline;
+	bool no_restore; /* a removed address stays away: rgmanager knows whether the service is frozen */
 	bool to_stderr; /* log there too */
 	bool debug;
 	bool after_takeover; /* what is on record comes from the standby process, not from a killed lvsd */

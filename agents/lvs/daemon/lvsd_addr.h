@@ -40,18 +40,20 @@ int lvsd_addrs_probe_end(struct lvsd_addrs *a, const struct lvs_conf *conf, stru
  * apart (doc/original/lvs.md 5). 0 or the first negative errno; the rest is done all the same.
  */
 int lvsd_addrs_apply(struct lvsd_addrs *a, const struct lvs_conf *conf, struct clu_buf *why);
-/* Takes this address off its device, if it is there, though it is not ours. 1: it was there; 0; negative errno with why. */
+/* Takes this address off its device, unless it is the machine's own. 1: done; 0; negative errno with why. */
 int lvsd_addrs_remove_stray(struct lvsd_addrs *a, const struct lvs_float *f, char *why, size_t size);
 /* Announces all of them again. */
 void lvsd_addrs_announce(struct lvsd_addrs *a);
 /* Takes away all that is ours. */
 int lvsd_addrs_down(struct lvsd_addrs *a, struct clu_buf *why);
 
+/* Puts back those that were removed and that no other host has. Logs the results. */
+void lvsd_addrs_restore(struct lvsd_addrs *a, const struct lvs_conf *conf);
 /* Are they on their devices, with a carrier? 0 or negative errno with why. */
 int lvsd_addrs_verify(struct lvsd_addrs *a, struct clu_buf *why);
 
-/* Ours, for the state file and status: [{address, device, label}]. */
-json_t *lvsd_addrs_json(const struct lvsd_addrs *a);
+/* [{address, device, label}]. with_borrowed: also those that the machine had before, which no state file may name. */
+json_t *lvsd_addrs_json(const struct lvsd_addrs *a, bool with_borrowed);
 /* Takes over what an earlier process wrote, so that lvsd_addrs_down() removes it. */
 void lvsd_addrs_adopt(struct lvsd_addrs *a, const json_t *list);
 

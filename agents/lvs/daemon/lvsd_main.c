@@ -49,6 +49,7 @@ enum {
 	OPT_DIRECTOR,
 	OPT_INLINE,
 	OPT_ENSURE,
+	OPT_NO_RESTORE,
 	OPT_DRY_RUN,
 	OPT_STANDBY,
 	OPT_ANNOUNCE
@@ -69,6 +70,7 @@ static const struct clu_usage help = {
 			"auto (default: ipvs where the kernel has it, else nft), ipvs or nft" },
 		{ OPT_ENSURE, false, "ensure", "",
 			"fine when it serves already; a broken one is replaced, and its connections go on" },
+		{ OPT_NO_RESTORE, false, "no-restore", "", "do not put a removed address back; --check fails instead" },
 		{ 'p', true, "pidfile", "=FILE", "default: lvsd-NAME.pid in the run directory" },
 		{ 'f', true, "foreground", "", NULL },
 		{ 'n', true, "nodaemon", "", "stay in the foreground and log to stderr" },
@@ -443,6 +445,9 @@ int main(int argc, char **argv)
 			break;
 		case OPT_ENSURE:
 			ensure = true;
+			break;
+		case OPT_NO_RESTORE:
+			o.no_restore = true;
 			break;
 		case OPT_STATUS:
 			mode = MODE_STATUS;

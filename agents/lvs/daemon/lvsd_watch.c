@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Watching the kernel: a table that another program has changed is restored, and a lost link or address is reported.
+ * Watching the kernel: a table or an address that another program has changed is restored, and a lost link is reported.
  *
  * rgmanager checks a resource at once when a process ends that its agent has named. The sentinel "lvs-link" is that process:
  * it lives while lvsd lives and has its links. So a lost link moves the service, and a router without a cluster, or a frozen
@@ -12,7 +12,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/rtnetlink.h>
 #include <malloc.h>
 #include <signal.h>
 #include <string.h>
@@ -20,6 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "ip_keeper.h"
 #include "lvs_clock.h"
 
 #define AUDIT_MS 1000 /* ip_vs announces no changes */
@@ -89,8 +89,11 @@ void lvsd_reconnected(struct lvsd *l)
 int lvsd_watch_links(struct lvsd *l, struct clu_buf *why)
 {
 	size_t before = why->len;
-	int r = lvsd_addrs_verify(l->addrs, why);
+	int r;
 
+	if (!l->opts->no_restore)
+		lvsd_addrs_restore(l->addrs, lvs_core_conf(l->core));
+	r = lvsd_addrs_verify(l->addrs, why);
 	if (r < 0 && !l->link_lost)
 		clu_log(CLU_ERR, "%s", clu_buf_text(why) + before);
 	if (r >= 0 && l->link_lost) {
@@ -120,10 +123,8 @@ static void on_link_timer(struct lvsd *l)
 static int32_t on_links(int32_t fd, int32_t revents, void *data)
 {
 	struct lvsd *l = data;
-	char byte;
 
-	while (recv(fd, &byte, 1, 0) >= 0 || errno == ENOBUFS)
-		;
+	hwip_changes_wait(fd, 0);
 	if (!l->link_timer.at_ms)
 		lvsd_timer_set(l, &l->link_timer, lvs_now_ms() + SETTLE_MS, on_link_timer);
 	return 0;
@@ -137,6 +138,9 @@ static void on_audit_timer(struct lvsd *l)
 	if (lvsd_audit(l, NULL, &why) < 0 && !l->apply_error)
 		clu_log(CLU_ERR, "%s", clu_buf_text(&why));
 	clu_buf_free(&why);
+	/* No notification tells that another host has released an address. */
+	if (l->link_lost)
+		on_link_timer(l);
 	/* Loading a table or a burst of checks leaves many free pages inside the heap. */
 	(void)malloc_trim(0);
 }
@@ -181,13 +185,8 @@ static int32_t on_table_changed(int32_t fd, int32_t revents, void *data)
 
 int lvsd_watch_begin(struct lvsd *l, struct clu_buf *why)
 {
-	struct sockaddr_nl groups = { .nl_family = AF_NETLINK,
-		.nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR };
-	int r = 0;
+	int r = l->links = hwip_changes_open();
 
-	l->links = socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE);
-	if (l->links < 0 || bind(l->links, (struct sockaddr *)&groups, sizeof(groups)) < 0)
-		r = -errno;
 	if (r >= 0)
 		r = qb_loop_poll_add(l->loop, QB_LOOP_HIGH, l->links, POLLIN, l, on_links);
 	if (r >= 0 && l->director->changes >= 0)

@@ -8,13 +8,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
+#include <unistd.h>
 
 #include "clu_client.h"
+#include "clu_notify.h"
 #include "clu_stdout.h"
 #include "fos_conf.h"
+#include "ip_keeper.h"
 #include "lvs_parse.h"
 #include "lvsd.h"
 #include "pulse_net.h"
+
+#define RETRY_MS 2000 /* for a host name, or a corrected file */
 
 static const char help[] =
 	"usage: pulse [OPTION]...\n"
@@ -57,25 +63,52 @@ static int status(void)
 	return r == -ECONNREFUSED ? LVSD_NOT_RUNNING : r < 0;
 }
 
-static int prepare(struct pulse_net_setup *s)
+static int read_setup(struct pulse_net_setup *s, struct clu_buf *errs)
 {
-	struct clu_buf errs = CLU_BUF_INIT, warns = CLU_BUF_INIT;
+	struct clu_buf warns = CLU_BUF_INIT; /* lvsd logs them */
 	struct lvs_conf *conf = NULL;
-	int r = lvs_conf_load(s->core.file, false, &conf, &errs, &warns);
+	int r = lvs_conf_load(s->core.file, false, &conf, errs, &warns);
 
 	s->core.fos = r >= 0 && fos_conf_wanted(conf);
 	if (s->core.fos)
-		r = fos_conf_select(s->core.file, conf, &errs);
-	else if (r >= 0 && lvs_conf_check(s->core.file, conf, &errs, &warns))
+		r = fos_conf_select(s->core.file, conf, errs);
+	else if (r >= 0 && lvs_conf_check(s->core.file, conf, errs, &warns))
 		r = -EINVAL;
 	if (r >= 0)
-		r = pulse_net_prepare(conf, s, &errs);
-	/* lvsd logs the warnings. */
+		r = pulse_net_prepare(conf, s, errs);
+	lvs_conf_free(conf);
+	clu_buf_free(&warns);
+	return r;
+}
+
+/* At boot, a bond or DHCP may bring the address late. The shell has not opened the log yet. */
+static int await_address(struct pulse_net_setup *s, struct clu_buf *errs)
+{
+	int changes = hwip_changes_open(), r;
+
+	fprintf(stderr, "pulse: waiting for the network: %s", clu_buf_text(errs));
+	syslog(LOG_DAEMON | LOG_WARNING, "waiting for the network: %s", clu_buf_text(errs));
+	(void)clu_notify("STATUS=waiting for the address of primary or backup; see \"pulse -t\"");
+	do {
+		hwip_changes_wait(changes, RETRY_MS);
+		clu_buf_free(errs);
+	} while ((r = read_setup(s, errs)) == -EADDRNOTAVAIL);
+	(void)clu_notify("STATUS=");
+	if (changes >= 0)
+		close(changes);
+	return r;
+}
+
+static int prepare(struct pulse_net_setup *s, bool may_wait)
+{
+	struct clu_buf errs = CLU_BUF_INIT;
+	int r = read_setup(s, &errs);
+
+	if (r == -EADDRNOTAVAIL && may_wait)
+		r = await_address(s, &errs);
 	if (r < 0)
 		fprintf(stderr, "pulse: %s", errs.len ? clu_buf_text(&errs) : "out of memory\n");
-	lvs_conf_free(conf);
 	clu_buf_free(&errs);
-	clu_buf_free(&warns);
 	return r;
 }
 
@@ -146,7 +179,7 @@ int main(int argc, char **argv)
 	if (realpath(s.core.file, file))
 		s.core.file = file;
 	s.core.force_active = given['F'];
-	if (prepare(&s) < 0)
+	if (prepare(&s, !given['t'] && (given['f'] || given['n'])) < 0)
 		return LVSD_FAILED;
 	if (s.core.fos)
 		s.core.program = fos;

@@ -103,8 +103,9 @@ int pulse_net_prepare(const struct lvs_conf *conf, struct pulse_net_setup *s, st
 	if (resolve(file, "primary", pair->primary, &primary[0], why) < 0 ||
 		resolve(file, "primary_private", pair->primary_private, &primary[1], why) < 0 ||
 		resolve(file, "backup", pair->backup, &backup[0], why) < 0 ||
-		resolve(file, "backup_private", pair->backup_private, &backup[1], why) < 0 ||
-		lvs_key_load(conf->key_file, &s->key, why) < 0)
+		resolve(file, "backup_private", pair->backup_private, &backup[1], why) < 0)
+		return -EADDRNOTAVAIL;
+	if (lvs_key_load(conf->key_file, &s->key, why) < 0)
 		return -EINVAL;
 	if (getifaddrs(&all) < 0) {
 		clu_buf_printf(why, "the addresses of this machine cannot be listed: %s\n", strerror(errno));
@@ -125,6 +126,8 @@ int pulse_net_prepare(const struct lvs_conf *conf, struct pulse_net_setup *s, st
 	fault = fault_of(s, is_backup);
 	if (fault)
 		clu_buf_printf(why, "%s: %s\n", file, fault);
+	if (!s->core.primary && !is_backup && primary[0].family != AF_UNSPEC)
+		return -EADDRNOTAVAIL;
 	return fault ? -EINVAL : 0;
 }
 
@@ -284,9 +287,19 @@ static int open_channel(struct net *n, unsigned i)
 {
 	struct sockaddr_storage own;
 	socklen_t len = lvs_addr_sockaddr(&n->setup->own[i], n->setup->core.pair.port, &own);
+	char text[LVS_ADDR_TEXT];
+	int on = 1, r;
 
 	n->fds[i] = socket(own.ss_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (n->fds[i] < 0 || bind(n->fds[i], (struct sockaddr *)&own, len) < 0)
+	if (n->fds[i] < 0)
+		return -errno;
+	r = bind(n->fds[i], (struct sockaddr *)&own, len);
+	if (r < 0 && errno == EADDRNOTAVAIL && setsockopt(n->fds[i], IPPROTO_IP, IP_FREEBIND, &on, sizeof(on)) == 0) {
+		clu_log(CLU_WARNING, "this machine does not have the address %s yet; heartbeats use it when it arrives",
+			lvs_addr_text(&n->setup->own[i], text));
+		r = bind(n->fds[i], (struct sockaddr *)&own, len);
+	}
+	if (r < 0)
 		return -errno;
 	/* Before timers: a heartbeat that waits in the socket is no silence. */
 	return qb_loop_poll_add(n->loop, QB_LOOP_HIGH, n->fds[i], POLLIN, n, on_heartbeats);

@@ -20,7 +20,10 @@ struct pulse_net_setup {
 
 extern const struct clu_device_ops pulse_net_ops;
 
-/* Finds this machine's role, channels and key by the configuration. 0, or negative errno with why. */
+/*
+ * Finds this machine's role, channels and key by the configuration. 0, or negative errno with why.
+ * -EADDRNOTAVAIL: this machine's address or that of a host name is missing, and may still arrive.
+ */
 int pulse_net_prepare(const struct lvs_conf *conf, struct pulse_net_setup *s, struct clu_buf *why);
 
 #endif

@@ -71,7 +71,8 @@ static void adopt_addresses(struct fos *f, const struct lvs_conf *conf)
 			continue;
 		(void)lvs_addr_text(&v->vip.addr, text);
 		json_array_append_new(list,
-			json_pack("{s:o, s:s}", "address", json_sprintf("%s/%u", text, prefix), "device", v->vip.dev));
+			json_pack("{s:o, s:s, s:s}", "address", json_sprintf("%s/%u", text, prefix), "device", v->vip.dev,
+				"label", v->vip.label));
 	}
 	lvsd_addrs_adopt(f->addrs, list);
 	json_decref(list);
@@ -217,6 +218,21 @@ static int stop_service(struct fos *f, const struct lvs_virtual *v, bool started
 	return 0;
 }
 
+static int remove_addresses(struct fos *f, const struct lvs_conf *conf, bool started)
+{
+	int r = 0;
+
+	if (started) {
+		adopt_addresses(f, conf);
+		return lvsd_addrs_down(f->addrs, &f->why);
+	}
+	for (unsigned i = 0; r >= 0 && i < conf->n_virtuals; i++)
+		r = lvsd_addrs_remove_stray(f->addrs, &conf->virtuals[i].vip, f->runner.why, sizeof(f->runner.why));
+	if (r < 0)
+		clu_buf_printf(&f->why, "%s\n", f->runner.why);
+	return r;
+}
+
 int fos_stop(struct fos *f, const struct lvs_conf *conf, bool started)
 {
 	char path[PATH_MAX];
@@ -232,8 +248,7 @@ int fos_stop(struct fos *f, const struct lvs_conf *conf, bool started)
 		clu_buf_str(&f->why, "fos has not started it; stop it by hand, and disable its start at boot\n");
 	if (r < 0)
 		return r;
-	adopt_addresses(f, conf);
-	r = lvsd_addrs_down(f->addrs, &f->why);
+	r = remove_addresses(f, conf, started);
 	return r < 0 ? r : fos_state_remove(&f->why);
 }
 
@@ -266,8 +281,11 @@ int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_f
 {
 	const struct lvs_conf *conf = wanted->conf;
 	bool runs[LVS_MAX_VIRTUALS] = { false };
-	int r = probe_addresses(f, conf);
+	int r;
 
+	if (started)
+		adopt_addresses(f, started);
+	r = probe_addresses(f, conf);
 	for (unsigned i = started ? started->n_virtuals : 0; r >= 0 && i-- > 0;) {
 		const struct lvs_virtual *v = &started->virtuals[i];
 		int kept = find_service(conf, v);
@@ -279,8 +297,6 @@ int fos_ensure(struct fos *f, const struct lvs_conf *started, const struct fos_f
 	}
 	if (r < 0 || (r = fos_state_write(wanted, &f->why)) < 0)
 		return r;
-	if (started)
-		adopt_addresses(f, started);
 	r = lvsd_addrs_apply(f->addrs, conf, &f->why);
 	for (unsigned i = 0; r >= 0 && i < conf->n_virtuals; i++) {
 		if (!runs[i])

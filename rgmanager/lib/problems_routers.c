@@ -65,6 +65,12 @@ void problems_of_routers(struct problems *p, const char *node, const json_t *vie
 			problem_cause(f, silent ? "the state of its servers is not known" : "the kernel does not forward as configured");
 			problem_remedy(f, "read the log of lvsd on %s", node);
 		}
+		if (GET(router, "firewall")) {
+			f = problem_add(p, PROBLEM_FAULT, "router-firewall", ABOUT("router", name), "The firewall blocks the router %s", name);
+			problem_cause(f, "a forward chain on %s drops the clients' packets", node);
+			problem_remedy(f, "on every router, add \"ct status dnat accept\" to that chain, or run"
+					  " iptables -I FORWARD -m conntrack --ctstate DNAT -j ACCEPT");
+		}
 		if (*text_of(router, "reload_error")) {
 			f = problem_add(p, PROBLEM_WARNING, "router-refused", ABOUT("router", name),
 				"The router %s has refused its configuration", name);

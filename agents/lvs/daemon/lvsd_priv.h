@@ -15,6 +15,8 @@
 #include "lvsd_run.h"
 #include "lvsd_status.h"
 
+#define LVSD_BLOCKED "a forward chain of the firewall drops the clients' packets; let it accept \"ct status dnat\""
+
 struct lvsd_timer {
 	struct lvsd *owner;
 	void (*fire)(struct lvsd *l);
@@ -60,6 +62,7 @@ struct lvsd {
 	struct lvsd_timer audit_timer, link_timer;
 	int links; /* the kernel's notifications of links and addresses */
 	bool link_lost;
+	bool blocked; /* by the host's firewall */
 	pid_t sentinel; /* 0 = none */
 	int sentinel_pipe;
 

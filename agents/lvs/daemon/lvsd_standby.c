@@ -22,6 +22,7 @@
 #include "clu_running.h"
 #include "lvs_clock.h"
 #include "lvs_cluster.h"
+#include "lvs_nft_table.h"
 #include "lvs_parse.h"
 #include "lvsd_peers.h"
 #include "lvsd_run.h"
@@ -223,6 +224,12 @@ static int catch_sigterm(void)
 	return fd;
 }
 
+/* lvsd writes its record before it loads a service. */
+static bool has_record(const char *name)
+{
+	return lvsd_file_exists(name, LVSD_STATE);
+}
+
 static void serve(struct standby *s)
 {
 	uint64_t tick = s->begin_ms + FIRST_TICK_MS;
@@ -240,9 +247,11 @@ static void serve(struct standby *s)
 			if ((!s->wanted || now - s->begin_ms > LVSD_HANDOVER_MS) && !is_managed())
 				break;
 			/* The router has started at the same moment as this process. */
-			if (lvsd_file_exists(s->name, LVSD_STATE) && lvsd_run_holder(s->opts->pidfile) > 0)
+			if (has_record(s->name) && lvsd_run_holder(s->opts->pidfile) > 0)
 				return;
 			(void)clu_log_reopen(); /* no signal tells this process of a rotation */
+			if (strcmp(s->opts->director, "ipvs") && lvs_nft_table_drop_stray(s->name, has_record))
+				clu_log(CLU_NOTICE, "%s: the router does not run here, so its table is removed from nf_tables", s->name);
 			follow_configuration(s);
 			follow_settings(s);
 			/* Routers of one machine share the kernel's daemon, and another one may have stopped it. */

@@ -155,6 +155,17 @@ static void plan_audit(struct lvsd *l)
 	lvsd_timer_set(l, &l->audit_timer, lvs_now_ms() + ms, on_audit_timer);
 }
 
+static void watch_firewall(struct lvsd *l)
+{
+	bool blocked = l->director->ops->is_blocked && l->director->ops->is_blocked(l->director);
+
+	if (blocked == l->blocked)
+		return;
+	l->blocked = blocked;
+	clu_log(blocked ? CLU_ERR : CLU_NOTICE, "%s", blocked ? LVSD_BLOCKED : "the firewall no longer drops the clients' packets");
+	lvsd_changed(l);
+}
+
 int lvsd_audit(struct lvsd *l, struct lvs_table *ret, struct clu_buf *why)
 {
 	struct lvs_table found = { NULL, 0 };
@@ -173,6 +184,7 @@ int lvsd_audit(struct lvsd *l, struct lvs_table *ret, struct clu_buf *why)
 		*ret = found;
 	else
 		lvs_table_done(&found);
+	watch_firewall(l);
 	plan_audit(l);
 	return r;
 }

@@ -12,12 +12,15 @@
 #include "lvs_conntrack.h"
 #include "lvs_nft_table.h"
 
+#define BLOCKED_PACKETS 3 /* dropped in a row */
+
 struct nft_director {
 	struct lvs_director base;
 	struct lvs_nft_table table;
 	bool loaded; /* by this process */
 	bool dormant; /* the kernel holds `prepared`, without hooks */
 	struct lvs_table prepared;
+	uint64_t entered, passed; /* the counters, when a packet was last seen to pass */
 };
 
 static struct nft_director *self(struct lvs_director *d)
@@ -213,6 +216,7 @@ static int load(struct nft_director *n, const struct lvs_table *want, struct clu
 	int r = activate(n, want) >= 0 ? 0 : replace(n, want, why);
 
 	n->dormant = false;
+	n->entered = n->passed = 0;
 	n->loaded = r >= 0;
 	if (r >= 0)
 		(void)lvs_conntrack_forget_strays(want);
@@ -311,6 +315,22 @@ static int nft_read(struct lvs_director *d, const struct lvs_table *known, bool 
 	return r;
 }
 
+static bool nft_is_blocked(struct lvs_director *d)
+{
+	struct nft_director *n = self(d);
+	uint64_t entered, passed;
+
+	/* In this order, a packet between the two reads does not count as dropped. */
+	if (lvs_nft_table_counter(&n->table, LVS_NFT_ENTERED, &entered) < 0 || lvs_nft_table_counter(&n->table, LVS_NFT_PASSED, &passed) < 0)
+		return false;
+	if (passed != n->passed || entered < n->entered) {
+		n->passed = passed;
+		n->entered = entered;
+		(void)lvs_nft_table_counter(&n->table, LVS_NFT_ENTERED, &n->entered);
+	}
+	return entered >= n->entered + BLOCKED_PACKETS;
+}
+
 static int nft_clear(struct lvs_director *d, const struct lvs_table *have, struct clu_buf *why)
 {
 	struct lvs_nft_table *t = &self(d)->table;
@@ -337,6 +357,7 @@ const struct lvs_director_ops lvs_nft_ops = {
 	.apply = nft_apply,
 	.forget = nft_forget,
 	.read = nft_read,
+	.is_blocked = nft_is_blocked,
 	.clear = nft_clear,
 	.close = nft_close,
 };

@@ -121,14 +121,15 @@ static int open_queries(struct lvs_nft_table *t)
 	return nl_connect(t->queries, NETLINK_NETFILTER);
 }
 
-/* Sends a request for our table and reads the answers. 0 or negative errno. */
-static int ask(struct lvs_nft_table *t, int type, int flags, nl_recvmsg_msg_cb_t on_answer, void *arg)
+/* Sends a request for our table, or for one of its counters, and reads the answers. 0 or negative errno. */
+static int ask(struct lvs_nft_table *t, int type, int flags, const char *counter, nl_recvmsg_msg_cb_t on_answer, void *arg)
 {
 	struct nfgenmsg head = { .nfgen_family = FAMILY_INET, .version = NFNETLINK_V0 };
 	struct nl_msg *m = nlmsg_alloc_simple(NFNL_SUBSYS_NFTABLES << 8 | type, flags);
 	int r = -NLE_NOMEM;
 
-	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_string(m, ATTR_TABLE, t->name))
+	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_string(m, ATTR_TABLE, t->name) &&
+		(!counter || (!nla_put_string(m, NFTA_OBJ_NAME, counter) && !nla_put_u32(m, NFTA_OBJ_TYPE, htobe32(NFT_OBJECT_COUNTER)))))
 		r = open_queries(t);
 	if (r >= 0)
 		r = nl_socket_modify_cb(t->queries, NL_CB_VALID, on_answer ? NL_CB_CUSTOM : NL_CB_DEFAULT, on_answer, arg);
@@ -158,7 +159,7 @@ int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf 
 	r = !nft_run_cmd_from_buffer(t->ctx, text) ? 0 : errno ? -errno
 							       : -EINVAL;
 	listen_to_changes(t, true);
-	t->changed |= ask(t, NFT_MSG_GETTABLE, 0, NULL, NULL) == -ENOENT;
+	t->changed |= ask(t, NFT_MSG_GETTABLE, 0, NULL, NULL, NULL) == -ENOENT;
 	said = nft_ctx_get_error_buffer(t->ctx);
 	if (r < 0 && why)
 		clu_buf_printf(why, "nf_tables refused table inet %s: %.400s", t->name, said && *said ? said : strerror(-r));
@@ -167,29 +168,49 @@ int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf 
 	return r;
 }
 
-static int on_dormant_table(struct nl_msg *m, void *ret_handle)
+struct found_table {
+	uint64_t handle;
+	bool dormant;
+};
+
+static int on_table(struct nl_msg *m, void *ret)
 {
 	struct nlattr *flags = nlmsg_find_attr(nlmsg_hdr(m), sizeof(struct nfgenmsg), NFTA_TABLE_FLAGS);
 	struct nlattr *handle = nlmsg_find_attr(nlmsg_hdr(m), sizeof(struct nfgenmsg), NFTA_TABLE_HANDLE);
 
-	if (flags && handle && be32toh(nla_get_u32(flags)) & NFT_TABLE_F_DORMANT)
-		*(uint64_t *)ret_handle = be64toh(nla_get_u64(handle));
+	if (flags && handle)
+		*(struct found_table *)ret = (struct found_table){ be64toh(nla_get_u64(handle)), be32toh(nla_get_u32(flags)) & NFT_TABLE_F_DORMANT };
 	return NL_OK;
+}
+
+/* A router that starts meanwhile makes a table of the same name, but with another handle. */
+static int drop_by_handle(struct lvs_nft_table *t, uint64_t handle, struct clu_buf *why)
+{
+	char text[64];
+
+	snprintf(text, sizeof(text), "delete table inet handle %llu\n", (unsigned long long)handle);
+	return lvs_nft_table_run(t, text, why);
 }
 
 int lvs_nft_table_drop_dormant(struct lvs_nft_table *t, struct clu_buf *why)
 {
-	char text[64];
-	uint64_t handle = 0;
-	int r = ask(t, NFT_MSG_GETTABLE, 0, on_dormant_table, &handle);
+	struct found_table found = { 0, false };
+	int r = ask(t, NFT_MSG_GETTABLE, 0, NULL, on_table, &found);
 
 	if (r < 0)
 		return r == -ENOENT ? 0 : r;
-	if (!handle)
-		return -EEXIST;
-	/* A router that starts meanwhile makes a table of the same name, but with another handle. */
-	snprintf(text, sizeof(text), "delete table inet handle %llu\n", (unsigned long long)handle);
-	return lvs_nft_table_run(t, text, why);
+	return found.dormant ? drop_by_handle(t, found.handle, why) : -EEXIST;
+}
+
+bool lvs_nft_table_drop_stray(const char *router, bool (*runs)(const char *router))
+{
+	struct lvs_nft_table t = { .changes = -1 };
+	struct found_table found = { 0, false };
+	bool dropped = lvs_nft_table_name(router, t.name) == 0 && ask(&t, NFT_MSG_GETTABLE, 0, NULL, on_table, &found) == 0 &&
+		       !found.dormant && !runs(router) && drop_by_handle(&t, found.handle, NULL) == 0;
+
+	lvs_nft_table_close(&t);
+	return dropped;
 }
 
 json_t *lvs_nft_table_map(struct lvs_nft_table *t, const char *map)
@@ -243,5 +264,17 @@ int lvs_nft_table_counters(struct lvs_nft_table *t, void (*each)(void *ctx, cons
 {
 	struct counters c = { t->name, each, ctx };
 
-	return ask(t, NFT_MSG_GETOBJ, NLM_F_DUMP, on_counter, &c);
+	return ask(t, NFT_MSG_GETOBJ, NLM_F_DUMP, NULL, on_counter, &c);
+}
+
+static void keep_packets(void *ret, const char *name, uint64_t packets)
+{
+	*(uint64_t *)ret = packets;
+}
+
+int lvs_nft_table_counter(struct lvs_nft_table *t, const char *name, uint64_t *ret)
+{
+	struct counters c = { t->name, keep_packets, ret };
+
+	return ask(t, NFT_MSG_GETOBJ, 0, name, on_counter, &c);
 }

@@ -22,6 +22,8 @@ void lvs_nft_table_close(struct lvs_nft_table *t);
 int lvs_nft_table_run(struct lvs_nft_table *t, const char *text, struct clu_buf *why);
 /* Deletes the table if it is dormant. 0: there is none now; -EEXIST: it is active; or negative errno with why (may be NULL). */
 int lvs_nft_table_drop_dormant(struct lvs_nft_table *t, struct clu_buf *why);
+/* Deletes the active table of a router that does not run here, as a saved ruleset loads it. True: it has deleted one. */
+bool lvs_nft_table_drop_stray(const char *router, bool (*runs)(const char *router));
 /* The elements of a map as nft's JSON has them: a new reference, or NULL. */
 json_t *lvs_nft_table_map(struct lvs_nft_table *t, const char *map);
 /* Has another program changed the table since t->changed was cleared? */
@@ -29,5 +31,7 @@ bool lvs_nft_table_changed(struct lvs_nft_table *t);
 /* Calls `each` for every named counter. 0 or negative errno. */
 int lvs_nft_table_counters(struct lvs_nft_table *t, void (*each)(void *ctx, const char *name, uint64_t packets),
 	void *ctx);
+/* The packets of one counter. 0 or negative errno. */
+int lvs_nft_table_counter(struct lvs_nft_table *t, const char *name, uint64_t *ret);
 
 #endif

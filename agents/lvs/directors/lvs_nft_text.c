@@ -83,6 +83,15 @@ bool lvs_nft_has_port_map(const struct lvs_svc *s)
 	return is6(s) && !keeps_port(s);
 }
 
+/* A chain that counts the packets of our services in a counter of the same name. */
+static void put_passage(struct batch *b, const char *name)
+{
+	put(b, "add counter inet %s %s\nadd chain inet %s %s", b->table, name, b->table, name);
+	for (int n = 4; n <= 6; n += 2)
+		put(b, "add rule inet %s %s meta l4proto { tcp, udp } ct original %s daddr . meta l4proto . ct original proto-dst"
+			" @guard%d counter name %s", b->table, name, n == 6 ? "ip6" : "ip", n, name);
+}
+
 static void put_base(struct batch *b)
 {
 	const char *t = b->table;
@@ -109,15 +118,22 @@ static void put_base(struct batch *b)
 	put(b, "add rule inet %s prerouting jump pick", t);
 	put(b, "add chain inet %s output { type nat hook output priority -100; policy accept; }", t);
 	put(b, "add rule inet %s output jump pick", t);
-	put(b, "add chain inet %s forward { type filter hook forward priority filter; policy accept; }", t);
+	put(b, "add chain inet %s forward { type filter hook forward priority raw; policy accept; }", t);
+	put(b, "add chain inet %s postrouting { type nat hook postrouting priority -190; policy accept; }", t);
 	put(b, "add chain inet %s input { type filter hook input priority filter; policy accept; }", t);
 	/* Replies to the router's own connections, such as checks, need none of the rules below. */
 	put(b, "add rule inet %s input ct direction reply accept", t);
 	/* A server on the router itself: its clients are remembered as forwarded ones are, and the guard lets them pass. */
 	put(b, "add chain inet %s learners", t);
-	put(b, "add rule inet %s forward ct state new jump learners", t);
+	put_passage(b, LVS_NFT_ENTERED);
+	put_passage(b, LVS_NFT_PASSED);
+	put(b, "add rule inet %s forward ct state != new accept", t);
+	put(b, "add rule inet %s forward jump learners", t);
+	put(b, "add rule inet %s forward ct status & confirmed == 0 jump " LVS_NFT_ENTERED, t);
+	put(b, "add rule inet %s postrouting jump " LVS_NFT_PASSED, t);
 	put(b, "add rule inet %s input ct state new ct status dnat jump learners", t);
 	put(b, "add rule inet %s input ct status dnat accept", t);
+	put(b, "add rule inet %s input ct state established accept", t);
 	for (int v6 = 0; v6 < 2; v6++) {
 		const char *ip = v6 ? "ip6" : "ip";
 		int n = v6 ? 6 : 4;
@@ -135,6 +151,26 @@ static void put_base(struct batch *b)
 	}
 }
 
+/* A server on the router may get its packets at the virtual address and port. Those are not translated, and must pass. */
+static bool is_guarded(const struct lvs_svc *s)
+{
+	for (unsigned i = 0; i < s->n_dests; i++) {
+		const struct lvs_dest *d = &s->dests[i];
+
+		if (d->weight && (!d->port || d->port == s->port) && (lvs_addr_is_loopback(&d->addr) || !lvs_addr_cmp(&d->addr, &s->addr)))
+			return false;
+	}
+	return !s->fwmark && s->port;
+}
+
+static void put_guard(struct batch *b, const char *verb, const struct lvs_svc *s)
+{
+	char addr[LVS_ADDR_TEXT];
+
+	put(b, "%s element inet %s guard%d { %s . %s . %u }", verb, b->table, is6(s) ? 6 : 4, lvs_addr_text(&s->addr, addr), proto(s),
+		s->port);
+}
+
 /* The element by which the base chain finds the service. */
 static void put_entry(struct batch *b, const char *verb, const struct lvs_svc *s)
 {
@@ -150,8 +186,9 @@ static void put_entry(struct batch *b, const char *verb, const struct lvs_svc *s
 	} else {
 		put(b, "%s element inet %s services%d { %s . %s . %u : goto %s }", verb, b->table, n, addr, proto(s),
 			s->port, chain);
-		put(b, "%s element inet %s guard%d { %s . %s . %u }", verb, b->table, n, addr, proto(s), s->port);
 	}
+	if (is_guarded(s))
+		put_guard(b, verb, s);
 }
 
 static void mask_text(const struct lvs_svc *s, char ret[LVS_ADDR_TEXT + 4])
@@ -194,11 +231,10 @@ static void put_rules(struct batch *b, const struct lvs_svc *s, unsigned size)
 
 static void put_stick(struct batch *b, const struct lvs_svc *s)
 {
-	char svc_learn[LVS_NFT_NAME], stick[LVS_NFT_NAME], mask[LVS_ADDR_TEXT + 4], addr[LVS_ADDR_TEXT];
+	char svc_learn[LVS_NFT_NAME], stick[LVS_NFT_NAME], mask[LVS_ADDR_TEXT + 4];
 	const char *ip = is6(s) ? "ip6" : "ip";
-	char data[64], match[160] = "", ports[LVS_NFT_NAME], learn_port[2 * LVS_NFT_NAME] = "";
+	char data[64], ports[LVS_NFT_NAME], learn_port[2 * LVS_NFT_NAME] = "";
 	bool address_only = keeps_port(s) || lvs_nft_has_port_map(s);
-	int n = 0;
 
 	if (!s->persistent_s)
 		return;
@@ -215,15 +251,9 @@ static void put_stick(struct batch *b, const struct lvs_svc *s)
 			b->table, ports, proto(s), s->persistent_s, STICK_SIZE);
 		snprintf(learn_port, sizeof(learn_port), " update @%s { ip6 saddr%s : %s dport }", ports, mask, proto(s));
 	}
-	if (s->fwmark)
-		n = snprintf(match, sizeof(match), "meta mark %u ", s->fwmark);
-	else
-		n = snprintf(match, sizeof(match), "ct original %s daddr %s ", ip, lvs_addr_text(&s->addr, addr));
-	if (!s->fwmark && s->port)
-		snprintf(match + n, sizeof(match) - (size_t)n, "ct original proto-dst %u ", s->port);
 	put(b, "add chain inet %s %s", b->table, svc_learn);
-	put(b, "add rule inet %s %s meta l4proto %s %sct status dnat update @%s { %s saddr%s : %s }%s", b->table,
-		svc_learn, proto(s), match, stick, ip, mask, data, learn_port);
+	put(b, "add rule inet %s %s meta l4proto %s ct status dnat update @%s { %s saddr%s : %s }%s", b->table,
+		svc_learn, proto(s), stick, ip, mask, data, learn_port);
 }
 
 static void drop_stick(struct batch *b, const struct lvs_svc *s)
@@ -369,6 +399,8 @@ static void change_svc(struct batch *b, const struct lvs_svc *have, const struct
 		}
 		put_rules(b, want, ww.size);
 	}
+	if (is_guarded(have) != is_guarded(want))
+		put_guard(b, is_guarded(want) ? "add" : "delete", want);
 	put_slots(b, "delete", have, &hw, want, &ww);
 	put_slots(b, "add", want, &ww, have, &hw);
 	for (unsigned i = 0; i < have->n_dests; i++) {
@@ -377,16 +409,31 @@ static void change_svc(struct batch *b, const struct lvs_svc *have, const struct
 	}
 }
 
-/* The chain "learners" leads new connections through every learner. It is written anew when that list changes. */
+/*
+ * The match needs a rule of its own. Beside "tcp dport", nft lists it without its protocol, and cannot parse that listing.
+ * A saved ruleset would then not load at all.
+ */
+static void put_learner(struct batch *b, const struct lvs_svc *s)
+{
+	char name[LVS_NFT_NAME], addr[LVS_ADDR_TEXT];
+
+	lvs_nft_name("learn", s, NULL, name);
+	clu_buf_printf(b->out, "add rule inet %s learners meta l4proto %s ", b->table, proto(s));
+	if (s->fwmark)
+		clu_buf_printf(b->out, "meta mark %u ", s->fwmark);
+	else
+		clu_buf_printf(b->out, "ct original %s daddr %s ", is6(s) ? "ip6" : "ip", lvs_addr_text(&s->addr, addr));
+	if (!s->fwmark && s->port)
+		clu_buf_printf(b->out, "ct original proto-dst %u ", s->port);
+	put(b, "jump %s", name);
+}
+
+/* The chain "learners" leads new connections to their learners. It is written anew when that list changes. */
 static void put_learners(struct batch *b, const struct lvs_table *t)
 {
-	char name[LVS_NFT_NAME];
-
 	for (unsigned i = 0; i < t->n_svcs; i++) {
-		if (!t->svcs[i].persistent_s)
-			continue;
-		lvs_nft_name("learn", &t->svcs[i], NULL, name);
-		put(b, "add rule inet %s learners jump %s", b->table, name);
+		if (t->svcs[i].persistent_s)
+			put_learner(b, &t->svcs[i]);
 	}
 }
 

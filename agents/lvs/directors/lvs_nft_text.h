@@ -23,6 +23,9 @@
 #include "lvs_table.h"
 
 #define LVS_NFT_NAME 160
+/* Counters of the clients' first packets, before and after the forward chains of the host's firewall. */
+#define LVS_NFT_ENTERED "entered"
+#define LVS_NFT_PASSED "passed"
 
 /* The table's name. -EINVAL when the instance has other characters than letters, digits, '.', '_' and '-'. */
 int lvs_nft_table_name(const char *instance, char ret[LVS_NFT_NAME]);

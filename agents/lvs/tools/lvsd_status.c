@@ -218,6 +218,8 @@ void lvsd_status_print(FILE *f, const json_t *status)
 		fprintf(f, "last re-reading failed, the earlier configuration goes on:\n%s\n", str(status, "reload_error"));
 	if (json_is_false(json_object_get(json_object_get(status, "fitness"), "ok")))
 		fprintf(f, "this node is unfit: %s\n", str(json_object_get(status, "fitness"), "why"));
+	if (json_object_get(status, "firewall"))
+		fprintf(f, "%s\n", str(status, "firewall"));
 	if (json_object_get(status, "sync"))
 		print_sync(f, json_object_get(status, "sync"), now);
 	json_array_foreach(json_object_get(status, "addresses"), i, a)

@@ -45,8 +45,8 @@ liblvskey_la_CPPFLAGS = $(LVS_CPPFLAGS)
 liblvskey_la_CFLAGS = $(LVS_CFLAGS)
 liblvskey_la_LIBADD = $(GNUTLS_LIBS)
 
-LVS_SURVEY = agents/lvs/daemon/pulse_neigh.c agents/lvs/daemon/pulse_neigh.h agents/lvs/daemon/pulse_program.c \
-	agents/lvs/daemon/pulse_program.h
+LVS_SURVEY = agents/lvs/daemon/pulse_neigh.c agents/lvs/daemon/pulse_neigh.h agents/lvs/daemon/pulse_tracks.c \
+	agents/lvs/daemon/pulse_tracks.h
 
 sbin_PROGRAMS += lvsd lvsadm
 lvsd_SOURCES = agents/lvs/daemon/lvsd.h agents/lvs/daemon/lvsd_addr.c agents/lvs/daemon/lvsd_addr.h \

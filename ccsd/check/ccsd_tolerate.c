@@ -37,7 +37,7 @@ static bool stops_start(const char *id)
  */
 static bool is_about_new_name(const struct ccsd_finding *p)
 {
-	static const char *const elements[] = { "ccsd", "gnbd", "qdevice", "router", "virtual", NULL };
+	static const char *const elements[] = { "ccsd", "gnbd", "qdevice", "router", "track", "virtual", NULL };
 	static const char *const attrs[] = { "__kill_leftovers", "apart_mode", "check_interval", "guard", "health_disks",
 		"health_gateway", "health_interval", "instances", "maintenance", "on_stop_failure", "persistent_states",
 		"preflight_interval", "two_node_boot_wait", "two_node_delay", "two_node_winner", "with_mode", "max_lag",

@@ -84,7 +84,7 @@ const definitionOf = (element, selector, name) =>
 function resourceCard(draft, schema, element, index) {
   const { tagName: tag } = element;
   const shared = element.hasAttribute("ref") && definitionOf(element, `resources > ${CSS.escape(tag)}`, element.getAttribute("ref"));
-  const inner = [...element.children].filter((child) => tag !== "lvs" || !["router", "virtual"].includes(child.tagName));
+  const inner = [...element.children].filter((child) => tag !== "lvs" || !["router", "virtual", "track"].includes(child.tagName));
   return h("div.stack.part", { "data-key": `${tag}${index}` },
     h("div.card.form", null,
       h("div.heading", null, h("h3", null, titleOf(tag), " ", h("span.dim", null, nameOf(element))),

@@ -193,7 +193,7 @@ export function difference(from, to, where = "") {
   return [
     ...from ? [] : [{ path: where.slice(0, -3), kind: "+", is: Object.entries(after).map((pair) => pair.join(" = ")).join(", ") }],
     ...keys.map((key) => ({ path: where + key, was: before[key], is: after[key], kind: !(key in before) && "+" || !(key in after) && "-" || "~" })),
-    ...["virtual", "failover", "server"].flatMap((kind) => {
+    ...["virtual", "failover", "server", "track"].flatMap((kind) => {
       const [old, fresh] = [from, to].map((block) => new Map(block?.blocks(kind).map((child) => [child.name, child])));
       return [...new Set([...old.keys(), ...fresh.keys()])]
         .flatMap((name) => difference(old.get(name), fresh.get(name), `${where}${kind} ${name} / `));

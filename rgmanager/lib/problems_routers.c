@@ -123,6 +123,12 @@ void problems_of_pair(struct problems *p)
 		add_to_pair(p, PROBLEM_WARNING, "pair-partner",
 			strcmp(partner, "silent") ? "The partner cannot serve" : "The partner is silent",
 			"no other router can take over", "run pulse --status on the partner, and check the network between the two");
+	if (strstr(partner, "degraded"))
+		add_to_pair(p, PROBLEM_WARNING, "pair-partner", "The partner is degraded",
+			"a tracked program, a link or a network fails there", "run pulse --status on the partner");
+	if (GET(pulse, "unfit"))
+		add_to_pair(p, PROBLEM_WARNING, "pair-unfit", "This router is unfit", text_of(pulse, "unfit"),
+			"remove the cause that the log of pulse names");
 	if (!strncmp(text_of(pulse, "file"), "differs", strlen("differs")))
 		add_to_pair(p, PROBLEM_WARNING, "pair-files", "The two routers have different lvs.cf files",
 			"a takeover would change what is served",

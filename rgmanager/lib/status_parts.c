@@ -165,7 +165,7 @@ json_t *status_pulse(struct clu_buf *why)
 {
 	static const char *const keys[][2] = { { "role", "role" }, { "state", "state" }, { "health", "health" },
 		{ "failure", "failure" }, { "stop", "stop" }, { "partner", "partner" }, { "heard on", "heard_on" },
-		{ "last heartbeat", "last_heartbeat" }, { "lvs.cf", "file" } };
+		{ "last heartbeat", "last_heartbeat" }, { "lvs.cf", "file" }, { "unfit", "unfit" } };
 	struct clu_buf out = CLU_BUF_INIT;
 	json_t *all = !run_tool((const char *[]){ "pulse", "--status", NULL }, &out, why) && out.len ? json_object() : NULL;
 	char *rest;

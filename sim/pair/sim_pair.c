@@ -99,6 +99,8 @@ static void begin_survey(struct sim_pair *w, unsigned n)
 
 	for (unsigned i = 0; i < SIM_PAIR_SERVERS; i++)
 		servers[i] = (struct lvs_server){ .active = true, .addr = host_address(PULSE_HOST_SERVER, i) };
+	if (w->inside_clients)
+		conf.plain[conf.n_plain++] = conf.nat_routers[0];
 	pulse_survey_init(&w->r[n].survey, &conf, "public", &partner);
 	pulse_survey_add(&w->r[n].survey, 0, PULSE_HOST_GATEWAY, &gateway);
 	w->r[n].round_ms = w->now_ms;
@@ -156,6 +158,12 @@ static void transmit(struct sim_pair *w, unsigned from, const struct clu_action 
 		w->lossy_ms = w->now_ms;
 }
 
+static void send_beacon(struct sim_pair *w, unsigned from, uint64_t beacon)
+{
+	if (connected(w, 1))
+		sim_pair_feed(w, !from, (struct clu_event){ .type = CLU_EV_DEVICE, .u.device = { .what = PULSE_DEVICE_BEACON, .id = beacon } });
+}
+
 /* By its own account, or because both have run for deadtime without a loss. */
 static bool hears_partner(const struct sim_pair *w, unsigned n)
 {
@@ -209,7 +217,9 @@ void sim_pair_feed(struct sim_pair *w, unsigned n, struct clu_event ev)
 	for (unsigned i = 0; r->core && i < clu_out_count(out); i++) {
 		const struct clu_action *a = clu_out_get(out, i);
 
-		if (a->type == CLU_ACT_DEVICE) {
+		if (a->type == CLU_ACT_DEVICE && a->u.device.what == PULSE_DEVICE_BEACON) {
+			send_beacon(w, n, a->u.device.id);
+		} else if (a->type == CLU_ACT_DEVICE) {
 			transmit(w, n, a);
 		} else if (a->type == CLU_ACT_RUN) {
 			begin_command(w, n, &a->u.run, before);
@@ -363,6 +373,7 @@ void sim_pair_init(struct sim_pair *w, uint64_t seed, unsigned flags)
 	};
 	w->setup.authenticated = w->key.set;
 	w->network = flags & SIM_PAIR_NETWORK;
+	w->inside_clients = flags & SIM_PAIR_INSIDE_CLIENTS;
 	w->setup.fos = flags & SIM_PAIR_FOS;
 	w->setup.pair.failback = flags & SIM_PAIR_FAILBACK;
 	w->setup.pair.keepalive_ms = SIM_PAIR_KEEPALIVE_MS;

@@ -68,6 +68,7 @@ struct sim_pair {
 	bool cut[PULSE_CHANNELS], deaf[2];
 	bool short_heartbeats; /* without the reach, as an older release sends and reads them */
 	bool network; /* NAT between a gateway and real servers; the private heartbeat uses the servers' network */
+	bool inside_clients; /* the servers' network has a floating_address too */
 	bool dead_servers[SIM_PAIR_SERVERS];
 	uint64_t now_ms, incarnations;
 	uint64_t lossy_ms; /* when a heartbeat was last lost on both links */
@@ -78,7 +79,8 @@ struct sim_pair {
 enum sim_pair_flag { SIM_PAIR_FAILBACK = 1,
 	SIM_PAIR_KEY = 2,
 	SIM_PAIR_FOS = 4,
-	SIM_PAIR_NETWORK = 8 };
+	SIM_PAIR_NETWORK = 8,
+	SIM_PAIR_INSIDE_CLIENTS = 16 };
 
 /* No pulse runs yet. flags: of enum sim_pair_flag. */
 void sim_pair_init(struct sim_pair *w, uint64_t seed, unsigned flags);

@@ -252,7 +252,7 @@ static const char *network_history(uint64_t seed, bool trace)
 {
 	struct history h = { .n_recorded = 0 };
 
-	sim_pair_init(&h.w, seed, SIM_PAIR_NETWORK | seed % 4);
+	sim_pair_init(&h.w, seed, SIM_PAIR_NETWORK | (seed & 8 ? SIM_PAIR_INSIDE_CLIENTS : 0) | seed % 4);
 	sim_dice_seed(&h.dice, seed, 2);
 	h.w.trace = trace;
 	h.w.cut[1] = seed & 4;

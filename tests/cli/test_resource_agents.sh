@@ -174,7 +174,12 @@ check_ip_device()
 		expect 7 "$@" status
 		expect_word 'has no link'
 		expect 0 OCF_RESKEY_monitor_link=0 "$@" status
-		ip link set eth0peer up
+		expect 1 OCF_RESKEY_link_grace=0 "$@" recover
+		(sleep 0.2 && ip link set eth0peer up) &
+		expect 0 OCF_RESKEY_link_grace=60 "$@" recover
+		ip address flush to "${address%/*}"
+		expect 0 "$@" recover
+		expect 0 "$@" status
 		expect 0 "$@" stop
 		expect 0 "$@" stop
 		expect 7 "$@" status
@@ -198,6 +203,7 @@ check_ip_of_other_host()
 	expect 0 OCF_RESKEY_address=10.77.0.2 "$ip_agent" validate-all
 	expect 2 OCF_CHECK_LEVEL=10 OCF_RESKEY_duplicate_wait=5000 OCF_RESKEY_address=10.77.0.2 "$ip_agent" validate-all
 	expect_word 'another host has this address'
+	expect 1 OCF_RESKEY_duplicate_wait=5000 OCF_RESKEY_address=10.77.0.2 "$ip_agent" recover
 	expect 0 OCF_CHECK_LEVEL=10 OCF_RESKEY_address=10.77.0.3 "$ip_agent" validate-all
 	kill $host
 }

@@ -10,7 +10,7 @@ pytestmark = pytest.mark.needs("rgmanager", "clustat")
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 FLOATING = address(INSIDE, 210) + "/24"
 SERVICE = """<service name="a" recovery="restart">
-<ip address="%s" sleeptime="0"><action name="status" depth="*" interval="86400"/></ip></service>""" % FLOATING
+<ip address="%s" sleeptime="0" link_grace="1"><action name="status" depth="*" interval="86400"/></ip></service>""" % FLOATING
 
 
 def test_address_comes_back_leaves_a_dead_link_and_returns_with_a_link():
@@ -21,6 +21,7 @@ def test_address_comes_back_leaves_a_dead_link_and_returns_with_a_link():
         owner.run("ip", "addr", "del", FLOATING, "dev", "eth%d" % INSIDE, check=True)
         wait_for(lambda: FLOATING in owner.run("ip", "addr").out, lambda: cluster.report(owner), timeout=30)
         cluster.wait_service("service:a", owner=owner.name)
+        assert "recoverable" not in owner.log("rgmanager.log")
         owner.cut(INSIDE)
         cluster.wait_service("service:a", away_from=owner.name)
         for node in lab.nodes:

@@ -137,13 +137,7 @@ def test_admin_socket_answers_by_role_and_tells_of_changes(world):
     assert [s["mode"] for s in status["virtuals"][0]["servers"]] == ["enabled", "drained"]
 
 
-def test_lost_address_is_reported_and_a_lost_table_restored(world):
-    world.start(conf(virtual({1: 1})))
-    assert world.lvsd("--check").returncode == 0
-    subprocess.run(world.within("dir", ["ip", "addr", "del", VIP + "/24", "dev", "eth0"]), check=True)
-    lost = world.lvsd("--check", check=False)
-    assert lost.returncode == 1 and VIP in lost.stderr
-    world.lvsd("--stop")
+def test_lost_table_is_restored(world):
     world.start(conf(virtual({1: 1})))
     subprocess.run(world.within("dir", ["nft", "flush", "ruleset"]), check=True)
     wait_for(lambda: "to-10.50.0.100" in world.rules(), "the table to return")

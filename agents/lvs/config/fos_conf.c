@@ -76,6 +76,8 @@ int fos_conf_select(const char *file, struct lvs_conf *c, struct clu_buf *errs)
 		clu_buf_printf(errs, "%s: primary_shared, backup_shared: fos reserves no disk, so both routers could write to it;"
 				     " run the service in a cluster, which fences\n",
 			file);
+	if (c->n_tracks)
+		clu_buf_printf(errs, "%s: track blocks need service = lvs; remove them, and check each service in its failover block\n", file);
 	if (c->n_virtuals)
 		check_as_virtuals(file, c, errs);
 	else

@@ -85,6 +85,29 @@ static void open_server(struct lvs_parser *p, const struct lvs_stmt *s)
 	memset(p->seen_server, 0, sizeof(p->seen_server));
 }
 
+static void open_track(struct lvs_parser *p, const struct lvs_stmt *s)
+{
+	struct lvs_conf *c = p->conf;
+
+	_Static_assert(CLU_TRACK_NAME_MAX == LVS_NAME_MAX, "opening() writes the name");
+	if (c->n_tracks == CLU_MAX_TRACKS) {
+		lvs_conf_fault(p, "too many track blocks: at most %d are possible; call several programs from one script", CLU_MAX_TRACKS);
+		p->error = -EINVAL;
+		return;
+	}
+	p->track = &c->tracks[c->n_tracks++];
+	*p->track = clu_track_defaults;
+	(void)opening(p, s, p->track->name);
+	memset(p->seen_virtual, 0, sizeof(p->seen_virtual));
+}
+
+static void close_track(struct lvs_parser *p)
+{
+	if (!p->track->program[0] == !p->track->link[0])
+		lvs_conf_fault(p, "track \"%s\" needs either program or link; write one of them", p->track->name);
+	p->track = NULL;
+}
+
 /* COMPAT: nothing said about a service on port 80 means a web server (doc/original/lvs.md 7). */
 static void finish_check(struct lvs_virtual *v)
 {
@@ -137,7 +160,9 @@ static void close_block(struct lvs_parser *p)
 {
 	struct lvs_virtual *v = p->virt;
 
-	if (p->server) {
+	if (p->track) {
+		close_track(p);
+	} else if (p->server) {
 		if (!p->server->active && !p->failover)
 			warn_unused(p, p->server->line, "server", p->server->name, p->told_server_active);
 		p->server = NULL;
@@ -161,9 +186,11 @@ static enum lvs_stmt_kind kind_of(const struct lvs_parser *p, const struct lvs_s
 
 	if (first[0] == '}' && !s->tok[0].quoted)
 		return LVS_STMT_CLOSE;
+	if (p->track)
+		return LVS_STMT_KEY;
 	if (p->virt)
 		return !p->server && !strcmp(first, "server") ? LVS_STMT_OPEN : LVS_STMT_KEY;
-	return !strcmp(first, "virtual") || !strcmp(first, "failover") ? LVS_STMT_OPEN : LVS_STMT_KEY;
+	return !strcmp(first, "virtual") || !strcmp(first, "failover") || !strcmp(first, "track") ? LVS_STMT_OPEN : LVS_STMT_KEY;
 }
 
 static void statement(struct lvs_parser *p, struct lvs_stmt *s)
@@ -180,6 +207,8 @@ static void statement(struct lvs_parser *p, struct lvs_stmt *s)
 		lvs_conf_assign(p, s);
 	} else if (p->virt) {
 		open_server(p, s);
+	} else if (!strcmp(s->tok[0].text, "track")) {
+		open_track(p, s);
 	} else {
 		open_virtual(p, s);
 	}
@@ -201,9 +230,9 @@ static void read_statements(struct lvs_parser *p, char *text)
 		else
 			statement(p, &s);
 	}
-	if (!p->error && (p->virt || p->server)) {
+	if (!p->error && (p->virt || p->track)) {
 		lvs_conf_warn(p, "the file ends inside a block; \"}\" is missing");
-		while (p->virt || p->server)
+		while (p->virt || p->track)
 			close_block(p);
 	}
 	if (!p->any) {
@@ -220,8 +249,7 @@ static void set_defaults(struct lvs_conf *c)
 		.rsh_command = "rsh",
 		.set_marks = true,
 		.drain_timeout_s = LVS_DRAIN_TIMEOUT_S,
-		.fitness_interval_s = LVS_FITNESS_INTERVAL_S,
-		.fitness_timeout_s = LVS_FITNESS_TIMEOUT_S,
+		.fitness = { .name = "fitness_program", .interval_s = 2, .timeout_s = 10, .fall = 1, .rise = 1, .no_shell = true },
 		.pair = { .port = 539, .keepalive_ms = 2000, .deadtime_ms = 5000 },
 	};
 }

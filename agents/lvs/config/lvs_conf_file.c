@@ -226,6 +226,19 @@ static void put_virtual(struct clu_buf *b, const struct lvs_virtual *v)
 	clu_buf_str(b, "}\n");
 }
 
+static void put_track(struct clu_buf *b, const struct clu_track_spec *t)
+{
+	clu_buf_printf(b, "track \"%s\" {\n", t->name);
+	if (t->program[0])
+		put_text(b, "program", (const unsigned char *)t->program, (unsigned)strlen(t->program));
+	put_string(b, "link", t->link);
+	put_number(b, "interval", t->interval_s);
+	put_number(b, "timeout", t->program[0] ? t->timeout_s : 0);
+	put_number(b, "fall", t->fall);
+	put_number(b, "rise", t->rise);
+	clu_buf_str(b, "}\n");
+}
+
 static bool runs_rsh(const struct lvs_conf *c)
 {
 	for (unsigned i = 0; i < c->n_virtuals; i++) {
@@ -259,9 +272,11 @@ void lvs_conf_dump(const struct lvs_conf *c, struct clu_buf *ret)
 		clu_buf_str(ret, "set_marks = 0\n");
 	if (c->keep_sessions)
 		clu_buf_str(ret, "keep_sessions = 1\n");
-	if (c->fitness_program[0])
-		clu_buf_printf(ret, "fitness_program = \"%s\"\nfitness_interval = %u\nfitness_timeout = %u\n", c->fitness_program,
-			c->fitness_interval_s, c->fitness_timeout_s);
+	if (c->fitness.program[0])
+		clu_buf_printf(ret, "fitness_program = \"%s\"\nfitness_interval = %u\nfitness_timeout = %u\n", c->fitness.program,
+			c->fitness.interval_s, c->fitness.timeout_s);
+	for (unsigned i = 0; i < c->n_tracks; i++)
+		put_track(ret, &c->tracks[i]);
 	for (unsigned i = 0; i < c->n_virtuals; i++)
 		put_virtual(ret, &c->virtuals[i]);
 }

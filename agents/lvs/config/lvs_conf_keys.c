@@ -36,6 +36,7 @@ enum kind {
 	K_TEXT,		/* send, expect: bytes with escapes, in the struct lvs_check_spec at off */
 	K_COMMAND,	/* char[LVS_TEXT_MAX] */
 	K_STRING,	/* char[max] */
+	K_ESCAPED,	/* the same, with the escapes of K_TEXT */
 	K_SECONDS,	/* uint64_t, in ms; fractions are allowed */
 	K_RANGES,	/* struct lvs_ranges, min..max */
 	K_OWN_METHOD,	/* struct lvs_own_method */
@@ -56,6 +57,7 @@ struct row {
 #define G(field) offsetof(struct lvs_conf, field)
 #define V(field) offsetof(struct lvs_virtual, field)
 #define S(field) offsetof(struct lvs_server, field)
+#define T(field) offsetof(struct clu_track_spec, field)
 #define O(field) offsetof(struct lvs_overrides, field)
 
 static const struct row global_rows[] = {
@@ -98,9 +100,18 @@ static const struct row global_rows[] = {
 	{ "set_marks", K_BOOL, G(set_marks), 0, 0, NULL },
 	{ "keep_sessions", K_BOOL, G(keep_sessions), 0, 0, NULL },
 	{ "floating_address", K_PLAIN, 0, 0, 0, NULL },
-	{ "fitness_program", K_COMMAND, G(fitness_program), 0, 0, NULL },
-	{ "fitness_interval", K_UINT, G(fitness_interval_s), 1, 86400, NULL },
-	{ "fitness_timeout", K_UINT, G(fitness_timeout_s), 1, 86400, NULL },
+	{ "fitness_program", K_COMMAND, G(fitness.program), 0, 0, NULL },
+	{ "fitness_interval", K_UINT, G(fitness.interval_s), 1, 86400, NULL },
+	{ "fitness_timeout", K_UINT, G(fitness.timeout_s), 1, 86400, NULL },
+};
+
+static const struct row track_rows[] = {
+	{ "program", K_ESCAPED, T(program), 0, CLU_TRACK_PROGRAM_MAX, NULL },
+	{ "link", K_STRING, T(link), 0, CLU_TRACK_LINK_MAX, NULL },
+	{ "interval", K_UINT, T(interval_s), 1, 86400, NULL },
+	{ "timeout", K_UINT, T(timeout_s), 1, 86400, NULL },
+	{ "fall", K_UINT, T(fall), 1, 10000, NULL },
+	{ "rise", K_UINT, T(rise), 1, 10000, NULL },
 };
 
 static const struct row virtual_rows[] = {
@@ -585,6 +596,10 @@ static void set_value(struct lvs_parser *p, const struct row *r, const struct lv
 	case K_STRING:
 		set_string(p, r, text, at, (size_t)r->max);
 		break;
+	case K_ESCAPED:
+		set_string(p, r, text, at, (size_t)r->max);
+		at[lvs_conf_unescape((unsigned char *)at, (unsigned)strlen(at))] = '\0';
+		break;
 	case K_SECONDS:
 		set_seconds(p, r, text, (uint64_t *)(void *)at);
 		break;
@@ -712,7 +727,9 @@ void lvs_conf_assign(struct lvs_parser *p, struct lvs_stmt *s)
 {
 	if (p->server && assign_override(p, s))
 		return;
-	if (p->server)
+	if (p->track)
+		assignment(p, s, track_rows, sizeof(track_rows) / sizeof(track_rows[0]), p->track, p->seen_virtual, "of a track block");
+	else if (p->server)
 		assignment(p, s, server_rows, sizeof(server_rows) / sizeof(server_rows[0]), p->server, p->seen_server,
 			"of a server block");
 	else if (p->virt)

@@ -26,6 +26,7 @@ struct lvs_parser {
 	int error;		/* -ENOMEM */
 	struct lvs_virtual *virt;	/* open block, or NULL */
 	struct lvs_server *server;	/* open block, or NULL */
+	struct clu_track_spec *track;	/* open block, or NULL */
 	bool failover;		/* the open block is one of fos */
 	bool told_active;	/* "active" seen in the open virtual / server */
 	bool told_server_active;

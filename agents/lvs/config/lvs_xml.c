@@ -86,10 +86,10 @@ int lvs_to_xml(const struct lvs_conf *conf, const char *name, struct clu_buf *re
 		} else if (s.n < 3) {
 			clu_buf_str(ret, tag_open ? "/>\n" : "  </virtual>\n");
 			tag_open = false;
-		} else if (server || !strcmp(s.tok[0].text, "virtual")) {
+		} else if (server || !strcmp(s.tok[0].text, "virtual") || !strcmp(s.tok[0].text, "track")) {
 			if (tag_open)
 				clu_buf_str(ret, server ? ">\n" : "/>\n");
-			clu_buf_str(ret, server ? "    <server name=\"" : "  <virtual name=\"");
+			clu_buf_printf(ret, "%s<%s name=\"", server ? "    " : "  ", s.tok[0].text);
 			put_escaped(s.tok[1].text, ret);
 			clu_buf_str(ret, "\"");
 			tag_open = true;

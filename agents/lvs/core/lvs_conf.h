@@ -13,6 +13,7 @@
 #include <stddef.h>
 
 #include "clu_buf.h"
+#include "clu_track.h"
 #include "lvs_addr.h"
 
 #define LVS_MAX_TEXT (1u << 20)
@@ -169,8 +170,6 @@ struct lvs_pair {
 };
 
 #define LVS_DRAIN_TIMEOUT_S 3600
-#define LVS_FITNESS_INTERVAL_S 2
-#define LVS_FITNESS_TIMEOUT_S 10
 
 struct lvs_conf {
 	struct lvs_pair pair;
@@ -182,8 +181,9 @@ struct lvs_conf {
 	unsigned drain_timeout_s; /* of a removed server */
 	bool set_marks;
 	bool keep_sessions; /* persistent clients stay with a server of weight 0 */
-	char fitness_program[LVS_TEXT_MAX]; /* "" = none */
-	unsigned fitness_interval_s, fitness_timeout_s;
+	struct clu_track_spec fitness; /* fitness_program and its keys */
+	struct clu_track_spec tracks[CLU_MAX_TRACKS];
+	unsigned n_tracks;
 	struct lvs_float plain[LVS_MAX_PLAIN]; /* floating_address */
 	unsigned n_plain;
 	char service[8]; /* "lvs" or "fos" */

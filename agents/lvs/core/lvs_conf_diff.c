@@ -98,6 +98,16 @@ static void put_options(const struct lvs_virtual *a, const struct lvs_virtual *b
 		clu_buf_printf(ret, "change mark_ports of virtual %s\n", b->name);
 }
 
+static bool same_tracks(const struct clu_track_spec *a, const struct clu_track_spec *b, unsigned n)
+{
+	for (; n; n--, a++, b++) {
+		if (strcmp(a->name, b->name) || strcmp(a->program, b->program) || strcmp(a->link, b->link) ||
+			a->interval_s != b->interval_s || a->timeout_s != b->timeout_s || a->fall != b->fall || a->rise != b->rise)
+			return false;
+	}
+	return true;
+}
+
 int lvs_conf_difference(const struct lvs_conf *from, const struct lvs_conf *to, struct clu_buf *ret)
 {
 	struct lvs_table a = { NULL, 0 }, b = { NULL, 0 };
@@ -127,9 +137,10 @@ int lvs_conf_difference(const struct lvs_conf *from, const struct lvs_conf *to, 
 		clu_buf_str(ret, "change set_marks\n");
 	if (from->keep_sessions != to->keep_sessions)
 		clu_buf_str(ret, "change keep_sessions\n");
-	if (strcmp(from->fitness_program, to->fitness_program) || from->fitness_interval_s != to->fitness_interval_s ||
-		from->fitness_timeout_s != to->fitness_timeout_s)
+	if (!same_tracks(&from->fitness, &to->fitness, 1))
 		clu_buf_str(ret, "change fitness_program\n");
+	if (from->n_tracks != to->n_tracks || !same_tracks(from->tracks, to->tracks, to->n_tracks))
+		clu_buf_str(ret, "change track blocks\n");
 	free(list);
 	lvs_table_done(&a);
 	lvs_table_done(&b);

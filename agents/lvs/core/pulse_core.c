@@ -53,6 +53,7 @@ struct pulse {
 	enum pulse_health links; /* by monitor_links */
 	struct pulse_findings found;
 	uint64_t cut_off_until_ms;
+	uint64_t beacon_until_ms[PULSE_NBEACONS]; /* the partner's last one counts until then */
 	bool shutting_down, reload_due;
 	bool failed; /* the service has failed here, and its stop has not ended yet */
 	bool stop_failed;
@@ -156,10 +157,24 @@ static uint64_t heartbeat_overdue_ms(const struct pulse *p)
 	return p->heard_ms + (half > late ? half : late);
 }
 
-/* An isolated router cannot learn whether its partner is fitter, and must assume it. */
+/* Of two isolated routers the active one goes on; if both or neither are, the primary. */
+static bool leaves_other_clients(const struct pulse *p)
+{
+	bool claimed = p->now_ms < p->beacon_until_ms[PULSE_BEACON_CLAIM], held = p->now_ms < p->beacon_until_ms[PULSE_BEACON_HOLD];
+
+	if (p->state == PULSE_ACTIVE)
+		return claimed || (held && !p->setup.primary);
+	return claimed || held || p->now_ms < p->heard_ms + (p->setup.primary ? 2 : 3) * p->setup.pair.deadtime_ms;
+}
+
+/*
+ * An isolated router cannot learn from heartbeats whether its partner is fitter. If it serves nobody, it assumes so. If it has
+ * clients on another network, it waits for a beacon there. Its addresses block only a partner whose probes reach it.
+ */
 static bool is_cut_off(const struct pulse *p)
 {
-	return p->found.isolated && (!p->partner_alive || p->now_ms >= heartbeat_overdue_ms(p));
+	return p->found.isolated && (!p->partner_alive || p->now_ms >= heartbeat_overdue_ms(p)) &&
+	       (!p->found.has_other_clients || leaves_other_clients(p));
 }
 
 static bool partner_is(const struct pulse *p, enum pulse_state state)
@@ -203,7 +218,7 @@ static void run_command_if_due(struct pulse *p)
 static void move(struct pulse *p, enum pulse_state to, const char *why)
 {
 	const char *service = p->setup.fos ? "fos" : "lvs";
-	char text[128];
+	char text[192];
 
 	if (to == PULSE_STARTING || to == PULSE_STOPPING) {
 		snprintf(text, sizeof(text), "%s: %sactivating %s", why, to == PULSE_STOPPING ? "de" : "", service);
@@ -512,8 +527,8 @@ static const char *why_fitter(const struct pulse *p)
 		return "local link failure";
 	if (p->found.isolated || p->found.reach.lost_networks > p->partner.fitness.reach.lost_networks)
 		return "nothing answers on the public network";
-	if (p->found.reach.program_failed && !p->partner.fitness.reach.program_failed)
-		return "fitness_program fails";
+	if (p->found.reach.failed_tracks > p->partner.fitness.reach.failed_tracks)
+		return p->found.track_fault;
 	return p->links == PULSE_HEALTHY ? "the partner reaches more real servers" : "private link failure";
 }
 
@@ -629,6 +644,19 @@ static void note_findings(struct pulse *p, const struct pulse_findings *f)
 			"silent=%u", f->reach.lost_networks);
 }
 
+/* Early enough to free the addresses within deadtime, and late enough to know whether the same fault has hit this router. */
+static void send_beacon_if_due(struct pulse *p)
+{
+	uint64_t due_ms = (heartbeat_overdue_ms(p) + p->heard_ms + p->setup.pair.deadtime_ms) / 2;
+
+	if (!p->found.has_other_clients || (p->partner_alive && p->now_ms < due_ms))
+		return;
+	if (p->found.connected && p->found.reach.plan && health(p) != PULSE_UNABLE)
+		clu_out_device(p->out, PULSE_DEVICE_BEACON, PULSE_BEACON_CLAIM, "", 0);
+	else if (p->state == PULSE_ACTIVE)
+		clu_out_device(p->out, PULSE_DEVICE_BEACON, PULSE_BEACON_HOLD, "", 0);
+}
+
 static void on_findings(struct pulse *p, const struct pulse_findings *f)
 {
 	bool recovered = has_lost_a_network(&p->found) && !has_lost_a_network(f);
@@ -643,6 +671,7 @@ static void on_findings(struct pulse *p, const struct pulse_findings *f)
 	if (!p->partner_alive && f->isolated != p->found.isolated)
 		p->heard_ms = p->now_ms;
 	p->found = *f;
+	send_beacon_if_due(p);
 }
 
 static void on_file(struct pulse *p, const struct clu_device *d)
@@ -668,6 +697,8 @@ static void on_device(struct pulse *p, const struct clu_device *d)
 		struct pulse_findings found;
 
 		on_findings(p, memcpy(&found, d->data, sizeof(found)));
+	} else if (d->what == PULSE_DEVICE_BEACON) {
+		p->beacon_until_ms[d->id] = p->now_ms + p->setup.pair.deadtime_ms;
 	} else if (d->what == PULSE_DEVICE_DIGEST) {
 		on_file(p, d);
 	} else if (d->what == PULSE_DEVICE_RELOAD) {
@@ -732,8 +763,8 @@ static void put_reach(const char *label, const struct pulse_reach *reach, struct
 
 static const char *warning_of(const struct pulse *p)
 {
-	if (p->found.reach.program_failed)
-		return "fitness_program fails; the log says why";
+	if (p->found.reach.failed_tracks)
+		return p->found.track_fault;
 	return p->warning[0] || lacks_file(p) ? p->warning : p->file_fault;
 }
 
@@ -762,7 +793,9 @@ static void dump(const void *core, struct clu_buf *ret)
 	else if (p->found.isolated)
 		clu_buf_str(ret, "failure: no gateway or neighbour answers on the public network\n");
 	if (*warning)
-		clu_buf_printf(ret, "warning: %s\n", warning);
+		clu_buf_printf(ret, "warning: %s%s\n", warning, p->found.reach.failed_tracks ? "; the log says why" : "");
+	if (p->found.reach.failed_tracks)
+		clu_buf_printf(ret, "unfit: %s\n", p->found.track_fault);
 	put_reach("reach", &p->found.reach, ret);
 	if (p->partner_alive)
 		put_reach("partner's reach", &p->partner.fitness.reach, ret);
@@ -776,7 +809,7 @@ static void dump(const void *core, struct clu_buf *ret)
 	}
 	clu_buf_printf(ret, "partner: %s, %s\nheard on:", state_names[p->partner.state],
 		p->partner.piranha ? "Piranha"
-				   : shown_health(p->partner.fitness.health, p->partner.fitness.reach.program_failed));
+				   : shown_health(p->partner.fitness.health, p->partner.fitness.reach.failed_tracks));
 	for (unsigned i = 0; i < PULSE_CHANNELS; i++) {
 		if (p->channel_heard_ms[i] && p->now_ms < p->channel_heard_ms[i] + p->setup.pair.deadtime_ms)
 			clu_buf_printf(ret, " %s", channels[i]);

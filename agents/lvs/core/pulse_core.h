@@ -13,7 +13,7 @@
  *   STARTING   ACTIVE     lvsd has started
  *              STOPPING   it has failed; the router is UNABLE for a while
  *   ACTIVE     STOPPING   the partner is ACTIVE and ranks higher; or it stands by and stays fitter; or failback;
- *                         or this router is isolated and a heartbeat is overdue; or monitor_links finds no public link
+ *                         or this router is isolated and must give way (is_cut_off()); or monitor_links finds no public link
  *              STARTING   lvsd has failed its check; fos: STOPPING, if the partner can serve
  *   STOPPING   STANDBY    lvsd has stopped; a stop that fails is repeated
  *
@@ -40,6 +40,7 @@ enum pulse_device {
 	PULSE_DEVICE_DIGEST, /* event: `id` is the digest of lvs.cf, and `data` says why lvsd would refuse it, if it would */
 	PULSE_DEVICE_RELOAD, /* event: SIGHUP */
 	PULSE_DEVICE_FINDINGS, /* event: `data` is a struct pulse_findings */
+	PULSE_DEVICE_BEACON, /* action and event: `id` is an enum pulse_beacon */
 };
 
 #define PULSE_FOS_RUNS_HERE 4 /* exit code of "fos --standby" */

@@ -18,8 +18,8 @@ int pulse_fitness_compare(const struct pulse_fitness *a, const struct pulse_fitn
 	if (a->health != PULSE_UNABLE && b->health != PULSE_UNABLE && comparable(a, b)) {
 		if (a->reach.lost_networks != b->reach.lost_networks)
 			return b->reach.lost_networks - a->reach.lost_networks;
-		if (a->reach.program_failed != b->reach.program_failed)
-			return b->reach.program_failed - a->reach.program_failed;
+		if (a->reach.failed_tracks != b->reach.failed_tracks)
+			return b->reach.failed_tracks - a->reach.failed_tracks;
 		/* Of different lists of servers, only "none answers" can be compared. */
 		if (a->reach.servers != b->reach.servers &&
 			(a->reach.plan == b->reach.plan || has_lost_all_servers(a) || has_lost_all_servers(b)))
@@ -39,5 +39,5 @@ bool pulse_fitness_equal(const struct pulse_fitness *a, const struct pulse_fitne
 {
 	return a->health == b->health && a->was_cut_off == b->was_cut_off && a->reach.plan == b->reach.plan &&
 	       a->reach.lost_networks == b->reach.lost_networks && a->reach.servers == b->reach.servers &&
-	       a->reach.program_failed == b->reach.program_failed;
+	       a->reach.failed_tracks == b->reach.failed_tracks;
 }

@@ -21,14 +21,24 @@ struct pulse_reach {
 	uint32_t plan; /* hash of what is asked and counted. 0: nothing is known */
 	uint8_t lost_networks; /* public networks on which nothing answers */
 	uint8_t servers; /* real servers that answer */
-	bool program_failed; /* fitness_program, at its last run */
+	uint8_t failed_tracks; /* with fitness_program */
 };
 
 /* What a router finds out about its networks. */
 struct pulse_findings {
 	char no_link[LVS_DEV_MAX]; /* a device of a floating address that is missing or has no carrier; "" = none */
 	bool isolated; /* the partner's silence is this router's own fault, and it cannot serve all clients */
+	bool connected; /* a host on the heartbeat's network has answered in the last round */
+	bool has_other_clients; /* another public network than that of the heartbeat works */
+	char track_fault[128]; /* which tracks fail */
 	struct pulse_reach reach;
+};
+
+/* What routers that miss each other's heartbeats send on their other public networks. */
+enum pulse_beacon {
+	PULSE_BEACON_CLAIM, /* a probe for a floating address: the sender can serve all clients */
+	PULSE_BEACON_HOLD, /* its announcement: the sender serves those that it reaches */
+	PULSE_NBEACONS
 };
 
 /* What a heartbeat tells. Older releases send and compare the health alone. */

@@ -29,7 +29,7 @@ struct wire {
 	uint8_t state, health, flags, spare;
 	uint64_t incarnation, sequence, echo_incarnation, echo_sequence, digest;
 	uint32_t plan;
-	uint8_t lost_networks, servers, was_cut_off, program_failed;
+	uint8_t lost_networks, servers, was_cut_off, failed_tracks;
 };
 
 void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
@@ -44,7 +44,7 @@ void pulse_heartbeat_write(const struct pulse_heartbeat *h, struct clu_buf *ret)
 			(h->ending ? FLAG_ENDING : 0) | (h->fos ? FLAG_FOS : 0);
 	struct wire w = { MAGIC, (uint8_t)h->state, (uint8_t)h->fitness.health, flags, 0, htobe64(h->incarnation),
 		htobe64(h->sequence), htobe64(h->echo_incarnation), htobe64(h->echo_sequence), htobe64(h->digest),
-		htobe32(reach->plan), reach->lost_networks, reach->servers, h->fitness.was_cut_off, reach->program_failed };
+		htobe32(reach->plan), reach->lost_networks, reach->servers, h->fitness.was_cut_off, reach->failed_tracks };
 
 	if (h->piranha)
 		clu_buf_append(ret, &word, sizeof(word));
@@ -85,7 +85,7 @@ int pulse_heartbeat_read(const void *data, size_t len, struct pulse_heartbeat *r
 		return -EBADMSG;
 	*ret = (struct pulse_heartbeat){
 		.state = w.state,
-		.fitness = { w.health, { be32toh(w.plan), w.lost_networks, w.servers, w.program_failed }, w.was_cut_off },
+		.fitness = { w.health, { be32toh(w.plan), w.lost_networks, w.servers, w.failed_tracks }, w.was_cut_off },
 		.primary = w.flags & FLAG_PRIMARY,
 		.wants_failback = w.flags & FLAG_FAILBACK,
 		.ending = w.flags & FLAG_ENDING,

@@ -154,7 +154,7 @@ static const char *fault_of(const struct monitor *m)
 		return "a device of a floating address has no link";
 	if (m->reach.lost_networks)
 		return "no gateway or neighbour answers on a public network";
-	return m->reach.program_failed ? "fitness_program fails" : "";
+	return m->reach.failed_tracks ? "fitness_program fails" : "";
 }
 
 static void note_fault(struct monitor *m)

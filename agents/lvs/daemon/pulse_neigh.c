@@ -22,8 +22,8 @@
 #include "ip_netlink.h"
 #include "lvsd_addr.h"
 #include "lvsd_run.h"
-#include "pulse_program.h"
 #include "pulse_survey.h"
+#include "pulse_tracks.h"
 
 #define CARRIER (IFF_UP | 1u << 16) /* with IFF_LOWER_UP, whose header clashes with net/if.h */
 #define DORMANT (1u << 17)
@@ -36,11 +36,12 @@ struct pulse_neigh {
 	qb_loop_t *loop;
 	qb_loop_timer_handle timer;
 	void (*found)(void *ctx, const struct pulse_findings *f);
+	void (*heard)(void *ctx, enum pulse_beacon beacon); /* or NULL */
 	void *ctx;
 	struct lvs_addr own, partner;
 	const char *name;
 	bool in_cluster;
-	struct pulse_program *program;
+	struct pulse_tracks *tracks;
 	int arp, nd; /* -1: not available */
 	struct lvs_conf *conf;
 	struct pulse_survey survey;
@@ -160,6 +161,56 @@ static void add_neighbour(struct pulse_neigh *n, int ifindex, const struct lvs_a
 		pulse_survey_add(&n->survey, network, PULSE_HOST_NEIGHBOUR, a);
 }
 
+/* ---- beacons ---- */
+
+void pulse_neigh_listen(struct pulse_neigh *n, void (*heard)(void *ctx, enum pulse_beacon beacon))
+{
+	n->heard = heard;
+}
+
+/* The first one on the network, or NULL. */
+static const struct lvs_addr *floating_on(const struct pulse_neigh *n, unsigned network)
+{
+	for (unsigned i = 0; i < n->n_floats; i++) {
+		if (!strcmp(n->floats[i].dev, n->survey.networks[network].dev))
+			return &n->floats[i].addr;
+	}
+	return NULL;
+}
+
+/* A beacon that cannot be sent is repeated in the next round. */
+void pulse_neigh_send_beacon(const struct pulse_neigh *n, enum pulse_beacon beacon)
+{
+	for (unsigned i = 1; i < n->survey.n_networks; i++) {
+		const struct sockaddr_ll *ll = ethernet(n, i);
+		const struct lvs_addr *floating = floating_on(n, i);
+		struct hwip_link link = { .has_arp = true };
+		struct hwip_addr a = { .prefix = HWIP_NO_PREFIX };
+
+		if (!ll || !floating)
+			continue;
+		a.family = floating->family;
+		memcpy(a.bytes, floating->a, sizeof(a.bytes));
+		link.ifindex = ll->sll_ifindex;
+		memcpy(link.hwaddr, ll->sll_addr, PULSE_MAC_LEN);
+		(void)(beacon == PULSE_BEACON_CLAIM ? hwip_send_probe(&a, &link) : hwip_announce(&a, &link, NULL, 0));
+	}
+}
+
+/* Only on the address's own network: two devices of this machine may share a switch. */
+static void take_beacon(const struct pulse_neigh *n, int ifindex, const struct lvs_addr *sender, const struct lvs_addr *target)
+{
+	unsigned network = network_at(n, ifindex);
+	const struct lvs_addr *floating = network && network < n->survey.n_networks ? floating_on(n, network) : NULL;
+
+	if (!n->heard || !floating || lvs_addr_cmp(floating, target))
+		return;
+	if (lvs_addr_is_any(sender))
+		n->heard(n->ctx, PULSE_BEACON_CLAIM);
+	else if (!lvs_addr_cmp(sender, target))
+		n->heard(n->ctx, PULSE_BEACON_HOLD);
+}
+
 /* ---- asking ---- */
 
 static void ask_by_arp(const struct pulse_neigh *n, const struct pulse_host *h, const struct sockaddr_ll *link)
@@ -204,13 +255,15 @@ static int32_t on_arp(int32_t fd, int32_t revents, void *data)
 		socklen_t from_len = sizeof(from);
 		struct ether_arp m;
 		ssize_t len = recvfrom(fd, &m, sizeof(m), 0, (struct sockaddr *)&from, &from_len);
-		struct lvs_addr sender;
+		struct lvs_addr sender, target;
 
 		if (len < 0)
 			break;
 		if (len != sizeof(m) || m.arp_pro != htons(ETH_P_IP) || m.arp_hln != PULSE_MAC_LEN)
 			continue;
 		sender = addr_from(AF_INET, m.arp_spa);
+		target = addr_from(AF_INET, m.arp_tpa);
+		take_beacon(n, from.sll_ifindex, &sender, &target);
 		/* Only a reply shows that both directions work. */
 		if (m.arp_op == htons(ARPOP_REPLY) && from.sll_pkttype == PACKET_HOST)
 			pulse_survey_answered(&n->survey, network_at(n, from.sll_ifindex), &sender, m.arp_sha);
@@ -228,7 +281,10 @@ static int32_t on_nd(int32_t fd, int32_t revents, void *data)
 		char control[CMSG_SPACE(sizeof(struct in6_pktinfo))] __attribute__((aligned(sizeof(size_t))));
 		struct nd_message m;
 		struct iovec part = { &m, sizeof(m) };
+		struct sockaddr_in6 from;
 		struct msghdr whole = {
+			.msg_name = &from,
+			.msg_namelen = sizeof(from),
 			.msg_iov = &part,
 			.msg_iovlen = 1,
 			.msg_control = control,
@@ -236,15 +292,19 @@ static int32_t on_nd(int32_t fd, int32_t revents, void *data)
 		};
 		ssize_t len = recvmsg(fd, &whole, 0);
 		struct in6_pktinfo info;
-		struct lvs_addr target;
+		struct lvs_addr sender, target;
 
 		if (len < 0)
 			break;
-		if (len != sizeof(m) || !(m.head.nd_na_flags_reserved & ND_NA_FLAG_SOLICITED) || !CMSG_FIRSTHDR(&whole))
+		if (len < (ssize_t)sizeof(m.head) || !CMSG_FIRSTHDR(&whole))
 			continue;
 		memcpy(&info, CMSG_DATA((struct cmsghdr *)(void *)control), sizeof(info));
 		target = addr_from(AF_INET6, &m.head.nd_na_target);
-		pulse_survey_answered(&n->survey, network_at(n, (int)info.ipi6_ifindex), &target, m.mac);
+		sender = addr_from(AF_INET6, &from.sin6_addr);
+		if (len == sizeof(m) && m.head.nd_na_flags_reserved & ND_NA_FLAG_SOLICITED)
+			pulse_survey_answered(&n->survey, network_at(n, (int)info.ipi6_ifindex), &target, m.mac);
+		else
+			take_beacon(n, (int)info.ipi6_ifindex, &sender, &target);
 	}
 	return 0;
 }
@@ -400,7 +460,6 @@ void pulse_neigh_saw_router(const struct pulse_neigh *n)
 
 static void run_round(struct pulse_neigh *n)
 {
-	enum pulse_program_result program = pulse_program_poll(n->program, n->conf);
 	struct pulse_survey *s = &n->survey;
 	struct pulse_findings findings;
 
@@ -418,11 +477,9 @@ static void run_round(struct pulse_neigh *n)
 	if (s->rounds % NEIGHBOUR_ROUNDS == 0 || n->routes_due)
 		read_tables(n);
 	findings = pulse_survey_round(s, device_without_link(n));
-	findings.reach.program_failed = program == PULSE_PROGRAM_FAILED;
+	pulse_tracks_poll(n->tracks, &findings);
 	if (n->arp < 0)
 		findings.reach = (struct pulse_reach){ .plan = 0 };
-	if (program == PULSE_PROGRAM_PENDING)
-		findings.reach.plan = 0;
 	if (n->in_cluster)
 		n->own = first_address(n);
 	for (struct pulse_host *h = s->hosts; h < s->hosts + s->n_hosts; h++) {
@@ -471,6 +528,7 @@ void pulse_neigh_configure(struct pulse_neigh *n, struct lvs_conf *conf)
 		n->survey = next;
 	lvs_conf_free(n->conf);
 	n->conf = conf;
+	pulse_tracks_configure(n->tracks, conf);
 	read_floats(n);
 	if (first)
 		on_timer(n);
@@ -493,6 +551,7 @@ static int open_nd(void)
 
 	ICMP6_FILTER_SETBLOCKALL(&filter);
 	ICMP6_FILTER_SETPASS(ND_NEIGHBOR_ADVERT, &filter);
+	ICMP6_FILTER_SETPASS(ND_NEIGHBOR_SOLICIT, &filter);
 	if (fd < 0 || (setsockopt(fd, IPPROTO_ICMPV6, ICMP6_FILTER, &filter, sizeof(filter)) == 0 &&
 			      setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &hops, sizeof(hops)) == 0 &&
 			      setsockopt(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, &on, sizeof(on)) == 0))
@@ -513,8 +572,8 @@ struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const char *name, const str
 		n->own = *own;
 		n->partner = *partner;
 	}
-	n->program = pulse_program_new(loop);
-	if (!n->program) {
+	n->tracks = pulse_tracks_new(loop);
+	if (!n->tracks) {
 		free(n);
 		return NULL;
 	}
@@ -543,7 +602,7 @@ void pulse_neigh_free(struct pulse_neigh *n)
 	unwatch(n, n->nd);
 	if (n->all)
 		freeifaddrs(n->all);
-	pulse_program_free(n->program);
+	pulse_tracks_free(n->tracks);
 	lvs_conf_free(n->conf);
 	free(n);
 }

@@ -15,6 +15,9 @@ struct pulse_neigh;
  */
 struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const char *name, const struct lvs_addr *own, const struct lvs_addr *partner,
 	void (*found)(void *ctx, const struct pulse_findings *f), void *ctx);
+/* heard is called with ctx for each beacon of another host. */
+void pulse_neigh_listen(struct pulse_neigh *n, void (*heard)(void *ctx, enum pulse_beacon beacon));
+void pulse_neigh_send_beacon(const struct pulse_neigh *n, enum pulse_beacon beacon);
 /* Another router serves. Without syncdaemon, the server states that are stored here are then out of date. */
 void pulse_neigh_saw_router(const struct pulse_neigh *n);
 void pulse_neigh_free(struct pulse_neigh *n); /* accepts NULL */

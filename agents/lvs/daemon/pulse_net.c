@@ -158,6 +158,11 @@ static void tell_findings(void *ctx, const struct pulse_findings *f)
 	clu_shell_device_said(n->shell, &(struct clu_device){ .what = PULSE_DEVICE_FINDINGS, .data = f, .len = sizeof(*f) });
 }
 
+static void tell_beacon(void *n, enum pulse_beacon beacon)
+{
+	tell(n, PULSE_DEVICE_BEACON, beacon, 0);
+}
+
 /* A faulty file leaves the survey as it is. */
 static void follow_file(struct net *n, const struct clu_buf *text, struct clu_buf *errs)
 {
@@ -255,6 +260,10 @@ static void net_act(void *device, uint32_t what, uint64_t id, const void *data, 
 	struct net *n = device;
 	struct clu_buf m = CLU_BUF_INIT;
 
+	if (what == PULSE_DEVICE_BEACON) {
+		pulse_neigh_send_beacon(n->neigh, (enum pulse_beacon)id);
+		return;
+	}
 	clu_buf_append(&m, data, len);
 	lvs_key_sign(&n->setup->key, &m);
 	for (unsigned i = 0; i < n->setup->n_channels; i++) {
@@ -337,6 +346,8 @@ static void *net_open(struct clu_shell *shell, void *loop, void *opt_ctx, const 
 		net_close(n);
 		return NULL;
 	}
+	if (n->neigh)
+		pulse_neigh_listen(n->neigh, tell_beacon);
 	if (qb_loop_signal_add(loop, QB_LOOP_MED, SIGHUP, n, on_hangup, &n->hangup) < 0 ||
 		qb_loop_timer_add(loop, QB_LOOP_MED, 0, n, on_tick, &n->timer) < 0) {
 		net_close(n);

@@ -10,7 +10,7 @@ static bool is(const struct clu_node *n, const char *name)
 
 bool rg_lvs_is_part(const struct clu_node *n)
 {
-	return is(clu_node_parent(n), "lvs") && (is(n, "router") || is(n, "virtual"));
+	return is(clu_node_parent(n), "lvs") && (is(n, "router") || is(n, "virtual") || is(n, "track"));
 }
 
 /* A value keeps the escapes of lvs.cf; whatever else it holds stays inside its quotes. */
@@ -50,7 +50,7 @@ static void open_block(const struct clu_node *n, struct clu_buf *ret)
 
 	clu_buf_printf(ret, "%s ", clu_node_name(n));
 	put_quoted(name ? name : "", ret);
-	clu_buf_str(ret, " { active = 1; ");
+	clu_buf_str(ret, is(n, "track") ? " { " : " { active = 1; ");
 	put_keys(n, ret);
 }
 
@@ -60,6 +60,10 @@ void rg_lvs_config(const struct clu_node *resource, struct clu_buf *ret)
 		return;
 	for (const struct clu_node *r = clu_node_child(resource, "router"); r; r = clu_node_next(r, "router"))
 		put_keys(r, ret);
+	for (const struct clu_node *t = clu_node_child(resource, "track"); t; t = clu_node_next(t, "track")) {
+		open_block(t, ret);
+		clu_buf_str(ret, "} ");
+	}
 	for (const struct clu_node *v = clu_node_child(resource, "virtual"); v; v = clu_node_next(v, "virtual")) {
 		open_block(v, ret);
 		for (const struct clu_node *s = clu_node_child(v, "server"); s; s = clu_node_next(s, "server")) {

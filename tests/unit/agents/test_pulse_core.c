@@ -318,7 +318,7 @@ static void test_partner_whose_start_has_failed_is_tried_again_only_in_need(void
 	begin(&w, 19, 0);
 	w.r[1].broken = true;
 	finds(&w, 1, (struct pulse_reach){ .plan = 1, .servers = 2 });
-	finds(&w, 0, (struct pulse_reach){ .plan = 1, .servers = 2, .program_failed = true });
+	finds(&w, 0, (struct pulse_reach){ .plan = 1, .servers = 2, .failed_tracks = 1 });
 	assert_int_equal(w.r[1].starts, 1);
 	assert_true(status_has(&w, 1, "partner: active, degraded"));
 	w.r[1].broken = false;
@@ -341,6 +341,46 @@ static void test_fault_of_both_routers_moves_nothing(void **state)
 		assert_int_equal(w.r[0].starts + w.r[1].starts, 1);
 	}
 	end(&w);
+}
+
+static void test_isolated_router_keeps_its_inside_clients_until_the_partner_can_serve(void **state)
+{
+	struct sim_pair w;
+
+	for (unsigned i = 0; i < 4; i++) {
+		begin(&w, 20, SIM_PAIR_NETWORK | SIM_PAIR_INSIDE_CLIENTS);
+		w.cut[1] = true;
+		if (i % 2)
+			sim_pair_kill(&w, 1, true);
+		w.r[0].ports[0] = w.r[1].ports[0] = i < 2 ? SIM_PORT_DEAD : SIM_PORT_UNPLUGGED;
+		sim_pair_pass(&w, 20000);
+		assert_serves(w, 0);
+		assert_int_equal(w.r[0].starts + w.r[1].starts, 1);
+		w.r[1].ports[0] = SIM_PORT_WORKS;
+		sim_pair_start(&w, 1);
+		assert_int_equal(sim_pair_pass(&w, 2 * SIM_PAIR_DEADTIME_MS), 0);
+		assert_serves(w, 1);
+		end(&w);
+	}
+}
+
+static void test_track_changes_its_verdict_by_fall_and_rise(void **state)
+{
+	static const char results[] = "+--+---+-++", verdicts[] = "++++++----+";
+	const struct clu_track_spec specs[] = { { "uplink", "", "eth1", 1, 1, 2, 1, false }, { "proxy", "true", "", 1, 1, 3, 2, false } };
+	struct clu_tracks all = { .n = 0 };
+
+	for (unsigned i = 0; results[i]; i++) {
+		clu_tracks_configure(&all, specs + i % 2, 2 - i % 2);
+		(void)clu_track_ended(&all.at[all.n - 1], &(struct clu_child_end){ .exit_code = results[i] == '-', .tail = "" }, i);
+		assert_int_equal(all.at[all.n - 1].fails, verdicts[i] == '-');
+	}
+	assert_false(clu_tracks_known(&all));
+	assert_true(clu_track_link(&all.at[0], false, 0));
+	assert_true(clu_track_link(&all.at[0], true, 1));
+	assert_false(clu_track_link(&all.at[0], false, 2));
+	assert_false(clu_track_link(&all.at[0], false, 1001));
+	assert_true(clu_track_link(&all.at[0], false, 1002));
 }
 
 static void test_heartbeats_of_an_older_release_still_tell_the_health(void **state)
@@ -410,7 +450,7 @@ static void test_cluster_router_yields_to_the_fittest_node_after_a_fresh_message
 {
 	const struct pulse_fitness fit = { PULSE_HEALTHY, { .plan = 1, .servers = 2 }, false };
 	const struct pulse_fitness fewer = { PULSE_HEALTHY, { .plan = 1, .servers = 1 }, false };
-	const struct pulse_fitness failing = { PULSE_HEALTHY, { .plan = 1, .servers = 2, .program_failed = true }, false };
+	const struct pulse_fitness failing = { PULSE_HEALTHY, { .plan = 1, .servers = 2, .failed_tracks = 1 }, false };
 	struct lvs_yield y = { .n = 0 };
 
 	for (uint64_t now = 1000; now <= 3000; now += 2000) {
@@ -465,6 +505,8 @@ int main(void)
 		cmocka_unit_test(test_routers_with_different_servers_are_compared),
 		cmocka_unit_test(test_partner_whose_start_has_failed_is_tried_again_only_in_need),
 		cmocka_unit_test(test_fault_of_both_routers_moves_nothing),
+		cmocka_unit_test(test_isolated_router_keeps_its_inside_clients_until_the_partner_can_serve),
+		cmocka_unit_test(test_track_changes_its_verdict_by_fall_and_rise),
 		cmocka_unit_test(test_heartbeats_of_an_older_release_still_tell_the_health),
 		cmocka_unit_test(test_of_two_active_routers_the_one_that_was_cut_off_stops),
 		cmocka_unit_test(test_silence_isolates_only_where_another_host_than_the_partner_should_answer),

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "pulse_tracks.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "clu_child.h"
+#include "clu_log.h"
+#include "ip_netlink.h"
+#include "lvs_clock.h"
+
+struct pulse_tracks {
+	struct clu_children *children;
+	struct hwip *hwip;
+	struct clu_tracks all;
+	uint64_t n_runs;
+};
+
+static void log_change(const struct clu_track *t)
+{
+	if (t->fails)
+		clu_log(CLU_WARNING, "%s fails: %s", t->spec.name, t->why);
+	else
+		clu_log(CLU_NOTICE, "%s succeeds again", t->spec.name);
+}
+
+static void on_end(void *ctx, const struct clu_child_end *e)
+{
+	struct pulse_tracks *p = ctx;
+
+	for (struct clu_track *t = p->all.at; t < p->all.at + p->all.n; t++) {
+		if (t->child == e->id && clu_track_ended(t, e, lvs_now_ms()))
+			log_change(t);
+	}
+}
+
+static void check(struct pulse_tracks *p, struct clu_track *t)
+{
+	if (t->spec.link[0]) {
+		struct hwip_link link;
+
+		if (clu_track_link(t, hwip_link_get(p->hwip, t->spec.link, 0, &link, NULL, 0) == 0 && link.carrier, lvs_now_ms()))
+			log_change(t);
+	} else if (lvs_now_ms() >= clu_track_deadline(t)) {
+		const char *argv[5];
+		struct clu_run run = clu_track_run(t, ++p->n_runs, argv);
+
+		clu_children_run(p->children, &run);
+	}
+}
+
+void pulse_tracks_poll(struct pulse_tracks *p, struct pulse_findings *f)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+
+	for (unsigned i = 0; i < p->all.n; i++)
+		check(p, &p->all.at[i]);
+	f->reach.failed_tracks = (uint8_t)clu_tracks_failing(&p->all, &why);
+	snprintf(f->track_fault, sizeof(f->track_fault), "%s", clu_buf_text(&why));
+	if (!clu_tracks_known(&p->all))
+		f->reach.plan = 0;
+	clu_buf_free(&why);
+}
+
+void pulse_tracks_configure(struct pulse_tracks *p, const struct lvs_conf *conf)
+{
+	struct clu_track_spec specs[CLU_MAX_TRACKS + 1];
+	unsigned n = conf->n_tracks;
+
+	memcpy(specs, conf->tracks, sizeof(conf->tracks));
+	if (conf->fitness.program[0])
+		specs[n++] = conf->fitness;
+	clu_tracks_configure(&p->all, specs, n);
+}
+
+struct pulse_tracks *pulse_tracks_new(qb_loop_t *loop)
+{
+	struct pulse_tracks *p = calloc(1, sizeof(*p));
+
+	if (p && hwip_open(&p->hwip, NULL, 0) == 0 && (p->children = clu_children_new(loop, on_end, p)))
+		return p;
+	pulse_tracks_free(p);
+	return NULL;
+}
+
+void pulse_tracks_free(struct pulse_tracks *p)
+{
+	if (p) {
+		clu_children_free(p->children);
+		hwip_close(p->hwip);
+	}
+	free(p);
+}

@@ -17,6 +17,7 @@ FAILED_STOP_IGNORED exclusive
 BOTH_STAY converges
 NO_DEAD_TIMER takeover
 ISOLATED_STAYS served
+CLAIM_IGNORED served
 NO_YIELD served
 STALE_CHECKS served
 HASTY_YIELD steady

@@ -19,6 +19,7 @@
 #define COMMAND_DEADLINE_MS 60000
 #define YIELD_MS 500 /* one cable takes both routers' links: the partner may be about to report that too */
 #define FAILBACK_AFTER_FAILURE_MS 300000
+#define RELEASE_MS 250 /* for an isolated partner to release its addresses after the first beacon */
 #define ANSWER_PAUSE_MS 50
 #define LVSD_NOT_RUNNING 3
 #define FAILED_CHECKS 3 /* in a row: a busy lvsd may miss one */
@@ -54,6 +55,7 @@ struct pulse {
 	struct pulse_findings found;
 	uint64_t cut_off_until_ms;
 	uint64_t beacon_until_ms[PULSE_NBEACONS]; /* the partner's last one counts until then */
+	uint64_t released_ms; /* RELEASE_MS after this router's first claim by beacon; 0: it claims nothing */
 	bool shutting_down, reload_due;
 	bool failed; /* the service has failed here, and its stop has not ended yet */
 	bool stop_failed;
@@ -160,7 +162,8 @@ static uint64_t heartbeat_overdue_ms(const struct pulse *p)
 /* Of two isolated routers the active one goes on; if both or neither are, the primary. */
 static bool leaves_other_clients(const struct pulse *p)
 {
-	bool claimed = p->now_ms < p->beacon_until_ms[PULSE_BEACON_CLAIM], held = p->now_ms < p->beacon_until_ms[PULSE_BEACON_HOLD];
+	bool claimed = p->now_ms < p->beacon_until_ms[PULSE_BEACON_CLAIM], held =
+										   p->now_ms < p->beacon_until_ms[PULSE_BEACON_HOLD];
 
 	if (p->state == PULSE_ACTIVE)
 		return claimed || (held && !p->setup.primary);
@@ -205,7 +208,8 @@ static void run_lvsd(struct pulse *p, enum job job)
 static void run_command_if_due(struct pulse *p)
 {
 	const char *command = p->serving ? p->setup.pair.active_cmd : p->setup.pair.inactive_cmd;
-	const char *const argv[] = { "/bin/sh", "-c", "set -f; exec $0", command, NULL };
+	const char *const argv[] = { "/bin/sh", "-c", p->setup.pair.shell_commands ? "eval \"$0\"" : "set -f; exec $0",
+		command, NULL };
 
 	if (p->command || p->told_serving == p->serving)
 		return;
@@ -478,6 +482,16 @@ static void on_heartbeat(struct pulse *p, const struct clu_device *d)
 
 /* ---- decisions ---- */
 
+static bool can_claim(const struct pulse *p)
+{
+	return p->found.has_other_clients && p->found.connected && p->found.reach.plan && health(p) != PULSE_UNABLE;
+}
+
+static bool awaits_release(const struct pulse *p)
+{
+	return can_claim(p) && (!p->released_ms || p->now_ms < p->released_ms);
+}
+
 static const char *why_start(const struct pulse *p)
 {
 	if (health(p) == PULSE_UNABLE || (is_cut_off(p) && !p->setup.force_active))
@@ -489,7 +503,7 @@ static const char *why_start(const struct pulse *p)
 	if (p->setup.alone)
 		return "no backup takes part";
 	if (!p->partner_alive)
-		return p->now_ms >= p->heard_ms + p->setup.pair.deadtime_ms ? "partner dead" : NULL;
+		return p->now_ms >= p->heard_ms + p->setup.pair.deadtime_ms && !awaits_release(p) ? "partner dead" : NULL;
 	if (p->partner.state != PULSE_STANDBY || !outranks_partner(p))
 		return NULL;
 	return p->setup.primary ? "backup inactive" : "primary inactive";
@@ -648,13 +662,15 @@ static void note_findings(struct pulse *p, const struct pulse_findings *f)
 static void send_beacon_if_due(struct pulse *p)
 {
 	uint64_t due_ms = (heartbeat_overdue_ms(p) + p->heard_ms + p->setup.pair.deadtime_ms) / 2;
+	bool due = p->found.has_other_clients && (!p->partner_alive || p->now_ms >= due_ms);
+	bool claims = due && can_claim(p);
 
-	if (!p->found.has_other_clients || (p->partner_alive && p->now_ms < due_ms))
-		return;
-	if (p->found.connected && p->found.reach.plan && health(p) != PULSE_UNABLE)
-		clu_out_device(p->out, PULSE_DEVICE_BEACON, PULSE_BEACON_CLAIM, "", 0);
-	else if (p->state == PULSE_ACTIVE)
-		clu_out_device(p->out, PULSE_DEVICE_BEACON, PULSE_BEACON_HOLD, "", 0);
+	if (!claims)
+		p->released_ms = 0;
+	else if (!p->released_ms)
+		p->released_ms = p->now_ms + RELEASE_MS;
+	if (claims || (due && p->state == PULSE_ACTIVE))
+		clu_out_device(p->out, PULSE_DEVICE_BEACON, claims ? PULSE_BEACON_CLAIM : PULSE_BEACON_HOLD, "", 0);
 }
 
 static void on_findings(struct pulse *p, const struct pulse_findings *f)
@@ -668,7 +684,7 @@ static void on_findings(struct pulse *p, const struct pulse_findings *f)
 	if (recovered)
 		p->cut_off_until_ms = p->now_ms + p->setup.pair.deadtime_ms;
 	/* What was not heard in isolation says nothing of the partner. */
-	if (!p->partner_alive && f->isolated != p->found.isolated)
+	if (!p->partner_alive && (f->isolated != p->found.isolated || (f->isolated && p->found.no_link[0] && !f->no_link[0])))
 		p->heard_ms = p->now_ms;
 	p->found = *f;
 	send_beacon_if_due(p);
@@ -698,7 +714,8 @@ static void on_device(struct pulse *p, const struct clu_device *d)
 
 		on_findings(p, memcpy(&found, d->data, sizeof(found)));
 	} else if (d->what == PULSE_DEVICE_BEACON) {
-		p->beacon_until_ms[d->id] = p->now_ms + p->setup.pair.deadtime_ms;
+		/* It outlasts the partner's pause after a failed start. */
+		p->beacon_until_ms[d->id] = p->now_ms + 2 * p->setup.pair.deadtime_ms;
 	} else if (d->what == PULSE_DEVICE_DIGEST) {
 		on_file(p, d);
 	} else if (d->what == PULSE_DEVICE_RELOAD) {
@@ -744,7 +761,8 @@ static uint64_t deadline(const void *core)
 	const struct pulse *p = core;
 	bool has_jobs = p->state == PULSE_ACTIVE || p->state == PULSE_STOPPING || p->state == PULSE_PROBING || p->setup.fos;
 	const uint64_t times[] = { p->setup.alone ? 0 : p->next_send_ms, p->heard_ms + p->setup.pair.deadtime_ms, p->yield_ms,
-		p->unable_until_ms, has_jobs ? p->next_job_ms : 0, p->found.isolated ? heartbeat_overdue_ms(p) : 0 };
+		p->unable_until_ms, p->released_ms, has_jobs ? p->next_job_ms : 0,
+		p->found.isolated ? heartbeat_overdue_ms(p) : 0 };
 	uint64_t first = CLU_NEVER;
 
 	/* A time that has passed waits for the child that runs. */

@@ -191,7 +191,8 @@ struct pulse_findings pulse_survey_round(struct pulse_survey *s, const char *no_
 		n->missed = n->no_arp ? 0 : n->missed + 1;
 		n->witness_rounds -= n->witness_rounds > 0;
 		f.reach.lost_networks += judged && n->missed > LOST_ROUNDS;
-		f.has_other_clients |= n->is_public && !n->has_heartbeat && !n->no_carrier && !n->no_arp && !(judged && n->missed > LOST_ROUNDS);
+		f.has_other_clients |= n->is_public && !n->has_heartbeat && !n->no_carrier && !n->no_arp &&
+				       !(judged && n->missed > LOST_ROUNDS);
 	}
 	f.connected = !beat->no_carrier && beat->missed <= 1;
 	/* Where the partner is the only other host, its death looks like a dead switch port. */

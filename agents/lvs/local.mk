@@ -20,7 +20,7 @@ liblvscore_la_SOURCES = agents/lvs/core/lvs_addr.c agents/lvs/core/lvs_addr.h ag
 	agents/lvs/config/lvs_conf_priv.h agents/lvs/config/lvs_convert.h agents/lvs/config/lvs_foreign.c \
 	agents/lvs/config/lvs_foreign.h agents/lvs/config/lvs_keepalived.c agents/lvs/config/lvs_keepalived_read.c \
 	agents/lvs/config/lvs_ldirectord.c agents/lvs/config/lvs_source.c agents/lvs/config/lvs_source.h \
-	agents/lvs/config/lvs_lex.c agents/lvs/config/lvs_lex.h \
+	agents/lvs/config/lvs_lex.c agents/lvs/config/lvs_lex.h agents/lvs/config/lvs_vrrp.c agents/lvs/config/lvs_vrrp_scripts.c \
 	agents/lvs/config/lvs_parse.h agents/lvs/config/lvs_text.c agents/lvs/config/lvs_text.h agents/lvs/config/lvs_xml.c \
 	agents/lvs/directors/lvs_wheel.c agents/lvs/directors/lvs_wheel.h agents/lvs/directors/lvs_nft_text.c \
 	agents/lvs/directors/lvs_nft_text.h agents/lvs/directors/lvs_ipvs_msg.c agents/lvs/directors/lvs_ipvs_msg.h \
@@ -72,8 +72,9 @@ lvsadm_CFLAGS = $(LVS_CFLAGS)
 lvsadm_LDADD = liblvsask.la liblvscore.la libclubase.la $(JANSSON_LIBS)
 
 sbin_PROGRAMS += lvs_convert
-lvs_convert_SOURCES = agents/lvs/tools/lvs_convert.c
-lvs_convert_CPPFLAGS = $(LVS_CPPFLAGS)
+lvs_convert_SOURCES = agents/lvs/tools/lvs_convert.c agents/lvs/tools/lvs_site.c agents/lvs/tools/lvs_site.h \
+	rgmanager/core/defs/rg_lvs.c
+lvs_convert_CPPFLAGS = $(LVS_CPPFLAGS) -I$(srcdir)/rgmanager/core/defs
 lvs_convert_CFLAGS = $(LVS_CFLAGS)
 lvs_convert_LDADD = liblvscore.la libclubase.la
 

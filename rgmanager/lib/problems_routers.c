@@ -66,7 +66,8 @@ void problems_of_routers(struct problems *p, const char *node, const json_t *vie
 			problem_remedy(f, "read the log of lvsd on %s", node);
 		}
 		if (GET(router, "firewall")) {
-			f = problem_add(p, PROBLEM_FAULT, "router-firewall", ABOUT("router", name), "The firewall blocks the router %s", name);
+			f = problem_add(p, PROBLEM_FAULT, "router-firewall", ABOUT("router", name),
+				"The firewall blocks the router %s", name);
 			problem_cause(f, "a forward chain on %s drops the clients' packets", node);
 			problem_remedy(f, "on every router, add \"ct status dnat accept\" to that chain, or run"
 					  " iptables -I FORWARD -m conntrack --ctstate DNAT -j ACCEPT");

@@ -26,6 +26,34 @@ done | sed "s|$folder/||" >"$work/got"
 [ -z "${GOLDEN_UPDATE:-}" ] || cp "$work/got" "$folder/keepalived.conf.expected"
 diff -u "$folder/keepalived.conf.expected" "$work/got" || failed=1
 
+file=$folder/routers.conf
+{
+	./lvs_convert --to=lvs.cf --routers=n1,n2 "$file" "$file"
+	./lvs_convert --to=rm --routers=n1,n2,n3 "$file" "$file" "$file"
+} 2>&1 | sed "s|$folder/||g" >"$work/got"
+[ -z "${GOLDEN_UPDATE:-}" ] || cp "$work/got" "$file.expected"
+diff -u "$file.expected" "$work/got" || failed=1
+{
+	echo '<cluster name="c" config_version="1"><clusternodes>'
+	printf '<clusternode name="n%d" nodeid="%d"/>\n' 1 1 2 2 3 3
+	echo '</clusternodes>'
+	sed -n '/^<rm>/,$p' "$work/got"
+	echo '</cluster>'
+} >"$work/cluster.conf"
+HAWSER_DATA_DIR=$top/conf ./ccs_config_validate "$work/cluster.conf" >"$work/out" 2>&1 || { cat "$work/out"; failed=1; }
+
+# Each router learns its address from the other's file. The lines end with CR.
+for n in 1 2; do
+	printf '%s\r' '! a router' 'vrrp_instance a {' "priority 10$n" "unicast_peer { 10.0.0.$((3 - n)) }" \
+		'virtual_ipaddress { 10.0.0.9 }' '}' >"$work/r$n"
+done
+./lvs_convert --to=lvs.cf "$work/r1" "$work/r2" 2>/dev/null | head -n 2 >"$work/got"
+printf 'primary = 10.0.0.2\nbackup = 10.0.0.1\n' | diff -u - "$work/got" || failed=1
+refused "with --routers" ./lvs_convert --to=lvs.cf "$folder/vrrp.conf" "$folder/vrrp.conf"
+refused "different floating addresses" ./lvs_convert --to=lvs.cf --routers=a,b "$work/r1" "$folder/vrrp.conf"
+{ echo 'virtual_server 10.0.0.1 80 {'; seq -f 'real_server 10.1.0.1 %g { }' 15000; } >"$work/in"
+refused "in:1025: too many" ./lvs_convert "$work/in"
+
 ./lvs_convert --to=lvs.cf "$folder/keepalived.conf" >"$work/lvs.cf" 2>/dev/null
 ./lvsd -t -c "$work/lvs.cf" 2>/dev/null | diff -u "$work/lvs.cf" - || failed=1
 

@@ -21,7 +21,7 @@ static int include(const char *including, const char *pattern, void (*read)(void
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static const struct lvs_convert_opts opts = { "eth0", include };
+	static const struct lvs_convert_opts opts = { .device = "eth0", .include = include };
 	struct clu_buf text = CLU_BUF_INIT, element = CLU_BUF_INIT, said = CLU_BUF_INIT;
 	struct lvs_conf *conf = NULL;
 	unsigned line;

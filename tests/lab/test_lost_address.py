@@ -10,7 +10,8 @@ pytestmark = pytest.mark.needs("rgmanager", "clustat")
 TOP = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 FLOATING = address(INSIDE, 210) + "/24"
 SERVICE = """<service name="a" recovery="restart">
-<ip address="%s" sleeptime="0" link_grace="1"><action name="status" depth="*" interval="86400"/></ip></service>""" % FLOATING
+<ip address="%s" sleeptime="0" link_grace="1">
+<action name="status" depth="*" interval="86400"/></ip></service>""" % FLOATING
 
 
 def test_address_comes_back_leaves_a_dead_link_and_returns_with_a_link():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A router beside what else changes its machine and network: a network manager, a firewall, a switch that answers ARP."""
+"""A router beside a network manager, a firewall, and a switch that answers ARP."""
 import contextlib
 import json
 import socket
@@ -37,7 +37,8 @@ def says(site, router, text):
 
 
 def drop(site, host, hook):
-    site.run(host, "nft", "add table inet wall; add chain inet wall all { type filter hook %s priority 0; policy drop; }" % hook)
+    site.run(host, "nft", "add table inet wall;"
+             "add chain inet wall rules { type filter hook %s priority 0; policy drop; }" % hook)
 
 
 def test_removed_address_returns_unless_another_host_has_it(site):
@@ -73,7 +74,8 @@ def switch_that_answers(site, holder, also_unicast):
             with contextlib.suppress(socket.timeout):
                 packet, origin = port.recvfrom(99)
                 if packet[14:18] == bytes(4) and (also_unicast or origin[2] == socket.PACKET_BROADCAST):
-                    port.sendto(packet[:7] + b"\2" + holder + packet[24:28] + packet[8:18], ("eth50", 0x806, 0, 0, packet[8:14]))
+                    port.sendto(packet[:7] + b"\2" + holder + packet[24:28] + packet[8:18],
+                                ("eth50", 0x806, 0, 0, packet[8:14]))
 
     with site.inside("gateway"):
         port = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(0x806))
@@ -131,7 +133,7 @@ def test_forward_chain_that_drops_the_clients_is_reported(site, family):
     assert not any(blocked(10) for _ in range(5))
     drop(site, "r1", "forward")
     wait_for(lambda: blocked(0.05), "the report")
-    site.run("r1", "nft", "add rule inet wall all ct status dnat accept")
+    site.run("r1", "nft", "add rule inet wall rules ct status dnat accept")
     assert not blocked(10)
 
 

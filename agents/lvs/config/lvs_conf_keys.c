@@ -93,6 +93,7 @@ static const struct row global_rows[] = {
 		"run by pulse, not by lvsd: in a cluster, make it a script resource of the same service" },
 	{ "inactive_cmd", K_STRING, G(pair.inactive_cmd), 0, LVS_COMMAND_MAX,
 		"run by pulse, not by lvsd: in a cluster, make it a script resource of the same service" },
+	{ "shell_commands", K_BOOL, G(pair.shell_commands), 0, 0, NULL },
 	{ "sync", K_SKIP_BOOL, 0, 0, 0, NULL },
 	{ "failback", K_BOOL, G(pair.failback), 0, 0, NULL },
 	{ "heartbeat_key", K_COMMAND, G(key_file), 0, 0, NULL },

@@ -9,21 +9,54 @@
 #include <string.h>
 #include <strings.h>
 
-#define BY_THE_CLUSTER "Hawser does not speak VRRP: a failover domain or pulse(8) chooses the router"
 #define CONNECT_TIMEOUT_S 5 /* keepalived's defaults */
 #define DELAY_LOOP_S 60
 
 static const struct lvs_source_hint hints[] = {
-	{ "state", BY_THE_CLUSTER },
-	{ "priority", BY_THE_CLUSTER },
-	{ "nopreempt", BY_THE_CLUSTER },
-	{ "vrrp_sync_group", "all addresses of a router move together" },
-	{ "authentication", "see heartbeat_key in lvs.cf(5)" },
-	{ "unicast_peer", "see primary and backup in lvs.cf(5)" },
-	{ "track_script", "a router has one fitness_program; call the others from it" },
-	{ "weight", "a router whose fitness_program fails gives way to one whose program succeeds" },
-	{ "notify_master", "see active_cmd in lvs.cf(5)" },
-	{ "notify_backup", "see inactive_cmd in lvs.cf(5)" },
+	{ "router_id", NULL },
+	{ "lvs_id", NULL },
+	{ "virtual_router_id", NULL },
+	{ "authentication", NULL },
+	{ "version", NULL },
+	{ "vrrp_version", NULL },
+	{ "native_ipv6", NULL },
+	{ "debug", NULL },
+	{ "vrrp_skip_check_adv_addr", NULL },
+	{ "skip_check_adv_addr", NULL },
+	{ "vrrp_mcast_group4", NULL },
+	{ "vrrp_mcast_group6", NULL },
+	{ "vrrp_garp_interval", NULL },
+	{ "vrrp_gna_interval", NULL },
+	{ "garp_master_delay", NULL },
+	{ "garp_master_repeat", NULL },
+	{ "vrrp_garp_master_delay", NULL },
+	{ "vrrp_garp_master_repeat", NULL },
+	{ "enable_script_security", NULL },
+	{ "script_user", NULL },
+	{ "dynamic_interfaces", NULL },
+	{ "max_auto_priority", NULL },
+	{ "vrrp_priority", NULL },
+	{ "vrrp_no_swap", NULL },
+	{ "process_names", NULL },
+	{ "notification_email", NULL },
+	{ "notification_email_from", NULL },
+	{ "smtp_server", NULL },
+	{ "smtp_connect_timeout", NULL },
+	{ "init_fail", NULL },
+	{ "nat_mask", NULL },
+	{ "accept", NULL },
+	{ "promote_secondaries", NULL },
+	{ "vmac_xmit_base", NULL },
+	{ "ha_suspend", NULL },
+	{ "smtp_alert", "no mail is sent; send it from active_cmd" },
+	{ "use_vmac", "the addresses use the device's own hardware address, and a move is announced by ARP" },
+	{ "virtual_routes", "add the routes in active_cmd, and remove them in inactive_cmd" },
+	{ "virtual_rules", "add the rules in active_cmd, and remove them in inactive_cmd" },
+	{ "vrrp_strict", "packets to the addresses are accepted" },
+	{ "preempt_delay", "a preferred router takes the addresses back within seconds; raise rise of a track to delay it" },
+	{ "notify_fault", "notify_backup runs whenever a router gives up the addresses" },
+	{ "notify_stop", "notify_backup runs whenever a router gives up the addresses" },
+	{ "track_file", "write a track whose program reads the file" },
 	{ "delay_before_retry", "a failed check is repeated after delay_loop" },
 	{ "lthreshold", "a server takes connections again as soon as it is below uthreshold" },
 	{ "digest", "only the status is checked; see check_body in lvs.cf(5)" },
@@ -37,15 +70,6 @@ struct service {
 	const char *address, *port, *mark;
 	bool udp;
 };
-
-static struct stmt *first(const struct stmt *block, const char *key)
-{
-	struct stmt *s = block ? block->child : NULL;
-
-	while (s && !stmt_is(s, key))
-		s = s->next;
-	return s;
-}
 
 static struct stmt *take_either(const struct stmt *block, const char *key, const char *other)
 {
@@ -68,38 +92,6 @@ static void put_method(struct lvs_source *src, const struct stmt *block)
 }
 
 /* ---- floating addresses ---- */
-
-static bool is_address_list(const struct stmt *s)
-{
-	return stmt_is(s, "virtual_ipaddress") || stmt_is(s, "virtual_ipaddress_excluded");
-}
-
-/* The address of any vrrp_instance that follows this one; after NULL, the first. */
-static struct stmt *next_floating(const struct lvs_source *src, const struct stmt *a)
-{
-	const struct stmt *instance = a ? a->parent->parent : src->root.child, *list = a ? a->parent->next : NULL;
-
-	if (a && a->next)
-		return a->next;
-	for (bool resume = a; instance; instance = instance->next, resume = false) {
-		for (list = resume ? list : instance->child; list && stmt_is(instance, "vrrp_instance"); list = list->next) {
-			if (is_address_list(list) && list->child)
-				return list->child;
-		}
-	}
-	return NULL;
-}
-
-/* "ADDRESS[/LENGTH]". AF_UNSPEC: it is none. */
-static struct lvs_addr address_of(const char *text)
-{
-	struct lvs_addr a = { .family = AF_UNSPEC };
-	char plain[LVS_ADDR_TEXT];
-
-	snprintf(plain, sizeof(plain), "%.*s", (int)strcspn(text, "/"), text);
-	(void)lvs_addr_parse(plain, &a);
-	return a;
-}
 
 /* Without a prefix length keepalived adds a host address. */
 static void put_floating(struct lvs_source *src, struct stmt *a, const char *key)
@@ -127,10 +119,11 @@ static void put_floating(struct lvs_source *src, struct stmt *a, const char *key
 
 static void put_address(struct lvs_source *src, const struct service *service)
 {
-	struct lvs_addr wanted = address_of(service->address);
+	struct lvs_addr wanted = lvs_vrrp_address_of(service->address);
 
-	for (struct stmt *a = next_floating(src, NULL); a && wanted.family != AF_UNSPEC; a = next_floating(src, a)) {
-		struct lvs_addr its = address_of(stmt_word(a, 0));
+	for (struct stmt *a = lvs_vrrp_next_address(src, NULL); a && wanted.family != AF_UNSPEC; a =
+													 lvs_vrrp_next_address(src, a)) {
+		struct lvs_addr its = lvs_vrrp_address_of(stmt_word(a, 0));
 
 		if (!lvs_addr_cmp(&its, &wanted)) {
 			put_floating(src, a, "address");
@@ -151,7 +144,7 @@ static bool uses_nat(const struct stmt *v, const struct stmt *server)
 /* A host address is taken to lie in a network of the usual size. */
 static bool has_nat_server_beside(const struct lvs_source *src, const char *floating)
 {
-	struct lvs_addr gateway = address_of(floating);
+	struct lvs_addr gateway = lvs_vrrp_address_of(floating);
 	unsigned full = gateway.family == AF_INET ? 32 : 128, prefix = full;
 
 	if (strchr(floating, '/'))
@@ -161,7 +154,7 @@ static bool has_nat_server_beside(const struct lvs_source *src, const char *floa
 	gateway = lvs_addr_masked(&gateway, prefix);
 	for (const struct stmt *v = src->root.child; v; v = v->next) {
 		for (const struct stmt *s = stmt_is(v, "virtual_server") ? v->child : NULL; s; s = s->next) {
-			struct lvs_addr server = address_of(stmt_word(s, 1));
+			struct lvs_addr server = lvs_vrrp_address_of(stmt_word(s, 1));
 
 			server = lvs_addr_masked(&server, prefix);
 			if (stmt_is(s, "real_server") && !lvs_addr_cmp(&server, &gateway) && uses_nat(v, s))
@@ -173,10 +166,11 @@ static bool has_nat_server_beside(const struct lvs_source *src, const char *floa
 
 static bool is_repeated(const struct lvs_source *src, const struct stmt *a)
 {
-	struct lvs_addr own = address_of(stmt_word(a, 0));
+	struct lvs_addr own = lvs_vrrp_address_of(stmt_word(a, 0));
 
-	for (const struct stmt *earlier = next_floating(src, NULL); earlier != a; earlier = next_floating(src, earlier)) {
-		struct lvs_addr its = address_of(stmt_word(earlier, 0));
+	for (const struct stmt *earlier = lvs_vrrp_next_address(src, NULL); earlier != a; earlier =
+												  lvs_vrrp_next_address(src, earlier)) {
+		struct lvs_addr its = lvs_vrrp_address_of(stmt_word(earlier, 0));
 
 		if (!lvs_addr_cmp(&its, &own))
 			return true;
@@ -189,8 +183,8 @@ static void put_other_addresses(struct lvs_source *src)
 {
 	bool has_gateway[2] = { false, false };
 
-	for (struct stmt *a = next_floating(src, NULL); a; a = next_floating(src, a)) {
-		int family = address_of(stmt_word(a, 0)).family;
+	for (struct stmt *a = lvs_vrrp_next_address(src, NULL); a && !src->error; a = lvs_vrrp_next_address(src, a)) {
+		int family = lvs_vrrp_address_of(stmt_word(a, 0)).family;
 
 		if (a->used)
 			continue;
@@ -204,10 +198,11 @@ static void put_other_addresses(struct lvs_source *src)
 		} else if (family != AF_UNSPEC && src->n_plain < LVS_MAX_PLAIN) {
 			src->n_plain++;
 			put_floating(src, a, "floating_address");
+		} else if (family != AF_UNSPEC) {
+			lvs_source_fault(src, a, "too many addresses: at most %d are possible; split the instance", LVS_MAX_PLAIN);
 		} else {
 			stmt_use(a, a->n);
-			lvs_source_warn(src, a, "%.80s is not converted: %s", stmt_word(a, 0),
-				family == AF_UNSPEC ? "it is no address" : "floating_address has no room for it; write an <ip> resource");
+			lvs_source_warn(src, a, "%.80s is not converted: it is no address", stmt_word(a, 0));
 		}
 	}
 }
@@ -216,7 +211,7 @@ static void put_other_addresses(struct lvs_source *src)
 
 static void put_http(struct lvs_source *src, const struct stmt *v, const struct stmt *check)
 {
-	const struct stmt *url = stmt_use(first(check, "url"), 1), *host = NULL;
+	const struct stmt *url = stmt_use(stmt_first(check, "url"), 1), *host = NULL;
 	const struct stmt *const levels[] = { v, check->parent, check, url };
 	struct stmt *status = stmt_use(stmt_take(url, "status_code"), LVS_SOURCE_WORDS);
 
@@ -269,28 +264,16 @@ static const struct stmt *inherited(const struct stmt *server, const struct stmt
 	return middle ? middle : outer;
 }
 
-static unsigned long seconds_of(struct lvs_source *src, const struct stmt *s, unsigned long otherwise)
-{
-	char *rest = NULL;
-	unsigned long seconds = s ? strtoul(stmt_word(s, 1), &rest, 10) : otherwise;
-
-	if (s && (*rest || !seconds)) {
-		seconds += !seconds;
-		lvs_source_warn(src, s, "lvsd counts whole seconds: this becomes %lu", seconds);
-	}
-	return seconds;
-}
-
 static void put_times(struct lvs_source *src, const struct stmt *server, const struct stmt *check)
 {
 	bool program = stmt_is(check, "MISC_CHECK");
 	const struct stmt *interval = inherited(server, check, "delay_loop");
 	const struct stmt *limit = program ? stmt_take(check, "misc_timeout") : inherited(server, check, "connect_timeout");
-	unsigned long interval_s = seconds_of(src, interval, DELAY_LOOP_S);
+	unsigned long interval_s = lvs_source_seconds(src, interval, DELAY_LOOP_S);
 
 	lvs_source_put(src, interval ? interval : server, "interval = %lu\n", interval_s);
 	lvs_source_put(src, limit ? limit : server, "timeout = %lu\n",
-		seconds_of(src, limit, program ? interval_s : CONNECT_TIMEOUT_S));
+		lvs_source_seconds(src, limit, program ? interval_s : CONNECT_TIMEOUT_S));
 }
 
 /* The port that a server is checked on; "0": it has none. */
@@ -310,7 +293,7 @@ static struct stmt *take_check(const struct stmt *server)
 	struct stmt *check = NULL;
 
 	for (unsigned i = 0; !check && i < sizeof(kinds) / sizeof(*kinds); i++)
-		check = stmt_use(first(server, kinds[i]), 1);
+		check = stmt_use(stmt_first(server, kinds[i]), 1);
 	return check;
 }
 
@@ -373,7 +356,7 @@ struct span {
 
 static struct span put_first_check(struct lvs_source *src, const struct stmt *v, const struct service *service)
 {
-	const struct stmt *server = first(v, "real_server"), *check = take_check(server);
+	const struct stmt *server = stmt_first(v, "real_server"), *check = take_check(server);
 	struct span span = { src->text.len, 0 };
 
 	if (!server) {
@@ -509,11 +492,11 @@ static void put_virtual(struct lvs_source *src, const struct stmt *v, const stru
 /* A block of lvs.cf has an address. That of a mark only keeps the address up: the administrator's own rules mark the packets. */
 static void put_mark(struct lvs_source *src, const struct stmt *v, struct service service)
 {
-	int family = address_of(stmt_word(first(v, "real_server"), 1)).family;
-	const struct stmt *a = next_floating(src, NULL);
+	int family = lvs_vrrp_address_of(stmt_word(stmt_first(v, "real_server"), 1)).family;
+	const struct stmt *a = lvs_vrrp_next_address(src, NULL);
 
-	while (a && address_of(stmt_word(a, 0)).family != family)
-		a = next_floating(src, a);
+	while (a && lvs_vrrp_address_of(stmt_word(a, 0)).family != family)
+		a = lvs_vrrp_next_address(src, a);
 	if (!a) {
 		lvs_source_fault(src, service.at, "a virtual server by fwmark needs an address; add a vrrp_instance that has it");
 		return;
@@ -605,48 +588,14 @@ static void put_timeouts(struct lvs_source *src, struct stmt *s)
 		lvs_source_put(src, s, "\"%s_timeout\" = \"%s\"\n", s->word[i], stmt_word(s, i + 1));
 }
 
-/* The first script that an instance tracks becomes fitness_program. False: it tracks none. */
-static bool put_tracked_script(struct lvs_source *src, struct stmt *instance)
-{
-	struct stmt *track = first(instance, "track_script"), *name = track ? track->child : NULL, *s = src->root.child;
-	const struct stmt *interval, *limit;
-	unsigned long interval_s;
-
-	while (s && name && (!stmt_is(s, "vrrp_script") || strcmp(stmt_word(s, 1), stmt_word(name, 0))))
-		s = s->next;
-	if (!s || !name || !first(s, "script"))
-		return false;
-	stmt_use(instance, 2);
-	stmt_use(track, 1);
-	stmt_use(name, 1);
-	stmt_use(s, 2);
-	interval = stmt_take(s, "interval");
-	limit = stmt_take(s, "timeout");
-	interval_s = seconds_of(src, interval, 1);
-	put_command(src, stmt_use(stmt_take(s, "script"), LVS_SOURCE_WORDS), "fitness_program", "");
-	lvs_source_put(src, interval ? interval : s, "fitness_interval = %lu\n", interval_s);
-	lvs_source_put(src, limit ? limit : s, "fitness_timeout = %lu\n", seconds_of(src, limit, interval_s));
-	lvs_source_warn(src, s, "the script runs as root, and its failure moves the router only to a node where it succeeds");
-	return true;
-}
-
-/* Instances are elected each on its own, so two routers may share the work. */
-static void warn_of_instances(struct lvs_source *src)
-{
-	bool further = false;
-
-	for (const struct stmt *s = src->root.child; s; s = s->next) {
-		if (stmt_is(s, "vrrp_instance") && further)
-			lvs_source_warn(src, s, "the addresses of all instances move together");
-		further |= stmt_is(s, "vrrp_instance");
-	}
-}
-
 void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *text)
 {
 	lvs_keepalived_read(src, file, text);
+	if (!src->error)
+		lvs_vrrp_select(src);
 	for (struct stmt *s = src->root.child; s && !src->error; s = s->next) {
 		if (stmt_is(s, "global_defs")) {
+			stmt_use(s, 1);
 			put_sync(src, stmt_take(s, "lvs_sync_daemon"));
 			put_timeouts(src, stmt_take(s, "lvs_timeouts"));
 		} else if (stmt_is(s, "vrrp_instance")) {
@@ -661,8 +610,6 @@ void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *t
 		put_other_addresses(src);
 	if (src->error || (!src->n_virtuals && !src->n_plain))
 		return;
-	for (struct stmt *s = src->root.child; s && !(stmt_is(s, "vrrp_instance") && put_tracked_script(src, s)); s = s->next)
-		;
-	warn_of_instances(src);
+	lvs_vrrp_put_scripts(src);
 	lvs_source_warn_unused(src, &src->root, hints);
 }

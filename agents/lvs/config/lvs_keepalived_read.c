@@ -19,6 +19,7 @@ struct reader {
 	struct stmt parameters; /* its children are their names and values */
 	unsigned depth, files, n_parameters;
 	size_t bytes;
+	bool has_conditions, names_router; /* in lines that begin with "@" */
 };
 
 static void read_text(void *reader, const char *file, const char *text);
@@ -99,6 +100,35 @@ static void include_if_asked(struct reader *r, struct stmt *s)
 		lvs_source_warn(r->src, s, "no file matches \"%.200s\"; nothing is included", stmt_word(s, 1));
 }
 
+/* Up to the closing quote. */
+static size_t quoted_length(const char *p)
+{
+	size_t len = 0;
+
+	while (p[len] && p[len] != '"')
+		len += p[len] == '\\' && p[len + 1] ? 2 : 1;
+	return len;
+}
+
+/* "@NAME" keeps a line for that router, and "@^NAME" for the others. Returns what remains of the line. */
+static const char *select_line(struct reader *r, const char *p)
+{
+	const char *router = r->src->opts->router;
+	bool others, named;
+	size_t len;
+
+	p += strspn(p, BLANKS);
+	if (!router || *p != '@')
+		return p;
+	others = p[1] == '^';
+	p += 1 + others;
+	len = strcspn(p, BLANKS "\n");
+	named = len == strlen(router) && !strncmp(p, router, len);
+	r->has_conditions = true;
+	r->names_router |= named;
+	return named != others ? p + len + strspn(p + len, BLANKS) : "";
+}
+
 /* floor: the depth at which this file began. */
 static void read_line(struct reader *r, const char *file, unsigned line, const char *p, unsigned floor)
 {
@@ -106,7 +136,7 @@ static void read_line(struct reader *r, const char *file, unsigned line, const c
 
 	while (!r->src->error && *(p += strspn(p, BLANKS)) && *p != '#' && *p != '!') {
 		bool quoted = *p == '"';
-		size_t len = quoted ? strcspn(p + 1, "\"") : strcspn(p, BLANKS "{}");
+		size_t len = quoted ? quoted_length(p + 1) : strcspn(p, BLANKS "{}");
 
 		if (quoted || len) {
 			s = s ? s : lvs_source_add(r->src, r->block, file, line);
@@ -130,9 +160,10 @@ static void read_text(void *reader, const char *file, const char *text)
 
 	for (unsigned line = 1; !r->src->error && *text; line++) {
 		struct clu_buf plain = CLU_BUF_INIT;
+		const char *selected = select_line(r, text);
 
-		if (!define(r, file, line, text + strspn(text, BLANKS))) {
-			substitute(r, text, &plain);
+		if (!define(r, file, line, selected)) {
+			substitute(r, selected, &plain);
 			r->bytes += plain.len + 1;
 			read_line(r, file, line, clu_buf_text(&plain), floor);
 		}
@@ -151,4 +182,6 @@ void lvs_keepalived_read(struct lvs_source *src, const char *file, const char *t
 	struct reader r = { .src = src, .block = &src->root };
 
 	read_text(&r, file, text);
+	if (r.has_conditions && !r.names_router && src->root.child)
+		lvs_source_warn(src, src->root.child, "no line begins with @%.80s; give --routers the names that the file uses", src->opts->router);
 }

@@ -12,7 +12,7 @@
 
 #include "clu_buf.h"
 
-#define LVS_MAX_TOKENS 32	/* the longest statement is a list of folders */
+#define LVS_MAX_TOKENS 136	/* the longest statement is floating_address */
 
 struct lvs_token {
 	char *text;		/* without its quotes */

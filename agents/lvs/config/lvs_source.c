@@ -4,13 +4,17 @@
 #include "lvs_source.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lvs_foreign.h"
 #include "lvs_parse.h"
+#include "lvs_text.h"
 
 #define MAX_STATEMENTS 100000
+#define MAX_CHILDREN (4 * LVS_MAX_SERVERS) /* each server searches its block */
+#define MAX_WARNINGS 1000
 #define SEARCHED_BYTES 65536 /* of the last warnings, for an equal one */
 #define WRITTEN "converted text" /* the file name in the parser's messages */
 
@@ -25,12 +29,16 @@ struct stmt *lvs_source_add(struct lvs_source *src, struct stmt *parent, const c
 		src->error = -ENOMEM;
 		return NULL;
 	}
-	*s = (struct stmt){ .parent = parent, .older = src->newest, .file = name, .line = line };
+	*s = (struct stmt){ .parent = parent, .older = src->newest, .file = name, .line = line, .number = src->n_stmts };
 	src->newest = s;
 	*(parent->last_child ? &parent->last_child->next : &parent->child) = s;
 	parent->last_child = s;
 	if (++src->n_stmts > MAX_STATEMENTS)
 		lvs_source_fault(src, s, "more than %d statements; split the file", MAX_STATEMENTS);
+	if (++parent->n_children == MAX_CHILDREN)
+		lvs_source_fault(src, s, "too many statements on one level: at most %d virtual servers with %d real servers each are possible;"
+					 " split the file",
+			LVS_MAX_VIRTUALS, LVS_MAX_SERVERS);
 	return src->error ? NULL : s;
 }
 
@@ -54,6 +62,15 @@ const char *stmt_word(const struct stmt *s, unsigned i)
 bool stmt_is(const struct stmt *s, const char *key)
 {
 	return !strcmp(stmt_word(s, 0), key);
+}
+
+struct stmt *stmt_first(const struct stmt *block, const char *key)
+{
+	struct stmt *s = block ? block->child : NULL;
+
+	while (s && !stmt_is(s, key))
+		s = s->next;
+	return s;
 }
 
 struct stmt *stmt_use(struct stmt *s, unsigned words)
@@ -97,14 +114,59 @@ void lvs_source_fault(struct lvs_source *src, const struct stmt *s, const char *
 
 void lvs_source_warn(struct lvs_source *src, const struct stmt *s, const char *fmt, ...)
 {
-	struct clu_buf line = CLU_BUF_INIT;
+	struct lvs_warning **at = &src->warnings;
+	unsigned n = 0;
+	char text[512];
 	va_list ap;
 
-	clu_buf_printf(&line, "%s:%u: warning: ", s->file, s->line);
+	if (src->error)
+		return;
 	va_start(ap, fmt);
-	clu_buf_vprintf(&line, fmt, ap);
+	vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
-	append_once(src->warns, &line);
+	for (; *at && strcmp((*at)->text, text); n++)
+		at = &(*at)->next;
+	if (*at) {
+		/* A block is read again for each address of its group. */
+		if (s->number > (*at)->last->number) {
+			(*at)->n_more++;
+			(*at)->last = s;
+		}
+	} else if (n == MAX_WARNINGS) {
+		lvs_source_fault(src, s, "more than %d different warnings; check that this is the right file", MAX_WARNINGS);
+	} else if ((*at = calloc(1, sizeof(**at) + strlen(text) + 1)) != NULL) {
+		(*at)->first = (*at)->last = s;
+		memcpy((*at)->text, text, strlen(text));
+	} else {
+		src->error = -ENOMEM;
+	}
+}
+
+static void flush_warnings(struct lvs_source *src, struct clu_buf *ret)
+{
+	clu_buf_str(ret, clu_buf_text(&src->alerts));
+	for (struct lvs_warning *w; (w = src->warnings) != NULL; free(w)) {
+		src->warnings = w->next;
+		clu_buf_printf(ret, "%s:%u: warning: %s", w->first->file, w->first->line, w->text);
+		if (w->n_more)
+			clu_buf_printf(ret, " (%u places)", w->n_more + 1);
+		clu_buf_str(ret, "\n");
+	}
+}
+
+static void add_needless(struct clu_buf *list, const char *key)
+{
+	char item[LVS_NAME_MAX];
+
+	snprintf(item, sizeof(item), " %s,", key);
+	if (!strstr(clu_buf_text(list), item))
+		clu_buf_str(list, item);
+}
+
+void lvs_convert_note(const char *file, const struct clu_buf *needless, struct clu_buf *warns)
+{
+	if (needless->len)
+		clu_buf_printf(warns, "%s: note: not needed, and left out:%.*s\n", file, (int)needless->len - 1, needless->data);
 }
 
 /* Only the key is named: a value may be a password. */
@@ -115,7 +177,9 @@ void lvs_source_warn_unused(struct lvs_source *src, const struct stmt *block, co
 
 		while (h->key && !stmt_is(s, h->key))
 			h++;
-		if (!s->used)
+		if (!s->used && h->key && !h->text)
+			add_needless(src->needless, h->key);
+		else if (!s->used)
 			lvs_source_warn(src, s, "%.80s is not converted%s%s", stmt_word(s, 0), h->key ? "; " : "",
 				h->key ? h->text : "");
 		else if (s->used < s->n)
@@ -123,6 +187,18 @@ void lvs_source_warn_unused(struct lvs_source *src, const struct stmt *block, co
 		if (s->used)
 			lvs_source_warn_unused(src, s, hints);
 	}
+}
+
+unsigned long lvs_source_seconds(struct lvs_source *src, const struct stmt *s, unsigned long otherwise)
+{
+	char *rest = NULL;
+	unsigned long seconds = s ? strtoul(stmt_word(s, 1), &rest, 10) : otherwise;
+
+	if (s && (*rest || !seconds)) {
+		seconds += !seconds;
+		lvs_source_warn(src, s, "lvsd counts whole seconds: this becomes %lu", seconds);
+	}
+	return seconds;
 }
 
 void lvs_source_put(struct lvs_source *src, const struct stmt *s, const char *fmt, ...)
@@ -245,30 +321,59 @@ static void free_source(struct lvs_source *src)
 	}
 	clu_buf_free(&src->text);
 	clu_buf_free(&src->origins);
+	clu_buf_free(&src->alerts);
+	clu_buf_free(&src->commands[0]);
+	clu_buf_free(&src->commands[1]);
+}
+
+static void set_commands(const struct lvs_source *src, struct lvs_pair *ret)
+{
+	snprintf(ret->inactive_cmd, sizeof(ret->inactive_cmd), "%s", clu_buf_text(&src->commands[0]));
+	snprintf(ret->active_cmd, sizeof(ret->active_cmd), "%s", clu_buf_text(&src->commands[1]));
+	ret->shell_commands = ret->active_cmd[0] || ret->inactive_cmd[0];
+}
+
+/* Parses what was written. */
+static int finish(struct lvs_source *src, const char *file, struct lvs_conf **ret, struct clu_buf *warns)
+{
+	struct clu_buf faults = CLU_BUF_INIT, remarks = CLU_BUF_INIT;
+	int r = src->error ? src->error : src->text.error;
+
+	if (!r && !src->n_virtuals && !src->n_plain) {
+		clu_buf_printf(src->errs, "%s:1: the file has no virtual server and no floating address; name the file that holds them\n", file);
+		r = -EINVAL;
+	}
+	if (!r)
+		r = parse_and_check(WRITTEN, &src->text, ret, &faults, &remarks);
+	if (!r)
+		set_commands(src, &(*ret)->pair);
+	flush_warnings(src, warns);
+	relocate(src, file, &faults, src->errs);
+	relocate(src, file, &remarks, warns);
+	clu_buf_free(&faults);
+	clu_buf_free(&remarks);
+	return r;
 }
 
 int lvs_convert_read(const char *file, const struct clu_buf *text, const struct lvs_convert_opts *opts, struct lvs_conf **ret,
 	struct clu_buf *errs, struct clu_buf *warns)
 {
-	struct lvs_source src = { .opts = opts, .errs = errs, .warns = warns };
-	struct clu_buf faults = CLU_BUF_INIT, remarks = CLU_BUF_INIT;
-	enum lvs_format format = lvs_format_of(clu_buf_text(text), text->len);
-	int r;
+	struct clu_buf plain = CLU_BUF_INIT, needless = CLU_BUF_INIT, cleaned = CLU_BUF_INIT;
+	struct lvs_source src = { .opts = opts, .errs = errs, .needless = opts->ret_needless ? opts->ret_needless : &needless };
+	int r = lvs_text_plain(file, clu_buf_text(text), text->len, &plain, &cleaned, &cleaned);
+	enum lvs_format format = r < 0 ? LVS_FORMAT_OTHER : lvs_format_of(clu_buf_text(&plain), plain.len);
 
-	if (format == LVS_FORMAT_OTHER)
-		return parse_and_check(file, text, ret, errs, warns);
-	(format == LVS_FORMAT_KEEPALIVED ? lvs_from_keepalived : lvs_from_ldirectord)(&src, file, clu_buf_text(text));
-	if (!src.error && !src.n_virtuals && !src.n_plain) {
-		clu_buf_printf(errs, "%s:1: the file has no virtual server and no floating address; name the file that holds them\n", file);
-		src.error = -EINVAL;
+	if (format == LVS_FORMAT_OTHER) {
+		r = parse_and_check(file, text, ret, errs, warns);
+	} else {
+		(format == LVS_FORMAT_KEEPALIVED ? lvs_from_keepalived : lvs_from_ldirectord)(&src, file, clu_buf_text(&plain));
+		r = finish(&src, file, ret, warns);
+		clu_buf_str(warns, clu_buf_text(&cleaned));
+		lvs_convert_note(file, &needless, warns);
 	}
-	r = src.error ? src.error : src.text.error;
-	if (!r)
-		r = parse_and_check(WRITTEN, &src.text, ret, &faults, &remarks);
-	relocate(&src, file, &faults, errs);
-	relocate(&src, file, &remarks, warns);
-	clu_buf_free(&faults);
-	clu_buf_free(&remarks);
 	free_source(&src);
+	clu_buf_free(&plain);
+	clu_buf_free(&needless);
+	clu_buf_free(&cleaned);
 	return r;
 }

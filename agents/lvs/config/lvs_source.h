@@ -14,9 +14,18 @@ struct stmt {
 	struct stmt *parent, *child, *last_child, *next;
 	struct stmt *older; /* all statements, for freeing */
 	char *file;
-	unsigned line, n;
+	unsigned line, n, n_children;
+	unsigned number; /* in the order of reading */
 	char *word[LVS_SOURCE_WORDS];
 	unsigned used; /* so many of its words are converted */
+};
+
+/* One for each text, however many statements it concerns. */
+struct lvs_warning {
+	struct lvs_warning *next;
+	const struct stmt *first, *last;
+	unsigned n_more;
+	char text[];
 };
 
 struct lvs_source {
@@ -24,13 +33,19 @@ struct lvs_source {
 	struct stmt root, *newest;
 	struct clu_buf text; /* the lvs.cf */
 	struct clu_buf origins; /* a pointer to a statement for each line of text */
-	struct clu_buf *errs, *warns;
-	unsigned n_stmts, n_virtuals, n_plain;
+	struct clu_buf *errs, *needless;
+	struct lvs_warning *warnings;
+	struct clu_buf alerts; /* lines that precede the warnings */
+	struct clu_buf commands[2]; /* inactive_cmd and active_cmd */
+	unsigned n_stmts, n_virtuals, n_plain, n_tracks;
 	bool told_slow_start;
 	int error;
 };
 
-/* A statement that is not converted, and what to do instead. A list of them ends with a NULL key. */
+/*
+ * A statement that is not converted, and what to do instead; NULL: nothing changes without it. A list of them ends
+ * with a NULL key.
+ */
 struct lvs_source_hint {
 	const char *key, *text;
 };
@@ -42,6 +57,7 @@ void lvs_source_add_word(struct lvs_source *src, struct stmt *s, const char *tex
 /* These accept NULL for a statement. A word that is missing is "". */
 const char *stmt_word(const struct stmt *s, unsigned i);
 bool stmt_is(const struct stmt *s, const char *key);
+struct stmt *stmt_first(const struct stmt *block, const char *key);
 /* Marks so many words as converted. Returns s. */
 struct stmt *stmt_use(struct stmt *s, unsigned words);
 /* The last statement of this name in a block, or NULL. It counts as converted with one value. */
@@ -49,10 +65,13 @@ struct stmt *stmt_take(const struct stmt *block, const char *key);
 
 void lvs_source_fault(struct lvs_source *src, const struct stmt *s, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
-/* A warning that was given already is left out. */
+/* A warning that was given already is only counted. */
 void lvs_source_warn(struct lvs_source *src, const struct stmt *s, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 void lvs_source_warn_unused(struct lvs_source *src, const struct stmt *block, const struct lvs_source_hint *hints);
+
+/* The value of s in whole seconds, at least 1. */
+unsigned long lvs_source_seconds(struct lvs_source *src, const struct stmt *s, unsigned long otherwise);
 
 /* Writes whole lines of lvs.cf. */
 void lvs_source_put(struct lvs_source *src, const struct stmt *s, const char *fmt, ...)
@@ -78,5 +97,13 @@ void lvs_from_keepalived(struct lvs_source *src, const char *file, const char *t
 void lvs_from_ldirectord(struct lvs_source *src, const char *file, const char *text);
 /* The first half of lvs_from_keepalived(). */
 void lvs_keepalived_read(struct lvs_source *src, const char *file, const char *text);
+/* Finds the groups of VRRP instances, and removes from the tree those that opts->group does not ask for. */
+void lvs_vrrp_select(struct lvs_source *src);
+/* The address of any vrrp_instance that follows this one; after NULL, the first. */
+struct stmt *lvs_vrrp_next_address(const struct lvs_source *src, const struct stmt *a);
+/* "ADDRESS[/LENGTH]". AF_UNSPEC: it is none. */
+struct lvs_addr lvs_vrrp_address_of(const char *text);
+/* After the addresses: writes what the instances track, and collects their notify scripts. */
+void lvs_vrrp_put_scripts(struct lvs_source *src);
 
 #endif

@@ -65,6 +65,14 @@ static void put_attribute(const struct lvs_stmt *s, struct clu_buf *ret)
 	clu_buf_str(ret, "\"");
 }
 
+/* Closes the attribute before it, and leaves its own open. */
+static void put_command(const char *key, const char *command, struct clu_buf *ret)
+{
+	if (*command)
+		clu_buf_printf(ret, "\" %s=\"", key);
+	put_escaped(command, ret);
+}
+
 int lvs_to_xml(const struct lvs_conf *conf, const char *name, struct clu_buf *ret)
 {
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT;
@@ -77,6 +85,10 @@ int lvs_to_xml(const struct lvs_conf *conf, const char *name, struct clu_buf *re
 	lvs_lex_init(&lex, "", text.data, &warns);
 	clu_buf_str(ret, "<lvs name=\"");
 	put_escaped(name, ret);
+	if (conf->pair.shell_commands) {
+		put_command("active_cmd", conf->pair.active_cmd, ret);
+		put_command("inactive_cmd", conf->pair.inactive_cmd, ret);
+	}
 	clu_buf_str(ret, "\">\n  <router");
 	for (r = text.error; !r && lvs_lex_next(&lex, &s);) {
 		bool server = !s.fault && !strcmp(s.tok[0].text, "server");

@@ -20,7 +20,7 @@
 #define LVS_MAX_VIRTUALS 256
 #define LVS_MAX_SERVERS 256
 #define LVS_MAX_GATEWAYS 2 /* nat_router, for IPv4 and IPv6 */
-#define LVS_MAX_PLAIN 15 /* floating_address: as many as one statement has room for */
+#define LVS_MAX_PLAIN 64 /* floating_address: as many as one statement has room for */
 #define LVS_NAME_MAX 64 /* longest block name, with the NUL */
 #define LVS_DEV_MAX 16 /* IFNAMSIZ: longest device or label, with the NUL */
 #define LVS_HOST_MAX 254 /* longest host name, with the NUL */
@@ -167,6 +167,7 @@ struct lvs_pair {
 	uint16_t port;
 	uint64_t keepalive_ms, deadtime_ms;
 	char active_cmd[LVS_COMMAND_MAX], inactive_cmd[LVS_COMMAND_MAX];
+	bool shell_commands; /* a shell reads these two */
 };
 
 #define LVS_DRAIN_TIMEOUT_S 3600

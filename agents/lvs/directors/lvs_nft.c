@@ -321,7 +321,8 @@ static bool nft_is_blocked(struct lvs_director *d)
 	uint64_t entered, passed;
 
 	/* In this order, a packet between the two reads does not count as dropped. */
-	if (lvs_nft_table_counter(&n->table, LVS_NFT_ENTERED, &entered) < 0 || lvs_nft_table_counter(&n->table, LVS_NFT_PASSED, &passed) < 0)
+	if (lvs_nft_table_counter(&n->table, LVS_NFT_ENTERED, &entered) < 0 ||
+		lvs_nft_table_counter(&n->table, LVS_NFT_PASSED, &passed) < 0)
 		return false;
 	if (passed != n->passed || entered < n->entered) {
 		n->passed = passed;

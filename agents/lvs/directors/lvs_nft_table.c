@@ -129,7 +129,8 @@ static int ask(struct lvs_nft_table *t, int type, int flags, const char *counter
 	int r = -NLE_NOMEM;
 
 	if (m && !nlmsg_append(m, &head, sizeof(head), NLMSG_ALIGNTO) && !nla_put_string(m, ATTR_TABLE, t->name) &&
-		(!counter || (!nla_put_string(m, NFTA_OBJ_NAME, counter) && !nla_put_u32(m, NFTA_OBJ_TYPE, htobe32(NFT_OBJECT_COUNTER)))))
+		(!counter || (!nla_put_string(m, NFTA_OBJ_NAME, counter) &&
+				     !nla_put_u32(m, NFTA_OBJ_TYPE, htobe32(NFT_OBJECT_COUNTER)))))
 		r = open_queries(t);
 	if (r >= 0)
 		r = nl_socket_modify_cb(t->queries, NL_CB_VALID, on_answer ? NL_CB_CUSTOM : NL_CB_DEFAULT, on_answer, arg);
@@ -179,7 +180,8 @@ static int on_table(struct nl_msg *m, void *ret)
 	struct nlattr *handle = nlmsg_find_attr(nlmsg_hdr(m), sizeof(struct nfgenmsg), NFTA_TABLE_HANDLE);
 
 	if (flags && handle)
-		*(struct found_table *)ret = (struct found_table){ be64toh(nla_get_u64(handle)), be32toh(nla_get_u32(flags)) & NFT_TABLE_F_DORMANT };
+		*(struct found_table *)ret = (struct found_table){ be64toh(nla_get_u64(handle)),
+			be32toh(nla_get_u32(flags)) & NFT_TABLE_F_DORMANT };
 	return NL_OK;
 }
 

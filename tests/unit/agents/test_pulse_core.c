@@ -372,7 +372,8 @@ static void test_track_changes_its_verdict_by_fall_and_rise(void **state)
 
 	for (unsigned i = 0; results[i]; i++) {
 		clu_tracks_configure(&all, specs + i % 2, 2 - i % 2);
-		(void)clu_track_ended(&all.at[all.n - 1], &(struct clu_child_end){ .exit_code = results[i] == '-', .tail = "" }, i);
+		(void)clu_track_ended(&all.at[all.n - 1],
+			&(struct clu_child_end){ .exit_code = results[i] == '-', .tail = "" }, i);
 		assert_int_equal(all.at[all.n - 1].fails, verdicts[i] == '-');
 	}
 	assert_false(clu_tracks_known(&all));

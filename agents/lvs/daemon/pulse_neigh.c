@@ -45,6 +45,7 @@ struct pulse_neigh {
 	int arp, nd; /* -1: not available */
 	struct lvs_conf *conf;
 	struct pulse_survey survey;
+	struct pulse_findings findings; /* of the last round, without the tracks */
 	struct ifaddrs *all; /* of this round */
 	struct lvs_float floats[LVSD_MAX_FLOATS];
 	unsigned n_floats;
@@ -458,10 +459,20 @@ void pulse_neigh_saw_router(const struct pulse_neigh *n)
 		lvsd_file_remove(n->name, LVSD_SERVERS);
 }
 
+static void tell_findings(void *data)
+{
+	struct pulse_neigh *n = data;
+	struct pulse_findings findings = n->findings;
+
+	pulse_tracks_poll(n->tracks, &findings);
+	if (n->arp < 0)
+		findings.reach = (struct pulse_reach){ .plan = 0 };
+	n->found(n->ctx, &findings);
+}
+
 static void run_round(struct pulse_neigh *n)
 {
 	struct pulse_survey *s = &n->survey;
-	struct pulse_findings findings;
 
 	for (unsigned i = 0; i < s->n_networks; i++) {
 		bool no_carrier = !has_carrier(n, s->networks[i].dev);
@@ -476,10 +487,7 @@ static void run_round(struct pulse_neigh *n)
 		read_floats(n);
 	if (s->rounds % NEIGHBOUR_ROUNDS == 0 || n->routes_due)
 		read_tables(n);
-	findings = pulse_survey_round(s, device_without_link(n));
-	pulse_tracks_poll(n->tracks, &findings);
-	if (n->arp < 0)
-		findings.reach = (struct pulse_reach){ .plan = 0 };
+	n->findings = pulse_survey_round(s, device_without_link(n));
 	if (n->in_cluster)
 		n->own = first_address(n);
 	for (struct pulse_host *h = s->hosts; h < s->hosts + s->n_hosts; h++) {
@@ -489,7 +497,7 @@ static void run_round(struct pulse_neigh *n)
 		if (link && !h->is_local)
 			(h->addr.family == AF_INET ? ask_by_arp : ask_by_nd)(n, h, link);
 	}
-	n->found(n->ctx, &findings);
+	tell_findings(n);
 }
 
 static void on_timer(void *data)
@@ -524,8 +532,10 @@ void pulse_neigh_configure(struct pulse_neigh *n, struct lvs_conf *conf)
 	else
 		memcpy(dev, n->survey.networks[0].dev, sizeof(dev));
 	pulse_survey_init(&next, conf, dev, &n->partner);
-	if (next.plan != n->survey.plan)
+	if (next.plan != n->survey.plan) {
 		n->survey = next;
+		n->findings.reach.plan = 0;
+	}
 	lvs_conf_free(n->conf);
 	n->conf = conf;
 	pulse_tracks_configure(n->tracks, conf);
@@ -572,7 +582,7 @@ struct pulse_neigh *pulse_neigh_new(qb_loop_t *loop, const char *name, const str
 		n->own = *own;
 		n->partner = *partner;
 	}
-	n->tracks = pulse_tracks_new(loop);
+	n->tracks = pulse_tracks_new(loop, tell_findings, n);
 	if (!n->tracks) {
 		free(n);
 		return NULL;

@@ -13,6 +13,10 @@
 #include "lvs_clock.h"
 
 struct pulse_tracks {
+	qb_loop_t *loop;
+	qb_loop_timer_handle timer;
+	void (*changed)(void *ctx);
+	void *ctx;
 	struct clu_children *children;
 	struct hwip *hwip;
 	struct clu_tracks all;
@@ -25,16 +29,6 @@ static void log_change(const struct clu_track *t)
 		clu_log(CLU_WARNING, "%s fails: %s", t->spec.name, t->why);
 	else
 		clu_log(CLU_NOTICE, "%s succeeds again", t->spec.name);
-}
-
-static void on_end(void *ctx, const struct clu_child_end *e)
-{
-	struct pulse_tracks *p = ctx;
-
-	for (struct clu_track *t = p->all.at; t < p->all.at + p->all.n; t++) {
-		if (t->child == e->id && clu_track_ended(t, e, lvs_now_ms()))
-			log_change(t);
-	}
 }
 
 static void check(struct pulse_tracks *p, struct clu_track *t)
@@ -52,12 +46,41 @@ static void check(struct pulse_tracks *p, struct clu_track *t)
 	}
 }
 
+static void check_all(void *data)
+{
+	struct pulse_tracks *p = data;
+	uint64_t next_ms = CLU_NEVER, now_ms = lvs_now_ms();
+
+	for (struct clu_track *t = p->all.at; t < p->all.at + p->all.n; t++) {
+		check(p, t);
+		if (clu_track_deadline(t) < next_ms)
+			next_ms = clu_track_deadline(t);
+	}
+	if (qb_loop_timer_is_running(p->loop, p->timer))
+		(void)qb_loop_timer_del(p->loop, p->timer);
+	/* Without the timer the next poll does it. */
+	if (next_ms != CLU_NEVER)
+		(void)qb_loop_timer_add(p->loop, QB_LOOP_MED, (next_ms - now_ms) * UINT64_C(1000000), p, check_all, &p->timer);
+}
+
+static void on_end(void *ctx, const struct clu_child_end *e)
+{
+	struct pulse_tracks *p = ctx;
+
+	for (struct clu_track *t = p->all.at; t < p->all.at + p->all.n; t++) {
+		if (t->child == e->id && clu_track_ended(t, e, lvs_now_ms())) {
+			log_change(t);
+			p->changed(p->ctx);
+		}
+	}
+	check_all(p);
+}
+
 void pulse_tracks_poll(struct pulse_tracks *p, struct pulse_findings *f)
 {
 	struct clu_buf why = CLU_BUF_INIT;
 
-	for (unsigned i = 0; i < p->all.n; i++)
-		check(p, &p->all.at[i]);
+	check_all(p);
 	f->reach.failed_tracks = (uint8_t)clu_tracks_failing(&p->all, &why);
 	snprintf(f->track_fault, sizeof(f->track_fault), "%s", clu_buf_text(&why));
 	if (!clu_tracks_known(&p->all))
@@ -76,10 +99,12 @@ void pulse_tracks_configure(struct pulse_tracks *p, const struct lvs_conf *conf)
 	clu_tracks_configure(&p->all, specs, n);
 }
 
-struct pulse_tracks *pulse_tracks_new(qb_loop_t *loop)
+struct pulse_tracks *pulse_tracks_new(qb_loop_t *loop, void (*changed)(void *ctx), void *ctx)
 {
 	struct pulse_tracks *p = calloc(1, sizeof(*p));
 
+	if (p)
+		*p = (struct pulse_tracks){ .loop = loop, .changed = changed, .ctx = ctx };
 	if (p && hwip_open(&p->hwip, NULL, 0) == 0 && (p->children = clu_children_new(loop, on_end, p)))
 		return p;
 	pulse_tracks_free(p);
@@ -89,6 +114,7 @@ struct pulse_tracks *pulse_tracks_new(qb_loop_t *loop)
 void pulse_tracks_free(struct pulse_tracks *p)
 {
 	if (p) {
+		(void)qb_loop_timer_del(p->loop, p->timer);
 		clu_children_free(p->children);
 		hwip_close(p->hwip);
 	}

@@ -21,6 +21,8 @@ enum rg_device {
 	RG_DEVICE_DOCUMENT, /* the data are the record that later DEFINED refer to (rg_definition.c) */
 	RG_DEVICE_DEFINED, /* record that a service may be active here by that document; the data are its name, with its NUL */
 	RG_DEVICE_UNDEFINED, /* remove that record */
+	RG_DEVICE_LINKS, /* rg_track.h has these two */
+	RG_DEVICE_SURVEY,
 };
 
 struct rg_options;

@@ -142,6 +142,7 @@ struct rg {
 	bool notice_due; /* the status was read since subscribers were last notified */
 	struct rg_events events;
 	struct rg_probe_run probes[RG_NPROBES];
+	struct rg_tracker *tracks; /* rg_track.c */
 	struct rg_preflight *preflight; /* NULL: opt.preflight is not set */
 	struct rg_losses *losses; /* the last answers of rg_loss.c */
 	uint64_t changes; /* counts the events that may have changed the status */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The demo: a three-node cluster on this machine loses the machine that runs its LVS router. See ./demo --help."""
 import argparse
+import json
 import os
 import secrets
 import shlex
@@ -63,6 +64,19 @@ class Demo:
                    "exit %s on %s" % (result.code, node.name))
         return result
 
+    def expect_problems(self, *caused: str) -> None:
+        """Waits until no node lists a problem, apart from the kinds that the demo has CAUSED."""
+        def others() -> list[str]:
+            found = []
+            for node in self.lab.nodes:
+                result = node.run("clustat", "--survival", "--json", timeout=60)
+                self.check(result.out, "clustat --survival failed on " + node.name, result.err.strip())
+                found += ["%s says: %s (%s)" % (node.name, problem["title"], problem["cause"])
+                          for problem in json.loads(result.out)["problems"] if problem["kind"] not in caused]
+            return found
+        wait_for(lambda: not others(), lambda: "the end of problems that the demo did not cause:\n"
+                 + "\n".join(others()), timeout=5, every=0.5)
+
     def run(self):
         self.form()
         self.balance()
@@ -71,6 +85,7 @@ class Demo:
         self.comes_back(old, new)
         owner = self.relocate(new, old)
         self.web_server_dies(owner)
+        self.expect_problems("node-returned")
         say("\n[%3d s] All of it held." % (time.monotonic() - self.begun))
 
     def form(self):
@@ -78,6 +93,7 @@ class Demo:
         self.cluster.start()
         self.cluster.wait_service(SERVICE)
         wait_for(lambda: self.client.ask(URL, 1)[0].ok, "the first answer through " + VIP)
+        self.expect_problems()
         self.tool(self.lab.nodes[0], "clustat")
         self.tool(self.lab.nodes[0], "fence_tool", "ls")
 
@@ -151,6 +167,7 @@ class Demo:
     def comes_back(self, old, new):
         self.step("%s, switched on again by its fencing, boots and is a member again" % old.name)
         self.cluster.wait_members()
+        self.expect_problems("node-returned")
         self.tool(old, "clustat")
         owner = self.cluster.owner(SERVICE)
         self.check(owner is new, "the service moved by itself", "nofailback is set, yet it is on %s" % owner)
@@ -204,6 +221,7 @@ class DatabaseDemo(Demo):
         old, new = self.lab.nodes
         self.step("Two machines boot, without a shared disk. n1 has a PostgreSQL database, and n2 copies it")
         lab_postgres.start(self.cluster)
+        self.expect_problems()
         self.tool(old, "clustat")
         with lab_postgres.Writer(self.lab) as writer:
             self.step("A client inserts rows through %s. The power supply of n1, the primary, fails" % VIP)
@@ -214,12 +232,15 @@ class DatabaseDemo(Demo):
             self.step("n1, switched on again by its fencing, returns as the standby")
             self.cluster.wait_members()
             lab_postgres.wait_redundant(self.cluster)
+            self.expect_problems("node-returned")
             self.tool(old, "clustat")
             self.step("An administrator switches back while the client keeps writing")
             begin = time.time()
             self.tool(new, "clusvcadm", "-r", "db", "-m", old.name)
             say("    writes paused for %.2f s" % writer.longest_pause(begin))
             self.count_rows(writer, old)
+        lab_postgres.wait_redundant(self.cluster)
+        self.expect_problems("node-returned")
         say("\n[%3d s] All of it held." % (time.monotonic() - self.begun))
 
     def count_rows(self, writer: lab_postgres.Writer, primary: Any) -> None:

@@ -4,7 +4,6 @@ import itertools
 import json
 import os
 import re
-import shutil
 import subprocess
 
 import pytest
@@ -21,16 +20,13 @@ def run(*argv, timeout=150, within=()):
 
 
 @pytest.fixture(name="run_reduced")
-def with_the_demo_programs_alone(tmp_path):
-    """run() in a mount namespace where the stage holds what `make install-demo` installs, the console and lvsadm."""
+def with_the_demo_programs_alone(request, tmp_path):
+    """run() in a mount namespace where the stage holds only what a target of tests/demo.mk installs."""
     stage = os.path.realpath(lab_cluster.STAGE)
     reduced = str(tmp_path) + stage
-    make = ["make", "-s", "-C", os.path.dirname(stage)]
-    subprocess.run([*make, "install-demo", "DESTDIR=%s" % tmp_path], check=True, timeout=600)
-    subprocess.run([*make, "-n", "all-demo-console"], check=True, timeout=600)
+    subprocess.run(["make", "-s", "-C", os.path.dirname(stage), getattr(request, "param", "install-demo"),
+                    "DESTDIR=%s" % tmp_path], check=True, timeout=600)
     assert not os.path.exists(reduced + "/sbin/gnbd_serv")
-    for name in ("hawser-console", "lvsadm"):
-        shutil.copy("%s/sbin/%s" % (stage, name), reduced + "/sbin")
     with subprocess.Popen(["unshare", "--mount", "sh", "-ec", 'mount --bind "$0" "$1"; echo ready; exec cat', reduced,
                            stage], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
         assert holder.stdout.readline() == "ready\n"
@@ -62,6 +58,17 @@ def drain_by_console(printed):
                for s in itertools.islice(console.stream(), 30))
 
 
+def test_the_demo_passes_on_its_build_and_fails_without_a_part_of_it(run_reduced, tmp_path):
+    done = run_reduced("demo")
+    assert done.returncode == 0 and "All of it held" in done.stdout, done.stdout[-1500:] + done.stderr
+    assert not re.search(r"(fault|warning): ", done.stdout), done.stdout
+    next(tmp_path.rglob("hawser-preflight")).unlink()
+    done = run_reduced("demo")
+    assert done.returncode == 1 and "did not cause" in done.stderr and "hawser-preflight" in done.stderr, done.stderr
+    assert not traces()
+
+
+@pytest.mark.parametrize("run_reduced", ["install-demo-console"], indirect=True)
 def test_demo_keep_enter_stop(run_reduced):
     if traces():
         pytest.skip("a kept demo is up")
@@ -92,7 +99,6 @@ def test_failover_measurement():
     assert result["runs"][0]["victim"] == "n1" and median["detect_ms"] > 500
 
 
-@pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="release tier: HAWSER_VM_ROUNDS=1")
 def test_the_database_demo_loses_no_row(run_reduced):
     done = run_reduced("demo", "--database")
     assert done.returncode == 0 and done.stdout.count("acknowledged rows") == 2, done.stdout + done.stderr

@@ -210,6 +210,21 @@ static bool repeats_storage(const struct clu_node *old_rm, const struct clu_node
 	return false;
 }
 
+static bool same_attr(const struct clu_node *a, const struct clu_node *b, const char *name)
+{
+	const char *one = clu_node_attr(a, name), *other = clu_node_attr(b, name);
+
+	return !strcmp(one ? one : "", other ? other : "");
+}
+
+static bool gets_other_device(const struct clu_node *export, const struct clu_conf *new)
+{
+	for (const struct clu_node *e = clu_node_path(clu_conf_root(new), "gnbd/export"); e; e = clu_node_next(e, "export"))
+		if (same_attr(e, export, "name") && same_attr(e, export, "server"))
+			return !same_attr(e, export, "device");
+	return false;
+}
+
 /* An export in use goes on until its next start, so its loss would show late. "ccs_tool put" replaces all of <gnbd>. */
 static bool drops_imported_export(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
 {
@@ -218,7 +233,16 @@ static bool drops_imported_export(const struct clu_conf *in_force, const struct 
 	for (const struct clu_node *e = clu_node_child(was, "export"); e; e = clu_node_next(e, "export")) {
 		const char *name = clu_node_attr(e, "name");
 
-		if (!name || !count_named(was, "import", name) || count_named(clu_conf_root(new), "export", name))
+		if (!name || !count_named(was, "import", name))
+			continue;
+		if (gets_other_device(e, new)) {
+			clu_buf_printf(why,
+				"the export \"%.80s\" would get another device while nodes import it, and they would go on writing "
+				"to the old one: first remove its <import>",
+				name);
+			return true;
+		}
+		if (count_named(clu_conf_root(new), "export", name))
 			continue;
 		clu_buf_printf(why, "the export \"%.80s\" would be removed while nodes import it: keep it, or first remove its <import>",
 			name);

@@ -86,7 +86,7 @@ bool recv_pumps_busy(struct recv_pumps *p);
 struct recv_attempt {
 	/* Set by the caller. */
 	struct gnbd_state s;
-	const struct gnbd_identity *id;
+	struct gnbd_self *self;
 	uint32_t deadline_ms; /* to reach the server */
 
 	int error; /* 0: there is an offer */
@@ -99,6 +99,8 @@ struct recv_attempt {
 	unsigned n; /* not 0 when the offer has an export */
 };
 
+/* As gnbd_remote_open(). If the server refuses the key, it tries the one that cluster.conf names now, and keeps what works. */
+int recv_open(struct recv_attempt *a, struct gnbd_remote *r, const struct gnbd_state *to);
 /* Both wait for the network. A probe fills `alive` only. */
 void recv_connect(struct recv_attempt *a);
 void recv_probe(struct recv_attempt *a);

@@ -10,6 +10,25 @@
 
 #define LOGIN_MS 10000u /* the server answers when the last requests of our old connections have ended */
 
+/* The key in memory comes first: a reconnect must not wait for a file, and cluster.conf may hold an edit that was not sent. */
+int recv_open(struct recv_attempt *a, struct gnbd_remote *r, const struct gnbd_state *to)
+{
+	uint8_t key[GNBD_KEY_BYTES];
+	const struct gnbd_identity renewed = { a->self->name, key, sizeof(key) };
+	int e = gnbd_remote_open(r, to->server, (uint16_t)to->port, &a->self->id, a->deadline_ms, &a->why);
+
+	if ((e != -EACCES && e != -EPROTO) || !a->self->id.user)
+		return e;
+	clu_buf_free(&a->why);
+	e = gnbd_self_key(a->self->name, key, &a->why);
+	if (!e)
+		e = gnbd_remote_open(r, to->server, (uint16_t)to->port, &renewed, a->deadline_ms, &a->why);
+	if (!e)
+		memcpy(a->self->key, key, sizeof(key));
+	explicit_bzero(key, sizeof(key));
+	return e;
+}
+
 static void read_login(const Hawser__GnbdAnswer *answer, struct recv_offer *ret)
 {
 	const Hawser__GnbdLogin *l = answer->login;
@@ -67,7 +86,7 @@ static int log_in(struct recv_attempt *a, struct gnbd_remote *r, uint64_t genera
 static int connect_one(struct recv_attempt *a, uint64_t generation, struct recv_offer *ret)
 {
 	struct gnbd_remote *r = &a->remotes[a->n];
-	int e = gnbd_remote_open(r, a->s.server, (uint16_t)a->s.port, a->id, a->deadline_ms, &a->why);
+	int e = recv_open(a, r, &a->s);
 
 	if (e < 0)
 		return e;
@@ -118,7 +137,7 @@ void recv_connect(struct recv_attempt *a)
 
 void recv_probe(struct recv_attempt *a)
 {
-	a->alive = gnbd_remote_open(&a->remotes[0], a->s.server, (uint16_t)a->s.port, a->id, a->deadline_ms, &a->why) == 0;
+	a->alive = recv_open(a, &a->remotes[0], &a->s) == 0;
 	a->n = a->alive;
 	recv_attempt_clear(a);
 }

@@ -373,7 +373,7 @@ int recv_device_start(struct recv_device *d, bool adopt, struct recv_record *ret
 	d->s.version = GNBD_STATE_VERSION;
 	d->pumps.ended = wake;
 	d->pumps.ctx = d;
-	d->attempt.id = &d->self.id;
+	d->attempt.self = &d->self;
 	d->event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (d->event < 0) {
 		r = -errno;

@@ -32,7 +32,7 @@ static bool path_works(struct recv_attempt *a, const struct gnbd_state *path)
 	bool works;
 
 	if (strcmp(path->state, recv_state_name(RECV_S_NORMAL)) ||
-		gnbd_remote_open(&remote, path->server, (uint16_t)path->port, a->id, a->deadline_ms, &a->why) < 0)
+		recv_open(a, &remote, path) < 0)
 		return false;
 	works = read_succeeds(&remote, path->name, &a->why);
 	gnbd_remote_close(&remote);

@@ -73,16 +73,32 @@ static const struct clu_node *first_export(const struct gnbd *g)
 	return g->conf ? clu_node_child(clu_node_child(clu_conf_root(g->conf), "gnbd"), "export") : NULL;
 }
 
-/* Still declared, and as it is exported. */
-static bool stands(struct gnbd *g, const struct gnbd_export *e, struct clu_out *out)
+static bool find_declared(struct gnbd *g, const char *name, struct gnbd_spec *ret, struct clu_out *out)
 {
-	for (const struct clu_node *n = first_export(g); n; n = clu_node_next(n, "export")) {
-		struct gnbd_spec s;
-
-		if (read_export(g, n, &s, out) && !memcmp(&s, &e->spec, sizeof(s)))
+	for (const struct clu_node *n = first_export(g); n; n = clu_node_next(n, "export"))
+		if (read_export(g, n, ret, out) && !strcmp(ret->name, name))
 			return true;
-	}
 	return false;
+}
+
+/* Applies what needs no new open of the disk. */
+static void update_rights(struct gnbd *g, struct gnbd_export *e, const struct gnbd_spec *s, struct clu_out *out)
+{
+	if (s->cached == e->spec.cached)
+		e->spec.timeout = s->timeout;
+	e->spec.n_allow = s->n_allow;
+	memcpy(e->spec.allow, s->allow, sizeof(s->allow));
+	(void)gnbd_ask(g, out, GNBD_ASK_RIGHTS, s, sizeof(*s));
+}
+
+static void compare(struct gnbd *g, struct gnbd_export *e, struct clu_out *out)
+{
+	struct gnbd_spec s;
+	const bool found = find_declared(g, e->spec.name, &s, out);
+
+	if (found && e->declared && (e->state == GNBD_UP || e->state == GNBD_CLOSING))
+		update_rights(g, e, &s, out);
+	e->outdated = found ? memcmp(&s, &e->spec, sizeof(s)) != 0 : e->declared;
 }
 
 void gnbd_conf_apply(struct gnbd *g, struct clu_out *out)
@@ -91,13 +107,14 @@ void gnbd_conf_apply(struct gnbd *g, struct clu_out *out)
 	/* One that clients use stays until they have gone: its removal is refused, and tried again. */
 	for (struct gnbd_export *e = g->exports, *next; e; e = next) {
 		next = e->next;
-		if (!e->declared || e->state == GNBD_CLOSING || stands(g, e, out))
+		compare(g, e, out);
+		if (!e->declared || !e->outdated)
 			continue;
 		if (e->state == GNBD_UP)
 			gnbd_export_close(g, e, false, out);
 		else if (e->state == GNBD_WAITING)
 			gnbd_export_cancel(g, e, out);
-		else
+		else if (e->state == GNBD_OPENING)
 			e->abandoned = true;
 		g->retry_ms = g->now_ms + RETRY_MS;
 	}

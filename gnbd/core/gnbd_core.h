@@ -57,6 +57,7 @@ enum gnbd_ask {
 	GNBD_ASK_REPORT, /* a FencedRequest for fenced: which victims are cut off */
 	GNBD_ASK_PUBLISH, /* the name of an export that has opened: clients may use it */
 	GNBD_ASK_SUSPEND, /* as CUT, for a node that is not fenced */
+	GNBD_ASK_RIGHTS, /* a struct gnbd_spec: its allow, readonly and timeout hold for new connections to the open export */
 };
 
 struct gnbd_close {
@@ -108,6 +109,7 @@ enum gnbd_said {
 struct gnbd_seen {
 	uint32_t pid;
 	uint32_t waiting;
+	bool forbidden; /* its address would not be let in again */
 	uint64_t read, written;
 	char client[GNBD_NAME_MAX + 1], address[64], export[GNBD_NAME_MAX + 1];
 };

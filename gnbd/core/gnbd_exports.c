@@ -265,7 +265,7 @@ void gnbd_export_closed(struct gnbd *g, const struct clu_device *d, struct clu_o
 	}
 	clu_out_note(out, CLU_NOTICE, "gnbd.export", e->spec.name, "exported", "removed", e->spec.path, NULL);
 	gnbd_stop_linger(g, e);
-	declared = e->declared && !g->ending;
+	declared = (e->declared || e->outdated) && !g->ending;
 	forget(g, e);
 	if (declared) /* perhaps to be exported in another way */
 		gnbd_conf_apply(g, out);

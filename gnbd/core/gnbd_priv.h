@@ -30,6 +30,7 @@ struct gnbd_export {
 	uint64_t size;
 	uint64_t read, written; /* bytes, of connections that have ended */
 	bool declared; /* by cluster.conf */
+	bool outdated; /* cluster.conf defines it otherwise, or no longer */
 	bool gone; /* its disk */
 	bool resizing; /* it is opened again as soon as it has closed */
 	uint32_t io_error; /* the last errno of its disk */

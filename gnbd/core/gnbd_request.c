@@ -192,6 +192,7 @@ static void list_export(struct gnbd_export *e, struct listed_export *ret, const 
 	o->sectors = e->size / 512;
 	o->invalid = e->state != GNBD_UP;
 	o->gone = e->gone;
+	o->outdated = e->outdated;
 	o->declared = e->declared;
 	o->n_allow = e->spec.n_allow;
 	o->allow = ret->allow;
@@ -203,6 +204,7 @@ static void list_export(struct gnbd_export *e, struct listed_export *ret, const 
 		if (strcmp(seen[i].export, e->spec.name) != 0)
 			continue;
 		o->sessions++;
+		o->outdated |= seen[i].forbidden;
 		o->read_bytes += seen[i].read;
 		o->written_bytes += seen[i].written;
 	}

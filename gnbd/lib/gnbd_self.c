@@ -34,9 +34,21 @@ static bool name_in_cluster(char *ret, size_t size)
 	return *ret;
 }
 
-int gnbd_self(struct gnbd_self *ret, struct clu_buf *why)
+int gnbd_self_key(const char *node, uint8_t ret[GNBD_KEY_BYTES], struct clu_buf *why)
 {
 	char keyfile[PATH_MAX];
+	struct clu_conf *conf = NULL;
+	int r = clu_conf_load(clu_path(CLU_PATH_CONF), &conf, why);
+
+	if (r < 0)
+		return r;
+	clu_key_path(conf, keyfile, sizeof(keyfile));
+	clu_conf_unref(conf);
+	return gnbd_key_derive(keyfile, node, ret, why);
+}
+
+int gnbd_self(struct gnbd_self *ret, struct clu_buf *why)
+{
 	struct clu_conf *conf = NULL;
 	const char *own;
 	int r;
@@ -50,10 +62,9 @@ int gnbd_self(struct gnbd_self *ret, struct clu_buf *why)
 		r = own ? 0 : -ENOENT;
 		snprintf(ret->name, sizeof(ret->name), "%s", own ? own : "");
 	}
-	clu_key_path(conf, keyfile, sizeof(keyfile));
 	clu_conf_unref(conf);
 	if (!r)
-		r = gnbd_key_derive(keyfile, ret->name, ret->key, why);
+		r = gnbd_self_key(ret->name, ret->key, why);
 	ret->id = (struct gnbd_identity){ ret->name, ret->key, GNBD_KEY_BYTES };
 	return r;
 }

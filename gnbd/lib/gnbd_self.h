@@ -19,6 +19,9 @@ struct gnbd_self {
  */
 int gnbd_self(struct gnbd_self *ret, struct clu_buf *why);
 
+/* The node's key by the present cluster.conf. It asks no daemon. 0, or negative errno and the reason. */
+int gnbd_self_key(const char *node, uint8_t ret[GNBD_KEY_BYTES], struct clu_buf *why);
+
 /* Without a cluster: the host's name, and no key. */
 void gnbd_self_standalone(struct gnbd_self *ret);
 

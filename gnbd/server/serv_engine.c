@@ -285,15 +285,19 @@ enum nbd_greet_found serv_admit(struct serv_session *s, const char *name, bool t
 		clu_buf_str(why, "the export was made during the login; try again");
 		return NBD_FOUND_SHUTDOWN;
 	}
+	if (x->spec.cached)
+		snprintf(s->description, sizeof(s->description), "cached");
+	else
+		snprintf(s->description, sizeof(s->description), "uncached, timeout %u s", x->spec.timeout);
 	*ret = (struct nbd_greet_export){
 		.size = d->size,
 		.flags = NBD_HAS_FLAGS | NBD_SEND_FLUSH | NBD_SEND_FUA | NBD_CAN_MULTI_CONN | NBD_SEND_CACHE |
 			 (d->rotational ? NBD_ROTATIONAL : 0) |
-			 (d->readonly ? NBD_READ_ONLY : NBD_SEND_TRIM | NBD_SEND_WRITE_ZEROES | NBD_SEND_FAST_ZERO),
+			 (d->readonly || x->refuses_writers ? NBD_READ_ONLY : NBD_SEND_TRIM | NBD_SEND_WRITE_ZEROES | NBD_SEND_FAST_ZERO),
 		.min_block = d->align,
 		.unaligned = !d->direct,
 		.preferred_block = d->preferred,
-		.description = x->description,
+		.description = s->description,
 	};
 	if (take && s->export != x) {
 		if (s->export)
@@ -354,6 +358,19 @@ static void act_publish(struct serv_engine *e, const char *name)
 		x->published = true;
 }
 
+static void act_rights(struct serv_engine *e, const struct gnbd_spec *spec)
+{
+	struct serv_export *x = serv_export_find(e, spec->name);
+
+	if (!x)
+		return;
+	x->refuses_writers = spec->readonly;
+	if (!spec->cached)
+		x->spec.timeout = spec->timeout;
+	x->spec.n_allow = spec->n_allow;
+	memcpy(x->spec.allow, spec->allow, sizeof(spec->allow));
+}
+
 static void act_look(struct serv_engine *e, uint64_t id)
 {
 	struct gnbd_seen *seen = calloc(e->n_sessions + 1, sizeof(*seen));
@@ -370,6 +387,7 @@ void serv_seen(struct serv_session *s, struct gnbd_seen *ret)
 {
 	memset(ret, 0, sizeof(*ret));
 	ret->pid = (uint32_t)s->tid;
+	ret->forbidden = s->export && !from_allowed(s, s->export);
 	ret->waiting = atomic_load(&s->transmit.n_waiting);
 	ret->read = atomic_load(&s->transmit.n_read);
 	ret->written = atomic_load(&s->transmit.n_written);
@@ -407,6 +425,9 @@ void serv_engine_act(struct serv_engine *e, uint32_t what, uint64_t id, const vo
 		break;
 	case GNBD_ASK_PUBLISH:
 		act_publish(e, data);
+		break;
+	case GNBD_ASK_RIGHTS:
+		act_rights(e, data);
 		break;
 	case GNBD_ASK_CLOSE:
 		serv_export_close(e, id, data);

@@ -67,7 +67,7 @@ struct serv_export {
 	uint64_t cut_ms; /* closing: until then its imports may flush */
 	uint64_t close_id; /* of who waits for its last session, else 0 */
 	int close_error; /* errno of the write-back */
-	char description[64]; /* for clients: timeout and kind */
+	bool refuses_writers; /* new connections are read-only, though the disk is not */
 };
 
 struct serv_session {
@@ -77,6 +77,7 @@ struct serv_session {
 	int fd;
 	char client[GNBD_NAME_MAX + 1]; /* node, or user of TLS; "" */
 	char address[64];
+	char description[64]; /* of the export that it has asked about: timeout and kind */
 	struct sockaddr_storage from;
 	struct serv_export *export; /* under the lock */
 	char import[GNBD_IMPORT_MAX + 1]; /* which device of the client it is for; "": not said */

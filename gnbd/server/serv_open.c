@@ -178,10 +178,6 @@ static void list_export(struct serv_engine *e, struct serv_export *x)
 	if (x->open.before_drain) /* an earlier server's writes are no change */
 		serv_file_in_use(&x->file, !e->drained);
 	serv_export_check(x);
-	if (x->spec.cached)
-		snprintf(x->description, sizeof(x->description), "cached");
-	else
-		snprintf(x->description, sizeof(x->description), "uncached, timeout %u s", x->spec.timeout);
 	x->next = e->exports;
 	e->exports = x;
 	serv_say(e, GNBD_SAID_OPENED, x->open.id, 0, &x->disk.size, sizeof(x->disk.size));

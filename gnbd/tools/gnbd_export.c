@@ -210,6 +210,8 @@ static void print_exports(const Hawser__GnbdAnswer *a)
 			printf("     allow : %s\n", e->allow[j]);
 		if (e->io_error)
 			printf("     error : %s, within the last hour; see dmesg\n", strerror((int)e->io_error));
+		if (e->outdated)
+			printf("  outdated : it does not match cluster.conf; see clustat --problems\n");
 		if (e->gone)
 			printf("    failed : its disk is gone or was truncated; remove the export, and export the disk again\n");
 		printf("\n");
@@ -240,14 +242,15 @@ static void print_json(const Hawser__GnbdAnswer *a)
 
 		for (size_t j = 0; j < e->n_allow; j++)
 			(void)json_array_append_new(allow, json_string(e->allow[j]));
-		(void)json_array_append_new(exports, json_pack("{s:s,s:s,s:I,s:b,s:b,s:i,s:s,s:o,s:b,s:b,s:i,s:I,s:I,s:b,s:s*}",
+		(void)json_array_append_new(exports, json_pack("{s:s,s:s,s:I,s:b,s:b,s:i,s:s,s:o,s:b,s:b,s:i,s:I,s:I,s:b,s:b,s:s*}",
 							     "name", e->name, "path", e->path,
 							     "sectors", (json_int_t)e->sectors, "readonly", e->readonly,
 							     "cached", e->cached, "timeout", (int)e->timeout,
 							     "uid", e->uid, "allow", allow, "declared", e->declared,
 							     "invalid", e->invalid, "connections", (int)e->sessions,
 							     "read_bytes", (json_int_t)e->read_bytes, "written_bytes",
-							     (json_int_t)e->written_bytes, "gone", e->gone, "io_error",
+							     (json_int_t)e->written_bytes, "gone", e->gone,
+							     "outdated", e->outdated, "io_error",
 							     e->io_error ? strerror((int)e->io_error) : NULL));
 	}
 	for (size_t i = 0; i < a->n_sessions; i++) {

@@ -36,6 +36,29 @@ static void failing_exports(struct problems *p, const char *node, const json_t *
 	}
 }
 
+static void outdated_exports(struct problems *p, const char *node, const json_t *exports)
+{
+	const json_t *e;
+
+	EACH(e, exports) {
+		const char *name = text_of(e, "name");
+		json_t *f;
+
+		if (!is_set(e, "outdated"))
+			continue;
+		f = problem_add(p, PROBLEM_FAULT, "export-outdated", ABOUT("node", node, "export", name),
+			"The export %s of %s does not match cluster.conf", name, node);
+		if (is_set(e, "declared")) {
+			problem_cause(f, "clients still use %s by the former <export>, and may lose it when they reconnect",
+				text_of(e, "path"));
+			problem_remedy(f, "undo the change, or unmount and remove the imports that gnbd_export -L lists on %s", node);
+		} else {
+			problem_cause(f, "%s was exported by hand, with other settings", text_of(e, "path"));
+			problem_remedy(f, "correct the <export>, or remove its imports and run gnbd_export -r %s on %s", name, node);
+		}
+	}
+}
+
 static void missing_exports(struct problems *p, const char *node, const json_t *imports, const json_t *exports)
 {
 	const json_t *i;
@@ -90,6 +113,7 @@ void problems_of_daemons(struct problems *p, const char *node, const json_t *vie
 		if (text_is(daemons, *name, "silent"))
 			daemon_down(p, node, *name, true);
 	failing_exports(p, node, GET(GET(view, "exports"), "exports"));
+	outdated_exports(p, node, GET(GET(view, "exports"), "exports"));
 	missing_exports(p, node, GET(view, "imports"), GET(GET(view, "exports"), "exports"));
 	failing_imports(p, node, GET(view, "imports"));
 	EACH(space, GET(GET(view, "locks"), "spaces")) {

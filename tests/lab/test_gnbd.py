@@ -114,6 +114,41 @@ def test_export_of_cluster_conf(cluster):
              timeout=30)
 
 
+def test_an_export_in_use_follows_cluster_conf_or_is_a_problem(cluster):
+    n1, n2, n3 = cluster.lab.nodes
+
+    def put(attributes="", device="declared.img", more=""):
+        n1.write("/var/lib/new.xml", '<gnbd><export name="declared" server="n1" device="/var/lib/%s" cached="1" %s/>%s'
+                 "</gnbd>" % (device, attributes, more))
+        return n1.run("ccs_tool", "put", "/var/lib/new.xml", timeout=60)
+
+    def uri(node):
+        return (URI % node.name).replace("/disk?", "/declared?")
+
+    def expect(outdated, can_write):
+        wait_for(lambda: ("export-outdated" in n1.run("clustat", "--problems", "--json").out) == outdated
+                 and [n for n in (n2, n3) if n.run("nbdinfo", "--can", "write", uri(n)).code == 0] == can_write,
+                 lambda: n1.run("gnbd_export").out)
+    n1.run("truncate", "-s", "1M", "/var/lib/declared.img", "/var/lib/other.img", check=True)
+    expect(False, [n2, n3])
+    holder = WRITER.partition("n = 0")[0] + "import signal; signal.pause()"
+    pid = n2.run("sh", "-c", 'python3 -c "$0" "$1" >/dev/null 2>&1 & echo $!', holder, uri(n2)).out.strip()
+    wait_for(lambda: '"export": "declared"' in n1.run("gnbd_export", "--json").out, "the client")
+    for attributes, outdated, can_write in (('allow="%s"' % n2.address(), False, [n2]), ('readonly="1"', True, []),
+                                            ('allow="%s"' % n3.address(), True, [n3])):
+        assert put(attributes).code == 0
+        expect(outdated, can_write)
+    imported = '<import name="declared" server="n1"/>'
+    assert put(more=imported).code == 0
+    refused = put(device="other.img", more=imported)
+    assert refused.code and "would get another device" in refused.err
+    assert put().code == 0 and put(device="other.img").code == 0
+    expect(True, [n2, n3])
+    n2.run("kill", pid, check=True)
+    expect(False, [n2, n3])
+    assert "other.img" in n1.run("gnbd_export").out
+
+
 def test_fenced_in_the_middle_of_writes(cluster):
     """A client that hangs with writes under way, is fenced, and comes to itself. HAWSER_GNBD_FENCINGS: how often."""
     n1, n2, n3 = cluster.lab.nodes

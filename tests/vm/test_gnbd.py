@@ -314,7 +314,10 @@ gnbd_import -q --psk-file /run/one.psk""")
 
 
 def test_encrypted_as_a_node(pair):
-    """The kernel cannot do TLS: the receiver stands between it and the server, and the device outlives both as well."""
+    """The kernel cannot do TLS: the receiver stands between it and the server, and the device outlives both as well.
+
+    It also outlives a change of the cluster's key.
+    """
     one, two = pair
     stage = "PATH=%s/sbin:$PATH\ncd /run\n" % STAGE
     give_key(one, two)
@@ -329,6 +332,7 @@ sha256sum </dev/gnbd/secret >sum
 """ % two.address, timeout=300)
     assert one.sh("cat /run/sum").out == two.sh("sha256sum </run/secret.img").out
     two.sh("kill -9 $(cat /run/hawser/gnbd_serv.pid)")
+    give_key(one, two)
     two.sh(serve)
     one.sh(BEGIN % (STAGE, "") + """
 until_true '[ -s read ]'

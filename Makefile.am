@@ -17,7 +17,8 @@ ROOMS = lib/core lib/base lib/shell lib/ask ccsd/core ccsd/check ccsd/daemon ccs
 	rgmanager/core/defs rgmanager/core/state rgmanager/core/place rgmanager/core/member rgmanager/core/machine \
 	rgmanager/core/exec rgmanager/core/report rgmanager/core/request rgmanager/daemon rgmanager/lib rgmanager/tools \
 	dlm/core dlm/core/state dlm/core/lock dlm/core/query dlm/core/space dlm/daemon dlm/lib dlm/tools
-AM_CPPFLAGS = $(ROOMS:%=-I$(srcdir)/%) -I$(builddir)/proto \
+# lib/compat has what the system headers of some platforms lack.
+AM_CPPFLAGS = $(ROOMS:%=-I$(srcdir)/%) -I$(builddir)/proto -idirafter $(srcdir)/lib/compat \
 	-DHAWSER_CONF_PATH='"$(sysconfdir)/cluster/cluster.conf"' \
 	-DHAWSER_KEY_DIR='"$(sysconfdir)/cluster/keys"' \
 	-DHAWSER_RUN_DIR='"$(runstatedir)/hawser"' \
@@ -55,7 +56,7 @@ BUILT_SOURCES =
 CLEANFILES =
 dist_doc_DATA = NEWS
 # Folders go whole; what the tools of the tests leave in them stays out (dist-hook).
-EXTRA_DIST = HACKING.md README.md LICENSE LICENSES doc demo .ci .clang-format .editorconfig .gitignore debian bench \
+EXTRA_DIST = HACKING.md README.md LICENSE LICENSES doc demo .ci .clang-format .editorconfig .gitignore debian bench lib/compat \
 	tests/check_all.py tests/check_journal.py tests/check_systems.py \
 	tests/lint.py tests/eslintrc.json tests/tsconfig.json tests/house.sh tests/lab tests/vm
 TESTS =

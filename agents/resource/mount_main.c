@@ -19,6 +19,7 @@
  */
 #include "config.h"
 
+#include <compat_mount.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
@@ -28,7 +29,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>

@@ -3,6 +3,7 @@
 
 #include "ccs_query.h"
 
+#include <compat_xml.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -92,7 +93,7 @@ static int value_of(const xmlNode *n, bool names, char **ret)
 	return *ret ? 0 : -ENOMEM;
 }
 
-static void quiet(void *user, xmlError *e)
+static void quiet(void *user, compat_xml_error *e)
 {
 	(void)user;
 	(void)e;
@@ -114,7 +115,7 @@ int ccs_query(const struct clu_conf *conf, const char *query, bool full, unsigne
 	ctx = xmlXPathNewContext(root->doc);
 	if (!ctx)
 		return -ENOMEM;
-	ctx->error = (xmlStructuredErrorFunc)quiet;
+	ctx->error = quiet;
 	ctx->opLimit = XPATH_STEPS;
 	obj = xmlXPathEvalExpression((const xmlChar *)query, ctx);
 	if (!obj)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #include "clu_conf.h"
 
+#include <compat_xml.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -51,7 +52,7 @@ static const struct clu_node *node_of(const xmlNode *x)
 	return (const struct clu_node *)x;
 }
 
-static void on_error(void *user, xmlError *e)
+static void on_error(void *user, compat_xml_error *e)
 {
 	xmlParserCtxt *ctxt = user;
 	struct parse_state *st = ctxt->_private;
@@ -82,7 +83,7 @@ static void on_error(void *user, xmlError *e)
 	clu_buf_str(st->errs, "; correct this place\n");
 }
 
-static void quiet(void *user, xmlError *e)
+static void quiet(void *user, compat_xml_error *e)
 {
 	(void)user;
 	(void)e;

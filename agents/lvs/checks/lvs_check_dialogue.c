@@ -10,6 +10,8 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "clu_random.h"
+
 #define PLAIN_MAX 1024 /* bytes of an answer that are looked at */
 #define HTTP_MAX (128u * 1024)
 #define DNS_QUERIES 3 /* over UDP, within one timeout: a datagram may be lost (RFC 1035, 4.2.1) */
@@ -93,7 +95,7 @@ void lvs_check_dialogue_repeat(struct lvs_check *k)
 void lvs_check_dialogue_begin(struct lvs_check *k)
 {
 	if (k->spec.kind == LVS_CHECK_DNS) {
-		k->token = arc4random();
+		k->token = (uint32_t)clu_random();
 		k->repeats = k->spec.udp ? DNS_QUERIES - 1 : 0;
 	}
 	if (!send_request(k))

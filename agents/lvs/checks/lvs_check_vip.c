@@ -20,6 +20,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "clu_random.h"
+
 #define PACKETS_AT_ONCE 256
 
 struct family {
@@ -252,7 +254,7 @@ void lvs_check_vip_begin(struct lvs_check *k)
 	}
 	if (!r && f->packets < 0)
 		r = open_family(f, k->addr.family);
-	k->token = arc4random();
+	k->token = (uint32_t)clu_random();
 	if (!r)
 		r = send_segment(f, &to, &from, k, TH_SYN);
 	if (r < 0)

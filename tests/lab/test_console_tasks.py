@@ -36,7 +36,7 @@ def needs(*programs):
 @pytest.fixture(scope="module", name="site")
 def site_fixture():
     cluster = lab_cluster.make(2, cluster_conf(2, rm="", cman='<cman two_node="1" expected_votes="1"/>', token=5000),
-                               web=2 * IS_RELEASE, clients=1, systemd=IS_RELEASE)
+                               web=2, clients=1, systemd=IS_RELEASE)
     with cluster.lab as lab, contextlib.ExitStack() as ends:
         cluster.start(timeout=120)
         consoles = [ends.enter_context(contextlib.closing(lab_console.start(node).at_normal_priority()))
@@ -107,7 +107,6 @@ def is_served(site):
 
 
 @needs("nginx")
-@RELEASE
 def test_a_web_server_is_set_up_and_edited(site, page, ends, tmp_path):
     storage = disk(ends, tmp_path, {"nginx.conf": NGINX, "index.html": "shop"})
     begin(page, "Web server")
@@ -287,7 +286,6 @@ def test_a_guest(site, page):
     sh(owner, "clusvcadm -Z vm:shop; virsh destroy shop; clusvcadm -U vm:shop; clusvcadm -d vm:shop")
 
 
-@RELEASE
 def test_a_balancer(site, page):
     page.go("balancing")
     page.click("New balancer")
@@ -299,7 +297,6 @@ def test_a_balancer(site, page):
              "the chart of the connections", timeout=90, every=2)
 
 
-@RELEASE
 def test_a_fence_method_is_tested_from_the_other_node_before_it_is_saved(site, page):
     page.go("nodes/n1")
     page.click("Edit", ".panel")

@@ -6,7 +6,11 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
+
+/* For waitid(). The header of the kernel that has it conflicts with <sys/wait.h>. */
+#define P_PIDFD ((idtype_t)3)
 
 static inline int pidfd_open(pid_t pid, unsigned flags)
 {

@@ -84,12 +84,17 @@ replica_start()
 	mkdir -p "$run"
 }
 
+take_down()
+{
+	read_state
+	[ -z "$role" ] || { drbdsetup down "$resource"; read_state; }
+	[ -z "$role" ]
+}
+
 replica_stop()
 {
 	replica_demote
-	read_state
-	[ -z "$role" ] || { drbdsetup down "$resource"; read_state; }
-	[ -z "$role" ] || fail "$OCF_ERR_GENERIC" "$resource stays up: see drbdadm status"
+	keep_trying take_down || fail "$OCF_ERR_GENERIC" "$resource stays up: see drbdadm status"
 	rm -rf "$run"
 }
 
@@ -120,6 +125,10 @@ replica_position()
 	! standby_is_current || echo "standby: $peers 0"
 	[ -z "$unsafe" ] || printf '%s\n' "$unsafe" | sed 's/^/warning: /'
 	[ "$role/$connection" != Primary/StandAlone ] || echo "warning: $resource does not listen for its peer: run drbdadm connect $resource"
+	[ "$disk" != Inconsistent ] || [ "$connection" = Connected ] ||
+		echo "warning: $resource is only partly synchronised, so no command of the cluster promotes it: bring its peer back"
+	! grep -qs '^version: 9' /proc/drbd ||
+		echo 'warning: DRBD 9 is not tested with replication=: use it with "auto-promote no;" and without a diskless node, or use 8.4'
 }
 
 # After a restart of both nodes, DRBD compares the copies only when they meet.

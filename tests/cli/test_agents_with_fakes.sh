@@ -95,6 +95,7 @@ expect 2 '"unit" is missing' "$tmp/resource/hawser/systemd" start
 sed "s|/proc/drbd|$tmp/drbd|; s|/sys/block|$tmp/block|" "$agents/hawser/drbd" >"$tmp/resource/hawser/drbd"
 fake bin/drbdadm <<'END'
 [ ! -e "$tmp/unconfigured" ] || exit 1
+[ $1 != secondary ] || ! rm "$tmp/open" 2>/dev/null || exit 11
 [ ! -e "$tmp/ignore" ] || [ $1 = role ] || [ $1 = dstate ] || exit 0
 case $1 in
 role) cat $state 2>/dev/null ;;
@@ -126,8 +127,12 @@ drbdadm secondary r0"
 : >"$tmp/ignore"
 expect 1 "cannot be made primary" "$@" start
 echo Primary >"$tmp/drbdadm.state"
-expect 1 "stays primary" "$@" stop
+expect 1 "stays primary" OCF_RESKEY_CRM_meta_timeout=0 "$@" stop
 rm "$tmp/ignore"
+# The device is open during the first demotion.
+: >"$tmp/open"
+expect 0 "" "$@" stop
+expect 7 "r0 is Secondary" "$@" status
 # A copy without its peer is promoted only if it has been current since it came up.
 fake bin/drbdsetup <<'END'
 echo "  size:1024 read:8 written:$(cat "$tmp/written") al-writes:1"

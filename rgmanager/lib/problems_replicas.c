@@ -10,6 +10,7 @@ static void out_of_sync(struct problems *p, const json_t *s, const json_t *repli
 
 	problem_cause(f, "%s %s", node, text_of(replica, "why"));
 	problem_cause(f, "%s", text_of(replica, "error"));
+	problem_cause(f, "%s", text_of(replica, "warning"));
 	if (text_is(s, "state_name", "disabled"))
 		problem_remedy(f, "clusvcadm -e %s", text_of(s, "name"));
 	else if (GET(replica, "lag_bytes"))
@@ -43,8 +44,8 @@ void problems_of_replicas(struct problems *p)
 		if (!*text_of(replica, "warning"))
 			continue;
 		f = problem_add(p, PROBLEM_WARNING, "replica-unsafe", ABOUT("service", of, "node", node),
-			"%s has an unsafe setting on %s", of, node);
+			"The copy of %s on %s needs attention", of, node);
 		problem_cause(f, "%s", text_of(replica, "warning"));
-		problem_remedy(f, "correct the setting on that node");
+		problem_remedy(f, "remove the cause on that node");
 	}
 }

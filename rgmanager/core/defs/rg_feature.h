@@ -8,6 +8,7 @@
 enum rg_feature {
 	/* version 8 */
 	RG_F_ANSWERS, /* each node's answer for a service is replicated, and placement uses it */
+	RG_F_ONLY_COPY, /* an enable names the first primary if the other copies are empty */
 	RG_NFEATURES
 };
 

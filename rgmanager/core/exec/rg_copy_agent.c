@@ -26,6 +26,14 @@ static void add_nodes(const struct rg *rg, struct rg_agent_env *env, const char 
 	clu_buf_free(&names);
 }
 
+/* A switchover can go back to the old primary, so it gives up nothing that this one has. A failover needs only the set. */
+static uint64_t required_offset(const struct rg *rg, const struct rg_svc *s)
+{
+	if (!s || s->req_verb != RG_V_RELOCATE || s->home == rg->self || !rg_copy_is_in_sync(s->sync, s->home))
+		return 0;
+	return rg_copy_of(s->sync, s->home)->at.offset;
+}
+
 void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i, const struct rg_ids *standbys,
 	struct rg_agent_env *env)
 {
@@ -33,7 +41,7 @@ void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_
 	const struct rg_sync_record *r = s ? &s->sync->record : &(struct rg_sync_record){ 0 };
 	struct rg_ids nodes = { 0 }, recorded = s ? rg_standbys(s->sync) : nodes;
 	struct clu_conf_node all[CLU_MAX_NODES];
-	char name[RG_NAME_MAX], max_lag[24], *suffix;
+	char name[RG_NAME_MAX], max_lag[24], offset[24], *suffix;
 
 	for (unsigned k = 0, n = s ? clu_conf_nodes(rg->cluster.rm->conf, all, CLU_MAX_NODES) : 0; k < n; k++)
 		if (rg_replica_service(&rg->cluster, s, all[k].nodeid))
@@ -45,6 +53,8 @@ void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_
 	rg_agent_env_add(env, "replication", rg_mode_name(s ? s->policy->mode : i->mode));
 	snprintf(max_lag, sizeof(max_lag), "%" PRIu64, s ? s->policy->max_lag : 0);
 	rg_agent_env_add(env, "max_lag", max_lag);
+	snprintf(offset, sizeof(offset), "%" PRIu64, required_offset(rg, s));
+	rg_agent_env_add(env, "required_offset", offset);
 	rg_agent_env_add(env, "role", i->role == RG_ROLE_PRIMARY ? "primary" : "replica");
 	rg_agent_env_add(env, "service", name);
 	rg_agent_env_add(env, "node", rg_node_name(rg, rg->self));
@@ -65,6 +75,19 @@ static bool split_pair(char *text, uint64_t *ret)
 	errno = 0;
 	*ret = strtoull(blank + 1, &end, 10);
 	return !errno && !*end;
+}
+
+uint64_t rg_last_offset_read(const char *output)
+{
+	uint64_t offset;
+	char line[40];
+
+	for (const char *p = output; *p; p += strcspn(p, "\n"), p += *p == '\n') {
+		snprintf(line, sizeof(line), "%.*s", (int)strcspn(p, "\n"), p);
+		if (split_pair(line, &offset) && !strcmp(line, "offset:"))
+			return offset;
+	}
+	return 0;
 }
 
 static bool read_copy(char *value, struct rg_position *at)

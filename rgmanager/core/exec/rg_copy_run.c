@@ -15,15 +15,21 @@
 #define CONNECT_MS 10000u /* after a promotion, standbys have this time to connect */
 #define ACTION_MS 10000u /* for `position` and `sync` */
 #define JOIN_AGAIN_MS 30000u /* a join that fails has held commits up */
+#define CHECKPOINT_MS 60000u
 #define KILL_GRACE_MS 200u
 
 struct rg_copy_run {
 	struct rg_position at;
+	uint64_t owed[RG_MAX_NODES]; /* for each of at.streaming: its credit when it was first listed */
 	uint64_t promoted_ms;
 	struct {
 		uint64_t child, due_ms;
+		uint64_t credit; /* of this node, when the poll began */
 		bool outdated, failed;
 	} poll;
+	struct {
+		uint64_t child, txn;
+	} checkpoint;
 	struct { /* `follow` or `sync` */
 		uint64_t child, due_ms;
 		bool syncs, killed;
@@ -75,6 +81,8 @@ static uint64_t run(struct rg *rg, const struct rg_svc *replica, const char *act
 	struct rg_call call = { .standbys = standbys, .grace_ms = KILL_GRACE_MS };
 
 	call.deadline_ms = st.kind == RG_STEP_CHECK ? ACTION_MS : 0;
+	if (!strcmp(action, "checkpoint"))
+		call.deadline_ms = CHECKPOINT_MS;
 	return rg_agent_run(rg, replica, &st, &call);
 }
 
@@ -115,14 +123,26 @@ static void note_given(struct rg_copy_run *r, const struct rg_svc *s, struct rg_
 	r->max_lag = s->policy->max_lag;
 }
 
+/*
+ * The offset that the primary believes a standby to have; 0: none. Another server may confirm writes in that standby's name. So
+ * its own agent must show this offset before it joins the set, and in each poll afterwards.
+ */
+static uint64_t credit_of(const struct rg_position *primary, uint32_t nodeid)
+{
+	uint64_t lag;
+
+	return rg_streams(primary, nodeid, &lag) && primary->offset > lag ? primary->offset - lag : 0;
+}
+
 /* After an outage each node of the set must show a record. So one that cannot store it does not join. */
-static struct rg_ids candidates(const struct rg_svc *s, const struct rg_position *at)
+static struct rg_ids candidates(const struct rg_svc *s, const struct rg_position *at, const uint64_t *owed)
 {
 	struct rg_ids ids = { 0 };
 
 	for (unsigned i = 0; i < at->streaming.n; i++)
 		if (at->lag[i] <= s->policy->max_lag && rg_copy_has_data(s->sync, at->streaming.id[i]) &&
 			rg_copy_of(s->sync, at->streaming.id[i])->stored &&
+			rg_copy_of(s->sync, at->streaming.id[i])->at.offset >= owed[i] &&
 			!rg_ids_has(&s->sync->record.set, at->streaming.id[i]))
 			rg_ids_add(&ids, at->streaming.id[i]);
 	return ids;
@@ -136,7 +156,7 @@ static void lead(struct rg *rg, const struct rg_svc *replica, const struct rg_sv
 	if (!may_change_standbys(rg, s->sync, r))
 		return;
 	if (r->mode == s->policy->mode && r->max_lag == s->policy->max_lag && rg_ids_equal(&wanted, &r->awaited)) {
-		joining = candidates(s, &r->at);
+		joining = candidates(s, &r->at, r->owed);
 		if (!joining.n || rg->now_ms < r->join_ms)
 			return;
 	} else if (rg->now_ms < r->task.due_ms && r->task.serial == s->sync->record.serial) {
@@ -189,6 +209,19 @@ static void track_role(struct rg *rg, struct rg_copy_run *r, const struct rg_svc
 	poll_again(r);
 }
 
+/* A standby that has just been listed gives its proof at once. */
+static void poll_if_due(struct rg *rg, const struct rg_svc *replica, const struct rg_svc *s)
+{
+	struct rg_copy_run *r = replica->local->copy;
+	uint64_t credit = credit_of(rg_promoted(s), rg->self);
+
+	if (r->poll.child || (rg->now_ms < r->poll.due_ms && (r->poll.credit || credit <= r->at.offset)))
+		return;
+	r->poll.outdated = false;
+	r->poll.credit = credit;
+	r->poll.child = run(rg, replica, "position", NULL);
+}
+
 static void tend(struct rg *rg, const struct rg_svc *replica, const struct rg_svc *s)
 {
 	struct rg_copy_run *r = replica->local->copy;
@@ -216,10 +249,7 @@ static void tend(struct rg *rg, const struct rg_svc *replica, const struct rg_sv
 		lead(rg, replica, s);
 	else if (!r->task.child)
 		follow(rg, replica, s);
-	if (!r->poll.child && rg->now_ms >= r->poll.due_ms) {
-		r->poll.outdated = false;
-		r->poll.child = run(rg, replica, "position", NULL);
-	}
+	poll_if_due(rg, replica, s);
 }
 
 static struct rg_svc *running_replica(const struct rg *rg, const struct rg_svc *s)
@@ -298,6 +328,36 @@ static bool expects_standby(const struct rg *rg, const struct rg_svc *replica)
 	return false;
 }
 
+/* Its `status` tells whether a silent primary hangs, or is only busy. */
+static void check_primary(struct rg *rg, const struct rg_svc *replica)
+{
+	const struct rg_svc *s = rg_primary_service(&rg->cluster, replica);
+
+	if (s && is_promoted_here(rg, s))
+		rg_check_at(s->local, s->local->tree->child, rg->now_ms);
+}
+
+static void note_owed(struct rg_copy_run *r, const struct rg_position *at)
+{
+	uint64_t owed[RG_MAX_NODES] = { 0 };
+
+	for (unsigned i = 0; i < at->streaming.n; i++) {
+		owed[i] = credit_of(at, at->streaming.id[i]);
+		for (unsigned k = 0; k < r->at.streaming.n; k++)
+			if (r->at.streaming.id[k] == at->streaming.id[i] && r->owed[k] < owed[i])
+				owed[i] = r->owed[k];
+	}
+	memcpy(r->owed, owed, sizeof(owed));
+}
+
+static void check_credit(const struct rg_copy_run *r, struct rg_position *at)
+{
+	if (at->data < RG_DATA_PRESENT || at->offset >= r->poll.credit)
+		return;
+	at->data = RG_DATA_UNKNOWN;
+	snprintf(at->warning, sizeof(at->warning), "this copy lacks writes that were confirmed in its name: stop the other server that uses that name, such as a restored backup");
+}
+
 static void poll_ended(struct rg *rg, const struct rg_svc *replica, const struct clu_child_end *e)
 {
 	struct rg_copy_run *r = replica->local->copy;
@@ -307,11 +367,14 @@ static void poll_ended(struct rg *rg, const struct rg_svc *replica, const struct
 	if (e->exit_code || !rg_position_read(rg->cluster.rm->conf, replica->local->tree, e->tail ? e->tail : "", &at)) {
 		note_failure(rg, replica, "position", e);
 		r->poll.failed = true;
+		check_primary(rg, replica);
 		if (r->at.epoch && !r->task.child && !r->awaited.n)
 			r->mode = RG_UNREPLICATED;
 		r->at.data = r->at.data ? r->at.data : RG_DATA_UNKNOWN;
 		return;
 	}
+	check_credit(r, &at);
+	note_owed(r, &at);
 	at.txn = r->at.txn;
 	at.epoch = r->at.epoch;
 	at.joining = r->at.joining;
@@ -355,6 +418,12 @@ bool rg_copy_child_ended(struct rg *rg, const struct rg_svc *replica, const stru
 		r->poll.child = 0;
 		if (counts && !r->poll.outdated)
 			poll_ended(rg, replica, e);
+		return true;
+	}
+	if (e->id == r->checkpoint.child) {
+		r->checkpoint.child = 0;
+		if (counts && e->exit_code)
+			note_failure(rg, replica, "checkpoint", e);
 		return true;
 	}
 	if (e->id != r->task.child)
@@ -414,10 +483,39 @@ static bool task_is_in_the_way(struct rg *rg, struct rg_copy_run *r, const struc
 	return st->kind != RG_STEP_CHECK || !r->task.syncs;
 }
 
+/* A planned stop begins with the agent's `checkpoint`, while the clients are still served. */
+static bool awaits_checkpoint(struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_op *op = &s->local->op;
+	const struct rg_inst *outer = s->local->tree ? s->local->tree->child : NULL;
+	const struct rg_svc *replica = running_replica(rg, s);
+	struct rg_copy_run *r = replica ? replica->local->copy : NULL;
+
+	if (!r || !outer || outer->state != RG_I_STARTED || op->kind != RG_OP_STOP || s->state != RG_STOPPING ||
+		!rg->cluster.quorate || rg->opt.assumes_copies || rg_inst_action(replica->local->tree, "checkpoint") < 0)
+		return false;
+	if (r->checkpoint.txn != op->txn && !r->checkpoint.child && !r->poll.failed)
+		r->checkpoint.child = run(rg, replica, "checkpoint", NULL);
+	r->checkpoint.txn = op->txn;
+	return r->checkpoint.child != 0;
+}
+
+/* The group gets this offset before this node stores the next record, and so before the successor is promoted. */
+void rg_copy_step_done(const struct rg *rg, const struct rg_svc *s, const struct rg_step *st, const char *output)
+{
+	struct rg_copy_run *r = st->inst->role == RG_ROLE_PRIMARY && st->kind == RG_STEP_STOP ? run_of(rg, s) : NULL;
+	uint64_t offset = r && output ? rg_last_offset_read(output) : 0;
+
+	if (r && offset > r->at.offset)
+		r->at.offset = offset;
+}
+
 bool rg_copy_holds_step(struct rg *rg, const struct rg_svc *s)
 {
 	const struct rg_step *st = &s->local->op.plan.steps[s->local->op.at];
 
+	if (awaits_checkpoint(rg, s))
+		return true;
 	if (!st->inst->role && (!rg->cluster.required_version || st->kind != RG_STEP_START))
 		return false;
 	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {

@@ -43,6 +43,7 @@ rg_guard_fn rg_protect_disk; /* another node may have the step's device mounted 
 bool rg_is_sole_writer(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i);
 
 /* rg_copy_agent.c */
+uint64_t rg_last_offset_read(const char *output); /* of `demote`; 0: it has printed none */
 struct rg_ids rg_standbys(const struct rg_sync *y); /* the set without the primary */
 /* For a resource that has a role. standbys: NULL for those of the record. */
 void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i, const struct rg_ids *standbys,
@@ -50,6 +51,7 @@ void rg_copy_env(const struct rg *rg, const struct rg_svc *own, const struct rg_
 bool rg_position_read(const struct clu_conf *conf, const struct rg_inst *i, const char *output, struct rg_position *ret);
 
 /* rg_copy_run.c */
+void rg_copy_step_done(const struct rg *rg, const struct rg_svc *s, const struct rg_step *st, const char *output);
 bool rg_copy_child_ended(struct rg *rg, const struct rg_svc *replica, const struct clu_child_end *e); /* false: not its own */
 /* The next step waits for the record, or for another program of the same copy. An outdated one is killed. */
 bool rg_copy_holds_step(struct rg *rg, const struct rg_svc *s);

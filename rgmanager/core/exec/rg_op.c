@@ -597,6 +597,7 @@ static void step_done(struct rg *rg, struct rg_svc *s, const struct rg_step *st,
 {
 	struct rg_op *op = &s->local->op;
 
+	rg_copy_step_done(rg, s, st, e->tail);
 	st->inst->death_logged = false;
 	op->found = op->found || op->kind == RG_OP_LOOK;
 	if (st->kind == RG_STEP_START || op->kind == RG_OP_FIND)

@@ -90,6 +90,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 		done(rg, from, m, s->home || s->lenient ? RG_EDEADLCK : RG_EAGAIN, s->owner, "it is just changing");
 		return;
 	}
+	rg_name_only_copy(rg, s, m);
 	rg_route_allow_all(s);
 	rg_route_set_home(s, 0);
 	if (target && rg_rate(&rg->cluster, s, target, &fit) == RG_ILLEGAL && (fit != RG_DRAINED || m->nodeid)) {

@@ -262,10 +262,58 @@ static int loss_refused(const struct rg *rg, const struct rg_svc *s, uint32_t no
 	return RG_ESUCCESS;
 }
 
+static void begin_lineage(struct rg_svc *s, uint32_t nodeid, uint64_t wall_us)
+{
+	struct rg_sync *y = s->sync;
+	/* The clock orders only the decisions of operators who could not know of each other. */
+	struct rg_sync_record r = {
+		.lineage = wall_us > y->record.lineage ? wall_us : y->record.lineage + 1,
+		.serial = y->record.serial,
+		.epoch = y->record.epoch + 1,
+		.primary = nodeid,
+		.set = only(nodeid),
+		.async = s->policy->mode == RG_ASYNC,
+	};
+
+	memcpy(r.identity, rg_copy_of(y, nodeid)->at.identity, sizeof(r.identity));
+	y->record = r;
+	y->floor = rg_copy_of(y, nodeid)->at.offset;
+	y->confirmed = true;
+	prove(y, &r.set);
+}
+
+/* The node with data, if each other copy has reported that it is empty; else 0. */
+static uint32_t only_copy(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	const struct rg_sync *y = s->sync;
+	uint32_t found = 0;
+
+	if (!rg_sync_all_told(c, y) || rg_unheard_copy(c, y))
+		return 0;
+	for (const struct rg_copy *copy = y->copies; copy < y->copies + y->n_copies; copy++) {
+		if (copy->at.data == RG_DATA_EMPTY || !rg_replica_service(c, s, copy->nodeid))
+			continue;
+		if (found || rg_data_fault(y, copy->nodeid))
+			return 0;
+		found = copy->nodeid;
+	}
+	return found;
+}
+
+void rg_name_only_copy(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
+{
+	bool is_new = s->sync && !s->sync->record.lineage && rg_has(&rg->cluster, RG_F_ONLY_COPY);
+	uint32_t nodeid = is_new ? only_copy(&rg->cluster, s) : 0;
+
+	if (!nodeid || (m->nodeid && m->nodeid != nodeid))
+		return;
+	begin_lineage(s, nodeid, m->wall_us);
+	rg_sync_propose(rg, s, s->sync->record.set, "the other copies are empty");
+}
+
 int rg_accept_loss(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m, char why[RG_WHY_MAX])
 {
 	struct rg_sync *y = s->sync;
-	struct rg_sync_record r;
 	int code;
 
 	if (!y || !m->nodeid) {
@@ -278,22 +326,9 @@ int rg_accept_loss(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m, 
 	code = loss_refused(rg, s, m->nodeid, why);
 	if (code != RG_ESUCCESS)
 		return code;
-	/* The clock orders only the decisions of operators who could not know of each other. */
-	r = (struct rg_sync_record){
-		.lineage = m->wall_us > y->record.lineage ? m->wall_us : y->record.lineage + 1,
-		.serial = y->record.serial,
-		.epoch = y->record.epoch + 1,
-		.primary = m->nodeid,
-		.set = only(m->nodeid),
-		.async = s->policy->mode == RG_ASYNC,
-		.accepted = true,
-	};
-	memcpy(r.identity, rg_copy_of(y, m->nodeid)->at.identity, sizeof(r.identity));
-	y->record = r;
-	y->floor = rg_copy_of(y, m->nodeid)->at.offset;
-	y->confirmed = true;
-	prove(y, &r.set);
+	begin_lineage(s, m->nodeid, m->wall_us);
+	y->record.accepted = true;
 	snprintf(why, RG_WHY_MAX, "%.96s has named the primary, and accepts the loss of what its copy lacks", m->who);
-	rg_sync_propose(rg, s, r.set, why);
+	rg_sync_propose(rg, s, y->record.set, why);
 	return RG_ESUCCESS;
 }

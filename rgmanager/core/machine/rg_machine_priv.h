@@ -44,6 +44,7 @@ bool rg_drain_moves(struct rg *rg, struct rg_svc *s); /* away from its drained n
 void rg_elections_review(struct rg *rg); /* before placement */
 void rg_elections_advance(struct rg *rg); /* after it */
 void rg_election_position(struct rg_svc *s, struct rg_copy *copy, struct rg_position at);
+void rg_name_only_copy(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m); /* as the first primary, at an enable */
 int rg_accept_loss(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m, char why[RG_WHY_MAX]); /* enum rg_code */
 void rg_apply_drop(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 

@@ -88,7 +88,7 @@ const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid)
 	};
 	const struct rg_position *at = &rg_copy_of(y, nodeid)->at;
 
-	return at->data == RG_DATA_UNKNOWN && *at->warning ? "has an unsafe setting" : faults[at->data];
+	return at->data == RG_DATA_UNKNOWN && *at->warning ? "has a copy that could not take over" : faults[at->data];
 }
 
 const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid)

@@ -40,6 +40,7 @@ static const char *const metadata[] = {
 	"<action name=\"stop\" timeout=\"5\"/><action name=\"status\" interval=\"30\" timeout=\"5\"/></actions></resource-agent>",
 	"<resource-agent name='store'><parameters><parameter name='name' primary='1'/><parameter name='port'/></parameters><actions>"
 	"<action name='start'/><action name='stop'/><action name='status' interval='30'/><action name='position'/>"
+	"<action name='checkpoint'/>"
 	"<action name='promote'/><action name='demote'/><action name='follow'/><action name='sync'/></actions></resource-agent>",
 	"<resource-agent name=\"vm\"><parameters><parameter name=\"name\" primary=\"1\"/><parameter name=\"path\"/></parameters><actions>"
 	"<action name=\"start\" timeout=\"5\"/><action name=\"stop\" timeout=\"5\"/><action name=\"migrate\" timeout=\"5\"/>"

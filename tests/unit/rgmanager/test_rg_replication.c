@@ -76,6 +76,65 @@ static void an_operator_names_the_first_primary(void **state)
 	w_free(w);
 }
 
+static void the_only_copy_needs_no_accepted_loss(void **state)
+{
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
+		struct world *w = booted(SYNC("1"), proto);
+
+		w->position[1] = "copy: unsafe";
+		w_time(w, 2000);
+		assert_op(w, 1, "enable", 2, RG_EDOMAIN, "n2 was not named");
+		w->position[1] = "copy: empty";
+		w_time(w, 2000);
+		assert_op(w, 1, "enable", 3, RG_EDOMAIN, "n2 was not named");
+		assert_op(w, 1, "enable", 0, proto >= 8 ? RG_ESUCCESS : RG_EDOMAIN, "");
+		assert_int_equal(w_logged(w, "n2 promote"), proto >= 8);
+		w_free(w);
+	}
+}
+
+static void a_standby_is_in_sync_only_on_its_own_proof(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->position[1] = "copy: a 500\nrole: primary\nstandby: n2 0";
+	w_time(w, 6000);
+	assert_has(w_told(w, 1, "replica:db@2")->agent_warning, "confirmed in its name");
+	assert_int_equal(w_svc(w, 1, DB)->sync->record.set.n, 1);
+	w->position[1] = "copy: a 500\nrole: primary";
+	w_time(w, 6000);
+	w->position[1] = "copy: a 500\nrole: primary\nstandby: n2 0";
+	w->position[2] = "";
+	w_time(w, 6000);
+	assert_int_equal(w_svc(w, 1, DB)->sync->record.set.n, 1);
+	w->position[2] = "copy: a 500";
+	w_time(w, 4000);
+	assert_string_equal(w_told(w, 1, "replica:db@2")->sync_fault, "");
+	w_free(w);
+}
+
+static void a_silent_primary_is_checked_and_keeps_its_standby(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w->position[1] = "";
+	w_time(w, 4000);
+	assert_true(w_logged(w, "n1 status store:") && !w_logged(w, "n2 status store:"));
+	w_time(w, 60000);
+	assert_string_equal(w_told(w, 1, "replica:db@2")->sync_fault, "");
+	w_free(w);
+}
+
+static void a_switchover_begins_with_a_checkpoint_that_may_fail(void **state)
+{
+	struct world *w = serving(SYNC("1"));
+
+	w_fail(w, "1 checkpoint store:main");
+	assert_op(w, 1, "relocate", 2, RG_ESUCCESS, "");
+	assert_order(w, "n1 checkpoint", "n1 stop ip:");
+	w_free(w);
+}
+
 static void status_has_role_and_lag(void **state)
 {
 	struct world *w = serving(SYNC("1"));
@@ -411,6 +470,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_operator_names_the_first_primary),
+		cmocka_unit_test(the_only_copy_needs_no_accepted_loss),
+		cmocka_unit_test(a_standby_is_in_sync_only_on_its_own_proof),
+		cmocka_unit_test(a_silent_primary_is_checked_and_keeps_its_standby),
+		cmocka_unit_test(a_switchover_begins_with_a_checkpoint_that_may_fail),
 		cmocka_unit_test(status_has_role_and_lag),
 		cmocka_unit_test(failover_waits_for_no_timer),
 		cmocka_unit_test(switchover_needs_a_standby_in_sync),

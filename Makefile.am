@@ -75,6 +75,7 @@ include rgmanager/local.mk
 include gnbd/local.mk
 include agents/fence/local.mk
 include agents/resource/local.mk
+include agents/postgres/local.mk
 include agents/lvs/local.mk
 include conf/local.mk
 include doc/guide/local.mk

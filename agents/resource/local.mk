@@ -44,8 +44,8 @@ dist_resourceagent_DATA = agents/resource/agent_shell.sh agents/resource/agent_s
 	agents/resource/conf_tokens.awk agents/resource/named_listen.awk agents/resource/nginx_listen.awk \
 	agents/resource/tomcat_listen.awk agents/resource/agent_inspect.sh agents/resource/ocf-shellfuncs \
 	agents/resource/agent_nfsd.sh agents/resource/agent_tpm.sh agents/resource/agent_replica.sh \
-	agents/resource/postgres_replica.sh agents/resource/postgres_sql.sh agents/resource/postgres_copy.sh \
-	agents/resource/drbd_replica.sh agents/resource/drbd_settings.awk agents/resource/postgres_lag.py \
+	agents/resource/postgres_replica.sh \
+	agents/resource/drbd_replica.sh agents/resource/drbd_settings.awk \
 	agents/resource/postgres_programs.sh
 sbin_SCRIPTS += agents/resource/hawser-postgres
 drbdhandlerdir = $(hawserlibexecdir)

@@ -118,6 +118,8 @@ X
 # The built script reads the installed libraries, so this copy reads those of the source.
 sed "s|@agentdir@|$src/agents/resource|" "$src/agents/resource/hawser-postgres.in" >"$tmp/hawser-postgres"
 expect 2 'takes one' sh "$tmp/hawser-postgres" --cluster 15/a --cluster 15/b primary n2
+expect 2 'full path' sh "$tmp/hawser-postgres" --pgdata data primary n2
+expect 2 'not both' sh "$tmp/hawser-postgres" --pgdata /data --cluster 15/a primary n2
 expect 2 'primary only' sh "$tmp/hawser-postgres" --empty-unlogged standby n2
 tested["hawser-postgres"]=1
 

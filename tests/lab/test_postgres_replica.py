@@ -4,7 +4,7 @@ import contextlib
 import os
 
 import pytest
-from hawserlab import Lab, lab_postgres, wait_for
+from hawserlab import Lab, lab_postgres, lab_release, wait_for
 from hawserlab.lab_agents import NOT_RUNNING, Resource, sh
 from hawserlab.lab_cluster import STAGE
 from hawserlab.lab_postgres import BIN, CLUSTER, CONFIG, DATA, SLOW, query
@@ -64,6 +64,14 @@ class Copy:
     def set(self, name, value):
         sh(self.node, "pg_conftool %s set %s %s" % (CONFIG, name, value))
         self.sql("SELECT pg_reload_conf()")
+
+    def warns(self, text, **more):
+        wait_for(lambda: text in self.do("position", **more), lambda: self.do("position", **more), SLOW / 2, 0.5)
+
+    def hand_over(self, new):
+        offset = self.do("demote").split()[1]
+        new.do("promote", standbys=self.name, required_offset=offset)
+        self.follow(new)
 
     def assert_commit_waits(self):
         self.node.run("setsid", "-f", *lab_postgres.psql("INSERT INTO written VALUES (0)"))
@@ -376,12 +384,174 @@ def test_a_receiver_that_waits_at_the_end_of_a_timeline_is_ended(pair):
     assert len(old.rows()) == 100
 
 
+def test_a_typo_is_named_and_blocks_no_commit(pair):
+    primary, standby = pair
+    primary.set("work_mem", "7MB")
+    sh(primary.node, "sed -i s/^work_mem/wrok_mem/ " + CONFIG)
+    assert "warning: %s:" % CONFIG in primary.do("position")
+    with standby.paused():
+        primary.do("sync")
+        primary.write(1)
+    assert primary.sql("SHOW work_mem") == "7MB" and "wrok_mem" in primary.do("position")
+    sh(primary.node, "sed -i /^wrok_mem/d " + CONFIG)
+    assert "warning" not in primary.do("position")
+    wait_for(lambda: primary.sql("SHOW work_mem") == "4MB", "the corrected file", every=0.2)
+
+
+def test_neither_a_backup_nor_a_namesake_passes_for_the_standby(pair):
+    primary, standby = pair
+    assert sh(standby.node, "%s/postgres -C primary_conninfo -D %s" % (BIN, os.path.dirname(CONFIG))) == ""
+    sh(primary.node, "cd /; setpriv --reuid=postgres sh -c 'setsid -f %s/pg_receivewal -n --synchronous "
+       "-D $(mktemp -d) -d application_name=%s' >/dev/null 2>&1" % (BIN, standby.name.upper()))
+    primary.warns("calls itself " + standby.name)
+    assert "standby:" not in primary.do("position")
+    sh(primary.node, "kill -STOP $(pidof pg_receivewal)")
+    primary.set("wal_sender_timeout", "0")
+    primary.hand_over(standby)
+    primary.set("wal_sender_timeout", "1min")
+    primary.node.kill("pg_receivewal")
+
+
+@RELEASE
+def test_a_switchover_needs_the_last_record(pair):
+    old, new = pair
+    new.do("stop")
+    new.do("start")
+    new.do("promote", 1, "lacks the last", required_offset=old.do("demote").split()[1])
+    old.do("start")
+    new.do("follow", 1, "not promoted yet", primary=old.name)
+    old.do("promote")
+
+
+@RELEASE
+def test_odd_slots_rights_and_functions_do_no_harm(pair):
+    primary, standby = pair
+    standby.do("stop")
+    primary.do("sync")
+    slot = wait_for(lambda: primary.sql("SELECT slot_name FROM pg_replication_slots WHERE NOT active"), "a free slot")
+    primary.sql(f"""SELECT pg_drop_replication_slot('{slot}'); SELECT pg_create_physical_replication_slot('{slot}');
+        CREATE FUNCTION public.starts_with(name, text) RETURNS bool LANGUAGE sql AS 'SELECT 1 / 0 > 0'""")
+    sh(standby.node, "chmod 750 " + DATA)
+    standby.do("start")
+    standby.follow(primary)
+    assert primary.sql("SELECT wal_status FROM pg_replication_slots") == "reserved"
+    assert sh(standby.node, "stat -c %%a %s/standby.signal" % DATA) == "640"
+
+
+@RELEASE
+def test_a_stop_ends_a_new_copy(pair):
+    primary, standby = pair
+    standby.set("hawser.clone_command", "'sleep 987'")
+    standby.do("stop")
+    sh(standby.node, "mv %s %s.away; install -d -o postgres %s" % (DATA, DATA, DATA))
+    standby.do("start")
+    standby.do("follow", primary=primary.name)
+    standby.warns("a new copy is being made")
+    wait_for(lambda: standby.node.run("pgrep", "-fx", "sleep 987").out, "the command", every=0.3)
+    standby.do("stop")
+    assert not standby.node.run("pgrep", "-fx", "sleep 987").out
+    sh(standby.node, "rmdir %s; mv %s.away %s; sed -i /clone_command/d %s" % (DATA, DATA, DATA, CONFIG))
+
+
+@RELEASE
+def test_a_wait_for_a_standby_is_named_and_is_no_hang(pair):
+    primary, standby = pair
+    standby.do("stop")
+    primary.assert_commit_waits()
+    primary.warns("commits wait for a standby", standbys=standby.name)
+    sh(primary.node, "kill -STOP $(pgrep -f 'walwrite[r]')")
+    primary.sql("SELECT pg_logical_emit_message(false, '', '')")
+    primary.do("status", role="primary")
+    sh(primary.node, "kill -CONT $(pgrep -f 'walwrite[r]')")
+
+
+@RELEASE
+def test_a_torn_record_is_dropped(pair):
+    old, new = pair
+    new.do("stop")
+    end = old.sql("SELECT pg_walfile_name(pg_logical_emit_message(false, '', repeat('x', 34000000)))")
+    old.sql("SET synchronous_commit = local; INSERT INTO written VALUES (1)")
+    old.node.kill("postgres")
+    old.do("stop")
+    sh(old.node, "rm %s/pg_wal/%s" % (DATA, end))
+    for copy in pair:
+        copy.do("start")
+    new.do("promote")
+    new.write(2)
+    old.follow(new)
+    wait_for(lambda: old.rows() == ["2"], "the row", every=0.2)
+
+
+@RELEASE
+def test_a_new_copy_keeps_tablespaces_and_a_linked_wal_and_needs_room(pair):
+    primary, standby = pair
+    for copy in pair:
+        sh(copy.node, "install -d -o postgres /var/space; mount -t tmpfs -o uid=$(id -u postgres) space /var/space")
+    primary.sql("CREATE TABLESPACE space LOCATION '/var/space'")
+    primary.sql("SET synchronous_commit = remote_apply; CREATE TABLE spaced TABLESPACE space AS SELECT 7")
+    standby.do("stop")
+    sh(standby.node, "cd %s; mv pg_wal ../wal; ln -s $(realpath ../wal) pg_wal" % DATA)
+    lab_postgres.prepare(standby.node, "standby")
+    assert sh(standby.node, "ls -d %s.kept-*/pg_tblspc/*/PG_* %s.kept-*/pg_wal/0*" % (DATA, DATA))
+    sh(standby.node, "mount -o remount,size=1M /var/space")
+    standby.do("start")
+    follow = standby.agent.argv("follow", OCF_RESKEY_RGMANAGER_primary=primary.name)
+    wait_for(lambda: "MB in /var/space" in standby.node.run(*follow).err, "the refusal", SLOW / 2, 1)
+    sh(standby.node, "mount -o remount,size=100M /var/space")
+    standby.do("stop")
+    standby.do("start")
+    standby.follow(primary)
+    assert standby.sql("TABLE spaced") == "7"
+    assert sh(standby.node, "cd %s; readlink pg_wal pg_tblspc/*" % DATA).split() == [
+        os.path.dirname(DATA) + "/wal", "/var/space"]
+    primary.sql("DROP TABLE spaced")
+    primary.sql("DROP TABLESPACE space")
+
+
+@RELEASE
+def test_settings_that_differ_or_wait_for_a_restart_are_named(pair):
+    primary, standby = pair
+    standby.set("deadlock_timeout", "2s")
+    standby.set("shared_buffers", "20MB")
+    standby.warns("pending for shared_buffers")
+    standby.warns("deadlock_timeout", primary=primary.name)
+    standby.set("shared_buffers", "16MB")
+    standby.set("deadlock_timeout", "1s")
+    wait_for(lambda: "pending" not in standby.do("position"), "the old value", every=0.3)
+
+
+@RELEASE
+@pytest.mark.parametrize("mode", ["sync", "async"])
+def test_the_agent_of_release_1_0_is_replaced_while_the_servers_run(pair, mode):
+    first, second = pair
+    current = first.agent.command
+    released = [current[0].replace(STAGE, lab_release.stage_of("cf405b79"))]
+    for copy in pair:
+        copy.do("stop")
+        copy.agent.command = released
+        copy.agent.env.update(OCF_RESKEY_RGMANAGER_replication=mode, OCF_RESKEY_RGMANAGER_max_lag="100000")
+        copy.do("start")
+    first.do("promote")
+    second.follow(first)
+    for row, (copy, agent) in enumerate([(second, current), (first, current), (second, released)]):
+        copy.agent.command = agent
+        assert "standby:" in first.do("position", standbys=second.name) and "restored" not in copy.do("position")
+        first.write(row)
+        first.do("demote")
+        second.do("promote", standbys=first.name)
+        first.follow(second)
+        first, second = second, first
+    assert first.rows() == ["0", "1", "2"] and first.sql("SELECT count(*) FROM pg_replication_slots") == "1"
+    for copy in pair:
+        copy.agent.command = current
+        copy.agent.env.update(OCF_RESKEY_RGMANAGER_replication="sync")
+        assert not copy.kept()
+
+
 def test_a_pair_works_without_postgresql_common():
-    """The layout of PostgreSQL's own RPM packages, and the commands of hawser-postgres(8)."""
-    with open(STAGE + "/share/man/man8/hawser-postgres.8", encoding="utf-8") as page:
-        example = page.read().split("-offset indent\n")[1].split(".Ed")[0].replace("\\(aq", "'")
-    version = lab_postgres.VERSION
-    config = "/etc/postgresql/%s/main/postgresql.conf" % version
+    """The layout of PostgreSQL's own RPM packages, with the configuration inside the data folder."""
+    version, data = lab_postgres.VERSION, "/var/lib/pgsql/data"
+    config = data + "/postgresql.conf"
     with Lab(2, stage=STAGE) as lab:
         for node in lab.nodes:
             node.write("/etc/rc.local", "")
@@ -397,17 +567,18 @@ def test_a_pair_works_without_postgresql_common():
                 install -d -o postgres /var/lib/pgsql /run/postgresql
                 setpriv --reuid=postgres /usr/pgsql-{version}/bin/initdb --no-sync /var/lib/pgsql/data""")
             assert "hawser-postgres(8)" in copy.node.run("hawser-postgres", *words, text="secret\n").err
-            sh(copy.node, example + "printf '%s\\n' port=5433 logging_collector=on >>" + config)
-            copy.node.run("hawser-postgres", *words, text="secret\n", timeout=SLOW, check=True)
+            sh(copy.node, "printf '%%s\\n' port=5433 logging_collector=on cluster_name=%s >>%s" % (copy.name, config))
+            copy.node.run("hawser-postgres", "--pgdata", data, *words, text="secret\n", timeout=SLOW, check=True)
             copy.do("start")
         old.do("promote")
         new.follow(old)
         old.sql(lab_postgres.SCHEMA)
         old.write(1)
+        new.do("promote")
         old.do("demote")
-        new.do("promote", standbys=old.name)
         old.follow(new)
-        assert new.rows() == ["1"]
+        assert old.rows() == ["1"] and [copy.sql("SHOW cluster_name") for copy in (old, new)] == ["n1", "n2"]
+        assert "pg_rewind failed" not in sh(old.node, "grep -A 9 'is rewound' /run/hawser-resources/*/job.log")
         old.do("stop")
         sh(old.node, "echo typo >>%s/pg_hba.conf" % os.path.dirname(config))
         old.do("start", 1, 'see its log in the directory "log"')

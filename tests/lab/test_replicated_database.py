@@ -107,18 +107,30 @@ def test_a_stale_standby_does_not_win_after_a_total_outage(cluster, writer, pair
 
 
 @RELEASE
-def test_a_primary_that_loses_its_link_while_it_stops_keeps_its_standby(cluster, pair):
-    """The nested stop outlasts the time in which the primary notices the silent standby."""
+@pytest.mark.parametrize("switchover", [True, False])
+def test_a_primary_that_loses_its_link_while_it_stops_keeps_its_standby(cluster, pair, switchover):
+    """The nested stop outlasts the time in which the primary notices the silent standby. That one has each
+    acknowledged row, but a switchover also needs the last record."""
     old, new = pair
     for node in pair:
         node.write("/etc/slow", '#!/bin/sh\n[ "$1" != stop ] || ! rm /run/slow || sleep 12\n', 0o755)
-    old.write("/run/new.conf", raise_version(old.read(CLUSTER_CONF)).replace(
-        "</postgresql>", '<script name="slow" file="/etc/slow"/></postgresql>'))
+    slow = '<script name="slow" file="/etc/slow"/>'
+    old.write("/run/new.conf", raise_version(old.read(CLUSTER_CONF)).replace(slow, "").replace(
+        "</postgresql>", slow + "</postgresql>"))
     sh(old, "ccs_tool update /run/new.conf; touch /run/slow")
     cut_replication(new)
-    old.run("clusvcadm", "-r", "db", "-m", new.name, timeout=SLOW)
+    old.run("sh", "-c", "clusvcadm %s db -m %s" % ("-r" if switchover else "-d db; clusvcadm -e", new.name),
+            timeout=SLOW)
     sh(new, "nft delete table inet cut")
-    assert cluster.owner(SERVICE) is new
+    assert cluster.owner(SERVICE) is (old if switchover else new)
+
+
+@RELEASE
+def test_a_hung_primary_fails_over(cluster, writer, pair):
+    old, new = pair
+    sh(old, "p=$(head -n 1 %s/postmaster.pid); kill -STOP $p; kill -STOP $(pgrep -P $p) || :" % DATA)
+    writer.first_after(time.time())
+    cluster.wait_service(SERVICE, owner=new.name)
 
 
 @RELEASE

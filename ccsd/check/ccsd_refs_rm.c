@@ -379,6 +379,16 @@ static void check_events(struct ccsd_refs *r)
 			"scripts that would decide, the rules of the failover domains do; remove it");
 }
 
+/* COMPAT: members decide by it together, and an upgrade must not switch the services off. */
+static void check_disabled(struct ccsd_refs *r)
+{
+	const char *value = ccsd_text(r->rm, "disabled");
+
+	if (ccsd_is_on(r->rm, "disabled") && !strchr("1yY", *value))
+		ccsd_found(r->f, CCSD_WARNING, "bad-value", r->rm, "disabled", "disabled=\"%s\" in <rm>: rgmanager takes only 1 and yes "
+			"as on, so the services run; write 1, or remove it", value);
+}
+
 bool ccsd_has_too_many_services(const struct clu_conf *conf, struct ccsd_findings *f)
 {
 	const struct clu_node *n = clu_node_child(clu_node_child(clu_conf_root(conf), "rm"), NULL);
@@ -421,4 +431,5 @@ void ccsd_refs_rm(struct ccsd_refs *r)
 	check_unused(r, any);
 	check_unused_domains(r);
 	check_events(r);
+	check_disabled(r);
 }

@@ -8,20 +8,10 @@
 #include "ccs_config_validate.h"
 #include "clu_capture.h"
 #include "clu_path.h"
+#include "clu_resource.h"
 
 #define DEADLINE_S 10
 #define PREFIX "<err> drbd: "
-
-/* NULL: the reference names nothing. */
-static const struct clu_node *definition_of(const struct clu_node *root, const struct clu_node *use)
-{
-	const char *ref = clu_node_attr(use, "ref");
-
-	for (const struct clu_node *d = clu_node_path(root, "rm/resources/drbd"); ref && d; d = clu_node_next(d, "drbd"))
-		if (clu_node_attr(d, "name") && !strcmp(clu_node_attr(d, "name"), ref))
-			return d;
-	return ref ? NULL : use;
-}
 
 static void ask_agent(const char *agent, const struct clu_node *drbd, struct ccsd_findings *f)
 {
@@ -45,15 +35,16 @@ static void ask_agent(const char *agent, const struct clu_node *drbd, struct ccs
 
 void ccs_validate_drbd(struct ccsd_report *r)
 {
-	const struct clu_node *root = clu_conf_root(r->conf);
+	const struct clu_node *root = clu_conf_root(r->conf), *resources = clu_node_path(root, "rm/resources");
 	unsigned before = r->findings.n;
 	char agent[PATH_MAX];
 
 	snprintf(agent, sizeof(agent), "%s/resource/hawser/drbd", clu_path(CLU_PATH_LIBEXEC));
 	for (const struct clu_node *s = clu_node_path(root, "rm/service"); s; s = clu_node_next(s, "service")) {
-		const struct clu_node *drbd = definition_of(root, clu_node_child(s, "drbd"));
+		const struct clu_node *use = clu_node_attr(s, "replication") ? clu_node_child(s, "drbd") : NULL;
+		const struct clu_node *drbd = use ? clu_res_definition(resources, use) : NULL;
 
-		if (clu_node_attr(s, "replication") && clu_node_attr(drbd, "resource"))
+		if (clu_node_attr(drbd, "resource"))
 			ask_agent(agent, drbd, &r->findings);
 	}
 	if (r->findings.n > before)

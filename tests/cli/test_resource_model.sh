@@ -105,6 +105,8 @@ device='ip="a" method="off"' finds 0 'write one of onoff, cycle'
 device='ip="a" lanplus="1"' finds 0 'warning: lanplus .* no such parameter'
 device='ip="a" passwd2="b"' conf "$ocf force_unmount='safe'/>"
 expect 1 '^0$' grep -cE 'passwd2|force_unmount' <(./ccs_config_validate -f "$HAWSER_CONF" 2>&1)
+sed -i 's/<rm>/<rm disabled="true">/' "$HAWSER_CONF"
+expect 0 'warning: disabled="true"' ./ccs_config_validate -f "$HAWSER_CONF"
 # A script without metadata might fence when it is asked for them.
 printf '#!/bin/sh\n: >%s/env\n' "$tmp" >"$tmp/libexec/fence/fence_site"
 finds 0 validates

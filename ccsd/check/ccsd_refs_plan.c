@@ -190,7 +190,7 @@ static void check_unfence_step(struct ccsd_refs *r, const struct clu_node *node,
 
 static void check_node(struct ccsd_refs *r, const struct clu_node *node)
 {
-	struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = FENCE_AGENT_TIMEOUT_S };
+	struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER, .timeout_s = FENCE_AGENT_TIMEOUT_S, .alone = true };
 	struct fence_plan *fence = NULL, *unfence = NULL;
 	int e = fence_plan_of(node, &o, &fence);
 

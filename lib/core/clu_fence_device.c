@@ -11,6 +11,7 @@
 #define MAX_WAIT_S 86400u
 #define SLACK_MS 10000u /* above all times that an agent was given */
 #define DEFAULT_POLLS 20u
+#define IPMI_PORT "623"
 
 static const struct spelling {
 	const char *written, *name;
@@ -136,6 +137,39 @@ const char *fence_device_overridden(const struct fence_device *d)
 			return *name;
 	}
 	return NULL;
+}
+
+static bool same_param(const struct fence_device *a, const struct fence_device *b, const char *name)
+{
+	const char *x = fence_device_param(a, name), *y = fence_device_param(b, name);
+	const char *absent = strcmp(name, "ipport") ? "" : IPMI_PORT;
+
+	x = x ? x : absent;
+	y = y ? y : absent;
+	return strcmp(name, "ipaddr") ? !strcmp(x, y) : !strcasecmp(x, y);
+}
+
+/* Without an address or port the agent may find the machine by the node's name. */
+static bool names_its_target(const struct fence_device *d)
+{
+	if (d->traits.flags & FENCE_BY_NAME)
+		return false;
+	return fence_device_param(d, "port") || (fence_device_param(d, "ipaddr") && !(d->traits.flags & FENCE_NEEDS_PORT));
+}
+
+bool fence_device_same_power(const struct fence_device *a, const struct fence_device *b)
+{
+	/* A guest's name is unique only within these. */
+	static const char *const scopes[] = { "zone", "region", "project", "resourceGroup", "subscriptionId", "namespace",
+		"suborg", "datacenter", NULL };
+
+	for (const char *const *name = selectors; *name; name++)
+		if (!same_param(a, b, *name))
+			return false;
+	for (const char *const *name = scopes; *name; name++)
+		if (!same_param(a, b, *name))
+			return false;
+	return names_its_target(a) && names_its_target(b) && (a->def == b->def || fence_device_param(a, "ipaddr"));
 }
 
 bool fence_device_has_positional_key(const struct fence_device *d)

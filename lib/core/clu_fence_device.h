@@ -39,6 +39,8 @@ const char *fence_old_spelling(const char *written, const char *value);
 enum fence_verb fence_device_own_verb(const struct fence_device *d);
 /* A parameter that selects the target, and whose value in the <device> the <fencedevice> replaces; NULL: none. */
 const char *fence_device_overridden(const struct fence_device *d);
+/* Do two power devices certainly switch the same machine or outlet? */
+bool fence_device_same_power(const struct fence_device *a, const struct fence_device *b);
 /* Does the agent derive the reservation key from the node's position in the node list? */
 bool fence_device_has_positional_key(const struct fence_device *d);
 

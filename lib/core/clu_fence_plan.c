@@ -333,6 +333,33 @@ static void find_device_flaw(struct builder *b, unsigned i)
 			name, d->action);
 }
 
+/* The device of this method that switches the same power as `xml`; NULL: none. */
+static const struct fence_device *same_power(const struct builder *b, const struct clu_node *xml)
+{
+	struct fence_device other;
+
+	fence_device_read(&other, xml, b->o->catalog);
+	for (const struct fence_device *d = b->devices; cuts_of(&other) & FENCE_CUTS_POWER && d < b->devices + b->n; d++)
+		if (cuts_of(d) & FENCE_CUTS_POWER && fence_device_same_power(d, &other))
+			return d;
+	return NULL;
+}
+
+/* One of the two is wrong, and the file does not tell which. The wrong one would switch off a healthy node, even the fencer. */
+static void find_shared_power(struct builder *b, const struct clu_node *other)
+{
+	const struct fence_device *d = NULL;
+
+	for (const struct clu_node *m = next_method(other, NULL); m && !d; m = next_method(other, m))
+		for (const struct clu_node *xml = clu_node_child(m, "device"); xml && !d; xml = clu_node_next(xml, "device"))
+			d = same_power(b, xml);
+	if (d)
+		snprintf(b->m->flaw, sizeof(b->m->flaw),
+			"device \"%.60s\" names the same machine or outlet as a method of node \"%.80s\", so it may switch "
+			"that node off; give each node its own address or port",
+			name_of(d->xml), name_of(other));
+}
+
 static void find_flaw(struct builder *b)
 {
 	const struct fence_device *last = &b->devices[b->n - 1];
@@ -348,6 +375,10 @@ static void find_flaw(struct builder *b)
 			last->action, name_of(last->xml));
 	for (unsigned i = 0; i < b->n && !*m->flaw; i++)
 		find_device_flaw(b, i);
+	for (const struct clu_node *n = clu_node_child(clu_node_parent(b->node), "clusternode");
+		n && !*m->flaw && m->cuts & FENCE_CUTS_POWER && !b->o->alone; n = clu_node_next(n, "clusternode"))
+		if (n != b->node)
+			find_shared_power(b, n);
 	if (*m->flaw)
 		m->error = FE_READ_METHOD;
 }
@@ -480,7 +511,7 @@ int fence_plan_make(struct clu_conf *conf, const char *node, const struct fence_
 int fence_plan_build(struct clu_conf *conf, const char *node, enum fence_plan_kind kind, uint32_t timeout_s,
 	struct fence_plan **ret)
 {
-	const struct fence_plan_options o = { .kind = kind, .timeout_s = timeout_s };
+	const struct fence_plan_options o = { .kind = kind, .timeout_s = timeout_s, .alone = true };
 
 	return fence_plan_make(conf, node, &o, ret);
 }

@@ -93,6 +93,7 @@ struct fence_plan_options {
 	uint32_t timeout_s; /* deadline of an agent without an agent_timeout attribute of its own */
 	const struct fence_catalog *catalog; /* may be NULL */
 	const char *self; /* the node that runs the plan; NULL when unknown */
+	bool alone; /* do not compare its power devices with those of the other nodes */
 };
 
 /*
@@ -100,7 +101,7 @@ struct fence_plan_options {
  * No method at all is a plan with n_methods 0.
  */
 int fence_plan_make(struct clu_conf *conf, const char *node, const struct fence_plan_options *o, struct fence_plan **ret);
-/* The same without a catalogue and a self. */
+/* The same without a catalogue and a self, and `alone`: for a plan that is only read. */
 int fence_plan_build(struct clu_conf *conf, const char *node, enum fence_plan_kind kind, uint32_t timeout_s,
 	struct fence_plan **ret);
 /* The same for a <clusternode>, whose document must outlive the plan. */

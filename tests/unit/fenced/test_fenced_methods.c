@@ -470,9 +470,45 @@ static void test_texts(void **state)
 		assert_non_null(fence_error_text((enum fence_error)i));
 }
 
+static void test_power_that_two_nodes_name_is_not_switched(void **state)
+{
+	static const struct {
+		bool shared;
+		const char *agent, *a, *b;
+	} rows[] = {
+		{ true, "ipmilan", "ipaddr='bmc1' passwd='x'", "ip='BMC1' ipport='623' passwd='y'" },
+		{ false, "ipmilan", "ipaddr='host' ipport='6231'", "ipaddr='host' ipport='6232'" },
+		{ true, "apc", "ipaddr='pdu' port='1'", "ipaddr='pdu' plug='1'" },
+		{ false, "apc", "ipaddr='pdu' port='1'", "ipaddr='pdu' port='2'" },
+		{ false, "gce", "port='db' zone='a'", "port='db' zone='b'" },
+		{ false, "of_the_site", "ipaddr='host'", "ipaddr='host'" },
+	};
+	const struct fence_plan_options o = { .kind = FENCE_PLAN_RECOVER };
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		char nodes[500], devices[200];
+		struct fence_plan *p;
+		struct clu_conf *c;
+
+		snprintf(nodes, sizeof(nodes),
+			"<fence><method name='1'><device name='d' %s/></method><method name='2'><device name='own'/></method></fence>"
+			"</clusternode><clusternode name='n2' nodeid='2'><fence><method name='1'><device name='d' %s/></method></fence>",
+			rows[i].a, rows[i].b);
+		snprintf(devices, sizeof(devices),
+			"<fencedevice name='d' agent='fence_%s'/><fencedevice name='own' agent='fence_ilo' ip='ilo'/>", rows[i].agent);
+		c = conf(nodes, devices);
+		assert_int_equal(fence_plan_make(c, "n1", &o, &p), 0);
+		assert_int_equal(p->methods[0].error, rows[i].shared ? FE_READ_METHOD : FE_NONE);
+		assert_int_equal(p->methods[1].error, FE_NONE);
+		fence_plan_free(p);
+		clu_conf_unref(c);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_power_that_two_nodes_name_is_not_switched),
 		cmocka_unit_test(test_order_of_lines),
 		cmocka_unit_test(test_a_dangerous_flag_that_is_off_is_left_out),
 		cmocka_unit_test(test_deadline_attribute),

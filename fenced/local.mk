@@ -7,9 +7,9 @@ FDOM_SOURCES = \
 	fenced/core/decide/fenced_uplink.c fenced/core/decide/fenced_uplink.h \
 	fenced/core/member/fenced_confirm.c fenced/core/member/fenced_hold.c fenced/core/member/fenced_local.h \
 	fenced/core/member/fenced_member.c fenced/core/member/fenced_member.h fenced/core/member/fenced_options.h \
-	fenced/core/member/fenced_race.c fenced/core/member/fenced_verdict.c \
+	fenced/core/member/fenced_race.c fenced/core/member/fenced_verdict.c fenced/core/member/fenced_outage.c \
 	fenced/core/lease/fenced_lease.c fenced/core/lease/fenced_lease.h fenced/core/lease/fenced_loan.c \
-	fenced/core/lease/fenced_loan.h \
+	fenced/core/lease/fenced_loan.h fenced/core/lease/fenced_arbiter.c fenced/core/lease/fenced_arbiter.h \
 	fenced/core/status/fenced_news.c fenced/core/status/fenced_pending.c fenced/core/status/fenced_status.h \
 	fenced/core/status/fenced_wait_text.c \
 	fenced/core/machine/fenced_absent.c fenced/core/machine/fenced_apply.c fenced/core/machine/fenced_expel.c \
@@ -17,7 +17,7 @@ FDOM_SOURCES = \
 	fenced/core/machine/fenced_master.c fenced/core/machine/fenced_nodes.c fenced/core/machine/fenced_pair.c \
 	fenced/core/machine/fenced_quorum.c fenced/core/machine/fenced_services.c fenced/core/machine/fenced_snapshot.c \
 	fenced/core/machine/fenced_storage.c fenced/core/machine/fenced_victims.c fenced/core/machine/fenced_view.c \
-	fenced/core/machine/fenced_yield.c \
+	fenced/core/machine/fenced_yield.c fenced/core/machine/fenced_self_report.c fenced/core/machine/fenced_return.c \
 	fenced/core/exec/fenced_agent.c fenced/core/exec/fenced_check.c fenced/core/exec/fenced_describe.c \
 	fenced/core/exec/fenced_exec.h fenced/core/exec/fenced_exec_priv.h fenced/core/exec/fenced_learn.c \
 	fenced/core/exec/fenced_prepare.c fenced/core/exec/fenced_probe.c fenced/core/exec/fenced_reports.c \
@@ -34,7 +34,8 @@ libfdom_la_LIBADD = libclucore.la libproto.la
 FDOM_PLANTED_SOURCES = \
 	planted/fenced_decide.c planted/fenced_member.c planted/fenced_race.c planted/fenced_hold.c planted/fenced_lease.c \
 	planted/fenced_pending.c planted/fenced_apply.c planted/fenced_master.c planted/fenced_snapshot.c planted/fenced_expel.c \
-	planted/fenced_absent.c planted/fenced_run.c planted/fenced_prepare.c planted/fenced_core.c planted/clu_fence_plan.c
+	planted/fenced_absent.c planted/fenced_run.c planted/fenced_prepare.c planted/fenced_core.c planted/clu_fence_plan.c \
+	planted/fenced_self_report.c planted/fenced_quorum.c planted/fenced_domain.c planted/fenced_arbiter.c
 $(FDOM_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/fenced_bugs.mutations $(FDOM_SOURCES) $(FENCE_PLAN_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/fenced_bugs.mutations \
 		"$$(find $(srcdir)/fenced/core $(srcdir)/lib/core -name $(@F))" >$@.new && mv $@.new $@
@@ -62,6 +63,12 @@ test_fenced_run_LDADD = libfdom.la $(CMOCKA_LIBS)
 test_fenced_methods_SOURCES = tests/unit/fenced/test_fenced_methods.c
 test_fenced_methods_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_methods_LDADD = libfdom.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_fenced_report
+TESTS += test_fenced_report
+test_fenced_report_SOURCES = tests/unit/fenced/test_fenced_report.c $(FDOM_WORLD)
+test_fenced_report_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_fenced_report_LDADD = libfdom.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_fenced_absent
 TESTS += test_fenced_absent
@@ -106,7 +113,8 @@ test_fenced_check_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_fenced_check_LDADD = libfdom.la $(CMOCKA_LIBS)
 
 noinst_LTLIBRARIES += libfencedprogram.la libfencelocal.la
-libfencedprogram_la_SOURCES = fenced/lib/fenced_program.h fenced/lib/fenced_program.c
+libfencedprogram_la_SOURCES = fenced/lib/fenced_program.h fenced/lib/fenced_program.c fenced/lib/fenced_holdings.h \
+	fenced/lib/fenced_holdings.c
 libfencelocal_la_SOURCES = fenced/tools/fence_local.h fenced/tools/fence_local.c
 libfencelocal_la_LIBADD = libfencedprogram.la libfencedask.la
 
@@ -164,7 +172,7 @@ fenced_fenced_SOURCES = fenced/daemon/fenced_main.c fenced/daemon/fenced_watch.h
 	fenced/daemon/fenced_networks.h fenced/daemon/fenced_networks.c
 fenced_fenced_SOURCES += fenced/daemon/fenced_watchdog.h fenced/daemon/fenced_watchdog.c lib/base/clu_definitions.h
 dist_man_MANS += man/fence_watchdog.8
-fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la
+fenced_fenced_LDADD = libfdom.la libfencedprogram.la libfencedask.la libcmanknet.la libclushell.la $(VOTEQUORUM_LIBS)
 
 check_PROGRAMS += test_fenced_watchdog
 TESTS += test_fenced_watchdog tests/cli/test_fence_false_method.sh

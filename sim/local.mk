@@ -20,6 +20,7 @@ libsim_la_SOURCES = \
 	sim/corosync/sim_net.c sim/corosync/sim_net.h \
 	sim/corosync/sim_news.c sim/corosync/sim_news.h \
 	sim/corosync/sim_quorum.c sim/corosync/sim_quorum.h \
+	sim/corosync/sim_qnetd.c sim/corosync/sim_qnetd.h \
 	sim/corosync/sim_ring.c \
 	sim/corosync/sim_ring_form.c \
 	sim/corosync/sim_ring_priv.h \
@@ -51,6 +52,7 @@ libsim_la_SOURCES = \
 	sim/promises/sim_promise_disk.c \
 	sim/promises/sim_promise_dlm.c \
 	sim/promises/sim_promise_fence.c \
+	sim/promises/sim_promise_release.c \
 	sim/promises/sim_promise_instances.c \
 	sim/promises/sim_promise_order.c \
 	sim/promises/sim_promise_pair.c \

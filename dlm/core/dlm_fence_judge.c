@@ -22,6 +22,9 @@ enum dlm_fence_step dlm_fence_judge(struct dlm_failure *f, const Hawser__FencedN
 	for (size_t i = 0; i < news->n_victims; i++)
 		if (news->victims[i]->nodeid == f->nodeid)
 			return DLM_FENCE_WAIT;
+	/* dlm_controld knows no return without a restart. */
+	if (done->stopped)
+		return DLM_FENCE_ASK;
 	if (done->standing || done->seq != f->done_seq)
 		return DLM_FENCE_DONE;
 	/* The node was fenced and is back already. */

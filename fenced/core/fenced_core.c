@@ -26,6 +26,7 @@ struct fdom *fdom_new(const struct fdom_options *opt)
 		return NULL;
 	}
 	d->opt = *opt;
+	d->local.report.abandoned = opt->abandoned;
 	d->settings.timing.post_join_s = opt->post_join_delay_s == FDOM_UNSET ? POST_JOIN_DELAY_S : opt->post_join_delay_s;
 	d->settings.timing.post_fail_s = opt->post_fail_delay_s == FDOM_UNSET ? 0 : opt->post_fail_delay_s;
 	d->settings.timing.agent_timeout_s = FENCE_AGENT_TIMEOUT_S;
@@ -128,6 +129,8 @@ static void on_device(struct fdom *d, const struct clu_device *said)
 		fdom_pair_hung(d, *(const uint32_t *)said->data);
 	else if (said->what == FDOM_DEVICE_NETWORKS)
 		fdom_pair_networks(d, said->data);
+	else if (said->what == FDOM_DEVICE_ARBITER)
+		d->local.lease.arbiter.votes = said->id != 0;
 	else
 		fdom_on_silent(d, said);
 }
@@ -161,6 +164,8 @@ static uint64_t fdom_deadline(const void *core)
 	}
 	if (d->local.storage.look_ms && d->local.storage.look_ms < first)
 		first = d->local.storage.look_ms;
+	if (d->local.report.look_ms && d->local.report.look_ms < first)
+		first = d->local.report.look_ms;
 	if (d->exec->check.due_ms && d->exec->check.due_ms < first)
 		first = d->exec->check.due_ms;
 	if (d->exec->proof.again_ms && d->exec->proof.again_ms < first)
@@ -257,6 +262,7 @@ static int fdom_step(void *core, const struct clu_event *ev, struct clu_out *out
 		d->local.stateful = true;
 	if (d->local.end_waits && !fdom_holder(d))
 		end_in_order(d);
+	fdom_report_progress(d);
 	fdom_gone_progress(d);
 	fdom_victims_only(d);
 	fdom_expel_progress(d);
@@ -289,8 +295,8 @@ static uint32_t fdom_weight(const void *core)
 
 const struct clu_core_ops fdom_ops = {
 	.name = "fenced",
-	.proto_min = 1,
-	.proto_max = FDOM_PROTO_PROOF,
+	.proto_min = FDOM_PROTO_MIN,
+	.proto_max = FDOM_PROTO_REPORT,
 	.step = fdom_step,
 	.deadline = fdom_deadline,
 	.snapshot = fdom_snapshot,

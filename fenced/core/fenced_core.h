@@ -6,8 +6,8 @@
  * replicated state on top of it, changed by JOIN and LEAVE messages. A domain
  * member that is lost becomes a victim on every member. One member, the master,
  * runs its fence agents; what came of it is sent, and only the delivery of that
- * message (or of an operator's word, or the victim's return as a newly started
- * daemon) releases the victim.
+ * message (or of an operator's word, or the victim's own report of a
+ * new boot or a stop) releases the victim.
  *
  * Master: the lowest node id of the domain. While there are victims it stays
  * who it is as long as it is a member, so that a joining node never starts an

@@ -2,9 +2,7 @@
 /* fenced: the fence domain's core on the shell. */
 #include "config.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +10,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "clu_definitions.h"
 #include "clu_log.h"
 #include "clu_metadata.h"
 #include "clu_path.h"
@@ -20,6 +17,7 @@
 #include "clu_store.h"
 #include "fenced_core.h"
 #include "fenced_evidence.h"
+#include "fenced_holdings.h"
 #include "fenced_program.h"
 #include "fenced_watch.h"
 #include "fenced_watchdog.h"
@@ -38,23 +36,6 @@ static bool can_prepare(const char *path)
 	const char *own = clu_path(CLU_PATH_LIBEXEC);
 
 	return !strncmp(path, own, strlen(own)) && !strcmp(path + strlen(own), "/fence/fence_ipmilan");
-}
-
-/* gnbd_serv's lock on this file lasts until its last write has landed (serv_drain.h). */
-static bool storage_busy(void *ctx)
-{
-	struct flock lock = { .l_type = F_WRLCK };
-	char path[PATH_MAX];
-	bool busy;
-	int fd;
-
-	snprintf(path, sizeof(path), "%s/gnbd_serv.writes", clu_path(CLU_PATH_RUN));
-	fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-	if (fd < 0)
-		return errno != ENOENT;
-	busy = fcntl(fd, F_OFD_GETLK, &lock) < 0 || lock.l_type != F_UNLCK;
-	close(fd);
-	return busy;
 }
 
 static int set_delay(const char *value, int64_t *ret)
@@ -110,23 +91,6 @@ static void read_line(const char *path, char *ret, int size)
 		*ret = '\0';
 	if (f)
 		fclose(f);
-}
-
-/* rgmanager keeps a file for each service that may be active on this node, also after its end. */
-static uint32_t count_services_left(void)
-{
-	char path[PATH_MAX];
-	uint32_t n = 0;
-	DIR *dir;
-
-	snprintf(path, sizeof(path), "%s/" CLU_DEFINITIONS_DIR, clu_path(CLU_PATH_RUN));
-	dir = opendir(path);
-	if (!dir)
-		return errno != ENOENT;
-	for (const struct dirent *e; (e = readdir(dir));)
-		n += *e->d_name != '.';
-	closedir(dir);
-	return n;
 }
 
 /* Containers share the kernel's boot id, so the start time of process 1 is added. Without both, every start counts as a boot. */
@@ -190,11 +154,13 @@ static void *core_new(void *opt_ctx, const char **why)
 	options.ping_program = ping_program;
 	options.reset_file = fenced_watchdog_reset_file();
 	options.boot = read_boot();
-	options.services_left = count_services_left();
+	options.services_left = fenced_count_services();
+	options.abandoned = fenced_abandoned();
+	options.holdings = fenced_holdings;
 	options.find_agent = fenced_program_find;
 	options.can_prepare = can_prepare;
 	options.has_metadata = clu_program_has_metadata;
-	options.storage_busy = storage_busy;
+	options.storage_busy = fenced_storage_busy;
 	d = fdom_new(&options);
 	if (!d) {
 		*why = "out of memory";

@@ -3,6 +3,7 @@
  * corosync has no event for a late token, so a thread reads one counter four times in a token's time. A call to a corosync
  * that hangs never returns, and a late answer tells that it has stalled.
  * The thread also reads the carriers, and does so in each round while the token is late: the core knows them before a split.
+ * Where corosync has a quorum device, the thread reads whether that votes.
  * The thread shares nothing with the loop but a socket, and nobody waits for its end.
  */
 #include "config.h"
@@ -20,6 +21,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <corosync/votequorum.h>
 #include <qb/qbloop.h>
 #include <qb/qbutil.h>
 
@@ -36,6 +38,7 @@
 #define SHORTEST_MS 20
 #define STALL_MS 1000 /* a shorter gap may come from this thread on a busy machine */
 #define TIMEOUT_KEY "runtime.config.totem.token"
+#define DEVICE_KEY "quorum.device.model"
 #define TOKENS_KEY "stats.srp.orf_token_rx"
 
 struct sign {
@@ -49,7 +52,13 @@ struct survey {
 	struct fdom_networks networks;
 };
 
-_Static_assert(sizeof(struct survey) != sizeof(struct sign), "the two messages are told apart by their size");
+struct arbiter {
+	votequorum_handle_t handle;
+	bool open;
+	bool votes; /* as the core was told; a message of its own */
+};
+
+_Static_assert(sizeof(struct survey) != sizeof(struct sign), "messages are told apart by their size");
 
 static struct {
 	struct clu_shell *shell;
@@ -92,11 +101,24 @@ static void survey_networks(int fd, struct survey *told)
 		*told = now;
 }
 
-static void follow(int fd, const struct cman_knet *knet, struct sign *told, struct survey *survey)
+/* A connection costs corosync memory and time, so there is none without a device. */
+static void survey_arbiter(int fd, const struct cman_knet *knet, struct arbiter *a)
+{
+	struct votequorum_info info;
+	bool votes;
+
+	if (!a->open && cmap_get(cman_knet_map(knet, DEVICE_KEY), DEVICE_KEY, NULL, NULL, NULL) == CS_OK)
+		a->open = votequorum_initialize(&a->handle, NULL) == CS_OK;
+	votes = a->open && votequorum_getinfo(a->handle, 0, &info) == CS_OK && info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE;
+	if (votes != a->votes && send(fd, &votes, sizeof(votes), MSG_NOSIGNAL) > 0)
+		a->votes = votes;
+}
+
+static void follow(int fd, const struct cman_knet *knet, struct sign *told, struct survey *survey, struct arbiter *arbiter)
 {
 	struct silence silence = { .tokens = UINT64_MAX };
 	uint32_t token_ms;
-	uint64_t tokens, answered_ms = 0, survey_due_ms = 0;
+	uint64_t tokens, answered_ms = 0, survey_due_ms = 0, arbiter_due_ms = 0;
 
 	while (cmap_get_uint32(cman_knet_map(knet, TIMEOUT_KEY), TIMEOUT_KEY, &token_ms) == CS_OK &&
 		cmap_get_uint64(cman_knet_map(knet, TOKENS_KEY), TOKENS_KEY, &tokens) == CS_OK) {
@@ -106,6 +128,10 @@ static void follow(int fd, const struct cman_knet *knet, struct sign *told, stru
 		if (answered_ms && gap.stall_ms >= token_ms && gap.stall_ms >= STALL_MS)
 			(void)send(fd, &gap, sizeof(gap), MSG_NOSIGNAL);
 		answered_ms = now_ms;
+		if (now_ms >= arbiter_due_ms) {
+			survey_arbiter(fd, knet, arbiter);
+			arbiter_due_ms = now_ms + NETWORKS_MS;
+		}
 		if (silence_token_is_late(&silence, now_ms, token_ms, tokens)) {
 			struct silence_peers peers;
 
@@ -131,6 +157,7 @@ static void *run(void *arg)
 	int fd = (int)(intptr_t)arg;
 	struct sign told = { 0 };
 	struct survey survey = { 0 };
+	struct arbiter arbiter = { 0 };
 
 	/* The pause comes first: the shell has yet to see that corosync is there. */
 	while (pause_for(fd, CONNECT_MS)) {
@@ -138,9 +165,11 @@ static void *run(void *arg)
 
 		if (!cman_knet_open(&knet))
 			continue;
-		follow(fd, &knet, &told, &survey);
+		follow(fd, &knet, &told, &survey, &arbiter);
 		cman_knet_close(&knet);
 	}
+	if (arbiter.open)
+		(void)votequorum_finalize(arbiter.handle);
 	close(fd);
 	return NULL;
 }
@@ -170,6 +199,7 @@ static int on_message(int32_t fd, int32_t revents, void *data)
 	union {
 		struct sign sign;
 		struct survey survey;
+		bool votes;
 	} m;
 	const ssize_t len = recv(fd, &m, sizeof(m), 0);
 
@@ -177,6 +207,8 @@ static int on_message(int32_t fd, int32_t revents, void *data)
 		on_sign(&m.sign);
 	else if (len == (ssize_t)sizeof(m.survey))
 		on_survey(&m.survey);
+	else if (len == (ssize_t)sizeof(m.votes))
+		clu_shell_device_said(watch.shell, &(struct clu_device){ .what = FDOM_DEVICE_ARBITER, .id = m.votes });
 	return 0;
 }
 

@@ -2,7 +2,6 @@
 /* fence_tool: join, leave and look at the fence domain. Historical options, layouts and exit codes. */
 #include "config.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -22,7 +21,7 @@
 #include "fence_tool_ls.h"
 #include "fence_tool_verbs.h"
 #include "fenced_ask.h"
-#include "mount_table.h"
+#include "fenced_holdings.h"
 
 #define RETRY_MS 250
 #define FOREVER UINT64_MAX
@@ -177,39 +176,13 @@ static int do_join(const struct options *o)
 	return 0;
 }
 
-/* What needs fencing to be safe must go first. true and a sentence when something is active. */
-static bool active_systems(struct clu_buf *why)
-{
-	struct mount_table mounts;
-	int r = mount_table_read("/proc/self/mountinfo", &mounts);
-	struct dirent *e;
-	DIR *d;
-
-	if (r < 0 && r != -ENOENT)
-		clu_buf_printf(why, "cannot read /proc/self/mountinfo: %s\n", strerror(-r));
-	for (size_t i = 0; i < mounts.n; i++) {
-		const struct mount_entry *m = &mounts.entries[i];
-
-		if (!strcmp(m->type, "gfs2") || !strcmp(m->type, "gfs"))
-			clu_buf_printf(why, "found %s file system mounted from %s on %s\n", m->type, m->source, m->dir);
-	}
-	mount_table_free(&mounts);
-	d = opendir("/sys/kernel/dlm");
-	while (d && (e = readdir(d)))
-		if (e->d_name[0] != '.')
-			clu_buf_printf(why, "found dlm lockspace /sys/kernel/dlm/%s\n", e->d_name);
-	if (d)
-		closedir(d);
-	return why->len > 0;
-}
-
 static int do_leave(const struct options *o)
 {
 	struct clu_buf errs = CLU_BUF_INIT;
 	struct clu_client *c;
 	int r;
 
-	if (active_systems(&errs)) {
+	if (fenced_kernel_has_locks(&errs)) {
 		fprintf(stderr, "fence_tool: %sfence_tool: cannot leave due to active systems; unmount and stop them "
 			"first\n", clu_buf_text(&errs));
 		clu_buf_free(&errs);

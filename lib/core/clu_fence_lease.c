@@ -2,6 +2,8 @@
 #include "clu_fence_lease.h"
 
 #include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
 
 #include "clu_opt.h"
 
@@ -52,26 +54,27 @@ static struct votes count_votes(const struct clu_node *root)
 	return v;
 }
 
-/* The first setting under which a partition without a majority of the nodes' votes can have quorum; NULL: none. */
+/* The first setting under which a partition can have quorum, and no lease; NULL: none. */
 static const char *minority_quorum(const struct clu_node *root, int64_t votes)
 {
 	static const char *const flags[] = { "two_node", "last_man_standing", "auto_tie_breaker" };
 	const struct clu_node *cman = clu_node_child(root, "cman");
+	const char *algorithm = clu_node_attr(clu_node_child(root, "qdevice"), "algorithm");
 
 	for (unsigned i = 0; i < sizeof(flags) / sizeof(flags[0]); i++)
 		if (is_on(cman, flags[i]))
 			return flags[i];
 	if (clu_node_child(root, "quorumd"))
 		return "<quorumd>";
-	if (clu_node_child(root, "qdevice"))
-		return "<qdevice>";
+	if (algorithm && !strcmp(algorithm, "lms"))
+		return "algorithm=\"lms\" in <qdevice>";
 	return parse(clu_node_attr(cman, "expected_votes"), 65535, votes) < votes ? "a lowered expected_votes" : NULL;
 }
 
 /* How long no message moves. */
 struct stalls {
-	int64_t two_failures_ms;
-	int64_t bad_path_ms;
+	int64_t two_failures_ms; /* or one, and qnetd's decision */
+	int64_t bad_path_ms; /* or a failure while corosync-qdevice hangs */
 };
 
 /*
@@ -88,6 +91,9 @@ static struct stalls stalls_of(const struct clu_node *root, int64_t nodes)
 
 	if (token < SHORT_TOKEN_MS && first_ring < SHORT_TOKEN_LINK_MS)
 		first_ring = SHORT_TOKEN_LINK_MS;
+	if (clu_node_child(root, "qdevice"))
+		return (struct stalls){ token + consensus + MAX(token + consensus, 2 * FENCE_VOTE_ECHO_MS),
+			first_ring + MAX(3 * consensus, FENCE_VOTE_SYNC_MS) };
 	return (struct stalls){ 2 * (token + consensus), first_ring + 3 * consensus };
 }
 
@@ -135,9 +141,9 @@ bool fence_lease_read(const struct fence_device *d, struct fence_lease *ret, cha
 		snprintf(flaw, size, "a watchdog's lease needs a majority of the nodes' votes, and with %s a minority can have "
 				     "quorum; use a power device, or remove that setting",
 			minority);
-	else if (2 * v.most >= v.sum)
+	else if (2 * v.most >= v.sum + (clu_node_child(root, "qdevice") != NULL))
 		snprintf(flaw, size, "a watchdog's lease needs a majority of the votes, so one node's failure would reset all "
-				     "others; use three or more nodes with equal votes");
+				     "others; use three or more nodes with equal votes, or add a <qdevice>");
 	else if (timeout_s < 1)
 		snprintf(flaw, size, "the watchdog's timeout is not a number of seconds from 1 to %d; correct it", MAX_TIMEOUT_S);
 	else if (lease_s < least_s || lease_s < 1 || lease_s > MAX_LEASE_S)
@@ -168,4 +174,15 @@ uint32_t fence_lease_wait_ms(const struct fence_lease *l)
 	uint32_t reset_ms = l->slow ? 2 * l->timeout_ms : l->timeout_ms;
 
 	return (l->lease_ms + 3 * reset_ms + TOLERANCE_MS) * (100 + DRIFT_PER_CENT) / 100;
+}
+
+/*
+ * The victim's vote may be stale at the start of the wait, and ours at its end. The reset runs beside the latter, since qnetd's
+ * vote renews no lease that has ended. The watchdog may be a slow one.
+ */
+uint32_t fence_lease_half_wait_ms(const struct fence_lease *l)
+{
+	uint32_t after_lease_ms = MAX(3 * 2 * l->timeout_ms, FENCE_STALE_VOTE_MS);
+
+	return (FENCE_STALE_VOTE_MS + l->lease_ms + after_lease_ms + TOLERANCE_MS) * (100 + DRIFT_PER_CENT) / 100;
 }

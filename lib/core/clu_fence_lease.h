@@ -5,6 +5,13 @@
 
 #include "clu_fence_device.h"
 
+/* corosync's quorum.device.timeout and sync_timeout, which Hawser leaves at their defaults for qnetd. */
+#define FENCE_VOTE_TIMEOUT_MS 10000u
+#define FENCE_VOTE_SYNC_MS 30000u
+#define FENCE_VOTE_ECHO_MS (FENCE_VOTE_TIMEOUT_MS * 8 / 10) /* corosync-qdevice's heartbeat */
+/* For so long a node may still count a vote that qnetd has given to the other half. */
+#define FENCE_STALE_VOTE_MS (2 * FENCE_VOTE_ECHO_MS + FENCE_VOTE_TIMEOUT_MS)
+
 struct fence_lease {
 	const char *device; /* points into the document */
 	uint32_t timeout_ms; /* of the watchdog */
@@ -23,5 +30,8 @@ uint32_t fence_lease_period_ms(const struct fence_lease *l);
 
 /* A node has reset itself this long after its last acknowledged renewal, on the clock of any other node. */
 uint32_t fence_lease_wait_ms(const struct fence_lease *l);
+
+/* A node has reset itself when the other half of the nodes has had the vote of qnetd for this long. */
+uint32_t fence_lease_half_wait_ms(const struct fence_lease *l);
 
 #endif

@@ -2,6 +2,7 @@
 /* Puts a world together: the engine, the models of machines and daemons, and the promises. */
 #include <stdlib.h>
 
+#include "fenced_options.h"
 #include "sim_agents.h"
 #include "sim_cmand.h"
 #include "sim_definitions.h"
@@ -11,6 +12,7 @@
 #include "sim_parse.h"
 #include "sim_power.h"
 #include "sim_qdisk.h"
+#include "sim_qnetd.h"
 #include "sim_signs.h"
 #include "sim_tools.h"
 #include "sim_types.h"
@@ -19,6 +21,7 @@
 static void corosync_up(struct sim_world *w, unsigned node)
 {
 	sim_qdisk_node_up(w, node);
+	sim_qnetd_node_up(w, node);
 	sim_cmand_node_up(w, node);
 }
 
@@ -74,6 +77,8 @@ static void device(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind
 		sim_definitions_act(n, a);
 	else if (k == SIM_QDISKD)
 		sim_qdisk_act(w, n->id, a);
+	else if (k == SIM_FENCED && a->u.device.what == FDOM_DEVICE_MARK)
+		n->joined_boot = a->u.device.id ? n->boot : 0;
 	else if (k == SIM_FENCED)
 		sim_watchdog_act(w, n->id, a);
 }
@@ -90,6 +95,17 @@ static void act(struct sim_world *w, struct sim_node *n, enum sim_daemon_kind k,
 		device(w, n, k, a);
 }
 
+static void device_setup(struct sim_world *w, const char *corosync_conf)
+{
+	sim_qnetd_setup(w);
+	sim_qdisk_setup(w, w->qnetd ? "" : corosync_conf);
+}
+
+static bool device_ring(struct sim_world *w, sim_nodes members)
+{
+	return w->qnetd ? sim_qnetd_ring(w, members) : sim_qdisk_ring(w, members);
+}
+
 static const struct sim_models models = {
 	.has_power = sim_power_has_feed,
 	.boots = sim_dlm_fenced,
@@ -99,8 +115,8 @@ static const struct sim_models models = {
 	.ended = ended,
 	.act = act,
 	.answered = sim_requests_answered,
-	.device_setup = sim_qdisk_setup,
-	.device_ring = sim_qdisk_ring,
+	.device_setup = device_setup,
+	.device_ring = device_ring,
 };
 
 static const struct sim_observer promises = {
@@ -118,6 +134,7 @@ static const struct sim_observer promises = {
 	.merge = sim_check_merge,
 	.multicast = sim_check_multicast,
 	.newest = sim_check_newest,
+	.news = sim_check_news,
 	.node_off = sim_check_node_off,
 	.noted = sim_check_noted,
 	.operation = sim_check_operation,
@@ -176,6 +193,7 @@ struct sim_world *sim_world_free(struct sim_world *w)
 	sim_qdisk_free(w);
 	sim_cmand_free(w);
 	sim_dlm_free(w);
+	free(w->qnetd);
 	free(w->gnbd);
 	free(w->copies);
 	sim_parse_free(w);

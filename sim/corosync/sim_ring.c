@@ -7,6 +7,7 @@
  * - At a ring change all survivors are first brought to the same point; what lies
  *   behind it is carried over when its sender is a survivor, else lost.
  * - Then lost members in one change per group, then newcomers one by one.
+ * - The ring's id comes after these changes. The shell holds them back for it only after a loss.
  * - Quorum is told afterwards, at any pace, but in front of the messages that follow what was counted.
  */
 #include "sim_ring_priv.h"
@@ -44,7 +45,7 @@ void sim_ring_tell_change(struct sim_world *w, struct sim_node *n, enum sim_daem
 	n->seen[k] = (n->seen[k] | joined) & ~left;
 	if (!d->up || !d->in_group)
 		return;
-	c.ring = (struct clu_ring){ 1, n->ring ? n->ring->id : 0 };
+	c.ring = (struct clu_ring){ 1, n->ring ? n->told_ring : 0 };
 	for (unsigned i = 1; i <= w->n_nodes; i++) {
 		if (n->seen[k] & SIM_BIT(i))
 			members[c.n_members++] = w->node[i].nodeid;

@@ -157,6 +157,8 @@ static void form(struct sim_world *w, sim_nodes mask)
 			for (unsigned i = 1; i <= w->n_nodes; i++) {
 				struct sim_node *n = &w->node[i];
 
+				if (sub[k] & SIM_BIT(i) && (lost[k] || !old[k]))
+					n->told_ring = ring->id;
 				if (sub[k] & SIM_BIT(i) && n->seen[g] & lost[k])
 					sim_ring_tell_change(w, n, (enum sim_daemon_kind)g, 0, n->seen[g] & lost[k],
 						CLU_LEFT_NODE);
@@ -178,6 +180,7 @@ static void form(struct sim_world *w, sim_nodes mask)
 
 		if (!(mask & SIM_BIT(i)))
 			continue;
+		n->told_ring = ring->id;
 		sim_news_merged(w, n);
 		sim_ring_pump(w, n);
 		for (unsigned g = 0; g < SIM_NDAEMONS; g++)

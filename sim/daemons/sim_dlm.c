@@ -235,7 +235,7 @@ void sim_dlm_act(struct sim_world *w, unsigned node, const struct clu_action *a)
 
 bool sim_dlm_is_used(const struct sim_world *w, unsigned node)
 {
-	return w->dlm->at[node].used;
+	return w->dlm && w->dlm->at[node].used;
 }
 
 bool sim_dlm_may_start(const struct sim_world *w, unsigned node)

@@ -131,6 +131,26 @@ static void remind(struct sim_world *w, unsigned node, struct fdom *d, const cha
 	clu_buf_free(&text);
 }
 
+static unsigned holdings(void *ctx)
+{
+	const struct sim_node *n = ctx;
+	const struct sim_world *w = (const void *)((const char *)(n - n->id) - offsetof(struct sim_world, node));
+
+	return (sim_definitions_count(n) ? FDOM_HOLDS_SERVICE : 0u) | (sim_dlm_is_used(w, n->id) ? FDOM_HOLDS_LOCKSPACE : 0u);
+}
+
+struct fdom *sim_types_fenced_new(struct sim_node *n, const struct fdom_options *base)
+{
+	struct fdom_options opt = *base;
+
+	opt.boot = n->boot;
+	opt.marks_membership = true;
+	opt.abandoned = n->joined_boot == n->boot;
+	opt.holdings = holdings;
+	opt.holdings_ctx = n;
+	return fdom_new(&opt);
+}
+
 static void *fenced_new(void *world, unsigned node)
 {
 	struct fdom_options opt = {
@@ -138,13 +158,12 @@ static void *fenced_new(void *world, unsigned node)
 		.post_fail_delay_s = FDOM_UNSET,
 		.find_agent = find_agent,
 		.can_prepare = can_prepare,
-		.boot = ((struct sim_world *)world)->node[node].boot,
 		.services_left = sim_definitions_count(&((struct sim_world *)world)->node[node]),
 		.ping_program = SIM_PING,
 		.evidence_file = EVIDENCE_PATH,
 		.loan_file = LOAN_PATH,
 	};
-	struct fdom *d = fdom_new(&opt);
+	struct fdom *d = sim_types_fenced_new(&((struct sim_world *)world)->node[node], &opt);
 
 	if (d) {
 		remind(world, node, d, EVIDENCE_PATH, fdom_remember);

@@ -30,4 +30,8 @@ void sim_types_done(void);
 /* S7, after calm: nobody waits for anything. */
 void sim_types_check_settled(struct sim_world *w);
 
+struct fdom_options;
+/* A core of fenced that can look at its machine. */
+struct fdom *sim_types_fenced_new(struct sim_node *n, const struct fdom_options *base);
+
 #endif

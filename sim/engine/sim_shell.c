@@ -328,6 +328,8 @@ static void carry_out_one(struct sim_world *w, struct sim_node *n, enum sim_daem
 		break;
 	case CLU_ACT_NOTIFY:
 		if (k == SIM_FENCED)
+			w->observer->news(w, n->id, a->u.bytes.data, a->u.bytes.len);
+		if (k == SIM_FENCED)
 			sim_news_send(w, n, a->u.bytes.data, a->u.bytes.len);
 		else if (k == SIM_CCSD)
 			sim_tell_agreement(w, n);

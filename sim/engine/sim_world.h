@@ -157,6 +157,7 @@ struct sim_node {
 	unsigned deaf;		/* the node that it does not hear, though others hear both; 0: none */
 	uint64_t deaf_until, deaf_no, disturbs_since;
 	struct sim_ring *ring;
+	uint64_t told_ring;	/* the ring id that changes of its groups carry (sim_ring_form.c) */
 	uint64_t cursor;	/* entries of the ring's log that were delivered here */
 	bool pumping;		/* a delivery is under way */
 	uint64_t slow_until, slow_us;	/* until then all that comes to its daemons is late, by up to so much */
@@ -188,6 +189,7 @@ struct sim_node {
 	size_t conf_len;
 	uint64_t conf_no;	/* how often it was sent to a daemon: one connection's news do not overtake each other */
 	uint64_t join_client;	/* the boot script's request */
+	uint64_t joined_boot;	/* fenced.joined exists while this is `boot` */
 	bool left_domain;	/* by an administrator: it joins again when faults are over */
 };
 
@@ -223,6 +225,7 @@ struct sim_observer {
 	void (*merge)(struct sim_world *w, uint64_t ring, const sim_nodes *side, unsigned n_sides);
 	void (*multicast)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, size_t len);
 	void (*newest)(struct sim_world *w, const void *data, size_t len);
+	void (*news)(struct sim_world *w, unsigned node, const void *data, size_t len);
 	void (*node_off)(struct sim_world *w, unsigned node);
 	void (*noted)(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const struct clu_action *note);
 	void (*operation)(struct sim_world *w, unsigned node, uint64_t ticket, bool open);
@@ -293,6 +296,7 @@ struct sim_world {
 	sim_nodes fenced_by[SIM_MAX_NODES + 1];	/* per victim: whose agents said that they switched it */
 	struct sim_quorum_rules quorum;
 	struct sim_qdisk *qdisk;	/* NULL: none */
+	struct sim_qnetd *qnetd;	/* NULL: none */
 	struct sim_cmand *cmand;	/* NULL: no cmand runs */
 	struct sim_dlm *dlm;	/* NULL: no dlmd runs */
 	struct sim_gnbd *gnbd;	/* NULL: no gnbd_serv runs */
@@ -425,6 +429,7 @@ void sim_check_fence_begin(struct sim_world *w, unsigned by, unsigned victim);
 void sim_check_fence_end(struct sim_world *w, unsigned by, unsigned victim, bool success);
 /* A BMC is about to cut the power, as the boot by_boot of node `by` has asked. */
 void sim_check_power_cut(struct sim_world *w, unsigned by, uint64_t by_boot, unsigned victim);
+void sim_check_news(struct sim_world *w, unsigned node, const void *data, size_t len);	/* of fenced, to its clients */
 void sim_check_acked(struct sim_world *w, unsigned node);	/* an operator said that it is off */
 /* A core asked for a message to its group; a core is about to hear this; bytes go out; an entry was delivered. */
 void sim_check_sent(struct sim_world *w, unsigned node, enum sim_daemon_kind daemon, const void *data, size_t len);

@@ -29,7 +29,7 @@ static uint64_t since(struct sim_world *w, struct waits *at, uint64_t now, const
  */
 static bool is_quorum_shared(const struct sim_world *w, unsigned node)
 {
-	for (unsigned i = 1; w->qdisk && i <= w->n_nodes; i++)
+	for (unsigned i = 1; (w->qdisk || w->qnetd) && i <= w->n_nodes; i++)
 		if (w->node[i].ring == w->node[node].ring && w->node[i].d[SIM_FENCED].up &&
 			w->node[i].d[SIM_FENCED].told_quorate != w->node[node].d[SIM_FENCED].told_quorate)
 			return false;
@@ -46,6 +46,16 @@ static uint64_t phase_of(const struct fdom_victim *v)
 		v->seq << 32 | v->attempts << 4 | v->state;
 }
 
+/* With qnetd, the wait for a watchdog begins anew whenever a node of the ring counts its votes again. */
+static uint64_t counts_of_ring(const struct sim_world *w, unsigned node)
+{
+	uint64_t sum = 0;
+
+	for (unsigned i = 1; w->qnetd && i <= w->n_nodes; i++)
+		sum += w->node[i].ring == w->node[node].ring ? w->node[i].count_no : 0;
+	return sum;
+}
+
 /* S7: a victim that waits says for what, and an agent does not run for ever. */
 static void s7_victims_say_why(struct sim_world *w, unsigned node, struct fdom *d)
 {
@@ -60,7 +70,7 @@ static void s7_victims_say_why(struct sim_world *w, unsigned node, struct fdom *
 		if (!is_quorum_shared(w, node))
 			r->victim_waits[node][victim].since_us = w->now_us;
 		/* Without quorum it waits for that; with it the time begins anew. */
-		if (since(w, &r->victim_waits[node][victim], (uint64_t)fdom_gate(d) << 63 | phase_of(v),
+		if (since(w, &r->victim_waits[node][victim], (uint64_t)fdom_gate(d) << 63 | (phase_of(v) + counts_of_ring(w, node)),
 				&w->node[node].d[SIM_FENCED]) < LONG_US || v->state == FDOM_V_NONE)
 			continue;
 		if (v->state == FDOM_V_FENCING)

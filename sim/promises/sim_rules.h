@@ -119,7 +119,15 @@ struct waits {
 	uint64_t life;		/* of the daemon that says so: the next one there knows nothing of it */
 };
 
+/* A node that one fenced has told its clients to be a victim, while that node was in another ring. */
+struct told_victim {
+	uint64_t origin, seq;	/* seq 0: none */
+	uint32_t starts;	/* rules.starts then */
+	bool missing;		/* it has not failed, and may have left in order */
+};
+
 struct rules {
+	struct told_victim told[SIM_MAX_NODES + 1][SIM_MAX_NODES + 1];	/* [by][victim] */
 	struct resource res[MAX_RESOURCES];
 	unsigned n_res;
 	uint32_t starts;

@@ -12,6 +12,7 @@
 #include "sim_power.h"
 #include "sim_disk.h"
 #include "sim_quorum.h"
+#include "sim_types.h"
 
 #define CONF_PATH "/etc/cluster/cluster.conf"
 #define RECORD_PATH "/var/lib/hawser/ccsd.record"
@@ -50,10 +51,9 @@ static int find_agent(const char *name, const char *prefer, char *ret, unsigned 
 static void *fenced_new(void *world, unsigned node)
 {
 	const struct fdom_options opt = { .post_join_delay_s = FDOM_UNSET, .post_fail_delay_s = FDOM_UNSET,
-		.find_agent = find_agent, .no_scheduled_check = true, .devices_are_proven = true, .ping_program = SIM_PING,
-		.boot = ((struct sim_world *)world)->node[node].boot };
+		.find_agent = find_agent, .no_scheduled_check = true, .devices_are_proven = true, .ping_program = SIM_PING };
 
-	return fdom_new(&opt);
+	return sim_types_fenced_new(&((struct sim_world *)world)->node[node], &opt);
 }
 
 static void fenced_free(void *core)

@@ -42,6 +42,12 @@ else
 	echo "FAIL explore of pairs: look at one with: hasim seed N --pair --trace"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --rooms --seeds 1..60; then
+	echo "PASS explore of two rooms"
+else
+	echo "FAIL explore of two rooms: look at one with: hasim seed N --rooms --trace"
+	bad=1
+fi
 if "$hasim" explore --jobs 2 --replication --seeds 1..150; then
 	echo "PASS explore with a replicated service"
 else

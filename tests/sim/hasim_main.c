@@ -31,6 +31,7 @@ static void usage(FILE *f)
 	      "  --quiet-edits   with 40 edits one at a time and no faults, so that most are compared with their rehearsal\n"
 	      "  --replication  a replicated service with lagging standbys, lost disks and total outages\n"
 	      "  --pair    another kind of history: splits, stalls, drains and boots of a pair with slow BMCs\n"
+	      "  --rooms   another kind of history: two rooms with qnetd and watchdogs\n"
 	      "  --signs   with early signs of silent nodes, most of them false\n"
 	      "  --watchdog   with watchdog methods, dead BMCs and drifting clocks\n"
 	      "  --trace   prints what happens, a line each\n"
@@ -125,6 +126,7 @@ int main(int argc, char **argv)
 		{ "dlm", no_argument, NULL, 'l' },
 		{ "gnbd", no_argument, NULL, 'G' },
 		{ "rules", no_argument, NULL, 'R' },
+		{ "rooms", no_argument, NULL, '2' },
 		{ "pair", no_argument, NULL, 'P' },
 		{ "replication", no_argument, NULL, 'C' },
 		{ "edits", no_argument, NULL, 'E' },
@@ -193,6 +195,9 @@ int main(int argc, char **argv)
 			break;
 		case 'R':
 			o.with |= SIM_WITH_RULES;
+			break;
+		case '2':
+			o.with |= SIM_WITH_ROOMS;
 			break;
 		case 'P':
 			o.with |= SIM_WITH_PAIR;

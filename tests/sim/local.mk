@@ -22,6 +22,7 @@ libhasim_a_SOURCES = \
 	tests/sim/workload/sim_machines.c tests/sim/workload/sim_machines.h \
 	tests/sim/workload/sim_machines_soft.c tests/sim/workload/sim_machines_soft.h \
 	tests/sim/workload/sim_pair_faults.c tests/sim/workload/sim_pair_faults.h \
+	tests/sim/workload/sim_room_faults.c \
 	tests/sim/workload/sim_placement.c tests/sim/workload/sim_placement.h \
 	tests/sim/workload/sim_plan.c tests/sim/workload/sim_plan.h \
 	tests/sim/workload/sim_plan_draw.c \

@@ -135,20 +135,31 @@ static void decide_split(const struct fdom_facts *f, struct fdom_verdict *v)
 		wait_for_turn(r, v->at_ms - start_ms, v);
 }
 
+/* A booting node's cluster.conf and evidence may be old, and the device that says "off" may be the peer's no more. */
+static bool is_off_at_boot(const struct fdom_facts *f)
+{
+	return f->peer.off && f->peer.addresses == FDOM_ADDRESSES_SILENT;
+}
+
 /* Two nodes that boot apart have no event in common. They count their turns by the time of day. */
 static void decide_boot(const struct fdom_facts *f, struct fdom_verdict *v)
 {
 	v->leave_off = true;
-	if (f->peer.off || f->stage == FDOM_STAGE_DEVICE)
+	if (is_off_at_boot(f) || f->stage == FDOM_STAGE_DEVICE)
 		return;
 	if (f->stage == FDOM_STAGE_ATTEMPT) {
 		uint64_t end_ms = after(f->race.since_ms, f->timing.boot_wait_s);
+		const bool sooner = f->peer.off && f->race.since_ms + FDOM_SWITCH_BOOT_MS < end_ms;
 
+		if (sooner)
+			end_ms = f->race.since_ms + FDOM_SWITCH_BOOT_MS;
 		v->probe_devices = true;
 		v->probe_addresses = end_ms <= f->now_ms;
-		wait_until(v, end_ms, FDOM_WAIT_BOOT);
+		wait_until(v, end_ms, sooner ? FDOM_WAIT_SWITCH : FDOM_WAIT_BOOT);
 		if (v->probe_addresses && f->peer.addresses != FDOM_ADDRESSES_SILENT)
 			wait_until(v, CLU_NEVER, FDOM_WAIT_ADDRESSES);
+		if (sooner)
+			return;
 	}
 	if (f->race.lead_ms && v->at_ms != CLU_NEVER)
 		wait_for_turn(&f->race, f->wall_ms + (v->at_ms - f->now_ms), v);
@@ -175,10 +186,14 @@ struct fdom_verdict fdom_decide(const struct fdom_facts *f)
 	wait_until(&v, f->history_until_ms, FDOM_WAIT_HISTORY);
 	wait_until(&v, f->expelled_until_ms, FDOM_WAIT_EXPULSION);
 	/* A peer that is off will not join. Only -1 still means that an operator decides. */
-	if (f->race.kind != FDOM_RACE_BOOT || !f->peer.off || delay_end_ms == CLU_NEVER)
+	if (f->race.kind != FDOM_RACE_BOOT || !is_off_at_boot(f) || delay_end_ms == CLU_NEVER)
 		wait_until(&v, delay_end_ms, FDOM_WAIT_DELAY);
 	if (f->delay.kind == FDOM_DELAY_RETRY && f->stage == FDOM_STAGE_ATTEMPT)
 		wait_for_retry(f, &v);
+	if (f->stage == FDOM_STAGE_ATTEMPT && f->stopping_until_ms)
+		wait_until(&v, f->stopping_until_ms, FDOM_WAIT_STOP);
+	else if (f->stage == FDOM_STAGE_ATTEMPT)
+		wait_until(&v, f->outage_until_ms, FDOM_WAIT_OUTAGE);
 	wait_until(&v, f->hung_until_ms, FDOM_WAIT_HUNG);
 	if (f->race.kind == FDOM_RACE_SPLIT)
 		decide_split(f, &v);

@@ -10,6 +10,7 @@
 
 #define FDOM_RETRY_FIRST_MS 1000
 #define FDOM_RETRY_MAX_MS 30000
+#define FDOM_SWITCH_BOOT_MS 60000 /* a switch that got its power with this node forwards by then */
 
 /* Settings of cluster.conf. A delay of -1 never ends. */
 struct fdom_timing {
@@ -83,6 +84,8 @@ struct fdom_facts {
 	struct fdom_delay delay;
 	bool passes_on; /* the master has failed, and another member is to try */
 	uint64_t history_until_ms; /* it is back, and may still report that it was restarted */
+	uint64_t stopping_until_ms; /* it is back, and stops its services */
+	uint64_t outage_until_ms; /* it was lost in an outage of the network */
 	uint64_t expelled_until_ms; /* a kill request may be on its way to it */
 	struct fdom_race race;
 	struct fdom_peer_signs peer;
@@ -105,6 +108,9 @@ enum fdom_wait {
 	FDOM_WAIT_DEVICES,
 	FDOM_WAIT_BOOT,
 	FDOM_WAIT_ADDRESSES,
+	FDOM_WAIT_SWITCH,
+	FDOM_WAIT_STOP,
+	FDOM_WAIT_OUTAGE,
 };
 
 struct fdom_verdict {

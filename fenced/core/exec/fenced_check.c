@@ -128,7 +128,7 @@ static void publish_report(struct fdom *d, struct fdom_check_run *r)
 	report.methods = calloc(r->n_results + 1, sizeof(*report.methods));
 	m.kind = HAWSER__FDOM_KIND__FDOM_CHECK;
 	m.check = &report;
-	m.scheduled = r->occasion == SCHEDULED && d->domain.proto >= FDOM_PROTO_SHARED;
+	m.scheduled = r->occasion == SCHEDULED;
 	m.evidence = calloc(r->n_results + 1, sizeof(*m.evidence));
 	if (report.methods && m.evidence)
 		publish(d, r, &m);

@@ -87,6 +87,7 @@ static void take_sign(struct fdom *d, const struct clu_device *sign)
 	}
 	for (unsigned i = 0; i < d->domain.n_nodes; i++)
 		members += d->domain.nodes[i].member;
+	fdom_outage_silence(d, 2 * d->local.n_silent > members);
 	if (2 * d->local.n_silent > members)
 		d->local.n_silent = 0;
 	d->changed |= d->local.n_silent != 0;

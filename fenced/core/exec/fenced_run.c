@@ -375,6 +375,16 @@ static bool waits_in_vain(struct fdom *d, const struct fdom_run *r)
 	return !r->held && !r->child && !fdom_lease_wait(d, fdom_run_victim(d, r));
 }
 
+/* The victim is back, and no agent is at work. With an arbiter its return would begin the wait for its watchdog anew. */
+static bool is_needless(const struct fdom *d, const struct fdom_run *r)
+{
+	const struct fdom_node *n = fdom_run_victim(d, r);
+
+	if (r->child || r->step || n->v.reason == FDOM_R_REQUEST)
+		return false;
+	return n->v.report == FDOM_REPORT_STOPPED || (n->v.report == FDOM_REPORT_RESTARTED && n->arbitrated);
+}
+
 void fdom_runs_check(struct fdom *d)
 {
 	bool may = fdom_is_master(d) && d->local.ring.quorate && !d->local.leave.wanted && !d->local.overtaken;
@@ -382,7 +392,8 @@ void fdom_runs_check(struct fdom *d)
 	for (unsigned i = 0; i < FDOM_MAX_NODES; i++) {
 		struct fdom_run *r = &d->exec->runs[i];
 
-		if (!r->used || r->killed || r->restoring || (may && fdom_run_victim(d, r) && !waits_in_vain(d, r)))
+		if (!r->used || r->killed || r->restoring ||
+			(may && fdom_run_victim(d, r) && !waits_in_vain(d, r) && !is_needless(d, r)))
 			continue;
 		r->killed = true;
 		if (!r->child)

@@ -7,11 +7,13 @@
  * A victim is fenced when a majority has been in this group, and thus acknowledged nothing to it, for the whole wait.
  * Half of the votes share a node with every majority, so they keep a lease going: an even split resets nobody.
  * Nor does an orderly leave, since the node that leaves lends its vote (fenced_loan.h).
+ * With qnetd, half of the votes do both while they have its vote, and neither without (fenced_arbiter.h).
  *
  * Majorities are counted here, from the votes in cluster.conf: corosync's quorum can be lowered by hand.
  */
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "fenced_lease.h"
 
@@ -25,8 +27,8 @@ static const struct fdom_voter *voter(const struct fdom_voters *all, uint32_t no
 	return NULL;
 }
 
-/* A majority was here by `since_ms`, and has acknowledged our stamp `stamp_ms` or a later one. */
-static bool majority(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
+/* The votes that were here by `since_ms`, and have acknowledged our stamp `stamp_ms` or a later one. */
+static uint32_t votes_here(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
 {
 	const struct fdom_voters *all = &d->local.lease.voters;
 	uint32_t votes = 0;
@@ -35,7 +37,14 @@ static bool majority(const struct fdom *d, uint64_t since_ms, uint64_t stamp_ms)
 		if (n->present && n->local->here_ms <= since_ms && n->local->renewal.acked_ms >= stamp_ms &&
 			voter(all, n->nodeid))
 			votes += voter(all, n->nodeid)->votes;
-	return 2 * votes > all->votes;
+	return votes;
+}
+
+/* An operator who lowers the quorum and acknowledges the missing nodes answers for their staying away. */
+static bool is_vouched_for(const struct fdom *d, const struct fdom_node *n)
+{
+	return !n->present && n->standing && n->done.how == FDOM_H_OVERRIDE && fdom_gate(d) && !fdom_victim_count(&d->domain) &&
+	       !d->local.lease.arbiter.votes && !d->local.lease.expired;
 }
 
 /* The same count for our own lease. Here a lent vote counts, and a lender that is back is no newcomer. */
@@ -47,7 +56,8 @@ static uint32_t votes_for(const struct fdom *d, uint64_t since_ms, uint64_t stam
 		const struct fdom_voter *v = voter(&d->local.lease.grantors, n->nodeid);
 		uint64_t here_ms = n->local->loan.here_ms ? n->local->loan.here_ms : n->local->here_ms;
 
-		if (v && here_ms <= since_ms && (n->local->loan.held || (n->present && n->local->renewal.acked_ms >= stamp_ms)))
+		if (v && here_ms <= since_ms &&
+			(n->local->loan.held || is_vouched_for(d, n) || (n->present && n->local->renewal.acked_ms >= stamp_ms)))
 			votes += v->votes;
 	}
 	return votes;
@@ -101,6 +111,7 @@ void fdom_lease_config(struct fdom *d)
 	bool look = fence_lease_is_used(d->conf), own = false;
 
 	l->voters = (struct fdom_voters){ .n = n < CLU_MAX_NODES ? n : CLU_MAX_NODES };
+	l->voters.arbiter = clu_node_child(clu_conf_root(d->conf), "qdevice") != NULL;
 	l->period_ms = 0;
 	for (unsigned i = 0; i < l->voters.n; i++) {
 		struct fdom_voter *v = &l->voters.of[i];
@@ -117,23 +128,28 @@ void fdom_lease_config(struct fdom *d)
 			own = true;
 		}
 		v->wait_ms = fence_lease_wait_ms(&found);
+		v->arbiter_ms = l->voters.arbiter ? fence_lease_half_wait_ms(&found) - v->wait_ms : 0;
 		found.slow = true;
 		v->slow_wait_ms = fence_lease_wait_ms(&found);
 	}
 	if (!own)
 		take_own(d, NULL);
 	/* Only a master with an earlier version counts on a watchdog that this one lacks, and it does so by the earlier votes. */
-	if (own || !l->bound)
-		l->grantors = l->voters;
+	if (!own && l->bound)
+		return;
+	if (l->grantors.arbiter != l->voters.arbiter)
+		l->rule_ms = d->now_ms + 1;
+	l->grantors = l->voters;
 }
 
 /* ---- this node's lease ---- */
 
-uint32_t fdom_lease_promise(const struct fdom *d)
+void fdom_lease_promise(const struct fdom *d, Hawser__FdomMessage *m)
 {
 	const struct fdom_lease *l = &d->local.lease;
 
-	return l->wanted && l->bound && !l->unfed ? fence_lease_wait_ms(&l->own) : 0;
+	m->arbitrated = l->wanted && l->grantors.arbiter;
+	m->wait_ms = l->wanted && l->bound && !l->unfed ? fence_lease_wait_ms(&l->own) : 0;
 }
 
 const char *fdom_lease_obstacle(const struct fdom *d)
@@ -144,6 +160,8 @@ const char *fdom_lease_obstacle(const struct fdom *d)
 		return NULL;
 	if (*l->error)
 		return l->error;
+	if (!l->expired && l->grantors.arbiter)
+		return "this node's watchdog is not armed yet: that needs a majority of the nodes, or half a minute with the vote of qnetd";
 	return l->expired ? "this node's lease has ended, and its watchdog resets it" : "this node's watchdog is not armed yet: fenced has to run on a majority of the nodes, in this release";
 }
 
@@ -237,28 +255,53 @@ static uint64_t granted(const struct fdom *d, uint32_t votes, uint64_t since_ms)
 	return newest;
 }
 
+static void extend_from(struct fdom_lease *l, uint64_t stamp_ms, uint32_t lease_ms)
+{
+	if (stamp_ms && stamp_ms >= l->changed_ms && stamp_ms + lease_ms > l->until_ms)
+		l->until_ms = stamp_ms + lease_ms;
+}
+
+static void announced(struct fdom *d)
+{
+	d->changed |= d->local.lease.unannounced;
+	d->local.lease.unannounced = false;
+}
+
+/* The other half has heard no promise meanwhile. It allows for a slow watchdog, but not for a longer lease. */
+static void extend_by_arbiter(struct fdom *d, uint32_t half)
+{
+	struct fdom_lease *l = &d->local.lease;
+	const uint64_t stamp_ms = fdom_arbiter_renews(d) ? granted(d, half, CLU_NEVER) : 0;
+
+	if (!stamp_ms || stamp_ms < l->changed_ms)
+		return;
+	announced(d);
+	l->agreed_ms = l->agreed_ms ? l->agreed_ms : l->own.lease_ms;
+	extend_from(l, stamp_ms, MIN(l->agreed_ms, l->own.lease_ms));
+}
+
 /* Half of the votes count only from nodes that a majority has seen: a master with an older cluster.conf may not know others. */
 static void extend(struct fdom *d)
 {
 	struct fdom_lease *l = &d->local.lease;
 	const uint64_t by_majority = granted(d, l->grantors.votes / 2 + 1, CLU_NEVER);
-	uint64_t stamp_ms;
+	const uint32_t half = (l->grantors.votes + 1) / 2;
 
 	if (by_majority > l->majority_ms)
 		l->majority_ms = by_majority;
 	if (by_majority && by_majority >= l->changed_ms) {
-		d->changed |= l->unannounced;
-		l->unannounced = false;
+		announced(d);
+		l->agreed_ms = l->own.lease_ms;
 		if (!l->wanted) {
 			disarm(d, "cluster.conf has no watchdog method for this node any more");
 			return;
 		}
 	}
-	stamp_ms = l->majority_ms ? granted(d, (l->grantors.votes + 1) / 2, l->majority_ms) : 0;
-	if (by_majority > stamp_ms)
-		stamp_ms = by_majority;
-	if (stamp_ms && stamp_ms >= l->changed_ms && stamp_ms + l->own.lease_ms > l->until_ms)
-		l->until_ms = stamp_ms + l->own.lease_ms;
+	extend_from(l, by_majority, l->own.lease_ms);
+	if (l->grantors.arbiter)
+		extend_by_arbiter(d, half);
+	else if (l->majority_ms && l->majority_ms >= l->rule_ms)
+		extend_from(l, granted(d, half, l->majority_ms), l->own.lease_ms);
 }
 
 static void watch_expiry(struct fdom *d)
@@ -319,7 +362,7 @@ static void send_renewal(struct fdom *d)
 	m.kind = HAWSER__FDOM_KIND__FDOM_RENEW;
 	m.acks = list;
 	m.stamp_ms = d->now_ms;
-	m.wait_ms = fdom_lease_promise(d);
+	fdom_lease_promise(d, &m);
 	m.bound = d->local.lease.bound;
 	fdom_send(d, &m);
 	d->local.lease.under_way = true;
@@ -386,30 +429,50 @@ uint32_t fdom_lease_wait(const struct fdom *d, const struct fdom_node *n)
 	return n->wait_ms > v->wait_ms ? n->wait_ms : v->wait_ms;
 }
 
-uint64_t fdom_lease_start(const struct fdom *d, const struct fdom_node *victim)
+uint32_t fdom_lease_longest_wait(const struct fdom *d, const struct fdom_node *n)
+{
+	const struct fdom_voter *v = voter(&d->local.lease.voters, n->nodeid);
+	const uint32_t wait_ms = fdom_lease_wait(d, n);
+
+	return wait_ms ? wait_ms + v->arbiter_ms : 0;
+}
+
+struct reset_wait {
+	uint32_t votes; /* that have to stay for the whole wait */
+	uint64_t from_ms;
+	uint32_t wait_ms;
+};
+
+/* The earliest end of the wait. over: the nodes must have acknowledged a stamp from after that end. */
+static uint64_t end_of(const struct fdom *d, struct reset_wait w, bool over)
 {
 	uint64_t first = CLU_NEVER;
 
 	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
-		uint64_t since_ms = n->local->here_ms > victim->local->v.seen_ms ? n->local->here_ms : victim->local->v.seen_ms;
+		const uint64_t since_ms = MAX(n->local->here_ms, w.from_ms), end_ms = since_ms + w.wait_ms;
 
-		if (since_ms < first && majority(d, since_ms, 1))
-			first = since_ms;
+		if (end_ms < first && (!over || end_ms <= d->now_ms) && votes_here(d, since_ms, over ? end_ms : 1) >= w.votes)
+			first = end_ms;
 	}
 	return first;
 }
 
-static bool has_reset(const struct fdom *d, const struct fdom_node *victim)
+static uint64_t reset_time(const struct fdom *d, const struct fdom_node *victim, bool over)
 {
-	uint64_t wait_ms = fdom_lease_wait(d, victim);
+	const uint32_t votes = d->local.lease.voters.votes, wait_ms = fdom_lease_wait(d, victim);
+	const uint64_t seen_ms = victim->local->v.seen_ms, won_ms = fdom_arbiter_since(d);
+	const struct reset_wait majority = { votes / 2 + 1, seen_ms, wait_ms };
+	const struct reset_wait half = { (votes + 1) / 2, MAX(seen_ms, won_ms), fdom_lease_longest_wait(d, victim) };
+	const bool half_counts = wait_ms && won_ms != CLU_NEVER && (victim->arbitrated || !victim->incarnation);
+	const uint64_t by_majority = wait_ms ? end_of(d, majority, over) : CLU_NEVER;
+	const uint64_t by_half = half_counts ? end_of(d, half, over) : CLU_NEVER;
 
-	for (const struct fdom_node *n = d->domain.nodes; wait_ms && n < d->domain.nodes + d->domain.n_nodes; n++) {
-		uint64_t since_ms = n->local->here_ms > victim->local->v.seen_ms ? n->local->here_ms : victim->local->v.seen_ms;
+	return MIN(by_majority, by_half);
+}
 
-		if (since_ms + wait_ms <= d->now_ms && majority(d, since_ms, since_ms + wait_ms))
-			return true;
-	}
-	return false;
+uint64_t fdom_lease_end(const struct fdom *d, const struct fdom_node *victim)
+{
+	return reset_time(d, victim, false);
 }
 
 /* The wait runs beside the other methods, and ends a run that hangs at a dead BMC. */
@@ -421,7 +484,7 @@ static void confirm_resets(struct fdom *d)
 		if (!master)
 			n->local->v.lease_over = false;
 		if (!master || (n->v.state != FDOM_V_FENCING && n->v.state != FDOM_V_FAILED) || n->local->v.lease_over ||
-			n->local->v.success.how != FDOM_H_NONE || !has_reset(d, n))
+			n->local->v.success.how != FDOM_H_NONE || reset_time(d, n, true) == CLU_NEVER)
 			continue;
 		n->local->v.lease_over = true;
 		n->local->v.success = (struct fdom_done){ .how = FDOM_H_AGENT,
@@ -437,6 +500,7 @@ void fdom_lease_progress(struct fdom *d)
 	struct fdom_lease *l = &d->local.lease;
 	uint32_t period;
 
+	fdom_arbiter_progress(d);
 	own_progress(d);
 	fdom_loan_progress(d);
 	period = period_ms(d);

@@ -70,7 +70,8 @@ void fdom_loan_offer(struct fdom *d)
 
 	for (const struct fdom_voter *v = l->voters.of; v < end; v++)
 		votes += is_member(d, v->nodeid) ? v->votes : 0;
-	if (2 * votes >= l->voters.votes || !d->opt.loan_file)
+	/* With an arbiter, half of the votes would be reset when that fails. */
+	if (2 * votes >= l->voters.votes + l->voters.arbiter || !d->opt.loan_file)
 		return;
 	for (const struct fdom_voter *v = l->voters.of; v < end; v++) {
 		if (!v->wait_ms || !is_member(d, v->nodeid))
@@ -78,7 +79,7 @@ void fdom_loan_offer(struct fdom *d)
 		add(&l->loans, v->nodeid, FDOM_LOAN_NEW);
 		l->loans.unsaved = true;
 		clu_out_note(d->out, CLU_NOTICE, "fdom.loan", fdom_name(d, v->nodeid), "", "lent",
-			"fewer than half of the votes remain, so that node's lease keeps the vote of this one", NULL);
+			"too few votes remain, so that node's lease keeps the vote of this one", NULL);
 	}
 }
 

@@ -2,7 +2,7 @@
 /*
  * A node whose orderly leave takes half of the votes from the members lends them its vote. They count it for every stamp, so
  * their leases go on. Until the lender has its vote back it acknowledges nobody's stamps. So it is in no majority that waits for
- * a borrower's reset, not even for a master of an earlier release. The record outlasts a boot:
+ * a borrower's reset. With qnetd, a leave that leaves exactly half lends too. The record outlasts a boot:
  *
  *   hawser loans 1
  *   NODEID             one line for each borrower
@@ -13,7 +13,7 @@
 #include "fenced_member.h"
 
 #define FDOM_STORE_LOANS 2 /* id of the STORE action */
-#define FDOM_STAMP_LOAN UINT64_MAX /* FdomAck.stamp_ms: every stamp, until a RENEW without it; earlier releases ignore it */
+#define FDOM_STAMP_LOAN UINT64_MAX /* FdomAck.stamp_ms: every stamp, until a RENEW without it */
 
 bool fdom_loan_load(struct fdom_loans *loans, const char *text); /* false: it is damaged */
 void fdom_loan_offer(struct fdom *d); /* this node has left the domain */

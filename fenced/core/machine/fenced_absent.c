@@ -8,7 +8,7 @@
  *
  * Not so when quorum comes back to the very ring that had lost it, as after a short failure of the disk. Others that had it
  * meanwhile would first have had to fence every node of this ring, and none has been: they have run nothing. Nobody who
- * was shut down in order is started for that.
+ * was shut down in order is started for that. The same holds for the ring that an orderly leave has left without quorum.
  */
 #include "fenced_machine_priv.h"
 

@@ -53,13 +53,15 @@ static int on_join(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, 
 		startup_victims(d, m);
 	n = fdom_edit(d, from);		/* the table may have moved */
 	n->member = true;
+	if (from == d->self)
+		d->local.report.requested = d->local.report.merged = false;
 	if (from == d->self && d->opt.marks_membership)
 		clu_out_device(d->out, FDOM_DEVICE_MARK, 1, NULL, 0);
 	/* Its fenced may have started before the fencing ended, after a reboot that nobody saw. */
-	if (d->domain.proto >= FDOM_PROTO_REJOIN)
-		n->standing = false;
+	n->standing = false;
 	n->boot = m->boot;
 	n->wait_ms = m->wait_ms;
+	n->arbitrated = m->arbitrated && d->domain.proto >= FDOM_PROTO_REPORT;
 	fdom_services_set(d, n, m->services, m->left);
 	d->changed = true;
 	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "", "member",
@@ -87,8 +89,10 @@ static void on_leave(struct fdom *d, uint32_t from)
 		return;
 	n->member = false;
 	d->changed = true;
-	if (from == d->self)
+	if (from == d->self) {
+		d->local.report.abandoned = false;
 		fdom_lease_left(d);
+	}
 	if (from == d->self && d->opt.marks_membership)
 		clu_out_device(d->out, FDOM_DEVICE_MARK, 0, NULL, 0);
 	clu_out_note(d->out, CLU_INFO, "fdom.member", fdom_name(d, from), "member", "left",
@@ -107,7 +111,7 @@ static bool others(const struct fdom *d, const struct fdom_node *n)
 /* A node may come back without its fenced, and fail again: only the sender's corosync has seen that. */
 static bool is_dealt_with(const struct fdom *d, const struct fdom_node *n, const Hawser__FdomMessage *m)
 {
-	return n->standing && !n->present && !(m->returned && d->domain.proto >= FDOM_PROTO_REJOIN);
+	return n->standing && !n->present && !m->returned;
 }
 
 static int on_victim(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m, const char **why)
@@ -230,44 +234,10 @@ static void on_gone(struct fdom *d, const Hawser__FdomMessage *m)
 {
 	struct fdom_node *n = victim_of(d, m);
 
-	if (!n || n->v.gone)
+	if (!n || n->v.gone || (n->present && d->domain.proto >= FDOM_PROTO_REPORT))
 		return;
 	n->v.gone = true;
 	d->changed = true;
-}
-
-static void on_history(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
-{
-	struct fdom_node *n = fdom_edit(d, from);
-	struct fdom_done done = { .how = FDOM_H_MEMBER, .master = from, .done_us = m->done_us };
-
-	if (!n)
-		return;
-	fdom_expel_heard(d, n, m->boot);
-	if (!m->stateful) {
-		if (n->v.state != FDOM_V_NONE)
-			fdom_storage_release(d, n, &done);
-		/* It waits only for the storage servers. Its release must not mark the restarted node as fenced. */
-		if (n->v.proof.how != FDOM_H_NONE)
-			n->v.gone = true;
-		return;
-	}
-	if (n->v.state == FDOM_V_NONE) {
-		fdom_victim_add(d, n, FDOM_R_MERGE, NULL);
-	} else {
-		clu_out_note(d->out, CLU_WARNING, "fdom.stays", fdom_name(d, from), "", "victim",
-			"it came back from another side of a split without having been restarted",
-			"nodeid=%u", from);
-	}
-	if (n->v.proof.how == FDOM_H_MEMBER)
-		n->v.proof = (struct fdom_proof){ .how = FDOM_H_NONE };
-	n->local->v.history_ms = 0;
-	if (n->v.state == FDOM_V_WAITING)
-		fdom_delay_begin(d, n, false);
-	d->changed = true;
-	fdom_master_update(d);
-	fdom_expel_aim(d, n);
-	fdom_expel(d, n, "it came back from another side of a split without having been restarted");
 }
 
 static void on_yield(struct fdom *d, uint32_t from)
@@ -290,6 +260,8 @@ static void on_renew(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 		d->changed |= n->wait_ms != m->wait_ms;
 		n->wait_ms = m->wait_ms;
 	}
+	if (n)
+		n->arbitrated = m->arbitrated && d->domain.proto >= FDOM_PROTO_REPORT;
 	fdom_on_renew(d, from, m);
 }
 
@@ -330,7 +302,10 @@ bool fdom_apply(struct fdom *d, const struct clu_message *msg, const Hawser__Fdo
 		on_gone(d, m);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_HISTORY:
-		on_history(d, msg->from, m);
+		fdom_on_history(d, msg->from, m);
+		break;
+	case HAWSER__FDOM_KIND__FDOM_REPORT:
+		fdom_on_report(d, msg->from, m);
 		break;
 	case HAWSER__FDOM_KIND__FDOM_CHECK: /* changes no replicated state */
 		break;

@@ -5,7 +5,7 @@
  * An expulsion is meant for one incarnation of a node. corosync's own kill request names a node id only, and waits in the
  * sender's queue while the ring is broken: it would hit a node that has rebooted meanwhile. So the order is an EXPEL message,
  * addressed to the incarnation of the node's fenced, which ends its own corosync. The kill request is the fallback for a fenced
- * that is dead, hangs or is of an earlier release. It is never made while an agent may switch the node off, nor after a
+ * that is dead or hangs. It is never made while an agent may switch the node off, nor after a
  * ring change that may hide a reboot.
  */
 #include <stdio.h>

@@ -13,7 +13,7 @@ static void send_join(struct fdom *d, uint64_t token)
 	m.token = token;
 	m.boot = d->opt.boot;
 	fdom_services_at_join(d, &m);
-	m.wait_ms = fdom_lease_promise(d);
+	fdom_lease_promise(d, &m);
 	m.view_no = d->domain.view_no;
 	m.absent = absent;
 	m.n_absent = fdom_absent_nodes(d, absent);

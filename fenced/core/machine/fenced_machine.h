@@ -22,6 +22,9 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m);
 void fdom_on_quorum(struct fdom *d, const struct clu_quorum *q);
 void fdom_gone_progress(struct fdom *d);
 
+/* fenced_self_report.c */
+void fdom_report_progress(struct fdom *d);
+
 /* fenced_join.c */
 void fdom_send_join(struct fdom *d, uint64_t token); /* when it is known who is up: now or later */
 void fdom_join_progress(struct fdom *d);

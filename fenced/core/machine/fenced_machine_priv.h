@@ -20,6 +20,14 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 /* fenced_master.c */
 void fdom_master_update(struct fdom *d);
 
+/* fenced_self_report.c */
+void fdom_report_merged(struct fdom *d); /* this node has taken the state of another side */
+
+/* fenced_return.c */
+void fdom_on_history(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+void fdom_on_report(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
+void fdom_return_downgrade(struct fdom *d); /* COMPAT: drops the state that a member below FDOM_PROTO_REPORT lacks */
+
 /* fenced_yield.c */
 void fdom_yield_begin(struct fdom *d, struct fdom_node *n); /* it has to say that it runs no agent */
 void fdom_yield_end(struct fdom *d, struct fdom_node *n);
@@ -55,7 +63,6 @@ void fdom_services_view(struct fdom *d, const struct clu_view *v);
 void fdom_storage_release(struct fdom *d, struct fdom_node *n, struct fdom_done *done);
 void fdom_on_cut_off(struct fdom *d, const Hawser__FdomMessage *m);
 void fdom_storage_left(struct fdom_node *n, enum clu_left how); /* before anything else of n changes */
-void fdom_storage_downgrade(struct fdom *d); /* drops the state that a member below FDOM_PROTO_PROOF lacks */
 void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m);
 
 #endif

@@ -19,7 +19,7 @@ static void orphans(struct fdom *d)
 }
 
 /*
- * Whoever is back as a newly started machine need not be fenced; but an agent that runs already may cut it off whatever
+ * A victim that is back and harmless need not be fenced; but an agent that runs already may cut it off whatever
  * we do now. So its end is waited for: else the node would be lost a second time, and be a victim again.
  */
 static void returned(struct fdom *d)
@@ -28,7 +28,7 @@ static void returned(struct fdom *d)
 		struct fdom_node *n = &d->domain.nodes[i];
 		struct fdom_done done = { .how = FDOM_H_MEMBER, .master = n->nodeid, .done_us = d->wall_us };
 
-		if (n->present && n->v.gone && n->v.state != FDOM_V_NONE && n->v.state != FDOM_V_FENCING)
+		if (fdom_is_harmless(&d->domain, n) && n->v.state != FDOM_V_FENCING)
 			fdom_storage_release(d, n, &done);
 	}
 }

@@ -62,10 +62,9 @@ void fdom_on_pair(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m)
 		send_kind(d, HAWSER__FDOM_KIND__FDOM_TAKEN, 0);
 }
 
-/* A peer of an earlier release would hand the right back. */
 static bool peer_should_lead(const struct fdom *d, const struct fdom_node *peer)
 {
-	if (!d->local.pair.old_peer && peer->local->fitness != d->local.services.fitness)
+	if (peer->local->fitness != d->local.services.fitness)
 		return peer->local->fitness < d->local.services.fitness;
 	return d->local.pair.busy_wins ? peer->services > d->local.services.count : peer->services < d->local.services.count;
 }
@@ -74,10 +73,7 @@ void fdom_pair_progress(struct fdom *d)
 {
 	const struct fdom_node *peer = d->local.pair.on && d->local.admitted ? fdom_pair_peer(d) : NULL;
 
-	if (!peer)
-		return;
-	d->local.pair.old_peer = d->domain.proto < FDOM_PROTO_SHARED;
-	if (peer->boot && d->domain.first == d->self && d->local.pair.give == FDOM_GIVE_NONE && peer_should_lead(d, peer)) {
+	if (peer && d->domain.first == d->self && d->local.pair.give == FDOM_GIVE_NONE && peer_should_lead(d, peer)) {
 		d->local.pair.give = FDOM_GIVE_SENT;
 		send_kind(d, HAWSER__FDOM_KIND__FDOM_GIVE, peer->nodeid);
 	}

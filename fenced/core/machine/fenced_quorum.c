@@ -39,11 +39,19 @@ void fdom_on_quorum(struct fdom *d, const struct clu_quorum *q)
 	d->local.ring.quorate = q->quorate;
 	d->local.ring.quorum = q->ring;
 	d->changed = true;
-	if (lost)
-		fdom_absent_lost(d, former);
+	if (lost) {
+		/* Where an orderly leave has ended the quorum, all members of the domain are still in the new ring. */
+		const bool orderly = !q->lost && d->local.stateful && !fdom_victim_count(&d->domain);
+
+		fdom_absent_lost(d, orderly ? q->ring.seq : former);
+		fdom_arbiter_lost(d);
+	}
 	if (!gained)
 		return;
 	fdom_absent_gained(d);
+	/* This side may only be the first to reach qnetd again. */
+	if (d->local.lease.voters.arbiter && !grew && former == q->ring.seq)
+		fdom_outage_ended(d);
 	/*
 	 * Quorum that a joining node brought: those still missing get the time to follow it. And one of them that is up
 	 * again to say that it was started anew, also without a post_join_delay: its vote may be the one that was
@@ -60,8 +68,8 @@ void fdom_on_quorum(struct fdom *d, const struct clu_quorum *q)
 }
 
 /*
- * A victim whose daemon alone died is not known to have been restarted when a
- * new daemon appears there; after its whole node has left the cluster it is.
+ * A victim may have rebooted when its whole node has left the cluster. After a merge the list of nodes can be older than the
+ * view, and have the same ring id (doc/corosync.md 6). So a node whose daemon is present has not left.
  */
 void fdom_gone_progress(struct fdom *d)
 {
@@ -73,7 +81,7 @@ void fdom_gone_progress(struct fdom *d)
 		Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
 
 		if (n->v.state == FDOM_V_NONE || n->v.gone || n->local->v.gone_sent || fdom_is_up(d, n->nodeid) ||
-			!fdom_is_killer(d, n->nodeid))
+			n->present || !fdom_is_killer(d, n->nodeid))
 			continue;
 		m.kind = HAWSER__FDOM_KIND__FDOM_GONE;
 		m.nodeid = n->nodeid;

@@ -5,7 +5,7 @@
  * that begins a new group learns from it where services run that nobody has told it of. A digest goes with the count, by
  * which that rgmanager tells whether its state files name all of them.
  *
- * The count is advice, and changes no decision of the domain. A member of an earlier release counts as having no services.
+ * The count is advice, and changes no decision of the domain.
  * A pair needs the exact number (fenced_pair.c). Other clusters send it only when it becomes or stops being 0.
  */
 #include <string.h>
@@ -63,7 +63,7 @@ void fdom_services_set(struct fdom *d, struct fdom_node *n, uint32_t services, u
 	n->left = left;
 }
 
-/* A snapshot may come from an earlier release, or from the other side of a split. */
+/* A snapshot may come from the other side of a split. */
 void fdom_services_view(struct fdom *d, const struct clu_view *v)
 {
 	const struct fdom_node *self = fdom_find(d, d->self);

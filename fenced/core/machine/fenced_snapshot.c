@@ -31,6 +31,9 @@ static void node_save(const struct fdom_node *n, Hawser__FdomNodeState *s)
 	s->victim_reason = n->v.reason;
 	s->victim_seq = n->v.seq;
 	s->victim_gone = n->v.gone;
+	s->victim_report = n->v.report;
+	s->done_stopped = n->done.stopped;
+	s->arbitrated = n->arbitrated;
 	s->fencer = n->v.fencer;
 	s->attempts = n->v.attempts;
 	s->since_us = n->v.since_us;
@@ -86,6 +89,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 		.boot = s->boot,
 		.off_boot = s->off_boot,
 		.wait_ms = s->wait_ms,
+		.arbitrated = s->arbitrated,
 		.services = s->services,
 		.left = s->left,
 		.yields = s->yields,
@@ -94,12 +98,14 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 			.reason = s->victim_reason < FDOM_NREASONS ? s->victim_reason : FDOM_R_REQUEST,
 			.seq = s->victim_seq,
 			.gone = s->victim_gone,
+			.report = s->victim_report < FDOM_NREPORTS ? s->victim_report : FDOM_REPORT_BUSY,
 			.proof = { .how = s->proof_how < FDOM_NHOWS ? s->proof_how : FDOM_H_NONE, .master = s->proof_master },
 			.fencer = s->fencer,
 			.attempts = s->attempts,
 			.since_us = s->since_us,
 			.started_us = s->started_us },
 		.done = { .how = s->done_how < FDOM_NHOWS ? s->done_how : FDOM_H_NONE,
+			.stopped = s->done_stopped,
 			.master = s->done_master,
 			.seq = s->done_seq,
 			.done_us = s->done_us,
@@ -112,6 +118,7 @@ static void node_load(struct fdom *d, struct fdom_node *n, const Hawser__FdomNod
 		.here_ms = d->now_ms,
 		.yield_ms = d->now_ms + FDOM_YIELD_MS,
 		.v.seen_ms = d->now_ms,
+		.v.stopping_ms = d->now_ms + FDOM_STOP_MS,
 	};
 	snprintf(n->v.text, sizeof(n->v.text), "%s", s->text);
 	snprintf(n->v.proof.power, sizeof(n->v.proof.power), "%s", s->proof_power);
@@ -145,16 +152,19 @@ void fdom_on_state(struct fdom *d, const struct clu_message *m)
 		if (n)
 			node_load(d, n, s->nodes[i]);
 	}
+	d->domain.proto = FDOM_PROTO_REPORT; /* until the view, which follows */
 	d->domain.master = s->master;
 	d->domain.first = s->first;
 	d->local.pair.give = FDOM_GIVE_NONE;
-	d->local.lease.under_way = false;
+	d->local.lease.under_way = d->local.report.under_way = false;
 	d->domain.complete = s->complete;
 	d->domain.view_no = s->view_no;
 	d->domain.count_no = s->count_no;
 	d->local.absent.counting = d->local.absent.count_sent = d->local.absent.lost_since = false;
 	d->local.absent.counted_seq = 0;
 	d->local.yield_sent = false;
+	if (d->domain.seq > d->local.report.highest_seq)
+		d->local.report.highest_seq = d->domain.seq;
 	d->domain.seq = s->seq;
 	d->changed = true;
 	hawser__fdom_snapshot__free_unpacked(s, NULL);

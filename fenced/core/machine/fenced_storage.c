@@ -9,7 +9,7 @@
  *
  * A victim's return and fence_node prove that the victim writes no more, but not that its earlier writes have landed. So where
  * there are servers, the victim keeps such a proof until a member has all reports and says CUT_OFF. The reports are no
- * replicated state: only that message releases the victim. Below FDOM_PROTO_PROOF a proof releases it at once.
+ * replicated state: only that message releases the victim.
  */
 #include <string.h>
 
@@ -65,7 +65,7 @@ void fdom_on_storage(struct fdom *d, uint32_t from, const Hawser__FdomMessage *m
 	if (!n)
 		return;
 	n->serves = m->serves;
-	n->served = n->local->v.served = false;
+	n->served = false;
 	n->local->stopped_serving = !m->serves;
 	n->local->heard_ms = d->now_ms;
 	n->local->cut_seq = m->victim_seq;
@@ -86,7 +86,7 @@ void fdom_storage_release(struct fdom *d, struct fdom_node *n, struct fdom_done 
 {
 	if (n->v.proof.how != FDOM_H_NONE && done->how == FDOM_H_MEMBER)
 		return;
-	if (d->domain.proto < FDOM_PROTO_PROOF || !has_other_server(d, n)) {
+	if (!has_other_server(d, n)) {
 		fdom_victim_release(d, n, done);
 		return;
 	}
@@ -120,14 +120,6 @@ void fdom_storage_left(struct fdom_node *n, enum clu_left how)
 	n->served = (n->served || n->serves) && ((n->member && how != CLU_LEFT_CLEAN) || n->v.state != FDOM_V_NONE);
 	if (n->v.proof.how == FDOM_H_MEMBER)
 		n->v.proof = (struct fdom_proof){ .how = FDOM_H_NONE };
-}
-
-void fdom_storage_downgrade(struct fdom *d)
-{
-	for (struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++) {
-		n->served = false;
-		n->v.proof = (struct fdom_proof){ .how = FDOM_H_NONE };
-	}
 }
 
 static void send_cut_off(struct fdom *d, const struct fdom_node *n)

@@ -65,6 +65,8 @@ void fdom_victim_add(struct fdom *d, struct fdom_node *n, enum fdom_reason reaso
 	n->local->v = (struct fdom_victim_local) { .seen_ms = d->now_ms };
 	if (reason == FDOM_R_REQUEST)
 		fdom_expel_aim(d, n);
+	d->local.report.requested |= reason == FDOM_R_REQUEST && n->nodeid == d->self;
+	fdom_outage_lost(d, n);
 	snprintf(n->v.text, sizeof(n->v.text), "%s", text ? text : "");
 	snprintf(why, sizeof(why), "%s%s%s", reason_sentences[reason], text && *text ? ": " : "", text ? text : "");
 	fdom_victim_apply(d, n, FDOM_E_ADD, why);
@@ -79,6 +81,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 	char why[FDOM_TEXT];
 
 	done->seq = ++d->domain.seq;
+	done->stopped = back && n->v.report == FDOM_REPORT_STOPPED;
 	n->local->attempts_ok += done->how == FDOM_H_AGENT || done->how == FDOM_H_EXTERNAL;
 	done->detected_us = n->v.since_us;
 	if (from != FDOM_V_NONE)
@@ -88,7 +91,7 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 		snprintf(why, sizeof(why), "%s succeeded on %s", done->agent, fdom_name(d, done->master));
 		break;
 	case FDOM_H_MEMBER:
-		snprintf(why, sizeof(why), "it came back as a newly started member");
+		snprintf(why, sizeof(why), "it came back %s", done->stopped ? "and has stopped everything" : "as a newly started member");
 		break;
 	case FDOM_H_OVERRIDE:
 		snprintf(why, sizeof(why), "an operator confirmed on %s that it is off",
@@ -129,6 +132,8 @@ void fdom_victim_release(struct fdom *d, struct fdom_node *n, struct fdom_done *
 		n->local->expel = (struct fdom_expulsion) { .aimed = false };
 	else
 		fdom_expel_fenced(d, n);
+	if (done->stopped && n->nodeid == d->self && d->local.join.wanted && !d->local.join.due)
+		d->local.join = (struct fdom_join){ .wanted = true, .due = true };
 	d->changed = true;
 	fdom_delay_restart(d);
 }

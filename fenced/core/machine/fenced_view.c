@@ -7,12 +7,12 @@
 static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, bool joiners)
 {
 	struct fdom_race race = { .kind = FDOM_RACE_NONE };
-	const bool served = n->serves;
 
 	fdom_storage_left(n, how);
 	if (how == CLU_LEFT_NODE && n->member && !n->external)
 		race = fdom_pair_lost(d, n);
 	n->present = n->yields = n->serves = false;
+	n->v.report = FDOM_REPORT_NONE;
 	n->local->renewal = (struct fdom_renewal){ 0 };
 	fdom_expel_left(d, n, how);
 	d->changed = true;
@@ -26,13 +26,11 @@ static void member_left(struct fdom *d, struct fdom_node *n, enum clu_left how, 
 	if (n->v.state != FDOM_V_NONE) {
 		n->v.gone = n->v.gone || how == CLU_LEFT_NODE;
 		n->local->v.history_ms = 0;
-		n->local->v.served |= served;
 		return;
 	}
 	if (!n->member)
 		return;
 	fdom_victim_add(d, n, how == CLU_LEFT_NODE ? FDOM_R_NODE : FDOM_R_PROCESS, NULL);
-	n->local->v.served = served;
 	fdom_delay_begin(d, n, joiners);
 	fdom_pair_race(d, n, race);
 	if (how == CLU_LEFT_PROCESS) {
@@ -60,6 +58,7 @@ static void member_joined(struct fdom *d, const struct clu_member *m)
 	n->incarnation = m->incarnation;
 	n->local->fitness = CLU_FIT;
 	n->standing = false;
+	n->v.report = FDOM_REPORT_NONE;
 	n->external = false;
 	d->changed = true;
 	if (!m->fresh)
@@ -77,9 +76,8 @@ static void member_joined(struct fdom *d, const struct clu_member *m)
 			fdom_delay_begin(d, n, true);
 		return;
 	}
-	if (!n->v.gone)
-		clu_out_note(d->out, CLU_WARNING, "fdom.stays", fdom_name(d, n->nodeid), "", "victim",
-			"a new fenced started there, but its machine was not restarted", "nodeid=%u", n->nodeid);
+	if (n->v.state != FDOM_V_FENCING && d->domain.proto >= FDOM_PROTO_REPORT)
+		n->local->v.history_ms = d->now_ms + FDOM_HISTORY_MS;
 }
 
 static bool in_view(const struct clu_view *v, uint32_t nodeid)
@@ -88,22 +86,6 @@ static bool in_view(const struct clu_view *v, uint32_t nodeid)
 		if (v->members[i].nodeid == nodeid)
 			return true;
 	return false;
-}
-
-static void came_from_split(struct fdom *d)
-{
-	Hawser__FdomMessage m = HAWSER__FDOM_MESSAGE__INIT;
-
-	clu_out_note(d->out, d->local.stateful ? CLU_CRIT : CLU_NOTICE, "fdom.merged", fdom_name(d, d->self), "", "",
-		d->local.stateful ? "this node was cut off with cluster state of its own; the others will fence it" : "this node joined the others' fence domain; it had done nothing yet", NULL);
-	m.kind = HAWSER__FDOM_KIND__FDOM_HISTORY;
-	m.nodeid = d->self;
-	m.stateful = d->local.stateful;
-	m.boot = d->opt.boot;
-	m.done_us = d->wall_us;
-	fdom_send(d, &m);
-	if (d->local.join.wanted && !d->local.stateful)
-		fdom_send_join(d, 0);
 }
 
 /*
@@ -124,7 +106,7 @@ void fdom_victims_only(struct fdom *d)
 
 		/* One that is back may still say that it had done nothing. */
 		if (!n->present || n->nodeid == d->self || n->local->v.history_ms > d->now_ms ||
-			!fdom_is_killer(d, n->nodeid))
+			n->v.report == FDOM_REPORT_STOPPING || !fdom_is_killer(d, n->nodeid))
 			continue;
 		fdom_expel_aim(d, n);
 		fdom_expel(d, n, "it has to be fenced, and nobody is left in the fence domain to do it");
@@ -181,10 +163,10 @@ void fdom_on_view(struct fdom *d, const struct clu_view *v)
 	if (v->first && d->local.admitted)
 		merged = true; /* a member a second time, without having left: the state was replaced */
 	d->local.admitted = true;
-	if (v->proto < FDOM_PROTO_PROOF)
-		fdom_storage_downgrade(d);
+	if (v->proto < FDOM_PROTO_REPORT)
+		fdom_return_downgrade(d);
 	fdom_master_update(d);
 	fdom_services_view(d, v);
 	if (merged)
-		came_from_split(d);
+		fdom_report_merged(d);
 }

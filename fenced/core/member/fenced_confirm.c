@@ -10,7 +10,7 @@ static bool may_write(const struct fdom *d, const struct fdom_node *n)
 {
 	if (n->local->v.success.how != FDOM_H_NONE || n->v.proof.how == FDOM_H_EXTERNAL)
 		return false;
-	return (n->serves && n->present) || ((n->served || n->local->v.served) && (n->present || d->domain.master));
+	return (n->serves && n->present) || (n->served && (n->present || d->domain.master));
 }
 
 uint32_t fdom_storage_reachable(const struct fdom *d, const struct fdom_node *victim)

@@ -23,12 +23,13 @@ struct fdom_victim_local {
 	struct fdom_delay delay;
 	struct fdom_race race;
 	uint64_t history_ms; /* it is back, new or from another side of a split: until then its word is waited for */
+	uint64_t stopping_ms; /* it is back, and may stop its services until then */
+	uint64_t outage_ms; /* the network has failed, and may bring it back until then */
 	uint64_t expelled_ms; /* until then a kill request may be under way */
 	uint64_t shot_ms; /* when an agent of ours last worked at it */
 	struct fdom_targets switched; /* off, by attempts that failed later */
 	uint64_t seen_ms; /* since when we know it as a victim */
 	bool lease_over; /* we have confirmed its reset */
-	bool served; /* COMPAT: fdom_node.served, for a group below FDOM_PROTO_PROOF */
 	bool cut_off_sent;
 	bool gone_sent;
 	bool begun; /* we sent START, its outcome is not delivered yet */
@@ -84,6 +85,24 @@ struct fdom_absent {
 	uint64_t counted_seq; /* ... the ring he said it in */
 };
 
+/* fenced_self_report.c */
+struct fdom_self_report {
+	bool abandoned; /* fdom_options.abandoned, until this node leaves in order */
+	bool requested; /* this daemon has seen a request to fence its node */
+	bool merged; /* it has given up its state for that of another side */
+	bool under_way;
+	uint64_t merged_ms;
+	uint64_t serving_ms; /* when it last found a service as a victim; 0: never */
+	uint64_t look_ms; /* when it looks again; 0: not planned */
+	uint64_t highest_seq; /* of the states that it has given up */
+};
+
+/* fenced_outage.c */
+struct fdom_outage {
+	uint64_t since_ms; /* most nodes are silent; 0: they are not */
+	uint64_t until_ms; /* a loss before then comes from that silence */
+};
+
 struct fdom_join {
 	bool wanted; /* an operator joined this node */
 	bool due; /* JOIN goes out as soon as it is known who is up */
@@ -135,7 +154,6 @@ struct fdom_pair {
 	enum { FDOM_GIVE_NONE,
 		FDOM_GIVE_SENT,
 		FDOM_GIVE_DELIVERED } give;
-	bool old_peer; /* the last peer spoke a protocol below FDOM_PROTO_SHARED */
 };
 
 /* The services that are active on this node (fenced_services.c). */
@@ -153,9 +171,18 @@ struct fdom_voters {
 		uint32_t nodeid, votes;
 		uint32_t wait_ms; /* 0: it has no watchdog method */
 		uint32_t slow_wait_ms; /* the same, if its watchdog is a slow one */
+		uint32_t arbiter_ms; /* what half of the nodes wait longer */
 	} of[CLU_MAX_NODES];
 	unsigned n;
 	uint32_t votes;
+	bool arbiter; /* qnetd decides between two halves */
+};
+
+/* fenced_arbiter.h */
+struct fdom_arbiter {
+	bool votes; /* FDOM_DEVICE_ARBITER */
+	uint64_t since_ms; /* this side has won without a break; 0: it has not */
+	uint64_t ring_seq, ring_ms; /* the newest ring with quorum, and since when */
 };
 
 enum fdom_loan_state {
@@ -193,11 +220,14 @@ struct fdom_lease {
 	bool unannounced; /* its watchdog is slow, and the others do not know it yet */
 	bool under_way; /* our RENEW */
 	uint64_t changed_ms; /* earlier stamps were sent under other settings */
+	uint64_t rule_ms; /* ... or before the arbiter was added or removed */
+	uint32_t agreed_ms; /* the length of the lease as a majority knows it; 0: none has heard this daemon */
 	uint64_t majority_ms; /* the newest stamp that a majority has acknowledged */
 	uint64_t until_ms; /* the end of the lease */
 	uint64_t renew_ms, feed_ms, arm_ms; /* when each is due */
 	char error[320]; /* why the watchdog could not be armed or fed */
 	struct fdom_loans loans;
+	struct fdom_arbiter arbiter;
 };
 
 struct fdom_local {
@@ -218,6 +248,8 @@ struct fdom_local {
 	Hawser__FencedCheck *check_report; /* the summary of all members' checks; NULL: none yet */
 	struct fdom_ring ring;
 	struct fdom_absent absent;
+	struct fdom_self_report report;
+	struct fdom_outage outage;
 	struct fdom_join join;
 	struct fdom_leave leave;
 	struct fdom_peer peer;

@@ -12,6 +12,7 @@
 #define FDOM_YIELD_MS 15000 /* an agent has ended by then: TERM, 5 s, KILL */
 #define FDOM_HUNG_MS 500 /* what comes this late says that we hung */
 #define FDOM_HISTORY_MS 5000 /* for a node that is back to say what it did meanwhile */
+#define FDOM_STOP_MS 120000 /* for such a node to stop its services */
 
 /* From the command line and cluster.conf. */
 struct fdom_settings {
@@ -72,6 +73,11 @@ void fdom_pair_hung(struct fdom *d, uint64_t hung_ms);
 void fdom_pair_networks(struct fdom *d, const struct fdom_networks *networks);
 uint32_t fdom_pair_weight(const struct fdom *d); /* of a state that has been at work */
 uint32_t fdom_pair_first(const struct fdom *d); /* for the news */
+
+/* fenced_outage.c */
+void fdom_outage_ended(struct fdom *d); /* the lost nodes get time to return */
+void fdom_outage_silence(struct fdom *d, bool most); /* whether most members are silent now */
+void fdom_outage_lost(struct fdom *d, const struct fdom_node *n); /* n has become a victim */
 
 /* fenced_confirm.c */
 uint32_t fdom_storage_reachable(const struct fdom *d, const struct fdom_node *victim); /* such a server; 0 = none */

@@ -7,6 +7,14 @@
 
 #define FDOM_UNSET INT64_MIN
 
+/* What a node may hold that another must not touch. */
+enum fdom_holding {
+	FDOM_HOLDS_SERVICE = 1 << 0,
+	FDOM_HOLDS_LOCKSPACE = 1 << 1, /* of dlmd */
+	FDOM_HOLDS_IMPORT = 1 << 2,
+	FDOM_HOLDS_KERNEL_LOCKS = 1 << 3, /* a cluster mount, a lock space of the kernel, or dlm_controld */
+};
+
 /* From the command line; what is unset comes from cluster.conf, then from the defaults. */
 struct fdom_options {
 	bool clean_start; /* no startup fencing */
@@ -15,6 +23,7 @@ struct fdom_options {
 	int64_t post_fail_delay_s;
 	const char *reset_file; /* takes the reason of a reset by the watchdog; may be NULL */
 	uint64_t boot; /* not 0, and another one after each boot of this machine */
+	bool abandoned; /* an earlier fenced of this boot has ended without leaving the domain */
 	uint32_t services_left; /* by rgmanager's records, so many services may be active here at the start */
 	/*
 	 * Finds the program of an agent, as fenced_program_find() does. The
@@ -29,6 +38,9 @@ struct fdom_options {
 	/* Does a gnbd_serv of this cluster node run, or has a dead one left a write at a disk? NULL: never. */
 	bool (*storage_busy)(void *ctx);
 	void *storage_ctx;
+	/* Looks at the machine, and returns bits of enum fdom_holding. NULL: no stop can be verified. */
+	unsigned (*holdings)(void *ctx);
+	void *holdings_ctx;
 	const char *ping_program; /* fenced_ping; NULL: no address is ever known to be silent */
 	const char *evidence_file; /* keeps what the fence methods said (fenced_evidence.c); may be NULL */
 	const char *loan_file; /* fenced_loan.h; NULL: this node lends its vote to nobody */
@@ -47,6 +59,7 @@ enum fdom_device {
 	FDOM_DEVICE_STALL, /* event. data: for how many ms (uint32_t) corosync has not answered */
 	FDOM_DEVICE_MARK, /* action. id 1: this node has joined the domain; 0: it has left in order */
 	FDOM_DEVICE_NETWORKS, /* event. data: struct fdom_networks */
+	FDOM_DEVICE_ARBITER, /* event. id: 1 while corosync has the vote of qnetd, else 0 */
 };
 
 #define FDOM_JOINED_FILE "fenced.joined" /* in the run-time folder; exists between those two, and outlives fenced */

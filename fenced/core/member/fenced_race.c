@@ -63,9 +63,6 @@ static unsigned order(const struct fdom *d, const struct fdom_node *peer)
 {
 	if (d->local.pair.favoured)
 		return d->local.pair.favoured != d->self;
-	/* A peer of the first release reports no boot, and always fences at once. */
-	if (!peer->boot)
-		return 1;
 	if (d->local.pair.give != FDOM_GIVE_NONE)
 		return d->self < peer->nodeid ? 2 : 3;
 	return d->domain.first != d->self;
@@ -154,7 +151,7 @@ void fdom_pair_networks(struct fdom *d, const struct fdom_networks *networks)
 
 /*
  * The side that loses a merge is fenced. So a node whose "off" may be on its way must win, and else the node with the earlier
- * turn. Earlier releases know two weights: 2 for the node that does not wait, and 1.
+ * turn.
  */
 uint32_t fdom_pair_weight(const struct fdom *d)
 {
@@ -164,8 +161,6 @@ uint32_t fdom_pair_weight(const struct fdom *d)
 
 	if (!d->local.pair.on)
 		return 1;
-	if (d->local.pair.old_peer)
-		return 1 + (racing && !turn && !n->local->v.race.by_file);
 	if (!racing || (n->local->v.shot_ms && d->now_ms < n->local->v.shot_ms + n->local->v.race.lead_ms / 2))
 		return FDOM_TURNS + 1;
 	/* A standby that cannot fence would expel the serving node, and start nothing. So it steps back in its rank. */
@@ -180,7 +175,7 @@ uint32_t fdom_pair_first(const struct fdom *d)
 
 	if (!peer || d->local.pair.favoured || !d->local.pair.delay_s)
 		return 0;
-	return peer->boot ? d->domain.first : peer->nodeid;
+	return d->domain.first;
 }
 
 void fdom_pair_config(struct fdom *d)

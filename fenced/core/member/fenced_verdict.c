@@ -47,10 +47,13 @@ struct fdom_verdict fdom_verdict(const struct fdom *d, const struct fdom_node *n
 		.delay = n->local->v.delay,
 		.passes_on = fdom_passes_on(&d->domain, n),
 		.history_until_ms = n->local->v.history_ms,
+		.stopping_until_ms = n->v.report == FDOM_REPORT_STOPPING ? n->local->v.stopping_ms : 0,
+		.outage_until_ms = n->present ? 0 : n->local->v.outage_ms,
 		.expelled_until_ms = n->local->v.expelled_ms,
 	};
 
-	if (d->local.pair.on) {
+	/* A booting node has met its peer when that reports. */
+	if (d->local.pair.on && (n->local->v.race.kind != FDOM_RACE_BOOT || n->v.report != FDOM_REPORT_BUSY)) {
 		f.race = n->local->v.race;
 		f.peer = d->local.peer.signs;
 	}

@@ -35,6 +35,16 @@ unsigned fdom_victim_count(const struct fdom_domain *dom)
 	return n;
 }
 
+bool fdom_is_harmless(const struct fdom_domain *dom, const struct fdom_node *n)
+{
+	if (!n->present || n->v.state == FDOM_V_NONE)
+		return false;
+	/* COMPAT: release 1.0.0 takes a new daemon for a new boot, and all members must decide alike. */
+	if (dom->proto < FDOM_PROTO_REPORT)
+		return n->v.gone;
+	return n->v.report >= FDOM_REPORT_STOPPED;
+}
+
 uint32_t fdom_next_member(const struct fdom_domain *dom, uint32_t nodeid)
 {
 	uint32_t lowest = 0;
@@ -50,8 +60,7 @@ uint32_t fdom_next_member(const struct fdom_domain *dom, uint32_t nodeid)
 
 bool fdom_passes_on(const struct fdom_domain *dom, const struct fdom_node *n)
 {
-	return dom->proto >= FDOM_PROTO_SHARED && n->v.state == FDOM_V_FAILED && n->v.fencer == dom->master &&
-	       fdom_next_member(dom, dom->master);
+	return n->v.state == FDOM_V_FAILED && n->v.fencer == dom->master && fdom_next_member(dom, dom->master);
 }
 
 uint32_t fdom_yielding(const struct fdom_domain *dom, const struct fdom_node *n)

@@ -8,9 +8,8 @@
 
 #define FDOM_MAX_NODES 128 /* nodes ever seen or configured; a fence domain's historical limit */
 #define FDOM_TEXT 512
-#define FDOM_PROTO_REJOIN 2 /* a node that joins or has returned no longer counts as fenced */
-#define FDOM_PROTO_SHARED 4 /* from this version on, any member fences and checks, and a pair compares its fitness */
-#define FDOM_PROTO_PROOF 4 /* a return and fence_node wait for the storage servers (fenced_storage.c) */
+#define FDOM_PROTO_MIN 4 /* release 1.0.0 */
+#define FDOM_PROTO_REPORT 5 /* a victim that is back is released by its own report; leases count an arbiter */
 
 enum fdom_reason {
 	FDOM_R_NODE, /* its machine or corosync failed */
@@ -31,8 +30,19 @@ enum fdom_how {
 	FDOM_NHOWS
 };
 
+/* What a victim that is back reports of itself (fenced_self_report.c). The numbers are sent between nodes. */
+enum fdom_report {
+	FDOM_REPORT_NONE,
+	FDOM_REPORT_BUSY, /* it has to be fenced */
+	FDOM_REPORT_STOPPING,
+	FDOM_REPORT_STOPPED, /* it holds nothing */
+	FDOM_REPORT_RESTARTED, /* this is not the boot that failed */
+	FDOM_NREPORTS
+};
+
 struct fdom_done {
 	enum fdom_how how;
+	bool stopped; /* MEMBER: by FDOM_REPORT_STOPPED */
 	uint32_t master;
 	uint64_t seq;
 	uint64_t detected_us, started_us, done_us;
@@ -52,7 +62,8 @@ struct fdom_victim {
 	enum fdom_vstate state; /* written by fdom_victim_apply() only */
 	enum fdom_reason reason;
 	uint64_t seq; /* tells one failure of a node from the next */
-	bool gone; /* the whole node left the cluster: a new daemon there means a new start */
+	bool gone; /* the whole node left the cluster, so it may have rebooted */
+	enum fdom_report report; /* of the daemon that is present */
 	struct fdom_proof proof;
 	uint32_t fencer;
 	uint32_t attempts;
@@ -75,12 +86,13 @@ struct fdom_node {
 	bool yields;
 	bool serves; /* disks to other nodes */
 	bool served; /* it was lost as a server, and has neither been fenced nor reported since */
-	uint64_t boot; /* from its last JOIN */
+	uint64_t boot; /* from its last JOIN, or from a REPORT of no restart */
 	uint64_t off_boot; /* the boot that a power device claims to have ended, until the node is heard again */
 	char alarm[320];
 	uint32_t services; /* active there, by its last message; exact only in a pair */
 	uint64_t left; /* beside it: struct clu_services */
 	uint32_t wait_ms; /* what it has promised about its watchdog; 0 = nothing */
+	bool arbitrated; /* by that promise, half of the nodes renew its lease only with the arbiter's vote */
 	struct fdom_victim v;
 	struct fdom_done done;
 	struct fdom_node_local *local; /* never NULL; an incomplete type in this layer */
@@ -108,6 +120,8 @@ extern const char *const fdom_how_names[FDOM_NHOWS];
 
 const struct fdom_node *fdom_domain_find(const struct fdom_domain *dom, uint32_t nodeid); /* NULL when not known */
 unsigned fdom_victim_count(const struct fdom_domain *dom);
+/* The victim is back, and needs no fencing. */
+bool fdom_is_harmless(const struct fdom_domain *dom, const struct fdom_node *n);
 /* By node id, in a circle; 0 = there is no other. */
 uint32_t fdom_next_member(const struct fdom_domain *dom, uint32_t nodeid);
 /* The master has failed at n, and another member is to try. */

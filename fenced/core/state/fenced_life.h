@@ -20,7 +20,7 @@ enum fdom_life_event {
 	FDOM_E_ABORT, /* the master has stopped its attempt, which does not count */
 	FDOM_E_FENCER_LOST,
 	FDOM_E_FENCED, /* by an agent, a watchdog or fence_node, or an operator has confirmed it */
-	FDOM_E_RETURN, /* the node is back after a restart */
+	FDOM_E_RETURN, /* the node is back after a restart or a verified stop */
 	FDOM_NLIFE_EVENTS
 };
 

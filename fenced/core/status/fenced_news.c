@@ -76,6 +76,7 @@ static void news_done(struct news *w, const struct fdom_node *n, char *name)
 	o->detected_us = n->done.detected_us;
 	o->started_us = n->done.started_us;
 	o->standing = n->standing;
+	o->stopped = n->done.stopped;
 }
 
 static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, const struct fdom_node *n,
@@ -100,7 +101,7 @@ static void news_node(const struct fdom *d, struct news *w, uint32_t nodeid, con
 	o->left = n->left;
 	o->storage_stopped = n->local->stopped_serving || (n->member && n->present && !n->serves);
 	o->heard_ms = n->local->heard_ms ? n->local->heard_ms : 1;
-	o->watchdog_ms = n->member || n->v.state != FDOM_V_NONE ? fdom_lease_wait(d, n) : 0;
+	o->watchdog_ms = n->member || n->v.state != FDOM_V_NONE ? fdom_lease_longest_wait(d, n) : 0;
 	o->attempts_ok = n->local->attempts_ok;
 	o->attempts_failed = n->local->attempts_failed;
 	o->alarm = (char *)n->alarm;

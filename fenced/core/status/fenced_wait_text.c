@@ -11,17 +11,19 @@ static unsigned long long seconds_until(const struct fdom *d, uint64_t ms)
 
 static void lease_text(const struct fdom *d, const struct fdom_node *n, struct clu_buf *ret)
 {
-	uint64_t start_ms = fdom_lease_start(d, n);
+	uint64_t end_ms = fdom_lease_end(d, n);
 
-	if (start_ms == CLU_NEVER && fdom_loan_is_held_by(d, n->nodeid))
+	if (end_ms == CLU_NEVER && fdom_loan_is_held_by(d, n->nodeid))
 		clu_buf_str(ret, "it ran on when this node left, and may still be serving with this node's vote; start the cluster "
 				 "there, or confirm that it is off");
-	else if (start_ms == CLU_NEVER)
+	else if (end_ms == CLU_NEVER && d->local.lease.voters.arbiter)
+		clu_buf_str(ret, "its watchdog counts only for a majority of the nodes, or for half of them with the vote of qnetd; "
+				 "see cman_tool status");
+	else if (end_ms == CLU_NEVER)
 		clu_buf_str(ret, "its watchdog counts only while fenced runs on a majority of the nodes, without those that have "
 				 "lent their vote; see fence_tool ls on the others");
 	else
-		clu_buf_printf(ret, "its watchdog has reset it within %llu s",
-			seconds_until(d, start_ms + fdom_lease_wait(d, n)));
+		clu_buf_printf(ret, "its watchdog has reset it within %llu s", seconds_until(d, end_ms));
 	if (n->v.attempts)
 		clu_buf_printf(ret, "; last attempt of the other methods: %s", n->v.text);
 }
@@ -60,7 +62,7 @@ static void attempt_text(const struct fdom *d, const struct fdom_node *n, struct
 	else
 		clu_buf_printf(ret, "%s could not fence it (attempt %u, it tries again for ever): %s", fdom_name(d, v->fencer),
 			v->attempts, v->text);
-	if (v->attempts && (v->reason == FDOM_R_MERGE || v->reason == FDOM_R_PROCESS))
+	if (v->attempts && (v->report == FDOM_REPORT_BUSY || v->reason == FDOM_R_MERGE || v->reason == FDOM_R_PROCESS))
 		clu_buf_printf(ret, "; a reboot of %s also ends the wait", fdom_name(d, n->nodeid));
 }
 
@@ -109,7 +111,10 @@ static void boot_text(const struct fdom *d, const struct fdom_node *n, const str
 		clu_buf_str(ret, "it has no fence method; start the cluster there, or confirm that it is off");
 		return;
 	}
-	if (v->wait == FDOM_WAIT_BOOT && v->at_ms == CLU_NEVER)
+	if (v->wait == FDOM_WAIT_SWITCH)
+		clu_buf_printf(ret, "its fence device says \"off\", which counts in %llu s if none of its addresses answers then",
+			seconds_until(d, v->at_ms));
+	else if (v->wait == FDOM_WAIT_BOOT && v->at_ms == CLU_NEVER)
 		clu_buf_str(ret, "two_node_boot_wait is -1, so this node waits until it joins");
 	else if (v->wait == FDOM_WAIT_BOOT)
 		clu_buf_printf(ret, "two_node_boot_wait: it is fenced in %llu s if none of its addresses answers then",
@@ -161,7 +166,8 @@ void fdom_wait_text(const struct fdom *d, const struct fdom_node *n, struct clu_
 		return;
 	}
 	if (v.wait != FDOM_WAIT_MASTER &&
-		(n->v.state == FDOM_V_FENCING || (n->v.state == FDOM_V_FAILED && v.wait != FDOM_WAIT_QUORUM))) {
+		(n->v.state == FDOM_V_FENCING ||
+			(n->v.state == FDOM_V_FAILED && v.wait != FDOM_WAIT_QUORUM && v.wait != FDOM_WAIT_STOP))) {
 		attempt_text(d, n, ret);
 		return;
 	}
@@ -201,6 +207,15 @@ void fdom_wait_text(const struct fdom *d, const struct fdom_node *n, struct clu_
 		else
 			clu_buf_str(ret, "two_node_delay: in a split that node fences first; its fence devices are being asked");
 		break;
+	case FDOM_WAIT_STOP:
+		clu_buf_printf(ret, "it is back, and stops its services; it rejoins when they have stopped, or is fenced in %llu s",
+			seconds_until(d, v.at_ms));
+		break;
+	case FDOM_WAIT_OUTAGE:
+		clu_buf_printf(ret, "the network has failed: it is fenced within %llu s unless it returns first",
+			seconds_until(d, v.at_ms));
+		break;
+	case FDOM_WAIT_SWITCH:
 	case FDOM_WAIT_BOOT:
 	case FDOM_WAIT_ADDRESSES:
 		boot_text(d, n, &v, ret);

@@ -16,4 +16,7 @@ void sim_watchdog_draw(struct sim_plan *p, uint64_t seed, bool always);
 /* sim_copy_faults.c: a whole plan. n_nodes: 0 for 2, 3 or 5. */
 void sim_copy_faults_draw(struct sim_plan *p, uint64_t seed, unsigned n_nodes);
 
+/* A whole plan: two rooms with qnetd and watchdogs. */
+void sim_room_faults_draw(struct sim_plan *p, uint64_t seed);
+
 #endif

@@ -15,6 +15,7 @@
 #include "sim_copies.h"
 #include "sim_dlm.h"
 #include "sim_qdisk.h"
+#include "sim_qnetd.h"
 #include "sim_requests.h"
 #include "sim_rules.h"
 #include "sim_signs.h"
@@ -278,6 +279,8 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	{ .name = "resource-busy", .args = { SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_resource_busy },
 	/* Drawn for the histories of a pair. */
 	{ .name = "unplug", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_unplug },
+	/* Drawn for the histories of two rooms. */
+	{ .name = "qnetd-cut", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_qnetd_cut },
 };
 
 const unsigned sim_n_fault_kinds = sizeof(sim_fault_kinds) / sizeof(sim_fault_kinds[0]);

@@ -87,12 +87,28 @@ static void add_unplug(struct sim_dice *d, struct sim_plan *p, uint64_t at_us, u
 		add(p, at_us, "unplug", 3 - node, for_us);
 }
 
+/* The peer gets another device while a node is off. The node boots with its old disk, before the switch forwards. */
+static void add_old_disk(struct sim_dice *d, struct sim_plan *p, uint64_t at_us)
+{
+	const unsigned node = some_node(d);
+	const uint64_t boot_us = at_us + 150 * SECOND, heal_us = boot_us + up_to(d, 55);
+
+	add(p, at_us, "leave", node, 1000 * SECOND);
+	add(p, at_us + 100 * SECOND, "mains-off", node, 50 * SECOND);
+	add(p, boot_us - SECOND, "bmc", 3 - node, SIM_SWITCH_FOREIGN);
+	add(p, boot_us - SECOND, "partition", 0, SIM_BIT(2));
+	add(p, heal_us, "bmc", 3 - node, SIM_SWITCH_SLUGGISH);
+	add(p, heal_us, "heal", 0, 0);
+	p->end_us = heal_us + 60 * SECOND;
+}
+
 void sim_pair_faults_draw(struct sim_plan *p, uint64_t seed)
 {
 	enum { SPLIT,
 		DRAINED,
 		STALL,
 		COLD_START,
+		OLD_DISK,
 		N_STORIES } story;
 	struct sim_dice d;
 	uint64_t at_us, for_us;
@@ -107,6 +123,10 @@ void sim_pair_faults_draw(struct sim_plan *p, uint64_t seed)
 	at_us = (sim_dice_chance(&d, 500) ? 60 : 340) * SECOND + up_to(&d, 40);
 	for (unsigned i = 1; i <= 2; i++)
 		add(p, 0, "bmc", i, SIM_SWITCH_SLUGGISH);
+	if (story == OLD_DISK) {
+		add_old_disk(&d, p, at_us);
+		return;
+	}
 	if (story == DRAINED)
 		add_drain(p, at_us - 10 * SECOND, some_node(&d));
 	if (story != STALL || sim_dice_chance(&d, 500))

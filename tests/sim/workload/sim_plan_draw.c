@@ -23,6 +23,10 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	uint64_t at_us;
 
 	*ret = (struct sim_plan){ .seed = seed };
+	if (with & SIM_WITH_ROOMS) {
+		sim_room_faults_draw(ret, seed);
+		return;
+	}
 	if (with & SIM_WITH_PAIR) {
 		sim_pair_faults_draw(ret, seed);
 		return;

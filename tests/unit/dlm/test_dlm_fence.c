@@ -53,9 +53,17 @@ static void another_state_proves_nothing(void **state)
 	assert_int_equal(dlm_fence_judge(&failure, &news), DLM_FENCE_ASK);
 }
 
+static void a_stop_is_no_fencing(void **state)
+{
+	done.detected_us = 999900000;
+	done.stopped = true;
+	assert_int_equal(dlm_fence_judge(&failure, &news), DLM_FENCE_ASK);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup(a_stop_is_no_fencing, fenced_long_ago),
 		cmocka_unit_test_setup(asks_waits_and_ends, fenced_long_ago),
 		cmocka_unit_test_setup(a_node_that_is_off_counts_with_quorum, fenced_long_ago),
 		cmocka_unit_test_setup(a_node_that_is_back_is_left_alone, fenced_long_ago),

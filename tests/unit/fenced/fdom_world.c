@@ -282,10 +282,11 @@ void fw_start_daemon(struct fw_world *w, uint32_t id)
 	n->exited = n->fatal = false;
 	n->incarnation = ++w->next_incarnation;
 	w->opt.boot = n->boot;
+	w->opt.holdings_ctx = n;
 	n->d = fdom_new(&w->opt);
 	if (w->opt.loan_file && *n->stored)
 		assert_true(fdom_remember_loans(n->d, n->stored));
-	n->g = clu_group_new(&host, id, n->incarnation, 1, w->proto ? w->proto : 1);
+	n->g = clu_group_new(&host, id, n->incarnation, fdom_ops.proto_min, w->proto ? w->proto : fdom_ops.proto_max);
 	ev.u.start = (struct clu_start){ .nodeid = id, .node_name = "x", .incarnation = n->incarnation };
 	fw_feed(n, &ev);
 	if (w->conf) {

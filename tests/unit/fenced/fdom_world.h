@@ -77,7 +77,7 @@ struct fw_world {
 	uint32_t services;			/* ... and of the services on their node */
 	uint64_t left;
 	enum clu_fitness fitness;
-	uint32_t proto;				/* the highest version of daemons that start now; 0 = 1 */
+	uint32_t proto;				/* the highest version of daemons that start now; 0 = the newest */
 	unsigned deliveries;			/* n + 1: after n more messages each node hears only itself; 0: no such limit */
 	enum clu_left how[FW_NODES + 1];	/* how a node that vanishes now is reported */
 	unsigned votes_needed;

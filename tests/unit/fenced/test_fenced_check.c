@@ -6,7 +6,6 @@
 #include <string.h>
 
 static struct fw_world w;
-static uint32_t proto;
 
 static bool has_metadata(const char *path)
 {
@@ -34,7 +33,6 @@ static void start_unproven(const char *devices, const char *agent)
 	fw_init(&w, 3, "");
 	w.opt.no_scheduled_check = false;
 	configure(devices, agent);
-	w.proto = proto;
 	w.opt.has_metadata = has_metadata;
 	fw_all_join(&w);
 }
@@ -64,16 +62,25 @@ static const Hawser__FencedCheckedMethod *of_n3(uint32_t at)
 	return w.n[at].d->local.check_report->methods[2];
 }
 
+static void answer_check(uint32_t at, int code_of_n3)
+{
+	for (uint32_t id = 1; id <= 3; id++)
+		fw_child_end(&w, at, id, id == 3 ? code_of_n3 : 0, "no route");
+}
+
 static void test_a_failure_reaches_all_and_ends_with_the_repair(void **state)
 {
 	start("<device name='d' port='3'/>", "fence_apc");
 	check_up_to_n3();
 	fw_child_end(&w, 1, 3, 1, "ERROR: no route\nERROR: Please use '-h' for usage");
-	assert_int_equal(w.n[2].n_child, 0);
+	answer_check(2, 1);
+	answer_check(3, 1);
 	assert_true(of_n3(2)->failed);
-	assert_string_equal(of_n3(2)->why, "device d port 3: exit code 1: no route");
+	assert_string_equal(of_n3(2)->why, "from n1: device d port 3: exit code 1: no route");
 	check_up_to_n3();
 	fw_child_end(&w, 1, 3, 0, "");
+	answer_check(2, 0);
+	answer_check(3, 0);
 	assert_false(of_n3(2)->failed);
 	fw_advance(&w, 999000);
 	assert_null(fw_child(&w, 1, 1));
@@ -172,18 +179,6 @@ static void test_a_fencing_waits_for_the_metadata(void **state)
 	fw_pump(&w);
 	assert_non_null(strstr(fw_child(&w, 1, 3)->input, "action=off\n"));
 	fw_done(&w);
-}
-
-static int with_the_newest_protocol(void **state)
-{
-	proto = FDOM_PROTO_SHARED;
-	return 0;
-}
-
-static void answer_check(uint32_t at, int code_of_n3)
-{
-	for (uint32_t id = 1; id <= 3; id++)
-		fw_child_end(&w, at, id, id == 3 ? code_of_n3 : 0, "no route");
 }
 
 static void test_each_member_checks_in_turn(void **state)
@@ -378,12 +373,12 @@ int main(void)
 		cmocka_unit_test(test_a_watchdog_that_is_not_armed),
 		cmocka_unit_test(test_a_fencing_ends_the_check),
 		cmocka_unit_test(test_a_fencing_waits_for_the_metadata),
-		cmocka_unit_test_setup(test_each_member_checks_in_turn, with_the_newest_protocol),
-		cmocka_unit_test_setup(test_the_next_member_tries_when_the_master_fails, with_the_newest_protocol),
-		cmocka_unit_test_setup(test_what_was_off_is_not_switched_on, with_the_newest_protocol),
-		cmocka_unit_test_setup(test_a_device_that_called_the_running_node_off_has_to_switch, with_the_newest_protocol),
-		cmocka_unit_test_setup(test_a_device_that_called_the_running_node_off_gets_no_reboot, with_the_newest_protocol),
-		cmocka_unit_test_setup(test_a_new_target_is_checked_at_once, with_the_newest_protocol),
+		cmocka_unit_test(test_each_member_checks_in_turn),
+		cmocka_unit_test(test_the_next_member_tries_when_the_master_fails),
+		cmocka_unit_test(test_what_was_off_is_not_switched_on),
+		cmocka_unit_test(test_a_device_that_called_the_running_node_off_has_to_switch),
+		cmocka_unit_test(test_a_device_that_called_the_running_node_off_gets_no_reboot),
+		cmocka_unit_test(test_a_new_target_is_checked_at_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

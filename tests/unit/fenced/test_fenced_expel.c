@@ -111,21 +111,15 @@ static void test_no_kill_request_follows_a_quick_reboot(void **state)
 /* Lock spaces wait for a member that stands as fenced, and dlm_fence would take its next failure for fenced. */
 static void test_a_node_that_joins_after_a_quick_reboot_is_back(void **state)
 {
-	for (uint32_t proto = 1; proto <= 2; proto++) {
-		fw_three(&w, FW_DEFAULTS);
-		fw_kill_daemon(&w, 3);
-		w.n[3].boot++;
-		fw_change(&w);
-		fw_start_daemon(&w, 3);
-		for (unsigned i = 1; i <= 3; i++)
-			w.n[i].d->domain.proto = proto;
-		assert_int_equal(fw_ask(&w, 1, "ack", 3, true), 0);
-		assert_true(fw_last(&w, 2, 3)->standing);
-		assert_int_equal(fw_ask(&w, 3, "join", 0, true), 0);
-		/* Beside members of version 1 the state stays as they have it. */
-		assert_int_equal(fw_last(&w, 2, 3)->standing, proto == 1);
-		fw_done(&w);
-	}
+	fw_three(&w, FW_DEFAULTS);
+	fw_kill_daemon(&w, 3);
+	w.n[3].boot++;
+	fw_change(&w);
+	fw_start_daemon(&w, 3);
+	assert_int_equal(fw_ask(&w, 1, "ack", 3, true), 0);
+	assert_int_equal(fw_ask(&w, 3, "join", 0, true), 0);
+	assert_false(fw_last(&w, 2, 3)->standing);
+	fw_done(&w);
 }
 
 /* corosync reports the members of a group before the ring that has brought them. */

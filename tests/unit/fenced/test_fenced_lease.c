@@ -9,6 +9,7 @@
 #define LEASE_MS 20000
 #define WAIT_MS 36210 /* (20 s + 3 x 5 s + 0.5 s) x 1.02 */
 #define SLOW_WAIT_MS 51510 /* (20 s + 3 x 10 s + 0.5 s) x 1.02 */
+#define HALF_WAIT_MS 97410 /* (26 s + 39 s + 3 x 10 s + 0.5 s) x 1.02 */
 #define DOG "<method name='w'><device name='dog'/></method>"
 #define BMC "<method name='b'><device name='bmc'/></method>"
 
@@ -350,7 +351,8 @@ static void test_unsafe_settings_are_flaws(void **state)
 		{ 2, "", DOG, "", "three or more" },
 		{ 3, "<cman expected_votes='1'/>", DOG, "", "expected_votes" },
 		{ 3, "<cman last_man_standing='yes'/>", DOG, "", "last_man_standing" },
-		{ 4, "<qdevice host='q'/>", DOG, "", "<qdevice>" },
+		{ 4, "<qdevice host='q' algorithm='lms'/>", DOG, "", "lms" },
+		{ 2, "<qdevice host='q'/>", DOG, "lease='24'", "from 25 to" },
 		{ 3, "<quorumd label='q'/>", DOG, "", "<quorumd>" },
 		{ 3, "", DOG, "lease='14'", "from 15 to" },
 		{ 3, "", DOG, "lease='soon'", "from 15 to" },
@@ -371,9 +373,86 @@ static void test_unsafe_settings_are_flaws(void **state)
 	}
 }
 
+static void vote(uint32_t id, bool cast)
+{
+	fw_event(&w, id, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device = { .what = FDOM_DEVICE_ARBITER, .id = cast } });
+}
+
+/* Both sides have quorum, as if it was lowered by hand. Only n1 has the vote. */
+static void split_rooms(void)
+{
+	fw_init(&w, 2, "");
+	w.votes_needed = 1;
+	configure("<qdevice host='q'/>", DOG, "");
+	fw_all_join(&w);
+	fw_advance(&w, 2000);
+	answer_arm(1, "");
+	answer_arm(2, "");
+	fw_advance(&w, 60000);
+	vote(1, true);
+	fw_side(&w, 2, 1);
+	fw_change(&w);
+}
+
+static void test_only_the_half_with_the_vote_feeds_and_fences(void **state)
+{
+	split_rooms();
+	expect_fenced_after(2, HALF_WAIT_MS);
+	assert_false(fw_noted(&w, 1, "starving"));
+	assert_true(fw_noted(&w, 2, "starving"));
+	assert_non_null(strstr(fw_victim(&w, 2, 1)->why, "vote of qnetd"));
+	fw_done(&w);
+}
+
+static void test_a_break_in_the_vote_begins_the_wait_anew(void **state)
+{
+	split_rooms();
+	fw_advance(&w, 50000);
+	vote(1, false);
+	vote(1, true);
+	expect_fenced_after(2, HALF_WAIT_MS);
+	fw_done(&w);
+}
+
+static void test_a_late_vote_renews_no_lease(void **state)
+{
+	split_rooms();
+	fw_advance(&w, 14000);
+	vote(2, true);
+	fw_advance(&w, 60000);
+	assert_true(w.n[2].fed_ms + 35000 <= w.now_ms);
+	fw_done(&w);
+}
+
+static void test_the_last_node_gets_a_lease_from_the_operator(void **state)
+{
+	fw_init(&w, 3, "");
+	w.votes_needed = 1;
+	configure("", DOG, "");
+	fw_start(&w, 1);
+	assert_int_equal(fw_ask(&w, 1, "join", 0, true), 0);
+	for (uint32_t id = 2; id <= 3; id++) {
+		assert_false(w.n[1].armed);
+		assert_int_equal(fw_ask(&w, 1, "ack", id, true), 0);
+		fw_advance(&w, 2000);
+	}
+	answer_arm(1, "");
+	fw_advance(&w, 2 * LEASE_MS);
+	assert_false(w.n[1].news->counting);
+	w.votes_needed = 2;
+	fw_change(&w);
+	fw_advance(&w, 2 * LEASE_MS);
+	assert_true(fw_noted(&w, 1, "starving"));
+	fw_done(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_only_the_half_with_the_vote_feeds_and_fences),
+		cmocka_unit_test(test_a_break_in_the_vote_begins_the_wait_anew),
+		cmocka_unit_test(test_a_late_vote_renews_no_lease),
+		cmocka_unit_test(test_the_last_node_gets_a_lease_from_the_operator),
 		cmocka_unit_test(test_a_minority_starves_and_the_majority_feeds_on),
 		cmocka_unit_test(test_the_wait_ends_a_run_at_a_dead_bmc),
 		cmocka_unit_test(test_the_wait_starts_again_with_a_new_majority),

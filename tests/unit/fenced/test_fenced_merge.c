@@ -89,8 +89,8 @@ static void test_dirty_merge_stays_victim(void **state)
 	assert_int_equal(w.n[3].killed_node, 3);
 	assert_true(fw_noted(&w, 3, "fdom.merged"));
 	fw_advance(&w, 30000);
-	assert_non_null(fw_child(&w, 1, 3));
-	fw_child_end(&w, 1, 3, 0, "");
+	assert_non_null(fw_child(&w, 2, 3));
+	fw_child_end(&w, 2, 3, 0, "");
 	assert_null(fw_victim(&w, 2, 3));
 	fw_done(&w);
 }
@@ -194,6 +194,7 @@ static void test_victim_that_left_the_configuration(void **state)
 	assert_int_equal(clu_conf_parse(two, strlen(two), "t", &conf, &errs), 0);
 	ev.u.config = (struct clu_config){ .conf = conf, .version = 2 };
 	fw_event(&w, 1, &ev);
+	fw_event(&w, 2, &ev);
 	fw_pump(&w);
 	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "not in cluster.conf"));
 	/* the name in the remedy is one that the daemon takes */

@@ -27,7 +27,6 @@ static void init_behind(const char *before, const char *daemon, const char *devi
 	fw_configure(&w, xml);
 	w.votes_needed = 1;
 	w.lax = true;
-	w.proto = FDOM_PROTO_SHARED;
 	w.opt.ping_program = FW_PING;
 }
 
@@ -118,22 +117,6 @@ static void test_a_delay_of_a_backup_method_lengthens_the_wait(void **state)
 	expect_split(0, DELAY_MS + 20000);
 }
 
-static void test_a_peer_of_an_earlier_release_fences_first(void **state)
-{
-	init("", "", "");
-	fw_start(&w, 1);
-	w.n[2].up = true;
-	fw_start_daemon(&w, 2); /* reports no boot */
-	assert_int_equal(fw_ask(&w, 1, "join", 0, true), 0);
-	assert_int_equal(fw_ask(&w, 2, "join", 0, true), 0);
-	fw_crash(&w, 2);
-	fw_advance(&w, DELAY_MS - 1);
-	assert_int_equal(fw_started(&w, 1, 2), 0);
-	fw_advance(&w, 1);
-	assert_int_equal(fw_started(&w, 1, 2), 1);
-	fw_done(&w);
-}
-
 /* The services move there and back, and the network splits after each number of messages. */
 static void test_a_split_within_a_handover_has_one_winner(void **state)
 {
@@ -220,18 +203,6 @@ static void test_an_operator_may_fence_only_in_a_turn_of_the_node(void **state)
 		fw_advance(&w, DELAY_MS / 2);
 	}
 	fw_done(&w);
-}
-
-/* The two would hand the right back and forth for ever. */
-static void test_fitness_moves_no_right_to_an_earlier_release(void **state)
-{
-	init("", "", "");
-	w.proto = 2;
-	fw_all_join(&w);
-	report(2, CLU_FIT, 1);
-	report(1, CLU_UNAVAILABLE, 0);
-	assert_int_equal(w.n[1].news->first, 1);
-	expect_split(CLU_NEVER, DELAY_MS);
 }
 
 static void test_a_node_that_stalled_loses_the_merge(void **state)
@@ -415,6 +386,16 @@ static void test_a_node_that_boots_fences_only_a_silent_peer_and_leaves_it_off(v
 	fw_done(&w);
 }
 
+static void test_a_peer_whose_fenced_died_is_not_waited_for(void **state)
+{
+	boot_alone("", "two_node_boot_wait='-1'");
+	w.opt.abandoned = true;
+	fw_start(&w, 2);
+	pass(1, 7, 0);
+	assert_true(runs(1, "action=off"));
+	fw_done(&w);
+}
+
 static void test_the_file_sets_the_boot_wait(void **state)
 {
 	boot_alone("", "two_node_boot_wait='-1'");
@@ -444,7 +425,14 @@ static void test_a_node_starts_alone_if_a_proven_device_says_off(void **state)
 	assert_int_equal(fw_ask(&w, 1, "join", 0, true), 0);
 	pass(1, 20, 0);
 	assert_false(runs(1, "action=off"));
-	pass(1, 6, 2);
+	pass(1, 39, 2);
+	assert_true(!runs(1, "action=off") && !fw_child(&w, 1, 0));
+	assert_non_null(strstr(fw_victim(&w, 1, 2)->why, "which counts in 1 s"));
+	pass(1, 2, 2);
+	fw_child_end(&w, 1, 0, 0, "192.0.2.1 answers\n");
+	pass(1, 8, 2);
+	assert_false(runs(1, "action=off"));
+	fw_child_end(&w, 1, 0, 2, "no address answers\n");
 	assert_true(runs(1, "action=off"));
 	assert_false(fdom_remember(w.n[1].d, "hawser devices 1\n12 o"));
 	fw_done(&w);
@@ -458,13 +446,11 @@ int main(void)
 		cmocka_unit_test(test_a_delay_in_the_file_decides_unless_both_are_equal),
 		cmocka_unit_test(test_a_delay_behind_kdump_decides),
 		cmocka_unit_test(test_a_delay_of_a_backup_method_lengthens_the_wait),
-		cmocka_unit_test(test_a_peer_of_an_earlier_release_fences_first),
 		cmocka_unit_test(test_a_split_within_a_handover_has_one_winner),
 		cmocka_unit_test(test_the_first_keeps_its_state_when_the_split_heals),
 		cmocka_unit_test(test_a_standby_that_cannot_fence_loses_the_merge),
 		cmocka_unit_test(test_an_unfit_node_fences_later_but_does),
 		cmocka_unit_test(test_an_operator_may_fence_only_in_a_turn_of_the_node),
-		cmocka_unit_test(test_fitness_moves_no_right_to_an_earlier_release),
 		cmocka_unit_test(test_a_node_that_stalled_loses_the_merge),
 		cmocka_unit_test(test_retries_stay_in_their_turns),
 		cmocka_unit_test(test_an_outage_of_the_devices_does_not_use_up_the_lead),
@@ -472,6 +458,7 @@ int main(void)
 		cmocka_unit_test(test_only_the_link_to_the_clients_costs_the_lead),
 		cmocka_unit_test(test_a_link_that_has_just_returned_counts_as_lost),
 		cmocka_unit_test(test_the_return_of_the_switch_ends_the_longer_wait),
+		cmocka_unit_test(test_a_peer_whose_fenced_died_is_not_waited_for),
 		cmocka_unit_test(test_the_file_sets_the_boot_wait),
 		cmocka_unit_test(test_a_node_starts_alone_if_a_proven_device_says_off),
 	};

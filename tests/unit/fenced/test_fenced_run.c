@@ -26,6 +26,13 @@ static void start(const char *fence_of_n3, const char *devices)
 	fw_all_join(&w);
 }
 
+/* A master that has failed hands over to the next member. Without one, n1 tries again. */
+static void leave_up_to(uint32_t last)
+{
+	for (uint32_t id = 2; id <= last; id++)
+		assert_int_equal(fw_ask(&w, id, "leave", 0, true), 0);
+}
+
 static void test_second_method_after_the_first(void **state)
 {
 	start(NULL, NULL);
@@ -45,6 +52,7 @@ static void test_failure_is_known_everywhere_and_retried(void **state)
 
 	start(NULL, NULL);
 	w.agent = FW_FAIL;
+	leave_up_to(2);
 	fw_crash(&w, 3);
 	v = fw_victim(&w, 2, 3);
 	assert_string_equal(v->state, "failed");
@@ -75,10 +83,10 @@ static void test_new_master_does_not_wait_for_old_pauses(void **state)
 	w.agent = FW_FAIL;
 	fw_crash(&w, 5);
 	fw_advance(&w, 20000);
-	assert_int_equal(fw_started(&w, 2, 5), 0);
+	assert_int_equal(w.n[1].news->master, 2);
 	w.agent = FW_HANG;
-	fw_crash(&w, 1);
-	assert_non_null(fw_child(&w, 2, 5));
+	fw_crash(&w, 2);
+	assert_non_null(fw_child(&w, 1, 5));
 	fw_done(&w);
 }
 
@@ -121,6 +129,7 @@ static void test_every_device_must_succeed(void **state)
 		"<method name='2'><device name='c'/></method></fence>",
 		"<fencedevice name='a' agent='fence_a'/><fencedevice name='b' agent='fence_b'/>"
 		"<fencedevice name='c' agent='fence_c'/>");
+	leave_up_to(2);
 	fw_crash(&w, 3);
 	assert_string_equal(fw_child(&w, 1, 3)->agent, "/agents/fence_a");
 	fw_child_end(&w, 1, 3, 0, "");
@@ -254,6 +263,7 @@ static void test_method_that_fails_half_way(void **state)
 		"<method name='2'><device name='c' action='off'/></method></fence>",
 		"<fencedevice name='a' agent='fence_apc'/><fencedevice name='b' agent='fence_wti'/>"
 		"<fencedevice name='c' agent='fence_ilo'/>");
+	leave_up_to(2);
 	fw_crash(&w, 3);
 	for (int code = 1; code >= 0; code--) {
 		fw_child_end(&w, 1, 3, 0, "");
@@ -405,6 +415,7 @@ static void test_one_device_in_the_second_method(void **state)
 static void test_one_device_one_victim_at_a_time(void **state)
 {
 	start_on_one_device();
+	leave_up_to(3);
 	fw_crash(&w, 5);
 	fw_crash(&w, 4);
 	assert_non_null(fw_child(&w, 1, 5));
@@ -427,6 +438,7 @@ static void test_one_device_serves_who_was_tried_least(void **state)
 	w.agent = FW_HANG;
 	w.votes_needed = 2;
 	w.no_quorum_event = true;
+	leave_up_to(2);
 	fw_crash(&w, 3);
 	fw_crash(&w, 4);
 	fw_crash(&w, 5);

@@ -49,10 +49,9 @@ static int the_victim_crashes(void **state)
 	return 0;
 }
 
-static int all_speak_of_proofs(void **state)
+static int fencing_is_delayed(void **state)
 {
 	fw_init(&w, 5, "post_fail_delay='30'");
-	w.proto = FDOM_PROTO_PROOF;
 	fw_all_join(&w);
 	report(0, 0);
 	return 0;
@@ -154,8 +153,6 @@ static void a_node_that_was_seen_after_its_fencing_is_fenced_again(void **state)
 {
 	uint64_t fenced_ms;
 
-	for (uint32_t i = 1; i < VICTIM; i++)
-		w.n[i].d->domain.proto = 2;
 	power_is_off_and_the_server_is_waited_for();
 	cut_off(VICTIM);
 	fenced_ms = w.now_ms;
@@ -328,19 +325,8 @@ static void an_operator_overrides_a_proof(void **state)
 	is_released_as("override");
 }
 
-static void a_member_of_an_earlier_release_ends_the_wait_on_all(void **state)
-{
-	assert_int_equal(fw_ask(&w, 4, "leave", 0, true), 0);
-	fw_crash(&w, 4);
-	the_victim_reboots();
-	w.proto = 2;
-	fw_start(&w, 4);
-	is_released_as("member");
-	assert_null(fw_victim(&w, 4, VICTIM));
-}
-
 #define CASE(name) cmocka_unit_test_setup_teardown(name, the_victim_crashes, end)
-#define PROOF(name) cmocka_unit_test_setup_teardown(name, all_speak_of_proofs, end)
+#define PROOF(name) cmocka_unit_test_setup_teardown(name, fencing_is_delayed, end)
 
 int main(void)
 {
@@ -363,7 +349,6 @@ int main(void)
 		PROOF(a_victim_that_reboots_alone_is_not_left_marked_as_fenced),
 		PROOF(fence_node_ends_the_agent_but_not_the_wait),
 		PROOF(an_operator_overrides_a_proof),
-		PROOF(a_member_of_an_earlier_release_ends_the_wait_on_all),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The ports of a switch that has rebooted come up one after the other, and the first majority would fence the rest. So lost nodes
+ * get time to return where the network is known to have failed. A crash gives no such evidence, and is fenced at once.
+ */
+#include "fenced_member.h"
+
+#define RETURN_MS 30000 /* the spanning tree protocol keeps a port blocked for that long */
+#define SILENCE_MS 2000 /* a living node may seem silent for a moment */
+
+void fdom_outage_ended(struct fdom *d)
+{
+	for (const struct fdom_node *n = d->domain.nodes; n < d->domain.nodes + d->domain.n_nodes; n++)
+		if (n->v.state == FDOM_V_WAITING && n->v.reason == FDOM_R_NODE && !n->v.fencer && !n->present)
+			n->local->v.outage_ms = d->now_ms + RETURN_MS;
+}
+
+static bool has_lasted(const struct fdom *d)
+{
+	return d->local.outage.since_ms && d->now_ms >= d->local.outage.since_ms + SILENCE_MS;
+}
+
+/* An outage that ends while corosync forms its ring costs the first majority no quorum. Only the silence shows it. */
+void fdom_outage_silence(struct fdom *d, bool most)
+{
+	struct fdom_outage *o = &d->local.outage;
+
+	if (most && !d->settings.alone && d->local.ring.quorate) {
+		o->since_ms = o->since_ms ? o->since_ms : d->now_ms;
+		return;
+	}
+	if (has_lasted(d))
+		o->until_ms = d->now_ms + 3 * (uint64_t)d->local.pair.token_ms;
+	o->since_ms = 0;
+}
+
+void fdom_outage_lost(struct fdom *d, const struct fdom_node *n)
+{
+	if (n->v.reason == FDOM_R_NODE && (has_lasted(d) || d->now_ms < d->local.outage.until_ms))
+		n->local->v.outage_ms = d->now_ms + RETURN_MS;
+}

@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A victim that is back: only its own report of a new boot or of a stop releases it. */
+#include <string.h>
+
+#include "fdom_world.h"
+
+static struct fw_world w;
+static unsigned held[FW_NODES + 1];
+
+static unsigned holdings(void *ctx)
+{
+	return held[((struct fw_node *)ctx)->id];
+}
+
+static void begin(unsigned nodes, uint32_t proto)
+{
+	memset(held, 0, sizeof(held));
+	fw_init(&w, nodes, FW_DEFAULTS);
+	w.opt.holdings = holdings;
+	w.proto = proto;
+	fw_all_join(&w);
+	for (uint32_t id = 1; id <= nodes; id++)
+		(void)fw_ask(&w, id, "hold", 0, true);
+}
+
+/* The nodes up to `last` hear each other, and each of the others is alone. */
+static void connect_up_to(uint32_t last)
+{
+	for (uint32_t id = 1; id <= w.count; id++)
+		fw_side(&w, id, id <= last ? 0 : (int)id);
+	fw_change(&w);
+}
+
+static void outage(void)
+{
+	connect_up_to(1);
+	fw_advance(&w, 14000);
+	connect_up_to(w.count);
+}
+
+static void expect_all_back(void)
+{
+	fw_advance(&w, 200000);
+	for (uint32_t id = 1; id <= w.count; id++) {
+		assert_int_equal(w.n[id].news->n_members, w.count);
+		assert_int_equal(w.n[id].n_child, 0);
+		assert_int_equal(w.n[id].killed_node, 0);
+	}
+}
+
+static void test_stopped_nodes_rejoin(void **state)
+{
+	begin(5, 0);
+	for (unsigned i = 0; i < 20; i++) {
+		connect_up_to(1);
+		for (uint32_t last = 2; last <= 5; last++) {
+			fw_advance(&w, 1500 * i);
+			connect_up_to(last);
+		}
+		expect_all_back();
+	}
+	assert_string_equal(fw_last(&w, 1, 5)->how, "member");
+	assert_true(fw_last(&w, 1, 5)->stopped);
+	fw_done(&w);
+}
+
+static void test_a_node_that_stays_away_is_fenced(void **state)
+{
+	begin(3, 0);
+	connect_up_to(1);
+	connect_up_to(2);
+	fw_advance(&w, 29999);
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "the network has failed"));
+	fw_advance(&w, 1);
+	assert_non_null(fw_child(&w, 1, 3));
+	fw_done(&w);
+}
+
+static void test_silence_shows_an_outage_that_cost_no_quorum(void **state)
+{
+	static const uint32_t silent[] = { 2, 3 };
+
+	for (unsigned ms = 500; ms <= 4000; ms += 3500) {
+		struct clu_event ev = { .type = CLU_EV_DEVICE };
+
+		begin(3, 0);
+		ev.u.device = (struct clu_device){ .what = FDOM_DEVICE_SILENT, .data = silent, .len = sizeof(silent) };
+		fw_event(&w, 1, &ev);
+		fw_advance(&w, ms);
+		ev.u.device.len = 0;
+		fw_event(&w, 1, &ev);
+		connect_up_to(2);
+		assert_int_equal(fw_started(&w, 1, 3), ms == 500);
+		fw_done(&w);
+	}
+}
+
+static void test_locks_and_imports_are_fenced_at_once(void **state)
+{
+	for (unsigned what = FDOM_HOLDS_LOCKSPACE; what <= FDOM_HOLDS_KERNEL_LOCKS; what *= 2) {
+		begin(3, 0);
+		held[3] = what;
+		outage();
+		assert_null(fw_victim(&w, 1, 2));
+		assert_non_null(fw_child(&w, 1, 3));
+		fw_done(&w);
+	}
+}
+
+static void test_a_slow_stop_is_waited_for(void **state)
+{
+	begin(3, 0);
+	held[3] = FDOM_HOLDS_SERVICE;
+	outage();
+	fw_advance(&w, FDOM_STOP_MS - 1000);
+	assert_non_null(strstr(fw_victim(&w, 1, 3)->why, "stops its services"));
+	held[3] = 0;
+	expect_all_back();
+	held[3] = FDOM_HOLDS_SERVICE;
+	outage();
+	fw_advance(&w, FDOM_STOP_MS);
+	assert_non_null(fw_child(&w, 1, 3));
+	fw_done(&w);
+}
+
+static void test_a_frozen_service_is_not_waited_for(void **state)
+{
+	begin(3, 0);
+	w.services = w.left = 1;
+	assert_int_equal(fw_ask(&w, 3, "services", 0, true), 0);
+	outage();
+	assert_non_null(fw_child(&w, 1, 3));
+	fw_done(&w);
+}
+
+static void test_a_new_corosync_is_no_new_boot(void **state)
+{
+	begin(3, 0);
+	w.agent = FW_FAIL;
+	held[3] = FDOM_HOLDS_SERVICE;
+	fw_crash(&w, 3);
+	w.n[3].up = true;
+	fw_start_daemon(&w, 3);
+	fw_advance(&w, 5000);
+	assert_non_null(fw_victim(&w, 1, 3));
+	fw_crash(&w, 3);
+	fw_start(&w, 3);
+	assert_null(fw_victim(&w, 1, 3));
+	assert_false(fw_last(&w, 1, 3)->stopped);
+	fw_done(&w);
+}
+
+static void test_a_new_boot_that_has_worked_elsewhere_must_stop(void **state)
+{
+	begin(3, 0);
+	w.agent = FW_FAIL;
+	fw_crash(&w, 3);
+	held[3] = FDOM_HOLDS_SERVICE;
+	w.opt.abandoned = true;
+	fw_start(&w, 3);
+	assert_non_null(fw_victim(&w, 1, 3));
+	held[3] = 0;
+	fw_advance(&w, 1000);
+	assert_true(fw_last(&w, 1, 3)->stopped);
+	fw_done(&w);
+}
+
+static void test_a_stop_undoes_no_request_and_no_fencing(void **state)
+{
+	begin(5, 0);
+	connect_up_to(4);
+	fw_child_end(&w, 1, 5, 0, "");
+	w.agent = FW_FAIL;
+	assert_int_equal(fw_ask(&w, 1, "victim", 4, true), 0);
+	connect_up_to(5);
+	fw_advance(&w, 5000);
+	assert_non_null(fw_victim(&w, 1, 4));
+	assert_non_null(fw_victim(&w, 1, 5));
+	fw_done(&w);
+}
+
+static void test_numbers_grow_for_the_side_that_loses(void **state)
+{
+	begin(3, 0);
+	connect_up_to(1);
+	w.n[3].d->domain.seq = 100;
+	connect_up_to(3);
+	assert_true(fw_last(&w, 3, 3)->seq > 100);
+	fw_done(&w);
+}
+
+/* corosync tells of the joins before it tells the new ring's id and nodes. */
+static void test_an_old_list_of_nodes_releases_nobody(void **state)
+{
+	for (uint32_t proto = FDOM_PROTO_MIN; proto <= FDOM_PROTO_REPORT; proto++) {
+		begin(3, proto);
+		held[2] = held[3] = FDOM_HOLDS_KERNEL_LOCKS;
+		connect_up_to(1);
+		w.ring -= 4;
+		w.no_quorum_event = true;
+		connect_up_to(3);
+		assert_null(fw_last(&w, 1, 2));
+		assert_null(fw_last(&w, 1, 3));
+		fw_done(&w);
+	}
+}
+
+static void test_the_previous_release_knows_only_restarts(void **state)
+{
+	begin(3, FDOM_PROTO_MIN);
+	w.agent = FW_FAIL;
+	outage();
+	assert_non_null(fw_victim(&w, 1, 3));
+	fw_crash(&w, 3);
+	w.proto = 0;
+	fw_start(&w, 3);
+	assert_null(fw_victim(&w, 1, 3));
+	fw_done(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_stopped_nodes_rejoin),
+		cmocka_unit_test(test_a_node_that_stays_away_is_fenced),
+		cmocka_unit_test(test_silence_shows_an_outage_that_cost_no_quorum),
+		cmocka_unit_test(test_locks_and_imports_are_fenced_at_once),
+		cmocka_unit_test(test_a_slow_stop_is_waited_for),
+		cmocka_unit_test(test_a_frozen_service_is_not_waited_for),
+		cmocka_unit_test(test_a_new_corosync_is_no_new_boot),
+		cmocka_unit_test(test_a_new_boot_that_has_worked_elsewhere_must_stop),
+		cmocka_unit_test(test_a_stop_undoes_no_request_and_no_fencing),
+		cmocka_unit_test(test_numbers_grow_for_the_side_that_loses),
+		cmocka_unit_test(test_an_old_list_of_nodes_releases_nobody),
+		cmocka_unit_test(test_the_previous_release_knows_only_restarts),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

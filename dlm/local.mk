@@ -6,7 +6,7 @@ DLMCORE_SOURCES = \
 	dlm/core/state/dlm_res.c dlm/core/state/dlm_state.c dlm/core/state/dlm_state.h dlm/core/state/dlm_tally.c \
 	dlm/core/state/dlm_waits.c \
 	dlm/core/lock/dlm_grant.c dlm/core/lock/dlm_lock.h dlm/core/lock/dlm_master.c dlm/core/lock/dlm_owner.c \
-	dlm/core/lock/dlm_proto1.c dlm/core/lock/dlm_route.c \
+	dlm/core/lock/dlm_route.c \
 	dlm/core/query/dlm_admin.c dlm/core/query/dlm_deadlock.c dlm/core/query/dlm_query.h dlm/core/query/dlm_show.c \
 	dlm/core/space/dlm_alive.c dlm/core/space/dlm_client.c dlm/core/space/dlm_lost.c dlm/core/space/dlm_peer.c \
 	dlm/core/space/dlm_recover.c dlm/core/space/dlm_space.c dlm/core/space/dlm_space.h \

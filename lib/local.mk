@@ -24,7 +24,7 @@ libclubase_la_SOURCES = lib/base/clu_path.h lib/base/clu_path.c lib/base/clu_tab
 	lib/base/clu_flow.h lib/base/clu_flow.c lib/base/clu_output.h lib/base/clu_output.c \
 	lib/base/clu_stdout.h lib/base/clu_stdout.c lib/base/clu_args.h lib/base/clu_args.c
 libclubase_la_LIBADD = libclucore.la $(QB_LIBS) $(JANSSON_LIBS)
-libclubase_la_SOURCES += lib/base/clu_capture.h lib/base/clu_capture.c lib/base/clu_clock.h lib/core/clu_hash.h lib/core/clu_advice.h
+libclubase_la_SOURCES += lib/base/clu_capture.h lib/base/clu_capture.c lib/base/clu_clock.h lib/core/clu_hash.h lib/core/clu_advice.h lib/core/clu_release.h
 libclubase_la_SOURCES += lib/core/clu_heartbeat.h lib/base/mount_table.h lib/base/mount_table.c
 libclubase_la_SOURCES += lib/base/clu_metadata.h lib/base/clu_metadata.c
 libclubase_la_SOURCES += lib/base/clu_spawn.h lib/base/clu_usage.h lib/base/clu_usage.c

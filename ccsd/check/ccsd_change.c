@@ -109,7 +109,6 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, s
 	/* Votes can be counted only if the members are the same nodes in both versions. */
 	if (f->n_by[CCSD_ERROR] == errors)
 		find_lost_quorum(old, new, members, all ? all : root, f);
-	ccsd_find_early_instances(old, new, members, f);
 	ccsd_find_ended_replication(old, new, f);
 }
 

@@ -64,9 +64,6 @@ int ccsd_check_change(const struct clu_conf *old, const struct clu_conf *new, st
 void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
 	struct ccsd_findings *f);
 bool ccsd_is_member(struct ccsd_members members, uint32_t nodeid);
-/* ccsd_change_instances.c: a part of ccsd_find_changes(). */
-void ccsd_find_early_instances(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
-	struct ccsd_findings *f);
 /* Services that would run a formerly replicated resource on any node's copy. */
 void ccsd_find_ended_replication(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_findings *f);
 

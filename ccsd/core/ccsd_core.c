@@ -346,7 +346,7 @@ static void ccsd_dump(const void *core, struct clu_buf *ret)
 
 const struct clu_core_ops ccsd_core_ops = {
 	.name = "ccsd",
-	.proto_min = 1,
+	.proto_min = CCSD_PROTO_MIN,
 	.proto_max = CCSD_PROTO_MAX,
 	.step = ccsd_step,
 	.deadline = ccsd_deadline,

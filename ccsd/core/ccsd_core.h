@@ -56,9 +56,7 @@
 #define CCSD_UPDATE_MS 8000	/* an update that is not committed by then is given up */
 #define CCSD_UPDATE_LAST_MS 11000	/* its client has an answer by then, whatever happens */
 
-/* Version 2 of the protocol changes no message. It tells that the node's release knows <service instances=>. */
-#define CCSD_PROTO_INSTANCES 2
-#define CCSD_PROTO_REPLICATION 3 /* the same for replication= */
+#define CCSD_PROTO_MIN 3
 #define CCSD_PROTO_MAX 3
 
 #define CCSD_MARK_FILE "ccsd.unsent"	/* in the state folder */

@@ -91,10 +91,6 @@ static bool judge_daemons(const struct ccs_confirm *how, const struct clu_conf *
 
 		node = node ? node : "a removed node";
 		confirmed = confirmed && o->nodes[i].tells_daemons && !*name;
-		/* In any other state, cmand has named the node that has said nothing. */
-		if (!o->nodes[i].tells_daemons && how->wait && o->state == CMAN_OUTCOME_APPLIED)
-			say(how, CCS_CONFIRM_FINDING,
-				"the daemons of %s are not confirmed: its cmand, or this node's, is of an earlier release", node);
 		for (size_t len; (len = strcspn(name, " ")); name += len + (name[len] == ' '))
 			say(how, CCS_CONFIRM_FINDING,
 				"%.*s on %s has not taken version %" PRIu64 " over: it hangs, or has lost ccsd; see its log",
@@ -146,12 +142,8 @@ static void explain_rgmanager(const struct ccs_confirm *how, int error)
 {
 	struct clu_buf text = CLU_BUF_INIT;
 
-	if (error == -EINVAL)
-		clu_buf_str(&text, "a member runs an rgmanager of an earlier release, which cannot confirm it; see clustat");
-	else
-		clu_client_explain("rgmanager", error, &text);
-	if (how->wait || error != -EINVAL)
-		say(how, CCS_CONFIRM_FINDING, "the services are not confirmed: %s", clu_buf_text(&text));
+	clu_client_explain("rgmanager", error, &text);
+	say(how, CCS_CONFIRM_FINDING, "the services are not confirmed: %s", clu_buf_text(&text));
 	clu_buf_free(&text);
 }
 

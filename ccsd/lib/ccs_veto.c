@@ -3,7 +3,6 @@
 
 #include "ccs_veto.h"
 
-#include <errno.h>
 #include <netdb.h>
 #include <string.h>
 
@@ -15,12 +14,11 @@
 #include "rgmanager.pb-c.h"
 
 /* The answer may be NULL, also without an error. */
-static int ask(const char *verb, const char *op, Hawser__RgAnswer **ret)
+static int ask_status(Hawser__RgAnswer **ret)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 
-	q.verb = (char *)verb;
-	q.op = (char *)op;
+	q.verb = (char *)"status";
 	*ret = NULL;
 	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor,
 		(ProtobufCMessage **)ret);
@@ -30,22 +28,6 @@ static void drop(Hawser__RgAnswer *a)
 {
 	if (a)
 		hawser__rg_answer__free_unpacked(a, NULL);
-}
-
-static bool ignores_maintenance(struct clu_buf *why)
-{
-	Hawser__RgAnswer *a;
-	int r = ask("dry_run", "maintenance_on", &a);
-	/* The answer has no field for this; the words are those of rg_maintenance_text(). */
-	bool ignored = r == -EINVAL || (r == 0 && a && strstr(a->why, "NOT in force"));
-
-	drop(a);
-	if (ignored)
-		clu_buf_printf(why,
-			"maintenance mode stays off: %s runs an rgmanager of an earlier release, which would ignore it; finish the "
-			"upgrade first, or freeze services with \"clusvcadm -Z\"",
-			r < 0 ? "this node" : "a member");
-	return ignored;
 }
 
 static bool may_be_active_on(const Hawser__RgServiceInfo *s, uint32_t nodeid)
@@ -99,7 +81,7 @@ static bool removes_needed_node(const struct clu_conf *in_force, const struct cl
 		if (!nodes[i].nodeid || (name && !strcmp(name, nodes[i].name)))
 			continue;
 		if (!a)
-			(void)ask("status", "", &a);
+			(void)ask_status(&a);
 		if (a && a->status) {
 			needed = is_needed(a->status, &nodes[i], why);
 		} else if (ccs_maintenance(in_force) && clu_running("ccsd")) {
@@ -255,8 +237,6 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(new), "rm");
 
-	if (ccs_maintenance(new) && !ccs_maintenance(in_force) && ignores_maintenance(why))
-		return true;
 	if (forced)
 		return false;
 	if (clu_running("rgmanager") && repeats_storage(clu_node_child(clu_conf_root(in_force), "rm"), rm, rm, why))

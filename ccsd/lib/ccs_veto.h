@@ -7,7 +7,7 @@
 
 #include "clu_conf.h"
 
-/* true: `new` must not be sent, and a sentence is appended to why. forced: only maintenance mode is checked. */
+/* true: `new` must not be sent, and a sentence is appended to why. forced: nothing is checked. */
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why);
 
 #endif

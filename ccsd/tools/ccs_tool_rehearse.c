@@ -14,20 +14,6 @@
 #include "ccsd.pb-c.h"
 #include "ccsd_validate.h"
 #include "clu_client.h"
-#include "cman_outcome.h"
-
-/* COMPAT: a ccsd of an earlier release does not name the members. The cmand of each release does. */
-static unsigned members_of_cmand(uint32_t ret[CLU_MAX_NODES])
-{
-	struct cman_outcome o;
-	unsigned n = 0;
-
-	if (cman_outcome_ask("status", 0, &o) == 0)
-		for (; n < o.n_nodes && n < CLU_MAX_NODES; n++)
-			ret[n] = o.nodes[n].nodeid;
-	cman_outcome_free(&o);
-	return n;
-}
 
 struct ccsd_members ccs_tool_members(void)
 {
@@ -43,8 +29,6 @@ struct ccsd_members ccs_tool_members(void)
 		for (; members.n < a->n_members && members.n < CLU_MAX_NODES; members.n++)
 			nodeids[members.n] = a->members[members.n];
 		members.proto = a->protocol;
-		if (!members.n && strncmp(a->state, "alone", strlen("alone")) != 0)
-			members.n = members_of_cmand(nodeids);
 	}
 	if (m)
 		protobuf_c_message_free_unpacked(m, NULL);

@@ -19,6 +19,7 @@
 
 #include "clu_clock.h"
 #include "clu_flow.h"
+#include "clu_release.h"
 #include "clu_store.h"
 #include "cman_call.h"
 #include "cman_conf.h"
@@ -258,6 +259,12 @@ int cman_peer_best(const struct cman_plan *plan, const struct cman_peer *peers)
 			best = (int)i;
 	}
 	return best;
+}
+
+bool cman_peer_is_too_old(const struct cman_plan *plan, const struct cman_peer *peer)
+{
+	return peer->answered && (!plan->crypto || peer->key_equal) &&
+	       cman_version_compare(peer->facts.release, CLU_PREVIOUS_RELEASE) < 0;
 }
 
 bool cman_peer_has_us(const struct cman_plan *plan, const struct clu_buf *text)

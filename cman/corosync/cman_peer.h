@@ -63,6 +63,8 @@ int cman_peer_ask_delays(const struct cman_plan *plan, uint32_t wait_ms, struct 
  * can be believed has something that this plan does not know.
  */
 int cman_peer_best(const struct cman_plan *plan, const struct cman_peer *peers);
+/* It has answered, can be believed, and runs a release that does not mix with this one. */
+bool cman_peer_is_too_old(const struct cman_plan *plan, const struct cman_peer *peer);
 /* This corosync.conf has our node in it. */
 bool cman_peer_has_us(const struct cman_plan *plan, const struct clu_buf *text);
 

@@ -12,6 +12,7 @@
 #include <sys/timex.h>
 #include <time.h>
 
+#include "clu_release.h"
 #include "cman_check_install.h"
 #include "cman_key.h"
 #include "cman_peer.h"
@@ -114,7 +115,10 @@ static void check_peer(const struct cman_plan *p, unsigned i, const struct cman_
 			       llabs(peer->clock_ms), peer->clock_ms < 0 ? "behind" : "ahead of");
 	else
 		cman_check_add(ret, "clock", CMAN_FINE, NULL, "%s has the same time", name);
-	if (strcmp(f->release, PACKAGE_VERSION))
+	if (cman_peer_is_too_old(p, peer))
+		cman_check_add(ret, "versions", CMAN_FAULT, CLU_ADVICE_PREVIOUS_RELEASE,
+			"%s runs hawser %s, which is too old for this release: this node would not join", name, f->release);
+	else if (strcmp(f->release, PACKAGE_VERSION))
 		cman_check_add(ret, "versions", CMAN_DOUBT, "bring all nodes to one release: see \"Upgrading\" in the guide",
 			       "%s runs hawser %s, this node %s", name, f->release, PACKAGE_VERSION);
 	else

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "clu_path.h"
+#include "clu_release.h"
 #include "clu_running.h"
 #include "cman_bare.h"
 #include "cman_call.h"
@@ -190,6 +191,19 @@ static int plan_document(const struct cman_join_opts *o, struct clu_conf **ret_c
 	return r;
 }
 
+/* Before corosync starts, so that the members see nothing of this node. Where nobody answers, each daemon's group refuses it. */
+static int check_releases(const struct cman_plan *plan, const struct cman_peer *peers, struct clu_buf *errs)
+{
+	for (unsigned i = 0; i < plan->n_nodes; i++) {
+		if (!cman_peer_is_too_old(plan, &peers[i]))
+			continue;
+		clu_buf_printf(errs, "this node does not join: %s runs hawser %s, which is too old for this release; %s\n",
+			plan->nodes[i].name, peers[i].facts.release, CLU_ADVICE_PREVIOUS_RELEASE);
+		return -EPROTONOSUPPORT;
+	}
+	return 0;
+}
+
 /*
  * A node that was away while nodes were added has a list without them. corosync would
  * start with it, hear some nodes and not others, and keep the whole cluster from forming a
@@ -204,6 +218,9 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 
 	if (plan->transport != CMAN_KNET || plan->n_nodes < 2 || cman_peer_ask_at_join(plan, peers) < 0)
 		return 0;
+	r = check_releases(plan, peers, errs);
+	if (r < 0)
+		return r;
 	best = cman_peer_best(plan, peers);
 	if (best < 0 || !cman_conf_is_whole(clu_buf_text(text), digest) || !strcmp(digest, peers[best].facts.digest))
 		return 0;

@@ -99,7 +99,7 @@ int dlm_wire_get(const void *data, size_t len, struct dlm_msg *m)
 const char *dlm_msg_name(unsigned type)
 {
 	static const char *const names[DLM_NMSGS] = { "?", "request", "convert", "unlock", "cancel", "done", "blocks",
-		"redirect", "remove", "removed", "name", "lock", "end", "purge", "mode", "ack" };
+		"redirect", "remove", "?", "name", "lock", "end", "?", "mode", "ack" };
 
 	return type < DLM_NMSGS ? names[type] : "?";
 }

@@ -25,14 +25,12 @@ enum dlm_msg_type {
 			     request */
 	/* Between a master and the directory node. */
 	DLM_MSG_REMOVE, /* the name is not used any more */
-	DLM_MSG_REMOVED, /* protocol 1 waits for this answer */
 	/* Recovery. */
-	DLM_MSG_NAME, /* I am the master of this name, and you are its directory node */
+	DLM_MSG_NAME = 10, /* I am the master of this name, and you are its directory node */
 	DLM_MSG_LOCK, /* its master has gone, and you are the new one: what I have */
 	DLM_MSG_END, /* you have all from me */
-	DLM_MSG_PURGE, /* protocol 1: remove your orphans of `pid` */
-	/* Protocol 2: a conversion takes a mode away that its owner has not given up. */
-	DLM_MSG_MODE, /* to the owner: the lock holds `gr` now; `op` stays open */
+	/* A conversion takes a mode away that its owner has not given up. */
+	DLM_MSG_MODE = 14, /* to the owner: the lock holds `gr` now; `op` stays open */
 	DLM_MSG_ACK, /* to the master: the owner has recorded that, and the former mode is free */
 	DLM_NMSGS
 };
@@ -40,9 +38,7 @@ enum dlm_msg_type {
 #define DLM_M_BAST 0x1u /* the owner wants to be told when it is in the way */
 #define DLM_M_LVB 0x2u /* a value block follows the name */
 #define DLM_M_ASKS 0x4u /* REQUEST: confirm it even if it has to wait; UNLOCK: the owner does not know who is master */
-#define DLM_M_MIDDLE 0x8u /* LOCK: on its way from PR to CW or back, and nobody knows how far */
 #define DLM_M_FRESH 0x20u /* LOCK: the value block that follows is the present one */
-#define DLM_M_DEMOTED 0x10u /* LOCK: the old master may have lowered it to NL */
 #define DLM_M_ACKS 0x40u /* CONVERT: the owner answers DLM_MSG_MODE */
 
 struct dlm_msg {

@@ -424,7 +424,7 @@ static int release(const struct options *o, bool all)
 		fprintf(stderr, "dlm_release_lockspace %s error %d: %s\n", space, error, reason(error));
 		return 255;
 	}
-	/* An older dlmd releases one user only. One that was told to end may be gone by now. */
+	/* A dlmd that was told to end may be gone by now. */
 	if (is_member(space) > 0) {
 		fprintf(stderr, "dlm_tool: this node stays in the lock space %s: another program has joined it too\n", space);
 		if (all)

@@ -52,6 +52,7 @@ static int take(const Hawser__CmandAnswer *a, struct cman_outcome *ret)
 		ret->nodes[ret->n_nodes].tells_daemons = a->nodes[i]->tells_daemons;
 		snprintf(ret->nodes[ret->n_nodes].daemons_behind, sizeof(ret->nodes[0].daemons_behind), "%s",
 			a->nodes[i]->daemons_behind);
+		snprintf(ret->nodes[ret->n_nodes].settings, sizeof(ret->nodes[0].settings), "%s", a->nodes[i]->settings);
 		ret->n_nodes++;
 	}
 	return 0;

@@ -9,6 +9,7 @@
 #include "clu_buf.h"
 
 #define CMAN_OUTCOME_NODES 64
+#define CMAN_OUTCOME_SETTINGS 640
 #define CMAN_OUTCOME_WAIT_MS 17000	/* cmand answers a request that waits before then: cmand_main.c */
 
 /* Nothing restarts it: what it does for all nodes waits until somebody does. */
@@ -32,8 +33,9 @@ struct cman_outcome {
 		uint32_t nodeid;
 		uint64_t version;
 		char state[12];
-		bool tells_daemons;	/* false: its cmand, or the one that was asked, is of an earlier release */
+		bool tells_daemons;	/* false: its cmand has said nothing yet */
 		char daemons_behind[128];	/* those that run with an earlier version, separated by blanks */
+		char settings[CMAN_OUTCOME_SETTINGS];	/* what its corosync runs with, as KEY=VALUE words; "": not known */
 	} nodes[CMAN_OUTCOME_NODES];
 };
 

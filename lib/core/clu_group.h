@@ -120,6 +120,15 @@ int clu_group_send(struct clu_group *g, const void *data, size_t len);
 /* Forgets all (after our own leave, or corosync's end): usable for a new join. */
 void clu_group_reset(struct clu_group *g, uint64_t incarnation);
 
+enum clu_admission {
+	CLU_ADMISSION_DONE,
+	CLU_ADMISSION_FREE,	/* open, and nobody can count this process as a member: its end is no failure for the others */
+	CLU_ADMISSION_BOUND	/* open, and this process is a member or may be one already */
+};
+
+/* Of a process that has asked to join. For an open admission, its own or another's, appends what is awaited. */
+enum clu_admission clu_group_admission(const struct clu_group *g, struct clu_buf *awaited);
+
 bool clu_group_is_admitted(const struct clu_group *g);
 /*
  * Someone is here who may have another state than ours, or we wait for the state of

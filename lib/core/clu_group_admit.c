@@ -3,9 +3,11 @@
 #include "clu_group_priv.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "clu_release.h"
 #include "group.pb-c.h"
 
 /* ---- sending ---- */
@@ -181,6 +183,37 @@ static void refuse_strangers(struct clu_group *g, uint64_t winner)
 	}
 }
 
+static const struct peer *find_too_old(const struct clu_group *g)
+{
+	for (unsigned i = 0; i < g->n_peers; i++)
+		if (g->peers[i].proto_max < g->proto_min)
+			return &g->peers[i];
+	return NULL;
+}
+
+static void refuse_self(struct clu_group *g)
+{
+	const struct peer *old = find_too_old(g);
+	char why[200] = "the members run a release that is too new for this one; install their release on this node";
+
+	if (old)
+		snprintf(why, sizeof(why), "node %u runs a release that is too old for this one; " CLU_ADVICE_PREVIOUS_RELEASE,
+			old->nodeid);
+	g->host.refused(g->host.ctx, why);
+}
+
+/*
+ * Where no side has been at work, refuse_strangers() goes by node ids, and could end the daemons of the older release. So the
+ * newer process withdraws. It has not repeated the numbers yet, so nobody can finish this round with it.
+ */
+static bool must_withdraw(const struct clu_group *g)
+{
+	for (const struct peer *p = g->peers; p < g->peers + g->n_peers; p++)
+		if (p->proto_max >= g->proto_min && p->branch && (p->quorate_seq || p->weight))
+			return false;
+	return find_too_old(g) != NULL;
+}
+
 static int admit(struct clu_group *g)
 {
 	struct clu_member joined[CLU_MAX_NODES];
@@ -196,7 +229,7 @@ static int admit(struct clu_group *g)
 	refuse_strangers(g, winner);
 	self = group_peer_find(g, g->nodeid);
 	if (self->refused) {
-		g->host.refused(g->host.ctx, "no protocol version in common with the group");
+		refuse_self(g);
 		return 0;
 	}
 	id = winner;
@@ -288,6 +321,10 @@ int group_on_hello(struct clu_group *g, struct peer *p, const void *data, size_t
 	digest = numbers_digest(g);
 	if (!digest || group_peer_find(g, g->nodeid)->number != g->number)
 		return 0;
+	if (must_withdraw(g)) {
+		refuse_self(g);
+		return 0;
+	}
 	if (digest != g->repeated)
 		return group_send_hello(g);
 	for (unsigned i = 0; i < g->n_peers; i++)
@@ -329,4 +366,31 @@ int group_on_snapshot(struct clu_group *g, uint32_t from, uint64_t id, const voi
 	group_kept_drop(g);
 	r = group_flush_before(g);
 	return r;
+}
+
+/* The first step of the round that someone has not taken counts: the others cannot take the next one. */
+static void name_silent(const struct clu_group *g, struct clu_buf *ret)
+{
+	uint64_t digest = numbers_digest(g);
+	const char *before = "no answer from node ";
+
+	for (const struct peer *p = g->peers; p < g->peers + g->n_peers; p++) {
+		if (digest ? p->said == digest : p->number != 0)
+			continue;
+		clu_buf_printf(ret, "%s%u", before, p->nodeid);
+		before = ", ";
+	}
+}
+
+enum clu_admission clu_group_admission(const struct clu_group *g, struct clu_buf *awaited)
+{
+	if (!g->n_peers)
+		clu_buf_str(awaited, "corosync has not confirmed the join");
+	else if (g->round)
+		name_silent(g, awaited);
+	else if (g->waiting)
+		clu_buf_str(awaited, "the member with the lowest node id has not sent the state");
+	else
+		return CLU_ADMISSION_DONE;
+	return g->tag || g->core_has_state || g->repeated ? CLU_ADMISSION_BOUND : CLU_ADMISSION_FREE;
 }

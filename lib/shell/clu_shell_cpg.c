@@ -12,6 +12,7 @@
 #include "clu_shell_priv.h"
 
 #define RING_WAIT_MS 5000	/* corosync tells the ring's id in the same breath as the loss */
+#define ADMISSION_MS 120000	/* twice the time after which systemd ends a daemon that hangs */
 
 /*
  * CPG's news in their order. After a loss all is held until the totem confchg
@@ -27,6 +28,37 @@ struct clu_held {
 	struct clu_member_left left[CLU_MAX_NODES];
 	char data[];
 };
+
+/* ---- the deadline of an admission ---- */
+
+static void on_admission_late(void *data)
+{
+	struct clu_shell *s = data;
+	struct clu_buf awaited = CLU_BUF_INIT;
+	enum clu_admission state;
+
+	s->cpg.admission.set = false;
+	clu_shell_cpg_drain(s); /* we may have been frozen ourselves */
+	if (s->cpg.admission.set || s->ended || s->corosync_lost || !s->cpg.join_sent)
+		return;
+	state = clu_group_admission(s->group, &awaited);
+	if (state == CLU_ADMISSION_FREE) {
+		clu_log(CLU_CRIT, "the daemon ends: it was not admitted to its group in %d s (%s); restart what hangs, then start "
+				  "hawser.target again",
+			ADMISSION_MS / 1000, clu_buf_text(&awaited));
+		clu_shell_end(s, 1);
+	} else if (state == CLU_ADMISSION_BOUND) {
+		clu_log(CLU_ERR, "an admission to the group has not finished in %d s (%s); restart or fence that node",
+			ADMISSION_MS / 1000, clu_buf_text(&awaited));
+		clu_shell_cpg_await_admission(s);
+	}
+	clu_buf_free(&awaited);
+}
+
+void clu_shell_cpg_await_admission(struct clu_shell *s)
+{
+	clu_shell_timer_set(s, &s->cpg.admission, ADMISSION_MS, s, on_admission_late);
+}
 
 /* ---- in ---- */
 
@@ -56,6 +88,7 @@ static void hand_on(struct clu_shell *s, const struct clu_held *h)
 			.joined = h->joined, .n_joined = h->n_joined, .left = h->left, .n_left = h->n_left,
 		};
 
+		clu_shell_cpg_await_admission(s);
 		r = clu_group_confchg(s->group, &change);
 	}
 	if (!group_failed(s, r) && r < 0)
@@ -286,6 +319,7 @@ void clu_shell_cpg_close(struct clu_shell *s)
 {
 	clu_shell_timer_drop(s, &s->cpg.retry);
 	clu_shell_timer_drop(s, &s->cpg.no_ring);
+	clu_shell_timer_drop(s, &s->cpg.admission);
 	clu_shell_cpg_drop_queue(&s->cpg);
 	while (s->cpg.held) {
 		struct clu_held *h = s->cpg.held;

@@ -126,6 +126,7 @@ void clu_shell_cpg_push(struct clu_shell *s)
 		if (e == CS_OK) {
 			c->want_join = false;
 			c->join_sent = true;
+			clu_shell_cpg_await_admission(s);
 		}
 	}
 	if (!c->want_join)
@@ -199,7 +200,7 @@ static void host_refused(void *ctx, const char *why)
 {
 	struct clu_shell *s = ctx;
 
-	clu_log(CLU_CRIT, "the daemon ends: the group does not take it (%s); install the same version on all nodes", why);
+	clu_log(CLU_CRIT, "the daemon ends: %s", why);
 	clu_shell_end(s, 1);
 }
 

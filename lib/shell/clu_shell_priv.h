@@ -59,7 +59,7 @@ struct clu_shell_cpg {
 	uint32_t ring_nodes[CLU_MAX_NODES];	/* who was in it */
 	unsigned n_ring_nodes;
 	struct clu_held *held, **held_end;	/* behind a loss whose ring id is not known yet */
-	struct clu_shell_timer no_ring;
+	struct clu_shell_timer no_ring, admission;
 };
 
 struct clu_shell_quorum {
@@ -162,6 +162,7 @@ const char *clu_shell_cs_text(cs_error_t e);
 cs_error_t clu_shell_cpg_open(struct clu_shell *s, uint32_t *ret_nodeid);
 void clu_shell_cpg_close(struct clu_shell *s);
 void clu_shell_cpg_join(struct clu_shell *s);
+void clu_shell_cpg_await_admission(struct clu_shell *s);	/* starts its deadline again */
 void clu_shell_cpg_leave(struct clu_shell *s);
 /* Handles all events that wait now. */
 void clu_shell_cpg_drain(struct clu_shell *s);

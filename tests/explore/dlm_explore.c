@@ -31,7 +31,6 @@ static const struct setting {
 	{ "calls", &bounds.calls, 0, 48, "lock, convert, unlock and cancel calls" },
 	{ "api", &bounds.api, 0, API_ALL, "0 EX alone; 1 cancels too; 2 conversions and value blocks too; 3 more flags" },
 	{ "start", &bounds.start, 0, START_JOINING, "0 no locks; 1 a stale master; 2 held locks; 3 a node has yet to join" },
-	{ "proto", &bounds.proto, 1, DLM_PROTO_ACKS, "the group's protocol version" },
 	{ "releases", &bounds.releases, 0, 4, "a node leaves the lock space, and may create it again" },
 	{ "exits", &bounds.exits, 0, 8, "a program dies and starts again" },
 	{ "tosses", &bounds.tosses, 0, 32, "a node forgets its unused resources" },
@@ -286,7 +285,7 @@ static int usage(const char *word)
 
 int main(int argc, char **argv)
 {
-	bounds = (struct bounds){ .nodes = 3, .names = 1, .locks = 2, .calls = 3, .proto = DLM_PROTO_ACKS };
+	bounds = (struct bounds){ .nodes = 3, .names = 1, .locks = 2, .calls = 3 };
 	for (int i = 1; i < argc; i++)
 		if (!set(argv[i]))
 			return usage(argv[i]);

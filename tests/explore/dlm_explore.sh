@@ -18,7 +18,7 @@ calls=1 api=1 start=3
 walks=20000 calls=14 api=1 names=2 locks=3 tosses=8
 walks=20000 calls=16 api=3 start=2 locks=1 breaks=1 crashes=1
 walks=20000 calls=24 api=3 nodes=4 tosses=8 breaks=2 crashes=2 releases=1 exits=1 inquorate=1 seed=40000
-walks=10000 calls=16 api=2 tosses=4 breaks=1 crashes=1 proto=1
+walks=10000 calls=16 api=2 tosses=4 breaks=1 crashes=1
 walks=100000 calls=16 api=3 tosses=4 breaks=2 crashes=1 exits=1 inquorate=1 planted=1
 END
 exit $bad

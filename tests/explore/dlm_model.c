@@ -198,7 +198,7 @@ static void feed_view(unsigned node, struct failures f)
 {
 	struct clu_member members[MODEL_NODES];
 	struct clu_member_left left = { f.left, CLU_LEFT_NODE };
-	struct clu_view v = { .members = members, .left = &left, .n_left = f.left != 0, .proto = bounds.proto };
+	struct clu_view v = { .members = members, .left = &left, .n_left = f.left != 0, .proto = dlm_ops.proto_max };
 
 	for (unsigned n = 1; n <= bounds.nodes; n++)
 		if (!(f.crashed >> n & 1))

@@ -62,7 +62,7 @@ enum start_state {
 };
 
 struct bounds {
-	unsigned nodes, names, locks, api, start, proto;
+	unsigned nodes, names, locks, api, start;
 	unsigned calls, releases, exits, tosses, crashes, breaks, inquorate; /* how often, in one history */
 };
 

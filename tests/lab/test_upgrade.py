@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A cluster is upgraded from each release node by node, with a crash, a split or a hang at each stage.
+"""A cluster is upgraded from the last release node by node, with a fault at each stage, and from each one at once.
 
 It runs with HAWSER_VM_ROUNDS set. HAWSER_RELEASES names a folder with COMMIT/build/stage of each release (default:
 build/releases); what is missing there is built from git. SEED chooses the faults.
@@ -11,23 +11,23 @@ from xml.etree import ElementTree
 
 import pytest
 from hawserlab import lab_cluster, lab_conf, lab_witness, wait_for
-from hawserlab.lab_release import INSTALLED, install, is_in_history, stage_of
+from hawserlab.lab_release import INSTALLED, RELEASES, install, is_in_history, stage_of
 
 pytestmark = [pytest.mark.needs("ccsd", "cman_tool", "fenced", "rgmanager", "clusvcadm"),
               pytest.mark.skipif(not os.environ.get("HAWSER_VM_ROUNDS"), reason="long: set HAWSER_VM_ROUNDS"),
               pytest.mark.skipif(not is_in_history("885a946"), reason="the git history lacks the releases")]
 
 # Per release: a resource whose agent is on no node, if that release ran the rest of such a service.
-RELEASES = {"885a946": '<oradg name="x"/>', "cbf176f": "", "d35b0212": ""}
-BEFORE_INSTANCES = ("885a946", "cbf176f")
+WITHOUT_AGENT = {"885a946": '<oradg name="x"/>'}
 RUNNING = ("a", "b", "c")
 
 
-@pytest.fixture(name="cluster", params=RELEASES)
+@pytest.fixture(name="cluster", params=RELEASES[-1:])
 def released_cluster(request):
     old, new = stage_of(request.param), os.path.realpath(lab_cluster.STAGE)
     rm = "".join(lab_conf.script_service(name, "/etc/cluster/witness-" + name, interval=5)
-                 for name in RUNNING + ("off",)).replace("</service>", RELEASES[request.param] + "</service>", 1)
+                 for name in RUNNING + ("off",))
+    rm = rm.replace("</service>", WITHOUT_AGENT.get(request.param, "") + "</service>", 1)
     cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=rm, token=3000), scripts=RUNNING + ("off",),
                                stage=INSTALLED, show=[old, new], boot_delay=2)
     with cluster.lab:
@@ -69,11 +69,18 @@ def spares_other_nodes(cluster, node, action):
     assert elsewhere() == untouched, "%s of %s" % (action.__name__, node.name)
 
 
+def leave(*nodes):
+    for node in nodes:
+        node.kill("rgmanager", signal.SIGTERM)
+        wait_for(lambda n=node: not n.pids_of("rgmanager"), "rgmanager to end")
+    for node in nodes:
+        node.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
+    for node in nodes:
+        node.run("cman_tool", "leave", "-w", "-t", "60", timeout=70, check=True)
+
+
 def upgrade(cluster, node, stage=lab_cluster.STAGE):
-    node.kill("rgmanager", signal.SIGTERM)
-    wait_for(lambda: not node.pids_of("rgmanager"), "rgmanager to end")
-    node.run("fence_tool", "leave", "-w", "30", timeout=40, check=True)
-    node.run("cman_tool", "leave", "-w", "-t", "60", timeout=70, check=True)
+    leave(node)
     node.power_off()
     install(node, os.path.realpath(stage))
     cluster.lab.boot(node)
@@ -125,51 +132,37 @@ def test_node_by_node_under_faults(cluster):
     assert lab_witness.runs(cluster.lab, "off") == stopped
 
 
-@pytest.mark.parametrize("cluster", BEFORE_INSTANCES, indirect=True)
-def test_an_update_brings_instances_only_when_all_nodes_are_upgraded(cluster):
-    def update(node):
-        script = ("sed -e 's/<service name=.b./& instances=\"all\"/' "
-                  "-e 's/config_version=.1./config_version=\"2\"/' "
-                  "/etc/cluster/cluster.conf >/tmp/next.conf && ccs_tool update --lax /tmp/next.conf")
-        return node.run("sh", "-c", script, timeout=30)
+@pytest.mark.parametrize("cluster", RELEASES[:-1], indirect=True)
+def test_a_node_does_not_join_members_that_are_too_old(cluster):
+    def try_the_new_release(cluster, node):
+        leave(node)
+        said = node.run(os.path.realpath(lab_cluster.STAGE) + "/sbin/cman_tool", "join", timeout=60)
+        assert said.code == 1 and "install hawser 1.0.0 on all nodes first" in said.err
+        assert not node.pids_of("corosync")
+        node.power_off()
+        cluster.lab.boot(node)
 
-    n1, n2, n3 = cluster.lab.nodes
-    for node in (n1, n2):
-        upgrade(cluster, node)
-        owners(cluster)
-    for node in (n1, n3):
-        assert "upgrade all nodes first" in update(node).err
-    upgrade(cluster, n3)
+    spares_other_nodes(cluster, cluster.lab.nodes[0], try_the_new_release)
+
+
+@pytest.mark.parametrize("cluster", RELEASES, indirect=True)
+def test_a_stopped_cluster_keeps_its_stored_data(cluster):
+    nodes = cluster.lab.nodes
     owners(cluster)
-    assert "Update complete" in update(n1).out
-
-
-@pytest.mark.parametrize("release", BEFORE_INSTANCES)
-def test_instances_wait_for_the_last_node_and_then_keep_the_release_out(release):
-    old, new = stage_of(release), os.path.realpath(lab_cluster.STAGE)
-    rm = lab_conf.script_service("a", "/etc/cluster/witness-a").replace("<service ", '<service instances="all" ')
-    cluster = lab_cluster.make(3, lab_conf.cluster_conf(3, rm=rm, token=3000), scripts=["a"], stage=INSTALLED,
-                               show=[old, new], boot_delay=2)
-    with cluster.lab as lab:
-        n1, n2, n3 = lab.nodes
-        for node in lab.nodes:
-            install(node, old)
-        cluster.start()
-        for node in (n1, n2):
-            upgrade(cluster, node)
-            cluster.wait_members(timeout=120)
-            cluster.wait_service("service:a", node=node)
-        assert "runs as a single service" in n1.run("clustat").out
-        lab_witness.check_never_twice(lab, "a")
-        upgrade(cluster, n3)
-        wait_for(lambda: len(lab_witness.current(lab, "a")) == 3, cluster.report, timeout=120)
-        kept = [run for run in lab_witness.runs(lab, "a") if run.node != "n3"]
-        upgrade(cluster, n3, old)
-        wait_for(lambda: "update hawser on all nodes" in "".join(map(n3.log, n3.logs())), cluster.report, timeout=120)
-        wait_for(lambda: not n3.pids_of("rgmanager"), "the release's rgmanager to end")
-        assert [run for run in lab_witness.runs(lab, "a") if run.node != "n3"] == kept
-        assert sorted(lab_witness.current(lab, "a")) == ["n1", "n2"]
-        cluster.wait_service("service:a@2", owner="n2", node=n1)
+    first = nodes[0].read(lab_conf.CLUSTER_CONF)
+    second = lab_conf.raise_version(first).replace("<fence_daemon ", '<fence_daemon agent_timeout="77" ')
+    nodes[0].write("/tmp/next.conf", second)
+    lax = ["--lax"] if "--lax" in nodes[0].run("ccs_tool", "help").out else []
+    nodes[0].run("ccs_tool", "update", *lax, "/tmp/next.conf", timeout=60, check=True)
+    leave(*nodes)
+    for node in nodes:
+        node.power_off()
+        install(node, lab_cluster.STAGE)
+    cluster.start()
+    owners(cluster)
+    assert all(node.read(lab_conf.CLUSTER_CONF) == second for node in nodes)
+    nodes[0].run("ccs_tool", "rollback", "-y", "1", timeout=60, check=True)
+    assert "agent_timeout" not in nodes[0].read(lab_conf.CLUSTER_CONF)
 
 
 def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
@@ -202,7 +195,6 @@ def test_the_new_rgmanager_takes_over_the_claims_of_a_running_service(cluster):
     lab_witness.check_never_twice(cluster.lab, "b")
 
 
-@pytest.mark.parametrize("cluster", list(RELEASES)[-1:], indirect=True)
 def test_a_cluster_goes_back_to_the_last_release(cluster):
     nodes = cluster.lab.nodes
     for stage in (lab_cluster.STAGE, os.readlink(nodes[0].path(INSTALLED))):

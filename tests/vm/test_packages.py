@@ -70,7 +70,7 @@ def test_configuration_outlives_the_package(root):
 @BY_HAND
 def test_upgrade_while_services_run(machines, debs):
     """Then the nodes restart one after the other: for a while, daemons of both versions are in one cluster."""
-    before = vm_packages.packages_of(os.environ.get("HAWSER_VM_BEFORE", "cbf176f"))
+    before = vm_packages.packages_of(os.environ.get("HAWSER_VM_BEFORE", "cf405b79"))
     with machines(before) as cluster:
         cluster.set_up()
 

@@ -44,8 +44,4 @@ void dlm_route_send(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
 void dlm_route_cancel(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk);
 void dlm_route_message(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m);
 
-/* ---- dlm_proto1.c ---- */
-void dlm_proto1_doubt(struct dlm *d, struct dlm_lock *lk); /* at the owner: marks what a lost master may have done */
-void dlm_proto1_settle(struct dlm_res *r); /* at the new master: decides the marked modes */
-
 #endif

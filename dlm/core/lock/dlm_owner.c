@@ -16,7 +16,7 @@ static void begin(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, enum
 		d->last_op++;
 	lk->op = d->last_op;
 	lk->cancel = 0;
-	lk->told = lk->read = lk->unacked = false;
+	lk->told = lk->read = false;
 	lk->had = lk->gr;
 }
 

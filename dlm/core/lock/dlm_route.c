@@ -51,10 +51,7 @@ static void send_operation(struct dlm *d, struct dlm_space *sp, struct dlm_lock 
 		move(lk, DLM_WAITING);
 	} else if (lk->pend == DLM_P_CONVERT) {
 		m.type = DLM_MSG_CONVERT;
-		if (d->proto >= DLM_PROTO_ACKS)
-			m.bits |= DLM_M_ACKS;
-		else
-			lk->unacked = true;
+		m.bits |= DLM_M_ACKS;
 		move(lk, DLM_CONVERT);
 	}
 	if (lk->x) {
@@ -163,8 +160,8 @@ static void end_drain(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 }
 
 /*
- * A request goes to and fro while the directory's answer is on its way to the new master. A dlmd of protocol 1 can lose
- * that answer for good. A recovery then rebuilds the directory.
+ * A request goes to and fro while the directory's answer is on its way to the new master. If that does not end,
+ * the directory is wrong, and a recovery rebuilds it.
  */
 static void count_bounce(struct dlm *d, struct dlm_space *sp, struct dlm_lock *lk, uint32_t from)
 {

@@ -44,11 +44,10 @@ static void ask_fencing(struct dlm *d, const struct dlm_node *n)
 	clu_out_fence(d->out, n->nodeid, "its dlmd hangs, and lock spaces wait for it");
 }
 
-/* A dlmd of protocol 1 sends no heartbeats. While one is in the group, only those that have sent one are watched. */
 static void count_silence(struct dlm *d)
 {
 	for (struct dlm_node *n = d->nodes; n < d->nodes + d->n_nodes; n++) {
-		if (n->nodeid == d->self || !dlm_in_some_space(d, n->nodeid) || (d->proto < DLM_PROTO_ACKS && !n->beats))
+		if (n->nodeid == d->self || !dlm_in_some_space(d, n->nodeid))
 			n->silent = 0;
 		else if (++n->silent >= CLU_HEARTBEAT_HANGS)
 			ask_fencing(d, n);
@@ -62,7 +61,6 @@ void dlm_alive_message(struct dlm *d, uint32_t from, bool heartbeat)
 	if (!n)
 		return;
 	n->silent = 0;
-	n->beats = n->beats || heartbeat;
 	if (!heartbeat || from != d->self)
 		return;
 	d->heartbeat.under_way = false;

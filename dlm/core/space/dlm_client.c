@@ -376,10 +376,9 @@ void dlm_purges_reset(struct dlm *d)
 /* A purge of the caller's own locks takes those of this handle, as in the kernel. Another handle would not learn of it. */
 static void call_purge(struct dlm *d, struct dlm_client *c, const struct dlm_call *q)
 {
-	struct dlm_msg m = { .type = DLM_MSG_PURGE, .pid = q->pid, .gr = DLM_IV, .mode = DLM_IV };
 	bool here = !q->value || q->value == d->self, own = here && (q->flags & DLM_PURGE_OWN || (q->pid && q->pid == c->pid));
 
-	if (!here && d->proto >= DLM_PROTO_PURGE && dlm_ids_has(&c->sp->members, q->value)) {
+	if (!here && dlm_ids_has(&c->sp->members, q->value)) {
 		send_purge(d, c, q);
 		return;
 	}
@@ -388,8 +387,6 @@ static void call_purge(struct dlm *d, struct dlm_client *c, const struct dlm_cal
 			for_locks(d, c->sp, i, q->flags & DLM_PURGE_OWN ? unlock_of : drop_of, c->slot);
 	else if (here)
 		dlm_purge_orphans(d, c->sp, q->pid);
-	else if (dlm_ids_has(&c->sp->members, q->value))
-		dlm_peer_send(d, c->sp, q->value, &m);
 	dlm_client_answer(d, c->id, 0, own);
 }
 

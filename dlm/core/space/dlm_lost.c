@@ -39,7 +39,7 @@ static void member_left(struct dlm *d, const struct clu_member_left *l)
 
 	if (!n)
 		return;
-	n->present = n->link = n->direct = n->back = n->beats = false;
+	n->present = n->link = n->direct = n->back = false;
 	n->silent = 0;
 	n->out.len = 0;
 	n->removed_ms = d->now_ms;

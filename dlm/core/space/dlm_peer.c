@@ -5,16 +5,6 @@
 
 #include "dlm_space.h"
 
-static void on_remove(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)
-{
-	struct dlm_msg a = *m;
-
-	dlm_dir_remove(sp, dlm_hash(m->name, m->len), m->name, m->len, from);
-	a.type = DLM_MSG_REMOVED;
-	if (d->proto < DLM_PROTO_ACKS)
-		dlm_peer_send(d, sp, from, &a);
-}
-
 static void dispatch(struct dlm *d, struct dlm_space *sp, uint32_t from, const struct dlm_msg *m)
 {
 	switch ((enum dlm_msg_type)m->type) {
@@ -32,18 +22,12 @@ static void dispatch(struct dlm *d, struct dlm_space *sp, uint32_t from, const s
 		dlm_route_message(d, sp, from, m);
 		break;
 	case DLM_MSG_REMOVE:
-		on_remove(d, sp, from, m);
-		break;
-	case DLM_MSG_REMOVED:
-		/* Not needed: our next request for the name follows the REMOVE on the same connection. */
+		dlm_dir_remove(sp, dlm_hash(m->name, m->len), m->name, m->len, from);
 		break;
 	case DLM_MSG_NAME:
 	case DLM_MSG_LOCK:
 	case DLM_MSG_END:
 		dlm_recover_message(d, sp, from, m);
-		break;
-	case DLM_MSG_PURGE:
-		dlm_purge_orphans(d, sp, m->pid);
 		break;
 	case DLM_NMSGS:
 	default:

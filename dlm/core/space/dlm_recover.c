@@ -96,14 +96,13 @@ static void purge_gone(struct dlm *d, struct dlm_space *sp)
 }
 
 /* A conversion down that was sent may have been carried out, and others may hold what it has freed. */
-static void settle_pending(struct dlm *d, struct dlm_lock *lk)
+static void settle_pending(struct dlm_lock *lk)
 {
 	lk->told = false;
 	if (lk->pend == DLM_P_CONVERT && lk->sent && dlm_is_down(lk->gr, lk->rq)) {
 		lk->gr = lk->rq;
 		lk->fresh = lk->fresh || (lk->writes && !(lk->flags & DLM_F_IVVALBLK));
 	}
-	dlm_proto1_doubt(d, lk);
 }
 
 static void tell_lock(struct dlm *d, struct dlm_space *sp, const struct dlm_lock *lk, uint32_t to)
@@ -119,13 +118,9 @@ static void tell_lock(struct dlm *d, struct dlm_space *sp, const struct dlm_lock
 		.len = r->len };
 
 	memcpy(m.name, r->name, r->len);
-	m.bits = (uint8_t)((lk->bast ? DLM_M_BAST : 0u) | (lk->demoted ? DLM_M_DEMOTED : 0u) | (lk->fresh ? DLM_M_FRESH : 0u));
+	m.bits = (uint8_t)((lk->bast ? DLM_M_BAST : 0u) | (lk->fresh ? DLM_M_FRESH : 0u));
 	if (lk->x) {
 		m.xid = lk->x->xid;
-		if (lk->x->mid != DLM_IV) {
-			m.bits |= DLM_M_MIDDLE;
-			m.mode = (int8_t)lk->x->mid;
-		}
 		if (lk->flags & DLM_F_VALBLK) {
 			m.bits |= DLM_M_LVB;
 			m.lvbseq = lk->x->lvbseq;
@@ -149,7 +144,7 @@ static void recall(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 			} else if (lk->pend == DLM_P_UNLOCK) {
 				dlm_owner_done(d, sp, lk, DLM_EUNLOCK);
 			} else {
-				settle_pending(d, lk);
+				settle_pending(lk);
 				lk->sent = lk->sent && lk->gr != DLM_IV;
 				to_queue(lk, lk->gr == DLM_IV ? DLM_LOOKUP : DLM_GRANTED);
 			}
@@ -238,16 +233,13 @@ static void on_lock(struct dlm *d, struct dlm_space *sp, uint32_t from, const st
 	lk->flags = m->flags;
 	lk->pid = m->pid;
 	lk->bast = m->bits & DLM_M_BAST;
-	lk->demoted = m->bits & DLM_M_DEMOTED;
 	lk->fresh = m->bits & DLM_M_FRESH;
 	dlm_queue_add(lk, DLM_GRANTED, false);
-	x = m->bits & (DLM_M_LVB | DLM_M_MIDDLE) || m->xid ? dlm_lock_extra(d, lk) : NULL;
+	x = m->bits & DLM_M_LVB || m->xid ? dlm_lock_extra(d, lk) : NULL;
 	if (!x)
 		return;
 	x->xid = m->xid;
 	x->lvbseq = m->lvbseq;
-	if (m->bits & DLM_M_MIDDLE)
-		x->mid = m->mode;
 	if (m->bits & DLM_M_LVB)
 		memcpy(x->lvb, m->lvb, DLM_LVB_LEN);
 }
@@ -304,10 +296,8 @@ static void finish_res(struct dlm *d, struct dlm_space *sp, struct dlm_res *r)
 		r->rebuilt = r->moved = r->again = r->invalidate = false;
 		return;
 	}
-	if (r->rebuilt) {
-		dlm_proto1_settle(r);
+	if (r->rebuilt)
 		settle_lvb(d, r);
-	}
 	if (r->invalidate && !r->lvb)
 		r->lvb = dlm_alloc(d, sizeof(*r->lvb));
 	if (r->invalidate && r->lvb)

@@ -233,10 +233,8 @@ struct dlm_extra *dlm_lock_extra(struct dlm *d, struct dlm_lock *lk)
 {
 	if (!lk->x) {
 		lk->x = dlm_alloc(d, sizeof(*lk->x));
-		if (lk->x) {
+		if (lk->x)
 			lk->x->due_ms = CLU_NEVER;
-			lk->x->mid = DLM_IV;
-		}
 	}
 	return lk->x;
 }

@@ -12,8 +12,6 @@
 #include "dlm_wire.h"
 #include "fenced.pb-c.h"
 
-#define DLM_PROTO_ACKS 2u /* from this protocol version on, owners acknowledge the loss of a mode */
-#define DLM_PROTO_PURGE 2u /* ... and a purge goes through the group */
 #define DLM_TOSS_MS 10000u
 #define DLM_CONNECT_MS 1000u /* so long a lock space is not joined for the sake of connections that are missing */
 #define DLM_ASK_FENCE_MS 15000u /* a lost node that fenced does not deal with: ask it to */
@@ -52,7 +50,6 @@ struct dlm_extra {
 	uint32_t lvbseq;
 	uint64_t xid;
 	uint64_t due_ms; /* of its present operation; CLU_NEVER: none */
-	int32_t mid; /* rebuilt in the middle of PR <-> CW: the mode it had asked for; else IV */
 	uint32_t bounces; /* so often has a supposed master sent it back to the directory */
 };
 
@@ -102,11 +99,9 @@ struct dlm_lock {
 	bool read : 1; /* this operation has read the value block */
 	bool writes : 1; /* ... writes it */
 	bool fresh : 1; /* x->lvb is what the value block holds, and nobody can have written since */
-	bool demoted : 1; /* rebuilt: may have been lowered to NL for the sake of others */
 	bool orphan : 1;
 	bool bounced : 1; /* ours: the request came back from a node that is not the master */
 	bool acks : 1; /* another node's: its owner acknowledges the loss of a mode in this conversion */
-	bool unacked : 1; /* ours: this conversion was sent in protocol 1, so its master may free a mode unasked */
 	int32_t cancel; /* a cancel of `op` was asked for: its status; else 0 */
 	uint8_t said; /* another node's: sbflags of `status`, which may have to be said again */
 	struct dlm_share share;
@@ -265,7 +260,6 @@ struct dlm_node {
 	bool link; /* there is a connection to it */
 	bool direct; /* ... and it is used, since what was said before is settled */
 	bool back; /* it uses one to us */
-	bool beats; /* its dlmd sends heartbeats */
 	unsigned silent; /* so many of our heartbeats have come back since its last message */
 	struct clu_buf out; /* messages of the present step */
 };
@@ -280,7 +274,6 @@ struct dlm {
 	uint64_t connect_ms; /* until when connections to new members are waited for */
 	bool clean_due; /* the state of others was taken: they are told that nothing of before is held here */
 	bool open; /* the gate, as it was in the step before */
-	uint32_t proto; /* the group's protocol version */
 	uint32_t last_op; /* numbers the operations of all locks of this node */
 
 	/* Replicated. */

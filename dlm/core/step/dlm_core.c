@@ -231,7 +231,6 @@ static int dlm_step(void *core, const struct clu_event *ev, struct clu_out *out)
 		d->self = ev->u.start.nodeid;
 		break;
 	case CLU_EV_VIEW:
-		d->proto = ev->u.view.proto;
 		dlm_on_view(d, &ev->u.view);
 		break;
 	case CLU_EV_QUORUM:
@@ -322,8 +321,8 @@ static uint32_t dlm_weight(const void *core)
 
 const struct clu_core_ops dlm_ops = {
 	.name = "dlmd",
-	.proto_min = 1,
-	.proto_max = DLM_PROTO_ACKS,
+	.proto_min = 2,
+	.proto_max = 2,
 	.step = dlm_step,
 	.deadline = dlm_deadline,
 	.snapshot = dlm_snapshot,

@@ -387,7 +387,7 @@ static void a_node_with_a_positional_key_cannot_move(void **state)
 	assert_int_equal(remove_in_front("key_value='hash'", 1), 0);
 }
 
-static void the_first_instances_need_all_nodes_to_know_them(void **state)
+static void changes_of_instances_and_replication(void **state)
 {
 	static const char replicated[] = "<service name='s' replication='sync'><drbd name='r'/></service>";
 	static const char bound[] = "<failoverdomains><failoverdomain name='d' restricted='1'><failoverdomainnode name='a'/>"
@@ -395,25 +395,20 @@ static void the_first_instances_need_all_nodes_to_know_them(void **state)
 	static const char single[] = "<service name='s'/>", many[] = "<service name='t'/><service name='s' instances='2'/>";
 	static const struct {
 		const char *rm[2];
-		unsigned n_members, proto;
+		unsigned n_members;
 		const char *want;
 	} t[] = {
-		{ { single, many }, 2, CCSD_PROTO_MAX, "" },
-		{ { single, many }, 2, 1, "a member runs an earlier version" },
-		{ { single, many }, 1, CCSD_PROTO_MAX, "node \"b\" is no member" },
-		{ { "", "<resources><service name='s' instances='all'/></resources><service ref='s'/>" }, 2, 1, "upgrade all nodes" },
-		{ { many, many }, 1, 1, "" },
-		{ { many, single }, 1, 1, "" },
-		{ { many, "<service name='s' replication='sync'/>" }, 2, CCSD_PROTO_INSTANCES, "a copy that is out of date" },
-		{ { many, "<service name='s' replication='sync'/>" }, 2, CCSD_PROTO_MAX, "" },
-		{ { replicated, replicated }, 2, CCSD_PROTO_MAX, "" },
-		{ { replicated, "<service name='t'><drbd name='r'/></service>" }, 2, CCSD_PROTO_MAX, "on old data" },
-		{ { replicated, bound }, 2, CCSD_PROTO_MAX, "" },
+		{ { single, many }, 2, "" },
+		{ { single, many }, 1, "" },
+		{ { many, "<service name='s' replication='sync'/>" }, 2, "" },
+		{ { replicated, replicated }, 2, "" },
+		{ { replicated, "<service name='t'><drbd name='r'/></service>" }, 2, "on old data" },
+		{ { replicated, bound }, 2, "" },
 	};
 	static const uint32_t members[] = { 1, 2 };
 
 	for (unsigned i = 0; i < sizeof(t) / sizeof(t[0]); i++) {
-		struct ccsd_members now = { members, t[i].n_members, t[i].proto, false };
+		struct ccsd_members now = { members, t[i].n_members, CCSD_PROTO_MAX, false };
 		struct clu_buf got = CLU_BUF_INIT;
 		struct clu_conf *conf[2];
 		char text[512];
@@ -441,7 +436,7 @@ int main(void)
 		cmocka_unit_test(a_large_document),
 		cmocka_unit_test(changes_of_a_running_cluster),
 		cmocka_unit_test(a_node_with_a_positional_key_cannot_move),
-		cmocka_unit_test(the_first_instances_need_all_nodes_to_know_them),
+		cmocka_unit_test(changes_of_instances_and_replication),
 		cmocka_unit_test(a_damaged_schema_is_told),
 	};
 

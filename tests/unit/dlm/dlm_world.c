@@ -184,7 +184,7 @@ static void view(struct dlm_world *w, unsigned joined, unsigned left)
 		.n_joined = joined != 0,
 		.left = &l,
 		.n_left = left != 0,
-		.proto = w->proto };
+		.proto = dlm_ops.proto_max };
 	for (unsigned i = 1; i <= w->n; i++)
 		if (w->up[i])
 			members[ev.u.view.n_members++] = (struct clu_member){ i, 1, true };
@@ -196,12 +196,6 @@ static void view(struct dlm_world *w, unsigned joined, unsigned left)
 	if (!w->merges)
 		dlm_world_settle(w);
 	dlm_world_quorum(w, w->quorate);
-}
-
-void dlm_world_proto(struct dlm_world *w, uint32_t proto)
-{
-	w->proto = proto;
-	view(w, 0, 0);
 }
 
 void dlm_world_crash(struct dlm_world *w, unsigned node)
@@ -263,7 +257,6 @@ struct dlm_world *dlm_world_new(unsigned n, const struct dlm_options *opt)
 	w->n = n;
 	w->now_ms = 1000;
 	w->quorate = true;
-	w->proto = dlm_ops.proto_max;
 	for (unsigned i = 1; i <= n; i++)
 		start(w, i, opt ? opt : &direct);
 	view(w, 0, 0);

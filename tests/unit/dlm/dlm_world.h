@@ -42,7 +42,7 @@ struct dlm_world {
 	unsigned n_heard;
 	uint64_t now_ms, ring, fence_seq;
 	uint64_t fenced[W_NODES + 1]; /* number of the node's last fencing */
-	uint32_t victim, proto;
+	uint32_t victim;
 	uint32_t deaf; /* what the links carry to this node is lost; 0: no node */
 	bool quorate;
 	bool merges; /* a dlmd that joins comes from the other side of a split; quorum precedes all messages */
@@ -66,7 +66,6 @@ void dlm_world_crash(struct dlm_world *w, unsigned node);
 void dlm_world_fenced(struct dlm_world *w, unsigned node);
 void dlm_world_boot(struct dlm_world *w, unsigned node); /* a new dlmd joins */
 void dlm_world_quorum(struct dlm_world *w, bool quorate);
-void dlm_world_proto(struct dlm_world *w, uint32_t proto); /* the group speaks this version from now on */
 
 /* A program on a node that has made or opened the lock space "s" (settled); returns its number. */
 unsigned w_open(struct dlm_world *w, unsigned node);

@@ -166,7 +166,6 @@ static void a_purge_reaches_another_node_whose_link_breaks(void **state)
 	dlm_world_feed(w, 1, &broken);
 	(void)w_get(w, p[1], numbered(2), DLM_EX, DLM_F_NOQUEUE, 0);
 	(void)w_get(w, p[1], numbered(3), DLM_EX, DLM_F_NOQUEUE, EAGAIN);
-	dlm_world_proto(w, 1);
 	assert_int_equal(w_call(w, p[1], (struct dlm_call){ .op = DLM_CALL_PURGE, .value = 3 }, ""), 0);
 	(void)w_get(w, p[1], numbered(3), DLM_EX, DLM_F_NOQUEUE, 0);
 	dlm_world_free(w);

@@ -203,28 +203,6 @@ static void a_master_forgets_while_it_is_asked(void **state)
 	dlm_world_free(w);
 }
 
-/* Protocol 1: the answer to a conversion from PR to CW is lost. A second lock gets CW and asks for PR. Then the master dies. */
-static void opposite_conversions_get_one_mode(void **state)
-{
-	unsigned p[4];
-	struct dlm_world *w = w_three(p);
-	const char *name = w_name(w, 3);
-	uint32_t first, second;
-
-	dlm_world_proto(w, 1);
-	(void)w_get(w, p[2], name, DLM_NL, 0, 0);
-	first = w_get(w, p[1], name, DLM_PR, 0, 0);
-	w_convert(w, p[1], first, DLM_CW, 0, NULL);
-	w->deaf = 1;
-	second = w_get(w, p[3], name, DLM_CW, 0, 0);
-	w->deaf = 0;
-	w_convert(w, p[3], second, DLM_PR, 0, NULL);
-	w_crash(w, 2, false);
-	assert_int_equal(w_at_owner(w, p[1], first)->gr, w_at_owner(w, p[3], second)->gr);
-	assert_int_equal((w_status(w, p[1], first) == 0) + (w_status(w, p[3], second) == 0), 1);
-	dlm_world_free(w);
-}
-
 /* Until the owner has recorded CW, its PR keeps others out. Without a failure that is over before its program hears. */
 static void a_former_mode_blocks_until_it_is_acknowledged(void **state)
 {
@@ -246,27 +224,6 @@ static void a_former_mode_blocks_until_it_is_acknowledged(void **state)
 		(void)w_get(w, p[3], name, DLM_CW, DLM_F_NOQUEUE, 0);
 		dlm_world_free(w);
 	}
-}
-
-/* A dlmd of protocol 1 waits for REMOVED before it uses the name again. */
-static void protocol_1_gets_its_answer_to_a_remove(void **state)
-{
-	unsigned p[4];
-	struct dlm_world *w = w_three(p);
-	struct dlm_space *sp = dlm_space_find(w->core[1], "s");
-	struct dlm_msg m = { .type = DLM_MSG_REMOVE, .gr = DLM_IV, .mode = DLM_IV, .space = sp->id, .epoch = sp->epoch };
-	struct clu_event ev = { .type = CLU_EV_DEVICE };
-	struct clu_buf b = CLU_BUF_INIT;
-
-	dlm_world_proto(w, 1);
-	dlm_wire_put(&b, &m);
-	ev.u.device = (struct clu_device){ .what = DLM_SAID_PEER, .id = 2, .data = b.data, .len = b.len };
-	dlm_world_feed(w, 1, &ev);
-	assert_non_null(w->queue);
-	assert_true(dlm_wire_get(w->queue->data, w->queue->len, &m) > 0);
-	assert_int_equal(m.type, DLM_MSG_REMOVED);
-	clu_buf_free(&b);
-	dlm_world_free(w);
 }
 
 /* Two masters die, one after the other. What was under way when the first one died says nothing of later. */
@@ -305,9 +262,7 @@ int main(void)
 		cmocka_unit_test(words_of_an_earlier_recovery),
 		cmocka_unit_test(a_master_forgets_while_it_is_asked),
 		cmocka_unit_test(redirected_requests_do_not_block_each_other),
-		cmocka_unit_test(opposite_conversions_get_one_mode),
 		cmocka_unit_test(a_former_mode_blocks_until_it_is_acknowledged),
-		cmocka_unit_test(protocol_1_gets_its_answer_to_a_remove),
 		cmocka_unit_test(a_second_master_dies),
 	};
 

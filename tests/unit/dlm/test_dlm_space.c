@@ -147,20 +147,17 @@ static void a_dlmd_that_hangs_is_named_and_fenced(void **state)
 	dlm_world_free(w);
 }
 
-/* Neither a dlmd that may be too old for heartbeats nor one outside of all lock spaces is fenced for its silence. */
+/* A dlmd outside of all lock spaces is not fenced for its silence. */
 static void silence_that_is_no_hang(void **state)
 {
-	for (uint32_t proto = 1; proto <= 2; proto++) {
-		struct dlm_world *w = dlm_world_new(3, NULL);
+	struct dlm_world *w = dlm_world_new(3, NULL);
 
-		dlm_world_proto(w, proto);
-		for (unsigned node = 1; node <= (proto == 1 ? 3 : 2); node++)
-			(void)w_open(w, node);
-		w->up[3] = false;
-		dlm_world_later(w, 100000);
-		assert_int_equal(w->asked_fence, 0);
-		dlm_world_free(w);
-	}
+	(void)w_open(w, 1);
+	(void)w_open(w, 2);
+	w->up[3] = false;
+	dlm_world_later(w, 100000);
+	assert_int_equal(w->asked_fence, 0);
+	dlm_world_free(w);
 }
 
 static void no_handle_without_a_record_of_the_membership(void **state)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "group_world.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -90,8 +91,11 @@ static int on_snapshot(void *ctx, struct clu_buf *ret)
 
 static void on_refused(void *ctx, const char *why)
 {
-	(void)ctx;
-	fail_msg("refused: %s", why);
+	struct gw_node *n = ctx;
+
+	if (!n->only_proto)
+		fail_msg("refused: %s", why);
+	snprintf(n->refusal, sizeof(n->refusal), "%s", why);
 }
 
 static void deliver_one(struct gw_world *w, struct gw_node *from)
@@ -160,7 +164,7 @@ void gw_start(struct gw_world *w, unsigned i)
 	n->side = 0;
 	n->chain = n->messages = n->states = 0;
 	n->in = false;
-	n->g = clu_group_new(&host, i, gw_rnd(w) | 1, 1, 3);
+	n->g = clu_group_new(&host, i, gw_rnd(w) | 1, n->only_proto ? n->only_proto : 1, n->only_proto ? n->only_proto : 3);
 	joined[i] = true;
 	gw_change(w, n->side, joined, NULL, CLU_LEFT_NODE);
 }

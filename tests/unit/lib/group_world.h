@@ -29,6 +29,8 @@ struct gw_node {
 	bool up;
 	int side;
 	struct clu_group *g;
+	uint32_t only_proto;	/* the one version that it speaks; 0: 1 to 3, and a refusal fails the test */
+	char refusal[200];
 	/* the test's core: a chain over all it was told */
 	uint64_t chain, messages;
 	unsigned members[GW_NODES + 1], n_members, views;

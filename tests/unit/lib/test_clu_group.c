@@ -393,6 +393,59 @@ static void malformed_frames_are_ignored(void **state)
 	free(w);
 }
 
+/* Node 1 is the newer one. `first` has been at work; 0: both start at once. */
+static void releases_too_far_apart_do_not_mix(void **state)
+{
+	for (unsigned first = 0; first <= 2; first++) {
+		struct gw_world *w = calloc(1, sizeof(*w));
+		unsigned stays = first == 1 ? 1 : 2, goes = 3 - stays;
+
+		w->rng = w->ring = 7;
+		w->n[1].only_proto = 3;
+		w->n[2].only_proto = 2;
+		gw_start(w, stays);
+		if (first) {
+			gw_deliver_all(w);
+			gw_tell_quorum(w, stays, true);
+		}
+		gw_start(w, goes);
+		gw_deliver_all(w);
+		assert_string_equal(w->n[stays].refusal, "");
+		assert_non_null(strstr(w->n[goes].refusal, goes == 1 ? "install hawser 1.0.0" : "too new"));
+		gw_crash(w, goes);
+		gw_deliver_all(w);
+		assert_true(clu_group_is_admitted(w->n[stays].g));
+		assert_int_equal(w->n[stays].n_members, 1);
+		gw_drop_node(w, stays);
+		free(w);
+	}
+}
+
+static void an_open_admission_names_the_silent_node(void **state)
+{
+	struct gw_world *w = calloc(1, sizeof(*w));
+	struct clu_buf awaited = CLU_BUF_INIT;
+	unsigned sent;
+
+	w->rng = 7;
+	gw_start(w, 1);
+	gw_deliver_all(w);
+	gw_start(w, 2);
+	sent = w->n[1].q_tail;
+	w->n[1].q_tail = w->n[1].q_head;
+	gw_deliver_all(w);
+	assert_int_equal(clu_group_admission(w->n[2].g, &awaited), CLU_ADMISSION_FREE);
+	assert_string_equal(clu_buf_text(&awaited), "no answer from node 1");
+	assert_int_equal(clu_group_admission(w->n[1].g, &awaited), CLU_ADMISSION_BOUND);
+	w->n[1].q_tail = sent;
+	gw_deliver_all(w);
+	assert_int_equal(clu_group_admission(w->n[2].g, &awaited), CLU_ADMISSION_DONE);
+	clu_buf_free(&awaited);
+	gw_drop_node(w, 1);
+	gw_drop_node(w, 2);
+	free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -404,6 +457,8 @@ int main(void)
 		cmocka_unit_test(held_quorum_of_a_ring_that_is_gone_is_not_told),
 		cmocka_unit_test(a_node_that_hung_does_not_win_with_its_old_quorum),
 		cmocka_unit_test(a_node_that_had_state_is_never_fresh_again),
+		cmocka_unit_test(releases_too_far_apart_do_not_mix),
+		cmocka_unit_test(an_open_admission_names_the_silent_node),
 		cmocka_unit_test(what_waits_is_bounded),
 		cmocka_unit_test(malformed_frames_are_ignored),
 	};

@@ -70,15 +70,6 @@ hawser_preflight_LDADD = libhwip.la libclubase.la $(NL_LIBS)
 # Between rgmanager and agents of the distribution.
 dist_resourcesetup_SCRIPTS = agents/resource/setup/nfsclient agents/resource/setup/nfsserver agents/resource/setup/oracle \
 	agents/resource/setup/sybase agents/resource/setup/iscsi agents/resource/setup/mdraid
-# The names by which an rgmanager of an earlier release calls setup/released.
-RELEASED_SETUP = agents/resource/setup/apache agents/resource/setup/lvm agents/resource/setup/mount agents/resource/setup/mysql \
-	agents/resource/setup/named agents/resource/setup/nginx agents/resource/setup/openldap agents/resource/setup/postgres \
-	agents/resource/setup/tomcat agents/resource/setup/vm
-resourcesetup_SCRIPTS = $(RELEASED_SETUP)
-CLEANFILES += $(RELEASED_SETUP)
-EXTRA_DIST += agents/resource/setup/released
-$(RELEASED_SETUP): $(srcdir)/agents/resource/setup/released
-	$(AM_V_GEN)$(MKDIR_P) agents/resource/setup && rm -f $@ && cp $< $@
 EXTRA_DIST += agents/resource/service agents/resource/script tests/cli/test_resource_agents.sh \
 	tests/cli/test_agents_with_fakes.sh tests/cli/test_agent_lookup.sh tests/cli/test_agent_rpm.sh
 

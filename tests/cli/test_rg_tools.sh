@@ -188,11 +188,6 @@ expect 3 "unknown attribute colour" ./ccs_config_validate "$tmp/site"
 mv "$tmp/agents/fs.sh" "$tmp/libexec/resource/"
 expect 0 "validates" ./ccs_config_validate "$tmp/site"
 rm "$tmp/libexec/resource/fs.sh"
-# An rgmanager of an earlier release calls resource-setup/TYPE with the OCF agent's names of the parameters.
-printf '#!/bin/sh\necho "$* $OCF_RESKEY_xmlfile $OCF_RESKEY_status_program"\n' >"$tmp/libexec/resource/hawser/vm"
-chmod +x "$tmp/libexec/resource/hawser/vm"
-cp "$tmp/libexec/resource-setup/released" "$tmp/libexec/resource-setup/vm"
-expect 0 "migrate n2 /g.xml /up" env OCF_RESKEY_config=/g.xml OCF_RESKEY_monitor_scripts=/up "$tmp/libexec/resource-setup/vm" /none migrate n2
 # The manual names each type with its agent.
 sed -n 's/.*<element name="\([^"]*\)".* h:agent="\([^"]*\)".*/\1 \2/p' "$src/conf/cluster.rng" | while read -r type agent; do
 	grep -q "^.\(It\|Ss\).* $type\( \|\$\)" "$src/man/hawser-resource-agents.7" &&

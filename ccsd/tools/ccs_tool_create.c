@@ -128,9 +128,9 @@ static void create_tree(const struct create *o, struct ccs_doc *d)
 		ccs_doc_set(section, "two_node", "1");
 		ccs_doc_set(section, "expected_votes", "1");
 	}
-	/* COMPAT: only with -n, since earlier releases refuse the attribute in a skeleton that a script fills. */
-	if (o->two_node && o->nodes)
-		ccs_doc_set(ccs_doc_add(root, "fence_daemon"), "two_node_boot_wait", "-1");
+	/* A bare skeleton gets these from addnode. */
+	if (o->nodes > 1)
+		(void)ccs_doc_set_patience(d, o->two_node);
 	section = ccs_doc_add(root, "clusternodes");
 	for (unsigned long i = 1; i <= o->nodes; i++)
 		create_node(o, section, i);

@@ -70,6 +70,18 @@ xmlNode *ccs_doc_section(struct ccs_doc *d, const char *name)
 	return n ? n : ccs_doc_add(root, name);
 }
 
+bool ccs_doc_set_patience(struct ccs_doc *d, bool pair)
+{
+	xmlNode *daemon = ccs_doc_section(d, "fence_daemon");
+	bool join = !*ccs_doc_attr(daemon, "post_join_delay"), boot = pair && !*ccs_doc_attr(daemon, "two_node_boot_wait");
+
+	if (boot)
+		ccs_doc_set(daemon, "two_node_boot_wait", "-1");
+	if (join)
+		ccs_doc_set(daemon, "post_join_delay", "60");
+	return join || boot;
+}
+
 /* ---- in and out ---- */
 
 /* Checked already: no entities in it. Read again without the blanks between elements, to be indented anew. */

@@ -4,6 +4,7 @@
 #define CCS_TOOL_DOC_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "clu_buf.h"
@@ -38,5 +39,11 @@ xmlNode *ccs_doc_add(xmlNode *parent, const char *elem);
 void ccs_doc_set(xmlNode *n, const char *name, const char *value);
 /* The section below the root, made if it is missing. */
 xmlNode *ccs_doc_section(struct ccs_doc *d, const char *name);
+
+/*
+ * Sets what <fence_daemon> lacks so that machines may start one after the other, as the console does. fenced's own defaults are
+ * those of the original suite. pair: the cluster gets two_node now. Returns whether anything was set.
+ */
+bool ccs_doc_set_patience(struct ccs_doc *d, bool pair);
 
 #endif

@@ -66,6 +66,13 @@ function addFencing(draft, element, node) {
 /** @param {Element} root */
 const nodeElements = (root) => [...root.querySelectorAll("clusternodes > clusternode")];
 
+/** @param {Draft} draft @param {string} name @param {string} value */
+function setFenceDefault(draft, name, value) {
+  const root = /** @type {Element} */ (draft.root);
+  const daemon = root.querySelector(":scope > fence_daemon") || draft.append(root, "fence_daemon");
+  if (!daemon.hasAttribute(name)) daemon.setAttribute(name, value);
+}
+
 /**
  * A single node would lose quorum when a second one is added, and the two would survive no loss.
  * @param {Draft} draft
@@ -77,8 +84,7 @@ function makePair(draft) {
   cman.setAttribute("two_node", "1");
   cman.setAttribute("expected_votes", "1");
   // A node that boots alone then never fences a peer that may be serving.
-  const daemon = root.querySelector(":scope > fence_daemon") || draft.append(root, "fence_daemon");
-  if (!daemon.hasAttribute("two_node_boot_wait")) daemon.setAttribute("two_node_boot_wait", "-1");
+  setFenceDefault(draft, "two_node_boot_wait", "-1");
 }
 
 export class Plan {
@@ -147,6 +153,7 @@ export class Plan {
     change.setText((await call("setup/step", { step: "addnode", xml: change.text, node: node.name, nodeid })).xml);
     addFencing(change, /** @type {Element} */ (find()), node);
     makePair(change);
+    setFenceDefault(change, "post_join_delay", String(JOIN_DELAY_S));
     change.commit();
     return { change };
   }

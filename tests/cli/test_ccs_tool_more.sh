@@ -13,7 +13,7 @@ expect 0 '^Usage: ccs_tool create' $t create
 expect 0 '^Usage: ccs_tool create' $t create -n 0 alpha
 expect 1 'has two nodes, not 3' $t create -2 -n 3 alpha
 expect 0 '' $t create -2 -n 2 -c "$tmp/pair.conf" alpha
-has "$tmp/pair.conf" '<fence_daemon two_node_boot_wait="-1"/>'
+has "$tmp/pair.conf" '<fence_daemon two_node_boot_wait="-1" post_join_delay="60"/>'
 expect 0 '^$' $t create -n 3 -f fence_apc alpha
 has "$HAWSER_CONF" '<clusternode name="NEEDNAME-01" votes="1" nodeid="1">' 'NEEDNAME-03' \
 	'<fencedevice name="fence1" agent="fence_apc" ADDARGS=""/>' '<device name="fence1" ADDARGS=""/>' '<rm persistent_states="1">' \
@@ -33,6 +33,9 @@ has "$HAWSER_CONF" '<rm persistent_states="1">'
 rm "$HAWSER_CONF"
 expect 0 '^$' $t create alpha
 has "$HAWSER_CONF" '<rm>'
+expect 0 '' $t addnode -C -n 1 n1
+expect 0 '' $t addnode -C -n 2 n2
+has "$HAWSER_CONF" '<fence_daemon post_join_delay="60"/>'
 rm "$HAWSER_CONF"
 
 # ---- addnodeids ----

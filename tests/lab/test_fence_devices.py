@@ -25,7 +25,7 @@ def cluster_conf():
     """The power switches' sample, with a service on n3, and a port to unfence."""
     rm = ('<rm><failoverdomains><failoverdomain name="routers" ordered="1"><failoverdomainnode name="n3" priority="1"/>'
           '</failoverdomain></failoverdomains>%s</rm>' % lab_conf.script_service("w", "/etc/cluster/witness-w"))
-    more = '<totem token="1500"/><fence_daemon post_join_delay="60"/>' + rm
+    more = '<totem token="1500"/>' + rm
     text = sample("power-switch").replace("</cluster>", more + "</cluster>")
     text = text.replace("</fence>", '</fence><unfence><device name="san" action="on"/></unfence>')
     san = '<fencedevice name="san" agent="fence_dummy" status_file="/run/port"/>'

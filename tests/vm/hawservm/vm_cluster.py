@@ -119,6 +119,7 @@ def fill_in(text: str) -> str:
         text = text.replace('ADDARGS=""', 'port="n%d"' % number, 1)
     text = text.replace(' ADDARGS=""', "")
     # Emulated machines answer late, and are started at the same time as the others only nearly.
+    text = text.replace(' post_join_delay="60"', "")
     if "<fence_daemon" not in text:
         text = text.replace("<clusternodes>", "<fence_daemon/>\n  <clusternodes>")
     text = text.replace("<fence_daemon", '<totem token="10000"/>\n  <fence_daemon post_join_delay="30"')

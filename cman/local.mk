@@ -4,7 +4,7 @@ noinst_LTLIBRARIES += libcmanplan.la
 libcmanplan_la_SOURCES = cman/config/cman_plan.h cman/config/cman_plan.c cman/config/cman_id.c cman/config/cman_conf.h cman/config/cman_conf.c \
 	cman/qdisk/qdisk_conf.h cman/qdisk/qdisk_conf.c cman/qdisk/qdisk_format.h cman/qdisk/qdisk_format.c \
 	cman/config/cman_over.h cman/config/cman_over.c cman/config/cman_change.h cman/config/cman_change.c cman/config/cman_bare.h cman/config/cman_bare.c
-libcmanplan_la_SOURCES += cman/config/cman_runtime.h cman/config/cman_runtime.c
+libcmanplan_la_SOURCES += cman/config/cman_runtime.h cman/config/cman_runtime.c cman/config/cman_times.h cman/config/cman_times.c
 libcmanplan_la_CFLAGS = $(AM_CFLAGS) $(ZLIB_CFLAGS)
 libcmanplan_la_LIBADD = libclucore.la $(ZLIB_LIBS)
 
@@ -12,6 +12,7 @@ noinst_LTLIBRARIES += libcmanbase.la
 libcmanbase_la_SOURCES = cman/corosync/cman_name.h cman/corosync/cman_name.c cman/corosync/cman_info.h cman/corosync/cman_info.c \
 	cman/lib/libcman_port_lock.h cman/lib/libcman_port_lock.c cman/lib/libcman_dirty.h cman/lib/libcman_dirty.c \
 	cman/tools/cman_print.h cman/tools/cman_print.c cman/corosync/cman_services.h cman/corosync/cman_services.c cman/corosync/cman_call.h cman/corosync/cman_call.c cman/corosync/cman_wait.h cman/corosync/cman_wait.c cman/corosync/cman_key.h cman/corosync/cman_key.c
+libcmanbase_la_SOURCES += cman/corosync/cman_votes.h cman/corosync/cman_votes.c cman/corosync/cman_stage.h cman/corosync/cman_stage.c
 libcmanbase_la_CFLAGS = $(AM_CFLAGS) $(CMAP_CFLAGS) $(CFG_CFLAGS) $(CPG_CFLAGS) $(QUORUM_CFLAGS) $(VOTEQUORUM_CFLAGS)
 libcmanbase_la_LIBADD = libcmanplan.la libclubase.la $(CMAP_LIBS) $(CFG_LIBS) $(CPG_LIBS) $(QUORUM_LIBS) $(VOTEQUORUM_LIBS) -lpthread
 
@@ -27,6 +28,8 @@ libcmantake_la_SOURCES = cman/corosync/cman_start.h cman/corosync/cman_start.c c
 	cman/corosync/cman_version.h cman/corosync/cman_version.c cman/corosync/cman_peer.h cman/corosync/cman_peer.c cman/corosync/cman_peer_msg.c \
 	cman/corosync/cman_links.h cman/corosync/cman_links.c cman/corosync/cman_delay.h cman/corosync/cman_delay.c \
 	cman/corosync/cman_ring.h cman/corosync/cman_ring.c cman/corosync/cman_in_force.h cman/corosync/cman_in_force.c
+libcmantake_la_SOURCES += cman/corosync/cman_qdevice.h cman/corosync/cman_qdevice.c cman/corosync/cman_keyslots.h cman/corosync/cman_keyslots.c \
+	cman/corosync/cman_last.h cman/corosync/cman_last.c
 libcmantake_la_CFLAGS = $(AM_CFLAGS) $(CFG_CFLAGS) $(CMAP_CFLAGS) $(CRYPTO_CFLAGS) -DHAWSER_PKGLIB_DIR='"$(pkglibdir)"'
 libcmantake_la_LIBADD = libcmanbase.la libcmanknet.la libcluclient.la libproto.la $(CRYPTO_LIBS)
 
@@ -41,7 +44,7 @@ cman_tool_SOURCES = cman/tools/cman_tool.c cman/tools/cman_args.h cman/tools/cma
 	cman/tools/cman_check_agents.c cman/tools/cman_check_cluster.c cman/tools/cman_check_upgrade.c \
 	cman/tools/cman_nft_walk.h cman/tools/cman_nft_walk.c cman/tools/cman_unfinished.h cman/tools/cman_unfinished.c \
 	cman/tools/cman_tune.h cman/tools/cman_tune.c cman/tools/cman_tune_sum.h cman/tools/cman_tune_sum.c \
-	cman/tools/cman_tune_ring.c cman/tools/cman_tune_apply.c
+	cman/tools/cman_tune_ring.c cman/tools/cman_tune_apply.c cman/tools/cman_boot.h cman/tools/cman_boot.c
 cman_tool_CFLAGS = $(AM_CFLAGS) $(NFT_CFLAGS)
 cman_tool_LDADD = libccsdvalidate.la libcmantake.la libcmand.la libcmanoutcome.la $(NFT_LIBS)
 cman_tool_SOURCES += cman/tools/cman_report.h cman/tools/cman_report.c cman/tools/cman_report_node.c \
@@ -63,8 +66,7 @@ dist_man_MANS += man/cmand.8
 cmand_SOURCES = cman/daemon/cmand_main.c cman/daemon/cmand_behind.h cman/daemon/cmand_behind.c
 cmand_LDADD = libcmand.la libclushell.la
 hawserlibexec_PROGRAMS += cman_apply
-cman_apply_SOURCES = cman/daemon/cman_apply_main.c cman/corosync/cman_qdevice.h cman/corosync/cman_qdevice.c
-cman_apply_SOURCES += cman/corosync/cman_keyslots.h cman/corosync/cman_keyslots.c
+cman_apply_SOURCES = cman/daemon/cman_apply_main.c
 cman_apply_LDADD = libcmantake.la libcmand.la
 
 # Preloaded into the distribution's corosync, which has no runtime for our sanitizers: hence flags of its own.
@@ -88,6 +90,12 @@ TESTS += test_cman_print
 test_cman_print_SOURCES = tests/unit/cman/test_cman_print.c
 test_cman_print_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 test_cman_print_LDADD = libcmanbase.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += test_cman_stage
+TESTS += test_cman_stage
+test_cman_stage_SOURCES = tests/unit/cman/test_cman_stage.c
+test_cman_stage_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+test_cman_stage_LDADD = libcmanbase.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += test_cman_call
 TESTS += test_cman_call

@@ -117,6 +117,17 @@ void ccs_rehearsal_text(const struct ccs_rehearsal *r, struct clu_buf *ret)
 	}
 }
 
+bool ccs_changes_arbiter(const struct clu_conf *old, const struct clu_conf *new)
+{
+	static const char *const deciding[] = { "host", "port", "algorithm", "tie_breaker" };
+	const struct clu_node *was = clu_node_child(clu_conf_root(old), "qdevice"), *is = clu_node_child(clu_conf_root(new), "qdevice");
+
+	for (size_t i = 0; was && is && i < sizeof(deciding) / sizeof(deciding[0]); i++)
+		if (strcmp(ccsd_text(was, deciding[i]), ccsd_text(is, deciding[i])) != 0)
+			return true;
+	return false;
+}
+
 bool ccs_changes_key(const struct clu_conf *old, const struct clu_conf *new)
 {
 	return strcmp(ccsd_text(clu_node_child(clu_conf_root(old), "cman"), "keyfile"),

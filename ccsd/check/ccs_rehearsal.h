@@ -37,6 +37,9 @@ bool ccs_rehearsal_weakens(const struct ccs_rehearsal *r);
 /* Appends whole lines; none if the votes stay. */
 void ccs_rehearsal_text(const struct ccs_rehearsal *r, struct clu_buf *ret);
 
+/* Both have a <qdevice>, and nodes with the one and with the other could get a vote on both sides of a split. */
+bool ccs_changes_arbiter(const struct clu_conf *old, const struct clu_conf *new);
+
 bool ccs_changes_key(const struct clu_conf *old, const struct clu_conf *new);
 /* For a version that changes the key: appends a sentence on the nodes that are no members, if there are any. */
 void ccs_lockout_text(const struct clu_conf *new, struct ccsd_members members, struct clu_buf *ret);

@@ -67,6 +67,18 @@ static void find_lost_quorum(const struct clu_conf *old, const struct clu_conf *
 			r.after.present, r.after.expected, r.after.quorum);
 }
 
+/* A node that boots with the old file and does not hear the others would ask the old arbiter. */
+static void find_absent_voters(const struct clu_conf_node *nodes, unsigned n, struct ccsd_members members,
+	const struct clu_node *at, struct ccsd_findings *f)
+{
+	for (unsigned i = 0; i < n && members.n && !members.forced; i++)
+		if (!ccsd_is_member(members, nodes[i].nodeid))
+			ccsd_found(f, CCSD_ERROR, "change", at, NULL,
+				"<qdevice> changes while node \"%s\" is absent, which could get a vote from the old arbiter; start that node "
+				"first (if the old arbiter is gone for good, the option --force of ccs_tool overrides this)",
+				nodes[i].name);
+}
+
 void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, struct ccsd_members members,
 	struct ccsd_findings *f)
 {
@@ -106,6 +118,8 @@ void ccsd_find_changes(const struct clu_conf *old, const struct clu_conf *new, s
 									    "cluster; let it leave first (\"cman_tool leave\" there), then remove it",
 			m->name);
 	}
+	if (ccs_changes_arbiter(old, new))
+		find_absent_voters(was, n_was, members, clu_node_child(root, "qdevice"), f);
 	/* Votes can be counted only if the members are the same nodes in both versions. */
 	if (f->n_by[CCSD_ERROR] == errors)
 		find_lost_quorum(old, new, members, all ? all : root, f);

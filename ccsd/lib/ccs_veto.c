@@ -11,6 +11,7 @@
 #include "clu_core.h"
 #include "clu_resource.h"
 #include "clu_running.h"
+#include "cman_outcome.h"
 #include "rgmanager.pb-c.h"
 
 /* The answer may be NULL, also without an error. */
@@ -233,6 +234,53 @@ static bool drops_imported_export(const struct clu_conf *in_force, const struct 
 	return false;
 }
 
+/* By the settings that each member has published. Without cmand nothing reaches corosync, and the confirmation says so. */
+static bool a_member_cannot_follow(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	bool arbiter = ccs_changes_arbiter(in_force, new), key = ccs_changes_key(in_force, new), cannot = false;
+	struct cman_outcome o = { .why = CLU_BUF_INIT };
+
+	if (arbiter || key)
+		(void)cman_outcome_ask("wait", 0, &o);
+	for (unsigned i = 0; i < o.n_nodes && !cannot; i++) {
+		const char *name = clu_conf_node_name(in_force, o.nodes[i].nodeid);
+
+		if (arbiter && !*o.nodes[i].settings)
+			clu_buf_str(why, "<qdevice> cannot change before every member has reported its arbiter: finish the upgrade of all "
+					 "nodes first, or see \"cman_tool status\"");
+		else if (key && strstr(o.nodes[i].settings, "preload=no"))
+			clu_buf_printf(why, "the key cannot change safely: corosync on %s lacks Hawser's library, so one lost packet could "
+					    "get a node fenced; run \"cman_tool check\" there, or add --force",
+				name ? name : "a member");
+		else
+			continue;
+		cannot = true;
+	}
+	cman_outcome_free(&o);
+	return cannot;
+}
+
+/* qdiskd keeps these while it runs. After one node's restart, both sides of a split could get votes. */
+static bool splits_quorum_disk(const struct clu_conf *in_force, const struct clu_conf *new, struct clu_buf *why)
+{
+	static const char *const kept[] = { "device", "label", "master_wins", "master_wait", "upgrade_wait", "tko_up" };
+	const struct clu_node *was = clu_node_child(clu_conf_root(in_force), "quorumd");
+	const struct clu_node *is = clu_node_child(clu_conf_root(new), "quorumd");
+
+	for (size_t i = 0; was && is && i < sizeof(kept) / sizeof(kept[0]); i++) {
+		const char *a = clu_node_attr(was, kept[i]), *b = clu_node_attr(is, kept[i]);
+
+		if (!strcmp(a ? a : "", b ? b : ""))
+			continue;
+		clu_buf_printf(why,
+			"%s in <quorumd> cannot change while qdiskd runs, since a node that restarts would use it alone: remove "
+			"<quorumd> in one update and add it in the next, or add --force and then stop and start the whole cluster",
+			kept[i]);
+		return true;
+	}
+	return false;
+}
+
 bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool forced, struct clu_buf *why)
 {
 	const struct clu_node *rm = clu_node_child(clu_conf_root(new), "rm");
@@ -242,6 +290,8 @@ bool ccs_veto(const struct clu_conf *in_force, const struct clu_conf *new, bool 
 	if (clu_running("rgmanager") && repeats_storage(clu_node_child(clu_conf_root(in_force), "rm"), rm, rm, why))
 		return true;
 	if (drops_imported_export(in_force, new, why))
+		return true;
+	if (a_member_cannot_follow(in_force, new, why) || (clu_running("qdiskd") && splits_quorum_disk(in_force, new, why)))
 		return true;
 	return removes_needed_node(in_force, new, why) || (clu_running("cmand") && breaks_a_link(in_force, new, why));
 }

@@ -44,10 +44,7 @@ static const struct rule {
 	{ "quorum.last_man_standing_window", CMAN_NODE_RESTART, "10000" },
 	/* qdiskd of each node reckons with it from its start on: a longer one would let votes outlive their node. */
 	{ "quorum.device.timeout", CMAN_CLUSTER_RESTART, NULL },
-	/* corosync-qdevice reads these at its start, and nodes that ask different arbiters could both get a vote. */
 	{ "quorum.device.model", CMAN_CLUSTER_RESTART, NULL },
-	{ "quorum.device.net.tls", CMAN_NODE_RESTART, NULL },
-	{ "quorum.device.net.*", CMAN_CLUSTER_RESTART, NULL },
 	{ "quorum.device.heuristics.*", CMAN_NODE_RESTART, NULL },
 	{ "quorum.auto_tie_breaker", CMAN_NODE_RESTART, "0" },
 	{ "quorum.auto_tie_breaker_node", CMAN_NODE_RESTART, "lowest" },
@@ -147,6 +144,14 @@ static bool has_section(const struct list *l, const char *key, const char *first
 	return value_of(l, name) != NULL;
 }
 
+/* corosync-qdevice is restarted then. */
+static bool changes_algorithm(const struct list *was, const struct list *is)
+{
+	const char *a = value_of(was, "quorum.device.net.algorithm"), *b = value_of(is, "quorum.device.net.algorithm");
+
+	return a && b && strcmp(a, b) != 0;
+}
+
 /* False: no difference that counts. */
 static bool classify(const struct list *was, const struct list *is, const char *key, enum cman_effect *ret)
 {
@@ -158,8 +163,8 @@ static bool classify(const struct list *was, const struct list *is, const char *
 		return false;
 	if (r && r->absent && !strcmp(a ? a : r->absent, b ? b : r->absent))
 		return false;
-	/* Nothing to choose from where one side has a single link. */
-	if (!strcmp(key, "totem.link_mode") && (!value_of(was, "totem.interface.1.linknumber") || !value_of(is, "totem.interface.1.linknumber")))
+	/* A single link has no mode. One that is added gets the mode that corosync was started with. */
+	if (!strcmp(key, "totem.link_mode") && !value_of(is, "totem.interface.1.linknumber"))
 		return false;
 	if (a && b)
 		return strcmp(a, b) != 0;
@@ -168,7 +173,7 @@ static bool classify(const struct list *was, const struct list *is, const char *
 	/* A link, node or device that comes or goes as a whole. */
 	if (!strncmp(key, "totem.interface.", 16) && has_section(was, key, "linknumber") != has_section(is, key, "linknumber"))
 		*ret = CMAN_LIVE;
-	else if (!strncmp(key, "nodelist.", 9))
+	else if (!strncmp(key, "nodelist.", 9) || (!strncmp(key, "quorum.device.heuristics.", 25) && changes_algorithm(was, is)))
 		*ret = CMAN_LIVE;
 	else if (!strncmp(key, "quorum.device.", 14) && !value_of(was, "quorum.device.model") != !value_of(is, "quorum.device.model"))
 		*ret = CMAN_LIVE;
@@ -193,6 +198,33 @@ static int put(struct cman_change **list, int n, enum cman_effect effect, const 
 	return n + 1;
 }
 
+static bool replaces(const struct cman_change *c, const char *pattern)
+{
+	return *c->old && *c->new && !fnmatch(pattern, c->key, 0);
+}
+
+static bool is_move(const struct cman_change *c)
+{
+	return replaces(c, "nodelist.*.ring?_addr");
+}
+
+/* The others take one node's new addresses over while that node is away. */
+static void allow_single_move(struct cman_change *list, int n)
+{
+	const char *first = NULL;
+
+	for (int i = 0; i < n; i++) {
+		if (!is_move(&list[i]))
+			continue;
+		first = first ? first : list[i].key;
+		if (strncmp(first, list[i].key, strlen(first) - strlen("0_addr")) != 0)
+			return;
+	}
+	for (int i = 0; i < n; i++)
+		if (is_move(&list[i]))
+			list[i].effect = CMAN_NODE_RESTART;
+}
+
 int cman_change_list(const char *old, const char *new, struct cman_change **ret)
 {
 	struct list was = { NULL, 0, 0, 0 }, is = { NULL, 0, 0, 0 };
@@ -210,6 +242,7 @@ int cman_change_list(const char *old, const char *new, struct cman_change **ret)
 			n = put(ret, n, effect, was.e[i].key, was.e[i].value, NULL);
 	if (was.error || is.error)
 		n = -ENOMEM;
+	allow_single_move(*ret, n);
 	free(was.e);
 	free(is.e);
 	if (n < 0) {
@@ -219,27 +252,57 @@ int cman_change_list(const char *old, const char *new, struct cman_change **ret)
 	return n;
 }
 
-int cman_change_explain(const char *old, const char *new, enum cman_effect which, struct clu_buf *ret)
+static void explain(const struct cman_change *c, struct clu_buf *ret)
 {
 	static const char *const remedies[] = {
 		[CMAN_LIVE] = "taken over while the cluster runs",
 		[CMAN_NODE_RESTART] = "a node takes it over when it starts: let each leave and join again, one after the other",
 		[CMAN_CLUSTER_RESTART] = "cannot change while the cluster runs: leave on all nodes, then join",
 	};
+	const char *remedy = remedies[c->effect];
+
+	if (is_move(c) && c->effect == CMAN_NODE_RESTART)
+		remedy = "the others take it over while that node is away: let it leave and join again";
+	clu_buf_printf(ret, "%s: %s -> %s: %s\n", c->key, *c->old ? c->old : "not set", *c->new ? c->new : "not set", remedy);
+}
+
+int cman_change_explain(const char *old, const char *new, enum cman_effect which, struct clu_buf *ret)
+{
 	struct cman_change *list;
 	int n = cman_change_list(old, new, &list), greatest = CMAN_LIVE;
 
 	for (int i = 0; i < n; i++) {
-		const struct cman_change *c = &list[i];
-
-		if ((int)c->effect > greatest)
-			greatest = c->effect;
-		if (c->effect == which)
-			clu_buf_printf(ret, "%s: %s -> %s: %s\n", c->key, *c->old ? c->old : "not set",
-				*c->new ? c->new : "not set", remedies[c->effect]);
+		if ((int)list[i].effect > greatest)
+			greatest = list[i].effect;
+		if (list[i].effect == which)
+			explain(&list[i], ret);
 	}
 	free(list);
 	return n < 0 ? n : greatest;
+}
+
+int cman_change_explain_pending(const char *started, const char *running, struct clu_buf *ret)
+{
+	struct cman_change *list;
+	int n = cman_change_list(started, running, &list);
+
+	for (int i = 0; i < n; i++)
+		if (list[i].effect == CMAN_NODE_RESTART && !is_move(&list[i]))
+			explain(&list[i], ret);
+	free(list);
+	return n < 0 ? n : 0;
+}
+
+bool cman_change_may_wait(const char *running, const char *text)
+{
+	struct cman_change *list;
+	int n = cman_change_list(running, text, &list);
+	bool may = n < 0;
+
+	for (int i = 0; i < n; i++)
+		may = may || list[i].effect == CMAN_CLUSTER_RESTART || is_move(&list[i]) || replaces(&list[i], "quorum.device.net.*");
+	free(list);
+	return may;
 }
 
 bool cman_change_may_join(const char *theirs, const char *own)
@@ -249,7 +312,7 @@ bool cman_change_may_join(const char *theirs, const char *own)
 	bool may = n >= 0;
 
 	for (int i = 0; i < n; i++)
-		may = may && (list[i].effect == CMAN_NODE_RESTART ||
+		may = may && ((list[i].effect == CMAN_NODE_RESTART && !is_move(&list[i])) ||
 				     (list[i].effect == CMAN_LIVE && fnmatch("nodelist.*", list[i].key, 0) &&
 					     fnmatch("quorum.*", list[i].key, 0) && fnmatch("totem.*", list[i].key, 0)));
 	free(list);

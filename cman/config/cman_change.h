@@ -35,6 +35,12 @@ int cman_change_list(const char *old, const char *new, struct cman_change **ret)
  */
 int cman_change_explain(const char *old, const char *new, enum cman_effect which, struct clu_buf *ret);
 
+/* The same lines for what a corosync has read since its start, and still needs a restart for. 0 or -ENOMEM. */
+int cman_change_explain_pending(const char *started, const char *running, struct clu_buf *ret);
+
+/* The members may go on with `running` for a long time, and a node that started with `text` would not fit them. */
+bool cman_change_may_wait(const char *running, const char *text);
+
 /*
  * May a node start with `own` beside members that run with `theirs`, which another release has made from the same version?
  * They must agree on the nodes, the votes and the ring's timing.

@@ -9,9 +9,8 @@
 
 #include "clu_hash.h"
 #include "cman_over.h"
+#include "cman_times.h"
 
-/* Below this token, knet's link monitor (it derives its times from the token) takes links down on a short hiccup. */
-#define SHORT_TOKEN_MS 1000
 #define PING_INTERVAL_MS 200
 #define PING_TIMEOUT_MS 2000
 #define TUNED_TOKEN_MS 300
@@ -206,9 +205,9 @@ static void write_link_mode(struct writer *w, const struct clu_node *totem)
 		mode = word_attr(w, totem, "rrp_mode", NULL);
 	if (w->p->transport != CMAN_KNET || w->p->n_links < 2)
 		return;
-	if (!mode && (w->p->token_ms < SHORT_TOKEN_MS || (has_router(w->p) && !has_link_priority(w->p))))
+	if (!mode && (w->p->token_ms < CMAN_SHORT_TOKEN_MS || (has_router(w->p) && !has_link_priority(w->p))))
 		mode = "active";
-	if (mode && !strcmp(mode, "passive") && w->p->token_ms < SHORT_TOKEN_MS)
+	if (mode && !strcmp(mode, "passive") && w->p->token_ms < CMAN_SHORT_TOKEN_MS)
 		clu_buf_printf(w->warns, "%s:%d: totem: with a token of %u ms and passive links, a node whose first link fails is fenced: leave "
 			"rrp_mode and link_mode out, or write link_mode=\"active\"\n", clu_node_file(totem), clu_node_line(totem),
 			w->p->token_ms);
@@ -219,7 +218,6 @@ static void write_link_mode(struct writer *w, const struct clu_node *totem)
 static void write_link(struct writer *w, unsigned l)
 {
 	const struct cman_plan_link *link = &w->p->links[l];
-	bool knet = w->p->transport == CMAN_KNET;
 	const char *name, *value;
 
 	clu_buf_printf(w->out, "\n\tinterface {\n\t\tlinknumber: %u\n\t\tmcastport: %u\n", l, link->port);
@@ -230,8 +228,7 @@ static void write_link(struct writer *w, unsigned l)
 		if (link->ttl)
 			clu_buf_printf(w->out, "\t\tttl: %u\n", link->ttl);
 	}
-	if (knet && w->p->token_ms < SHORT_TOKEN_MS && !clu_node_attr(link->xml, "knet_ping_interval") &&
-	    !clu_node_attr(link->xml, "knet_ping_timeout"))
+	if (cman_times_has_fixed_pings(w->p, l))
 		clu_buf_printf(w->out, "\t\tknet_ping_interval: %d\n\t\tknet_ping_timeout: %d\n", PING_INTERVAL_MS,
 			       PING_TIMEOUT_MS);
 	for (unsigned i = 0; link->xml && clu_node_attr_at(link->xml, i, &name, &value); i++) {
@@ -260,7 +257,7 @@ static void write_retransmits(struct writer *w, const struct clu_node *totem)
 }
 
 /*
- * For a key change beside a node of an earlier release, which drops the old key a rotation of the token later (cmand_keys.h).
+ * For a key change beside a corosync without our preloaded library, which drops the old key a rotation of the token later (cmand_keys.h).
  * By default a node asks for a lost message only at the fifth rotation, when nobody can decrypt its request.
  */
 static void write_miss_count(struct writer *w, const struct clu_node *totem)
@@ -529,6 +526,34 @@ bool cman_conf_value(const char *text, const char *section, const char *key, cha
 	p += strlen(name);
 	snprintf(ret, size, "%.*s", (int)strcspn(p, "\n"), p);
 	return true;
+}
+
+void cman_conf_arbiter(const char *text, char ret[CMAN_ARBITER_LEN])
+{
+	static const char *const keys[] = { CMAN_ARBITER_KEYS };
+
+	*ret = '\0';
+	for (unsigned i = 0; i < COUNT(keys); i++) {
+		char nested[32], value[256];
+		size_t len = strlen(ret);
+
+		snprintf(nested, sizeof(nested), "\t\t%s", keys[i]);
+		if (cman_conf_value(text, "quorum", nested, value, sizeof(value)))
+			snprintf(ret + len, CMAN_ARBITER_LEN - len, "%s%s", i ? "," : "", value);
+	}
+}
+
+void cman_conf_address(const char *text, const char *node, char ret[CMAN_ADDR_LEN])
+{
+	static const char key[] = "\tring0_addr: ";
+	char line[CMAN_NODE_NAME_MAX + 16];
+	const char *p;
+
+	snprintf(line, sizeof(line), "\n\t\tname: %s\n", node);
+	p = strstr(text, line);
+	p = p ? strstr(p, key) : NULL;
+	p = p ? p + strlen(key) : "";
+	snprintf(ret, CMAN_ADDR_LEN, "%.*s", (int)strcspn(p, "\n"), p);
 }
 
 int cman_conf_write(const struct cman_plan *p, struct clu_buf *ret, struct clu_buf *errs, struct clu_buf *warns)

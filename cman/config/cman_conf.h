@@ -22,4 +22,10 @@ bool cman_conf_is_whole(const char *text, char ret_digest[20]);
  */
 bool cman_conf_value(const char *text, const char *section, const char *key, char *ret, size_t size);
 
+/* The values of CMAN_ARBITER_KEYS in such a file, separated by commas; "" without <qdevice>. */
+void cman_conf_arbiter(const char *text, char ret[CMAN_ARBITER_LEN]);
+
+/* The first address of this node in such a file; "" if it is not listed. */
+void cman_conf_address(const char *text, const char *node, char ret[CMAN_ADDR_LEN]);
+
 #endif

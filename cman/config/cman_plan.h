@@ -22,6 +22,9 @@
 #define CMAN_CLUSTER_NAME_MAX 15	/* bytes; the limit of libcman's structures */
 #define CMAN_NODE_NAME_MAX 255
 #define CMAN_OVER_TEXT 400	/* bytes of cman_over_pack's text with the NUL; a line of corosync.conf may have 511 */
+#define CMAN_ARBITER_LEN 320
+/* The keys of quorum.device.net. corosync-qdevice reads them only at its start. */
+#define CMAN_ARBITER_KEYS "host", "port", "algorithm", "tie_breaker", "tls"
 #define CMAN_DEFAULT_PORT 5405
 #define CMAN_DEFAULT_TOKEN_MS 3000
 

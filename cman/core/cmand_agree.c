@@ -108,7 +108,6 @@ static void say_go(struct cmand_core *c, struct clu_out *out)
 
 	if (c->go_said || c->g.nodes[0].nodeid != c->nodeid || !is_ready(&c->g, &version) || !c->quorate || !group_is_ring(c))
 		return;
-	/* Only who asks looks at it: a release before this one knows no marks, and must count the same requests as we do. */
 	if (cmand_keys_differ(&c->g, &key) || !cmand_keys_allow_reload(&c->g))
 		return;
 	c->go_said = true;
@@ -265,23 +264,30 @@ static void on_look(struct cmand_core *c, struct cmand_node *n, const Hawser__Cm
 	}
 }
 
-/* Takes the last line off when it is that of the key. */
-static uint64_t take_key(char *lines, struct cmand_keys *ret)
+/* Takes the last line off if it begins so, and returns the rest of that line; else "". */
+static const char *take_line(char *lines, const char *begin)
 {
-	char *last = lines, *end;
-	uint64_t key;
+	char *last = lines;
 
 	for (char *p = strchr(lines, '\n'); p; p = strchr(p + 1, '\n'))
 		if (p[1])
 			last = p + 1;
-	if (strncmp(last, CMAND_KEY_LINE, strlen(CMAND_KEY_LINE)) != 0)
-		return 0;
-	key = strtoull(last + strlen(CMAND_KEY_LINE), &end, 16);
+	if (strncmp(last, begin, strlen(begin)) != 0)
+		return "";
+	last[strcspn(last, "\n")] = '\0';
+	*last = '\0';
+	return last + strlen(begin);
+}
+
+static uint64_t take_key(char *lines, struct cmand_keys *ret)
+{
+	char *end;
+	uint64_t key = strtoull(take_line(lines, CMAND_KEY_LINE), &end, 16);
+
 	ret->newest = strtoull(end, &end, 16);
 	ret->sending = strtoull(end, &end, 16);
 	ret->pending = strtoull(end, &end, 16);
 	ret->armed = strtoull(end, &end, 16);
-	*last = '\0';
 	return key;
 }
 
@@ -290,7 +296,8 @@ void cmand_look_ended(struct cmand_core *c, const struct clu_child_end *e, struc
 	Hawser__CmandMessage m = HAWSER__CMAND_MESSAGE__INIT;
 	Hawser__CmandKeys packed;
 	struct cmand_keys keys = { 0 };
-	char why[CMAND_WHY_MAX];
+	char why[CMAND_WHY_MAX + CMAND_SETTINGS_MAX];
+	const char *settings;
 
 	c->looking = false;
 	m.kind = HAWSER__CMAND_KIND__CMAND_SAY;
@@ -299,7 +306,10 @@ void cmand_look_ended(struct cmand_core *c, const struct clu_child_end *e, struc
 	snprintf(why, sizeof(why), "%s", e->tail + (strlen(e->tail) < sizeof(why) ? 0 : strlen(e->tail) - sizeof(why) + 1));
 	m.key = take_key(why, &keys);
 	m.keys = pack_keys(&keys, &packed);
-	m.why = why;
+	settings = take_line(why, CMAND_SETTINGS_LINE);
+	if (c->proto >= CMAND_PROTO_SETTINGS)
+		m.settings = (char *)settings;
+	m.why = why + (strlen(why) < CMAND_WHY_MAX ? 0 : strlen(why) - CMAND_WHY_MAX + 1);
 	cmand_daemons_add(c, &m);
 	switch (e->exit_code) {
 	case CMAND_LOOK_RUNNING:
@@ -335,6 +345,7 @@ static void on_say(struct cmand_node *n, const Hawser__CmandMessage *m)
 	n->key = m->key;
 	n->keys = unpack_keys(m->keys);
 	cmand_daemons_take(n, m->tells_daemons, m->daemons_behind);
+	snprintf(n->settings, sizeof(n->settings), "%s", m->settings);
 	set_why(n, m->why);
 }
 
@@ -410,6 +421,9 @@ void cmand_on_view(struct cmand_core *c, const struct clu_view *v, struct clu_ou
 			clu_out_exit(out);
 		return;
 	}
+	if (c->proto < CMAND_PROTO_SETTINGS && v->proto >= CMAND_PROTO_SETTINGS)
+		c->look_due = true;
+	c->proto = v->proto;
 	g->n = 0;
 	for (unsigned i = 0; i < v->n_members && i < CLU_MAX_NODES; i++) {
 		const struct cmand_node *old = find(&was, v->members[i].nodeid);
@@ -471,6 +485,7 @@ int cmand_on_state(struct cmand_core *c, const struct clu_message *msg, struct c
 		n->key = s->nodes[i]->key;
 		n->keys = unpack_keys(s->nodes[i]->keys);
 		set_why(n, s->nodes[i]->why);
+		snprintf(n->settings, sizeof(n->settings), "%s", s->nodes[i]->settings);
 		cmand_daemons_take(n, s->nodes[i]->tells_daemons, s->nodes[i]->daemons_behind);
 	}
 	c->g.reload = s->reload;
@@ -494,6 +509,7 @@ void cmand_pack_nodes(const struct cmand_core *c, Hawser__CmandNode *nodes, Haws
 		nodes[i].why = (char *)c->g.nodes[i].why;
 		nodes[i].tells_daemons = c->g.nodes[i].tells_daemons;
 		nodes[i].daemons_behind = (char *)c->g.nodes[i].daemons_behind;
+		nodes[i].settings = (char *)c->g.nodes[i].settings;
 		list[i] = &nodes[i];
 	}
 }

@@ -32,8 +32,19 @@ void cmand_core_free(void *core)
 	free(c);
 }
 
+/* What this node has reported as left to do may depend on who is a member. */
+static bool has_open_work(const struct cmand_core *c)
+{
+	for (unsigned i = 0; i < c->g.n; i++)
+		if (c->g.nodes[i].nodeid == c->nodeid)
+			return *c->g.nodes[i].why;
+	return false;
+}
+
 static void on_quorum(struct cmand_core *c, const struct clu_quorum *q)
 {
+	if (q->n_nodes != c->n_q_nodes && (c->looking || has_open_work(c)))
+		c->look_due = true;
 	c->quorum_known = true;
 	c->quorate = q->quorate;
 	c->n_q_nodes = 0;
@@ -103,11 +114,17 @@ static void answerer_ended(struct cmand_core *c, const struct clu_child_end *e, 
 
 	c->answering = false;
 	c->renew_ms = 0;
-	if (outdated || e->timed_out)
+	if (outdated || e->timed_out) {
+		c->answer_failed = false;
 		run_answerer(c, out);
-	else if (e->exit_code)
-		clu_out_note(out, CLU_WARNING, "cman.answer", "answers to joining nodes", "on", "off", e->tail,
-			"exit=%d signal=%d", e->exit_code, e->term_signal);
+	} else if (e->exit_code) {
+		/* A name or an address may be missing only for a while. */
+		c->answer_retry_ms = c->now_ms + CMAND_RETRY_MS;
+		if (!c->answer_failed)
+			clu_out_note(out, CLU_WARNING, "cman.answer", "answers to joining nodes", "on", "off", e->tail,
+				"exit=%d signal=%d", e->exit_code, e->term_signal);
+		c->answer_failed = true;
+	}
 }
 
 static void on_child(struct cmand_core *c, const struct clu_child_end *e, struct clu_out *out)
@@ -153,6 +170,10 @@ static void on_timer(struct cmand_core *c, struct clu_out *out)
 	if (c->leaving && c->now_ms >= c->leave_ms) {
 		c->leave_ms = CLU_NEVER;
 		clu_out_exit(out);
+	}
+	if (c->answer_retry_ms && c->now_ms >= c->answer_retry_ms) {
+		c->answer_retry_ms = 0;
+		run_answerer(c, out);
 	}
 	if (c->retry_ms && c->now_ms >= c->retry_ms) {
 		c->retry_ms = 0;
@@ -231,6 +252,8 @@ static uint64_t deadline(const void *core)
 		t = c->qdevice.retry_ms;
 	if (c->daemons.check_ms && c->daemons.check_ms < t)
 		t = c->daemons.check_ms;
+	if (c->answer_retry_ms && c->answer_retry_ms < t)
+		t = c->answer_retry_ms;
 	if (c->renew_ms && c->renew_ms < t)
 		t = c->renew_ms;
 	if (c->leaving && c->leave_ms < t)
@@ -241,7 +264,7 @@ static uint64_t deadline(const void *core)
 const struct clu_core_ops cmand_core_ops = {
 	.name = "cmand",
 	.proto_min = 1,
-	.proto_max = 1,
+	.proto_max = CMAND_PROTO_SETTINGS,
 	.step = step,
 	.deadline = deadline,
 	.snapshot = cmand_snapshot,

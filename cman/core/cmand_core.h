@@ -76,6 +76,8 @@ enum cmand_links { CMAND_LINKS_FINE = 0, CMAND_LINKS_LEFT_OUT = 12 };
 
 /* The last line of look: this, the mark of the node's key file (cman_take.h), and the fields of struct cmand_keys if known. */
 #define CMAND_KEY_LINE "key "
+/* The line before it: this, and what corosync runs with as KEY=VALUE words. */
+#define CMAND_SETTINGS_LINE "settings "
 
 /* Exit code of "cman_apply qdevice": corosync has not read <qdevice> yet. */
 #define CMAND_QDEVICE_EARLY 2

@@ -12,6 +12,8 @@
 #include "cmand_lease.h"
 
 #define CMAND_WHY_MAX 1024
+#define CMAND_SETTINGS_MAX 640
+#define CMAND_PROTO_SETTINGS 2 /* from this version on, each member publishes its settings */
 #define CMAND_MAX_WAITING 64
 
 struct cmand_node {
@@ -21,6 +23,7 @@ struct cmand_node {
 	uint64_t key;			/* mark of the one that its corosync would read; 0: none, or not known */
 	struct cmand_keys keys;		/* those that its corosync has loaded */
 	char why[CMAND_WHY_MAX];
+	char settings[CMAND_SETTINGS_MAX];
 	bool tells_daemons;
 	char daemons_behind[CMAND_BEHIND_MAX];
 };
@@ -70,6 +73,7 @@ struct cmand_core {
 	/* local */
 	uint32_t nodeid;
 	bool member;
+	uint32_t proto;			/* of the last view */
 	uint64_t now_ms;
 	bool leaving;
 	uint64_t leave_ms;
@@ -91,6 +95,8 @@ struct cmand_core {
 	bool answering;			/* the answerer runs ... */
 	bool answer_end;		/* ... and was told to end, for a new document */
 	uint64_t renew_ms;		/* ... or will be by then; 0: it has the document in force */
+	uint64_t answer_retry_ms;	/* after its failure; 0: none */
+	bool answer_failed;		/* that is in the log */
 	struct cmand_deaf deaf;
 	struct cmand_lease lease;
 	struct cmand_qdevice qdevice;

@@ -7,8 +7,8 @@
  *   switch   all have loaded it: send with it
  *   drop     all send with it: stop accepting the old one
  *
- * The steps are carried out by "cman_apply look", which also reports the node's keys. A corosync that an earlier release has
- * started reports none, and takes all three steps at once. While such a node is a member, the others must do the same.
+ * The steps are carried out by "cman_apply look", which also reports the node's keys. A corosync that has not loaded our
+ * library reports none, and takes all three steps at once. While such a node is a member, the others must do the same.
  */
 #ifndef CMAND_KEYS_H
 #define CMAND_KEYS_H

@@ -148,6 +148,30 @@ static bool add_keys(const struct cmand_core *c, struct clu_buf *ret)
 	return true;
 }
 
+/* Each node has made its file from one version, but with its own name service, and for its own corosync. */
+static bool add_differences(const struct cmand_core *c, struct clu_buf *ret)
+{
+	static const char *const keys[] = { "token=", "consensus=", "addresses=", "arbiter=" };
+	const struct cmand_node *first = c->g.nodes;
+	char buf[2][32];
+	bool any = false;
+
+	for (const struct cmand_node *n = first + 1; n < first + c->g.n; n++) {
+		for (size_t k = 0; n->version == first->version && k < sizeof(keys) / sizeof(keys[0]); k++) {
+			const char *a = strstr(first->settings, keys[k]), *b = strstr(n->settings, keys[k]);
+
+			if (!a || !b || (strcspn(a, " ") == strcspn(b, " ") && !strncmp(a, b, strcspn(a, " "))))
+				continue;
+			any = true;
+			clu_buf_printf(ret, "%s runs with %.*s, and %s with %.*s: compare /etc/hosts and corosync-cmapctl on both, then "
+					    "run \"cman_tool reload\"\n",
+				name_of(c, first->nodeid, buf[0]), (int)strcspn(a, " "), a, name_of(c, n->nodeid, buf[1]),
+				(int)strcspn(b, " "), b);
+		}
+	}
+	return any;
+}
+
 enum cmand_sum cmand_sum_up(const struct cmand_core *c, struct clu_buf *why)
 {
 	if (!c->conf) {
@@ -185,6 +209,8 @@ enum cmand_sum cmand_sum_up(const struct cmand_core *c, struct clu_buf *why)
 				 "new name, and name that in cluster.conf\n");
 		return CMAND_BROKEN;
 	}
+	if (add_differences(c, why))
+		return CMAND_BROKEN;
 	(void)add_those(c, HAWSER__CMAND_STATE__CMAND_RUNNING, why);
 	return CMAND_APPLIED;
 }

@@ -129,15 +129,22 @@ int cman_doc_write(const struct cman_plan *p, const struct clu_buf *text, bool s
 	return r;
 }
 
+void cman_doc_read(const char *name, struct clu_buf *ret)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/%s", clu_path(CLU_PATH_RUN), name);
+	(void)clu_store_read(path, CMAN_DOC_MAX_BYTES, ret);
+}
+
 bool cman_doc_joined_plainly(void)
 {
 	struct clu_buf text = CLU_BUF_INIT;
-	char path[PATH_MAX], value[CMAN_OVER_TEXT];
+	char value[CMAN_OVER_TEXT];
 	bool plainly;
 
-	snprintf(path, sizeof(path), "%s/" CMAN_DOC_STARTED, clu_path(CLU_PATH_RUN));
-	plainly = !clu_store_read(path, CMAN_DOC_MAX_BYTES, &text) && text.len &&
-		  !cman_conf_value(clu_buf_text(&text), "hawser", "joined_with", value, sizeof(value));
+	cman_doc_read(CMAN_DOC_STARTED, &text);
+	plainly = text.len && !cman_conf_value(clu_buf_text(&text), "hawser", "joined_with", value, sizeof(value));
 	clu_buf_free(&text);
 	return plainly;
 }

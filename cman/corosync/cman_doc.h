@@ -35,6 +35,9 @@ int cman_doc_plan_running(const struct cman_info *info, const struct clu_conf *c
 #define CMAN_DOC_RUNNING "corosync.conf.running"
 #define CMAN_DOC_MAX_BYTES (1u << 20)
 
+/* Appends one of these files, or "corosync.conf"; nothing if it cannot be read. */
+void cman_doc_read(const char *name, struct clu_buf *ret);
+
 /* Whether it is certain that this node was joined without values on the command line. Does not ask corosync. */
 bool cman_doc_joined_plainly(void);
 

@@ -11,16 +11,20 @@
 
 static void take_versions(const struct cman_outcome *o, struct cman_info *info)
 {
-	for (unsigned i = 0; i < info->n_members; i++)
-		for (unsigned k = 0; k < o->n_nodes; k++)
-			if (o->nodes[k].nodeid == info->members[i].nodeid)
-				info->members[i].config_version = o->nodes[k].version;
+	for (unsigned i = 0; i < info->n_members; i++) {
+		for (unsigned k = 0; k < o->n_nodes; k++) {
+			if (o->nodes[k].nodeid != info->members[i].nodeid)
+				continue;
+			info->members[i].config_version = o->nodes[k].version;
+			info->members[i].settings = o->nodes[k].settings;
+		}
+	}
 }
 
 const struct cman_info *cman_in_force(const struct cman_info *info)
 {
 	static struct cman_info shown;
-	struct cman_outcome o;
+	static struct cman_outcome o; /* the members point into it */
 	uint64_t version = cman_doc_version();
 	int r;
 

@@ -163,6 +163,40 @@ uint64_t cman_info_version(uint64_t h)
 	return version;
 }
 
+static void read_arbiter(cmap_handle_t h, char ret[CMAN_ARBITER_LEN])
+{
+	static const char *const keys[] = { CMAN_ARBITER_KEYS };
+
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+		char key[64], value[256] = "";
+		size_t len = strlen(ret);
+
+		snprintf(key, sizeof(key), "quorum.device.net.%s", keys[i]);
+		get_text(h, key, value, sizeof(value));
+		if (!*value)
+			return;
+		snprintf(ret + len, CMAN_ARBITER_LEN - len, "%s%s", i ? "," : "", value);
+	}
+}
+
+static void read_effective(cmap_handle_t h, struct cman_info *info)
+{
+	uint32_t extra = 0;
+	char key[80];
+
+	read_arbiter(h, info->arbiter);
+	info->extra_votes = get_u32(h, CMAN_EXTRA_VOTES_KEY, &extra) && extra;
+	(void)get_u32(h, "runtime.config.totem.token", &info->token_ms);
+	(void)get_u32(h, "runtime.config.totem.consensus", &info->consensus_ms);
+	for (unsigned l = 0; l < CMAN_MAX_LINKS; l++) {
+		snprintf(key, sizeof(key), "runtime.config.totem.interface.%u.knet_ping_interval", l);
+		if (!get_u32(h, key, &info->ping_interval_ms[l]))
+			break;
+		snprintf(key, sizeof(key), "runtime.config.totem.interface.%u.knet_ping_timeout", l);
+		(void)get_u32(h, key, &info->ping_timeout_ms[l]);
+	}
+}
+
 static void read_map(cmap_handle_t h, struct cman_info *info)
 {
 	char text[64] = "";
@@ -190,6 +224,7 @@ static void read_map(cmap_handle_t h, struct cman_info *info)
 		if (*info->mcast[i])
 			info->n_mcast = i + 1;
 	}
+	read_effective(h, info);
 	read_configured(h, info);
 	read_runtime(h, info);
 }
@@ -232,6 +267,7 @@ static int look_at_votes(struct cman_info *info)
 		info->quorum = v.quorum;
 		info->quorate = v.flags & VOTEQUORUM_INFO_QUORATE;
 		info->two_node = v.flags & VOTEQUORUM_INFO_TWONODE;
+		info->tie_breaker = v.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER;
 		/* COMPAT: in cman, a device that did not give its votes was none. */
 		info->device_alive = v.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE;
 		info->device_votes = v.qdevice_votes;
@@ -243,6 +279,8 @@ static int look_at_votes(struct cman_info *info)
 			continue;
 		info->members[i].votes = v.node_votes;
 		info->members[i].expected = v.node_expected_votes;
+		info->members[i].lacks_device =
+			info->members[i].member && info->device_votes && !(v.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE);
 	}
 	(void)votequorum_finalize(h);
 	return cman_call_errno(e);
@@ -373,6 +411,7 @@ static void take_brief_look(void *arg)
 	info->config_version = cman_info_version(h);
 	get_text(h, "hawser.digest", info->digest, sizeof(info->digest));
 	get_text(h, "hawser.joined_with", info->joined_with, sizeof(info->joined_with));
+	read_effective(h, info);
 	if (l->votes || !get_u32(h, "runtime.votequorum.this_node_id", &info->own_id))
 		l->error = look_at_votes(info);
 	for (unsigned i = 0; !l->error && !info->n_members && i < 2 * CMAN_MAX_NODES; i++) {

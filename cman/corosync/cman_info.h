@@ -10,6 +10,7 @@
 #include "cman_plan.h"
 
 #define CMAN_MAX_GROUPS 64
+#define CMAN_EXTRA_VOTES_KEY "hawser.extra_votes"
 
 struct cman_member {
 	uint32_t nodeid;
@@ -18,6 +19,8 @@ struct cman_member {
 	unsigned n_addrs;
 	bool member;
 	uint32_t votes, expected;
+	bool lacks_device;		/* a member for which the quorum device does not vote */
+	const char *settings;		/* as its cmand has published them (cman_outcome.h); NULL: not asked */
 	/*
 	 * How often corosync here has seen it join: what stands in the column "Inc".
 	 * cman had the ring number of the join there, which corosync 3 does not keep.
@@ -50,12 +53,16 @@ struct cman_info {
 	uint32_t ring_rep;
 	uint64_t ring_seq;
 	bool quorate;
-	bool two_node;
+	bool two_node, tie_breaker;
 	bool device_alive;
 	char device_name[256];
 	uint32_t device_votes;
 	char qnetd[256];		/* host of <qdevice>; "" without one */
 	char qnetd_algorithm[16];
+	char arbiter[CMAN_ARBITER_LEN];	/* as of cman_conf_arbiter() */
+	uint32_t token_ms, consensus_ms;
+	uint32_t ping_interval_ms[CMAN_MAX_LINKS], ping_timeout_ms[CMAN_MAX_LINKS];
+	bool extra_votes;		/* this node has more votes than cluster.conf gives it (cman_last.h) */
 	uint32_t own_id, own_votes, expected, total, quorum;
 	uint32_t clients;		/* connections to corosync, ours not counted */
 	bool have_state;		/* a program has said so (libcman_dirty.h) */
@@ -75,8 +82,8 @@ struct cman_info {
 int cman_info_get(const struct cman_info **ret);
 
 /*
- * As cman_info_get(), with only the version, digest, joined_with, and this node as the only member. That takes one connection,
- * which stays open until cman_info_end_brief(). `votes` adds this node's votes and quorum, and a second connection.
+ * As cman_info_get(), with only the version, digest, joined_with, the times, the arbiter, and this node as the only member.
+ * That takes one connection, which stays open until cman_info_end_brief(). `votes` adds this node's votes and quorum, and a second connection.
  */
 int cman_info_get_brief(bool votes, const struct cman_info **ret);
 /* Ends a brief look that succeeded. A version other than 0 is recorded as the one that corosync runs with. */

@@ -59,3 +59,19 @@ int cman_keyslots_call(const char *command, char ret[CMAN_KEYSLOTS_LINE], struct
 	snprintf(ret, CMAN_KEYSLOTS_LINE, "%s", answer + strlen(CMAN_KEYSLOTS_OK));
 	return 0;
 }
+
+bool cman_keyslots_is_loaded(struct clu_buf *why)
+{
+	char answer[CMAN_KEYSLOTS_LINE];
+	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	int r = fd < 0 ? 0 : exchange(fd, "no step", answer);
+
+	if (fd >= 0)
+		close(fd);
+	if (r != -ENOENT && r != -ECONNREFUSED)
+		return true;
+	clu_buf_printf(why, "corosync has not loaded " CMAN_KEYSLOTS_LIBRARY ", so the key cannot be changed safely while it runs: see "
+			    "%s/corosync.out, and the rules of SELinux or AppArmor for LD_PRELOAD\n",
+		clu_path(CLU_PATH_RUN));
+	return false;
+}

@@ -11,6 +11,8 @@
 #ifndef CMAN_KEYSLOTS_H
 #define CMAN_KEYSLOTS_H
 
+#include <stdbool.h>
+
 #define CMAN_KEYSLOTS_LIBRARY "cman_keyslots.so"
 #define CMAN_KEYSLOTS_SOCKET "corosync-keys.sock" /* in the run folder */
 #define CMAN_KEYSLOTS_ENV "HAWSER_KEYSLOTS_SOCKET" /* its path, in corosync's environment */
@@ -29,5 +31,8 @@ struct clu_buf;
  * 0, or a negative errno with a line in errs.
  */
 int cman_keyslots_call(const char *command, char ret[CMAN_KEYSLOTS_LINE], struct clu_buf *errs);
+
+/* false: the running corosync is certain to lack the library, and a sentence is appended. */
+bool cman_keyslots_is_loaded(struct clu_buf *why);
 
 #endif

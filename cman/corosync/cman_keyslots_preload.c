@@ -199,7 +199,7 @@ static int start_thread(void)
 	return error;
 }
 
-/* Without a server nobody arms the library, and cmand treats the node as one of an earlier release. */
+/* Without a server nobody arms the library, and cmand reports that it is not loaded. */
 static void start_server(void)
 {
 	const char *path = getenv(CMAN_KEYSLOTS_ENV);

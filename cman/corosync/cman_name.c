@@ -101,6 +101,18 @@ static bool is_local(const char *name, const struct ifaddrs *list)
 	return hit;
 }
 
+bool cman_name_is_local(const char *address)
+{
+	struct ifaddrs *list;
+	bool local;
+
+	if (getifaddrs(&list) < 0)
+		return false;
+	local = is_local(address, list);
+	freeifaddrs(list);
+	return local;
+}
+
 static const char *match_resolved(const struct clu_conf *conf, const struct ifaddrs *list)
 {
 	struct clu_conf_node nodes[CMAN_MAX_NODES];

@@ -30,4 +30,7 @@ int cman_name_local(const char *given, char *ret, size_t size);
 /* Numeric address of a host name, IPv4 preferred. 0 or -ENOENT. Fits cman_plan_in.resolve. */
 int cman_name_resolve(void *ctx, const char *name, char *ret, size_t size);
 
+/* An interface of this machine has this address. */
+bool cman_name_is_local(const char *address);
+
 #endif

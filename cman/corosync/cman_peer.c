@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/socket.h>
@@ -22,6 +23,7 @@
 #include "clu_release.h"
 #include "clu_store.h"
 #include "cman_call.h"
+#include "cman_change.h"
 #include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_info.h"
@@ -269,10 +271,10 @@ bool cman_peer_is_too_old(const struct cman_plan *plan, const struct cman_peer *
 
 bool cman_peer_has_us(const struct cman_plan *plan, const struct clu_buf *text)
 {
-	char line[CMAN_NODE_NAME_MAX + 16];
+	char address[CMAN_ADDR_LEN];
 
-	snprintf(line, sizeof(line), "\n\t\tname: %s\n", plan->nodes[plan->own].name);
-	return strstr(clu_buf_text(text), line);
+	cman_conf_address(clu_buf_text(text), plan->nodes[plan->own].name, address);
+	return *address;
 }
 
 /* One piece, asked for until it comes. */
@@ -332,7 +334,9 @@ int cman_peer_fetch(const struct cman_plan *plan, unsigned node, const struct cm
 
 struct answering {
 	const struct cman_plan *plan;
-	const struct clu_buf *key, *text;
+	const struct clu_buf *key;
+	const struct clu_buf *planned, *text;	/* made from the version in force; what a joining node gets */
+	struct clu_buf running;
 	struct cman_peer_facts facts;
 	quorum_handle_t quorum;
 	struct qb_ipcc_connection *flow;
@@ -377,6 +381,24 @@ static void tell_more(struct answering *a, unsigned wants)
 			a->facts.deaf[a->facts.n_deaf++] = h.node[i].nodeid;
 }
 
+/* A joining node gets what corosync runs with here, unless the planned text is about to replace that. */
+static void choose_text(struct answering *a)
+{
+	char value[CMAN_OVER_TEXT];
+	const char *running;
+
+	clu_buf_free(&a->running);
+	cman_doc_read(CMAN_DOC_RUNNING, &a->running);
+	running = clu_buf_text(&a->running);
+	a->text = a->planned;
+	if (cman_conf_is_whole(running, value) && !cman_conf_value(running, "hawser", "joined_with", value, sizeof(value)) &&
+		cman_conf_value(running, "hawser", "config_version", value, sizeof(value)) &&
+		(strtoull(value, NULL, 10) >= a->facts.version || cman_change_may_wait(running, clu_buf_text(a->planned))))
+		a->text = &a->running;
+	(void)cman_conf_value(clu_buf_text(a->text), "hawser", "digest", a->facts.digest, sizeof(a->facts.digest));
+	a->facts.text_len = a->text->len <= CMAN_PEER_TEXT_MAX ? (uint32_t)a->text->len : 0;
+}
+
 /* ret: the question, which the answer replaces. */
 static size_t make_answer(struct answering *a, const unsigned char nonce[CMAN_PEER_NONCE], unsigned part, unsigned char *ret)
 {
@@ -388,6 +410,7 @@ static size_t make_answer(struct answering *a, const unsigned char nonce[CMAN_PE
 		return cman_peer_pack_part(part, clu_buf_text(a->text) + (left ? at : 0), left < CMAN_PEER_PART ? left : CMAN_PEER_PART,
 					   nonce, clu_buf_text(a->key), a->key->len, ret);
 	}
+	choose_text(a);
 	a->facts.tells_more = false;
 	if (cman_peer_wants(ret))
 		tell_more(a, cman_peer_wants(ret));
@@ -472,7 +495,7 @@ int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_b
 {
 	const struct cman_overrides none = CMAN_NO_OVERRIDES;
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT, key = CLU_BUF_INIT;
-	struct answering a = { .key = &key, .text = &text, .facts = { .release = PACKAGE_VERSION } };
+	struct answering a = { .key = &key, .planned = &text, .text = &text, .facts = { .release = PACKAGE_VERSION } };
 	static struct cman_plan plan, bare;
 	int r;
 
@@ -503,10 +526,8 @@ int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_b
 		goto out;	/* the other transports have the port for themselves, and no key to compare */
 	read_key(&plan, &key);
 	snprintf(a.facts.name, sizeof(a.facts.name), "%.127s", name ? name : "");
-	(void)cman_conf_value(clu_buf_text(&text), "hawser", "digest", a.facts.digest, sizeof(a.facts.digest));
 	a.facts.version = clu_conf_version(conf);
 	a.facts.crypto = plan.crypto;
-	a.facts.text_len = text.len <= CMAN_PEER_TEXT_MAX ? (uint32_t)text.len : 0;
 	a.fd = open_socket(&plan, plan.links[0].port - 1);
 	r = a.fd < 0 ? a.fd : connect_later(&a);
 	if (r < 0) {
@@ -517,6 +538,7 @@ int cman_peer_answer(const struct clu_conf *conf, const char *name, struct clu_b
 	}
 	r = answer_all(&a);
 	cman_links_close(a.links);
+	clu_buf_free(&a.running);
 	clu_flow_close(a.flow);
 	close(a.fd);
 out:

@@ -10,6 +10,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/pidfd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -17,12 +18,14 @@
 #include "clu_path.h"
 #include "clu_spawn.h"
 #include "cman_call.h"
-#include "cman_info.h"
+#include "cman_doc.h"
+#include "cman_stage.h"
 #include "cman_start.h"
 
 #define PROGRAM "/usr/sbin/corosync-qdevice"
 #define RUN_FOLDER "/run/corosync-qdevice"
 #define STOP_MS 10000
+#define PAUSE_MS 10
 
 /* By the lock that it holds on its pid file; 0 when it does not run. */
 static pid_t running(void)
@@ -37,13 +40,17 @@ static pid_t running(void)
 }
 
 /* In a session of its own, so that it outlives the caller. */
-static int start(const char *logfile, pid_t *ret)
+static int start(const char *logfile, const char *arbiter, pid_t *ret)
 {
-	char *const argv[] = { (char *)PROGRAM, (char *)"-f", NULL };
+	char setting[PATH_MAX];
+	char *argv[] = { (char *)PROGRAM, (char *)"-f", (char *)"-S", setting, NULL };
 	int fd, r;
 
-	if (mkdir(RUN_FOLDER, 0770) < 0 && errno != EEXIST)
-		return -errno;
+	/* Without the certificates of "ccs_tool arbiter", it takes those in its own folder. */
+	snprintf(setting, sizeof(setting), "net_nss_db_dir=%s/qnetd/%.*s", clu_path(CLU_PATH_KEYS), (int)strcspn(arbiter, ","),
+		arbiter);
+	if (access(strchr(setting, '=') + 1, F_OK) < 0)
+		argv[2] = NULL;
 	fd = open(logfile, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
 	if (fd < 0)
 		return -errno;
@@ -66,18 +73,63 @@ static int await_end(pid_t pid, int signal, int timeout_ms)
 	return r;
 }
 
+/* Keeps a stop from passing between the check and the start. A descriptor to close, or a negative errno. */
+static int lock_starts(void)
+{
+	int fd, r;
+
+	if (mkdir(RUN_FOLDER, 0770) < 0 && errno != EEXIST)
+		return -errno;
+	fd = open(RUN_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	r = fd < 0 || flock(fd, LOCK_EX) < 0 ? -errno : fd;
+	if (r < 0 && fd >= 0)
+		close(fd);
+	return r;
+}
+
+/* The arbiter that the process may ask now; "": none. */
+static void allowed_arbiter(char ret[CMAN_ARBITER_LEN])
+{
+	struct clu_buf file = CLU_BUF_INIT;
+	const struct cman_info *live;
+
+	*ret = '\0';
+	if (cman_info_get_brief(false, &live) < 0)
+		return;
+	cman_info_end_brief(0);
+	cman_doc_read("corosync.conf", &file);
+	if (!cman_stage_changes_arbiter(live, clu_buf_text(&file)))
+		memcpy(ret, live->arbiter, CMAN_ARBITER_LEN);
+	clu_buf_free(&file);
+}
+
+static int find_or_start(const char *logfile, char arbiter[CMAN_ARBITER_LEN], pid_t *ret)
+{
+	int lock = lock_starts(), r = 0;
+
+	if (lock < 0)
+		return lock;
+	allowed_arbiter(arbiter);
+	*ret = running();
+	if (!*ret)
+		r = *arbiter ? start(logfile, arbiter, ret) : -EAGAIN;
+	/* A stop finds it by its pid file. */
+	for (unsigned ms = 0; r == 0 && !running() && await_end(*ret, ms < STOP_MS ? 0 : SIGKILL, PAUSE_MS) == -ETIMEDOUT;)
+		ms += PAUSE_MS;
+	close(lock);
+	return r;
+}
+
 int cman_qdevice_keep(struct clu_buf *errs)
 {
-	const struct cman_info *info;
-	char logfile[PATH_MAX];
-	pid_t pid = running();
-	int r = 0;
+	char logfile[PATH_MAX], before[CMAN_ARBITER_LEN] = "", after[CMAN_ARBITER_LEN];
+	pid_t pid = 0;
+	int r;
 
 	snprintf(logfile, sizeof(logfile), "%s/corosync-qdevice.log", clu_path(CLU_PATH_LOG));
-	if (!pid && (cman_info_get(&info) < 0 || !*info->qnetd))
-		return -EAGAIN;
-	if (!pid)
-		r = start(logfile, &pid);
+	r = find_or_start(logfile, before, &pid);
+	if (r == -EAGAIN)
+		return r;
 	if (r == 0)
 		r = await_end(pid, 0, -1);
 	if (r < 0) {
@@ -86,6 +138,9 @@ int cman_qdevice_keep(struct clu_buf *errs)
 			strerror(-r));
 		return r;
 	}
+	allowed_arbiter(after);
+	if (strcmp(before, after) != 0)
+		return -EAGAIN;
 	clu_buf_printf(errs, "it has ended, and is started again; its log %s ends with:\n", logfile);
 	cman_start_log_tail(logfile, errs);
 	return -ECHILD;
@@ -93,9 +148,13 @@ int cman_qdevice_keep(struct clu_buf *errs)
 
 int cman_qdevice_stop(struct clu_buf *errs)
 {
+	int lock = lock_starts();
 	pid_t pid = running();
 	int r = pid ? await_end(pid, SIGTERM, STOP_MS) : 0;
 
+	/* Without the lock, nobody can start it either. */
+	if (lock >= 0)
+		close(lock);
 	if (r < 0)
 		clu_buf_printf(errs, "corosync-qdevice does not end: %s; end process %d by hand\n", strerror(-r), (int)pid);
 	return r;

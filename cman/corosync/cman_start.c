@@ -25,6 +25,7 @@
 #include "cman_wait.h"
 
 #define COROSYNC "/usr/sbin/corosync"
+#define STATE_FOLDER "/var/lib/corosync"
 #define ENV "/usr/bin/env"
 #define PRELOAD "LD_PRELOAD=" HAWSER_PKGLIB_DIR "/" CMAN_KEYSLOTS_LIBRARY
 #define VALIDATOR HAWSER_SBIN_DIR "/ccs_config_validate"
@@ -32,7 +33,7 @@
 #define UPDATER HAWSER_SBIN_DIR "/ccs_tool"
 #define UPDATE_S 40 /* ccsd's own limit, and cmand's behind it */
 #define VALIDATE_MS 20000
-#define TEST_MS 10000
+#define TEST_S 10
 #define VERSION_MS 5000
 #define CMAND_MS 20000		/* it waits for corosync for 10 s */
 #define CMAND_END_MS 5000
@@ -185,12 +186,25 @@ static int wait_ready(int pidfd, uint64_t until_ms)
 	}
 }
 
+/* Some packages leave this to corosync.service, which never runs here. corosync needs the folder even for a test. */
+static int make_state_folder(struct clu_buf *errs)
+{
+	int r = mkdir(STATE_FOLDER, 0750) < 0 && errno != EEXIST ? -errno : 0;
+
+	if (r < 0)
+		clu_buf_printf(errs, "corosync's folder " STATE_FOLDER " cannot be made: %s; make it, or run this as root\n", strerror(-r));
+	return r;
+}
+
 int cman_start(const char *conf, const char *logfile, struct clu_buf *errs)
 {
 	char out_path[PATH_MAX], socket_env[PATH_MAX];
 	int pidfd, status = 0, r;
 	pid_t pid;
 
+	r = make_state_folder(errs);
+	if (r < 0)
+		return r;
 	output_path(out_path, sizeof(out_path));
 	snprintf(socket_env, sizeof(socket_env), CMAN_KEYSLOTS_ENV "=%s/" CMAN_KEYSLOTS_SOCKET, clu_path(CLU_PATH_RUN));
 	pid = fork();
@@ -246,18 +260,27 @@ int cman_start_validate(struct clu_buf *errs)
 	return -EINVAL;
 }
 
-int cman_start_test(const char *conf, struct clu_buf *errs)
+int cman_start_test(const char *text, struct clu_buf *errs)
 {
-	const char *const argv[] = { COROSYNC, "-t", "-c", conf, NULL };
-	struct program p;
+	const char *const argv[] = { COROSYNC, "-t", "-c", CLU_CAPTURE_SECOND, NULL };
+	const struct clu_capture_input in[2] = { { "", 0 }, { text, strlen(text) } };
+	struct clu_buf said = CLU_BUF_INIT;
+	int r = make_state_folder(errs);
 
-	if (run_program(&p, argv, TEST_MS) < 0)
-		return -ENOMEM;
-	if (!p.end.start_error && !p.end.exit_code)
-		return 0;
-	clu_buf_str(errs, "corosync refuses the configuration that was made from cluster.conf; correct what it complains about:\n");
-	add_lines(p.tail, errs);
-	return -EINVAL;
+	if (r < 0)
+		return r;
+	r = clu_capture_with_input(argv, in, TEST_S, &said, &said);
+	if (r < 0)
+		clu_buf_printf(errs, "corosync could not test its configuration: %s; try again\n", strerror(-r));
+	if (r > 0) {
+		clu_buf_str(errs, "corosync refuses the configuration that was made from cluster.conf; correct what it complains about:\n");
+		add_lines(clu_buf_text(&said), errs);
+		if (!strstr(text, "\ttransport: knet\n"))
+			clu_buf_str(errs, "  newer builds of corosync have only knet: remove transport and broadcast from <cman>, give all "
+					  "nodes one key, and restart the whole cluster\n");
+	}
+	clu_buf_free(&said);
+	return r > 0 ? -EINVAL : r;
 }
 
 int cman_start_update(const char *file, struct clu_buf *errs)

@@ -21,8 +21,8 @@ int cman_start(const char *conf, const char *logfile, struct clu_buf *errs);
  */
 int cman_start_validate(struct clu_buf *errs);
 
-/* Has corosync look at a configuration without starting. 0, or -EINVAL with what it said in errs. */
-int cman_start_test(const char *conf, struct clu_buf *errs);
+/* Has corosync look at the text of a configuration without starting. 0, or -EINVAL with what it said in errs. */
+int cman_start_test(const char *text, struct clu_buf *errs);
 
 /* Runs ccs_tool update with this file. 0 with its warnings in errs, or -EINVAL with its reason there, each line indented. */
 int cman_start_update(const char *file, struct clu_buf *errs);

@@ -15,6 +15,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
+#include "clu_hash.h"
 #include "clu_path.h"
 #include "clu_store.h"
 #include "cman_call.h"
@@ -23,8 +24,10 @@
 #include "cman_doc.h"
 #include "cman_info.h"
 #include "cman_key.h"
+#include "cman_last.h"
 #include "cman_peer.h"
-#include "cman_runtime.h"
+#include "cman_qdevice.h"
+#include "cman_stage.h"
 #include "cman_start.h"
 
 #define RELOAD_MS 15000		/* corosync answers when every member has read its file */
@@ -49,20 +52,12 @@ struct former {
 	struct clu_buf started, running, file;
 };
 
-static void read_one(const char *name, struct clu_buf *ret)
-{
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), "%s/%s", clu_path(CLU_PATH_RUN), name);
-	(void)clu_store_read(path, CMAN_DOC_MAX_BYTES, ret);
-}
-
 static void read_former(struct former *f)
 {
 	*f = (struct former){ CLU_BUF_INIT, CLU_BUF_INIT, CLU_BUF_INIT };
-	read_one(CMAN_DOC_STARTED, &f->started);
-	read_one(CMAN_DOC_RUNNING, &f->running);
-	read_one("corosync.conf", &f->file);
+	cman_doc_read(CMAN_DOC_STARTED, &f->started);
+	cman_doc_read(CMAN_DOC_RUNNING, &f->running);
+	cman_doc_read("corosync.conf", &f->file);
 	if (!f->started.len)
 		clu_buf_str(&f->started, clu_buf_text(&f->file));
 	if (!f->running.len)
@@ -111,39 +106,44 @@ static void make_quiet(const char *text, struct clu_buf *ret)
 	}
 }
 
-static int write_tested(const struct cman_plan *plan, const struct clu_buf *text, struct clu_buf *lines)
+int cman_take_test(const char *text, struct clu_buf *lines)
 {
 	struct clu_buf quiet = CLU_BUF_INIT;
-	char path[PATH_MAX];
 	int r;
 
-	make_quiet(clu_buf_text(text), &quiet);
-	snprintf(path, sizeof(path), "%s/corosync.conf.next", clu_path(CLU_PATH_RUN));
-	r = quiet.error ? quiet.error : clu_store_write(path, quiet.data, quiet.len, 0640);
+	make_quiet(text, &quiet);
+	r = quiet.error ? quiet.error : cman_start_test(clu_buf_text(&quiet), lines);
 	clu_buf_free(&quiet);
-	if (r < 0) {
-		clu_buf_printf(lines, "%s cannot be written: %s; look at the space and the rights there\n", path, strerror(-r));
-		return r;
-	}
-	r = cman_start_test(path, lines);
-	if (!r)
-		r = cman_doc_write(plan, text, false, path, sizeof(path), lines);
 	return r;
 }
 
-static int stage(const struct former *f, const struct cman_plan *plan, const struct clu_buf *text, struct clu_buf *lines)
+static bool has_read(const struct cman_info *info, const struct clu_buf *text)
 {
-	struct clu_buf kept = CLU_BUF_INIT;
+	char digest[20];
+
+	return cman_conf_value(clu_buf_text(text), "hawser", "digest", digest, sizeof(digest)) && !strcmp(digest, info->digest);
+}
+
+static int stage(const struct former *f, const struct cman_plan *plan, struct clu_buf *lines)
+{
+	struct clu_buf next = CLU_BUF_INIT;
 	const struct cman_info *live;
+	char path[PATH_MAX];
 	int r = cman_info_get(&live);
 
 	if (r < 0)
 		cman_call_explain(r, lines);
 	else
-		r = cman_runtime_keep(plan, clu_buf_text(&f->running), clu_buf_text(text), live->expected, live->own_votes, &kept, lines);
+		r = cman_stage_file(live, plan, clu_buf_text(&f->running), &next, lines);
 	if (!r)
-		r = write_tested(plan, &kept, lines);
-	clu_buf_free(&kept);
+		r = cman_take_test(clu_buf_text(&next), lines);
+	if (!r)
+		r = cman_doc_write(plan, &next, false, path, sizeof(path), lines);
+	if (!r && cman_stage_changes_arbiter(live, clu_buf_text(&next)))
+		r = cman_qdevice_stop(lines);
+	if (!r)
+		r = has_read(live, &f->file) && !has_read(live, &next) ? CMAN_TAKE_NEXT_STEP : CMAN_TAKE_STAGED;
+	clu_buf_free(&next);
 	return r;
 }
 
@@ -151,30 +151,48 @@ static int stage(const struct former *f, const struct cman_plan *plan, const str
 static int take_plan(const struct cman_info *info, const struct cman_plan *plan, const struct clu_buf *text,
 		     uint64_t *ret_version, struct clu_buf *lines)
 {
-	char digest[20] = "";
 	struct former f;
 	int r;
 
 	read_former(&f);
-	(void)cman_conf_value(clu_buf_text(text), "hawser", "digest", digest, sizeof(digest));
 	r = cman_change_explain(clu_buf_text(&f.running), clu_buf_text(text), CMAN_CLUSTER_RESTART, lines);
 	if (r == CMAN_CLUSTER_RESTART) {
-		r = CMAN_TAKE_HELD;
-	} else if (r >= 0 && strcmp(digest, info->digest)) {
-		r = stage(&f, plan, text, lines);
+		/* A build without this transport would show only when all nodes are down. */
+		r = plan->crypto ? 0 : cman_take_test(clu_buf_text(text), lines);
 		if (!r)
-			r = CMAN_TAKE_STAGED;
+			r = CMAN_TAKE_HELD;
+	} else if (r >= 0 && (!has_read(info, text) || cman_stage_has_drifted(info, plan))) {
+		r = stage(&f, plan, lines);
 	} else if (r >= 0) {
 		/* Only the version differs, if anything: corosync need not be bothered. */
 		r = settle(&f, plan, text, lines);
 		*ret_version = plan->config_version;
 		if (!r)
-			r = cman_change_explain(clu_buf_text(&f.started), clu_buf_text(text), CMAN_NODE_RESTART, lines);
-		if (r >= 0)
+			r = cman_change_explain_pending(clu_buf_text(&f.started), clu_buf_text(text), lines);
+		if (!r)
 			r = CMAN_TAKE_RUNNING;
 	}
 	free_former(&f);
 	return r;
+}
+
+static void describe(const struct cman_info *info, struct clu_buf *ret)
+{
+	uint64_t addresses = CLU_FNV64_BASIS;
+	unsigned links = 0;
+	struct former f;
+	char mode[40];
+
+	read_former(&f);
+	for (const char *p = clu_buf_text(&f.running); (p = strstr(p, "_addr: ")); p++)
+		addresses = clu_fnv64(addresses, p, strcspn(p, "\n"));
+	for (const char *p = clu_buf_text(&f.running); (p = strstr(p, "\tlinknumber: ")); p++)
+		links++;
+	(void)cman_conf_value(clu_buf_text(&f.started), "totem", "link_mode", mode, sizeof(mode));
+	clu_buf_printf(ret, "token=%u consensus=%u ping_timeout=%u links=%u link_mode=%s addresses=%016" PRIx64 " arbiter=%s",
+		info->token_ms, info->consensus_ms, info->ping_timeout_ms[0], links, *mode ? mode : "passive", addresses,
+		*info->arbiter ? info->arbiter : "none");
+	free_former(&f);
 }
 
 /*
@@ -221,7 +239,7 @@ static uint64_t mark_of_key(const struct cman_plan *plan)
 	return mark;
 }
 
-int cman_take_look(const struct clu_conf *conf, bool quorate, uint64_t *ret_key, struct clu_buf *lines)
+int cman_take_look(const struct clu_conf *conf, bool quorate, struct cman_take_facts *ret, struct clu_buf *lines)
 {
 	struct clu_buf text = CLU_BUF_INIT, warns = CLU_BUF_INIT;
 	static struct cman_plan plan;
@@ -235,11 +253,15 @@ int cman_take_look(const struct clu_conf *conf, bool quorate, uint64_t *ret_key,
 	}
 	r = cman_doc_plan_running(info, conf, &plan, &text, &warns, lines);
 	/* Before the test of what is written: a key that comes later is noticed as a difference, and looked at again. */
-	if (!r && ret_key)
-		*ret_key = mark_of_key(&plan);
+	if (!r && ret)
+		ret->key = mark_of_key(&plan);
 	if (!r)
 		r = take_plan(info, &plan, &text, &version, lines);
 	cman_info_end_brief(version);
+	if (ret)
+		describe(info, &ret->settings);
+	if (r == CMAN_TAKE_RUNNING && info->extra_votes && cman_last_give_back(&plan, lines) < 0)
+		r = -EIO;
 	if (r == CMAN_TAKE_RUNNING && !quorate && !info->quorate && look_around(info, &plan, lines) < 0)
 		r = -ESTALE;
 	clu_buf_free(&text);

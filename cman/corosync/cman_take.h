@@ -11,17 +11,26 @@
 enum cman_take {
 	CMAN_TAKE_RUNNING,	/* corosync runs with it; lines: what a new start of this node would change */
 	CMAN_TAKE_STAGED,	/* corosync.conf is written, durable, and tried out; corosync is to read it now */
+	CMAN_TAKE_NEXT_STEP,	/* as STAGED, after corosync has read the file before: that reload has not failed */
 	CMAN_TAKE_HELD		/* corosync cannot take it over while it runs; lines say why; the file is as it was */
+};
+
+/* What a node tells the other members. */
+struct cman_take_facts {
+	uint64_t key;			/* the same on two nodes when corosync would read the same key there; 0 without encryption */
+	struct clu_buf settings;	/* KEY=VALUE words (cmand(8)) */
 };
 
 /*
  * Compares the document with what corosync has read and writes its file when they
  * differ. Values of the command line of join stay in force. May be repeated at any
  * time; after a crash it finds out anew. An enum cman_take, or negative errno with
- * the reason in lines. *ret_key, unless NULL: a number that is the same on two nodes when corosync would read the same key
- * there; 0 without encryption. The key cannot be had from it. quorate: the caller knows that this node has quorum.
+ * the reason in lines. ret may be NULL. quorate: the caller knows that this node has quorum.
  */
-int cman_take_look(const struct clu_conf *conf, bool quorate, uint64_t *ret_key, struct clu_buf *lines);
+int cman_take_look(const struct clu_conf *conf, bool quorate, struct cman_take_facts *ret, struct clu_buf *lines);
+
+/* Would the installed corosync start with this text? 0, or negative errno with the reason in lines; -EINVAL: it refuses. */
+int cman_take_test(const char *text, struct clu_buf *lines);
 
 /*
  * Has corosync read its file, on all nodes. known: their ids, divided by commas; -EAGAIN when another one is in the ring,

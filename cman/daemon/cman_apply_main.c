@@ -7,6 +7,7 @@
  *   reload IDS     have corosync read the files of all nodes, if no other node is there
  *   answer         tell nodes that want to join what runs here (cman_peer.h); ends when it is told to
  *   links          is this node one that others cannot form a ring with? (exit codes: cmand_core.h)
+ *   member         print the name of another node that has quorum or a newer version, or fail (for ccs_tool)
  *   qdevice        keep corosync-qdevice running; ends when that does
  *   qdevice-stop   end corosync-qdevice
  *   leave          take this node out of the cluster, whoever needs it
@@ -21,12 +22,15 @@
 #include <unistd.h>
 
 #include "clu_stdout.h"
+#include "cman_doc.h"
 #include "cman_keyslots.h"
 #include "cman_links.h"
 #include "cman_peer.h"
 #include "cman_qdevice.h"
 #include "cman_take.h"
 #include "cmand_core.h"
+
+#define MEMBER_WAIT_MS 1500
 
 static int read_document(struct clu_conf **ret, struct clu_buf *lines)
 {
@@ -51,15 +55,15 @@ static int read_document(struct clu_conf **ret, struct clu_buf *lines)
 	return r;
 }
 
-static int look_at_file(const struct clu_conf *conf, bool tried, uint64_t *ret_key, struct clu_buf *lines)
+static int look_at_file(const struct clu_conf *conf, bool tried, struct cman_take_facts *ret, struct clu_buf *lines)
 {
-	int r = cman_take_look(conf, getenv(CMAND_ENV_QUORATE) != NULL, ret_key, lines);
+	int r = cman_take_look(conf, getenv(CMAND_ENV_QUORATE) != NULL, ret, lines);
 
 	if (r == CMAN_TAKE_RUNNING)
 		return CMAND_LOOK_RUNNING;
 	if (r == CMAN_TAKE_HELD)
 		return CMAND_LOOK_HELD;
-	if (r == CMAN_TAKE_STAGED && !tried)
+	if (r == CMAN_TAKE_NEXT_STEP || (r == CMAN_TAKE_STAGED && !tried))
 		return CMAND_LOOK_STAGED;
 	if (r == CMAN_TAKE_STAGED) {
 		clu_buf_free(lines);
@@ -84,14 +88,18 @@ static int step_keys(bool staged, char ret[CMAN_KEYSLOTS_LINE], struct clu_buf *
 static int look(const struct clu_conf *conf, bool tried, struct clu_buf *lines)
 {
 	char keys[CMAN_KEYSLOTS_LINE] = "";
-	uint64_t key = 0;
-	int code = look_at_file(conf, tried, &key, lines);
+	struct cman_take_facts facts = { .settings = CLU_BUF_INIT };
+	int code = look_at_file(conf, tried, &facts, lines);
 
 	if (step_keys(code == CMAND_LOOK_STAGED, keys, lines) < 0)
 		code = CMAND_LOOK_FAILED;
+	else if (facts.key)
+		clu_buf_printf(&facts.settings, " preload=%s", *keys ? "yes" : "no");
+	clu_buf_printf(lines, CMAND_SETTINGS_LINE "%s\n", clu_buf_text(&facts.settings));
+	clu_buf_free(&facts.settings);
 	if (code != CMAND_LOOK_RUNNING && code != CMAND_LOOK_STAGED)
-		key = 0;
-	clu_buf_printf(lines, CMAND_KEY_LINE "%016" PRIx64 " %s\n", key, keys);
+		facts.key = 0;
+	clu_buf_printf(lines, CMAND_KEY_LINE "%016" PRIx64 " %s\n", facts.key, keys);
 	return code;
 }
 
@@ -110,6 +118,23 @@ static int links(const struct clu_conf *conf, struct clu_buf *lines)
 	}
 	clu_buf_str(lines, ", which others hear; mend the network between them, then join again\n");
 	return CMAND_LINKS_LEFT_OUT;
+}
+
+static int find_member(const struct clu_conf *conf, struct clu_buf *name)
+{
+	const struct cman_overrides none = CMAN_NO_OVERRIDES;
+	static struct cman_peer peers[CMAN_MAX_NODES];
+	static struct cman_plan plan;
+	struct clu_buf unused = CLU_BUF_INIT;
+	int best = -1;
+
+	if (cman_doc_plan(conf, NULL, &none, &plan, &unused, &unused, &unused) == 0 && plan.transport == CMAN_KNET &&
+		cman_peer_ask(&plan, MEMBER_WAIT_MS, peers) == 0)
+		best = cman_peer_best(&plan, peers);
+	clu_buf_free(&unused);
+	if (best >= 0)
+		clu_buf_str(name, plan.nodes[best].name);
+	return best < 0;
 }
 
 /* Waits for nobody's consent: those who run here without the cluster bring themselves to a safe end. */
@@ -136,12 +161,14 @@ int main(int argc, char **argv)
 		code = cman_qdevice_keep(&lines) == -EAGAIN ? CMAND_QDEVICE_EARLY : 1;
 	else if (!strcmp(verb, "qdevice-stop"))
 		code = cman_qdevice_stop(&lines) < 0;
-	else if (strcmp(verb, "look") && strcmp(verb, "answer") && strcmp(verb, "links"))
+	else if (strcmp(verb, "look") && strcmp(verb, "answer") && strcmp(verb, "links") && strcmp(verb, "member"))
 		clu_buf_str(&lines, "cman_apply works for cmand: use \"cman_tool reload\"\n");
 	else if (read_document(&conf, &lines) < 0)
 		code = CMAND_LOOK_FAILED;
 	else if (!strcmp(verb, "answer"))
 		code = cman_peer_answer(conf, getenv(CMAND_ENV_NODE), &lines) < 0;
+	else if (!strcmp(verb, "member"))
+		code = find_member(conf, &lines);
 	else if (!strcmp(verb, "links"))
 		code = links(conf, &lines);
 	else

@@ -17,7 +17,9 @@
 #include "cman_call.h"
 #include "cman_conf.h"
 #include "cman_doc.h"
+#include "cman_keyslots.h"
 #include "cman_name.h"
+#include "cman_take.h"
 #include "cman_unfinished.h"
 
 enum { EXIT_FINE = 0, EXIT_FAULT = 1, EXIT_DOUBT = 3 };
@@ -103,6 +105,23 @@ out:
 	clu_buf_free(&warns);
 	clu_buf_free(&text);
 	return r;
+}
+
+void cman_check_corosync(const struct clu_conf *conf, const char *name, const struct cman_overrides *over, struct cman_findings *ret)
+{
+	struct clu_buf text = CLU_BUF_INIT, reported = CLU_BUF_INIT, lines = CLU_BUF_INIT;
+	static struct cman_plan plan;
+
+	/* Other parts report what keeps the plan from being made. */
+	if (!geteuid() && cman_doc_plan(conf, name, over, &plan, &text, &reported, &reported) == 0) {
+		if (!plan.crypto && cman_take_test(clu_buf_text(&text), &lines) < 0)
+			add_lines(ret, "corosync", CMAN_FAULT, clu_buf_text(&lines));
+		else if (plan.crypto && clu_running("cmand") && !cman_keyslots_is_loaded(&lines))
+			add_lines(ret, "corosync", CMAN_DOUBT, clu_buf_text(&lines));
+	}
+	clu_buf_free(&text);
+	clu_buf_free(&reported);
+	clu_buf_free(&lines);
 }
 
 /* A corosync that others started has our ports, and our daemons would join it. True: corosync runs. */
@@ -211,6 +230,7 @@ int cman_check(const char *name, const struct cman_overrides *over, bool json)
 		if (running && !geteuid())
 			check_file_in_force(conf, &found);
 		cman_check_names(&plan, &found);
+		cman_check_corosync(conf, name, over, &found);
 		cman_check_ports(&plan, running, &found);
 		cman_check_firewall(&plan, &found);
 		cman_check_peers(&plan, &found);

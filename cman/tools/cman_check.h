@@ -37,6 +37,9 @@ void cman_check_remedy(struct cman_findings *ret, const char *fmt, ...) __attrib
 int cman_check_document(const char *name, const struct cman_overrides *over, struct clu_conf **ret_conf,
 	struct cman_plan *plan, struct cman_findings *ret);
 
+/* The installed corosync has the transport, and the running one our library. */
+void cman_check_corosync(const struct clu_conf *conf, const char *name, const struct cman_overrides *over, struct cman_findings *ret);
+
 /* cman_check_setup.c: other cluster managers, folders, rights, the host's name; the watchdog that the document names. */
 void cman_check_setup(struct cman_findings *ret);
 void cman_check_watchdog(const struct clu_conf *conf, struct cman_findings *ret);

@@ -15,6 +15,7 @@
 #include "cman_change.h"
 #include "cman_check.h"
 #include "cman_doc.h"
+#include "cman_votes.h"
 
 #define MAX_NAMED 8u /* resources in one finding */
 
@@ -294,7 +295,7 @@ static void check_corosync(const struct cman_info *info, const struct clu_conf *
 
 static void check_quorum(const struct cman_info *info, struct cman_findings *ret)
 {
-	uint32_t left = info->total > info->own_votes ? info->total - info->own_votes : 0;
+	uint32_t left = cman_votes_of_members(info, info->own_id) + cman_votes_of_device(info, info->own_id);
 	unsigned others = 0;
 
 	for (unsigned i = 0; i < info->n_members; i++)
@@ -328,6 +329,7 @@ int cman_check_upgrade(const char *name, const struct cman_overrides *over, bool
 		const enum cman_verdict of_changes = pending || r < 0 ? CMAN_DOUBT : CMAN_FINE;
 
 		cman_check_names(&plan, &found);
+		cman_check_corosync(conf, name, over, &found);
 		cman_check_peers(&plan, &found);
 		cman_check_conf(conf, &of_changes, &found);
 		cman_check_agents(conf, &found);

@@ -14,17 +14,20 @@
 #include "clu_release.h"
 #include "clu_running.h"
 #include "cman_bare.h"
+#include "cman_boot.h"
 #include "cman_call.h"
 #include "cman_change.h"
 #include "cman_conf.h"
 #include "cman_doc.h"
 #include "cman_info.h"
 #include "cman_key.h"
+#include "cman_keyslots.h"
 #include "cman_name.h"
 #include "cman_over.h"
 #include "cman_peer.h"
 #include "cman_ring.h"
 #include "cman_start.h"
+#include "cman_take.h"
 #include "cman_wait.h"
 
 #define LINK_MS 30000	/* for an address and a link, where a person waits */
@@ -118,7 +121,7 @@ static int start_and_wait(const struct cman_join_opts *o, const struct cman_plan
 	if (cman_start(path, plan->logfile, errs) < 0)
 		return 1;
 	/* Without cluster.conf there is nothing that could change. */
-	if (!o->bare && cman_start_cmand(&late) < 0)
+	if ((!o->bare && cman_start_cmand(&late) < 0) || (plan->crypto && !cman_keyslots_is_loaded(&late)))
 		cman_doc_print(&late);
 	clu_buf_free(&late);
 	if (!o->wait_member && !o->wait_quorate)
@@ -204,6 +207,20 @@ static int check_releases(const struct cman_plan *plan, const struct cman_peer *
 	return 0;
 }
 
+static bool has_former_address(const struct cman_plan *plan, const struct clu_buf *theirs, struct clu_buf *errs)
+{
+	const struct cman_plan_node *own = &plan->nodes[plan->own];
+	char address[CMAN_ADDR_LEN];
+
+	cman_conf_address(clu_buf_text(theirs), own->name, address);
+	if (!strcmp(address, own->addr[0]) || cman_name_is_local(address))
+		return false;
+	clu_buf_printf(errs, "the members know this node as %s, and it has %s: correct /etc/hosts on them, run \"cman_tool reload\" on "
+			     "one, and join again\n",
+		address, own->addr[0]);
+	return true;
+}
+
 /*
  * A node that was away while nodes were added has a list without them. corosync would
  * start with it, hear some nodes and not others, and keep the whole cluster from forming a
@@ -243,6 +260,8 @@ static int take_newer(const struct cman_plan *plan, struct clu_buf *text, struct
 			       "\"ccs_tool addnode\" there\n", plan->nodes[best].name, peers[best].facts.version,
 			       plan->nodes[plan->own].name);
 		r = -ENOENT;
+	} else if (has_former_address(plan, &theirs, errs)) {
+		r = -EADDRNOTAVAIL;
 	} else if (peers[best].facts.version != plan->config_version ||
 		!cman_change_may_join(clu_buf_text(&theirs), clu_buf_text(text))) {
 		/* Else only the releases differ, and this start is the one that takes the new settings over. */
@@ -297,6 +316,8 @@ int cman_join(const struct cman_join_opts *given)
 		return 0;
 	if (!o->check_only && (check_free(&errs) < 0 || (!o->bare && cman_ring_wait_any(link_limit(o), &errs) < 0)))
 		goto out;
+	if (o->wait_link && !o->check_only && !o->bare)
+		cman_boot_await_names(o->node_name);
 	r = o->bare ? plan_bare(o, &plan, &text, &warns, &errs) : plan_document(o, &conf, &plan, &text, &warns, &errs);
 	cman_doc_print(&warns);
 	if (r < 0)
@@ -306,6 +327,8 @@ int cman_join(const struct cman_join_opts *given)
 		rc = 0;
 		goto out;
 	}
+	if (plan.transport != CMAN_KNET && !o->bare && cman_take_test(clu_buf_text(&text), &errs) < 0)
+		goto out;
 	if (ready_key(&plan, o, &errs) < 0 || (!o->bare && cman_ring_wait(&plan, link_limit(o), &errs) < 0))
 		goto out;
 	if (o->wait_link && o->until_ms != CMAN_FOREVER)

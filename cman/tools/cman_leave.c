@@ -16,6 +16,9 @@
 #include "cman_call.h"
 #include "cman_fenced.h"
 #include "cman_info.h"
+#include "cman_last.h"
+#include "cman_outcome.h"
+#include "cman_votes.h"
 #include "cman_wait.h"
 
 #define SHUTDOWN_TIMEOUT_MS 5000	/* corosync's own default for cfg.shutdown_timeout */
@@ -197,6 +200,15 @@ static int try_shutdown(bool force, uint64_t until_ms, bool retry)
 	}
 }
 
+static void warn_of_quorum(const struct cman_info *info)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+
+	if (cman_votes_stop_ends_quorum(info, cman_info_own(info), &why))
+		fprintf(stderr, "cman_tool: warning: %s\n", clu_buf_text(&why));
+	clu_buf_free(&why);
+}
+
 int cman_leave(const struct cman_leave_opts *o)
 {
 	const struct cman_info *info;
@@ -206,6 +218,8 @@ int cman_leave(const struct cman_leave_opts *o)
 		return 1;
 	if (!o->force && is_held(info))
 		return 1;
+	if (!o->remove && !o->force)
+		warn_of_quorum(info);
 	if (o->wait)
 		fd = cman_wait_open_process();
 	r = o->remove ? give_up_votes(info) : 0;
@@ -276,15 +290,37 @@ static int report_votes(int r, const char *what, uint32_t n, uint32_t least, uin
 	return r < 0;
 }
 
+static int outvote_device(const struct cman_info *info)
+{
+	struct cman_outcome o;
+	int extra = cman_last_take(info);
+
+	if (extra < 0)
+		fprintf(stderr, "cman_tool: there is still no quorum: the quorum device does not vote, and this node cannot take extra "
+				"votes (%s); repeat the command\n",
+			strerror(-extra));
+	if (extra <= 0)
+		return extra < 0;
+	printf("The quorum device does not vote, so this node has %u votes until more nodes have joined.\n",
+		info->own_votes + (unsigned)extra);
+	/* cmand gives them back. One that does not run finds them at its start. */
+	(void)cman_outcome_ask("apply", 0, &o);
+	cman_outcome_free(&o);
+	return 0;
+}
+
 int cman_set_expected(uint32_t votes)
 {
 	const struct cman_info *info;
+	uint32_t most;
 
 	if (look(&info) < 0)
 		return 1;
 	/* The quorum is (expected + 2) / 2, rounded down. */
-	return report_votes(set_votes(0, votes, true), "expected votes", votes, info->total, info->total ? 2 * info->total - 1 : 0,
-		info);
+	most = info->total ? 2 * info->total - 1 : 0;
+	if (report_votes(set_votes(0, votes, true), "expected votes", votes, info->total, most, info))
+		return 1;
+	return !info->quorate && info->device_votes && !info->device_alive && votes <= most ? outvote_device(info) : 0;
 }
 
 int cman_set_votes(const char *name, uint32_t votes)

@@ -247,6 +247,16 @@ static json_t *known_or_null(bool member, uint64_t value)
 	return member && value ? json_integer((json_int_t)value) : json_null();
 }
 
+static json_t *json_settings(const char *words)
+{
+	json_t *all = json_object();
+	char key[32], value[CMAN_ARBITER_LEN];
+
+	for (int len; sscanf(words, " %31[^=]=%319s%n", key, value, &len) == 2; words += len)
+		json_object_set_new(all, key, json_string(value));
+	return all;
+}
+
 json_t *cman_json_nodes(const struct cman_info *info, const struct cman_nodes_opts *o)
 {
 	json_t *list = json_array();
@@ -263,6 +273,10 @@ json_t *cman_json_nodes(const struct cman_info *info, const struct cman_nodes_op
 				known_or_null(m->member, m->config_version), "joined",
 				known_or_null(m->member, (uint64_t)m->joined),
 				"addresses", json_addresses(m));
+		if (m->member && *info->qnetd)
+			json_object_set_new(row, "qnetd_votes", json_integer(m->lacks_device ? 0 : info->device_votes));
+		if (m->settings && *m->settings)
+			json_object_set_new(row, "settings", json_settings(m->settings));
 		for (unsigned k = 0; k < o->n_fenced; k++)
 			if (o->fenced[k].nodeid == m->nodeid)
 				json_object_set_new(row, "fenced", json_pack("{s:I, s:s}", "time",

@@ -9,6 +9,8 @@
 #include "cman_outcome.h"
 #include "cman_take.h"
 
+#define MAX_STEPS 2 /* a new address takes two reloads */
+
 /* Without ccsd or cmand: this node's file, and corosync on all nodes. */
 static int reload_here(enum cman_validate validate)
 {
@@ -18,7 +20,7 @@ static int reload_here(enum cman_validate validate)
 
 	if (!r)
 		r = cman_take_look(conf, false, NULL, &lines);
-	if (r == CMAN_TAKE_STAGED) {
+	for (unsigned step = 0; step < MAX_STEPS && (r == CMAN_TAKE_STAGED || r == CMAN_TAKE_NEXT_STEP); step++) {
 		r = cman_take_reload(NULL, &lines);
 		if (!r)
 			r = cman_take_look(conf, false, NULL, &lines);

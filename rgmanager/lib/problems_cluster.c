@@ -255,6 +255,19 @@ static void keys(struct problems *p)
 	}
 }
 
+/* This node's own lack is reported by the caller. */
+static void qnetd_vote(struct problems *p, const json_t *quorum, const json_t *member)
+{
+	const char *name = text_of(member, "name");
+	json_t *f;
+
+	if (!is_set(quorum, "device_alive") || !GET(member, "qnetd_votes") || number_of(member, "qnetd_votes"))
+		return;
+	f = problem_add(p, PROBLEM_WARNING, "quorum-device", NULL, "The quorum device gives %s no votes", name);
+	problem_cause(f, "%s does not reach qnetd on %s, or lacks its certificates", name, text_of(quorum, "qnetd"));
+	problem_remedy(f, "see corosync-qdevice.log on %s", name);
+}
+
 void problems_of_cluster(struct problems *p)
 {
 	const json_t *quorum = GET(p->state, "quorum"), *member;
@@ -288,6 +301,7 @@ void problems_of_cluster(struct problems *p)
 	EACH(member, GET(p->state, "members")) {
 		if (!is_set(member, "member"))
 			continue;
+		qnetd_vote(p, quorum, member);
 		links(p, member);
 		unsent_edit(p, member);
 	}

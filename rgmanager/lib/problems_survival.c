@@ -64,11 +64,11 @@ static void findings(struct problems *p)
 	}
 }
 
-/* The quorum device is taken to vote for the survivors if it votes now. */
+/* The quorum device is taken to vote for the survivors if it votes now: qnetd, for each of them. */
 static enum answer quorum_without(const struct problems *p, const json_t *lost)
 {
 	const json_t *quorum = GET(p->state, "quorum"), *member;
-	json_int_t votes = number_of(quorum, "device_votes"), others = 0;
+	json_int_t device = number_of(quorum, "device_votes"), votes = 0, others = 0;
 	json_int_t winner = number_of(p->outlook, "tie_winner");
 	bool has_winner = false;
 
@@ -76,9 +76,12 @@ static enum answer quorum_without(const struct problems *p, const json_t *lost)
 		if (member == lost || !is_set(member, "member"))
 			continue;
 		votes += number_of(member, "votes");
+		if (GET(member, "qnetd_votes") && (!others || number_of(member, "qnetd_votes") < device))
+			device = number_of(member, "qnetd_votes");
 		others++;
 		has_winner = has_winner || number_of(member, "id") == winner;
 	}
+	votes += device;
 	if (!others)
 		return NO;
 	if (!number_of(quorum, "quorum"))

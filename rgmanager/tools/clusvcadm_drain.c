@@ -7,6 +7,7 @@
 
 #include "clusvcadm_dry.h"
 #include "clusvcadm_run.h"
+#include "cman_votes.h"
 #include "rg_core.h"
 #include "rg_remains.h"
 
@@ -87,6 +88,17 @@ static int tell_remains(const char *node, bool wait)
 	return known ? status : 1;
 }
 
+/* A drain comes before a stop, and systemctl shows no warning. Without corosync, the drain itself fails and says so. */
+static void warn_of_quorum(const char *node)
+{
+	struct clu_buf why = CLU_BUF_INIT;
+	const struct cman_info *info;
+
+	if (cman_info_get(&info) == 0 && cman_votes_stop_ends_quorum(info, cman_info_find(info, node), &why))
+		fprintf(stderr, "clusvcadm: warning: %s\n", clu_buf_text(&why));
+	clu_buf_free(&why);
+}
+
 int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
@@ -97,6 +109,8 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 	q.verb = (char *)"op";
 	q.op = (char *)(on ? "drain" : "undrain");
 	q.node = (char *)node;
+	if (on)
+		warn_of_quorum(node);
 	if (opt->dry)
 		return clusvcadm_dry(&q, opt->json);
 	if (on && clusvcadm_warn(&q))

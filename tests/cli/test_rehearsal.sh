@@ -60,7 +60,9 @@ $t diff --json "$base" "$tmp/site" | grep planted && failed=1
 edited link 's#\(nodeid="\(.\)"\)\(/\?\)>#\1><altname name="n\2-b"/>\3#; s#/>/$#/></clusternode>#'
 edited address 's#n3-b#n3-c#' "$tmp/link"
 expect 0 '^Nothing has to be started again\.$' $t diff "$base" "$tmp/link"
-expect 0 '^Restart the cluster for nodelist.n3.ring1_addr: n3-b -> n3-c' $t diff "$tmp/link" "$tmp/address"
+expect 0 '^Restart corosync for nodelist.n3.ring1_addr: n3-b -> n3-c' $t diff "$tmp/link" "$tmp/address"
+edited addresses 's#n2-b#n2-c#' "$tmp/address"
+expect 0 '^Restart the cluster for nodelist.n3.ring1_addr' $t diff "$tmp/link" "$tmp/addresses"
 edited mtu 's#<totem token="5000"#<totem token="6000" netmtu="1400"#'
 expect 0 '^Taken over at the next start of: corosync$' $t diff "$base" "$tmp/mtu"
 $t diff "$base" "$tmp/mtu" | grep -A1 @token | grep -q 'at once' || { echo "FAIL: token is blamed for netmtu"; failed=1; }

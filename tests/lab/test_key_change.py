@@ -4,7 +4,7 @@ import json
 import os
 
 import pytest
-from hawserlab import lab_ccsd, lab_cluster, lab_conf, lab_release, wait_for
+from hawserlab import lab_ccsd, lab_cluster, lab_conf, wait_for
 from hawserlab.lab_state import read_file
 
 pytestmark = pytest.mark.needs("ccsd", "cman_tool", "cmand", "ccs_tool")
@@ -73,10 +73,8 @@ def test_the_ring_stays_while_packets_are_lost(count, percent, changes):
 
 
 @LONG
-@pytest.mark.skipif(not lab_release.is_in_history("d35b0212"), reason="the git history lacks that release")
-def test_beside_an_earlier_release_nobody_waits():
-    """Its corosync drops the old key at once, so the others must switch at once."""
-    stage = lab_release.stage_of("d35b0212")
+def test_a_corosync_without_the_library_is_reported():
+    """It drops the old key at once, so in a forced change the others must switch at once."""
     with lab_ccsd.make(3) as lab:
         nodes, old = lab.nodes, lab.nodes[-1]
         lab_cluster.Cluster(lab, conf(3, 1))
@@ -85,12 +83,14 @@ def test_beside_an_earlier_release_nobody_waits():
         lab.boot()
         wait_applied(nodes, 1)
         old.run("cman_tool", "leave", "-w", timeout=30, check=True)
-        old.run(stage + "/sbin/cman_tool", "join", "-w", timeout=60, check=True)
+        old.run("mount", "--bind", "/dev/null", lab_cluster.STAGE + "/lib/hawser/cman_keyslots.so", check=True)
+        assert "has not loaded" in old.run("cman_tool", "join", "-w", timeout=60, check=True).err
         wait_applied(nodes, 1)
         assert "cman_keyslots" not in read_file("/proc/%d/maps" % old.pids_of("corosync")[0])
         rings = [status(node)["ring"] for node in nodes]
         old.write("/etc/cluster/new.conf", conf(3, 2))
-        old.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40, check=True)
+        assert "cannot change safely" in old.run("ccs_tool", "update", "/etc/cluster/new.conf", timeout=40).err
+        old.run("ccs_tool", "update", "--force", "/etc/cluster/new.conf", timeout=40, check=True)
         wait_applied(nodes, 2)
         assert [status(node)["ring"] for node in nodes] == rings
 

@@ -267,6 +267,7 @@ def test_heuristics_decide_a_split(cluster, disk):
     """The master loses its network: it gives the disk away."""
     settle(cluster, disk)
     n1 = cluster.lab.nodes[0]
+    assert "cannot change while qdiskd runs" in n1.run("ccs_tool", "set", "quorumd", "tko_up=9", timeout=30).err
     text = lab_conf.raise_version(conf(disk, '<heuristic program="ping -c1 -w1 %s" score="2" interval="1" tko="2"/>' % ROUTER))
     n1.write(lab_conf.CLUSTER_CONF + ".new", text, 0o640)
     n1.run("ccs_tool", "update", lab_conf.CLUSTER_CONF + ".new", timeout=30, check=True)

@@ -66,6 +66,18 @@ def test_a_crash_with_a_slow_bmc(cluster):
     owner.set_off_delay(0)
 
 
+def test_a_boot_waits_for_late_names(cluster):
+    owner, standby = owner_and_standby(cluster)
+    boots = standby.boots()
+    standby.write("/etc/hosts", "127.0.0.1 localhost\n")
+    standby.run("systemctl", "--no-block", "reboot", check=True)
+    wait_for(lambda: standby.boots() > boots and standby.is_up(), "the reboot", timeout=120)
+    wait_for(lambda: "has no address yet" in standby.run("journalctl", "-u", "cman").out, "the join to wait",
+             timeout=60, every=0.5)
+    standby.write("/etc/hosts", cluster.lab.hosts())
+    assert owner_and_standby(cluster) == (owner, standby)
+
+
 def test_a_frozen_service_runs_on_through_a_start_whose_links_are_late(cluster):
     owner, standby = owner_and_standby(cluster)
     router = owner.pids_of("lvsd")

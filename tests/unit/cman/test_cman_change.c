@@ -111,6 +111,7 @@ static void test_node_restart(void **state)
 	}
 	/* corosync tells knet the policy of a link when it makes it. */
 	expect(&links, &active, CMAN_NODE_RESTART, "totem.link_mode: not set -> active: a node takes it over when it starts");
+	expect(&base, &active, CMAN_NODE_RESTART, "totem.link_mode: not set -> active");
 	expect(&active, &rr, CMAN_NODE_RESTART, "totem.link_mode: active -> rr: a node");
 	expect(&links, &passive, CMAN_LIVE, NULL);
 }
@@ -138,7 +139,7 @@ static void test_cluster_restart(void **state)
 	expect(&disk, &faster, CMAN_CLUSTER_RESTART, "quorum.device.timeout: 2000 -> 1000: cannot");
 	expect(&disk, &none, CMAN_LIVE, "quorum.device.timeout: 2000 -> not set: taken over");
 	/* An address of a link that stays; the link as a whole may go and come again. */
-	expect(&two_links, &moved, CMAN_CLUSTER_RESTART, "nodelist.n2.ring1_addr: n2-b -> n2-c: cannot");
+	expect(&two_links, &moved, CMAN_NODE_RESTART, "nodelist.n2.ring1_addr: n2-b -> n2-c: the others take it over");
 	expect(&two_links, &base, CMAN_LIVE, "nodelist.n2.ring1_addr: n2-b -> not set: taken over");
 }
 

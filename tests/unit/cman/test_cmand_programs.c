@@ -249,6 +249,18 @@ static void test_the_others_learn_of_a_daemon_that_lags(void **state)
 	cw_end();
 }
 
+static void test_members_with_different_settings_are_named(void **state)
+{
+	cw_begin(1, 3);
+	for (unsigned i = 0; i < 3; i++)
+		snprintf(cw.n[1].core->g.nodes[i].settings, CMAND_SETTINGS_MAX, "token=3000 links=%u", i);
+	cw_expect(&cw.n[1], "applied");
+	snprintf(cw.n[1].core->g.nodes[2].settings, CMAND_SETTINGS_MAX, "token=30000 links=1");
+	cw_expect(&cw.n[1], "failed");
+	assert_non_null(strstr(cw_why(), "with token=30000: "));
+	cw_end();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -259,6 +271,7 @@ int main(void)
 		cmocka_unit_test(test_its_programs_are_told_what_it_knows),
 		cmocka_unit_test(test_a_node_that_disturbs_the_others_leaves),
 		cmocka_unit_test(test_the_others_learn_of_a_daemon_that_lags),
+		cmocka_unit_test(test_members_with_different_settings_are_named),
 		cmocka_unit_test(test_it_ends_in_order),
 		cmocka_unit_test(test_it_ends_with_its_corosync),
 	};

@@ -20,6 +20,11 @@ bool ccsd_agent_installed(const char *kind, const char *name, const char *prefer
 {
 	char path[PATH_MAX];
 
+	/* The certificates of "ccs_tool arbiter NAME". */
+	if (!strcmp(kind, "arbiter")) {
+		snprintf(path, sizeof(path), "%s/qnetd/%s", clu_path(CLU_PATH_KEYS), name);
+		return ccsd_agent_installed("file", path, NULL);
+	}
 	if (!strcmp(kind, "file"))
 		return access(name, F_OK) == 0 || errno != ENOENT;
 	return clu_path_agent(kind, name, prefer, path, sizeof(path)) == 0;

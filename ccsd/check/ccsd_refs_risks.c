@@ -26,10 +26,10 @@ static void check_certificates(struct ccsd_refs *r)
 	const struct clu_node *q = clu_node_child(r->root, "qdevice");
 
 	if (q && strcmp(ccsd_text(q, "tls"), "off") != 0 && ccsd_schema_asks(r->schema) &&
-		!ccsd_schema_installed(r->schema, "file", CERTIFICATES, NULL))
+		!ccsd_schema_installed(r->schema, "file", CERTIFICATES, NULL) &&
+		!ccsd_schema_installed(r->schema, "arbiter", ccsd_text(q, "host"), NULL))
 		ccsd_found(r->f, CCSD_WARNING, "risk", q, NULL,
-			"<qdevice>: this node has no certificates in " CERTIFICATES ", so it gets no vote over TLS; install them "
-			"with \"corosync-qdevice-net-certutil -Q\"");
+			"<qdevice>: this node has no certificates for it, so it gets no vote over TLS; install them with \"ccs_tool arbiter HOST\"");
 }
 
 static bool takes_missing_as_off(const struct fence_device *d)

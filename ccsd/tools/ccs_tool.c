@@ -24,6 +24,7 @@ static const struct command {
 	{ "set", ccs_tool_set, "PATH... [KEY=VALUE]...", "add or change any element, unless it is so already" },
 	{ "put", ccs_tool_set, "[PATH]... FILE", "the same with a whole element in XML" },
 	{ "remove", ccs_tool_set, "PATH...", "remove any element, if it is there" },
+	{ "arbiter", ccs_tool_set, "HOST [KEY=VALUE]...", "set up corosync-qnetd as a further vote, with certificates" },
 	{ "addnode", ccs_tool_nodes, "-n ID NAME [k=v]...", "add a node" },
 	{ "delnode", ccs_tool_nodes, "NAME", "remove a node" },
 	{ "addfence", ccs_tool_nodes, "NAME AGENT [k=v]...", "add a fence device" },

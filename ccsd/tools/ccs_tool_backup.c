@@ -34,6 +34,7 @@ enum part { FOLDER,
 	KEY,
 	DEFAULTS,
 	LVS,
+	QDEVICE,
 	HISTORY,
 	N_PARTS };
 
@@ -51,6 +52,7 @@ static void list_parts(const struct clu_conf *conf, char ret[N_PARTS][PATH_MAX])
 	etc = dirname(copy);
 	snprintf(ret[DEFAULTS], PATH_MAX, "%.4000s/default/hawser", etc);
 	snprintf(ret[LVS], PATH_MAX, "%.4000s/sysconfig/ha/lvs.cf", etc);
+	snprintf(ret[QDEVICE], PATH_MAX, "%.4000s/corosync/qdevice/net/nssdb", etc);
 	snprintf(ret[HISTORY], PATH_MAX, "%s/" CCSD_HISTORY_FOLDER, clu_path(CLU_PATH_STATE));
 }
 

@@ -5,15 +5,21 @@
 
 #include <errno.h>
 #include <getopt.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "ccs_diff.h"
 #include "ccs_rehearsal.h"
 #include "ccs_tool.h"
 #include "clu_args.h"
+#include "clu_capture.h"
 #include "clu_path.h"
+#include "clu_running.h"
+
+#define ASK_S 20 /* for names to resolve, and the other nodes to answer */
 
 static void usage(const struct ccs_edit_spec *s)
 {
@@ -190,6 +196,26 @@ static int read_input(const struct ccs_edit_spec *s, struct ccs_edit *e)
 	return r;
 }
 
+/* A node that has left keeps its file, but takes the members' version when it returns. */
+static int check_no_cluster_runs(const struct ccs_edit *e)
+{
+	const struct clu_capture_input in[2] = { { e->d.before.data, e->d.before.len }, { "", 0 } };
+	struct clu_buf member = CLU_BUF_INIT;
+	char record[PATH_MAX], program[PATH_MAX];
+	int r = 0;
+
+	snprintf(record, sizeof(record), "%s/" CCSD_RECORD_FILE, clu_path(CLU_PATH_STATE));
+	snprintf(program, sizeof(program), "%s/cman_apply", clu_path(CLU_PATH_LIBEXEC));
+	if (!e->update || strcmp(e->out, clu_path(CLU_PATH_CONF)) != 0 || access(record, F_OK) < 0 || clu_running("ccsd"))
+		return 0;
+	if (clu_capture_with_input((const char *[]){ program, "member", NULL }, in, ASK_S, &member, NULL) == 0)
+		r = ccs_fail("the cluster runs without this node, and would never get the change: nothing was changed; repeat the "
+			     "command on %s, or add -C to change this file alone",
+			clu_buf_text(&member));
+	clu_buf_free(&member);
+	return r;
+}
+
 static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 {
 	struct ccs_edit e = { .d = CCS_DOC_INIT };
@@ -205,6 +231,8 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 		return ccs_fail("%s is about an update, and -C or -o makes none; nothing was done", e.dry ? "--dry-run" : "--wait") < 0;
 	r = read_input(s, &e);
 	if (r == 0)
+		r = check_no_cluster_runs(&e);
+	if (r == 0)
 		r = s->what(&e);
 	if (r == 0)
 		r = ccs_doc_raise_version(&e.d);
@@ -216,6 +244,8 @@ static int change(const struct ccs_edit_spec *s, int argc, char **argv)
 		r = spread(&e, &text);
 	else if (r == 0)
 		r = ccs_doc_write(&e.d, e.out);
+	else if (r > 0 && e.wait)
+		r = ccs_tool_confirm_in_force();
 	if (text.data)
 		explicit_bzero(text.data, text.len);
 	clu_buf_free(&text);

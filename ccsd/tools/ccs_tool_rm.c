@@ -204,7 +204,13 @@ static int del_domain(struct ccs_edit *e)
 static int maintenance(struct ccs_edit *e)
 {
 	xmlNode *rm = ccs_doc_section(&e->d, "rm");
+	const char *mode = ccs_doc_attr(rm, "maintenance");
 
+	/* With a base version, the document is the one in force. */
+	if (e->base_version && (*mode ? !strcmp(mode, "1") && !strcmp(e->words[0], "on") : !strcmp(e->words[0], "off"))) {
+		puts("Unchanged.");
+		return 1;
+	}
 	if (!strcmp(e->words[0], "on")) {
 		ccs_doc_set(rm, "maintenance", "1");
 		return 0;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* ccs_tool set, put and remove: each states what an element shall be, and makes a version only if it is not so yet. */
+/* ccs_tool set, put, remove and arbiter: each states what an element shall be, and makes a version only if it is not so yet. */
 #include "config.h"
 
 #include <errno.h>
@@ -9,6 +9,7 @@
 
 #include "ccs_running.h"
 #include "ccs_tool.h"
+#include "ccs_tool_arbiter.h"
 #include "ccs_tool_edit.h"
 #include "ccs_tool_ocf.h"
 #include "ccs_tool_path.h"
@@ -29,7 +30,7 @@ struct verb {
 /* ccs_edit_run() passes no context. */
 static struct {
 	const struct verb *verb;
-	bool ran, changed, dry;
+	bool ran, changed, dry, awaits_votes;
 	FILE *out; /* for the last line */
 } run;
 
@@ -104,6 +105,21 @@ static int set(struct ccs_edit *e)
 	if (r == 0 && !ccs_path_names(&path, n))
 		return ccs_fail("set does not change what identifies an element: use put on its parent, or remove it and set the new one");
 	return r;
+}
+
+static int arbiter(struct ccs_edit *e)
+{
+	xmlNode *n = ccs_arbiter_set(&e->d, e->words[0]);
+	int r = n ? 0 : -EINVAL;
+
+	for (int i = 1; r == 0 && i < e->n_words; i++)
+		r = set_attribute(n, e->words[i]);
+	if (r == 0 && strcmp(ccs_doc_attr(n, "host"), e->words[0]) != 0)
+		return ccs_fail("the first word names the host: leave host= out");
+	if (r < 0 || e->dry)
+		return r;
+	run.awaits_votes = e->update && ccs_tool_members().n;
+	return ccs_arbiter_install(&e->d);
 }
 
 static int read_whole_path(char *const *words, int n_words, struct ccs_path *ret)
@@ -277,6 +293,10 @@ static const struct verb verbs[] = {
 		PATH_HELP "  ATTRIBUTE              KEY=VALUE; KEY@=FILE for a secret, - for the standard input; KEY- removes it\n", set },
 	{ "put", "[PATH]... FILE", PATH_HELP "  FILE                   one XML element, - for the standard input\n", put },
 	{ "remove", "PATH...", PATH_HELP, remove_element },
+	{ "arbiter", "HOST [KEY=VALUE]...",
+		"  HOST                   a machine with corosync-qnetd; root needs ssh to it, and to the other nodes\n"
+		"  KEY=VALUE              further attributes of <qdevice>\n",
+		arbiter },
 };
 
 int ccs_tool_set(int argc, char **argv)
@@ -296,7 +316,9 @@ int ccs_tool_set(int argc, char **argv)
 	/* The historical commands exit with 0 after their usage. A script would take that for success. */
 	if (!run.ran)
 		return code || !help;
-	if (!code && !run.changed)
+	if (!code && run.awaits_votes)
+		code = ccs_arbiter_await_votes();
+	if ((!code || code == CCS_UNCONFIRMED) && !run.changed)
 		fputs("Unchanged.\n", run.out);
 	else if (!code || code == CCS_UNCONFIRMED)
 		fputs(run.dry ? "Would change.\n" : "Changed.\n", run.out);

@@ -85,13 +85,6 @@ static int send_request(const Hawser__CcsdRequest *q, Hawser__CcsdAnswer **ret)
 		(struct ProtobufCMessage **)ret);
 }
 
-static bool is_unknown_verb(int error, const Hawser__CcsdAnswer *a)
-{
-	static const char why[] = "unknown request";
-
-	return error == -EINVAL && a && !strncmp(a->why, why, sizeof(why) - 1);
-}
-
 static void print_confirmation(void *ctx, enum ccs_confirm_line kind, const char *line)
 {
 	fflush(stdout);
@@ -118,18 +111,6 @@ int ccs_tool_propose(const void *data, size_t len, const char *file, const char 
 	q.document.data = (uint8_t *)data;
 	q.document.len = len;
 	r = send_request(&q, &a);
-	/* COMPAT: ccsd 0.1.0 has no "replace". Its refusal names the version in force. */
-	if (base_version && is_unknown_verb(r, a)) {
-		uint64_t in_force = a->version;
-
-		hawser__ccsd_answer__free_unpacked(a, NULL);
-		a = NULL;
-		r = ccs_tool_check_base(in_force, base_version);
-		if (r < 0)
-			return r;
-		q.verb = (char *)"update";
-		r = send_request(&q, &a);
-	}
 	if (r < 0)
 		say_why(r, a, file);
 	else if (a->why[0])
@@ -184,6 +165,24 @@ int ccs_tool_in_force(struct clu_conf **ret)
 	else if (r < 0)
 		fprintf(stderr, "ccs_tool: %s", clu_buf_text(&errs));
 	clu_buf_free(&errs);
+	return r;
+}
+
+int ccs_tool_confirm_in_force(void)
+{
+	const struct ccs_confirm confirm = { true, print_confirmation, NULL };
+	struct clu_buf errs = CLU_BUF_INIT;
+	struct clu_conf *conf = NULL;
+	const void *data;
+	size_t len;
+	int r = running(&conf, &errs);
+
+	clu_buf_free(&errs);
+	if (r < 0)
+		return ccs_fail("--wait needs a running cluster, and ccsd gives no version here (%s); use a member", strerror(-r));
+	data = clu_conf_bytes(conf, &len);
+	r = ccs_confirm(&confirm, data, len) ? 0 : CCS_UNCONFIRMED;
+	clu_conf_unref(conf);
 	return r;
 }
 

@@ -95,6 +95,11 @@ leaves 1 'ccs_tool maintenance' set rm maintenance=1
 leaves 1 'config_version' set cluster config_version=99
 leaves 1 'Usage' set --nonsense service:web
 leaves 1 'Usage' remove
+leaves 1 'needs a running cluster' set --wait service:web
+leaves 1 'Usage' arbiter
+leaves 1 'no host name' arbiter ../keys
+leaves 1 'leave host= out' arbiter 127.0.0.1 host=127.0.0.2
+leaves 1 'algorithm' arbiter 127.0.0.1 algorithm=dice
 leaves 0 'Usage' put -h
 
 leaves 0 '^Unchanged\.$' set -o "$tmp/copy" service:web

@@ -337,6 +337,32 @@ def test_another_address_needs_a_new_start_or_two_updates(nodes):
     assert status(n1)["node_addresses"] == ["10.77.0.1", "10.77.2.1"]
 
 
+def test_effective_settings_follow_the_token_and_a_new_address(nodes):
+    n1, _, n3, _ = nodes
+    slow = {"token": 6000, "totem": 'link_mode="active"'}
+    assert update(n1, conf(3, 2, **slow), "--wait").code == 0
+    members = json.loads(n3.run("cman_tool", "nodes", "--json").out)
+    assert [(m["settings"]["ping_timeout"], m["settings"]["preload"]) for m in members] == [("3000", "yes")] * 3
+    before = pid(n1, "corosync")
+    assert "while it is a member" in update(n1, conf(3, 3, **slow).replace("n3-priv", "10.77.1.33")).err
+    n3.run("cman_tool", "leave", "-w", timeout=30, check=True)
+    wait_status(n1, nodes=2, config_state="applied")
+    interface = n3.run("ip", "-o", "address", "show", "to", "10.77.1.3", check=True).out.split()[1]
+    n3.run("ip", "address", "add", "10.77.1.33/24", "dev", interface, check=True)
+    # Some packages of corosync lack this folder.
+    n3.run("rm", "-r", "/var/lib/corosync", check=True)
+    n3.run("cman_tool", "join", "-w", timeout=60, check=True)
+    wait_status(n3, nodes=3, config_state="applied", node_addresses=["10.77.0.3", "10.77.1.33"])
+    wait_for(lambda: re.search(r"->10.77.1.33\) enabled connected", n1.run("corosync-cfgtool", "-n").out), "the new link")
+    assert pid(n1, "corosync") == before
+
+    n3.kill("ccsd", signal.SIGTERM)
+    wait_for(lambda: not n3.pids_of("ccsd"), "ccsd to end")
+    done = n3.run("ccs_tool", "set", "totem", "token=7000", timeout=40)
+    assert done.code == 1 and "repeat the command on n" in done.err, done
+    assert n1.run("ccs_tool", "maintenance", "off", check=True).out == "Unchanged.\n"
+
+
 def test_a_node_without_cluster_conf(nodes):
     """join -X: alone, also where another one does the same."""
     for node in nodes[:2]:

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "config.h"
+
+#include "ccs_tool_arbiter.h"
+
+#include <ctype.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "ccs_tool.h"
+#include "clu_capture.h"
+#include "clu_path.h"
+
+#define INSTALL_S 600 /* ssh may ask for passwords */
+#define LOOK_S 10
+#define VOTE_S 45
+
+/* It becomes the name of a folder, and a word for ssh. */
+static bool is_host(const char *host)
+{
+	for (const char *p = host; *p; p++)
+		if (!isalnum((unsigned char)*p) && !strchr(p == host ? ":" : ":.-_", *p))
+			return false;
+	return *host;
+}
+
+xmlNode *ccs_arbiter_set(struct ccs_doc *d, const char *host)
+{
+	xmlNode *cman = ccs_doc_child(xmlDocGetRootElement(d->xml), "cman"), *qdevice;
+
+	if (!is_host(host)) {
+		(void)ccs_fail("\"%.80s\" is no host name or address: name the machine with corosync-qnetd first", host);
+		return NULL;
+	}
+	if (cman) {
+		(void)xmlUnsetProp(cman, BAD_CAST "two_node");
+		(void)xmlUnsetProp(cman, BAD_CAST "expected_votes");
+	}
+	(void)ccs_doc_set_patience(d, false);
+	qdevice = ccs_doc_section(d, "qdevice");
+	ccs_doc_set(qdevice, "host", host);
+	(void)xmlUnsetProp(qdevice, BAD_CAST "tls");
+	return qdevice;
+}
+
+static int run_installer(const xmlNode *root)
+{
+	const xmlNode *qdevice = ccs_doc_child(root, "qdevice"), *nodes = ccs_doc_child(root, "clusternodes");
+	const char *host = ccs_doc_attr(qdevice, "host"), *port = ccs_doc_attr(qdevice, "port");
+	char program[PATH_MAX], folder[PATH_MAX];
+	const char *argv[5 + CLU_MAX_NODES + 1] = { program, folder, ccs_doc_attr(root, "name"), host, *port ? port : "5403" };
+	struct clu_buf said = CLU_BUF_INIT;
+	unsigned n = 5;
+	int r;
+
+	snprintf(program, sizeof(program), "%s/hawser-arbiter", clu_path(CLU_PATH_LIBEXEC));
+	snprintf(folder, sizeof(folder), "%s/qnetd/%s", clu_path(CLU_PATH_KEYS), host);
+	for (const xmlNode *k = ccs_doc_child(nodes, "clusternode"); k && n < 5 + CLU_MAX_NODES; k = k->next)
+		if (k->type == XML_ELEMENT_NODE)
+			argv[n++] = ccs_doc_attr(k, "name");
+	r = clu_capture(argv, INSTALL_S, &said, &said);
+	fputs(clu_buf_text(&said), stderr);
+	clu_buf_free(&said);
+	if (r < 0)
+		(void)ccs_fail("%s has not finished: %s", program, strerror(-r));
+	return r ? ccs_fail("the arbiter is not set up, and cluster.conf is unchanged; remove the cause and repeat") : 0;
+}
+
+int ccs_arbiter_install(const struct ccs_doc *d)
+{
+	struct clu_buf text = CLU_BUF_INIT;
+	int r = ccs_doc_text(d, &text);
+
+	/* No machine is touched for a version that would be refused. */
+	if (r == 0)
+		r = ccs_tool_check_edit(&d->before, &text, d->in, CCS_EDIT_LOCAL);
+	if (text.data)
+		explicit_bzero(text.data, text.len);
+	clu_buf_free(&text);
+	return r < 0 ? r : run_installer(xmlDocGetRootElement(d->xml));
+}
+
+/* Appends the names of the members without the vote. */
+static void list_lacking(struct clu_buf *ret)
+{
+	const char *const argv[] = { HAWSER_SBIN_DIR "/cman_tool", "nodes", "--json", NULL };
+	struct clu_buf out = CLU_BUF_INIT;
+	json_t *nodes = clu_capture(argv, LOOK_S, &out, NULL) == 0 ? json_loads(clu_buf_text(&out), 0, NULL) : NULL;
+
+	if (!nodes)
+		clu_buf_str(ret, "this node");
+	for (size_t i = 0; i < json_array_size(nodes); i++) {
+		const json_t *node = json_array_get(nodes, i);
+
+		if (json_is_true(json_object_get(node, "member")) && !json_integer_value(json_object_get(node, "qnetd_votes")))
+			clu_buf_printf(ret, "%s%s", ret->len ? ", " : "", json_string_value(json_object_get(node, "name")));
+	}
+	json_decref(nodes);
+	clu_buf_free(&out);
+}
+
+int ccs_arbiter_await_votes(void)
+{
+	struct clu_buf lacking = CLU_BUF_INIT;
+
+	for (unsigned waited = 0; waited < VOTE_S; waited++) {
+		clu_buf_free(&lacking);
+		list_lacking(&lacking);
+		if (!lacking.len) {
+			puts("The arbiter votes for every member.");
+			return 0;
+		}
+		(void)poll(NULL, 0, 1000);
+	}
+	(void)ccs_fail("the arbiter does not vote for %s: see corosync-qdevice.log there; \"ccs_tool rollback\" undoes the change",
+		clu_buf_text(&lacking));
+	clu_buf_free(&lacking);
+	return CCS_UNCONFIRMED;
+}

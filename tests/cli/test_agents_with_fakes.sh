@@ -114,7 +114,7 @@ expect 0 "" "$@" start
 expect 0 "" "$@" start
 expect 0 "" "$@" status
 : >"$tmp/refuse"
-expect 1 "still has its device open" "$@" stop
+expect 1 "still has its device open" OCF_RESKEY_CRM_meta_timeout=0 "$@" stop
 rm "$tmp/refuse"
 expect 0 "" "$@" stop
 expect 7 "r0 is Secondary" "$@" monitor

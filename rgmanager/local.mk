@@ -41,7 +41,9 @@ RGCORE_SOURCES = \
 	rgmanager/core/machine/rg_svc.c rgmanager/core/machine/rg_trigger.c rgmanager/core/machine/rg_view.c \
 	rgmanager/core/exec/rg_check.c rgmanager/core/exec/rg_contain.c rgmanager/core/exec/rg_device.h \
 	rgmanager/core/exec/rg_disk.c rgmanager/core/exec/rg_event_run.c rgmanager/core/exec/rg_exec.h \
-	rgmanager/core/exec/rg_guard.c \
+	rgmanager/core/state/rg_answer.c rgmanager/core/state/rg_answer.h rgmanager/core/place/rg_able.c \
+	rgmanager/core/machine/rg_answers.c rgmanager/core/machine/rg_in_place.c rgmanager/core/exec/rg_first_stop.c \
+	rgmanager/core/report/rg_answers_report.c rgmanager/core/exec/rg_guard.c \
 	rgmanager/core/exec/rg_agent_text.c \
 	rgmanager/core/exec/rg_exec_priv.h rgmanager/core/exec/rg_local.c rgmanager/core/exec/rg_op.c \
 	rgmanager/core/exec/rg_prefetch.c rgmanager/core/exec/rg_renew.c rgmanager/core/exec/rg_search_run.c \
@@ -138,6 +140,7 @@ rgmanager_rgmanager_SOURCES = rgmanager/daemon/rgmanager_main.c rgmanager/daemon
 	rgmanager/daemon/rg_standby.h rgmanager/daemon/rg_standby.c \
 	rgmanager/daemon/rg_takeover.h rgmanager/daemon/rg_takeover.c \
 	rgmanager/daemon/rg_definitions_dir.h rgmanager/daemon/rg_definitions_dir.c \
+	rgmanager/daemon/rg_mounts.h rgmanager/daemon/rg_mounts.c \
 	rgmanager/daemon/rg_block_device.h rgmanager/daemon/rg_block_device.c
 rgmanager_rgmanager_CFLAGS = $(AM_CFLAGS) $(NL_CFLAGS)
 rgmanager_rgmanager_LDADD = librgagents.la libclushell.la $(NL_LIBS)
@@ -249,6 +252,7 @@ RG_PLANTED_SOURCES = \
 	planted/rg_check.c planted/rg_noted.c planted/rg_place.c planted/rg_colocate.c planted/rg_apart.c planted/rg_instances.c planted/rg_order.c planted/rg_trigger.c planted/rg_replica.c \
 	planted/rg_promotable.c planted/rg_sync.c planted/rg_copy_run.c planted/rg_sync_commit.c planted/rg_sync_file.c \
 	planted/rg_election.c \
+	planted/rg_answers.c planted/rg_first_stop.c planted/rg_in_place.c \
 	planted/rg_delta.c planted/rg_change.c planted/rg_claims_report.c planted/rg_resume.c
 $(RG_PLANTED_SOURCES): tests/sim/mutate.awk tests/sim/rg_bugs.mutations $(RGCORE_SOURCES)
 	$(AM_V_GEN)$(MKDIR_P) planted && $(AWK) -f $(srcdir)/tests/sim/mutate.awk $(srcdir)/tests/sim/rg_bugs.mutations \

@@ -65,6 +65,8 @@ hawser_mounts_CFLAGS = $(AM_CFLAGS)
 hawserlibexec_PROGRAMS += hawser-preflight
 hawser_preflight_SOURCES = agents/resource/preflight_main.c agents/resource/preflight_path.h agents/resource/preflight_path.c \
 	agents/resource/ip_params.h agents/resource/ip_params.c agents/resource/ip_owner.c agents/resource/mount_hidden.c
+hawser_preflight_SOURCES += agents/resource/preflight_boot.h agents/resource/preflight_boot.c \
+	agents/resource/preflight_ports.h agents/resource/preflight_ports.c
 hawser_preflight_CFLAGS = $(AM_CFLAGS)
 hawser_preflight_LDADD = libhwip.la libclubase.la $(NL_LIBS)
 # Between rgmanager and agents of the distribution.

@@ -21,7 +21,9 @@
 #include "ip_params.h"
 #include "mount_hidden.h"
 #include "mount_table.h"
+#include "preflight_boot.h"
 #include "preflight_path.h"
+#include "preflight_ports.h"
 
 #define MAX_QUESTIONS_SIZE (16u << 20)
 #define MAX_FILE (8u << 20)
@@ -158,20 +160,57 @@ static enum rg_answer device(const char *name)
 	return look_up(of_tool(&disks, (const char *[]){ "blkid", "-c", "/dev/null", "-o", "value", NULL }, 2), value, "\n");
 }
 
-static enum rg_answer idle_device(const char *name)
+/* 0: no block device has the name. */
+static dev_t device_number(const char *name)
 {
 	char link[PATH_MAX], path[PATH_MAX];
+	const char *argv[] = { "blkid", "-c", "/dev/null", "-l", "-o", "device", "-t", name, NULL };
+	struct listing found = { .tried = false };
 	struct stat st;
 
-	if (tag_value(name, link))
+	if (tag_value(name, link)) {
+		/* udev knows nothing of a file system that another node has made. */
+		if (access(link, F_OK) < 0 && *name != '-' && of_tool(&found, argv, 2)->text.len)
+			snprintf(link, sizeof(link), "%.*s", (int)strcspn(found.text.data, "\n"), found.text.data);
+		clu_buf_free(&found.text);
 		name = link;
-	if (*name != '/' || preflight_file(name, path) != RG_A_PRESENT || stat(path, &st) < 0 || !S_ISBLK(st.st_mode) ||
-		(!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
+	}
+	if (*name != '/' || name[1] == '/' || preflight_file(name, path) != RG_A_PRESENT || stat(path, &st) < 0)
+		return 0;
+	return S_ISBLK(st.st_mode) ? st.st_rdev : 0;
+}
+
+static bool is_same_device(const char *a, const char *b)
+{
+	dev_t number = device_number(a);
+
+	return !strcmp(a, b) || (number && number == device_number(b));
+}
+
+static enum rg_answer idle_device(const char *name)
+{
+	dev_t number = device_number(name);
+
+	if (!number || (!mounts.n && mount_table_read("/proc/self/mountinfo", &mounts) < 0))
 		return RG_A_UNKNOWN;
-	for (size_t i = 0; i < mounts.n; i++)
-		if (mounts.entries[i].dev == st.st_rdev)
+	/* The mounts of Btrfs have numbers of their own. */
+	for (const struct mount_entry *e = mounts.entries; e < mounts.entries + mounts.n; e++)
+		if (e->dev == number || (!strcmp(e->type, "btrfs") && device_number(e->source) == number))
 			return RG_A_ACTIVE;
 	return RG_A_PRESENT;
+}
+
+static enum rg_answer ports(uint32_t *taken)
+{
+	char path[PATH_MAX];
+
+	for (const char **name = arguments; *name; name++) {
+		if (preflight_file(*name, path) != RG_A_PRESENT)
+			continue;
+		*taken = preflight_taken_port(*name);
+		return *taken ? RG_A_PORT_TAKEN : RG_A_PRESENT;
+	}
+	return RG_A_UNKNOWN;
 }
 
 /* A folder with a mount on it is not touched. */
@@ -397,6 +436,12 @@ static enum rg_answer answer_to(enum rg_question question, uint32_t *digest)
 		return user(arguments[0]);
 	case RG_Q_UNIT:
 		return unit(arguments[0]);
+	case RG_Q_PORTS:
+		return ports(digest);
+	case RG_Q_BOOT_UNIT:
+		return preflight_unit_is_enabled(arguments[0]) ? RG_A_AT_BOOT : RG_A_PRESENT;
+	case RG_Q_BOOT_MOUNT:
+		return preflight_mounts_at_boot(arguments[0], is_same_device) ? RG_A_AT_BOOT : RG_A_PRESENT;
 	case RG_Q_IDLE_UNIT:
 		return idle_unit(arguments[0]);
 	case RG_Q_IDLE_DEVICE:
@@ -435,7 +480,7 @@ static void answer_line(struct question *q)
 	arguments[n] = NULL;
 	if (n)
 		answer = answer_to((enum rg_question)q->line[0], &digest);
-	if (answer == RG_A_PRESENT && (*q->line == RG_Q_SAME_FILE || *q->line == RG_Q_KEY))
+	if (answer == RG_A_PORT_TAKEN || (answer == RG_A_PRESENT && (*q->line == RG_Q_SAME_FILE || *q->line == RG_Q_KEY)))
 		snprintf(q->answer, sizeof(q->answer), "%c%08x\n", answer, digest);
 	else
 		snprintf(q->answer, sizeof(q->answer), "%c\n", answer);
@@ -483,11 +528,12 @@ int main(int argc, char **argv)
 	size_t n = 0, lines = 1, len;
 	int r = -ENOMEM;
 
-	if (argc > 1) {
+	if (argc > 2 || (argc == 2 && strcmp(argv[1], RG_PREFLIGHT_URGENT) != 0)) {
 		fputs("hawser-preflight takes no arguments: rgmanager runs it; see clustat --survival\n", stderr);
 		return 2;
 	}
-	(void)setpriority(PRIO_PROCESS, 0, NICE);
+	if (argc == 1)
+		(void)setpriority(PRIO_PROCESS, 0, NICE);
 	while (input.len < MAX_QUESTIONS_SIZE && (len = fread(block, 1, sizeof(block), stdin)) > 0)
 		clu_buf_append(&input, block, len);
 	for (size_t i = 0; i < input.len; i++)

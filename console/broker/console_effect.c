@@ -187,7 +187,7 @@ static enum console_progress arrived(struct console_finding *f, const json_t *se
 	return CONSOLE_PENDING;
 }
 
-/* "clusvcadm --drain" ends before the moves, and with --wait before the starts on other nodes. */
+/* "clusvcadm --drain" ends before the moves. */
 static enum console_progress drained_in(struct console_finding *f, const Hawser__RgStatus *status, const json_t *cluster)
 {
 	const char *node = console_string(f->arguments, "node");

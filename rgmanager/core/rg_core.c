@@ -209,7 +209,9 @@ static int rg_step(void *core, const struct clu_event *ev, struct clu_out *out)
 			rg_left_stored(rg, &ev->u.stored);
 		break;
 	case CLU_EV_DEVICE:
-		if (ev->u.device.what == RG_DEVICE_LINK_BACK)
+		if (ev->u.device.what == RG_DEVICE_CHANGED)
+			rg_preflight_soon(rg);
+		else if (ev->u.device.what == RG_DEVICE_LINK_BACK)
 			rg_retry_link_back(rg, ev->u.device.id);
 		else
 			rg_on_device(rg, &ev->u.device);

@@ -133,6 +133,7 @@ static const struct duty {
 	{ rg_say_fenced, NULL, reset_fenced },
 	{ rg_probes_act, rg_probes_deadline, rg_probes_resend },
 	{ rg_say_claims, NULL, NULL },
+	{ rg_preflight_act, rg_preflight_deadline, reset_preflight },
 	/* Readiness, and the other reports. */
 	{ rg_say_ready, rg_ready_deadline, reset_ready },
 	{ rg_say_go, rg_go_deadline, NULL },
@@ -141,7 +142,6 @@ static const struct duty {
 	{ rg_say_retry, NULL, NULL },
 	{ rg_say_recoveries, rg_recovery_deadline, NULL },
 	{ rg_say_alive, rg_alive_deadline, reset_alive },
-	{ rg_preflight_act, rg_preflight_deadline, reset_preflight },
 	/* The daemon's end, fenced and clients. */
 	{ exit_without_corosync, NULL, NULL },
 	{ rg_ask_fence_due, rg_ask_fence_deadline, reset_fence_requests },

@@ -272,7 +272,13 @@ static void seed_member(struct rg *rg)
 
 static int add_member(struct rg_replicas *r, const struct rg_replicas_in *in, const Hawser__RgNodeState *node)
 {
-	const struct rg_options opt = { .registry = in->registry, .shell = "/bin/sh", .libexec = "", .assumes_copies = true };
+	const struct rg_options opt = {
+		.registry = in->registry,
+		.shell = "/bin/sh",
+		.libexec = "",
+		.assumes_copies = true,
+		.assumes_answers = true,
+	};
 	struct rg *rg = rg_new(&opt);
 	int e;
 

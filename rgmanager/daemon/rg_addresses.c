@@ -40,10 +40,17 @@ static void tell(struct rg_addresses *a, struct nl_object *address)
 	clu_shell_device_said(a->shell, &d);
 }
 
+static void tell_change(struct rg_addresses *a)
+{
+	clu_shell_device_said(a->shell, &(struct clu_device){ .what = RG_DEVICE_CHANGED });
+}
+
 static void on_address(struct nl_cache *cache, struct nl_object *address, int action, void *data)
 {
 	if (action == NL_ACT_DEL)
 		tell(data, address);
+	if (action != NL_ACT_CHANGE)
+		tell_change(data);
 }
 
 static bool is_running(struct rtnl_link *link)
@@ -77,6 +84,7 @@ static void on_link(struct nl_cache *cache, struct nl_object *object, int action
 	struct rg_addresses *a = data;
 
 	track_link(a, link, action == NL_ACT_DEL);
+	tell_change(a);
 	if (is_running(link))
 		return;
 	for (struct nl_object *o = nl_cache_get_first(a->addresses); o; o = nl_cache_get_next(o))

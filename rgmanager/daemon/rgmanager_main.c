@@ -18,6 +18,7 @@
 #include "rg_core.h"
 #include "rg_definitions_dir.h"
 #include "rg_events_dir.h"
+#include "rg_mounts.h"
 #include "rg_pids.h"
 #include "rg_procs.h"
 #include "rg_standby.h"
@@ -281,6 +282,7 @@ static void *device_open(struct clu_shell *s, void *loop, void *opt_ctx, const c
 	}
 	if (pids) {
 		addresses = rg_addresses_new(s, loop);
+		rg_mounts_open(s, loop);
 		standby = rg_standby_new(loop);
 	}
 	return pids;
@@ -304,6 +306,7 @@ static void device_close(void *pids)
 {
 	rg_standby_free(standby);
 	rg_addresses_free(addresses);
+	rg_mounts_close();
 	rg_procs_free(procs);
 	rg_pids_ops.close(pids);
 }

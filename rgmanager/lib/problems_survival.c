@@ -51,11 +51,14 @@ static void findings(struct problems *p)
 			problem_remedy(f, "copy the right file to the other node");
 			continue;
 		}
-		if (*text_of(item, "file")) {
+		if (*text_of(item, "file") && !is_set(item, "at_boot")) {
 			stray(p, item);
 			continue;
 		}
-		if (*service)
+		if (is_set(item, "at_boot"))
+			f = problem_add(p, PROBLEM_FAULT, "starts-at-boot", about, "%s starts a part of %s by itself",
+				node, service);
+		else if (*service)
 			f = problem_add(p, PROBLEM_WARNING, "cannot-run", about, "%s could not run %s", node, service);
 		else
 			f = problem_add(p, PROBLEM_WARNING, "node-lacks", about, "%s lacks a file of the cluster", node);

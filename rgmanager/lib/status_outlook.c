@@ -92,9 +92,10 @@ static json_t *findings_json(const Hawser__RgOutlook *o)
 		const Hawser__RgFinding *f = o->findings[i];
 
 		json_array_append_new(findings,
-			json_pack("{s:o, s:o?, s:o, s:o, s:o, s:o*}", "service", clu_json_text(f->svc), "node",
+			json_pack("{s:o, s:o?, s:o, s:o, s:o, s:o*, s:o*}", "service", clu_json_text(f->svc), "node",
 				name_of(o, f->nodeid), "why", clu_json_text(f->why), "remedy", clu_json_text(f->remedy), "file",
-				clu_json_text(f->file), "differs_from", name_of(o, f->differs_from)));
+				clu_json_text(f->file), "differs_from", name_of(o, f->differs_from),
+				"at_boot", f->at_boot ? json_true() : NULL));
 	}
 	return findings;
 }

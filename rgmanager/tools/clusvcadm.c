@@ -49,6 +49,7 @@ static int usage(FILE *f, int code)
 		"  -s GROUP                 stop until the next event\n"
 		"  -Z GROUP, -U GROUP       freeze, unfreeze: leave it alone, whatever happens\n"
 		"  --force                  with -d: disable a failed service even if its stop fails again; stop it by hand first\n"
+		"                           with -r or -M: move it even to a node where it is expected to fail\n"
 		"  --accept-loss            with -e and -m: promote the copy on NODE, even if it lacks acknowledged writes\n"
 		"  --drop-standbys GROUP    on the primary, for agents: record that no standby is in sync\n"
 		"  --reason TEXT            with -d or -Z: record why, beside who and when\n"
@@ -257,6 +258,7 @@ static int operate(const struct verb *v, const char *svc, const char *node, cons
 		clusvcadm_explain(r);
 		return 1;
 	}
+	clusvcadm_refresh(&q);
 	r = run_retrying(c, &q, v == &accept_loss ? COPY_START_S : 0, &a);
 	if (r < 0)
 		clusvcadm_explain(r);
@@ -398,8 +400,8 @@ int main(int argc, char **argv)
 		fprintf(stderr, "clusvcadm: --reason goes with -d or -Z only\n");
 		return 1;
 	}
-	if (force && (lock || !v || v->letter != 'd')) {
-		fprintf(stderr, "clusvcadm: --force goes with -d only\n");
+	if (force && (lock || !v || !strchr("drM", v->letter))) {
+		fprintf(stderr, "clusvcadm: --force goes with -d, -r or -M only\n");
 		return 1;
 	}
 	if (accepts && (!v || v->letter != 'e' || !node)) {

@@ -4,14 +4,17 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "clusvcadm_dry.h"
 #include "clusvcadm_run.h"
 #include "cman_votes.h"
 #include "rg_core.h"
+#include "rg_life.h"
 #include "rg_remains.h"
 
 #define LOOK_MS 300 /* --wait: between two looks */
+#define REST_MS 15000 /* --wait: a service that neither starts nor stops for so long is down */
 
 static Hawser__RgAnswer *ask_status(void)
 {
@@ -99,7 +102,59 @@ static void warn_of_quorum(const char *node)
 	clu_buf_free(&why);
 }
 
-int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
+static bool ran_on(const Hawser__RgStatus *before, const char *service, const char *node)
+{
+	for (size_t i = 0; i < before->n_services; i++) {
+		const Hawser__RgServiceInfo *s = before->services[i];
+
+		if (s->state != RG_STARTED || *s->instance_of || strcmp(s->name, service) != 0)
+			continue;
+		for (size_t k = 0; k < before->n_nodes; k++)
+			if (before->nodes[k]->nodeid == s->owner)
+				return !strcmp(before->nodes[k]->name, node);
+	}
+	return false;
+}
+
+/* Appends a line for each service that has left the node and does not run. true: one of them is starting or stopping. */
+static bool list_down(const Hawser__RgStatus *before, const Hawser__RgStatus *now, const char *node, struct clu_buf *ret)
+{
+	bool moves = false;
+
+	for (size_t i = 0; i < now->n_services; i++) {
+		const Hawser__RgServiceInfo *s = now->services[i];
+
+		if (s->state == RG_STARTED || s->state == RG_DISABLED || s->removed || !ran_on(before, s->name, node))
+			continue;
+		moves = moves || rg_state_active(s->state);
+		clu_buf_printf(ret, "clusvcadm: %s has left %s, and is %s: %s%s\n", s->name, node, rg_state_name(s->state),
+			*s->wait ? "it waits for " : "", *s->wait ? s->wait : s->why);
+	}
+	return moves;
+}
+
+/* Between its stop and its start a service may rest for a moment, as for an election. */
+static int await_starts(const Hawser__RgStatus *before, const char *node)
+{
+	for (unsigned rested_ms = 0;; (void)poll(NULL, 0, LOOK_MS)) {
+		struct clu_buf down = CLU_BUF_INIT;
+		Hawser__RgAnswer *a = ask_status();
+		bool all_run;
+
+		if (!a)
+			return 1;
+		rested_ms = list_down(before, a->status, node, &down) ? 0 : rested_ms + LOOK_MS;
+		hawser__rg_answer__free_unpacked(a, NULL);
+		all_run = !down.len && !down.error;
+		if (rested_ms >= REST_MS)
+			fputs(clu_buf_text(&down), stderr);
+		clu_buf_free(&down);
+		if (all_run || rested_ms >= REST_MS)
+			return all_run ? 0 : RG_EFAIL & 0xff;
+	}
+}
+
+static int change_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 {
 	Hawser__RgRequest q = HAWSER__RG_REQUEST__INIT;
 	Hawser__RgAnswer *a = NULL;
@@ -144,4 +199,22 @@ int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
 	fflush(stdout);
 	r = on ? tell_remains(node, opt->wait) : 0;
 	return r ? r : warning;
+}
+
+int clusvcadm_drain(const char *node, bool on, const struct clusvcadm_opt *opt)
+{
+	Hawser__RgAnswer *before;
+	int r;
+
+	if (!on || !opt->wait || opt->dry)
+		return change_drain(node, on, opt);
+	before = ask_status();
+	if (!before)
+		return 1;
+	r = change_drain(node, on, opt);
+	fflush(stdout);
+	if (r == 0)
+		r = await_starts(before->status, node);
+	hawser__rg_answer__free_unpacked(before, NULL);
+	return r;
 }

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "clu_client.h"
 #include "clu_table.h"
@@ -54,8 +55,18 @@ static bool warn_of_failing_starts(const Hawser__RgAnswer *a)
 	return any;
 }
 
+void clusvcadm_refresh(const Hawser__RgRequest *q)
+{
+	static const char *const ops[] = { "relocate", "migrate", "restart", "failback", "drain", "undrain" };
+
+	for (size_t i = 0; i < sizeof(ops) / sizeof(ops[0]); i++)
+		if (!strcmp(q->op, ops[i]))
+			json_decref(status_findings());
+}
+
 static int ask(Hawser__RgRequest q, ProtobufCMessage **ret)
 {
+	clusvcadm_refresh(&q);
 	q.verb = (char *)"dry_run";
 	return clu_client_once_pb("rgmanager", &q.base, CLU_CLIENT_DEADLINE_MS, &hawser__rg_answer__descriptor, ret);
 }
@@ -94,6 +105,8 @@ int clusvcadm_dry(Hawser__RgRequest *q, bool json)
 	else
 		print_text(a);
 	(void)warn_of_failing_starts(a);
+	if (!strcmp(q->op, "drain") && !a->code && *a->why)
+		fprintf(stderr, "clusvcadm: warning: %s\n", a->why);
 	r = a->code == RG_ERUN ? 0 : a->code & 0xff;
 	protobuf_c_message_free_unpacked(m, NULL);
 	return r;

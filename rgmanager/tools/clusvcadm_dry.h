@@ -11,5 +11,7 @@
 int clusvcadm_dry(Hawser__RgRequest *q, bool json);
 /* Before the real command: prints each of its starts that the preflight check expects to fail. true: there is one. */
 bool clusvcadm_warn(const Hawser__RgRequest *q);
+/* Before a command that would stop a service in order to start it: every member renews its answers. */
+void clusvcadm_refresh(const Hawser__RgRequest *q);
 
 #endif

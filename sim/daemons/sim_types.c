@@ -11,6 +11,7 @@
 #include "fenced_core.h"
 #include "fenced_exec.h"
 #include "rg_core.h"
+#include "sim_by_hand.h"
 #include "sim_definitions.h"
 #include "sim_disk.h"
 #include "sim_copies.h"
@@ -239,6 +240,7 @@ static void *rgm_new(void *world, unsigned node)
 		.left_path = LEFT_PATH };
 
 	opt.shell = "/bin/sh";
+	opt.preflight = w->preflight ? SIM_PREFLIGHT : NULL;
 	opt.libexec = "/usr/libexec/hawser";
 	sim_definitions_open(&w->node[node], &opt);
 	sim_disk_settle(w, node, LEFT_PATH);

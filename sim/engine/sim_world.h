@@ -310,6 +310,12 @@ struct sim_world {
 	uint64_t split_us;	/* the last partition */
 	bool pair_promise;	/* sim_promise_pair.c applies */
 	bool calm;		/* no more faults */
+	bool preflight;		/* rgmanager makes preflight checks */
+	struct {
+		unsigned node;
+		uint64_t until_us;
+		char resource[128];
+	} by_hand;		/* sim_by_hand.h */
 	bool identities;	/* machines know a resource by what it is (sim_identity.h) */
 	bool steady;		/* no luck: every number by chance is the middle one, nothing happens by chance */
 	uint64_t detect_us;	/* token + consensus: how long a loss goes unnoticed */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "rg_core.h"
+#include "sim_by_hand.h"
 #include "sim_copies.h"
 #include "sim_identity.h"
 #include "sim_power.h"
@@ -419,6 +420,9 @@ void sim_run_program(struct sim_world *w, unsigned node, enum sim_daemon_kind k,
 			end.victim = c->victim = sim_power_agent(w, node, run, &end, &took_us);
 			if (end.victim)
 				w->observer->fence_begin(w, node, end.victim);
+		} else if (!strcmp(run->argv[0], SIM_PREFLIGHT)) {
+			sim_preflight(w, node, run, &end);
+			took_us = MS + sim_rnd(w, 60 * MS);
 		} else if (rg_probe_find(run->name) < RG_NPROBES) {
 			/* While faults last, each node is unhealthy for 20 s of every minute. */
 			end.exit_code = !w->calm && (w->now_us / (20000 * MS) + node) % 3 == 0;

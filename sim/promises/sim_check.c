@@ -4,6 +4,7 @@
  * it, and the promises that it concerns are looked at (sim_rules.h). They judge by
  * the world, not by what the cores say of it.
  */
+#include "sim_by_hand.h"
 #include "sim_cmand.h"
 #include "sim_dlm.h"
 #include "sim_gnbd.h"
@@ -73,6 +74,7 @@ void sim_check_start(struct sim_world *w, unsigned node, const char *name, uint6
 	}
 	sim_promise_s7_frozen_stays(w, node, child);
 	sim_rehearsal_agent(w, node, name, child, true);
+	sim_by_hand_agent(w, node, name, child, true);
 }
 
 void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64_t child)
@@ -80,6 +82,7 @@ void sim_check_stop(struct sim_world *w, unsigned node, const char *name, uint64
 	struct resource *s = sim_resource(w, name);
 
 	sim_rehearsal_agent(w, node, name, child, false);
+	sim_by_hand_agent(w, node, name, child, false);
 	if (!s)
 		return;
 	sim_promise_dependents_stop_first(w, s, node, child);
@@ -275,6 +278,8 @@ void sim_check_heard(struct sim_world *w, unsigned node, enum sim_daemon_kind da
 	if (ev->type == CLU_EV_START || ev->type == CLU_EV_VIEW || ev->type == CLU_EV_MESSAGE)
 		sim_promise_view(w, node, daemon, ev);
 	sim_promise_proto_heard(w, node, daemon, ev);
+	if (daemon == SIM_RGM && (ev->type == CLU_EV_VIEW || ev->type == CLU_EV_SHUTDOWN))
+		sim_by_hand_end(w);
 	if (daemon == SIM_RGM)
 		sim_promise_s7_disabled_heard(w, node, ev);
 	if (daemon == SIM_RGM)

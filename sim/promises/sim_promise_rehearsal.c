@@ -84,7 +84,7 @@ static bool member_rests(const struct sim_world *w, const struct sim_node *n)
 
 		/* A check that hangs holds a change back. A search stays open after a check for the guest has failed. */
 		if ((s->local->op.kind && (s->local->op.kind != RG_OP_CHECK || s->local->change)) || s->local->rebuild ||
-			s->local->failed_txn == s->txn || s->paused || s->n_lacks || s->search_wait.n)
+			s->local->failed_txn == s->txn || s->paused || s->n_lacks || s->search_wait.n || s->n_obstacles)
 			return false;
 	}
 	return true;
@@ -157,6 +157,7 @@ void sim_rehearsal_heard(struct sim_world *w, const struct clu_event *ev)
 	if (m->kind == RG_M_OP || m->kind == RG_M_PROBE || m->kind == RG_M_LACKS || m->kind == RG_M_FENCED ||
 		m->kind == RG_M_RETRY || is_other_document(rules_of(w)->rehearsal, m) ||
 		(m->kind == RG_M_RESULT && (m->code == RG_O_REFUSED || m->code == RG_O_CHECK_FAILED)) ||
+		(m->kind == RG_M_ANSWERS && m->obstacles.len) ||
 		(m->kind == RG_M_INITED && m->v1_flag) || (m->kind == RG_M_SEARCH && m->code != RG_SEARCH_ABSENT))
 		sim_rehearsal_disturbed(w, false);
 	else if (m->kind != RG_M_ALIVE && !m->position)

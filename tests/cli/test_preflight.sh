@@ -74,6 +74,28 @@ flock 7
 expect 0 '^uu\+\+$' ask "v $tmp/real/" "v $tmp/link" "v $tmp/bin" "v /"
 exec 7>&-
 
+# A port counts if the configuration names it without a condition, and a process holds it on all addresses.
+program bin/ss $'#!/bin/sh\nprintf "LISTEN 0 5 %s *:*\\n" 0.0.0.0:80 "*:443" 10.0.0.1:81'
+mkdir "$tmp/sites"
+echo 'http { include sites/*; include nginx.conf; }' >"$tmp/nginx.conf"
+echo 'server { listen 81; listen 80 udp; } # listen 80;' >"$tmp/sites/a"
+printf '<IfModule ssl>\nListen 443\n</IfModule>\n' >"$tmp/httpd.conf"
+expect 0 '^\+\+\?$' ask "p $tmp/"{nginx.conf,httpd.conf,gone}
+echo 'server { listen 10.0.0.9:80 default_server; }' >"$tmp/sites/b"
+echo 'Listen 443' >>"$tmp/httpd.conf"
+expect 0 '^p00000050p000001bb$' ask "p $tmp/nginx.conf" "p $tmp/gone $tmp/httpd.conf"
+
+# What starts at boot.
+wants=$tmp/etc/systemd/system/multi-user.target.wants
+mkdir -p "$wants"
+touch "$wants/app.service"
+ln -s /dev/null "$wants/masked.service"
+printf '[Mount]\nWhat=/dev/c\n' >"$wants/c.mount"
+printf '/dev/a /a ext4 defaults 0 0\n/dev/b /b ext4 noauto 0 0\n' >"$tmp/etc/fstab"
+# shellcheck disable=SC2016
+expect 0 '^b\+\+b\+b$' unshare -m sh -c 'mount -n --bind "$0/etc" /etc &&
+	printf "%s\t%s\n" B app B ap B masked F /dev/a F /dev/b F /dev/c | ./hawser-preflight | tr -d "\n"' "$tmp"
+
 # It ends before its output outgrows what rgmanager keeps of it.
 mapfile -t many < <(yes 'f /' | head -n 3000)
 expect 0 '^1750$' wc -c < <(ask "${many[@]}")

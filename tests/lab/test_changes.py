@@ -214,21 +214,26 @@ def test_cman_tool_names_where_an_update_is_not_in_force(site):
         assert (done.code, done.out) == (0, "") and "service:db" in done.err, done
 
 
-def test_a_move_to_a_node_that_lacks_the_script_is_warned_of(site):
+def test_a_move_to_a_node_that_lacks_the_script_is_refused(site):
     n1, n2, _ = site.lab.nodes
     warning = "service:db would fail to start on n2: script:db"
     n1.run("clusvcadm", "-r", "db", "-m", "n1")
     n2.run("mv", "/etc/cluster/witness-db", "/var/lib/", check=True)
     try:
-        wait_for(lambda: warning in n1.run("clusvcadm", "-r", "db", "--dry-run").err, "the warning of a dry run")
+        wait_for(lambda: n1.run("clusvcadm", "-r", "db", "-m", "n2", "--dry-run").code, "the refusal of a dry run")
+        done = n1.run("clusvcadm", "-r", "db", "-m", "n2")
+        assert done.code and "it would fail on n2: script:db" in done.out + done.err, done
+        assert warning in n1.run("clusvcadm", "-r", "db", "-m", "n2", "--force", "--dry-run").err
         assert not n1.run("clusvcadm", "-r", "db", "-m", "n3", "--dry-run").err
-        text = changed(n1, '<failoverdomainnode name="n1" priority="1"/>', "")
-        assert warning in update(n1, text.replace('restricted="0"', 'restricted="1"'), "--dry-run").out
+        n1.run("clusvcadm", "--drain", "n3", "--wait", timeout=60)
         admin = Client(site.port, "admin")
         assert warning in admin.ok("/api/action", action="drain", node="n1", dry_run=True)["warning"]
-        assert warning in n1.run("clusvcadm", "--drain", "n1").err
+        done = n1.run("clusvcadm", "--drain", "n1", "--wait", timeout=60)
+        assert done.code and "service:db stays" in done.out, done
+        n1.run("clusvcadm", "--undrain", "n3")
         site.cluster.wait_service("service:db", owner="n3")
     finally:
+        n1.run("clusvcadm", "--undrain", "n3")
         n1.run("clusvcadm", "--undrain", "n1")
         n2.run("mv", "/var/lib/witness-db", "/etc/cluster/", check=True)
     assert "could not run" not in n1.run("clustat", "--problems").out

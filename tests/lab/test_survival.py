@@ -151,6 +151,19 @@ def test_a_fault_of_the_standby_is_reported(cluster, name):
         assert cluster.owner("service:app").name == "n1"
 
 
+def test_a_start_waits_for_an_address_that_was_added_by_hand(cluster):
+    n1, n2, _ = cluster.lab.nodes
+    (plant, mend), _ = FAULTS["address held"]
+    n1.run("clusvcadm", "-d", "app", timeout=60, check=True)
+    plant(n2)
+    try:
+        assert n1.run("clusvcadm", "-e", "app", timeout=60).code
+        assert "10.77.3.200 is active on n2" in n1.run("clusvcadm", "--why", "app").out
+    finally:
+        mend(n2)
+    cluster.wait_service("service:app", owner="n1")
+
+
 @promtool
 def test_every_tool_shows_the_same_problem(cluster):
     n1 = cluster.lab.nodes[0]

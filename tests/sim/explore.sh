@@ -36,6 +36,12 @@ else
 	echo "FAIL edits do what their rehearsal said: run hasim explore --quiet-edits --nodes 3 --seeds 1..6"
 	bad=1
 fi
+if "$hasim" explore --jobs 2 --edits --by-hand --nodes 3 --seeds 1..60; then
+	echo "PASS explore with work by hand"
+else
+	echo "FAIL explore with work by hand: look at one with: hasim seed N --edits --by-hand --nodes 3 --trace"
+	bad=1
+fi
 if "$hasim" explore --jobs 2 --pair --seeds 1..300; then
 	echo "PASS explore of pairs"
 else

@@ -29,6 +29,7 @@ static void usage(FILE *f)
 	      "  --rules   with all placement rules, instances= among them, and commands that use them\n"
 	      "  --edits   with random edits of cluster.conf; a resource is known by its device, address or file\n"
 	      "  --quiet-edits   with 40 edits one at a time and no faults, so that most are compared with their rehearsal\n"
+	      "  --by-hand   with preflight checks; beside --edits also with disks and addresses that an operator starts\n"
 	      "  --replication  a replicated service with lagging standbys, lost disks and total outages\n"
 	      "  --pair    another kind of history: splits, stalls, drains and boots of a pair with slow BMCs\n"
 	      "  --rooms   another kind of history: two rooms with qnetd and watchdogs\n"
@@ -129,6 +130,7 @@ int main(int argc, char **argv)
 		{ "rooms", no_argument, NULL, '2' },
 		{ "pair", no_argument, NULL, 'P' },
 		{ "replication", no_argument, NULL, 'C' },
+		{ "by-hand", no_argument, NULL, 'Y' },
 		{ "edits", no_argument, NULL, 'E' },
 		{ "quiet-edits", no_argument, NULL, 'Q' },
 		{ "help", no_argument, NULL, 'h' },
@@ -204,6 +206,9 @@ int main(int argc, char **argv)
 			break;
 		case 'C':
 			o.with |= SIM_WITH_COPIES;
+			break;
+		case 'Y':
+			o.with |= SIM_WITH_BY_HAND;
 			break;
 		case 'E':
 			o.with |= SIM_WITH_EDITS;

@@ -21,6 +21,10 @@ enum rg_question {
 	RG_Q_ROUTER_FILE = 'L', /* the path of an lvs.cf, and the director */
 	RG_Q_USER = 'u',
 	RG_Q_UNIT = 's',
+	RG_Q_PORTS = 'p', /* the configuration file of a web server; the first that exists counts */
+	/* These get RG_A_AT_BOOT if the node starts the resource by itself. */
+	RG_Q_BOOT_UNIT = 'B',
+	RG_Q_BOOT_MOUNT = 'F', /* a device */
 	/* These get RG_A_ACTIVE if the resource is active on this node. */
 	RG_Q_IDLE_UNIT = 'S',
 	RG_Q_IDLE_DEVICE = 'D',
@@ -40,8 +44,12 @@ enum rg_answer {
 	RG_A_IN_USE = 'u',
 	RG_A_OWN_ADDRESS = 'o',
 	RG_A_ACTIVE = 'a',
+	RG_A_PORT_TAKEN = 'p', /* eight hexadecimal digits of the port follow */
+	RG_A_AT_BOOT = 'b',
 	RG_A_HANGS = 'h', /* never printed: the deadline passed at this question */
 };
+
+#define RG_PREFLIGHT_URGENT "--urgent" /* its only option: somebody waits, so it keeps its priority */
 
 /* The program ends after so many bytes, since rgmanager gets only the end of a long output. It is asked again for the rest. */
 #define RG_PREFLIGHT_OUTPUT_MAX 3500

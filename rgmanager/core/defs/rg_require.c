@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* A wrong alarm costs more than a missed one. So nothing is required that an earlier resource may provide. */
 #include "rg_require.h"
+#include "rg_identity.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -57,7 +58,9 @@ static const struct rule {
 	{ ORACLE, RG_Q_USER, .attr = "user" },
 	{ ORACLE, RG_Q_FILE, .attr = "home" },
 	{ "systemd", RG_Q_IDLE_UNIT, .attr = "unit" },
-	{ "fs", RG_Q_IDLE_DEVICE, .attr = "device" },
+	{ "systemd", RG_Q_BOOT_UNIT, .attr = "unit" },
+	{ "nginx", RG_Q_PORTS, .attr = "config_file", .otherwise = "/etc/nginx/nginx.conf" },
+	{ "apache", RG_Q_PORTS, .attr = "config_file", .otherwise = "/etc/httpd/conf/httpd.conf\t/etc/apache2/apache2.conf" },
 };
 
 /* One resource, and what starts before it. */
@@ -66,6 +69,7 @@ struct walk {
 	const char *svc;
 	const struct rg_inst *inst;
 	bool after_volumes, after_anything;
+	bool after_services, may_run, has_ipv6;
 };
 
 static bool is_among(const char *word, const char *list)
@@ -121,6 +125,9 @@ static const char *noun_of(enum rg_question question)
 		[RG_Q_USER] = "user",
 		[RG_Q_UNIT] = "unit",
 		[RG_Q_IDLE_UNIT] = "unit",
+		[RG_Q_BOOT_UNIT] = "unit",
+		[RG_Q_BOOT_MOUNT] = "file system on",
+		[RG_Q_PORTS] = "configuration",
 		[RG_Q_IDLE_DEVICE] = "file system on",
 		[RG_Q_IDLE_ADDRESS] = "address",
 	};
@@ -144,7 +151,7 @@ static struct rg_requirement *add(const struct walk *w, enum rg_question questio
 		r->room = r->room * 2 + 16;
 	}
 	q = &r->list[r->n++];
-	*q = (struct rg_requirement){ .question = question };
+	*q = (struct rg_requirement){ .question = question, .uncertain = w->after_anything || w->after_services };
 	snprintf(q->svc, sizeof(q->svc), "%s", w->svc);
 	snprintf(q->resource, sizeof(q->resource), "%s", w->inst ? w->inst->key : "");
 	snprintf(q->subject, sizeof(q->subject), "the %s %.*s", noun_of(question), (int)strcspn(arguments, "\t"), arguments);
@@ -165,12 +172,18 @@ static void apply_rule(const struct walk *w, const struct rule *rule)
 		return;
 	if ((rule->question == RG_Q_DEVICE || rule->question == RG_Q_VOLUME_GROUP) && w->after_volumes)
 		return;
+	if (rule->question == RG_Q_PORTS && (w->has_ipv6 || (value ? *value != '/' : value_of(w->inst, "server_root") != NULL)))
+		return;
 	clu_buf_str(&arguments, value ? value : rule->otherwise);
 	if (value && rule->falls_back)
 		clu_buf_printf(&arguments, "\t%s", rule->otherwise);
 	q = add(w, rule->question, clu_buf_text(&arguments));
-	if (q)
+	if (q) {
 		q->package = rule->package;
+		/* No resource installs a package or a user, frees a port, or moves a server's data. */
+		q->uncertain &= !(rule->package && !value) && rule->question != RG_Q_USER && rule->question != RG_Q_PORTS &&
+				rule->question != RG_Q_VACANT;
+	}
 	clu_buf_free(&arguments);
 }
 
@@ -186,9 +199,6 @@ static void require_network(const struct walk *w)
 	for (unsigned i = 0; i < sizeof(attrs) / sizeof(attrs[0]); i++)
 		if (value_of(w->inst, attrs[i]))
 			clu_buf_printf(&arguments, "%s%s=%s", i ? "\t" : "", attrs[i], value_of(w->inst, attrs[i]));
-	q = add(w, RG_Q_IDLE_ADDRESS, clu_buf_text(&arguments));
-	if (q)
-		snprintf(q->subject, sizeof(q->subject), "the address %.60s", address);
 	q = w->after_anything ? NULL : add(w, RG_Q_ADDRESS, clu_buf_text(&arguments));
 	if (q)
 		snprintf(q->subject, sizeof(q->subject), "the network of %.60s%s%.20s", address, device ? " on " : "",
@@ -214,7 +224,9 @@ static void require_guest(const struct walk *w)
 		p += len + (p[len] == ':');
 	}
 	clu_buf_printf(&paths, "/etc/libvirt/qemu/%s.xml\t/etc/libvirt/libxl/%s.xml", name, name);
-	add(w, RG_Q_FILE, clu_buf_text(&paths));
+	/* A migration brings the definition along. */
+	if (add(w, RG_Q_FILE, clu_buf_text(&paths)))
+		w->all->list[w->all->n - 1].uncertain = true;
 	clu_buf_free(&paths);
 }
 
@@ -287,6 +299,9 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	struct walk w = { .all = r, .svc = p->name, .after_volumes = r->has_volumes && (p->depend.first || p->with.first) };
 	struct rg_plan order = { 0 };
 
+	w.after_services = (p->depend.first || p->with.first) && (r->has_volumes || p->role);
+	for (struct rg_inst *i = root; i; i = rg_inst_walk(root, i))
+		w.has_ipv6 |= i->address && strchr(i->address, ':');
 	rg_plan_order(&order, root);
 	for (unsigned i = 0; i < order.n; i++) {
 		w.inst = order.steps[i].inst;
@@ -299,6 +314,44 @@ void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struc
 	rg_plan_free(&order);
 }
 
+/* The kernel's name of a disk, and its path, mean another disk on a node that is not attached to the shared one. */
+static bool is_local_name(const char *device)
+{
+	return !strncmp(device, "/dev/", strlen("/dev/")) &&
+	       (!strchr(device + strlen("/dev/"), '/') || strstr(device, "/by-path/"));
+}
+
+static bool require_idle(void *ctx, const struct rg_resource *r)
+{
+	const struct walk *w = ctx;
+	const char *device = clu_res_device(&r->res), *value = device ? device : clu_res_address(&r->res);
+	struct clu_buf argument = CLU_BUF_INIT;
+	struct rg_requirement *q;
+
+	if (!value || strpbrk(value, "\t\n") || !clu_res_is_exclusive(&r->res) || r->sharing == RG_SHARED ||
+		clu_res_is_read_only(&r->res) || (device && !w->may_run && is_local_name(device)))
+		return false;
+	clu_buf_printf(&argument, "%s%s", device ? "" : "address=", value);
+	q = add(w, device ? RG_Q_IDLE_DEVICE : RG_Q_IDLE_ADDRESS, clu_buf_text(&argument));
+	if (q) {
+		snprintf(q->subject, sizeof(q->subject), "the %s %.120s", noun_of(q->question), value);
+		q->res_id = strdup(r->identity);
+	}
+	if (!q || !q->res_id || argument.error)
+		w->all->error = -ENOMEM;
+	if (device)
+		add(w, RG_Q_BOOT_MOUNT, device);
+	clu_buf_free(&argument);
+	return false;
+}
+
+/* From the document: a node's trees lack what is below a missing agent, and follow an update only between operations. */
+void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run)
+{
+	if (!p->node)
+		(void)rg_each_resource(p, require_idle, &(struct walk){ .all = r, .svc = p->name, .may_run = may_run });
+}
+
 void rg_require_key(struct rg_requirements *r, const char *path)
 {
 	if (!strpbrk(path, "\t\n"))
@@ -307,8 +360,10 @@ void rg_require_key(struct rg_requirements *r, const char *path)
 
 void rg_requirements_free(struct rg_requirements *r)
 {
-	for (unsigned i = 0; i < r->n; i++)
+	for (unsigned i = 0; i < r->n; i++) {
 		clu_buf_free(&r->list[i].line);
+		free(r->list[i].res_id);
+	}
 	free(r->list);
 	clu_buf_free(&r->mountpoints);
 	*r = (struct rg_requirements){ 0 };
@@ -355,6 +410,20 @@ bool rg_requirement_fault(const struct rg_requirement *q, struct clu_buf *why, s
 		{ RG_A_HANGS, "could not be read in time", "look for a hanging mount or disk in the kernel's log" },
 	};
 
+	if (q->answer == RG_A_PORT_TAKEN) {
+		clu_buf_printf(why, "%s: another program listens on port %u of all addresses", q->resource, q->digest);
+		clu_buf_printf(remedy, "stop and disable that program, or bind it to one address; ss -ltnp sport = %u names it",
+			q->digest);
+		return true;
+	}
+	if (q->answer == RG_A_AT_BOOT) {
+		clu_buf_printf(why, "%s is %s at each boot", q->subject, q->question == RG_Q_BOOT_UNIT ? "started" : "mounted");
+		if (q->question == RG_Q_BOOT_UNIT)
+			clu_buf_printf(remedy, "systemctl disable%s", strrchr(q->subject, ' '));
+		else
+			clu_buf_str(remedy, "remove it from /etc/fstab, or disable its mount unit");
+		return true;
+	}
 	for (unsigned i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
 		if (faults[i].answer != q->answer)
 			continue;

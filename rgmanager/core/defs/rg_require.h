@@ -12,6 +12,8 @@ struct rg_requirement {
 	char svc[RG_NAME_MAX]; /* "": the node itself needs it */
 	char resource[80]; /* TYPE:NAME */
 	char subject[160]; /* for people: "the file /etc/nginx/nginx.conf" */
+	char *res_id; /* of a disk or an address that must not be active; else NULL */
+	bool uncertain; /* a start may succeed without it, so placement ignores the answer */
 	const char *package; /* that provides it; NULL: none is known */
 	enum rg_answer answer; /* 0: none yet */
 	uint32_t digest;
@@ -30,6 +32,8 @@ struct rg_requirements {
 void rg_require_storage(struct rg_requirements *r, struct rg_inst *root, const char *libexec);
 /* Then for each service that the node may run. */
 void rg_require_tree(struct rg_requirements *r, const struct rg_policy *p, struct rg_inst *root, const char *libexec);
+/* And for every service. may_run: on this node. */
+void rg_require_idle(struct rg_requirements *r, const struct rg_policy *p, bool may_run);
 void rg_require_key(struct rg_requirements *r, const char *path);
 void rg_requirements_free(struct rg_requirements *r); /* leaves it empty */
 

@@ -64,6 +64,18 @@ static bool gains_resources(const struct rg_local *l)
 	return false;
 }
 
+bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_local *l = s->local;
+
+	if (s->planned || !rg_active_elsewhere(s, rg->self))
+		return s->planned;
+	for (struct rg_inst *i = l->next; i; i = rg_inst_walk(l->next, i))
+		if (i->exclusive && i->res_id && !rg_tree_find_resource(l->tree, i->res_id))
+			return true;
+	return false;
+}
+
 /* A lost node may have seen a start that no survivor saw. */
 static bool must_wait(const struct rg *rg, const struct rg_svc *s)
 {
@@ -117,6 +129,8 @@ bool rg_change_act(struct rg *rg, struct rg_svc *s)
 		return false;
 	/* It waits for the unfreeze, as the frozen service's own new definition does. */
 	if (rg_frozen_dependent(&rg->cluster, s))
+		return false;
+	if (rg_change_awaits_answers(rg, s))
 		return false;
 	if (must_wait(rg, s)) {
 		if (l->refusal.len)

@@ -23,6 +23,7 @@ enum rg_device {
 	RG_DEVICE_UNDEFINED, /* remove that record */
 	RG_DEVICE_LINKS, /* rg_track.h has these two */
 	RG_DEVICE_SURVEY,
+	RG_DEVICE_CHANGED, /* unasked: the mounts, addresses or links of this node have changed */
 };
 
 struct rg_options;

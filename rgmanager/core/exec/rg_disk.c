@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * One device that several <fs> name, by one name or by several. The validator can refuse only the first, in an update. The
+ * One device that several mounts name, by one name or by several. The validator can refuse only the first, in an update. The
  * device is mounted on one node at a time: a start is refused while another service that names it may be active elsewhere.
  *
  * All members see the services' states in one order, so of two starts the later one sees the earlier one. The check is local
@@ -12,49 +12,36 @@
 #include "rg_exec_priv.h"
 #include "rg_identity.h"
 
-static bool is_read_only(const char *options)
+struct disk {
+	const struct rg *rg;
+	const struct rg_inst *inst;
+	uint64_t number; /* of its device on this node; 0: only the names are compared */
+};
+
+static bool conflicts(void *ctx, const struct rg_resource *r)
 {
-	bool ro = false;
+	const struct disk *d = ctx;
+	const char *device = clu_res_device(&r->res);
 
-	for (const char *p = options ? options : ""; *p;) {
-		size_t len = strcspn(p, ",");
-
-		if (len == 2 && (!strncmp(p, "ro", 2) || !strncmp(p, "rw", 2)))
-			ro = p[1] == 'o';
-		p += len + (p[len] == ',');
-	}
-	return ro;
+	if (!device || (!d->inst->exclusive && !clu_res_is_exclusive(&r->res)) ||
+		(d->inst->read_only && clu_res_is_read_only(&r->res)))
+		return false;
+	return !strcmp(r->identity, d->inst->res_id) || (d->number && d->rg->opt.device_number(device) == d->number);
 }
 
-/* number: of the instance's device on this node; 0: only the names are compared. */
-static bool is_same_device(const struct rg *rg, const char *device, const struct rg_inst *i, uint64_t number)
+static bool is_contested(void *res_id, const struct rg_resource *r)
 {
-	return !strcmp(device, rg_inst_value(i, "device")) || (number && rg->opt.device_number(device) == number);
-}
-
-/* The document is read, since this node's tree of the other service lacks what is below a missing agent. */
-static bool conflicts(const struct rg *rg, const struct rg_defs *defs, const struct clu_node *x, const struct rg_inst *i,
-	uint64_t number)
-{
-	const struct clu_node *def = strcmp(clu_node_name(x), "fs") ? NULL : rg_definition(defs, x);
-	const char *device = clu_node_attr(def, "device");
-
-	if (device && is_same_device(rg, device, i, number) &&
-		!(is_read_only(clu_node_attr(def, "options")) && is_read_only(rg_inst_value(i, "options"))))
-		return true;
-	for (const struct clu_node *c = clu_node_child(x, NULL); c; c = clu_node_next(c, NULL))
-		if (conflicts(rg, defs, c, i, number))
-			return true;
-	return false;
+	return r->sharing == RG_CONTESTED && !strcmp(r->identity, res_id);
 }
 
 /* A name means something on this node only if its service may run here. Else it may be a local disk of another node. */
 static bool names_device(const struct rg *rg, const struct rg_svc *o, const struct rg_inst *i, uint64_t number)
 {
 	const struct rg_policy *p = o->policy;
+	struct disk disk = { rg, i, p && rg_domain_forbids(rg->cluster.rm, p, rg->self) ? 0 : number };
 
-	return p && p->has_storage &&
-	       conflicts(rg, p->defs, p->xml, i, rg_domain_forbids(rg->cluster.rm, p, rg->self) ? 0 : number);
+	/* The document is read, since this node's tree of the other service lacks what is below a missing agent. */
+	return p && p->has_storage && !rg_pool_name(o) && rg_each_resource(p, conflicts, &disk);
 }
 
 static bool is_named_by_other(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i, uint64_t number)
@@ -62,15 +49,13 @@ static bool is_named_by_other(const struct rg *rg, const struct rg_svc *s, const
 	for (unsigned k = 0; k < rg->cluster.n_svcs && number && !i->shares_device; k++)
 		if (rg->cluster.svcs[k] != s && names_device(rg, rg->cluster.svcs[k], i, number))
 			return true;
-	return i->shares_device;
+	return i->shares_device || (s->policy && rg_each_resource(s->policy, is_contested, i->res_id));
 }
 
 bool rg_is_sole_writer(const struct rg *rg, const struct rg_svc *s, const struct rg_inst *i)
 {
-	const char *device = strcmp(i->meta->type, "fs") ? NULL : rg_inst_value(i, "device");
-
-	return rg_is_disk(device) && !is_read_only(rg_inst_value(i, "options")) &&
-	       !is_named_by_other(rg, s, i, rg->opt.device_number ? rg->opt.device_number(device) : 0);
+	return i->device && i->res_id && i->exclusive && !i->read_only &&
+	       !is_named_by_other(rg, s, i, rg->opt.device_number ? rg->opt.device_number(i->device) : 0);
 }
 
 /* Another node where the service may be active; 0: none. */
@@ -87,11 +72,11 @@ static uint32_t other_node(const struct rg *rg, const struct rg_svc *s)
 enum rg_ruling rg_protect_disk(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
 	struct rg_op *op = &s->local->op;
-	const char *device = strcmp(st->inst->meta->type, "fs") ? NULL : rg_inst_value(st->inst, "device");
+	const char *device = st->inst->device;
 	uint64_t number;
 	bool later = false;
 
-	if (st->kind != RG_STEP_START || !rg_is_disk(device))
+	if (st->kind != RG_STEP_START || !device || !st->inst->res_id)
 		return RG_STEP_RUNS;
 	number = rg->opt.device_number ? rg->opt.device_number(device) : 0;
 	if (!is_named_by_other(rg, s, st->inst, number))

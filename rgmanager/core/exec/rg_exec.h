@@ -6,6 +6,9 @@
 #include "rg_device.h"
 #include "rg_machine.h"
 
+/* rg_change.c */
+bool rg_change_awaits_answers(const struct rg *rg, const struct rg_svc *s); /* what it gains may be active elsewhere */
+
 /* rg_check.c */
 uint64_t rg_first_check_due(struct rg_inst *tree); /* from the tree itself; rg_local.next_check_ms caches it */
 
@@ -46,6 +49,7 @@ bool rg_was_left_running(const struct rg *rg, const struct rg_local *l); /* perh
 void rg_resume_take_over(struct rg *rg); /* what the group has on this node from an earlier release */
 
 /* rg_share.c */
+bool rg_cluster_holds(const struct rg *rg, const char *res_id); /* may a service have this disk or address active here? */
 bool rg_has_left(const struct rg *rg, const struct rg_svc *s, const char *identity); /* the service's definition in force */
 /* The claim is this node's, and the first stop of s has failed at that resource. */
 bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const struct rg_claim *e);

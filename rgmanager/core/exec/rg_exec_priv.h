@@ -60,6 +60,11 @@ rg_guard_fn rg_protect_copy; /* the last guard */
 /* rg_event_run.c */
 bool rg_event_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was none of these programs */
 
+/* rg_first_stop.c */
+bool rg_is_outsider(const struct rg *rg, const struct rg_svc *s); /* this node may not run it, and has none of it */
+bool rg_first_stop_waits(const struct rg *rg, const struct rg_svc *s); /* a server may have its data below a mount point of it */
+void rg_first_stop_add_probes(struct rg *rg, struct rg_svc *s); /* a check that says "not running" skips the stop behind it */
+
 /* rg_local.c */
 void rg_local_ended(struct rg *rg, struct rg_svc *s);
 
@@ -109,6 +114,8 @@ void rg_search_plan(const struct rg *rg, struct rg_svc *s);
 void rg_search_end(struct rg *rg, struct rg_svc *s);
 
 /* rg_share.c */
+struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id); /* NULL: none; root may be NULL */
+bool rg_other_needs(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i); /* it has started it here too */
 /* Another service runs the same program here, under another name. */
 bool rg_runs_for_other(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i);
 bool rg_trees_overlap(struct rg_inst *a, struct rg_inst *b); /* below their roots; each may be NULL */

@@ -55,10 +55,23 @@ static enum rg_ruling protect_holder(struct rg *rg, struct rg_svc *s, const stru
 	return RG_STEP_RUNS;
 }
 
+/* A unit or mount of two services stops with the last. After a failure a unit is stopped, or no restart would help. */
+static enum rg_ruling protect_shared(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
+{
+	bool recovers = s->state == RG_RECOVERABLE || s->local->op.kind == RG_OP_SUBTREE;
+
+	if (st->kind != RG_STEP_STOP || (recovers && !st->inst->mountpoint) || !rg_other_needs(rg, s, st->inst))
+		return RG_STEP_RUNS;
+	if (st->inst->state != RG_I_DISABLED)
+		st->inst->state = RG_I_STOPPED;
+	st->inst->left_active = false;
+	return RG_STEP_IS_SKIPPED;
+}
+
 enum rg_ruling rg_guard_step(struct rg *rg, struct rg_svc *s, const struct rg_step *st)
 {
 	static rg_guard_fn *const guards[] = { rg_protect_disk, protect_dependents, protect_unstopped, protect_mountpoint,
-		protect_holder, rg_protect_copy };
+		protect_holder, protect_shared, rg_protect_copy };
 	enum rg_ruling ruling = RG_STEP_RUNS;
 
 	for (size_t k = 0; k < sizeof(guards) / sizeof(guards[0]) && ruling == RG_STEP_RUNS; k++)

@@ -118,7 +118,7 @@ static bool may_init(const struct rg *rg, const struct rg_svc *s)
 
 	return rg_first_stop_is_due(s) && c->rm && rg->admitted && !emergency(rg) && !rg->shutdown &&
 	       (!rg_hands_off(c) || (s->gone && c->maintenance == RG_MAINT_SURVEY)) && !rg_conf_may_be_old(rg) &&
-	       rg->inits < INIT_AT_ONCE;
+	       rg->inits < INIT_AT_ONCE && !rg_first_stop_waits(rg, s);
 }
 
 /* Its first stop has failed, and no command would repeat that: the group does not have the service on this node. */
@@ -173,6 +173,7 @@ static void act(struct rg *rg, struct rg_svc *s)
 	} else if (may_init(rg, s)) {
 		rg_op_begin(rg, s, looks_first(rg, s) ? RG_OP_FIND : RG_OP_STOP, 0);
 		l->op.first_stop = true;
+		rg_first_stop_add_probes(rg, s);
 		rg->inits++;
 	} else if (!emergency(rg) && rg->now_ms >= rg_search_deadline(rg, s)) {
 		rg_op_begin(rg, s, RG_OP_SEARCH, s->search);
@@ -180,7 +181,8 @@ static void act(struct rg *rg, struct rg_svc *s)
 		return;
 	} else if (s->state == RG_STARTING) {
 		/* cluster.conf may have changed since the start was decided. */
-		if (l->done_txn == s->txn || rg_claim_against(&rg->cluster, s, rg->self))
+		if (l->done_txn == s->txn || rg_claim_against(&rg->cluster, s, rg->self) || s->planned ||
+			rg_active_elsewhere(s, rg->self))
 			return;
 		rg_op_begin(rg, s, RG_OP_START, s->txn);
 	} else {

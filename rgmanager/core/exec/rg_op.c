@@ -171,6 +171,7 @@ void rg_op_begin(struct rg *rg, struct rg_svc *s, enum rg_op_kind kind, uint64_t
 		if ((l->stop_failed || l->init_failed) && rg_delta_take_settings(l->tree, l->next) < 0)
 			rg->error = -ENOMEM;
 		l->stop_failed = false;
+		op->same_resources = l->active && !l->next && !l->resumed && !*l->lack;
 		lack = rg_resume_lack(rg, s);
 		op->failed = op->stuck = lack != NULL;
 		if (lack)
@@ -243,6 +244,11 @@ static void send_result(struct rg *rg, struct rg_svc *s, enum rg_outcome code, c
 	m.why = (char *)why;
 	m.complete = code == RG_O_STARTED && !s->local->runs_without;
 	m.stuck = code == RG_O_STOP_FAILED && s->local->op.stuck && !s->local->never_started;
+	if (code == RG_O_STOPPED && s->local->op.same_resources && !s->local->rebuild && rg_any_lost(&rg->cluster)) {
+		m.same_resources = true;
+		m.version = rg->cluster.version;
+		m.number = rg->cluster.view_no;
+	}
 	m.took_ms = (uint32_t)(rg->now_ms - s->local->op.begun_ms);
 	if (code == RG_O_CHECK_FAILED) {
 		s->local->failed_txn = s->local->op.txn;
@@ -460,6 +466,7 @@ static void op_end(struct rg *rg, struct rg_svc *s)
 	enum rg_op_kind kind = op->kind;
 	bool result = !op->abort;
 
+	rg->stops += (kind == RG_OP_STOP || kind == RG_OP_DELTA) && op->plan.n;
 	switch (kind) {
 	case RG_OP_START:
 		l->retry.start_ms = rg->now_ms;
@@ -651,6 +658,11 @@ void rg_step_ended(struct rg *rg, struct rg_svc *s, const struct clu_child_end *
 	struct rg_step st = op->plan.steps[op->at];
 
 	op->child = 0;
+	if (st.kind == RG_STEP_CHECK && op->kind == RG_OP_STOP) {
+		op->at += e->exit_code == RG_NOT_RUNNING ? 2 : 1;
+		rg_op_run(rg, s);
+		return;
+	}
 	follow_interrupted_start(op, &st, e);
 	if (st.kind == RG_STEP_CHECK && op->kind == RG_OP_MIGRATE) {
 		op->failed = e->exit_code != RG_NOT_RUNNING;

@@ -4,7 +4,7 @@
 
 bool rg_is_foreign(const struct rg *rg, const struct rg_svc *s)
 {
-	return !rg_belongs_on(&rg->cluster, s, rg->self) && !s->local->active && !s->local->resumed;
+	return (!rg_belongs_on(&rg->cluster, s, rg->self) || rg_is_outsider(rg, s)) && !s->local->active && !s->local->resumed;
 }
 
 /* Without quorum nobody learns how a migration ends. */

@@ -194,3 +194,56 @@ bool rg_first_stop_missed(const struct rg *rg, const struct rg_svc *s, const str
 
 	return i && i->state == RG_I_FAILED && !l->excused;
 }
+
+struct rg_inst *rg_tree_find_resource(struct rg_inst *root, const char *res_id)
+{
+	struct rg_inst *i = root;
+
+	while (i && !(i->res_id && !strcmp(i->res_id, res_id)))
+		i = rg_inst_walk(root, i);
+	return i;
+}
+
+bool rg_other_needs(const struct rg *rg, const struct rg_svc *own, const struct rg_inst *i)
+{
+	/* The other agents of mounts count the users themselves. */
+	if (i->mountpoint)
+		return !strncmp(i->key, RG_OCF_ELEMENT ":", strlen(RG_OCF_ELEMENT ":")) && rg_other_users(rg, i);
+	for (unsigned k = 0; i->res_id && i->type->kind == CLU_RES_UNIT && k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *o = rg->cluster.svcs[k];
+		struct rg_inst *tree = o != own && o->local->active && !o->local->stop_failed ? o->local->tree : NULL;
+		const struct rg_inst *same = rg_tree_find_resource(tree, i->res_id);
+
+		if (same && same->state != RG_I_FAILED && holds(o, same) && o->local->op.kind != RG_OP_STOP)
+			return true;
+	}
+	return false;
+}
+
+static bool has_resource(const struct rg *rg, struct rg_inst *tree, const char *res_id, uint64_t device)
+{
+	for (struct rg_inst *i = tree; i && device; i = rg_inst_walk(tree, i))
+		if (i->device && rg->opt.device_number(i->device) == device)
+			return true;
+	return rg_tree_find_resource(tree, res_id);
+}
+
+bool rg_cluster_holds(const struct rg *rg, const char *res_id)
+{
+	bool has_number = rg->opt.device_number && rg_is_disk_identity(res_id);
+	uint64_t device = has_number ? rg->opt.device_number(strchr(res_id, ':') + 1) : 0;
+
+	for (unsigned k = 0; k < rg->cluster.n_svcs; k++) {
+		const struct rg_svc *s = rg->cluster.svcs[k];
+		const struct rg_local *l = s->local;
+		const struct rg_inst *former = rg_tree_may_be_former(s) ? rg_tree_find_resource(l->tree, res_id) : NULL;
+
+		/* Claims know only rg_inst.identity. Without one, the answers keep a moved resource from starting twice. */
+		if (!rg_may_hold_tree(l) || (former && (!former->identity || strcmp(former->identity, res_id) != 0)))
+			continue;
+		if (has_resource(rg, l->tree, res_id, device) ||
+			(l->op.kind == RG_OP_DELTA && has_resource(rg, l->next, res_id, device)))
+			return true;
+	}
+	return false;
+}

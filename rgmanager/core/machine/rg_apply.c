@@ -27,6 +27,7 @@ static void started(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 static void start_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
 	rg_route_start_failed(s);
+	rg_answer_by_failure(rg, s, m->why);
 	rg_start_failure_set(rg, s, s->owner, m->why);
 	rg_svc_apply(rg, s, RG_E_START_FAILED, s->owner, "start failed: %s", m->why);
 }
@@ -59,11 +60,18 @@ static void stop_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage
 	rg_svc_answer(rg, s, RG_EABORT, why);
 }
 
-static void stopped(struct rg *rg, struct rg_svc *s)
+static void stopped(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
 {
+	bool keeps_node = rg_stop_keeps_node(&rg->cluster, s, m);
+
 	rg_ids_del(&s->lost_at, s->owner);
-	if (!rg_svc_follow(rg, s) && !rg_search_after_stop(rg, s))
-		rg_svc_next(rg, s);
+	/* The stop may have missed what an operator had started there. */
+	if (rg_obstacle_at(s, s->owner, RG_ACTIVE_THERE))
+		rg_plan_answers(rg, s);
+	if (rg_svc_follow(rg, s) || rg_search_after_stop(rg, s))
+		return;
+	rg_svc_next(rg, s);
+	s->keeps_node = keeps_node;
 }
 
 static void check_failed(struct rg *rg, struct rg_svc *s, const Hawser__RgMessage *m)
@@ -174,7 +182,7 @@ static void apply_result(struct rg *rg, uint32_t from, const Hawser__RgMessage *
 	else if (s->state == RG_STARTING && m->code == RG_O_START_FAILED)
 		start_failed(rg, s, m);
 	else if (m->code == RG_O_STOPPED && (s->state == RG_STOPPING || s->state == RG_RECOVERABLE))
-		stopped(rg, s);
+		stopped(rg, s, m);
 	else if (m->code == RG_O_STOP_FAILED && (s->state == RG_STOPPING || s->state == RG_RECOVERABLE))
 		stop_failed(rg, s, m);
 	else
@@ -231,6 +239,9 @@ static void apply_ready(struct rg *rg, struct rg_node *n, const Hawser__RgMessag
 	rg_note_node(rg, n->nodeid == rg->self ? CLU_NOTICE : CLU_INFO, "rg.member", n->nodeid, "joining", "ready",
 		"every service was stopped there once");
 	rg_event_node(rg, n->nodeid, true, true);
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->state == RG_STOPPED)
+			rg_plan_answers(rg, rg->cluster.svcs[i]);
 	rg_arm_all(rg);
 	rg_failback(rg, n->nodeid);
 }
@@ -306,6 +317,9 @@ bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m)
 		break;
 	case RG_M_CLAIMS:
 		rg_apply_claims(rg, n, m);
+		break;
+	case RG_M_ANSWERS:
+		rg_apply_answers(rg, n, m);
 		break;
 	case RG_M_SYNC:
 		rg_apply_sync(rg, from, m);

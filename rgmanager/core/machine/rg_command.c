@@ -93,6 +93,7 @@ static void op_enable(struct rg *rg, struct rg_svc *s, uint32_t from, const Haws
 	rg_name_only_copy(rg, s, m);
 	rg_route_allow_all(s);
 	rg_route_set_home(s, 0);
+	rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
 	if (target && rg_rate(&rg->cluster, s, target, &fit) == RG_ILLEGAL && (fit != RG_DRAINED || m->nodeid)) {
 		done(rg, from, m, fit == RG_NOT_MEMBER || fit == RG_LEAVING || fit == RG_DRAINED ? RG_ENODE : RG_EFAIL, 0,
 			node_fault(rg, s, target, fit, text));
@@ -172,7 +173,21 @@ static void op_stop(struct rg *rg, struct rg_svc *s, uint32_t from, const Hawser
 	}
 }
 
-static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char text[RG_WHY_MAX], const char **why)
+/* Only another start can show that the cause of a failed one is gone, so that needs no force. */
+static int obstacle_fault(struct rg *rg, const struct rg_svc *s, uint32_t target, bool force, char text[RG_WHY_MAX],
+	const char **why)
+{
+	const struct rg_obstacle *o = target ? rg_move_obstacle(s, target) : NULL;
+
+	if (!o || o->kind == RG_START_HAS_FAILED || (force && o->kind != RG_ACTIVE_THERE))
+		return RG_ESUCCESS;
+	snprintf(text, RG_WHY_MAX, "it would fail on %.30s: %.130s%s", rg_node_name(rg, target), o->why,
+		o->kind == RG_ACTIVE_THERE ? "" : "; --force tries it");
+	*why = text;
+	return RG_EDOMAIN;
+}
+
+static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, bool force, char text[RG_WHY_MAX], const char **why)
 {
 	const struct rg_node *n = rg_node_find(&rg->cluster, target);
 	enum rg_why_not fit;
@@ -185,6 +200,8 @@ static int target_fault(struct rg *rg, struct rg_svc *s, uint32_t target, char t
 	rg_route_allow_all(s);
 	rating = rg_rate(&rg->cluster, s, target, &fit);
 	*why = node_fault(rg, s, target, fit, text);
+	if (fit == RG_WOULD_FAIL)
+		return obstacle_fault(rg, s, target, force, text, why);
 	if (rg_why_not_bar(fit) == RG_BAR_SERVICES)
 		return RG_EDEPEND;
 	return rating == RG_ILLEGAL || rg_why_not_bar(fit) == RG_BAR_NODE ? RG_EDOMAIN : RG_ESUCCESS;
@@ -214,14 +231,16 @@ static void op_relocate(struct rg *rg, struct rg_svc *s, uint32_t from, const Ha
 		return;
 	}
 	if (code == RG_ESUCCESS && target && target != s->owner)
-		code = target_fault(rg, s, target, text, &why);
-	else if (code == RG_ESUCCESS)
+		code = target_fault(rg, s, target, m->force, text, &why);
+	else if (code == RG_ESUCCESS && (target || !rg_only_failing_node(&rg->cluster, s)))
 		code = stays_or_ends(rg, s, &why);
 	/* Offline: as if no target had been given. Illegal: the service stays where it is, without being restarted. */
 	if (code == RG_ENODE) {
 		target = 0;
 		code = RG_ESUCCESS;
 	}
+	if (code == RG_ESUCCESS && !target)
+		code = obstacle_fault(rg, s, rg_only_failing_node(&rg->cluster, s), m->force, text, &why);
 	if (code == RG_EDOMAIN)
 		code = s->state == RG_STARTED ? RG_ERELO : RG_EFAIL;
 	if (code != RG_ESUCCESS) {
@@ -264,6 +283,8 @@ static void op_restart(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 			"it is not started");
 	} else if (code != RG_ESUCCESS) {
 		done(rg, from, m, code, s->owner, why);
+	} else if (rg_active_elsewhere(s, s->owner)) {
+		done(rg, from, m, RG_EAGAIN, s->owner, rg_active_elsewhere(s, s->owner)->why);
 	} else {
 		hold(rg, s, from, m);
 		rg_svc_stop(rg, s, RG_W_RESTART, "restarted by an operator");
@@ -311,7 +332,7 @@ static void op_migrate(struct rg *rg, struct rg_svc *s, uint32_t from, const Haw
 {
 	char text[RG_WHY_MAX];
 	const char *why = "it is not started, or just changing";
-	int code = s->state == RG_STARTED && !s->req_verb ? target_fault(rg, s, m->nodeid, text, &why) : RG_EAGAIN;
+	int code = s->state == RG_STARTED && !s->req_verb ? target_fault(rg, s, m->nodeid, m->force, text, &why) : RG_EAGAIN;
 
 	if (code == RG_EDOMAIN)
 		code = RG_EDEPEND;
@@ -429,6 +450,7 @@ static void enable_pool(struct rg *rg, const struct rg_targets *t, uint32_t from
 		rg_route_aim(list[i], t->preferred);
 		if (list[i]->state == RG_DISABLED)
 			rg_svc_apply(rg, list[i], RG_E_ENABLE, 0, "enabled by an operator");
+		rg_plan_answers(rg, list[i]);
 		rg_svc_arm(list[i], true);
 	}
 	for (unsigned i = 0; i < t->n; i++) {

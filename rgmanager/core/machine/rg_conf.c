@@ -60,6 +60,7 @@ static void add_service(struct rg *rg, struct rg_svc *s, const char *name)
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++)
 		if (rg_takes_part(&rg->cluster.nodes[i]))
 			rg_ids_add(&s->init_wait, rg->cluster.nodes[i].nodeid);
+	rg_plan_answers(rg, s);
 	rg_decision_inherit(rg, s);
 }
 
@@ -151,6 +152,7 @@ void rg_apply_conf(struct rg *rg, uint64_t version, const void *data, size_t len
 	rg_probes_renew(rg, rm);
 	rg_rename_services(rg, rm);
 	rg_claims_renew(rg, rm, version);
+	rg_answers_renew(rg, rm);
 	rg_rm_free(rg->cluster.rm);
 	rg->cluster.rm = rm;
 	rg->cluster.version = version;

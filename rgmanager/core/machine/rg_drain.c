@@ -26,6 +26,8 @@ int rg_apply_drain(struct rg *rg, uint32_t nodeid, bool drain, const char **why)
 		"asked for by an operator");
 	/* As when it joins. */
 	if (!drain && rg_takes_part(n)) {
+		for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+			rg_obstacles_drop(rg->cluster.svcs[i], nodeid, RG_START_HAS_FAILED);
 		rg_arm_all(rg);
 		rg_failback(rg, nodeid);
 	}
@@ -57,6 +59,8 @@ bool rg_drain_moves(struct rg *rg, struct rg_svc *s)
 	node = rg_choose(&rg->cluster, s, NULL, NULL);
 	if (!node || rg_is_pinned(&rg->cluster, s))
 		return false;
+	if (!rg_answers_are_fresh(rg, s))
+		return true;
 	snprintf(why, sizeof(why), "%s is drained", rg_node_name(rg, s->owner));
 	if (rg_migrate(rg, s, node, why))
 		return true;

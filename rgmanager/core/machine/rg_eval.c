@@ -47,6 +47,11 @@ static void nowhere(struct rg *rg, struct rg_svc *s, const char *why_not)
 	snprintf(why, sizeof(why), "%s: %s", again ? "no node may run it" : "could be started nowhere", why_not);
 	if (s->state != RG_STOPPED)
 		rg_svc_apply(rg, s, RG_E_HOLD, 0, "%s", why);
+	/* A start that fails everywhere says nothing about one node. */
+	if (s->tried.n > 1)
+		rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
+	if (!again)
+		rg_plan_answers(rg, s);
 	/* A failed start is not repeated before something changes; a missing node is waited for. */
 	rg_svc_arm(s, again);
 	rg_route_clear(s);
@@ -98,6 +103,18 @@ static void clear_the_way(struct rg *rg, const struct rg_svc *s, uint32_t node)
 	}
 }
 
+static bool is_active_elsewhere(struct rg *rg, struct rg_svc *s, uint32_t node)
+{
+	const struct rg_obstacle *o = rg_active_elsewhere(s, node);
+	char why[RG_WHY_MAX];
+
+	if (!o)
+		return false;
+	snprintf(why, sizeof(why), "%.150s; it starts when that has ended", o->why);
+	rg_svc_answer(rg, s, RG_EAGAIN, why);
+	return true;
+}
+
 /* Where a service goes that may be started now: the wish, the best node, home as the last resort. */
 static void place(struct rg *rg, struct rg_svc *s)
 {
@@ -123,9 +140,10 @@ static void place(struct rg *rg, struct rg_svc *s)
 	/* Its own claims end with the stop that has just been reported. */
 	if (claim && strcmp(claim->svc, s->name) != 0 && rg_claim_lasts(&rg->cluster, claim))
 		rg_svc_answer(rg, s, RG_EAGAIN, RG_WHY_CLAIMED);
-	if (node)
+	if (node && !rg_active_elsewhere(s, node))
 		clear_the_way(rg, s, node);
-	if (node && !rg_start_waits(&rg->cluster, s, node, NULL) && !rg_search_before_start(rg, s, node))
+	if (node && !is_active_elsewhere(rg, s, node) && !rg_start_waits(&rg->cluster, s, node, NULL) &&
+		!rg_search_before_start(rg, s, node))
 		start_on(rg, s, node, clu_buf_text(&why));
 	else if (!node && !make_room(rg, s) && (s->state == RG_RECOVERING || s->tried.n || s->req_verb))
 		nowhere(rg, s, clu_buf_text(&why_not));
@@ -279,7 +297,8 @@ static bool forbidden(struct rg *rg, struct rg_svc *s)
 	if (s->state != RG_STARTED || s->req_verb || !rg_should_move(&rg->cluster, s, &why))
 		return false;
 	node = rg_is_pinned(&rg->cluster, s) ? 0 : rg_choose(&rg->cluster, s, NULL, NULL);
-	if (node) {
+	/* A service that leaves for what it tracks does not work, so this is a failover. */
+	if (node && (rg_obstacle_at(s, s->owner, RG_TRACKED) || rg_answers_are_fresh(rg, s))) {
 		rg_svc_stop(rg, s, RG_W_RELOCATE, clu_buf_text(&why));
 		rg_route_aim(s, node);
 	}
@@ -308,6 +327,14 @@ void rg_move_back(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *
 	rg_route_leave(s, nodeid);
 }
 
+static void move_back_when_answered(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why)
+{
+	if (rg_answers_are_fresh(rg, s))
+		rg_move_back(rg, s, nodeid, why);
+	else
+		rg_ids_add(&s->late, nodeid);
+}
+
 /* Moves it to the node if that is a better place than its owner. */
 static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 {
@@ -319,7 +346,7 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 	if (rg_is_drained(&rg->cluster, s->owner))
 		return;
 	if (rg_helps_follower(&rg->cluster, s, nodeid, &text)) {
-		rg_move_back(rg, s, nodeid, clu_buf_text(&text));
+		move_back_when_answered(rg, s, nodeid, clu_buf_text(&text));
 		clu_buf_free(&text);
 		return;
 	}
@@ -329,7 +356,7 @@ static void failback_one(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 	}
 	clu_buf_printf(&text, "relocating to better node %s: ", rg_node_name(rg, nodeid));
 	(void)rg_better_explain(rg->cluster.rm, s->policy, nodeid, s->owner, &text);
-	rg_move_back(rg, s, nodeid, clu_buf_text(&text));
+	move_back_when_answered(rg, s, nodeid, clu_buf_text(&text));
 	clu_buf_free(&text);
 }
 
@@ -363,7 +390,7 @@ static void failback_late(struct rg *rg, struct rg_svc *s)
 	enum rg_why_not why;
 	uint32_t best = 0;
 
-	if (s->state != RG_STARTED || s->req_verb)
+	if (s->state != RG_STARTED || s->req_verb || rg_round_laggard(&rg->cluster, s->round))
 		return;
 	for (unsigned i = 0; i < s->late.n; i++) {
 		enum rg_rating rating = rg_rate(&rg->cluster, s, s->late.id[i], &why);
@@ -407,7 +434,7 @@ static void evaluate_frozen(struct rg *rg, struct rg_svc *s, const struct rg_nod
 /* A request waits for quorum and for a fencing, but not for another operator. */
 static bool may_start(struct rg *rg, struct rg_svc *s)
 {
-	if (rg_may_start(&rg->cluster))
+	if (rg_may_start(&rg->cluster) || rg_restarts_in_place(&rg->cluster, s))
 		return true;
 	if (!s->req_verb || rg_state_active(s->state) || s->moving)
 		return false;
@@ -424,6 +451,8 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 	const struct rg_node *owner = rg_node_find(&rg->cluster, s->owner);
 
 	rg_search_advance(rg, s);
+	if (s->planned && (s->state == RG_STARTED || s->state == RG_STARTING))
+		(void)rg_answers_are_fresh(rg, s);
 	if (s->fence_due)
 		rg_stop_failure_review(rg, s);
 	if (s->flags & RG_FLAG_FROZEN) {
@@ -459,7 +488,7 @@ static void evaluate_one(struct rg *rg, struct rg_svc *s)
 		rg_svc_answer(rg, s, RG_EDEPEND, "dependency missing");
 		return;
 	}
-	if (!rg_is_paused(&rg->cluster, s))
+	if (!rg_is_paused(&rg->cluster, s) && (!s->planned || rg_answers_are_fresh(rg, s)))
 		place(rg, s);
 }
 
@@ -486,7 +515,9 @@ void rg_evaluate(struct rg *rg)
 	for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 		struct rg_svc *s = rg->cluster.svcs[i];
 
-		/* A finished search is good for this moment only. */
+		/* A finished round or search is good for this moment only. */
+		if (s->round && !rg_round_laggard(&rg->cluster, s->round))
+			s->round = 0;
 		if (s->search && !s->search_wait.n)
 			s->search = 0;
 		rg_decision_derive(rg, s);

@@ -10,6 +10,9 @@
 #include "rg_place.h"
 #include "rg_proto.h"
 
+/* rg_answers.c */
+void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struct clu_buf *ret); /* appends to RgObstacles */
+
 /* rg_apply.c */
 bool rg_apply(struct rg *rg, uint32_t from, const Hawser__RgMessage *m); /* false: the sender is no member */
 

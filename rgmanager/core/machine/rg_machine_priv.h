@@ -15,6 +15,21 @@ struct rg_lack_list {
 	unsigned n;
 };
 
+/* rg_answers.c */
+void rg_plan_answers(struct rg *rg, struct rg_svc *s); /* its next start is a planned one */
+bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s); /* false: a round is open, and its end brings an evaluation */
+bool rg_all_answer(const struct rg_cluster *c);
+void rg_answers_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */
+void rg_answers_void(struct rg *rg, struct rg_node *n); /* it has left */
+void rg_answers_view(struct rg *rg);
+void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why); /* its start has failed on its owner */
+int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret);
+int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from); /* from: 0 for a snapshot */
+
+/* rg_in_place.c */
+bool rg_stop_keeps_node(const struct rg_cluster *c, const struct rg_svc *s, const Hawser__RgMessage *m); /* m reports the stop */
+bool rg_restarts_in_place(const struct rg_cluster *c, const struct rg_svc *s);
+
 /* rg_claims.c */
 void rg_claims_renew(struct rg *rg, const struct rg_rm *next, uint64_t version); /* before `next` comes into force */
 void rg_apply_claims(struct rg *rg, const struct rg_node *n, const Hawser__RgMessage *m);
@@ -146,6 +161,7 @@ bool rg_sync_advance(struct rg *rg, struct rg_sync *y); /* true: the next record
 void rg_sync_propose(struct rg *rg, struct rg_svc *s, struct rg_ids set, const char *why); /* why: NULL logs nothing */
 
 /* rg_trigger.c */
+void rg_apply_answers(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m);
 void rg_apply_failback(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
 void rg_retry(struct rg *rg, struct rg_svc *s, uint32_t nodeid, const char *why); /* if no node could start it; accepts NULL */
 void rg_probes_renew(struct rg *rg, const struct rg_rm *next); /* before `next` comes into force */

@@ -29,6 +29,9 @@ static void node_save(const struct rg_node *n, Hawser__RgNodeState *o)
 	o->wavering = n->wavering;
 	o->surveyed = n->surveyed;
 	o->known_off = n->known_off;
+	o->answers = n->answers;
+	o->checked = n->checked;
+	o->round = n->round;
 }
 
 /* Returns the number of names. They are taken from *room. */
@@ -91,6 +94,9 @@ static void svc_save(const struct rg_svc *s, Hawser__RgServiceState *o, char **r
 	o->paused = s->paused;
 	o->fence_at = s->fence_at;
 	o->fence_due = s->fence_due;
+	o->planned = s->planned;
+	o->round = s->round;
+	o->keeps_node = s->keeps_node;
 }
 
 int rg_snapshot(const void *core, struct clu_buf *ret)
@@ -104,7 +110,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	char *(*needs)[RG_NNEEDS] = calloc(rg->cluster.n_svcs + 1, sizeof(*needs));
 	struct rg_lack_list lacks = { 0 }, failures = { 0 };
 	struct rg_told_moves moves = { 0 };
-	struct clu_buf decisions = CLU_BUF_INIT, syncs = CLU_BUF_INIT;
+	struct clu_buf decisions = CLU_BUF_INIT, syncs = CLU_BUF_INIT, obstacles = CLU_BUF_INIT;
 	void *room = NULL;
 
 	for (unsigned i = 0; i < rg->cluster.n_nodes; i++) {
@@ -116,7 +122,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	snap.n_claims = rg->cluster.claims.n;
 	snap.claims = rg_claims_pack(&rg->cluster.claims);
 	if (svcs && svc_list && uptimes && needs && snap.claims && rg_lacks_save(rg, false, &lacks) &&
-		rg_syncs_save(&rg->cluster, &syncs) == 0 &&
+		rg_syncs_save(&rg->cluster, &syncs) == 0 && rg_obstacles_save(&rg->cluster, &obstacles) == 0 &&
 		rg_lacks_save(rg, true, &failures) && rg_moves_save(rg, &moves) && rg_decisions_pack(rg, &decisions) == 0) {
 		for (unsigned i = 0; i < rg->cluster.n_svcs; i++) {
 			/* Removed and at rest: each member drops it when its own agents have ended, sooner or later. */
@@ -149,6 +155,8 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 		snap.survey = rg->cluster.survey;
 		snap.decisions = (ProtobufCBinaryData){ decisions.len, (uint8_t *)decisions.data };
 		snap.syncs = (ProtobufCBinaryData){ syncs.len, (uint8_t *)syncs.data };
+		snap.obstacles = (ProtobufCBinaryData){ obstacles.len, (uint8_t *)obstacles.data };
+		snap.round = rg->cluster.round;
 		rg_proto_save(rg, &snap);
 		snap.n_lacks = lacks.n;
 		snap.lacks = lacks.list;
@@ -167,6 +175,7 @@ int rg_snapshot(const void *core, struct clu_buf *ret)
 	free(moves.list);
 	clu_buf_free(&decisions);
 	clu_buf_free(&syncs);
+	clu_buf_free(&obstacles);
 	free(uptimes);
 	free(needs);
 	free(svcs);
@@ -211,6 +220,8 @@ static void node_load(struct rg_node *n, const Hawser__RgNodeState *o)
 		.surveyed = o->surveyed,
 		.known_off = o->known_off,
 		.wavering = o->wavering,
+		.answers = o->answers,
+		.round = o->round,
 	};
 }
 
@@ -253,6 +264,9 @@ static void svc_load(struct rg_svc *s, const Hawser__RgServiceState *o)
 	s->paused = o->paused;
 	s->fence_at = o->fence_at;
 	s->fence_due = o->fence_due;
+	s->planned = o->planned;
+	s->round = o->round;
+	s->keeps_node = o->keeps_node;
 }
 
 /* Back to nothing; what this node's agents do is kept, it is stopped in rg_local_act. */
@@ -270,12 +284,12 @@ static void forget(struct rg *rg)
 		i++;
 	}
 	rg_claims_forget(rg);
-	rg->sync.under_way = 0;
+	rg->sync.under_way = rg->answers_under_way = 0;
 	rg->cluster.n_nodes = 0;
 	rg->cluster.version = 0;
 	rg->cluster.rm = rg_rm_free(rg->cluster.rm);
 	rg_policies_renew(rg);
-	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = rg->cluster.survey = 0;
+	rg->cluster.view_no = rg->cluster.drains = rg->cluster.searches = rg->cluster.survey = rg->cluster.round = 0;
 	rg->cluster.maintenance = RG_MAINT_OFF;
 	rg->cluster.quorate = rg->cluster.locked = rg->cluster.go = false;
 	rg->cluster.required_version = 0;
@@ -357,9 +371,14 @@ int rg_load(struct rg *rg, const void *data, size_t len)
 	rg->cluster.searches = snap->searches;
 	rg->cluster.maintenance = rg->cluster.rm ? (enum rg_maintenance)snap->maintenance : RG_MAINT_OFF;
 	rg->cluster.survey = snap->survey;
+	rg->cluster.round = snap->round;
+	for (size_t i = 0; i < snap->n_nodes; i++)
+		rg_node_find(&rg->cluster, snap->nodes[i]->nodeid)->checked = snap->nodes[i]->checked;
 	rg->record.count_ms = 0;
 	rg->recoveries_due = true;
 	r = rg_decisions_merge(rg, &snap->decisions, true);
+	if (r == 0 && snap->obstacles.len)
+		r = rg_obstacles_load(rg, &snap->obstacles, 0);
 	if (r == 0 && snap->syncs.len)
 		r = rg_syncs_load(&rg->cluster, &snap->syncs);
 	rg_arena_free(&arena);

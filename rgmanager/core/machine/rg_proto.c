@@ -8,6 +8,7 @@
 /* The first version that has it. What these tables do not list is in no version, so a forgotten row shows at once. */
 static const uint32_t kind_since[RG_NMSGS] = {
 	[RG_M_CONF... RG_M_SYNC] = 7,
+	[RG_M_ANSWERS] = 8,
 };
 
 /* Fields of RgMessage by number. */
@@ -18,6 +19,7 @@ static const struct {
 	{ 50, 50, 7 },
 	{ 70, 70, 7 },
 	{ 80, 81, 7 },
+	{ 90, 91, 8 }, /* obstacles, same_resources */
 };
 
 static bool reached(uint32_t version, uint32_t since)
@@ -66,6 +68,7 @@ void rg_proto_view(struct rg *rg, uint32_t version)
 {
 	rg->cluster.group_version = version;
 	rg_probes_resend(rg);
+	rg_answers_view(rg);
 }
 
 void rg_proto_save(const struct rg *rg, Hawser__RgSnapshot *snap)

@@ -9,6 +9,7 @@
  *
  * An operator may also mount the disk of a disabled, stopped or frozen service. So the members check for its disks before the
  * next start. That start waits while another node than its own has one mounted. A failover does not wait for this.
+ * The answers (rg_answers.c) replace this search for disks, unless a member gives none.
  *
  * A search belongs to one transition: rg_svc_apply() cancels it.
  */
@@ -50,13 +51,14 @@ static bool begin(struct rg *rg, struct rg_svc *s)
 void rg_search_disks(struct rg *rg, struct rg_svc *s)
 {
 	s->was_unmanaged = rg_gains_disk(NULL, s->policy);
+	rg_plan_answers(rg, s);
 }
 
 bool rg_search_before_start(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
 {
 	if (applies(rg, s))
 		return s->search ? s->search_wait.n != 0 : begin(rg, s);
-	if (!s->was_unmanaged || rg->dry_run || (!s->search && !begin(rg, s)))
+	if (!s->was_unmanaged || rg->dry_run || rg_all_answer(&rg->cluster) || (!s->search && !begin(rg, s)))
 		return false;
 	return s->search_wait.n > (rg_ids_has(&s->search_wait, nodeid) ? 1u : 0u);
 }

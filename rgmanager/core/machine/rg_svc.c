@@ -70,7 +70,9 @@ void rg_svc_reset(struct rg_svc *s)
 	s->req_verb = RG_V_NONE;
 	rg_svc_arm(s, false);
 	s->gone = s->noted = s->lenient = s->ran_complete = s->in_doubt = false;
-	s->n_start_failures = 0;
+	s->n_start_failures = s->n_obstacles = 0;
+	s->planned = s->keeps_node = false;
+	s->round = 0;
 	s->failures = s->fence_at = 0;
 	s->paused = s->fence_due = false;
 	s->local->timed_txn = 0;
@@ -168,6 +170,8 @@ void rg_svc_drop(struct rg *rg, struct rg_svc *s)
 	clu_buf_free(&s->local->recorded_header);
 	free(s->local->moves);
 	free(s->start_failures);
+	free(s->obstacles);
+	free(s->local->tracked);
 	free(s->local->copy);
 	free(s->sync);
 	free(s->lacks);
@@ -229,6 +233,10 @@ void rg_svc_apply(struct rg *rg, struct rg_svc *s, enum rg_life_event event, uin
 	/* The text of an earlier failure there would pass for a refusal. */
 	if (state == RG_STARTED && (owner != old_owner || old != RG_STARTED))
 		rg_start_failure_set(rg, s, owner, "");
+	if (state == RG_STARTED || state == RG_DISABLED)
+		rg_obstacles_drop(s, owner, RG_START_HAS_FAILED);
+	s->round = 0;
+	s->keeps_node = false;
 	count(rg, s, -1);
 	s->state = state;
 	s->owner = owner;
@@ -268,6 +276,7 @@ void rg_svc_fresh(struct rg *rg, struct rg_svc *s, const char *why)
 {
 	rg_svc_apply(rg, s, RG_E_RESET, 0, "%s", why);
 	s->transition_us = 0;
+	rg_plan_answers(rg, s);
 	rg_svc_arm(s, true);
 	rg_route_clear(s);
 }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What one node has seen makes all move or start services: a failback window, the verdict of a probe, a link that is back. */
+/* What one node has seen makes all move or start services: a failback window, a verdict or an answer, a link that is back. */
+#include <errno.h>
+#include <stdlib.h>
+
 #include "rg_machine_priv.h"
 
 #define MAX_PAUSE_MS 3600000u
@@ -105,4 +108,67 @@ void rg_apply_probe(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m
 		rg_note_node(rg, CLU_NOTICE, type->event, n->nodeid, type->failing, type->passing, type->passes_again);
 	if (was_avoided && !rg_is_avoided(n))
 		node_returns(rg, n, type->retry);
+}
+
+static uint64_t weight_on(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind first, enum rg_obstacle_kind end)
+{
+	uint64_t sum = 0;
+
+	for (enum rg_obstacle_kind kind = first; kind < end; kind++)
+		sum += rg_obstacle_weight(rg_obstacle_at(s, nodeid, kind));
+	return sum;
+}
+
+/* The service gets the chance that it gets when the node joins. */
+static void node_improves(struct rg *rg, struct rg_svc *s, uint32_t nodeid)
+{
+	rg_obstacles_drop(s, nodeid, RG_START_HAS_FAILED);
+	rg_retry(rg, s, nodeid, "an obstacle to its start is gone");
+	if (rg_state_active(s->state) && s->owner != nodeid && !s->req_verb && !(s->flags & RG_FLAG_FROZEN))
+		rg_ids_add(&s->late, nodeid);
+}
+
+/* The message has all of the node's obstacles of the kinds from `first` to before `end`. */
+static void replace_obstacles(struct rg *rg, uint32_t nodeid, const Hawser__RgMessage *m, enum rg_obstacle_kind first,
+	enum rg_obstacle_kind end)
+{
+	const struct rg_cluster *c = &rg->cluster;
+	uint64_t *before = calloc(c->n_svcs + 1, sizeof(*before));
+
+	if (!before) {
+		rg->error = -ENOMEM;
+		return;
+	}
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		before[i] = weight_on(c->svcs[i], nodeid, first, end);
+		for (enum rg_obstacle_kind kind = first; kind < end; kind++)
+			rg_obstacles_drop(c->svcs[i], nodeid, kind);
+	}
+	if (rg_obstacles_load(rg, &m->obstacles, nodeid) < 0)
+		rg->stats.bad_messages++;
+	for (unsigned i = 0; i < c->n_svcs && m->code != RG_ANSWERS_OFF; i++)
+		if (weight_on(c->svcs[i], nodeid, first, end) < before[i])
+			node_improves(rg, c->svcs[i], nodeid);
+	free(before);
+}
+
+void rg_apply_answers(struct rg *rg, struct rg_node *n, const Hawser__RgMessage *m)
+{
+	if (n->nodeid == rg->self && rg->answers_under_way)
+		rg->answers_under_way--;
+	if (m->code == RG_ANSWERS_ON) {
+		n->answers = true;
+	} else if (m->code == RG_ANSWERS_OFF) {
+		n->answers = n->checked = false;
+		replace_obstacles(rg, n->nodeid, m, 0, RG_NCHECKED);
+	} else if (m->code == RG_ANSWERS_TRACKED) {
+		replace_obstacles(rg, n->nodeid, m, RG_TRACKED, RG_TRACKED + 1);
+	} else if (m->code == RG_ANSWERS_CHECKED && n->answers && m->version == rg->cluster.version &&
+		   m->number <= rg->cluster.round) {
+		n->checked = true;
+		n->round = m->number;
+		replace_obstacles(rg, n->nodeid, m, 0, RG_NCHECKED);
+	} else {
+		rg->stats.stale_results++;
+	}
 }

@@ -29,6 +29,8 @@ static void set_lost(struct rg *rg, struct rg_node *n, bool lost)
 static void settled(struct rg *rg, struct rg_node *n, const char *to, const char *why)
 {
 	set_lost(rg, n, false);
+	for (unsigned i = 0; i < rg->cluster.n_svcs && !n->answers; i++)
+		rg_obstacles_drop(rg->cluster.svcs[i], n->nodeid, RG_ACTIVE_THERE);
 	rg_peer(rg, n)->ask_ms = 0;
 	rg_move_settled(rg, n->nodeid);
 	if (!n->present)
@@ -147,6 +149,8 @@ void rg_on_view(struct rg *rg, const struct clu_view *v)
 	rg_syncs_view(rg, v);
 	for (unsigned i = 0; i < v->n_left; i++) {
 		member_left(rg, &v->left[i], &v->ring);
+		if (rg_node_find(&rg->cluster, v->left[i].nodeid))
+			rg_answers_void(rg, rg_node_find(&rg->cluster, v->left[i].nodeid));
 		drop_requests_of(rg, v->left[i].nodeid);
 		machine = machine || v->left[i].how == CLU_LEFT_NODE;
 	}

@@ -34,6 +34,7 @@ struct rg_op {
 	unsigned at;
 	bool abort; /* ended at the next end of a program */
 	bool first_stop; /* the stop before taking part */
+	bool same_resources; /* STOP: it began with the tree of the cluster.conf in force */
 	bool swapped; /* DELTA: the stops are done, and the new tree is the one that runs */
 	bool failed;
 	bool found; /* SEARCH; LOOK: a check has passed, or timed out */
@@ -127,6 +128,7 @@ struct rg_local {
 	uint64_t search_done, search_again_ms; /* the last search that this node has answered; when it answers again */
 	/* Texts that few services have are allocated: a node that joins makes all these records in one step. */
 	struct clu_buf search_fault; /* why a member cannot answer the present search */
+	struct rg_obstacle *tracked; /* rg_set_tracked(); NULL: none */
 	struct clu_buf refusal; /* why a resource does not accept `next` */
 	struct clu_buf agent_words; /* the last line of op.agent_end */
 	struct {

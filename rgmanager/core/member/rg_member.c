@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* This member among the others: their names, who speaks for all, and what it sends and logs. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "rg_member.h"
@@ -61,6 +64,24 @@ void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value)
 	clu_buf_append(text, value, strnlen(value, RG_WHY_MAX - 1));
 	if (text->error)
 		rg->error = text->error;
+}
+
+void rg_set_tracked(struct rg *rg, struct rg_svc *s, enum rg_ability ability, uint32_t shortfall, const char *why)
+{
+	struct rg_obstacle *o = NULL;
+
+	if (ability != RG_ABLE || shortfall) {
+		o = malloc(sizeof(*o));
+		if (!o) {
+			rg->error = -ENOMEM;
+			return;
+		}
+		*o = (struct rg_obstacle){ .nodeid = rg->self, .kind = RG_TRACKED, .ability = ability, .shortfall = shortfall };
+		snprintf(o->why, sizeof(o->why), "%s", why);
+		rg->any_tracked = true;
+	}
+	free(s->local->tracked);
+	s->local->tracked = o;
 }
 
 uint64_t rg_missed_version(const struct rg *rg)

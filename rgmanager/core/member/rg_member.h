@@ -7,6 +7,7 @@
 #include "clu_lost.h"
 #include "clu_out.h"
 #include "fenced.pb-c.h"
+#include "rg_answer.h"
 #include "rg_code.h"
 #include "rg_event.h"
 #include "rg_local.h"
@@ -144,6 +145,9 @@ struct rg {
 	struct rg_probe_run probes[RG_NPROBES];
 	struct rg_tracker *tracks; /* rg_track.c */
 	struct rg_preflight *preflight; /* NULL: opt.preflight is not set */
+	unsigned answers_under_way; /* own RG_M_ANSWERS */
+	bool any_tracked; /* a service has had a `tracked` */
+	uint64_t stops; /* counts the operations that may have stopped a resource here */
 	struct rg_losses *losses; /* the last answers of rg_loss.c */
 	uint64_t changes; /* counts the events that may have changed the status */
 	struct rg_stats stats;
@@ -161,6 +165,8 @@ void rg_note_node(struct rg *rg, enum clu_level level, const char *event, uint32
 	const char *why);
 void rg_note_findings(struct rg *rg, const char *object, struct clu_buf *b); /* logs each line, and frees b */
 void rg_text_set(struct rg *rg, struct clu_buf *text, const char *value); /* cut to RG_WHY_MAX; "" takes no memory */
+/* The verdict of what the service tracks on this node. The group is told of each change. */
+void rg_set_tracked(struct rg *rg, struct rg_svc *s, enum rg_ability ability, uint32_t shortfall, const char *why);
 bool rg_hangs(const struct rg *rg, const struct rg_node *n); /* its heartbeats are missing (rg_alive.c) */
 
 /* A newer version of cluster.conf than the group has, by the word of ccsd; 0: there is none. */

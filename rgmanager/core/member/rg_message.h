@@ -30,7 +30,15 @@ enum rg_msg_kind {
 	RG_M_APPLIED, /* has each service taken its new definition? The question, or the sender's answer (rg_applied.c) */
 	RG_M_PREFLIGHT, /* what the sender lacks for its services; it changes no replicated state (rg_preflight.h) */
 	RG_M_SYNC, /* the sender's record or copy of a replicated service (code: enum rg_sync_code) */
+	RG_M_ANSWERS, /* what the sender has found for each service (code: enum rg_answers_code) */
 	RG_NMSGS
+};
+
+enum rg_answers_code {
+	RG_ANSWERS_ON, /* the sender makes preflight checks from now on */
+	RG_ANSWERS_OFF,
+	RG_ANSWERS_CHECKED, /* all obstacles that a check has found; it began with `version`, and after the round `number` */
+	RG_ANSWERS_TRACKED, /* all obstacles of the kind RG_TRACKED */
 };
 
 enum rg_probe_code { RG_P_FAILS = 1,

@@ -27,6 +27,7 @@ struct rg_options {
 	const void *sync; /* its content, as rg_sync_file_check() accepts it */
 	size_t sync_len; /* 0: there is no file */
 	bool assumes_copies; /* a rehearsal: no record is written, and a started copy counts as sound without being asked */
+	bool assumes_answers; /* a rehearsal: the answers of the snapshot stay, and count as fresh */
 	struct rg_registry registry; /* agents' metadata */
 	const char *agent_path; /* --agent-path, for a rehearsal; NULL: none. Not copied. */
 	/*

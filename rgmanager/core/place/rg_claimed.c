@@ -66,6 +66,20 @@ bool rg_claim_lasts(const struct rg_cluster *c, const struct rg_claim *e)
 	return rg_lasting_claim(c, e);
 }
 
+/* A program that may run on several nodes is claimed for one of them only. */
+void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
+{
+	const char *why[RG_MAX_NODES] = { NULL };
+
+	if (!c->claims.n || !s->policy || !rg_has(c, RG_F_ANSWERS))
+		return;
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		if (places[i].nodeid != s->owner && rg_claim_lasts(c, rg_claim_against(c, s, places[i].nodeid)))
+			why[i] = "its start there would wait for the stop of a resource";
+	}
+	(void)rg_place_avoid(c, s, places, RG_LESS_ABLE, why);
+}
+
 bool rg_claims_deadlock(const struct rg_cluster *c, const struct rg_svc *s)
 {
 	const struct rg_svc *o = s;

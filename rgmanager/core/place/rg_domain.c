@@ -101,6 +101,8 @@ const char *rg_why_not_text(enum rg_why_not why)
 {
 	static const char *const text[RG_NWHY] = {
 		[RG_FITS] = "could run it",
+		[RG_WOULD_FAIL] = "is not expected to run it",
+		[RG_LESS_ABLE] = "comes after the other nodes",
 		[RG_NOT_MEMBER] = "is no member with a ready rgmanager",
 		[RG_LEAVING] = "is leaving",
 		[RG_DRAINED] = "is drained (clusvcadm --undrain ends that)",
@@ -136,6 +138,8 @@ enum rg_bar rg_why_not_bar(enum rg_why_not why)
 		[RG_FORMER] = RG_BAR_SERVICES,
 		[RG_NOT_IN_SYNC] = RG_BAR_NODE,
 		[RG_NO_AGENT] = RG_BAR_NODE,
+		[RG_WOULD_FAIL] = RG_BAR_NODE,
+		[RG_LESS_ABLE] = RG_BAR_PREFERENCE,
 		[RG_UNHEALTHY] = RG_BAR_NODE,
 		[RG_DISPLACES] = RG_BAR_PREFERENCE,
 		[RG_NO_FOLLOWER] = RG_BAR_PREFERENCE,

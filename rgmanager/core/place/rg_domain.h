@@ -32,6 +32,8 @@ enum rg_why_not {
 	RG_DISPLACES,		/* a service would have to give way there, and on another node none has to */
 	RG_NO_FOLLOWER,		/* a service that must run with it cannot run there, but on another node */
 	RG_NOT_IN_SYNC,		/* its copy does not suit replication= or standby_of=; rg_place.other has the words */
+	RG_WOULD_FAIL,		/* the service runs, and is expected to fail there; rg_place.other has the reason */
+	RG_LESS_ABLE,		/* another node has given a better answer; the same */
 	RG_NWHY
 };
 

@@ -153,6 +153,8 @@ unsigned rg_fill_places(const struct rg_cluster *c, const struct rg_svc *s, stru
 	rg_place_instances(c, s, places);
 	rg_avoid_unhealthy(c, s, places);
 	rg_place_by_copies(c, s, places);
+	rg_place_by_answers(c, s, places);
+	rg_avoid_claims(c, s, places);
 	rg_avoid_displacing(c, s, places);
 	rg_keep_followers(c, s, places);
 	return c->n_nodes;
@@ -174,6 +176,8 @@ void rg_place_why_not(const struct rg_svc *s, const struct rg_place *q, struct c
 		clu_buf_printf(ret, "has no started instance of %s (depend=)", q->other);
 	else if (q->why == RG_NOT_IN_SYNC && q->other)
 		clu_buf_str(ret, q->other);
+	else if (q->why == RG_WOULD_FAIL || q->why == RG_LESS_ABLE)
+		clu_buf_printf(ret, "%s: %s", rg_why_not_text(q->why), q->other);
 	else if (q->why == RG_FORMER)
 		clu_buf_printf(ret, "waits for the stop of %s, as it was defined before", q->other);
 	else
@@ -230,7 +234,8 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 	/* A node without the instance that the service needs is no better place than this one. */
 	for (unsigned i = 0; i < n; i++)
 		if (rg_takes_part(&c->nodes[i]) && !rg_is_drained(c, c->nodes[i].nodeid) &&
-			((places[i].why != RG_NO_INSTANCE && places[i].why != RG_NOT_IN_SYNC) || places[i].nodeid == nodeid))
+			((places[i].why != RG_NO_INSTANCE && places[i].why != RG_NOT_IN_SYNC && places[i].why != RG_WOULD_FAIL) ||
+				places[i].nodeid == nodeid))
 			online[n_online++] = c->nodes[i].nodeid;
 	for (unsigned i = 0; i < n; i++)
 		if (places[i].nodeid == nodeid) {
@@ -250,6 +255,11 @@ bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s)
 	if (!s->target || rg_rate(c, s, s->target, &fit) == RG_ILLEGAL)
 		return false;
 	return fit == RG_FITS || (insists && rg_why_not_bar(fit) == RG_BAR_PREFERENCE);
+}
+
+uint32_t rg_next_node(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	return rg_target_fits(c, s) ? s->target : rg_choose(c, s, NULL, NULL);
 }
 
 bool rg_drain_holds(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why_not)
@@ -322,7 +332,8 @@ bool rg_stays_back(const struct rg_cluster *c, const struct rg_svc *s, uint32_t 
 bool rg_should_move(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
 {
 	if (!rg_domain_forbids(c->rm, s->policy, s->owner))
-		return rg_apart_evicts(c, s, why) || rg_health_evicts(c, s, why) || rg_copy_evicts(c, s, why);
+		return rg_apart_evicts(c, s, why) || rg_health_evicts(c, s, why) || rg_tracking_evicts(c, s, why) ||
+		       rg_copy_evicts(c, s, why);
 	clu_buf_printf(why, "its restricted failover domain %s does not have %s", s->policy->domain, rg_cluster_node_name(c, s->owner));
 	return true;
 }

@@ -6,6 +6,7 @@
 #ifndef RG_PLACE_H
 #define RG_PLACE_H
 
+#include "rg_answer.h"
 #include "rg_cluster.h"
 #include "rg_domain.h"
 #include "rg_sync.h"
@@ -21,6 +22,7 @@ enum rg_rating rg_rate(const struct rg_cluster *c, const struct rg_svc *s, uint3
 bool rg_depend_met(const struct rg_cluster *c, const struct rg_svc *s);
 const char *rg_missing_dependency(const struct rg_cluster *c, const struct rg_svc *s); /* the first one; NULL: none */
 bool rg_target_fits(const struct rg_cluster *c, const struct rg_svc *s); /* its next start goes to s->target */
+uint32_t rg_next_node(const struct rg_cluster *c, const struct rg_svc *s); /* that one, or the best; 0: none */
 /* The services that have to leave the node before s starts there. It begins with *at = 0, and ends with NULL. */
 struct rg_svc *rg_next_in_the_way(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, unsigned *at);
 /* Why no other node would run the service if this one were fenced; NULL: one would. */
@@ -143,6 +145,11 @@ const char *rg_data_fault(const struct rg_sync *y, uint32_t nodeid); /* not even
 const char *rg_promotion_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 const char *rg_candidate_fault(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* that, or its disk */
 bool rg_election_waits(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *what, struct clu_buf *remedy);
+
+/* The nodes' answers, for a started service (rg_able.c) */
+const struct rg_obstacle *rg_move_obstacle(const struct rg_svc *s, uint32_t nodeid); /* NULL: it is expected to run there */
+/* One of the nodes that it could move to, if it is expected to fail on all of them; else 0. */
+uint32_t rg_only_failing_node(const struct rg_cluster *c, const struct rg_svc *s);
 
 /* Missing agents */
 bool rg_lack_bars(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid); /* it is no candidate for that reason */

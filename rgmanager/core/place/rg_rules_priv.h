@@ -17,12 +17,19 @@ bool rg_names(const struct rg_relation *r, const struct rg_svc *other);
 /* The node could run it, if it ran what the service needs. */
 bool rg_could_run(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid);
 
+/* rg_able.c */
+void rg_place_by_answers(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
+bool rg_tracking_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
+
 /* rg_apart.c */
 void rg_keep_apart(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places, unsigned n);
 void rg_avoid_displacing(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 bool rg_apart_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why);
 /* The start of s on that node waits for a service to give way, or for one with a better priority that is on its way there. */
 bool rg_apart_waits(const struct rg_cluster *c, const struct rg_svc *s, uint32_t nodeid, struct clu_buf *what);
+
+/* rg_claimed.c */
+void rg_avoid_claims(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places);
 
 /* rg_colocate.c */
 bool rg_is_colocated(const struct rg_cluster *c, const struct rg_svc *s); /* with= and apart= may concern it */

@@ -38,6 +38,8 @@ static struct rg_verdict judge(const struct rg_cluster *c, const struct rg_svc *
 		say_fits(c, s, q, why);
 	else
 		rg_place_why_not(s, q, why);
+	if (!v.runs && rg_obstacle_at(s, nodeid, RG_ACTIVE_THERE))
+		clu_buf_printf(why, "; %s", rg_obstacle_at(s, nodeid, RG_ACTIVE_THERE)->why);
 	if (q && (v.runs || q->why != RG_UNHEALTHY) && rg_is_unhealthy(rg_node_find(c, nodeid)))
 		clu_buf_printf(why, "; the node %s", rg_why_not_text(RG_UNHEALTHY));
 	return v;

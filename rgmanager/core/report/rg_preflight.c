@@ -13,6 +13,7 @@
 #define INTERVAL_S 60u
 #define RECHECK_MS 10000u /* while something is missing */
 #define SETTLE_MS 1000u /* after an update, and while resources start or stop here */
+#define EVENT_MS 250u /* after an event of the kernel; events begin at most one check in SETTLE_MS */
 #define DEADLINE_MS 20000u
 #define MAX_FINDINGS 1024u /* of one node */
 
@@ -24,6 +25,11 @@ struct rg_preflight {
 	uint64_t version; /* of the cluster.conf that the schedule is for */
 	uint32_t interval_ms; /* 0: no checks */
 	uint64_t request, serves; /* the last request of the group; the one that the check under way began after */
+	struct {
+		uint64_t ms, version, round, stops;
+	} began; /* the last check */
+	bool urgent; /* somebody waits for it */
+	bool broken; /* the program gave no answer */
 	bool asking; /* this node's request has not come back */
 	Hawser__RgPreflight *own; /* the last result; NULL: none */
 	bool sent;
@@ -133,6 +139,30 @@ struct finding {
 	struct clu_buf why, remedy;
 };
 
+/* A service that was stopped during the check may have been what it saw. */
+static bool is_outdated(const struct rg *rg)
+{
+	const struct rg_preflight *p = rg->preflight;
+
+	for (unsigned i = 0; i < p->answered && p->began.stops != rg->stops; i++) {
+		const struct rg_requirement *q = &p->run.list[i];
+
+		if ((q->answer == RG_A_PORT_TAKEN || (q->answer == RG_A_ACTIVE && q->res_id)) && !rg_is_own_work(rg, q))
+			return true;
+	}
+	return p->began.version != rg->cluster.version;
+}
+
+/* COMPAT: version 7 would show what starts at boot as active. */
+static bool is_shown(const struct rg *rg, const struct rg_requirement *q)
+{
+	if (q->answer == RG_A_AT_BOOT)
+		return rg_has(&rg->cluster, RG_F_ANSWERS);
+	if (q->answer == RG_A_ACTIVE && !is_stray(rg, q))
+		return false;
+	return q->answer == RG_A_IN_USE || !rg_is_own_work(rg, q);
+}
+
 /* failure: why the program gave no answers; NULL: it did. */
 static void finish(struct rg *rg, const char *failure)
 {
@@ -142,6 +172,9 @@ static void finish(struct rg *rg, const char *failure)
 	Hawser__RgFinding **list = calloc(p->run.n + 1, sizeof(*list));
 	bool changed;
 
+	p->broken = failure != NULL;
+	if (!failure && rg_say_checked(rg, &p->run, p->began.round) && p->due_ms > rg->now_ms + RECHECK_MS)
+		schedule(rg, RECHECK_MS);
 	if (room && list && failure) {
 		hawser__rg_finding__init(&room->m);
 		room->m.why = (char *)failure;
@@ -152,7 +185,7 @@ static void finish(struct rg *rg, const char *failure)
 		struct rg_requirement *q = &p->run.list[i];
 		struct finding *f = &room[result.n_findings];
 
-		if (q->answer == RG_A_ACTIVE && !is_stray(rg, q))
+		if (!is_shown(rg, q))
 			continue;
 		if (!rg_requirement_fault(q, &f->why, &f->remedy) && !is_compared(q))
 			continue;
@@ -160,8 +193,9 @@ static void finish(struct rg *rg, const char *failure)
 		f->m.svc = q->svc;
 		f->m.why = (char *)clu_buf_text(&f->why);
 		f->m.remedy = (char *)clu_buf_text(&f->remedy);
-		/* A fault with a subject is a stray: it bars no start. */
-		f->m.file = is_compared(q) || q->answer == RG_A_ACTIVE ? q->subject : (char *)"";
+		/* A fault with a subject is a stray, or starts at boot: it bars no start on this node. */
+		f->m.at_boot = q->answer == RG_A_AT_BOOT;
+		f->m.file = is_compared(q) || f->m.at_boot || q->answer == RG_A_ACTIVE ? q->subject : (char *)"";
 		f->m.digest = q->digest;
 		list[result.n_findings++] = &f->m;
 	}
@@ -189,10 +223,16 @@ static void finish(struct rg *rg, const char *failure)
 static void ask_the_rest(struct rg *rg)
 {
 	struct rg_preflight *p = rg->preflight;
-	const char *argv[] = { rg->opt.preflight, NULL }, *env[] = { rg->opt.event_path, NULL };
+	const char *argv[] = { rg->opt.preflight, p->urgent ? RG_PREFLIGHT_URGENT : NULL, NULL };
+	const char *env[] = { rg->opt.event_path, NULL };
 	struct clu_run run = { .argv = argv, .env = env, .deadline_ms = DEADLINE_MS, .name = "preflight" };
 	struct clu_buf input = CLU_BUF_INIT;
 
+	if (p->answered == p->run.n && is_outdated(rg)) {
+		rg_requirements_free(&p->run);
+		p->due_ms = p->latest_ms = rg->now_ms;
+		return;
+	}
 	if (p->answered == p->run.n) {
 		finish(rg, NULL);
 		return;
@@ -215,7 +255,7 @@ static void take_answers(struct rg_preflight *p, const char *output)
 		size_t len = strcspn(output, "\n");
 
 		/* A library may have printed a warning in between. */
-		if (len == 1 || (len == 9 && *output == RG_A_PRESENT)) {
+		if (len == 1 || (len == 9 && (*output == RG_A_PRESENT || *output == RG_A_PORT_TAKEN))) {
 			struct rg_requirement *q = &p->run.list[p->answered++];
 
 			q->answer = (enum rg_answer)output[0];
@@ -239,6 +279,7 @@ bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e)
 	if (e->timed_out && p->answered < p->run.n)
 		p->run.list[p->answered++].answer = RG_A_HANGS;
 	if (!is_in_force(rg) || clu_wants_room(e->start_error)) {
+		p->broken = e->start_error != 0;
 		rg_requirements_free(&p->run);
 	} else if (p->answered > before) {
 		ask_the_rest(rg);
@@ -255,6 +296,13 @@ static struct rg_inst *newest_tree(const struct rg_svc *s)
 	return s->local->next ? s->local->next : s->local->tree;
 }
 
+static bool is_awaited(const struct rg *rg)
+{
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+
+	return me && me->answers && !rg->preflight->broken && (!me->checked || me->round < rg->cluster.round);
+}
+
 static void begin(struct rg *rg)
 {
 	const struct rg_cluster *c = &rg->cluster;
@@ -262,7 +310,12 @@ static void begin(struct rg *rg)
 	const char *key = clu_conf_keyfile(c->rm->conf, rg->opt.default_key);
 
 	p->answered = 0;
+	p->urgent = is_awaited(rg) || p->serves != p->request;
 	p->serves = p->request;
+	p->began.ms = rg->now_ms;
+	p->began.version = c->version;
+	p->began.round = c->round;
+	p->began.stops = rg->stops;
 	schedule(rg, p->interval_ms);
 	for (unsigned i = 0; i < c->n_svcs; i++)
 		rg_require_storage(&p->run, newest_tree(c->svcs[i]), rg->opt.libexec);
@@ -274,6 +327,10 @@ static void begin(struct rg *rg)
 
 		if (s->policy && newest_tree(s) && rg_may_inherit(c, s, rg->self))
 			rg_require_tree(&p->run, s->policy, newest_tree(s), rg->opt.libexec);
+		if (s->policy)
+			rg_require_idle(&p->run, s->policy, rg_may_inherit(c, s, rg->self));
+		if (s->local->rebuild)
+			schedule(rg, SETTLE_MS);
 		for (unsigned k = first; k < p->run.n; k++)
 			p->run.list[k].txn = s->txn;
 	}
@@ -338,12 +395,32 @@ static void send_result(struct rg *rg)
 
 void rg_preflight_view(struct rg *rg, bool send_again)
 {
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+
 	if (!rg->preflight)
 		return;
 	forget_absent(rg);
 	rg->preflight->asking = false;
 	if (send_again)
 		rg->preflight->sent = false;
+	/* The rounds begin anew when this node joins, and with a new protocol version. */
+	if (!me || !me->answers)
+		rg->preflight->began.round = 0;
+}
+
+void rg_preflight_soon(struct rg *rg)
+{
+	struct rg_preflight *p = rg->preflight;
+	uint64_t due_ms = rg->now_ms + EVENT_MS;
+
+	if (!p)
+		return;
+	if (due_ms < p->began.ms + SETTLE_MS)
+		due_ms = p->began.ms + SETTLE_MS;
+	if (due_ms < p->due_ms)
+		p->due_ms = due_ms;
+	if (due_ms + SETTLE_MS < p->latest_ms)
+		p->latest_ms = due_ms + SETTLE_MS;
 }
 
 void rg_preflight_act(struct rg *rg)
@@ -354,19 +431,21 @@ void rg_preflight_act(struct rg *rg)
 		p = rg->preflight = calloc(1, sizeof(*p));
 		rg->error = p ? rg->error : -ENOMEM;
 	}
+	if (p)
+		follow_conf(rg);
+	rg_say_answers(rg, is_in_force(rg) && !p->broken);
 	if (!p)
 		return;
 	if (!rg->cluster.maintenance)
 		p->maintenance_us = 0;
 	else if (!p->maintenance_us)
 		p->maintenance_us = rg->wall_us;
-	follow_conf(rg);
 	if (!is_in_force(rg)) {
 		p->sent = false;
 		return;
 	}
-	if (!p->child && rg->now_ms >= p->due_ms) {
-		if (rg->now_ms < p->latest_ms && is_busy(rg))
+	if (!p->child && !rg->answers_under_way && (rg->now_ms >= p->due_ms || is_awaited(rg))) {
+		if (!is_awaited(rg) && rg->now_ms < p->latest_ms && is_busy(rg))
 			p->due_ms = rg->now_ms + SETTLE_MS;
 		else
 			begin(rg);
@@ -377,7 +456,7 @@ void rg_preflight_act(struct rg *rg)
 
 uint64_t rg_preflight_deadline(const struct rg *rg)
 {
-	return is_in_force(rg) && !rg->preflight->child ? rg->preflight->due_ms : CLU_NEVER;
+	return is_in_force(rg) && !rg->preflight->child && !rg->answers_under_way ? rg->preflight->due_ms : CLU_NEVER;
 }
 
 /* ---- the results of all ---- */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The preflight check: each node checks that it has what its services need, and sends the result to all. The results are
- * advice for people. They are no part of the replicated state, so placement cannot see them, and no start waits for them.
+ * The preflight check: each node checks that it has what its services need, and sends the result to all. The findings here
+ * are for people. rg_answers_report.c makes the replicated answers from the same check.
  */
 #ifndef RG_PREFLIGHT_H
 #define RG_PREFLIGHT_H
@@ -13,6 +13,7 @@ void rg_preflight_act(struct rg *rg); /* at the end of each step */
 uint64_t rg_preflight_deadline(const struct rg *rg);
 bool rg_preflight_ended(struct rg *rg, const struct clu_child_end *e); /* false: it was another program */
 void rg_preflight_received(struct rg *rg, uint32_t from, const Hawser__RgMessage *m);
+void rg_preflight_soon(struct rg *rg); /* something has changed on this node */
 void rg_preflight_free(struct rg *rg);
 
 void rg_preflight_ask_all(struct rg *rg); /* every member checks now */

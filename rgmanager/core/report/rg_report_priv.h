@@ -4,6 +4,7 @@
 #define RG_REPORT_PRIV_H
 
 #include "rg_report.h"
+#include "rg_require.h"
 
 struct rg_slow_word {
 	Hawser__RgSlow m, *p; /* p: &m */
@@ -13,6 +14,12 @@ struct rg_resources_word {
 	Hawser__RgResourceStates items[RG_MAX_TOLD_TREES], *list[RG_MAX_TOLD_TREES];
 	uint8_t states[RG_MAX_TOLD_TREES][RG_MAX_TOLD_RESOURCES];
 };
+
+/* rg_answers_report.c */
+void rg_say_answers(struct rg *rg, bool checks); /* checks: this node makes preflight checks */
+bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q); /* a service here explains the answer */
+/* all: of a check for the cluster.conf in force, which began after the round. true: it has found an obstacle. */
+bool rg_say_checked(struct rg *rg, const struct rg_requirements *all, uint64_t round);
 
 /* rg_decision_file.c */
 void rg_decisions_say(const struct rg *rg, Hawser__RgMessage *m);

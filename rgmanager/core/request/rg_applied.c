@@ -82,7 +82,7 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 		return;
 	}
 	/* A check that runs holds the change back. */
-	if (!frozen && !claim && s->local->op.kind && s->local->change) {
+	if (!frozen && !claim && (s->local->op.kind || s->planned) && s->local->change) {
 		raise_to(r, CHECKING);
 		return;
 	}
@@ -96,6 +96,8 @@ static void report_kept(struct rg *rg, const struct rg_svc *s, struct report *r)
 	} else if (claim) {
 		clu_buf_str(&r->text, "it waits for ");
 		rg_claim_text(&rg->cluster, claim, &r->text);
+	} else if (rg_start_blocker(rg, s)) {
+		clu_buf_str(&r->text, rg_start_blocker(rg, s)->why);
 	} else if (s->local->refusal.len || *s->local->lack) {
 		clu_buf_str(&r->text, s->local->refusal.len ? s->local->refusal.data : s->local->lack);
 	} else {
@@ -205,9 +207,16 @@ static bool has_moved_since_update(const struct rg *rg, const struct rg_svc *s)
 static void add_service(const struct rg *rg, const struct rg_svc *s, bool under_way, struct report *r)
 {
 	bool moves = (rg_state_active(s->state) && s->state != RG_STARTED) || s->state == RG_RECOVERING || s->moving ||
-		     s->init_wait.n || s->search_wait.n;
+		     s->init_wait.n || s->search_wait.n || s->round;
 	bool is_down = s->state == RG_FAILED || rg_failed_everywhere(s) || (s->state == RG_DISABLED && s->n_start_failures);
+	const struct rg_obstacle *blocker = s->state == RG_STARTED ? NULL : rg_start_blocker(rg, s);
 
+	if (blocker) {
+		if (has_room(r))
+			clu_buf_printf(&r->text, "%s cannot start: %s reports that %s\n", s->name,
+				rg_node_name(rg, blocker->nodeid), blocker->why);
+		return;
+	}
 	if (moves)
 		raise_to(r, APPLYING);
 	if (!moves && s->state == RG_STOPPED && s->armed && s->policy && s->n_lacks &&

@@ -27,6 +27,10 @@ static struct rg_svc *copy_service(struct rg *c, const struct rg_svc *s)
 		*n->sync = *s->sync;
 	n->start_failures = NULL;
 	n->n_start_failures = 0;
+	n->obstacles = NULL;
+	n->n_obstacles = 0;
+	for (unsigned i = 0; i < s->n_obstacles && !c->error; i++)
+		c->error = rg_obstacle_set(n, &s->obstacles[i]);
 	n->lacks = s->n_lacks ? calloc(s->n_lacks, sizeof(*s->lacks)) : NULL;
 	if ((s->n_lacks && !n->lacks) || (s->sync && !n->sync)) {
 		n->n_lacks = 0;
@@ -150,6 +154,23 @@ static void forget_others(const struct rg *rg, struct rg *c, const char *svc)
 	}
 }
 
+/* Names the first service that the command leaves on a drained node, because it would fail elsewhere. */
+static bool stays_on_drained(const struct rg *rg, const struct rg *c, struct clu_buf *ret)
+{
+	for (unsigned i = 0; i < c->cluster.n_svcs; i++) {
+		const struct rg_svc *s = c->cluster.svcs[i];
+		bool drains = rg_is_drained(&c->cluster, s->owner) && !rg_is_drained(&rg->cluster, s->owner);
+		uint32_t node = drains ? rg_only_failing_node(&c->cluster, s) : 0;
+
+		if (!node)
+			continue;
+		clu_buf_printf(ret, "%s would fail to start on %s: %s; so it stays on %s", s->name, rg_node_name(rg, node),
+			rg_move_obstacle(s, node)->why, rg_node_name(rg, s->owner));
+		return !ret->error;
+	}
+	return false;
+}
+
 static void reply(struct rg *rg, struct rg *c, uint64_t client, const char *svc)
 {
 	Hawser__RgAnswer a = HAWSER__RG_ANSWER__INIT;
@@ -166,6 +187,8 @@ static void reply(struct rg *rg, struct rg *c, uint64_t client, const char *svc)
 		a.why = (char *)"it would not come to an end at present";
 		if (s && rg_svc_waits(c, s, &wait, &remedy) && !wait.error)
 			a.why = wait.data;
+	} else if (stays_on_drained(rg, c, &wait)) {
+		a.why = wait.data;
 	}
 	rg_history_reply(rg, c, NULL, client, &a);
 	clu_buf_free(&wait);

@@ -39,7 +39,10 @@ void rg_losses_free(struct rg *rg)
 static const char *start_fault(const struct rg *rg, const struct rg_svc *was, uint32_t nodeid)
 {
 	const char *fault = rg_preflight_fault(rg, was->name, nodeid);
+	const struct rg_obstacle *o = rg_worst_obstacle(was, nodeid);
 
+	if (!fault && o && o->ability == RG_UNABLE)
+		return o->why;
 	return fault ? fault : rg_refusal(was);
 }
 
@@ -93,6 +96,10 @@ static bool describe(const struct rg *rg, struct rg *c, const struct rg_svc *was
 	f->m.svc = (char *)was->name;
 	f->m.from = from;
 	f->m.to = to;
+	for (unsigned i = 0; to && i < s->n_obstacles && !f->why.len; i++)
+		if (s->obstacles[i].ability == RG_UNABLE && s->obstacles[i].nodeid != to)
+			clu_buf_printf(&f->why, "its start would fail on %s: %s", rg_node_name(rg, s->obstacles[i].nodeid),
+				s->obstacles[i].why);
 	if (!to && !f->why.len) {
 		f->m.expected = s->flags & RG_FLAG_FROZEN || rg_ends_with_node(&rg->cluster, was, lost) ||
 				(!s->sync && (!rg_depend_met(&c->cluster, s) || rg_next_needed_on(&rg->cluster, was, from, &at)));

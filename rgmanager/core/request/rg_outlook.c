@@ -23,6 +23,7 @@ static Hawser__RgFinding *add(struct findings *all, const Hawser__RgFinding *f, 
 	o->why = f->why;
 	o->remedy = f->remedy;
 	o->file = f->file;
+	o->at_boot = f->at_boot;
 	o->nodeid = nodeid;
 	return all->list[all->n++] = o;
 }
@@ -88,6 +89,19 @@ static void add_missing_agents(const struct rg *rg, const struct rg_svc *s, stru
 	}
 }
 
+static void add_tracked(const struct rg_svc *s, struct findings *all)
+{
+	for (unsigned i = 0; i < s->n_obstacles && all->n < MAX_FINDINGS; i++) {
+		Hawser__RgFinding f = HAWSER__RG_FINDING__INIT;
+
+		f.svc = (char *)s->name;
+		f.why = s->obstacles[i].why;
+		f.remedy = (char *)"repair what the service tracks";
+		if (s->obstacles[i].kind == RG_TRACKED && s->obstacles[i].ability != RG_ABLE && !s->gone)
+			add(all, &f, s->obstacles[i].nodeid);
+	}
+}
+
 static bool has_tie_breaker(const struct rg_rm *rm)
 {
 	const struct clu_node *root = clu_conf_root(rm->conf);
@@ -130,6 +144,7 @@ void rg_outlook(struct rg *rg, uint64_t client)
 	}
 	for (unsigned i = 0; i < c->n_svcs; i++) {
 		add_missing_agents(rg, c->svcs[i], all);
+		add_tracked(c->svcs[i], all);
 		if (c->svcs[i]->state == RG_DISABLED && c->svcs[i]->local->uptime.failed && !*c->svcs[i]->decision.disabled.who)
 			o.given_up[o.n_given_up++] = c->svcs[i]->name;
 	}

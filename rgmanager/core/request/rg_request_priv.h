@@ -41,5 +41,6 @@ const char *rg_missing_part(const struct rg *rg, const struct rg_svc *s); /* of 
 
 /* rg_why.c */
 void rg_why(struct rg *rg, uint64_t client, const char *svc);
+const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_svc *s); /* only an operator ends it; or NULL */
 
 #endif

@@ -151,6 +151,46 @@ static void remedy_of_claim(const struct rg *rg, const struct rg_claim *awaited,
 		clu_buf_printf(remedy, "clusvcadm %s %s", o->flags & RG_FLAG_FROZEN ? "-U" : "-d", o->name);
 }
 
+const struct rg_obstacle *rg_start_blocker(const struct rg *rg, const struct rg_svc *s)
+{
+	if (!s->n_obstacles || !s->policy)
+		return NULL;
+	for (unsigned i = 0; i < s->init_wait.n; i++)
+		if (rg_obstacle_at(s, s->init_wait.id[i], RG_DATA_IN_USE))
+			return rg_obstacle_at(s, s->init_wait.id[i], RG_DATA_IN_USE);
+	if (s->planned)
+		return NULL;
+	if (s->state == RG_STARTING || (s->state == RG_STARTED && s->owner == rg->self && rg_change_awaits_answers(rg, s)))
+		return rg_active_elsewhere(s, s->owner);
+	return starts_by_itself(s) ? rg_active_elsewhere(s, rg_next_node(&rg->cluster, s)) : NULL;
+}
+
+static bool waits_for_operator(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
+{
+	const struct rg_obstacle *o = rg_any_lost(&rg->cluster) ? NULL : rg_start_blocker(rg, s);
+
+	if (!o)
+		return false;
+	clu_buf_printf(wait, "an operator on %s: %s", rg_node_name(rg, o->nodeid), o->why);
+	if (o->kind == RG_ACTIVE_THERE)
+		clu_buf_printf(remedy, "on %s, unmount or remove it; findmnt and ip address show it",
+			rg_node_name(rg, o->nodeid));
+	else
+		clu_buf_printf(remedy, "disable %s, stop that process on %s, copy its data if needed, then enable it",
+			s->name, rg_node_name(rg, o->nodeid));
+	return true;
+}
+
+static void remedy_of_drain(const struct rg *rg, const struct rg_svc *s, struct clu_buf *remedy)
+{
+	uint32_t node = rg_only_failing_node(&rg->cluster, s);
+
+	if (node && rg_move_obstacle(s, node)->kind == RG_START_HAS_FAILED)
+		clu_buf_printf(remedy, "remove the cause, then clusvcadm -r %s -m %s", s->name, rg_node_name(rg, node));
+	else
+		clu_buf_printf(remedy, "clusvcadm --undrain %s", rg_node_name(rg, s->owner));
+}
+
 static bool waits_to_change(const struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, struct clu_buf *remedy)
 {
 	bool has_owner = s->state == RG_STARTED || s->state == RG_STARTING;
@@ -206,12 +246,12 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 	}
 	if (s->state == RG_STARTED && rg_drain_holds(&rg->cluster, s, &why_not)) {
 		clu_buf_printf(wait, "a node to move to, since %s is drained (%s)", rg_node_name(rg, s->owner), clu_buf_text(&why_not));
-		clu_buf_printf(remedy, "clusvcadm --undrain %s", rg_node_name(rg, s->owner));
+		remedy_of_drain(rg, s, remedy);
 		clu_buf_free(&why_not);
 		return true;
 	}
 	clu_buf_free(&why_not);
-	if (waits_for_search(rg, s, wait))
+	if (waits_for_search(rg, s, wait) || waits_for_operator(rg, s, wait, remedy))
 		return true;
 	if (rg_slow_text(rg, s, wait)) {
 		if (s->state == RG_STARTING)
@@ -264,6 +304,9 @@ bool rg_svc_waits(struct rg *rg, const struct rg_svc *s, struct clu_buf *wait, s
 		clu_buf_printf(wait, "the end of a pause of %u s, since it has failed %u times in a row", rg_pause_ms(s) / 1000,
 			s->failures);
 		clu_buf_printf(remedy, "clusvcadm -e %s", s->name);
+	} else if (rg_round_laggard(&rg->cluster, s->round)) {
+		clu_buf_printf(wait, "the preflight check of %s",
+			rg_node_name(rg, rg_round_laggard(&rg->cluster, s->round)->nodeid));
 	} else if (s->init_wait.n) {
 		clu_buf_printf(wait, "%s to stop it once", rg_node_name(rg, s->init_wait.id[0]));
 	} else {

@@ -75,6 +75,9 @@ struct rg_node {
 	bool drained; /* no service is to run there (rg_drain.c) */
 	uint32_t failing; /* a bit for each probe that it fails (rg_probe.h) */
 	uint32_t wavering; /* a bit for each probe whose last result contradicts that verdict, or whose first is due */
+	bool answers; /* it makes preflight checks, so planned starts wait for it (rg_answers.c) */
+	bool checked; /* its answers are for the cluster.conf in force ... */
+	uint64_t round; /* ... and from a check that began after this round */
 	bool surveyed; /* it has answered the present survey */
 	bool known_off; /* in maintenance mode: it was fenced, and has not joined since */
 	unsigned active, exclusive; /* services that are active there (rg_recount) */
@@ -150,6 +153,11 @@ struct rg_svc {
 	bool noted; /* known from disks only */
 	struct rg_lack *lacks; /* nodes that cannot run it */
 	unsigned n_lacks;
+	struct rg_obstacle *obstacles; /* rg_answer.h */
+	unsigned n_obstacles;
+	bool planned; /* nothing of it starts before all members have answered anew */
+	uint64_t round; /* of answers that it waits for; 0: none */
+	bool keeps_node; /* it may start on last_owner although a node is lost (rg_in_place.c) */
 	bool ran_complete; /* it has run with all its resources, and never starts with fewer */
 	uint32_t failures; /* checks that have failed with no stable run in between (rg_pause.c) */
 	bool paused; /* RECOVERING: its start waits for the end of a pause */
@@ -188,6 +196,7 @@ struct rg_cluster {
 	bool locked, go;
 	uint32_t required_version; /* of the protocol: rm is read for it, and older members cannot follow; 0: any */
 	uint64_t searches; /* number of the last one */
+	uint64_t round; /* the last one for which answers were asked */
 	enum rg_maintenance maintenance;
 	uint64_t survey; /* number of the last one */
 	uint32_t group_version; /* of the protocol; rules ask rg_has() */

@@ -112,6 +112,7 @@ int sim_history_run(const struct sim_plan *p, FILE *trace, struct sim_result *re
 	w->steady = p->no_luck;
 	w->pair_promise = p->pair_promise;
 	w->identities = p->identities;
+	w->preflight = p->preflight;
 	c = w->conf = parse_conf(w, p);
 	if (c) {
 		sim_quorum_setup(w);

@@ -234,6 +234,12 @@ static void read_identities(struct reader *r, struct sim_words *w)
 	r->plan->identities = true;
 }
 
+static void read_preflight(struct reader *r, struct sim_words *w)
+{
+	(void)w;
+	r->plan->preflight = true;
+}
+
 static void read_pair_promise(struct reader *r, struct sim_words *w)
 {
 	(void)w;
@@ -269,6 +275,7 @@ static void read_line(struct reader *r, char *line)
 		{ "seed", false, read_seed },
 		{ "no-luck", false, read_no_luck },
 		{ "identities", false, read_identities },
+		{ "preflight", false, read_preflight },
 		{ "pair-promise", false, read_pair_promise },
 		{ "cmand", false, read_cmand },
 		{ "dlm", false, read_dlm },
@@ -303,7 +310,8 @@ static void read_line(struct reader *r, char *line)
 			complain(r, "there is more than %s takes: \"%s\"", word, w.w[w.at]);
 		return;
 	}
-	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, identities, cmand, dlm, gnbd, "
+	complain(r, "\"%s\" begins no line of a script: write one of nodes, seed, no-luck, identities, preflight, "
+		"cmand, dlm, gnbd, "
 		"pair-promise, off, conf, at, expect, until, calm", word);
 }
 
@@ -417,6 +425,8 @@ void sim_script_write(const struct sim_plan *p, const char *comment, struct clu_
 	clu_buf_printf(ret, "seed %" PRIu64 "\nnodes %u\n", p->seed, p->n_nodes);
 	if (p->no_luck)
 		clu_buf_str(ret, "no-luck\n");
+	if (p->preflight)
+		clu_buf_str(ret, "preflight\n");
 	if (p->identities)
 		clu_buf_str(ret, "identities\n");
 	if (p->pair_promise)

@@ -342,6 +342,36 @@ static void drop_updates(struct sim_plan *p)
 			sim_plan_remove(p, i, 1);
 }
 
+/* An operator disables a service, starts its disk or address on some node, and enables the service too early. */
+static void draw_by_hand(struct draw *d, struct sim_plan *p, const struct clu_buf *conf, uint64_t at_us)
+{
+	struct sim_fault command = { .at_us = at_us, .node = 1 + (unsigned)sim_dice_below(&d->dice, d->n_nodes) };
+	struct sim_fault work = { .kind = (unsigned)sim_fault_kind_find("by-hand"), .at_us = at_us + 3000 * MS };
+	const char *type = sim_dice_chance(&d->dice, 500) ? "fs" : "ip";
+	char name[SIM_RESOURCE_NAME_MAX];
+	const xmlNode *x;
+	xmlChar *value;
+
+	d->doc = sim_edit_open(conf->data, conf->len);
+	x = some_element(d, type);
+	value = x ? xmlGetProp(x, (const xmlChar *)sim_identity_attr(type)) : NULL;
+	while (x && !xmlStrEqual(x->name, (const xmlChar *)"service"))
+		x = x->parent;
+	if (x && value) {
+		sim_identity_name(type, (const char *)value, name);
+		snprintf(work.text, sizeof(work.text), "%.63s", name);
+		snprintf(command.text, sizeof(command.text), "%.63s", sim_edit_key(x));
+		work.node = 1 + (unsigned)sim_dice_below(&d->dice, d->n_nodes);
+		work.num[0] = (1000 + sim_dice_below(&d->dice, 30000)) * MS;
+		add_command(p, command, "disable");
+		sim_plan_add(p, &work);
+		command.at_us = work.at_us + sim_dice_below(&d->dice, 500) * MS;
+		add_command(p, command, "enable");
+	}
+	xmlFree(value);
+	xmlFreeDoc(d->doc);
+}
+
 void sim_edit_draw(struct sim_plan *p, uint64_t seed)
 {
 	struct draw d = { .n_nodes = p->n_nodes };
@@ -359,6 +389,8 @@ void sim_edit_draw(struct sim_plan *p, uint64_t seed)
 		at_us += sim_dice_below(&d.dice, sim_dice_chance(&d.dice, 300) ? 600 : 20000) * MS;
 		if (sim_dice_chance(&d.dice, 150))
 			draw_trouble(&d, p, &conf, at_us);
+		if (p->preflight && sim_dice_chance(&d.dice, 400))
+			draw_by_hand(&d, p, &conf, at_us);
 		f.at_us = at_us + sim_dice_below(&d.dice, 50) * MS;
 		f.node = 1 + (unsigned)sim_dice_below(&d.dice, d.n_nodes);
 		do
@@ -424,6 +456,8 @@ void sim_edit_draw_quiet(struct sim_plan *p, uint64_t seed)
 
 		if (sim_dice_chance(&d.dice, 150))
 			draw_command(&d, p, &conf, at_us += QUIET_PAUSE_MS * MS);
+		if (p->preflight && sim_dice_chance(&d.dice, 200))
+			draw_by_hand(&d, p, &conf, at_us += QUIET_PAUSE_MS * MS);
 		f.at_us = at_us += QUIET_PAUSE_MS * MS;
 		f.node = 1 + (unsigned)sim_dice_below(&d.dice, d.n_nodes);
 		do

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "sim_by_hand.h"
 #include "sim_clients.h"
 #include "sim_deaf.h"
 #include "sim_fault_text.h"
@@ -277,6 +278,8 @@ const struct sim_fault_kind sim_fault_kinds[] = {
 	/* Drawn for the histories with edits. */
 	{ .name = "edit", .args = { SIM_ARG_ON, SIM_ARG_EDITS }, .run = sim_run_edit },
 	{ .name = "resource-busy", .args = { SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_resource_busy },
+	{ .name = "by-hand", .args = { SIM_ARG_NODE, SIM_ARG_WORD, SIM_ARG_SECONDS }, .run = sim_run_by_hand,
+		.calm = sim_by_hand_end },
 	/* Drawn for the histories of a pair. */
 	{ .name = "unplug", .args = { SIM_ARG_NODE, SIM_ARG_SECONDS }, .run = sim_run_unplug },
 	/* Drawn for the histories of two rooms. */

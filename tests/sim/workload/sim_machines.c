@@ -2,6 +2,7 @@
 #include "sim_machines.h"
 
 #include "sim_agents.h"
+#include "sim_by_hand.h"
 #include "sim_conf.h"
 #include "sim_disk.h"
 #include "sim_power.h"
@@ -134,4 +135,9 @@ bool sim_run_resource_dies(struct sim_world *w, const struct sim_fault *f)
 bool sim_run_resource_busy(struct sim_world *w, const struct sim_fault *f)
 {
 	return sim_resource_is_kept_busy(w, f->text, f->num[0]);
+}
+
+bool sim_run_by_hand(struct sim_world *w, const struct sim_fault *f)
+{
+	return sim_by_hand_begin(w, f->node, f->text, f->num[0]);
 }

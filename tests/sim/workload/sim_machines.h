@@ -28,6 +28,7 @@ void sim_calm_agents(struct sim_world *w);
 void sim_draw_resource(struct sim_draw *d, struct sim_fault *f);
 bool sim_run_resource_dies(struct sim_world *w, const struct sim_fault *f);
 /* num[0]: for how long */
+bool sim_run_by_hand(struct sim_world *w, const struct sim_fault *f);
 bool sim_run_resource_busy(struct sim_world *w, const struct sim_fault *f);
 
 #endif

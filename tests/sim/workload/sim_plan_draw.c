@@ -22,7 +22,7 @@ void sim_plan_draw(struct sim_plan *ret, uint64_t seed, unsigned n_nodes, unsign
 	struct sim_draw d = { .config_version = 1 };
 	uint64_t at_us;
 
-	*ret = (struct sim_plan){ .seed = seed };
+	*ret = (struct sim_plan){ .seed = seed, .preflight = (with & SIM_WITH_BY_HAND) != 0 };
 	if (with & SIM_WITH_ROOMS) {
 		sim_room_faults_draw(ret, seed);
 		return;

@@ -460,14 +460,21 @@ static void a_follower_of_two_names_the_move_that_joins_them(void **state)
 
 static void a_shared_script_is_claimed_for_its_node(void **state)
 {
-	struct world *w = running(CONF("1", ON_1(APP)), RG_PROTO_MAX);
+	const char *next = CONF("2",
+		ON_1("") ON_2("<script name='b' file='/app'/>") NAMED("c", "<script name='c' file='/app'/>"));
 
-	assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
-	w_config(w, CONF("2", ON_1("") ON_2("<script name='b' file='/app'/>") NAMED("c", "<script name='c' file='/app'/>")));
-	assert_false(w_active(w, 1, "script:c"));
-	assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
-	assert_order(w, "n1 stop script:app", "n1 start script:c");
-	w_free(w);
+	for (uint32_t proto = RG_PROTO_MIN; proto <= RG_PROTO_MAX; proto++) {
+		struct world *w = running(CONF("1", ON_1(APP)), proto);
+
+		assert_int_equal(ask(w, "freeze", A), RG_ESUCCESS);
+		w_config(w, next);
+		assert_false(w_active(w, 1, "script:c"));
+		assert_int_equal(w_active(w, 2, "script:c"), proto > 7);
+		assert_int_equal(ask(w, "unfreeze", A), RG_ESUCCESS);
+		if (proto == 7)
+			assert_order(w, "n1 stop script:app", "n1 start script:c");
+		w_free(w);
+	}
 }
 
 static void a_new_group_does_not_trust_a_state_file_of_other_resources(void **state)

@@ -8,9 +8,11 @@
 
 #include <cmocka.h>
 
+#include "rg_device.h"
 #include "rg_preflight.h"
 #include "rg_world.h"
 
+#define DB "service:db"
 #define WITH_DISK(attrs) "<service name='db' domain='d' " attrs "><fs name='f' mountpoint='/srv' device='/dev/sdb'/></service>"
 
 static void enable(struct world *w, unsigned node)
@@ -29,10 +31,19 @@ static void end(struct world *w, unsigned node, struct clu_child_end how)
 	w_run(w);
 }
 
+static const char *fault_of(char question)
+{
+	if (question == 'A' || question == 'D')
+		return "a\n";
+	if (question == 'F')
+		return "b\n";
+	return question == 'v' ? "u\n" : "m\n";
+}
+
 /* missing: the line of the question that fails; NULL: none does. */
 static void answer(struct world *w, unsigned node, const char *missing)
 {
-	const char *fault = missing && *missing == 'A' ? "a\n" : "m\n";
+	const char *fault = missing ? fault_of(*missing) : NULL;
 	struct clu_buf out = CLU_BUF_INIT;
 
 	for (const char *line = w->preflight[node].input; *line; line += strcspn(line, "\n") + 1)
@@ -54,6 +65,21 @@ static struct world *checked(const char *conf, const char *missing_on_n2)
 		if (w->preflight[n].id)
 			answer(w, n, n == 2 ? missing_on_n2 : NULL);
 	return w;
+}
+
+/* Ends the checks that run, and those that follow from them. */
+static void answer_all(struct world *w, const char *missing_on_n2)
+{
+	for (unsigned round = 0; round < 4; round++)
+		for (unsigned n = 1; n <= 3; n++)
+			if (w->alive[n] && w->preflight[n].id)
+				answer(w, n, n == 2 ? missing_on_n2 : NULL);
+}
+
+static void check_again(struct world *w, const char *missing_on_n2)
+{
+	w_time(w, 60000);
+	answer_all(w, missing_on_n2);
 }
 
 static const Hawser__RgOutlook *outlook(struct world *w, unsigned node)
@@ -97,6 +123,7 @@ static void a_wrong_verdict_bars_no_failover(void **state)
 
 	w_time(w, 10000);
 	assert_true(w->preflight[2].id);
+	w_fail(w, "3 start script:web");
 	w_crash(w, 1);
 	assert_null(request(w, "loss", 2, false));
 	w_fenced(w, 1, "agent");
@@ -182,8 +209,7 @@ static void an_update_and_a_request_each_begin_a_check(void **state)
 	assert_non_null(strstr(w->preflight[2].input, "m\t/srv\n"));
 	assert_non_null(strstr(w->preflight[2].input, "d\t/dev/sdb\n"));
 	assert_non_null(strstr(w->preflight[2].input, "v\t/srv\n"));
-	for (unsigned n = 1; n <= 3; n++)
-		answer(w, n, NULL);
+	answer_all(w, NULL);
 	assert_false(request(w, "preflight", 0, false)->outlook->pending);
 	assert_true(request(w, "preflight", 0, true)->outlook->pending);
 	w_run(w);
@@ -239,6 +265,163 @@ static void a_newcomer_gets_the_results_and_the_age_of_maintenance(void **state)
 	w_free(w);
 }
 
+static void a_start_waits_for_fresh_answers_and_for_a_disk_that_is_mounted_by_hand(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("autostart='0'") TAIL, NULL);
+	uint64_t op;
+
+	/* These checks begin before the mount, and do not count. */
+	w_time(w, 60000);
+	op = w_op(w, 1, "enable", DB, 1);
+	for (unsigned n = 1; n <= 3; n++)
+		answer(w, n, NULL);
+	w_expect(w, DB, RG_STOPPED, 0);
+	answer_all(w, "D");
+	assert_int_equal(w_result(w, op), RG_EAGAIN);
+	assert_non_null(strstr(w_told(w, 3, DB)->wait, "/dev/sdb is mounted on n2"));
+	assert_non_null(strstr(w_told(w, 3, DB)->remedy, "on n2, unmount"));
+	check_again(w, NULL);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void an_added_disk_waits_until_the_node_that_has_it_is_fenced(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS "<service name='db' domain='d'/>" TAIL, NULL);
+
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, "D");
+	w_crash(w, 2);
+	assert_false(w_active(w, 1, "fs:f"));
+	w_fenced(w, 2, "agent");
+	assert_true(w_active(w, 1, "fs:f"));
+	w_free(w);
+}
+
+static void a_failover_knows_of_a_mount_from_the_kernels_event(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, NULL);
+
+	w_step(w, 3, &(struct clu_event){ .type = CLU_EV_DEVICE, .u.device = { .what = RG_DEVICE_CHANGED } });
+	w_time(w, 1000);
+	answer(w, 3, "D");
+	w->force = true;
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", DB, 2)), RG_ERELO);
+	w_crash(w, 1);
+	w_fenced(w, 1, "agent");
+	w_expect(w, DB, RG_STARTED, 3);
+	w_free(w);
+}
+
+static void a_working_service_is_not_stopped_for_a_node_that_would_fail(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	w_log_reset(w);
+	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
+	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 1)), RG_ESUCCESS);
+	answer_all(w, "x\t/w");
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 0)), RG_ERELO);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	assert_false(w_logged(w, " stop "));
+	assert_non_null(strstr(w_told(w, 3, WEB)->wait, "/w is missing"));
+	w->force = true;
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void a_failed_start_counts_until_one_succeeds_there(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	assert_int_equal(w_result(w, w_op(w, 1, "drain", "", 3)), RG_ESUCCESS);
+	w_fail(w, "2 start script:web");
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 0);
+	w_unfail(w);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	assert_int_equal(w_svc(w, 3, WEB)->n_obstacles, 0);
+	w_free(w);
+}
+
+static void a_service_that_is_down_is_tried_again_when_the_answer_changes(void **state)
+{
+	struct world *w = checked(ONE("domain='only2'"), "x\t/w");
+
+	w_fail(w, "2 start script:web");
+	assert_int_equal(w_result(w, w_op(w, 1, "restart", WEB, 0)), RG_EFAIL);
+	w_unfail(w);
+	check_again(w, "x\t/w");
+	w_expect(w, WEB, RG_STOPPED, 0);
+	check_again(w, NULL);
+	w_expect(w, WEB, RG_STARTED, 2);
+	w_free(w);
+}
+
+static void a_new_service_ends_no_server_that_has_data_below_its_mount_point(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	w_config(w, HEAD("2") DOMAINS WITH_DISK("") TAIL);
+	answer_all(w, "v");
+	assert_false(w_logged(w, "n2 stop service:db"));
+	w_expect(w, DB, RG_STOPPED, 0);
+	assert_non_null(strstr(w_told(w, 3, DB)->wait, "holds the data of a running process"));
+	check_again(w, NULL);
+	w_expect(w, DB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void a_mount_at_boot_is_reported_and_bars_no_start(void **state)
+{
+	struct world *w = checked(HEAD("1") DOMAINS WITH_DISK("") TAIL, "F");
+
+	assert_true(outlook(w, 1)->findings[0]->at_boot);
+	assert_int_equal(request(w, "loss", 1, false)->fates[0]->to, 2);
+	w_free(w);
+}
+
+static void track(struct world *w, unsigned node, enum rg_ability ability)
+{
+	rg_set_tracked(w->core[node], w_svc(w, node, WEB), ability, 0, "haproxy does not run");
+	w_step(w, node, &(struct clu_event){ .type = CLU_EV_TIMER });
+	w_run(w);
+	answer_all(w, NULL);
+}
+
+static void a_service_leaves_only_for_an_abler_node(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), NULL);
+
+	for (unsigned n = 3; n; n--)
+		track(w, n, RG_UNABLE);
+	w_expect(w, WEB, RG_STARTED, 1);
+	track(w, 3, RG_IMPAIRED);
+	w_expect(w, WEB, RG_STARTED, 3);
+	track(w, 3, RG_ABLE);
+	track(w, 1, RG_ABLE);
+	w_expect(w, WEB, RG_STARTED, 1);
+	w_free(w);
+}
+
+static void beside_the_last_release_the_answers_are_advice(void **state)
+{
+	struct world *w = checked(ONE("domain='d'"), "x\t/w");
+
+	w_ends(w, 3);
+	w->proto = RG_PROTO_MIN;
+	w_up(w, 3);
+	check_again(w, "x\t/w");
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ESUCCESS);
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 1)), RG_ESUCCESS);
+	w->proto = RG_PROTO_MAX;
+	w_ends(w, 3);
+	answer_all(w, "x\t/w");
+	assert_int_equal(w_result(w, w_op(w, 1, "relocate", WEB, 2)), RG_ERELO);
+	w_free(w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -253,6 +436,16 @@ int main(void)
 		cmocka_unit_test(a_device_that_another_resource_may_provide_is_not_required),
 		cmocka_unit_test(a_question_that_hangs_is_named_and_the_rest_is_asked),
 		cmocka_unit_test(a_newcomer_gets_the_results_and_the_age_of_maintenance),
+		cmocka_unit_test(a_start_waits_for_fresh_answers_and_for_a_disk_that_is_mounted_by_hand),
+		cmocka_unit_test(an_added_disk_waits_until_the_node_that_has_it_is_fenced),
+		cmocka_unit_test(a_failover_knows_of_a_mount_from_the_kernels_event),
+		cmocka_unit_test(a_working_service_is_not_stopped_for_a_node_that_would_fail),
+		cmocka_unit_test(a_failed_start_counts_until_one_succeeds_there),
+		cmocka_unit_test(a_service_that_is_down_is_tried_again_when_the_answer_changes),
+		cmocka_unit_test(a_new_service_ends_no_server_that_has_data_below_its_mount_point),
+		cmocka_unit_test(a_mount_at_boot_is_reported_and_bars_no_start),
+		cmocka_unit_test(a_service_leaves_only_for_an_abler_node),
+		cmocka_unit_test(beside_the_last_release_the_answers_are_advice),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A node stops each service once before that may start anywhere. This stop spares what is not the cluster's. */
+#include <string.h>
+
+#include "rg_exec_priv.h"
+
+/* The preflight check reports its disks and addresses instead. A guest is the same guest on every node. */
+bool rg_is_outsider(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_cluster *c = &rg->cluster;
+
+	if (!s->policy || s->policy->has_guest || !rg_domain_forbids(c->rm, s->policy, rg->self))
+		return false;
+	if (rg->opt.after_earlier_release || rg_ids_has(&s->left_at, rg->self) ||
+		(s->owner == rg->self && s->state == RG_STARTED))
+		return false;
+	return rg->opt.preflight && rg_has(c, RG_F_ANSWERS);
+}
+
+/* The stop would end that server, and the mount would then hide what it has written since its data were copied. */
+bool rg_first_stop_waits(const struct rg *rg, const struct rg_svc *s)
+{
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+
+	if (!me || !me->answers || !me->ready || rg->opt.assumes_answers || !s->policy || !s->policy->has_storage ||
+		!rg_ids_has(&s->init_wait, rg->self))
+		return false;
+	return !me->checked || rg_obstacle_at(s, rg->self, RG_DATA_IN_USE);
+}
+
+/* OCF demands that "not running" means cleanly stopped. Init scripts and the other agents make no such promise. */
+static bool has_trusted_probe(const struct rg_inst *i)
+{
+	return !strncmp(i->key, RG_OCF_ELEMENT ":", strlen(RG_OCF_ELEMENT ":")) && !i->role && !i->kill_leftovers &&
+	       i->state == RG_I_STOPPED && rg_inst_action(i, rg_check_action(i)) >= 0;
+}
+
+void rg_first_stop_add_probes(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_op *op = &s->local->op;
+	struct rg_plan stops = op->plan;
+
+	if (op->kind != RG_OP_STOP || !rg->opt.preflight || rg_may_hold_tree(s->local))
+		return;
+	op->plan = (struct rg_plan){ 0 };
+	for (unsigned k = 0; k < stops.n; k++) {
+		struct rg_inst *i = stops.steps[k].inst;
+
+		if (has_trusted_probe(i))
+			rg_plan_add(&op->plan, i, RG_STEP_CHECK, rg_check_action(i));
+		rg_plan_add(&op->plan, i, RG_STEP_STOP, NULL);
+		if (!op->plan.error)
+			op->plan.steps[op->plan.n - 1] = stops.steps[k];
+	}
+	rg->error = op->plan.error ? op->plan.error : rg->error;
+	rg_plan_free(&stops);
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The members' answers (rg_answer.h). A disk or an address that is active on one member starts on no other.
+ *
+ * A planned start, a resource that an update adds, and a move by a rule each open a round. They wait until every member has
+ * answered from a check that began after it. So whatever an operator did before the command or the update is seen.
+ * A failover waits for no round. It uses the answers at hand, which follow the kernel's events.
+ *
+ * A node's answers end when it leaves in order, or is fenced.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_machine_priv.h"
+
+/* ---- rounds ---- */
+
+void rg_plan_answers(struct rg *rg, struct rg_svc *s)
+{
+	s->planned = rg_round_laggard(&rg->cluster, UINT64_MAX) != NULL;
+	s->round = 0;
+}
+
+bool rg_answers_are_fresh(struct rg *rg, struct rg_svc *s)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	if (!rg->dry_run && !rg->opt.assumes_answers && rg_round_laggard(c, s->round ? s->round : UINT64_MAX)) {
+		if (!s->round)
+			s->round = ++c->round;
+		return false;
+	}
+	s->planned = false;
+	return true;
+}
+
+bool rg_all_answer(const struct rg_cluster *c)
+{
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (c->nodes[i].present && !c->nodes[i].answers)
+			return false;
+	return true;
+}
+
+static bool has_identity(void *identity, const struct rg_resource *r)
+{
+	return !strcmp(identity, r->identity);
+}
+
+static bool is_gained(void *old, const struct rg_resource *r)
+{
+	return clu_res_is_exclusive(&r->res) && !(old && rg_each_resource(old, has_identity, (void *)r->identity));
+}
+
+void rg_answers_renew(struct rg *rg, const struct rg_rm *next)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		c->nodes[i].checked = false;
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		struct rg_svc *s = c->svcs[i];
+		const struct rg_policy *p = rg_rm_policy(next, s->name);
+
+		s->keeps_node = false;
+		rg_obstacles_drop(s, 0, RG_START_HAS_FAILED);
+		if (p && (s->planned || s->state == RG_STOPPED || rg_each_resource(p, is_gained, (void *)s->policy)))
+			rg_plan_answers(rg, s);
+	}
+}
+
+/* ---- obstacles ---- */
+
+void rg_answers_void(struct rg *rg, struct rg_node *n)
+{
+	n->answers = n->checked = false;
+	n->round = 0;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		for (enum rg_obstacle_kind kind = 0; rg->cluster.svcs[i]->n_obstacles && kind < RG_NOBSTACLES; kind++)
+			if (kind != RG_ACTIVE_THERE || !n->lost)
+				rg_obstacles_drop(rg->cluster.svcs[i], n->nodeid, kind);
+}
+
+void rg_answers_view(struct rg *rg)
+{
+	struct rg_cluster *c = &rg->cluster;
+
+	rg->answers_under_way = 0;
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		c->svcs[i]->keeps_node = false;
+	if (rg_has(c, RG_F_ANSWERS))
+		return;
+	c->round = 0;
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		rg_answers_void(rg, &c->nodes[i]);
+	for (unsigned i = 0; i < c->n_svcs; i++) {
+		c->svcs[i]->round = c->svcs[i]->n_obstacles = 0;
+		c->svcs[i]->planned = false;
+	}
+}
+
+void rg_answer_by_failure(struct rg *rg, struct rg_svc *s, const char *why)
+{
+	struct rg_obstacle o = { .nodeid = s->owner, .kind = RG_START_HAS_FAILED, .ability = RG_UNABLE };
+
+	snprintf(o.why, sizeof(o.why), "its last start there failed: %.170s", why);
+	if (rg_node_find(&rg->cluster, s->owner)->answers && rg_obstacle_set(s, &o) < 0)
+		rg->error = -ENOMEM;
+}
+
+/* Packed lists can be joined by appending them. */
+void rg_obstacle_pack(const struct rg_svc *s, const struct rg_obstacle *o, struct clu_buf *ret)
+{
+	Hawser__RgObstacle one = HAWSER__RG_OBSTACLE__INIT, *list = &one;
+	Hawser__RgObstacles all = HAWSER__RG_OBSTACLES__INIT;
+	void *room;
+
+	one.svc = (char *)s->name;
+	one.nodeid = o->nodeid;
+	one.kind = o->kind;
+	one.ability = o->ability;
+	one.shortfall = o->shortfall;
+	one.why = (char *)o->why;
+	all.list = &list;
+	all.n_list = 1;
+	room = clu_buf_grow(ret, hawser__rg_obstacles__get_packed_size(&all));
+	if (room)
+		hawser__rg_obstacles__pack(&all, room);
+}
+
+int rg_obstacles_save(const struct rg_cluster *c, struct clu_buf *ret)
+{
+	for (unsigned i = 0; i < c->n_svcs; i++)
+		for (unsigned k = 0; k < c->svcs[i]->n_obstacles && !rg_svc_is_over(c->svcs[i]); k++)
+			rg_obstacle_pack(c->svcs[i], &c->svcs[i]->obstacles[k], ret);
+	return ret->error;
+}
+
+int rg_obstacles_load(struct rg *rg, const ProtobufCBinaryData *bytes, uint32_t from)
+{
+	Hawser__RgObstacles *all = hawser__rg_obstacles__unpack(NULL, bytes->len, bytes->data);
+
+	if (!all)
+		return -EBADMSG;
+	for (size_t i = 0; i < all->n_list; i++) {
+		const Hawser__RgObstacle *e = all->list[i];
+		struct rg_svc *s = rg_svc_find(&rg->cluster, e->svc);
+		struct rg_obstacle o = { from ? from : e->nodeid, e->kind, e->ability, e->shortfall, "" };
+
+		snprintf(o.why, sizeof(o.why), "%s", e->why);
+		if (s && e->kind < RG_NOBSTACLES && e->ability <= RG_UNABLE && rg_obstacle_set(s, &o) < 0)
+			rg->error = -ENOMEM;
+	}
+	hawser__rg_obstacles__free_unpacked(all, NULL);
+	return 0;
+}

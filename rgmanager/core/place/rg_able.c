@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Placement by the nodes' answers. A service that runs is not stopped for a node where it is expected to fail. One that is down
+ * has nothing to lose, and an answer may be wrong: it tries such a node last.
+ */
+#include <string.h>
+
+#include "rg_rules_priv.h"
+
+static enum rg_ability tracked_ability(const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_obstacle *o = rg_obstacle_at(s, nodeid, RG_TRACKED);
+
+	return o ? o->ability : RG_ABLE;
+}
+
+const struct rg_obstacle *rg_move_obstacle(const struct rg_svc *s, uint32_t nodeid)
+{
+	const struct rg_obstacle *o = rg_active_elsewhere(s, nodeid);
+
+	for (enum rg_obstacle_kind kind = RG_DATA_IN_USE; !o && kind < RG_NOBSTACLES; kind++)
+		if (kind != RG_TRACKED || tracked_ability(s, nodeid) > tracked_ability(s, s->owner))
+			o = rg_obstacle_at(s, nodeid, kind);
+	return o;
+}
+
+/* The owner needs no start. A failover goes where it does not have to wait for an operator. */
+static uint64_t weight_of(const struct rg_svc *s, uint32_t nodeid, const char **why)
+{
+	const struct rg_obstacle *active = s->state == RG_RECOVERING ? rg_active_elsewhere(s, nodeid) : NULL, *o = active;
+
+	if (!o)
+		o = nodeid == s->owner ? rg_obstacle_at(s, nodeid, RG_TRACKED) : rg_worst_obstacle(s, nodeid);
+	*why = o ? o->why : NULL;
+	return active ? UINT64_MAX : rg_obstacle_weight(o);
+}
+
+void rg_place_by_answers(const struct rg_cluster *c, const struct rg_svc *s, struct rg_place *places)
+{
+	struct rg_place judged[RG_MAX_NODES];
+	uint64_t least = UINT64_MAX;
+	const char *why;
+
+	if (!s->n_obstacles || !s->policy)
+		return;
+	memcpy(judged, places, c->n_nodes * sizeof(*places));
+	(void)rg_place(c->rm, s->policy, judged, c->n_nodes);
+	for (unsigned i = 0; i < c->n_nodes; i++) {
+		uint32_t id = places[i].nodeid;
+		const struct rg_obstacle *o = s->state == RG_STARTED && id != s->owner ? rg_move_obstacle(s, id) : NULL;
+		uint64_t weight = weight_of(s, id, &why);
+
+		if (judged[i].why == RG_FITS && o)
+			rg_place_exclude(&places[i], RG_WOULD_FAIL, o->why);
+		else if (judged[i].why == RG_FITS && weight < least)
+			least = weight;
+	}
+	for (unsigned i = 0; i < c->n_nodes; i++)
+		if (judged[i].why == RG_FITS && weight_of(s, places[i].nodeid, &why) > least)
+			rg_place_exclude(&places[i], RG_LESS_ABLE, why);
+}
+
+bool rg_tracking_evicts(const struct rg_cluster *c, const struct rg_svc *s, struct clu_buf *why)
+{
+	const struct rg_obstacle *own = rg_obstacle_at(s, s->owner, RG_TRACKED);
+	uint32_t best = own ? rg_choose(c, s, NULL, NULL) : 0;
+
+	if (!best || rg_obstacle_weight(rg_worst_obstacle(s, best)) >= rg_obstacle_weight(own) || rg_start_failure_at(s, best))
+		return false;
+	clu_buf_printf(why, "on %s, %s", rg_cluster_node_name(c, s->owner), own->why);
+	return true;
+}
+
+uint32_t rg_only_failing_node(const struct rg_cluster *c, const struct rg_svc *s)
+{
+	struct rg_place places[RG_MAX_NODES];
+	uint32_t found = 0;
+
+	for (unsigned i = s->n_obstacles ? rg_places(c, s, places) : 0; i--;) {
+		const struct rg_place *q = &places[i];
+
+		if (q->nodeid != s->owner && (q->why == RG_FITS || rg_why_not_bar(q->why) == RG_BAR_PREFERENCE))
+			return 0;
+		if (q->why == RG_WOULD_FAIL)
+			found = q->nodeid;
+	}
+	return found;
+}

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* This node's answers (rg_answers.c). They are sent whenever they differ from what the group has. */
+#include <stdio.h>
+#include <string.h>
+
+#include "rg_report_priv.h"
+
+#define MAX_HINDRANCES 256u /* bounds message and snapshot; what is active is always sent */
+
+static void send_answers(struct rg *rg, enum rg_answers_code code, const struct clu_buf *obstacles, uint64_t round)
+{
+	Hawser__RgMessage m = HAWSER__RG_MESSAGE__INIT;
+
+	m.kind = RG_M_ANSWERS;
+	m.code = code;
+	m.version = rg->cluster.version;
+	m.number = round;
+	if (obstacles) {
+		m.obstacles = (ProtobufCBinaryData){ obstacles->len, (uint8_t *)obstacles->data };
+		rg->error = obstacles->error ? obstacles->error : rg->error;
+	}
+	rg->answers_under_way++;
+	rg_send(rg, &m);
+}
+
+static bool tracked_differs(const struct rg *rg)
+{
+	for (unsigned i = 0; rg->any_tracked && i < rg->cluster.n_svcs; i++) {
+		const struct rg_svc *s = rg->cluster.svcs[i];
+
+		if (!s->gone && !rg_obstacle_same(s->local->tracked, rg_obstacle_at(s, rg->self, RG_TRACKED)))
+			return true;
+	}
+	return false;
+}
+
+void rg_say_answers(struct rg *rg, bool checks)
+{
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	struct clu_buf list = CLU_BUF_INIT;
+
+	if (!me || !rg->admitted || rg->exiting || rg->answers_under_way || rg->opt.assumes_answers ||
+		!rg_has(&rg->cluster, RG_F_ANSWERS))
+		return;
+	if (me->answers != checks)
+		send_answers(rg, checks ? RG_ANSWERS_ON : RG_ANSWERS_OFF, NULL, 0);
+	if (!tracked_differs(rg))
+		return;
+	for (unsigned i = 0; i < rg->cluster.n_svcs; i++)
+		if (rg->cluster.svcs[i]->local->tracked && !rg->cluster.svcs[i]->gone)
+			rg_obstacle_pack(rg->cluster.svcs[i], rg->cluster.svcs[i]->local->tracked, &list);
+	send_answers(rg, RG_ANSWERS_TRACKED, &list, 0);
+	clu_buf_free(&list);
+}
+
+bool rg_is_own_work(const struct rg *rg, const struct rg_requirement *q)
+{
+	const struct rg_svc *s;
+
+	if (q->answer != RG_A_PORT_TAKEN && q->answer != RG_A_IN_USE && !(q->answer == RG_A_ACTIVE && q->res_id))
+		return false;
+	s = rg_svc_find(&rg->cluster, q->svc);
+	if (s && (rg_may_hold_tree(s->local) || (s->owner == rg->self && s->state == RG_STARTED)))
+		return true;
+	return q->res_id && rg_cluster_holds(rg, q->res_id);
+}
+
+/* false: the answer is no obstacle. */
+static bool obstacle_of(const struct rg *rg, const struct rg_svc *s, const struct rg_requirement *q, struct rg_obstacle *ret)
+{
+	struct clu_buf why = CLU_BUF_INIT, remedy = CLU_BUF_INIT;
+	bool is_fault;
+
+	if (q->answer == RG_A_ACTIVE) {
+		*ret = (struct rg_obstacle){ .kind = RG_ACTIVE_THERE };
+		snprintf(ret->why, sizeof(ret->why), "%.100s is %s on %.40s outside of the cluster's control", q->subject,
+			q->question == RG_Q_IDLE_DEVICE ? "mounted" : "active", rg_node_name(rg, rg->self));
+		/* A start here does not end what an operator had begun. Only a check that finds nothing does. */
+		return q->res_id && (rg_obstacle_at(s, rg->self, RG_ACTIVE_THERE) || !rg_is_own_work(rg, q));
+	}
+	if (q->uncertain || q->answer == RG_A_PRESENT || q->answer == RG_A_AT_BOOT || q->answer == RG_A_HANGS ||
+		rg_is_own_work(rg, q))
+		return false;
+	is_fault = rg_requirement_fault(q, &why, &remedy);
+	*ret = (struct rg_obstacle){ .kind = q->answer == RG_A_IN_USE ? RG_DATA_IN_USE : RG_CANNOT_START, .ability = RG_UNABLE };
+	snprintf(ret->why, sizeof(ret->why), "%s", clu_buf_text(&why));
+	clu_buf_free(&why);
+	clu_buf_free(&remedy);
+	return is_fault;
+}
+
+struct report {
+	struct clu_buf list;
+	unsigned hindrances;
+	bool differs;
+};
+
+/* Takes the service's requirements from *at on. */
+static void report_service(const struct rg *rg, const struct rg_svc *s, const struct rg_requirements *all, unsigned *at,
+	struct report *r)
+{
+	/* A start under way hides what it will fail at. If that counted as a repair, it would be tried without end. */
+	bool changes = s->owner == rg->self && s->state != RG_STARTED;
+	struct rg_obstacle found[RG_NCHECKED] = { { 0 } }, o;
+
+	for (; *at < all->n && !strcmp(all->list[*at].svc, s->name); ++*at)
+		if (obstacle_of(rg, s, &all->list[*at], &o) && !*found[o.kind].why)
+			found[o.kind] = o;
+	for (enum rg_obstacle_kind kind = 0; kind < RG_NCHECKED; kind++) {
+		const struct rg_obstacle *known = rg_obstacle_at(s, rg->self, kind);
+		const struct rg_obstacle *now = *found[kind].why ? &found[kind] : NULL;
+
+		if (changes && kind != RG_ACTIVE_THERE)
+			now = known;
+		if (now && kind == RG_CANNOT_START && ++r->hindrances > MAX_HINDRANCES)
+			now = NULL;
+		r->differs |= !rg_obstacle_same(known, now);
+		if (now)
+			rg_obstacle_pack(s, now, &r->list);
+	}
+}
+
+bool rg_say_checked(struct rg *rg, const struct rg_requirements *all, uint64_t round)
+{
+	const struct rg_node *me = rg_node_find(&rg->cluster, rg->self);
+	struct report r = { .list = CLU_BUF_INIT };
+	bool any;
+
+	if (!me || !me->answers)
+		return false;
+	for (unsigned at = 0; at < all->n;) {
+		const struct rg_svc *s = rg_svc_find(&rg->cluster, all->list[at].svc);
+
+		if (s)
+			report_service(rg, s, all, &at, &r);
+		else
+			at++;
+	}
+	if (r.differs || !me->checked || me->round < round)
+		send_answers(rg, RG_ANSWERS_CHECKED, &r.list, round);
+	any = r.list.len != 0;
+	clu_buf_free(&r.list);
+	return any;
+}

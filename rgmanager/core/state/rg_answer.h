@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A node's answer for a service is a list of obstacles, at most one of each kind. rg_answers.c has the rules. */
+#ifndef RG_ANSWER_H
+#define RG_ANSWER_H
+
+#include "rg_cluster.h"
+
+/* The numbers of both enums are in messages and snapshots. */
+enum rg_ability {
+	RG_ABLE,
+	RG_IMPAIRED,
+	RG_UNABLE
+};
+
+enum rg_obstacle_kind {
+	RG_ACTIVE_THERE, /* a disk or an address of the service is active there, and no service has started it */
+	RG_DATA_IN_USE, /* a mount would hide the data of a running server */
+	RG_CANNOT_START,
+	RG_TRACKED, /* by the programs and links that the service tracks */
+	RG_START_HAS_FAILED,
+	RG_NOBSTACLES
+};
+
+#define RG_NCHECKED RG_TRACKED /* the kinds before it come from the preflight check */
+
+struct rg_obstacle {
+	uint32_t nodeid;
+	enum rg_obstacle_kind kind;
+	enum rg_ability ability;
+	uint32_t shortfall; /* orders nodes of equal ability; 0 is the best */
+	char why[RG_WHY_MAX];
+};
+
+struct rg_obstacle *rg_obstacle_at(const struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* NULL: none */
+bool rg_obstacle_same(const struct rg_obstacle *a, const struct rg_obstacle *b); /* each may be NULL */
+int rg_obstacle_set(struct rg_svc *s, const struct rg_obstacle *o); /* 0 or -ENOMEM */
+void rg_obstacles_drop(struct rg_svc *s, uint32_t nodeid, enum rg_obstacle_kind kind); /* nodeid 0: on all nodes */
+/* Lower is better. 0 for NULL, and for an obstacle that does not hinder a start on its own node. */
+uint64_t rg_obstacle_weight(const struct rg_obstacle *o);
+const struct rg_obstacle *rg_worst_obstacle(const struct rg_svc *s, uint32_t nodeid); /* NULL: none has a weight */
+/* What forbids a start on the node. The owner's own obstacle does not count: its stop may end that. NULL: nothing. */
+const struct rg_obstacle *rg_active_elsewhere(const struct rg_svc *s, uint32_t nodeid);
+/* A member that has not answered the round; NULL: all have. */
+const struct rg_node *rg_round_laggard(const struct rg_cluster *c, uint64_t round);
+
+#endif
